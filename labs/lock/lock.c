@@ -38,7 +38,7 @@ static void isolate(struct play *p, int node)
 static struct znode take(struct play *p, int node, int lock)
 {
 	struct znode z = lock_enqueue(p, node, lock);
-	need_lock_held(p, &z, NOT_FIRST);
+	need_lock_held(p, &z, RULE_PROGRESS, NOT_FIRST);
 	return z;
 }
 
@@ -53,23 +53,25 @@ static void play_and_check(struct play *p)
 static struct znode create(struct play *p, int node, int lock)
 {
 	struct znode z = lock_enqueue(p, node, lock);
-	need_znode(p, &z, NOT_CREATED);
+	need_znode(p, &z, RULE_ENQUEUE, NOT_CREATED);
 	return z;
 }
 
 static void release(struct play *p, const struct znode *z)
 {
 	lock_release(p, z);
-	need_znode_deleted(p, z, 0, "does the node reply only after the server has deleted the znode?");
+	need_znode_deleted(p, z, 0, RULE_RELEASE, "does the node reply only after the server has deleted the znode?");
 }
 
-static void need_znode_count(struct play *p, size_t count, const char *hint)
+static void need_znode_count(struct play *p, size_t count, int rule, const char *hint)
 {
 	const struct op *list = lock_list(p);
 	if (lock_znodes(p, list).n != count)
 		lock_fail_liveness(p, (struct finding){ .rule = "a node has one znode for each lock that it wants",
 			.expected = play_text(p, "%zu znodes", count), .seen = say_answer(p, list), .hint = hint,
-			.nodes = lane_bit(N1), .evidence = { list->return_seq } });
+			.nodes = lane_bit(N1), .evidence = { list->return_seq },
+			.lesson_rule = rule, .subject = SUBJECT("request", "znodes", list->call_seq),
+			.claims = { CLAIM_WRONG(list->return_seq, play_text(p, "lists %zu znodes", lock_znodes(p, list).n)) } });
 }
 
 /* Each node gets several requests before it can have answered the first. */
@@ -82,24 +84,27 @@ static void create_concurrently(struct play *p)
 		z[i] = lock_await(p, ops[i]);
 	for (size_t i = 0; i < ARRAY_LEN(ops); i++)
 		if (z[i].token != NO_TOKEN)
-			need_znode(p, &z[i], "the node had several requests open. Does it match each reply to its own request?");
-	need_znode_count(p, 4, "n3 got two enqueues for lock a at once, and n2 a release and an enqueue. "
+			need_znode(p, &z[i], RULE_ENQUEUE,
+				"the node had several requests open. Does it match each reply to its own request?");
+	need_znode_count(p, 4, RULE_ONE_ZNODE, "n3 got two enqueues for lock a at once, and n2 a release and an enqueue. "
 		"Is each executed, and does the server return a znode that already exists?");
 	release(p, &z[0]);
-	need_znode(p, &z[1], "n3 released lock a. Does a release delete only the znode of exactly that lock?");
+	need_znode(p, &z[1], RULE_RELEASE,
+		"n3 released lock a. Does a release delete only the znode of exactly that lock?");
 }
 
 static void create_and_delete(struct play *p)
 {
 	struct znode first = create(p, N2, A), other = create(p, N2, B), second = create(p, N3, A);
 	create(p, N2, A);
-	need_znode_count(p, 3, "n2 enqueued twice for lock a. Does the server return the znode that already exists?");
+	need_znode_count(p, 3, RULE_ONE_ZNODE,
+		"n2 enqueued twice for lock a. Does the server return the znode that already exists?");
 	release(p, &second);
 	lock_release(p, &second);
-	need_znode(p, &first, "n3 released lock a twice. Does a release delete only the caller's znode?");
+	need_znode(p, &first, RULE_RELEASE, "n3 released lock a twice. Does a release delete only the caller's znode?");
 	second = create(p, N3, A);
 	release(p, &first);
-	need_znode(p, &other, "n2 released lock a. Does a release delete only the znode of that lock?");
+	need_znode(p, &other, RULE_RELEASE, "n2 released lock a. Does a release delete only the znode of that lock?");
 	release(p, &second);
 	create(p, N2, A);
 }
@@ -108,8 +113,8 @@ static void stay_idle(struct play *p)
 {
 	struct znode first = create(p, N2, A), second = create(p, N3, A);
 	play_for(p, 4 * LEASE_MS);
-	need_znode(p, &first, NOT_RENEWED);
-	need_znode(p, &second, NOT_RENEWED);
+	need_znode(p, &first, RULE_LIVE_SESSIONS, NOT_RENEWED);
+	need_znode(p, &second, RULE_LIVE_SESSIONS, NOT_RENEWED);
 	need_lock_safety(p);
 }
 
@@ -118,10 +123,10 @@ static void lose_sessions(struct play *p)
 	struct znode a = create(p, N2, A), b = create(p, N2, B), cut = create(p, N3, A), alive = create(p, N4, A);
 	play_kill(p, N2);
 	isolate(p, N3);
-	need_znode_deleted(p, &a, LOCK_PROGRESS_MS, NOT_EXPIRED);
-	need_znode_deleted(p, &b, LEASE_MS, NOT_EXPIRED);
-	need_znode_deleted(p, &cut, LOCK_PROGRESS_MS, NOT_EXPIRED);
-	need_znode(p, &alive, NOT_RENEWED);
+	need_znode_deleted(p, &a, LOCK_PROGRESS_MS, RULE_EXPIRY, NOT_EXPIRED);
+	need_znode_deleted(p, &b, LEASE_MS, RULE_EXPIRY, NOT_EXPIRED);
+	need_znode_deleted(p, &cut, LOCK_PROGRESS_MS, RULE_EXPIRY, NOT_EXPIRED);
+	need_znode(p, &alive, RULE_LIVE_SESSIONS, NOT_RENEWED);
 }
 
 static void open_new_sessions(struct play *p)
@@ -131,12 +136,13 @@ static void open_new_sessions(struct play *p)
 	struct znode again[N3 + 1];
 	for (int node = N2; node <= N3; node++) {
 		again[node] = lock_enqueue(p, node, A);
-		need_znode(p, &again[node],
+		need_znode(p, &again[node], RULE_NEW_SESSIONS,
 			"its old session expired. Does the node find that out, forget its znodes and open a new one?");
 	}
 	play_for(p, 2 * LEASE_MS);
 	for (int node = N2; node <= N3; node++)
-		need_znode(p, &again[node], "this is the node's second session. Does it send keep-alives for that one too?");
+		need_znode(p, &again[node], RULE_LIVE_SESSIONS,
+			"this is the node's second session. Does it send keep-alives for that one too?");
 	need_lock_safety(p);
 }
 
@@ -148,11 +154,13 @@ static void restart_within_lease(struct play *p)
 	play_start(p, N4);
 	struct znode z = lock_enqueue(p, N4, B);
 	play_for(p, LOCK_PROGRESS_MS);
-	need_znode(p, &z, z.token != old.token ? NOT_RENEWED :
+	need_znode(p, &z, z.token != old.token ? RULE_LIVE_SESSIONS : RULE_NEW_SESSIONS,
+		z.token != old.token ? NOT_RENEWED :
 		"its owner restarted, enqueued again, and got the token of its previous session. Does the server look for an "
 		"existing znode by session, or only by the node's name?");
 	if (z.token != old.token)
-		need_znode_deleted(p, &old, LEASE_MS, "its owner crashed, and restarted immediately. Do the keep-alives of the "
+		need_znode_deleted(p, &old, LEASE_MS, RULE_EXPIRY,
+			"its owner crashed, and restarted immediately. Do the keep-alives of the "
 			"new session renew the old one too?");
 	need_lock_safety(p);
 }
@@ -169,14 +177,16 @@ static void take_turns(struct play *p)
 	release(p, &leaves);
 	play_for(p, 300);
 	release(p, &first);
-	need_lock_held(p, &third, "its predecessor left the queue while it waited. Does it then watch the next one ahead?");
+	need_lock_held(p, &third, RULE_PROGRESS,
+		"its predecessor left the queue while it waited. Does it then watch the next one ahead?");
 	play_kill(p, N5);
-	need_znode_deleted(p, &third, LOCK_PROGRESS_MS, NOT_EXPIRED);
-	need_lock_held(p, &last, "the holder's session expired. Does that deletion trigger watches too?");
-	need_lock_held(p, &other, "does an event for one lock change the state of another?");
-	need_znode_deleted(p, &second_lock, LEASE_MS, NOT_EXPIRED);
+	need_znode_deleted(p, &third, LOCK_PROGRESS_MS, RULE_EXPIRY, NOT_EXPIRED);
+	need_lock_held(p, &last, RULE_PROGRESS, "the holder's session expired. Does that deletion trigger watches too?");
+	need_lock_held(p, &other, RULE_PROGRESS, "does an event for one lock change the state of another?");
+	need_znode_deleted(p, &second_lock, LEASE_MS, RULE_EXPIRY, NOT_EXPIRED);
 	release(p, &other);
-	need_lock_held(p, &behind, "its predecessor expired while it waited. Does it then watch the next one ahead?");
+	need_lock_held(p, &behind, RULE_PROGRESS,
+		"its predecessor expired while it waited. Does it then watch the next one ahead?");
 	need_lock_safety(p);
 }
 
@@ -201,7 +211,10 @@ static void need_no_herd(struct play *p, uint64_t request, lane_set concerned)
 				.expected = "messages only between the server, the old holder and the new one",
 				.seen = play_text(p, "%s, although %s must keep waiting", say_event(p, s), play_node_name(p, e->dst)),
 				.hint = "this is the herd effect. Which znode does each waiter watch?", .nodes = lane_bit(e->dst),
-				.evidence = { request, s });
+				.evidence = { request, s },
+				.lesson_rule = RULE_NO_HERD, .subject = SUBJECT("request", "release", request),
+				.claims = { CLAIM(request, "got the release"),
+					CLAIM_WRONG(s, play_text(p, "sent to %s", play_node_name(p, e->dst))) });
 	}
 }
 
@@ -215,8 +228,11 @@ static void need_handover(struct play *p, const struct znode *holder, const stru
 		lock_fail_liveness(p, (struct finding){ .rule = "a watch hands the lock over promptly",
 			.expected = play_text(p, "the next waiter holds the lock %d ms after a release", HANDOVER_MS),
 			.seen = play_text(p, "%s does not hold it yet", play_node_name(p, next->owner)), .hint = hint,
-			.nodes = lane_bit(next->owner), .evidence = { request->call_seq } });
-	need_lock_held(p, next, NOT_FIRST);
+			.nodes = lane_bit(next->owner), .evidence = { request->call_seq },
+			.lesson_rule = RULE_HANDOVER, .subject = lock_subject(p, next),
+			.claims = { CLAIM(request->return_seq, "released the lock"),
+				CLAIM_NEVER(next->owner, "does not hold it yet") } });
+	need_lock_held(p, next, RULE_PROGRESS, NOT_FIRST);
 	need_no_herd(p, request->call_seq, lane_bit(N1) | lane_bit(holder->owner) | lane_bit(next->owner));
 }
 
@@ -245,7 +261,7 @@ static void hand_over(struct play *p)
 	struct znode queue[WAITERS];
 	for (int i = 0; i < WAITERS; i++)
 		queue[i] = create(p, N2 + i, A);
-	need_lock_held(p, &queue[0], NOT_FIRST);
+	need_lock_held(p, &queue[0], RULE_PROGRESS, NOT_FIRST);
 	play_for(p, 200);
 	play_cost_begins(p);
 	int64_t idle_ns = play_now(p);
@@ -282,7 +298,8 @@ static void release_early(struct play *p, int node)
 	lock_is_held(p, &z);
 	need_lock_safety(p);
 	z = lock_enqueue(p, node, A);
-	need_lock_held(p, &z, "just before, a release arrived while an enqueue was open. Can the reply to an enqueue make "
+	need_lock_held(p, &z, RULE_PROGRESS,
+		"just before, a release arrived while an enqueue was open. Can the reply to an enqueue make "
 		"the node record a znode that the release then deletes? Does it still have that old token?");
 	lock_release(p, &z);
 }
@@ -298,7 +315,8 @@ static void release_twice(struct play *p)
 	struct op *second = lock_send(p, "release", node, A);
 	play_for(p, MONITOR_MS);
 	if (first->status == OP_OK || second->status == OP_OK)
-		need_znode_deleted(p, &z, 0, "the node got two releases while it could not reach the server. Does it reply "
+		need_znode_deleted(p, &z, 0, RULE_RELEASE,
+			"the node got two releases while it could not reach the server. Does it reply "
 			"immediately if it knows of no znode? The delete of an earlier release may still be in flight");
 	play_heal(p);
 	lock_await(p, first);
@@ -314,7 +332,8 @@ static void lose_event(struct play *p)
 	lock_release(p, &holder);
 	play_for(p, 150);
 	play_heal(p);
-	need_lock_held(p, &waiter, "the watch event was lost. What makes the server resend it, or the waiter check again?");
+	need_lock_held(p, &waiter, RULE_PROGRESS,
+		"the watch event was lost. What makes the server resend it, or the waiter check again?");
 	PLAY_STATE(p, struct lock_run)->znode = waiter;
 }
 
@@ -353,9 +372,11 @@ static void expire_with_open_requests(struct play *p)
 		if (ops[i]->status != OP_OK)
 			continue;
 		struct znode z = lock_await(p, ops[i]);
-		need_znode(p, &z, "the node acknowledged an enqueue that was open while its session expired. With which "
+		need_znode(p, &z, RULE_NEW_SESSIONS,
+			"the node acknowledged an enqueue that was open while its session expired. With which "
 			"session and request number did it send it again, and did the server execute it?");
-		need_lock_held(p, &z, "its enqueue was open while the session expired. Does the node keep the new znode?");
+		need_lock_held(p, &z, RULE_PROGRESS,
+			"its enqueue was open while the session expired. Does the node keep the new znode?");
 	}
 }
 
@@ -370,8 +391,8 @@ static void delay_replies(struct play *p)
 		play_latency(p, lane_bit(N1), lane_bit(node), delays_ms[i], 0, DIST_CONSTANT);
 		play_for(p, 500);
 		play_cut_one_way(p, lane_bit(node), lane_bit(N1));
-		need_znode_deleted(p, &holder, LOCK_PROGRESS_MS, NOT_EXPIRED);
-		need_lock_held(p, &waiter, NOT_FIRST);
+		need_znode_deleted(p, &holder, LOCK_PROGRESS_MS, RULE_EXPIRY, NOT_EXPIRED);
+		need_lock_held(p, &waiter, RULE_PROGRESS, NOT_FIRST);
 		play_heal(p);
 		play_for(p, 700); /* the old holder learns of the expiry, and opens a new session */
 		lock_release(p, &waiter);
@@ -395,7 +416,7 @@ static void expire_slow_holder(struct play *p, const struct znode *holder, void 
 		set_clock(p, holder->owner, -10, step == 8 ? -500 : 0);
 		play_for(p, 100);
 	}
-	need_znode_deleted(p, holder, LOCK_PROGRESS_MS, NOT_EXPIRED);
+	need_znode_deleted(p, holder, LOCK_PROGRESS_MS, RULE_EXPIRY, NOT_EXPIRED);
 }
 
 static void isolate_slow_holder(struct play *p)
@@ -403,7 +424,7 @@ static void isolate_slow_holder(struct play *p)
 	lock_monitor(p, play_time_is_exact(p) ? MONITOR_MS / 5 : MONITOR_MS); /* a margin may be only slightly too small */
 	struct znode holder = take(p, N2, A), waiter = create(p, N3, A);
 	expire_slow_holder(p, &holder, isolate);
-	need_lock_held(p, &waiter, NOT_FIRST);
+	need_lock_held(p, &waiter, RULE_PROGRESS, NOT_FIRST);
 	need_held_answered(p, N2);
 	need_lock_safety(p);
 	PLAY_STATE(p, struct lock_run)->znode = waiter;
@@ -433,10 +454,10 @@ static void pause_holder(struct play *p)
 	lock_write(p, &old);
 	lock_write(p, &old);
 	lock_write(p, &other);
-	need_znode(p, &old, NOT_RENEWED);
+	need_znode(p, &old, RULE_LIVE_SESSIONS, NOT_RENEWED);
 	play_pause(p, N2);
-	need_znode_deleted(p, &old, LOCK_PROGRESS_MS, NOT_EXPIRED);
-	need_lock_held(p, &next, NOT_FIRST);
+	need_znode_deleted(p, &old, LOCK_PROGRESS_MS, RULE_EXPIRY, NOT_EXPIRED);
+	need_lock_held(p, &next, RULE_PROGRESS, NOT_FIRST);
 	lock_write(p, &next);
 	play_resume(p, N2);
 	lock_is_held(p, &old);
@@ -483,7 +504,8 @@ static void replay_to_client(struct play *p)
 	if (!lock_find(lock_znodes(p, list), B, token))
 		FAIL_OPS(p, OPS(op, list), .rule = "a restarted node can enqueue again", .kind = FINDING_LIVENESS,
 			.expected = "enqueue_ok, with the token of a znode on the server",
-			.seen = play_text(p, "%s, and %s", say_answer(p, op), say_answer(p, list)), .hint = MISLED);
+			.seen = play_text(p, "%s, and %s", say_answer(p, op), say_answer(p, list)), .hint = MISLED,
+			.lesson_rule = RULE_OLD_REPLIES);
 	need_lock_safety(p);
 }
 
@@ -495,7 +517,7 @@ static void restart_behind_partition(struct play *p)
 	isolate(p, holder->owner);
 	play_kill(p, N1);
 	play_start(p, N1);
-	need_znode_deleted(p, holder, LOCK_PROGRESS_MS, NOT_EXPIRED);
+	need_znode_deleted(p, holder, LOCK_PROGRESS_MS, RULE_SURVIVING_LOCKS, NOT_EXPIRED);
 	lock_is_held(p, holder);
 	play_heal(p);
 	restart_server(p);
@@ -566,13 +588,13 @@ static void replay_old_session(struct play *p)
 	redeliver_each_type(p, N1, node);
 	redeliver_each_type(p, node, N1);
 	play_for(p, LEASE_MS + 500);
-	need_znode(p, &z, MISLED);
-	need_lock_held(p, &z, MISLED);
+	need_znode(p, &z, RULE_LIVE_SESSIONS, MISLED);
+	need_lock_held(p, &z, RULE_PROGRESS, MISLED);
 	ask_amid_old_replies(p, "release", node, AB);
-	need_znode_deleted(p, &z, 0, MISMATCHED);
+	need_znode_deleted(p, &z, 0, RULE_RELEASE, MISMATCHED);
 	play_for(p, LEASE_MS / 2);
 	z = ask_amid_old_replies(p, "enqueue", node, AB);
-	need_znode(p, &z, MISMATCHED);
+	need_znode(p, &z, RULE_ENQUEUE, MISMATCHED);
 }
 
 /* The server crashes after each kind of change. */
@@ -584,9 +606,10 @@ static void crash_server(struct play *p)
 	struct znode old = take(p, N2, A), holder = create(p, N3, A), waiter = create(p, N4, A);
 	lock_monitor(p, 2 * MONITOR_MS);
 	restart_server(p);
-	need_znode(p, &waiter, LOST);
+	need_znode(p, &waiter, RULE_SURVIVING_LOCKS, LOST);
 	release(p, &old);
-	need_lock_held(p, &holder, "the server restarted. Are its watches restored, or set again by the waiters?");
+	need_lock_held(p, &holder, RULE_SURVIVING_LOCKS,
+		"the server restarted. Are its watches restored, or set again by the waiters?");
 	lock_write(p, &holder);
 	restart_server(p);
 	lock_write(p, &old);
@@ -595,10 +618,10 @@ static void crash_server(struct play *p)
 	waiter = create(p, N2, A);
 	play_kill(p, N3);
 	restart_server(p);
-	need_znode_deleted(p, &holder, LOCK_PROGRESS_MS,
+	need_znode_deleted(p, &holder, LOCK_PROGRESS_MS, RULE_SURVIVING_LOCKS,
 		"the server restarted. Does it start a timer for each restored session?");
 	restart_server(p);
-	need_lock_held(p, &waiter, NOT_FIRST);
+	need_lock_held(p, &waiter, RULE_SURVIVING_LOCKS, NOT_FIRST);
 	play_for(p, LEASE_MS / 2);
 	PLAY_STATE(p, struct lock_run)->znode = waiter;
 }
@@ -640,12 +663,12 @@ static void crash_between_saves(struct play *p)
 	}
 	struct op *op = interrupt_saves(p, "enqueue", N3, B);
 	struct znode z = op->status == OP_OK ? lock_await(p, op) : lock_enqueue(p, N3, B);
-	need_znode(p, &z, TORN);
+	need_znode(p, &z, RULE_ENQUEUE, TORN);
 	create(p, N2, B);
 	need_lock_safety(p);
 	if (interrupt_saves(p, "release", N3, B)->status != OP_OK)
 		lock_release(p, &z);
-	need_znode_deleted(p, &z, 0, TORN);
+	need_znode_deleted(p, &z, 0, RULE_RELEASE, TORN);
 	play_for(p, LEASE_MS / 2);
 }
 
@@ -665,7 +688,8 @@ static void need_malformed_rejected(struct play *p)
 		if (op->status != OP_FAILED || op->code != ERROR_MALFORMED)
 			FAIL_OPS(p, OPS(op), .rule = "a malformed request is rejected", .seen = say_answer(p, op),
 				.expected = play_text(p, "error %d in answer to %s", ERROR_MALFORMED, requests[i].body),
-				.hint = play_text(p, "does your %s handler validate the request's fields before it uses them?", op->f));
+				.hint = play_text(p, "does your %s handler validate the request's fields before it uses them?", op->f),
+				.lesson_rule = RULE_VALIDATION);
 	}
 }
 
@@ -761,4 +785,6 @@ static const struct test tests[] = {
 
 const struct lab lab_lock = {
 	.id = "lock", .title = "a lock service with leases", .stage = 4, .kind = LAB_LINES, .tests = tests, .calls = calls,
+	.rules = LESSON_RULES(RULE(5, "availability"), RULE_IN("watch-loss/load", 19, "availability"),
+		RULE(6, "input validation"), RULE(18, "messages per second for an idle node")),
 };

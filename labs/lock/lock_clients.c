@@ -88,7 +88,8 @@ static void need_local_answer(struct play *p, const struct op *op)
 	FAIL_OPS(p, OPS(op), .rule = "held is answered from local state", .kind = FINDING_LIVENESS,
 		.expected = "held_ok from a running node, even if it cannot reach the server", .seen = say_answer(p, op),
 		.hint = "does the node wait for the server, or for a session, before it answers held? Without a valid lease, "
-			"it reports no locks");
+			"it reports no locks",
+		.lesson_rule = RULE_LOCAL_ANSWERS);
 }
 
 void need_held_answered(struct play *p, int node)
@@ -143,13 +144,23 @@ _Noreturn void lock_fail_liveness(struct play *p, struct finding f)
 	play_fail(p, &f);
 }
 
+/* The enqueue_ok that returned the znode's token; or 0. */
+static uint64_t enqueued_at(struct play *p, const struct znode *z)
+{
+	FOR_OPS(op, p, "enqueue")
+		if (op->node == z->owner && op->key == z->lock &&
+			json_get_int(play_answer(p, op), "token", NO_TOKEN) == z->token)
+			return op->return_seq;
+	return 0;
+}
+
 static const char *say_znode(struct play *p, const struct znode *z)
 {
 	return play_text(p, "%s's znode for lock %s (token %lld)", play_node_name(p, z->owner), LOCK_NAMES[z->lock],
 		(long long)z->token);
 }
 
-void need_znodes(struct play *p, const struct znode *z, size_t n, const char *hint)
+void need_znodes(struct play *p, const struct znode *z, size_t n, int rule, const char *hint)
 {
 	const struct op *list = lock_list(p);
 	const struct znode_list listed = lock_znodes(p, list);
@@ -162,15 +173,26 @@ void need_znodes(struct play *p, const struct znode *z, size_t n, const char *hi
 			"a znode is missing, but in real time a busy machine can expire a session: run the test on sim");
 	lock_fail_liveness(p, (struct finding){ .rule = "a znode lasts as long as its session",
 		.expected = play_text(p, "%s exists", say_znode(p, z)), .seen = say_answer(p, list), .hint = hint,
-		.nodes = lane_bit(z->owner) | lane_bit(LOCK_SERVER), .evidence = { list->return_seq } });
+		.nodes = lane_bit(z->owner) | lane_bit(LOCK_SERVER), .evidence = { list->return_seq },
+		.lesson_rule = rule, .subject = lock_subject(p, z),
+		.claims = { CLAIM(enqueued_at(p, z), "returned it"), CLAIM_WRONG(list->return_seq, "does not list it") } });
 }
 
-void need_znode(struct play *p, const struct znode *z, const char *hint)
+void need_znode(struct play *p, const struct znode *z, int rule, const char *hint)
 {
-	need_znodes(p, z, 1, hint);
+	need_znodes(p, z, 1, rule, hint);
 }
 
-void need_znode_deleted(struct play *p, const struct znode *z, int64_t ms, const char *hint)
+static uint64_t released_at(struct play *p, const struct znode *z)
+{
+	uint64_t last = 0;
+	FOR_OPS(op, p, "release")
+		if (op->status == OP_OK && op->node == z->owner && op->key == z->lock && op->return_seq > last)
+			last = op->return_seq;
+	return last;
+}
+
+void need_znode_deleted(struct play *p, const struct znode *z, int64_t ms, int rule, const char *hint)
 {
 	const int64_t deadline_ms = play_elapsed_ms(p) + ms;
 	const struct op *list;
@@ -180,7 +202,10 @@ void need_znode_deleted(struct play *p, const struct znode *z, int64_t ms, const
 				.expected = play_text(p, "%s is gone %s", say_znode(p, z),
 					ms ? play_text(p, "within %lld ms", (long long)ms) : "after release_ok"),
 				.seen = say_answer(p, list), .hint = hint, .nodes = lane_bit(z->owner) | lane_bit(LOCK_SERVER),
-				.evidence = { list->return_seq } });
+				.evidence = { list->return_seq },
+				.lesson_rule = rule, .subject = lock_subject(p, z),
+				.claims = { CLAIM(ms ? 0 : released_at(p, z), "released it"),
+					CLAIM_WRONG(list->return_seq, "still lists it") } });
 		play_for(p, RETRY_MS);
 	}
 }
@@ -199,7 +224,7 @@ static const struct op *last_change(struct play *p, const struct znode *z)
 	return last;
 }
 
-static _Noreturn void fail_not_held(struct play *p, const struct znode *z, int64_t ms, const char *hint)
+static _Noreturn void fail_not_held(struct play *p, const struct znode *z, int64_t ms, int rule, const char *hint)
 {
 	const struct op *last = last_change(p, z);
 	int64_t told = last ? json_get_int(play_answer(p, last), "token", z->token) : z->token;
@@ -207,23 +232,26 @@ static _Noreturn void fail_not_held(struct play *p, const struct znode *z, int64
 		hint = play_text(p, "its last enqueue for this lock returned token %lld instead. Did the server execute that "
 			"request, or take it for a duplicate? Did the node match the right reply to it? Otherwise: %s",
 			(long long)told, hint);
+	uint64_t denial = last_event(p, EVENT_REPLY, z->owner, LANE_NONE, trace_count(play_trace(p)) + 1);
 	lock_fail_liveness(p, (struct finding){ .rule = "the first znode gets the lock",
 		.expected = play_text(p, "its owner holds the lock within %lld ms", (long long)ms),
 		.seen = play_text(p, "%s should be first, but %s does not report it as held%s", say_znode(p, z),
 			play_node_name(p, z->owner), !last ? "" : play_text(p, ". Its last acknowledged request for this lock was "
 				"the %s at %s", last->f, say_time(p, last->call_ns))),
 		.hint = hint, .nodes = lane_bit(z->owner) | lane_bit(LOCK_SERVER),
-		.evidence = { last ? last->call_seq : 0, last ? last->return_seq : 0,
-			last_event(p, EVENT_REPLY, z->owner, LANE_NONE, trace_count(play_trace(p)) + 1) } });
+		.evidence = { last ? last->call_seq : 0, last ? last->return_seq : 0, denial },
+		.lesson_rule = rule, .subject = lock_subject(p, z),
+		.claims = { CLAIM(enqueued_at(p, z), "returned it"), CLAIM_WRONG(denial, "does not hold it") } });
 }
 
-void need_lock_held(struct play *p, const struct znode *z, const char *hint)
+void need_lock_held(struct play *p, const struct znode *z, int rule, const char *hint)
 {
 	const int64_t deadline_ms = play_elapsed_ms(p) + LOCK_PROGRESS_MS;
 	while (!lock_is_held(p, z)) {
 		if (play_elapsed_ms(p) >= deadline_ms) {
-			need_znode(p, z, "its owner could reach the server all the time. Does it keep its session alive?");
-			fail_not_held(p, z, LOCK_PROGRESS_MS, hint);
+			need_znode(p, z, RULE_LIVE_SESSIONS,
+				"its owner could reach the server all the time. Does it keep its session alive?");
+			fail_not_held(p, z, LOCK_PROGRESS_MS, rule, hint);
 		}
 		play_for(p, RETRY_MS);
 	}
@@ -245,13 +273,14 @@ static lane_set drain(struct play *p)
 		}
 		bool late = play_elapsed_ms(p) - since_ms >= bound_ms;
 		if (released && late)
-			need_znode_deleted(p, &first, 0, "does the node resend its delete until the server has replied?");
+			need_znode_deleted(p, &first, 0, RULE_RELEASE,
+				"does the node resend its delete until the server has replied?");
 		if (!released && lock_is_held(p, &first)) {
 			lock_release(p, &first);
 			released = true;
 			holders |= lane_bit(first.owner);
 		} else if (!released && late) {
-			fail_not_held(p, &first, bound_ms, "does the owner know of this znode?"
+			fail_not_held(p, &first, bound_ms, RULE_NO_ORPHANS, "does the owner know of this znode?"
 				IF_RETRY(" A delayed or duplicated create can leave an orphan.") " If it knows, was its watch lost?"
 				IF_CRASH(" If it restarted, does its old session expire?"));
 		} else {
@@ -280,7 +309,9 @@ static void need_every_node_served(struct play *p, int lock)
 					say_nodes(p, waiting),
 					attempt, LOCK_NAMES[lock]),
 				.hint = "does a node open a new session, and forget its znodes, when the old session has expired?",
-				.nodes = waiting });
+				.nodes = waiting,
+				.lesson_rule = RULE_NO_ORPHANS, .subject = SUBJECT("lock", LOCK_NAMES[lock], 0),
+				.claims = { CLAIM_NEVER(lane_first(waiting), "never got it") } });
 		play_for(p, 4 * RETRY_MS);
 	}
 }
@@ -292,7 +323,8 @@ static void need_sessions_kept(struct play *p)
 		queue[node] = lock_enqueue(p, node, 0);
 	play_for(p, 2 * LOCK_LEASE_MS);
 	for (int node = 1; node < play_nodes(p); node++)
-		need_znode(p, &queue[node], "the faults had ended before this enqueue. Does the node still send keep-alives, "
+		need_znode(p, &queue[node], RULE_LIVE_SESSIONS,
+			"the faults had ended before this enqueue. Does the node still send keep-alives, "
 			"for the session that owns this znode? Can the timer of an earlier session delete it?");
 }
 

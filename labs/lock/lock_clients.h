@@ -39,14 +39,15 @@ void need_held_answered(struct play *, int node);
 
 /* Fails a test on a property that depends on time. */
 _Noreturn void lock_fail_liveness(struct play *, struct finding);
-/* The znode is there now. In real time a busy machine can expire a session, so its absence gives no verdict. */
-void need_znode(struct play *, const struct znode *, const char *hint);
+/* In these checks, `rule` is the lesson's rule that a failure breaks.
+ * The znode is there now. In real time a busy machine can expire a session, so its absence gives no verdict. */
+void need_znode(struct play *, const struct znode *, int rule, const char *hint);
 /* The same for several znodes, with one request. */
-void need_znodes(struct play *, const struct znode *, size_t n, const char *hint);
+void need_znodes(struct play *, const struct znode *, size_t n, int rule, const char *hint);
 /* The znode is gone within so many ms. */
-void need_znode_deleted(struct play *, const struct znode *, int64_t ms, const char *hint);
+void need_znode_deleted(struct play *, const struct znode *, int64_t ms, int rule, const char *hint);
 /* Its owner holds the lock within LOCK_PROGRESS_MS. */
-void need_lock_held(struct play *, const struct znode *, const char *hint);
+void need_lock_held(struct play *, const struct znode *, int rule, const char *hint);
 
 /* A part's `next`, without and with writes. */
 void lock_next(struct play *, struct op *, struct rng *, struct buf *body, void *);

@@ -20,7 +20,10 @@ static void send_burst(struct play *p, const char *type, int node, struct znode 
 			lock_fail_liveness(p, (struct finding){ .rule = "a node answers every valid request",
 				.expected = play_text(p, "%s_ok for each of %d concurrent requests", type, MANY),
 				.seen = say_answer(p, ops[i]), .hint = TOO_MANY, .nodes = lane_bit(node),
-				.evidence = { ops[i]->call_seq, ops[i]->return_seq } });
+				.evidence = { ops[i]->call_seq, ops[i]->return_seq },
+				.lesson_rule = RULE_REPLIES, .subject = SUBJECT("request", type, ops[i]->call_seq),
+				.claims = { CLAIM_WRONG(ops[i]->return_seq ? ops[i]->return_seq : ops[i]->call_seq,
+					"did not execute it") } });
 		results[i] = lock_await(p, ops[i]);
 	}
 }
@@ -28,7 +31,7 @@ static void send_burst(struct play *p, const char *type, int node, struct znode 
 static void hold_and_write(struct play *p, const struct znode *znodes)
 {
 	for (int i = 0; i < MANY; i++) {
-		need_lock_held(p, &znodes[i], TOO_MANY);
+		need_lock_held(p, &znodes[i], RULE_PROGRESS, TOO_MANY);
 		lock_write(p, &znodes[i]);
 	}
 }
@@ -49,18 +52,20 @@ void lock_use_many(struct play *p)
 	lock_monitor_stop(p);
 	send_burst(p, "enqueue", N2, first);
 	send_burst(p, "enqueue", N3, second);
-	need_znodes(p, first, MANY, TOO_MANY);
+	need_znodes(p, first, MANY, RULE_ENQUEUE, TOO_MANY);
 	hold_and_write(p, first);
 	restart_server_twice(p);
-	need_znodes(p, second, MANY, "the server restarted twice with 140 znodes. Does it save and restore all of them?");
+	need_znodes(p, second, MANY, RULE_SURVIVING_LOCKS,
+		"the server restarted twice with 140 znodes. Does it save and restore all of them?");
 	play_kill(p, N2);
-	need_znode_deleted(p, &first[MANY - 1], LOCK_PROGRESS_MS, "does an expiry delete all 70 znodes of the session?");
+	need_znode_deleted(p, &first[MANY - 1], LOCK_PROGRESS_MS, RULE_EXPIRY,
+		"does an expiry delete all 70 znodes of the session?");
 	hold_and_write(p, second);
 	send_burst(p, "release", N3, none);
 	restart_server_twice(p);
 	for (int i = 0; i < MANY; i++)
 		lock_write(p, &first[i]);
-	need_znode_deleted(p, &second[MANY - 1], 0, TOO_MANY);
+	need_znode_deleted(p, &second[MANY - 1], 0, RULE_RELEASE, TOO_MANY);
 	need_lock_safety(p);
 }
 
@@ -78,7 +83,9 @@ static struct znode need_return(struct play *p, int node, int lock)
 			lock_fail_liveness(p, (struct finding){ .rule = "a reconnected node can enqueue again",
 				.expected = "enqueue_ok, two minutes after the partition has healed", .seen = say_answer(p, op),
 				.hint = "the node was cut off for a minute. Does it ever stop trying to reach the server?",
-				.nodes = lane_bit(node), .evidence = { op->call_seq, op->return_seq } });
+				.nodes = lane_bit(node), .evidence = { op->call_seq, op->return_seq },
+				.lesson_rule = RULE_NEW_SESSIONS, .subject = SUBJECT("request", "enqueue", op->call_seq),
+				.claims = { CLAIM_WRONG(op->return_seq ? op->return_seq : op->call_seq, "did not execute it") } });
 	}
 }
 
@@ -93,15 +100,15 @@ void lock_wait_long(struct play *p)
 	play_cut_off(p, lane_bit(N2));
 	play_for(p, LOCK_OUTAGE_MS);
 	play_heal(p);
-	need_znodes(p, queue, ARRAY_LEN(queue), IDLE);
-	need_lock_held(p, &queue[0], IDLE);
+	need_znodes(p, queue, ARRAY_LEN(queue), RULE_LIVE_SESSIONS, IDLE);
+	need_lock_held(p, &queue[0], RULE_PROGRESS, IDLE);
 	lock_write(p, stale);
 	lock_is_held(p, &queue[1]);
 	lock_list(p);
 	lock_release(p, &queue[0]);
-	need_lock_held(p, &queue[1], IDLE);
+	need_lock_held(p, &queue[1], RULE_PROGRESS, IDLE);
 	struct znode again = need_return(p, N2, stale->lock);
-	need_znode(p, &again,
+	need_znode(p, &again, RULE_NEW_SESSIONS,
 		"its old session expired. Does the node find that out, forget its znodes and open a new one?");
 	need_lock_safety(p);
 }

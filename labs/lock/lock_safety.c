@@ -57,7 +57,8 @@ struct znode_list lock_znodes(struct play *p, const struct op *op)
 	struct znode_list list = { .n = json_array_size(all) };
 	if (all && !json_is_array(all) && !json_is_null(all))
 		FAIL_OPS(p, OPS(op), .rule = "znodes_ok has the required fields", .expected = "\"znodes\" is a list",
-			.seen = say_answer(p, op), .hint = "return one list for all locks, with an entry for each znode");
+			.seen = say_answer(p, op), .hint = "return one list for all locks, with an entry for each znode",
+			.property = PROPERTY_PROTOCOL);
 	list.at = arena_zero(play_arena(p), (list.n + 1) * sizeof *list.at);
 	for (size_t i = 0; i < list.n; i++) {
 		const json_t *entry = json_array_get(all, i);
@@ -70,7 +71,8 @@ struct znode_list lock_znodes(struct play *p, const struct op *op)
 				.expected = "entries such as {\"lock\":\"a\",\"token\":7,\"owner\":\"n2\"}, "
 					"for locks that clients named", .seen = say_answer(p, op),
 				.hint = "does each entry have a lock, a token of 0 or more and an owner?"
-					IF_MALFORMED(" Did a malformed request create one?"));
+					IF_MALFORMED(" Did a malformed request create one?"),
+				.lesson_rule = RULE_ENQUEUE);
 	}
 	qsort(list.at, list.n, sizeof *list.at, by_token);
 	return list;
@@ -90,6 +92,17 @@ int64_t lock_held_token(struct play *p, const struct op *op, int lock)
 }
 
 /* --- tokens --- */
+
+struct finding_subject lock_subject(struct play *p, const struct znode *z)
+{
+	return (struct finding_subject)SUBJECT("token", play_text(p, "%lld", (long long)z->token), 0);
+}
+
+static const char *say_sighting(struct play *p, const struct znode *z, const struct op *op)
+{
+	const char *verb = op_is(op, "held") ? "holds" : op_is(op, "znodes") ? "lists" : "returned";
+	return play_text(p, "%s %s's token %lld", verb, play_node_name(p, z->owner), (long long)z->token);
+}
 
 static const char *say_znode(struct play *p, const struct znode *z)
 {
@@ -113,13 +126,17 @@ static _Noreturn void fail_token(struct checker *c, const struct record *old, co
 			"and the server restarted earlier. Does it save a new session before it replies, "
 			"so that its ID is never reused?" :
 			"where does the next token come from? A token must not be reused, even after its znode is deleted",
-		.evidence = { restarted ? kill : 0 });
+		.evidence = { restarted ? kill : 0 },
+		.lesson_rule = restarted ? RULE_DURABILITY : RULE_INCREASING_TOKENS, .subject = lock_subject(p, z),
+		.claims = { CLAIM(old->seen->return_seq, say_sighting(p, &old->znode, old->seen)),
+			CLAIM(restarted ? kill : 0, "crashed"), CLAIM_WRONG(op->return_seq, say_sighting(p, z, op)) });
 }
 
 /* The server may still list the znode, if it belongs to a session that its owner has abandoned. The owner may not. */
 static void need_not_released(struct checker *c, const struct record *r, const struct op *op)
 {
 	struct play *p = c->play;
+	int rule = r->deleted ? RULE_INCREASING_TOKENS : RULE_RELEASE;
 	if (r->released && precedes(r->released, op))
 		FAIL_OPS(p, OPS(r->released, op), .rule = "a released znode is gone", .kind = FINDING_SAFETY,
 			.expected = "after release_ok, the node never reports that token again",
@@ -130,7 +147,10 @@ static void need_not_released(struct checker *c, const struct record *r, const s
 					IF_RETRY(" Can a late event make it hold the lock again?") :
 				"where does the next token come from? A token must not be reused, even after its znode is deleted. Did "
 				"the server delete the znode, and did the node forget it?"
-					IF_RETRY(" Can a late reply to an earlier request or session be taken for a current one?"));
+					IF_RETRY(" Can a late reply to an earlier request or session be taken for a current one?"),
+			.lesson_rule = op_is(op, "held") ? RULE_NEEDS_ZNODE : rule, .subject = lock_subject(p, &r->znode),
+			.claims = { CLAIM(r->released->return_seq, "released it"),
+				CLAIM_WRONG(op->return_seq, say_sighting(p, &r->znode, op)) });
 }
 
 static struct record *record_sighting(struct checker *c, const struct znode *z, const struct op *op)
@@ -147,7 +167,9 @@ static struct record *record_sighting(struct checker *c, const struct znode *z, 
 		FAIL_OPS(p, OPS(op), .rule = "every znode was requested",
 			.expected = "a znode only after an enqueue at its owner",
 			.seen = play_text(p, "%s appeared at %s without one", say_znode(p, z), say_time(p, op->return_ns)),
-			.hint = "the owner is the node that received the enqueue. Are the lock and the owner of this znode right?");
+			.hint = "the owner is the node that received the enqueue. Are the lock and the owner of this znode right?",
+			.lesson_rule = RULE_ENQUEUE, .subject = lock_subject(p, z),
+			.claims = { CLAIM_WRONG(op->return_seq, say_sighting(p, z, op)) });
 	c->records = arena_room(play_arena(p), c->records, c->n, &c->cap, sizeof *c->records);
 	c->records[c->n] = (struct record){ .znode = *z, .seen = op };
 	return &c->records[c->n++];
@@ -167,7 +189,10 @@ static void need_no_later_holder(struct checker *c, const struct record *first, 
 					say_znode(p, &r->znode), say_time(p, r->held->return_ns), say_znode(p, &first->znode),
 					say_time(p, op->return_ns)),
 				.hint = "what made this node conclude that it is first? "
-					"A deleted predecessor may have been only a waiter");
+					"A deleted predecessor may have been only a waiter",
+				.lesson_rule = RULE_MUTUAL_EXCLUSION, .subject = lock_subject(p, &r->znode),
+				.claims = { CLAIM_WRONG(r->held->return_seq, "holds it"),
+					CLAIM(op->return_seq, say_sighting(p, &first->znode, op)) });
 }
 
 /* Whether an enqueue at the owner can have created a second znode with this token. */
@@ -198,7 +223,10 @@ static _Noreturn void fail_returned(struct checker *c, const struct record *r, c
 				"replies, including a deletion?" :
 			"no release of this znode was acknowledged, so its session may have expired. Then the server restarted. "
 				"Does it save every change, including a deletion that a timer causes?",
-		.evidence = { restarted ? kill : 0 });
+		.evidence = { restarted ? kill : 0 },
+		.lesson_rule = restarted ? RULE_DURABILITY : RULE_INCREASING_TOKENS, .subject = lock_subject(p, &r->znode),
+		.claims = { CLAIM(r->deleted->return_seq, "has deleted it"), CLAIM(restarted ? kill : 0, "crashed"),
+			CLAIM_WRONG(op->return_seq, "lists it again") });
 }
 
 static void check_listed(struct checker *c, const struct znode *z, const struct op *op)
@@ -231,7 +259,10 @@ static void check_znodes(struct checker *c, const struct op *op)
 				.seen = play_text(p, "%s, although %s was still first", say_answer(p, r->refused),
 					say_znode(p, &r->znode)),
 				.hint = "a holder may write several times with one token. "
-					"Is the highest token kept separately for each lock?");
+					"Is the highest token kept separately for each lock?",
+				.lesson_rule = RULE_HOLDER_WRITES, .subject = lock_subject(p, &r->znode),
+				.claims = { CLAIM_WRONG(r->refused->return_seq, "refused its write"),
+					CLAIM(op->return_seq, "still lists it") });
 	}
 }
 
@@ -299,6 +330,17 @@ static const char *stale_claim_hint(struct checker *c, const struct record *r, c
 		server_hint(p, r, claim));
 }
 
+/* The rule for a node that holds a lock after its znode was deleted. */
+static int stale_claim_rule(struct checker *c, const struct record *r)
+{
+	const struct op *release = last_release(c, r);
+	bool may_be_released = release && !(release->status == OP_OK && release->return_seq < r->seen->return_seq);
+	if (may_be_released)
+		return RULE_NEEDS_ZNODE;
+	return play_test(c->play)->clocks.drift_percent > 0 && may_have_expired(c->play, r) ? RULE_CLOCK_TOLERANCE :
+		RULE_SAFE_LEASES;
+}
+
 static void check_claim(struct checker *c, const struct znode *z, const struct op *op)
 {
 	struct play *p = c->play;
@@ -311,7 +353,14 @@ static void check_claim(struct checker *c, const struct znode *z, const struct o
 					say_time(p, next->held->return_ns), say_znode(p, z), say_time(p, op->return_ns)),
 				.hint = r->deleted ? stale_claim_hint(c, r, op) :
 					"what made the later node conclude that it is first? "
-					"A deleted predecessor may have been only a waiter");
+					"A deleted predecessor may have been only a waiter",
+				.lesson_rule = r->deleted ? stale_claim_rule(c, r) : RULE_MUTUAL_EXCLUSION,
+				.subject = SUBJECT("lock", LOCK_NAMES[z->lock], 0),
+				.claims = { CLAIM(r->deleted ? r->deleted->return_seq : 0,
+					play_text(p, "has deleted token %lld", (long long)z->token)),
+					 { .seq = next->held->return_seq, .says = say_sighting(p, &next->znode, next->held),
+					.is_wrong = !r->deleted }, 
+					{ .seq = op->return_seq, .says = say_sighting(p, z, op), .is_wrong = r->deleted != NULL } });
 	need_not_released(c, r, op);
 	if (precedes(r->deleted, op))
 		FAIL_OPS(p, OPS(r->deleted, op), .rule = "a lock is held only while its znode exists", .kind = FINDING_SAFETY,
@@ -320,7 +369,10 @@ static void check_claim(struct checker *c, const struct znode *z, const struct o
 			.seen = play_text(p, "%s was gone from the server at %s, but was still reported as held at %s",
 				say_znode(p, z),
 				say_time(p, r->deleted->return_ns), say_time(p, op->return_ns)),
-			.hint = stale_claim_hint(c, r, op));
+			.hint = stale_claim_hint(c, r, op),
+			.lesson_rule = stale_claim_rule(c, r), .subject = lock_subject(p, z),
+			.claims = { CLAIM(r->deleted->return_seq, "has deleted it"),
+				CLAIM_WRONG(op->return_seq, "still holds it") });
 	r->held = r->held ? r->held : op;
 }
 
@@ -371,7 +423,14 @@ static void check_write(struct checker *c, const struct op *op)
 					say_time(p, r->written->return_ns)),
 				.hint = restarted ? "the server restarted in between. Does it save the highest token before it "
 					"replies, and restore it? Can anything else lower or remove that of a lock?" :
-					"what does the store remember of earlier writes, and what does it compare the token with?");
+					"what does the store remember of earlier writes, and what does it compare the token with?",
+				.lesson_rule = restarted ? RULE_DURABILITY : RULE_FENCING,
+				.subject = SUBJECT("lock", LOCK_NAMES[r->znode.lock], 0),
+				.claims = { CLAIM(r->written->return_seq,
+					play_text(p, "accepted token %lld", (long long)r->znode.token)),
+					 CLAIM(restarted ? last_event(p, EVENT_KILL, LOCK_SERVER, LANE_NONE, op->call_seq) : 0,
+					"crashed"), 
+					CLAIM_WRONG(op->return_seq, play_text(p, "accepted token %lld", (long long)op->value)) });
 		}
 		const struct op **first = op->status == OP_OK ? &r->written : &r->refused;
 		if (r->znode.token == op->value && !*first)

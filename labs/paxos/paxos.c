@@ -4,8 +4,10 @@
  * in which a rule matters. The store has the interface of raft-kv, and the same clients and checker (kv.h). */
 #include "calls.h"
 #include "costs.h"
+#include "field.h"
 #include "kit.h"
 #include "kv_benchmark.h"
+#include "kv_findings.h"
 #include "kv_retries.h"
 #include "kv_checks.h"
 #include "kv_crowd.h"
@@ -95,7 +97,9 @@ static void need_granted(struct play *p, int64_t ballot, const char *value)
 {
 	static const struct wording refused = { "Progress: an acceptor grants a ballot that is not below its promise",
 		PAXOS_PAPER "2.2", "{x}_ok for ballot {0}, since {a} has seen no higher ballot",
-		"{y}", "check the comparison with the promised ballot. An accept may have that same ballot, or a higher one" };
+		"{y}", "check the comparison with the promised ballot. An accept may have that same ballot, or a higher one",
+		.lesson_rule = RULE_GRANTING, .subject = SUBJECT("ballot", "{0}", 'a'),
+		.claims = { CLAIM_WRONG('b', "refused it") } };
 	const struct op *op = ask_acceptor(p, 0, ballot, value, DECIDE_MS);
 	if (op->status == OP_OK || paxos_of(p)->top_ballot > ballot)
 		return;
@@ -108,7 +112,9 @@ static void need_no_promise(struct play *p, int64_t ballot, int64_t promised)
 {
 	static const struct wording granted = { "Promise: an acceptor promises only increasing ballots",
 		PAXOS_PAPER "2.2", "{a} rejects ballot {0}, because it has promised ballot {1}",
-		"{x}", "does {a} remember the highest ballot that it has promised, and compare each prepare with it?" };
+		"{x}", "does {a} remember the highest ballot that it has promised, and compare each prepare with it?",
+		.lesson_rule = RULE_INCREASING_PROMISES, .subject = SUBJECT("ballot", "{0}", 'a'),
+		.claims = { CLAIM_WRONG('b', "promised it after {1}") } };
 	const struct op *op = ask_acceptor(p, 0, ballot, NULL, REJECT_MS);
 	if (op->status == OP_OK)
 		FAIL_AS(p, &granted, .at = { op->call_seq, op->return_seq }, .n = { ballot, promised },
@@ -204,7 +210,9 @@ static void need_decision(struct play *p, const struct op *op)
 		PAXOS_PAPER "2.4", "propose_ok from {a} within {0} s",
 		"no reply. The nodes sent {1} prepare and {2} accept messages, and the highest ballot was {3}",
 		"follow the last ballot of {a}. Does it resend lost messages, retry with a higher ballot after a rejection, "
-		"and reply to every waiting client? Can other work restart or replace its timer?" };
+		"and reply to every waiting client? Can other work restart or replace its timer?",
+		.lesson_rule = RULE_TERMINATION, .subject = SUBJECT("request", "propose", 'a'),
+		.claims = { CLAIM_WRONG('a', "never answered it") } };
 	play_wait(p, op);
 	const struct paxos *x = paxos_of(p);
 	if (op->answer.n) {
@@ -216,7 +224,8 @@ static void need_decision(struct play *p, const struct op *op)
 	FAIL_AS(p, &undecided, .at = { op->call_seq },
 		.n = { (play_now(p) - op->call_ns) / NS_PER_S, (int64_t)x->prepares, (int64_t)x->accepts, x->top_ballot },
 		.hint = livelock ? "is this a livelock, in which proposers keep preempting each other? Does a rejected "
-			"proposer back off for a random time that grows with each attempt?" : NULL);
+			"proposer back off for a random time that grows with each attempt?" : NULL,
+		.lesson_rule = livelock ? RULE_NO_LIVELOCK : RULE_TERMINATION);
 }
 
 static void need_queued_decision(struct play *p, const struct op *answered, const struct op *op)
@@ -224,7 +233,9 @@ static void need_queued_decision(struct play *p, const struct op *answered, cons
 	static const struct wording forgotten = { "Liveness: a proposer answers every waiting client",
 		"the lab's guide, part 2", "propose_ok for the request that {a} received at {@a}",
 		"no reply, although {b} answered another client at {@b}",
-		"many clients were waiting at {a}. Does it keep every one of them until the value is chosen?" };
+		"many clients were waiting at {a}. Does it keep every one of them until the value is chosen?",
+		.lesson_rule = RULE_TERMINATION, .subject = SUBJECT("request", "propose", 'a'),
+		.claims = { CLAIM_WRONG('a', "never answered it"), CLAIM('b', "answered another") } };
 	play_wait(p, op);
 	if (!op->answer.n)
 		FAIL_AS(p, &forgotten, .at = { op->call_seq, answered->return_seq });
@@ -449,10 +460,10 @@ static const char *describe(struct play *p, int node)
 }
 
 /* The read returned a retried write that is in two chosen slots. */
-static bool returns_second_copy(struct play *p, const struct op *read)
+static bool returns_second_copy(struct play *p, const struct event *reply)
 {
 	const struct kv *kv = kv_of(p);
-	int64_t value = json_get_int(play_answer(p, read), "value", LIN_NIL);
+	int64_t value = event_is(p, reply, "read_ok") ? field_int_or(reply->text, "value", LIN_NIL) : LIN_NIL;
 	for (size_t i = 0; i < kv->n; i++)
 		if (kv->ops[i]->f != LIN_READ && kv->ops[i]->value == value && kv->ops[i]->tries_n > 1)
 			return paxos_is_chosen_twice(paxos_of(p), slice_of(play_text(p, "%lld", (long long)value)));
@@ -463,11 +474,25 @@ static const char *why_stale(struct play *p, const struct op *answer, const stru
 {
 	(void)write, (void)lost;
 	const char *name = play_node_name(p, answer->node);
-	if (returns_second_copy(p, answer))
+	const struct event *reply = trace_at(play_trace(p), answer->return_seq);
+	if (returns_second_copy(p, reply))
 		return play_text(p, "the old write was retried, and its value is in two chosen slots. Does %s check the "
 			"session when it applies a slot? Does it send reads through the log?", name);
-	return play_text(p, "does %s send reads through the log, and apply the slots strictly in order, without skipping "
-		"a gap? Does it apply only chosen values? A node's own vote for a slot may have lost", name);
+	if (kv_is_deposed(p, reply, "accept", "ballot"))
+		return play_text(p, "%s did not know that a higher ballot had replaced it. Does it send reads through the log?",
+			name);
+	return play_text(p, "does %s apply the slots strictly in order, without skipping a gap? Does it apply only chosen "
+		"values? A node's own vote for a slot may have lost", name);
+}
+
+static int narrower_rule(struct play *p, const char *property, uint64_t since, const struct event *wrong)
+{
+	(void)since;
+	if (strcmp(property, PROPERTY_PROGRESS) == 0)
+		return paxos_first_gap(paxos_of(p)) ? RULE_GAPS : 0;
+	if (strcmp(property, PROPERTY_FRESH_READS) != 0 || kv_is_deposed(p, wrong, "accept", "ballot"))
+		return 0;
+	return returns_second_copy(p, wrong) ? RULE_EXACTLY_ONCE : RULE_LINEARIZABILITY;
 }
 
 static const char *why_stalled(struct play *p, const struct kv_op *o)
@@ -640,6 +665,7 @@ static void play_store(struct play *p)
 	kv->why_slow = paxos_takeover_hint;
 	kv->tell = describe;
 	kv->why_old = why_stale;
+	kv->narrower_rule = narrower_rule;
 	kv->why_stalled = why_stalled;
 	kv->sources = (struct kv_sources){ .progress = PAXOS_PAPER "3", .durability = PAXOS_PAPER "3",
 		.exactly_once = "the lab's guide, part 5", .fresh_reads = "the lab's guide, part 4" };
@@ -758,4 +784,12 @@ const struct lab lab_paxos = {
 	.id = "paxos", .title = "consensus with Paxos and Multi-Paxos", .stage = 4, .kind = LAB_LINES, .tests = tests,
 	.calls = calls, .watch = watch, .watches_startup = true,
 	.picture = &kv_replicas_picture,
+	.rules = LESSON_RULES(
+		RULE(20, PROPERTY_LINEARIZABILITY), RULE(20, PROPERTY_ERROR_CODES), RULE(20, "no shared state"),
+		RULE(29, PROPERTY_FRESH_READS), RULE(30, PROPERTY_DURABLE_WRITES), RULE(22, PROPERTY_MAJORITY_WRITES),
+		RULE(31, PROPERTY_EXACTLY_ONCE), RULE(32, PROPERTY_SAME_REPLY), RULE(23, PROPERTY_DEFINITE_ERRORS),
+		RULE(24, PROPERTY_PROGRESS), RULE(25, "prepare messages per commit"), RULE(26, "input validation"),
+		RULE(27, "failover time"), RULE(24, "availability"), RULE_IN("acceptor", 4, "availability"),
+		RULE_IN("decree", 15, "availability"), RULE_IN("duel", 15, "availability"),
+		RULE_IN("storm", 15, "availability")),
 };

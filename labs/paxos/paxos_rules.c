@@ -8,6 +8,8 @@
 
 #include "calls.h"
 #include "canon.h"
+#include "claims.h"
+#include "field.h"
 #include "kit.h"
 #include "kv.h"
 #include "phase.h"
@@ -19,52 +21,77 @@
 
 static const struct wording
 	malformed = { "Message format: Paxos messages have the required fields", "the lab's guide, parts 1 and 2",
-		"{x}", "{a} sent {y}: {z}", "the grader reads these messages. Compare the fields with the table in the guide" },
+		"{x}", "{a} sent {y}: {z}", "the grader reads these messages. Compare the fields with the table in the guide",
+		.lesson_rule = RULE_FORMAT, .subject = SUBJECT("node", "{a}", 0),
+		.claims = { CLAIM_WRONG('a', "sent a malformed message") } },
 	shared_ballot = { "Uniqueness: no two proposers use the same ballot", PAXOS_PAPER "2.5",
 		"only one proposer uses ballot {0}", "{x} used it at {@a}, and {y} at {@b}",
-		"does the ballot contain the node's number? Multiples of 100 are reserved for the grader" },
+		"does the ballot contain the node's number? Multiples of 100 are reserved for the grader",
+		.lesson_rule = RULE_UNIQUE_BALLOTS, .subject = SUBJECT("ballot", "{0}", 0),
+		.claims = { CLAIM('a', "used it"), CLAIM_WRONG('b', "used it too") } },
 	reused_ballot = { "Uniqueness: a proposer never reuses a ballot", PAXOS_PAPER "2.5",
 		"a new ballot after the restart at {@b}",
 		"{a} proposed a value in ballot {0} at {@a}, and prepared ballot {0} again at {@c}",
-		"does {a} save its ballot before it sends prepare, and load it at startup?" },
+		"does {a} save its ballot before it sends prepare, and load it at startup?",
+		.lesson_rule = RULE_NO_REUSE, .subject = SUBJECT("ballot", "{0}", 0),
+		.claims = { CLAIM('a', "proposed in it"), CLAIM('b', "restarted"), CLAIM_WRONG('c', "prepared it again") } },
 	two_values = { "Uniqueness: a ballot has one value per slot", PAXOS_PAPER "2.2",
 		"every accept for slot {1} in ballot {0} carries {x}, like the one at {@a}", "{b} sent {y} at {@b}",
-		"does {b} select the value only once, even if more promises arrive? Does it give each slot only one command?" },
+		"does {b} select the value only once, even if more promises arrive? Does it give each slot only one command?",
+		.lesson_rule = RULE_ONE_VALUE, .subject = SUBJECT("slot", "{1}", 0),
+		.claims = { CLAIM('a', "proposed in ballot {0}"), CLAIM_WRONG('b', "proposed another value") } },
 	no_quorum = { "Safety: a proposer waits for promises from a majority", PAXOS_PAPER "2.2",
 		"prepare_ok for ballot {0} from {2} of the {3} nodes, covering slot {1}, before any accept",
 		"{a} sent accept at {@a}, with such promises from {x}",
 		"how does {a} count promises? A majority is more than half. Count each acceptor once, and only for the "
-		"current ballot. " OWN_VOTE },
+		"current ballot. " OWN_VOTE,
+		.lesson_rule = RULE_PHASE_1_QUORUM, .subject = SUBJECT("ballot", "{0}", 0),
+		.claims = { CLAIM_WRONG('a', "sent accept") } },
 	unsafe_value = { "Safety: a proposer adopts the highest-ballot accepted value (P2c)", PAXOS_PAPER "2.2",
 		"{b} proposes {x} for slot {1}, because {a} reported that it accepted this value in ballot {2}",
 		"{b} sent accept with {y} in ballot {0} at {@b}",
 		"the reported value may already be chosen. Does {b} compare the accepted ballots in all promises, before it "
-		"falls back on a value of its own? Does it forget what it has adopted when it takes a new ballot?" },
+		"falls back on a value of its own? Does it forget what it has adopted when it takes a new ballot?",
+		.lesson_rule = RULE_ADOPTION, .subject = SUBJECT("slot", "{1}", 0),
+		.claims = { CLAIM('a', "reported a vote in {2}"), CLAIM_WRONG('b', "proposed another value") } },
 	invented_value = { "Validity: only a proposed value is chosen", PAXOS_PAPER "2.1",
 		"a value from a client's propose request in slot 0", "{a} sent accept with {x} at {@a}",
-		"does {a} pass the client's value on unchanged? Slot 0 is not part of the log, which begins at slot 1" },
+		"does {a} pass the client's value on unchanged? Slot 0 is not part of the log, which begins at slot 1",
+		.lesson_rule = RULE_VALIDITY, .subject = SUBJECT("slot", "0", 0),
+		.claims = { CLAIM_WRONG('a', "proposed an unknown value") } },
 	unknown_proposal = { "Integrity: an acceptor reports only real proposals", PAXOS_PAPER "2.2",
 		"a slot, ballot and value that some proposer sent in an accept", "{a} reported {x} at {@a}",
 		"does {a} report the ballot in which it accepted the value, rather than the ballot that it promised? "
 		"If it has accepted nothing, the list is empty"
-		IF_RESTART(". Are a vote's ballot and value saved in one write?") },
+		IF_RESTART(". Are a vote's ballot and value saved in one write?"),
+		.lesson_rule = RULE_REPORTED_VOTES, .subject = SUBJECT("slot", "{0}", 0),
+		.claims = { CLAIM('b', "proposed another value"), CLAIM_WRONG('a', "reported a vote in {1}") } },
 	broken_promise = { "Safety: an acceptor accepts nothing below its promised ballot (P1a)", PAXOS_PAPER "2.2",
 		"{a} rejects ballot {0} in slot {1}, because it promised ballot {2} at {@a}", "{a} sent accept_ok at {@b}{x}",
-		"does the accept handler compare the ballot with the promised one? Can the promised ballot ever decrease?" },
+		"does the accept handler compare the ballot with the promised one? Can the promised ballot ever decrease?",
+		.lesson_rule = RULE_KEPT_PROMISES, .subject = SUBJECT("ballot", "{0}", 0),
+		.claims = { CLAIM('a', "promised {2}"), CLAIM('c', "restarted"), CLAIM_WRONG('b', "accepted {0}") } },
 	lower_promise = { "Promise: an acceptor promises only increasing ballots", PAXOS_PAPER "2.2",
 		"{a} rejects ballot {0}, because it promised ballot {1} with its {x} at {@a}", "{a} sent prepare_ok at {@b}{y}",
 		"does {a} compare each prepare with the highest ballot that it has promised? "
-		"Accepting a ballot promises it too" },
+		"Accepting a ballot promises it too",
+		.lesson_rule = RULE_INCREASING_PROMISES, .subject = SUBJECT("ballot", "{0}", 0),
+		.claims = { CLAIM('a', "promised {1}"), CLAIM('c', "restarted"), CLAIM_WRONG('b', "promised {0}") } },
 	hidden_vote = { "Safety: a promise reports the highest-ballot accepted proposal", PAXOS_PAPER "2.2",
 		"the promise for ballot {0} reports {x}, which {a} accepted for slot {1} in ballot {2} at {@a}",
 		"{a} sent prepare_ok at {@b} with {y} for that slot{z}",
 		"does prepare_ok list every slot that the prepare covers? Can a lower ballot overwrite an accepted proposal? "
-		"Accepting a ballot must also raise the promised ballot" },
+		"Accepting a ballot must also raise the promised ballot",
+		.lesson_rule = RULE_REPORTED_VOTES, .subject = SUBJECT("slot", "{1}", 0),
+		.claims = { CLAIM('a', "voted in ballot {2}"), CLAIM('c', "restarted"),
+			CLAIM_WRONG('b', "left that vote out") } },
 	not_chosen = { "Agreement: clients see only values that a majority has accepted", PAXOS_PAPER "2.3",
 		"accept_ok for {x} in one ballot from {0} of the {1} nodes, before the reply",
 		"{a} replied {y} at {@a}, but {z}",
 		"does {a} wait for a majority, counting each acceptor once per ballot? Does it reply with the chosen value? "
-		OWN_VOTE };
+		OWN_VOTE,
+		.lesson_rule = RULE_AGREEMENT, .subject = SUBJECT("value", "{w}", 0),
+		.claims = { CLAIM('b', "proposed it"), CLAIM_WRONG('a', "told a client") } };
 
 #define NOT_SAVED "does {a} save its promised ballot and its accepted proposals before it replies, and load them " \
 	"at startup?"
@@ -136,11 +163,10 @@ static bool is_message(const struct event *e)
 }
 
 /* The member as a non-negative integer, or -1. */
-static int64_t number(struct play *p, struct slice object, const char *key)
+static int64_t number(struct slice object, const char *key)
 {
-	struct slice text = json_member(object, key);
-	int64_t n;
-	return text.s && (slice_int(text, &n) || json_whole(play_json(p, text), &n)) && n >= 0 ? n : -1;
+	int64_t n = field_int_or(object, key, -1);
+	return n >= 0 ? n : -1;
 }
 
 static _Noreturn void fail_format(struct play *p, const struct message *m, const char *problem)
@@ -155,8 +181,8 @@ static struct message read_message(struct play *p, const struct event *e)
 		m.kind++;
 	if (m.kind == OTHER)
 		return m;
-	m.ballot = number(p, e->text, "ballot");
-	m.slot = number(p, e->text, "slot");
+	m.ballot = number(e->text, "ballot");
+	m.slot = number(e->text, "slot");
 	m.value = json_member(e->text, m.kind == ACCEPT ? "value" : "accepted");
 	if (m.ballot < 1)
 		fail_format(p, &m, "\"ballot\" must be a positive integer");
@@ -183,7 +209,7 @@ static void read_votes(struct play *p, const struct message *m, struct paxos_pro
 	for (size_t pos = 0, cap = 0; m->value.s[0] == '[' && json_item_next(m->value, &pos, &item);) {
 		struct vote v = { .text = item };
 		if (item.s[0] == '{')
-			v = (struct vote){ number(p, item, "slot"), number(p, item, "ballot"), json_member(item, "value"), item };
+			v = (struct vote){ number(item, "slot"), number(item, "ballot"), json_member(item, "value"), item };
 		if (v.slot < 0 || v.ballot < 1 || !v.value.s)
 			fail_format(p, m, "each entry of \"accepted\" needs a slot, a positive ballot and a value");
 		promise->votes = arena_room(play_arena(p), promise->votes, promise->votes_n, &cap, sizeof v);
@@ -400,6 +426,22 @@ static int64_t adopted_ballot(const struct paxos *x, const struct message *m)
 	return ballot;
 }
 
+/* The claims are each node's last promise that the proposer has received, whatever its ballot. */
+static _Noreturn void fail_quorum(struct paxos *x, struct play *p, const struct message *m, lane_set promised)
+{
+	struct facts f = { .at = { m->e->seq }, .n = { m->ballot, m->slot, majority(p), play_nodes(p) },
+		.text = { promised ? play_text(p, "only %s", say_nodes(p, promised)) : "no node" } };
+	lane_set claimed = 0;
+	size_t n = 0;
+	for (const struct paxos_promise *r = x->promises; r && n < FINDING_CLAIMS_MAX; r = r->next) {
+		if (!r->received || r->sent->dst != m->e->src || (claimed & lane_bit(r->sent->src)))
+			continue;
+		claimed |= lane_bit(r->sent->src);
+		f.claims[n++] = (struct finding_claim)CLAIM(r->sent->seq, play_text(p, "promised %lld", (long long)r->ballot));
+	}
+	play_fail_as(p, &no_quorum, &f);
+}
+
 /* The proposer may use any majority of the promises that it has received. The value is safe if one such majority
  * reports nothing newer than the proposal that the value was adopted from. */
 static void check_value_is_safe(struct paxos *x, struct play *p, const struct message *m)
@@ -417,8 +459,7 @@ static void check_value_is_safe(struct paxos *x, struct play *p, const struct me
 			newest = r;
 	}
 	if (lane_set_count(promised) < majority(p))
-		FAIL_AS(p, &no_quorum, .at = { m->e->seq }, .n = { m->ballot, m->slot, majority(p), play_nodes(p) },
-			.text = { promised ? play_text(p, "only %s", say_nodes(p, promised)) : "no node" });
+		fail_quorum(x, p, m, promised);
 	if (newest && lane_set_count(allowing) < majority(p))
 		FAIL_AS(p, &unsafe_value, .at = { newest->sent->seq, m->e->seq },
 			.n = { m->ballot, m->slot, reported_ballot(newest, m->slot) },
@@ -461,6 +502,11 @@ static const char *say_restart(const struct paxos *x, struct play *p, const stru
 	return play_text(p, ", after restarting at %s", say_time(p, trace_at(play_trace(p), started)->t_ns));
 }
 
+static uint64_t restart_since(const struct paxos *x, const struct message *m, uint64_t since)
+{
+	return x->started[m->e->src] > since ? x->started[m->e->src] : 0;
+}
+
 /* Whether the request that a reply answers may have arrived before an earlier event. A node with threads may then have
  * granted it in time, and only sent its replies in another order. */
 static bool may_be_earlier(struct play *p, const struct message *reply, uint64_t since)
@@ -473,7 +519,7 @@ static bool may_be_earlier(struct play *p, const struct message *reply, uint64_t
 			!event_is(p, e, reply->kind == PREPARE_OK ? "prepare" : "accept"))
 			continue;
 		struct slice request = trace_body(play_trace(p), e);
-		if (number(p, request, "ballot") == reply->ballot && number(p, request, "slot") == reply->slot)
+		if (number(request, "ballot") == reply->ballot && number(request, "slot") == reply->slot)
 			return true;
 	}
 	return false;
@@ -486,10 +532,12 @@ static void check_no_higher_vote(struct paxos *x, struct play *p, const struct m
 		if (q->slot != m->slot || q->ballot <= m->ballot || !acked || may_be_earlier(p, m, acked))
 			continue;
 		const char *restart = say_restart(x, p, m, acked);
-		FAIL_AS(p, &broken_promise, .at = { acked, m->e->seq }, .n = { m->ballot, m->slot, q->ballot },
+		FAIL_AS(p, &broken_promise, .at = { acked, m->e->seq, restart_since(x, m, acked) },
+			.n = { m->ballot, m->slot, q->ballot },
 			.text = { restart },
 			.hint = *restart ? NOT_SAVED : "does the accept handler raise the promised ballot, even if it has seen no "
-				"prepare for it? Does it compare each ballot with the promised one?");
+				"prepare for it? Does it compare each ballot with the promised one?",
+			.lesson_rule = *restart ? RULE_DURABILITY : RULE_KEPT_PROMISES);
 	}
 }
 
@@ -507,8 +555,10 @@ static void check_accept_ok(struct paxos *x, struct play *p, const struct messag
 			reported_ballot(r, m->slot) == m->ballot)
 			continue;
 		const char *restart = say_restart(x, p, m, r->sent->seq);
-		FAIL_AS(p, &broken_promise, .at = { r->sent->seq, m->e->seq }, .n = { m->ballot, m->slot, r->ballot },
-			.text = { restart }, .hint = *restart ? NOT_SAVED : NULL);
+		FAIL_AS(p, &broken_promise, .at = { r->sent->seq, m->e->seq, restart_since(x, m, r->sent->seq) },
+			.n = { m->ballot, m->slot, r->ballot },
+			.text = { restart }, .hint = *restart ? NOT_SAVED : NULL,
+			.lesson_rule = *restart ? RULE_DURABILITY : RULE_KEPT_PROMISES);
 	}
 	check_no_higher_vote(x, p, m);
 }
@@ -520,9 +570,10 @@ static void check_lower_promise(struct paxos *x, struct play *p, const struct me
 	if (may_be_earlier(p, m, since))
 		return;
 	const char *restart = say_restart(x, p, m, since);
-	FAIL_AS(p, &lower_promise, .at = { since, m->e->seq }, .n = { m->ballot, ballot },
+	FAIL_AS(p, &lower_promise, .at = { since, m->e->seq, restart_since(x, m, since) }, .n = { m->ballot, ballot },
 		.text = { event_is(p, trace_at(play_trace(p), since), "prepare_ok") ? "prepare_ok" : "accept_ok", restart },
-		.hint = *restart ? NOT_SAVED : NULL);
+		.hint = *restart ? NOT_SAVED : NULL,
+		.lesson_rule = *restart ? RULE_DURABILITY : RULE_INCREASING_PROMISES);
 }
 
 /* Repeating a promise is harmless. The decree and the log may have separate promises. */
@@ -557,10 +608,13 @@ static void check_vote_is_reported(struct paxos *x, struct play *p, const struct
 	const char *not_saved = v && same_value(v->value, q->value) ? BALLOT_NOT_SAVED :
 		NOT_SAVED " If it does: does prepare_ok list every slot that the prepare covers, "
 		"even those that {a} has applied?";
+	bool is_cut_short = !v && promise->votes_n > 0; /* the acceptor has kept its votes for other slots */
+	int rule = is_cut_short ? RULE_SLOTS : RULE_REPORTED_VOTES;
 	FAIL_AS(p, &hidden_vote, .at = { acked, m->e->seq, *restart ? x->started[m->e->src] : 0 },
 		.n = { m->ballot, q->slot, q->ballot },
 		.text = { play_quote(p, q->value), v ? play_quote(p, v->text) : "nothing", restart },
-		.hint = *restart ? not_saved : NULL);
+		.hint = *restart ? not_saved : NULL,
+		.lesson_rule = *restart && !is_cut_short ? RULE_DURABILITY : rule);
 }
 
 static void check_prepare_ok(struct paxos *x, struct play *p, const struct message *m)
@@ -572,7 +626,10 @@ static void check_prepare_ok(struct paxos *x, struct play *p, const struct messa
 		const struct vote *v = &promise->votes[i];
 		const struct paxos_proposal *q = find_proposal(x, v->slot, v->ballot);
 		if (!q || !same_value(q->value, v->value))
-			FAIL_AS(p, &unknown_proposal, .at = { m->e->seq }, .text = { play_quote(p, v->text) });
+			FAIL_AS(p, &unknown_proposal, .at = { m->e->seq, q && is_node(p, trace_at(play_trace(p), q->seq)->src) ?
+				q->seq : 0 }, .n = { v->slot, v->ballot }, .text = { play_quote(p, v->text) },
+				.lesson_rule = q && last_event(p, EVENT_KILL, m->e->src, LANE_NONE, m->e->seq) > q->seq ?
+					RULE_DURABILITY : RULE_REPORTED_VOTES);
 	}
 	for (size_t i = 0; i < PAXOS_BUCKETS; i++)
 		for (const struct paxos_proposal *q = x->proposals[i]; q; q = q->next)
@@ -595,24 +652,23 @@ static void check_is_chosen(struct paxos *x, struct play *p, const struct event 
 	const char *why = !best ? "no accept message contained that value" :
 		!best->voters ? "no acceptor had sent accept_ok for it" :
 		play_text(p, "only %s had accepted it, in ballot %lld", say_nodes(p, best->voters), (long long)best->ballot);
-	FAIL_AS(p, &not_chosen, .at = { reply->seq, best ? best->seq : 0 }, .n = { majority(p), play_nodes(p) },
+	struct facts f = { .at = { reply->seq, best ? best->seq : 0 }, .n = { majority(p), play_nodes(p) },
 		.text = { play_text(p, "%s%s", decree ? "" : "a command that contains ", play_quote(p, value)),
-			play_quote(p, reply->text), why });
-}
-
-static struct slice *request_of(struct paxos *x, struct play *p, int client_lane)
-{
-	return &x->request[client_lane - lane_client(play_lanes(p), 0)];
+			play_quote(p, reply->text), why, *subject_name(p, value) ? subject_name(p, value) : "(empty)" },
+		.lesson_rule = decree ? RULE_AGREEMENT : RULE_CHOSEN_FIRST };
+	for (int i = 0, n = 0; best && i < play_nodes(p) && n < FINDING_CLAIMS_MAX; i++)
+		if (best->acked[i])
+			f.claims[n++] = (struct finding_claim)CLAIM(best->acked[i], "voted for it");
+	play_fail_as(p, &not_chosen, &f);
 }
 
 static void check_client_reply(struct paxos *x, struct play *p, const struct event *e)
 {
-	struct slice request = *request_of(x, p, e->dst);
-	if (!request.s || e->arg < 0 || number(p, request, "msg_id") != e->arg)
+	struct slice request = kv_latest_request(x->request, p, e);
+	if (!request.s)
 		return;
 	bool decree = event_is(p, e, "propose_ok");
-	struct slice value = decree ? json_member(e->text, "value") : event_is(p, e, "write_ok") ?
-		json_member(request, "value") : event_is(p, e, "cas_ok") ? json_member(request, "to") : SLICE_NONE;
+	struct slice value = decree ? json_member(e->text, "value") : kv_acknowledged_value(p, request, e);
 	if (value.s)
 		check_is_chosen(x, p, e, value, decree);
 }
@@ -626,8 +682,7 @@ static void check_message(struct paxos *x, struct play *p, const struct message 
 		check_ballot(x, p, m);
 	if (m->kind == ACCEPT)
 		check_accept(x, p, m);
-	if (lane_is_client(play_lanes(p), e->src))
-		*request_of(x, p, e->src) = e->text;
+	kv_note_request(x->request, p, e);
 	if (!is_node(p, e->src))
 		return;
 	if (m->kind == PREPARE_OK)

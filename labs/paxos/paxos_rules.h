@@ -15,6 +15,15 @@
 
 #define PAXOS_PAPER "Lamport: Paxos Made Simple (2001), section "
 
+/* The lesson's rules that this lab's own checks cite. */
+enum {
+	RULE_FORMAT = 1, RULE_INCREASING_PROMISES = 2, RULE_KEPT_PROMISES = 3, RULE_GRANTING = 4,
+	RULE_REPORTED_VOTES = 5, RULE_DURABILITY = 6, RULE_UNIQUE_BALLOTS = 9, RULE_ONE_VALUE = 10,
+	RULE_PHASE_1_QUORUM = 11, RULE_ADOPTION = 12, RULE_VALIDITY = 13, RULE_AGREEMENT = 14, RULE_TERMINATION = 15,
+	RULE_NO_LIVELOCK = 17, RULE_NO_REUSE = 18, RULE_LINEARIZABILITY = 20, RULE_SLOTS = 21, RULE_CHOSEN_FIRST = 22,
+	RULE_GAPS = 28, RULE_EXACTLY_ONCE = 31
+};
+
 enum { PAXOS_DECREE_SLOT = 0, PAXOS_BUCKETS = 256 };
 
 /* Everything is in the run's arena. A zeroed struct is ready for use. */
@@ -23,7 +32,7 @@ struct paxos {
 	struct paxos_promise *promises;
 	struct paxos_ballot *ballots;
 	struct paxos_input *inputs;           /* the values that clients proposed for the decree */
-	struct slice request[CLIENTS_MAX];    /* each client's latest request */
+	uint64_t request[CLIENTS_MAX];        /* each client's latest request */
 	uint64_t started[NODES_MAX];          /* where each node's present incarnation began */
 
 	/* For tests to read. They count what nodes sent, and are up to date on every fabric. */

@@ -1,5 +1,6 @@
 #include "paxos_takeover.h"
 
+#include "field.h"
 #include "kit.h"
 
 enum { DUEL_BALLOTS = 4 };
@@ -15,9 +16,9 @@ static bool is_sent(struct play *p, const struct event *e, const char *type)
 	return e->kind == EVENT_SEND && slice_is(trace_type_name(play_trace(p), e->type), type);
 }
 
-static int64_t ballot_of(struct play *p, const struct event *e)
+static int64_t ballot_of(const struct event *e)
 {
-	return e ? json_get_int(play_json(p, e->text), "ballot", 0) : 0;
+	return e ? field_int_or(e->text, "ballot", 0) : 0;
 }
 
 uint64_t paxos_leader_crash(struct play *p)
@@ -39,11 +40,11 @@ static struct takeover read_takeover(struct play *p, uint64_t crash, uint64_t en
 	int64_t highest = 0;
 	for (uint64_t seq = crash; seq <= end; seq++) {
 		const struct event *e = trace_at(play_trace(p), seq);
-		if (is_sent(p, e, "prepare") && ballot_of(p, e) > highest) {
-			highest = ballot_of(p, e);
+		if (is_sent(p, e, "prepare") && ballot_of(e) > highest) {
+			highest = ballot_of(e);
 			t.prepare = t.prepare ? t.prepare : e;
 			t.ballots++;
-		} else if (t.prepare && is_sent(p, e, "accept") && ballot_of(p, e) > ballot_of(p, t.accept)) {
+		} else if (t.prepare && is_sent(p, e, "accept") && ballot_of(e) > ballot_of(t.accept)) {
 			t.accept = e;
 		}
 	}

@@ -181,7 +181,8 @@ static const char *earlier_round_hint(struct play *p, const struct op *answer)
 	if (!e || e->kind != EVENT_RECV || !lane_is_node(play_lanes(p), e->src))
 		return "";
 	const struct event *sent = trace_message(t, e->msg);
-	return !sent || sent->seq > answer->call_seq ? "" : play_text(p, " It replied on receiving a message that %s had sent "
+	return !sent || sent->seq > answer->call_seq ? "" :
+		play_text(p, " It replied on receiving a message that %s had sent "
 		"at %s, before this request. Only a round that starts after a read arrives can confirm it. Does the read share "
 		"the round or the log entry of an earlier request?", play_node_name(p, e->src), say_time(p, sent->t_ns));
 }
@@ -271,11 +272,15 @@ static int narrower_rule(struct play *p, const char *property, uint64_t since, c
 {
 	bool is_about_state = strcmp(property, PROPERTY_LINEARIZABILITY) == 0 ||
 		strcmp(property, PROPERTY_EXACTLY_ONCE) == 0 || strcmp(property, PROPERTY_SAME_REPLY) == 0;
+	const struct event *snapshot = last_snapshot(p, wrong->src, since, wrong->seq);
+	if (strcmp(property, PROPERTY_FRESH_READS) == 0 && snapshot &&
+		last_snapshot(p, snapshot->src, since, snapshot->seq))
+		return kv_is_deposed(p, wrong, "append_entries", "term") ? 0 : RULE_SNAPSHOTS;
 	if (!is_about_state || !play_test(p)->config)
 		return 0;
 	bool has_restarted = last_event(p, EVENT_START, wrong->src, LANE_NONE, wrong->seq) > since;
 	bool has_compacted = kv_of(p)->n > SNAPSHOT_ENTRIES && play_test(p)->part;
-	return last_snapshot(p, wrong->src, since, wrong->seq) || (has_restarted && has_compacted) ? RULE_SNAPSHOTS : 0;
+	return snapshot || (has_restarted && has_compacted) ? RULE_SNAPSHOTS : 0;
 }
 
 /* Leaders are killed until that node leads, which has it all from a snapshot. */
@@ -294,7 +299,8 @@ static void replace_leader(struct play *p, lane_set wanted, int64_t times)
 
 static void bad_days(struct play *p, unsigned kinds, int64_t every_ms, int64_t hold_ms, int64_t ms)
 {
-	play_nemesis(p, &(struct nemesis){ .kinds = kinds | NEMESIS_HALVES | NEMESIS_ISOLATE | NEMESIS_BRIDGE | NEMESIS_RING |
+	play_nemesis(p, &(struct nemesis){ .kinds =
+		kinds | NEMESIS_HALVES | NEMESIS_ISOLATE | NEMESIS_BRIDGE | NEMESIS_RING |
 		NEMESIS_ONE_WAY | NEMESIS_ISOLATE_ROLE, .role = leader_now, .every_ms = every_ms, .hold_ms = hold_ms,
 		.duration_ms = ms });
 }
@@ -304,7 +310,8 @@ static void cut_often(struct play *p, lane_set set, int64_t ms) { (void)set, bad
 static void hurt_all(struct play *p, lane_set set, int64_t ms)
 {
 	(void)set;
-	bad_days(p, NEMESIS_KILL | NEMESIS_PAUSE | NEMESIS_LOSS | NEMESIS_LATENCY | NEMESIS_SWIZZLE | NEMESIS_KILL_ROLE, 400,
+	bad_days(p, NEMESIS_KILL | NEMESIS_PAUSE | NEMESIS_LOSS | NEMESIS_LATENCY | NEMESIS_SWIZZLE | NEMESIS_KILL_ROLE,
+		400,
 		1200, ms);
 }
 
@@ -535,7 +542,8 @@ static void replace_waiting(struct play *p, lane_set a, int64_t n)
 	}
 	for (int i = 0; i < KV_KEYS; i++)
 		kv_need(p, other, kv_write(p, other, 0));
-	play_sometimes(p, o[1]->tries[0]->status == OP_PENDING, "a deposed leader rejoins while a client still waits for it");
+	play_sometimes(p, o[1]->tries[0]->status == OP_PENDING,
+		"a deposed leader rejoins while a client still waits for it");
 	play_calm(p);
 	for (int key = 1; key < KV_KEYS; key++) {
 		play_wait(p, o[key]->tries[0]);
@@ -740,7 +748,8 @@ static void play_check(struct play *p)
 			"error 12 for {x}, which has no \"{z}\"", "{y}",
 			"does {a} check that \"{z}\" is present before it processes the request?",
 			.lesson_rule = RULE_VALIDATION },
-		refused = { "Input validation: valid requests are executed", "the lab's guide, part 1", "a result for {x}", "{y}",
+		refused = { "Input validation: valid requests are executed", "the lab's guide, part 1", "a result for {x}",
+			"{y}",
 			"why does {a} reject this request? Each request type requires different fields, and 0 is a valid key or "
 			"value",
 			.lesson_rule = RULE_VALIDATION };
@@ -989,7 +998,8 @@ static const struct test tests[] = {
 };
 
 const struct lab lab_raft_kv = {
-	.id = "raft-kv", .title = "a key-value store on Raft", .stage = 4, .kind = LAB_LINES, .tests = tests, .calls = calls,
+	.id = "raft-kv", .title = "a key-value store on Raft", .stage = 4, .kind = LAB_LINES, .tests = tests, .calls =
+		calls,
 	.watch = watch,
 	.picture = &raft_kv_picture,
 	.rules = LESSON_RULES(
@@ -997,5 +1007,6 @@ const struct lab lab_raft_kv = {
 		RAFT_SAFETY_RULES(7), RULE(9, PROPERTY_FRESH_READS), RULE(10, PROPERTY_MAJORITY_WRITES),
 		RULE(10, "commit rule"), RULE(11, PROPERTY_DURABLE_WRITES), RULE(11, "persistent log"),
 		RULE(13, PROPERTY_EXACTLY_ONCE), RULE(14, PROPERTY_SAME_REPLY), RULE(15, PROPERTY_DEFINITE_ERRORS),
-		RULE(16, PROPERTY_NO_SESSION)),
+		RULE(16, PROPERTY_NO_SESSION),
+		RULE(3, "availability"), RULE(4, "input validation"), RULE(6, "no shared state")),
 };

@@ -417,5 +417,6 @@ const struct lab lab_raft = {
 		RULE(13, "commit rule"), RULE(14, "apply order"), RULE(15, "log durability"), RULE(16, "monotonic commit"),
 		RULE(17, "log order"), RULE(18, "validity"), RULE(19, "correct replies"), RULE(20, "definite errors"),
 		RULE(26, "persistent term and vote"), RULE(27, "persistent log"), RULE(31, "snapshot consistency"),
-		RULE(32, "snapshot durability"), RULE(35, "majorities")),
+		RULE(32, "snapshot durability"), RULE(35, "majorities"),
+		RULE(18, "no shared state"), RULE(25, "input validation")),
 };

@@ -242,4 +242,16 @@ const struct lab lab_shard_kv = {
 	.tests = tests,
 	.calls = calls, .watch = watch,
 	.picture = &raft_kv_picture,
+	.rules = LESSON_RULES(
+		RULE(13, PROPERTY_LINEARIZABILITY), RULE(13, PROPERTY_ERROR_CODES), RULE(13, "no shared state"),
+		RULE(13, PROPERTY_FRESH_READS), RULE(13, PROPERTY_DURABLE_WRITES), RULE(13, PROPERTY_MAJORITY_WRITES),
+		RULE(16, PROPERTY_EXACTLY_ONCE), RULE(16, PROPERTY_SAME_REPLY), RULE(16, PROPERTY_DEFINITE_ERRORS),
+		RULE(17, PROPERTY_PROGRESS), RULE(13, PROPERTY_NO_SESSION), RAFT_SAFETY_RULES(11), RULE(11, "commit rule"),
+		RULE(11, "persistent log"), RULE(18, "input validation"), RULE(21, "sessions follow"),
+		RULE(22, "handoff progress"),
+		RULE_IN("handoff-late/ack", 26, "handoff progress"),
+		RULE_IN("handoff-available/new-owner", 24, PROPERTY_PROGRESS),
+		RULE_IN("handoff-available/controller", 24, PROPERTY_PROGRESS),
+		RULE_IN("handoff-available/old-owner", 24, PROPERTY_PROGRESS),
+		RULE_IN("handoff-available/stuck", 24, PROPERTY_PROGRESS)),
 };

@@ -7,12 +7,21 @@
 
 #include "kit.h"
 #include "kv.h"
+#include "kv_findings.h"
 #include "parts/raft.h"
 
 enum {
 	SHARD_COUNT = 8, GROUP_SIZE = 3, GROUPS_MAX = 5,
 	CONFIGS_MAX = 256, /* more than the changes that any test requests */
 	LATEST = -1        /* in place of a configuration's number */
+};
+
+/* The lesson's rules that this lab's own checks cite. */
+enum {
+	RULE_QUERIES = 1, RULE_IMMUTABLE = 2, RULE_CHANGES = 3, RULE_REFUSALS = 4, RULE_BALANCE = 5,
+	RULE_MINIMAL_MOVES = 6, RULE_LINEARIZABLE_CONTROLLER = 7, RULE_ONE_EFFECT = 8, RULE_CONTROLLER_PROGRESS = 10,
+	RULE_ONLY_THE_OWNER = 14, RULE_ONLY_THE_CONTROLLER = 15, RULE_SINGLE_OWNERSHIP = 19, RULE_DATA_FOLLOWS = 20,
+	RULE_SESSIONS_FOLLOW = 21, RULE_GARBAGE_COLLECTION = 25
 };
 
 struct shard_config {
@@ -76,6 +85,8 @@ void admin_audit(struct play *, bool again);
 
 /* --- the controller's rules (shard_kv_configs.c) --- */
 
+/* What a reply of the controller says: "returned number 3". */
+struct finding_claim config_claim(struct play *, const struct op *, bool is_wrong);
 void configs_begin(struct shard_world *);
 /* Records an operation that has a result, and checks what that reply alone can show. */
 void configs_take(struct play *, struct admin_op *);

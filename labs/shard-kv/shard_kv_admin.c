@@ -51,7 +51,8 @@ static _Noreturn void fail_stalled(struct play *p, const struct admin_op *o, con
 		.seen = play_text(p, "on the last attempt, %s. Final state: %s; %s; %s", say_answer(p, last),
 			raft_story(p, raft, 0), raft_story(p, raft, 1), raft_story(p, raft, 2)),
 		.hint = "does the controller's Raft count only its own three nodes, and does its leader reply when it applies "
-			"the entry?");
+			"the entry?",
+		.lesson_rule = RULE_CONTROLLER_PROGRESS);
 }
 
 /* Looks at a request that has ended. Returns the pause before the next attempt in ms, or -1 if there is a result. */
@@ -122,7 +123,8 @@ void admin_repeat(struct play *p, const struct admin_op *done)
 		"Raft (extended version), section 8", "the same reply to both copies of {x}",
 		"{b} replied {y}, and later {d} replied {z}",
 		"does the controller's state machine have a session table, which also stores errors, "
-		"and is it in the snapshots?" };
+		"and is it in the snapshots?",
+		.lesson_rule = RULE_ONE_EFFECT };
 	struct admin_op again = *done;
 	again.first = again.reply = NULL;
 	again.deadline_ns = storm_now(p) + KV_GIVE_UP_MS * NS_PER_MS;
@@ -131,7 +133,9 @@ void admin_repeat(struct play *p, const struct admin_op *done)
 	const struct op *a = done->reply, *b = again.reply;
 	if (json_get_int(play_answer(p, b), "number", -1) != done->number)
 		FAIL_AS(p, &differs, .at = { a->call_seq, a->return_seq, b->call_seq, b->return_seq },
-			.text = { play_quote(p, done->body), play_quote(p, a->answer), play_quote(p, b->answer) });
+			.text = { play_quote(p, done->body), play_quote(p, a->answer), play_quote(p, b->answer) },
+			.subject = SUBJECT("request", a->f, a->call_seq),
+			.claims = { config_claim(p, a, false), config_claim(p, b, true) });
 }
 
 void admin_audit(struct play *p, bool again)

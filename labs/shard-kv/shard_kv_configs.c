@@ -50,6 +50,23 @@ static const char *say_op(struct play *p, const struct admin_op *o)
 	return play_text(p, "for %s, %s", play_quote(p, o->body), say_answer(p, o->reply));
 }
 
+struct finding_claim config_claim(struct play *p, const struct op *op, bool is_wrong)
+{
+	struct finding_claim claim = kv_claim(p, op);
+	if (op->status == OP_OK)
+		claim.says = play_text(p, "gave %s number %lld", op->f,
+			(long long)json_get_int(play_answer(p, op), "number", -1));
+	else if (op->status == OP_FAILED)
+		claim.says = play_text(p, "gave %s error %d", op->f, op->code);
+	claim.is_wrong = is_wrong;
+	return claim;
+}
+
+static struct finding_subject config_subject(struct play *p, int64_t number)
+{
+	return (struct finding_subject)SUBJECT("configuration", play_text(p, "%lld", (long long)number), 0);
+}
+
 static const char *with_snapshot(struct play *p, const char *hint, const struct op *reply)
 {
 	return play_text(p, "%s%s", hint, raft_snapshot_hint(p, reply->node, reply->return_seq,
@@ -79,7 +96,8 @@ static struct shard_config read_config(struct play *p, const struct op *reply)
 			.source = GUIDE,
 			.expected = play_text(p, "`groups` lists distinct groups from 1 to %d, and `shards` has one of them for "
 				"each of the %d shards", shard_world(p)->groups - 1, SHARD_COUNT),
-			.seen = say_answer(p, reply), .hint = "does a group that leaves give up all of its shards?");
+			.seen = say_answer(p, reply), .hint = "does a group that leaves give up all of its shards?",
+			.lesson_rule = RULE_IMMUTABLE);
 	return c;
 }
 
@@ -92,18 +110,25 @@ static void take_config(struct play *p, const struct admin_op *o)
 			.source = GUIDE,
 			.expected = play_text(p, "configuration %lld, or error 20 if it does not exist", (long long)o->asked),
 			.seen = say_op(p, o), .hint = with_snapshot(p, "does the controller keep all earlier configurations, each "
-				"at the position of its number?", o->reply));
+				"at the position of its number?", o->reply),
+			.lesson_rule = RULE_QUERIES, .subject = config_subject(p, o->asked),
+			.claims = { config_claim(p, o->reply, true) });
 	if (o->number == 0 && !known->reply && !are_equal(known, &got))
 		FAIL_OPS(p, OPS(o->reply), .rule = "correct replies: group 1 begins with all shards", .source = GUIDE,
 			.expected = play_text(p, "configuration 0 has %s", say_config(p, known)), .seen = say_op(p, o),
 			.hint = "how does your node create configuration 0? "
-				"Does a later change modify its lists instead of copies?");
+				"Does a later change modify its lists instead of copies?",
+			.lesson_rule = RULE_QUERIES, .subject = config_subject(p, 0),
+			.claims = { CLAIM_WRONG(o->reply->return_seq, "returned other owners") });
 	if (known->reply && !are_equal(known, &got))
 		FAIL_OPS(p, OPS(known->reply, o->reply), .rule = "agreement: a configuration never changes", .source = GUIDE,
 			.expected = play_text(p, "configuration %lld is the same in every reply", (long long)o->number),
 			.seen = play_text(p, "%s, but %s", say_answer(p, known->reply), say_answer(p, o->reply)),
 			.hint = with_snapshot(p, "is rebalancing deterministic, without randomness or the order of a hash table? "
-				"Does a change copy the lists of the previous configuration?", o->reply));
+				"Does a change copy the lists of the previous configuration?", o->reply),
+			.lesson_rule = RULE_IMMUTABLE, .subject = config_subject(p, o->number),
+			.claims = { CLAIM(known->reply->return_seq, "returned it"),
+				CLAIM_WRONG(o->reply->return_seq, "returned another one") });
 	got.creator = known->creator;
 	if (!known->reply)
 		*known = got;
@@ -116,7 +141,9 @@ static void take_change(struct play *p, const struct admin_op *o)
 	if (c->creator)
 		FAIL_OPS(p, OPS(c->creator->reply, o->reply), .rule = "uniqueness: each change creates a new configuration",
 			.source = GUIDE, .expected = "different numbers for different changes",
-			.seen = play_text(p, "%s; %s", say_op(p, c->creator), say_op(p, o)), .hint = HINT_LOG);
+			.seen = play_text(p, "%s; %s", say_op(p, c->creator), say_op(p, o)), .hint = HINT_LOG,
+			.lesson_rule = RULE_CHANGES, .subject = config_subject(p, o->number),
+			.claims = { config_claim(p, c->creator->reply, false), config_claim(p, o->reply, true) });
 	c->creator = o;
 }
 
@@ -137,7 +164,9 @@ void configs_take(struct play *p, struct admin_op *o)
 			.expected = play_text(p, "a number from %d to %lld, since %lld changes were requested", least,
 				(long long)w->changes, (long long)w->changes),
 			.seen = say_op(p, o),
-			.hint = with_snapshot(p, "does numbering begin with configuration 0? If so, " HINT_TWICE ".", o->reply));
+			.hint = with_snapshot(p, "does numbering begin with configuration 0? If so, " HINT_TWICE ".", o->reply),
+			.lesson_rule = o->number > w->changes && w->changes ? RULE_ONE_EFFECT : RULE_CHANGES,
+			.subject = config_subject(p, o->number), .claims = { config_claim(p, o->reply, true) });
 	if (o->kind == ADMIN_QUERY)
 		take_config(p, o);
 	else
@@ -182,6 +211,9 @@ static _Noreturn void fail_change(struct play *p, const struct admin_op *o, stru
 	f.seen = play_text(p, "configuration %lld has %s. After %s, configuration %lld has %s%s", (long long)o->number - 1,
 		say_config(p, after - 1), play_quote(p, o->body), (long long)o->number, say_config(p, after),
 		f.seen ? f.seen : "");
+	f.subject = config_subject(p, o->number);
+	finding_add_claim(&f, config_claim(p, o->reply, true));
+	finding_add_claim(&f, (struct finding_claim)CLAIM(after->reply->return_seq, "returned it"));
 	play_fail_ops(p, OPS(o->reply, after->reply), f);
 }
 
@@ -199,13 +231,15 @@ static void need_rebalanced(struct play *p, const struct admin_op *o)
 	if (most - least > 1)
 		fail_change(p, o, (struct finding){ .rule = "load balance: shards are spread evenly", .kind = FINDING_COST,
 			.expected = "after a join or leave, the groups' shard counts differ by at most 1",
-			.hint = "does rebalancing continue until the fullest and the emptiest group are level?" });
+			.hint = "does rebalancing continue until the fullest and the emptiest group are level?",
+			.lesson_rule = RULE_BALANCE });
 	if (moved > fewest_moves(before, after))
 		fail_change(p, o, (struct finding){ .rule = "minimal rebalancing: a change moves as few shards as possible",
 			.kind = FINDING_COST, .expected = play_text(p, "%d shards move", fewest_moves(before, after)),
 			.seen = play_text(p, ", so %d moved", moved),
 			.hint = "does rebalancing start from the previous assignment, "
-				"and leave the larger shares where they are?" });
+				"and leave the larger shares where they are?",
+			.lesson_rule = RULE_MINIMAL_MOVES });
 }
 
 static void need_successor(struct play *p, const struct admin_op *o)
@@ -216,7 +250,8 @@ static void need_successor(struct play *p, const struct admin_op *o)
 	if (!is_allowed(w, &expected, o))
 		fail_change(p, o, (struct finding){ .rule = "correct replies: an invalid change is refused",
 			.expected = "error 22, and no new configuration",
-			.hint = "does the state machine check each condition in the guide's table when it applies the change?" });
+			.hint = "does the state machine check each condition in the guide's table when it applies the change?",
+			.lesson_rule = RULE_REFUSALS });
 	if (o->kind == ADMIN_MOVE)
 		expected.owner[o->shard] = o->group;
 	else
@@ -226,7 +261,8 @@ static void need_successor(struct play *p, const struct admin_op *o)
 			.expected = o->kind == ADMIN_MOVE ? say_config(p, &expected) :
 				play_text(p, "group %d is %s, and no other", o->group, o->kind == ADMIN_JOIN ? "added" : "removed"),
 			.hint = "does the change start from a copy of the latest configuration, and is it deterministic? Only join "
-				"and leave rebalance" });
+				"and leave rebalance",
+			.lesson_rule = RULE_CHANGES });
 	if (o->kind != ADMIN_MOVE)
 		need_rebalanced(p, o);
 }
@@ -258,12 +294,18 @@ static bool may_be_refused(const struct shard_world *w, const struct admin_op *o
 	return false;
 }
 
+/* The node replied at once, and another one had given the newest result. */
+static bool is_refused_alone(struct play *p, const struct admin_op *o, const struct admin_op *newest)
+{
+	bool is_immediate = trace_at(play_trace(p), o->reply->return_seq)->cause == o->reply->call_seq;
+	return is_immediate && newest && newest->reply->node != o->reply->node;
+}
+
 /* For a request that was refused, although `newest` had made it valid. */
 static const char *refusal_hint(struct play *p, const struct admin_op *o, const struct admin_op *newest)
 {
 	const struct op *reply = o->reply;
-	bool is_immediate = trace_at(play_trace(p), reply->return_seq)->cause == reply->call_seq;
-	if (is_immediate && newest && newest->reply->node != reply->node)
+	if (is_refused_alone(p, o, newest))
 		return play_text(p, "%s replied without contacting another node, and it was %s that had returned number %lld. "
 			"A deposed or new leader can lack the latest configuration: " HINT_LOG, play_node_name(p, reply->node),
 			play_node_name(p, newest->reply->node), (long long)newest->number);
@@ -277,16 +319,24 @@ static void need_real_time(struct play *p, const struct admin_op *o, bool comple
 	const struct admin_op *newest = newest_before(o);
 	int64_t from = newest ? newest->number : 0;
 	bool is_query = o->kind == ADMIN_QUERY;
+	int refusal_rule = is_query ? RULE_QUERIES : RULE_REFUSALS;
+	if (is_refused_alone(p, o, newest))
+		refusal_rule = RULE_LINEARIZABLE_CONTROLLER;
 	if (o->number < 0 && (is_query || complete) && !may_be_refused(w, o, from))
 		FAIL_OPS(p, OPS(o->reply), .rule = "correct replies: a valid request is executed", .source = GUIDE,
 			.expected = is_query ? play_text(p, "a configuration, since number %lld existed before the request",
 				(long long)from) : play_text(p, "success, since configuration %lld has %s", (long long)from,
 				say_config(p, &w->config[from])),
-			.seen = say_op(p, o), .hint = refusal_hint(p, o, newest));
+			.seen = say_op(p, o), .hint = refusal_hint(p, o, newest),
+			.lesson_rule = refusal_rule, .subject = config_subject(p, is_query ? o->asked : from),
+			.claims = { newest ? config_claim(p, newest->reply, false) : (struct finding_claim){ 0 },
+				config_claim(p, o->reply, true) });
 	if (newest && o->number >= 0 && (is_query ? o->asked == LATEST && o->number < from : o->number <= from))
 		FAIL_OPS(p, OPS(newest->reply, o->reply), .rule = "linearizability: the controller never goes back",
 			.source = GUIDE, .expected = play_text(p, "a number of at least %lld", (long long)from + !is_query),
-			.seen = play_text(p, "%s. Afterward, %s", say_op(p, newest), say_op(p, o)), .hint = HINT_LOG);
+			.seen = play_text(p, "%s. Afterward, %s", say_op(p, newest), say_op(p, o)), .hint = HINT_LOG,
+			.lesson_rule = RULE_LINEARIZABLE_CONTROLLER, .subject = config_subject(p, from),
+			.claims = { config_claim(p, newest->reply, false), config_claim(p, o->reply, true) });
 }
 
 void configs_judge(struct play *p, bool complete)
@@ -298,7 +348,9 @@ void configs_judge(struct play *p, bool complete)
 			FAIL_OPS(p, OPS(c->reply), .rule = "exactly-once semantics: a change takes effect once", .source = GUIDE,
 				.expected = "each configuration's number is in the reply to the change that created it",
 				.seen = play_text(p, "no change returned %lld, but %s", (long long)number, say_answer(p, c->reply)),
-				.hint = HINT_TWICE);
+				.hint = HINT_TWICE,
+				.lesson_rule = RULE_ONE_EFFECT, .subject = config_subject(p, number),
+				.claims = { config_claim(p, c->reply, true) });
 		if (c->creator && c->reply && is_known(w, number - 1))
 			need_successor(p, c->creator);
 	}

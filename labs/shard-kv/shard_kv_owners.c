@@ -1,4 +1,5 @@
 /* shard_kv_owners.c - which group serves a shard: where clients send requests, and what the replies must show. */
+#include "field.h"
 #include "shard_kv.h"
 
 #include "parts/raft_suspects.h"
@@ -123,8 +124,7 @@ static const char *resent_hint(struct play *p, const struct op *answer, const st
 		const struct event *e = trace_at(t, seq);
 		if (e->kind != EVENT_CALL)
 			continue;
-		struct slice body = trace_body(t, e);
-		if (body.n == request.n && memcmp(body.s, request.s, body.n) == 0)
+		if (fields_same(e->text, request, "session seq"))
 			return play_text(p, "%s (session s%lld, seq %lld) was sent again at %s. Was that copy executed? Snapshots "
 				"and transfers must keep the highest seq of every session, whatever its last operation was.",
 				kv_name(p, old), (long long)old->session, (long long)old->seq, say_time(p, e->t_ns));
@@ -160,9 +160,40 @@ static const char *tell(struct play *p, int node)
 	return raft_story(p, shard_world(p)->raft[group_of(node)], node);
 }
 
+/* Whether the key's shard has changed groups between the request at `since` and the reply. */
+static bool has_moved_since(struct play *p, uint64_t since, const struct event *reply)
+{
+	const struct shard_world *w = shard_world(p);
+	const struct event *request = trace_request(play_trace(p), reply);
+	int64_t key = request ? field_int_or(request->text, "key", -1) : -1;
+	for (int64_t number = 1; key >= 0 && number <= w->latest; number++) {
+		const struct shard_config *c = &w->config[number];
+		if (!c->creator || c->owner[shard_of(key)] == c[-1].owner[shard_of(key)] ||
+			c->creator->first->call_seq > reply->seq)
+			continue;
+		if (c->creator->reply->return_seq > since ||
+			group_of(trace_at(play_trace(p), since)->dst) != group_of(reply->src))
+			return true;
+	}
+	return false;
+}
+
+static int narrower_rule(struct play *p, const char *property, uint64_t since, const struct event *wrong)
+{
+	bool is_about_sessions = strcmp(property, PROPERTY_EXACTLY_ONCE) == 0 || strcmp(property, PROPERTY_SAME_REPLY) == 0;
+	if (wrong->kind != EVENT_REPLY || strcmp(property, PROPERTY_DEFINITE_ERRORS) == 0)
+		return 0;
+	if (group_of(wrong->src) == 0)
+		return is_about_sessions ? RULE_ONE_EFFECT : 0;
+	if (!has_moved_since(p, since, wrong))
+		return 0;
+	return is_about_sessions ? RULE_SESSIONS_FOLLOW : RULE_DATA_FOLLOWS;
+}
+
 void owners_begin(struct kv *kv)
 {
 	kv->route = route;
+	kv->narrower_rule = narrower_rule;
 	kv->tell = tell;
 	kv->why_lost = why_lost;
 	kv->why_old = why_old;
@@ -220,7 +251,9 @@ static _Noreturn void fail_owner(struct play *p, const struct op *r, const struc
 				shard, group),
 			.seen = say_execution(p, r),
 			.hint = "does the group check that it owns shard `key mod 8`? "
-				"It must not forward requests to other groups");
+				"It must not forward requests to other groups",
+			.lesson_rule = RULE_ONLY_THE_OWNER, .subject = SUBJECT("shard", play_text(p, "%d", shard), r->call_seq),
+			.claims = { CLAIM_WRONG(r->return_seq, play_text(p, "served it for group %d", group)) });
 	int other = group_of(before->request->node);
 	FAIL_OPS(p, OPS(before->request, r), .rule = "single ownership: a shard never has two owners", .source = GUIDE,
 		.expected = play_text(p, "group %d stops serving shard %d before group %d begins. Its owners are %s",
@@ -229,7 +262,10 @@ static _Noreturn void fail_owner(struct play *p, const struct op *r, const struc
 		.seen = play_text(p, "%s. Afterward, %s", say_execution(p, before->request), say_execution(p, r)),
 		.hint = play_text(p, "does group %d freeze the shard in its log before it sends it, and check that when it "
 			"applies a request? Does group %d wait for the data before it serves?%s", group, other,
-			strcmp(r->f, "read") == 0 ? " Did a deposed leader answer the read alone?" : ""));
+			strcmp(r->f, "read") == 0 ? " Did a deposed leader answer the read alone?" : ""),
+		.lesson_rule = RULE_SINGLE_OWNERSHIP, .subject = SUBJECT("shard", play_text(p, "%d", shard), 0),
+		.claims = { CLAIM(before->request->return_seq, play_text(p, "served it for group %d", other)),
+			CLAIM_WRONG(r->return_seq, play_text(p, "served it for group %d", group)) });
 }
 
 /* Gives each execution, in the order of the replies, the earliest configuration that is possible after the executions
@@ -300,7 +336,9 @@ static _Noreturn void fail_handoff(struct play *p, const struct kv_op *o, int64_
 			(long long)limit_ms / 1000, say_owners(p, shard, o->tries[0])),
 		.seen = play_text(p, "%s took %s. Final state: %s; %s; %s", kv_name(p, o), kv_story(p, o), tell(p, first),
 			tell(p, first + 1), tell(p, first + 2)),
-		.hint = !has_moved(p, o->key) ? why_stalled(p, o) : play_text(p, HINT_HANDOFF "%s", reelection_hint(p)));
+		.hint = !has_moved(p, o->key) ? why_stalled(p, o) : play_text(p, HINT_HANDOFF "%s", reelection_hint(p)),
+		.property = "handoff progress", .subject = SUBJECT("shard", play_text(p, "%d", shard), kv_call(o)),
+		.claims = { kv_wrong_claim(p, o->tries[o->tries_n - 1]) });
 }
 
 void need_handoffs(struct play *p, int keys)
@@ -394,6 +432,9 @@ void need_cleanup(struct play *p)
 					(long long)limit_ms / 1000,
 					play_node_name(p, node), group_of(node)),
 				.seen = play_text(p, "%s, but %s", say_answer(p, listed), flaw),
-				.hint = cleanup_hint(p, listed));
+				.hint = cleanup_hint(p, listed),
+				.lesson_rule = RULE_GARBAGE_COLLECTION, .subject = SUBJECT("node", play_node_name(p, node), 0),
+				.claims = { CLAIM_WRONG(listed->return_seq ? listed->return_seq : listed->call_seq,
+					"listed other keys") });
 	}
 }

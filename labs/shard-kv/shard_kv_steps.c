@@ -387,7 +387,8 @@ static void misdirected(struct play *p, lane_set set, int64_t n)
 					.seen = say_answer(p, op),
 					.expected = play_text(p, "error 11 from a data node for %s", for_controller[i]),
 					.hint = "does the node check that a request is for its own kind of group, "
-						"before it logs or answers it?");
+						"before it logs or answers it?",
+					.lesson_rule = RULE_ONLY_THE_CONTROLLER);
 		}
 		need_rejected(p, node, mistyped);
 	}
@@ -402,7 +403,8 @@ static void retry(struct play *p, struct kv_op *o)
 	static const struct wording differs = { "exactly-once semantics: an operation takes effect once",
 		"the lab's guide, part 3", "a retry of {x} (session s{0}, seq {1}) gets the original reply, {y}",
 		"{b} of group {2} executed it. After the move, {d} of group {3} replied {z}",
-		"does the session table move with the shard, with its stored replies, including errors?" };
+		"does the session table move with the shard, with its stored replies, including errors?",
+		.lesson_rule = RULE_SESSIONS_FOLLOW };
 	const struct kv_op done = *o;
 	o->status = OP_PENDING;
 	o->nodes = group_nodes(owner_now(shard_world(p), shard_of(o->key)));
@@ -413,7 +415,8 @@ static void retry(struct play *p, struct kv_op *o)
 	if (o->result != done.result)
 		FAIL_AS(p, &differs, .at = { first->call_seq, first->return_seq, again->call_seq, again->return_seq },
 			.n = { o->session, o->seq, group_of(first->node), group_of(again->node) },
-			.text = { kv_name(p, o), play_quote(p, first->answer), play_quote(p, again->answer) });
+			.text = { kv_name(p, o), play_quote(p, first->answer), play_quote(p, again->answer) },
+			.subject = kv_subject(p, first), .claims = { kv_claim(p, first), kv_wrong_claim(p, again) });
 	o->answered = first;
 }
 
@@ -495,6 +498,7 @@ static void retry_many_sessions(struct play *p, lane_set set, int64_t sessions)
 	bulk.nodes = group_nodes(3 - from);
 	bulk.concurrent = true;
 	bulk.rule = "exactly-once semantics: an operation takes effect once";
+	bulk.property = "sessions follow";
 	bulk.expected = "as before the move";
 	bulk.hint = play_text(p,
 		"the shard had over %lld sessions when it moved. Are all of them kept, sent and installed?",

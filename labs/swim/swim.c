@@ -1,6 +1,7 @@
 /* swim.c - who is alive? Every node answers at any time, with a list. Whoever dies is missed by all within a time that
  * grows like log n, nobody who lives is given up, and what it costs a node does not grow with n (Das, Gupta, Motivala
  * 2002). How nodes find out is their own affair: the judge compares their lists with what was so (need_views). */
+#include "claims.h"
 #include "kit.h"
 #include "parts/pictures.h"
 #include "phase.h"
@@ -15,7 +16,8 @@ enum { SILENT = 5, TOLD = SWIM_LEAVE_PERIODS };
 static struct views promised(struct play *p)
 {
 	return (struct views){ .alive = "alive", .suspected = "suspected", .period_ms = PERIOD_MS, .join = "join",
-		.leave = "leave", .dead_ms = swim_detection_ms(p), .back_ms = swim_detection_ms(p), .left_ms = TOLD * PERIOD_MS };
+		.leave = "leave", .dead_ms = swim_detection_ms(p), .back_ms = swim_detection_ms(p), .left_ms =
+		TOLD * PERIOD_MS };
 }
 
 /* Throughout the poll, its node was a member that had not restarted recently. */
@@ -48,7 +50,8 @@ static void need_lists(struct play *p, const struct views *v)
 		if (op_is_poll(op) && op->call_seq && op_is_owed(p, op) && owes_list(p, v, op))
 			FAIL_OPS(p, OPS(op), .rule = "Membership list: a member always answers members", .kind = FINDING_LIVENESS,
 				.expected = "members_ok, with the node's current list", .seen = say_answer(p, op),
-				.hint = "does the `members` handler reply from the node's own table, even while it suspects a member?");
+				.hint = "does the `members` handler reply from the node's own table, even while it suspects a member?",
+				.lesson_rule = RULE_LIST);
 	}
 }
 
@@ -150,7 +153,8 @@ static void need_invalid_joins_refused(struct play *p)
 		if (op->status != OP_FAILED || op->code != ERROR_MALFORMED)
 			FAIL_OPS(p, OPS(op), .rule = "Invalid joins: `to` must name another node",
 				.expected = play_text(p, "error 12 for %s", play_quote(p, op->request)), .seen = say_answer(p, op),
-				.hint = "does `join` check that `to` is in node_ids, and is not the node itself?");
+				.hint = "does `join` check that `to` is in node_ids, and is not the node itself?",
+				.lesson_rule = RULE_INVALID_JOINS);
 	}
 }
 
@@ -173,7 +177,8 @@ static void next_change(struct play *p, struct op *op, struct rng *rng, struct b
 	(void)rng, (void)arg;
 	int asked = 0, to = swim_founders(p) ? 0 : (op->node + 1) % play_nodes(p);
 	for (size_t i = 0; i < history_count(play_history(p)); i++)
-		asked += history_at(play_history(p), i)->shrinkable; /* also those that are left out: each node keeps its turn */
+		asked += history_at(play_history(p),
+			i)->shrinkable; /* also those that are left out: each node keeps its turn */
 	if (swim_founders(p))
 		op->node = 1 + (asked - 1) % (play_nodes(p) - 1);
 	if (swim_founders(p) || op->before)
@@ -275,7 +280,8 @@ static const struct test tests[] = {
 		{ "restart", "a node crashes, and all are up again 8 s later", .play = day_play }) },
 	{ .id = "return-half", .title = "a network partition heals", .points = 10, SWIM(back, 6), .needs = NEEDS_BITE,
 		.day = { .ms = 18000, .weather = "1s cut halves for 8s" } },
-	{ .id = "join-first", .title = "five nodes join in turn", .points = 5, .part = &join, .nodes = 6, FOUNDED_BY("\"n1\""),
+	{ .id = "join-first", .title = "five nodes join in turn", .points = 5, .part = &join, .nodes = 6,
+		FOUNDED_BY("\"n1\""),
 		.day = { .clients = 1, .count = 5, .rate = 2, .answered = 100 } },
 	{ .id = "join-again", .title = "two nodes leave and rejoin", .points = 5, SWIM(join, 5),
 		.day = { .clients = 1, .count = 2, .rate = 1, .node = ANY_NODE, .answered = 100 }, .phases = PHASES(
@@ -297,4 +303,11 @@ const struct lab lab_swim = {
 	.id = "swim", .title = "failure detection and membership",
 		.stage = 5, .kind = LAB_LINES, .tests = tests, .calls = calls,
 	.picture = &membership_picture,
+	.rules = LESSON_RULES(
+		RULE(1, "membership list"), RULE(1, "reply format"), RULE(1, "availability"), RULE(2, "completeness"),
+		RULE(3, "accuracy"), RULE(4, "every node participates"), RULE(5, "message budget"),
+		RULE(6, "input validation"), RULE_IN("gossip", 8, "completeness"), RULE(9, "average bytes per message"),
+		RULE(10, "indirect reachability"), RULE(12, "tolerance of pauses"), RULE(13, "suspected is not dead"),
+		RULE(14, "tolerance of loss"), RULE(16, "recovery"), RULE(17, "repeated crashes"),
+		RULE_IN("storm", 18, "recovery"), RULE(21, "join"), RULE(22, "graceful leave")),
 };

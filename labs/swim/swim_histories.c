@@ -1,5 +1,6 @@
 #include "swim_histories.h"
 
+#include "claims.h"
 #include "kit.h"
 #include "message_fault.h"
 #include "phase.h"
@@ -96,7 +97,8 @@ static void join(struct play *p, int node, int to)
 			.seen = say_answer(p, op),
 			.hint = loss < 2 ? "the first messages of a join can be lost. Does the node retry after a timeout, and "
 				"keep trying?" :
-				"does every member answer a node that wants to join, even one that it considers dead?");
+				"does every member answer a node that wants to join, even one that it considers dead?",
+			.lesson_rule = RULE_JOIN);
 }
 
 static void leave(struct play *p, int node, lane_set others)
@@ -330,7 +332,9 @@ static void need_unlisted(struct play *p, int member, const struct op *leave)
 				play_node_name(p, member), say_time(p, list->return_ns)),
 			.hint = play_text(p, "%s had just rejoined, and the gossip about that was delayed. Does a member store "
 				"and gossip a higher incarnation of a node that it already lists as dead? Can an older update win?",
-				name));
+				name),
+			.lesson_rule = RULE_LEAVE, .subject = SUBJECT("node", name, leave->call_seq),
+			.claims = { CLAIM(leave->return_seq, "left"), CLAIM_WRONG(list->return_seq, "still lists it") });
 }
 
 /* The faults end before the second leave, so every member hears of that on a reliable network. Only gossip is delayed:
@@ -382,7 +386,9 @@ static void need_removed(struct play *p, lane_set members, const struct event *c
 				.expected = play_text(p, "no member lists %s from %.1f s after its crash on", name,
 					(double)swim_detection_ms(p) / 1000),
 				.seen = play_text(p, "%s crashed at %s, and %s lists it at %s", name, say_time(p, crash->t_ns),
-					play_node_name(p, list->node), say_time(p, list->return_ns)));
+					play_node_name(p, list->node), say_time(p, list->return_ns)),
+				.lesson_rule = RULE_COMPLETENESS, .subject = SUBJECT("node", name, 0),
+				.claims = { CLAIM(crash->seq, "crashed"), CLAIM_WRONG(list->return_seq, "still lists it") });
 	}
 }
 

@@ -7,6 +7,11 @@
 
 #include "lab.h"
 
+/* The lesson's rules that this lab's own checks cite. */
+enum {
+	RULE_LIST = 1, RULE_COMPLETENESS = 2, RULE_JOIN = 21, RULE_LEAVE = 22, RULE_INVALID_JOINS = 23
+};
+
 enum { SWIM_PERIOD_MS = 200, SWIM_LEAVE_PERIODS = 10 };
 
 /* The lesson's bound on the time until a crashed node is on no list, or a new one on all. */

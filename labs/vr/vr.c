@@ -6,6 +6,7 @@
  * A crash erases a replica's state, so no test has more than a minority down or recovering. */
 #include "calls.h"
 #include "kit.h"
+#include "kv_findings.h"
 #include "kv_retries.h"
 #include "kv_checks.h"
 #include "kv_crowd.h"
@@ -83,8 +84,10 @@ static const char *describe(struct play *p, int node)
 static const char *why_stale(struct play *p, const struct op *answer, const struct op *write, bool lost)
 {
 	(void)write, (void)lost;
-	return play_text(p, "does %s send reads through the log, and execute only committed operations, in order?",
-		play_node_name(p, answer->node));
+	const char *name = play_node_name(p, answer->node);
+	if (kv_is_deposed(p, trace_at(play_trace(p), answer->return_seq), "prepare", "view"))
+		return play_text(p, "%s did not know that a later view had begun. Does it send reads through the log?", name);
+	return play_text(p, "does %s send reads through the log, and execute only committed operations, in order?", name);
 }
 
 static const char *why_twice(struct play *p, const struct kv_op *o)
@@ -169,13 +172,18 @@ static void burst(struct play *p, lane_set node, int64_t writes)
 static void idle(struct play *p, lane_set set, int64_t ms)
 {
 	int64_t before = highest_view(p);
+	uint64_t since = trace_count(play_trace(p));
 	(void)set;
 	play_for(p, ms);
+	const struct event *change = message_since(p, since, EVENT_SEND, "start_view_change", scene_all(p), scene_all(p));
 	if (play_supports(p, EXACT_TIME, "the check that the view stays the same") && highest_view(p) > before)
 		FAIL(p, .rule = "Stability: a healthy primary is not replaced", .source = VR_PAPER "4.1", .kind = FINDING_COST,
 			.expected = "no view change while the cluster is idle and nothing fails",
 			.seen = play_text(p, "the view rose from %lld to %lld", (long long)before, (long long)highest_view(p)),
-			.hint = "does an idle primary send commit as a heartbeat, and does each one reset the backup's timeout?");
+			.hint = "does an idle primary send commit as a heartbeat, and does each one reset the backup's timeout?",
+			.lesson_rule = RULE_STABILITY, .subject = SUBJECT("view", play_text(p, "%lld", (long long)before), 0),
+			.claims = { { .seq = change ? change->seq : 0, .node = lane_first(primary(p)), .says = "left it",
+				.is_wrong = true } });
 }
 
 /* Every copy of one message of the only operation is lost, so no later operation reveals the gap. The loss ends before
@@ -268,7 +276,8 @@ static void retry_inherited_request(struct play *p, lane_set old, int64_t n)
 	enum { KEY = 3, PREPARE_MS = 50 };
 	static const struct wording refused = { "Exactly-once semantics: an operation takes effect once", VR_PAPER "4.1",
 		"cas_ok for every copy of {x}, since the value was {0} and no other client has changed it",
-		"{a} received it at {@a}, and was cut off before it could commit. After a retry in the next view, {y}", NULL };
+		"{a} received it at {@a}, and was cut off before it could commit. After a retry in the next view, {y}", NULL,
+		.lesson_rule = RULE_EXACTLY_ONCE };
 	struct kv_client *c = kv_client_new(p, kv_of(p), scene_all(p));
 	int64_t value = kv_need(p, c, kv_write(p, c, KEY))->value, view = vr_of(p)->view;
 	struct kv_op *o = kv_cas(p, c, KEY, value);
@@ -290,7 +299,9 @@ static void retry_inherited_request(struct play *p, lane_set old, int64_t n)
 		play_wait(p, again = kv_try(p, o, answer->node));
 	if (again->code == ERROR_PRECONDITION)
 		FAIL_AS(p, &refused, .at = { first->call_seq, again->return_seq }, .n = { value }, .hint = why_twice(p, o),
-			.text = { kv_name(p, o), say_answer(p, again) });
+			.text = { kv_name(p, o), say_answer(p, again) },
+			.subject = kv_subject(p, first),
+			.claims = { CLAIM(first->call_seq, "got the first copy"), kv_wrong_claim(p, again) });
 }
 
 /* Writes until the restarted replica takes part again. */
@@ -300,14 +311,19 @@ static void await_recovery(struct play *p, lane_set node, int64_t n)
 		"{x} acknowledges operations again within {0} s", "{x} has sent no prepare_ok since its restart. {y}",
 		"does {x} resend recovery until it has enough responses? Replicas ignore it during a view change. Does a "
 		"replica's later response replace its earlier one? Does {x} then become a normal backup, "
-		"with its timers running?" };
+		"with its timers running?",
+		.lesson_rule = RULE_RECOVERY_TIME };
 	struct kv_client *c = kv_client_new(p, kv_of(p), scene_all(p));
 	int64_t limit_ms = RECOVER_MS + swarm_recovery_ms(p), deadline_ns = play_now(p) + limit_ms * NS_PER_MS;
 	(void)n;
 	for (; (node &= vr_of(p)->idle) != 0; play_for(p, limit_ms / 50)) {
 		if (play_now(p) > deadline_ns)
 			FAIL_AS(p, &stuck, .n = { limit_ms / 1000 }, .text = { say_nodes(p, node), kv_tell_nodes(p) },
-				.nodes = node);
+				.nodes = node,
+				.subject = SUBJECT("node", play_node_name(p, lane_first(node)), 0),
+				.claims = { CLAIM(last_event(p, EVENT_START, lane_first(node), LANE_NONE, trace_count(play_trace(p))),
+					"restarted"),
+					 CLAIM_NEVER(lane_first(node), "acknowledged nothing") });
 		kv_need(p, c, kv_write(p, c, KV_KEYS));
 	}
 }
@@ -639,4 +655,10 @@ const struct lab lab_vr = {
 	.id = "vr", .title = "Viewstamped Replication", .stage = 4, .kind = LAB_LINES, .tests = tests, .calls = calls,
 	.watch = watch, .watches_startup = true,
 	.picture = &kv_history_picture,
+	.rules = LESSON_RULES(
+		RULE(1, PROPERTY_LINEARIZABILITY), RULE(1, PROPERTY_ERROR_CODES), RULE(1, "no shared state"),
+		RULE(1, PROPERTY_FRESH_READS), RULE(1, PROPERTY_DURABLE_WRITES), RULE(10, PROPERTY_MAJORITY_WRITES),
+		RULE(2, PROPERTY_EXACTLY_ONCE), RULE(3, PROPERTY_SAME_REPLY), RULE(4, PROPERTY_DEFINITE_ERRORS),
+		RULE(5, PROPERTY_PROGRESS), RULE(5, "availability"), RULE_IN("view-next", 19, PROPERTY_PROGRESS),
+		RULE(11, "input validation"), RULE(18, "failover time"), RULE(22, "data on a replica's disk")),
 };

@@ -1,6 +1,8 @@
 #include "vr_messages.h"
 
 #include "canon.h"
+#include "claims.h"
+#include "field.h"
 #include "vr_rules.h"
 #include "wording.h"
 
@@ -27,25 +29,19 @@ static _Noreturn void fail_format(struct play *p, const struct vr_message *m, co
 {
 	static const struct wording malformed = { "Message format: VR messages have the required fields",
 		"the lab's guide", "{x} {y}", "{a} sent {z}, but {w}",
-		"the grader reads these messages. Compare the fields with the tables in the guide" };
+		"the grader reads these messages. Compare the fields with the tables in the guide",
+		.lesson_rule = RULE_FORMAT, .subject = SUBJECT("node", "{a}", 0),
+		.claims = { CLAIM_WRONG('a', "sent a malformed {x}") } };
 	bool lacks_state = m->kind == VR_RECOVERY_RESPONSE && strcmp(key, "log") == 0 && !json_member(m->e->text, key).s;
 	FAIL_AS(p, &malformed, .at = { m->e->seq }, .text = { m->type, formats[m->kind].text, play_quote(p, m->e->text),
 		play_text(p, "\"%s\" must be %s", key, what) }, .hint = !lacks_state ? NULL : "{a} is the primary of that "
 		"view. Does it respond only in normal status, and then add its log, even an empty one?");
 }
 
-int64_t vr_number(struct play *p, struct slice object, const char *key)
-{
-	struct slice text = json_member(object, key);
-	int64_t n = -1;
-	bool is_whole = text.s && (slice_int(text, &n) || json_whole(play_json(p, text), &n));
-	return is_whole && n >= 0 ? n : -1;
-}
-
 static int64_t need_number(struct play *p, const struct vr_message *m, const char *key)
 {
-	int64_t n = vr_number(p, m->e->text, key);
-	if (n < 0)
+	int64_t n = field_int_or(m->e->text, key, -1);
+	if (n < 0 || n > INT64_MAX / 2)
 		fail_format(p, m, key, "0 or a positive integer");
 	return n;
 }

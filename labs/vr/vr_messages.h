@@ -24,7 +24,5 @@ struct vr_message {
 
 /* Reads a SEND event into the run's arena. NULL if it has another type. Fails the test if a field is missing. */
 struct vr_message *vr_message_read(struct play *, const struct event *);
-/* The member as a non-negative integer, or -1. */
-int64_t vr_number(struct play *, struct slice object, const char *key);
 
 #endif

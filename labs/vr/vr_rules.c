@@ -6,6 +6,7 @@
 #include "vr_rules.h"
 
 #include "canon.h"
+#include "claims.h"
 #include "kv.h"
 #include "vr_messages.h"
 #include "wording.h"
@@ -15,60 +16,88 @@
 static const struct wording
 	not_primary = { "Safety: only the primary of a view leads it", VR_PAPER "4",
 		"{x} for view {0} comes from {y}", "{a} sent it at {@a}",
-		"the primary is not elected. Does {a} compute it as node_ids[view % n]?" },
+		"the primary is not elected. Does {a} compute it as node_ids[view % n]?",
+		.lesson_rule = RULE_ONE_PRIMARY, .subject = SUBJECT("view", "{0}", 0),
+		.claims = { CLAIM_WRONG('a', "sent {x}") } },
 	not_started = { "Safety: a view begins with its primary's start_view", VR_PAPER "4.2",
 		"no replica is in normal status in view {0} before {y} has sent start_view", "{a} sent {x} at {@a}",
 		"does {a} check its status? During a view change it neither prepares, acknowledges nor answers recovery. "
-		"last_normal changes only when the status becomes normal" },
+		"last_normal changes only when the status becomes normal",
+		.lesson_rule = RULE_START_OF_VIEW, .subject = SUBJECT("view", "{0}", 0),
+		.claims = { CLAIM_WRONG('a', "acted before start_view") } },
 	old_view = { "Safety: a replica never returns to an earlier view", VR_PAPER "4.2",
 		"{a} takes no part in view {0} after it sent {x} for view {1} at {@a}", "{a} sent {y} for view {0} at {@b}",
-		"the new primary relies on the old view being closed. Does {a} drop every message from a lower view?" },
+		"the new primary relies on the old view being closed. Does {a} drop every message from a lower view?",
+		.lesson_rule = RULE_CLOSED_VIEWS, .subject = SUBJECT("view", "{0}", 0),
+		.claims = { CLAIM('a', "moved to view {1}"), CLAIM_WRONG('b', "sent {y} in it") } },
 	two_entries = { "Log matching: a view has one request per op-number", VR_PAPER "4.1",
 		"operation {0} of view {1} is {x}, as {a} sent at {@a}", "{b} sent {z} at {@b} with {y} in that position",
 		"does {b} append a request only at its op-number, and replace its whole uncommitted log in a new view? Does it "
 		"apply a view's commit-number only once it has that view's log? A log holds the `request` values of the "
-		"prepare messages, unchanged" },
+		"prepare messages, unchanged",
+		.lesson_rule = RULE_LOG_MATCHING, .subject = SUBJECT("operation", "{0}", 0),
+		.claims = { CLAIM('a', "sent it in view {1}"), CLAIM_WRONG('b', "has another request there") } },
 	gap = { "Safety: prepare_ok covers all earlier operations", VR_PAPER "4.1",
 		"{a} has operations 1 to {0} of view {1} when it acknowledges operation {0}",
 		"{a} sent prepare_ok at {@a}, but had not received operation {2} in that view",
-		"does {a} acknowledge a prepare beyond a gap, or keep its old log in a new view? It must first catch up" },
+		"does {a} acknowledge a prepare beyond a gap, or keep its old log in a new view? It must first catch up",
+		.lesson_rule = RULE_NO_GAPS, .subject = SUBJECT("operation", "{2}", 0),
+		.claims = { CLAIM('b', "prepared it"), CLAIM_WRONG('a', "acknowledged {0} without it") } },
 	early_commit = { "Commit rule: an operation commits when a majority has it", VR_PAPER "4.1",
 		"prepare_ok for operation {0} from {1} of the backups, in one view",
 		"{a} sent {x} with commit {0} at {@a}, but a majority had acknowledged only {2} operations",
-		"how does the primary count prepare_ok? Count each backup once, and only for the current view" },
+		"how does the primary count prepare_ok? Count each backup once, and only for the current view",
+		.lesson_rule = RULE_COMMIT, .subject = SUBJECT("operation", "{0}", 0),
+		.claims = { CLAIM_WRONG('a', "announced its commit") } },
 	early_reply = { "Commit rule: clients see only operations that a majority has", VR_PAPER "4.1",
 		"prepare_ok for a request that contains {x} from {0} of the backups, before the reply",
 		"{a} replied {y} at {@a}, but {z}",
-		"does {a} wait for a majority, counting each backup once, and only for the current view?" },
+		"does {a} wait for a majority, counting each backup once, and only for the current view?",
+		.lesson_rule = RULE_COMMIT, .subject = SUBJECT("value", "{x}", 0),
+		.claims = { CLAIM('b', "prepared it"), CLAIM_WRONG('a', "told a client") } },
 	early_offer = { "Quorum: do_view_change follows a majority's start_view_change", VR_PAPER "4.2",
 		"{a} hears from {1} of the other replicas that they have moved to view {0}",
 		"{a} sent do_view_change at {@a}, and had heard that from {x}",
-		"does {a} count each sender once, and start again from zero in each view?" },
+		"does {a} count each sender once, and start again from zero in each view?",
+		.lesson_rule = RULE_VIEW_CHANGE_QUORUM, .subject = SUBJECT("view", "{0}", 0),
+		.claims = { CLAIM_WRONG('a', "sent do_view_change") } },
 	forgotten = { "Durability: a replica reports every operation that it has acknowledged", VR_PAPER "4.2",
 		"a log of at least {1} operations from view {0}, or a log from a later view, since {a} sent {x} at {@a}",
 		"{b} sent {y} at {@b} with {3} operations from view {2}",
 		"does {b} update last_normal whenever its status becomes normal? Can a delayed message or a state transfer "
-		"shorten its log?" },
+		"shorten its log?",
+		.lesson_rule = RULE_COMPLETE_LOGS, .subject = SUBJECT("operation", "{1}", 0),
+		.claims = { CLAIM('a', "had it in view {0}"), CLAIM_WRONG('b', "has {3} from view {2}") } },
 	partial_log = { "Safety: last_normal names the view that the log is from", VR_PAPER "4.2",
 		"a log from view {0} has at least the {1} operations with which that view began at {@a}",
 		"{b} sent do_view_change at {@b} with last_normal {0} and {2} operations",
-		"does {b} enter a view, or truncate its log, before it has received that view's log?" },
+		"does {b} enter a view, or truncate its log, before it has received that view's log?",
+		.lesson_rule = RULE_COMPLETE_LOGS, .subject = SUBJECT("view", "{0}", 0),
+		.claims = { CLAIM('a', "began it with {1} entries"), CLAIM_WRONG('b', "claims it with {2}") } },
 	few_offers = { "Quorum: a new primary waits for the logs of a majority", VR_PAPER "4.2",
 		"do_view_change for view {0} from {1} of the {2} replicas, before start_view",
 		"{a} sent start_view at {@a}, with such messages from {x}",
-		"does {a} count each sender once, and only for this view? " OWN_OFFER },
+		"does {a} count each sender once, and only for this view? " OWN_OFFER,
+		.lesson_rule = RULE_LOG_SELECTION, .subject = SUBJECT("view", "{0}", 0),
+		.claims = { CLAIM_WRONG('a', "started it") } },
 	wrong_log = { "Safety: a new view starts from the most recent log", VR_PAPER "4.2",
 		"view {0} begins with the log of {a}, which has last_normal {1} and length {2}",
 		"{b} sent start_view at {@b} with {x}",
-		"does {b} compare last_normal first, and the length only to break a tie? " OWN_OFFER },
+		"does {b} compare last_normal first, and the length only to break a tie? " OWN_OFFER,
+		.lesson_rule = RULE_LOG_SELECTION, .subject = SUBJECT("view", "{0}", 0),
+		.claims = { CLAIM('a', "offered {2} from view {1}"), CLAIM_WRONG('b', "started with another log") } },
 	reused_nonce = { "Uniqueness: each recovery has a new nonce", VR_PAPER "4.3",
 		"a nonce that {a} has not used before its crash", "{a} sent the nonce {x} at {@a}, and again at {@b}",
-		"a delayed response to the earlier recovery would look fresh. Does {a} draw its nonce at random?" },
+		"a delayed response to the earlier recovery would look fresh. Does {a} draw its nonce at random?",
+		.lesson_rule = RULE_FRESH_NONCES, .subject = SUBJECT("nonce", "{x}", 'a'),
+		.claims = { CLAIM('a', "used it"), CLAIM_WRONG('b', "used it after a crash") } },
 	not_recovered = { "Safety: a recovering replica takes no part in the protocol", VR_PAPER "4.3",
 		"after its restart at {@a}, {b} waits for recovery_response from {0} other replicas, including the primary of "
 		"the latest view among them", "{b} sent {x} at {@b}, but {y}",
 		"{b} has forgotten what it acknowledged. Does it notice the restart, and ignore all other messages and its "
-		"timeout until it has recovered?" };
+		"timeout until it has recovered?",
+		.lesson_rule = RULE_SILENCE, .subject = SUBJECT("node", "{b}", 'a'),
+		.claims = { CLAIM('a', "restarted"), CLAIM_WRONG('b', "sent {x}") } };
 
 struct entry {
 	const struct vr_message *first; /* the primary's first message with this operation; NULL: none yet */
@@ -286,7 +315,8 @@ static void check_no_gap(struct vr *x, struct play *p, const struct vr_message *
 	struct vr_view *v = view_of(x, p, m->view);
 	for (int64_t *held = &v->replica[m->e->src].held; *held < m->op; ++*held)
 		if (!(entry_at(p, v, *held + 1)->received & lane_bit(m->e->src)))
-			FAIL_AS(p, &gap, .at = { m->e->seq }, .n = { m->op, m->view, *held + 1 });
+			FAIL_AS(p, &gap, .at = { m->e->seq, v->log[*held].first ? v->log[*held].first->e->seq : 0 },
+				.n = { m->op, m->view, *held + 1 });
 }
 
 static void check_is_committed(struct vr *x, struct play *p, const struct event *reply, struct slice value)
@@ -311,17 +341,12 @@ static void check_is_committed(struct vr *x, struct play *p, const struct event 
 		.hint = prepared ? NULL : "does {a} send each request to the backups, as the `request` of a prepare message?");
 }
 
-static struct slice *request_of(struct vr *x, struct play *p, int client_lane)
-{
-	return &x->request[client_lane - lane_client(play_lanes(p), 0)];
-}
-
 static void check_client_reply(struct vr *x, struct play *p, const struct event *e)
 {
-	struct slice request = *request_of(x, p, e->dst), type = trace_type_name(play_trace(p), e->type);
-	const char *key = slice_is(type, "write_ok") ? "value" : slice_is(type, "cas_ok") ? "to" : NULL;
-	if (key && request.s && e->arg >= 0 && vr_number(p, request, "msg_id") == e->arg && json_member(request, key).s)
-		check_is_committed(x, p, e, json_member(request, key));
+	struct slice request = kv_latest_request(x->request, p, e);
+	struct slice value = request.s ? kv_acknowledged_value(p, request, e) : SLICE_NONE;
+	if (value.s)
+		check_is_committed(x, p, e, value);
 }
 
 /* --- view change --- */
@@ -331,7 +356,9 @@ static void check_nothing_forgotten(struct vr *x, struct play *p, const struct v
 	const struct vr_message *vouched = x->replicas[m->e->src].vouched;
 	if (vouched && is_more_recent(vouched, m))
 		FAIL_AS(p, &forgotten, .at = { vouched->e->seq, m->e->seq },
-			.n = { vouched->view, vouched->op, log_view(m), m->op }, .text = { vouched->type, m->type });
+			.n = { vouched->view, vouched->op, log_view(m), m->op }, .text = { vouched->type, m->type },
+			.lesson_rule = vouched->e->seq < x->replicas[m->e->src].restart || m->kind == VR_RECOVERY_RESPONSE ?
+				RULE_NOTHING_FORGOTTEN : RULE_COMPLETE_LOGS);
 }
 
 static void check_offer(struct vr *x, struct play *p, const struct vr_message *m)
@@ -390,7 +417,7 @@ static void check_selection(struct play *p, struct vr_view *v)
 	lane_set senders = best ? outranked(v, best) : 0;
 	if (!best || lane_set_count(senders) < majority(p))
 		FAIL_AS(p, &few_offers, .at = { v->start->e->seq }, .n = { v->number, majority(p), play_nodes(p) },
-			.text = { say_only(p, senders) });
+			.text = { say_only(p, senders) }, .claims = { CLAIM(best ? best->e->seq : 0, "offered its log") });
 	if (!selected)
 		fail_selection(p, v, best);
 	v->inherited = selected->op;
@@ -480,10 +507,26 @@ static void check_recovered(struct vr *x, struct play *p, const struct vr_messag
 	FAIL_AS(p, &not_recovered, .at = { r->restart, m->e->seq }, .n = { majority(p) }, .text = { m->type, why },
 		.hint = !has_used_responses ? interrupted : senders ? "a deposed primary still answers, with an old log. Does "
 			"{b} wait for a majority of responses, and for the primary of the highest view in them?" :
-			"responses to an earlier recovery can arrive late. Does {b} compare their nonce with its own?");
+			"responses to an earlier recovery can arrive late. Does {b} compare their nonce with its own?",
+		.lesson_rule = has_used_responses ? RULE_RECOVERY_QUORUM : RULE_SILENCE,
+		.claims = { CLAIM(r->responses ? r->responses->e->seq : 0,
+			play_text(p, "responded in view %lld", (long long)(r->responses ? r->responses->view : 0))) });
 }
 
 /* --- the run --- */
+
+/* The claims are each backup's highest acknowledgement. */
+static _Noreturn void fail_early_commit(struct vr *x, struct play *p, const struct vr_message *m)
+{
+	struct facts f = { .at = { m->e->seq }, .n = { m->commit, majority(p) - 1, x->committed }, .text = { m->type } };
+	for (int i = 0, n = 0; i < play_nodes(p) && n < FINDING_CLAIMS_MAX; i++) {
+		const struct vr_message *last = x->replicas[i].vouched;
+		if (last && last->kind == VR_PREPARE_OK)
+			f.claims[n++] = (struct finding_claim)CLAIM(last->e->seq, play_text(p, "acknowledged %lld in view %lld",
+				(long long)last->op, (long long)last->view));
+	}
+	play_fail_as(p, &early_commit, &f);
+}
 
 static void check_message(struct vr *x, struct play *p, const struct vr_message *m)
 {
@@ -508,8 +551,7 @@ static void check_message(struct vr *x, struct play *p, const struct vr_message 
 		check_selection(p, v);
 	check_entries(x, p, m);
 	if (m->commit > x->committed)
-		FAIL_AS(p, &early_commit, .at = { m->e->seq }, .n = { m->commit, majority(p) - 1, x->committed },
-			.text = { m->type });
+		fail_early_commit(x, p, m);
 	if (is_normal(m) && (!r->vouched || is_more_recent(m, r->vouched)))
 		r->vouched = m;
 }
@@ -524,7 +566,7 @@ static void check_event(struct vr *x, struct play *p, const struct event *e)
 	if (e->kind != EVENT_SEND && e->kind != EVENT_CALL && e->kind != EVENT_REPLY)
 		return;
 	if (lane_is_client(lanes, e->src))
-		*request_of(x, p, e->src) = e->text;
+		kv_note_request(x->request, p, e);
 	else if (lane_is_client(lanes, e->dst))
 		check_client_reply(x, p, e);
 	else if (sent_as(x, e))

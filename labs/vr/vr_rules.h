@@ -10,6 +10,14 @@
 
 #define VR_PAPER "Liskov, Cowling: Viewstamped Replication Revisited (2012), section "
 
+/* The lesson's rules that this lab's own checks cite. */
+enum {
+	RULE_EXACTLY_ONCE = 2, RULE_FORMAT = 6, RULE_ONE_PRIMARY = 7, RULE_LOG_MATCHING = 8, RULE_NO_GAPS = 9,
+	RULE_COMMIT = 10, RULE_CLOSED_VIEWS = 13, RULE_VIEW_CHANGE_QUORUM = 14, RULE_COMPLETE_LOGS = 15,
+	RULE_LOG_SELECTION = 16, RULE_START_OF_VIEW = 17, RULE_STABILITY = 20, RULE_SILENCE = 23,
+	RULE_RECOVERY_QUORUM = 24, RULE_FRESH_NONCES = 25, RULE_NOTHING_FORGOTTEN = 26, RULE_RECOVERY_TIME = 27
+};
+
 /* Everything is in the run's arena. A zeroed struct is ready for use. */
 struct vr {
 	struct vr_view *views;
@@ -17,7 +25,7 @@ struct vr {
 	size_t sent_n, sent_cap;
 	struct vr_replica *replicas;
 	int64_t committed;                 /* the highest op-number that a majority has acknowledged in one view */
-	struct slice request[CLIENTS_MAX]; /* each client's latest request */
+	uint64_t request[CLIENTS_MAX];     /* each client's latest request */
 
 	/* For tests to read. They follow what nodes have sent, and are up to date on every fabric. */
 	int64_t view;                      /* the highest that has started */

@@ -4,6 +4,7 @@
  * which a rule matters. The store has the interface of raft-kv, and the same clients and checker (kv.h). */
 #include "kit.h"
 #include "kv_benchmark.h"
+#include "kv_findings.h"
 #include "kv_retries.h"
 #include "kv_checks.h"
 #include "kv_leader_faults.h"
@@ -74,12 +75,14 @@ static void need_delivered(struct play *p, lane_set set, int64_t n)
 		unreported = { "Reports: a node reports each delivery", "the lab's guide, part 3",
 			"an apply report with the zxid of each delivered transaction",
 			"clients got replies, but no node has reported one since it started",
-			"report each transaction's zxid with the SDK's apply function, on every node" },
+			"report each transaction's zxid with the SDK's apply function, on every node",
+			.lesson_rule = RULE_PRIMARY_ORDER },
 		behind = { "Liveness: every connected node delivers every committed transaction",
 			ZAB_PAPER "phase 3 (broadcast)",
 			"{x} delivers {y} within {0} s, without further requests", "its last report since it started was for {z}",
 			"how does {x} learn that it has missed a transaction or a commit? Does the leader's ping tell it, and does "
-			"the leader then bring it up to date?" };
+			"the leader then bring it up to date?",
+			.lesson_rule = RULE_DELIVERY };
 	int64_t last = last_reported(p);
 	(void)set, (void)n;
 	if (!last)
@@ -94,7 +97,11 @@ static void need_delivered(struct play *p, lane_set set, int64_t n)
 	FAIL_AS(p, &behind, .hint = hint_diagnosis(p, ahead, 0, "{x} has proposed a higher epoch than the leader's. If it "
 		"has accepted that, it cannot join. Does a leader that learns of this start looking?"),
 		.n = { (SETTLE_MS + swarm_recovery_ms(p)) / 1000 }, .nodes = lane_bit(node),
-		.text = { play_node_name(p, node), zab_say_zxid(p, last), zab_say_zxid(p, zab_of(p)->reported[node]) });
+		.text = { play_node_name(p, node), zab_say_zxid(p, last), zab_say_zxid(p, zab_of(p)->reported[node]) },
+		.lesson_rule = observers(p) & lane_bit(node) ? RULE_OBSERVERS_DELIVER : RULE_DELIVERY,
+		.subject = SUBJECT("zxid", play_text(p, "%lld", (long long)last), 0),
+		.claims = { CLAIM(zab_of(p)->delivered == last ? zab_of(p)->delivered_at : 0, "delivered it"),
+			CLAIM(ahead, "proposed a higher epoch"), CLAIM_NEVER(node, "never delivered it") });
 }
 
 static const struct op *local_read(struct play *p, int node, int key)
@@ -108,10 +115,12 @@ static void check_local_read(struct play *p, const struct op *op, int64_t value)
 	static const struct wording stale = { "Correct replies: a local read returns the delivered value",
 		"the lab's guide, part 5", "{y}, since {a} has delivered the whole history", "{x}",
 		"does {a} apply each delivered transaction to its own map, once and in order, "
-		"and answer local_read from that map?" IF_RESTART(" Does it rebuild the map after a restart?") };
+		"and answer local_read from that map?" IF_RESTART(" Does it rebuild the map after a restart?"),
+		.lesson_rule = RULE_LOCAL_READS };
 	if ((op->code == ERROR_NO_KEY ? LIN_NIL : json_get_int(play_need_answer(p, op), "value", -1)) != value)
 		FAIL_AS(p, &stale, .at = { op->call_seq, op->return_seq },
-			.text = { say_answer(p, op), value == LIN_NIL ? "error 20" : play_text(p, "%lld", (long long)value) });
+			.text = { say_answer(p, op), value == LIN_NIL ? "error 20" : play_text(p, "%lld", (long long)value) },
+			.subject = kv_subject(p, op), .claims = { kv_wrong_claim(p, op) });
 }
 
 static void await_delivery(struct play *p)
@@ -139,7 +148,8 @@ static void need_restored(struct play *p, lane_set node, int64_t n)
 {
 	static const struct wording forgotten = { "Liveness: a restarted node delivers its history again",
 		"the lab's guide, part 5", "a local read returns {0} within {1} s of the restart, without further writes",
-		"{x}", "does {a} rebuild its map after a restart, from its saved history or from the leader?" };
+		"{x}", "does {a} rebuild its map after a restart, from its saved history or from the leader?",
+		.lesson_rule = RULE_OBSERVERS_DELIVER };
 	struct kv_client *c = kv_client_new(p, kv_of(p), scene_here(p));
 	int64_t value = kv_need(p, c, kv_write(p, c, KV_KEYS))->value;
 	(void)n;
@@ -153,7 +163,10 @@ static void need_restored(struct play *p, lane_set node, int64_t n)
 	}
 	if (json_get_int(play_answer(p, op), "value", -1) != value)
 		FAIL_AS(p, &forgotten, .at = { op->call_seq, op->return_seq }, .n = { value, SETTLE_MS / 1000 },
-			.text = { say_answer(p, op) });
+			.text = { say_answer(p, op) },
+			.subject = kv_subject(p, op),
+			.claims = { CLAIM(last_event(p, EVENT_START, op->node, LANE_NONE, op->call_seq), "restarted"),
+				kv_wrong_claim(p, op) });
 }
 
 /* Each value is written once. So if two reads agree, no abandoned request has changed the key between them. */
@@ -316,9 +329,18 @@ static const char *describe(struct play *p, int node)
 static const char *why_stale(struct play *p, const struct op *answer, const struct op *write, bool lost)
 {
 	(void)write, (void)lost;
-	return play_text(p, "does %s broadcast reads too? Does it execute each request on a state that includes all "
-		"earlier proposals of its epoch, and none that was truncated? Is that state rebuilt for each new epoch?",
-		play_node_name(p, answer->node));
+	const char *name = play_node_name(p, answer->node);
+	if (kv_is_deposed(p, trace_at(play_trace(p), answer->return_seq), "new_leader", "epoch"))
+		return play_text(p, "%s did not know that a later epoch had begun. Does it broadcast reads too?", name);
+	return play_text(p, "does %s execute each request on a state that includes all earlier proposals of its epoch, and "
+		"none that was truncated? Is that state rebuilt for each new epoch?", name);
+}
+
+static int narrower_rule(struct play *p, const char *property, uint64_t since, const struct event *wrong)
+{
+	(void)since;
+	bool is_stale = strcmp(property, PROPERTY_FRESH_READS) == 0;
+	return is_stale && !kv_is_deposed(p, wrong, "new_leader", "epoch") ? RULE_LINEARIZABILITY : 0;
 }
 
 static const char *why_stalled(struct play *p, const struct kv_op *o)
@@ -342,6 +364,7 @@ static void play_store(struct play *p)
 	kv->isolate = isolate_unnoticed;
 	kv->why_slow = why_slow;
 	kv->why_old = why_stale;
+	kv->narrower_rule = narrower_rule;
 	kv->why_stalled = why_stalled;
 	kv->cas_hint = "does the leader execute each request on a state that includes all earlier proposals, even the "
 		"outstanding ones?";
@@ -499,4 +522,11 @@ const struct lab lab_zab = {
 	.id = "zab", .title = "atomic broadcast with ZooKeeper's Zab", .stage = 4, .kind = LAB_LINES, .tests = tests,
 	.calls = calls, .watch = zab_watch, .watches_startup = true,
 	.picture = &kv_history_picture,
+	.rules = LESSON_RULES(
+		RULE(14, PROPERTY_LINEARIZABILITY), RULE(14, PROPERTY_ERROR_CODES), RULE(14, "no shared state"),
+		RULE(33, PROPERTY_FRESH_READS), RULE(31, PROPERTY_DURABLE_WRITES), RULE(22, PROPERTY_MAJORITY_WRITES),
+		RULE(15, PROPERTY_EXACTLY_ONCE), RULE(16, PROPERTY_SAME_REPLY), RULE(17, PROPERTY_DEFINITE_ERRORS),
+		RULE(18, PROPERTY_PROGRESS), RULE_IN("observer-quorum/down", 36, PROPERTY_PROGRESS),
+		RULE_IN("observer-learn", 39, "availability"), RULE(1, "required message"),
+		RULE(25, "time for 10 concurrent writes"), RULE(26, "input validation"), RULE(32, "failover time")),
 };

@@ -1,5 +1,6 @@
 #include "zab_epochs.h"
 
+#include "claims.h"
 #include "kit.h"
 #include "kv.h"
 #include "kv_store_words.h"
@@ -18,7 +19,9 @@ static int named_leader(struct play *p, int node)
 {
 	static const struct wording unknown = { "Reply format: get_leader_ok names a node", "the lab's guide, part 1",
 		"the name of a node in \"leader\", or error 11", "{x}",
-		"does {a} reply with its leader's name, such as \"n3\"?" };
+		"does {a} reply with its leader's name, such as \"n3\"?",
+		.lesson_rule = RULE_ELECTION, .subject = SUBJECT("request", "get_leader", 'a'),
+		.claims = { CLAIM_WRONG('b', "named no node") } };
 	const struct op *op = play_ask(p, node, "{\"type\":\"get_leader\"}");
 	if (op->answer.n && op->code == ERROR_UNAVAILABLE)
 		return -1;
@@ -28,18 +31,31 @@ static int named_leader(struct play *p, int node)
 	return leader;
 }
 
+/* Right after named_leader. */
+static struct finding_claim claim_leader(struct play *p, int node, int leader)
+{
+	const struct history *h = play_history(p);
+	const struct op *op = history_at(h, history_count(h) - 1);
+	return (struct finding_claim){ .seq = op->node == node ? op->return_seq : 0, .node = node,
+		.says = leader < 0 ? "is looking" : play_text(p, "names %s", play_node_name(p, leader)) };
+}
+
 lane_set zab_elected(struct play *p)
 {
 	static const struct wording undecided = { "Liveness: a connected quorum elects one leader",
 		"the lab's guide, part 1",
 		"within {0} s, {x} all name the same one of them, and a node without a quorum names no leader", "{y}",
 		"follow the vote messages. Does a node adopt a better vote, and resend its own? Does it look again when its "
-		"leader is silent, and join a leader that is already elected?" };
+		"leader is silent, and join a leader that is already elected?",
+		.lesson_rule = RULE_ELECTION };
 	lane_set connected = scene_here(p) & zab_of(p)->voters;
 	int64_t limit_ms = SETTLE_MS + swarm_recovery_ms(p);
 	for (int64_t deadline = play_now(p) + limit_ms * NS_PER_MS;; play_for(p, POLL_MS)) {
 		lane_set named = 0, looking = 0, without_quorum = 0;
 		const char *seen = "";
+		struct facts f = { .n = { limit_ms / 1000 }, .nodes = connected, .subject =
+			SUBJECT("request", "get_leader", 0) };
+		size_t claims = 0;
 		for (int i = 0; i < play_nodes(p); i++) {
 			if (!play_is_up(p, i) || !(zab_of(p)->voters & lane_bit(i)))
 				continue;
@@ -49,15 +65,23 @@ lane_set zab_elected(struct play *p)
 			without_quorum |= leader >= 0 ? ~connected & lane_bit(i) : 0;
 			seen = play_text(p, "%s%s%s %s%s", seen, *seen ? ", " : "", play_node_name(p, i),
 				leader < 0 ? "is looking" : "names ", leader < 0 ? "" : play_node_name(p, leader));
+			if (claims < FINDING_CLAIMS_MAX)
+				f.claims[claims++] = claim_leader(p, i, leader);
 		}
 		bool agreed = !looking && lane_set_count(named) == 1 && (named & connected);
 		if (agreed && !without_quorum)
 			return named;
-		if (play_now(p) >= deadline)
-			FAIL_AS(p, &undecided, .n = { limit_ms / 1000 }, .text = { say_nodes(p, connected), seen },
-				.nodes = connected,
-				.hint = agreed ? "does a node wait for votes from a quorum? Does a leader step down when it no longer "
-					"hears from one?" : NULL);
+		if (play_now(p) < deadline)
+			continue;
+		for (size_t i = 0; i < claims; i++)
+			f.claims[i].is_wrong = (agreed ? without_quorum : looking ? looking :
+				connected) & lane_bit(f.claims[i].node);
+		f.text[0] = say_nodes(p, connected);
+		f.text[1] = seen;
+		f.lesson_rule = agreed ? RULE_NO_QUORUM : RULE_ELECTION;
+		f.hint = agreed ? "does a node wait for votes from a quorum? Does a leader step down when it no longer "
+			"hears from one?" : NULL;
+		play_fail_as(p, &undecided, &f);
 	}
 }
 
@@ -93,7 +117,8 @@ static void wait_for_epoch(struct play *p, play_cond reached, int64_t after)
 		ZAB_PAPER "phases 1 and 2",
 		"within {0} s, one of {x} completes discovery and synchronization, without any client request", "{y}",
 		"follow one attempt through follower_info, new_epoch, ack_epoch, new_leader and ack_leader. Is the new epoch "
-		"above every accepted epoch of the quorum? Does a stalled attempt end in a new election?" };
+		"above every accepted epoch of the quorum? Does a stalled attempt end in a new election?",
+		.lesson_rule = RULE_ESTABLISHING };
 	if (play_until(p, reached, &after, SETTLE_MS))
 		return;
 	if (play_is_partial(p))
@@ -227,10 +252,14 @@ static void need_stable(struct play *p, lane_set set, int64_t n)
 	enum { IDLE_MS = 1500 };
 	static const struct wording unstable = { "Liveness: a connected leader stays in office", "the lab's guide, part 1",
 		"no new epoch while no node fails and no message is lost", "{a} proposed another epoch at {@a}",
-		"do the followers answer each ping, and does the leader extend its deadline when a quorum has answered?" };
+		"do the followers answer each ping, and does the leader extend its deadline when a quorum has answered?",
+		.lesson_rule = RULE_STABILITY, .subject = SUBJECT("node", "{a}", 0),
+		.claims = { CLAIM_WRONG('a', "proposed a new epoch") } };
 	static const struct wording voting = { "Liveness: a node votes only while it is looking", "the lab's guide, part 1",
 		"no vote while the leader is connected and nothing fails", "{a} sent one at {@a}",
-		"does {a} stop resending its vote once it follows or leads? Does the leader ping every node?" };
+		"does {a} stop resending its vote once it follows or leads? Does the leader ping every node?",
+		.lesson_rule = RULE_VOTES_WHILE_LOOKING, .subject = SUBJECT("node", "{a}", 0),
+		.claims = { CLAIM_WRONG('a', "voted again") } };
 	(void)set, (void)n;
 	play_for(p, IDLE_MS);
 	int64_t since = (int64_t)trace_count(play_trace(p));

@@ -6,9 +6,12 @@
 
 #include "calls.h"
 #include "canon.h"
+#include "claims.h"
+#include "field.h"
 #include "kit.h"
 #include "kv.h"
 #include "phase.h"
+#include "query.h"
 #include "wording.h"
 
 #define DISCOVERY ZAB_PAPER "phase 1 (discovery)"
@@ -19,82 +22,128 @@
 
 static const struct wording
 	malformed = { "Message format: Zab messages have the required fields", "the lab's guide",
-		"{x}", "{a} sent {y}: {z}", "the grader reads this message. Compare its fields with the table in the guide" },
+		"{x}", "{a} sent {y}: {z}", "the grader reads this message. Compare its fields with the table in the guide",
+		.lesson_rule = RULE_FORMAT, .subject = SUBJECT("node", "{a}", 0),
+		.claims = { CLAIM_WRONG('a', "sent a malformed message") } },
 	observer_votes = { "Quorum: observers neither vote nor lead", "ZooKeeper's documentation, Observers",
 		"only the voters ({x}) take part in elections and discovery", "{a} is an observer, and sent {y} at {@a}",
-		"does {a} look for its own name in the config's \"observers\"?" },
+		"does {a} look for its own name in the config's \"observers\"?",
+		.lesson_rule = RULE_OBSERVERS_NEVER_LEAD, .subject = SUBJECT("node", "{a}", 0),
+		.claims = { CLAIM_WRONG('a', "acted as a voter") } },
 	stale_vote = { "Safety: a node votes for a history at least as recent as its own", "the lab's guide, parts 1 and 4",
 		"a vote for {x} or later, which {a} held at {@a}", "{a} voted for {y} at {@b}{z}",
-		"does {a} compare votes by current epoch first, then by last zxid, and only then by node?" },
+		"does {a} compare votes by current epoch first, then by last zxid, and only then by node?",
+		.lesson_rule = RULE_RECENT_VOTES, .subject = SUBJECT("zxid", "{1}", 0),
+		.claims = { CLAIM('a', "held it in epoch {0}"), CLAIM('c', "restarted"),
+			CLAIM_WRONG('b', "voted for {3} in epoch {2}") } },
 	hidden_history = { "Safety: a promise reports all that the follower has acknowledged", DISCOVERY,
 		"ack_epoch reports {x} or later, which {a} held at {@a}", "{a} reported {y} at {@b}{z}",
 		"does {a} set its current epoch on new_leader?"
-		IF_RETRY(" Can a delayed new_leader remove proposals of its own epoch?") },
+		IF_RETRY(" Can a delayed new_leader remove proposals of its own epoch?"),
+		.lesson_rule = RULE_RECENT_VOTES, .subject = SUBJECT("zxid", "{1}", 0),
+		.claims = { CLAIM('a', "held it in epoch {0}"), CLAIM('c', "restarted"),
+			CLAIM_WRONG('b', "reported {3} in epoch {2}") } },
 	false_epoch = { "Safety: the current epoch changes only in synchronization", SYNCHRONIZATION,
 		"{x} claims current epoch {0} only after it has received that epoch's new_leader", "{a} sent {y} at {@a}",
-		"does {x} keep two epochs? new_epoch raises the accepted epoch, and new_leader raises the current epoch" },
+		"does {x} keep two epochs? new_epoch raises the accepted epoch, and new_leader raises the current epoch",
+		.lesson_rule = RULE_CURRENT_EPOCH, .subject = SUBJECT("epoch", "{0}", 0),
+		.claims = { CLAIM_WRONG('a', "calls it current") } },
 	mixed_history = { "Safety: the current epoch names the history that a node has", SYNCHRONIZATION,
 		"with current epoch {0}, a last zxid of {x}, where that epoch began, or of that epoch", "{a} sent {y} at {@a}",
 		"does {z} set its current epoch only together with that epoch's history?"
-		IF_CRASH(" A crash can come between two saves, so use one, or save the history first") },
+		IF_CRASH(" A crash can come between two saves, so use one, or save the history first"),
+		.lesson_rule = RULE_CURRENT_EPOCH, .subject = SUBJECT("epoch", "{0}", 0),
+		.claims = { CLAIM('b', "began it"), CLAIM_WRONG('a', "claims it with another log") } },
 	resumed_epoch = { "Safety: a restarted leader begins a new epoch", DISCOVERY,
 		"{a} no longer leads epoch {0} after its restart at {@a}", "it sent {x} at {@b}",
-		"is {a} looking after a restart? Does it pick an epoch above its own accepted one, and save that first?" },
+		"is {a} looking after a restart? Does it pick an epoch above its own accepted one, and save that first?",
+		.lesson_rule = RULE_DURABILITY, .subject = SUBJECT("epoch", "{0}", 0),
+		.claims = { CLAIM('a', "restarted"), CLAIM_WRONG('b', "still leads it") } },
 	broken_promise = { "Safety: a node takes no part in an epoch below its promise", DISCOVERY,
 		"{a} ignores epoch {0}, because it promised epoch {1} at {@a}", "{a} sent {x} at {@b}{y}",
-		"does every handler of {a} compare the message's epoch with the accepted epoch?" },
+		"does every handler of {a} compare the message's epoch with the accepted epoch?",
+		.lesson_rule = RULE_KEPT_PROMISES, .subject = SUBJECT("epoch", "{0}", 0),
+		.claims = { CLAIM('a', "promised epoch {1}"), CLAIM_WRONG('b', "took part in it") } },
 	two_promises = { "Uniqueness: a node promises an epoch to only one leader", DISCOVERY,
 		"{a} supports no other leader in epoch {0}, which it promised to {x} at {@a}", "{a} sent {y} at {@b}{z}",
-		"does {a} require a new epoch to be strictly greater than its accepted epoch?" },
+		"does {a} require a new epoch to be strictly greater than its accepted epoch?",
+		.lesson_rule = RULE_ONE_PROMISE, .subject = SUBJECT("epoch", "{0}", 0),
+		.claims = { CLAIM('a', "promised it to {x}"), CLAIM_WRONG('b', "promised it to {w}") } },
 	two_leaders = { "Uniqueness: an epoch has one leader", DISCOVERY,
 		"only {a}, which sent new_leader for epoch {0} at {@a}, leads that epoch", "{b} sent {x} at {@b}",
-		"does {b} take the epoch of its zxids from its own discovery? Does it wait for a quorum of ack_epoch?" },
+		"does {b} take the epoch of its zxids from its own discovery? Does it wait for a quorum of ack_epoch?",
+		.lesson_rule = RULE_DISCOVERY_QUORUM, .subject = SUBJECT("epoch", "{0}", 0),
+		.claims = { CLAIM('a', "leads it"), CLAIM_WRONG('b', "leads it too") } },
 	no_promises = { "Quorum: a leader synchronizes only after a quorum has promised", DISCOVERY,
 		"ack_epoch for epoch {0} from {1} of the voters ({x}), counting the leader, before any new_leader",
 		"{a} sent new_leader at {@a}, with promises from only {y}",
-		"how does {a} count ack_epoch? Count each voter once, only for this epoch, and no observers" },
+		"how does {a} count ack_epoch? Count each voter once, only for this epoch, and no observers",
+		.lesson_rule = RULE_DISCOVERY_QUORUM, .subject = SUBJECT("epoch", "{0}", 0),
+		.claims = { CLAIM_WRONG('a', "sent new_leader") } },
 	stale_history = { "Leader completeness: an epoch begins with the most recent history of a quorum", DISCOVERY,
 		"{b} gives up or adopts the history of {a}, which reported {x} at {@a}",
 		"{b} began epoch {0} at {@b} with an older history, which ends at {y}",
-		"does {b} compare each ack_epoch with its own history, by current epoch and then by last zxid?" },
+		"does {b} compare each ack_epoch with its own history, by current epoch and then by last zxid?",
+		.lesson_rule = RULE_LEADER_COMPLETENESS, .subject = SUBJECT("epoch", "{0}", 0),
+		.claims = { CLAIM('a', "reported a newer history"), CLAIM_WRONG('b', "began it with its own") } },
 	wrong_history = { "Log matching: new_leader carries the leader's history", SYNCHRONIZATION,
 		"\"after\" is in the leader's history, and \"txns\" continues it without a gap",
 		"{a} sent new_leader at {@a}, {x}",
-		"is \"after\" the last zxid that both nodes have? The follower's last zxid may be one that it must truncate" },
+		"is \"after\" the last zxid that both nodes have? The follower's last zxid may be one that it must truncate",
+		.lesson_rule = RULE_HISTORY_TRANSFER, .subject = SUBJECT("epoch", "{0}", 0),
+		.claims = { CLAIM('b', "began it"), CLAIM_WRONG('a', "sent another history") } },
 	early_proposal = { "Primary integrity: a leader proposes only after a quorum has synchronized", SYNCHRONIZATION,
 		"ack_leader for epoch {0} from {1} of the voters ({x}), counting the leader, before any proposal",
 		"{a} proposed {y} at {@a}, {z}",
 		"does {a} wait for a quorum of ack_leader before it serves clients? Count only those of this epoch. Observers "
-		"do not count" },
+		"do not count",
+		.lesson_rule = RULE_PRIMARY_INTEGRITY, .subject = SUBJECT("epoch", "{0}", 0),
+		.claims = { CLAIM('b', "sent new_leader"), CLAIM_WRONG('a', "proposed without a quorum") } },
 	skipped_zxid = { "Local primary order: a leader numbers its proposals consecutively", BROADCAST,
 		"the next proposal has zxid {x}", "{a} proposed {y} at {@a}",
-		"does the counter of {a} begin at 1 in each epoch, and grow by 1 with each proposal?" },
+		"does the counter of {a} begin at 1 in each epoch, and grow by 1 with each proposal?",
+		.lesson_rule = RULE_CONSECUTIVE, .subject = SUBJECT("zxid", "{0}", 0),
+		.claims = { CLAIM_WRONG('a', "proposed it out of turn") } },
 	two_values = { "Uniqueness: a zxid identifies one transaction", BROADCAST,
 		"zxid {x} always carries {y}, as at {@a}", "{b} sent it with {z} at {@b}",
-		"does {b} begin a new epoch whenever it becomes the leader" IF_RESTART(", even after a restart") "?" },
+		"does {b} begin a new epoch whenever it becomes the leader" IF_RESTART(", even after a restart") "?",
+		.lesson_rule = RULE_CONSECUTIVE, .subject = SUBJECT("zxid", "{0}", 0),
+		.claims = { CLAIM('a', "sent it"), CLAIM_WRONG('b', "sent another value") } },
 	not_synchronized = { "Log matching: a follower acknowledges only its leader's history", SYNCHRONIZATION,
 		"{a} acknowledges in epoch {0} only after new_leader, and only the history that this leader has sent",
 		"{a} sent {x} at {@a}, but {y}",
-		"does {a} wait for new_leader, and then truncate everything beyond \"after\" before it appends \"txns\"?" },
+		"does {a} wait for new_leader, and then truncate everything beyond \"after\" before it appends \"txns\"?",
+		.lesson_rule = RULE_CURRENT_EPOCH, .subject = SUBJECT("epoch", "{0}", 0),
+		.claims = { CLAIM('b', "began it"), CLAIM_WRONG('a', "acknowledged zxid {1}") } },
 	ack_past_gap = { "Local primary order: a follower accepts proposals in zxid order", BROADCAST,
 		"{a} acknowledges {x} only when it has all earlier proposals", "{a} did so at {@a}, but had not received {y}",
-		"does {a} check that a proposal is the next one after its last zxid? An ack covers all earlier zxids" },
+		"does {a} check that a proposal is the next one after its last zxid? An ack covers all earlier zxids",
+		.lesson_rule = RULE_NO_GAPS, .subject = SUBJECT("zxid", "{0}", 0),
+		.claims = { CLAIM('b', "proposed it"), CLAIM_WRONG('a', "acknowledged without it") } },
 	not_committed = { "Commit rule: only committed transactions are delivered", BROADCAST,
 		"acknowledgements of {x} from {0} of the voters ({y}), counting the leader, before it is delivered",
 		"{a} delivered it at {@a}, but {z}",
-		"does the leader wait for a quorum, counting each voter once and no observers?" },
+		"does the leader wait for a quorum, counting each voter once and no observers?",
+		.lesson_rule = RULE_COMMIT, .subject = SUBJECT("zxid", "{1}", 0),
+		.claims = { CLAIM('b', "proposed it"), CLAIM_WRONG('a', "delivered it") } },
 	out_of_order = { "Primary order: a transaction is delivered directly after its predecessor", BROADCAST,
 		"{a} delivers {x} directly after {y}, on which its primary based it", "{a} delivered it at {@a}, after {z}",
-		"does {a} deliver its history in order, each transaction once, and leave no gap when it appends?" },
+		"does {a} deliver its history in order, each transaction once, and leave no gap when it appends?",
+		.lesson_rule = RULE_PRIMARY_ORDER, .subject = SUBJECT("zxid", "{0}", 0),
+		.claims = { CLAIM('b', "delivered {1}"), CLAIM_WRONG('a', "delivered it next") } },
 	diverged = { "Agreement: all nodes deliver the same history", SYNCHRONIZATION,
 		"every delivered transaction is in one history with {x}, which {a} delivered at {@a}",
 		"{b} delivered {y} at {@b}, and no history contains both",
 		"did a leader begin its epoch without a committed transaction?"
-		IF_CRASH(" Check what each node saves, and when") },
+		IF_CRASH(" Check what each node saves, and when"),
+		.lesson_rule = RULE_PRIMARY_ORDER, .subject = SUBJECT("zxid", "{0}", 0),
+		.claims = { CLAIM('a', "delivered {1}"), CLAIM_WRONG('b', "delivered it") } },
 	early_reply = { "Commit rule: clients see only committed transactions", BROADCAST,
 		"a proposal that contains {x} is committed before the reply", "{a} replied {y} at {@a}, but {z}",
 		"does {a} broadcast the change with propose, and reply only when it delivers that transaction? Can a reply "
-		"show speculative state: in a local read, for a retry, or from an earlier epoch?" };
+		"show speculative state: in a local read, for a retry, or from an earlier epoch?",
+		.lesson_rule = RULE_COMMIT, .subject = SUBJECT("value", "{x}", 0),
+		.claims = { CLAIM('b', "proposed it"), CLAIM_WRONG('a', "told a client") } };
 
 /* What one node did in one epoch. */
 struct member {
@@ -167,9 +216,8 @@ static _Noreturn void fail_format(struct play *p, const struct message *m, const
 
 static int64_t read_number(struct play *p, const struct message *m, struct slice object, const char *key, int64_t least)
 {
-	struct slice text = json_member(object, key);
-	int64_t n;
-	if (!text.s || !(slice_int(text, &n) || json_whole(play_json(p, text), &n)) || n < least || n > INT64_MAX / 2)
+	int64_t n = field_int_or(object, key, -1);
+	if (n < least || n > INT64_MAX / 2)
 		fail_format(p, m, play_text(p, "\"%s\" must be an integer, at least %lld", key, (long long)least));
 	return n;
 }
@@ -201,8 +249,9 @@ static void read_entries(struct play *p, struct message *m)
 
 static int read_candidate(struct play *p, const struct message *m)
 {
-	struct slice name = json_member(m->e->text, "leader");
-	int lane = name.n > 2 && name.s[0] == '"' ? lane_find(play_lanes(p), (struct slice){ name.s + 1, name.n - 2 }) : -1;
+	struct slice name = SLICE_NONE;
+	int lane = field_string(play_arena(p), m->e->text, "leader", &name) == FIELD_READ ? lane_find(play_lanes(p), name) :
+		-1;
 	if (!is_node(p, lane))
 		fail_format(p, m, "\"leader\" must be the name of a node");
 	return lane;
@@ -427,6 +476,13 @@ static const char *say_holders(struct play *p, int64_t zxid)
 		"");
 }
 
+/* The observers' acknowledgements may be what made it look committed. */
+static int commit_rule(struct play *p, int64_t zxid)
+{
+	lane_set nodes = holders(p, epoch_at(p, epoch_of(zxid)), zxid);
+	return lane_set_count(nodes) >= quorum(zab_of(p)) ? RULE_ONLY_VOTERS : RULE_COMMIT;
+}
+
 /* --- election and discovery --- */
 
 static void check_is_voter(struct zab *z, struct play *p, const struct message *m)
@@ -459,7 +515,12 @@ static void check_position(struct zab *z, struct play *p, const struct message *
 		return;
 	}
 	const char *restart = say_restart(p, m, sender->saved_at);
-	FAIL_AS(p, m->kind == VOTE ? &stale_vote : &hidden_history, .at = { sender->saved_at, m->e->seq },
+	int rule = RULE_RECENT_VOTES;
+	if (*restart && node == m->e->src)
+		rule = at.zxid < sender->saved.zxid ? RULE_DURABLE_HISTORY : RULE_DURABILITY;
+	FAIL_AS(p, m->kind == VOTE ? &stale_vote : &hidden_history,
+		.at = { sender->saved_at, m->e->seq, *restart ? sender->started_at : 0 },
+		.n = { sender->saved.epoch, sender->saved.zxid, at.epoch, at.zxid }, .lesson_rule = rule,
 		.text = { say_position(p, sender->saved), say_position(p, at), restart },
 		.hint = *restart && node == m->e->src ? NOT_SAVED : NULL);
 }
@@ -470,7 +531,9 @@ static void check_keeps_promise(struct zab *z, struct play *p, const struct mess
 	if (m->epoch < node->promised) {
 		const char *restart = say_restart(p, m, node->promised_at);
 		FAIL_AS(p, &broken_promise, .at = { node->promised_at, m->e->seq }, .n = { m->epoch, node->promised },
-			.text = { play_quote(p, m->e->text), restart }, .hint = *restart ? NOT_SAVED : NULL);
+			.text = { play_quote(p, m->e->text), restart }, .hint = *restart ? NOT_SAVED : NULL,
+			.lesson_rule = *restart ? RULE_DURABILITY : RULE_KEPT_PROMISES,
+			.claims = { CLAIM(*restart ? node->started_at : 0, "restarted") });
 	}
 	if (m->epoch > node->promised) {
 		node->promised = m->epoch;
@@ -486,9 +549,12 @@ static void check_one_promise(struct zab *z, struct play *p, const struct messag
 		return;
 	const char *restart = say_restart(p, m, node->promised_at);
 	FAIL_AS(p, &two_promises, .at = { node->promised_at, m->e->seq }, .n = { m->epoch },
-		.text = { play_node_name(p, node->promised_to), play_quote(p, m->e->text), restart },
+		.text = { play_node_name(p, node->promised_to), play_quote(p, m->e->text), restart,
+			play_node_name(p, leader) },
 		.hint = *restart ? "does {a} save its accepted epoch before it sends a message, and load it at startup? It may "
-			"repeat that epoch's promise only if it still knows to whom it gave its promise" : NULL);
+			"repeat that epoch's promise only if it still knows to whom it gave its promise" : NULL,
+		.lesson_rule = *restart ? RULE_DURABILITY : RULE_ONE_PROMISE,
+		.claims = { CLAIM(*restart ? node->started_at : 0, "restarted") });
 }
 
 /* Repeating a promise is harmless, and so is a promise to a leader that has finished discovery without it. */
@@ -569,11 +635,13 @@ static void check_new_proposal(struct zab *z, struct play *p, const struct messa
 	for (int i = 0; i < play_nodes(p); i++)
 		synchronized |= epoch->member[i].ack_arrived ? lane_bit(i) : 0;
 	if (!epoch->first || !is_quorum(z, synchronized))
-		play_fail_as(p, &early_proposal, &(struct facts){ .at = { m->e->seq }, .n = { m->epoch, quorum(z) },
+		play_fail_as(p, &early_proposal, &(struct facts){ .at = { m->e->seq, epoch->first ? epoch->first->seq : 0 },
+			.n = { m->epoch, quorum(z) },
 			.text = { say_nodes(p, z->voters), zab_say_zxid(p, zxid), !epoch->first ? "before it had sent new_leader" :
 				play_text(p, "when it knew only %s to be synchronized", say_nodes(p, synchronized & z->voters)) } });
 	if (zxid != next)
-		FAIL_AS(p, &skipped_zxid, .at = { m->e->seq }, .text = { zab_say_zxid(p, next), zab_say_zxid(p, zxid) });
+		FAIL_AS(p, &skipped_zxid, .at = { m->e->seq }, .text = { zab_say_zxid(p, next), zab_say_zxid(p, zxid) },
+			.n = { zxid });
 	check_keeps_promise(z, p, m, m->e->src);
 	raise_saved(z, m, zxid);
 	epoch->proposed = zxid;
@@ -585,7 +653,8 @@ static void check_txns(struct zab *z, struct play *p, const struct message *m)
 		const struct zab_txn *txn = find_txn(z, entry->zxid);
 		if (!slice_eq(txn->value, entry->value) && !json_same(txn->value, entry->value))
 			FAIL_AS(p, &two_values, .at = { txn->seq, m->e->seq },
-				.text = { zab_say_zxid(p, txn->zxid), play_quote(p, txn->value), play_quote(p, entry->value) });
+				.text = { zab_say_zxid(p, txn->zxid), play_quote(p, txn->value), play_quote(p, entry->value) },
+				.n = { txn->zxid });
 		if (epoch_of(entry->zxid) == m->epoch && entry->zxid > epoch_at(p, m->epoch)->proposed)
 			check_new_proposal(z, p, m, entry->zxid);
 	}
@@ -601,12 +670,14 @@ static void check_new_leader(struct zab *z, struct play *p, const struct message
 	raise_saved(z, m, epoch->base);
 	for (size_t i = 0; i < m->entries_n; last = m->entries[i++].zxid)
 		if (predecessor(p, m->entries[i].zxid) != last)
-			FAIL_AS(p, &wrong_history, .at = { m->e->seq }, .text = { play_text(p, "in which %s follows %s, not %s",
+			FAIL_AS(p, &wrong_history, .at = { m->e->seq }, .n = { m->epoch },
+				.text = { play_text(p, "in which %s follows %s, not %s",
 				zab_say_zxid(p, m->entries[i].zxid), zab_say_zxid(p, last),
 				zab_say_zxid(p, predecessor(p, m->entries[i].zxid))) });
 	check_txns(z, p, m);
 	if (last != epoch->base && !(epoch_of(last) == m->epoch && last <= epoch->proposed))
-		FAIL_AS(p, &wrong_history, .at = { m->e->seq, epoch->first->seq }, .text = { play_text(p,
+		FAIL_AS(p, &wrong_history, .at = { m->e->seq, epoch->first->seq }, .n = { m->epoch },
+			.text = { play_text(p,
 			"which ends at %s. But it began this epoch with a history that ends at %s", zab_say_zxid(p, last),
 			zab_say_zxid(p, epoch->base)) });
 }
@@ -621,17 +692,20 @@ static void check_ack(struct zab *z, struct play *p, const struct message *m)
 		return;
 	check_keeps_promise(z, p, m, m->e->dst);
 	if (!epoch->first || !epoch->member[m->e->src].got_history)
-		FAIL_AS(p, &not_synchronized, .at = { m->e->seq }, .n = { m->epoch },
+		FAIL_AS(p, &not_synchronized, .at = { m->e->seq }, .n = { m->epoch, m->zxid },
+			.lesson_rule = m->kind == ACK ? RULE_NO_GAPS : RULE_CURRENT_EPOCH,
 			.text = { play_quote(p, m->e->text), "it had received no new_leader for that epoch" });
 	if (m->zxid != epoch->base && epoch_of(m->zxid) != m->epoch)
-		FAIL_AS(p, &not_synchronized, .at = { m->e->seq, epoch->first->seq }, .n = { m->epoch },
+		FAIL_AS(p, &not_synchronized, .at = { m->e->seq, epoch->first->seq }, .n = { m->epoch, m->zxid },
+			.lesson_rule = RULE_TRUNCATION,
 			.text = { play_quote(p, m->e->text),
 				play_text(p, "the leader's initial history ends at %s", zab_say_zxid(p, epoch->base)) });
-	for (int64_t zxid = m->zxid; zxid > m->epoch * ZAB_EPOCH && zxid > saved.zxid; zxid--) {
+	for (int64_t zxid = m->zxid; epoch_of(zxid) == m->epoch && zxid % ZAB_EPOCH && zxid > saved.zxid; zxid--) {
 		const struct zab_txn *txn = find_txn(z, zxid);
 		if (!txn || !(txn->receivers & lane_bit(m->e->src)))
 			FAIL_AS(p, &ack_past_gap, .at = { m->e->seq, txn ? txn->seq : 0 },
-				.text = { zab_say_zxid(p, m->zxid), zab_say_zxid(p, zxid) });
+				.text = { zab_say_zxid(p, m->zxid), zab_say_zxid(p, zxid) },
+				.n = { zxid });
 	}
 	raise_saved(z, m, m->zxid);
 }
@@ -647,7 +721,8 @@ static void check_delivery_order(struct zab *z, struct play *p, const struct mes
 		before < node->delivered;
 	if (before && before != node->delivered && !may_resume)
 		FAIL_AS(p, &out_of_order, .at = { m->e->seq, node->delivered_at },
-			.text = { zab_say_zxid(p, m->zxid), zab_say_zxid(p, before), zab_say_zxid(p, node->delivered) });
+			.text = { zab_say_zxid(p, m->zxid), zab_say_zxid(p, before), zab_say_zxid(p, node->delivered) },
+			.n = { m->zxid, node->delivered });
 	node->delivered = m->zxid;
 	node->delivered_at = m->e->seq;
 }
@@ -655,14 +730,17 @@ static void check_delivery_order(struct zab *z, struct play *p, const struct mes
 static void check_delivery(struct zab *z, struct play *p, const struct message *m)
 {
 	bool superseded = m->epoch < z->established && !contains(p, epoch_at(p, z->established)->base, m->zxid);
+	const struct zab_txn *txn = find_txn(z, m->zxid);
 	if (!is_committed(p, m->zxid))
-		FAIL_AS(p, &not_committed, .at = { m->e->seq }, .n = { quorum(z) },
+		FAIL_AS(p, &not_committed, .at = { m->e->seq, txn ? txn->seq : 0 }, .n = { quorum(z), m->zxid },
+			.lesson_rule = superseded ? RULE_TRUNCATION : commit_rule(p, m->zxid),
 			.text = { zab_say_zxid(p, m->zxid), say_nodes(p, z->voters), say_holders(p, m->zxid) },
 			.hint = superseded ? "a later epoch began without this transaction. Does {a} truncate its history when it "
 				"synchronizes? Does it deliver on a commit or ping only if that is from its current epoch?" : NULL);
 	if (!contains(p, z->delivered, m->zxid) && !contains(p, m->zxid, z->delivered))
 		FAIL_AS(p, &diverged, .at = { z->delivered_at, m->e->seq },
-			.text = { zab_say_zxid(p, z->delivered), zab_say_zxid(p, m->zxid) });
+			.text = { zab_say_zxid(p, z->delivered), zab_say_zxid(p, m->zxid) },
+			.n = { m->zxid, z->delivered });
 	check_delivery_order(z, p, m);
 	if (m->zxid > z->delivered) {
 		z->delivered = m->zxid;
@@ -681,26 +759,23 @@ static void check_value_is_committed(struct zab *z, struct play *p, const struct
 				return;
 			found = txn;
 		}
+	int rule = found ? commit_rule(p, found->zxid) : RULE_COMMIT;
 	FAIL_AS(p, &early_reply, .at = { reply->seq, found ? found->seq : 0 }, .text = { play_quote(p, value),
-		play_quote(p, reply->text), found ? say_holders(p, found->zxid) : "no propose message contained that value" });
+		play_quote(p, reply->text), found ? say_holders(p, found->zxid) : "no propose message contained that value" },
+		.lesson_rule = event_is(p, reply, "local_read_ok") ? RULE_LOCAL_READS : rule);
 }
 
 static void check_client_message(struct zab *z, struct play *p, const struct event *e)
 {
-	const struct lanes *lanes = play_lanes(p);
-	if (lane_is_client(lanes, e->src))
-		z->request[e->src - lane_client(lanes, 0)] = e->text;
-	if (!lane_is_client(lanes, e->dst))
+	kv_note_request(z->request, p, e);
+	struct slice request = kv_latest_request(z->request, p, e);
+	if (!request.s)
 		return;
-	struct slice request = z->request[e->dst - lane_client(lanes, 0)], type = trace_type_name(play_trace(p), e->type);
-	int64_t id, number;
-	if (!request.s || !slice_int(json_member(request, "msg_id"), &id) || id != e->arg)
-		return;
-	struct slice value = slice_is(type, "write_ok") ? json_member(request, "value") :
-		slice_is(type, "cas_ok") ? json_member(request, "to") :
-		slice_is(type, "local_read_ok") ? json_member(e->text, "value") : SLICE_NONE;
+	struct slice value = event_is(p, e, "local_read_ok") ? field_value(e->text, "value") :
+		kv_acknowledged_value(p, request, e);
+	int64_t number;
 	if (value.s && slice_int(value, &number) && number >= 0)
-		check_value_is_committed(z, p, e, value);
+		check_value_is_committed(z, p, e, slice_of(play_text(p, "%lld", (long long)number)));
 }
 
 /* --- the run --- */

@@ -18,6 +18,17 @@
 
 enum { ZAB_EPOCH = 1000000, ZAB_BUCKETS = 256 }; /* a zxid is epoch * ZAB_EPOCH + counter */
 
+/* The lesson's rules that this lab's own checks cite. */
+enum {
+	RULE_FORMAT = 1, RULE_VOTES_WHILE_LOOKING = 2, RULE_ELECTION = 3, RULE_NO_QUORUM = 4, RULE_ONE_PROMISE = 6,
+	RULE_KEPT_PROMISES = 7, RULE_DISCOVERY_QUORUM = 8, RULE_CURRENT_EPOCH = 9, RULE_RECENT_VOTES = 10,
+	RULE_DURABILITY = 11, RULE_ESTABLISHING = 12, RULE_STABILITY = 13, RULE_LINEARIZABILITY = 14,
+	RULE_CONSECUTIVE = 19, RULE_NO_GAPS = 20, RULE_HISTORY_TRANSFER = 21, RULE_COMMIT = 22, RULE_PRIMARY_ORDER = 23,
+	RULE_DELIVERY = 24, RULE_LEADER_COMPLETENESS = 28, RULE_PRIMARY_INTEGRITY = 29, RULE_TRUNCATION = 30,
+	RULE_DURABLE_HISTORY = 31, RULE_ONLY_VOTERS = 36, RULE_OBSERVERS_NEVER_LEAD = 37, RULE_OBSERVERS_DELIVER = 38,
+	RULE_LOCAL_READS = 39
+};
+
 /* Histories are ordered by current epoch, and then by last zxid. */
 struct zab_position {
 	int64_t epoch, zxid;
@@ -39,7 +50,7 @@ struct zab {
 	struct zab_epoch *epochs;
 	struct zab_txn *txns[ZAB_BUCKETS];
 	struct zab_node node[NODES_MAX];
-	struct slice request[CLIENTS_MAX]; /* each client's latest */
+	uint64_t request[CLIENTS_MAX];     /* each client's latest */
 	int64_t delivered;                 /* the highest at any node */
 	uint64_t delivered_at;
 

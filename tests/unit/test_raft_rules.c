@@ -39,6 +39,9 @@ struct teller {
 	uint64_t messages;
 };
 
+static const struct lab lab;
+static const struct test test;
+
 static void happen(struct teller *w, int kind, int src, int dst, int64_t arg, const char *type, const char *text)
 {
 	struct event e = { .msg = kind == EVENT_SEND || kind == EVENT_RECV ? w->messages :
@@ -193,8 +196,8 @@ static void judge(const struct story *s, const struct fabric_ops *ops)
 	w->play.result = &w->result;
 	w->play.spec = &w->spec;
 	w->play.ops = ops;
-	w->play.lab = &(const struct lab){ 0 };
-	w->play.test = &(const struct test){ 0 };
+	w->play.lab = &lab;
+	w->play.test = &test;
 	w->play.cluster.manner = &w->play.manner;
 	lanes_init(&w->play.lanes, 5, 1);
 	arena_init(&w->play.arena);
@@ -350,7 +353,8 @@ static const struct story stories[] = {
 	/* words of its own */
 	{ "Commit rule: a majority",
 		LEADER "ask a; msg n2 n1 {\"type\":\"have\"};" APPENDS("n2", A) CONFIRMS("n2") "apply n1 1 1 a" },
-	{ NULL, LEADER "ask a; msg n2 n1 {\"type\":\"have\"};" APPENDS("n2", A) CONFIRMS("n2") "msg n1 n3; apply n1 1 1 a" },
+	{ NULL, LEADER "ask a; msg n2 n1 {\"type\":\"have\"};" APPENDS("n2",
+		A) CONFIRMS("n2") "msg n1 n3; apply n1 1 1 a" },
 	/* or keys of its own */
 	{ NULL, LEADER "ask a; msg n1 n2 {\"type\":\"append_entries\",\"term\":1,\"from\":0,\"log\":[{}]};" CONFIRMS("n2")
 		"msg n1 n3; apply n1 1 1 a" },
@@ -371,7 +375,8 @@ static const struct story stories_by_the_clock[] = {
 	{ NULL, LEADER "ask a; ok n1 1 97; die n1" },
 	{ NULL, LEADER WINS("n2", "2") "state n2 l 2 n2 0 0 0; rest; next n1; apply n1 1 2 -; die n1" },
 	/* n3 applies what was committed in term 3, and dies before it reports that term; n1 still thinks that it leads 2. */
-	{ NULL, LEADER WINS("n1", "2") "state n1 l 2 n1 0 0 0;" WINS("n2", "3") "state n2 l 3 n2 0 0 0; ask a; apply n3 1 3 -;"
+	{ NULL, LEADER WINS("n1", "2") "state n1 l 2 n1 0 0 0;" WINS("n2",
+		"3") "state n2 l 3 n2 0 0 0; ask a; apply n3 1 3 -;"
 		"die n3; state n1 l 2 n1 0 0 0" },
 	{ "Leader Completeness", ONE "die n1;" WINS("n2", "2") "state n2 l 2 n2 0 0 0" },
 	/* n2 says yes to a pre-vote while the next request waits, and hears of term 2 before it reads that one. */
@@ -419,6 +424,8 @@ static void partial_reports_are_judged_by_what_they_have(void **state)
 	w->play.result = &w->result;
 	w->play.spec = &w->spec;
 	w->play.ops = &fabric_sim;
+	w->play.lab = &lab;
+	w->play.test = &test;
 	w->play.cluster.manner = &w->play.manner;
 	lanes_init(&w->play.lanes, 3, 1);
 	arena_init(&w->play.arena);

@@ -155,5 +155,11 @@ void kv_end(struct play *);
 void kv_judge(struct play *);
 /* Whether a log entry, whose format is the learner's own, contains this written number anywhere. */
 bool kv_mentions(struct slice entry, struct slice digits);
+/* Keeps the place of each client's latest message. Takes any SEND, CALL or REPLY. */
+void kv_note_request(uint64_t latest[CLIENTS_MAX], struct play *, const struct event *);
+/* The body of its client's latest request, if the event is a reply to that; otherwise s == NULL. */
+struct slice kv_latest_request(const uint64_t latest[CLIENTS_MAX], struct play *, const struct event *);
+/* The value that a write_ok or cas_ok says is stored; s == NULL for any other reply. */
+struct slice kv_acknowledged_value(struct play *, struct slice request, const struct event *reply);
 
 #endif

@@ -1,5 +1,7 @@
-/* kv_entry.c - finds a client's value in a log entry of unknown format. */
+/* kv_entry.c - finds the value that a reply acknowledges, and that value in a log entry of unknown format. */
+#include "field.h"
 #include "kv.h"
+#include "query.h"
 
 #include <ctype.h>
 #include <stdlib.h>
@@ -55,4 +57,28 @@ bool kv_mentions(struct slice entry, struct slice digits)
 	default:
 		return slice_int(entry, &number) && slice_int(digits, &wanted) && number == wanted;
 	}
+}
+
+void kv_note_request(uint64_t latest[CLIENTS_MAX], struct play *p, const struct event *e)
+{
+	if (lane_is_client(play_lanes(p), e->src))
+		latest[e->src - lane_client(play_lanes(p), 0)] = e->seq;
+}
+
+/* A client may send one request to several nodes, so this compares ids. */
+struct slice kv_latest_request(const uint64_t latest[CLIENTS_MAX], struct play *p, const struct event *e)
+{
+	const struct trace *t = play_trace(p);
+	uint64_t seq = lane_is_client(play_lanes(p), e->dst) ? latest[e->dst - lane_client(play_lanes(p), 0)] : 0;
+	const struct event *request = seq ? trace_at(t, seq) : NULL;
+	if (!request || !trace_is_request(t, request) || !trace_request(t, e))
+		return SLICE_NONE;
+	return trace_request_id(t, e) == trace_request_id(t, request) ? request->text : SLICE_NONE;
+}
+
+struct slice kv_acknowledged_value(struct play *p, struct slice request, const struct event *reply)
+{
+	if (event_is(p, reply, "write_ok"))
+		return field_value(request, "value");
+	return event_is(p, reply, "cas_ok") ? field_value(request, "to") : SLICE_NONE;
 }

@@ -12,6 +12,24 @@ int kv_narrower_rule(struct play *p, const char *property, uint64_t since, uint6
 	return kv->narrower_rule(p, property, since, trace_at(play_trace(p), wrong));
 }
 
+bool kv_is_deposed(struct play *p, const struct event *reply, const char *type, const char *key)
+{
+	const struct trace *t = play_trace(p);
+	int64_t own = -1, known = -1, highest = -1;
+	for (uint64_t seq = 1; seq < reply->seq; seq++) {
+		const struct event *e = trace_at(t, seq);
+		if (!lane_is_node(play_lanes(p), e->src) || !event_is(p, e, type))
+			continue;
+		int64_t number = field_int_or(trace_body(t, e), key, -1);
+		highest = number > highest ? number : highest;
+		if (e->kind == EVENT_SEND && e->src == reply->src && number > own)
+			own = number;
+		if (e->kind == EVENT_RECV && e->dst == reply->src && number > known)
+			known = number;
+	}
+	return own >= 0 && own < highest && known <= own;
+}
+
 struct finding_subject kv_subject(struct play *p, const struct op *op)
 {
 	struct slice key = field_value(op->request, "key");
@@ -38,7 +56,7 @@ const char *kv_say_reply(struct play *p, const struct event *reply)
 			return play_text(p, "refused cas from %s", say_field(p, request->text, "from"));
 		return play_text(p, "returned error %s", say_field(p, reply->text, "code"));
 	}
-	if (event_is(p, reply, "read_ok"))
+	if (event_is(p, reply, "read_ok") || event_is(p, reply, "local_read_ok"))
 		return play_text(p, "returned %s", say_field(p, reply->text, "value"));
 	if (event_is(p, request, "write") && event_is(p, reply, "write_ok"))
 		return play_text(p, "acknowledged %s", say_field(p, request->text, "value"));

@@ -22,6 +22,10 @@
 /* The lab's narrower rule for a violation that lies between the event `since` and the reply `wrong`; or 0. */
 int kv_narrower_rule(struct play *, const char *property, uint64_t since, uint64_t wrong);
 
+/* The sender of the reply has led, and has not heard of the node that has replaced it. Only leaders send messages of
+ * this type, and `key` is their term, ballot or epoch. */
+bool kv_is_deposed(struct play *, const struct event *reply, const char *type, const char *key);
+
 /* The request's key, or else the request itself. */
 struct finding_subject kv_subject(struct play *, const struct op *);
 /* What the node made of a request: "acknowledged 3012", "returned 104", "did not answer read". */

@@ -48,7 +48,7 @@ static const struct wording
 		"{x} is applied before the reply, and propose_ok gives its index and the resulting digest",
 		"{b} replied with index {0} and digest {1} at {@b}, but {y}", NULL,
 		.property = "correct replies", .subject = SUBJECT("log index", "{0}", 0),
-		.claims = { CLAIM_WRONG('b', "replied with digest {1}") } },
+		.claims = { CLAIM_WRONG('b', "{z}") } },
 	disorder = { "Apply order: entries are applied in order, once between restarts",
 		"Raft (extended version), Figure 2 (lastApplied)",
 		"{x}", "{y}. Then {b} {z} entry {0} at {@b}", NULL,
@@ -121,7 +121,8 @@ struct slice report_text(struct play *p, struct slice body, const char *key)
 _Noreturn void fail_report(struct play *p, const struct event *e, const char *shape, const char *wrong)
 {
 	FAIL_AS(p, &odd_report, .at = { e->seq },
-		.text = { shape, play_text(p, "%.*s", e->text.n > REPORT_SHOWN ? REPORT_SHOWN : (int)e->text.n, e->text.s), wrong });
+		.text = { shape, play_text(p, "%.*s", e->text.n > REPORT_SHOWN ? REPORT_SHOWN : (int)e->text.n, e->text.s),
+		wrong });
 }
 
 struct report {
@@ -415,10 +416,11 @@ static void need_own_digest(struct play *p, const struct applied *a, const struc
 	while (other > 0 && a->entry[other].digest != k->digest)
 		other--;
 	if (other > 0)
-		FAIL_AS(p, &bad_promise, .at = { a->entry[k->index].seq, k->seq, a->entry[other].seq }, .n = { k->index, k->digest },
+		FAIL_AS(p, &bad_promise, .at = { a->entry[k->index].seq, k->seq, a->entry[other].seq }, .n =
+			{ k->index, k->digest },
 			.text = { command_text(p, k->command->text), play_text(p,
 				"that is the digest after entry %lld, not after entry %lld",
-				(long long)other, (long long)k->index) },
+				(long long)other, (long long)k->index), "returned another digest" },
 			.hint = "does {b} read the digest immediately after applying this entry, before it applies the next?",
 			.claims = { CLAIM(a->entry[k->index].seq, "applied it"),
 				CLAIM(a->entry[other].seq, play_text(p, "had that digest at %lld", (long long)other)) });
@@ -437,7 +439,8 @@ static void need_promise(struct play *p, const struct applied *a, const struct a
 		play_text(p, "the correct digest is %lld, given the entries that %s applied", (long long)entry->digest, by) :
 		play_text(p, "at that index %s applied %s", by, entry_text(p, entry->term, entry->command));
 	FAIL_AS(p, &bad_promise, .at = { entry ? entry->seq : k->command->call_seq, k->seq }, .n = { k->index, k->digest },
-		.text = { command_text(p, k->command->text), stands },
+		.text = { command_text(p, k->command->text), stands,
+			there ? "returned another digest" : "returned this index" },
 		.claims = { CLAIM(entry ? entry->seq : 0, there ? "applied it" : "applied another command") },
 		.hint = there && a->node[trace_at(play_trace(p), k->seq)->src].snapshot ?
 			"{b} installed a snapshot earlier. Did it restore the digest from that snapshot?" :

@@ -1,10 +1,13 @@
 /* views.c - who believes whom to live, beside who did (sight.h): a failure detector's completeness and accuracy, as
  * Chandra and Toueg call it (1996), with times. */
 #include "canon.h"
+#include "claims.h"
 #include "fault.h"
+#include "field.h"
 #include "hint_conditions.h"
 #include "kit.h"
 #include "phase.h"
+#include "query.h"
 #include "scene.h"
 #include "sight.h"
 
@@ -149,6 +152,28 @@ static const char *say_first(struct views_run *r, int whom, const struct op *op)
 		say_time(r->p, e->t_ns));
 }
 
+/* How the node went or came back, if that was its own event. */
+static struct finding_claim claim_turn(struct views_run *r, int whom)
+{
+	uint64_t turn = sights_turn(r->sights, whom);
+	const struct event *e = turn ? trace_at(play_trace(r->p), turn) : NULL;
+	const char *says = NULL;
+	switch (e && e->src == whom ? e->kind : EVENT_NOTE) {
+	case EVENT_KILL: says = "crashed"; break;
+	case EVENT_PAUSE: says = "was paused"; break;
+	case EVENT_RESUME: says = "resumed"; break;
+	case EVENT_READY: says = "restarted"; break;
+	case EVENT_REPLY: says = sights_standing(r->sights, whom) == STANDING_OUTSIDE ? "left" : "joined"; break;
+	default: break;
+	}
+	return (struct finding_claim)CLAIM(turn, says);
+}
+
+static struct finding_subject subject_of(struct views_run *r, int whom)
+{
+	return (struct finding_subject)SUBJECT("node", play_node_name(r->p, whom), sights_turn(r->sights, whom));
+}
+
 /* Puts the places into the evidence that are none of the answer's own. */
 static _Noreturn void fail_list(struct views_run *r, const struct op *op, struct finding f, const uint64_t *proof,
 	size_t n)
@@ -186,9 +211,21 @@ static const char *hint_for_late(struct views_run *r, int who, int whom)
 			"or repeatedly restarted, or does it run only on the node that raised the suspicion?",
 			play_node_name(r->p, who));
 	bool probed = last_event(r->p, EVENT_SEND, who, whom, trace_count(play_trace(r->p)) + 1) > turn;
-	return play_text(r->p, "which nodes probed %s after it failed, and what did they do when the probe timed out?%s", name,
+	return play_text(r->p, "which nodes probed %s after it failed, and what did they do when the probe timed out?%s",
+		name,
 		probed ? "" : play_text(r->p, " Does %s keep probing every member, also after either "
 			"of them has joined or returned?", play_node_name(r->p, who)));
+}
+
+static const char *late_property(struct views_run *r, const struct op *op, int whom)
+{
+	if (sights_standing(r->sights, whom) == STANDING_OUTSIDE)
+		return "graceful leave";
+	bool is_alone = true;
+	for (int i = 0; i < r->nodes; i++)
+		is_alone &= i == op->node || sights_of(r->sights, op->node, i)->kind != SIGHT_HERE;
+	uint64_t crash = last_event(r->p, EVENT_KILL, LANE_NONE, LANE_NONE, op->call_seq);
+	return crash && (is_alone || crash > sights_turn(r->sights, whom)) ? "repeated crashes" : "completeness";
 }
 
 static _Noreturn void fail_late(struct views_run *r, const struct op *op, int whom, int64_t bound_ms)
@@ -201,9 +238,14 @@ static _Noreturn void fail_late(struct views_run *r, const struct op *op, int wh
 		.expected = play_text(p, "%s is removed from every membership list within %.1f s of failing or leaving",
 			name, (double)bound_ms / 1000),
 		.seen = play_text(p, "%s; %s still lists %s at %s%s%s", say_turns(r, op->node, whom),
-			play_node_name(p, op->node), name, say_time(p, op->return_ns), suspects(r, op->node, whom) ? ", as suspected" : "",
+			play_node_name(p, op->node), name, say_time(p, op->return_ns), suspects(r, op->node, whom) ?
+			", as suspected" : "",
 			*first ? first : "; no list that the grader checked has omitted it"),
-		.hint = hint_for_late(r, op->node, whom), .nodes = lane_bit(whom) }, proof, ARRAY_LEN(proof));
+		.hint = hint_for_late(r, op->node, whom), .nodes = lane_bit(whom),
+		.property = late_property(r, op, whom), .subject = subject_of(r, whom),
+		.claims = { claim_turn(r, whom), CLAIM(*first ? r->talk[whom].dropped : 0, "removed it"),
+			CLAIM_WRONG(op->return_seq, suspects(r, op->node, whom) ? "only suspects it" : "still lists it") } }, proof,
+			ARRAY_LEN(proof));
 }
 
 static void judge_gone(struct views_run *r, const struct op *op, int whom, const struct sight *s, bool listed)
@@ -283,13 +325,21 @@ static const char *hint_for_link(struct views_run *r, int by, int whom, uint64_t
 	return play_text(r->p, "why did %s remove %s? Check the last messages between them", first, name);
 }
 
+/* A string without its quotes and escapes; any other value as it is. */
+static struct slice name_in(struct play *p, struct slice value)
+{
+	if (value.n >= 2 && value.s[0] == '"' && !memchr(value.s, '\\', value.n))
+		return (struct slice){ value.s + 1, value.n - 2 };
+	json_text_string(play_arena(p), value, &value);
+	return value;
+}
+
 /* A question about a third node says nothing of who is asked. */
 static bool names_another(struct views_run *r, const struct event *e, int whom)
 {
 	struct slice key, value;
 	for (size_t pos = 0; json_member_next(trace_body(play_trace(r->p), e), &pos, &key, &value);) {
-		bool text = value.n > 2 && *value.s == '"';
-		int lane = text ? lane_find(play_lanes(r->p), (struct slice){ value.s + 1, value.n - 2 }) : LANE_NONE;
+		int lane = lane_find(play_lanes(r->p), name_in(r->p, value));
 		if (lane_is_node(play_lanes(r->p), lane) && lane != whom)
 			return true;
 	}
@@ -320,6 +370,25 @@ static bool has_restarted(struct views_run *r, int node)
 	return turn && trace_at(play_trace(r->p), turn)->kind == EVENT_READY;
 }
 
+/* Why a live node should have been listed. `turn` is the last change of either node. */
+static const char *missing_property(struct views_run *r, const struct op *op, int by, int whom, uint64_t turn)
+{
+	const struct sight *s = sights_of(r->sights, op->node, whom);
+	if (op->node == whom)
+		return "membership list";
+	if (!turn && sights_are_cut(r->sights, by, whom))
+		return "indirect reachability";
+	if (!turn)
+		return loss_before_doubt(r, by, whom) ? "tolerance of loss" : "accuracy";
+	int kind = trace_at(play_trace(r->p), turn)->kind;
+	if ((kind == EVENT_PAUSE || kind == EVENT_RESUME) && s->firm && !r->v->in_the_end)
+		return "tolerance of pauses";
+	int64_t missed_ns = r->noted[op->node * r->nodes + whom].misses_ns;
+	if (!r->v->in_the_end && missed_ns - r->v->back_ms * NS_PER_MS > s->since_ns) /* it had been listed again */
+		return "accuracy";
+	return kind == EVENT_REPLY ? "join" : "recovery";
+}
+
 static _Noreturn void fail_false(struct views_run *r, const struct op *op, int whom, struct finding f)
 {
 	struct play *p = r->p;
@@ -333,9 +402,18 @@ static _Noreturn void fail_false(struct views_run *r, const struct op *op, int w
 		say_turns(r, op->node, whom), loss ? "; " : "", loss ? say_event(p, loss) : "");
 	if (!f.hint)
 		f.hint = !turn ? hint_for_link(r, by, whom, loss) : turned == whom ? hint_for_returned(r, by, whom) :
-			has_restarted(r, whom) ? play_text(p, "%s Also, %s", hint_for_returned(r, by, whom), hint_for_newcomer(r, turned)) :
+			has_restarted(r, whom) ? play_text(p, "%s Also, %s", hint_for_returned(r, by, whom),
+				hint_for_newcomer(r, turned)) :
 			hint_for_newcomer(r, turned);
 	f.nodes = lane_bit(whom);
+	f.subject = subject_of(r, whom);
+	if (claim_turn(r, turned).says)
+		finding_add_claim(&f, claim_turn(r, turned));
+	if (!f.property) {
+		f.property = missing_property(r, op, by, whom, turn);
+		finding_add_claim(&f, (struct finding_claim)CLAIM_WRONG(dropped < op->return_seq ? dropped : 0, "removed it"));
+		finding_add_claim(&f, (struct finding_claim)CLAIM_WRONG(op->return_seq, "does not list it"));
+	}
 	fail_list(r, op, f, (uint64_t[]){ turn, loss, dropped }, 3);
 }
 
@@ -344,7 +422,8 @@ static _Noreturn void fail_missing(struct views_run *r, const struct op *op, int
 	const char *name = play_node_name(r->p, whom), *owner = play_node_name(r->p, op->node);
 	const char *list = op->node == whom ? "its own list" : play_text(r->p, "the membership list of %s", owner);
 	fail_false(r, op, whom, (struct finding){ .rule = rule, .expected = play_text(r->p, "%s is on %s", name, list),
-		.seen = play_text(r->p, "%s is missing from %s", name, list) });
+		.seen = play_text(r->p, "%s is missing from %s", name, list),
+		.property = NULL /* fail_false finds it */ });
 }
 
 /* By the machine's clock any answer may come late, and where a node may give up who is silent for a moment, it may. */
@@ -365,7 +444,8 @@ static void judge_here(struct views_run *r, const struct op *op, int whom, const
 		(r->talk[whom].doubters & lane_bit(op->node)))
 		fail_false(r, op, whom, (struct finding){ .rule = "Accuracy: an indirectly reachable node is not suspected",
 			.expected = play_text(r->p, "no node suspects %s", play_node_name(r->p, whom)),
-			.seen = play_text(r->p, "%s suspects %s", play_node_name(r->p, op->node), play_node_name(r->p, whom)) });
+			.seen = play_text(r->p, "%s suspects %s", play_node_name(r->p, op->node), play_node_name(r->p, whom)),
+			.property = "indirect reachability", .claims = { CLAIM_WRONG(op->return_seq, "suspects it") } });
 }
 
 /* --- the lists --- */
@@ -373,22 +453,18 @@ static void judge_here(struct views_run *r, const struct op *op, int whom, const
 /* The nodes of a list that is known to be one of texts; none where it is missing. */
 static lane_set names_read(struct play *p, const struct op *op, const char *key)
 {
-	struct slice list = key ? json_member(op->answer, key) : SLICE_NONE;
+	struct slice list = key ? field_value(op->answer, key) : SLICE_NONE, item;
 	lane_set set = 0;
-	for (const char *at = list.s, *end = at + list.n; at < end; at++) {
-		const char *from = memchr(at, '"', (size_t)(end - at));
-		const char *to = from ? memchr(from + 1, '"', (size_t)(end - from - 1)) : NULL;
-		if (!to)
-			break;
-		struct slice name = { from + 1, (size_t)(to - from - 1) };
+	for (size_t pos = 0; list.n && list.s[0] == '[' && json_item_next(list, &pos, &item);) {
+		struct slice name = name_in(p, item);
 		int lane = lane_find(play_lanes(p), name);
 		if (!lane_is_node(play_lanes(p), lane))
 			FAIL_OPS(p, OPS(op), .rule = "Reply format: membership lists contain node IDs", .expected = play_text(p,
 				"only node IDs in \"%s\"", key),
 				.seen = play_text(p, "%s lists \"%.*s\"", play_node_name(p, op->node), SLICE_ARG(name)),
-				.hint = "check where this node adds entries to its membership list");
+				.hint = "check where this node adds entries to its membership list",
+				.property = "membership list");
 		set |= lane_bit(lane);
-		at = to;
 	}
 	return set;
 }
@@ -433,7 +509,9 @@ static void judge_list(struct views_run *r, const struct op *op)
 			.expected = play_text(r->p, "%s is in both \"%s\" and \"%s\", or in neither",
 				play_node_name(r->p, lane_first(doubted & ~alive)), r->v->alive, r->v->suspected),
 			.seen = say_answer(r->p, op),
-			.hint = "which state is this member in? A suspected node must stay on that list, and a dead one is on neither");
+			.hint = "which state is this member in? A suspected node must stay on that list, and a dead one is on neither",
+			.property = "suspected is not dead", .subject = subject_of(r, lane_first(doubted & ~alive)),
+			.claims = { CLAIM_WRONG(op->return_seq, "suspects it, but not as alive") });
 	for (int k = 0; k < r->nodes; k++) {
 		const struct sight *s = sights_of(r->sights, op->node, k);
 		bool listed = (alive & lane_bit(k)) != 0;
@@ -484,7 +562,9 @@ static void take_event(struct views_run *r, const struct event *e, const struct 
 	sights_take(r->sights, e);
 	if (op)
 		take_request(r, op, answered);
-	if (answered && op->status == OP_OK && json_member(op->answer, r->v->alive).s && (op->final || !r->v->in_the_end))
+	bool is_change = op && ((r->v->join && op_is(op, r->v->join)) || (r->v->leave && op_is(op, r->v->leave)));
+	if (answered && !is_change && op->status == OP_OK && json_member(op->answer, r->v->alive).s &&
+		(op->final || !r->v->in_the_end))
 		judge_list(r, op);
 }
 

@@ -1,6 +1,6 @@
 # test: once  all know the sessions, and look there when a request comes, not when its entry is applied
 # next: check for duplicates when it applies an entry
-# rule: 13
+# rule: 13, 14
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft-kv/python"))
 raft_kv = __import__("raft-kv")

@@ -1,6 +1,6 @@
 # test: snap-sessions  the table holds the last 64 sessions
 # next: keep every session forever
-# rule: 13
+# rule: 13, 14
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft-kv/python"))

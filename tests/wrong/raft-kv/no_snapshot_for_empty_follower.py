@@ -1,7 +1,7 @@
 # test: storm  a follower with an empty log is sent the compacted log from index 1
 # next: the index just before the first entry
 # source: https://github.com/lerna-stack/akka-entity-replication/issues/105  rule 19
-# rule: 19
+# rule: 19 then 7
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft-kv/python"))

@@ -1,6 +1,6 @@
 # test: elect-again  leaders and candidates ignore higher terms
 # next: adopt a higher term
-# rule: 8
+# rule: 4, 8
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft

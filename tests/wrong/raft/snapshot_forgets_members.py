@@ -1,6 +1,6 @@
 # test: member-add  the snapshot keeps the members of the first start
 # next: from a snapshot
-# rule: 31
+# rule: 31, 35
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft

@@ -1,6 +1,6 @@
 # test: elect-stand  votes only for a log that is newer than its own, and not for an equal one
 # next: accept a log equal to their own
-# rule: 7
+# rule: 7 then 6
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft
