@@ -147,7 +147,9 @@ static void need_sent_by(struct play *p, const char *type, int node, uint64_t si
 				play_node_name(p, node), type),
 			.seen = play_text(p, "it sent none after %s", say_event(p, since)),
 			.hint = "does `elect` start a full election, even if the node knows a leader? Does a node still consider "
-				"itself in the previous election? The grader recognizes the types \"election\" and \"coordinator\"");
+				"itself in the previous election? The grader recognizes the types \"election\" and \"coordinator\"",
+			.lesson_rule = RULE_FULL_ELECTIONS, .subject = SUBJECT("request", "elect", since),
+			.claims = { CLAIM(since, "got it"), CLAIM_NEVER(node, play_text(p, "sent no %s", type)) });
 }
 
 /* The nodes agree, so no election is in progress, and `elect` must start one at each node of the set. */
@@ -211,7 +213,9 @@ static void need_next_election(struct play *p, lane_set nodes, int64_t n)
 			.expected = play_text(p, "%s sends a message of type election", play_node_name(p, node)),
 			.seen = play_text(p, "it sent none after %s", say_event(p, request->call_seq)),
 			.hint = "the previous election had just ended, with a coordinator message to this node. Does `elect` start "
-				"a new one however recent that was?");
+				"a new one however recent that was?",
+			.lesson_rule = RULE_FULL_ELECTIONS, .subject = SUBJECT("request", "elect", request->call_seq),
+			.claims = { CLAIM(request->call_seq, "got it"), CLAIM_NEVER(node, "sent no election") });
 }
 
 /* One election from the lowest node, which is the worst case for both algorithms. */
@@ -412,4 +416,7 @@ const struct lab lab_election = {
 	.id = "election", .title = "leader election", .stage = 2, .kind = LAB_LINES, .tests = tests, .calls = calls,
 	.watch = election_watch, .watches_startup = true,
 	.picture = &election_picture,
+	.rules = LESSON_RULES(
+		RULE(1, "availability"), RULE(1, "reply format"), RULE(7, "election messages"), RULE(8, "input validation"),
+		RULE(14, "election and coordinator messages")),
 };

@@ -1,6 +1,6 @@
 #include "election_rules.h"
 
-#include "canon.h"
+#include "field.h"
 #include "hint_conditions.h"
 #include "phase.h"
 #include "query.h"
@@ -31,7 +31,7 @@ static struct election *state(struct play *p)
 
 bool election_uses_ring(const struct play *p)
 {
-	return strstr(play_test(p)->config, "ring") != NULL;
+	return field_is(slice_of(play_test(p)->config), "algorithm", "ring");
 }
 
 bool election_left_model(struct play *p)
@@ -114,11 +114,16 @@ static void need_highest(struct play *p, int winner, const char *claim, int node
 	if (winner >= rival)
 		return;
 	const char *name = play_node_name(p, rival);
+	uint64_t asked = last_event(p, EVENT_RECV, winner, rival, evidence);
+	bool is_challenged = asked > state(p)->agreed && event_is(p, trace_at(play_trace(p), asked), "election");
 	FAIL(p, .rule = "election safety: no node wins over a higher live node",
 		.expected = play_text(p, "%s cannot win while %s is up", play_node_name(p, winner), name),
 		.seen = play_text(p, "%s, although %s has been up since before this election", claim, name),
 		.hint = safety_hint(p, node, winner, rival), .nodes = lane_bit(winner) | lane_bit(rival),
-		.evidence = { evidence });
+		.evidence = { evidence },
+		.lesson_rule = RULE_SAFETY, .subject = SUBJECT("node", play_node_name(p, winner), 0),
+		.claims = { CLAIM(is_challenged ? asked : 0, "got its election message"),
+			 CLAIM_WRONG(evidence, node == winner ? "took the lead" : "follows it") });
 }
 
 static void check_bully_message(struct play *p, const struct event *e)
@@ -129,7 +134,9 @@ static void check_bully_message(struct play *p, const struct event *e)
 		FAIL(p, .rule = "bully algorithm: election messages go to higher nodes",
 			.expected = play_text(p, "%s challenges only the nodes after it in node_ids", play_node_name(p, e->src)),
 			.seen = say_event(p, e->seq), .nodes = lane_bit(e->src), .evidence = { e->seq },
-			.hint = "how do you compare IDs? Use the index in node_ids: as a string, \"n10\" sorts before \"n2\"");
+			.hint = "how do you compare IDs? Use the index in node_ids: as a string, \"n10\" sorts before \"n2\"",
+			.lesson_rule = RULE_CHALLENGES, .subject = SUBJECT("node", play_node_name(p, e->dst), 0),
+			.claims = { CLAIM_WRONG(e->seq, "challenged this lower node") });
 }
 
 /* A node that has ever crashed may be skipped, because its predecessor may remember the crash. */
@@ -143,7 +150,9 @@ static void check_ring_message(struct play *p, const struct event *e)
 					play_node_name(p, node)),
 				.seen = say_event(p, e->seq), .nodes = lane_bit(e->src) | lane_bit(node), .evidence = { e->seq },
 				.hint = "why was the successor skipped? It must acknowledge every election and coordinator message. "
-					"Also check that the node reads \"algorithm\" from its config");
+					"Also check that the node reads \"algorithm\" from its config",
+				.lesson_rule = RULE_RING_ORDER, .subject = SUBJECT("node", play_node_name(p, node), 0),
+				.claims = { CLAIM_WRONG(e->seq, play_text(p, "skipped it for %s", play_node_name(p, e->dst))) });
 }
 
 /* --- probes: a wrong leader may last for only a few milliseconds --- */
@@ -168,8 +177,10 @@ static void watch_probes(struct play *p, const struct event *e)
 		play_at(p, 0, send_probe, &state(p)->probe[e->dst]);
 	if (e->kind != EVENT_REPLY || !event_is(p, e, "leader_ok"))
 		return;
-	struct slice name = json_member(e->text, "leader");
-	int leader = name.n > 2 ? lane_find(play_lanes(p), (struct slice){ name.s + 1, name.n - 2 }) : LANE_UNKNOWN;
+	struct slice name;
+	if (field_string(play_arena(p), e->text, "leader", &name) != FIELD_READ)
+		return;
+	int leader = lane_find(play_lanes(p), name);
 	if (leader >= 0 && leader < highest(unsuspected(p)))
 		need_highest(p, leader, play_text(p, "%s named %s as its leader at %s", play_node_name(p, e->src),
 			play_node_name(p, leader), say_time(p, e->t_ns)), e->src, e->seq);
@@ -208,7 +219,8 @@ static int named_leader(struct play *p, const struct op *op)
 		FAIL_OPS(p, OPS(op), .rule = "leader_ok names a node",
 			.expected = "a name from node_ids, such as \"n2\", or null",
 			.seen = say_answer(p, op),
-			.hint = "reply with the leader's name, not its index, and with null if there is none");
+			.hint = "reply with the leader's name, not its index, and with null if there is none",
+			.lesson_rule = RULE_REPLIES);
 	return node;
 }
 
@@ -384,6 +396,37 @@ static const char *agreement_hint(struct play *p, int top, const struct op *diss
 	return "why did no new election begin? Does a node start an election when it starts, and on `elect`?";
 }
 
+/* The later rules extend agreement and termination to what happened last. */
+static int agreement_rule(struct play *p, const struct op *dissent)
+{
+	const struct election *s = state(p);
+	int last = s->disturbed > s->agreed ? trace_at(play_trace(p), s->disturbed)->kind : EVENT_NOTE;
+	const struct part *part = play_test(p)->part;
+	if (election_uses_ring(p) && s->crashed)
+		return RULE_RING_CRASHES;
+	if (!dissent)
+		return RULE_TERMINATION;
+	if (last == EVENT_START)
+		return RULE_RESTARTS;
+	return last == EVENT_KILL && !(part && strcmp(part->id, "bully") == 0) ? RULE_DETECTION : RULE_AGREEMENT;
+}
+
+static struct finding_claim claim_disturbance(struct play *p)
+{
+	uint64_t seq = state(p)->disturbed;
+	int kind = seq ? trace_at(play_trace(p), seq)->kind : EVENT_NOTE;
+	return (struct finding_claim)CLAIM(seq, kind == EVENT_KILL ? "crashed" : kind == EVENT_START ? "restarted" :
+		"got elect");
+}
+
+static const char *say_dissent(struct play *p, const struct op *dissent)
+{
+	if (!dissent)
+		return "still holds elections";
+	int leader = named_leader(p, dissent);
+	return leader < 0 ? "names no leader" : play_text(p, "names %s", play_node_name(p, leader));
+}
+
 static _Noreturn void fail_agreement(struct play *p, int top, const struct op *dissent)
 {
 	uint64_t cause = state(p)->disturbed, last;
@@ -396,7 +439,9 @@ static _Noreturn void fail_agreement(struct play *p, int top, const struct op *d
 		.seen = play_text(p, "%s; %s", cause ? say_event(p, cause) : "all nodes started together",
 			dissent ? say_answer(p, dissent) : play_text(p, "all name the right leader, but %s", say_event(p, last))),
 		.hint = agreement_hint(p, top, dissent), .nodes = lane_bit(dissent ? dissent->node : top),
-		.evidence = { cause ? cause : symptom, cause ? symptom : 0 });
+		.evidence = { cause ? cause : symptom, cause ? symptom : 0 },
+		.lesson_rule = agreement_rule(p, dissent), .subject = SUBJECT("leader", play_node_name(p, top), 0),
+		.claims = { claim_disturbance(p), CLAIM_WRONG(symptom, say_dissent(p, dissent)) });
 }
 
 /* Asks every live node, and returns the first reply that does not name `top`, or NULL. */

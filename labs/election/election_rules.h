@@ -8,7 +8,14 @@
 #ifndef DLAB_ELECTION_RULES_H
 #define DLAB_ELECTION_RULES_H
 
+#include "claims.h"
 #include "kit.h"
+
+/* The lesson's rules that this lab's own checks cite. */
+enum {
+	RULE_REPLIES = 1, RULE_SAFETY = 2, RULE_AGREEMENT = 3, RULE_TERMINATION = 4, RULE_FULL_ELECTIONS = 5,
+	RULE_CHALLENGES = 6, RULE_DETECTION = 10, RULE_RESTARTS = 11, RULE_RING_ORDER = 13, RULE_RING_CRASHES = 15
+};
 
 enum { ELECTION_DEADLINE_MS = 6000 };
 

@@ -1,7 +1,7 @@
 /* etcd.c - service discovery, a configuration cache and leader election on etcd. On sim a model answers, and in real
  * time three real members do (etcd_service.h). The grader reads and writes etcd too (etcd_observer.h). */
-#include "canon.h"
 #include "costs.h"
+#include "etcd_history.h"
 #include "etcd_observer.h"
 #include "parts/elective_pictures.h"
 #include "parts/link_faults.h"
@@ -10,6 +10,7 @@
 #include "scene.h"
 #include "situation.h"
 #include "storm_clock.h"
+#include "suspects.h"
 #include "swarm.h"
 #include "validation.h"
 
@@ -161,7 +162,10 @@ static void need_instances(struct play *p, int node, const char *service, const 
 				.nodes = lane_bit(node), .evidence = { op->call_seq, op->return_seq },
 				.hint = "does the range cover exactly this prefix, including its last slash? A name is all that "
 					"follows the prefix. Keys are in base64, and an empty result has no \"kvs\". "
-					"Is the number of names limited?" });
+					"Is the number of names limited?",
+				.lesson_rule = RULE_DISCOVERY, .subject = SUBJECT("service", service, op->call_seq),
+				.claims = { CLAIM_WRONG(op->return_seq ? op->return_seq : op->call_seq, op->status == OP_OK ?
+					"listed other names" : "listed nothing") } });
 	}
 }
 
@@ -217,7 +221,9 @@ static void check_discover(struct play *p, const struct op *op)
 			FAIL_OPS(p, OPS(op), .rule = "discover lists a service's instances", .seen = say_answer(p, op),
 				.expected = play_text(p, "only names under /services/%s/", s->name),
 				.hint = overlap ? overlap :
-				"does the range cover exactly this prefix, and is the name all that follows it?");
+				"does the range cover exactly this prefix, and is the name all that follows it?",
+				.lesson_rule = RULE_DISCOVERY, .subject = SUBJECT("service", s->name, op->call_seq),
+				.claims = { CLAIM_WRONG(op->return_seq, "listed a foreign name") });
 	}
 	const struct op *old = earlier_listing(p, op, s);
 	if (old)
@@ -226,7 +232,10 @@ static void check_discover(struct play *p, const struct op *op)
 			.seen = play_text(p, "%s, but then %s", say_answer(p, old), say_answer(p, op)),
 			.hint = play_text(p, "does the node take an error or a timeout for an empty result?%s%s",
 				overlap ? " Also, " : "",
-				overlap ? overlap : ""));
+				overlap ? overlap : ""),
+			.lesson_rule = RULE_DISCOVERY, .subject = SUBJECT("service", s->name, op->call_seq),
+			.claims = { CLAIM(old->return_seq, "listed all instances"),
+				CLAIM_WRONG(op->return_seq, play_text(p, "listed %zu of them", json_array_size(instances))) });
 }
 
 /* So many requests at once, for all services in turn. */
@@ -243,7 +252,8 @@ static void discover_concurrently(struct play *p, int node, size_t n)
 			FAIL_OPS(p, OPS(ops[i]), .rule = "discover lists a service's instances", .kind = FINDING_LIVENESS,
 				.expected = play_text(p, "a reply to each of %zu concurrent requests", n),
 				.seen = say_answer(p, ops[i]),
-				.hint = "does each request keep its own prefix and client until etcd replies, however many are open?");
+				.hint = "does each request keep its own prefix and client until etcd replies, however many are open?",
+				.lesson_rule = RULE_DISCOVERY);
 		need_keys(p, ops[i]);
 		check_discover(p, ops[i]);
 	}
@@ -293,6 +303,7 @@ static int64_t registration(struct play *p, int node)
 
 static void need_registration(struct play *p, int node, bool exists, const char *hint)
 {
+	int rule = suspect_any_fault(p, 1, trace_count(play_trace(p))) ? RULE_REGISTERING_AGAIN : RULE_REGISTRATION;
 	for (int64_t since_ms = play_elapsed_ms(p); (registration(p, node) != 0) != exists;)
 		if (!may_retry(p, since_ms))
 			fail_liveness(p,
@@ -301,7 +312,9 @@ static void need_registration(struct play *p, int node, bool exists, const char 
 					(long long)bound_ms(p)),
 				.seen = exists ? "etcd has no such key" : "the key is still there", .hint = hint,
 				.nodes = lane_bit(node),
-				.evidence = { last_event(p, EVENT_RECV, etcd_lane(p), node, trace_count(play_trace(p)) + 1) } });
+				.evidence = { last_event(p, EVENT_RECV, etcd_lane(p), node, trace_count(play_trace(p)) + 1) },
+					.lesson_rule = exists ? rule : RULE_EXPIRY, .subject = SUBJECT("key", worker_key(p, node), 0),
+					.claims = { CLAIM_NEVER(node, exists ? "has no such key" : "keeps it while silent") } });
 }
 
 static void need_all_registered(struct play *p, const char *hint)
@@ -334,7 +347,9 @@ static void need_stable_registrations(struct play *p, const char *hint)
 			fail_stability(p, (struct finding){ .rule = "a live node stays registered",
 				.expected = "its key is never deleted while it can reach etcd",
 				.seen = play_text(p, "%s was deleted", worker_key(p, node)), .nodes = lane_bit(node),
-				.hint = hint });
+				.hint = hint,
+				.lesson_rule = RULE_STABILITY, .subject = SUBJECT("key", worker_key(p, node), 0),
+				.claims = { CLAIM_NEVER(node, "let it expire") } });
 }
 
 static void play_and_check(struct play *p)
@@ -387,7 +402,9 @@ static void isolate_worker_for_long(struct play *p)
 		fail_stability(p, (struct finding){ .rule = "a live node stays registered",
 			.expected = "its key is never deleted while it can reach etcd",
 			.seen = play_text(p, "%s was deleted", worker_key(p, N1)), .nodes = lane_bit(N1),
-			.hint = "the node has run for over a minute without a fault. When did it last renew this lease?" });
+			.hint = "the node has run for over a minute without a fault. When did it last renew this lease?",
+			.lesson_rule = RULE_STABILITY, .subject = SUBJECT("key", worker_key(p, N1), 0),
+			.claims = { CLAIM_NEVER(N1, "let it expire") } });
 }
 
 static void discover_despite_error(struct play *p)
@@ -426,7 +443,10 @@ static _Noreturn void fail_stale(struct play *p, const struct op *op, int64_t ms
 {
 	fail_liveness(p, (struct finding){ .rule = "every cache gets every change",
 		.expected = play_text(p, "%s within %lld ms", config_latest(p), (long long)ms), .seen = say_answer(p, op),
-		.hint = hint, .nodes = lane_bit(op->node), .evidence = { op->return_seq } });
+		.hint = hint, .nodes = lane_bit(op->node), .evidence = { op->return_seq },
+		.lesson_rule = ms < PROGRESS_MS ? RULE_PROMPT_UPDATES : RULE_CONVERGENCE,
+		.subject = SUBJECT("request", "config", op->call_seq),
+		.claims = { CLAIM_WRONG(op->return_seq, "lacks the latest change") } });
 }
 
 static void need_latest_config(struct play *p, const char *hint)
@@ -639,12 +659,16 @@ static _Noreturn void fail_no_leader(struct play *p, int former, const char *hin
 		hint = play_text(p, "that key names %s, which is running. Does the node recognize a key with its current lease "
 			"as its own" IF_RETRY(", even if it never got the reply to the transaction that created it") "? Does each "
 			"acknowledged keep-alive extend its own deadline? Otherwise: %s", value, hint);
-	fail_liveness(p, (struct finding){ .rule = "a leader is elected",
+	struct finding f = { .rule = "a leader is elected",
 		.expected = play_text(p, "a node that can reach etcd leads within %lld ms", (long long)bound_ms(p)),
 		.seen = play_text(p, "each of them answers leader with token 0, and %s", state), .hint = hint,
-		.nodes = is_unclaimed ? lane_bit(owner) : lanes_all_nodes(play_lanes(p)),
-		.evidence = { is_unclaimed ? last_event(p, EVENT_REPLY, owner, LANE_NONE, trace_count(play_trace(p)) + 1) :
-			0 } });
+		.nodes = is_unclaimed ? lane_bit(owner) : lanes_all_nodes(play_lanes(p)), .lesson_rule = RULE_ELECTION };
+	if (is_unclaimed) {
+		f.evidence[0] = last_event(p, EVENT_REPLY, owner, LANE_NONE, trace_count(play_trace(p)) + 1);
+		f.subject = (struct finding_subject)SUBJECT("key", etcd_text(p, key, "key"), 0);
+		finding_add_claim(&f, (struct finding_claim)CLAIM_NEVER(owner, "owns it, but does not lead"));
+	}
+	fail_liveness(p, f);
 }
 
 /* Any leader but the node `former`. */
@@ -697,7 +721,10 @@ static void elect(struct play *p)
 				.expected = "the same leader and token while nothing fails", .nodes = lane_bit(first.node),
 				.seen = play_text(p, "%s no longer leads with token %lld", play_node_name(p, first.node),
 					(long long)first.token),
-				.hint = "does each acknowledged keep-alive extend the node's own deadline?" });
+				.hint = "does each acknowledged keep-alive extend the node's own deadline?",
+				.lesson_rule = RULE_STABLE_LEADERSHIP,
+				.subject = SUBJECT("token", play_text(p, "%lld", (long long)first.token), 0),
+				.claims = { CLAIM_NEVER(first.node, "stopped leading with it") } });
 	}
 	play_kill(p, first.node);
 	struct leader second = need_leader(p, first.node, NO_SUCCESSOR);
@@ -724,7 +751,7 @@ static bool answers_keepalive(struct play *p, void *since)
 	const struct trace *t = play_trace(p);
 	for (uint64_t *seq = since; *seq < trace_count(t);) {
 		const struct event *e = trace_at(t, ++*seq);
-		if (e->kind == EVENT_SEND && slice_is(json_member(e->text, "type"), "\"lease/keepalive_ok\""))
+		if (e->kind == EVENT_SEND && event_is(p, e, "lease/keepalive_ok"))
 			return true;
 	}
 	return false;
@@ -839,7 +866,9 @@ static struct leader need_published(struct play *p, int former)
 				.expected = "publish_ok from the leader, with the value in /result",
 				.seen = play_text(p, "%s, and /result is \"%s\"", say_answer(p, op), play_quote(p, slice_of(stored))),
 				.hint = "does the transaction's comparison succeed? Reply only after etcd has",
-				.evidence = { op->call_seq, op->return_seq } });
+				.evidence = { op->call_seq, op->return_seq },
+				.lesson_rule = RULE_PUBLISHING, .subject = SUBJECT("request", "publish", op->call_seq),
+				.claims = { CLAIM_WRONG(op->return_seq ? op->return_seq : op->call_seq, "did not get it written") } });
 	}
 }
 
@@ -849,7 +878,9 @@ static void need_acknowledged(struct play *p, const struct op *op, const char *h
 	if (op->status != OP_OK)
 		fail_liveness(p, (struct finding){ .rule = "the leader publishes", .nodes = lane_bit(op->node),
 			.expected = "publish_ok from the leader, since there are no faults",
-			.seen = say_answer(p, op), .hint = hint, .evidence = { op->call_seq, op->return_seq } });
+			.seen = say_answer(p, op), .hint = hint, .evidence = { op->call_seq, op->return_seq },
+			.lesson_rule = RULE_PUBLISHING, .subject = SUBJECT("request", "publish", op->call_seq),
+			.claims = { CLAIM_WRONG(op->return_seq ? op->return_seq : op->call_seq, "did not acknowledge it") } });
 }
 
 static void need_stored(struct play *p, int leader, const char *value, const char *hint)
@@ -861,7 +892,9 @@ static void need_stored(struct play *p, int leader, const char *value, const cha
 		FAIL_OPS(p, OPS(op), .rule = "an acknowledged publish was written", .kind = FINDING_SAFETY,
 			.expected = play_text(p, "/result has the published value, of %zu bytes", strlen(value)),
 			.seen = play_text(p, "%s, but /result is \"%s\", of %zu bytes", say_answer(p, op),
-				play_quote(p, slice_of(stored)), strlen(stored)), .hint = hint);
+				play_quote(p, slice_of(stored)), strlen(stored)), .hint = hint,
+			.lesson_rule = RULE_PUBLISHING, .subject = SUBJECT("request", "publish", op->call_seq),
+			.claims = { CLAIM_WRONG(op->return_seq, "acknowledged it") });
 }
 
 /* A node publishes a value, loses its lease, and publishes the same value when it leads again. */
@@ -908,7 +941,8 @@ static void need_not_leader(struct play *p, const struct op *op, const char *exp
 {
 	if (op->code != ERROR_PRECONDITION && play_supports(p, EXACT_TIME, "the code of a refusal") && !play_is_partial(p))
 		FAIL_OPS(p, OPS(op), .rule = "a node that does not lead refuses to publish", .kind = FINDING_LIVENESS,
-			.expected = expected, .seen = say_answer(p, op), .hint = hint);
+			.expected = expected, .seen = say_answer(p, op), .hint = hint,
+			.lesson_rule = RULE_REFUSAL);
 }
 
 /* The write takes effect, but the leader never hears of it. It keeps its lease, since its keep-alives arrive. */
@@ -922,7 +956,9 @@ static void lose_reply(struct play *p)
 		fail_liveness(p, (struct finding){ .rule = "a node reports that etcd does not answer",
 			.expected = "error 13, since the outcome is unknown", .seen = say_answer(p, op), .nodes = lane_bit(leader),
 			.hint = "does the request to etcd have a timeout, and does the node then reply to its client?",
-			.evidence = { op->call_seq } });
+			.evidence = { op->call_seq },
+			.lesson_rule = RULE_UNKNOWN_OUTCOMES, .subject = SUBJECT("request", "publish", op->call_seq),
+			.claims = { CLAIM_WRONG(op->call_seq, "never answered it") } });
 	play_heal(p);
 	need_etcd_safety(p);
 	play_for(p, 2 * TTL_MS);
@@ -1226,4 +1262,7 @@ const struct lab lab_etcd = {
 	.id = "etcd", .title = "coordination with etcd", .stage = 4, .kind = LAB_LINES, .tests = tests, .calls = calls,
 	.sim_note = "A model of etcd answered. To test against three real members, add --fabric proc.",
 	.picture = &etcd_picture,
+	.rules = LESSON_RULES(
+		RULE(2, "input validation"), RULE_IN("discover-garbage", 2, "availability"),
+		RULE(14, "requests to etcd per node and second")),
 };

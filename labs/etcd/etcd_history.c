@@ -1,5 +1,6 @@
 #include "etcd_history.h"
 
+#include "carried.h"
 #include "etcd_observer.h"
 #include "phase.h"
 #include "query.h"
@@ -89,40 +90,45 @@ static const struct result_write *find_write(const struct etcd_history *h, const
 }
 
 /* If etcd got several copies of a write, one can succeed and another fail its comparison. The node then rightly passes
- * on the refusal that it sees. */
-static bool arrived_once(struct play *p, const struct op *op, const char *value)
+ * on the refusal that it sees. `last` gets the place of the last copy. */
+static int count_arrivals(struct play *p, const struct op *op, const char *value, uint64_t *last)
 {
 	const struct trace *t = play_trace(p);
 	const char *encoded = etcd_quote(p, value);
 	int copies = 0;
 	for (uint64_t seq = op->call_seq; seq <= trace_count(t); seq++) {
 		const struct event *e = trace_at(t, seq);
-		if (e->kind == EVENT_RECV && e->src == op->node) {
-			struct slice body = trace_body(t, e);
-			copies += memmem(body.s, body.n, encoded, strlen(encoded)) != NULL;
+		if (e->kind == EVENT_RECV && e->src == op->node && text_holds_value(trace_body(t, e), slice_of(encoded))) {
+			copies++;
+			*last = seq;
 		}
 	}
-	return copies == 1;
+	return copies;
 }
 
 static void check_publish(struct play *p, const struct etcd_history *h, const struct op *op)
 {
 	const char *value = json_get_string(play_json(p, op->request), "value", "");
 	const struct result_write *w = find_write(h, value);
+	uint64_t arrival = 0;
 	if (op->status == OP_OK && !w)
 		FAIL_OPS(p, OPS(op), .rule = "an acknowledged publish was written", .kind = FINDING_SAFETY,
 			.expected = "publish_ok only after etcd has put the value, unchanged, at /result",
 			.seen = play_text(p, "%s, but /result never had the value %s", say_answer(p, op),
 				play_quote(p, slice_of(value))),
 			.hint = "does the node wait for etcd's reply, and check \"succeeded\"? A failed comparison is no error, "
-				"and a timeout is no success. Is the value encoded as UTF-8?");
-	if (op->status == OP_FAILED && w && arrived_once(p, op, value))
+				"and a timeout is no success. Is the value encoded as UTF-8?",
+			.lesson_rule = RULE_PUBLISHING, .subject = SUBJECT("request", "publish", op->call_seq),
+			.claims = { CLAIM_WRONG(op->return_seq, "acknowledged it") });
+	if (op->status == OP_FAILED && w && count_arrivals(p, op, value, &arrival) == 1)
 		FAIL_OPS(p, OPS(op), .rule = "a refused publish was not written", .kind = FINDING_SAFETY,
 			.expected = "error 13 if the write may have taken effect",
 			.seen = play_text(p, "%s, but etcd wrote the value at revision %lld", say_answer(p, op),
 				(long long)w->revision),
 			.hint = "what does the node reply when etcd's answer is late or missing, or is an error? Only a failed "
-				"comparison shows that a write that was sent had no effect");
+				"comparison shows that a write that was sent had no effect",
+			.lesson_rule = RULE_UNKNOWN_OUTCOMES, .subject = SUBJECT("request", "publish", op->call_seq),
+			.claims = { CLAIM(arrival, "executed its write"), CLAIM_WRONG(op->return_seq, "refused it") });
 	for (; w && w < h->writes + h->writes_n; w++)
 		if (strcmp(w->value, value) == 0 && (!w->leader || strcmp(w->leader, play_node_name(p, op->node)) != 0))
 			FAIL_OPS(p, OPS(op), .rule = "only the leader writes the result", .kind = FINDING_SAFETY,
@@ -132,7 +138,9 @@ static void check_publish(struct play *p, const struct etcd_history *h, const st
 						play_text(p, "the oldest key in /election/ named %s", play_quote(p, slice_of(w->leader))) :
 						"/election/ was empty"),
 				.hint = "a write can be delayed past the end of a lease. Is it in a transaction that compares the "
-					"election key's create_revision with the token? A token of 0 matches a missing key");
+					"election key's create_revision with the token? A token of 0 matches a missing key",
+				.lesson_rule = RULE_FENCING, .subject = SUBJECT("request", "publish", op->call_seq),
+				.claims = { CLAIM_WRONG(op->call_seq, "had it written unfenced") });
 }
 
 void need_publish_history(struct play *p, struct etcd_history *h)

@@ -1,6 +1,7 @@
 #include "etcd_observer.h"
 
 #include "base64.h"
+#include "carried.h"
 #include "etcd_history.h"
 #include "query.h"
 
@@ -277,13 +278,37 @@ static size_t find_config(const struct observer *o, const struct op *op, const j
 	return o->configs_n;
 }
 
-/* How the reply differs from the latest state that existed before it. */
-static const char *say_difference(struct play *p, const struct op *op, const json_t *values)
+static const struct config *config_before(struct play *p, const struct op *op)
 {
 	const struct observer *o = observer_of(p);
 	const struct config *c = &o->configs[o->configs_n - 1];
 	while (c > o->configs && c->requested > op->return_seq)
 		c--;
+	return c;
+}
+
+static const char *difference_hint(struct play *p, const struct op *op, const json_t *values)
+{
+	const struct config *c = config_before(p, op);
+	bool has_deleted = false, lacks_empty = false, has_outdated = false;
+	for (int i = 0; i < SETTINGS; i++) {
+		const char *value = json_get_string(values, setting_names[i], NULL);
+		has_deleted |= value && !c->value[i];
+		lacks_empty |= c->value[i] && !*c->value[i] && (!value || *value);
+		has_outdated |= c->value[i] && *c->value[i] && (!value || strcmp(value, c->value[i]) != 0);
+	}
+	return play_text(p, "find the change that the node missed or misread.%s%s%s%s",
+		has_outdated ? " Does each watch start at the revision after the last one applied?" : "",
+		has_deleted ? " Are deletions applied, also when it reloads after a compaction? Is every event of a revision "
+			"applied?" : "",
+		lacks_empty ? " Is a put without \"value\" applied, with an empty one?" : "",
+		c->many ? " Is the number of settings limited, or does a range have more pages?" : "");
+}
+
+/* How the reply differs from the latest state that existed before it. */
+static const char *say_difference(struct play *p, const struct op *op, const json_t *values)
+{
+	const struct config *c = config_before(p, op);
 	const char *names = "";
 	size_t count = c->many;
 	for (int i = 0; i < SETTINGS; i++) {
@@ -310,10 +335,9 @@ static void check_config(struct play *p, const struct op *op, struct config_curs
 		FAIL_OPS(p, OPS(op), .rule = "a cache shows a state that etcd has had", .kind = FINDING_SAFETY,
 			.expected = "the keys of /config/, without that prefix, as they were at one revision",
 			.seen = play_text(p, "%s. %s", say_answer(p, op), say_difference(p, op, values)),
-			.hint = "find the change that the node missed or misread. Does each watch start at the revision after the "
-				"last one applied? Are deletions applied, also when it reloads after a compaction? Is every event of a "
-				"revision applied, and a put without \"value\", which is empty? Are names and values stored and "
-				"compared whole? Is an error taken for an empty range?");
+			.hint = difference_hint(p, op, values),
+			.lesson_rule = RULE_CONSISTENT_CACHE, .subject = SUBJECT("request", "config", op->call_seq),
+			.claims = { CLAIM_WRONG(op->return_seq, "has a state etcd never had") });
 	if (cursor->op && cursor->op->return_seq > op->call_seq)
 		return;
 	if (cursor->op && state < cursor->state)
@@ -321,7 +345,10 @@ static void check_config(struct play *p, const struct op *op, struct config_curs
 			.expected = "the same state as before, or a later one",
 			.seen = play_text(p, "%s, but then %s", say_answer(p, cursor->op), say_answer(p, op)),
 			.hint = "is more than one watch or range open at a time, or is the cache cleared before its new contents "
-				"arrive? Does the node take an error for an empty range?");
+				"arrive? Does the node take an error for an empty range?",
+			.lesson_rule = RULE_MONOTONIC_READS, .subject = SUBJECT("request", "config", op->call_seq),
+			.claims = { CLAIM(cursor->op->return_seq, "had a later state"),
+				CLAIM_WRONG(op->return_seq, "went back") });
 	*cursor = (struct config_cursor){ op, state };
 }
 
@@ -405,6 +432,18 @@ static const char *say_sample(struct play *p, const struct sample *s)
 		say_time(p, s->t_ns), (long long)s->token, play_quote(p, slice_of(s->leader)));
 }
 
+/* The last reply about a lease that the node had received when it answered; or 0. */
+static uint64_t last_renewal(struct play *p, const struct op *op)
+{
+	uint64_t seq = op->return_seq;
+	while ((seq = last_event(p, EVENT_RECV, etcd_lane(p), op->node, seq))) {
+		const struct event *e = trace_at(play_trace(p), seq);
+		if (event_is(p, e, "lease/keepalive_ok") || event_is(p, e, "lease/grant_ok"))
+			break;
+	}
+	return seq;
+}
+
 static void check_claim(struct play *p, const struct op *op, int64_t token, const struct sample *s)
 {
 	bool ended = s->returned < op->call_seq && s->revision >= token && (!s->token || s->token > token);
@@ -419,7 +458,10 @@ static void check_claim(struct play *p, const struct op *op, int64_t token, cons
 		.hint = ended ? "the key is gone. Does the node stop leading when its lease ends by its own clock, counted "
 			"from when it sent the keep-alive or the grant? Is the key attached to its current lease?" :
 			"does a transaction create the key only if it is missing? Is the token its create_revision, and the value "
-			"the node's name?");
+			"the node's name?",
+		.lesson_rule = RULE_ONE_LEADER, .subject = SUBJECT("token", play_text(p, "%lld", (long long)token), 0),
+		.claims = { CLAIM(ended ? last_renewal(p, op) : 0, "last heard of its lease"),
+			CLAIM_WRONG(op->return_seq, "claimed to lead with it") });
 }
 
 /* The samples on both sides of the reply decide, because a key never returns with the same create_revision. */
@@ -436,6 +478,8 @@ static void check_leader(struct play *p, const struct op *op, size_t *cursor)
 	}
 }
 
+static uint64_t request_with(struct play *, int node, const char *value, uint64_t before);
+
 static void check_result(struct play *p, const struct sample *before, const struct sample *after)
 {
 	struct slice writer = { after->result, strcspn(after->result, ":") };
@@ -450,18 +494,19 @@ static void check_result(struct play *p, const struct sample *before, const stru
 			.hint = "a write can be delayed past the end of a lease. Is it in a transaction that compares the election "
 				"key's create_revision with the token?",
 			.nodes = lane_bit(node), .t_ns = after->t_ns,
-			.evidence = { last_event(p, EVENT_RECV, node, etcd_lane(p), after->returned + 1) });
+			.evidence = { last_event(p, EVENT_RECV, node, etcd_lane(p), after->returned + 1) },
+			.lesson_rule = RULE_FENCING, .subject = SUBJECT("key", "/result", 0),
+			.claims = { { .seq = request_with(p, node, after->result, after->returned + 1), .node = node, .says =
+				"wrote it as a non-leader", .is_wrong = true } });
 }
 
 /* The node's last request to etcd with this value in it, before a place in the trace; 0: there is none. */
 static uint64_t request_with(struct play *p, int node, const char *value, uint64_t before)
 {
 	const char *encoded = etcd_quote(p, value);
-	while ((before = last_event(p, EVENT_SEND, node, etcd_lane(p), before))) {
-		struct slice body = trace_at(play_trace(p), before)->text;
-		if (memmem(body.s, body.n, encoded, strlen(encoded)))
+	while ((before = last_event(p, EVENT_SEND, node, etcd_lane(p), before)))
+		if (text_holds_value(trace_at(play_trace(p), before)->text, slice_of(encoded)))
 			break;
-	}
 	return before;
 }
 
@@ -484,7 +529,9 @@ static void check_fence(struct play *p, const struct sample *samples, const stru
 					say_sample(p, s), (long long)after->result_revision),
 				.hint = "a node can lose its key and win a new one while its write is in flight. Does the transaction "
 					"compare the key's create_revision with the token? The node's name is the same in both keys",
-				.nodes = lane_bit(node), .t_ns = after->t_ns, .evidence = { sent });
+				.nodes = lane_bit(node), .t_ns = after->t_ns, .evidence = { sent },
+				.lesson_rule = RULE_FENCING, .subject = SUBJECT("key", "/result", 0),
+				.claims = { CLAIM_WRONG(sent, "sent an unfenced write") });
 	}
 }
 
@@ -497,7 +544,8 @@ void need_local_answer(struct play *p, const struct op *op)
 	FAIL_OPS(p, OPS(op), .rule = play_text(p, "%s is answered from local state", op->f), .kind = FINDING_LIVENESS,
 		.expected = play_text(p, "%s_ok from a running node, even if it cannot reach etcd", op->f),
 		.seen = say_answer(p, op), .hint = "does the node wait for etcd before it answers? It has its cache, which may "
-			"be empty, and its own deadline for the lease");
+			"be empty, and its own deadline for the lease",
+		.lesson_rule = op_is(op, "config") ? RULE_CONSISTENT_CACHE : RULE_ONE_LEADER);
 }
 
 static void need_only_etcd(struct play *p, struct observer *o)
@@ -509,7 +557,9 @@ static void need_only_etcd(struct play *p, struct observer *o)
 			FAIL(p, .rule = "nodes talk only to etcd", .expected = "no messages between nodes",
 				.seen = say_event(p, e->seq),
 				.hint = "which key in etcd could carry this information?", .nodes = lane_bit(e->src), .t_ns = e->t_ns,
-				.evidence = { e->seq });
+				.evidence = { e->seq },
+				.lesson_rule = RULE_ONLY_ETCD, .subject = SUBJECT("node", play_node_name(p, e->src), 0),
+				.claims = { CLAIM_WRONG(e->seq, play_text(p, "sent to %s", play_node_name(p, e->dst))) });
 	}
 }
 

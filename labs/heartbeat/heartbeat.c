@@ -2,6 +2,7 @@
  *
  * The test's config selects the detector. Clients keep asking every node whom it suspects, and heartbeat_rules.h
  * compares each reply with the heartbeats that had reached that node. */
+#include "claims.h"
 #include "kit.h"
 #include "day.h"
 #include "heartbeat_rules.h"
@@ -232,4 +233,6 @@ const struct lab lab_heartbeat = {
 	.id = "heartbeat", .title = "timeouts and accrual failure detection", .stage = 5, .kind = LAB_LINES,
 	.tests = tests, .calls = calls,
 	.picture = &membership_picture,
+	.rules = LESSON_RULES(
+		RULE(2, "availability"), RULE(2, "reply format"), RULE(18, "input validation")),
 };

@@ -2,6 +2,7 @@
 
 #include <math.h>
 
+#include "claims.h"
 #include "heartbeat_model.h"
 #include "kit.h"
 #include "phase.h"
@@ -21,33 +22,54 @@ enum {
 
 static const double PHI_ROUNDING = 0.06;
 
+/* The lesson's rules that this lab's own checks cite. */
+enum {
+	RULE_HEARTBEATS = 1, RULE_REPLIES = 2, RULE_ACCURACY = 3, RULE_COMPLETENESS = 4, RULE_UNHEARD_PEERS = 5,
+	RULE_RETRACTION = 6, RULE_MONOTONIC_TIME = 7, RULE_ADAPTIVE = 9, RULE_EVERY_PEER = 15, RULE_ACCRUAL = 16,
+	RULE_THRESHOLDS = 17, RULE_LINK_BOUNDS = 19
+};
+
 enum detector { FIXED, ADAPTIVE, PHI, OWN };
 
 static const struct wording
 	too_rare = { "Heartbeats: every node sends one to every peer each 100 ms", "the lab's guide, part 1",
 		"a message of type heartbeat from {a} to {x} every 100 ms", "{a} sent none in the {0} ms before {@a}",
-		"does {a} start a timer in init, and set it again each time? Does it keep sending to peers that it suspects?" },
+		"does {a} start a timer in init, and set it again each time? Does it keep sending to peers that it suspects?",
+		.lesson_rule = RULE_HEARTBEATS, .subject = SUBJECT("node", "{x}", 0),
+		.claims = { CLAIM('b', "sent it a heartbeat"), CLAIM_WRONG('a', "sent it none for {0} ms") } },
 	too_often = { "Heartbeats: every node sends one to every peer each 100 ms", "the lab's guide, part 1",
 		"a message of type heartbeat from {a} to {x} every 100 ms", "{a} sent one at {@a}, and the next at {@b}",
-		"is there just one timer? A heartbeat needs no reply" },
+		"is there just one timer? A heartbeat needs no reply",
+		.lesson_rule = RULE_HEARTBEATS, .subject = SUBJECT("node", "{x}", 0),
+		.claims = { CLAIM('a', "sent it a heartbeat"), CLAIM_WRONG('b', "sent another too soon") } },
 	not_a_peer = { "Reply format: only other nodes are suspected", "the lab's guide, part 1",
-		"only names of other nodes in \"suspected\"", "{x}", "does {a} leave itself out?" },
+		"only names of other nodes in \"suspected\"", "{x}", "does {a} leave itself out?",
+		.lesson_rule = RULE_REPLIES, .subject = SUBJECT("node", "{a}", 0),
+		.claims = { CLAIM_WRONG('a', "suspects a non-peer") } },
 	too_early = { "Accuracy: a peer is trusted until its timeout", CHANDRA "accuracy", "{b} trusts {x}, since {y}",
-		"{b} suspected {x} at {@b}, {0} ms after {z} at {@a}", NULL },
+		"{b} suspected {x} at {@b}, {0} ms after {z} at {@a}", NULL,
+		.lesson_rule = RULE_ACCURACY, .subject = SUBJECT("node", "{x}", 0),
+		.claims = { CLAIM('a', "{w}"), CLAIM_WRONG('b', "suspects it after {0} ms") } },
 	too_late = { "Completeness: a silent peer is suspected", CHANDRA "completeness", "{b} suspects {x}, since {y}",
-		"{b} still trusted {x} at {@b}, {0} ms after {z} at {@a}", NULL },
+		"{b} still trusted {x} at {@b}, {0} ms after {z} at {@a}", NULL,
+		.lesson_rule = RULE_COMPLETENESS, .subject = SUBJECT("node", "{x}", 0),
+		.claims = { CLAIM('a', "{w}"), CLAIM_WRONG('b', "trusts it after {0} ms") } },
 	no_phi = { "Reply format: phi has a number for every peer", "the lab's guide, part 3",
 		"a number for {x} in \"phi\"", "{y}",
 		"does {a} list every other node, even one that it has not heard from? JSON has no infinity, "
-		"so limit phi to 10" },
+		"so limit phi to 10",
+		.lesson_rule = RULE_EVERY_PEER, .subject = SUBJECT("node", "{x}", 0),
+		.claims = { CLAIM_WRONG('a', "gave it no phi") } },
 	inconsistent = { "Thresholds: a peer is suspected if its phi is at least the threshold", "the lab's guide, part 3",
 		"{b} {z} {x} at the threshold {0}", "{y}; at the same instant, {w}",
 		"does {b} compare phi with this request's threshold, or 8 without one? "
-		"Do both requests use the same function?" },
+		"Do both requests use the same function?",
+		.lesson_rule = RULE_THRESHOLDS, .subject = SUBJECT("node", "{x}", 0) },
 	wrong_phi = { "Accrual: phi is -log10 of the probability that a heartbeat comes even later",
 		"Hayashibara et al.: The Phi Accrual Failure Detector (2004)", "{x}, {0} ms after {z} at {@a}", "{y}",
 		"does {b} use the normal distribution with this mean and standard deviation, and the logarithm to base 10? "
-		"The deviation is at least 20 ms, and phi stays at 10 however long the silence is" };
+		"The deviation is at least 20 ms, and phi stays at 10 however long the silence is",
+		.lesson_rule = RULE_ACCRUAL };
 
 static const char *const early_hints[] = {
 	[FIXED] = "does {b} take timeout_ms from its config, and measure the silence on its monotonic clock? Before the "
@@ -80,7 +102,7 @@ struct node_state {
 	const struct event *resumed; /* the end of its latest pause; or NULL */
 	int64_t running_ns; /* since it was ready or resumed */
 	bool running;
-	bool jumped;        /* its wall clock, since it started */
+	uint64_t jumped;    /* the last jump of its wall clock since it started; 0: none */
 	int64_t slow_ns;    /* real time only: its last slow reply; 0: none */
 };
 
@@ -117,7 +139,7 @@ static void need_heartbeats(struct detector_run *r, int node, int peer, int64_t 
 	int64_t running_ns = r->node[node].running_ns;
 	double ms = in_ms(now_ns - (sent && sent->t_ns > running_ns ? sent->t_ns : running_ns));
 	if (ms > (play_time_is_exact(r->p) ? PERIOD_MS + PERIOD_ERROR_MS : REAL_SILENT_MS))
-		FAIL_AS(r->p, &too_rare, .at = { evidence }, .n = { (int64_t)ceil(ms) },
+		FAIL_AS(r->p, &too_rare, .at = { evidence, sent ? sent->seq : 0 }, .n = { (int64_t)ceil(ms) },
 			.text = { play_node_name(r->p, peer) });
 }
 
@@ -177,6 +199,11 @@ struct query {
 static const char *say_since(const struct query *q)
 {
 	return q->link->received ? "its last heartbeat arrived" : "starting without a heartbeat from it";
+}
+
+static const char *claim_since(const struct query *q)
+{
+	return q->link->received ? "got its last heartbeat" : "started";
 }
 
 static const char *say_estimate(const struct query *q)
@@ -262,6 +289,29 @@ static const char *window_hint(const struct query *q)
 		n < MIN_SAMPLES ? ". With fewer than five, mean and deviation are both 100 ms" : "");
 }
 
+/* The node's wall clock has jumped during this silence. */
+static bool has_jumped(const struct query *q)
+{
+	return q->r->node[q->op->node].jumped > q->since->seq;
+}
+
+static int suspicion_rule(const struct query *q, bool suspected, bool persists)
+{
+	if (q->r->detector == OWN)
+		return RULE_LINK_BOUNDS;
+	if (persists)
+		return RULE_RETRACTION;
+	if (has_jumped(q))
+		return RULE_MONOTONIC_TIME;
+	if (!suspected && q->silence.least > LONG_SILENCE_MS)
+		return RULE_COMPLETENESS;
+	if (!suspected && !q->link->received && q->r->detector == FIXED)
+		return RULE_UNHEARD_PEERS;
+	if (q->r->detector == FIXED)
+		return suspected ? RULE_ACCURACY : RULE_COMPLETENESS;
+	return q->r->detector == PHI ? RULE_THRESHOLDS : RULE_ADAPTIVE;
+}
+
 static void check_suspicion(const struct query *q, bool suspected)
 {
 	const struct detector_run *r = q->r;
@@ -278,7 +328,8 @@ static void check_suspicion(const struct query *q, bool suspected)
 	if (!suspected && q->silence.least > LONG_SILENCE_MS)
 		hint = "does {b} keep suspecting a peer, however long its silence is?";
 	struct facts f = { .at = { q->since->seq, q->op->return_seq }, .n = { llround(q->silence.most) },
-		.text = { play_node_name(r->p, q->peer), say_timeout(q, allowed), say_since(q) }, .nodes = lane_bit(q->peer) };
+		.text = { play_node_name(r->p, q->peer), say_timeout(q, allowed), say_since(q), claim_since(q) },
+		.nodes = lane_bit(q->peer), .lesson_rule = suspicion_rule(q, suspected, persists) };
 	struct wording words = suspected ? too_early : too_late;
 	words.hint = play_text(r->p, "%s%s%s%s", pause_hint(q), clock_hint(q), persists ? "" : window_hint(q), hint);
 	play_fail_as(r->p, &words, &f);
@@ -295,7 +346,10 @@ static void check_threshold(const struct query *q, bool suspected)
 		return;
 	FAIL_AS(p, &inconsistent, .at = { phi->return_seq, q->op->return_seq }, .n = { q->threshold },
 		.text = { play_node_name(p, q->peer), say_answer(p, phi), suspected ? "trusts" : "suspects",
-			say_answer(p, q->op) });
+			say_answer(p, q->op) },
+		.claims = { CLAIM(phi->return_seq, play_text(p, "gave it phi %.2f", fmin(q->link->phi, PHI_MAX))),
+			CLAIM_WRONG(q->op->return_seq,
+			play_text(p, "%s it at threshold %d", suspected ? "suspects" : "trusts", q->threshold)) });
 }
 
 static void check_phi(const struct query *q, double phi)
@@ -309,7 +363,11 @@ static void check_phi(const struct query *q, double phi)
 		phi_of(arrivals_estimate(&q->link->arrivals), q->silence.most), play_node_name(p, q->peer), say_estimate(q));
 	FAIL_AS(p, &wrong_phi, .at = { q->since->seq, q->op->return_seq }, .n = { llround(q->silence.most) },
 		.text = { expected, say_answer(p, q->op), say_since(q) },
-		.hint = play_text(p, "%s%s%s%s", pause_hint(q), clock_hint(q), window_hint(q), wrong_phi.hint));
+		.hint = play_text(p, "%s%s%s%s", pause_hint(q), clock_hint(q), window_hint(q), wrong_phi.hint),
+		.lesson_rule = has_jumped(q) ? RULE_MONOTONIC_TIME : RULE_ACCRUAL,
+		.subject = SUBJECT("node", play_node_name(p, q->peer), 0),
+		.claims = { CLAIM(q->since->seq, claim_since(q)),
+			CLAIM_WRONG(q->op->return_seq, play_text(p, "gave it phi %.3g", phi)) });
 }
 
 static void measure_quality(const struct query *q, bool suspected)
@@ -418,7 +476,8 @@ static void note_jump(struct detector_run *r, const struct event *e)
 	if (!event_faults(play_lanes(r->p), e, f))
 		return;
 	for (int node = 0; node < play_nodes(r->p); node++)
-		r->node[node].jumped |= (f[0].from & lane_bit(node)) != 0;
+		if (f[0].from & lane_bit(node))
+			r->node[node].jumped = e->seq;
 }
 
 static void take_event(struct detector_run *r, const struct event *e)

@@ -305,7 +305,7 @@ const struct lab lab_swim = {
 	.picture = &membership_picture,
 	.rules = LESSON_RULES(
 		RULE(1, "membership list"), RULE(1, "reply format"), RULE(1, "availability"), RULE(2, "completeness"),
-		RULE(3, "accuracy"), RULE(4, "every node participates"), RULE(5, "message budget"),
+		RULE(3, "accuracy"), RULE(4, "every node participates"), RULE(5, "messages per node per second"),
 		RULE(6, "input validation"), RULE_IN("gossip", 8, "completeness"), RULE(9, "average bytes per message"),
 		RULE(10, "indirect reachability"), RULE(12, "tolerance of pauses"), RULE(13, "suspected is not dead"),
 		RULE(14, "tolerance of loss"), RULE(16, "recovery"), RULE(17, "repeated crashes"),

@@ -85,7 +85,8 @@ static const struct wording
 	"Integrity: a command is applied at only one index", PAPER "8",
 		"{x} was proposed once, so it appears in the log once",
 		"{a} applied it at index {0} at {@a}, and {c} applied it at index {1} at {@c}",
-		"find where the command was appended twice" IF_RETRY(". Does a node append or forward it again when it retries?"),
+		"find where the command was appended twice"
+		IF_RETRY(". Does a node append or forward it again when it retries?"),
 		.property = "validity", .subject = SUBJECT("log index", "{1}", 'b'),
 		.claims = { CLAIM('a', "applied the command at {0}"), CLAIM_WRONG('c', "applied it again at {1}") } },
 	odd_snapshot = { "Snapshot consistency: a snapshot matches the log it replaces", PAPER "7", "{x}",
