@@ -1,7 +1,7 @@
 /* launcher.h - starts the nodes of one command by their start plan (start_plan.h), and owns the processes that fast
  * starts keep between runs.
  *
- * It also decides whether a run's verdict counts. A defect in a fast start must not be blamed on the node, so a run
+ * It also tells whether a run's verdict counts. A defect in a fast start must not be blamed on the node, so a run
  * that fails after one is repeated with cold starts. All functions accept a NULL launcher, whose starts are cold. */
 #ifndef DLAB_LAUNCHER_H
 #define DLAB_LAUNCHER_H

@@ -20,6 +20,7 @@
 #include "launcher.h"
 #include "measure_names.h"
 #include "phase_log.h"
+#include "reruns.h"
 
 enum { WORKERS_MAX = 64, AHEAD_PER_WORKER = 32 /* jobs that may begin while an earlier one has not ended */ };
 
@@ -203,11 +204,13 @@ static void do_job(struct job *j, struct worker *w)
 	j->spec.boxes = w->boxes;
 	j->spec.core = j->spec.fabric->deterministic ? w->core : -1;
 	j->spec.store_path = j->store_path;
+	j->spec.must_repeat = reruns_confirm;
 	pods_reuse_begin();
 	if (j->twice)
 		determinism_run(&j->spec, &j->result, &j->err);
 	else
 		run_test_with(&j->spec, &j->result, &j->err, j->keep, j->keep_ctx);
+	reruns_make(RERUN_COMPARE, &(struct rerun_case){ .spec = &j->spec, .result = &j->result });
 	j->spec.manner = NULL;
 	j->spec.launcher = NULL;
 	j->spec.cold_reason = NULL;
@@ -337,7 +340,9 @@ int jobs_run_one(struct run_spec *spec, struct result *r, struct err *e,
 	spec->marker = marker;
 	spec->guard = guard;
 	spec->core = spec->fabric->deterministic ? sched_getcpu() : -1;
+	spec->must_repeat = reruns_confirm;
 	int rc = run_test_with(spec, r, e, keep, ctx);
+	reruns_make(RERUN_COMPARE, &(struct rerun_case){ .spec = spec, .result = r });
 	guard_end(marker, guard);
 	spec->marker = NULL;
 	spec->guard = NULL;

@@ -10,7 +10,6 @@
 enum {
 	RERUNS_MAX = 40, EVENTS_BUDGET = 120000, /* of all reruns together */
 	SPIN_MIN_MS = 2000, SPIN_MS_PER_EVENT = 5,
-	SLOWER = 10, REAL_LIMIT_MIN_S = 20,
 	LINES_SHOWN = 6
 };
 
@@ -59,7 +58,8 @@ struct rerun_job {
 	struct fault_summary *summary;
 	int64_t until_ns; /* later faults are not listed */
 	struct result result;
-	const struct job *original; /* to compare with; or NULL */
+	const struct result *original; /* to compare with; or NULL */
+	const char *run_file;          /* of that */
 	char **difference;
 };
 
@@ -70,8 +70,8 @@ static void summarize(void *ctx, const struct trace *t, const struct history *h)
 	bool is_set = n->mean_ns || n->jitter_ns || n->dist || n->loss_million || n->dup_million || n->reorder_million ||
 		n->rate_bps || n->in_order;
 	(void)h;
-	if (r->original && trace_hash(t) != r->original->result.hash)
-		*r->difference = difference_from_file(r->original->store_path, t);
+	if (r->original && trace_hash(t) != r->original->hash)
+		*r->difference = difference_from_file(r->run_file, t);
 	fault_summary_read(r->summary, t, is_set ? n : &LAB_NETWORK, r->until_ns);
 }
 
@@ -172,20 +172,17 @@ static bool search(struct needed_faults *f, struct rerun_job *r, const struct re
 	return rc >= 0 && (f->summary.n || !f->kept);
 }
 
-struct needed_faults *needed_faults_find(const struct job *failed, char **difference)
+bool needed_faults_can_search(const struct run_spec *spec, const struct result *failed)
 {
-	const struct result *first = &failed->result;
-	if (is_server_node(failed->spec.argv)) /* each rerun takes seconds, so this is left to `dlab shrink` */
-		return NULL;
-	if (first->verdict != VERDICT_FAIL || !failed->spec.fabric->deterministic || has_hung(first) || !budget_for(first))
-		return NULL;
-	if (!first->explanation) /* it failed --check-determinism */
-		return NULL;
+	return spec->fabric->deterministic && !is_server_node(spec->argv) && !has_hung(failed) && budget_for(failed);
+}
+
+struct needed_faults *needed_faults_find(const struct run_spec *spec, const struct result *first, const char *run_file,
+	char **difference)
+{
 	struct needed_faults *f = xcalloc(1, sizeof *f);
-	struct rerun_job r = { .spec = failed->spec, .summary = &f->summary, .until_ns = first->t_ns,
-		.original = failed, .difference = difference };
-	r.spec.try_first_zero = false;
-	r.spec.real_limit_ns = SLOWER * first->real_ns + REAL_LIMIT_MIN_S * NS_PER_S;
+	struct rerun_job r = { .spec = *spec, .summary = &f->summary, .until_ns = first->t_ns, .original = first,
+		.run_file = run_file, .difference = difference };
 	bool found = rerun(&r) && !*difference && r.result.verdict == VERDICT_FAIL && r.result.t_ns == first->t_ns &&
 		search(f, &r, first);
 	if (r.result.timed_out) { /* the machine was busy */
@@ -194,7 +191,7 @@ struct needed_faults *needed_faults_find(const struct job *failed, char **differ
 	}
 	result_done(&r.result);
 	/* A script may wait for the effect of its own fault, and then even a correct node fails without that fault. */
-	bool is_script = test_is_scripted(failed->spec.test) && !failed->spec.test->storms;
+	bool is_script = test_is_scripted(spec->test) && !spec->test->storms;
 	bool is_conclusive = !is_script || first->kind == FINDING_SAFETY;
 	found &= !is_script || first->kind != FINDING_COST; /* its faults only set up what is measured */
 	f->bare_ns = is_conclusive ? f->bare_ns : 0;

@@ -19,9 +19,12 @@ struct needed_faults {
 
 /* False if the environment variable DLAB_NO_SHRINK turns the search off. */
 bool needed_faults_enabled(void);
-/* Owned by the caller. NULL if the run had no faults, hung, is too long, or does not repeat. In the last case,
- * *difference is set to a text about the first event that differs, which the caller owns. */
-struct needed_faults *needed_faults_find(const struct job *failed, char **difference);
+/* False if the run hung, is too long or is not on sim, or if each rerun of its servers would take seconds. */
+bool needed_faults_can_search(const struct run_spec *, const struct result *failed);
+/* Owned by the caller. NULL if the run had no faults, or does not repeat. In the last case, *difference is set to a
+ * text about the first event that differs, which the caller owns. */
+struct needed_faults *needed_faults_find(const struct run_spec *, const struct result *failed, const char *run_file,
+	char **difference);
 void needed_faults_free(struct needed_faults *);
 /* One sentence, then the faults, one a line. Owned by the caller. */
 char *needed_faults_text(const struct needed_faults *);

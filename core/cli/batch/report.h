@@ -63,6 +63,8 @@ void report_failure(FILE *, const struct style *, const struct lab_report *, con
 void report_result(FILE *, const struct style *, const struct result *, int other_rows);
 /* A warning of a run that passed, wrapped as a verdict is. `test` is the id to name, or NULL. */
 void report_warning(FILE *, const struct style *, const char *test, const char *text);
+/* For the first failed test, or for all of them. Call it before the verdicts are printed. */
+void report_find_source_lines(const struct lab_report *, bool all);
 /* Repeats the first few failures with distinct rules to find the faults behind each, or that it does not repeat. The
  * answers go into the report and the run files; only the progress is printed. */
 void report_find_faults(FILE *, const struct style *, const struct lab_report *);

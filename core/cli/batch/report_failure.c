@@ -11,6 +11,7 @@
 #include "lesson_rules.h"
 #include "relevance.h"
 #include "report.h"
+#include "reruns.h"
 #include "server_node.h"
 #include "store_amend.h"
 #include "text.h"
@@ -329,6 +330,40 @@ static void make_latest(const struct lab_report *l)
 	}
 }
 
+static struct rerun_case case_of(struct job *j)
+{
+	return (struct rerun_case){ .spec = &j->spec, .result = &j->result, .run_file = j->store_path };
+}
+
+/* A listed run shares its result's explanation, but has copies of the rest. */
+static void update_listed_run(const struct test_report *t)
+{
+	const struct result *r = &t->worst->result;
+	json_t *updated = result_to_json(r);
+	for (size_t i = 0; r->explanation && i < json_array_size(t->runs); i++) {
+		json_t *run = json_array_get(t->runs, i);
+		if (json_get(run, "explanation") != r->explanation)
+			continue;
+		json_object_set(run, "seen", json_get(updated, "seen"));
+		json_object_set(run, "events_that_matter", json_get(updated, "events_that_matter"));
+		json_object_set(run, "notices", json_get(updated, "notices"));
+	}
+	json_decref(updated);
+}
+
+void report_find_source_lines(const struct lab_report *l, bool all)
+{
+	for (const struct test_report *t = l->tests; t < l->tests + l->n; t++) {
+		if (!t->worst)
+			continue;
+		struct rerun_case failure = case_of(t->worst);
+		reruns_make(RERUN_REPORT, &failure);
+		update_listed_run(t);
+		if (!all)
+			return;
+	}
+}
+
 /* For `dlab replay` and the dashboard. If this fails, they only lack one field. */
 static void store_reruns(const struct test_report *t)
 {
@@ -351,7 +386,10 @@ void report_find_faults(FILE *f, const struct style *s, const struct lab_report 
 		if (s->terminal)
 			fprintf(f, "  %sfinding the faults behind %s...%s", s->dim, t->test->id, s->off);
 		fflush(f);
-		t->faults = needed_faults_find(t->worst, &t->difference);
+		struct rerun_case failure = case_of(t->worst);
+		reruns_make(RERUN_SEARCH, &failure);
+		t->faults = failure.faults;
+		t->difference = failure.difference;
 		report_clear_line(f, s);
 		if (!t->faults && !t->difference)
 			continue;

@@ -6,9 +6,7 @@
 #include "address_lines.h"
 #include "call_stacks.h"
 #include "explanation.h"
-#include "launcher.h"
 #include "node_exit.h"
-#include "server_node.h"
 #include "stack_rerun.h"
 #include "stack_trace.h"
 #include "store_amend.h"
@@ -241,19 +239,14 @@ static void print_story_again(struct result *r)
 	r->events = story.s;
 }
 
-static bool can_rerun(const struct run_spec *spec)
-{
-	return spec->fabric->deterministic && spec->lab->kind == LAB_LINES && !is_server_node(spec->argv) &&
-		failures_are_rerun();
-}
-
-static void add_from(const struct trace *t, const struct run_spec *spec, struct result *r, const char *run_file)
+static void add_from(const struct trace *t, const struct run_spec *spec, bool repeats, struct result *r,
+	const char *run_file)
 {
 	struct raw_stacks raw = { json_array(), json_array(), json_array() };
 	const struct event *exit = failed_exit(t, r);
 	bool *cited = find_cited(t, r);
 	uint64_t last = exit ? exit->seq : last_needed(t, r, cited);
-	uint64_t differs = can_rerun(spec) ? stack_rerun(spec, r, t, last, exit, &raw) : 0;
+	uint64_t differs = repeats ? stack_rerun(spec, t, last, exit, &raw) : 0;
 	if (differs && r->notices_n < NOTICES_MAX)
 		r->notices[r->notices_n++] = xasprintf("the node is not deterministic: a repeat of this run differed at event "
 			"%llu. Does it iterate over a hash table, or use its own clock or randomness? -v shows the event",
@@ -282,10 +275,8 @@ static void add_from(const struct trace *t, const struct run_spec *spec, struct 
 	free(cited);
 }
 
-void source_lines_add(const struct run_spec *spec, struct result *r, const char *run_file)
+void source_lines_add(const struct run_spec *spec, bool repeats, struct result *r, const char *run_file)
 {
-	if (r->verdict != VERDICT_FAIL || !r->explanation || !run_file)
-		return;
 	struct err ignored;
 	struct store_loaded recorded;
 	struct store_run *file = store_open(run_file, &ignored);
@@ -293,34 +284,6 @@ void source_lines_add(const struct run_spec *spec, struct result *r, const char 
 	store_close(file);
 	if (!is_loaded)
 		return;
-	add_from(recorded.trace, spec, r, run_file);
+	add_from(recorded.trace, spec, repeats, r, run_file);
 	store_loaded_done(&recorded);
-}
-
-/* A listed run shares its result's explanation, but has copies of the rest. */
-static void update_listed_run(const struct test_report *t)
-{
-	const struct result *r = &t->worst->result;
-	json_t *updated = result_to_json(r);
-	for (size_t i = 0; r->explanation && i < json_array_size(t->runs); i++) {
-		json_t *run = json_array_get(t->runs, i);
-		if (json_get(run, "explanation") != r->explanation)
-			continue;
-		json_object_set(run, "seen", json_get(updated, "seen"));
-		json_object_set(run, "events_that_matter", json_get(updated, "events_that_matter"));
-		json_object_set(run, "notices", json_get(updated, "notices"));
-	}
-	json_decref(updated);
-}
-
-void source_lines_for_report(const struct lab_report *l, bool all)
-{
-	for (const struct test_report *t = l->tests; t < l->tests + l->n; t++) {
-		if (!t->worst)
-			continue;
-		source_lines_add(&t->worst->spec, &t->worst->result, t->worst->store_path);
-		update_listed_run(t);
-		if (!all)
-			return;
-	}
 }

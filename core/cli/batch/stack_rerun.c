@@ -10,7 +10,7 @@
 enum {
 	TEXTS_MAX = 4096, TEXT_BYTES = 8192, NAME_BYTES = 200,
 	EVENTS_KEPT = 200000, /* before the last one; earlier events get no stack */
-	HANDLER_WAIT_MS = 1000, START_WAIT_MS = 3000, SPARE_S = 10,
+	HANDLER_WAIT_MS = 1000, START_WAIT_MS = 3000,
 };
 
 struct collector {
@@ -176,8 +176,8 @@ static void expect_exit(struct stack_probe *probe, const struct event *exit)
 		probe->hang.limit_ns = (in_handler ? HANDLER_WAIT_MS : START_WAIT_MS) * NS_PER_MS;
 }
 
-uint64_t stack_rerun(const struct run_spec *spec, const struct result *result, const struct trace *recorded,
-	uint64_t last, const struct event *exit, struct raw_stacks *out)
+uint64_t stack_rerun(const struct run_spec *spec, const struct trace *recorded, uint64_t last,
+	const struct event *exit, struct raw_stacks *out)
 {
 	while (last > 0 && !is_compared(trace_at(recorded, last)))
 		last--;
@@ -188,9 +188,6 @@ uint64_t stack_rerun(const struct run_spec *spec, const struct result *result, c
 	c.spec.probe = &c.probe;
 	c.spec.watch = catch_up;
 	c.spec.watch_ctx = &c;
-	c.spec.is_trial = true;
-	c.spec.try_first_zero = false;
-	c.spec.real_limit_ns = 4 * result->real_ns + SPARE_S * NS_PER_S;
 	if (exit)
 		expect_exit(&c.probe, exit);
 	jobs_run(&(struct job_list){ .n = 1, .ctx = &c, .make = make_job, .ended = job_ended }, 1, &(struct err){ "" });

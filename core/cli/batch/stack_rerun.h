@@ -14,7 +14,7 @@ struct raw_stacks {
 
 /* Fills the empty arrays, for the events up to `last`. `exit` is the crash or hang that failed the run, or NULL.
  * Returns the recorded event that shows a node to be nondeterministic, or 0. */
-uint64_t stack_rerun(const struct run_spec *, const struct result *, const struct trace *recorded, uint64_t last,
-	const struct event *exit, struct raw_stacks *);
+uint64_t stack_rerun(const struct run_spec *, const struct trace *recorded, uint64_t last, const struct event *exit,
+	struct raw_stacks *);
 
 #endif

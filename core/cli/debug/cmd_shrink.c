@@ -10,10 +10,10 @@
 #include "jobs.h"
 #include "repeat_command.h"
 #include "report.h"
+#include "reruns.h"
 #include "rows.h"
 #include "runfile.h"
 #include "shrink.h"
-#include "source_lines.h"
 #include "store_origin.h"
 #include "text.h"
 #include "turns.h"
@@ -288,7 +288,8 @@ static int run_small(struct shrinking *s, struct skip_set *skip)
 	if (jobs_run_one(&spec, &s->small, &e, list_remaining, s) != 0)
 		return cmd_world(&e);
 	if (s->small.verdict == VERDICT_FAIL && strcmp(s->small.rule, s->first.rule) == 0) {
-		source_lines_add(&spec, &s->small, s->small_path);
+		reruns_make(RERUN_REPORT,
+			&(struct rerun_case){ .spec = &spec, .result = &s->small, .run_file = s->small_path });
 		return 0;
 	}
 	return refuse(s, "the shrunk run failed only once: the node is not deterministic (check with %s "

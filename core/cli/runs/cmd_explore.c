@@ -10,7 +10,6 @@
 #include "node_choice.h"
 #include "report.h"
 #include "server_lab.h"
-#include "source_lines.h"
 #include "workspace_labs.h"
 
 extern const struct command cmd_explore;
@@ -184,7 +183,7 @@ static int print_verdict(struct exploration *x)
 	if (!x->result.worst)
 		return EXIT_PASSED;
 	x->report.verbose = x->options->verbose;
-	source_lines_for_report(&x->report, false);
+	report_find_source_lines(&x->report, false);
 	if (!x->options->no_shrink && (x->options->verbose || x->options->json))
 		report_find_faults(x->out, &x->style, &x->report);
 	report_failure(x->out, &x->style, &x->report, &x->result);

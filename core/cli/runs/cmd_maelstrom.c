@@ -7,7 +7,6 @@
 #include "maelstrom_settings.h"
 #include "maelstrom_store.h"
 #include "report.h"
-#include "source_lines.h"
 #include "status_line.h"
 #include "text.h"
 #include "workspace.h"
@@ -213,7 +212,7 @@ static int run_seeds(struct session *s, struct err *e)
 	report_progress(stdout, &s->style, &s->report, &s->runs_report);
 	int rc = jobs_run(&jobs, 1, e);
 	if (rc == 0)
-		source_lines_for_report(&s->report, false);
+		report_find_source_lines(&s->report, false);
 	status_line_end();
 	int status = rc == 0 ? finish(s, e) : cmd_world(e);
 	test_report_done(&s->runs_report);

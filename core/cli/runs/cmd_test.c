@@ -23,7 +23,6 @@
 #include "road.h"
 #include "scenario_set.h"
 #include "server_lab.h"
-#include "source_lines.h"
 #include "standing.h"
 #include "start_report.h"
 #include "status_line.h"
@@ -582,7 +581,7 @@ static bool wants_faults(const struct options *o)
 static void print_verdicts(struct plan *p)
 {
 	const struct options *o = p->options;
-	source_lines_for_report(&p->report, o->verbose || o->file[FORM_JSON] || o->file[FORM_HTML]);
+	report_find_source_lines(&p->report, o->verbose || o->file[FORM_JSON] || o->file[FORM_HTML]);
 	if (wants_faults(p->options) && p->options->verbose)
 		report_find_faults(stdout, &p->style, &p->report);
 	report_failures(stdout, &p->style, &p->report);

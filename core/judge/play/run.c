@@ -535,29 +535,11 @@ static const char *cold_reason(const struct run_spec *spec)
 	return spec->cold_reason;
 }
 
-/* Whether this pass, of a run repeated without placeholders, is not yet enough to blame them for the failure. The count
- * outlives the run, so a node that does notice them has to show it only once. */
-static bool pass_may_be_luck(const struct play *p)
-{
-	static int passes;
-	if (writes_has_placeholders() || p->spec->is_trial)
-		return false;
-	passes = p->result->verdict == VERDICT_PASS ? passes + 1 : 0;
-	return passes > 0 && passes < PASSES_TO_DISMISS;
-}
-
 /* After the nodes have ended. 0 if the verdict counts, RUN_AGAIN if an optimization may have caused it, or -1. */
 static int accept_verdict(struct play *p, struct err *e)
 {
 	struct result *r = p->result;
-	bool suspect = r->verdict == VERDICT_FAIL && writes_placeholders_are_suspect() && !p->spec->watch &&
-		failures_are_rerun();
-	enum launch_outcome outcome = r->verdict == VERDICT_PASS ? LAUNCH_PASSED : LAUNCH_FAILED;
-	if (suspect || r->verdict == VERDICT_WORLD)
-		outcome = LAUNCH_NO_VERDICT;
-	if (suspect)
-		writes_allow_placeholders(false);
-	if (launcher_end_run(p->spec->launcher, outcome) || suspect || pass_may_be_luck(p))
+	if (p->spec->must_repeat && p->spec->must_repeat(p->spec, r))
 		return RUN_AGAIN;
 	r->starts = start_report(p->spec->launcher);
 	if (start_report_is_unconfirmed(r->starts) && r->notices_n < NOTICES_MAX)
@@ -622,57 +604,6 @@ static int64_t processor_ns(void)
 	return ns;
 }
 
-/* Of nodes with threads, on sim: a test that passes when each thread goes on until it waits has found a race. */
-static void try_plain_order(const struct run_spec *spec, struct result *r)
-{
-	struct turns plain = { .most = 0 };
-	struct run_spec again = *spec;
-	struct result second;
-	struct err ignored;
-	again.turns = &plain;
-	again.try_first_zero = false;
-	again.store_path = NULL;
-	again.is_trial = true;
-	if (run_test(&again, &second, &ignored) == 0 && second.verdict == VERDICT_PASS && r->notices_n < NOTICES_MAX)
-		r->notices[r->notices_n++] = xasprintf("possible race condition: the node passes with a different thread "
-			"schedule. `dlab shrink %s/%s` identifies the two threads",
-			spec->lab->id, spec->test->id);
-	result_done(&second);
-}
-
-static bool rerun_ends_in(const struct run_spec *spec, int first, uint64_t seed, enum verdict verdict)
-{
-	struct run_spec again = *spec;
-	struct result second;
-	struct err ignored;
-	struct turns turns = { .most = UINT64_MAX };
-	again.first = first;
-	again.seed = seed;
-	again.turns = &turns; /* so that a failure does not try another thread order */
-	again.try_first_zero = false;
-	again.store_path = NULL;
-	again.is_trial = true;
-	bool same = run_test(&again, &second, &ignored) == 0 && second.verdict == verdict;
-	result_done(&second);
-	return same;
-}
-
-/* Other names give another run, which may pass by luck. So they must decide the verdict with several seeds. */
-static void try_first_zero(const struct run_spec *spec, struct result *r)
-{
-	enum { SIM_SEEDS = 5, REAL_TIME_SEEDS = 3 };
-	uint64_t seeds = spec->fabric == &fabric_sim ? SIM_SEEDS : REAL_TIME_SEEDS;
-	for (uint64_t i = 0; i < seeds; i++)
-		if ((i > 0 && !rerun_ends_in(spec, spec->first, spec->seed + i, VERDICT_FAIL)) ||
-			!rerun_ends_in(spec, 0, spec->seed + i, VERDICT_PASS))
-			return;
-	char *hint = xasprintf("this run passes when the first node is n0, as in Maelstrom. If your node expects those "
-		"names, add --first 0%s%s", r->hint ? ". Otherwise: " : "", r->hint ? r->hint : "");
-	free(r->hint);
-	r->hint = hint;
-	json_object_set_new(r->explanation, "hint_kind", json_string("next step"));
-}
-
 static int run_once(const struct run_spec *spec, int *repeats_left, struct result *r, struct err *e, keep_fn keep,
 	void *ctx)
 {
@@ -693,22 +624,18 @@ static int run_once(const struct run_spec *spec, int *repeats_left, struct resul
 		guard_folder(spec->guard, root);
 	int rc = run_open(p, repeats_left, keep, ctx, e);
 	/* With disks, another thread order also moves the syncs, so a pass would be no sign of a race. */
-	bool had_turns = p->turns.n > 0 && !spec->watch && !p->cluster.has_disks;
+	r->switched_threads = p->turns.n > 0 && !spec->watch && !p->cluster.has_disks;
 	if (rc == 0 && r->verdict != VERDICT_PASS && disk_is_full(root)) /* a node that could not write is not to blame */
 		rc = err_set(e, "the disk that holds the nodes' data is full (%s), so this run has no verdict", root);
 	if (rc != 0)
 		r->verdict = VERDICT_WORLD;
-	bool renumber = r->verdict == VERDICT_FAIL && spec->try_first_zero && !is_server_node(spec->argv) &&
+	r->may_expect_n0 = r->verdict == VERDICT_FAIL && spec->try_first_zero && !is_server_node(spec->argv) &&
 		may_need_first_zero(p);
 	tear_down(p);
 	free(p);
 	remove_data_root(root, spec->guard);
 	close(lock);
 	r->cpu_ns = processor_ns() + launcher_cpu_ns(spec->launcher) - began_ns;
-	if (renumber)
-		try_first_zero(spec, r);
-	if (r->verdict == VERDICT_FAIL && had_turns && failures_are_rerun())
-		try_plain_order(spec, r);
 	return rc;
 }
 

@@ -9,6 +9,8 @@
 
 enum verdict { VERDICT_PASS, VERDICT_FAIL, VERDICT_UNKNOWN, VERDICT_WORLD /* no verdict: the world failed */ };
 
+struct result;
+
 struct run_spec {
 	const struct lab *lab;
 	const struct test *test;
@@ -41,6 +43,9 @@ struct run_spec {
 	bool lists_faults;      /* with a schedule: the result lists the faults that can follow its last one */
 	int64_t real_limit_ns;  /* 0: 120 s, or the limit of a longer test in real time */
 	bool settle;            /* at the end of the play, give a thread of a node the real time to show itself */
+	/* Called once the nodes have ended. True: the verdict does not count, and the run is repeated. It must be set if
+	 * there is a launcher, whose run it ends (reruns.h). */
+	bool (*must_repeat)(const struct run_spec *, struct result *);
 	/* Called for every event as it is traced; or NULL. */
 	void (*watch)(void *ctx, const struct trace *, const struct event *);
 	void *watch_ctx;
@@ -77,6 +82,8 @@ struct result {
 	bool start_failed;      /* no node came up: other tests would end in the same way */
 	bool timed_out;         /* a node hung during startup or a step, or the run reached its real-time limit */
 	bool needs_vtime;       /* on sim, a node never sent "done" and could not be given virtual time */
+	bool may_expect_n0;     /* the failure may come from the nodes' names; only with try_first_zero */
+	bool switched_threads;  /* the failure may come from the order in which the threads ran */
 	char rule[160], source[160];
 	char *expected, *seen, *hint; /* owned; NULL: none */
 	char nodes[160];        /* "n1, n3" */

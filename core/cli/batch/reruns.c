@@ -1,0 +1,216 @@
+#include "reruns.h"
+
+#include <stdlib.h>
+
+#include "launcher.h"
+#include "server_node.h"
+#include "source_lines.h"
+#include "turns.h"
+#include "writes.h"
+
+enum { SIM_SEEDS = 5, REAL_TIME_SEEDS = 3, STACKS_SLOWER = 4, SEARCH_SLOWER = 10, SPARE_S = 10 };
+
+/* Each function of a row gets the case. `again` starts as a copy of its run_spec, for a trial that is not stored. */
+struct rerun_kind {
+	enum rerun_stage stage;
+	bool (*applies)(struct rerun_case *);
+	void (*change)(const struct rerun_case *, struct run_spec *again); /* or NULL */
+	void (*add)(struct rerun_case *, const struct run_spec *again);    /* NULL: the engine repeats the run */
+	void (*otherwise)(struct rerun_case *);                            /* if it does not apply; or NULL */
+};
+
+static bool has_failed(const struct rerun_case *c)
+{
+	return c->result->verdict == VERDICT_FAIL && c->result->explanation;
+}
+
+static bool ends_in(const struct run_spec *spec, enum verdict verdict)
+{
+	struct result result;
+	bool same = run_test(spec, &result, &(struct err){ "" }) == 0 && result.verdict == verdict;
+	result_done(&result);
+	return same;
+}
+
+/* --- without placeholder files (writes.h) --- */
+
+/* One pass without them is not enough to blame them for a failure. The count outlives the run, so a node that does
+ * notice them has to show it only once. */
+static bool pass_may_be_luck(const struct rerun_case *c)
+{
+	static int passes;
+	if (writes_has_placeholders() || c->spec->is_trial)
+		return false;
+	passes = c->result->verdict == VERDICT_PASS ? passes + 1 : 0;
+	return passes > 0 && passes < PASSES_TO_DISMISS;
+}
+
+static bool placeholders_may_matter(struct rerun_case *c)
+{
+	c->is_doubted = c->result->verdict == VERDICT_FAIL && writes_placeholders_are_suspect() && !c->spec->watch &&
+		failures_are_rerun();
+	return c->is_doubted || pass_may_be_luck(c);
+}
+
+static void forbid_placeholders(const struct rerun_case *c, struct run_spec *again)
+{
+	(void)c, (void)again;
+	writes_allow_placeholders(false);
+}
+
+/* --- with cold starts, which the launcher then chooses (launcher.h) --- */
+
+static bool fast_start_may_matter(struct rerun_case *c)
+{
+	enum launch_outcome outcome = c->result->verdict == VERDICT_PASS ? LAUNCH_PASSED : LAUNCH_FAILED;
+	if (c->is_doubted || c->result->verdict == VERDICT_WORLD)
+		outcome = LAUNCH_NO_VERDICT;
+	return launcher_end_run(c->spec->launcher, outcome);
+}
+
+/* --- with n0 as the first node --- */
+
+static bool may_expect_n0(struct rerun_case *c)
+{
+	return has_failed(c) && !c->spec->is_trial && c->result->may_expect_n0;
+}
+
+static void start_at_n0(const struct rerun_case *c, struct run_spec *again)
+{
+	(void)c;
+	again->first = 0;
+}
+
+static bool seed_ends_in(struct run_spec spec, int first, uint64_t seed, enum verdict verdict)
+{
+	spec.turns = NULL;
+	spec.first = first;
+	spec.seed = seed;
+	return ends_in(&spec, verdict);
+}
+
+/* Other names give another run, which may pass by luck. So they must decide the verdict with several seeds. */
+static void advise_first_zero(struct rerun_case *c, const struct run_spec *again)
+{
+	struct result *r = c->result;
+	uint64_t seeds = again->fabric == &fabric_sim ? SIM_SEEDS : REAL_TIME_SEEDS;
+	for (uint64_t i = 0; i < seeds; i++)
+		if ((i > 0 && !seed_ends_in(*again, c->spec->first, again->seed + i, VERDICT_FAIL)) ||
+			!seed_ends_in(*again, again->first, again->seed + i, VERDICT_PASS))
+			return;
+	char *hint = xasprintf("this run passes when the first node is n0, as in Maelstrom. If your node expects those "
+		"names, add --first 0%s%s", r->hint ? ". Otherwise: " : "", r->hint ? r->hint : "");
+	free(r->hint);
+	r->hint = hint;
+	json_object_set_new(r->explanation, "hint_kind", json_string("next step"));
+	json_object_set_new(r->explanation, "hint_events", json_array());
+}
+
+/* --- with each thread running until it waits --- */
+
+static bool switched_threads(struct rerun_case *c)
+{
+	return has_failed(c) && !c->spec->is_trial && c->result->switched_threads && failures_are_rerun();
+}
+
+static void never_switch_threads(const struct rerun_case *c, struct run_spec *again)
+{
+	static struct turns plain;
+	(void)c;
+	plain = (struct turns){ .most = 0 };
+	again->turns = &plain;
+}
+
+static void warn_of_race(struct rerun_case *c, const struct run_spec *again)
+{
+	struct result *r = c->result;
+	if (ends_in(again, VERDICT_PASS) && r->notices_n < NOTICES_MAX)
+		r->notices[r->notices_n++] = xasprintf("possible race condition: the node passes with a different thread "
+			"schedule. `dlab shrink %s/%s` identifies the two threads", again->lab->id, again->test->id);
+}
+
+/* --- with call stacks (source_lines.h) --- */
+
+static bool can_collect_stacks(struct rerun_case *c)
+{
+	return has_failed(c) && c->run_file && c->spec->fabric->deterministic && c->spec->lab->kind == LAB_LINES &&
+		!is_server_node(c->spec->argv) && failures_are_rerun();
+}
+
+static void allow_time_for_stacks(const struct rerun_case *c, struct run_spec *again)
+{
+	again->real_limit_ns = STACKS_SLOWER * c->result->real_ns + SPARE_S * NS_PER_S;
+}
+
+static void add_source_lines(struct rerun_case *c, const struct run_spec *again)
+{
+	source_lines_add(again, true, c->result, c->run_file);
+}
+
+static void add_logged_crash(struct rerun_case *c)
+{
+	if (has_failed(c) && c->run_file)
+		source_lines_add(c->spec, false, c->result, c->run_file);
+}
+
+/* --- with fewer faults (needed_faults.h) --- */
+
+static bool can_search_faults(struct rerun_case *c)
+{
+	return has_failed(c) && needed_faults_can_search(c->spec, c->result);
+}
+
+static void allow_time_for_search(const struct rerun_case *c, struct run_spec *again)
+{
+	again->real_limit_ns = SEARCH_SLOWER * c->result->real_ns + 2 * NS_PER_S * SPARE_S;
+}
+
+static void add_needed_faults(struct rerun_case *c, const struct run_spec *again)
+{
+	c->faults = needed_faults_find(again, c->result, c->run_file, &c->difference);
+}
+
+/* --- the table --- */
+
+static const struct rerun_kind kinds[] = {
+	{ RERUN_CONFIRM, .applies = placeholders_may_matter, .change = forbid_placeholders },
+	{ RERUN_CONFIRM, .applies = fast_start_may_matter },
+	{ RERUN_COMPARE, .applies = may_expect_n0, .change = start_at_n0, .add = advise_first_zero },
+	{ RERUN_COMPARE, .applies = switched_threads, .change = never_switch_threads, .add = warn_of_race },
+	{ RERUN_REPORT, .applies = can_collect_stacks, .change = allow_time_for_stacks, .add = add_source_lines,
+		.otherwise = add_logged_crash },
+	{ RERUN_SEARCH, .applies = can_search_faults, .change = allow_time_for_search, .add = add_needed_faults },
+};
+
+static void rerun(const struct rerun_kind *kind, struct rerun_case *c)
+{
+	struct run_spec again = *c->spec;
+	again.is_trial = true;
+	again.try_first_zero = false;
+	again.store_path = NULL;
+	if (kind->change)
+		kind->change(c, &again);
+	if (kind->add)
+		kind->add(c, &again);
+}
+
+bool reruns_make(enum rerun_stage stage, struct rerun_case *c)
+{
+	bool any = false;
+	for (const struct rerun_kind *kind = kinds; kind < kinds + ARRAY_LEN(kinds); kind++) {
+		if (kind->stage != stage)
+			continue;
+		bool applies = kind->applies(c);
+		if (applies)
+			rerun(kind, c);
+		else if (kind->otherwise)
+			kind->otherwise(c);
+		any |= applies;
+	}
+	return any;
+}
+
+bool reruns_confirm(const struct run_spec *spec, struct result *r)
+{
+	return reruns_make(RERUN_CONFIRM, &(struct rerun_case){ .spec = spec, .result = r });
+}
