@@ -174,7 +174,7 @@ static const char *undo_number(struct buf *out, const char *s)
 		buf_int(&integer, (int64_t)number);
 		write_float(&again, buf_as_slice(&integer));
 	}
-	buf_slice(out, slice_eq(written, buf_as_slice(&again)) ? buf_as_slice(&integer) : written);
+	buf_slice(out, again.s && slice_eq(written, buf_as_slice(&again)) ? buf_as_slice(&integer) : written);
 	buf_done(&integer);
 	buf_done(&again);
 	return end;
