@@ -36,8 +36,8 @@ COMBINATIONS = {name: [form for form in FORMS if FORMS[form] == name] for name i
 ZEROS = {"int": "0", "text": '""', "bool": "false"}
 EXPLAINED_MAX = 3  # differences of one node in one combination
 
-# These tests count the bytes that nodes send. A longer form really costs more there, so they get only the others.
-COUNTS_BYTES = {}
+# A longer form really costs more, so a test with a budget for the bytes of messages gets only the others.
+BYTE_BUDGET = re.compile(r"bytes (sent|per message)|largest context|longest view_change|\bkB\b")
 SAME_LENGTH = ("sorted-keys", "reversed-keys", "crlf", "ids-from-zero", "ids-per-peer")
 
 
@@ -48,6 +48,7 @@ class Node:
         self.lab, self.name, self.command = lab, name, command
         self.fields = FIELDS / f"{lab.id}-{name}"
         self.fields.write_text(known_fields)
+        self.counts_bytes = set()  # tests, as far as they have run
 
     def invocation(self, forms, tests, seed, seeds):
         settings = {**SETTINGS, "FORMS": ",".join(forms), "FORMS_FIELDS": str(self.fields)}
@@ -65,6 +66,8 @@ class Node:
             graded = json.loads(report.read_text() or "{}") if report.exists() else {}
         if not graded.get("tests"):
             return {(test, seed): ({"verdict": f"no report, status {job.status}"}, job.text[-500:]) for test in tests}
+        self.counts_bytes |= {test["id"] for test in graded["tests"] for run in test["runs"]
+                              if BYTE_BUDGET.search(json.dumps(run.get("measures")))}
         return {(test["id"], run["seed"]): (outcome(test, run, seeds), run.get("seen", ""))
                 for test in graded["tests"] for run in test["runs"]}
 
@@ -99,7 +102,7 @@ def explain(node, forms, key, plain, written):
 def compare(node, forms, batch, plain):
     """Explains the differences between runs in these forms and the plain ones."""
     tests, seed, seeds = batch
-    counting = [test for test in tests if test in COUNTS_BYTES.get(node.lab.id, ())]
+    counting = [test for test in tests if test in node.counts_bytes]
     groups = [(forms, [test for test in tests if test not in counting]),
               ([form for form in forms if form in SAME_LENGTH], counting)]
     for fair, group in groups:
