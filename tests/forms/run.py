@@ -37,7 +37,6 @@ ZEROS = {"int": "0", "text": '""', "bool": "false"}
 EXPLAINED_MAX = 3  # differences of one node in one combination
 
 # A longer form really costs more, so a test with a budget for the bytes of messages gets only the others.
-BYTE_BUDGET = re.compile(r"bytes (sent|per message)|largest context|longest view_change|\bkB\b")
 SAME_LENGTH = ("sorted-keys", "reversed-keys", "crlf", "ids-from-zero", "ids-per-peer")
 
 
@@ -67,9 +66,14 @@ class Node:
         if not graded.get("tests"):
             return {(test, seed): ({"verdict": f"no report, status {job.status}"}, job.text[-500:]) for test in tests}
         self.counts_bytes |= {test["id"] for test in graded["tests"] for run in test["runs"]
-                              if BYTE_BUDGET.search(json.dumps(run.get("measures")))}
+                              if any(map(is_byte_budget, run.get("measures", [])))}
         return {(test["id"], run["seed"]): (outcome(test, run, seeds), run.get("seen", ""))
                 for test in graded["tests"] for run in test["runs"]}
+
+
+def is_byte_budget(measure):
+    words = f"{measure['what']} {measure['unit']}"
+    return measure["bound"] and re.search(r"bytes|\bkB\b", words) and not re.search("disk|stored|folder", words)
 
 
 def outcome(test, run, seeds):
