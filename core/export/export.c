@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "byzantine_mark.h"
+#include "event_types.h"
 #include "rows.h"
 #include "text.h"
 
@@ -179,6 +180,8 @@ static const char *words_before(const struct event *e)
 		[EVENT_LINT] = "note: ", [EVENT_VERDICT] = "verdict: ", [EVENT_READY] = "is ready ", [EVENT_PAUSE] = "paused ",
 		[EVENT_RESUME] = "resumed ", [EVENT_KILL] = "killed ", [EVENT_SOCK] = "socket: ", [EVENT_FAULT] = "fault: ",
 	};
+	if (event_is_scripting(e) || event_is_probe(e))
+		return event_is_probe(e) ? "the grader's probe: " : "is played by the grader ";
 	return e->kind == EVENT_ARM ? e->arg < 0 ? "cancels timer " : "sets timer " : words[e->kind];
 }
 

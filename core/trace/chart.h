@@ -26,6 +26,7 @@ struct chart_cell {
 	uint8_t look;
 	bool evidence;          /* a claim of the failure */
 	bool is_wrong;          /* the claim that breaks the rule */
+	uint32_t amount;        /* the length of its bar, in a column of amounts */
 };
 
 struct chart_column {
@@ -33,6 +34,7 @@ struct chart_column {
 	uint64_t key;            /* identifies it in its table */
 	int64_t order;           /* columns are sorted by this, and then by name */
 	uint32_t id, changed;
+	bool has_amounts;        /* its cells are drawn as bars */
 	bool cited;              /* it is the failure's subject */
 	bool evidence;           /* one of its cells is evidence, or was */
 	int cells, node_rows;    /* node_rows: that of its table */

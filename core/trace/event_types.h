@@ -61,6 +61,21 @@ static inline bool event_is_exit(const struct event *e, enum exit_reason reason)
 	return e->kind == EVENT_EXIT && e->why == reason;
 }
 
+/* The `why` of a PAUSE or FAULT that only serves the grader's script. It is no fault that the nodes must tolerate. */
+enum { WHY_GRADER = 1 };
+
+/* From now on the grader plays this node, and sends messages in its name. */
+static inline bool event_is_scripting(const struct event *e)
+{
+	return e->kind == EVENT_PAUSE && e->why == WHY_GRADER;
+}
+
+/* The grader cuts links to see what each node has by itself, or to keep its script undisturbed. */
+static inline bool event_is_probe(const struct event *e)
+{
+	return e->kind == EVENT_FAULT && e->why == WHY_GRADER;
+}
+
 /* In the text of a START, this precedes the node's config. */
 #define START_CONFIG_MARK "; config: "
 /* SLICE_NONE unless the event is a START with a config. */

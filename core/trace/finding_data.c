@@ -32,6 +32,8 @@ json_t *finding_data_to_json(const struct finding_data *f, const struct lanes *l
 	if (f->subject.kind)
 		json_object_set_new(out, "subject", json_pack("{s:o, s:o, s:I}", "kind", valid_string(f->subject.kind),
 			"name", valid_string(f->subject.name), "origin", (json_int_t)f->subject.origin));
+	if (f->subject.kind && f->subject.limit)
+		json_object_set_new(json_get(out, "subject"), "limit", json_integer(f->subject.limit));
 	for (size_t i = 0; i < finding_claim_count(f); i++) {
 		const struct finding_claim *c = &f->claims[i];
 		json_array_append_new(claims, json_pack("{s:s, s:o, s:I, s:b, s:b}", "node", lane_name(lanes, c->node),
@@ -56,7 +58,7 @@ struct finding_data finding_data_of(const json_t *explanation, const struct trac
 		.lesson_rule = rule > 0 && rule <= INT_MAX ? (int)rule : 0,
 		.property = json_get_string(finding, "property", NULL),
 		.subject = { json_get_string(subject, "kind", NULL), json_get_string(subject, "name", ""),
-			known_seq(subject, "origin", t) },
+			known_seq(subject, "origin", t), json_get_int(subject, "limit", 0) },
 	};
 	size_t n = 0;
 	for (size_t i = 0; t && i < json_array_size(claims) && n < FINDING_CLAIMS_MAX; i++) {

@@ -5,7 +5,7 @@
  *
  *   "lesson_rule"  the number of the lesson's rule; absent if it has none
  *   "property"     the name of a shared check's property, or "protocol"; absent otherwise
- *   "subject"      {kind, name, origin}; absent if the finding has none, as for a message budget
+ *   "subject"      {kind, name, origin, limit?}; absent if the finding has none, as for a message budget
  *   "claims"       [{node, says, seq, wrong, lacks}], in the order of the trace. Those without an event come last
  *
  * Runs of releases before 0.6.0 have no such member, and older labs and grader programs give an empty one. */
@@ -24,6 +24,7 @@ struct finding_subject {
 	const char *kind; /* a noun: "key", "value", "log index", "term", "transaction", "node"; NULL: no subject */
 	const char *name; /* as in the messages, without quotes: "7", "n2" */
 	uint64_t origin;  /* the request or other event that introduced it; 0: none */
+	int64_t limit;    /* of an amount: the most that a node may have; 0: none */
 };
 
 struct finding_claim {

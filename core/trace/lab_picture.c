@@ -146,7 +146,17 @@ void picture_put(const struct observation *o, struct chart_column *c, int row, i
 		return;
 	c->changed = (uint32_t)o->event->seq;
 	chart_set(c, row, &(struct chart_cell){ chart_text_of(slice_of(text)), c->changed, (uint8_t)look, evidence,
-		evidence && o->is_wrong });
+		evidence && o->is_wrong, 0 });
+}
+
+void picture_put_amount(const struct observation *o, struct chart_column *c, uint32_t amount, const char *text)
+{
+	if (!c)
+		return;
+	picture_put(o, c, o->node, CHART_BLUE, text);
+	c->has_amounts = true;
+	if (o->node < c->cells)
+		c->cell[o->node].amount = amount;
 }
 
 void picture_put_among(const struct observation *o, struct chart_column *c, int row, int look, const char *text)

@@ -106,7 +106,9 @@ struct chart_column *picture_keyed(const struct observation *, int table, uint64
 int picture_row(const struct observation *, int table, const char *name);
 /* "" makes the cell unknown. A NULL column or a negative row is ignored. */
 void picture_put(const struct observation *, struct chart_column *, int row, int look, const char *text);
-/* The same, for labs of earlier releases. */
+/* A cell of the event's node, which is drawn as a bar. A failure's limit is drawn across the bars. */
+void picture_put_amount(const struct observation *, struct chart_column *, uint32_t amount, const char *text);
+/* As picture_put, for labs of earlier releases. */
 void picture_put_among(const struct observation *, struct chart_column *, int row, int look, const char *text);
 /* The node has listed all that it has. Each element is a column, and its cell says `present` or `absent`. */
 void picture_put_set(const struct observation *, int table, struct slice list, const char *present, const char *absent);

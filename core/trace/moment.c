@@ -1,5 +1,6 @@
 #include "moment.h"
 
+#include "event_types.h"
 #include "field.h"
 #include "proto.h"
 
@@ -10,8 +11,11 @@ void node_moment_apply(struct node_moment *n, const struct event *e)
 	switch (e->kind) {
 	case EVENT_START: *n = (struct node_moment){ .life = LIFE_UP }; break;
 	case EVENT_READY: n->ready = true; break;
-	case EVENT_PAUSE: n->life = LIFE_PAUSED; break;
-	case EVENT_RESUME: n->life = LIFE_UP; break;
+	case EVENT_PAUSE:
+	case EVENT_RESUME:
+		n->life = e->kind == EVENT_PAUSE ? LIFE_PAUSED : LIFE_UP;
+		n->scripted = event_is_scripting(e);
+		break;
 	case EVENT_KILL: n->killed = true; break;
 	case EVENT_EXIT: *n = (struct node_moment){ .life = LIFE_DOWN }; break;
 	case EVENT_STATE: n->report = e->seq; break;
@@ -147,6 +151,8 @@ void moment_apply(struct moment *m, const struct lanes *lanes, const struct even
 	struct fault f[2];
 	for (int i = 0, n = event_faults(lanes, e, f); i < n; i++)
 		apply_fault(m, &f[i]);
+	if (e->kind == EVENT_FAULT)
+		m->is_probe = event_is_probe(e);
 	if (lane_is_node(lanes, e->src))
 		node_moment_apply(&m->node[e->src], e);
 	if (e->kind == EVENT_STATE)

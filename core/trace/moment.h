@@ -16,6 +16,7 @@ struct node_moment {
 	uint64_t report; /* place of its last STATE; 0: none since it was started */
 	uint8_t life;    /* enum life */
 	bool ready;      /* it has answered init */
+	bool scripted;   /* it is paused because the grader plays it */
 	bool killed;     /* by the lab; its EXIT is still to come */
 };
 
@@ -43,6 +44,7 @@ struct moment {
 	 * later ones have overridden on all its links is removed, and so is the oldest if there is no room. */
 	struct fault setting[MOMENT_SETTINGS_MAX];
 	int settings;
+	bool is_probe;   /* the last fault was a probe of the grader's (event_is_probe) */
 	bool needs_heal; /* there was a link fault since the last heal, other than CUT and UNCUT */
 	struct local_clock clock[NODES_MAX];
 };

@@ -17,6 +17,7 @@ struct observed_failure observed_failure_of(struct store_run *run)
 	if (n) {
 		f.kind = chart_text_of(slice_of(claims.kind));
 		f.subject = chart_text_of(slice_of(claims.name));
+		f.limit = finding_data_of(explanation, NULL).subject.limit;
 	} else {
 		store_evidence(run, f.evidence, OBSERVER_EVIDENCE);
 	}

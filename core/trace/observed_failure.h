@@ -15,6 +15,7 @@ struct observed_failure {
 	uint64_t evidence[OBSERVER_EVIDENCE]; /* unused ones are 0 */
 	bool is_wrong[OBSERVER_EVIDENCE];     /* that event's claim breaks the rule */
 	struct chart_text kind, subject;      /* "" unless the events are claims about a subject */
+	int64_t limit;                        /* see finding_subject */
 };
 
 struct observed_failure observed_failure_of(struct store_run *);

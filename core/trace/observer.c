@@ -2,6 +2,8 @@
 
 #include <stdlib.h>
 
+#include "event_types.h"
+
 enum {
 	KEPT_BYTES = 8192,     /* of a longer body, only the type is kept */
 	AWAITED_EVENTS = 16384 /* how much longer than others a message is kept until it arrives or gets its reply */
@@ -282,6 +284,8 @@ static void see_node(struct observer *v, struct observation *o)
 		v->down &= ~lane_bit(o->node);
 		picture_point(o, o->node, LANE_NONE, CHART_TAN, CHART_RESTARTS)->context = v->cited_down >> o->node & 1;
 		v->cited_down &= ~lane_bit(o->node);
+	} else if (event_is_scripting(o->event)) {
+		picture_point(o, o->node, LANE_NONE, CHART_TAN, "played by the grader");
 	} else if (kind == EVENT_PAUSE || kind == EVENT_RESUME) {
 		picture_point(o, o->node, LANE_NONE, CHART_TAN, kind == EVENT_PAUSE ? "pauses" : "resumes");
 	} else if (kind == EVENT_LOG || kind == EVENT_SOCK) {

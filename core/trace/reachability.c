@@ -176,7 +176,7 @@ void reachability_print_cuts(struct buf *b, const struct moment *m, const struct
 	struct buf text = BUF_EMPTY;
 	int side[NODES_MAX], sides = find_sides(m, l->nodes, lanes_all_nodes(l), side);
 	for (int which = 0; which < sides && sides > 1; which++) {
-		buf_str(&text, which ? " | " : "partition ");
+		buf_str(&text, which ? " | " : m->is_probe ? "" : "partition ");
 		reachability_print_names(&text, l, reachability_members(side, l->nodes, which));
 	}
 	for (int from = 0; from < count; from++)
@@ -185,7 +185,7 @@ void reachability_print_cuts(struct buf *b, const struct moment *m, const struct
 				(link_is_blocked(m, to, from) ? &closed : &one_way)->to[from] |= lane_bit(to);
 	print_groups(&text, l, &closed, count);
 	print_groups(&text, l, &one_way, count);
-	buf_str(b, buf_cstr(&text));
+	buf_printf(b, "%s%s", text.n && m->is_probe ? "the grader's probe: " : "", buf_cstr(&text));
 	buf_done(&text);
 }
 

@@ -34,4 +34,10 @@ void reachability_print_names(struct buf *, const struct lanes *, lane_set);
  * "partition n1 | n2 n3 n4, partial partition n2 | n3, one-way cut n4 > n2 n3". */
 void reachability_print_cuts(struct buf *, const struct moment *, const struct lanes *, int count);
 
+/* For the wall between two sides. */
+static inline const char *reachability_wall_name(const struct moment *m)
+{
+	return m->is_probe ? "PROBE" : "PARTITION";
+}
+
 #endif

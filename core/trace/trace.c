@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "byzantine_mark.h"
+#include "event_types.h"
 #include "exchanges.h"
 
 /* A directory of chunks that is as large as it will ever be: it never moves, so another thread can read it. */
@@ -163,11 +164,12 @@ static void stamp(struct trace *t, struct event *e)
 
 /* --- appending --- */
 
-/* The types that old run files lack are left out. They follow from the text, and such a file keeps its hash. */
+/* The types that old run files lack are left out, so that such a file and its rerun have the same hash. */
 static void fingerprint(struct trace *t, const struct event *e)
 {
 	int64_t arg = e->kind == EVENT_NOTE && e->arg >= NOTE_SHELL_COMMAND ? NOTE_PLAIN : e->arg;
-	uint64_t why = e->kind == EVENT_NOTE || e->kind == EVENT_EXIT ? 0 : e->why;
+	bool is_type = e->kind == EVENT_NOTE || e->kind == EVENT_EXIT || event_is_scripting(e) || event_is_probe(e);
+	uint64_t why = is_type ? 0 : e->why;
 	uint64_t fields[6] = { (uint64_t)e->t_ns, e->msg, e->cause, (uint64_t)arg,
 		((uint64_t)e->kind << 40) | (why << 32) | ((uint64_t)(uint16_t)e->src << 16) | (uint16_t)e->dst,
 		e->tick };

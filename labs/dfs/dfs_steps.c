@@ -1,5 +1,6 @@
 #include "dfs_steps.h"
 
+#include "inject.h"
 #include "kit.h"
 #include "proto.h"
 #include "scene.h"
@@ -254,7 +255,7 @@ bool dfs_is_served(struct play *p, struct dfs_version *v, lane_set listed, struc
 	if (!dfs_is_placed(p, v, listed, f))
 		return false;
 	if (!v->parity)
-		play_cut(p, CUT_ALL_NODES);
+		play_probe_alone(p);
 	for (lane_set rest = listed; rest; rest &= rest - 1) {
 		const struct op *read = dfs_try_read(p, lane_first(rest), v, listed);
 		failed = read->status == OP_OK ? failed : read;

@@ -34,6 +34,6 @@ static void reply(const struct observation *o)
 }
 
 const struct lab_picture membership_picture = {
-	.table = { { "What each node last said about the others (dead: not in its list)", "about", ROWS_NODE_STATE } },
+	.table = { { "What each node last said about the others (dead: not in its list)", "node", ROWS_NODE_STATE } },
 	.timeline = "Probes and failures", .shows = TIMELINE_MESSAGES, .reply = reply,
 };

@@ -4,6 +4,7 @@
  * itself has written; or all in the end. */
 #include "copies.h"
 #include "costs.h"
+#include "inject.h"
 #include "op_claims.h"
 #include "parts/edge_values.h"
 #include "parts/pictures.h"
@@ -383,7 +384,7 @@ static void need_equal_replicas(struct play *p, lane_set set, int64_t n)
 	for (size_t i = 0; i < history_count(play_history(p)); i++)
 		history_at(play_history(p), i)->final = false; /* later writes have outdated an earlier inspection */
 	play_note(p, "isolating every node to inspect its local replica");
-	play_cut(p, CUT_ALL_NODES);
+	play_probe_alone(p);
 	for (int64_t key = FRESH; key < FRESH + store_of(p)->fresh; key++)
 		for (lane_set rest = up; rest; rest &= rest - 1)
 			quorum_read_replica(p, lane_first(rest), key)->final = true;

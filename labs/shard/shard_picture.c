@@ -1,11 +1,10 @@
 /* shard_picture.c - where the keys are, and how a change of members moves them. */
 #include "parts/pictures.h"
 
-enum { OWNERS, COUNTS };
+enum { COUNTS, OWNERS };
 
 struct latest_change {
 	uint64_t seq;
-	struct chart_text name;
 	uint64_t listed[NODES_MAX]; /* the event at which each node last listed its keys */
 };
 
@@ -64,25 +63,25 @@ static void reply(const struct observation *o)
 	struct latest_change *change = o->memory;
 	if (observed(o, "join_ok") || observed(o, "leave_ok") || observed(o, "place_ok")) {
 		remember_owners(o);
-		*change = (struct latest_change){ o->event->seq, chart_printf("after %s", picture_call(o->request).s), { 0 } };
+		*change = (struct latest_change){ .seq = o->event->seq };
 	}
 	struct slice keys = json_member(o->body, "keys"), key;
 	if (!observed(o, "keys_ok") || !keys.n || keys.s[0] != '[')
 		return;
-	int count = 0;
+	uint32_t count = 0;
 	for (size_t pos = 0; json_item_next(keys, &pos, &key);)
 		count++;
 	picture_put_set(o, OWNERS, keys, "stores", "-");
 	change->listed[o->node] = o->event->seq;
 	for (int i = 0; i < o->chart->table[OWNERS].columns; i++)
 		compare_owners(o, &o->chart->table[OWNERS].column[i]);
-	picture_put_among(o, picture_keyed(o, COUNTS, change->seq, change->seq ? change->name.s : "initial members",
-		(int64_t)change->seq), o->node, CHART_BLUE | (count ? CHART_FILLED : 0), chart_printf("%d keys", count).s);
+	picture_put_amount(o, picture_column(o, COUNTS, "keys", 0), count, chart_printf("%u", count).s);
 }
 
 const struct lab_picture shard_picture = {
-	.table = { { "Where each key was routed, and who last listed it as stored", "key", ROWS_NODE_STATE },
-		{ "Keys per node", "", ROWS_NODE_HISTORY } },
+	.table = { { "Load: the keys that each node last listed", "number of", ROWS_NODE_HISTORY },
+		{ "Where each key was routed, and who last listed it as stored", "key", ROWS_NODE_STATE } },
+	.before_board = true,
 	.timeline = "Requests and their routing", .shows = TIMELINE_REQUESTS | TIMELINE_MESSAGES,
 	.memory = sizeof(struct latest_change), .request = arrived, .receive = arrived, .reply = reply,
 };

@@ -130,10 +130,11 @@ in_tmux kill-server 2>/dev/null
 
 # --- a test that is watched ---
 start 100 30 "${build@Q}/dlab test raft -t log-rejoin --watch -- $python ${root@Q}/tests/wrong/raft/appends_without_prev_check.py; echo ended=\$?"
+ok "it ends at the failure" shows 'a test failed. Press Q'
+ok "with its verdict" shows 'expected  all nodes apply'
+keys 2; ok "Flow is at the wrong event" shows 'apply term=1'
 ok "the tests are a list" shows '✗   2 log-rejoin'
 ok "with the points of this run" shows 'raft: 0 of 100 points'
-ok "it stays at the evidence" shows 'a test failed; this is its evidence'
-ok "in Flow" shows 'apply term=1'
 keys Q; ok "the report follows" shows '0 of 1 tests passed'
 ok "with the test's status" shows 'ended=1'
 

@@ -41,7 +41,7 @@ class LabPictures(Case):
             screen = self.screen(size)
             self.assertRegex(screen, "[✗x] Accuracy")
             self.assertRegex(screen, "[▶>] +dead +[◀<]")
-        self.assertRegex(self.screen("120x35"), r"(?s)expected .*What led to it.*\d\.\d{3} s ")
+        self.assertRegex(self.screen("120x35"), r"(?s)expected .*seen .*What each node last said")
         self.assertNotIn("Accuracy", self.screen("120x35", "--keys", "g"))
 
     def test_a_key_cycles_through_the_pictures(self):
@@ -67,7 +67,7 @@ class LabPictures(Case):
         in_python = self.screen("120x20", "--keys", ":goto 7s\n")
         self.assertIn("knock", messages)
         self.assertEqual(beliefs(in_go), beliefs(in_python))
-        self.assertIn(["?"] * 8, beliefs(in_go))
+        self.assertRegex(in_go, r"[✗x] down +(\? +)?alive")  # the crashed node's last report
         self.assertEqual(sum(row.count("dead") for row in beliefs(in_go)), 7)
 
 

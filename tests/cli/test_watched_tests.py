@@ -34,9 +34,9 @@ def a_paused_failure_stays(folder):
         screen.press("2", "g")
         screen.wait(r"\A echo one .* 0\.000 s .*PAUSED")
         Path(folder, "go").touch()
-        screen.wait(r"\A echo one .* 0\.000 s", "F shows its evidence")
+        screen.wait(r"\A echo one .* 0\.000 s", "F shows it")
         screen.press("F")
-        screen.wait(r"\A echo one ", "this is its evidence")
+        screen.wait(r"\A echo one ", r"a test failed\. Press", "expected ")
 
 
 def the_runs_of_other_processes_are_not_shown(folder):
@@ -44,7 +44,7 @@ def the_runs_of_other_processes_are_not_shown(folder):
         screen.wait(r"\A echo one .*failed")
         dlab("test", "unique-ids", "-x", "-j", "1", "--", *REFERENCE, cwd=folder, env=ENV, status=1)
         Path(folder, "go").touch()
-        screen.wait(r"\A echo one ", "this is its evidence")
+        screen.wait(r"\A echo one ", r"a test failed\. Press", "expected ")
 
 
 def a_live_run_is_not_called_a_test(folder):

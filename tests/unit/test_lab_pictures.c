@@ -69,7 +69,7 @@ static const struct { const char *lab, *script, *cells; } cases[] = {
 	  "kill n1 n1\nstart n1 n1\n", "7: n2=has;" },
 	{ "shard", MESSAGE("n1", "n3", "'put','key':'a'") OP("n1", "'join','node':'n4'", "'join_ok'")
 	  OP("n4", "'keys'", "'keys_ok','keys':['b','c']"),
-	  "a: n3=routed to n4=-;b: n4=stores;c: n4=stores;after join(n4): n4=2 keys;" },
+	  "keys: n4=2;a: n3=routed to n4=-;b: n4=stores;c: n4=stores;" },
 	{ "replication", OP("n1", "'write','key':0,'value':5", "'write_ok'") OP("n2", "'read','key':0",
 		"'read_ok','value':4")
 	  OP("n3", "'write','key':0,'value':6", "'error','code':11"),
@@ -79,8 +79,8 @@ static const struct { const char *lab, *script, *cells; } cases[] = {
 	  "write(0, 5): n1=requested n2=copy from n1 n3=sent, no arrival;" },
 	{ "shard", OP("n1", "'keys'", "'keys_ok','keys':['a','b']") OP("n1", "'join','node':'n4'", "'join_ok'")
 	  OP("n4", "'keys'", "'keys_ok','keys':['a','b']") OP("n1", "'keys'", "'keys_ok','keys':['b']"),
-	  "a: n1=- n4=moved from n1 owner before=n1;b: n1=duplicate n4=duplicate owner before=n1;"
-	  "initial members: n1=2 keys;after join(n4): n1=1 keys n4=2 keys;" },
+	  "keys: n1=1 n4=2;"
+	  "a: n1=- n4=moved from n1 owner before=n1;b: n1=duplicate n4=duplicate owner before=n1;" },
 	{ "quorum", "start n1 n1 started; config: {'r':2,'w':3}\ncall c1 n1 {'type':'get','key':'k'}\n"
 	  RPC("n1", "n2", "'ask'", "'ask_ok'"), "get(k): n1=coordinator n2=answered quorum=R = 2;" },
 	{ "raft-kv", APPEND("n2", "'x'", "true") APPEND("n3", "'x'", "true")
@@ -325,7 +325,7 @@ static void test_old_evidence_stays(void **state)
 		buf_printf(&b, OP("n1", "'broadcast','message':%d", "'broadcast_ok'"), i);
 	buf_str(&b, OP("n2", "'read'", "'read_ok','messages':[]"));
 	struct observer *v = play("broadcast", buf_cstr(&b),
-		(struct observed_failure){ { 2, 2 * VALUES + 2 }, { false, true }, { "value" }, { "0" } });
+		(struct observed_failure){ { 2, 2 * VALUES + 2 }, { false, true }, { "value" }, { "0" }, 0 });
 	expect_cells(v, true, "0: n1=new n2=lacks;");
 	assert_int_equal(marked_items(v), 2);
 	observer_free(v);
@@ -336,7 +336,7 @@ static void test_old_evidence_stays(void **state)
 static void test_only_claims_are_marked(void **state)
 {
 	static const char script[] = OP("n2", "'add','element':9", "'add_ok'") OP("n1", "'read'", "'read_ok','value':[1,2]");
-	struct observed_failure failure = { { 2, 4 }, { false, true }, { "element" }, { "9" } };
+	struct observed_failure failure = { { 2, 4 }, { false, true }, { "element" }, { "9" }, 0 };
 	(void)state;
 	struct observer *v = play("crdt", script, failure);
 	expect_cells(v, true, "9: n1=lacks n2=added;");
@@ -352,7 +352,7 @@ static void test_only_claims_are_marked(void **state)
 static void test_crashed_node_keeps_its_row(void **state)
 {
 #define APPLIED(index) "apply n1 n1 {'type':'apply','index':" #index ",'term':1,'command':'a'}\n"
-	struct observed_failure failure = { { 2 }, { true }, { "log index" }, { "2" } };
+	struct observed_failure failure = { { 2 }, { true }, { "log index" }, { "2" }, 0 };
 	(void)state;
 	struct observer *v = play("raft", APPLIED(1) APPLIED(2) "kill n1 n1\n", failure);
 	expect_cells(v, false, "1: n1=t1 a;2: n1=t1 a;");

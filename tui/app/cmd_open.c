@@ -138,7 +138,7 @@ const struct command cmd_open = {
 	.summary = "Open a run in the dashboard",
 	.help = "RUN is a run file (.db), or LAB or LAB/TEST for its latest run. The default is the latest run of any "
 		"lab.\n"
-		"A failed run opens at its evidence. A run in progress in another terminal is followed live.\n"
+		"A failed run opens at its verdict. A run in progress in another terminal is followed live.\n"
 		"`dlab` alone opens your current lesson, or the roadmap outside a workspace.\n"
 		"Keys 1 to 8 select a view, ? lists the keys, and q goes back.",
 	.completes = "@runs",

@@ -37,6 +37,9 @@ static void read_report(struct test_watch *w, struct dash *d)
 	if (!home_read_report(&d->tested, buf_as_slice(&w->process.output), &style))
 		d->tested.n = 0;
 	for (struct test_event event; test_process_event(&w->process, &event);) {
+		d->progress = (struct test_progress){ .done = event.done, .runs = event.runs };
+		if (event.kind == TEST_EVENT_RUNNING)
+			snprintf(d->progress.test, sizeof d->progress.test, "%s", event.test);
 		if (!*event.file || !file_exists(event.file))
 			continue;
 		set_path(&w->latest, event.file);
@@ -92,14 +95,14 @@ static bool follow_runs(struct test_watch *w, struct dash *d)
 static void conclude(struct test_watch *w, struct dash *d)
 {
 	int status = w->process.status;
+	d->progress = (struct test_progress){ 0 };
 	bool shown = !is_in_use(d) && show(w, d, w->failure ? w->failure : w->latest);
 	w->failure_waits = w->failure && !shown && is_in_use(d);
 	home_read(&d->home);
 	if (status == EXIT_PASSED)
 		dash_say(d, false, "all tests passed");
 	else if (status == EXIT_FAILED)
-		dash_say(d, true, "a test failed%s. Press Q to quit and see the report",
-			shown && w->failure ? "; this is its evidence" : w->failure_waits ? "; F shows its evidence" : "");
+		dash_say(d, true, "a test failed%s. Press Q to quit and see the report", w->failure_waits ? "; F shows it" : "");
 	else
 		dash_say(d, true, "the test could not run; press Q to quit and see why");
 }

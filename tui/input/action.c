@@ -1024,6 +1024,11 @@ bool action_is_here(const struct dash *d, const struct action *a)
 	return a->views & (lesson_is_shown(d) ? LESSON : 1u << d->view);
 }
 
+bool action_is_particular(const struct action *a)
+{
+	return __builtin_popcount(screens_of(a) & RUN_VIEWS) <= 3;
+}
+
 bool action_is_offered(struct dash *d, const struct action *a)
 {
 	unsigned lacks = d->narration.say ? ACTION_NO_DEMO : ACTION_DEMO;

@@ -53,6 +53,8 @@ void action_scroll(struct dash *, int by);
 const struct action *action_named(const struct dash *, struct slice name);
 /* True when the action is for the view that is shown. */
 bool action_is_here(const struct dash *, const struct action *);
+/* True when at most a few of a run's views have it. */
+bool action_is_particular(const struct action *);
 /* True when it also applies to this run. Only these are in the help and the footer. */
 bool action_is_offered(struct dash *, const struct action *);
 /* Whether q would quit, rather than go back. */

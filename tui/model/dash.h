@@ -94,6 +94,12 @@ struct failure_rows {
 	int n;
 };
 
+/* The test that `dlab test --watch` is running. */
+struct test_progress {
+	char test[64]; /* "": none */
+	size_t done, runs;
+};
+
 struct dash {
 	enum view view, before;     /* before: where Esc goes back to from the guide */
 	bool ascii, presenter, blank;
@@ -139,6 +145,7 @@ struct dash {
 	bool stages_are_lines;      /* as the roadmap was last drawn; otherwise each lab has a line */
 	struct lesson *lesson;      /* owned; NULL until a lesson is opened in a workspace */
 	struct home tested;         /* the tests that run beside, as far as they are; n 0: there were none */
+	struct test_progress progress;
 	struct buf guide;           /* owned; with the marks of grid_style */
 	char guide_lab[64];
 	int guide_w;                /* for which it was wrapped */
@@ -211,6 +218,8 @@ void view_score(struct dash *, struct grid *, struct rect);
 void view_tests(const struct home *, struct grid *, struct rect, const char *here, bool follow);
 /* The same in one line. */
 void view_tests_line(const struct home *, struct grid *, struct rect, const char *here);
+/* How many runs of the watched test have ended, in one line. */
+void view_test_progress(const struct test_progress *, struct grid *, struct rect);
 void view_commands(struct dash *, struct grid *, struct rect);
 void view_guide(struct dash *, struct grid *, struct rect);
 void view_inspector(struct dash *, struct grid *, struct rect);

@@ -31,6 +31,8 @@ static void see_node(struct periods *p, int node, const struct period_inputs *no
 	enum period_kind kind = state->leads || now->pbft->primary == node ? PERIOD_LEADER : PERIOD_UP;
 	if (life != LIFE_UP)
 		kind = life == LIFE_PAUSED ? PERIOD_PAUSED : state->started ? PERIOD_DOWN : PERIOD_NONE;
+	if (now->moment->node[node].scripted)
+		kind = PERIOD_SCRIPTED;
 	int32_t term = kind != PERIOD_LEADER ? 0 : state->leads ? state->term : (int32_t)(now->pbft->view & INT32_MAX);
 	if (latest(row).kind != kind || latest(row).detail != term)
 		begin(row, e, kind, term);
@@ -56,7 +58,7 @@ static void see_fault(struct periods *p, const struct moment *m, const struct ev
 	for (int kind = FAULT_LATENCY; kind < FAULT_KIND_COUNT; kind++)
 		kinds |= moment_has_fault(m, kind, NODES_MAX + SERVICES) ? FAULT_BIT(kind) : 0;
 	bool cuts = e->arg == FAULT_CUT || e->arg == FAULT_UNCUT || e->arg == FAULT_LOSS;
-	see_links(&p->row[PERIOD_ROW_CUTS], e, blocked ? PERIOD_CUT : PERIOD_NONE, 0, cuts);
+	see_links(&p->row[PERIOD_ROW_CUTS], e, blocked ? PERIOD_CUT : PERIOD_NONE, blocked && m->is_probe, cuts);
 	see_links(&p->row[PERIOD_ROW_LINKS], e, kinds ? PERIOD_LINKS : PERIOD_NONE, (int32_t)kinds, false);
 }
 

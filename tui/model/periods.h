@@ -8,8 +8,8 @@
 
 enum period_kind {
 	PERIOD_NONE,
-	PERIOD_UP, PERIOD_LEADER, PERIOD_PAUSED, PERIOD_DOWN, /* of a node */
-	PERIOD_CUT,  /* some links are blocked */
+	PERIOD_UP, PERIOD_LEADER, PERIOD_PAUSED, PERIOD_SCRIPTED, PERIOD_DOWN, /* of a node */
+	PERIOD_CUT,  /* some links are blocked; `detail` is 1 for a probe of the grader's */
 	PERIOD_LINKS /* some links have other faults */
 };
 

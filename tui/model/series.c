@@ -75,8 +75,9 @@ static uint32_t faults_in_force(const struct series *s, const struct moment *m, 
 {
 	uint32_t faults = 0;
 	for (int n = 0; n < nodes; n++)
-		faults |= (s->crashed[n] ? SERIES_CRASH : 0u) | (m->node[n].life == LIFE_PAUSED ? SERIES_PAUSE : 0u);
-	for (int kind = 0; kind < FAULT_KIND_COUNT; kind++)
+		faults |= (s->crashed[n] ? SERIES_CRASH : 0u) |
+			(m->node[n].life == LIFE_PAUSED && !m->node[n].scripted ? SERIES_PAUSE : 0u);
+	for (int kind = 0; kind < FAULT_KIND_COUNT && !m->is_probe; kind++)
 		if (moment_has_fault(m, kind, nodes))
 			faults |= kind == FAULT_CUT ? SERIES_PARTITION : SERIES_OTHER;
 	return faults;

@@ -98,7 +98,7 @@ static void print_separation(struct buf *text, const struct picture_view *v, int
 	enum link_state state = link_between(v->moment, a, b);
 	bool forward = link_is_blocked(v->moment, a, b);
 	if (v->side[a] != v->side[b])
-		buf_printf(text, " %s PARTITION ", cross);
+		buf_printf(text, " %s %s ", cross, reachability_wall_name(v->moment));
 	else if (state != LINK_OPEN)
 		buf_printf(text, " %s %s %s %s ", cross, lane_name(v->lanes, forward ? a : b),
 			state == LINK_CLOSED ? "has no link to" : "can't send to", lane_name(v->lanes, forward ? b : a));

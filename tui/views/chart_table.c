@@ -9,6 +9,7 @@
 
 enum { ROWS_MAX = NODES_MAX + CHART_NAMED_ROWS, MARK_W = 2, PADDING_MAX = 6, HEAD_H = 2 };
 enum { FEW_COLUMNS = 4, CONTEXT_COLUMNS = 6, SUBJECT_COLUMNS = 4, NARROW_W = 12, TALL = 3, LEGEND_H = 1 };
+enum { LIMIT_LABEL_W = 14 };
 
 struct table_plan {
 	const struct cluster_state *s;
@@ -16,7 +17,7 @@ struct table_plan {
 	const struct table_form *form;
 	int row[ROWS_MAX], rows; /* that are shown, from the top */
 	int w[CHART_COLUMNS];    /* 0: not shown */
-	int columns, head_w;
+	int columns, head_w, width;
 	int tall, pitch;         /* the lines of a cell, and from one row to the next */
 	bool walls;              /* between the sides of a partition */
 	bool subject_only;       /* see chart_table_draw_subject */
@@ -90,7 +91,7 @@ static void choose_rows(struct table_plan *p, int h)
 static void choose_heights(struct table_plan *p, int h)
 {
 	int room = p->subject_only ? h - HEAD_H + 1 : h - HEAD_H - LEGEND_H;
-	p->tall = p->rows * (TALL + 1) <= room ? TALL : 1;
+	p->tall = p->rows * (TALL + 1) <= room && !p->t->column[0].has_amounts ? TALL : 1;
 	p->pitch = p->tall + (p->rows * 2 <= room);
 }
 
@@ -170,7 +171,7 @@ static void choose_columns(struct table_plan *p, int room)
 		room -= p->w[i] + 1;
 	}
 	for (int i = 0; i < n && p->columns; i++)
-		if (p->w[i])
+		if (p->w[i] && !p->t->column[i].has_amounts)
 			p->w[i] += room / p->columns < PADDING_MAX ? room / p->columns : PADDING_MAX;
 }
 
@@ -250,6 +251,26 @@ static void draw_headings(const struct table_plan *p, int left, int y)
 	}
 }
 
+/* The bars of a table's only column take the rest of the line. A failure's limit is a mark across them. */
+static void draw_bar(const struct table_plan *p, int row, struct rect r)
+{
+	const struct chart_column *c = &p->t->column[0];
+	struct grid *g = p->s->g;
+	int64_t limit = c->evidence ? source_failure(p->s->d->source)->limit : 0;
+	double most = limit > 1 ? (double)limit : 1, room = r.w - LIMIT_LABEL_W;
+	for (int i = 0; i < c->cells; i++)
+		most = c->cell[i].amount > most ? c->cell[i].amount : most;
+	const struct chart_cell *cell = chart_cell(c, row);
+	int w = (int)(room * cell->amount / most), limit_x = r.x + (int)(room * (double)(limit > 0 ? limit : 0) / most);
+	grid_fill(g, (struct rect){ r.x, r.y, w, 1 }, cell->is_wrong ? LOOK_RED : LOOK_BLUE, grid_glyph(g, GLYPH_BAR));
+	if (limit <= 0 || room <= 0)
+		return;
+	int top = row == p->row[0] ? r.y - 1 : r.y - p->pitch + 1;
+	grid_fill(g, (struct rect){ limit_x, top, 1, r.y - top + 1 }, LOOK_BOLD, grid_glyph(g, GLYPH_UP));
+	if (row == p->row[0])
+		grid_printf(g, limit_x + 2, top, r.x + r.w - limit_x - 2, LOOK_BOLD, "limit %lld", (long long)limit);
+}
+
 static void draw_row(const struct table_plan *p, int row, int left, int top)
 {
 	struct grid *g = p->s->g;
@@ -267,12 +288,16 @@ static void draw_row(const struct table_plan *p, int row, int left, int top)
 			draw_cell(p, chart_cell(&p->t->column[i], row), (struct rect){ x, top, p->w[i], p->tall });
 			x += p->w[i] + 1;
 		}
+	int bar_x = left + p->head_w + p->w[0] + 1;
+	if (p->t->columns == 1 && p->t->column[0].has_amounts)
+		draw_bar(p, row, (struct rect){ bar_x, y, left + p->width - bar_x, 1 });
 }
 
-static void draw_wall(struct grid *g, struct rect r)
+static void draw_wall(const struct cluster_state *s, struct rect r)
 {
+	struct grid *g = s->g;
 	grid_fill(g, r, LOOK_RED, grid_glyph(g, GLYPH_DASH));
-	grid_str(g, r.x + 2, r.y, r.w - 2, LOOK_RED, " network partition ");
+	grid_str(g, r.x + 2, r.y, r.w - 2, LOOK_RED, s->moment->is_probe ? " the grader's probe " : " network partition ");
 }
 
 /* The marks that occur. */
@@ -312,6 +337,7 @@ static void draw_table(struct table_plan p, struct rect r)
 	const struct chart_table *t = p.t;
 	const struct table_form *form = p.form;
 	p.head_w = width_of(form->columns) + 2;
+	p.width = r.w;
 	choose_rows(&p, r.h);
 	choose_heights(&p, r.h);
 	for (int i = 0; i < p.rows; i++) {
@@ -327,7 +353,7 @@ static void draw_table(struct table_plan p, struct rect r)
 	for (int i = 0; i < p.rows; i++, y += p.pitch) {
 		if (p.walls && i > 0 && i < t->node_rows && s->side[i] != s->side[i - 1]) {
 			y += p.pitch == 1;
-			draw_wall(s->g, (struct rect){ r.x, y - 1, r.w, 1 });
+			draw_wall(s, (struct rect){ r.x, y - 1, r.w, 1 });
 		}
 		draw_row(&p, p.row[i], r.x, y);
 	}

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "dash.h"
+#include "failure_screen.h"
 #include "injection.h"
 #include "lesson.h"
 #include "link_faults_text.h"
@@ -15,7 +16,7 @@
 #include "view_list.h"
 #include "view_wide.h"
 
-enum { BOX_H = 6, BOX_MOST = 8, TESTS_W = 30 };
+enum { BOX_H = 6, BOX_MOST = 8, TESTS_W = 30, FAILURE_W = 100 };
 
 static void print_live(struct buf *b, const struct dash *d)
 {
@@ -177,13 +178,22 @@ static struct rect tests_beside(struct dash *d, struct grid *g, struct rect r)
 	if (d->tested.n == 0 || d->view == VIEW_HOME || d->view == VIEW_GUIDE)
 		return r;
 	const char *here = d->source ? source_meta(d->source, STORE_TEST) : "";
-	if (r.w < TESTS_W + MIN_W + 8) {
+	if (r.w < TESTS_W + (failure_shows(d, FAILURE_SUMMARY) ? FAILURE_W : MIN_W + 8)) {
 		view_tests_line(&d->tested, g, (struct rect){ r.x + 1, r.y, r.w - 2, 1 }, here);
 		return (struct rect){ r.x, r.y + 1, r.w, r.h - 1 };
 	}
 	r.w -= TESTS_W + 1;
 	view_tests(&d->tested, g, (struct rect){ r.x + r.w + 1, r.y, TESTS_W, r.h }, here, true);
 	return r;
+}
+
+/* A storm keeps no passing run to show, so its progress is all that moves. Returns what it leaves. */
+static struct rect progress_above(const struct dash *d, struct grid *g, struct rect r)
+{
+	if (!*d->progress.test || (d->source && d->progress.runs <= 1) || d->view == VIEW_HOME || d->view == VIEW_GUIDE)
+		return r;
+	view_test_progress(&d->progress, g, (struct rect){ r.x + 1, r.y, r.w - 2, 1 });
+	return (struct rect){ r.x, r.y + 1, r.w, r.h - 1 };
 }
 
 static void body(struct dash *d, struct grid *g, struct rect r)
@@ -195,7 +205,8 @@ static void body(struct dash *d, struct grid *g, struct rect r)
 	};
 	bool whole = d->view == VIEW_HOME || d->view == VIEW_GUIDE;
 	if (!d->source && !whole) {
-		grid_str(g, r.x + 2, r.y + 1, -1, LOOK_PLAIN, "No run is open. Use :open RUN, or press H for the roadmap.");
+		grid_str(g, r.x + 2, r.y + 1, -1, LOOK_PLAIN, *d->progress.test ? "A run that fails will open here." :
+			"No run is open. Use :open RUN, or press H for the roadmap.");
 		return;
 	}
 	bool graph = d->view == VIEW_NETWORK, paired = graph || d->view == VIEW_CLUSTER || d->view == VIEW_FLOW;
@@ -233,7 +244,8 @@ void dash_draw(struct dash *d, struct grid *g)
 		title(d, g);
 		tabs(d, g);
 	}
-	struct rect r = tests_beside(d, g, (struct rect){ 0, 2, g->w, g->h - 4 - box }), screen = grid_clip(g, r);
+	struct rect r = progress_above(d, g, tests_beside(d, g, (struct rect){ 0, 2, g->w, g->h - 4 - box }));
+	struct rect screen = grid_clip(g, r);
 	body(d, g, r);
 	if (d->view != VIEW_HOME && d->view != VIEW_GUIDE)
 		view_list_matches(d, g, r);

@@ -145,8 +145,8 @@ static void draw_wall(const struct cluster_state *s, const struct network_layout
 /* Only where no card is in the way; the panel names the partition too. */
 static void label_partition(const struct cluster_state *s, const struct network_layout *l, struct xy middle)
 {
-	static const char label[] = " PARTITION ";
-	int w = (int)strlen(label);
+	const char *label = reachability_wall_name(s->moment);
+	int w = (int)strlen(label) + 2;
 	struct rect at = xy_cell((struct xy){ middle.x - w / 2.0 + 0.5, middle.y });
 	for (int i = 0; i < l->vertices; i++) {
 		struct rect c = l->card[l->lane[i]];
@@ -154,7 +154,7 @@ static void label_partition(const struct cluster_state *s, const struct network_
 			return;
 	}
 	if (at.x >= l->r.x && at.x + w <= l->r.x + l->r.w)
-		grid_str(s->g, at.x, at.y, w, LOOK_RED | LOOK_REVERSE | LOOK_STRONG, label);
+		grid_printf(s->g, at.x, at.y, w, LOOK_RED | LOOK_REVERSE | LOOK_STRONG, " %s ", label);
 }
 
 /* Also in the line above or below one. */

@@ -31,6 +31,8 @@ struct node_status node_status(const struct cluster_state *s, int node)
 		return (struct node_status){ "-", "not started", LOOK_DIM };
 	if (life == LIFE_DOWN)
 		return (struct node_status){ utf8_or(s->g, "\xe2\x9c\x97", "x"), "down", LOOK_RED };
+	if (s->moment->node[node].scripted)
+		return (struct node_status){ "=", "grader", LOOK_DIM };
 	if (life == LIFE_PAUSED)
 		return (struct node_status){ utf8_or(s->g, "\xe2\x80\x96", "="), "paused", LOOK_YELLOW };
 	if (pbft->byzantine >> node & 1)

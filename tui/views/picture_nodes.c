@@ -74,7 +74,7 @@ static void put_side(struct pen *p, int side, enum node_form form)
 	int size = 0;
 	for (int node = 0; node < s->lanes->nodes; node++)
 		size += s->side[node] == side;
-	snprintf(text, sizeof text, " %s PARTITION ", utf8_or(s->g, "\xe2\x9c\x97", "x"));
+	snprintf(text, sizeof text, " %s %s ", utf8_or(s->g, "\xe2\x9c\x97", "x"), reachability_wall_name(s->moment));
 	if (side > 0)
 		put(p, LOOK_RED | LOOK_REVERSE | LOOK_STRONG, form < FORM_SIGNS || s->sides == 2 ? text : "|");
 	snprintf(text, sizeof text, "%d node%s", size, size > 1 ? "s" : "");

@@ -67,12 +67,13 @@ static void print_group(struct buf *b, const struct lanes *l, lane_set nodes, co
 static void print_nodes(struct buf *b, struct dash *d, struct grid *g)
 {
 	struct cluster_state s;
-	lane_set down = 0, paused = 0;
+	lane_set down = 0, paused = 0, scripted = 0;
 	cluster_state_init(&s, d, g);
 	for (int node = 0; node < s.lanes->nodes; node++) {
 		const struct board_row *row = &s.board->row[node];
 		int life = s.moment->node[node].life;
 		down |= life == LIFE_DOWN && row->started ? lane_bit(node) : 0;
+		scripted |= s.moment->node[node].scripted ? lane_bit(node) : 0;
 		paused |= life == LIFE_PAUSED ? lane_bit(node) : 0;
 		if (life == LIFE_UP && !row->leads && s.traffic->pbft.primary == node)
 			print_group(b, s.lanes, lane_bit(node), "primary");
@@ -83,7 +84,8 @@ static void print_nodes(struct buf *b, struct dash *d, struct grid *g)
 			buf_printf(b, " of %s %d", s.terms->term, row->term);
 	}
 	print_group(b, s.lanes, down, "down");
-	print_group(b, s.lanes, paused, "paused");
+	print_group(b, s.lanes, paused & ~scripted, "paused");
+	print_group(b, s.lanes, scripted, "played by the grader");
 }
 
 /* The crashes, restarts and momentary faults of the column. */

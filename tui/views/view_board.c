@@ -210,6 +210,8 @@ static void draw_name(const struct painter *a, int place, int top)
 			grid_str(a->g, at, y, end - at, LOOK_DIM, PLAN_NOT_STARTED);
 		else if (life == LIFE_DOWN)
 			grid_str(a->g, at, y, end - at, LOOK_RED, a->g->ascii ? "x down" : "\xe2\x9c\x97 down");
+		else if (a->p.m->node[node].scripted)
+			grid_str(a->g, at, y, end - at, LOOK_DIM, "= grader");
 		else if (life == LIFE_PAUSED)
 			grid_str(a->g, at, y, end - at, LOOK_YELLOW, a->g->ascii ? "= paused" : "\xe2\x80\x96 paused");
 		else
@@ -363,8 +365,8 @@ static void draw_cut(const struct painter *a, int y, int part)
 	int half = named ? 7 : 2;
 	grid_fill(a->g, (struct rect){ r->x + 1, y, r->w - 2, 1 }, LOOK_RED, either(a, 0x2501, '-'));
 	grid_printf(a->g, middle - half - 5 - n, y, n + 4, LOOK_RED, " %s %s ", ascii ? "^" : "\xe2\x96\xb2", above);
-	grid_printf(a->g, middle - half, y, -1, LOOK_RED | LOOK_REVERSE | LOOK_STRONG, " %s %s",
-		ascii ? "x" : "\xe2\x9c\x97", named ? "PARTITION " : "");
+	grid_printf(a->g, middle - half, y, -1, LOOK_RED | LOOK_REVERSE | LOOK_STRONG, " %s %-*s",
+		ascii ? "x" : "\xe2\x9c\x97", named ? 10 : 0, named ? reachability_wall_name(a->p.m) : "");
 	grid_printf(a->g, middle + half, y, -1, LOOK_RED, " %s %s ", below, ascii ? "v" : "\xe2\x96\xbc");
 }
 

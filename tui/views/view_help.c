@@ -1,4 +1,4 @@
-/* view_help.c - the help screen: how to change a run, then every key of the view. */
+/* view_help.c - the help screen: the view's own keys, how to change a run, and then the other keys. */
 #include <stdio.h>
 
 #include "action.h"
@@ -67,19 +67,38 @@ static void add_examples(struct page *p)
 		add_row(p, examples[i][0], EXAMPLE_W, examples[i][1]);
 }
 
-static void add_all(struct page *p, struct dash *d)
+static bool shows_run(const struct dash *d)
 {
-	if (action_is_offered(d, action_named(d, SLICE("menu")))) {
-		add_essentials(p, d);
-		add_examples(p);
-		add_heading(p, " All keys of this view ");
-	}
+	return d->view != VIEW_HOME && d->view != VIEW_GUIDE;
+}
+
+/* The keys that the footer names, and those that few other views have. In a live run, faults matter more. */
+static bool is_first(const struct dash *d, const struct action *a)
+{
+	return shows_run(d) && !d->live && !d->narration.say && (action_is_particular(a) || a->label);
+}
+
+static void add_keys(struct page *p, struct dash *d, bool first)
+{
 	for (const struct action *a = all_actions; a->name; a++)
-		if (action_is_offered(d, a)) {
+		if (action_is_offered(d, a) && is_first(d, a) == first) {
 			put(p, KEYS_W, LOOK_DIM, SLICE(":"));
 			put(p, KEYS_W + 1, LOOK_DIM, slice_of(a->name));
 			add_row(p, a->keys, KEYS_W + NAME_W, a->help);
 		}
+}
+
+static void add_all(struct page *p, struct dash *d)
+{
+	bool can_inject = action_is_offered(d, action_named(d, SLICE("menu")));
+	add_keys(p, d, true);
+	if (can_inject) {
+		add_essentials(p, d);
+		add_examples(p);
+	}
+	if (shows_run(d))
+		add_heading(p, " Other keys ");
+	add_keys(p, d, false);
 }
 
 void view_help(struct dash *d, struct grid *g, struct rect r)

@@ -3,9 +3,10 @@
 
 #include "overflow.h"
 #include "rows.h"
+#include "text.h"
 #include "view_list.h"
 
-enum { WHO_W = 14, TEXT_W = 34, LIVE_OPS_MAX = 200 }; /* a live run is judged again with each operation */
+enum { WHO_W = 14, BAR_MIN_W = 10, LIVE_OPS_MAX = 200 }; /* a live run is judged again with each operation */
 
 static const struct operation *operation_of(const struct dash *d, uint64_t row)
 {
@@ -82,7 +83,39 @@ static const char *legend(const struct dash *d)
 	}
 }
 
-static void draw_op(struct dash *d, struct grid *g, struct rect r, const struct operation *op, const struct stretch *s)
+/* The columns of the requests and of the replies. The bars get the rest. */
+struct text_widths {
+	int request, reply;
+};
+
+static int body_width(struct dash *d, uint64_t seq, int least)
+{
+	const struct event *e = source_at(d->source, seq);
+	struct buf text = BUF_EMPTY;
+	rows_print_body(&text, e ? e->text : SLICE("no reply"));
+	int w = (int)text_columns(buf_as_slice(&text));
+	buf_done(&text);
+	return w > least ? w : least;
+}
+
+/* As wide as the operations on the screen need. If that is too much, the wider column gives way. */
+static struct text_widths widths_of(struct dash *d, const struct list_window *w, int room)
+{
+	struct text_widths t = { 0, 0 };
+	for (int i = 0; i < w->n; i++) {
+		t.request = body_width(d, w->row[i], t.request);
+		t.reply = body_width(d, operation_of(d, w->row[i])->reply, t.reply);
+	}
+	if (t.request + t.reply > room) {
+		int half = room / 2;
+		t.request = t.request <= half ? t.request : t.reply <= half ? room - t.reply : half;
+		t.reply = room - t.request;
+	}
+	return t;
+}
+
+static void draw_op(struct dash *d, struct grid *g, struct rect r, const struct operation *op, const struct stretch *s,
+	struct text_widths widths)
 {
 	const struct event *call = source_at(d->source, op->call), *reply = source_at(d->source, op->reply);
 	const struct lanes *l = source_lanes(d->source);
@@ -94,14 +127,14 @@ static void draw_op(struct dash *d, struct grid *g, struct rect r, const struct 
 	grid_printf(g, r.x, r.y, WHO_W, look, "%s%s > %s",
 		marked ? "! " : "  ", lane_name(l, op->client), lane_name(l, op->node));
 	rows_print_body(&text, call->text);
-	int column = (r.w - WHO_W) * 3 / 8 < TEXT_W ? (r.w - WHO_W) * 3 / 8 : TEXT_W;
+	int column = widths.request;
 	grid_text(g, r.x + WHO_W + 1, r.y, column, look, buf_as_slice(&text));
 	text.n = 0;
 	if (reply)
 		rows_print_body(&text, reply->text);
 	else
 		buf_str(&text, "no reply");
-	int answer = r.w > 120 ? column : column * 3 / 4, x = r.x + WHO_W + column + 2;
+	int answer = widths.reply + 1, x = r.x + WHO_W + column + 2;
 	grid_text(g, x, r.y, answer - 1, !reply ? LOOK_YELLOW : op->failed ? LOOK_RED : LOOK_PLAIN, buf_as_slice(&text));
 	struct rect bar = { x + answer, r.y, r.x + r.w - x - answer - 1, 1 };
 	draw_bar(g, bar, s, call->t_ns, reply ? reply->t_ns : -1, marked, op->failed);
@@ -135,13 +168,14 @@ void view_ops(struct dash *d, struct grid *g, struct rect r)
 		return;
 	}
 	struct stretch s = stretch_of(d, &w);
+	struct text_widths widths = widths_of(d, &w, r.w - WHO_W - BAR_MIN_W - 5);
 	long long number = w.selected < 0 ? 0 : list_operation(d, w.row[w.selected]) + 1;
 	overflow_scroll(g, (struct rect){ r.x, r.y + 1, r.w + 1, r.h - 1 }, w.above, w.below);
 	grid_printf(g, r.x + 1, r.y, r.w - 1, LOOK_DIM, "%lld of %zu operations, %.3f s to %.3f s; [--] or %s ok, %s failed, "
 		"[~~ no reply; %s", number, d->survey.ops_n, (double)s.from / 1e9, (double)s.to / 1e9,
 		g->ascii ? "+" : "\u2713", g->ascii ? "x" : "\u2717", legend(d));
 	for (int i = 0; i < w.n; i++) {
-		draw_op(d, g, (struct rect){ r.x + 1, r.y + 1 + i, r.w - 1, 1 }, operation_of(d, w.row[i]), &s);
+		draw_op(d, g, (struct rect){ r.x + 1, r.y + 1 + i, r.w - 1, 1 }, operation_of(d, w.row[i]), &s, widths);
 		view_list_row(d, g, (struct rect){ r.x, r.y + 1 + i, r.w, 1 }, &w, i);
 	}
 }

@@ -51,3 +51,16 @@ void view_tests_line(const struct home *h, struct grid *g, struct rect r, const 
 	grid_printf(g, x, r.y, r.x + r.w - x, LOOK_PLAIN, " %d of %d, %s points", lab->tried, h->tests,
 		points_text(lab->earned).s);
 }
+
+void view_test_progress(const struct test_progress *p, struct grid *g, struct rect r)
+{
+	enum { BAR_W = 30 };
+	int x = grid_printf(g, r.x, r.y, r.w, LOOK_BOLD, "running %s  ", p->test), end = r.x + r.w;
+	if (p->runs <= 1)
+		return;
+	int w = (end - x) / 2 < BAR_W ? (end - x) / 2 : BAR_W;
+	int done = p->done < p->runs ? (int)((size_t)w * p->done / p->runs) : w;
+	grid_fill(g, (struct rect){ x, r.y, w, 1 }, LOOK_DIM, grid_glyph(g, GLYPH_EMPTY));
+	grid_fill(g, (struct rect){ x, r.y, done, 1 }, LOOK_GREEN, grid_glyph(g, GLYPH_BAR));
+	grid_printf(g, x + w + 2, r.y, end - x - w - 2, LOOK_PLAIN, "%zu of %zu seeds", p->done, p->runs);
+}

@@ -135,7 +135,7 @@ static void draw_cut(struct timeline *t, struct rect r, const struct period *p)
 	const char *words = buf_cstr(&cuts);
 	buf_str(&label, strncmp(words, "partition ", strlen("partition ")) ? words : words + strlen("partition "));
 	buf_done(&cuts);
-	draw_bracket(t, r, LOOK_RED, &label);
+	draw_bracket(t, r, p->detail ? LOOK_DIM : LOOK_RED, &label);
 }
 
 static void draw_link_faults(struct timeline *t, struct rect r, const struct period *p)
@@ -153,6 +153,10 @@ static void draw_period(struct timeline *t, struct rect r, const struct period *
 	case PERIOD_UP: fill(t, r, SIGN_UP); break;
 	case PERIOD_LEADER: draw_leader(t, r, p); break;
 	case PERIOD_PAUSED: fill(t, r, SIGN_PAUSED); break;
+	case PERIOD_SCRIPTED:
+		grid_fill(t->g, r, LOOK_DIM, grid_glyph(t->g, GLYPH_LIGHT));
+		draw_label(t, r, LOOK_DIM, "played by the grader");
+		break;
 	case PERIOD_DOWN:
 		grid_fill(t->g, r, LOOK_PLAIN, ' ');
 		if (p->from_ns >= t->from_ns)

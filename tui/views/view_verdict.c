@@ -35,7 +35,7 @@ struct rect view_verdict(struct dash *d, struct grid *g, struct rect r)
 	if (!failure_is_open(d))
 		return r;
 	const char *seen = source_meta(d->source, STORE_SEEN);
-	int used = view_verdict_banner(d, g, (struct rect){ r.x + 1, r.y, r.w - 2, r.h >= TALL_H ? BANNER_LINES : 1 });
+	int used = view_verdict_banner(d, g, (struct rect){ r.x + 1, r.y, r.w - 2, r.h >= LOW_H ? BANNER_LINES : 1 });
 	if (r.h >= TALL_H) {
 		used += draw_field(g, (struct rect){ r.x + 1, r.y + used, r.w - 2, 2 }, "expected",
 			source_meta(d->source, STORE_EXPECTED));

@@ -4,7 +4,8 @@
 #include "view_board.h"
 
 enum {
-	THREE_COLUMNS_W = 190, /* below this, the logs share a column with the picture */
+	LOGS_COLUMN_W = 250,      /* below this, the logs share a column with the picture, and Flow's labels stay whole */
+	INSPECTOR_COLUMN_W = 190,
 	PICTURE_MIN_W = 60, FLOW_MIN_W = 64, LOGS_MIN_H = 4, PICTURE_H = 22
 };
 
@@ -28,9 +29,10 @@ static int board_width(struct dash *d, int most)
  * The logs get a column of their own only if there are any. */
 static struct panes plan_panes(struct dash *d, struct rect r)
 {
-	struct panes p = { .three_columns = r.w >= THREE_COLUMNS_W && (d->survey.logs.n > 0 || d->inspector) };
+	struct panes p = { .three_columns =
+		d->inspector ? r.w >= INSPECTOR_COLUMN_W : r.w >= LOGS_COLUMN_W && d->survey.logs.n > 0 };
 	int h = r.h - sparklines_height(r.h), w = p.three_columns ? r.w * 3 / 4 : r.w;
-	int left = d->view == VIEW_FLOW ? w * 2 / 5 : w * 3 / 5;
+	int left = d->view == VIEW_FLOW ? w / 3 : w < INSPECTOR_COLUMN_W ? w * 3 / 5 : w / 2;
 	if (d->view == VIEW_CLUSTER)
 		left = board_width(d, left);
 	left = left < PICTURE_MIN_W ? PICTURE_MIN_W : left > w - 1 - FLOW_MIN_W ? w - 1 - FLOW_MIN_W : left;

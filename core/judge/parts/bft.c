@@ -2,6 +2,7 @@
 
 #include "canon.h"
 #include "day.h"
+#include "inject.h"
 #include "swarm.h"
 
 enum { STEP_MS = 30, REACT_MS = 150, EXPECT_MS = 3000, REQUEST_MS = 30000, DRAIN_MS = 500, IDLE_MS = 1500 };
@@ -110,6 +111,7 @@ bool bft_is_timed(struct play *p)
 struct bft_script bft_script_begin(struct play *p)
 {
 	play_note(p, "the grader plays n1, n2 and n3. Their messages reach n4 from c0, and `by` names the author");
+	play_script_nodes(p, lane_bit(N1) | lane_bit(N2) | lane_bit(N3));
 	for (int node = N1; node < N4; node++)
 		play_pause(p, node);
 	return bft_script_with_requests(p, N4);

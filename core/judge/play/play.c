@@ -2,6 +2,7 @@
 #include "play.h"
 
 #include "claims.h"
+#include "event_types.h"
 #include "explain.h"
 #include "field.h"
 #include "files.h"
@@ -189,6 +190,8 @@ static void notify(struct play *p, const struct event *e)
 uint64_t play_record(struct play *p, struct event *e)
 {
 	e->t_ns = play_now(p);
+	if (e->kind == EVENT_FAULT && p->is_probing)
+		e->why = WHY_GRADER;
 	uint64_t seq = trace_append(p->trace, e);
 	notify(p, trace_at(p->trace, seq));
 	return seq;
@@ -656,7 +659,10 @@ static void check_timer_loop(struct play *p, const struct event *e)
 
 static void handle(struct play *p, const struct event *given)
 {
-	const struct event *e = trace_at(p->trace, trace_append(p->trace, given));
+	struct event taken = *given;
+	if (taken.kind == EVENT_PAUSE && p->scripted & lane_bit(taken.src))
+		taken.why = WHY_GRADER;
+	const struct event *e = trace_at(p->trace, trace_append(p->trace, &taken));
 	switch (e->kind) {
 	case EVENT_START: p->node[e->src].up = true; break;
 	case EVENT_READY: p->node[e->src].ready = true; break;

@@ -125,6 +125,8 @@ struct play {
 	const struct test_phase *test_phase;  /* static; the one that is running, or NULL (phase.c) */
 	const struct scene_word *phase_words; /* borrowed; for the scripts of the phases */
 	struct citation *citations; /* in the run's arena; the newest first (hint_conditions.c) */
+	lane_set scripted;       /* nodes that the grader plays (inject.h) */
+	bool is_probing;         /* the faults that it injects now are a probe */
 	int64_t cost_since_ns;   /* play_cost_begins */
 	struct failure *failure; /* in the run's arena; NULL until the test fails */
 	struct kv *kv;           /* likewise (kv_client.c) */

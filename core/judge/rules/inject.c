@@ -9,12 +9,27 @@ bool event_is_injection(const struct event *e) { return event_is_note(e, NOTE_IN
 
 void play_mute(struct play *p, lane_set nodes)
 {
+	p->is_probing = true;
 	play_fault_quietly(p, &(struct fault){ .kind = FAULT_LOSS, .from = nodes,
 		.to = lanes_all_nodes(&p->lanes) & ~nodes, .p_million = 1000000 });
+	p->is_probing = false;
+}
+
+void play_probe_alone(struct play *p)
+{
+	p->is_probing = true;
+	play_cut(p, CUT_ALL_NODES);
+	p->is_probing = false;
+}
+
+void play_script_nodes(struct play *p, lane_set nodes)
+{
+	p->scripted |= nodes;
 }
 
 void play_replace(struct play *p, lane_set nodes)
 {
+	play_script_nodes(p, nodes);
 	play_strike(p, &(struct fault){ .kind = FAULT_PAUSE, .from = nodes }, false);
 	play_pump(p, play_now(p));
 }

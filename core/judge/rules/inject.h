@@ -18,6 +18,10 @@ bool play_can_inject(const struct play *);
 void play_mute(struct play *, lane_set nodes);
 /* Pauses these nodes for the rest of the run. `dlab shrink` keeps this fault. */
 void play_replace(struct play *, lane_set nodes);
+/* Says that the grader plays these nodes once they are paused. play_replace calls it. */
+void play_script_nodes(struct play *, lane_set nodes);
+/* Isolates every node until play_heal, to see what it has by itself. Views show that as a probe, not as a fault. */
+void play_probe_alone(struct play *);
 /* Returns the SEND's place in the trace, or 0 if this run leaves the message out. */
 uint64_t play_inject(struct play *, const struct injection *);
 

@@ -1,11 +1,11 @@
 /* shares.c - who keeps which key, how evenly, and how much has moved. */
 #include "shares.h"
 
-#include <math.h>
 #include <stdlib.h>
 
 #include "carried.h"
 #include "compare.h"
+#include "inject.h"
 #include "op_claims.h"
 #include "query.h"
 #include "scene.h"
@@ -248,7 +248,7 @@ void need_balance(struct play *p, const struct shares *s, lane_set members, doub
 		.hint = "what determines each node's share of the keys? Check the hash function, the virtual nodes or the "
 			"range splits",
 		.property = "load balance",
-		.subject = SUBJECT("load", play_text(p, "at most %.0f keys", floor(most * mean)), 0) };
+		.subject = { "number of", "keys", .limit = (int64_t)(most * mean) } };
 	for (int i = 0; i < play_nodes(p); i++)
 		if (members & lane_bit(i))
 			finding_add_claim(&f, (struct finding_claim){ .seq = s->list[i]->return_seq,
@@ -335,7 +335,7 @@ void need_proof(struct play *p, const struct shares *s, const char *(*ask)(struc
 		(s->n + 1) * sizeof *other);
 	play_note(p, "isolating every node to check which keys it can serve");
 	uint64_t before = trace_count(play_trace(p));
-	play_cut(p, CUT_ALL_NODES);
+	play_probe_alone(p);
 	if (trace_count(play_trace(p)) == before) /* shrink has left the partition out, so the probes would prove nothing */
 		return;
 	for (size_t i = 0; i < s->n; i += step, n++) {
