@@ -1,5 +1,6 @@
 # test: signed-late  an order counts after its round
 # next: and the round
+# rule: 18
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/generals/python"))

@@ -1,5 +1,6 @@
 # test: storm  a signature is compared only up to its own length
 # next: truncated
+# rule: 17
 import pathlib
 import sys
 

@@ -1,5 +1,6 @@
 # test: majority-liar  an oral order is dropped if another path has brought the same one
 # next: first valid order for a path
+# rule: 12, 6
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/generals/python"))

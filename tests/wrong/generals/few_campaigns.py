@@ -1,5 +1,6 @@
 # test: storm  only the latest 64 campaigns are kept
 # next: relay each new order
+# rule: 1
 import pathlib
 import sys
 

@@ -1,5 +1,6 @@
 # test: default-missing  a missing order is left out of the majority
 # next: a missing order or a tie count as retreat
+# rule: 9
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/generals/python"))

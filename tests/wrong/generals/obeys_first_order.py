@@ -1,5 +1,6 @@
 # test: signed-three  of two signed orders, the first is obeyed
 # next: retreat unless it has exactly one
+# rule: 20
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/generals/python"))

@@ -1,5 +1,6 @@
 # test: storm  all campaigns count their rounds from the latest request
 # next: late
+# rule: 12, 18
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/generals/python"))

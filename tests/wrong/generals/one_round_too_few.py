@@ -1,5 +1,6 @@
 # test: recursion-seven  two rounds are used for two faults
 # next: run all m + 1 rounds
+# rule: 13, 14
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/generals/python"))

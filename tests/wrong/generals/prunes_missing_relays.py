@@ -1,5 +1,6 @@
 # test: recursion-seven  a missing relay resolves to retreat, whatever the others report about it
 # next: at every level
+# rule: 14
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/generals/python"))

@@ -1,5 +1,6 @@
 # test: storm  a second oral order for a path is not stored, but is relayed
 # next: neither stores nor relays
+# rule: 12, 13
 import pathlib
 import sys
 

@@ -1,5 +1,6 @@
 # test: storm  SM(0) waits for a relayed order that never comes
 # next: verify every signature and the round
+# rule: 20, 3
 import pathlib
 import sys
 

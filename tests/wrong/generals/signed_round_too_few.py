@@ -1,5 +1,6 @@
 # test: signed-collusion  SM(m) stops after m rounds
 # next: in all m + 1 rounds
+# rule: 19, 20
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/generals/python"))

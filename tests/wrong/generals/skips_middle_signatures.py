@@ -1,5 +1,6 @@
 # test: storm  only the commander's and the sender's signatures are verified
 # next: every signature
+# rule: 17
 import pathlib
 import sys
 

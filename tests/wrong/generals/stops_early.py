@@ -1,5 +1,6 @@
 # test: storm  a lieutenant that is certain of attack replies, and stops relaying
 # next: go on relaying after it has decided
+# rule: 13
 import pathlib
 import sys
 

@@ -1,5 +1,6 @@
 # test: default-tie  a tie goes to the node's own value
 # next: a tie count as retreat
+# rule: 10
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/generals/python"))

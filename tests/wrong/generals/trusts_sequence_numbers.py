@@ -1,5 +1,6 @@
 # test: storm  its authenticated links assume that no sender uses a sequence number twice; only twins do that
 # next: which input was the node handling
+# rule: 2, 6
 import hashlib
 import hmac
 import json

@@ -1,5 +1,6 @@
 # test: default-missing  without the commander's order, a node never decides
 # next: use the default for a missing order
+# rule: 9, 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/generals/python"))

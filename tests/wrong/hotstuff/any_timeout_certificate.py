@@ -1,5 +1,6 @@
 # test: vote-forged  it follows a leader into any later view
 # next: exactly that view
+# rule: 5
 import pathlib
 import sys
 

@@ -1,5 +1,6 @@
 # test: chain-lead  as leader, it does not check the signatures of votes
 # next: verify each vote
+# rule: 12
 import pathlib
 import sys
 

@@ -1,5 +1,6 @@
 # test: pacemaker-cost  its leader change is quadratic
 # next: go to one leader only
+# rule: 21, 23
 import pathlib
 import sys
 

@@ -1,5 +1,6 @@
 # test: chain-broken  three certified blocks suffice, whatever their views
 # next: views are consecutive
+# rule: 9
 import pathlib
 import sys
 

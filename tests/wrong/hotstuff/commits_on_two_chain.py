@@ -1,5 +1,6 @@
 # test: chain-broken  it commits the block that it locks
 # next: QC of the third block
+# rule: 9
 import pathlib
 import sys
 

@@ -1,5 +1,6 @@
 # test: storm  the timeout does not grow
 # next: for every ten views
+# rule: 20
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/hotstuff/python"))

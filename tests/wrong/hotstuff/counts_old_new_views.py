@@ -1,5 +1,6 @@
 # test: storm  new_view messages for earlier views count towards a TC
 # next: for one view
+# rule: 22
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/hotstuff/python"))

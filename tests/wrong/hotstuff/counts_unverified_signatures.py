@@ -1,5 +1,6 @@
 # test: vote-forged  it counts the signatures of a QC without checking them
 # next: verify every signature
+# rule: 4
 import pathlib
 import sys
 

@@ -1,5 +1,6 @@
 # test: chain-lead  votes are kept for only 256 blocks
 # next: many votes for other blocks
+# rule: 12
 import pathlib
 import sys
 

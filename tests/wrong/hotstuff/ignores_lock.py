@@ -1,5 +1,6 @@
 # test: chain-lock  it votes for any fork
 # next: check the lock
+# rule: 8
 import pathlib
 import sys
 

@@ -1,5 +1,6 @@
 # test: storm  a sync is ignored if the block of its QC is already known
 # next: already has its block
+# rule: 25
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/hotstuff/python"))

@@ -1,5 +1,6 @@
 # test: storm  a sync counts as old if the replica has voted in the view of its QC
 # next: already has its block
+# rule: 25
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/hotstuff/python"))

@@ -1,5 +1,6 @@
 # test: storm  each QC sets the lock, so an old QC lowers it
 # next: keep a later lock
+# rule: 8
 import pathlib
 import sys
 

@@ -1,5 +1,6 @@
 # test: chain-lock  a QC moves the lock only if the replica votes for its proposal
 # next: also if it does not vote
+# rule: 8
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/hotstuff/python"))

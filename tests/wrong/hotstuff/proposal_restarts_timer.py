@@ -1,5 +1,6 @@
 # test: storm  each proposal for the current view restarts the timer, like a heartbeat
 # next: A repeated proposal
+# rule: 20
 import pathlib
 import sys
 

@@ -1,5 +1,6 @@
 # test: storm  only the last 200 blocks are kept
 # next: oldest decisions
+# rule: 26
 import pathlib
 import sys
 

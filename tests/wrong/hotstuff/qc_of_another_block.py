@@ -1,5 +1,6 @@
 # test: vote-forged  any valid QC justifies a block
 # next: is the ID of the block
+# rule: 4
 import pathlib
 import sys
 

@@ -1,5 +1,6 @@
 # test: storm  a replica no longer votes in the turn in which it has timed out
 # next: promises nothing
+# rule: 21
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/hotstuff/python"))

@@ -1,5 +1,6 @@
 # test: storm  each sync restarts the timer, even with an old QC
 # next: A repeated proposal or QC
+# rule: 20
 import pathlib
 import sys
 

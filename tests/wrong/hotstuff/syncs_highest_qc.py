@@ -1,5 +1,6 @@
 # test: storm  an idle replica answers with its highest QC, not that of its latest commit
 # next: QC of its latest commit
+# rule: 25
 import pathlib
 import sys
 

@@ -1,5 +1,6 @@
 # test: storm  the timeout grows with the view, even after a QC
 # next: shortens it again
+# rule: 20
 import pathlib
 import sys
 

@@ -1,5 +1,6 @@
 # test: storm  a fetched block is stored under the ID that its sender claims
 # next: compute the ID of each fetched block
+# rule: 26
 import pathlib
 import sys
 

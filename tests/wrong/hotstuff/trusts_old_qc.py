@@ -1,5 +1,6 @@
 # test: vote-forged  a QC is verified only if it is higher than the highest one
 # next: not higher than
+# rule: 4
 import pathlib
 import sys
 

@@ -1,5 +1,6 @@
 # test: storm  a second block of a view gets a vote if it has the same value
 # next: vote only in later ones
+# rule: 2
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/hotstuff/python"))

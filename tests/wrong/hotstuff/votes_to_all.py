@@ -1,5 +1,6 @@
 # test: chain-cost  it broadcasts its votes, as in PBFT
 # next: go to one leader only
+# rule: 1, 15
 import pathlib
 import sys
 

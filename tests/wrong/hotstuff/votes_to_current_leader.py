@@ -1,5 +1,6 @@
 # test: chain-garbage  a vote goes to the leader of its own view
 # next: leader of view + 1
+# rule: 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/hotstuff/python"))

@@ -1,5 +1,6 @@
 # test: vote-once  it votes for each proposal of the current view
 # next: the last view in which it voted
+# rule: 2
 import pathlib
 import sys
 

@@ -1,5 +1,6 @@
 # test: wal-torn  records have no checksum, so a prefix of one looks valid
 # next: accept a torn record
+# rule: 4
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lsm/python"))

@@ -1,5 +1,6 @@
 # test: wal-torn  recovery leaves the torn record in the log
 # next: cut off a torn record
+# rule: 3
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lsm/python"))

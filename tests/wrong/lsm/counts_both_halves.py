@@ -1,5 +1,6 @@
 # test: tablet-split  stats counts the whole memtable for each tablet
 # next: only the entries in the tablet's range
+# rule: 20
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lsm/python"))

@@ -1,5 +1,6 @@
 # test: compaction-power  a compaction deletes its inputs before it saves the manifest
 # next: before an input is deleted
+# rule: 18
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lsm/python"))

@@ -1,5 +1,6 @@
 # test: tablet-split  a compaction deletes inputs that the other half of a split still uses
 # next: another tablet still uses
+# rule: 21
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lsm/python"))

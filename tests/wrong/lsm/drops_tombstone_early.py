@@ -1,5 +1,6 @@
 # test: compaction-merge  every compaction drops tombstones
 # next: was the tombstone dropped
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lsm/python"))

@@ -1,5 +1,6 @@
 # test: compaction-merge  a compaction with an empty result does not save the manifest
 # next: exited during startup
+# rule: 15, 17
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lsm/python"))

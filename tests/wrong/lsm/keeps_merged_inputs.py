@@ -1,5 +1,6 @@
 # test: compaction-merge  only a major compaction deletes files
 # next: also when an older SSTable remains
+# rule: 17
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lsm/python"))

@@ -1,5 +1,6 @@
 # test: tablet-split  an SSTable that was shared once is never deleted
 # next: Is each SSTable deleted
+# rule: 17
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lsm/python"))

@@ -1,5 +1,6 @@
 # test: compaction-merge  the manifest has room for 64 SSTables
 # next: exceed a fixed size
+# rule: 15, 10
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lsm/python"))

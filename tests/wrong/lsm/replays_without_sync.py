@@ -1,5 +1,6 @@
 # test: storm  recovery truncates the log but does not sync it
 # next: always sync the log
+# rule: 5
 import os
 import pathlib
 import sys

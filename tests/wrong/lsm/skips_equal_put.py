@@ -1,5 +1,6 @@
 # test: sstable-flush  a put is not logged if an SSTable holds the same value
 # next: has had before
+# rule: 1, 3
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lsm/python"))

@@ -1,5 +1,6 @@
 # test: wal-replay  a line break in a value ends its record
 # next: file format
+# rule: 3
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lsm/python"))

@@ -1,5 +1,6 @@
 # test: checkpoint-log  a client enters the checkpointed state when its request arrives, not when it is executed
 # next: clients whose requests have only arrived
+# rule: 15
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/pbft/python"))

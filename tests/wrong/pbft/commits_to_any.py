@@ -1,5 +1,6 @@
 # test: traitor-two-faced  it counts the votes commit for a number, whatever request they name
 # next: Did each have 2f + 1 matching votes
+# rule: 8
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/pbft/python"))
 from pbft import Replica, main

@@ -1,5 +1,6 @@
 # test: storm  commit votes from different views are added up
 # next: for one view
+# rule: 8
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/pbft/python"))

@@ -1,5 +1,6 @@
 # test: storm  a certificate from a later view is not stored if it has the same digest
 # next: from a later view replaces it
+# rule: 23
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/pbft/python"))

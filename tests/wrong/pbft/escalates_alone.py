@@ -1,5 +1,6 @@
 # test: view-halves  a replica moves on to the next view although no quorum has requested this one
 # next: only once 2f + 1 replicas
+# rule: 29
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/pbft/python"))

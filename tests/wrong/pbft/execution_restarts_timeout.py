@@ -1,5 +1,6 @@
 # test: storm  executing any sequence number restarts the timeout of all requests
 # next: must not restart it
+# rule: 20
 import pathlib
 import sys
 

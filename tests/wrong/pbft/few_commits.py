@@ -1,5 +1,6 @@
 # test: checkpoint-log  it executes after f + 1 votes commit
 # next: how many commit votes
+# rule: 8
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/pbft/python"))
 from pbft import Replica, main

@@ -1,5 +1,6 @@
 # test: phases-one  a pre_prepare that came before its request gets no vote
 # next: when it arrives
+# rule: 6, 5
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/pbft/python"))

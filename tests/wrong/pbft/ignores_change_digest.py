@@ -1,5 +1,6 @@
 # test: view-forged  it does not compare a view_change's digest with its prepared list, which the primary can then empty
 # next: the digest matches the `prepared` list
+# rule: 25
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/pbft/python"))

@@ -1,5 +1,6 @@
 # test: storm  a new primary does not verify the view_change messages that it collects
 # next: only verified view_change messages
+# rule: 24, 25
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/pbft/python"))

@@ -1,5 +1,6 @@
 # test: storm  a replica joins the highest of f + 1 requested views
 # next: choose the lowest
+# rule: 21
 import pathlib
 import sys
 

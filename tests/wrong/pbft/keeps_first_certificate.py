@@ -1,5 +1,6 @@
 # test: storm  a certificate from a later view does not replace the first one
 # next: until one from a later view replaces it
+# rule: 23
 import pathlib
 import sys
 

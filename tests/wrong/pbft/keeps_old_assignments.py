@@ -1,5 +1,6 @@
 # test: storm  the assignments of a new_view stay in force in later views
 # next: discard the assignments
+# rule: 26, 27
 import pathlib
 import sys
 

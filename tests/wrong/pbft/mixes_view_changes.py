@@ -1,5 +1,6 @@
 # test: storm  a new_view also has view_change messages for earlier views
 # next: only verified view_change messages for its own view
+# rule: 24
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/pbft/python"))

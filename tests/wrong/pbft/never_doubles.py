@@ -1,5 +1,6 @@
 # test: storm  the timeout of a view change stays at one second
 # next: double the timeout
+# rule: 29
 import pathlib
 import sys
 

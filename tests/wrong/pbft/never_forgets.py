@@ -1,5 +1,6 @@
 # test: checkpoint-log  it keeps everything that was ever prepared
 # next: discard old certificates
+# rule: 16
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/pbft/python"))
 from pbft import Replica, main

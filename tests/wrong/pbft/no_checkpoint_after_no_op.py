@@ -1,5 +1,6 @@
 # test: storm  no checkpoint is announced if the tenth sequence number is a no-op
 # next: after it too
+# rule: 15
 import pathlib
 import sys
 

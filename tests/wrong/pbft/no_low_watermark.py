@@ -1,5 +1,6 @@
 # test: traitor-made-up  it votes again for a sequence number that a checkpoint has made it forget
 # next: at or below its stable checkpoint
+# rule: 18
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/pbft/python"))

@@ -1,5 +1,6 @@
 # test: view-prepared  a view_change leaves out the requests that its sender has executed
 # next: also for requests that it has executed
+# rule: 23
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/pbft/python"))

@@ -1,5 +1,6 @@
 # test: storm  a primary does not order a request again in its next turn
 # next: in an earlier view
+# rule: 28
 import pathlib
 import sys
 

@@ -1,5 +1,6 @@
 # test: checkpoint-log  the primary orders every request immediately, however old its stable checkpoint is
 # next: hold requests back while its window is full
+# rule: 19
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/pbft/python"))

@@ -1,5 +1,6 @@
 # test: view-halves  executing a request restarts the timeout of all others
 # next: must not restart its timeout
+# rule: 20
 import pathlib
 import sys
 

@@ -1,5 +1,6 @@
 # test: phases-read  it answers a read from its own sum, without a number
 # next: reply from local state
+# rule: 10, 1
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/pbft/python"))
 from pbft import Replica, main

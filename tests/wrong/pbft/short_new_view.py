@@ -1,5 +1,6 @@
 # test: traitor-backup  it believes a new view for which f + 1 nodes have asked
 # next: contains 2f + 1 view_change messages
+# rule: 24
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/pbft/python"))
 from pbft import Replica, main

@@ -1,5 +1,6 @@
 # test: view-carried  a backup does not compare the new orders with what is carried over
 # next: was the latest prepared request carried over
+# rule: 27
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/pbft/python"))
 from pbft import Replica, main

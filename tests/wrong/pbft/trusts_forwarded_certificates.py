@@ -1,5 +1,6 @@
 # test: view-forged  it verifies the certificates in a view_change, but not those inside a new_view
 # next: every certificate has valid signatures
+# rule: 25
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/pbft/python"))

@@ -1,6 +1,7 @@
 # test: storm  a transferred state, in a format of its own, is not compared with the certificate's digest
 # next: transferred state
 # source: https://github.com/calimero-network/core/issues/2387
+# rule: 30
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/pbft/python"))

@@ -1,5 +1,6 @@
 # test: storm  a transferred state is installed without verifying its certificate
 # next: transferred state
+# rule: 30, 25
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/pbft/python"))

@@ -1,5 +1,6 @@
 # test: view-carried  it ignores the checkpoint in a new_view, and accepts any order above its own older one
 # next: highest stable checkpoint in `changes`
+# rule: 27
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/pbft/python"))

@@ -1,5 +1,6 @@
 # test: traitor-twice  it votes for a second order at a number, too
 # next: a second pre_prepare
+# rule: 5
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/pbft/python"))
 from pbft import Replica, main

@@ -1,5 +1,6 @@
 # test: phases-away  it waits for the votes of all nodes
 # next: how many does your replica require
+# rule: 11, 7
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/pbft/python"))
 from pbft import Replica, main

@@ -1,5 +1,6 @@
 # test: traitor-made-up  the window has 1,000 sequence numbers
 # next: high watermark
+# rule: 18
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/pbft/python"))

@@ -1,5 +1,6 @@
 # test: tcc-timeout  a cancel for an unknown trip leaves no record, so the late try holds units for good
 # next: leave a tombstone
+# rule: 21, 5
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/saga/python"))

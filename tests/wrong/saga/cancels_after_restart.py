@@ -1,5 +1,6 @@
 # test: tcc-crash  a restarted n1 cancels every unfinished TCC trip, even one that it has confirmed
 # next: is the decision saved
+# rule: 24
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/saga/python"))

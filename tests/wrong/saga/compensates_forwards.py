@@ -1,5 +1,6 @@
 # test: saga-compensate  the refunds run in the order of the sales
 # next: begin with the last step
+# rule: 12
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/saga/python"))

@@ -1,5 +1,6 @@
 # test: service-refund  every copy of a refund returns the units
 # next: so that a duplicate returns nothing
+# rule: 4
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/saga/python"))

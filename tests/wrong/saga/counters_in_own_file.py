@@ -1,5 +1,6 @@
 # test: service-restart  a service saves its counters, and then its records in another file
 # next: in one write
+# rule: 6, 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/saga/python"))

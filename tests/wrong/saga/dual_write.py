@@ -1,5 +1,6 @@
 # test: outbox-crash  the outbox and the trips are in two files
 # next: saved in one write
+# rule: 19
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/saga/python"))

@@ -1,5 +1,6 @@
 # test: service-refund  a refusal is not recorded, so a duplicate can succeed later
 # next: is a refusal recorded
+# rule: 3
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/saga/python"))

@@ -1,5 +1,6 @@
 # test: outbox-outage  a request is sent at most 50 times
 # next: without a limit
+# rule: 17
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/saga/python"))

@@ -1,5 +1,6 @@
 # test: tcc-service  a hold is released after 10 s
 # next: release units by itself
+# rule: 23
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/saga/python"))

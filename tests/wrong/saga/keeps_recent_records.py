@@ -1,5 +1,6 @@
 # test: service-restart  a service keeps only its 200 latest tombstones and refusals
 # next: number of records limited
+# rule: 6
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/saga/python"))

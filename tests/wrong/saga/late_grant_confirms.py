@@ -1,5 +1,6 @@
 # test: tcc-timeout  the third grant confirms a trip, even after its timeout
 # next: a late reply
+# rule: 24, 25
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/saga/python"))

@@ -1,5 +1,6 @@
 # test: tcc-timeout  n1 never notices the third grant, so every trip times out
 # next: recognize each grant
+# rule: 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/saga/python"))

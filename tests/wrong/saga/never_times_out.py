@@ -1,5 +1,6 @@
 # test: tcc-timeout  n1 waits for a silent service, as a participant of two-phase commit would
 # next: cancel after 1 s
+# rule: 25, 26
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/saga/python"))

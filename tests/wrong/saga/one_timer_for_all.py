@@ -1,5 +1,6 @@
 # test: tcc-timeout  all trips share one timer, which each new trip restarts
 # next: its own timer
+# rule: 25, 26
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/saga/python"))

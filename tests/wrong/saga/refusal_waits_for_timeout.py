@@ -1,5 +1,6 @@
 # test: tcc-timeout  n1 ignores a refusal, and cancels only when its timer fires
 # next: wait for its timer
+# rule: 25
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/saga/python"))

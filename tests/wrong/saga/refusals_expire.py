@@ -1,5 +1,6 @@
 # test: service-refund  the record of a refusal is deleted after 30 s
 # next: Do records expire
+# rule: 6, 3
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/saga/python"))

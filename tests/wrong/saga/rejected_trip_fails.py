@@ -1,5 +1,6 @@
 # test: tcc-garbage  a rejected request leaves a failed trip behind
 # next: before it creates the trip
+# rule: 27
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/saga/python"))

@@ -1,5 +1,6 @@
 # test: outbox-outage  n1 gives up a buy after 3 s, and refunds only the earlier steps
 # next: may have granted
+# rule: 18
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/saga/python"))

@@ -1,5 +1,6 @@
 # test: service-restart  a tombstone is not saved until the next sale
 # next: Is every record saved
+# rule: 6, 5
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/saga/python"))

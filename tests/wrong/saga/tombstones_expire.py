@@ -1,5 +1,6 @@
 # test: service-refund  the record of a refund is deleted after 10 s
 # next: Do records expire
+# rule: 6, 5
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/saga/python"))

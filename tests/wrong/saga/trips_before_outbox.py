@@ -1,5 +1,6 @@
 # test: outbox-crash  the trips are saved before the outbox, so a crash during book leaves a trip stuck
 # next: saved in one write
+# rule: 19
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/saga/python"))

@@ -1,5 +1,6 @@
 # test: restore-stale  only deposits are checked for their epoch
 # next: ignore markers from an earlier epoch
+# rule: 20
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/snapshot/python"))

@@ -1,5 +1,6 @@
 # test: marker-order  collect returns a part while channels are open
 # next: wait for a marker on every
+# rule: 9
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/snapshot/python"))

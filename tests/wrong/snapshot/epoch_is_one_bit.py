@@ -1,5 +1,6 @@
 # test: restore-stale  a deposit carries only the parity of its epoch
 # next: every earlier epoch
+# rule: 19
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/snapshot/python"))

@@ -1,5 +1,6 @@
 # test: concurrent-initiators  a late initiator records again
 # next: after this one is complete
+# rule: 14
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/snapshot/python"))

@@ -1,5 +1,6 @@
 # test: channel-held  a recorded deposit is applied only when the snapshot is complete
 # next: even while it records
+# rule: 12, 3
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/snapshot/python"))

@@ -1,5 +1,6 @@
 # test: concurrent-overlap  a marker also stops its channel in snapshots that began earlier
 # next: only its own marker changes
+# rule: 15, 11
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/snapshot/python"))

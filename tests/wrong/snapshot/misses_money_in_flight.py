@@ -1,5 +1,6 @@
 # test: channel-held  channels are not recorded
 # next: record every deposit
+# rule: 11
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/snapshot/python"))

@@ -1,5 +1,6 @@
 # test: concurrent-overlap  a deposit goes only into the newest snapshot
 # next: belongs to every snapshot
+# rule: 15, 11
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/snapshot/python"))

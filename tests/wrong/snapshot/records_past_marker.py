@@ -1,5 +1,6 @@
 # test: channel-held  all channels are recorded until the last marker
 # next: stop recording this channel
+# rule: 11
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/snapshot/python"))

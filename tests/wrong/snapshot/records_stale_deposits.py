@@ -1,5 +1,6 @@
 # test: restore-stale  a deposit is recorded before its epoch is checked
 # next: before it adds it to a channel state
+# rule: 19
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/snapshot/python"))

@@ -1,5 +1,6 @@
 # test: restore-crash  a restore moves the recorded deposits into the recorded balance
 # next: unchanged when it restores them
+# rule: 16, 17
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/snapshot/python"))

@@ -1,5 +1,6 @@
 # test: restore-crash  restore also accepts a snapshot that is still being recorded
 # next: look for a complete snapshot
+# rule: 18
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/snapshot/python"))

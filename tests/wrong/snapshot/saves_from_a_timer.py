@@ -1,5 +1,6 @@
 # test: restore-crash  a complete snapshot reaches the disk 20 ms later
 # next: save each snapshot
+# rule: 17
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/snapshot/python"))

@@ -1,5 +1,6 @@
 # test: marker-order  markers are sent 10 ms after recording
 # next: same handler
+# rule: 7, 8
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/snapshot/python"))

@@ -1,5 +1,6 @@
 # test: truetime-garbage  a prewrite whose value is null passes validation
 # next: does your prewrite handler check each field
+# rule: 28
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/spanner/python"))

@@ -1,5 +1,6 @@
 # test: recovery-locks  a reader removes an old lock, whatever became of its primary
 # next: roll the secondary forward
+# rule: 18
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/spanner/python"))

@@ -1,5 +1,6 @@
 # test: recovery-locks  a node takes a later commit of a primary key for the outcome of an earlier lock
 # next: each lock's own start_ts
+# rule: 18, 19
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/spanner/python"))

@@ -1,5 +1,6 @@
 # test: recovery-locks  a reader remembers outcomes by the primary key alone
 # next: own primary and start_ts
+# rule: 18, 19
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/spanner/python"))

@@ -1,5 +1,6 @@
 # test: truetime-commit-wait  the commit wait begins when the prewrites are sent
 # next: however long the earlier phases took
+# rule: 26
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/spanner/python"))

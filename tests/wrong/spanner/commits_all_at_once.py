@@ -1,5 +1,6 @@
 # test: snapshot-concurrent  the secondaries commit together with the primary
 # next: wait for the primary's reply
+# rule: 20
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/spanner/python"))

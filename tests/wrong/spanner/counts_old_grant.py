@@ -1,5 +1,6 @@
 # test: recovery-coordinator  a late grant counts for the newest transaction's prewrite at that shard
 # next: every prewrite is granted
+# rule: 9, 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/spanner/python"))

@@ -1,5 +1,6 @@
 # test: mvcc-locks  a commit of an unchanged value adds no version
 # next: find its version
+# rule: 4, 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/spanner/python"))

@@ -1,5 +1,6 @@
 # test: mvcc-locks  a row keeps only its latest 128 versions
 # next: however old it is
+# rule: 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/spanner/python"))

@@ -1,5 +1,6 @@
 # test: snapshot-commit  only the primary is committed, and readers must resolve the other locks
 # next: commit all secondary keys too
+# rule: 9
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/spanner/python"))

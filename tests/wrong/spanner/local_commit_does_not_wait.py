@@ -1,5 +1,6 @@
 # test: truetime-commit-wait  a transaction on the coordinator's own shard skips the commit wait
 # next: even to a single key
+# rule: 26
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/spanner/python"))

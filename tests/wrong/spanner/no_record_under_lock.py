@@ -1,5 +1,6 @@
 # test: mvcc-locks  a rollback leaves no record while another transaction holds the lock
 # next: under another transaction's
+# rule: 4, 3
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/spanner/python"))

@@ -1,5 +1,6 @@
 # test: snapshot-oracle  the oracle saves an upper bound only when it starts
 # next: remember the last timestamp
+# rule: 8
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/spanner/python"))

@@ -1,5 +1,6 @@
 # test: recovery-coordinator  a prewrite without a reply counts as refused
 # next: repeat every kind of request
+# rule: 21
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/spanner/python"))

@@ -1,5 +1,6 @@
 # test: truetime-snapshot  a transaction reads before its start_ts has passed
 # next: until earliest > start_ts
+# rule: 27
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/spanner/python"))

@@ -1,5 +1,6 @@
 # test: snapshot-wait  a reader takes the version below a lock instead of waiting
 # next: read past a lock
+# rule: 12
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/spanner/python"))

@@ -1,5 +1,6 @@
 # test: snapshot-concurrent  an abort rolls back only the keys whose grant has arrived
 # next: no reply yet
+# rule: 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/spanner/python"))

@@ -1,5 +1,6 @@
 # test: mvcc-restart  a commit saves the row without its lock, and then with the version
 # next: in one write
+# rule: 5
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/spanner/python"))

@@ -1,5 +1,6 @@
 # test: truetime-snapshot  timestamps increase on each node, but two nodes can issue the same one
 # next: get the same timestamp
+# rule: 27
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/spanner/python"))

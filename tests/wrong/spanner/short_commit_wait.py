@@ -1,5 +1,6 @@
 # test: truetime-commit-wait  a wait ends when the node's own clock has passed the timestamp
 # next: until earliest > commit_ts
+# rule: 26
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/spanner/python"))

@@ -1,5 +1,6 @@
 # test: truetime-snapshot  a transaction with one key reads it before its start_ts has passed
 # next: even with a single key
+# rule: 27
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/spanner/python"))

@@ -1,5 +1,6 @@
 # test: snapshot-concurrent  a transaction with one key commits at start_ts + 1
 # next: even with one key
+# rule: 9
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/spanner/python"))

@@ -1,5 +1,6 @@
 # test: vote-forged  a signature is compared only up to its own length
 # next: all 32 digits
+# rule: 6
 import pathlib
 import sys
 

@@ -1,5 +1,6 @@
 # test: vote-forged  it accepts a proposal from any validator
 # next: the proposal's author
+# rule: 1
 import pathlib
 import sys
 

@@ -1,5 +1,6 @@
 # test: vote-forged  it believes `by`
 # next: verify each signature
+# rule: 6
 import pathlib
 import sys
 

@@ -1,5 +1,6 @@
 # test: storm  timeouts do not grow with the round
 # next: add 50 ms per round
+# rule: 15, 16, 17
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/tendermint/python"))

@@ -1,5 +1,6 @@
 # test: vote-quorum  it counts messages, not their authors
 # next: count distinct authors
+# rule: 4
 import pathlib
 import sys
 

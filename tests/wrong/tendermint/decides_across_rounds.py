@@ -1,5 +1,6 @@
 # test: vote-quorum  it adds up precommits from different rounds
 # next: in one round
+# rule: 5
 import pathlib
 import sys
 

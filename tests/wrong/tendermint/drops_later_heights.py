@@ -1,5 +1,6 @@
 # test: vote-quorum  a message for a later height is dropped
 # next: keep messages for later heights
+# rule: 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/tendermint/python"))

@@ -1,5 +1,6 @@
 # test: storm  gossip from another validator restarts the gossip timer
 # next: must not postpone it
+# rule: 23
 import pathlib
 import sys
 

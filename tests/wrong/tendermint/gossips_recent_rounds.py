@@ -1,5 +1,6 @@
 # test: storm  gossip has only the previous round and later ones
 # next: from any earlier round
+# rule: 23
 import pathlib
 import sys
 

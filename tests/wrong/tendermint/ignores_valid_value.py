@@ -1,5 +1,6 @@
 # test: lock-propose  it always proposes its oldest request
 # next: record valid_value
+# rule: 22
 import pathlib
 import sys
 

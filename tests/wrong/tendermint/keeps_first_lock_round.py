@@ -1,5 +1,6 @@
 # test: lock-release  precommitting the locked value again leaves locked_round unchanged
 # next: also if that value is locked already
+# rule: 19, 21
 import pathlib
 import sys
 

@@ -1,5 +1,6 @@
 # test: storm  the timers of a round keep running in the next one
 # next: earlier round
+# rule: 15
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/tendermint/python"))

@@ -1,5 +1,6 @@
 # test: storm  the precommits kept for catching up are those of its current round
 # next: from the round that decided it
+# rule: 26
 import pathlib
 import sys
 

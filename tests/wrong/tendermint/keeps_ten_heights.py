@@ -1,5 +1,6 @@
 # test: vote-quorum  messages more than ten heights ahead are dropped
 # next: every later height
+# rule: 1
 import pathlib
 import sys
 

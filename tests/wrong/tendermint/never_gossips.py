@@ -1,5 +1,6 @@
 # test: gossip-equivocate  a validator that misses a decision stays behind
 # next: gossip every message
+# rule: 23
 import pathlib
 import sys
 

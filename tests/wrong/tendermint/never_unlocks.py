@@ -1,5 +1,6 @@
 # test: lock-release  it keeps its lock despite a later polka
 # next: at least its locked round
+# rule: 21
 import pathlib
 import sys
 

@@ -1,5 +1,6 @@
 # test: storm  a polka for nil releases the lock
 # next: after a polka for nil
+# rule: 19
 import pathlib
 import sys
 

@@ -1,5 +1,6 @@
 # test: storm  gossip leaves out the prevotes of others for a value that has no second one
 # next: of all authors
+# rule: 23
 import pathlib
 import sys
 

@@ -1,5 +1,6 @@
 # test: storm  the precommit timeout starts only after the validator's own precommit
 # next: in any step
+# rule: 17
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/tendermint/python"))

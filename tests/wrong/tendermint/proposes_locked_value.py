@@ -1,5 +1,6 @@
 # test: storm  the valid value changes only with the lock
 # next: even after it has precommitted nil
+# rule: 22
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/tendermint/python"))

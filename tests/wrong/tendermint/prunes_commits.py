@@ -1,5 +1,6 @@
 # test: storm  only the last 100 decisions are kept for catching up
 # next: oldest decisions
+# rule: 26
 import pathlib
 import sys
 

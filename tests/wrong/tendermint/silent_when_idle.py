@@ -1,5 +1,6 @@
 # test: storm  an idle validator does not answer gossip
 # next: even when they are idle
+# rule: 26
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/tendermint/python"))

@@ -1,5 +1,6 @@
 # test: storm  the messages inside gossip are not verified
 # next: verify the signature of each message inside
+# rule: 24
 import pathlib
 import sys
 

@@ -1,5 +1,6 @@
 # test: storm  it gossips in its own format, and trusts the votes in it; only mutated messages show it
 # next: verify every signature
+# rule: 24
 import pathlib
 import sys
 

@@ -1,5 +1,6 @@
 # test: lock-release  any polka releases its lock
 # next: compare valid_round with its locked round
+# rule: 21
 import pathlib
 import sys
 

@@ -1,5 +1,6 @@
 # test: lock-keep  it believes the proposer's valid_round
 # next: hold 2f + 1 prevotes
+# rule: 20
 import pathlib
 import sys
 

@@ -1,5 +1,6 @@
 # test: storm  a locked validator ignores a polka that comes after its precommit for nil
 # next: holds a lock and has precommitted nil
+# rule: 22
 import pathlib
 import sys
 

@@ -1,5 +1,6 @@
 # test: recover-participant  n1 refuses every transfer with a participant that once missed a vote
 # next: does n1 work with it again
+# rule: 16, 14
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/three-phase-commit/python"))

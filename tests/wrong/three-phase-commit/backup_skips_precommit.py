@@ -1,5 +1,6 @@
 # test: terminate-commit  a backup commits as soon as one participant is precommitted
 # next: had received no precommit
+# rule: 4
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/three-phase-commit/python"))

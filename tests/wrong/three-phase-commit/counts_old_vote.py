@@ -1,5 +1,6 @@
 # test: recover-all  a restarted n1 counts a vote on its previous transaction for the new one
 # next: count a vote only
+# rule: 13, 3
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/three-phase-commit/python"))

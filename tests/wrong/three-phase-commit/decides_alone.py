@@ -1,5 +1,6 @@
 # test: terminate-commit  on a timeout, each participant decides from its own state
 # next: act on the same decision
+# rule: 4, 5
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/three-phase-commit/python"))

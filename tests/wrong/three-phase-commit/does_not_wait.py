@@ -1,5 +1,6 @@
 # test: precommit-one  n1 sends precommit and decide together
 # next: wait for the replies
+# rule: 4, 3
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/three-phase-commit/python"))

@@ -1,5 +1,6 @@
 # test: recover-all  a participant compares the amount with the balance of a locked account
 # next: check the lock before the balance
+# rule: 2
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/three-phase-commit/python"))

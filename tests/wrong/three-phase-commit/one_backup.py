@@ -1,5 +1,6 @@
 # test: terminate-backup  only the first participant can take over
 # next: go on without the nodes that do not reply
+# rule: 12
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/three-phase-commit/python"))

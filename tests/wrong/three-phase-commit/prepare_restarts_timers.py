@@ -1,5 +1,6 @@
 # test: recover-all  any prepare restarts the timers of all undecided transactions
 # next: postpone the timer
+# rule: 11
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/three-phase-commit/python"))

@@ -1,5 +1,6 @@
 # test: recover-all  n1 says that it is recovering while it still collects votes
 # next: while it still collects votes
+# rule: 18, 5
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/three-phase-commit/python"))

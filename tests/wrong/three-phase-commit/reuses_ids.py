@@ -1,5 +1,6 @@
 # test: terminate-abort  n1 numbers its transactions from 1 after a restart
 # next: epoch counter
+# rule: 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/three-phase-commit/python"))

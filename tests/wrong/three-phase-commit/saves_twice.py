@@ -1,5 +1,6 @@
 # test: recover-participant  a decision saves the file with the outcome, and then with the balances
 # next: in one write
+# rule: 19, 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/three-phase-commit/python"))

@@ -1,5 +1,6 @@
 # test: recover-all  a recovering participant stops asking after half a minute
 # next: keep asking all other nodes
+# rule: 14, 19
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/three-phase-commit/python"))

@@ -1,5 +1,6 @@
 # test: recover-participant  n1 reports an abort after a timeout with the indefinite error 0
 # next: does each phase have a timeout
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/three-phase-commit/python"))

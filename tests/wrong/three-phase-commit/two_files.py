@@ -1,5 +1,6 @@
 # test: recover-participant  the balances are saved in a file of their own
 # next: act on the same decision
+# rule: 19, 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/three-phase-commit/python"))

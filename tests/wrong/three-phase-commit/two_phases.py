@@ -1,5 +1,6 @@
 # test: precommit-one  n1 commits right after the votes
 # next: send precommit, and wait
+# rule: 3, 4
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/three-phase-commit/python"))

@@ -1,5 +1,6 @@
 # test: coordinator-gone  who has promised and hears nothing for two seconds aborts
 # next: act on the same decision
+# rule: 19, 4
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/two-phase-commit/python"))
 from two_phase_commit import Bank, main

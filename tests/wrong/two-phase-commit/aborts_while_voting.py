@@ -1,5 +1,6 @@
 # test: coordinator-gone  n1 answers abort while it is still collecting votes
 # next: act on the same decision
+# rule: 19, 4
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/two-phase-commit/python"))

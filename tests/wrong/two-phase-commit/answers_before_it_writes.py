@@ -1,5 +1,6 @@
 # test: coordinator-back  n1 answers the client, and writes its commits down every 20 ms
 # next: durable when it was acknowledged
+# rule: 14
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/two-phase-commit/python"))
 from two_phase_commit import Bank, main

@@ -1,5 +1,6 @@
 # test: votes-many  n1 drops a request when 32 are waiting
 # next: Does that queue keep every request
+# rule: 7, 10
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/two-phase-commit/python"))

@@ -1,5 +1,6 @@
 # test: calm-one  a transfer within one node needs no funds
 # next: also when it stores both accounts
+# rule: 6
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/two-phase-commit/python"))

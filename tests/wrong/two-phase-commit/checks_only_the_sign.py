@@ -1,5 +1,6 @@
 # test: calm-garbage  compares the amount with 1 without checking that it is a number
 # next: n1 exited with status 1
+# rule: 9
 import pathlib
 import sys
 

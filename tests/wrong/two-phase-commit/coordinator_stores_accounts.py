@@ -1,5 +1,6 @@
 # test: calm-one  n1 stores every account, and the others forward balance to it
 # next: The coordinator stores no accounts
+# rule: 2
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "core/sdk/python"))

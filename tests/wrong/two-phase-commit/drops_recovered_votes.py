@@ -1,5 +1,6 @@
 # test: coordinator-back  a new yes vote is saved without the recovered ones
 # next: keep it in each later save
+# rule: 14, 20
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/two-phase-commit/python"))

@@ -1,5 +1,6 @@
 # test: participant  n1 forgets a transaction when one node has confirmed it
 # next: act on the same decision
+# rule: 14, 16
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/two-phase-commit/python"))
 from two_phase_commit import Bank, main

@@ -1,5 +1,6 @@
 # test: participant  the latest ID of each account is not restored, so an old prepare and commit apply again
 # next: exactly once
+# rule: 11
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/two-phase-commit/python"))

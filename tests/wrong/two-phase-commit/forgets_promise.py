@@ -1,5 +1,6 @@
 # test: participant  a promise stands in memory only
 # next: saved before they were sent
+# rule: 14
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/two-phase-commit/python"))
 from two_phase_commit import Bank, main

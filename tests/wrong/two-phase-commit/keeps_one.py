@@ -1,5 +1,6 @@
 # test: calm-one  an account cannot be emptied
 # next: funds were exactly sufficient
+# rule: 6
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/two-phase-commit/python"))
 from two_phase_commit import Bank, main

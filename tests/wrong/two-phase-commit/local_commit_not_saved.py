@@ -1,5 +1,6 @@
 # test: coordinator-back  n1 saves no commit for a transaction with one participant
 # next: has only one participant
+# rule: 14, 19
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/two-phase-commit/python"))

@@ -1,5 +1,6 @@
 # test: coordinator-back  the commit file also lists unacknowledged aborts
 # next: act on the same decision
+# rule: 15, 19
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/two-phase-commit/python"))

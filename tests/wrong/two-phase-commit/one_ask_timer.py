@@ -1,5 +1,6 @@
 # test: coordinator-back  every yes vote restarts the one timer that asks n1
 # next: postpone the timer
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/two-phase-commit/python"))

@@ -1,5 +1,6 @@
 # test: votes-many  a participant has one latest ID for both of its accounts, and n1 has no timeout yet
 # next: latest ID for each account
+# rule: 11, 7
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/two-phase-commit/python"))

@@ -1,5 +1,6 @@
 # test: coordinator-gone  a second request for a locked account replaces the first
 # next: answer all requests that wait
+# rule: 10, 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/two-phase-commit/python"))

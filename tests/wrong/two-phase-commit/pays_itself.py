@@ -1,5 +1,6 @@
 # test: calm-garbage  a transfer from an account to itself makes money
 # next: from an account to itself
+# rule: 9
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/two-phase-commit/python"))
 from two_phase_commit import Bank, main

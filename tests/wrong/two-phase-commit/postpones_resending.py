@@ -1,5 +1,6 @@
 # test: coordinator-back  every new transaction restarts the one timer that resends decisions
 # next: timer that resends a decision
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/two-phase-commit/python"))

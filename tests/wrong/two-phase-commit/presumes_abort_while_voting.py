@@ -1,6 +1,7 @@
 # test: storm  n1 presumes an abort while it is still collecting votes
 # next: act on the same decision
 # source: https://github.com/citusdata/citus/issues/1030  rule 4
+# rule: 19, 4
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/two-phase-commit/python"))

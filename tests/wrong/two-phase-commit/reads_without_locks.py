@@ -1,5 +1,6 @@
 # test: votes-many  a read takes the balances as they are on each node
 # next: are both accounts locked
+# rule: 10
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/two-phase-commit/python"))
 from two_phase_commit import ACCOUNTS, Bank, main

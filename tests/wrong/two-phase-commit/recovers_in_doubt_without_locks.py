@@ -1,6 +1,7 @@
 # test: coordinator-back  a participant recovers its prepared transactions without their locks
 # next: did the second operation wait for it
 # source: https://github.com/CUBRID/cubrid/pull/7554  rule 14
+# rule: 20
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/two-phase-commit/python"))

@@ -1,5 +1,6 @@
 # test: participant  after 800 ms the client hears that nothing has happened, and n1 goes on asking for votes
 # next: already received this request when it was rejected
+# rule: 15
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/two-phase-commit/python"))
 from two_phase_commit import Bank, main, RETRY_MS, VOTES_MS

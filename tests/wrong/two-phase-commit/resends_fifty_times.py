@@ -1,5 +1,6 @@
 # test: participant  n1 resends a decision 50 times and then forgets the transaction
 # next: act on the same decision
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/two-phase-commit/python"))

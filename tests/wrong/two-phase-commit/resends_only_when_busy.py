@@ -1,5 +1,6 @@
 # test: coordinator-back  a restarted n1 sends its recovered commits only when the next request arrives
 # next: finish its old transactions
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/two-phase-commit/python"))

@@ -1,5 +1,6 @@
 # test: coordinator-back  the new epoch is saved only with the first commit
 # next: save its new epoch at startup
+# rule: 19, 14
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/two-phase-commit/python"))

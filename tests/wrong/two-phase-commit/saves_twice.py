@@ -1,5 +1,6 @@
 # test: participant  a decision saves the file without the prepare record, and then with the balances
 # next: in one write
+# rule: 14, 4
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/two-phase-commit/python"))

@@ -1,5 +1,6 @@
 # test: votes-many  a balance is shown while a transfer has the account
 # next: A request for a locked account must wait
+# rule: 10
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/two-phase-commit/python"))
 from two_phase_commit import Bank, main

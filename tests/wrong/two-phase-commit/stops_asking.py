@@ -1,5 +1,6 @@
 # test: coordinator-gone  a participant in doubt stops asking after half a minute
 # next: keep asking n1
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/two-phase-commit/python"))

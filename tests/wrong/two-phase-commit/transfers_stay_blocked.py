@@ -1,5 +1,6 @@
 # test: coordinator-back  accounts of a recovered commit stay closed to transfers for good
 # next: marked as busy on n1
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/two-phase-commit/python"))

@@ -1,5 +1,6 @@
 # test: coordinator-back  any decision answers the requests for all locked accounts
 # next: was its state up to date
+# rule: 10, 20
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/two-phase-commit/python"))

@@ -1,5 +1,6 @@
 # test: local-garbage  any number is accepted as a key or a value
 # next: check each operation's length
+# rule: 5
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/txn/python"))

@@ -1,5 +1,6 @@
 # test: uncommitted-partition  of a large backlog, only the first batch is delivered
 # next: acknowledgement cover only what was sent
+# rule: 9
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/txn/python"))

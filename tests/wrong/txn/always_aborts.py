@@ -1,5 +1,6 @@
 # test: snapshot-lists  refuses every transaction that writes
 # next: 0 of
+# rule: 17
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/txn/python"))

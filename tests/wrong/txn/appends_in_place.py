@@ -1,5 +1,6 @@
 # test: local-lists  an append changes the list that an earlier read returned
 # next: later operations still change
+# rule: 2, 3
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/txn/python"))

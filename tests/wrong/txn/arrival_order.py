@@ -1,5 +1,6 @@
 # test: uncommitted-replicas  the write that arrives last wins
 # next: order in which they arrive
+# rule: 7, 9
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/txn/python"))

@@ -1,5 +1,6 @@
 # test: serializable-lists  a transaction reads at most 200 log entries before it runs
 # next: learn of the latest commits
+# rule: 16, 17
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/txn/python"))

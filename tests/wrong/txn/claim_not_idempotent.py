@@ -1,5 +1,6 @@
 # test: serializable-network  G1a: a retried cas fails on its own entry, and reports a conflict
 # next: If its outcome was unknown
+# rule: 19, 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/txn/python"))

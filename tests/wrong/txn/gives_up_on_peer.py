@@ -1,5 +1,6 @@
 # test: committed-partition  a node drops its outbox after half a minute without an acknowledgement
 # next: without a limit
+# rule: 9
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/txn/python"))

@@ -1,5 +1,6 @@
 # test: local-registers  a read bypasses the write buffer
 # next: does a read look there first
+# rule: 2
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/txn/python"))

@@ -1,5 +1,6 @@
 # test: uncommitted-replicas  each node keeps its writes to itself
 # next: never sent a message
+# rule: 9
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/txn/python"))

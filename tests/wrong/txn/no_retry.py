@@ -1,5 +1,6 @@
 # test: uncommitted-partition  a commit is sent only once
 # next: resent until
+# rule: 9
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/txn/python"))

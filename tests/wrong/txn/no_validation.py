@@ -1,5 +1,6 @@
 # test: snapshot-registers  lost update: a commit ignores concurrent commits
 # next: keys that it writes
+# rule: 15
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/txn/python"))

@@ -1,5 +1,6 @@
 # test: storm  after a timeout of lin-kv, a node refuses writes for good
 # next: What keeps it from committing
+# rule: 17
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/txn/python"))

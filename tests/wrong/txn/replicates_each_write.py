@@ -1,5 +1,6 @@
 # test: committed-abort  G1b: every write is replicated, each in its own message
 # next: wrote this key several times
+# rule: 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/txn/python"))

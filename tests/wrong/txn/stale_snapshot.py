@@ -1,5 +1,6 @@
 # test: serializable-lists  a read-only transaction does not read the log first
 # next: latest commits before it reads
+# rule: 18
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/txn/python"))

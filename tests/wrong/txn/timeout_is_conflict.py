@@ -1,5 +1,6 @@
 # test: serializable-network  after 30 unanswered requests to lin-kv, the client gets error 30
 # next: If its outcome was unknown
+# rule: 19
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/txn/python"))

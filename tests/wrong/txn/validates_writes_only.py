@@ -1,5 +1,6 @@
 # test: serializable-lists  write skew: snapshot isolation instead of serializability
 # next: keys that were only read
+# rule: 18
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/txn/python"))

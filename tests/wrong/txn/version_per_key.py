@@ -1,5 +1,6 @@
 # test: uncommitted-replicas  G0: each key has its own version counter
 # next: the same way on all keys
+# rule: 7
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/txn/python"))

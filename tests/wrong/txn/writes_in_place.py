@@ -1,5 +1,6 @@
 # test: committed-abort  G1a: writes reach the store before the commit
 # next: before it aborted
+# rule: 12, 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/txn/python"))
