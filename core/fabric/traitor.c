@@ -1,5 +1,7 @@
 #include "traitor.h"
 
+#include <stdlib.h>
+
 #include <stdio.h>
 
 #include "../sdk/c/dlab_hmac.h" /* the signatures are those that nodes make */
@@ -47,6 +49,20 @@ struct slice message_field(struct slice object, const char *name)
 	return found;
 }
 
+bool message_has_signature(struct slice message)
+{
+	struct slice sig = message_field(message, "sig");
+	return sig.n > 2 && sig.s[0] == '"';
+}
+
+/* The key of a member, as a string without escapes. */
+static const char *key_name(struct slice key, char name[NAME_MAX_BYTES + 1])
+{
+	char room[NAME_MAX_BYTES + 1];
+	snprintf(name, NAME_MAX_BYTES + 1, "%.*s", SLICE_ARG(json_key(key, room, sizeof room)));
+	return name;
+}
+
 static void add_member(struct buf *b, struct slice key, struct slice value)
 {
 	buf_printf(b, "%s\"%.*s\":%.*s", b->n > 1 ? "," : "", SLICE_ARG(key), SLICE_ARG(value));
@@ -56,15 +72,26 @@ static void add_swapped(struct buf *b, struct slice key, struct slice value)
 {
 	char text[24];
 	int64_t number;
-	if (slice_int(value, &number) && number > 0)
+	if (slice_int(value, &number) && number > 0 && number < INT64_MAX)
 		value = (struct slice){ text, (size_t)snprintf(text, sizeof text, "%lld", (long long)((number - 1) ^ 1) + 1) };
 	add_member(b, key, value);
 }
 
+/* What is signed is the value, not its spelling: a string without quotes and escapes, and 7 for 7.0. */
 static void add_signed(struct buf *b, struct slice value)
 {
-	bool text = value.n >= 2 && value.s[0] == '"';
-	buf_slice(b, text ? (struct slice){ value.s + 1, value.n - 2 } : value);
+	int64_t number;
+	if (value.n < 2 || value.s[0] != '"') {
+		if (slice_int(value, &number))
+			buf_int(b, number);
+		else
+			buf_slice(b, value);
+		return;
+	}
+	char *room = memchr(value.s, '\\', value.n) ? xmalloc(value.n) : NULL;
+	struct slice written = { value.s + 1, value.n - 2 };
+	buf_slice(b, room ? json_key(written, room, value.n) : written);
+	free(room);
 }
 
 void signature_of(const struct traitors *t, const char *name, struct slice body, struct buf *text,
@@ -98,7 +125,8 @@ static void add_with_path(struct buf *out, struct slice object, struct slice pat
 	struct buf b = BUF_EMPTY;
 	buf_char(&b, '{');
 	for (size_t pos = 0; json_member_next(object, &pos, &key, &old);) {
-		if (!slice_eq(key, head) && !(dot && slice_is(head, "*"))) {
+		char name[NAME_MAX_BYTES + 1];
+		if (!slice_is(head, key_name(key, name)) && !(dot && slice_is(head, "*"))) {
 			add_member(&b, key, old);
 		} else if (dot) {
 			add_member(&b, key, SLICE(""));
@@ -126,15 +154,14 @@ static struct slice altered(const struct traitors *t, const struct lie *lie, str
 {
 	struct buf b = BUF_EMPTY, set = BUF_EMPTY;
 	struct slice key, value;
-	bool is_signed = t->signs && message_field(body, "sig").s;
+	bool is_signed = t->signs && message_has_signature(body);
 	buf_printf(&set, "{%s}", lie->set ? lie->set : "");
 	buf_char(&b, '{');
 	for (size_t pos = 0; json_member_next(body, &pos, &key, &value);) {
-		char word[NAME_MAX_BYTES];
-		snprintf(word, sizeof word, "%.*s", SLICE_ARG(key));
-		if (message_field(buf_as_slice(&set), word).s || (is_signed && slice_is(key, "sig")))
+		char word[NAME_MAX_BYTES + 1];
+		if (message_field(buf_as_slice(&set), key_name(key, word)).s || (is_signed && strcmp(word, "sig") == 0))
 			continue;
-		if (lie->swap && slice_is(key, lie->swap))
+		if (lie->swap && strcmp(word, lie->swap) == 0)
 			add_swapped(&b, key, value);
 		else
 			add_member(&b, key, value);
@@ -156,6 +183,17 @@ static struct slice altered(const struct traitors *t, const struct lie *lie, str
 	return made;
 }
 
+static bool is_same_value(struct slice a, struct slice b)
+{
+	struct buf x = BUF_EMPTY, y = BUF_EMPTY;
+	add_signed(&x, a);
+	add_signed(&y, b);
+	bool is_same = a.n && b.n && (a.s[0] == '"') == (b.s[0] == '"') && slice_eq(buf_as_slice(&x), buf_as_slice(&y));
+	buf_done(&x);
+	buf_done(&y);
+	return is_same;
+}
+
 /* A member as lies write it, "\"view\":0", stands in the message. */
 static bool has_member(struct slice body, const char *member)
 {
@@ -165,9 +203,8 @@ static bool has_member(struct slice body, const char *member)
 	buf_printf(&b, "{%s}", member);
 	bool has = json_member_next(buf_as_slice(&b), &pos, &key, &value);
 	if (has) {
-		char word[NAME_MAX_BYTES];
-		snprintf(word, sizeof word, "%.*s", SLICE_ARG(key));
-		has = slice_eq(message_field(body, word), value);
+		char name[NAME_MAX_BYTES + 1];
+		has = is_same_value(message_field(body, key_name(key, name)), value);
 	}
 	buf_done(&b);
 	return has;

@@ -25,6 +25,8 @@ struct traitors traitors_choose(const struct treason *, int nodes, struct slice 
 
 /* json_member (canon.h) for short names and without jansson, which the Docker agent does not link. */
 struct slice message_field(struct slice object, const char *name);
+/* Its "sig" is a string that is not empty. A library may write an empty one into messages that have no signature. */
+bool message_has_signature(struct slice message);
 
 /* What `sig` must be in a message of that node; `text` gets what is signed. */
 void signature_of(const struct traitors *, const char *name, struct slice body, struct buf *text,

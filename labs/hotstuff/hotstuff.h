@@ -8,6 +8,14 @@
 
 enum { VIEWS_PER_TURN = 10 };
 
+/* The numbers of the lesson's rules. */
+enum {
+	RULE_VOTE = 1, RULE_NO_EQUIVOCATION = 2, RULE_VALIDITY = 3, RULE_VALID_PROPOSALS = 4, RULE_PROOF_OF_VIEW = 5,
+	RULE_MALFORMED = 6, RULE_LOCK = 8, RULE_THREE_CHAIN = 9, RULE_EXECUTION = 10, RULE_ANCESTORS = 11,
+	RULE_COLLECTING = 12, RULE_PROPOSING = 13, RULE_TIMEOUT = 20, RULE_NEXT_LEADER = 21, RULE_TAKING_OVER = 22,
+	RULE_BROADCAST = 24,
+};
+
 struct hotstuff_block {
 	int64_t view;
 	const char *value, *parent; /* parent: a block's ID */

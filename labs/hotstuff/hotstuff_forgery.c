@@ -5,8 +5,8 @@
 
 int hotstuff_valid_signatures(struct play *p, struct slice qc, const char *type)
 {
-	struct slice value = json_member(qc, "value"), parent = json_member(qc, "parent");
-	if (!value.n || !parent.n)
+	struct slice value = field_value(qc, "value"), parent = field_value(qc, "parent");
+	if (!value.n || !parent.n || !field_value(qc, "view").n)
 		return 0;
 	const char *vote = play_text(p, "\"type\":\"%s\",\"view\":%.*s,\"value\":%.*s,\"parent\":%.*s", type,
 		SLICE_ARG(json_member(qc, "view")), SLICE_ARG(value), SLICE_ARG(parent));
@@ -28,9 +28,7 @@ static int valid_signatures(struct play *p, const struct event *e)
 /* 0 if the event is not a replica's message with a QC. */
 static int64_t qc_view(struct play *p, const struct event *e)
 {
-	struct slice qc = e->kind == EVENT_SEND ? json_member(e->text, "qc") : (struct slice){ 0 };
-	int64_t view;
-	return lane_is_node(play_lanes(p), e->src) && qc.n && slice_int(json_member(qc, "view"), &view) ? view : 0;
+	return e->kind == EVENT_SEND && lane_is_node(play_lanes(p), e->src) ? hotstuff_view_in(e, "qc") : 0;
 }
 
 /* The first message in which the receiver passes on an invalid QC for the same view; NULL if there is none. */

@@ -11,42 +11,54 @@ static const struct wording
 	first_timeout = { "Pacemaker: a replica times out after timeout_ms in one view", GUIDE,
 		"a new_view 900 ms after the view has changed", "the view changed at {@a}, and n4 sent {x}",
 		"does the timer restart when the view changes, and only then? A repeated proposal or QC, a vote, a new_view or "
-		"a request must not restart it. Does your replica learn the view from the QC or TC of every message?" },
+		"a request must not restart it. Does your replica learn the view from the QC or TC of every message?",
+		.lesson_rule = RULE_TIMEOUT },
 	further_timeout = { "Pacemaker: a stalled replica repeats its new_view", GUIDE,
 		"another new_view after each further timeout", "n4 timed out at {@a}, and then sent {x}",
-		"does your replica restart the timer after each timeout?" },
+		"does your replica restart the timer after each timeout?", .lesson_rule = RULE_BROADCAST },
 	wrong_request = { "Pacemaker: a new_view asks the right leader", GUIDE,
 		"a new_view for view {0} to {y}, with a QC for view {1}", "n4 sent {x} to {z} at {@a}",
 		"does the first timeout in each view ask only the next leader, counting from the view after a vote? Does each "
-		"further one ask all, counting from the current view? Does it carry the highest QC?" },
+		"further one ask all, counting from the current view? Does it carry the highest QC?",
+		.lesson_rule = RULE_NEXT_LEADER, .subject = SUBJECT("view", "{0}", 0),
+		.claims = { CLAIM_WRONG('a', "asked {z} for view {2}") } },
 	stopped_voting = { "Pacemaker: a replica keeps voting after a timeout", GUIDE, "a vote in view {0}",
 		"n4 sent none within 3 s of the proposal, which was sent at {@a}",
-		"a new_view promises nothing. Does it change your replica's view, or its last voted view?" },
+		"a new_view promises nothing. Does it change your replica's view, or its last voted view?",
+		.lesson_rule = RULE_NEXT_LEADER },
 	no_tc = { "Pacemaker: a new_view carries the highest TC", GUIDE,
 		"a `tc` for view 10, which n1 has shown n4", BFT_SENT,
-		"does your replica keep the highest TC of every message, and attach it?" },
+		"does your replica keep the highest TC of every message, and attach it?",
+		.lesson_rule = RULE_NEXT_LEADER, .subject = SUBJECT("TC", "for view 10", 0),
+		.claims = { CLAIM_LACKS('a', "did not attach it") } },
 	few_requests = { "Pacemaker: a view starts only with a certificate", GUIDE,
 		"no proposal: only n1 has asked for view 30. The other requests are forged, or for view 20", BFT_SENT,
-		"does your replica verify each new_view, and count its author once and for one view?" },
+		"does your replica verify each new_view, and count its author once and for one view?",
+		.lesson_rule = RULE_TAKING_OVER },
 	no_proposal = { "Pacemaker: 2f + 1 new_view messages start a view", GUIDE,
 		"a proposal in view 30, which n4 leads and three replicas have asked for",
 		"n4 sent none within 3 s of the last new_view, which was sent at {@a}",
-		"does your replica form a TC from new_view messages, whatever QCs they carry, and then propose?" },
+		"does your replica form a TC from new_view messages, whatever QCs they carry, and then propose?",
+		.lesson_rule = RULE_TAKING_OVER },
 	old_parent = { "Pacemaker: a new leader builds on the highest QC", HOTSTUFF_PAPER "section 4.3",
 		"a proposal on top of the block of view 9, whose QC came in n2's new_view", BFT_SENT,
-		"does the leader learn the QC of every new_view, and keep the highest?" },
+		"does the leader learn the QC of every new_view, and keep the highest?",
+		.lesson_rule = RULE_TAKING_OVER, .subject = SUBJECT("QC", "for view 9", 0),
+		.claims = { CLAIM_LACKS('a', "built on another QC") } },
 	older_tc = { "Pacemaker: a replica's view never decreases", GUIDE,
 		"no new_view yet: n4 is in view 90, although an old message with a TC for view 10 has arrived", BFT_SENT,
-		"does your replica keep its highest TC when a lower one arrives?" },
+		"does your replica keep its highest TC when a lower one arrives?", .lesson_rule = RULE_TIMEOUT },
 	long_timeout = { "Pacemaker: a replica times out after timeout_ms in one view", GUIDE,
 		"a new_view 900 ms after the QC for view 90", "that QC arrived at {@a}, and n4 sent {x}",
-		"does the timeout count only the views since the highest QC, so that a new QC shortens it again?" },
+		"does the timeout count only the views since the highest QC, so that a new QC shortens it again?",
+		.lesson_rule = RULE_TIMEOUT },
 	no_own_tc = { "Pacemaker: 2f + 1 new_view messages start a view", GUIDE,
 		"a new_view for view 130, since three replicas have asked all for view 120", "n4 sent none within 9 s of {@a}",
-		"does every replica form a TC from 2f + 1 new_view messages, not only the leader of that view?" },
+		"does every replica form a TC from 2f + 1 new_view messages, not only the leader of that view?",
+		.lesson_rule = RULE_BROADCAST, .subject = SUBJECT("view", "130", 0) },
 	constant_timeout = { "Pacemaker: the timeout grows with each failed turn", GUIDE,
 		"no new_view within 1.8 s, since eight turns have passed without a QC", BFT_SENT,
-		"does your replica add timeout_ms for every ten views since its highest QC?" };
+		"does your replica add timeout_ms for every ten views since its highest QC?", .lesson_rule = RULE_TIMEOUT };
 
 #define NEW_VIEW BFT_MATCH(.type = "new_view")
 
@@ -72,8 +84,9 @@ static const struct event *expect_request(struct bft_script *s, struct bft_wait 
 	const struct event *e = bft_expect_after(s, NEW_VIEW, wait, wait.least_ms ? &first_timeout : &further_timeout);
 	lane_set receivers = receivers_of(s, e);
 	if (bft_int(e, "view") != view || receivers != to || hotstuff_view_in(e, "qc") != qc_view)
-		FAIL_AS(p, &wrong_request, .at = { e->seq }, .n = { view, qc_view },
-			.text = { play_quote(p, e->text), say_nodes(p, to), say_nodes(p, receivers) });
+		FAIL_AS(p, &wrong_request, .at = { e->seq }, .n = { view, qc_view, bft_int(e, "view") },
+			.text = { play_quote(p, e->text), say_nodes(p, to), say_nodes(p, receivers) },
+			.lesson_rule = wait.least_ms ? RULE_NEXT_LEADER : RULE_BROADCAST);
 	return e;
 }
 
@@ -137,7 +150,8 @@ static void take_over(struct bft_script *s, const struct hotstuff_block *blocks)
 	ask(s, N3, N3, OWN_VIEW, blocks[7]);
 	const struct event *e = bft_expect(s, BFT_MATCH("proposal", "view", OWN_VIEW, NULL), &no_proposal);
 	if (hotstuff_view_in(e, "qc") != LAST_VIEW)
-		FAIL_AS(s->play, &old_parent, .at = { e->seq }, .text = { play_quote(s->play, e->text) });
+		FAIL_AS(s->play, &old_parent, .at = { e->seq }, .text = { play_quote(s->play, e->text) },
+			.claims = { bft_claim_trigger(s->play, e) });
 }
 
 static void skip_turns(struct bft_script *s, struct hotstuff_block certified)
@@ -154,7 +168,9 @@ static void skip_turns(struct bft_script *s, struct hotstuff_block certified)
 	for (int author = N1; author <= N3; author++)
 		ask(s, author, author, 120, far);
 	if (!bft_await(s, BFT_MATCH("new_view", "view", 130, NULL), 10 * T))
-		FAIL_AS(s->play, &no_own_tc, .at = { s->last }, .nodes = lane_bit(N4));
+		FAIL_AS(s->play, &no_own_tc, .at = { s->last }, .nodes = lane_bit(N4),
+			.claims = { bft_claim_message(s->play, trace_at(play_trace(s->play), s->last)),
+				CLAIM_NEVER(N4, "did not ask for it") });
 }
 
 void hotstuff_play_pacemaker(struct play *p)

@@ -2,7 +2,9 @@
  * judge's: it alters what a node sends, and signs with that node's key (lie.h). The rules for answers stand in
  * ledger.h, those for votes in pbft_votes.h. */
 #include "byzantine.h"
+#include "claims.h"
 #include "ledger.h"
+#include "need_field.h"
 #include "parts/pictures.h"
 #include "pbft_catch_up.h"
 #include "pbft_causes.h"
@@ -11,6 +13,7 @@
 #include "pbft_history.h"
 #include "pbft_ignored_request.h"
 #include "pbft_late_request.h"
+#include "pbft_rules.h"
 #include "pbft_script.h"
 #include "pbft_votes.h"
 #include "phase.h"
@@ -68,7 +71,9 @@ static void judge_log(struct play *p)
 			.seen = play_text(p, "%zu bytes: %s", longest, say_event(p, at)),
 			.hint = "does a replica discard old certificates once 2f + 1 matching checkpoints make a checkpoint "
 				"stable?", .evidence = { at },
-			.nodes = lane_bit(trace_at(t, at)->src));
+			.nodes = lane_bit(trace_at(t, at)->src),
+			.lesson_rule = RULE_BOUNDED_LOG, .subject = SUBJECT("message", "view_change", 0),
+			.claims = { CLAIM_WRONG(at, play_text(p, "sent %zu bytes", longest)) });
 	if (day_is_whole(p))
 		need_sent(p, "checkpoint");
 	judge_views(p);
@@ -147,6 +152,8 @@ static const struct part
 
 enum { N1 = 1, N2 = 2, N3 = 4, N4 = 8 };
 
+#define QUOTED(number) #number
+#define DIGITS(macro) QUOTED(macro)
 #define SWAP .swap = "number"
 #define COMMIT .set = "\"type\":\"commit\""
 #define ORDER "\"type\":\"pre_prepare\""
@@ -184,13 +191,13 @@ static const struct lie
 		{ .of = "prepare", .besides = true, .set = "\"type\":\"new_view\",\"view\":1,\"changes\":{}" }, { 0 } },
 	slow[] = { { .of = "*", .late_ms = 300 }, { 0 } },
 	dreamer[] = { ONCE("pre_prepare", "\"number\":19,\"digest\":" NO_REQUEST),
-		ONCE("pre_prepare", "\"number\":" FAR_NUMBER), ONCE("pre_prepare", "\"number\":32"),
+		ONCE("pre_prepare", "\"number\":" DIGITS(FAR_NUMBER)), ONCE("pre_prepare", "\"number\":32"),
 		{ .of = "pre_prepare", .with = "\"number\":14", .set = "\"number\":3", .besides = true }, { 0 } },
 	/* A backup gives orders: in view 0, and in a view of its own for which too few have asked. */
 	usurper[] = { ONCE("prepare", ORDER ",\"number\":9"), ONCE("prepare", TWO_WANT("")),
 		ONCE("prepare", TWO_WANT("," CHANGE("n4", "0"))), ONCE("prepare", TWO_WANT("," CHANGE("n5", "0"))),
 		ALSO("prepare", ORDER ",\"view\":1"), ONCE("commit", WANTS("0")),
-		{ .of = "commit", .with = "\"number\":4", .set = WANTS(FAR_VIEW), .besides = true }, { 0 } },
+		{ .of = "commit", .with = "\"number\":4", .set = WANTS(DIGITS(FAR_VIEW)), .besides = true }, { 0 } },
 	/* The second primary has its proof, and does not keep to it. It also shows it for its next turn, and reuses a
 	 * number below the checkpoint in it. n4 gets no vote for that checkpoint, and so does not know that it is stable. */
 	faithless[] = { { .of = "new_view", .set = "\"view\":5", .besides = true, .late_ms = 100 },
@@ -385,4 +392,10 @@ const struct lab lab_pbft = {
 	.id = "pbft", .title = "Byzantine fault tolerance", .stage = 7, .kind = LAB_LINES, .tests = tests,
 	.calls = ledger_calls,
 	.picture = &pbft_picture,
+	.rules = LESSON_RULES(RULE(1, "pre_prepare"), RULE(3, "signatures"), RULE(3, PROPERTY_MESSAGE_FORMAT),
+		RULE(5, "prepare"), RULE(5, "first vote"), RULE(8, "catching up"), RULE(9, "agreement"),
+		RULE(9, "correct replies"), RULE(10, "linearizability"), RULE(11, "reply quorum"),
+		RULE_IN("checkpoint", 32, "reply quorum"), RULE_IN("view", 32, "reply quorum"),
+		RULE_IN("storm", 32, "reply quorum"), RULE(13, "input validation"), RULE(15, "checkpoint"),
+		RULE(17, "exactly-once semantics")),
 };

@@ -1,6 +1,7 @@
 /* pbft_abandoned_views.c - a script (pbft_script.h) in which views start, but end before anything is prepared. What
  * such a view has assigned must not bind a later one. n2 is Byzantine: it shows a certificate only for view 1. */
 #include "parts/bft.h"
+#include "pbft_rules.h"
 #include "pbft_script.h"
 #include "scene.h"
 #include "situation.h"
@@ -13,12 +14,16 @@ static const struct wording
 	not_ordered = { "View change: a new primary orders the requests that are waiting", PAPER,
 		"a pre_prepare for the request of {@b} in view {0}, which n4 leads and which carries nothing over",
 		"n4 sent none within 4 s of the last view_change, at {@a}",
-		"does a new primary order every waiting request, also one that had a sequence number in an earlier view?" },
+		"does a new primary order every waiting request, also one that had a sequence number in an earlier view?",
+		.lesson_rule = RULE_RESUMING, .subject = SUBJECT("view", "{0}", 0),
+		.claims = { CLAIM('a', "requested it"), CLAIM('b', "got the request") } },
 	not_prepared = { "View change: only the current new_view restricts a pre_prepare", PAPER,
 		"a prepare for the waiting request at sequence number 1 in view {0}, whose new_view carries nothing over",
 		"n4 sent none within 4 s of the pre_prepare at {@a}. View 1 had carried over a no-op at that number, and in "
 		"view 3 n4 had proposed the request itself. Neither was prepared",
-		"on entering a view, does your replica discard the assignments of earlier views, and vote afresh?" };
+		"on entering a view, does your replica discard the assignments of earlier views, and vote afresh?",
+		.lesson_rule = RULE_NO_REASSIGNMENT, .subject = SUBJECT("view", "{0}", 0),
+		.claims = { CLAIM('a', "sent pre_prepare 1") } };
 
 /* A replica must survive these. It has no stable checkpoint yet, so it has no state for one that is behind. */
 static void send_extreme_checkpoints(struct play *p)
@@ -79,7 +84,8 @@ static const char *let_n4_lead(struct play *p, int view, uint64_t request)
 	uint64_t asked = pbft_request_view(p, pbft_played(p, 0, bft_quorum(p)), view);
 	const struct event *e = await_vote(p, "pre_prepare", view);
 	if (!e)
-		FAIL_AS(p, &not_ordered, .at = { asked, request }, .n = { view }, .nodes = lane_bit(N4));
+		FAIL_AS(p, &not_ordered, .at = { asked, request }, .n = { view }, .nodes = lane_bit(N4),
+			.claims = { CLAIM_NEVER(N4, "sent no pre_prepare") });
 	return bft_string(p, e, "digest");
 }
 
@@ -91,12 +97,15 @@ void pbft_play_abandoned_views(struct play *p)
 	uint64_t request = pbft_send_request(p, 1);
 	play_for(p, 1);
 	const char *digest = let_n4_lead(p, OWN_VIEW, request);
-	if (!*digest || strpbrk(digest, "\"\\"))
+	if (!*digest) {
+		play_skip(p, "the votes after an abandoned view", "`pre_prepare` lacks a string in the field `digest`");
 		return;
+	}
 	start_view(p, NEXT_VIEW, 0);
 	uint64_t ordered = pbft_send_from(p, lane_bit(pbft_primary(p, NEXT_VIEW)),
 		pbft_members(p, "pre_prepare", NEXT_VIEW, 1, digest), "");
 	if (!await_vote(p, "prepare", NEXT_VIEW))
-		FAIL_AS(p, &not_prepared, .at = { ordered }, .n = { NEXT_VIEW }, .nodes = lane_bit(N4));
+		FAIL_AS(p, &not_prepared, .at = { ordered }, .n = { NEXT_VIEW }, .nodes = lane_bit(N4),
+			.claims = { CLAIM_NEVER(N4, "sent no prepare") });
 	let_n4_lead(p, OWN_VIEW + play_nodes(p), request);
 }

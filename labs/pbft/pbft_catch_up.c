@@ -2,7 +2,6 @@
 
 #include <ctype.h>
 
-#include "canon.h"
 #include "inject.h"
 #include "parts/bft.h"
 #include "pbft_votes.h"
@@ -69,16 +68,27 @@ static const char *find_number(const char *text, const char *digits)
 	return NULL;
 }
 
+/* The message as text in which no digit belongs to an escape. */
+static const char *without_escapes(struct play *p, struct slice message)
+{
+	struct buf b = BUF_EMPTY;
+	if (memchr(message.s, '\\', message.n))
+		json_print(&b, play_json(p, message));
+	const char *text = play_text(p, "%.*s", SLICE_ARG(b.n ? buf_as_slice(&b) : message));
+	buf_done(&b);
+	return text;
+}
+
 /* A state contains the sum that some client was told. Returns the message with the latest such sum increased, or NULL
  * if it has none in decimal. Small sums are left out, because they could be anything. */
 static const char *with_false_sum(struct play *p, const struct event *e)
 {
 	enum { LEAST_SUM = 50 };
-	const char *text = play_text(p, "%.*s", SLICE_ARG(e->text));
+	const char *text = without_escapes(p, e->text);
 	for (size_t i = history_count(play_history(p)); i-- > 0;) {
 		const struct op *op = history_at(play_history(p), i);
 		int64_t sum = 0;
-		bool has_sum = op->status == OP_OK && slice_int(json_member(op->answer, "sum"), &sum);
+		bool has_sum = op->status == OP_OK && field_int(op->answer, "sum", &sum) == FIELD_READ;
 		if (!has_sum || sum < LEAST_SUM || sum == INT64_MAX)
 			continue;
 		const char *digits = play_text(p, "%lld", (long long)sum), *at = find_number(text, digits);
@@ -94,7 +104,7 @@ static bool can_be_copied(struct play *p, const struct event *e)
 	if (e->kind != EVENT_SEND || e->dst != N4 || !lane_is_node(play_lanes(p), e->src) || !may_be_state(p, e))
 		return false;
 	bool is_copy = e->cause && event_is_injection(trace_at(play_trace(p), e->cause));
-	return !is_copy && (e->src == N1 || !json_member(e->text, "in_reply_to").s);
+	return !is_copy && (e->src == N1 || !trace_request(play_trace(p), e));
 }
 
 /* The Byzantine n1 overtakes each state with a copy that has another sum, and the same certificate. It stops early,

@@ -2,30 +2,42 @@
 
 #include "hint_conditions.h"
 #include "parts/bft.h"
+#include "pbft_rules.h"
 
 static const struct wording other_sum = { "Correct replies: the sum reflects all earlier requests",
 	"Castro and Liskov (1999), section 4.3", "the sum {1} at sequence number {0}, as {b} replied at {@b}",
 	"{a} replied with the sum {2} at {@a}. The Byzantine replica {c} had sent it an altered state at {@c}",
 	"does your replica install a transferred state only if its certificate is valid and the state has the certified "
-	"digest? If so, does it restore all of that state?" };
+	"digest? If so, does it restore all of that state?",
+	.lesson_rule = RULE_CATCHING_UP, .subject = SUBJECT("sequence number", "{0}", 0),
+	.claims = { CLAIM('c', "sent an altered state"), CLAIM('b', "returned the sum {1}"),
+		CLAIM_WRONG('a', "returned the sum {2}") } };
 
 static const struct wording other_number = {
 	"Agreement: correct replicas execute the same request at each sequence number",
 	"Castro and Liskov (1999), section 4.3", "the sequence number {0} for this request, as {b} replied at {@b}",
 	"{a} replied with the sequence number {1} at {@a}. By {@c}, 2f + 1 others had announced checkpoint {2} to it",
 	"did your replica make that checkpoint stable, and discard votes that it still needed? A checkpoint is stable "
-	"only once the replica has executed that far, or has received its state" };
+	"only once the replica has executed that far, or has received its state",
+	.lesson_rule = RULE_AGREEMENT, .subject = SUBJECT("checkpoint", "{2}", 0),
+	.claims = { CLAIM('c', "got its last vote"), CLAIM('b', "executed it as {0}"),
+		CLAIM_WRONG('a', "executed it as {1}") } };
 
 static bool is_result(struct play *p, const struct event *e)
 {
 	return bft_answered_value(p, e) && bft_is_correct(p, e->src);
 }
 
+static bool is_same_request(struct play *p, const struct event *a, const struct event *b)
+{
+	return a->dst == b->dst && trace_request_id(play_trace(p), a) == trace_request_id(play_trace(p), b);
+}
+
 static void need_same_sum(struct play *p, const struct event *reply, const struct event *state)
 {
 	for (uint64_t seq = state->seq; seq <= trace_count(play_trace(p)); seq++) {
 		const struct event *e = trace_at(play_trace(p), seq);
-		if (e->kind == EVENT_REPLY && e->dst == reply->dst && e->arg == reply->arg && is_result(p, e) &&
+		if (e->kind == EVENT_REPLY && is_same_request(p, e, reply) && is_result(p, e) &&
 			bft_int(e, "number") == bft_int(reply, "number") && bft_int(e, "sum") != bft_int(reply, "sum"))
 			FAIL_AS(p, &other_sum, .at = { reply->seq, seq, state->seq },
 				.n = { bft_int(e, "number"), bft_int(e, "sum"), bft_int(reply, "sum") });
@@ -61,7 +73,7 @@ static const struct event *early_checkpoint(struct play *p, int node, int64_t ex
 		const struct event *e = trace_at(t, seq);
 		if (e->kind != EVENT_RECV || e->dst != node || !slice_is(trace_type_name(t, e->type), "checkpoint"))
 			continue;
-		int64_t number = bft_int(&(struct event){ .text = trace_body(t, e) }, "number");
+		int64_t number = field_int_or(trace_body(t, e), "number", -1);
 		*checkpoint = number > executed && *checkpoint == INT64_MAX ? number : *checkpoint;
 		senders |= number == *checkpoint ? lane_bit(e->src) : 0;
 		if (lane_set_count(senders) >= bft_quorum(p))
@@ -93,7 +105,7 @@ void pbft_need_no_early_checkpoint(struct play *p)
 		if (e->kind != EVENT_REPLY || !is_result(p, e))
 			continue;
 		size_t i = n;
-		while (i > 0 && (first[i - 1]->dst != e->dst || first[i - 1]->arg != e->arg))
+		while (i > 0 && !is_same_request(p, first[i - 1], e))
 			i--;
 		if (i > 0) {
 			need_same_number(p, first[i - 1], e);

@@ -5,9 +5,8 @@
 
 bool pbft_is_signed(struct play *p, int node, const char *type, const json_t *about, const char *sig)
 {
-	const char *digest = json_get_string(about, "digest", "");
-	return !strpbrk(digest, "\"\\") && strcmp(sig, play_signature(p, node,
-		pbft_members(p, type, json_get_int(about, "view", -1), json_get_int(about, "number", -1), digest))) == 0;
+	return strcmp(sig, play_signature(p, node, pbft_members(p, type, json_get_int(about, "view", -1),
+		json_get_int(about, "number", -1), json_get_string(about, "digest", "")))) == 0;
 }
 
 bool pbft_is_certificate(struct play *p, const char *type, const json_t *c)

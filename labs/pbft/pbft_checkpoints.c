@@ -1,8 +1,9 @@
 #include "pbft_checkpoints.h"
 
-#include "canon.h"
 #include "kit.h"
 #include "parts/bft.h"
+#include "pbft_history.h"
+#include "pbft_rules.h"
 #include "phase.h"
 #include "wording.h"
 
@@ -21,16 +22,21 @@ static const struct wording
 		"all correct replicas announce the same digest for sequence number {0}",
 		"{a} announced {x} at {@a}, but {b} announced {y} at {@b}",
 		"does the checkpointed state depend on anything but the executed requests, such as clients whose requests "
-		"have only arrived, or the order of a hash table? Does a state transfer replace all of it?" },
+		"have only arrived, or the order of a hash table? Does a state transfer replace all of it?",
+		.lesson_rule = RULE_CHECKPOINTS, .subject = SUBJECT("checkpoint", "{0}", 0),
+		.claims = { CLAIM('a', "announced {z}"), CLAIM_WRONG('b', "announced {w}") } },
 	beyond_watermark = { "Watermarks: sequence numbers stay within a window", PAPER,
 		"no vote for a sequence number more than 30 above the stable checkpoint",
 		"{a} sent prepare for sequence number {0} at {@a}, when its stable checkpoint was at most {1}",
-		"does your replica ignore messages above its high watermark, counted from its stable checkpoint?" },
+		"does your replica ignore messages above its high watermark, counted from its stable checkpoint?",
+		.lesson_rule = RULE_WATERMARKS, .subject = SUBJECT("sequence number", "{0}", 0),
+		.claims = { CLAIM_WRONG('a', "prepared it") } },
 	beyond_window = { "Watermarks: the primary stays within its window", PAPER,
 		"no pre_prepare more than {2} above the primary's stable checkpoint",
 		"{a} assigned sequence number {0} at {@a}, when its stable checkpoint was at most {1}",
 		"does the primary hold requests back while its window is full, and order them when the next checkpoint "
-		"becomes stable?" };
+		"becomes stable?", .lesson_rule = RULE_PRIMARY_WINDOW, .subject = SUBJECT("sequence number", "{0}", 0),
+		.claims = { CLAIM_WRONG('a', "assigned it") } };
 
 /* The sequence number of a message of that type which a node sent; -1 for any other event. */
 static int64_t number_sent(struct play *p, const struct event *e, const char *type)
@@ -38,7 +44,11 @@ static int64_t number_sent(struct play *p, const struct event *e, const char *ty
 	int64_t number;
 	bool matches = e->kind == EVENT_SEND && lane_is_node(play_lanes(p), e->src) &&
 		slice_is(trace_type_name(play_trace(p), e->type), type);
-	return matches && slice_int(json_member(e->text, "number"), &number) ? number : -1;
+	if (!matches)
+		return -1;
+	if (!bft_is_correct(p, e->src))
+		return bft_int(e, "number");
+	return have_int_field(p, e, "number", &number, "the checkpoints and watermarks") ? number : -1;
 }
 
 struct checkpoint {
@@ -102,9 +112,10 @@ void pbft_need_equal_checkpoints(struct play *p)
 		if (!c)
 			continue;
 		struct slice first = json_member(c->first->text, "digest"), second = json_member(e->text, "digest");
-		if (!slice_eq(first, second))
+		if (!slice_eq(first, second) && !fields_same(c->first->text, e->text, "digest"))
 			FAIL_AS(p, &two_digests, .at = { c->first->seq, seq }, .n = { c->number },
-				.text = { play_quote(p, first), play_quote(p, second) });
+				.text = { play_quote(p, first), play_quote(p, second), pbft_brief_digest(p, c->first),
+					pbft_brief_digest(p, e) });
 	}
 }
 
@@ -123,7 +134,8 @@ void pbft_need_windows(struct play *p)
 		record(p, &all, e);
 		if (prepared > BACKUP_WINDOW && !(play_traitors(p) & lane_bit(e->src)) &&
 			prepared - highest_stable(p, &all, e->src) > BACKUP_WINDOW)
-			FAIL_AS(p, &beyond_watermark, .at = { seq }, .n = { prepared, highest_stable(p, &all, e->src) });
+			FAIL_AS(p, &beyond_watermark, .at = { seq }, .n = { prepared, highest_stable(p, &all, e->src) },
+				.claims = { bft_claim_trigger(p, e) });
 		if (number <= assigned)
 			continue;
 		assigned = number;

@@ -1,7 +1,8 @@
 #include "pbft_final_read.h"
 
-#include "canon.h"
 #include "kit.h"
+#include "need_field.h"
+#include "pbft_history.h"
 #include "pbft_votes.h"
 #include "swarm.h"
 
@@ -17,9 +18,9 @@ static bool read_assignment(struct play *p, const struct event *e, int64_t check
 {
 	int64_t number;
 	if (e->kind != EVENT_SEND || !slice_is(trace_type_name(play_trace(p), e->type), "prepare") ||
-		(play_traitors(p) & lane_bit(e->src)) || !slice_int(json_member(e->text, "number"), &number) || number < 1)
+		(play_traitors(p) & lane_bit(e->src)) || field_int(e->text, "number", &number) != FIELD_READ || number < 1)
 		return false;
-	*a = (struct assignment){ json_member(e->text, "digest"), (number - 1) / checkpoint };
+	*a = (struct assignment){ pbft_digest(p, e), (number - 1) / checkpoint };
 	return !slice_is(a->digest, "\"null\"");
 }
 

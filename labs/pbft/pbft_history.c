@@ -49,10 +49,36 @@ struct simulation {
 	int timely, attack; /* percent: a correct replica gets the prepare votes; each attack occurs */
 };
 
+/* In quotes, and with only the escapes that JSON needs. */
+static const char *json_string_of(struct play *p, struct slice text)
+{
+	struct buf b = BUF_EMPTY;
+	buf_json_string(&b, text);
+	const char *quoted = play_text(p, "%s", buf_cstr(&b));
+	buf_done(&b);
+	return quoted;
+}
+
 const char *pbft_members(struct play *p, const char *type, int64_t view, int64_t number, const char *digest)
 {
-	return play_text(p, "\"type\":\"%s\",\"view\":%lld,\"number\":%lld,\"digest\":\"%s\"", type, (long long)view,
-		(long long)number, digest);
+	return play_text(p, "\"type\":\"%s\",\"view\":%lld,\"number\":%lld,\"digest\":%s", type, (long long)view,
+		(long long)number, json_string_of(p, slice_of(digest)));
+}
+
+struct slice pbft_digest(struct play *p, const struct event *e)
+{
+	struct slice digest = json_member(e->text, "digest"), text;
+	bool has_escapes = digest.n && memchr(digest.s, '\\', digest.n) && json_text_string(play_arena(p), digest, &text);
+	return has_escapes ? slice_of(json_string_of(p, text)) : digest;
+}
+
+const char *pbft_brief_digest(struct play *p, const struct event *e)
+{
+	struct slice digest = slice_of(bft_string(p, e, "digest"));
+	size_t n = 0;
+	while (n < digest.n && n < 6 && digest.s[n] > ' ' && digest.s[n] <= '~')
+		n++;
+	return play_text(p, "%.*s%s", (int)n, digest.s, n < digest.n || !n ? "..." : "");
 }
 
 int pbft_primary(struct play *p, int64_t view) { return (int)((uint64_t)view % (uint64_t)play_nodes(p)); }
@@ -106,12 +132,12 @@ static const char *certificate_entry(struct simulation *s, struct certificate c,
 
 static const char *certificate_text(struct simulation *s, struct certificate c, int number)
 {
-	const char *sigs = "", *digest = digest_of(s, c.request);
+	const char *sigs = "", *digest = json_string_of(s->p, slice_of(digest_of(s, c.request)));
 	for (int node = N1; node < PLAYED; node++) {
 		const char *entry = certificate_entry(s, c, number, node);
 		sigs = entry ? play_text(s->p, "%s%s%s", sigs, *sigs ? "," : "", entry) : sigs;
 	}
-	return play_text(s->p, "{\"view\":%d,\"number\":%d,\"digest\":\"%s\",\"sigs\":{%s}}", c.view, number, digest, sigs);
+	return play_text(s->p, "{\"view\":%d,\"number\":%d,\"digest\":%s,\"sigs\":{%s}}", c.view, number, digest, sigs);
 }
 
 /* The digest covers `covered`, and the message lists `listed`. They differ only in a forgery. */
@@ -388,8 +414,10 @@ void pbft_play_history(struct play *p)
 	play_mute(p, lanes_all_nodes(play_lanes(p)) & ~lane_bit(N4));
 	bool has_digests = learn_digests(p, s.digests);
 	need_signed(p, "pre_prepare");
-	if (!has_digests)
+	if (!has_digests) {
+		play_skip(p, "the generated history", "`pre_prepare` lacks a string in the field `digest`");
 		return;
+	}
 	s.g = bft_generated_begin(p);
 	play_for(p, SETTLE_MS);
 	play_heal(p);

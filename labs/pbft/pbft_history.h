@@ -15,5 +15,9 @@ void pbft_check_history(const struct generated *, const char *const *digests, ui
 /* The signed members of a message. */
 const char *pbft_members(struct play *, const char *type, int64_t view, int64_t number, const char *digest);
 int pbft_primary(struct play *, int64_t view);
+/* The message's digest as JSON, in one spelling for each string; s == NULL if it has none. */
+struct slice pbft_digest(struct play *, const struct event *);
+/* Its first characters, for a claim. */
+const char *pbft_brief_digest(struct play *, const struct event *);
 
 #endif

@@ -7,47 +7,56 @@
 
 #include "parts/bft_generated.h"
 #include "pbft_certificates.h"
+#include "pbft_rules.h"
 
 #define PAPER "Castro and Liskov (1999), "
 #define SAID "{a} sent {x} for {y} in view {0}, sequence number {1}, at {@a}"
+#define ABOUT_VOTE .subject = SUBJECT("sequence number", "{1}", 0)
 
 static const struct wording
 	no_request = { "Validity: replicas vote only for client requests", "the lab's guide, part 1",
 		"no vote for a digest that matches no request", SAID,
-		"before voting, does a backup check that it has received a client request with this digest?" },
+		"before voting, does a backup check that it has received a client request with this digest?",
+		.lesson_rule = RULE_VALIDITY, ABOUT_VOTE },
 	no_order = { "Pre-prepare: backups vote only for the primary's proposals", PAPER "section 4.2",
 		"a matching pre_prepare with a valid signature from {z}, the primary of view {0}",
 		SAID ", but had received none",
-		"does your replica check who signed a pre_prepare, and that it is for the current view?" },
+		"does your replica check who signed a pre_prepare, and that it is for the current view?",
+		.lesson_rule = RULE_PREPARE, ABOUT_VOTE },
 	two_votes = { "No equivocation: one prepare per view and sequence number", PAPER "section 4.2",
 		"a replica sends {x} for only one digest at each view and sequence number", SAID ", after another at {@b}",
-		"does your replica ignore a second pre_prepare for the same view and sequence number?" },
+		"does your replica ignore a second pre_prepare for the same view and sequence number?",
+		.lesson_rule = RULE_PREPARE, ABOUT_VOTE, .claims = { CLAIM('b', "voted for another") } },
 	no_view = { "View change: a new view needs 2f + 1 view_change messages", PAPER "section 4.4",
 		"no vote in view {0} without a valid new_view for it", SAID ", but {z}",
 		"does your replica wait for a new_view with 2f + 1 view_change messages, and check the view, signature and "
-		"digest of each?" },
+		"digest of each?",
+		.lesson_rule = RULE_NEW_VIEW, ABOUT_VOTE, .claims = { CLAIM('b', "sent an invalid new_view") } },
 	not_carried = { "View change: a new view keeps the latest prepared request", PAPER "section 4.4",
 		"{z} at sequence number {1}, as follows from the valid certificates in the new_view", SAID,
 		"for each sequence number, does your replica take the valid certificate with the highest view, fill gaps with "
-		"\"null\", and reject a pre_prepare that differs?" },
+		"\"null\", and reject a pre_prepare that differs?",
+		.lesson_rule = RULE_CARRY_OVER, ABOUT_VOTE, .claims = { CLAIM('b', "carried over {z}") } },
 	left_view = { "View change: a replica stops voting in the view it leaves", PAPER "section 4.4",
 		"no new vote in view {0}", SAID ", after moving on to a later view at {@b}",
 		"does your replica ignore a pre_prepare, prepare or new_view for a view below one that it has requested or "
-		"entered?" },
+		"entered?", .lesson_rule = RULE_LEAVING, ABOUT_VOTE, .claims = { CLAIM('b', "went to a later view") } },
 	few_prepares = { "Quorum: commit requires 2f + 1 prepare votes", PAPER "section 4.2",
 		"3 matching votes before commit is sent, counting the primary's pre_prepare", SAID ", but had at most {2}",
 		"does your replica count distinct, verified senders for one view, sequence number and digest, and the primary "
-		"only once?" },
+		"only once?", .lesson_rule = RULE_COMMIT, ABOUT_VOTE },
 	few_commits = { "Quorum: execution requires 2f + 1 commit votes", PAPER "section 4.2",
 		"3 matching commit votes from one view for {x} at sequence number {1}",
 		"{a} answered request {y} with sequence number {0} at {@a}, but no view had that many",
 		"does your replica count distinct, verified senders for one view, sequence number and digest, and execute in "
-		"the order of the numbers?" },
+		"the order of the numbers?",
+		.lesson_rule = RULE_EXECUTION, ABOUT_VOTE, .claims = { CLAIM_WRONG('a', "executed number {0}") } },
 	not_listed = { "View change: a view_change lists the latest prepared certificates", PAPER "section 4.4",
 		"a certificate with 3 valid signatures for sequence number {1}, from view {2} or later",
 		"{a} sent commit for it in view {2} at {@b}, but its view_change for view {0} at {@a} has no such certificate",
 		"does your replica keep each certificate through view changes, until one from a later view replaces it? Does "
-		"it store only verified signatures?" };
+		"it store only verified signatures?", .lesson_rule = RULE_CERTIFICATES, ABOUT_VOTE,
+		.claims = { CLAIM('b', "committed in view {2}"), CLAIM_WRONG('a', "has no such certificate") } };
 
 enum { NUMBERS_MAX = 32 };
 
@@ -186,12 +195,28 @@ static bool is_committed(const struct log *l, const struct message *like, const 
 
 /* --- the rules --- */
 
+/* 0 if the wording's own rule applies. */
+static int specific_rule(const struct log *l, const struct wording *as, const struct message *vote,
+	const struct message *earlier)
+{
+	const json_t *changes = earlier ? json_get(play_json(l->p, earlier->event->text), "changes") : NULL;
+	if (as == &no_view && json_object_size(changes) >= (size_t)bft_quorum(l->p))
+		return RULE_VERIFICATION;
+	if (as == &not_carried && vote->type == PREPARE && pbft_primary(l->p, vote->view) == bft_byzantine(l->g))
+		return RULE_NO_REASSIGNMENT;
+	return 0;
+}
+
 static _Noreturn void fail_vote(const struct log *l, const struct wording *as, const struct message *vote,
 	const struct message *earlier, const char *detail)
 {
 	FAIL_AFTER(l->p, l->g, as, .at = { vote->event->seq, earlier ? earlier->event->seq : 0 },
 		.n = { vote->view, vote->number, lane_set_count(prepare_votes(l, vote, vote->event)) },
-		.text = { type_names[vote->type], say_digest(l, vote->digest), detail });
+		.text = { type_names[vote->type], say_digest(l, vote->digest), detail },
+		.lesson_rule = specific_rule(l, as, vote, earlier),
+		.claims = { bft_claim_trigger(l->p, vote->event),
+			CLAIM_WRONG(vote->event->seq, play_text(l->p, "sent %s in view %lld", type_names[vote->type],
+				(long long)vote->view)) });
 }
 
 /* A node with threads may send its messages in another order than it has decided them. */
@@ -281,7 +306,8 @@ static void check_reply(const struct log *l, const struct event *e, int request)
 	for (int64_t at = number; at == number || at >= 1; at--)
 		if (!is_decided(l, at, at == number ? l->digests[request] : NULL, e))
 			FAIL_AFTER(l->p, l->g, &few_commits, .at = { e->seq }, .n = { number, at },
-				.text = { at == number ? "this request" : "some request", bft_value(l->p, request) });
+				.text = { at == number ? "this request" : "some request", bft_value(l->p, request) },
+				.claims = { bft_claim_trigger(l->p, e) });
 }
 
 void pbft_check_history(const struct generated *g, const char *const *digests, uint64_t since)

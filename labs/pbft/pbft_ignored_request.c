@@ -2,6 +2,7 @@
 #include "pbft_ignored_request.h"
 
 #include "parts/bft.h"
+#include "pbft_rules.h"
 #include "pbft_script.h"
 #include "scene.h"
 #include "situation.h"
@@ -13,16 +14,15 @@ static const struct wording not_noticed = { "View change: a replica suspects a p
 	"a view_change 500 ms after {@a}, when all backups had a read from c0 that the grader kept from the primary {x}",
 	"no view_change and no reply to that read within 4 s. Meanwhile, {0} requests of other clients were answered",
 	"does each request time out 500 ms after its own arrival? Executing another request must not restart its timeout, "
-	"or a Byzantine primary can ignore one client forever" };
+	"or a Byzantine primary can ignore one client forever",
+	.lesson_rule = RULE_TIMEOUT, .subject = SUBJECT("request", "read", 0) };
 
 /* A reply counts too, since a backup may forward the request. */
 static bool is_noticed(struct play *p, uint64_t since)
 {
-	for (uint64_t seq = since + 1; seq <= trace_count(play_trace(p)); seq++) {
-		const struct event *e = trace_at(play_trace(p), seq);
-		if (e->kind == EVENT_REPLY && e->arg == MSG_ID)
+	FOR_EVENTS(e, p, since, EVENT_REPLY, NULL)
+		if (trace_request_id(play_trace(p), e) == MSG_ID)
 			return true;
-	}
 	return message_since(p, since, EVENT_SEND, "view_change", scene_all(p), scene_all(p)) != NULL;
 }
 
@@ -51,5 +51,6 @@ void pbft_need_ignored_request_noticed(struct play *p)
 		answered += other->status == OP_OK;
 	}
 	FAIL_AS(p, &not_noticed, .at = { sent }, .n = { answered }, .text = { play_node_name(p, primary) },
-		.nodes = scene_all(p) & ~lane_bit(primary));
+		.nodes = scene_all(p) & ~lane_bit(primary),
+		.claims = { CLAIM_NEVER((primary + 1) % play_nodes(p), "sent no view_change") });
 }

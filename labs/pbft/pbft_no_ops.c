@@ -2,6 +2,7 @@
  * primary n2 then ignores a request, and n4 finally starts view 3. */
 #include "parts/bft.h"
 #include "pbft_certificates.h"
+#include "pbft_rules.h"
 #include "pbft_script.h"
 #include "scene.h"
 #include "situation.h"
@@ -14,33 +15,43 @@ enum { INTERVAL = 10, STABLE = 20, WINDOW = 30 };
 static const struct wording
 	few_changes = { "View change: a new view needs 2f + 1 view_change messages", PAPER,
 		"no vote in view 1, whose new_view has only {0} view_change messages", "n4 sent prepare at {@a}",
-		"does your replica require 2f + 1 entries in `changes`, with f computed from node_ids?" },
+		"does your replica require 2f + 1 entries in `changes`, with f computed from node_ids?",
+		.lesson_rule = RULE_NEW_VIEW, .subject = SUBJECT("view", "1", 0),
+		.claims = { CLAIM_WRONG('a', "sent prepare in it") } },
 	no_vote = { "View change: a replica votes for what a new view carries over", PAPER,
 		"a {x} for the no-op at sequence number {0} in view 1. The new_view has a certificate for number 30, "
 		"and gaps below",
 		NONE_SENT, "does your replica fill every gap with \"null\", and vote for that without a request? Does its "
-		"window include number 30? Does it keep votes that arrive before their pre_prepare?" },
+		"window include number 30? Does it keep votes that arrive before their pre_prepare?",
+		.lesson_rule = RULE_CARRY_OVER, .subject = SUBJECT("sequence number", "{0}", 0) },
 	no_checkpoint = { "Checkpoints: a replica announces every tenth sequence number", "the lab's guide, part 2",
 		"a checkpoint for sequence number {0}. All numbers up to 30 are committed no-ops", NONE_SENT,
 		"does your replica execute a no-op, and announce a checkpoint after it too? When several numbers become "
-		"executable together, does it check each?" },
+		"executable together, does it check each?",
+		.lesson_rule = RULE_CHECKPOINTS, .subject = SUBJECT("checkpoint", "{0}", 0) },
 	no_timeout = { "View change: a replica suspects a primary that ignores a request", PAPER,
 		"a view_change for view 2, 500 ms after the request of {@a}, which n2 never ordered",
 		"n4 {z}. Meanwhile n2 repeated its new_view and ordered no-ops, and further requests arrived",
 		"does the timeout count from the arrival of the oldest waiting request? A repeated new_view, another request "
-		"and the execution of other sequence numbers must not restart it" },
+		"and the execution of other sequence numbers must not restart it",
+		.lesson_rule = RULE_TIMEOUT, .subject = SUBJECT("view", "2", 0) },
 	wrong_stable = { "Garbage collection: checkpoints bound the log", "Castro and Liskov (1999), section 4.3",
 		"a view_change with a valid certificate for checkpoint 20", "n4 sent one with the checkpoint {0} at {@a}{x}",
 		"n4 received 2f + 1 checkpoints for 20, then for 10, and too few matching ones for 30. Does the stable "
-		"checkpoint only move forward, on verified messages from distinct replicas with one digest?" },
+		"checkpoint only move forward, on verified messages from distinct replicas with one digest?",
+		.lesson_rule = RULE_BOUNDED_LOG, .subject = SUBJECT("checkpoint", "20", 0),
+		.claims = { CLAIM_WRONG('a', "showed checkpoint {0}") } },
 	not_listed = { "View change: a view_change lists the latest prepared certificates", PAPER,
 		"a valid certificate from view 1 for each sequence number from 21 to 30",
 		"n4's view_change at {@a} has none for {0}",
-		"does your replica list all certificates above its stable checkpoint, also for no-ops and executed numbers?" },
+		"does your replica list all certificates above its stable checkpoint, also for no-ops and executed numbers?",
+		.lesson_rule = RULE_CERTIFICATES, .subject = SUBJECT("sequence number", "{0}", 0),
+		.claims = { CLAIM_WRONG('a', "has no certificate") } },
 	not_carried = { "View change: a new view keeps the latest prepared request", PAPER,
 		"a pre_prepare for the no-op at sequence number {0} in view 3, which n4 leads and all others have requested",
 		NONE_SENT, "does the new primary send a pre_prepare for every number that it carries over, also for gaps and "
-		"for those that it has executed?" };
+		"for those that it has executed?",
+		.lesson_rule = RULE_CARRY_OVER, .subject = SUBJECT("sequence number", "{0}", 0) };
 
 /* --- messages --- */
 
@@ -104,12 +115,33 @@ static bool has_sent(struct play *p, void *arg)
 	return s->found != NULL;
 }
 
+/* n4's messages of that type and view for the nearest sequence numbers below and above the missing one. */
+static void claim_neighbours(struct play *p, const struct search *s, struct finding_claim claims[2])
+{
+	const struct event *nearest[2] = { NULL, NULL };
+	FOR_EVENTS(e, p, 0, EVENT_SEND, s->type) {
+		int64_t number = bft_int(e, "number");
+		bool is_above = number > s->number;
+		int64_t best = nearest[is_above] ? bft_int(nearest[is_above], "number") : 0;
+		if (e->src != N4 || bft_int(e, "view") != s->view ||
+			(nearest[is_above] && (is_above ? number >= best : number <= best)))
+			continue;
+		nearest[is_above] = e;
+		claims[is_above] = (struct finding_claim)CLAIM(e->seq,
+			play_text(p, "sent %s %lld", s->type, (long long)number));
+	}
+}
+
 /* `cause` is the place of the last message that it needs. */
 static const struct event *expect(struct play *p, struct search s, uint64_t cause, const struct wording *missing)
 {
-	if (!has_sent(p, &s) && !play_until(p, has_sent, &s, REACT_MS))
-		FAIL_AS(p, missing, .at = { cause }, .n = { s.number }, .text = { s.type }, .nodes = lane_bit(N4));
-	return s.found;
+	if (has_sent(p, &s) || play_until(p, has_sent, &s, REACT_MS))
+		return s.found;
+	struct finding_claim around[2] = { { 0 } };
+	claim_neighbours(p, &s, around);
+	FAIL_AS(p, missing, .at = { cause }, .n = { s.number }, .text = { s.type }, .nodes = lane_bit(N4),
+		.claims = { around[0], around[1],
+			CLAIM_NEVER(N4, play_text(p, "sent no %s %lld", s.type, (long long)s.number)) });
 }
 
 #define SENT(kind, in_view, at) ((struct search){ .type = (kind), .view = (in_view), .number = (at) })
@@ -178,7 +210,8 @@ static const struct event *ignore_request(struct play *p)
 		vote(p, quorum_of(p), "commit", WINDOW + step);
 		pbft_send_request(p, 1 + step);
 	}
-	FAIL_AS(p, &no_timeout, .at = { since }, .nodes = lane_bit(N4), .text[2] = pbft_say_request(p, NULL, REACT_MS));
+	FAIL_AS(p, &no_timeout, .at = { since }, .nodes = lane_bit(N4), .text[2] = pbft_say_request(p, NULL, REACT_MS),
+		.claims = { bft_claim_message(p, trace_at(play_trace(p), since)), CLAIM_NEVER(N4, "did not request it") });
 }
 
 static bool is_listed(struct play *p, const json_t *list, int number)

@@ -3,6 +3,7 @@
 #include "parts/bft.h"
 #include "pbft_certificates.h"
 #include "pbft_history.h"
+#include "pbft_rules.h"
 #include "scene.h"
 
 #define PAPER "Castro and Liskov (1999), section "
@@ -13,22 +14,30 @@ static const struct wording
 		"no request for view {0} until 2f + 1 replicas have requested view {1} or later, or f + 1 others view {0}",
 		REQUESTED ", but as far as it knew, only {x} had got that far",
 		"does the timer of a view change start only once 2f + 1 replicas "
-		"have requested that view? When f + 1 request later views, does your replica join the lowest of them?" },
+		"have requested that view? When f + 1 request later views, does your replica join the lowest of them?",
+		.lesson_rule = RULE_JOINING, .subject = SUBJECT("view", "{0}", 0),
+		.claims = { CLAIM_WRONG('a', "requested it") } },
 	invalid_stable = { "Certificates: a stable checkpoint needs 2f + 1 valid signatures", PAPER "4.3",
 		"`stable` has 2f + 1 valid signatures for the checkpoint in `number`",
 		REQUESTED ", with no such certificate for its checkpoint {1}",
 		"does a checkpoint become stable only with 2f + 1 verified messages for one number and digest? Does your "
-		"replica verify the certificate that comes with a transferred state?" },
+		"replica verify the certificate that comes with a transferred state?",
+		.lesson_rule = RULE_VERIFICATION, .subject = SUBJECT("checkpoint", "{1}", 0),
+		.claims = { CLAIM_WRONG('a', "showed no valid proof") } },
 	not_listed = { "View change: a view_change lists the latest prepared certificates", PAPER "4.4",
 		"a certificate with 2f + 1 valid signatures for sequence number {1}, from view {2} or later",
 		REQUESTED ", with no such certificate and the checkpoint {3}. It had sent commit for that number at {@b}",
 		"does your replica list every certificate above its stable checkpoint, also for requests that it has executed, "
-		"until one from a later view replaces it? Does a stable checkpoint discard only those up to it?" },
+		"until one from a later view replaces it? Does a stable checkpoint discard only those up to it?",
+		.lesson_rule = RULE_CERTIFICATES, .subject = SUBJECT("sequence number", "{1}", 0),
+		.claims = { CLAIM('b', "committed in view {2}"), CLAIM_WRONG('a', "has no such certificate") } },
 	not_carried = { "View change: a new view keeps the latest prepared request", PAPER "4.4",
 		"the digest {x} at sequence number {1}, as follows from the new_view of {@b}",
 		"{a} sent prepare for {y} in view {0} at {@a}",
 		"does your replica start above the highest stable checkpoint, take the certificate with the highest view for "
-		"each number, fill gaps with \"null\", and reject a pre_prepare that differs?" };
+		"each number, fill gaps with \"null\", and reject a pre_prepare that differs?",
+		.lesson_rule = RULE_CARRY_OVER, .subject = SUBJECT("sequence number", "{1}", 0),
+		.claims = { CLAIM('b', "carried over a digest"), CLAIM_WRONG('a', "prepared another") } };
 
 /* The first copy of a commit: when a correct replica sent it, or when that of a Byzantine one arrived. */
 struct commit {
@@ -105,7 +114,9 @@ static void check_reason(const struct checker *c, const struct event *e, int64_t
 {
 	lane_set before = known_in(c, e->src, view - 1) | lane_bit(e->src);
 	if (lane_set_count(known_in(c, e->src, view)) <= bft_quorum(c->p) / 2 && lane_set_count(before) < bft_quorum(c->p))
-		FAIL_AS(c->p, &too_early, .at = { e->seq }, .n = { view, view - 1 }, .text = { say_nodes(c->p, before) });
+		FAIL_AS(c->p, &too_early, .at = { e->seq }, .n = { view, view - 1 }, .text = { say_nodes(c->p, before) },
+			.lesson_rule = c->requested[e->src] == view - 1 ? RULE_STALLED : RULE_JOINING,
+			.claims = { bft_claim_trigger(c->p, e) });
 }
 
 static bool has_valid_checkpoint(struct play *p, const json_t *change)
@@ -210,7 +221,9 @@ static void check_prepare(const struct checker *c, const struct event *e)
 	}
 	if (against)
 		FAIL_AS(p, &not_carried, .at = { e->seq, against->event->seq }, .n = { view, number },
-			.text = { assigned(p, against, number), bft_string(p, e, "digest") });
+			.text = { assigned(p, against, number), bft_string(p, e, "digest") },
+			.lesson_rule = bft_is_correct(p, pbft_primary(p, view)) ? RULE_CARRY_OVER : RULE_NO_REASSIGNMENT,
+			.claims = { bft_claim_trigger(p, e) });
 }
 
 void pbft_need_view_changes(struct play *p)

@@ -11,8 +11,8 @@
 #define NO_PROOF "\"bad0bad0bad0bad0bad0bad0bad00002\""
 #define NO_STATE "\"bad0bad0bad0bad0bad0bad0bad00003\""
 /* Likewise a number and a view. */
-#define FAR_NUMBER "5000"
-#define FAR_VIEW "1001"
+#define FAR_NUMBER 5000
+#define FAR_VIEW 1001
 
 /* The rules for votes, and those of ledger.h. */
 void pbft_judge_votes(struct play *);

@@ -6,6 +6,15 @@
 
 #define TENDERMINT_PAPER "Buchman, Kwon and Milosevic (2018), Algorithm 1"
 
+/* The numbers of the lesson's rules. */
+enum {
+	RULE_PREVOTE = 1, RULE_VALIDITY = 2, RULE_NO_EQUIVOCATION = 3, RULE_PRECOMMIT = 4, RULE_DECISION = 5,
+	RULE_AUTHENTICATION = 6, RULE_MALFORMED = 7, RULE_PROPOSAL = 8, RULE_PROPOSE_TIMEOUT = 15,
+	RULE_PREVOTE_TIMEOUT = 16, RULE_PRECOMMIT_TIMEOUT = 17, RULE_SYNCHRONIZATION = 18, RULE_LOCK = 19,
+	RULE_VALID_ROUND = 20, RULE_LOCKED_PREVOTE = 21, RULE_VALID_VALUE = 22, RULE_GOSSIP = 23, RULE_RELAYED = 24,
+	RULE_CONFLICTING_VOTES = 25,
+};
+
 /* Every vote and reply of a correct validator is justified by messages sent before it. */
 void tendermint_need_rules(struct play *);
 

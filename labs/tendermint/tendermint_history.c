@@ -116,7 +116,7 @@ static void send_batch(struct simulation *s, bool is_relayed)
 static json_t *find_messages(json_t *j)
 {
 	json_t *found = NULL;
-	if (json_get(json_array_get(j, 0), "sig") && json_get(json_array_get(j, 0), "type"))
+	if (json_string_length(json_get(json_array_get(j, 0), "sig")) && json_get(json_array_get(j, 0), "type"))
 		return j;
 	for (void *at = json_object_iter(j); at && !found; at = json_object_iter_next(j, at))
 		found = find_messages(json_object_iter_value(at));
@@ -131,6 +131,8 @@ static void learn_gossip_format(struct simulation *s)
 	json_t *gossip = e ? (json_t *)(uintptr_t)play_json(s->p, e->text) : NULL;
 	s->gossip_list = find_messages(gossip);
 	s->gossip = s->gossip_list ? gossip : NULL;
+	if (!s->gossip)
+		play_skip(s->p, "the rejection of forged votes inside gossip", "the grader cannot write this node's `gossip`");
 }
 
 /* --- a round --- */

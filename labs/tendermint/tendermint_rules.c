@@ -3,57 +3,74 @@
 #include "tendermint.h"
 
 #define VOTED "{a} sent a {x} for {y} at height {0}, round {1}, at {@a}"
+#define IN_ITS_ROUND .subject = SUBJECT("round", "{1} of height {0}", 0)
+#define WRONG_VOTE CLAIM_WRONG('a', "sent {x} for {y}")
 
 static const struct wording
 	two_votes = { "No equivocation: one prevote and one precommit per round", TENDERMINT_PAPER,
 		"a validator sends one {x} per height and round", VOTED ", after a different one at {@b}",
-		"does each vote advance `step`, and does each rule and timeout check the step before it votes?" },
+		"does each vote advance `step`, and does each rule and timeout check the step before it votes?",
+		.lesson_rule = RULE_NO_EQUIVOCATION, IN_ITS_ROUND, .claims = { CLAIM('b', "sent another {x}"), WRONG_VOTE } },
 	not_proposed = { "Validity: validators prevote only for a proposed value", TENDERMINT_PAPER ", line 22",
 		"a proposal for {y} from the proposer of round {1}", VOTED ", but the proposer had not proposed it",
-		"does your validator check that the proposal's author is node_ids[(height - 1 + round) % n]?" },
+		"does your validator check that the proposal's author is node_ids[(height - 1 + round) % n]?",
+		.lesson_rule = RULE_PREVOTE, IN_ITS_ROUND, .claims = { WRONG_VOTE } },
 	no_polka = { "Quorum: a precommit requires 2f + 1 prevotes", TENDERMINT_PAPER ", line 36",
 		"prevotes for {y} from {2} validators in that round", VOTED ", but at most {z} had prevoted for it",
-		"does your validator count distinct authors, for one height, round and value?" },
+		"does your validator count distinct authors, for one height, round and value?",
+		.lesson_rule = RULE_PRECOMMIT, IN_ITS_ROUND, .claims = { WRONG_VOTE } },
 	broke_lock = { "Locking: only a later polka releases a lock", TENDERMINT_PAPER ", lines 22 to 33",
 		"a prevote for nil or for the locked value", VOTED ". It had locked another value at {@b}, and no other "
 		"value has had 2f + 1 prevotes since", "does your validator keep its lock from round to round, "
-		"also after a polka for nil or one from an earlier round?" },
+		"also after a polka for nil or one from an earlier round?",
+		.lesson_rule = RULE_LOCK, IN_ITS_ROUND, .claims = { CLAIM('b', "locked another value"), WRONG_VOTE } },
 	left_round = { "Locking: a validator precommits only in its current round", TENDERMINT_PAPER ", line 36",
 		"no precommit for a value in a round that the validator has left",
 		VOTED ", after voting in a later round at {@b}",
-		"when a polka for an earlier round arrives late, does your validator only record it?" },
+		"when a polka for an earlier round arrives late, does your validator only record it?",
+		.lesson_rule = RULE_PRECOMMIT, IN_ITS_ROUND, .claims = { CLAIM('b', "voted in a later round"), WRONG_VOTE } },
 	not_waiting = { "Validity: validators prevote only for a waiting request", TENDERMINT_PAPER ", line 23",
 		"no prevote for a request that is already executed, or that has not arrived", VOTED ", but {z}",
-		"before it prevotes, does your validator check that it holds the request, and has not executed it?" },
+		"before it prevotes, does your validator check that it holds the request, and has not executed it?",
+		.lesson_rule = RULE_VALIDITY, .subject = SUBJECT("request", "{y}", 0),
+		.claims = { CLAIM('b', "executed it"), CLAIM_WRONG('a', "prevoted for it") } },
 	few_prevotes = { "Quorum: a precommit requires 2f + 1 prevotes", TENDERMINT_PAPER ", lines 34 and 44",
 		"prevotes for anything from {2} validators in that round", VOTED ", but at most {z} had prevoted",
 		"does the prevote timeout start only when 2f + 1 distinct validators have prevoted? Is one from an earlier "
-		"round or height ignored?" },
+		"round or height ignored?", .lesson_rule = RULE_PREVOTE_TIMEOUT, IN_ITS_ROUND, .claims = { WRONG_VOTE } },
 	early_round = { "Round synchronization: one validator cannot force a new round",
 		TENDERMINT_PAPER ", lines 47 and 55",
 		"2f + 1 precommits in the round before, or messages from f + 1 others for round {1} or later",
 		VOTED ", but there were neither", "does your validator count distinct authors, at its own height, before it "
-		"skips ahead or starts the precommit timeout? Is a timeout from an earlier round or height ignored?" },
+		"skips ahead or starts the precommit timeout? Is a timeout from an earlier round or height ignored?",
+		.lesson_rule = RULE_SYNCHRONIZATION, IN_ITS_ROUND, .claims = { WRONG_VOTE } },
 	early_nil = { "Propose timeout: a validator prevotes nil after timeout_ms", TENDERMINT_PAPER ", line 57",
 		"a wait of 300 ms for the round's proposal", VOTED ". There was no proposal, and it was still in an earlier "
 		"round or height at {@b}",
-		"does each round have its own timer? Is one from an earlier round or height ignored?" },
+		"does each round have its own timer? Is one from an earlier round or height ignored?",
+		.lesson_rule = RULE_PROPOSE_TIMEOUT, IN_ITS_ROUND,
+		.claims = { CLAIM('b', "voted before that round"), WRONG_VOTE } },
 	two_proposals = { "No equivocation: one proposal per round", TENDERMINT_PAPER ", line 19",
 		"a proposer proposes one value in its round", VOTED ", after a different one at {@b}",
-		"does your validator start each round only once?" },
+		"does your validator start each round only once?",
+		.lesson_rule = RULE_PROPOSAL, IN_ITS_ROUND, .claims = { CLAIM('b', "proposed another value"), WRONG_VOTE } },
 	wrong_valid_value = { "Valid value: a proposer repeats the last value that had a polka",
 		TENDERMINT_PAPER ", line 15",
 		"the value and the round of the last polka that the proposer has seen, or valid_round -1 if there is none",
 		VOTED ", with {z}", "does your validator set valid_value and valid_round together at each polka for a value, "
-		"and reset them only at the next height?" },
+		"and reset them only at the next height?",
+		.lesson_rule = RULE_VALID_VALUE, IN_ITS_ROUND, .claims = { CLAIM('b', "locked a value"), WRONG_VOTE } },
 	not_oldest = { "Proposal: a proposer proposes its oldest waiting request", "the lab's guide, part 1",
 		"a proposal for {z}, which arrived earlier, at {@b}", VOTED,
-		"does your validator keep its waiting requests in the order of arrival? Otherwise one can starve" },
+		"does your validator keep its waiting requests in the order of arrival? Otherwise one can starve",
+		.lesson_rule = RULE_PROPOSAL, .subject = SUBJECT("request", "{z}", 'b'),
+		.claims = { CLAIM('b', "got it first"), CLAIM_WRONG('a', "proposed {y}") } },
 	no_commit = { "Quorum: a decision requires 2f + 1 precommits", TENDERMINT_PAPER ", line 49",
 		"precommits for {y} from {2} validators in one round of height {0} before the reply",
 		"{a} answered request {y} with the number {0} at {@a}, but no round of that height had that many",
 		"does your validator wait for precommits from 2f + 1 distinct authors, also for a read, and reply with their "
-		"height?" };
+		"height?", .lesson_rule = RULE_DECISION, .subject = SUBJECT("request", "{y}", 0),
+		.claims = { CLAIM_WRONG('a', "executed it at height {0}") } };
 
 const char *const tendermint_kind_names[KINDS] = { "proposal", "prevote", "precommit" };
 
@@ -123,11 +140,23 @@ static lane_set votes_for(struct play *p, const struct tallies *ts, int node, en
 	return possible_authors(p, find(ts, kind, like)) | (vote_of(ts, node, kind, like) ? 0 : lane_bit(node));
 }
 
+/* A vote without evidence that directly follows a forged message breaks the rule on verifying that message. */
+static int rule_of_forgery(struct play *p, const struct tallies *ts, const struct wording *as, const struct event *e)
+{
+	bool lacks_evidence = as == &not_proposed || as == &no_polka || as == &few_prevotes || as == &early_round ||
+		as == &no_commit;
+	const struct event *forged = lacks_evidence ? bft_forged_trigger(p, ts->history, e) : NULL;
+	if (!forged)
+		return 0;
+	return event_is(p, forged, "gossip") ? RULE_RELAYED : RULE_AUTHENTICATION;
+}
+
 static _Noreturn void fail_vote(struct play *p, const struct tallies *ts, const struct wording *as,
 	const struct event *e, const struct tally *v, uint64_t earlier, const char *detail)
 {
 	FAIL_AFTER(p, ts->history, as, .at = { e->seq, earlier }, .n = { v->height, v->round, bft_quorum(p) },
-		.text = { tendermint_kind_names[v->kind], v->value, detail });
+		.text = { tendermint_kind_names[v->kind], v->value, detail }, .lesson_rule = rule_of_forgery(p, ts, as, e),
+		.claims = { bft_claim_trigger(p, e) });
 }
 
 /* The validator's last precommit for a value before the round of this vote; or NULL. */
@@ -296,9 +325,7 @@ static void take_request(struct play *p, struct tallies *ts, const struct event 
 	if (!play_steps_are_exact(p) || play_test(p)->day.garbage || play_traitors(p) ||
 		lane_is_node(play_lanes(p), e->src))
 		return;
-	struct event request = *e;
-	request.text = trace_body(play_trace(p), e);
-	const char *value = bft_request_value(p, &request);
+	const char *value = bft_request_value(p, e);
 	if (!value)
 		return;
 	ts->arrivals = arena_room(play_arena(p), ts->arrivals, ts->arrivals_n, &ts->arrivals_cap, sizeof *ts->arrivals);

@@ -6,95 +6,115 @@
 static const struct wording
 	no_prevote = { "Prevote: a validator prevotes for a valid proposal", TENDERMINT_PAPER ", line 22",
 		"a prevote for {x} at height 1, round {0}, with \"by\":\"n4\"", BFT_NOTHING_SENT,
-		"does your validator take the author from `by`, and not from `src`? Does it name a request as in \"c1-1\"?" },
+		"does your validator take the author from `by`, and not from `src`? Does it name a request as in \"c1-1\"?",
+		.lesson_rule = RULE_PREVOTE },
 	no_precommit = { "Precommit: a validator precommits after a polka", TENDERMINT_PAPER ", line 36",
 		"a precommit for {x} in round {0}, after prevotes from n1, n2 and n4 itself", BFT_NOTHING_SENT,
-		"does your validator count its own prevote? Does it accept a valid vote after a forged copy?" },
+		"does your validator count its own prevote? Does it accept a valid vote after a forged copy?",
+		.lesson_rule = RULE_PRECOMMIT },
 	no_reply = { "Decision: 2f + 1 precommits decide a value", TENDERMINT_PAPER ", line 49",
 		"a reply to request {x}, after precommits from n1, n2 and n4 itself", BFT_NOTHING_SENT,
-		"does your validator count its own precommit, and execute the request that the value names?" },
+		"does your validator count its own precommit, and execute the request that the value names?",
+		.lesson_rule = RULE_DECISION },
 	no_skip = { "Round synchronization: f + 1 validators in a later round are followed", TENDERMINT_PAPER ", line 55",
 		"a prevote in round {0}, which has a proposal and messages from two validators", BFT_NOTHING_SENT,
 		"does your validator keep messages for later rounds, and start a round that f + 1 validators have reached? "
-		"If it is locked on another value, it prevotes nil" },
+		"If it is locked on another value, it prevotes nil", .lesson_rule = RULE_SYNCHRONIZATION },
 	no_unlock = { "Locking: a later polka releases a lock", TENDERMINT_PAPER ", line 28",
 		"a prevote for {x} in round {0}. Its polka in round 1 is later than n4's lock from round 0", BFT_NOTHING_SENT,
-		"does your validator accept a proposal whose valid_round has a polka and is at least its locked round?" },
+		"does your validator accept a proposal whose valid_round has a polka and is at least its locked round?",
+		.lesson_rule = RULE_LOCKED_PREVOTE },
 	no_valid_value = { "Valid value: a proposer repeats the last value that had a polka", TENDERMINT_PAPER ", line 15",
 		"a proposal for {x} in round 3 with \"valid_round\":0", "n4 had sent no such proposal by {@a}",
-		"does your validator record valid_value and valid_round at a polka, and propose them in its turn?" },
+		"does your validator record valid_value and valid_round at a polka, and propose them in its turn?",
+		.lesson_rule = RULE_VALID_VALUE },
 	no_late_reply = { "Decision: 2f + 1 precommits decide a value", TENDERMINT_PAPER ", line 49",
 		"a reply to request {x}, which has three precommits in another round than n4's own", BFT_NOTHING_SENT,
 		"does your validator decide on the precommits of any one round, earlier or later? If the request comes after "
-		"them, does it apply the rules again?" },
+		"them, does it apply the rules again?", .lesson_rule = RULE_DECISION },
 	no_early_vote = { "Prevote: a validator prevotes for a valid proposal", TENDERMINT_PAPER ", line 22",
 		"a prevote and a precommit at height 3, whose messages arrived before that height and before their request",
 		BFT_NOTHING_SENT, "does your validator keep messages for later heights, and apply every rule again after a "
-		"decision, a request and its own vote?" },
+		"decision, a request and its own vote?", .lesson_rule = RULE_PREVOTE },
 	no_oldest = { "Proposal: a proposer proposes its oldest waiting request", "the lab's guide, part 1",
 		"a proposal for {x} at height 4", BFT_NOTHING_SENT,
-		"does your validator start the next height if a request waits, and propose the one that arrived first?" },
+		"does your validator start the next height if a request waits, and propose the one that arrived first?",
+		.lesson_rule = RULE_PROPOSAL },
 	no_locked_prevote = { "Locking: a validator prevotes for its locked value", TENDERMINT_PAPER ", line 23",
 		"a prevote for {x} in round {0}, since n4 is locked on it", BFT_NOTHING_SENT,
-		"does your validator accept a proposal for its locked value, whatever its valid_round?" },
+		"does your validator accept a proposal for its locked value, whatever its valid_round?",
+		.lesson_rule = RULE_LOCKED_PREVOTE },
 	kept_lock = { "Locking: each height starts without a lock", TENDERMINT_PAPER ", line 53",
 		"a prevote for {x} at height 2", BFT_NOTHING_SENT,
-		"does a decision reset the round, the lock and the valid value?" },
+		"does a decision reset the round, the lock and the valid value?", .lesson_rule = RULE_LOCK },
 	other_polka = { "Locking: only a later polka releases a lock", TENDERMINT_PAPER ", line 28",
 		"no prevote for the proposal of round {0}. The polka of its valid_round was for nil or for the locked value",
 		BFT_SENT, "does your validator count the prevotes of valid_round for the proposed value only? A polka for nil "
-		"releases nothing" },
+		"releases nothing", .lesson_rule = RULE_VALID_ROUND },
 	counted_prevotes = { "Quorum: each validator counts once", TENDERMINT_PAPER ", line 36",
 		"no precommit for the value: only n1 and n4 have prevoted for it", BFT_SENT ", after n1 repeated its prevote",
-		"does your validator count distinct authors of one value, rather than messages, and require 2f + 1?" },
+		"does your validator count distinct authors of one value, rather than messages, and require 2f + 1?",
+		.lesson_rule = RULE_PRECOMMIT },
 	counted_precommits = { "Quorum: each validator counts once", TENDERMINT_PAPER ", line 49",
 		"no reply: only n1 and n4 have precommitted in round 0", BFT_SENT,
-		"does your validator require precommits from 2f + 1 distinct authors in one round?" },
+		"does your validator require precommits from 2f + 1 distinct authors in one round?",
+		.lesson_rule = RULE_DECISION },
 	not_waiting = { "Validity: validators prevote only for a waiting request", TENDERMINT_PAPER ", line 23",
 		"no prevote at height 2 for a request that is already executed, or that no client sent", BFT_SENT,
-		"before it prevotes, does your validator check that it holds the request, and has not executed it?" },
+		"before it prevotes, does your validator check that it holds the request, and has not executed it?",
+		.lesson_rule = RULE_VALIDITY },
 	wrong_proposer = { "Validity: only the round's proposer may propose", TENDERMINT_PAPER ", line 22",
 		"no prevote for n2's proposal in round 0, whose proposer is n1", BFT_SENT,
-		"does your validator check that the proposal's author is node_ids[(height - 1 + round) % n]?" },
+		"does your validator check that the proposal's author is node_ids[(height - 1 + round) % n]?",
+		.lesson_rule = RULE_PREVOTE },
 	forged = { "Authentication: messages with invalid signatures are ignored", "the lab's guide, Messages",
 		"no precommit: the prevotes by n2 and n3 have another key, or a signature that is incomplete or for another "
 		"message", BFT_SENT, "does your validator verify each signature with the key of the author in `by`, and "
-		"compare all 32 digits?" },
+		"compare all 32 digits?", .lesson_rule = RULE_AUTHENTICATION },
 	stalled = { "Robustness: a validator survives malformed messages", "the lab's guide, Messages",
 		"a reply to request {x}, after malformed messages and then valid precommits from n1 and n2", BFT_NOTHING_SENT,
 		"does your validator ignore a message with a missing or mistyped field, and go on to the next one? Does it "
-		"survive extreme numbers and long strings, and keep n1's precommit while n3 sends many useless votes?" },
+		"survive extreme numbers and long strings, and keep n1's precommit while n3 sends many useless votes?",
+		.lesson_rule = RULE_MALFORMED },
 	followed_one = { "Round synchronization: one validator cannot force a new round", TENDERMINT_PAPER ", line 55",
 		"no prevote in round 1, since only n2 has sent messages for it", BFT_SENT,
-		"does your validator wait for f + 1 distinct authors before it skips to a later round?" },
+		"does your validator wait for f + 1 distinct authors before it skips to a later round?",
+		.lesson_rule = RULE_SYNCHRONIZATION },
 	dropped_lock = { "Locking: only a later polka releases a lock", TENDERMINT_PAPER ", line 23",
 		"a prevote for nil in round 1, since n4 precommitted another value in round 0", BFT_SENT,
-		"does your validator lock the value that it precommits, and keep the lock from round to round?" },
+		"does your validator lock the value that it precommits, and keep the lock from round to round?",
+		.lesson_rule = RULE_LOCK },
 	believed_round = { "Locking: only a later polka releases a lock", TENDERMINT_PAPER ", line 28",
 		"no prevote for the proposal of round 2. It claims valid_round 1, but that round had no polka", BFT_SENT,
-		"before it unlocks, does your validator hold 2f + 1 prevotes for the value from valid_round?" },
+		"before it unlocks, does your validator hold 2f + 1 prevotes for the value from valid_round?",
+		.lesson_rule = RULE_VALID_ROUND },
 	stale_lock = { "Locking: only a later polka releases a lock", TENDERMINT_PAPER ", line 38",
 		"a prevote for nil in round 9: the proposal's polka is from round 6, and n4 last precommitted in round 8",
-		BFT_SENT, "does each precommit for a value set locked_round, also if that value is locked already?" },
+		BFT_SENT, "does each precommit for a value set locked_round, also if that value is locked already?",
+		.lesson_rule = RULE_LOCK },
 	stale_valid_value = { "Valid value: a proposer repeats the last value that had a polka",
 		TENDERMINT_PAPER ", line 42",
 		"a proposal in round {0} for {y} with \"valid_round\":{1}", BFT_SENT,
 		"does every polka for a value set both valid_value and valid_round, also if the value is the same? Does a "
-		"decision reset them?" },
+		"decision reset them?", .lesson_rule = RULE_VALID_VALUE, .subject = SUBJECT("round", "{0}", 0),
+		.claims = { CLAIM_WRONG('a', "proposed {z}") } },
 	no_turn = { "Round synchronization: f + 1 validators in a later round are followed", TENDERMINT_PAPER ", line 55",
 		"a proposal in round {0}, whose proposer is n4, after votes from two validators for that round",
 		BFT_NOTHING_SENT,
-		"does your validator count the authors of all types of message, in any later round, however far ahead?" },
+		"does your validator count the authors of all types of message, in any later round, however far ahead?",
+		.lesson_rule = RULE_SYNCHRONIZATION },
 	followed_highest = { "Round synchronization: one validator cannot force a new round", TENDERMINT_PAPER ", line 55",
 		"no proposal in round {0}, since only n3 has sent a message for it", BFT_SENT,
-		"does your validator count the authors for each later round separately?" },
+		"does your validator count the authors for each later round separately?",
+		.lesson_rule = RULE_SYNCHRONIZATION },
 	no_far_reply = { "Decision: 2f + 1 precommits decide a value", TENDERMINT_PAPER ", line 49",
 		"a reply to request {x}. Its precommits arrived many heights early, and its client has other requests",
 		BFT_NOTHING_SENT, "does your validator keep the messages of every later height? Does it tell requests apart by "
-		"their whole value?" },
+		"their whole value?", .lesson_rule = RULE_PREVOTE },
 	older_polka = { "Locking: only a later polka releases a lock", TENDERMINT_PAPER ", line 29",
 		"a prevote for nil in round 5: the proposal's polka is from round 0, and n4's lock from round 4", BFT_SENT,
-		"does your validator compare valid_round with its locked round, and move its lock with each precommit?" };
+		"does your validator compare valid_round with its locked round, and move its lock with each precommit?",
+		.lesson_rule = RULE_LOCKED_PREVOTE };
 
 const char *tendermint_members(struct play *p, const char *type, int height, int round, const char *value)
 {
@@ -339,7 +359,9 @@ static void need_proposal(struct bft_script *s, int height, int round, const cha
 	const struct event *e = bft_expect(s, IN_ROUND("proposal", round, NULL), &no_turn);
 	if (strcmp(bft_string(s->play, e, "value"), value) != 0 || bft_int(e, "valid_round") != valid_round)
 		FAIL_AS(s->play, &stale_valid_value, .at = { e->seq }, .n = { round, valid_round },
-			.text = { play_quote(s->play, e->text), value });
+			.text = { play_quote(s->play, e->text), value,
+				play_text(s->play, "%s from %lld", play_quote(s->play, slice_of(bft_string(s->play, e, "value"))),
+				(long long)bft_int(e, "valid_round")) });
 }
 
 static void replace_valid_value(struct bft_script *s)
@@ -370,6 +392,8 @@ void tendermint_play_valid_value(struct play *p)
 	tendermint_vote(s, N2, "prevote", 3, BFT_NIL);
 	const struct event *e = bft_expect(s, IN_ROUND("proposal", 3, s->newer), &no_valid_value);
 	if (bft_int(e, "valid_round") != 0)
-		FAIL_AS(p, &no_valid_value, .at = { e->seq }, .text = { s->newer });
+		FAIL_AS(p, &no_valid_value, .at = { e->seq }, .text = { s->newer }, .subject = SUBJECT("round", "3", 0),
+			.claims = { CLAIM_WRONG(e->seq, play_text(p, "gave valid_round %lld",
+				(long long)bft_int(e, "valid_round"))) });
 	replace_valid_value(s);
 }

@@ -12,69 +12,81 @@ static const struct wording
 	propose_timeout = { "Propose timeout: a validator prevotes nil after timeout_ms", TENDERMINT_PAPER ", line 57",
 		"a prevote for nil 900 ms after the start of round 0, which has no proposal", TIMED,
 		"does each height start with the timeout of round 0? Are the timers of earlier rounds and heights ignored? A "
-		"further request must not restart the timer" },
+		"further request must not restart the timer", .lesson_rule = RULE_PROPOSE_TIMEOUT },
 	prevote_timeout = { "Prevote timeout: a validator waits for a polka, and then precommits nil",
 		TENDERMINT_PAPER ", lines 34 and 61", "a precommit for nil 300 ms after the third validator's prevote", TIMED,
 		"does the timer start once, when 2f + 1 validators have prevoted for anything? Further messages must not "
-		"restart it" },
+		"restart it", .lesson_rule = RULE_PREVOTE_TIMEOUT },
 	precommit_timeout = { "Precommit timeout: a validator waits for a decision, and then starts the next round",
 		TENDERMINT_PAPER ", lines 47 and 65", "a prevote in round 1, 300 ms after the third validator's precommit",
 		TIMED,
 		"does the timer start once, when 2f + 1 validators have precommitted anything? Further messages must not "
-		"restart it" },
+		"restart it", .lesson_rule = RULE_PRECOMMIT_TIMEOUT },
 	no_next_round = { "Precommit timeout: a validator waits for a decision, and then starts the next round",
 		TENDERMINT_PAPER ", lines 47 and 65",
 		"a prevote in round 1 of height 4, after three precommits for nil in round 0",
 		"n4 sent none within 3 s of the third, at {@a}. The others' prevotes of round 0 had not reached it",
-		"does the precommit timeout start in any step, even if your validator has not precommitted?" },
+		"does the precommit timeout start in any step, even if your validator has not precommitted?",
+		.lesson_rule = RULE_PRECOMMIT_TIMEOUT },
 	nil_polka = { "Prevote timeout: a polka for nil needs no wait", TENDERMINT_PAPER ", line 44",
 		"a precommit for nil immediately after three prevotes for nil", TIMED,
-		"does your validator count the prevotes for nil like those for a value?" },
+		"does your validator count the prevotes for nil like those for a value?",
+		.lesson_rule = RULE_PREVOTE_TIMEOUT },
 	few_prevotes = { "Quorum: a precommit requires 2f + 1 prevotes", TENDERMINT_PAPER ", line 34",
 		"no precommit while only n1 and n4 have prevoted", BFT_SENT,
-		"does the prevote timeout start only when 2f + 1 validators have prevoted?" },
+		"does the prevote timeout start only when 2f + 1 validators have prevoted?",
+		.lesson_rule = RULE_PREVOTE_TIMEOUT },
 	two_precommits = { "No equivocation: one prevote and one precommit per round", TENDERMINT_PAPER ", line 36",
 		"no second precommit in round 0, whose polka came after n4's precommit for nil", BFT_SENT,
-		"does your validator check its step before it precommits on a polka?" },
+		"does your validator check its step before it precommits on a polka?", .lesson_rule = RULE_NO_EQUIVOCATION },
 	left_round = { "Round synchronization: a round ends only after 2f + 1 precommits", TENDERMINT_PAPER ", line 47",
 		"no prevote in round {0}: the round before it has fewer than three precommits", BFT_SENT,
 		"does the precommit timeout start only when 2f + 1 validators have precommitted in this round? Is one from an "
-		"earlier round ignored?" },
+		"earlier round ignored?", .lesson_rule = RULE_PRECOMMIT_TIMEOUT },
 	not_locked = { "Locking: a validator locks only what it precommits", TENDERMINT_PAPER ", line 37",
 		"a prevote for the proposal of round 1, since n4 precommitted nil in round 0", BFT_SENT,
-		"when a polka comes after its precommit, does your validator set only valid_value and valid_round?" },
+		"when a polka comes after its precommit, does your validator set only valid_value and valid_round?",
+		.lesson_rule = RULE_LOCK },
 	locked_nil = { "Locking: a validator locks only what it precommits", TENDERMINT_PAPER ", line 44",
 		"a prevote for its own proposal of {x} in round 3, since n4 has precommitted only nil",
-		"n4 sent none within 3 s of {@a}", "does a precommit for nil leave locked_value and locked_round unchanged?" },
+		"n4 sent none within 3 s of {@a}", "does a precommit for nil leave locked_value and locked_round unchanged?",
+		.lesson_rule = RULE_LOCK },
 	no_valid_value = { "Valid value: a proposer repeats the last value that had a polka", TENDERMINT_PAPER ", line 42",
 		"a proposal for {x} in round 3. Its polka in round 0 came after n4's precommit for nil",
 		"n4 had sent no such proposal 3 s after {@a}",
 		"does your validator set valid_value even after it has precommitted nil, and propose that rather than its "
-		"locked value? A polka for nil must not replace it" },
+		"locked value? A polka for nil must not replace it", .lesson_rule = RULE_VALID_VALUE },
 	locked_value_proposed = { "Valid value: a proposer repeats the last value that had a polka",
 		TENDERMINT_PAPER ", line 42", "a proposal for {x} with \"valid_round\":2 in round 5 of height 3",
 		"n4 sent {y} at {@a}. It had locked {z} in round 0. The polka of round 2 was complete at {@b}, after its "
 		"precommit for nil",
-		"does a polka set valid_value even if your validator holds a lock and has precommitted nil?" },
+		"does a polka set valid_value even if your validator holds a lock and has precommitted nil?",
+		.lesson_rule = RULE_VALID_VALUE, .subject = SUBJECT("value", "{x}", 0),
+		.claims = { CLAIM_WRONG('a', "did not propose it from 2") } },
 	constant_timeout = { "Propose timeout: timeouts grow with the round", "the lab's guide, part 2",
 		"no prevote for nil in round 20 until 1.9 s after its start", BFT_SENT,
-		"does your validator add 50 ms per round to each timeout? Is a timer from an earlier round ignored?" },
+		"does your validator add 50 ms per round to each timeout? Is a timer from an earlier round ignored?",
+		.lesson_rule = RULE_PROPOSE_TIMEOUT },
 	late_timeout = { "Timeouts: every timeout grows with the round", "the lab's guide, part 2",
 		"no vote in round {0} yet: the prevote and precommit timeouts of round 40 take 2.3 s",
-		BFT_SENT ", within 600 ms", "does your validator add 50 ms per round to all three timeouts?" },
+		BFT_SENT ", within 600 ms", "does your validator add 50 ms per round to all three timeouts?",
+		.lesson_rule = RULE_PREVOTE_TIMEOUT },
 	no_reply = { "Decision: 2f + 1 precommits decide a value", TENDERMINT_PAPER ", line 49",
 		"a reply to request {x}, after precommits from n1, n3 and n2, which had first precommitted another value",
 		"n4 sent none within 3 s of the last one, which was sent at {@a}",
-		"if an author signs two values in one round, does your validator count it once for each?" },
+		"if an author signs two values in one round, does your validator count it once for each?",
+		.lesson_rule = RULE_CONFLICTING_VOTES },
 	partial_gossip = { "Gossip: a stalled validator relays all messages of its height", "the lab's guide, part 4",
 		"gossip with {x}", "n4's gossip to {y} at {@a} lacks it, as does all later gossip",
 		"does your validator include every type of message, of all authors and rounds? A validator may need a polka "
-		"from any earlier round to release its lock" },
+		"from any earlier round to release its lock",
+		.lesson_rule = RULE_GOSSIP, .subject = SUBJECT("message", "{x}", 0),
+		.claims = { CLAIM_LACKS('a', "left it out of gossip") } },
 	no_gossip = { "Gossip: a stalled validator relays all messages of its height", "the lab's guide, part 4",
 		"gossip to every other validator every 500 ms while a request waits, with {x}",
 		"n4 sent none to {y} since {@a}",
 		"does your validator repeat its gossip, at every height? Further messages, gossip and requests must not "
-		"postpone it" };
+		"postpone it", .lesson_rule = RULE_GOSSIP, .subject = SUBJECT("message", "gossip", 0) };
 
 static void prevote_anything(struct bft_script *s)
 {
@@ -86,9 +98,26 @@ static void precommit_anything(struct bft_script *s)
 	tendermint_vote(s, N2, "precommit", 0, play_text(s->play, "c99-%llu", (unsigned long long)s->last));
 }
 
-static bool has_text(const struct event *e, const char *text)
+/* Some string in the document contains `text`. With a key, only a string under that key counts, and not an empty one. */
+static bool has_string(const json_t *j, const char *key, const char *text)
 {
-	return memmem(e->text.s, e->text.n, text, strlen(text)) != NULL;
+	const char *own = key ? json_get_string(j, key, "") : json_is_string(j) ? json_string_value(j) : "";
+	bool found = *own && strstr(own, text);
+	for (size_t i = 0; !found && i < json_array_size(j); i++)
+		found = has_string(json_array_get(j, i), key, text);
+	json_t *object = (json_t *)(uintptr_t)j;
+	for (void *at = json_object_iter(object); !found && at; at = json_object_iter_next(object, at))
+		found = has_string(json_object_iter_value(at), key, text) || (!key && strstr(json_object_iter_key(at), text));
+	return found;
+}
+
+static bool lacks_signature(struct play *p, const struct event *gossip, const char *signature)
+{
+	const json_t *body = play_json(p, gossip->text);
+	if (has_string(body, "sig", ""))
+		return !has_string(body, NULL, signature);
+	play_skip(p, "the contents of gossip", "`gossip` has no messages with the field `sig`");
+	return false;
 }
 
 /* n2 gossips too. The format is the learner's, so it returns the first gossip of n4. */
@@ -120,9 +149,10 @@ static void need_gossip(struct play *p, uint64_t since, const char *signature, c
 	for (int node = N1; node < N4; node++) {
 		const struct event *e = message_since(p, since, EVENT_SEND, "gossip", lane_bit(N4), lane_bit(node));
 		if (!e)
-			FAIL_AS(p, &no_gossip, .at = { since }, .text = { what, play_node_name(p, node) }, .nodes = lane_bit(N4));
+			FAIL_AS(p, &no_gossip, .at = { since }, .text = { what, play_node_name(p, node) }, .nodes = lane_bit(N4),
+				.claims = { CLAIM_NEVER(N4, play_text(p, "sent none to %s", play_node_name(p, node))) });
 		uint64_t first = e->seq;
-		while (e && signature && has_text(e, "\"sig\"") && !has_text(e, signature))
+		while (e && signature && lacks_signature(p, e, signature))
 			e = message_since(p, e->seq, EVENT_SEND, "gossip", lane_bit(N4), lane_bit(node));
 		if (!e)
 			FAIL_AS(p, &partial_gossip, .at = { first }, .text = { what, play_node_name(p, node) });
@@ -279,7 +309,8 @@ static void see_late_polka_while_locked(struct bft_script *s)
 	bft_send_from(s, N1, N2, tendermint_members(p, "prevote", 3, 5, BFT_NIL));
 	const struct event *e = bft_await(s, IN_ROUND("proposal", 5, NULL), T);
 	if (e && (strcmp(bft_string(p, e, "value"), valid) != 0 || bft_int(e, "valid_round") != 2))
-		FAIL_AS(p, &locked_value_proposed, .at = { e->seq, polka }, .text = { valid, play_quote(p, e->text), locked });
+		FAIL_AS(p, &locked_value_proposed, .at = { e->seq, polka }, .text = { valid, play_quote(p, e->text), locked },
+			.claims = { bft_claim_message(p, trace_at(play_trace(p), polka)) });
 	if (e)
 		time_out_without_precommit(s, valid, locked);
 }

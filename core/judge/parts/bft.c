@@ -1,6 +1,5 @@
 #include "bft.h"
 
-#include "canon.h"
 #include "day.h"
 #include "inject.h"
 #include "swarm.h"
@@ -11,39 +10,72 @@ enum { STEP_MS = 30, REACT_MS = 150, EXPECT_MS = 3000, REQUEST_MS = 30000, DRAIN
 
 int bft_quorum(struct play *p) { return (play_nodes(p) - 1) / 3 * 2 + 1; }
 
-int64_t bft_int(const struct event *e, const char *key)
-{
-	int64_t value;
-	return slice_int(json_member(e->text, key), &value) ? value : -1;
-}
+int64_t bft_int(const struct event *e, const char *key) { return field_int_or(e->text, key, -1); }
 
 const char *bft_string(struct play *p, const struct event *e, const char *key)
 {
-	struct slice s = json_member(e->text, key);
-	return s.n >= 2 && s.s[0] == '"' ? play_text(p, "%.*s", (int)s.n - 2, s.s + 1) : "";
+	struct slice s = SLICE("");
+	field_string(play_arena(p), e->text, key, &s);
+	return s.s;
 }
 
 bool bft_is_authored(struct play *p, const struct event *e, const char *type)
 {
-	return e->kind == EVENT_SEND && lane_is_node(play_lanes(p), e->src) && event_is(p, e, type) &&
-		strcmp(bft_string(p, e, "by"), play_node_name(p, e->src)) == 0;
+	if (e->kind != EVENT_SEND || !lane_is_node(play_lanes(p), e->src) || !event_is(p, e, type))
+		return false;
+	const char *author = bft_string(p, e, "by");
+	if (!*author && bft_is_correct(p, e->src))
+		skip_field(p, e, "by", "the author's name", "the evidence for each vote");
+	return strcmp(author, play_node_name(p, e->src)) == 0;
+}
+
+static const char *value_of(struct play *p, const struct event *request)
+{
+	return play_text(p, "%s-%lld", lane_name(play_lanes(p), request->src),
+		(long long)trace_request_id(play_trace(p), request));
 }
 
 const char *bft_answered_value(struct play *p, const struct event *e)
 {
 	if (e->kind != EVENT_REPLY || !(event_is(p, e, "add_ok") || event_is(p, e, "read_ok")))
 		return NULL;
-	return play_text(p, "%s-%lld", lane_name(play_lanes(p), e->dst), (long long)e->arg);
+	const struct event *request = trace_request(play_trace(p), e);
+	return request ? value_of(p, request) : NULL;
 }
 
 const char *bft_request_value(struct play *p, const struct event *e)
 {
-	if (!event_is(p, e, "add") && !event_is(p, e, "read"))
-		return NULL;
-	return play_text(p, "%s-%lld", lane_name(play_lanes(p), e->src), (long long)bft_int(e, "msg_id"));
+	bool is_request = (event_is(p, e, "add") || event_is(p, e, "read")) && trace_is_request(play_trace(p), e);
+	return is_request ? value_of(p, e) : NULL;
 }
 
 bool bft_is_correct(struct play *p, int node) { return !(play_traitors(p) & lane_bit(node)); }
+
+/* --- claims --- */
+
+const struct event *bft_trigger(struct play *p, const struct event *e)
+{
+	const struct event *cause = e->cause ? trace_at(play_trace(p), e->cause) : NULL;
+	return cause && (cause->kind == EVENT_RECV || cause->kind == EVENT_CALL) ? cause : NULL;
+}
+
+struct finding_claim bft_claim_message(struct play *p, const struct event *e)
+{
+	if (!e || !e->msg)
+		return (struct finding_claim){ 0 };
+	const struct event *sent = trace_message(play_trace(p), e->msg);
+	const char *type = play_quote(p, trace_type_name(play_trace(p), e->type)), *author = bft_string(p, sent, "by");
+	author = *author ? play_quote(p, slice_of(author)) : lane_name(play_lanes(p), e->src);
+	if (event_lane(e) == e->src && strcmp(author, lane_name(play_lanes(p), e->src)) == 0)
+		return (struct finding_claim)CLAIM(e->seq, play_text(p, "sent %s", type));
+	return (struct finding_claim)CLAIM(e->seq,
+		play_text(p, "%s %s's %s", event_lane(e) == e->src ? "sent" : "got", author, type));
+}
+
+struct finding_claim bft_claim_trigger(struct play *p, const struct event *e)
+{
+	return bft_claim_message(p, bft_trigger(p, e));
+}
 
 /* --- rules --- */
 
@@ -79,13 +111,17 @@ void bft_need_cost(struct play *p, int most, const char *hint)
 	/* On a loaded machine, timeouts expire without a fault, so the figures only inform. */
 	bool is_bounded = play_supports(p, EXACT_TIME, "the limits on messages");
 	need_at_most(p, "messages per request", busy, is_bounded ? most : 0, "", hint);
+	const struct event *last = idle ?
+		trace_at(play_trace(p), last_event(p, EVENT_SEND, LANE_NONE, LANE_NONE, trace_count(play_trace(p)) + 1)) : NULL;
 	if (idle && is_bounded)
 		FAIL(p, .rule = "Quiescence: replicas are silent while no request waits", .source = "the lab's guide",
 			.expected = "no messages from 500 ms after the last reply", .kind = FINDING_COST,
 			.seen = play_text(p, "the replicas sent %llu messages in the next 1.5 s", (unsigned long long)idle),
 			.hint = "does a timer keep running after the last waiting request has been executed? Do two replicas "
 				"keep answering each other?",
-			.evidence = { last_event(p, EVENT_SEND, LANE_NONE, LANE_NONE, trace_count(play_trace(p))) });
+			.evidence = { last->seq },
+			.property = "quiescence", .subject = SUBJECT("node", play_node_name(p, last->src), 0),
+			.claims = { CLAIM_WRONG(last->seq, "sent while idle") });
 }
 
 /* --- scripts --- */
@@ -97,8 +133,7 @@ static const char *send_request(struct bft_script *s, int client, const char *bo
 	s->last = trace_count(play_trace(p));
 	s->first = s->first ? s->first : s->last;
 	play_for(p, STEP_MS);
-	return play_text(p, "%s-%.*s", lane_name(play_lanes(p), lane_client(play_lanes(p), client)),
-		SLICE_ARG(json_member(op->request, "msg_id")));
+	return value_of(p, trace_at(play_trace(p), op->call_seq));
 }
 
 bool bft_is_timed(struct play *p)
@@ -217,11 +252,36 @@ const struct event *bft_await(struct bft_script *s, struct bft_pattern pattern, 
 	return search.found;
 }
 
+static struct finding_subject subject_of(struct play *p, struct bft_pattern pattern)
+{
+	if (pattern.key)
+		return (struct finding_subject)SUBJECT(pattern.key, play_text(p, "%lld", (long long)pattern.number), 0);
+	if (pattern.value)
+		return (struct finding_subject)SUBJECT("request", pattern.value, 0);
+	return (struct finding_subject)SUBJECT("message", pattern.type, 0);
+}
+
+static struct finding_claim claim_missing(struct play *p, struct bft_pattern pattern)
+{
+	return (struct finding_claim)CLAIM_NEVER(N4, play_text(p, "sent no %s%s%s", pattern.type,
+		pattern.value ? " for " : "", pattern.value ? pattern.value : ""));
+}
+
+static struct finding_claim claim_sent(struct play *p, const struct event *e, const char *type)
+{
+	const char *answered = bft_answered_value(p, e), *value = bft_string(p, e, "value");
+	return (struct finding_claim)CLAIM_WRONG(e->seq, answered ? play_text(p, "executed %s", answered) :
+		play_text(p, "sent %s for %s", type, play_quote(p, slice_of(value))));
+}
+
 const struct event *bft_expect(struct bft_script *s, struct bft_pattern pattern, const struct wording *missing)
 {
 	const struct event *found = bft_await(s, pattern, EXPECT_MS);
 	if (!found)
-		FAIL_AS(s->play, missing, .at = { s->last }, .n = { pattern.number }, .text = { pattern.value });
+		FAIL_AS(s->play, missing, .at = { s->last }, .n = { pattern.number }, .text = { pattern.value },
+			.subject = subject_of(s->play, pattern),
+			.claims = { bft_claim_message(s->play, trace_at(play_trace(s->play), s->last)),
+				claim_missing(s->play, pattern) });
 	return found;
 }
 
@@ -237,10 +297,13 @@ const struct event *bft_expect_after(struct bft_script *s, struct bft_pattern pa
 		if (wait.disturb)
 			wait.disturb(s);
 	int64_t ms = ((e ? e->t_ns : play_now(p)) - since_ns) / NS_PER_MS;
-	if (!e || ms + EARLY_MS < wait.least_ms)
-		FAIL_AS(p, as, .at = { wait.since, e ? e->seq : 0 }, .nodes = lane_bit(N4),
-			.text = { play_text(p, "%s %lld ms", e ? "it after" : "none within", (long long)ms) });
-	return e;
+	if (e && ms + EARLY_MS >= wait.least_ms)
+		return e;
+	struct finding_claim early = CLAIM_WRONG(e ? e->seq : 0, play_text(p, "timed out after %lld ms", (long long)ms));
+	FAIL_AS(p, as, .at = { wait.since, e ? e->seq : 0 }, .nodes = lane_bit(N4),
+		.text = { play_text(p, "%s %lld ms", e ? "it after" : "none within", (long long)ms) },
+		.subject = subject_of(p, pattern),
+		.claims = { bft_claim_message(p, trace_at(play_trace(p), wait.since)), e ? early : claim_missing(p, pattern) });
 }
 
 void bft_forbid(struct bft_script *s, struct bft_pattern pattern, const struct wording *sent)
@@ -249,5 +312,6 @@ void bft_forbid(struct bft_script *s, struct bft_pattern pattern, const struct w
 	play_for(s->play, REACT_MS);
 	if (is_found(s->play, &search))
 		FAIL_AS(s->play, sent, .at = { search.found->seq, s->last }, .n = { pattern.number },
-			.text = { play_quote(s->play, search.found->text) });
+			.text = { play_quote(s->play, search.found->text) }, .subject = subject_of(s->play, pattern),
+			.claims = { bft_claim_trigger(s->play, search.found), claim_sent(s->play, search.found, pattern.type) });
 }

@@ -7,7 +7,9 @@
 #define DLAB_BFT_H
 
 #include "byzantine.h"
+#include "claims.h"
 #include "ledger.h"
+#include "need_field.h"
 #include "phase.h"
 #include "query.h"
 #include "signed.h"
@@ -43,15 +45,22 @@ enum { N1, N2, N3, N4 };
 int bft_quorum(struct play *);
 /* An integer field of a message, or -1. */
 int64_t bft_int(const struct event *, const char *key);
-/* A string field without its quotes, or "". In the run's arena. */
+/* A string field with its escapes resolved, or "". In the run's arena. */
 const char *bft_string(struct play *, const struct event *, const char *key);
 /* The event is a message of this type that a replica sent in its own name. */
 bool bft_is_authored(struct play *, const struct event *, const char *type);
 /* The value of the request that this event answers with add_ok or read_ok; NULL for other events. */
 const char *bft_answered_value(struct play *, const struct event *);
-/* The value that names this request. */
+/* The value that names this request; NULL if the event is no request. */
 const char *bft_request_value(struct play *, const struct event *);
 bool bft_is_correct(struct play *, int node);
+
+/* --- claims (claims.h) --- */
+/* The arrival of the message whose handler caused this event; or NULL. */
+const struct event *bft_trigger(struct play *, const struct event *);
+/* "sent prepare", or "got n2's prevote". No claim for NULL, or for an event that is no message. */
+struct finding_claim bft_claim_message(struct play *, const struct event *);
+struct finding_claim bft_claim_trigger(struct play *, const struct event *);
 
 /* --- rules --- */
 

@@ -8,11 +8,14 @@
 static const struct wording no_reply = { "Liveness: every correct replica executes each request",
 	"the lab's guide, part 4", "a reply from n3 to request {x}, which was decided at n4 while n3 was cut off",
 	"none within 30 s after the partition had healed at {@a}. Only n4 could help: n2 was silent, and the Byzantine n1 "
-	"sent at most altered copies of n4's messages", NULL };
+	"sent at most altered copies of n4's messages", NULL,
+	.property = "catching up", .subject = SUBJECT("request", "{x}", 0) };
 static const struct wording believed_copy = { "Agreement: correct replicas execute the same requests in the same order",
 	"the lab's guide, part 4", "request {x} as number 1, as decided at n4",
 	"n3 executed {y} first, and replied at {@a}. At {@b}, the Byzantine n1 had sent it a copy of n4's `{z}` message in "
-	"which these two values were swapped", NULL };
+	"which these two values were swapped", NULL,
+	.property = "verified catching up", .subject = SUBJECT("request", "{y}", 0),
+	.claims = { CLAIM('b', "sent an altered copy"), CLAIM_WRONG('a', "executed it first") } };
 
 /* --- one missed request --- */
 
@@ -149,19 +152,21 @@ static void await_despite_copies(struct bft_script *s, const char *value, int64_
 	}
 }
 
-/* NULL if n3 has not replied to this request. */
-static const struct event *n3_reply(struct play *p, const char *value)
+/* NULL if the node has not replied to this request. */
+static const struct event *reply_of(struct play *p, int node, const char *value)
 {
-	for (uint64_t seq = 1; seq <= trace_count(play_trace(p)); seq++)
-		if (is_awaited(p, trace_at(play_trace(p), seq), value))
-			return trace_at(play_trace(p), seq);
+	FOR_EVENTS(e, p, 0, EVENT_REPLY, NULL) {
+		const char *answered = e->src == node ? bft_answered_value(p, e) : NULL;
+		if (answered && strcmp(answered, value) == 0)
+			return e;
+	}
 	return NULL;
 }
 
 static void need_copies_ignored(struct bft_script *s, uint64_t copy, const char *hint)
 {
 	struct play *p = s->play;
-	const struct event *reply = n3_reply(p, s->older);
+	const struct event *reply = reply_of(p, N3, s->older);
 	if (copy && reply && copy < reply->seq && bft_int(reply, "number") == 1)
 		FAIL_AS(p, &believed_copy, .at = { reply->seq, copy }, .hint = hint,
 			.text = { s->newer, s->older, bft_string(p, trace_at(play_trace(p), copy), "type") });
@@ -179,13 +184,15 @@ void bft_need_n3_reply(struct bft_script *s, const char *value, const char *hint
 	play_heal(p);
 	uint64_t healed = trace_count(play_trace(p));
 	/* The copies end early, since a node may take only the first answer to each of its attempts. */
-	if (!n3_reply(p, value))
+	if (!reply_of(p, N3, value))
 		await_despite_copies(s, value, COPIES_MS, &copy);
-	bool has_replied = n3_reply(p, value) ||
+	bool has_replied = reply_of(p, N3, value) ||
 		play_until(p, has_occurred, &(struct awaited){ trace_count(play_trace(p)), value, false }, 2 * BFT_REPLY_MS);
 	need_copies_ignored(s, copy, forgery_hint);
+	const struct event *decided = reply_of(p, N4, value);
 	if (!has_replied)
 		FAIL_AS(p, &no_reply, .text = { value }, .nodes = lane_bit(N3), .hint = hint, .at = { healed,
-			last_event(p, EVENT_SEND, N4, N3, trace_count(play_trace(p))) });
+			last_event(p, EVENT_SEND, N4, N3, trace_count(play_trace(p))) },
+			.claims = { CLAIM(decided ? decided->seq : 0, "executed it"), CLAIM_NEVER(N3, "never replied") });
 	ledger_judge(p);
 }

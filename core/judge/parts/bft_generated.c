@@ -9,15 +9,19 @@ static const struct wording
 	no_vote = { "Voting: a replica votes for a valid first proposal", "the lab's guide, part 1",
 		"a {x} from n4, which holds the request and a valid proposal for it",
 		"n4 sent none within 3 s of the proposal, which was sent at {@a}",
-		"does your replica vote without having heard from the other replicas?" },
+		"does your replica vote without having heard from the other replicas?", .property = "first vote" },
 	executed_twice = { "Exactly-once semantics: a request is executed once", "the lab's guide, Contract",
 		"request {x} is executed at only one sequence number",
 		"{a} executed it at sequence number {1} ({@b}), and again at {0} ({@a})",
-		"a Byzantine replica can propose a request twice. Does your replica skip one that it has executed?" },
+		"a Byzantine replica can propose a request twice. Does your replica skip one that it has executed?",
+		.property = "exactly-once semantics", .subject = SUBJECT("request", "{x}", 0),
+		.claims = { CLAIM('b', "executed it as {1}"), CLAIM_WRONG('a', "executed it as {0}") } },
 	wrong_sum = { "Correct replies: the sum reflects all earlier requests", "the lab's guide, Contract",
 		"the sum is {1} at sequence number {0}, given the requests that {a} has answered",
 		"{a} replied with the sum {2} at {@a}",
-		"did {a} skip a request, execute one twice, or execute requests out of order?" };
+		"did {a} skip a request, execute one twice, or execute requests out of order?",
+		.property = "correct replies", .subject = SUBJECT("sequence number", "{0}", 0),
+		.claims = { CLAIM_WRONG('a', "returned the sum {2}") } };
 
 struct generated *bft_generated_begin(struct play *p)
 {
@@ -86,7 +90,9 @@ const struct event *bft_await_first_vote(struct generated *g, const char *type)
 
 _Noreturn void bft_fail_first_vote(struct play *p, const struct event *proposal, const char *type)
 {
-	FAIL_AS(p, &no_vote, .at = { proposal->seq }, .text = { type }, .nodes = lane_bit(N4));
+	FAIL_AS(p, &no_vote, .at = { proposal->seq }, .text = { type }, .nodes = lane_bit(N4),
+		.subject = SUBJECT("node", "n4", proposal->seq),
+		.claims = { bft_claim_message(p, proposal), CLAIM_NEVER(N4, play_text(p, "sent no %s", type)) });
 }
 
 void bft_need_first_vote(struct generated *g, const char *type)
@@ -104,6 +110,13 @@ void bft_generated_finish(struct generated *g)
 }
 
 /* --- checking --- */
+
+const struct event *bft_forged_trigger(struct play *p, const struct generated *g, const struct event *e)
+{
+	const struct event *trigger = bft_trigger(p, e), *sent = trigger ? trace_message(play_trace(p), trigger->msg) : NULL;
+	const struct step *step = sent ? generated_step_at(g, sent) : NULL;
+	return (step && step->question) || byzantine_is_forged(sent) ? sent : NULL;
+}
 
 bool bft_had_request(const struct generated *g, const char *value, const struct event *e)
 {

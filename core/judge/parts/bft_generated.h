@@ -34,6 +34,9 @@ void bft_need_first_vote(struct generated *, const char *type);
 /* Delivers the other steps in a random order, and lets n4 finish. */
 void bft_generated_finish(struct generated *);
 
+/* The forged or invalid message to which this event is a node's direct reaction; or NULL. The history may be
+ * NULL. */
+const struct event *bft_forged_trigger(struct play *, const struct generated *, const struct event *);
 /* n4 had been sent the request with this value before that event. */
 bool bft_had_request(const struct generated *, const char *value, const struct event *);
 /* The request that n4 answers in this event, or NO_VALUE. */

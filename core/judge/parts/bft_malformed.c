@@ -1,6 +1,7 @@
 #include "bft_malformed.h"
 
 #include "canon.h"
+#include "field.h"
 #include "near_signature.h"
 
 enum { GAP_MS = 2, MAX_DEPTH = 3, MAX_COPIES = 200, MAX_TYPES = 8, MAX_BYTES = 8192, UNSIGNED = -1 };
@@ -101,8 +102,7 @@ static const char *signed_by(struct play *p, int author, const char *members)
 static void send_copies(struct bft_script *s, struct slice body, int author)
 {
 	struct play *p = s->play;
-	struct err ignored;
-	struct copies c = { .play = p, .message = json_read(body, &ignored) };
+	struct copies c = { .play = p, .message = field_document(body) };
 	if (!c.message)
 		return;
 	/* A copy is neither a request nor a reply. */

@@ -1,6 +1,7 @@
 /* txn_rules.c - own writes, availability, convergence and durability of transactions. */
 #include "txn_rules.h"
 
+#include "claims.h"
 #include "kit.h"
 #include "pair_index.h"
 #include "query.h"
@@ -16,6 +17,21 @@ static bool asks_to_abort(const struct op *op)
 static const char *say_exchange(struct play *p, const struct op *op)
 {
 	return play_text(p, "the request was %s, and %s", play_quote(p, op->request), say_answer(p, op));
+}
+
+static struct finding_subject key_subject(struct play *p, int64_t key, const struct op *origin)
+{
+	return (struct finding_subject)SUBJECT("key", play_text(p, "%lld", (long long)key), origin->call_seq);
+}
+
+/* "returned 5" for a register, and "returned 3 values" for a list. */
+static const char *say_read(struct play *p, const struct txn_micro *read)
+{
+	if (read->list_n == 0)
+		return "returned no value";
+	if (txn_workload_of(p)->registers)
+		return play_text(p, "returned %lld", (long long)read->list[0]);
+	return play_text(p, "returned %zu value%s", read->list_n, read->list_n == 1 ? "" : "s");
 }
 
 static bool shows(const struct txn_micro *read, int64_t value)
@@ -42,11 +58,15 @@ void need_requested_abort(struct play *p, const struct op *op)
 	if (asks_to_abort(op) && op->status == OP_OK)
 		FAIL_OPS(p, OPS(op), .rule = "atomicity: a transaction that ends with abort does not commit",
 			.expected = "error 14", .seen = say_exchange(p, op),
-			.hint = "when you reach the operation \"abort\", discard the transaction's writes and reply with error 14");
+			.hint = "when you reach the operation \"abort\", discard the transaction's writes and reply with error 14",
+			.property = "requested abort", .subject = SUBJECT("transaction", "with abort", op->call_seq),
+			.claims = { CLAIM_WRONG(op->return_seq, "committed it") });
 	if (op->status == OP_FAILED && op->code == REQUESTED_ABORT && !asks_to_abort(op))
 		FAIL_OPS(p, OPS(op), .rule = "error codes: only a transaction that asks to abort gets error 14",
 			.expected = "txn_ok, or error 30 where the level allows conflicts", .seen = say_exchange(p, op),
-			.hint = "this transaction has no operation \"abort\". Which code do you send after a conflict?");
+			.hint = "this transaction has no operation \"abort\". Which code do you send after a conflict?",
+			.property = "requested abort", .subject = SUBJECT("transaction", "without abort", op->call_seq),
+			.claims = { CLAIM_WRONG(op->return_seq, "replied with error 14") });
 }
 
 void need_own_writes(struct play *p, const struct op *op)
@@ -59,7 +79,10 @@ void need_own_writes(struct play *p, const struct op *op)
 				.expected = play_text(p, "operation %zu reads the %lld that this transaction wrote to key %lld", i + 1,
 					(long long)write->value, (long long)read->key),
 				.seen = say_exchange(p, op),
-				.hint = "where are the transaction's writes kept until it commits, and does a read look there first?");
+				.hint = "where are the transaction's writes kept until it commits, and does a read look there first?",
+				.property = "read-your-writes", .subject = key_subject(p, read->key, op),
+				.claims = { CLAIM(op->call_seq, play_text(p, "was to write %lld", (long long)write->value)),
+					CLAIM_WRONG(op->return_seq, say_read(p, read)) });
 	}
 }
 
@@ -68,11 +91,13 @@ void need_no_refusal(struct play *p, const struct op *op)
 	if (op->status == OP_FAILED && op->code != ERROR_NOT_SUPPORTED && !asks_to_abort(op))
 		FAIL_OPS(p, OPS(op), .rule = "total availability: every transaction commits unless it asks to abort",
 			.expected = "txn_ok", .seen = say_exchange(p, op), .kind = FINDING_LIVENESS,
-			.hint = "at this level a node commits on its own, and tells the others afterwards. Why did it refuse?");
+			.hint = "at this level a node commits on its own, and tells the others afterwards. Why did it refuse?",
+			.property = "total availability");
 	if (op->status == OP_FAILED && op->code != ERROR_NOT_SUPPORTED && op->code != REQUESTED_ABORT)
 		FAIL_OPS(p, OPS(op), .rule = "error codes: a transaction that asks to abort gets error 14",
 			.expected = "error 14", .seen = say_exchange(p, op),
-			.hint = "is \"abort\" a valid operation, with null as its key and value? Which code do you send for it?");
+			.hint = "is \"abort\" a valid operation, with null as its key and value? Which code do you send for it?",
+			.property = "requested abort");
 }
 
 /* The final reads show whether the first operation took effect. */
@@ -87,14 +112,18 @@ void need_malformed_txns_rejected(struct play *p)
 		const struct op *op = play_ask(p, 0, "{\"type\":\"txn\",\"txn\":[[\"w\",0,777],%s]}", malformed[i]);
 		if (op->status != OP_FAILED || op->code != ERROR_MALFORMED)
 			FAIL_OPS(p, OPS(op), .rule = "a malformed request is rejected", .expected = "error 12",
-				.seen = say_exchange(p, op), .hint = "check each operation's length, function, key and value");
+				.seen = say_exchange(p, op), .hint = "check each operation's length, function, key and value",
+				.property = "input validation");
 		const struct op *read = txn_read_keys(p, 0, 0, 1);
 		need_answer(p, read);
 		if (shows(txn_of(p, read)->micro, 777))
 			FAIL_OPS(p, OPS(op, read), .rule = "atomicity: a rejected transaction has no effect",
 				.expected = "key 0 keeps its value",
 				.seen = play_text(p, "%s. Then key 0 read as 777", say_exchange(p, op)),
-				.hint = "validate all operations before the first one changes the store");
+				.hint = "validate all operations before the first one changes the store",
+				.property = "input validation", .subject = key_subject(p, 0, op),
+				.claims = { CLAIM(op->return_seq, "rejected writing 777"),
+					CLAIM_WRONG(read->return_seq, "returned 777") });
 	}
 }
 
@@ -172,7 +201,10 @@ static void need_write_visible(struct play *p, const struct op *writer, const st
 			.seen = play_text(p, "%s committed a write of %lld to key %lld at %s, but %s at %s",
 				play_node_name(p, writer->node), (long long)m->value, (long long)m->key, say_time(p, writer->return_ns),
 				say_final(p, f), say_time(p, f->op->return_ns)),
-			.hint = hint_for_missing(p, writer, f->op->node), .kind = FINDING_LIVENESS);
+			.hint = hint_for_missing(p, writer, f->op->node), .kind = FINDING_LIVENESS,
+			.property = "convergence", .subject = key_subject(p, m->key, writer),
+			.claims = { CLAIM(writer->return_seq, play_text(p, "committed %lld", (long long)m->value)),
+				CLAIM_LACKS(f->op->return_seq, play_text(p, "lacks %lld", (long long)m->value)) });
 	}
 }
 
@@ -183,7 +215,10 @@ static void need_same_value(struct play *p, const struct final_read *a, const st
 	FAIL_OPS(p, OPS(a->op, b->op), .rule = "convergence: all nodes end with the same value for each key",
 		.expected = play_text(p, "the same value on every node, %s", say_deadline(p)), .kind = FINDING_LIVENESS,
 		.seen = play_text(p, "for key %lld, %s and %s", (long long)a->read->key, say_final(p, a), say_final(p, b)),
-		.hint = "did both nodes receive both writes? If so, does the winner depend on the order in which they arrive?");
+		.hint = "did both nodes receive both writes? If so, does the winner depend on the order in which they arrive?",
+		.property = "convergence", .subject = key_subject(p, a->read->key, a->op),
+		.claims = { CLAIM(a->op->return_seq, say_read(p, a->read)),
+			CLAIM_WRONG(b->op->return_seq, say_read(p, b->read)) });
 }
 
 /* Read uncommitted allows a read of an intermediate write, but that write cannot be the one that stays. */
@@ -198,7 +233,10 @@ static void need_last_write_kept(struct play *p, const struct op *writer, const 
 					(long long)m->key),
 				.seen = play_text(p, "the request was %s, and in the end %s", play_quote(p, writer->request),
 					say_final(p, &final[m->key])),
-				.hint = "both writes belong to one transaction. If they have the same timestamp, which one wins?");
+				.hint = "both writes belong to one transaction. If they have the same timestamp, which one wins?",
+				.property = "write order", .subject = key_subject(p, m->key, writer),
+				.claims = { CLAIM(writer->return_seq, play_text(p, "committed %lld last", (long long)last->value)),
+					CLAIM_WRONG(final[m->key].op->return_seq, say_read(p, final[m->key].read)) });
 	}
 }
 
@@ -246,7 +284,7 @@ static void need_commit_at(struct play *p, int node)
 				.expected = "txn_ok, since all faults have ended and no other transaction is running",
 				.seen = play_text(p, "in attempt %d, %s", attempt, say_exchange(p, op)),
 				.hint = "this node still serves reads. What keeps it from committing: a lock, a flag or a timestamp "
-					"that an earlier transaction left behind?");
+					"that an earlier transaction left behind?", .property = "progress");
 		play_for(p, PAUSE_MS);
 	}
 }
@@ -322,5 +360,6 @@ void need_commits(struct play *p, unsigned percent)
 		FAIL_OPS(p, OPS(refused), .rule = "progress: transactions without conflicts commit", .kind = FINDING_LIVENESS,
 			.expected = play_text(p, "at least %u %% of the transactions that write commit", percent),
 			.seen = play_text(p, "%zu of %zu committed. For example, %s", committed, all, say_exchange(p, refused)),
-			.hint = "does a transaction start from the latest commit? After a conflict you may also run it again");
+			.hint = "does a transaction start from the latest commit? After a conflict you may also run it again",
+			.property = "progress");
 }

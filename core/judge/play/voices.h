@@ -13,6 +13,10 @@ int voices_needed(const struct play *);
 struct voices *voices_begin(struct play *);
 /* Takes an answer. True when enough nodes have given it; op->node is then the one that came last. */
 bool voices_agree(struct play *, struct voices *, struct op *, const struct event *reply);
+/* The msg_id that all copies of the request share. */
+int64_t voices_request_id(struct play *, const struct op *);
+/* The event is some node's reply to the request. */
+bool voices_answers(struct play *, const struct event *, const struct op *);
 /* "n1 answered {...}; n2, n3 answered nothing" */
 const char *say_voices(struct play *, const struct op *);
 /* Ends the test: not enough nodes gave the same answer. */

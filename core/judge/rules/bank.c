@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "bank_unanswered.h"
+#include "claims.h"
 #include "phase.h"
 #include "suspects.h"
 #include "swarm.h"
@@ -98,12 +99,13 @@ static int64_t balance_of(const json_t *j)
 static void take_answer(const json_t *answer, struct lin_op *out, int64_t *w)
 {
 	const json_t *all = json_get(answer, "balances");
-	for (size_t i = 0; i < json_array_size(all) && i < ACCOUNTS; i++)
+	bool is_all = out->value == ACCOUNTS;
+	for (size_t i = 0; is_all && i < json_array_size(all) && i < ACCOUNTS; i++)
 		w[i] = balance_of(json_array_get(all, i));
-	if (!all)
+	if (!is_all)
 		w[0] = balance_of(json_get(answer, "balance"));
 	out->list = w;
-	out->list_n = all ? json_array_size(all) : 1;
+	out->list_n = is_all ? json_array_size(all) : 1;
 }
 
 static bool take(struct play *p, const struct op *op, struct lin_op *out)
@@ -155,13 +157,17 @@ static void need_balances(struct play *p, const struct lin_op *ops, size_t n)
 			FAIL_OPS(p, OPS(op), .rule = "Reply format: a read returns every account",
 				.expected = play_text(p, "%d balances", ACCOUNTS),
 				.seen = say_answer(p, op), .hint =
-					"does n1 request each balance from the node that stores it, and wait for all six replies?");
+					"does n1 request each balance from the node that stores it, and wait for all six replies?",
+				.property = "linearizability", .subject = SUBJECT("request", op->f, op->call_seq),
+				.claims = { CLAIM_WRONG(op->return_seq, play_text(p, "returned %zu balances", ops[i].list_n)) });
 		if (ops[i].f == READ && ops[i].ret < moved && !is_untouched(&ops[i]))
 			FAIL_OPS(p, OPS(op), .rule = "Initial state: each account starts with 10,000", .expected =
 				"a balance of 10000, since no transfer has been made",
 				.seen = say_answer(p, op), .hint = is_whole(&ops[i]) ?
 				"check the balances that n1 received. Does it wait for all six replies?" :
-				"check how this node initializes its accounts");
+				"check how this node initializes its accounts",
+				.property = "initial state", .subject = SUBJECT("request", op->f, op->call_seq),
+				.claims = { CLAIM_WRONG(op->return_seq, "returned another balance") });
 	}
 }
 
@@ -187,9 +193,19 @@ static void need_funds(struct play *p, const struct lin_op *ops, size_t n)
 				.seen = say_answer(p, op),
 				.hint = play_text(p, "does the paying account's node compare its balance with the whole amount%s? Does n1 "
 					"abort after a no vote, and count only the votes on this transfer?",
-					(o->from - o->key) % (play_nodes(p) - 1) ? "" : ", also when it stores both accounts, as it does here"));
+					(o->from - o->key) % (play_nodes(p) - 1) ? ""
+						: ", also when it stores both accounts, as it does here"),
+				.property = "sufficient funds", .subject = SUBJECT("account", play_text(p, "%d", (int)o->from),
+					op->call_seq),
+				.claims = { CLAIM_WRONG(op->return_seq,
+					play_text(p, "took %lld out of %lld", (long long)o->value, (long long)now[o->from])) });
 		return;
 	}
+}
+
+static const char *say_total(struct play *p, const struct lin_op *read)
+{
+	return play_text(p, "returned total %lld", ACCOUNTS * START - missing(read));
 }
 
 /* The read lacks one half of a transfer that was acknowledged before it began. Fails if a message from n1 to the node
@@ -210,7 +226,10 @@ static void explain_by_lost_request(struct play *p, const struct lin_op *half, c
 					"acknowledged at %s. During the read, n1's request %s to %s was lost", say_answer(p, read), account,
 					(long long)half->value, say_time(p, of->return_ns), play_quote(p, e->text), play_node_name(p, node)),
 				.hint = "what does n1 do when a request for a balance times out? It must ask again or fail the read, and "
-					"not use an earlier value");
+					"not use an earlier value",
+				.property = "isolation", .subject = SUBJECT("account", play_text(p, "%d", account), of->call_seq),
+				.claims = { CLAIM(of->return_seq, "committed the transfer"), CLAIM(seq, "asked for it in vain"),
+					CLAIM_WRONG(read->return_seq, say_total(p, bad)) });
 	}
 }
 
@@ -264,7 +283,13 @@ static _Noreturn void fail_half(struct play *p, const struct lin_op *ops, size_t
 				half ? "this transfer" : "the transfers since the last correct total",
 				suspect_crash(p, ANY_LANE, half ? half->call : good, bad->ret) ?
 				" Were the votes and the decision saved before they were sent, each in one write, and are all of them "
-				"recovered unchanged?" : ""));
+				"recovered unchanged?" : ""),
+		.property = later ? "isolation" : "atomicity",
+		.subject = SUBJECT("transfer", half ? play_text(p, "of %lld", (long long)half->value) : "in part",
+			of->call_seq),
+		.claims = { CLAIM(half && of->answer.n ? of->return_seq : 0,
+			of->status == OP_OK ? "committed it" : "replied with an error"), CLAIM(kill, "crashed"),
+			CLAIM_WRONG(read->return_seq, say_total(p, bad)) });
 }
 
 static void rules(struct play *p, const struct lin_op *ops, size_t n)
@@ -393,7 +418,7 @@ static _Noreturn void fail_unserved(struct play *p, const struct op *op)
 	FAIL_OPS(p, OPS(op), .rule = "Liveness: every account is available once its transactions have ended",
 		.kind = FINDING_LIVENESS, .expected = play_text(p, "a result for %s", play_quote(p, op->request)),
 		.seen = say_answer(p, op),
-		.hint = bank_lock_hint(p, op));
+		.hint = bank_lock_hint(p, op), .property = "resolution");
 }
 
 /* The request gets its result. Error 11 is tolerated twice, since a node may not have noticed yet that all are back. */
@@ -468,7 +493,8 @@ static void need_burst(struct play *p, int node, const char *body)
 			FAIL_OPS(p, OPS(ops[i]), .rule = "Liveness: every request gets its result, however many are waiting",
 				.kind = FINDING_LIVENESS, .seen = say_answer(p, ops[i]),
 				.expected = play_text(p, "a result for each of %d concurrent requests, since no message was lost", REQUESTS),
-				.hint = "where does a request wait for a locked account? Does that queue keep every request, without a limit?");
+				.hint = "where does a request wait for a locked account? Does that queue keep every request, without a limit?",
+				.property = "waiting requests");
 	}
 }
 

@@ -4,7 +4,11 @@
 #include <stdlib.h>
 
 #include "canon.h"
+#include "claims.h"
+#include "field.h"
+#include "need_field.h"
 #include "phase.h"
+#include "query.h"
 #include "scene.h"
 #include "swarm.h"
 #include "validation.h"
@@ -20,25 +24,34 @@ static const struct wording
 		"only one request is executed at sequence number {0}",
 		"at sequence number {0}, {a} executed {x} ({@a}), but {b} executed {y} ({@b})",
 		"trace sequence number {0} on both replicas. Did each have 2f + 1 matching votes? If the view changed, was the "
-		"latest prepared request carried over?" },
+		"latest prepared request carried over?",
+		.property = "agreement", .subject = SUBJECT("sequence number", "{0}", 0),
+		.claims = { CLAIM('a', "executed {x}"), CLAIM_WRONG('b', "executed {y}") } },
 	two_numbers = { "Exactly-once semantics: a request is executed once", PAPER "section 4.1",
 		"{x} is executed at only one sequence number",
 		"{a} executed it at sequence number {0} ({@a}), and {b} executed it at {1} ({@b})",
 		"a primary can order a request twice. Does your replica remember and skip requests that it has already "
-		"executed?" },
+		"executed?", .property = "exactly-once semantics", .subject = SUBJECT("request", "{x}", 'c'),
+		.claims = { CLAIM('a', "executed it as {0}"), CLAIM_WRONG('b', "executed it as {1}") } },
 	two_orders = { "Agreement: correct replicas execute the same request at each sequence number", PAPER "section 4.2",
 		"{x} has the same sequence number at every replica",
 		"{a} replied with sequence number {0} ({@a}), and {b} with {1} ({@b})",
 		"find the first number at which the replies of {a} and {b} differ. If the view changed, was that request "
 		"carried over, using only verified certificates? Did one execute without a quorum or out of order, skip a "
-		"number, or fail to skip a request that it had already executed?" },
+		"number, or fail to skip a request that it had already executed?",
+		.property = "agreement", .subject = SUBJECT("request", "{x}", 'c'),
+		.claims = { CLAIM('a', "executed it as {0}"), CLAIM_WRONG('b', "executed it as {1}") } },
 	two_sums = { "Correct replies: the sum reflects all earlier requests", PAPER "section 4.1",
 		"the sum is {1} at sequence number {0} ({x})", "{a} replied with the sum {2} at {@a}",
-		"did {a} skip a request, execute one twice, or execute requests out of order?" },
+		"did {a} skip a request, execute one twice, or execute requests out of order?",
+		.property = "correct replies", .subject = SUBJECT("sequence number", "{0}", 0),
+		.claims = { CLAIM_WRONG('a', "returned the sum {2}") } },
 	stale = { "Linearizability: a request sees all requests completed before it", PAPER "section 3",
 		"a sequence number above {0}, since request {0} had completed at {@a}",
 		"{x} was sent later, but got sequence number {1} at {@b}: {y}",
-		"do these replicas reply from local state that may be stale? Reads must go through all three phases too" };
+		"do these replicas reply from local state that may be stale? Reads must go through all three phases too",
+		.property = "linearizability", .subject = SUBJECT("request", "{x}", 'c'),
+		.claims = { CLAIM('a', "completed number {0}"), CLAIM_WRONG('b', "gave it number {1}") } };
 
 /* One node's answer to one request. */
 struct entry {
@@ -79,10 +92,15 @@ void ledger_need_validation(struct play *p)
 		play_throw(p, i, SLICE("{\"type\":\"read\"}"));
 	}
 	const struct op *after = read_sum(p);
-	if (!slice_eq(json_member(before->answer, "sum"), json_member(after->answer, "sum")))
+	if (!fields_same(before->answer, after->answer, "sum"))
 		FAIL_OPS(p, OPS(before, after), .rule = "input validation: a request without a msg_id is ignored",
 			.expected = "the same sum before and after an add without a msg_id", .seen = say_answer(p, after),
-			.hint = "does your replica check for a msg_id before it keeps a request?");
+			.hint = "does your replica check for a msg_id before it keeps a request?",
+			.property = "input validation", .subject = SUBJECT("request", "add", 0),
+			.claims = { CLAIM(before->return_seq, play_text(p, "returned the sum %lld",
+				(long long)field_int_or(before->answer, "sum", 0))),
+				CLAIM_WRONG(after->return_seq, play_text(p, "returned the sum %lld",
+					(long long)field_int_or(after->answer, "sum", 0))) });
 }
 
 void ledger_next(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
@@ -102,11 +120,8 @@ void ledger_next(struct play *p, struct op *op, struct rng *rng, struct buf *bod
 
 static bool is_add(const struct op *op) { return strcmp(op->f, "add") == 0; }
 
-static int64_t key_of(struct slice body, const char *key)
-{
-	int64_t value;
-	return slice_int(json_member(body, key), &value) ? value : -1;
-}
+static int64_t number_of(const struct op *op) { return field_int_or(op->answer, "number", -1); }
+static int64_t amount_of(const struct op *op) { return field_int_or(op->request, "amount", 0); }
 
 static int by_number(const void *a, const void *b)
 {
@@ -126,7 +141,7 @@ static void note_requests(struct play *p, struct ledger *l)
 		l->ids += op_counts(history_at(h, i));
 	for (size_t i = 0; i < history_count(h); i++) {
 		const struct op *op = history_at(h, i);
-		int64_t id = op_counts(op) ? key_of(op->request, "msg_id") : -1;
+		int64_t id = op_counts(op) ? voices_request_id(p, op) : -1;
 		if (id < 0 || (size_t)id >= l->ids)
 			continue;
 		if (!l->asked[op->client])
@@ -138,12 +153,17 @@ static void note_requests(struct play *p, struct ledger *l)
 static void take_answer(struct play *p, struct ledger *l, const struct event *e)
 {
 	int client = e->dst - lane_client(play_lanes(p), 0);
-	bool known = e->arg >= 0 && (size_t)e->arg < l->ids && l->asked[client] && l->asked[client][e->arg];
-	int64_t number = key_of(e->text, "number");
-	if (!known || number < 0 || (play_traitors(p) & lane_bit(e->src)))
+	const struct event *request = trace_request(play_trace(p), e);
+	uint64_t id = request ? (uint64_t)trace_request_id(play_trace(p), request) : UINT64_MAX;
+	const struct op *op = id < l->ids && l->asked[client] ? l->asked[client][id] : NULL;
+	if (!op || event_is(p, e, "error") || (play_traitors(p) & lane_bit(e->src)))
+		return;
+	int64_t number, sum;
+	if (!have_int_field(p, e, "number", &number, "the comparison of all replies") ||
+		!have_int_field(p, e, "sum", &sum, "the comparison of all replies") || number < 0)
 		return;
 	l->entry = arena_room(play_arena(p), l->entry, l->n, &l->cap, sizeof *l->entry);
-	l->entry[l->n++] = (struct entry){ number, key_of(e->text, "sum"), l->asked[client][e->arg], e->seq };
+	l->entry[l->n++] = (struct entry){ number, sum, op, e->seq };
 }
 
 static struct ledger *ledger_read(struct play *p)
@@ -163,7 +183,7 @@ static struct ledger *ledger_read(struct play *p)
 static const char *say_request(struct play *p, const struct op *op)
 {
 	const char *client = lane_name(play_lanes(p), lane_client(play_lanes(p), op->client));
-	return is_add(op) ? play_text(p, "%s's add %lld", client, (long long)key_of(op->request, "amount")) :
+	return is_add(op) ? play_text(p, "%s's add %lld", client, (long long)amount_of(op)) :
 		play_text(p, "%s's read", client);
 }
 
@@ -243,7 +263,7 @@ static void need_sums(struct play *p, const struct ledger *l)
 	for (size_t i = 0; i < l->n; i++) {
 		const struct entry *e = &l->entry[i];
 		if (is_add(e->op) && (!before || before->op != e->op)) {
-			sum = (int64_t)((uint64_t)sum + (uint64_t)key_of(e->op->request, "amount"));
+			sum = (int64_t)((uint64_t)sum + (uint64_t)amount_of(e->op));
 			before = e;
 		}
 		if (has_gaps && follows_gap(l, i))
@@ -253,7 +273,9 @@ static void need_sums(struct play *p, const struct ledger *l)
 				before ? before->op->call_seq : 0 },
 				.n = { e->number, sum, e->sum }, .text = { !before ? "no add has a lower number" : play_text(p,
 					"the latest addition was %s, at sequence number %lld",
-					say_request(p, before->op), (long long)before->number) });
+					say_request(p, before->op), (long long)before->number) },
+				.claims = { CLAIM(before && before->seq != e->seq ? before->seq : 0,
+					play_text(p, "returned the sum %lld", (long long)(before ? before->sum : 0))) });
 	}
 }
 
@@ -285,13 +307,13 @@ static void need_fresh(struct play *p)
 	const struct op *newest = NULL; /* of those that had ended */
 	for (size_t i = 0; i < n; i++) {
 		for (; ends[ended]->return_seq < calls[i]->call_seq; ended++)
-			if (is_add(ends[ended]) &&
-				(!newest || key_of(ends[ended]->answer, "number") > key_of(newest->answer, "number")))
+			if (is_add(ends[ended]) && (!newest || number_of(ends[ended]) > number_of(newest)))
 				newest = ends[ended];
-		int64_t number = key_of(calls[i]->answer, "number"), least = newest ? key_of(newest->answer, "number") : 0;
+		int64_t number = number_of(calls[i]), least = newest ? number_of(newest) : 0;
 		if (!newest && number < 0)
 			FAIL_OPS(p, OPS(calls[i]), .rule = "Reply format: a sequence number is not negative",
-				.expected = "the request's sequence number in \"number\"", .seen = say_answer(p, calls[i]));
+				.expected = "the request's sequence number in \"number\"", .seen = say_answer(p, calls[i]),
+				.property = "correct replies");
 		if (newest && (number < least || (number == least && is_add(calls[i]))))
 			FAIL_AS(p, &stale, .at = { newest->return_seq, calls[i]->return_seq, calls[i]->call_seq, newest->call_seq },
 				.n = { least, number }, .text = { say_request(p, calls[i]), say_voices(p, calls[i]) });
@@ -307,10 +329,9 @@ struct repliers {
 static bool have_all_replied(struct play *p, void *arg)
 {
 	struct repliers *r = arg;
-	int client = lane_client(play_lanes(p), r->op->client);
 	while (r->read < trace_count(play_trace(p))) {
 		const struct event *e = trace_at(play_trace(p), ++r->read);
-		if (e->kind == EVENT_REPLY && e->dst == client && e->arg == key_of(r->op->request, "msg_id"))
+		if (voices_answers(p, e, r->op))
 			r->missing &= ~lane_bit(e->src);
 	}
 	return !r->missing;
@@ -324,13 +345,20 @@ void ledger_need_all_replies(struct play *p, int64_t limit_ms, const char *hint)
 		!play_supports(p, EXACT_TIME, "a reply from every correct replica"))
 		return;
 	struct repliers r = { op, op->call_seq, scene_all(p) & ~play_traitors(p) };
-	if (!have_all_replied(p, &r) && !play_until(p, have_all_replied, &r, limit_ms))
-		FAIL(p, .kind = FINDING_LIVENESS, .rule = "Liveness: every correct replica executes each request",
-			.source = "the lab's guide, Contract", .nodes = r.missing, .hint = hint,
-			.expected = play_text(p, "a reply to the last request, %s, from every correct replica",
-				play_quote(p, op->request)),
-			.seen = play_text(p, "none from %s, %lld s after it had succeeded", say_nodes(p, r.missing),
-				(long long)(limit_ms / 1000)), .evidence = { op->call_seq, op->return_seq });
+	if (have_all_replied(p, &r) || play_until(p, have_all_replied, &r, limit_ms))
+		return;
+	struct finding f = { .kind = FINDING_LIVENESS, .rule = "Liveness: every correct replica executes each request",
+		.source = "the lab's guide, Contract", .nodes = r.missing, .hint = hint,
+		.expected = play_text(p, "a reply to the last request, %s, from every correct replica",
+			play_quote(p, op->request)),
+		.seen = play_text(p, "none from %s, %lld s after it had succeeded", say_nodes(p, r.missing),
+			(long long)(limit_ms / 1000)),
+		.evidence = { op->call_seq, op->return_seq }, .property = "catching up",
+		.subject = SUBJECT("request", say_request(p, op), op->call_seq),
+		.claims = { CLAIM(op->return_seq, "executed it") } };
+	for (lane_set rest = r.missing; rest; rest &= rest - 1)
+		finding_add_claim(&f, (struct finding_claim)CLAIM_NEVER(lane_first(rest), "never replied"));
+	play_fail(p, &f);
 }
 
 /* --- the judge --- */

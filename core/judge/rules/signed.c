@@ -4,7 +4,9 @@
 #include "../../sdk/c/dlab_hmac.h"
 #include "byzantine_mark.h"
 #include "canon.h"
+#include "claims.h"
 #include "kit.h"
+#include "need_field.h"
 #include "play.h"
 
 const char *play_signature(struct play *p, int node, const char *members)
@@ -23,13 +25,30 @@ const char *play_digest(struct play *p, const char *text)
 	return play_text(p, "%.*s", SIGNATURE_DIGITS, hex);
 }
 
+static const char *field_text(struct play *p, const struct event *e, const char *key)
+{
+	struct slice s = SLICE("");
+	field_string(play_arena(p), e->text, key, &s);
+	return s.s;
+}
+
 /* `text` gets what that node would sign, and `right` its signature. */
 static bool has_signed(struct play *p, const char *name, const struct event *e, struct buf *text,
 	char right[SIGNATURE_DIGITS + 1])
 {
-	struct slice sig = json_member(e->text, "sig");
 	signature_of(&p->cluster.traitors, name, e->text, text, right);
-	return sig.n == SIGNATURE_DIGITS + 2 && memcmp(sig.s + 1, right, SIGNATURE_DIGITS) == 0;
+	return field_is(e->text, "sig", right);
+}
+
+/* A library that omits zeros leaves out "view":0, and the signed string then looks wrong for no visible reason. */
+static void need_signed_fields(struct play *p, const struct event *e)
+{
+	for (const char *at = p->cluster.traitors.signs; *at; at += strspn(at, " ")) {
+		const char *key = play_text(p, "%.*s", (int)strcspn(at, " "), at);
+		if (!json_member(e->text, key).s)
+			fail_field(p, e, e->text, key, "a value");
+		at += strlen(key);
+	}
 }
 
 static void need_signature(struct play *p, const struct event *e)
@@ -41,13 +60,17 @@ static void need_signature(struct play *p, const struct event *e)
 		play_text(p, "\"sig\":\"%s\": the HMAC-SHA256 of \"%s\" under the key of %s, truncated to %d hex digits", right,
 			buf_cstr(&text), name, SIGNATURE_DIGITS);
 	buf_done(&text);
+	if (expected && *field_text(p, e, "sig"))
+		need_signed_fields(p, e);
 	if (expected)
 		FAIL(p, .rule = "Authentication: messages between replicas are signed", .source = "the lab's guide, Messages",
 			.expected = expected,
 			.seen = play_text(p, "%s sent %s", name, play_quote(p, e->text)),
 			.hint = "print the string that your replica signs and compare it with the expected one. Also check that it "
 				"uses its own key",
-			.nodes = lane_bit(e->src), .evidence = { e->seq }, .t_ns = e->t_ns);
+			.nodes = lane_bit(e->src), .evidence = { e->seq }, .t_ns = e->t_ns,
+			.property = "signatures", .subject = SUBJECT("message", trace_type_name(p->trace, e->type).s, 0),
+			.claims = { CLAIM_WRONG(e->seq, *field_text(p, e, "sig") ? "signed it wrongly" : "did not sign it") });
 }
 
 /* The next one from a place on; NULL: there is none. What a traitor has made of it proves nothing. */
@@ -69,7 +92,7 @@ void need_sent(struct play *p, const char *type)
 			.expected = play_text(p, "%s messages between replicas, in the format given in the guide", type), .seen =
 				"no replica sent one",
 			.hint = "check which replica should send this message, and what should trigger it",
-				.nodes = lanes_all_nodes(&p->lanes));
+				.nodes = lanes_all_nodes(&p->lanes), .property = type);
 }
 
 void need_signed(struct play *p, const char *type)

@@ -8,16 +8,17 @@
  *   +----+ */
 #include "txn_verdict.h"
 
+#include "claims.h"
 #include "kit.h"
 
 enum { VALUES_SHOWN = 3, CYCLE_SHOWN = 12, EVIDENCE_TXNS = 5 };
 
-struct wording {
+struct anomaly_text {
 	const char *name, *expected, *hint;
 };
 
 /* A dirty update has none: the aborted read that comes with it is reported first. */
-static const struct wording wordings[TXN_KINDS] = {
+static const struct anomaly_text wordings[TXN_KINDS] = {
 	[TXN_INTERNAL] = { "internal inconsistency",
 		"a transaction reads one snapshot plus its own earlier writes, in order",
 		"do all its reads come from one snapshot? Is a value in the reply a list that later operations still change?" },
@@ -51,12 +52,12 @@ static const struct wording wordings[TXN_KINDS] = {
 		"each rw edge is a read that was out of date at commit. Does the commit check the keys that were only read?" },
 };
 
-static const struct wording write_conflict = { "write conflict (G-single)",
+static const struct anomaly_text write_conflict = { "write conflict (G-single)",
 	"a transaction overwrites only versions that are in its snapshot",
 	"both committed. What should the second commit have noticed about the keys that it writes?" };
-static const struct wording stale_read = { "stale read", "a transaction sees those that completed before it began",
+static const struct anomaly_text stale_read = { "stale read", "a transaction sees those that completed before it began",
 	"look at the rw edge: how does that node learn of the latest commits before it reads?" };
-static const struct wording late_write = { "write ordered in the past",
+static const struct anomaly_text late_write = { "write ordered in the past",
 	"a transaction is ordered after those that completed before it began",
 	"why does the earlier transaction's write win over, or depend on, the later one?" };
 
@@ -67,6 +68,7 @@ struct picture {
 	struct buf text;
 	const struct op *ops[EVIDENCE_TXNS];
 	size_t ops_n;
+	struct finding_claim claims[EVIDENCE_TXNS]; /* of `ops` */
 };
 
 static bool is_on_one_key(const struct txn_anomaly *x)
@@ -85,7 +87,7 @@ static bool has_wr(const struct txn_anomaly *x)
 	return false;
 }
 
-static const struct wording *wording_of(const struct txn_anomaly *x)
+static const struct anomaly_text *wording_of(const struct txn_anomaly *x)
 {
 	if (x->order != TXN_ANY_ORDER)
 		return x->kind >= TXN_G_SINGLE ? &stale_read : &late_write;
@@ -137,15 +139,19 @@ static void draw_txn(struct picture *d, const char *margin, size_t number, size_
 {
 	const struct txn *t = &d->history->txns[txn];
 	const struct op *op = history_at(play_history(d->play), t->index);
-	if (d->ops_n < EVIDENCE_TXNS)
-		d->ops[d->ops_n++] = op;
 	buf_printf(&d->text, "\n%sT%zu on %s at %s:", margin, number, play_node_name(d->play, op->node),
 		say_time(d->play, op->call_ns));
+	size_t start = d->text.n;
 	for (const struct txn_micro *m = t->micro; m < t->micro + t->micro_n; m++)
 		if (involves_key(d->anomaly, m->key) && (t->status == TXN_OK || m->f != TXN_READ))
 			draw_micro(d, m);
 	if (t->status != TXN_OK)
 		buf_str(&d->text, op->answer.n ? play_text(d->play, " (error %d)", op->code) : " (no reply)");
+	if (d->ops_n == EVIDENCE_TXNS)
+		return;
+	d->claims[d->ops_n] = (struct finding_claim)CLAIM(op->answer.n ? op->return_seq : op->call_seq,
+		play_text(d->play, "ran T%zu:%s", number, buf_cstr(&d->text) + start));
+	d->ops[d->ops_n++] = op;
 }
 
 /* --- cycles --- */
@@ -220,10 +226,52 @@ static void explain_read(struct picture *d)
 		draw_txn(d, "  ", 2, x->other);
 }
 
+/* The anomalies that a lesson may give rules of their own. Any other breaks the model as a whole. */
+static const char *property_of(const struct txn_model *model, const struct txn_anomaly *x)
+{
+	bool is_weak = strncmp(model->name, "read", strlen("read")) == 0;
+	if (x->kind == TXN_G1A)
+		return "no aborted reads";
+	if (x->kind == TXN_FUTURE_READ)
+		return "read-your-writes";
+	if (is_weak && (x->kind == TXN_G0 || x->kind == TXN_CYCLIC_VERSIONS))
+		return "write order";
+	return "isolation level";
+}
+
+/* The reader is wrong, or in a cycle the transaction that ended last. */
+static void add_claims(struct finding *f, const struct picture *d)
+{
+	bool is_cycle = d->anomaly->edges_n || d->anomaly->kind == TXN_LOST_UPDATE;
+	size_t wrong = 0;
+	for (size_t i = 0; is_cycle && i < d->ops_n; i++)
+		wrong = d->claims[i].seq > d->claims[wrong].seq ? i : wrong;
+	for (size_t i = 0; i < d->ops_n; i++) {
+		f->claims[i] = d->claims[i];
+		f->claims[i].is_wrong = i == wrong;
+	}
+}
+
+static struct finding_subject subject_of(struct play *p, const struct txn_anomaly *x)
+{
+	int64_t first = x->key;
+	const char *keys = NULL;
+	bool are_several = false;
+	for (size_t i = 0; i < x->edges_n && !are_several; i++) {
+		if (x->edges[i].why > TXN_RW || (keys && x->edges[i].key == first))
+			continue;
+		are_several = keys != NULL;
+		first = x->edges[i].key;
+		keys = play_text(p, "%s%s%lld", keys ? keys : "", keys ? " and " : "", (long long)first);
+	}
+	return (struct finding_subject)SUBJECT(are_several ? "keys" : "key",
+		keys ? keys : play_text(p, "%lld", (long long)first), 0);
+}
+
 _Noreturn void fail_txn_anomaly(struct play *p, const struct txn_model *model, const struct txn_case *c,
 	const struct txn_anomaly *x, const char *hint)
 {
-	const struct wording *w = wording_of(x);
+	const struct anomaly_text *w = wording_of(x);
 	struct picture d = { .play = p, .history = c, .anomaly = x };
 	buf_printf(&d.text, "%s: ", w->name);
 	if (x->edges_n || x->kind == TXN_LOST_UPDATE)
@@ -237,7 +285,10 @@ _Noreturn void fail_txn_anomaly(struct play *p, const struct txn_model *model, c
 		explain_read(&d);
 	const char *seen = play_text(p, "%s", buf_cstr(&d.text));
 	buf_done(&d.text);
-	play_fail_ops(p, d.ops, d.ops_n, (struct finding){ .rule = play_text(p, "%s: no %s", model->name, w->name),
+	struct finding f = { .rule = play_text(p, "%s: no %s", model->name, w->name),
 		.source = c->as_elle ? play_text(p, TXN_SOURCE_ELLE "%s", txn_anomaly_name(play_arena(p), x)) : NULL,
-		.expected = w->expected, .seen = seen, .kind = FINDING_SAFETY, .hint = hint ? hint : w->hint });
+		.expected = w->expected, .seen = seen, .kind = FINDING_SAFETY, .hint = hint ? hint : w->hint,
+		.property = property_of(model, x), .subject = subject_of(p, x) };
+	add_claims(&f, &d);
+	play_fail_ops(p, d.ops, d.ops_n, f);
 }

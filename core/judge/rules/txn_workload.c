@@ -193,7 +193,8 @@ static _Noreturn void fail_format(struct play *p, const struct op *op, const cha
 {
 	FAIL_OPS(p, OPS(op), .rule = "reply format: txn_ok returns the transaction with its reads filled in",
 		.expected = expected, .hint = hint,
-		.seen = play_text(p, "the request was %s, and %s", play_quote(p, op->request), say_answer(p, op)));
+		.seen = play_text(p, "the request was %s, and %s", play_quote(p, op->request), say_answer(p, op)),
+		.property = "reply format");
 }
 
 static void take_reply(struct play *p, const struct op *op, struct record *r)

@@ -53,5 +53,7 @@ const struct interceptor *byzantine_begin(struct play *, struct traitors *, faul
 /* The finding's hint. It begins with a question about signatures if the first event of the evidence is a node's direct
  * reaction to a message with an invalid one. */
 const char *byzantine_hint(struct play *, const struct finding *);
+/* This message has a signature that a mutation has made invalid. False for NULL. */
+bool byzantine_is_forged(const struct event *sent);
 
 #endif

@@ -11,7 +11,7 @@ static const struct event *trigger_of(const struct trace *t, uint64_t seq)
 	return cause && trace_at(t, cause)->kind == EVENT_RECV ? trace_message(t, trace_at(t, cause)->msg) : NULL;
 }
 
-static bool is_forged(const struct event *sent)
+bool byzantine_is_forged(const struct event *sent)
 {
 	unsigned kind = sent ? event_mark(sent) & MARK_ALTERATION : ALTERED_NOT;
 	return kind == ALTERED_AUTHOR || kind == ALTERED_SIGNATURE || kind == ALTERED_CONTENTS;
@@ -24,7 +24,7 @@ static const struct event *earlier_forgery(const struct trace *t, uint64_t seq)
 		return NULL;
 	for (uint64_t before = seq - 1; before; before--) {
 		const struct event *e = trace_at(t, before);
-		if (e->kind == EVENT_RECV && e->dst == trace_at(t, seq)->src && is_forged(trace_message(t, e->msg)))
+		if (e->kind == EVENT_RECV && e->dst == trace_at(t, seq)->src && byzantine_is_forged(trace_message(t, e->msg)))
 			return trace_message(t, e->msg);
 	}
 	return NULL;
@@ -35,7 +35,7 @@ const char *byzantine_hint(struct play *p, const struct finding *f)
 	if (!play_traitors(p))
 		return f->hint;
 	const struct event *sent = trigger_of(play_trace(p), f->evidence[0]);
-	bool is_trigger = is_forged(sent);
+	bool is_trigger = byzantine_is_forged(sent);
 	if (!is_trigger && !(sent = f->hint && *f->hint ? earlier_forgery(play_trace(p), f->evidence[0]) : NULL))
 		return f->hint;
 	const char *type = play_quote(p, trace_type_name(play_trace(p), sent->type));

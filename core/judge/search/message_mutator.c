@@ -1,5 +1,6 @@
 #include "message_mutator.h"
 
+#include "field.h"
 #include "mutation.h"
 
 enum { FIRST_KIND = ALTERED_NUMBER, KINDS = ALTERED_COUNT - FIRST_KIND, ENVELOPE_BYTES = 200 };
@@ -57,6 +58,21 @@ static void learn_value(struct message_mutator *m, struct slice value)
 	k->values[k->values_n++] = arena_copy(play_arena(m->play), value).s;
 }
 
+/* It is or contains a signed message or a certificate. */
+static bool has_signatures(struct slice value)
+{
+	struct slice key, inner;
+	if (value.s[0] == '{' && (message_has_signature(value) || field_value(value, "sigs").s))
+		return true;
+	for (size_t pos = 0; value.s[0] == '{' && json_member_next(value, &pos, &key, &inner);)
+		if (has_signatures(inner))
+			return true;
+	for (size_t pos = 0; value.s[0] == '[' && json_item_next(value, &pos, &inner);)
+		if (has_signatures(inner))
+			return true;
+	return false;
+}
+
 static void learn_message(struct message_mutator *m, struct slice body)
 {
 	struct knowledge *k = &m->known;
@@ -64,13 +80,13 @@ static void learn_message(struct message_mutator *m, struct slice body)
 		return;
 	k->messages = arena_room(play_arena(m->play), k->messages, k->messages_n, &k->messages_cap, sizeof *k->messages);
 	k->messages[k->messages_n++] = body;
-	if (!message_field(body, "sig").s && memmem(body.s, body.n, "\"sig", 4)) {
+	if (body.n && !message_has_signature(body) && has_signatures(body)) {
 		k->batches = arena_room(play_arena(m->play), k->batches, k->batches_n, &k->batches_cap, sizeof *k->batches);
 		k->batches[k->batches_n++] = body;
 	}
-	struct slice value = message_field(body, m->format->value);
-	if (value.n > 2 && value.s[0] == '"' && !memchr(value.s, '\\', value.n))
-		learn_value(m, (struct slice){ value.s + 1, value.n - 2 });
+	struct slice value;
+	if (field_string(play_arena(m->play), body, m->format->value, &value) == FIELD_READ && value.n)
+		learn_value(m, value);
 }
 
 static void learn(struct message_mutator *m, const struct event *e)

@@ -2,6 +2,8 @@
 
 #include <stdio.h>
 
+#include "field.h"
+
 enum { RECENT_VALUES = 4, RECENT_MESSAGES = 24, TRIES = 16 };
 
 /* One message that is being changed. */
@@ -73,7 +75,7 @@ static bool is_signature(const json_t *j, const char *key)
 static bool is_signed_object(const json_t *j, const char *key)
 {
 	(void)key;
-	return json_get(j, "sig") || json_object_size(json_get(j, "sigs"));
+	return json_string_length(json_get(j, "sig")) || json_object_size(json_get(j, "sigs"));
 }
 
 /* Prefers a signature inside the message to the message's own. */
@@ -102,7 +104,7 @@ static json_t *changed_field(struct mutation *m, const json_t *old)
 {
 	if (json_is_integer(old))
 		return json_integer(off_by_one(json_integer_value(old), rng_below(&m->rng, 2)));
-	const char *value = json_is_string(old) ? other_value(m, json_string_value(old)) : NULL;
+	const char *value = json_string_length(old) ? other_value(m, json_string_value(old)) : NULL;
 	return value ? json_string(value) : NULL;
 }
 
@@ -168,7 +170,7 @@ static bool change_value(struct edit *e)
 static bool change_author(struct edit *e)
 {
 	const struct mutation *m = e->m;
-	if (!m->format->author || !json_get(e->doc, m->format->author))
+	if (!m->format->author || !json_string_length(json_get(e->doc, m->format->author)))
 		return false;
 	int other = (m->node + (int)rng_between(&e->m->rng, 1, m->lanes->nodes - 1)) % m->lanes->nodes;
 	buf_printf(e->what, "it names %s as its author", lane_name(m->lanes, other));
@@ -180,9 +182,8 @@ static bool change_author(struct edit *e)
 /* Owned by the caller; NULL if there is none. */
 static json_t *earlier_message(struct mutation *m)
 {
-	struct err ignored;
 	size_t n = m->known->messages_n;
-	return n ? json_read(m->known->messages[draw_recent(&m->rng, n, RECENT_MESSAGES)], &ignored) : NULL;
+	return n ? field_document(m->known->messages[draw_recent(&m->rng, n, RECENT_MESSAGES)]) : NULL;
 }
 
 static bool replay(struct edit *e)
@@ -210,8 +211,7 @@ static bool forge_old_batch(struct edit *e)
 	const struct byzantine_format *f = e->m->format;
 	const struct knowledge *k = e->m->known;
 	const char *value = k->batches_n ? other_value(e->m, "") : NULL;
-	struct err ignored;
-	json_t *batch = value ? json_read(k->batches[rng_below(&e->m->rng, k->batches_n)], &ignored) : NULL;
+	json_t *batch = value ? field_document(k->batches[rng_below(&e->m->rng, k->batches_n)]) : NULL;
 	if (!batch)
 		return false;
 	json_t *parts = json_array();
@@ -291,8 +291,8 @@ static const struct {
  * others. */
 static bool is_relayed(const struct edit *e)
 {
-	const char *name = lane_name(e->m->lanes, e->m->node), *author = e->m->format->author;
-	return author && strcmp(json_get_string(e->doc, author, name), name) != 0;
+	const char *key = e->m->format->author, *author = key ? json_get_string(e->doc, key, "") : "";
+	return *author && strcmp(author, lane_name(e->m->lanes, e->m->node)) != 0;
 }
 
 static void sign(const struct edit *e)
@@ -308,11 +308,10 @@ static void sign(const struct edit *e)
 
 bool mutate(struct mutation *m, enum alteration kind, struct slice message, struct buf *body, struct buf *what)
 {
-	struct err ignored;
-	struct edit e = { m, json_read(message, &ignored), what };
+	struct edit e = { m, field_document(message), what };
 	assert(operators[kind].apply);
 	bool done = e.doc && !(operators[kind].signs && is_relayed(&e)) && operators[kind].apply(&e);
-	if (done && operators[kind].signs && m->keys->signs && json_get(e.doc, "sig"))
+	if (done && operators[kind].signs && m->keys->signs && json_string_length(json_get(e.doc, "sig")))
 		sign(&e);
 	if (done)
 		json_print(body, e.doc);

@@ -1,5 +1,6 @@
 # test: durable-restart  an acknowledged message returns after a crash
 # next: saved before ack_ok
+# rule: 22, 11
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/queue/python"))

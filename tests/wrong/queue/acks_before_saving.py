@@ -1,5 +1,6 @@
 # test: durable-restart  a published message is saved 10 ms after publish_ok
 # next: saved before publish_ok
+# rule: 21
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/queue/python"))

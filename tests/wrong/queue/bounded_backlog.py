@@ -1,5 +1,6 @@
 # test: subject-slow  a queue keeps only its last 1,024 messages
 # next: fixed capacity
+# rule: 19
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/queue/python"))

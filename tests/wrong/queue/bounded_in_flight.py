@@ -1,5 +1,6 @@
 # test: ack-prefetch  a subscription has at most 256 messages in flight
 # next: limit on a count
+# rule: 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/queue/python"))

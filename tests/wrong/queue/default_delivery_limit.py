@@ -1,5 +1,6 @@
 # test: ack-redeliver  a message is dropped after 100 deliveries, without max_deliveries
 # next: Is the count exact
+# rule: 9
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/queue/python"))

@@ -1,5 +1,6 @@
 # test: ack-redeliver  a delivered message is gone
 # next: deleted on delivery
+# rule: 9
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/queue/python"))

@@ -1,5 +1,6 @@
 # test: durable-restart  the ID counter continues from the highest queued message
 # next: ID counter
+# rule: 12, 22
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/queue/python"))

@@ -1,5 +1,6 @@
 # test: once-fifo  a message that equals the previous one counts as a retry
 # next: keep equal messages apart
+# rule: 2
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/queue/python"))

@@ -1,5 +1,6 @@
 # test: durable-restart  a restart gives a poison message new attempts
 # next: delivery count saved
+# rule: 22, 15
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/queue/python"))

@@ -1,5 +1,6 @@
 # test: ack-prefetch  a consumer gets any number of messages
 # next: count the consumer's messages
+# rule: 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/queue/python"))

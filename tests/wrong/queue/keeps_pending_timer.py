@@ -1,5 +1,6 @@
 # test: storm  an earlier deadline does not replace the timer
 # next: set for the earliest
+# rule: 9, 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/queue/python"))

@@ -1,5 +1,6 @@
 # test: dead-letter  max_deliveries applies only together with dead_letter
 # next: Does the limit still apply
+# rule: 15
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/queue/python"))

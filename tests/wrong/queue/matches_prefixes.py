@@ -1,5 +1,6 @@
 # test: subject-wildcards  a pattern is a prefix of the string
 # next: compare whole tokens
+# rule: 18
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/queue/python"))

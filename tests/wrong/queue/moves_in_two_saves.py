@@ -1,5 +1,6 @@
 # test: storm  a dead letter is removed in one file, and added in another
 # next: saved in one step
+# rule: 22
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/queue/python"))

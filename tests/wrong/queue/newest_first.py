@@ -1,5 +1,6 @@
 # test: once-fifo  the queue is a stack
 # next: oldest ready message
+# rule: 4
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/queue/python"))

@@ -1,5 +1,6 @@
 # test: dead-letter  the limit is off by one
 # next: check the count
+# rule: 15
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/queue/python"))

@@ -1,5 +1,6 @@
 # test: ack-redeliver  a late ack gets error 20, and the message stays
 # next: even if it comes late
+# rule: 11
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/queue/python"))

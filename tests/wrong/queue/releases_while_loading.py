@@ -1,5 +1,6 @@
 # test: durable-restart  a dead letter is routed before its queue is loaded
 # next: after all subscriptions are loaded
+# rule: 22, 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/queue/python"))

@@ -1,5 +1,6 @@
 # test: durable-restart  IDs start from 1 after a restart
 # next: ID counter saved
+# rule: 22, 12
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/queue/python"))

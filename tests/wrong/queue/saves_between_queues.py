@@ -1,5 +1,6 @@
 # test: storm  the state is saved after a dead letter has left its queue, and again after it is published
 # next: saved in one step
+# rule: 22
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/queue/python"))

@@ -1,5 +1,6 @@
 # test: subject-slow  one consumer uses up the others' credit
 # next: another consumer's work block
+# rule: 20, 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/queue/python"))

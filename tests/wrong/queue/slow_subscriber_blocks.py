@@ -1,5 +1,6 @@
 # test: subject-slow  a full queue holds up every publisher
 # next: subscription with a long backlog
+# rule: 20, 19
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/queue/python"))

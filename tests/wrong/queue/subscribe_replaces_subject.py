@@ -1,5 +1,6 @@
 # test: once-group  a second subscribe changes the subject
 # next: later subscribe
+# rule: 6
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/queue/python"))
