@@ -183,6 +183,14 @@ static struct slice altered(const struct traitors *t, const struct lie *lie, str
 	return made;
 }
 
+/* Lies match only scalars and empty lists. */
+static bool is_empty_list(struct slice value)
+{
+	struct slice item;
+	size_t pos = 0;
+	return value.n && value.s[0] == '[' && !json_item_next(value, &pos, &item);
+}
+
 static bool is_same_value(struct slice a, struct slice b)
 {
 	struct buf x = BUF_EMPTY, y = BUF_EMPTY;
@@ -191,7 +199,7 @@ static bool is_same_value(struct slice a, struct slice b)
 	bool is_same = a.n && b.n && (a.s[0] == '"') == (b.s[0] == '"') && slice_eq(buf_as_slice(&x), buf_as_slice(&y));
 	buf_done(&x);
 	buf_done(&y);
-	return is_same;
+	return is_same || (is_empty_list(a) && is_empty_list(b));
 }
 
 /* A member as lies write it, "\"view\":0", stands in the message. */

@@ -3,9 +3,11 @@
  * Links are reliable, with a bounded delay, and nodes do not crash. Up to m nodes are Byzantine: dlab alters, delays or
  * withholds their messages. */
 #include "byzantine.h"
+#include "claims.h"
 #include "generals_campaign.h"
 #include "generals_history.h"
 #include "generals_staggered.h"
+#include "need_field.h"
 #include "parts/elective_pictures.h"
 #include "phase.h"
 #include "scene.h"
@@ -316,4 +318,6 @@ const struct lab lab_generals = {
 	.id = "generals", .title = "the Byzantine generals problem", .stage = 7, .kind = LAB_LINES,
 	.tests = tests, .calls = calls,
 	.picture = &generals_picture,
+	.rules = LESSON_RULES(RULE(1, "availability"), RULE(7, "input validation"), RULE(19, "signatures"),
+		RULE(19, PROPERTY_MESSAGE_FORMAT)),
 };

@@ -1,5 +1,7 @@
 #include "generals_campaign.h"
 
+#include "claims.h"
+#include "need_field.h"
 #include "phase.h"
 #include "query.h"
 #include "signed.h"
@@ -16,34 +18,52 @@ enum { GRACE_MS = 1000, BOUNDARY_MS = 20, REAL_TIME_MARGIN_MS = 120 };
 static const struct wording
 	undecided = { "Termination: every loyal general decides", PAPER "3",
 		"agree_ok with \"attack\" or \"retreat\" after {0} rounds", "{x}",
-		"does {a} decide when the last round ends, and use the default for a missing order?" },
+		"does {a} decide when the last round ends, and use the default for a missing order?",
+		.lesson_rule = RULE_TERMINATION, .subject = SUBJECT("campaign", "{1}", 'a') },
 	malformed = { "Message format: an order names its campaign and its path", "the lab's guide, part 1",
 		"attack or retreat, and a path of at most {0} different nodes from the commander to the sender, without the "
-		"receiver", "{a} sent {x} to {y}", "does {a} append its name to the path, and send only to nodes outside it?" },
+		"receiver", "{a} sent {x} to {y}", "does {a} append its name to the path, and send only to nodes outside it?",
+		.lesson_rule = RULE_PATHS, .subject = SUBJECT("campaign", "{1}", 0),
+		.claims = { CLAIM_WRONG('a', "sent an invalid order") } },
 	wrong_chain = { "Message format: a signed order has one signature for each node on its path",
 		"the lab's guide, part 5", "`chain` has the signatures of the path's nodes before the sender, in that order",
 		"{a} sent {x} to {y}",
 		"is the commander's chain empty? Does {a} verify every signature, "
-		"and append the sender's `sig` to the chain?" },
+		"and append the sender's `sig` to the chain?",
+		.lesson_rule = RULE_SIGNED_RELAY, .subject = SUBJECT("campaign", "{1}", 0),
+		.claims = { CLAIM_WRONG('a', "sent a wrong chain") } },
 	disobeyed = { "Validity: loyal lieutenants obey a loyal commander (IC2)", PAPER "1",
 		"{b} decides {x}, as the loyal commander {a} ordered in campaign {0}",
-		"{b} decided {y}; Byzantine: {z}", NULL },
+		"{b} decided {y}; Byzantine: {z}", NULL,
+		.lesson_rule = RULE_VALIDITY, .subject = SUBJECT("campaign", "{0}", 'a'),
+		.claims = { CLAIM('a', "was to order {x}"), CLAIM_WRONG('b', "decided {y}") } },
 	divided = { "Agreement: all loyal lieutenants obey the same order (IC1)", PAPER "1",
-		"one decision in campaign {0}", "{a} decided {x}, and {b} decided {y}; Byzantine: {z}", NULL },
-	unfaithful = { RELAY_RULE, PAPER "3", RELAY_DUE, "it has {w}", NULL },
+		"one decision in campaign {0}", "{a} decided {x}, and {b} decided {y}; Byzantine: {z}", NULL,
+		.lesson_rule = RULE_AGREEMENT, .subject = SUBJECT("campaign", "{0}", 0),
+		.claims = { CLAIM('a', "decided {x}"), CLAIM_WRONG('b', "decided {y}") } },
+	unfaithful = { RELAY_RULE, PAPER "3", RELAY_DUE, "it has {w}", NULL,
+		.lesson_rule = RULE_RELAY, .subject = SUBJECT("campaign", "{0}", 'a') },
 	relayed_repeat = { RELAY_RULE, PAPER "3", RELAY_DUE,
 		"it has {w}. {a} received {y} at {@c}, and then {w} for the same path at {@d}. Only the first order counts",
-		"does your node keep the first valid order for a path, so that it neither stores nor relays a second one?" },
+		"does your node keep the first valid order for a path, so that it neither stores nor relays a second one?",
+		.lesson_rule = RULE_LATE_ORDERS, .subject = SUBJECT("campaign", "{0}", 'a'),
+		.claims = { CLAIM('c', "got {y}"), CLAIM('d', "got {w} as a repeat") } },
 	relayed_late = { RELAY_RULE, PAPER "3", RELAY_DUE,
 		"it has {w}. {a} received that order at {@d}, after its round had ended, so it counts as retreat",
 		"does your node ignore a late order, by the clock of its own campaign, "
-		"so that it neither stores nor relays it?" },
+		"so that it neither stores nor relays it?",
+		.lesson_rule = RULE_LATE_ORDERS, .subject = SUBJECT("campaign", "{0}", 'a'),
+		.claims = { CLAIM('d', "got {w} late") } },
 	stopped_early = { RELAY_RULE, PAPER "3",
 		"{a} relays attack for the path {x} to {y} by the end of round {1}, in campaign {0}",
 		"{a} replied at {@a}, and received that order at {@b}. {y} got no such relay in time, and so counts retreat",
-		"does your node keep the campaign and go on relaying after it has decided? The others still need its relays" },
+		"does your node keep the campaign and go on relaying after it has decided? The others still need its relays",
+		.lesson_rule = RULE_RECURSIVE_RELAY, .subject = SUBJECT("campaign", "{0}", 0),
+		.claims = { CLAIM('a', "decided"), CLAIM_WRONG('b', "got attack, and kept it") } },
 	wrong_majority = { "Majority rule: the decision is the result of OM(m)", PAPER "3",
-		"{a} decides {x} in campaign {0}, given the orders that it received", "{a} decided {y}", NULL };
+		"{a} decides {x} in campaign {0}, given the orders that it received", "{a} decided {y}", NULL,
+		.lesson_rule = RULE_MAJORITY, .subject = SUBJECT("campaign", "{0}", 0),
+		.claims = { CLAIM_WRONG('a', "decided {y}") } };
 
 static const char
 	TOO_FEW_ROUNDS[] = "no loyal node sent an order in the last round. Does the algorithm run all m + 1 rounds?",
@@ -63,6 +83,8 @@ struct evidence {
 		uint64_t seq; /* the first valid order that arrived in time; 0: none */
 		bool attack;
 	} told[GENERALS_MAX][PATHS];
+	/* For each node and value (retreat, attack), the arrival of an order that it must ignore; 0: none. */
+	uint64_t late[GENERALS_MAX][2], invalid[GENERALS_MAX][2];
 	int rounds;    /* the longest path that a loyal node sent */
 	bool unclear;  /* an order arrived just as its round ended */
 	bool too_slow; /* a loyal node, or a message of one, was nearly late */
@@ -123,8 +145,11 @@ bool decided_attack(struct play *p, const struct campaign *c, int node)
 	if (op->status == OP_FAILED)
 		play_need_answer(p, op);
 	if (!read_order(play_answer(p, op), &attack))
-		FAIL_AS(p, &undecided, .at = { op->call_seq, op->return_seq }, .n = { c->faults + 1 },
-			.text = { say_answer(p, op) });
+		FAIL_AS(p, &undecided, .at = { op->call_seq, op->return_seq }, .n = { c->faults + 1, c->id },
+			.text = { say_answer(p, op) },
+			.claims = { CLAIM(op->call_seq, "was asked"),
+				op->answer.n ? (struct finding_claim)CLAIM_WRONG(op->return_seq,
+					"replied with no order") : (struct finding_claim)CLAIM_NEVER(node, "did not decide") });
 	return attack;
 }
 
@@ -177,6 +202,14 @@ static bool is_chain_of(const struct evidence *v, const json_t *chain, int path,
 	return true;
 }
 
+static bool is_validly_signed(const struct evidence *v, const json_t *body, int path, bool attack)
+{
+	const char *members = play_text(v->p, "\"id\":%lld,\"order\":\"%s\"", (long long)v->c->id, order_name(attack));
+	const json_t *chain = json_get(body, "chain");
+	return json_array_size(chain) == (size_t)length_of(path) - 1 && is_chain_of(v, chain, path / PATH_BASE, attack) &&
+		strcmp(json_get_string(body, "sig", ""), play_signature(v->p, path % PATH_BASE - 1, members)) == 0;
+}
+
 static int64_t ms_before_end(const struct evidence *v, int node, int round, int64_t t_ns)
 {
 	return round * ROUND_MS - (t_ns - v->c->ops[node]->call_ns) / NS_PER_MS;
@@ -188,20 +221,25 @@ static void note_order(struct evidence *v, const struct event *sent, const json_
 	bool attack, loyal = is_loyal(p, sent->src);
 	int path = read_order(body, &attack) ? read_path(v, sent, json_get(body, "path")) : 0, round = length_of(path);
 	if (!path && loyal)
-		FAIL_AS(p, &malformed, .at = { sent->seq }, .n = { v->c->faults + 1 },
-			.text = { play_quote(p, sent->text), play_node_name(p, sent->dst) });
-	if (!path)
-		return;
-	if (loyal && v->c->sign && (json_array_size(json_get(body, "chain")) != (size_t)round - 1 ||
-		!is_chain_of(v, json_get(body, "chain"), path / PATH_BASE, attack)))
-		FAIL_AS(p, &wrong_chain, .at = { sent->seq },
+		FAIL_AS(p, &malformed, .at = { sent->seq }, .n = { v->c->faults + 1, v->c->id },
 			.text = { play_quote(p, sent->text), play_node_name(p, sent->dst) });
 	const struct event *end = message_end(p, sent->seq);
+	uint64_t arrival = end && end->kind == EVENT_RECV ? end->seq : 0;
+	if (!path || (!loyal && v->c->sign && !is_validly_signed(v, body, path, attack))) {
+		v->invalid[sent->dst][attack] = arrival ? arrival : v->invalid[sent->dst][attack];
+		return;
+	}
+	if (loyal && v->c->sign && (json_array_size(json_get(body, "chain")) != (size_t)round - 1 ||
+		!is_chain_of(v, json_get(body, "chain"), path / PATH_BASE, attack)))
+		FAIL_AS(p, &wrong_chain, .at = { sent->seq }, .n[1] = v->c->id,
+			.text = { play_quote(p, sent->text), play_node_name(p, sent->dst) });
 	int64_t spare_ms = end && end->kind == EVENT_RECV ? ms_before_end(v, sent->dst, round, end->t_ns) : -ROUND_MS;
 	struct told *told = &v->told[sent->dst][path];
 	v->rounds = loyal && round > v->rounds ? round : v->rounds;
 	v->too_slow |= loyal && spare_ms < REAL_TIME_MARGIN_MS;
 	v->unclear |= !loyal && spare_ms > -BOUNDARY_MS && spare_ms < BOUNDARY_MS;
+	if (arrival && spare_ms < 0)
+		v->late[sent->dst][attack] = arrival;
 	if (end && spare_ms >= 0 && (!told->seq || end->seq < told->seq))
 		*told = (struct told){ end->seq, attack };
 }
@@ -215,12 +253,86 @@ static void gather(struct evidence *v)
 			!slice_is(trace_type_name(t, e->type), v->c->sign ? "signed_order" : "order"))
 			continue;
 		const json_t *body = play_json(v->p, e->text);
+		if (is_loyal(v->p, e->src) && !json_is_integer(json_get(body, "id")))
+			skip_field(v->p, e, "id", "an integer", "the checks of each relay and majority");
 		if (json_get_int(body, "id", -1) == v->c->id)
 			note_order(v, e, body);
 	}
 	for (int node = 0; node < play_nodes(v->p); node++)
 		v->too_slow |= is_loyal(v->p, node) && node != v->c->commander &&
 			ms_before_end(v, node, v->c->faults + 1, v->c->ops[node]->return_ns) < -REAL_TIME_MARGIN_MS;
+}
+
+/* --- what a node had to decide --- */
+
+/* By how many values attack leads in the majority for this path. */
+static int lead_of_attack(const struct evidence *v, int self, int path)
+{
+	int lead = v->told[self][path].attack ? 1 : -1;
+	for (int node = 0; node < play_nodes(v->p) && length_of(path) <= v->c->faults; node++)
+		if (node != self && !contains(path, node))
+			lead += lead_of_attack(v, self, extend(path, node)) > 0 ? 1 : -1;
+	return lead;
+}
+
+/* The first valid order with this value that reached the node in time; 0: none. */
+static uint64_t find_accepted(const struct evidence *v, int node, bool attack)
+{
+	for (int path = 1; path < PATHS; path++)
+		if (v->told[node][path].seq && v->told[node][path].attack == attack)
+			return v->told[node][path].seq;
+	return 0;
+}
+
+static bool misses_order(const struct evidence *v, int node)
+{
+	int root = extend(0, v->c->commander);
+	bool misses = !v->told[node][root].seq;
+	for (int other = 0; v->c->faults > 0 && other < play_nodes(v->p); other++)
+		misses |= other != node && other != v->c->commander && !v->told[node][extend(root, other)].seq;
+	return misses;
+}
+
+/* Why a decision does not follow from the orders that the node received. */
+struct deviation {
+	int rule; /* 0: it follows, or the facts fit several rules */
+	struct finding_claim claim;
+};
+
+static struct deviation oral_deviation(const struct evidence *v, int node, bool attack)
+{
+	int lead = lead_of_attack(v, node, extend(0, v->c->commander));
+	int rule = v->c->faults > 1 ? RULE_RECURSIVE_MAJORITY : RULE_MAJORITY;
+	if ((lead > 0) == attack)
+		return (struct deviation){ 0 };
+	if (v->invalid[node][attack] || v->late[node][attack])
+		return (struct deviation){ 0, CLAIM(v->invalid[node][attack] ? v->invalid[node][attack] : v->late[node][attack],
+			v->invalid[node][attack] ? "got an invalid order" : "got a late order") };
+	if (attack && v->c->faults < 2 && misses_order(v, node))
+		return (struct deviation){ .rule = RULE_DEFAULT };
+	return (struct deviation){ .rule = lead == 0 ? RULE_TIES : rule };
+}
+
+static struct deviation signed_deviation(const struct evidence *v, int node, bool attack)
+{
+	uint64_t valid_attack = find_accepted(v, node, true), valid_retreat = find_accepted(v, node, false);
+	uint64_t late = v->late[node][attack], invalid = v->invalid[node][attack];
+	if (attack == (valid_attack && !valid_retreat))
+		return (struct deviation){ 0 };
+	if (attack && valid_retreat)
+		return (struct deviation){ RULE_CHOICE, CLAIM(valid_retreat, "got a valid retreat") };
+	if (!late && !invalid)
+		return (struct deviation){ RULE_CHOICE, CLAIM(valid_attack, "got only attack") };
+	int rule = invalid ? RULE_VERIFICATION : RULE_ROUNDS;
+	return (struct deviation){ late && invalid ? 0 : rule,
+		CLAIM(invalid ? invalid : late, invalid ? "got an invalid order" : "got a late order") };
+}
+
+static struct deviation deviation_of(const struct evidence *v, int node)
+{
+	if (node == v->c->commander || !play_time_is_exact(v->p) || v->unclear)
+		return (struct deviation){ 0 };
+	return (v->c->sign ? signed_deviation : oral_deviation)(v, node, decided_attack(v->p, v->c, node));
 }
 
 /* --- interactive consistency --- */
@@ -241,6 +353,27 @@ static const char *say_traitors(struct play *p)
 	return names;
 }
 
+static _Noreturn void fail_validity(const struct evidence *v, int node)
+{
+	const struct campaign *c = v->c;
+	struct deviation why = deviation_of(v, node);
+	FAIL_AS(v->p, &disobeyed, .at = { c->ops[c->commander]->call_seq, c->ops[node]->return_seq }, .n = { c->id },
+		.text = { order_name(c->attack), order_name(!c->attack), say_traitors(v->p) }, .hint = hint_for(v, CHECK_ORAL),
+		.lesson_rule = why.rule, .claims = { why.claim });
+}
+
+/* The verdict names last the node whose decision does not follow from its orders. */
+static _Noreturn void fail_agreement(const struct evidence *v, int first, int second)
+{
+	struct deviation why = deviation_of(v, first);
+	int wrong = why.rule || why.claim.says ? first : second, other = wrong == first ? second : first;
+	bool attack = decided_attack(v->p, v->c, wrong);
+	why = deviation_of(v, wrong);
+	FAIL_AS(v->p, &divided, .at = { v->c->ops[other]->return_seq, v->c->ops[wrong]->return_seq }, .n = { v->c->id },
+		.text = { order_name(!attack), order_name(attack), say_traitors(v->p) }, .hint = hint_for(v, CHECK_ORAL),
+		.lesson_rule = why.rule, .claims = { why.claim });
+}
+
 static void need_consistency(const struct evidence *v)
 {
 	struct play *p = v->p;
@@ -252,12 +385,9 @@ static void need_consistency(const struct evidence *v)
 		bool attack = decided_attack(p, c, node);
 		first = first < 0 ? node : first;
 		if (is_loyal(p, c->commander) && attack != c->attack)
-			FAIL_AS(p, &disobeyed, .at = { c->ops[c->commander]->call_seq, c->ops[node]->return_seq }, .n = { c->id },
-				.text = { order_name(c->attack), order_name(attack), say_traitors(p) },
-				.hint = hint_for(v, CHECK_ORAL));
+			fail_validity(v, node);
 		if (attack != decided_attack(p, c, first))
-			FAIL_AS(p, &divided, .at = { c->ops[first]->return_seq, c->ops[node]->return_seq }, .n = { c->id },
-				.text = { order_name(!attack), order_name(attack), say_traitors(p) }, .hint = hint_for(v, CHECK_ORAL));
+			fail_agreement(v, first, node);
 	}
 }
 
@@ -281,6 +411,21 @@ static uint64_t find_arrival(const struct evidence *v, int node, int path, bool 
 	return 0;
 }
 
+static int relay_rule(int path)
+{
+	return length_of(path) == 1 ? RULE_VALIDITY : length_of(path) == 2 ? RULE_RELAY : RULE_RECURSIVE_RELAY;
+}
+
+static struct finding_claim claim_relayed(struct play *p, const struct told *told, int sender, int node)
+{
+	const char *says = play_text(p, "sent %s %s", play_node_name(p, node),
+		told->seq ? order_name(told->attack) : "nothing");
+	if (!told->seq)
+		return (struct finding_claim)CLAIM_NEVER(sender, says);
+	const struct trace *t = play_trace(p);
+	return (struct finding_claim)CLAIM_WRONG(trace_message(t, trace_at(t, told->seq)->msg)->seq, says);
+}
+
 /* The evidence includes the order that the sender had to relay, and one that it has relayed instead. */
 static _Noreturn void fail_relay(const struct evidence *v, int path, int sender, int node, bool attack)
 {
@@ -292,7 +437,10 @@ static _Noreturn void fail_relay(const struct evidence *v, int path, int sender,
 	FAIL_AS(p, !ignored ? &unfaithful : kept ? &relayed_repeat : &relayed_late,
 		.at = { v->c->ops[sender]->call_seq, told->seq, kept, ignored }, .n = { v->c->id, length_of(path) },
 		.text = { play_node_name(p, node), order_name(attack), say_path(p, path),
-			told->seq ? order_name(told->attack) : "nothing" }, .hint = ignored ? NULL : hint_for(v, CHECK_RELAY));
+			told->seq ? order_name(told->attack) : "nothing" }, .hint = ignored ? NULL : hint_for(v, CHECK_RELAY),
+		.lesson_rule = ignored ? 0 : relay_rule(path),
+		.claims = { CLAIM_WRONG(ignored ? kept : 0, play_text(p, "got %s", order_name(attack))),
+			claim_relayed(p, told, sender, node) });
 }
 
 static void need_relayed(const struct evidence *v, int path, int sender, bool attack)
@@ -323,17 +471,18 @@ static void need_relays_after_reply(const struct evidence *v, int sender)
 		for (int node = 0; node < play_nodes(p); node++)
 			if (!contains(relayed, node) && !v->told[node][relayed].attack)
 				FAIL_AS(p, &stopped_early, .at = { replied, told->seq }, .n = { v->c->id, length_of(relayed) },
-					.text = { say_path(p, relayed), play_node_name(p, node) });
+					.text = { say_path(p, relayed), play_node_name(p, node) }, .lesson_rule = relay_rule(relayed));
 	}
 }
 
-static bool resolves_to_attack(const struct evidence *v, int self, int path)
+static _Noreturn void fail_majority(const struct evidence *v, int node, int lead)
 {
-	int lead = v->told[self][path].attack ? 1 : -1;
-	for (int node = 0; node < play_nodes(v->p) && length_of(path) <= v->c->faults; node++)
-		if (node != self && !contains(path, node))
-			lead += resolves_to_attack(v, self, extend(path, node)) ? 1 : -1;
-	return lead > 0;
+	const struct campaign *c = v->c;
+	struct deviation why = deviation_of(v, node);
+	int rule = c->faults > 1 ? RULE_RECURSIVE_MAJORITY : RULE_MAJORITY;
+	FAIL_AS(v->p, &wrong_majority, .at = { c->ops[node]->return_seq }, .n = { c->id },
+		.text = { order_name(lead > 0), order_name(lead <= 0) }, .hint = CHECK_ORAL,
+		.lesson_rule = why.rule ? why.rule : rule, .claims = { why.claim });
 }
 
 static void need_oral_rules(const struct evidence *v)
@@ -342,10 +491,9 @@ static void need_oral_rules(const struct evidence *v)
 	int root = extend(0, c->commander);
 	need_relayed(v, root, c->commander, c->attack);
 	for (int node = 0; node < play_nodes(v->p); node++) {
-		bool attack = resolves_to_attack(v, node, root);
-		if (node != c->commander && is_loyal(v->p, node) && decided_attack(v->p, c, node) != attack)
-			FAIL_AS(v->p, &wrong_majority, .at = { c->ops[node]->return_seq }, .n = { c->id },
-				.text = { order_name(attack), order_name(!attack) }, .hint = CHECK_ORAL);
+		int lead = lead_of_attack(v, node, root);
+		if (node != c->commander && is_loyal(v->p, node) && decided_attack(v->p, c, node) != (lead > 0))
+			fail_majority(v, node, lead);
 	}
 }
 

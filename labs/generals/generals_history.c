@@ -4,6 +4,7 @@
  * forge the others, and send at any time. The lesson then fixes what the lieutenant relays and decides. */
 #include "generals_history.h"
 
+#include "claims.h"
 #include "generals_campaign.h"
 #include "parts/generated.h"
 #include "parts/near_signature.h"
@@ -15,19 +16,27 @@
 static const struct wording
 	wrong_relay = { "Relay rule: a loyal general relays only valid orders, with its signature", PAPER,
 		"each signed_order extends the path and the chain of a valid order that {a} received in its round",
-		"{a} sent {x} to {y} at {@a}{z}", "does {a} check the path, the round and every signature before it relays?" },
+		"{a} sent {x} to {y} at {@a}{z}", "does {a} check the path, the round and every signature before it relays?",
+		.lesson_rule = RULE_SIGNED_RELAY, .subject = SUBJECT("campaign", "{0}", 0),
+		.claims = { CLAIM('b', "sent an invalid order"), CLAIM_WRONG('a', "relayed it to {y}") } },
 	no_relay = { "Relay rule: a loyal general relays each new signed order", PAPER,
 		"{b} relays {x} to {y} in campaign {0}, before round {1} is half over",
 		"it did not, although it had received this at {@a}: {z}",
 		"does {b} relay each new order that has at most m signatures, even if it already has the other one? An invalid "
-		"order must not make a later valid one count as known" },
+		"order must not make a later valid one count as known",
+		.lesson_rule = RULE_SIGNED_RELAY, .subject = SUBJECT("campaign", "{0}", 0),
+		.claims = { CLAIM('a', "sent {x}") } },
 	wrong_choice = { "Choice rule: the decision is the result of SM(m)", PAPER,
 		"{a} decides {x} in campaign {0}, where its valid orders were: {z}", "{a} decided {y}{w}",
 		"does {a} check the path, the round and every signature of each order, "
-		"and retreat unless it has exactly one?" };
+		"and retreat unless it has exactly one?",
+		.lesson_rule = RULE_CHOICE, .subject = SUBJECT("campaign", "{0}", 0),
+		.claims = { CLAIM('b', "sent attack"), CLAIM('c', "sent retreat"), CLAIM('d', "sent an invalid {y}"),
+			CLAIM_WRONG('a', "decided {y}") } };
 
 enum { USUAL_CAMPAIGNS = 12, CAMPAIGNS = 70, ORDERS = 2, LIES_PER_ROUND = 3, PATH_MAX_NODES = FAULTS_MAX + 2 };
 enum { MARGIN_MS = 30, DELAY_MS = 200 };
+static const char IS_LATE[] = "it arrived after its round";
 
 enum flaw { NO_FLAW, OTHER_CAMPAIGN, OTHER_ORDER, OTHER_KEY, NEAR_MISS, NO_STRING, SHORT_CHAIN, UNSIGNED, FLAWS };
 
@@ -119,7 +128,7 @@ static const char *why_invalid(const struct simulation *s, const struct order *o
 		return "its path repeats a node";
 	if (o->length > s->faults + 1)
 		return "its path is too long";
-	return o->at_ms > o->length * ROUND_MS ? "it arrived after its round" : flaws[o->flaw];
+	return o->at_ms > o->length * ROUND_MS ? IS_LATE : flaws[o->flaw];
 }
 
 static void send_order(struct simulation *s, struct order order)
@@ -263,6 +272,25 @@ static bool has_same(const json_t *a, const json_t *b, const char *key)
 	return json_equal(json_get(a, key), json_get(b, key));
 }
 
+/* The rule that forbids accepting this step's invalid order; 0 without a step. */
+static int rule_against(const struct step *step)
+{
+	if (!step)
+		return 0;
+	return ((const struct order *)step->content)->invalid == IS_LATE ? RULE_ROUNDS : RULE_VERIFICATION;
+}
+
+static bool has_path_of(struct simulation *s, const json_t *relay, const struct order *o, int node)
+{
+	const json_t *path = json_get(relay, "path");
+	bool is_same = json_array_size(path) == (size_t)o->length + 1;
+	for (int i = 0; is_same && i <= o->length; i++) {
+		const char *name = json_string_value(json_array_get(path, (size_t)i));
+		is_same = name && strcmp(name, play_node_name(s->p, i < o->length ? o->path[i] : node)) == 0;
+	}
+	return is_same;
+}
+
 /* Returns the received order that this message relays. */
 static const struct order *check_relay(struct simulation *s, const struct event *e)
 {
@@ -273,7 +301,8 @@ static const struct order *check_relay(struct simulation *s, const struct event 
 		if (!step->seq || step->seq > e->seq || json_get_int(sent, "id", 0) != o->campaign + 1 ||
 			strcmp(json_get_string(sent, "order", ""), order_name(o->attack)) != 0)
 			continue;
-		suspect = o->invalid ? step : suspect;
+		if (o->invalid && (!suspect || !has_path_of(s, sent, suspect->content, e->src)))
+			suspect = step;
 		if (o->invalid || (nodes_of(o) & lane_bit(e->dst)))
 			continue;
 		struct order next = extended(*o, e->src);
@@ -283,7 +312,9 @@ static const struct order *check_relay(struct simulation *s, const struct event 
 	}
 	FAIL_AS(s->p, &wrong_relay, .at = { e->seq, suspect ? suspect->seq : 0 },
 		.text = { play_quote(s->p, e->text), lane_name(play_lanes(s->p), e->dst),
-			suspect ? play_text(s->p, ". It had received %s", suspect->what) : "" });
+			suspect ? play_text(s->p, ". It had received %s", suspect->what) : "" },
+		.n = { json_get_int(sent, "id", 0) },
+		.lesson_rule = suspect && has_path_of(s, sent, suspect->content, e->src) ? rule_against(suspect) : 0);
 }
 
 /* `told` gets the nodes that were sent each order of each campaign in time. */
@@ -315,7 +346,8 @@ static const struct step *check_order(struct simulation *s, const struct campaig
 	if (first && untold)
 		FAIL_AS(s->p, &no_relay, .at = { first->seq, c->ops[s->g->subject]->return_seq },
 			.n = { c->id, ((const struct order *)first->content)->length + 1 },
-			.text = { order_name(attack), say_nodes(s->p, untold), first->what });
+			.text = { order_name(attack), say_nodes(s->p, untold), first->what },
+			.claims = { CLAIM_NEVER(s->g->subject, "did not relay it") });
 	return first;
 }
 
@@ -335,7 +367,8 @@ static void check_campaign(struct simulation *s, const struct campaign *c, const
 			suspect ? suspect->seq : 0 },
 		.text = { order_name(!decided), order_name(decided),
 			attack && retreat ? "attack and retreat" : attack ? "attack" : retreat ? "retreat" : "none",
-			suspect ? play_text(s->p, ". It had also received %s", suspect->what) : "" });
+			suspect ? play_text(s->p, ". It had also received %s", suspect->what) : "" },
+		.lesson_rule = rule_against(suspect));
 }
 
 void generals_play_history(struct play *p)

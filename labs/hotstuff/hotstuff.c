@@ -166,5 +166,6 @@ const struct lab lab_hotstuff = {
 		RULE(14, "quiescence"), RULE_IN("pacemaker", 23, "quiescence"), RULE(16, "agreement"),
 		RULE(16, "correct replies"), RULE(16, "exactly-once semantics"), RULE(17, "linearizability"),
 		RULE(18, "reply quorum"), RULE_IN("storm", 27, "reply quorum"), RULE(19, "input validation"),
-		RULE(25, "catching up"), RULE(26, "verified catching up")),
+		RULE(15, "messages per request"), RULE_IN("pacemaker", 23, "messages per request"),
+		RULE(25, "catching up"), RULE(26, "verified catching up"), RULE(18, "availability")),
 };

@@ -397,5 +397,5 @@ const struct lab lab_pbft = {
 		RULE(9, "correct replies"), RULE(10, "linearizability"), RULE(11, "reply quorum"),
 		RULE_IN("checkpoint", 32, "reply quorum"), RULE_IN("view", 32, "reply quorum"),
 		RULE_IN("storm", 32, "reply quorum"), RULE(13, "input validation"), RULE(15, "checkpoint"),
-		RULE(17, "exactly-once semantics")),
+		RULE(12, "message budget"), RULE(11, "availability"), RULE(17, "exactly-once semantics")),
 };

@@ -101,6 +101,25 @@ int64_t pbft_highest_stable(struct play *p, const struct event *sent)
 	return highest_stable(p, &all, sent->src);
 }
 
+static int count_senders(struct play *p, const struct event *checkpoint)
+{
+	lane_set senders = 0;
+	FOR_EVENTS(e, p, 0, EVENT_SEND, "checkpoint")
+		if (bft_is_correct(p, e->src) && fields_same(e->text, checkpoint->text, "number digest"))
+			senders |= lane_bit(e->src);
+	return lane_set_count(senders);
+}
+
+/* The digest that fewer replicas announce counts as the wrong one. */
+static _Noreturn void fail_digests(struct play *p, const struct event *first, const struct event *second)
+{
+	const struct event *a = count_senders(p, first) < count_senders(p, second) ? second : first;
+	const struct event *b = a == first ? second : first;
+	FAIL_AS(p, &two_digests, .at = { a->seq, b->seq }, .n = { bft_int(a, "number") },
+		.text = { play_quote(p, pbft_digest(p, a)), play_quote(p, pbft_digest(p, b)), pbft_brief_digest(p, a),
+			pbft_brief_digest(p, b) });
+}
+
 void pbft_need_equal_checkpoints(struct play *p)
 {
 	struct checkpoints all = { 0 };
@@ -111,11 +130,8 @@ void pbft_need_equal_checkpoints(struct play *p)
 		const struct checkpoint *c = record(p, &all, e);
 		if (!c)
 			continue;
-		struct slice first = json_member(c->first->text, "digest"), second = json_member(e->text, "digest");
-		if (!slice_eq(first, second) && !fields_same(c->first->text, e->text, "digest"))
-			FAIL_AS(p, &two_digests, .at = { c->first->seq, seq }, .n = { c->number },
-				.text = { play_quote(p, first), play_quote(p, second), pbft_brief_digest(p, c->first),
-					pbft_brief_digest(p, e) });
+		if (!slice_eq(c->first->text, e->text) && !fields_same(c->first->text, e->text, "digest"))
+			fail_digests(p, c->first, e);
 	}
 }
 

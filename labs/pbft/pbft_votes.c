@@ -4,6 +4,7 @@
 #include "parts/bft.h"
 #include "pbft_causes.h"
 #include "pbft_checkpoints.h"
+#include "pbft_disagreement.h"
 #include "pbft_history.h"
 #include "pbft_rules.h"
 #include "pbft_view_changes.h"
@@ -254,6 +255,20 @@ static void explain_contradiction(struct play *p, const struct talk *t, const st
 	pbft_need_view_changes(p);
 }
 
+/* Each new_view that the voter had been sent for that view had enough entries, so it has failed to verify them. */
+static bool had_full_new_view(struct play *p, const struct event *vote, int64_t view)
+{
+	bool had_one = false;
+	FOR_EVENTS(e, p, 0, EVENT_SEND, "new_view") {
+		if (e->seq > vote->seq || e->dst != vote->src || bft_int(e, "view") != view)
+			continue;
+		if (json_object_size(json_get(play_json(p, e->text), "changes")) < (size_t)bft_quorum(p))
+			return false;
+		had_one = true;
+	}
+	return had_one;
+}
+
 static void need_right_prepare(struct play *p, const struct talk *t, const struct event *e, struct word w)
 {
 	lane_set asked = who_said(t, "view_change", w.view, WHATEVER, SLICE_NONE);
@@ -263,8 +278,11 @@ static void need_right_prepare(struct play *p, const struct talk *t, const struc
 		fail_word(p, &no_end, e, 0);
 	if (w.view == 0 && !((w.by | who_said(t, "pre_prepare", 0, w.number, w.digest)) & lane_bit(0)))
 		fail_word(p, play_test(p)->treason.signs ? &no_order : &no_signature, e, 0);
-	if (w.view > 0 && lane_set_count(asked | unseen(p, w)) < bft_quorum(p))
-		fail_word(p, &no_view, e, asked);
+	if (w.view > 0 && lane_set_count(asked | unseen(p, w)) < bft_quorum(p)) {
+		struct wording unproven = no_view;
+		unproven.lesson_rule = had_full_new_view(p, e, w.view) ? RULE_VERIFICATION : RULE_NEW_VIEW;
+		fail_word(p, &unproven, e, asked);
+	}
 	if (w.view > 0 && contradicts_commit(p, t, w))
 		explain_contradiction(p, t, e, w);
 	if (who_said(t, "prepare", w.view, w.number, SLICE_NONE) & w.by)
@@ -341,7 +359,7 @@ void pbft_judge_votes(struct play *p)
 	need_grounds(p, need_no_belief);
 	pbft_need_no_false_state(p);
 	pbft_need_no_early_checkpoint(p);
-	ledger_judge(p);
+	ledger_judge_with_causes(p, pbft_cause_of_disagreement);
 	need_grounds(p, need_right_time);
 	pbft_need_equal_checkpoints(p);
 	pbft_need_windows(p);

@@ -155,5 +155,5 @@ const struct lab lab_tendermint = {
 		RULE(9, "agreement"), RULE(9, "correct replies"), RULE(9, "exactly-once semantics"),
 		RULE(10, "linearizability"), RULE(11, "reply quorum"), RULE_IN("storm", 27, "reply quorum"),
 		RULE(12, "quiescence"), RULE(13, "input validation"), RULE(24, "verified catching up"),
-		RULE(26, "catching up")),
+		RULE(12, "messages per request"), RULE(26, "catching up"), RULE(11, "availability")),
 };

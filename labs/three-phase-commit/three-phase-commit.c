@@ -4,6 +4,8 @@
  * Every other message arrives within MAX_DELAY_MS. The generic storm would break that bound, so this lab has its own.
  * bank.h checks the clients' view, and three_phase_rules.h the messages. */
 #include "bank.h"
+#include "claims.h"
+#include "need_field.h"
 #include "parts/pictures.h"
 #include "phase.h"
 #include "query.h"
@@ -100,21 +102,40 @@ static const struct op *ask_balance(struct play *p, int account)
 	return play_send_body(p, -1, 1 + account % (play_nodes(p) - 1), slice_of(body), RESOLVE_MS);
 }
 
+static int rule_of_blocking(struct play *p, bool has_restarted)
+{
+	lane_set down = scene_all(p) & ~scene_here(p);
+	if (!down)
+		return RULE_RESOLUTION;
+	if (has_restarted)
+		return RULE_RECOVERY;
+	if (!(down & lane_bit(COORDINATOR)))
+		return RULE_PROGRESS;
+	return down == lane_bit(COORDINATOR) ? RULE_TERMINATION : RULE_BACKUP_FAILURE;
+}
+
 static _Noreturn void fail_blocked(struct play *p, const struct op *op)
 {
 	static const struct wording
 		survivor = { "Liveness: operational participants decide without the crashed nodes",
 			"Skeen: Nonblocking Commit Protocols (1981)", "{a} finishes its transactions and answers within {0} s",
 			"{x}. Down: {y}", "is an account still locked? When the coordinator falls silent, does {a} run the "
-			"termination protocol, and go on without the nodes that do not reply?" },
+			"termination protocol, and go on without the nodes that do not reply?",
+			.lesson_rule = RULE_TERMINATION, .subject = SUBJECT("account", "{z}", 0),
+			.claims = { CLAIM('a', "was asked for it") } },
 		recovering = { "Liveness: a restarted participant learns the outcome", "the lab's guide, part 3",
 			"{a} finishes its transactions and answers within {0} s", "{x}. Down: {y}",
 			"is an account still locked? After a restart, does {a} keep asking all other nodes for the outcome? Does "
-			"it abort if all of them have restarted without one?" };
+			"it abort if all of them have restarted without one?",
+			.lesson_rule = RULE_RECOVERY, .subject = SUBJECT("account", "{z}", 0),
+			.claims = { CLAIM('a', "was asked for it") } };
 	lane_set down = scene_all(p) & ~scene_here(p);
 	bank_judge(p);
-	FAIL_AS(p, world_of(p)->restarted & lane_bit(op->node) ? &recovering : &survivor, .at = { op->call_seq },
-		.n = { RESOLVE_MS / 1000 }, .text = { say_answer(p, op), down ? say_nodes(p, down) : "no node" });
+	bool has_restarted = world_of(p)->restarted & lane_bit(op->node);
+	FAIL_AS(p, has_restarted ? &recovering : &survivor, .at = { op->call_seq }, .n = { RESOLVE_MS / 1000 },
+		.text = { say_answer(p, op), down ? say_nodes(p, down) : "no node",
+			play_quote(p, field_value(op->request, "account")) },
+		.lesson_rule = rule_of_blocking(p, has_restarted), .claims = { CLAIM_NEVER(op->node, "keeps it locked") });
 }
 
 static void need_unblocked(struct play *p, lane_set nodes, int64_t n)
@@ -198,7 +219,7 @@ static void need_outcome(struct play *p, lane_set set, int64_t n)
 		FAIL_OPS(p, OPS(op), .rule = "Liveness: the coordinator decides without a crashed participant",
 			.expected = "transfer_ok, or error 11 after an abort", .seen = say_answer(p, op), .kind = FINDING_LIVENESS,
 			.hint = "does each phase have a timeout? A missing vote means abort, "
-				"but a missing reply to precommit does not");
+				"but a missing reply to precommit does not", .lesson_rule = RULE_PROGRESS);
 }
 
 static void judge_workload(struct play *p)
@@ -220,7 +241,10 @@ static void need_step(struct play *p, lane_set node, const char *type)
 		FAIL_OPS(p, OPS(op), .rule = "Three phases: prepare, precommit and decide", .source = "the lab's guide, part 1",
 			.expected = play_text(p, "n1 sends %s to both participants of this transfer", type),
 			.seen = play_text(p, "no such message within %d s, and %s", RESOLVE_MS / 1000, say_answer(p, op)),
-			.hint = "the grader crashes nodes when it sees these messages. Do they have the names from the guide?");
+			.hint = "the grader crashes nodes when it sees these messages. Do they have the names from the guide?",
+			.lesson_rule = RULE_THREE_PHASES, .subject = SUBJECT("message", type, op->call_seq),
+			.claims = { CLAIM(op->call_seq, "got the transfer"),
+				CLAIM_NEVER(COORDINATOR, play_text(p, "sent no %s", type)) });
 }
 
 static void at_prepare(struct play *p, lane_set node, int64_t n) { (void)n, need_step(p, node, "prepare"); }
@@ -265,7 +289,11 @@ static void overtake_votes(struct play *p, lane_set participants, int64_t n)
 			.expected = play_text(p, "account %d changes, because n1 has committed the transfer", account),
 			.seen = play_text(p, "%s, but the balance is still %lld", say_answer(p, op), (long long)before),
 			.hint = "the participants restarted before their votes arrived. What does n1 tell them while it still "
-				"collects votes? Only a restarted n1 may say that it is recovering. Was each yes vote saved?");
+				"collects votes? Only a restarted n1 may say that it is recovering. Was each yes vote saved?",
+			.lesson_rule = RULE_AGREEMENT, .subject = SUBJECT("account", play_text(p, "%d", account), op->call_seq),
+			.claims = { CLAIM(op->return_seq, "committed a transfer"),
+				CLAIM_WRONG(history_at(play_history(p), history_count(play_history(p)) - 1)->return_seq,
+					"returned the old balance") });
 }
 
 /* One participant votes, restarts and asks the other, whose prepare is still in flight. That one then restarts too. */
@@ -306,7 +334,10 @@ static void spend_locked_funds(struct play *p, lane_set two, int64_t n)
 				(long long)(before + AMOUNT)),
 			.seen = say_answer(p, op), .nodes = payee, .kind = FINDING_SAFETY,
 			.hint = "the participant had missed that decision, so the account was still locked. Does it check the lock "
-				"before the balance? Does n1 tell the two kinds of refusal apart?");
+				"before the balance? Does n1 tell the two kinds of refusal apart?",
+			.lesson_rule = RULE_LINEARIZABILITY, .subject = SUBJECT("account", play_text(p, "%d", to), first->call_seq),
+			.claims = { CLAIM(first->call_seq, "got a transfer to it"),
+				CLAIM_WRONG(op->return_seq, "found too little in it") });
 	if (op->status == OP_OK) /* later transfers need funds in that account */
 		bank_need_transfer(p, from, to, before);
 }
@@ -337,7 +368,9 @@ static void deliver_old_votes(struct play *p, lane_set two, int64_t n)
 			.kind = FINDING_SAFETY, .expected = "error 22 or 11, since the amount exceeds all the money in the bank",
 			.seen = say_answer(p, op),
 			.hint = "n1 restarted while the votes on an earlier transfer were in flight. Does it count a vote only for "
-				"the transaction that it answers?");
+				"the transaction that it answers?",
+			.lesson_rule = RULE_LINEARIZABILITY, .subject = SUBJECT("transfer", "of an overdraft", op->call_seq),
+			.claims = { CLAIM(old->call_seq, "got an earlier transfer"), CLAIM_WRONG(op->return_seq, "committed it") });
 }
 
 /* The accounts of an undecided transfer must be unlocked in time, while others on the same nodes stay busy. */
@@ -355,7 +388,11 @@ static void need_unblocked_under_load(struct play *p, lane_set two, int64_t n)
 			.kind = FINDING_LIVENESS, .expected = "a balance within 5 s, since all nodes are up",
 			.seen = say_answer(p, op),
 			.hint = "n1 crashed during a transfer on this account and restarted. Transfers between other accounts then "
-				"kept coming. Can their messages postpone the timer that starts the termination protocol?");
+				"kept coming. Can their messages postpone the timer that starts the termination protocol?",
+			.lesson_rule = RULE_TERMINATION, .subject = SUBJECT("account",
+				play_quote(p, field_value(op->request, "account")), undecided->call_seq),
+			.claims = { CLAIM(undecided->call_seq, "began a transfer on it"),
+				CLAIM_NEVER(op->node, "keeps it locked") });
 }
 
 /* Unlike at-decide, this demands nothing: the participants may finish before a slow coordinator. */
@@ -653,4 +690,9 @@ const struct lab lab_three_phase_commit = {
 	.id = "three-phase-commit", .title = "atomic commit that survives its coordinator", .stage = 5, .kind = LAB_LINES,
 	.tests = tests, .calls = bank_calls, .watch = watch,
 	.picture = &bank_picture,
+	.rules = LESSON_RULES(RULE(1, "atomicity"), RULE(1, "isolation"), RULE(2, "linearizability"),
+		RULE(2, "initial state"), RULE(2, "sufficient funds"), RULE(2, "definite failure"), RULE(6, "waiting requests"),
+		RULE(14, "availability"), RULE_IN("precommit", 6, "availability"), RULE(14, "resolution"),
+		RULE_IN("precommit", 6, "resolution"), RULE(7, "message budget"), RULE(8, "every node participates"),
+		RULE(9, "input validation")),
 };

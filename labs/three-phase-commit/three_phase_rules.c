@@ -1,6 +1,7 @@
 #include "three_phase_rules.h"
 
-#include "canon.h"
+#include "claims.h"
+#include "field.h"
 #include "kit.h"
 #include "phase.h"
 #include "query.h"
@@ -14,30 +15,44 @@ enum { LATE_MS = 80 };
 static const struct wording
 	malformed = { "Message format: commit messages have the required fields", "the lab's guide, part 1",
 		"prepare {txn}, precommit {txn} or decide {txn, commit}", "{a} sent {x}: {y}",
-		"the grader reads these messages. Compare the fields with the table in the guide" },
+		"the grader reads these messages. Compare the fields with the table in the guide",
+		.lesson_rule = RULE_THREE_PHASES, .subject = SUBJECT("message", "{z}", 0),
+		.claims = { CLAIM_WRONG('a', "sent it malformed") } },
 	reused_id = { "Uniqueness: a transaction ID is never reused", "the lab's guide, part 2",
 		"a new ID after the restart",
 		"{a} sent prepare for transaction {x} at {@a}, crashed, and sent it again at {@b}",
-		"does {a} save an epoch counter, and make it part of each ID?" },
+		"does {a} save an epoch counter, and make it part of each ID?",
+		.lesson_rule = RULE_UNIQUE_IDS, .subject = SUBJECT("transaction", "{x}", 'a'),
+		.claims = { CLAIM('a', "began it"), CLAIM_WRONG('b', "began it again") } },
 	two_phases = { "Three phases: a transfer is precommitted before it commits", BOOK "7.5",
 		"a precommit message before transfer_ok", "{b} acknowledged {x} at {@b}, but has sent no precommit since {@a}",
-		"after the votes, does {b} send precommit to the participants and wait for their replies?" },
+		"after the votes, does {b} send precommit to the participants and wait for their replies?",
+		.lesson_rule = RULE_THREE_PHASES, .subject = SUBJECT("request", "transfer", 'a'),
+		.claims = { CLAIM('a', "got it"), CLAIM_WRONG('b', "acknowledged it") } },
 	unvoted = { "Three phases: precommit follows the votes of all participants", BOOK "7.5",
 		"{b} has the vote of {y} on transaction {x} before it sends precommit",
 		"{b} sent precommit at {@b}, but no message from {y} had arrived since {y} received the prepare",
-		"does {b} wait for a yes vote from each participant? A missing vote means abort" },
+		"does {b} wait for a yes vote from each participant? A missing vote means abort",
+		.lesson_rule = RULE_THREE_PHASES, .subject = SUBJECT("transaction", "{x}", 'a'),
+		.claims = { CLAIM('a', "sent prepare"), CLAIM_WRONG('b', "precommitted without {y}") } },
 	uncertain = { "Safety: no node commits while an operational participant is uncertain", BOOK "7.5",
 		"{y} receives precommit for transaction {x} before any node decides to commit",
 		"{b} sent decide with commit at {@b}, but {y} was up and had received no precommit",
-		"does {b} send precommit, and wait for the replies or a timeout? If {b} crashed now, {y} would abort" },
+		"does {b} send precommit, and wait for the replies or a timeout? If {b} crashed now, {y} would abort",
+		.lesson_rule = RULE_NONBLOCKING, .subject = SUBJECT("transaction", "{x}", 'a'),
+		.claims = { CLAIM('a', "sent prepare"), CLAIM_WRONG('b', "committed before {y} knew") } },
 	disagreement = { "Agreement: all nodes reach the same decision", BOOK "7.3",
 		"every decide for transaction {x} says {y}, like that of {a} at {@a}", "{b} sent {z} at {@b}{w}",
-		"which states did the two nodes collect? Only one node may coordinate at a time, and a decision is final" },
+		"which states did the two nodes collect? Only one node may coordinate at a time, and a decision is final",
+		.lesson_rule = RULE_AGREEMENT, .subject = SUBJECT("transaction", "{x}", 0),
+		.claims = { CLAIM('a', "decided {y}"), CLAIM_WRONG('b', "decided {z}") } },
 	late_abort = { "Agreement: all nodes reach the same decision", BOOK "7.5",
 		"{a} commits transaction {x}, since it sent precommit at {@a} and has not crashed",
 		"{b} sent abort at {@b}, and {c} sent commit at {@c}",
 		"what does {a} do when a reply to precommit is missing? All participants have voted yes, and a precommitted "
-		"one may commit without {a}. Only a missing vote means abort" };
+		"one may commit without {a}. Only a missing vote means abort",
+		.lesson_rule = RULE_AGREEMENT, .subject = SUBJECT("transaction", "{x}", 0),
+		.claims = { CLAIM('a', "sent precommit"), CLAIM_WRONG('b', "decided abort"), CLAIM('c', "decided commit") } };
 
 struct three_phase_txn {
 	struct three_phase_txn *next;
@@ -53,18 +68,26 @@ struct three_phase_txn {
 
 static bool is_commit(const struct event *decide)
 {
-	return slice_is(json_member(decide->text, "commit"), "true");
+	return field_is_true(decide->text, "commit");
 }
 
 static _Noreturn void fail_format(struct play *p, const struct event *e, const char *problem)
 {
-	FAIL_AS(p, &malformed, .at = { e->seq }, .text = { play_quote(p, e->text), problem });
+	FAIL_AS(p, &malformed, .at = { e->seq }, .text = { play_quote(p, e->text), problem,
+		trace_type_name(play_trace(p), e->type).s });
+}
+
+static const char *name_of(struct play *p, const struct three_phase_txn *t)
+{
+	struct slice id = t->id;
+	json_text_string(play_arena(p), t->id, &id);
+	return play_quote(p, id);
 }
 
 /* NULL if no prepare has had this ID. */
 static struct three_phase_txn *find_txn(const struct three_phase *x, struct play *p, const struct event *sent)
 {
-	struct slice id = json_member(sent->text, "txn");
+	struct slice id = field_value(sent->text, "txn");
 	struct three_phase_txn *t = x->txns;
 	if (!id.s)
 		fail_format(p, sent, "\"txn\" is missing");
@@ -103,12 +126,12 @@ static void on_prepare(struct three_phase *x, struct play *p, const struct event
 	struct three_phase_txn *t = find_txn(x, p, e);
 	if (!t) {
 		t = arena_alloc(play_arena(p), sizeof *t);
-		*t = (struct three_phase_txn){ .next = x->txns, .id = json_member(e->text, "txn"), .prepare = e,
+		*t = (struct three_phase_txn){ .next = x->txns, .id = field_value(e->text, "txn"), .prepare = e,
 			.crashed = x->down };
 		x->txns = t;
 	}
 	if ((t->crashed & lane_bit(e->src)) && play_order_is_exact(p))
-		FAIL_AS(p, &reused_id, .at = { t->prepare->seq, e->seq }, .text = { play_quote(p, t->id) });
+		FAIL_AS(p, &reused_id, .at = { t->prepare->seq, e->seq }, .text = { name_of(p, t) });
 	t->participants |= lane_bit(e->dst);
 }
 
@@ -127,7 +150,7 @@ static void check_votes(struct play *p, const struct three_phase_txn *t, const s
 		if ((t->participants & lane_bit(node)) && node != e->src &&
 			(!t->prepared[node] || !was_known(p, t->prepared[node], e->seq, PAST_POSSIBLE)))
 			FAIL_AS(p, &unvoted, .at = { t->prepare->seq, e->seq }, .nodes = lane_bit(node),
-				.text = { play_quote(p, t->id), play_node_name(p, node) });
+				.text = { name_of(p, t), play_node_name(p, node) });
 }
 
 static void on_precommit(struct three_phase *x, struct play *p, const struct event *e)
@@ -155,7 +178,7 @@ static void check_nonblocking(struct three_phase *x, struct play *p, const struc
 		note_delay(x, p, x->owes_reply_ns[lane_first(unsure)], e);
 	excuse_if_late(x, p);
 	FAIL_AS(p, &uncertain, .at = { t->prepare->seq, e->seq }, .nodes = unsure,
-		.text = { play_quote(p, t->id), play_node_name(p, lane_first(unsure)) });
+		.text = { name_of(p, t), play_node_name(p, lane_first(unsure)) });
 }
 
 /* Once all participants know the decision, a node may forget it, and what it says later does no harm. */
@@ -168,9 +191,9 @@ static void check_agreement(struct three_phase *x, struct play *p, const struct 
 	excuse_if_late(x, p);
 	if (t->precommit && t->decision->src == t->precommit->src && is_commit(e))
 		FAIL_AS(p, &late_abort, .at = { t->precommit->seq, t->decision->seq, e->seq },
-			.text = { play_quote(p, t->id) });
+			.text = { name_of(p, t) });
 	FAIL_AS(p, &disagreement, .at = { t->decision->seq, e->seq },
-		.text = { play_quote(p, t->id), is_commit(e) ? "abort" : "commit", is_commit(e) ? "commit" : "abort",
+		.text = { name_of(p, t), is_commit(e) ? "abort" : "commit", is_commit(e) ? "commit" : "abort",
 			restarted ? ", after a restart" : "" },
 		.hint = restarted ? "{b} may have missed a decision while it was down. Does it wait until some node tells it "
 			"the outcome, or until all nodes have restarted without one? A restarted n1 must not presume abort, "
@@ -180,7 +203,8 @@ static void check_agreement(struct three_phase *x, struct play *p, const struct 
 static void on_decide(struct three_phase *x, struct play *p, const struct event *e)
 {
 	struct three_phase_txn *t = find_txn(x, p, e);
-	if (!is_commit(e) && !slice_is(json_member(e->text, "commit"), "false"))
+	bool commits;
+	if (field_bool(e->text, "commit", &commits) != FIELD_READ)
 		fail_format(p, e, "\"commit\" must be true or false");
 	if (!t)
 		return;
@@ -204,23 +228,14 @@ static void on_arrival(struct three_phase *x, struct play *p, const struct event
 }
 
 /* Both accounts of a transfer may be on one node, which needs no commit protocol. */
-static void check_three_phases(struct three_phase *x, struct play *p, const struct event *reply, uint64_t asked)
+static void check_three_phases(const struct three_phase *x, struct play *p, const struct event *reply)
 {
-	struct slice request = trace_at(play_trace(p), asked)->text;
-	int64_t from, to, id;
-	if (slice_int(json_member(request, "from"), &from) && slice_int(json_member(request, "to"), &to) &&
-		slice_int(json_member(request, "msg_id"), &id) && id == reply->arg &&
-		(from - to) % (play_nodes(p) - 1) != 0 && x->last_precommit < asked)
-		FAIL_AS(p, &two_phases, .at = { asked, reply->seq }, .text = { play_quote(p, request) });
-}
-
-static void on_client_message(struct three_phase *x, struct play *p, const struct event *e)
-{
-	const struct lanes *l = play_lanes(p);
-	if (lane_is_client(l, e->src))
-		x->asked[e->src - lane_client(l, 0)] = e->seq;
-	else if (event_is(p, e, "transfer_ok") && x->asked[e->dst - lane_client(l, 0)])
-		check_three_phases(x, p, e, x->asked[e->dst - lane_client(l, 0)]);
+	const struct event *asked = trace_request(play_trace(p), reply);
+	int64_t from, to, participants = play_nodes(p) - 1;
+	if (asked && field_int(asked->text, "from", &from) == FIELD_READ && field_int(asked->text, "to",
+		&to) == FIELD_READ &&
+		from % participants != to % participants && x->last_precommit < asked->seq)
+		FAIL_AS(p, &two_phases, .at = { asked->seq, reply->seq }, .text = { play_quote(p, asked->text) });
 }
 
 static void on_crash(struct three_phase *x, int node)
@@ -248,8 +263,8 @@ void three_phase_watch(struct three_phase *x, struct play *p, const struct event
 		x->down &= ~lane_bit(e->src);
 	if (e->kind == EVENT_RECV && is_between_nodes(p, trace_message(play_trace(p), e->msg)))
 		on_arrival(x, p, trace_message(play_trace(p), e->msg), e->seq);
-	if (message && (lane_is_client(play_lanes(p), e->src) || lane_is_client(play_lanes(p), e->dst)))
-		on_client_message(x, p, e);
+	if (message && lane_is_client(play_lanes(p), e->dst) && event_is(p, e, "transfer_ok"))
+		check_three_phases(x, p, e);
 	if (!message || !is_between_nodes(p, e))
 		return;
 	x->down &= ~lane_bit(e->src); /* a node may send before it has answered init */

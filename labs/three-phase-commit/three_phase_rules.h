@@ -10,12 +10,17 @@
 
 #include "lab.h"
 
+/* The numbers of the lesson's rules. */
+enum {
+	RULE_LINEARIZABILITY = 2, RULE_THREE_PHASES = 3, RULE_NONBLOCKING = 4, RULE_AGREEMENT = 5, RULE_TERMINATION = 11,
+	RULE_BACKUP_FAILURE = 12, RULE_UNIQUE_IDS = 13, RULE_RESOLUTION = 14, RULE_PROGRESS = 16, RULE_RECOVERY = 17,
+};
+
 /* Everything is in the run's arena. A zeroed struct is ready for use. */
 struct three_phase {
 	struct three_phase_txn *txns; /* the newest first */
 	lane_set down;
 	uint64_t last_precommit;      /* its place in the trace; 0: none */
-	uint64_t asked[CLIENTS_MAX];  /* each client's latest request */
 	int64_t owes_reply_ns[NODES_MAX]; /* since when a node has a prepare or precommit to answer; 0: it has none */
 	bool late;                    /* real time only: some node was too slow for the protocol's timing assumption */
 };

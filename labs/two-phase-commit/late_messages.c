@@ -1,9 +1,11 @@
 #include "late_messages.h"
 
 #include "bank.h"
+#include "claims.h"
 #include "message_fault.h"
 #include "phase.h"
 #include "scene.h"
+#include "two_phase_rules.h"
 
 enum {
 	COORDINATOR = 0, PAYER = 1, PAYEE = 2, /* the nodes of accounts 0 and 1 */
@@ -137,7 +139,9 @@ void prepare_after_abort(struct play *p)
 			.kind = FINDING_LIVENESS, .expected = "the balance of account 1, since the last fault ended 3 s earlier",
 			.seen = say_answer(p, op),
 			.hint = "n3 was cut off when the transfer began, and got its first message only seconds later. Does a "
-				"participant remember an abort for a transaction that it has not prepared?");
+				"participant remember an abort for a transaction that it has not prepared?",
+			.lesson_rule = RULE_IDEMPOTENCE, .subject = SUBJECT("account", "1", transfer->call_seq),
+			.claims = { CLAIM(op->call_seq, "was asked for it"), CLAIM_NEVER(PAYEE, "keeps it locked") });
 	bank_need_read(p);
 	bank_judge(p);
 }
@@ -214,7 +218,11 @@ static void resolve_under_load(struct play *p, bool crashes, const char *hint)
 			FAIL_OPS(p, OPS(orphan, op), .rule = "Liveness: a transaction in doubt is resolved while others run",
 				.kind = FINDING_LIVENESS, .seen = say_answer(p, op),
 				.expected = play_text(p, "the balance of account %d, since the last fault ended 3 s earlier", account),
-				.hint = hint);
+				.hint = hint,
+				.lesson_rule = RULE_RESOLUTION, .subject = SUBJECT("account", play_text(p, "%d", account),
+					orphan->call_seq),
+				.claims = { CLAIM(orphan->call_seq, "began a transfer on it"),
+					CLAIM_NEVER(op->node, "keeps it locked") });
 	}
 	load->is_over = true;
 	play_wait(p, load->latest);
@@ -243,7 +251,8 @@ static void need_reply(struct play *p, const struct op *op)
 		.kind = FINDING_LIVENESS, .expected = "a reply within 5 s, since messages were only delayed",
 		.seen = say_answer(p, op),
 		.hint = op->node == COORDINATOR ? "does n1 reply with error 11 when it aborts after a timeout?" :
-			"does every decision, including an abort, unlock the account and answer all requests that wait for it?");
+			"does every decision, including an abort, unlock the account and answer all requests that wait for it?",
+		.lesson_rule = op->node == COORDINATOR ? RULE_RESOLUTION : RULE_ISOLATION);
 }
 
 /* Error 11 is allowed: a participant may ignore the late prepare, if n1 then times out. */
@@ -261,7 +270,7 @@ void overtake_prepare(struct play *p)
 			.expected = play_text(p, "a reply, since one message was only %d ms late", SHORT_DELAY_MS),
 			.seen = say_answer(p, first),
 			.hint = "a transfer between other accounts reached n2 first. Does n2 remember the latest ID for each "
-				"account, and not one for the whole node?");
+				"account, and not one for the whole node?", .lesson_rule = RULE_REPLIES);
 	play_for(p, IDLE_MS);
 }
 
@@ -280,7 +289,10 @@ void read_between_decisions(struct play *p)
 			.expected = "the new balance of account 1, since n2 had already returned the new one of account 0",
 			.seen = play_text(p, "%s, which is the old balance", say_answer(p, stale)),
 			.hint = "had n3 voted yes, and not yet received the decision? "
-				"A request for a locked account must wait for it");
+				"A request for a locked account must wait for it",
+			.lesson_rule = RULE_ISOLATION, .subject = SUBJECT("account", "1", op->call_seq),
+			.claims = { CLAIM(op->return_seq, "answered the transfer"),
+				CLAIM_WRONG(stale->return_seq, "returned the old balance") });
 }
 
 /* Steps 0 to 3 are the prepare, the vote, the decision and its acknowledgement. */

@@ -1,7 +1,9 @@
 #include "overlapping_transfers.h"
 
 #include "bank.h"
+#include "claims.h"
 #include "scene.h"
+#include "two_phase_rules.h"
 
 enum {
 	COORDINATOR = 0, N3 = 2, PARTICIPANTS = 3, ACCOUNTS = 6, TRANSFERS = ACCOUNTS / 2, OVERDRAFT = 70000,
@@ -110,7 +112,11 @@ void crash_before_first_commit(struct play *p)
 			.seen = play_text(p, "%s, but the account has lost %lld, the amount of the transfer that n1 had received "
 				"before it crashed", say_answer(p, op), (long long)moved),
 			.hint = "did the restarted n1 reuse that transaction's ID? Does it save its new epoch at startup, before "
-				"the first prepare?");
+				"the first prepare?",
+			.lesson_rule = RULE_AGREEMENT, .subject = SUBJECT("transfer", play_text(p, "of %lld", (long long)moved),
+				old->call_seq),
+			.claims = { CLAIM(old->call_seq, "got it, and crashed"),
+				CLAIM_WRONG(op->return_seq, "committed it for another") });
 }
 
 /* n3 misses the commit of a transfer. Then n1 or n3 restarts, saves its state for another transfer, and restarts again.
@@ -138,6 +144,7 @@ static void save_between_restarts(struct play *p, int node)
 	play_heal(p);
 	play_for(p, RESOLVE_MS + 2 * (play_elapsed_ms(p) - began_ms));
 	int64_t lost = total - bank_need_balance(p, 0) - bank_need_balance(p, 1);
+	const struct op *last = history_at(play_history(p), history_count(play_history(p)) - 1);
 	if (lost == json_get_int(play_json(p, first->request), "amount", 0))
 		FAIL_OPS(p, OPS(first, second), .rule = "Atomicity: a transfer commits on all participants or on none",
 			.nodes = lane_bit(node),
@@ -148,7 +155,12 @@ static void save_between_restarts(struct play *p, int node)
 				play_node_name(p, node)),
 			.hint = play_text(p, "were the %s of %s saved before they were sent? Does it recover its record of the "
 				"first transfer, and keep it in each later save?", node == COORDINATOR ? "decisions" : "votes",
-				play_node_name(p, node)));
+				play_node_name(p, node)),
+			.lesson_rule = node == COORDINATOR ? RULE_AGREEMENT : RULE_DURABILITY,
+			.subject = SUBJECT("transfer", play_text(p, "of %lld", (long long)lost), first->call_seq),
+			.claims = { CLAIM(first->status == OP_OK ? first->return_seq : 0, "acknowledged it"),
+				CLAIM(last_event(p, EVENT_KILL, node, LANE_NONE, last->call_seq), "crashed again"),
+				CLAIM_WRONG(last->return_seq, "lacks its amount") });
 	bank_need_read(p);
 }
 
@@ -167,7 +179,9 @@ static void crash_during_local_transfer(struct play *p, int node)
 	play_start(p, node);
 	play_heal(p);
 	play_for(p, RESOLVE_MS + 2 * (play_elapsed_ms(p) - began_ms));
-	if (op->status == OP_OK && bank_need_balance(p, TO) == before)
+	bool is_lost = op->status == OP_OK && bank_need_balance(p, TO) == before;
+	const struct op *last = history_at(play_history(p), history_count(play_history(p)) - 1);
+	if (is_lost)
 		FAIL_OPS(p, OPS(op), .rule = "Durability: an acknowledged transfer takes effect", .nodes = lane_bit(node),
 			.expected = play_text(p, "account %d receives the amount of %s", TO, play_quote(p, op->request)),
 			.seen = play_text(p, "%s, but the balance is still %lld. n3 stores both accounts and was cut off from n1 "
@@ -175,7 +189,11 @@ static void crash_during_local_transfer(struct play *p, int node)
 				play_node_name(p, node)),
 			.hint = play_text(p, "was the transfer durable when it was acknowledged? Does %s save its %s even if the "
 				"transaction has only one participant?",
-				play_node_name(p, node), node == COORDINATOR ? "decision" : "vote"));
+				play_node_name(p, node), node == COORDINATOR ? "decision" : "vote"),
+			.lesson_rule = RULE_DURABILITY, .subject = SUBJECT("account", play_text(p, "%d", TO), op->call_seq),
+			.claims = { CLAIM(op->return_seq, "acknowledged a transfer"),
+				CLAIM(last_event(p, EVENT_KILL, node, LANE_NONE, last->call_seq), "crashed"),
+				CLAIM_WRONG(last->return_seq, "returned the old balance") });
 	bank_need_read(p);
 }
 

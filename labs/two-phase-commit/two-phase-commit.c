@@ -1,6 +1,7 @@
 /* two-phase-commit.c - a transfer happens on all nodes or on none. How they agree is their own affair: the judge looks
  * at their answers (bank.h), and at which nodes had exchanged messages by then. */
 #include "bank.h"
+#include "claims.h"
 #include "late_messages.h"
 #include "overlapping_transfers.h"
 #include "parts/pictures.h"
@@ -10,6 +11,7 @@
 #include "stored_data.h"
 #include "suspects.h"
 #include "swarm.h"
+#include "two_phase_rules.h"
 #include "validation.h"
 
 /* Their keys are there, and whole numbers; but they must not move money. */
@@ -122,7 +124,10 @@ static void need_vote(struct play *p, const struct op *transfer, const char *fie
 			"returns", name, (long long)account),
 		.seen = play_text(p, "%s, but no chain of messages had led to %s and back", say_answer(p, transfer), name),
 		.hint = play_text(p, "does n1 wait for the vote of %s? The coordinator stores no accounts, so it cannot vote for a "
-			"participant", name));
+			"participant", name),
+		.lesson_rule = RULE_ROLES, .subject = SUBJECT("account", play_text(p, "%lld", (long long)account),
+			transfer->call_seq),
+		.claims = { CLAIM_WRONG(transfer->return_seq, play_text(p, "committed without %s", name)) });
 }
 
 static void need_votes(struct play *p)
@@ -244,4 +249,13 @@ const struct lab lab_two_phase_commit = {
 	.id = "two-phase-commit", .title = "atomic commit across nodes", .stage = 5, .kind = LAB_LINES, .tests = tests,
 	.calls = bank_calls,
 	.picture = &bank_picture,
+	.rules = LESSON_RULES(RULE(1, "initial state"), RULE(3, "every node participates"), RULE(4, "atomicity"),
+		RULE_IN("participant", 14, "atomicity"), RULE_IN("coordinator", 19, "atomicity"), RULE(5, "linearizability"),
+		RULE(6, "sufficient funds"), RULE(7, "availability"), RULE_IN("votes-loss", 12, "availability"),
+		RULE_IN("participant", 16, "availability"), RULE_IN("coordinator", 16, "availability"),
+		RULE(8, "message budget"), RULE(9, "input validation"), RULE(10, "isolation"), RULE(10, "waiting requests"),
+		RULE_IN("votes-loss/old-messages", 11, "atomicity"), RULE_IN("participant/old-messages", 11, "atomicity"),
+		RULE_IN("coordinator-back/locked", 20, "isolation"), RULE_IN("coordinator-gone/locked", 20, "isolation"),
+		RULE(15, "definite failure"), RULE(16, "resolution"), RULE_IN("calm", 7, "resolution"),
+		RULE_IN("votes", 7, "resolution")),
 };

@@ -2,6 +2,7 @@
  *
  * The nodes choose their own protocol. The grader infers dependencies from the replies, as Elle does. Read uncommitted
  * and read committed must be totally available (Bailis et al. 2013); the stronger levels may use lin-kv, and abort. */
+#include "claims.h"
 #include "kit.h"
 #include "parts/elective_pictures.h"
 #include "parts/txn_rules.h"
@@ -292,4 +293,15 @@ const struct lab lab_txn = {
 	.id = "txn", .title = "transactions and isolation levels", .stage = 5, .kind = LAB_LINES, .tests = tests,
 	.calls = calls,
 	.picture = &txn_picture,
+	.rules = LESSON_RULES(RULE(1, "reply format"), RULE(2, "read-your-writes"), RULE(3, "isolation level"),
+		RULE_IN("uncommitted", 7, "isolation level"), RULE_IN("committed", 13, "isolation level"),
+		RULE_IN("snapshot", 15, "isolation level"), RULE_IN("serializable", 18, "isolation level"),
+		RULE(4, "valid requests"), RULE(8, "availability"), RULE_IN("local", 4, "availability"),
+		RULE_IN("snapshot", 16, "availability"), RULE_IN("serializable", 21, "availability"),
+		RULE_IN("serializable-lists", 16, "availability"), RULE(5, "input validation"), RULE(7, "write order"),
+		RULE(8, "total availability"), RULE_IN("local", 4, "total availability"), RULE(9, "convergence"),
+		RULE_IN("local", 3, "convergence"), RULE_IN("serializable-crash", 20, "convergence"),
+		RULE(10, "no shared state"), RULE(12, "requested abort"), RULE(13, "no aborted reads"),
+		RULE_IN("snapshot", 16, "no aborted reads"), RULE_IN("serializable", 19, "no aborted reads"),
+		RULE(17, "progress")),
 };

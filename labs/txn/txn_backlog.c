@@ -1,5 +1,6 @@
 #include "txn_backlog.h"
 
+#include "claims.h"
 #include "kit.h"
 #include "phase.h"
 #include "query.h"
@@ -59,7 +60,11 @@ static void heal_and_converge(struct play *p, const struct commits *c, int64_t l
 						"%lld s after it ended, %s has the first %zu, but not key %lld, which %s wrote at %s",
 						(long long)(waited_ms / 1000), play_node_name(p, node), i,
 						(long long)c->first_key + (long long)i,
-						play_node_name(p, c->writer[i]->node), say_time(p, c->writer[i]->return_ns)));
+						play_node_name(p, c->writer[i]->node), say_time(p, c->writer[i]->return_ns)),
+					.property = "convergence", .subject = SUBJECT("key",
+						play_text(p, "%lld", (long long)c->first_key + (long long)i), c->writer[i]->call_seq),
+					.claims = { CLAIM(c->writer[i]->return_seq, "committed a write"),
+						CLAIM_WRONG(read->return_seq, "returned no value") });
 			play_for(p, waited_ms);
 		}
 }

@@ -1,5 +1,6 @@
 #include "txn_extremes.h"
 
+#include "claims.h"
 #include "kit.h"
 #include "parts/edge_values.h"
 #include "query.h"
@@ -66,7 +67,8 @@ void need_extremes(struct play *p)
 		FAIL_OPS(p, OPS(writer), .rule = "valid requests: keys and values are any integers", .kind = FINDING_LIVENESS,
 			.expected = play_text(p, "txn_ok in reply to %s", play_quote(p, writer->request)),
 			.seen = say_answer(p, writer),
-			.hint = "does your validation accept 0, negative numbers and numbers beyond 32 bits?");
+			.hint = "does your validation accept 0, negative numbers and numbers beyond 32 bits?",
+			.property = "valid requests");
 	for (int node = 0; node < play_nodes(p); node++) {
 		const struct op *read = commit(p, node, request_with(p, "r"));
 		need_answer(p, read);
@@ -77,6 +79,10 @@ void need_extremes(struct play *p)
 					.expected = play_text(p, "key %lld has the %lld that was written to it", extremes[i].key,
 						extremes[i].value),
 					.hint = "keys and values may be 0, negative, or beyond 32 bits. Does your code take 0 for a "
-						"missing value, or truncate a number?");
+						"missing value, or truncate a number?",
+					.property = "reply format", .subject = SUBJECT("key", play_text(p, "%lld", extremes[i].key),
+						writer->call_seq),
+					.claims = { CLAIM(writer->return_seq, play_text(p, "committed %lld", extremes[i].value)),
+						CLAIM_WRONG(read->return_seq, "returned something else") });
 	}
 }

@@ -1,4 +1,5 @@
 /* txn_picture.c - overlapping transactions, with what each read and wrote, and how it ended. */
+#include "field.h"
 #include "parts/elective_pictures.h"
 
 enum { OPERATIONS_SHOWN = 2 };
@@ -18,7 +19,7 @@ static struct chart_text operations_of(struct slice body)
 		for (at = 0; json_item_next(values, &at, &item);)
 			part[2] = item;
 		bool known = !slice_is(part[2], "null");
-		const char *verb = slice_is(part[0], "\"r\"") ? "read" : slice_is(part[0], "\"w\"") ? "write" : "add";
+		const char *verb = json_text_is(part[0], "r") ? "read" : json_text_is(part[0], "w") ? "write" : "add";
 		text = chart_printf("%s%s%s k%s%s%s", text.s, n > 1 ? ", " : "", verb,
 			chart_value(part[1]).s, known ? "=" : "", known ? chart_value(part[2]).s : "");
 	}
@@ -33,15 +34,15 @@ static void request(const struct observation *o)
 
 static void reply(const struct observation *o)
 {
-	struct slice code = json_member(o->body, "code");
+	int64_t code = field_int_or(o->body, "code", 0);
 	bool committed = observed(o, "txn_ok");
 	for (struct chart_item *item = o->chart->item; item < o->chart->item + o->chart->items; item++)
 		if (!item->last && item->key == o->request_seq) {
 			item->look = committed ? CHART_GREEN : CHART_ORANGE;
 			item->text = committed ? operations_of(o->body) : item->text;
 		}
-	picture_end_bar(o, o->request_seq, committed ? "commit" : slice_is(code, "30") ? "conflict" :
-		slice_is(code, "14") ? "abort" : "error");
+	const char *failure = code == 30 ? "conflict" : code == 14 ? "abort" : "error";
+	picture_end_bar(o, o->request_seq, committed ? "commit" : failure);
 }
 
 const struct lab_picture txn_picture = {

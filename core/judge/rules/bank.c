@@ -5,6 +5,7 @@
 
 #include "bank_unanswered.h"
 #include "claims.h"
+#include "field.h"
 #include "phase.h"
 #include "suspects.h"
 #include "swarm.h"
@@ -166,12 +167,13 @@ static void need_balances(struct play *p, const struct lin_op *ops, size_t n)
 				.seen = say_answer(p, op), .hint = is_whole(&ops[i]) ?
 				"check the balances that n1 received. Does it wait for all six replies?" :
 				"check how this node initializes its accounts",
-				.property = "initial state", .subject = SUBJECT("request", op->f, op->call_seq),
+
+				.property = is_whole(&ops[i]) ? "linearizability" : "initial state", .subject = SUBJECT("request", op->f, op->call_seq),
 				.claims = { CLAIM_WRONG(op->return_seq, "returned another balance") });
 	}
 }
 
-/* While the requests come one at a time, every balance is known. Fails if the first wrong reply is an overdraft. */
+/* While the requests come one at a time, each balance is known. Fails if the first wrong reply is to a transfer. */
 static void need_funds(struct play *p, const struct lin_op *ops, size_t n)
 {
 	int64_t now[ACCOUNTS], next[ACCOUNTS];
@@ -245,6 +247,21 @@ static bool two_halves_fit(const struct lin_op *ops, size_t n, const struct lin_
 	return false;
 }
 
+/* The arrival of a transfer from an account to itself, whose amount is what the read is off by; 0 if there is none. */
+static uint64_t transfer_to_itself(struct play *p, const struct lin_op *bad)
+{
+	for (uint64_t seq = 1; seq < bad->ret; seq++) {
+		const struct event *e = trace_at(play_trace(p), seq);
+		struct slice body = trace_body(play_trace(p), e);
+		if ((e->kind == EVENT_CALL || e->kind == EVENT_RECV) && lane_is_client(play_lanes(p), e->src) &&
+			field_is(body, "type", "transfer") &&
+			field_int_or(body, "from", -1) == field_int_or(body, "to", -2) &&
+			field_int_or(body, "amount", 0) == llabs(missing(bad)))
+			return seq;
+	}
+	return 0;
+}
+
 /* The sum is wrong: one half of a transfer is seen, probably of the last acknowledged one of that amount. */
 static _Noreturn void fail_half(struct play *p, const struct lin_op *ops, size_t n, const struct lin_op *bad)
 {
@@ -264,6 +281,8 @@ static _Noreturn void fail_half(struct play *p, const struct lin_op *ops, size_t
 		explain_by_lost_request(p, half, bad);
 	const struct history *h = play_history(p);
 	const struct op *read = history_at(h, bad->index), *of = half ? history_at(h, half->index) : read;
+	uint64_t invalid = half ? 0 : transfer_to_itself(p, bad);
+	const char *property = later ? "isolation" : "atomicity";
 	const char *crash = say_crash(p, half ? half->call : good, bad->ret, &kill);
 	const char *who = !half ? crash : play_text(p,
 		". The difference matches %sthe transfer from account %d to account %d at %s%s%s",
@@ -284,11 +303,12 @@ static _Noreturn void fail_half(struct play *p, const struct lin_op *ops, size_t
 				suspect_crash(p, ANY_LANE, half ? half->call : good, bad->ret) ?
 				" Were the votes and the decision saved before they were sent, each in one write, and are all of them "
 				"recovered unchanged?" : ""),
-		.property = later ? "isolation" : "atomicity",
-		.subject = SUBJECT("transfer", half ? play_text(p, "of %lld", (long long)half->value) : "in part",
+		.property = invalid ? "input validation" : property,
+		.subject = SUBJECT("transfer", play_text(p, "of %lld", llabs(missing(bad))),
 			of->call_seq),
 		.claims = { CLAIM(half && of->answer.n ? of->return_seq : 0,
-			of->status == OP_OK ? "committed it" : "replied with an error"), CLAIM(kill, "crashed"),
+			of->status == OP_OK ? "committed it" : "replied with an error"), CLAIM(kill, "crashed"), CLAIM(invalid, "got it, with from = to"),
+
 			CLAIM_WRONG(read->return_seq, say_total(p, bad)) });
 }
 

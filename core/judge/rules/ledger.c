@@ -26,7 +26,7 @@ static const struct wording
 		"trace sequence number {0} on both replicas. Did each have 2f + 1 matching votes? If the view changed, was the "
 		"latest prepared request carried over?",
 		.property = "agreement", .subject = SUBJECT("sequence number", "{0}", 0),
-		.claims = { CLAIM('a', "executed {x}"), CLAIM_WRONG('b', "executed {y}") } },
+		.claims = { CLAIM('a', "executed {x}") } },
 	two_numbers = { "Exactly-once semantics: a request is executed once", PAPER "section 4.1",
 		"{x} is executed at only one sequence number",
 		"{a} executed it at sequence number {0} ({@a}), and {b} executed it at {1} ({@b})",
@@ -192,13 +192,22 @@ static bool divides(const struct entry *a, const struct entry *b)
 	return a->number == b->number && is_add(a->op) && is_add(b->op) && a->op != b->op;
 }
 
-static void need_one_request(struct play *p, const struct ledger *l)
+static _Noreturn void fail_divided(struct play *p, const struct entry *a, const struct entry *b,
+	struct ledger_cause cause)
+{
+	struct finding_claim second = CLAIM(b->seq, play_text(p, "executed %s", say_request(p, b->op)));
+	second.is_wrong = !cause.claim.says;
+	FAIL_AS(p, &two_requests, .at = { a->seq, b->seq, a->op->call_seq, b->op->call_seq }, .n = { a->number },
+		.text = { say_request(p, a->op), say_request(p, b->op) }, .lesson_rule = cause.lesson_rule,
+		.claims = { second, cause.claim });
+}
+
+static void need_one_request(struct play *p, const struct ledger *l, ledger_cause_finder find_cause)
 {
 	for (size_t i = 1; i < l->n; i++) {
 		const struct entry *a = &l->entry[i - 1], *b = &l->entry[i];
 		if (divides(a, b))
-			FAIL_AS(p, &two_requests, .at = { a->seq, b->seq, a->op->call_seq, b->op->call_seq }, .n = { a->number },
-				.text = { say_request(p, a->op), say_request(p, b->op) });
+			fail_divided(p, a, b, find_cause ? find_cause(p, a->number) : (struct ledger_cause){ 0 });
 	}
 }
 
@@ -376,14 +385,16 @@ static void tell_divided(struct play *p, const struct ledger *l)
 		lane_set_count(play_traitors(p)), play_nodes(p));
 }
 
-void ledger_judge(struct play *p)
+void ledger_judge(struct play *p) { ledger_judge_with_causes(p, NULL); }
+
+void ledger_judge_with_causes(struct play *p, ledger_cause_finder find_cause)
 {
 	const struct ledger *l = ledger_read(p);
 	if (lane_set_count(play_traitors(p)) > (play_nodes(p) - 1) / 3) {
 		tell_divided(p, l);
 		return;
 	}
-	need_one_request(p, l);
+	need_one_request(p, l, find_cause);
 	need_one_number(p, l);
 	need_sums(p, l);
 	need_fresh(p);

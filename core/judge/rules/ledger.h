@@ -25,4 +25,13 @@ void ledger_need_all_replies(struct play *, int64_t limit_ms, const char *hint);
 /* With more traitors than any protocol can bear, it blames nobody, and tells how many numbers have two requests. */
 void ledger_judge(struct play *);
 
+/* The step that has led to a disagreement, and the lesson's rule that it breaks. All zero: none is known. */
+struct ledger_cause {
+	int lesson_rule;
+	struct finding_claim claim;
+};
+typedef struct ledger_cause (*ledger_cause_finder)(struct play *, int64_t number);
+/* ledger_judge for a lab that can read the protocol's messages. */
+void ledger_judge_with_causes(struct play *, ledger_cause_finder);
+
 #endif

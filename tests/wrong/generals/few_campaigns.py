@@ -1,6 +1,6 @@
 # test: storm  only the latest 64 campaigns are kept
 # next: relay each new order
-# rule: 1
+# rule: 1 then 19
 import pathlib
 import sys
 

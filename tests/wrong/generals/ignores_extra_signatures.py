@@ -1,6 +1,6 @@
 # test: signed-late  a chain may be longer than its path
 # next: verify every signature
-# rule: 17
+# rule: 17 then 19
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/generals/python"))

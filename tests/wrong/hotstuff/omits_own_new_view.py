@@ -1,6 +1,6 @@
 # test: storm  a replica does not count the new_view that it broadcasts
 # next: count its own
-# rule: 22, 24
+# rule: 22, 24 then 27
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/hotstuff/python"))

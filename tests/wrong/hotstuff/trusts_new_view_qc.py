@@ -1,6 +1,6 @@
 # test: storm  it adopts the QC inside a correctly signed new_view without checking its signatures
 # next: verify the QC inside a new_view
-# rule: 22
+# rule: 22 then 27
 import pathlib
 import sys
 

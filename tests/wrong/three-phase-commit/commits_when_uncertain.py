@@ -1,6 +1,6 @@
 # test: terminate-abort  a backup commits if all participants voted yes
 # next: had received no precommit
-# rule: 11
+# rule: 4
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/three-phase-commit/python"))

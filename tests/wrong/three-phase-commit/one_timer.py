@@ -1,6 +1,6 @@
 # test: recover-all  all transactions of a participant share one timer
 # next: termination protocol
-# rule: 11
+# rule: 11, 14
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/three-phase-commit/python"))

@@ -1,6 +1,6 @@
 # test: votes-loss  a late vote counts for whichever transfer waits for that node
 # next: only the votes on this transfer
-# rule: 11, 4
+# rule: 11, 4 then 6
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/two-phase-commit/python"))
