@@ -216,14 +216,17 @@ static void sweep(struct play *p, struct sweep s)
 
 /* --- the shape of the tree --- */
 
-static void need_size(struct play *p, int64_t key, const char *field, int64_t expected, const char *hint)
+static void need_size(struct play *p, int rule, int64_t key, const char *field, int64_t expected, const char *hint)
 {
 	const struct op *op = stats(p, key);
-	if (lsm_field(p, op, field) != expected)
+	if (lsm_field(op, field) != expected)
 		FAIL_OPS(p, OPS(op), .rule = "The tablet has the expected structure", .seen = say_answer(p, op),
 			.hint = lsm_hint(p, hint),
 			.expected = play_text(p, "%s = %lld in the tablet of key %lld", field, (long long)expected,
-				(long long)key));
+				(long long)key),
+			.lesson_rule = rule, .subject = SUBJECT("tablet", play_text(p, "of key %lld", (long long)key), 0),
+			.claims = { CLAIM_WRONG(op->return_seq, play_text(p, "counted %s = %lld", field,
+				(long long)lsm_field(op, field))) });
 }
 
 /* --- part 1: the write-ahead log --- */
@@ -288,15 +291,16 @@ static void play_tables(struct play *p)
 	put(p, 2);
 	erase(p, 3);
 	lsm_stats(p, 0);
-	need_size(p, 0, "memtable", 3, "does a delete leave a tombstone in the memtable, also for an unknown key?");
+	need_size(p, RULE_STATISTICS, 0, "memtable", 3,
+		"does a delete leave a tombstone in the memtable, also for an unknown key?");
 	flush(p);
 	flush(p);
-	need_size(p, 0, "tables", 1, "does a flush write one SSTable, and none if the memtable is empty?");
-	need_size(p, 0, "entries", 3, "does the SSTable hold each entry of the memtable, tombstones included?");
+	need_size(p, RULE_FLUSH, 0, "tables", 1, "does a flush write one SSTable, and none if the memtable is empty?");
+	need_size(p, RULE_FLUSH, 0, "entries", 3, "does the SSTable hold each entry of the memtable, tombstones included?");
 	lsm_need_on_disk(p, first, true, "is the SSTable a file in the data folder, with the values as plain text?");
 	restart(p);
 	read_all(p, 4);
-	need_size(p, 0, "memtable", 0, "does a flush empty the memtable and the log?");
+	need_size(p, RULE_FLUSH, 0, "memtable", 0, "does a flush empty the memtable and the log?");
 }
 
 static void flush_at_random(struct play *p)
@@ -337,7 +341,7 @@ static void need_filters(struct play *p, int64_t tables, const char *measure, co
 {
 	int64_t probes = 0;
 	for (int i = 0; i < FILTER_CHECKS / tables; i++) {
-		int64_t n = lsm_field(p, get(p, random_even_key(p) + 1), "probes");
+		int64_t n = lsm_field(get(p, random_even_key(p) + 1), "probes");
 		probes += n >= 0 && n <= tables ? n : tables;
 	}
 	need_at_most(p, measure, 100.0 * (double)probes / FILTER_CHECKS, 15, "%", hint);
@@ -392,7 +396,8 @@ static void merge_large_tree(struct play *p)
 {
 	enum { KEYS = 1100, TABLES = 70 };
 	fill_memtable(p, KEYS);
-	need_size(p, 0, "memtable", KEYS, "does the memtable keep every entry until a flush is requested?");
+	need_size(p, RULE_STATISTICS, 0, "memtable", KEYS,
+		"does the memtable keep every entry until a flush is requested?");
 	flush(p);
 	compact(p, 0, LSM_ALL_TABLES);
 	need_filters(p, 1, "false positive rate of a large SSTable",
@@ -403,13 +408,14 @@ static void merge_large_tree(struct play *p)
 		flush(p);
 	}
 	restart(p);
-	need_size(p, 0, "tables", TABLES + 1, "does the manifest list every SSTable, and does only `compact` merge them?");
+	need_size(p, RULE_FLUSH, 0, "tables", TABLES + 1,
+		"does the manifest list every SSTable, and does only `compact` merge them?");
 	for (int i = 3; i < 10; i++) {
 		get(p, scattered_key(i));
 		get(p, scattered_key(KEYS - 7 * i));
 	}
 	compact(p, 0, TABLES);
-	need_size(p, 0, "tables", 2, "does `compact` replace exactly the newest `count` SSTables with one?");
+	need_size(p, RULE_MERGE, 0, "tables", 2, "does `compact` replace exactly the newest `count` SSTables with one?");
 	scan_all(p);
 }
 
@@ -426,12 +432,14 @@ static void play_merge(struct play *p)
 	flush(p);
 	compact(p, 0, 2);
 	read_all(p, 4);
-	need_size(p, 0, "tables", 2, "does `compact` replace exactly the newest `count` SSTables with one?");
-	need_size(p, 0, "entries", 6, "does the merged SSTable have one entry for each key, tombstones included?");
+	need_size(p, RULE_MERGE, 0, "tables", 2, "does `compact` replace exactly the newest `count` SSTables with one?");
+	need_size(p, RULE_MERGE, 0, "entries", 6,
+		"does the merged SSTable have one entry for each key, tombstones included?");
 	lsm_need_on_disk(p, merged_away, false, "does a compaction delete its inputs also when an older SSTable remains?");
 	compact(p, 0, 2);
 	read_all(p, 4);
-	need_size(p, 0, "entries", 3, "does a compaction that includes the oldest SSTable drop the tombstones?");
+	need_size(p, RULE_TOMBSTONES, 0, "entries", 3,
+		"does a compaction that includes the oldest SSTable drop the tombstones?");
 	lsm_need_on_disk(p, live, true, "is the output a file in the data folder, with the values as plain text?");
 	lsm_need_on_disk(p, deleted, false, "are the input files deleted before the reply? Did the flush empty the log?");
 	lsm_need_on_disk(p, overwritten, false, "does the output keep only the newest entry of each key?");
@@ -522,12 +530,12 @@ static void play_split(struct play *p)
 		lsm_need_effect(p, lsm_finish(p, lsm_send_split(p, 3)), before);
 	}
 	compact(p, 2, LSM_ALL_TABLES);
-	need_size(p, 2, "entries", 3, "does a compaction keep only the keys in its tablet's range?");
+	need_size(p, RULE_TABLET_SCOPE, 2, "entries", 3, "does a compaction keep only the keys in its tablet's range?");
 	restart(p);
 	read_all(p, 8);
 	flush(p);
 	compact(p, 3, LSM_ALL_TABLES);
-	need_size(p, 3, "entries", 5, "does a compaction keep only the keys in its tablet's range?");
+	need_size(p, RULE_TABLET_SCOPE, 3, "entries", 5, "does a compaction keep only the keys in its tablet's range?");
 }
 
 static void split_at_random(struct play *p)
@@ -554,12 +562,18 @@ static void verify_split(struct play *p, int64_t round)
 {
 	int64_t key = 4 * round + 2;
 	const struct op *lower = stats(p, key - 1), *upper = stats(p, key);
-	if ((lsm_field(p, lower, "end") == key) != (lsm_field(p, upper, "start") == key))
+	if ((lsm_field(lower, "end") == key) != (lsm_field(upper, "start") == key))
 		FAIL_OPS(p, OPS(lower, upper), .rule = "Atomicity: a split creates both halves or neither",
 			.kind = FINDING_SAFETY,
 			.expected = play_text(p, "one tablet, or two that meet at key %lld", (long long)key),
 			.seen = play_text(p, "%s, but %s", say_answer(p, lower), say_answer(p, upper)),
-			.hint = "are both halves saved in one write of the manifest?");
+			.hint = "are both halves saved in one write of the manifest?",
+			.lesson_rule = RULE_ATOMIC_SPLIT, .subject = SUBJECT("split", play_text(p, "at key %lld", (long long)key),
+				0),
+			.claims = { CLAIM(lower->return_seq, play_text(p, "ends a tablet at %lld",
+				(long long)lsm_field(lower, "end"))),
+				CLAIM_WRONG(upper->return_seq, play_text(p, "starts one at %lld",
+					(long long)lsm_field(upper, "start"))) });
 	compact(p, key - round % 2, LSM_ALL_TABLES);
 	scan_all(p);
 }
@@ -748,4 +762,7 @@ const struct lab lab_lsm = {
 	.id = "lsm", .title = "a storage engine that survives power loss", .stage = 8, .kind = LAB_LINES, .tests = tests,
 	.calls = calls,
 	.picture = &lsm_picture,
+	.rules = LESSON_RULES(RULE(6, "availability"), RULE(13, "false positive rate"),
+		RULE(13, "false positive rate before the restart"), RULE(13, "false positive rate after a compaction"),
+		RULE(13, "false positive rate of a large SSTable"), RULE(23, "input validation")),
 };

@@ -1,5 +1,6 @@
 #include "lsm_client.h"
 
+#include "field.h"
 #include "query.h"
 
 /* The `data` of a put or a delete. */
@@ -102,9 +103,9 @@ const struct op *lsm_send_again(struct play *p, const struct op *first)
 	return op_is(first, "flush") ? lsm_send_flush(p) : send_keyed(p, first->f, first->key, "");
 }
 
-int64_t lsm_field(struct play *p, const struct op *op, const char *name)
+int64_t lsm_field(const struct op *op, const char *name)
 {
-	return json_integer_value(json_object_get(play_answer(p, op), name));
+	return field_int_or(op->answer, name, 0);
 }
 
 const char *lsm_value(const struct op *op)
@@ -222,7 +223,51 @@ static bool is_long_with_newline(const struct op *write)
 	return text && strlen(text) == LSM_LONG && strchr(text, '\n');
 }
 
-static _Noreturn void fail_stale(struct play *p, const struct op *read, const struct op *write, const char *seen)
+static int rule_of_stale(const struct op *read, const struct op *write, struct interval since)
+{
+	if (since.interrupted && op_is(since.interrupted, "flush"))
+		return RULE_SAFE_FLUSH;
+	if (since.interrupted && op_is(since.interrupted, "compact"))
+		return RULE_SAFE_COMPACTION;
+	if (since.crashed)
+		return RULE_DURABILITY;
+	if (since.split && since.compacted)
+		return RULE_SAFE_SPLIT;
+	if (since.compacted && op_is(write, "delete"))
+		return RULE_TOMBSTONES;
+	return op_is(read, "get") ? RULE_LATEST_WRITE : RULE_SCANS;
+}
+
+static struct finding_subject key_subject(struct play *p, int64_t key, const struct op *write)
+{
+	return (struct finding_subject)SUBJECT("key", play_text(p, "%lld", (long long)key), write ? write->call_seq : 0);
+}
+
+static struct finding_claim claim_write_of(struct play *p, const struct op *write)
+{
+	const char *text = write ? lsm_value(write) : NULL;
+	if (!write || write->status != OP_OK)
+		return (struct finding_claim)CLAIM(write ? write->call_seq : 0,
+			text ? "began to put it" : "began to delete it");
+	return (struct finding_claim)CLAIM(write->return_seq,
+		text ? play_text(p, "stored %s", say_value(p, text, strlen(text))) : "deleted it");
+}
+
+/* The last crash between the two requests; no claim if there is none. */
+static struct finding_claim claim_crash(struct play *p, const struct op *before, const struct op *read)
+{
+	uint64_t crash = last_event(p, EVENT_KILL, LANE_NONE, LANE_NONE, read->return_seq);
+	return (struct finding_claim)CLAIM(before && crash > before->call_seq ? crash : 0, "crashed");
+}
+
+/* A read that returned the wrong value for one key. */
+struct wrong_read {
+	const struct op *op;
+	const char *seen;
+	struct finding_claim claim;
+};
+
+static _Noreturn void fail_stale(struct play *p, struct wrong_read read, const struct op *write)
 {
 	struct interval since = interval_since(p, write);
 	const char *text = lsm_value(write), *hint = hint_for(p, write, since);
@@ -241,26 +286,33 @@ static _Noreturn void fail_stale(struct play *p, const struct op *read, const st
 			"as long. Can a record be that long? If so: %s", large->key == write->key ? "key" : "in the same log, key",
 			(long long)large->key, hint_for(p, write, since));
 	}
-	FAIL_OPS(p, OPS(write, read), .kind = FINDING_SAFETY, .hint = lsm_hint(p, hint), .seen = seen,
+	FAIL_OPS(p, OPS(write, read.op), .kind = FINDING_SAFETY, .hint = lsm_hint(p, hint), .seen = read.seen,
 		.rule = since.crashed ? "Durability: a read after a crash returns the latest write" :
 			"A read returns the latest write",
 		.expected = play_text(p, "%s, because the %s of key %lld was acknowledged at %s",
 			say_value(p, text, text ? strlen(text) : 0), write->f, (long long)write->key,
-			say_time(p, write->return_ns)));
+			say_time(p, write->return_ns)),
+		.lesson_rule = rule_of_stale(read.op, write, since), .subject = key_subject(p, write->key, write),
+		.claims = { claim_write_of(p, write), CLAIM(since.interrupted ? since.interrupted->call_seq : 0,
+			since.interrupted ? play_text(p, "began a %s", since.interrupted->f) : ""), claim_crash(p, write, read.op),
+			read.claim });
 }
 
-static _Noreturn void fail_undone(struct play *p, const struct op *read, const struct op *write, const char *seen)
+static _Noreturn void fail_undone(struct play *p, struct wrong_read read, const struct op *write)
 {
 	const struct op *earlier = write_of(write)->read;
 	const char *text = lsm_value(write);
-	FAIL_OPS(p, OPS(write, earlier, read), .kind = FINDING_SAFETY, .seen = seen,
+	FAIL_OPS(p, OPS(write, earlier, read.op), .kind = FINDING_SAFETY, .seen = read.seen,
 		.rule = "Durability: a write that a read has returned stays",
 		.expected = play_text(p,
 			"%s. A crash interrupted the %s of key %lld, but the %s at %s showed that it took effect",
 			say_value(p, text, text ? strlen(text) : 0), write->f, (long long)write->key, earlier->f,
 			say_time(p, earlier->return_ns)),
 		.hint = "after a plain crash, recovery can read a record that is not durable yet. Does it always sync the log "
-			"before the node serves requests, also if no record is torn?");
+			"before the node serves requests, also if no record is torn?",
+		.lesson_rule = RULE_STABLE_READS, .subject = key_subject(p, write->key, write),
+		.claims = { claim_write_of(p, write), CLAIM(earlier->return_seq, "returned that write"),
+			claim_crash(p, earlier, read.op), read.claim });
 }
 
 static const char *why_altered(struct play *p, const struct op *settled)
@@ -277,12 +329,15 @@ static void check_key(struct play *p, const struct op *read, int64_t key, const 
 {
 	const struct op *settled = NULL; /* the last write that must have taken effect */
 	const struct op *source = NULL;  /* that or a later one, with this value */
+	const struct op *interrupted = NULL; /* the last write, if it has no reply */
 	bool was_written = !value;
 	for (size_t i = history_count(play_history(p)); i-- > 0;) {
 		const struct op *op = history_at(play_history(p), i);
 		if (op->key != key || !lsm_is_write(op))
 			continue;
 		was_written |= wrote(op, value);
+		if (!settled && !interrupted && op->status != OP_OK)
+			interrupted = op;
 		if (!settled && wrote(op, value))
 			source = op;
 		if (!settled && (op->status == OP_OK || write_of(op)->read))
@@ -296,15 +351,23 @@ static void check_key(struct play *p, const struct op *read, int64_t key, const 
 		write_of(source)->read = write_of(source)->read ? write_of(source)->read : read;
 		return;
 	}
-	const char *seen = play_text(p, "%s returned %s for key %lld at %s", read->f,
-		say_value(p, json_string_value(value), json_string_length(value)), (long long)key,
-		say_time(p, read->return_ns));
+	const char *got = say_value(p, json_string_value(value), json_string_length(value));
+	struct wrong_read wrong = { read,
+		play_text(p, "%s returned %s for key %lld at %s", read->f, got, (long long)key, say_time(p, read->return_ns)),
+		CLAIM_WRONG(read->return_seq, play_text(p, "returned %s", got)) };
+	int rule = op_is(read, "get") ? RULE_LATEST_WRITE : RULE_SCANS;
+	if (interrupted)
+		rule = RULE_ATOMICITY;
+	else if (claim_crash(p, settled, read).seq)
+		rule = RULE_DURABILITY;
 	if (!was_written)
 		FAIL_OPS(p, OPS(read), .rule = "Integrity: a read returns only what a client wrote", .kind = FINDING_SAFETY,
-			.expected = "no value, or the whole value of a put of that key", .seen = seen,
-			.hint = why_altered(p, settled));
+			.expected = "no value, or the whole value of a put of that key", .seen = wrong.seen,
+			.hint = why_altered(p, settled), .lesson_rule = rule, .subject = key_subject(p, key, settled),
+			.claims = { claim_write_of(p, settled), claim_write_of(p, interrupted),
+				claim_crash(p, interrupted ? interrupted : settled, read), wrong.claim });
 	if (settled)
-		(settled->status == OP_OK ? fail_stale : fail_undone)(p, read, settled, seen);
+		(settled->status == OP_OK ? fail_stale : fail_undone)(p, wrong, settled);
 }
 
 /* --- replies --- */
@@ -324,7 +387,8 @@ static void check_scan(struct play *p, const struct op *scan)
 	if (!is_sorted)
 		FAIL_OPS(p, OPS(scan), .rule = "A scan returns its range in order", .seen = say_answer(p, scan),
 			.expected = play_text(p, "ascending keys from %lld to %lld, each with one value", (long long)scan->key,
-				(long long)scan->extra - 1), .hint = "are the keys sorted as numbers, and is `end` excluded?");
+				(long long)scan->extra - 1), .hint = "are the keys sorted as numbers, and is `end` excluded?",
+			.lesson_rule = RULE_SCANS);
 	for (size_t i = 0; i < n; i++)
 		check_key(p, scan, json_integer_value(json_array_get(keys, i)), json_array_get(values, i));
 	FOR_OPS(op, p, NULL) {
@@ -339,9 +403,10 @@ static void check_scan(struct play *p, const struct op *scan)
 /* Each bound was requested by a split, and no acknowledged split lies between them. */
 static void check_range(struct play *p, const struct op *stats)
 {
-	int64_t start = lsm_field(p, stats, "start"), end = lsm_field(p, stats, "end");
+	int64_t start = lsm_field(stats, "start"), end = lsm_field(stats, "end");
 	int64_t narrowest_start = 0, narrowest_end = LSM_KEYS, key = stats->key;
 	bool knows_start = start == 0, knows_end = end == LSM_KEYS;
+	const struct op *last_split = NULL; /* of those at the tablet's bounds */
 	FOR_OPS(op, p, "split") {
 		knows_start |= op->key == start;
 		knows_end |= op->key == end;
@@ -349,13 +414,27 @@ static void check_range(struct play *p, const struct op *stats)
 			narrowest_start = op->key;
 		if (op->status == OP_OK && op->key > key && op->key < narrowest_end)
 			narrowest_end = op->key;
+		if (op->status == OP_OK && (op->key == narrowest_start || op->key == narrowest_end))
+			last_split = op;
 	}
 	if (!knows_start || !knows_end || start < narrowest_start || start > key || end <= key || end > narrowest_end)
 		FAIL_OPS(p, OPS(stats), .rule = "Tablets partition the keys at the splits", .seen = say_answer(p, stats),
 			.expected = play_text(p, "start %lld and end %lld for key %lld", (long long)narrowest_start,
 				(long long)narrowest_end, (long long)key),
 			.hint = "is a split durable before the reply, also one that recovery found in the manifest? The split key "
-				"belongs to the upper half");
+				"belongs to the upper half",
+			.lesson_rule = claim_crash(p, last_split, stats).seq ? RULE_ATOMIC_SPLIT : RULE_SPLIT,
+			.subject = SUBJECT("tablet", play_text(p, "of key %lld", (long long)key), 0),
+			.claims = { CLAIM(last_split ? last_split->return_seq : 0,
+				last_split ? play_text(p, "split at %lld", (long long)last_split->key) : ""),
+				claim_crash(p, last_split, stats), CLAIM_WRONG(stats->return_seq,
+					play_text(p, "has keys %lld to %lld", (long long)start, (long long)end)) });
+}
+
+const json_t *lsm_value_of_get(struct play *p, const struct op *get)
+{
+	const json_t *value = json_object_get(play_answer(p, get), "value");
+	return json_is_null(value) ? NULL : value;
 }
 
 const struct op *lsm_finish(struct play *p, const struct op *op)
@@ -364,7 +443,7 @@ const struct op *lsm_finish(struct play *p, const struct op *op)
 	need_answer(p, op);
 	need_keys(p, op);
 	if (op_is(op, "get"))
-		check_key(p, op, op->key, json_object_get(play_answer(p, op), "value"));
+		check_key(p, op, op->key, lsm_value_of_get(p, op));
 	else if (op_is(op, "scan"))
 		check_scan(p, op);
 	else if (op_is(op, "stats"))

@@ -18,13 +18,13 @@ static bool entries_include_memtable(struct play *p, struct lsm_stats s)
 struct lsm_stats lsm_stats(struct play *p, int64_t key)
 {
 	const struct op *op = lsm_finish(p, lsm_send_stats(p, key));
-	struct lsm_stats s = { op, lsm_field(p, op, "start"), lsm_field(p, op, "end"), lsm_field(p, op, "memtable"),
-		lsm_field(p, op, "tables"), lsm_field(p, op, "entries") };
+	struct lsm_stats s = { op, lsm_field(op, "start"), lsm_field(op, "end"), lsm_field(op, "memtable"),
+		lsm_field(op, "tables"), lsm_field(op, "entries") };
 	if (s.memtable < 0 || s.tables < 0 || s.entries < 0 || s.memtable > LSM_KEYS || s.tables > LSM_KEYS ||
 		s.entries > LSM_KEYS)
 		FAIL_OPS(p, OPS(op), .rule = "The tablet has the expected structure", .seen = say_answer(p, op),
 			.expected = "counts that are not negative, and that the writes so far can explain",
-			.hint = "how does `stats` count the entries and SSTables?");
+			.hint = "how does `stats` count the entries and SSTables?", .lesson_rule = RULE_STATISTICS);
 	s.entries -= entries_include_memtable(p, s) ? s.memtable : 0;
 	return s;
 }
@@ -32,6 +32,7 @@ struct lsm_stats lsm_stats(struct play *p, int64_t key)
 struct change {
 	const struct op *op; /* NULL for a restart */
 	struct lsm_stats before, after;
+	int rule; /* of the lesson, about this change */
 };
 
 static const char *say_stats(struct play *p, struct lsm_stats s)
@@ -51,7 +52,11 @@ static void need_between(struct play *p, const struct change *c, const char *wha
 		.expected = play_text(p, "%s = %lld%s after %s", what, (long long)least, range,
 			c->op ? play_quote(p, c->op->request) : "the restart"),
 		.seen = play_text(p, "%lld. Before: %s. After: %s", (long long)value, say_stats(p, c->before),
-			say_stats(p, c->after)));
+			say_stats(p, c->after)),
+		.lesson_rule = c->rule, .subject = SUBJECT("tablet", play_text(p, "of key %lld", (long long)c->before.op->key),
+			0),
+		.claims = { CLAIM(c->op ? c->op->return_seq : 0, c->op ? play_text(p, "answered %s_ok", c->op->f) : ""),
+			CLAIM_WRONG(c->after.op->return_seq, play_text(p, "counted %s = %lld", what, (long long)value)) });
 }
 
 static void need_equal(struct play *p, const struct change *c, const char *what, int64_t value, int64_t expected,
@@ -118,7 +123,10 @@ static void check_compaction(struct play *p, const struct change *c)
 	}
 	/* Each entry of the memtable can add a row or hide one. */
 	int64_t rows = count_rows(p, c->after), unknown = c->after.memtable;
-	need_between(p, c, "entries", c->after.entries, rows > unknown ? rows - unknown : 0, rows + unknown,
+	bool is_split = c->before.end - c->before.start < LSM_KEYS;
+	struct change major = *c;
+	major.rule = is_split ? RULE_TABLET_SCOPE : RULE_TOMBSTONES;
+	need_between(p, &major, "entries", c->after.entries, rows > unknown ? rows - unknown : 0, rows + unknown,
 		"does a compaction that includes the oldest SSTable drop the tombstones, and all keys of other tablets?");
 }
 
@@ -139,10 +147,13 @@ static void check_split(struct play *p, const struct change *c)
 
 static void check_get(struct play *p, const struct op *get, struct lsm_stats s)
 {
-	if (s.memtable == 0 && json_get(play_answer(p, get), "value") && lsm_field(p, get, "probes") < 1)
+	if (s.memtable == 0 && lsm_value_of_get(p, get) && lsm_field(get, "probes") < 1)
 		FAIL_OPS(p, OPS(s.op, get), .rule = "A get counts the SSTables that it searches", .seen = say_answer(p, get),
 			.expected = "at least one probe, because the memtable is empty",
-			.hint = "does `probes` count each SSTable whose filter let the key pass? Rows must not be cached");
+			.hint = "does `probes` count each SSTable whose filter let the key pass? Rows must not be cached",
+			.lesson_rule = RULE_PROBES, .subject = SUBJECT("key", play_text(p, "%lld", (long long)get->key), 0),
+			.claims = { CLAIM(s.op->return_seq, "has an empty memtable"),
+				CLAIM_WRONG(get->return_seq, "found it without a probe") });
 }
 
 void lsm_need_effect(struct play *p, const struct op *op, struct lsm_stats before)
@@ -150,18 +161,20 @@ void lsm_need_effect(struct play *p, const struct op *op, struct lsm_stats befor
 	static const struct {
 		const char *type;
 		void (*check)(struct play *, const struct change *);
-	} checks[] = { { "put", check_write }, { "delete", check_write }, { "flush", check_flush },
-		{ "compact", check_compaction }, { "split", check_split } };
+		int rule;
+	} checks[] = { { "put", check_write, RULE_STATISTICS }, { "delete", check_write, RULE_STATISTICS },
+		{ "flush", check_flush, RULE_FLUSH }, { "compact", check_compaction, RULE_MERGE },
+		{ "split", check_split, RULE_TABLET_SCOPE } };
 	if (op_is(op, "get"))
 		check_get(p, op, before);
 	for (size_t i = 0; i < ARRAY_LEN(checks); i++)
 		if (strcmp(op->f, checks[i].type) == 0)
-			checks[i].check(p, &(struct change){ op, before, lsm_stats(p, before.op->key) });
+			checks[i].check(p, &(struct change){ op, before, lsm_stats(p, before.op->key), checks[i].rule });
 }
 
 void lsm_need_recovered(struct play *p, struct lsm_stats before)
 {
-	struct change c = { NULL, before, lsm_stats(p, before.op->key) };
+	struct change c = { NULL, before, lsm_stats(p, before.op->key), RULE_FLUSH };
 	need_equal(p, &c, "memtable + entries", c.after.memtable + c.after.entries, before.memtable + before.entries,
 		"does a flush empty the log? Is the manifest saved after each flush and compaction?");
 }
@@ -176,7 +189,11 @@ void lsm_need_on_disk(struct play *p, const struct op *put, bool expected, const
 		FAIL_OPS(p, OPS(put), .rule = "The files hold the live values, and compaction frees the others", .hint = hint,
 			.expected = play_text(p, "%s file with the value \"%.*s\"", expected ? "a" : "no", LSM_SHORT,
 				lsm_value(put)),
-			.seen = play_text(p, "copies of it in the data folder at %s: %d", say_time(p, play_now(p)), copies));
+			.seen = play_text(p, "copies of it in the data folder at %s: %d", say_time(p, play_now(p)), copies),
+			.lesson_rule = expected ? RULE_READABLE_FILES : RULE_SPACE,
+			.subject = SUBJECT("key", play_text(p, "%lld", (long long)put->key), put->call_seq),
+			.claims = { CLAIM(put->return_seq, "stored a value"),
+				CLAIM_NEVER(LSM_SERVER, expected ? "has no file with it" : "keeps it in a file") });
 }
 
 static bool is_overwritten(struct play *p, size_t index)

@@ -143,7 +143,8 @@ static const struct op *ask(struct play *p, struct queue_request q)
 	if (q.kind == QUEUE_PUBLISH && op->status != OP_OK && in_part(p, "subject") && !play_test(p)->day.clients)
 		FAIL_OPS(p, OPS(op), .rule = "a slow subscriber blocks nobody else", .expected = "publish_ok",
 			.seen = say_answer(p, op), .kind = FINDING_LIVENESS,
-			.hint = "does publish wait for a subscription with a long backlog? Each must grow on its own");
+			.hint = "does publish wait for a subscription with a long backlog? Each must grow on its own",
+			.lesson_rule = RULE_BACKLOGS);
 	if (op->status != OP_FAILED || op->code != ERROR_NO_KEY || !q.subscription || q.kind == QUEUE_SUBSCRIBE)
 		play_need_answer(p, op);
 	need_keys(p, op);
@@ -301,7 +302,10 @@ static void drop_without_dead_letter(struct play *p)
 			.expected = "exactly one delivery from \"tweets\", whose max_deliveries is 1",
 			.seen = play_text(p, "%s, %s", say_answer(p, last),
 				delivered ? "after a nack" : "although a message was ready"),
-			.hint = "this subscription has no dead_letter. Does the limit still apply?");
+			.hint = "this subscription has no dead_letter. Does the limit still apply?",
+			.lesson_rule = RULE_DELIVERY_LIMIT, .subject = SUBJECT("message", "1", 0),
+			.claims = { CLAIM(first != last ? first->return_seq : 0, "delivered it"),
+				CLAIM_WRONG(last->return_seq, delivered ? "delivered it again" : "delivered nothing") });
 }
 
 /* When every deadline has passed, a new consumer empties each subscription. */
@@ -339,7 +343,9 @@ static void deliver_any_values(struct play *p)
 		if (!got.s || !json_same(got, slice_of(values[i])))
 			FAIL_OPS(p, OPS(op), .rule = "each message is delivered unchanged, in order", .kind = FINDING_SAFETY,
 				.expected = play_text(p, "message %zu of \"votes\", which is %s", i + 1, values[i]),
-				.seen = say_answer(p, op), .hint = "do you keep equal messages apart, and deliver 0 and false too?");
+				.seen = say_answer(p, op), .hint = "do you keep equal messages apart, and deliver 0 and false too?",
+				.lesson_rule = RULE_INTEGRITY, .subject = SUBJECT("message", values[i], 0),
+				.claims = { queue_claim(p, op, true) });
 	}
 }
 
@@ -369,7 +375,9 @@ static void keep_long_backlog(struct play *p)
 			FAIL_OPS(p, OPS(op), .rule = "each message is delivered unchanged, in order", .kind = FINDING_SAFETY,
 				.seen = say_answer(p, op),
 				.expected = play_text(p, "message %d of the %d that were published for \"archive\"", i, LONG_BACKLOG),
-				.hint = "does a queue have a fixed capacity? A backlog must grow as far as it has to");
+				.hint = "does a queue have a fixed capacity? A backlog must grow as far as it has to",
+				.lesson_rule = RULE_BACKLOGS, .subject = SUBJECT("message", play_text(p, "%d", i), 0),
+				.claims = { queue_claim(p, op, true) });
 	}
 }
 
@@ -555,4 +563,5 @@ const struct lab lab_queue = {
 	.id = "queue", .title = "a message broker with acknowledgements", .stage = 2, .kind = LAB_LINES, .tests = tests,
 	.calls = calls,
 	.picture = &queue_picture,
+	.rules = LESSON_RULES(RULE(8, "availability"), RULE(25, "input validation")),
 };

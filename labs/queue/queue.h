@@ -2,9 +2,19 @@
 #ifndef DLAB_LAB_QUEUE_H
 #define DLAB_LAB_QUEUE_H
 
+#include "claims.h"
 #include "kit.h"
 
 enum { QUEUE_FIRST_VALUE = 1001, QUEUE_SUBSCRIPTIONS_MAX = 24, QUEUE_NOTHING = -1 };
+
+/* The numbers of the lesson's rules. */
+enum {
+	RULE_ROUTING = 1, RULE_INTEGRITY = 2, RULE_NO_LOST_MESSAGES = 3, RULE_FIFO = 4, RULE_AT_MOST_ONCE = 5,
+	RULE_SHARED_SUBSCRIPTIONS = 6, RULE_UNKNOWN_SUBSCRIPTIONS = 7, RULE_AT_LEAST_ONCE = 9, RULE_ONE_CONSUMER = 10,
+	RULE_FINAL_ACKS = 11, RULE_UNIQUE_IDS = 12, RULE_PREFETCH = 13, RULE_DELIVERY_LIMIT = 15, RULE_DEAD_LETTERS = 16,
+	RULE_NO_EARLY_DEAD_LETTERS = 17, RULE_WILDCARDS = 18, RULE_BACKLOGS = 19, RULE_DURABLE_SUBSCRIPTIONS = 21,
+	RULE_DURABLE_PROGRESS = 22, RULE_IN_FLIGHT = 23, RULE_UNSUBSCRIBING = 24,
+};
 
 struct queue_subscription {
 	const char *name, *subject;
@@ -33,5 +43,12 @@ int64_t queue_slack_ms(const struct play *);
 /* Checks every reply to `receive`, `ack` and `nack` so far, and returns the number of deliveries. The published values
  * are QUEUE_FIRST_VALUE and the next `values` - 1. */
 size_t need_queue_rules(struct play *, size_t values);
+
+/* queue_claims.c: what the broker's reply to a request says, as a claim. */
+struct finding_claim queue_claim(struct play *, const struct op *, bool is_wrong);
+/* The rule that extends this one across a restart; the same rule if there is none. */
+int queue_rule_after_crash(int rule);
+/* The rule by which a subscription with this pattern gets its messages. */
+int queue_routing_rule(const char *pattern);
 
 #endif

@@ -117,6 +117,18 @@ static _Noreturn void fail(struct model *m, const struct model_subscription *s, 
 {
 	struct play *p = m->p;
 	cause = cause ? cause : s->changed ? s->changed : op;
+	if (!f.subject.kind)
+		f.subject = (struct finding_subject)SUBJECT("subscription", s->is.name, 0);
+	uint64_t first_crash = next_crash(p, cause->call_seq);
+	if (first_crash && first_crash < op->return_seq) {
+		f.lesson_rule = queue_rule_after_crash(f.lesson_rule);
+		finding_add_claim(&f, (struct finding_claim)CLAIM(first_crash, "crashed"));
+	}
+	if (cause != op)
+		finding_add_claim(&f, queue_claim(p, cause, false));
+	if (s->repeated && s->repeated != cause)
+		finding_add_claim(&f, (struct finding_claim)CLAIM(s->repeated->return_seq, "took a second subscribe"));
+	finding_add_claim(&f, queue_claim(p, op, true));
 	uint64_t crash = last_event(p, EVENT_KILL, 0, LANE_NONE, op->return_seq);
 	f.seen = play_text(p, "%s%s%s", say_answer(p, op), s->is.subject ? "; " : "",
 		s->is.subject ? say_subscription(p, s) : "");
@@ -144,11 +156,14 @@ static void check_existence(struct model *m, const struct model_subscription *s,
 			.expected = play_text(m->p, "error 20 for %s, because \"%s\" %s", op->f, s->is.name,
 				!s->changed ? "was never created" : strcmp(s->changed->f, "subscribe") ? "was removed" :
 				"was not durable"),
-			.hint = play_text(m->p, "does %s check that a subscription with exactly this name exists?", op->f) });
+			.hint = play_text(m->p, "does %s check that a subscription with exactly this name exists?", op->f),
+			.lesson_rule = s->changed && op_is(s->changed,
+				"unsubscribe") ? RULE_UNSUBSCRIBING : RULE_UNKNOWN_SUBSCRIPTIONS });
 	if (s->is.subject && refused)
 		fail(m, s, NULL, op, (struct finding){ .rule = "a subscription lasts until it is removed",
 			.kind = FINDING_SAFETY, .expected = play_text(m->p, "%s_ok, because \"%s\" exists", op->f, s->is.name),
-			.hint = "is error 20 only for an unknown name? Does unsubscribe remove only its own subscription?" });
+			.hint = "is error 20 only for an unknown name? Does unsubscribe remove only its own subscription?",
+			.lesson_rule = op_is(op, "receive") ? RULE_UNKNOWN_SUBSCRIPTIONS : RULE_FINAL_ACKS });
 }
 
 /* --- requests --- */
@@ -219,6 +234,12 @@ static bool has_credit(const struct model_subscription *s, const char *consumer)
 	return !s->is.prefetch || held < s->is.prefetch;
 }
 
+static struct finding_subject subject_of(struct play *p, const struct model_message *c)
+{
+	return (struct finding_subject)SUBJECT("message", play_quote(p, slice_of(c->value)),
+		c->origin && !c->is_dead_letter ? c->origin->call_seq : 0);
+}
+
 static const char *say_message(struct play *p, const struct model_message *c)
 {
 	const char *value = play_quote(p, slice_of(c->value));
@@ -263,7 +284,17 @@ static _Noreturn void fail_undelivered(struct model *m, const struct model_subsc
 			"and crashed at %s.%s If it is: %s", say_time(p, trace_at(play_trace(p), crash)->t_ns), also, f.hint);
 		finding_add_evidence(&f, crash);
 	}
+	f.subject = subject_of(p, c);
 	fail(m, s, c->last ? c->last : c->origin, op, f);
+}
+
+static int rule_of_ready(const struct model_subscription *s, const struct model_message *c)
+{
+	if (c->last)
+		return RULE_AT_LEAST_ONCE;
+	if (c->is_dead_letter)
+		return RULE_DEAD_LETTERS;
+	return s->is.prefetch ? RULE_PREFETCH : RULE_NO_LOST_MESSAGES;
 }
 
 static void check_nothing_ready(struct model *m, const struct model_subscription *s, const struct op *op)
@@ -272,7 +303,7 @@ static void check_nothing_ready(struct model *m, const struct model_subscription
 		if (c->state == MESSAGE_READY && !(m->dead_letters_may_lag && c->is_dead_letter && !c->deliveries))
 			fail_undelivered(m, s, op, c, (struct finding){ .rule = "a ready message is delivered",
 				.kind = FINDING_LIVENESS, .expected = play_text(m->p, "a message, such as %s", say_message(m->p, c)),
-				.hint = missing_hint(m->p, c, op) });
+				.hint = missing_hint(m->p, c, op), .lesson_rule = rule_of_ready(s, c) });
 }
 
 /* A message that may have its first delivery now. Dead letters have no order, because deadlines are inexact. */
@@ -297,15 +328,19 @@ static _Noreturn void fail_redelivery(struct model *m, const struct model_subscr
 {
 	struct finding f = { .rule = "the delivery limit", .kind = FINDING_SAFETY,
 		.expected = play_text(m->p, "no further delivery of %s", say_message(m->p, c)),
-		.hint = "do you check the count both after a nack and after a timeout?" };
+		.hint = "do you check the count both after a nack and after a timeout?",
+		.lesson_rule = RULE_DELIVERY_LIMIT, .subject = subject_of(m->p, c) };
 	if (!s->is.ack_ms) {
 		f.rule = "at-most-once delivery";
+		f.lesson_rule = RULE_AT_MOST_ONCE;
 		f.hint = "does receive remove the message? Does a subscription get only the subjects that its pattern matches?";
 	} else if (c->state == MESSAGE_IN_FLIGHT) {
 		f.rule = "one consumer at a time";
+		f.lesson_rule = RULE_ONE_CONSUMER;
 		f.hint = "does each delivery set a new deadline, from this subscription's ack_ms? Is each id used only once?";
 	} else if (op_is(c->last, "ack")) {
 		f.rule = "no delivery after an ack";
+		f.lesson_rule = RULE_FINAL_ACKS;
 		f.hint = "does an ack remove the message, even if its deadline has passed? Does each message have its own id?";
 	}
 	fail(m, s, c->last, op, f);
@@ -319,14 +354,15 @@ static _Noreturn void fail_unexpected(struct model *m, const struct model_subscr
 			fail_undelivered(m, s, op, c, (struct finding){ .rule = "first deliveries are in FIFO order",
 				.kind = FINDING_SAFETY, .expected = play_text(m->p, "the next new message, %s", say_message(m->p, c)),
 				.hint = "does receive take the oldest message, unchanged? Does a subscription get exactly the subjects "
-					"that its pattern matches, with tokens compared whole?" });
+					"that its pattern matches, with tokens compared whole?", .lesson_rule = RULE_FIFO });
 	fail(m, s, NULL, op, (struct finding){ .rule = "no phantom messages", .kind = FINDING_SAFETY,
 		.expected = play_text(m->p, "no delivery of %s, which is not waiting in this subscription",
 			play_quote(m->p, value)),
 		.hint = play_text(m->p, "does a new subscription start empty, and get only the subjects that its pattern "
 			"matches, with tokens compared whole? Is each message routed and delivered once, unchanged?%s",
 			s->reuses_name ?
-			" An earlier subscription had this name, and was removed or not durable. Has it survived?" : "") });
+			" An earlier subscription had this name, and was removed or not durable. Has it survived?" : ""),
+		.lesson_rule = queue_routing_rule(s->is.subject), .subject = SUBJECT("message", play_quote(m->p, value), 0) });
 }
 
 /* The lesson does not say that a redelivery has the same id. */
@@ -347,7 +383,8 @@ static struct model_message *identify(struct model *m, const struct model_subscr
 				.hint = play_text(m->p, "a late ack would remove the wrong message. Does every message, even a dead "
 					"letter, get a new id?%s", same ? play_text(m->p, " The values are equal, so this may instead be "
 					"delivery %d of the old message. Is its count exact, and is it removed in time?",
-					c->deliveries + 1) : "") });
+					c->deliveries + 1) : ""),
+				.lesson_rule = RULE_UNIQUE_IDS, .subject = SUBJECT("id", play_text(m->p, "%lld", (long long)id), 0) });
 		if (c->state != MESSAGE_READY)
 			fail_redelivery(m, s, op, c);
 		m->keeps_ids = true;
@@ -375,7 +412,8 @@ struct model_message *model_receive(struct model *m, struct model_subscription *
 		fail(m, s, NULL, op, (struct finding){ .rule = "the prefetch limit", .kind = FINDING_SAFETY,
 			.expected = play_text(m->p, "nothing, because \"%s\" had %d unacknowledged messages", consumer,
 				s->is.prefetch),
-			.hint = "do you count the consumer's messages in flight before you deliver another?" });
+			.hint = "do you count the consumer's messages in flight before you deliver another?",
+			.lesson_rule = RULE_PREFETCH, .subject = SUBJECT("consumer", play_text(m->p, "\"%s\"", consumer), 0) });
 	struct model_message *c = identify(m, s, op, id);
 	c->state = s->is.ack_ms ? MESSAGE_IN_FLIGHT : MESSAGE_GONE;
 	c->deliveries++;

@@ -2,6 +2,7 @@
  * Equal messages share a column. */
 #include <stdlib.h>
 
+#include "field.h"
 #include "parts/elective_pictures.h"
 
 enum { DELIVERIES = 64 };
@@ -119,7 +120,7 @@ static void reply(const struct observation *o)
 		if (*b->subscription[row].subject.s && observed(o, "subscribe_ok"))
 			return;
 		b->subscription[row].subject = picture_field(o->request, "subject");
-		b->subscription[row].acks = json_member(picture_object(json_member(o->request, "options")), "ack_ms").n > 0;
+		b->subscription[row].acks = field_value(field_value(o->request, "options"), "ack_ms").s;
 		picture_put_among(o, step_column(o, SUBJECT), row, CHART_PLAIN,
 			observed(o, "subscribe_ok") ? picture_brief(b->subscription[row].subject.s, NAME_SHOWN).s : "unsubscribed");
 	} else if (picture_answers(o, "publish")) {

@@ -226,6 +226,18 @@ static _Noreturn void report(const struct rules *r, const struct op *cause, cons
 	const char *crashes = crashed ? say_crashes(r, cause, receive, &f) : "";
 	f.seen = play_text(r->p, "%s%s", f.seen ? f.seen : say_receive(r->p, receive), crashes);
 	f.hint = crashed ? if_crashed : f.hint;
+	int64_t value = request_of(cause)->value == QUEUE_NOTHING ? request_of(receive)->value : request_of(cause)->value;
+	if (!f.subject.kind && value != QUEUE_NOTHING)
+		f.subject = (struct finding_subject)SUBJECT("message", play_text(r->p, "%lld", (long long)value),
+			request_of(cause)->kind == QUEUE_PUBLISH ? cause->call_seq : 0);
+	if (crashed) {
+		f.lesson_rule = queue_rule_after_crash(f.lesson_rule);
+		finding_add_claim(&f,
+			(struct finding_claim)CLAIM(crash_between(r, cause->call_seq, receive->return_seq), "crashed"));
+	}
+	if (cause != receive)
+		finding_add_claim(&f, queue_claim(r->p, cause, false));
+	finding_add_claim(&f, queue_claim(r->p, receive, true));
 	play_fail_ops(r->p, OPS(cause, receive), f);
 }
 
@@ -246,14 +258,17 @@ static void check_existence(const struct rules *r, const struct view *v)
 	if (op->status == OP_FAILED && op->code == ERROR_NO_KEY && certainly_exists(r, v))
 		fail(r, v->subscribed, op, (struct finding){ .rule = "a subscription lasts until it is removed", .seen = seen,
 			.expected = play_text(r->p, "receive_ok, because \"%s\" exists", name),
-			.hint = "does an empty subscription get an empty receive_ok? Does unsubscribe remove only its own?" },
+			.hint = "does an empty subscription get an empty receive_ok? Does unsubscribe remove only its own?",
+			.lesson_rule = RULE_UNKNOWN_SUBSCRIPTIONS, .subject = SUBJECT("subscription", name, 0) },
 			"is a durable subscription saved before subscribe_ok, and loaded in init?");
 	if (op->status == OP_OK && (!v->subscribe || v->unsubscribed || lapsed))
 		report(r, v->unsubscribed ? v->unsubscribed : lapsed ? v->subscribed : op, op, (struct finding){
 			.rule = "an unknown subscription is refused", .seen = seen,
 			.expected = play_text(r->p, "error 20, because \"%s\" %s", name, v->unsubscribed ? "was removed" :
 				lapsed ? "was not durable" : "was never created"),
-			.hint = "does receive check that the subscription exists?" },
+			.hint = "does receive check that the subscription exists?",
+			.lesson_rule = v->unsubscribed ? RULE_UNSUBSCRIBING : RULE_UNKNOWN_SUBSCRIPTIONS,
+			.subject = SUBJECT("subscription", name, 0) },
 			"is unsubscribe saved before its reply? Are only durable subscriptions loaded after a restart?");
 }
 
@@ -264,11 +279,13 @@ static void check_routing(const struct rules *r, const struct view *v, const str
 		fail(r, c->publish, v->receive, (struct finding){ .rule = "a subscription gets only matching subjects",
 			.expected = play_text(r->p, "no message on \"%s\" for the pattern \"%s\"", subject,
 				v->subscription->subject),
-			.hint = "do you compare whole tokens? * stands for exactly one, and > for one or more" }, NULL);
+			.hint = "do you compare whole tokens? * stands for exactly one, and > for one or more",
+			.lesson_rule = queue_routing_rule(v->subscription->subject) }, NULL);
 	if (precedes(c->publish, v->subscribe))
 		fail(r, c->publish, v->receive, (struct finding){ .rule = "a subscription starts empty",
 			.expected = "only messages published after the subscription was created",
-			.hint = "is a message routed when it is published, to the subscriptions that exist then?" }, NULL);
+			.hint = "is a message routed when it is published, to the subscriptions that exist then?",
+			.lesson_rule = RULE_ROUTING }, NULL);
 }
 
 static void check_dead_letter(const struct rules *r, const struct view *source, const struct copy *c)
@@ -277,11 +294,33 @@ static void check_dead_letter(const struct rules *r, const struct view *source, 
 	if (c->timely_ack)
 		fail(r, c->timely_ack, source->receive, (struct finding){ .rule = "an acknowledged message is no dead letter",
 			.expected = play_text(r->p, "no dead letter, because it was acknowledged in time in \"%s\"", s->name),
-			.hint = "does the last delivery get its full time, before the message is moved?" }, NULL);
+			.hint = "does the last delivery get its full time, before the message is moved?",
+			.lesson_rule = RULE_NO_EARLY_DEAD_LETTERS }, NULL);
 	if (c->possible_deliveries + source->unanswered < s->max_deliveries)
 		fail(r, c->publish, source->receive, (struct finding){ .rule = "a dead letter has used all its deliveries",
 			.expected = play_text(r->p, "%d deliveries in \"%s\" first, but it had %d", s->max_deliveries, s->name,
-				c->possible_deliveries), .hint = "do you count deliveries, starting from 0, for each message?" }, NULL);
+				c->possible_deliveries), .hint = "do you count deliveries, starting from 0, for each message?",
+			.lesson_rule = RULE_NO_EARLY_DEAD_LETTERS }, NULL);
+}
+
+/* Names every delivery of the message up to this receive. */
+static _Noreturn void fail_limit(const struct rules *r, const struct view *v, const struct copy *c)
+{
+	struct finding f = { .rule = "the delivery limit", .lesson_rule = RULE_DELIVERY_LIMIT, .seen = "",
+		.expected = play_text(r->p, "at most %d deliveries of a message", v->subscription->max_deliveries),
+		.hint = "do you check the count both after a nack and after a timeout?" };
+	for (size_t i = 0; i < r->n; i++) {
+		const struct op *op = r->op[i];
+		const struct queue_request *q = request_of(op);
+		if (q->kind != QUEUE_RECEIVE || q->subscription != v->subscription || op->status != OP_OK ||
+			q->value != request_of(v->receive)->value || op->return_seq >= v->receive->return_seq)
+			continue;
+		f.seen = play_text(r->p, "%s%s; ", f.seen, say_receive(r->p, op));
+		finding_add_claim(&f, queue_claim(r->p, op, false));
+	}
+	f.seen = play_text(r->p, "%s%s", f.seen, say_receive(r->p, v->receive));
+	fail(r, c->publish, v->receive, f,
+		"is the delivery count saved before each delivery, and checked after a restart?");
 }
 
 static void check_redelivery(const struct rules *r, const struct view *v, const struct copy *c)
@@ -294,23 +333,36 @@ static void check_redelivery(const struct rules *r, const struct view *v, const 
 	if (!s->ack_ms)
 		fail(r, c->last_delivery, v->receive, (struct finding){ .rule = "at-most-once delivery", .seen = seen,
 			.expected = "one delivery of each message in a subscription without ack_ms",
-			.hint = "does receive remove the message, for all consumers of this subscription?" },
+			.hint = "does receive remove the message, for all consumers of this subscription?",
+			.lesson_rule = RULE_AT_MOST_ONCE },
 			"is the removal saved before the message is delivered?");
 	if (c->ack)
 		fail(r, c->ack, v->receive, (struct finding){ .rule = "no delivery after an ack", .seen = seen,
 			.expected = play_text(p, "no delivery after the ack at %s", say_time(p, c->ack->return_ns)),
-			.hint = "does an ack remove the message, even if its deadline has passed?" },
+			.hint = "does an ack remove the message, even if its deadline has passed?",
+			.lesson_rule = RULE_FINAL_ACKS },
 			"is the removal saved before ack_ok?");
 	if (c->in_flight)
 		fail(r, c->in_flight, v->receive, (struct finding){ .rule = "one consumer at a time", .seen = seen,
 			.expected = play_text(p, "no redelivery for %d ms without a nack", s->ack_ms),
-			.hint = "does each delivery set a new deadline, and can a timer of an earlier delivery still fire?" },
+			.hint = "does each delivery set a new deadline, and can a timer of an earlier delivery still fire?",
+			.lesson_rule = RULE_ONE_CONSUMER },
 			NULL);
 	if (s->max_deliveries && c->certain_deliveries >= s->max_deliveries)
-		fail(r, c->publish, v->receive, (struct finding){ .rule = "the delivery limit", .seen = seen,
-			.expected = play_text(p, "at most %d deliveries of a message", s->max_deliveries),
-			.hint = "do you check the count both after a nack and after a timeout?" },
-			"is the delivery count saved before each delivery, and checked after a restart?");
+		fail_limit(r, v, c);
+}
+
+static _Noreturn void fail_prefetch(const struct rules *r, const struct view *v)
+{
+	int consumer = request_of(v->receive)->consumer;
+	struct finding f = { .rule = "the prefetch limit", .lesson_rule = RULE_PREFETCH,
+		.expected = play_text(r->p, "nothing, because it had %d unacknowledged messages", v->certainly_held),
+		.hint = "do you count the consumer's messages in flight before you deliver another?",
+		.subject = SUBJECT("consumer", play_text(r->p, "w%d", consumer), 0) };
+	for (const struct copy *c = v->copy; c < v->copy + r->values; c++)
+		if (c->in_flight && !c->may_be_acked && request_of(c->in_flight)->consumer == consumer)
+			finding_add_claim(&f, queue_claim(r->p, c->in_flight, false));
+	fail(r, v->receive, v->receive, f, NULL);
 }
 
 static void check_delivery(const struct rules *r, const struct view *v, const struct view *source)
@@ -321,7 +373,8 @@ static void check_delivery(const struct rules *r, const struct view *v, const st
 		fail(r, v->receive, v->receive, (struct finding){ .rule = "no phantom messages",
 			.expected = "a message that was published, or a reply without id and msg",
 			.seen = say_answer(r->p, v->receive),
-			.hint = "does receive return the published msg unchanged, and leave out both fields if there is none?" },
+			.hint = "does receive return the published msg unchanged, and leave out both fields if there is none?",
+			.lesson_rule = RULE_INTEGRITY, .subject = SUBJECT("subscription", v->subscription->name, 0) },
 			NULL);
 	if (source)
 		check_dead_letter(r, source, &source->copy[c - v->copy]);
@@ -329,9 +382,7 @@ static void check_delivery(const struct rules *r, const struct view *v, const st
 		check_routing(r, v, c);
 	check_redelivery(r, v, c);
 	if (v->subscription->prefetch && v->certainly_held >= v->subscription->prefetch)
-		fail(r, v->receive, v->receive, (struct finding){ .rule = "the prefetch limit",
-			.expected = play_text(r->p, "nothing, because it had %d unacknowledged messages", v->certainly_held),
-			.hint = "do you count the consumer's messages in flight before you deliver another?" }, NULL);
+		fail_prefetch(r, v);
 	for (size_t i = 0; i < r->n && r->op[i] != v->receive && q->subscription->ack_ms; i++) {
 		const struct queue_request *old = request_of(r->op[i]);
 		if (old->kind == QUEUE_RECEIVE && old->subscription == q->subscription && old->value != QUEUE_NOTHING &&
@@ -339,7 +390,9 @@ static void check_delivery(const struct rules *r, const struct view *v, const st
 			fail(r, r->op[i], v->receive, (struct finding){ .rule = "message IDs are unique",
 				.expected = play_text(r->p, "a new id, because %lld had id %lld", (long long)old->value,
 					(long long)q->id),
-				.hint = "a late ack would remove the wrong message. Does the id come from a counter?" },
+				.hint = "a late ack would remove the wrong message. Does the id come from a counter?",
+				.lesson_rule = RULE_UNIQUE_IDS, .subject = SUBJECT("id", play_text(r->p, "%lld", (long long)q->id),
+					0) },
 				"a late ack would remove the wrong message. Is the ID counter saved?");
 	}
 }
@@ -380,12 +433,15 @@ static _Noreturn void fail_missing(const struct rules *r, const struct view *v, 
 		.expected = play_text(p, "%lld, published on \"%s\" at %s, for the pattern \"%s\"", (long long)q->value,
 			q->subject, say_time(p, c->publish->return_ns), v->subscription->subject),
 		.hint = "is the message copied to every subscription whose pattern matches, and kept until it is delivered "
-			"there? Does a repeated subscribe keep the backlog?" };
+			"there? Does a repeated subscribe keep the backlog?", .lesson_rule = RULE_NO_LOST_MESSAGES };
 	if (dead) {
 		f.expected = play_text(p, "the dead letter %lld, whose last delivery has failed", (long long)q->value);
+		f.lesson_rule = RULE_DEAD_LETTERS;
 		f.hint = "after the last nack or timeout, is the message published on the dead_letter subject?";
 	} else if (c->last_delivery) {
 		f.rule = "at-least-once delivery";
+		f.lesson_rule = RULE_AT_LEAST_ONCE;
+		finding_add_claim(&f, queue_claim(p, c->last_delivery, false));
 		f.expected = play_text(p, "%lld again: %s, and did not acknowledge it", (long long)q->value,
 			say_receive(p, c->last_delivery));
 		f.hint = late ? "does the message become ready as soon as a nack arrives or its deadline passes?" :
@@ -393,9 +449,11 @@ static _Noreturn void fail_missing(const struct rules *r, const struct view *v, 
 			"or its deadline";
 	} else if (late && got) {
 		f.rule = "first deliveries are in FIFO order";
+		f.lesson_rule = RULE_FIFO;
 		f.kind = FINDING_SAFETY;
 		f.hint = "does receive take the oldest ready message?";
 	} else if (late) {
+		f.lesson_rule = v->subscription->prefetch ? RULE_PREFETCH : RULE_NO_LOST_MESSAGES;
 		f.hint = "what kept it back? A message in flight must not block those behind it, and an ack, a nack or a "
 			"timeout frees a consumer for the next one";
 	}
@@ -482,7 +540,8 @@ static void check_refused_acks(const struct rules *r, struct copy *room)
 				.hint = q->kind == QUEUE_ACK ?
 					"does an ack succeed even if it comes late, or the message is gone? "
 					"It removes a ready message too" :
-					"does a nack succeed, and change nothing, if the message is no longer in flight?" },
+					"does a nack succeed, and change nothing, if the message is no longer in flight?",
+				.lesson_rule = RULE_FINAL_ACKS },
 				"is a durable subscription loaded in init? "
 				"Does the request succeed even if its message is not in flight?");
 	}

@@ -145,6 +145,9 @@ void queue_play_many_subscriptions(struct play *p)
 					i + 1, count,
 					durable ? ", after a restart" : ""),
 				.hint = "is there a limit on the number of subscriptions, or on the length of a name? These names "
-					"differ only after 36 characters");
+					"differ only after 36 characters",
+				.lesson_rule = durable ? RULE_DURABLE_SUBSCRIPTIONS : RULE_ROUTING,
+				.subject = SUBJECT("message", "7", publish->call_seq),
+				.claims = { queue_claim(p, publish, false), queue_claim(p, op, true) });
 	}
 }

@@ -93,7 +93,9 @@ static void check_counters(struct play *p, const struct op *op)
 		s.free + s.held + s.sold != CAPACITY)
 		FAIL_OPS(p, OPS(op), .rule = "Conservation: every unit is free, held or sold", .seen = say_answer(p, op),
 			.expected = play_text(p, "three counters that are not negative, and add up to %d", CAPACITY),
-			.hint = "was a step compensated twice? Does each request move units from one counter to another?");
+			.hint = "was a step compensated twice? Does each request move units from one counter to another?",
+			.lesson_rule = RULE_CONSERVATION, .subject = SUBJECT("node", play_node_name(p, op->node), 0),
+			.claims = { CLAIM_WRONG(op->return_seq, say_counters(p, s)) });
 }
 
 /* Trips 1 to 5 had only malformed requests. */
@@ -106,7 +108,9 @@ static void need_no_trace_of_rejected(struct play *p)
 			FAIL_OPS(p, OPS(op), .rule = "input validation: a rejected request changes nothing",
 				.seen = say_answer(p, op),
 				.expected = play_text(p, "the state unknown, since each request for trip %d got error 12", trip),
-				.hint = "does n1 check all fields before it creates the trip?");
+				.hint = "does n1 check all fields before it creates the trip?",
+				.lesson_rule = RULE_MALFORMED, .subject = SUBJECT("trip", play_text(p, "%d", trip), 0),
+				.claims = { CLAIM_WRONG(op->return_seq, "knows it") });
 	}
 	const struct op *stock = play_ask(p, 1 + HOTEL, "{\"type\":\"stock\"}");
 	const struct op *op = play_ask(p, 1 + HOTEL, "{\"type\":\"buy\",\"trip\":5,\"units\":1}");
@@ -115,7 +119,9 @@ static void need_no_trace_of_rejected(struct play *p)
 		stock_equals(stock_of(p, stock), stock_of(p, play_ask(p, 1 + HOTEL, "{\"type\":\"stock\"}")))))
 		FAIL_OPS(p, OPS(op), .rule = "input validation: a rejected request changes nothing", .seen = say_answer(p, op),
 			.expected = "a sale of 1 unit, since the only earlier request for trip 5 got error 12",
-			.hint = "does a service check all fields before it creates a record?");
+			.hint = "does a service check all fields before it creates a record?",
+			.lesson_rule = RULE_MALFORMED, .subject = SUBJECT("trip", "5", 0),
+			.claims = { CLAIM_WRONG(op->return_seq, "sold it nothing") });
 }
 
 /* n1 replies without waiting for a service, so no fault of another node excuses it. */
@@ -336,7 +342,10 @@ static void need_released(struct play *p, int service, int64_t since_ms, int64_t
 		if (is_due)
 			FAIL_OPS(p, OPS(op), .rule = "Liveness: a silent service does not block the others' units",
 				.kind = FINDING_LIVENESS, .expected = "a trip's hold is released within 3 s, although n4 is down",
-				.seen = say_answer(p, op), .hint = hint);
+				.seen = say_answer(p, op), .hint = hint,
+				.lesson_rule = RULE_RELEASE, .subject = SUBJECT("node", play_node_name(p, op->node), 0),
+				.claims = { CLAIM_WRONG(op->return_seq,
+					play_text(p, "still holds %lld", (long long)stock_of(p, op).held)) });
 	}
 }
 
@@ -557,4 +566,6 @@ static const struct test tests[] = {
 const struct lab lab_saga = {
 	.id = "saga", .title = "transactions with compensation instead of locks", .stage = 5, .kind = LAB_LINES,
 	.tests = tests, .calls = calls,
+	.rules = LESSON_RULES(RULE(9, "availability"), RULE_IN("service", 2, "availability"), RULE(8, "reply format"),
+		RULE(27, "input validation")),
 };

@@ -2,6 +2,7 @@
 #ifndef DLAB_LAB_SAGA_H
 #define DLAB_LAB_SAGA_H
 
+#include "claims.h"
 #include "kit.h"
 #include "phase.h"
 #include "query.h"
@@ -12,6 +13,15 @@ enum {
 	FIRST_TRIP = 101,
 	GIVE_UP_MS = 1000, /* the lesson's timeout for a step */
 	FINISH_MS = 5000   /* the lesson's bound on finishing a trip */
+};
+
+/* The numbers of the lesson's rules. */
+enum {
+	RULE_CONSERVATION = 1, RULE_SALE = 2, RULE_IDEMPOTENCE = 3, RULE_COMPENSATION = 4, RULE_TOMBSTONES = 5,
+	RULE_DURABILITY = 6, RULE_MESSAGES = 8, RULE_STATUS = 10, RULE_FORWARD_ORDER = 11, RULE_BACKWARD_ORDER = 12,
+	RULE_VALIDITY = 13, RULE_TERMINATION = 14, RULE_ATOMICITY = 15, RULE_RETRANSMISSION = 17, RULE_GIVING_UP = 18,
+	RULE_RECOVERY = 19, RULE_HOLDS = 21, RULE_CONFIRMATION = 22, RULE_NO_EXPIRY = 23, RULE_ONE_DECISION = 24,
+	RULE_TIMEOUT = 25, RULE_RELEASE = 26, RULE_MALFORMED = 27,
 };
 
 enum method { SAGA, TCC, METHODS };
@@ -27,6 +37,8 @@ struct stock { int64_t free, held, sold; };
 struct stock stock_of(struct play *, const struct op *);
 bool stock_equals(struct stock, struct stock);
 const char *say_stock(struct play *, struct stock);
+/* Shorter, for a claim. */
+const char *say_counters(struct play *, struct stock);
 
 enum { WITH_REFUNDS = 1, WITH_RESERVATIONS = 2, WITH_CRASHES = 4 };
 

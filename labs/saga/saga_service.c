@@ -46,6 +46,11 @@ const char *say_stock(struct play *p, struct stock s)
 	return play_text(p, "%lld free, %lld held and %lld sold", (long long)s.free, (long long)s.held, (long long)s.sold);
 }
 
+const char *say_counters(struct play *p, struct stock s)
+{
+	return play_text(p, "has %lld+%lld+%lld units", (long long)s.free, (long long)s.held, (long long)s.sold);
+}
+
 /* --- the model --- */
 
 static bool is_forward(enum request request)
@@ -81,24 +86,27 @@ static struct finding property_of(struct play *p, const struct order *before, en
 	if (before->record == BARRED && is_forward(request))
 		return (struct finding){ .rule = "Atomicity: a request that arrives after its compensation is refused",
 			.hint = play_text(p, "the %s arrived before the %s. Does it leave a tombstone for a trip without a record?",
-				undo, name) };
+				undo, name), .lesson_rule = RULE_TOMBSTONES };
 	if (before->record == REFUSED && is_forward(request))
 		return (struct finding){ .rule = "Idempotence: a refusal is final",
-			.hint = "is a refusal recorded, so that a duplicate is refused even when there are enough units again?" };
+			.hint = "is a refusal recorded, so that a duplicate is refused even when there are enough units again?",
+			.lesson_rule = RULE_IDEMPOTENCE };
 	if (!is_forward(request) && before->record != SOLD && before->record != HELD && before->record != RELEASED)
 		return (struct finding){ .rule = "Conservation: a compensation returns only what was taken",
-			.hint = play_text(p, "this trip never got any units. What does %s do then?", name) };
+			.hint = play_text(p, "this trip never got any units. What does %s do then?", name),
+			.lesson_rule = RULE_COMPENSATION };
 	if (before->record == RELEASED && !is_forward(request))
 		return (struct finding){ .rule = "Idempotence: a step is compensated once",
 			.hint = play_text(p, "does the first %s change the trip's record, so that a duplicate returns nothing?",
-				name) };
+				name), .lesson_rule = RULE_COMPENSATION };
 	if (before->record != NO_RECORD && (is_forward(request) || (request == CONFIRM && before->record == SOLD)))
 		return (struct finding){ .rule = "Idempotence: a duplicate request has no effect",
-			.hint = play_text(p, "does %s look up the trip's record first? Is the record kept for good?", name) };
+			.hint = play_text(p, "does %s look up the trip's record first? Is the record kept for good?", name),
+			.lesson_rule = RULE_IDEMPOTENCE };
 	return (struct finding){ .rule = "Conservation: each request moves exactly its trip's units",
 		.hint = play_text(p,
 			"which counters does %s change? A new trip is granted if its units are at most the free ones",
-			name) };
+			name), .lesson_rule = is_forward(request) ? RULE_SALE : RULE_COMPENSATION };
 }
 
 /* --- the requests --- */
@@ -153,19 +161,49 @@ static const struct op *ask(struct play *p, const struct exercise *x, const char
 	return op;
 }
 
+/* The last crash of the service that can explain the reply `shown`: one after the record was made, or after the last
+ * correct counters. 0 if there is none. */
+static uint64_t relevant_crash(struct play *p, const struct op *earlier, const struct op *op, const struct op *shown)
+{
+	uint64_t since = 0, kill = last_event(p, EVENT_KILL, op->node, LANE_NONE, shown->return_seq);
+	FOR_OPS(read, p, "stock")
+		since = read->status == OP_OK && read->return_seq < earlier->call_seq ? read->return_seq : since;
+	return kill > since ? kill : 0;
+}
+
+static const char *say_reply(struct play *p, const struct op *op)
+{
+	if (op_is(op, "stock"))
+		return say_counters(p, stock_of(p, op));
+	if (!op_is(op, "buy") && !op_is(op, "try_reserve"))
+		return play_text(p, "acknowledged %s", op->f);
+	return play_text(p, "%s %s", json_is_true(json_get(play_answer(p, op), "granted")) ? "granted" : "refused", op->f);
+}
+
 static _Noreturn void fail_request(struct play *p, const struct order *before, enum request request,
 	const struct op *op, const struct op *shown, const char *expected)
 {
 	struct finding f = property_of(p, before, request);
 	const struct op *earlier = before->changed ? before->changed : op;
-	uint64_t kill = last_event(p, EVENT_KILL, op->node, LANE_NONE, shown->return_seq);
+	uint64_t kill = relevant_crash(p, earlier, op, shown);
+	bool is_old = op->call_ns - earlier->call_ns >= IDLE_MS * NS_PER_MS;
+	if (kill || is_old)
+		f.lesson_rule = RULE_DURABILITY;
+	else if (before->method == TCC)
+		f.lesson_rule = request == CONFIRM || before->record == SOLD ? RULE_CONFIRMATION : RULE_HOLDS;
+	f.subject = (struct finding_subject)SUBJECT("trip", play_text(p, "%lld", (long long)before->trip),
+		earlier->call_seq);
+	f.claims[0] = (struct finding_claim)CLAIM_WRONG(shown->return_seq, say_reply(p, shown));
+	f.claims[1] = (struct finding_claim)CLAIM(op != shown ? op->return_seq : 0, say_reply(p, op));
+	f.claims[2] = (struct finding_claim)CLAIM(earlier != op ? earlier->return_seq : 0, say_reply(p, earlier));
+	f.claims[3] = (struct finding_claim)CLAIM(kill, "crashed");
 	f.kind = FINDING_SAFETY;
 	f.expected = play_text(p, "%s after %s", expected, play_quote(p, op->request));
 	f.seen = say_answer(p, shown);
 	if (earlier != op)
 		f.seen = play_text(p, "%s. It had received %s for this trip at %s", f.seen, earlier->f,
 			say_time(p, earlier->call_ns));
-	if (op->call_ns - earlier->call_ns >= IDLE_MS * NS_PER_MS)
+	if (is_old)
 		f.hint = play_text(p, "this trip's record is a minute old. Do records expire? If not: %s", f.hint);
 	if (kill) {
 		f.evidence[0] = kill;
@@ -217,7 +255,8 @@ static void exchange(struct play *p, struct exercise *x, struct order *o, enum r
 	o->changed = o->record != before.record ? op : o->changed;
 	if (json_get_int(play_answer(p, op), "trip", -1) != o->trip)
 		FAIL_OPS(p, OPS(op), .rule = "Reply format: a reply names its trip", .seen = say_answer(p, op),
-			.expected = play_text(p, "\"trip\":%lld", (long long)o->trip), .hint = "copy the field from the request");
+			.expected = play_text(p, "\"trip\":%lld", (long long)o->trip), .hint = "copy the field from the request",
+			.lesson_rule = RULE_MESSAGES);
 	/* After a release, a service may repeat its first reply or refuse. */
 	bool granted = o->record == SOLD || o->record == HELD;
 	if (is_forward(request) && o->record != RELEASED &&
@@ -239,7 +278,10 @@ void service_stay_idle(struct play *p)
 		FAIL_OPS(p, OPS(read), .rule = "Durability: holds and sales never expire", .kind = FINDING_SAFETY,
 			.expected = play_text(p, "still %s, after a minute without requests", say_stock(p, x->stock)),
 			.seen = say_answer(p, read),
-			.hint = "does the service release units by itself? Only n1 knows whether the trip was confirmed elsewhere");
+			.hint = "does the service release units by itself? Only n1 knows whether the trip was confirmed elsewhere",
+			.lesson_rule = stock_of(p, read).held < x->stock.held ? RULE_NO_EXPIRY : RULE_DURABILITY,
+			.subject = SUBJECT("node", play_node_name(p, x->node), 0),
+			.claims = { CLAIM_WRONG(read->return_seq, say_counters(p, stock_of(p, read))) });
 }
 
 /* Hundreds of later trips, and a restart, must not displace a record. Some IDs begin with those of earlier trips. */

@@ -1,5 +1,5 @@
 /* saga_trips.c - checks whole trips: the order of their messages, what `status` says, and the stock at the end. */
-#include "canon.h"
+#include "need_field.h"
 #include "saga.h"
 #include "wording.h"
 
@@ -58,7 +58,7 @@ const char *trip_request(struct play *p, const struct trip *t)
 static struct trip *trip_in(struct play *p, struct slice body)
 {
 	struct trips *all = trips_of(p);
-	int64_t id = json_get_int(play_json(p, body), "trip", -1);
+	int64_t id = field_int_or(body, "trip", -1);
 	size_t n = id == trip_id(ZERO_TRIP) ? ZERO_TRIP : id == trip_id(LARGE_TRIP) ? LARGE_TRIP : (size_t)id - FIRST_TRIP;
 	return n < all->count && all->at[n]->id == id ? all->at[n] : NULL;
 }
@@ -88,6 +88,19 @@ static bool is_reply_to(struct slice type, const char *request)
 	return type.n == n + 3 && memcmp(type.s, request, n) == 0 && memcmp(type.s + n, "_ok", 3) == 0;
 }
 
+/* The lesson gives each of the services' requests and replies the field `trip`. */
+static void report_missing_trip(struct play *p, const struct event *e)
+{
+	static const char *const requests[] = { "buy", "refund", "try_reserve", "confirm", "cancel" };
+	struct slice type = trace_type_name(play_trace(p), e->type);
+	int64_t id;
+	for (size_t i = 0; i < ARRAY_LEN(requests); i++)
+		if (slice_is(type, requests[i]) || is_reply_to(type, requests[i]))
+			have_int_field(p, e, "trip", &id, "the order of a trip's messages");
+}
+
+static const char *name_of(struct play *p, const struct trip *t) { return play_text(p, "%lld", (long long)t->id); }
+
 static void read_event(struct play *p, const struct event *e)
 {
 	const struct event *sent = e->kind == EVENT_SEND ? e : e->kind == EVENT_RECV ?
@@ -98,6 +111,8 @@ static void read_event(struct play *p, const struct event *e)
 	int service = (e->src == ORCHESTRATOR ? e->dst : e->src) - 1;
 	bool is_request = e->src == ORCHESTRATOR;
 	struct trip *t = service >= 0 && service < LEGS && (is_request || e == sent) ? trip_in(p, sent->text) : NULL;
+	if (!t && e == sent)
+		report_missing_trip(p, e);
 	if (!t)
 		return;
 	struct leg *leg = &t->legs[service];
@@ -109,7 +124,7 @@ static void read_event(struct play *p, const struct event *e)
 	else if (is_request && e != sent && t->method == TCC && slice_is(type, "confirm"))
 		note_first(&leg->confirm, sent->seq);
 	else if (!is_request && is_reply_to(type, names[t->method].forward))
-		note_first(slice_is(json_member(e->text, "granted"), "true") ? &leg->granted : &leg->refused, e->seq);
+		note_first(field_is_true(e->text, "granted") ? &leg->granted : &leg->refused, e->seq);
 	else if (!is_request && is_reply_to(type, names[t->method].undo))
 		note_first(&leg->undone, e->seq);
 	else if (!is_request && is_reply_to(type, "confirm"))
@@ -134,14 +149,19 @@ static void check_saga(struct play *p, const struct trip *t, int i)
 	static const struct wording
 		forward = { "Saga order: a step begins after the one before it has committed", paper,
 			"n1 sends buy to {x} only after {y} has granted trip {0}", "n1 sent it at {@a}, without that grant",
-			"does n1 wait for each buy_ok, and stop at a refusal? Does the reply have the fields trip and granted?" },
+			"does n1 wait for each buy_ok, and stop at a refusal? Does the reply have the fields trip and granted?",
+			.lesson_rule = RULE_FORWARD_ORDER, .subject = SUBJECT("trip", "{0}", 0),
+			.claims = { CLAIM('b', "refused it"), CLAIM_WRONG('a', "sent buy to {x}") } },
 		backward = { "Saga order: compensations run in reverse order", paper,
 			"n1 sends refund to {y} only after {x} has refunded trip {0}",
 			"{x} granted the trip at {@a}, and had not refunded it when n1 sent refund to {y} at {@b}",
-			"does n1 begin with the last step that succeeded, and wait for each refund_ok?" };
+			"does n1 begin with the last step that succeeded, and wait for each refund_ok?",
+			.lesson_rule = RULE_BACKWARD_ORDER, .subject = SUBJECT("trip", "{0}", 0),
+			.claims = { CLAIM('a', "granted it"), CLAIM_WRONG('b', "sent refund to {y}") } };
 	const struct leg *leg = &t->legs[i], *previous = &t->legs[i - 1];
 	if (leg->asked && !precedes(p, previous->granted, leg->asked))
-		FAIL_AS(p, &forward, .at = { leg->asked }, .n = { t->id }, .text = { node_of(p, i), node_of(p, i - 1) });
+		FAIL_AS(p, &forward, .at = { leg->asked, is_before(previous->refused, leg->asked) ? previous->refused : 0 },
+			.n = { t->id }, .text = { node_of(p, i), node_of(p, i - 1) });
 	if (is_before(leg->granted, previous->undo) && !precedes(p, leg->undone, previous->undo))
 		FAIL_AS(p, &backward, .at = { leg->granted, previous->undo }, .n = { t->id },
 			.text = { node_of(p, i), node_of(p, i - 1) });
@@ -152,16 +172,21 @@ static void check_confirm(struct play *p, const struct trip *t, uint64_t confirm
 	static const struct wording
 		early = { "Atomicity: a trip is confirmed only after every service has granted it", tcc_part,
 			"a grant from {x} before any confirm for trip {0}", "n1 sent confirm at {@a}, without that grant",
-			"does n1 wait for a grant from each of the three services? A duplicate reply must not count twice" },
+			"does n1 wait for a grant from each of the three services? A duplicate reply must not count twice",
+			.lesson_rule = RULE_ONE_DECISION, .subject = SUBJECT("trip", "{0}", 0),
+			.claims = { CLAIM_WRONG('a', "confirmed without {x}") } },
 		both = { "Atomicity: a trip is confirmed or cancelled, never both", tcc_part, "one decision for trip {0}",
 			"n1 sent confirm at {@a}, and cancel at {@b}",
 			IF_CRASH("is the decision saved before it is sent, so that a restart cannot change it? ")
-			"Can the timeout or a late reply still change the decision?" };
+			"Can the timeout or a late reply still change the decision?",
+			.lesson_rule = RULE_ONE_DECISION, .subject = SUBJECT("trip", "{0}", 0) };
 	for (int i = 0; i < LEGS; i++) {
 		if (!precedes(p, t->legs[i].granted, confirm))
 			FAIL_AS(p, &early, .at = { confirm }, .n = { t->id }, .text = { node_of(p, i) });
 		if (t->legs[i].undo)
-			FAIL_AS(p, &both, .at = { confirm, t->legs[i].undo }, .n = { t->id });
+			FAIL_AS(p, &both, .at = { confirm, t->legs[i].undo }, .n = { t->id },
+				.claims = { { .seq = confirm, .says = "sent confirm", .is_wrong = confirm > t->legs[i].undo },
+					{ .seq = t->legs[i].undo, .says = "sent cancel", .is_wrong = confirm < t->legs[i].undo } });
 	}
 }
 
@@ -186,16 +211,21 @@ static void check_service(struct play *p, const struct trip *t, int i)
 	static const struct wording
 		late = { "Atomicity: a request that arrives after its compensation is refused", NULL,
 			"{a} refuses the late {x} for trip {0}", "it acknowledged {y} at {@a}, and granted the trip at {@b}",
-			"the {y} arrived before the {x}. Does it leave a tombstone for a trip without a record?" },
+			"the {y} arrived before the {x}. Does it leave a tombstone for a trip without a record?",
+			.lesson_rule = RULE_TOMBSTONES, .subject = SUBJECT("trip", "{0}", 0),
+			.claims = { CLAIM('a', "acknowledged {y}"), CLAIM_WRONG('b', "granted it") } },
 		refused = { "Validity: a service refuses only for lack of units", NULL,
 			"{a} grants the {1} units of trip {0}, because at least {2} were free", "it refused at {@a}",
-			"does n1 send this service its own number of units? Has the service lost units in an earlier request?" };
+			"does n1 send this service its own number of units? Has the service lost units in an earlier request?",
+			.lesson_rule = RULE_SALE, .subject = SUBJECT("trip", "{0}", 0),
+			.claims = { CLAIM_WRONG('a', "refused {1} units") } };
 	const struct leg *leg = &t->legs[i];
 	if (!play_supports(p, EXACT_ORDER, "the checks of the order of a trip's messages"))
 		return;
 	if (leg->granted && is_before(leg->undone, leg->arrived))
 		FAIL_AS(p, &late, .at = { leg->undone, leg->granted }, .n = { t->id },
-			.text = { names[t->method].forward, names[t->method].undo });
+			.text = { names[t->method].forward, names[t->method].undo },
+			.lesson_rule = t->method == TCC ? RULE_HOLDS : RULE_TOMBSTONES);
 	if (leg->refused && !is_before(leg->undo, leg->refused) && leg->units <= CAPACITY - most_taken(p, t, i))
 		FAIL_AS(p, &refused, .at = { leg->refused }, .n = { t->id, leg->units, CAPACITY - most_taken(p, t, i) });
 }
@@ -210,7 +240,7 @@ static enum trip_state state_in(struct play *p, const struct op *op)
 			return state;
 	FAIL_OPS(p, OPS(op), .rule = "Reply format: a trip is in one of four states", .seen = say_answer(p, op),
 		.expected = "unknown, pending, booked or failed",
-		.hint = "every unfinished trip is pending, whatever its step");
+		.hint = "every unfinished trip is pending, whatever its step", .lesson_rule = RULE_STATUS);
 }
 
 /* Without a refusal, n1 may give up only after the timeout or a restart. */
@@ -218,7 +248,9 @@ static void check_reason(struct play *p, const struct trip *t)
 {
 	static const struct wording hasty = { "Validity: a trip fails only after a refusal, a timeout or a restart", NULL,
 		"n1 keeps trying to book trip {0} for at least 1 s", "it was requested at {@a}, and n1 had given up by {@b}",
-		"no service had refused. Does n1 resend a request that has no reply, instead of giving up?" };
+		"no service had refused. Does n1 resend a request that has no reply, instead of giving up?",
+		.lesson_rule = RULE_VALIDITY, .subject = SUBJECT("trip", "{0}", 'a'),
+		.claims = { CLAIM('a', "got the request"), CLAIM_WRONG('b', "gave it up") } };
 	uint64_t began = t->requested->call_seq, gave_up = t->finished->return_seq;
 	for (int i = 0; i < LEGS; i++)
 		gave_up = is_before(t->legs[i].undo, gave_up) ? t->legs[i].undo : gave_up;
@@ -230,24 +262,46 @@ static void check_reason(struct play *p, const struct trip *t)
 		FAIL_AS(p, &hasty, .at = { began, gave_up }, .n = { t->id });
 }
 
+/* A failed trip has kept the units of this service. */
+static int rule_of_kept_units(struct play *p, const struct trip *t, int service)
+{
+	const struct leg *leg = &t->legs[service];
+	if (t->method == TCC)
+		return RULE_ONE_DECISION;
+	if (leg->undo)
+		return RULE_STATUS;
+	const struct event *arrival = message_end(p, leg->granted);
+	bool knew = arrival && arrival->kind == EVENT_RECV && arrival->seq < t->finished->return_seq;
+	bool was_refused = false;
+	for (int i = 0; i < LEGS; i++)
+		was_refused |= is_before(t->legs[i].refused, t->finished->return_seq);
+	return knew && was_refused ? RULE_BACKWARD_ORDER : RULE_GIVING_UP;
+}
+
 static void check_outcome(struct play *p, const struct trip *t)
 {
 	static const struct wording
 		booked = { "Atomicity: a booked trip has all three parts", NULL, "{x} has sold its part of trip {0}",
 			"n1 reported it as booked at {@a}, but {x} had not sent {y}",
-			"does the trip stay pending until the last reply? Do the messages have the guide's names and fields?" },
+			"does the trip stay pending until the last reply? Do the messages have the guide's names and fields?",
+			.lesson_rule = RULE_STATUS, .subject = SUBJECT("trip", "{0}", 0),
+			.claims = { CLAIM_WRONG('a', "reported it as booked") } },
 		failed = { "Atomicity: a failed trip keeps nothing", paper, "{b} has undone its part of trip {0}",
 			"n1 reported it as failed at {@a}. {b} granted it at {@b}, and had not sent {x}_ok",
 			"does n1 send {x} to every service that may have granted the trip, "
-			"and resend it until the reply arrives?" };
+			"and resend it until the reply arrives?",
+			.lesson_rule = RULE_STATUS, .subject = SUBJECT("trip", "{0}", 0),
+			.claims = { CLAIM('b', "granted it"), CLAIM_WRONG('a', "reported it as failed") } };
 	uint64_t said = t->finished->return_seq;
 	for (int i = 0; i < LEGS; i++) {
 		const struct leg *leg = &t->legs[i];
 		if (t->outcome == TRIP_BOOKED && !precedes(p, t->method == SAGA ? leg->granted : leg->confirmed, said))
 			FAIL_AS(p, &booked, .at = { said }, .n = { t->id },
-				.text = { node_of(p, i), t->method == SAGA ? "a buy_ok that grants it" : "confirm_ok" });
+				.text = { node_of(p, i), t->method == SAGA ? "a buy_ok that grants it" : "confirm_ok" },
+				.lesson_rule = t->method == TCC ? RULE_ONE_DECISION : RULE_STATUS);
 		if (t->outcome == TRIP_FAILED && leg->granted && !precedes(p, leg->undone, said))
-			FAIL_AS(p, &failed, .at = { said, leg->granted }, .n = { t->id }, .text = { names[t->method].undo });
+			FAIL_AS(p, &failed, .at = { said, leg->granted }, .n = { t->id }, .text = { names[t->method].undo },
+				.lesson_rule = rule_of_kept_units(p, t, i));
 	}
 	if (t->outcome == TRIP_FAILED)
 		check_reason(p, t);
@@ -256,23 +310,35 @@ static void check_outcome(struct play *p, const struct trip *t)
 static void read_status(struct play *p, struct trip *t, const struct op *op)
 {
 	enum trip_state state = state_in(p, op);
+	uint64_t crash = state == TRIP_UNKNOWN && t->accepted ?
+		last_event(p, EVENT_KILL, ORCHESTRATOR, LANE_NONE, op->return_seq) : 0;
 	if (state != TRIP_UNKNOWN && !(t->requested && t->requested->call_seq < op->return_seq))
 		FAIL_OPS(p, OPS(op), .rule = "Validity: a trip exists only if a client requested it", .seen = say_answer(p, op),
 			.expected = play_text(p, "the state unknown for trip %lld", (long long)t->id),
-			.hint = "what does status return for a trip without a record?");
+			.hint = "what does status return for a trip without a record?",
+			.lesson_rule = RULE_STATUS, .subject = SUBJECT("trip", name_of(p, t), 0),
+			.claims = { CLAIM_WRONG(op->return_seq, play_text(p, "reported it as %s", state_names[state])) });
 	if (state == TRIP_UNKNOWN && t->accepted && t->accepted->return_seq < op->call_seq)
 		FAIL_OPS(p, OPS(t->accepted, op), .rule = "Durability: an accepted trip is never forgotten",
 			.expected = play_text(p, "n1 knows trip %lld, which it accepted at %s", (long long)t->id,
 				say_time(p, t->accepted->return_ns)),
 			.seen = say_answer(p, op),
-			.hint = IF_RESTART("is the trip saved before the reply, and loaded after a restart?"));
+			.hint = IF_RESTART("is the trip saved before the reply, and loaded after a restart?"),
+			.lesson_rule = crash > t->accepted->return_seq ? RULE_RECOVERY : RULE_STATUS,
+			.subject = SUBJECT("trip", name_of(p, t), t->accepted->call_seq),
+			.claims = { CLAIM(t->accepted->return_seq, "accepted it"),
+				CLAIM(crash > t->accepted->return_seq ? crash : 0, "crashed"),
+				CLAIM_WRONG(op->return_seq, "does not know it") });
 	if (t->finished && state != t->outcome && (state >= TRIP_BOOKED || t->finished->return_seq < op->call_seq))
 		FAIL_OPS(p, OPS(t->finished, op), .rule = "Durability: the outcome of a trip is final",
 			.expected = play_text(p, "trip %lld stays %s, as reported at %s", (long long)t->id, state_names[t->outcome],
 				say_time(p, t->finished->return_ns)),
 			.seen = say_answer(p, op),
 			.hint = "does a repeated request or a duplicate reply start the trip again?"
-				IF_RESTART(" Is the outcome saved?"));
+				IF_RESTART(" Is the outcome saved?"),
+			.lesson_rule = RULE_STATUS, .subject = SUBJECT("trip", name_of(p, t), 0),
+			.claims = { CLAIM(t->finished->return_seq, play_text(p, "reported it as %s", state_names[t->outcome])),
+				CLAIM_WRONG(op->return_seq, play_text(p, "reported it as %s", state_names[state])) });
 	if (!t->finished && state >= TRIP_BOOKED) {
 		t->finished = op;
 		t->outcome = state;
@@ -326,6 +392,18 @@ static uint64_t last_request(struct play *p, const struct trip *t)
 	return 0;
 }
 
+/* `last` is n1's last request for the pending trip, and `kill` its last crash since the trip began. Either may be 0. */
+static int rule_of_pending(struct play *p, const struct trip *t, uint64_t last, uint64_t kill)
+{
+	const struct event *request = last ? trace_at(play_trace(p), last) : NULL;
+	const struct event *end = last ? message_end(p, last) : NULL;
+	if (kill > last)
+		return RULE_RECOVERY;
+	if (request && t->method == TCC && event_is(p, request, "try_reserve"))
+		return RULE_TIMEOUT;
+	return end && end->kind == EVENT_DROP ? RULE_RETRANSMISSION : RULE_TERMINATION;
+}
+
 static _Noreturn void fail_pending(struct play *p, const struct trip *t, const struct op *status, int64_t limit_ms)
 {
 	need_trip_rules(p);
@@ -335,7 +413,8 @@ static _Noreturn void fail_pending(struct play *p, const struct trip *t, const s
 		"does n1 resend each request until its reply arrives, without a limit? Can other trips keep postponing the "
 		"timer, or crowd this one out of a batch? Does every reply advance the trip?";
 	const struct op *request = t->requested ? t->requested : status;
-	if (kill > request->call_seq)
+	kill = kill > request->call_seq ? kill : 0;
+	if (kill)
 		hint = play_text(p, "n1 has restarted. Are the trip and its outbox saved in one write, and does the relay run "
 			"after a restart? If so: %s", hint);
 	else if (t->method == TCC)
@@ -344,7 +423,11 @@ static _Noreturn void fail_pending(struct play *p, const struct trip *t, const s
 		.kind = FINDING_LIVENESS, .evidence = { last }, .hint = hint,
 		.expected = play_text(p, "trip %lld finishes within %.0f s", (long long)t->id, (double)limit_ms / 1000),
 		.seen = play_text(p, "it is still pending at %s. %s", say_time(p, status->return_ns),
-			last ? play_text(p, "The last request for it: %s", say_event(p, last)) : "n1 has sent no request for it"));
+			last ? play_text(p, "The last request for it: %s", say_event(p, last)) : "n1 has sent no request for it"),
+		.lesson_rule = rule_of_pending(p, t, last, kill), .subject = SUBJECT("trip", name_of(p, t), request->call_seq),
+		.claims = { CLAIM(last, last ? play_text(p, "last sent %s",
+			play_quote(p, trace_type_name(play_trace(p), trace_at(play_trace(p), last)->type))) : ""),
+			CLAIM(kill, "crashed"), CLAIM_WRONG(status->return_seq, "reported it as pending") });
 }
 
 static void await_trip(struct play *p, struct trip *t, int64_t since_ms, int64_t limit_ms)
@@ -374,14 +457,19 @@ void need_booked(struct play *p, struct trip *t)
 		FAIL_OPS(p, OPS(t->requested, t->finished), .rule = "Validity: without faults or refusals, a trip is booked",
 			.kind = FINDING_LIVENESS, .expected = play_text(p, "the state booked for trip %lld", (long long)t->id),
 			.seen = say_answer(p, t->finished),
-			.hint = "no message was lost or delayed. Does n1 recognize each grant, and go on after the last one?");
+			.hint = "no message was lost or delayed. Does n1 recognize each grant, and go on after the last one?",
+			.lesson_rule = RULE_VALIDITY, .subject = SUBJECT("trip", name_of(p, t), t->requested->call_seq),
+			.claims = { CLAIM(t->requested->call_seq, "got the request"),
+				CLAIM_WRONG(t->finished->return_seq, "reported it as failed") });
 }
 
 void need_prompt_cancel(struct play *p, struct trip *t)
 {
 	static const struct wording slow = { "Liveness: a refused trip is cancelled without a timeout", tcc_part,
 		"n1 cancels trip {0} when it has a refusal", "{a} refused it at {@a}, but n1 sent cancel only at {@b}",
-		"does a reply with granted: false cancel the trip, or does n1 wait for its timer?" };
+		"does a reply with granted: false cancel the trip, or does n1 wait for its timer?",
+		.lesson_rule = RULE_TIMEOUT, .subject = SUBJECT("trip", "{0}", 0),
+		.claims = { CLAIM('a', "refused it"), CLAIM_WRONG('b', "cancelled it late") } };
 	need_finished(p, t, FINISH_MS);
 	need_trip_rules(p);
 	uint64_t refused = 0, cancelled = 0;
@@ -416,7 +504,9 @@ static void check_stock(struct play *p, int service)
 			got.free > want.free ?
 			"too many units are free. Was a step compensated twice, or a booked trip compensated?"
 			IF_RESTART(" Is each sale saved?") :
-			"too few units are free. Was a duplicate request executed, or a trip forgotten after it had begun?");
+			"too few units are free. Was a duplicate request executed, or a trip forgotten after it had begun?",
+		.lesson_rule = RULE_ATOMICITY, .subject = SUBJECT("node", play_node_name(p, op->node), 0),
+		.claims = { CLAIM_WRONG(op->return_seq, say_counters(p, got)) });
 }
 
 void need_balanced_books(struct play *p, int64_t limit_ms)

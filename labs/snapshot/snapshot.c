@@ -503,4 +503,5 @@ const struct lab lab_snapshot = {
 	.id = "snapshot", .title = "consistent snapshots of a running system", .stage = 5, .kind = LAB_LINES,
 	.tests = tests, .calls = calls, .watch = branches_watch,
 	.picture = &snapshot_picture,
+	.rules = LESSON_RULES(RULE(4, "availability"), RULE(5, "input validation")),
 };

@@ -1,5 +1,6 @@
 #include "snapshot_bank.h"
 
+#include "field.h"
 #include "kit.h"
 #include "query.h"
 #include "scene.h"
@@ -11,56 +12,81 @@ enum { PATIENCE_MS = 5000, RETRY_MS = 250, AUDITED_MAX = 256 };
 static const struct wording
 	stalled = { "Liveness: a snapshot does not stop the bank", "the lab's guide, part 3",
 		"a reply to {x} without waiting for other nodes", "{y}",
-		"does {a} reply immediately? No request waits for a marker or for a deposit to arrive" },
+		"does {a} reply immediately? No request waits for a marker or for a deposit to arrive",
+		.lesson_rule = RULE_BANK_OPEN, .subject = SUBJECT("request", "{x}", 'a'),
+		.claims = { CLAIM_WRONG('a', "left it unanswered") } },
 	overdrawn = { "Validity: a balance is never negative", "the lab's guide, part 1",
 		"error 22 for a transfer of {0}, since {a} has at most {1}", "{x}",
-		"does {a} compare the amount with its balance, and subtract it before it replies?" },
+		"does {a} compare the amount with its balance, and subtract it before it replies?",
+		.lesson_rule = RULE_FUNDS, .subject = SUBJECT("transfer", "of {0}", 0),
+		.claims = { CLAIM_WRONG('a', "sent it, with at most {1}") } },
 	refused = { "Correct replies: a transfer is refused only for insufficient funds", "the lab's guide, part 1",
 		"transfer_ok for a transfer of {0}, since {a} has at least {1}", "{x}",
-		"does {a} begin with 10,000? A transfer may take the whole balance" },
+		"does {a} begin with 10,000? A transfer may take the whole balance",
+		.lesson_rule = RULE_FUNDS, .subject = SUBJECT("transfer", "of {0}", 0),
+		.claims = { CLAIM_WRONG('a', "refused it, with {1}") } },
 	no_deposit = { "Conservation: each transfer sends one deposit", "the lab's guide, part 1",
 		"deposit messages for {0} in total from {x} to {y}, the sum of the acknowledged transfers",
 		"{x} sent deposits for {1}", "does {x} send exactly one message of type deposit for each transfer_ok, and "
-		"none for a refused transfer?" },
+		"none for a refused transfer?", .lesson_rule = RULE_DEPOSITS, .subject = SUBJECT("channel", "{x} to {y}", 0) },
 	split_deposit = { "Conservation: each transfer sends one deposit", "the lab's guide, part 1",
 		"{0} deposit messages from {x} to {y}, one for each acknowledged transfer",
-		"{x} sent {1}, with the right total", "does {x} merge or split deposits? Channel states list them one by one" },
+		"{x} sent {1}, with the right total", "does {x} merge or split deposits? Channel states list them one by one",
+		.lesson_rule = RULE_DEPOSITS, .subject = SUBJECT("channel", "{x} to {y}", 0) },
 	impossible_balance = { "Conservation: a balance reflects all transfers", "the lab's guide, part 1",
 		"{a} has between {0} and {1}, given the transfers so far", "{x}",
-		"does {a} return its current balance, and not one that it has recorded for a snapshot?" },
+		"does {a} return its current balance, and not one that it has recorded for a snapshot?",
+		.lesson_rule = RULE_CONSERVATION, .subject = SUBJECT("balance", "of {a}", 0),
+		.claims = { CLAIM_WRONG('a', "returned {y}") } },
 	held_back = { "Conservation: a balance reflects all transfers", "the lab's guide, parts 1 and 3",
 		"{a} has {0}, counting all deposits to it", "{x}",
 		"does {a} apply each deposit when it arrives, even while it records a snapshot? "
-		"A channel state is only a copy" },
+		"A channel state is only a copy", .lesson_rule = RULE_BANK_OPEN, .subject = SUBJECT("balance", "of {a}", 0),
+		.claims = { CLAIM_WRONG('a', "returned {y}, not {0}") } },
 	no_snapshot = { "Reply format: only a complete snapshot can be restored", "the lab's guide, part 5",
 		"error 20, since {a} has no complete snapshot {0}", "{x}",
-		"does restore look for a complete snapshot before it changes anything?" },
+		"does restore look for a complete snapshot before it changes anything?",
+		.lesson_rule = RULE_UNKNOWN_SNAPSHOT, .subject = SUBJECT("snapshot", "{0}", 0),
+		.claims = { CLAIM_WRONG('a', "restored it") } },
 	never_started = { "Snapshot consistency: a node's part is complete only after all markers",
 		"the lab's guide, part 2",
 		"error 11, since no node was asked to start snapshot {0}", "{x}",
-		"what does collect return for an unknown ID?" },
+		"what does collect return for an unknown ID?",
+		.lesson_rule = RULE_NO_EARLY_RESULT, .subject = SUBJECT("snapshot", "{0}", 0),
+		.claims = { CLAIM_WRONG('a', "returned its part") } },
 	stale_marker = { "Snapshot consistency: a restore discards the snapshots in progress", "the lab's guide, part 5",
 		"error 11 for snapshot {0}, which was incomplete at {a} when it restored", "{x}",
-		"does {a} ignore markers from an earlier epoch, as it does deposits?" },
+		"does {a} ignore markers from an earlier epoch, as it does deposits?",
+		.lesson_rule = RULE_OLD_MARKERS, .subject = SUBJECT("snapshot", "{0}", 0),
+		.claims = { CLAIM('b', "restored another"), CLAIM_WRONG('a', "returned its part") } },
 	wrong_balance = { "Conservation: a balance reflects all transfers", "the lab's guide, part 1",
 		"{a} has {0} once all deposits have arrived", "{x}",
 		"does {a} subtract each transfer and add each deposit exactly once, even while it records a snapshot? After "
-		"a restore, do deposits carry the new epoch?" },
+		"a restore, do deposits carry the new epoch?",
+		.lesson_rule = RULE_CONSERVATION, .subject = SUBJECT("balance", "of {a}", 0),
+		.claims = { CLAIM_WRONG('a', "returned {y}, not {0}") } },
 	lost_snapshot = { "Durability: a complete snapshot can be restored", "the lab's guide, part 5",
 		"restore_ok for snapshot {0}, which was collected earlier", "{x}",
 		"does {a} save each snapshot to disk when it completes, and keep all the older ones, "
-		"however many and however old?" },
+		"however many and however old?", .lesson_rule = RULE_DURABILITY, .subject = SUBJECT("snapshot", "{0}", 0),
+		.claims = { CLAIM('b', "returned its part"), CLAIM_WRONG('a', "no longer has it") } },
 	wrong_restore = { "Conservation: a restore recovers the recorded state", "the lab's guide, part 5",
 		"{a} has {0} after restoring snapshot {1}: its recorded balance plus its channel states", "{x}",
-		"does {a} replace its balance, and then apply the deposits that the snapshot recorded in flight?" },
+		"does {a} replace its balance, and then apply the deposits that the snapshot recorded in flight?",
+		.lesson_rule = RULE_ROLLBACK, .subject = SUBJECT("snapshot", "{1}", 0),
+		.claims = { CLAIM('b', "restored it"), CLAIM_WRONG('a', "returned {y}, not {0}") } },
 	changed = { "Snapshot consistency: a complete snapshot never changes", "the lab's guide, parts 3 and 5",
 		"the same part of snapshot {0} as before it was restored: {x}", "{y}",
 		"does {a} save its whole part, "
-		"and leave the recorded balance and channel states unchanged when it restores them?" },
+		"and leave the recorded balance and channel states unchanged when it restores them?",
+		.lesson_rule = RULE_DURABILITY, .subject = SUBJECT("snapshot", "{0}", 0),
+		.claims = { CLAIM('a', "returned its part"), CLAIM_WRONG('b', "returned another") } },
 	stale_deposit = { "Conservation: a deposit from before a restore is discarded", "the lab's guide, part 5",
 		"{a} still has {0} after restoring snapshot {1}, since no transfer has followed", "{x}",
 		"a delayed deposit has arrived, whose transfer was rolled back. "
-		"Does {a} drop messages from every earlier epoch?" };
+		"Does {a} drop messages from every earlier epoch?",
+		.lesson_rule = RULE_OLD_DEPOSITS, .subject = SUBJECT("balance", "of {a}", 0),
+		.claims = { CLAIM('b', "got an old deposit"), CLAIM_WRONG('a', "returned {y}, not {0}") } };
 
 struct branches {
 	struct cast cast;
@@ -238,6 +264,11 @@ static void check_funds(struct play *p, const struct op *op)
 		FAIL_AS(p, &overdrawn, .at = { op->return_seq }, .n = { op->value, most }, .text = { say_answer(p, op) });
 }
 
+static const char *say_balance(struct play *p, const struct op *op)
+{
+	return play_text(p, "%lld", (long long)json_get_int(play_answer(p, op), "balance", 0));
+}
+
 static void check_balance(struct play *p, const struct op *op)
 {
 	int64_t opening = branches_of(p)->epoch.opening[op->node], balance = json_get_int(play_answer(p, op), "balance", 0);
@@ -245,7 +276,7 @@ static void check_balance(struct play *p, const struct op *op)
 	int64_t most = opening + transferred(p, ANY_NODE, op->node, op->return_seq);
 	if (balance < least || balance < 0 || balance > most)
 		FAIL_AS(p, &impossible_balance, .at = { op->return_seq }, .n = { least < 0 ? 0 : least, most },
-			.text = { say_answer(p, op) });
+			.text = { say_answer(p, op), say_balance(p, op) });
 }
 
 static void need_one_deposit_each(struct play *p, int from, int to)
@@ -259,7 +290,9 @@ static void need_one_deposit_each(struct play *p, int from, int to)
 		deposits += d->sent->src == from && d->sent->dst == to;
 	if (deposits != transfers)
 		FAIL_AS(p, &split_deposit, .nodes = lane_bit(from), .n = { transfers, deposits },
-			.text = { play_node_name(p, from), play_node_name(p, to) });
+			.text = { play_node_name(p, from), play_node_name(p, to) },
+			.claims = { CLAIM_NEVER(from, play_text(p, "sent %lld deposits, not %lld", (long long)deposits,
+				(long long)transfers)) });
 }
 
 static int64_t deposited(struct play *p, int from, int to)
@@ -277,8 +310,29 @@ static void need_deposits(struct play *p, int from, int to)
 		play_for(p, RETRY_MS);
 	if (deposited(p, from, to) != acknowledged)
 		FAIL_AS(p, &no_deposit, .nodes = lane_bit(from), .n = { acknowledged, deposited(p, from, to) },
-			.text = { play_node_name(p, from), play_node_name(p, to) });
+			.text = { play_node_name(p, from), play_node_name(p, to) },
+			.claims = { CLAIM_NEVER(from, play_text(p, "sent %lld, not %lld", (long long)deposited(p, from, to),
+				(long long)acknowledged)) });
 	need_one_deposit_each(p, from, to);
+}
+
+/* The node's latest event of this kind and type; 0 if there is none. */
+static uint64_t latest_at(struct play *p, int node, int kind, const char *type)
+{
+	uint64_t latest = 0;
+	FOR_EVENTS(e, p, 0, kind, type)
+		latest = event_lane(e) == node ? e->seq : latest;
+	return latest;
+}
+
+/* The event that the wording of a wrong balance has as {b}. */
+static uint64_t cause_of_balance(struct play *p, int node, const struct wording *words)
+{
+	uint64_t restored = latest_at(p, node, EVENT_REPLY, "restore_ok");
+	uint64_t deposit = latest_at(p, node, EVENT_RECV, "deposit");
+	if (words == &stale_deposit)
+		return deposit > restored ? deposit : 0;
+	return words == &wrong_restore ? restored : 0;
 }
 
 static void need_balance(struct play *p, int node, int64_t expected, const struct wording *words, int64_t id)
@@ -288,7 +342,8 @@ static void need_balance(struct play *p, int node, int64_t expected, const struc
 		if (json_get_int(play_answer(p, op), "balance", -1) == expected)
 			return;
 		if (ms >= PATIENCE_MS / 5)
-			FAIL_AS(p, words, .at = { op->return_seq }, .n = { expected, id }, .text = { say_answer(p, op) });
+			FAIL_AS(p, words, .at = { op->return_seq, cause_of_balance(p, node, words) }, .n = { expected, id },
+				.text = { say_answer(p, op), say_balance(p, op) });
 		play_for(p, RETRY_MS);
 	}
 }
@@ -422,7 +477,7 @@ static int markers_received(struct play *p, const struct op *snapshot, int node,
 	for (uint64_t seq = snapshot->call_seq; seq < before; seq++) {
 		const struct event *e = trace_at(t, seq);
 		count += e->kind == EVENT_RECV && e->dst == node && slice_is(trace_type_name(t, e->type), "marker") &&
-			json_get_int(play_json(p, trace_body(t, e)), "id", -1) == snapshot->key;
+			field_int_or(trace_body(t, e), "id", -1) == snapshot->key;
 	}
 	return count;
 }
@@ -435,7 +490,8 @@ static void need_discarded(struct play *p, size_t end, uint64_t restored)
 		for (int node = 0; node < play_nodes(p) && op_is(snapshot, "snapshot"); node++) {
 			const struct op *op = ask(p, node, body_with_id(p, "collect", snapshot->key), snapshot->key, 0);
 			if (op->status == OP_OK && markers_received(p, snapshot, node, restored) < play_nodes(p) - 1)
-				FAIL_AS(p, &stale_marker, .at = { op->return_seq }, .n = { snapshot->key },
+				FAIL_AS(p, &stale_marker, .at = { op->return_seq, latest_at(p, node, EVENT_REPLY, "restore_ok") },
+					.n = { snapshot->key },
 					.text = { say_answer(p, op) });
 		}
 	}
@@ -472,7 +528,8 @@ static void restore_node(struct play *p, int node, const struct snapshot *s)
 {
 	const struct op *op = ask_restore(p, node, s->id, branches_of(p)->restores);
 	if (has_error(op, NO_SUCH_SNAPSHOT))
-		FAIL_AS(p, &lost_snapshot, .at = { op->return_seq }, .n = { s->id }, .text = { say_answer(p, op) });
+		FAIL_AS(p, &lost_snapshot, .at = { op->return_seq, s->collected[node] ? s->collected[node]->return_seq : 0 },
+			.n = { s->id }, .text = { say_answer(p, op) });
 	play_need_answer(p, op);
 	need_balance(p, node, s->restored[node], &wrong_restore, s->id);
 }

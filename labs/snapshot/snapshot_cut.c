@@ -1,6 +1,6 @@
 #include "snapshot_cut.h"
 
-#include "canon.h"
+#include "field.h"
 #include "kit.h"
 #include "phase.h"
 #include "query.h"
@@ -13,51 +13,77 @@ enum { AMOUNT_MAX = 1000000000 }; /* more than the bank has, and small enough to
 static const struct wording
 	malformed = { "Message format: deposits and markers have the required fields", "the lab's guide, parts 1 and 2",
 		"deposit {amount} with the amount of a transfer, or marker {id}", "{a} sent {x}",
-		"the grader reads these messages. Compare the fields with the guide" },
+		"the grader reads these messages. Compare the fields with the guide",
+		.lesson_rule = RULE_DEPOSITS, .subject = SUBJECT("message", "{y}", 0),
+		.claims = { CLAIM_WRONG('a', "sent it malformed") } },
 	second_marker = { "Marker rule: one marker per channel and snapshot", PAPER,
 		"{a} sends {x} one marker for snapshot {0}", "{a} sent one at {@a}, and another at {@b}",
 		"does {a} record and send markers only the first time that it sees this ID, in a request or a marker? It must "
-		"remember every ID, even while other snapshots run and after this one is complete" },
+		"remember every ID, even while other snapshots run and after this one is complete",
+		.lesson_rule = RULE_MARKERS, .subject = SUBJECT("snapshot", "{0}", 0),
+		.claims = { CLAIM('a', "sent {x} a marker"), CLAIM('c', "refused a restore"),
+			CLAIM_WRONG('b', "sent {x} another") } },
 	no_marker = { "Termination: a marker is sent on every channel", PAPER,
 		"{a} sends a marker for snapshot {0} to every other node", "{a} learned of it at {@a}, but sent none to {x}",
 		"does {a} send markers to all other nodes, including the one whose marker it received? Does it do so for each "
-		"ID, even while another snapshot runs?" },
+		"ID, even while another snapshot runs?",
+		.lesson_rule = RULE_MARKERS, .subject = SUBJECT("snapshot", "{0}", 0),
+		.claims = { CLAIM('a', "learned of it") } },
 	incomplete = { "Termination: a snapshot completes when all markers have arrived", PAPER,
 		"collect_ok for snapshot {0}", "all markers were sent, but {x}",
-		"which channels is {a} still waiting for? The first marker closes its own channel too" },
+		"which channels is {a} still waiting for? The first marker closes its own channel too",
+		.lesson_rule = RULE_TERMINATION, .subject = SUBJECT("snapshot", "{0}", 0),
+		.claims = { CLAIM('b', "refused a restore"), CLAIM_WRONG('a', "has not completed it") } },
 	premature = { "Snapshot consistency: a node's part is complete only after all markers", PAPER,
 		"error 11 until the marker for snapshot {0} from {x} has arrived", "{y}",
-		"does {a} wait for a marker on every incoming channel? Until then, more deposits may belong to the snapshot" },
+		"does {a} wait for a marker on every incoming channel? Until then, more deposits may belong to the snapshot",
+		.lesson_rule = RULE_NO_EARLY_RESULT, .subject = SUBJECT("snapshot", "{0}", 0),
+		.claims = { CLAIM_WRONG('a', "completed it without {x}") } },
 	unknown_channel = { "Reply format: channel states are listed by sender", "the lab's guide, part 3",
-		"only other nodes' names as keys of \"channels\"", "{x}", "which name does {a} file a deposit under?" },
+		"only other nodes' names as keys of \"channels\"", "{x}", "which name does {a} file a deposit under?",
+		.lesson_rule = RULE_CHANNEL_STATE, .subject = SUBJECT("snapshot", "{0}", 0),
+		.claims = { CLAIM_WRONG('a', "listed an unknown sender") } },
 	missed = { "Snapshot consistency: money in flight is in the channel state", PAPER,
 		"snapshot {0} has the deposit of {1} in the channel from {a} to {c}",
 		"{a} sent it at {@a}, before its marker. It arrived at {@c}, after {c} had recorded at {@b}. But {x}",
 		"does {c} record every deposit that arrives on a channel between its own recording and that channel's marker? "
-		"A deposit belongs to every snapshot that is still recording the channel" },
+		"A deposit belongs to every snapshot that is still recording the channel",
+		.lesson_rule = RULE_CHANNEL_STATE, .subject = SUBJECT("deposit", "{1}", 'a'),
+		.claims = { CLAIM('a', "sent it before its marker"), CLAIM('b', "recorded snapshot {0}"), CLAIM('c', "got it"),
+			CLAIM_WRONG('d', "left it out") } },
 	stopped_early = { "Snapshot consistency: money in flight is in the channel state", PAPER,
 		"snapshot {0} has the deposit of {1} in the channel from {a} to {b}",
 		"{a} sent it at {@a}, before its marker. It arrived at {@c}. The list ends where the marker of snapshot {2} "
 		"arrived, at {@b}: {x}",
 		"does each snapshot keep its own set of open channels, which only its own marker changes? A deposit belongs to "
-		"every snapshot that is still recording the channel" },
+		"every snapshot that is still recording the channel",
+		.lesson_rule = RULE_INDEPENDENT_SNAPSHOTS, .subject = SUBJECT("deposit", "{1}", 'a'),
+		.claims = { CLAIM('a', "sent it before its marker"), CLAIM('b', "got the marker of {2}"), CLAIM('c', "got it"),
+			CLAIM_WRONG('d', "left it out of {0}") } },
 	truncated = { "Snapshot consistency: money in flight is in the channel state", PAPER,
 		"snapshot {0} has all {1} deposits from {x} that reached {a} after it had recorded at {@a}, "
 		"and before the marker",
 		"{a} lists only {2}", "does {a} record every deposit until the channel's marker, however many arrive, and also "
-		"equal amounts?" },
+		"equal amounts?", .lesson_rule = RULE_CHANNEL_STATE, .subject = SUBJECT("snapshot", "{0}", 0),
+		.claims = { CLAIM('a', "recorded it"), CLAIM_WRONG('b', "listed {2} of {1} deposits") } },
 	not_in_flight = { "Snapshot consistency: a channel state holds only deposits that cross the cut", PAPER,
 		"in snapshot {0}, the channel from {a} to {b} holds the deposits just before the marker of {@a}, in order: {x}",
-		"{y}", "does {b} start with an empty list when it records, and stop recording this channel at its marker?" },
+		"{y}", "does {b} start with an empty list when it records, and stop recording this channel at its marker?",
+		.lesson_rule = RULE_CHANNEL_STATE, .subject = SUBJECT("snapshot", "{0}", 0),
+		.claims = { CLAIM('a', "sent its marker"), CLAIM_WRONG('b', "listed other deposits") } },
 	orphan = { "Snapshot consistency: no deposit is received before the cut and sent after it", PAPER,
 		"{a} sends its markers for snapshot {0} before any further deposit",
 		"the balance {1} that {a} recorded still includes the {2} that it sent to {x} at {@a}. The marker followed "
 		"only at {@b}, so {x} counts that money too",
-		"does {a} send its markers in the same handler that records its balance, before any other message?" },
+		"does {a} send its markers in the same handler that records its balance, before any other message?",
+		.lesson_rule = RULE_CONSISTENT_CUT, .subject = SUBJECT("snapshot", "{0}", 0),
+		.claims = { CLAIM_WRONG('a', "sent {2} before its marker"), CLAIM('b', "sent its marker") } },
 	wrong_balance = { "Snapshot consistency: a recorded balance is the balance at the cut", PAPER,
 		"{b} has {0} in snapshot {1}: {2} at the start, minus {3} sent before its markers, plus {4} received before "
 		"the senders' markers and not listed in a channel", "{x}",
-		"does {b} record its balance once, at the first request or marker ({@a}), and leave that copy unchanged?" };
+		"does {b} record its balance once, at the first request or marker ({@a}), and leave that copy unchanged?",
+		.lesson_rule = RULE_CONSISTENT_CUT, .subject = SUBJECT("snapshot", "{1}", 0),
+		.claims = { CLAIM('a', "learned of it"), CLAIM_WRONG('b', "recorded {5}, not {0}") } };
 
 static struct marker *marker_of(struct play *p, const struct snapshot *s, int from, int to)
 {
@@ -85,20 +111,21 @@ static uint64_t refused_restore(struct play *p, const struct snapshot *s, int no
 }
 
 static const char refusal_hint[] = "{a} refused a restore while this snapshot was in progress. "
-	"Does a restore that gets error 20 change nothing, and keep the snapshots in progress (rule 18)?";
+	"Does a restore that gets error 20 change nothing, and keep the snapshots in progress?";
 
 /* --- following the messages --- */
 
-static bool read_int(struct play *p, const struct event *e, const char *key, int64_t *value)
+static bool read_int(const struct event *e, const char *key, int64_t *value)
 {
-	return slice_int(json_member(e->text, key), value) || json_whole(json_get(play_json(p, e->text), key), value);
+	return field_int(e->text, key, value) == FIELD_READ;
 }
 
 static struct snapshot *snapshot_of_marker(const struct epoch *x, struct play *p, const struct event *sent)
 {
 	int64_t id;
-	if (!read_int(p, sent, "id", &id))
-		FAIL_AS(p, &malformed, .at = { sent->seq }, .text = { play_quote(p, sent->text) });
+	if (!read_int(sent, "id", &id))
+		FAIL_AS(p, &malformed, .at = { sent->seq }, .text = { play_quote(p, sent->text), "marker" },
+			.lesson_rule = RULE_MARKERS);
 	return snapshot_find(x, id);
 }
 
@@ -111,7 +138,7 @@ static void note_trigger(struct snapshot *s, const struct event *e)
 static void on_request(struct epoch *x, struct play *p, const struct event *e)
 {
 	int64_t id;
-	if (!read_int(p, e, "id", &id))
+	if (!read_int(e, "id", &id))
 		return;
 	struct snapshot *s = snapshot_find(x, id);
 	if (!s) {
@@ -127,9 +154,18 @@ static void on_deposit(struct epoch *x, struct play *p, const struct event *e)
 {
 	struct deposit *d = arena_alloc(play_arena(p), sizeof *d);
 	*d = (struct deposit){ .older = x->deposits, .sent = e };
-	if (!read_int(p, e, "amount", &d->amount) || d->amount < 1 || d->amount > AMOUNT_MAX)
-		FAIL_AS(p, &malformed, .at = { e->seq }, .text = { play_quote(p, e->text) });
+	if (!read_int(e, "amount", &d->amount) || d->amount < 1 || d->amount > AMOUNT_MAX)
+		FAIL_AS(p, &malformed, .at = { e->seq }, .text = { play_quote(p, e->text), "deposit" });
 	x->deposits = d;
+}
+
+static int rule_of_second_marker(struct play *p, const struct snapshot *s, const struct event *e, uint64_t refusal)
+{
+	const struct event *cause = e->cause ? trace_at(play_trace(p), e->cause) : NULL;
+	if (refusal)
+		return RULE_UNKNOWN_SNAPSHOT;
+	return cause && cause->seq > s->trigger[e->src] && event_is(p, cause,
+		"snapshot") ? RULE_ONE_RECORDING : RULE_MARKERS;
 }
 
 static void on_marker(struct epoch *x, struct play *p, const struct event *e)
@@ -141,7 +177,8 @@ static void on_marker(struct epoch *x, struct play *p, const struct event *e)
 	uint64_t refusal = m->sent ? refused_restore(p, s, e->src) : 0;
 	if (m->sent)
 		FAIL_AS(p, &second_marker, .at = { m->sent, e->seq, refusal }, .n = { s->id },
-			.text = { play_node_name(p, e->dst) }, .hint = refusal ? refusal_hint : NULL);
+			.text = { play_node_name(p, e->dst) }, .hint = refusal ? refusal_hint : NULL,
+			.lesson_rule = rule_of_second_marker(p, s, e, refusal));
 	m->sent = e->seq;
 }
 
@@ -181,7 +218,8 @@ static void need_markers(struct play *p, const struct snapshot *s)
 	for (int from = 0; from < play_nodes(p); from++)
 		for (int to = 0; to < play_nodes(p); to++)
 			if (from != to && s->trigger[from] && !marker_of(p, s, from, to)->sent)
-				FAIL_AS(p, &no_marker, .at = { s->trigger[from] }, .n = { s->id }, .text = { play_node_name(p, to) });
+				FAIL_AS(p, &no_marker, .at = { s->trigger[from] }, .n = { s->id }, .text = { play_node_name(p, to) },
+					.claims = { CLAIM_NEVER(from, play_text(p, "sent %s no marker", play_node_name(p, to))) });
 }
 
 void snapshot_fail_incomplete(struct play *p, const struct snapshot *s, const struct op *collect)
@@ -189,7 +227,7 @@ void snapshot_fail_incomplete(struct play *p, const struct snapshot *s, const st
 	need_markers(p, s);
 	uint64_t refusal = refused_restore(p, s, collect->node);
 	FAIL_AS(p, &incomplete, .at = { collect->return_seq, refusal }, .n = { s->id }, .text = { say_answer(p, collect) },
-		.hint = refusal ? refusal_hint : NULL);
+		.hint = refusal ? refusal_hint : NULL, .lesson_rule = refusal ? RULE_UNKNOWN_SNAPSHOT : RULE_TERMINATION);
 }
 
 void need_not_premature(struct play *p, const struct snapshot *s, const struct op *collect)
@@ -238,7 +276,8 @@ static _Noreturn void fail_not_in_flight(const struct local_state *c, int from)
 	FAIL_AS(c->p, &not_in_flight, .at = { marker_of(c->p, c->snapshot, from, c->node)->sent, c->collect->return_seq },
 		.n = { c->snapshot->id }, .text = { play_text(c->p, "[%s]", list), say_answer(c->p, c->collect) },
 		.hint = c->epoch->has_stale_messages ? "deposits from before the restore arrived while {b} was recording. Does "
-			"it check a deposit's epoch before it adds it to a channel state?" : NULL);
+			"it check a deposit's epoch before it adds it to a channel state?" : NULL,
+		.lesson_rule = c->epoch->has_stale_messages ? RULE_OLD_DEPOSITS : RULE_CHANNEL_STATE);
 }
 
 /* A long list that lacks deposits is reported by its length, because a quote would be cut. */
@@ -282,10 +321,11 @@ static void need_no_gap(const struct local_state *c, int from, const json_t *lis
 	for (const struct snapshot *s = c->epoch->snapshots; s && matched == before_gap; s = s->older) {
 		uint64_t other = marker_of(p, s, from, c->node)->arrived;
 		if (other > list_end && other < gap->arrived)
-			FAIL_AS(p, &stopped_early, .at = { gap->sent->seq, other, gap->arrived },
+			FAIL_AS(p, &stopped_early, .at = { gap->sent->seq, other, gap->arrived, c->collect->return_seq },
 				.n = { c->snapshot->id, gap->amount, s->id }, .text = { say_answer(p, c->collect) });
 	}
-	FAIL_AS(p, &missed, .at = { gap->sent->seq, c->recorded_by, gap->arrived }, .n = { c->snapshot->id, gap->amount },
+	FAIL_AS(p, &missed, .at = { gap->sent->seq, c->recorded_by, gap->arrived, c->collect->return_seq },
+		.n = { c->snapshot->id, gap->amount },
 		.text = { say_answer(p, c->collect) });
 }
 
@@ -318,7 +358,8 @@ static int64_t check_channels(const struct local_state *c, const json_t *channel
 		sum += from == c->node ? 0 : check_channel(c, from, list);
 	}
 	if (known != json_object_size(channels))
-		FAIL_AS(c->p, &unknown_channel, .at = { c->collect->return_seq }, .text = { say_answer(c->p, c->collect) });
+		FAIL_AS(c->p, &unknown_channel, .at = { c->collect->return_seq }, .text = { say_answer(c->p, c->collect) },
+			.n = { c->snapshot->id });
 	return sum;
 }
 
@@ -348,7 +389,8 @@ static void check_balance(const struct local_state *c, int64_t recorded, int64_t
 		return;
 	explain_by_late_marker(c, recorded, expected);
 	FAIL_AS(c->p, &wrong_balance, .at = { c->snapshot->trigger[c->node], c->collect->return_seq },
-		.n = { expected, c->snapshot->id, opening, sent, received }, .text = { say_answer(c->p, c->collect) });
+		.n = { expected, c->snapshot->id, opening, sent, received, recorded },
+		.text = { say_answer(c->p, c->collect) });
 }
 
 void need_consistent_cut(const struct epoch *x, struct play *p, struct snapshot *s, const struct op *collect)

@@ -53,7 +53,7 @@ static bool see_marker(const struct observation *o)
 static void sent(const struct observation *o)
 {
 	const struct recording *r = o->memory;
-	if (!see_marker(o) && !r->begun && json_member(o->body, "amount").n && lane_is_node(o->lanes, o->peer))
+	if (!see_marker(o) && !r->begun && observed(o, "deposit") && lane_is_node(o->lanes, o->peer))
 		picture_put(o, channel_column(o, o->node), o->peer, CHART_DIM,
 			chart_printf("transfer of %s", picture_field(o->body, "amount").s).s);
 }
@@ -67,7 +67,7 @@ static void received(const struct observation *o)
 	if (see_marker(o))
 		r->closed[o->node] |= lane_bit(o->peer);
 	else if (r->recorded & lane_bit(o->node) && !(r->closed[o->node] & lane_bit(o->peer)) &&
-		picture_int(o->body, "amount", &amount) && amount >= 0 && amount <= INT32_MAX)
+		observed(o, "deposit") && picture_int(o->body, "amount", &amount) && amount >= 0 && amount <= INT32_MAX)
 		r->amount[o->node][o->peer] += amount;
 	else
 		return;

@@ -4,9 +4,12 @@
  * Messages may be lost, duplicated and reordered, any node may crash, and wall clocks are wrong by less than epsilon.
  * The shards' interface is prescribed, so the grader can test a shard alone, and leave locks behind as a dead
  * coordinator would (spanner_shard.c). Histories must satisfy snapshot isolation in real-time order. */
+#include "claims.h"
+#include "field.h"
 #include "message_fault.h"
 #include "parts/elective_pictures.h"
 #include "phase.h"
+#include "query.h"
 #include "spanner_protocol.h"
 #include "spanner_shard.h"
 #include "parts/txn_rules.h"
@@ -49,7 +52,7 @@ static void play_shard_storm(struct play *p)
 
 static const char *hint_for(struct play *p, const struct txn_anomaly *x)
 {
-	bool has_truetime = strstr(play_test(p)->config, "epsilon_ms");
+	bool has_truetime = field_value(slice_of(play_test(p)->config), "epsilon_ms").s;
 	if (has_truetime && x->order != TXN_ANY_ORDER)
 		return "is there a commit wait: does the reply wait until earliest > commit_ts? "
 			"Is each timestamp at least latest?";
@@ -113,17 +116,57 @@ static const struct op *send_reads(struct play *p, int node, int64_t x, int64_t 
 	return txn_send(p, node, (const struct txn_micro[]){ { .f = TXN_READ, .key = x }, { .f = TXN_READ, .key = y } }, 2);
 }
 
-static const struct op *need_commit(struct play *p, const struct op *op, const char *hint)
+static const struct op *need_commit_by(struct play *p, int rule, const struct op *op, const char *hint)
 {
 	play_wait(p, op);
 	if (op->status != OP_OK)
 		FAIL_OPS(p, OPS(op), .rule = "Progress: a transaction without a write conflict commits",
-			.kind = FINDING_LIVENESS,
+			.kind = FINDING_LIVENESS, .lesson_rule = rule,
 			.expected = play_text(p, "txn_ok in reply to %s", play_quote(p, op->request)), .seen = say_answer(p, op),
 			.hint = hint);
 	need_keys(p, op);
 	each(p, op);
 	return op;
+}
+
+static const struct op *need_commit(struct play *p, const struct op *op, const char *hint)
+{
+	return need_commit_by(p, RULE_PROGRESS, op, hint);
+}
+
+static struct finding_subject key_subject(struct play *p, int64_t key, const struct op *origin)
+{
+	return (struct finding_subject)SUBJECT("key", play_text(p, "%lld", (long long)key), origin ? origin->call_seq : 0);
+}
+
+static struct finding_claim claim_list(struct play *p, const struct op *reader, const struct txn_micro *read)
+{
+	const char *list = read->list_n == 1 ? play_text(p, "[%lld]", (long long)read->list[0]) :
+		play_text(p, "%zu values", (size_t)read->list_n);
+	return (struct finding_claim)CLAIM_WRONG(reader->return_seq,
+		play_text(p, "returned %s", read->list_n ? list : "[]"));
+}
+
+/* The reply to the latest commit, rollback or prewrite of this key that a client or the grader has sent. */
+static struct finding_claim claim_last_write(struct play *p, int64_t key, const struct op *reader)
+{
+	struct finding_claim claim = { 0 };
+	FOR_OPS(op, p, NULL) {
+		const struct txn *t = op_is(op, "txn") && op != reader ? txn_of(p, op) : NULL;
+		bool writes = !op_is(op, "read") && field_int_or(op->request, "key", -1) == key;
+		for (size_t i = 0; t && i < t->micro_n; i++)
+			writes |= t->micro[i].f != TXN_READ && t->micro[i].key == key;
+		if (writes && op->answer.n)
+			claim = (struct finding_claim)CLAIM(op->return_seq, op->status == OP_OK ?
+				play_text(p, "answered %s_ok", op->f) : play_text(p, "answered error %d", op->code));
+	}
+	return claim;
+}
+
+/* The reply to the latest request, which is the grader's read of a shard. */
+static uint64_t last_reply(struct play *p)
+{
+	return history_at(play_history(p), history_count(play_history(p)) - 1)->return_seq;
 }
 
 static const struct op *read_both(struct play *p, int node, int64_t x, int64_t y)
@@ -133,7 +176,8 @@ static const struct op *read_both(struct play *p, int node, int64_t x, int64_t y
 }
 
 /* Both reads return the list [value], or both the empty list if the value is 0. */
-static void need_both(struct play *p, const struct op *reader, int64_t value, const char *why, const char *hint)
+static void need_both(struct play *p, int rule, const struct op *reader, int64_t value, const char *why,
+	const char *hint)
 {
 	const struct txn *t = txn_of(p, reader);
 	for (const struct txn_micro *m = t->micro; m < t->micro + t->micro_n; m++)
@@ -142,18 +186,22 @@ static void need_both(struct play *p, const struct op *reader, int64_t value, co
 				.rule = "Atomicity: a snapshot has all writes of a committed transaction, and no others",
 				.expected = play_text(p, "%s in both keys, because %s",
 					value ? play_text(p, "[%lld]", (long long)value) : "[]",
-					why), .seen = say_answer(p, reader), .hint = hint, .kind = FINDING_SAFETY);
+					why), .seen = say_answer(p, reader), .hint = hint, .kind = FINDING_SAFETY,
+				.lesson_rule = rule, .subject = key_subject(p, m->key, NULL),
+				.claims = { claim_last_write(p, m->key, reader), claim_list(p, reader, m) });
 }
 
 /* The shard that owns the key has the write, as a version or still as a lock. */
 static void need_stored(struct play *p, const struct op *writer, int64_t key)
 {
 	const json_t *reply = shard_read(p, key, shard_timestamp(p));
-	if (!json_object_get(reply, "lock") && json_array_size(json_object_get(reply, "value")) != 1)
+	if (!shard_shows_lock(reply) && json_array_size(json_object_get(reply, "value")) != 1)
 		FAIL_OPS(p, OPS(writer), .rule = "A transaction writes to the shards of its keys",
 			.expected = play_text(p, "a read of key %lld at a new timestamp finds the append", (long long)key),
 			.seen = play_text(p, "%s has neither a lock nor that value", play_node_name(p, shard_of(p, key))),
-			.hint = "does key k go to node_ids[k mod the cluster size]? Do both timestamps come from n1's oracle?");
+			.hint = "does key k go to node_ids[k mod the cluster size]? Do both timestamps come from n1's oracle?",
+			.lesson_rule = RULE_PROTOCOL, .subject = key_subject(p, key, writer),
+			.claims = { CLAIM(writer->return_seq, "committed an append"), CLAIM_WRONG(last_reply(p), "lacks it") });
 }
 
 static void need_unlocked(struct play *p, const struct op *writer, int64_t key, const char *hint)
@@ -161,19 +209,22 @@ static void need_unlocked(struct play *p, const struct op *writer, int64_t key, 
 	enum { PATIENCE_MS = 1000, POLL_MS = 100 };
 	for (int ms = 0; ms <= PATIENCE_MS; ms += POLL_MS) {
 		play_for(p, POLL_MS);
-		if (!json_object_get(shard_read(p, key, shard_timestamp(p)), "lock"))
+		if (!shard_shows_lock(shard_read(p, key, shard_timestamp(p))))
 			return;
 	}
 	FAIL_OPS(p, OPS(writer), .rule = "Progress: a finished transaction releases its locks", .kind = FINDING_LIVENESS,
 		.expected = play_text(p, "no lock on key %lld, 1 s after the reply", (long long)key), .hint = hint,
 		.seen = play_text(p, "%s, but %s still has a lock", say_answer(p, writer),
-			play_node_name(p, shard_of(p, key))));
+			play_node_name(p, shard_of(p, key))),
+		.lesson_rule = writer->status == OP_OK ? RULE_PROTOCOL : RULE_ABORT, .subject = key_subject(p, key, writer),
+		.claims = { CLAIM(writer->return_seq, writer->status == OP_OK ? "committed an append" : "aborted an append"),
+			CLAIM_WRONG(last_reply(p), "still has its lock") });
 }
 
 static const char secondaries[] = "does the coordinator commit all secondary keys too, after the primary?";
 
 /* The i-th read of the transaction returns a list of this length. */
-static void need_length(struct play *p, const struct op *reader, size_t i, size_t length, const char *why,
+static void need_length(struct play *p, int rule, const struct op *reader, size_t i, size_t length, const char *why,
 	const char *hint)
 {
 	const struct txn_micro *m = &txn_of(p, reader)->micro[i];
@@ -182,7 +233,8 @@ static void need_length(struct play *p, const struct op *reader, size_t i, size_
 			.rule = "Atomicity: a snapshot has all writes of a committed transaction, and no others",
 			.expected = play_text(p, "a list of length %zu in key %lld, because %s", length, (long long)m->key, why),
 			.seen = play_text(p, "its length is %zu: %s", (size_t)m->list_n, say_answer(p, reader)), .hint = hint,
-			.kind = FINDING_SAFETY);
+			.kind = FINDING_SAFETY, .lesson_rule = rule, .subject = key_subject(p, m->key, NULL),
+			.claims = { claim_last_write(p, m->key, reader), claim_list(p, reader, m) });
 }
 
 /* One transaction has many keys on each shard, and makes one list long. */
@@ -201,7 +253,8 @@ static void commit_large(struct play *p)
 		need_unlocked(p, writer, reads[i].key, secondaries);
 	const struct op *reader = need_commit(p, txn_send(p, N3, reads, KEYS), hint);
 	for (size_t i = 0; i < KEYS; i++)
-		need_length(p, reader, i, i == 1 ? 1 + MORE_APPENDS : 1, "the appends were acknowledged before it began", hint);
+		need_length(p, RULE_REAL_TIME, reader, i, i == 1 ? 1 + MORE_APPENDS : 1,
+			"the appends were acknowledged before it began", hint);
 }
 
 /* One coordinator runs many transactions at the same time. They share no key. */
@@ -222,7 +275,8 @@ static void commit_many(struct play *p)
 	for (int i = 0; i < TXNS; i++)
 		ops[i] = send_reads(p, N3, keys[i][0], keys[i][1]);
 	for (int i = 0; i < TXNS; i++)
-		need_both(p, need_commit(p, ops[i], hint), 1 + i, "the appends were acknowledged before it began", hint);
+		need_both(p, RULE_REAL_TIME, need_commit(p, ops[i], hint), 1 + i,
+			"the appends were acknowledged before it began", hint);
 }
 
 static void play_commit(struct play *p)
@@ -237,7 +291,8 @@ static void play_commit(struct play *p)
 		need_stored(p, writer, y);
 		need_unlocked(p, writer, x, secondaries);
 		need_unlocked(p, writer, y, secondaries);
-		need_both(p, read_both(p, (node + 2) % 3, x, y), 1, "the appends were acknowledged before it began",
+		need_both(p, RULE_REAL_TIME, read_both(p, (node + 2) % 3, x, y), 1,
+			"the appends were acknowledged before it began",
 			"does the coordinator commit the secondary keys too? Does each transaction get a new start_ts?");
 	}
 }
@@ -257,7 +312,10 @@ static struct planted plant_locks(struct play *p, int shard)
 	if (!shard_prewrite(p, t.primary, PLANTED, t.start_ts, t.primary) ||
 		!shard_prewrite(p, t.secondary, PLANTED, t.start_ts, t.primary))
 		FAIL(p, .rule = "A prewrite is granted exactly if it has no conflict", .expected = "a grant for an unused key",
-			.seen = "a refusal", .hint = "pass mvcc-locks first");
+			.seen = "a refusal", .hint = "pass mvcc-locks first",
+			.lesson_rule = RULE_PREWRITE, .subject = SUBJECT("key",
+				play_text(p, "%lld or %lld", (long long)t.primary, (long long)t.secondary), 0),
+			.claims = { CLAIM_WRONG(last_reply(p), "refused its prewrite") });
 	t.commit_ts = shard_timestamp(p);
 	return t;
 }
@@ -279,7 +337,11 @@ static void abort_on_conflict(struct play *p, bool first_is_taken)
 	if (writer->status != OP_FAILED || writer->code != ABORTED)
 		FAIL_OPS(p, OPS(writer), .rule = "Abort: a transaction with a refused prewrite gets error 30",
 			.expected = play_text(p, "error 30, since a later transaction has locked key %lld", (long long)taken),
-			.seen = say_answer(p, writer), .hint = "does the coordinator check the reply to each prewrite?");
+			.seen = say_answer(p, writer), .hint = "does the coordinator check the reply to each prewrite?",
+			.lesson_rule = RULE_ABORT, .subject = key_subject(p, taken, writer),
+			.claims = { CLAIM(writer->call_seq, "was to append to it"),
+				writer->answer.n ? (struct finding_claim)CLAIM_WRONG(writer->return_seq,
+					"did not abort") : (struct finding_claim)CLAIM_NEVER(N1, "did not reply") });
 	need_unlocked(p, writer, other,
 		"does the coordinator roll back all written keys, including those whose prewrite has no reply yet?");
 	need_commit(p, txn_send(p, N1, (const struct txn_micro[]){ { .f = TXN_READ, .key = taken },
@@ -308,11 +370,15 @@ static void play_lock_wait(struct play *p)
 			FAIL_OPS(p, OPS(reader), .rule = "Progress: a reader gives a lock's owner time to commit",
 				.expected = play_text(p, "the lock is still there %d ms after the reader began", wait_ms),
 				.seen = "the owner's commit was refused",
-				.hint = "does a reader wait 500 ms before it rolls a transaction back?", .kind = FINDING_LIVENESS);
+				.hint = "does a reader wait 500 ms before it rolls a transaction back?", .kind = FINDING_LIVENESS,
+				.lesson_rule = RULE_WAITING, .subject = key_subject(p, t.primary, NULL),
+				.claims = { CLAIM(reader->call_seq, "began to read it"),
+					CLAIM_WRONG(last_reply(p), "had rolled its lock back") });
 		if (committed)
 			shard_commit(p, t.secondary, t.start_ts, t.commit_ts);
-		need_commit(p, reader, "does a reader ask again for a key that was locked?");
-		need_both(p, reader, committed ? PLANTED : 0, "the locks' owner had its commit_ts before the reader began",
+		need_commit_by(p, RULE_WAITING, reader, "does a reader ask again for a key that was locked?");
+		need_both(p, RULE_WAITING, reader, committed ? PLANTED : 0,
+			"the locks' owner had its commit_ts before the reader began",
 			"did the transaction read past a lock? It must wait until the lock is gone, and read again");
 	}
 }
@@ -336,7 +402,7 @@ static void resolve_several(struct play *p)
 		steps[i] = (struct txn_micro){ .f = TXN_READ, .key = t[i].secondary };
 	const struct op *op = need_commit(p, txn_send(p, N1, steps, ARRAY_LEN(steps)), hint);
 	for (size_t i = 0; i < ARRAY_LEN(t); i++)
-		need_length(p, op, i, i % 2 == 0,
+		need_length(p, i % 2 ? RULE_ROLL_BACK : RULE_ROLL_FORWARD, op, i, i % 2 == 0,
 			i % 2 ? "the lock's primary had not committed" : "the lock's primary had committed", hint);
 }
 
@@ -359,7 +425,8 @@ static void resolve_in_turn(struct play *p)
 			shard_commit(p, primary, start_ts, shard_timestamp(p));
 	}
 	for (size_t i = 0; i < ARRAY_LEN(order); i++)
-		need_length(p, read_both(p, N1, secondary[order[i]], secondary[order[i]]), 0, order[i] != 0,
+		need_length(p, order[i] ? RULE_ROLL_FORWARD : RULE_ROLL_BACK,
+			read_both(p, N1, secondary[order[i]], secondary[order[i]]), 0, order[i] != 0,
 			order[i] ? "the lock's primary had committed" : "the lock's primary was rolled back", hint);
 }
 
@@ -368,31 +435,37 @@ static void play_roll_forward(struct play *p)
 	begin(p);
 	struct planted t = plant_locks(p, N2);
 	shard_commit(p, t.primary, t.start_ts, t.commit_ts);
-	need_both(p, read_both(p, N1, t.secondary, t.primary), PLANTED, "the primary had committed",
+	need_both(p, RULE_ROLL_FORWARD, read_both(p, N1, t.secondary, t.primary), PLANTED, "the primary had committed",
 		"does the reader ask the primary, and roll the secondary forward if that has committed?");
-	const json_t *version = shard_read(p, t.secondary, t.commit_ts),
-		*before = shard_read(p, t.secondary, t.commit_ts - 1);
-	if (json_array_size(json_object_get(before, "value")) ||
-		(!json_object_get(version, "lock") && !json_array_size(json_object_get(version, "value"))))
+	const json_t *version = shard_read(p, t.secondary, t.commit_ts);
+	uint64_t read_at_commit = last_reply(p);
+	const json_t *before = shard_read(p, t.secondary, t.commit_ts - 1);
+	bool is_early = json_array_size(json_object_get(before, "value"));
+	if (is_early || (!shard_shows_lock(version) && !json_array_size(json_object_get(version, "value"))))
 		FAIL(p, .rule = "Atomicity: all writes of a transaction have one commit timestamp", .kind = FINDING_SAFETY,
 			.expected = play_text(p, "key %lld gets its version at %lld", (long long)t.secondary,
 				(long long)t.commit_ts),
-			.seen = json_array_size(json_object_get(before, "value")) ? "a read below that timestamp finds a value" :
+			.seen = is_early ? "a read below that timestamp finds a value" :
 				"a read at that timestamp finds neither a value nor a lock",
-			.hint = "does a roll forward use the commit_ts that the primary returned?");
+			.hint = "does a roll forward use the commit_ts that the primary returned?",
+			.lesson_rule = RULE_ROLL_FORWARD, .subject = key_subject(p, t.secondary, NULL),
+			.claims = { CLAIM_WRONG(is_early ? last_reply(p) : read_at_commit,
+				is_early ? "has an earlier version" : "has no such version") });
 }
 
 static void play_roll_back(struct play *p)
 {
 	struct planted t = plant_locks(p, N3);
 	const struct op *reader = read_both(p, N2, t.secondary, t.secondary);
-	need_both(p, reader, 0, "the primary had not committed",
+	need_both(p, RULE_ROLL_BACK, reader, 0, "the primary had not committed",
 		"does the reader roll back, if the primary has no version?");
 	if (shard_commit(p, t.primary, t.start_ts, t.commit_ts))
 		FAIL_OPS(p, OPS(reader), .rule = "Atomicity: a transaction that a reader has skipped cannot commit",
 			.expected = "the primary refuses the late commit", .seen = "it committed, below the reader's snapshot",
 			.hint = "does the reader roll back the primary first, and only then the secondary?",
-			.kind = FINDING_SAFETY);
+			.kind = FINDING_SAFETY, .lesson_rule = RULE_ROLL_BACK, .subject = key_subject(p, t.primary, NULL),
+			.claims = { CLAIM_WRONG(reader->return_seq, "skipped its transaction"),
+				CLAIM(last_reply(p), "committed it") });
 	need_commit(p, send_appends(p, N3, t.primary, t.secondary, 1), "does a rollback remove the lock?");
 }
 
@@ -403,7 +476,7 @@ static void lose_first_requests(struct play *p, int64_t ms, const char *hint)
 	const struct op *writer = send_appends(p, N2, x, y, 1);
 	play_for(p, ms);
 	play_heal(p);
-	need_commit(p, writer, hint);
+	need_commit_by(p, RULE_RETRANSMISSION, writer, hint);
 }
 
 static void lose_next(struct play *p, lane_set from, lane_set to, const char *type)
@@ -421,8 +494,8 @@ static void lose_each_message(struct play *p)
 	for (size_t i = 0; i < ARRAY_LEN(of_commit); i++) {
 		int64_t x = fresh_key(p, N3), y = fresh_key(p, N1);
 		lose_next(p, scene_all(p), scene_all(p), of_commit[i]);
-		need_commit(p, send_appends(p, N2, x, y, 1), play_text(p, "one %s message was lost. Does the coordinator "
-			"repeat every kind of request after 250 ms?", of_commit[i]));
+		need_commit_by(p, RULE_RETRANSMISSION, send_appends(p, N2, x, y, 1), play_text(p, "one %s message was lost. "
+			"Does the coordinator repeat every kind of request after 250 ms?", of_commit[i]));
 		play_for(p, 10 * LINK_MS);
 		play_heal(p);
 	}
@@ -438,7 +511,7 @@ static void lose_each_resolution(struct play *p)
 		lose_next(p, scene_all(p), scene_all(p), of_resolution[i]);
 		const struct op *reader = need_commit(p, send_reads(p, N2, t.secondary, t.primary), play_text(p, "one %s "
 			"message was lost. Does a reader repeat the requests that resolve a lock?", of_resolution[i]));
-		need_both(p, reader, PLANTED, "the primary had committed",
+		need_both(p, RULE_ROLL_FORWARD, reader, PLANTED, "the primary had committed",
 			"a message was lost. Does the reader ask the primary again, instead of taking a timeout for a rollback?");
 		play_heal(p);
 	}
@@ -492,11 +565,11 @@ static void delay_commit(struct play *p, const char *type, const char *situation
 	play_wait(p, writer);
 	const struct op *reader = read_both(p, N1, x, y);
 	if (writer->status == OP_FAILED && writer->code == ABORTED)
-		need_both(p, reader, 0, say_answer(p, writer),
+		need_both(p, RULE_UNKNOWN_OUTCOME, reader, 0, say_answer(p, writer),
 			"the primary's commit was sent and had no reply, so it may have succeeded. Does the coordinator then give "
 			"up with error 0, and without a rollback of the secondaries?");
 	if (writer->status == OP_OK)
-		need_both(p, reader, 1, "the appends were acknowledged before it began",
+		need_both(p, RULE_COMMIT_POINT, reader, 1, "the appends were acknowledged before it began",
 			"does the coordinator reply with txn_ok only after the primary has committed?");
 	need_isolation(p);
 }
@@ -529,7 +602,7 @@ static void stop_coordinator(struct play *p)
 				play_wait(p, writer);
 			const struct op *reader = read_both(p, N1, x, y);
 			if (writer->status == OP_OK)
-				need_both(p, reader, 1, "the appends were acknowledged before it began",
+				need_both(p, RULE_COMMIT_POINT, reader, 1, "the appends were acknowledged before it began",
 					"a reader may have rolled the transaction back. "
 					"Does the coordinator abort if its primary refuses the commit?");
 			need_isolation(p);
@@ -564,7 +637,9 @@ static void commit_locally(struct play *p, int fast, int slow, const char *hint)
 			.expected = play_text(p, "[1], because %s, whose clock is faster, had acknowledged the append",
 				play_node_name(p, fast)), .seen = say_answer(p, reader),
 			.hint = "is there a commit wait for every transaction that writes, even to a single key of the "
-				"coordinator's own shard?");
+				"coordinator's own shard?", .lesson_rule = RULE_CLOCK_SKEW, .subject = key_subject(p, key, writer),
+			.claims = { CLAIM(writer->return_seq, "committed an append"),
+				CLAIM_WRONG(reader->return_seq, "returned []") });
 }
 
 /* A lost message makes one phase outlast the clocks' uncertainty. A wait that began before that phase is then over. */
@@ -583,7 +658,10 @@ static void commit_after_loss(struct play *p, int fast, int slow, const char *ty
 			.seen = play_text(p, "%s. The append was slow, because one %s message was lost",
 				say_answer(p, reader), type),
 			.hint = "does the commit wait last until earliest > commit_ts, however long the earlier phases took? Time "
-				"that passed before commit_ts was chosen does not count");
+				"that passed before commit_ts was chosen does not count",
+			.lesson_rule = RULE_CLOCK_SKEW, .subject = key_subject(p, key, writer),
+			.claims = { CLAIM(writer->return_seq, "committed an append"),
+				CLAIM_WRONG(reader->return_seq, "returned []") });
 	play_heal(p);
 }
 
@@ -607,7 +685,10 @@ static void play_commit_wait(struct play *p)
 				.expected = play_text(p, "[1] in both keys, because %s had acknowledged the appends",
 					play_node_name(p, fast)),
 				.seen = play_text(p, "%s. Its clock is %d ms behind the writer's", say_answer(p, reader), 2 * skew_ms),
-				.hint = hint_for(p, &(struct txn_anomaly){ .order = TXN_REAL_TIME }));
+				.hint = hint_for(p, &(struct txn_anomaly){ .order = TXN_REAL_TIME }),
+				.lesson_rule = RULE_CLOCK_SKEW, .subject = key_subject(p, x, writer),
+				.claims = { CLAIM(writer->return_seq, "committed an append"),
+					CLAIM_WRONG(reader->return_seq, "returned []") });
 		commit_locally(p, fast, slow, hint);
 		if (play_supports(p, EXACT_TIME, "the commit wait after a lost message"))
 			commit_after_loss(p, fast, slow, lost[down]);
@@ -668,8 +749,8 @@ static void write_before_prewrite(struct play *p, int delay_ms)
 	play_wait(p, slow);
 	const struct op *reader = read_both(p, N1, key, key);
 	if (fast->status == OP_OK && slow->status == OP_OK)
-		need_length(p, reader, 0, 2, "two appends were acknowledged", "does every transaction wait "
-			"until earliest > start_ts before it reads, even with a single key? "
+		need_length(p, RULE_STABLE_SNAPSHOTS, reader, 0, 2, "two appends were acknowledged", "does every transaction "
+			"wait until earliest > start_ts before it reads, even with a single key? "
 			"A slower clock can otherwise commit below it");
 	need_isolation(p);
 }
@@ -690,7 +771,9 @@ static void read_during_commit_wait(struct play *p, int shard, int delay_ms)
 				say_time(p, fast->return_ns)),
 			.seen = say_answer(p, slow),
 			.hint = "does every transaction wait until earliest > start_ts before it reads, even if it is a single "
-				"read? It can otherwise return a version whose commit_ts is still in the future");
+				"read? It can otherwise return a version whose commit_ts is still in the future",
+			.lesson_rule = RULE_CLOCK_SKEW, .subject = key_subject(p, key, writer),
+			.claims = { CLAIM(fast->return_seq, "returned [1]"), CLAIM_WRONG(slow->return_seq, "returned []") });
 	play_wait(p, writer);
 	need_isolation(p);
 }
@@ -736,7 +819,8 @@ static void play_garbage(struct play *p)
 		"{\"type\":\"txn\",\"txn\":[[\"r\",0,null,0]]}", "{\"type\":\"txn\",\"txn\":[[\"r\",0.5,null]]}",
 		"{\"type\":\"txn\",\"txn\":[[7,0,1]]}", "{\"type\":\"txn\",\"txn\":null}",
 		"{\"type\":\"prewrite\",\"key\":0,\"value\":null,\"start_ts\":1,\"primary\":0}", NULL });
-	need_both(p, read_both(p, N1, 0, 1), 0, "every request was rejected", "validate a request before you act on it");
+	need_both(p, RULE_MALFORMED, read_both(p, N1, 0, 1), 0, "every request was rejected",
+		"validate a request before you act on it");
 }
 
 #define PART(word, says) { .id = (word), .title = (says), .begin = begin, .next = txn_next, .each = each, \
@@ -834,4 +918,8 @@ const struct lab lab_spanner = {
 	.id = "spanner", .title = "transactions across shards, with TrueTime", .stage = 8, .kind = LAB_LINES,
 	.tests = tests, .calls = calls,
 	.picture = &spanner_picture,
+	.rules = LESSON_RULES(RULE(9, "reply format"), RULE(10, "isolation level"), RULE(10, "read-your-writes"),
+		RULE_IN("truetime", 27, "isolation level"), RULE(10, "write order"), RULE(11, "convergence"),
+		RULE(13, "no aborted reads"), RULE(14, "progress"), RULE(14, "availability"), RULE(16, "no shared state"),
+		RULE(28, "input validation"), RULE(8, "unique timestamps"), RULE_IN("truetime", 27, "unique timestamps")),
 };

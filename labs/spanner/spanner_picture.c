@@ -1,4 +1,5 @@
 /* spanner_picture.c - the steps of each transaction, from the shards' replies. Its start timestamp names it. */
+#include "field.h"
 #include "parts/elective_pictures.h"
 
 enum { READS, PREWRITES, COMMITS };
@@ -22,7 +23,7 @@ static void put_step(const struct observation *o, const char *ts_field, int step
 
 static void answered(const struct observation *o)
 {
-	bool locked = json_member(o->body, "lock").n > 0, granted = picture_is_true(o->body, "granted");
+	bool locked = field_int_or(o->body, "lock", 0) != 0, granted = picture_is_true(o->body, "granted");
 	if (picture_answers(o, "read"))
 		put_step(o, "ts", READS, locked ? CHART_ORANGE : CHART_BLUE, locked ? "locked:" : "read");
 	else if (picture_answers(o, "prewrite"))
@@ -31,7 +32,7 @@ static void answered(const struct observation *o)
 	else if (picture_answers(o, "commit") && picture_is_true(o->body, "committed"))
 		put_step(o, "start_ts", COMMITS, CHART_GREEN | CHART_FILLED,
 			chart_printf("at %s:", picture_field(o->request, "commit_ts").s).s);
-	else if (picture_answers(o, "rollback") && slice_is(json_member(o->body, "commit_ts"), "0"))
+	else if (picture_answers(o, "rollback") && field_int_or(o->body, "commit_ts", -1) == 0)
 		put_step(o, "start_ts", COMMITS, CHART_ORANGE, "rolled back");
 }
 

@@ -1,6 +1,7 @@
 #include "spanner_protocol.h"
 
-#include "canon.h"
+#include "claims.h"
+#include "need_field.h"
 #include "phase.h"
 #include "spanner_shard.h"
 #include "wording.h"
@@ -12,23 +13,33 @@ static const struct wording
 		"each transaction has its own start_ts, because shards identify it by that",
 		"{a} sent prewrite with start_ts {0} at {@a}. At {@b}, {b} sent one that differs in sender, primary or value",
 		"can two nodes, or two transactions on one node, get the same timestamp? Does every lock of a transaction name "
-		"the same primary?" },
+		"the same primary?", .property = "unique timestamps", .subject = SUBJECT("start timestamp", "{0}", 'a'),
+		.claims = { CLAIM('a', "prewrote with it"), CLAIM_WRONG('b', "used it for another") } },
 	two_commits = { "Atomicity: all writes of a transaction have one commit timestamp", PAPER,
 		"every commit of transaction {0} has the commit_ts {1}, like that of {a} at {@a}", "{b} sent {2} at {@b}",
-		"does a repeated commit keep its commit_ts? Does a roll forward use the one that the primary returned?" },
+		"does a repeated commit keep its commit_ts? Does a roll forward use the one that the primary returned?",
+		.lesson_rule = RULE_PROTOCOL, .subject = SUBJECT("transaction", "{0}", 0),
+		.claims = { CLAIM('a', "committed it at {1}"), CLAIM_WRONG('b', "committed it at {2}") } },
 	early_commit = { "Atomicity: a transaction commits only after all its keys are locked", PAPER,
 		"{b} has the reply to the prewrite of key {1} before it commits transaction {0}",
 		"it sent that prewrite at {@a}, and a commit at {@b} without a reply",
-		"does the coordinator wait until every prewrite is granted? A duplicate reply must not count twice" },
+		"does the coordinator wait until every prewrite is granted? A duplicate reply must not count twice",
+		.lesson_rule = RULE_PROTOCOL, .subject = SUBJECT("transaction", "{0}", 0),
+		.claims = { CLAIM('a', "prewrote key {1}"), CLAIM_WRONG('b', "committed without a reply") } },
 	below_read = { "Snapshot isolation: no transaction commits below a snapshot that has read its key", PAPER,
 		"a commit_ts above {0}, since {a} read key {1} at that timestamp before the prewrite of transaction "
 		"{2} arrived", "{b} sent commit with commit_ts {3} at {@b}",
 		"does every transaction ask the oracle for a new commit_ts after its last prewrite is granted, even with one "
-		"key? The reply to a request that was sent earlier can be too low" },
+		"key? The reply to a request that was sent earlier can be too low",
+		.lesson_rule = RULE_PROTOCOL, .subject = SUBJECT("key", "{1}", 0),
+		.claims = { CLAIM('a', "read it at {0}"), CLAIM('c', "got its prewrite"),
+			CLAIM_WRONG('b', "committed it at {3}") } },
 	early_secondary = { "Atomicity: the primary decides a transaction's outcome", PAPER,
 		"{a} learns the outcome of transaction {0} from its primary, key {1}, before it sends {x} for key {2}",
 		"it sent {x} at {@a}, without a reply to a commit or rollback of the primary",
-		"does {a} wait for the primary's reply? Once the primary's commit is sent, a timeout says nothing about it" };
+		"does {a} wait for the primary's reply? Once the primary's commit is sent, a timeout says nothing about it",
+		.lesson_rule = RULE_COMMIT_POINT, .subject = SUBJECT("transaction", "{0}", 0),
+		.claims = { CLAIM_WRONG('a', "sent {x} for key {2}") } };
 
 /* Places in the trace are 0 until the event has happened. */
 struct prewrite {
@@ -62,11 +73,7 @@ struct transaction {
 };
 
 /* 0 if the field is missing. */
-static int64_t field(const struct event *sent, const char *name)
-{
-	int64_t value = 0;
-	return slice_int(json_member(sent->text, name), &value) ? value : 0;
-}
+static int64_t field(const struct event *sent, const char *name) { return field_int_or(sent->text, name, 0); }
 
 static struct transaction *find_transaction(struct transaction *t, const struct event *sent)
 {
@@ -95,7 +102,7 @@ static void on_prewrite(struct play *p, struct transaction *t, const struct even
 {
 	struct prewrite *w = find_prewrite(t, e);
 	if (e->src != t->first->src || field(e, "primary") != t->primary ||
-		(w && !json_same(json_member(e->text, "value"), json_member(w->sent->text, "value"))))
+		(w && !fields_same(e->text, w->sent->text, "value")))
 		FAIL_AS(p, &shared_start, .at = { t->first->seq, e->seq }, .n = { t->start_ts });
 	if (w)
 		return;
@@ -108,7 +115,8 @@ static void on_commit(struct play *p, struct transaction *t, const struct event 
 {
 	if (t->commit && field(e, "commit_ts") != t->commit_ts)
 		FAIL_AS(p, &two_commits, .at = { t->commit, e->seq },
-			.n = { t->start_ts, t->commit_ts, field(e, "commit_ts") });
+			.n = { t->start_ts, t->commit_ts, field(e, "commit_ts") },
+			.lesson_rule = e->src == t->first->src ? RULE_PROTOCOL : RULE_ROLL_FORWARD);
 	for (const struct prewrite *w = t->prewrites; w && !t->commit && e->src == t->first->src; w = w->next)
 		if (!knows(p, w->arrived, e))
 			FAIL_AS(p, &early_commit, .at = { w->sent->seq, e->seq }, .n = { t->start_ts, w->key });
@@ -120,6 +128,14 @@ static void on_commit(struct play *p, struct transaction *t, const struct event 
 	t->commit_ts = field(e, "commit_ts");
 }
 
+static int rule_of_early_secondary(const struct transaction *t, const struct event *e, const char *type)
+{
+	bool commits = strcmp(type, "commit") == 0;
+	if (e->src == t->first->src)
+		return commits ? RULE_COMMIT_POINT : RULE_UNKNOWN_OUTCOME;
+	return commits ? RULE_ROLL_FORWARD : RULE_ROLL_BACK;
+}
+
 /* Until it has sent a commit, the coordinator may roll back its keys in any order. */
 static void check_secondary(struct play *p, const struct transaction *t, const struct event *e, const char *type)
 {
@@ -128,7 +144,7 @@ static void check_secondary(struct play *p, const struct transaction *t, const s
 		return;
 	if (!knows(p, t->decided, e))
 		FAIL_AS(p, &early_secondary, .at = { e->seq }, .n = { t->start_ts, t->primary, field(e, "key") },
-			.text = { type });
+			.text = { type }, .lesson_rule = rule_of_early_secondary(t, e, type));
 }
 
 static struct latest_read *latest_read_of(struct play *p, struct reads *reads, int64_t key)
@@ -188,7 +204,9 @@ static struct transaction *read_event(struct play *p, struct reads *reads, struc
 		track_reads(p, reads, all, sent);
 	struct slice type = trace_type_name(play_trace(p), sent->type);
 	bool is_prewrite = slice_is(type, "prewrite"), is_commit = slice_is(type, "commit");
-	if ((!is_prewrite && !is_commit && !slice_is(type, "rollback")) || field(sent, "start_ts") <= 0)
+	int64_t start_ts;
+	if ((!is_prewrite && !is_commit && !slice_is(type, "rollback")) ||
+		!have_int_field(p, sent, "start_ts", &start_ts, "the order of a transaction's requests") || start_ts <= 0)
 		return all;
 	struct transaction *t = find_transaction(all, sent);
 	if (!t && is_prewrite && e == sent)

@@ -1,5 +1,7 @@
 #include "spanner_shard.h"
 
+#include "claims.h"
+#include "field.h"
 #include "phase.h"
 #include "query.h"
 #include "stored_data.h"
@@ -73,6 +75,12 @@ const json_t *shard_read(struct play *p, int64_t key, int64_t ts)
 	return play_answer(p, ask(p, shard_of(p, key), read_request(p, key, ts)));
 }
 
+bool shard_shows_lock(const json_t *reply)
+{
+	const json_t *lock = json_object_get(reply, "lock");
+	return lock && !json_is_null(lock) && !(json_is_integer(lock) && json_integer_value(lock) == 0);
+}
+
 bool shard_prewrite(struct play *p, int64_t key, int64_t value, int64_t start_ts, int64_t primary)
 {
 	const char *request = prewrite_request(p, key, list_of(p, value, 1), start_ts, primary);
@@ -136,15 +144,61 @@ static const struct op *exchange(struct model *m, const char *request)
 	return ask(p, ORACLE, request);
 }
 
-static _Noreturn void fail_reply(struct model *m, const struct op *op, const char *rule, const char *expected,
-	const char *hint)
+/* "granted prewrite 12", with the request's timestamp. */
+static const char *say_reply(struct play *p, const struct op *op)
+{
+	long long ts = field_int_or(op->request, op_is(op, "read") ? "ts" : "start_ts", 0);
+	if (op_is(op, "timestamp"))
+		return play_text(p, "issued %lld", (long long)field_int_or(op->answer, "ts", 0));
+	if (op_is(op, "prewrite"))
+		return play_text(p, "%s prewrite %lld", field_is_true(op->answer, "granted") ? "granted" : "refused", ts);
+	if (op_is(op, "commit"))
+		return play_text(p, "%s %lld", field_is_true(op->answer, "committed") ? "committed" : "did not commit", ts);
+	if (op_is(op, "rollback"))
+		return play_text(p, "%s %lld", field_int_or(op->answer, "commit_ts", 0) ? "kept" : "rolled back", ts);
+	if (shard_shows_lock(play_answer(p, op)))
+		return play_text(p, "read a lock at %lld", ts);
+	return play_text(p, "read %s at %lld", play_quote(p, field_value(op->answer, "value")), ts);
+}
+
+/* What a reply should have been, and why. */
+struct demand_on_reply {
+	int lesson_rule;
+	const char *rule, *expected, *hint;
+	const struct write *decisive; /* the write whose state decides the reply; or NULL */
+};
+
+/* The request that gave the write its state, or for a timestamp the one before it; NULL if there is none. */
+static const struct op *find_decisive(struct play *p, const struct op *op, const struct write *w)
+{
+	static const char *const changed_by[] = { "", "prewrite", "commit", "rollback" };
+	const struct op *found = NULL;
+	FOR_OPS(earlier, p, w ? changed_by[w->state] : "timestamp") {
+		if (earlier == op || earlier->status != OP_OK)
+			continue;
+		if (w ? !found && field_int_or(earlier->request, "start_ts", 0) == w->start_ts : op_is(op, "timestamp"))
+			found = earlier;
+	}
+	return found;
+}
+
+static _Noreturn void fail_reply(struct model *m, const struct op *op, struct demand_on_reply d)
 {
 	struct play *p = m->play;
-	FAIL_OPS(p, OPS(op), .rule = rule, .expected = expected, .kind = FINDING_SAFETY,
+	const struct op *decisive = find_decisive(p, op, d.decisive);
+	uint64_t crash = m->has_crashed ? last_event(p, EVENT_KILL, ORACLE, LANE_NONE, op->return_seq) : 0;
+	bool is_lost = decisive && crash > decisive->call_seq, is_oracle = op_is(op, "timestamp");
+	FAIL_OPS(p, OPS(op), .rule = d.rule, .expected = d.expected, .kind = FINDING_SAFETY,
 		.seen = play_text(p, "the request was %s, and %s", play_quote(p, op->request), say_answer(p, op)),
-		.hint = m->has_crashed ? play_text(p, "n1 has restarted: is every change saved before the reply, in one write? "
-			"Also, %s", hint) : hint);
+		.hint = crash ? play_text(p, "n1 has restarted: is every change saved before the reply, in one write? "
+			"Also, %s", d.hint) : d.hint,
+		.lesson_rule = is_lost && !is_oracle ? RULE_DURABILITY : d.lesson_rule,
+		.subject = SUBJECT(is_oracle ? "node" : "key",
+			is_oracle ? "n1" : play_quote(p, field_value(op->request, "key")), 0),
+		.claims = { CLAIM(decisive ? decisive->return_seq : 0, decisive ? say_reply(p, decisive) : ""),
+			CLAIM(is_lost ? crash : 0, "crashed"), CLAIM_WRONG(op->return_seq, say_reply(p, op)) });
 }
+#define FAIL_REPLY(m, op, ...) fail_reply((m), (op), (struct demand_on_reply){ __VA_ARGS__ })
 
 /* The key's lock or its newest version, up to a timestamp; or NULL. */
 static const struct write *newest(const struct model *m, int64_t key, unsigned state, int64_t ts)
@@ -174,17 +228,18 @@ static void check_read(struct model *m, int64_t key, int64_t ts)
 	const struct write *lock = newest(m, key, LOCKED, ts), *version = newest(m, key, COMMITTED, ts);
 	const json_t *value = field(p, op, "value");
 	if (lock && !(equals(field(p, op, "lock"), lock->start_ts) && equals(field(p, op, "primary"), lock->primary)))
-		fail_reply(m, op, "A read does not pass an earlier lock",
+		FAIL_REPLY(m, op, RULE_LOCKED_READ, "A read does not pass an earlier lock",
 			play_text(p, "lock %lld and primary %lld", (long long)lock->start_ts, (long long)lock->primary),
 			"does a read report a lock whose start_ts is at most ts? That transaction may yet commit below ts. Only "
-			"its own commit or rollback removes a lock");
-	if (!lock && (field(p, op, "lock") || !is_list(p, value, version ? version->value : "[]")))
-		fail_reply(m, op, "A read returns the newest version in its snapshot", !version ? "no lock, and the value []" :
+			"its own commit or rollback removes a lock", lock);
+	if (!lock && (shard_shows_lock(play_answer(p, op)) || !is_list(p, value, version ? version->value : "[]")))
+		FAIL_REPLY(m, op, RULE_SNAPSHOT_READ, "A read returns the newest version in its snapshot",
+			!version ? "no lock, and the value []" :
 			play_text(p, "no lock, and the value %s, which was committed at %lld",
 				play_quote(p, slice_of(version->value)),
 				(long long)version->commit_ts),
 			"does a read take the key's newest version with commit_ts <= ts, and ignore a lock that is later than ts? "
-			"Is every version kept whole, however old it is?");
+			"Is every version kept whole, however old it is?", version);
 }
 
 static const char *refusal(const struct model *m, const struct write *w)
@@ -199,23 +254,32 @@ static const char *refusal(const struct model *m, const struct write *w)
 	return NULL;
 }
 
+/* The write that conflicts with this one's prewrite, or else this one. */
+static const struct write *obstacle(const struct model *m, const struct write *w)
+{
+	const struct write *lock = newest(m, w->key, LOCKED, INT64_MAX), *version = newest(m, w->key, COMMITTED, INT64_MAX);
+	if (w->state == ROLLED_BACK)
+		return w;
+	return lock ? lock : version && version->commit_ts > w->start_ts ? version : w;
+}
+
 static void check_prewrite(struct model *m, struct write *w)
 {
 	struct play *p = m->play;
 	const struct op *op = exchange(m, prewrite_request(p, w->key, w->value, w->start_ts, w->primary));
 	const char *why = refusal(m, w);
 	if (w->state != COMMITTED && json_is_true(field(p, op, "granted")) != !why)
-		fail_reply(m, op, "A prewrite is granted exactly if it has no conflict",
+		FAIL_REPLY(m, op, RULE_PREWRITE, "A prewrite is granted exactly if it has no conflict",
 			why ? play_text(p, "a refusal, because %s", why) : "a grant, because no other lock or later version exists",
 			"does a prewrite check for a rollback record, another lock and a later version? A duplicate is granted "
 			"again. Does a rollback leave its record even without a lock, or under another transaction's? "
-			"A refusal leaves none");
+			"A refusal leaves none", obstacle(m, w));
 	if (!why)
 		w->state = LOCKED;
 	if (w->state == COMMITTED && equals(json_object_get(shard_read(p, w->key, m->clock), "lock"), w->start_ts))
-		fail_reply(m, op, "A duplicate prewrite changes nothing",
+		FAIL_REPLY(m, op, RULE_PREWRITE, "A duplicate prewrite changes nothing",
 			"no new lock, because this write has already committed",
-			"does a prewrite check for a later version? The transaction's own version is one");
+			"does a prewrite check for a later version? The transaction's own version is one", w);
 }
 
 static void check_commit(struct model *m, struct write *w)
@@ -226,10 +290,11 @@ static void check_commit(struct model *m, struct write *w)
 	if (w->state == LOCKED)
 		w->state = COMMITTED;
 	if (json_is_true(field(m->play, op, "committed")) != (w->state == COMMITTED))
-		fail_reply(m, op, "A commit succeeds exactly if it finds its lock or its version", w->state == COMMITTED ?
+		FAIL_REPLY(m, op, RULE_COMMIT_AND_ROLLBACK, "A commit succeeds exactly if it finds its lock or its version",
+			w->state == COMMITTED ?
 			"committed: true, because the prewrite was granted and never rolled back" :
 			"committed: false, because this transaction holds no lock",
-			"does a commit compare the lock's start_ts with its own? Does a duplicate find its version?");
+			"does a commit compare the lock's start_ts with its own? Does a duplicate find its version?", w);
 }
 
 static void check_rollback(struct model *m, struct write *w)
@@ -238,9 +303,9 @@ static void check_rollback(struct model *m, struct write *w)
 	const struct op *op = exchange(m, rollback_request(p, w->key, w->start_ts));
 	int64_t expected = w->state == COMMITTED ? w->commit_ts : 0;
 	if (!equals(field(p, op, "commit_ts"), expected))
-		fail_reply(m, op, "A rollback reports whether the transaction has committed",
+		FAIL_REPLY(m, op, RULE_COMMIT_AND_ROLLBACK, "A rollback reports whether the transaction has committed",
 			play_text(p, "commit_ts %lld", (long long)expected),
-			"does a rollback look for a version with this start_ts?");
+			"does a rollback look for a version with this start_ts?", w);
 	if (w->state != COMMITTED)
 		w->state = ROLLED_BACK;
 }
@@ -250,9 +315,9 @@ static void check_timestamp(struct model *m)
 	const struct op *op = exchange(m, TIMESTAMP_REQUEST);
 	int64_t ts = json_integer_value(field(m->play, op, "ts"));
 	if (ts <= m->last_timestamp)
-		fail_reply(m, op, "The oracle's timestamps increase",
+		FAIL_REPLY(m, op, RULE_ORACLE, "The oracle's timestamps increase",
 			play_text(m->play, "a timestamp above %lld", (long long)m->last_timestamp),
-			"does the oracle remember the last timestamp that it issued?");
+			"does the oracle remember the last timestamp that it issued?", NULL);
 	m->last_timestamp = ts;
 }
 

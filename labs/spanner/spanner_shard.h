@@ -7,6 +7,14 @@
 enum { SHARD_CONFLICTS = 1, SHARD_CRASHES = 2, SHARD_TIMESTAMPS = 4 };
 enum { SHARD_REQUESTS_MAX = 300 };
 
+/* The numbers of the lesson's rules. */
+enum {
+	RULE_SNAPSHOT_READ = 1, RULE_LOCKED_READ = 2, RULE_PREWRITE = 3, RULE_COMMIT_AND_ROLLBACK = 4, RULE_DURABILITY = 5,
+	RULE_ORACLE = 8, RULE_PROTOCOL = 9, RULE_REAL_TIME = 11, RULE_WAITING = 12, RULE_ABORT = 13, RULE_PROGRESS = 14,
+	RULE_ROLL_FORWARD = 18, RULE_ROLL_BACK = 19, RULE_COMMIT_POINT = 20, RULE_RETRANSMISSION = 21,
+	RULE_UNKNOWN_OUTCOME = 22, RULE_CLOCK_SKEW = 26, RULE_STABLE_SNAPSHOTS = 27, RULE_MALFORMED = 28,
+};
+
 /* Sends random requests to n1, and compares each reply with a model of the shard. */
 void shard_exercise(struct play *, unsigned features, int requests);
 /* Further phases with the same model, which is kept in play_data. */
@@ -26,5 +34,7 @@ const json_t *shard_read(struct play *, int64_t key, int64_t ts);
 bool shard_prewrite(struct play *, int64_t key, int64_t value, int64_t start_ts, int64_t primary);
 bool shard_commit(struct play *, int64_t key, int64_t start_ts, int64_t commit_ts);
 void shard_rollback(struct play *, int64_t key, int64_t start_ts);
+/* The reply to a read reports a lock. Timestamps are positive, so a `lock` of 0 or null is none. */
+bool shard_shows_lock(const json_t *reply);
 
 #endif

@@ -113,7 +113,8 @@ void bft_generated_finish(struct generated *g)
 
 const struct event *bft_forged_trigger(struct play *p, const struct generated *g, const struct event *e)
 {
-	const struct event *trigger = bft_trigger(p, e), *sent = trigger ? trace_message(play_trace(p), trigger->msg) : NULL;
+	const struct event *trigger = bft_trigger(p, e), *sent = trigger ? trace_message(play_trace(p), trigger->msg) :
+		NULL;
 	const struct step *step = sent ? generated_step_at(g, sent) : NULL;
 	return (step && step->question) || byzantine_is_forged(sent) ? sent : NULL;
 }

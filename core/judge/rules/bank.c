@@ -73,7 +73,8 @@ static const struct lin_model bank = {
 void bank_next(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
 {
 	bool alike = play_test(p)->limit_ms != 0 || swarm_option(p, "small transfers");
-	int from = (int)rng_below(rng, ACCOUNTS), to = (from + 1 + (int)rng_below(rng, alike ? 2 : ACCOUNTS - 1)) % ACCOUNTS;
+	int from = (int)rng_below(rng, ACCOUNTS), to =
+		(from + 1 + (int)rng_below(rng, alike ? 2 : ACCOUNTS - 1)) % ACCOUNTS;
 	int amount = (int)rng_between(rng, 1, alike ? FEW : START), dice = (int)rng_below(rng, 6);
 	bool looks = op->client % 2 == 0 || dice < 2;
 	(void)arg;
@@ -168,7 +169,8 @@ static void need_balances(struct play *p, const struct lin_op *ops, size_t n)
 				"check the balances that n1 received. Does it wait for all six replies?" :
 				"check how this node initializes its accounts",
 
-				.property = is_whole(&ops[i]) ? "linearizability" : "initial state", .subject = SUBJECT("request", op->f, op->call_seq),
+				.property = is_whole(&ops[i]) ? "linearizability" : "initial state", .subject =
+					SUBJECT("request", op->f, op->call_seq),
 				.claims = { CLAIM_WRONG(op->return_seq, "returned another balance") });
 	}
 }
@@ -201,6 +203,18 @@ static void need_funds(struct play *p, const struct lin_op *ops, size_t n)
 					op->call_seq),
 				.claims = { CLAIM_WRONG(op->return_seq,
 					play_text(p, "took %lld out of %lld", (long long)o->value, (long long)now[o->from])) });
+		if (o->f == TRANSFER && !o->result)
+			FAIL_OPS(p, OPS(op), .rule = "Linearizability: a transfer gets error 22 only for insufficient funds",
+				.expected = play_text(p, "transfer_ok for a transfer of %lld from account %d to account %d, since the "
+					"earlier transfers had left %lld in account %d", (long long)o->value, (int)o->from, (int)o->key,
+					(long long)now[o->from], (int)o->from),
+				.seen = say_answer(p, op), .hint = now[o->from] == o->value ?
+					"the funds were exactly sufficient. May an account be emptied?" :
+					"had the paying account's node applied all earlier transfers? Does it vote no for another reason?",
+				.property = "sufficient funds",
+				.subject = SUBJECT("account", play_text(p, "%d", (int)o->from), op->call_seq),
+				.claims = { CLAIM_WRONG(op->return_seq,
+					play_text(p, "refused %lld of %lld", (long long)o->value, (long long)now[o->from])) });
 		return;
 	}
 }
@@ -226,7 +240,8 @@ static void explain_by_lost_request(struct play *p, const struct lin_op *half, c
 				.expected = play_text(p, "%d balances that add up to %d", ACCOUNTS, ACCOUNTS * START),
 				.seen = play_text(p, "%s. That fits a balance of account %d from before the transfer of %lld, which was "
 					"acknowledged at %s. During the read, n1's request %s to %s was lost", say_answer(p, read), account,
-					(long long)half->value, say_time(p, of->return_ns), play_quote(p, e->text), play_node_name(p, node)),
+					(long long)half->value, say_time(p, of->return_ns), play_quote(p, e->text),
+						play_node_name(p, node)),
 				.hint = "what does n1 do when a request for a balance times out? It must ask again or fail the read, and "
 					"not use an earlier value",
 				.property = "isolation", .subject = SUBJECT("account", play_text(p, "%d", account), of->call_seq),
@@ -287,7 +302,8 @@ static _Noreturn void fail_half(struct play *p, const struct lin_op *ops, size_t
 	const char *who = !half ? crash : play_text(p,
 		". The difference matches %sthe transfer from account %d to account %d at %s%s%s",
 		matches > 1 ? "the amount of several, such as " : "",
-		(int)half->from, (int)half->key, say_time(p, of->call_ns), of->status == OP_FAILED ? ", which n1 had refused" : "",
+		(int)half->from, (int)half->key, say_time(p, of->call_ns), of->status == OP_FAILED ? ", which n1 had refused" :
+			"",
 		crash);
 	FAIL_OPS(p, OPS(of, read), .evidence = { kill },
 		.rule = later ? "Isolation: a read never sees half a transfer" :
@@ -307,7 +323,8 @@ static _Noreturn void fail_half(struct play *p, const struct lin_op *ops, size_t
 		.subject = SUBJECT("transfer", play_text(p, "of %lld", llabs(missing(bad))),
 			of->call_seq),
 		.claims = { CLAIM(half && of->answer.n ? of->return_seq : 0,
-			of->status == OP_OK ? "committed it" : "replied with an error"), CLAIM(kill, "crashed"), CLAIM(invalid, "got it, with from = to"),
+			of->status == OP_OK ? "committed it" : "replied with an error"), CLAIM(kill, "crashed"),
+			CLAIM(invalid, "got it, with from = to"),
 
 			CLAIM_WRONG(read->return_seq, say_total(p, bad)) });
 }
@@ -372,7 +389,8 @@ static size_t list_unanswered(struct play *p, int64_t change[ACCOUNTS], struct u
 			change[t.from] += t.value;
 			change[t.key] -= t.value;
 		} else if (may_have_arrived(p, op)) {
-			list[n++] = (struct unanswered_transfer){ .from = (int)t.from, .to = (int)t.key, .amount = t.value, .data = op };
+			list[n++] = (struct unanswered_transfer){ .from = (int)t.from, .to = (int)t.key, .amount = t.value, .data =
+				op };
 		}
 	}
 	return n;
@@ -512,7 +530,8 @@ static void need_burst(struct play *p, int node, const char *body)
 		if (ops[i]->status != OP_OK)
 			FAIL_OPS(p, OPS(ops[i]), .rule = "Liveness: every request gets its result, however many are waiting",
 				.kind = FINDING_LIVENESS, .seen = say_answer(p, ops[i]),
-				.expected = play_text(p, "a result for each of %d concurrent requests, since no message was lost", REQUESTS),
+				.expected = play_text(p, "a result for each of %d concurrent requests, since no message was lost",
+					REQUESTS),
 				.hint = "where does a request wait for a locked account? Does that queue keep every request, without a limit?",
 				.property = "waiting requests");
 	}
