@@ -98,7 +98,7 @@ static void precommit_anything(struct bft_script *s)
 	tendermint_vote(s, N2, "precommit", 0, play_text(s->play, "c99-%llu", (unsigned long long)s->last));
 }
 
-/* Some string in the document contains `text`. With a key, only a string under that key counts, and not an empty one. */
+/* Some string in the document contains `text`. With a key, only a non-empty string under that key counts. */
 static bool has_string(const json_t *j, const char *key, const char *text)
 {
 	const char *own = key ? json_get_string(j, key, "") : json_is_string(j) ? json_string_value(j) : "";

@@ -254,7 +254,7 @@ const struct lab lab_two_phase_commit = {
 		RULE(6, "sufficient funds"), RULE(7, "availability"), RULE_IN("votes-loss", 12, "availability"),
 		RULE_IN("participant", 16, "availability"), RULE_IN("coordinator", 16, "availability"),
 		RULE(8, "message budget"), RULE(9, "input validation"), RULE(10, "isolation"), RULE(10, "waiting requests"),
-		RULE_IN("votes-loss/old-messages", 11, "atomicity"), RULE_IN("participant/old-messages", 11, "atomicity"),
+		RULE_IN("votes-loss/old-messages", 11, "atomicity"),
 		RULE_IN("coordinator-back/locked", 20, "isolation"), RULE_IN("coordinator-gone/locked", 20, "isolation"),
 		RULE(15, "definite failure"), RULE(16, "resolution"), RULE_IN("calm", 7, "resolution"),
 		RULE_IN("votes", 7, "resolution")),

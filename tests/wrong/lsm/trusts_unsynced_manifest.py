@@ -1,6 +1,6 @@
 # test: storm  recovery reads a manifest whose rename is not durable, and does not sync the folder
 # next: recovery found in the manifest
-# rule: 14, 3
+# rule: 14, 18, 22
 import os
 import pathlib
 import stat

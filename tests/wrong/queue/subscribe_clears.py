@@ -1,6 +1,6 @@
 # test: once-group  a second subscribe replaces the queue
 # next: repeated subscribe keep the backlog
-# rule: 6
+# rule: 6 then 3
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/queue/python"))

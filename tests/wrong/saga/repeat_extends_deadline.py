@@ -1,6 +1,6 @@
 # test: tcc-timeout  a repeated book_tcc restarts the timeout
 # next: leave the trip and its timer unchanged
-# rule: 25, 9
+# rule: 25, 26
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/saga/python"))

@@ -1,6 +1,6 @@
 # test: truetime-snapshot  a transaction that is a single read does not wait for its start_ts to pass
 # next: even if it is a single read
-# rule: 27
+# rule: 26
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/spanner/python"))
