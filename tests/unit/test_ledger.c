@@ -44,13 +44,17 @@ static void ask(struct play *p, struct op **ops, int n, const char *amount)
 	*op = (struct op){ .f = amount ? "add" : "read", .client = n, .shrinkable = true, .status = OP_MAYBE,
 		.alike = 2, .request = slice_of(body) };
 	op->call_seq = trace_append(p->trace, &(struct event){ .kind = EVENT_CALL, .dst = 0, .text = op->request, .arg = -1,
+		.msg = trace_count(p->trace) + 1, .type = trace_type(p->trace, slice_of(op->f)),
 		.src = (int16_t)lane_client(&p->lanes, n) });
 }
 
 static void answer(struct play *p, struct op *op, int node, int number, int sum, int *answers)
 {
-	struct slice body = slice_of(play_text(p, "{\"type\":\"%s_ok\",\"number\":%d,\"sum\":%d}", op->f, number, sum));
+	const char *type = play_text(p, "%s_ok", op->f);
+	struct slice body = slice_of(play_text(p, "{\"type\":\"%s\",\"number\":%d,\"sum\":%d,\"in_reply_to\":1}", type,
+		number, sum));
 	uint64_t seq = trace_append(p->trace, &(struct event){ .kind = EVENT_REPLY, .src = (int16_t)node, .arg = 1,
+		.msg = trace_count(p->trace) + 1, .type = trace_type(p->trace, slice_of(type)),
 		.text = body, .dst = (int16_t)lane_client(&p->lanes, op->client) });
 	if (++*answers == 2) {
 		op->status = OP_OK;

@@ -79,6 +79,20 @@ static void says(int dst, const char *body, const char *expected)
 	arena_done(&arena);
 }
 
+static void spelling_changes_no_signature_and_no_lie(void **state)
+{
+	(void)state;
+	struct traitors t = { .signs = "type view digest", .config = SLICE(CONFIG) };
+	struct buf text = BUF_EMPTY;
+	char digits[SIGNATURE_DIGITS + 1];
+	signature_of(&t, "n1", SLICE("{\"digest\":\"a\\/b\\u003d\", \"view\":7.0, \"typ\\u0065\":\"vote\"}"), &text,
+		digits);
+	assert_string_equal(buf_cstr(&text), "vote 7 a/b=");
+	buf_done(&text);
+	says(1, "{\"type\":\"vote\",\"view\":0.0,\"n\\u0075mber\":7.0,\"sig\":\"\"}",
+		"{\"type\":\"vote\",\"view\":0.0,\"n\\u0075mber\":8,\"sig\":\"\"}");
+}
+
 static void a_message_is_altered_and_signed(void **state)
 {
 	(void)state;
@@ -107,7 +121,8 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(hashes_are_those_of_the_standards), cmocka_unit_test(all_ways_and_nodes_have_their_turn),
-		cmocka_unit_test(a_message_is_altered_and_signed), cmocka_unit_test(nested_members_are_set_by_their_path),
+		cmocka_unit_test(a_message_is_altered_and_signed),
+		cmocka_unit_test(spelling_changes_no_signature_and_no_lie), cmocka_unit_test(nested_members_are_set_by_their_path),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
