@@ -100,7 +100,8 @@ static void need_refusal(struct play *p, const struct op *op)
 	FAIL_OPS(p, OPS(op), .rule = "error handling: an unknown request type gets error 10",
 		.expected = play_text(p, "{\"type\":\"error\",\"code\":10,...} in reply to a request of type \"%s\"", op->f),
 		.seen = say_answer(p, op),
-		.hint = op->status == OP_OK ? "this type is unknown. Does your node compare the whole type, exactly?" :
+		.hint = field_is(op->answer, "type", "echo_ok") ?
+			"this type is unknown. Does your node compare the whole type, exactly?" :
 			op->answer.n ? "use code 10 (not-supported), which tells the client that the request had no effect" :
 			play_text(p, "the reply to this request needs \"in_reply_to\":%lld. Check that your node sends one",
 				(long long)trace_request_id(play_trace(p), trace_at(play_trace(p), op->call_seq))),

@@ -132,12 +132,24 @@ static bool predates(struct play *p, const struct op *read, const struct op *add
 		!next_carrying(p, EVENT_SEND, read->result, reached, read->return_seq, server, front);
 }
 
+/* Otherwise a message with this delta may belong to another add. */
+static bool has_unique_delta(struct play *p, const struct op *add)
+{
+	FOR_OPS(other, p, "add")
+		if (other != add && other->value == add->value)
+			return false;
+	return true;
+}
+
 static struct counter_story story(struct play *p, enum counter_wrong wrong, const struct op *read, const struct op *add)
 {
 	struct way w = way_of(p, add, read->return_seq);
 	uint64_t crash = last_event(p, EVENT_KILL, SERVER, LANE_NONE, read->return_seq);
-	struct counter_story s = { .score = 2, .claims = { CLAIM(w.evidence[0], "received it"),
-		CLAIM(crash > add->call_seq ? crash : 0, "crashed"), CLAIM(w.arrived > 1 ? w.last : 0, "received it again") } };
+	struct counter_story s = { .score = 2, .claims = { CLAIM(crash > add->call_seq ? crash : 0, "crashed") } };
+	if (has_unique_delta(p, add)) {
+		s.claims[1] = (struct finding_claim)CLAIM(w.evidence[0], "received it");
+		s.claims[2] = (struct finding_claim)CLAIM(w.arrived > 1 ? w.last : 0, "received it again");
+	}
 	memcpy(s.evidence, w.evidence, sizeof s.evidence);
 	if (w.arrived > 1)
 		s.more = play_text(p, "n1 received %d messages from %s containing %lld, between %s and %s", w.arrived,
@@ -323,7 +335,7 @@ static bool may_have_expired(struct play *p, const struct op *read, const struct
 /* Rules 8, 9 and 15 extend the first three to crashes and to expiry. */
 static int broken_rule(struct play *p, enum counter_wrong wrong, const struct op *read, const struct op *other)
 {
-	if (wrong == COUNTER_REFUSED || !may_have_consulted(p, read, SERVER))
+	if (wrong == COUNTER_REFUSED || !may_have_consulted(p, read, SERVER) || (!other && never_handed_on(p, read)))
 		return 0;
 	if (wrong == COUNTER_TWICE && may_be_age(p, read))
 		return RULE_SAFE_EXPIRY;

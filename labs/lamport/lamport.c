@@ -212,7 +212,7 @@ static void need_request(struct play *p, const struct op *op)
 		.claims = { CLAIM_WRONG(op->return_seq, "returned it, unannounced") });
 }
 
-#define HINT_TIE "both requests have the same timestamp. Does every node break the tie by node name, in the same way?"
+#define HINT_TIE "both requests have the same timestamp. Does every node break the tie by node name?"
 
 /* `b` got it after `a`; its request was there before, and is the earlier one. */
 static void need_queue(struct play *p, const struct op *a, const struct op *b)
@@ -303,12 +303,19 @@ static const char *why_silent(struct play *p, const struct op *op)
 		"missing? Does the node recheck after every message, and avoid waiting for itself?";
 }
 
-/* The first two nodes that held the lock together had asked with the same timestamp. */
+static bool has_heard(struct play *p, const struct op *lock, const struct op *rival)
+{
+	return last_event(p, EVENT_RECV, rival->node, lock->node, lock->return_seq) > rival->call_seq;
+}
+
+/* The first two nodes that held the lock together had asked with the same timestamp, and heard from each other. */
 static bool first_overlap_is_tie(struct play *p, const struct hold *hold, size_t n)
 {
-	for (size_t i = 1; i < n; i++)
+	for (size_t i = 1; i < n; i++) {
+		const struct op *a = hold[i - 1].op, *b = hold[i].op;
 		if (!hold[i - 1].to || hold[i - 1].to > hold[i].from)
-			return asked(p, hold[i - 1].op) == asked(p, hold[i].op);
+			return asked(p, a) == asked(p, b) && has_heard(p, a, b) && has_heard(p, b, a);
+	}
 	return false;
 }
 
@@ -318,8 +325,9 @@ static void judge_use(struct play *p)
 	size_t n = clients_holds(p, &hold);
 	for (size_t i = 0; i < n; i++)
 		need_request(p, hold[i].op);
-	need_one_holder(p, hold, n, "the lock", first_overlap_is_tie(p, hold, n) ? HINT_TIE :
-		"the node with the larger \"asked\" timestamp should have waited. Which requests were in its queue, and had it "
+	need_one_holder(p, hold, n, "the lock", first_overlap_is_tie(p, hold, n) ?
+		HINT_TIE " Does a node wait until its own request is the first?" :
+		"the node with the later request should have waited. Which requests were in its queue, and had it "
 		"received a later timestamp from every other node? Only a release may remove a request");
 	for (size_t i = 1; i < n; i++)
 		need_queue(p, hold[i - 1].op, hold[i].op);

@@ -91,7 +91,7 @@ static _Noreturn void fail_twice(struct play *p, const char *key, const struct g
 			restart ? ", after a restart" : "", twice),
 		.hint = hint, .nodes = lane_bit(x->node), .evidence = { x->call_seq, x->return_seq, restart },
 		.property = restart ? "uniqueness across restarts" : "uniqueness",
-		.subject = SUBJECT(key, subject_name(p, a->value), 0),
+		.subject = SUBJECT(key, subject_name(p, json_member(x->answer, key)), 0),
 		.claims = { CLAIM(x->return_seq, "issued it"),
 			CLAIM(restart, "restarted"),
 			CLAIM_WRONG(y->return_seq, "issued it again") });

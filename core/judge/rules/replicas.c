@@ -22,6 +22,7 @@ struct replica_run {
 	const struct op **add, **read;  /* the operations behind the report; NULL until the run is judged */
 	size_t reads_n;
 	struct set_report report;
+	const char *noun;               /* for a value, as the subject of a finding */
 };
 
 static struct replica_run *run_of(struct play *p)
@@ -120,6 +121,7 @@ static const struct replica_run *judge(struct play *p, const struct replicas *r)
 	size_t n = history_count(p->history) + 1, adds_n = 0;
 	if (run->read)
 		return run;
+	run->noun = strcmp(r->value, "element") == 0 ? "element" : "value";
 	struct set_add *adds = arena_alloc(&p->arena, n * sizeof *adds);
 	struct set_read *reads = arena_alloc(&p->arena, n * sizeof *reads);
 	run->add = arena_alloc(&p->arena, n * sizeof *run->add);
@@ -156,6 +158,11 @@ static const char *hint_for_phantom(struct play *p, const struct replicas *r, in
 	return hint_for_invented(p, "that adds to the set", read);
 }
 
+static struct finding_subject subject_of(struct play *p, int64_t value, uint64_t origin)
+{
+	return (struct finding_subject)SUBJECT(run_of(p)->noun, play_text(p, "%lld", (long long)value), origin);
+}
+
 static void need_given(struct play *p, const struct replica_run *run, const struct replicas *values)
 {
 	const struct set_report *r = &run->report;
@@ -168,7 +175,7 @@ static void need_given(struct play *p, const struct replica_run *run, const stru
 		.seen = add ? play_text(p, "%s at %s, but no client submitted it until %s", shows, say_time(p, read->return_ns),
 			say_time(p, add->call_ns)) : play_text(p, "%s, which no client submitted", shows),
 		.hint = hint_for_phantom(p, values, r->phantom.value, read),
-		.property = "integrity", .subject = SUBJECT("value", play_text(p, "%lld", (long long)r->phantom.value), 0),
+		.property = "integrity", .subject = subject_of(p, r->phantom.value, 0),
 		.claims = { CLAIM_WRONG(read->return_seq, "returned it unsent") });
 }
 
@@ -186,7 +193,7 @@ static void need_once(struct play *p, const struct replica_run *run)
 			"value?",
 		.evidence = { add ? add->call_seq : read->call_seq },
 		.property = "no duplication",
-		.subject = SUBJECT("value", play_text(p, "%lld", (long long)r->twice.value), add ? add->call_seq : 0),
+		.subject = subject_of(p, r->twice.value, add ? add->call_seq : 0),
 		.claims = { CLAIM(add ? add->call_seq : 0, "was given it"),
 			CLAIM_WRONG(read->return_seq, play_text(p, "returned it %u times", r->twice.times)) });
 }
@@ -206,7 +213,7 @@ static void need_growth(struct play *p, const struct replica_run *run)
 			(long long)r->gone.value, say_time(p, earlier->return_ns), read->f, say_time(p, read->call_ns)),
 		.hint = crash ? play_text(p, "%s. Had it saved the value, and does it reload it?", say_event(p, crash)) :
 			"the set must only grow. Look for code that replaces the set or removes values from it",
-		.property = "monotonic reads", .subject = SUBJECT("value", play_text(p, "%lld", (long long)r->gone.value), 0),
+		.property = "monotonic reads", .subject = subject_of(p, r->gone.value, 0),
 		.claims = { CLAIM(earlier->return_seq, "returned it"),
 			CLAIM(crash, "crashed"),
 			CLAIM_LACKS(read->return_seq, "lacks it") });
@@ -408,7 +415,7 @@ static _Noreturn void fail_lost(struct play *p, const struct replica_run *run, c
 		.hint = hint, .t_ns = last->return_ns,
 		.evidence = { add->call_seq, add->return_seq, last->call_seq, last->return_seq, drop },
 		.property = "eventual consistency",
-		.subject = SUBJECT("value", play_text(p, "%lld", (long long)v->value), add->call_seq),
+		.subject = subject_of(p, v->value, add->call_seq),
 		.claims = { CLAIM(add->status == OP_OK ? add->return_seq : add->call_seq,
 				add->status == OP_OK ? "acknowledged it" : "was given it"),
 			CLAIM(crash, "crashed"),
@@ -451,7 +458,7 @@ static void need_there(struct play *p, const struct replica_run *run)
 				say_time(p, add->return_ns), read->f, say_time(p, read->call_ns)),
 			.hint = "does the node reply before it stores the value? Can it skip, alter or remove a value?",
 			.property = "read-your-writes",
-			.subject = SUBJECT("value", play_text(p, "%lld", (long long)v->value), add->call_seq),
+			.subject = subject_of(p, v->value, add->call_seq),
 			.claims = { CLAIM(add->return_seq, "acknowledged it"), CLAIM_LACKS(read->return_seq, "lacks it") });
 	}
 }
@@ -497,7 +504,7 @@ static _Noreturn void fail_slow(struct play *p, const struct replica_run *run, i
 			say_time(p, add->call_ns), play_node_name(p, read->node), say_time(p, read->call_ns)),
 		.hint = "trace this value. How many hops does it take, and how long is it queued before each hop?",
 		.property = "stable latency",
-		.subject = SUBJECT("value", play_text(p, "%lld", (long long)v->value), add->call_seq),
+		.subject = subject_of(p, v->value, add->call_seq),
 		.claims = { CLAIM(add->return_seq, "acknowledged it"),
 			CLAIM_LACKS(read->return_seq, "still lacks it") });
 }

@@ -245,7 +245,7 @@ static _Noreturn void fail_back(struct story *s, const struct op *read, int64_t 
 	struct play *p = s->p;
 	const struct op *write = writer_of(s, read, value);
 	bool removed = strcmp(by->f, s->v->put) != 0;
-	bool may_have_missed = read->final && read->node != by->node;
+	bool may_have_missed = read->final && !(possible_copies(p, by) & lane_bit(read->node));
 	const char *property = removed ? "no resurrection" : "overwriting";
 	if (read->final && !was_known(s->p, by->call_seq, read->return_seq, PAST_POSSIBLE))
 		FAIL_OPS(s->p, OPS(by, read), .rule = promise(s, read), .expected = say_write(s, by), .seen = say_answer(s->p, read),

@@ -1,6 +1,6 @@
 # test: room-three  an id has a life and a number, and not the name of its node
 # next: share its ID with another message
-# rule: 3
+# rule: 3 then 7
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/chat/python"))
 import chat

@@ -1,6 +1,6 @@
 # test: room-three  asks whether there is a text, and an empty one counts as none
 # next: An empty string is a valid chat message
-# rule: 1, 9
+# rule: 1, 9 then 7
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/chat/python"))
 import chat

@@ -1,5 +1,5 @@
 # test: use-two  takes the resource when everybody has answered, whoever asked first
-# next: the larger "asked" timestamp should have waited
+# next: until its own request is the first
 # rule: 12, 10
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lamport/python"))

@@ -1,5 +1,5 @@
 # test: use-two  where two stamps are equal, its own request comes first
-# next: the larger "asked" timestamp should have waited
+# next: break the tie by node name
 # rule: 12, 10
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lamport/python"))

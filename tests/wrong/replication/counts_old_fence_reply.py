@@ -1,6 +1,6 @@
 # test: failover-fence  a delayed reply to an earlier fence counts for the current one
 # next: delayed reply from an earlier epoch
-# rule: 19, 17
+# rule: 18, 17
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/replication/python"))

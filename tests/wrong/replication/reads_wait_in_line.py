@@ -1,6 +1,6 @@
 # test: session-faults  waiting reads are served in their order of arrival
 # next: queue behind them
-# rule: 11
+# rule: 5
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/replication/python"))

@@ -1,6 +1,6 @@
 # test: hash-join  a node notes whom to ask for a key, and never looks again
 # next: compute the same owner
-# rule: 1
+# rule: 1 then 7
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard/python"))
 import shard

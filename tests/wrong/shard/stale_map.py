@@ -1,6 +1,6 @@
 # test: hash-join  n1 tells the new node alone; the others go on with the old map
 # next: the same member list
-# rule: 1, 5
+# rule: 1, 5 then 7
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard/python"))
 import shard

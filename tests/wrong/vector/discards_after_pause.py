@@ -1,6 +1,6 @@
 # test: storm  once it has been paused, a replica takes its own values for stale and adopts those of any peer
 # next: compare the version vectors of
-# rule: 12
+# rule: 11, 12
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/vector/python"))

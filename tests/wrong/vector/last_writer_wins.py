@@ -1,6 +1,6 @@
 # test: use-two  one number for each write, as in the lab lamport: the later one wins, also where there is none
 # next: compare the version vectors of
-# rule: 12
+# rule: 12 then 11
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/vector/python"))
 import vector

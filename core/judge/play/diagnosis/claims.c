@@ -24,10 +24,13 @@ void finding_add_claim(struct finding *f, struct finding_claim claim)
 
 enum scope { SCOPE_ELSEWHERE, SCOPE_LAB, SCOPE_PART, SCOPE_TEST, SCOPE_PHASE, SCOPE_RESTART, SCOPE_REQUEST };
 
+/* The wrong node had restarted before a request that it failed, or since any other subject was introduced. */
 static bool follows_restart(struct play *p, const struct finding_data *data)
 {
+	bool is_request = data->subject.kind && strcmp(data->subject.kind, "request") == 0;
+	uint64_t since = is_request ? 0 : data->subject.origin;
 	for (const struct finding_claim *c = data->claims; c < data->claims + finding_claim_count(data); c++)
-		if (c->is_wrong && c->seq && last_event(p, EVENT_KILL, c->node, LANE_NONE, c->seq))
+		if (c->is_wrong && c->seq && last_event(p, EVENT_KILL, c->node, LANE_NONE, c->seq) > since)
 			return true;
 	return false;
 }

@@ -47,6 +47,8 @@ struct finding_claim claim_result(struct play *p, const struct op *op, const cha
 		return (struct finding_claim)CLAIM(0, "");
 	if (!op->return_seq)
 		return (struct finding_claim)CLAIM(op->call_seq, "did not reply");
+	if (op->status != OP_OK && !field_is(op->answer, "type", "error"))
+		return (struct finding_claim)CLAIM(op->return_seq, "replied with another type");
 	if (op->status != OP_OK)
 		return (struct finding_claim)CLAIM(op->return_seq, play_text(p, "replied with error %d", op->code));
 	return (struct finding_claim)CLAIM(op->return_seq, play_text(p, "returned %s", say_field(p, op->answer, key)));

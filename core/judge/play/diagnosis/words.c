@@ -1,5 +1,6 @@
 /* words.c - sentences about events and operations, and findings that are made of them. */
 #include "claims.h"
+#include "field.h"
 #include "kit.h"
 
 enum { JUST_MS = 100 };
@@ -68,7 +69,7 @@ static struct finding_claim claim_of_op(struct play *p, const struct op *op, boo
 	if (!op->return_seq)
 		return (struct finding_claim){ .seq = op->call_seq, .node = LANE_NONE, .is_wrong = is_wrong,
 			.says = play_text(p, "did not answer %s", op->f) };
-	const char *says = op->status == OP_OK ? play_text(p, "answered %s", op->f) :
+	const char *says = !field_is(op->answer, "type", "error") ? play_text(p, "answered %s", op->f) :
 		play_text(p, "answered %s with error %d", op->f, op->code);
 	return (struct finding_claim){ .seq = op->return_seq, .says = says, .node = LANE_NONE, .is_wrong = is_wrong };
 }
