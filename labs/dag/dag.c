@@ -42,7 +42,10 @@ static void need_idle_driver(struct play *p, uint64_t from)
 	if (e)
 		FAIL(p, .rule = "Distribution: the executors read the input", .expected = "n1 reads no page",
 			.seen = say_event(p, e->seq), .hint = "does n1 send each partition's task to an executor?",
-			.evidence = { e->seq });
+			.evidence = { e->seq },
+			.lesson_rule = RULE_DISTRIBUTION,
+			.subject = SUBJECT("page", play_text(p, "%lld", (long long)page_of(p, e)), 0),
+			.claims = { CLAIM_WRONG(e->seq, "read it itself") });
 }
 
 /* A map or filter with the param 1 leaves one key, or none. */
@@ -60,11 +63,13 @@ static const struct op *finish(struct play *p, const struct op *op)
 		FAIL_OPS(p, OPS(op), .rule = "Liveness: a job survives the crash of an executor", .kind = FINDING_LIVENESS,
 			.expected = "a reply within 20 s", .seen = silence,
 			.hint = play_text(p, "does n1 forget a shuffle output that could not be fetched, and run its map task "
-				"again? Does a task that times out move to another executor?%s", note_on_ids(p)));
+				"again? Does a task that times out move to another executor?%s", note_on_ids(p)),
+			.lesson_rule = RULE_LIVENESS);
 	if (is_silent && has_empty_data(rdd_requested(p, op)) && op_is(op, "collect"))
 		FAIL_OPS(p, OPS(op), .rule = "Termination: every job finishes", .kind = FINDING_LIVENESS,
 			.expected = "a reply within 20 s", .seen = silence,
-			.hint = "this job has empty partitions or buckets. Can your nodes tell an empty one from a missing one?");
+			.hint = "this job has empty partitions or buckets. Can your nodes tell an empty one from a missing one?",
+			.lesson_rule = RULE_TERMINATION);
 	need_answer(p, op);
 	need_correct_reply(p, op);
 	need_idle_driver(p, op->call_seq);
@@ -98,7 +103,9 @@ static void need_lazy(struct play *p)
 	const struct event *e = first_read(p, 1, ANY_READER);
 	if (e)
 		FAIL(p, .rule = "Lazy evaluation: only collect starts a job", .expected = "no page is read before a collect",
-			.seen = say_event(p, e->seq), .hint = "does n1 only record what it is told?", .evidence = { e->seq });
+			.seen = say_event(p, e->seq), .hint = "does n1 only record what it is told?", .evidence = { e->seq },
+			.lesson_rule = RULE_LAZY, .subject = SUBJECT("page", play_text(p, "%lld", (long long)page_of(p, e)), 0),
+			.claims = { CLAIM_WRONG(e->seq, "read it without a job") });
 }
 
 static void need_distributed(struct play *p)
@@ -122,7 +129,11 @@ static void need_unknown_rejected(struct play *p, const char *type)
 	if (op->status != OP_FAILED || op->code != ERROR_MALFORMED)
 		FAIL_OPS(p, OPS(op), .rule = "input validation: a malformed request is rejected", .seen = say_answer(p, op),
 			.expected = play_text(p, "error 12 in reply to `%s`, because there is no RDD 900", type),
-			.hint = play_text(p, "does your %s handler check that the RDD exists?", type));
+			.hint = play_text(p, "does your %s handler check that the RDD exists?", type),
+			.lesson_rule = RULE_MALFORMED,
+			.subject = SUBJECT("RDD", "900", op->call_seq),
+			.claims = { CLAIM_WRONG(op->return_seq ? op->return_seq : op->call_seq, play_text(p, "did not reject %s",
+			type)) });
 }
 
 /* --- part 1: narrow dependencies --- */
@@ -220,7 +231,7 @@ static void need_direct_shuffle(struct play *p)
 	FAIL(p, .rule = "Distribution: a shuffle bypasses the driver",
 		.expected = "executors fetch buckets from each other",
 		.seen = "no executor sent a message to another",
-		.hint = "does a map task keep its buckets, or send them to n1?");
+		.hint = "does a map task keep its buckets, or send them to n1?", .lesson_rule = RULE_DIRECT_SHUFFLE);
 }
 
 static void play_reduce(struct play *p)
@@ -228,12 +239,13 @@ static void play_reduce(struct play *p)
 	static const char rule[] = "Shuffle: each map task runs once";
 	static const char hint[] = "does a reduce task fetch its buckets, or compute the parent's partitions itself? Does "
 		"n1 start a task that is already running?";
-	need_no_rereads(p, collect(p, reduced_pages(p)), 0, rule, hint);
-	need_no_rereads(p, collect(p, rdd_derive(p, RDD_REDUCE, rdd_derive(p, RDD_MAP, reduced_pages(p)))), 0, rule, hint);
-	need_no_rereads(p, collect(p, rdd_derive(p, RDD_REDUCE, reduced_pages(p))), 0, rule, hint);
+	need_no_rereads(p, collect(p, reduced_pages(p)), 0, RULE_NO_REPEATED_WORK, rule, hint);
+	need_no_rereads(p, collect(p, rdd_derive(p, RDD_REDUCE, rdd_derive(p, RDD_MAP, reduced_pages(p)))), 0,
+		RULE_NO_REPEATED_WORK, rule, hint);
+	need_no_rereads(p, collect(p, rdd_derive(p, RDD_REDUCE, reduced_pages(p))), 0, RULE_NO_REPEATED_WORK, rule, hint);
 	for (enum rdd_op op = RDD_MAP; op <= RDD_FILTER; op++) /* a map leaves empty buckets, and a filter empty outputs */
-		need_no_rereads(p, collect(p, rdd_derive(p, RDD_REDUCE, rdd_derive_with(p, op, rdd_read(p), 1))),
-			0, rule, hint);
+		need_no_rereads(p, collect(p, rdd_derive(p, RDD_REDUCE, rdd_derive_with(p, op, rdd_read(p), 1))), 0,
+			RULE_NO_REPEATED_WORK, rule, hint);
 	const struct rdd *mapped = mapped_pages(p);
 	collect_both(p, rdd_derive(p, RDD_REDUCE, mapped), mapped, 0);
 	need_distributed(p);
@@ -281,7 +293,8 @@ static void collect_many(struct play *p)
 		if (jobs[i]->status != OP_OK && !jobs[i]->answer.n)
 			FAIL_OPS(p, OPS(jobs[i]), .rule = "Termination: every job finishes", .kind = FINDING_LIVENESS,
 				.expected = play_text(p, "a reply to each of %d concurrent jobs", JOBS), .seen = say_answer(p, jobs[i]),
-				.hint = "is there room for any number of jobs and tasks, also for several jobs on the same RDD?");
+				.hint = "is there room for any number of jobs and tasks, also for several jobs on the same RDD?",
+				.lesson_rule = RULE_TERMINATION);
 		finish(p, jobs[i]);
 	}
 }
@@ -328,7 +341,9 @@ static void need_recomputed(struct play *p, const struct rdd *r)
 		FAIL_OPS(p, OPS(again), .rule = "Caching: only marked RDDs stay in memory",
 			.seen = play_text(p, "the job read %d of its %d pages", reads, PARTITIONS),
 			.expected = play_text(p, "the uncached %s is computed again", say_rdd(p, r)),
-			.hint = "does an executor keep every partition, or its pages?");
+			.hint = "does an executor keep every partition, or its pages?",
+			.lesson_rule = RULE_SCARCE_MEMORY, .subject = rdd_subject(p, r, again),
+			.claims = { CLAIM_WRONG(again->return_seq, play_text(p, "used it with %d page reads", reads)) });
 }
 
 /* A mark also counts on a `read`, on the collected RDD, on the last RDD of a map stage, and after a first job. */
@@ -356,7 +371,7 @@ static void need_empty_partitions_cached(struct play *p)
 	const struct rdd *empty = rdd_derive_with(p, RDD_FILTER, rdd_read(p), 1);
 	finish(p, start(p, "cache", empty));
 	collect(p, empty);
-	need_no_rereads(p, collect_child(p, empty), 0, "Caching: a cached partition is computed once",
+	need_no_rereads(p, collect_child(p, empty), 0, RULE_CACHING, "Caching: a cached partition is computed once",
 		"this cached RDD has no pairs. Can your nodes tell an empty partition from one that is not cached?");
 }
 
@@ -403,7 +418,7 @@ static void play_cache(struct play *p)
 	need_recomputed(p, cached->parents[0]);
 	for (int i = 0; i < 3; i++)
 		need_no_rereads(p, collect(p, rdd_derive(p, i ? RDD_FILTER : RDD_REDUCE, cached)), 0,
-			"Caching: a cached partition is computed once",
+			RULE_CACHING, "Caching: a cached partition is computed once",
 			"does the task go to the executor that has the cached partition, and does that look in its cache first?");
 }
 
@@ -418,10 +433,11 @@ static void play_skipped_stages(struct play *p)
 	static const char hint[] = "does n1 remember the shuffle outputs after a job, and do the executors keep them?";
 	const struct rdd *sums = reduced_pages(p);
 	collect(p, sums);
-	need_no_rereads(p, collect_child(p, sums), 0, rule, hint);
-	need_no_rereads(p, collect(p, rdd_join(p, sums, mapped_pages(p))), 0, rule, hint);
+	need_no_rereads(p, collect_child(p, sums), 0, RULE_SHUFFLE_REUSE, rule, hint);
+	need_no_rereads(p, collect(p, rdd_join(p, sums, mapped_pages(p))), 0, RULE_SHUFFLE_REUSE, rule, hint);
 	need_answer(p, play_ask(p, DRIVER, "%s", rdd_definition(p, sums->parents[0])));
-	need_no_rereads(p, collect_child(p, sums), 0, rule, "do the shuffle outputs of an RDD survive a repeated define?");
+	need_no_rereads(p, collect_child(p, sums), 0, RULE_IDEMPOTENCE, rule,
+		"do the shuffle outputs of an RDD survive a repeated define?");
 }
 
 static void reuse_random_graphs(struct play *p)
@@ -448,7 +464,8 @@ static void collect_through_outage(struct play *p)
 		FAIL_OPS(p, OPS(job), .rule = "Liveness: a job that runs during the faults finishes after them",
 			.kind = FINDING_LIVENESS, .expected = "the result, once the executors are back after 65 s",
 			.seen = say_answer(p, job),
-			.hint = "when did n1 last send a task? Does it keep trying, however long and often a task has failed?");
+			.hint = "when did n1 last send a task? Does it keep trying, however long and often a task has failed?",
+			.lesson_rule = RULE_LIVENESS);
 	finish(p, job);
 }
 
@@ -464,7 +481,8 @@ static bool has_outage(struct play *p)
 
 static void need_minimal_recovery(struct play *p, const struct rdd *r, lane_set crashed)
 {
-	need_no_rereads(p, collect_child(p, r), crashed, "Lineage recovery: only lost partitions are recomputed",
+	need_no_rereads(p, collect_child(p, r), crashed, RULE_MINIMAL_RECOVERY,
+		"Lineage recovery: only lost partitions are recomputed",
 		"does n1 forget only what was on the failed executor? Do the other partitions stay where they are?");
 }
 
@@ -475,7 +493,8 @@ static void play_lost_cache(struct play *p)
 	int victim = play_one(p, executors(p));
 	play_kill(p, victim);
 	need_minimal_recovery(p, cached, lane_bit(victim));
-	need_no_rereads(p, collect_child(p, cached), 0, "Caching: a recovered partition is cached again",
+	need_no_rereads(p, collect_child(p, cached), 0, RULE_CACHING_AGAIN,
+		"Caching: a recovered partition is cached again",
 		"does the partition's next task go to the executor that recomputed it?");
 }
 
@@ -490,7 +509,7 @@ static void play_lost_shuffle(struct play *p)
 	need_minimal_recovery(p, joined, lane_bit(first));
 	play_kill(p, second);
 	need_minimal_recovery(p, joined, lane_bit(first) | lane_bit(second));
-	need_no_rereads(p, collect_child(p, joined), 0, "Shuffle reuse: a recomputed output is kept",
+	need_no_rereads(p, collect_child(p, joined), 0, RULE_SHUFFLE_REUSE, "Shuffle reuse: a recomputed output is kept",
 		"does n1 record where the repeated map task has left its output?");
 }
 
@@ -545,7 +564,7 @@ static void need_eventual_reply(struct play *p, const struct op *op, int64_t dea
 			.seen = play_text(p, "no reply to %s by %s", play_quote(p, op->request), say_time(p, play_now(p))),
 			.hint = "which task of this job was the last to be sent, and what became of it? Does every task have a "
 				"timeout, and does n1 keep trying? Does it schedule all jobs again after each reply, "
-				"failure and timeout?");
+				"failure and timeout?", .lesson_rule = RULE_LIVENESS);
 	need_correct_reply(p, done);
 }
 
@@ -668,4 +687,6 @@ const struct lab lab_dag = {
 	.id = "dag", .title = "dataflow jobs with recovery by lineage", .stage = 6, .kind = LAB_LINES, .tests = tests,
 	.calls = calls, .pages = true,
 	.picture = &dag_picture,
+	.rules = LESSON_RULES(RULE(2, "availability"), RULE_IN("lineage", 17, "availability"), RULE(4, "load balancing"),
+	RULE(4, "parallelism"), RULE(5, "time added by 12 narrow operations"), RULE(7, "input validation"))
 };

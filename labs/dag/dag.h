@@ -2,7 +2,16 @@
 #ifndef DLAB_LAB_DAG_H
 #define DLAB_LAB_DAG_H
 
+#include "claims.h"
 #include "kit.h"
+
+/* The numbers of the lesson's rules. */
+enum {
+	RULE_CORRECT_OUTPUT = 1, RULE_TERMINATION = 2, RULE_LAZY = 3, RULE_DISTRIBUTION = 4, RULE_IDEMPOTENCE = 6,
+	RULE_MALFORMED = 7, RULE_STAGE_BOUNDARIES = 9, RULE_DIRECT_SHUFFLE = 10, RULE_NO_REPEATED_WORK = 11,
+	RULE_CACHING = 12, RULE_SCARCE_MEMORY = 13, RULE_SHUFFLE_REUSE = 14, RULE_CORRECT_RECOVERY = 16,
+	RULE_LIVENESS = 17, RULE_MINIMAL_RECOVERY = 18, RULE_CACHING_AGAIN = 19,
+};
 
 enum {
 	DRIVER = 0,
@@ -43,6 +52,7 @@ const struct rdd *rdd_requested(struct play *, const struct op *);
 const char *rdd_definition(struct play *, const struct rdd *);
 /* "RDD 3 = reduce(2)" */
 const char *say_rdd(struct play *, const struct rdd *);
+struct finding_subject rdd_subject(struct play *, const struct rdd *, const struct op *request);
 bool rdd_is_wide(const struct rdd *child, const struct rdd *parent);
 int pair_compare(const void *, const void *);
 /* A copy of the RDD, with the pairs that it would have if these pages were empty. */
@@ -57,9 +67,11 @@ void need_correct_reply(struct play *, const struct op *);
 
 /* From the job's start on, a page is requested again only if one of the crashed nodes had read it. Judged only where
  * time is exact, because elsewhere a timeout can repeat any task. */
-void need_no_rereads(struct play *, const struct op *job, lane_set crashed, const char *rule, const char *hint);
+void need_no_rereads(struct play *, const struct op *job, lane_set crashed, int lesson_rule, const char *rule,
+	const char *hint);
 /* The same, for one request. */
-void need_no_reread(struct play *, const struct op *job, const struct event *read, lane_set crashed, const char *rule,
+void need_no_reread(struct play *, const struct op *job, const struct event *read, lane_set crashed, int lesson_rule,
+	const char *rule,
 	const char *hint);
 /* The page that the event asks for; -1 if it is no such request. */
 int64_t page_of(struct play *, const struct event *);

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "canon.h"
+#include "field.h"
 #include "phase.h"
 #include "query.h"
 #include "suspects.h"
@@ -123,7 +124,8 @@ static struct pair *read_pairs(struct play *p, const struct op *op, size_t *coun
 			!json_whole(json_array_get(pair, 1), &pairs[i].value))
 			FAIL_OPS(p, OPS(op), .rule = "Reply format: a pair is [key, value]",
 				.expected = "two integers in each pair",
-				.seen = say_answer(p, op), .hint = "are the partitions concatenated into one list of pairs?");
+				.seen = say_answer(p, op), .hint = "are the partitions concatenated into one list of pairs?",
+				.lesson_rule = RULE_CORRECT_OUTPUT);
 	}
 	qsort(pairs, *count, sizeof *pairs, pair_compare);
 	return pairs;
@@ -142,7 +144,11 @@ static void need_pairs(struct play *p, const struct op *op, const struct rdd *r)
 	FAIL_OPS(p, OPS(op), .rule = "Correct output: the result matches a sequential run",
 		.expected = play_text(p, "%s has %s", say_rdd(p, r), say_values(p, r->pairs, r->count, key)),
 		.seen = play_text(p, "n1 returned %s", say_values(p, seen, count, key)),
-		.hint = play_text(p, "%s%s%s", lost ? lost : "", why_wrong(p, op, r, count < r->count), note_on_ids(p)));
+		.hint = play_text(p, "%s%s%s", lost ? lost : "", why_wrong(p, op, r, count < r->count), note_on_ids(p)),
+		.lesson_rule = suspect_any_fault(p, 1, op->return_seq) ? RULE_CORRECT_RECOVERY : RULE_CORRECT_OUTPUT,
+		.subject = SUBJECT("key", play_text(p, "%lld", (long long)key), op->call_seq),
+		.claims = { CLAIM(suspect_crash(p, ANY_LANE, 1, op->return_seq), "crashed"),
+			CLAIM_WRONG(op->return_seq, "returned wrong pairs") });
 }
 
 /* --- stages --- */
@@ -203,12 +209,16 @@ static void need_stages(struct play *p, const struct op *op, const struct rdd *r
 				.expected = play_text(p, "a stage with exactly these RDDs: %s", say_stage(p, members)),
 				.hint = play_text(p, "is the parent of each reduce or join already partitioned by key? Only if it is "
 					"not, the dependency is wide. map_values and filter keep the partitioning, and map loses it%s",
-					note_on_ids(p)));
+					note_on_ids(p)),
+				.lesson_rule = RULE_STAGE_BOUNDARIES, .subject = rdd_subject(p, rdd_by_id(p, id), op),
+				.claims = { CLAIM_WRONG(op->return_seq, "did not list its stage") });
 	}
 	if (json_array_size(stages) != count)
 		FAIL_OPS(p, OPS(op), .rule = rule, .seen = say_answer(p, op),
 			.expected = play_text(p, "only %zu stages", count),
-			.hint = "is a stage listed once even if two others need it? List only what this RDD depends on");
+			.hint = "is a stage listed once even if two others need it? List only what this RDD depends on",
+			.lesson_rule = RULE_STAGE_BOUNDARIES, .subject = rdd_subject(p, r, op),
+			.claims = { CLAIM_WRONG(op->return_seq, play_text(p, "gave it %zu stages", json_array_size(stages))) });
 }
 
 void need_correct_reply(struct play *p, const struct op *op)
@@ -229,12 +239,16 @@ int64_t page_of(struct play *p, const struct event *e)
 {
 	if (e->kind != EVENT_SEND || !lane_is_service(play_lanes(p), e->dst))
 		return -1;
-	static const char prefix[] = "\"page-";
-	struct slice key = json_member(e->text, "key");
+	static const char prefix[] = "page-";
+	char room[32];
+	struct slice key = field_value(e->text, "key");
+	if (!key.n || key.s[0] != '"')
+		return -1;
+	key = json_key((struct slice){ key.s + 1, key.n - 2 }, room, sizeof room);
 	size_t n = strlen(prefix);
 	int64_t page;
-	return key.n > n + 1 && memcmp(key.s, prefix, n) == 0 &&
-		slice_int((struct slice){ key.s + n, key.n - n - 1 }, &page) ? page : -1;
+	return key.n > n && memcmp(key.s, prefix, n) == 0 && slice_int((struct slice){ key.s + n, key.n - n }, &page) ?
+		page : -1;
 }
 
 const struct event *first_read(struct play *p, uint64_t from, lane_set readers)
@@ -261,7 +275,8 @@ static const struct event *redundant_with(struct play *p, const struct event *re
 	return was_lost ? NULL : earlier;
 }
 
-void need_no_reread(struct play *p, const struct op *job, const struct event *read, lane_set crashed, const char *rule,
+void need_no_reread(struct play *p, const struct op *job, const struct event *read, lane_set crashed, int lesson_rule,
+	const char *rule,
 	const char *hint)
 {
 	bool is_checked = play_supports(p, EXACT_TIME, "the check for pages that are read again") && !play_is_partial(p);
@@ -271,11 +286,15 @@ void need_no_reread(struct play *p, const struct op *job, const struct event *re
 			.expected = play_text(p, "no new request for page %lld, because %s read it at %s and has not crashed",
 				(long long)page_of(p, read), play_node_name(p, earlier->src), say_time(p, earlier->t_ns)),
 			.seen = play_text(p, "%s read it again at %s", play_node_name(p, read->src), say_time(p, read->t_ns)),
-			.evidence = { earlier->seq, read->seq });
+			.evidence = { earlier->seq, read->seq },
+			.lesson_rule = lesson_rule,
+			.subject = SUBJECT("page", play_text(p, "%lld", (long long)page_of(p, read)), 0),
+			.claims = { CLAIM(earlier->seq, "read it"), CLAIM_WRONG(read->seq, "read it again") });
 }
 
-void need_no_rereads(struct play *p, const struct op *job, lane_set crashed, const char *rule, const char *hint)
+void need_no_rereads(struct play *p, const struct op *job, lane_set crashed, int lesson_rule, const char *rule,
+	const char *hint)
 {
 	for (const struct event *e = first_read(p, job->call_seq, ANY_READER); e; e = first_read(p, e->seq + 1, ANY_READER))
-		need_no_reread(p, job, e, crashed, rule, hint);
+		need_no_reread(p, job, e, crashed, lesson_rule, rule, hint);
 }

@@ -149,6 +149,11 @@ const char *say_rdd(struct play *p, const struct rdd *r)
 	return play_text(p, "RDD %lld = %s(%s)", r->name, op_names[r->op], say_parents(p, r));
 }
 
+struct finding_subject rdd_subject(struct play *p, const struct rdd *r, const struct op *request)
+{
+	return (struct finding_subject)SUBJECT("RDD", play_text(p, "%lld", r->name), request->call_seq);
+}
+
 const char *rdd_definition(struct play *p, const struct rdd *r)
 {
 	return play_text(p, "{\"type\":\"define\",\"rdd\":%lld,\"op\":\"%s\",\"parents\":[%s],\"param\":%lld}", r->name,

@@ -15,15 +15,14 @@ static bool depends_on(const struct rdd *r, int64_t page)
 /* The reader stayed up for PATIENCE_MS, and got no reply in that time. */
 static bool is_unanswered(struct play *p, const struct event *read, uint64_t until)
 {
-	int64_t id;
-	if (!slice_int(json_member(read->text, "msg_id"), &id))
+	if (!trace_is_request(play_trace(p), read))
 		return false;
 	for (uint64_t seq = read->seq; seq <= until; seq++) {
 		const struct event *e = trace_at(play_trace(p), seq);
 		if (e->t_ns - read->t_ns >= PATIENCE_MS * NS_PER_MS)
 			return true;
 		if (e->dst == read->src &&
-			(e->kind == EVENT_KILL || (e->kind == EVENT_RECV && e->src == read->dst && e->arg == id)))
+			(e->kind == EVENT_KILL || (e->kind == EVENT_RECV && trace_answers(play_trace(p), e, read))))
 			return false;
 	}
 	return false;

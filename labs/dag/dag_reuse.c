@@ -54,16 +54,28 @@ static bool is_needed(struct play *p, const bool *needed, int64_t page)
 	return true;
 }
 
+static int rule_for(struct play *p, const bool *needed_without_cache, const struct event *read, lane_set crashed)
+{
+	if (crashed)
+		return RULE_MINIMAL_RECOVERY;
+	return is_needed(p, needed_without_cache, page_of(p, read)) ? RULE_CACHING : RULE_SHUFFLE_REUSE;
+}
+
 void need_reuse(struct play *p, struct reuse *known, const struct op *job, const struct rdd *r, lane_set crashed)
 {
 	bool needed[RDDS_MAX + 1] = { false };
+	bool needed_without_cache[RDDS_MAX + 1] = { false };
+	struct reuse shuffles = *known;
+	memset(shuffles.cached, 0, sizeof shuffles.cached);
+	find_sources(&shuffles, r, needed_without_cache);
 	find_sources(known, r, needed);
 	note_computed(known, r);
 	for (int id = 1; id <= RDDS_MAX; id++)
 		known->may_be_cached[id] |= needed[id] && known->marked[id];
 	for (const struct event *e = first_read(p, job->call_seq, ANY_READER); e; e = first_read(p, e->seq + 1, ANY_READER))
 		if (!is_needed(p, needed, page_of(p, e)))
-			need_no_reread(p, job, e, crashed, crashed ? "Lineage recovery: only lost partitions are recomputed" :
+			need_no_reread(p, job, e, crashed, rule_for(p, needed_without_cache, e, crashed), crashed ?
+				"Lineage recovery: only lost partitions are recomputed" :
 				"Reuse: a job starts from cached partitions and existing shuffle outputs",
 				play_text(p, "the job for %s can get that page's data from a cached RDD or an earlier shuffle. %s",
 					say_rdd(p, r), crashed ? "Does n1 forget only what was on the failed executor?" :

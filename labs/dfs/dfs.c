@@ -74,7 +74,9 @@ static void corrupt(struct play *p, int node)
 					play_node_name(p, node),
 					dfs_say(p, v)),
 				.seen = "no file contains them",
-				.hint = "does the node save the data string unchanged, in its data folder?");
+				.hint = "does the node save the data string unchanged, in its data folder?",
+				.lesson_rule = RULE_PLAIN_STORAGE, .subject = dfs_subject(p, v),
+				.claims = { CLAIM_NEVER(node, "has no file with it") });
 	}
 	scene_start(p, lane_bit(node));
 }
@@ -95,7 +97,8 @@ static void play_placement(struct play *p)
 			.expected = play_text(p, "each data node gets some of the %d blocks, and none gets all", PLACEMENTS),
 			.seen = always ? play_text(p, "%s got all of them", say_nodes(p, always)) :
 				play_text(p, "%s got none", say_nodes(p, dfs_data_nodes(p) & ~used)),
-			.hint = "does allocate vary its choice? Pick at random, or take turns");
+			.hint = "does allocate vary its choice? Pick at random, or take turns",
+			.lesson_rule = RULE_LOAD_BALANCING);
 }
 
 static void locate_all(struct play *p)
@@ -160,17 +163,12 @@ static void crash_between_saves(struct play *p)
 	}
 }
 
-static bool carries(const struct event *e, const struct dfs_version *v)
-{
-	return e->kind == EVENT_SEND && memmem(e->text.s, e->text.n, v->data, strlen(v->data)) != NULL;
-}
-
 /* Between the write and its reply, the data goes from each node only to the next one of the pipeline. */
 static void need_pipelining(struct play *p, const struct dfs_version *v)
 {
 	for (uint64_t seq = v->write->call_seq; seq < v->write->return_seq; seq++) {
 		const struct event *e = trace_at(play_trace(p), seq);
-		if (!carries(e, v) || !lane_is_node(play_lanes(p), e->src) ||
+		if (e->kind != EVENT_SEND || !dfs_carries(e, v) || !lane_is_node(play_lanes(p), e->src) ||
 			(e->src == v->pipeline[0] && e->dst == v->pipeline[1]) ||
 			(e->src == v->pipeline[1] && e->dst == v->pipeline[2]))
 			continue;
@@ -179,7 +177,9 @@ static void need_pipelining(struct play *p, const struct dfs_version *v)
 				play_node_name(p, v->pipeline[1]), play_node_name(p, v->pipeline[2])),
 			.seen = play_text(p, "%s, with the data", say_event(p, seq)),
 			.hint = "does each node find its own position in nodes, and forward to the one after it?",
-			.evidence = { seq });
+			.evidence = { seq },
+			.lesson_rule = RULE_PIPELINING, .subject = dfs_subject(p, v),
+			.claims = { CLAIM_WRONG(seq, play_text(p, "sent it to %s", lane_name(play_lanes(p), e->dst))) });
 	}
 }
 
@@ -190,6 +190,7 @@ static void play_pipeline(struct play *p)
 	dfs_need_repair(p);
 	const struct dfs_version *unwritten = dfs_allocate(p, 0, 0, false, DFS_DIGITS);
 	dfs_need_error(p, dfs_try_read(p, unwritten->pipeline[0], unwritten, dfs_pipeline(unwritten)), ERROR_NO_KEY,
+		RULE_INTEGRITY,
 		"this version was never written. What does read reply when the node has no copy?");
 }
 
@@ -212,7 +213,11 @@ static void crash_after_write(struct play *p)
 				.rule = "durability: an acknowledged block survives a crash of its pipeline",
 				.expected = play_text(p, "%s has %s on disk", play_node_name(p, read->node), dfs_say(p, v)),
 				.seen = play_text(p, "it crashed right after write_ok, and then %s", say_answer(p, read)),
-				.hint = "does each node save the block before it acknowledges, and find it again after a restart?");
+				.hint = "does each node save the block before it acknowledges, and find it again after a restart?",
+				.lesson_rule = RULE_ACKNOWLEDGED_WRITES, .subject = dfs_subject(p, v),
+				.claims = { CLAIM(v->write->return_seq, "acknowledged its write"),
+					CLAIM(last_event(p, EVENT_KILL, read->node, LANE_NONE, read->call_seq), "crashed"),
+					CLAIM_WRONG(read->return_seq, "no longer has it") });
 	}
 	play_heal(p);
 }
@@ -232,7 +237,7 @@ static void play_pipeline_crash(struct play *p)
 		v->write = dfs_attempt(p, v->pipeline[0], dfs_write_body(p, v));
 		if (v->write->status == OP_OK)
 			dfs_check_write(p, v->write, v);
-		dfs_need_error(p, v->write, ERROR_UNAVAILABLE,
+		dfs_need_error(p, v->write, ERROR_UNAVAILABLE, RULE_FAILED_WRITES,
 			"a node of the pipeline is down. What does each node before it reply after a timeout, or after an error?");
 		scene_start(p, lane_bit(v->pipeline[position]));
 	}
@@ -252,7 +257,9 @@ static void need_listed_promptly(struct play *p, const struct dfs_version *v)
 		FAIL_OPS(p, OPS(v->commit), .rule = "availability: a committed block can be read", .kind = FINDING_LIVENESS,
 			.expected = play_text(p, "locate lists a node for a new block within %d ms", PROMPT_MS),
 			.seen = play_text(p, "it lists none for %s", dfs_say(p, v)),
-			.hint = "does a data node send a heartbeat right after it stores a block?");
+			.hint = "does a data node send a heartbeat right after it stores a block?",
+			.lesson_rule = RULE_PROMPT_REPORTS, .subject = dfs_subject(p, v),
+			.claims = { CLAIM(v->commit->return_seq, "committed it"), CLAIM_WRONG(v->located, "lists no node") });
 }
 
 /* Once n1 must know which nodes are alive, every allocation uses only those, in two racks. In real time, the wait would
@@ -309,7 +316,7 @@ static void need_no_allocation(struct play *p)
 		}
 		play_for(p, DFS_POLL_MS);
 	}
-	dfs_need_error(p, op, ERROR_UNAVAILABLE,
+	dfs_need_error(p, op, ERROR_UNAVAILABLE, RULE_TOO_FEW_NODES,
 		"only two data nodes are alive. What does allocate do when it finds no third?");
 }
 
@@ -422,7 +429,7 @@ static void read_corrupted(struct play *p, lane_set nodes)
 {
 	for (const struct dfs_version *v = dfs_versions(p); v; v = v->older)
 		for (lane_set rest = v->corrupted & nodes; rest; rest &= rest - 1)
-			dfs_need_error(p, dfs_try_read(p, lane_first(rest), v, dfs_pipeline(v)), ERROR_NO_KEY,
+			dfs_need_error(p, dfs_try_read(p, lane_first(rest), v, dfs_pipeline(v)), ERROR_NO_KEY, RULE_VERIFIED_READS,
 				"this node's copy is corrupt. What does read reply when the checksum does not match?");
 }
 
@@ -757,4 +764,7 @@ static const struct test tests[] = {
 
 const struct lab lab_dfs = {
 	.id = "dfs", .title = "a distributed file system", .stage = 8, .kind = LAB_LINES, .tests = tests, .calls = calls,
+	.rules = LESSON_RULES(RULE(14, "input validation"), RULE(11, "no shared state"),
+	RULE_FOR("write", 10, "availability"),
+	RULE(28, "bytes stored per digit written"), RULE(30, "bytes stored per digit of a repaired block"))
 };

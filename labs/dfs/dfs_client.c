@@ -1,6 +1,7 @@
 #include "dfs_client.h"
 
 #include "copies.h"
+#include "field.h"
 #include "kit.h"
 #include "scene.h"
 #include "swarm.h"
@@ -80,6 +81,21 @@ const char *dfs_say(struct play *p, const struct dfs_version *v)
 		(long long)v->number);
 }
 
+struct finding_subject dfs_subject(struct play *p, const struct dfs_version *v)
+{
+	const char *name = play_text(p, "%lld, version %lld", (long long)v->block, (long long)v->number);
+	return (struct finding_subject)SUBJECT("block", name, (v->write ? v->write : v->allocate)->call_seq);
+}
+
+bool dfs_carries(const struct event *sent, const struct dfs_version *v)
+{
+	struct buf body = BUF_EMPTY;
+	json_canon(&body, sent->text);
+	bool found = strstr(buf_cstr(&body), v->data) != NULL;
+	buf_done(&body);
+	return found;
+}
+
 /* --- requests --- */
 
 static const char *parity_field(bool parity)
@@ -130,10 +146,16 @@ const char *dfs_read_body(struct play *p, const struct dfs_version *v, lane_set 
 
 /* --- replies --- */
 
+/* The last crash of n1 between two replies; or 0. */
+static uint64_t restart_between(struct play *p, const struct op *first, const struct op *second)
+{
+	uint64_t crash = last_event(p, EVENT_KILL, 0, LANE_NONE, second->return_seq);
+	return crash > first->return_seq ? crash : 0;
+}
+
 static const char *say_restart(struct play *p, const struct op *first, const struct op *second)
 {
-	return last_event(p, EVENT_KILL, 0, LANE_NONE, second->return_seq) > first->return_seq ?
-		"; n1 restarted in between" : "";
+	return restart_between(p, first, second) ? "; n1 restarted in between" : "";
 }
 
 /* The data node with that name, or 0. */
@@ -173,7 +195,7 @@ struct dfs_version *dfs_check_allocate(struct play *p, const struct op *op, int 
 		FAIL_OPS(p, OPS(op), .rule = "placement: a block goes to three different data nodes",
 			.expected = "three different names in nodes, and not the metadata server's", .seen = say_answer(p, op),
 			.hint = "does your choice exclude the nodes already chosen? If fewer than three are alive, "
-				"return error 11");
+				"return error 11", .lesson_rule = RULE_PLACEMENT);
 	for (const struct dfs_version *old = v->older; old; old = old->older)
 		if (old->block == v->block && old->number == v->number)
 			FAIL_OPS(p, OPS(old->allocate, op), .rule = "uniqueness: a block's version is allocated only once",
@@ -181,7 +203,11 @@ struct dfs_version *dfs_check_allocate(struct play *p, const struct op *op, int 
 				.seen = play_text(p, "%s; later %s%s", say_answer(p, old->allocate), say_answer(p, op),
 					say_restart(p, old->allocate, op)),
 				.hint = "does every allocate advance the counter, for a replacement too"
-					IF_RESTART(", and is the counter saved before the reply") "?");
+					IF_RESTART(", and is the counter saved before the reply") "?",
+				.lesson_rule = RULE_UNIQUE_VERSIONS, .subject = dfs_subject(p, old),
+				.claims = { CLAIM(old->allocate->return_seq, "allocated it"),
+					CLAIM(restart_between(p, old->allocate, op), "crashed"),
+					CLAIM_WRONG(op->return_seq, "allocated it again") });
 	return clients_of(p)->newest = v;
 }
 
@@ -195,7 +221,10 @@ void dfs_check_write(struct play *p, const struct op *op, const struct dfs_versi
 				say_nodes(p, missing)),
 			.hint = "does each node wait for the rest of the pipeline before it replies, "
 				"and treat a timeout as a failure?"
-				IF_DELAY(" Does it wait for a duplicate of the write too, although it has that version?"));
+				IF_DELAY(" Does it wait for a duplicate of the write too, although it has that version?"),
+			.lesson_rule = RULE_ACKNOWLEDGED_WRITES, .subject = dfs_subject(p, v),
+			.claims = { CLAIM_WRONG(op->return_seq, play_text(p, "did not wait for %s",
+			play_node_name(p, lane_first(missing)))) });
 }
 
 static bool may_be_committed(const struct dfs_version *v, const struct op *locate)
@@ -214,7 +243,22 @@ static void check_not_misplaced(struct play *p, const struct op *op, int file, i
 				.expected = play_text(p, "only blocks that were committed to /f%d", file),
 				.seen = play_text(p, "index %d of /f%d is %s: %s", index, file, dfs_say(p, v), say_answer(p, op)),
 				.hint = "are paths compared in full, in commit and in locate? /f1 is a prefix of /f10. Does each file "
-					"have a list of its own?");
+					"have a list of its own?",
+				.lesson_rule = RULE_ATOMIC_COMMIT, .subject = dfs_subject(p, v),
+				.claims = { CLAIM(v->commit->call_seq, play_text(p, "got its commit to /f%d", v->file)),
+					CLAIM_WRONG(op->return_seq, play_text(p, "listed it in /f%d", file)) });
+}
+
+/* The reply has the version at some index. */
+static bool is_elsewhere(struct play *p, const struct op *locate, const struct dfs_version *v)
+{
+	const json_t *blocks = json_get(play_answer(p, locate), "blocks");
+	for (size_t i = 0; i < json_array_size(blocks); i++) {
+		const json_t *entry = json_array_get(blocks, i);
+		if (json_get_int(entry, "block", -1) == v->block && json_get_int(entry, "version", -1) == v->number)
+			return true;
+	}
+	return false;
 }
 
 /* The version that a locate reports for one index. `entry` is NULL if the reply has none. */
@@ -238,7 +282,13 @@ static struct dfs_version *check_entry(struct play *p, const struct op *op, int 
 					"the list ends early. Can a file have any number of blocks"
 					IF_RESTART(", and are all saved and loaded") "?" :
 					"does only commit change a file, and only at its own path and index"
-					IF_RESTART(", and is the file table saved before commit_ok, with a single save") "?");
+					IF_RESTART(", and is the file table saved before commit_ok, with a single save") "?",
+				.lesson_rule = restart_between(p, v->commit, op) && !is_elsewhere(p, op, v) ? RULE_DURABLE_METADATA :
+				RULE_ATOMIC_COMMIT,
+				.subject = dfs_subject(p, v),
+				.claims = { CLAIM(v->commit->return_seq, "committed it"),
+					CLAIM(restart_between(p, v->commit, op), "crashed"),
+					CLAIM_WRONG(op->return_seq, play_text(p, "lacks it at index %d", index)) });
 		}
 	}
 	check_not_misplaced(p, op, file, index, entry);
@@ -246,7 +296,8 @@ static struct dfs_version *check_entry(struct play *p, const struct op *op, int 
 		FAIL_OPS(p, OPS(op), .rule = "atomicity: a block is visible only after its commit",
 			.expected = play_text(p, "no entry at index %d of /f%d, or one that a client has committed", index, file),
 			.seen = say_answer(p, op),
-			.hint = "does allocate change the file? Only commit may, because the write can fail");
+			.hint = "does allocate change the file? Only commit may, because the write can fail",
+			.lesson_rule = RULE_ATOMIC_COMMIT);
 	return NULL;
 }
 
@@ -258,7 +309,8 @@ static lane_set check_nodes(struct play *p, const struct op *op, const json_t *n
 	if ((nodes & lane_bit(0)) || !(json_is_array(names) || json_is_null(names)))
 		FAIL_OPS(p, OPS(op), .rule = "locate_ok has the required fields",
 			.expected = "each entry of blocks has block, version and nodes, a list of data nodes",
-			.seen = say_answer(p, op), .hint = "check the code that builds the reply to locate");
+			.seen = say_answer(p, op), .hint = "check the code that builds the reply to locate",
+			.lesson_rule = RULE_ATOMIC_COMMIT);
 	return nodes;
 }
 
@@ -271,8 +323,10 @@ struct dfs_version *dfs_check_locate(struct play *p, const struct op *op, int fi
 		const json_t *entry = json_array_get(blocks, (size_t)i);
 		struct dfs_version *v = check_entry(p, op, file, i, entry);
 		lane_set listed = v ? check_nodes(p, op, json_get(entry, "nodes")) : 0;
-		if (v)
+		if (v) {
 			v->listed |= listed;
+			v->located = op->return_seq;
+		}
 		if (i == index) {
 			wanted = v;
 			*nodes = listed;
@@ -289,16 +343,23 @@ static _Noreturn void fail_read(struct play *p, const struct op *op, const struc
 		.expected = play_text(p, "%s for %s, or an error", play_quote(p, slice_of(v->data)), dfs_say(p, v)),
 		.seen = play_text(p, "%s returned %s at %s", node, play_quote(p, slice_of(data)), when),
 		.hint = v->parity ? "which fragments did this node combine? Check their order, the XOR, and leading zeros" :
-			"does the node store all digits of each version, under its own block and version number?" };
+			"does the node store all digits of each version, under its own block and version number?",
+		.lesson_rule = RULE_INTEGRITY, .subject = dfs_subject(p, v),
+		.claims = { CLAIM(v->write->return_seq, "acknowledged its write"),
+			CLAIM_WRONG(op->return_seq, "returned other data") } };
 	for (const struct dfs_version *other = dfs_versions(p); other; other = other->older)
 		if (other->block == v->block && strcmp(other->data, data) == 0) {
 			f.rule = "consistency: a stale replica is never served";
+			f.lesson_rule = other->number < v->number ? RULE_NO_STALE_REPLICAS : RULE_INTEGRITY;
+			f.claims[1].says = play_text(p, "returned version %lld", (long long)other->number);
 			f.seen = play_text(p, "%s returned the data of version %lld at %s", node, (long long)other->number, when);
 			f.hint = "does a data node compare the requested version with the one it has, "
 				"for clients and for other nodes?";
 			play_fail_ops(p, OPS(op), f);
 		}
 	if (v->corrupted) {
+		f.lesson_rule = v->parity ? RULE_VERIFIED_FRAGMENTS : v->corrupted & lane_bit(op->node) ? RULE_VERIFIED_READS :
+			RULE_VERIFIED_COPIES;
 		f.seen = play_text(p, "%s; the lab had corrupted the copy on %s", f.seen, say_nodes(p, v->corrupted));
 		f.hint = v->parity ? "is every fragment verified against its checksum before it is used, including the XOR? "
 			"Check reads, fetches and repairs" : (v->corrupted & lane_bit(op->node)) ?

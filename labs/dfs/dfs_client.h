@@ -5,7 +5,19 @@
 #ifndef DLAB_DFS_CLIENT_H
 #define DLAB_DFS_CLIENT_H
 
+#include "claims.h"
 #include "lab.h"
+
+/* The numbers of the lesson's rules. */
+enum {
+	RULE_PLACEMENT = 1, RULE_LOAD_BALANCING = 2, RULE_UNIQUE_VERSIONS = 3, RULE_ATOMIC_COMMIT = 4,
+	RULE_DURABLE_METADATA = 5, RULE_STARTUP = 6, RULE_PIPELINING = 8, RULE_ACKNOWLEDGED_WRITES = 9,
+	RULE_FAILED_WRITES = 10, RULE_INTEGRITY = 11, RULE_THREE_REPLICAS = 12, RULE_DURABLE_REPLICAS = 13,
+	RULE_REREPLICATION = 16, RULE_RACK_REPAIR = 17, RULE_LIVE_PIPELINES = 18, RULE_TOO_FEW_NODES = 19,
+	RULE_PROMPT_REPORTS = 20, RULE_NO_STALE_REPLICAS = 21, RULE_GARBAGE_COLLECTION = 22, RULE_PLAIN_STORAGE = 23,
+	RULE_VERIFIED_READS = 24, RULE_VERIFIED_COPIES = 25, RULE_THREE_RACKS = 27, RULE_DEGRADED_READS = 29,
+	RULE_REBUILDING = 30, RULE_VERIFIED_FRAGMENTS = 31,
+};
 
 enum { DFS_COPIES = 3, DFS_FILES = 8, DFS_DIGITS = 64 };
 
@@ -19,6 +31,7 @@ struct dfs_version {
 	int pipeline[DFS_COPIES];
 	const char *data;
 	const struct op *allocate, *write, *commit; /* NULL: not sent */
+	uint64_t located;          /* the latest locate_ok that has it; or 0 */
 	lane_set corrupted;        /* the nodes on which the lab has damaged it */
 	lane_set listed;           /* the nodes that any locate has listed for it */
 };
@@ -36,6 +49,10 @@ lane_set dfs_rack(struct play *, int node);
 int dfs_count_racks(struct play *, lane_set);
 /* "block 0 of /f1 (block 4, version 7)" */
 const char *dfs_say(struct play *, const struct dfs_version *);
+
+struct finding_subject dfs_subject(struct play *, const struct dfs_version *);
+/* The message has the version's data as a string, or inside one. */
+bool dfs_carries(const struct event *sent, const struct dfs_version *);
 
 /* --- requests; the bodies are in the run's arena --- */
 const char *dfs_allocate_body(struct play *, int file, int index, bool parity);

@@ -3,6 +3,7 @@
 #include "dfs_steps.h"
 #include "kit.h"
 #include "phase.h"
+#include "query.h"
 #include "scene.h"
 
 enum { CONCURRENT = 36, FIRST_FILE = 20, REPLY_MS = 5000, MANY_BLOCKS = 136 };
@@ -24,7 +25,8 @@ static void need_success(struct play *p, const struct op *op, const struct dfs_v
 			.expected = play_text(p, "%s_ok for %s, which has %zu digits", op->f, dfs_say(p, v), strlen(v->data)),
 			.seen = say_answer(p, op), .kind = FINDING_LIVENESS,
 			.hint = play_text(p, "%d such requests were sent at the same time. Does a node keep the state of each one "
-				"separately, however many there are? Does it handle a block of this size?", CONCURRENT));
+				"separately, however many there are? Does it handle a block of this size?", CONCURRENT),
+			.lesson_rule = op_is(op, "write") ? RULE_FAILED_WRITES : RULE_THREE_REPLICAS);
 }
 
 static void read_concurrently(struct play *p, struct dfs_version *const *v, int position)

@@ -42,7 +42,7 @@ static bool is_copy_sent(struct play *p, void *arg)
 	while (s->seq < trace_count(play_trace(p))) {
 		const struct event *e = trace_at(play_trace(p), ++s->seq);
 		if (e->kind == EVENT_SEND && lane_is_node(play_lanes(p), e->src) && lane_is_node(play_lanes(p), e->dst) &&
-			(targets & lane_bit(e->dst)) && memmem(e->text.s, e->text.n, s->version->data, strlen(s->version->data)))
+			(targets & lane_bit(e->dst)) && dfs_carries(e, s->version))
 			return true;
 	}
 	return false;

@@ -59,13 +59,13 @@ const struct op *dfs_try_read(struct play *p, int node, const struct dfs_version
 }
 
 /* For an attempt that has failed. In real time, a busy machine can delay the reply. */
-void dfs_need_error(struct play *p, const struct op *op, int code, const char *hint)
+void dfs_need_error(struct play *p, const struct op *op, int code, int lesson_rule, const char *hint)
 {
 	if (op->status == OP_OK || op->status == OP_SKIPPED || (op->answer.n ? op->code == code : !play_time_is_exact(p)))
 		return;
 	FAIL_OPS(p, OPS(op), .rule = play_text(p, "a %s that fails gets an error reply", op->f), .kind = FINDING_LIVENESS,
 		.expected = play_text(p, "error %d within %d s", code, ATTEMPT_MS / 1000), .seen = say_answer(p, op),
-		.hint = hint);
+		.hint = hint, .lesson_rule = lesson_rule);
 }
 
 lane_set dfs_live_nodes(struct play *p)
@@ -74,6 +74,12 @@ lane_set dfs_live_nodes(struct play *p)
 	for (int node = 1; node < play_nodes(p); node++)
 		live |= play_is_up(p, node) ? lane_bit(node) : 0;
 	return live;
+}
+
+/* The last crash of one of the nodes; or 0. */
+static uint64_t crash_of(struct play *p, lane_set nodes)
+{
+	return suspect_crash(p, nodes, 1, UINT64_MAX);
 }
 
 /* --- writing --- */
@@ -101,7 +107,10 @@ void dfs_need_racks(struct play *p, const struct dfs_version *v, int racks)
 	if (dfs_count_racks(p, dfs_pipeline(v)) < racks)
 		FAIL_OPS(p, OPS(v->allocate), .rule = "rack awareness: a block survives the loss of any rack",
 			.expected = play_text(p, "nodes from %d different racks", racks), .seen = say_answer(p, v->allocate),
-			.hint = "does the choice of each node consider the racks of those already chosen?");
+			.hint = "does the choice of each node consider the racks of those already chosen?",
+			.lesson_rule = racks == DFS_COPIES ? RULE_THREE_RACKS : RULE_PLACEMENT, .subject = dfs_subject(p, v),
+			.claims = { CLAIM_WRONG(v->allocate->return_seq, play_text(p, "chose %d of %d racks",
+			dfs_count_racks(p, dfs_pipeline(v)), racks)) });
 }
 
 /* For an allocation at least 10 s after the last crash. */
@@ -112,7 +121,12 @@ void dfs_need_live_pipeline(struct play *p, const struct dfs_version *v)
 		FAIL_OPS(p, OPS(v->allocate), .kind = FINDING_LIVENESS, .rule = "placement: new blocks go to live nodes",
 			.expected = play_text(p, "no %s in a pipeline, 10 s after the crash", say_nodes(p, dead)),
 			.seen = say_answer(p, v->allocate), .hint = "does allocate skip the nodes whose heartbeats have stopped, "
-				"and reply with error 11 if fewer than three remain?");
+				"and reply with error 11 if fewer than three remain?",
+			.lesson_rule = lane_set_count(dfs_live_nodes(p)) < DFS_COPIES ? RULE_TOO_FEW_NODES : RULE_LIVE_PIPELINES,
+			.subject = dfs_subject(p, v),
+			.claims = { CLAIM(crash_of(p, lane_bit(lane_first(dead))), "crashed"),
+				CLAIM_WRONG(v->allocate->return_seq, play_text(p, "placed it on %s",
+				play_node_name(p, lane_first(dead)))) });
 	dfs_need_racks(p, v, dfs_count_racks(p, dfs_live_nodes(p)) > 1 ? 2 : 1);
 }
 
@@ -150,6 +164,12 @@ void dfs_write_blocks(struct play *p, int n, bool parity, int digits)
 
 /* --- properties that must hold soon --- */
 
+/* The end of a request: its reply, or else its arrival. */
+static uint64_t outcome_of(const struct op *op)
+{
+	return op->return_seq ? op->return_seq : op->call_seq;
+}
+
 /* Goes on after the first finding, because a node may notice a corrupt replica only when it is read. */
 static bool holds_for_all(struct play *p, dfs_block_check *check, struct finding *f)
 {
@@ -161,7 +181,9 @@ static bool holds_for_all(struct play *p, dfs_block_check *check, struct finding
 		const struct op *op = dfs_attempt(p, 0, dfs_locate_body(p, file));
 		if (op->status != OP_OK) {
 			*f = (struct finding){ .rule = "a node answers locate", .expected = "locate_ok", .seen = say_answer(p, op),
-				.hint = "n1 may refuse only briefly after a restart. What is it waiting for?" };
+				.hint = "n1 may refuse only briefly after a restart. What is it waiting for?",
+				.lesson_rule = RULE_STARTUP, .subject = SUBJECT("request", "locate", op->call_seq),
+				.claims = { CLAIM_WRONG(outcome_of(op), "did not serve it") } };
 			return false;
 		}
 		for (int index = 0; index < length; index++) {
@@ -205,6 +227,30 @@ static const char *say_listed(struct play *p, const struct dfs_version *v, lane_
 	return play_text(p, "after 10 s, locate lists %s for %s", listed ? say_nodes(p, listed) : "no node", dfs_say(p, v));
 }
 
+static struct finding_claim listing(struct play *p, const struct dfs_version *v, lane_set listed, bool is_wrong)
+{
+	struct finding_claim claim = CLAIM(v->located, play_text(p, "lists %s", listed ? say_nodes(p, listed) : "no node"));
+	claim.is_wrong = is_wrong;
+	return claim;
+}
+
+/* The rule by which the block must have its three copies now. */
+static int rule_of_copies(struct play *p, const struct dfs_version *v)
+{
+	if (dfs_live_nodes(p) != dfs_data_nodes(p))
+		return v->parity ? RULE_REBUILDING : RULE_REREPLICATION;
+	return v->corrupted && !v->parity ? RULE_VERIFIED_READS : RULE_THREE_REPLICAS;
+}
+
+/* The node has had an older version of the block, and was not in this one's pipeline. */
+static bool had_only_older(const struct dfs_version *v, int node)
+{
+	for (const struct dfs_version *old = v->older; old; old = old->older)
+		if (old->file == v->file && old->index == v->index && old->write && (dfs_pipeline(old) & lane_bit(node)))
+			return !(dfs_pipeline(v) & lane_bit(node));
+	return false;
+}
+
 bool dfs_is_readable(struct play *p, struct dfs_version *v, lane_set listed, struct finding *f)
 {
 	const struct op *read = NULL;
@@ -223,7 +269,12 @@ bool dfs_is_readable(struct play *p, struct dfs_version *v, lane_set listed, str
 			v->parity ? "can a node decode the block from any two fragments, and does it skip a node that is down?" :
 			"does a data node keep the old version until a new one is committed"
 			IF_CRASH(", and find its blocks after a restart") "?",
-		.evidence = { read ? read->call_seq : 0 } };
+		.evidence = { read ? read->call_seq : 0 },
+		.lesson_rule = v->parity && dfs_live_nodes(p) != dfs_data_nodes(p) ? RULE_DEGRADED_READS :
+		RULE_DURABLE_REPLICAS,
+		.subject = dfs_subject(p, v),
+		.claims = { CLAIM(v->commit->return_seq, "committed it"), listing(p, v, listed, !read),
+			CLAIM_WRONG(read ? outcome_of(read) : 0, "did not return it") } };
 	return false;
 }
 
@@ -239,12 +290,15 @@ bool dfs_is_placed(struct play *p, struct dfs_version *v, lane_set listed, struc
 			!listed ? "did each node of the pipeline store this version, keep it and report it? "
 			"Does n1 accept their reports?" :
 			"does n1 keep looking for blocks with too few copies, and repeat an order that had no effect? Can the node "
-			"that gets the order fetch, store and report the block?" };
+			"that gets the order fetch, store and report the block?",
+		.lesson_rule = rule_of_copies(p, v), .subject = dfs_subject(p, v),
+		.claims = { CLAIM(dead ? crash_of(p, dead) : 0, "crashed"), listing(p, v, listed, true) } };
 	if (dead || lane_set_count(listed) < DFS_COPIES)
 		return false;
 	*f = (struct finding){ .rule = "rack awareness: every block has replicas in two racks",
 		.expected = "replicas in two racks, now that both have live nodes", .seen = say_listed(p, v, listed),
-		.hint = "does re-replication look at racks? Three replicas in one rack need a fourth in another" };
+		.hint = "does re-replication look at racks? Three replicas in one rack need a fourth in another",
+		.lesson_rule = RULE_RACK_REPAIR, .subject = dfs_subject(p, v), .claims = { listing(p, v, listed, true) } };
 	return dfs_count_racks(p, listed) >= racks;
 }
 
@@ -272,7 +326,11 @@ bool dfs_is_served(struct play *p, struct dfs_version *v, lane_set listed, struc
 				"previous one at n1, even if it is empty?" :
 				"does n1 count only replicas of the committed version, as of each node's latest heartbeat? Does a data "
 				"node keep the old version until a new one is committed?",
-			.nodes = lane_bit(failed->node), .evidence = { failed->call_seq } };
+			.nodes = lane_bit(failed->node), .evidence = { failed->call_seq },
+			.lesson_rule = v->corrupted & lane_bit(failed->node) || !had_only_older(v, failed->node) ?
+			rule_of_copies(p, v) : RULE_NO_STALE_REPLICAS,
+			.subject = dfs_subject(p, v),
+			.claims = { listing(p, v, listed, false), CLAIM_WRONG(outcome_of(failed), "did not return it") } };
 	return !failed;
 }
 
@@ -282,6 +340,7 @@ static bool survives_any_loss(struct play *p, struct dfs_version *v, lane_set li
 	for (lane_set lost = v->parity ? listed : 0; lost; lost &= lost - 1) {
 		if (dfs_is_readable(p, v, listed & ~lane_bit(lane_first(lost)), f))
 			continue;
+		f->lesson_rule = RULE_REBUILDING;
 		f->rule = "erasure coding: a block survives the loss of any one node";
 		f->expected = play_text(p, "the other nodes can decode it without %s", play_node_name(p, lane_first(lost)));
 		f->seen = play_text(p, "%s, and they cannot", say_listed(p, v, listed));
@@ -296,12 +355,13 @@ bool dfs_is_in_three_racks(struct play *p, struct dfs_version *v, lane_set liste
 {
 	*f = (struct finding){ .rule = "rack awareness: the fragments of a block are in three racks",
 		.expected = "one fragment in each rack", .seen = say_listed(p, v, listed),
-		.hint = "when n1 chooses a node for a lost fragment, does it prefer a rack that has none?" };
+		.hint = "when n1 chooses a node for a lost fragment, does it prefer a rack that has none?",
+		.lesson_rule = RULE_REBUILDING, .subject = dfs_subject(p, v), .claims = { listing(p, v, listed, true) } };
 	return dfs_count_racks(p, listed) >= DFS_COPIES;
 }
 
 /* Re-replication may have copied a version to nodes outside its pipeline. */
-static bool is_deleted(struct play *p, const struct dfs_version *old, struct finding *f)
+static bool is_deleted(struct play *p, const struct dfs_version *v, const struct dfs_version *old, struct finding *f)
 {
 	lane_set holders = dfs_pipeline(old) | old->listed;
 	for (lane_set rest = holders & dfs_live_nodes(p); rest; rest &= rest - 1) {
@@ -314,7 +374,10 @@ static bool is_deleted(struct play *p, const struct dfs_version *old, struct fin
 				say_time(p, read->return_ns)),
 			.hint = "what does n1 do when a heartbeat reports a version below the committed one?"
 				IF_RESTART(" Is the order repeated, and does the data node delete the file too?"),
-			.nodes = lane_bit(read->node), .evidence = { read->call_seq } };
+			.nodes = lane_bit(read->node), .evidence = { read->call_seq },
+			.lesson_rule = RULE_GARBAGE_COLLECTION, .subject = dfs_subject(p, old),
+			.claims = { CLAIM(v->commit->return_seq, "replaced it"),
+				CLAIM_WRONG(read->return_seq, "still returned it") } };
 		return false;
 	}
 	return true;
@@ -324,7 +387,7 @@ bool dfs_has_no_stale_replicas(struct play *p, struct dfs_version *v, lane_set l
 {
 	(void)listed;
 	for (const struct dfs_version *old = v->older; old; old = old->older)
-		if (old->file == v->file && old->index == v->index && dfs_is_committed(old) && !is_deleted(p, old, f))
+		if (old->file == v->file && old->index == v->index && dfs_is_committed(old) && !is_deleted(p, v, old, f))
 			return false;
 	return true;
 }

@@ -15,7 +15,7 @@ lane_set dfs_live_nodes(struct play *);
 struct op *dfs_attempt(struct play *, int node, const char *body);
 const struct op *dfs_try_read(struct play *, int node, const struct dfs_version *, lane_set nodes);
 /* If the request has failed, it must have this error. */
-void dfs_need_error(struct play *, const struct op *, int code, const char *hint);
+void dfs_need_error(struct play *, const struct op *, int code, int lesson_rule, const char *hint);
 
 /* --- requests that must succeed --- */
 const struct op *dfs_demand(struct play *, int node, const char *body);

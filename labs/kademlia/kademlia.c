@@ -65,13 +65,15 @@ static void restart_without_id(struct play *p, int node)
 	play_for(p, WITHOUT_ID_MS);
 	for (const struct event *e = NULL;
 		(e = message_since(p, e ? e->seq : restart, EVENT_SEND, "find_node_ok", lane_bit(node), scene_all(p)));)
-		if (json_get_int(play_json(p, trace_body(t, e)), "id", -1) != kad_overlay(p)->id[node])
+		if (field_int_or(e->text, "id", -1) != kad_overlay(p)->id[node])
 			FAIL(p, .rule = "a restarted node serves no other node until it has its ID", .nodes = lane_bit(node),
 				.expected = play_text(p, "an error or no reply from %s, which has had no join since its restart",
 					kad_say_node(p, node)),
 				.seen = play_text(p, "%s: %s", say_event(p, e->seq), play_quote(p, trace_body(t, e))),
 				.hint = "what does the node reply before it has an ID? The receiver records the `id` of this reply",
-				.t_ns = e->t_ns, .evidence = { last_event(p, EVENT_START, node, node, e->seq), e->seq });
+				.t_ns = e->t_ns, .evidence = { last_event(p, EVENT_START, node, node, e->seq), e->seq },
+				.lesson_rule = RULE_NO_SERVICE_WITHOUT_ID, .subject = kad_node_subject(p, node),
+				.claims = { CLAIM_WRONG(e->seq, "replied without its ID") });
 }
 
 static void join_one(struct play *p)
@@ -91,14 +93,17 @@ static lane_set contacts_of(struct play *p, int node, const struct op **op)
 	return kad_check_table(p, *op);
 }
 
-static void need_contacts(struct play *p, int node, lane_set required, const char *why, const char *hint)
+static void need_contacts(struct play *p, int lesson_rule, int node, lane_set required, const char *why,
+	const char *hint)
 {
 	const struct op *op;
 	lane_set missing = required & ~contacts_of(p, node, &op);
 	if (missing)
 		FAIL_OPS(p, OPS(op), .rule = "k-buckets: a node keeps its live contacts", .source = "Kademlia, section 2.2",
 			.expected = play_text(p, "%s knows %s, %s", play_node_name(p, node), say_nodes(p, required), why),
-			.seen = play_text(p, "%s, without %s", say_answer(p, op), say_nodes(p, missing)), .hint = hint);
+			.seen = play_text(p, "%s, without %s", say_answer(p, op), say_nodes(p, missing)), .hint = hint,
+			.lesson_rule = lesson_rule, .subject = kad_node_subject(p, lane_first(missing)),
+			.claims = { CLAIM_LACKS(op->return_seq, "does not list it") });
 }
 
 /* Returns the number of all contacts. */
@@ -125,9 +130,9 @@ static void play_first_contacts(struct play *p)
 	join_via(p, 0, 0);
 	for (int node = 1; node <= KAD_K; node++) {
 		join_via(p, node, lane_bit(0));
-		need_contacts(p, node, lane_bit(0), "through which it joined", hint);
+		need_contacts(p, RULE_FIRST_CONTACTS, node, lane_bit(0), "through which it joined", hint);
 	}
-	need_contacts(p, 0, kad_overlay(p)->members & ~lane_bit(0), "which joined through it", hint);
+	need_contacts(p, RULE_FIRST_CONTACTS, 0, kad_overlay(p)->members & ~lane_bit(0), "which joined through it", hint);
 }
 
 /* A lookup may evict a crashed contact with no newcomer at hand. Otherwise the one full bucket must stay full. */
@@ -145,7 +150,9 @@ static void need_full_bucket(struct play *p, int newcomer)
 		.kind = FINDING_LIVENESS, .seen = say_answer(p, op),
 		.expected = play_text(p, "%d contacts, with %s in place of the evicted one", KAD_K,
 			play_node_name(p, newcomer)),
-		.hint = "when the ping times out, is the node that caused it added to the bucket?");
+		.hint = "when the ping times out, is the node that caused it added to the bucket?",
+		.lesson_rule = RULE_EVICTION, .subject = kad_node_subject(p, newcomer),
+		.claims = { CLAIM_WRONG(op->return_seq, "left a place free") });
 }
 
 /* The next nodes join through n1, whose first k contacts must stay while they are alive. */
@@ -156,7 +163,8 @@ static void crowd_bucket(struct play *p, int count)
 		int node = lane_first(scene_all(p) & ~o->ever_joined);
 		join_via(p, node, lane_bit(0));
 		play_for(p, PROBE_MS);
-		need_contacts(p, 0, o->members & (lane_bit(KAD_K + 1) - 2), "which came first and are still alive",
+		need_contacts(p, RULE_OLD_CONTACTS_STAY, 0, o->members & (lane_bit(KAD_K + 1) - 2),
+			"which came first and are still alive",
 			"what happens when a bucket is full? Ping its least recently seen contact, "
 			"and keep that one if it replies");
 		need_full_bucket(p, node);
@@ -172,7 +180,7 @@ static const char *eviction_hint(struct play *p, int victim, const char *usual)
 	for (uint64_t seq = 1; crash && seq <= trace_count(t); seq++) {
 		const struct event *e = trace_at(t, seq);
 		if (e->kind != EVENT_SEND || e->src != 0 || !lane_is_node(play_lanes(p), e->dst) ||
-			json_member(e->text, "in_reply_to").n)
+			trace_request(t, e))
 			continue;
 		if (seq > crash)
 			asked |= lane_bit(e->dst);
@@ -208,7 +216,10 @@ static void need_eviction(struct play *p, int victim, const char *hint)
 			.source = "Kademlia, section 2.2", .kind = FINDING_LIVENESS,
 			.expected = play_text(p, "one of the %d nodes that joined after %s crashed takes its place", KAD_K,
 				play_node_name(p, victim)),
-			.seen = say_answer(p, op), .hint = eviction_hint(p, victim, hint));
+			.seen = say_answer(p, op), .hint = eviction_hint(p, victim, hint),
+			.lesson_rule = RULE_EVICTION, .subject = kad_node_subject(p, victim),
+			.claims = { CLAIM(last_event(p, EVENT_KILL, victim, LANE_NONE, op->call_seq), "crashed"),
+				CLAIM_WRONG(op->return_seq, "has not replaced it") });
 }
 
 /* All nodes but n1 fall into its farthest bucket. k of them fill it, and two more find it full. */
@@ -338,7 +349,12 @@ static void await_repair(struct play *p, lane_set nodes, int64_t busy)
 				"Does a store of one key delay the others?", o->bulk_keys) :
 				busy ? "Clients kept reading. Does a request restart the timer, or a read count as a store?" :
 				"If it skips a key that another node has stored there, does it do so for one period only?"),
-			.evidence = { last_event(p, EVENT_KILL, LANE_NONE, LANE_NONE, trace_count(play_trace(p)) + 1) });
+			.evidence = { last_event(p, EVENT_KILL, LANE_NONE, LANE_NONE, trace_count(play_trace(p)) + 1) },
+			.lesson_rule = RULE_DURABILITY, .subject = kad_key_subject(p, o->key[weak]),
+			.claims = { CLAIM(last_event(p, EVENT_KILL, LANE_NONE, LANE_NONE, trace_count(play_trace(p)) + 1),
+			"crashed"),
+				CLAIM_WRONG(o->inspected[lane_first(holders[weak])], play_text(p, "holds 1 of %d copies",
+				lane_set_count(holders[weak]))) });
 }
 
 /* The remaining nodes join with the free IDs closest to the first key, and the first of them must get the key. */
@@ -360,7 +376,10 @@ static void join_near_key(struct play *p, lane_set nodes, int64_t n)
 				.kind = FINDING_LIVENESS, .nodes = lane_bit(first),
 				.expected = play_text(p, "key %d reaches %s within 8 s", o->key[0], kad_say_node(p, first)),
 				.seen = play_text(p, "it is stored only at %s", say_nodes(p, holders[0])),
-				.hint = "does each holder republish its keys, with a new lookup every time?");
+				.hint = "does each holder republish its keys, with a new lookup every time?",
+				.lesson_rule = RULE_HANDOVER, .subject = kad_key_subject(p, o->key[0]),
+				.claims = { CLAIM(o->inspected[lane_first(holders[0])], "holds it"),
+					CLAIM_LACKS(o->inspected[first], "is closest, and lacks it") });
 		play_for(p, POLL_MS);
 		kad_find_holders(p, holders);
 	}
@@ -416,7 +435,8 @@ static int64_t retry_get(struct play *p, struct op *op, void *arg)
 			.expected = play_text(p, "the value of key %d, whose put was acknowledged earlier", (int)op->key),
 			.seen = play_text(p, "three nodes in turn replied with error 20; %s", say_answer(p, op)),
 			.hint = "does get continue past a node that times out or lacks the value, until the k closest live nodes "
-				"have all replied? 0 and -1 are values too");
+				"have all replied? 0 and -1 are values too",
+			.lesson_rule = RULE_RETRIEVAL, .subject = kad_key_subject(p, (int)op->key));
 	return 0;
 }
 
@@ -609,4 +629,6 @@ const struct lab lab_kademlia = {
 	.calls = calls,
 	.watch = kad_watch,
 	.picture = &kademlia_picture,
+	.rules = LESSON_RULES(RULE(1, "availability"), RULE(14, "average hops per lookup"),
+	RULE(14, "average queries per lookup"), RULE(19, "input validation"))
 };

@@ -20,7 +20,7 @@ static void need_reply(struct play *p, const struct op *op, int concurrent)
 			.expected = play_text(p, "a result for each of %d concurrent requests", concurrent),
 			.seen = say_answer(p, op),
 			.hint = "does each request have its own state? Is there a limit on the lookups or calls in progress, or on "
-				"the keys that a node stores?");
+				"the keys that a node stores?", .lesson_rule = RULE_REPLIES);
 	need_keys(p, op);
 }
 
@@ -82,5 +82,7 @@ void kad_need_bulk_puts(struct play *p, int count)
 					play_node_name(p, node)),
 				.seen = play_text(p, "it is stored only at %s", say_nodes(p, holders[i])), .nodes = lane_bit(node),
 				.hint = "the puts ran concurrently. Does each have its own state? Is there a limit on the calls in "
-					"progress, or on the keys that a node stores?");
+					"progress, or on the keys that a node stores?",
+				.lesson_rule = RULE_REPLICATION, .subject = kad_key_subject(p, o->key[i]),
+				.claims = { CLAIM_NEVER(node, kad_say_copies(p, holders[i])) });
 }

@@ -19,15 +19,16 @@ struct transcript {
 static bool is_query(struct play *p, const struct op *op, const struct event *e, int target)
 {
 	return e->kind == EVENT_SEND && e->src == op->node && lane_is_node(play_lanes(p), e->dst) &&
-		event_is(p, e, "find_node") && json_get_int(play_json(p, e->text), "target", -1) == target;
+		event_is(p, e, "find_node") && field_int_or(e->text, "target", -1) == target;
 }
 
 static bool answers_query(struct play *p, const struct op *op, const struct event *reply, int target)
 {
+	bool is_linked = trace_request(play_trace(p), reply) != NULL; /* otherwise it answers a query without a msg_id */
 	for (uint64_t seq = reply->seq; seq > op->call_seq; seq--) {
 		const struct event *e = trace_at(play_trace(p), seq);
 		if (e->dst == reply->src && is_query(p, op, e, target) &&
-			json_get_int(play_json(p, e->text), "msg_id", -1) == reply->arg)
+			(is_linked ? trace_answers(play_trace(p), reply, e) : !trace_is_request(play_trace(p), e)))
 			return true;
 	}
 	return false;
@@ -41,7 +42,10 @@ static void read_reply(struct play *p, struct transcript *t, const struct event 
 			.expected = play_text(p, "\"contacts\": an object with up to %d names and their IDs", KAD_K),
 			.seen = play_text(p, "%s: %s", say_event(p, reply->seq), play_quote(p, reply->text)),
 			.hint = "sort your contacts by their distance from the target, and return the first k",
-			.nodes = lane_bit(reply->src), .evidence = { reply->seq });
+			.nodes = lane_bit(reply->src), .evidence = { reply->seq },
+			.lesson_rule = RULE_CLOSEST_CONTACTS,
+			.subject = SUBJECT("target", play_text(p, "%d", t->target), 0),
+			.claims = { CLAIM_WRONG(reply->seq, "sent malformed contacts") });
 	if (t->replied & lane_bit(reply->src)) /* `rpc` drops the reply to a duplicated query, which may name other nodes */
 		return;
 	t->replied |= lane_bit(reply->src);
@@ -96,14 +100,17 @@ static lane_set read_result(struct play *p, const struct op *op, int target, int
 				.seen = play_text(p, "%s; %s is at distance %d, but follows a node at distance %d", say_answer(p, op),
 					kad_say_node(p, node), o->id[node] ^ target, *farthest),
 				.hint = "do you sort by `id ^ target`? The distance is not the difference, "
-					"and not the distance from this node");
+					"and not the distance from this node",
+				.lesson_rule = RULE_SORTED_RESULT, .subject = kad_node_subject(p, node),
+				.claims = { CLAIM_WRONG(op->return_seq, "listed it out of order") });
 		*farthest = o->id[node] ^ target;
 		result |= lane_bit(node);
 	}
 	if (n == 0 || n > KAD_K || (size_t)lane_set_count(result) != n)
 		FAIL_OPS(p, OPS(op), .rule = "a lookup returns up to k nodes",
 			.expected = play_text(p, "the names of 1 to %d nodes that have joined", KAD_K), .seen = say_answer(p, op),
-			.hint = "return names, not IDs. The node that runs the lookup is a candidate too");
+			.hint = "return names, not IDs. The node that runs the lookup is a candidate too",
+			.lesson_rule = RULE_SORTED_RESULT);
 	return result;
 }
 
@@ -124,7 +131,9 @@ static void need_replies(struct play *p, const struct op *op, const struct trans
 			"go on until the k closest candidates have all replied?" : play_is_up(p, node) ?
 			"when does your lookup end? It must go on until the k closest candidates have all replied" :
 			"this node has crashed. Does a candidate that times out leave the result, "
-			"even if later replies name it again?");
+			"even if later replies name it again?",
+		.lesson_rule = RULE_LIVE_RESULT, .subject = kad_node_subject(p, node),
+		.claims = { CLAIM_WRONG(op->return_seq, "returned it unanswered") });
 }
 
 /* False if a node crashed or joined meanwhile, or another lookup of this target may be mixed into the transcript. */
@@ -198,7 +207,10 @@ static void need_no_closer_candidate(struct play *p, const struct op *op, const 
 			"one of the queried nodes has crashed. Does the lookup continue with the next candidate after a timeout?" :
 			"does every contact in a reply become a candidate, as well as this node itself? Does each lookup have "
 			"its own state?",
-		.evidence = { node == op->node ? 0 : t->told_at[node] });
+		.evidence = { node == op->node ? 0 : t->told_at[node] },
+		.lesson_rule = RULE_CLOSEST_CANDIDATES, .subject = kad_node_subject(p, node),
+		.claims = { CLAIM(node == op->node ? 0 : t->told_at[node], "learned of it"),
+			CLAIM_LACKS(op->return_seq, "left it out") });
 }
 
 struct lookup_summary kad_check_lookup(struct play *p, const struct op *op)
@@ -241,7 +253,9 @@ void kad_need_lookups(struct play *p, int count)
 			.seen = play_text(p, "%d of %d did. For example, %s, and missed %s", accurate, count, say_answer(p, miss),
 				kad_say_node(p, missed_node)),
 			.hint = "which nodes have the missed one in their tables? A node that joins must look up its own ID, and "
-				"then refresh its farther buckets");
+				"then refresh its farther buckets",
+			.lesson_rule = RULE_ACCURACY, .subject = kad_node_subject(p, missed_node),
+			.claims = { CLAIM_LACKS(miss->return_seq, "missed it") });
 	double bits = ceil(log2(play_nodes(p)));
 	need_at_most(p, "average hops per lookup", (double)hops / count, bits, "",
 		"does find_node return the contacts closest to the target, and does a joining node fill its far buckets?");

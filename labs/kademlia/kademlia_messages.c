@@ -8,29 +8,23 @@
 
 enum { LEARN_MS = 500 };
 
-/* -1 unless the value is an ID in plain digits. */
-static int read_id(struct slice value)
-{
-	int id = value.n ? 0 : -1;
-	for (size_t i = 0; i < value.n && id >= 0; i++)
-		id = value.s[i] >= '0' && value.s[i] <= '9' && id < KAD_IDS ? 10 * id + value.s[i] - '0' : -1;
-	return id;
-}
-
 static bool is_id_of(struct play *p, struct slice value, int node)
 {
-	int id = kad_overlay(p)->id[node];
-	return read_id(value) == id || (value.n && json_same(value, slice_of(play_text(p, "%d", id))));
+	int64_t id;
+	return slice_int(value, &id) && id == kad_overlay(p)->id[node];
 }
 
 /* --- replies to find_node --- */
 
-static _Noreturn void fail_reply(struct play *p, const struct event *reply, const char *rule, const char *expected,
-	const char *hint)
+/* The reply is wrong about `node`, in the way that the claim says. */
+static _Noreturn void fail_reply(struct play *p, const struct event *reply, int lesson_rule, int node, const char *says,
+	const char *rule, const char *expected, const char *hint)
 {
 	FAIL(p, .rule = rule, .source = "Kademlia, section 2.3", .expected = expected, .hint = hint,
 		.seen = play_text(p, "%s: %s", say_event(p, reply->seq), play_quote(p, reply->text)),
-		.nodes = lane_bit(reply->src), .t_ns = reply->t_ns, .evidence = { reply->cause, reply->seq });
+		.nodes = lane_bit(reply->src), .t_ns = reply->t_ns, .evidence = { reply->cause, reply->seq },
+		.lesson_rule = lesson_rule, .subject = kad_node_subject(p, node),
+		.claims = { CLAIM_WRONG(reply->seq, says) });
 }
 
 static lane_set read_contacts(struct play *p, const struct event *reply)
@@ -38,9 +32,11 @@ static lane_set read_contacts(struct play *p, const struct event *reply)
 	struct slice contacts = json_member(reply->text, "contacts"), key, value;
 	lane_set named = 0;
 	for (size_t at = 0; contacts.n && *contacts.s == '{' && json_member_next(contacts, &at, &key, &value);) {
-		int node = lane_find(play_lanes(p), key);
+		char room[32];
+		int node = lane_find(play_lanes(p), json_key(key, room, sizeof room));
 		if (!lane_is_node(play_lanes(p), node) || !is_id_of(p, value, node))
-			fail_reply(p, reply, "find_node_ok lists nodes with their IDs",
+			fail_reply(p, reply, RULE_CLOSEST_CONTACTS, reply->src, "listed a wrong contact",
+				"find_node_ok lists nodes with their IDs",
 				"each contact has the ID from its join request",
 				"where did this entry come from? Is each contact stored with the `id` that it sent itself?");
 		named |= lane_bit(node);
@@ -53,10 +49,11 @@ static int target_of(struct play *p, const struct event *reply)
 {
 	const struct event *cause = reply->cause ? trace_at(play_trace(p), reply->cause) : NULL;
 	const struct event *query = cause && cause->kind == EVENT_RECV ? trace_message(play_trace(p), cause->msg) : NULL;
-	struct slice msg_id = query && query->src == reply->dst ? json_member(query->text, "msg_id") : SLICE_NONE;
-	if (!msg_id.n || strtoll(msg_id.s, NULL, 10) != reply->arg)
+	int64_t target;
+	if (!query || !trace_answers(play_trace(p), reply, query) ||
+		!have_int_field(p, query, "target", &target, "the check that a reply has the closest contacts"))
 		return -1;
-	return read_id(json_member(query->text, "target"));
+	return target >= 0 && target < KAD_IDS ? (int)target : -1;
 }
 
 /* The latest ping since the node's last `inspect` that it has sent to a node that was down; otherwise 0. */
@@ -96,7 +93,7 @@ static void need_closest_contacts(struct play *p, const struct event *reply, lan
 	int node = kad_closest(p, omitted, target);
 	/* The node that asks may be left out after the k closest have been chosen. */
 	if (kad_count_closer(p, named | lane_bit(reply->dst), node, target) < KAD_K)
-		fail_reply(p, reply, "find_node_ok lists the k closest contacts",
+		fail_reply(p, reply, RULE_CLOSEST_CONTACTS, node, "left it out", "find_node_ok lists the k closest contacts",
 			play_text(p, "the reply for target %d includes %s, at distance %d. It has never crashed, and was in the "
 				"table of %s at %s", target, kad_say_node(p, node), o->id[node] ^ target, play_node_name(p, reply->src),
 				say_time(p, o->table[reply->src].inspect->return_ns)),
@@ -106,13 +103,16 @@ static void need_closest_contacts(struct play *p, const struct event *reply, lan
 static void check_reply(struct play *p, const struct event *reply)
 {
 	lane_set named = read_contacts(p, reply);
+	bool is_restarted = kad_overlay(p)->crashed & ~kad_overlay(p)->members & lane_bit(reply->src);
 	if (!is_id_of(p, json_member(reply->text, "id"), reply->src))
-		fail_reply(p, reply, "find_node_ok carries its sender's ID",
+		fail_reply(p, reply, is_restarted ? RULE_NO_SERVICE_WITHOUT_ID : RULE_CLOSEST_CONTACTS, reply->src,
+			"replied without its ID", "find_node_ok carries its sender's ID",
 			play_text(p, "the `id` of %s", kad_say_node(p, reply->src)),
 			"the receiver records this `id`. Is it the node's own? What does the node reply before it has an ID?");
 	/* This only wastes an entry, so it should not cost every test. */
 	if ((named & lane_bit(reply->dst)) && kad_overlay(p)->forbids_naming_asker)
-		fail_reply(p, reply, "find_node_ok leaves out the node that asks",
+		fail_reply(p, reply, RULE_CLOSEST_CONTACTS, reply->dst, "named it to itself",
+			"find_node_ok leaves out the node that asks",
 			play_text(p, "contacts other than %s", play_node_name(p, reply->dst)),
 			"the node that asks would take the place of a useful contact. "
 			"Do you remove it before you take the first k?");
@@ -151,7 +151,9 @@ static void need_introduction(struct play *p, const struct event *e)
 			.expected = play_text(p, "%s sends only to its `via` and to nodes that a message has named",
 				play_node_name(p, e->src)),
 			.seen = say_event(p, e->seq), .nodes = lane_bit(e->src), .evidence = { e->seq },
-			.hint = "does the node take names from node_ids? A real network has no such list");
+			.hint = "does the node take names from node_ids? A real network has no such list",
+			.lesson_rule = RULE_OVERLAY_ROUTING, .subject = kad_node_subject(p, e->dst),
+			.claims = { CLAIM_WRONG(e->seq, "never learned of it") });
 }
 
 void kad_watch(struct play *p, const struct event *e)
@@ -189,7 +191,9 @@ static void need_senders(struct play *p, const struct op *inspect, lane_set cont
 					kad_bucket_of(o->id[node] ^ self), kad_say_node(p, inspect->node), say_event(p, heard)),
 				.seen = say_answer(p, inspect), .evidence = { heard },
 				.hint = "does every request and every reply add its sender, even one with the ID 0? Is the bucket "
-					"chosen by the highest bit of the XOR distance, and does it hold k contacts?");
+					"chosen by the highest bit of the XOR distance, and does it hold k contacts?",
+				.lesson_rule = RULE_FIRST_CONTACTS, .subject = kad_node_subject(p, node),
+				.claims = { CLAIM(heard, "heard from it"), CLAIM_LACKS(inspect->return_seq, "does not list it") });
 	}
 }
 
@@ -208,7 +212,10 @@ void kad_track_table(struct play *p, const struct op *inspect, lane_set contacts
 				kad_say_node(p, lane_first(lost))),
 			.seen = play_text(p, "%s; later %s", say_answer(p, t->inspect), say_answer(p, inspect)),
 			.hint = "what removed this contact? A full bucket must ping its oldest contact, and keep that one if it "
-				"replies. After a timeout, remove only the node that did not reply");
+				"replies. After a timeout, remove only the node that did not reply",
+			.lesson_rule = RULE_OLD_CONTACTS_STAY, .subject = kad_node_subject(p, lane_first(lost)),
+			.claims = { CLAIM(t->inspect->return_seq, "listed it"),
+				CLAIM_LACKS(inspect->return_seq, "no longer lists it") });
 	need_senders(p, inspect, contacts);
 	t->kept = contacts & o->members;
 	t->inspect = inspect;

@@ -67,6 +67,16 @@ const char *kad_say_node(struct play *p, int node)
 	return play_text(p, "%s (ID %d)", play_node_name(p, node), kad_overlay(p)->id[node]);
 }
 
+struct finding_subject kad_node_subject(struct play *p, int node)
+{
+	return (struct finding_subject)SUBJECT("node", play_node_name(p, node), 0);
+}
+
+const char *kad_say_copies(struct play *p, lane_set holders)
+{
+	return play_text(p, "left %d cop%s", lane_set_count(holders), lane_set_count(holders) == 1 ? "y" : "ies");
+}
+
 const struct op *kad_ask(struct play *p, int node, const char *body)
 {
 	const struct op *op = play_ask(p, node, "%s", body);
@@ -76,7 +86,7 @@ const struct op *kad_ask(struct play *p, int node, const char *body)
 		FAIL_OPS(p, OPS(op), .rule = play_text(p, "a node answers %s", op->f), .kind = FINDING_LIVENESS,
 			.expected = "a reply within 5 s", .seen = play_text(p, "%s%s", say_answer(p, op), waits),
 			.hint = "what is this request still waiting for? A lookup must go on after a timeout, and end when the k "
-				"closest live candidates have replied, even if there are fewer than k");
+				"closest live candidates have replied, even if there are fewer than k", .lesson_rule = RULE_REPLIES);
 	}
 	play_need_answer(p, op);
 	need_keys(p, op);
@@ -105,7 +115,9 @@ lane_set kad_check_table(struct play *p, const struct op *inspect)
 				.expected = "each contact is another node that has joined, with the ID from its join request",
 				.seen = play_text(p, "%s; the entry %s is not", say_answer(p, inspect), play_quote(p, slice_of(name))),
 				.hint = "where did this entry come from? Add the sender of each message from another node, "
-					"with its `id`");
+					"with its `id`",
+				.lesson_rule = RULE_VALID_CONTACTS, .subject = SUBJECT("contact", play_quote(p, slice_of(name)), 0),
+				.claims = { CLAIM_WRONG(inspect->return_seq, "listed it wrongly") });
 		bucket[kad_bucket_of(o->id[node] ^ o->id[inspect->node])] |= lane_bit(node);
 		all |= lane_bit(node);
 	}
@@ -119,7 +131,10 @@ lane_set kad_check_table(struct play *p, const struct op *inspect)
 				.seen = play_text(p, "%s has %d there: %s", kad_say_node(p, inspect->node), lane_set_count(bucket[i]),
 					say_nodes(p, bucket[i])),
 				.hint = "what happens to a new contact when its bucket is full? Is the bucket chosen by the highest "
-					"bit of the XOR distance?");
+					"bit of the XOR distance?",
+				.lesson_rule = RULE_BUCKET_SIZE, .subject = SUBJECT("bucket", play_text(p, "%d", i), 0),
+				.claims = { CLAIM_WRONG(inspect->return_seq, play_text(p, "has %d contacts in it",
+				lane_set_count(bucket[i]))) });
 	kad_track_table(p, inspect, all);
 	return all;
 }

@@ -5,9 +5,20 @@
 #ifndef DLAB_KADEMLIA_OVERLAY_H
 #define DLAB_KADEMLIA_OVERLAY_H
 
+#include "claims.h"
 #include "kit.h"
+#include "need_field.h"
 #include "phase.h"
 #include "query.h"
+
+/* The numbers of the lesson's rules. */
+enum {
+	RULE_REPLIES = 1, RULE_VALID_CONTACTS = 2, RULE_FIRST_CONTACTS = 3, RULE_BUCKET_SIZE = 4,
+	RULE_OLD_CONTACTS_STAY = 5, RULE_EVICTION = 6, RULE_OVERLAY_ROUTING = 7, RULE_SORTED_RESULT = 9,
+	RULE_LIVE_RESULT = 10, RULE_CLOSEST_CANDIDATES = 11, RULE_ACCURACY = 12, RULE_CLOSEST_CONTACTS = 13,
+	RULE_REPLICATION = 15, RULE_PLACEMENT = 16, RULE_VALIDITY = 17, RULE_RETRIEVAL = 18, RULE_DURABILITY = 21,
+	RULE_HANDOVER = 22, RULE_NO_SERVICE_WITHOUT_ID = 23,
+};
 
 enum { KAD_BITS = 16, KAD_IDS = 1 << KAD_BITS, KAD_K = 4, KAD_MAX_KEYS = 512, KAD_GET_ATTEMPTS = 3 };
 
@@ -28,6 +39,7 @@ struct overlay {
 	struct table *table;   /* by node; in the run's arena */
 	int key[KAD_MAX_KEYS]; /* of the acknowledged puts */
 	int keys_n;
+	uint64_t inspected[NODES_MAX]; /* each node's latest inspect_ok */
 	int bulk_keys;         /* how many of them kad_need_bulk_puts has put */
 	bool forbids_naming_asker; /* in find_node_ok */
 };
@@ -44,6 +56,11 @@ int kad_bucket_of(int distance);
 int kad_draw_key(struct play *, struct rng *);
 /* "n3 (ID 4660)" */
 const char *kad_say_node(struct play *, int node);
+struct finding_subject kad_node_subject(struct play *, int node);
+/* Its origin is the key's first put, if any. */
+struct finding_subject kad_key_subject(struct play *, int key);
+/* A claim about a key: "left 2 copies". */
+const char *kad_say_copies(struct play *, lane_set holders);
 /* Waits for a successful reply with the right fields. */
 const struct op *kad_ask(struct play *, int node, const char *body);
 /* The contacts in a reply to `inspect`. They must have their true IDs and fit into k-buckets. */

@@ -1,4 +1,5 @@
 /* kademlia_picture.c - one lookup at a time as it closes in on its target, and the k-buckets. */
+#include "field.h"
 #include "parts/pictures.h"
 
 enum { LOOKUP, BUCKETS, ID_BITS = 16, ABANDONED_MS = 2000 };
@@ -56,13 +57,14 @@ static bool is_query(const struct observation *o, struct slice body)
 	const struct overlay *v = o->memory;
 	int64_t target;
 	return v->request && o->node == v->origin && lane_is_node(o->lanes, o->peer) &&
-		picture_int(body, "target", &target) && target == v->target;
+		picture_int(body, "target", &target) && target == v->target &&
+			(target || field_is(body, "type", "find_node")); /* 0 may be a field that this type does not use */
 }
 
 static void sent(const struct observation *o)
 {
 	struct overlay *v = o->memory;
-	if (o->event->arg >= 0 || !is_query(o, o->body))
+	if (o->request_seq || !is_query(o, o->body))
 		return;
 	v->hop[o->peer] += !v->hop[o->peer];
 	put_contact(o, o->peer, "asked", CHART_ORANGE, "waiting");
@@ -78,7 +80,8 @@ static void received(const struct observation *o)
 	put_contact(o, o->peer, "asked", CHART_BLUE | CHART_FILLED, chart_printf("hop %d", v->hop[o->peer]).s);
 	picture_point(o, o->node, o->peer, CHART_TEAL, "reply");
 	for (size_t pos = 0; json_member_next(contacts, &pos, &name, &id);) {
-		int node = lane_find(o->lanes, name);
+		char room[CHART_TEXT];
+		int node = lane_find(o->lanes, json_key(name, room, sizeof room));
 		if (lane_is_node(o->lanes, node) && node != v->origin && !v->hop[node]) {
 			v->hop[node] = v->hop[o->peer] + 1;
 			put_contact(o, node, "learned from", CHART_TEAL, lane_name(o->lanes, o->peer));

@@ -25,6 +25,12 @@ static const struct op *first_put(struct play *p, int key)
 	return NULL;
 }
 
+struct finding_subject kad_key_subject(struct play *p, int key)
+{
+	const struct op *put = first_put(p, key);
+	return (struct finding_subject)SUBJECT("key", play_text(p, "%d", key), put ? put->call_seq : 0);
+}
+
 int kad_key_index(const struct overlay *o, int64_t key)
 {
 	for (int i = 0; i < o->keys_n; i++)
@@ -50,7 +56,10 @@ void kad_check_access(struct play *p, const struct op *op)
 			.expected = was_put ? play_text(p, "the value %lld for key %d", (long long)kad_value_of(p, key), key) :
 				play_text(p, "error %d, because no client has put key %d", NO_SUCH_KEY, key),
 			.seen = say_answer(p, op), .hint = "which node supplied this value, and under which key had it stored it? "
-				"A value can be negative, or need more than 32 bits");
+				"A value can be negative, or need more than 32 bits",
+			.lesson_rule = RULE_VALIDITY, .subject = kad_key_subject(p, key),
+			.claims = { CLAIM_WRONG(op->return_seq, play_text(p, "returned %s",
+			play_quote(p, json_member(op->answer, "value")))) });
 }
 
 void kad_find_holders(struct play *p, lane_set holders[KAD_MAX_KEYS])
@@ -60,6 +69,7 @@ void kad_find_holders(struct play *p, lane_set holders[KAD_MAX_KEYS])
 	for (lane_set nodes = o->members; nodes; nodes &= nodes - 1) {
 		const struct op *op = kad_ask(p, lane_first(nodes), "{\"type\":\"inspect\"}");
 		kad_check_table(p, op);
+		kad_overlay(p)->inspected[op->node] = op->return_seq;
 		const json_t *keys = json_get(play_json(p, op->answer), "keys");
 		for (size_t i = 0; i < json_array_size(keys); i++) {
 			int64_t key = -1;
@@ -84,7 +94,11 @@ void kad_find_holders(struct play *p, lane_set holders[KAD_MAX_KEYS])
 				"have the same few holders. Is there a limit on the keys that a node stores or lists?", o->bulk_keys) :
 				"does put store the value before it replies, and does inspect list `keys`? "
 				"Does anything remove a stored key?",
-			.evidence = { crash });
+			.evidence = { crash },
+			.lesson_rule = RULE_DURABILITY,
+			.subject = kad_key_subject(p, o->key[i]),
+			.claims = { CLAIM_WRONG(put->return_seq, "acknowledged it"),
+				CLAIM(crash > put->call_seq ? crash : 0, "crashed") });
 	}
 }
 
@@ -108,7 +122,9 @@ static void need_copies(struct play *p, const struct op *put, lane_set holders)
 				key_of(p, put)),
 			.seen = play_text(p, "it is stored at %s", say_nodes(p, holders)),
 			.hint = "does put send store to all k nodes that its lookup returns, and only to them, "
-				"and wait for their replies?");
+				"and wait for their replies?",
+			.lesson_rule = RULE_REPLICATION, .subject = kad_key_subject(p, key_of(p, put)),
+			.claims = { CLAIM_WRONG(put->return_seq, kad_say_copies(p, holders)) });
 	int skipped = kad_skipped_candidate(p, put, holders);
 	if (skipped >= 0)
 		FAIL_OPS(p, OPS(put), .rule = "placement: a value is stored at the nodes closest to its key",
@@ -116,7 +132,10 @@ static void need_copies(struct play *p, const struct op *put, lane_set holders)
 				key_of(p, put), kad_say_node(p, skipped), KAD_K),
 			.seen = play_text(p, "it is stored at %s", say_nodes(p, holders)),
 			.hint = "does put wait until the k closest candidates have replied, and store at all of them, "
-				"itself included?");
+				"itself included?",
+			.lesson_rule = RULE_PLACEMENT, .subject = kad_key_subject(p, key_of(p, put)),
+			.claims = { CLAIM_WRONG(put->return_seq, play_text(p, "did not store it at %s",
+			play_node_name(p, skipped))) });
 }
 
 void kad_need_puts(struct play *p, int count)
@@ -137,7 +156,10 @@ void kad_need_puts(struct play *p, int count)
 				.expected = play_text(p, "key %d is stored at %s, the closest node", key, kad_say_node(p, closest)),
 				.seen = play_text(p, "it is stored at %s; %d of %d keys were misplaced", say_nodes(p, copies),
 					misplaced, i + 1),
-				.hint = "does put run a lookup for the key, or only use this node's own contacts?");
+				.hint = "does put run a lookup for the key, or only use this node's own contacts?",
+				.lesson_rule = RULE_PLACEMENT, .subject = kad_key_subject(p, key),
+				.claims = { CLAIM_WRONG(op->return_seq, play_text(p, "did not store it at %s",
+				play_node_name(p, closest))) });
 	}
 }
 
@@ -154,7 +176,10 @@ static void need_second_put(struct play *p, int i, int node)
 			.expected = play_text(p, "%d live nodes store key %d when put_ok is sent", KAD_K, o->key[i]),
 			.seen = play_text(p, "%s, and the key is stored only at %s", say_answer(p, op), say_nodes(p, after[i])),
 			.hint = "this is the key's second put, and some of its holders have crashed. Does a put run a new lookup "
-				"and store at all k nodes, even if this node has put the key before, or it or another holds it?");
+				"and store at all k nodes, even if this node has put the key before, or it or another holds it?",
+			.lesson_rule = RULE_REPLICATION, .subject = kad_key_subject(p, o->key[i]),
+			.claims = { CLAIM(first->return_seq, "acknowledged its put"),
+				CLAIM_WRONG(op->return_seq, kad_say_copies(p, after[i])) });
 }
 
 void kad_need_second_put(struct play *p)
@@ -219,7 +244,10 @@ static void need_get(struct play *p, int key, lane_set holders, const char *rema
 			say_nodes(p, holders)),
 		.seen = play_text(p, "%s all replied with error %d", say_nodes(p, tried), NO_SUCH_KEY),
 		.hint = play_text(p, "%sdoes get continue until it has the value, or the k closest live nodes have all replied "
-			"without it? 0 is a value too, and so is -1", remark));
+			"without it? 0 is a value too, and so is -1", remark),
+		.lesson_rule = RULE_RETRIEVAL, .subject = kad_key_subject(p, key),
+		.claims = { CLAIM(holders ? kad_overlay(p)->inspected[lane_first(holders)] : 0, "holds it"),
+			CLAIM_WRONG(op->return_seq, "did not find it") });
 }
 
 static void get_everywhere(struct play *p, int key)

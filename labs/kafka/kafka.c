@@ -210,8 +210,14 @@ static struct op new_message(struct play *p)
 	return message;
 }
 
+/* Why a send must succeed, and what to check if it does not. */
+struct send_demand {
+	int lesson_rule;
+	const char *hint;
+};
+
 /* Repeats a producer's message, or else sends new ones, until one is acknowledged. */
-static const struct op *need_send(struct play *p, int node, const struct op *retry, const char *hint)
+static const struct op *need_send(struct play *p, int node, const struct op *retry, const struct send_demand *demand)
 {
 	int64_t deadline_ns = play_now(p) + (KAFKA_RECOVERY_MS + swarm_recovery_ms(p)) * NS_PER_MS;
 	for (;;) {
@@ -221,18 +227,22 @@ static const struct op *need_send(struct play *p, int node, const struct op *ret
 		if (play_now(p) > deadline_ns) {
 			need_safety(p);
 			FAIL_OPS(p, OPS(op), .rule = "the partition recovers", .expected = "an acknowledged send within 5 s",
-				.seen = play_text(p, "%s; %s", say_answer(p, op), isr_describe(p)), .hint = hint,
-				.kind = FINDING_LIVENESS);
+				.seen = play_text(p, "%s; %s", say_answer(p, op), isr_describe(p)),
+				.kind = FINDING_LIVENESS,
+				.lesson_rule = demand->lesson_rule, .hint = demand->hint);
 		}
 		play_for(p, 100);
 	}
 }
 
-static const char if_healthy[] = "does this broker reach the leader, and does the high watermark advance?",
-	if_follower_gone[] = "does the leader remove a silent follower from the ISR, and then advance the high watermark?",
-	if_restarted[] = "does a restarted leader claim a new epoch? Does a restarted broker find the current leader?",
-	if_leader_gone[] = "does a follower in the ISR notice the leader's silence and take over? "
-	"Does the other follow it?";
+static const struct send_demand
+	if_healthy = { RULE_AVAILABILITY, "does this broker reach the leader, and does the high watermark advance?" },
+	if_follower_gone = { RULE_RECOVERY, "does the leader remove a silent follower from the ISR, and then advance the "
+		"high watermark?" },
+	if_restarted = { RULE_FAILOVER, "does a restarted leader claim a new epoch? Does a restarted broker find the "
+		"current leader?" },
+	if_leader_gone = { RULE_FAILOVER, "does a follower in the ISR notice the leader's silence and take over? Does the "
+		"other follow it?" };
 
 /* The generated malformed requests spoil only whole fields, and have both optional fields or neither. */
 static const char *const malformed[] = {
@@ -253,7 +263,7 @@ static void send_behind(struct play *p, int node, const struct op *delayed, int6
 	message.key = delayed->key;
 	message.result = seq;
 	message.client = delayed->client;
-	need_send(p, node, &message, if_healthy);
+	need_send(p, node, &message, &if_healthy);
 }
 
 /* The latest acknowledged send of a producer (0: any) whose seq is below a limit, or NULL. */
@@ -303,7 +313,7 @@ static void need_recovery(struct play *p)
 	need_safety(p);
 	isr_await_all(p);
 	for (int node = 0; node < play_nodes(p); node++)
-		need_send(p, node, NULL, if_healthy);
+		need_send(p, node, NULL, &if_healthy);
 }
 
 static void judge(struct play *p)
@@ -400,7 +410,7 @@ static void crash_follower(struct play *p)
 {
 	int leader = start(p), follower = other(p, leader, 0);
 	play_kill(p, follower);
-	need_send(p, leader, NULL, if_follower_gone);
+	need_send(p, leader, NULL, &if_follower_gone);
 	play_for(p, 1000);
 	play_latency(p, lane_bit(leader), lane_bit(follower), 50, 0, DIST_CONSTANT);
 	play_start(p, follower);
@@ -412,7 +422,7 @@ static void pause_follower(struct play *p)
 {
 	int leader = clients_of(p)->leader;
 	play_pause(p, other(p, leader, 1));
-	const struct op *last = need_send(p, leader, NULL, if_follower_gone);
+	const struct op *last = need_send(p, leader, NULL, &if_follower_gone);
 	play_resume(p, other(p, leader, 1));
 	delay_rejoin(p, leader, other(p, leader, 1), last);
 	finish(p);
@@ -439,7 +449,7 @@ static void recover_from_hold(struct play *p)
 static void delay_removal(struct play *p)
 {
 	int leader = isr_await_all(p).leader;
-	const struct op *last = need_send(p, leader, NULL, if_healthy);
+	const struct op *last = need_send(p, leader, NULL, &if_healthy);
 	struct late_requests held = late_requests_hold(p, leader, "lin-kv", "cas");
 	play_pause(p, other(p, leader, 0));
 	probe_until_release(p, last, held);
@@ -454,7 +464,7 @@ static void delay_join(struct play *p)
 {
 	int leader = isr_await_all(p).leader, follower = other(p, leader, 0);
 	play_pause(p, follower);
-	const struct op *last = need_send(p, leader, NULL, if_follower_gone);
+	const struct op *last = need_send(p, leader, NULL, &if_follower_gone);
 	struct late_requests held = late_requests_hold(p, leader, "lin-kv", "cas");
 	play_resume(p, follower);
 	if (play_sometimes(p, late_requests_await(p, held, KAFKA_RECOVERY_MS), "the cas that adds a follower is delayed")) {
@@ -469,7 +479,7 @@ static void delay_join(struct play *p)
 static void lose_followers(struct play *p)
 {
 	int leader = start(p);
-	const struct op *last = need_send(p, leader, NULL, if_healthy);
+	const struct op *last = need_send(p, leader, NULL, &if_healthy);
 	play_kill(p, other(p, leader, 0));
 	play_kill(p, other(p, leader, 1));
 	for (int i = 0; i < 4; i++) {
@@ -483,7 +493,7 @@ static void crash_leader(struct play *p)
 {
 	int leader = start(p);
 	play_kill(p, leader);
-	need_send(p, other(p, leader, 0), NULL, if_leader_gone);
+	need_send(p, other(p, leader, 0), NULL, &if_leader_gone);
 	play_start(p, leader);
 	clients_of(p)->leader = isr_await_all(p).leader;
 }
@@ -492,7 +502,7 @@ static void pause_leader(struct play *p)
 {
 	int leader = clients_of(p)->leader;
 	play_pause(p, leader);
-	need_send(p, other(p, leader, 1), NULL, if_leader_gone);
+	need_send(p, other(p, leader, 1), NULL, &if_leader_gone);
 	finish(p);
 }
 
@@ -509,9 +519,9 @@ static void restart_without_leader(struct play *p, int leader)
 static void restart_all(struct play *p)
 {
 	int leader = start(p);
-	need_send(p, leader, NULL, if_healthy);
+	need_send(p, leader, NULL, &if_healthy);
 	restart_without_leader(p, leader);
-	need_send(p, other(p, leader, 0), NULL, if_leader_gone);
+	need_send(p, other(p, leader, 0), NULL, &if_leader_gone);
 	finish(p);
 }
 
@@ -526,7 +536,7 @@ static void crash_between_saves(struct play *p)
 	int leader = isr_await_all(p).leader;
 	if (play_is_partial(p) || !play_watch_saves(p, lane_bit(leader)))
 		return;
-	need_send(p, leader, NULL, if_healthy);
+	need_send(p, leader, NULL, &if_healthy);
 	play_cut_off(p, lane_bit(leader));
 	cut_from_services(p, leader);
 	send_as(p, leader, new_message(p), 1);
@@ -535,7 +545,7 @@ static void crash_between_saves(struct play *p)
 		play_tear(p, leader);
 	play_for(p, 100);
 	play_calm(p);
-	need_send(p, leader, NULL, if_restarted);
+	need_send(p, leader, NULL, &if_restarted);
 	need_recovery(p);
 	judge(p);
 }
@@ -565,7 +575,7 @@ static void regrow_truncated_log(struct play *p)
 	cut_from_services(p, old);
 	for (int i = 0; i < LONG_SUFFIX; i++)
 		send_as(p, old, new_message(p), 1);
-	need_send(p, other(p, old, 0), NULL, if_leader_gone);
+	need_send(p, other(p, old, 0), NULL, &if_leader_gone);
 	play_for(p, KAFKA_RECOVERY_MS);
 	send_as(p, old, new_message(p), 1);
 	restore_leader(p, old);
@@ -574,7 +584,7 @@ static void regrow_truncated_log(struct play *p)
 	for (int i = 0; i < REGROWTH; i++) {
 		play_kill(p, old);
 		play_start(p, old);
-		need_send(p, old, NULL, if_restarted);
+		need_send(p, old, NULL, &if_restarted);
 	}
 	kafka_options(p)->hint[KAFKA_DUPLICATE] = "did truncated entries return after a restart? A truncation must remove "
 		"them from every file of the log. If it does: can a forwarded request be appended twice?";
@@ -595,7 +605,7 @@ static void lead_again_with_shorter_logs(struct play *p)
 		send_as(p, old, new_message(p), 5);
 	play_for(p, KAFKA_RECOVERY_MS + 1000);
 	play_heal(p);
-	need_send(p, third, NULL, if_leader_gone);
+	need_send(p, third, NULL, &if_leader_gone);
 	isr_await_all(p);
 	play_for(p, 500);
 	play_pause(p, follower);
@@ -603,7 +613,7 @@ static void lead_again_with_shorter_logs(struct play *p)
 	for (int i = 0; i < PROBES; i++)
 		send_as(p, old, new_message(p), 100);
 	play_calm(p);
-	need_send(p, old, NULL, if_restarted);
+	need_send(p, old, NULL, &if_restarted);
 	need_isr_rules(p);
 }
 
@@ -637,12 +647,12 @@ static void rejoin_with_waiting_clients(struct play *p)
 	int old = isr_await_all(p).leader;
 	const struct op *acknowledged[WAVES], *commit[WAVES], *send[WAVES];
 	for (int i = 0; i < WAVES; i++)
-		acknowledged[i] = need_send(p, old, NULL, if_healthy);
+		acknowledged[i] = need_send(p, old, NULL, &if_healthy);
 	play_cut_off(p, lane_bit(old));
 	cut_from_services(p, old);
 	for (int i = 0; i < WAVES; i++) {
 		for (int k = 0; k < i * REPLACEMENTS; k++)
-			need_send(p, other(p, old, 0), NULL, if_leader_gone);
+			need_send(p, other(p, old, 0), NULL, &if_leader_gone);
 		commit[i] = start_commit(p, old, acknowledged[i], KAFKA_RECOVERY_MS);
 		send[i] = start_send(p, old, new_message(p), KAFKA_RECOVERY_MS);
 		play_for(p, 20);
@@ -668,13 +678,13 @@ static void rejoin_with_waiting_clients(struct play *p)
 static void diverge(struct play *p)
 {
 	int old = start(p);
-	const struct op *last = need_send(p, old, NULL, if_healthy);
+	const struct op *last = need_send(p, old, NULL, &if_healthy);
 	play_cut_off(p, lane_bit(old));
 	cut_from_services(p, old);
 	for (int i = 0; i < 3; i++)
 		probe(p, old, last);
 	for (int i = 0; i < 6; i++)
-		last = need_send(p, other(p, old, i), NULL, if_leader_gone);
+		last = need_send(p, other(p, old, i), NULL, &if_leader_gone);
 	list_at_old_leader(p, old, last);
 	restore_leader(p, old);
 	play_kill(p, old);
@@ -687,7 +697,7 @@ static void tempt_unclean_election(struct play *p)
 {
 	int leader = start(p), stale = other(p, leader, 0);
 	play_kill(p, stale);
-	need_send(p, leader, NULL, if_follower_gone);
+	need_send(p, leader, NULL, &if_follower_gone);
 	play_kill(p, leader);
 	play_kill(p, other(p, leader, 1));
 	play_start(p, stale);
@@ -709,7 +719,10 @@ static void send_equal_messages(struct play *p)
 	if (json_get_int(play_answer(p, op[0]), "offset", 0) == json_get_int(play_answer(p, op[1]), "offset", 0))
 		FAIL_OPS(p, OPS(op[0], op[1]), .rule = "equal messages are not duplicates", .kind = FINDING_SAFETY,
 			.expected = "a new offset for an equal message with a new seq", .seen = say_answer(p, op[1]),
-			.hint = "do you recognize a retry by its producer and seq, or by its contents?");
+			.hint = "do you recognize a retry by its producer and seq, or by its contents?",
+			.lesson_rule = RULE_EQUAL_MESSAGES, .subject = SUBJECT("message", "yes", op[0]->call_seq),
+			.claims = { CLAIM(op[0]->return_seq, "gave seq 1 an offset"),
+				CLAIM_WRONG(op[1]->return_seq, "gave seq 1000 the same") });
 }
 
 static void retry(struct play *p)
@@ -719,20 +732,20 @@ static void retry(struct play *p)
 	first.result = 1;
 	second.result = 2;
 	send_equal_messages(p);
-	need_send(p, leader, &first, if_healthy);
-	need_send(p, other(p, leader, 0), &first, if_healthy);
-	need_send(p, leader, &second, if_healthy);
+	need_send(p, leader, &first, &if_healthy);
+	need_send(p, other(p, leader, 0), &first, &if_healthy);
+	need_send(p, leader, &second, &if_healthy);
 	kafka_options(p)->unchecked = send_unchecked(p, leader, first, KAFKA_ATTEMPT_MS); /* a delayed copy */
 	restart_without_leader(p, leader);
-	need_send(p, other(p, leader, 1), &second, if_leader_gone);
+	need_send(p, other(p, leader, 1), &second, &if_leader_gone);
 	send_behind(p, other(p, leader, 1), &first, second.result + 1);
 	finish(p);
 }
 
-static void send_some(struct play *p, int node, const char *hint)
+static void send_some(struct play *p, int node, const struct send_demand *demand)
 {
 	for (int i = 0; i < 8; i++)
-		need_send(p, node, NULL, hint);
+		need_send(p, node, NULL, demand);
 }
 
 /* The groups must keep their generations and offsets through a crash of all brokers, and a minute without members. */
@@ -756,7 +769,7 @@ static void keep_members(struct play *p)
 static void fence_commits(struct play *p)
 {
 	int leader = clients_of(p)->leader;
-	send_some(p, leader, if_healthy);
+	send_some(p, leader, &if_healthy);
 	const struct op *slow = group_consume(p, 0, 1);
 	group_consume(p, 0, 2);
 	group_commit(p, slow);
@@ -769,10 +782,10 @@ static void fence_commits(struct play *p)
 static void crash_member_and_leader(struct play *p)
 {
 	int leader = clients_of(p)->leader;
-	send_some(p, leader, if_healthy);
+	send_some(p, leader, &if_healthy);
 	group_consume(p, 0, 1); /* and m1 crashes before it commits */
 	play_kill(p, leader);
-	send_some(p, other(p, leader, 0), if_leader_gone);
+	send_some(p, other(p, leader, 0), &if_leader_gone);
 	need_group_drained(p, 0, 2, 1);
 	need_group_drained(p, 1, 1, 3);
 	play_calm(p);
@@ -880,8 +893,16 @@ static const struct test tests[] = {
 	{ 0 },
 };
 
+static const struct property_rule rules[] = {
+	RULE(1, "consistent offsets"), RULE(2, "monotonic sends"), RULE(3, "ordered polls"), RULE(4, "validity"),
+	RULE(5, "no lost writes"), RULE(14, "real-time order"), RULE(15, "committed offsets"),
+	RULE(16, "availability"), RULE_IN("log", 6, "availability"), RULE(23, "durability"),
+	RULE_IN("isr", 5, "durability"),
+	RULE(27, "idempotence"), RULE(28, "delayed copies"), RULE(35, "input validation"), { 0 },
+};
+
 const struct lab lab_kafka = {
 	.id = "kafka", .title = "a replicated log with in-sync replicas", .stage = 8, .kind = LAB_LINES, .tests = tests,
 	.calls = calls,
-	.picture = &kafka_picture,
+	.picture = &kafka_picture, .rules = rules
 };

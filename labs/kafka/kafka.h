@@ -2,7 +2,17 @@
 #ifndef DLAB_LAB_KAFKA_H
 #define DLAB_LAB_KAFKA_H
 
+#include "claims.h"
 #include "kafka_clients.h"
+
+/* The numbers of the lesson's rules. */
+enum {
+	RULE_ORDERED_POLLS = 3, RULE_VALIDITY = 4, RULE_METADATA = 8, RULE_HIGH_WATERMARK = 10, RULE_MINIMUM_ISR = 11,
+	RULE_JOINING = 12, RULE_REAL_TIME_ORDER = 14, RULE_AVAILABILITY = 16, RULE_RECOVERY = 17, RULE_FULL_ISR = 18,
+	RULE_EPOCHS = 20, RULE_CLEAN_ELECTIONS = 21, RULE_FAILOVER = 22, RULE_DURABILITY = 23, RULE_TRUNCATION = 24,
+	RULE_IDEMPOTENCE = 27, RULE_EQUAL_MESSAGES = 29, RULE_EXCLUSIVE_ASSIGNMENT = 30, RULE_GENERATIONS = 31,
+	RULE_FENCING = 32, RULE_AT_LEAST_ONCE = 33, RULE_REBALANCING = 34, RULE_VALIDATION = 35,
+};
 
 enum {
 	KAFKA_FIRST_VALUE = 7000001, /* no other number in a message is likely to look like a client's value */
@@ -56,6 +66,11 @@ void need_large_group(struct play *, int group);
 void need_group_drained(struct play *, int group, int first_member, int members);
 /* Assignments are exclusive, stale generations are fenced, and delivery resumes after the committed offset. */
 void need_group_rules(struct play *);
+
+/* --- following a message (kafka_values.c) --- */
+
+/* The next integer in a value that is not negative, however it is written, even in a string. *pos starts at 0. */
+bool next_integer(struct slice value, size_t *pos, int64_t *out);
 
 /* --- messages that are not integers (kafka_values.c) --- */
 

@@ -33,6 +33,16 @@ static const struct membership *membership(struct play *p, const struct op *cons
 static int64_t generation_of(struct play *p, const struct op *consume) { return membership(p, consume)->generation; }
 static uint64_t assigned(struct play *p, const struct op *consume) { return membership(p, consume)->keys; }
 
+static struct finding_subject group_of(struct play *p, const struct op *op)
+{
+	return (struct finding_subject)SUBJECT("group", play_text(p, "g%lld", (long long)op->key), 0);
+}
+
+static const char *say_generation(struct play *p, const char *verb, int64_t generation)
+{
+	return play_text(p, "%s generation %lld", verb, (long long)generation);
+}
+
 /* --- requests --- */
 
 static void print_consume(struct play *p, struct buf *body, int64_t group, int64_t member)
@@ -113,7 +123,7 @@ void group_commit(struct play *p, const struct op *consume)
 void group_commit_ahead(struct play *p, const struct op *consume, int64_t generations)
 {
 	struct buf body = BUF_EMPTY;
-	if (!is_consume(consume))
+	if (!is_consume(consume) || generation_of(p, consume) > INT64_MAX - generations)
 		return;
 	int64_t generation = generation_of(p, consume) + generations;
 	print_commit(p, &body, consume, generation);
@@ -128,7 +138,9 @@ void need_unknown_group_fenced(struct play *p)
 	if (op->status == OP_OK)
 		FAIL_OPS(p, OPS(op), .rule = "fencing: only the current generation can commit",
 			.expected = "an error, because no member has ever joined this group", .seen = say_answer(p, op),
-			.hint = "what does commit_group do if it does not find the group?");
+			.hint = "what does commit_group do if it does not find the group?",
+			.lesson_rule = RULE_FENCING, .subject = SUBJECT("group", "unknown", op->call_seq),
+			.claims = { CLAIM_WRONG(op->return_seq, "accepted its commit") });
 }
 
 const struct op *group_consume(struct play *p, int group, int member)
@@ -147,7 +159,10 @@ static void check_consumes(struct play *p, const struct op *a, const struct op *
 		FAIL_OPS(p, OPS(a, b), .rule = "a group's generation never decreases", .kind = FINDING_SAFETY,
 			.expected = play_text(p, "generation %lld or later", (long long)first), .seen = say_answer(p, b),
 			.hint = "is the group's state replicated like the messages, and kept when its last member leaves? Do "
-				"all brokers apply the same entries, each once?");
+				"all brokers apply the same entries, each once?",
+			.lesson_rule = RULE_GENERATIONS, .subject = group_of(p, a),
+			.claims = { CLAIM(a->return_seq, say_generation(p, "gave", first)),
+				CLAIM_WRONG(b->return_seq, say_generation(p, "gave", second)) });
 	uint64_t shared = first == second && a->value != b->value ? assigned(p, a) & assigned(p, b) : 0;
 	if (shared)
 		FAIL_OPS(p, OPS(a, b), .rule = "exclusive assignment", .kind = FINDING_SAFETY,
@@ -155,7 +170,11 @@ static void check_consumes(struct play *p, const struct op *a, const struct op *
 			.seen = play_text(p, "in generation %lld of g%lld, key %d was assigned to both m%lld and m%lld",
 				(long long)first, (long long)a->key, __builtin_ctzll(shared), (long long)a->value, (long long)b->value),
 			.hint = "does the generation increase whenever a member joins or leaves? Within one, does each member keep "
-				"its own place in the group?");
+				"its own place in the group?",
+			.lesson_rule = RULE_EXCLUSIVE_ASSIGNMENT,
+			.subject = SUBJECT("key", play_text(p, "%d", __builtin_ctzll(shared)), 0),
+			.claims = { CLAIM(a->return_seq, play_text(p, "assigned it to m%lld", (long long)a->value)),
+				CLAIM_WRONG(b->return_seq, play_text(p, "assigned it to m%lld", (long long)b->value)) });
 }
 
 static void check_fencing(struct play *p, const struct op *commit, const struct op *consume)
@@ -165,19 +184,28 @@ static void check_fencing(struct play *p, const struct op *commit, const struct 
 		FAIL_OPS(p, OPS(consume, commit), .rule = "fencing: a stale generation cannot commit", .kind = FINDING_SAFETY,
 			.expected = play_text(p, "error 22 for generation %lld, because %lld had begun", (long long)commit->value,
 				(long long)generation), .seen = say_answer(p, commit),
-			.hint = "does commit_group compare the request's generation with the group's?");
+			.hint = "does commit_group compare the request's generation with the group's?",
+			.lesson_rule = RULE_FENCING, .subject = group_of(p, consume),
+			.claims = { CLAIM(consume->return_seq, say_generation(p, "gave", generation)),
+				CLAIM_WRONG(commit->return_seq, say_generation(p, "accepted", commit->value)) });
 	if (commit->status == OP_OK && commit->return_seq < consume->call_seq && generation < commit->value)
 		FAIL_OPS(p, OPS(commit, consume), .rule = "fencing: only the current generation can commit",
 			.kind = FINDING_SAFETY,
 			.expected = play_text(p, "error 22 for generation %lld, because the group was still in generation %lld "
 				"afterwards", (long long)commit->value, (long long)generation), .seen = say_answer(p, commit),
-			.hint = "does commit_group refuse every other generation, or only lower ones?");
+			.hint = "does commit_group refuse every other generation, or only lower ones?",
+			.lesson_rule = RULE_FENCING, .subject = group_of(p, consume),
+			.claims = { CLAIM(consume->return_seq, say_generation(p, "gave", generation)),
+				CLAIM_WRONG(commit->return_seq, say_generation(p, "accepted", commit->value)) });
 	if (commit->status == OP_FAILED && commit->code == ERROR_PRECONDITION && commit->return_seq < consume->call_seq &&
 		generation <= commit->value && !commit->result)
 		FAIL_OPS(p, OPS(commit, consume), .rule = "the current generation can commit",
 			.expected = play_text(p, "commit_group_ok, because generation %lld was still current afterwards",
 				(long long)commit->value), .seen = say_answer(p, commit),
-			.hint = "did the broker that refused know the group's current generation?");
+			.hint = "did the broker that refused know the group's current generation?",
+			.lesson_rule = RULE_FENCING, .subject = group_of(p, consume),
+			.claims = { CLAIM(consume->return_seq, say_generation(p, "gave", generation)),
+				CLAIM_WRONG(commit->return_seq, say_generation(p, "refused", commit->value)) });
 }
 
 /* A key's highest offset that was certainly committed before a `consume`, and possibly before its end. */
@@ -216,7 +244,11 @@ static void check_start(struct play *p, const struct op *consume, struct kafka_e
 		FAIL_OPS(p, OPS(c.by, consume), .rule = "committed messages are not delivered again", .kind = FINDING_SAFETY,
 			.expected = play_text(p, "a start after the committed offset %lld", (long long)c.certainly), .seen = seen,
 			.hint = "a committed offset is that of the last processed message. Where does consume start? Does the "
-				"group keep its highest offsets, even without members" IF_CRASH(", and through a crash") "?");
+				"group keep its highest offsets, even without members" IF_CRASH(", and through a crash") "?",
+			.lesson_rule = RULE_AT_LEAST_ONCE,
+			.subject = SUBJECT("key", play_text(p, "%lld", (long long)first.key), 0),
+			.claims = { CLAIM(c.by->return_seq, play_text(p, "committed offset %lld", (long long)c.certainly)),
+				CLAIM_WRONG(consume->return_seq, play_text(p, "delivered offset %lld", (long long)first.offset)) });
 	for (const struct kafka_op *op = ops; op < ops + n; op++) {
 		const struct kafka_entry *e = op->f == KAFKA_SEND && op->got.n ? op->got.at : NULL;
 		if (e && e->key == first.key && e->offset > c.possibly && e->offset < first.offset)
@@ -225,7 +257,11 @@ static void check_start(struct play *p, const struct op *consume, struct kafka_e
 				.expected = play_text(p, "offset %lld, which no member of this group has committed",
 					(long long)e->offset),
 				.hint = "what has moved the group's position? Only a successful commit_group of this very group may: "
-					"not a consume, a refused commit, a commit_offsets or another group");
+					"not a consume, a refused commit, a commit_offsets or another group",
+				.lesson_rule = RULE_AT_LEAST_ONCE,
+				.subject = SUBJECT("message", play_text(p, "%lld", (long long)e->value), op->call),
+				.claims = { CLAIM(op->ret, play_text(p, "put it at offset %lld", (long long)e->offset)),
+					CLAIM_LACKS(consume->return_seq, play_text(p, "began at offset %lld", (long long)first.offset)) });
 	}
 }
 
@@ -270,6 +306,7 @@ void need_no_partial_commit(struct play *p, int group)
 		"\"offsets\":{\"%lld\":%lld,\"other\":\"one\"}}", group, (long long)generation_of(p, before),
 		(long long)first.key, (long long)first.offset);
 	need_rejected(p, before->node, (const char *const[]){ request, NULL });
+	const struct op *rejected = history_at(play_history(p), history_count(play_history(p)) - 1);
 	const struct op *after = group_consume(p, group, 1);
 	if (!is_consume(after))
 		return;
@@ -284,7 +321,11 @@ void need_no_partial_commit(struct play *p, int group)
 				"of g%d got error 12", (long long)first.key, (long long)first.offset, group),
 			.seen = say_answer(p, after),
 			.hint = "does commit_group check all offsets before it stores the first? Does consume itself "
-				"move the group's position?");
+				"move the group's position?",
+			.lesson_rule = RULE_VALIDATION, .subject = SUBJECT("key", play_text(p, "%lld", (long long)first.key), 0),
+			.claims = { CLAIM(before->return_seq, play_text(p, "began at offset %lld", (long long)first.offset)),
+				CLAIM(rejected->return_seq, "rejected the commit"),
+				CLAIM_WRONG(after->return_seq, play_text(p, "began at offset %lld", (long long)got.at[i].offset)) });
 }
 
 /* --- liveness --- */
@@ -310,7 +351,10 @@ void need_stable_group(struct play *p, int group)
 				.expected = play_text(p, "generation %lld, because both members called again within 1 s",
 					(long long)generation_of(p, before[1])), .seen = say_answer(p, last[1]),
 				.hint = "does every consume renew the member's session, for a whole second? Does the generation change "
-					"only with the members?");
+					"only with the members?",
+				.lesson_rule = RULE_REBALANCING, .subject = group_of(p, last[1]),
+				.claims = { CLAIM(before[1]->return_seq, say_generation(p, "gave", generation_of(p, before[1]))),
+					CLAIM_WRONG(last[1]->return_seq, say_generation(p, "gave", generation_of(p, last[1]))) });
 	}
 }
 
@@ -357,21 +401,25 @@ void need_large_group(struct play *p, int group)
 			.expected = play_text(p, "within 5 s, the %d members of g%d are in one generation, and each key has a "
 				"member of its own", MEMBERS, group),
 				.seen = play_text(p, "they are not; for example, %s", say_answer(p, op)),
-			.hint = "can a group have any number of members, even more than keys? Are their names compared whole?");
+			.hint = "can a group have any number of members, even more than keys? Are their names compared whole?",
+			.lesson_rule = RULE_REBALANCING,
+			.subject = group_of(p, op),
+			.claims = { CLAIM_WRONG(op->return_seq ? op->return_seq : op->call_seq, "has not settled it") });
 	}
 }
 
 struct round {
 	const char *problem, *hint; /* NULL: the group is stable, balanced and has nothing left to read */
 	const struct op *op;
+	const char *says;           /* the claim about its reply */
 	bool committed;
 	const struct op *unread;    /* the send of a message that the group does not receive; or NULL */
 };
 
-static void note_problem(struct round *r, const struct op *op, const char *problem, const char *hint)
+static void note_problem(struct round *r, const struct op *op, const char *says, const char *problem, const char *hint)
 {
 	if (!r->problem)
-		*r = (struct round){ problem, hint, op, r->committed, NULL };
+		*r = (struct round){ problem, hint, op, says, r->committed, NULL };
 }
 
 /* An acknowledged message in one of these keys that lies beyond everything the group may have committed, or NULL. */
@@ -403,28 +451,34 @@ static struct round play_round(struct play *p, int group, int first_member, int 
 		const struct op *committed = commit(p, op);
 		r.committed |= committed && committed->status == OP_OK;
 		if (!is_consume(op)) {
-			note_problem(&r, op, say_answer(p, op), "does every broker handle consume, or pass it on to the leader?");
+			note_problem(&r, op, "did not serve consume", say_answer(p, op),
+				"does every broker handle consume, or pass it on to the leader?");
 			return r;
 		}
 		first = first ? first : op;
 		int share = __builtin_popcountll(assigned(p, op));
 		covered |= assigned(p, op);
 		if (generation_of(p, op) != generation_of(p, first))
-			note_problem(&r, op, play_text(p, "consecutive replies have the generations %lld and %lld",
+			note_problem(&r, op, "changed the generation",
+				play_text(p, "consecutive replies have the generations %lld and %lld",
 				(long long)generation_of(p, first), (long long)generation_of(p, op)),
 				"does it change only when a member joins or leaves?");
 		else if (share < keys / members || share > (keys + members - 1) / members)
-			note_problem(&r, op, play_text(p, "m%d has %d of %d keys", first_member + i, share, keys), sessions);
+			note_problem(&r, op, "gave an uneven share", play_text(p, "m%d has %d of %d keys", first_member + i, share,
+				keys), sessions);
 		else if (committed)
-			note_problem(&r, committed, say_answer(p, committed), "does commit_group store the offsets?");
+			note_problem(&r, committed, "still got a commit", say_answer(p, committed),
+				"does commit_group store the offsets?");
 	}
 	if (__builtin_popcountll(covered) < keys)
-		note_problem(&r, op, play_text(p, "no live member has key %d", __builtin_ctzll(~covered)), sessions);
+		note_problem(&r, op, "left a key unassigned", play_text(p, "no live member has key %d",
+			__builtin_ctzll(~covered)), sessions);
 	const struct kafka_op *unread = r.problem ? NULL : find_unread(p, op, covered);
 	if (!unread)
 		return r;
 	const struct kafka_entry *e = unread->got.at;
-	note_problem(&r, op, play_text(p, "consume returns nothing, but the group has not committed %lld, at offset %lld "
+	note_problem(&r, op, "did not deliver it",
+		play_text(p, "consume returns nothing, but the group has not committed %lld, at offset %lld "
 		"of key %lld", (long long)e->value, (long long)e->offset, (long long)e->key), "is the message still in the "
 		"log? If so, is an offset committed before the message is processed? Only commit_group may move the group's "
 		"position");
@@ -462,7 +516,10 @@ void need_group_drained(struct play *p, int group, int first_member, int members
 				.kind = FINDING_LIVENESS,
 				.expected = play_text(p, "within 5 s, the keys of g%d are shared evenly by its %d live member%s, "
 					"and read to their ends", group, members, members == 1 ? "" : "s"),
-				.seen = r.problem, .hint = r.hint);
+				.seen = r.problem, .hint = r.hint,
+				.lesson_rule = r.unread ? RULE_AT_LEAST_ONCE : RULE_REBALANCING, .subject = group_of(p, r.op),
+				.claims = { CLAIM(r.unread ? r.unread->return_seq : 0, "acknowledged a message"),
+					CLAIM_WRONG(r.op->return_seq ? r.op->return_seq : r.op->call_seq, r.says) });
 		}
 		play_for(p, r.committed ? BUSY_ROUND_MS : ROUND_MS);
 	}

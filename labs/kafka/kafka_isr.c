@@ -4,6 +4,7 @@
 
 #include "canon.h"
 #include "copies.h"
+#include "field.h"
 #include "kafka.h"
 #include "query.h"
 #include "scene.h"
@@ -28,6 +29,12 @@ static const char *say_brokers(struct play *p, lane_set set)
 	return play_text(p, "[%s]", text);
 }
 
+/* Where the message that arrived at this place was sent; 0 for 0. */
+static uint64_t sent_at(struct play *p, uint64_t arrival)
+{
+	return arrival ? trace_message(play_trace(p), trace_at(play_trace(p), arrival)->msg)->seq : 0;
+}
+
 /* --- replaying lin-kv --- */
 
 static int broker_named(struct play *p, const json_t *name)
@@ -43,14 +50,26 @@ static _Noreturn void fail_write(struct play *p, const struct event *e, const ch
 	FAIL(p, .rule = "lin-kv holds only the partition's metadata", .expected = expected,
 		.seen = play_text(p, "%s sent %s to %s", play_node_name(p, e->src),
 			play_quote(p, trace_body(play_trace(p), e)), lane_name(play_lanes(p), e->dst)),
-		.hint = hint, .nodes = lane_bit(e->src), .t_ns = e->t_ns, .evidence = { e->seq });
+		.hint = hint, .nodes = lane_bit(e->src), .t_ns = e->t_ns, .evidence = { e->seq },
+		.lesson_rule = RULE_METADATA, .subject = SUBJECT("request", trace_type_name(play_trace(p), e->type).s, 0),
+		.claims = { CLAIM_WRONG(sent_at(p, e->seq), "sent it") });
+}
+
+/* White space and escapes do not count. */
+static bool is_small(struct slice value)
+{
+	struct buf canonical = BUF_EMPTY;
+	json_canon(&canonical, value);
+	bool fits = value.n <= VALUE_BYTES_MAX || canonical.n <= VALUE_BYTES_MAX;
+	buf_done(&canonical);
+	return fits;
 }
 
 static struct isr_metadata read_metadata(struct play *p, const struct event *e, struct slice text)
 {
 	const json_t *value = play_json(p, text), *isr = json_get(value, "isr");
 	struct isr_metadata m = { .written = e->seq, .leader = broker_named(p, json_get(value, "leader")) };
-	bool valid = json_whole(json_get(value, "epoch"), &m.epoch) && m.leader >= 0 && text.n <= VALUE_BYTES_MAX;
+	bool valid = json_whole(json_get(value, "epoch"), &m.epoch) && m.leader >= 0 && is_small(text);
 	for (size_t i = 0; i < json_array_size(isr); i++) {
 		int member = broker_named(p, json_array_get(isr, i));
 		valid &= member >= 0;
@@ -62,6 +81,13 @@ static struct isr_metadata read_metadata(struct play *p, const struct event *e, 
 	return m;
 }
 
+/* The services take a missing field for null. */
+static struct slice value_in(struct slice body, const char *key)
+{
+	struct slice value = field_value(body, key);
+	return value.s ? value : SLICE("null");
+}
+
 /* Returns whether the event changed the metadata. */
 static bool replay(struct play *p, struct store *s, const struct event *e)
 {
@@ -70,29 +96,32 @@ static bool replay(struct play *p, struct store *s, const struct event *e)
 		return false;
 	struct slice body = trace_body(play_trace(p), e), type = trace_type_name(play_trace(p), e->type);
 	bool cas = slice_is(type, "cas");
-	struct slice key = json_member(body, "key"), from = json_member(body, "from");
-	struct slice to = json_member(body, cas ? "to" : "value");
-	if ((!cas && !slice_is(type, "write")) || !key.s || !to.s || (cas && !from.s))
+	struct slice key = value_in(body, "key"), from = value_in(body, "from"), to = value_in(body, cas ? "to" : "value");
+	struct slice create = field_value(body, "create_if_not_exists");
+	if (!cas && !slice_is(type, "write"))
 		return false;
-	if (strcmp(lane_name(lanes, e->dst), "lin-kv") != 0 || !json_same(key, SLICE("\"partition\"")))
+	if (strcmp(lane_name(lanes, e->dst), "lin-kv") != 0 || !json_text_is(key, "partition"))
 		fail_write(p, e, "writes only to the key \"partition\" of lin-kv",
 			"from part 2 on, the brokers replicate messages and offsets themselves. "
 			"What is still stored in a service?");
-	if (cas && !(s->value.s ? json_same(from, s->value) : slice_is(json_member(body, "create_if_not_exists"), "true")))
+	if (cas && !(s->value.s ? json_same(from, s->value) : create.s && !slice_is(create, "false")))
 		return false;
 	s->value = to;
 	s->metadata = read_metadata(p, e, to);
 	return true;
 }
 
-static _Noreturn void fail_repeatable(struct play *p, const struct event *e, uint64_t earlier, const char *problem)
+static _Noreturn void fail_repeatable(struct play *p, const struct event *e, uint64_t earlier, const char *says,
+	const char *problem)
 {
 	FAIL(p, .rule = "the metadata changes only by cas, and never repeats", .source = design,
 		.expected = "a change that a delayed copy of a request cannot repeat",
 		.seen = play_text(p, "at %s, %s sent %s, which %s", say_time(p, e->t_ns), play_node_name(p, e->src),
 			play_quote(p, trace_body(play_trace(p), e)), problem),
 		.hint = "is every change a cas that increments the version?", .nodes = lane_bit(e->src), .t_ns = e->t_ns,
-		.evidence = { earlier, e->seq });
+		.evidence = { earlier, e->seq },
+		.lesson_rule = RULE_METADATA, .subject = SUBJECT("key", "partition", 0),
+		.claims = { CLAIM(sent_at(p, earlier), "wrote a value"), CLAIM_WRONG(sent_at(p, e->seq), says) });
 }
 
 void need_unique_metadata(struct play *p)
@@ -104,11 +133,12 @@ void need_unique_metadata(struct play *p)
 		if (!replay(p, &s, e) || (n && json_same(s.value, past[n - 1].value)))
 			continue;
 		if (n && slice_is(trace_type_name(play_trace(p), e->type), "write"))
-			fail_repeatable(p, e, past[n - 1].metadata.written, "overwrites whatever another broker has written");
+			fail_repeatable(p, e, past[n - 1].metadata.written, "overwrote it",
+				"overwrites whatever another broker has written");
 		for (size_t i = 0; i < n; i++)
 			if (past[i].metadata.epoch == s.metadata.epoch && json_same(s.value, past[i].value))
 				fail_repeatable(p, e, past[i].metadata.written,
-					"restores an earlier value, so an old cas can succeed again");
+					"wrote that value again", "restores an earlier value, so an old cas can succeed again");
 		past = arena_room(play_arena(p), past, n, &cap, sizeof *past);
 		past[n++] = s;
 	}
@@ -143,6 +173,11 @@ static void explain_absence(struct play *p, struct isr_metadata m, int broker, s
 	uint64_t request = recent_message(p, broker, m.leader), reply = recent_message(p, m.leader, broker);
 	f->seen = play_text(p, "%s, without %s", f->seen, name);
 	f->nodes = lane_bit(broker) | lane_bit(m.leader);
+	f->subject = (struct finding_subject)SUBJECT("broker", name, 0);
+	if (request)
+		finding_add_claim(f, (struct finding_claim)CLAIM(request, "contacted the leader"));
+	finding_add_claim(f, (struct finding_claim)CLAIM_NEVER(request ? m.leader : broker, request ?
+		"did not add it to the ISR" : "sent the leader nothing"));
 	finding_add_evidence(f, request);
 	finding_add_evidence(f, reply);
 	if (!request)
@@ -182,14 +217,16 @@ struct isr_metadata isr_await_leader(struct play *p)
 {
 	return await(p, 0, (struct finding){ .rule = "the partition has a leader",
 		.expected = "metadata under the key \"partition\" of lin-kv within 5 s",
-		.hint = "which broker creates the metadata when it starts? A cas needs \"create_if_not_exists\": true" });
+		.hint = "which broker creates the metadata when it starts? A cas needs \"create_if_not_exists\": true",
+		.lesson_rule = RULE_METADATA });
 }
 
 struct isr_metadata isr_await_all(struct play *p)
 {
 	return await(p, lanes_all_nodes(play_lanes(p)), (struct finding){ .rule = "healthy brokers join the ISR",
 		.expected = "every broker in the ISR within 5 s of the last fault",
-		.hint = "does the missing broker fetch from the current leader, and can it catch up? Who then adds it?" });
+		.hint = "does the missing broker fetch from the current leader, and can it catch up? Who then adds it?",
+		.lesson_rule = RULE_FULL_ISR });
 }
 
 void isr_settle(struct play *p, int64_t limit_ms)
@@ -208,6 +245,8 @@ void isr_settle(struct play *p, int64_t limit_ms)
 
 struct copies {
 	lane_set brokers;
+	uint64_t first;         /* its arrival from the client */
+	int64_t epoch;          /* at that time */
 	const struct op *shown; /* the first reply that acknowledged or returned the message */
 };
 
@@ -230,12 +269,16 @@ static void note_arrival(struct play *p, struct replication *r, const struct eve
 {
 	bool arrives = e->kind == EVENT_CALL || e->kind == (play_order_is_exact(p) ? EVENT_RECV : EVENT_SEND);
 	struct slice body = arrives && lane_is_node(play_lanes(p), e->dst) ? trace_body(play_trace(p), e) : SLICE_NONE;
-	for (size_t start = 0, end = 0; start < body.n; start = ++end) {
-		int64_t value;
-		while (end < body.n && isdigit((unsigned char)body.s[end]))
-			end++;
-		if (end > start && slice_int((struct slice){ body.s + start, end - start }, &value) && copies_of(r, value))
-			copies_of(r, value)->brokers |= lane_bit(e->dst);
+	struct slice key, field;
+	int64_t value;
+	for (size_t member = 0; body.n && json_member_next(body, &member, &key, &field);) {
+		for (size_t pos = 0; !field_is_message_id(key) && next_integer(field, &pos, &value);) {
+			struct copies *c = copies_of(r, value);
+			if (c && !c->brokers)
+				*c = (struct copies){ .first = e->seq, .epoch = r->store.metadata.epoch };
+			if (c)
+				c->brokers |= lane_bit(e->dst);
+		}
 	}
 }
 
@@ -244,6 +287,23 @@ static const char *say_shown(struct play *p, const struct replication *r, const 
 	return play_text(p, "%s %s %lld at %s", play_node_name(p, c->shown->node),
 		op_is(c->shown, "send") ? "acknowledged" : play_text(p, "answered a %s with", c->shown->f),
 		KAFKA_FIRST_VALUE + (long long)(c - r->message), say_time(p, c->shown->return_ns));
+}
+
+static struct finding_subject subject_of(struct play *p, const struct replication *r, const struct copies *c)
+{
+	int64_t value = KAFKA_FIRST_VALUE + (c - r->message);
+	return (struct finding_subject)SUBJECT("message", play_text(p, "%lld", (long long)value), c->first);
+}
+
+static const char *shown_claim(const struct copies *c)
+{
+	return op_is(c->shown, "send") ? "acknowledged it" : "returned it";
+}
+
+/* A replaced leader returns an entry of an earlier epoch that was never acknowledged, and that the ISR lacks. */
+static bool is_replaced(const struct replication *r, const struct copies *c)
+{
+	return !op_is(c->shown, "send") && c->epoch < r->store.metadata.epoch && (r->replaced_leaders & c->brokers);
 }
 
 static void check_shown(struct play *p, const struct replication *r, const struct copies *c)
@@ -264,12 +324,17 @@ static void check_shown(struct play *p, const struct replication *r, const struc
 			.expected = "a message is acknowledged or returned only after it has reached every member of the ISR",
 			.seen = play_text(p, "%s, when the ISR was %s and %s had not received it", say_shown(p, r, c),
 				say_brokers(p, m->isr), say_brokers(p, m->isr & ~c->brokers)),
-			.hint = hint, .evidence = { m->written }, .kind = FINDING_SAFETY);
+			.hint = hint, .evidence = { m->written }, .kind = FINDING_SAFETY,
+			.lesson_rule = is_replaced(r, c) ? RULE_TRUNCATION : RULE_HIGH_WATERMARK, .subject = subject_of(p, r, c),
+			.claims = { CLAIM(sent_at(p, m->written), play_text(p, "set the ISR to %s", say_brokers(p, m->isr))),
+				CLAIM_WRONG(c->shown->return_seq, shown_claim(c)), CLAIM(c->first, "got it from a client") });
 	if (lane_set_count(c->brokers) < MIN_ISR && play_nodes(p) >= MIN_ISR)
 		FAIL_OPS(p, OPS(c->shown), .rule = "minimum ISR: clients see only what two brokers have", .source = design,
 			.expected = "a message is acknowledged or returned only after it has reached two brokers",
 			.seen = play_text(p, "%s, when no other broker had received it", say_shown(p, r, c)),
-			.hint = "does the high watermark advance while the leader is alone in the ISR?", .kind = FINDING_SAFETY);
+			.hint = "does the high watermark advance while the leader is alone in the ISR?", .kind = FINDING_SAFETY,
+			.lesson_rule = RULE_MINIMUM_ISR, .subject = subject_of(p, r, c),
+			.claims = { CLAIM(c->first, "got it from a client"), CLAIM_WRONG(c->shown->return_seq, shown_claim(c)) });
 }
 
 /* The message was acknowledged or returned while the request that changed the ISR was in flight. */
@@ -296,13 +361,21 @@ static void check_change(struct play *p, const struct replication *r, struct isr
 		"ISR %s", say_time(p, e->t_ns), play_node_name(p, e->src), (long long)old.epoch, play_node_name(p, old.leader),
 		say_brokers(p, old.isr), (long long)m->epoch, play_node_name(p, m->leader), say_brokers(p, m->isr));
 	f.seen = change;
+	f.subject = (struct finding_subject)SUBJECT("epoch", play_text(p, "%lld", (long long)m->epoch), 0);
+	f.claims[0] = (struct finding_claim)CLAIM(sent_at(p, old.written), play_text(p, "set the ISR to %s",
+		say_brokers(p, old.isr)));
+	f.claims[1] = (struct finding_claim)CLAIM_WRONG(sent_at(p, e->seq), play_text(p, "made %s its leader",
+		play_node_name(p, m->leader)));
 	if (m->epoch < old.epoch || (m->epoch == old.epoch && m->leader != old.leader)) {
 		f.rule = "leader epochs increase";
+		f.lesson_rule = RULE_EPOCHS;
+		f.claims[0].says = play_text(p, "made %s lead epoch %lld", play_node_name(p, old.leader), (long long)old.epoch);
 		f.expected = "one leader for each epoch, and no return to an earlier epoch";
 		f.hint = "does a new leader increment the epoch? "
 			"Is every change a cas from the value that the broker last read?";
 	} else if (!(old.isr & lane_bit(m->leader))) {
 		f.rule = "no unclean leader election";
+		f.lesson_rule = RULE_CLEAN_ELECTIONS;
 		f.expected = "a new leader comes from the ISR";
 		f.hint = "a broker outside the ISR may lack acknowledged messages. "
 			"What must it do while the whole ISR is down?";
@@ -311,6 +384,11 @@ static void check_change(struct play *p, const struct replication *r, struct isr
 		if (!c->shown || c->shown->return_seq > e->seq || !(m->isr & ~c->brokers))
 			continue;
 		f.rule = "every ISR member has every committed message";
+		f.lesson_rule = RULE_JOINING;
+		f.subject = subject_of(p, r, c);
+		f.claims[0] = (struct finding_claim)CLAIM(c->shown->return_seq, shown_claim(c));
+		f.claims[1].says = play_text(p, "added %s, which lacks it",
+			play_node_name(p, lane_first(m->isr & ~c->brokers)));
 		f.expected = "a broker joins the ISR only after it has caught up";
 		f.seen = play_text(p, "%s; %s had not received a committed message: %s", change,
 			say_brokers(p, m->isr & ~c->brokers), say_shown(p, r, c));
@@ -387,5 +465,7 @@ void need_replicated_commits(struct play *p)
 					.seen = play_text(p, "%s, before it could have heard from any broker that had it",
 						say_answer(p, c->op)),
 					.hint = "does a commit go through the log, "
-						"and get its reply only when the high watermark passes it?");
+						"and get its reply only when the high watermark passes it?",
+					.lesson_rule = RULE_DURABILITY, .subject = SUBJECT("request", c->op->f, c->op->call_seq),
+					.claims = { CLAIM_WRONG(c->op->return_seq, "acknowledged it alone") });
 }

@@ -1,11 +1,13 @@
 /* kafka_picture.c - each key's log as clients have seen it, the in-sync replicas, and how far messages have spread. */
+#include "field.h"
+#include "kafka.h"
 #include "parts/pictures.h"
 
 #include <ctype.h>
 
 enum { LOGS, REPLICAS };
 enum { WATERMARK, COMMITTED, MARKS };
-enum { DISTINCTIVE = 6 }; /* characters; a shorter message could be mistaken for an offset or an epoch */
+enum { DISTINCTIVE = 100000 }; /* a smaller message could be mistaken for an offset or an epoch */
 
 struct partition_view {
 	int64_t above[MARKS][CHART_NAMED_ROWS]; /* the highest offset seen, plus 1 */
@@ -52,7 +54,7 @@ static void put_send(const struct observation *o, struct slice send, int look, c
 {
 	struct chart_text name = picture_field(send, "msg");
 	int64_t value;
-	if (!picture_int(send, "msg", &value) || value < 0 || strlen(name.s) < DISTINCTIVE)
+	if (!picture_int(send, "msg", &value) || value < DISTINCTIVE)
 		return;
 	struct chart_column *c = picture_keyed(o, REPLICAS, ~(uint64_t)value, name.s, (int64_t)o->event->seq);
 	if (!*chart_cell(c, o->node)->text.s)
@@ -63,13 +65,8 @@ static void put_send(const struct observation *o, struct slice send, int look, c
 
 static void put_arrivals(const struct observation *o)
 {
-	for (size_t at = 0, n; at < o->body.n; at += n + 1) {
-		int64_t value;
-		for (n = 0; at + n < o->body.n && isdigit((unsigned char)o->body.s[at + n]);)
-			n++;
-		if (n < DISTINCTIVE || !strchr("[,: ", o->body.s[at - 1]) ||
-			!slice_int((struct slice){ o->body.s + at, n }, &value))
-			continue;
+	int64_t value;
+	for (size_t pos = 0; next_integer(o->body, &pos, &value);) {
 		struct chart_column *c = chart_find_column(&o->chart->table[REPLICAS], ~(uint64_t)value);
 		if (c && !(chart_cell(c, o->node)->look & CHART_FILLED))
 			picture_put_among(o, c, o->node, CHART_BLUE | CHART_FILLED,
@@ -142,7 +139,7 @@ static void received(const struct observation *o)
 	if (lane_is_node(o->lanes, o->peer))
 		put_arrivals(o);
 	if (!lane_is_service(o->lanes, o->peer) || !observed(o, "cas_ok") ||
-		!slice_is(json_member(o->request, "key"), "\"partition\""))
+		!field_is(o->request, "key", "partition"))
 		return;
 	struct slice metadata = picture_object(json_member(o->request, "to")), name;
 	struct chart_column *c = picture_keyed(o, REPLICAS, o->request_seq,

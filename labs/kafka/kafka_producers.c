@@ -33,7 +33,7 @@ static const struct op *finish(struct play *p, const struct op *op, const char *
 				.expected = play_text(p, "send_ok for %s within 5 s", body),
 				.seen = play_text(p, "%s; %s", say_answer(p, op), isr_describe(p)),
 				.hint = "this phase has hundreds of producers and keys, and one seq beyond 32 bits. Does a table have "
-					"a fixed size? Are names and numbers compared whole?");
+					"a fixed size? Are names and numbers compared whole?", .lesson_rule = RULE_AVAILABILITY);
 		play_for(p, 100);
 		op = attempt(p, op->node + 1, body);
 	}
@@ -58,7 +58,11 @@ static void need_same_offset(struct play *p, const struct op *first, int produce
 	if (offset_of(p, retry) != offset_of(p, first))
 		FAIL_OPS(p, OPS(first, retry), .rule = "no duplicates", .kind = FINDING_SAFETY,
 			.expected = play_text(p, "the original offset %lld for a retry of the latest seq of device-%d",
-				(long long)offset_of(p, first), producer), .seen = say_answer(p, retry), .hint = hint);
+				(long long)offset_of(p, first), producer), .seen = say_answer(p, retry), .hint = hint,
+			.lesson_rule = RULE_IDEMPOTENCE,
+			.subject = SUBJECT("producer", play_text(p, "device-%d", producer), first->call_seq),
+			.claims = { CLAIM(first->return_seq, play_text(p, "put seq 1 at %lld", (long long)offset_of(p, first))),
+				CLAIM_WRONG(retry->return_seq, play_text(p, "put seq 1 at %lld", (long long)offset_of(p, retry))) });
 }
 
 /* In its lower 32 bits, the new seq equals the old one. */
@@ -68,7 +72,8 @@ static void need_wide_seq(struct play *p, const struct op *first, int producer)
 	if (offset_of(p, next) <= offset_of(p, first))
 		FAIL_OPS(p, OPS(first, next), .rule = "monotonic offsets", .kind = FINDING_SAFETY,
 			.expected = "a new offset for a higher seq", .seen = say_answer(p, next),
-			.hint = "this seq exceeds 32 bits. Is it stored and compared whole?");
+			.hint = "this seq exceeds 32 bits. Is it stored and compared whole?",
+			.lesson_rule = RULE_REAL_TIME_ORDER);
 }
 
 void need_many_producers(struct play *p)

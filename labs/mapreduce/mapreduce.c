@@ -5,15 +5,23 @@
 #include <stdlib.h>
 
 #include "canon.h"
+#include "claims.h"
 #include "eventual_reply.h"
 #include "kit.h"
+#include "need_field.h"
 #include "parts/pictures.h"
 #include "phase.h"
 #include "query.h"
 #include "situation.h"
 #include "suspects.h"
 #include "swarm.h"
-#include "validation.h"
+
+/* The numbers of the lesson's rules. */
+enum {
+	RULE_CORRECT_COUNTS = 2, RULE_CORRECT_INDEX = 3, RULE_EMPTY_JOBS = 6, RULE_JOB_ISOLATION = 11,
+		RULE_SPECULATION = 16,
+	RULE_LATE_MESSAGES = 17,
+};
 
 #define COUNT(n) "{\"type\":\"count\",\"pages\":" #n "}"
 #define INDEX(n) "{\"type\":\"index\",\"pages\":" #n "}"
@@ -85,6 +93,8 @@ static int times_in_parts(struct play *p, const json_t *seen, const json_t *righ
 	void *at = json_object_iter((json_t *)(uintptr_t)right);
 	for (; at; at = json_object_iter_next((json_t *)(uintptr_t)right, at)) {
 		const char *word = json_object_iter_key(at);
+		if (json_get_int(seen, word, 0) < 0)
+			return 1;
 		int64_t off = json_get_int(seen, word, 0) - json_get_int(right, word, 0);
 		if (off && (llabs(off) != json_get_int(page, word, 0) || off * sign < 0))
 			return 1;
@@ -96,10 +106,10 @@ static int times_in_parts(struct play *p, const json_t *seen, const json_t *righ
 /* "; n2 read it at 0.120 s, n4 read it at 0.340 s", and the places. */
 static const char *say_readers(struct play *p, const struct op *op, int64_t page, uint64_t place[4])
 {
-	const char *key = play_text(p, "\"page-%lld\"", (long long)page), *said = "";
+	const char *key = play_text(p, "page-%lld", (long long)page), *said = "";
 	for (uint64_t s = op->call_seq, n = 0; s < op->return_seq && n < 4; s++) {
 		const struct event *e = trace_at(play_trace(p), s);
-		if (e->kind != EVENT_SEND || !lane_is_service(play_lanes(p), e->dst) || !slice_is(json_member(e->text, "key"), key))
+		if (e->kind != EVENT_SEND || !lane_is_service(play_lanes(p), e->dst) || !field_is(e->text, "key", key))
 			continue;
 		said = play_text(p, "%s%s %s read it at %s", said, n ? "," : ";", play_node_name(p, e->src), say_time(p, e->t_ns));
 		place[n++] = s;
@@ -126,7 +136,19 @@ static _Noreturn void fail_page(struct play *p, const struct op *op, int64_t pag
 			kill ? "a worker crashed during this job. If it held this page's pairs, does a reducer report them as missing, "
 				"also its own? Which worker had them last, and were they fetched before n1 replied?" :
 			"trace this page. Which worker held its intermediate pairs, and were they fetched before n1 replied?",
-		.evidence = { at[0], at[1], at[2], kill });
+		.evidence = { at[0], at[1], at[2], kill },
+		.property = "exactly-once processing",
+		.subject = SUBJECT("page", play_text(p, "%lld", (long long)page), op->call_seq),
+		.claims = { CLAIM(at[0], "read it"), CLAIM(at[1], "read it"), CLAIM(at[2], "read it"), CLAIM(kill, "crashed"),
+			CLAIM_WRONG(op->return_seq, times ? play_text(p, "counted it %lld times", (long long)times) :
+			"did not count it") });
+}
+
+static const char *key_read_by(struct play *p, const struct event *read)
+{
+	struct slice key = SLICE("no key");
+	field_string(play_arena(p), read->text, "key", &key);
+	return play_quote(p, key);
 }
 
 /* Words are missing, and a worker has crashed since it read a page during this job. */
@@ -143,29 +165,48 @@ static void need_no_lost_output(struct play *p, const struct op *op, const json_
 	if (!crash)
 		return;
 	const struct event *lost = trace_at(play_trace(p), read);
+	const char *key = key_read_by(p, lost);
 	FAIL_OPS(p, OPS(op), .rule = "Correct output: the result matches a sequential run",
 		.expected = play_text(p, "%zu different words", json_object_size(right)),
 		.seen = play_text(p, "the result has %zu", json_object_size(seen)),
-		.hint = hint_diagnosis(p, read, crash, play_text(p, "%s asked for %.*s at %s, and crashed at %s. Does a "
+		.hint = hint_diagnosis(p, read, crash, play_text(p, "%s asked for \"%s\" at %s, and crashed at %s. Does a "
 			"reducer report missing pairs, also its own? Were those pages mapped again, and "
 			"were they fetched before n1 replied?",
-			play_node_name(p, lost->src), SLICE_ARG(json_member(lost->text, "key")), say_time(p, lost->t_ns),
+			play_node_name(p, lost->src), key, say_time(p, lost->t_ns),
 			say_time(p, trace_at(play_trace(p), crash)->t_ns))),
-		.evidence = { read, crash });
+		.evidence = { read, crash },
+		.property = "exactly-once processing",
+		.subject = SUBJECT("job", op->f, op->call_seq),
+		.claims = { CLAIM(read, play_text(p, "read %s", key)), CLAIM(crash, "crashed"),
+			CLAIM_WRONG(op->return_seq, play_text(p, "returned only %zu words", json_object_size(seen))) });
+}
+
+/* Another job that began before this one ended has the page. */
+static bool was_requested(struct play *p, const struct op *op, int64_t page)
+{
+	FOR_OPS(other, p, NULL)
+		if (op_counts(other) && other->call_seq < op->return_seq && pages_of(p, other) > page)
+			return true;
+	return false;
 }
 
 /* The number of a page that nobody has asked for. */
 static void need_no_others(struct play *p, const struct op *op, const json_t *seen)
 {
 	int64_t page, n = pages_of(p, op);
+	int rule_of_output = op_is(op, "count") ? RULE_CORRECT_COUNTS : RULE_CORRECT_INDEX;
 	void *at = json_object_iter((json_t *)(uintptr_t)seen);
 	for (; at; at = json_object_iter_next((json_t *)(uintptr_t)seen, at))
 		if (slice_int(slice_of(json_object_iter_key(at)), &page) && page >= n)
 			FAIL_OPS(p, OPS(op), .rule = "Correct output: only the requested pages are counted",
 				.expected = play_text(p, "no page after page %lld", (long long)n - 1),
 				.seen = play_text(p, "the result has the word %lld, which ends that page", (long long)page),
-				.hint =
-					"check the range of pages that this job reads. Could the data be left over from an earlier job?");
+				.lesson_rule = was_requested(p, op, page) ? RULE_JOB_ISOLATION : rule_of_output,
+				.subject = SUBJECT("page", play_text(p, "%lld", (long long)page), 0),
+				.claims = { CLAIM(op->call_seq, play_text(p, "was asked for %lld pages", (long long)n)),
+					CLAIM_WRONG(op->return_seq, "included it") },
+				.hint = was_requested(p, op, page) ? "another job had that page. Is its data left over, or taken for "
+				"this job's?" : "check the range of pages that this job reads");
 }
 
 /* The most frequent wrong word, if every wrong count is exactly doubled; otherwise NULL. */
@@ -204,7 +245,10 @@ static void need_results_merged_once(struct play *p, const struct op *op, const 
 			.seen = play_text(p, "%lld, and every other wrong count is doubled too", 2 * count),
 			.hint = play_text(p, "the right count arrived twice: %s, and %s. Does n1 merge the output of only one attempt "
 				"of a reduce task, even if its worker fails later?", hint_cite(p, at[0]), hint_cite(p, at[1])),
-			.evidence = { at[0], at[1] });
+			.evidence = { at[0], at[1] },
+			.property = "exactly-once processing", .subject = SUBJECT("word", word, op->call_seq),
+			.claims = { CLAIM(at[0], play_text(p, "got the count %lld", count)), CLAIM(at[1], "got it again"),
+				CLAIM_WRONG(op->return_seq, play_text(p, "returned %lld", 2 * count)) });
 }
 
 /* If only some of a page's words are off, a part of the result is to blame as well as that page. */
@@ -234,7 +278,9 @@ static void need_partitions_once(struct play *p, const struct op *op, const json
 			.expected = play_text(p, "the count %lld for \"%s\"", (long long)json_get_int(right, word, 0), word),
 			.seen = play_text(p, "%lld. Of the %zu words, %zu have exactly twice their count, and the others are right",
 				(long long)json_get_int(seen, word, 0), json_object_size(right), doubled),
-			.hint = "are the doubled words those of one reduce partition? Is its input or its result added twice?");
+			.hint = "are the doubled words those of one reduce partition? Is its input or its result added twice?",
+			.property = "exactly-once processing", .subject = SUBJECT("word", word, op->call_seq),
+			.claims = { CLAIM_WRONG(op->return_seq, "returned twice its count") });
 }
 
 static void need_pages(struct play *p, const struct op *op, const json_t *seen)
@@ -263,6 +309,22 @@ static void need_pages(struct play *p, const struct op *op, const json_t *seen)
 
 /* --- parts --- */
 
+static void need_empty_jobs_rejected(struct play *p)
+{
+	static const char *const jobs[] = { COUNT(0), INDEX(0), COUNT(-1), INDEX(-1) };
+	for (size_t i = 0; play_test(p)->day.garbage && day_is_whole(p) && i < ARRAY_LEN(jobs); i++) {
+		const struct op *op = play_ask(p, 0, "%s", jobs[i]);
+		if (op->status != OP_FAILED || op->code != ERROR_MALFORMED)
+			FAIL_OPS(p, OPS(op), .rule = "input validation: a malformed request is rejected",
+				.expected = play_text(p, "error %d in reply to %s", ERROR_MALFORMED, jobs[i]),
+				.seen = say_answer(p, op),
+				.hint = "does n1 check that `pages` is positive, and reply with the error?",
+				.lesson_rule = RULE_EMPTY_JOBS,
+				.subject = SUBJECT("request", op->f, op->call_seq),
+				.claims = { CLAIM_WRONG(op->return_seq ? op->return_seq : op->call_seq, "did not reject it") });
+	}
+}
+
 static void judge(struct play *p)
 {
 	for (size_t i = 0; i < history_count(play_history(p)); i++) {
@@ -283,11 +345,12 @@ static void judge(struct play *p)
 				"do all workers assign this word to the same partition, and does its reducer merge the values from all "
 				"of them?",
 			.if_more =
-				"a page with this word may have been counted twice. Check which pages were mapped more than once",
+				"a page with this word may have been counted twice" IF_RETRY(". Check which pages were mapped more "
+				"than once"),
 			.if_mixed = "the pages are correct but out of order. Sort them as numbers" });
 	}
 	need_odd_refused(p);
-	need_rejected(p, 0, (const char *const[]){ COUNT(0), INDEX(0), COUNT(-1), INDEX(-1), NULL });
+	need_empty_jobs_rejected(p);
 }
 
 static void next_job(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
@@ -388,7 +451,7 @@ static const struct event *second_reading(struct play *p, const struct op *op, c
 	for (uint64_t seq = op->call_seq; *first && seq < op->return_seq; seq++) {
 		const struct event *e = trace_at(t, seq);
 		if (is_reading(p, e) && e->src != (*first)->src &&
-			slice_eq(json_member((*first)->text, "key"), json_member(e->text, "key")))
+			fields_same((*first)->text, e->text, "key"))
 			return e;
 	}
 	return NULL;
@@ -410,12 +473,15 @@ static void need_help(struct play *p, const struct op *op)
 			.expected = play_text(p,
 				"an idle worker starts reading the straggler's page within %.1f s", MOST_MS / 1000.0),
 			.seen = play_text(p,
-				"%s requested %.*s at %s, and %s did not request it until %s", play_node_name(p, a->src),
-				SLICE_ARG(json_member(a->text, "key")), say_time(p, a->t_ns), play_node_name(p, b->src), say_time(p, b->t_ns)),
+				"%s requested \"%s\" at %s, and %s did not request it until %s", play_node_name(p, a->src),
+				key_read_by(p, a), say_time(p, a->t_ns), play_node_name(p, b->src), say_time(p, b->t_ns)),
 			.hint = is_first ?
 				"does n1 wait for the task to time out? It should start a backup task earlier when a worker is idle" :
 				"this is not the first job. Which timer, count or time limit is left over from it?",
-			.evidence = { a->seq, b->seq });
+			.evidence = { a->seq, b->seq },
+			.lesson_rule = RULE_SPECULATION, .subject = SUBJECT("key", key_read_by(p, a), a->seq),
+			.claims = { CLAIM(a->seq, "began to read it"),
+				CLAIM_WRONG(b->seq, play_text(p, "began %lld ms later", (long long)ms)) });
 }
 
 static void need_first_backup(struct play *p)
@@ -449,15 +515,13 @@ static const struct call calls[] = {
 	{ 0 },
 };
 
-/* The last request between two places, to the node that answered, with this number; `id` -1: of the type of `like`. */
-static const struct event *last_request(struct play *p, const struct event *like, int64_t id, uint64_t from,
-	uint64_t until)
+/* The last later request of the same type on the same link, before a place; or NULL. */
+static const struct event *next_task(struct play *p, const struct event *task, uint64_t until)
 {
-	int64_t number;
-	for (uint64_t seq = until; --seq > from;) {
+	for (uint64_t seq = until; --seq > task->seq;) {
 		const struct event *e = trace_at(play_trace(p), seq);
-		if (e->kind == EVENT_SEND && e->src == like->dst && e->dst == like->src && (id >= 0 || e->type == like->type) &&
-			slice_int(json_member(e->text, "msg_id"), &number) && (id < 0 || number == id))
+		if (e->kind == EVENT_SEND && e->src == task->src && e->dst == task->dst && e->type == task->type &&
+			trace_is_request(play_trace(p), e))
 			return e;
 	}
 	return NULL;
@@ -469,13 +533,10 @@ static const char *why_late(struct play *p, const struct op *op)
 	const struct trace *t = play_trace(p);
 	for (uint64_t seq = op->call_seq; seq <= trace_count(t); seq++) {
 		const struct event *answer = trace_at(t, seq);
-		if (answer->kind != EVENT_SEND || answer->dst != op->node || answer->arg < 0 ||
-			!lane_is_node(play_lanes(p), answer->src))
+		if (answer->kind != EVENT_SEND || answer->dst != op->node || !lane_is_node(play_lanes(p), answer->src))
 			continue;
-		const struct event *asked = last_request(p, answer, answer->arg, op->call_seq, seq);
-		struct event like = *answer;
-		like.type = asked ? asked->type : 0;
-		const struct event *again = asked ? last_request(p, &like, -1, asked->seq, seq) : NULL;
+		const struct event *asked = trace_request(t, answer);
+		const struct event *again = asked && asked->seq > op->call_seq ? next_task(p, asked, seq) : NULL;
 		if (again)
 			return play_text(p, "%s, and another of that type at %s, before the reply at %s. Was it still waiting for "
 				"that reply? Are a worker's own timeouts shorter than the coordinator's task timeout?",
@@ -552,7 +613,11 @@ static void need_no_page_lists(struct play *p, const struct op *count)
 				.expected = "a count for each word",
 				.seen = play_text(p, "\"%s\" has a list, as in an index", play_quote(p, slice_of(word))),
 				.hint = play_text(p, "%s, which n1 had sent before this job. Does a worker return map output only for "
-					"the job that it belongs to?", hint_cite(p, stale->seq)));
+					"the job that it belongs to?", hint_cite(p, stale->seq)),
+				.lesson_rule = RULE_LATE_MESSAGES,
+				.subject = SUBJECT("word", play_quote(p, slice_of(word)), count->call_seq),
+				.claims = { CLAIM(stale->seq, "got a stale message"),
+					CLAIM_WRONG(count->return_seq, "returned a list") });
 }
 
 /* The workers restart between map and reduce, and then receive delayed map tasks of the previous job. So they hold the
@@ -674,8 +739,20 @@ static const struct test tests[] = {
 	{ 0 },
 };
 
+static const struct property_rule rules[] = {
+	RULE(2, "correct count"), RULE(3, "correct index"), RULE(5, "input validation"), RULE(8, "load balancing"),
+	RULE(9, "parallelism"), RULE(10, "bytes sent to n1 per byte of output"), RULE(12, "message budget"),
+	RULE(19, "bytes sent by nodes per byte of input"), RULE(13, "exactly-once processing"),
+	RULE_IN("one", 2, "exactly-once processing"), RULE_IN("many", 2, "exactly-once processing"),
+	RULE(4, "availability"), RULE_IN("crash", 14, "availability"), RULE_IN("slow-disk", 16, "availability"),
+	RULE_IN("slow-late", 17, "availability"), RULE_IN("storm", 20, "availability"), RULE_IN("long", 23, "availability"),
+	RULE_IN("one-page", 2, "reply format"), RULE_IN("one-count", 2, "reply format"),
+	RULE_IN("one-index", 3, "reply format"),
+	{ 0 },
+};
+
 const struct lab lab_mapreduce = {
 	.id = "mapreduce", .title = "fault-tolerant batch processing", .stage = 6, .kind = LAB_LINES, .tests = tests,
 	.optional = optional_tests, .calls = calls, .pages = true,
-	.picture = &mapreduce_picture,
+	.picture = &mapreduce_picture, .rules = rules
 };

@@ -192,7 +192,8 @@ static void judge_garbage(struct play *p)
 	if (after != before)
 		FAIL(p, .rule = "a malformed request changes nothing", .nodes = lane_bit(API_SERVER),
 			.expected = play_text(p, "still version %lld", (long long)before),
-			.seen = play_text(p, "version %lld", (long long)after), .hint = "does the handler return after error 12?");
+			.seen = play_text(p, "version %lld", (long long)after), .hint = "does the handler return after error 12?",
+			.lesson_rule = RULE_MALFORMED);
 }
 
 /* --- the controller --- */
@@ -689,4 +690,6 @@ const struct lab lab_reconcile = {
 	.id = "reconcile", .title = "Kubernetes-style controllers", .stage = 7, .kind = LAB_LINES,
 	.tests = tests, .calls = calls,
 	.picture = &reconcile_picture,
+	.rules = LESSON_RULES(RULE(7, "input validation"), RULE(9, "convergence"), RULE_IN("stale-lost", 15,
+	"convergence"), RULE(11, "lists in an idle second"))
 };

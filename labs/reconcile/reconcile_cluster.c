@@ -72,6 +72,12 @@ static _Noreturn void fail_write(struct play *p, const struct api_object *w, str
 	static const char *const verbs[] = { [ADDED] = "created", [MODIFIED] = "updated", [DELETED] = "deleted" };
 	f.seen = play_text(p, "n2 %s %s at %s (version %lld)%s", verbs[w->change], play_quote(p, slice_of(w->name)),
 		say_time(p, w->reply->t_ns), (long long)w->version, f.seen);
+	const struct event *request = trace_request(play_trace(p), w->reply);
+	const char *says = play_text(p, "%s it", verbs[w->change]);
+	f.subject = (struct finding_subject)SUBJECT("object", play_quote(p, slice_of(w->name)), request ? request->seq : 0);
+	f.claims[0] = (struct finding_claim){ .seq = request ? request->seq : 0, .node = CONTROLLER, .says = says,
+		.is_wrong = true };
+	f.claims[1] = (struct finding_claim)CLAIM(w->reply->seq, "executed that");
 	f.nodes = lane_bit(CONTROLLER);
 	f.t_ns = w->reply->t_ns;
 	f.evidence[0] = w->reply->seq;
@@ -84,7 +90,8 @@ static void check_pod_write(struct play *p, const struct api_object *w)
 		fail_write(p, w, (struct finding){ .rule = "the controller only creates and deletes pods",
 			.expected = "creates of pods with \"ready\":false, and deletes of pods",
 			.seen = play_text(p, ": %s", play_quote(p, w->reply->text)),
-			.hint = "only the kubelet makes a pod ready. To change a pod's image, replace the pod" });
+			.hint = "only the kubelet makes a pod ready. To change a pod's image, replace the pod",
+			.lesson_rule = RULE_PERMITTED_WRITES });
 }
 
 /* The cluster already reflects the write. */
@@ -96,23 +103,25 @@ static void check_bounds(struct play *p, const struct cluster *c, const struct a
 	struct pod_count pods = cluster_count(c, d->name, image_of(w));
 	long long replicas = json_get_int(d->spec, "replicas", 0), most = replicas + json_get_int(d->spec, "max_surge", 0),
 		least = replicas - json_get_int(d->spec, "max_unavailable", 0);
+	bool is_scaling = pods.with_image == pods.all && strcmp(image_of(w), image_of(d)) == 0 && least == replicas;
 	if (w->change == ADDED && pods.with_image > replicas)
 		fail_write(p, w, (struct finding){ .kind = FINDING_SAFETY, .rule = "no pod is created twice",
 			.expected = play_text(p, "at most %lld pods of %s with one image", replicas, d->name),
 			.seen = play_text(p, ", which makes %lld", (long long)pods.with_image),
 			.hint = "did the controller count pods in a stale cache, which did not show its own earlier writes yet? "
-				"That can be so after a list as well as after a watch" });
+				"That can be so after a list as well as after a watch", .lesson_rule = RULE_NO_DUPLICATE_PODS });
 	if (w->change == ADDED && pods.all > most)
 		fail_write(p, w, (struct finding){ .kind = FINDING_SAFETY, .rule = "a rollout respects max_surge",
 			.expected = play_text(p, "at most %lld pods of %s (replicas + max_surge)", most, d->name),
 			.seen = play_text(p, ", which makes %lld", (long long)pods.all),
 			.hint = "do old pods count towards the limit? A pod counts until its delete has been executed, and a "
-				"create can overtake that delete" });
+				"create can overtake that delete", .lesson_rule = RULE_SURGE });
 	if (w->change == DELETED && is_ready(w) && pods.ready < least)
 		fail_write(p, w, (struct finding){ .kind = FINDING_SAFETY, .rule = "the controller respects max_unavailable",
 			.expected = play_text(p, "at least %lld ready pods of %s (replicas - max_unavailable)", least, d->name),
 			.seen = play_text(p, ", which leaves %lld", (long long)pods.ready),
-			.hint = "does a pod count as available before it is ready, or after the controller has sent its delete?" });
+			.hint = "does a pod count as available before it is ready, or after the controller has sent its delete?",
+			.lesson_rule = is_scaling ? RULE_NO_EXCESS_DELETES : RULE_AVAILABILITY });
 }
 
 /* --- replaying the writes --- */
@@ -126,7 +135,10 @@ static void record_write(struct play *p, struct cluster *c, const struct event *
 		FAIL(p, .rule = "a write is answered with its object", .seen = play_quote(p, e->text),
 			.expected = play_text(p, "an object with name, kind, spec and the version %lld", (long long)c->version + 1),
 			.hint = "does the reply carry the object, with the version of this write?", .nodes = lane_bit(API_SERVER),
-			.t_ns = e->t_ns, .evidence = { e->seq });
+			.t_ns = e->t_ns, .evidence = { e->seq },
+			.lesson_rule = RULE_VERSIONS,
+			.subject = SUBJECT("version", play_text(p, "%lld", (long long)(c->version + 1)), 0),
+			.claims = { CLAIM_WRONG(e->seq, "sent no such object") });
 	while (c->writes_n < (size_t)w.version) {
 		c->writes = arena_room(play_arena(p), c->writes, c->writes_n, &c->writes_cap, sizeof w);
 		c->writes[c->writes_n++] = (struct api_object){ 0 };
@@ -225,11 +237,11 @@ void kubelet_start(struct play *p)
 
 /* --- convergence --- */
 
-/* How the actual state differs from the desired state; NULL if it does not. */
-static const char *find_difference(struct play *p, const struct cluster *c)
+/* How the actual state differs from the desired state; NULL if it does not. Sets *culprit to the object. */
+static const char *find_difference(struct play *p, const struct cluster *c, const struct api_object **culprit)
 {
 	for (size_t i = 0; i < c->n; i++) {
-		const struct api_object *o = &c->objects[i];
+		const struct api_object *o = *culprit = &c->objects[i];
 		if (strcmp(o->kind, "pod") == 0 && !owner_of(c, o))
 			return play_text(p, "the pod %s exists, but its owner does not", play_quote(p, slice_of(o->name)));
 		if (strcmp(o->kind, "deployment") != 0)
@@ -239,8 +251,10 @@ static const char *find_difference(struct play *p, const struct cluster *c)
 		if (pods.all != replicas || pods.with_image != replicas || pods.ready != replicas)
 			return play_text(p,
 				"%s has replicas %lld and image %s. Its pods: %lld in all, %lld with that image, %lld ready",
-				o->name, replicas, image_of(o), (long long)pods.all, (long long)pods.with_image, (long long)pods.ready);
+				o->name, replicas, image_of(o), (long long)pods.all, (long long)pods.with_image,
+				(long long)pods.ready);
 	}
+	*culprit = NULL;
 	return NULL;
 }
 
@@ -258,6 +272,15 @@ static const char *ask_about_old_pod(struct play *p, const struct cluster *c, co
 	return hint;
 }
 
+/* A pod of the broken image remains, although its deployment has moved on. */
+static bool has_abandoned_pod(const struct cluster *c)
+{
+	for (const struct api_object *pod = c->objects; pod < c->objects + c->n; pod++)
+		if (strcmp(pod->kind, "pod") == 0 && strcmp(image_of(pod), BROKEN_IMAGE) == 0 && owner_of(c, pod))
+			return true;
+	return false;
+}
+
 static int64_t last_write_ns(const struct cluster *c)
 {
 	return c->version ? c->writes[c->version - 1].reply->t_ns : 0;
@@ -266,15 +289,20 @@ static int64_t last_write_ns(const struct cluster *c)
 static void need_quiet(struct play *p, int64_t quiet_ms, const char *hint)
 {
 	struct cluster *c = cluster_now(p);
+	const struct api_object *culprit;
 	int64_t limit_ms = CONVERGE_MS + swarm_recovery_ms(p) + c->extra_ms, until_ms = play_elapsed_ms(p) + limit_ms;
 	for (; play_elapsed_ms(p) < until_ms + quiet_ms; play_for(p, TICK_MS), cluster_now(p))
-		if (play_now(p) - last_write_ns(c) >= quiet_ms * NS_PER_MS && !find_difference(p, c))
+		if (play_now(p) - last_write_ns(c) >= quiet_ms * NS_PER_MS && !find_difference(p, c, &culprit))
 			return;
 	if ((size_t)c->version < c->writes_n)
 		FAIL(p, .rule = "resource versions are consecutive", .expected = "each write increments the version by one",
 			.seen = play_text(p, "no reply has version %lld, but one has %zu", (long long)c->version + 1, c->writes_n),
-			.hint = "does n1 change an object without a request, or without a reply?", .nodes = lane_bit(API_SERVER));
-	const char *difference = find_difference(p, c);
+			.hint = "does n1 change an object without a request, or without a reply?", .nodes = lane_bit(API_SERVER),
+			.lesson_rule = RULE_VERSIONS,
+			.subject = SUBJECT("version", play_text(p, "%lld", (long long)(c->version + 1)), 0),
+			.claims = { CLAIM_WRONG(c->writes[c->writes_n - 1].reply->seq, play_text(p, "went on to %zu",
+			c->writes_n)) });
+	const char *difference = find_difference(p, c, &culprit);
 	FAIL(p, .kind = FINDING_LIVENESS, .rule = "convergence: the actual state reaches the desired state",
 		.expected = play_text(p, "within %.0f s, each deployment has exactly its pods, and no other pod exists",
 			(double)limit_ms / 1000),
@@ -283,7 +311,11 @@ static void need_quiet(struct play *p, int64_t quiet_ms, const char *hint)
 		.hint = difference && play_now(p) - last_write_ns(c) >= STABLE_MS * NS_PER_MS ? ask_about_old_pod(p, c, hint) :
 			play_text(p, "n2 is still writing. Does a pass leave a deployment alone that has the right pods? Also, %s",
 				hint),
-		.nodes = lane_bit(CONTROLLER), .evidence = { c->version ? c->writes[c->version - 1].reply->seq : 0 });
+		.nodes = lane_bit(CONTROLLER), .evidence = { c->version ? c->writes[c->version - 1].reply->seq : 0 },
+		.property = "convergence", .lesson_rule = has_abandoned_pod(c) ? RULE_STALLED_ROLLOUTS : 0,
+		.subject = SUBJECT(culprit ? culprit->kind : NULL, culprit ? play_quote(p, slice_of(culprit->name)) : NULL, 0),
+		.claims = { CLAIM(culprit ? culprit->reply->seq : 0, "stored it"),
+			CLAIM_NEVER(CONTROLLER, culprit ? "never reconciled it" : "never stopped writing") });
 }
 
 static int lists_since(struct play *p, int64_t since_ns)

@@ -5,7 +5,15 @@
 #ifndef DLAB_RECONCILE_CLUSTER_H
 #define DLAB_RECONCILE_CLUSTER_H
 
+#include "claims.h"
 #include "lab.h"
+
+/* The numbers of the lesson's rules. */
+enum {
+	RULE_VERSIONS = 1, RULE_UNIQUE_NAMES = 2, RULE_LIST = 3, RULE_NO_LOST_UPDATE = 4, RULE_WATCH = 5,
+	RULE_FINITE_HISTORY = 6, RULE_MALFORMED = 7, RULE_PERMITTED_WRITES = 10, RULE_NO_DUPLICATE_PODS = 13,
+	RULE_NO_EXCESS_DELETES = 14, RULE_SURGE = 18, RULE_AVAILABILITY = 19, RULE_STALLED_ROLLOUTS = 20,
+};
 
 enum { API_SERVER, CONTROLLER };
 enum { HISTORY = 32 }; /* the API server keeps this many events */

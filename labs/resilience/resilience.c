@@ -27,17 +27,19 @@ static void check_attempt(struct play *p, const struct proxied_call *call, const
 {
 	const struct op *op = call->op;
 	int64_t left_ms = op->value - ms_since_call(op, e->t_ns);
-	int64_t passed_ms = json_get_int(play_json(p, e->text), "timeout_ms", INT64_MAX);
+	int64_t passed_ms = need_int_field(p, e, "timeout_ms");
 	if (e->dst != op->key)
 		fail_attempt(p, call, (struct finding){ .rule = "routing: a call goes to the backend that it names",
 			.expected = play_text(p, "work for %s", play_node_name(p, (int)op->key)), .seen = say_event(p, e->seq),
-			.hint = "each backend is a different service. Where does n1 get the destination from?" });
+			.hint = "each backend is a different service. Where does n1 get the destination from?",
+			.lesson_rule = RULE_FORWARDING });
 	if (call->attempts > MAX_ATTEMPTS)
 		fail_attempt(p, call, (struct finding){ .kind = FINDING_COST,
 			.rule = "bounded retries: a call has few attempts",
 			.expected = play_text(p, "at most %d attempts for %s", MAX_ATTEMPTS, play_quote(p, op->request)),
 			.seen = play_text(p, "%s, as attempt %d", say_event(p, e->seq), call->attempts),
-			.hint = "what ends the retries of a call whose backend keeps failing?" });
+			.hint = "what ends the retries of a call whose backend keeps failing?",
+			.lesson_rule = RULE_BOUNDED_RETRIES });
 	if (passed_ms > left_ms + slack_ms(p) || left_ms < -slack_ms(p))
 		fail_attempt(p, call,
 			(struct finding){ .rule = "deadline propagation: an attempt gets only the time that is left",
@@ -45,7 +47,7 @@ static void check_attempt(struct play *p, const struct proxied_call *call, const
 				"no attempt after the call's deadline",
 			.seen = play_text(p, "%s: %s", say_event(p, e->seq), play_quote(p, e->text)),
 			.hint = "does n1 compute the deadline when the call arrives, "
-				"and the remaining time before each attempt?" });
+				"and the remaining time before each attempt?", .lesson_rule = RULE_PROPAGATION });
 }
 
 static void watch(struct play *p, const struct event *e)
@@ -60,11 +62,13 @@ static void need_deadlines_met(struct play *p)
 	for (size_t i = 0; i < proxy_mark(p); i++) {
 		const struct op *op = history_at(play_history(p), i);
 		if (proxied(op) && op->answer.n && ms_since_call(op, op->return_ns) > op->value + slack_ms(p))
-			FAIL_OPS(p, OPS(op), .kind = FINDING_LIVENESS, .rule = "deadline: a call is answered within its timeout",
+			fail_reply(p, op, (struct finding){ .kind = FINDING_LIVENESS,
+				.rule = "deadline: a call is answered within its timeout",
 				.expected = play_text(p, "call_ok or error 11 within %lld ms", (long long)op->value),
 				.seen = play_text(p, "%s, after %lld ms", say_answer(p, op),
 					(long long)ms_since_call(op, op->return_ns)),
-				.hint = "does n1 wait for a reply, or for a retry, longer than the time that is left?");
+				.hint = "does n1 wait for a reply, or for a retry, longer than the time that is left?",
+				.lesson_rule = RULE_DEADLINE });
 	}
 }
 
@@ -80,9 +84,10 @@ static void need_error_11(struct play *p)
 		const struct op *op = history_at(play_history(p), i);
 		if (proxied(op) && op->answer.n && op->status != OP_OK && op->code != ERROR_REFUSED &&
 			!is_rejected_as_expired(op))
-			FAIL_OPS(p, OPS(op), .rule = "error codes: a call that does not succeed gets error 11",
+			fail_reply(p, op, (struct finding){ .rule = "error codes: a call that does not succeed gets error 11",
 				.expected = "error 11",
-				.seen = say_answer(p, op), .hint = "does n1 pass on the error of a timeout instead of its own?");
+				.seen = say_answer(p, op), .hint = "does n1 pass on the error of a timeout instead of its own?",
+				.lesson_rule = RULE_VALIDITY });
 	}
 }
 
@@ -149,15 +154,18 @@ static void tune_while_busy(struct play *p)
 	const struct op *first = send_work(p, N2, PATIENT_MS);
 	tune_backend(p, N2, JOB_MS, 0);
 	const struct op *second = send_work(p, N2, PATIENT_MS);
-	need_success(p, first, "no job was to fail",
+	need_success_under(p, RULE_ONE_JOB, first, "no job was to fail",
 		"a tune arrived while this job ran. Does it leave the queue unchanged?");
-	need_success(p, second, "no job was to fail", "does tune only set its two variables?");
+	need_success_under(p, RULE_ONE_JOB, second, "no job was to fail", "does tune only set its two variables?");
 	int64_t gap_ms = (second->return_ns - first->return_ns) / NS_PER_MS;
 	if (play_supports(p, EXACT_TIME, "the check that a tune keeps the queue") && gap_ms < JOB_MS - TOLERANCE_MS)
 		FAIL_OPS(p, OPS(first, second), .rule = "a backend runs one job at a time, in order",
 			.expected = play_text(p, "the second job ends at least %lld ms after the first", (long long)JOB_MS),
 			.seen = play_text(p, "%s, %lld ms after the first", say_answer(p, second), (long long)gap_ms),
-			.hint = "a tune with the same values arrived between the two jobs. Does it leave the queue unchanged?");
+			.hint = "a tune with the same values arrived between the two jobs. Does it leave the queue unchanged?",
+			.lesson_rule = RULE_ONE_JOB, .subject = proxy_subject(p, second),
+			.claims = { CLAIM(first->return_seq, "ended the job before it"),
+				CLAIM_WRONG(second->return_seq, play_text(p, "ended it %lld ms later", (long long)gap_ms)) });
 }
 
 static void play_backend(struct play *p)
@@ -168,13 +176,17 @@ static void play_backend(struct play *p)
 	for (int i = 0; i < JOBS; i++)
 		jobs[i] = send_work(p, N2, PATIENT_MS);
 	for (int i = 0; i < JOBS; i++) {
-		need_success(p, jobs[i], "only one job was to fail", "does each failure count fail_next down?");
+		need_success_under(p, RULE_INJECTED_FAILURES, jobs[i], "only one job was to fail",
+			"does each failure count fail_next down?");
 		int64_t took_ms = ms_since_call(jobs[0], jobs[i]->return_ns), due_ms = (int64_t)(i + 1) * JOB_MS;
 		if (play_time_is_exact(p) ? took_ms < due_ms - 10 || took_ms > due_ms + 20 : took_ms < due_ms / 2)
 			FAIL_OPS(p, OPS(jobs[0], jobs[i]), .rule = "a backend runs one job at a time, in order",
 				.expected = play_text(p, "job %d ends after %lld ms", i + 1, (long long)due_ms),
 				.seen = play_text(p, "it ended after %lld ms", (long long)took_ms),
-				.hint = "does a job begin when the one before it ends, and take service_ms?");
+				.hint = "does a job begin when the one before it ends, and take service_ms?",
+				.lesson_rule = RULE_ONE_JOB, .subject = proxy_subject(p, jobs[i]),
+				.claims = { CLAIM_WRONG(jobs[i]->return_seq, play_text(p, "ended it after %lld ms",
+				(long long)took_ms)) });
 	}
 }
 
@@ -206,7 +218,8 @@ static void play_expire(struct play *p)
 static void play_transient(struct play *p)
 {
 	tune_backend(p, N2, 0, MAX_ATTEMPTS - 1);
-	need_success(p, call(p, N2, PATIENT_MS), "the third attempt would succeed", "does n1 retry after an error, twice?");
+	need_success_under(p, RULE_RETRIES, call(p, N2, PATIENT_MS), "the third attempt would succeed",
+		"does n1 retry after an error, twice?");
 }
 
 static void lose_attempt(struct play *p)
@@ -215,7 +228,8 @@ static void lose_attempt(struct play *p)
 	const struct op *op = call(p, N3, PATIENT_MS);
 	play_for(p, MARGIN_MS);
 	play_heal(p);
-	need_success(p, op, "only the first attempt was lost", "does one attempt use up the call's whole timeout?");
+	need_success_under(p, RULE_RETRIES, op, "only the first attempt was lost",
+		"does one attempt use up the call's whole timeout?");
 }
 
 static void fail_every_attempt(struct play *p)
@@ -264,11 +278,13 @@ static void play_budget(struct play *p)
 	enum { ROUNDS = 20 };
 	call_healthy(p, N2, 10 * CALLS_PER_TOKEN, budget_hint);
 	int retries = fail_every_other(p, ROUNDS, MAX_ATTEMPTS - 1);
-	need_few(p, "retries in 40 calls", retries, RETRY_TOKENS + 2 * ROUNDS / CALLS_PER_TOKEN + 1,
+	need_few_under(p, RULE_RETRY_BUDGET, "retries in 40 calls", retries, RETRY_TOKENS + 2 * ROUNDS / CALLS_PER_TOKEN +
+		1,
 		"retry budget: retries add a bounded share to the load",
 		"does each retry take a token from the budget? Is the budget capped at 10 tokens?");
 	tune_backend(p, N3, 0, MAX_ATTEMPTS - 1);
-	need_success(p, call(p, N3, PATIENT_MS), "only n2's budget is used up", "does each backend have its own budget?");
+	need_success_under(p, RULE_RETRY_BUDGET, call(p, N3, PATIENT_MS), "only n2's budget is used up",
+		"does each backend have its own budget?");
 }
 
 /* need_gateway_rules checks the budget from both sides, and needs many calls to see an error of a tenth. */
@@ -281,7 +297,8 @@ static void refill_budget(struct play *p)
 {
 	call_healthy(p, N2, 3 * CALLS_PER_TOKEN, budget_hint);
 	tune_backend(p, N2, 0, MAX_ATTEMPTS - 1);
-	need_success(p, call(p, N2, PATIENT_MS), "30 calls have earned three retries", "does each call refill the budget?");
+	need_success_under(p, RULE_RETRY_BUDGET, call(p, N2, PATIENT_MS), "30 calls have earned three retries",
+		"does each call refill the budget?");
 }
 
 /* --- circuit breaker --- */
@@ -295,7 +312,7 @@ static void play_open(struct play *p)
 		attempts += burst(p, 1, PATIENT_MS);
 		play_for(p, 10);
 	}
-	need_few(p, "attempts at a failing backend", attempts,
+	need_few_under(p, RULE_OPENING, "attempts at a failing backend", attempts,
 		MOST_FAILURES + (int)((play_elapsed_ms(p) - began_ms) / LEAST_OPEN_MS),
 		"circuit breaker: calls to a failing backend fail fast",
 		"does the breaker open after five consecutive failures?");
@@ -398,16 +415,18 @@ static void play_recover(struct play *p)
 	int probes = burst(p, CALLS, HASTY_MS);
 	probes += burst(p, CALLS, HASTY_MS);
 	if (play_supports(p, EXACT_TIME, "the limit of one probe"))
-		need_few(p, "probes of a dead backend", probes, 1, "circuit breaker: a half-open breaker sends one probe",
+		need_few_under(p, RULE_ONE_PROBE, "probes of a dead backend", probes, 1,
+			"circuit breaker: a half-open breaker sends one probe",
 			"are other calls refused while the probe is in flight? Does a timeout count as a failure, and open the "
 			"breaker again?");
 	play_start(p, N2);
 	tune_backend(p, N2, 10, 0);
 	play_for(p, MOST_OPEN_MS + MARGIN_MS);
-	call_healthy(p, N2, 1, "does an open breaker let a probe through after a second, even if an earlier probe failed?");
+	need_success_under(p, RULE_ONE_PROBE, probe(p, N2), "this backend is healthy",
+		"does an open breaker let a probe through after a second, even if an earlier probe failed?");
 	size_t mark = offer_load(p, CALLS, 0, PATIENT_MS);
 	for (size_t i = mark; i < mark + CALLS; i++)
-		need_success(p, history_at(play_history(p), i), "the probe has succeeded",
+		need_success_under(p, RULE_CLOSING, history_at(play_history(p), i), "the probe has succeeded",
 			"does a successful probe close the breaker?");
 }
 
@@ -427,9 +446,9 @@ static void play_bulkhead(struct play *p)
 		int admitted = successes_since(p, mark) - 1;
 		const char *what = round ? "admitted of 24 more calls" : "admitted of 24 concurrent calls";
 		if (play_supports(p, EXACT_TIME, "the exact number of slots"))
-			need_few(p, what, admitted, SLOTS, rule,
+			need_few_under(p, RULE_BULKHEAD, what, admitted, SLOTS, rule,
 				"does n1 count the calls in progress, and refuse a call when the backend's slots are taken?");
-		need_many(p, what, admitted, play_time_is_exact(p) ? SLOTS : 1, rule,
+		need_many_under(p, RULE_BULKHEAD, what, admitted, play_time_is_exact(p) ? SLOTS : 1, rule,
 			"does every call release its slot, also when it fails?");
 	}
 }
@@ -453,7 +472,7 @@ static void call_as_many_tenants(struct play *p)
 	enum { TENANTS = 270 };
 	exhaust_tenant(p, "t1", N2);
 	for (int i = 0; i < TENANTS; i++) {
-		need_success(p, call_as(p, i ? play_text(p, "t1%d", i) : "t", N2, PATIENT_MS),
+		need_success_under(p, RULE_RATE_LIMIT, call_as(p, i ? play_text(p, "t1%d", i) : "t", N2, PATIENT_MS),
 			"this is the tenant's first call",
 			"does each tenant have its own bucket, which starts full, however many there are? "
 			"Are whole names compared?");
@@ -491,14 +510,15 @@ static void play_rate(struct play *p)
 		need_reply(p, op);
 		admitted += op->status == OP_OK;
 		if (i % 20 == 19)
-			need_success(p, call_as(p, "modest", N2, PATIENT_MS), "this tenant is within its limit",
+			need_success_under(p, RULE_RATE_LIMIT, call_as(p, "modest", N2, PATIENT_MS),
+				"this tenant is within its limit",
 				"does each tenant have its own bucket? Does a refused call count as a failure of the backend?");
 		play_for(p, GAP_MS);
 	}
 	int most = TENANT_BURST + (int)((play_elapsed_ms(p) - began_ms) * TENANT_RATE / 1000) + 1;
-	need_few(p, "admitted of 100 calls", admitted, most, rule,
+	need_few_under(p, RULE_RATE_LIMIT, "admitted of 100 calls", admitted, most, rule,
 		"does each call take a token? Does the bucket stop filling at 10 tokens while the tenant is idle?");
-	need_many(p, "admitted of 100 calls", admitted, TENANT_BURST + TENANT_RATE - 3, rule,
+	need_many_under(p, RULE_RATE_LIMIT, "admitted of 100 calls", admitted, TENANT_BURST + TENANT_RATE - 3, rule,
 		"does the bucket refill continuously? Are fractions of a token lost when calls come every 10 ms?");
 }
 
@@ -513,7 +533,7 @@ static void queue_many_jobs(struct play *p)
 	for (int i = 0; i < JOBS; i++)
 		send_work(p, N3, 2 * JOBS * SERVICE_MS);
 	for (size_t i = mark; i < mark + JOBS; i++)
-		need_success(p, history_at(play_history(p), i), "this job can end in time",
+		need_success_under(p, RULE_SHEDDING, history_at(play_history(p), i), "this job can end in time",
 			"does the backend queue every job that fits into its timeout, however many are waiting?");
 }
 
@@ -526,32 +546,36 @@ static void play_shed(struct play *p)
 		jobs[i] = send_work(p, N2, TIMEOUT_MS);
 	for (int i = 0; i < JOBS; i++) {
 		if (i < FITTING)
-			need_success(p, jobs[i], "this job can end in time", "how does the backend compute when a job would end?");
+			need_success_under(p, RULE_SHEDDING, jobs[i], "this job can end in time",
+				"how does the backend compute when a job would end?");
 		need_reply(p, jobs[i]);
 		bool is_shed = jobs[i]->status != OP_OK && ms_since_call(jobs[i], jobs[i]->return_ns) <= slack_ms(p);
 		if (i >= FITTING && !is_shed && play_supports(p, EXACT_TIME, "the check that late jobs are refused"))
-			FAIL_OPS(p, OPS(jobs[i]), .kind = FINDING_COST,
+			fail_reply(p, jobs[i], (struct finding){ .kind = FINDING_COST,
 				.rule = "load shedding: a job that would end late is refused",
 				.expected = play_text(p, "error 11 immediately: job %d would end after its timeout of 350 ms", i + 1),
 				.seen = say_answer(p, jobs[i]),
-				.hint = "does the backend compare its backlog with the job's timeout_ms?");
+				.hint = "does the backend compare its backlog with the job's timeout_ms?",
+				.lesson_rule = RULE_SHEDDING });
 	}
-	need_success(p, send_work(p, N2, TIMEOUT_MS), "the backend is idle", "does a refused job add to the backlog?");
+	need_success_under(p, RULE_SHEDDING, send_work(p, N2, TIMEOUT_MS), "the backend is idle",
+		"does a refused job add to the backlog?");
 }
 
 enum { LOADED_SERVICE_MS = 20, LOADED_TIMEOUT_MS = 1000 };
 
-static void need_goodput(struct play *p, size_t mark, const char *what, int least, const char *hint)
+static void need_goodput(struct play *p, int lesson_rule, size_t mark, const char *what, int least, const char *hint)
 {
 	need_replies(p, mark);
-	need_many(p, what, successes_since(p, mark), play_supports(p, EXACT_TIME, "the bound on goodput") ? least : 0,
+	need_many_under(p, lesson_rule, what, successes_since(p, mark), play_supports(p, EXACT_TIME,
+		"the bound on goodput") ? least : 0,
 		"goodput: a backend's capacity goes to calls that succeed", hint);
 }
 
 static void play_goodput(struct play *p)
 {
 	tune_backend(p, N2, LOADED_SERVICE_MS, 0);
-	need_goodput(p, offer_load(p, 140, 7, LOADED_TIMEOUT_MS), "successes at three times the capacity", 40,
+	need_goodput(p, RULE_GOODPUT, offer_load(p, 140, 7, LOADED_TIMEOUT_MS), "successes at three times the capacity", 40,
 		"do the calls that the bulkhead refuses count as failures, and open the breaker? "
 		"Do jobs wait until they time out?");
 }
@@ -565,7 +589,8 @@ static void play_metastable(struct play *p)
 	offer_load(p, PER_SECOND, GAP_MS, LOADED_TIMEOUT_MS);
 	play_resume(p, N2);
 	offer_load(p, PER_SECOND * 3 / 2, GAP_MS, LOADED_TIMEOUT_MS);
-	need_goodput(p, offer_load(p, PER_SECOND, GAP_MS, LOADED_TIMEOUT_MS), "successes of 40 calls after the pause", 36,
+	need_goodput(p, RULE_METASTABILITY, offer_load(p, PER_SECOND, GAP_MS, LOADED_TIMEOUT_MS),
+		"successes of 40 calls after the pause", 36,
 		"is this a retry storm, in which n2 runs only jobs that have timed out? If n2 is idle, "
 		"is the breaker still open?");
 	need_replies(p, 0);
@@ -713,4 +738,6 @@ const struct lab lab_resilience = {
 	.id = "resilience", .title = "deadlines, circuit breakers and overload", .stage = 8, .kind = LAB_LINES,
 	.tests = tests, .calls = calls, .watch = watch,
 	.picture = &attempts_picture,
+	.rules = LESSON_RULES(RULE(1, "injected failures"), RULE(4, "validity"), RULE(6, PROPERTY_MESSAGE_FORMAT),
+	RULE(7, "availability"), RULE(22, "recovery"), RULE(23, "input validation"))
 };

@@ -4,11 +4,12 @@
  * checked until the queue is empty. The same holds after a `work` with a repeated id, which a backend may deduplicate.
  * A restarted backend may remember its last `tune`, so its jobs are not checked until the next one. */
 #include "phase.h"
+#include "query.h"
 #include "resilience.h"
 
 struct job {
 	const struct event *arrival;
-	int64_t msg_id, timeout_ms;
+	int64_t timeout_ms;
 	int64_t ahead; /* the jobs without a reply when it arrived */
 	bool must_fail, may_fail;
 };
@@ -43,6 +44,12 @@ static _Noreturn void fail_job(const struct backend *b, const struct job *job, c
 		say_time(p, job->arrival->t_ns), f.expected);
 	f.seen = say_event(p, reply->seq);
 	f.nodes = lane_bit(b->node);
+	const char *id = play_text(p, "%lld", (long long)field_int_or(trace_body(play_trace(p), job->arrival), "id", 0));
+	const char *outcome = play_text(p, "%s it after %lld ms", event_is(p, reply, "work_ok") ? "ended" : "refused",
+		(long long)ms_between(job->arrival->t_ns, reply->t_ns));
+	f.subject = (struct finding_subject)SUBJECT("job", id, job->arrival->seq);
+	finding_add_claim(&f, (struct finding_claim)CLAIM(job->arrival->seq, "received it"));
+	finding_add_claim(&f, (struct finding_claim)CLAIM_WRONG(reply->seq, outcome));
 	f.t_ns = reply->t_ns;
 	f.evidence[0] = job->arrival->seq;
 	f.evidence[1] = reply->seq;
@@ -57,7 +64,8 @@ static void check_success(const struct backend *b, const struct job *job, const 
 	if (job->must_fail)
 		fail_job(b, job, reply, (struct finding){ .rule = "a backend fails when it is told to",
 			.expected = "error 11, because fail_next was positive",
-			.hint = "does the work handler look at fail_next first, and count it down once for each job?" });
+			.hint = "does the work handler look at fail_next first, and count it down once for each job?",
+			.lesson_rule = RULE_INJECTED_FAILURES });
 	if (b->is_disturbed || b->has_old_tune)
 		return;
 	if (late_ms < -TOLERANCE_MS || late_ms > TOLERANCE_MS || (job != b->queue && b->service_ms > TOLERANCE_MS))
@@ -65,11 +73,12 @@ static void check_success(const struct backend *b, const struct job *job, const 
 			.expected = play_text(p, "work_ok %lld ms after its arrival or after the end of the job before it, "
 				"whichever is later", (long long)b->service_ms),
 			.hint = "does a job begin when the one before it ends, and take service_ms? Does a refused job add to the "
-				"backlog?" });
+				"backlog?", .lesson_rule = RULE_ONE_JOB });
 	if (b->part >= PART_OVERLOAD && ms_between(job->arrival->t_ns, reply->t_ns) - TOLERANCE_MS > job->timeout_ms)
 		fail_job(b, job, reply, (struct finding){ .kind = FINDING_COST,
 			.rule = "load shedding: a job that would end late is refused", .expected = "error 11 immediately",
-			.hint = "does the backend compare its backlog plus service_ms with the job's timeout_ms?" });
+			.hint = "does the backend compare its backlog plus service_ms with the job's timeout_ms?",
+			.lesson_rule = RULE_SHEDDING });
 }
 
 /* How long the job would have taken at most, with its wait. */
@@ -86,7 +95,8 @@ static void check_refusal(const struct backend *b, const struct job *job, const 
 	if (ms_between(job->arrival->t_ns, reply->t_ns) > TOLERANCE_MS && (job->must_fail || b->part >= PART_OVERLOAD))
 		fail_job(b, job, reply, (struct finding){ .kind = FINDING_COST, .rule = "a backend refuses a job immediately",
 			.expected = "error 11 on arrival, or else work_ok",
-			.hint = "does the backend decide when the job arrives, before it queues it?" });
+			.hint = "does the backend decide when the job arrives, before it queues it?",
+			.lesson_rule = job->must_fail ? RULE_INJECTED_FAILURES : RULE_SHEDDING });
 	if (!job->may_fail && !b->has_old_tune && longest_ms(b, job) + TOLERANCE_MS <= job->timeout_ms)
 		fail_job(b, job, reply, (struct finding){ .kind = FINDING_LIVENESS,
 			.rule = "availability: a request that can be served succeeds",
@@ -94,7 +104,7 @@ static void check_refusal(const struct backend *b, const struct job *job, const 
 				"work_ok, because it would have ended after %lld ms, with %lld jobs ahead of it",
 				(long long)longest_ms(b, job), (long long)job->ahead),
 			.hint = "does each failure count fail_next down? Does the backlog shrink while a job runs? Does a refused "
-				"job add to it?" });
+				"job add to it?", .lesson_rule = b->part >= PART_OVERLOAD ? RULE_SHEDDING : RULE_ONE_JOB });
 }
 
 /* Of two copies of a request, the older one finishes first, and the newer one is the one that is refused. */
@@ -102,7 +112,7 @@ static struct job *job_answered_by(const struct backend *b, const struct event *
 {
 	struct job *found = NULL;
 	for (size_t i = 0; i < b->n && !(found && succeeded); i++)
-		if (b->queue[i].arrival->src == reply->dst && b->queue[i].msg_id == reply->arg)
+		if (trace_answers(play_trace(b->p), reply, b->queue[i].arrival))
 			found = &b->queue[i];
 	return found;
 }
@@ -135,10 +145,13 @@ static bool record_id(struct backend *b, int64_t id)
 static void on_work(struct backend *b, const struct event *e, const json_t *body)
 {
 	bool is_new = record_id(b, json_get_int(body, "id", -1));
-	struct job job = { .arrival = e, .msg_id = json_get_int(body, "msg_id", -1),
-		.timeout_ms = json_get_int(body, "timeout_ms", -1), .must_fail = is_new && b->least_failures > 0,
+	struct job job = { .arrival = e, .timeout_ms = json_get_int(body, "timeout_ms", -1), .must_fail = is_new &&
+		b->least_failures > 0,
 		.may_fail = b->most_failures > 0, .ahead = (int64_t)b->n };
-	b->is_unknown |= job.msg_id < 0 || job.timeout_ms < 0 || !json_is_integer(json_get(body, "id"));
+	bool is_request = trace_is_request(play_trace(b->p), e);
+	if (!is_request && e->src == PROXY)
+		play_skip(b->p, "the check of each job against the contract", "`work` lacks the field `msg_id`");
+	b->is_unknown |= !is_request || job.timeout_ms < 0 || !json_is_integer(json_get(body, "id"));
 	b->least_failures -= b->least_failures > 0;
 	b->most_failures -= is_new && job.may_fail;
 	b->is_disturbed |= !is_new;

@@ -107,16 +107,32 @@ static const char *hint_for(const struct breaker *b, const struct gateway_event 
 	return "does the breaker count errors and timeouts, open after five in a row, and stay open for a second?";
 }
 
+static int rule_for(const struct breaker *b)
+{
+	if (b->late_success)
+		return RULE_CLOSING;
+	if (!b->has_refused)
+		return RULE_OPENING;
+	bool follows_probe = b->may_be_probe && b->attempt->e->t_ns > b->open_ns;
+	return follows_probe ? RULE_ONE_PROBE : RULE_FAILING_FAST;
+}
+
 static _Noreturn void fail_attempt_while_open(const struct breaker *b, const struct gateway_event *attempt)
 {
 	struct play *p = b->g->p;
+	bool proof_is_refusal = trace_at(play_trace(p), b->proof)->kind == EVENT_REPLY;
 	struct finding f = { .kind = FINDING_COST, .rule = "circuit breaker: an open breaker lets only a probe through",
 		.expected = play_text(p,
 			"at least %d ms between two attempts at %s, because %s, and no probe has succeeded since",
 			LEAST_OPEN_MS, play_node_name(p, b->backend), say_proof(b)),
 		.seen = play_text(p, "%s, %lld ms after the previous attempt", say_event(p, attempt->e->seq),
 			(long long)((attempt->e->t_ns - b->attempt->e->t_ns) / NS_PER_MS)),
-		.hint = hint_for(b, attempt), .nodes = lane_bit(PROXY) | lane_bit(b->backend), .t_ns = attempt->e->t_ns };
+		.hint = hint_for(b, attempt), .nodes = lane_bit(PROXY) | lane_bit(b->backend), .t_ns = attempt->e->t_ns,
+		.lesson_rule = rule_for(b), .subject = SUBJECT("backend", play_node_name(p, b->backend), 0),
+		.claims = { CLAIM(b->proof, proof_is_refusal ? "refused a call to it" : "made a failing attempt"),
+			CLAIM(b->attempt->e->seq == b->proof ? 0 : b->attempt->e->seq, "sent it an attempt"),
+			CLAIM(b->late_success ? b->late_success->seq : 0, "got a late work_ok"),
+			CLAIM_WRONG(attempt->e->seq, "sent it another") } };
 	finding_add_evidence(&f, b->attempt->e->seq);
 	finding_add_evidence(&f, b->proof);
 	if (b->late_success)

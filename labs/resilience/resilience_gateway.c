@@ -50,7 +50,10 @@ static void check_budget(const struct gateway *g, const struct attempt *last)
 				.seen = play_text(p, "%d retries from %s to %s", retries, say_time(p, first->sent->t_ns),
 					say_time(p, last->sent->t_ns)),
 				.hint = overdraft_hint(g, last),
-				.nodes = lane_bit(PROXY), .t_ns = last->sent->t_ns, .evidence = { first->sent->seq, last->sent->seq });
+				.nodes = lane_bit(PROXY), .t_ns = last->sent->t_ns, .evidence = { first->sent->seq, last->sent->seq },
+				.lesson_rule = RULE_RETRY_BUDGET, .subject = SUBJECT("backend", play_node_name(p, backend), 0),
+				.claims = { CLAIM(first->sent->seq, "sent it retry 1"),
+					CLAIM_WRONG(last->sent->seq, play_text(p, "sent it retry %d", retries)) });
 	}
 }
 
@@ -67,7 +70,9 @@ static void check_bulkhead(const struct gateway *g, const struct gateway_call *c
 				play_quote(p, call->op->request), others, play_node_name(p, backend_of(call))),
 			.seen = say_event(p, call->first->seq), .nodes = lane_bit(PROXY), .t_ns = call->first->t_ns,
 			.hint = "does a call hold its slot until it is answered, also between two attempts? "
-				"Is a slot released only once?", .evidence = { call->op->call_seq, call->first->seq });
+				"Is a slot released only once?", .evidence = { call->op->call_seq, call->first->seq },
+			.lesson_rule = RULE_BULKHEAD, .subject = proxy_subject(p, call->op),
+			.claims = { CLAIM_WRONG(call->first->seq, play_text(p, "admitted it beside %d", others)) });
 }
 
 static void check_rate(const struct gateway *g, const struct gateway_call *last)
@@ -88,7 +93,10 @@ static void check_rate(const struct gateway *g, const struct gateway_call *last)
 				.hint = "does a tenant have one bucket for all backends? Does each call take a token, whatever its "
 					"outcome? Is every bucket kept, however many tenants there are?",
 				.nodes = lane_bit(PROXY), .t_ns = last->first->t_ns,
-				.evidence = { first->op->call_seq, last->first->seq });
+				.evidence = { first->op->call_seq, last->first->seq },
+				.lesson_rule = RULE_RATE_LIMIT, .subject = SUBJECT("tenant", last->tenant, first->op->call_seq),
+				.claims = { CLAIM(first->first->seq, "admitted its call 1"),
+					CLAIM_WRONG(last->first->seq, play_text(p, "admitted its call %d", admitted)) });
 	}
 }
 
@@ -101,14 +109,14 @@ static void check_refusal(const struct gateway *g, const struct gateway_call *ca
 {
 	struct play *p = g->p;
 	if (!may_be_limited(g, call) && !breaker_may_be_open(g, backend_of(call), call->op->return_ns))
-		FAIL_OPS(p, OPS(call->op), .kind = FINDING_LIVENESS,
+		fail_reply(p, call->op, (struct finding){ .kind = FINDING_LIVENESS,
 			.rule = "availability: a call is refused only for a reason",
 			.expected = play_text(p, "an attempt for %s: it is within the rate limit, a slot is free, and no recent "
 				"failures of %s can keep its breaker open", play_quote(p, call->op->request),
 				play_node_name(p, backend_of(call))),
 			.seen = say_answer(p, call->op),
 			.hint = "which check refused it? Does every call release its slot? Does a success reset the breaker's "
-				"count, and does every probe end, also one that times out?");
+				"count, and does every probe end, also one that times out?", .lesson_rule = RULE_AVAILABILITY });
 }
 
 /* The time that was left when the call's last attempt failed, at least. */
@@ -152,12 +160,14 @@ static void check_giving_up(const struct gateway *g, const struct gateway_call *
 	if (call->attempts < MAX_ATTEMPTS && left_ms >= RETRY_OWED_MS &&
 		!breaker_may_be_open(g, backend_of(call), replied_ns) &&
 		(possible_failures(g, backend_of(call), 0, replied_ns) < RETRY_TOKENS || has_retry_token(g, call)))
-		FAIL_OPS(p, OPS(call->op), .kind = FINDING_LIVENESS, .rule = "availability: a failed attempt is retried",
+		fail_reply(p, call->op, (struct finding){ .kind = FINDING_LIVENESS,
+			.rule = "availability: a failed attempt is retried",
 			.expected = play_text(p, "attempt %d for %s: %lld ms were left, the budget had a token, and the breaker "
 				"was closed", call->attempts + 1, play_quote(p, call->op->request), (long long)left_ms),
 			.seen = say_answer(p, call->op), .evidence = { call->last->seq },
 			.hint = "does n1 retry after an error, and also after 300 ms without a reply? Does each backend have its "
-				"own budget, which starts full? Does every admitted call add to it, and only a retry take from it?");
+				"own budget, which starts full? Does every admitted call add to it, and only a retry take from it?",
+			.lesson_rule = RULE_RETRIES });
 }
 
 static void check_call(const struct gateway *g, const struct gateway_call *call, enum lesson_part part)
@@ -177,8 +187,14 @@ static void check_call(const struct gateway *g, const struct gateway_call *call,
 void need_gateway_rules(struct play *p, enum lesson_part part)
 {
 	struct gateway g;
-	if (!play_supports(p, EXACT_TIME, "the check of each attempt against the contract") || !gateway_read(&g, p))
+	if (!play_supports(p, EXACT_TIME, "the check of each attempt against the contract"))
 		return;
+	if (!gateway_read(&g, p)) {
+		if (!play_test(p)->day.garbage) /* there, a random request may be a valid call that the model does not know */
+			play_skip(p, "the check of each attempt against the contract",
+				"n1 was stopped, or a `work` or `work_ok` has no call's id in the field `id`");
+		return;
+	}
 	need_timing(&g, part);
 	for (struct gateway_call *call = g.calls; call < g.calls + g.calls_n; call++) {
 		check_call(&g, call, part);

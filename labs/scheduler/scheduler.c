@@ -119,7 +119,10 @@ static void need_guarantee(struct play *p, const struct yarn_queue *q)
 			.seen = play_text(p, "it has %d GB, while other queues exceed their guarantees", usage),
 			.nodes = lane_bit(0),
 			.hint = "no task finishes in this test. Does the scheduler kill tasks to make room for the waiting queue"
-				IF_RESTART(", also after a restart") "?");
+				IF_RESTART(", also after a restart") "?",
+			.lesson_rule = RULE_RECLAIMING, .subject = SUBJECT("queue", q->name, 0),
+			.claims = { CLAIM_WRONG(yarn_of(p)->decided, play_text(p, "left it at %d of %d GB", usage,
+			q->guarantee)) });
 }
 
 /* In any state: while no task finishes, a job that is owed room gets it within six heartbeats of each machine. */
@@ -140,7 +143,9 @@ static void need_room_made(struct play *p)
 					"although other queues can spare enough on one of them",
 				.hint = "may a task preempt if it reaches the guarantee exactly, and a victim's queue fall to exactly "
 					"its own? Does the search for victims count the free memory, "
-					"and go on past a job that cannot be spared?");
+					"and go on past a job that cannot be spared?",
+				.lesson_rule = RULE_RECLAIMING, .subject = SUBJECT("job", j->name, 0),
+				.claims = { CLAIM_WRONG(y->decided, "made no room for it") });
 		return;
 	}
 }
@@ -350,7 +355,9 @@ static void submit_invalid_job(struct play *p)
 			strcmp(json_string_value(json_array_get(launches, i)), "rejected") == 0)
 			FAIL_OPS(p, OPS(op), .rule = "a rejected request has no effect",
 				.expected = "no task of a job that got error 12",
-				.seen = say_answer(p, op), .hint = "does the scheduler validate a request before it stores anything?");
+				.seen = say_answer(p, op), .hint = "does the scheduler validate a request before it stores anything?",
+				.lesson_rule = RULE_MALFORMED, .subject = SUBJECT("job", "rejected", 0),
+				.claims = { CLAIM_WRONG(op->return_seq, "launched it") });
 }
 
 /* --- tables --- */
@@ -423,5 +430,5 @@ static const struct test tests[] = {
 const struct lab lab_scheduler = {
 	.id = "scheduler", .title = "cluster scheduling, as in YARN", .stage = 6, .kind = LAB_LINES,
 	.tests = tests, .optional = scheduler_expiry_tests, .calls = calls,
-	.picture = &scheduler_picture,
+	.picture = &scheduler_picture, .rules = LESSON_RULES(RULE(RULE_MALFORMED, "input validation"))
 };

@@ -111,8 +111,21 @@ static const struct yarn_job *queue_ahead(const struct decision *d, const struct
 	return NULL;
 }
 
+/* A wrong first decision after a restart breaks the rule on what survives. In a storm, that may be a coincidence. */
+static void add_restart(const struct decision *d, struct finding *f)
+{
+	uint64_t restart = last_event(d->p, EVENT_KILL, LANE_NONE, LANE_NONE, d->op->call_seq);
+	if (restart <= d->y->decided)
+		return;
+	if (!play_test(d->p)->storms) /* only the tests with expiry have a config */
+		f->lesson_rule = play_test(d->p)->config ? RULE_EXPIRY_RESTART : RULE_WORK_PRESERVING_RESTART;
+	finding_add_claim(f, (struct finding_claim)CLAIM(restart, "crashed"));
+}
+
 static _Noreturn void fail_decision(const struct decision *d, struct finding f)
 {
+	f.subject = (struct finding_subject)SUBJECT("machine", play_text(d->p, "m%d", d->machine + 1), d->op->call_seq);
+	add_restart(d, &f);
 	f.seen = play_text(d->p, "on m%d, %s; %s", d->machine + 1, f.seen, say_answer(d->p, d->op));
 	if (d->y->suspect)
 		f.hint = play_text(d->p, "%s If so: %s", d->y->suspect, f.hint);
@@ -124,6 +137,7 @@ static _Noreturn void fail_decision(const struct decision *d, struct finding f)
 	play_fail_ops(d->p, OPS(d->op), f);
 }
 
+#define DECIDED(d, says) CLAIM_WRONG((d)->op->return_seq, says)
 #define FAIL_DECISION(d, ...) fail_decision((d), (struct finding){ __VA_ARGS__ })
 
 static struct yarn_job *named_job(const struct decision *d, const json_t *name)
@@ -132,7 +146,8 @@ static struct yarn_job *named_job(const struct decision *d, const json_t *name)
 		if (strcmp(d->y->jobs[i].name, json_string_value(name)) == 0)
 			return &d->y->jobs[i];
 	FAIL_DECISION(d, .rule = "a reply names submitted jobs", .expected = "a job's name for each task",
-		.seen = "the reply names an unknown job", .hint = "launch and kill are lists of job names, one for each task");
+		.seen = "the reply names an unknown job", .hint = "launch and kill are lists of job names, one for each task",
+		.lesson_rule = RULE_NO_TASK_TWICE, .claims = { DECIDED(d, "named an unknown job") });
 }
 
 /* --- launches --- */
@@ -169,6 +184,15 @@ static const char *ask_about_queue_victims(const struct decision *d, const struc
 	return hint;
 }
 
+/* Some of the job's tasks have finished on a machine that has expired since. */
+static bool has_expired_tasks(const struct decision *d, const struct yarn_job *j)
+{
+	for (int m = 0; m < MACHINES_MAX; m++)
+		if ((d->y->expired >> m & 1) && j->finished[m])
+			return true;
+	return false;
+}
+
 static void check_resources(const struct decision *d, const struct yarn_job *j)
 {
 	int memory = d->y->memory[d->machine], usage = yarn_queue_usage(d->y, j->queue) + j->memory;
@@ -178,7 +202,8 @@ static void check_resources(const struct decision *d, const struct yarn_job *j)
 			.seen = play_text(d->p, "a task of %s brings the total to %d GB", j->name,
 				memory - free_memory(d) + j->memory),
 			.hint = ask_about_victims(d, d->machine,
-				"does the free memory account for the running tasks, and for those earlier in this reply?"));
+				"does the free memory account for the running tasks, and for those earlier in this reply?"),
+			.lesson_rule = RULE_NO_OVERCOMMIT, .claims = { DECIDED(d, "overcommitted it") });
 	if (pending(j) <= 0)
 		FAIL_DECISION(d, .kind = FINDING_SAFETY, .rule = "no task runs twice",
 			.expected = play_text(d->p, "%d tasks of %s in all", j->tasks, j->name),
@@ -186,13 +211,17 @@ static void check_resources(const struct decision *d, const struct yarn_job *j)
 				sum(j->finished)),
 			.hint = ask_about_queue_victims(d, j,
 				"does the scheduler remember the launches and reports of every machine"
-				IF_CRASH(", also after a restart") "?"));
+				IF_CRASH(", also after a restart") "?"),
+			.lesson_rule = j->name == d->y->repeated ? RULE_IDEMPOTENCE : has_expired_tasks(d, j) ? RULE_EXPIRY :
+			RULE_NO_TASK_TWICE,
+			.claims = { DECIDED(d, "launched a surplus task") });
 	if (usage > j->queue->limit)
 		FAIL_DECISION(d, .kind = FINDING_SAFETY, .rule = "a queue stays within its limit",
 			.expected = play_text(d->p, "at most %d GB for %s", j->queue->limit, j->queue->name),
 			.seen = play_text(d->p, "a task of %s brings it to %d GB", j->name, usage),
 			.hint = ask_about_queue_victims(d, j,
-				"does the check of the limit include the new task, and the queue's tasks on all machines?"));
+				"does the check of the limit include the new task, and the queue's tasks on all machines?"),
+			.lesson_rule = RULE_LIMIT, .claims = { DECIDED(d, "exceeded a queue's limit") });
 }
 
 /* The job was passed over. If only its wait makes it eligible, that may be miscounted, or lost in a restart. */
@@ -228,7 +257,9 @@ static void check_queue_order(const struct decision *d, const struct yarn_job *j
 		.hint = ask_about_wait(d, waiting, waiting->memory > free_memory(d) ?
 			"the waiting task does not fit yet. If smaller tasks take every gap, when will it?" :
 			"does the scheduler compare the queues' usage / guarantee without rounding, again before each task? Does "
-			"it skip a queue only if its next task would exceed the limit?"));
+			"it skip a queue only if its next task would exceed the limit?"),
+		.lesson_rule = waiting->memory > free_memory(d) ? RULE_RESERVATION : RULE_CAPACITY,
+		.claims = { DECIDED(d, play_text(d->p, "passed over %s", q->name)) });
 }
 
 static void check_job_order(const struct decision *d, const struct yarn_job *j)
@@ -239,14 +270,18 @@ static void check_job_order(const struct decision *d, const struct yarn_job *j)
 			.expected = play_text(d->p, "%s is served first: it is older, and has a pending task", other->name),
 			.seen = play_text(d->p, "a task goes to %s", j->name),
 			.hint = ask_about_wait(d, other, "are the jobs in order of submission? Is a job skipped because its task "
-				"does not fit yet, or because the scheduler has miscounted its tasks or its wait?"));
+				"does not fit yet, or because the scheduler has miscounted its tasks or its wait?"),
+			.lesson_rule = other->memory > free_memory(d) ? RULE_RESERVATION : RULE_FIFO,
+			.claims = { DECIDED(d, play_text(d->p, "passed over %s", other->name)) });
 	if (other)
 		FAIL_DECISION(d, .rule = "fairness: the job with the least memory goes first",
 			.expected = play_text(d->p, "%s is served first: it uses %d GB", other->name, job_usage(other)),
 			.seen = play_text(d->p, "a task goes to %s, which already uses %d GB", j->name, job_usage(j)),
 			.hint = ask_about_wait(d, other,
 				"does the scheduler compare memory, not the number of tasks, again before each task? Does it count the "
-				"tasks on all machines?"));
+				"tasks on all machines?"),
+			.lesson_rule = other->memory > free_memory(d) ? RULE_RESERVATION : RULE_FAIRNESS,
+			.claims = { DECIDED(d, play_text(d->p, "passed over %s", other->name)) });
 }
 
 static void launch(const struct decision *d, struct yarn_job *j)
@@ -258,7 +293,9 @@ static void launch(const struct decision *d, struct yarn_job *j)
 			.seen = play_text(d->p, "it gets a remote task after %d", j->most_wait),
 			.hint = "does the job's wait begin at its submission, and again at each local launch?"
 				IF_RESTART(" Is it saved after the launch?") " A machine is local only if its whole name is "
-				"in `local`");
+				"in `local`",
+			.lesson_rule = j->name == d->y->repeated ? RULE_IDEMPOTENCE : RULE_DELAY,
+			.claims = { DECIDED(d, "gave it a remote task") });
 	check_queue_order(d, j);
 	check_job_order(d, j);
 	j->running[d->machine]++;
@@ -281,6 +318,18 @@ static const char *why_idle(const struct decision *d, const struct yarn_job *nex
 	return hint;
 }
 
+/* The rule by which the job has a task that must be launched here. */
+static int rule_of_idling(const struct decision *d, const struct yarn_job *j)
+{
+	if (pending(j) <= sum(j->uncounted))
+		return RULE_RETURN;
+	if (pending(j) <= sum(j->orphans))
+		return RULE_EXPIRY;
+	if (d->y->lost_reply >> d->machine & 1)
+		return RULE_REPORTS;
+	return is_local(j, d->machine) ? RULE_WORK_CONSERVATION : RULE_BOUNDED_WAIT;
+}
+
 /* Memory may stay free only for a task that does not fit, and that the scheduler may have chosen as the next. */
 static void check_work_conservation(const struct decision *d)
 {
@@ -295,7 +344,9 @@ static void check_work_conservation(const struct decision *d)
 				.expected = play_text(d->p, "another launch: %s has %d tasks of %d GB pending", j->name,
 					pending(j), j->memory),
 				.seen = play_text(d->p, "%d GB stay free", free_memory(d)),
-				.hint = ask_about_wait(d, j, why_idle(d, j)));
+				.hint = ask_about_wait(d, j, why_idle(d, j)),
+				.lesson_rule = rule_of_idling(d, j),
+				.claims = { DECIDED(d, play_text(d->p, "left %d GB idle", free_memory(d))) });
 	}
 }
 
@@ -307,13 +358,15 @@ static void kill_task(const struct decision *d, struct yarn_job *j)
 		FAIL_DECISION(d, .rule = "only a running task is killed",
 			.expected = "kills of tasks that this heartbeat reported",
 			.seen = play_text(d->p, "no task of %s is left to kill", j->name),
-			.hint = "does the scheduler choose its victims on the machine that sent the heartbeat?");
+			.hint = "does the scheduler choose its victims on the machine that sent the heartbeat?",
+			.lesson_rule = RULE_VICTIMS, .claims = { DECIDED(d, "killed a task it lacks") });
 	j->running[d->machine]--;
 	if (yarn_queue_usage(d->y, j->queue) < j->queue->guarantee)
 		FAIL_DECISION(d, .kind = FINDING_SAFETY, .rule = "preemption never takes a queue below its guarantee",
 			.expected = play_text(d->p, "%s keeps %d GB", j->queue->name, j->queue->guarantee),
 			.seen = play_text(d->p, "killing a task of %s leaves it %d GB", j->name, yarn_queue_usage(d->y, j->queue)),
-			.hint = "does the victim's queue still have its guarantee after this kill and the earlier ones?");
+			.hint = "does the victim's queue still have its guarantee after this kill and the earlier ones?",
+			.lesson_rule = RULE_VICTIMS_KEEP_GUARANTEE, .claims = { DECIDED(d, "killed a guaranteed task") });
 }
 
 static bool may_preempt(const struct yarn *y)
@@ -332,7 +385,8 @@ static int kill_tasks(const struct decision *d, const json_t *names)
 		FAIL_DECISION(d, .rule = "preemption only restores a guarantee",
 			.expected = "no kill, because no queue with preempt has a pending task within its guarantee",
 			.seen = "a task is killed",
-			.hint = "does the waiting queue have preempt? Would the task exceed its guarantee?");
+			.hint = "does the waiting queue have preempt? Would the task exceed its guarantee?",
+			.lesson_rule = RULE_ONLY_FOR_GUARANTEE, .claims = { DECIDED(d, "killed for no guarantee") });
 	for (size_t i = 0; i < json_array_size(names); i++) {
 		struct yarn_job *j = named_job(d, json_array_get(names, i));
 		kill_task(d, j);
@@ -348,12 +402,14 @@ static void check_kills_needed(const struct decision *d, int largest_victim, int
 	if (free_memory(d) >= largest_victim)
 		FAIL_DECISION(d, .rule = "preemption kills no more than it needs", .expected = "launches that need each kill",
 			.seen = play_text(d->p, "%d GB stay free, enough for any of the victims", free_memory(d)),
-			.hint = "does the scheduler stop killing when the task fits? Does it kill nothing if the task cannot fit?");
+			.hint = "does the scheduler stop killing when the task fits? Does it kill nothing if the task cannot fit?",
+			.lesson_rule = RULE_NO_KILL_IN_VAIN, .claims = { DECIDED(d, "killed too many tasks") });
 	if (!may_preempt(d->y) && needed <= room)
 		FAIL_DECISION(d, .rule = "preemption kills no more than it needs",
 			.expected = "kills only to restore a guarantee",
 			.seen = play_text(d->p, "that takes %d GB, and %d GB were free without one of the kills", needed, room),
-			.hint = "does the scheduler stop killing when the task fits? Does it kill although the task already fits?");
+			.hint = "does the scheduler stop killing when the task fits? Does it kill although the task already fits?",
+			.lesson_rule = RULE_NO_KILL_IN_VAIN, .claims = { DECIDED(d, "killed too many tasks") });
 }
 
 /* The least memory that the queue's tasks on this machine give up, if they are killed in any order while it can spare
@@ -436,12 +492,13 @@ static void kill_orphans(const struct decision *d, const json_t *reply)
 			.expected = play_text(d->p, "a kill for each of the %d tasks that it reports, and no launch", orphans),
 			.seen = "the machine had expired",
 			.hint = "does the machine stay expired until it reports no running task, even if a reply is lost"
-				IF_CRASH(" or the scheduler restarts") "?");
+				IF_CRASH(" or the scheduler restarts") "?",
+			.lesson_rule = RULE_ORPHANS, .claims = { DECIDED(d, "did not just empty it") });
 }
 
 /* --- replies --- */
 
-void yarn_apply_reply(struct play *p, struct yarn *y, int machine, const struct op *op)
+static void check_reply(struct play *p, struct yarn *y, int machine, const struct op *op)
 {
 	const struct decision d = { p, y, machine, op };
 	const json_t *reply = play_need_answer(p, op), *launches = json_get(reply, "launch");
@@ -470,8 +527,16 @@ void yarn_apply_reply(struct play *p, struct yarn *y, int machine, const struct 
 	check_work_conservation(&d);
 }
 
+void yarn_apply_reply(struct play *p, struct yarn *y, int machine, const struct op *op)
+{
+	check_reply(p, y, machine, op);
+	y->decided = op->return_seq;
+	y->lost_reply &= ~(1u << machine);
+}
+
 void yarn_lose_reply(struct yarn *y, int machine)
 {
+	y->lost_reply |= 1u << machine;
 	for (int i = 0; i < y->job_count; i++) {
 		y->jobs[i].most_wait++;
 		if (is_local(&y->jobs[i], machine))

@@ -5,7 +5,17 @@
 #ifndef DLAB_SCHEDULER_RULES_H
 #define DLAB_SCHEDULER_RULES_H
 
+#include "claims.h"
 #include "lab.h"
+
+/* The numbers of the lesson's rules. */
+enum {
+	RULE_NO_OVERCOMMIT = 1, RULE_NO_TASK_TWICE = 2, RULE_FIFO = 3, RULE_RESERVATION = 4, RULE_WORK_CONSERVATION = 5,
+	RULE_FAIRNESS = 7, RULE_CAPACITY = 8, RULE_LIMIT = 9, RULE_DELAY = 10, RULE_BOUNDED_WAIT = 11, RULE_VICTIMS = 12,
+	RULE_ONLY_FOR_GUARANTEE = 13, RULE_VICTIMS_KEEP_GUARANTEE = 14, RULE_NO_KILL_IN_VAIN = 15, RULE_RECLAIMING = 16,
+	RULE_IDEMPOTENCE = 18, RULE_REPORTS = 19, RULE_WORK_PRESERVING_RESTART = 20, RULE_MALFORMED = 21,
+	RULE_EXPIRY = 23, RULE_ORPHANS = 24, RULE_RETURN = 25, RULE_EXPIRY_RESTART = 26,
+};
 
 enum { MACHINES_MAX = 18, QUEUES_MAX = 10, JOBS_MAX = 70 };
 enum { LOCALITY_DELAY = 5 }; /* heartbeats for which a job passes up remote machines */
@@ -37,6 +47,8 @@ struct yarn {
 	const struct yarn_job *left_waiting[MACHINES_MAX];
 	int queue_count, job_count, machine_count;
 	unsigned expired;     /* a bit for each machine that has expired and not yet reported that it is empty */
+	unsigned lost_reply;  /* a bit for each machine that is repeating its heartbeat */
+	uint64_t decided;     /* the last reply that was checked */
 	bool has_similar_names; /* those of jobs and queues are prefixes of each other, or numbers */
 	const char *repeated; /* the last known name that was sent again; or NULL */
 	const char *suspect;  /* a question that precedes the hint of any failure; or NULL */

@@ -21,6 +21,12 @@ static void check(struct play *p)
 	need_sidecar_rules(p, latest_config(p));
 }
 
+/* Enough calls have failed for an ejection, in a test that demands them. */
+static bool may_eject(struct play *p)
+{
+	return lesson_part(p) >= PART_EJECT && attempts_since(p, 0, ANY_NODE) - successes_since(p, 0) >= EJECT_AFTER;
+}
+
 /* For a call that was sent while n1 had hosts. */
 static void need_forwarded(struct play *p, const struct op *op)
 {
@@ -29,17 +35,21 @@ static void need_forwarded(struct play *p, const struct op *op)
 	if (!call->attempts && !play_order_is_exact(p))
 		play_for(p, 5 * MARGIN_MS); /* the attempt may be traced after the reply */
 	if (!call->attempts)
-		FAIL_OPS(p, OPS(op), .kind = FINDING_LIVENESS,
+		fail_reply(p, op, (struct finding){ .kind = FINDING_LIVENESS,
 			.rule = "availability: while there are hosts, every call is forwarded",
 			.expected = "work with the call's id for one of the hosts",
 			.seen = play_text(p, "%s, without an attempt", say_answer(p, op)),
-			.hint = "which hosts does n1 choose from? Can it eject every host?");
+			.lesson_rule = may_eject(p) ? RULE_HALF_IN_USE : RULE_FORWARDING,
+			.hint = may_eject(p) ? "which hosts does n1 choose from? Can it eject every host?" :
+			"which hosts does n1 choose from?" });
 	if (op->status == OP_FAILED && call->served_by)
-		FAIL_OPS(p, OPS(op), .kind = FINDING_SAFETY, .rule = "validity: error 11 means that the call had no effect",
+		fail_reply(p, op, (struct finding){ .kind = FINDING_SAFETY,
+			.rule = "validity: error 11 means that the call had no effect",
 			.expected = "error 13, which says that the outcome is unknown",
 			.seen = play_text(p, "%s, but %s has run the job", say_answer(p, op),
 				play_node_name(p, lane_first(call->served_by))),
-			.hint = "after a timeout, can n1 know whether the request or the reply was lost?");
+			.hint = "after a timeout, can n1 know whether the request or the reply was lost?",
+			.lesson_rule = RULE_HONEST_ERRORS });
 }
 
 /* --- calls --- */
@@ -79,7 +89,8 @@ static int route(struct play *p, int64_t key, const char *hint)
 {
 	const struct op *op = start_call(p, key, true);
 	need_forwarded(p, op);
-	need_success(p, op, "a healthy host is available", hint);
+	bool needs_retry = lesson_part(p) >= PART_RETRY && !proxied(op)->served_by;
+	need_success_under(p, needs_retry ? RULE_ONE_RETRY : RULE_FORWARDING, op, "a healthy host is available", hint);
 	return proxied(op)->first_host;
 }
 
@@ -129,7 +140,8 @@ static struct range binomial_range(int n, double probability)
 	return r;
 }
 
-static void need_share(struct play *p, size_t mark, int host, struct range r, const char *rule, const char *hint)
+static void need_share(struct play *p, size_t mark, int host, struct range r, int lesson_rule, const char *rule,
+	const char *hint)
 {
 	int got = attempts_since(p, mark, host);
 	const struct config *newest = latest_config(p);
@@ -140,7 +152,10 @@ static void need_share(struct play *p, size_t mark, int host, struct range r, co
 			.expected = play_text(p, "%s gets %d to %d of %d attempts, after %s", play_node_name(p, host),
 				r.least, r.most,
 				attempts_since(p, mark, ANY_NODE), play_quote(p, newest->op->request)),
-			.seen = play_text(p, "it got %d", got));
+			.seen = play_text(p, "it got %d", got),
+			.lesson_rule = lesson_rule, .subject = SUBJECT("host", play_node_name(p, host), 0),
+			.claims = { CLAIM(newest->op->call_seq, "got the configuration"),
+				CLAIM_NEVER(PROXY, play_text(p, "gave it %d attempts", got)) });
 }
 
 static void need_turns(struct play *p, const struct config *c)
@@ -152,7 +167,8 @@ static void need_turns(struct play *p, const struct config *c)
 	size_t mark = route_many(p, ROUNDS * hosts);
 	for (int host = 1; host <= HOSTS; host++)
 		if (c->weights[host])
-			need_share(p, mark, host, (struct range){ ROUNDS - 1, ROUNDS + 1 }, "round-robin: the hosts take turns",
+			need_share(p, mark, host, (struct range){ ROUNDS - 1, ROUNDS + 1 }, RULE_ROUND_ROBIN,
+				"round-robin: the hosts take turns",
 				"does each call go to the next host of the newest configuration, whatever its weight?");
 }
 
@@ -171,8 +187,10 @@ static void need_no_hosts(struct play *p)
 	const struct op *op = start_call(p, random_key(p), true);
 	need_reply(p, op);
 	if (op->code != ERROR_REFUSED)
-		FAIL_OPS(p, OPS(op), .rule = "discovery: a call is refused while there are no hosts", .expected = "error 11",
-			.seen = say_answer(p, op), .hint = "what does n1 do when its list of hosts is empty?");
+		fail_reply(p, op, (struct finding){ .rule = "discovery: a call is refused while there are no hosts",
+			.expected = "error 11",
+			.seen = say_answer(p, op), .hint = "what does n1 do when its list of hosts is empty?",
+			.lesson_rule = RULE_NO_HOSTS });
 }
 
 static void play_updates(struct play *p)
@@ -209,7 +227,7 @@ static void need_weighted(struct play *p, const struct config *c, int calls, int
 	for (int host = 1; host <= HOSTS; host++)
 		if (c->weights[host] && host != ejected)
 			need_share(p, mark, host, binomial_range(calls, c->weights[host] * (100 - c->percent) / 1000.0),
-				"weighted balancing: a host's share is proportional to its weight", hint);
+				RULE_WEIGHTED, "weighted balancing: a host's share is proportional to its weight", hint);
 }
 
 static void play_weighted(struct play *p)
@@ -262,7 +280,10 @@ static void avoid_slow_host(struct play *p, int slow_host)
 				.expected = "an idle host",
 				.seen = play_text(p, "%s, although the attempt of %s was still in flight there",
 					say_event(p, proxied(c.op)->first_sent), say_time(p, busy->call_ns)),
-				.hint = "does a host's count rise with each attempt, and fall again when the attempt ends?");
+				.hint = "does a host's count rise with each attempt, and fall again when the attempt ends?",
+				.lesson_rule = RULE_LEAST_CONNECTIONS, .subject = SUBJECT("host", play_node_name(p, slow_host), 0),
+				.claims = { CLAIM(proxied(busy)->first_sent, "sent it a call"),
+					CLAIM_WRONG(proxied(c.op)->first_sent, "sent it another") });
 		}
 		busy = c.op;
 	}
@@ -315,7 +336,17 @@ static void play_least_conn(struct play *p)
 
 enum { RING_KEYS = 120 };
 
-struct placement { int64_t key; int host; };
+struct placement {
+	int64_t key;
+	int host;
+	uint64_t sent;
+};
+
+/* The first attempt of the latest call. */
+static uint64_t last_attempt(struct play *p)
+{
+	return proxied(history_at(play_history(p), proxy_mark(p) - 1))->first_sent;
+}
 
 static void need_same_hosts(struct play *p, const struct placement *keys, int removed, const char *after,
 	const char *hint)
@@ -327,7 +358,11 @@ static void need_same_hosts(struct play *p, const struct placement *keys, int re
 				.rule = "consistent hashing: a key moves only while its host is missing",
 				.expected = play_text(p, "user-%lld goes to %s, as it did at first", (long long)keys[i].key,
 					play_node_name(p, keys[i].host)),
-				.seen = play_text(p, "it went to %s after %s", play_node_name(p, host), after));
+				.seen = play_text(p, "it went to %s after %s", play_node_name(p, host), after),
+				.lesson_rule = RULE_RING_HASH,
+				.subject = SUBJECT("key", play_text(p, "user-%lld", (long long)keys[i].key), 0),
+				.claims = { CLAIM(keys[i].sent, play_text(p, "sent it to %s", play_node_name(p, keys[i].host))),
+					CLAIM_WRONG(last_attempt(p), play_text(p, "sent it to %s", play_node_name(p, host))) });
 	}
 }
 
@@ -335,7 +370,7 @@ static void need_spread_keys(struct play *p, size_t mark, const char *hint)
 {
 	for (int host = 1; host <= HOSTS; host++)
 		need_share(p, mark, host, (struct range){ 1, RING_KEYS * 2 / 3 },
-			"consistent hashing: keys spread over all hosts", hint);
+			RULE_SPREAD_OF_KEYS, "consistent hashing: keys spread over all hosts", hint);
 }
 
 static void play_ring_hash(struct play *p)
@@ -347,6 +382,7 @@ static void play_ring_hash(struct play *p)
 	for (int i = 0; i < RING_KEYS; i++) {
 		keys[i].key = random_key(p);
 		keys[i].host = route(p, keys[i].key, forwarding_hint);
+		keys[i].sent = last_attempt(p);
 	}
 	need_spread_keys(p, mark,
 		"does each host have at least 50 points on the ring? Does the hash function mix similar strings well?");
@@ -413,7 +449,8 @@ static void replace_other_host(struct play *p)
 	configure_sidecar(p, c);
 	play_sometimes(p, op->status == OP_PENDING, "an update replaces a host during a call's first attempt");
 	need_forwarded(p, op);
-	need_success(p, op, "a healthy host is in use", "an update arrived during the first attempt. Does the retry choose "
+	need_success_under(p, RULE_ONE_RETRY, op, "a healthy host is in use",
+		"an update arrived during the first attempt. Does the retry choose "
 		"among the hosts of the newest configuration?");
 }
 
@@ -490,7 +527,10 @@ static void need_ejection(struct play *p, int host, const struct op *third, cons
 				.rule = "outlier ejection: a host that keeps failing gets no calls for a second",
 				.expected = play_text(p, "no attempt at %s, whose third consecutive failure was at %s",
 					play_node_name(p, host), say_time(p, third->return_ns)),
-				.seen = say_event(p, proxied(op)->first_sent), .hint = hint);
+				.seen = say_event(p, proxied(op)->first_sent), .hint = hint,
+				.lesson_rule = RULE_EJECTION, .subject = SUBJECT("host", play_node_name(p, host), 0),
+				.claims = { CLAIM(third->return_seq, "saw its third failure"),
+					CLAIM_WRONG(proxied(op)->first_sent, "sent it a call") });
 	}
 }
 
@@ -498,7 +538,8 @@ static void need_return(struct play *p, int host, const struct op *third)
 {
 	int64_t left_ms = EJECT_MS + MARGIN_MS - (third ? (play_now(p) - third->return_ns) / NS_PER_MS : 0);
 	play_for(p, left_ms > 0 ? left_ms : 0);
-	need_share(p, route_many(p, 3 * HOSTS), host, (struct range){ 1, 3 * HOSTS }, "outlier ejection: a host returns",
+	need_share(p, route_many(p, 3 * HOSTS), host, (struct range){ 1, 3 * HOSTS }, RULE_EJECTION,
+		"outlier ejection: a host returns",
 		"does an ejection end after a second?");
 }
 
@@ -511,7 +552,8 @@ static void need_fair_shares(struct play *p, int ejected)
 	size_t mark = route_many(p, ROUNDS * (HOSTS - 1));
 	check(p);
 	for (int host = next_host(ejected); host != ejected; host = next_host(host))
-		need_share(p, mark, host, (struct range){ ROUNDS - 2, ROUNDS + 2 }, "round-robin: the hosts take turns",
+		need_share(p, mark, host, (struct range){ ROUNDS - 2, ROUNDS + 2 }, RULE_ROUND_ROBIN,
+			"round-robin: the hosts take turns",
 			"one host is ejected. Do the others take turns, or does one of them get its calls?");
 	struct config c = all_hosts(p, WEIGHTED);
 	c.weights[ejected] = 10;
@@ -545,7 +587,7 @@ static void return_repeatedly(struct play *p)
 		play_for(p, EJECT_MS + MARGIN_MS);
 		size_t mark = proxy_mark(p);
 		fail_until_ejected(p, host);
-		need_share(p, mark, host, (struct range){ 1, EJECT_AFTER }, "outlier ejection: a host returns",
+		need_share(p, mark, host, (struct range){ 1, EJECT_AFTER }, RULE_EJECTION, "outlier ejection: a host returns",
 			"this host keeps failing. Does every ejection end after a second, also a repeated one?");
 	}
 }
@@ -604,7 +646,8 @@ static void play_errors(struct play *p)
 		size_t mark = proxy_mark(p);
 		for (int i = 0; i < 5 * HOSTS; i++)
 			call_once(p);
-		need_share(p, mark, host, (struct range){ 4, 6 }, "outlier ejection: two failures are not enough",
+		need_share(p, mark, host, (struct range){ 4, 6 }, RULE_EJECTION,
+			"outlier ejection: two failures are not enough",
 			"does it take three failures in a row to eject a host? Does a success reset the count?");
 	}
 	tune_backend(p, host, 0, EJECT_AFTER);
@@ -643,7 +686,8 @@ static void fail_majority(struct play *p)
 	size_t mark = proxy_mark(p);
 	for (int i = 0; i < 2 * HOSTS; i++)
 		call_once(p);
-	need_many(p, "calls to the two failing hosts of three", 2 * HOSTS - attempts_since(p, mark, healthy), 1,
+	need_many_under(p, RULE_HALF_IN_USE, "calls to the two failing hosts of three", 2 * HOSTS - attempts_since(p, mark,
+		healthy), 1,
 		"outlier ejection: half of the hosts stay in use", has_canary ?
 		"one of three hosts is less than half. Does n1 count the canary as a host?" :
 		"one of three hosts is less than half. How does n1 round?");
@@ -698,7 +742,7 @@ static void play_all_fail(struct play *p)
 	int used = 0;
 	for (int host = 1; host <= HOSTS; host++)
 		used += attempts_since(p, mark, host) > 0;
-	need_many(p, "hosts in use after all have failed", used, HOSTS / 2,
+	need_many_under(p, RULE_HALF_IN_USE, "hosts in use after all have failed", used, HOSTS / 2,
 		"outlier ejection: half of the hosts stay in use",
 		"can n1 eject more than half of the hosts? The few that remain would be overloaded");
 	play_for(p, EJECT_MS + MARGIN_MS);
@@ -732,18 +776,18 @@ static void play_canary(struct play *p)
 	route_many(p, FEW); /* at 0 %, the canary counts as not listed */
 	c.percent = 5;
 	configure_sidecar(p, c);
-	need_share(p, route_many(p, SAMPLE), c.canary, binomial_range(SAMPLE, 0.05), rule, hint);
+	need_share(p, route_many(p, SAMPLE), c.canary, binomial_range(SAMPLE, 0.05), RULE_TRAFFIC_SPLIT, rule, hint);
 	c.percent = 50;
 	configure_sidecar(p, c);
-	need_share(p, route_many(p, FEW), c.canary, binomial_range(FEW, 0.5), rule, hint);
+	need_share(p, route_many(p, FEW), c.canary, binomial_range(FEW, 0.5), RULE_TRAFFIC_SPLIT, rule, hint);
 	c.percent = 100;
 	configure_sidecar(p, c);
-	need_share(p, route_many(p, 20), c.canary, (struct range){ 20, 20 }, rule, hint);
+	need_share(p, route_many(p, 20), c.canary, (struct range){ 20, 20 }, RULE_TRAFFIC_SPLIT, rule, hint);
 	tune_backend(p, c.canary, 0, FAIL_ALL);
 	size_t mark = proxy_mark(p);
 	for (int i = 0; i < 2 * EJECT_AFTER; i++)
 		route(p, random_key(p), "does the retry of a call that failed on the canary go to one of the other hosts?");
-	need_share(p, mark, c.canary, (struct range){ 2 * EJECT_AFTER, 2 * EJECT_AFTER }, rule,
+	need_share(p, mark, c.canary, (struct range){ 2 * EJECT_AFTER, 2 * EJECT_AFTER }, RULE_CANARY_STAYS, rule,
 		"does the canary keep its share, however often it has failed?");
 	c.canary = c.percent = 0;
 	configure_sidecar(p, c);
@@ -925,4 +969,6 @@ const struct lab lab_sidecar = {
 	.id = "sidecar", .title = "a load-balancing service mesh proxy", .stage = 9, .kind = LAB_LINES,
 	.tests = tests, .calls = calls, .watch = sidecar_watch,
 	.picture = &attempts_picture,
+	.rules = LESSON_RULES(RULE(1, "availability"), RULE(2, "validity"), RULE(12, "injected failures"),
+	RULE(18, "recovery"), RULE(22, "input validation"))
 };

@@ -101,16 +101,16 @@ static void add_attempt(struct attempts *as, const struct op *op, const struct e
 		first->next = e;
 	as->all[as->n++] = (struct attempt){ .op = op, .config = config_at(as, e->seq), .first = first, .sent = e,
 		.next = op->return_seq ? trace_at(play_trace(as->p), op->return_seq) : NULL,
-		.msg_id = proxy_int(as->p, e, "msg_id"), .host = e->dst };
+		.host = e->dst };
 }
 
 /* An attempt without a msg_id is answered by its call's id. */
 static void add_reply(struct attempts *as, const struct event *e, bool is_work_ok)
 {
-	int64_t msg_id = proxy_int(as->p, e, "in_reply_to");
-	const struct proxied_call *named = msg_id < 0 ? proxy_call_in(as->p, trace_body(play_trace(as->p), e)) : NULL;
+	const struct trace *t = play_trace(as->p);
+	const struct proxied_call *named = trace_request(t, e) ? NULL : proxy_call_in(as->p, trace_body(t, e));
 	for (struct attempt *a = as->all + as->n; a-- > as->all;) {
-		if (a->host != e->src || a->reply || (msg_id < 0 ? named != proxied(a->op) : a->msg_id != msg_id))
+		if (a->host != e->src || a->reply || (named != proxied(a->op) && !trace_answers(t, e, a->sent)))
 			continue;
 		a->reply = e;
 		a->got_work_ok = is_work_ok;

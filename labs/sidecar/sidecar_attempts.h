@@ -19,7 +19,6 @@ struct attempt {
 	const struct event *sent;
 	const struct event *reply;     /* however late; or NULL */
 	const struct event *next;      /* the retry or the reply to the client that ended it; or NULL */
-	int64_t msg_id;
 	int host;
 	bool got_work_ok;
 	int64_t suspect_until_ns;      /* its failure may keep the host ejected until then; 0: it cannot */

@@ -169,10 +169,17 @@ static _Noreturn void fail_unlisted(struct play *p, const struct proxied_call *c
 		.expected = known ? play_text(p, "a host from %s", play_quote(p, known->op->request)) :
 			"error 11, because n1 has no configuration yet",
 		.seen = say_event(p, e->seq),
-		.hint = "does a newer epoch replace the whole configuration? Is an older epoch ignored, and a "
-			"malformed update as a whole? At 0 %, the canary gets no call" };
+		.lesson_rule = !known ? RULE_NO_HOSTS : known->canary == e->dst ? RULE_TRAFFIC_SPLIT : RULE_DISCOVERY,
+		.claims = { CLAIM(known ? known->op->return_seq : 0, play_text(p, "accepted epoch %lld", known ?
+		(long long)known->epoch : 0)) },
+		.hint = "does a newer epoch replace the whole configuration?" IF_MALFORMED(" Is a malformed update ignored as "
+		"a whole?") };
+	if (f.lesson_rule == RULE_TRAFFIC_SPLIT)
+		f.hint = "at 0 %, the canary gets no call";
 	if (!stale)
 		fail_attempt(p, call, f);
+	finding_add_claim(&f, (struct finding_claim)CLAIM(stale->op->call_seq, play_text(p, "got the stale epoch %lld",
+		(long long)stale->epoch)));
 	f.seen = play_text(p, "%s. That host is in the stale update of %s: %s", f.seen, say_time(p, stale->op->call_ns),
 		play_quote(p, stale->op->request));
 	f.hint = "is an older epoch ignored as a whole? A stale update must not even lower the epoch that n1 compares "
@@ -191,7 +198,9 @@ static void need_current_host(struct play *p, const struct proxied_call *call, c
 			.seen = play_text(p, "%s, although n1 had acknowledged that update at %s", say_event(p, retry->seq),
 				say_time(p, known->op->return_ns)),
 			.hint = "does a retry choose among the hosts of the newest configuration, or among those that its call "
-				"started with?" });
+				"started with?",
+			.lesson_rule = RULE_ONE_RETRY,
+			.claims = { CLAIM(known->op->return_seq, play_text(p, "accepted epoch %lld", (long long)known->epoch)) } });
 }
 
 static void check_attempt(struct play *p, const struct proxied_call *call, const struct event *e)
@@ -203,12 +212,12 @@ static void check_attempt(struct play *p, const struct proxied_call *call, const
 			.expected = play_text(p, "one attempt for %s", play_quote(p, call->op->request)),
 			.seen = play_text(p, "%s, and %s", say_event(p, call->first_sent), say_event(p, e->seq)),
 			.hint = "the first attempt may have taken effect. Does n1 check `idempotent`, "
-				"after errors and after timeouts?" });
+				"after errors and after timeouts?", .lesson_rule = RULE_AT_MOST_ONCE });
 	if (call->attempts > MAX_ATTEMPTS)
 		fail_attempt(p, call, (struct finding){ .kind = FINDING_COST, .rule = "bounded retries: a call is retried once",
 			.expected = play_text(p, "at most %d attempts for %s", MAX_ATTEMPTS, play_quote(p, call->op->request)),
 			.seen = play_text(p, "%s, as attempt %d", say_event(p, e->seq), call->attempts),
-			.hint = "what ends the retries of a call when every host fails?" });
+			.hint = "what ends the retries of a call when every host fails?", .lesson_rule = RULE_ONE_RETRY });
 	if (!may_be_listed(p, known, e->dst))
 		fail_unlisted(p, call, known, e);
 	if (call->attempts > 1 && play_time_is_exact(p))
@@ -219,7 +228,8 @@ static void check_attempt(struct play *p, const struct proxied_call *call, const
 			.rule = "failover: a retry goes to another host",
 			.expected = play_text(p, "a retry on a different host, such as %s", play_node_name(p, other)),
 			.seen = play_text(p, "%s, and %s", say_event(p, call->first_sent), say_event(p, e->seq)),
-			.hint = "does the retry avoid the host that has failed, under every policy?" });
+			.hint = "does the retry avoid the host that has failed, under every policy?",
+			.lesson_rule = RULE_ONE_RETRY });
 }
 
 void sidecar_watch(struct play *p, const struct event *e)

@@ -7,51 +7,69 @@
 
 #define GUIDE "the lab's guide, Contract"
 #define SENT "n1 sent {x} to {y} at {@a}"
+#define WRONG_HOST CLAIM_WRONG('a', "sent it to {y}")
 
 static const struct wording
 	ignored_success = { "forwarding: a call succeeds when its host replies with work_ok", GUIDE,
 		"call_ok, because {y} replied with work_ok at {@b}", "{z}",
-		"does n1 match each reply to its own attempt, also after a retry or an update?" },
+		"does n1 match each reply to its own attempt, also after a retry or an update?",
+		.lesson_rule = RULE_FORWARDING,
+		.claims = { CLAIM('a', "sent it to {y}"), CLAIM('b', "got work_ok"),
+			CLAIM_WRONG('c', "did not answer call_ok") } },
 	wrong_timeout = { "timeout: an attempt fails after 500 ms without a reply", GUIDE,
 		"n1 waits 500 ms for each attempt, and then retries or replies", SENT ". With no reply, it waited {0} ms: {z}",
-		"does each attempt, also a retry, have its own timer of 500 ms? Can another attempt's timer or reply end it?" },
+		"does each attempt, also a retry, have its own timer of 500 ms? Can another attempt's timer or reply end it?",
+		.lesson_rule = RULE_ONE_RETRY, .claims = { CLAIM('a', "sent it to {y}"),
+			CLAIM_WRONG('b', "gave up after {0} ms") } },
 	false_refusal = { "validity: error 11 means that the call had no effect", GUIDE,
 		"error 13, because n1 cannot know whether {y} has run the job", SENT ", and had no reply, but {z}",
-		"after a timeout, can n1 know whether the request or the reply was lost?" },
+		"after a timeout, can n1 know whether the request or the reply was lost?",
+		.lesson_rule = RULE_HONEST_ERRORS, .claims = { CLAIM('a', "sent it to {y}"),
+			CLAIM_WRONG('b', "answered error 11") } },
 	no_retry = { "failover: an idempotent call is retried on another host", GUIDE,
 		"a retry on a host that is in use, such as {w}", SENT ". That attempt failed, and {z}",
 		"is an idempotent call retried after an error and after a timeout, under every policy, "
-		"and also from the canary?" },
+		"and also from the canary?",
+		.lesson_rule = RULE_ONE_RETRY, .claims = { CLAIM('a', "sent it to {y}"),
+			CLAIM_WRONG('b', "answered without a retry") } },
 	same_host = { "failover: a retry goes to another host", GUIDE, "a retry on a different host, such as {w}",
 		SENT ", where its first attempt had failed",
-		"does the retry avoid the host that has failed, under every policy?" },
+		"does the retry avoid the host that has failed, under every policy?",
+		.lesson_rule = RULE_ONE_RETRY,
+		.claims = { CLAIM('b', "sent it to {y}"), CLAIM_WRONG('a', "retried at {y}") } },
 	retry_on_canary = { "traffic split: a retry never goes to the canary", GUIDE, "a retry on one of `hosts`",
-		SENT " as a retry", "does n1 decide for the canary only before a call's first attempt?" },
+		SENT " as a retry", "does n1 decide for the canary only before a call's first attempt?",
+		.lesson_rule = RULE_NO_RETRY_ON_CANARY,
+		.claims = { CLAIM('b', "made the first attempt"), CLAIM_WRONG('a', "retried at {y}") } },
 	avoided_canary = { "traffic split: the canary gets its percentage", GUIDE,
 		"an attempt at the canary, after {z}", SENT,
-		"does the canary keep its share, however often it has failed? Is a stale update ignored as a whole?" },
+		"does the canary keep its share, however often it has failed? Is a stale update ignored as a whole?",
+		.lesson_rule = RULE_TRAFFIC_SPLIT, .claims = { CLAIM('b', "got a canary at 100 %"), WRONG_HOST } },
 	not_ejected = { "outlier ejection: a host that keeps failing gets no calls for a second", GUIDE,
 		"no attempt at {y}: its attempts of {@b}, {@c} and {@d} failed in a row, "
 		"and half of the hosts were still in use",
 		SENT ", {z}", "does every failed attempt count, also a retry or a timeout? Is an ejected host left out under "
-		"every policy, and for retries too? Can a host be ejected a second time?" },
+		"every policy, and for retries too? Can a host be ejected a second time?",
+		.lesson_rule = RULE_EJECTION,
+		.claims = { CLAIM('b', "tried {y} in vain"), CLAIM('c', "tried {y} in vain"), CLAIM('d', "tried {y} in vain"),
+			WRONG_HOST } },
 	busiest = { "least connections: a call goes to a host with the fewest attempts in flight", GUIDE,
 		"a less busy host, such as {w}, after {z}",
 		SENT ". {y} had {0} attempts in flight, and no other host had more than {1}",
 		"does a host's count rise with each attempt, also a retry, and fall once when it ends, also with an error or a "
-		"timeout?" },
+		"timeout?",
+		.lesson_rule = RULE_LEAST_CONNECTIONS, .claims = { CLAIM_WRONG('a', "chose {y}, the busiest") } },
 	moved_key = { "consistent hashing: a key moves only while its host is missing", GUIDE,
 		"an attempt at {w}, which got the same key at {@b} and is still in use", SENT ", after {z}",
 		"does the choice depend on anything but the key and the names of the hosts in use, such as the weights, their "
-		"order, or an earlier configuration?" },
+		"order, or an earlier configuration?",
+		.lesson_rule = RULE_RING_HASH, .claims = { CLAIM('b', "sent its key to {w}"), WRONG_HOST } },
 	out_of_turn = { "round-robin: the hosts take turns", GUIDE, "equal shares, give or take one, after {z}",
 		SENT ". Since {@b}, {y} has had {0} calls, and {w} {1}",
-		"does the turn move on by one host when a call is sent, and only then? Is a stale update ignored as a whole?" };
+		"does the turn move on by one host when a call is sent, and only then? Is a stale update ignored as a whole?",
+		.lesson_rule = RULE_ROUND_ROBIN, .claims = { CLAIM_WRONG('a', "chose {y} out of turn") } };
 
 enum { LATEST_TIMEOUT_MS = 2 * ATTEMPT_MS };
-
-/* The lesson's parts, in order. */
-enum lesson_part { PART_DISCOVER, PART_BALANCE, PART_RETRY, PART_EJECT, PART_CANARY };
 
 /* Adds the attempt as {a}, its call as {x} and its host as {y}. {z} is the configuration unless it is given, and {w}
  * the first of `others`. */
@@ -64,6 +82,7 @@ static _Noreturn void fail_as(struct play *p, const struct wording *as, const st
 	f.text[2] = f.text[2] ? f.text[2] : play_quote(p, a->config->op->request);
 	f.text[3] = others ? play_node_name(p, lane_first(others)) : NULL;
 	f.nodes = lane_bit(a->host);
+	f.subject = proxy_subject(p, a->op);
 	play_fail_as(p, as, &f);
 }
 
@@ -228,12 +247,22 @@ static void check_round_robin(const struct attempts *as, const struct attempt *a
 				.n = { calls[a->host], calls[host] });
 }
 
+/* An earlier attempt at the canary has failed under the same configuration. */
+static bool canary_has_failed(const struct attempts *as, const struct attempt *a)
+{
+	for (const struct attempt *b = as->all; b < a; b++)
+		if (b->config == a->config && b->host == a->config->canary && !b->got_work_ok)
+			return true;
+	return false;
+}
+
 static void check_host(const struct attempts *as, const struct attempt *a, enum lesson_part part)
 {
 	if (a->first)
 		check_retry(as, a);
 	else if (a->config->percent == 100 && a->host != a->config->canary)
-		FAIL_ATTEMPT(as->p, &avoided_canary, a, 0, .at[1] = a->config->op->call_seq);
+		FAIL_ATTEMPT(as->p, &avoided_canary, a, 0, .at[1] = a->config->op->call_seq,
+			.lesson_rule = canary_has_failed(as, a) ? RULE_CANARY_STAYS : RULE_TRAFFIC_SPLIT);
 	if (part >= PART_EJECT)
 		check_ejection(as, a);
 	if (is_choice_of(a, ROUND_ROBIN))

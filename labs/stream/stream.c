@@ -594,5 +594,5 @@ static const struct test tests[] = {
 const struct lab lab_stream = {
 	.id = "stream", .title = "stream processing with exactly-once output", .stage = 6, .kind = LAB_LINES,
 	.tests = tests, .calls = calls,
-	.picture = &stream_picture,
+	.picture = &stream_picture, .rules = LESSON_RULES(RULE(3, "input validation"))
 };

@@ -3,7 +3,16 @@
 #ifndef DLAB_LAB_STREAM_H
 #define DLAB_LAB_STREAM_H
 
+#include "claims.h"
 #include "kit.h"
+
+/* The numbers of the lesson's rules. */
+enum {
+	RULE_EXACTLY_ONCE = 1, RULE_ROWS = 2, RULE_LATE_EVENTS = 5, RULE_NO_EARLY_FIRING = 6, RULE_FIRING = 7,
+	RULE_CHECKPOINT = 8, RULE_CONSISTENT_RESTORE = 10, RULE_OFFSET = 11, RULE_DURABILITY = 12, RULE_FENCING = 13,
+	RULE_NO_EARLY_OUTPUT = 15, RULE_COMMIT = 16, RULE_COMMIT_AT_RESTORE = 17, RULE_OUTPUT_ONCE = 18,
+	RULE_BACKPRESSURE = 20, RULE_CREDITS = 21, RULE_RETURN_OF_CREDIT = 22,
+};
 
 enum {
 	OPERATOR = 0, STREAM_NODES = 5,
@@ -27,6 +36,7 @@ struct input_event {
 	int key;           /* an index into the job's keys */
 	int64_t time, value;
 	int64_t watermark; /* of its source, after this event */
+	uint64_t accepted; /* its source's latest event_ok for it */
 	bool late;
 	bool held;         /* its source last accepted it behind a barrier, while n1 waited for another */
 };
@@ -60,6 +70,7 @@ struct stream_job {
 	bool delayed;       /* messages were delayed since the last time that n1 had caught up */
 	bool stale;         /* that was so at a restore */
 	bool stalled;       /* the run has had a minute without requests */
+	int output_rule;    /* the lesson's rule by which the rows of `committed` are in the output */
 	const struct op *restored; /* n1's latest restore, or NULL */
 	const struct op *late_commit; /* the latest commit that followed one with a higher ID, or NULL */
 };
@@ -83,6 +94,9 @@ bool stream_is_blocked(const struct stream_job *, int source);
 int stream_records_behind_barrier(const struct stream_job *, int source);
 /* The source must accept no more than CREDITS events. `why` says why n1 cannot process them. */
 void stream_need_backpressure(struct stream_job *, int source, int accepted, const char *why, const char *hint);
+/* The arrival at n1 of a source's message that was in flight at the latest restore; 0 if there is none. */
+uint64_t stream_stale_arrival(const struct stream_job *);
+
 /* Makes the source send a barrier. Starts a checkpoint if none is in progress. */
 void stream_trigger(struct stream_job *, int source);
 /* Triggers the remaining sources, and waits until n1 has saved the checkpoint. */

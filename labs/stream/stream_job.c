@@ -86,7 +86,10 @@ static void need_lateness(struct stream_job *j, const struct op *op, const struc
 			e->late ? "true" : "false", (long long)e->time, (long long)stream_watermark(j, &j->now, op->node)),
 		.seen = say_answer(p, op),
 			.hint = stream_hint(j, j->restored ? "does the source save and restore its watermark?" :
-			"is the watermark the highest time so far minus 5? An event exactly on it is not late"));
+			"is the watermark the highest time so far minus 5? An event exactly on it is not late"),
+		.lesson_rule = RULE_LATE_EVENTS,
+		.subject = SUBJECT("event time", play_text(p, "%lld", (long long)e->time), op->call_seq),
+		.claims = { CLAIM_WRONG(op->return_seq, e->late ? "took it as on time" : "took it as late") });
 }
 
 bool stream_is_blocked(const struct stream_job *j, int source)
@@ -123,6 +126,14 @@ static uint64_t stale_arrival(const struct stream_job *j, int from, int to)
 	return 0;
 }
 
+uint64_t stream_stale_arrival(const struct stream_job *j)
+{
+	uint64_t arrival = 0;
+	for (int source = 1; !arrival && source < play_nodes(j->p); source++)
+		arrival = stale_arrival(j, source, OPERATOR);
+	return arrival;
+}
+
 static void need_within_credit(struct stream_job *j, int source, int accepted, const char *why, const char *hint)
 {
 	struct play *p = j->p;
@@ -138,7 +149,10 @@ static void need_within_credit(struct stream_job *j, int source, int accepted, c
 	FAIL(p, .rule = "Backpressure: a channel holds at most 8 unprocessed records", .nodes = lane_bit(source),
 		.expected = "error 11 after at most 8 events", .hint = stream_hint(j, hint),
 		.seen = play_text(p, "%s accepted %d events %s", play_node_name(p, source), accepted, why),
-		.evidence = { j->restored ? j->restored->call_seq : 0, record ? record : credit });
+		.evidence = { j->restored ? j->restored->call_seq : 0, record ? record : credit },
+		.lesson_rule = RULE_BACKPRESSURE, .subject = SUBJECT("source", play_node_name(p, source), 0),
+		.claims = { CLAIM_WRONG(j->inputs[source].events[j->now.offset[source] - 1].accepted,
+		play_text(p, "accepted %d records", accepted)) });
 }
 
 /* Returns the refusal, or NULL if the source has accepted the event. */
@@ -156,6 +170,7 @@ static const struct op *offer(struct stream_job *j, int source)
 	if (op->status == OP_FAILED && op->code == NO_CREDIT)
 		return op;
 	need_lateness(j, op, e);
+	in->events[*offset].accepted = op->return_seq;
 	in->events[(*offset)++].held = stream_is_blocked(j, source);
 	if ((j->features & WITH_CREDITS) && stream_is_blocked(j, source))
 		need_within_credit(j, source, stream_records_behind_barrier(j, source),
@@ -181,7 +196,9 @@ void stream_feed(struct stream_job *j, int source, int events)
 				.expected = "the source accepts the event within 3 s", .seen = say_answer(p, refusal),
 				.hint = "does n1 return a credit for every record that it processes, also after alignment? Does a "
 					"source have 8 credits at the start and after a restore, "
-					"and spend none on late events and barriers?");
+					"and spend none on late events and barriers?",
+				.lesson_rule = records_since(j, source, j->resumed.offset[source]) < CREDITS ? RULE_CREDITS :
+				RULE_RETURN_OF_CREDIT);
 		if (refusal) {
 			play_for(p, pause_ms += pause_ms / 2);
 			continue;
@@ -214,6 +231,11 @@ void stream_need_backpressure(struct stream_job *j, int source, int accepted, co
 
 /* --- checkpoints --- */
 
+static struct finding_subject checkpoint_of(const struct stream_job *j, const struct position *at)
+{
+	return (struct finding_subject)SUBJECT("checkpoint", play_text(j->p, "%lld", (long long)at->checkpoint), 0);
+}
+
 static const struct op *ask_saved(struct stream_job *j, int64_t checkpoint, bool *saved)
 {
 	const struct op *op = play_ask(j->p, OPERATOR, "{\"type\":\"has_checkpoint\",\"id\":%lld}", (long long)checkpoint);
@@ -230,7 +252,11 @@ static void need_unsaved(struct stream_job *j, int missing)
 			.expected = play_text(j->p, "\"saved\":false, because %s has not sent barrier %lld",
 				play_node_name(j->p, missing), (long long)j->started.checkpoint),
 			.seen = say_answer(j->p, op),
-			.hint = stream_hint(j, "does n1 wait for the barrier on all of its input channels?"));
+			.hint = stream_hint(j, "does n1 wait for the barrier on all of its input channels?"),
+			.lesson_rule = stream_stale_arrival(j) ? RULE_FENCING : RULE_CHECKPOINT,
+			.subject = checkpoint_of(j, &j->started),
+			.claims = { CLAIM(stream_stale_arrival(j), "got a stale message"),
+				CLAIM_WRONG(op->return_seq, play_text(j->p, "saved it without %s", play_node_name(j->p, missing))) });
 }
 
 void stream_trigger(struct stream_job *j, int source)
@@ -260,7 +286,11 @@ void stream_await_checkpoint(struct stream_job *j)
 			FAIL_OPS(p, OPS(op), .rule = "Liveness: every checkpoint completes", .kind = FINDING_LIVENESS,
 				.expected = "\"saved\":true within 3 s of the last source's barrier", .seen = say_answer(p, op),
 				.hint = stream_hint(j,
-					"does n1 unblock all channels after a checkpoint and at a restore? A barrier needs no credit"));
+					"does n1 unblock all channels after a checkpoint and at a restore? A barrier needs no credit"),
+				.lesson_rule = stream_stale_arrival(j) ? RULE_FENCING : RULE_CHECKPOINT,
+				.subject = checkpoint_of(j, &j->started),
+				.claims = { CLAIM(stream_stale_arrival(j), "got a stale message"),
+					CLAIM_WRONG(op->return_seq, "has not saved it") });
 	}
 }
 
@@ -276,8 +306,10 @@ void stream_commit(struct stream_job *j, struct position complete)
 	need_reply(j->p, op);
 	if (complete.checkpoint < j->committed.checkpoint)
 		j->late_commit = op;
-	if (complete.checkpoint > j->committed.checkpoint)
+	if (complete.checkpoint > j->committed.checkpoint) {
 		j->committed = complete;
+		j->output_rule = RULE_COMMIT;
+	}
 }
 
 /* --- recovery --- */
@@ -292,13 +324,17 @@ static const struct op *restore(struct stream_job *j, int node)
 			.expected = play_text(p, "restore_ok, because every node has saved checkpoint %lld",
 				(long long)j->completed.checkpoint),
 			.hint = "is a checkpoint on disk before the node acknowledges it? Does the node keep all earlier ones, "
-				"since several later ones may never complete?");
+				"since several later ones may never complete?",
+			.lesson_rule = RULE_DURABILITY, .subject = checkpoint_of(j, &j->completed),
+			.claims = { CLAIM_WRONG(op->return_seq, "could not restore it") });
 	if (json_get_int(need_reply(p, op), "offset", -1) != j->completed.offset[node] && node != OPERATOR)
 		FAIL_OPS(p, OPS(op), .rule = "Exactly-once processing: a source resumes at its checkpoint",
 			.expected = play_text(p, "\"offset\":%d, the number of events that it had accepted at checkpoint %lld",
 				j->completed.offset[node], (long long)j->completed.checkpoint), .seen = say_answer(p, op),
 			.hint = "is the offset saved on disk under the checkpoint's ID? It counts late events, "
-				"but not refused ones");
+				"but not refused ones",
+			.lesson_rule = RULE_OFFSET, .subject = checkpoint_of(j, &j->completed),
+			.claims = { CLAIM_WRONG(op->return_seq, "gave a wrong offset") });
 	return op;
 }
 
@@ -310,7 +346,10 @@ static void need_still_saved(struct stream_job *j)
 		FAIL_OPS(j->p, OPS(j->restored, op), .rule = "Durability: a complete checkpoint stays saved",
 			.expected = play_text(j->p, "\"saved\":true, because n1 has just restored checkpoint %lld",
 				(long long)j->completed.checkpoint), .seen = say_answer(j->p, op),
-			.hint = "does has_checkpoint look for this ID on disk, or only know the latest one in memory?");
+			.hint = "does has_checkpoint look for this ID on disk, or only know the latest one in memory?",
+			.lesson_rule = RULE_DURABILITY, .subject = checkpoint_of(j, &j->completed),
+			.claims = { CLAIM(j->restored->return_seq, "restored it"),
+				CLAIM_WRONG(op->return_seq, "denied having it") });
 }
 
 void stream_recover(struct stream_job *j, lane_set crashed)
@@ -323,6 +362,7 @@ void stream_recover(struct stream_job *j, lane_set crashed)
 	j->epoch++;
 	j->stale |= j->delayed;
 	j->triggered = 0;
+	j->output_rule = j->completed.checkpoint > j->committed.checkpoint ? RULE_COMMIT_AT_RESTORE : RULE_OUTPUT_ONCE;
 	j->now = j->committed = j->resumed = j->completed;
 	j->restored = restore(j, OPERATOR);
 	for (int source = 1; source < play_nodes(j->p); source++)

@@ -80,7 +80,42 @@ static const char *say_row(const struct comparison *c, struct row row)
 	return play_text(c->j->p, "[%lld, %lld, %lld] in %s", c->start, c->key, (long long)row.sum, list_names[row.list]);
 }
 
-static _Noreturn void fail_row(const struct comparison *c, const char *rule, const char *expected, const char *hint)
+/* The watermark that holds the window back, or else the latest event of the row. */
+static struct finding_claim source_claim(const struct comparison *c, int lesson_rule)
+{
+	const struct stream_job *j = c->j;
+	struct play *p = j->p;
+	int slowest = stream_slowest(j, &j->now), offset = j->now.offset[slowest];
+	if (lesson_rule == RULE_NO_EARLY_FIRING || lesson_rule == RULE_FIRING)
+		return (struct finding_claim){ .seq = offset ? j->inputs[slowest].events[offset - 1].accepted : 0,
+			.node = slowest, .says = play_text(p, "is at watermark %lld", (long long)stream_watermark(j, &j->now,
+			slowest)) };
+	struct finding_claim latest = CLAIM(0, NULL);
+	for (int source = 1; source < play_nodes(p); source++)
+		for (int i = 0; i < j->now.offset[source]; i++) {
+			const struct input_event *e = &j->inputs[source].events[i];
+			if (!e->late && j->keys[e->key] == c->key && e->time / WINDOW * WINDOW == c->start &&
+				e->accepted > latest.seq)
+				latest = (struct finding_claim)CLAIM(e->accepted, play_text(p, "accepted the value %lld",
+					(long long)e->value));
+		}
+	return latest;
+}
+
+/* The most specific rule that a wrong sum breaks. */
+static int rule_of_sum(const struct comparison *c)
+{
+	const struct stream_job *j = c->j;
+	if (c->seen.sum == c->right.sum) /* only the row's existence is wrong */
+		return RULE_ROWS;
+	if (c->seen.sum > c->right.sum && stream_stale_arrival(j))
+		return RULE_FENCING;
+	bool is_as_restored = j->restored && memcmp(j->now.offset, j->resumed.offset, sizeof j->now.offset) == 0;
+	return is_as_restored ? RULE_CONSISTENT_RESTORE : RULE_EXACTLY_ONCE;
+}
+
+static _Noreturn void fail_row(const struct comparison *c, int lesson_rule, const char *rule, const char *expected,
+	const char *hint)
 {
 	struct play *p = c->j->p;
 	const struct op *restored = c->j->restored;
@@ -88,7 +123,15 @@ static _Noreturn void fail_row(const struct comparison *c, const char *rule, con
 		.hint = stream_hint(c->j, hint),
 		.kind = strncmp(rule, "Liveness", strlen("Liveness")) == 0 ? FINDING_LIVENESS : FINDING_SAFETY,
 		.seen = play_text(p, "n1 had %s at %s%s", say_row(c, c->seen), say_time(p, c->op->return_ns),
-			restored ? play_text(p, ", after the restore at %s", say_time(p, restored->call_ns)) : ""));
+			restored ? play_text(p, ", after the restore at %s", say_time(p, restored->call_ns)) : ""),
+		.lesson_rule = lesson_rule,
+		.subject = SUBJECT("window", play_text(p, "%lld, key %lld", c->start, c->key), 0),
+		.claims = { CLAIM(restored ? restored->return_seq : 0, play_text(p, "restored checkpoint %lld",
+		(long long)c->j->resumed.checkpoint)),
+			CLAIM(lesson_rule == RULE_FENCING ? stream_stale_arrival(c->j) : 0, "got a stale message"),
+			source_claim(c, lesson_rule),
+			CLAIM_WRONG(c->op->return_seq, c->seen.list == ABSENT ? "has no row" : play_text(p, "has %lld in %s",
+			(long long)c->seen.sum, list_names[c->seen.list])) });
 }
 
 /* -1 if no event has this key. */
@@ -180,11 +223,13 @@ static void read_list(struct stream_job *j, const struct op *op, enum list list,
 			FAIL_OPS(p, OPS(op), .rule = "Reply format: a row is [start, key, sum]", .seen = say_answer(p, op),
 				.expected = play_text(p, "a window's start, an event's key and a sum in row %zu of %s", i + 1,
 					list_names[list]),
-				.hint = stream_hint(j, "is the start the event's time, rounded down to a multiple of 10?"));
+				.hint = stream_hint(j, "is the start the event's time, rounded down to a multiple of 10?"),
+				.lesson_rule = RULE_ROWS);
 		struct row *known = &t->rows[start / WINDOW * j->key_count + key_index(j, key)];
 		struct comparison c = { j, op, start, key, .seen = { .sum = sum, .list = list } };
 		if (known->list != ABSENT)
-			fail_row(&c, "Exactly-once processing: a window has one row for each key",
+			fail_row(&c, list == OUTPUT && known->list == OUTPUT ? RULE_OUTPUT_ONCE : RULE_ROWS,
+				"Exactly-once processing: a window has one row for each key",
 				play_text(p, "no second row beside %s", say_row(&c, *known)), list == OUTPUT && known->list == OUTPUT ?
 				why_published_twice(j) : ask_about_held_order(&c,
 				"did the window fire before n1 had the minimum watermark of all sources? Is a row removed from the "
@@ -232,24 +277,26 @@ static void need_safe_row(const struct comparison *c)
 	int slowest = stream_slowest(j, &j->now);
 	bool fired = c->seen.list > OPEN;
 	if (fired && !has_fired(j, &j->now, c->start))
-		fail_row(c, "Watermark rule: a window fires only when every source has passed its end",
+		fail_row(c, RULE_NO_EARLY_FIRING, "Watermark rule: a window fires only when every source has passed its end",
 			play_text(j->p, "window %lld stays open until %lld, and the watermark of %s is only %lld", c->start,
 				c->start + WINDOW, play_node_name(j->p, slowest), (long long)stream_watermark(j, &j->now, slowest)),
 			j->restored ? play_text(j->p, "%s This goes for watermarks too", why_too_much(j)) :
 			"does n1 use the minimum of the watermarks of all sources? A silent source has watermark 0");
 	if (c->seen.sum > c->right.most || c->seen.sum < c->right.least || (fired && c->seen.sum != c->right.sum) ||
 		(c->seen.list != ABSENT && c->right.list == ABSENT))
-		fail_row(c, "Exactly-once processing: each event is counted once, in its window", say_row(c, c->right),
+		fail_row(c, rule_of_sum(c), "Exactly-once processing: each event is counted once, in its window",
+			say_row(c, c->right),
 			fired && c->seen.sum < c->right.sum ? ask_about_held_order(c, why_wrong(c)) : why_wrong(c));
 	if (!(j->features & WITH_SINK) || (c->seen.list == OUTPUT) == (c->right.list == OUTPUT))
 		return;
 	if (c->seen.list == OUTPUT)
-		fail_row(c, "Exactly-once output: a row is published only when its checkpoint is committed",
+		fail_row(c, RULE_NO_EARLY_OUTPUT, "Exactly-once output: a row is published only when its checkpoint is "
+			"committed",
 			play_text(j->p, "the row stays in pending, because no commit or restore has covered it (the latest was for "
 				"checkpoint %lld)", (long long)j->committed.checkpoint),
 			"does the sink wait for commit, and publish only the transactions up to that ID? "
 			"A restore could undo this row");
-	fail_row(c, "Durability: the rows of a committed checkpoint are in the output",
+	fail_row(c, j->output_rule, "Durability: the rows of a committed checkpoint are in the output",
 		play_text(j->p, "%s, because checkpoint %lld is committed", say_row(c, c->right),
 			(long long)j->committed.checkpoint),
 		j->restored ? ask_about_tear(j, "does restore commit the transactions in its checkpoint?"
@@ -297,11 +344,12 @@ void stream_need_results(struct stream_job *j)
 		if (check_results(j, &lag))
 			break;
 		if (is_due && lacks_events(&lag))
-			fail_row(&lag, "Liveness: every accepted event is counted",
+			fail_row(&lag, rule_of_sum(&lag), "Liveness: every accepted event is counted",
 				play_text(p, "the row [%lld, %lld, %lld] within 3 s", lag.start, lag.key, (long long)lag.right.sum),
 				why_wrong(&lag));
 		if (is_due)
-			fail_row(&lag, "Liveness: a window fires when the watermark reaches its end",
+			fail_row(&lag, stream_stale_arrival(j) ? RULE_FENCING : RULE_FIRING,
+				"Liveness: a window fires when the watermark reaches its end",
 				play_text(p, "the window fires within 3 s, because every source's watermark is at least %lld",
 					(long long)stream_watermark(j, &j->now, stream_slowest(j, &j->now))),
 				why_not_fired(&lag));

@@ -1,9 +1,11 @@
 /* The overlay's shape is the learner's choice, so the checker reads only names, fan-out and arrivals from the trace. */
 #include "topologies_joins.h"
 
+#include "field.h"
 #include "kit.h"
 #include "phase.h"
 #include "scene.h"
+#include "topologies_rules.h"
 
 enum { JOIN_MS = 30000, DEADLINE_MS = 10000, QUIET_MS = 1000, POLL_MS = 10, FAN_OUT = 3, VALUES_MAX = 3 * NODES_MAX };
 enum { FIRST_VALUE = 100, LOSS_PERCENT = 30, LOSS_LINGERS_MS = 2000 };
@@ -30,17 +32,36 @@ static struct broadcast *broadcast_of(struct play *p, struct group *g, const str
 {
 	if (!slice_is(trace_type_name(play_trace(p), send->type), "packet"))
 		return NULL;
-	int64_t value = json_get_int(play_json(p, send->text), "value", 0);
+	int64_t value = field_int_or(send->text, "value", 0);
 	return value >= FIRST_VALUE && value < FIRST_VALUE + g->count ? &g->broadcasts[value - FIRST_VALUE] : NULL;
+}
+
+static struct finding_subject subject_of(struct play *p, const struct group *g, const struct broadcast *b)
+{
+	const char *value = play_text(p, "%d", FIRST_VALUE + (int)(b - g->broadcasts));
+	return (struct finding_subject)SUBJECT("value", value, b->request ? b->request->call_seq : 0);
+}
+
+/* The name is a string or a key anywhere in the JSON value. */
+static bool has_name(struct slice value, const char *name)
+{
+	char room[32];
+	struct slice key, item;
+	for (size_t pos = 0; value.s[0] == '{' && json_member_next(value, &pos, &key, &item);)
+		if (slice_is(json_key(key, room, sizeof room), name) || has_name(item, name))
+			return true;
+	for (size_t pos = 0; value.s[0] == '[' && json_item_next(value, &pos, &item);)
+		if (has_name(item, name))
+			return true;
+	return json_text_is(value, name);
 }
 
 /* A name counts as learned when it is sent, because in real time the trace may show the arrival after its effects. */
 static void learn_names(struct play *p, struct group *g, const struct event *send)
 {
-	const char *body = play_text(p, "%.*s", (int)send->text.n, send->text.s);
 	g->known[send->dst] |= lane_bit(send->src);
 	for (int node = 0; node < play_nodes(p); node++)
-		if (strstr(body, play_text(p, "\"%s\"", play_node_name(p, node))))
+		if (has_name(send->text, play_node_name(p, node)))
 			g->known[send->dst] |= lane_bit(node);
 }
 
@@ -51,7 +72,9 @@ static void check_send(struct play *p, struct group *g, const struct event *e)
 		FAIL(p, .rule = "a node uses only names that it has learned", .nodes = lane_bit(e->src), .evidence = { e->seq },
 			.expected = play_text(p, "%s sends only to its contact, or to a node that a message has named",
 				play_node_name(p, e->src)),
-			.seen = say_event(p, e->seq), .hint = "does the node take this name from node_ids?");
+			.seen = say_event(p, e->seq), .hint = "does the node take this name from node_ids?",
+			.lesson_rule = RULE_LEARNED_NAMES, .subject = SUBJECT("node", play_node_name(p, e->dst), 0),
+			.claims = { CLAIM_WRONG(e->seq, "never learned of it") });
 	learn_names(p, g, e);
 	struct broadcast *b = broadcast_of(p, g, e);
 	if (!b)
@@ -62,7 +85,9 @@ static void check_send(struct play *p, struct group *g, const struct event *e)
 		FAIL(p, .rule = "a node forwards a value to few peers", .kind = FINDING_COST, .nodes = lane_bit(e->src),
 			.expected = play_text(p, "at most %d peers for each value", FAN_OUT), .evidence = { e->seq },
 			.seen = play_text(p, "%s has sent one to %s", play_node_name(p, e->src), say_nodes(p, b->peers[e->src])),
-			.hint = "does a contact keep a link to every node that has joined through it?");
+			.hint = "does a contact keep a link to every node that has joined through it?",
+			.lesson_rule = RULE_FAN_OUT, .subject = subject_of(p, g, b),
+			.claims = { CLAIM_WRONG(e->seq, "sent it to a fourth peer") });
 }
 
 static void scan(struct play *p, struct group *g)
@@ -108,7 +133,7 @@ static void finish_join(struct play *p, struct group *g, const struct op *join)
 		FAIL_OPS(p, OPS(join), .rule = "a join completes", .kind = FINDING_LIVENESS,
 			.expected = play_text(p, "join_ok within %d s", JOIN_MS / 1000), .seen = say_answer(p, join),
 			.hint = "does the node reply once it is linked in?"
-			IF_LOSS(" Does it repeat a request that got no answer?"));
+			IF_LOSS(" Does it repeat a request that got no answer?"), .lesson_rule = RULE_JOINING);
 	play_need_answer(p, join);
 	g->members |= lane_bit(join->node);
 }
@@ -157,11 +182,17 @@ static void need_delivery(struct play *p, struct group *g)
 			.expected = play_text(p, "value %d arrives within %d s", FIRST_VALUE + (int)(b - g->broadcasts),
 				DEADLINE_MS / 1000),
 			.seen = play_text(p, "it did not reach %s", say_nodes(p, b->members & ~b->reached)),
-			.hint = delivery_hint(p, b), .evidence = { b->request->call_seq, b->last });
+			.hint = delivery_hint(p, b), .evidence = { b->request->call_seq, b->last },
+			.lesson_rule = RULE_DELIVERY_DESPITE_LOSS, .subject = subject_of(p, g, b),
+			.claims = { CLAIM(b->request->return_seq, "accepted it"), CLAIM(b->last, "sent its last packet"),
+				CLAIM_NEVER(lane_first(b->members & ~b->reached), "never got it") });
 	if (!is_quiet(p, g))
 		FAIL(p, .rule = "termination: retransmissions stop", .kind = FINDING_LIVENESS, .evidence = { g->last_packet },
 			.expected = play_text(p, "no packets after %d s", DEADLINE_MS / 1000), .seen = say_event(p, g->last_packet),
-			.hint = "does a node acknowledge a duplicate too, and forward a value only once?");
+			.hint = "does a node acknowledge a duplicate too, and forward a value only once?",
+			.lesson_rule = RULE_DELIVERY_DESPITE_LOSS,
+			.subject = subject_of(p, g, broadcast_of(p, g, trace_at(play_trace(p), g->last_packet))),
+			.claims = { CLAIM_WRONG(g->last_packet, "still sent it") });
 }
 
 /* --- tests --- */

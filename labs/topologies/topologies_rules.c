@@ -1,5 +1,6 @@
 #include "topologies_rules.h"
 
+#include "need_field.h"
 #include "parts/edge_values.h"
 #include "phase.h"
 #include "scene.h"
@@ -37,6 +38,7 @@ struct checker {
 	lane_set gossip_peers[NODES_MAX];
 	lane_set used[NODES_MAX];  /* the links of all checked broadcasts, under their lower end */
 	int broadcasts, deliveries, hops, packets;
+	const struct event *unreadable; /* the last packet without an integer value; or NULL */
 };
 
 static struct checker *checker(struct play *p)
@@ -61,6 +63,18 @@ static const char *describe(struct play *p, const struct transfer *t)
 {
 	return play_text(p, "value %lld (%s, from %s to %s)", (long long)t->value, overlay_name(t->overlay),
 		play_node_name(p, t->origin), t->to == TO_EVERY_NODE ? "all" : play_node_name(p, t->to));
+}
+
+static struct finding_subject subject_of(struct play *p, const struct transfer *t)
+{
+	return (struct finding_subject)SUBJECT("value", play_text(p, "%lld", (long long)t->value), t->request ?
+		t->request->call_seq : 0);
+}
+
+/* A claim about the packet that was sent at this place; NULL for 0. */
+static const char *say_packet(struct play *p, uint64_t seq)
+{
+	return seq ? play_text(p, "sent it to %s", play_node_name(p, trace_at(play_trace(p), seq)->dst)) : NULL;
 }
 
 /* Half of the storms use extreme values, and then pairs that differ only above their lowest 32 bits. */
@@ -93,7 +107,9 @@ void topologies_send(struct play *p, enum overlay overlay, int origin, int to)
 		t->request->return_ns - t->request->call_ns >= ACK_TIMEOUT_MS * NS_PER_MS)
 		FAIL_OPS(p, OPS(t->request), .rule = "the origin replies immediately", .seen = say_answer(p, t->request),
 			.expected = play_text(p, "a reply that does not wait for the delivery of %s", describe(p, t)),
-			.hint = "does the origin wait for an acknowledgement or a timeout before it replies?");
+			.hint = "does the origin wait for an acknowledgement or a timeout before it replies?",
+			.lesson_rule = RULE_REPLIES, .subject = subject_of(p, t),
+			.claims = { CLAIM_WRONG(t->request->return_seq, "replied late") });
 }
 
 void topologies_burst(struct play *p, enum overlay overlay, int count)
@@ -146,7 +162,9 @@ static void check_link(struct play *p, const struct transfer *t, const struct ev
 				say_nodes(p, overlay_neighbours(t->overlay, play_nodes(p), e->src))),
 			.seen = say_event(p, e->seq), .evidence = { e->seq },
 			.hint = "how do you compute the neighbours and the next hop? Indices in node_ids start at 0. Does every "
-				"node acknowledge every packet, even a duplicate?");
+				"node acknowledge every packet, even a duplicate?",
+			.lesson_rule = t->overlay == OVERLAY_RING ? RULE_RING_LINKS : RULE_TREE_LINKS,
+			.subject = subject_of(p, t), .claims = { CLAIM_WRONG(e->seq, say_packet(p, e->seq)) });
 }
 
 static void check_view(struct play *p, const struct event *e)
@@ -156,7 +174,10 @@ static void check_view(struct play *p, const struct event *e)
 		FAIL(p, .rule = "a gossip node has a small partial view", .kind = FINDING_COST, .nodes = lane_bit(e->src),
 			.expected = play_text(p, "a node sends to at most %d peers until a node crashes", GOSSIP_PEERS),
 			.seen = play_text(p, "%s has sent packets to %s", play_node_name(p, e->src), say_nodes(p, peers)),
-			.evidence = { e->seq }, .hint = "does the node choose its view once, or again for each packet?");
+			.evidence = { e->seq }, .hint = "does the node choose its view once, or again for each packet?",
+			.lesson_rule = RULE_PARTIAL_VIEW, .subject = SUBJECT("node", play_node_name(p, e->src), 0),
+			.claims = { CLAIM_WRONG(e->seq, play_text(p, "made %s peer %d", play_node_name(p, e->dst),
+			lane_set_count(peers))) });
 }
 
 static const char *loop_hint(struct play *p, const struct transfer *t)
@@ -182,16 +203,22 @@ static void check_loop(struct play *p, struct transfer *t, const struct event *e
 			.seen = play_text(p, "%s has sent it to %s %d times", play_node_name(p, e->src),
 				play_node_name(p, e->dst), repeats),
 			.nodes = lane_bit(e->src) | lane_bit(e->dst), .evidence = { t->last, e->seq },
-			.hint = hint_for(p, t, loop_hint(p, t)));
+			.hint = hint_for(p, t, loop_hint(p, t)),
+			.lesson_rule = RULE_TERMINATION, .subject = subject_of(p, t),
+			.claims = { CLAIM_WRONG(e->seq, play_text(p, "%s %d times", say_packet(p, e->seq), repeats)) });
 }
 
 static struct transfer *transfer_of(struct play *p, const struct event *e)
 {
-	const struct checker *c = checker(p);
+	struct checker *c = checker(p);
 	if (e->kind != EVENT_SEND || !lane_is_node(play_lanes(p), e->src) || !lane_is_node(play_lanes(p), e->dst) ||
 		!slice_is(trace_type_name(play_trace(p), e->type), "packet"))
 		return NULL;
-	int64_t value = json_get_int(play_json(p, e->text), "value", INT64_MIN);
+	int64_t value;
+	if (field_int(e->text, "value", &value) != FIELD_READ) {
+		c->unreadable = e;
+		return NULL;
+	}
 	for (int i = c->count - 1; i >= 0; i--)
 		if (c->transfers[i]->value == value)
 			return c->transfers[i];
@@ -293,9 +320,20 @@ static const char *delivery_hint(struct play *p, const struct transfer *t, lane_
 		"after each timeout, however many there are?", say_nodes(p, t->tried));
 }
 
+/* Each overlay has its own rule for delivery after a crash. */
+static int delivery_rule(struct play *p, const struct transfer *t)
+{
+	static const int after_crash[OVERLAY_COUNT] = { [OVERLAY_MESH] = RULE_DELIVERY, [OVERLAY_RING] = RULE_RING_REPAIR,
+		[OVERLAY_TREE] = RULE_TREE_REPAIR, [OVERLAY_GOSSIP] = RULE_CERTAIN_DELIVERY };
+	return checker(p)->crashed ? after_crash[t->overlay] : RULE_DELIVERY;
+}
+
 static void need_arrival(struct play *p, const struct transfer *t)
 {
 	lane_set missing = unreached(p, t), down = scene_all(p) & ~topologies_live(p);
+	const struct event *unreadable = checker(p)->unreadable;
+	if (missing && unreadable && unreadable->seq > t->request->call_seq)
+		need_int_field(p, unreadable, "value");
 	const char *lookalike = missing ? lookalike_hint(p, t) : NULL;
 	if (missing)
 		FAIL(p, .rule = "delivery: a value reaches its live destinations", .kind = FINDING_LIVENESS, .nodes = missing,
@@ -305,7 +343,10 @@ static void need_arrival(struct play *p, const struct transfer *t)
 				t->last ? play_text(p, "the last packet: %s", say_event(p, t->last)) : "no node sent a packet"),
 			.hint = lookalike ? play_text(p, "%s If it does: %s", lookalike, delivery_hint(p, t, missing)) :
 				hint_for(p, t, delivery_hint(p, t, missing)),
-			.evidence = { t->request->call_seq, t->last });
+			.evidence = { t->request->call_seq, t->last },
+			.lesson_rule = lookalike ? RULE_DELIVERY : delivery_rule(p, t), .subject = subject_of(p, t),
+			.claims = { CLAIM(t->request->return_seq, "accepted it"), CLAIM(t->last, say_packet(p, t->last)),
+				CLAIM_NEVER(lane_first(missing), "never got it") });
 }
 
 static bool is_quiet(struct play *p)
@@ -332,7 +373,9 @@ static _Noreturn void fail_termination(struct play *p)
 		.expected = play_text(p, "the packets of %s stop within %d s", describe(p, t), DEADLINE_MS / 1000),
 		.seen = play_text(p, "%s, as packet number %d", say_event(p, t->last), t->packets),
 		.hint = hint_for(p, t,
-			"which node drops a packet that cannot be delivered, or that it has already forwarded?"));
+			"which node drops a packet that cannot be delivered, or that it has already forwarded?"),
+		.lesson_rule = RULE_TERMINATION, .subject = subject_of(p, t),
+		.claims = { CLAIM_WRONG(t->last, "still sent it") });
 }
 
 /* --- costs, while no node has crashed --- */
@@ -358,7 +401,11 @@ static void need_budget(struct play *p, const struct transfer *t)
 				t->overlay == OVERLAY_MESH ?
 				"the origin reaches every node directly. Do the receivers forward it too?" :
 				"does a node send the value back to its sender, or forward it twice? Does the origin count its own "
-				"value as seen?"));
+				"value as seen?"),
+			.lesson_rule = t->to == TO_EVERY_NODE ? RULE_BROADCAST_COST : RULE_SHORTEST_ROUTES,
+			.subject = subject_of(p, t),
+			.claims = { CLAIM(t->request->call_seq, "was its origin"),
+				CLAIM_WRONG(t->last, play_text(p, "sent its packet %d", t->packets)) });
 }
 
 static void count_broadcast(struct play *p, const struct transfer *t)

@@ -65,7 +65,9 @@ static void need_configured_sampling(struct play *p, const struct request *r)
 			.expected = play_text(p, "the flags 0%d in a new trace, since sample_percent is %lld", !r->context.sampled,
 				(long long)percent),
 			.seen = play_text(p, "%s with the sampled flag %d", say_event(p, r->first->sent->seq), r->context.sampled),
-			.hint = "which flags does the node choose when it starts a trace? Check its comparison with 0 and 100");
+			.hint = "which flags does the node choose when it starts a trace? Check its comparison with 0 and 100",
+			.lesson_rule = RULE_SAMPLING_RATE, .subject = SUBJECT("trace", r->context.trace_id, r->op->call_seq),
+			.claims = { CLAIM_WRONG(r->first->sent->seq, r->context.sampled ? "sampled it" : "did not sample it") });
 }
 
 static bool is_complete(struct play *p, enum depth_of_check check, bool final)
@@ -258,7 +260,8 @@ static void play_ratio(struct play *p)
 		FAIL(p, .rule = "Sampling rate: new traces are sampled as configured", .source = "the lab's guide, part 4",
 			.expected = play_text(p, "about 25%% of %d new traces are sampled", RATIO_REQUESTS),
 			.seen = play_text(p, "%d were sampled", sampled),
-			.hint = "does the root of a new trace use sample_percent from the config?");
+			.hint = "does the root of a new trace use sample_percent from the config?",
+			.lesson_rule = RULE_SAMPLING_RATE);
 }
 
 /* --- part 5: the critical path --- */
@@ -421,5 +424,5 @@ static const struct test tests[] = {
 const struct lab lab_tracing = {
 	.id = "tracing", .title = "distributed tracing", .stage = 7, .kind = LAB_LINES,
 	.tests = tests, .calls = calls,
-	.picture = &tracing_picture,
+	.picture = &tracing_picture, .rules = LESSON_RULES(RULE(4, "availability"), RULE(8, "input validation"))
 };

@@ -5,11 +5,24 @@
 #ifndef DLAB_LABS_TRACING_H
 #define DLAB_LABS_TRACING_H
 
+#include "claims.h"
 #include "kit.h"
+
+/* The numbers of the lesson's rules. */
+enum {
+	RULE_CALLS = 1, RULE_DELAY = 2, RULE_STEP_ORDER = 3, RULE_REPLIES = 4, RULE_CONTINUING = 5, RULE_PROPAGATION = 6,
+	RULE_TRACE_STATE = 7, RULE_SPAN_FORMAT = 10, RULE_COMPLETENESS = 11, RULE_CAUSALITY = 12,
+	RULE_NO_OTHER_SPANS = 13, RULE_TIMING = 14, RULE_RETRIES = 16, RULE_SPAN_PER_ATTEMPT = 17,
+	RULE_EVERY_ATTEMPT_RUNS = 18, RULE_CONSISTENT_SAMPLING = 19, RULE_UNSAMPLED = 20, RULE_SAMPLING_RATE = 21,
+	RULE_CRITICAL_PATH = 22,
+};
 
 enum { TRACE_ID_DIGITS = 32, SPAN_ID_DIGITS = 16, JOBS_MAX = 1024, ATTEMPTS = 3 };
 enum { USUAL_STEPS = 3, USUAL_CALLS = 3, STEPS_MAX = 10, CALLS_MAX = 18 }; /* of a job, and of a step */
 enum { TIME_TOLERANCE_MS = 5, ATTEMPT_MS = 500, ATTEMPT_TOLERANCE_MS = 150 };
+
+/* The subject of a wording whose text {x} is a job's name. */
+#define JOB_X SUBJECT("job", "{x}", 0)
 
 struct context {
 	char trace_id[TRACE_ID_DIGITS + 1], span_id[SPAN_ID_DIGITS + 1];
@@ -21,7 +34,6 @@ struct attempt {
 	struct attempt *next;
 	const struct event *sent;
 	struct context context;
-	int64_t msg_id;
 	uint64_t arrived, replied, answered; /* the first arrival, the first reply, and its arrival; 0: none */
 	int arrivals;
 	bool refused;                        /* a reply was an error */
@@ -55,6 +67,7 @@ struct request {
 	const struct attempt *first;          /* the first call, which shows the sampling decision */
 	struct op *op;
 	struct span *spans;
+	uint64_t reported[NODES_MAX];         /* each node's latest spans_ok */
 };
 
 struct tracing {

@@ -15,46 +15,70 @@ enum { TRACEPARENT_BYTES = 55, REQUEST_TIMEOUT_MS = 10000 };
 static const struct wording
 	unknown_job = { "Message format: a call is a work request for a job of the tree", "the lab's guide, part 1",
 		"work with the fields of a call, sent to the node that the call names", "{a} sent {x}",
-		"does {a} copy job, delay_ms and steps from the call?" },
+		"does {a} copy job, delay_ms and steps from the call?",
+		.lesson_rule = RULE_CALLS, .subject = SUBJECT("message", "work", 0),
+		.claims = { CLAIM_WRONG('a', "sent one for no call") } },
 	no_context = { "Context propagation: every call carries a valid traceparent", W3C,
 		"a traceparent of version 00 in the call of {x}", "{a} sent {y}",
-		"does {a} put the context into every call, also in a trace that is not sampled?" },
+		"does {a} put the context into every call, also in a trace that is not sampled?",
+		.lesson_rule = RULE_PROPAGATION, .subject = JOB_X, .claims = { CLAIM_WRONG('a', "sent no valid context") } },
 	wrong_trace = { "Context propagation: a call belongs to the trace of its cause", W3C,
 		"the trace ID {y} in the call of {x}", "{a} sent the trace ID {z}",
-		"where does {a} keep the context while a job waits? Other jobs run in the meantime" },
+		"where does {a} keep the context while a job waits? Other jobs run in the meantime",
+		.lesson_rule = RULE_PROPAGATION, .subject = JOB_X,
+		.claims = { CLAIM('b', "got its request"), CLAIM_WRONG('a', "called it in another trace") } },
 	not_continued = { "Context propagation: a valid traceparent continues its trace", W3C, "the trace ID {x}",
 		"{a} received the traceparent {y}, and replied with the trace ID {z}",
-		"why does {a} reject this traceparent? A version above 00 may append fields" },
+		"why does {a} reject this traceparent? A version above 00 may append fields",
+		.lesson_rule = RULE_CONTINUING, .subject = SUBJECT("trace", "{x}", 'a'),
+		.claims = { CLAIM('a', "got its context"), CLAIM_WRONG('b', "named another trace") } },
 	not_restarted = { "Context propagation: a request without a valid traceparent starts a new trace", W3C,
 		"a new random trace ID of 32 lowercase hex digits", "{a} received the traceparent {x}, and {y}",
-		"does {a} check the version, the length, the case and IDs of all zeros, and otherwise draw a new ID?" },
+		"does {a} check the version, the length, the case and IDs of all zeros, and otherwise draw a new ID?",
+		.lesson_rule = RULE_CONTINUING, .subject = SUBJECT("request", "work", 'a'),
+		.claims = { CLAIM('a', "got no valid context"), CLAIM_WRONG('b', "gave no new trace ID") } },
 	wrong_state = { "Context propagation: tracestate travels with its traceparent", W3C,
 		"{y} in the call of {x}", "{a} sent {z}",
 		"does {a} keep each request's own tracestate, forward it unchanged and whole, and drop it when it starts a new "
-		"trace?" },
+		"trace?",
+		.lesson_rule = RULE_TRACE_STATE, .subject = JOB_X,
+		.claims = { CLAIM('b', "got its request"), CLAIM_WRONG('a', "sent a wrong tracestate") } },
 	reused_id = { "Uniqueness: every attempt has its own span ID", "the lab's guide, parts 1 and 3",
 		"a new span ID in the call of {x}", "{a} sent {y}, which was already used at {@b}",
-		"does {a} draw a new span ID for each message that it sends?" },
+		"does {a} draw a new span ID for each message that it sends?",
+		.lesson_rule = RULE_PROPAGATION, .subject = SUBJECT("span", "{y}", 'b'),
+		.claims = { CLAIM('b', "had it in a message"), CLAIM_WRONG('a', "used it again") } },
 	resampled = { "Consistent sampling: a trace has one sampling decision", "the lab's guide, part 4",
 		"the sampled flag {0} in the call of {x}, as at {@b}", "{a} sent the flag {1}",
-		"does {a} inherit the decision from the lowest bit of the flags? Only the root of a new trace decides" },
+		"does {a} inherit the decision from the lowest bit of the flags? Only the root of a new trace decides",
+		.lesson_rule = RULE_CONSISTENT_SAMPLING, .subject = JOB_X,
+		.claims = { CLAIM('b', "had the sampled flag {0}"), CLAIM_WRONG('a', "called it with flag {1}") } },
 	not_called = { "Completion: every call of a job is made", "the lab's guide, part 1",
-		"{y} sends work for {x}", "it never did", "does {y} make every call of every step, however many there are?" },
+		"{y} sends work for {x}", "it never did", "does {y} make every call of every step, however many there are?",
+		.lesson_rule = RULE_CALLS, .subject = JOB_X, .claims = { CLAIM('a', "got its request") } },
 	not_retried = { "Completion: a call without a reply is retried", "the lab's guide, part 3",
 		"a reply, or 3 attempts to call {x}", "{a} made {0}, and no reply arrived",
-		"does {a} retry after 500 ms, and does the callee reply to each request?" },
+		"does {a} retry after 500 ms, and does the callee reply to each request?",
+		.lesson_rule = RULE_RETRIES, .subject = JOB_X, .claims = { CLAIM_WRONG('a', "made only {0} of 3 attempts") } },
 	too_many = { "Bounded retries: a call gets at most three attempts", "the lab's guide, part 3",
 		"at most {0} attempts to call {x}, three for each request for {y}", "{a} made another at {@a}",
-		"does {a} count the first attempt, and treat the call as ended after the third?" },
+		"does {a} count the first attempt, and treat the call as ended after the third?",
+		.lesson_rule = RULE_RETRIES, .subject = JOB_X, .claims = { CLAIM_WRONG('a', "called it too often") } },
 	no_delay = { "Delay: a job first waits for delay_ms", "the lab's guide, part 1",
 		"{y} waits {0} ms before {x} makes a call or replies", "it was requested at {@a}, and continued at {@b}",
-		"does {y} set a timer for the job's delay_ms, and begin the first step only when it fires?" },
+		"does {y} set a timer for the job's delay_ms, and begin the first step only when it fires?",
+		.lesson_rule = RULE_DELAY, .subject = JOB_X,
+		.claims = { CLAIM('a', "had to wait {0} ms"), CLAIM_WRONG('b', "continued too early") } },
 	too_early = { "Step order: a job continues when all calls of a step have ended", "the lab's guide, part 1",
 		"{a} waits for the reply to {x}", "{a} continued at {@a}, but that reply arrived at {@b}",
-		"does {a} count the open calls of the step?" },
+		"does {a} count the open calls of the step?",
+		.lesson_rule = RULE_STEP_ORDER, .subject = JOB_X,
+		.claims = { CLAIM_WRONG('a', "did not wait for it"), CLAIM('b', "got its reply") } },
 	serial = { "Step order: the calls of a step are concurrent", "the lab's guide, part 1",
 		"{a} sends all calls of a step together", "{a} called {x} only at {@a}, after a reply at {@b}",
-		"does {a} wait for one call before it makes the next of the same step?" };
+		"does {a} wait for one call before it makes the next of the same step?",
+		.lesson_rule = RULE_STEP_ORDER, .subject = JOB_X,
+		.claims = { CLAIM('b', "got a reply in its step"), CLAIM_WRONG('a', "called it only then") } };
 
 enum { LARGE = -1 }; /* in place of a tree's depth */
 
@@ -219,15 +243,18 @@ static void need_own_span_id(struct play *p, const struct job *j, const struct a
 static void need_context(struct play *p, const struct job *j, struct attempt *a, const json_t *body)
 {
 	struct request *r = j->request;
-	const char *header = json_get_string(body, "traceparent", ""), *hint = j->attempts ? LOST_IN_RETRY : NULL;
+	bool is_retry = j->attempts != NULL;
+	const char *header = json_get_string(body, "traceparent", ""), *hint = is_retry ? LOST_IN_RETRY : NULL;
 	const char *state = json_get_string(body, "tracestate", "");
 	const char *expected_state = r->continues && r->tracestate ? r->tracestate : "";
 	if (strncmp(header, "00", 2) != 0 || !parse_traceparent(header, &a->context))
 		FAIL_AS(p, &no_context, .at = { a->sent->seq }, .hint = hint,
-			.text = { j->name, *header ? play_quote(p, slice_of(header)) : "none" });
+			.text = { j->name, *header ? play_quote(p, slice_of(header)) : "none" },
+			.lesson_rule = is_retry ? RULE_SPAN_PER_ATTEMPT : 0);
 	if (strcmp(a->context.trace_id, r->context.trace_id) != 0)
 		FAIL_AS(p, &wrong_trace, .at = { a->sent->seq, r->op->call_seq }, .hint = hint,
-			.text = { j->name, r->context.trace_id, a->context.trace_id });
+			.text = { j->name, r->context.trace_id, a->context.trace_id },
+			.lesson_rule = is_retry ? RULE_SPAN_PER_ATTEMPT : 0);
 	if (!r->first && !r->continues)
 		r->context.sampled = a->context.sampled;
 	r->first = r->first ? r->first : a;
@@ -261,7 +288,6 @@ static void on_call(struct play *p, const struct event *e)
 	struct attempt *a = arena_zero(play_arena(p), sizeof *a), **link = &j->attempts;
 	const json_t *body = play_json(p, e->text);
 	a->sent = e;
-	a->msg_id = json_get_int(body, "msg_id", -1);
 	need_context(p, j, a, body);
 	while (*link)
 		link = &(*link)->next;
@@ -274,7 +300,7 @@ static void note_progress(struct play *p, struct attempt *a, const struct event 
 	if (a->sent == sent) {
 		a->arrived = a->arrived ? a->arrived : e->seq;
 		a->arrivals++;
-	} else if (sent->arg >= 0 && sent->arg == a->msg_id && sent->src == a->sent->dst && sent->dst == a->sent->src) {
+	} else if (sent->src == a->sent->dst && sent->dst == a->sent->src && trace_answers(play_trace(p), sent, a->sent)) {
 		uint64_t *place = e->kind == EVENT_SEND ? &a->replied : &a->answered;
 		*place = *place ? *place : e->seq;
 		a->refused |= slice_is(trace_type_name(play_trace(p), sent->type), "error");
@@ -324,7 +350,8 @@ static bool need_call(struct play *p, const struct job *j, bool final)
 			.hint = ask_about_siblings(p, j));
 	if (final)
 		FAIL_AS(p, &not_called, .at = { j->request->op->call_seq },
-			.text = { j->name, play_node_name(p, j->parent->node) });
+			.text = { j->name, play_node_name(p, j->parent->node) },
+			.claims = { CLAIM_NEVER(j->parent->node, "never called it") });
 	return false;
 }
 

@@ -18,31 +18,46 @@ static const struct wording
 		"{a} calls {y} for the request for {x} that it received at {@a}",
 		"it replied at {@b}, and no call of {y} belongs to that execution",
 		"does {a} run every request for {x} from the start, with state and a server span of its own? Is that span the "
-		"parent of all of its attempts?" },
+		"parent of all of its attempts?",
+		.lesson_rule = RULE_EVERY_ATTEMPT_RUNS, .subject = JOB_X,
+		.claims = { CLAIM('a', "got a request for it"), CLAIM_WRONG('b', "replied without {y}") } },
 	no_reply = { "Completion: every execution of a job replies", GUIDE,
 		"a reply to the request for {x} that arrived at {@a}",
 		"{a} reports a finished span for it, but sent no reply with its msg_id",
-		"does {a} keep the request with each execution, also when the same job runs twice?" },
+		"does {a} keep the request with each execution, also when the same job runs twice?",
+		.lesson_rule = RULE_EVERY_ATTEMPT_RUNS, .subject = JOB_X,
+		.claims = { CLAIM_WRONG('a', "got it, and never replied") } },
 	continued_early = { "Step order: a job continues when its delay and all calls of the step have ended", GUIDE,
 		"{x} waits for {y}", "{a} continued at {@a}, while {z}",
 		"does {a} count each call once, when a reply arrives or its third attempt times out? Does each call have its "
 		"own count of attempts? A late or duplicated reply must not end another call, and each execution needs its own "
-		"state and delay" },
+		"state and delay",
+		.lesson_rule = RULE_STEP_ORDER, .subject = JOB_X,
+		.claims = { CLAIM('b', "got a request for it"), CLAIM_WRONG('a', "continued too early") } },
 	continued_late = { "Step order: a job continues as soon as its delay or step has ended", GUIDE,
 		"{x} continues right after {y}, by {z}", "{a} continued only at {@a}",
-		"does {a} wait for delay_ms once, send all calls of a step together, and time out each attempt after 500 ms?" },
+		"does {a} wait for delay_ms once, send all calls of a step together, and time out each attempt after 500 ms?",
+		.lesson_rule = RULE_STEP_ORDER, .subject = JOB_X,
+		.claims = { CLAIM('b', "got a request for it"), CLAIM_WRONG('a', "continued too late") } },
 	fourth_attempt = { "Bounded retries: a call gets at most three attempts", GUIDE,
 		"at most three attempts to call {x} from one execution of {y}", "{a} made another at {@a}",
-		"does {a} count the attempts of each call? Is the parent of each the server span of its own execution?" },
+		"does {a} count the attempts of each call? Is the parent of each the server span of its own execution?",
+		.lesson_rule = RULE_RETRIES, .subject = JOB_X, .claims = { CLAIM_WRONG('a', "made a fourth attempt") } },
 	needless_retry = { "Timeout: only an attempt without a reply is repeated", GUIDE,
 		"no further attempt to call {x}, because its reply arrived at {@b}", "{a} made one at {@a}",
-		"does {a} stop an attempt's timer when the reply arrives, and repeat only the call that timed out?" },
+		"does {a} stop an attempt's timer when the reply arrives, and repeat only the call that timed out?",
+		.lesson_rule = RULE_RETRIES, .subject = JOB_X,
+		.claims = { CLAIM('b', "got its reply"), CLAIM_WRONG('a', "called it again") } },
 	wrong_gap = { "Timeout: the next attempt follows after 500 ms without a reply", GUIDE,
 		"500 ms between two attempts to call {x}", "{a} made them at {@a} and {@b}, {0} ms apart",
-		"which timeout does {a} give an attempt, and does it make the next immediately?" },
+		"which timeout does {a} give an attempt, and does it make the next immediately?",
+		.lesson_rule = RULE_RETRIES, .subject = JOB_X,
+		.claims = { CLAIM('a', "called it"), CLAIM_WRONG('b', "retried after {0} ms") } },
 	wrong_duration = { "Span timing: a span lasts as long as its operation", GUIDE,
 		"the {x} span for {y} that began at {@a} lasts {z} ms", "{a} reported {0} ms",
-		"does each attempt and each execution take its own start time? A span ends once, with its reply or timeout" };
+		"does each attempt and each execution take its own start time? A span ends once, with its reply or timeout",
+		.lesson_rule = RULE_TIMING, .subject = SUBJECT("job", "{y}", 0),
+		.claims = { CLAIM('a', "began its {x} span"), CLAIM_WRONG('b', "reported {0} ms") } };
 
 struct execution {
 	struct play *p;
@@ -90,7 +105,8 @@ static bool find_attempts(const struct execution *x, const struct job *call, str
 		found->at[found->n++] = a;
 	}
 	if (!found->n)
-		FAIL_AS(x->p, &skipped_call, .at = { x->arrived, x->replied }, .text = { x->job->name, call->name });
+		FAIL_AS(x->p, &skipped_call, .at = { x->arrived, x->replied }, .text = { x->job->name, call->name },
+			.lesson_rule = executions(x->job) > 1 ? 0 : RULE_CALLS);
 	return true;
 }
 
@@ -144,7 +160,8 @@ static void need_on_time(const struct execution *x, uint64_t continued, struct p
 		play_text(p, "its delay of %lld ms", (long long)x->job->delay_ms);
 	if (time_ms(x, continued) < end.earliest_ms - TIME_TOLERANCE_MS)
 		FAIL_AS(p, &continued_early, .at = { continued, x->arrived }, .text = { x->job->name, what, end.call ?
-			"that call had neither a reply nor three timeouts" : "the delay of this execution was still running" });
+			"that call had neither a reply nor three timeouts" : "the delay of this execution was still running" },
+			.lesson_rule = end.call ? 0 : executions(x->job) > 1 ? RULE_EVERY_ATTEMPT_RUNS : RULE_DELAY);
 	if (time_ms(x, continued) > end.latest_ms + ATTEMPT_TOLERANCE_MS)
 		FAIL_AS(p, &continued_late, .at = { continued, x->arrived },
 			.text = { x->job->name, what, say_time(p, end.latest_ms * NS_PER_MS) });
@@ -183,11 +200,11 @@ static void follow_execution(const struct execution *x)
 }
 
 /* If several requests with one msg_id arrive, the trace does not show which of them a reply answers. */
-static bool has_own_reply(const struct job *j, const struct attempt *a)
+static bool has_own_reply(const struct trace *t, const struct job *j, const struct attempt *a)
 {
 	int arrivals = 0;
 	for (const struct attempt *other = j->attempts; other; other = other->next)
-		arrivals += other->msg_id == a->msg_id ? other->arrivals : 0;
+		arrivals += trace_exchange(t, other->sent) == trace_exchange(t, a->sent) ? other->arrivals : 0;
 	return a->arrivals == 1 && arrivals == 1;
 }
 
@@ -200,6 +217,6 @@ void need_executions(struct play *p, const struct request *r)
 		r->op->return_seq, has_spans });
 	for (const struct job *j = r->root + 1; j < r->root + r->jobs; j++)
 		for (const struct attempt *a = j->attempts; a; a = a->next)
-			if (has_own_reply(j, a))
+			if (has_own_reply(play_trace(p), j, a))
 				follow_execution(&(struct execution){ p, j, a->context.span_id, a->arrived, a->replied, has_spans });
 }

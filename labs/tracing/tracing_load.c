@@ -9,7 +9,8 @@ static const char *trace_id_of(struct play *p, const struct op *op)
 	if (op->status != OP_OK)
 		FAIL_OPS(p, OPS(op), .rule = "Completion: every request gets a reply", .kind = FINDING_LIVENESS,
 			.expected = play_text(p, "work_ok for each of %d concurrent requests", AT_ONCE), .seen = say_answer(p, op),
-			.hint = "is there room for any number of jobs, traces and spans? Jobs may also have the same name");
+			.hint = "is there room for any number of jobs, traces and spans? Jobs may also have the same name",
+			.lesson_rule = RULE_REPLIES);
 	return json_get_string(play_answer(p, op), "trace_id", "");
 }
 
@@ -31,7 +32,10 @@ static void start_many_traces(struct play *p, int node)
 					.expected = "a new random trace ID for each request without a traceparent",
 					.seen = play_text(p, "two requests got the ID %s", play_quote(p, slice_of(ids[i]))),
 					.hint = "how many random bits does an ID have? "
-						"Can two requests in the same millisecond get the same?");
+						"Can two requests in the same millisecond get the same?",
+					.lesson_rule = RULE_CONTINUING, .subject = SUBJECT("trace", play_quote(p, slice_of(ids[i])), 0),
+					.claims = { CLAIM(ops[earlier]->return_seq, "started it"),
+						CLAIM_WRONG(ops[i]->return_seq, "used its ID again") });
 }
 
 void need_spans_kept(struct play *p)
@@ -50,5 +54,7 @@ void need_spans_kept(struct play *p)
 		FAIL_OPS(p, OPS(work, query), .rule = "Trace completeness: a node keeps its spans until they are collected",
 			.expected = play_text(p, "the server span of the job early, after %d further traces and a minute",
 				AT_ONCE * ROUNDS),
-			.seen = say_answer(p, query), .hint = "does a node drop spans when they are old, or when a table is full?");
+			.seen = say_answer(p, query), .hint = "does a node drop spans when they are old, or when a table is full?",
+			.lesson_rule = RULE_COMPLETENESS, .subject = SUBJECT("job", "early", work->call_seq),
+			.claims = { CLAIM(work->return_seq, "ran it"), CLAIM_LACKS(query->return_seq, "had no span for it") });
 }

@@ -1,16 +1,16 @@
 /* tracing_picture.c - each job as a span, with an arrow from its caller and the trace that its traceparent names. */
 #include "parts/elective_pictures.h"
 
-enum { TRACE_AT = 3, TRACE_SHOWN = 4, TRACEPARENT_BYTES = 55 };
+enum { TRACE_AT = 3, TRACE_SHOWN = 4 };
 
 static void begin_span(const struct observation *o, uint64_t request, int caller)
 {
-	struct slice header = json_member(o->body, "traceparent");
+	struct chart_text header = picture_field(o->body, "traceparent");
 	struct chart_text job = picture_field(o->body, "job"), trace = { "" };
 	if (!observed(o, "work") || !*job.s)
 		return;
-	if (header.n >= TRACEPARENT_BYTES + 2 && header.s[0] == '"')
-		trace = chart_text_of((struct slice){ header.s + 1 + TRACE_AT, TRACE_SHOWN });
+	if (strlen(header.s) > TRACE_AT + TRACE_SHOWN && header.s[TRACE_AT - 1] == '-')
+		trace = chart_printf("%.*s", TRACE_SHOWN, header.s + TRACE_AT);
 	struct chart_text text = chart_printf("%s, %s%s", picture_brief(job.s, NAME_SHOWN).s,
 		*trace.s ? "trace " : "root", trace.s);
 	picture_bar(o, o->node, request, *trace.s ? chart_colour(trace.s) : CHART_TAN, text.s)->sender = (int16_t)caller;

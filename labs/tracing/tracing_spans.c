@@ -8,32 +8,51 @@
 static const struct wording
 	malformed = { "Reply format: a span has the required fields", GUIDE,
 		"span_id, kind (server or client), job, start_ms and end_ms", "{a} reported {x}",
-		"compare the span with the guide. Its ID has 16 lowercase hex digits, and its times are integers" },
+		"compare the span with the guide. Its ID has 16 lowercase hex digits, and its times are integers",
+		.lesson_rule = RULE_SPAN_FORMAT, .subject = SUBJECT("request", "spans", 0),
+		.claims = { CLAIM_WRONG('a', "reported a malformed span") } },
 	repeated = { "Uniqueness: the spans of a trace have different IDs", GUIDE, "one span with the ID {x}",
 		"{a} reported it for {y}, and {b} for {z}",
-		"does a server span get its own ID? The received ID is its parent" },
+		"does a server span get its own ID? The received ID is its parent",
+		.lesson_rule = RULE_SPAN_FORMAT, .subject = SUBJECT("span", "{x}", 0),
+		.claims = { CLAIM('a', "reported it for {y}"), CLAIM_WRONG('b', "reported it for {z}") } },
 	unsampled = { "Consistent sampling: an unsampled trace has no spans", "the lab's guide, part 4",
 		"no spans in the trace {x}", "{a} reported a span for {y}",
-		"does {a} look at the sampled flag before it stores a span?" },
+		"does {a} look at the sampled flag before it stores a span?",
+		.lesson_rule = RULE_UNSAMPLED, .subject = SUBJECT("trace", "{x}", 'b'),
+		.claims = { CLAIM('b', "got its request"), CLAIM_WRONG('a', "reported a span of it") } },
 	no_client = { "Trace completeness: every attempt has a client span", GUIDE,
 		"a client span for {x} with the ID {y}, which {a} sent at {@a}", "{a} reports no such span",
-		"does {a} store the span whose ID it sent, also when the attempt times out?" },
+		"does {a} store the span whose ID it sent, also when the attempt times out?",
+		.lesson_rule = RULE_COMPLETENESS, .subject = SUBJECT("span", "{y}", 'a'),
+		.claims = { CLAIM('a', "sent its ID in a call"), CLAIM_LACKS('b', "did not report it") } },
 	no_server = { "Trace completeness: every execution has a server span", GUIDE,
 		"a server span for {x} with {y}", "{a} received that request at {@a}, but reports no such span",
 		"does {a} store a span whenever the context is sampled, with the job's whole name, and with the received span "
-		"ID as its parent?" },
+		"ID as its parent?",
+		.lesson_rule = RULE_COMPLETENESS, .subject = JOB_X,
+		.claims = { CLAIM('a', "got a request for it"), CLAIM_WRONG('b', "had no server span for it") } },
 	wrong_parent = { "Causality: a span's parent is the span that caused it", GUIDE,
 		"the parent of the client span for {x} is a server span of {a} for {y}", "its parent_id is \"{z}\"",
-		"which span does {a} use as the parent? It must be the job's own, not an earlier call or the caller's" },
+		"which span does {a} use as the parent? It must be the job's own, not an earlier call or the caller's",
+		.lesson_rule = RULE_CAUSALITY, .subject = JOB_X,
+		.claims = { CLAIM('a', "called it from {y}"), CLAIM_WRONG('b', "reported another parent") } },
 	invented = { "Causality: every span describes a call or an execution", GUIDE,
 		"only spans that match the messages of the trace {x}", "{a} reported the span {y} for {z}, which matches none",
-		"does {a} return only the spans of the requested trace, one for each attempt and each execution?" },
+		"does {a} return only the spans of the requested trace, one for each attempt and each execution?",
+		.lesson_rule = RULE_NO_OTHER_SPANS, .subject = SUBJECT("span", "{y}", 0),
+		.claims = { CLAIM_WRONG('a', "reported it for {z}") } },
 	wrong_time = { "Span timing: a span lasts as long as its operation", GUIDE,
 		"the {x} span for {y} lasts {z}{0} ms", "{a} reported {1} ms",
-		"does {a} read its monotonic clock when the span starts, and again when it ends?" },
+		"does {a} read its monotonic clock when the span starts, and again when it ends?",
+		.lesson_rule = RULE_TIMING, .subject = SUBJECT("job", "{y}", 0),
+		.claims = { CLAIM('a', "began its {x} span"), CLAIM('b', "reached its end"),
+			CLAIM_WRONG('c', "reported {1} ms") } },
 	wrong_path = { "Critical path: the jobs that the reply waited for", "the lab's guide, part 5", "{x}", "{y}",
 		"does {a} walk back from the client span that ended last, through all steps? Compare only the times of one "
-		"node, because clocks differ" };
+		"node, because clocks differ",
+		.lesson_rule = RULE_CRITICAL_PATH, .subject = SUBJECT("request", "critical_path", 'a'),
+		.claims = { CLAIM_WRONG('b', "returned another path") } };
 
 /* --- collecting --- */
 
@@ -71,6 +90,7 @@ static void collect(struct play *p, struct request *r)
 		const struct op *op = play_ask(p, node, "{\"type\":\"spans\",\"trace_id\":\"%s\"}", r->context.trace_id);
 		const json_t *list = json_get(play_need_answer(p, op), "spans");
 		need_keys(p, op);
+		r->reported[node] = op->return_seq;
 		for (size_t i = 0; i < json_array_size(list); i++)
 			add_span(p, r, op, json_array_get(list, i));
 	}
@@ -116,8 +136,9 @@ static bool need_server_span(struct play *p, const struct job *j, const char *pa
 {
 	bool found = server_span(j, parent_id) != NULL;
 	if (!found && final)
-		FAIL_AS(p, &no_server, .at = { arrived },
-			.text = { j->name, *parent_id ? play_text(p, "the parent %s", parent_id) : "no parent" });
+		FAIL_AS(p, &no_server,
+			.text = { j->name, *parent_id ? play_text(p, "the parent %s", parent_id) : "no parent" },
+			.at = { arrived, j->request->reported[j->node] });
 	return found;
 }
 
@@ -128,7 +149,9 @@ static bool need_attempt_spans(struct play *p, const struct job *j, const struct
 	const struct span *parent = parent_span(j, a);
 	bool has_parent = parent && is_server_span(parent, j->parent, NULL);
 	if (!client && final)
-		FAIL_AS(p, &no_client, .at = { a->sent->seq }, .text = { j->name, a->context.span_id });
+		FAIL_AS(p, &no_client, .text = { j->name, a->context.span_id },
+			.at = { a->sent->seq, j->request->reported[a->sent->src] },
+			.lesson_rule = a->answered && !a->next ? 0 : RULE_SPAN_PER_ATTEMPT);
 	if (client && !has_parent && final)
 		FAIL_AS(p, &wrong_parent, .at = { a->sent->seq, client->query->return_seq },
 			.text = { j->name, j->parent->name, play_quote(p, slice_of(client->parent_id)) });

@@ -2,6 +2,8 @@
 #include "proxy.h"
 
 #include "canon.h"
+#include "claims.h"
+#include "field.h"
 #include "phase.h"
 #include "swarm.h"
 #include "validation.h"
@@ -20,7 +22,7 @@ size_t proxy_mark(const struct play *p)
 
 struct proxied_call *proxy_call_in(struct play *p, struct slice body)
 {
-	int64_t id = json_get_int(play_json(p, body), "id", 0);
+	int64_t id = field_int_or(body, "id", 0);
 	if (id < FIRST_ID || (uint64_t)(id - FIRST_ID) >= proxy_mark(p))
 		return NULL;
 	return history_at(play_history(p), (size_t)(id - FIRST_ID))->data;
@@ -28,8 +30,7 @@ struct proxied_call *proxy_call_in(struct play *p, struct slice body)
 
 int64_t proxy_int(const struct play *p, const struct event *e, const char *key)
 {
-	int64_t value;
-	return slice_int(json_member(trace_body(play_trace(p), e), key), &value) ? value : -1;
+	return field_int_or(trace_body(play_trace(p), e), key, -1);
 }
 
 const struct proxied_call *proxy_watch(struct play *p, const struct event *e)
@@ -43,6 +44,7 @@ const struct proxied_call *proxy_watch(struct play *p, const struct event *e)
 		return NULL;
 	if (!is_attempt) {
 		call->served_by |= lane_bit(e->src);
+		call->served = call->served ? call->served : e->seq;
 		return NULL;
 	}
 	if (call->attempts++ == 0) {
@@ -160,20 +162,34 @@ int successes_since(const struct play *p, size_t mark)
 	return n;
 }
 
-void need_few(struct play *p, const char *what, int count, int most, const char *rule, const char *hint)
+void need_few_under(struct play *p, int lesson_rule, const char *what, int count, int most, const char *rule,
+	const char *hint)
 {
 	play_measure(p, what, count, "", play_text(p, "<= %d", most));
 	if (count > most)
 		FAIL(p, .kind = FINDING_COST, .rule = rule, .expected = play_text(p, "%s: at most %d", what, most),
-			.seen = play_text(p, "%d", count), .hint = hint, .nodes = lane_bit(PROXY));
+			.seen = play_text(p, "%d", count), .hint = hint, .nodes = lane_bit(PROXY),
+			.lesson_rule = lesson_rule, .property = "call limit");
 }
 
-void need_many(struct play *p, const char *what, int count, int least, const char *rule, const char *hint)
+void need_many_under(struct play *p, int lesson_rule, const char *what, int count, int least, const char *rule,
+	const char *hint)
 {
 	play_measure(p, what, count, "", play_text(p, ">= %d", least));
 	if (count < least)
 		FAIL(p, .kind = FINDING_LIVENESS, .rule = rule, .expected = play_text(p, "%s: at least %d", what, least),
-			.seen = play_text(p, "%d", count), .hint = hint, .nodes = lane_bit(PROXY));
+			.seen = play_text(p, "%d", count), .hint = hint, .nodes = lane_bit(PROXY),
+			.lesson_rule = lesson_rule, .property = "call limit");
+}
+
+void need_few(struct play *p, const char *what, int count, int most, const char *rule, const char *hint)
+{
+	need_few_under(p, 0, what, count, most, rule, hint);
+}
+
+void need_many(struct play *p, const char *what, int count, int least, const char *rule, const char *hint)
+{
+	need_many_under(p, 0, what, count, least, rule, hint);
 }
 
 void need_reply(struct play *p, const struct op *op)
@@ -185,19 +201,27 @@ void need_reply(struct play *p, const struct op *op)
 		need_answer(p, op);
 	if (call && op->status == OP_OK && !(call->served_by & call->tried) &&
 		play_supports(p, EXACT_ORDER, "the check that a backend has run each successful call"))
-		FAIL_OPS(p, OPS(op), .kind = FINDING_SAFETY, .rule = "validity: a call succeeds only if a backend has run it",
+		fail_reply(p, op, (struct finding){ .kind = FINDING_SAFETY,
+			.rule = "validity: a call succeeds only if a backend has run it",
 			.expected = "work with the call's id, and work_ok with that id, before call_ok",
 			.seen = play_text(p, "%s, but no backend had sent such a work_ok", say_answer(p, op)),
 			.hint = "does n1 wait for the backend's reply, and check its type? "
-				"Do work and work_ok carry the call's id?");
+				"Do work and work_ok carry the call's id?", .property = "validity" });
+}
+
+void need_success_under(struct play *p, int lesson_rule, const struct op *op, const char *because, const char *hint)
+{
+	need_reply(p, op);
+	if (op->status != OP_OK)
+		fail_reply(p, op, (struct finding){ .kind = FINDING_LIVENESS,
+			.rule = "availability: a request that can be served succeeds",
+			.expected = play_text(p, "%s_ok, because %s", op->f, because), .seen = say_answer(p, op), .hint = hint,
+			.lesson_rule = lesson_rule, .property = "availability" });
 }
 
 void need_success(struct play *p, const struct op *op, const char *because, const char *hint)
 {
-	need_reply(p, op);
-	if (op->status != OP_OK)
-		FAIL_OPS(p, OPS(op), .kind = FINDING_LIVENESS, .rule = "availability: a request that can be served succeeds",
-			.expected = play_text(p, "%s_ok, because %s", op->f, because), .seen = say_answer(p, op), .hint = hint);
+	need_success_under(p, 0, op, because, hint);
 }
 
 void need_injected_failure(struct play *p, int backend, int64_t service_ms)
@@ -206,8 +230,10 @@ void need_injected_failure(struct play *p, int backend, int64_t service_ms)
 	const struct op *faulty = send_work(p, backend, 2000);
 	need_reply(p, faulty);
 	if (faulty->code != ERROR_REFUSED)
-		FAIL_OPS(p, OPS(faulty), .rule = "a backend fails when it is told to", .seen = say_answer(p, faulty),
-			.expected = "error 11, because fail_next is 1", .hint = "does the work handler look at fail_next?");
+		fail_reply(p, faulty, (struct finding){ .rule = "a backend fails when it is told to", .seen = say_answer(p,
+			faulty),
+			.expected = "error 11, because fail_next is 1", .hint = "does the work handler look at fail_next?",
+			.property = "injected failures" });
 }
 
 void need_backends_validate(struct play *p)
@@ -240,11 +266,52 @@ void need_service_restored(struct play *p, const struct op *(*send)(struct play 
 		if (op->status == OP_OK || is_last)
 			break;
 	}
-	need_success(p, op, play_text(p, "all backends have been healthy for %lld ms", (long long)limit_ms), hint);
+	if (op->status != OP_OK)
+		fail_reply(p, op, (struct finding){ .kind = FINDING_LIVENESS, .property = "recovery",
+			.rule = "availability: a request that can be served succeeds", .seen = say_answer(p, op), .hint = hint,
+			.expected = play_text(p, "call_ok, because all backends have been healthy for %lld ms",
+			(long long)limit_ms) });
+}
+
+/* --- findings --- */
+
+struct finding_subject proxy_subject(struct play *p, const struct op *op)
+{
+	const char *id = play_text(p, "%lld", (long long)field_int_or(op->request, "id", 0));
+	return (struct finding_subject)SUBJECT(proxied(op) ? "call" : "job", id, op->call_seq);
+}
+
+const char *proxy_outcome(struct play *p, const struct op *op)
+{
+	return op->status == OP_OK ? play_text(p, "answered %s_ok", op->f) : play_text(p, "answered error %d", op->code);
+}
+
+static void claim_attempts(struct play *p, struct finding *f, const struct proxied_call *call, bool last_is_wrong)
+{
+	struct finding_claim last = CLAIM(call->last_sent, play_text(p, "%s %s", call->attempts > 1 ? "retried at" :
+		"sent it to", play_node_name(p, call->last_host)));
+	last.is_wrong = last_is_wrong;
+	if (call->attempts > 1)
+		finding_add_claim(f, (struct finding_claim)CLAIM(call->first_sent, play_text(p, "sent it to %s",
+			play_node_name(p, call->first_host))));
+	if (call->served)
+		finding_add_claim(f, (struct finding_claim)CLAIM(call->served, "ran it"));
+	finding_add_claim(f, last);
+}
+
+_Noreturn void fail_reply(struct play *p, const struct op *op, struct finding f)
+{
+	f.subject = proxy_subject(p, op);
+	if (proxied(op) && proxied(op)->attempts)
+		claim_attempts(p, &f, proxied(op), false);
+	finding_add_claim(&f, (struct finding_claim)CLAIM_WRONG(op->return_seq, proxy_outcome(p, op)));
+	play_fail_ops(p, OPS(op), f);
 }
 
 _Noreturn void fail_attempt(struct play *p, const struct proxied_call *call, struct finding f)
 {
+	f.subject = proxy_subject(p, call->op);
+	claim_attempts(p, &f, call, true);
 	f.nodes = lane_bit(PROXY) | call->tried;
 	f.evidence[0] = call->op->call_seq;
 	f.evidence[1] = call->first_sent;

@@ -29,6 +29,7 @@ struct proxied_call {
 	int first_host, last_host; /* valid if there was an attempt */
 	uint64_t first_sent, last_sent;
 	lane_set tried, served_by;
+	uint64_t served; /* the first work_ok that a backend sent; or 0 */
 };
 
 /* Returns the call if the event is an attempt for it, and otherwise NULL. */
@@ -38,7 +39,7 @@ const struct proxied_call *proxied(const struct op *);
 /* The call whose id is in the body of a work or work_ok; or NULL. */
 struct proxied_call *proxy_call_in(struct play *, struct slice body);
 
-/* An integer field of the message that the event is about; or -1. */
+/* An integer field of the message that the event is about; or -1. For labs of earlier releases. */
 int64_t proxy_int(const struct play *, const struct event *, const char *key);
 
 /* The position of the test's part in the lesson, from 0. A scenario test without a named part gets 0. */
@@ -79,7 +80,20 @@ void need_replies(struct play *, size_t mark);
 /* Makes the backends healthy, and repeats a call until it succeeds, which it must within the time. */
 void need_service_restored(struct play *, const struct op *(*send)(struct play *, int arg), int arg, int64_t limit_ms,
 	const char *hint);
-/* Fails with a finding about the call's first and latest attempt. */
+/* The same checks with the number of the lesson's rule, for a lab in which it differs from call to call. */
+void need_few_under(struct play *, int lesson_rule, const char *what, int count, int most, const char *rule,
+	const char *hint);
+void need_many_under(struct play *, int lesson_rule, const char *what, int count, int least, const char *rule,
+	const char *hint);
+void need_success_under(struct play *, int lesson_rule, const struct op *, const char *because, const char *hint);
+
+/* A call or a job, named by its id. */
+struct finding_subject proxy_subject(struct play *, const struct op *);
+/* "answered call_ok", "answered error 11" */
+const char *proxy_outcome(struct play *, const struct op *);
+/* Fails with a finding about the reply to a call or a job. Its claims are the attempts and that reply. */
+_Noreturn void fail_reply(struct play *, const struct op *, struct finding);
+/* Fails with a finding about the call's latest attempt. Its claims are that and the first. */
 _Noreturn void fail_attempt(struct play *, const struct proxied_call *, struct finding);
 
 #endif

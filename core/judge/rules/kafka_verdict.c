@@ -1,6 +1,9 @@
 /* kafka_verdict.c - reads a run's history for check_kafka.h, makes the final polls, and words the verdict. */
 #include "canon.h"
+#include "claims.h"
+#include "field.h"
 #include "kafka_clients.h"
+#include "suspects.h"
 #include "swarm.h"
 
 enum {
@@ -50,7 +53,8 @@ static void add_message(struct play *p, const struct op *op, struct list *l, int
 	if (json_array_size(pair) != 2 || !json_whole(json_array_get(pair, 0), &offset))
 		FAIL_OPS(p, OPS(op), .rule = "a poll returns [offset, message] pairs",
 			.expected = "a list such as [[0, 7], [1, 9]] for each key", .seen = say_answer(p, op),
-			.hint = "is each message a list of two items, with its integer offset first?");
+			.hint = "is each message a list of two items, with its integer offset first?",
+			.property = "reply format");
 	add(p, l, key, offset, json_whole(json_array_get(pair, 1), &value) ? value : KAFKA_NONE);
 }
 
@@ -149,7 +153,8 @@ static const struct {
 	[KAFKA_POLL_SKIP] = { "polls skip no message", "consecutive messages, starting at the requested offset",
 		"does poll include the requested offset itself? Can a message become visible before an earlier one?" },
 	[KAFKA_LOST_WRITE] = { "no lost writes", "polls return every acknowledged message",
-		"does poll include the requested offset itself? Was the message stored before it was acknowledged?" },
+		"does poll include the requested offset itself?" IF_CRASH(" Was the message stored before it was "
+		"acknowledged?") },
 	[KAFKA_PHANTOM_COMMIT] = { "committed offsets come from commits", "an offset that a client committed, or none",
 		"does only commit_offsets change a committed offset? Leave out a key that has none" },
 	[KAFKA_LOST_COMMIT] = { "committed offsets never decrease", "the highest committed offset",
@@ -170,16 +175,114 @@ static const char *say_op(struct play *p, const struct op *op)
 		say_time(p, op->return_seq ? op->return_ns : op->call_ns));
 }
 
+/* A send of the message that names its producer. */
+static bool is_idempotent_send(const struct op *op, const struct kafka_entry *message)
+{
+	return op && field_value(op->request, "producer").s && field_int_or(op->request, "msg",
+		KAFKA_NONE) == message->value;
+}
+
+/* The copy that a lab has left unchecked is a delayed one. */
+static const char *property_of_duplicate(struct play *p, const struct kafka_report *r)
+{
+	const char *property = "consistent offsets";
+	size_t sends = 0;
+	for (size_t i = 0; i < history_count(play_history(p)); i++)
+		sends += is_idempotent_send(history_at(play_history(p), i), &r->entry);
+	bool is_retry = r->op->f == KAFKA_SEND && r->other && r->other->f == KAFKA_SEND;
+	if (sends > 1)
+		property = !is_retry && is_idempotent_send(kafka_options(p)->unchecked, &r->entry) ? "delayed copies" :
+			"idempotence";
+	return property;
+}
+
+/* A node crashed after the acknowledgement of a message, and another message then had its offset. */
+static bool is_replaced_after_crash(struct play *p, const struct kafka_report *r)
+{
+	return r->other && r->other->f == KAFKA_SEND && suspect_crash(p, ANY_LANE, r->other->ret, r->op->call);
+}
+
+/* The most specific property that the anomaly violates. */
+static const char *property_of(struct play *p, const struct kafka_report *r)
+{
+	const char *property = "committed offsets";
+	if (r->anomaly == KAFKA_PHANTOM || r->anomaly == KAFKA_ABORTED_READ)
+		property = "validity";
+	else if (r->anomaly == KAFKA_INCONSISTENT_OFFSETS)
+		property = is_replaced_after_crash(p, r) ? "durability" : "consistent offsets";
+	else if (r->anomaly == KAFKA_DUPLICATE)
+		return property_of_duplicate(p, r);
+	else if (r->anomaly == KAFKA_NONMONOTONIC_SEND && r->op->process != KAFKA_NONE && r->other &&
+		r->op->process == r->other->process)
+		property = "monotonic sends";
+	else if (r->anomaly == KAFKA_NONMONOTONIC_SEND)
+		property = "real-time order";
+	else if (r->anomaly == KAFKA_NONMONOTONIC_POLL || r->anomaly == KAFKA_POLL_SKIP)
+		property = "ordered polls";
+	else if (r->anomaly == KAFKA_LOST_WRITE || r->anomaly == KAFKA_UNSEEN)
+		property = suspect_crash(p, ANY_LANE, r->op->ret, UINT64_MAX) ? "durability" : "no lost writes";
+	return property;
+}
+
+static uint64_t outcome_of(const struct op *op)
+{
+	return op->return_seq ? op->return_seq : op->call_seq;
+}
+
+/* What an operation says about one entry of a log. */
+static const char *claim_of(struct play *p, const struct kafka_op *op, struct kafka_entry e)
+{
+	const char *message = e.value == KAFKA_NONE ? "a non-integer" : show(p, e.value);
+	if (op->f == KAFKA_SEND)
+		return op->outcome == OUTCOME_OK ? play_text(p, "put %s at %lld", message, (long long)e.offset) :
+			play_text(p, "refused %s", message);
+	if (op->f == KAFKA_POLL)
+		return play_text(p, "returned %s at %lld", message, (long long)e.offset);
+	if (e.offset == KAFKA_NONE)
+		return "listed no offset";
+	return play_text(p, "%s offset %lld", op->f == KAFKA_COMMIT ? "committed" : "listed", (long long)e.offset);
+}
+
+static struct finding_subject subject_of(struct play *p, const struct kafka_report *r)
+{
+	if (r->anomaly == KAFKA_INCONSISTENT_OFFSETS)
+		return (struct finding_subject)SUBJECT("offset", play_text(p, "%lld", (long long)r->entry.offset), 0);
+	if (r->anomaly == KAFKA_DUPLICATE || r->anomaly == KAFKA_LOST_WRITE || r->anomaly == KAFKA_UNSEEN)
+		return (struct finding_subject)SUBJECT("message", show(p, r->entry.value), 0);
+	return (struct finding_subject)SUBJECT("key", play_text(p, "%lld", (long long)r->entry.key), 0);
+}
+
+/* For a missing message, `op` is its send, and `other` is the poll that passed it, if any. */
+static void add_claims(struct play *p, const struct kafka_report *r, struct finding *f)
+{
+	uint64_t seq = outcome_of(history_at(play_history(p), r->op->index));
+	uint64_t other = r->other ? outcome_of(history_at(play_history(p), r->other->index)) : 0;
+	if (r->anomaly == KAFKA_UNSEEN) {
+		finding_add_claim(f, (struct finding_claim)CLAIM_WRONG(seq, "acknowledged it"));
+	} else if (r->anomaly == KAFKA_LOST_WRITE && other) {
+		finding_add_claim(f, (struct finding_claim)CLAIM(seq, claim_of(p, r->op, r->entry)));
+		finding_add_claim(f, (struct finding_claim)CLAIM_LACKS(other, "polled past it"));
+	} else {
+		if (other)
+			finding_add_claim(f, (struct finding_claim)CLAIM(other, claim_of(p, r->other, r->other_entry)));
+		finding_add_claim(f, (struct finding_claim)CLAIM_WRONG(seq, claim_of(p, r->op, r->entry)));
+	}
+}
+
 static _Noreturn void fail(struct play *p, const struct kafka_report *r)
 {
 	const struct op *op = history_at(play_history(p), r->op->index);
 	const struct op *other = r->other ? history_at(play_history(p), r->other->index) : op;
 	const char *hint = kafka_options(p)->hint[r->anomaly];
-	FAIL_OPS(p, OPS(other, op), .rule = verdicts[r->anomaly].rule, .expected = verdicts[r->anomaly].expected,
+	struct finding f = { .rule = verdicts[r->anomaly].rule, .expected = verdicts[r->anomaly].expected,
 		.seen = play_text(p, "%s (%s%s%s)", kafka_explain(play_arena(p), r, show, p),
 			other != op ? say_op(p, other) : "", other != op ? "; " : "", say_op(p, op)),
 		.hint = hint ? hint : verdicts[r->anomaly].hint,
-		.kind = r->anomaly == KAFKA_UNSEEN ? FINDING_LIVENESS : FINDING_SAFETY);
+		.kind = r->anomaly == KAFKA_UNSEEN ? FINDING_LIVENESS : FINDING_SAFETY,
+		.property = property_of(p, r),
+		.subject = subject_of(p, r) };
+	add_claims(p, r, &f);
+	play_fail_ops(p, OPS(other, op), f);
 }
 
 /* Before the final polls, an unpolled message may still be returned, so it is not lost yet. Returns the number of
@@ -320,5 +423,7 @@ void kafka_judge(struct play *p)
 	FAIL_OPS(p, OPS(send, stuck), .rule = "every node serves every message", .kind = FINDING_LIVENESS,
 		.expected = play_text(p, "%s returns offset %lld of key %lld within %d s", play_node_name(p, stuck->node),
 			(long long)behind->got.at->offset, (long long)behind->got.at->key, FINAL_MS / 1000),
-		.seen = say_answer(p, stuck), .hint = "how does this node learn that the last message may be returned?");
+		.seen = say_answer(p, stuck), .hint = "how does this node learn that the last message may be returned?",
+		.property = "availability", .subject = SUBJECT("message", show(p, behind->got.at->value), send->call_seq),
+		.claims = { CLAIM(send->return_seq, "acknowledged it"), CLAIM_LACKS(outcome_of(stuck), "never returned it") });
 }

@@ -1,4 +1,5 @@
 /* output.c - many machines have worked on it, and the output is that of one. */
+#include "claims.h"
 #include "kit.h"
 
 /* 7 and 7.0 are one number. */
@@ -74,24 +75,41 @@ static const char *say_others(struct play *p, const struct wrong *w, const char 
 		play_text(p, "%ss are", what));
 }
 
+static const char *say_value(struct play *p, const json_t *value)
+{
+	struct buf b = BUF_EMPTY;
+	json_print(&b, value);
+	const char *said = play_quote(p, buf_as_slice(&b));
+	buf_done(&b);
+	return said;
+}
+
+/* The property is named after the request, as in "correct count" and "correct index". */
 void need_output(struct play *p, const struct op *op, const struct output *o)
 {
 	static const char rule[] = "Correct output: the result matches a sequential run";
+	const char *property = play_text(p, "correct %s", op->f);
 	const json_t *seen = json_get(play_answer(p, op), o->key);
 	struct wrong odd = differences(seen, o->right, true), wrong = differences(o->right, seen, false);
 	if (odd.n)
 		FAIL_OPS(p, OPS(op), .rule = rule, .kind = FINDING_SAFETY,
 			.expected = play_text(p, "only the %zu %ss that occur in the input", json_object_size(o->right), o->what),
 			.seen = play_text(p, "%s%s", say_result(p, odd.name, json_get(seen, odd.name)), say_others(p, &odd, o->what)),
-			.hint = o->if_odd);
+			.hint = o->if_odd,
+			.property = property, .subject = SUBJECT(o->what, odd.name, op->call_seq),
+			.claims = { CLAIM_WRONG(op->return_seq, "returned it") });
 	if (wrong.n && !json_get(seen, wrong.name))
 		FAIL_OPS(p, OPS(op), .rule = rule, .expected = say_result(p, wrong.name, json_get(o->right, wrong.name)),
 			.seen = play_text(p, "this %s is missing%s", o->what, say_others(p, &wrong, o->what)), .hint = o->if_missing,
-			.kind = FINDING_SAFETY);
+			.kind = FINDING_SAFETY,
+			.property = property, .subject = SUBJECT(o->what, wrong.name, op->call_seq),
+			.claims = { CLAIM_LACKS(op->return_seq, "left it out") });
 	if (!wrong.n)
 		return;
 	const json_t *is = json_get(seen, wrong.name), *should = json_get(o->right, wrong.name);
 	FAIL_OPS(p, OPS(op), .rule = rule, .kind = FINDING_SAFETY, .expected = say_result(p, wrong.name, should),
 		.seen = play_text(p, "%s%s", say_result(p, wrong.name, is), say_others(p, &wrong, o->what)),
-		.hint = is_more(is, should) ? o->if_more : is_mixed(is, should) ? o->if_mixed : o->if_wrong);
+		.hint = is_more(is, should) ? o->if_more : is_mixed(is, should) ? o->if_mixed : o->if_wrong,
+		.property = property, .subject = SUBJECT(o->what, wrong.name, op->call_seq),
+		.claims = { CLAIM_WRONG(op->return_seq, play_text(p, "returned %s", say_value(p, is))) });
 }

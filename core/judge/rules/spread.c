@@ -1,4 +1,5 @@
 /* spread.c - the work is spread, and goes on at the same time. It shows in what the nodes ask of services. */
+#include "claims.h"
 #include "kit.h"
 #include "phase.h"
 
@@ -7,8 +8,8 @@ struct work {
 	size_t all;
 	lane_set at_it;          /* nodes whose request has no answer yet */
 	int at_once;             /* the most of them at one time */
-	uint64_t first, second;  /* places: the first request, the first of another node, */
-	uint64_t last;           /* and the last one */
+	uint64_t first, second;  /* places: the first request, and the first of another node */
+	uint64_t last[NODES_MAX]; /* each node's last request */
 };
 
 static void look(struct play *p, struct work *w, const struct event *e)
@@ -17,7 +18,7 @@ static void look(struct play *p, struct work *w, const struct event *e)
 	if (e->kind == EVENT_SEND && lane_is_node(l, e->src) && lane_is_service(l, e->dst)) {
 		w->done[e->src]++;
 		w->all++;
-		w->last = e->seq;
+		w->last[e->src] = e->seq;
 		w->at_it |= lane_bit(e->src);
 		if (!w->first)
 			w->first = e->seq;
@@ -57,7 +58,10 @@ void need_spread(struct play *p, unsigned most, const char *what)
 			.expected = play_text(p, "no node accounts for more than %u %% of the %zu %s", most, w.all, what),
 			.seen = play_text(p, "%zu by %s", w.done[node], play_node_name(p, node)),
 			.hint = "does the coordinator assign tasks to every idle worker, or always to the same one?",
-			.nodes = lane_bit(node), .t_ns = time_of(p, w.last), .evidence = { w.last });
+			.nodes = lane_bit(node),
+			.property = "load balancing", .subject = SUBJECT("node", play_node_name(p, node), 0),
+			.t_ns = time_of(p, w.last[node]), .evidence = { w.last[node] },
+			.claims = { CLAIM_WRONG(w.last[node], play_text(p, "made %zu of %zu requests", w.done[node], w.all)) });
 	if (w.at_once < 2)
 		FAIL(p, .rule = "Parallelism: workers run concurrently", .kind = FINDING_COST, .expected =
 			"at least two workers are busy at the same time",
@@ -65,5 +69,7 @@ void need_spread(struct play *p, unsigned most, const char *what)
 				": %s, and only after the reply, %s",
 				say_event(p, w.first), say_event(p, w.second)) : ""),
 			.hint = "does the coordinator wait for one task to finish before it assigns the next?",
-			.nodes = lanes_all_nodes(play_lanes(p)), .t_ns = time_of(p, w.second), .evidence = { w.first, w.second });
+			.nodes = lanes_all_nodes(play_lanes(p)), .t_ns = time_of(p, w.second), .evidence = { w.first, w.second },
+			.property = "parallelism",
+			.claims = { CLAIM(w.first, "asked for its input"), CLAIM_WRONG(w.second, "asked only afterwards") });
 }

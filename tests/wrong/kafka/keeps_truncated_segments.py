@@ -1,6 +1,6 @@
 # test: epoch-diverge  a truncation leaves the later segment files, which return when the log has regrown to them
 # next: from every file of the log
-# rule: 24
+# rule: 24 then 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kafka/python"))

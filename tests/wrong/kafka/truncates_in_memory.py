@@ -1,6 +1,6 @@
 # test: epoch-diverge  the log on disk only grows, so truncated entries return after a restart
 # next: truncation saved to disk
-# rule: 24
+# rule: 24 then 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kafka/python"))

@@ -1,7 +1,7 @@
 # test: epoch-diverge  a diverged follower takes the leader's high watermark before it truncates
 # next: keep entries from an old epoch
 # source: https://github.com/apache/kafka/pull/13230  rule 24
-# rule: 24
+# rule: 24 then 10
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kafka/python"))

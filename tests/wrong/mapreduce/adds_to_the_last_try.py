@@ -1,6 +1,6 @@
 # test: crash-any  a reducer adds up in a table that still has what its last try had found
 # next: may have been counted twice
-# rule: 13
+# rule: 13 then 2
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/mapreduce/python"))
 from mapreduce import MapReduce, main

@@ -1,6 +1,6 @@
 # test: storm  the cache takes only 64 objects of a list
 # next: stale cache
-# rule: 9
+# rule: 9 then 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/reconcile/python"))

@@ -1,6 +1,6 @@
 # test: breaker-recover  the count of failures starts again after ten quiet seconds
 # next: however far apart
-# rule: 13
+# rule: 13 then 15
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/resilience/python"))

@@ -1,6 +1,6 @@
 # test: storm  a stale update still changes the policy
 # next: does the choice depend on anything but the key
-# rule: 4
+# rule: 4 then 10
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/sidecar/python"))
