@@ -14,7 +14,7 @@ static bool find_place(struct dash *d, struct stack_frame *place)
 	if (!e)
 		return false;
 	struct call_stack stack = event_stack(d->source, e);
-	struct handler_action first = { .place = stack.frame[0] };
+	struct handler_action first = { .place = stack.frame[stack.site] };
 	bool found = stack.n || handler_actions(d->source, e, &first, 1);
 	*place = first.place;
 	return found;

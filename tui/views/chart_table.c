@@ -8,7 +8,7 @@
 #include "view_chart.h"
 
 enum { ROWS_MAX = NODES_MAX + CHART_NAMED_ROWS, MARK_W = 2, PADDING_MAX = 6, HEAD_H = 2 };
-enum { FEW_COLUMNS = 4, CONTEXT_COLUMNS = 6, SUBJECT_COLUMNS = 4, NARROW_W = 12, TALL = 3, LEGEND_H = 1 };
+enum { FEW_COLUMNS = 4, CONTEXT_COLUMNS = 6, SUBJECT_COLUMNS = 3, NARROW_W = 12, TALL = 3, LEGEND_H = 1 };
 enum { LIMIT_LABEL_W = 14 };
 
 struct table_plan {

@@ -10,8 +10,9 @@
 
 enum {
 	TEXT_W_MAX = 130,
-	TEXT_LINES_MIN = 10, /* a lab's picture must leave these to the verdict's fields and events */
-	ROOMY_LINES = 14     /* if the verdict keeps these, the picture has a blank line between its rows */
+	TEXT_LINES_MIN = 10,         /* a lab's picture must leave these to the verdict's fields and events */
+	HEADING_LINES = 2,           /* of a lab's table */
+	PRIORITY_BESIDE_PICTURE = 60 /* less important events and facts are left to the details */
 };
 
 /* The lab's table if it has the subject, or else the table of claims. */
@@ -19,28 +20,39 @@ struct subject_picture {
 	struct claim_table claims;
 	const struct observer *lab; /* or NULL */
 	int table;
-	int pitch;                  /* of the table of claims */
+	int rows, pitch;            /* pitch: the lines from one row to the next */
 	int lines;                  /* with its title; 0: there is no picture */
 };
 
 /* --- the picture --- */
 
+/* In its lowest form. */
 static struct subject_picture plan_picture(struct dash *d, struct rect r)
 {
-	struct subject_picture p = { .claims = claim_table_of(failure_explanation(d)) };
+	struct subject_picture p = { .claims = claim_table_of(failure_explanation(d)), .pitch = 1 };
 	p.lab = failure_picture(d, &p.claims, &p.table);
 	if (p.lab) {
-		const struct chart_table *t = &p.lab->chart.table[p.table];
-		int rows = t->node_rows + t->named_rows, heading = 2;
-		p.lines = r.h - heading - 2 * rows - 1 >= ROOMY_LINES ? heading + 2 * rows - 1 : heading + rows;
+		p.rows = p.lab->chart.table[p.table].node_rows + p.lab->chart.table[p.table].named_rows;
+		p.lines = HEADING_LINES + p.rows;
 		if (r.h - p.lines - 2 >= TEXT_LINES_MIN)
 			return p;
 		p.lab = NULL;
 	}
 	claim_table_place(&p.claims, r.w);
-	p.pitch = r.h - 2 * p.claims.lines - 2 >= ROOMY_LINES ? 2 : 1;
-	p.lines = p.claims.cells ? 1 + p.claims.lines * p.pitch : 0;
+	p.rows = p.claims.lines;
+	p.lines = p.rows ? 1 + p.rows : 0;
 	return p;
+}
+
+/* Puts blank lines between the rows if the text has left enough. Returns how many that takes. */
+static int spread_picture(struct subject_picture *p, int spare)
+{
+	int more = p->lab ? p->rows - 1 : p->rows;
+	if (more > spare)
+		return 0;
+	p->pitch = 2;
+	p->lines += more;
+	return more;
 }
 
 static void draw_claim(struct grid *g, struct rect r, const struct claim_cell *claim)
@@ -90,7 +102,24 @@ static int draw_styled(struct grid *g, struct rect r, const char *text)
 	return lines;
 }
 
-/* The banner has the rule, and the title bar the phase. Beside a picture, only a diagnosis is worth its lines. */
+static void omit_minor(const json_t *lines)
+{
+	for (size_t i = 0; i < json_array_size(lines); i++)
+		if (json_get_int(json_array_get(lines, i), "priority", PRIORITY_ALWAYS) < PRIORITY_BESIDE_PICTURE)
+			json_object_set_new(json_array_get(lines, i), "priority", json_integer(0));
+}
+
+/* Beside a picture, only the main events and a diagnosis are worth their lines. */
+static void omit_details(json_t *verdict)
+{
+	const json_t *explanation = json_get(verdict, "explanation");
+	if (strcmp(json_get_string(explanation, "hint_kind", ""), "diagnosis") != 0)
+		json_object_del(verdict, STORE_HINT);
+	omit_minor(json_get(explanation, "story"));
+	omit_minor(json_get(explanation, "conclusions"));
+}
+
+/* The banner has the rule, and the title bar the phase. */
 static json_t *verdict_blocks(struct dash *d, struct grid *g, struct rect r, bool has_picture)
 {
 	struct style style = grid_style(r.w, g->ascii);
@@ -99,8 +128,8 @@ static json_t *verdict_blocks(struct dash *d, struct grid *g, struct rect r, boo
 	json_object_del(verdict, STORE_RULE);
 	json_object_del(verdict, STORE_SOURCE);
 	json_object_del(verdict, STORE_PHASE);
-	if (has_picture && strcmp(json_get_string(failure_explanation(d), "hint_kind", ""), "diagnosis") != 0)
-		json_object_del(verdict, STORE_HINT);
+	if (has_picture)
+		omit_details(verdict);
 	json_t *blocks = verdict_short_blocks(&layout, verdict, r.h);
 	json_decref(verdict);
 	return blocks;
@@ -115,6 +144,15 @@ static size_t count_leading_blocks(const json_t *blocks)
 		n = strcmp(label, STORE_EXPECTED) == 0 || strcmp(label, STORE_SEEN) == 0 ? i + 1 : n;
 	}
 	return n;
+}
+
+static int count_lines(const json_t *blocks)
+{
+	int lines = 0;
+	for (size_t i = 0; i < json_array_size(blocks); i++)
+		for (const char *c = json_get_string(json_array_get(blocks, i), "text", ""); *c; c++)
+			lines += *c == '\n';
+	return lines;
 }
 
 static void list_event_block(struct dash *d, struct grid *g, struct rect r, uint64_t seq)
@@ -152,7 +190,10 @@ static void draw_summary(struct dash *d, struct grid *g, struct rect r)
 	struct subject_picture p = plan_picture(d, r);
 	int between = p.lines ? p.lines + 2 : 1;
 	json_t *blocks = verdict_blocks(d, g, (struct rect){ r.x, r.y, r.w, r.h - between }, p.lines > 0);
+	int spare = r.h - between - count_lines(blocks), added = spread_picture(&p, spare);
 	size_t i = 0;
+	between += added;
+	take_lines(&r, spare > added);
 	d->failure_rows.n = 0;
 	for (size_t leading = count_leading_blocks(blocks); i < leading; i++)
 		draw_block(d, g, &r, json_array_get(blocks, i));
