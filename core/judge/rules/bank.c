@@ -98,9 +98,9 @@ static int64_t balance_of(const json_t *j)
 	return balance > far ? far : balance < -far ? -far : balance;
 }
 
-static void take_answer(const json_t *answer, struct lin_op *out, int64_t *w)
+static void take_answer(const json_t *answer, bool is_read, struct lin_op *out, int64_t *w)
 {
-	const json_t *all = json_get(answer, "balances");
+	const json_t *all = is_read ? json_get(answer, "balances") : NULL;
 	bool is_all = out->value == ACCOUNTS;
 	for (size_t i = 0; is_all && i < json_array_size(all) && i < ACCOUNTS; i++)
 		w[i] = balance_of(json_array_get(all, i));
@@ -120,7 +120,8 @@ static bool take(struct play *p, const struct op *op, struct lin_op *out)
 	if (op->extra == WITHOUT_EFFECT)
 		out->value = 0;
 	if (out->f == READ && op->status == OP_OK)
-		take_answer(play_answer(p, op), out, arena_zero(play_arena(p), ACCOUNTS * sizeof(int64_t)));
+		take_answer(play_answer(p, op), strcmp(op->f, "read") == 0, out,
+			arena_zero(play_arena(p), ACCOUNTS * sizeof(int64_t)));
 	return out->f == TRANSFER || op->status == OP_OK;
 }
 
