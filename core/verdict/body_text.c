@@ -215,7 +215,11 @@ void body_abridge(struct buf *out, struct slice body, struct slice focus, size_t
 		b.n = 0;
 		add_fields(&b, body, focus, each, columns);
 	}
-	shorten_add(out, buf_as_slice(&b), columns, false);
+	const char *space = b.n > columns ? memrchr(b.s, ' ', columns - ELLIPSIS) : NULL;
+	if (space && (size_t)(space - b.s) > columns / 2) /* the last fields are left out whole */
+		buf_printf(out, "%.*s ...", (int)(space - b.s), b.s);
+	else
+		shorten_add(out, buf_as_slice(&b), columns, false);
 	buf_done(&b);
 }
 

@@ -35,6 +35,8 @@ static void nominate_causes(struct inquiry *q, const struct event *e)
 	static const enum rank of_other[CAUSES_MAX] = { RANK_CAUSE, RANK_CONTEXT };
 	const enum rank *ranks = e == q->culprit || inquiry_is_wrong(q, e) ? of_wrong : of_other;
 	nominate_lie(q, e);
+	if (e->kind == EVENT_START || e->kind == EVENT_READY)
+		inquiry_nominate(q, inquiry_last(q, EVENT_KILL, e->src, e->seq), RANK_TRIGGER);
 	inquiry_nominate(q, request_of(q, e), RANK_CHANGE);
 	for (int step = 0; step < CAUSES_MAX && (e = inquiry_cause(q, e)) && !is_startup(q, e);)
 		if (e->kind != EVENT_SEND)
@@ -78,7 +80,8 @@ static void plant(const struct inquiry *q, uint8_t *depth, const struct event *e
 /* `depth` has, by seq, 1 for a root and one more for each message since; 0: the event is in no tree. */
 static void nominate_consequences(struct inquiry *q, uint8_t *depth)
 {
-	for (uint64_t seq = 1; q->symptom && seq < q->symptom->seq; seq++) {
+	uint64_t until = q->run->is_safety || q->symptom->kind == EVENT_REPLY ? q->symptom->seq : q->until;
+	for (uint64_t seq = 1; seq <= until; seq++) {
 		const struct event *e = trace_at(q->trace, seq), *cause = e->msg ? inquiry_cause(q, e) : NULL;
 		bool is_end = e->kind == EVENT_RECV || e->kind == EVENT_DROP;
 		if (depth[seq] || !cause || !depth[cause->seq] || depth[cause->seq] > DEPTH_MAX)
@@ -114,7 +117,7 @@ static void nominate_unusual_arrivals(struct inquiry *q)
 	for (uint64_t seq = q->culprit->seq; seq > q->first->seq && found < UNUSUAL_MAX; seq--) {
 		const struct event *e = trace_at(q->trace, seq);
 		if (inquiry_has(q, q->suspects, e->dst) && is_unusual_arrival(q, e))
-			inquiry_nominate(q, e, found++ ? RANK_CONTEXT : RANK_CHANGE);
+			inquiry_nominate(q, e, found++ ? RANK_CHANGE : RANK_CAUSE);
 	}
 }
 

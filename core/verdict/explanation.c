@@ -10,7 +10,7 @@ static void explain_wait(struct inquiry *q)
 {
 	if (!q->symptom)
 		traffic_table(q, q->run->cost_since_ns);
-	else if (q->run->t_ns - q->first->t_ns >= WAIT_MS * NS_PER_MS)
+	else if (q->t_ns - q->first->t_ns >= WAIT_MS * NS_PER_MS)
 		traffic_table(q, q->first->t_ns);
 }
 

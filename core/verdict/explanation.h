@@ -8,8 +8,8 @@
  *                 results of reruns, "faults" or "rerun"
  *   "story"       [{seq, t_ns, text, evidence}]: the events that matter, in order, at most STORY_LINES. A line also has
  *                 a `priority` and a `short` text for the short verdict, the `handler` (the seq of a node's input)
- *                 and that input's `node`. A message's arrival or loss has `sent`: {seq}. The event of a claim has
- *                 its words in `claim`, and `wrong`
+ *                 and that input's `node`, which `crashes` if it does so in this run. A message's arrival or loss has
+ *                 `sent`: {seq}. The event of a claim has its words in `claim`, and `wrong`
  *   "prints"      [{handler, node, count, lines}]: the first and last lines that those handlers printed. If a
  *                 handler crashed, `own_lines` has the last ones that are no part of its stack trace
  *   "conclusions" [{about, text, priority}]: what the short verdict has in place of the facts

@@ -78,12 +78,25 @@ static void accuse_informant(struct inquiry *q)
 	q->suspects |= informant;
 }
 
+static int64_t failure_ns(const struct inquiry *q)
+{
+	int64_t t_ns = q->run->t_ns, end_ns = q->until ? trace_at(q->trace, q->until)->t_ns : 0;
+	for (size_t i = 0; !q->run->is_safety && i < history_count(q->run->history); i++) {
+		const struct op *op = history_at(q->run->history, i);
+		if (op->return_seq || op->call_ns != q->run->t_ns || !inquiry_is_evidence(q, op->call_seq))
+			continue;
+		bool gave_up = op->timeout_ms > 0 && op->timeout_ms < (end_ns - op->call_ns) / NS_PER_MS;
+		t_ns = gave_up ? op->call_ns + op->timeout_ms * NS_PER_MS : end_ns;
+	}
+	return t_ns;
+}
+
 /* In virtual time, many further requests can share the instant of a wrong reply. */
 static void find_end(struct inquiry *q)
 {
-	while (q->until && trace_at(q->trace, q->until)->t_ns > q->run->t_ns && !inquiry_is_evidence(q, q->until))
+	while (q->until && trace_at(q->trace, q->until)->t_ns > q->t_ns && !inquiry_is_evidence(q, q->until))
 		q->until--;
-	for (uint64_t seq = q->until, end = seq; seq && trace_at(q->trace, seq)->t_ns == q->run->t_ns; seq--) {
+	for (uint64_t seq = q->until, end = seq; seq && trace_at(q->trace, seq)->t_ns == q->t_ns; seq--) {
 		if (inquiry_is_evidence(q, seq)) {
 			q->until = end;
 			return;
@@ -100,6 +113,7 @@ void inquiry_init(struct inquiry *q, const struct failed_run *run)
 	arena_init(&q->arena);
 	q->rank = arena_zero(&q->arena, count + 1);
 	q->fate = arena_zero(&q->arena, (count + 1) * sizeof *q->fate);
+	q->t_ns = failure_ns(q);
 	find_end(q);
 	read_finding(q);
 	accuse(q);

@@ -16,6 +16,7 @@ struct inquiry {
 	const struct trace *trace;
 	const struct lanes *lanes;
 	struct arena arena;
+	int64_t t_ns;        /* of the failure; for an unanswered request, when its client gave up */
 	uint64_t until;      /* the last event that belongs to the failure */
 	lane_set accused;    /* nodes only */
 	lane_set suspects;   /* the nodes of the wrong claims, or else of the symptom */

@@ -189,9 +189,16 @@ static void conclude(struct trail *t, const struct event *call, bool has_waited)
 			inquiry_name(q, call->dst), inquiry_type(q, call));
 		return;
 	}
-	if (json_array_size(q->run->diagnosed) || !is_last_on_link(q, h->last))
+	if (json_array_size(q->run->diagnosed))
 		return;
 	const struct event *end = inquiry_fate(q, h->last);
+	if (!is_last_on_link(q, h->last)) {
+		if (end && end->kind == EVENT_RECV && !h->continues && lane_is_node(q->lanes, end->dst))
+			inquiry_conclude(q, "request", PRIORITY_STATE + PRIORITY_STEP, "%s received %s from %s at %s, and sent "
+				"nothing in that step", inquiry_name(q, end->dst), inquiry_type(q, end), inquiry_name(q, end->src),
+				inquiry_time(q, end));
+		return;
+	}
 	const char *fate = !end ? "was still in flight" : end->kind == EVENT_DROP ? "was lost" : "arrived";
 	const char *times = h->sent > 1 ? arena_printf(&q->arena, ", the last of %u", h->sent) : "";
 	inquiry_conclude(q, "request", PRIORITY_CONCLUSION, "the last message traced to this %s is %s from %s to %s at "
@@ -223,9 +230,9 @@ bool explain_request(struct inquiry *q)
 	tell_hops(&t);
 	if (tell_loop(&t))
 		return true;
-	if (q->run->t_ns - call->t_ns >= WAITED_MS * NS_PER_MS || op->return_seq)
+	if (q->t_ns - call->t_ns >= WAITED_MS * NS_PER_MS || op->return_seq)
 		conclude(&t, call, op->return_ns > call->t_ns);
-	if (op->return_ns > call->t_ns)
+	if (op->return_ns > call->t_ns && (t.n || !q->claims_n))
 		traffic_table(q, call->t_ns);
 	return t.n || !op->answer.n; /* an immediate refusal may be about a value */
 }

@@ -28,13 +28,13 @@ struct story {
 
 /* --- nominating --- */
 
-/* The nodes that a fault hit. One that changes links shows in the fates of the messages instead. */
+/* The nodes that a fault hit. One on links shows in the fates of the messages instead. */
 static lane_set nodes_hit(const struct inquiry *q, const struct event *e)
 {
 	struct fault f[2];
 	lane_set nodes = 0;
 	if (event_faults(q->lanes, e, f))
-		return fault_has(f->kind, FAULT_LASTS) ? 0 : f->from | (fault_has(f->kind, FAULT_LINKS) ? f->to : 0);
+		return f->kind == FAULT_RESET ? f->from | f->to : fault_has(f->kind, FAULT_LINKS) ? 0 : f->from;
 	if (e->kind != EVENT_KILL)
 		return lane_is_node(q->lanes, e->src) ? lane_bit(e->src) : 0;
 	for (uint64_t seq = e->seq; seq <= q->until && trace_at(q->trace, seq)->t_ns == e->t_ns; seq++)
@@ -54,7 +54,7 @@ static enum rank rank_of_fault(const struct inquiry *q, const struct fault_line 
 {
 	lane_set nodes = nodes_hit(q, trace_at(q->trace, f->seq));
 	if (!q->symptom)
-		return RANK_CAUSE;
+		return nodes || trace_at(q->trace, f->seq)->arg == FAULT_CUT ? RANK_CAUSE : RANK_CONTEXT;
 	if (f->seq > q->symptom->seq && q->run->is_safety)
 		return RANK_NONE;
 	if (nodes & q->suspects)
@@ -214,6 +214,8 @@ static void add_other(struct inquiry *q, struct buf *b, const struct event *e)
 	}
 	if (e->kind == EVENT_BAD)
 		buf_printf(b, "%s: ", bad_text(e->why));
+	else if (e->kind == EVENT_READY)
+		buf_str(b, "answered init");
 	else if (e->kind == EVENT_KILL)
 		buf_str(b, e->text.n ? "crashed: " : "crashed");
 	else if (e->kind != EVENT_NOTE && e->kind != EVENT_EXIT && e->kind != EVENT_START && e->kind != EVENT_LINT)
@@ -242,8 +244,8 @@ json_t *story_make(struct inquiry *q)
 {
 	struct story s = { .q = q };
 	json_t *lines = json_array();
-	fault_summary_read(&s.faults, q->trace, q->run->network, q->run->t_ns);
-	int64_t since_ns = (q->first ? q->first->t_ns : q->run->t_ns) - BEFORE_MS * NS_PER_MS;
+	fault_summary_read(&s.faults, q->trace, q->run->network, q->t_ns);
+	int64_t since_ns = (q->first ? q->first->t_ns : q->t_ns) - BEFORE_MS * NS_PER_MS;
 	nominate_faults(&s, since_ns);
 	nominate_partitions(&s, since_ns);
 	if (q->run->is_opaque)

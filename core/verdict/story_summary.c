@@ -13,7 +13,8 @@
 #include "text.h"
 
 enum {
-	ONE_ROW = 46, TWO_ROWS = 96, REQUEST_COLUMNS = 44, TIMER_COLUMNS = 24, FAULT_COLUMNS = 58, CLAIM_COLUMNS = 54,
+	ONE_ROW = 46, TWO_ROWS = 96, THREE_ROWS = 136,
+	REQUEST_COLUMNS = 44, TIMER_COLUMNS = 24, FAULT_COLUMNS = 100, CLAIM_COLUMNS = 54,
 	SLOW_MS = 50,                       /* a request that waits this long keeps its own line */
 	PRINTS_MAX = 12, PRINT_COLUMNS = 300
 };
@@ -127,8 +128,8 @@ static bool is_similar(const struct inquiry *q, const struct event *a, const str
 static void merge_into_crash(struct summary *s, size_t at)
 {
 	const struct event *e = s->e[at];
-	bool is_part = e->kind == EVENT_START || event_is_exit(e, EXIT_KILLED);
-	for (size_t i = at; is_part && e != s->q->culprit && !claim_at(s->q, e) && i-- > 0;)
+	bool is_part = e->kind == EVENT_START || e->kind == EVENT_READY || event_is_exit(e, EXIT_KILLED);
+	for (size_t i = at; is_part && e != s->q->culprit && !inquiry_is_wrong(s->q, e) && i-- > 0;)
 		if (s->e[i]->kind == EVENT_KILL && s->e[i] == inquiry_last(s->q, EVENT_KILL, e->src, e->seq)) {
 			s->priority[i] = s->priority[i] > s->priority[at] ? s->priority[i] : s->priority[at];
 			s->priority[at] = 0;
@@ -171,12 +172,14 @@ static void weigh(struct summary *s)
 
 /* --- wording --- */
 
-/* One row if every field stays readable in it. */
-static void add_body(struct inquiry *q, struct buf *b, struct slice body, size_t extra)
+/* One row if every field stays readable in it. Only the culprit and its input can get three. */
+static void add_body(struct inquiry *q, struct buf *b, const struct event *e, size_t extra)
 {
+	struct slice body = trace_body(q->trace, e);
+	bool is_central = q->culprit && (e == q->culprit || e == inquiry_cause(q, q->culprit));
 	size_t one = ONE_ROW > extra + ONE_ROW / 2 ? ONE_ROW - extra : 0,
 		two = TWO_ROWS - (extra < ONE_ROW ? extra : ONE_ROW);
-	const char *roomy = inquiry_abridge(q, body, body_fits(body, TWO_ROWS) ? TWO_ROWS : two);
+	const char *roomy = inquiry_abridge(q, body, body_fits(body, TWO_ROWS) ? TWO_ROWS : is_central ? THREE_ROWS : two);
 	bool is_nested = body.n && memchr(body.s, '{', body.n) != memrchr(body.s, '{', body.n);
 	bool has_error = body_is_object(body) && field_is(body, "type", "error");
 	bool is_plain = !is_nested && !has_error && (!body_find(body, q->focus) || strlen(roomy) <= one);
@@ -203,10 +206,11 @@ static void add_fate(struct inquiry *q, struct buf *b, const struct event *e)
 	if (end && end->kind == EVENT_DROP)
 		buf_printf(b, "  LOST%s", end->why == DROP_CUT ? " (partition)" :
 			end->why == DROP_DEAD ? " (receiver down)" : "");
-	else if (!end && e != q->culprit && e->t_ns + SLOW_MS * NS_PER_MS < q->run->t_ns)
+	else if (!end && e != q->culprit && e->t_ns + SLOW_MS * NS_PER_MS < q->t_ns)
 		buf_str(b, "  (still in flight)");
 	else if (end && sent && e != sent && inquiry_fate(q, sent) != e)
-		buf_str(b, "  (a duplicate)");
+		buf_printf(b, "  (a duplicate%s%s)", inquiry_is_late(q, sent, e) ? "; sent at " : "",
+			inquiry_is_late(q, sent, e) ? inquiry_time(q, sent) : "");
 	else if (end && sent && (inquiry_is_late(q, sent, end) || outlived_sender(q, sent, end)))
 		buf_printf(b, e == sent ? "  (arrived at %s)" : "  (sent at %s)", inquiry_time(q, e == sent ? end : sent));
 	if (sent && sent->kind == EVENT_SEND)
@@ -233,7 +237,8 @@ static const char *short_message(struct inquiry *q, const struct event *e)
 	const char *asked = request ? inquiry_abridge(q, request->text, REQUEST_COLUMNS) : "";
 	if (lacks_subject(q, e))
 		buf_printf(&notes, ", without %.*s", SLICE_ARG(q->focus));
-	if (request && strncmp(inquiry_type(q, e), asked, strlen(asked)) != 0) /* read_ok obviously answers read */
+	bool is_clutter = strstr(asked, "...") && memchr(asked, '[', strlen(asked)) && e->text.n > ONE_ROW;
+	if (request && !is_clutter && !starts_with(inquiry_type(q, e), asked)) /* read_ok obviously answers read */
 		buf_printf(&notes, "  (to: %s)", asked);
 	if (e->kind != EVENT_CALL && e->kind != EVENT_REPLY)
 		add_fate(q, &notes, e);
@@ -243,7 +248,7 @@ static const char *short_message(struct inquiry *q, const struct event *e)
 		buf_printf(&notes, "  (timer %s)", inquiry_abridge(q, timer->text, TIMER_COLUMNS));
 	buf_printf(&b, "%s -> %s  ", inquiry_name(q, e->src), inquiry_name(q, e->dst));
 	if (!q->run->is_opaque || !rows_print_connection(&b, trace_body(q->trace, e)))
-		add_body(q, &b, trace_body(q->trace, e), notes.n);
+		add_body(q, &b, e, notes.n);
 	buf_str(&b, buf_cstr(&notes));
 	buf_done(&notes);
 	return inquiry_take(q, &b);
@@ -265,7 +270,8 @@ static const char *short_fault(struct inquiry *q, const struct event *e, const c
 		}
 	}
 	struct buf b = BUF_EMPTY;
-	text_add(&b, slice_of(sentence), e->kind == EVENT_KILL ? SIZE_MAX : FAULT_COLUMNS, false);
+	bool is_partition = e->kind == EVENT_FAULT && e->arg == FAULT_CUT;
+	text_add(&b, slice_of(sentence), is_partition ? FAULT_COLUMNS : THREE_ROWS, false);
 	return inquiry_take(q, &b);
 }
 
@@ -283,12 +289,15 @@ static const char *short_text(struct inquiry *q, const struct event *e, const ch
 		timer ? "  (timer " : "", timer ? inquiry_abridge(q, timer->text, TIMER_COLUMNS) : "", timer ? ")" : "");
 }
 
-/* Such as "exited", or "answered read" for a reply: the event's line says it already. */
+/* Such as "exited", or "answered read" and "returned 5" for a reply: the event's line says it already. */
 static bool is_obvious(struct inquiry *q, const struct event *e, const char *text, const char *says)
 {
 	if (starts_with(text, arena_printf(&q->arena, "%s %s", inquiry_name(q, e->src), says)))
 		return true;
 	const struct op *op = e->kind == EVENT_REPLY ? inquiry_op_of(q, e) : NULL;
+	if (op && starts_with(says, "returned ") &&
+		body_find(slice_of(text), slice_of(arena_printf(&q->arena, "value=%s", says + strlen("returned ")))))
+		return true;
 	return op && (strcmp(says, arena_printf(&q->arena, "answered %s", op->f)) == 0 ||
 		strcmp(says, arena_printf(&q->arena, "answered %s with error %d", op->f, op->code)) == 0);
 }
@@ -366,6 +375,8 @@ json_t *story_summarize(struct inquiry *q, json_t *story)
 			continue;
 		json_object_set_new(line, "handler", json_integer((json_int_t)handler->seq));
 		json_object_set_new(line, "node", json_string(inquiry_name(q, event_lane(handler))));
+		if (inquiry_last(q, EVENT_KILL, event_lane(handler), q->until))
+			json_object_set_new(line, "crashes", json_true());
 		json_t *printed = has_handler_before(&s, i, handler) ? NULL : prints_of(q, handler);
 		if (printed)
 			json_array_append_new(prints, printed);

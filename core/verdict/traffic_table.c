@@ -4,7 +4,11 @@
 #include "body_text.h"
 #include "inquiry.h"
 
-enum { ROWS_MAX = 256, ROWS_SHOWN = 6, ROWS_CONCLUDED = 3, SENDERS_SHOWN = 3, TIMER_COLUMNS = 20 };
+enum {
+	ROWS_MAX = 256, ROWS_SHOWN = 6, ROWS_CONCLUDED = 3, SENDERS_SHOWN = 3, TIMER_COLUMNS = 20,
+	MINOR_FACTOR = 10, /* a row that is this much lighter than the first is left out of the conclusion */
+	LARGE_BYTES = 100
+};
 
 struct row {
 	const struct event *largest, *trigger;
@@ -123,19 +127,20 @@ static void tell_rows(struct inquiry *q, const struct table *t)
 static void conclude(struct inquiry *q, const struct table *t, int64_t since_ns)
 {
 	struct buf b = BUF_EMPTY;
-	for (const struct row *r = t->row; r < t->row + t->n && r < t->row + ROWS_CONCLUDED; r++) {
+	const struct row *r = t->row;
+	for (; r < t->row + t->n && r < t->row + ROWS_CONCLUDED && r->weight * MINOR_FACTOR >= t->row->weight; r++) {
 		buf_printf(&b, "%s%llu %s", b.n ? "; " : "", (unsigned long long)r->messages, inquiry_type(q, r->largest));
 		if (r->trigger)
 			buf_printf(&b, " on %s", trigger_text(q, r->trigger));
-		if (q->run->is_cost)
+		if (q->run->is_cost && r->bytes > LARGE_BYTES * r->messages)
 			buf_printf(&b, " (%llu bytes)", (unsigned long long)r->bytes);
-		if (2 * r->repeats > r->messages)
+		if (2 * r->repeats > r->messages && r->trigger && r->trigger->kind == EVENT_TIMER)
 			buf_printf(&b, ", %llu equal to an earlier one", (unsigned long long)r->repeats);
 	}
 	bool is_secondary = json_array_size(q->conclusions) || (q->claims_n > 1 && !q->run->is_cost);
 	int priority = is_secondary ? PRIORITY_STATE : PRIORITY_CONCLUSION;
 	inquiry_conclude(q, "traffic", priority, "since %.3f s, nodes sent %s%s", (double)since_ns / (double)NS_PER_S,
-		inquiry_take(q, &b), t->n > ROWS_CONCLUDED ? "; and others" : "");
+		inquiry_take(q, &b), r < t->row + t->n ? "; and others" : "");
 }
 
 void traffic_table(struct inquiry *q, int64_t since_ns)
@@ -159,6 +164,6 @@ void traffic_table(struct inquiry *q, int64_t since_ns)
 		(double)since_ns / (double)NS_PER_S, (unsigned long long)t.messages, t.messages == 1 ? "" : "s",
 		(unsigned long long)t.bytes, t.n > ROWS_SHOWN ? ", including" : "");
 	tell_rows(q, &t);
-	if ((!since_ns || since_ns < q->run->t_ns) && (q->run->is_cost || !json_array_size(q->run->diagnosed)))
+	if ((!since_ns || since_ns < q->t_ns) && (q->run->is_cost || !json_array_size(q->run->diagnosed)))
 		conclude(q, &t, since_ns);
 }

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "claim_text.h"
+#include "compare.h"
 #include "explanation.h"
 #include "phase_log.h"
 
@@ -146,9 +147,11 @@ static void add_claim(struct page *p, bool is_full)
 	const char *cited = *source ? arena_printf(&p->arena, "%s  (%s)", rule, source) : rule;
 	const char *expected = member(p->verdict, "expected"), *seen = member(p->verdict, "seen");
 	add_field(p, "variant", label_of(p, "variant"), PRIORITY_SETTING, is_full ? ALL : 1);
-	if (is_full || !json_array_size(claims_of(p))) /* the claims say more about where it happened */
-		add_field(p, "phase", label_of(p, "phase"), PRIORITY_SETTING, is_full ? ALL : 2);
+	const char *phase = label_of(p, "phase");
+	if (is_full || (!json_array_size(claims_of(p)) && !starts_with(phase, "final:"))) /* claims locate it better */
+		add_field(p, "phase", phase, PRIORITY_SETTING, is_full ? ALL : 2);
 	bool has_room = strlen(source) <= SHORT_SOURCE || rows_of(p, cited) == rows_of(p, rule);
+	has_room &= !starts_with(source, "the lab's guide") || !finding_data_of(p->explanation, NULL).lesson_rule;
 	add_field(p, "rule", is_full || has_room ? cited : rule, PRIORITY_ALWAYS, ALL);
 	struct buf first = BUF_EMPTY, second = BUF_EMPTY;
 	if (!is_full)
@@ -230,7 +233,7 @@ static void add_handler(struct page *p, const json_t *line, int owner, bool is_f
 		indent = "  ";
 	explanation_print_writes(&saves, p->explanation, line);
 	add_block(p, (struct block){ .head = indent, .text = take(p, &saves), .owner = owner,
-		.priority = priority / 2, .rows_max = is_full ? ALL : 1 });
+		.priority = json_is_true(json_get(line, "crashes")) ? priority : 0, .rows_max = is_full ? ALL : 1 });
 	if (prints)
 		add_block(p, (struct block){ .head = indent, .prints = prints, .owner = owner,
 			.text = arena_printf(&p->arena, "%s printed: ", member(prints, "node")),

@@ -39,6 +39,9 @@ static void print_hint(const struct topic *t, const struct hints *h, int level)
 	if (h == &t->of_rule) {
 		text_add(&text, slice_of(t->rule), SIZE_MAX, false);
 		buf_char(&text, '\n');
+		if (t->lesson_rule)
+			buf_printf(&text, "This is rule %d: `dlab guide %s --rule %d`\n", t->lesson_rule, t->lab->id,
+				t->lesson_rule);
 	}
 	buf_char(&text, '\n');
 	lesson_translate(h->level[level - 1], t->lab, lesson_language_here(), &source);

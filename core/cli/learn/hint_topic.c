@@ -4,14 +4,17 @@
 
 #include "catalogue.h"
 #include "files.h"
+#include "finding_data.h"
 #include "lesson_language.h"
+#include "lesson_rules.h"
+#include "lesson_view.h"
 #include "markdown_source.h"
 #include "progress.h"
 #include "runfile.h"
 #include "scenario_test.h"
 #include "test_alias.h"
 
-enum { HINTS_MAX = 1 << 20, MEMORY_FORMAT = 1 };
+enum { HINTS_MAX = 1 << 20, MEMORY_FORMAT = 1, RULE_TESTS_MAX = 2 };
 static const char FORMAT_KEY[] = "_format"; /* cannot be the id of a lab */
 
 /* --- finding the hints --- */
@@ -69,6 +72,44 @@ static char *broken_rule(const struct workspace *w, const struct topic *t)
 	return copy;
 }
 
+/* From the test's latest run file, if that run broke the same rule. */
+static int broken_lesson_rule(const struct workspace *w, const struct topic *t)
+{
+	char *name = xasprintf("%s/%s", t->lab->id, t->test->id), *rule = failed_run_field(w, name, STORE_RULE);
+	char *text = t->rule && rule && strcmp(rule, t->rule) == 0 ? failed_run_field(w, name, STORE_EXPLANATION) : NULL;
+	json_t *explanation = text ? json_loads(text, 0, NULL) : NULL;
+	int number = finding_data_of(explanation, NULL).lesson_rule;
+	json_decref(explanation);
+	free(text);
+	free(rule);
+	free(name);
+	return number;
+}
+
+/* If the lesson's rule is the subject of other directed tests, this test's hints are about something else. Returns
+ * whether that is so, and sets the hints of the first such test if the rule has only a few. */
+static bool rule_is_of_other_tests(const struct topic *t, struct hints *theirs)
+{
+	struct buf source = BUF_EMPTY;
+	struct lesson_rule rule;
+	const struct test *first = NULL;
+	int others = 0;
+	bool has_this = false;
+	bool found = t->lesson_rule && lesson_source(t->lab, &(struct lesson_view){ 0 }, &source,
+		&(struct err){ "" }) == 0 &&
+		lesson_rule_find(buf_as_slice(&source), t->lesson_rule, &rule);
+	for (const struct test *test = t->lab->tests; found && test->id; test++) {
+		if (test->storms || !lesson_rule_names_test(&rule, test->id))
+			continue;
+		has_this |= strcmp(test->id, t->test->id) == 0;
+		first = others++ ? first : test;
+	}
+	buf_done(&source);
+	if (first && !has_this && others <= RULE_TESTS_MAX)
+		*theirs = hints_of_test(buf_as_slice(&t->own), first->id);
+	return first && !has_this;
+}
+
 /* A directed test's own hints say more than the general ones about a property, so they come first. A rule that
  * names no property, as in "durability: ...", is about the process or the protocol, and has to be fixed first. */
 static void find_hints(struct topic *t)
@@ -80,7 +121,7 @@ static void find_hints(struct topic *t)
 	if (!t->rule)
 		return;
 	t->of_rule = hints_of_rule(buf_as_slice(&t->own), t->rule);
-	t->rule_first = t->of_rule.n || t->test->storms || !strchr(t->rule, ':');
+	t->rule_first = t->of_rule.n || rule_is_of_other_tests(t, &t->of_rule) || t->test->storms || !strchr(t->rule, ':');
 	if (!t->of_rule.n)
 		t->of_rule = hints_of_rule(buf_as_slice(&t->shared), t->rule);
 }
@@ -217,6 +258,7 @@ int hint_topic_load(struct topic *t, const struct workspace *w, const char *phas
 	if (read_files(t, e) != 0)
 		return -1;
 	t->rule = broken_rule(w, t);
+	t->lesson_rule = broken_lesson_rule(w, t);
 	find_hints(t);
 	use_phase(t, phase);
 	if (phase)

@@ -14,6 +14,7 @@ struct topic {
 	const struct lab *lab;
 	const struct test *test;
 	char *rule;                /* owned; broken by the last run; or NULL */
+	int lesson_rule;           /* its number in the lesson; 0: unknown */
 	struct buf own, shared;    /* the two files */
 	struct hints of_test, of_rule;
 	bool rule_first;

@@ -1,6 +1,7 @@
 #include "lesson_rules.h"
 
 #include <ctype.h>
+#include <stdlib.h>
 
 #include "compare.h"
 #include "finding_data.h"
@@ -52,6 +53,14 @@ bool lesson_rule_find(struct slice source, int number, struct lesson_rule *rule)
 		if (rule->number == number)
 			return true;
 	return false;
+}
+
+bool lesson_rule_names_test(const struct lesson_rule *rule, const char *test)
+{
+	char *quoted = xasprintf("`%s`", test);
+	bool found = memmem(rule->text.s, rule->text.n, quoted, strlen(quoted)) != NULL;
+	free(quoted);
+	return found;
 }
 
 void lesson_rules_add_to_verdict(json_t *verdict, const char *lab)

@@ -15,6 +15,9 @@ struct lesson_rule {
 /* False if the source has no rule with this number. */
 bool lesson_rule_find(struct slice source, int number, struct lesson_rule *);
 
+/* A rule lists the tests that check it. */
+bool lesson_rule_names_test(const struct lesson_rule *, const char *test);
+
 /* Sets the verdict's "lesson" (verdict_text.h) to the command that shows the rule of its finding, if it names one. */
 void lesson_rules_add_to_verdict(json_t *verdict, const char *lab);
 

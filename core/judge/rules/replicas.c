@@ -375,7 +375,7 @@ static const char *say_again(struct play *p, const struct event *drop, int64_t v
 		*hint = hint_diagnosis(p, drop->seq, last->seq,
 			play_text(p, "why did %s stop retransmitting? Had %s acknowledged this particular value? Is a timeout "
 			"taken for an acknowledgement, or is there a retry limit or a long backoff?", from, play_node_name(p, drop->dst)));
-		return play_text(p, ". %s last retransmitted it at %s", from, say_time(p, last->t_ns));
+		return play_text(p, ". %s last sent it there at %s", from, say_time(p, last->t_ns));
 	}
 	if (!other)
 		return "";
