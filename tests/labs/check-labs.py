@@ -10,6 +10,8 @@
   something else; that may be so for one in ten;
   if only sim can catch it, `# skipped on proc: WORDS` quotes the check that a real-time run must report as skipped;
   every event, fault and time that such a verdict cites is in its run file, and it fits one screen (citations.py);
+  each check names a rule; such a verdict cites the rule of `# rule:`, and its claims agree with the run (findings.py);
+  the first screen of the failure marks only those claims (first_screen.py);
   what is right in another way than the solutions (tests/right/LAB) passes: all, or the part or test of `# part: NAME`;
   the guide names the same messages, tests and points as the judge, and the hints have three levels for each;
   links, commands and names in all texts lead to what there is, and 80 columns cut nothing (texts.py).
@@ -37,6 +39,8 @@ from typing import NamedTuple
 
 sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
 import citations
+import findings
+import first_screen
 import harness
 import messages
 import recorded_seeds
@@ -97,6 +101,7 @@ class Tally(harness.Tally):
     def __init__(self, nice):
         super().__init__()
         self.leads = {}  # of each wrong solution: whether its verdict leads to what is wrong
+        self.citations = []  # of each wrong solution: what kind of rule its verdict cites
         self.failing_seeds = {}  # of each wrong solution, on sim
         self.cores, self.nice = sorted(os.sched_getaffinity(0)), nice
         self.computing = concurrent.futures.ThreadPoolExecutor(len(self.cores), initializer=self.take_core)
@@ -259,6 +264,23 @@ def check_suspect(tally, lab, path, run, options):
               f"{lab.id}: {path.name}: the verdict leads to what its second line names", tell_verdict(path, run))
 
 
+def must_name_rules(lab, options):
+    """Outside CI, a lab that was written for an earlier release need not."""
+    main = ROOT / "labs" / lab.id / f"{lab.id}.c"
+    return options.depth.recorded or (main.exists() and "LESSON_RULES" in main.read_text())
+
+
+def check_finding(tally, lab, path, run, folder, with_screen):
+    file = pathlib.Path(folder, run["file"])
+    problems = findings.problems_of_verdict(lab.id, path, run, file)
+    tally.citations.append(findings.kind_of_citation(lab.id, path, run))
+    tally.say(not problems, f"{lab.id}: {path.name}: the verdict cites its rule, and its claims are in the run",
+              "\n".join([*problems, findings.describe(run)]))
+    if with_screen:
+        problems = first_screen.problems(file)
+        tally.say(not problems, f"{lab.id}: {path.name}: the first screen marks the claims", "\n".join(problems))
+
+
 def check_wrong(tally, lab, path, fabric, options, rerun=True):
     test = first_line(path, "test")
     what = f"{lab.id}: {path.name} fails {test} on {fabric}"
@@ -283,6 +305,8 @@ def check_wrong(tally, lab, path, fabric, options, rerun=True):
             tally.say(not untrue, f"{lab.id}: {path.name}: what the verdict cites is in the run", "\n".join(untrue))
             unfit = list(citations.screen_problems(first_failure(job), job.text))
             tally.say(not unfit, f"{lab.id}: {path.name}: the verdict fits one screen", "\n".join([*unfit, job.text]))
+        if failed and fabric == "sim" and must_name_rules(lab, options):
+            check_finding(tally, lab, path, first_failure(job), folder, rerun)
     if fabric == "proc" and (skip := re.search(r"^\W+skipped on proc: *(.+)", path.read_text(), re.M)):
         admitted = any(one["what"] == skip[1] for run in job.runs for one in run.get("skipped", []))
         tally.say(admitted, f"{lab.id}: {path.name}: on proc, the report says that it skipped {skip[1]}", job.text[-3000:])
@@ -327,7 +351,13 @@ def check_texts(tally, lab):
     tell_problems(tally, f"{lab.id}: links, commands and names of its texts", texts.problems_of_lab(lab.id, folder))
 
 
+def check_rules(tally, lab):
+    problems = list(findings.problems_of_grader(lab) if lab else findings.problems_of_shared_checks())
+    tally.say(not problems, f"{lab.id if lab else 'core/judge'}: each check names its rule", "\n".join(problems))
+
+
 def check_pages(tally, _):
+    check_rules(tally, None)
     tell_problems(tally, "links and commands of the other pages", texts.problems_of_pages())
 
 
@@ -345,6 +375,8 @@ def tell_time(lab):
 def check_lab(tally, lab, number, workspaces, options):
     depth = options.depth
     tally.later(False, check_texts, lab)
+    if must_name_rules(lab, options):
+        tally.later(False, check_rules, lab)
     for language in depth.languages:
         tally.later(False, check_solution, lab, language, options)
     for turn in range(depth.starters):
@@ -401,6 +433,7 @@ def main():
     right, others = (list(tally.leads.values()).count(leads) for leads in (True, False))
     if right + others and options.depth.all_wrong:
         tally.say(right >= 9 * others, f"nine in ten verdicts lead to what is wrong: {right} of {right + others}")
+    print(f"  rules  {findings.summary(tally.citations)}")
     for lab in labs:
         tell_time(lab)
     tally.finish()

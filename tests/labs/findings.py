@@ -8,7 +8,7 @@ with its event.
 
 check-labs.py makes these checks too. This script makes only them, with each node's recorded seed.
 
-usage: findings.py [-j N] [-v] [LAB [NODE...]]...      findings.py --static | --properties
+usage: findings.py [-j N] [-v] [--screens] [LAB [NODE...]]...      findings.py --static | --properties
 """
 import argparse
 import collections
@@ -26,6 +26,7 @@ import tempfile
 sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
 import citations
 import contracts
+import first_screen
 import harness
 import recorded_seeds
 from job import Job
@@ -239,7 +240,7 @@ def describe(run):
             f"    {subject['kind'] + ' ' + subject['name'] if subject else 'no subject'}: {claims}")
 
 
-def check_node(lab, path):
+def check_node(lab, with_screens, path):
     header = path.read_text()
     test, words = (re.search(rf"^\W+{key}", header, re.M)[1] for key in (r"test: *([\w-]+)", "next: *(.*)"))
     command, _ = lab.build("python" if path.suffix == ".py" else "c", path)
@@ -251,7 +252,7 @@ def check_node(lab, path):
             return [f"it does not fail {test}", job.text[-600:]], {}
         file = pathlib.Path(folder, run["file"])
         problems = [*problems_of_verdict(lab.id, path, run, file), *citations.problems(run, file),
-                    *citations.screen_problems(run, job.text)]
+                    *citations.screen_problems(run, job.text), *(first_screen.problems(file) if with_screens else [])]
     if words != "-" and words not in f"{run.get('seen')} | {run.get('hint', '').split('; or ')[0]}":
         problems.append(f"its verdict lacks the words of `# next:`; the hint is: {run.get('hint')}")
     return problems, run
@@ -275,6 +276,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("-j", type=int, default=len(os.sched_getaffinity(0)))
     parser.add_argument("-v", action="store_true", help="print each finding")
+    parser.add_argument("--screens", action="store_true", help="check each failure's first screen too")
     parser.add_argument("--static", action="store_true", help="read the source, and run no node")
     parser.add_argument("--properties", action="store_true", help="list the properties of the shared checks")
     parser.add_argument("names", nargs="*")
@@ -298,8 +300,8 @@ def main():
     with concurrent.futures.ThreadPoolExecutor(options.j) as pool:
         for lab, paths in chosen_nodes(labs, options.names).items():
             tell(f"{lab.id}: the checks name their rules", list(problems_of_grader(lab)))
-            paths = [] if options.static else paths
-            for path, (problems, run) in zip(paths, pool.map(functools.partial(check_node, lab), paths)):
+            paths, check = [] if options.static else paths, functools.partial(check_node, lab, options.screens)
+            for path, (problems, run) in zip(paths, pool.map(check, paths)):
                 kinds.append(kind_of_citation(lab.id, path, run))
                 tell(f"{lab.id}: {path.name}", problems, describe(run))
                 if options.v and not problems:
