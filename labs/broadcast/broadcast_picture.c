@@ -29,15 +29,14 @@ static void draw_step(const struct observation *o, int to, int sender, struct ch
 	if (f->to[to].sends > 1)
 		text = chart_printf("%s (%u sends)", text.s, f->to[to].sends);
 	for (struct chart_item *item = o->chart->item; item < o->chart->item + o->chart->items; item++) {
-		if (item->id != f->to[to].item)
+		if (item->id != f->to[to].item || item->evidence)
 			continue;
 		item->text = text;
 		item->first = item->last = item->changed = (uint32_t)o->event->seq;
 		item->first_ms = item->last_ms = observed_ms(o);
 		item->lane = (int16_t)o->node;
 		item->sender = (int16_t)sender;
-		/* Of a value that the verdict cites, the sends that arrived are only context. */
-		item->evidence = o->evidence || (item->evidence && !(f->evidence && f->to[to].reached));
+		item->evidence = o->evidence;
 		return;
 	}
 	f->to[to].item = picture_point(o, o->node, sender, f->look, text.s)->id;

@@ -2,7 +2,7 @@
 #include "field.h"
 #include "parts/pictures.h"
 
-enum { LATEST, CITED, WRITES = 64 };
+enum { LATEST, WRITES = 64 };
 
 /* A register's most recent writes. Times are event numbers, and 0 means not yet. */
 struct write_history {
@@ -47,15 +47,9 @@ static bool is_stale(const struct observation *o, const struct write_history *h)
 /* Evidence has its own table, where a node's next result cannot replace it. */
 static void put_result(const struct observation *o, const char *type, int order, int look, const char *result)
 {
-	struct observation unmarked = *o;
 	double seconds = observed_ms(o) / 1000.0;
-	unmarked.evidence = false;
-	picture_put(&unmarked, picture_column(o, LATEST, type, order), o->node, look,
+	picture_put(o, picture_column(o, LATEST, type, order), o->node, look,
 		chart_printf("%s at %.2f s", result, seconds).s);
-	if (o->evidence)
-		picture_put(o, picture_keyed(o, CITED, o->event->seq, chart_printf("%.3f s", seconds).s,
-			(int64_t)o->event->seq),
-			picture_row(o, CITED, lane_name(o->lanes, o->node)), look, chart_printf("%s: %s", type, result).s);
 }
 
 static void reply(const struct observation *o)
@@ -81,8 +75,7 @@ static void reply(const struct observation *o)
 }
 
 const struct lab_picture cap_picture = {
-	.table = { { "Each node's latest result (cp: consistent, ap: available)", "", ROWS_NODE_STATE },
-		{ "The results that show the failure, in order", "", ROWS_NAMED } },
+	.table = { { "Each node's latest result (cp: consistent, ap: available)", "", ROWS_NODE_STATE } },
 	.timeline = "Reads and writes", .shows = TIMELINE_REQUESTS | TIMELINE_MESSAGES,
 	.memory = 2 * sizeof(struct write_history), .request = request, .reply = reply,
 };

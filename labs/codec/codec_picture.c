@@ -55,7 +55,7 @@ static void skip(struct reader *r, uint64_t n)
 
 static void put(struct reader *r, const char *column, const char *row, bool is_bytes, const char *text)
 {
-	picture_put_among(r->o, picture_keyed(r->o, 0, (uint64_t)r->fields, column, r->fields), picture_row(r->o, 0, row),
+	picture_put(r->o, picture_keyed(r->o, 0, (uint64_t)r->fields, column, r->fields), picture_row(r->o, 0, row),
 		(CHART_BLUE + r->fields % CHART_TAN) | (is_bytes ? CHART_FILLED : 0), text);
 }
 

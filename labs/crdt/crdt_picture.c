@@ -38,9 +38,7 @@ static void print_set(struct buf *b, struct slice list)
 static void put_value(const struct observation *o, struct slice value, bool is_set)
 {
 	struct replica_reads *reads = o->memory;
-	struct observation unmarked = *o;
 	struct buf set = BUF_EMPTY;
-	unmarked.evidence = false;
 	if (is_set)
 		print_set(&set, value);
 	struct slice whole = set.n ? buf_as_slice(&set) : value;
@@ -50,7 +48,7 @@ static void put_value(const struct observation *o, struct slice value, bool is_s
 	struct chart_cell old = *chart_cell(latest, o->node);
 	picture_put(o, latest, o->node, (is_set ? CHART_TEAL : chart_colour(text.s)) | CHART_FILLED, text.s);
 	if (*old.text.s && hash != reads->hash[o->node])
-		picture_put(&unmarked, picture_column(o, VALUES, "before", BEFORE), o->node,
+		picture_put(o, picture_column(o, VALUES, "before", BEFORE), o->node,
 			old.look & CHART_COLOUR, old.text.s);
 	reads->hash[o->node] = hash;
 	buf_done(&set);
@@ -71,7 +69,7 @@ static void put_elements(const struct observation *o, struct slice list)
 		if (!c || chart_cell(c, o->node)->evidence || strcmp(chart_cell(c, o->node)->text.s, "has") != 0)
 			continue;
 		if (!strcmp(was, "lacks")) {
-			picture_put_among(o, c, o->node, CHART_GREEN | CHART_FILLED, "merged");
+			picture_put(o, c, o->node, CHART_GREEN | CHART_FILLED, "merged");
 		} else if (!strcmp(was, "added") || !strcmp(was, "merged")) {
 			chart_set(c, o->node, &old[i].cell);
 			c->changed = old[i].changed;

@@ -76,7 +76,7 @@ static void draw_job(const struct observation *o, int result)
 			if (!s.member[i])
 				continue;
 			struct chart_text text = describe(l, &l->rdd[i]);
-			picture_put_among(o, picture_numbered(o, 0, ++step), row,
+			picture_put(o, picture_numbered(o, 0, ++step), row,
 				(CHART_BLUE + (stages - 1) % CHART_TAN) | CHART_FILLED,
 				chart_printf("%s%s", text.s, l->rdd[i].cached ? ", cached" : "").s);
 		}

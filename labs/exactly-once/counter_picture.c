@@ -20,7 +20,7 @@ struct history {
 
 static void put_number(const struct observation *o, int table, struct chart_column *c, const char *row, uint64_t n)
 {
-	picture_put_among(o, c, picture_row(o, table, row), CHART_BLUE, chart_printf("%lld", (long long)n).s);
+	picture_put(o, c, picture_row(o, table, row), CHART_BLUE, chart_printf("%lld", (long long)n).s);
 }
 
 static void request(const struct observation *o)
@@ -104,11 +104,7 @@ static void put_ignored(const struct observation *o)
 static void put_read(const struct observation *o, uint64_t acknowledged)
 {
 	struct history *h = o->memory;
-	struct chart_table *t = &o->chart->table[READ];
-	if (!t->columns || !t->column[0].evidence)
-		chart_clear(t);
-	else if (!o->evidence)
-		return;
+	chart_clear(&o->chart->table[READ]);
 	struct chart_column *c = picture_keyed(o, READ, o->request_seq,
 		chart_printf("read at %s", lane_name(o->lanes, o->node)).s, (int64_t)o->event->seq);
 	put_number(o, READ, c, "at least (acknowledged)", acknowledged);

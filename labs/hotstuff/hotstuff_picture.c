@@ -14,7 +14,7 @@ static void put_step(const struct observation *o, int node, bool by_node)
 		picture_put(o, c, node, chart_colour(c->name.s) | (proposes && by_node ? CHART_FILLED : 0),
 			chart_printf("%s %s", proposes ? "proposes" : "votes", value.s).s);
 	if (proposes && *certified.s)
-		picture_put_among(o, c, picture_row(o, 0, "extends"), chart_colour(certified.s),
+		picture_put(o, c, picture_row(o, 0, "extends"), chart_colour(certified.s),
 			chart_printf("QC of view %s", certified.s).s);
 }
 

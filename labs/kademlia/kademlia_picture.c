@@ -98,20 +98,8 @@ static void put_buckets(const struct observation *o, int64_t own_id, struct slic
 		if (slice_int(value, &id) && (id ^ own_id) > 0 && (id ^ own_id) < 1 << ID_BITS)
 			size[63 - __builtin_clzll((uint64_t)(id ^ own_id))]++;
 	for (int i = 0; i < ID_BITS; i++)
-		picture_put_among(o, picture_numbered(o, BUCKETS, i), o->node, size[i] ? CHART_TEAL | CHART_FILLED : CHART_DIM,
+		picture_put(o, picture_numbered(o, BUCKETS, i), o->node, size[i] ? CHART_TEAL | CHART_FILLED : CHART_DIM,
 			chart_printf("%d", size[i]).s);
-}
-
-/* A node at its true rank is not marked as evidence. */
-static void put_result(const struct observation *o, int node, int rank)
-{
-	const struct overlay *v = o->memory;
-	struct observation narrowed = *o;
-	int closer = 0;
-	for (int i = 0; node >= 0 && i < o->lanes->nodes; i++)
-		closer += (v->joined >> i & 1) && (v->id[i] ^ v->target) < (v->id[node] ^ v->target);
-	narrowed.evidence &= rank != closer + 1;
-	put_contact(&narrowed, node, "result", CHART_GREEN | CHART_FILLED, chart_printf("no. %d", rank).s);
 }
 
 static void reply(const struct observation *o)
@@ -124,7 +112,7 @@ static void reply(const struct observation *o)
 		return;
 	int rank = 0;
 	for (size_t pos = 0; json_item_next(picture_array(json_member(o->body, "nodes")), &pos, &name);)
-		put_result(o, picture_node(o, name), ++rank);
+		put_contact(o, picture_node(o, name), "result", CHART_GREEN | CHART_FILLED, chart_printf("no. %d", ++rank).s);
 	v->request = 0;
 }
 

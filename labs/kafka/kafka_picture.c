@@ -33,7 +33,7 @@ static void raise_mark(const struct observation *o, int mark, int row, int64_t o
 		return;
 	v->above[mark][row] = offset + 1;
 	const char *name = mark == WATERMARK ? "high watermark" : "committed";
-	picture_put_among(o, picture_keyed(o, LOGS, (uint64_t)(first + mark), name, first + mark), row, CHART_PURPLE,
+	picture_put(o, picture_keyed(o, LOGS, (uint64_t)(first + mark), name, first + mark), row, CHART_PURPLE,
 		chart_printf("%s %lld", mark == WATERMARK ? "past" : "at least", (long long)offset).s);
 }
 
@@ -58,7 +58,7 @@ static void put_send(const struct observation *o, struct slice send, int look, c
 		return;
 	struct chart_column *c = picture_keyed(o, REPLICAS, ~(uint64_t)value, name.s, (int64_t)o->event->seq);
 	if (!*chart_cell(c, o->node)->text.s)
-		picture_put_among(o, c, o->node, CHART_BLUE, "from client");
+		picture_put(o, c, o->node, CHART_BLUE, "from client");
 	picture_put(o, c, picture_row(o, REPLICAS, "send"), look, status);
 	keep_visible(o, REPLICAS, ((struct partition_view *)o->memory)->metadata);
 }
@@ -69,7 +69,7 @@ static void put_arrivals(const struct observation *o)
 	for (size_t pos = 0; next_integer(o->body, &pos, &value);) {
 		struct chart_column *c = chart_find_column(&o->chart->table[REPLICAS], ~(uint64_t)value);
 		if (c && !(chart_cell(c, o->node)->look & CHART_FILLED))
-			picture_put_among(o, c, o->node, CHART_BLUE | CHART_FILLED,
+			picture_put(o, c, o->node, CHART_BLUE | CHART_FILLED,
 				chart_printf("from %s", lane_name(o->lanes, o->peer)).s);
 	}
 	keep_visible(o, REPLICAS, ((struct partition_view *)o->memory)->metadata);
@@ -95,12 +95,12 @@ static void put_message(const struct observation *o, const char *key, int64_t of
 	struct chart_text unread = chart_printf("(%s)", text.s);
 	bool was_polled = !strcmp(old->text.s, text.s);
 	if (old->look == (CHART_ORANGE | CHART_FILLED))
-		picture_put_among(o, c, row, old->look, old->text.s);
+		picture_put(o, c, row, old->look, old->text.s);
 	else if (*old->text.s && !was_polled && strcmp(old->text.s, unread.s) != 0)
 		picture_put(o, c, row, CHART_ORANGE | CHART_FILLED,
 			chart_printf("%s and %s", old->text.s, polled ? text.s : unread.s).s);
 	else if (polled || was_polled)
-		picture_put_among(o, c, row, CHART_GREEN | CHART_FILLED, text.s);
+		picture_put(o, c, row, CHART_GREEN | CHART_FILLED, text.s);
 	else
 		picture_put(o, c, row, CHART_BLUE | CHART_FILLED, unread.s);
 }

@@ -85,26 +85,17 @@ static void received(const struct observation *o)
 	if (!lane_is_service(o->lanes, o->peer) || !observed(o, "read_ok") || !page_of(o->request, &page))
 		return;
 	struct chart_column *c = picture_numbered(o, 0, page);
-	struct observation marked = *o;
-	marked.evidence |= chart_cell(c, o->node)->evidence;
 	uint8_t *count = &r->count[o->node][page];
 	if (*count < UINT8_MAX)
 		++*count;
-	picture_put(&marked, c, o->node, chart_colour(c->name.s) | CHART_FILLED,
+	picture_put(o, c, o->node, chart_colour(c->name.s) | CHART_FILLED,
 		*count > 1 ? chart_printf("read x%d", *count).s : "read");
 	picture_end_bar(o, o->request_seq, "");
-}
-
-/* Running a task again is legal. If a page is counted twice, the fault is in the result. */
-static bool is_reexecution(const struct observation *o)
-{
-	return o->event->kind != EVENT_REPLY && strstr(o->verdict, " is counted ");
 }
 
 const struct lab_picture mapreduce_picture = {
 	.table = { { "Map: which worker has read which page (a task may run again)", "page", ROWS_NODE_HISTORY },
 		{ "Shuffle and reduce: what each worker received, and its latest output", "", ROWS_NODE_HISTORY } },
 	.timeline = "Jobs, map tasks while they read their page, and outputs", .shows = TIMELINE_REQUESTS,
-	.is_context = is_reexecution,
 	.memory = sizeof(struct reads), .request = request, .reply = reply, .send = sent, .receive = received,
 };

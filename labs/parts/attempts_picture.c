@@ -21,9 +21,9 @@ static void request(const struct observation *o)
 	struct chart_text tenant = picture_field(o->body, "tenant");
 	picture_put(o, c, o->node, CHART_PLAIN, "waiting");
 	if (c && *tenant.s)
-		picture_put_among(o, c, picture_row(o, 0, "tenant"), chart_colour(tenant.s), tenant.s);
+		picture_put(o, c, picture_row(o, 0, "tenant"), chart_colour(tenant.s), tenant.s);
 	if (c && *p->policy.s)
-		picture_put_among(o, c, picture_row(o, 0, "policy"), CHART_DIM, p->policy.s);
+		picture_put(o, c, picture_row(o, 0, "policy"), CHART_DIM, p->policy.s);
 }
 
 static void reply(const struct observation *o)

@@ -18,7 +18,7 @@ static void request(const struct observation *o)
 	struct chart_column *c = picture_keyed(o, TRANSFERS, o->event->seq,
 		chart_printf("%lld from %lld to %lld", (long long)amount, (long long)from, (long long)to).s,
 		(int64_t)o->event->seq);
-	picture_put_among(o, c, picture_row(o, TRANSFERS, "participants"), CHART_BLUE,
+	picture_put(o, c, picture_row(o, TRANSFERS, "participants"), CHART_BLUE,
 		chart_printf("%s, %s", owner(o, from), owner(o, to)).s);
 	picture_put(o, c, picture_row(o, TRANSFERS, "decision"), CHART_DIM, "no reply yet");
 }
@@ -44,7 +44,7 @@ static void put_balance(const struct observation *o, int column, const char *nam
 	struct observation unmarked = *o;
 	unmarked.evidence = false;
 	picture_put(&unmarked, c, previous, CHART_DIM, old.s);
-	picture_put(column == ACCOUNTS ? o : &unmarked, c, latest, CHART_BLUE | CHART_FILLED, text);
+	picture_put(o, c, latest, CHART_BLUE | CHART_FILLED, text);
 }
 
 static void put_balances(const struct observation *o, struct slice list)

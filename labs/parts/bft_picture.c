@@ -29,8 +29,6 @@ static void reply(const struct observation *o)
 	if (observed(o, "error") || !picture_int(o->body, "number", &number))
 		return;
 	struct chart_table *phases = &o->chart->table[PHASES];
-	for (int i = 0; o->evidence && i < phases->columns; i++)
-		phases->column[i].evidence |= phases->column[i].order == number;
 	struct chart_text call = picture_call(o->request);
 	int look = phases->columns ? commit_look(phases, o->node, number) : chart_colour(call.s) | CHART_FILLED;
 	picture_put(o, picture_numbered(o, EXECUTED, number), o->node, look,
@@ -66,7 +64,6 @@ static void put_vote(const struct observation *o, int64_t view, int64_t number)
 	bool commits = observed(o, "commit");
 	if (!c)
 		return;
-	c->cited = *o->verdict && picture_cited(o, chart_printf("number %lld", (long long)number).s);
 	if (commits || o->evidence || !(chart_cell(c, o->node)->look & CHART_FILLED))
 		picture_put(o, c, o->node, chart_colour(digest.s) | (commits ? CHART_FILLED : 0),
 			chart_printf("%.*s %.4s%s", SLICE_ARG(o->type), digest.s, event_is_lie(o->event) ? " forged" : "").s);

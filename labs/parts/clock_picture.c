@@ -66,13 +66,10 @@ static struct chart_text clock_cell(const struct observation *o, int column)
 	return c ? chart_cell(c, o->node)->text : (struct chart_text){ "" };
 }
 
-/* Only a cell that shows a `violation` can be evidence. The timeline marks the events. */
-static void put_clock(const struct observation *o, int column, int look, const char *text, bool violation)
+static void put_clock(const struct observation *o, int column, int look, const char *text)
 {
 	static const char *const names[] = { "reported before", "highest received", "reported next", "last reported" };
-	struct observation narrowed = *o;
-	narrowed.evidence &= violation;
-	picture_put(&narrowed, picture_keyed(o, CLOCKS, (uint64_t)column, names[column], column), o->node, look, text);
+	picture_put(o, picture_keyed(o, CLOCKS, (uint64_t)column, names[column], column), o->node, look, text);
 }
 
 /* Where a timestamp falls short of what the node has received, or "". */
@@ -118,11 +115,11 @@ static void issue(const struct observation *o, const char *what, int look)
 			note = *low.s ? low : jump(o, &clocks[o->node]);
 		}
 		put_clock(o, NEXT, *low.s ? CHART_ORANGE : CHART_GREEN | CHART_FILLED,
-			chart_printf("%s%s", text.s, note.s).s, *low.s);
+			chart_printf("%s%s", text.s, note.s).s);
 	}
 	if (comparable)
 		clocks[o->node].reported = now;
-	put_clock(o, LATEST, CHART_BLUE, text.s, false);
+	put_clock(o, LATEST, CHART_BLUE, text.s);
 	bool jumped = *note.s && !*low.s;
 	picture_point(o, o->node, o->node, jumped ? CHART_GREEN : look,
 		chart_printf("%s %s%s", what, text.s, jumped ? " (jump)" : "").s);
@@ -149,9 +146,9 @@ static void received(const struct observation *o)
 	for (int node = 0; node < o->lanes->nodes; node++)
 		if (got.entry[node] > highest->entry[node])
 			highest->entry[node] = got.entry[node];
-	put_clock(o, BEFORE, CHART_PLAIN, clock_cell(o, LATEST).s, false);
-	put_clock(o, RECEIVED, CHART_TEAL, clock_text(o, highest).s, false);
-	put_clock(o, NEXT, CHART_DIM, NOT_REPORTED, false);
+	put_clock(o, BEFORE, CHART_PLAIN, clock_cell(o, LATEST).s);
+	put_clock(o, RECEIVED, CHART_TEAL, clock_text(o, highest).s);
+	put_clock(o, NEXT, CHART_DIM, NOT_REPORTED);
 }
 
 static void request(const struct observation *o)

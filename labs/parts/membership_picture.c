@@ -22,14 +22,12 @@ static void reply(const struct observation *o)
 	lane_set suspected = nodes_in(o, json_member(o->body, "suspected"));
 	for (int node = 0; node < o->lanes->nodes; node++) {
 		struct chart_column *c = picture_column(o, 0, lane_name(o->lanes, node), node);
-		struct observation about = *o;
-		about.evidence &= node != o->node; /* a verdict always names the observer */
 		if (!(alive >> node & 1))
-			picture_put_among(o, c, o->node, CHART_PURPLE | CHART_FILLED, "dead");
+			picture_put(o, c, o->node, CHART_PURPLE | CHART_FILLED, "dead");
 		else if (suspected >> node & 1)
-			picture_put_among(o, c, o->node, CHART_ORANGE | CHART_FILLED, "suspect");
+			picture_put(o, c, o->node, CHART_ORANGE | CHART_FILLED, "suspect");
 		else
-			picture_put_among(&about, c, o->node, CHART_GREEN, "alive");
+			picture_put(o, c, o->node, CHART_GREEN, "alive");
 	}
 }
 

@@ -107,7 +107,7 @@ static void commit_through(const struct observation *o, int64_t index)
 		const struct chart_cell *cell = chart_cell(c, o->node);
 		size_t n = strlen(cell->text.s);
 		if (cell->text.s[0] == '(')
-			picture_put_among(o, c, o->node, cell->look | CHART_FILLED,
+			picture_put(o, c, o->node, cell->look | CHART_FILLED,
 				chart_text_of((struct slice){ cell->text.s + 1, n - 1 - (cell->text.s[n - 1] == ')') }).s);
 	}
 }

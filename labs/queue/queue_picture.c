@@ -65,7 +65,7 @@ static void count(const struct observation *o, int row, enum step step)
 {
 	static const int looks[STEPS] = { 0, CHART_BLUE, CHART_TEAL, CHART_TAN, CHART_PURPLE, CHART_GREEN };
 	struct chart_column *c = step_column(o, step);
-	picture_put_among(o, c, row, looks[step] | CHART_FILLED,
+	picture_put(o, c, row, looks[step] | CHART_FILLED,
 		chart_printf("%ld", strtol(chart_cell(c, row)->text.s, NULL, 10) + 1).s);
 }
 
@@ -121,7 +121,7 @@ static void reply(const struct observation *o)
 			return;
 		b->subscription[row].subject = picture_field(o->request, "subject");
 		b->subscription[row].acks = field_value(field_value(o->request, "options"), "ack_ms").s;
-		picture_put_among(o, step_column(o, SUBJECT), row, CHART_PLAIN,
+		picture_put(o, step_column(o, SUBJECT), row, CHART_PLAIN,
 			observed(o, "subscribe_ok") ? picture_brief(b->subscription[row].subject.s, NAME_SHOWN).s : "unsubscribed");
 	} else if (picture_answers(o, "publish")) {
 		for (int row = 0; row < o->chart->table[TOTALS].named_rows; row++)

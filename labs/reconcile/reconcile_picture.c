@@ -27,15 +27,15 @@ static void draw_row(const struct observation *o, int row)
 		pods += x->pod;
 		ready += x->ready;
 		if (++n <= PLACES)
-			picture_put_among(o, place_column(o, n), row, x->look, x->text.s);
+			picture_put(o, place_column(o, n), row, x->look, x->text.s);
 	}
 	if (n > PLACES)
-		picture_put_among(o, place_column(o, PLACES), row, CHART_DIM, chart_printf("%d more", n - PLACES + 1).s);
+		picture_put(o, place_column(o, PLACES), row, CHART_DIM, chart_printf("%d more", n - PLACES + 1).s);
 	while (++n <= PLACES)
 		picture_put(o, chart_find_column(&o->chart->table[0], (uint64_t)n), row, CHART_PLAIN, "");
 	struct chart_column *actual = chart_find_column(&o->chart->table[0], (uint64_t)ACTUAL);
 	if (pods || (actual && *chart_cell(actual, row)->text.s))
-		picture_put_among(o, picture_keyed(o, 0, (uint64_t)ACTUAL, "actual", ACTUAL), row, CHART_PLAIN,
+		picture_put(o, picture_keyed(o, 0, (uint64_t)ACTUAL, "actual", ACTUAL), row, CHART_PLAIN,
 			chart_printf("%d pod%s, %d ready", pods, picture_plural(pods), ready).s);
 }
 

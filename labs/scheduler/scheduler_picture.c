@@ -37,7 +37,7 @@ static void add_tasks(const struct observation *o, struct machine *m, const char
 	struct chart_text text = chart_printf("%s%s%s%s", launched ? "+ " : "", job ? job->queue.s : "", job ? "/" : "",
 		picture_brief(name, NAME_SHOWN).s);
 	for (int64_t place = m->tasks + 1; place <= m->tasks + count && place <= TASKS_SHOWN; place++)
-		picture_put_among(o, task_column(o, (int)place), m->row, colour | (launched ? 0 : CHART_FILLED), text.s);
+		picture_put(o, task_column(o, (int)place), m->row, colour | (launched ? 0 : CHART_FILLED), text.s);
 	m->tasks += count;
 	m->used = job && m->used >= 0 ? m->used + count * job->memory : -1;
 }
@@ -63,7 +63,7 @@ static void heartbeat(const struct observation *o)
 	for (size_t pos = 0; json_item_next(launches, &pos, &value);)
 		add_tasks(o, &m, chart_value(value).s, 1, true);
 	if (m.tasks > TASKS_SHOWN)
-		picture_put_among(o, task_column(o, TASKS_SHOWN), m.row, CHART_DIM,
+		picture_put(o, task_column(o, TASKS_SHOWN), m.row, CHART_DIM,
 			chart_printf("%lld more", (long long)m.tasks - TASKS_SHOWN + 1).s);
 	for (int64_t place = m.tasks + 1; place <= TASKS_SHOWN; place++)
 		picture_put(o, chart_find_column(&o->chart->table[0], (uint64_t)place), m.row, CHART_PLAIN, "");

@@ -35,7 +35,7 @@ static void remember_owners(const struct observation *o)
 		for (int node = 0; node < o->lanes->nodes; node++)
 			if (holds(o, c, node))
 				owner = *owner ? "several" : lane_name(o->lanes, node);
-		picture_put_among(o, c, picture_row(o, OWNERS, "owner before"), CHART_PLAIN, owner);
+		picture_put(o, c, picture_row(o, OWNERS, "owner before"), CHART_PLAIN, owner);
 	}
 }
 

@@ -33,17 +33,6 @@ static void add_bytes(const struct observation *o, struct chart_column *c, const
 	put(o, c, row, look, chart_printf("%lld byte%s", (long long)before + more, before + more == 1 ? "" : "s").s);
 }
 
-/* If the verdict is about what a client received, the client's own steps are not the fault. */
-static bool is_client_action(const struct observation *o)
-{
-	struct slice text = o->event->text;
-	size_t name = up_to(text, ' ').n;
-	if (o->event->kind != EVENT_SOCK || name == text.n || !picture_cited(o, "received"))
-		return false;
-	text = (struct slice){ text.s + name, text.n - name };
-	return take_prefix(&text, " connected") || take_prefix(&text, " sent ") || take_prefix(&text, " shut down");
-}
-
 /* A bar for as long as a connection's bytes end inside a line. The end of a shortened quote is unknown. */
 static void draw_framing(const struct observation *o, struct slice client, struct slice sent)
 {
@@ -98,5 +87,5 @@ static void step(const struct observation *o)
 
 const struct lab_picture sockets_picture = {
 	.table = { { "Each connection, as its client sees it", "client", ROWS_NAMED } },
-	.timeline = "Bytes between the clients and the server", .line = step, .is_context = is_client_action,
+	.timeline = "Bytes between the clients and the server", .line = step,
 };

@@ -51,7 +51,7 @@ static void see_event(const struct observation *o, int64_t time)
 		return;
 	*watermark = time - LATENESS;
 	clear_row(o, row_of(o, o->node, true));
-	picture_put_among(o, window_of(o, *watermark), row_of(o, o->node, true), CHART_PURPLE | CHART_FILLED,
+	picture_put(o, window_of(o, *watermark), row_of(o, o->node, true), CHART_PURPLE | CHART_FILLED,
 		chart_printf("at %lld", (long long)*watermark).s);
 }
 
@@ -65,7 +65,7 @@ static void see_rows(const struct observation *o, const char *list, int look, co
 		struct chart_column *c = json_item_next(picture_array(row), &at, &first) && slice_int(first, &start) ?
 			chart_find_column(&o->chart->table[0], (uint64_t)start) : NULL;
 		uint32_t changed = c ? c->changed : 0;
-		picture_put_among(o, c, row_of(o, 0, false), look, text);
+		picture_put(o, c, row_of(o, 0, false), look, text);
 		if (c)
 			c->changed = changed;
 	}

@@ -20,7 +20,7 @@ static void draw(const struct observation *o)
 		if (!s->node[node].has)
 			continue;
 		struct chart_text name = hops ? chart_printf("hop %d", hops) : chart_printf("origin");
-		picture_put_among(o, picture_keyed(o, 0, (uint64_t)hops, name.s, hops), node,
+		picture_put(o, picture_keyed(o, 0, (uint64_t)hops, name.s, hops), node,
 			(CHART_BLUE + hops % CHART_TAN) | CHART_FILLED,
 			hops ? chart_printf("from %s", lane_name(o->lanes, s->node[node].from)).s : s->what.s);
 	}

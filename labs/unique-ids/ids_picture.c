@@ -16,13 +16,10 @@ static void reply(const struct observation *o)
 		return;
 	struct chart_text id = picture_field(o->body, "id");
 	int look = (CHART_BLUE + o->node % CHART_TAN) | CHART_FILLED;
-	if (o->evidence)
-		picture_put(o, picture_keyed(o, 0, o->event->seq, chart_printf("at %.3f s", observed_ms(o) / 1000.0).s,
-			(int64_t)o->event->seq), o->node, look, id.s);
 	for (int age = 0; age < RECENT && *id.s; age++) {
 		struct chart_column *c = recent(o, age);
 		struct chart_text older = chart_cell(c, o->node)->text;
-		picture_put_among(o, c, o->node, look, id.s);
+		picture_put(o, c, o->node, look, id.s);
 		id = older;
 	}
 }
