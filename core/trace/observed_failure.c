@@ -1,23 +1,26 @@
 #include "observed_failure.h"
 
-#include "claim_table.h"
+#include "finding_data.h"
 
 struct observed_failure observed_failure_of(struct store_run *run)
 {
 	struct observed_failure f = { 0 };
 	struct slice text = store_meta_get(run, STORE_EXPLANATION);
 	json_t *explanation = text.n ? json_loadb(text.s, text.n, 0, NULL) : NULL;
-	struct claim_table claims = claim_table_of(explanation);
+	struct finding_subject subject = finding_data_of(explanation, NULL).subject;
+	const json_t *claims = json_get(json_get(explanation, "finding"), "claims");
 	int n = 0;
-	for (const struct claim_cell *claim = claims.cell; claim < claims.cell + claims.cells; claim++)
-		if (claim->seq) {
-			f.is_wrong[n] = claim->is_wrong;
-			f.evidence[n++] = claim->seq;
+	for (size_t i = 0; i < FINDING_CLAIMS_MAX; i++) {
+		const json_t *claim = json_array_get(claims, i);
+		if (json_get_int(claim, "seq", 0) > 0) {
+			f.is_wrong[n] = json_is_true(json_get(claim, "wrong"));
+			f.evidence[n++] = (uint64_t)json_get_int(claim, "seq", 0);
 		}
+	}
 	if (n) {
-		f.kind = chart_text_of(slice_of(claims.kind));
-		f.subject = chart_text_of(slice_of(claims.name));
-		f.limit = finding_data_of(explanation, NULL).subject.limit;
+		f.kind = chart_text_of(slice_of(subject.kind ? subject.kind : ""));
+		f.subject = chart_text_of(slice_of(subject.name));
+		f.limit = subject.limit;
 	} else {
 		store_evidence(run, f.evidence, OBSERVER_EVIDENCE);
 	}

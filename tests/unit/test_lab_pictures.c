@@ -288,7 +288,8 @@ static void test_each_lab(void **state)
 		expect_cells(v, false, cases[i].cells);
 		assert_int_equal(marked_items(v), 0);
 		for (uint64_t seq = 1; seq <= v->seq; seq++) {
-			struct observer *failed = play(cases[i].lab, cases[i].script, (struct observed_failure){ .evidence = { seq } });
+			struct observer *failed = play(cases[i].lab, cases[i].script,
+				(struct observed_failure){ .evidence = { seq } });
 			assert_int_equal(marked_items(failed), 1);
 			observer_free(failed);
 		}
@@ -335,7 +336,8 @@ static void test_old_evidence_stays(void **state)
 /* A read that lacks the subject marks only that, and not the elements that it has. */
 static void test_only_claims_are_marked(void **state)
 {
-	static const char script[] = OP("n2", "'add','element':9", "'add_ok'") OP("n1", "'read'", "'read_ok','value':[1,2]");
+	static const char script[] = OP("n2", "'add','element':9", "'add_ok'")
+		OP("n1", "'read'", "'read_ok','value':[1,2]");
 	struct observed_failure failure = { { 2, 4 }, { false, true }, { "element" }, { "9" }, 0 };
 	(void)state;
 	struct observer *v = play("crdt", script, failure);

@@ -102,7 +102,8 @@ static void conclude(struct test_watch *w, struct dash *d)
 	if (status == EXIT_PASSED)
 		dash_say(d, false, "all tests passed");
 	else if (status == EXIT_FAILED)
-		dash_say(d, true, "a test failed%s. Press Q to quit and see the report", w->failure_waits ? "; F shows it" : "");
+		dash_say(d, true, "a test failed%s. Press Q to quit and see the report",
+			w->failure_waits ? "; F shows it" : "");
 	else
 		dash_say(d, true, "the test could not run; press Q to quit and see why");
 }
