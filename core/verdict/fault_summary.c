@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "byzantine_mark.h"
+#include "event_types.h"
 #include "message_fault.h"
 
 enum { NAMES_MAX = 6 }; /* of the largest group in a partition */
@@ -204,6 +205,8 @@ void fault_summary_read(struct fault_summary *s, const struct trace *t, const st
 		struct fault f[2];
 		s->has_lies |= event_is_lie(e) || event_is_by_twin(e);
 		s->has_loss |= (e->kind == EVENT_DROP && e->why == DROP_LOSS) || (e->kind == EVENT_RECV && e->why == 1);
+		if (event_is_scripting(e) || event_is_probe(e))
+			continue;
 		if (e->kind == EVENT_START) {
 			listed &= ~lane_bit(e->src);
 		} else if (e->kind == EVENT_KILL && !(listed & lane_bit(e->src))) {

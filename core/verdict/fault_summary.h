@@ -20,7 +20,7 @@ struct fault_summary {
 };
 
 /* Replaces the summary's contents. `base` is the test's own network: a fault that only restores it is not listed.
- * Neither is one that begins after `until_ns`. */
+ * Neither is one that begins after `until_ns`, or one with which the grader only inspects or plays a node. */
 void fault_summary_read(struct fault_summary *, const struct trace *, const struct network *base, int64_t until_ns);
 void fault_summary_done(struct fault_summary *);
 

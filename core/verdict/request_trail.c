@@ -193,7 +193,7 @@ static void conclude(struct trail *t, const struct event *call, bool has_waited)
 		return;
 	const struct event *end = inquiry_fate(q, h->last);
 	if (!is_last_on_link(q, h->last)) {
-		if (end && end->kind == EVENT_RECV && !h->continues && lane_is_node(q->lanes, end->dst))
+		if (end && end->kind == EVENT_RECV && !h->continues && !trace_request(q->trace, end))
 			inquiry_conclude(q, "request", PRIORITY_STATE + PRIORITY_STEP, "%s received %s from %s at %s, and sent "
 				"nothing in that step", inquiry_name(q, end->dst), inquiry_type(q, end), inquiry_name(q, end->src),
 				inquiry_time(q, end));

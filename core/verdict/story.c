@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "byzantine_mark.h"
+#include "event_types.h"
 #include "fault_summary.h"
 #include "inquiry.h"
 #include "rows.h"
@@ -59,7 +60,9 @@ static enum rank rank_of_fault(const struct inquiry *q, const struct fault_line 
 		return RANK_NONE;
 	if (nodes & q->suspects)
 		return f->t_ns < since_ns ? RANK_CHANGE : f->is_crash ? RANK_TRIGGER : RANK_TRAIL;
-	return (nodes & q->involved) && f->t_ns >= since_ns ? RANK_CAUSE : RANK_CONTEXT;
+	if ((nodes & q->involved) && f->t_ns >= since_ns)
+		return f->is_crash && f->seq > q->first->seq ? RANK_TRIGGER : RANK_CAUSE;
+	return RANK_CONTEXT;
 }
 
 /* The latest faults of each rank. */
@@ -76,12 +79,22 @@ static void nominate_faults(struct story *s, int64_t since_ns)
 	}
 }
 
-static const struct event *partition_before(const struct story *s, uint64_t seq)
+/* The partition that dropped a message; NULL if the last cut of its link was a probe of the grader's. */
+static const struct event *partition_of(const struct story *s, const struct event *drop)
 {
-	for (size_t i = s->faults.n; i-- > 0;) {
-		const struct event *fault = trace_at(s->q->trace, s->faults.line[i].seq);
-		if (fault->seq < seq && fault->kind == EVENT_FAULT && fault->arg == FAULT_CUT)
-			return fault;
+	const struct event *cut = NULL;
+	struct fault f[2];
+	bool has_links = !lane_is_client(s->q->lanes, drop->src) && !lane_is_client(s->q->lanes, drop->dst);
+	for (uint64_t seq = drop->seq; has_links && seq && !cut; seq--) {
+		const struct event *e = trace_at(s->q->trace, seq);
+		int n = e->kind == EVENT_FAULT && e->arg == FAULT_CUT ? event_faults(s->q->lanes, e, f) : 0;
+		for (int i = 0; i < n; i++)
+			cut = (f[i].from & lane_bit(drop->src)) && (f[i].to & lane_bit(drop->dst)) ? e : cut;
+	}
+	for (size_t i = s->faults.n; cut && !event_is_probe(cut) && i-- > 0;) {
+		const struct event *first = trace_at(s->q->trace, s->faults.line[i].seq);
+		if (first->seq <= cut->seq && first->kind == EVENT_FAULT && first->arg == FAULT_CUT)
+			return first;
 	}
 	return NULL;
 }
@@ -97,10 +110,10 @@ static void nominate_partitions(struct story *s, int64_t since_ns)
 			continue;
 		enum rank rank = q->rank[seq] >= RANK_EVIDENCE ? RANK_TRIGGER : RANK_TRAIL;
 		if (q->rank[seq] >= RANK_TRAIL)
-			inquiry_nominate(q, partition_before(s, end->seq), rank);
+			inquiry_nominate(q, partition_of(s, end), rank);
 		if (!has_suspect && e->t_ns >= since_ns &&
 			(inquiry_has(q, q->suspects, e->src) || inquiry_has(q, q->suspects, e->dst))) {
-			inquiry_nominate(q, partition_before(s, end->seq), RANK_CAUSE);
+			inquiry_nominate(q, partition_of(s, end), RANK_CAUSE);
 			has_suspect = true;
 		}
 	}

@@ -13,7 +13,7 @@
 #include "text.h"
 
 enum {
-	ONE_ROW = 46, TWO_ROWS = 96, THREE_ROWS = 136,
+	ONE_ROW = 46, TWO_ROWS = 96, THREE_ROWS = 136, ANY_BODY = 2 * THREE_ROWS,
 	REQUEST_COLUMNS = 44, TIMER_COLUMNS = 24, FAULT_COLUMNS = 100, CLAIM_COLUMNS = 54,
 	SLOW_MS = 50,                       /* a request that waits this long keeps its own line */
 	PRINTS_MAX = 12, PRINT_COLUMNS = 300
@@ -172,14 +172,17 @@ static void weigh(struct summary *s)
 
 /* --- wording --- */
 
-/* One row if every field stays readable in it. Only the culprit and its input can get three. */
+/* One row if every field stays readable in it. Only a claim, the culprit and its input can get three. */
 static void add_body(struct inquiry *q, struct buf *b, const struct event *e, size_t extra)
 {
 	struct slice body = trace_body(q->trace, e);
 	bool is_central = q->culprit && (e == q->culprit || e == inquiry_cause(q, q->culprit));
 	size_t one = ONE_ROW > extra + ONE_ROW / 2 ? ONE_ROW - extra : 0,
 		two = TWO_ROWS - (extra < ONE_ROW ? extra : ONE_ROW);
-	const char *roomy = inquiry_abridge(q, body, body_fits(body, TWO_ROWS) ? TWO_ROWS : is_central ? THREE_ROWS : two);
+	bool is_whole = (is_central || claim_at(q, e)) && strlen(inquiry_abridge(q, body, ANY_BODY)) <= THREE_ROWS;
+	bool fits = body_fits(body, TWO_ROWS);
+	size_t columns = is_whole || (is_central && !fits) ? THREE_ROWS : fits ? TWO_ROWS : two;
+	const char *roomy = inquiry_abridge(q, body, columns);
 	bool is_nested = body.n && memchr(body.s, '{', body.n) != memrchr(body.s, '{', body.n);
 	bool has_error = body_is_object(body) && field_is(body, "type", "error");
 	bool is_plain = !is_nested && !has_error && (!body_find(body, q->focus) || strlen(roomy) <= one);

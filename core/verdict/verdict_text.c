@@ -279,7 +279,7 @@ static void add_events(struct page *p, bool is_full)
 			.seq = json_get_int(line, "seq", 0), .claim = member(line, "claim"),
 			.rows_max = is_full ? ALL : EVENT_ROWS };
 		const char *where = take(p, &place);
-		if (!is_full && event.priority < PRIORITY_CLAIM) /* its place gets no row of its own */
+		if (!is_full && event.priority <= PRIORITY_CONCLUSION) /* its place gets no row of its own */
 			event.rows_max = print_block(NULL, p, &event, EVENT_ROWS);
 		event.place = has_place ? where : NULL;
 		int owner = add_block(p, event);

@@ -745,12 +745,13 @@ static void look_at_limits(struct play *p)
 		FAIL(p, .rule = "the test ends in time",
 			.expected = play_text(p, "the test finishes within %.1f s", (double)limit_ms / 1000),
 			.seen = how_far(p),
-			.hint = "each unanswered request makes a client wait for its timeout, which slows the test: look at the first "
-				"unanswered request", .evidence = { first_unanswered(p) },
+			.hint = !first_unanswered(p) ? NULL : "each unanswered request makes a client wait for its timeout, which "
+				"slows the test: look at the first unanswered request",
+			.evidence = { first_unanswered(p) },
 			.property = "availability");
 	if (trace_count(p->trace) > EVENTS_LIMIT)
 		FAIL(p, .rule = "a run stays below 5,000,000 events", .expected = "far fewer messages",
-			.seen = "the nodes never stop sending", .hint = "look for two nodes that reply to each other's replies",
+			.seen = "the nodes never stop sending",
 			.property = PROPERTY_PROTOCOL);
 	if (p->arena.total > (size_t)MEMORY_LIMIT_MB << 20)
 		FAIL(p, .rule = "a run stays below 2 GB of messages", .expected = "fewer or shorter messages",
@@ -1017,8 +1018,10 @@ const json_t *play_need_answer(struct play *p, const struct op *op)
 		.expected = play_text(p, "a reply of type %s_ok, with in_reply_to set to the request's msg_id", op->f),
 		.seen = why_no_answer(p, op),
 		.hint = unsupported ? play_text(p, "your node has no handler for \"%s\" yet: write one that replies %s_ok", op->f,
-			op->f) : play_text(p, "the request was %s%s", play_quote(p, op->request), op->answer.n ? "" :
-			". Send the client a one-line reply, and flush stdout"),
+			op->f) :
+			op->answer.n ? play_text(p, "why does the node give that reply to %s?", play_quote(p, op->request)) :
+			play_text(p, "the request was %s. Send the client a one-line reply, and flush stdout",
+				play_quote(p, op->request)),
 		.nodes = lane_bit(op->node), .t_ns = op->return_seq ? op->return_ns : 0,
 		.evidence = { op->call_seq, op->return_seq },
 		.property = "availability", .subject = SUBJECT("request", op->f, op->call_seq),
