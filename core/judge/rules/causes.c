@@ -8,6 +8,7 @@
  * A stamp is one number, or a vector with one for each node (Mattern, Virtual Time and Global States of Distributed
  * Systems, 1989). A vector also says what has *not* happened before: so none of its entries may be greater than what
  * can have come in messages. */
+#include "calls.h"
 #include "canon.h"
 #include "claims.h"
 #include "field.h"
@@ -40,9 +41,28 @@ static bool is_stamped(const struct play *p, const struct event *e)
 		(e->kind == EVENT_SEND && lane_is_node(l, e->dst)));
 }
 
+/* A node that writes one struct for all messages also has the key in replies for which the lab does not define it. */
+static bool reply_has_key(struct play *p, const struct event *reply, const char *key)
+{
+	if (!play_lab(p)->calls)
+		return true;
+	const struct call *call = call_answered(play_lab(p), trace_type_name(play_trace(p), reply->type));
+	struct call_key field;
+	for (const char *at = call ? call->answer : NULL; at && call_key_next(&at, &field);)
+		if (slice_is(field.name, key))
+			return true;
+	return false;
+}
+
+/* In a report, 0 may be a field that was never set. */
 static struct slice written(struct play *p, const struct causes *rule, uint64_t seq)
 {
-	return json_member(trace_body(play_trace(p), trace_at(play_trace(p), seq)), rule->key);
+	const struct event *e = trace_at(play_trace(p), seq);
+	struct slice body = trace_body(play_trace(p), e);
+	if ((e->kind == EVENT_REPLY && !reply_has_key(p, e, rule->key)) ||
+		(event_is_report(e->kind) && field_int_or(body, rule->key, -1) == 0))
+		return SLICE_NONE;
+	return json_member(body, rule->key);
 }
 
 /* An entry that is missing is 0: nothing is known of that node. NULL: the event has no stamp. */
