@@ -96,18 +96,27 @@ for name in ("data", "n1", "runs"):
         pass
 """, 100),
     "bombs": ("""
+import time
 if os.fork() == 0:
-    while True:
-        os.fork()
+    for _ in range(9):  # doubles up to 512 processes, which end by themselves
+        try:
+            os.fork()
+        except OSError:
+            break
+    time.sleep(20)
+    os._exit(0)
+time.sleep(2)
 """ if SOAK else """
 for _ in range(300):  # over the limit, without starving the whole machine
     os.posix_spawn("/bin/sleep", ["sleep", "60"], {})
 """, 0),
     "hoards": ("""
+import time
 if os.fork() == 0:
-    hoard = [bytearray(b"x" * (16 << 20)) for _ in range(100)]
-    while True:
+    hoard, end = [bytearray(b"x" * (16 << 20)) for _ in range(100)], time.monotonic() + 20
+    while time.monotonic() < end:
         pass
+    os._exit(0)
 """, None),
     "fills": ("""
 for folder in ("/tmp", os.environ["DLAB_DATA_DIR"]):
