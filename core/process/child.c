@@ -577,7 +577,7 @@ bool child_stopped(const struct child *c)
 
 struct proc_sum child_holds(const struct child *c)
 {
-	struct proc_sum sum = { 0 };
+	struct proc_sum sum = { .isolated = c->first != 0 };
 	if (c->pid)
 		proc_tree_add(c->pid, &sum);
 	if (c->pid && c->first)

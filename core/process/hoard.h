@@ -5,9 +5,12 @@
 
 #include "proc_tree.h"
 
-enum hoard { HOARD_NOTHING, HOARD_MEMORY, HOARD_PROCESSES, HOARD_DISK };
+enum hoard { HOARD_NOTHING, HOARD_MEMORY, HOARD_PROCESSES, HOARD_DISK, HOARD_THREADS };
 
-enum { HOARD_TEXT_MAX = 96 };
+enum {
+	NODE_THREADS = 1024, /* of all processes of an isolated node or build; other nodes have no such limit */
+	HOARD_TEXT_MAX = 96
+};
 
 /* What it holds too much of: its processes, and the files in its folder. */
 enum hoard hoard_find(const struct proc_sum *, const char *folder);

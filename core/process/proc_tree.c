@@ -27,6 +27,7 @@ static int open_files_of(pid_t pid)
 struct family {
 	pid_t pid[PROC_TREE_MAX];
 	size_t n;
+	int threads;
 };
 
 /* The children of one thread. */
@@ -36,8 +37,11 @@ static void add_children(struct family *f, pid_t pid, const char *thread)
 	snprintf(path, sizeof path, "/proc/%ld/task/%.20s/children", (long)pid, thread);
 	FILE *list = fopen(path, "re");
 	long child;
-	while (list && f->n < PROC_TREE_MAX && fscanf(list, "%ld", &child) == 1)
-		f->pid[f->n++] = (pid_t)child;
+	while (list && fscanf(list, "%ld", &child) == 1)
+		if (f->n < PROC_TREE_MAX)
+			f->pid[f->n++] = (pid_t)child;
+		else
+			f->threads++; /* it has at least one */
 	if (list)
 		fclose(list);
 }
@@ -45,13 +49,15 @@ static void add_children(struct family *f, pid_t pid, const char *thread)
 static void find_family(struct family *f, pid_t pid)
 {
 	*f = (struct family){ .pid = { pid }, .n = 1 };
-	for (size_t i = 0; i < f->n && f->n < PROC_TREE_MAX; i++) {
+	for (size_t i = 0; i < f->n; i++) {
 		char path[64];
 		snprintf(path, sizeof path, "/proc/%ld/task", (long)f->pid[i]);
 		DIR *threads = opendir(path);
 		for (const struct dirent *e; threads && (e = readdir(threads));)
-			if (e->d_name[0] != '.')
+			if (e->d_name[0] != '.') {
 				add_children(f, f->pid[i], e->d_name);
+				f->threads++;
+			}
 		if (threads)
 			closedir(threads);
 	}
@@ -97,6 +103,7 @@ static void add_from(pid_t pid, size_t first, struct proc_sum *sum)
 	for (size_t i = first; i < f.n; i++)
 		sum->memory += memory_of(f.pid[i]);
 	sum->processes += (int)(f.n - first);
+	sum->threads += f.threads - (int)first; /* a sandbox's first process has one */
 }
 
 void proc_tree_add(pid_t pid, struct proc_sum *sum) { add_from(pid, 0, sum); }

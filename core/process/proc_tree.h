@@ -15,7 +15,8 @@ int proc_tree_open_files(pid_t);
 /* What processes hold, all together. */
 struct proc_sum {
 	uint64_t memory; /* bytes (resident); what they share counts for each */
-	int processes;
+	int processes, threads;
+	bool isolated;   /* they are in a sandbox */
 };
 /* Adds what these hold. Of more than PROC_TREE_MAX it sees so many. */
 void proc_tree_add(pid_t, struct proc_sum *);

@@ -9,14 +9,14 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "hoard.h"
 #include "lanes.h"
 #include "workspace.h"
 
 enum {
 	FIRST_USER = 1 << 24,    /* above those that systems give to people and services */
 	TREE_USER = NODES_MAX,   /* each process has a user for each node, and one for a tree */
-	PROCESSES = 256,         /* of each user; who forks for ever takes no more */
-	TRIES = 1000             /* and is met sooner or later */
+	TRIES = 1000             /* to kill all processes of a user, who has at most NODE_THREADS */
 };
 
 static uid_t user_of(int which)
@@ -56,7 +56,7 @@ char **stranger_command(uid_t user, const char *folder, char *const *argv)
 	size_t n = 0;
 	while (argv[n])
 		n++;
-	char *const own[] = { xstrdup("prlimit"), xasprintf("--nproc=%d", PROCESSES), xstrdup("setpriv"),
+	char *const own[] = { xstrdup("prlimit"), xasprintf("--nproc=%d", NODE_THREADS), xstrdup("setpriv"),
 		xasprintf("--reuid=%u", user), xasprintf("--regid=%u", group), xstrdup("--clear-groups"), xstrdup("--no-new-privs") };
 	char **words = xcalloc(ARRAY_LEN(own) + n + 1, sizeof *words);
 	memcpy(words, own, sizeof own);

@@ -18,7 +18,9 @@
 #include "files.h"
 #include "go_cache.h"
 #include "guard.h"
+#include "hoard.h"
 #include "lanes.h"
+#include "machine_resources.h"
 #include "snapshot_server.h"
 #include "workspace.h"
 
@@ -27,7 +29,8 @@ extern char **environ;
 enum {
 	ANSWER_LIMIT_S = 20,                  /* a keeper that was killed in the middle of an order */
 	HOME_MOST = 1 << 30, LOG_MOST = 16 << 20, /* bytes, of a command */
-	LOOK_EVERY_MS = 500
+	LOOK_EVERY_MS = 500,
+	START_PROCESS_IDS = 16 /* more than it takes to start a sandbox */
 };
 
 struct kept {
@@ -367,16 +370,25 @@ const char *box_overflow(const char *folder, int log)
 	return NULL;
 }
 
-/* Until it has ended, or is to be ended: then it says why. */
-static const char *look_after(const struct box *b, pid_t pid, int log)
+static const char *command_overflow(const struct child *c, const char *folder, int log)
 {
+	struct proc_sum held = child_holds(c);
+	if (held.threads > NODE_THREADS)
+		return "the command was killed because it had more than 1,024 processes and threads";
+	return box_overflow(folder, log);
+}
+
+/* Until it has ended, or is to be ended: then it says why. */
+static const char *look_after(const struct box *b, const struct child *c, int log)
+{
+	pid_t pid = c->pid;
 	const char *folder = b->home_is_written ? b->home : NULL, *why = NULL;
 	struct pollfd end = { .fd = (int)syscall(SYS_pidfd_open, pid, 0), .events = POLLIN };
 	siginfo_t info = { 0 };
 	do
 		poll(&end, 1, LOOK_EVERY_MS);
 	while (waitid(P_PID, (id_t)pid, &info, WEXITED | WNOHANG | WNOWAIT) == 0 && !info.si_pid &&
-	       !(why = box_overflow(folder, log)));
+	       !(why = command_overflow(c, folder, log)));
 	close(end.fd);
 	return why;
 }
@@ -392,7 +404,7 @@ static int run(const struct box *b, char *const *argv, const int fds[3], struct 
 	if (rc > 0)
 		rc = err_set(e, "cannot start %s: %s", argv[0], strerror(rc));
 	if (rc == 0) {
-		why = look_after(b, c.pid, fds[1]);
+		why = look_after(b, &c, fds[1]);
 		child_kill(&c);
 		rc = c.status;
 	}
@@ -467,6 +479,14 @@ int box_check(struct err *e)
 	int rc = run(&(struct box){ .home = "/usr" }, argv, ours, &why);
 	if (rc == 0)
 		return 0;
+	if (strstr(why.text, strerror(EAGAIN)) || machine_process_ids_left() < START_PROCESS_IDS) {
+		err_set(e, "no more processes can be started. Stop some, or raise the limit (`ulimit -u`, or the container's)");
+		return BOX_SHORTAGE;
+	}
+	if (strstr(why.text, strerror(ENOMEM))) {
+		err_set(e, "the machine is out of memory: %s", why.text);
+		return BOX_SHORTAGE;
+	}
 	/* A container's engine refuses namespaces, mounts, and a /proc of one's own, each by a means of its own. */
 	if (access("/.dockerenv", F_OK) == 0)
 		return err_set(e, "the sandbox is unavailable in this container. Start it with `docker run --security-opt "

@@ -71,7 +71,9 @@ const char *box_overflow(const char *folder, int log);
 int box_build(const void *none, const char *home, char *const *argv, struct err *);
 /* Of an entry of the environment, "NAME=...": a box may know it. */
 bool box_knows(const char *entry);
-/* 0 when boxes can be made here; else -1, and an error that says what to do. */
+/* 0 when boxes can be made here; else an error that says what to do, and -1, or BOX_SHORTAGE if only the machine's
+ * process ids or memory have run out. That is no reason to fall back on weaker isolation. */
+enum { BOX_SHORTAGE = -2 };
 int box_check(struct err *);
 
 #endif

@@ -16,6 +16,7 @@
 #include <unistd.h>
 
 #include "libc_compat.h"
+#include "box_limits.h"
 #include "box_room.h"
 #include "box_trace.h"
 #include "vtime.h"
@@ -105,6 +106,7 @@ static int sweeper_main(void *arg)
 {
 	struct keeper *k = arg;
 	close(FD_DOOR);
+	box_limit_pid_namespace();
 	struct answer ready = { .failed = "mounting /proc", .error = room_show_processes() == 0 ? 0 : errno };
 	answer(FD_SWEEP, &ready, getpid());
 	for (char none_left = true; none_left && read(FD_SWEEP, &none_left, 1) == 1;) {
@@ -262,6 +264,7 @@ static int keep(void *arg)
 {
 	struct keeper *k = arg;
 	setsid();
+	box_limit_user();
 	k->data = room_open_data();
 	k->numbers = open("/proc/system/sys/kernel/ns_last_pid", O_WRONLY | O_CLOEXEC);
 	int namespaces = open("/proc/system/self/ns", O_PATH | O_DIRECTORY | O_CLOEXEC);

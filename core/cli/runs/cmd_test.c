@@ -733,7 +733,10 @@ static int prepare_box(struct plan *p, const struct workspace *w, char *const *a
 	struct err why = { "" };
 	if (p->fabric == &fabric_docker)
 		return cmd_usage(&cmd_test, "--box does not apply on docker, where each node already runs in a container");
-	if (box_check(e) == 0) {
+	int rc = box_check(e);
+	if (rc == BOX_SHORTAGE)
+		return cmd_world(e);
+	if (rc == 0) {
 		warn_of_other_tools(p, w, after);
 		box_use_path();
 		return 0;
