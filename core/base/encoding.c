@@ -48,9 +48,14 @@ void encoding_to_lf(struct buf *text)
 
 char *encoding_name(struct arena *a, const char *name)
 {
+	return encoding_name_from(a, name, "CP1252");
+}
+
+char *encoding_name_from(struct arena *a, const char *name, const char *charset)
+{
 	struct buf text = BUF_EMPTY;
 	buf_str(&text, name);
-	if (!slice_utf8(buf_as_slice(&text)))
+	if (!slice_utf8(buf_as_slice(&text)) && !convert(&text, charset))
 		convert(&text, "ISO-8859-1");
 	char *result = arena_printf(a, "%s", buf_cstr(&text));
 	buf_done(&text);

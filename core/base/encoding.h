@@ -9,8 +9,9 @@
 bool encoding_to_utf8(struct buf *text);
 /* Turns the line ends CR LF and CR into LF. */
 void encoding_to_lf(struct buf *text);
-/* A file name as UTF-8. */
+/* A file name as UTF-8. One that is not is read as Windows-1252, or in the given character set of iconv. */
 char *encoding_name(struct arena *, const char *name);
+char *encoding_name_from(struct arena *, const char *name, const char *charset);
 /* Reads a JSON file in any of these encodings. The caller owns the result; NULL and an error. */
 json_t *encoding_read_json(const char *path, size_t limit, bool *converted, struct err *);
 

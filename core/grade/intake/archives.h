@@ -17,7 +17,8 @@
 	X(archive_read_next_header) X(archive_read_open_filename) X(archive_read_support_filter_all) \
 	X(archive_read_support_format_all) X(archive_write_close) X(archive_write_data) X(archive_write_free) \
 	X(archive_write_header) X(archive_write_new) X(archive_write_open_filename) X(archive_write_set_format_zip) \
-	X(archive_write_set_format_gnutar) X(archive_write_add_filter_gzip) X(archive_entry_set_mtime)
+	X(archive_write_set_format_gnutar) X(archive_write_add_filter_gzip) X(archive_entry_set_mtime) \
+	X(archive_format)
 
 struct archives {
 #define X(name) __typeof__(&name) name;

@@ -2,7 +2,7 @@
 
 #include <ctype.h>
 
-enum { LATIN = 0xc0, COMBINING = 0x300, COMBINING_END = 0x370, LATIN_ADDITIONAL = 0x1e00, APOSTROPHE = 0x2019 };
+enum { LATIN = 0xc0, COMBINING = 0x300, COMBINING_END = 0x370, LATIN_ADDITIONAL = 0x1e00 };
 
 /* The first letter of each character's canonical decomposition (Unicode's NFD), or a dot. */
 static const char latin[] =
@@ -35,13 +35,54 @@ static uint32_t base_letter(uint32_t c)
 	return base == '.' ? c : (uint32_t)base;
 }
 
+/* One character for all that word processors and keyboards put in its place. 0 for a combining accent. */
+static uint32_t fold(uint32_t c)
+{
+	static const struct { uint32_t first, last, folded; } ranges[] = {
+		{ '`', '`', '\'' }, { 0xb4, 0xb4, '\'' }, { 0x2b9, 0x2bf, '\'' }, { 0x2018, 0x201b, '\'' },
+		{ 0x2032, 0x2032, '\'' }, { 0xff07, 0xff07, '\'' },
+		{ 0xa0, 0xa0, ' ' }, { 0x2000, 0x200a, ' ' }, { 0x202f, 0x202f, ' ' }, { 0x3000, 0x3000, ' ' },
+		{ 0x2010, 0x2015, '-' }, { COMBINING, COMBINING_END - 1, 0 },
+	};
+	for (size_t i = 0; (c >= 0x80 || c == '`') && i < ARRAY_LEN(ranges); i++)
+		if (c >= ranges[i].first && c <= ranges[i].last)
+			return ranges[i].folded;
+	return base_letter(c);
+}
+
+/* 0 if the text does not begin with a character in UTF-8. */
+static size_t character_length(struct slice text)
+{
+	unsigned char lead = (unsigned char)text.s[0];
+	size_t n = lead < 0xc0 ? 1 : lead < 0xe0 ? 2 : lead < 0xf0 ? 3 : 4;
+	return n <= text.n && (lead < 0x80 || slice_utf8((struct slice){ text.s, n })) ? n : 0;
+}
+
+size_t name_fold_character(struct buf *folded, struct slice text)
+{
+	enum { WINDOWS_APOSTROPHE = 0x92 };
+	char copy[5] = "";
+	const char *rest = copy;
+	size_t n = character_length(text);
+	memcpy(copy, text.s, n);
+	uint32_t c = n ? next_character(&rest) : (unsigned char)text.s[0];
+	uint32_t plain = !n && c == WINDOWS_APOSTROPHE ? '\'' : fold(c);
+	if (plain >= 0x80 && n)
+		buf_add(folded, text.s, n);
+	else if (plain >= 0x80)
+		buf_add(folded, (unsigned char[]){ (unsigned char)(0xc0 | c >> 6), (unsigned char)(0x80 | (c & 0x3f)) }, 2);
+	else if (plain || !c)
+		buf_char(folded, (char)plain);
+	return n ? n : 1;
+}
+
 /* The hash of the characters up to the next separator, which it skips. 0 if there are none. */
 static uint64_t next_word(const char **name)
 {
 	uint64_t word = 0;
 	while (**name) {
-		uint32_t c = base_letter(next_character(name));
-		if (c == '\'' || c == APOSTROPHE || (c >= COMBINING && c < COMBINING_END))
+		uint32_t c = fold(next_character(name));
+		if (c == '\'' || !c)
 			continue;
 		if (c < 0x80 && !isalnum((int)c))
 			break;

@@ -31,10 +31,16 @@ static bool has(const char *folder, const char *name)
 
 /* --- what comes along --- */
 
-/* The path below the submission, with forward slashes; NULL and an error if it is unsafe. */
-static char *path_of(struct arena *a, const char *name, struct err *e)
+/* A zip's names are in code page 437 unless they are UTF-8 (PKWARE's APPNOTE.TXT, appendix D). */
+static char *decode_name(const struct archives *lib, struct archive *from, struct arena *a, const char *name)
 {
-	char *path = encoding_name(a, name);
+	bool is_zip = (lib->archive_format(from) & ARCHIVE_FORMAT_BASE_MASK) == ARCHIVE_FORMAT_ZIP;
+	return is_zip ? encoding_name_from(a, name, "CP437") : encoding_name(a, name);
+}
+
+/* The path below the submission, with forward slashes; NULL and an error if it is unsafe. */
+static char *path_of(char *path, struct err *e)
+{
 	int depth = 0;
 	for (char *c = path; *c; c++) {
 		if (*c == '\\')
@@ -108,7 +114,7 @@ static int take(struct unpacking *u, struct arena *a, struct archive_entry *entr
 	const char *name = u->lib->archive_entry_pathname(entry);
 	if (!name)
 		return err_set(e, "a file name in the archive cannot be decoded");
-	char *path = path_of(a, name + strnlen(name, u->skip), e);
+	char *path = path_of(decode_name(u->lib, u->from, a, name + strnlen(name, u->skip)), e);
 	if (!path || is_skipped(u->budget, path))
 		return path ? 0 : -1;
 	bool folder = u->lib->archive_entry_filetype(entry) == AE_IFDIR || !*path_name(path);
@@ -199,7 +205,7 @@ struct file_list submission_peek(struct arena *a, const char *archive)
 	struct archive *from = archives_load(&lib, &ignored) == 0 ? open_source(&lib, archive, &ignored) : NULL;
 	while (from && names.n < PEEK_MAX && next_entry(&lib, from, &entry) == ARCHIVE_OK)
 		if (lib.archive_entry_pathname(entry))
-			file_list_add(a, &names, lib.archive_entry_pathname(entry));
+			file_list_add(a, &names, decode_name(&lib, from, a, lib.archive_entry_pathname(entry)));
 	if (from)
 		lib.archive_read_free(from);
 	return names;

@@ -1,11 +1,12 @@
 #include "student_traces.h"
 
 #include <ctype.h>
-#include <strings.h>
 
+#include "encoding.h"
 #include "file_list.h"
 #include "files.h"
 #include "identity.h"
+#include "person_name.h"
 
 enum { REDACTED_MIN = 3, DISTINCT_MIN = 6, NAME_WORDS_MAX = 8, FILE_BYTES = 1 << 30 };
 
@@ -56,82 +57,112 @@ static void add_strings(struct semester *t, const struct student *s, json_t *set
 				json_object_set_new_nocheck(set, in->attempt[i]->who, json_true());
 }
 
+static void fold_text(struct buf *folded, struct slice text)
+{
+	folded->n = 0;
+	for (size_t at = 0; at < text.n;)
+		at += name_fold_character(folded, (struct slice){ text.s + at, text.n - at });
+}
+
+static const char *folded_copy(struct arena *a, const char *text)
+{
+	struct buf folded = BUF_EMPTY;
+	fold_text(&folded, slice_of(text));
+	text = arena_printf(a, "%s", buf_cstr(&folded));
+	buf_done(&folded);
+	return text;
+}
+
 json_t *student_traces(struct semester *t, const struct student *s)
 {
 	json_t *own = semester_own(t, json_object()), *others = semester_own(t, json_object());
-	json_t *traces = semester_own(t, json_array()), *value;
+	json_t *taken = semester_own(t, json_object()), *traces = semester_own(t, json_array()), *value;
 	const char *text;
 	for (const struct student *x = t->student; x < t->student + t->students_n; x++)
 		add_strings(t, x, x == s ? own : others, x == s);
+	json_object_foreach(others, text, value)
+		json_object_set_new_nocheck(taken, folded_copy(&t->arena, text), json_true());
 	json_object_foreach(own, text, value) {
 		size_t at = 0;
 		while (json_string_length(json_array_get(traces, at)) > strlen(text))
 			at++;
-		if (*text && !json_get(others, text))
+		if (*text && !json_get(taken, folded_copy(&t->arena, text)))
 			json_array_insert_new(traces, at, json_string_nocheck(text));
 	}
 	return traces;
 }
 
-static bool is_word_byte(char c)
+/* By its first byte in UTF-8. Below U+00C0 and from U+2000 on, there are punctuation marks, symbols, and scripts that
+ * put no spaces between words. */
+static bool is_word_character(struct slice text, size_t at)
 {
-	return isalnum((unsigned char)c) || (unsigned char)c >= 0x80;
+	while (at && ((unsigned char)text.s[at] & 0xc0) == 0x80)
+		at--;
+	unsigned char lead = (unsigned char)text.s[at];
+	return isalnum(lead) || (lead >= 0xc3 && lead <= 0xe1);
 }
 
-static bool has_word_at(struct slice text, size_t at, const json_t *trace)
+/* Both are folded. */
+static bool has_word_at(struct slice text, size_t at, const char *word)
 {
-	size_t n = json_string_length(trace);
-	return (!at || !is_word_byte(text.s[at - 1])) && n <= text.n - at &&
-		strncasecmp(text.s + at, json_string_value(trace), n) == 0 &&
-		(at + n == text.n || !is_word_byte(text.s[at + n]));
+	size_t n = strlen(word);
+	return n <= text.n - at && memcmp(text.s + at, word, n) == 0 && (!at || !is_word_character(text, at - 1)) &&
+		(at + n == text.n || !is_word_character(text, at + n));
 }
 
-/* The length of the longest trace that is a word at that position, or 0. */
-static size_t longest_word_at(const json_t *traces, struct slice text, size_t at)
+/* The length of the longest of the words at that position, or 0. */
+static size_t longest_word_at(const struct file_list *words, struct slice text, size_t at)
 {
-	const json_t *trace;
-	for (size_t i = 0; json_string_length(trace = json_array_get(traces, i)) >= REDACTED_MIN; i++)
-		if (has_word_at(text, at, trace))
-			return json_string_length(trace);
-	return 0;
+	size_t longest = 0;
+	for (size_t i = 0; i < words->n; i++)
+		if (strlen(words->path[i]) > longest && has_word_at(text, at, words->path[i]))
+			longest = strlen(words->path[i]);
+	return longest >= REDACTED_MIN ? longest : 0;
 }
 
 const char *traces_redact(struct arena *a, const json_t *traces, const char *text)
 {
-	struct buf b = BUF_EMPTY;
-	const struct slice whole = slice_of(text);
-	for (size_t at = 0; at < whole.n;) {
-		size_t n = longest_word_at(traces, whole, at);
-		buf_slice(&b, n ? SLICE("(removed)") : (struct slice){ text + at, 1 });
-		at += n ? n : 1;
+	struct buf result = BUF_EMPTY, folded = BUF_EMPTY, passed = BUF_EMPTY;
+	struct file_list words = { 0 };
+	struct arena scratch;
+	arena_init(&scratch);
+	for (size_t i = 0; i < json_array_size(traces); i++)
+		file_list_add(&scratch, &words, folded_copy(&scratch, json_string_value(json_array_get(traces, i))));
+	fold_text(&folded, slice_of(text));
+	size_t word_end = 0; /* in the folded text */
+	for (struct slice rest = slice_of(text); rest.n;) {
+		size_t at = passed.n, n = name_fold_character(&passed, rest);
+		size_t found = at >= word_end && passed.n > at ? longest_word_at(&words, buf_as_slice(&folded), at) : 0;
+		if (found) {
+			buf_str(&result, "(removed)");
+			word_end = at + found;
+		} else if (!word_end || passed.n > word_end) {
+			buf_add(&result, rest.s, n);
+		}
+		rest = (struct slice){ rest.s + n, rest.n - n };
 	}
-	text = arena_printf(a, "%s", buf_cstr(&b));
-	buf_done(&b);
+	text = arena_printf(a, "%s", buf_cstr(&result));
+	buf_done(&result);
+	buf_done(&folded);
+	buf_done(&passed);
+	arena_done(&scratch);
 	return text;
 }
 
 /* A login such as "mark" is also a word in any page. */
 static bool is_distinct(const char *trace)
 {
-	return strlen(trace) >= DISTINCT_MIN && strpbrk(trace, "@ _0123456789");
+	return strlen(trace) >= DISTINCT_MIN && (strpbrk(trace, "@ _0123456789") || (unsigned char)*trace >= 0x80);
 }
 
-static char *lower_case(char *text, size_t n)
-{
-	for (size_t i = 0; i < n; i++)
-		text[i] = (char)tolower((unsigned char)text[i]);
-	return text;
-}
-
-/* The text is in lower case. */
+/* The text is folded. */
 static const char *find_trace(struct arena *a, const json_t *traces, struct slice text)
 {
 	const json_t *trace;
 	for (size_t i = 0; (trace = json_array_get(traces, i)); i++) {
-		const char *word = lower_case(arena_printf(a, "%s", json_string_value(trace)), json_string_length(trace));
-		const char *at = text.s;
+		const char *word = folded_copy(a, json_string_value(trace)), *at = text.s;
 		for (; is_distinct(word) && (at = memmem(at, text.n - (size_t)(at - text.s), word, strlen(word))); at++)
-			if (has_word_at(text, (size_t)(at - text.s), trace))
+			if (has_word_at(text, (size_t)(at - text.s), word))
 				return json_string_value(trace);
 	}
 	return NULL;
@@ -140,20 +171,23 @@ static const char *find_trace(struct arena *a, const json_t *traces, struct slic
 void traces_warn_of_files(const json_t *traces, const char *folder, json_t *warnings)
 {
 	struct arena a;
-	struct buf text = BUF_EMPTY;
+	struct buf text = BUF_EMPTY, folded = BUF_EMPTY;
 	arena_init(&a);
 	struct file_list files = file_list_tree(&a, folder);
 	for (size_t i = 0; i < files.n; i++) {
 		struct err why = { "" };
 		text.n = 0;
-		buf_printf(&text, "%s\n", files.path[i]);
 		if (file_read(path_join(&a, folder, files.path[i]), FILE_BYTES, &text, &why) != 0)
 			warning_add(warnings, "%s, so it may still mention the student", why.text);
-		lower_case(text.s, text.n);
-		const char *trace = find_trace(&a, traces, buf_as_slice(&text));
+		if (text.n && (unsigned char)text.s[0] >= 0xfe) /* UTF-16's byte order mark */
+			encoding_to_utf8(&text);
+		buf_printf(&text, "\n%s", files.path[i]);
+		fold_text(&folded, buf_as_slice(&text));
+		const char *trace = find_trace(&a, traces, buf_as_slice(&folded));
 		if (trace)
 			warning_add(warnings, "%s in the output folder still mentions \"%s\"", files.path[i], trace);
 	}
 	buf_done(&text);
+	buf_done(&folded);
 	arena_done(&a);
 }
