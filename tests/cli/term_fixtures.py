@@ -3,10 +3,12 @@ import csv
 import datetime
 import io
 import json
+import re
 import subprocess
+import tarfile
 
 from class_fixtures import GradingTest
-from harness import DLAB
+from harness import DLAB, ROOT
 
 ECHO = """import json, sys
 for line in sys.stdin:
@@ -52,12 +54,29 @@ def export(assignment, *submissions, first=1, numbers=()):
     return files
 
 
+def recorded(commit):
+    with tarfile.open(ROOT / f"tests/compat/releases/{commit}-gradebook.tar.xz") as archive:
+        return {entry.name: archive.extractfile(entry).read() for entry in archive if entry.isfile()}
+
+
 class TermTest(GradingTest):
+    program = DLAB
+
+    def other_build(self):
+        """A copy of dlab that differs only in its build id, which it takes from the gradebook."""
+        [(build,)] = self.query("grades", "SELECT DISTINCT build FROM ledger WHERE build NOT NULL")
+        own_id = re.search(r"build (\w+)", build)[1].encode()
+        self.put({"other-dlab": DLAB.read_bytes().replace(own_id, b"0" * len(own_id))})
+        (self.folder / "other-dlab").chmod(0o755)
+        self.env["DLAB_HOME"] = str(ROOT)
+        return self.folder / "other-dlab"
+
     def dlab(self, *words, status=0):
         """Runs in a process group of its own, whose number is in the file `pid`."""
-        done = subprocess.run(["sh", "-c", 'echo $$ > pid; exec "$@"', "sh", DLAB, "grade", "-j", "1", "-n", "1",
-                               "--box", "none", *words], env=self.env, cwd=self.folder, start_new_session=True,
-                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, encoding="utf-8")
+        done = subprocess.run(["sh", "-c", 'echo $$ > pid; exec "$@"', "sh", self.program, "grade", "-j", "1",
+                               "-n", "1", "--box", "none", *words], env=self.env, cwd=self.folder,
+                              start_new_session=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                              encoding="utf-8")
         self.assertIn(done.returncode, status if isinstance(status, tuple) else (status,), done.stdout)
         return done.stdout
 

@@ -91,8 +91,8 @@ class Downloads(GradingTest):
         self.grade("second", "--assignment", "Lab 2", labs="raft")
         self.assertEqual(self.table("moodle.csv")[1:], [["sa", "", "0"], ["sc", "", "0"]])
         with mock_canvas("sis_login_id:sa", "sis_login_id:sb", "sis_login_id:sc") as (url, pushed):
-            said = self.grade("--merge", "grades", "--push", url, labs="echo,raft")
-        self.assertIn('"sb" was graded for only some of the labs', said)
+            said = self.grade("--merge", "grades", "--push", url, labs="echo,raft", status=3)
+        self.assertRegex(said, "(?s)no work for another exported lab.*Left out: sb.*--labs echo .*Left out: sc")
         self.assertEqual(pushed, {"sis_login_id:sa": "100"})
 
     def test_a_renamed_submission_replaces_the_earlier_one(self):
@@ -248,19 +248,21 @@ class Formats(GradingTest):
         table, rows = self.old_gradebook("old"), "SELECT * FROM grades ORDER BY who, n"
         before = [row[1:] for row in self.query("old", rows)]
         self.assertIn("cstudent_12_34_echo.py: it is neither", self.grade("--merge", "old", status=3))
+        self.grade("--out", "old", status=3)
         for folder in "old", "grades":
             self.assertEqual([row[1:-1] for row in self.query(folder, rows)], before)
-            self.assertEqual(self.query(folder, "PRAGMA user_version"), [(4,)])
+            self.assertEqual(self.query(folder, "PRAGMA user_version"), [(5,)])
+        self.assertTrue((self.folder / "old/grades-format-1.db").exists())
         self.assertEqual(self.output("grades.csv").splitlines(), [line for line in table if "cstudent" not in line])
 
     def test_grading_continues_in_an_old_gradebook(self):
         self.old_gradebook("grades")
         self.put({"class/cstudent_12_34_echo.py": NODE})
-        self.grade("class")
+        self.assertIn("Held back: student-a, student-b", self.grade("class", status=3))
         self.assertEqual(self.scores(), {"cstudent_12": 100, "student-a": 100, "student-b": 0})
         self.assertNotIn("Not graded", self.output("index.html"))
         self.assertIn(("seed", "7"), self.query("grades", "SELECT * FROM begun"))
-        self.query("grades", "PRAGMA user_version = 5")
+        self.query("grades", "PRAGMA user_version = 6")
         self.assertIn("upgrade dlab", self.grade("class", status=3))
 
     def test_rubric_versions_and_former_test_names(self):

@@ -4,11 +4,10 @@ import json
 import random
 import re
 import shutil
-import tarfile
 
 from class_fixtures import SBATCH
-from harness import ROOT, main
-from term_fixtures import BROKEN, ECHO, GOOD, POLICY, UNREADABLE, TermTest, course, export
+from harness import main
+from term_fixtures import BROKEN, ECHO, GOOD, POLICY, UNREADABLE, TermTest, course, export, recorded
 
 ONE, TWO = ("--course", "course", "--labs", "one"), ("--course", "course", "--labs", "two")
 COLUMNS = "student,assignment,item,points,reason\n"
@@ -73,7 +72,7 @@ class Identities(TermTest):
     def test_two_submissions_in_one_download(self):
         self.put({**course(), "class": {"a@example.org": GOOD, "sa": BROKEN},
                   "roster.csv": "Username,Email\nsa,a@example.org\n"})
-        self.assertIn("neither is exported", self.dlab("class", *ONE, "--roster", "roster.csv"))
+        self.assertIn("Left out: a@", self.dlab("class", *ONE, "--roster", "roster.csv", status=3))
         self.dlab("class/a@example.org", *ONE)
         self.assertEqual(self.table("moodle.csv")[1:], [["", "a@example.org", "10"]])
 
@@ -242,11 +241,6 @@ class Terms(TermTest):
         self.dlab("next", *TWO)
         self.assertIn("one: shares code with b (100%)", self.output("index.html"))
         self.assertEqual(self.output("index.html").count("shares code"), 2)
-
-
-def recorded(commit):
-    with tarfile.open(ROOT / f"tests/compat/releases/{commit}-gradebook.tar.xz") as archive:
-        return {entry.name: archive.extractfile(entry).read() for entry in archive if entry.isfile()}
 
 
 class Releases(TermTest):

@@ -2,7 +2,8 @@
 """Plays random terms through `dlab grade`, and compares each run with a model of the manual's rules.
 
 The model keeps a list of runs, and computes the scores from those that are not undone. So it also checks that undoing
-a run equals never having made it, and that merged copies equal one gradebook with the same runs.
+a run equals never having made it, and that merged copies equal one gradebook with the same runs. Runs
+are interrupted, and two builds of dlab take turns, so the model also says which scores are held back.
 
 DLAB_SOAK=1 plays 30 terms, and TERM_SEEDS="7 8" chooses them."""
 import collections
@@ -12,7 +13,7 @@ import random
 import re
 import shutil
 
-from harness import SOAK, main
+from harness import DLAB, SOAK, main
 from term_fixtures import DUE, UNREADABLE, TermTest, built_by, course, export
 
 NUMBERS = {student: f"no-{70 + i}" for i, student in enumerate(["a1", "a2", "a3", "b", "c"])}
@@ -22,11 +23,16 @@ Attempt = collections.namedtuple("Attempt", "folder assignment team hours points
 
 
 class Run:
-    """`facts` maps ("graded", attempt), ("unreadable", attempt), ("days", attempt), ("points", student, assignment)
-    and ("waived", student, assignment) to values. Only a run with a number can be undone."""
+    """`facts` maps ("graded", attempt), ("unreadable", attempt), ("days", attempt), ("build", attempt),
+    ("confirmed", doubt), ("points", student, assignment) and ("waived", student, assignment) to values. Only a run
+    with a number can be undone. An interrupted run has no facts, but the attempt that it left `unfinished`."""
 
-    def __init__(self, facts=(), undoes=()):
+    def __init__(self, facts=(), undoes=(), unfinished=None):
         self.facts, self.undoes, self.merged, self.number = dict(facts), undoes, [], None
+        self.unfinished = unfinished
+
+    def attempt(self):
+        return next((a for kind, a, *_ in self.facts if kind in ("graded", "unreadable")), None)
 
 
 class Model:
@@ -74,19 +80,40 @@ class Model:
         return True, points, slip_days - spent * bool(points)
 
     def scores(self):
-        scores, facts = {}, self.facts()
+        scores, facts, self.counted = {}, self.facts(), {}
         for student in self.students:
             left = self.slip_days
             for assignment in DUE:
-                choices = [(*self.outcome(student, a, left), a.hours) for a in self.attempts(student, assignment)]
+                choices = [(*self.outcome(student, a, left), a.hours, a) for a in self.attempts(student, assignment)]
                 adjustment = facts.get(("points", student, assignment), 0)
                 unreadable = any(kind == "unreadable" and student in a.team and a.assignment == assignment
                                  for kind, a, *_ in facts)
                 if choices or (adjustment and not unreadable):
-                    _, points, left, _ = max(choices or [(0, 0, left, 0)],
-                                             key=lambda c: c if self.best else (c[0], c[3]))
+                    _, points, left, _, self.counted[student, assignment] = max(
+                        choices or [(0, 0, left, 0, None)], key=lambda c: c[:4] if self.best else (c[0], c[3]))
                     scores[student, assignment] = f"{round(max(0, points + adjustment), 2):g}"
         return scores
+
+    def build_doubts(self, assignment, build):
+        """Maps each doubt to its students. It is about an attempt as first graded, and about that attempt's build."""
+        self.scores()
+        facts, doubts = self.facts(), collections.defaultdict(set)
+        counted = {student: a for (student, name), a in self.counted.items() if a and name == assignment}
+        builds = {facts["build", a] for a in counted.values()}
+        for student, a in counted.items():
+            doubt = next(run for run in self.counting() if run.attempt() == a), facts["build", a]
+            if len(builds) > 1 and facts["build", a] != build and ("confirmed", doubt) not in facts:
+                doubts[doubt].add(student)
+        return doubts
+
+    def doubts(self, assignment, build):
+        doubts, runs = self.build_doubts(assignment, build), self.counting()
+        for i, run in enumerate(runs):
+            a = run.unfinished
+            if a and a.assignment == assignment and ("confirmed", run) not in self.facts() and not any(
+                    later.attempt() == a for later in runs[i:]):
+                doubts[run] = set(a.team)
+        return doubts
 
 
 class RandomTerms(TermTest):
@@ -97,8 +124,8 @@ class RandomTerms(TermTest):
         attempt = Attempt(f"export{self.exports}", self.rng.choice(["one", *DUE]), team, self.hours.pop(),
                           self.rng.choice(choices))
         work = UNREADABLE if attempt.points is None else built_by(
-            f"cd '{self.folder}'; [ ! -f stop ] || kill -9 -$(cat pid); exit {int(not attempt.points)} "
-            f"# version {self.rng.randrange(2)}")
+            f"cd '{self.folder}'; [ ! -f stop ] || kill -9 -$(cat pid); touch tested; "
+            f"exit {int(not attempt.points)} # version {self.rng.randrange(2)}")
         self.submitted.append(attempt)
         self.exports += 1
         logins = " ".join(self.logins[student] for student in team)
@@ -124,8 +151,32 @@ class RandomTerms(TermTest):
         self.put({"stop": ""})
         self.dlab(attempt.folder, "--labs", attempt.assignment, "--regrade", NUMBERS[attempt.team[0]], status=KILLED)
         (self.folder / "stop").unlink()
-        self.model.runs.append(Run({("unreadable", attempt): True}))
-        return self.submit(attempt) if self.rng.random() < 0.5 else ([], Run(), attempt.team)
+        run = Run(unfinished=attempt)
+        run.number = re.findall(r"(?m)^ *(\d+) .*\(unfinished", self.dlab("--runs"))[-1]
+        self.model.runs.append(run)
+        return self.submit(attempt) if self.rng.random() < 0.4 else (["--labs", attempt.assignment], Run(), [])
+
+    def switch_build(self):
+        self.program = self.builds[self.program == DLAB]
+        return self.submit()
+
+    def confirm(self):
+        name = max(DUE, key=lambda name: len(self.model.doubts(name, self.program)))
+        run = Run({("confirmed", doubt): True for doubt in self.model.doubts(name, self.program)})
+        return ["--labs", name, "--yes"], run, []
+
+    def carry_out(self, words, run, folder="grades"):
+        """Notes which build has tested the run's attempt. Unchanged files may keep the results of the other one."""
+        attempt, mark = run.attempt(), self.folder / "tested"
+        must_be_current = attempt and self.model.build_doubts(attempt.assignment, self.program)
+        mark.unlink(missing_ok=True)
+        said = self.dlab(*words, "--out", folder, status=(0, 3))
+        if ("graded", attempt) in run.facts:
+            [(stored,)] = self.query(folder, "SELECT build FROM ledger ORDER BY recorded DESC LIMIT 1")
+            run.facts["build", attempt] = self.builds["build 000000000000" in stored]
+            if mark.exists() or must_be_current:
+                self.assertEqual(run.facts["build", attempt], self.program, said)
+        return said
 
     def give_days(self, subject=None):
         attempt, student = subject or self.any_graded()
@@ -176,7 +227,7 @@ class RandomTerms(TermTest):
         student = self.any_unchanged()
         self.logins[student] += ".other"
         words, run, team = self.submit(self.new_attempt([10], (student,)))
-        self.dlab(*words, status=(0, 3))
+        self.carry_out(words, run)
         self.model.runs.append(run)
         self.dlab("--join", f"{self.logins[student]}@example.org,{NUMBERS[student]}", status=(0, 3))
         self.reported = self.read_scores()
@@ -203,7 +254,7 @@ class RandomTerms(TermTest):
         for folder in "copy", "grades":
             step = self.rng.choice([self.adjust, self.adjust, self.give_days, self.give_days, None])
             words, run, _ = step(subject) if step else self.submit()
-            self.dlab(*words, "--out", folder, status=(0, 3))
+            self.carry_out(words, run, folder)
             runs.append(run)
         self.reported, before = self.read_scores(), self.model.runs
         self.model.runs = before + runs[::-1]
@@ -253,7 +304,15 @@ class RandomTerms(TermTest):
                 self.assertEqual(dict(cells).get(student, {}).get(name, score), score, table)
             if table == "grades.csv":
                 self.assertEqual(set(dict(cells)), {student for student, _ in scores}, said + self.output(table))
+        self.check_export(said, scores)
         self.reported = shown
+
+    def check_export(self, said, scores):
+        name = self.table("canvas.csv")[0][-1]
+        held = set().union(*self.model.doubts(name, self.program).values()) & set(self.model.students)
+        exported = {re.match(r"\w+", row[3])[0] for row in self.table("canvas.csv")[2:]}
+        self.assertEqual(exported, {student for student, of in scores if of == name} - held, said)
+        self.assertEqual("Held back" in said, bool(held), said)
 
     def play(self, seed):
         self.rng = random.Random(seed)
@@ -263,16 +322,19 @@ class RandomTerms(TermTest):
         self.put_roster()
         options = [["--course", "course"], ["--roster", "roster.csv"], ["--seed", "1"]]
         words, run, about = self.submit(self.new_attempt([10]))
+        self.program, self.builds = DLAB, [DLAB]
+        said = self.carry_out(words + sum(options, []), run)
         self.model.runs.append(run)
-        self.check(self.dlab(*words, *sum(options, [])), about)
+        self.check(said, about)
+        self.builds.append(self.other_build())
         steps = ([self.submit] * 3 + [self.undo] * 3 + [self.regrade, self.interrupt, self.give_days, self.extend,
-                                                        self.adjust, self.merge]) * 2
-        steps += [self.rename, self.join, self.remove]
+                                                        self.adjust, self.merge, self.switch_build]) * 2
+        steps += [self.rename, self.join, self.remove, self.confirm]
         for step in self.rng.sample(steps, len(steps)):
             words, run, about = step()
             if "--undo" not in words:
                 words += sum((option for option in options if self.rng.random() < 0.3), [])
-            said = self.dlab(*words, status=(0, 3))
+            said = self.carry_out(words, run)
             self.note(run, said)
             self.check(f"{words}\n{said}", about)
         for student in self.model.students:

@@ -116,7 +116,7 @@ class Merging(TermTest):
         self.put({**course(), "class": {name: BROKEN for name in "abcd"}})
         for shard in "123":
             self.dlab("class", *ONE, "--seed", "7", "--shard", f"{shard}/3", "--out", f"part.{shard}")
-        self.assertIn('shard 2 of 3 is missing, with 1 of the submissions, such as "b"',
+        self.assertIn('shard 2 of 3 is missing.\n  Held back: b.',
                       self.dlab("--merge", "part.1", "part.3", *ONE, status=3))
         self.assertIn("shard 2 of 3 is missing", self.output("index.html"))
         self.assertNotIn("shard", self.dlab("--merge", "part.2", *ONE))

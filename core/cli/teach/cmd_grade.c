@@ -98,7 +98,7 @@ static bool exchange_options(struct grade_session *s)
 	o->assignment = json_get_string(own, "assignment", o->assignment);
 	o->box = json_is_true(json_get(own, "docker")) ? BOX_DOCKER : o->box;
 	o->image = o->box == BOX_DOCKER ? json_get_string(own, "image", NULL) : o->image;
-	o->total &= o->course != NULL;
+	o->total = o->course && (o->total || !o->labs_n); /* without --labs, a merge exports the whole term */
 	person_set(s->kept, "course", course);
 	json_object_set_new(s->kept, "labs", json_string(labs));
 	json_object_set_new(s->kept, "total", json_boolean(o->total));
@@ -171,16 +171,18 @@ const struct command cmd_grade = {
 	.name = "grade",
 	.arguments = "SUBMISSION... --labs LAB,... [OPTIONS]",
 	.summary = "Grade the submissions of a class",
-	.help = "Give a bulk download from Canvas, Moodle, Gradescope or GitHub Classroom, or a\n"
+	.help = "A first grading needs at most five options:\n"
+		"  dlab grade download.zip --course ds --labs hw1 --roster class.csv --out term\n"
+		"Add --dry-run to see what dlab finds, before it runs any test.\n\n"
+		"Give a bulk download from Canvas, Moodle, Gradescope or GitHub Classroom, or a\n"
 		"folder with one entry per student. Each submission is built and tested in a\n"
 		"sandbox, with the same seeds. DIR gets CSV files to import, a class page, and a\n"
-		"page for each student. An unreadable submission is listed, and gets no score.\n"
+		"page for each student. A doubtful score is held back, and dlab says how to repair it.\n"
 		"Run the same command again to continue, or to grade changed submissions.\n"
-		"DIR keeps every attempt, and each run lists the scores that changed. Without\n"
-		"submissions, dlab recomputes the scores in DIR.\n"
+		"DIR keeps every attempt. Without submissions, dlab recomputes the scores in it.\n"
 		"See `dlab guide grading` and `dlab guide gradebook`.\n"
-		"Exit status: 0 all graded, 2 usage error, 3 some were not graded or not pushed,\n"
-		"or a merge has conflicts or lacks a shard.",
+		"Exit status: 0 all graded, 2 usage error, 3 some scores are missing, held back or\n"
+		"not pushed, or a merge has conflicts.",
 	.completes = "@files",
 	.options = grade_option_table,
 	.run = run,

@@ -8,6 +8,7 @@
 #include "rubric.h"
 #include "scenario_trial.h"
 #include "semester_update.h"
+#include "workspace.h"
 #include "workspace_course.h"
 
 enum { JOBS_MAX = 64, SEEDS_MAX = 100000, PARTS_MAX = 1000 };
@@ -129,11 +130,25 @@ static int take_amendment(struct grade_options *o, const char *name, const char 
 		cmd_usage(&cmd_grade, "--join takes two IDs or email addresses, such as old@example.org,new@example.org");
 }
 
+/* Double quotes keep a name such as O'Brien in one piece, so that --remove finds it. */
+void grade_add_word(struct buf *command, const char *word)
+{
+	char *quoted = command_quote(word);
+	if (strchr(word, '\'') && !strpbrk(word, "\"$`\\!"))
+		buf_printf(command, " \"%s\"", word);
+	else
+		buf_printf(command, " %s", quoted);
+	free(quoted);
+}
+
 int grade_take_option(void *ctx, const struct cmd_option *option, const char *value)
 {
 	struct grade_options *o = ctx;
-	if (word_in(option->name, "labs roster times adjust rubric forget regrade scenario shard"))
-		buf_printf(&o->read, " --%s %s", option->name, value);
+	if (word_in(option->name, "labs roster times adjust rubric forget regrade scenario shard single")) {
+		buf_printf(&o->read, " --%s", option->name);
+		if (value)
+			grade_add_word(&o->read, value);
+	}
 	if (word_in(option->name, "undo join remove"))
 		return take_amendment(o, option->name, value);
 	o->list_runs |= strcmp(option->name, "runs") == 0;
@@ -256,39 +271,41 @@ int grade_check_options(const struct grade_options *o)
 }
 
 const struct cmd_option grade_option_table[] = {
-	{ .name = "labs", .letter = 'l', .value = "LAB,...", .choices = "@labs",
-	  .help = "the labs to grade; with --course, its assignments" },
 	{ .name = "course", .value = "DIR", .choices = "@folders",
 	  .help = "take the assignments, tests, points and due dates from this course folder" },
+	{ .name = "labs", .letter = 'l', .value = "LAB,...", .choices = "@labs",
+	  .help = "the labs to grade; with --course, its assignments" },
+	{ .name = "roster", .value = "FILE", .choices = "@files",
+	  .help = "read student IDs from the platform's gradebook, roster or grading worksheet (CSV)" },
+	{ .name = "out", .letter = 'o', .value = "DIR", .choices = "@folders",
+	  .help = "the output folder (default grades)" },
+	{ .name = "dry-run", .help = "list the students, their commands and all repairs, without running any test" },
+	{ .name = "push", .value = "URL",
+	  .help = "send each total to the Canvas assignment " PUSH_URL_FORM ", using the token in $CANVAS_TOKEN" },
 	{ .name = "times", .value = "FILE", .choices = "@files",
 	  .help = "with --course, times of submission or days late (CSV), where the download has none" },
 	{ .name = "adjust", .value = "FILE", .choices = "@files",
 	  .help = "record adjustments, manually graded points and waivers, each with a reason (CSV)" },
-	{ .name = "history", .value = "STUDENT", .help = "show a student's attempts, adjustments and changes of score" },
-	{ .name = "runs",
-	  .help = "list the gradebook's runs: when, by whom, what each read and how many scores it changed" },
-	{ .name = "undo", .value = "RUN", .help = "take back the run with this number, and list the scores that change" },
-	{ .name = "join", .value = "OLD,NEW", .help = "record that these two IDs or email addresses are one student" },
-	{ .name = "remove", .value = "STUDENT",
-	  .help = "delete all of a student's data; without --yes, only show the effect" },
-	{ .name = "yes", .help = "confirm --remove, or grade a download that looks like another assignment's" },
-	{ .name = "forget", .value = "KIND", .choices = SEMESTER_FORGETTABLE " assignment",
-	  .help = "drop the roster, rubric, times, adjustments or assignment that earlier runs gave for --labs" },
-	{ .name = "scenario", .value = "FILE", .choices = "@files",
-	  .help = "also grade with this test of your own (see `dlab guide scenarios`); can be repeated" },
-	{ .name = "out", .letter = 'o', .value = "DIR", .choices = "@folders",
-	  .help = "the output folder (default grades)" },
-	{ .name = "dry-run", .help = "list the students, their commands and all repairs, without running any test" },
-	{ .name = "single", .help = "treat each argument as one submission, never as a class" },
-	{ .name = "regrade", .value = "NAME", .help = "test this submission again, even if it is unchanged (repeatable)" },
-	{ .name = "roster", .value = "FILE", .choices = "@files",
-	  .help = "read student IDs from the platform's gradebook, roster or grading worksheet (CSV)" },
 	{ .name = "rubric", .value = "FILE", .choices = "@files",
 	  .help = "weights of labs and tests, and late deductions (default grade.json, if it exists)" },
 	{ .name = "assignment", .value = "NAME",
 	  .help = "in canvas.csv and moodle.csv, write the total in one column with this name" },
-	{ .name = "push", .value = "URL",
-	  .help = "send each total to the Canvas assignment " PUSH_URL_FORM ", using the token in $CANVAS_TOKEN" },
+	{ .name = "regrade", .value = "NAME", .help = "test this submission again, even if it is unchanged (repeatable)" },
+	{ .name = "yes",
+	  .help = "confirm a download that looks wrong, or --remove; on its own, export the scores that were held back" },
+	{ .name = "runs",
+	  .help = "list the gradebook's runs: when, by whom, what each read and how many scores it changed" },
+	{ .name = "history", .value = "STUDENT", .help = "show a student's attempts, adjustments and changes of score" },
+	{ .name = "undo", .value = "RUN", .help = "take back the run with this number, and list the scores that change" },
+	{ .name = "merge", .help = "merge the output folders given as arguments into DIR" },
+	{ .name = "join", .value = "OLD,NEW", .help = "record that these two IDs or email addresses are one student" },
+	{ .name = "remove", .value = "STUDENT",
+	  .help = "delete all of a student's data; without --yes, only show the effect" },
+	{ .name = "forget", .value = "KIND", .choices = SEMESTER_FORGETTABLE " assignment",
+	  .help = "drop the roster, rubric, times, adjustments or assignment that earlier runs gave for --labs" },
+	{ .name = "scenario", .value = "FILE", .choices = "@files",
+	  .help = "also grade with this test of your own (see `dlab guide scenarios`); can be repeated" },
+	{ .name = "single", .help = "treat each argument as one submission, never as a class" },
 	{ .name = "seeds", .letter = 'n', .value = "N",
 	  .help = "runs per directed test, all of which must pass (default 3)" },
 	{ .name = "storms", .value = "N",
@@ -305,7 +322,6 @@ const struct cmd_option grade_option_table[] = {
 	  .help = "with --box docker, the image to build and run in (default: Debian with Python)" },
 	{ .name = "slurm", .value = "N", .help = "grade in N Slurm jobs, wait for them, and merge the results" },
 	{ .name = "shard", .value = "I/N", .help = "grade only shard I of N; give each shard its own --out" },
-	{ .name = "merge", .help = "merge the output folders given as arguments into DIR" },
 	{ .name = "package", .value = "KIND", .choices = PACKAGE_KINDS,
 	  .help = "instead of grading, write a Gradescope autograder (gradescope) or a GitHub workflow (actions). "
 		"The argument is dlab's .deb: a URL for actions, or an optional file for gradescope" },

@@ -47,6 +47,8 @@ extern const struct command cmd_grade;
 extern const struct cmd_option grade_option_table[];
 extern const char *const grade_box_names[]; /* by enum grade_box, as --box takes them */
 
+/* Appends a space and the word, quoted for a shell. */
+void grade_add_word(struct buf *command, const char *word);
 /* The callback for cmd_parse. */
 int grade_take_option(void *options, const struct cmd_option *, const char *value);
 /* Finds the labs that --labs names, or loads the course and finds its assignments. */

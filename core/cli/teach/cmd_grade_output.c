@@ -9,7 +9,7 @@
 #include "score_changes.h"
 #include "text.h"
 
-enum { BAR = 20, NAME_COLUMNS = 24 };
+enum { BAR = 20, NAME_COLUMNS = 24, NAMES_SHOWN = 12 };
 
 /* Returns the width of the text. */
 static int show(FILE *f, const char *before, const char *text, const char *after)
@@ -143,12 +143,26 @@ void grade_show_warnings(const json_t *warnings)
 		show(stderr, "Warning: ", json_string_value(json_array_get(warnings, i)), "\n");
 }
 
-static void show_grader_error(const char *error)
+static void show_paragraph(const char *label, const char *text)
 {
-	char *lines = xstrdup(error), *save;
+	char *lines = xstrdup(text), *save;
 	for (char *line = strtok_r(lines, "\n", &save); line; line = strtok_r(NULL, "\n", &save))
-		show(stderr, line == lines ? "Error: " : "", line, "\n");
+		show(stderr, line == lines ? label : "", line, "\n");
 	free(lines);
+}
+
+size_t grade_show_findings(const struct export_check *check)
+{
+	size_t failing = 0;
+	fflush(stdout);
+	for (const struct export_finding *f = check->finding; f && f < check->finding + check->n; f++) {
+		struct buf text = BUF_EMPTY;
+		export_finding_print(&text, f, NAMES_SHOWN, "\n  ");
+		show_paragraph("", buf_cstr(&text));
+		buf_done(&text);
+		failing += f->fails;
+	}
+	return failing;
 }
 
 size_t grade_show_problems(const struct class_results *r)
@@ -162,7 +176,7 @@ size_t grade_show_problems(const struct class_results *r)
 		}
 	for (const struct student_result *s = r->student; s < r->student + r->n; s++)
 		if (s->fails_run && student_new_grader_error(r, s, true))
-			show_grader_error(s->grader_error);
+			show_paragraph("Error: ", s->grader_error);
 	return n;
 }
 

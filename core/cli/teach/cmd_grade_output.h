@@ -3,7 +3,7 @@
 #define DLAB_CMD_GRADE_OUTPUT_H
 
 #include "class_grading.h"
-#include "class_results.h"
+#include "export_check.h"
 #include "style.h"
 
 struct grade_progress {
@@ -21,6 +21,8 @@ void grade_progress_update(void *progress, const struct class *, const struct ha
 void grade_progress_clear(const struct grade_progress *);
 void grade_show_submission(struct grade_progress *, const char *who);
 void grade_show_warnings(const json_t *warnings);
+/* Returns how many of them fail the run. */
+size_t grade_show_findings(const struct export_check *);
 /* Lists the submissions of this run that have no grade, and returns their number. */
 size_t grade_show_problems(const struct class_results *);
 /* Sets the error for such a run, which counts only the submissions that the run is about. Returns -1. */

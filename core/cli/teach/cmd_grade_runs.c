@@ -53,6 +53,13 @@ static json_t *labs_to_export(const struct ledger *l, const char *ids, struct er
 	return labs;
 }
 
+static const char *undo_summary(struct arena *a, int64_t number, const char *command)
+{
+	const char *advice = ". An undo does not restore course.txt or grade.json; edit them instead.";
+	return arena_printf(a, "Undoing run %lld: %s%s", (long long)number, command,
+		strstr(command, GRADE_NO_FILES) ? advice : "");
+}
+
 static int undo(struct ledger *l, const struct semester *like, int64_t number, json_t *report, struct err *e)
 {
 	struct arena a;
@@ -66,8 +73,8 @@ static int undo(struct ledger *l, const struct semester *like, int64_t number, j
 		rc = json_object_set_new(report, "labs", labs_to_export(l, ledger_json_text(&a, ids), e));
 	for (size_t i = 0; i < json_array_size(runs); i++)
 		if (json_get_int(json_array_get(runs, i), "number", 0) == number)
-			json_object_set_new(report, "summary", json_string_nocheck(arena_printf(&a, "Undoing run %lld: %s",
-				(long long)number, text_of(json_array_get(runs, i), "command"))));
+			json_object_set_new(report, "summary",
+				json_string_nocheck(undo_summary(&a, number, text_of(json_array_get(runs, i), "command"))));
 	arena_done(&a);
 	json_decref(inputs);
 	json_decref(ids);
@@ -125,6 +132,13 @@ static const char *command_of(struct arena *a, const json_t *runs, const json_t 
 	return text_of(run, "command");
 }
 
+static const char *status_of(struct arena *a, const json_t *run)
+{
+	if (json_get(run, "undone_by"))
+		return arena_printf(a, "  (undone by run %lld)", (long long)json_get_int(run, "undone_by", 0));
+	return grade_run_counts(run) ? "" : "  (unfinished, so it does not count)";
+}
+
 int grade_show_runs(const struct ledger *l, struct err *e)
 {
 	struct arena a;
@@ -140,8 +154,7 @@ int grade_show_runs(const struct ledger *l, struct err *e)
 			warning_add(lines, "%3lld  %-16s  %-*s  %6s  %s%s", (long long)json_get_int(run, "number", 0),
 				json_get_string(run, "time", "-"), width, *text_of(run, "author") ? text_of(run, "author") : "-",
 				*text_of(run, "author") ? arena_printf(&a, "%lld", (long long)json_get_int(run, "changes", 0)) : "-",
-				command_of(&a, runs, run), !json_get(run, "undone_by") ? "" :
-				arena_printf(&a, "  (undone by run %lld)", (long long)json_get_int(run, "undone_by", 0)));
+				command_of(&a, runs, run), status_of(&a, run));
 	if (runs)
 		grade_show_lines(lines);
 	arena_done(&a);

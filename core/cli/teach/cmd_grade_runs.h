@@ -4,6 +4,9 @@
 
 #include "semester.h"
 
+/* Ends the command of a run that only recomputed the scores. */
+#define GRADE_NO_FILES "(no new files)"
+
 /* At most one is set. */
 struct grade_amendment {
 	int64_t undo;       /* a run's number */

@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <sched.h>
+#include <signal.h>
 #include <stdlib.h>
 #include <sys/file.h>
 #include <sys/random.h>
@@ -18,6 +19,7 @@
 #include "course_grading.h"
 #include "docker_image.h"
 #include "download.h"
+#include "export_check.h"
 #include "files.h"
 #include "forms.h"
 #include "given_times.h"
@@ -98,6 +100,7 @@ static int grade_here(struct grade_session *s, struct err *e)
 	g.references = &references;
 	g.files = (struct student_files){ .write = forms_student, .replace_replays = forms_replace_replays };
 	g.starters = path_join(&s->class.arena, s->desk, ".starters");
+	class_grading_catch_interrupt();
 	int rc = starter_kit_make(g.starters, s->o.course ? s->o.course->folder : NULL, e);
 	if (rc == 0)
 		rc = look_learn(s->book, g.starters, &references, e);
@@ -174,12 +177,15 @@ static int choose_box(struct grading *g, struct err *e)
 	struct err why = { "" };
 	if (g->box != BOX_OWN)
 		return g->box == BOX_DOCKER && !g->dry_run ? prepare_docker(g->image, e) : 0;
-	if (box_check(e) == 0) {
+	int rc = box_check(e);
+	if (rc == 0) {
 		box_use_path();
 		return 0;
 	}
 	if (g->dry_run)
 		return 0;
+	if (rc == BOX_SHORTAGE)
+		return -1;
 	if (stranger_check(g->folder, &why) != 0)
 		return geteuid() == 0 ? err_set(e, "the sandbox is unavailable, and %s", why.text) : -1;
 	printf("The sandbox is unavailable, so each node runs as a separate user. This isolation is weaker.\n");
@@ -214,16 +220,16 @@ static int begin_run(struct grade_session *s, json_t *labs, json_t *inputs, stru
 	struct buf command = BUF_EMPTY;
 	buf_str(&command, o->merge ? " --merge" : "");
 	for (int i = 0; i < s->words.n; i++)
-		buf_printf(&command, " %s", s->words.word[i]);
+		grade_add_word(&command, s->words.word[i]);
 	buf_slice(&command, buf_as_slice(&o->read));
-	bool reads = s->words.n || in->roster || in->times || in->adjustments || in->forget || !in->rubric_is_default;
-	if (!reads)
-		buf_str(&command, " (no new files)");
+	s->read_files = s->words.n || in->roster || in->times || in->adjustments || in->forget || !in->rubric_is_default;
+	if (!s->read_files)
+		buf_str(&command, o->yes ? " --yes" : " " GRADE_NO_FILES);
 	ledger_replay_record(inputs, in, labs);
 	int rc = grade_run_begin(&s->ledger, buf_cstr(&command) + 1, inputs, e);
 	buf_done(&command);
 	json_decref(inputs);
-	return rc == 0 && reads ? grade_run_give_number(&s->ledger, e) : rc;
+	return rc == 0 && s->read_files ? grade_run_give_number(&s->ledger, e) : rc;
 }
 
 static int store_inputs(struct grade_session *s, const json_t *labs, struct err *e)
@@ -252,6 +258,25 @@ static int question_download(struct grade_session *s, struct semester *t, struct
 	return SEMESTER_BAD_INPUT;
 }
 
+/* Passing a download again repairs an assignment that different builds have graded. */
+static int forget_other_builds(struct grade_session *s, struct semester *t, size_t lab, struct err *e)
+{
+	const char *name = t->lab[lab].name;
+	size_t n = 0;
+	int mixed = export_check_mixes_builds(t, lab, e);
+	for (size_t i = 0; mixed > 0 && i < s->class.n; i++) {
+		const char *who = s->class.one[i].work.who;
+		if (!gradebook_has_other_build(s->book, who, name))
+			continue;
+		if (gradebook_restart(s->book, who, name, "", e) != 0)
+			return -1;
+		n++;
+	}
+	if (n)
+		printf("%s: testing %zu submission%s again, which another build graded.\n", name, n, n == 1 ? "" : "s");
+	return mixed < 0 ? -1 : 0;
+}
+
 /* Finds what the workers and the progress lines need to know about this run's submissions. */
 static int prepare_tests(struct grade_session *s, struct err *e)
 {
@@ -273,6 +298,9 @@ static int prepare_tests(struct grade_session *s, struct err *e)
 			rc = SEMESTER_BAD_INPUT;
 		}
 	}
+	for (size_t lab = 0; lab < t.labs_n && rc == 0; lab++)
+		if (t.lab[lab].named)
+			rc = forget_other_builds(s, &t, lab, e);
 	semester_done(&t);
 	return rc;
 }
@@ -302,7 +330,8 @@ static int register_class(struct grade_session *s, struct err *e)
 	if ((rc = store_inputs(s, s->labs, e)) != 0 || (rc = prepare_tests(s, e)) != 0)
 		return rc;
 	if (storm_count_begin(g, s->book, o->storms, e) != 0 || draw_seed(s->book, g, o->seed, e) != 0 ||
-	    scenario_grading_begin(g, s->book, e) != 0 || forget_results(s, e) != 0)
+	    scenario_grading_begin(g, s->book, e) != 0 || forget_results(s, e) != 0 ||
+	    grade_run_set_testing(&s->ledger, true, e) != 0)
 		return -1;
 	return grade_leave_to_other_shards(&s->ledger, &s->class, part, parts, e);
 }
@@ -311,7 +340,46 @@ static int register_class(struct grade_session *s, struct err *e)
 static int atomically(struct grade_session *s, int (*step)(struct grade_session *, struct err *), struct err *e)
 {
 	int rc = gradebook_begin(s->book, e) == 0 ? step(s, e) : -1;
+	if (rc == 0 && step != register_class) /* which changes no score */
+		score_tables_withdraw(s->grading.folder);
 	return gradebook_end(s->book, rc, e) == 0 || rc != 0 ? rc : -1;
+}
+
+static int end_testing(struct grade_session *s, struct err *e)
+{
+	return grade_run_set_testing(&s->ledger, false, e);
+}
+
+/* The tables are still those of the runs that count, but the workers have written over the students' pages. */
+static int restore_pages(struct grade_session *s, struct err *e)
+{
+	struct semester t = new_semester(s);
+	struct class_results r;
+	t.download = NULL;
+	if (ledger_set_aside_interrupted(&t, e) != 0)
+		return -1;
+	int rc = semester_compute(&t, e);
+	if (rc == 0) {
+		rc = class_results_read(&r, &t, false, e) == 0 ? student_pages_write(&r, e) : -1;
+		class_results_done(&r);
+	}
+	semester_done(&t);
+	return rc;
+}
+
+static int abandon_run(struct grade_session *s, struct err *e)
+{
+	long long number = grade_run_number(&s->ledger);
+	struct err why = { "" };
+	char *out = command_quote(s->o.out);
+	fprintf(stderr, "\nRun %lld did not finish, so it does not count, and no score has changed.\n"
+		"To continue it, run the same command again. To discard it: dlab grade --out %s --undo %lld\n", number, out,
+		number);
+	free(out);
+	if (!class_grading_interrupted())
+		return -1;
+	restore_pages(s, &why);
+	return err_set(e, "%s", why.text);
 }
 
 static int grade_class(struct grade_session *s, struct err *e)
@@ -335,7 +403,9 @@ static int grade_class(struct grade_session *s, struct err *e)
 	printf("Found %zu submission%s%s%s.\n", s->class.n, s->class.n == 1 ? "" : "s", s->class.platform ? " from " : "",
 		s->class.platform ? s->class.platform : "");
 	class_keep_part(&s->class, part, parts);
-	return here ? grade_here(s, e) : grade_by_slurm(s, e);
+	if ((here ? grade_here(s, e) : grade_by_slurm(s, e)) == 0)
+		return atomically(s, end_testing, e);
+	return o->dry_run ? -1 : abandon_run(s, e);
 }
 
 /* --- results --- */
@@ -356,7 +426,22 @@ static int push(const struct grade_options *o, const struct class_results *r, st
 	return rc == 0 && lost ? err_set(e, "Canvas did not confirm %zu of %zu scores", lost, lost + report.sent) : rc;
 }
 
-static int write_results(struct grade_session *s, struct class_results *r, struct err *e)
+/* For the class page: the findings with all their names, and then the other warnings. */
+static json_t *page_warnings(const struct grade_session *s, const struct export_check *check, struct semester *t)
+{
+	json_t *all = semester_own(t, json_array());
+	for (size_t i = 0; i < check->n; i++) {
+		struct buf text = BUF_EMPTY;
+		export_finding_print(&text, &check->finding[i], SIZE_MAX, "\n");
+		warning_add(all, "%s", buf_cstr(&text));
+		buf_done(&text);
+	}
+	json_array_extend(all, s->class.warnings);
+	return all;
+}
+
+static int write_results(struct grade_session *s, struct class_results *r, const struct export_check *check,
+	struct err *e)
 {
 	const char *folder = s->grading.folder, *labs = json_get_string(s->kept, "labs", "");
 	if (s->o.labs_recalled && *labs)
@@ -364,7 +449,7 @@ static int write_results(struct grade_session *s, struct class_results *r, struc
 	int similar = class_results_find_similar(r, e);
 	if (similar < 0 || score_tables_write(r, folder, s->o.assignment, s->class.warnings, e) != 0 ||
 	    semester_table_write(r, e) != 0 || student_pages_write(r, e) != 0 ||
-	    class_page_write(r, s->class.warnings, folder, e) != 0)
+	    class_page_write(r, page_warnings(s, check, r->term), folder, e) != 0)
 		return -1;
 	if (similar)
 		printf("%d submissions share code with another one; see index.html.\n", similar);
@@ -389,12 +474,19 @@ static int report_changes(const struct grade_session *s, struct semester *t, str
 	return s->o.dry_run ? 0 : score_changes_commit(t, changes, e);
 }
 
-static void show_run_number(const struct grade_session *s)
+/* An undo takes back what a run has read or decided. The course and its rubric are read again in every run. */
+static void show_run_number(const struct grade_session *s, const struct export_check *check)
 {
 	long long number = grade_run_number(&s->ledger);
+	if (!number || s->o.dry_run || s->o.parts || s->o.amendment.remove)
+		return;
 	char *out = command_quote(s->o.out);
-	if (number && !s->o.dry_run && !s->o.parts && !s->o.amendment.remove)
-		printf("This was run %lld. To take it back: dlab grade --out %s --undo %lld\n", number, out, number);
+	if (!s->read_files && !check->confirmed && !grade_amends(&s->o.amendment))
+		printf("This was run %lld. It read no new files, so there is nothing to undo. To take back an edit of "
+			"course.txt or grade.json, edit it again.\n", number);
+	else
+		printf("This was run %lld. To take it back%s: dlab grade --out %s --undo %lld\n", number,
+			s->course_changed ? ", except for the changes to the course" : "", out, number);
 	fflush(stdout);
 	free(out);
 }
@@ -409,43 +501,56 @@ static int finish_removal(const struct grade_session *s, struct err *e)
 }
 
 /* Such a merge is stored, but a script must not go on as if the grades were final. */
-static int check_merge(const struct grade_session *s, int missing_shards, struct err *e)
+static int check_conflicts(const struct grade_session *s, struct err *e)
 {
-	if (missing_shards && (s->o.merge || s->o.push))
-		return err_set(e, "the class is incomplete, because %d shard%s missing%s", missing_shards,
-			missing_shards == 1 ? " is" : "s are", s->o.push ? ", so nothing was sent" : "");
 	return !s->conflicts ? 0 : err_set(e, "the folders disagree about %d score%s%s. Check each conflict above, and "
 		"correct it with --adjust, --times or --undo", s->conflicts, s->conflicts == 1 ? "" : "s",
 		s->o.push ? ", so nothing was sent" : "");
 }
 
+/* With submissions or --remove, --yes answers another question, and must not confirm what nobody has seen. */
+static int check_export(const struct grade_session *s, struct class_results *r, struct export_check *check,
+	struct err *e)
+{
+	const struct grade_options *o = &s->o;
+	char *out = command_quote(o->out);
+	*check = (struct export_check){ .out = arena_printf(&r->arena, "%s", out), .is_shard = o->parts };
+	free(out);
+	if (o->yes && !o->merge && !grade_amends(&o->amendment))
+		check->confirm = o->recompute ? CONFIRM_ALL : CONFIRM_DOWNLOAD;
+	class_results_check(r, s->class.warnings);
+	return export_check_run(check, r, e);
+}
+
 static int publish(struct grade_session *s, struct semester *t, struct err *e)
 {
 	struct class_results r;
+	struct export_check check = { 0 };
 	int rc = class_results_read(&r, t, s->o.total, e);
-	int missing_shards = s->o.parts ? 0 : ledger_merge_missing_shards(&s->ledger, s->class.warnings, e);
-	rc = missing_shards < 0 ? -1 : rc;
 	semester_scores_warn(t);
 	student_joins_warn(t);
 	wrong_download_warn(t);
 	if (rc == 0)
-		class_results_check(&r, s->class.warnings);
+		rc = check_export(s, &r, &check, e);
 	warnings_remove_repeated(s->class.warnings);
 	if (rc == 0 && !s->o.dry_run)
-		rc = write_results(s, &r, e);
+		rc = write_results(s, &r, &check, e);
 	grade_show_warnings(s->class.warnings);
 	size_t missing = rc == 0 ? grade_show_problems(&r) : 0;
 	if (rc == 0 && !t->untested)
 		rc = report_changes(s, t, e);
 	if (rc == 0 && !s->o.dry_run)
 		rc = finish_removal(s, e);
-	show_run_number(s);
+	show_run_number(s, &check);
+	size_t unresolved = rc == 0 ? grade_show_findings(&check) : 0;
 	if (rc == 0)
-		rc = check_merge(s, missing_shards, e);
+		rc = check_conflicts(s, e);
 	if (rc == 0 && s->o.push && !s->o.dry_run)
 		rc = push(&s->o, &r, e);
 	if (rc == 0 && missing)
 		rc = grade_fail_ungraded(t, s->o.dry_run, e);
+	if (rc == 0 && unresolved && !t->untested && !s->o.parts)
+		rc = err_set(e, "the export to the platform lacks the students named above");
 	class_results_done(&r);
 	return rc;
 }
@@ -520,7 +625,11 @@ int grade_read_rubric(struct grade_session *s, struct err *e)
 
 static int open_gradebook(struct grade_session *s, struct err *e)
 {
-	s->book = gradebook_open(s->grading.folder, e);
+	int old_format = s->o.dry_run ? 0 : gradebook_back_up(s->grading.folder, e);
+	s->book = old_format < 0 ? NULL : gradebook_open(s->grading.folder, e);
+	if (s->book && old_format)
+		printf("The gradebook now has a format that earlier releases cannot read. %s/" GRADEBOOK_BACKUP "%d.db is a "
+			"backup of the old grades.db, until you remove a student.\n", s->o.out, old_format);
 	s->ledger = (struct ledger){ .book = s->book, .folder = s->grading.folder };
 	int migrated = s->book ? ledger_recover(&s->ledger, s->class.warnings, e) : -1;
 	if (migrated > 0)
@@ -529,6 +638,7 @@ static int open_gradebook(struct grade_session *s, struct err *e)
 	int changed = migrated < 0 ? -1 : course_grading_begin(s->o.course, s->book, s->o.out, e);
 	if (changed < 0)
 		return -1;
+	s->course_changed = changed;
 	if (changed && !s->o.list_runs)
 		printf("The course has changed since the last run. All scores follow the new version.\n");
 	if (changed && s->former_course)
@@ -536,7 +646,8 @@ static int open_gradebook(struct grade_session *s, struct err *e)
 			"--course replaces the different course in %s, for everyone who uses this gradebook",
 			s->former_course);
 	gradebook_count_by(s->book, s->rubric, s->o.labs);
-	return 0;
+	const struct semester like = new_semester(s);
+	return ledger_set_aside_interrupted(&like, e);
 }
 
 static int finish_merge(struct grade_session *s, struct err *e)
@@ -656,6 +767,8 @@ static int grade_into(struct grade_session *s, const char *folder)
 	fflush(stdout);
 	if (rc == SEMESTER_BAD_INPUT)
 		return cmd_usage(&cmd_grade, "%s", grade_printable(&e)->text);
+	if (class_grading_interrupted() && !*e.text)
+		return EXIT_WORLD;
 	if (s->amended && o->amendment.remove && o->dry_run)
 		printf("Nothing was removed yet. This cannot be undone; to do it, add --yes.\n");
 	return rc == 0 ? EXIT_PASSED : cmd_world(grade_printable(&e));
@@ -717,5 +830,7 @@ int grade_session_run(struct grade_session *s, bool continues)
 	else if (!existed)
 		rmdir(folder); /* succeeds only if nothing was written */
 	free(folder);
+	if (class_grading_interrupted())
+		raise(SIGINT); /* so that a shell's loop stops too */
 	return status;
 }

@@ -22,6 +22,8 @@ struct grade_session {
 	json_t *folders;                      /* owned; of a merge (ledger_merge.h) */
 	json_t *amended;                      /* owned; the report of grade_amend */
 	const char *former_course;            /* the folder that --course replaces, if it still exists; or NULL */
+	bool course_changed;                  /* since the last run */
+	bool read_files;                      /* the run has inputs that an undo would take back */
 	int conflicts;                        /* of a merge */
 };
 

@@ -9,6 +9,7 @@
 struct handed_in {
 	struct submission work;
 	pid_t worker; /* 0: none is at it */
+	bool has_ended;
 };
 
 struct class {

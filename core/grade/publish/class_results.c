@@ -257,10 +257,6 @@ void class_results_check(const struct class_results *r, json_t *warnings)
 		if (!r->assigned[k] && !r->term->course)
 			warning_add(warnings, "the output folder also has results for %s. The reports include them, but the totals "
 				"for the platform do not", r->lab[k]);
-	for (const struct student_result *s = r->student; s < r->student + r->n; s++)
-		if (s->assigned_n && s->assigned_n < r->assigned_n)
-			warning_add(warnings, "\"%s\" was graded for only some of the labs, so it is not exported to the platform",
-				s->who);
 }
 
 const char *student_new_grader_error(const struct class_results *r, const struct student_result *s, bool of_run)
@@ -286,6 +282,6 @@ void class_results_done(struct class_results *r)
 
 const json_t *student_recipient(const struct class_results *r, const struct student_result *s, size_t index)
 {
-	bool complete = !*s->problem && s->assigned_n == r->assigned_n;
+	bool complete = !*s->problem && !s->held && s->assigned_n == r->assigned_n;
 	return complete && !json_get(s->identity, "duplicate") ? identity_person(s->identity, index) : NULL;
 }

@@ -16,6 +16,7 @@ struct student_result {
 	const char *ungraded; /* why some of its work is not graded, even if it has other grades; or "" */
 	bool fails_run;       /* the run was about that work */
 	bool incomplete;      /* a named lab has work without a score */
+	const char *held;     /* why its score is held back from the platform (export_check.h); or NULL */
 	const char *similar;  /* sentences about code that it shares with others; or NULL */
 	const char *grader_error; /* if a lab's grader failed, its error in several lines; else NULL */
 	double points[CLASS_LABS_MAX], total, possible;
@@ -60,7 +61,7 @@ int student_grades(const struct class_results *, const struct student_result *, 
 struct file_list student_notes(const struct class_results *, const struct student_result *, int kinds, struct arena *);
 /* A problem without the details that are for the instructor only. */
 const char *problem_summary(struct arena *, const char *problem);
-/* Warns of labs and submissions that the platform's totals leave out. */
+/* Warns of labs that the platform's totals leave out. */
 void class_results_check(const struct class_results *, json_t *warnings);
 /* The submission's grader error, unless the grader failed in the same test for an earlier one; or NULL.
  * With `of_run`, only rows that fail the run count as earlier. */
@@ -68,8 +69,8 @@ const char *student_new_grader_error(const struct class_results *, const struct 
 /* The sum over the assignment's labs. `points` has an entry for each lab. */
 double assignment_total(const struct class_results *, const double *points);
 void class_results_done(struct class_results *);
-/* The people who get this score on a platform: none if it is a duplicate, or lacks a grade for any of the assignment's
- * labs. NULL after the last one. */
+/* The people who get this score on a platform: none if it is held back, is a duplicate, or lacks a grade for any of
+ * the assignment's labs. NULL after the last one. */
 const json_t *student_recipient(const struct class_results *, const struct student_result *, size_t index);
 
 #endif

@@ -2,12 +2,14 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <stdlib.h>
 #include <sys/file.h>
 #include <unistd.h>
 
 #include "file_list.h"
 #include "files.h"
 #include "grade_runs.h"
+#include "gradebook_copy.h"
 #include "identity.h"
 #include "ledger_migrate.h"
 #include "ledger_replay.h"
@@ -50,21 +52,34 @@ static int warn_of_old_times(const struct ledger *l, const struct ledger *from, 
 	return theirs ? 0 : -1;
 }
 
+static int import_copy(const struct ledger *l, const char *part, const char *copy, json_t *folders, json_t *warnings,
+	struct err *e)
+{
+	struct gradebook *book = gradebook_copy_open(part, copy, e);
+	const struct ledger from = { .book = book, .folder = part };
+	bool ready = book && ledger_recover(&(struct ledger){ .book = book, .folder = copy }, warnings, e) >= 0 &&
+		student_removal_check(l, &from, e) == 0 && student_removal_check(&from, l, e) == 0 &&
+		warn_of_old_times(l, &from, warnings, e) == 0 && describe_folder(&from, part, folders, e) == 0;
+	gradebook_close(book);
+	if (!ready || ledger_import_replays(l, part, e) != 0 || ledger_import_replays(l, copy, e) != 0)
+		return -1;
+	return parts_import(l->book, l->folder, part, copy, LEDGER_IMPORT, e);
+}
+
+/* Opening a gradebook migrates and recovers it, so a merge opens a copy. */
 static int import_folder(const struct ledger *l, const char *part, json_t *folders, json_t *warnings, struct err *e)
 {
-	const struct ledger from = { .book = gradebook_open(part, e), .folder = part };
-	bool ready = from.book && ledger_recover(&from, warnings, e) >= 0 && student_removal_check(l, &from, e) == 0 &&
-		student_removal_check(&from, l, e) == 0 && warn_of_old_times(l, &from, warnings, e) == 0 &&
-		describe_folder(&from, part, folders, e) == 0;
-	gradebook_close(from.book);
-	return ready && ledger_import_replays(l, part, e) == 0 ? parts_import(l->book, l->folder, part, LEDGER_IMPORT, e) :
-		-1;
+	char *copy = xasprintf("%s/desk/.merged", l->folder);
+	int rc = import_copy(l, part, copy, folders, warnings, e);
+	tree_remove(copy, &(struct err){ "" });
+	free(copy);
+	return rc;
 }
 
 static int import_if_idle(const struct ledger *l, const char *part, json_t *folders, json_t *warnings, struct err *e)
 {
 	int lock = open(part, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	int rc = flock(lock, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK ?
+	int rc = flock(lock, LOCK_SH | LOCK_NB) != 0 && errno == EWOULDBLOCK ?
 		err_set(e, "dlab grade is still running in %s; merge it when that has finished", part) :
 		import_folder(l, part, folders, warnings, e);
 	close(lock);
@@ -225,7 +240,7 @@ static int find_conflicts(const struct semester *like, const json_t *folders, co
 		.reported = json_object() };
 	arena_init(&s.arena);
 	for (size_t i = 0; i < json_array_size(runs); i++)
-		if (!json_get(json_array_get(runs, i), "undone_by"))
+		if (grade_run_counts(json_array_get(runs, i)))
 			json_array_append(s.runs, json_array_get(runs, i));
 	bool done = gradebook_run(like->ledger.book, "SAVEPOINT trial", NULL, 0, e) == 0 && try_orders(&s, e) == 0 &&
 		gradebook_run(like->ledger.book, "ROLLBACK TO trial; RELEASE trial", NULL, 0, e) == 0;
@@ -264,27 +279,4 @@ int ledger_merge_finish(const struct semester *like, const json_t *folders, json
 		return -1;
 	return gradebook_run(like->ledger.book, "UPDATE runs SET origin = NULL WHERE origin NOT NULL", NULL, 0, e) == 0 ?
 		conflicts : -1;
-}
-
-/* --- shards --- */
-
-/* Each shard's run has entries for the whole download. A submission is missing until an entry counts that has the same
- * files and time, or is later. */
-static const char MISSING_SHARDS[] =
-	"SELECT lab, shard, json_extract(r.inputs, '$.shards') AS shards, count(DISTINCT who) AS n, min(who) AS example "
-	"FROM ledger x JOIN runs r ON r.id = x.run WHERE shard NOT NULL AND "
-	"EXISTS (SELECT 1 FROM ledger WHERE run = x.run AND +position NOT NULL) AND NOT EXISTS (SELECT 1 FROM ledger y "
-	"WHERE y.who = x.who AND y.lab = x.lab AND +y.position NOT NULL AND (y.recorded > x.recorded OR "
-	"json_extract(y.original, '$.identity') = json_extract(x.original, '$.identity'))) GROUP BY lab, shards, shard";
-
-int ledger_merge_missing_shards(const struct ledger *l, json_t *warnings, struct err *e)
-{
-	json_t *rows = gradebook_select(l->book, MISSING_SHARDS, NULL, 0, e), *row;
-	for (size_t i = 0; (row = json_array_get(rows, i)); i++)
-		warning_add(warnings, "%s: shard %lld of %lld is missing, with %lld of the submissions, such as \"%s\". "
-			"Merge its folder too", text_of(row, "lab"), (long long)json_get_int(row, "shard", 0),
-			(long long)json_get_int(row, "shards", 0), (long long)json_get_int(row, "n", 0), text_of(row, "example"));
-	int n = rows ? (int)json_array_size(rows) : -1;
-	json_decref(rows);
-	return n;
 }

@@ -16,7 +16,5 @@ json_t *ledger_merge_import(const struct ledger *, const char *name, char *const
 int ledger_merge_finish(const struct semester *like, const json_t *folders, json_t *merged, struct err *);
 /* After an error in either: takes out what was copied. */
 void ledger_merge_abandon(const struct ledger *);
-/* Warns of each shard whose submissions are not all in the gradebook. Returns their number; -1 and an error. */
-int ledger_merge_missing_shards(const struct ledger *, json_t *warnings, struct err *);
 
 #endif

@@ -150,8 +150,8 @@ static int adopt_entry(const struct ledger *l, struct arena *a, json_t *entry, j
 	json_object_set_new_nocheck(json_get(entry, "seen"), json_get_string(entry, "who", ""), json_true());
 	json_object_set_nocheck(last_by_lab, lab, entry);
 	const char *download = path_is_archive(source) ? source : path_parent(a, source);
-	return gradebook_run(l->book, "INSERT OR IGNORE INTO runs SELECT ?2, 0, recorded, '', ?3, '{}', NULL FROM ledger "
-		"WHERE id = ?1;"
+	return gradebook_run(l->book, "INSERT OR IGNORE INTO runs SELECT ?2, 0, recorded, '', ?3, '{}', NULL, NULL "
+		"FROM ledger WHERE id = ?1;"
 		"UPDATE ledger SET run = ?2, original = facts, position = " LAST_POSITION " + 1 WHERE id = ?1",
 		SQL_TEXTS(json_get_string(entry, "id", ""), json_get_string(entry, "run", ""),
 		arena_printf(a, "%s --labs %s", *download ? path_name(download) : "(submissions)", lab)), e);
@@ -163,8 +163,8 @@ static int adopt_entry(const struct ledger *l, struct arena *a, json_t *entry, j
 static const char ADOPT_FACTS[] =
 	"INSERT OR IGNORE INTO runs SELECT printf('%s %.8f %d', kind, max(recorded), count(*)), "
 	"iif(kind = 'rubric' AND min(value LIKE '%\"path\":\"\"%'), NULL, 0), max(recorded), '', '(stored ' || kind || "
-	"')', json_object('facts', " FACTS_AS_JSON "), NULL FROM (SELECT *" UNOWNED_FACTS " ORDER BY recorded, rowid) "
-	"GROUP BY kind, round(recorded * 86400);"
+	"')', json_object('facts', " FACTS_AS_JSON "), NULL, NULL FROM (SELECT *" UNOWNED_FACTS
+	" ORDER BY recorded, rowid) GROUP BY kind, round(recorded * 86400);"
 	"UPDATE facts SET run = '' WHERE run IS NULL";
 
 static int adopt(const struct ledger *l, struct err *e)

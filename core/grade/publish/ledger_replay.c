@@ -86,7 +86,7 @@ int ledger_replay(const struct semester *like, const json_t *runs, struct err *e
 	int rc = gradebook_run(like->ledger.book, RESET, NULL, 0, e);
 	const json_t *run;
 	for (size_t i = 0; rc == 0 && (run = json_array_get(runs, i)); i++)
-		if (!json_get(run, "undone_by"))
+		if (grade_run_counts(run))
 			rc = repeat_run(like, run, e);
 	return rc;
 }
@@ -97,6 +97,32 @@ int ledger_replay_all(const struct semester *like, struct err *e)
 	int rc = runs ? ledger_replay(like, runs, e) : -1;
 	json_decref(runs);
 	return rc;
+}
+
+#define TESTING "(SELECT id FROM runs WHERE state = '" RUN_TESTING "')"
+
+/* The replays of a half-tested submission are only beside its page, which is now written again. So its failed tests
+ * have to be repeated. Its name stays taken, so that the cache is found again, and its page is listed for removal. */
+static const char SET_ASIDE[] =
+	"DELETE FROM grades WHERE verdict != 'passed' AND (who, lab) IN (SELECT who, lab FROM ledger WHERE run IN " TESTING
+	" AND shard IS NULL AND problem = '" GRADING_UNFINISHED "');"
+	"INSERT OR IGNORE INTO submissions SELECT who, json_extract(original, '$.identity') FROM ledger WHERE run IN "
+	"(SELECT id FROM runs WHERE state NOT NULL) AND (who, lab) IN (SELECT who, lab FROM attempts);"
+	"INSERT OR REPLACE INTO facts SELECT '" FACT_LOCAL "', 'pages', json_patch(coalesce((SELECT value FROM facts WHERE "
+	"kind = '" FACT_LOCAL "' AND key = 'pages'), '{}'), json_group_object(who, 1)), julianday('now'), '' FROM "
+	"(SELECT DISTINCT who FROM ledger WHERE run IN " TESTING ");"
+	"UPDATE runs SET state = '" RUN_INTERRUPTED "' WHERE id IN " TESTING;
+
+int ledger_set_aside_interrupted(const struct semester *like, struct err *e)
+{
+	struct gradebook *book = like->ledger.book;
+	json_t *runs = gradebook_begin(book, e) == 0 ? gradebook_select(book, "SELECT 1 FROM " TESTING, NULL, 0, e) : NULL;
+	int rc = runs ? 0 : -1;
+	if (json_array_size(runs) && (ledger_settle(&like->ledger, e) != 0 || ledger_replay_all(like, e) != 0 ||
+	    gradebook_run(book, SET_ASIDE, NULL, 0, e) != 0))
+		rc = -1;
+	json_decref(runs);
+	return gradebook_end(book, rc, e);
 }
 
 #define OF_LAB " WHERE who = ?1 AND lab = ?2"

@@ -9,11 +9,13 @@
 
 /* Adds what a run has read to its inputs. */
 void ledger_replay_record(json_t *inputs, const struct semester_inputs *, json_t *labs);
-/* Repeats the runs that are not undone, in the given order. `like` is an unopened term with the ledger and the course.
+/* Repeats the runs that count, in the given order. `like` is an unopened term with the ledger and the course.
  * Its warnings get only those that a run from a merged folder could not have given there. */
 int ledger_replay(const struct semester *like, const json_t *runs, struct err *);
 /* The same for all runs, oldest first. */
 int ledger_replay_all(const struct semester *like, struct err *);
+/* Takes out what interrupted runs have entered, but keeps their results in the cache. */
+int ledger_set_aside_interrupted(const struct semester *like, struct err *);
 /* Deletes each cached result (gradebook.h) that is not that of a counting entry with this folder's seeds, so that the
  * submission is tested again when it is next passed. Returns their {who, lab}; owned. NULL and an error. */
 json_t *ledger_drop_stale_results(const struct ledger *, struct err *);

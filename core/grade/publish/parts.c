@@ -21,9 +21,10 @@ static int take_replays(void *ctx, const char *who, const char *lab, struct err 
 	return forms_replace_replays(m->rubric, m->folder, m->part, who, lab, e);
 }
 
-int parts_import(struct gradebook *book, const char *folder, const char *part, const char *more_sql, struct err *e)
+int parts_import(struct gradebook *book, const char *folder, const char *part, const char *database_folder,
+	const char *more_sql, struct err *e)
 {
-	return gradebook_import(book, part, more_sql, take_replays,
+	return gradebook_import(book, database_folder, more_sql, take_replays,
 		&(struct merge){ gradebook_rubric(book), folder, part }, e);
 }
 
@@ -74,8 +75,9 @@ static int register_part(const struct class *c, const struct grading *g, const c
 		rc = gradebook_run(book,
 			"DELETE FROM ledger; DELETE FROM facts; DELETE FROM scores; DELETE FROM runs; "
 			"ATTACH ?1 || '/grades.db' AS whole; "
-			"INSERT OR REPLACE INTO begun SELECT * FROM whole.begun WHERE key LIKE 'storms %' OR key LIKE 'seed%'",
-			SQL_TEXTS(g->folder), e);
+			"INSERT OR REPLACE INTO begun SELECT * FROM whole.begun WHERE key LIKE 'storms %' OR key LIKE 'seed%'; "
+			"UPDATE attempts SET digest = '' WHERE build IS NOT ?2 AND (who, lab) IN (SELECT who, lab FROM "
+			"whole.attempts WHERE digest = '')", SQL_TEXTS(g->folder, gradebook_build()), e);
 	gradebook_close(book);
 	return rc;
 }
@@ -94,6 +96,6 @@ int parts_by_slurm(struct gradebook *book, struct class *c, const struct grading
 	if (rc > 0)
 		warning_add(c->warnings, "not all Slurm jobs succeeded; their logs are %s*.log", part);
 	for (int i = 0; i < n && rc >= 0; i++)
-		rc = parts_import(book, g->folder, folders[i], "", e);
+		rc = parts_import(book, g->folder, folders[i], folders[i], "", e);
 	return rc;
 }

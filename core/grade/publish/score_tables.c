@@ -1,6 +1,7 @@
 #include "score_tables.h"
 
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "csv.h"
 #include "forms.h"
@@ -231,6 +232,16 @@ static void make_worksheet(struct table *t)
 	if (unconfirmed)
 		warning_add(t->warnings, "moodle-worksheet.csv assumes individual submissions. For a group assignment, or to "
 			"fill moodle.csv, pass Moodle's grading worksheet with --roster");
+}
+
+void score_tables_withdraw(const char *folder)
+{
+	static const char *const files[] = { "canvas.csv", "moodle.csv", "moodle-worksheet.csv", "grades.csv", "term.csv" };
+	for (size_t i = 0; i < ARRAY_LEN(files); i++) {
+		char *path = xasprintf("%s/%s", folder, files[i]);
+		unlink(path);
+		free(path);
+	}
 }
 
 int score_tables_write(const struct class_results *r, const char *folder, const char *assignment, json_t *warnings,

@@ -9,5 +9,8 @@
  * With a roster, grades.csv also says who made each submission. */
 int score_tables_write(const struct class_results *, const char *folder, const char *assignment, json_t *warnings,
 	struct err *);
+/* Deletes them, and term.csv. Call it before a change to the scores is committed, so that a crash leaves no table
+ * that contradicts the database. */
+void score_tables_withdraw(const char *folder);
 
 #endif

@@ -323,7 +323,7 @@ static int remove_unused_replays(const struct removal *r, struct err *e)
 	return rc;
 }
 
-/* Scratch files, and what Slurm's jobs left: the gradebook has their results. */
+/* Scratch files, the backups of migrations, and what Slurm's jobs left: the gradebook has their results. */
 static int remove_working_files(const struct removal *r, struct err *e)
 {
 	struct arena *a = &r->t->arena;
@@ -332,8 +332,9 @@ static int remove_working_files(const struct removal *r, struct err *e)
 	for (size_t i = 0; i < entries.n; i++) {
 		const char *name = entries.path[i];
 		bool of_job = used_slurm && strncmp(name, "part.", strlen("part.")) == 0;
-		if ((of_job || strcmp(name, "desk") == 0 || strncmp(name, "desk.left.", strlen("desk.left.")) == 0) &&
-		    tree_remove(path_join(a, r->t->ledger.folder, name), e) != 0)
+		bool is_scratch = strcmp(name, "desk") == 0 || strncmp(name, "desk.left.", strlen("desk.left.")) == 0;
+		bool is_backup = strncmp(name, GRADEBOOK_BACKUP, strlen(GRADEBOOK_BACKUP)) == 0;
+		if ((of_job || is_scratch || is_backup) && tree_remove(path_join(a, r->t->ledger.folder, name), e) != 0)
 			return -1;
 	}
 	return 0;

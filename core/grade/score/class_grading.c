@@ -40,6 +40,32 @@ static void tell(const char *who, const char *why)
 	buf_done(&line);
 }
 
+static volatile sig_atomic_t interrupted;
+
+static void note_interrupt(int signal_number)
+{
+	interrupted = signal_number;
+}
+
+/* Without SA_RESTART, so that it ends the wait for a worker. */
+void class_grading_catch_interrupt(void)
+{
+	struct sigaction before;
+	if (sigaction(SIGINT, NULL, &before) == 0 && before.sa_handler != SIG_IGN)
+		sigaction(SIGINT, &(struct sigaction){ .sa_handler = note_interrupt, .sa_flags = (int)SA_RESETHAND }, NULL);
+}
+
+static void release_interrupt(void)
+{
+	if (signal(SIGINT, SIG_DFL) == SIG_IGN)
+		signal(SIGINT, SIG_IGN);
+}
+
+bool class_grading_interrupted(void)
+{
+	return interrupted;
+}
+
 static void start(const struct grading *g, struct handed_in *x)
 {
 	pid_t parent = getpid();
@@ -47,13 +73,14 @@ static void start(const struct grading *g, struct handed_in *x)
 	if (x->worker != 0)
 		return;
 	struct err e = { "" };
+	release_interrupt();
 	prctl(PR_SET_PDEATHSIG, SIGTERM);
 	setenv("LC_ALL", "C.UTF-8", 1); /* a grade must not depend on the instructor's locale */
-	struct gradebook *book = getppid() == parent ? gradebook_open(g->folder, &e) : NULL;
+	struct gradebook *book = getppid() == parent && !interrupted ? gradebook_open(g->folder, &e) : NULL;
 	if (book)
 		gradebook_count_by(book, g->rubric, g->labs);
 	int rc = book ? grade_submission(g, book, &x->work, &e) : -1;
-	if (rc != 0)
+	if (rc < 0 && g->alone && *e.text)
 		tell(x->work.who, e.text);
 	gradebook_close(book);
 	_exit(rc == 0 ? 0 : 1);
@@ -68,17 +95,43 @@ static struct handed_in *whose(struct class *c, size_t started, pid_t worker)
 	return NULL;
 }
 
-int class_grade(struct class *c, const struct grading *g, int64_t jobs,
-	void (*ended)(void *ctx, const struct class *, const struct handed_in *), void *ctx, struct err *e)
+static void stop_workers(struct class *c)
+{
+	for (struct handed_in *x = c->one; x < c->one + c->n; x++)
+		if (x->worker > 0)
+			kill(x->worker, SIGKILL);
+	for (struct handed_in *x = c->one; x < c->one + c->n; x++)
+		if (x->worker > 0)
+			waitpid(x->worker, NULL, 0);
+}
+
+/* Starts workers until `jobs` are busy. If there is no process for one, it waits its turn as long as others run. */
+static int fill_workers(struct class *c, const struct grading *g, int64_t jobs, size_t *next, int64_t *busy,
+	struct err *e)
+{
+	for (; *next < c->n && *busy < jobs; ++*next) {
+		if (c->one[*next].has_ended)
+			continue;
+		start(g, &c->one[*next]);
+		if (c->one[*next].worker < 0)
+			return *busy ? 0 : err_errno(e, "cannot start a worker");
+		++*busy;
+	}
+	return 0;
+}
+
+/* Unless it runs alone, a submission whose grading fails because of the machine is left for another pass. */
+static int grade_remaining(struct class *c, const struct grading *g, int64_t jobs, class_grade_callback *ended,
+	void *ctx, struct err *e)
 {
 	int64_t busy = 0;
-	for (size_t next = 0; c->ended < c->n;) {
-		for (; next < c->n && busy < jobs; next++, busy++) {
-			start(g, &c->one[next]);
-			if (c->one[next].worker < 0)
-				return err_errno(e, "cannot start a worker");
-		}
-		pid_t pid = wait(NULL);
+	for (size_t next = 0; !interrupted;) {
+		int status = 0;
+		if (fill_workers(c, g, jobs, &next, &busy, e) != 0)
+			return -1;
+		if (!busy)
+			return 0;
+		pid_t pid = wait(&status);
 		if (pid < 0 && errno != EINTR)
 			return err_errno(e, "cannot wait for a worker");
 		struct handed_in *x = whose(c, next, pid);
@@ -86,8 +139,23 @@ int class_grade(struct class *c, const struct grading *g, int64_t jobs,
 			continue;
 		x->worker = 0;
 		busy--;
-		c->ended++;
-		ended(ctx, c, x);
+		x->has_ended = !interrupted && (status == 0 || g->alone);
+		c->ended += x->has_ended;
+		if (x->has_ended)
+			ended(ctx, c, x);
 	}
-	return 0;
+	stop_workers(c);
+	return err_set(e, "interrupted");
+}
+
+int class_grade(struct class *c, const struct grading *g, int64_t jobs, class_grade_callback *ended, void *ctx,
+	struct err *e)
+{
+	struct grading alone = *g;
+	alone.alone = true;
+	int rc = jobs > 1 && c->n > 1 ? grade_remaining(c, g, jobs, ended, ctx, e) : 0;
+	if (rc == 0)
+		rc = grade_remaining(c, &alone, 1, ended, ctx, e);
+	release_interrupt();
+	return rc;
 }

@@ -9,8 +9,14 @@
 int class_register(const struct class *, int part, int parts, const struct lab *const *labs, struct gradebook *,
 	struct err *);
 
-/* `ended` is told each that has ended. -1 and an error when it cannot go on. */
-int class_grade(struct class *, const struct grading *, int64_t jobs,
-	void (*ended)(void *ctx, const struct class *, const struct handed_in *), void *ctx, struct err *);
+typedef void class_grade_callback(void *ctx, const struct class *, const struct handed_in *);
+
+/* `ended` is told each that has ended. Those that the machine could not serve beside others are graded last, one at a
+ * time. -1 and an error when it cannot go on, or is interrupted. */
+int class_grade(struct class *, const struct grading *, int64_t jobs, class_grade_callback *ended, void *ctx,
+	struct err *);
+/* Until class_grade returns, the first SIGINT only stops that function. */
+void class_grading_catch_interrupt(void);
+bool class_grading_interrupted(void);
 
 #endif

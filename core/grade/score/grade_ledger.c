@@ -172,8 +172,8 @@ int ledger_revise(const struct ledger *l, const json_t *entry, struct err *e)
 }
 
 static const char SETTLE[] =
-	"UPDATE ledger SET (digest, problem) = (SELECT digest, problem FROM attempts" OF_LAB "), results = ?4, notes = ?5, "
-	"replays = ?6, revised = julianday('now'), "
+	"UPDATE ledger SET (digest, problem, build) = (SELECT digest, problem, build FROM attempts" OF_LAB "), "
+	"results = ?4, notes = ?5, replays = ?6, revised = julianday('now'), "
 	"seed = " BEGUN("seed", "?2") ", setup = " TEST_SETUP(BEGUN("seed", "?2"), "?2") ", "
 	"marks = (SELECT marks FROM marks WHERE who IN (?1, ?1 || '/' || ?2) ORDER BY who DESC) WHERE id = ?3";
 
@@ -200,11 +200,14 @@ static int settle_entry(const struct ledger *l, const json_t *entry, struct err 
 	return rc;
 }
 
+/* After an interrupted run, the cached results are that run's, and not those of the last entry that counts. */
 int ledger_settle(const struct ledger *l, struct err *e)
 {
 	json_t *open = gradebook_begin(l->book, e) != 0 ? NULL : gradebook_select(l->book, "SELECT id, who, lab FROM "
 		"ledger x JOIN attempts USING(who, lab) WHERE x.problem = ?1 AND x.position = (SELECT max(+position) "
-		"FROM ledger WHERE who = x.who AND lab = x.lab)", SQL_TEXTS(GRADING_UNFINISHED), e);
+		"FROM ledger WHERE who = x.who AND lab = x.lab) AND NOT EXISTS (SELECT 1 FROM ledger y CROSS JOIN runs ON "
+		"runs.id = y.run WHERE y.who = x.who AND y.lab = x.lab AND y.recorded > x.recorded AND "
+		"state = '" RUN_INTERRUPTED "')", SQL_TEXTS(GRADING_UNFINISHED), e);
 	int rc = open ? 0 : -1;
 	for (size_t i = 0; i < json_array_size(open) && rc == 0; i++)
 		rc = settle_entry(l, json_array_get(open, i), e);
@@ -215,7 +218,7 @@ int ledger_settle(const struct ledger *l, struct err *e)
 json_t *ledger_entries(const struct ledger *l, struct err *e)
 {
 	json_t *rows = gradebook_select(l->book, "SELECT id, run, who, lab, datetime(recorded) AS graded, source, seed, "
-		"setup, facts, digest, problem, replays, notes FROM ledger WHERE position NOT NULL ORDER BY position",
+		"setup, build, facts, digest, problem, replays, notes FROM ledger WHERE position NOT NULL ORDER BY position",
 		NULL, 0, e);
 	return ledger_parse_column(l, ledger_parse_column(l, rows, "facts", e), "notes", e);
 }
@@ -245,9 +248,9 @@ int ledger_results(const struct ledger *l, const json_t *entry, struct arena *a,
 	return n;
 }
 
-#define MORE_COLUMNS "seed, marks, run, original, shard, setup"
+#define MORE_COLUMNS "seed, marks, run, original, shard, setup, build"
 /* What changes when an entry is settled, or changed in format 3 when it was revised. */
-#define LATER_COLUMNS "revised, original, digest, problem, replays, notes, results, seed, marks, setup"
+#define LATER_COLUMNS "revised, original, digest, problem, replays, notes, results, seed, marks, setup, build"
 #define IS_OPEN(table) "(" table ".problem = '" GRADING_UNFINISHED "')"
 
 /* The other folder's scores are the baseline for a lab that has none here. Each lab keeps its own seeds.
@@ -258,7 +261,8 @@ const char LEDGER_IMPORT[] =
 	"key || ' ' || lab NOT IN (SELECT key FROM part.begun);"
 	"INSERT OR IGNORE INTO changes SELECT * FROM part.changes WHERE run IS NULL OR run NOT IN (SELECT id "
 	"FROM main.runs);"
-	"INSERT OR IGNORE INTO runs SELECT id, number * 0, recorded, author, command, inputs, ?1 FROM part.runs;"
+	"INSERT OR IGNORE INTO runs SELECT id, number * 0, recorded, author, command, inputs, ?1, state FROM part.runs;"
+	"UPDATE runs SET state = NULL WHERE state NOT NULL AND id IN (SELECT id FROM part.runs WHERE state IS NULL);"
 	"INSERT OR IGNORE INTO ledger(" OPEN_ENTRY_COLUMNS ", " MORE_COLUMNS ") SELECT " OPEN_ENTRY_COLUMNS
 	", " MORE_COLUMNS " FROM part.ledger ORDER BY rowid;"
 	"UPDATE ledger SET (" LATER_COLUMNS ") = (SELECT " LATER_COLUMNS " FROM part.ledger p WHERE p.id = ledger.id) "

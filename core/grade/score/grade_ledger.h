@@ -20,6 +20,9 @@
 /* The kind of fact that a merge leaves behind, such as a path on this machine. */
 #define FACT_LOCAL "local"
 #define LEDGER_REPLAYS "attempts"
+/* The states of a run that has not finished its tests (grade_runs.h). Any other run has none. */
+#define RUN_TESTING "testing"
+#define RUN_INTERRUPTED "interrupted"
 #define LAST_POSITION "(SELECT coalesce(max(position), 0) FROM ledger)"
 
 struct ledger {
@@ -33,8 +36,8 @@ int ledger_open_entry(const struct ledger *, const char *who, const char *lab, c
 	struct err *);
 /* Copies the results into each open entry. */
 int ledger_settle(const struct ledger *, struct err *);
-/* The entries that count, in order: {id, run, who, lab, graded, source, seed, setup, facts, digest, problem, replays,
- * notes}. Owned; NULL and an error. */
+/* The entries that count, in order: {id, run, who, lab, graded, source, seed, setup, build, facts, digest, problem,
+ * replays, notes}. Owned; NULL and an error. */
 json_t *ledger_entries(const struct ledger *, struct err *);
 /* Stores the facts of such an entry. */
 int ledger_revise(const struct ledger *, const json_t *entry, struct err *);

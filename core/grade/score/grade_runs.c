@@ -25,7 +25,7 @@ int grade_run_begin(struct ledger *l, const char *command, const json_t *inputs,
 	json_t *drawn = gradebook_select(l->book, "SELECT lower(hex(randomblob(12))) AS id", NULL, 0, e);
 	snprintf(l->run, sizeof l->run, "%s", text_of(json_array_get(drawn, 0), "id"));
 	int rc = !drawn ? -1 : gradebook_run(l->book, "INSERT INTO runs SELECT ?1, NULL, "
-		"max(julianday('now'), coalesce(max(recorded), 0) + 1e-8), ?2, ?3, ?4, NULL FROM runs",
+		"max(julianday('now'), coalesce(max(recorded), 0) + 1e-8), ?2, ?3, ?4, NULL, NULL FROM runs",
 		SQL_TEXTS(l->run, user_name(&a), command, ledger_json_text(&a, inputs)), e);
 	json_decref(drawn);
 	arena_done(&a);
@@ -36,6 +36,17 @@ int grade_run_give_number(const struct ledger *l, struct err *e)
 {
 	return gradebook_run(l->book, "UPDATE runs SET number = " NEXT_RUN_NUMBER " WHERE id = ?1 AND number IS NULL",
 		SQL_TEXTS(l->run), e);
+}
+
+int grade_run_set_testing(const struct ledger *l, bool testing, struct err *e)
+{
+	return gradebook_run(l->book, "UPDATE runs SET state = ?2 WHERE id = ?1",
+		SQL_TEXTS(l->run, testing ? RUN_TESTING : NULL), e);
+}
+
+bool grade_run_counts(const json_t *run)
+{
+	return !json_get(run, "undone_by") && !json_get(run, "state");
 }
 
 int grade_runs_number_new(const struct ledger *l, struct err *e)
@@ -58,7 +69,7 @@ int grade_run_keep_decisions(const struct ledger *l, struct err *e)
 {
 	return gradebook_run(l->book, "UPDATE runs SET inputs = json_set(inputs, '$.facts', json((SELECT " FACTS_AS_JSON
 		" FROM (SELECT * FROM facts WHERE run = ?1 AND kind IN ('adjustments', "
-		"'join') ORDER BY rowid)))) WHERE id = ?1", SQL_TEXTS(l->run), e);
+		"'join', '" FACT_CONFIRMED "') ORDER BY rowid)))) WHERE id = ?1", SQL_TEXTS(l->run), e);
 }
 
 /* An undo is later than its runs, and can itself be undone. */
@@ -79,10 +90,9 @@ static void mark_undone(json_t *runs)
 json_t *grade_runs(const struct ledger *l, struct err *e)
 {
 	json_t *runs = ledger_parse_column(l, gradebook_select(l->book, "SELECT id, number, author, command, inputs, "
-		"origin, CASE WHEN recorded > 0 THEN strftime('%Y-%m-%d %H:%M', recorded) END AS time, changes FROM runs LEFT "
-		"JOIN (SELECT run, count(*) AS changes FROM changes GROUP BY run) ON run = id ORDER BY recorded, id",
-		NULL, 0, e),
-		"inputs", e);
+		"origin, state, CASE WHEN recorded > 0 THEN strftime('%Y-%m-%d %H:%M', recorded) END AS time, changes "
+		"FROM runs LEFT JOIN (SELECT run, count(*) AS changes FROM changes GROUP BY run) ON run = id "
+		"ORDER BY recorded, id", NULL, 0, e), "inputs", e);
 	mark_undone(runs);
 	return runs;
 }

@@ -1,16 +1,20 @@
 #include "gradebook.h"
 
+#include <fcntl.h>
 #include <math.h>
 #include <sqlite3.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
+#include "build_id.h"
 #include "db_file.h"
 #include "identity.h"
 #include "lab.h"
 #include "rubric.h"
 
-enum { BUSY_MS = 20000, FORMAT_VERSION = 4 };
+enum { BUSY_MS = 20000, FORMAT_VERSION = 5 };
 
 /* Version 1, which dlab 0.2.0 wrote without a version number. */
 static const char CREATE[] =
@@ -66,6 +70,13 @@ static const char TO_VERSION_4[] =
 	"lab = new.lab AND (run IS NULL OR position NOT NULL) ORDER BY recorded DESC LIMIT 1) WHERE problem = ''; END;"
 	"PRAGMA user_version = 4;";
 
+/* The build of older results is unknown, and their runs count as finished. */
+static const char TO_VERSION_5[] =
+	"ALTER TABLE attempts ADD COLUMN build TEXT;"
+	"ALTER TABLE ledger ADD COLUMN build TEXT;"
+	"ALTER TABLE runs ADD COLUMN state TEXT;"
+	"PRAGMA user_version = 5;";
+
 struct gradebook {
 	sqlite3 *db;          /* owned */
 	char *path;           /* owned */
@@ -99,12 +110,20 @@ int gradebook_end(struct gradebook *g, int rc, struct err *e)
 	return -1;
 }
 
-static int migrate(struct gradebook *g, struct err *e)
+/* 0 for an empty database; -1 and an error. */
+static int format_of(struct gradebook *g, struct err *e)
 {
 	sqlite3_stmt *q = NULL;
-	sqlite3_prepare_v2(g->db, "PRAGMA user_version", -1, &q, NULL);
+	sqlite3_prepare_v2(g->db, "SELECT max(user_version, EXISTS (SELECT 1 FROM sqlite_master)) FROM pragma_user_version",
+		-1, &q, NULL);
 	int version = q && sqlite3_step(q) == SQLITE_ROW ? sqlite3_column_int(q, 0) : failed(g, e);
 	sqlite3_finalize(q);
+	return version;
+}
+
+static int migrate(struct gradebook *g, struct err *e)
+{
+	int version = format_of(g, e);
 	if (version > FORMAT_VERSION)
 		return err_set(e, "%s has format version %d, but this dlab reads only versions up to %d; upgrade dlab", g->path,
 			version, FORMAT_VERSION);
@@ -112,7 +131,9 @@ static int migrate(struct gradebook *g, struct err *e)
 		return 0;
 	if (version < 0 || (version < 2 && (execute(g, CREATE, e) != 0 || execute(g, TO_VERSION_2, e) != 0)))
 		return -1;
-	return version < 3 && execute(g, TO_VERSION_3, e) != 0 ? -1 : execute(g, TO_VERSION_4, e);
+	if ((version < 3 && execute(g, TO_VERSION_3, e) != 0) || (version < 4 && execute(g, TO_VERSION_4, e) != 0))
+		return -1;
+	return execute(g, TO_VERSION_5, e);
 }
 
 static struct gradebook *open_file(const char *folder, int flags, struct err *e)
@@ -142,6 +163,45 @@ struct gradebook *gradebook_open(const char *folder, struct err *e)
 struct gradebook *gradebook_open_unchanged(const char *folder, struct err *e)
 {
 	return open_file(folder, SQLITE_OPEN_READWRITE, e); /* a read-only connection would leave its WAL files behind */
+}
+
+/* The backup has the permissions of the original, and appears only when it is complete. */
+static int write_backup(struct gradebook *g, const char *path, struct err *e)
+{
+	struct stat original;
+	char *partial = xasprintf("%s.part", path);
+	unlink(partial);
+	int fd = stat(g->path, &original) == 0 ?
+		open(partial, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, (original.st_mode & DEFFILEMODE) | S_IWUSR) : -1;
+	int rc = fd < 0 ? err_errno(e, "cannot write %s", partial) : gradebook_run(g, "VACUUM INTO ?1", SQL_TEXTS(partial), e);
+	if (rc == 0 && (fsync(fd) != 0 || rename(partial, path) != 0))
+		rc = err_errno(e, "cannot write %s", path);
+	if (fd >= 0)
+		close(fd);
+	unlink(partial);
+	free(partial);
+	return rc;
+}
+
+int gradebook_back_up(const char *folder, struct err *e)
+{
+	struct gradebook *g = open_file(folder, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE, e);
+	int version = g ? format_of(g, e) : -1;
+	char *path = xasprintf("%s/" GRADEBOOK_BACKUP "%d.db", folder, version);
+	if (version >= FORMAT_VERSION)
+		version = 0;
+	if (version > 0 && write_backup(g, path, e) != 0)
+		version = -1;
+	free(path);
+	gradebook_close(g);
+	return version;
+}
+
+const char *gradebook_build(void)
+{
+	static char name[64];
+	snprintf(name, sizeof name, "dlab " DLAB_VERSION " (build %s)", build_id());
+	return name;
 }
 
 void gradebook_close(struct gradebook *g)
@@ -378,7 +438,7 @@ json_t *gradebook_identities(struct gradebook *g, struct err *e)
 
 int gradebook_put_problem(struct gradebook *g, const char *who, const char *lab, const char *problem, struct err *e)
 {
-	return change(g, "INSERT INTO attempts VALUES(?1, ?2, '', ?3, julianday('now')) ON CONFLICT(who, lab) "
+	return change(g, "INSERT INTO attempts VALUES(?1, ?2, '', ?3, julianday('now'), NULL) ON CONFLICT(who, lab) "
 		"DO UPDATE SET problem = ?3, checked = max(checked, excluded.checked)", (const char *[]){ who, lab, problem }, 3, e);
 }
 
@@ -411,7 +471,17 @@ json_t *gradebook_digests(struct gradebook *g, struct err *e)
 
 int gradebook_restart(struct gradebook *g, const char *who, const char *lab, const char *digest, struct err *e)
 {
-	return change(g, DELETE_RESULTS "UPDATE attempts SET digest = ?3" OF_LAB, (const char *[]){ who, lab, digest }, 3, e);
+	return change(g, DELETE_RESULTS "UPDATE attempts SET digest = ?3, build = ?4" OF_LAB,
+		SQL_TEXTS(who, lab, digest, gradebook_build()), e);
+}
+
+bool gradebook_has_other_build(struct gradebook *g, const char *who, const char *lab)
+{
+	sqlite3_stmt *q = ask(g, "SELECT 1 FROM attempts" OF_LAB " AND digest != '' AND build IS NOT ?3",
+		SQL_TEXTS(who, lab, gradebook_build()));
+	bool has = q && sqlite3_step(q) == SQLITE_ROW;
+	sqlite3_finalize(q);
+	return has;
 }
 
 int gradebook_drop_migrated(struct gradebook *g, const char *who, const char *lab, struct err *e)

@@ -38,6 +38,12 @@ struct grade {
 
 /* Makes the file where it is missing, and migrates an older one. NULL and an error. */
 struct gradebook *gradebook_open(const char *folder, struct err *);
+/* Call it before gradebook_open. If that would migrate the file, copies it to GRADEBOOK_BACKUP + "N.db" in the same
+ * folder, and returns its format N. Otherwise 0; -1 and an error. */
+#define GRADEBOOK_BACKUP "grades-format-"
+int gradebook_back_up(const char *folder, struct err *);
+/* How results record this program: "dlab 0.5.0 (build 0123456789ab)". Static. */
+const char *gradebook_build(void);
 /* Neither creates nor migrates the file. */
 struct gradebook *gradebook_open_unchanged(const char *folder, struct err *);
 void gradebook_close(struct gradebook *);
@@ -81,8 +87,10 @@ const char *gradebook_problem(struct gradebook *, const char *who, struct arena 
 const char *gradebook_digest(struct gradebook *, const char *who, const char *lab, struct arena *, struct err *);
 /* Maps each submission to an object with that digest for each of its labs; owned. NULL and an error. */
 json_t *gradebook_digests(struct gradebook *, struct err *);
-/* Deletes the lab's results and notes, and stores the digest of the files that are graded next. */
+/* Deletes the lab's results and notes, and stores the digest of the files that this build grades next. */
 int gradebook_restart(struct gradebook *, const char *who, const char *lab, const char *digest, struct err *);
+/* Another build of dlab began the lab's results. */
+bool gradebook_has_other_build(struct gradebook *, const char *who, const char *lab);
 /* Deletes the lab's results if they came from a migration. */
 int gradebook_drop_migrated(struct gradebook *, const char *who, const char *lab, struct err *);
 
@@ -91,7 +99,8 @@ enum note_kind {
 	NOTE_REPAIR = 1,
 	NOTE_ATTENTION = 2,
 	NOTE_COPY = 4,  /* never shown to the student */
-	NOTE_STATUS = 8 /* for the terminal; deleted when the next grading starts */
+	NOTE_STATUS = 8, /* for the terminal; deleted when the next grading starts */
+	NOTE_STARTER = 16 /* with NOTE_ATTENTION: the code is an unchanged starter */
 };
 int gradebook_put_note(struct gradebook *, const char *who, const char *lab, enum note_kind, const char *text,
 	struct err *);

@@ -76,12 +76,15 @@ static int drop_stale_results(const struct lab_job *job, struct intake *in, stru
 	const char *files = file_tree_digest(&in->arena, in->tree), *name = job->lab->id;
 	const char *now = arena_printf(&in->arena, "%s%s", files, assignment_digest(g->rubric, name));
 	const char *before = gradebook_digest(job->book, job->who, name, &in->arena, e);
-	if (!before || strcmp(before, now) == 0)
-		return before ? 0 : -1;
+	if (!before)
+		return -1;
+	bool same = strcmp(before, now) == 0;
+	if (same && (!gradebook_has_other_build(job->book, job->who, name) || lab_tests_complete(job)))
+		return 0; /* one build runs all tests of an attempt */
 	if (g->files.replace_replays(g->rubric, g->folder, NULL, job->who, name, e) != 0 ||
 	    gradebook_restart(job->book, job->who, name, now, e) != 0)
 		return -1;
-	return !*before ? 0 : add_note(job, NOTE_STATUS, strcmp(before, DIGEST_UNKNOWN) == 0 ?
+	return !*before || same ? 0 : add_note(job, NOTE_STATUS, strcmp(before, DIGEST_UNKNOWN) == 0 ?
 		"graded again, because dlab 0.2.0 did not record which files it graded" :
 		strncmp(before, files, strlen(files)) == 0 ? "graded again, because the course's tests changed" :
 		"graded again, because the submission changed", e);
@@ -128,9 +131,13 @@ static int grade_copy(const struct lab_job *job, struct intake *in, const struct
 		return 0;
 	if (!job->grading->dry_run && look_at(job->book, job->grading->references, job->who, job->lab->id, in, e) != 0)
 		return -1;
+	bool is_starter = look_is_starter(job->grading->references, in);
 	int rc = locate_work(in, e);
 	if (rc != 0)
 		return rc;
+	if (is_starter && add_note(job, NOTE_ATTENTION | NOTE_STARTER,
+	    arena_printf(&in->arena, "%s: the code is the unchanged starter", job->lab->id), e) != 0)
+		return -1;
 	if (add_notes(job, NOTE_REPAIR, &in->repairs, e) != 0 || add_notes(job, NOTE_ATTENTION, &in->doubts, e) != 0)
 		return -1;
 	return grade_workspace(job, in, e);
@@ -186,12 +193,13 @@ int grade_submission(const struct grading *g, struct gradebook *book, const stru
 	while (g->labs[n])
 		n++;
 	struct outcome *outcomes = xcalloc(n + 1, sizeof *outcomes);
-	bool readable = false, keep_log = false;
+	bool readable = false, keep_log = false, machine_failed = false;
 	int rc = 0;
 	for (size_t i = 0; i < n && !keep_log; i++) {
 		job.lab = g->labs[i];
 		outcomes[i].rc = grade_lab(&job, s, &outcomes[i].why);
 		readable |= outcomes[i].rc == 0;
+		machine_failed |= outcomes[i].rc && strncmp(outcomes[i].why.text, MACHINE_ERROR, strlen(MACHINE_ERROR)) == 0;
 		keep_log = outcomes[i].rc && strstr(outcomes[i].why.text, log);
 		n = keep_log ? i + 1 : n; /* the next build would overwrite the log that the reason points to */
 	}
@@ -207,5 +215,5 @@ int grade_submission(const struct grading *g, struct gradebook *book, const stru
 	free(outcomes);
 	free(log);
 	free(report);
-	return rc;
+	return rc != 0 ? -1 : machine_failed;
 }

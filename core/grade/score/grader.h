@@ -35,11 +35,13 @@ struct grading {
 	const char *starters;           /* starter_kit.h */
 	const struct references *references;
 	struct student_files files;
+	bool alone;                     /* no other submission is being graded */
 	bool dry_run;                   /* find and repair the work, but run nothing */
 };
 
 /* Tests that have a result for the same files are skipped. A submission that cannot be graded gets a problem in the
- * gradebook, and the next call tries it again. -1 only if that cannot be recorded. */
+ * gradebook, and the next call tries it again. Returns 1 if that problem is the machine's; -1 only if it cannot be
+ * recorded. */
 int grade_submission(const struct grading *, struct gradebook *, const struct submission *, struct err *);
 
 #endif

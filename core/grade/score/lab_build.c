@@ -10,6 +10,7 @@
 #include "files.h"
 #include "lab_tests.h"
 #include "missing_dependency.h"
+#include "resource_shortage.h"
 #include "stranger.h"
 #include "suspension.h"
 
@@ -177,7 +178,7 @@ static int check_mounts(struct intake *in, const json_t *run, struct err *e)
 	return 0;
 }
 
-int lab_build(const struct grading *g, struct intake *in, const struct workspace *w, const char *log_path,
+static int build_once(const struct grading *g, struct intake *in, const struct workspace *w, const char *log_path,
 	char output[BUILD_OUTPUT_MAX], struct err *e)
 {
 	bool could_not_start = false;
@@ -189,8 +190,25 @@ int lab_build(const struct grading *g, struct intake *in, const struct workspace
 	read_tail(log, output);
 	const char *missing = rc != 0 ? find_missing(in, log, output) : NULL;
 	close(log);
+	if (rc == 0)
+		return 0;
+	return could_not_start ? -1 : blame(in, missing, output, e);
+}
+
+int lab_build(const struct grading *g, struct intake *in, const struct workspace *w, const char *log_path,
+	char output[BUILD_OUTPUT_MAX], struct err *e)
+{
+	struct shortage_watch watch = { .folder = g->folder, .alone = g->alone };
+	int rc, shortage;
+	do {
+		*output = '\0';
+		shortage_watch_start(&watch);
+		rc = build_once(g, in, w, log_path, output, e);
+		const char *said = rc == 0 ? NULL : arena_printf(&in->arena, "%s\n%s", output, rc < 0 ? e->text : "");
+		shortage = shortage_check(&watch, said, 1, e);
+	} while (shortage == SHORTAGE_RETRY);
 	if (rc != 0)
-		return could_not_start ? -1 : blame(in, missing, output, e);
+		return shortage != 0 ? -1 : rc;
 	const json_t *run = words_of(w, in->lab, "run");
 	const char *program = json_string_value(json_array_get(run, 0));
 	if (restore_own_files(in, w, e) != 0 || (g->box == BOX_DOCKER && check_mounts(in, run, e) != 0))

@@ -37,6 +37,7 @@ struct test_runner {
 	char **command;
 	int start_failures, fault_searches;
 	int64_t hung_ns;
+	struct shortage_watch shortage;
 	bool any_passed, retried;
 	bool may_know_hidden; /* the node has been through a hidden test, and could have kept a record of it */
 };
@@ -182,7 +183,7 @@ static bool grader_failed(const struct test_runner *r, const struct test *t, str
 }
 
 /* Runs seeds up to the first failure. Returns the report, which the caller owns; NULL and an error. */
-static json_t *run_seeds(const struct test_runner *r, const struct test *t, int64_t first, int64_t count,
+static json_t *run_seeds_once(const struct test_runner *r, const struct test *t, int64_t first, int64_t count,
 	bool find_faults, struct err *e)
 {
 	struct arena *a = &r->in->arena;
@@ -202,6 +203,35 @@ static json_t *run_seeds(const struct test_runner *r, const struct test *t, int6
 	if (status > STATUS_FAILED)
 		err_set(e, MACHINE_ERROR "the test %s/%s could not be run; see %s", r->job->lab->id, t->id, r->job->log);
 	return status == 0 || status == STATUS_FAILED ? json_read_file(r->job->report, REPORT_MAX, e) : NULL;
+}
+
+/* What the node or dlab said about the failure that ended these runs; NULL if all passed. */
+static const char *failure_output(const struct test_runner *r, const json_t *report, const struct err *e)
+{
+	const json_t *runs = json_get(json_array_get(json_get(report, "tests"), 0), "runs");
+	const json_t *last = json_array_get(runs, json_array_size(runs) - 1);
+	if (!last)
+		return report ? "" : e->text;
+	if (strcmp(json_get_string(last, "verdict", ""), "passed") == 0)
+		return NULL;
+	return arena_printf(&r->in->arena, "%s\n%s", json_get_string(last, "seen", ""),
+		json_get_string(last, "stderr", ""));
+}
+
+/* The same, but a failure stands only if the machine had enough resources. */
+static json_t *run_seeds(struct test_runner *r, const struct test *t, int64_t first, int64_t count, bool find_faults,
+	struct err *e)
+{
+	for (;;) {
+		shortage_watch_start(&r->shortage);
+		json_t *report = run_seeds_once(r, t, first, count, find_faults, e);
+		int shortage = shortage_check(&r->shortage, failure_output(r, report, e), t->nodes > 0 ? t->nodes : 1, e);
+		if (shortage == 0)
+			return report;
+		json_decref(report);
+		if (shortage != SHORTAGE_RETRY)
+			return NULL;
+	}
 }
 
 static void export_replay(const struct test_runner *r, const struct test *t, const char *run_file)
@@ -492,7 +522,8 @@ int lab_tests_run(const struct lab_job *job, struct intake *in, const struct wor
 	int rc = lab_build(job->grading, in, w, job->log, output, e);
 	if (rc != 0)
 		return rc == BUILD_FAILED ? lab_tests_skip(job, "no build", output, "the build failed", e) : -1;
-	struct test_runner r = { .job = job, .in = in, .command = workspace_command(w, in->lab, e) };
+	struct test_runner r = { .job = job, .in = in, .command = workspace_command(w, in->lab, e),
+		.shortage = { .folder = job->grading->folder, .alone = job->grading->alone } };
 	rc = r.command && run_tests(&r, false, e) == 0 ? run_tests(&r, true, e) : -1;
 	command_free(r.command);
 	return rc;

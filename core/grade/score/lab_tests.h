@@ -4,12 +4,11 @@
 
 #include "grader.h"
 #include "intake.h"
+#include "resource_shortage.h"
 #include "workspace.h"
 
 /* Every note about the result of a hidden test has these words. */
 #define HIDDEN_TEST "hidden test"
-/* The start of a submission's problem if the grading machine is at fault. */
-#define MACHINE_ERROR "dlab failed: "
 
 struct lab_job {
 	const struct grading *grading;

@@ -59,6 +59,7 @@ int look_learn(struct gradebook *book, const char *starters, struct references *
 	if (!home)
 		return -1;
 	struct marks known = read_marks(&r->arena, starters, MARKS_EVERY_GRAM);
+	r->starter_files = read_marks(&r->arena, starters, MARKS_FILES);
 	for (const struct lab *const *lab = registry_known(); *lab; lab++)
 		add_references(r, home, (*lab)->id, &known);
 	free(home);
@@ -86,6 +87,19 @@ int look_at(struct gradebook *book, const struct references *r, const char *who,
 	}
 	arena_done(&a);
 	return rc;
+}
+
+bool look_is_starter(const struct references *r, struct intake *in)
+{
+	struct file_list files = locate_lab_files(in), own = { 0 };
+	struct buf marks = BUF_EMPTY;
+	for (size_t i = 0; i < files.n; i++)
+		if (path_is_own_source(files.path[i]))
+			file_list_add(&in->arena, &own, files.path[i]);
+	marks_add(&marks, in->tree, own, MARKS_FILES);
+	bool read_all = marks.n == own.n * sizeof(uint32_t);
+	struct marks code = keep(&in->arena, &marks);
+	return code.n && read_all && in_common(&code, &r->starter_files) == code.n;
 }
 
 struct pairs {

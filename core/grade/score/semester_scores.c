@@ -190,15 +190,9 @@ static void warn_of_attempt(struct semester *t, const struct student *student, c
 {
 	const struct student_lab *s = &student->lab[a->lab];
 	const char *lab = t->lab[a->lab].name;
-	if (a == s->counted && a->stale && !s->scored)
-		warning_add(t->warnings,
-			"the tests of %s have changed, so the tables omit \"%s\" until it is graded again", lab, a->who);
-	if (a == s->counted || !s->counted || !s->scored)
+	if (a == s->counted || !s->counted || !s->scored || a == semester_rival_attempt(s))
 		return;
-	if (a == semester_rival_attempt(s))
-		warning_add(t->warnings, "\"%s\" and \"%s\" belong to the same student, so neither is exported to the "
-			"platform. Grade the right one alone, or choose it with --adjust", a->who, s->counted->who);
-	else if (!t->untested && (a->current || a == s->ungraded || (a->stale && best_counts(t, a->lab))))
+	if (!t->untested && (a->current || a == s->ungraded || (a->stale && best_counts(t, a->lab))))
 		warning_add(t->warnings, "%s: an attempt of %s does not count, because %s. The score is %.9g, from attempt %d",
 			lab, semester_student_label(t, student), semester_why_not_counted(t, s, a), grade_round(s->points),
 			attempt_number(s, s->counted));

@@ -1,0 +1,395 @@
+#include "export_check.h"
+
+#include <stdlib.h>
+
+#include "adjustments.h"
+#include "grade_runs.h"
+#include "identity.h"
+#include "pending_entries.h"
+#include "semester_attempts.h"
+#include "semester_scores.h"
+
+#define HELD_BACK "Held back"
+#define LEFT_OUT "Left out"
+#define UNKNOWN_BUILD "an earlier release, which did not record its build"
+
+struct checker {
+	struct export_check *check;
+	struct class_results *results;
+	struct semester *term;
+	struct arena *arena;
+	json_t *confirmed; /* the keys of the confirmed doubts */
+	struct err *error;
+	bool failed;
+};
+
+/* --- findings --- */
+
+static void add_finding(struct checker *c, const struct export_finding *f)
+{
+	struct export_check *check = c->check;
+	check->finding = arena_room(c->arena, check->finding, check->n, &check->cap, sizeof *check->finding);
+	check->finding[check->n++] = *f;
+}
+
+static void add_repair(struct checker *c, struct export_finding *f, const char *purpose, const char *arguments)
+{
+	file_list_add(c->arena, &f->repairs,
+		arena_printf(c->arena, "%s: dlab grade %s --out %s", purpose, arguments, c->check->out));
+}
+
+/* The labs that are exported, as an option. */
+static const char *labs_option(const struct checker *c)
+{
+	const char *option = "--labs", *separator = " ";
+	for (const struct semester_lab *lab = c->term->lab; lab < c->term->lab + c->term->labs_n; lab++)
+		if (lab->named) {
+			option = arena_printf(c->arena, "%s%s%s", option, separator, lab->name);
+			separator = ",";
+		}
+	return option;
+}
+
+static void add_confirmation(struct checker *c, struct export_finding *f, const char *purpose)
+{
+	add_repair(c, f, purpose, arena_printf(c->arena, "%s --yes", labs_option(c)));
+}
+
+/* Stores the confirmation if this run gives it. A key has only ids, which say nothing about the student. */
+static bool is_confirmed(struct checker *c, const char *key, enum export_confirmation needed)
+{
+	if (json_get(c->confirmed, key))
+		return true;
+	if (c->check->confirm < needed || c->failed)
+		return false;
+	c->failed = ledger_put_fact(&c->term->ledger, FACT_CONFIRMED, key, json_true(), c->error) != 0;
+	json_object_set_new_nocheck(c->confirmed, key, json_true());
+	c->check->confirmed++;
+	return true;
+}
+
+static void hold_row(struct checker *c, struct export_finding *f, struct student_result *row, const char *reason)
+{
+	row->held = reason;
+	file_list_add(c->arena, &f->students, row->who);
+}
+
+/* The attempt whose tests give the score; NULL if there is none, or the instructor has set the score. */
+static const struct attempt *tested_attempt(const struct student_lab *s)
+{
+	return s->scored && s->counted && !s->counted->stale && !adjustment_of(s, "score") ? s->counted : NULL;
+}
+
+/* --- work that is known, but not in the gradebook --- */
+
+static int compare_name_to_row(const void *name, const void *row)
+{
+	return strcmp(name, ((const struct student_result *)row)->who);
+}
+
+static void hold_student(struct checker *c, size_t student)
+{
+	struct class_results *r = c->results;
+	const char *name = student == PERSON_NONE ? NULL : r->row_name[student];
+	struct student_result *row = name ? bsearch(name, r->student, r->n, sizeof *row, compare_name_to_row) : NULL;
+	if (row)
+		row->held = "some of their work is still to be graded or merged";
+}
+
+static void hold_submitters(struct checker *c, const struct pending_entry *entry, size_t lab)
+{
+	const struct attempt *earlier = semester_last_attempt(c->term, lab, entry->who);
+	for (size_t i = 0; earlier && i < earlier->members_n; i++)
+		hold_student(c, earlier->member[i]);
+	for (size_t i = 0; i < json_array_size(entry->people); i++) {
+		json_t *person = json_copy(json_array_get(entry->people, i));
+		person_set(person, "scope", entry->lab);
+		hold_student(c, person_index_find(&c->term->index, person));
+		json_decref(person);
+	}
+}
+
+static void describe_pending(struct checker *c, struct export_finding *f, const struct pending_entry *entry)
+{
+	if (entry->shard) {
+		f->problem = arena_printf(c->arena, "%s: shard %d of %d is missing", entry->lab, entry->shard, entry->shards);
+		add_repair(c, f, "To add it", "--merge FOLDER");
+	} else {
+		f->problem = arena_printf(c->arena, "%s: run %lld did not finish, so it does not count", entry->lab,
+			(long long)entry->run);
+		add_repair(c, f, "To continue it", entry->command);
+		add_repair(c, f, "To discard it", arena_printf(c->arena, "--undo %lld", (long long)entry->run));
+	}
+}
+
+static void check_pending_group(struct checker *c, const struct pending_entry *group, size_t n)
+{
+	struct semester *t = c->term;
+	size_t lab = semester_lab_named(t, group->lab);
+	bool exported = lab < t->labs_n && t->lab[lab].named;
+	struct export_finding f = { .effect = exported ? HELD_BACK : "Waiting",
+		.fails = exported || !json_object_size(t->named) };
+	for (const struct pending_entry *entry = group; entry < group + n; entry++) {
+		const char *key = arena_printf(c->arena, "%s pending %s", entry->lab, entry->id);
+		if (f.fails ? is_confirmed(c, key, CONFIRM_ALL) : json_get(c->confirmed, key) != NULL)
+			continue;
+		file_list_add(c->arena, &f.students, entry->who);
+		if (exported)
+			hold_submitters(c, entry, lab);
+	}
+	if (!f.students.n)
+		return;
+	describe_pending(c, &f, group);
+	add_finding(c, &f);
+}
+
+static void check_pending(struct checker *c)
+{
+	struct pending_entries all;
+	c->failed |= pending_entries_find(c->term, &all, c->error) != 0;
+	for (size_t first = 0, end = 0; first < all.n; first = end) {
+		while (end < all.n && pending_entries_belong_together(&all.entry[first], &all.entry[end]))
+			end++;
+		if (!all.entry[first].shard || !c->check->is_shard)
+			check_pending_group(c, &all.entry[first], end - first);
+	}
+}
+
+/* --- different builds --- */
+
+static const char *build_of(const struct attempt *a)
+{
+	return json_get_string(a->entry, "build", UNKNOWN_BUILD);
+}
+
+/* The build that the others are compared with: this one if it has graded anything, or else that of the last attempt. */
+static const char *standard_build(const struct semester *t, size_t lab)
+{
+	const struct attempt *last = NULL;
+	for (const struct student *s = t->student; s < t->student + t->students_n; s++) {
+		const struct attempt *a = tested_attempt(&s->lab[lab]);
+		if (a && strcmp(build_of(a), gradebook_build()) == 0)
+			return build_of(a);
+		if (a && (!last || a > last))
+			last = a;
+	}
+	return last ? build_of(last) : "";
+}
+
+/* The key of the doubt about a score's build; NULL if there is none. */
+static const char *build_doubt(struct semester *t, const struct student_lab *s, const char *standard)
+{
+	const struct attempt *a = tested_attempt(s);
+	if (!a || strcmp(build_of(a), standard) == 0)
+		return NULL;
+	return arena_printf(&t->arena, "%s build %s %s", t->lab[a->lab].name, attempt_id(a), build_of(a));
+}
+
+int export_check_mixes_builds(struct semester *t, size_t lab, struct err *e)
+{
+	const json_t *confirmed = semester_own(t, ledger_facts(&t->ledger, FACT_CONFIRMED, e));
+	const char *standard = standard_build(t, lab);
+	for (size_t i = 0; confirmed && i < t->students_n; i++) {
+		const char *key = build_doubt(t, &t->student[i].lab[lab], standard);
+		if (key && !json_get(confirmed, key))
+			return 1;
+	}
+	return confirmed ? 0 : -1;
+}
+
+static void check_builds(struct checker *c, size_t lab)
+{
+	struct class_results *r = c->results;
+	struct export_finding f = { .effect = HELD_BACK, .fails = true };
+	const char *standard = standard_build(c->term, lab), *name = c->term->lab[lab].name, *other = NULL;
+	for (struct student_result *row = r->student; row < r->student + r->n; row++) {
+		const char *key = build_doubt(c->term, &row->student->lab[lab], standard);
+		if (!key || is_confirmed(c, key, CONFIRM_ALL))
+			continue;
+		const char *build = build_of(row->student->lab[lab].counted);
+		other = !other || strcmp(other, build) == 0 ? build : "other builds";
+		hold_row(c, &f, row, "a different build of dlab graded the rest of the class");
+	}
+	if (!other)
+		return;
+	f.problem = arena_printf(c->arena, "%s: different builds may give the same code different scores. The rest of the "
+		"class was graded by %s, but these by %s", name, standard, other);
+	add_repair(c, &f, "To regrade them, pass their download again", arena_printf(c->arena, "DOWNLOAD --labs %s", name));
+	add_confirmation(c, &f, "To keep their scores");
+	add_finding(c, &f);
+}
+
+/* --- downloads of unchanged starters --- */
+
+static bool is_starter(const json_t *entry)
+{
+	const json_t *notes = json_get(entry, "notes");
+	for (size_t i = 0; i < json_array_size(notes); i++)
+		if (json_get_int(json_array_get(notes, i), "kind", 0) & NOTE_STARTER)
+			return true;
+	return false;
+}
+
+static const char *run_of(const json_t *entry)
+{
+	return json_get_string(entry, "run", "");
+}
+
+static void count_run(json_t *counts, const json_t *entry)
+{
+	json_object_set_new(counts, run_of(entry), json_integer(json_get_int(counts, run_of(entry), 0) + 1));
+}
+
+/* `ids` has runs as keys. */
+static void add_undo_repairs(struct checker *c, struct export_finding *f, const json_t *ids)
+{
+	const json_t *runs = semester_own(c->term, grade_runs(&c->term->ledger, c->error)), *run;
+	c->failed |= !runs;
+	for (size_t i = 0; (run = json_array_get(runs, i)); i++)
+		if (json_get(ids, json_get_string(run, "id", "")))
+			add_repair(c, f, f->repairs.n ? "and then" : "If it was the wrong download",
+				arena_printf(c->arena, "--undo %lld", (long long)json_get_int(run, "number", 0)));
+}
+
+/* A few students never begin. But if most of a download is unchanged, it is probably that of another assignment. */
+static void check_starters(struct checker *c, size_t lab)
+{
+	struct semester *t = c->term;
+	struct export_finding f = { .effect = HELD_BACK, .fails = true };
+	json_t *sizes = semester_own(t, json_object()), *starters = semester_own(t, json_object());
+	json_t *runs = semester_own(t, json_object()), *entry;
+	const char *name = t->lab[lab].name;
+	for (size_t i = 0; (entry = json_array_get(t->entries, i)); i++)
+		if (strcmp(json_get_string(entry, "lab", ""), name) == 0) {
+			count_run(sizes, entry);
+			if (is_starter(entry))
+				count_run(starters, entry);
+		}
+	for (struct student_result *row = c->results->student; row < c->results->student + c->results->n; row++) {
+		const struct attempt *a = tested_attempt(&row->student->lab[lab]);
+		const char *run = a && is_starter(a->entry) ? run_of(json_array_get(a->entries, 0)) : "";
+		int64_t n = json_get_int(starters, run, 0);
+		if (!a || n < 2 || 2 * n <= json_get_int(sizes, run, 0) || is_confirmed(c, arena_printf(c->arena,
+		    "%s starter %s", name, attempt_id(a)), a->current ? CONFIRM_DOWNLOAD : CONFIRM_ALL))
+			continue;
+		hold_row(c, &f, row, "their download has mostly unchanged starters");
+		for (size_t i = 0; (entry = json_array_get(a->entries, i)); i++)
+			count_run(runs, entry);
+	}
+	if (!f.students.n)
+		return;
+	f.problem = arena_printf(c->arena, "%s: most submissions in the download are the unchanged starter", name);
+	add_undo_repairs(c, &f, runs);
+	add_confirmation(c, &f, "To keep their scores");
+	add_finding(c, &f);
+}
+
+/* --- students whom the export leaves out --- */
+
+static void check_duplicates(struct checker *c, size_t lab)
+{
+	const char *name = c->term->lab[lab].name;
+	for (const struct student_result *row = c->results->student; row < c->results->student + c->results->n; row++) {
+		const struct student_lab *s = &row->student->lab[lab];
+		const struct attempt *rival = s->scored ? semester_rival_attempt(s) : NULL;
+		struct export_finding f = { .effect = LEFT_OUT, .fails = true };
+		if (!rival)
+			continue;
+		f.problem = arena_printf(c->arena, "%s: \"%s\" and \"%s\" belong to the same student", name, rival->who,
+			s->counted->who);
+		file_list_add(c->arena, &f.students, semester_student_label(c->term, row->student));
+		add_repair(c, &f, "Grade the right one alone", arena_printf(c->arena, "SUBMISSION --labs %s", name));
+		add_repair(c, &f, "Or choose an attempt", arena_printf(c->arena, "--labs %s --adjust FILE", name));
+		add_finding(c, &f);
+	}
+}
+
+static bool has_stale_results(const struct student_lab *s)
+{
+	return s->counted && s->counted->stale;
+}
+
+/* Work that the current run could not grade is listed with its reason (fails_run). Work that an earlier run could not
+ * grade has failed that run. */
+static void check_ungraded(struct checker *c, size_t lab, bool stale)
+{
+	struct export_finding f = { .effect = LEFT_OUT, .fails = stale };
+	const char *name = c->term->lab[lab].name;
+	for (const struct student_result *row = c->results->student; row < c->results->student + c->results->n; row++) {
+		const struct student_lab *s = &row->student->lab[lab];
+		if (s->problem && has_stale_results(s) == stale && (stale || !row->fails_run))
+			file_list_add(c->arena, &f.students, row->who);
+	}
+	if (!f.students.n)
+		return;
+	f.problem = arena_printf(c->arena, "%s: %s", name, stale ? "the tests have changed since some work was graded" :
+		"some work of an earlier run is not graded; index.html has the reasons");
+	add_repair(c, &f, "To grade it, pass its download again", arena_printf(c->arena, "DOWNLOAD --labs %s", name));
+	add_repair(c, &f, "To set the scores yourself", arena_printf(c->arena, "--labs %s --adjust FILE", name));
+	add_finding(c, &f);
+}
+
+/* A row that lacks one of several labs would erase that grade on the platform. */
+static void check_missing_work(struct checker *c, size_t lab)
+{
+	struct class_results *r = c->results;
+	struct export_finding f = { .effect = LEFT_OUT, .fails = true };
+	const char *name = c->term->lab[lab].name;
+	for (const struct student_result *row = r->student; row < r->student + r->n; row++) {
+		const struct student_lab *s = &row->student->lab[lab];
+		if (s->scored && !row->incomplete && row->assigned_n < r->assigned_n && !is_confirmed(c,
+		    arena_printf(c->arena, "%s omitted %s", name, s->counted ? attempt_id(s->counted) : ""), CONFIRM_ALL))
+			file_list_add(c->arena, &f.students, row->who);
+	}
+	if (!f.students.n)
+		return;
+	f.problem = arena_printf(c->arena, "%s: some students have a score for it, but no work for another exported lab",
+		name);
+	add_repair(c, &f, "To export it alone", arena_printf(c->arena, "--labs %s", name));
+	add_confirmation(c, &f, "To leave them out");
+	add_finding(c, &f);
+}
+
+/* --- all of it --- */
+
+static void check_lab(struct checker *c, size_t lab)
+{
+	if (!c->term->untested) {
+		check_builds(c, lab);
+		check_starters(c, lab);
+	}
+	check_duplicates(c, lab);
+	check_ungraded(c, lab, true);
+	check_ungraded(c, lab, false);
+	check_missing_work(c, lab);
+}
+
+int export_check_run(struct export_check *check, struct class_results *r, struct err *e)
+{
+	struct semester *t = r->term;
+	struct checker c = { .check = check, .results = r, .term = t, .arena = &r->arena, .error = e };
+	if (gradebook_begin(t->ledger.book, e) == 0)
+		c.confirmed = semester_own(t, ledger_facts(&t->ledger, FACT_CONFIRMED, e));
+	c.failed = !c.confirmed;
+	if (!c.failed)
+		check_pending(&c);
+	for (size_t lab = 0; lab < t->labs_n && !c.failed; lab++)
+		if (t->lab[lab].named)
+			check_lab(&c, lab);
+	if (check->confirmed && !c.failed)
+		c.failed = grade_run_keep_decisions(&t->ledger, e) != 0 || grade_run_give_number(&t->ledger, e) != 0;
+	return gradebook_end(t->ledger.book, c.failed ? -1 : 0, e);
+}
+
+void export_finding_print(struct buf *b, const struct export_finding *f, size_t names_max, const char *line_break)
+{
+	size_t shown = f->students.n < names_max ? f->students.n : names_max;
+	buf_printf(b, "%s.%s%s: ", f->problem, line_break, f->effect);
+	for (size_t i = 0; i < shown; i++)
+		buf_printf(b, "%s%s", i ? ", " : "", f->students.path[i]);
+	if (shown < f->students.n)
+		buf_printf(b, " and %zu more (see index.html)", f->students.n - shown);
+	buf_char(b, '.');
+	for (size_t i = 0; i < f->repairs.n; i++)
+		buf_printf(b, "%s%s", line_break, f->repairs.path[i]);
+}

@@ -1,0 +1,41 @@
+/* export_check.h - the one check before scores are exported or pushed.
+ *
+ * It finds the scores that may be wrong, and holds them back from the platform (student_recipient). It also finds the
+ * students whom the export leaves out. It looks at the ledger and not at the current run, so a finding comes back in
+ * every run until the instructor repairs or confirms it. A confirmation is a fact of its run, and can be undone. */
+#ifndef DLAB_EXPORT_CHECK_H
+#define DLAB_EXPORT_CHECK_H
+
+#include "class_results.h"
+#include "file_list.h"
+
+enum export_confirmation { CONFIRM_NOTHING, CONFIRM_DOWNLOAD, CONFIRM_ALL };
+
+/* Its strings are in the arena of the results. */
+struct export_finding {
+	const char *problem;       /* "raft: run 3 did not finish, so it does not count" */
+	const char *effect;        /* introduces the students: "Held back" */
+	struct file_list students;
+	struct file_list repairs;  /* each ends with a command, if there is one */
+	bool fails;                /* the run must not end with status 0 */
+};
+
+struct export_check {
+	/* Set by the caller. */
+	const char *out; /* the output folder, quoted for a shell */
+	enum export_confirmation confirm;
+	bool is_shard;   /* the folder is meant to have only a part of the class */
+
+	struct export_finding *finding;
+	size_t n, cap;
+	size_t confirmed; /* decisions that this run has added */
+};
+
+/* Sets `held` in the rows. */
+int export_check_run(struct export_check *, struct class_results *, struct err *);
+/* Appends a finding as lines that name at most `names_max` students. */
+void export_finding_print(struct buf *, const struct export_finding *, size_t names_max, const char *line_break);
+/* 1 if the check would hold back scores of this lab because of their build, otherwise 0; -1 and an error. */
+int export_check_mixes_builds(struct semester *, size_t lab, struct err *);
+
+#endif

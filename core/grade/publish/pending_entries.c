@@ -1,0 +1,62 @@
+#include "pending_entries.h"
+
+#include "grade_runs.h"
+
+#define SELECT_ENTRIES "SELECT x.id, who, lab, shard, " \
+	"coalesce(json_extract(facts, '$.people'), json_extract(facts, '$.identity.people'), '[]') AS people"
+#define NO_COUNTING_ENTRY \
+	"NOT EXISTS (SELECT 1 FROM ledger y WHERE y.who = x.who AND y.lab = x.lab AND +y.position NOT NULL AND "
+#define IS_LATER "y.recorded > x.recorded"
+#define SAME_UPLOAD "json_extract(y.original, '$.identity') = json_extract(x.original, '$.identity')"
+
+/* A run is continued by passing the same uploads again. */
+static const char OF_INTERRUPTED_RUN[] = SELECT_ENTRIES " FROM ledger x WHERE run = ?1 AND shard IS NULL AND "
+	NO_COUNTING_ENTRY IS_LATER " AND " SAME_UPLOAD ") ORDER BY lab, who";
+
+/* Each shard's run has entries for the whole download. */
+static const char OF_MISSING_SHARDS[] = SELECT_ENTRIES ", json_extract(r.inputs, '$.shards') AS shards, min(x.id) "
+	"FROM ledger x JOIN runs r ON r.id = x.run WHERE shard NOT NULL AND "
+	"EXISTS (SELECT 1 FROM ledger WHERE run = x.run AND +position NOT NULL) AND "
+	NO_COUNTING_ENTRY "(" IS_LATER " OR " SAME_UPLOAD ")) GROUP BY lab, shards, shard, who";
+
+/* `run` is NULL for the missing shards. */
+static int add_entries(struct semester *t, struct pending_entries *all, const json_t *run, struct err *e)
+{
+	json_t *rows = run ? gradebook_select(t->ledger.book, OF_INTERRUPTED_RUN,
+		SQL_TEXTS(json_get_string(run, "id", "")), e) : gradebook_select(t->ledger.book, OF_MISSING_SHARDS, NULL, 0, e);
+	rows = semester_own(t, ledger_parse_column(&t->ledger, rows, "people", e));
+	const json_t *row;
+	for (size_t i = 0; (row = json_array_get(rows, i)); i++) {
+		all->entry = arena_room(&t->arena, all->entry, all->n, &all->cap, sizeof *all->entry);
+		all->entry[all->n++] = (struct pending_entry){ .id = json_get_string(row, "id", ""),
+			.who = json_get_string(row, "who", ""), .lab = json_get_string(row, "lab", ""),
+			.people = json_get(row, "people"), .shard = (int)json_get_int(row, "shard", 0),
+			.shards = (int)json_get_int(row, "shards", 0), .run = json_get_int(run, "number", 0),
+			.command = json_get_string(run, "command", "") };
+	}
+	return rows ? 0 : -1;
+}
+
+static int add_interrupted_runs(struct semester *t, struct pending_entries *all, struct err *e)
+{
+	const json_t *any = semester_own(t,
+		gradebook_select(t->ledger.book, "SELECT 1 FROM runs WHERE state NOT NULL LIMIT 1", NULL, 0, e));
+	if (!json_array_size(any))
+		return any ? 0 : -1;
+	const json_t *runs = semester_own(t, grade_runs(&t->ledger, e)), *run;
+	for (size_t i = 0; (run = json_array_get(runs, i)); i++)
+		if (json_get(run, "state") && !json_get(run, "undone_by") && add_entries(t, all, run, e) != 0)
+			return -1;
+	return runs ? 0 : -1;
+}
+
+int pending_entries_find(struct semester *t, struct pending_entries *all, struct err *e)
+{
+	*all = (struct pending_entries){ 0 };
+	return add_interrupted_runs(t, all, e) == 0 ? add_entries(t, all, NULL, e) : -1;
+}
+
+bool pending_entries_belong_together(const struct pending_entry *a, const struct pending_entry *b)
+{
+	return a->run == b->run && a->shard == b->shard && a->shards == b->shards && strcmp(a->lab, b->lab) == 0;
+}
