@@ -165,7 +165,7 @@ class Downloads(GradingTest):
         self.put({"class": dict.fromkeys(["student a", "sb", "b@example.org", "unknown"], unbuildable()),
                   "roster.csv": "First name,Last name,Username,Email address\nStudent,A,a1,a1@example.org\n"
                                 "Student,A,a2,a2@example.org\nStudent,B,sb,b@example.org\n"})
-        said = self.grade("class", "--roster", "roster.csv")
+        said = self.grade("class", "--roster", "roster.csv", status=3)
         for warning in '"student a" matches several', '"unknown" matches no student', "belong to the same student":
             self.assertIn(warning, said)
         self.assertEqual(self.table("moodle.csv")[1:], [])
