@@ -181,8 +181,7 @@ static const char *earlier_round_hint(struct play *p, const struct op *answer)
 	if (!e || e->kind != EVENT_RECV || !lane_is_node(play_lanes(p), e->src))
 		return "";
 	const struct event *sent = trace_message(t, e->msg);
-	return !sent || sent->seq > answer->call_seq ? "" :
-		play_text(p, " It replied on receiving a message that %s had sent "
+	return !sent || sent->seq > answer->call_seq ? "" : play_text(p, " It replied on receiving a message that %s had sent "
 		"at %s, before this request. Only a round that starts after a read arrives can confirm it. Does the read share "
 		"the round or the log entry of an earlier request?", play_node_name(p, e->src), say_time(p, sent->t_ns));
 }
@@ -299,8 +298,7 @@ static void replace_leader(struct play *p, lane_set wanted, int64_t times)
 
 static void bad_days(struct play *p, unsigned kinds, int64_t every_ms, int64_t hold_ms, int64_t ms)
 {
-	play_nemesis(p, &(struct nemesis){ .kinds =
-		kinds | NEMESIS_HALVES | NEMESIS_ISOLATE | NEMESIS_BRIDGE | NEMESIS_RING |
+	play_nemesis(p, &(struct nemesis){ .kinds = kinds | NEMESIS_HALVES | NEMESIS_ISOLATE | NEMESIS_BRIDGE | NEMESIS_RING |
 		NEMESIS_ONE_WAY | NEMESIS_ISOLATE_ROLE, .role = leader_now, .every_ms = every_ms, .hold_ms = hold_ms,
 		.duration_ms = ms });
 }
@@ -310,8 +308,7 @@ static void cut_often(struct play *p, lane_set set, int64_t ms) { (void)set, bad
 static void hurt_all(struct play *p, lane_set set, int64_t ms)
 {
 	(void)set;
-	bad_days(p, NEMESIS_KILL | NEMESIS_PAUSE | NEMESIS_LOSS | NEMESIS_LATENCY | NEMESIS_SWIZZLE | NEMESIS_KILL_ROLE,
-		400,
+	bad_days(p, NEMESIS_KILL | NEMESIS_PAUSE | NEMESIS_LOSS | NEMESIS_LATENCY | NEMESIS_SWIZZLE | NEMESIS_KILL_ROLE, 400,
 		1200, ms);
 }
 
@@ -542,8 +539,7 @@ static void replace_waiting(struct play *p, lane_set a, int64_t n)
 	}
 	for (int i = 0; i < KV_KEYS; i++)
 		kv_need(p, other, kv_write(p, other, 0));
-	play_sometimes(p, o[1]->tries[0]->status == OP_PENDING,
-		"a deposed leader rejoins while a client still waits for it");
+	play_sometimes(p, o[1]->tries[0]->status == OP_PENDING, "a deposed leader rejoins while a client still waits for it");
 	play_calm(p);
 	for (int key = 1; key < KV_KEYS; key++) {
 		play_wait(p, o[key]->tries[0]);
@@ -998,8 +994,7 @@ static const struct test tests[] = {
 };
 
 const struct lab lab_raft_kv = {
-	.id = "raft-kv", .title = "a key-value store on Raft", .stage = 4, .kind = LAB_LINES, .tests = tests, .calls =
-		calls,
+	.id = "raft-kv", .title = "a key-value store on Raft", .stage = 4, .kind = LAB_LINES, .tests = tests, .calls = calls,
 	.watch = watch,
 	.picture = &raft_kv_picture,
 	.rules = LESSON_RULES(

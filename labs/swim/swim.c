@@ -16,8 +16,7 @@ enum { SILENT = 5, TOLD = SWIM_LEAVE_PERIODS };
 static struct views promised(struct play *p)
 {
 	return (struct views){ .alive = "alive", .suspected = "suspected", .period_ms = PERIOD_MS, .join = "join",
-		.leave = "leave", .dead_ms = swim_detection_ms(p), .back_ms = swim_detection_ms(p), .left_ms =
-		TOLD * PERIOD_MS };
+		.leave = "leave", .dead_ms = swim_detection_ms(p), .back_ms = swim_detection_ms(p), .left_ms = TOLD * PERIOD_MS };
 }
 
 /* Throughout the poll, its node was a member that had not restarted recently. */
@@ -177,8 +176,7 @@ static void next_change(struct play *p, struct op *op, struct rng *rng, struct b
 	(void)rng, (void)arg;
 	int asked = 0, to = swim_founders(p) ? 0 : (op->node + 1) % play_nodes(p);
 	for (size_t i = 0; i < history_count(play_history(p)); i++)
-		asked += history_at(play_history(p),
-			i)->shrinkable; /* also those that are left out: each node keeps its turn */
+		asked += history_at(play_history(p), i)->shrinkable; /* also those that are left out: each node keeps its turn */
 	if (swim_founders(p))
 		op->node = 1 + (asked - 1) % (play_nodes(p) - 1);
 	if (swim_founders(p) || op->before)
@@ -280,8 +278,7 @@ static const struct test tests[] = {
 		{ "restart", "a node crashes, and all are up again 8 s later", .play = day_play }) },
 	{ .id = "return-half", .title = "a network partition heals", .points = 10, SWIM(back, 6), .needs = NEEDS_BITE,
 		.day = { .ms = 18000, .weather = "1s cut halves for 8s" } },
-	{ .id = "join-first", .title = "five nodes join in turn", .points = 5, .part = &join, .nodes = 6,
-		FOUNDED_BY("\"n1\""),
+	{ .id = "join-first", .title = "five nodes join in turn", .points = 5, .part = &join, .nodes = 6, FOUNDED_BY("\"n1\""),
 		.day = { .clients = 1, .count = 5, .rate = 2, .answered = 100 } },
 	{ .id = "join-again", .title = "two nodes leave and rejoin", .points = 5, SWIM(join, 5),
 		.day = { .clients = 1, .count = 2, .rate = 1, .node = ANY_NODE, .answered = 100 }, .phases = PHASES(

@@ -584,6 +584,25 @@ static struct zab_position best_position(struct zab *z, struct play *p, const st
 	return best;
 }
 
+/* The claims are the last ack_epoch that the leader has received from each node, whatever its epoch. */
+static _Noreturn void fail_discovery(struct zab *z, struct play *p, const struct message *m, lane_set promised)
+{
+	const struct trace *t = play_trace(p);
+	struct facts f = { .at = { m->e->seq }, .n = { m->epoch, quorum(z) },
+		.text = { say_nodes(p, z->voters), say_nodes(p, promised) } };
+	for (int i = 0, n = 0; i < play_nodes(p) && n < FINDING_CLAIMS_MAX; i++) {
+		uint64_t seq = m->e->seq;
+		do
+			seq = last_event(p, EVENT_RECV, i, m->e->src, seq);
+		while (seq && !event_is(p, trace_at(t, seq), "ack_epoch"));
+		const struct event *ack = seq ? trace_message(t, trace_at(t, seq)->msg) : NULL;
+		if (ack)
+			f.claims[n++] = (struct finding_claim)CLAIM(ack->seq, play_text(p, "promised epoch %lld",
+				(long long)field_int_or(ack->text, "epoch", 0)));
+	}
+	play_fail_as(p, &no_promises, &f);
+}
+
 /* The leader may rely on any quorum of the promises that it has received. */
 static void check_discovery(struct zab *z, struct play *p, const struct message *m, const struct zab_epoch *epoch)
 {
@@ -593,8 +612,7 @@ static void check_discovery(struct zab *z, struct play *p, const struct message 
 	check_one_promise(z, p, m, m->e->src);
 	check_keeps_promise(z, p, m, m->e->src);
 	if (!is_quorum(z, promised))
-		FAIL_AS(p, &no_promises, .at = { m->e->seq }, .n = { m->epoch, quorum(z) },
-			.text = { say_nodes(p, z->voters), say_nodes(p, promised) });
+		fail_discovery(z, p, m, promised);
 	for (int i = 0; i < play_nodes(p); i++)
 		if (i != m->e->src && (promised & lane_bit(i)) && is_before(best, epoch->member[i].reported)) {
 			allowing &= ~lane_bit(i);

@@ -353,8 +353,7 @@ static const struct story stories[] = {
 	/* words of its own */
 	{ "Commit rule: a majority",
 		LEADER "ask a; msg n2 n1 {\"type\":\"have\"};" APPENDS("n2", A) CONFIRMS("n2") "apply n1 1 1 a" },
-	{ NULL, LEADER "ask a; msg n2 n1 {\"type\":\"have\"};" APPENDS("n2",
-		A) CONFIRMS("n2") "msg n1 n3; apply n1 1 1 a" },
+	{ NULL, LEADER "ask a; msg n2 n1 {\"type\":\"have\"};" APPENDS("n2", A) CONFIRMS("n2") "msg n1 n3; apply n1 1 1 a" },
 	/* or keys of its own */
 	{ NULL, LEADER "ask a; msg n1 n2 {\"type\":\"append_entries\",\"term\":1,\"from\":0,\"log\":[{}]};" CONFIRMS("n2")
 		"msg n1 n3; apply n1 1 1 a" },
@@ -375,8 +374,7 @@ static const struct story stories_by_the_clock[] = {
 	{ NULL, LEADER "ask a; ok n1 1 97; die n1" },
 	{ NULL, LEADER WINS("n2", "2") "state n2 l 2 n2 0 0 0; rest; next n1; apply n1 1 2 -; die n1" },
 	/* n3 applies what was committed in term 3, and dies before it reports that term; n1 still thinks that it leads 2. */
-	{ NULL, LEADER WINS("n1", "2") "state n1 l 2 n1 0 0 0;" WINS("n2",
-		"3") "state n2 l 3 n2 0 0 0; ask a; apply n3 1 3 -;"
+	{ NULL, LEADER WINS("n1", "2") "state n1 l 2 n1 0 0 0;" WINS("n2", "3") "state n2 l 3 n2 0 0 0; ask a; apply n3 1 3 -;"
 		"die n3; state n1 l 2 n1 0 0 0" },
 	{ "Leader Completeness", ONE "die n1;" WINS("n2", "2") "state n2 l 2 n2 0 0 0" },
 	/* n2 says yes to a pre-vote while the next request waits, and hears of term 2 before it reads that one. */

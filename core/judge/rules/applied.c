@@ -122,8 +122,7 @@ struct slice report_text(struct play *p, struct slice body, const char *key)
 _Noreturn void fail_report(struct play *p, const struct event *e, const char *shape, const char *wrong)
 {
 	FAIL_AS(p, &odd_report, .at = { e->seq },
-		.text = { shape, play_text(p, "%.*s", e->text.n > REPORT_SHOWN ? REPORT_SHOWN : (int)e->text.n, e->text.s),
-		wrong });
+		.text = { shape, play_text(p, "%.*s", e->text.n > REPORT_SHOWN ? REPORT_SHOWN : (int)e->text.n, e->text.s), wrong });
 }
 
 struct report {
@@ -417,8 +416,7 @@ static void need_own_digest(struct play *p, const struct applied *a, const struc
 	while (other > 0 && a->entry[other].digest != k->digest)
 		other--;
 	if (other > 0)
-		FAIL_AS(p, &bad_promise, .at = { a->entry[k->index].seq, k->seq, a->entry[other].seq }, .n =
-			{ k->index, k->digest },
+		FAIL_AS(p, &bad_promise, .at = { a->entry[k->index].seq, k->seq, a->entry[other].seq }, .n = { k->index, k->digest },
 			.text = { command_text(p, k->command->text), play_text(p,
 				"that is the digest after entry %lld, not after entry %lld",
 				(long long)other, (long long)k->index), "returned another digest" },

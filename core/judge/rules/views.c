@@ -211,8 +211,7 @@ static const char *hint_for_late(struct views_run *r, int who, int whom)
 			"or repeatedly restarted, or does it run only on the node that raised the suspicion?",
 			play_node_name(r->p, who));
 	bool probed = last_event(r->p, EVENT_SEND, who, whom, trace_count(play_trace(r->p)) + 1) > turn;
-	return play_text(r->p, "which nodes probed %s after it failed, and what did they do when the probe timed out?%s",
-		name,
+	return play_text(r->p, "which nodes probed %s after it failed, and what did they do when the probe timed out?%s", name,
 		probed ? "" : play_text(r->p, " Does %s keep probing every member, also after either "
 			"of them has joined or returned?", play_node_name(r->p, who)));
 }
@@ -238,8 +237,7 @@ static _Noreturn void fail_late(struct views_run *r, const struct op *op, int wh
 		.expected = play_text(p, "%s is removed from every membership list within %.1f s of failing or leaving",
 			name, (double)bound_ms / 1000),
 		.seen = play_text(p, "%s; %s still lists %s at %s%s%s", say_turns(r, op->node, whom),
-			play_node_name(p, op->node), name, say_time(p, op->return_ns), suspects(r, op->node, whom) ?
-			", as suspected" : "",
+			play_node_name(p, op->node), name, say_time(p, op->return_ns), suspects(r, op->node, whom) ? ", as suspected" : "",
 			*first ? first : "; no list that the grader checked has omitted it"),
 		.hint = hint_for_late(r, op->node, whom), .nodes = lane_bit(whom),
 		.property = late_property(r, op, whom), .subject = subject_of(r, whom),
@@ -402,8 +400,7 @@ static _Noreturn void fail_false(struct views_run *r, const struct op *op, int w
 		say_turns(r, op->node, whom), loss ? "; " : "", loss ? say_event(p, loss) : "");
 	if (!f.hint)
 		f.hint = !turn ? hint_for_link(r, by, whom, loss) : turned == whom ? hint_for_returned(r, by, whom) :
-			has_restarted(r, whom) ? play_text(p, "%s Also, %s", hint_for_returned(r, by, whom),
-				hint_for_newcomer(r, turned)) :
+			has_restarted(r, whom) ? play_text(p, "%s Also, %s", hint_for_returned(r, by, whom), hint_for_newcomer(r, turned)) :
 			hint_for_newcomer(r, turned);
 	f.nodes = lane_bit(whom);
 	f.subject = subject_of(r, whom);

@@ -1,6 +1,6 @@
 # test: adaptive-window  all intervals are kept
 # next: only the last 20
-# rule: 11
+# rule: 11 then 9
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/heartbeat/python"))

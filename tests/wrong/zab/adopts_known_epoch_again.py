@@ -1,6 +1,6 @@
 # test: storm  a delayed new_leader replaces the history of its own epoch
 # next: delayed new_leader
-# rule: 20, 10
+# rule: 20, 10 then 31
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/zab/python"))

@@ -1,6 +1,6 @@
 # test: sync-recent  the election ignores the current epoch
 # next: by current epoch first
-# rule: 28
+# rule: 10, 28
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/zab/python"))
