@@ -34,7 +34,7 @@ struct observer {
 	struct etcd_history *history;
 	uint64_t checked;        /* the trace up to here has no message between nodes */
 	size_t configs_n, configs_cap, samples_n, samples_cap;
-	bool changing, compacts, sampling;
+	bool changing, compacts, has_compacted, sampling;
 	uint64_t sample_sent;
 	unsigned what;
 	int64_t period_ms, published;
@@ -95,6 +95,7 @@ static void config_changed(struct play *p, const json_t *response, void *arg)
 	if (!o->changing)
 		return;
 	play_note(p, "the operator compacts etcd's history before revision %lld", revision);
+	o->has_compacted = true;
 	etcd_history_update(p, o->history);
 	etcd_send(p, "kv/compaction", play_text(p, "{\"revision\":%lld}", revision), config_changed, o);
 }
@@ -294,13 +295,14 @@ static const char *difference_hint(struct play *p, const struct op *op, const js
 	for (int i = 0; i < SETTINGS; i++) {
 		const char *value = json_get_string(values, setting_names[i], NULL);
 		has_deleted |= value && !c->value[i];
-		lacks_empty |= c->value[i] && !*c->value[i] && (!value || *value);
-		has_outdated |= c->value[i] && *c->value[i] && (!value || strcmp(value, c->value[i]) != 0);
+		lacks_empty |= c->value[i] && !*c->value[i] && !value;
+		has_outdated |= c->value[i] && (value ? strcmp(value, c->value[i]) != 0 : *c->value[i] != '\0');
 	}
-	return play_text(p, "find the change that the node missed or misread.%s%s%s%s",
+	return play_text(p, "find the change that the node missed or misread.%s%s%s%s%s",
 		has_outdated ? " Does each watch start at the revision after the last one applied?" : "",
-		has_deleted ? " Are deletions applied, also when it reloads after a compaction? Is every event of a revision "
-			"applied?" : "",
+		has_deleted ? " Are deletions applied? Is every event of a revision applied?" : "",
+		observer_of(p)->has_compacted ? " Does it read the prefix again after a compaction, and replace its cache?" :
+			"",
 		lacks_empty ? " Is a put without \"value\" applied, with an empty one?" : "",
 		c->many ? " Is the number of settings limited, or does a range have more pages?" : "");
 }

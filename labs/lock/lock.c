@@ -505,7 +505,11 @@ static void replay_to_client(struct play *p)
 		FAIL_OPS(p, OPS(op, list), .rule = "a restarted node can enqueue again", .kind = FINDING_LIVENESS,
 			.expected = "enqueue_ok, with the token of a znode on the server",
 			.seen = play_text(p, "%s, and %s", say_answer(p, op), say_answer(p, list)), .hint = MISLED,
-			.lesson_rule = RULE_OLD_REPLIES);
+			.lesson_rule = RULE_OLD_REPLIES,
+			.subject = SUBJECT("request", "enqueue", op->call_seq),
+			.claims = { CLAIM_WRONG(op->return_seq ? op->return_seq : op->call_seq,
+				op->status == OP_OK ? "returned an unknown token" : "did not execute it"),
+				 CLAIM(list->return_seq, "lists no such znode") });
 	need_lock_safety(p);
 }
 

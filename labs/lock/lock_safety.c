@@ -101,6 +101,8 @@ struct finding_subject lock_subject(struct play *p, const struct znode *z)
 static const char *say_sighting(struct play *p, const struct znode *z, const struct op *op)
 {
 	const char *verb = op_is(op, "held") ? "holds" : op_is(op, "znodes") ? "lists" : "returned";
+	if (z->owner == op->node)
+		return play_text(p, "%s token %lld", verb, (long long)z->token);
 	return play_text(p, "%s %s's token %lld", verb, play_node_name(p, z->owner), (long long)z->token);
 }
 

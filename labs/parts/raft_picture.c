@@ -88,7 +88,7 @@ static void report(const struct observation *o)
 		picture_put(o, c, o->node, colour | CHART_FILLED, "leader");
 	else if (vote >= 0 && !(vote == o->node && chart_cell(c, o->node)->look & CHART_FILLED))
 		put_vote(o, c, lane_name(o->lanes, vote));
-	else if (slice_is(json_member(o->body, "vote"), "null") && !chart_cell(c, o->node)->evidence)
+	else if (!field_value(o->body, "vote").s && !chart_cell(c, o->node)->evidence)
 		picture_put(o, c, o->node, CHART_DIM, "no vote");
 }
 

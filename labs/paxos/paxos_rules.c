@@ -174,6 +174,13 @@ static _Noreturn void fail_format(struct play *p, const struct message *m, const
 	FAIL_AS(p, &malformed, .at = { m->e->seq }, .text = { formats[m->kind], play_quote(p, m->e->text), problem });
 }
 
+/* A no-op in the log may be null, which some libraries leave out. */
+static struct slice value_in(struct slice object, int64_t slot)
+{
+	struct slice value = json_member(object, "value");
+	return value.s || slot == PAXOS_DECREE_SLOT ? value : SLICE("null");
+}
+
 static struct message read_message(struct play *p, const struct event *e)
 {
 	struct message m = { .e = e };
@@ -183,7 +190,7 @@ static struct message read_message(struct play *p, const struct event *e)
 		return m;
 	m.ballot = number(e->text, "ballot");
 	m.slot = number(e->text, "slot");
-	m.value = json_member(e->text, m.kind == ACCEPT ? "value" : "accepted");
+	m.value = m.kind == ACCEPT ? value_in(e->text, m.slot) : json_member(e->text, "accepted");
 	if (m.ballot < 1)
 		fail_format(p, &m, "\"ballot\" must be a positive integer");
 	if (m.slot < 0)
@@ -209,7 +216,8 @@ static void read_votes(struct play *p, const struct message *m, struct paxos_pro
 	for (size_t pos = 0, cap = 0; m->value.s[0] == '[' && json_item_next(m->value, &pos, &item);) {
 		struct vote v = { .text = item };
 		if (item.s[0] == '{')
-			v = (struct vote){ number(item, "slot"), number(item, "ballot"), json_member(item, "value"), item };
+			v = (struct vote){ number(item, "slot"), number(item, "ballot"), value_in(item, number(item, "slot")),
+				item };
 		if (v.slot < 0 || v.ballot < 1 || !v.value.s)
 			fail_format(p, m, "each entry of \"accepted\" needs a slot, a positive ballot and a value");
 		promise->votes = arena_room(play_arena(p), promise->votes, promise->votes_n, &cap, sizeof v);

@@ -165,7 +165,7 @@ void configs_take(struct play *p, struct admin_op *o)
 				(long long)w->changes, (long long)w->changes),
 			.seen = say_op(p, o),
 			.hint = with_snapshot(p, "does numbering begin with configuration 0? If so, " HINT_TWICE ".", o->reply),
-			.lesson_rule = o->number > w->changes && w->changes ? RULE_ONE_EFFECT : RULE_CHANGES,
+			.lesson_rule = RULE_CHANGES,
 			.subject = config_subject(p, o->number), .claims = { config_claim(p, o->reply, true) });
 	if (o->kind == ADMIN_QUERY)
 		take_config(p, o);
@@ -329,8 +329,8 @@ static void need_real_time(struct play *p, const struct admin_op *o, bool comple
 				say_config(p, &w->config[from])),
 			.seen = say_op(p, o), .hint = refusal_hint(p, o, newest),
 			.lesson_rule = refusal_rule, .subject = config_subject(p, is_query ? o->asked : from),
-			.claims = { newest ? config_claim(p, newest->reply, false) : (struct finding_claim){ 0 },
-				config_claim(p, o->reply, true) });
+			.claims = { config_claim(p, o->reply, true),
+				newest ? config_claim(p, newest->reply, false) : (struct finding_claim){ 0 } });
 	if (newest && o->number >= 0 && (is_query ? o->asked == LATEST && o->number < from : o->number <= from))
 		FAIL_OPS(p, OPS(newest->reply, o->reply), .rule = "linearizability: the controller never goes back",
 			.source = GUIDE, .expected = play_text(p, "a number of at least %lld", (long long)from + !is_query),

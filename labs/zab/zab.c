@@ -528,5 +528,7 @@ const struct lab lab_zab = {
 		RULE(15, PROPERTY_EXACTLY_ONCE), RULE(16, PROPERTY_SAME_REPLY), RULE(17, PROPERTY_DEFINITE_ERRORS),
 		RULE(18, PROPERTY_PROGRESS), RULE_IN("observer-quorum/down", 36, PROPERTY_PROGRESS),
 		RULE_IN("observer-learn", 39, "availability"), 
-		RULE(25, "time for 10 concurrent writes"), RULE(26, "input validation"), RULE(32, "failover time")),
+		RULE(1, "vote"),
+		RULE(19, "propose"), RULE(25, "time for 10 concurrent writes"), RULE(26, "input validation"),
+			RULE(32, "failover time")),
 };

@@ -232,10 +232,12 @@ static int64_t read_zxid(struct play *p, const struct message *m, struct slice o
 
 static void read_entry(struct play *p, struct message *m, struct slice object, size_t *cap)
 {
-	if (object.s[0] != '{' || !json_member(object, "value").s)
+	if (object.s[0] != '{')
 		fail_format(p, m, "a transaction needs a \"zxid\" and a \"value\"");
 	m->entries = arena_room(play_arena(p), m->entries, m->entries_n, cap, sizeof *m->entries);
-	m->entries[m->entries_n++] = (struct entry){ read_zxid(p, m, object, "zxid", false), json_member(object, "value") };
+	struct slice value = field_value(object, "value"); /* a transaction that changes nothing may have null */
+	m->entries[m->entries_n++] = (struct entry){ read_zxid(p, m, object, "zxid", false), value.s ? value :
+		SLICE("null") };
 }
 
 static void read_entries(struct play *p, struct message *m)

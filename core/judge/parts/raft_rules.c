@@ -3,7 +3,6 @@
 #include "field.h"
 #include "raft.h"
 
-#include "canon.h"
 #include "hint_conditions.h"
 #include "query.h"
 #include "wording.h"
@@ -143,8 +142,7 @@ static struct report report_read(struct play *p, struct slice body)
 
 static void need_whole(struct play *p, const struct event *e, const struct report *r, enum raft_reports asked)
 {
-	bool vote = r->vote == LANE_NONE ? slice_is(json_member(e->text, "vote"), "null") :
-		lane_is_node(play_lanes(p), r->vote);
+	bool vote = r->vote == LANE_NONE ? !field_value(e->text, "vote").s : lane_is_node(play_lanes(p), r->vote);
 	const char *wrong = r->role < 0 ? "\"role\" is missing or invalid" :
 		r->term < 0 ? "\"term\" is missing or not an integer" :
 		!vote ? "\"vote\" must be a node ID or null" :

@@ -1,7 +1,6 @@
 /* applied.c - the rules of a replicated log, with their words. */
 #include "applied.h"
 
-#include "canon.h"
 #include "claims.h"
 #include "field.h"
 #include "hint_conditions.h"
@@ -133,13 +132,13 @@ struct report {
 
 static struct report report_read(struct play *p, const struct event *e)
 {
-	struct slice body = e->text, command = json_member(body, "command");
+	struct slice body = e->text, command = field_value(body, "command");
 	struct report r = { report_number(body, "index"), report_number(body, "term"), report_number(body, "digest"),
 		text_of(p, command), field_is_true(body, "snapshot") };
 	const char *wrong = r.index < 1 ? "\"index\" is missing or not a positive integer" :
 		r.term < 0 ? "\"term\" is missing or not an integer" :
 		r.snapshot && r.digest < 0 ? "\"digest\" is missing or not an integer" :
-		r.snapshot || r.command.s || slice_is(command, "null") ? NULL :
+		r.snapshot || r.command.s || !command.s ? NULL :
 		"\"command\" must be a string or null";
 	if (wrong)
 		fail_report(p, e, "{\"type\":\"apply\",\"index\":7,\"term\":3,\"command\":\"...\"} for an entry (the command "

@@ -23,6 +23,7 @@ static const char accuracy[] = "Chandra and Toueg: Unreliable Failure Detectors 
 struct noted {
 	int64_t since_ns;
 	int64_t doubts_ns, misses_ns; /* the first list that doubts it, or lacks it, when all later ones do so too; 0: none */
+	bool was_listed;              /* in any of them */
 	bool doubted, believed;       /* its last list that had the other one did so; it did not any more, after it had */
 };
 
@@ -157,7 +158,7 @@ static struct finding_claim claim_turn(struct views_run *r, int whom)
 {
 	uint64_t turn = sights_turn(r->sights, whom);
 	const struct event *e = turn ? trace_at(play_trace(r->p), turn) : NULL;
-	const char *says = NULL;
+	const char *says = "";
 	switch (e && e->src == whom ? e->kind : EVENT_NOTE) {
 	case EVENT_KILL: says = "crashed"; break;
 	case EVENT_PAUSE: says = "was paused"; break;
@@ -166,7 +167,7 @@ static struct finding_claim claim_turn(struct views_run *r, int whom)
 	case EVENT_REPLY: says = sights_standing(r->sights, whom) == STANDING_OUTSIDE ? "left" : "joined"; break;
 	default: break;
 	}
-	return (struct finding_claim)CLAIM(turn, says);
+	return (struct finding_claim)CLAIM(*says ? turn : 0, says);
 }
 
 static struct finding_subject subject_of(struct views_run *r, int whom)
@@ -372,7 +373,7 @@ static bool has_restarted(struct views_run *r, int node)
 static const char *missing_property(struct views_run *r, const struct op *op, int by, int whom, uint64_t turn)
 {
 	const struct sight *s = sights_of(r->sights, op->node, whom);
-	if (op->node == whom)
+	if (op->node == whom && !turn)
 		return "membership list";
 	if (!turn && sights_are_cut(r->sights, by, whom))
 		return "indirect reachability";
@@ -381,8 +382,7 @@ static const char *missing_property(struct views_run *r, const struct op *op, in
 	int kind = trace_at(play_trace(r->p), turn)->kind;
 	if ((kind == EVENT_PAUSE || kind == EVENT_RESUME) && s->firm && !r->v->in_the_end)
 		return "tolerance of pauses";
-	int64_t missed_ns = r->noted[op->node * r->nodes + whom].misses_ns;
-	if (!r->v->in_the_end && missed_ns - r->v->back_ms * NS_PER_MS > s->since_ns) /* it had been listed again */
+	if (r->noted[op->node * r->nodes + whom].was_listed)
 		return "accuracy";
 	return kind == EVENT_REPLY ? "join" : "recovery";
 }
@@ -404,11 +404,11 @@ static _Noreturn void fail_false(struct views_run *r, const struct op *op, int w
 			hint_for_newcomer(r, turned);
 	f.nodes = lane_bit(whom);
 	f.subject = subject_of(r, whom);
-	if (claim_turn(r, turned).says)
-		finding_add_claim(&f, claim_turn(r, turned));
+	finding_add_claim(&f, claim_turn(r, turned));
 	if (!f.property) {
 		f.property = missing_property(r, op, by, whom, turn);
-		finding_add_claim(&f, (struct finding_claim)CLAIM_WRONG(dropped < op->return_seq ? dropped : 0, "removed it"));
+		if (dropped < op->return_seq) /* before the turn, it may have been right */
+			finding_add_claim(&f, (struct finding_claim){ .seq = dropped, .says = "removed it", .is_wrong = dropped > turn });
 		finding_add_claim(&f, (struct finding_claim)CLAIM_WRONG(op->return_seq, "does not list it"));
 	}
 	fail_list(r, op, f, (uint64_t[]){ turn, loss, dropped }, 3);
@@ -485,6 +485,7 @@ static void note(struct views_run *r, const struct op *op, int whom, const struc
 	if (t->turn != sights_turn(r->sights, whom))
 		*t = (struct talk){ .turn = sights_turn(r->sights, whom), .doubters = t->doubters, .missers = t->missers,
 			.dropped = t->missers ? t->dropped : 0 };
+	n->was_listed |= listed;
 	n->believed = listed ? !doubted && (n->doubted || n->believed) : n->believed;
 	n->doubted = listed ? doubted : n->doubted;
 	n->doubts_ns = listed && !doubted ? 0 : n->doubts_ns ? n->doubts_ns : op->return_ns;

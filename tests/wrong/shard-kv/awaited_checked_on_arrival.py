@@ -1,6 +1,6 @@
 # test: handoff-crash  checks that a shard is awaited when its transfer arrives, but not when that entry is applied
 # next: Did a late or duplicate transfer install older data
-# rule: 26
+# rule: 26 then 20
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard-kv/python"))

@@ -1,6 +1,6 @@
 # test: handoff-late  a transfer is installed whatever its configuration number
 # next: late or duplicate transfer
-# rule: 26
+# rule: 26 then 20
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard-kv/python"))

@@ -1,6 +1,6 @@
 # test: config-failover  an installed snapshot's configurations are appended to the old ones
 # next: received install_snapshot
-# rule: 2
+# rule: 2 then 3
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard-kv/python"))
