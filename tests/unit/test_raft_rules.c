@@ -240,8 +240,17 @@ static void judge(const struct story *s, const struct fabric_ops *ops)
 	"msg " node " n1 {\"type\":\"append_entries_ok\",\"term\":2,\"success\":true};"
 /* n1 leads term 1 and has applied "a" at 1: digest 97. */
 #define ONE LEADER "ask a; apply n1 1 1 a; ok n1 1 97; next n1;"
+/* n2 acknowledges entry 2 with further fields, and later reports a log without it. */
+#define FORGETS(fields) ONE \
+	"msg n1 n2 {\"type\":\"append_entries\",\"term\":1,\"prev_log_index\":1,\"entries\":[{\"term\":1}]};" \
+	"msg n2 n1 {\"type\":\"append_entries_ok\",\"term\":1,\"success\":true" fields "}; next n2; state n2 f 1 n1 0 1 1"
 
 static const struct story stories[] = {
+	{ "Durability: an acknowledged", FORGETS("") },
+	{ "Durability: an acknowledged", FORGETS(",\"conflict_index\":0") },
+	{ "Durability: an acknowledged", FORGETS(",\"prev_log_index\":1") },
+	{ NULL, FORGETS(",\"match_index\":1") },
+	{ NULL, FORGETS(",\"stored\":1") },
 	{ NULL, ONE },
 	/* 1 */
 	{ "Quorum: a leader",
