@@ -267,7 +267,7 @@ def check_suspect(tally, lab, path, run, options):
 def must_name_rules(lab, options):
     """Outside CI, a lab that was written for an earlier release need not."""
     main = ROOT / "labs" / lab.id / f"{lab.id}.c"
-    return options.depth.recorded or (main.exists() and "LESSON_RULES" in main.read_text())
+    return options.depth.recorded or (main.exists() and ".rules = " in main.read_text())
 
 
 def check_finding(tally, lab, path, run, folder, with_screen):
