@@ -3,12 +3,19 @@
 #include "call_stacks.h"
 #include "inquiry.h"
 
-enum { WAIT_MS = 1000, WRITES_SHOWN = 4 };
+enum { WAIT_MS = 1000, FLOOD_EVENTS = 5000, FLOOD_MS = 500, WRITES_SHOWN = 4 };
 
-/* If the evidence spans a long time, something failed to happen in it. The traffic shows what happened instead. */
-static void explain_wait(struct inquiry *q)
+static bool ends_in_flood(const struct inquiry *q)
 {
-	if (!q->symptom)
+	return q->until > FLOOD_EVENTS && q->t_ns - trace_at(q->trace, q->until - FLOOD_EVENTS)->t_ns < FLOOD_MS * NS_PER_MS;
+}
+
+/* A finding without a subject is about the run as a whole. If the evidence spans a long time, something failed to
+ * happen in it, and the traffic shows what happened instead. */
+static void explain_traffic(struct inquiry *q)
+{
+	const struct finding_data *f = q->run->finding;
+	if (!q->symptom || (f && (f->lesson_rule || f->property) && !f->subject.kind && !q->claims_n) || ends_in_flood(q))
 		traffic_table(q, q->run->cost_since_ns);
 	else if (q->t_ns - q->first->t_ns >= WAIT_MS * NS_PER_MS)
 		traffic_table(q, q->first->t_ns);
@@ -22,7 +29,7 @@ static void explain_messages(struct inquiry *q)
 	if (run->is_cost)
 		traffic_table(q, run->cost_since_ns);
 	else if (!run->is_safety && !json_array_size(q->facts))
-		explain_wait(q);
+		explain_traffic(q);
 }
 
 json_t *explanation_make(const struct failed_run *run)

@@ -40,6 +40,25 @@ def tell(msg):
 node.run()
 """
 SEND_ONCE = 'spread(dict(type="tell", v=value)); done()'
+# Each node writes its own count to seq-kv, and a read adds up plain reads of all counts.
+COUNTER = """#!/usr/bin/env python3
+import dlab
+node, own = dlab.Node(), [0]
+
+@node.on("add")
+def add(msg):
+    own[0] += msg["body"]["delta"]
+    node.rpc("seq-kv", dict(type="write", key=node.node_id, value=own[0]), lambda _: node.reply(msg, dict(type="add_ok")))
+
+@node.on("read")
+def read(msg, done=0, total=0):
+    if done == len(node.node_ids):
+        return node.reply(msg, dict(type="read_ok", value=total))
+    node.rpc("seq-kv", dict(type="read", key=node.node_ids[done]),
+             lambda reply: read(msg, done + 1, total + reply["body"].get("value", 0)))
+
+node.run()
+"""
 
 
 class Explanations(WorkspaceTest):
@@ -59,6 +78,62 @@ class Explanations(WorkspaceTest):
         story = self.dlab("replay --story").splitlines()
         self.assertEqual(story[1:], self.failed["events_that_matter"].splitlines())
         self.assertLess(len(story), 24)
+
+    def test_the_events_are_the_claims_and_the_path_between_them(self):
+        self.fail_with("loss", SEND_ONCE, "values.add(value)")
+        finding = self.failed["explanation"]["finding"]
+        value, (first, last) = finding["subject"]["name"], finding["claims"]
+        said = self.says("test broadcast -t loss -j 1", 1)
+        self.assertRegex(said, rf" {first['seq']} \S+ s {first['node']} -> c\d+ broadcast_ok .*"
+                               rf"\[{first['node']} acknowledged it\] .* tell v={value} LOST .*"
+                               rf" > {last['seq']} .*\[{last['node']} lacks it\]")
+        self.assertEqual(len(re.findall(r" > \d", said)), 1)
+        self.assertIn(f"lesson dlab guide broadcast --rule {finding['lesson_rule']} ", said)
+        self.assertNotIn("simplify", said)
+
+    def test_replay_filters_a_story_and_wraps_a_verdict(self):
+        self.fail_with("loss", SEND_ONCE, "values.add(value)")
+        for view in "--story", "--evidence":
+            events = [line for line in self.dlab(f"replay {view} --type read_ok").splitlines()
+                      if re.match(r"[> ]+\d+ +\d+\.\d{3} ", line)]
+            self.assertTrue(events)
+            self.assertEqual([line for line in events if "read_ok" not in line], [])
+        self.assertIn("chooses its own events", self.says("replay --story --around 5", 2))
+        lines = self.dlab("replay --evidence --width 60").splitlines()
+        self.assertEqual([line for line in lines if len(line) > 60 and "dlab " not in line], [])
+
+    def test_a_number_that_the_nodes_also_count_is_not_followed(self):
+        said = self.fail_with("loss", 'spread(dict(type="tell", v=value, known=list(range(400)))); done()',
+                              "values.add(value)")
+        self.assertNotRegex(said, r"first appears|got it in|carrying it")
+
+    def test_only_a_request_with_the_same_id_is_sent_again(self):
+        again = 'node.timer("again", 50, lambda *_: spread(body))'
+        for fields, is_retry in ('type="tell", v=value, msg_id=7', True), ('type="tell", v=value', False):
+            said = self.fail_with("five-nodes", f"body = dict({fields}); spread(body); {again}", "values.add(value)")
+            self.assertEqual("sent again" in said, is_retry, said)
+
+    def test_a_source_line_is_not_that_of_a_shared_helper(self):
+        request = 'spread(dict(type="tell", v=value))\n    spread(dict(type="other")); done()'
+        self.fail_with("loss", request, "values.add(value)")
+        source = (self.work / "broadcast/broadcast.py").read_text().splitlines()
+        lines = re.findall(r" tell v=.*broadcast\.py:(\d+)", self.failed["events_that_matter"])
+        self.assertEqual({source[int(line) - 1].strip() for line in lines}, {'spread(dict(type="tell", v=value))'})
+
+    def test_a_crash_shows_only_the_learners_frames(self):
+        self.fail_with("five-nodes", 'print("mine", file=sys.stderr); spread(dict(v=object()))', "pass")
+        said = self.says("test broadcast -t five-nodes -j 1", 1)
+        self.assertRegex(said, r"printed: mine stack spread at broadcast\.py:\d+, called by broadcast at broadcast\.py:")
+        self.assertNotRegex(said, r"dlab\.py|Traceback")
+
+    def test_a_stale_read_of_seq_kv_is_named(self):
+        (self.work / "counter.py").write_text(COUNTER)
+        (self.work / "counter.py").chmod(0o755)
+        said = self.says("maelstrom test -w g-counter --bin ./counter.py --node-count 3 --time-limit 1 --rate 50 "
+                         "--test-count 20 --seed 1", 1)
+        got, written = re.search(r"diagnosis seq-kv gave n\d a stale value of key \S+ (\w+), after n\d had written (\d+)",
+                                 said).groups()
+        self.assertTrue(got == "none" or int(got) < int(written))
 
     def test_the_check_of_citations_finds_a_false_one(self):
         self.fail_with("loss", SEND_ONCE, "values.add(value)")
@@ -102,6 +177,7 @@ class Explanations(WorkspaceTest):
     def test_the_whole_verdict_has_the_faults_and_shrink_takes_its_run(self):
         said = self.fail_with("storm -n 12", SEND_ONCE, "values.add(value)", prefix=("env", "DLAB_NO_SHRINK=0"))
         self.assertIn(" faults the ", said)
+        self.assertIn(" simplify dlab shrink ", said)
         self.assertIn(" faults the ", self.says("replay --evidence"))
         self.assertGreater(len(list(self.work.glob(".dlab/runs/*.db"))), 1)
         shrunk = self.says("shrink --budget 1")
