@@ -6,7 +6,7 @@
 #include "byzantine_mark.h"
 #include "inquiry.h"
 
-enum { CAUSES_MAX = 6, DEPTH_MAX = 4, UNUSUAL_MAX = 2 };
+enum { CAUSES_MAX = 6, DEPTH_MAX = 4, UNUSUAL_MAX = 2, UNUSUAL_MS = 1000 };
 
 static bool is_startup(const struct inquiry *q, const struct event *e)
 {
@@ -110,12 +110,14 @@ static void nominate_next_contact(struct inquiry *q, const struct event *claimed
 	}
 }
 
-/* Late and duplicated messages need not belong to a tree to mislead their receiver. */
+/* A late or duplicated message shortly before the wrong claim need not belong to a tree to have caused it. */
 static void nominate_unusual_arrivals(struct inquiry *q)
 {
 	int found = 0;
 	for (uint64_t seq = q->culprit->seq; seq > q->first->seq && found < UNUSUAL_MAX; seq--) {
 		const struct event *e = trace_at(q->trace, seq);
+		if (q->culprit->t_ns - e->t_ns > UNUSUAL_MS * NS_PER_MS)
+			return;
 		if (inquiry_has(q, q->suspects, e->dst) && is_unusual_arrival(q, e))
 			inquiry_nominate(q, e, found++ ? RANK_CHANGE : RANK_CAUSE);
 	}

@@ -242,7 +242,9 @@ static void tell_holders(struct inquiry *q, const struct holder *all)
 
 void explain_subject(struct inquiry *q)
 {
-	struct slice value = q->origin ? slice_of(q->run->finding->subject.name) : SLICE("");
+	if (!q->origin || strcmp(q->run->finding->subject.kind, "key") == 0) /* all its values travel with a key */
+		return;
+	struct slice value = slice_of(q->run->finding->subject.name);
 	if (value.n < LENGTH_MIN || lane_find(q->lanes, value) >= 0 || !body_has(trace_body(q->trace, q->origin), value))
 		return;
 	const bool *has = find_carriers(q, value);

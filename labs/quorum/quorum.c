@@ -2,8 +2,10 @@
  *
  * What a get must show is stated for each test (versions.h): all that was confirmed, where r + w > n; what the client
  * itself has written; or all in the end. */
+#include "carried.h"
 #include "copies.h"
 #include "costs.h"
+#include "field.h"
 #include "inject.h"
 #include "op_claims.h"
 #include "parts/edge_values.h"
@@ -560,15 +562,15 @@ static void need_both(struct play *p, int node, const struct op *first, const st
 		if (json_array_size(json_get(play_need_answer(p, own), "values")) >= 2)
 			return;
 	}
+	const struct op *missing = text_holds_value(own->answer, field_value(first->request, "value")) ? second : first;
 	FAIL_OPS(p, OPS(first, second, own), .rule = "hinted handoff: a fallback node delivers every write it acknowledged",
 		.expected = play_text(p, "both values reach %s, which can receive messages only from the fallback nodes",
 			play_node_name(p, node)),
 		.seen = say_answer(p, own), .nodes = fallbacks_of(p, first) | fallbacks_of(p, second),
 		.hint = "the second put was timed to arrive during the first one's handoff. When the replica acknowledges, "
 			"does the fallback node delete more than it sent?",
-		.lesson_rule = RULE_HANDOFF, .subject = subject_in_request(p, first, "key"),
-		.claims = { claim_write(p, first, "value"), claim_write(p, second, "value"),
-			claim_wrong_result(p, own, "values") });
+		.lesson_rule = RULE_HANDOFF, .subject = subject_in_request(p, missing, "value"),
+		.claims = { claim_write(p, missing, "value"), CLAIM_LACKS(own->return_seq, "lacks it") });
 }
 
 /* The first put shows how long a hint takes, and how often it is offered. So the second one reaches the stand-in 20 ms

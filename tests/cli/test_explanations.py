@@ -84,8 +84,8 @@ class Explanations(WorkspaceTest):
         finding = self.failed["explanation"]["finding"]
         value, (first, last) = finding["subject"]["name"], finding["claims"]
         said = self.says("test broadcast -t loss -j 1", 1)
-        self.assertRegex(said, rf" {first['seq']} \S+ s {first['node']} -> c\d+ broadcast_ok .*"
-                               rf"\[{first['node']} acknowledged it\] .* tell v={value} LOST .*"
+        self.assertRegex(said, rf" tell v={value} LOST \S+ {first['seq']} \S+ s {first['node']} -> c\d+ broadcast_ok .*"
+                               rf"\[{first['node']} acknowledged it\] \S+"
                                rf" > {last['seq']} .*\[{last['node']} lacks it\]")
         self.assertEqual(len(re.findall(r" > \d", said)), 1)
         self.assertIn(f"lesson dlab guide broadcast --rule {finding['lesson_rule']} ", said)
@@ -95,7 +95,7 @@ class Explanations(WorkspaceTest):
         self.fail_with("loss", SEND_ONCE, "values.add(value)")
         for view in "--story", "--evidence":
             events = [line for line in self.dlab(f"replay {view} --type read_ok").splitlines()
-                      if re.match(r"[> ]+\d+ +\d+\.\d{3} ", line)]
+                      if re.match(r"[> ]+\d+ +\d+\.\d{3} ", line) and "nodes > nodes" not in line]
             self.assertTrue(events)
             self.assertEqual([line for line in events if "read_ok" not in line], [])
         self.assertIn("chooses its own events", self.says("replay --story --around 5", 2))

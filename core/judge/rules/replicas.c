@@ -292,11 +292,21 @@ static const struct op *last_read_of(const struct replica_run *run, int node)
 	return last;
 }
 
-/* A small number, or one that the nodes used before a client submitted it, may be a counter of their own. */
-static bool is_traceable(struct play *p, const struct op *add, int64_t value)
+/* The nodes sent the number before any client had submitted it. */
+static bool is_their_own(struct play *p, const struct replica_run *run, int64_t number)
+{
+	uint64_t until = trace_count(play_trace(p));
+	for (size_t i = 0; i < run->report.n; i++)
+		if (run->report.values[i].value == number)
+			until = run->add[run->report.values[i].add]->call_seq;
+	return next_carrying(p, EVENT_SEND, number, 1, until, ANY_LANE, ANY_LANE);
+}
+
+/* A small number may be a counter of the nodes. So may any other, if they use it or its successor by themselves. */
+static bool is_traceable(struct play *p, const struct replica_run *run, int64_t value)
 {
 	return (value >= SMALLEST_TRACEABLE || value <= -SMALLEST_TRACEABLE) &&
-		!next_carrying(p, EVENT_SEND, value, 1, add->call_seq, ANY_LANE, ANY_LANE);
+		!is_their_own(p, run, value) && (value == INT64_MAX || !is_their_own(p, run, value + 1));
 }
 
 /* A confirmation may name the value, too. */
@@ -337,7 +347,7 @@ static const char *lost_hint(struct play *p, const struct replica_run *run, cons
 			play_text(p, "%s acknowledged this value, but does not return it itself. Is it never stored, or "
 			"mistaken for a duplicate?%s", play_node_name(p, add->node),
 			v->value != (int32_t)v->value ? " It needs more than 32 bits: is it truncated in a comparison?" : ""));
-	bool traceable = is_traceable(p, add, v->value);
+	bool traceable = is_traceable(p, run, v->value);
 	if (traceable && next_carrier(p, EVENT_DROP, add->call_seq, v->value, v->lost_on))
 		return "the network drops messages without telling the sender. How does the sender detect a loss, and does it "
 			"retransmit?";
@@ -393,7 +403,7 @@ static _Noreturn void fail_lost(struct play *p, const struct replica_run *run, c
 		node++;
 	const struct op *add = run->add[v->add], *last = last_read_of(run, node);
 	const char *to = play_node_name(p, node), *way = "", *hint = lost_hint(p, run, add, v);
-	bool traceable = is_traceable(p, add, v->value);
+	bool traceable = is_traceable(p, run, v->value);
 	uint64_t drop = traceable ? next_carrier(p, EVENT_DROP, add->call_seq, v->value, lane_bit(node)) : 0;
 	if (drop)
 		way = play_text(p, "; a message carrying it from %s to %s was lost at %s%s",
@@ -436,7 +446,7 @@ static void need_all(struct play *p, const struct replica_run *run)
 		if (v->fate != SET_LOST)
 			continue;
 		first = tries++ ? first : v;
-		if (is_traceable(p, run->add[v->add], v->value))
+		if (is_traceable(p, run, v->value))
 			fail_lost(p, run, v);
 	}
 	if (first)

@@ -2,7 +2,6 @@
 
 #include <stdlib.h>
 
-#include "canon.h"
 #include "kit.h"
 #include "query.h"
 
@@ -15,11 +14,11 @@ struct extra_replies {
 /* NULL if the reply answers no operation, such as init. */
 static const struct op *request_of(const struct play *p, const struct event *reply)
 {
-	for (size_t i = history_count(p->history); i-- > 0;) {
+	const struct event *request = trace_request(p->trace, reply);
+	for (size_t i = history_count(p->history); request && i-- > 0;) {
 		const struct op *op = history_at(p->history, i);
-		int64_t msg_id;
-		if (op->call_seq < reply->seq && op->request.n && lane_client(&p->lanes, op->client) == reply->dst &&
-			slice_int(json_member(op->request, "msg_id"), &msg_id) && msg_id == reply->arg)
+		if (op->call_seq && op->call_seq < reply->seq &&
+			(op->call_seq == request->seq || trace_answers(p->trace, reply, trace_at(p->trace, op->call_seq))))
 			return op;
 	}
 	return NULL;
@@ -62,8 +61,8 @@ static const char *say_late(struct play *p, const struct extra_replies *r)
 static const char *say_repeated(struct play *p, const struct extra_replies *r)
 {
 	return play_text(p, "answered %s again at %s: %s already had a reply to msg_id %lld from %s", r->op->f,
-		say_time(p, r->first->t_ns), lane_name(&p->lanes, r->first->dst), (long long)r->first->arg,
-		say_time(p, r->op->return_ns));
+		say_time(p, r->first->t_ns), lane_name(&p->lanes, r->first->dst),
+		(long long)trace_request_id(p->trace, r->first), say_time(p, r->op->return_ns));
 }
 
 static void add_notice(struct play *p, const struct extra_replies *r, const char *text, const char *plural)
