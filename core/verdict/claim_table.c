@@ -66,17 +66,17 @@ static const char *next_node(const struct claim_table *t, const char *after)
 }
 
 /* Without staggering, the cells flow like words. */
-static void place_row(struct claim_table *t, const char *node, int columns, bool is_staggered)
+static void place_row(struct claim_table *t, const char *node, int columns)
 {
 	int x = t->name_w;
 	for (struct claim_cell *cell = t->cell; cell < t->cell + t->cells; cell++) {
 		if (strcmp(cell->node, node) != 0)
 			continue;
-		if (!is_staggered && x > t->name_w && x + cell->w > columns) {
+		if (!t->is_staggered && x > t->name_w && x + cell->w > columns) {
 			t->lines++;
 			x = t->name_w;
 		}
-		cell->x = is_staggered ? cell->x : x;
+		cell->x = t->is_staggered ? cell->x : x;
 		cell->y = t->lines;
 		x += cell->w + CELL_GAP;
 	}
@@ -96,8 +96,9 @@ void claim_table_place(struct claim_table *t, int columns)
 	int step = columns;
 	while (step > 0 && stagger(t, step) > columns)
 		step--;
+	t->is_staggered = step > 0;
 	for (const char *node = next_node(t, ""); node; node = next_node(t, node))
-		place_row(t, node, columns, step > 0);
+		place_row(t, node, columns);
 }
 
 /* --- as text --- */

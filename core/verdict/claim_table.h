@@ -27,6 +27,7 @@ struct claim_table {
 	struct claim_cell cell[FINDING_CLAIMS_MAX];
 	int cells;
 	int lines, name_w;       /* from claim_table_place. A row that does not fit has several lines */
+	bool is_staggered;       /* likewise: there was room to keep the order across the rows too */
 };
 
 /* The explanation may be NULL or malformed. */

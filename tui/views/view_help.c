@@ -2,6 +2,7 @@
 #include <stdio.h>
 
 #include "action.h"
+#include "failure_screen.h"
 #include "overflow.h"
 
 enum { KEYS_W = 14, NAME_W = 15, EXAMPLE_W = 22 };
@@ -75,7 +76,8 @@ static bool shows_run(const struct dash *d)
 /* The keys that the footer names, and those that few other views have. In a live run, faults matter more. */
 static bool is_first(const struct dash *d, const struct action *a)
 {
-	return shows_run(d) && !d->live && !d->narration.say && (action_is_particular(a) || a->label);
+	bool follows_up = failure_is_open(d) && (strcmp(a->name, "source") == 0 || strcmp(a->name, "debug") == 0);
+	return shows_run(d) && !d->live && !d->narration.say && (action_is_particular(a) || a->label || follows_up);
 }
 
 static void add_keys(struct page *p, struct dash *d, bool first)

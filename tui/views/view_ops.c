@@ -127,14 +127,16 @@ static void draw_op(struct dash *d, struct grid *g, struct rect r, const struct 
 	grid_printf(g, r.x, r.y, WHO_W, look, "%s%s > %s",
 		marked ? "! " : "  ", lane_name(l, op->client), lane_name(l, op->node));
 	rows_print_body(&text, call->text);
-	int column = widths.request;
+	int both = widths.request + widths.reply, own = body_width(d, op->call, 0), needed = body_width(d, op->reply, 0);
+	int column = needed > widths.reply ? both - needed : widths.request; /* a long text takes what the other leaves */
+	column = own <= column ? column : own + needed <= both || own < widths.request ? own : widths.request;
 	grid_text(g, r.x + WHO_W + 1, r.y, column, look, buf_as_slice(&text));
 	text.n = 0;
 	if (reply)
 		rows_print_body(&text, reply->text);
 	else
 		buf_str(&text, "no reply");
-	int answer = widths.reply + 1, x = r.x + WHO_W + column + 2;
+	int answer = both - column + 1, x = r.x + WHO_W + column + 2;
 	grid_text(g, x, r.y, answer - 1, !reply ? LOOK_YELLOW : op->failed ? LOOK_RED : LOOK_PLAIN, buf_as_slice(&text));
 	struct rect bar = { x + answer, r.y, r.x + r.w - x - answer - 1, 1 };
 	draw_bar(g, bar, s, call->t_ns, reply ? reply->t_ns : -1, marked, op->failed);
