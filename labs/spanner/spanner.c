@@ -919,7 +919,8 @@ const struct lab lab_spanner = {
 	.tests = tests, .calls = calls,
 	.picture = &spanner_picture,
 	.rules = LESSON_RULES(RULE(9, "reply format"), RULE(10, "isolation level"), RULE(10, "read-your-writes"),
-		RULE_IN("truetime", 27, "isolation level"), RULE(10, "write order"), RULE(11, "convergence"),
+		RULE_IN("truetime", 27, "isolation level"), RULE(10, "write order"),
+		RULE(10, "no garbage reads"), RULE(11, "convergence"),
 		RULE(13, "no aborted reads"), RULE(14, "progress"), RULE(14, "availability"), RULE(16, "no shared state"),
 		RULE(28, "input validation"), RULE(8, "unique timestamps"), RULE_IN("truetime", 27, "unique timestamps")),
 };

@@ -232,6 +232,8 @@ static const char *property_of(const struct txn_model *model, const struct txn_a
 	bool is_weak = strncmp(model->name, "read", strlen("read")) == 0;
 	if (x->kind == TXN_G1A)
 		return "no aborted reads";
+	if (x->kind == TXN_GARBAGE)
+		return "no garbage reads";
 	if (x->kind == TXN_FUTURE_READ)
 		return "read-your-writes";
 	if (is_weak && (x->kind == TXN_G0 || x->kind == TXN_CYCLIC_VERSIONS))
