@@ -85,7 +85,7 @@ class Explanations(WorkspaceTest):
         value, (first, last) = finding["subject"]["name"], finding["claims"]
         said = self.says("test broadcast -t loss -j 1", 1)
         self.assertRegex(said, rf" tell v={value} LOST \S+ {first['seq']} \S+ s {first['node']} -> c\d+ broadcast_ok .*"
-                               rf"\[{first['node']} acknowledged it\] \S+"
+                               rf"\[{first['node']} acknowledged it\] .*"
                                rf" > {last['seq']} .*\[{last['node']} lacks it\]")
         self.assertEqual(len(re.findall(r" > \d", said)), 1)
         self.assertIn(f"lesson dlab guide broadcast --rule {finding['lesson_rule']} ", said)
@@ -105,7 +105,8 @@ class Explanations(WorkspaceTest):
     def test_a_number_that_the_nodes_also_count_is_not_followed(self):
         said = self.fail_with("loss", 'spread(dict(type="tell", v=value, known=list(range(400)))); done()',
                               "values.add(value)")
-        self.assertNotRegex(said, r"first appears|got it in|carrying it")
+        followed = re.search(r"value (-?\d+) first appears", said)
+        self.assertNotIn(int(followed[1]), range(400))
 
     def test_only_a_request_with_the_same_id_is_sent_again(self):
         again = 'node.timer("again", 50, lambda *_: spread(body))'

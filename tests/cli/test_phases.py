@@ -16,7 +16,7 @@ class Phases(WorkspaceTest):
 
     def test_a_failure_names_its_phase(self):
         label = "all-isolated: each replica"
-        self.assertIn(f"phase {label}", self.says(f"test vector -t use-five --json out.json {WRONG}", 1))
+        self.assertIn(f"phase {label}", self.says(f"test vector -t use-five -v --json out.json {WRONG}", 1))
         run = self.result()["runs"][0]
         self.assertEqual(run["phase"]["id"], "all-isolated")
         self.assertEqual([phase["id"] for phase in run["phases"]], ["unreliable", "all-isolated"])
