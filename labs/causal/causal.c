@@ -67,7 +67,7 @@ static const char *request_body(struct play *p, struct op *op, enum request type
 
 static void keep_context(struct play *p, const struct op *op)
 {
-	struct slice context = op->status == OP_OK ? json_member(op->answer, "context") : SLICE_NONE;
+	struct slice context = op->status == OP_OK ? field_value(op->answer, "context") : SLICE_NONE;
 	if (context.s && op->client != 0)
 		clients_of(p)->context[op->client] = context;
 }

@@ -81,7 +81,7 @@ void repl_next_roaming(struct play *p, struct op *op, struct rng *rng, struct bu
 
 void repl_keep_token(struct play *p, const struct op *op)
 {
-	struct slice token = op->status == OP_OK ? json_member(op->answer, "token") : SLICE_NONE;
+	struct slice token = op->status == OP_OK ? field_value(op->answer, "token") : SLICE_NONE;
 	if (token.s)
 		repl_store(p)->token[op->client] = token;
 }

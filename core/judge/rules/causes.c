@@ -44,11 +44,12 @@ static bool is_stamped(const struct play *p, const struct event *e)
 /* A node that writes one struct for all messages also has the key in replies for which the lab does not define it. */
 static bool reply_has_key(struct play *p, const struct event *reply, const char *key)
 {
-	if (!play_lab(p)->calls)
-		return true;
-	const struct call *call = call_answered(play_lab(p), trace_type_name(play_trace(p), reply->type));
+	struct slice type = trace_type_name(play_trace(p), reply->type);
+	const struct call *call = play_lab(p)->calls ? call_answered(play_lab(p), type) : NULL;
+	if (!call)
+		return !slice_is(type, "error");
 	struct call_key field;
-	for (const char *at = call ? call->answer : NULL; at && call_key_next(&at, &field);)
+	for (const char *at = call->answer; call_key_next(&at, &field);)
 		if (slice_is(field.name, key))
 			return true;
 	return false;

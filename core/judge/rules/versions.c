@@ -103,6 +103,8 @@ static const struct op *missing(struct story *s, const struct op *read, const st
 
 /* --- words --- */
 
+#define HINT_TOMBSTONE "this replica's own copy still has the value. Do the others keep a tombstone, and does read " \
+	"repair send it to a replica that lacks no value?"
 #define HINT_MISSED "if this replica missed the write, should hinted handoff, read repair or anti-entropy have " \
 	"delivered it? If it received the write, what did its merge keep?"
 
@@ -245,11 +247,11 @@ static _Noreturn void fail_back(struct story *s, const struct op *read, int64_t 
 	struct play *p = s->p;
 	const struct op *write = writer_of(s, read, value);
 	bool removed = strcmp(by->f, s->v->put) != 0;
-	bool may_have_missed = read->final && !(possible_copies(p, by) & lane_bit(read->node));
-	const char *property = removed ? "no resurrection" : "overwriting";
-	if (read->final && !was_known(s->p, by->call_seq, read->return_seq, PAST_POSSIBLE))
+	bool misses_tombstone = removed && was_known(p, by->call_seq, read->return_seq, PAST_POSSIBLE);
+	/* A replica that was not in the write's quorum may have missed it. That violates liveness, not safety. */
+	if (read->final && !(possible_copies(p, by) & lane_bit(read->node)))
 		FAIL_OPS(s->p, OPS(by, read), .rule = promise(s, read), .expected = say_write(s, by), .seen = say_answer(s->p, read),
-			.hint = HINT_MISSED, .kind = FINDING_LIVENESS,
+			.hint = misses_tombstone ? HINT_TOMBSTONE : HINT_MISSED, .kind = FINDING_LIVENESS,
 			.property = PROPERTY_REPLICAS_CONVERGE, .subject = subject_in_request(p, write, s->v->value),
 			.claims = { claim_update(s, by), CLAIM_WRONG(read->return_seq, "still has it") });
 	FAIL_OPS(s->p, OPS(write, by->before, by, read),
@@ -257,15 +259,13 @@ static _Noreturn void fail_back(struct story *s, const struct op *read, int64_t 
 			"Overwriting: a put replaces the values that its context covers", .kind = FINDING_SAFETY,
 		.expected = play_text(s->p, "%lld is absent, because it was superseded by %s", (long long)value, say_write(s, by)),
 		.seen = say_answer(s->p, read),
-		.hint = play_text(s->p, "%s%s", removed && read->final ?
-			"this replica's own copy still has the value. Do the others keep a tombstone, and does read repair send it "
-			"to a replica that lacks no value?" : removed ?
+		.hint = play_text(s->p, "%s%s", removed && read->final ? HINT_TOMBSTONE : removed ?
 			"did the delete remove the value from w nodes? Do they keep a tombstone, and does the read merge it?" :
 			"the writer had read the old value. Does its context cover that value? Do both put and merge discard the "
 			"versions that it covers?",
 			suspect_informed_crash(s->p, by->call_seq, read->return_seq) ? " A node has crashed since. Does it save every "
 			"change before it acknowledges it, even one that changes only the version vector?" : ""),
-		.property = may_have_missed ? PROPERTY_REPLICAS_CONVERGE : property,
+		.property = removed ? "no resurrection" : "overwriting",
 		.subject = subject_in_request(p, write, s->v->value),
 		.claims = { CLAIM(by->before->return_seq, "returned it"), claim_update(s, by),
 			CLAIM_WRONG(read->return_seq, "still returns it") });
