@@ -75,14 +75,16 @@ bool fault_is_of_disks(int kind) { return fault_has(kind, FAULT_DISK); }
 bool fault_is_of_one_message(int kind) { return fault_has(kind, FAULT_ONE_MESSAGE); }
 bool fault_is_momentary(int kind) { return !fault_has(kind, FAULT_LASTS | FAULT_PROCESS | FAULT_REPAIR); }
 
+/* The key and the type may be written with escapes. */
 static bool is_of_type(struct slice body, const char *type)
 {
+	char room[sizeof ((struct fault *)0)->type + 1];
 	struct slice key, value;
-	size_t n = strlen(type);
-	for (size_t pos = 0; n > 0 && json_member_next(body, &pos, &key, &value);)
-		if (slice_is(key, "type"))
-			return value.n == n + 2 && memcmp(value.s + 1, type, n) == 0; /* it has its quotes */
-	return n == 0;
+	for (size_t pos = 0; *type && json_member_next(body, &pos, &key, &value);)
+		if (slice_is(json_key(key, room, sizeof room), "type"))
+			return value.n >= 2 && value.s[0] == '"' &&
+				slice_is(json_key((struct slice){ value.s + 1, value.n - 2 }, room, sizeof room), type);
+	return !*type;
 }
 
 bool fault_matches_message(const struct fault *f, int src, int dst, struct slice body)

@@ -59,12 +59,19 @@ struct forger {
 	bool is_over;
 };
 
-/* Where these digits are in the text as a whole word, also inside a string; NULL if nowhere. */
-static const char *find_number(const char *text, const char *digits)
+static bool continues_word(char c) { return isalnum((unsigned char)c) || c == '.'; }
+
+/* Where these digits are a whole word in a value of the message, also inside a string; NULL if nowhere. The IDs of the
+ * message, and the digits after a decimal point, do not count. */
+static const char *find_number(const char *message, const char *digits)
 {
-	for (const char *at = strstr(text, digits); at; at = strstr(at + 1, digits))
-		if (at > text && !isalnum((unsigned char)at[-1]) && !isalnum((unsigned char)at[strlen(digits)]))
-			return at;
+	struct slice key, value;
+	for (size_t pos = 0; json_member_next(slice_of(message), &pos, &key, &value);) {
+		const char *at = field_is_message_id(key) ? NULL : strstr(value.s, digits);
+		for (; at && at < value.s + value.n; at = strstr(at + 1, digits))
+			if (!continues_word(at[-1]) && !isalnum((unsigned char)at[strlen(digits)]))
+				return at;
+	}
 	return NULL;
 }
 

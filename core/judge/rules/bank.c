@@ -101,13 +101,12 @@ static int64_t balance_of(const json_t *j)
 static void take_answer(const json_t *answer, bool is_read, struct lin_op *out, int64_t *w)
 {
 	const json_t *all = is_read ? json_get(answer, "balances") : NULL;
-	bool is_all = out->value == ACCOUNTS;
-	for (size_t i = 0; is_all && i < json_array_size(all) && i < ACCOUNTS; i++)
+	for (size_t i = 0; i < json_array_size(all) && i < ACCOUNTS; i++)
 		w[i] = balance_of(json_array_get(all, i));
-	if (!is_all)
+	if (!is_read)
 		w[0] = balance_of(json_get(answer, "balance"));
 	out->list = w;
-	out->list_n = is_all ? json_array_size(all) : 1;
+	out->list_n = is_read ? json_array_size(all) : 1;
 }
 
 static bool take(struct play *p, const struct op *op, struct lin_op *out)
