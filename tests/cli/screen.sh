@@ -13,7 +13,8 @@ nothing_of_it() { ! pgrep -f "^$work/dlab" > /dev/null; }
 start 100 30 "$work/dlab open .dlab/runs/tally.cut.sim.3.db"
 ok "it opens in Flow" shows '2 Flow'
 ok "rows are there" shows 'tell'
-keys 1; ok "1 is the cluster" shows 'not started'
+keys 1; ok "1 is the cluster, with its nodes still running" shows 'n1 teller'
+keys g; ok "g goes to the start" shows ' 0.000 s x1'
 keys 3; ok "3 is the timeline" shows '░ up'
 keys 4; ok "4 are logs" shows 'No node has logged'
 ok "with the faults even so" grep -q '═ .*\(partition\|cut\)' shown

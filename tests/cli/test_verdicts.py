@@ -133,6 +133,7 @@ class Verdicts(GradingTest):
         self.put({"class/student": {**starter("python"), "unique-ids/unique-ids.py": NODE}})
         self.assertEqual(score(safety_cap={"raft": 10}), 90)
         self.assertIn("n2 crashed at", self.output("students/student/index.html"))
+        self.assertRegex(self.output("students/student/index.html"), r"What each node did.*\nn2  \[ .* \] ▶ .* ◀\n")
         self.assertEqual(score(safety_cap={"unique-ids": 60}, labs={"unique-ids": 50}), 30)
         self.assertEqual(score(safety_cap=60, late={"off_a_day": 50, "days": {"student": 1}}), 30)
         results = json.loads(self.output("students/student/results.json"))
