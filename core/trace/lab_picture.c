@@ -9,7 +9,7 @@ enum { ARGUMENTS_TEXT = 26, TYPE_TEXT = 24 };
 
 struct chart_text picture_field(struct slice object, const char *key)
 {
-	return chart_value(field_value(object, key));
+	return chart_value(json_member(object, key));
 }
 
 bool picture_int(struct slice object, const char *key, int64_t *out)
