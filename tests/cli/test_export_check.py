@@ -122,7 +122,11 @@ class Starters(CheckTest):
         untouched = starter("python")
         worked = {**untouched, "echo/echo.py": NODE}
         self.put({**course(), "wrong": {"sa": untouched, "sb": untouched, "sc": worked},
-                  "right": {"sa": untouched, "sb": worked, "sc": worked}})
+                  "right": {"sa": untouched, "sb": worked, "sc": worked},
+                  "other": {**untouched, "Echo.hs": "main = return ()",
+                            "dlab.json": '{"labs": {"echo": {"run": ["runghc", "Echo.hs"]}}}'}})
+        self.put_program("runghc", "")
+        self.assertNotIn("unchanged starter", self.dlab("other", *ONE, "--dry-run"))
         said = self.dlab("wrong", *ONE, status=3)
         self.assertEqual(self.exported(), {"sc": "10"})
         self.assertIn("Held back: sa, sb", self.output("index.html"))
@@ -140,7 +144,8 @@ class Merges(CheckTest):
         shutil.copytree(self.folder / "grades", self.folder / "copy")
         self.dlab("second", *TWO, "--out", "copy")
         self.dlab("--merge", "copy")
-        self.assertEqual([row[3:] for row in self.table("canvas.csv")[2:]], [["sa", "", "0", "0"], ["sb", "", "0", "10"]])
+        self.assertEqual(self.table("canvas.csv")[0][-2:], ["one", "two"])
+        self.assertEqual(self.exported(), {"sa": "0", "sb": "10"})
 
     def test_a_merge_only_reads_its_sources(self):
         def contents():

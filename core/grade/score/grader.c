@@ -10,7 +10,9 @@
 #include "files.h"
 #include "lab_build.h"
 #include "lab_tests.h"
+#include "language_table.h"
 #include "locate.h"
+#include "starter_kit.h"
 #include "stranger.h"
 #include "toolchain_probe.h"
 
@@ -100,7 +102,20 @@ static int describe_commands(const struct lab_job *job, const struct workspace *
 	return rc;
 }
 
-static int grade_workspace(const struct lab_job *job, struct intake *in, struct err *e)
+/* Work in a language that dlab does not know can lie beside an unchanged starter. */
+static bool runs_as_starter(struct intake *in, const struct workspace *w)
+{
+	const json_t *run = json_get(json_get(json_get(w->doc, "labs"), in->lab), "run");
+	bool same = in->inferred;
+	for (size_t i = 0; language_at(i) && !same; i++) {
+		json_t *entry = starter_kit_entry(in, language_at(i)->name);
+		same = json_equal(run, json_get(entry, "run"));
+		json_decref(entry);
+	}
+	return same;
+}
+
+static int grade_workspace(const struct lab_job *job, struct intake *in, bool has_starter_code, struct err *e)
 {
 	const struct grading *g = job->grading;
 	struct workspace w;
@@ -109,6 +124,9 @@ static int grade_workspace(const struct lab_job *job, struct intake *in, struct 
 	if (workspace_open(&w, e) != 0)
 		return -1;
 	int rc = lab_build_check_tools(g, in, &w, e);
+	if (rc == 0 && has_starter_code && runs_as_starter(in, &w))
+		rc = add_note(job, NOTE_ATTENTION | NOTE_STARTER,
+			arena_printf(&in->arena, "%s: the code is the unchanged starter", job->lab->id), e);
 	if (rc == 0 && !g->dry_run)
 		rc = toolchain_probe(g, in, &w, e);
 	if (rc == 0 && g->box == BOX_USER)
@@ -131,16 +149,13 @@ static int grade_copy(const struct lab_job *job, struct intake *in, const struct
 		return 0;
 	if (!job->grading->dry_run && look_at(job->book, job->grading->references, job->who, job->lab->id, in, e) != 0)
 		return -1;
-	bool is_starter = look_is_starter(job->grading->references, in);
+	bool has_starter_code = look_is_starter(job->grading->references, in);
 	int rc = locate_work(in, e);
 	if (rc != 0)
 		return rc;
-	if (is_starter && add_note(job, NOTE_ATTENTION | NOTE_STARTER,
-	    arena_printf(&in->arena, "%s: the code is the unchanged starter", job->lab->id), e) != 0)
-		return -1;
 	if (add_notes(job, NOTE_REPAIR, &in->repairs, e) != 0 || add_notes(job, NOTE_ATTENTION, &in->doubts, e) != 0)
 		return -1;
-	return grade_workspace(job, in, e);
+	return grade_workspace(job, in, has_starter_code, e);
 }
 
 /* Several assignments can be parts of one lab. */
