@@ -57,6 +57,11 @@ class Hints(GradingTest):
         self.dlab("test unique-ids -t one-node", status=1)
         self.assertIn("both occurrences", self.dlab("hint unique-ids --rule"))
 
+    def test_a_hint_on_the_rule_names_its_number(self):
+        said = self.dlab("test unique-ids -t one-node", status=1)
+        command = re.search(r"dlab guide unique-ids --rule \d+", said)[0]
+        self.assertIn(f"`{command}`", self.dlab("hint unique-ids --rule"))
+
     def test_the_longest_prefix_in_the_lesson_wins(self):
         self.dlab("test unique-ids -t one-node", status=1)
         lesson = "## rule: uniq\n1. short\n\n## rule: other | UNIQUENESS: no\n1. long\n\n## one-node\n1. test\n"

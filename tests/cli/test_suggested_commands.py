@@ -55,7 +55,8 @@ class Suggestions(ShellCase):
             if command not in self.done:
                 self.done.add(command)
                 output = self.check(command, failure, cwd or self.cwd)
-                self.follow(output, failure, shlex.split(command)[1] if command.startswith("cd ") else cwd)
+                found = seen(output) if command.startswith("dlab shrink ") else failure
+                self.follow(output, found, shlex.split(command)[1] if command.startswith("cd ") else cwd)
 
     def check(self, command, failure, cwd):
         kind = "again" if " --again " in command else re.search(r"dlab (\w+)", command)[1]
