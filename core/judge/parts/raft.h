@@ -89,7 +89,7 @@ struct raft_vote {
 /* Of a leader's entries at a follower, in one term: up to where they came, were accepted, and known to be. */
 struct raft_copy {
 	int64_t term, carried, accepted, confirmed;
-	uint64_t accepted_seq;   /* of the reply that raised `accepted` */
+	uint64_t accepted_seq;   /* of the reply that raised `accepted`; 0: that is only an upper bound */
 	uint64_t msg;            /* the last append_entries that came */
 	int64_t reach;           /* and up to where it went */
 };

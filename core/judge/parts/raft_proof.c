@@ -459,7 +459,8 @@ static void send_append_ok(struct raft_proof *proof, struct play *p, const struc
 	bool sure = told && trace_request(t, e) && told->msg && told->msg == c->msg &&
 		raft_is_answer_to(p, e, trace_message(t, c->msg));
 	int64_t index = sure ? c->reach : c->carried;
-	c->accepted_seq = index > c->accepted ? e->seq : c->accepted_seq;
+	if (index > c->accepted)
+		c->accepted_seq = told && told->msg == c->msg && index == c->reach ? e->seq : 0;
 	c->accepted = index > c->accepted ? index : c->accepted;
 }
 
