@@ -24,7 +24,7 @@ BASELINE, TINY = "cf7e458c", bool(os.environ.get("BENCH_TINY"))
 LINEAR_GOAL, BASELINE_GOAL = 12, 1.05  # both allow for noise
 SMALL, LARGE, ROUNDS = (3, 30, 1) if TINY else (300, 3000, 3)
 COPY = """INSERT INTO ledger(id, who, lab, recorded, revised, source, seed, facts, digest, problem, replays, notes,
-    results, marks) SELECT id || :name || :hour, :name, lab, recorded, revised, source, seed,
+    results, marks) SELECT lower(hex(randomblob(12))), :name, lab, recorded, revised, source, seed,
     replace(replace(replace(facts, 'Pupil A', :name), 'a@example.org', :email), '04:59', :hour || ':59'),
     digest, problem, replays, notes, results, :marks FROM ledger WHERE who = 'Pupil A'"""
 
@@ -46,9 +46,9 @@ def make_term(dlab, top, size):
     for name in DUE:
         grade(dlab, top, name, "--labs", name, "--course", "course", "--seeds", "1", "--box", "none")
     with contextlib.closing(sqlite3.connect(top / "grades/grades.db")) as db, db:
-        for i, email in enumerate(emails):
-            marks = array.array("I", sorted(rng.sample(range(1 << 32), 200))).tobytes()
-            for hour in ["05"] if i % 5 else ["05", "06"]:
+        for hour, step in ("05", 1), ("06", 5):
+            for i, email in list(enumerate(emails))[::step]:
+                marks = array.array("I", sorted(rng.sample(range(1 << 32), 200))).tobytes()
                 db.execute(COPY, {"name": f"Student {i}", "email": email, "hour": hour, "marks": marks})
         if "build" in [column for _, column, *_ in db.execute("PRAGMA table_info(ledger)")]:
             db.execute("UPDATE ledger SET build = (SELECT max(build) FROM ledger)")
@@ -69,7 +69,7 @@ def measure(dlab, top):
     seconds = {"report": grade(dlab, top)[0]}
     seconds["merge"], merged = grade(dlab, top, "--merge", "copy", "--labs", ",".join(DUE))
     seconds["undo"], undone = grade(dlab, top, "--undo", re.search(r"--undo (\d+)", merged)[1])
-    if "two from 9 to 10" not in merged or "two from 10 to 9" not in undone:
+    if re.findall(r"from \S+ to \w+", merged + undone) != ["from 10 to 11", "from 11 to 10"]:
         sys.exit(f"bench: the merge or the undo is wrong\n{merged}{undone}")
     return seconds
 

@@ -183,7 +183,7 @@ void traces_warn_of_files(const json_t *traces, const char *folder, json_t *warn
 			encoding_to_utf8(&text);
 		buf_printf(&text, "\n%s", files.path[i]);
 		fold_text(&folded, buf_as_slice(&text));
-		const char *trace = find_trace(&a, traces, buf_as_slice(&folded));
+		const char *trace = find_trace(&a, traces, (struct slice){ buf_cstr(&folded), folded.n });
 		if (trace)
 			warning_add(warnings, "%s in the output folder still mentions \"%s\"", files.path[i], trace);
 	}
