@@ -33,7 +33,7 @@ class LateClass(CourseGradingTest):
         self.assertNotIn("Warning", said)
         summary = "warm-up: 3 days late, 20% deducted; extension until Mon 2027-03-15 23:59 EDT"
         self.assertIn(summary, said)
-        self.assertIn(summary, self.output("index.html"))
+        self.assertIn(summary.removeprefix("warm-up: "), self.output("index.html"))
         for name in "index.html", "results.json":
             self.assertIn("warm-up: Due Fri 2027-03-12 23:59 EST. Submitted Sun 2027-03-14 00:00:00 EST, according to "
                           "Gradescope. That is 24 h 1 min after the due date, which counts as 2 days. Deduction: "

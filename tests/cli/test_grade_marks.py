@@ -20,7 +20,7 @@ class Marks(TermTest):
 
     def scores_on_page(self, student):
         page = self.output(f"students/{self.term('folder')[student]}/index.html")
-        table = re.search(r"</h1>\n<table(.*?)</table>", page, re.S)[1]
+        table = re.search(r'<table id="scores"(.*?)</table>', page, re.S)[1]
         return [[html.unescape(re.sub("<.*?>", "", cell)) for cell in re.findall("<td.*?>(.*?)</td>", row)]
                 for row in table.splitlines()[2:]]
 

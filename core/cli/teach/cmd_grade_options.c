@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "canvas_times.h"
 #include "cmd_grade_course.h"
 #include "package.h"
 #include "push.h"
@@ -231,9 +232,21 @@ static int check_push(const struct grade_options *o)
 	return o->labs_n ? 0 : cmd_usage(&cmd_grade, "--push needs the labs whose total it sends, such as --labs raft");
 }
 
+static int check_times_url(const struct grade_options *o)
+{
+	struct err e = { "" };
+	if (push_check_url(o->times, &e) != 0)
+		return cmd_usage(&cmd_grade, "--times: %s", e.text);
+	if (o->merge || o->recompute || o->package >= 0)
+		return cmd_usage(&cmd_grade, "--times URL needs Canvas's download, to tell which attempts were graded");
+	if (!*o->token)
+		return cmd_usage(&cmd_grade, "--times URL needs a Canvas access token in $" GRADE_TOKEN);
+	return push_check_token(o->token, &e) == 0 ? 0 : cmd_usage(&cmd_grade, GRADE_TOKEN ": %s", e.text);
+}
+
 int grade_check_options(const struct grade_options *o)
 {
-	if (o->push && check_push(o) != 0)
+	if ((o->push && check_push(o) != 0) || (canvas_times_is_url(o->times) && check_times_url(o) != 0))
 		return EXIT_USAGE;
 	bool changes = !o->recompute || o->adjust || o->times || o->forget.n;
 	if ((o->history || o->list_runs) && (changes || o->push || grade_amends(&o->amendment)))
@@ -281,9 +294,9 @@ const struct cmd_option grade_option_table[] = {
 	  .help = "the output folder (default grades)" },
 	{ .name = "dry-run", .help = "list the students, their commands and all repairs, without running any test" },
 	{ .name = "push", .value = "URL",
-	  .help = "send each total to the Canvas assignment " PUSH_URL_FORM ", using the token in $CANVAS_TOKEN" },
+	  .help = "send scores and pages to the Canvas assignment " CANVAS_URL_FORM ", with $CANVAS_TOKEN" },
 	{ .name = "times", .value = "FILE", .choices = "@files",
-	  .help = "with --course, times of submission or days late (CSV), where the download has none" },
+	  .help = "with --course, times of submission or days late (CSV), or the URL of the Canvas assignment" },
 	{ .name = "adjust", .value = "FILE", .choices = "@files",
 	  .help = "record adjustments, manually graded points and waivers, each with a reason (CSV)" },
 	{ .name = "rubric", .value = "FILE", .choices = "@files",

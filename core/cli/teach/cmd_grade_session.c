@@ -12,6 +12,7 @@
 
 #include "adjustments_file.h"
 #include "box.h"
+#include "canvas_times.h"
 #include "class_page.h"
 #include "cmd_grade_course.h"
 #include "cmd_grade_ledger.h"
@@ -28,6 +29,7 @@
 #include "ledger_merge.h"
 #include "ledger_migrate.h"
 #include "ledger_replay.h"
+#include "moodle_feedback.h"
 #include "parts.h"
 #include "push.h"
 #include "roster.h"
@@ -128,7 +130,7 @@ static int grade_by_slurm(struct grade_session *s, struct err *e)
 		{ "--storms", o->storms ? arena_printf(a, "%lld", (long long)o->storms) : NULL },
 		{ "--storm-time", o->storm_time_s ? arena_printf(a, "%lld", (long long)o->storm_time_s) : NULL },
 		{ "--rubric", o->rubric }, { "--roster", o->roster }, { "--course", o->course_folder },
-		{ "--times", o->times } };
+		{ "--times", canvas_times_is_url(o->times) ? NULL : o->times /* the shards have no token */ } };
 	size_t room = 2 * (ARRAY_LEN(settings) + o->regrade_n + o->scenarios.n) + (size_t)s->words.n + 4;
 	const char **argv = arena_zero(a, room * sizeof *argv), **at = argv;
 	*at++ = "grade";
@@ -419,10 +421,15 @@ static int push(const struct grade_options *o, const struct class_results *r, st
 		printf("%zu score%s sent to %s\n", report.sent, report.sent == 1 ? "" : "s", o->push);
 	if (report.lowered)
 		printf("Canvas's late policy deducted points from %zu of them.\n", report.lowered);
+	if (report.pages_attached || report.pages_unchanged)
+		printf("Feedback pages: %zu attached, %zu already there.\n", report.pages_attached, report.pages_unchanged);
 	grade_show_warnings(report.rejected);
 	grade_show_warnings(report.unsent);
 	json_decref(report.rejected);
 	json_decref(report.unsent);
+	if (rc == 0 && !lost && report.pages_failed)
+		return err_set(e, "Canvas did not confirm %zu page%s. Run the same command again; no student gets one twice",
+			report.pages_failed, report.pages_failed == 1 ? "" : "s");
 	return rc == 0 && lost ? err_set(e, "Canvas did not confirm %zu of %zu scores", lost, lost + report.sent) : rc;
 }
 
@@ -448,13 +455,16 @@ static int write_results(struct grade_session *s, struct class_results *r, const
 		printf("Exporting --labs %s%s.\n", labs, s->o.amendment.undo ? "" : ", as in the last run");
 	int similar = class_results_find_similar(r, e);
 	if (similar < 0 || score_tables_write(r, folder, s->o.assignment, s->class.warnings, e) != 0 ||
-	    semester_table_write(r, e) != 0 || student_pages_write(r, e) != 0 ||
-	    class_page_write(r, page_warnings(s, check, r->term), folder, e) != 0)
+	    semester_table_write(r, e) != 0 || student_pages_write(r, e) != 0)
+		return -1;
+	moodle_feedback_write(r, folder, s->class.warnings);
+	if (class_page_write(r, page_warnings(s, check, r->term), folder, e) != 0)
 		return -1;
 	if (similar)
 		printf("%d submissions share code with another one; see index.html.\n", similar);
-	printf("%s/grades.csv, canvas.csv, moodle.csv, %sindex.html, term.csv, changes.csv\n", s->o.out,
-		file_exists(path_join(&s->class.arena, folder, "moodle-worksheet.csv")) ? "moodle-worksheet.csv, " : "");
+	printf("%s/grades.csv, canvas.csv, moodle.csv, %s%sindex.html, term.csv, changes.csv\n", s->o.out,
+		file_exists(path_join(&s->class.arena, folder, "moodle-worksheet.csv")) ? "moodle-worksheet.csv, " : "",
+		file_exists(path_join(&s->class.arena, folder, MOODLE_FEEDBACK)) ? MOODLE_FEEDBACK ", " : "");
 	return 0;
 }
 
@@ -597,7 +607,9 @@ static int read_course_settings(struct grade_session *s, struct err *e)
 		return -1;
 	if (o->rubric)
 		printf("Using the rubric %s.\n", o->rubric);
-	if (o->times && !(s->in.times = times_file_read(o->times, s->class.warnings, e)))
+	if (!o->times || canvas_times_is_url(o->times))
+		return 0;
+	if (!(s->in.times = times_file_read(o->times, s->class.warnings, e)))
 		return -1;
 	return given_times_check(o->course, s->in.times, e) == 0 ? 0 : err_wrap(e, "%s", o->times);
 }
@@ -757,6 +769,9 @@ static int grade_into(struct grade_session *s, const char *folder)
 	if (read_inputs(s, &download, &e) != 0)
 		return disk_is_full(folder) ? cmd_world(grade_printable(&e)) :
 			cmd_usage(&cmd_grade, "%s", grade_printable(&e)->text);
+	if (canvas_times_is_url(o->times) &&
+	    !(s->in.times = canvas_times_read(o->times, o->token, s->class.identities, s->class.warnings, &e)))
+		return cmd_world(grade_printable(&e));
 	s->grading = (struct grading){ .folder = folder, .labs = o->labs, .seeds = o->seeds, .rubric = s->rubric,
 		.box = o->box, .image = o->image, .dry_run = o->dry_run, .storm_time_s = o->storm_time_s };
 	int rc = open_gradebook(s, &e) != 0 ? -1 : update_gradebook(s, &e);

@@ -4,54 +4,98 @@
 
 #include "adjustments.h"
 #include "assignments.h"
+#include "class_page_controls.h"
 #include "compare.h"
+#include "encoding.h"
 #include "files.h"
 #include "forms.h"
 #include "grade_html.h"
 #include "identity.h"
+#include "moodle_feedback.h"
 #include "semester_attempts.h"
 #include "semester_scores.h"
 
-enum { BINS = 10, TESTS_SHOWN = 10 };
+enum { BINS = 10, TESTS_SHOWN = 10, NAMES_SHOWN = 5 };
 
 #define LINK "<a href=\"students/%u/index.html\">%s</a>"
 #define BAR "<td><div class=\"bar\" style=\"width:%d%\"></div></td></tr>\n"
+#define ALL_LABS "all.assignments" /* no lab's name has a dot */
 
-static double points_possible(const struct class_results *r)
+/* A student with work in one lab. */
+struct lab_row {
+	struct student_result result; /* of that lab only */
+	const struct student_lab *work;
+	bool needs_attention;
+};
+
+/* The part of the page for one lab. */
+struct view {
+	struct arena arena;
+	const struct class_results *class;
+	const struct semester_lab *lab;
+	size_t position; /* of the lab in the term */
+	struct lab_row *row;
+	size_t n;
+};
+
+static bool has_score(const struct lab_row *row)
 {
-	double possible = 0;
-	for (size_t i = 0; i < r->labs_n; i++)
-		possible += r->possible[i];
-	return possible;
+	return row->work->scored && !*row->result.problem;
 }
 
-static void add_summary(struct buf *b, const struct class_results *r)
+/* Verdicts are read again only for the rows that have something to say about them. */
+static int find_rows(struct view *v, struct err *e)
 {
-	double *scores = xcalloc(r->n + 1, sizeof *scores), sum = 0;
+	const struct class_results *r = v->class;
+	bool chosen[CLASS_LABS_MAX] = { 0 };
+	chosen[v->position] = true;
+	v->row = arena_alloc(&v->arena, (r->n + 1) * sizeof *v->row);
+	for (const struct student_result *s = r->student; s < r->student + r->n; s++) {
+		const struct student_lab *work = &s->student->lab[v->position];
+		if (!work->scored && !work->problem && !work->ungraded)
+			continue;
+		struct lab_row *row = &v->row[v->n++];
+		*row = (struct lab_row){ .result = student_in_labs(r, s, chosen, &v->arena), .work = work };
+		if (r->term->labs_n == 1 || (!*s->flaky && !*s->unsafe && s->capped == 0))
+			continue;
+		struct grade *g;
+		int n = student_grades(r, &row->result, &v->arena, &g, e);
+		if (n < 0)
+			return -1;
+		student_summarize(&row->result, g, n, &v->arena);
+	}
+	return 0;
+}
+
+/* --- statistics --- */
+
+static void add_summary(struct buf *b, const struct view *v)
+{
+	double *scores = xcalloc(v->n + 1, sizeof *scores), sum = 0;
 	size_t n = 0;
-	for (size_t i = 0; i < r->n; i++)
-		if (!*r->student[i].problem)
-			sum += scores[n++] = r->student[i].total;
+	for (size_t i = 0; i < v->n; i++)
+		if (has_score(&v->row[i]))
+			sum += scores[n++] = v->row[i].work->points;
 	qsort(scores, n, sizeof *scores, compare_double);
-	grade_html(b, "<p class=\"about\">%d of %d submissions graded.", (int)n, (int)r->n);
+	grade_html(b, "<p class=\"about\">%d of %d submissions graded.", (int)n, (int)v->n);
 	if (n)
 		grade_html(b, " Median %p and mean %p, out of %p points.", (scores[(n - 1) / 2] + scores[n / 2]) / 2,
-			sum / (double)n, points_possible(r));
+			sum / (double)n, v->lab->possible);
 	buf_str(b, "</p>\n");
 	free(scores);
 }
 
-static void add_distribution(struct buf *b, const struct class_results *r)
+static void add_distribution(struct buf *b, const struct view *v)
 {
 	int count[BINS] = { 0 }, tallest = 1;
-	double possible = points_possible(r);
-	for (size_t i = 0; i < r->n; i++) {
-		double tenths = possible > 0 ? grade_round(100 * r->student[i].total / possible) / 10 : 0;
+	double possible = v->lab->possible;
+	for (const struct lab_row *row = v->row; row < v->row + v->n; row++) {
+		double tenths = possible > 0 ? grade_round(100 * row->work->points / possible) / 10 : 0;
 		int bin = tenths >= BINS ? BINS - 1 : tenths > 0 ? (int)tenths : 0;
-		count[bin] += !*r->student[i].problem;
+		count[bin] += has_score(row);
 		tallest = count[bin] > tallest ? count[bin] : tallest;
 	}
-	buf_str(b, "<section><h2>Score distribution</h2>\n<table class=\"chart\">\n");
+	buf_str(b, "<section><h3>Score distribution</h3>\n<table class=\"chart\">\n");
 	for (int bin = BINS; bin-- > 0;)
 		grade_html(b, "<tr><td>%d&ndash;%d%</td><td class=\"n\">%d</td>" BAR, 10 * bin,
 			10 * bin + 9 + (bin == BINS - 1), count[bin], 100 * count[bin] / tallest);
@@ -67,85 +111,141 @@ static void add_tests(struct buf *b, const struct test_result *t, size_t n)
 	buf_str(b, "</table>\n");
 }
 
-static void add_most_failed(struct buf *b, const struct class_results *r)
+static void add_most_failed(struct buf *b, struct view *v)
 {
-	size_t shown = 0;
-	while (shown < r->tests_n && shown < TESTS_SHOWN && r->test[shown].failed)
+	const struct class_results *r = v->class;
+	struct test_result *test = arena_alloc(&v->arena, (r->tests_n + 1) * sizeof *test);
+	size_t n = 0, shown = 0;
+	for (size_t i = 0; i < r->tests_n; i++)
+		if (strcmp(r->test[i].lab, v->lab->name) == 0)
+			test[n++] = r->test[i];
+	while (shown < n && shown < TESTS_SHOWN && test[shown].failed)
 		shown++;
-	buf_printf(b, "<section><h2>Most-failed tests</h2>\n%s", shown ? "" : "<p>No test failed.</p>\n");
-	add_tests(b, r->test, shown);
-	if (shown < r->tests_n) {
+	buf_printf(b, "<section><h3>Most-failed tests</h3>\n%s", shown ? "" : "<p>No test failed.</p>\n");
+	add_tests(b, test, shown);
+	if (shown < n) {
 		buf_str(b, "<details><summary>Other tests</summary>\n");
-		add_tests(b, r->test + shown, r->tests_n - shown);
+		add_tests(b, test + shown, n - shown);
 		buf_str(b, "</details>\n");
 	}
 	buf_str(b, "</section>\n");
 }
 
-static void add_notes(struct buf *b, const struct class_results *r, const struct student_result *s, int kinds)
+/* --- what needs attention: each reason once, with its students --- */
+
+static void add_to_group(json_t *groups, const char *key, const char *member)
 {
-	struct arena a;
-	arena_init(&a);
-	struct file_list notes = student_notes(r, s, kinds, &a);
-	for (size_t i = 0; i < notes.n; i++)
-		grade_html(b, "<div>%s</div>", notes.path[i]);
-	arena_done(&a);
+	if (!json_get(groups, key))
+		json_object_set_new_nocheck(groups, key, json_array());
+	json_array_append_new(json_get(groups, key), json_string_nocheck(member));
 }
 
-static void add_attention_row(struct buf *b, const struct class_results *r, const struct student_result *s)
+static const char *why_not_graded(const struct lab_row *row)
 {
-	struct buf reasons = BUF_EMPTY;
-	if (*s->ungraded)
-		grade_html(&reasons, "<div><strong class=\"failed\">Not graded:</strong> %s</div>", s->ungraded);
-	add_notes(&reasons, r, s, NOTE_ATTENTION | NOTE_COPY);
-	if (s->similar)
-		grade_html(&reasons, "<div>%s</div>", s->similar);
+	const struct student_lab *work = row->work;
+	return work->problem || !work->ungraded ? work->problem : work->ungraded->problem;
+}
+
+static struct file_list reasons_to_review(struct view *v, const struct lab_row *row)
+{
+	struct arena *a = &v->arena;
+	const struct student_result *s = &row->result;
+	struct file_list reasons = student_notes(v->class, s, NOTE_ATTENTION | NOTE_COPY, a);
+	if (s->similar[v->position])
+		file_list_add(a, &reasons, arena_printf(a, "%s: %s", v->lab->name, s->similar[v->position]));
 	if (*s->flaky)
-		grade_html(&reasons, "<div>passes with only some seeds: %s</div>", s->flaky);
-	if (!*s->problem && s->total == 0 && s->possible > 0)
-		buf_str(&reasons, "<div>has 0 points</div>");
-	if (reasons.n) {
-		grade_html(b, "<tr><td>" LINK "</td>", s->who, s->who);
-		buf_printf(b, "<td>%s</td></tr>\n", buf_cstr(&reasons));
-	}
-	buf_done(&reasons);
+		file_list_add(a, &reasons, arena_printf(a, "passes with only some seeds: %s", s->flaky));
+	if (has_score(row) && row->work->points == 0 && v->lab->possible > 0)
+		file_list_add(a, &reasons, "has 0 points");
+	return reasons;
 }
 
-static void add_attention(struct buf *b, const struct class_results *r, const json_t *warnings)
+static void add_reasons(struct buf *b, struct view *v, json_t *names_by_reason, const char *label)
 {
-	buf_str(b, "<h2>Needs attention</h2>\n<table class=\"attention\">\n");
-	size_t empty = b->n;
-	for (size_t i = 0; i < r->n; i++)
-		if (*r->student[i].problem)
-			add_attention_row(b, r, &r->student[i]);
-	for (size_t i = 0; i < r->n; i++)
-		if (!*r->student[i].problem)
-			add_attention_row(b, r, &r->student[i]);
-	for (size_t i = 0; i < json_array_size(warnings); i++)
-		grade_html(b, "<tr><td class=\"unknown\">Warning</td><td>%s</td></tr>\n",
-			json_string_value(json_array_get(warnings, i)));
-	buf_str(b, b->n == empty ? "</table>\n<p>Nothing needs attention.</p>\n" : "</table>\n");
+	const char *reason, *who;
+	json_t *names;
+	json_object_foreach(names_by_reason, reason, names) {
+		bool folded = json_array_size(names) > NAMES_SHOWN;
+		grade_html(b, folded ? "<tr><td><details><summary>%d submissions</summary>" : "<tr><td>",
+			(int)json_array_size(names));
+		for (size_t i = 0; (who = json_string_value(json_array_get(names, i))); i++)
+			grade_html(b, i ? ", " LINK : LINK, who, encoding_name(&v->arena, who));
+		buf_printf(b, "%s</td><td>%s", folded ? "</details>" : "", label);
+		grade_html(b, "%s</td></tr>\n", reason);
+	}
+}
+
+static void add_attention(struct buf *b, struct view *v)
+{
+	json_t *ungraded = json_object(), *others = json_object();
+	for (struct lab_row *row = v->row; row < v->row + v->n; row++) {
+		const struct file_list reasons = reasons_to_review(v, row);
+		const char *problem = why_not_graded(row);
+		if (problem)
+			add_to_group(ungraded, problem_summary(&v->arena, problem), row->result.who);
+		for (size_t i = 0; i < reasons.n; i++)
+			add_to_group(others, reasons.path[i], row->result.who);
+		row->needs_attention = problem || reasons.n || (row->result.held && v->lab->named);
+	}
+	buf_str(b, "<h3>Needs attention</h3>\n<table class=\"attention\">\n");
+	add_reasons(b, v, ungraded, "<strong class=\"failed\">Not graded:</strong> ");
+	add_reasons(b, v, others, "");
+	buf_str(b, "</table>\n");
+	if (!json_object_size(ungraded) && !json_object_size(others))
+		buf_str(b, "<p>No submission needs attention.</p>\n");
+	json_decref(ungraded);
+	json_decref(others);
+}
+
+/* Its first quoted part, with the quotes; empty if it has none. */
+static struct slice quoted_part(const char *text)
+{
+	const char *start = strchr(text, '"'), *end = start ? strchr(start + 1, '"') : NULL;
+	return end ? (struct slice){ start, (size_t)(end - start) + 1 } : (struct slice){ text, 0 };
+}
+
+/* Warnings that differ only in a quoted name are given once. */
+static void add_warnings(struct buf *b, const struct class_results *r, const json_t *warnings)
+{
+	json_t *groups = json_object(), *group;
+	const char *text, *key;
+	for (size_t i = 0; (text = json_string_value(json_array_get(warnings, i))); i++) {
+		const struct slice name = quoted_part(text);
+		key = arena_printf(&r->term->arena, "%.*s%s", (int)(name.s - text), text, name.s + name.n);
+		add_to_group(groups, key, text);
+	}
+	buf_str(b, json_object_size(groups) ? "<h2>Warnings</h2>\n<ul class=\"warnings\">\n" : "");
+	json_object_foreach(groups, key, group) {
+		grade_html(b, "<li>%s", json_string_value(json_array_get(group, 0)));
+		for (size_t i = 1; (text = json_string_value(json_array_get(group, i))); i++)
+			grade_html(b, i == 1 ? "\nLikewise: %s" : ", %s", arena_copy(&r->term->arena, quoted_part(text)).s);
+		buf_str(b, "</li>\n");
+	}
+	buf_str(b, json_object_size(groups) ? "</ul>\n" : "");
+	json_decref(groups);
 	for (const struct student_result *s = r->student; s < r->student + r->n; s++)
 		if (student_new_grader_error(r, s, false))
 			grade_html(b, "<pre>%s</pre>\n", s->grader_error);
 }
 
-static void add_lab_notes(struct buf *b, const struct semester *t, const struct student_lab *s, const char *lab)
+/* --- scores --- */
+
+static void add_lab_notes(struct buf *b, const struct semester *t, const struct student_lab *s)
 {
 	const char *item;
 	json_t *rows;
 	if (t->course && *json_get_string(s->late, "summary", ""))
-		grade_html(b, "<div>%s: %s</div>", lab, json_get_string(s->late, "summary", ""));
+		grade_html(b, "<div>%s</div>", json_get_string(s->late, "summary", ""));
 	else if (!t->course && late_share(s->late) < 1)
-		grade_html(b, "<div>%s: late: %p% deducted</div>", lab, 100 * (1 - late_share(s->late)));
+		grade_html(b, "<div>late: %p% deducted</div>", 100 * (1 - late_share(s->late)));
 	else if (!t->course && s->counted && (s->late || json_get(s->counted->identity, "late")))
-		grade_html(b, "<div>%s: late, no deduction</div>", lab);
+		buf_str(b, "<div>late, no deduction</div>");
 	if (s->counted && s->attempts_n > 1)
-		grade_html(b, "<div>%s: attempt %d counts</div>", lab, attempt_number(s, s->counted));
+		grade_html(b, "<div>attempt %d counts</div>", attempt_number(s, s->counted));
 	json_object_foreach(s->adjustments, item, rows) {
 		struct buf text = BUF_EMPTY;
 		adjustment_print(&text, item, rows);
-		grade_html(b, "<div>%s: %s</div>", lab, buf_cstr(&text));
+		grade_html(b, "<div>%s</div>", buf_cstr(&text));
 		buf_done(&text);
 	}
 }
@@ -158,64 +258,167 @@ static void add_hidden_link(struct buf *b, const char *folder, const char *who)
 	free(hidden);
 }
 
-static void add_score_row(struct buf *b, const struct class_results *r, const struct student_result *s,
-	const char *folder)
+static void add_name_cell(struct buf *b, const struct student_result *s, struct arena *a)
 {
-	grade_html(b, "<tr><td>" LINK, s->who, s->who);
+	grade_html(b, "<td>" LINK, s->who, encoding_name(a, s->who));
 	for (size_t i = 0; identity_person(s->identity, i); i++) {
 		const json_t *person = identity_person(s->identity, i);
 		const char *name = person_get(person, "name"), *identifier = person_get(person, "identifier");
 		if (!strstr(s->who, name))
-			grade_html(b, "<div class=\"when\">%s</div>", name);
+			grade_html(b, " <div class=\"when\">%s</div>", encoding_name(a, name));
 		if (!strstr(s->who, identifier) && strcmp(identifier, name) != 0 && !json_get(person, "moodle_id"))
-			grade_html(b, "<div class=\"when\">%s</div>", identifier);
+			grade_html(b, " <div class=\"when\">%s</div>", identifier);
 	}
-	for (size_t k = 0; k <= r->labs_n; k++)
-		grade_html(b, *s->problem || (k < r->labs_n && !s->has_lab[k]) ? "</td><td class=\"n\">&ndash;" :
-			"</td><td class=\"n\">%p", k < r->labs_n ? s->points[k] : s->total);
-	buf_printf(b, "</td><td class=\"when\">%s", *s->problem ? "<div class=\"failed\">not graded</div>" : "");
+	buf_str(b, "</td>");
+}
+
+static void add_points_cell(struct buf *b, bool has_points, double points)
+{
+	grade_html(b, has_points ? "<td class=\"n\">%p</td>" : "<td class=\"n\">&ndash;</td>", points);
+}
+
+static void add_score_row(struct buf *b, struct view *v, const struct lab_row *row, const char *folder)
+{
+	const struct student_result *s = &row->result;
+	const struct file_list repairs = student_notes(v->class, s, NOTE_REPAIR, &v->arena);
+	buf_str(b, row->needs_attention ? "<tr data-attention>" : "<tr>");
+	add_name_cell(b, s, &v->arena);
+	add_points_cell(b, has_score(row), row->work->points);
+	buf_printf(b, "<td class=\"when\">%s", has_score(row) ? "" : "<div class=\"failed\">not graded</div>");
+	if (s->held && v->lab->named)
+		grade_html(b, "<div class=\"unknown\">held back: %s</div>", s->held);
 	if (*s->unsafe)
 		grade_html(b, "<div class=\"failed\">safety violation in %s</div>", s->unsafe);
 	if (s->capped > 0)
 		grade_html(b, "<div>safety cap: %p points deducted</div>", s->capped);
-	if (json_get(s->identity, "earlier"))
+	if (json_get(s->identity, "earlier") && v->lab->named)
 		buf_str(b, "<div>from an earlier run</div>");
-	for (size_t lab = 0; lab < r->term->labs_n; lab++)
-		add_lab_notes(b, r->term, &s->student->lab[lab], r->term->lab[lab].name);
+	add_lab_notes(b, v->class->term, row->work);
 	add_hidden_link(b, folder, s->who);
-	add_notes(b, r, s, NOTE_REPAIR);
+	for (size_t i = 0; i < repairs.n; i++)
+		grade_html(b, "<div>%s</div>", repairs.path[i]);
 	buf_str(b, "</td></tr>\n");
 }
 
-static void add_files(struct buf *b, const char *folder)
+/* Up to the headings of the columns after the first. */
+static void begin_scores(struct buf *b, bool has_attention)
 {
-	char *worksheet = xasprintf("%s/moodle-worksheet.csv", folder);
-	buf_printf(b, "<p class=\"about\">Import <a href=\"canvas.csv\">canvas.csv</a> into Canvas, or %s into Moodle. "
-		"Open <a href=\"grades.csv\">grades.csv</a>, <a href=\"term.csv\">term.csv</a> or "
-		"<a href=\"changes.csv\">changes.csv</a> in a spreadsheet.</p>\n", file_exists(worksheet) ?
-		"<a href=\"moodle-worksheet.csv\">moodle-worksheet.csv</a>" : "<a href=\"moodle.csv\">moodle.csv</a>");
-	free(worksheet);
+	buf_printf(b, "<p class=\"filter\" hidden><input type=\"search\" placeholder=\"Filter\" aria-label=\"Filter\">%s"
+		"<output></output></p>\n<table class=\"scores\">\n<thead><tr><th><button>Submission</button></th>",
+		has_attention ? "<label><input type=\"checkbox\"> only those that need attention</label>" : "");
 }
 
+static void begin_view(struct buf *b, const char *name, const char *title, bool is_first)
+{
+	grade_html(b, is_first ? "<section class=\"view\" data-name=\"%u\" data-first>\n<h2>%s</h2>\n" :
+		"<section class=\"view\" data-name=\"%u\">\n<h2>%s</h2>\n", name, title);
+}
+
+static int add_lab_view(struct buf *b, struct view *v, bool is_first, const char *folder, struct err *e)
+{
+	if (find_rows(v, e) != 0)
+		return -1;
+	begin_view(b, v->lab->name, v->lab->name, is_first);
+	add_summary(b, v);
+	if (v->class->graded) {
+		buf_str(b, "<div class=\"columns\">\n");
+		add_distribution(b, v);
+		add_most_failed(b, v);
+		buf_str(b, "</div>\n");
+	}
+	add_attention(b, v);
+	buf_str(b, "<h3>All submissions</h3>\n");
+	begin_scores(b, true);
+	buf_str(b, "<th class=\"n\"><button>Score</button></th><th><button>Notes and repairs</button></th></tr></thead>\n"
+		"<tbody>\n");
+	for (size_t i = 0; i < v->n; i++)
+		add_score_row(b, v, &v->row[i], folder);
+	buf_str(b, "</tbody></table>\n</section>\n");
+	return 0;
+}
+
+static void add_totals_view(struct buf *b, const struct class_results *r)
+{
+	begin_view(b, ALL_LABS, "Totals", false);
+	begin_scores(b, false);
+	for (size_t k = 0; k <= r->labs_n; k++)
+		grade_html(b, "<th class=\"n\"><button>%s</button></th>", k < r->labs_n ? r->lab[k] : "Total");
+	buf_str(b, "</tr></thead>\n<tbody>\n");
+	for (const struct student_result *s = r->student; s < r->student + r->n; s++) {
+		buf_str(b, "<tr>");
+		add_name_cell(b, s, &r->term->arena);
+		for (size_t k = 0; k < r->labs_n; k++)
+			add_points_cell(b, !*s->problem && s->has_lab[k], s->points[k]);
+		add_points_cell(b, !*s->problem, s->total);
+		buf_str(b, "</tr>\n");
+	}
+	buf_str(b, "</tbody></table>\n</section>\n");
+}
+
+/* --- the page --- */
+
+static bool has_work(const struct semester *t, size_t lab)
+{
+	for (const struct student *s = t->student; s < t->student + t->students_n; s++)
+		if (s->lab[lab].scored || s->lab[lab].attempts_n)
+			return true;
+	return false;
+}
+
+/* The page opens with the last lab that the run is about. */
+static int add_views(struct buf *b, const struct class_results *r, const char *folder, struct err *e)
+{
+	const struct semester *t = r->term;
+	size_t shown[CLASS_LABS_MAX], n = 0, first = 0;
+	int rc = 0;
+	for (size_t lab = 0; lab < t->labs_n; lab++)
+		if (has_work(t, lab)) {
+			first = t->lab[lab].named ? n : first;
+			shown[n++] = lab;
+		}
+	buf_str(b, n > 1 ? "<nav>" : "");
+	for (size_t i = 0; n > 1 && i < n; i++)
+		grade_html(b, "<a href=\"#%u\">%s</a>", t->lab[shown[i]].name, t->lab[shown[i]].name);
+	buf_str(b, n > 1 ? "<a href=\"#" ALL_LABS "\">Totals</a></nav>\n" : "");
+	for (size_t i = 0; i < n && rc == 0; i++) {
+		struct view v = { .class = r, .lab = &t->lab[shown[i]], .position = shown[i] };
+		arena_init(&v.arena);
+		rc = add_lab_view(b, &v, i == first, folder, e);
+		arena_done(&v.arena);
+	}
+	if (n > 1)
+		add_totals_view(b, r);
+	return rc;
+}
+
+static void add_files(struct buf *b, struct arena *a, const char *folder)
+{
+	bool has_worksheet = file_exists(path_join(a, folder, "moodle-worksheet.csv"));
+	buf_printf(b, "<p class=\"about\">Import <a href=\"canvas.csv\">canvas.csv</a> into Canvas, or %s%s into Moodle. "
+		"Open <a href=\"grades.csv\">grades.csv</a>, <a href=\"term.csv\">term.csv</a> or "
+		"<a href=\"changes.csv\">changes.csv</a> in a spreadsheet.</p>\n", has_worksheet ?
+		"<a href=\"moodle-worksheet.csv\">moodle-worksheet.csv</a>" : "<a href=\"moodle.csv\">moodle.csv</a>",
+		file_exists(path_join(a, folder, MOODLE_FEEDBACK)) ?
+		" and <a href=\"" MOODLE_FEEDBACK "\">" MOODLE_FEEDBACK "</a>" : "");
+}
+
+/* The script's nonce is a hash of the body: the body cannot contain it, and the same results give the same file. */
 int class_page_write(const struct class_results *r, const json_t *warnings, const char *folder, struct err *e)
 {
-	struct buf b = BUF_EMPTY;
-	grade_html_begin(&b, "Grades");
-	add_summary(&b, r);
-	if (r->graded) {
-		add_files(&b, folder);
-		buf_str(&b, "<div class=\"columns\">\n");
-		add_distribution(&b, r);
-		add_most_failed(&b, r);
-		buf_str(&b, "</div>\n");
+	struct semester *t = r->term;
+	struct buf body = BUF_EMPTY, page = BUF_EMPTY;
+	if (r->graded)
+		add_files(&body, &t->arena, folder);
+	add_warnings(&body, r, warnings);
+	int rc = add_views(&body, r, folder, e);
+	if (rc == 0) {
+		const char *text = buf_cstr(&body);
+		const char *nonce = arena_printf(&t->arena, "%016llx", (unsigned long long)hash_bytes(0, text, body.n));
+		grade_html_begin(&page, "Grades", t->course ? t->course->title : NULL, nonce);
+		buf_printf(&page, "<style>%s</style>\n%s<script nonce=\"%s\">\n%s</script>\n</body>\n</html>\n", CLASS_PAGE_CSS,
+			text, nonce, CLASS_PAGE_SCRIPT);
+		rc = forms_write(folder, "index.html", &page, e);
 	}
-	add_attention(&b, r, warnings);
-	buf_str(&b, "<h2>All submissions</h2>\n<table>\n<tr><th>Submission</th>");
-	for (size_t k = 0; k < r->labs_n; k++)
-		grade_html(&b, "<th class=\"n\">%s</th>", r->lab[k]);
-	buf_str(&b, "<th class=\"n\">Total</th><th>Notes and repairs</th></tr>\n");
-	for (size_t i = 0; i < r->n; i++)
-		add_score_row(&b, r, &r->student[i], folder);
-	buf_str(&b, "</table>\n</body>\n</html>\n");
-	return forms_write(folder, "index.html", &b, e);
+	buf_done(&body);
+	return rc;
 }

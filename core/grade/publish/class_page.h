@@ -1,4 +1,5 @@
-/* class_page.h - index.html: the score distribution, the most-failed tests, what needs attention, and all scores. */
+/* class_page.h - index.html: the warnings, and for each assignment the score distribution, the most-failed tests, what
+ * needs attention, and all scores. */
 #ifndef DLAB_CLASS_PAGE_H
 #define DLAB_CLASS_PAGE_H
 

@@ -63,6 +63,19 @@ int student_grades(const struct class_results *r, const struct student_result *r
 	return rc == 0 ? n : -1;
 }
 
+struct student_result student_in_labs(const struct class_results *r, const struct student_result *row,
+	const bool *chosen, struct arena *a)
+{
+	struct student_result part = *row;
+	struct student *student = memcpy(arena_alloc(a, sizeof *student), row->student, sizeof *student);
+	student->lab = arena_zero(a, (r->term->labs_n + 1) * sizeof *student->lab);
+	for (size_t lab = 0; lab < r->term->labs_n; lab++)
+		if (chosen[lab])
+			student->lab[lab] = row->student->lab[lab];
+	part.student = student;
+	return part;
+}
+
 struct file_list student_notes(const struct class_results *r, const struct student_result *row, int kinds,
 	struct arena *a)
 {
@@ -104,23 +117,33 @@ static struct test_result *test_row(struct class_results *r, const char *lab, co
 
 static void add_grades(struct class_results *r, struct student_result *s, const struct grade *g, int n)
 {
-	struct buf flaky = BUF_EMPTY;
 	for (int i = 0; i < n; i++) {
 		if (g[i].manual)
 			continue;
 		struct test_result *t = test_row(r, r->lab[lab_column(r, g[i].lab)], g[i].test);
-		s->capped += g[i].capped;
 		t->graded++;
 		t->failed += !grade_passed(&g[i]);
+	}
+	student_summarize(s, g, n, &r->arena);
+}
+
+void student_summarize(struct student_result *s, const struct grade *g, int n, struct arena *a)
+{
+	struct buf flaky = BUF_EMPTY;
+	s->capped = 0;
+	for (int i = 0; i < n; i++) {
+		if (g[i].manual)
+			continue;
+		s->capped += g[i].capped;
 		if (g[i].passed > 0 && g[i].passed < g[i].seeds)
 			buf_printf(&flaky, "%s%s/%s (%lld of %lld)", flaky.n ? ", " : "", g[i].lab, g[i].test,
 				(long long)g[i].passed, (long long)g[i].seeds);
 	}
-	s->flaky = arena_printf(&r->arena, "%s", buf_cstr(&flaky));
+	s->flaky = arena_printf(a, "%s", buf_cstr(&flaky));
 	buf_done(&flaky);
 	struct buf unsafe = BUF_EMPTY;
 	grades_print_unsafe(&unsafe, g, n);
-	s->unsafe = arena_printf(&r->arena, "%s", buf_cstr(&unsafe));
+	s->unsafe = arena_printf(a, "%s", buf_cstr(&unsafe));
 	buf_done(&unsafe);
 }
 
@@ -241,11 +264,11 @@ int class_results_find_similar(struct class_results *r, struct err *e)
 		if (!similar)
 			return -1;
 		for (struct student_result *row = r->student; row < r->student + r->n; row++) {
-			const char *sentence = json_get_string(similar, shown_entry(row, lab), NULL);
-			rows += sentence && !row->similar;
-			if (sentence)
-				row->similar = arena_printf(&r->arena, "%s%s%s: %s", row->similar ? row->similar : "",
-					row->similar ? "; " : "", t->lab[lab].name, sentence);
+			row->similar[lab] = json_get_string(similar, shown_entry(row, lab), NULL);
+			bool is_first = row->similar[lab];
+			for (size_t earlier = 0; earlier < lab; earlier++)
+				is_first &= !row->similar[earlier];
+			rows += is_first;
 		}
 	}
 	return rows;

@@ -17,7 +17,7 @@ struct student_result {
 	bool fails_run;       /* the run was about that work */
 	bool incomplete;      /* a named lab has work without a score */
 	const char *held;     /* why its score is held back from the platform (export_check.h); or NULL */
-	const char *similar;  /* sentences about code that it shares with others; or NULL */
+	const char *similar[CLASS_LABS_MAX]; /* by the term's labs: a sentence about code that it shares; or NULL */
 	const char *grader_error; /* if a lab's grader failed, its error in several lines; else NULL */
 	double points[CLASS_LABS_MAX], total, possible;
 	bool has_lab[CLASS_LABS_MAX], lacks_grade[CLASS_LABS_MAX];
@@ -57,7 +57,12 @@ const struct attempt *student_shown_attempt(const struct student_lab *);
 /* The results of a row's shown attempts by lab, with the instructor's points. Returns their number; -1 and an error. */
 int student_grades(const struct class_results *, const struct student_result *, struct arena *, struct grade **,
 	struct err *);
-/* Their notes of these kinds (gradebook.h). */
+/* The row with only the work for the term's labs that are `chosen`. Its totals are unchanged. */
+struct student_result student_in_labs(const struct class_results *, const struct student_result *, const bool *chosen,
+	struct arena *);
+/* Sets the row's `flaky`, `unsafe` and `capped`. */
+void student_summarize(struct student_result *, const struct grade *, int n, struct arena *);
+/* The notes of its shown attempts that have these kinds (gradebook.h). */
 struct file_list student_notes(const struct class_results *, const struct student_result *, int kinds, struct arena *);
 /* A problem without the details that are for the instructor only. */
 const char *problem_summary(struct arena *, const char *problem);

@@ -100,6 +100,19 @@ int forms_report(struct student_report r, struct grade *g, const char *folder, s
 	return rc;
 }
 
+void forms_page(struct buf *b, struct student_report r, struct grade *g, const char *folder)
+{
+	char *own_folder = xasprintf("%s/students/%s", folder, r.who);
+	r.folder = own_folder;
+	r.grades = g;
+	for (int i = 0; i < r.n; i++)
+		if (is_hidden_failure(r.rubric, &g[i]))
+			conceal(&g[i]);
+	student_report_page(b, &r);
+	private_paths_remove(b, folder, r.who);
+	free(own_folder);
+}
+
 int forms_student(struct gradebook *book, const char *folder, const char *who, struct err *e)
 {
 	struct arena a;

@@ -13,7 +13,9 @@
 
 /* Sets the report's folder and grades, in which it conceals hidden failures. */
 int forms_report(struct student_report, struct grade *, const char *folder, struct err *);
-/* The same for the tests that this run has finished so far. */
+/* Appends the page alone, with the same things concealed. */
+void forms_page(struct buf *, struct student_report, struct grade *, const char *folder);
+/* forms_report for the tests that this run has finished so far. */
 int forms_student(struct gradebook *, const char *folder, const char *who, struct err *);
 /* Removes the replays of a lab. With `from`, copies those of that grading folder in their place. */
 int forms_replace_replays(const json_t *rubric, const char *folder, const char *from, const char *who, const char *lab,

@@ -1,33 +1,31 @@
 #include "push.h"
 
-#include <curl/curl.h>
 #include <math.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <strings.h>
-#include <unistd.h>
 
+#include "canvas_feedback.h"
 #include "canvas_reply.h"
-#include "certificates.h"
 #include "identity.h"
+#include "student_pages.h"
 
-enum { TRIES = 6, TIMEOUT_S = 30, REPLY_BYTES = 64 << 20 };
-enum { WAIT_MAX_S = 300, WAIT_QUIETLY_S = 5 };
-enum { FAILURES_MAX = 3 /* students in a row; then the cause is probably the server, and repeating is useless */ };
-enum { DONE = 200, CREATED = 201, BROKEN = 500 };
-enum { INVALID = 400, DENIED = 401, FORBIDDEN = 403, NO_SUCH = 404, TOO_MANY = 429 };
+enum { PAGE_FAILURES_MAX = 3 /* students in a row; then the cause is probably the server */ };
+
+/* A score that Canvas has confirmed. */
+struct sent_score {
+	const struct student_result *row;
+	const json_t *person;
+	const char *who;
+	double points;
+	int64_t user; /* 0 if the submission is anonymous */
+	bool overwritten, repeated; /* a later request gave the student another score, or the same */
+};
 
 struct platform {
-	CURL *curl;                 /* owned */
-	struct curl_slist *headers; /* owned */
-	const char *url;            /* borrowed */
-	struct buf said;            /* what it answered */
-	char why[CURL_ERROR_SIZE];
-	CURLcode result;            /* of the last request */
-	curl_off_t retry_after_s;   /* from its reply; or 0 */
-	int failures;               /* students in a row who got a server error or no reply */
-	struct buf message;         /* see message_of */
-	json_t *holders;            /* owned; for each Canvas ID, the "who" and "points" last confirmed */
+	struct canvas canvas;
+	struct sent_score *sent; /* in its arena */
+	size_t sent_n, sent_cap;
+	json_t *holders;            /* owned; for each Canvas ID, the position of the score that was last confirmed */
 	struct push_report *report; /* borrowed */
 };
 
@@ -49,9 +47,9 @@ int push_check_url(const char *url, struct err *e)
 {
 	bool is_http = !strncasecmp(url, "https://", strlen("https://")) || !strncasecmp(url, "http://", strlen("http://"));
 	if (!*url || (push_url_has_scheme(url) && !is_http))
-		return err_set(e, "the URL must start with https://, as in " PUSH_URL_FORM);
+		return err_set(e, "the URL must start with https://, as in " CANVAS_URL_FORM);
 	if (!is_one_word(url, false) || strpbrk(url, "?#"))
-		return err_set(e, "the URL must not contain white space, \"?\" or \"#\"; its form is " PUSH_URL_FORM);
+		return err_set(e, "the URL must not contain white space, \"?\" or \"#\"; its form is " CANVAS_URL_FORM);
 	return 0;
 }
 
@@ -59,71 +57,6 @@ int push_check_token(const char *token, struct err *e)
 {
 	return is_one_word(token, true) ? 0 :
 		err_set(e, "the token contains a space, a line break or another invalid character; copy it again from Canvas");
-}
-
-static size_t take(char *data, size_t size, size_t n, void *ctx)
-{
-	struct buf *reply = ctx;
-	if (reply->n <= REPLY_BYTES)
-		buf_add(reply, data, size * n);
-	return size * n;
-}
-
-static int platform_open(struct platform *p, const char *url, const char *token, struct push_report *report,
-	struct err *e)
-{
-	char *says_who = xasprintf("Authorization: Bearer %s", token);
-	*p = (struct platform){ .curl = curl_easy_init(), .headers = curl_slist_append(NULL, says_who), .url = url,
-		.holders = json_object(), .report = report };
-	free(says_who);
-	p->headers = curl_slist_append(p->headers, "Accept: application/json");
-	if (!p->curl)
-		return err_set(e, "cannot initialize libcurl");
-	curl_easy_setopt(p->curl, CURLOPT_HTTPHEADER, p->headers);
-	curl_easy_setopt(p->curl, CURLOPT_CUSTOMREQUEST, "PUT");
-#if LIBCURL_VERSION_NUM >= 0x075500
-	curl_easy_setopt(p->curl, CURLOPT_PROTOCOLS_STR, "http,https");
-#else
-	curl_easy_setopt(p->curl, CURLOPT_PROTOCOLS, (long)(CURLPROTO_HTTP | CURLPROTO_HTTPS));
-#endif
-	certificates_choose(p->curl);
-	curl_easy_setopt(p->curl, CURLOPT_USERAGENT, "dlab/" DLAB_VERSION);
-	curl_easy_setopt(p->curl, CURLOPT_TIMEOUT, (long)TIMEOUT_S);
-	curl_easy_setopt(p->curl, CURLOPT_NOSIGNAL, 1L);
-	curl_easy_setopt(p->curl, CURLOPT_WRITEFUNCTION, take);
-	curl_easy_setopt(p->curl, CURLOPT_WRITEDATA, &p->said);
-	curl_easy_setopt(p->curl, CURLOPT_ERRORBUFFER, p->why);
-	return 0;
-}
-
-static void platform_close(struct platform *p)
-{
-	curl_easy_cleanup(p->curl);
-	curl_slist_free_all(p->headers);
-	buf_done(&p->said);
-	buf_done(&p->message);
-	json_decref(p->holders);
-}
-
-/* Canvas says 403 both to who may not, and to who asks too fast. */
-static bool is_throttled(const struct platform *p, long status)
-{
-	return status == TOO_MANY || (status >= INVALID && p->retry_after_s > 0) ||
-		(status == FORBIDDEN && p->said.n && memmem(p->said.s, p->said.n, "Rate Limit", 10));
-}
-
-static bool is_failure(long status)
-{
-	return status == 0 || status >= BROKEN;
-}
-
-/* Valid until the next call. */
-static const char *message_of(struct platform *p)
-{
-	p->message.n = 0;
-	buf_cstr(&p->said);
-	canvas_reply_print_error(&p->message, buf_as_slice(&p->said));
-	return buf_cstr(&p->message);
 }
 
 struct recipient {
@@ -145,126 +78,47 @@ static struct recipient recipient_of(const json_t *person)
 	return ways[i];
 }
 
-static long send_request(struct platform *p)
+static long put(struct canvas *c, struct recipient who, double points)
 {
-	long status = 0;
-	p->said.n = 0;
-	p->retry_after_s = 0;
-	p->result = curl_easy_perform(p->curl);
-	if (p->result == CURLE_OK) {
-		curl_easy_getinfo(p->curl, CURLINFO_RESPONSE_CODE, &status);
-		curl_easy_getinfo(p->curl, CURLINFO_RETRY_AFTER, &p->retry_after_s);
-	}
-	return status;
-}
-
-static bool should_retry(const struct platform *p, long status)
-{
-	return is_throttled(p, status) ? p->retry_after_s <= WAIT_MAX_S : is_failure(status) && p->failures < FAILURES_MAX;
-}
-
-static void wait_to_retry(const struct platform *p, unsigned tries)
-{
-	if (p->retry_after_s > WAIT_QUIETLY_S)
-		fprintf(stderr, "Waiting %lld s, as Canvas asks.\n", (long long)p->retry_after_s);
-	if (p->retry_after_s > 0)
-		sleep((unsigned)p->retry_after_s);
-	else
-		usleep(100000u << tries);
-}
-
-/* The status of its answer; 0 when there was none. Who is busy is asked again, later and later. */
-static long put(struct platform *p, struct recipient who, double points)
-{
-	char *name = curl_easy_escape(p->curl, who.id, 0);
-	char *to = xasprintf("%s%s%s%s", p->url, *p->url && strchr(p->url, '\0')[-1] == '/' ? "" : "/", who.path, name);
-	curl_free(name);
 	struct buf form = BUF_EMPTY;
 	buf_str(&form, "submission[posted_grade]=");
 	grade_print(&form, points);
 	buf_str(&form, "&prefer_points_over_scheme=true"); /* or "3" could mean the grade 3 of a grading scheme */
-	curl_easy_setopt(p->curl, CURLOPT_URL, to);
-	curl_easy_setopt(p->curl, CURLOPT_POSTFIELDS, buf_cstr(&form));
-	long status = send_request(p);
-	for (unsigned tries = 1; tries < TRIES && should_retry(p, status); tries++) {
-		wait_to_retry(p, tries);
-		status = send_request(p);
-	}
-	p->failures = is_failure(status) ? p->failures + 1 : 0;
+	long status = canvas_send(c, (struct canvas_request){ .method = "PUT", .form = buf_cstr(&form),
+		.url = arena_printf(&c->arena, "%s/%s%s", c->url, who.path, canvas_escape(c, who.id)) });
 	buf_done(&form);
-	free(to);
 	return status;
 }
 
-/* A redirect is not followed, because it usually leads to a login page, and the token must not go elsewhere. */
-static int not_the_api(const struct platform *p, long status, struct err *e)
-{
-	const char *location = NULL;
-	curl_easy_getinfo(p->curl, CURLINFO_REDIRECT_URL, &location);
-	if (location)
-		return err_set(e, "%s redirects to %.200s (HTTP %ld), so Canvas did not confirm the score. Check that the URL has "
-			"the form " PUSH_URL_FORM, p->url, location, status);
-	return err_set(e, "%s answered with something other than a submission (HTTP %ld), such as a login page, so Canvas did "
-		"not confirm the score. Check that the URL has the form " PUSH_URL_FORM, p->url, status);
-}
-
-static int cannot(struct platform *p, long status, struct err *e)
-{
-	if (status >= DONE && status < INVALID)
-		return not_the_api(p, status, e);
-	if (status == 0)
-		return err_set(e, "cannot reach %s: %s", p->url, p->why);
-	if (p->retry_after_s > 0)
-		return err_set(e, "%s returned HTTP %ld, and asks to try again in %lld s.%s", p->url, status,
-			(long long)p->retry_after_s, message_of(p));
-	return status == DENIED ?
-		err_set(e, "%s denied access (HTTP %ld); check the token in $CANVAS_TOKEN.%s", p->url, status, message_of(p)) :
-		err_set(e, "%s returned HTTP %ld.%s", p->url, status, message_of(p));
-}
-
-/* The request reached the server, which then hung or closed the connection. */
-static bool was_dropped(CURLcode result)
-{
-	return result == CURLE_OPERATION_TIMEDOUT || result == CURLE_GOT_NOTHING || result == CURLE_RECV_ERROR ||
-		result == CURLE_PARTIAL_FILE || result == CURLE_HTTP2_STREAM;
-}
-
-/* Canvas may refuse a single student, for example one in a section that the token's owner cannot grade. It can use 401
- * for that too, but then gives the status "unauthorized", which it does not for an invalid token. */
-static bool concerns_one_student(struct platform *p, long status)
-{
-	if (status == DENIED)
-		return strstr(buf_cstr(&p->said), "\"unauthorized\"");
-	if (status == 0)
-		return was_dropped(p->result) && p->failures < FAILURES_MAX;
-	return status >= INVALID && !is_throttled(p, status);
-}
-
 /* Two submissions may reach one student, by different IDs or through a group in Canvas. The later score remains. */
-static void record(struct platform *p, const char *who, double points, const json_t *submissions)
+static void record(struct platform *p, struct sent_score score, const json_t *submissions)
 {
-	json_t *request = json_pack("{s:o, s:f}", "who", json_string_nocheck(who), "points", points);
+	struct arena *a = &p->canvas.arena;
+	p->sent = arena_room(a, p->sent, p->sent_n, &p->sent_cap, sizeof *p->sent);
 	p->report->sent++;
 	for (size_t i = 0; i < json_array_size(submissions); i++) {
 		int64_t id = canvas_submission_user(json_array_get(submissions, i));
-		char *user = xasprintf("%lld", (long long)id);
-		json_t *earlier = json_get(p->holders, user);
-		if (json_get(earlier, "points") && !json_equal(json_get(earlier, "points"), json_get(request, "points"))) {
+		const char *user = arena_printf(a, "%lld", (long long)id);
+		size_t at = (size_t)json_get_int(p->holders, user, (int64_t)p->sent_n);
+		struct sent_score *earlier = at < p->sent_n ? &p->sent[at] : NULL;
+		if (earlier && !earlier->overwritten && earlier->points != score.points) {
 			warning_add(p->report->rejected, "the score of %s was overwritten by that of %s: in Canvas they are the same "
-				"student or group", json_get_string(earlier, "who", ""), who);
-			json_object_del(earlier, "points");
+				"student or group", earlier->who, score.who);
+			earlier->overwritten = true;
 			p->report->sent--;
 		}
 		if (id)
-			json_object_set(p->holders, user, request);
-		free(user);
+			json_object_set_new(p->holders, user, json_integer((json_int_t)p->sent_n));
 	}
-	json_decref(request);
+	for (size_t i = 0; score.user && i < p->sent_n; i++)
+		p->sent[i].repeated |= p->sent[i].user == score.user;
+	p->sent[p->sent_n++] = score;
 }
 
-static void check_reply(struct platform *p, const char *who, struct recipient to, double points,
-	const json_t *submissions)
+static void check_reply(struct platform *p, struct sent_score score, struct recipient to, const json_t *submissions)
 {
+	const char *who = score.who;
+	double points = score.points;
 	const json_t *own = canvas_reply_find(submissions, to.field, to.id);
 	if (!own) {
 		warning_add(p->report->rejected, "the score of %s was not confirmed: Canvas answered for another student than "
@@ -275,7 +129,8 @@ static void check_reply(struct platform *p, const char *who, struct recipient to
 		warning_add(p->report->rejected, "the score of %s was not confirmed: %.9g was sent, but Canvas shows %.9g. Check "
 			"that the assignment is graded in points", who, points, canvas_submission_score(own));
 	} else {
-		record(p, who, points, submissions);
+		score.user = canvas_submission_user(own);
+		record(p, score, submissions);
 		p->report->lowered += canvas_submission_deduction(own) > 0;
 	}
 }
@@ -287,43 +142,45 @@ static bool is_addressable(struct recipient to)
 }
 
 /* -1 and an error if no other score would be accepted either. */
-static int push_one(struct platform *p, const char *who, const json_t *person, double points, struct err *e)
+static int push_one(struct platform *p, struct sent_score score, struct err *e)
 {
+	struct canvas *c = &p->canvas;
+	const char *who = score.who;
 	json_t *rejected = p->report->rejected;
-	struct recipient to = recipient_of(person);
+	struct recipient to = recipient_of(score.person);
 	if (!is_addressable(to)) {
 		warning_add(rejected, "the score of %s was not sent: no Canvas ID or login is known (see --roster)", who);
 		return 0;
 	}
-	long status = put(p, to, points);
-	if (status == DONE || status == CREATED) {
-		json_t *submissions = canvas_reply_read(buf_as_slice(&p->said));
-		int rc = json_array_size(submissions) ? 0 : not_the_api(p, status, e);
+	long status = put(c, to, score.points);
+	if (status == HTTP_OK || status == HTTP_CREATED) {
+		json_t *submissions = canvas_reply_read(buf_as_slice(&c->body));
+		int rc = json_array_size(submissions) ? 0 : canvas_fail(c, e);
 		if (rc == 0)
-			check_reply(p, who, to, grade_round(points), submissions);
+			check_reply(p, score, to, submissions);
 		json_decref(submissions);
 		return rc;
 	}
-	if (!concerns_one_student(p, status))
-		return cannot(p, status, e);
+	if (!canvas_error_is_local(c))
+		return canvas_fail(c, e);
 	if (status == 0)
-		warning_add(rejected, "the score of %s was not confirmed: %s", who, p->why);
-	else if (status >= BROKEN)
+		warning_add(rejected, "the score of %s was not confirmed: %s", who, c->why);
+	else if (status >= HTTP_SERVER_ERROR)
 		warning_add(rejected, "the score of %s was not confirmed, because Canvas failed (HTTP %ld).%s", who, status,
-			message_of(p));
-	else if (status == NO_SUCH)
+			canvas_message(c));
+	else if (status == HTTP_NOT_FOUND)
 		warning_add(rejected, "the score of %s was rejected: Canvas cannot find the assignment or the %s \"%s\".%s", who,
-			to.kind, to.id, message_of(p));
+			to.kind, to.id, canvas_message(c));
 	else
 		warning_add(rejected, "the score of %s was rejected (HTTP %ld): check that the assignment is published, and that "
-			"the token's owner may grade this student.%s", who, status, message_of(p));
+			"the token's owner may grade this student.%s", who, status, canvas_message(c));
 	return 0;
 }
 
-/* A team's members get separate requests, so a message must say which one it is about. Owned. */
-static char *label_of(const struct student_result *s, const json_t *person)
+/* A team's members get separate requests, so a message must say which one it is about. */
+static const char *label_of(struct arena *a, const struct student_result *s, const json_t *person)
 {
-	return identity_person(s->identity, 1) ? xasprintf("%s (%s)", s->who, person_display_name(person)) : xstrdup(s->who);
+	return identity_person(s->identity, 1) ? arena_printf(a, "%s (%s)", s->who, person_display_name(person)) : s->who;
 }
 
 static void add_name(struct buf *list, const char *name)
@@ -331,33 +188,89 @@ static void add_name(struct buf *list, const char *name)
 	buf_printf(list, "%s%s", list->n ? ", " : "", name);
 }
 
+static enum feedback_outcome push_page(struct platform *p, const struct class_results *r, const struct sent_score *s,
+	struct err *e)
+{
+	struct buf page = BUF_EMPTY;
+	uint64_t version = 0;
+	enum feedback_outcome outcome = student_feedback_page(r, s->row, s->person, &page, &version, e) != 0 ?
+		FEEDBACK_FAILED : canvas_attach_feedback(&p->canvas, s->user, buf_as_slice(&page), version, e);
+	buf_done(&page);
+	return outcome;
+}
+
+static void add_missing_page(json_t *names_by_reason, const char *reason, const char *who)
+{
+	const char *names = json_get_string(names_by_reason, reason, "");
+	char *more = xasprintf("%s%s%s", names, *names ? ", " : "", who);
+	json_object_set_new_nocheck(names_by_reason, reason, json_string_nocheck(more));
+	free(more);
+}
+
+/* Only a score that Canvas shows gets its page. */
+static void push_pages(struct platform *p, const struct class_results *r)
+{
+	json_t *missing = json_object(), *names;
+	enum feedback_outcome outcome = FEEDBACK_FAILED;
+	struct err e = { "" };
+	const char *reason;
+	int failures = 0;
+	for (size_t i = 0; i < p->sent_n; i++) {
+		const struct sent_score *s = &p->sent[i];
+		if (s->overwritten || s->repeated)
+			continue;
+		if (!s->user) {
+			add_missing_page(missing, "Canvas takes no files for anonymous submissions", s->who);
+			continue;
+		}
+		if (failures < PAGE_FAILURES_MAX)
+			outcome = push_page(p, r, s, &e);
+		p->report->pages_attached += outcome == FEEDBACK_ATTACHED;
+		p->report->pages_unchanged += outcome == FEEDBACK_UNCHANGED;
+		p->report->pages_failed += outcome == FEEDBACK_FAILED;
+		failures = outcome == FEEDBACK_ATTACHED || outcome == FEEDBACK_UNCHANGED ? 0 : failures + 1;
+		if (failures)
+			add_missing_page(missing, e.text, s->who);
+	}
+	json_object_foreach(missing, reason, names)
+		warning_add(p->report->unsent, "no page was attached for %s: %s", json_string_value(names), reason);
+	json_decref(missing);
+}
+
 int push_scores(const char *url, const char *token, const struct class_results *r, struct push_report *report,
 	struct err *e)
 {
-	struct platform p;
-	int rc = platform_open(&p, url, token, report, e);
-	struct buf remaining = BUF_EMPTY, unscored = BUF_EMPTY;
+	struct platform p = { .holders = json_object(), .report = report };
+	int rc = canvas_open(&p.canvas, url, token, e);
+	struct buf remaining = BUF_EMPTY, unscored = BUF_EMPTY, held = BUF_EMPTY;
 	for (const struct student_result *s = r->student; s < r->student + r->n; s++) {
 		bool duplicate = json_get(s->identity, "duplicate");
 		if (s->assigned_n && duplicate && !json_get(s->identity, "earlier"))
 			warning_add(report->rejected, "the score of %s was not sent: the student has several submissions", s->who);
 		if (!duplicate && !student_recipient(r, s, 0))
-			add_name(&unscored, s->who);
+			add_name(s->held ? &held : &unscored, s->who);
 		for (size_t i = 0; student_recipient(r, s, i); i++) {
-			char *who = label_of(s, student_recipient(r, s, i));
+			const json_t *person = student_recipient(r, s, i);
+			struct sent_score score = { .row = s, .person = person, .who = label_of(&p.canvas.arena, s, person),
+				.points = grade_round(assignment_total(r, s->points)) };
 			if (rc == 0)
-				rc = push_one(&p, who, student_recipient(r, s, i), assignment_total(r, s->points), e);
+				rc = push_one(&p, score, e);
 			if (rc != 0)
-				add_name(&remaining, who);
-			free(who);
+				add_name(&remaining, score.who);
 		}
 	}
 	if (unscored.n)
 		warning_add(report->unsent, "not sent, because their work is missing or not graded: %s", buf_cstr(&unscored));
+	if (held.n)
+		warning_add(report->unsent, "not sent, because their scores are held back: %s", buf_cstr(&held));
 	if (remaining.n)
 		warning_add(report->unsent, "not sent, because of the error below: %s", buf_cstr(&remaining));
+	if (rc == 0)
+		push_pages(&p, r);
 	buf_done(&remaining);
 	buf_done(&unscored);
-	platform_close(&p);
+	buf_done(&held);
+	json_decref(p.holders);
+	canvas_close(&p.canvas);
 	return rc;
 }

@@ -4,17 +4,19 @@
  *
  * USER is the Canvas ID if it is known, and otherwise sis_user_id:NUMBER or sis_login_id:LOGIN.
  * URL is that of the assignment, such as https://canvas.example/api/v1/courses/17/assignments/4. Sent again, a
- * score only replaces itself: whatever stops it, the same command goes on. */
+ * score only replaces itself: whatever stops it, the same command goes on. After the scores, each student gets their
+ * page (canvas_feedback.h). */
 #ifndef DLAB_PUSH_H
 #define DLAB_PUSH_H
 
+#include "canvas_client.h"
 #include "class_results.h"
-
-#define PUSH_URL_FORM "https://SCHOOL/api/v1/courses/N/assignments/N"
 
 struct push_report {
 	size_t sent;      /* scores that Canvas confirmed (canvas_reply.h) */
 	size_t lowered;   /* scores from which its late policy deducted points */
+	size_t pages_attached, pages_unchanged;
+	size_t pages_failed; /* for a reason that may pass; `unsent` names these, and those that Canvas refuses */
 	json_t *rejected; /* borrowed; gets a sentence for each score that was not confirmed */
 	json_t *unsent;   /* borrowed; gets sentences that name those without a score, or left after a stop */
 };

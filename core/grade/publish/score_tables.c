@@ -6,6 +6,7 @@
 #include "csv.h"
 #include "forms.h"
 #include "identity.h"
+#include "moodle_feedback.h"
 
 struct table {
 	struct buf text;
@@ -230,13 +231,14 @@ static void make_worksheet(struct table *t)
 	}
 	check_maximum(t, maximum);
 	if (unconfirmed)
-		warning_add(t->warnings, "moodle-worksheet.csv assumes individual submissions. For a group assignment, or to "
-			"fill moodle.csv, pass Moodle's grading worksheet with --roster");
+		warning_add(t->warnings, "moodle-worksheet.csv and " MOODLE_FEEDBACK " assume individual submissions. For a "
+			"group assignment, or to fill moodle.csv, pass Moodle's grading worksheet with --roster");
 }
 
 void score_tables_withdraw(const char *folder)
 {
-	static const char *const files[] = { "canvas.csv", "moodle.csv", "moodle-worksheet.csv", "grades.csv", "term.csv" };
+	static const char *const files[] = { "canvas.csv", "moodle.csv", "moodle-worksheet.csv", "grades.csv", "term.csv",
+		MOODLE_FEEDBACK };
 	for (size_t i = 0; i < ARRAY_LEN(files); i++) {
 		char *path = xasprintf("%s/%s", folder, files[i]);
 		unlink(path);

@@ -3,9 +3,13 @@
 #include <unistd.h>
 
 #include "assignments.h"
+#include "encoding.h"
 #include "forms.h"
+#include "identity.h"
 #include "semester_attempts.h"
 #include "semester_scores.h"
+
+enum { EMBEDDED_REPLAY_BYTES = 1 << 20 /* in one page, so that a class fits an upload limit */ };
 
 static void note_attempts(struct semester *t, const struct student_result *row, size_t lab, struct arena *a,
 	struct file_list *notes)
@@ -66,14 +70,35 @@ static const char *const *ungraded_labs(const struct semester *t, const struct s
 	return names;
 }
 
-static int write_row(const struct class_results *r, const struct student_result *row, struct arena *a, struct err *e)
+/* "" if no name is known. */
+static const char *name_of(const json_t *person, struct arena *a)
+{
+	return encoding_name(a, person_display_name(person));
+}
+
+static const char *append(struct arena *a, const char *list, const char *separator, const char *item)
+{
+	return arena_printf(a, "%s%s%s", list, *list && *item ? separator : "", item);
+}
+
+/* Or else the name of the submission. */
+static const char *student_names(const struct student_result *row, struct arena *a)
+{
+	const char *names = "";
+	for (size_t i = 0; identity_person(row->identity, i); i++)
+		names = append(a, names, "; ", name_of(identity_person(row->identity, i), a));
+	return *names ? names : encoding_name(a, row->who);
+}
+
+/* Its notes begin with `notes`. The term owns its rubric. */
+static struct student_report report_of(const struct class_results *r, const struct student_result *row,
+	struct file_list notes, struct grade **g, struct arena *a, struct err *e)
 {
 	struct semester *t = r->term;
-	struct grade *g;
-	struct file_list notes = student_notes(r, row, NOTE_REPAIR | NOTE_ATTENTION, a);
 	json_t *rubric = json_copy(semester_rubric(t)), *lateness = json_object(), *by_row = json_object();
 	struct student_report report = { .who = row->who, .problem = row->grader_error && *row->problem ?
-		row->grader_error : row->problem, .late_factor = 1, .rubric = rubric, .n = student_grades(r, row, a, &g, e) };
+		row->grader_error : row->problem, .late_factor = 1, .rubric = semester_own(t, rubric),
+		.n = student_grades(r, row, a, g, e), .name = student_names(row, a) };
 	for (size_t lab = 0; lab < t->labs_n; lab++) {
 		json_t *late = row->student->lab[lab].late;
 		note_attempts(t, row, lab, a, &notes);
@@ -91,11 +116,66 @@ static int write_row(const struct class_results *r, const struct student_result 
 		listed[i] = notes.path[i];
 	report.notes = listed;
 	report.ungraded = ungraded_labs(t, row, a);
+	return report;
+}
+
+static int write_row(const struct class_results *r, const struct student_result *row, struct arena *a, struct err *e)
+{
+	struct semester *t = r->term;
+	struct grade *g;
+	struct student_report report = report_of(r, row, student_notes(r, row, NOTE_REPAIR | NOTE_ATTENTION, a), &g, a, e);
+	const char *submission = encoding_name(a, row->who), *about = t->course ? t->course->title : "";
+	if (strcmp(submission, report.name) != 0)
+		about = append(a, about, ", ", arena_printf(a, "submission %s", submission));
+	report.about = *about ? about : NULL;
 	remove_files(t, row->who, "", a);
-	int rc = report.n < 0 || show_replays(t, row, g, report.n, e) != 0 ? -1 :
+	return report.n < 0 || show_replays(t, row, g, report.n, e) != 0 ? -1 :
 		forms_report(report, g, t->ledger.folder, e);
-	json_decref(rubric);
-	return rc;
+}
+
+/* The submission's name is left out, because it may be that of another assignment or of a team. */
+static struct student_report feedback_report(const struct class_results *r, const struct student_result *row,
+	const json_t *person, struct grade **g, struct arena *a, struct err *e)
+{
+	const struct semester *t = r->term;
+	bool named[CLASS_LABS_MAX] = { 0 };
+	for (size_t lab = 0; lab < t->labs_n; lab++)
+		named[lab] = t->lab[lab].named;
+	const struct student_result part = student_in_labs(r, row, named, a);
+	const struct file_list notes = student_notes(r, &part, NOTE_REPAIR | NOTE_ATTENTION, a);
+	const char *about = t->course ? t->course->title : "";
+	for (size_t lab = 0; lab < t->labs_n; lab++)
+		about = append(a, about, ", ", named[lab] ? t->lab[lab].name : "");
+	struct student_report report = report_of(r, &part, notes, g, a, e);
+	int kept = 0;
+	for (int i = 0; i < report.n; i++) /* the other labs now look like missing work */
+		if (named[semester_lab_named(t, (*g)[i].lab)])
+			(*g)[kept++] = (*g)[i];
+	report.n = report.n < 0 ? -1 : kept;
+	report.name = *name_of(person, a) ? name_of(person, a) : encoding_name(a, person_label(person));
+	report.about = about;
+	return report;
+}
+
+int student_feedback_page(const struct class_results *r, const struct student_result *row, const json_t *person,
+	struct buf *page, uint64_t *version, struct err *e)
+{
+	struct arena a;
+	struct grade *g;
+	size_t room = 0;
+	arena_init(&a);
+	struct student_report report = feedback_report(r, row, person, &g, &a, e);
+	report.replay_room = &room;
+	if (report.n >= 0 && version) {
+		forms_page(page, report, g, r->term->ledger.folder);
+		*version = hash_bytes(0, page->s, page->n);
+		page->n = 0;
+	}
+	room = EMBEDDED_REPLAY_BYTES;
+	if (report.n >= 0)
+		forms_page(page, report, g, r->term->ledger.folder);
+	arena_done(&a);
+	return report.n < 0 ? -1 : 0;
 }
 
 static int remove_outdated(struct semester *t, json_t *names, struct err *e)

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "assignments.h"
+#include "base64.h"
 #include "claim_table.h"
 #include "explanation.h"
 #include "files.h"
@@ -185,6 +186,24 @@ static void add_unreached(struct buf *b, const struct student_report *r)
 	}
 }
 
+/* A replay has its own script, so it is embedded as a file to save, not as a part of the page. */
+static void add_replay(struct buf *b, const struct student_report *r, const struct grade *g)
+{
+	char *path = xasprintf("%s/%s-%s.html", r->folder, g->lab, g->test);
+	struct buf replay = BUF_EMPTY;
+	size_t room = r->replay_room ? *r->replay_room : 0;
+	if (!r->replay_room && file_exists(path)) {
+		grade_html(b, "<dt>Replay</dt><dd><a href=\"%u-%u.html\">Watch this run</a></dd>\n", g->lab, g->test);
+	} else if (room && file_read(path, room, &replay, &(struct err){ "" }) == 0) {
+		*r->replay_room -= replay.n;
+		grade_html(b, "<dt>Replay</dt><dd><a download=\"%s-%s.html\" href=\"data:text/html;base64,", g->lab, g->test);
+		buf_base64(b, buf_as_slice(&replay));
+		buf_str(b, "\">Save this run</a>, and open it in a browser</dd>\n");
+	}
+	buf_done(&replay);
+	free(path);
+}
+
 static void add_failures(struct buf *b, const struct student_report *r)
 {
 	const char *heading = "<h2>Failures</h2>\n";
@@ -192,22 +211,24 @@ static void add_failures(struct buf *b, const struct student_report *r)
 		const struct grade *g = &r->grades[i];
 		if (grade_passed(g) || g->manual || repeats_previous(r, i))
 			continue;
-		char *replay = xasprintf("%s/%s-%s.html", r->folder, g->lab, g->test);
 		buf_str(b, heading);
 		heading = "";
 		grade_html(b, g->seeds ? "<h3 id=\"test-%d\">%s/%s</h3>\n<dl>\n" :
 			"<h3 id=\"test-%d\">%s: tests that were not run</h3>\n<dl>\n", i, g->lab, g->test);
 		add_verdict(b, g, add_as_html);
-		if (file_exists(replay))
-			grade_html(b, "<dt>Replay</dt><dd><a href=\"%u-%u.html\">Watch this run</a></dd>\n", g->lab, g->test);
+		add_replay(b, r, g);
 		buf_str(b, "</dl>\n");
-		free(replay);
 	}
+}
+
+static void begin_page(struct buf *b, const struct student_report *r)
+{
+	grade_html_begin(b, r->name ? r->name : r->who, r->about, NULL);
 }
 
 void student_report_page(struct buf *b, const struct student_report *r)
 {
-	grade_html_begin(b, r->who);
+	begin_page(b, r);
 	if (*r->problem) {
 		grade_html(b, "<p><strong class=\"failed\">Not graded:</strong> %s</p>\n", r->problem);
 	} else {
@@ -230,7 +251,7 @@ void student_report_page(struct buf *b, const struct student_report *r)
 
 void student_report_failures(struct buf *b, const struct student_report *r)
 {
-	grade_html_begin(b, r->who);
+	begin_page(b, r);
 	add_failures(b, r);
 	buf_str(b, "</body>\n</html>\n");
 }

@@ -6,6 +6,8 @@
 
 struct student_report {
 	const char *who, *folder;
+	const char *name, *about; /* the page's heading and the line below it; NULL for `who` alone */
+	size_t *replay_room;      /* how many bytes of replays the page may still embed; NULL to link to them */
 	const char *problem;      /* "" if the submission is graded */
 	const char *const *notes; /* ended by NULL */
 	const char *const *ungraded; /* assignments without a score, ended by NULL; or NULL */

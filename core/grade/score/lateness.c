@@ -220,7 +220,7 @@ static void warn_of_sources(struct semester *t, size_t lab)
 			n.unknown == 1 ? "" : "s");
 	if (n.canvas_late || (n.canvas_on_time && !n.given))
 		warning_add(t->warnings, "%s: Canvas's download has no times, and marks work as late by Canvas's own due date. "
-			"Use Canvas's late policy, or give times or days with --times", name);
+			"Use Canvas's late policy, or pass the assignment's URL with --times", name);
 	if (n.from_moodle)
 		warning_add(t->warnings, "%s: Moodle's worksheet names no time zone, so its times were read as %s. Check that "
 			"the Moodle profile that downloaded it has this zone", name, t->course->zone);

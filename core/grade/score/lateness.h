@@ -2,7 +2,7 @@
  *
  * The first of these sources that has the attempt counts:
  *
- *     1. the instructor's times file, or else late.days in the rubric (given_times.h)
+ *     1. --times (a file, or Canvas's API), or else late.days in the rubric (given_times.h)
  *     2. Gradescope's metadata
  *     3. Moodle's grading worksheet, given as the roster
  *
@@ -15,6 +15,7 @@
 
 /* These sources are stored. */
 #define TIME_INSTRUCTOR "the instructor"
+#define TIME_CANVAS "Canvas"
 #define TIME_MOODLE "Moodle"
 #define TIME_GRADESCOPE "Gradescope"
 
