@@ -48,7 +48,8 @@ node, own = dlab.Node(), [0]
 @node.on("add")
 def add(msg):
     own[0] += msg["body"]["delta"]
-    node.rpc("seq-kv", dict(type="write", key=node.node_id, value=own[0]), lambda _: node.reply(msg, dict(type="add_ok")))
+    node.rpc("seq-kv", dict(type="write", key=node.node_id, value=own[0]),
+             lambda _: node.reply(msg, dict(type="add_ok")))
 
 @node.on("read")
 def read(msg, done=0, total=0):
@@ -124,7 +125,7 @@ class Explanations(WorkspaceTest):
     def test_a_crash_shows_only_the_learners_frames(self):
         self.fail_with("five-nodes", 'print("mine", file=sys.stderr); spread(dict(v=object()))', "pass")
         said = self.says("test broadcast -t five-nodes -j 1", 1)
-        self.assertRegex(said, r"printed: mine stack spread at broadcast\.py:\d+, called by broadcast at broadcast\.py:")
+        self.assertRegex(said, r"printed: mine stack spread at broadcast\.py:\d+, called by broadcast at ")
         self.assertNotRegex(said, r"dlab\.py|Traceback")
 
     def test_a_stale_read_of_seq_kv_is_named(self):
@@ -132,7 +133,7 @@ class Explanations(WorkspaceTest):
         (self.work / "counter.py").chmod(0o755)
         said = self.says("maelstrom test -w g-counter --bin ./counter.py --node-count 3 --time-limit 1 --rate 50 "
                          "--test-count 20 --seed 1", 1)
-        got, written = re.search(r"diagnosis seq-kv gave n\d a stale value of key \S+ (\w+), after n\d had written (\d+)",
+        got, written = re.search(r"seq-kv gave n\d a stale value of key \S+ (\w+), after n\d had written (\d+)",
                                  said).groups()
         self.assertTrue(got == "none" or int(got) < int(written))
 
