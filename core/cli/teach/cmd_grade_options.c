@@ -145,11 +145,12 @@ void grade_add_word(struct buf *command, const char *word)
 int grade_take_option(void *ctx, const struct cmd_option *option, const char *value)
 {
 	struct grade_options *o = ctx;
-	if (word_in(option->name, "labs roster times adjust rubric forget regrade scenario shard single")) {
+	if (word_in(option->name, "labs roster times adjust rubric forget regrade scenario shard")) {
 		buf_printf(&o->read, " --%s", option->name);
-		if (value)
-			grade_add_word(&o->read, value);
+		grade_add_word(&o->read, value);
 	}
+	if (strcmp(option->name, "single") == 0)
+		buf_str(&o->read, " --single");
 	if (word_in(option->name, "undo join remove"))
 		return take_amendment(o, option->name, value);
 	o->list_runs |= strcmp(option->name, "runs") == 0;
