@@ -54,6 +54,7 @@ class FailureScreen(Case):
                    "claims": [claim("n3", "stored it"), claim("n1", "lost it", wrong=True)]}
         self.set_finding(run, finding)
         self.assertRegex(self.screen(), r"key k\?\[2J ─+ time →\n+ n1 {16}▶ lost it ◀\n+ n3  \[ stored it \]\n")
+        finding["subject"]["name"] = "k" * 200
         finding["claims"] = [claim(f"n{1 + i % 2}", f"said something quite long, part {i}", i == 7) for i in range(8)]
         self.set_finding(run, finding)
         self.assertEqual(first_screen.problems(run), [])

@@ -18,7 +18,6 @@ sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
 from lab import DLAB
 
 SIZES = ("80x24", "100x30")
-TITLE = re.compile(r"^ (\S.*?) ─+( time →| … .*)?$|^ (\S.*…) (time →|… more.*)$")
 CELL = re.compile(r"▶ +(?P<wrong>[^▶◀]*?) +◀|(?<!\S)\[ +(?P<other>.*?) +\](?!\S)")
 
 
@@ -36,12 +35,13 @@ def first_screen(path, size):
 
 def picture_of(screen):
     """The picture's title and its other lines, up to the events and fields below it."""
-    for i, line in enumerate(screen):
-        if i > 2 and not screen[i - 1].strip() and TITLE.match(line):
-            rest = screen[i + 1:-2]
-            end = next((k for k, row in enumerate(rest) if re.match(r".[> ] *\d* +\d+\.\d{3} s ", row)), len(rest))
-            return line, rest[:end]
-    return "", []
+    seen = next((i for i, line in enumerate(screen) if line.startswith(" seen ")), len(screen))
+    title = next((i + 1 for i in range(seen, len(screen) - 2) if not screen[i].strip()), None)
+    if title is None or not re.match(r" [^ >]", screen[title]):
+        return "", []
+    rest = screen[title + 1:-2]
+    end = next((k for k, row in enumerate(rest) if re.match(r".[> ] *\d* +\d+\.\d{3} s ", row)), len(rest))
+    return screen[title], rest[:end]
 
 
 def says(cell, claim):
@@ -57,7 +57,7 @@ def marked_cells(lines):
 
 def picture_problems(screen, finding):
     claims, subject = finding.get("claims", []), finding.get("subject", {})
-    title, lines = picture_of(screen)
+    title, lines = picture_of(screen) if claims else ("", [line for line in screen if "◀" in line])
     is_lab_table = bool(subject.get("name")) and bool(lines) and bool(lines[0].strip()) and not CELL.search(lines[0])
     shown = []
     for node, cell in marked_cells(lines):
