@@ -6,6 +6,7 @@ import re
 import signal
 import zipfile
 
+import course_fixtures
 from canvas_server import TEACHER, Canvas
 from class_fixtures import zipped
 from harness import SOAK, main
@@ -157,6 +158,16 @@ class MoodleFeedback(FeedbackTest):
         self.assertNotIn(str(self.folder), pages[11] + pages[12])
         self.dlab("--remove", "Bo Li_12", "--yes", status=(0, 3))
         self.assertEqual(set(self.pages()), {11})
+
+    def test_a_hidden_failure_stays_hidden(self):
+        self.put({"course": course_fixtures.course(course_fixtures.WITH_SCENARIOS),
+                  "class/Bo Li_12_assignsubmission_file": course_fixtures.work(course_fixtures.FORGETFUL)})
+        self.dlab("class", "--course", "course", "--labs", "warm-up")
+        page = self.pages()[12]
+        self.assertIn("This test is hidden", page)
+        self.assertEqual((re.findall('download="(.*?)"', page), page.count("<dt>Node log")),
+                         (["warm-up-restart.html"], 1))
+        self.assertNotRegex(page, "SECRET-TEXT|--test crash|crash.scenario")
 
 
 if __name__ == "__main__":
