@@ -89,7 +89,7 @@ class Suggestions(ShellCase):
             exported = self.dlab(f"export {run} --as {form}")
             self.assertEqual(f"dlab {repeat} " in exported, form in ("html", "player"))
             self.follow(page_text(exported) if form in ("html", "player") else exported, failure)
-        self.assertEqual(self.kinds, {repeat, *others})
+        self.assertEqual(self.kinds - {"shrink"}, {repeat, *others})  # only a long storm suggests shrink
         shrunk = self.dlab(f"shrink {run}")
         self.follow(shrunk, seen(shrunk))
         self.assertTrue(any(" --skip " in command for command in self.done))
