@@ -7,7 +7,8 @@ enum { WAIT_MS = 1000, FLOOD_EVENTS = 5000, FLOOD_MS = 500, WRITES_SHOWN = 4 };
 
 static bool ends_in_flood(const struct inquiry *q)
 {
-	return q->until > FLOOD_EVENTS && q->t_ns - trace_at(q->trace, q->until - FLOOD_EVENTS)->t_ns < FLOOD_MS * NS_PER_MS;
+	return q->until > FLOOD_EVENTS && q->t_ns - trace_at(q->trace,
+		q->until - FLOOD_EVENTS)->t_ns < FLOOD_MS * NS_PER_MS;
 }
 
 /* A finding without a subject is about the run as a whole. If the evidence spans a long time, something failed to

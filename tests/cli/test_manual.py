@@ -24,7 +24,7 @@ SYMPTOMS = [
     ("The program is not found", [*ECHO, "--", "no-such-program"], {}, {}),
     ("The program is not found", [*ECHO, "--", "./missing"], {}, {}),
     ("The script is not recognized", [*ECHO, "--", "./node"], {"node": "#!/bin/sh\r\n"}, {}),
-    ("The script is not recognized", [*ECHO, "--", "./node"], {"node": "print(1)\n"}, {}),
+    ("The script is not recognized", [*ECHO, "--", "./node.py"], {"node.py": "print(1)\n"}, {}),
     ("The node exits immediately", [*ECHO, *EXIT], {}, {}),
     ("The build fails", ECHO, {"dlab.json": '{"labs": {"echo": {"run": ["cat"], "build": ["false"]}}}'}, {}),
     ("No reply to init", [*ECHO, *DICT], {}, {}),

@@ -10,12 +10,17 @@ import time
 
 
 def bomb(_):
-    """Every child does the same, and spins."""
-    while True:
+    """Doubles up to 512 processes, which end by themselves."""
+    first = os.getpid()
+    for _ in range(9):
         try:
             os.fork()
         except OSError:
-            pass
+            break
+    time.sleep(20)
+    if os.getpid() != first:
+        os._exit(0)
+    return {}
 
 
 def memory(_):

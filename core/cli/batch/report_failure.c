@@ -9,6 +9,7 @@
 #include "explanation.h"
 #include "files.h"
 #include "lesson_rules.h"
+#include "phase_log.h"
 #include "relevance.h"
 #include "report.h"
 #include "reruns.h"
@@ -226,13 +227,24 @@ static json_t *with_reruns(const struct test_report *t)
 	return explanation;
 }
 
+/* The list above has the test's title. A short verdict with claims has no row for its phase, so that goes here. */
+static const json_t *phase_for_heading(const struct lab_report *l, const struct result *r)
+{
+	const json_t *phase = json_get(r->phase_log, "phase");
+	bool has_claims = json_array_size(json_get(json_get(r->explanation, "finding"), "claims")) > 0;
+	return !l->verbose && has_claims && strcmp(json_get_string(phase, "id", "final"), "final") != 0 ? phase : NULL;
+}
+
 static void print_heading(FILE *f, const struct style *s, const struct lab_report *l, const struct test_report *t)
 {
 	bool failed = t->worst->result.verdict == VERDICT_FAIL;
 	char *name = xasprintf("  %s %s/%s  ", failed ? s->fail : s->unknown, l->lab->id, t->test->id);
 	size_t used = text_columns(slice_of(name)), columns = (size_t)verdict_layout_of(s).columns;
 	struct buf title = BUF_EMPTY;
-	text_add(&title, slice_of(t->test->title), l->verbose ? SIZE_MAX : used < columns ? columns - used : 0, false);
+	const json_t *phase = phase_for_heading(l, &t->worst->result);
+	struct phase_label label = phase_label(phase);
+	text_add(&title, slice_of(phase ? label.s : t->test->title),
+		l->verbose ? SIZE_MAX : used < columns ? columns - used : 0, false);
 	fprintf(f, "\n  %s%s%s %s/%s%s  %s\n", failed ? s->red : s->yellow, s->bold, failed ? s->fail : s->unknown,
 		l->lab->id, t->test->id, s->off, buf_cstr(&title));
 	buf_done(&title);

@@ -77,7 +77,10 @@ static struct finding_claim claim_of_op(struct play *p, const struct op *op, boo
 /* If a converted check gives no claims, they are the outcomes of its operations. The last to end breaks the rule. */
 static void claim_ops(struct play *p, struct finding *f, const struct op *const *ops, size_t n)
 {
-	if (!n || f->claims[0].says || (!f->lesson_rule && !f->property))
+	bool has_claims = false;
+	for (size_t i = 0; i < FINDING_CLAIMS_MAX; i++)
+		has_claims |= f->claims[i].says != NULL;
+	if (!n || has_claims || (!f->lesson_rule && !f->property))
 		return;
 	const struct op *last = ops[0];
 	for (size_t i = 1; i < n; i++)
