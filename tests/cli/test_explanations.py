@@ -99,7 +99,7 @@ class Explanations(WorkspaceTest):
                       if re.match(r"[> ]+\d+ +\d+\.\d{3} ", line) and "nodes > nodes" not in line]
             self.assertTrue(events)
             self.assertEqual([line for line in events if "read_ok" not in line], [])
-        self.assertIn("chooses its own events", self.says("replay --story --around 5", 2))
+        self.assertIn("chooses its own events", self.says("replay --story --around 5"))
         lines = self.dlab("replay --evidence --width 60").splitlines()
         self.assertEqual([line for line in lines if len(line) > 60 and "dlab " not in line], [])
 

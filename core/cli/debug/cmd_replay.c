@@ -698,8 +698,8 @@ static int run(int argc, char **argv)
 	if (words.n > 1)
 		return cmd_usage(&cmd_replay, "unexpected argument \"%s\": name only one run", words.word[1]);
 	if (o.story && (o.evidence || o.around || o.rows || o.all || o.raw))
-		return cmd_usage(&cmd_replay, "--story chooses its own events: leave out --evidence, --around, --rows, --all "
-			"and --raw");
+		fputs("Warning: --story chooses its own events, and ignores --evidence, --around, --rows, --all and --raw.\n",
+			stderr);
 	if (words.after && !o.again)
 		return cmd_usage(&cmd_replay, "a command after -- requires --again");
 	if (workspace_open(&w, &e) != 0)
