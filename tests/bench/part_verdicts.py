@@ -1,6 +1,7 @@
-"""The time from command to finished verdict over the main path's wrong nodes, that of passing storms, and that of
-a full pass of raft, against release 0.4.0. It takes every 20th wrong node, or all with BENCH_FULL=1. BENCH_BASELINE
-names a built tree of that release; without it, one is built."""
+"""Against release 0.5.0: the time from command to finished verdict over the main path's wrong nodes, that of the
+simulator's steps, and that of a full pass of raft and pbft. It takes every 20th wrong node, or all with BENCH_FULL=1.
+BENCH_BASELINE names a built tree of that release; without it, one is built."""
+import json
 import os
 import re
 import statistics
@@ -9,14 +10,14 @@ import sys
 import time
 from pathlib import Path
 
-from timing import DLAB, ROOT, TINY, c_node, chosen_labs, on_two_cores, python_node, time_test
+from timing import DLAB, ROOT, TINY, c_node, chosen_labs, on_two_cores, time_test
 
 sys.path.insert(0, str(ROOT / "tests/labs"))
 import recorded_seeds
 
-BASELINE = "4d25f9bd"
-WORST_GOAL, STORM_GOAL, FULL_PASS_GOAL = 0.33, 1.0, 1.25
-STORMS = 2 if TINY else 50
+BASELINE = "cf7e458c"
+VERDICT_GOAL, STEP_GOAL, FULL_PASS_GOAL = 1.1, 1.05, 1.05
+SLICES, STEPS = (2, 50) if TINY else (20, 15000)
 ROUNDS = 1 if TINY else 3
 
 
@@ -62,33 +63,43 @@ def verdicts(report, baseline, folder):
     paths = wrong_nodes(baseline)
     before, now = zip(*([seconds_to_verdict(tree, path, folder) for tree in (baseline, ROOT)] for path in paths))
     old, new = statistics.median(before), statistics.median(now)
-    report.line(f"verdict, median of {len(paths)} wrong nodes", f"{new:.2f} s, was {old:.2f} s: {new / old:.2f} times")
+    report.at_most(f"verdict, median of {len(paths)} wrong nodes", new / old, VERDICT_GOAL,
+                   f"{new:.2f} s, was {old:.2f} s: {new / old:.2f} times")
     old, new = max(before), max(now)
-    report.at_most(f"verdict, slowest ({paths[now.index(new)].stem})", new / old, WORST_GOAL,
+    report.at_most(f"verdict, slowest ({paths[now.index(new)].stem})", new / old, VERDICT_GOAL,
                    f"{new:.2f} s, was {old:.2f} s: {new / old:.2f} times")
 
 
-def compare_passes(report, baseline, folder, what, lab, options, goal):
-    """Each tree tests its own references. The trees take turns, and the fastest round of each counts."""
-    for language in "C", "Python":
-        nodes = []
-        for side, tree in enumerate((baseline, ROOT)):
-            (folder / str(side)).mkdir(exist_ok=True)
-            node = c_node(tree, lab, folder / str(side)) if language == "C" else python_node(tree, lab)
-            nodes.append((tree, node))
-        rounds = [[time_test(program(tree), lab, options, node, folder).seconds for tree, node in nodes]
-                  for _ in range(ROUNDS)]
-        old, new = map(min, zip(*rounds))
-        report.at_most(f"{what} of {lab}, {language}", round(new / old, 2), goal,
-                       f"{new:.2f} s, was {old:.2f} s: {new / old:.2f} times")
+def compare_passes(report, baseline, folder, lab, options):
+    """Each tree tests its own reference. The trees take turns, and the fastest round of each counts."""
+    nodes = []
+    for side, tree in enumerate((baseline, ROOT)):
+        (folder / str(side)).mkdir(exist_ok=True)
+        nodes.append((tree, c_node(tree, lab, folder / str(side))))
+    rounds = [[time_test(program(tree), lab, options, node, folder).seconds for tree, node in nodes]
+              for _ in range(ROUNDS)]
+    old, new = map(min, zip(*rounds))
+    report.at_most(f"full pass of {lab}, C", round(new / old, 2), FULL_PASS_GOAL,
+                   f"{new:.2f} s, was {old:.2f} s: {new / old:.2f} times")
 
 
 def passes(report, baseline, folder):
-    for lab in ("broadcast",) if TINY else ("broadcast", "raft"):
-        options = ["-t", "storm", "--seeds", str(STORMS), "-j", "1"]
-        compare_passes(report, baseline, folder, f"{STORMS} storms", lab, options, STORM_GOAL)
-    lab, options = ("broadcast", ["-t", "storm", "--seeds", "2"]) if TINY else ("raft", [])
-    compare_passes(report, baseline, folder, "full pass", lab, options, FULL_PASS_GOAL)
+    for lab in ("broadcast",) if TINY else ("raft", "pbft"):
+        options = ["-t", "storm", "--seeds", "2"] if TINY else []
+        compare_passes(report, baseline, folder, lab, options)
+
+
+def steps(report, baseline, folder):
+    """Each tree's steps are measured against the same bare loop, in the same process."""
+    tools = DLAB.parent / "tests/bench"
+    if baseline != ROOT:
+        subprocess.run(["make", "-j2", "BUILD=build", "build/tests/bench/bench_sim"], cwd=baseline, check=True,
+                       stdout=subprocess.DEVNULL)
+    words = ["steps", str(SLICES), str(STEPS), "-", tools / "copy_node", tools / "node_echo"]
+    rounds = [[json.loads(subprocess.check_output([program(tree).parent / "tests/bench/bench_sim", *words], cwd=folder))
+               for tree in (baseline, ROOT)] for _ in range(ROUNDS)]
+    old, new = (statistics.median(one["ratio"] for one in side) for side in zip(*rounds))
+    report.at_most("time of a step on sim", round(old / new, 2), STEP_GOAL, f"{old / new:.2f} times")
 
 
 def run(report, folder):
@@ -97,4 +108,5 @@ def run(report, folder):
         return
     baseline = baseline_tree(folder)
     verdicts(report, baseline, folder)
+    steps(report, baseline, folder)
     passes(report, baseline, folder)
