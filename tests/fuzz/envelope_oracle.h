@@ -109,9 +109,12 @@ static inline bool oracle_same_text(struct slice got, const json_t *want)
 	return got.n == NAME_MAX_BYTES + 1 && memcmp(got.s, s, whole) == 0;
 }
 
-static inline int64_t oracle_int(const json_t *j)
+/* jansson rounds a number with a fraction or an exponent, so it cannot tell whether that is exactly whole. */
+static inline bool oracle_same_int(int64_t got, const json_t *want)
 {
-	return json_is_integer(j) ? json_integer_value(j) : -1;
+	if (json_is_real(want))
+		return got == -1 || (double)got == json_real_value(want);
+	return got == (json_is_integer(want) ? json_integer_value(want) : -1);
 }
 
 static inline bool oracle_same_after(int64_t got, const json_t *want)
@@ -135,8 +138,8 @@ static inline const char *oracle_body(const struct envelope *e, const json_t *bo
 {
 	ORACLE_REQUIRE(oracle_same_text(e->type, json_get(body, "type")));
 	ORACLE_REQUIRE(oracle_same_text(e->name, json_get(body, "name")));
-	ORACLE_REQUIRE(e->msg_id == oracle_int(json_get(body, "msg_id")));
-	ORACLE_REQUIRE(e->in_reply_to == oracle_int(json_get(body, "in_reply_to")));
+	ORACLE_REQUIRE(oracle_same_int(e->msg_id, json_get(body, "msg_id")));
+	ORACLE_REQUIRE(oracle_same_int(e->in_reply_to, json_get(body, "in_reply_to")));
 	ORACLE_REQUIRE(patched || oracle_same_after(e->after_ms, json_get(body, "after_ms")));
 	return NULL;
 }

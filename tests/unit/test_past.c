@@ -61,10 +61,10 @@ static void clients_and_old_messages_bring_nothing(void **state)
 	int client = lane_client(&p->lanes, 1);
 	happen(w, EVENT_SEND, 0, 1, 1, -1, "{\"type\":\"news\"}");
 	uint64_t given = happen(w, EVENT_CALL, client, 0, 2, -1, "{\"type\":\"write\"}");
-	happen(w, EVENT_REPLY, 0, client, 3, 1, "{\"type\":\"write_ok\"}");
+	happen(w, EVENT_REPLY, 0, client, 3, 1, "{\"type\":\"write_ok\",\"in_reply_to\":1}");
 	happen(w, EVENT_CALL, client, 1, 4, -1, "{\"type\":\"read\"}");
 	happen(w, EVENT_RECV, 0, 1, 1, -1, "");
-	uint64_t shown = happen(w, EVENT_REPLY, 1, client, 5, 2, "{\"type\":\"read_ok\"}");
+	uint64_t shown = happen(w, EVENT_REPLY, 1, client, 5, 2, "{\"type\":\"read_ok\",\"in_reply_to\":2}");
 	assert_false(was_known(p, given, shown, PAST_POSSIBLE));
 	assert_int_equal(heard_at(p, given, shown, PAST_POSSIBLE), 0);
 	teller_free(w);
@@ -93,12 +93,12 @@ static void unread_is_not_proven(void **state)
 	uint64_t asked = happen(w, EVENT_CALL, client, 1, 1, -1, "{\"type\":\"event\",\"msg_id\":7}");
 	uint64_t sent = happen(w, EVENT_SEND, 0, 1, 2, -1, "{\"type\":\"news\"}");
 	happen(w, EVENT_RECV, 0, 1, 2, -1, "");
-	uint64_t early = happen(w, EVENT_REPLY, 1, client, 3, 7, "{\"type\":\"event_ok\"}");
+	uint64_t early = happen(w, EVENT_REPLY, 1, client, 3, 7, "{\"type\":\"event_ok\",\"in_reply_to\":7}");
 	assert_true(was_known(p, sent, early, PAST_POSSIBLE));
 	assert_false(was_known(p, sent, early, PAST_PROVEN));
 	assert_true(was_known(p, asked, early, PAST_PROVEN));
 	happen(w, EVENT_CALL, client, 1, 4, -1, "{\"type\":\"event\",\"msg_id\":8}");
-	uint64_t late = happen(w, EVENT_REPLY, 1, client, 5, 8, "{\"type\":\"event_ok\"}");
+	uint64_t late = happen(w, EVENT_REPLY, 1, client, 5, 8, "{\"type\":\"event_ok\",\"in_reply_to\":8}");
 	assert_true(was_known(p, sent, late, PAST_PROVEN));
 	teller_free(w);
 }
@@ -115,7 +115,7 @@ static void the_dead_read_no_more(void **state)
 	happen(w, EVENT_KILL, 1, 1, 0, 0, "");
 	happen(w, EVENT_START, 1, 1, 0, 0, "");
 	happen(w, EVENT_CALL, client, 1, 2, -1, "{\"type\":\"event\",\"msg_id\":7}");
-	uint64_t late = happen(w, EVENT_REPLY, 1, client, 3, 7, "{\"type\":\"event_ok\"}");
+	uint64_t late = happen(w, EVENT_REPLY, 1, client, 3, 7, "{\"type\":\"event_ok\",\"in_reply_to\":7}");
 	assert_false(was_known(p, sent, late, PAST_PROVEN));
 	assert_true(was_known(p, sent, late, PAST_POSSIBLE));
 	teller_free(w);

@@ -123,7 +123,7 @@ static void vectors_follow_causes(void **state)
 #define LAST(n, values) { n, 0, "{\"type\":\"read\"}", "{\"type\":\"read_ok\",\"values\":" values "}", true }
 #define NEWS(from, to) { from, to, "{\"type\":\"news\"}", NULL, false }
 #define TIMED_OUT(n, value) { n, 0, "{\"type\":\"write\",\"msg_id\":7,\"value\":" value "}", NULL, false }
-#define LATE_OK(n) { n, LATE_REPLY, "{\"type\":\"write_ok\"}", NULL, false }
+#define LATE_OK(n) { n, LATE_REPLY, "{\"type\":\"write_ok\",\"in_reply_to\":7}", NULL, false }
 #define REPLACED "causality: a write supersedes every value that its replica has seen"
 #define KEPT "no lost updates: only a causally later write replaces a value"
 
