@@ -5,6 +5,7 @@
 #include "calls.h"
 #include "costs.h"
 #include "field.h"
+#include "hint_conditions.h"
 #include "kit.h"
 #include "kv_benchmark.h"
 #include "kv_findings.h"
@@ -209,8 +210,8 @@ static void need_decision(struct play *p, const struct op *op)
 	static const struct wording undecided = { "Liveness: a proposer that reaches a majority learns a value",
 		PAXOS_PAPER "2.4", "propose_ok from {a} within {0} s",
 		"no reply. The nodes sent {1} prepare and {2} accept messages, and the highest ballot was {3}",
-		"follow the last ballot of {a}. Does it resend lost messages, retry with a higher ballot after a rejection, "
-		"and reply to every waiting client? Can other work restart or replace its timer?",
+		"follow the last ballot of {a}. Does it " IF_LOSS("resend lost messages, ") "retry with a higher ballot after "
+		"a rejection, and reply to every waiting client? Can other work restart or replace its timer?",
 		.lesson_rule = RULE_TERMINATION, .subject = SUBJECT("request", "propose", 'a'),
 		.claims = { CLAIM_WRONG('a', "never answered it") } };
 	play_wait(p, op);

@@ -80,8 +80,7 @@ static const struct wording
 	hidden_vote = { "Safety: a promise reports the highest-ballot accepted proposal", PAXOS_PAPER "2.2",
 		"the promise for ballot {0} reports {x}, which {a} accepted for slot {1} in ballot {2} at {@a}",
 		"{a} sent prepare_ok at {@b} with {y} for that slot{z}",
-		"does prepare_ok list every slot that the prepare covers? Can a lower ballot overwrite an accepted proposal? "
-		"Accepting a ballot must also raise the promised ballot",
+		"can a lower ballot overwrite an accepted proposal? Accepting a ballot must also raise the promised ballot",
 		.lesson_rule = RULE_REPORTED_VOTES, .subject = SUBJECT("slot", "{1}", 0),
 		.claims = { CLAIM('a', "voted in ballot {2}"), CLAIM('c', "restarted"),
 			CLAIM_WRONG('b', "left that vote out") } },
@@ -621,7 +620,7 @@ static void check_vote_is_reported(struct paxos *x, struct play *p, const struct
 	FAIL_AS(p, &hidden_vote, .at = { acked, m->e->seq, *restart ? x->started[m->e->src] : 0 },
 		.n = { m->ballot, q->slot, q->ballot },
 		.text = { play_quote(p, q->value), v ? play_quote(p, v->text) : "nothing", restart },
-		.hint = *restart ? not_saved : NULL,
+		.hint = *restart ? not_saved : v ? NULL : "does prepare_ok list every slot that the prepare covers?",
 		.lesson_rule = *restart && !is_cut_short ? RULE_DURABILITY : rule);
 }
 

@@ -83,9 +83,9 @@ static const char *why_silent(struct play *p, const struct op *op)
 {
 	(void)op;
 	if (!(play_traitors(p) & lane_bit(0)) && event_after(p, 0, EVENT_SEND, "view_change"))
-		return "if votes stall, how many arrive, and how many does your replica require? If a view change stalls, is "
-			"view_change repeated until the view starts? Does the new primary order the waiting requests, and can a "
-			"replica that is behind catch up?";
+		return play_text(p, "if votes stall, how many arrive, and how many does your replica require? If a view change "
+			"stalls, is view_change repeated until the view starts?%s", !event_after(p, 0, EVENT_SEND, "new_view") ? "" :
+			" Does the new primary order the waiting requests, and can a replica that is behind catch up?");
 	return play_traitors(p) & lane_bit(0) ?
 		"the first primary, n1, is Byzantine. Do the backups start a view change when a request times out, and does it "
 		"complete with 2f + 1 replicas?" :

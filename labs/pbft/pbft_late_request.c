@@ -2,6 +2,7 @@
 
 #include "parts/bft.h"
 #include "pbft_rules.h"
+#include "query.h"
 #include "scene.h"
 
 enum { LATE_MS = 50, REPLY_MS = 440, FIRST_MSG_ID = 1000 }; /* together less than a replica's timeout */
@@ -19,6 +20,31 @@ static void send_read(struct play *p, lane_set nodes, int msg_id)
 			play_throw(p, node, slice_of(play_text(p, "{\"type\":\"read\",\"msg_id\":%d}", msg_id)));
 }
 
+/* Marks the late replicas that never voted. If there are none, it marks all that did not reply. */
+static _Noreturn void fail_no_reply(struct play *p, lane_set late, lane_set missing, uint64_t since, uint64_t arrived)
+{
+	struct facts f = { .at = { arrived }, .text = { say_nodes(p, late), say_nodes(p, missing) }, .nodes = missing };
+	lane_set idle = 0, voted = 0;
+	size_t n = 0;
+	FOR_EVENTS(e, p, since, EVENT_SEND, "prepare")
+		voted |= lane_bit(e->src);
+	FOR_EVENTS(e, p, since, EVENT_RECV, "pre_prepare") {
+		if (e->seq > arrived || !(late & missing & ~voted & ~idle & lane_bit(e->dst)))
+			continue;
+		idle |= lane_bit(e->dst);
+		f.claims[n++] = (struct finding_claim)CLAIM_WRONG(e->seq, "got it early, and never voted");
+	}
+	for (int node = 0; !idle && node < play_nodes(p) && n < FINDING_CLAIMS_MAX; node++)
+		if (missing & lane_bit(node))
+			f.claims[n++] = (struct finding_claim)CLAIM_NEVER(node, "did not reply");
+	if (idle)
+		f.hint = "does your replica keep a pre_prepare for an unknown request, and vote when it arrives?";
+	else if (!(late & ~voted))
+		f.hint = "{x} did vote. Does your replica keep the others' votes for an unknown request, and commit and "
+			"execute when it arrives?";
+	play_fail_as(p, &no_reply, &f);
+}
+
 static void need_late_request(struct play *p, lane_set late, int msg_id)
 {
 	uint64_t since = trace_count(play_trace(p));
@@ -31,9 +57,7 @@ static void need_late_request(struct play *p, lane_set late, int msg_id)
 	FOR_EVENTS(e, p, since, EVENT_REPLY, NULL)
 		missing &= trace_request_id(play_trace(p), e) == msg_id ? ~lane_bit(e->src) : ~(lane_set)0;
 	if (missing)
-		FAIL_AS(p, &no_reply, .at = { arrived }, .text = { say_nodes(p, late), say_nodes(p, missing) },
-			.nodes = missing, .claims = { bft_claim_message(p, trace_at(play_trace(p), arrived)),
-				CLAIM_NEVER(lane_first(missing & late ? missing & late : missing), "did not reply") });
+		fail_no_reply(p, late, missing, since, arrived);
 }
 
 void pbft_need_late_requests(struct play *p)

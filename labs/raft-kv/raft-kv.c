@@ -96,10 +96,17 @@ static lane_set leader(struct play *p)
 
 static const char *why_stalled(struct play *p, const struct kv_op *o)
 {
-	(void)o;
-	return play_test(p)->config && leader_now(p) >= 0 ? "does the leader commit and apply the request? Does "
-		"the reply go to the right client? If a follower keeps rejecting entries, compare prev_log_index with the end of "
-		"that follower's snapshot" : NULL;
+	if (!play_test(p)->config || leader_now(p) < 0)
+		return NULL;
+	lane_set stuck = 0; /* followers that have accepted nothing since the request */
+	FOR_EVENTS(e, p, kv_call(o), EVENT_RECV, "append_entries")
+		stuck |= lane_bit(e->dst);
+	FOR_EVENTS(e, p, kv_call(o), EVENT_SEND, "append_entries_ok")
+		stuck &= field_is_true(e->text, "success") ? ~lane_bit(e->src) : ~(lane_set)0;
+	if (stuck)
+		return play_text(p, "since this request, %s got append_entries and acknowledged none. Compare prev_log_index "
+			"with the end of that follower's snapshot", play_node_name(p, lane_first(stuck)));
+	return "does the leader commit and apply the request? Does the reply go to the right client?";
 }
 
 static const char *tell(struct play *p, int node)

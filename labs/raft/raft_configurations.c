@@ -18,7 +18,7 @@ static const struct wording
 		"each configuration adds or removes one node, as a request asked that was not rejected",
 		"the members were {x}. At {@a}, {a} applied entry {0} with the members {y}",
 		"from which configuration did the leader compute this one? It must be the latest in its log or snapshot"
-		IF_CRASH(", also after a restart") ". If the request got error 11 or 14, why was it still committed?",
+		IF_CRASH(", also after a restart") "{z}",
 		.lesson_rule = RULE_COMPLETED_CHANGES, .subject = SUBJECT("log index", "{0}", 0),
 		.claims = { CLAIM_WRONG('a', "applied {y}") } },
 	wrong_members = { "Correct replies: reconfigure_ok lists the committed members", THESIS,
@@ -109,7 +109,8 @@ static void need_single_change(struct play *p, lane_set old, const struct config
 	if (changed &&
 		(lane_set_count(changed) > 1 || !(changed & requested(p, old & changed ? "remove" : "add", c->seq, false))))
 		FAIL_AS(p, &large_change, .at = { c->seq }, .n = { c->index },
-			.text = { say_nodes(p, old), say_nodes(p, c->members) });
+			.text = { say_nodes(p, old), say_nodes(p, c->members), lane_set_count(changed) > 1 ? "" :
+				". If the request got error 11 or 14, why was it still committed?" });
 }
 
 static void take_entry(struct configurations *all, struct play *p, const struct event *e)

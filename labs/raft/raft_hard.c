@@ -1,5 +1,6 @@
 /* raft_hard.c - steps that a single test of raft needs: what a Raft costs, and days on which it is hard to be right. */
 #include "costs.h"
+#include "hint_conditions.h"
 #include "kit.h"
 #include "raft_steps.h"
 #include "situation.h"
@@ -36,7 +37,8 @@ static const struct wording
 		"at most {0} kB of traffic between nodes for {x}",
 		"{1} kB in {y} s",
 		"when commands arrive while an append_entries is in flight, does the leader resend the entries in that "
-		"message? With several batches in flight, reordering causes rejections: how much is resent after one?",
+		"message?"
+		IF_DELAY(" With several batches in flight, reordering causes rejections: how much is resent after one?"),
 		.lesson_rule = RULE_FEW_BYTES },
 	large_folder = { "Log compaction: disk usage stays bounded", PAPER "7",
 		"at most {0} bytes in each data folder, because a node takes a snapshot once its log holds more than 20 "

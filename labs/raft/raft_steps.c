@@ -1,8 +1,10 @@
 /* raft_steps.c - what a test of raft waits for: leaders, commands that are committed, logs that agree. */
 #include "raft_steps.h"
 
+#include "field.h"
 #include "kit.h"
 #include "parts/write_crash.h"
+#include "query.h"
 #include "situation.h"
 #include "wording.h"
 
@@ -523,14 +525,28 @@ static int try_commits(struct play *p, struct batch *b, int n, int pad)
 	return done;
 }
 
+/* The last message of this type that the node sent or received since a place; NULL if there is none. */
+static const struct event *last_message(struct play *p, int node, uint64_t since, int kind, const char *type)
+{
+	const struct event *last = NULL;
+	FOR_EVENTS(e, p, since, kind, type)
+		last = event_lane(e) == node ? e : last;
+	return last;
+}
+
 static _Noreturn void fail_commit(struct play *p, const struct op *op)
 {
 	if (op->status == OP_FAILED && op->code == ERROR_NOT_SUPPORTED)
 		play_need_answer(p, op);
 	lane_set set = raft_company(p);
 	need_majority(p);
+	const struct event *sent = last_message(p, op->node, op->call_seq, EVENT_SEND, "append_entries");
+	const struct event *reply = last_message(p, op->node, op->call_seq, EVENT_RECV, "append_entries_ok");
+	bool success = reply && field_is_true(trace_body(play_trace(p), reply), "success");
 	FAIL_AS(p, &uncommitted, .at = { op->call_seq, op->return_seq }, .n = { COMMIT_MS / 1000 }, .nodes = set,
-		.text = { say_nodes(p, set), raft_stories(p, set), say_answer(p, op) });
+		.text = { say_nodes(p, set), raft_stories(p, set), say_answer(p, op) },
+		.claims = { CLAIM(sent ? sent->seq : 0, "sent its last append_entries"),
+			CLAIM(reply ? reply->seq : 0, success ? "last got an acknowledgement" : "last got a rejection") });
 }
 
 void raft_need_commits(struct play *p, int n, int pad)

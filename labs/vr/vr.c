@@ -92,10 +92,10 @@ static const char *why_stale(struct play *p, const struct op *answer, const stru
 
 static const char *why_twice(struct play *p, const struct kv_op *o)
 {
-	(void)p, (void)o;
-	return "is the request in the log twice? Before the primary appends one, it must look in the client table, and in "
-		"the uncommitted end of its log, including what it has inherited in a view change. "
-		"Does a backup update that table?";
+	(void)o;
+	return play_text(p, "is the request in the log twice? Before the primary appends one, it must look in the client "
+		"table, and in the uncommitted end of its log%s", highest_view(p) == 0 ? "" :
+		", including what it has inherited in a view change. Does a backup update that table?");
 }
 
 static const char *why_no_primary(struct play *p)

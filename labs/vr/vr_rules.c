@@ -7,6 +7,7 @@
 
 #include "canon.h"
 #include "claims.h"
+#include "hint_conditions.h"
 #include "kv.h"
 #include "vr_messages.h"
 #include "wording.h"
@@ -64,8 +65,8 @@ static const struct wording
 	forgotten = { "Durability: a replica reports every operation that it has acknowledged", VR_PAPER "4.2",
 		"a log of at least {1} operations from view {0}, or a log from a later view, since {a} sent {x} at {@a}",
 		"{b} sent {y} at {@b} with {3} operations from view {2}",
-		"does {b} update last_normal whenever its status becomes normal? Can a delayed message or a state transfer "
-		"shorten its log?",
+		"does {b} update last_normal whenever its status becomes normal? Can " IF_DELAY("a delayed message or ")
+		"a state transfer shorten its log?",
 		.lesson_rule = RULE_COMPLETE_LOGS, .subject = SUBJECT("operation", "{1}", 0),
 		.claims = { CLAIM('a', "had it in view {0}"), CLAIM_WRONG('b', "has {3} from view {2}") } },
 	partial_log = { "Safety: last_normal names the view that the log is from", VR_PAPER "4.2",

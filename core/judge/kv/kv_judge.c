@@ -147,6 +147,7 @@ struct shape {
 	const struct kv_op *op[4]; /* those that prove it */
 	const char *property;      /* NULL: linearizability */
 	const struct kv_op *repeated; /* its last serious request was executed again; or NULL */
+	bool blames_crash;            /* the hint asks about a crash */
 };
 
 /* The request that decided the operation, or else its last one. */
@@ -177,7 +178,7 @@ static void add_claims(const struct account *a, const struct shape *s, struct fi
 	}
 	if (s->repeated && s->repeated->tries[0] != outcome_of(s->repeated))
 		finding_add_claim(f, (struct finding_claim)CLAIM(kv_call(s->repeated), "got the first copy"));
-	if (last && strcmp(f->property, PROPERTY_DURABLE_WRITES) == 0)
+	if (last && (s->blames_crash || strcmp(f->property, PROPERTY_DURABLE_WRITES) == 0))
 		finding_add_claim(f, (struct finding_claim)CLAIM(last_event(a->p, EVENT_KILL, LANE_NONE, LANE_NONE,
 			returned(last)), "crashed"));
 	f->subject = (struct finding_subject)SUBJECT("key", play_text(a->p, "%lld", (long long)a->key), since);
@@ -437,6 +438,7 @@ static void blame(const struct account *a, const struct old_again *o, struct sha
 		s->rule = "Linearizability: no stale reads";
 		s->source = a->kv->sources.fresh_reads;
 		s->property = why_old ? PROPERTY_FRESH_READS : NULL;
+		s->blames_crash = !why_old && killed && !kept;
 		s->hint = why_old ? why_old : killed && !kept ? hint_killed(a, HINT_READ) : HINT_READ;
 	}
 }

@@ -196,5 +196,8 @@ void raft_proof_message(struct raft_proof *, struct play *, const struct event *
 void raft_proof_elected(const struct raft_proof *, struct play *, const struct raft_leader *, enum raft_reports);
 void raft_proof_given(const struct raft_proof *, struct play *, const struct raft_vote *given, enum raft_reports);
 void raft_proof_applied(const struct raft_proof *, struct play *, const struct event *, int64_t index, int64_t term);
+/* Claims what each follower has acknowledged to the latest leader that it has heard. */
+struct facts;
+void raft_proof_claim_copies(const struct raft_proof *, struct play *, struct facts *);
 
 #endif

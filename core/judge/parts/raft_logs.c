@@ -36,8 +36,7 @@ static const struct wording
 		"the last entry that a majority has acknowledged to a leader of the entry's own term",
 		"{a} sent leader_commit {0} at {@a}",
 		"which append_entries_ok replies had {a} received by then? Do they make a majority, and does it count only "
-		"successes from its current term, each up to the last entry of its own request? Does it "
-		"reset match_index when it is elected?",
+		"successes from its current term, each up to the last entry of its own request?{x}",
 		.property = "commit rule", .subject = SUBJECT("log index", "{0}", 0),
 		.claims = { CLAIM_WRONG('a', "announced its commit") } },
 	other_entry = { "State Machine Safety: a committed index keeps its entry", PAPER "5.3 and 7",
@@ -286,13 +285,25 @@ void raft_logs_reported_vote(const struct raft *r, struct play *p, const struct 
 
 /* --- the commit index of a node that does not report what it applies --- */
 
+/* A question to append, if the sender of this append_entries has led an earlier term; or else "". */
+static const char *reelection_hint(struct play *p, const struct event *append)
+{
+	FOR_EVENTS(e, p, 0, EVENT_SEND, "append_entries")
+		if (e->src == append->src && report_number(e->text, "term") < report_number(append->text, "term"))
+			return " It has led before. Does it reset match_index when it is elected?";
+	return "";
+}
+
 static void need_committed(const struct raft_proof *proof, struct play *p, const struct event *e)
 {
 	int64_t commit = report_number(e->text, "leader_commit");
-	if (proof->spoken && !proof->foreign && commit > proof->confirmed)
-		FAIL_AS(p, &early_commit, .at = { e->seq }, .n = { commit, proof->confirmed },
-			.hint = commit > proof->counted.index ? NULL : "a majority has entry {0}, but it is from an earlier term. "
-				"Does {a} check an entry's term before committing it (Figure 8)?");
+	if (!proof->spoken || proof->foreign || commit <= proof->confirmed)
+		return;
+	struct facts f = { .at = { e->seq }, .n = { commit, proof->confirmed }, .text = { reelection_hint(p, e) },
+		.hint = commit > proof->counted.index ? NULL : "a majority has entry {0}, but it is from an earlier term. "
+			"Does {a} check an entry's term before committing it (Figure 8)?" };
+	raft_proof_claim_copies(proof, p, &f);
+	play_fail_as(p, &early_commit, &f);
 }
 
 /* --- the entries of such a node --- */

@@ -551,8 +551,7 @@ static const char *void_answer_hint(struct play *p, const struct event *applied,
 	return NULL;
 }
 
-/* What each follower has acknowledged to the latest leader that it has heard. */
-static void claim_copies(const struct raft_proof *proof, struct play *p, struct facts *f)
+void raft_proof_claim_copies(const struct raft_proof *proof, struct play *p, struct facts *f)
 {
 	size_t n = 0;
 	for (int follower = 0; follower < play_nodes(p) && n < FINDING_CLAIMS_MAX; follower++) {
@@ -563,8 +562,25 @@ static void claim_copies(const struct raft_proof *proof, struct play *p, struct 
 		}
 		if (latest)
 			f->claims[n++] = (struct finding_claim)CLAIM(latest->accepted_seq, play_text(p,
-				"acknowledged %lld in term %lld", (long long)latest->accepted, (long long)latest->term));
+				"acknowledged up to entry %lld in term %lld", (long long)latest->accepted, (long long)latest->term));
 	}
+}
+
+/* The index has a majority only with what followers acknowledged to this node when it led before. NULL: not so. */
+static const char *old_match_hint(const struct raft_proof *proof, struct play *p, int leader, int64_t index)
+{
+	int64_t term = 0;
+	lane_set old = 0;
+	for (int i = 0; i < play_nodes(p); i++)
+		term = copy_of(proof, p, leader, i)->term > term ? copy_of(proof, p, leader, i)->term : term;
+	for (int i = 0; i < play_nodes(p); i++) {
+		const struct raft_copy *c = copy_of(proof, p, leader, i);
+		old |= c->term < term && c->confirmed >= index ? lane_bit(i) : 0;
+	}
+	if (!old || !is_majority(&proof->config, old | holders(proof, p, leader, term, index)))
+		return NULL;
+	return play_text(p, "%s acknowledged index {0} to {a} only in an earlier term. Does {a} reset match_index when it "
+		"is elected again?", say_nodes(p, old));
 }
 
 void raft_proof_applied(const struct raft_proof *proof, struct play *p, const struct event *e, int64_t index,
@@ -584,7 +600,9 @@ void raft_proof_applied(const struct raft_proof *proof, struct play *p, const st
 	struct facts f = { .at = { e->seq }, .n = { index, is_old ? term : proof->confirmed, proof->counted.term },
 		.text = { play_node_name(p, proof->counted.leader) },
 		.hint = by_itself || is_old ? by_itself : void_answer_hint(p, e, term) };
-	claim_copies(proof, p, &f);
+	if (!f.hint && !is_old)
+		f.hint = old_match_hint(proof, p, e->src, index);
+	raft_proof_claim_copies(proof, p, &f);
 	play_fail_as(p, is_old ? &old_by_count : &no_copies, &f);
 }
 

@@ -40,7 +40,7 @@ static const struct wording
 	lost_vote = { "Election Safety: one vote per term", PAPER "5.2",
 		"after voting for {x} in term {0}, {a} keeps that vote until its term increases",
 		"in term {0}, {a} reported a vote for {x} at {@a}, then \"vote\":null at {@b}",
-		"check the message that {a} handled at {@b}. Only a higher term may clear the vote",
+		"check what {a} handled at {@b}. Only a higher term may clear the vote",
 		.property = "one vote per term", .subject = SUBJECT("term", "{0}", 0),
 		.claims = { CLAIM('a', "voted for {x}"), CLAIM_WRONG('b', "cleared its vote") } },
 	not_leading = { "Roles: only the leader sends append_entries", PAPER "5.2",
@@ -165,12 +165,26 @@ static uint64_t restart_after(const struct raft_node *n, uint64_t seq)
 	return seq < n->start_seq ? n->start_seq : 0;
 }
 
+/* The message or timer in whose handler a node made this report. */
+static struct finding_claim claim_trigger(struct play *p, const struct event *report)
+{
+	const struct trace *t = play_trace(p);
+	const struct event *e = report->cause && play_steps_are_exact(p) ? trace_at(t, report->cause) : NULL;
+	if (e && e->kind == EVENT_TIMER)
+		return (struct finding_claim)CLAIM(e->seq, "handled a timer");
+	if (!e || e->kind != EVENT_RECV || e->dst != report->src)
+		return (struct finding_claim)CLAIM(0, "");
+	int64_t term = report_number(trace_body(t, e), "term");
+	return (struct finding_claim)CLAIM(e->seq, play_text(p, "got %s%s", play_quote(p, trace_type_name(t, e->type)),
+		term < 0 ? "" : play_text(p, " of term %lld", (long long)term)));
+}
+
 static void take_term(struct play *p, struct raft *r, struct raft_node *n, const struct event *e, int64_t term)
 {
 	uint64_t restart = restart_after(n, n->term_seq);
 	if (n->term_seq && term < n->term)
 		FAIL_AS(p, &term_back, .at = { n->term_seq, e->seq, restart }, .n = { n->term, term },
-			.text = { restart ? after_kill : "" },
+			.text = { restart ? after_kill : "" }, .claims = { claim_trigger(p, e) },
 			.hint = restart ? "does {a} save its term whenever it changes, and load it in init?" : NULL,
 			.property = restart ? "persistent term and vote" : "monotonic terms");
 	if (n->term_seq && term == n->term)
@@ -193,7 +207,8 @@ static void take_vote(struct play *p, struct raft *r, struct raft_node *n, const
 				restart ? "does {a} save its vote before replying, and load it in init?" : NULL,
 			.property = restart ? "persistent term and vote" : "one vote per term");
 	if (vote == LANE_NONE && n->vote >= 0 && !restart && r->reports != RAFT_ANY)
-		FAIL_AS(p, &lost_vote, .at = { n->vote_seq, e->seq }, .n = { n->term }, .text = { play_node_name(p, n->vote) });
+		FAIL_AS(p, &lost_vote, .at = { n->vote_seq, e->seq }, .n = { n->term }, .text = { play_node_name(p, n->vote) },
+			.claims = { claim_trigger(p, e) });
 	if (vote < 0 || n->vote >= 0)
 		return;
 	n->vote = vote;
@@ -383,7 +398,9 @@ static void need_kept(struct play *p, const struct raft *r, const struct raft_no
 	if (r->folds && w == &log_other && last_term == 0)
 		property = "snapshot consistency";
 	FAIL_AS(p, w, .at = { n->kept_seq, e->seq }, .n = { n->kept, term, last, last_term, commit, n->kept_alone },
-		.property = property);
+		.property = property, .claims = { claim_trigger(p, e) },
+		.hint = installs && w == &log_shorter ? "{a} was handling an install_snapshot. Does it ignore a snapshot that "
+			"ends before its last applied entry?" : NULL);
 }
 
 static void take_state(struct play *p, struct raft *r, const struct event *e)
@@ -404,7 +421,8 @@ static void take_state(struct play *p, struct raft *r, const struct event *e)
 			take_role(p, r, e, &s, new_term);
 	}
 	if (n->commit_seq && commit >= 0 && commit < n->commit)
-		FAIL_AS(p, &commit_back, .at = { n->commit_seq, e->seq }, .n = { n->commit, commit });
+		FAIL_AS(p, &commit_back, .at = { n->commit_seq, e->seq }, .n = { n->commit, commit },
+			.claims = { claim_trigger(p, e) });
 	if (commit >= 0) {
 		n->commit = commit;
 		n->commit_seq = e->seq;

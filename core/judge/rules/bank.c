@@ -7,6 +7,7 @@
 #include "claims.h"
 #include "field.h"
 #include "phase.h"
+#include "query.h"
 #include "suspects.h"
 #include "swarm.h"
 #include "validation.h"
@@ -14,9 +15,8 @@
 enum { ACCOUNTS = BANK_ACCOUNTS, START = 10000, FEW = 500 };
 
 #define ODD "did an invalid transfer move money? Reject transfers from an account to itself and amounts below 1"
-#define ALONE "there is only one client, so add up its transfers by hand. For a rejected transfer, check whether the " \
-	"funds were exactly sufficient. For a read, check the account order, and that both participants had applied the " \
-	"last transfer"
+#define ALONE "there is only one client, so add up its transfers by hand. For a read, check the account order, " \
+	"and that both participants had applied the last transfer"
 
 const struct call bank_calls[] = {
 	{ "balance {account:int}", "balance_ok {balance:int}",
@@ -175,6 +175,35 @@ static void need_balances(struct play *p, const struct lin_op *ops, size_t n)
 	}
 }
 
+static int node_of_account(struct play *p, int64_t account)
+{
+	return 1 + (int)(account % (play_nodes(p) - 1));
+}
+
+/* The last vote that the payer's node sent during a transfer, if it has the usual field; or 0. */
+static uint64_t payer_vote(struct play *p, const struct lin_op *transfer, bool *yes)
+{
+	uint64_t vote = 0;
+	FOR_EVENTS(e, p, transfer->call, EVENT_SEND, NULL) {
+		if (e->seq > transfer->ret)
+			break;
+		if (e->src == node_of_account(p, transfer->from) && field_bool(e->text, "yes", yes) == FIELD_READ)
+			vote = e->seq;
+	}
+	return vote;
+}
+
+static const char *overdraft_hint(struct play *p, const struct lin_op *transfer, uint64_t vote, bool yes)
+{
+	const char *coordinator = "n1 abort after a no vote, and count only the votes on this transfer?";
+	if (vote && !yes)
+		return play_text(p, "the paying account's node voted no. Does %s", coordinator);
+	bool has_both = node_of_account(p, transfer->from) == node_of_account(p, transfer->key);
+	return play_text(p, "does the paying account's node compare its balance with the whole amount%s?%s%s",
+		has_both ? ", also when it stores both accounts, as it does here" : "", vote ? "" : " Does ",
+		vote ? "" : coordinator);
+}
+
 /* While the requests come one at a time, each balance is known. Fails if the first wrong reply is to a transfer. */
 static void need_funds(struct play *p, const struct lin_op *ops, size_t n)
 {
@@ -189,31 +218,33 @@ static void need_funds(struct play *p, const struct lin_op *ops, size_t n)
 			continue;
 		}
 		const struct op *op = history_at(play_history(p), o->index);
+		bool yes = false;
+		uint64_t vote = o->f == TRANSFER ? payer_vote(p, o, &yes) : 0;
+		const struct finding_claim voted = CLAIM(vote, yes ? "voted yes" : "voted no");
 		if (o->f == TRANSFER && o->result)
 			FAIL_OPS(p, OPS(op), .rule = "Validity: a transfer commits only if the funds are sufficient",
 				.expected = play_text(p, "error 22 for a transfer of %lld from account %d to account %d, since the earlier "
 					"transfers had left %lld in account %d", (long long)o->value, (int)o->from, (int)o->key,
 					(long long)now[o->from], (int)o->from),
 				.seen = say_answer(p, op),
-				.hint = play_text(p, "does the paying account's node compare its balance with the whole amount%s? Does n1 "
-					"abort after a no vote, and count only the votes on this transfer?",
-					(o->from - o->key) % (play_nodes(p) - 1) ? ""
-						: ", also when it stores both accounts, as it does here"),
+				.hint = overdraft_hint(p, o, vote, yes),
 				.property = "sufficient funds", .subject = SUBJECT("account", play_text(p, "%d", (int)o->from),
 					op->call_seq),
-				.claims = { CLAIM_WRONG(op->return_seq,
+				.claims = { voted, CLAIM_WRONG(op->return_seq,
 					play_text(p, "took %lld out of %lld", (long long)o->value, (long long)now[o->from])) });
 		if (o->f == TRANSFER && !o->result)
 			FAIL_OPS(p, OPS(op), .rule = "Linearizability: a transfer gets error 22 only for insufficient funds",
 				.expected = play_text(p, "transfer_ok for a transfer of %lld from account %d to account %d, since the "
 					"earlier transfers had left %lld in account %d", (long long)o->value, (int)o->from, (int)o->key,
 					(long long)now[o->from], (int)o->from),
-				.seen = say_answer(p, op), .hint = now[o->from] == o->value ?
+				.seen = say_answer(p, op), .hint = yes ?
+					"the paying account's node voted yes. Why did n1 or the other participant refuse?" :
+					now[o->from] == o->value ?
 					"the funds were exactly sufficient. May an account be emptied?" :
 					"had the paying account's node applied all earlier transfers? Does it vote no for another reason?",
 				.property = "sufficient funds",
 				.subject = SUBJECT("account", play_text(p, "%d", (int)o->from), op->call_seq),
-				.claims = { CLAIM_WRONG(op->return_seq,
+				.claims = { voted, CLAIM_WRONG(op->return_seq,
 					play_text(p, "refused %lld of %lld", (long long)o->value, (long long)now[o->from])) });
 		return;
 	}
@@ -277,6 +308,57 @@ static uint64_t transfer_to_itself(struct play *p, const struct lin_op *bad)
 	return 0;
 }
 
+/* What the node of one account received about a transfer, if its messages have the usual fields. 0: none. */
+struct arrivals {
+	uint64_t prepare;
+	uint64_t foreign;  /* the opposite decision on another transaction, while this one was prepared */
+	uint64_t decision; /* the first copy of its own */
+	uint64_t again;    /* the second */
+};
+
+static struct arrivals arrivals_at(struct play *p, const struct lin_op *transfer, int64_t account, uint64_t until)
+{
+	static const char id_keys[] = "id number tx txn txid txn_id";
+	const struct trace *t = play_trace(p);
+	const char *key = play_text(p, "%lld", (long long)account);
+	int64_t change = account == transfer->from ? -transfer->value : transfer->value;
+	struct arrivals a = { 0 };
+	FOR_EVENTS(e, p, transfer->call, EVENT_RECV, NULL) {
+		if (e->seq > until || a.again)
+			break;
+		if (e->dst != node_of_account(p, account) || !lane_is_node(play_lanes(p), e->src))
+			continue;
+		struct slice body = trace_body(t, e), changes = field_value(body, "changes");
+		bool commit = false;
+		if (!a.prepare && event_is(p, e, "prepare") && !fields_same(body, SLICE("{}"), id_keys) && changes.s &&
+			field_int_or(changes, key, 0) == change)
+			a.prepare = e->seq;
+		if (!a.prepare || !event_is(p, e, "decide") || field_bool(body, "commit", &commit) != FIELD_READ)
+			continue;
+		if (fields_same(body, trace_body(t, trace_at(t, a.prepare)), id_keys))
+			*(a.decision ? &a.again : &a.decision) = e->seq;
+		else if (!a.decision && !a.foreign && commit != (transfer->result != 0) &&
+			(!changes.s || field_value(changes, key).s))
+			a.foreign = e->seq;
+	}
+	return a;
+}
+
+/* The arrivals that can explain why a read sees only this half of an answered transfer. */
+static struct arrivals suspect_arrivals(struct play *p, const struct lin_op *half, const struct lin_op *bad)
+{
+	if (!half || lin_is_maybe(half))
+		return (struct arrivals){ 0 };
+	int64_t lacking = missing(bad) > 0 ? half->key : half->from, ahead = missing(bad) > 0 ? half->from : half->key;
+	struct arrivals a = arrivals_at(p, half, half->result ? lacking : ahead, bad->ret);
+	if (a.foreign)
+		return (struct arrivals){ .prepare = a.prepare, .foreign = a.foreign };
+	if (!half->result)
+		return (struct arrivals){ 0 };
+	struct arrivals other = arrivals_at(p, half, ahead, bad->ret);
+	return (struct arrivals){ .decision = other.again ? other.decision : 0, .again = other.again };
+}
+
 /* The sum is wrong: one half of a transfer is seen, probably of the last acknowledged one of that amount. */
 static _Noreturn void fail_half(struct play *p, const struct lin_op *ops, size_t n, const struct lin_op *bad)
 {
@@ -297,6 +379,9 @@ static _Noreturn void fail_half(struct play *p, const struct lin_op *ops, size_t
 	const struct history *h = play_history(p);
 	const struct op *read = history_at(h, bad->index), *of = half ? history_at(h, half->index) : read;
 	uint64_t invalid = half ? 0 : transfer_to_itself(p, bad);
+	struct arrivals got = later ? (struct arrivals){ 0 } : suspect_arrivals(p, half, bad);
+	const char *foreign = !got.foreign ? "" : play_text(p, "while %s had this transfer prepared, it got the decision "
+		"on another. Does it compare the IDs? If so, ", play_node_name(p, trace_at(play_trace(p), got.foreign)->dst));
 	const char *property = later ? "isolation" : "atomicity";
 	const char *crash = say_crash(p, half ? half->call : good, bad->ret, &kill);
 	const char *who = !half ? crash : play_text(p,
@@ -314,8 +399,8 @@ static _Noreturn void fail_half(struct play *p, const struct lin_op *ops, size_t
 			say_answer(p, read), who, later ? ". A later read has the correct total" : ""),
 		.hint = !half && suspect_malformed(p, ANY_LANE, 1, bad->ret) ? ODD :
 			later ? "are both accounts locked against reads and other transfers from the yes vote until the decision?" :
-			play_text(p, "trace %s on each node. Did all participants act on the same decision, exactly once?%s",
-				half ? "this transfer" : "the transfers since the last correct total",
+			play_text(p, "%strace %s on each node. Did all participants act on the same decision, exactly once?%s",
+				foreign, half ? "this transfer" : "the transfers since the last correct total",
 				suspect_crash(p, ANY_LANE, half ? half->call : good, bad->ret) ?
 				" Were the votes and the decision saved before they were sent, each in one write, and are all of them "
 				"recovered unchanged?" : ""),
@@ -324,8 +409,9 @@ static _Noreturn void fail_half(struct play *p, const struct lin_op *ops, size_t
 			of->call_seq),
 		.claims = { CLAIM(half && of->answer.n ? of->return_seq : 0,
 			of->status == OP_OK ? "committed it" : "replied with an error"), CLAIM(kill, "crashed"),
-			CLAIM(invalid, "got it, with from = to"),
-
+			CLAIM(invalid, "got it, with from = to"), CLAIM(got.prepare, "got its prepare"),
+			CLAIM(got.foreign, half && half->result ? "got another transfer's abort" : "got another transfer's commit"),
+			CLAIM(got.decision, "got its decision"), CLAIM(got.again, "got its decision again"),
 			CLAIM_WRONG(read->return_seq, say_total(p, bad)) });
 }
 

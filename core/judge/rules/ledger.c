@@ -23,8 +23,7 @@ static const struct wording
 	two_requests = { "Agreement: correct replicas execute the same request at each sequence number", PAPER "section 4.2",
 		"only one request is executed at sequence number {0}",
 		"at sequence number {0}, {a} executed {x} ({@a}), but {b} executed {y} ({@b})",
-		"trace sequence number {0} on both replicas. Did each have 2f + 1 matching votes? If the view changed, was the "
-		"latest prepared request carried over?",
+		"trace sequence number {0} on both replicas. Did each have 2f + 1 matching votes?{z}",
 		.property = "agreement", .subject = SUBJECT("sequence number", "{0}", 0),
 		.claims = { CLAIM('a', "executed {x}") } },
 	two_numbers = { "Exactly-once semantics: a request is executed once", PAPER "section 4.1",
@@ -36,9 +35,8 @@ static const struct wording
 	two_orders = { "Agreement: correct replicas execute the same request at each sequence number", PAPER "section 4.2",
 		"{x} has the same sequence number at every replica",
 		"{a} replied with sequence number {0} ({@a}), and {b} with {1} ({@b})",
-		"find the first number at which the replies of {a} and {b} differ. If the view changed, was that request "
-		"carried over, using only verified certificates? Did one execute without a quorum or out of order, skip a "
-		"number, or fail to skip a request that it had already executed?",
+		"find the first number at which the replies of {a} and {b} differ.{y} Did one execute without a quorum or out "
+		"of order, skip a number, or fail to skip a request that it had already executed?",
 		.property = "agreement", .subject = SUBJECT("request", "{x}", 'c'),
 		.claims = { CLAIM('a', "executed it as {0}"), CLAIM_WRONG('b', "executed it as {1}") } },
 	two_sums = { "Correct replies: the sum reflects all earlier requests", PAPER "section 4.1",
@@ -192,14 +190,22 @@ static bool divides(const struct entry *a, const struct entry *b)
 	return a->number == b->number && is_add(a->op) && is_add(b->op) && a->op != b->op;
 }
 
+/* The question, if a replica had announced a new view before either reply; or else "". */
+static const char *if_view_changed(struct play *p, const struct entry *a, const struct entry *b, const char *question)
+{
+	const struct event *e = event_after(p, 0, EVENT_SEND, "new_view");
+	return e && (e->seq < a->seq || e->seq < b->seq) ? question : "";
+}
+
 static _Noreturn void fail_divided(struct play *p, const struct entry *a, const struct entry *b,
 	struct ledger_cause cause)
 {
 	struct finding_claim second = CLAIM(b->seq, play_text(p, "executed %s", say_request(p, b->op)));
 	second.is_wrong = !cause.claim.says;
 	FAIL_AS(p, &two_requests, .at = { a->seq, b->seq, a->op->call_seq, b->op->call_seq }, .n = { a->number },
-		.text = { say_request(p, a->op), say_request(p, b->op) }, .lesson_rule = cause.lesson_rule,
-		.claims = { second, cause.claim });
+		.text = { say_request(p, a->op), say_request(p, b->op),
+			if_view_changed(p, a, b, " If the view changed, was the latest prepared request carried over?") },
+		.lesson_rule = cause.lesson_rule, .claims = { second, cause.claim });
 }
 
 static void need_one_request(struct play *p, const struct ledger *l, ledger_cause_finder find_cause)
@@ -242,7 +248,8 @@ static void need_one_number(struct play *p, const struct ledger *l)
 		if (all[i].op == all[i - 1].op && is_add(all[i].op) && all[i].number != all[i - 1].number)
 			FAIL_AS(p, is_repeated(p, l, all[i].op) ? &two_numbers : &two_orders,
 				.at = { all[i - 1].seq, all[i].seq, all[i].op->call_seq }, .n = { all[i - 1].number, all[i].number },
-				.text = { say_request(p, all[i].op) });
+				.text = { say_request(p, all[i].op), if_view_changed(p, &all[i - 1], &all[i],
+					" If the view changed, was that request carried over, using only verified certificates?") });
 }
 
 /* An add that no node answered may have been executed somewhere, and nobody knows at which number. */

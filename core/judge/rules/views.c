@@ -25,6 +25,7 @@ struct noted {
 	int64_t doubts_ns, misses_ns; /* the first list that doubts it, or lacks it, when all later ones do so too; 0: none */
 	bool was_listed;              /* in any of them */
 	bool doubted, believed;       /* its last list that had the other one did so; it did not any more, after it had */
+	uint64_t doubt_seq, belief_seq; /* the lists in which `doubted` and `believed` last became true */
 };
 
 /* What all lists say of a node, since it went or came back. */
@@ -193,6 +194,14 @@ static bool suspects(const struct views_run *r, int who, int whom)
 	return (r->talk[whom].doubters & lane_bit(who)) != 0;
 }
 
+/* The list in which the node's latest suspicion first showed, unless that is the given one. */
+static struct finding_claim claim_suspicion(const struct views_run *r, int who, int whom, const struct op *list)
+{
+	const struct noted *n = &r->noted[who * r->nodes + whom];
+	bool is_shown = (n->doubted || n->believed) && n->doubt_seq != list->return_seq;
+	return (struct finding_claim)CLAIM(is_shown ? n->doubt_seq : 0, "suspected it");
+}
+
 static const char *hint_for_late(struct views_run *r, int who, int whom)
 {
 	const char *name = play_node_name(r->p, whom);
@@ -206,7 +215,8 @@ static const char *hint_for_late(struct views_run *r, int who, int whom)
 			"often enough, and does the right one win when two conflict?", play_node_name(r->p, who));
 	if (turn && trace_at(play_trace(r->p), turn)->kind == EVENT_REPLY)
 		return play_text(r->p, "does %s announce that it is leaving before it goes silent? Does that update outrank "
-			"what the others know of it, even after a restart, and does it refrain from refuting it?", name);
+			"what the others know of it" IF_RESTART(", even after a restart") ", and does it refrain from refuting it?",
+			name);
 	if (suspects(r, who, whom))
 		return play_text(r->p, "when should %s declare it dead? Is the suspicion timer too long, canceled "
 			"or repeatedly restarted, or does it run only on the node that raised the suspicion?",
@@ -243,6 +253,7 @@ static _Noreturn void fail_late(struct views_run *r, const struct op *op, int wh
 		.hint = hint_for_late(r, op->node, whom), .nodes = lane_bit(whom),
 		.property = late_property(r, op, whom), .subject = subject_of(r, whom),
 		.claims = { claim_turn(r, whom), CLAIM(*first ? r->talk[whom].dropped : 0, "removed it"),
+			claim_suspicion(r, op->node, whom, op),
 			CLAIM_WRONG(op->return_seq, suspects(r, op->node, whom) ? "only suspects it" : "still lists it") } }, proof,
 			ARRAY_LEN(proof));
 }
@@ -268,30 +279,43 @@ static const char *hint_for_newcomer(struct views_run *r, int who)
 		"%s has joined or returned. How does it obtain the full membership list?", play_node_name(r->p, who));
 }
 
-static const char *hint_for_paused(struct views_run *r, int whom)
+static const char *hint_for_paused(struct views_run *r, int by, int whom)
 {
 	const struct trace *t = play_trace(r->p);
 	uint64_t pause = sights_turn(r->sights, whom), resume = last_event(r->p, EVENT_RESUME, whom, LANE_NONE, pause);
 	bool recent = resume && trace_at(t, pause)->t_ns - trace_at(t, resume)->t_ns < r->v->dead_ms * NS_PER_MS;
-	return play_text(r->p, "why was %s omitted during a short pause? %sIs a node suspected first, and is the "
-		"suspicion timeout long enough?", play_node_name(r->p, whom), !recent ? "" :
+	return play_text(r->p, "why was %s omitted during a short pause? %s%s the suspicion timeout long enough?",
+		play_node_name(r->p, whom), !recent ? "" :
 		play_text(r->p, "An earlier pause had ended at %s. Was the old suspicion timer still running? Each "
-			"suspicion needs the full timeout. ", say_time(r->p, trace_at(t, resume)->t_ns)));
+			"suspicion needs the full timeout. ", say_time(r->p, trace_at(t, resume)->t_ns)),
+		r->noted[by * r->nodes + whom].doubted ? "Is" : "Is a node suspected first, and is");
+}
+
+static bool has_left(struct views_run *r, int node)
+{
+	FOR_OPS(op, r->p, r->v->leave)
+		if (r->v->leave && op->node == node && op->call_seq && op->call_seq < sights_turn(r->sights, node))
+			return true;
+	return false;
 }
 
 static const char *hint_for_returned(struct views_run *r, int by, int whom)
 {
 	const char *name = play_node_name(r->p, whom);
-	if (r->noted[by * r->nodes + whom].believed)
-		return play_text(r->p, "did %s remove %s after a refutation? Was the old suspicion timer still "
-			"running, or did an older update win?", play_node_name(r->p, by), name);
-	switch (trace_at(play_trace(r->p), sights_turn(r->sights, whom))->kind) {
+	const struct noted *n = &r->noted[by * r->nodes + whom];
+	const struct event *turn = trace_at(play_trace(r->p), sights_turn(r->sights, whom));
+	/* Only if it was listed as dead before can an older update say so. */
+	bool was_dead = turn->kind != EVENT_RESUME || r->talk[whom].dropped < n->belief_seq;
+	if (n->believed)
+		return play_text(r->p, "%s had stopped suspecting %s, and then removed it. Was the old suspicion timer still "
+			"running%s?", play_node_name(r->p, by), name, was_dead ? ", or did an older update win" : "");
+	switch (turn->kind) {
 	case EVENT_REPLY:
 		if (last_event(r->p, EVENT_RECV, whom, LANE_NONE, trace_count(play_trace(r->p)) + 1) == 0)
 			return play_text(r->p, "no node has received a message from %s. Does it keep sending its request to join until "
 				"one is answered?", name);
-		return play_text(r->p, "is the update that %s has joined gossiped to all members? Do they accept it "
-			"for an unknown node, and does it outrank an earlier leave?", name);
+		return play_text(r->p, "is the update that %s has joined gossiped to all members? %s", name,
+			has_left(r, whom) ? "Does it outrank an earlier leave?" : "Do they accept it for an unknown node?");
 	case EVENT_FAULT:
 		return play_text(r->p, "%s is reachable again. Does any node still probe members that it has declared dead, each "
 			"of them, however long ago that was? Does the reply lead to a refutation?", name);
@@ -299,7 +323,7 @@ static const char *hint_for_returned(struct views_run *r, int by, int whom)
 		return play_text(r->p, "if the others consider %s dead, does it learn this, and refute it with a higher "
 			"incarnation number?", name);
 	case EVENT_PAUSE:
-		return hint_for_paused(r, whom);
+		return hint_for_paused(r, by, whom);
 	default:
 		return play_text(r->p, "%s was only paused. Did it learn that it was suspected, and did its refutation reach "
 			"the others with a higher incarnation number?", name);
@@ -317,9 +341,10 @@ static const char *hint_for_link(struct views_run *r, int by, int whom, uint64_t
 			"reply enough? Does a suspicion begin only after they have all failed?", first, name);
 	if (loss) {
 		const struct event *e = trace_at(play_trace(r->p), loss);
-		return play_text(r->p, "%s is alive, but a message was lost. Does %s probe indirectly and suspect %s before "
-			"removing it, and does %s have time to refute the suspicion?",
-			name, play_node_name(r->p, e->src == whom ? e->dst : e->src), name, name);
+		return play_text(r->p, "%s is alive, but a message was lost. Does %s probe indirectly%s, and does %s have "
+			"time to refute the suspicion?", name, play_node_name(r->p, e->src == whom ? e->dst : e->src),
+			r->noted[by * r->nodes + whom].doubted ? "" : play_text(r->p, " and suspect %s before removing it", name),
+			name);
 	}
 	return play_text(r->p, "why did %s remove %s? Check the last messages between them", first, name);
 }
@@ -407,6 +432,9 @@ static _Noreturn void fail_false(struct views_run *r, const struct op *op, int w
 	finding_add_claim(&f, claim_turn(r, turned));
 	if (!f.property) {
 		f.property = missing_property(r, op, by, whom, turn);
+		const struct noted *n = &r->noted[by * r->nodes + whom];
+		finding_add_claim(&f, claim_suspicion(r, by, whom, op));
+		finding_add_claim(&f, (struct finding_claim)CLAIM(n->believed ? n->belief_seq : 0, "stopped suspecting it"));
 		if (dropped < op->return_seq) /* before the turn, it may have been right */
 			finding_add_claim(&f, (struct finding_claim){ .seq = dropped, .says = "removed it", .is_wrong = dropped > turn });
 		finding_add_claim(&f, (struct finding_claim)CLAIM_WRONG(op->return_seq, "does not list it"));
@@ -481,11 +509,13 @@ static void note(struct views_run *r, const struct op *op, int whom, const struc
 	struct noted *n = &r->noted[op->node * r->nodes + whom];
 	struct talk *t = &r->talk[whom];
 	if (n->since_ns != s->since_ns)
-		*n = (struct noted){ .since_ns = s->since_ns, .doubted = n->doubted };
+		*n = (struct noted){ .since_ns = s->since_ns, .doubted = n->doubted, .doubt_seq = n->doubt_seq };
 	if (t->turn != sights_turn(r->sights, whom))
 		*t = (struct talk){ .turn = sights_turn(r->sights, whom), .doubters = t->doubters, .missers = t->missers,
 			.dropped = t->missers ? t->dropped : 0 };
 	n->was_listed |= listed;
+	if (listed && doubted != n->doubted)
+		*(doubted ? &n->doubt_seq : &n->belief_seq) = op->return_seq;
 	n->believed = listed ? !doubted && (n->doubted || n->believed) : n->believed;
 	n->doubted = listed ? doubted : n->doubted;
 	n->doubts_ns = listed && !doubted ? 0 : n->doubts_ns ? n->doubts_ns : op->return_ns;

@@ -1,5 +1,5 @@
 # test: log-again  a leader that is elected again believes what it knew of the others last time
-# next: check the append_entries_ok replies
+# next: reset match_index
 # rule: 13
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
