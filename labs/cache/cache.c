@@ -290,7 +290,7 @@ static void restore_value(struct play *p)
 	if (json_get_int(play_answer(p, get), "value", again->value - 1) != again->value)
 		FAIL_OPS(p, OPS(again, get), .kind = FINDING_SAFETY, .rule = "freshness: a get reflects every acknowledged put",
 			.expected = play_text(p, "%lld, the value of the last put", (long long)again->value),
-			.seen = say_answer(p, get),
+			.seen = cache_say_get(p, get),
 			.hint = "this web server had put the same value before, and the other one had replaced it. Does every put "
 				"write to the store and invalidate the key?",
 			.lesson_rule = RULE_FRESHNESS, .subject = subject_in_request(p, get, "key"),

@@ -128,6 +128,13 @@ static const struct op *latest_put(struct play *p, const struct op *get, int64_t
 
 /* --- gets --- */
 
+const char *cache_say_get(struct play *p, const struct op *get)
+{
+	struct slice value = field_value(get->answer, "value");
+	return play_text(p, "%s returned %s for key %lld at %s", play_node_name(p, get->node),
+		value.s ? play_quote(p, value) : "null", (long long)get->key, say_time(p, get->return_ns));
+}
+
 /* The last write of the value that the get returned; NULL if it returned null. */
 static const struct store_request *need_source(struct play *p, const struct store_log *log, const struct op *get)
 {
@@ -143,7 +150,7 @@ static const struct store_request *need_source(struct play *p, const struct stor
 		return source;
 	FAIL_OPS(p, OPS(get), .rule = "validity: a get returns a value from the store",
 		.expected = play_text(p, "a value that lin-kv has held for key %lld, or null", (long long)get->key),
-		.seen = say_answer(p, get),
+		.seen = cache_say_get(p, get),
 		.hint = "which key did this value come from, and had the store accepted it? Do keys and values keep their sign "
 			"and all 64 bits? A key without a value reads as null",
 		.lesson_rule = RULE_VALIDITY, .subject = subject_in_request(p, get, "key"),
@@ -235,10 +242,11 @@ static _Noreturn void fail_stale(struct play *p, const struct store_log *log, co
 		.expected = play_text(p, "%lld or a newer value for key %lld: %s acknowledged that put at %s, and the get was "
 			"sent at %s", (long long)put->value, (long long)put->key, play_node_name(p, put->node),
 			say_time(p, put->return_ns), say_time(p, get->call_ns)),
-		.seen = say_answer(p, get),
-		.hint = stale_ms ? "does every entry expire after 1.5 s, counted from its lease and not from its fill or last "
-			"use? Does that hold for null, and in the gutter? "
-			"Does a lease that replaces an expired one get a new token?" :
+		.seen = cache_say_get(p, get),
+		.hint = stale_ms ? play_text(p, "does every entry expire after 1.5 s, counted from its lease and not from its "
+			"fill or last use? Does that hold %sin the gutter? Does a lease that replaces an expired one "
+			"get a new token?",
+			field_value(get->answer, "value").s ? "" : "for null, and ") :
 			"does a put invalidate the key after the store has acknowledged the write, and wait for the cache server "
 			"before it replies?",
 		.property = "freshness", .subject = subject_in_request(p, get, "key"),

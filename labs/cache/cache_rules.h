@@ -26,4 +26,7 @@ void need_fresh_gets(struct play *, int64_t stale_ms);
 /* Each write of a key that clients use comes from a valid put. */
 void need_only_valid_writes(struct play *);
 
+/* "n1 returned 5 for key 0 at 0.120 s" */
+const char *cache_say_get(struct play *, const struct op *);
+
 #endif

@@ -278,8 +278,8 @@ static void need_single_effect(struct play *p, const struct accesses *all)
 				.seen = play_text(p, "%s; then %s; then %s", say_read(p, first),
 					write ? play_text(p, "%s completed", say_write(p, write)) : say_read(p, other), say_read(p, read)),
 				.hint = "that write had not completed at the first read. Can a read return a value before a majority "
-					"has it? Can two writes get the same timestamp, "
-					"or can a retry store one write again with a new one?",
+					"has it? Can two writes get the same timestamp"
+					IF_RETRY(", or can a retry store one write again with a new one") "?",
 				.lesson_rule = write ? RULE_LINEARIZABILITY : RULE_NO_READS_BACK, .subject = subject_of(p, source),
 				.claims = { claim_result(p, first->op, "value"), write ? claim_access(p, write) :
 					claim_result(p, other->op, "value"), claim_wrong_result(p, read->op, "value") });

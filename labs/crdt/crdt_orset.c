@@ -2,9 +2,12 @@
  * was not observed by any remove of it. An update has its element in op->key. */
 #include "crdt.h"
 
+#include "carried.h"
+#include "field.h"
 #include "op_claims.h"
 #include "parts/edge_values.h"
 #include "phase.h"
+#include "query.h"
 #include "swarm.h"
 
 enum { ROUNDS = 4, REQUESTS_PER_ROUND = 45 };
@@ -97,6 +100,45 @@ static _Noreturn void fail_undelivered(struct play *p, const struct op *add, con
 			CLAIM_WRONG(read->return_seq, "still has it") });
 }
 
+/* The last read before `read`, at its node and after the remove, that lacked the element; or NULL. */
+static const struct op *last_absence(struct play *p, const struct op *remove, const struct op *read, int64_t element)
+{
+	const struct op *last = NULL;
+	FOR_OPS(op, p, "read")
+		if (op->node == read->node && op->status == OP_OK && op->call_seq >= remove->call_seq &&
+			ended_before(op, read) && !text_holds_number(field_value(op->answer, "value"), element))
+			last = op;
+	return last;
+}
+
+/* The first arrival at the node of the read, after `since`, of a message with the element from a sender that had not
+ * heard of the remove, although the receiver had. 0: none. */
+static uint64_t stale_arrival(struct play *p, const struct op *remove, const struct op *read, uint64_t since)
+{
+	const struct event *e = NULL;
+	while ((e = next_carrying(p, EVENT_RECV, remove->key, e ? e->seq + 1 : since, read->return_seq, ~(lane_set)0,
+		lane_bit(read->node))))
+		if (was_known(p, remove->call_seq, e->seq, PAST_POSSIBLE) &&
+			!was_known(p, remove->call_seq, trace_message(play_trace(p), e->msg)->seq, PAST_POSSIBLE))
+			return e->seq;
+	return 0;
+}
+
+static const char *why_back(struct play *p, const struct op *remove, const struct op *read, const struct op *absent,
+	uint64_t stale)
+{
+	const char *old = !stale ? "" :
+		play_text(p, " A message that was sent before its sender knew of the remove arrived later (%s)",
+			hint_cite(p, stale));
+	if (absent)
+		return hint_diagnosis(p, absent->return_seq, 0, play_text(p, "%s had already dropped the element's tags at %s. "
+			"What stops a merge from bringing them back?%s", play_node_name(p, read->node),
+			say_time(p, absent->return_ns), old));
+	return crdt_why_missing(p, remove, read, play_text(p, "does a remove cover all tags of the element, from every "
+		"node, and what stops a merge from bringing them back?%s%s",
+		remove->node == read->node ? "" : " Does a node merge every state that it receives?", old));
+}
+
 static void need_live_add(struct play *p, const struct updates *u, const struct op *read, int64_t element)
 {
 	const struct op *add = NULL, *remove = NULL;
@@ -124,18 +166,21 @@ static void need_live_add(struct play *p, const struct updates *u, const struct 
 			.claims = { CLAIM_WRONG(read->return_seq, "returned it") });
 	if (op_is(remove, "remove") && !crdt_possibly_saw(p, remove, add))
 		fail_undelivered(p, add, remove, read);
+	const struct op *absent = last_absence(p, remove, read, element);
+	uint64_t since = absent ? absent->return_seq : remove->call_seq;
+	uint64_t stale = op_is(remove, "remove") ? stale_arrival(p, remove, read, since) : 0;
 	FAIL_OPS(p, OPS(add, remove, read), .rule = "observed remove: a remove cancels the adds that its node has seen",
 		.expected = play_text(p, "no %lld, because every add of it was removed", (long long)element),
 		.seen = play_text(p, "%s. %s, %s, but then %s", say_update(p, add),
 			add->node == remove->node ? "Knowing that" : "When that add should have arrived",
 			op_is(remove, "read") ? crdt_say_value(p, remove) : say_update(p, remove), crdt_say_value(p, read)),
 		.kind = FINDING_SAFETY,
-		.hint = crdt_why_missing(p, remove, read, "does a remove cover all tags of the element, from every node, and "
-			"what stops a merge from bringing them back? Does a node merge every state that it receives?"),
+		.hint = why_back(p, remove, read, absent, stale),
 		.lesson_rule = RULE_OBSERVED_REMOVE, .subject = subject_in_request(p, add, "element"),
 		.claims = { CLAIM(add->call_seq, "added it"),
 			CLAIM(remove->return_seq, op_is(remove, "read") ? "no longer had it" : "removed it"),
-			CLAIM_WRONG(read->return_seq, "has it") });
+			CLAIM(absent && absent != remove ? absent->return_seq : 0, "no longer had it"),
+			CLAIM(stale, "received an older state"), CLAIM_WRONG(read->return_seq, "has it") });
 }
 
 /* The read lacks the added element. It may list another one in its place. */

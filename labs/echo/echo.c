@@ -47,25 +47,37 @@ static const char *where_differs(struct play *p, const char *a, const char *b)
 		"%zu)", i + 1, strlen(a), strlen(b));
 }
 
-/* Which client's request had this value, when it was another's; NULL: none had. */
-static const char *whose(struct play *p, const struct op *op, struct slice value)
+/* Another client's request with this value; or NULL. */
+static const struct op *whose(struct play *p, const struct op *op, struct slice value)
 {
 	const struct history *h = play_history(p);
 	for (size_t i = 0; value.n && i < history_count(h); i++) {
 		const struct op *other = history_at(h, i);
 		if (other->client != op->client && other->call_seq && json_same(json_member(other->request, "echo"), value))
-			return lane_name(play_lanes(p), lane_client(play_lanes(p), other->client));
+			return other;
 	}
 	return NULL;
+}
+
+static const char *client_of(struct play *p, const struct op *op)
+{
+	return lane_name(play_lanes(p), lane_client(play_lanes(p), op->client));
+}
+
+static bool have_same_id(struct play *p, const struct op *a, const struct op *b)
+{
+	const struct trace *t = play_trace(p);
+	return trace_request_id(t, trace_at(t, a->call_seq)) == trace_request_id(t, trace_at(t, b->call_seq));
 }
 
 static const char *same_hint(struct play *p, const struct op *op, struct slice got)
 {
 	const char *want = json_get_string(play_json(p, op->request), "echo", NULL);
-	const char *have = json_get_string(play_answer(p, op), "echo", NULL), *from = whose(p, op, got);
+	const char *have = json_get_string(play_answer(p, op), "echo", NULL);
+	const struct op *from = whose(p, op, got);
 	if (from)
-		return play_text(p, "this value was sent by %s, not by %s. Build each reply from the request that it answers", from,
-			lane_name(play_lanes(p), lane_client(play_lanes(p), op->client)));
+		return play_text(p, "%s. Build each reply from the request that it answers", have_same_id(p, op, from) ?
+			"both requests have the same msg_id, which is unique only for one client" : "two requests were mixed up");
 	return want && have ? where_differs(p, want, have) : "return the value unchanged, whatever its JSON type";
 }
 
@@ -85,12 +97,18 @@ static int rule_of_difference(struct play *p, const struct op *op, struct slice 
 static void need_same(struct play *p, const struct op *op)
 {
 	struct slice sent = json_member(op->request, "echo"), got = json_member(op->answer, "echo");
+	const struct op *from = json_same(sent, got) ? NULL : whose(p, op, got);
 	if (!json_same(sent, got))
 		FAIL_OPS(p, OPS(op), .rule = "integrity: echo_ok returns the value that was sent",
 			.expected = play_text(p, "\"echo\":%s", play_quote(p, sent)),
-			.seen = play_text(p, "\"echo\":%s", play_quote(p, got)), .hint = same_hint(p, op, got),
+			.seen = from ? play_text(p, "%s returned %s to %s, which is the value that %s sent",
+				play_node_name(p, op->node), play_quote(p, got), client_of(p, op), client_of(p, from)) :
+				play_text(p, "\"echo\":%s", play_quote(p, got)),
+			.hint = same_hint(p, op, got),
 			.lesson_rule = rule_of_difference(p, op, got), .subject = SUBJECT("request", "echo", op->call_seq),
-			.claims = { CLAIM_WRONG(op->return_seq, "returned another value") });
+			.claims = { CLAIM(from ? from->call_seq : 0, "received that value"),
+				CLAIM_WRONG(op->return_seq, from ? play_text(p, "returned %s's value", client_of(p, from)) :
+					"returned another value") });
 }
 
 static void need_refusal(struct play *p, const struct op *op)

@@ -226,6 +226,57 @@ static const char *hint_twice(struct play *p, const struct op *read, const struc
 	return KEY;
 }
 
+/* Where n1 first received this add; 0: not before `until`. */
+static uint64_t first_arrival(struct play *p, const struct op *add, uint64_t until)
+{
+	const struct event *e = !add->value || !add->call_seq ? NULL :
+		next_carrying(p, EVENT_RECV, add->value, add->call_seq, until, lane_bit(add->node), lane_bit(SERVER));
+	return e ? e->seq : 0;
+}
+
+/* A later add of the same front end that reached n1 before this one; or NULL. */
+static const struct op *overtaken_by(struct play *p, const struct op *add, uint64_t until)
+{
+	uint64_t arrival = first_arrival(p, add, until);
+	FOR_OPS(later, p, "add")
+		if (later->node == add->node && later->call_seq > add->call_seq && later->value != add->value &&
+			first_arrival(p, later, arrival))
+			return later;
+	return NULL;
+}
+
+static const char *hint_overtaken(struct play *p, const struct op *read, const struct op *add, const char *preface)
+{
+	const struct op *later = overtaken_by(p, add, read->return_seq);
+	if (!later)
+		return NULL;
+	return hint_diagnosis(p, first_arrival(p, later, read->return_seq), first_arrival(p, add, read->return_seq),
+		play_text(p, "%sthe add of %lld reached n1 after %s's later add of %lld. Does n1 keep only the newest key per "
+		"front end, and mistake an older one for a duplicate?", preface, (long long)add->value,
+		play_node_name(p, add->node), (long long)later->value));
+}
+
+/* The adds that reached n1 out of order sum to what the read lacks, within a tenth. NULL: they do not. */
+static const char *hint_reordered(struct play *p, const struct op *read)
+{
+	const struct op *example = NULL;
+	int64_t acknowledged = 0, late = 0;
+	FOR_OPS(add, p, "add") {
+		if (add->value <= 0 || add->status != OP_OK || add->return_seq > read->call_seq)
+			continue;
+		acknowledged += add->value;
+		if (overtaken_by(p, add, read->return_seq)) {
+			late += add->value;
+			example = example ? example : add;
+		}
+	}
+	int64_t missing = read->result < 0 ? 0 : acknowledged - read->result;
+	if (!example || late < missing - missing / 10 || late > missing + missing / 10)
+		return NULL;
+	return hint_overtaken(p, read, example, play_text(p, "the adds that reached n1 out of order sum to %lld, %s the "
+		"missing amount. For example, ", (long long)late, late == missing ? "exactly" : "about"));
+}
+
 static const char *hint_lost(struct play *p, const struct op *read, const struct op *add)
 {
 	struct way w = way_of(p, add, read->return_seq);
@@ -241,9 +292,10 @@ static const char *hint_lost(struct play *p, const struct op *read, const struct
 			"add_ok came before n1 had received this delta. Does the front end wait for n1's acknowledgement?");
 	if (w.restarted || restarted(p, SERVER, add->return_seq, read->return_seq))
 		return add->node != SERVER && had_a_life(p, add->node, add->call_seq) ? ON_DISK " Also, " LIFE : ON_DISK;
-	return had_a_life(p, add->node, add->call_seq) ? LIFE :
-		"does n1 mistake this add for a duplicate? Can two different adds have the same key? Does n1 keep only "
-		"the newest key per front end, although messages can be reordered?";
+	if (had_a_life(p, add->node, add->call_seq))
+		return LIFE;
+	const char *overtaken = has_unique_delta(p, add) ? hint_overtaken(p, read, add, "") : NULL;
+	return overtaken ? overtaken : "does n1 mistake this add for a duplicate? Can two different adds have the same key?";
 }
 
 /* An add that a front said yes to before the read, though nothing of it had come to n1. */
@@ -264,6 +316,9 @@ static const char *hint_several(struct play *p, enum counter_wrong wrong, const 
 			play_text(p, "%s acknowledged the add of %lld at %s, before any message containing that number had reached "
 			"n1. Does it wait for n1's acknowledgement?", play_node_name(p, lost->node),
 			(long long)lost->value, say_time(p, lost->return_ns)));
+	const char *reordered = wrong == COUNTER_LOST ? hint_reordered(p, read) : NULL;
+	if (reordered)
+		return reordered;
 	bool front_crashed = false;
 	for (int i = 1; i < play_nodes(p); i++)
 		front_crashed |= had_a_life(p, i, read->call_seq);

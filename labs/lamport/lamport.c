@@ -155,12 +155,21 @@ static void need_sorted(struct play *p, const struct op *op)
 	if (i == json_array_size(want) && i == json_array_size(got))
 		return;
 	const char *found = say_entry(p, json_array_get(got, i));
+	int64_t time = json_get_int(json_array_get(want, i), "time", 0);
+	int64_t found_time = json_get_int(json_array_get(got, i), "time", 0);
+	const char *hint = "do you compare timestamps as numbers?";
+	if (json_array_size(got) != json_array_size(want))
+		hint = play_text(p, "the reply's length is %zu, not %zu. Do you keep every event, and break ties by node name?",
+			json_array_size(got), json_array_size(want));
+	else if (time == found_time)
+		hint = "these two events have the same timestamp. Do you break ties by node name?";
+	else if (time > INT32_MAX || found_time > INT32_MAX)
+		hint = "one of these timestamps exceeds 32 bits. Do you compare timestamps as numbers, with all 64 bits?";
 	FAIL_OPS(p, OPS(op), .rule = "total order: events are sorted by timestamp, then by node name",
 		.expected = play_quote(p, slice_of(op->data)),
 		.seen = play_text(p, "%s, which has %s in position %zu instead of %s",
 			play_quote(p, json_member(op->answer, "events")), found, i + 1, say_entry(p, json_array_get(want, i))),
-		.hint = "find the first position where the lists differ. Do you compare timestamps as numbers, and break "
-			"ties by node name? Timestamps can exceed 32 bits",
+		.hint = hint,
 		.lesson_rule = RULE_TOTAL_ORDER, .subject = SUBJECT("position", play_text(p, "%zu", i + 1), op->call_seq),
 		.claims = { CLAIM_WRONG(op->return_seq, play_text(p, "put %s there", found)) });
 }
@@ -319,12 +328,62 @@ static bool first_overlap_is_tie(struct play *p, const struct hold *hold, size_t
 	return false;
 }
 
+/* The node had not received a timestamp as high as its request's from this peer when it entered. */
+static bool entered_early(struct play *p, const struct op *lock, int peer)
+{
+	FOR_EVENTS(e, p, 0, EVENT_RECV, NULL)
+		if (e->seq < lock->return_seq && e->src == peer && e->dst == lock->node &&
+			field_int_or(trace_body(play_trace(p), e), "time", 0) >= asked(p, lock))
+			return false;
+	return true;
+}
+
+static const char *why_early(struct play *p, const struct op *lock, int peer)
+{
+	bool is_first = true;
+	FOR_OPS(op, p, "lock")
+		is_first &= op->node != lock->node || op->call_seq >= lock->call_seq;
+	return hint_diagnosis(p, lock->return_seq, last_event(p, EVENT_RECV, peer, lock->node, lock->return_seq),
+		play_text(p, "%s entered with timestamp %lld before it had heard a later one from %s. Does it wait until it has "
+		"received a later timestamp from every other node?%s", play_node_name(p, lock->node), (long long)asked(p, lock),
+		play_node_name(p, peer), is_first ? "" : " This was not its first request: do older messages still count?"));
+}
+
+/* Of the first two nodes that held the lock together, the one with the later request is at fault, whichever entered
+ * first. need_one_holder reports the cases in which the timestamps do not say which that is. */
+static void need_later_waits(struct play *p, const struct hold *hold, size_t n)
+{
+	size_t i = 1;
+	while (i < n && hold[i - 1].to && hold[i - 1].to <= hold[i].from)
+		i++;
+	if (i >= n || !play_order_is_exact(p) || asked(p, hold[i - 1].op) == asked(p, hold[i].op))
+		return;
+	const struct hold *a = &hold[i - 1], *b = &hold[i];
+	bool first_is_later = asked(p, a->op) > asked(p, b->op);
+	const struct op *later = first_is_later ? a->op : b->op, *earlier = first_is_later ? b->op : a->op;
+	const char *name = play_node_name(p, later->node), *rival = play_node_name(p, earlier->node);
+	bool early = entered_early(p, later, earlier->node);
+	FAIL_OPS(p, OPS(a->op, b->op), .rule = "mutual exclusion: the lock has at most one holder at a time",
+		.expected = play_text(p, "%s releases the lock before %s acquires it", rival, name),
+		.seen = play_text(p, "%s acquired it at %s, and %s at %s, before %s had released it", a->who,
+			say_time(p, a->op->return_ns), b->who, say_time(p, b->op->return_ns), a->who),
+		.hint = early ? why_early(p, later, earlier->node) :
+			play_text(p, "%s had the later request, and had heard a later timestamp from %s. Which requests were in its "
+			"queue? Only a release may remove a request", name, rival),
+		.property = "mutual exclusion", .subject = SUBJECT("holder", name, later->call_seq),
+		.claims = { CLAIM(earlier->return_seq, play_text(p, "entered, asked at %lld", (long long)asked(p, earlier))),
+			CLAIM(last_event(p, EVENT_RECV, earlier->node, later->node, later->return_seq),
+				play_text(p, "last heard from %s", rival)),
+			CLAIM_WRONG(later->return_seq, play_text(p, "entered, asked at %lld", (long long)asked(p, later))) });
+}
+
 static void judge_use(struct play *p)
 {
 	struct hold *hold;
 	size_t n = clients_holds(p, &hold);
 	for (size_t i = 0; i < n; i++)
 		need_request(p, hold[i].op);
+	need_later_waits(p, hold, n);
 	need_one_holder(p, hold, n, "the lock", first_overlap_is_tie(p, hold, n) ?
 		HINT_TIE " Does a node wait until its own request is the first?" :
 		"the node with the later request should have waited. Which requests were in its queue, and had it "

@@ -368,6 +368,12 @@ static void need_known(struct play *p, lane_set at, int64_t n)
 	need_versions(p, &versions, SEES_ALL);
 }
 
+const char *quorum_say_read(struct play *p, const struct op *read)
+{
+	return play_text(p, "%s returned %s at %s", play_node_name(p, read->node),
+		play_quote(p, json_member(read->answer, "values")), say_time(p, read->return_ns));
+}
+
 struct op *quorum_read_replica(struct play *p, int node, int64_t key)
 {
 	struct op *op = play_send(p, node, "{\"type\":\"replica\",\"key\":\"%s\"}", key_name(p, key));

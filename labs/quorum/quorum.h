@@ -42,4 +42,7 @@ void quorum_recover(struct play *, int replicas, int64_t keys);
 /* True if a delete of this unused key has no effect, as in the starter. Reports deletes as skipped then. */
 bool quorum_lacks_deletes(struct play *, int64_t key);
 
+/* "n1 returned [1,2] at 0.120 s" */
+const char *quorum_say_read(struct play *, const struct op *);
+
 #endif

@@ -45,7 +45,7 @@ void quorum_handoff_under_load(struct play *p)
 			.rule = "hinted handoff: a replica that returns gets the writes that it missed",
 			.expected = play_text(p, "%lld on %s within 3 s of its restart, while puts of another key continue",
 				(long long)missed->value, play_node_name(p, N2)),
-			.seen = say_answer(p, read),
+			.seen = quorum_say_read(p, read),
 			.hint = has_heard_fallback(p, N2, stream[0]->call_seq) ?
 				"messages from a fallback node reached this replica. "
 				"Do newer hints keep an older one from being sent?" :
@@ -91,7 +91,7 @@ void quorum_handoff_delete(struct play *p)
 			.rule = "hinted handoff: a replica that returns gets the writes that it missed",
 			.expected = play_text(p, "no values for k%d, whose delete was acknowledged while %s was down", DELETED_KEY,
 				play_node_name(p, N3)),
-			.seen = say_answer(p, read),
+			.seen = quorum_say_read(p, read),
 			.hint = "puts were handed off, but this delete was not. Does a fallback node keep and send a hint that has "
 				"no values?",
 			.lesson_rule = RULE_HANDOFF, .subject = subject_in_request(p, delete, "key"),
@@ -117,7 +117,7 @@ void quorum_repair_equal_values(struct play *p)
 			FAIL_OPS(p, OPS(puts[i], read), .kind = FINDING_LIVENESS,
 				.rule = "anti-entropy: replicas converge without reads",
 				.expected = play_text(p, "%d for k%d, 10 s after the partition healed", VALUE, FIRST_EQUAL_KEY + i),
-				.seen = say_answer(p, read),
+				.seen = quorum_say_read(p, read),
 				.hint = "this replica missed puts of one value to many keys. Does a hash cover each key as well as its "
 					"state? Equal hashes cancel under XOR",
 				.lesson_rule = RULE_CONVERGENCE, .subject = subject_in_request(p, read, "key"),

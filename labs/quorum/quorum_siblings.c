@@ -47,7 +47,7 @@ void quorum_need_repeated_value_kept(struct play *p)
 				.expected = play_text(p,
 					"%d and %d, because %d was put again after the get whose context the put of %d had",
 					REPEATED, REPLACEMENT, REPEATED, REPLACEMENT),
-				.seen = say_answer(p, read),
+				.seen = quorum_say_read(p, read),
 				.hint = "does a put get its own dot even if the key already has that value? Does a context cover dots, "
 					"not values?",
 				.lesson_rule = RULE_NO_LOST_UPDATES, .subject = subject_in_request(p, again, "value"),

@@ -159,7 +159,7 @@ void shard_need_one_table(struct play *p)
 {
 	shard_need_found(p);
 	need_order(p, &(struct object){ .take = take, .model = &lin_map, .key = "key", .refusal = ERROR_NO_KEY,
-		.hint = "which node owned this key at each step? Can two nodes serve it concurrently, an old transfer or a "
-			"repeated put overwrite it" IF_CRASH(", or a restart lose a put") "?",
+		.hint = "which node owned this key at each step? Can two nodes serve it concurrently, or an old transfer "
+			IF_RETRY("or a repeated put ") "overwrite it" IF_CRASH(", or a restart lose a put") "?",
 		.diagnose = diagnose });
 }

@@ -144,6 +144,26 @@ static bool fails_only_on_missing_entries(struct play *p)
 	return true;
 }
 
+/* Vector `a` has no entry for a node that `b` names. */
+static bool lacks_entry(struct play *p, struct slice a, struct slice b)
+{
+	struct slice key, value;
+	for (size_t pos = 0; json_member_next(b, &pos, &key, &value);)
+		if (!json_member(a, play_text(p, "%.*s", SLICE_ARG(key))).s)
+			return true;
+	return false;
+}
+
+static bool has_wide_entry(struct slice vector)
+{
+	struct slice key, value;
+	int64_t count;
+	for (size_t pos = 0; json_member_next(vector, &pos, &key, &value);)
+		if (slice_int(value, &count) && count > INT32_MAX)
+			return true;
+	return false;
+}
+
 static void judge_compare(struct play *p)
 {
 	for (int i = 0; play_test(p)->storms && i < play_nodes(p); i++)
@@ -162,8 +182,9 @@ static void judge_compare(struct play *p)
 			.seen = play_text(p, "%s for a = %s and b = %s", play_quote(p, json_member(op->answer, "order")),
 				play_quote(p, a), play_quote(p, b)),
 			.t_ns = op->return_ns + 1, /* 0 would be now */
-			.hint = "compare the two vectors by hand. Does your code check every entry of both, and treat a missing entry as "
-				"0? Entries can exceed 32 bits",
+			.hint = play_text(p, "compare the two vectors by hand. Does your code check every entry of both%s?%s",
+				lacks_entry(p, a, b) || lacks_entry(p, b, a) ? ", and treat a missing entry as 0" : "",
+				has_wide_entry(a) || has_wide_entry(b) ? " Entries can exceed 32 bits" : ""),
 			.lesson_rule = fails_only_on_missing_entries(p) ? RULE_MISSING_ENTRIES : RULE_COMPARISON,
 			.subject = SUBJECT("request", "compare", op->call_seq),
 			.claims = { claim_wrong_result(p, op, "order") });
@@ -205,7 +226,8 @@ static void play_lost_first_write(struct play *p)
 	if (!text_holds_number(json_member(read->answer, "values"), 99))
 		FAIL_OPS(p, OPS(write, read), .rule = "convergence: all replicas eventually return the same values",
 			.kind = FINDING_LIVENESS, .expected = "[99] on both replicas, 1 s after the partition has healed",
-			.seen = say_answer(p, read),
+			.seen = play_text(p, "%s returned %s at %s, without 99", play_node_name(p, read->node),
+				play_quote(p, json_member(read->answer, "values")), say_time(p, read->return_ns)),
 			.hint = "trace this write from replica to replica. Where does it stop, and is it retransmitted after a loss?",
 			.lesson_rule = RULE_CONVERGENCE, .subject = subject_in_request(p, write, "value"),
 			.claims = { CLAIM(write->return_seq, "acknowledged it"), CLAIM_LACKS(read->return_seq, "lacks it") });

@@ -1,6 +1,7 @@
 /* order.c - one order explains every answer: a lab's requests and answers, told to the checker, and its report. */
 #include <stdlib.h>
 
+#include "carried.h"
 #include "claims.h"
 #include "compare.h"
 #include "ddmin.h"
@@ -356,6 +357,16 @@ static _Noreturn void fail_broken(struct play *p, const struct object *o, const 
 		.claims = { claim_of(p, o, one, false), CLAIM(kill, "crashed"), claim_of(p, o, last, true) });
 }
 
+/* The first message in which the node passed on the value of a request before it replied; 0: none. */
+static uint64_t passed_on(struct play *p, const struct op *op)
+{
+	enum { SMALLEST_TRACEABLE = 100 }; /* smaller numbers occur in messages for other reasons */
+	int64_t value = field_int_or(op->request, "value", 0);
+	const struct event *e = value < SMALLEST_TRACEABLE ? NULL :
+		next_carrying(p, EVENT_SEND, value, op->call_seq, op->return_seq, lane_bit(op->node), ANY_LANE);
+	return e ? e->seq : 0;
+}
+
 static _Noreturn void fail_refused(struct play *p, const struct object *o, const struct lin_op *one,
 	const struct lin_op *last)
 {
@@ -363,14 +374,20 @@ static _Noreturn void fail_refused(struct play *p, const struct object *o, const
 	struct lin_op answered = *one;
 	answered.ret = op->return_seq;
 	answered.result = 0;
+	uint64_t sent = passed_on(p, op);
+	struct finding_subject subject = subject_of(p, o, last);
+	if (strcmp(subject.kind, "request") == 0)
+		subject = (struct finding_subject)SUBJECT("request", op->f, op->call_seq);
 	FAIL_OPS(p, OPS(op, then), .rule = "definite failure: a rejected operation has no effect",
 		.expected = play_text(p, "no effect, because error %d guarantees that the operation was not and will not be applied",
 			(int)op->code),
 		.seen = play_text(p, "%s, with error %d; then %s. The replies are consistent only if the rejected operation took "
 			"effect", say_op(p, o, &answered), (int)op->code, say_op(p, o, last)),
-		.hint = "which nodes had already received this request when it was rejected, and did one of them apply it later?",
-		.property = "definite failure", .subject = subject_of(p, o, last),
-		.claims = { CLAIM_WRONG(op->return_seq, play_text(p, "rejected %s", op->f)),
+		.hint = play_text(p, "which nodes had already received this request when it was rejected, and did one of them "
+			"apply it later?%s", !sent ? "" : play_text(p, " Its value was already out (%s), so the outcome was unknown, "
+			"which takes an indefinite error", hint_cite(p, sent))),
+		.property = "definite failure", .subject = subject,
+		.claims = { CLAIM(sent, "sent its value on"), CLAIM_WRONG(op->return_seq, play_text(p, "rejected %s", op->f)),
 			claim_of(p, o, last, false) });
 }
 

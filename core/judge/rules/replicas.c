@@ -362,6 +362,8 @@ static const char *lost_hint(struct play *p, const struct replica_run *run, cons
 	if (traceable && nodes_forward(p, run))
 		return "nodes forwarded other values, but not this one. Was it mistaken for a duplicate, or cleared from the "
 			"pending values? Is the next round still waiting, for example because of a long backoff?";
+	if (nodes_forward(p, run))
+		return "only some nodes return the value, although nodes do forward values. Where does this one stop?";
 	return "only some nodes return the value. Does a node forward values that it learns from other nodes?";
 }
 
@@ -396,6 +398,52 @@ static const char *say_again(struct play *p, const struct event *drop, int64_t v
 		say_time(p, other->t_ns));
 }
 
+/* A message in which `from` sent `to` one of the values submitted around the same time as `v`: the first after `since`,
+ * or else an earlier one. `own` selects the values that `from` accepted, or those that it forwards. 0: none. */
+static uint64_t sent_another(struct play *p, const struct replica_run *run, const struct set_value *v, int from, int to,
+	bool own, uint64_t since)
+{
+	enum { NEARBY = 30 };
+	uint64_t before = 0, after = 0;
+	for (size_t i = v->add > NEARBY ? v->add - NEARBY : 0; i < run->report.n && i < v->add + NEARBY; i++) {
+		int64_t value = run->report.values[i].value;
+		if ((run->add[i]->node == from) != own || run->add[i]->node == to || !is_traceable(p, run, value))
+			continue;
+		const struct event *e = next_carrying(p, EVENT_SEND, value, run->add[i]->call_seq, trace_count(play_trace(p)),
+			lane_bit(from), lane_bit(to));
+		if (e && e->seq < since)
+			before = e->seq;
+		else if (e && (!after || e->seq < after))
+			after = e->seq;
+	}
+	return after ? after : before;
+}
+
+/* No message to `to` had the value. Blames a node that had it, stayed up, and sends other values there. */
+static void blame_holder(struct play *p, const struct replica_run *run, const struct set_value *v, int to,
+	struct finding *f)
+{
+	const struct op *add = run->add[v->add];
+	const char *peer = play_node_name(p, to);
+	bool forwards = nodes_forward(p, run);
+	for (int i = 0; i < play_nodes(p); i++) {
+		int node = (add->node + i) % play_nodes(p);
+		uint64_t had = i ? next_carrier(p, EVENT_RECV, add->call_seq, v->value, lane_bit(node)) : add->call_seq;
+		if (!had || (v->lost_on & lane_bit(node)) || suspect_crash(p, lane_bit(node), had, trace_count(play_trace(p))))
+			continue;
+		uint64_t other = sent_another(p, run, v, node, to, !i || !forwards, had);
+		if (!other)
+			continue;
+		finding_add_claim(f, (struct finding_claim)CLAIM(i ? had : 0, "received it"));
+		finding_add_claim(f, (struct finding_claim)CLAIM_LACKS(other, play_text(p, "never sent it to %s", peer)));
+		if (!i || forwards)
+			f->hint = play_text(p, "%s had this value, and sends other values to %s (%s), but never sent it this one. "
+				"How does it track which peer still needs which value, and what does an acknowledgement clear?%s",
+				play_node_name(p, node), peer, hint_cite(p, other), i ? " Was it mistaken for a duplicate?" : "");
+		return;
+	}
+}
+
 static _Noreturn void fail_lost(struct play *p, const struct replica_run *run, const struct set_value *v)
 {
 	int node = 0;
@@ -405,11 +453,12 @@ static _Noreturn void fail_lost(struct play *p, const struct replica_run *run, c
 	const char *to = play_node_name(p, node), *way = "", *hint = lost_hint(p, run, add, v);
 	bool traceable = is_traceable(p, run, v->value);
 	uint64_t drop = traceable ? next_carrier(p, EVENT_DROP, add->call_seq, v->value, lane_bit(node)) : 0;
+	bool unsent = traceable && node != add->node && !next_carrier(p, EVENT_SEND, add->call_seq, v->value, lane_bit(node));
 	if (drop)
 		way = play_text(p, "; a message carrying it from %s to %s was lost at %s%s",
 			play_node_name(p, trace_at(play_trace(p), drop)->src), to, say_time(p, trace_at(play_trace(p), drop)->t_ns),
 			say_again(p, trace_at(play_trace(p), drop), v->value, &hint));
-	else if (traceable && node != add->node && !next_carrier(p, EVENT_SEND, add->call_seq, v->value, lane_bit(node)))
+	else if (unsent)
 		way = play_text(p, "; no message sent to %s contains %lld", to, (long long)v->value);
 	uint64_t had = node == add->node ? add->call_seq :
 		traceable ? next_carrier(p, EVENT_RECV, add->call_seq, v->value, lane_bit(node)) : 0;
@@ -428,8 +477,10 @@ static _Noreturn void fail_lost(struct play *p, const struct replica_run *run, c
 		.subject = subject_of(p, v->value, add->call_seq),
 		.claims = { CLAIM(add->status == OP_OK ? add->return_seq : add->call_seq,
 				add->status == OP_OK ? "acknowledged it" : "was given it"),
-			CLAIM(crash, "crashed"),
+			CLAIM(node != add->node ? had : 0, "received it"), CLAIM(crash, "crashed"),
 			CLAIM_LACKS(last->return_seq, "lacks it") } };
+	if (unsent)
+		blame_holder(p, run, v, node, &f);
 	f.seen = play_text(p, "%s. For example, %lld was submitted to %s at %s, and %s still did not have it at %s%s",
 		say_lacking(p, run, &f.nodes), (long long)v->value, play_node_name(p, add->node), say_time(p, add->call_ns), to,
 		say_time(p, last->return_ns), way);

@@ -73,11 +73,34 @@ static const char *say_value(struct play *p, const struct op *version)
 	return version ? play_quote(p, json_member(version->request, "value")) : "null";
 }
 
+/* A reply from before the write that has the same session token as the write's own; or NULL. */
+static const struct op *same_token_before(struct play *p, const struct op *write)
+{
+	struct slice token = field_value(write->answer, "token");
+	const struct op *same = NULL;
+	FOR_OPS(op, p, NULL)
+		if (token.s && op->status == OP_OK && op->return_seq < write->call_seq &&
+			fields_same(op->answer, write->answer, "token"))
+			same = op;
+	return same;
+}
+
 static _Noreturn void fail_session(const struct checker *c, const struct access *earlier, const struct access *read)
 {
 	struct play *p = c->p;
 	uint64_t kill = 0;
 	const char *crash = say_crash(p, earlier->op->return_seq, read->op->return_seq, &kill);
+	const char *hint = earlier->is_write ? c->s->read_your_writes_hint : c->s->monotonic_reads_hint;
+	struct finding_claim first = earlier->is_write ? claim_write(p, earlier->op, "value") :
+		claim_result(p, earlier->op, "value");
+	const struct op *same = earlier->is_write ? same_token_before(p, earlier->op) : NULL;
+	if (same) {
+		hint = hint_diagnosis(p, same->return_seq, earlier->op->return_seq, play_text(p, "the token did not advance: "
+			"the write returned %s, which %s had already issued before it. Does the token cover the write?",
+			play_quote(p, field_value(same->answer, "token")), play_node_name(p, same->node)));
+		first.says = play_text(p, "%s, old token", first.says);
+		first.is_wrong = true;
+	}
 	FAIL_OPS(p, OPS(earlier->op, read->op),
 		.rule = earlier->is_write ? "read-your-writes: a client sees its own writes" :
 			"monotonic reads: a client never sees an older value after a newer one",
@@ -88,11 +111,10 @@ static _Noreturn void fail_session(const struct checker *c, const struct access 
 			earlier->is_write ? "wrote" : "read", say_value(p, earlier->version), play_node_name(p, earlier->op->node),
 			say_time(p, earlier->op->return_ns), say_value(p, read->version), play_node_name(p, read->op->node),
 			say_time(p, read->op->return_ns), crash),
-		.hint = earlier->is_write ? c->s->read_your_writes_hint : c->s->monotonic_reads_hint, .evidence = { kill },
+		.hint = hint, .evidence = { kill },
 		.property = earlier->is_write ? "read-your-writes" : "monotonic reads",
 		.subject = subject_in_request(p, read->op, "key"),
-		.claims = { earlier->is_write ? claim_write(p, earlier->op, "value") :
-			claim_result(p, earlier->op, "value"), claim_wrong_result(p, read->op, "value") });
+		.claims = { first, claim_wrong_result(p, read->op, "value") });
 }
 
 /* Walks back through the session. If it saw the read's version, then another, and now the first again, the session has

@@ -166,8 +166,9 @@ static _Noreturn void fail_twice(struct play *p, const struct shares *s, const s
 	FAIL_OPS(p, OPS(s->list[a->node], s->list[b->node]),
 		.rule = "single ownership: each key is stored on exactly one node",
 		.expected = "no key is listed twice",
-		.seen = play_text(p, "there are %zu extra copies; for example, %s is on both %s and %s",
-			twice, a->key, play_node_name(p, a->node), play_node_name(p, b->node)),
+		.seen = play_text(p, "there %s; for example, %s is on both %s and %s",
+			twice == 1 ? "is 1 extra copy" : play_text(p, "are %zu extra copies", twice),
+			a->key, play_node_name(p, a->node), play_node_name(p, b->node)),
 		.hint = "which of the two nodes owns this key? Check why the other one stored it or never deleted it",
 		.property = crash ? PROPERTY_CRASH_SAFETY : PROPERTY_SINGLE_OWNERSHIP,
 		.subject = SUBJECT("key", a->key, write ? write->call_seq : 0),
@@ -176,14 +177,49 @@ static _Noreturn void fail_twice(struct play *p, const struct shares *s, const s
 			CLAIM_WRONG(s->list[b->node]->return_seq, "lists it") });
 }
 
+/* The last acknowledged request that removed this node; or NULL. */
+static const struct op *leave_of(struct play *p, int node)
+{
+	const struct op *leave = NULL;
+	struct slice name = slice_of(play_text(p, "\"%s\"", play_node_name(p, node)));
+	FOR_OPS(op, p, "leave")
+		if (op->status == OP_OK && text_holds_value(op->request, name))
+			leave = op;
+	return leave;
+}
+
+static const char *hint_for_outsider(struct play *p, const struct shares *s, const struct share *a,
+	const struct op *leave)
+{
+	const char *name = play_node_name(p, a->node);
+	if (!leave)
+		return play_text(p, "%s has not joined yet. Check how you handle `spare`", name);
+	const struct op *write = last_write(p, a->key);
+	uint64_t end = s->list[a->node]->return_seq, crash = suspect_crash(p, lane_bit(a->node), leave->call_seq, end);
+	if (write && write->call_seq > leave->return_seq)
+		return hint_diagnosis(p, leave->return_seq, write->call_seq, play_text(p, "this key was written after %s had "
+			"left. Does every node compute owners from the current member list alone?", name));
+	if (leave->node != a->node && last_event(p, EVENT_RECV, LANE_NONE, a->node, end) < leave->call_seq)
+		return hint_diagnosis(p, leave->call_seq, leave->return_seq, play_text(p, "no message has reached %s since the "
+			"leave began. Is the leaving node told, and does the leave wait for its keys?", name));
+	return hint_diagnosis(p, leave->call_seq, leave->return_seq, play_text(p, "%s kept this key through its leave. Does "
+		"it compute owners from the new member list alone, and does the leave wait for its keys?%s", name,
+		crash ? " It has also restarted: had it saved the change?" : ""));
+}
+
 static _Noreturn void fail_outsider(struct play *p, const struct shares *s, const struct share *a)
 {
+	const struct op *leave = leave_of(p, a->node);
+	const char *name = play_node_name(p, a->node);
 	FAIL_OPS(p, OPS(s->list[a->node]), .rule = "membership: only members store keys",
 		.expected = play_text(p, "no keys on %s, which is not a member", play_node_name(p, a->node)),
-		.seen = play_text(p, "%s stores %zu keys, including %s", play_node_name(p, a->node), s->kept[a->node], a->key),
-		.hint = "does every node have the current member list? Check how you handle `spare` and `leave`",
+		.seen = play_text(p, "%s stores %zu key%s, including %s%s", name, s->kept[a->node],
+			s->kept[a->node] == 1 ? "" : "s", a->key,
+			leave ? play_text(p, ", although its leave was acknowledged at %s", say_time(p, leave->return_ns)) : ""),
+		.hint = hint_for_outsider(p, s, a, leave),
 		.property = PROPERTY_SINGLE_OWNERSHIP, .subject = SUBJECT("key", a->key, 0),
-		.claims = { CLAIM_WRONG(s->list[a->node]->return_seq, "lists it as a non-member") });
+		.claims = { CLAIM(leave ? leave->return_seq : 0, play_text(p, "said that %s has left", name)),
+			CLAIM_WRONG(s->list[a->node]->return_seq, "lists it as a non-member") });
 }
 
 static _Noreturn void fail_stranger(struct play *p, const struct shares *s, const struct share *a)

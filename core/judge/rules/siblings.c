@@ -260,18 +260,20 @@ static void need_kept(struct play *p, const struct siblings *v, size_t read)
 		const struct op *other = came ? rival(v, read, old) : NULL;
 		const char *way = other ? play_text(p, "%s, and %s", say_write(p, v, old), say_write(p, v, other)) :
 			say_write(p, v, old);
+		const struct event *got = next_carrying(p, EVENT_RECV, value_of(v, old), old->call_seq, op->call_seq, ANY_LANE,
+			old->node == op->node ? 0 : lane_bit(op->node));
 		struct finding f = { .rule = came ? "no lost updates: only a causally later write replaces a value" :
 				"convergence: all replicas eventually return the same values",
 			.expected = play_text(p, "%lld is on %s%s, because no causally later write has replaced it",
 				(long long)value_of(v, old), play_node_name(p, op->node), op->final ? " in the final read" : ""),
-			.seen = play_text(p, "%s; then %s", way, say_read(p, v, read)),
-			.hint = other ? "compare the version vectors of these two writes. Does your node detect concurrent writes and keep "
-				"both? Did both reach this replica?" :
+			.seen = play_text(p, "%s; then %s, without %lld", way, say_read(p, v, read), (long long)value_of(v, old)),
+			.hint = other ? play_text(p, "compare the version vectors of these two writes. Does your node detect concurrent "
+				"writes and keep both?%s", got || old->node == op->node ? "" : " Did both reach this replica?") :
 				hint_for_stopped(p, old, op),
 			.kind = came ? FINDING_SAFETY : FINDING_LIVENESS,
 			.property = came ? "no lost updates" : "convergence", .subject = subject_of(p, v, old),
 			.claims = { CLAIM(old->return_seq, "acknowledged it"),
-				CLAIM(other ? other->call_seq : 0, "got a concurrent write"),
+				CLAIM(other ? other->call_seq : 0, "got a concurrent write"), CLAIM(got ? got->seq : 0, "received it"),
 				CLAIM_LACKS(op->return_seq, "lacks it") } };
 		if (other)
 			play_fail_ops(p, OPS(old, other, op), f);

@@ -3,7 +3,9 @@
 
 #include <stdlib.h>
 
+#include "carried.h"
 #include "copies.h"
+#include "field.h"
 #include "op_claims.h"
 #include "scene.h"
 #include "suspects.h"
@@ -151,6 +153,49 @@ static const char *say_write(struct story *s, const struct op *write)
 		say_time(s->p, write->return_ns));
 }
 
+/* "n1 returned [1,2] at 0.120 s". A long list is only counted. */
+static const char *say_read(struct story *s, const struct op *read)
+{
+	enum { LISTED = 8 };
+	size_t n = ((const struct shown *)read->data)->n;
+	const char *values = n > LISTED ? play_text(s->p, "%zu values", n) :
+		n ? play_quote(s->p, json_member(read->answer, s->v->list)) : "no values";
+	return play_text(s->p, "%s returned %s at %s", play_node_name(s->p, read->node), values,
+		say_time(s->p, read->return_ns));
+}
+
+static const char *say_read_with(struct story *s, const struct op *read, int64_t value)
+{
+	return play_text(s->p, "%s, %s %lld", say_read(s, read), shows(read->data, value) ? "including" : "without",
+		(long long)value);
+}
+
+/* The node of the read, and those whose replies reached it meanwhile. */
+static lane_set responders(struct play *p, const struct op *read)
+{
+	const struct trace *t = play_trace(p);
+	lane_set nodes = lane_bit(read->node);
+	for (uint64_t seq = read->call_seq; seq < read->return_seq; seq++) {
+		const struct event *e = trace_at(t, seq);
+		const struct event *request = e->kind == EVENT_RECV && e->dst == read->node ? trace_request(t, e) : NULL;
+		if (request && request->cause == read->call_seq && lane_is_node(play_lanes(p), e->src))
+			nodes |= lane_bit(e->src);
+	}
+	return nodes;
+}
+
+/* Before the read, the value was sent to one of its responders, which has stayed up. Returns that arrival; or 0. */
+static uint64_t arrival_at_responder(struct play *p, const struct op *read, const struct op *write)
+{
+	lane_set nodes = responders(p, read);
+	const struct event *e = NULL;
+	while ((e = next_carrying(p, EVENT_RECV, write->value, e ? e->seq + 1 : write->call_seq, read->call_seq, ANY_LANE,
+		nodes)))
+		if (!trace_request(play_trace(p), e) && !suspect_crash(p, lane_bit(e->dst), e->seq, read->return_seq))
+			return e->seq;
+	return 0;
+}
+
 /* A later read shows it: then it was not lost. */
 static bool comes_later(struct story *s, const struct op *read, int64_t value)
 {
@@ -187,15 +232,16 @@ static const char *say_holder(struct story *s, const struct op *read, const stru
 		"It has restarted since. Did it save the value, and resume sending it?" : "What did it do with it?");
 }
 
-static const char *hint_for_lost_sibling(struct story *s, const struct op *read, bool crashed)
+static const char *hint_for_lost_sibling(struct story *s, const struct op *read, uint64_t got, bool crashed)
 {
 	enum { MANY = 8 };
 	size_t n = ((const struct shown *)read->data)->n;
 	if (n >= MANY)
 		return play_text(s->p, "this read has %zu other siblings. Is there a limit on their number? If not, how does a "
 			"node compare versions, and can it detect concurrent writes?", n);
-	return play_text(s->p, "the read has only one of these two values. Did it reach a replica with the other? How does a "
+	return play_text(s->p, "the read has only one of these two values. %s How does a "
 		"node compare versions, and can it detect concurrent writes?%s",
+		got ? "The other had reached a node that took part in it." : "Did it reach a replica with the other?",
 		crashed ? " Did a crash lose the value, or make a node use a version twice?" : "");
 }
 
@@ -211,6 +257,10 @@ static const char *hint_for_missing(struct story *s, const struct op *read, cons
 	if (s->promised == SEES_OWN && read->node == write->node)
 		return "the same node coordinated the write and the read. Does it store the value locally, and include its own "
 			"copy in reads?";
+	uint64_t got = arrival_at_responder(p, read, write);
+	if (got)
+		return play_text(p, "the value had reached a node that took part in this read (%s). Did that node's merge keep "
+			"it, and the read's? Can two writes get the same version?", hint_cite(p, got));
 	return play_text(p, "which nodes had stored the value when it was acknowledged, and which responded to this read? If "
 		"the two sets overlap, check that the shared node %s", crash ? "saved the value and returned it" : "returned it");
 }
@@ -223,22 +273,23 @@ static _Noreturn void fail_missing(struct story *s, const struct op *read, const
 	const char *crash = say_crash(p, write->call_seq, read->return_seq, &kill);
 	uint64_t all_crashed = read->final ? 0 : crash_of_all_copies(s, write, read);
 	const char *property = read->final ? PROPERTY_REPLICAS_CONVERGE : "no lost updates";
+	const char *seen = play_text(p, "%s%s", say_read_with(s, read, write->value), crash);
+	uint64_t got = arrival_at_responder(p, read, write);
 	if (other)
 		FAIL_OPS(p, OPS(write, other, read),
 			.rule = "no lost updates: a write replaces only the values that its client has read", .evidence = { kill },
 			.expected = play_text(p, "%s is still present, because the client that wrote %lld had not read it",
 				say_write(s, write), (long long)other->value),
-			.seen = play_text(p, "%s%s", say_answer(p, read), crash),
-			.hint = hint_for_lost_sibling(s, read, kill != 0),
+			.seen = seen, .hint = hint_for_lost_sibling(s, read, got, kill != 0),
 			.property = all_crashed ? "durability" : property, .subject = subject_in_request(p, write, s->v->value),
-			.claims = { CLAIM(write->return_seq, "acknowledged it"), claim_update(s, other),
+			.claims = { CLAIM(write->return_seq, "acknowledged it"), claim_update(s, other), CLAIM(got, "received it"),
 				CLAIM(all_crashed, "crashed"), CLAIM_LACKS(read->return_seq, "lacks it") });
 	FAIL_OPS(p, OPS(write, read), .rule = promise(s, read), .evidence = { kill }, .expected = say_write(s, write),
-		.seen = play_text(p, "%s%s", say_answer(p, read), crash),
+		.seen = seen,
 		.hint = hint_for_missing(s, read, write), .kind = read->final ? FINDING_LIVENESS : FINDING_SAFETY,
 		.property = all_crashed ? "durability" : promised_property(s, read),
 		.subject = subject_in_request(p, write, s->v->value),
-		.claims = { CLAIM(write->return_seq, "acknowledged it"), CLAIM(all_crashed, "crashed"),
+		.claims = { CLAIM(write->return_seq, "acknowledged it"), CLAIM(got, "received it"), CLAIM(all_crashed, "crashed"),
 			CLAIM_LACKS(read->return_seq, "lacks it") });
 }
 
@@ -250,7 +301,8 @@ static _Noreturn void fail_back(struct story *s, const struct op *read, int64_t 
 	bool misses_tombstone = removed && was_known(p, by->call_seq, read->return_seq, PAST_POSSIBLE);
 	/* A replica that was not in the write's quorum may have missed it. That violates liveness, not safety. */
 	if (read->final && !(possible_copies(p, by) & lane_bit(read->node)))
-		FAIL_OPS(s->p, OPS(by, read), .rule = promise(s, read), .expected = say_write(s, by), .seen = say_answer(s->p, read),
+		FAIL_OPS(s->p, OPS(by, read), .rule = promise(s, read), .expected = say_write(s, by),
+			.seen = say_read_with(s, read, value),
 			.hint = misses_tombstone ? HINT_TOMBSTONE : HINT_MISSED, .kind = FINDING_LIVENESS,
 			.property = PROPERTY_REPLICAS_CONVERGE, .subject = subject_in_request(p, write, s->v->value),
 			.claims = { claim_update(s, by), CLAIM_WRONG(read->return_seq, "still has it") });
@@ -258,7 +310,7 @@ static _Noreturn void fail_back(struct story *s, const struct op *read, int64_t 
 		.rule = removed ? "no resurrection: a deleted value does not reappear" :
 			"Overwriting: a put replaces the values that its context covers", .kind = FINDING_SAFETY,
 		.expected = play_text(s->p, "%lld is absent, because it was superseded by %s", (long long)value, say_write(s, by)),
-		.seen = say_answer(s->p, read),
+		.seen = say_read_with(s, read, value),
 		.hint = play_text(s->p, "%s%s", removed && read->final ? HINT_TOMBSTONE : removed ?
 			"did the delete remove the value from w nodes? Do they keep a tombstone, and does the read merge it?" :
 			"the writer had read the old value. Does its context cover that value? Do both put and merge discard the "
@@ -279,7 +331,7 @@ static _Noreturn void fail_refused(struct story *s, const struct op *write, cons
 	FAIL_OPS(p, OPS(write, read), .rule = "definite failure: a rejected write is never visible",
 		.expected = play_text(p, "no read returns %lld, because %s rejected the %s with the definite error %d",
 			(long long)write->value, node, write->f, write->code),
-		.seen = say_answer(p, read),
+		.seen = say_read_with(s, read, write->value),
 		.hint = play_text(p, "can %s be sure that no replica stored this value? If not, use error 13, which means that the "
 			"outcome is unknown", node),
 		.property = "definite failure", .subject = subject_in_request(p, write, s->v->value),
@@ -294,7 +346,8 @@ static void need_known(struct story *s, const struct op *read, const struct show
 		if (!write)
 			FAIL_OPS(p, OPS(read), .rule = "integrity: a read returns only values that clients wrote",
 				.expected = "only values that were written to this key",
-				.seen = say_answer(p, read), .hint = play_text(p, "could this value come from another key%s?",
+				.seen = say_read_with(s, read, shown->value[i]),
+				.hint = play_text(p, "could this value come from another key%s?",
 					suspect_malformed(p, ANY_LANE, 1, read->return_seq) ? ", or from a malformed request" : ""),
 				.property = "integrity", .subject = SUBJECT("value", say_number(p, shown->value[i]), 0),
 				.claims = { CLAIM_WRONG(read->return_seq, "returned it") });
@@ -304,7 +357,7 @@ static void need_known(struct story *s, const struct op *read, const struct show
 			if (shown->value[k] == shown->value[i])
 				FAIL_OPS(p, OPS(write, read), .rule = "no duplication: a read returns each value once",
 					.expected = say_write(s, write),
-					.seen = say_answer(p, read),
+					.seen = play_text(p, "%s twice", say_read_with(s, read, write->value)),
 					.hint = "a write can arrive over two paths. How does your merge recognize identical versions?",
 					.property = "integrity", .subject = subject_in_request(p, write, s->v->value),
 					.claims = { CLAIM_WRONG(read->return_seq, "returned it twice") });

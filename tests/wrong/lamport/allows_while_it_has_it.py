@@ -1,5 +1,5 @@
 # test: use-two  Ricart and Agrawala: lets an answer wait while it wants the resource, and not while it has it
-# next: Which requests were in its queue, and had it received a later timestamp
+# next: Which requests were in its queue
 # rule: 10
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "right/lamport"))

@@ -1,5 +1,5 @@
 # test: use-five  Ricart and Agrawala: compares a request with its clock, and not with its own request
-# next: the later request should have waited
+# next: Which requests were in its queue
 # rule: 12, 10
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "right/lamport"))

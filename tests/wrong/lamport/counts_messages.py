@@ -1,5 +1,5 @@
 # test: use-five  counts messages since its request, not the nodes that they came from
-# next: Which requests were in its queue, and had it received a later timestamp
+# next: before it had heard a later one from
 # rule: 10, 12
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lamport/python"))

@@ -1,5 +1,5 @@
 # test: use-two  gives the resource back and leaves its request in its own queue
-# next: Which requests were in its queue, and had it received a later timestamp
+# next: Which requests were in its queue
 # rule: 10, 13
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lamport/python"))

@@ -1,5 +1,5 @@
 # test: storm  after a restart, n1 takes the end of its announcement for the end of a waiting change
-# next: `spare` and `leave`
+# next: does the leave wait for its keys
 # rule: 5
 import pathlib
 import sys
