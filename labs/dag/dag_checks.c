@@ -148,7 +148,8 @@ static void need_pairs(struct play *p, const struct op *op, const struct rdd *r)
 		.lesson_rule = suspect_any_fault(p, 1, op->return_seq) ? RULE_CORRECT_RECOVERY : RULE_CORRECT_OUTPUT,
 		.subject = SUBJECT("key", play_text(p, "%lld", (long long)key), op->call_seq),
 		.claims = { CLAIM(suspect_crash(p, ANY_LANE, 1, op->return_seq), "crashed"),
-			CLAIM_WRONG(op->return_seq, "returned wrong pairs") });
+			CLAIM_WRONG(op->return_seq, count < r->count ? play_text(p, "left out %zu of %zu pairs", r->count - count,
+				r->count) : "returned wrong pairs") });
 }
 
 /* --- stages --- */

@@ -10,6 +10,7 @@ enum { ACCURATE_PERCENT = 75, QUERIES_PER_BIT = 3, TIMEOUT_MS = 250 /* with a ma
 struct transcript {
 	int target, queries, hops;
 	lane_set asked, replied;
+	uint64_t asked_at[NODES_MAX]; /* the latest query to the node */
 	uint64_t replied_at[NODES_MAX]; /* the arrival of the node's reply */
 	uint64_t told_at[NODES_MAX]; /* the arrival of the first reply that named the node; 0: none did */
 	int depth[NODES_MAX];        /* 1 for a contact of the initiator, 2 for a contact of those, and so on */
@@ -72,6 +73,7 @@ static struct transcript read_transcript(struct play *p, const struct op *op, ui
 		if (is_query(p, op, e, t.target)) {
 			t.queries++;
 			t.asked |= lane_bit(e->dst);
+			t.asked_at[e->dst] = seq;
 			t.depth[e->dst] += !t.depth[e->dst];
 			t.hops = t.depth[e->dst] > t.hops ? t.depth[e->dst] : t.hops;
 		} else if (reply && event_is(p, reply, "find_node_ok") && answers_query(p, op, reply, t.target)) {
@@ -133,7 +135,8 @@ static void need_replies(struct play *p, const struct op *op, const struct trans
 			"this node has crashed. Does a candidate that times out leave the result, "
 			"even if later replies name it again?",
 		.lesson_rule = RULE_LIVE_RESULT, .subject = kad_node_subject(p, node),
-		.claims = { CLAIM_WRONG(op->return_seq, "returned it unanswered") });
+		.claims = { CLAIM(t->told_at[node], "learned of it"), CLAIM(t->asked_at[node], "queried it"),
+			CLAIM_WRONG(op->return_seq, "returned it unanswered") });
 }
 
 /* False if a node crashed or joined meanwhile, or another lookup of this target may be mixed into the transcript. */
@@ -189,6 +192,41 @@ int kad_skipped_candidate(struct play *p, const struct op *put, lane_set holders
 	return kad_count_closer(p, holders, node, t.target) < KAD_K ? node : -1;
 }
 
+/* The node's place by distance among all that the lookup knew of, dead or alive. The closest has rank 1. */
+static int rank_of(struct play *p, const struct op *op, const struct transcript *t, int node)
+{
+	lane_set known = t->asked | lane_bit(op->node);
+	for (int other = 0; other < play_nodes(p); other++)
+		known |= t->told_at[other] ? lane_bit(other) : 0;
+	return 1 + kad_count_closer(p, known, node, t->target);
+}
+
+static const char *say_omission(struct play *p, const struct op *op, const struct transcript *t, int node)
+{
+	if (node == op->node)
+		return play_text(p, "although it is itself candidate %d by distance", rank_of(p, op, t, node));
+	const char *fate = !t->asked_at[node] ? "never queried" : t->replied_at[node] ? "had a reply from" :
+		"did not wait for";
+	return play_text(p, "and %s %s, its candidate %d by distance, which %s had named", fate, play_node_name(p, node),
+		rank_of(p, op, t, node), play_node_name(p, trace_at(play_trace(p), t->told_at[node])->src));
+}
+
+static const char *why_omitted(struct play *p, const struct op *op, const struct transcript *t, int node)
+{
+	lane_set dead = t->asked & ~t->replied & kad_overlay(p)->crashed;
+	if (node == op->node)
+		return "is the node that runs the lookup a candidate too?";
+	if (t->replied_at[node])
+		return "does a candidate that has replied stay in the result? Does each lookup have its own state?";
+	if (dead)
+		return play_text(p, "%s had crashed, and did not reply. Does the lookup continue with the next candidate after "
+			"a timeout?%s", say_nodes(p, dead), rank_of(p, op, t, node) > KAD_K ?
+			" Does it keep the candidates beyond the k closest for that?" : "");
+	return t->asked_at[node] ? "does the lookup go on until the k closest candidates have all replied?" :
+		"does every contact in a reply become a candidate? Does the lookup go on until the k closest candidates have "
+		"all replied?";
+}
+
 static void need_no_closer_candidate(struct play *p, const struct op *op, const struct transcript *t, lane_set result,
 	int farthest)
 {
@@ -201,15 +239,12 @@ static void need_no_closer_candidate(struct play *p, const struct op *op, const 
 		.source = "Kademlia, section 2.3",
 		.expected = play_text(p, "the result for target %d includes %s, which is alive", t->target,
 			kad_say_node(p, node)),
-		.seen = play_text(p, "%s, although %s", say_answer(p, op), node == op->node ? "it is itself a candidate" :
-			play_text(p, "it had learned of that node when %s", say_event(p, t->told_at[node]))),
-		.hint = t->asked & o->crashed ?
-			"one of the queried nodes has crashed. Does the lookup continue with the next candidate after a timeout?" :
-			"does every contact in a reply become a candidate, as well as this node itself? Does each lookup have "
-			"its own state?",
+		.seen = play_text(p, "%s, %s", say_answer(p, op), say_omission(p, op, t, node)),
+		.hint = why_omitted(p, op, t, node),
 		.evidence = { node == op->node ? 0 : t->told_at[node] },
 		.lesson_rule = RULE_CLOSEST_CANDIDATES, .subject = kad_node_subject(p, node),
 		.claims = { CLAIM(node == op->node ? 0 : t->told_at[node], "learned of it"),
+			CLAIM(t->asked_at[node], "queried it"), CLAIM(t->replied_at[node], "got its reply"),
 			CLAIM_LACKS(op->return_seq, "left it out") });
 }
 

@@ -121,8 +121,8 @@ static void need_copies(struct play *p, const struct op *put, lane_set holders)
 			.expected = play_text(p, "%d to %d nodes store key %d when put_ok is sent", least, 2 * KAD_K,
 				key_of(p, put)),
 			.seen = play_text(p, "it is stored at %s", say_nodes(p, holders)),
-			.hint = "does put send store to all k nodes that its lookup returns, and only to them, "
-				"and wait for their replies?",
+			.hint = copies > least ? "does put send store only to the k nodes that its lookup returns?" :
+				"does put send store to all k nodes that its lookup returns, and wait for their replies?",
 			.lesson_rule = RULE_REPLICATION, .subject = kad_key_subject(p, key_of(p, put)),
 			.claims = { CLAIM_WRONG(put->return_seq, kad_say_copies(p, holders)) });
 	int skipped = kad_skipped_candidate(p, put, holders);
@@ -131,8 +131,8 @@ static void need_copies(struct play *p, const struct op *put, lane_set holders)
 			.expected = play_text(p, "key %d is stored at %s, one of the %d closest live nodes that the lookup found",
 				key_of(p, put), kad_say_node(p, skipped), KAD_K),
 			.seen = play_text(p, "it is stored at %s", say_nodes(p, holders)),
-			.hint = "does put wait until the k closest candidates have replied, and store at all of them, "
-				"itself included?",
+			.hint = skipped == put->node ? "does put count this node among the k closest, and store at all of them?" :
+				"does put wait until the k closest candidates have replied, and store at all of them?",
 			.lesson_rule = RULE_PLACEMENT, .subject = kad_key_subject(p, key_of(p, put)),
 			.claims = { CLAIM_WRONG(put->return_seq, play_text(p, "did not store it at %s",
 			play_node_name(p, skipped))) });
@@ -244,7 +244,8 @@ static void need_get(struct play *p, int key, lane_set holders, const char *rema
 			say_nodes(p, holders)),
 		.seen = play_text(p, "%s all replied with error %d", say_nodes(p, tried), NO_SUCH_KEY),
 		.hint = play_text(p, "%sdoes get continue until it has the value, or the k closest live nodes have all replied "
-			"without it? 0 is a value too, and so is -1", remark),
+			"without it?%s", remark, kad_value_of(p, key) == 0 ? " 0 is a value too" :
+			kad_value_of(p, key) < 0 ? " A value can be negative" : ""),
 		.lesson_rule = RULE_RETRIEVAL, .subject = kad_key_subject(p, key),
 		.claims = { CLAIM(holders ? kad_overlay(p)->inspected[lane_first(holders)] : 0, "holds it"),
 			CLAIM_WRONG(op->return_seq, "did not find it") });

@@ -6,6 +6,7 @@
 
 #include "canon.h"
 #include "claims.h"
+#include "concurrent_job.h"
 #include "eventual_reply.h"
 #include "kit.h"
 #include "need_field.h"
@@ -123,7 +124,7 @@ static _Noreturn void fail_page(struct play *p, const struct op *op, int64_t pag
 	const char *readers = say_readers(p, op, page, at);
 	const char *all = others ? play_text(p, " (%lld pages are affected)", (long long)others + 1) : "";
 	const char *crash = times ? "" : say_crash(p, op->call_seq, op->return_seq, &kill);
-	FAIL_OPS(p, OPS(op), .rule = "Exactly-once processing: each page is counted once",
+	FAIL_JOB_RESULT(p, op, .rule = "Exactly-once processing: each page is counted once",
 		.expected = play_text(p,
 			"each of the %lld pages contributes once to the result of %s", (long long)pages_of(p, op), op->f),
 		.seen = play_text(p, "judging by the counts of its words, page %lld %s%s%s%s", (long long)page,
@@ -198,7 +199,7 @@ static void need_no_others(struct play *p, const struct op *op, const json_t *se
 	void *at = json_object_iter((json_t *)(uintptr_t)seen);
 	for (; at; at = json_object_iter_next((json_t *)(uintptr_t)seen, at))
 		if (slice_int(slice_of(json_object_iter_key(at)), &page) && page >= n)
-			FAIL_OPS(p, OPS(op), .rule = "Correct output: only the requested pages are counted",
+			FAIL_JOB_RESULT(p, op, .rule = "Correct output: only the requested pages are counted",
 				.expected = play_text(p, "no page after page %lld", (long long)n - 1),
 				.seen = play_text(p, "the result has the word %lld, which ends that page", (long long)page),
 				.lesson_rule = was_requested(p, op, page) ? RULE_JOB_ISOLATION : rule_of_output,
@@ -240,11 +241,12 @@ static void need_results_merged_once(struct play *p, const struct op *op, const 
 			at[at[1] ? 0 : 1] = seq;
 	}
 	if (at[0])
-		FAIL_OPS(p, OPS(op), .rule = "Exactly-once processing: each reduce result is counted once",
+		FAIL_JOB_RESULT(p, op, .rule = "Exactly-once processing: each reduce result is counted once",
 			.expected = play_text(p, "the count %lld for \"%s\"", count, word),
-			.seen = play_text(p, "%lld, and every other wrong count is doubled too", 2 * count),
+			.seen = play_text(p, "n1 returned %lld, and every other wrong count is doubled too", 2 * count),
 			.hint = play_text(p, "the right count arrived twice: %s, and %s. Does n1 merge the output of only one attempt "
-				"of a reduce task, even if its worker fails later?", hint_cite(p, at[0]), hint_cite(p, at[1])),
+				"of a reduce task" IF_CRASH(", even if its worker fails later") "?", hint_cite(p, at[0]),
+				hint_cite(p, at[1])),
 			.evidence = { at[0], at[1] },
 			.property = "exactly-once processing", .subject = SUBJECT("word", word, op->call_seq),
 			.claims = { CLAIM(at[0], play_text(p, "got the count %lld", count)), CLAIM(at[1], "got it again"),
@@ -274,9 +276,10 @@ static void need_partitions_once(struct play *p, const struct op *op, const json
 	for (; at; at = json_object_iter_next((json_t *)(uintptr_t)right, at))
 		doubled += json_get_int(seen, json_object_iter_key(at), 0) != json_integer_value(json_object_iter_value(at));
 	if (word)
-		FAIL_OPS(p, OPS(op), .rule = "Exactly-once processing: each reduce result is counted once",
+		FAIL_JOB_RESULT(p, op, .rule = "Exactly-once processing: each reduce result is counted once",
 			.expected = play_text(p, "the count %lld for \"%s\"", (long long)json_get_int(right, word, 0), word),
-			.seen = play_text(p, "%lld. Of the %zu words, %zu have exactly twice their count, and the others are right",
+			.seen = play_text(p, "n1 returned %lld. Of the %zu words, %zu have exactly twice their count, and the "
+				"others are right",
 				(long long)json_get_int(seen, word, 0), json_object_size(right), doubled),
 			.hint = "are the doubled words those of one reduce partition? Is its input or its result added twice?",
 			.property = "exactly-once processing", .subject = SUBJECT("word", word, op->call_seq),

@@ -341,7 +341,8 @@ static _Noreturn void fail_redelivery(struct model *m, const struct model_subscr
 	} else if (op_is(c->last, "ack")) {
 		f.rule = "no delivery after an ack";
 		f.lesson_rule = RULE_FINAL_ACKS;
-		f.hint = "does an ack remove the message, even if its deadline has passed? Does each message have its own id?";
+		f.hint = play_text(m->p, "does an ack remove the message%s? Does each message have its own id?",
+			c->last->call_ns > c->deadline_ns ? ", even if its deadline has passed" : "");
 	}
 	fail(m, s, c->last, op, f);
 }

@@ -94,6 +94,15 @@ static void check_pod_write(struct play *p, const struct api_object *w)
 			.lesson_rule = RULE_PERMITTED_WRITES });
 }
 
+/* The latest earlier write of this kind to a pod of the same deployment, which the controller may have overlooked. */
+static uint64_t previous_write(const struct cluster *c, const struct api_object *w, const char *owner)
+{
+	for (int64_t i = w->version - 1; i-- > 0;)
+		if (c->writes[i].change == w->change && is_pod_of(&c->writes[i], owner))
+			return c->writes[i].reply->seq;
+	return 0;
+}
+
 /* The cluster already reflects the write. */
 static void check_bounds(struct play *p, const struct cluster *c, const struct api_object *w)
 {
@@ -109,7 +118,8 @@ static void check_bounds(struct play *p, const struct cluster *c, const struct a
 			.expected = play_text(p, "at most %lld pods of %s with one image", replicas, d->name),
 			.seen = play_text(p, ", which makes %lld", (long long)pods.with_image),
 			.hint = "did the controller count pods in a stale cache, which did not show its own earlier writes yet? "
-				"That can be so after a list as well as after a watch", .lesson_rule = RULE_NO_DUPLICATE_PODS });
+				"That can be so after a list as well as after a watch", .lesson_rule = RULE_NO_DUPLICATE_PODS,
+			.claims[2] = CLAIM(previous_write(c, w, d->name), "created the pod before") });
 	if (w->change == ADDED && pods.all > most)
 		fail_write(p, w, (struct finding){ .kind = FINDING_SAFETY, .rule = "a rollout respects max_surge",
 			.expected = play_text(p, "at most %lld pods of %s (replicas + max_surge)", most, d->name),
@@ -120,7 +130,9 @@ static void check_bounds(struct play *p, const struct cluster *c, const struct a
 		fail_write(p, w, (struct finding){ .kind = FINDING_SAFETY, .rule = "the controller respects max_unavailable",
 			.expected = play_text(p, "at least %lld ready pods of %s (replicas - max_unavailable)", least, d->name),
 			.seen = play_text(p, ", which leaves %lld", (long long)pods.ready),
-			.hint = "does a pod count as available before it is ready, or after the controller has sent its delete?",
+			.hint = pods.ready < pods.all ?
+				"does a pod count as available before it is ready, or after the controller has sent its delete?" :
+				"does a pod still count as available after the controller has sent its delete?",
 			.lesson_rule = is_scaling ? RULE_NO_EXCESS_DELETES : RULE_AVAILABILITY });
 }
 
@@ -132,7 +144,8 @@ static void record_write(struct play *p, struct cluster *c, const struct event *
 	struct api_object w = { json, json_get(json, "spec"), json_get_string(json, "name", NULL),
 		json_get_string(json, "kind", NULL), json_get_int(json, "version", 0), change, e };
 	if (!w.spec || !w.name || !w.kind || w.version < 1 || w.version > c->version + VERSION_GAP_MAX)
-		FAIL(p, .rule = "a write is answered with its object", .seen = play_quote(p, e->text),
+		FAIL(p, .rule = "a write is answered with its object",
+			.seen = play_text(p, "n1 answered a write with %s", play_quote(p, e->text)),
 			.expected = play_text(p, "an object with name, kind, spec and the version %lld", (long long)c->version + 1),
 			.hint = "does the reply carry the object, with the version of this write?", .nodes = lane_bit(API_SERVER),
 			.t_ns = e->t_ns, .evidence = { e->seq },
@@ -243,7 +256,8 @@ static const char *find_difference(struct play *p, const struct cluster *c, cons
 	for (size_t i = 0; i < c->n; i++) {
 		const struct api_object *o = *culprit = &c->objects[i];
 		if (strcmp(o->kind, "pod") == 0 && !owner_of(c, o))
-			return play_text(p, "the pod %s exists, but its owner does not", play_quote(p, slice_of(o->name)));
+			return play_text(p, "the pod %s exists, but its owner %s does not", play_quote(p, slice_of(o->name)),
+				play_quote(p, slice_of(json_get_string(o->spec, "owner", ""))));
 		if (strcmp(o->kind, "deployment") != 0)
 			continue;
 		struct pod_count pods = cluster_count(c, o->name, image_of(o));
@@ -281,6 +295,15 @@ static bool has_abandoned_pod(const struct cluster *c)
 	return false;
 }
 
+/* The reply to the delete that left this pod without its deployment; 0 for any other object. */
+static uint64_t deletion_of_owner(const struct cluster *c, const struct api_object *pod)
+{
+	for (int64_t i = pod && !owner_of(c, pod) ? c->version : 0; i-- > 0;)
+		if (c->writes[i].change == DELETED && is_pod_of(pod, c->writes[i].name))
+			return c->writes[i].reply->seq;
+	return 0;
+}
+
 static int64_t last_write_ns(const struct cluster *c)
 {
 	return c->version ? c->writes[c->version - 1].reply->t_ns : 0;
@@ -303,6 +326,8 @@ static void need_quiet(struct play *p, int64_t quiet_ms, const char *hint)
 			.claims = { CLAIM_WRONG(c->writes[c->writes_n - 1].reply->seq, play_text(p, "went on to %zu",
 			c->writes_n)) });
 	const char *difference = find_difference(p, c, &culprit);
+	uint64_t orphaned = deletion_of_owner(c, culprit);
+	const char *omission = orphaned ? "never deleted it" : "never reconciled it";
 	FAIL(p, .kind = FINDING_LIVENESS, .rule = "convergence: the actual state reaches the desired state",
 		.expected = play_text(p, "within %.0f s, each deployment has exactly its pods, and no other pod exists",
 			(double)limit_ms / 1000),
@@ -315,7 +340,8 @@ static void need_quiet(struct play *p, int64_t quiet_ms, const char *hint)
 		.property = "convergence", .lesson_rule = has_abandoned_pod(c) ? RULE_STALLED_ROLLOUTS : 0,
 		.subject = SUBJECT(culprit ? culprit->kind : NULL, culprit ? play_quote(p, slice_of(culprit->name)) : NULL, 0),
 		.claims = { CLAIM(culprit ? culprit->reply->seq : 0, "stored it"),
-			CLAIM_NEVER(CONTROLLER, culprit ? "never reconciled it" : "never stopped writing") });
+			CLAIM(orphaned, "deleted its owner"),
+			CLAIM_NEVER(CONTROLLER, culprit ? omission : "never stopped writing") });
 }
 
 static int lists_since(struct play *p, int64_t since_ns)

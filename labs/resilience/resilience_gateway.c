@@ -47,7 +47,7 @@ static void check_budget(const struct gateway *g, const struct attempt *last)
 			FAIL(p, .kind = FINDING_COST, .rule = "retry budget: retries add a bounded share to the load",
 				.expected = play_text(p, "at most %d retries at %s during %d admitted calls", most,
 					play_node_name(p, backend), calls),
-				.seen = play_text(p, "%d retries from %s to %s", retries, say_time(p, first->sent->t_ns),
+				.seen = play_text(p, "n1 sent %d retries from %s to %s", retries, say_time(p, first->sent->t_ns),
 					say_time(p, last->sent->t_ns)),
 				.hint = overdraft_hint(g, last),
 				.nodes = lane_bit(PROXY), .t_ns = last->sent->t_ns, .evidence = { first->sent->seq, last->sent->seq },
@@ -75,6 +75,21 @@ static void check_bulkhead(const struct gateway *g, const struct gateway_call *c
 			.claims = { CLAIM_WRONG(call->first->seq, play_text(p, "admitted it beside %d", others)) });
 }
 
+static const char *why_admitted(const struct gateway *g, const struct gateway_call *first,
+	const struct gateway_call *last)
+{
+	bool has_other_backend = false, has_failure = false, has_other_tenant = false;
+	for (const struct gateway_call *call = first; call < last; call++) {
+		bool is_own = call->tenant && strcmp(call->tenant, last->tenant) == 0;
+		has_other_tenant |= call->tenant && !is_own;
+		has_other_backend |= is_own && call->attempts && backend_of(call) != backend_of(last);
+		has_failure |= is_own && call->attempts && call->op->status != OP_OK;
+	}
+	return play_text(g->p, "does each call take a token%s?%s%s", has_failure ? ", whatever its outcome" : "",
+		has_other_backend ? " Does a tenant have one bucket for all backends?" : "",
+		has_other_tenant ? " Is every bucket kept, however many tenants there are?" : "");
+}
+
 static void check_rate(const struct gateway *g, const struct gateway_call *last)
 {
 	struct play *p = g->p;
@@ -88,10 +103,9 @@ static void check_rate(const struct gateway *g, const struct gateway_call *last)
 			FAIL(p, .kind = FINDING_COST, .rule = "rate limit: a tenant gets 20 calls per second, and a burst of 10",
 				.expected = play_text(p, "at most %d calls of \"%s\" are admitted in %lld ms", most, last->tenant,
 					(long long)(period_ns / NS_PER_MS)),
-				.seen = play_text(p, "%d from %s to %s", admitted, say_time(p, first->op->call_ns),
+				.seen = play_text(p, "n1 admitted %d from %s to %s", admitted, say_time(p, first->op->call_ns),
 					say_time(p, last->first->t_ns)),
-				.hint = "does a tenant have one bucket for all backends? Does each call take a token, whatever its "
-					"outcome? Is every bucket kept, however many tenants there are?",
+				.hint = why_admitted(g, first, last),
 				.nodes = lane_bit(PROXY), .t_ns = last->first->t_ns,
 				.evidence = { first->op->call_seq, last->first->seq },
 				.lesson_rule = RULE_RATE_LIMIT, .subject = SUBJECT("tenant", last->tenant, first->op->call_seq),
@@ -115,8 +129,12 @@ static void check_refusal(const struct gateway *g, const struct gateway_call *ca
 				"failures of %s can keep its breaker open", play_quote(p, call->op->request),
 				play_node_name(p, backend_of(call))),
 			.seen = say_answer(p, call->op),
-			.hint = "which check refused it? Does every call release its slot? Does a success reset the breaker's "
-				"count, and does every probe end, also one that times out?", .lesson_rule = RULE_AVAILABILITY });
+			.hint = play_text(p, "which check refused it?%s%s",
+				calls_between(g, backend_of(call), 0, call->op->return_ns) >= SLOTS ?
+				" Does every call release its slot?" : "",
+				possible_failures(g, backend_of(call), 0, call->op->return_ns) >= LEAST_FAILURES ?
+				" Does a success reset the breaker's count, and does every probe end, also one that times out?" : ""),
+			.lesson_rule = RULE_AVAILABILITY });
 }
 
 /* The time that was left when the call's last attempt failed, at least. */
@@ -153,6 +171,19 @@ static bool has_retry_token(const struct gateway *g, const struct gateway_call *
 	return true;
 }
 
+static const char *why_not_retried(const struct gateway *g, const struct gateway_call *call)
+{
+	int own = 0, others = 0;
+	for (const struct attempt *a = g->attempts; a < g->attempts + g->attempts_n; a++)
+		if (is_retry(a) && a->sent->seq < call->op->return_seq)
+			*(backend_of(a->call) == backend_of(call) ? &own : &others) += 1;
+	bool timed_out = call->op->return_ns - call->last->t_ns >= MS(ATTEMPT_MS - TOLERANCE_MS);
+	return play_text(g->p, "does n1 retry after %s?%s%s", timed_out ? "300 ms without a reply" : "an error",
+		others ? " Does each backend have its own budget?" : "",
+		own ? " Does every admitted call add to the budget, and only a retry take from it?" :
+		" Does the budget start full?");
+}
+
 static void check_giving_up(const struct gateway *g, const struct gateway_call *call)
 {
 	struct play *p = g->p;
@@ -165,8 +196,7 @@ static void check_giving_up(const struct gateway *g, const struct gateway_call *
 			.expected = play_text(p, "attempt %d for %s: %lld ms were left, the budget had a token, and the breaker "
 				"was closed", call->attempts + 1, play_quote(p, call->op->request), (long long)left_ms),
 			.seen = say_answer(p, call->op), .evidence = { call->last->seq },
-			.hint = "does n1 retry after an error, and also after 300 ms without a reply? Does each backend have its "
-				"own budget, which starts full? Does every admitted call add to it, and only a retry take from it?",
+			.hint = why_not_retried(g, call),
 			.lesson_rule = RULE_RETRIES });
 }
 

@@ -404,20 +404,27 @@ static int rule_of_pending(struct play *p, const struct trip *t, uint64_t last, 
 	return end && end->kind == EVENT_DROP ? RULE_RETRANSMISSION : RULE_TERMINATION;
 }
 
+static const char *why_pending(struct play *p, uint64_t last)
+{
+	if (!last)
+		return "does n1 start each trip without waiting for others? Do its messages have the field trip?";
+	const struct event *end = message_end(p, last);
+	return play_text(p, "%sdoes n1 resend each request until its reply arrives, without a limit?%s",
+		end && end->kind == EVENT_RECV ? "that request arrived. Does every reply advance the trip? If so: " : "",
+		trips_of(p)->count > 1 ? " Can other trips keep postponing the timer, or crowd this one out of a batch?" : "");
+}
+
 static _Noreturn void fail_pending(struct play *p, const struct trip *t, const struct op *status, int64_t limit_ms)
 {
 	need_trip_rules(p);
 	uint64_t last = last_request(p, t), kill = last_event(p, EVENT_KILL, ORCHESTRATOR, LANE_NONE, status->call_seq);
-	const char *hint = !last ?
-		"does n1 start each trip without waiting for others? Do its messages have the field trip?" :
-		"does n1 resend each request until its reply arrives, without a limit? Can other trips keep postponing the "
-		"timer, or crowd this one out of a batch? Does every reply advance the trip?";
+	const char *hint = why_pending(p, last);
 	const struct op *request = t->requested ? t->requested : status;
 	kill = kill > request->call_seq ? kill : 0;
 	if (kill)
 		hint = play_text(p, "n1 has restarted. Are the trip and its outbox saved in one write, and does the relay run "
 			"after a restart? If so: %s", hint);
-	else if (t->method == TCC)
+	else if (rule_of_pending(p, t, last, kill) == RULE_TIMEOUT)
 		hint = play_text(p, "does n1 cancel after 1 s without a reply to try_reserve? If so: %s", hint);
 	FAIL_OPS(p, OPS(request, status), .rule = "Liveness: an accepted trip is booked or fails",
 		.kind = FINDING_LIVENESS, .evidence = { last }, .hint = hint,

@@ -6,6 +6,7 @@
 
 #include "phase.h"
 #include "parts/elective_pictures.h"
+#include "query.h"
 #include "scene.h"
 #include "sidecar_control.h"
 #include "situation.h"
@@ -140,6 +141,29 @@ static struct range binomial_range(int n, double probability)
 	return r;
 }
 
+/* Claims the host's last three errors, and a success from each gap between them. */
+static void claim_outcomes(struct play *p, int host, struct finding *f)
+{
+	int errors = 0;
+	bool wants_success = false, was_reset = false;
+	for (uint64_t seq = trace_count(play_trace(p)); seq > 0 && errors < EJECT_AFTER; seq--) {
+		const struct event *e = trace_at(play_trace(p), seq);
+		if (e->kind != EVENT_SEND || e->src != host || e->dst != PROXY)
+			continue;
+		if (event_is(p, e, "error")) {
+			finding_add_claim(f, (struct finding_claim)CLAIM(seq, "failed"));
+			errors++;
+			wants_success = true;
+		} else if (wants_success && event_is(p, e, "work_ok")) {
+			finding_add_claim(f, (struct finding_claim)CLAIM(seq, "succeeded"));
+			wants_success = false;
+			was_reset = true;
+		}
+	}
+	if (errors == EJECT_AFTER && was_reset)
+		f->seen = play_text(p, "%s. It had succeeded between its last three errors", f->seen);
+}
+
 static void need_share(struct play *p, size_t mark, int host, struct range r, int lesson_rule, const char *rule,
 	const char *hint)
 {
@@ -147,15 +171,19 @@ static void need_share(struct play *p, size_t mark, int host, struct range r, in
 	const struct config *newest = latest_config(p);
 	for (const struct config *c = newest->earlier; c; c = c->earlier)
 		newest = c->epoch > newest->epoch ? c : newest;
-	if (got < r.least || got > r.most)
-		FAIL(p, .rule = rule, .nodes = lane_bit(PROXY) | lane_bit(host), .hint = hint,
-			.expected = play_text(p, "%s gets %d to %d of %d attempts, after %s", play_node_name(p, host),
-				r.least, r.most,
-				attempts_since(p, mark, ANY_NODE), play_quote(p, newest->op->request)),
-			.seen = play_text(p, "it got %d", got),
-			.lesson_rule = lesson_rule, .subject = SUBJECT("host", play_node_name(p, host), 0),
-			.claims = { CLAIM(newest->op->call_seq, "got the configuration"),
-				CLAIM_NEVER(PROXY, play_text(p, "gave it %d attempts", got)) });
+	if (got >= r.least && got <= r.most)
+		return;
+	const char *attempts = play_text(p, "%d attempt%s", got, got == 1 ? "" : "s");
+	struct finding f = { .rule = rule, .nodes = lane_bit(PROXY) | lane_bit(host), .hint = hint,
+		.expected = play_text(p, "%s gets %d to %d of %d attempts, after %s", play_node_name(p, host), r.least, r.most,
+			attempts_since(p, mark, ANY_NODE), play_quote(p, newest->op->request)),
+		.seen = play_text(p, "%s got %s", play_node_name(p, host), attempts),
+		.lesson_rule = lesson_rule, .subject = SUBJECT("host", play_node_name(p, host), 0),
+		.claims = { CLAIM(newest->op->call_seq, "got the configuration"),
+			CLAIM_NEVER(PROXY, play_text(p, "gave it %s%s", got && got < r.least ? "only " : "", attempts)) } };
+	if (lesson_rule == RULE_EJECTION && got < r.least)
+		claim_outcomes(p, host, &f);
+	play_fail(p, &f);
 }
 
 static void need_turns(struct play *p, const struct config *c)
@@ -648,7 +676,7 @@ static void play_errors(struct play *p)
 			call_once(p);
 		need_share(p, mark, host, (struct range){ 4, 6 }, RULE_EJECTION,
 			"outlier ejection: two failures are not enough",
-			"does it take three failures in a row to eject a host? Does a success reset the count?");
+			round == 0 ? "does it take three failures in a row to eject a host?" : "does a success reset the count?");
 	}
 	tune_backend(p, host, 0, EJECT_AFTER);
 	const struct op *third = fail_until_ejected(p, host);

@@ -28,8 +28,7 @@ static const struct wording
 			CLAIM_WRONG('b', "answered error 11") } },
 	no_retry = { "failover: an idempotent call is retried on another host", GUIDE,
 		"a retry on a host that is in use, such as {w}", SENT ". That attempt failed, and {z}",
-		"is an idempotent call retried after an error and after a timeout, under every policy, "
-		"and also from the canary?",
+		NULL,
 		.lesson_rule = RULE_ONE_RETRY, .claims = { CLAIM('a', "sent it to {y}"),
 			CLAIM_WRONG('b', "answered without a retry") } },
 	same_host = { "failover: a retry goes to another host", GUIDE, "a retry on a different host, such as {w}",
@@ -43,13 +42,12 @@ static const struct wording
 		.claims = { CLAIM('b', "made the first attempt"), CLAIM_WRONG('a', "retried at {y}") } },
 	avoided_canary = { "traffic split: the canary gets its percentage", GUIDE,
 		"an attempt at the canary, after {z}", SENT,
-		"does the canary keep its share, however often it has failed? Is a stale update ignored as a whole?",
+		"does n1 decide for the canary by the percentage of the newest configuration?",
 		.lesson_rule = RULE_TRAFFIC_SPLIT, .claims = { CLAIM('b', "got a canary at 100 %"), WRONG_HOST } },
 	not_ejected = { "outlier ejection: a host that keeps failing gets no calls for a second", GUIDE,
 		"no attempt at {y}: its attempts of {@b}, {@c} and {@d} failed in a row, "
 		"and half of the hosts were still in use",
-		SENT ", {z}", "does every failed attempt count, also a retry or a timeout? Is an ejected host left out under "
-		"every policy, and for retries too? Can a host be ejected a second time?",
+		SENT ", {z}", NULL,
 		.lesson_rule = RULE_EJECTION,
 		.claims = { CLAIM('b', "tried {y} in vain"), CLAIM('c', "tried {y} in vain"), CLAIM('d', "tried {y} in vain"),
 			WRONG_HOST } },
@@ -124,7 +122,9 @@ static void check_failure(const struct attempts *as, const struct attempt *a)
 		FAIL_ATTEMPT(p, &false_refusal, a, 0, .at[1] = a->op->return_seq, .text[2] = say_answer(p, a->op));
 	lane_set others = a->op->value && !a->first && is_last(a) ? others_in_use(as, a, a->next) : 0;
 	if (others)
-		FAIL_ATTEMPT(p, &no_retry, a, others, .at[1] = a->next->seq, .text[2] = say_answer(p, a->op));
+		FAIL_ATTEMPT(p, &no_retry, a, others, .at[1] = a->next->seq, .text[2] = say_answer(p, a->op),
+			.hint = play_text(p, "is an idempotent call retried after %s%s?", is_silent ? "a timeout" : "an error",
+				a->host == a->config->canary ? " at the canary" : ", under this policy"));
 }
 
 /* --- retries and ejection --- */
@@ -145,6 +145,22 @@ static bool may_be_reset(const struct attempts *as, int host, const struct event
 		if (a->host == host && a->got_work_ok && a->reply->seq > from->seq && a->reply->seq < to->seq)
 			return true;
 	return false;
+}
+
+static const char *why_not_ejected(const struct attempts *as, const struct attempt *a,
+	const struct attempt *const failed[EJECT_AFTER])
+{
+	bool has_retry = false, has_timeout = false;
+	int earlier_failures = 0;
+	for (int i = 0; i < EJECT_AFTER; i++) {
+		has_retry |= failed[i]->first != NULL;
+		has_timeout |= !is_answered_in_time(failed[i]);
+	}
+	for (const struct attempt *b = as->all; b < failed[EJECT_AFTER - 1]; b++)
+		earlier_failures += b->host == a->host && !b->got_work_ok;
+	return play_text(as->p, "is an ejected host left out %s?%s%s%s", a->first ? "for retries too" : "under this policy",
+		has_retry ? " Does a failed retry count?" : "", has_timeout ? " Does a timeout count as a failure?" : "",
+		earlier_failures >= EJECT_AFTER ? " Can a host be ejected a second time?" : "");
 }
 
 /* Whatever its count was before, a host is ejected at one of three failures in a row. That is after the first of them
@@ -168,9 +184,10 @@ static void check_ejection(const struct attempts *as, const struct attempt *a)
 	if ((listed & lane_bit(a->host)) && 2 * lane_set_count(ejected) <= lane_set_count(listed) && has_choice)
 		FAIL_ATTEMPT(as->p, &not_ejected, a, 0,
 			.at = { 0, failed[2]->sent->seq, failed[1]->sent->seq, failed[0]->sent->seq },
-			.hint = !(suspects & ~listed) ? NULL : play_text(as->p, "%s has failed too, but is not in `hosts`. Does n1 "
+			.hint = !(suspects & ~listed) ? why_not_ejected(as, a, failed) :
+				play_text(as->p, "%s has failed too, but is not in `hosts`. Does n1 "
 				"count only those when it keeps half of them in use? If so: %s",
-				play_node_name(as->p, lane_first(suspects & ~listed)), not_ejected.hint),
+				play_node_name(as->p, lane_first(suspects & ~listed)), why_not_ejected(as, a, failed)),
 			.text[2] = play_text(as->p, "as a %s, after %s", a->first ? "retry" : "first attempt",
 				play_quote(as->p, a->config->op->request)));
 }
@@ -262,6 +279,7 @@ static void check_host(const struct attempts *as, const struct attempt *a, enum 
 		check_retry(as, a);
 	else if (a->config->percent == 100 && a->host != a->config->canary)
 		FAIL_ATTEMPT(as->p, &avoided_canary, a, 0, .at[1] = a->config->op->call_seq,
+			.hint = canary_has_failed(as, a) ? "does the canary keep its share, however often it has failed?" : NULL,
 			.lesson_rule = canary_has_failed(as, a) ? RULE_CANARY_STAYS : RULE_TRAFFIC_SPLIT);
 	if (part >= PART_EJECT)
 		check_ejection(as, a);

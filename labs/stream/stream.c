@@ -47,7 +47,6 @@ static void flow(struct stream_job *j, int rounds)
 static void delay(struct stream_job *j, lane_set from, lane_set to, int64_t ms)
 {
 	play_fault(j->p, (struct fault){ .kind = FAULT_LATE, .from = from, .to = to, .mean_ns = ms * NS_PER_MS });
-	j->delayed = true;
 }
 
 static void recover(struct stream_job *j, lane_set crashed)
@@ -499,7 +498,6 @@ static void play_explored(struct play *p)
 	struct stream_job *j = stream_new(p, EVERYTHING);
 	struct position previous = { 0 };
 	storm_begin(p, GALE, 1000, NULL);
-	j->delayed = true;
 	for (int round = 0; round < 3; round++) {
 		for (int node = 0; node < play_nodes(p); node++) {
 			offer_burst(j);

@@ -67,8 +67,6 @@ struct stream_job {
 	int64_t epoch;
 	bool can_tear;      /* the fabric can undo all but the first save of n1's last step */
 	bool torn;          /* it has done so */
-	bool delayed;       /* messages were delayed since the last time that n1 had caught up */
-	bool stale;         /* that was so at a restore */
 	bool stalled;       /* the run has had a minute without requests */
 	int output_rule;    /* the lesson's rule by which the rows of `committed` are in the output */
 	const struct op *restored; /* n1's latest restore, or NULL */

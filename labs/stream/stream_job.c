@@ -285,8 +285,9 @@ void stream_await_checkpoint(struct stream_job *j)
 		else if (is_due)
 			FAIL_OPS(p, OPS(op), .rule = "Liveness: every checkpoint completes", .kind = FINDING_LIVENESS,
 				.expected = "\"saved\":true within 3 s of the last source's barrier", .seen = say_answer(p, op),
-				.hint = stream_hint(j,
-					"does n1 unblock all channels after a checkpoint and at a restore? A barrier needs no credit"),
+				.hint = stream_hint(j, play_text(p, "does n1 unblock all channels after a checkpoint%s?%s",
+					j->restored ? " and at a restore" : "",
+					j->features & WITH_CREDITS ? " A barrier needs no credit" : "")),
 				.lesson_rule = stream_stale_arrival(j) ? RULE_FENCING : RULE_CHECKPOINT,
 				.subject = checkpoint_of(j, &j->started),
 				.claims = { CLAIM(stream_stale_arrival(j), "got a stale message"),
@@ -360,7 +361,6 @@ void stream_recover(struct stream_job *j, lane_set crashed)
 		play_start(j->p, lane_first(rest));
 	}
 	j->epoch++;
-	j->stale |= j->delayed;
 	j->triggered = 0;
 	j->output_rule = j->completed.checkpoint > j->committed.checkpoint ? RULE_COMMIT_AT_RESTORE : RULE_OUTPUT_ONCE;
 	j->now = j->committed = j->resumed = j->completed;

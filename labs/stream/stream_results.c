@@ -2,6 +2,9 @@
  * late events, so the expected rows do not depend on how the channels interleave. */
 #include "stream.h"
 
+#include "field.h"
+#include "query.h"
+
 enum list { ABSENT, OPEN, PENDING, OUTPUT, LISTS };
 static const char *const list_names[LISTS] = { "", "open", "pending", "output" };
 
@@ -80,7 +83,51 @@ static const char *say_row(const struct comparison *c, struct row row)
 	return play_text(c->j->p, "[%lld, %lld, %lld] in %s", c->start, c->key, (long long)row.sum, list_names[row.list]);
 }
 
-/* The watermark that holds the window back, or else the latest event of the row. */
+/* A message that reached n1 before the latest restore, and that the restored checkpoint must not reflect. */
+struct undone {
+	uint64_t barrier, arrival; /* on one channel; 0: there is no such message */
+	bool was_held;             /* n1 was still waiting for another barrier */
+	const char *what;
+};
+
+/* Describes the message if it could have fired the row's window early, or else have added to its sum. */
+static const char *say_effect(const struct comparison *c, const struct event *sent, bool fired_early)
+{
+	struct play *p = c->j->p;
+	long long time = field_int_or(sent->text, "time", -1);
+	if (fired_early)
+		return event_is(p, sent, "watermark") && sent->src == stream_slowest(c->j, &c->j->now) &&
+			time >= c->start + WINDOW ? play_text(p, "watermark %lld", time) : NULL;
+	return event_is(p, sent, "record") && field_int_or(sent->text, "key", c->key + 1) == c->key &&
+		time / WINDOW * WINDOW == c->start ?
+		play_text(p, "the value %lld", (long long)field_int_or(sent->text, "value", 0)) : NULL;
+}
+
+/* Finds nothing if the node names its messages differently, which the lesson allows. */
+static struct undone find_undone(const struct comparison *c, bool fired_early)
+{
+	const struct stream_job *j = c->j;
+	uint64_t barrier[STREAM_NODES] = { 0 };
+	lane_set waiting = stream_sources(j);
+	FOR_EVENTS(e, j->p, 0, EVENT_RECV, NULL) {
+		const struct event *sent = trace_message(play_trace(j->p), e->msg);
+		if (!j->restored || e->seq > j->restored->call_seq)
+			break;
+		if (!sent || e->dst != OPERATOR || !(stream_sources(j) & lane_bit(e->src)))
+			continue;
+		if (event_is(j->p, sent, "barrier") && field_int_or(sent->text, "id", -1) == j->resumed.checkpoint) {
+			barrier[e->src] = e->seq;
+			waiting &= ~lane_bit(e->src);
+		}
+		const char *what = barrier[e->src] ? say_effect(c, sent, fired_early) : NULL;
+		if (what)
+			return (struct undone){ barrier[e->src], e->seq, waiting != 0, what };
+	}
+	return (struct undone){ 0 };
+}
+
+/* The watermark that holds the window back. Or else an event of the row: one by whose value the sum is off, or the
+ * latest. */
 static struct finding_claim source_claim(const struct comparison *c, int lesson_rule)
 {
 	const struct stream_job *j = c->j;
@@ -91,13 +138,18 @@ static struct finding_claim source_claim(const struct comparison *c, int lesson_
 			.node = slowest, .says = play_text(p, "is at watermark %lld", (long long)stream_watermark(j, &j->now,
 			slowest)) };
 	struct finding_claim latest = CLAIM(0, NULL);
+	bool explains = false;
 	for (int source = 1; source < play_nodes(p); source++)
 		for (int i = 0; i < j->now.offset[source]; i++) {
 			const struct input_event *e = &j->inputs[source].events[i];
-			if (!e->late && j->keys[e->key] == c->key && e->time / WINDOW * WINDOW == c->start &&
-				e->accepted > latest.seq)
+			if (e->late || j->keys[e->key] != c->key || e->time / WINDOW * WINDOW != c->start)
+				continue;
+			bool fits = c->seen.sum == c->right.sum - e->value || c->seen.sum == c->right.sum + e->value;
+			if (fits == explains ? e->accepted > latest.seq : fits) {
 				latest = (struct finding_claim)CLAIM(e->accepted, play_text(p, "accepted the value %lld",
 					(long long)e->value));
+				explains = fits;
+			}
 		}
 	return latest;
 }
@@ -119,6 +171,9 @@ static _Noreturn void fail_row(const struct comparison *c, int lesson_rule, cons
 {
 	struct play *p = c->j->p;
 	const struct op *restored = c->j->restored;
+	bool fired_early = lesson_rule == RULE_NO_EARLY_FIRING;
+	bool has_excess = c->seen.sum > c->right.sum && lesson_rule != RULE_FENCING;
+	struct undone undone = fired_early || has_excess ? find_undone(c, fired_early) : (struct undone){ 0 };
 	FAIL_OPS(p, OPS(restored ? restored : c->op, c->op), .rule = rule, .expected = expected,
 		.hint = stream_hint(c->j, hint),
 		.kind = strncmp(rule, "Liveness", strlen("Liveness")) == 0 ? FINDING_LIVENESS : FINDING_SAFETY,
@@ -130,6 +185,8 @@ static _Noreturn void fail_row(const struct comparison *c, int lesson_rule, cons
 		(long long)c->j->resumed.checkpoint)),
 			CLAIM(lesson_rule == RULE_FENCING ? stream_stale_arrival(c->j) : 0, "got a stale message"),
 			source_claim(c, lesson_rule),
+			CLAIM(undone.barrier, play_text(p, "got barrier %lld", (long long)c->j->resumed.checkpoint)),
+			CLAIM(undone.arrival, undone.what ? play_text(p, "then got %s", undone.what) : NULL),
 			CLAIM_WRONG(c->op->return_seq, c->seen.list == ABSENT ? "has no row" : play_text(p, "has %lld in %s",
 			(long long)c->seen.sum, list_names[c->seen.list])) });
 }
@@ -196,7 +253,9 @@ static const char *why_not_fired(const struct comparison *c)
 {
 	const struct stream_job *j = c->j;
 	if (!j->restored)
-		return "does a window fire when the watermark equals its end? Does a source send every new watermark?";
+		return stream_watermark(j, &j->now, stream_slowest(j, &j->now)) == c->start + WINDOW ?
+			"does a window fire when the watermark equals its end? Does a source send every new watermark?" :
+			"does a source send every new watermark, and does n1 then fire every window that has ended?";
 	for (int source = 1; source < play_nodes(j->p); source++) {
 		int64_t resumed = stream_watermark(j, &j->resumed, source);
 		uint64_t sent = last_watermark_sent(j, source);
@@ -206,8 +265,8 @@ static const char *why_not_fired(const struct comparison *c)
 				play_node_name(j->p, source), (long long)resumed, (long long)stream_watermark(j, &j->now, source),
 				hint_cite(j->p, sent));
 	}
-	return "does n1 save and restore the watermark of each channel, and process those that it held back? Does it "
-		"drop a barrier of an earlier epoch?";
+	return play_text(j->p, "does n1 save and restore the watermark of each channel, and process those that it held "
+		"back?%s", stream_stale_arrival(j) ? " Does it drop a barrier of an earlier epoch?" : "");
 }
 
 static void read_list(struct stream_job *j, const struct op *op, enum list list, struct table *t)
@@ -238,21 +297,56 @@ static void read_list(struct stream_job *j, const struct op *op, enum list list,
 	}
 }
 
-static const char *why_too_much(const struct stream_job *j)
+/* How a message that the latest restore should have undone can still count; NULL if the trace shows none. */
+static const char *why_not_undone(const struct comparison *c, bool fired_early)
 {
-	if (j->stale)
-		return "does n1 drop the messages of an earlier epoch? Does it hold back what follows a barrier?";
-	if (j->restored)
-		return "does n1 hold back what follows a barrier, until it has saved the checkpoint? "
-			"Does restore replace all state?";
-	return "which window does the event's own time fall into? A late event counts nowhere";
+	const struct stream_job *j = c->j;
+	struct undone undone = find_undone(c, fired_early);
+	if (undone.was_held)
+		return play_text(j->p, "%s arrived behind its channel's barrier, while n1 waited for another. Does n1 hold "
+			"back what follows a barrier%s, until it has saved the checkpoint?", undone.what,
+			fired_early ? ", watermarks too" : "");
+	if (undone.arrival)
+		return play_text(j->p, "%s arrived after the last barrier of checkpoint %lld. Does restore replace all state?",
+			undone.what, (long long)j->resumed.checkpoint);
+	return NULL;
 }
 
-static const char *why_too_little(const struct stream_job *j)
+static const char *why_too_much(const struct comparison *c, bool fired_early)
 {
-	return j->restored ? "does the checkpoint have the open windows and all uncommitted rows? Are the records that "
-		"were held back processed after it?" : "does every record reach n1, ahead of any later watermark, and get "
-		"added to the window of its own time, even if it equals an earlier one?";
+	const struct stream_job *j = c->j;
+	const char *hint = why_not_undone(c, fired_early);
+	if (!hint && fired_early)
+		hint = j->restored ? "does n1 use the minimum of the watermarks of all sources? After a restore, is each the "
+			"one at its channel's barrier?" :
+			"does n1 use the minimum of the watermarks of all sources? A silent source has watermark 0";
+	else if (!hint)
+		hint = j->restored ? "after a restore, does n1's state reflect only what preceded each channel's barrier?" :
+			"which window does the event's own time fall into? A late event counts nowhere";
+	return !stream_stale_arrival(j) ? hint :
+		play_text(j->p, "does n1 drop the messages of an earlier epoch? If so: %s", hint);
+}
+
+static bool has_held_event(const struct comparison *c)
+{
+	const struct stream_job *j = c->j;
+	for (int source = 1; source < play_nodes(j->p); source++)
+		for (int i = 0; i < j->now.offset[source]; i++) {
+			const struct input_event *e = &j->inputs[source].events[i];
+			if (e->held && !e->late && j->keys[e->key] == c->key && e->time / WINDOW * WINDOW == c->start)
+				return true;
+		}
+	return false;
+}
+
+static const char *why_too_little(const struct comparison *c)
+{
+	const struct stream_job *j = c->j;
+	const char *hint = j->restored ? "does the checkpoint have the open windows and all uncommitted rows?" :
+		"does every record reach n1, ahead of any later watermark, and get added to the window of its own time?";
+	return play_text(j->p, "%s%s%s", hint,
+		j->features & WITH_EQUAL_EVENTS ? " Does a record count even if it equals an earlier one?" : "",
+		has_held_event(c) ? " Are the records that were held back processed after the checkpoint?" : "");
 }
 
 static const char *why_wrong(const struct comparison *c)
@@ -260,7 +354,8 @@ static const char *why_wrong(const struct comparison *c)
 	const struct stream_job *j = c->j;
 	if (c->right.list == ABSENT && c->seen.sum == 0)
 		return "does n1 make a row for a window and key without a counted event?";
-	const char *hint = c->seen.list != ABSENT && c->seen.sum > c->right.sum ? why_too_much(j) : why_too_little(j);
+	const char *hint = c->seen.list != ABSENT && c->seen.sum > c->right.sum ? why_too_much(c, false) :
+		why_too_little(c);
 	bool is_usual = c->right.least == 0 && c->right.sum > 0 && c->right.sum <= INT32_MAX;
 	return is_usual || c->right.list == ABSENT ? hint :
 		play_text(j->p, "can a value or a sum be zero, negative or larger than 32 bits? Also, %s", hint);
@@ -280,8 +375,7 @@ static void need_safe_row(const struct comparison *c)
 		fail_row(c, RULE_NO_EARLY_FIRING, "Watermark rule: a window fires only when every source has passed its end",
 			play_text(j->p, "window %lld stays open until %lld, and the watermark of %s is only %lld", c->start,
 				c->start + WINDOW, play_node_name(j->p, slowest), (long long)stream_watermark(j, &j->now, slowest)),
-			j->restored ? play_text(j->p, "%s This goes for watermarks too", why_too_much(j)) :
-			"does n1 use the minimum of the watermarks of all sources? A silent source has watermark 0");
+			why_too_much(c, true));
 	if (c->seen.sum > c->right.most || c->seen.sum < c->right.least || (fired && c->seen.sum != c->right.sum) ||
 		(c->seen.list != ABSENT && c->right.list == ABSENT))
 		fail_row(c, rule_of_sum(c), "Exactly-once processing: each event is counted once, in its window",
@@ -354,5 +448,4 @@ void stream_need_results(struct stream_job *j)
 					(long long)stream_watermark(j, &j->now, stream_slowest(j, &j->now))),
 				why_not_fired(&lag));
 	}
-	j->delayed = false;
 }

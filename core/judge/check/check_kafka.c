@@ -295,7 +295,8 @@ static const char *explain_in_key(struct arena *a, const struct kafka_report *r,
 		return arena_printf(a, "a poll returned offset %lld %s offset %lld", at,
 			r->other ? "after the client had received" : "when asked to start at", other_at);
 	case KAFKA_POLL_SKIP:
-		return arena_printf(a, "a poll jumped to offset %lld and skipped %s at offset %lld", at, other, other_at);
+		return arena_printf(a, "a poll jumped to offset %lld and skipped message %s at offset %lld", at, other,
+			other_at);
 	case KAFKA_LOST_WRITE:
 		return arena_printf(a, "%s was acknowledged at offset %lld, and no poll returned it, although one returned "
 			"offset %lld", value, at, other_at);

@@ -168,7 +168,7 @@ void need_few_under(struct play *p, int lesson_rule, const char *what, int count
 	play_measure(p, what, count, "", play_text(p, "<= %d", most));
 	if (count > most)
 		FAIL(p, .kind = FINDING_COST, .rule = rule, .expected = play_text(p, "%s: at most %d", what, most),
-			.seen = play_text(p, "%d", count), .hint = hint, .nodes = lane_bit(PROXY),
+			.seen = play_text(p, "the test counted %d", count), .hint = hint, .nodes = lane_bit(PROXY),
 			.lesson_rule = lesson_rule, .property = "call limit");
 }
 
@@ -178,7 +178,7 @@ void need_many_under(struct play *p, int lesson_rule, const char *what, int coun
 	play_measure(p, what, count, "", play_text(p, ">= %d", least));
 	if (count < least)
 		FAIL(p, .kind = FINDING_LIVENESS, .rule = rule, .expected = play_text(p, "%s: at least %d", what, least),
-			.seen = play_text(p, "%d", count), .hint = hint, .nodes = lane_bit(PROXY),
+			.seen = play_text(p, "the test counted %d", count), .hint = hint, .nodes = lane_bit(PROXY),
 			.lesson_rule = lesson_rule, .property = "call limit");
 }
 
@@ -205,8 +205,9 @@ void need_reply(struct play *p, const struct op *op)
 			.rule = "validity: a call succeeds only if a backend has run it",
 			.expected = "work with the call's id, and work_ok with that id, before call_ok",
 			.seen = play_text(p, "%s, but no backend had sent such a work_ok", say_answer(p, op)),
-			.hint = "does n1 wait for the backend's reply, and check its type? "
-				"Do work and work_ok carry the call's id?", .property = "validity" });
+			.hint = call->attempts ? "does n1 wait for the backend's reply, and check its type? Does work_ok carry "
+				"the call's id?" : "n1 sent no work with this call's id. Does it forward the call, with that id?",
+			.property = "validity" });
 }
 
 void need_success_under(struct play *p, int lesson_rule, const struct op *op, const char *because, const char *hint)

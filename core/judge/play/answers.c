@@ -3,6 +3,7 @@
 
 #include "calls.h"
 #include "claims.h"
+#include "concurrent_job.h"
 #include "day.h"
 #include "field.h"
 #include "kit.h"
@@ -354,7 +355,7 @@ void need_keys(struct play *p, const struct op *op)
 	const struct call *c = op->status == OP_OK ? call_asked(play_lab(p), slice_of(op->f)) : NULL;
 	const char *misfit = c ? call_misfit(p, c->answer, op->answer) : NULL;
 	if (misfit)
-		FAIL_OPS(p, OPS(op), .rule = play_text(p, "%.*s has the required fields", SLICE_ARG(call_name(c->answer))),
+		FAIL_JOB_RESULT(p, op, .rule = play_text(p, "%.*s has the required fields", SLICE_ARG(call_name(c->answer))),
 			.expected = c->answer, .seen = play_text(p, "%s, in %s", misfit, play_quote(p, op->answer)),
 			.hint = suspect_malformed(p, lane_bit(op->node), 1, op->return_seq) ?
 				"this node received malformed messages earlier. Did a handler store one? Otherwise, check the code "

@@ -151,10 +151,10 @@ static const struct {
 	[KAFKA_NONMONOTONIC_POLL] = { "monotonic polls", "increasing offsets, starting at the requested one",
 		"does poll start at the offset in the request, and return its messages in order?" },
 	[KAFKA_POLL_SKIP] = { "polls skip no message", "consecutive messages, starting at the requested offset",
-		"does poll include the requested offset itself? Can a message become visible before an earlier one?" },
+		"can a message become visible before an earlier one?" },
 	[KAFKA_LOST_WRITE] = { "no lost writes", "polls return every acknowledged message",
-		"does poll include the requested offset itself?" IF_CRASH(" Was the message stored before it was "
-		"acknowledged?") },
+		"can a later message take its place, or a poll pass over it?"
+		IF_CRASH(" Was the message stored before it was acknowledged?") },
 	[KAFKA_PHANTOM_COMMIT] = { "committed offsets come from commits", "an offset that a client committed, or none",
 		"does only commit_offsets change a committed offset? Leave out a key that has none" },
 	[KAFKA_LOST_COMMIT] = { "committed offsets never decrease", "the highest committed offset",
@@ -234,10 +234,10 @@ static const char *claim_of(struct play *p, const struct kafka_op *op, struct ka
 {
 	const char *message = e.value == KAFKA_NONE ? "a non-integer" : show(p, e.value);
 	if (op->f == KAFKA_SEND)
-		return op->outcome == OUTCOME_OK ? play_text(p, "put %s at %lld", message, (long long)e.offset) :
+		return op->outcome == OUTCOME_OK ? play_text(p, "put %s at offset %lld", message, (long long)e.offset) :
 			play_text(p, "refused %s", message);
 	if (op->f == KAFKA_POLL)
-		return play_text(p, "returned %s at %lld", message, (long long)e.offset);
+		return play_text(p, "has %s at offset %lld", message, (long long)e.offset);
 	if (e.offset == KAFKA_NONE)
 		return "listed no offset";
 	return play_text(p, "%s offset %lld", op->f == KAFKA_COMMIT ? "committed" : "listed", (long long)e.offset);
@@ -262,11 +262,42 @@ static void add_claims(struct play *p, const struct kafka_report *r, struct find
 	} else if (r->anomaly == KAFKA_LOST_WRITE && other) {
 		finding_add_claim(f, (struct finding_claim)CLAIM(seq, claim_of(p, r->op, r->entry)));
 		finding_add_claim(f, (struct finding_claim)CLAIM_LACKS(other, "polled past it"));
+	} else if (r->anomaly == KAFKA_POLL_SKIP) {
+		finding_add_claim(f, (struct finding_claim)CLAIM(other, other ? claim_of(p, r->other, r->other_entry) : NULL));
+		finding_add_claim(f, (struct finding_claim)CLAIM_WRONG(seq,
+			play_text(p, "left out offset %lld", (long long)r->other_entry.offset)));
 	} else {
 		if (other)
 			finding_add_claim(f, (struct finding_claim)CLAIM(other, claim_of(p, r->other, r->other_entry)));
 		finding_add_claim(f, (struct finding_claim)CLAIM_WRONG(seq, claim_of(p, r->op, r->entry)));
 	}
+}
+
+static bool starts_at(const struct kafka_op *poll, struct kafka_entry message)
+{
+	for (size_t i = 0; poll && i < poll->asked.n; i++)
+		if (poll->asked.at[i].key == message.key && poll->asked.at[i].offset == message.offset)
+			return true;
+	return false;
+}
+
+static const char *hint_of(struct play *p, const struct kafka_report *r, const struct op *op, const struct op *other)
+{
+	bool is_skip = r->anomaly == KAFKA_POLL_SKIP;
+	if ((is_skip && starts_at(r->op, r->other_entry)) ||
+		(r->anomaly == KAFKA_LOST_WRITE && starts_at(r->other, r->entry)))
+		return play_text(p, "the poll asked for exactly that offset. Does it include the requested offset itself? "
+			"If so: %s", verdicts[r->anomaly].hint);
+	if (is_skip && other->node != op->node && other->return_seq && other->return_seq < op->call_seq)
+		return play_text(p, "%s had that message before the poll began. Can the log that %s reads have a hole, and "
+			"does its poll stop there?", play_node_name(p, other->node), play_node_name(p, op->node));
+	if (r->anomaly == KAFKA_INCONSISTENT_OFFSETS && play_nodes(p) == 1)
+		return "does each send take a new offset, and do send and poll number the messages alike?";
+	if (r->anomaly == KAFKA_LOST_COMMIT && r->entry.offset == KAFKA_NONE)
+		return "does the node that answered know of every acknowledged commit?";
+	if (r->anomaly == KAFKA_LOST_COMMIT && play_nodes(p) == 1)
+		return "can a lower commit overwrite a higher one?" IF_RESTART(" Is a commit saved before its reply?");
+	return verdicts[r->anomaly].hint;
 }
 
 static _Noreturn void fail(struct play *p, const struct kafka_report *r)
@@ -277,7 +308,7 @@ static _Noreturn void fail(struct play *p, const struct kafka_report *r)
 	struct finding f = { .rule = verdicts[r->anomaly].rule, .expected = verdicts[r->anomaly].expected,
 		.seen = play_text(p, "%s (%s%s%s)", kafka_explain(play_arena(p), r, show, p),
 			other != op ? say_op(p, other) : "", other != op ? "; " : "", say_op(p, op)),
-		.hint = hint ? hint : verdicts[r->anomaly].hint,
+		.hint = hint ? hint : hint_of(p, r, op, other),
 		.kind = r->anomaly == KAFKA_UNSEEN ? FINDING_LIVENESS : FINDING_SAFETY,
 		.property = property_of(p, r),
 		.subject = subject_of(p, r) };

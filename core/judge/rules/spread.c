@@ -56,7 +56,7 @@ void need_spread(struct play *p, unsigned most, const char *what)
 	if (bound && percent > most)
 		FAIL(p, .rule = "Load balancing: work is spread over the workers", .kind = FINDING_COST,
 			.expected = play_text(p, "no node accounts for more than %u %% of the %zu %s", most, w.all, what),
-			.seen = play_text(p, "%zu by %s", w.done[node], play_node_name(p, node)),
+			.seen = play_text(p, "%s accounts for %zu", play_node_name(p, node), w.done[node]),
 			.hint = "does the coordinator assign tasks to every idle worker, or always to the same one?",
 			.nodes = lane_bit(node),
 			.property = "load balancing", .subject = SUBJECT("node", play_node_name(p, node), 0),

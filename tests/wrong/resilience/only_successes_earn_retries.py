@@ -1,5 +1,5 @@
 # test: retry-budget  a call that fails adds nothing to the retry budget
-# next: Does every admitted call add to it
+# next: Does every admitted call add to the budget
 # rule: 12, 10
 import pathlib
 import sys
