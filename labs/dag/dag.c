@@ -59,12 +59,14 @@ static const struct op *finish(struct play *p, const struct op *op)
 	play_wait(p, op);
 	bool is_silent = op->status != OP_OK && !op->answer.n;
 	const char *silence = is_silent ? play_text(p, "n1 did not answer %s", play_quote(p, op->request)) : NULL;
-	if (is_silent && last_event(p, EVENT_KILL, LANE_NONE, LANE_NONE, trace_count(play_trace(p))))
+	uint64_t crash = is_silent ? last_event(p, EVENT_KILL, LANE_NONE, LANE_NONE, trace_count(play_trace(p))) : 0;
+	if (crash)
 		FAIL_OPS(p, OPS(op), .rule = "Liveness: a job survives the crash of an executor", .kind = FINDING_LIVENESS,
 			.expected = "a reply within 20 s", .seen = silence,
 			.hint = play_text(p, "does n1 forget a shuffle output that could not be fetched, and run its map task "
 				"again? Does a task that times out move to another executor?%s", note_on_ids(p)),
-			.lesson_rule = RULE_LIVENESS);
+			.lesson_rule = RULE_LIVENESS, .subject = SUBJECT("request", op->f, op->call_seq),
+			.claims = { CLAIM(crash, "crashed"), CLAIM_WRONG(op->call_seq, "never answered it") });
 	if (is_silent && has_empty_data(rdd_requested(p, op)) && op_is(op, "collect"))
 		FAIL_OPS(p, OPS(op), .rule = "Termination: every job finishes", .kind = FINDING_LIVENESS,
 			.expected = "a reply within 20 s", .seen = silence,

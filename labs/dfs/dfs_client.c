@@ -194,8 +194,8 @@ struct dfs_version *dfs_check_allocate(struct play *p, const struct op *op, int 
 	if (json_array_size(nodes) != DFS_COPIES || lane_set_count(dfs_pipeline(v) & dfs_data_nodes(p)) != DFS_COPIES)
 		FAIL_OPS(p, OPS(op), .rule = "placement: a block goes to three different data nodes",
 			.expected = "three different names in nodes, and not the metadata server's", .seen = say_answer(p, op),
-			.hint = "does your choice exclude the nodes already chosen? If fewer than three are alive, "
-				"return error 11", .lesson_rule = RULE_PLACEMENT);
+			.hint = "does your choice exclude n1 and the nodes already chosen?"
+				IF_RETRY(" If fewer than three are alive, return error 11"), .lesson_rule = RULE_PLACEMENT);
 	for (const struct dfs_version *old = v->older; old; old = old->older)
 		if (old->block == v->block && old->number == v->number)
 			FAIL_OPS(p, OPS(old->allocate, op), .rule = "uniqueness: a block's version is allocated only once",
@@ -219,8 +219,8 @@ void dfs_check_write(struct play *p, const struct op *op, const struct dfs_versi
 			.expected = play_text(p, "%s store the block before write_ok", say_nodes(p, dfs_pipeline(v))),
 			.seen = play_text(p, "%s, before any acknowledgement from %s could have reached it", say_answer(p, op),
 				say_nodes(p, missing)),
-			.hint = "does each node wait for the rest of the pipeline before it replies, "
-				"and treat a timeout as a failure?"
+			.hint = "does each node wait for the rest of the pipeline before it replies"
+				IF_RETRY(", and treat a timeout as a failure") "?"
 				IF_DELAY(" Does it wait for a duplicate of the write too, although it has that version?"),
 			.lesson_rule = RULE_ACKNOWLEDGED_WRITES, .subject = dfs_subject(p, v),
 			.claims = { CLAIM_WRONG(op->return_seq, play_text(p, "did not wait for %s",
@@ -233,6 +233,12 @@ static bool may_be_committed(const struct dfs_version *v, const struct op *locat
 		v->commit->status != OP_FAILED;
 }
 
+static bool is_prefix(struct play *p, int file, int other_file)
+{
+	const char *name = play_text(p, "%d", file);
+	return strncmp(name, play_text(p, "%d", other_file), strlen(name)) == 0;
+}
+
 /* The entry names a version that a client has committed, but to another file. */
 static void check_not_misplaced(struct play *p, const struct op *op, int file, int index, const json_t *entry)
 {
@@ -242,8 +248,9 @@ static void check_not_misplaced(struct play *p, const struct op *op, int file, i
 			FAIL_OPS(p, OPS(v->commit, op), .rule = "consistency: a commit changes only its own file",
 				.expected = play_text(p, "only blocks that were committed to /f%d", file),
 				.seen = play_text(p, "index %d of /f%d is %s: %s", index, file, dfs_say(p, v), say_answer(p, op)),
-				.hint = "are paths compared in full, in commit and in locate? /f1 is a prefix of /f10. Does each file "
-					"have a list of its own?",
+				.hint = is_prefix(p, file, v->file) || is_prefix(p, v->file, file) ?
+					"one path is a prefix of the other. Are paths compared in full, in commit and in locate?" :
+					"does each file have a list of its own?",
 				.lesson_rule = RULE_ATOMIC_COMMIT, .subject = dfs_subject(p, v),
 				.claims = { CLAIM(v->commit->call_seq, play_text(p, "got its commit to /f%d", v->file)),
 					CLAIM_WRONG(op->return_seq, play_text(p, "listed it in /f%d", file)) });
@@ -352,6 +359,8 @@ static _Noreturn void fail_read(struct play *p, const struct op *op, const struc
 			f.rule = "consistency: a stale replica is never served";
 			f.lesson_rule = other->number < v->number ? RULE_NO_STALE_REPLICAS : RULE_INTEGRITY;
 			f.claims[1].says = play_text(p, "returned version %lld", (long long)other->number);
+			f.claims[2] = (struct finding_claim)CLAIM(other->write ? other->write->call_seq : 0,
+				play_text(p, "was sent version %lld", (long long)other->number));
 			f.seen = play_text(p, "%s returned the data of version %lld at %s", node, (long long)other->number, when);
 			f.hint = "does a data node compare the requested version with the one it has, "
 				"for clients and for other nodes?";

@@ -265,7 +265,19 @@ struct wrong_read {
 	const struct op *op;
 	const char *seen;
 	struct finding_claim claim;
+	const struct op *source; /* the overwritten put whose value it returned; or NULL */
 };
+
+/* The last flush or compaction between the two requests; no claim if there is none. */
+static struct finding_claim claim_rewrite(struct play *p, const struct op *before, const struct op *read)
+{
+	struct finding_claim last = CLAIM(0, NULL);
+	FOR_OPS(op, p, NULL)
+		if (op->status == OP_OK && op->call_seq > before->call_seq && op->return_seq < read->call_seq &&
+			(op_is(op, "flush") || op_is(op, "compact")))
+			last = (struct finding_claim)CLAIM(op->return_seq, op_is(op, "flush") ? "flushed" : "compacted");
+	return last;
+}
 
 static _Noreturn void fail_stale(struct play *p, struct wrong_read read, const struct op *write)
 {
@@ -295,7 +307,7 @@ static _Noreturn void fail_stale(struct play *p, struct wrong_read read, const s
 		.lesson_rule = rule_of_stale(read.op, write, since), .subject = key_subject(p, write->key, write),
 		.claims = { claim_write_of(p, write), CLAIM(since.interrupted ? since.interrupted->call_seq : 0,
 			since.interrupted ? play_text(p, "began a %s", since.interrupted->f) : ""), claim_crash(p, write, read.op),
-			read.claim });
+			claim_write_of(p, read.source), claim_rewrite(p, write, read.op), read.claim });
 }
 
 static _Noreturn void fail_undone(struct play *p, struct wrong_read read, const struct op *write)
@@ -330,12 +342,15 @@ static void check_key(struct play *p, const struct op *read, int64_t key, const 
 	const struct op *settled = NULL; /* the last write that must have taken effect */
 	const struct op *source = NULL;  /* that or a later one, with this value */
 	const struct op *interrupted = NULL; /* the last write, if it has no reply */
+	const struct op *overwritten = NULL;
 	bool was_written = !value;
 	for (size_t i = history_count(play_history(p)); i-- > 0;) {
 		const struct op *op = history_at(play_history(p), i);
 		if (op->key != key || !lsm_is_write(op))
 			continue;
 		was_written |= wrote(op, value);
+		if (settled && !overwritten && value && wrote(op, value))
+			overwritten = op;
 		if (!settled && !interrupted && op->status != OP_OK)
 			interrupted = op;
 		if (!settled && wrote(op, value))
@@ -354,7 +369,7 @@ static void check_key(struct play *p, const struct op *read, int64_t key, const 
 	const char *got = say_value(p, json_string_value(value), json_string_length(value));
 	struct wrong_read wrong = { read,
 		play_text(p, "%s returned %s for key %lld at %s", read->f, got, (long long)key, say_time(p, read->return_ns)),
-		CLAIM_WRONG(read->return_seq, play_text(p, "returned %s", got)) };
+		CLAIM_WRONG(read->return_seq, play_text(p, "returned %s", got)), overwritten };
 	int rule = op_is(read, "get") ? RULE_LATEST_WRITE : RULE_SCANS;
 	if (interrupted)
 		rule = RULE_ATOMICITY;

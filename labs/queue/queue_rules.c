@@ -3,6 +3,7 @@
  * A request takes effect at some time between its call and its reply. One without a reply may take effect at any time
  * after its call, or never. A broker that restarts may release the messages in flight, or keep their deadlines, or set
  * new ones. */
+#include "field.h"
 #include "query.h"
 #include "queue.h"
 
@@ -423,6 +424,16 @@ static bool is_delivered_later(const struct rules *r, const struct view *v, int6
 	return false;
 }
 
+/* The reply to a repeated subscribe while the message was waiting; 0 if there is none. */
+static uint64_t repeated_subscribe(struct play *p, const struct view *v, const struct op *publish)
+{
+	FOR_OPS(op, p, "subscribe")
+		if (op->return_seq > publish->call_seq && op->return_seq < v->receive->return_seq &&
+			field_is(op->request, "name", v->subscription->name))
+			return op->return_seq;
+	return 0;
+}
+
 static _Noreturn void fail_missing(const struct rules *r, const struct view *v, const struct copy *c, bool dead)
 {
 	struct play *p = r->p;
@@ -433,7 +444,12 @@ static _Noreturn void fail_missing(const struct rules *r, const struct view *v, 
 		.expected = play_text(p, "%lld, published on \"%s\" at %s, for the pattern \"%s\"", (long long)q->value,
 			q->subject, say_time(p, c->publish->return_ns), v->subscription->subject),
 		.hint = "is the message copied to every subscription whose pattern matches, and kept until it is delivered "
-			"there? Does a repeated subscribe keep the backlog?", .lesson_rule = RULE_NO_LOST_MESSAGES };
+			"there?", .lesson_rule = RULE_NO_LOST_MESSAGES };
+	uint64_t repeated = late ? 0 : repeated_subscribe(p, v, c->publish);
+	if (repeated) {
+		f.hint = play_text(p, "does a repeated subscribe keep the backlog? If so: %s", f.hint);
+		finding_add_claim(&f, (struct finding_claim)CLAIM(repeated, "took a second subscribe"));
+	}
 	if (dead) {
 		f.expected = play_text(p, "the dead letter %lld, whose last delivery has failed", (long long)q->value);
 		f.lesson_rule = RULE_DEAD_LETTERS;
@@ -461,8 +477,8 @@ static _Noreturn void fail_missing(const struct rules *r, const struct view *v, 
 		f.hint = play_text(p, "does another consumer's work block this one? The prefetch limit is for each consumer. "
 			"If not: %s", f.hint);
 	report(r, c->publish, v->receive, f, late ? "do messages that were in flight become ready after a restart?" :
-		"is a message saved before publish_ok, and kept on disk until it is acknowledged? If it was in flight, does it "
-		"become ready after a restart?");
+		c->last_delivery ? "is a message saved before publish_ok, and kept on disk until it is acknowledged? Does it "
+		"become ready after a restart?" : "is a message saved before publish_ok, and loaded after a restart?");
 }
 
 /* An empty reply means that nothing was ready, and a first delivery that nothing older was waiting for one. */

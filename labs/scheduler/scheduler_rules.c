@@ -206,7 +206,7 @@ static void check_resources(const struct decision *d, const struct yarn_job *j)
 			.lesson_rule = RULE_NO_OVERCOMMIT, .claims = { DECIDED(d, "overcommitted it") });
 	if (pending(j) <= 0)
 		FAIL_DECISION(d, .kind = FINDING_SAFETY, .rule = "no task runs twice",
-			.expected = play_text(d->p, "%d tasks of %s in all", j->tasks, j->name),
+			.expected = play_text(d->p, "%d task%s of %s in all", j->tasks, j->tasks == 1 ? "" : "s", j->name),
 			.seen = play_text(d->p, "another is launched, although %d run and %d have finished", sum(j->running),
 				sum(j->finished)),
 			.hint = ask_about_queue_victims(d, j,
@@ -269,8 +269,9 @@ static void check_job_order(const struct decision *d, const struct yarn_job *j)
 		FAIL_DECISION(d, .rule = "FIFO: the oldest job of a queue goes first",
 			.expected = play_text(d->p, "%s is served first: it is older, and has a pending task", other->name),
 			.seen = play_text(d->p, "a task goes to %s", j->name),
-			.hint = ask_about_wait(d, other, "are the jobs in order of submission? Is a job skipped because its task "
-				"does not fit yet, or because the scheduler has miscounted its tasks or its wait?"),
+			.hint = ask_about_wait(d, other, other->memory > free_memory(d) ?
+				"the older job's task does not fit yet. Is the job skipped for that reason?" :
+				"are the jobs in order of submission? Has the scheduler miscounted the older job's tasks or its wait?"),
 			.lesson_rule = other->memory > free_memory(d) ? RULE_RESERVATION : RULE_FIFO,
 			.claims = { DECIDED(d, play_text(d->p, "passed over %s", other->name)) });
 	if (other)
@@ -284,6 +285,21 @@ static void check_job_order(const struct decision *d, const struct yarn_job *j)
 			.claims = { DECIDED(d, play_text(d->p, "passed over %s", other->name)) });
 }
 
+/* Some job has its input on a machine whose name begins with this one's, such as m10 for m1. */
+static bool has_longer_namesake(const struct decision *d)
+{
+	const char *name = play_text(d->p, "m%d", d->machine + 1);
+	FOR_OPS(op, d->p, "submit") {
+		const json_t *local = json_get(play_json(d->p, op->request), "local");
+		for (size_t i = 0; i < json_array_size(local); i++) {
+			const json_t *other = json_array_get(local, i);
+			if (json_string_length(other) > strlen(name) && strncmp(json_string_value(other), name, strlen(name)) == 0)
+				return true;
+		}
+	}
+	return false;
+}
+
 static void launch(const struct decision *d, struct yarn_job *j)
 {
 	check_resources(d, j);
@@ -291,9 +307,9 @@ static void launch(const struct decision *d, struct yarn_job *j)
 		FAIL_DECISION(d, .rule = "locality: a job waits for a machine that has its input",
 			.expected = play_text(d->p, "%s passes up other machines for %d heartbeats", j->name, LOCALITY_DELAY),
 			.seen = play_text(d->p, "it gets a remote task after %d", j->most_wait),
-			.hint = "does the job's wait begin at its submission, and again at each local launch?"
-				IF_RESTART(" Is it saved after the launch?") " A machine is local only if its whole name is "
-				"in `local`",
+			.hint = play_text(d->p, "does the job's wait begin at its submission, and again at each local launch?"
+				IF_RESTART(" Is it saved after the launch?") "%s",
+				has_longer_namesake(d) ? " A machine is local only if its whole name is in `local`" : ""),
 			.lesson_rule = j->name == d->y->repeated ? RULE_IDEMPOTENCE : RULE_DELAY,
 			.claims = { DECIDED(d, "gave it a remote task") });
 	check_queue_order(d, j);
@@ -341,8 +357,8 @@ static void check_work_conservation(const struct decision *d)
 		if (j && !queue_ahead(d, q))
 			FAIL_DECISION(d, .kind = FINDING_LIVENESS,
 				.rule = "work conservation: no memory is idle while a task can use it",
-				.expected = play_text(d->p, "another launch: %s has %d tasks of %d GB pending", j->name,
-					pending(j), j->memory),
+				.expected = play_text(d->p, "another launch: %s has %d task%s of %d GB pending", j->name,
+					pending(j), pending(j) == 1 ? "" : "s", j->memory),
 				.seen = play_text(d->p, "%d GB stay free", free_memory(d)),
 				.hint = ask_about_wait(d, j, why_idle(d, j)),
 				.lesson_rule = rule_of_idling(d, j),

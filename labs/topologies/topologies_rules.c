@@ -328,6 +328,20 @@ static int delivery_rule(struct play *p, const struct transfer *t)
 	return checker(p)->crashed ? after_crash[t->overlay] : RULE_DELIVERY;
 }
 
+/* A live node that had the value, and from which it should have gone on to a missing one. */
+static struct finding_claim claim_dead_end(struct play *p, const struct transfer *t, lane_set missing)
+{
+	for (lane_set holders = t->reached & topologies_live(p) & ~missing; holders; holders &= holders - 1) {
+		int node = lane_first(holders);
+		bool should_forward = t->overlay == OVERLAY_MESH ? node == t->origin : t->overlay != OVERLAY_GOSSIP;
+		lane_set next = should_forward ? overlay_neighbours(t->overlay, play_nodes(p), node) & missing : 0;
+		if (next)
+			return (struct finding_claim)CLAIM_NEVER(node, play_text(p, "never passed it to %s",
+				play_node_name(p, lane_first(next))));
+	}
+	return (struct finding_claim)CLAIM(0, NULL);
+}
+
 static void need_arrival(struct play *p, const struct transfer *t)
 {
 	lane_set missing = unreached(p, t), down = scene_all(p) & ~topologies_live(p);
@@ -346,7 +360,7 @@ static void need_arrival(struct play *p, const struct transfer *t)
 			.evidence = { t->request->call_seq, t->last },
 			.lesson_rule = lookalike ? RULE_DELIVERY : delivery_rule(p, t), .subject = subject_of(p, t),
 			.claims = { CLAIM(t->request->return_seq, "accepted it"), CLAIM(t->last, say_packet(p, t->last)),
-				CLAIM_NEVER(lane_first(missing), "never got it") });
+				claim_dead_end(p, t, missing), CLAIM_NEVER(lane_first(missing), "never got it") });
 }
 
 static bool is_quiet(struct play *p)
