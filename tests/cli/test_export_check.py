@@ -42,9 +42,12 @@ class Interruptions(CheckTest):
             said = self.dlab("--labs", "one", "--push", url, status=3)
         self.assertRegex(said, "(?s)No score changed.*Held back: sa, sb")
         self.assertEqual((pushed, self.exported()), ({"sis_login_id:sc": "10"}, {"sc": "10"}))
-        self.follow(said, "To continue it")
+        self.assertIn("Continuing run 2, which did not finish", self.follow(said, "To continue it"))
+        self.assertRegex(self.dlab("--runs"), r"points.csv  \(continued by run 3\)")
         self.assertEqual(self.exported(), {"sa": "0", "sb": "10", "sc": "9"})
         self.assertEqual((self.folder / "builds").read_text(), "\n")
+        self.assertIn("send them again", self.dlab("--undo", "3", status=3))
+        self.assertRegex(self.dlab("--runs"), r"points.csv  \(unfinished")
 
     def test_a_killed_run_can_be_discarded_also_after_a_merge(self):
         self.interrupt(signal.SIGKILL)

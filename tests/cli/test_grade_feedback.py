@@ -69,6 +69,12 @@ class CanvasFeedback(FeedbackTest):
             self.assertIn(f"That is {user - 100} h after the due date", page)
             self.assertEqual(set(re.findall(r"\bs(\d{3})", page)), {str(user)})
 
+    def test_a_dry_run_says_that_it_left_canvas_alone(self):
+        self.hand_in(1)
+        self.assertIn("For Canvas, import grades/canvas.csv", self.dlab("class", "--course", "course", "--labs", "one"))
+        self.assertIn("nothing was sent", self.dlab("--labs", "one", "--push", self.canvas.url, "--dry-run"))
+        self.assertEqual(self.canvas.scores, {})
+
     def test_one_right_page_each_despite_failures_and_kills(self):
         n = 300 if SOAK else 6
         self.hand_in(n, failure_rate=0.06 if SOAK else 0.15)
@@ -147,7 +153,7 @@ class MoodleFeedback(FeedbackTest):
     def test_the_archive_has_a_page_that_works_alone_for_each_score(self):
         self.put({"class": {"Zoë O'Neil_<b>_11_assignsubmission_file": WRONG, "Bo Li_12_assignsubmission_file": BROKEN,
                             "Cy Ng_13_assignsubmission_file": {"notes.txt": "no code"}}})
-        self.assertIn("moodle-feedback.zip,", self.dlab("class", *ONE, status=3))
+        self.assertIn("grades/moodle-feedback.zip", self.dlab("class", *ONE, status=3))
         pages = self.pages()
         self.assertEqual(set(pages), {11, 12})
         self.assertIn("<h1>Zoë O&#39;Neil_&lt;b&gt;</h1>", pages[11])

@@ -116,9 +116,13 @@ class Downloads(GradingTest):
 
     def test_moodles_maximum_grade(self):
         self.put({"class/Student A_1_assignsubmission_file": unbuildable(), "rubric.json": '{"labs": {"echo": 12.5}}',
-                  "sheet.csv": 'Identifier,Full name,Maximum grade\nParticipant 1,Student A,"12,50"\n'})
+                  "sheet.csv": 'Identifier,Full name,Maximum grade,Grade can be changed\n'
+                               'Participant 1,Student A,"12,50",Yes\n'})
         said = self.grade("class", "--roster", "sheet.csv")
         self.assertIn("maximum grade of 12.5, but the scores are out of 100", said)
+        self.assertIn('{"labs": {"echo": 12.5}} in ./grade.json', said)
+        self.assertRegex(said, "(?s)For Moodle, .*/moodle-worksheet.csv.*/moodle-feedback.zip")
+        self.assertNotIn("canvas.csv", said)
         self.assertNotIn("Warning", self.grade("class", "--roster", "sheet.csv", "--rubric", "rubric.json"))
 
     def test_moodle(self):

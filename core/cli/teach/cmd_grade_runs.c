@@ -7,6 +7,7 @@
 #include "grade_runs.h"
 #include "identity.h"
 #include "ledger_replay.h"
+#include "pending_entries.h"
 #include "student_joins.h"
 #include "student_removal.h"
 
@@ -132,11 +133,24 @@ static const char *command_of(struct arena *a, const json_t *runs, const json_t 
 	return text_of(run, "command");
 }
 
-static const char *status_of(struct arena *a, const json_t *run)
+static const char *status_of(struct arena *a, const struct ledger *l, const json_t *run)
 {
 	if (json_get(run, "undone_by"))
 		return arena_printf(a, "  (undone by run %lld)", (long long)json_get_int(run, "undone_by", 0));
+	long long later = pending_entries_continued_by(l, run);
+	if (later)
+		return arena_printf(a, "  (continued by run %lld)", later);
 	return grade_run_counts(run) ? "" : "  (unfinished, so it does not count)";
+}
+
+void grade_show_continued_runs(const struct ledger *l)
+{
+	json_t *runs = grade_runs(l, &(struct err){ "" }), *run;
+	int64_t current = grade_run_number(l);
+	for (size_t i = 0; current && (run = json_array_get(runs, i)); i++)
+		if (pending_entries_continued_by(l, run) == current)
+			printf("Continuing run %lld, which did not finish.\n", (long long)json_get_int(run, "number", 0));
+	json_decref(runs);
 }
 
 int grade_show_runs(const struct ledger *l, struct err *e)
@@ -154,7 +168,7 @@ int grade_show_runs(const struct ledger *l, struct err *e)
 			warning_add(lines, "%3lld  %-16s  %-*s  %6s  %s%s", (long long)json_get_int(run, "number", 0),
 				json_get_string(run, "time", "-"), width, *text_of(run, "author") ? text_of(run, "author") : "-",
 				*text_of(run, "author") ? arena_printf(&a, "%lld", (long long)json_get_int(run, "changes", 0)) : "-",
-				command_of(&a, runs, run), status_of(&a, run));
+				command_of(&a, runs, run), status_of(&a, l, run));
 	if (runs)
 		grade_show_lines(lines);
 	arena_done(&a);

@@ -23,5 +23,7 @@ int grade_amend(struct ledger *l, const struct semester *like, const struct grad
 /* Deletes the cached results that no longer count, with their replays in the students' folders. */
 int grade_drop_stale_results(const struct semester *like, struct err *);
 int grade_show_runs(const struct ledger *, struct err *);
+/* Names the interrupted runs that the current one continues. Call it once its entries are open. */
+void grade_show_continued_runs(const struct ledger *);
 
 #endif

@@ -404,6 +404,8 @@ static int grade_class(struct grade_session *s, struct err *e)
 		warning_add(s->class.warnings, "--seed is ignored, because %s already has a seed; use a new --out", o->out);
 	printf("Found %zu submission%s%s%s.\n", s->class.n, s->class.n == 1 ? "" : "s", s->class.platform ? " from " : "",
 		s->class.platform ? s->class.platform : "");
+	if (!o->dry_run)
+		grade_show_continued_runs(&s->ledger);
 	class_keep_part(&s->class, part, parts);
 	if ((here ? grade_here(s, e) : grade_by_slurm(s, e)) == 0)
 		return atomically(s, end_testing, e);
@@ -447,6 +449,32 @@ static json_t *page_warnings(const struct grade_session *s, const struct export_
 	return all;
 }
 
+static bool exports_to_canvas(const struct class_results *r)
+{
+	for (const struct student_result *row = r->student; row < r->student + r->n; row++)
+		if (json_get(student_recipient(r, row, 0), "canvas_id"))
+			return true;
+	return false;
+}
+
+/* If the students' IDs show their platform, names only its files, and says what to do with them. */
+static void show_files(struct grade_session *s, const struct class_results *r)
+{
+	const char *folder = s->grading.folder, *out = s->o.out;
+	bool canvas = exports_to_canvas(r);
+	bool moodle = file_exists(path_join(&s->class.arena, folder, "moodle-worksheet.csv"));
+	printf("%s/grades.csv, %sindex.html, term.csv, changes.csv\n", out,
+		canvas || moodle ? "" : "canvas.csv, moodle.csv, ");
+	if (s->o.parts || s->o.push) /* a shard is merged first, and a push needs no file */
+		return;
+	if (canvas)
+		printf("For Canvas, import %s/canvas.csv, or send the scores and feedback pages with --push.\n", out);
+	if (moodle)
+		printf("For Moodle, choose \"Upload grading worksheet\" with %s/moodle-worksheet.csv.\n", out);
+	if (moodle && file_exists(path_join(&s->class.arena, folder, MOODLE_FEEDBACK)))
+		printf("Then choose \"Upload multiple feedback files in a zip\" with %s/" MOODLE_FEEDBACK ".\n", out);
+}
+
 static int write_results(struct grade_session *s, struct class_results *r, const struct export_check *check,
 	struct err *e)
 {
@@ -462,9 +490,7 @@ static int write_results(struct grade_session *s, struct class_results *r, const
 		return -1;
 	if (similar)
 		printf("%d submissions share code with another one; see index.html.\n", similar);
-	printf("%s/grades.csv, canvas.csv, moodle.csv, %s%sindex.html, term.csv, changes.csv\n", s->o.out,
-		file_exists(path_join(&s->class.arena, folder, "moodle-worksheet.csv")) ? "moodle-worksheet.csv, " : "",
-		file_exists(path_join(&s->class.arena, folder, MOODLE_FEEDBACK)) ? MOODLE_FEEDBACK ", " : "");
+	show_files(s, r);
 	return 0;
 }
 
@@ -474,6 +500,9 @@ static int report_changes(const struct grade_session *s, struct semester *t, str
 	if (!changes)
 		return -1;
 	grade_show_changes(changes, s->o.dry_run);
+	if (s->o.amendment.undo && json_array_size(changes) && !s->o.dry_run && !s->o.push)
+		puts("If you have imported or pushed these scores, send them again.\n"
+			"Where a student now has no score, delete the old one on the platform.");
 	for (const struct semester_lab *lab = t->lab; lab < t->lab + t->labs_n && !s->o.dry_run; lab++) {
 		bool changed = false;
 		for (size_t i = 0; i < json_array_size(changes) && !lab->named; i++)
@@ -551,6 +580,8 @@ static int publish(struct grade_session *s, struct semester *t, struct err *e)
 		rc = report_changes(s, t, e);
 	if (rc == 0 && !s->o.dry_run)
 		rc = finish_removal(s, e);
+	if (s->o.push && s->o.dry_run)
+		puts("This was a dry run: nothing was sent, and the scores in Canvas were not compared.");
 	show_run_number(s, &check);
 	size_t unresolved = rc == 0 ? grade_show_findings(&check) : 0;
 	if (rc == 0)

@@ -34,6 +34,9 @@ static const struct { const char *field, *headings; } columns[] = {
 	{ "sis", "sisuserid sisloginid" },
 };
 
+/* Every worksheet of Moodle has this column. It is not stored, and not worth a warning. */
+static const struct csv_column unneeded = { "unneeded", "gradecanbechanged" };
+
 static bool has_id(const json_t *person)
 {
 	static const char *const fields[] = { "id", "identifier", "number", "login", "email", "github" };
@@ -190,6 +193,7 @@ static int parse(struct buf *text, const char *path, json_t *people, json_t *war
 	int rc = read_people(&t, people, e);
 	if (rc == 0) {
 		moodle_worksheet_interpret(people, path, warnings);
+		csv_match_headings(json_array_get(t.rows, t.header_row), &unneeded, 1, t.header);
 		csv_table_warn_unused(&t, path, warnings);
 	}
 	csv_table_done(&t);

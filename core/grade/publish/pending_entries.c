@@ -4,14 +4,19 @@
 
 #define SELECT_ENTRIES "SELECT x.id, who, lab, shard, " \
 	"coalesce(json_extract(facts, '$.people'), json_extract(facts, '$.identity.people'), '[]') AS people"
-#define NO_COUNTING_ENTRY \
-	"NOT EXISTS (SELECT 1 FROM ledger y WHERE y.who = x.who AND y.lab = x.lab AND +y.position NOT NULL AND "
+#define COUNTING_ENTRY "FROM ledger y WHERE y.who = x.who AND y.lab = x.lab AND +y.position NOT NULL AND "
+#define NO_COUNTING_ENTRY "NOT EXISTS (SELECT 1 " COUNTING_ENTRY
 #define IS_LATER "y.recorded > x.recorded"
 #define SAME_UPLOAD "json_extract(y.original, '$.identity') = json_extract(x.original, '$.identity')"
 
 /* A run is continued by passing the same uploads again. */
 static const char OF_INTERRUPTED_RUN[] = SELECT_ENTRIES " FROM ledger x WHERE run = ?1 AND shard IS NULL AND "
 	NO_COUNTING_ENTRY IS_LATER " AND " SAME_UPLOAD ") ORDER BY lab, who";
+
+/* The run that graded the last of those uploads. There is no row while one of them is pending. */
+static const char CONTINUED_BY[] = "SELECT number FROM (SELECT max(number) AS number, count(*) - count(number) AS "
+	"pending FROM ledger x LEFT JOIN runs r ON r.id = (SELECT y.run " COUNTING_ENTRY IS_LATER " AND " SAME_UPLOAD
+	" ORDER BY y.recorded LIMIT 1) WHERE x.run = ?1 AND x.shard IS NULL) WHERE pending = 0";
 
 /* Each shard's run has entries for the whole download. */
 static const char OF_MISSING_SHARDS[] = SELECT_ENTRIES ", json_extract(r.inputs, '$.shards') AS shards, min(x.id) "
@@ -37,6 +42,11 @@ static int add_entries(struct semester *t, struct pending_entries *all, const js
 	return rows ? 0 : -1;
 }
 
+static bool is_interrupted(const json_t *run)
+{
+	return json_get(run, "state") && !json_get(run, "undone_by");
+}
+
 static int add_interrupted_runs(struct semester *t, struct pending_entries *all, struct err *e)
 {
 	const json_t *any = semester_own(t,
@@ -45,7 +55,7 @@ static int add_interrupted_runs(struct semester *t, struct pending_entries *all,
 		return any ? 0 : -1;
 	const json_t *runs = semester_own(t, grade_runs(&t->ledger, e)), *run;
 	for (size_t i = 0; (run = json_array_get(runs, i)); i++)
-		if (json_get(run, "state") && !json_get(run, "undone_by") && add_entries(t, all, run, e) != 0)
+		if (is_interrupted(run) && add_entries(t, all, run, e) != 0)
 			return -1;
 	return runs ? 0 : -1;
 }
@@ -54,6 +64,17 @@ int pending_entries_find(struct semester *t, struct pending_entries *all, struct
 {
 	*all = (struct pending_entries){ 0 };
 	return add_interrupted_runs(t, all, e) == 0 ? add_entries(t, all, NULL, e) : -1;
+}
+
+int64_t pending_entries_continued_by(const struct ledger *l, const json_t *run)
+{
+	if (!is_interrupted(run))
+		return 0;
+	json_t *rows = gradebook_select(l->book, CONTINUED_BY, SQL_TEXTS(json_get_string(run, "id", "")),
+		&(struct err){ "" });
+	int64_t number = json_get_int(json_array_get(rows, 0), "number", 0);
+	json_decref(rows);
+	return number;
 }
 
 bool pending_entries_belong_together(const struct pending_entry *a, const struct pending_entry *b)

@@ -176,6 +176,24 @@ static void make_moodle(struct table *t)
 	}
 }
 
+/* Says how to make the exported labs worth `total` points together. */
+static void advise_on_points(struct buf *advice, const struct class_results *r, double total)
+{
+	if (r->term->course) {
+		buf_str(advice, "`points:` in course.txt");
+		return;
+	}
+	buf_str(advice, "{\"labs\": {");
+	for (size_t i = 0, left = r->assigned_n; i < r->labs_n && left; i++) {
+		if (!r->assigned[i])
+			continue;
+		double share = grade_round(total / (double)left--);
+		total -= share;
+		buf_printf(advice, "\"%s\": %.9g%s", r->lab[i], share, left ? ", " : "");
+	}
+	buf_str(advice, "}} in ./grade.json (or your --rubric file), and run the command again");
+}
+
 /* Moodle neither scales a score nor accepts one above the maximum (mod/assign/feedback/offline/locallib.php). */
 static void check_maximum(const struct table *t, const char *text)
 {
@@ -186,10 +204,13 @@ static void check_maximum(const struct table *t, const char *text)
 		maximum += strtod(decimal, NULL);
 		free(decimal);
 	}
-	if (maximum > 0 && grade_round(maximum) != possible)
+	if (maximum > 0 && grade_round(maximum) != possible) {
+		struct buf advice = BUF_EMPTY;
+		advise_on_points(&advice, t->class, maximum);
 		warning_add(t->warnings, "the Moodle assignment has a maximum grade of %g, but the scores are out of %g. Set "
-			"the points with %s", maximum, possible,
-			t->class->term->course ? "`points:` in course.txt" : "\"labs\" in the rubric");
+			"the points with %s", maximum, possible, buf_cstr(&advice));
+		buf_done(&advice);
+	}
 }
 
 /* Participant numbers are valid in only one Moodle assignment. */
