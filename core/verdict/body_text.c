@@ -50,7 +50,7 @@ const char *body_find(struct slice text, struct slice value)
 
 struct search {
 	struct slice value;
-	bool is_integer;
+	bool is_integer, needs_list;
 	int64_t integer;
 };
 
@@ -70,12 +70,16 @@ static bool value_has(struct slice json, const struct search *s, bool is_body)
 	struct slice key, item;
 	size_t pos = 0;
 	int64_t integer;
+	struct search in_list = *s;
+	in_list.needs_list = false;
+	if (s->needs_list && json.s[0] != '{' && json.s[0] != '[')
+		return false;
 	if (json.s[0] == '"')
 		return string_has((struct slice){ json.s + 1, json.n - 2 }, s->value);
 	if (json.s[0] != '{' && json.s[0] != '[')
 		return s->is_integer ? slice_int(json, &integer) && integer == s->integer : slice_eq(json, s->value);
 	while (json.s[0] == '[' && json_item_next(json, &pos, &item))
-		if (value_has(item, s, false))
+		if (value_has(item, &in_list, false))
 			return true;
 	while (json.s[0] == '{' && json_member_next(json, &pos, &key, &item))
 		if (!field_is_message_id(key) && !(is_body && slice_is(key, "type")) &&
@@ -95,11 +99,21 @@ static bool may_have(struct slice body, struct slice value)
 	return false;
 }
 
-bool body_has(struct slice body, struct slice value)
+static bool search_body(struct slice body, struct slice value, bool needs_list)
 {
-	struct search s = { .value = value };
+	struct search s = { .value = value, .needs_list = needs_list };
 	s.is_integer = slice_int(value, &s.integer);
 	return body.n && value.n && may_have(body, value) && body_is_object(body) && value_has(body, &s, true);
+}
+
+bool body_has(struct slice body, struct slice value)
+{
+	return search_body(body, value, false);
+}
+
+bool body_lists(struct slice body, struct slice value)
+{
+	return search_body(body, value, true);
 }
 
 uint64_t body_hash(struct slice body)

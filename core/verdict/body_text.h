@@ -10,6 +10,8 @@ bool body_is_object(struct slice);
 /* A number, key or string of the body is this value, however it is written, or a string has it as a word. The body's
  * type does not count. */
 bool body_has(struct slice body, struct slice value);
+/* The same, but only as a key or inside a list, where a small number is less likely to be a counter. */
+bool body_lists(struct slice body, struct slice value);
 /* Where plain text, such as a file or a line of output, has the value as a whole word or number; or NULL. */
 const char *body_find(struct slice text, struct slice value);
 uint64_t body_hash(struct slice);

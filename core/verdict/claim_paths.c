@@ -3,7 +3,9 @@
  * The trace knows which input each handler ran for. Followed backwards from a claim, that gives its causes. Followed
  * forwards from the subject's origin and from each claim's request, it gives their trees of consequences. A finding
  * without claims has its evidence in their place. */
+#include "body_text.h"
 #include "byzantine_mark.h"
+#include "canon.h"
 #include "inquiry.h"
 
 enum { CAUSES_MAX = 6, DEPTH_MAX = 4, UNUSUAL_MAX = 2, UNUSUAL_MS = 1000 };
@@ -123,6 +125,25 @@ static void nominate_unusual_arrivals(struct inquiry *q)
 	}
 }
 
+/* A node on the subject's path that gets an old or repeated message meanwhile may apply it to the subject. Replies are
+ * left out, because their ids tell them apart. */
+static void nominate_stale_arrival(struct inquiry *q)
+{
+	const struct event *last = NULL;
+	for (uint64_t seq = q->origin->seq; seq < q->culprit->seq; seq++) {
+		const struct event *e = trace_at(q->trace, seq);
+		if (e->t_ns - q->origin->t_ns > UNUSUAL_MS * NS_PER_MS)
+			break;
+		if (!inquiry_has(q, q->involved, e->dst) || !is_unusual_arrival(q, e))
+			continue;
+		const struct event *sent = inquiry_cause(q, e);
+		bool is_stale = sent->seq < q->origin->seq || inquiry_fate(q, sent) != e;
+		if (is_stale && body_is_object(sent->text) && !json_member(sent->text, "in_reply_to").s)
+			last = e;
+	}
+	inquiry_nominate(q, last, RANK_TRIGGER);
+}
+
 void nominate_paths(struct inquiry *q)
 {
 	uint8_t *depth = arena_zero(&q->arena, trace_count(q->trace) + 1);
@@ -147,4 +168,6 @@ void nominate_paths(struct inquiry *q)
 	nominate_unusual_arrivals(q);
 	if (q->run->has_causes)
 		nominate_consequences(q, depth);
+	if (q->origin && q->run->is_safety)
+		nominate_stale_arrival(q);
 }

@@ -65,12 +65,13 @@ void explanation_each_subject(const json_t *x, void (*add)(void *ctx, const char
 	}
 }
 
-static bool is_marked(const json_t *story, const json_t *line)
+static bool is_marked(const json_t *x, const json_t *line)
 {
-	for (size_t i = 0; i < json_array_size(story); i++)
-		if (json_is_true(json_get(json_array_get(story, i), "wrong")))
-			return json_is_true(json_get(line, "wrong"));
-	return json_is_true(json_get(line, "evidence"));
+	const json_t *claims = json_get(json_get(x, "finding"), "claims");
+	bool marks_evidence = !json_get(line, "wrong"); /* which only the line of a claim has */
+	for (size_t i = 0; i < json_array_size(claims); i++)
+		marks_evidence &= !json_is_true(json_get(json_array_get(claims, i), "wrong"));
+	return json_is_true(json_get(line, marks_evidence ? "evidence" : "wrong"));
 }
 
 void explanation_print_head(struct buf *b, const json_t *x, const json_t *line)
@@ -78,7 +79,7 @@ void explanation_print_head(struct buf *b, const json_t *x, const json_t *line)
 	const json_t *story = json_get(x, "story"), *last = json_array_get(story, json_array_size(story) - 1);
 	int seq_width = snprintf(NULL, 0, "%lld", (long long)json_get_int(last, "seq", 0));
 	int time_width = snprintf(NULL, 0, "%.3f", (double)json_get_int(last, "t_ns", 0) / (double)NS_PER_S);
-	buf_printf(b, "%c %*lld  %*.3f s  ", is_marked(story, line) ? '>' : ' ', seq_width,
+	buf_printf(b, "%c %*lld  %*.3f s  ", is_marked(x, line) ? '>' : ' ', seq_width,
 		(long long)json_get_int(line, "seq", 0), time_width, (double)json_get_int(line, "t_ns", 0) / (double)NS_PER_S);
 }
 

@@ -233,22 +233,29 @@ static bool lacks_subject(const struct inquiry *q, const struct event *e)
 	return is_missed && q->focus.n && body.n > TWO_ROWS && !body_has(body, q->focus);
 }
 
+static const char *timer_note(struct inquiry *q, const struct event *e)
+{
+	const struct event *timer = timer_of(q, e);
+	if (timer && slice_is(timer->text, "rpc time-out")) /* the SDKs' own timer */
+		return "  (on RPC timeout)";
+	return timer ? arena_printf(&q->arena, "  (timer %s)", inquiry_abridge(q, timer->text, TIMER_COLUMNS)) : "";
+}
+
 static const char *short_message(struct inquiry *q, const struct event *e)
 {
 	struct buf b = BUF_EMPTY, notes = BUF_EMPTY;
-	const struct event *request = request_of(q, e), *timer = timer_of(q, e);
+	const struct event *request = request_of(q, e);
 	const char *asked = request ? inquiry_abridge(q, request->text, REQUEST_COLUMNS) : "";
 	if (lacks_subject(q, e))
 		buf_printf(&notes, ", without %.*s", SLICE_ARG(q->focus));
 	bool is_clutter = strstr(asked, "...") && memchr(asked, '[', strlen(asked)) && e->text.n > ONE_ROW;
 	if (request && !is_clutter && !starts_with(inquiry_type(q, e), asked)) /* read_ok obviously answers read */
-		buf_printf(&notes, "  (to: %s)", asked);
+		buf_printf(&notes, "  (re: %s)", asked);
 	if (e->kind != EVENT_CALL && e->kind != EVENT_REPLY)
 		add_fate(q, &notes, e);
 	else if (event_mark(e))
 		buf_printf(&notes, "  (%s)", event_mark_text(e));
-	if (timer)
-		buf_printf(&notes, "  (timer %s)", inquiry_abridge(q, timer->text, TIMER_COLUMNS));
+	buf_str(&notes, timer_note(q, e));
 	buf_printf(&b, "%s -> %s  ", inquiry_name(q, e->src), inquiry_name(q, e->dst));
 	if (!q->run->is_opaque || !rows_print_connection(&b, trace_body(q->trace, e)))
 		add_body(q, &b, e, notes.n);
@@ -286,10 +293,8 @@ static const char *short_text(struct inquiry *q, const struct event *e, const ch
 		return short_fault(q, e, text);
 	if (!event_is_report(e->kind))
 		return NULL;
-	const struct event *timer = timer_of(q, e);
-	return arena_printf(&q->arena, "%s reports %s%s%s%s", inquiry_name(q, e->src),
-		inquiry_abridge(q, e->text, TWO_ROWS),
-		timer ? "  (timer " : "", timer ? inquiry_abridge(q, timer->text, TIMER_COLUMNS) : "", timer ? ")" : "");
+	return arena_printf(&q->arena, "%s reports %s%s", inquiry_name(q, e->src), inquiry_abridge(q, e->text, TWO_ROWS),
+		timer_note(q, e));
 }
 
 /* Such as "exited", or "answered read" and "returned 5" for a reply: the event's line says it already. */

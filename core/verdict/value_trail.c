@@ -60,6 +60,7 @@ struct holder {
 	const struct event *first_in, *last_in, *last_lost, *first_out, *last_out, *last_reply, *report;
 	const struct event *crash; /* the last one after first_in */
 	unsigned arrivals, losses, sends;
+	bool is_addressed;         /* a message with the value was sent to it */
 };
 
 static void note_event(const struct inquiry *q, struct holder *all, const struct event *e, bool has_value)
@@ -81,6 +82,8 @@ static void note_event(const struct inquiry *q, struct holder *all, const struct
 	} else if (e->kind == EVENT_SEND) {
 		h->first_out = h->sends++ ? h->first_out : e;
 		h->last_out = e;
+		if (lane_is_node(q->lanes, e->dst))
+			all[e->dst].is_addressed = true;
 	} else if (e->kind == EVENT_REPLY) {
 		h->last_reply = e;
 	} else if (e->kind == EVENT_APPLY || e->kind == EVENT_STATE) {
@@ -153,17 +156,26 @@ static int turn_of(const struct inquiry *q, int node, const struct holder *h)
 	return q->accused & lane_bit(node) ? 0 : h->arrivals || h->losses ? 1 : 2;
 }
 
-/* The first arrival of the value after a later claim has superseded it. */
-static void nominate_return(struct inquiry *q, const bool *has)
+/* The first arrival of the value after a later claim has superseded it. If the value cannot be followed, `has` is NULL,
+ * and the node of that claim must be the one that showed the value again. */
+static void nominate_return(struct inquiry *q, struct slice value, const bool *has)
 {
-	uint64_t since = 0;
+	const struct finding_claim *later = NULL;
 	for (size_t i = 1; i < q->claims_n; i++)
-		since = !q->claims[i].is_wrong && q->claims[i].seq ? q->claims[i].seq : since;
-	for (uint64_t seq = since + 1; since && q->culprit && has[q->culprit->seq] && seq < q->culprit->seq; seq++)
-		if (has[seq] && trace_at(q->trace, seq)->kind == EVENT_RECV) {
-			inquiry_nominate(q, trace_at(q->trace, seq), RANK_TRIGGER);
+		later = !q->claims[i].is_wrong && q->claims[i].seq ? &q->claims[i] : later;
+	if (!later || !q->culprit || !body_has(trace_body(q->trace, q->culprit), value))
+		return;
+	bool is_same_node = later->node == event_lane(q->culprit);
+	for (uint64_t seq = later->seq + 1; seq < q->culprit->seq; seq++) {
+		const struct event *e = trace_at(q->trace, seq);
+		if (e->kind != EVENT_RECV || (is_same_node && e->dst != later->node))
+			continue;
+		if (has ? has[seq] : is_same_node && body_lists(trace_body(q->trace, e), value)) {
+			inquiry_nominate(q, e, RANK_TRIGGER);
+			q->focus = value;
 			return;
 		}
+	}
 }
 
 /* --- the conclusion: how far a missing value got --- */
@@ -181,7 +193,7 @@ static void conclude_arrived(struct inquiry *q, int node, const struct holder *h
 		then = arena_printf(&q->arena, "; %s crashed at %s", inquiry_name(q, node), inquiry_time(q, h->crash));
 	else if (h->last_reply && h->last_reply->seq < until)
 		then = arena_printf(&q->arena, "; a reply still had it at %s", inquiry_time(q, h->last_reply));
-	inquiry_conclude(q, "value", PRIORITY_CONCLUSION, "%s did reach %s, in %s from %s at %s%s", quoted(q, q->focus),
+	inquiry_conclude(q, "value", PRIORITY_CLAIM + 1, "%s did reach %s, in %s from %s at %s%s", quoted(q, q->focus),
 		inquiry_name(q, node), inquiry_type(q, h->first_in), inquiry_name(q, h->first_in->src),
 		inquiry_time(q, h->first_in), then);
 	inquiry_nominate(q, h->first_in, RANK_TRIGGER);
@@ -198,11 +210,19 @@ static void conclude_not_arrived(struct inquiry *q, int node, const struct holde
 		lane_set_print(&b, q->lanes, reached);
 	else
 		buf_printf(&b, "%d nodes", lane_set_count(reached));
-	buf_printf(&b, " got %s, but no message with it had reached %s", quoted(q, value), inquiry_name(q, node));
-	if (h->losses)
-		buf_printf(&b, "; %u %s at %s", h->losses, h->losses > 1 ? "were lost, the last" : "was lost",
+	const char *name = inquiry_name(q, node);
+	buf_printf(&b, " got %s; ", quoted(q, value));
+	if (h->losses > 1)
+		buf_printf(&b, "%u messages carrying it to %s were lost, the last at %s", h->losses, name,
 			inquiry_time(q, h->last_lost));
-	inquiry_conclude(q, "value", PRIORITY_CONCLUSION, "%s", inquiry_take(q, &b));
+	else if (h->losses)
+		buf_printf(&b, "a message carrying it from %s to %s was lost at %s", inquiry_name(q, h->last_lost->src), name,
+			inquiry_time(q, h->last_lost));
+	else if (h->is_addressed)
+		buf_printf(&b, "it was sent to %s, but had not arrived", name);
+	else
+		buf_printf(&b, "no message sent to %s contains %s", name, quoted(q, value));
+	inquiry_conclude(q, "value", PRIORITY_CONCLUSION, "only %s", inquiry_take(q, &b));
 }
 
 /* About the last wrong claim that lacks the value, or that has no event. */
@@ -245,10 +265,12 @@ void explain_subject(struct inquiry *q)
 	if (!q->origin || strcmp(q->run->finding->subject.kind, "key") == 0) /* all its values travel with a key */
 		return;
 	struct slice value = slice_of(q->run->finding->subject.name);
-	if (value.n < LENGTH_MIN || lane_find(q->lanes, value) >= 0 || !body_has(trace_body(q->trace, q->origin), value))
+	if (lane_find(q->lanes, value) >= 0 || !body_has(trace_body(q->trace, q->origin), value))
 		return;
-	const bool *has = find_carriers(q, value);
-	if (!has || is_near_a_counter(q, value))
+	const bool *has = value.n < LENGTH_MIN ? NULL : find_carriers(q, value);
+	has = has && !is_near_a_counter(q, value) ? has : NULL;
+	nominate_return(q, value, has);
+	if (!has)
 		return;
 	struct holder all[NODES_MAX] = { { 0 } };
 	for (uint64_t seq = 1; seq <= q->until; seq++)
@@ -258,6 +280,5 @@ void explain_subject(struct inquiry *q)
 		q->focus_travels |= all[node].sends > 0;
 	tell_origin(q, value);
 	conclude(q, all);
-	nominate_return(q, has);
 	tell_holders(q, all);
 }

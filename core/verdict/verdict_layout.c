@@ -159,11 +159,13 @@ static void add_claim(struct paragraph *p, const char *colour, const char *off, 
 	struct buf clean = BUF_EMPTY;
 	int room = p->columns - p->hanging - (int)strlen("[]");
 	int columns = (int)(shorten_add(&clean, slice_of(claim), room > 0 ? (size_t)room : 1, false) + strlen("[]"));
-	if (p->used + GAP + columns > p->columns) {
+	int gap = p->rows ? GAP : 0;
+	p->rows += !p->rows;
+	if (p->used + gap + columns > p->columns) {
 		begin_row(p, true);
 	} else {
-		buf_printf(&p->out, "%*s", GAP, "");
-		p->used += GAP;
+		buf_printf(&p->out, "%*s", gap, "");
+		p->used += gap;
 	}
 	buf_printf(&p->out, "%s[%s]%s", colour, buf_cstr(&clean), off);
 	p->used += columns;
@@ -173,13 +175,14 @@ static void add_claim(struct paragraph *p, const char *colour, const char *off, 
 int verdict_add_event(struct buf *b, const struct verdict_layout *l, struct verdict_event e, int rows_max)
 {
 	int indent = l->indent > GAP ? l->indent - GAP : 0, used = indent + (int)strlen(e.head);
-	if (!*e.text || rows_max < 1)
+	bool has_claim = e.claim && *e.claim;
+	if (!(*e.text || has_claim) || rows_max < 1)
 		return 0;
 	struct paragraph p = { .columns = l->columns, .used = used, .rows_max = rows_max, .keeps_lines = l->keeps_lines,
 		.hanging = l->columns < NARROW_COLUMNS ? indent + NARROW_INDENT : used + 1 };
 	buf_printf(&p.out, "%*s%s%s%s", indent, "", *e.head == '>' ? l->style->bold : l->style->dim, e.head, l->style->off);
 	add_lines(&p, e.text);
-	if (e.claim && *e.claim)
+	if (has_claim)
 		add_claim(&p, *e.head == '>' ? l->style->red : l->style->bold, l->style->off, e.claim);
 	if (e.place)
 		add_place(&p, l->style, e.place);

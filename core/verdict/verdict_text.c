@@ -52,7 +52,7 @@ static const char *take(struct page *p, struct buf *b)
 
 static int add_block(struct page *p, struct block b)
 {
-	if (p->n == BLOCKS_MAX || !(b.prints || *b.text))
+	if (p->n == BLOCKS_MAX || !(b.prints || *b.text || (b.claim && *b.claim)))
 		return -1;
 	p->block[p->n] = b;
 	return p->n++;
@@ -254,7 +254,7 @@ static void add_claims_without_event(struct page *p)
 			continue;
 		add_block(p, (struct block){ .priority = priority, .rows_max = 1, .owner = -1,
 			.head = arena_printf(&p->arena, "%-*s", columns, json_is_true(json_get(claim, "wrong")) ? ">" : ""),
-			.text = arena_printf(&p->arena, "[%s %s]", member(claim, "node"), member(claim, "says")) });
+			.text = "", .claim = arena_printf(&p->arena, "%s %s", member(claim, "node"), member(claim, "says")) });
 		priority -= priority > 2 * PRIORITY_STEP ? 2 * PRIORITY_STEP : 0;
 	}
 }
@@ -299,12 +299,16 @@ static const json_t *failing_prints(const struct page *p)
 	return NULL;
 }
 
+/* A last clause that "seen" has already is left out. */
 static void add_conclusions(struct page *p)
 {
 	const json_t *conclusions = json_get(p->explanation, "conclusions");
 	for (size_t i = 0; i < json_array_size(conclusions); i++) {
 		const json_t *c = json_array_get(conclusions, i);
-		add_field(p, member(c, "about"), member(c, "text"), priority_of(c), 3);
+		const char *text = member(c, "text"), *clause = strrchr(text, ';');
+		if (clause && strstr(member(p->verdict, "seen"), clause))
+			text = arena_printf(&p->arena, "%.*s", (int)(clause - text), text);
+		add_field(p, member(c, "about"), text, priority_of(c), 3);
 	}
 }
 

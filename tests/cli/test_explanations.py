@@ -1,8 +1,10 @@
 #!/usr/bin/env python3
 """The engine explains failures that no lab has foreseen, and every event and time that it cites is in the run."""
+import contextlib
 import json
 import re
 import signal
+import sqlite3
 import subprocess
 import sys
 
@@ -121,6 +123,36 @@ class Explanations(WorkspaceTest):
         source = (self.work / "broadcast/broadcast.py").read_text().splitlines()
         lines = re.findall(r" tell v=.*broadcast\.py:(\d+)", self.failed["events_that_matter"])
         self.assertEqual({source[int(line) - 1].strip() for line in lines}, {'spread(dict(type="tell", v=value))'})
+
+    def test_a_phase_that_ends_after_a_number_of_events_is_repeated_exactly(self):
+        request = """def send(name, ms):
+        node.timer(f"{name} {value}", ms, lambda *_: spread(dict(type="tell", v=value)))
+    if value < 500000:  # outlasts the short partitions
+        for ms in 0, 9000, 18000:
+            send(ms, ms)
+    elif value % 4 == 0:  # many messages, but only during the long one
+        def chatter(left):
+            for _ in range(10):
+                spread(dict(type="tell", v=value))
+            if left:
+                node.timer("chatter", 50, lambda *_: chatter(left - 1))
+        chatter(400)
+    done()"""
+        self.fail_with("partition", request, "values.add(value)")
+        self.assertRegex(self.failed["expected"], r"isolated for [1-4]\d s")  # the limit on events ended the minute
+        self.assertEqual([notice for notice in self.failed["notices"] if "deterministic" in notice], [])
+        self.assertIn("broadcast.py:", self.failed["events_that_matter"])
+
+    def test_only_a_wrong_claim_is_marked(self):
+        self.fail_with("loss", SEND_ONCE, "values.add(value)")
+        explanation = self.failed["explanation"]
+        explanation["finding"]["claims"][-1]["seq"] = 0
+        explanation["story"] = [line for line in explanation["story"] if not line.get("wrong")]
+        with contextlib.closing(sqlite3.connect(self.work / self.failed["file"])) as db, db:
+            db.execute("UPDATE meta SET value = ? WHERE key = 'explanation'", [json.dumps(explanation)])
+        story = self.dlab("replay --story")
+        self.assertIn("acknowledged it]", story)
+        self.assertNotRegex(story, r"(?m)^> +\d")
 
     def test_a_crash_shows_only_the_learners_frames(self):
         self.fail_with("five-nodes", 'print("mine", file=sys.stderr); spread(dict(v=object()))', "pass")

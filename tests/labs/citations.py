@@ -31,7 +31,7 @@ CLAIMS = [(re.compile(pattern), kinds.split()) for pattern, kinds in [
     (rf"\((?:sent; )?arrived at {TIME}", "recv"),
     (rf"\((?:sent|last sent again) at {TIME}\)", "send"),
     (rf"did reach {DST}, in {TYPE} from (?P<src>[nc]\d+) at {TIME}", "recv call"),
-    (rf"no message with it had reached {DST}; \d+ (?:was lost|were lost, the last) at {TIME}", "drop"),
+    (rf"messages carrying it to {DST} were lost, the last at {TIME}", "drop"),
     (rf"a reply still had it at {TIME}", "reply"),
     (rf" is {TYPE} from {SRC} to {DST} at {TIME}", "send"),
 ]]

@@ -141,10 +141,12 @@ static bool is_redundant(const struct result *r, const struct measure *m)
 	return false;
 }
 
-/* A measure that a test takes several times in a phase gets one line, with its values in order. */
+/* A measure that a test takes several times in a phase gets one line, with its values in order. Above a verdict,
+ * those of other phases say so first. */
 static void print_measures(FILE *f, const struct style *s, const struct job *j, bool names_seed, const char *lesson)
 {
 	const struct result *r = &j->result;
+	const char *failed_in = json_get_string(json_get(r->phase_log, "phase"), "id", "");
 	bool printed[MEASURES_MAX] = { false };
 	for (int i = 0; i < r->measures_n; i++) {
 		const struct measure *m = &r->measures[i];
@@ -153,7 +155,11 @@ static void print_measures(FILE *f, const struct style *s, const struct job *j, 
 		if (names_seed)
 			fprintf(f, "      %swith seed %llu:%s\n", s->dim, (unsigned long long)j->spec.seed, s->off);
 		names_seed = false;
-		fprintf(f, "      %s%s", s->dim, m->what);
+		bool is_earlier = *failed_in && m->phase[0] && strncmp(failed_in, m->phase, sizeof m->phase - 1) != 0;
+		fprintf(f, "      %s", s->dim);
+		if (is_earlier)
+			fprintf(f, "earlier phase %s: ", m->phase);
+		fputs(m->what, f);
 		for (int k = i; k < r->measures_n; k++)
 			if (is_same_measure(m, &r->measures[k])) {
 				double value = r->measures[k].value;
@@ -161,7 +167,8 @@ static void print_measures(FILE *f, const struct style *s, const struct job *j, 
 				printed[k] = true;
 			}
 		fprintf(f, "%s%s%s%s%s%s%s%s\n", m->unit[0] ? " " : "", m->unit,
-			m->bound[0] ? " (" : "", m->bound, m->bound[0] ? ")" : "", m->phase[0] ? ", in phase " : "", m->phase, s->off);
+			m->bound[0] ? " (" : "", m->bound, m->bound[0] ? ")" : "",
+			m->phase[0] && !is_earlier ? ", in phase " : "", is_earlier ? "" : m->phase, s->off);
 	}
 }
 

@@ -108,7 +108,7 @@ static bool is_compared(const struct event *e)
 	return e->kind != EVENT_LOG && e->kind != EVENT_LINT && e->kind != EVENT_BAD && e->kind != EVENT_VERDICT;
 }
 
-/* A note may cite an event by its number, which the stacks have moved. */
+/* A note may cite an event by its number, which logs can move. */
 static bool is_same(const struct event *a, const struct event *b)
 {
 	return a->kind == b->kind && a->t_ns == b->t_ns && a->msg == b->msg && a->src == b->src && a->dst == b->dst &&
@@ -133,7 +133,6 @@ static void compare(struct collector *c, const struct trace *t, const struct eve
 static void catch_up(void *ctx, const struct trace *t, const struct event *newest)
 {
 	struct collector *c = ctx;
-	(void)newest;
 	while (c->seen < trace_count(t)) {
 		const struct event *e = trace_at(t, ++c->seen);
 		if (e->kind == EVENT_LOG && e->arg == LOG_OF_CALL)
@@ -143,6 +142,8 @@ static void catch_up(void *ctx, const struct trace *t, const struct event *newes
 		else if (is_compared(e) && !c->probe.is_over)
 			compare(c, t, e);
 	}
+	if (newest && !newest->seq) /* it is not in the trace */
+		take_stack(c, newest);
 }
 
 /* --- the run --- */

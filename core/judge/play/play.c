@@ -660,6 +660,10 @@ static void check_timer_loop(struct play *p, const struct event *e)
 static void handle(struct play *p, const struct event *given)
 {
 	struct event taken = *given;
+	if (p->spec->probe && taken.kind == EVENT_LOG && taken.arg == LOG_OF_CALL) {
+		call_watcher(p, &taken);
+		return;
+	}
 	if (taken.kind == EVENT_PAUSE && p->scripted & lane_bit(taken.src))
 		taken.why = WHY_GRADER;
 	const struct event *e = trace_at(p->trace, trace_append(p->trace, &taken));
