@@ -127,7 +127,7 @@ class Explanations(WorkspaceTest):
     def test_a_phase_that_ends_after_a_number_of_events_is_repeated_exactly(self):
         request = """def send(name, ms):
         node.timer(f"{name} {value}", ms, lambda *_: spread(dict(type="tell", v=value)))
-    if value < 500000:  # outlasts the short partitions
+    if not 500000 <= value < 510000:  # outlasts the short partitions
         for ms in 0, 9000, 18000:
             send(ms, ms)
     elif value % 4 == 0:  # many messages, but only during the long one
@@ -139,7 +139,7 @@ class Explanations(WorkspaceTest):
         chatter(400)
     done()"""
         self.fail_with("partition", request, "values.add(value)")
-        self.assertRegex(self.failed["expected"], r"isolated for [1-4]\d s")  # the limit on events ended the minute
+        self.assertRegex(self.failed["expected"], r"isolated for [1-4]\d s")  # the event limit ended the minute
         self.assertEqual([notice for notice in self.failed["notices"] if "deterministic" in notice], [])
         self.assertIn("broadcast.py:", self.failed["events_that_matter"])
 
