@@ -32,7 +32,7 @@ static int copy_file(const char *from, const char *to, struct err *e)
 /* SQLite cannot read a write-ahead log without writing beside it, so this copies the files themselves. */
 static int fill_copy(struct arena *a, const char *folder, const char *copy, struct err *e)
 {
-	static const char *const copied[] = { "grades.db", "grades.db-wal" };
+	static const char *const copied[] = { "grades.db", "grades.db-wal", "grades.db-journal" };
 	static const char *const linked[] = { "grades.csv", "students", HIDDEN_FOLDER };
 	if ((file_exists(copy) && tree_remove(copy, e) != 0) || folder_make(copy, e) != 0)
 		return -1;

@@ -142,7 +142,8 @@ static struct gradebook *open_file(const char *folder, int flags, struct err *e)
 	g->path = xasprintf("%s%s/grades.db", folder[0] == '/' ? "" : "./", folder);
 	if (flags & SQLITE_OPEN_CREATE) /* SQLite would deny the group write access, whatever the umask */
 		mknod(g->path, S_IFREG | DEFFILEMODE, 0);
-	if (sqlite3_open_v2(g->path, &g->db, flags, NULL) == SQLITE_OK && sqlite3_busy_timeout(g->db, BUSY_MS) == SQLITE_OK)
+	if (sqlite3_open_v2(g->path, &g->db, flags, NULL) == SQLITE_OK && sqlite3_busy_timeout(g->db, BUSY_MS) == SQLITE_OK &&
+	    (db_supports_wal(g->path) || execute(g, db_journal_sql(g->path), e) == 0))
 		return g;
 	failed(g, e);
 	gradebook_close(g);

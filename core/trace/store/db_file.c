@@ -26,7 +26,7 @@ static bool is_remote(int fd)
 }
 
 /* If the folder cannot be written, SQLite reports that itself. */
-static bool supports_wal(const char *path)
+bool db_supports_wal(const char *path)
 {
 	char *probe = xasprintf("%s-XXXXXX", path);
 	int fd = mkostemp(probe, O_CLOEXEC);
@@ -48,7 +48,7 @@ static bool supports_wal(const char *path)
 /* With an exclusive lock, SQLite reads a WAL without shared memory. The last statement releases that lock. */
 const char *db_journal_sql(const char *path)
 {
-	if (supports_wal(path))
+	if (db_supports_wal(path))
 		return "PRAGMA journal_mode=WAL";
 	return "PRAGMA locking_mode=EXCLUSIVE; PRAGMA journal_mode=DELETE; PRAGMA locking_mode=NORMAL; "
 		"PRAGMA schema_version";

@@ -4,9 +4,11 @@
 
 #include "base.h"
 
-/* The SQL that sets the journal mode of a database at this path, which need not exist. It chooses WAL only on a local
- * file system that can map files into shared memory (https://www.sqlite.org/wal.html). Otherwise it chooses a rollback
- * journal, and converts a database that is in WAL mode. Run it before any other statement. Static. */
+/* WAL needs a local file system that can map files into shared memory (https://www.sqlite.org/wal.html). The database
+ * need not exist. */
+bool db_supports_wal(const char *path);
+/* The SQL that chooses WAL where that is supported, and otherwise a rollback journal. It can convert a database that is
+ * in WAL mode, if it is the first statement. Static. */
 const char *db_journal_sql(const char *path);
 
 /* Marks the file as being written, until the returned descriptor is closed; -1 if it cannot. Close it after the
