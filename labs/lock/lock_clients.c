@@ -1,5 +1,6 @@
 #include "lock_clients.h"
 
+#include "query.h"
 #include "scene.h"
 #include "swarm.h"
 
@@ -43,7 +44,7 @@ struct znode lock_await(struct play *p, struct op *op)
 	int lock = (int)op->key;
 	finish(p, op, lock, NO_TOKEN);
 	return (struct znode){ .lock = lock, .owner = op->node,
-		.token = json_get_int(play_answer(p, op), "token", NO_TOKEN) };
+		.token = op_is(op, "release") ? NO_TOKEN : json_get_int(play_answer(p, op), "token", NO_TOKEN) };
 }
 
 struct znode lock_enqueue(struct play *p, int node, int lock)
