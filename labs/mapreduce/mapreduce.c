@@ -141,8 +141,8 @@ static _Noreturn void fail_page(struct play *p, const struct op *op, int64_t pag
 		.property = "exactly-once processing",
 		.subject = SUBJECT("page", play_text(p, "%lld", (long long)page), op->call_seq),
 		.claims = { CLAIM(at[0], "read it"), CLAIM(at[1], "read it"), CLAIM(at[2], "read it"), CLAIM(kill, "crashed"),
-			CLAIM_WRONG(op->return_seq, times ? play_text(p, "counted it %lld times", (long long)times) :
-			"did not count it") });
+			CLAIM_WRONG(op->return_seq, times ? play_text(p, "returned it %lld times", (long long)times) :
+			"returned no count of it") });
 }
 
 static const char *key_read_by(struct play *p, const struct event *read)

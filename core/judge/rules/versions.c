@@ -283,14 +283,14 @@ static _Noreturn void fail_missing(struct story *s, const struct op *read, const
 			.seen = seen, .hint = hint_for_lost_sibling(s, read, got, kill != 0),
 			.property = all_crashed ? "durability" : property, .subject = subject_in_request(p, write, s->v->value),
 			.claims = { CLAIM(write->return_seq, "acknowledged it"), claim_update(s, other), CLAIM(got, "received it"),
-				CLAIM(all_crashed, "crashed"), CLAIM_LACKS(read->return_seq, "lacks it") });
+				CLAIM(all_crashed, "crashed"), CLAIM_LACKS(read->return_seq, "omitted it") });
 	FAIL_OPS(p, OPS(write, read), .rule = promise(s, read), .evidence = { kill }, .expected = say_write(s, write),
 		.seen = seen,
 		.hint = hint_for_missing(s, read, write), .kind = read->final ? FINDING_LIVENESS : FINDING_SAFETY,
 		.property = all_crashed ? "durability" : promised_property(s, read),
 		.subject = subject_in_request(p, write, s->v->value),
 		.claims = { CLAIM(write->return_seq, "acknowledged it"), CLAIM(got, "received it"), CLAIM(all_crashed, "crashed"),
-			CLAIM_LACKS(read->return_seq, "lacks it") });
+			CLAIM_LACKS(read->return_seq, "omitted it") });
 }
 
 static _Noreturn void fail_back(struct story *s, const struct op *read, int64_t value, const struct op *by)
