@@ -102,7 +102,7 @@ struct raft_proof {
 	struct raft_configs present; /* in terms after `settled`: then all changes that were asked for were answered */
 	struct raft_configs acknowledged; /* in the replies since the last moment when no change was pending */
 	int64_t settled;             /* 0: they are those of the start */
-	uint32_t change[16];         /* the exchanges of those that were asked for, and not answered */
+	struct { int client; int64_t msg_id; } change[16]; /* asked for, and not answered */
 	size_t changes;
 	struct { int64_t term, index; } own[NODES_MAX]; /* the first entry of its own that a candidate makes if it wins */
 	struct raft_vote *votes;     /* the last one first */

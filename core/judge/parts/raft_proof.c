@@ -103,6 +103,15 @@ void raft_proof_begin(struct raft_proof *proof, struct play *p, lane_set members
 
 static void count_copies(struct raft_proof *, struct play *, int leader, const struct raft_copy *);
 
+/* proof->changes if there is none. */
+static size_t find_change(const struct raft_proof *proof, int client, int64_t id)
+{
+	size_t i = 0;
+	while (i < proof->changes && (proof->change[i].client != client || proof->change[i].msg_id != id))
+		i++;
+	return i;
+}
+
 /* A client asks for a change: from now on the members may be others. */
 void raft_proof_reconfigure(struct raft_proof *proof, struct play *p, const struct event *e)
 {
@@ -110,18 +119,17 @@ void raft_proof_reconfigure(struct raft_proof *proof, struct play *p, const stru
 		return;
 	struct slice add = report_text(p, e->text, "add"), name = add.s ? add : report_text(p, e->text, "remove");
 	int node = name.s ? lane_find(play_lanes(p), name) : LANE_UNKNOWN;
-	uint32_t exchange = trace_exchange(play_trace(p), e);
 	if (!lane_is_node(play_lanes(p), node))
 		return;
 	change_configs(&proof->config, lane_bit(node), add.s != NULL);
 	change_configs(&proof->present, lane_bit(node), add.s != NULL);
 	for (int i = 0; i < play_nodes(p) * play_nodes(p); i++) /* the copies so far may be a majority of the new members */
 		count_copies(proof, p, i / play_nodes(p), &proof->copy[i]);
-	for (size_t i = 0; i < proof->changes; i++)
-		if (proof->change[i] == exchange)
-			return;
-	if (proof->changes < ARRAY_LEN(proof->change))
-		proof->change[proof->changes++] = exchange;
+	int64_t id = trace_request_id(play_trace(p), e);
+	if (find_change(proof, e->src, id) < proof->changes || proof->changes == ARRAY_LEN(proof->change))
+		return;
+	proof->change[proof->changes].client = e->src;
+	proof->change[proof->changes++].msg_id = id;
 }
 
 static lane_set members_in(struct play *p, struct slice answer)
@@ -143,11 +151,9 @@ static lane_set members_in(struct play *p, struct slice answer)
  * So any of them may have the latest configuration. A reply only ever narrows what the members can be. */
 void raft_proof_reconfigured(struct raft_proof *proof, struct play *p, const struct event *e, int64_t top_term)
 {
-	size_t i = 0;
+	size_t i = find_change(proof, e->dst, trace_request_id(play_trace(p), e));
 	int64_t code = report_number(e->text, "code");
 	bool done = slice_is(trace_type_name(play_trace(p), e->type), "reconfigure_ok");
-	while (i < proof->changes && proof->change[i] != trace_exchange(play_trace(p), e))
-		i++;
 	if (i == proof->changes || proof->changes == ARRAY_LEN(proof->change) || !(done || proto_error_definite(code)))
 		return;
 	proof->change[i] = proof->change[--proof->changes];
