@@ -10,6 +10,7 @@ ROWS = {
     "nodes in a cluster": ["NODES_MAX"],
     "memory per node": ["NODE_MEMORY_MB"],
     "processes per node": ["NODE_PROCESSES"],
+    "threads per node or build, in the [sandbox](sandbox.md#limits)": ["NODE_THREADS"],
     "files per node": ["NODE_DISK_MB"],
     "one message line": ["LINE_MAX_BYTES"],
     "JSON nesting in a message": ["JSON_DEPTH_MAX"],
