@@ -30,7 +30,7 @@ from tiers import BUILD, ROOT
 
 DLAB = BUILD / "tests/forms/dlab"
 FIELDS = BUILD / "tests/forms/fields"
-SETTINGS = {"DLAB_HOME": str(ROOT), "DLAB_RERUN": "0", "DLAB_CONFIRM": "0"}
+SETTINGS = {"DLAB_HOME": str(ROOT), "DLAB_RERUN": "0", "DLAB_CONFIRM": "0", "DLAB_NO_SHRINK": "1"}
 FORMS = dict(re.findall(r'X\(\w+, "([\w-]+)", "(\w+)"\)', (ROOT / "tests/forms/forms.h").read_text()))
 COMBINATIONS = {name: [form for form in FORMS if FORMS[form] == name] for name in FORMS.values()}
 ZEROS = {"int": "0", "text": '""', "bool": "false"}
