@@ -138,7 +138,7 @@ static void nominate_stale_arrival(struct inquiry *q)
 			continue;
 		const struct event *sent = inquiry_cause(q, e);
 		bool is_stale = sent->seq < q->origin->seq || inquiry_fate(q, sent) != e;
-		if (is_stale && body_is_object(sent->text) && !json_member(sent->text, "in_reply_to").s)
+		if (is_stale && body_is_object(sent->text) && !trace_request(q->trace, sent))
 			last = e;
 	}
 	inquiry_nominate(q, last, RANK_TRIGGER);
