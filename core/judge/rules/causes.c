@@ -55,13 +55,14 @@ static bool reply_has_key(struct play *p, const struct event *reply, const char 
 	return false;
 }
 
-/* In a report, 0 may be a field that was never set. */
+/* In a report, or such a reply between nodes, 0 may be a field that was never set. */
 static struct slice written(struct play *p, const struct causes *rule, uint64_t seq)
 {
 	const struct event *e = trace_at(play_trace(p), seq);
 	struct slice body = trace_body(play_trace(p), e);
-	if ((e->kind == EVENT_REPLY && !reply_has_key(p, e, rule->key)) ||
-		(event_is_report(e->kind) && field_int_or(body, rule->key, -1) == 0))
+	bool has_key = reply_has_key(p, e, rule->key);
+	if ((e->kind == EVENT_REPLY && !has_key) ||
+		((event_is_report(e->kind) || !has_key) && field_int_or(body, rule->key, -1) == 0))
 		return SLICE_NONE;
 	return json_member(body, rule->key);
 }
