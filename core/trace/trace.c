@@ -201,6 +201,12 @@ uint64_t trace_append(struct trace *t, const struct event *given)
 	return e->seq;
 }
 
+void trace_next_is_print(struct trace *t)
+{
+	uint64_t seq = t->count + 1;
+	buf_add(&t->prints, &seq, sizeof seq);
+}
+
 uint64_t trace_count(const struct trace *t)
 {
 	return t->count;

@@ -26,6 +26,8 @@ uint64_t trace_count(const struct trace *);
 /* The event's number if no node had printed anything. A random choice uses this in place of a seq, so that adding a
  * print to a node does not change the run. */
 uint64_t trace_seq_without_prints(const struct trace *, uint64_t seq);
+/* Leaves the next event out of that number too. It must not be a print. */
+void trace_next_is_print(struct trace *);
 /* 1 <= seq <= count. Borrowed until trace_free. */
 const struct event *trace_at(const struct trace *, uint64_t seq);
 /* For another thread: how many events it may read. */

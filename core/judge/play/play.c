@@ -295,13 +295,16 @@ void play_measure(struct play *p, const char *what, double value, const char *un
 
 /* --- what comes from the fabric --- */
 
+enum lint_kind { LINT_LATE, LINT_NOTHING, LINT_SHAPE, LINT_TYPE, LINT_INIT };
+
 static void lint_once(struct play *p, int node, unsigned kind, const char *text)
 {
-	if (p->lint_kinds[kind]++ < 3)
-		trace_text(p, EVENT_LINT, node, text);
+	if (p->lint_kinds[kind]++ >= 3)
+		return;
+	if (kind == LINT_SHAPE) /* a private field must not change a storm's faults */
+		trace_next_is_print(p->trace);
+	trace_text(p, EVENT_LINT, node, text);
 }
-
-enum lint_kind { LINT_LATE, LINT_NOTHING, LINT_SHAPE, LINT_TYPE, LINT_INIT };
 
 static bool belongs(const char *answer, struct slice name)
 {
