@@ -71,8 +71,9 @@ static const struct lie
 static const struct lie *const attacks[] = { mute, selective, equivocating, repeating, inventing, NULL };
 
 static const struct byzantine_format format = {
-	.round = { "height", "round" }, .numbers = BYZANTINE_LIST("height", "round", "valid_round"), .value = "value",
-	.values = BYZANTINE_LIST(BFT_NIL), .author = "by", .request_value = bft_request_value, .partition_ms = 600,
+	.round = { "height", "round" }, .numbers = BYZANTINE_LIST("height", "round", "valid_round proposal"),
+	.value = "value", .values = BYZANTINE_LIST(BFT_NIL), .author = "by", .request_value = bft_request_value,
+	.partition_ms = 600,
 };
 
 /* --- tests --- */

@@ -116,12 +116,25 @@ static bool has_occurred(struct play *p, void *arg)
 	return false;
 }
 
+/* The same JSON without needless escapes. */
+static struct slice unescaped(struct play *p, struct slice text)
+{
+	if (!memchr(text.s, '\\', text.n))
+		return text;
+	struct buf b = BUF_EMPTY;
+	json_print(&b, play_json(p, text));
+	text = arena_copy(play_arena(p), buf_as_slice(&b));
+	buf_done(&b);
+	return text;
+}
+
 /* The text with the values of the script's two requests swapped; NULL if it has neither. */
 static const char *swap_values(const struct bft_script *s, struct slice text)
 {
 	const char *values[] = { play_text(s->play, "\"%s\"", s->older), play_text(s->play, "\"%s\"", s->newer) };
 	struct buf b = BUF_EMPTY;
 	bool is_changed = false;
+	text = unescaped(s->play, text);
 	for (size_t at = 0; at < text.n;) {
 		size_t i = 0;
 		while (i < 2 && (text.n - at < strlen(values[i]) || memcmp(text.s + at, values[i], strlen(values[i])) != 0))

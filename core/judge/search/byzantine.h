@@ -24,7 +24,7 @@ enum { ROUND_KEYS = 2 };
 /* The message fields that the lesson fixes. Write its lists with BYZANTINE_LIST. */
 struct byzantine_format {
 	const char *round[ROUND_KEYS];   /* the integer fields that identify a round; the second may be NULL */
-	const char *const *numbers;      /* integer fields to change by one */
+	const char *const *numbers;      /* integer fields to change by one; "KEY TYPE" if only that type has it */
 	const char *value;               /* the string field that nodes vote on */
 	const char *const *values;       /* what it may hold, besides what other messages have held */
 	const char *author;              /* the field that names the signer; NULL: the sender signs */

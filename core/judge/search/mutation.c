@@ -156,9 +156,14 @@ static bool change_number(struct edit *e)
 {
 	const char *const *keys = e->m->format->numbers;
 	size_t n = count_of(keys), first = n ? rng_below(&e->m->rng, n) : 0;
-	for (size_t i = 0; i < n; i++)
-		if (json_is_integer(json_get(e->doc, keys[(first + i) % n])))
-			return change_field(e, keys[(first + i) % n]);
+	for (size_t i = 0; i < n; i++) {
+		const char *entry = keys[(first + i) % n], *type = strchr(entry, ' ');
+		char key[NAME_MAX_BYTES];
+		snprintf(key, sizeof key, "%.*s", (int)strcspn(entry, " "), entry);
+		bool is_used = !type || strcmp(type + 1, json_get_string(e->doc, "type", "")) == 0;
+		if (is_used && json_is_integer(json_get(e->doc, key)))
+			return change_field(e, key);
+	}
 	return false;
 }
 
