@@ -2,6 +2,7 @@
 
 #include "message_mutator.h"
 #include "round_partitions.h"
+#include "traitor.h"
 
 enum { STREAM_BYZANTINE = 57, REQUEST_DELAY_MS = 400 };
 
@@ -21,12 +22,14 @@ static bool is_active(const struct byzantine *b)
 	return !ms || play_elapsed_ms(b->play) < ms;
 }
 
-/* A message that names no round belongs to the last one that its sender named. */
+/* A message that names no round belongs to the last one that its sender named. An unsigned message has the learner's
+ * own format, so a 0 in the round's second field may be a field that was never set. */
 static struct round round_of(struct byzantine *b, int src, struct slice body)
 {
 	struct round round = { { 0 } };
 	for (int i = 0; i < ROUND_KEYS && b->format->round[i]; i++)
-		if (!slice_int(message_field(body, b->format->round[i]), &round.number[i]))
+		if (!slice_int(message_field(body, b->format->round[i]), &round.number[i]) ||
+			(i > 0 && round.number[i] == 0 && !message_has_signature(body)))
 			return b->last[src];
 	return b->last[src] = round;
 }

@@ -152,6 +152,14 @@ static bool change_field(struct edit *e, const char *key)
 	return json_object_set_new(e->doc, key, changed) == 0;
 }
 
+/* As in byzantine.c, this 0 may be a field that was never set. */
+static bool may_be_unset(const struct edit *e, const char *key)
+{
+	const char *second = e->m->format->round[1];
+	return second && strcmp(key, second) == 0 && json_get_int(e->doc, key, -1) == 0 &&
+		!json_string_length(json_get(e->doc, "sig"));
+}
+
 static bool change_number(struct edit *e)
 {
 	const char *const *keys = e->m->format->numbers;
@@ -161,7 +169,7 @@ static bool change_number(struct edit *e)
 		char key[NAME_MAX_BYTES];
 		snprintf(key, sizeof key, "%.*s", (int)strcspn(entry, " "), entry);
 		bool is_used = !type || strcmp(type + 1, json_get_string(e->doc, "type", "")) == 0;
-		if (is_used && json_is_integer(json_get(e->doc, key)))
+		if (is_used && !may_be_unset(e, key) && json_is_integer(json_get(e->doc, key)))
 			return change_field(e, key);
 	}
 	return false;
