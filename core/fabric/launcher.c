@@ -6,8 +6,8 @@
 #include "fork_server.h"
 #include "host_command.h"
 #include "node_pool.h"
+#include "program_kind.h"
 #include "runtime_pool.h"
-#include "rust_program.h"
 #include "snapshot_start.h"
 #include "stranger.h"
 
@@ -64,7 +64,7 @@ struct launcher *launcher_new(char *const *argv, const char *cwd, bool in_sandbo
 		l->program = PROGRAM_PYTHON;
 	else if (l->hosts)
 		l->program = PROGRAM_HOSTED;
-	else if (is_rust_program(argv[0], cwd))
+	else if (program_kind_of(argv[0], cwd) == BINARY_RUST)
 		l->program = PROGRAM_RUST;
 	read_settings(l);
 	return l;

@@ -13,9 +13,9 @@
 #include "guard.h"
 #include "launcher.h"
 #include "profile.h"
+#include "program_kind.h"
 #include "python_command.h"
 #include "rough_clock.h"
-#include "rust_program.h"
 #include "server_node.h"
 #include "stack_probe.h"
 #include "stranger.h"
@@ -82,7 +82,7 @@ static bool is_passed_on(const struct cluster *c, const char *entry)
 static bool needs_hash_keys(const struct router *r)
 {
 	const struct cluster *c = r->cluster;
-	return r->lockstep && c->data_root && c->argv && is_rust_program(c->argv[0], c->cwd);
+	return r->lockstep && c->data_root && c->argv && program_kind_of(c->argv[0], c->cwd) == BINARY_RUST;
 }
 
 /* Its entries for the library with the rough clock and the hash keys. */

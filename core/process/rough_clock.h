@@ -12,7 +12,7 @@ enum { ROUGH_CLOCK_ENTRIES = 3 };
 bool rough_clock_put(const char *path);
 /* What a node's environment says so that it has this clock, which begins at `begin_ns` (since 1970). `path` is where
  * the node finds the library. Writes ROUGH_CLOCK_ENTRIES texts, owned by the caller, and returns how many.
- * With a `begin_ns` of 0, the clock is the machine's, and the library only seeds hash keys (rust_program.h). */
+ * With a `begin_ns` of 0, the clock is the machine's, and the library only seeds hash keys (program_kind.h). */
 int rough_clock_env(const char *path, int64_t begin_ns, char **entries);
 
 #endif

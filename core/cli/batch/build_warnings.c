@@ -13,8 +13,8 @@
 #include "files.h"
 #include "isolated_tool.h"
 #include "launcher.h"
+#include "program_kind.h"
 #include "rebuild.h"
-#include "sanitized_program.h"
 #include "style.h"
 
 enum { KEPT_MAX = 1 << 20, SHOWN_MAX = 2 };
@@ -180,7 +180,7 @@ static json_t *find_conversions(const struct run_spec *spec, const json_t *entry
 {
 	struct buf output = BUF_EMPTY;
 	if (strcmp(json_get_string(json_get(explanation, "slip"), "kind", ""), SLIP_OF_NARROWING) == 0 &&
-		may_build(spec) && program_kind_of(spec->argv[0]) != PROGRAM_NOT_C)
+		may_build(spec) && program_kind_of(spec->argv[0], spec->cwd) >= BINARY_C)
 		rebuild_for_conversions(spec, entry, &output);
 	json_t *messages = build_messages_read(spec->cwd, buf_as_slice(&output)), *found = json_array();
 	for (size_t i = 0; i < json_array_size(messages); i++) {

@@ -5,7 +5,7 @@
 #include "build_warnings.h"
 #include "code_findings.h"
 #include "launcher.h"
-#include "sanitized_program.h"
+#include "program_kind.h"
 #include "sanitizer_rerun.h"
 #include "server_node.h"
 #include "source_lines.h"
@@ -183,8 +183,8 @@ static bool can_sanitize(struct rerun_case *c)
 		(!r->timed_out && (result_is_crash(r) || r->real_ns <= SANITIZED_REAL_TIME_S * NS_PER_S));
 	if (!has_failed(c) || !is_quick || !failures_are_rerun() || c->spec->fabric == &fabric_docker)
 		return false;
-	enum program_kind kind = program_kind_of(c->spec->argv[0]);
-	return kind == PROGRAM_PLAIN_C || kind == PROGRAM_WITH_UBSAN;
+	enum program_kind kind = program_kind_of(c->spec->argv[0], c->spec->cwd);
+	return kind == BINARY_C || kind == BINARY_C_WITH_UBSAN;
 }
 
 static void allow_time_for_sanitizers(const struct rerun_case *c, struct run_spec *again)
@@ -194,7 +194,7 @@ static void allow_time_for_sanitizers(const struct rerun_case *c, struct run_spe
 
 static void add_logged_memory_errors(struct rerun_case *c)
 {
-	if (has_failed(c) && program_kind_of(c->spec->argv[0]) >= PROGRAM_WITH_UBSAN)
+	if (has_failed(c) && program_kind_of(c->spec->argv[0], c->spec->cwd) >= BINARY_C_WITH_UBSAN)
 		sanitizer_read_run(c->spec, c->result, c->run_file);
 }
 

@@ -6,34 +6,8 @@
 
 #include "compare.h"
 #include "files.h"
+#include "program_kind.h"
 #include "rebuild.h"
-
-enum { PROGRAM_MAX = 32 << 20 };
-
-static bool contains(struct slice code, const char *text)
-{
-	return memmem(code.s, code.n, text, strlen(text)) != NULL;
-}
-
-static enum program_kind kind_of_code(struct slice code)
-{
-	if (!slice_starts_with(code, "\177ELF") || contains(code, " Go buildinf:") || contains(code, "library/std/src/"))
-		return PROGRAM_NOT_C;
-	if (contains(code, "__asan_init"))
-		return PROGRAM_WITH_ASAN;
-	return contains(code, "__ubsan_handle_") ? PROGRAM_WITH_UBSAN : PROGRAM_PLAIN_C;
-}
-
-enum program_kind program_kind_of(const char *path)
-{
-	struct buf code = BUF_EMPTY;
-	struct stat st;
-	bool is_read = stat(path, &st) == 0 && S_ISREG(st.st_mode) && st.st_size <= PROGRAM_MAX &&
-		file_read(path, PROGRAM_MAX, &code, &(struct err){ "" }) == 0;
-	enum program_kind kind = is_read ? kind_of_code(buf_as_slice(&code)) : PROGRAM_NOT_C;
-	buf_done(&code);
-	return kind;
-}
 
 /* NULL if a link leads out of the workspace, where a submission must not make dlab write. */
 static char *path_beside(const struct run_spec *spec)
@@ -62,7 +36,7 @@ static bool build(const struct run_spec *spec, const json_t *entry, const char *
 	uint64_t key = hash_bytes(hash_bytes(0, &built, sizeof built), path, strlen(path));
 	struct buf code = BUF_EMPTY;
 	bool ok = key != failed && rebuild_with_sanitizers(spec, entry, &code) &&
-		kind_of_code(buf_as_slice(&code)) == PROGRAM_WITH_ASAN &&
+		program_kind_of_code(buf_as_slice(&code)) == BINARY_C_WITH_ASAN &&
 		file_replace(path, buf_as_slice(&code), &(struct err){ "" }) == 0 && chmod(path, 0755) == 0;
 	if (ok)
 		utimensat(AT_FDCWD, path, (struct timespec[]){ built, built }, AT_SYMLINK_NOFOLLOW);

@@ -7,9 +7,6 @@
 
 #include "run.h"
 
-enum program_kind { PROGRAM_NOT_C, PROGRAM_PLAIN_C, PROGRAM_WITH_UBSAN, PROGRAM_WITH_ASAN };
-
-enum program_kind program_kind_of(const char *path);
 /* Builds it if necessary. Returns its path, owned by the caller; NULL if it cannot be built. */
 char *sanitized_program(const struct run_spec *);
 
