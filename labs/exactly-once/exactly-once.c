@@ -844,11 +844,23 @@ static void need_fresh_report(struct play *p, uint64_t report)
 			.claims = { CLAIM_WRONG(report, "never updated it") });
 }
 
+/* JSON without its choice of escapes and spaces. Empty if it is no JSON. */
+static struct slice normalized(struct play *p, struct slice text)
+{
+	struct buf printed = BUF_EMPTY;
+	const json_t *document = play_json(p, text);
+	if (document)
+		json_print(&printed, document);
+	struct slice copy = slice_of(play_text(p, "%s", buf_cstr(&printed)));
+	buf_done(&printed);
+	return copy;
+}
+
 /* The text holds a string that the add's message had and the previous add's had not, such as its key. */
 static bool holds_key(struct slice text, struct slice message, struct slice previous)
 {
 	struct slice key, value;
-	for (size_t pos = 0; json_member_next(message, &pos, &key, &value);)
+	for (size_t pos = 0; message.n && json_member_next(message, &pos, &key, &value);)
 		if (value.s[0] == '"' && !text_holds_value(previous, value) && memmem(text.s, text.n, value.s, value.n))
 			return true;
 	return false;
@@ -856,22 +868,22 @@ static bool holds_key(struct slice text, struct slice message, struct slice prev
 
 /* 0 unless the file is one JSON value with the last add's key. Then n1 has just written all of it, whereas a log or a
  * database can still contain deleted keys. */
-static int64_t keys_in_file(struct play *p, struct slice text)
+static int64_t keys_in_file(struct play *p, struct slice file)
 {
 	const struct trace *t = play_trace(p);
-	struct slice previous[NODES_MAX] = { { 0 } };
+	struct slice text = normalized(p, file), previous[NODES_MAX] = { { 0 } };
 	int64_t keys = 0;
 	bool has_last = false;
 	FOR_OPS(add, p, "add") {
 		uint64_t arrival = first_arrival(p, add, trace_count(t));
 		if (!arrival)
 			continue;
-		struct slice message = trace_body(t, trace_at(t, arrival));
+		struct slice message = normalized(p, trace_body(t, trace_at(t, arrival)));
 		has_last = previous[add->node].n && holds_key(text, message, previous[add->node]);
 		keys += has_last;
 		previous[add->node] = message;
 	}
-	return has_last && play_json(p, text) ? keys : 0;
+	return has_last ? keys : 0;
 }
 
 /* The margins allow for a node that saves before it expires keys, or counts them in another way. */
