@@ -381,19 +381,43 @@ static void await_repair(struct play *p, lane_set nodes, int64_t busy)
 				lane_set_count(holders[weak]))) });
 }
 
-/* The remaining nodes join with the free IDs closest to the first key, and the first of them must get the key. */
-static void join_near_key(struct play *p, lane_set nodes, int64_t n)
+/* The remaining nodes join with the free IDs closest to the key. */
+static void join_next_to(struct play *p, int key)
 {
 	struct overlay *o = kad_overlay(p);
-	lane_set holders[KAD_MAX_KEYS] = { 0 };
-	int first = lane_first(scene_all(p) & ~o->members), distance = 0;
-	(void)nodes, (void)n;
-	for (int node = first; node < play_nodes(p); node++) {
+	int distance = 0;
+	for (lane_set nodes = scene_all(p) & ~o->members; nodes; nodes &= nodes - 1) {
+		int node = lane_first(nodes);
 		do
-			o->id[node] = o->key[0] ^ distance++;
+			o->id[node] = key ^ distance++;
 		while (o->id[kad_closest(p, o->members, o->id[node])] == o->id[node]);
 		join_via(p, node, o->members);
 	}
+}
+
+/* The key is in the half of the ID space that has more members. The other half's buckets are then too full to take
+ * the newcomers that hold it, so a get from there needs a second hop. */
+static void get_from_afar(struct play *p, lane_set nodes, int64_t n)
+{
+	const struct overlay *o = kad_overlay(p);
+	int key = (int)rng_below(play_rng(p), KAD_IDS), in_its_half = 0;
+	(void)n;
+	for (nodes = o->members; nodes; nodes &= nodes - 1)
+		in_its_half += (o->id[lane_first(nodes)] ^ key) < KAD_IDS / 2;
+	if (2 * in_its_half < lane_set_count(o->members))
+		key ^= KAD_IDS / 2;
+	join_next_to(p, key);
+	kad_need_distant_get(p, key);
+}
+
+/* The first of the nodes that join next to the first key must get it. */
+static void join_near_key(struct play *p, lane_set nodes, int64_t n)
+{
+	const struct overlay *o = kad_overlay(p);
+	lane_set holders[KAD_MAX_KEYS] = { 0 };
+	int first = lane_first(scene_all(p) & ~o->members);
+	(void)nodes, (void)n;
+	join_next_to(p, o->key[0]);
 	for (int waited_ms = 0; !(holders[0] & lane_bit(first)); waited_ms += POLL_MS) {
 		if (waited_ms >= REPAIR_MS)
 			FAIL(p, .rule = "placement: a value moves to closer nodes that join", .source = "Kademlia, section 2.5",
@@ -417,6 +441,7 @@ static void play_script(struct play *p)
 		{ .name = "put", .act = put_keys }, { .name = "get", .act = get_keys },
 		{ .name = "crash_holders", .act = crash_holders }, { .name = "repair", .act = await_repair },
 		{ .name = "join_near_key", .act = join_near_key }, { .name = "start_small", .act = start_small },
+		{ .name = "get_from_afar", .act = get_from_afar },
 		{ .name = "put_again", .act = put_again }, { .name = "put_bulk", .act = put_bulk },
 		{ .name = "idle", .act = idle },
 		{ .name = "concurrent_lookups", .act = concurrent_lookups },
@@ -622,6 +647,8 @@ static const struct test tests[] = {
 		.play = play_script, .script = "join all; lookups 100; tables" },
 	{ .id = "store-get", .title = "values are stored at k nodes", .points = 10, STATIC(store, 16),
 		.play = play_script, .phases = PHASES(
+		{ "far", "a value is read through nodes that know none of its holders",
+			.script = "join all 12; get_from_afar" },
 		{ "put", "twelve values are put, and read two minutes later",
 			.script = "join all; put 12; idle 130000; get" },
 		{ "miss", "a key is read before and after its put", .script = "get_after_miss" },

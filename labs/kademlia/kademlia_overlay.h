@@ -108,6 +108,8 @@ void kad_need_rejections_harmless(struct play *);
 void kad_crash(struct play *, int node);
 /* Every member fails to get a key. Then it is put, and must be found. */
 void kad_need_get_after_miss(struct play *);
+/* Puts the key, and reads it through the members that have no holder among their contacts. */
+void kad_need_distant_get(struct play *, int key);
 /* Every member gets the first key, and may fail to find it. */
 void kad_get_everywhere(struct play *);
 /* Each key can be read through one of three random members, and an unused key cannot. */

@@ -103,6 +103,14 @@ void kad_find_holders(struct play *p, lane_set holders[KAD_MAX_KEYS])
 	}
 }
 
+static const struct op *put_value(struct play *p, int node, int key)
+{
+	const struct op *op = kad_ask(p, node,
+		play_text(p, "{\"type\":\"put\",\"key\":%d,\"value\":%lld}", key, (long long)kad_value_of(p, key)));
+	kad_check_access(p, op);
+	return op;
+}
+
 static int unused_key(struct play *p)
 {
 	int key;
@@ -172,9 +180,7 @@ void kad_need_puts(struct play *p, int count)
 	int misplaced = 0;
 	for (int i = 0; i < count; i++) {
 		int key = unused_key(p), node = play_one(p, o->members), closest = kad_closest(p, o->members, key);
-		const struct op *op = kad_ask(p, node,
-			play_text(p, "{\"type\":\"put\",\"key\":%d,\"value\":%lld}", key, (long long)kad_value_of(p, key)));
-		kad_check_access(p, op);
+		const struct op *op = put_value(p, node, key);
 		need_stores_awaited(p, op);
 		kad_find_holders(p, holders);
 		lane_set copies = holders[kad_key_index(o, key)];
@@ -195,8 +201,7 @@ static void need_second_put(struct play *p, int i, int node)
 {
 	const struct overlay *o = kad_overlay(p);
 	lane_set after[KAD_MAX_KEYS];
-	const struct op *first = first_put(p, o->key[i]), *op = kad_ask(p, node,
-		play_text(p, "{\"type\":\"put\",\"key\":%d,\"value\":%lld}", o->key[i], (long long)kad_value_of(p, o->key[i])));
+	const struct op *first = first_put(p, o->key[i]), *op = put_value(p, node, o->key[i]);
 	kad_find_holders(p, after);
 	if (lane_set_count(after[i]) < KAD_K && lane_set_count(o->members) >= KAD_K)
 		FAIL_OPS(p, OPS(first, op), .rule = "replication: a value is stored at k nodes",
@@ -231,8 +236,7 @@ void kad_need_quick_second_put(struct play *p)
 	const struct overlay *o = kad_overlay(p);
 	lane_set holders[KAD_MAX_KEYS];
 	int key = o->key[0] ^ (KAD_IDS - 1), node = play_one(p, o->members);
-	kad_check_access(p, kad_ask(p, node,
-		play_text(p, "{\"type\":\"put\",\"key\":%d,\"value\":%lld}", key, (long long)kad_value_of(p, key))));
+	put_value(p, node, key);
 	kad_find_holders(p, holders);
 	int i = kad_key_index(o, key);
 	lane_set others = i < 0 ? 0 : holders[i] & ~lane_bit(node);
@@ -254,13 +258,13 @@ static const struct op *get(struct play *p, int node, int key)
 	return op;
 }
 
-/* Nodes without a copy go first, because a holder needs no lookup. */
-static void need_get(struct play *p, int key, lane_set holders, const char *remark)
+/* The nodes in `last` are asked last, because their get is easier. */
+static void need_get(struct play *p, int key, lane_set holders, lane_set last, const char *remark)
 {
 	lane_set untried = kad_overlay(p)->members, tried = 0;
 	const struct op *op = NULL;
 	for (int i = 0; i < KAD_GET_ATTEMPTS && untried; i++) {
-		op = get(p, play_one(p, untried & ~holders ? untried & ~holders : untried), key);
+		op = get(p, play_one(p, untried & ~last ? untried & ~last : untried), key);
 		if (op->status == OP_OK)
 			return;
 		untried &= ~lane_bit(op->node);
@@ -330,11 +334,25 @@ void kad_need_get_after_miss(struct play *p)
 	lane_set holders[KAD_MAX_KEYS];
 	int key = unused_key(p);
 	get_everywhere(p, key);
-	kad_check_access(p, kad_ask(p, play_one(p, o->members),
-		play_text(p, "{\"type\":\"put\",\"key\":%d,\"value\":%lld}", key, (long long)kad_value_of(p, key))));
+	put_value(p, play_one(p, o->members), key);
 	kad_find_holders(p, holders);
-	need_get(p, key, holders[kad_key_index(o, key)], "these nodes were also asked for the key before its put. Does a "
-		"node remember that a key was missing? Otherwise: ");
+	lane_set copies = holders[kad_key_index(o, key)];
+	need_get(p, key, copies, copies, "these nodes were also asked for the key before its put. Does a node remember "
+		"that a key was missing? Otherwise: ");
+}
+
+void kad_need_distant_get(struct play *p, int key)
+{
+	const struct overlay *o = kad_overlay(p);
+	lane_set holders[KAD_MAX_KEYS];
+	put_value(p, kad_closest(p, o->members, key), key);
+	kad_find_holders(p, holders);
+	lane_set copies = holders[kad_key_index(o, key)], near = copies;
+	for (lane_set nodes = o->members; nodes; nodes &= nodes - 1)
+		if (o->table[lane_first(nodes)].kept & copies)
+			near |= lane_bit(lane_first(nodes));
+	need_get(p, key, copies, near, lane_set_count(o->members & ~near) < KAD_GET_ATTEMPTS ? "" :
+		"these nodes have no holder among their contacts. Does a reply to find_value name closer nodes? Otherwise: ");
 }
 
 void kad_need_gets(struct play *p)
@@ -343,7 +361,7 @@ void kad_need_gets(struct play *p)
 	lane_set holders[KAD_MAX_KEYS];
 	kad_find_holders(p, holders);
 	for (int i = 0; i < o->keys_n; i++)
-		need_get(p, o->key[i], holders[i], "");
+		need_get(p, o->key[i], holders[i], holders[i], "");
 	int node = play_one(p, o->members);
 	get(p, node, unused_key(p));
 }
