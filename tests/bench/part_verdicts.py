@@ -63,9 +63,15 @@ def seconds_to_verdict(tree, path, folder):
     return time.monotonic() - began
 
 
+def fastest_verdicts(baseline, path, folder):
+    """The trees take turns, and the fastest round of each counts."""
+    rounds = [[seconds_to_verdict(tree, path, folder) for tree in (baseline, ROOT)] for _ in range(ROUNDS)]
+    return map(min, zip(*rounds))
+
+
 def verdicts(report, baseline, folder):
     paths = wrong_nodes(baseline)
-    before, now = zip(*([seconds_to_verdict(tree, path, folder) for tree in (baseline, ROOT)] for path in paths))
+    before, now = zip(*(fastest_verdicts(baseline, path, folder) for path in paths))
     old, new = statistics.median(before), statistics.median(now)
     report.at_most(f"verdict, median of {len(paths)} wrong nodes", new / old, VERDICT_GOAL,
                    f"{new:.2f} s, was {old:.2f} s: {new / old:.2f} times")
