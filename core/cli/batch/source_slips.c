@@ -54,6 +54,24 @@ static void mark_names(const struct scope *scope, char *line)
 	}
 }
 
+/* Whether the trap's remedy is in the three lines from `before` on. */
+static bool has_remedy(const struct source_trap *x, const char *before)
+{
+	regex_t remedy;
+	size_t n = 0;
+	if (!x->remedy)
+		return false;
+	if (regcomp(&remedy, x->remedy, REG_EXTENDED) != 0)
+		abort();
+	for (int lines = 0; before[n] && lines < 3 && n < 3 * LINE_BYTES_MAX; n++)
+		lines += before[n] == '\n';
+	char *text = xasprintf("%.*s", (int)n, before);
+	bool found = regexec(&remedy, text, 0, NULL, 0) == 0;
+	free(text);
+	regfree(&remedy);
+	return found;
+}
+
 /* The number of the line that matches outside a comment or a print; or 0. An expression that is often meant has to be
  * the only one of its kind. */
 static int find_line(const struct source_trap *x, const char *code)
@@ -66,7 +84,8 @@ static int find_line(const struct source_trap *x, const char *code)
 	struct scope scope = { .n = 0 };
 	int found = 0, matches = 0, number = 1;
 	bool continues = false; /* the line before has an open bracket, so this one is no statement */
-	for (size_t n; *code; code += n + (code[n] != '\0'), number++) {
+	const char *before = code;
+	for (size_t n; *code; before = code, code += n + (code[n] != '\0'), number++) {
 		char line[LINE_BYTES_MAX];
 		n = strcspn(code, "\n");
 		snprintf(line, sizeof line, "%.*s", (int)strcspn(code, "\r\n"), code);
@@ -81,7 +100,8 @@ static int find_line(const struct source_trap *x, const char *code)
 		if (x->declaration)
 			declare(&scope, &declaration, line);
 		mark_names(&scope, line);
-		if ((scope.n || !x->declaration) && regexec(&wanted, line, 0, NULL, 0) == 0 && !matches++)
+		if ((scope.n || !x->declaration) && regexec(&wanted, line, 0, NULL, 0) == 0 && !has_remedy(x, before) &&
+			!matches++)
 			found = number;
 	}
 	regfree(&wanted);

@@ -22,6 +22,9 @@
 #define DISCARDED "this call returns a new value and changes nothing. Assign its result"
 #define ALWAYS_TRUE "the string after the \"or\" is not compared, so this condition is always true"
 
+/* Most rows have no remedy. */
+#pragma GCC diagnostic ignored "-Wmissing-field-initializers"
+
 const struct source_trap source_traps[] = {
 	{ ".c", C_STRING, "[( ]@" EQUALS "(@" END "|" NAME "(\\[|->|\\.)|dlab_)|(]|(->|\\.)" NAME ")" EQUALS "@" END,
 		C_EQUALS, TRAP_ALWAYS, SLIP_OF_REPEATS },
@@ -39,7 +42,8 @@ const struct source_trap source_traps[] = {
 	{ ".go", "^(func) (main)\\(", "^\t(" PATH " :?= |for ).*\\bn(ode)?\\.IDs?\\b[^}]*$", BEFORE_INIT, TRAP_ALWAYS,
 		SLIP_OF_IDENTIFIER },
 	{ ".go", NULL, "for _, " NAME " := range n(ode)?\\.IDs", "before Go 1.22, the callbacks of this loop share its "
-		"variable, and see only its last value. Copy it first, as in peer := peer", TRAP_WITH_SYMPTOM, SLIP_OF_LOOP },
+		"variable, and see only its last value. Copy it first, as in peer := peer", TRAP_WITH_SYMPTOM, SLIP_OF_LOOP,
+		"\\b(" NAME ") := \\1\\b" },
 	{ ".go", NULL, "time\\.(AfterFunc|After|NewTicker|NewTimer|Tick)\\(",
 		"this timer waits in real time, which a simulated run does not wait for. Use n.Timer", TRAP_AFTER_WAIT, NULL },
 	{ ".go", NULL, "time\\.Since\\(|time\\.Now\\(\\)\\.(Sub|After|Before)\\(", REAL_CLOCK("n.Now()"), TRAP_AFTER_WAIT,
@@ -87,7 +91,7 @@ const struct source_trap source_traps[] = {
 	{ ".rs", NULL, "(\\.list\\(\\).*\\| *" NAME "|body(\\[[^]]*])+)\\.to_string\\(\\)",
 		"to_string gives JSON, with its quotes. Use text()", TRAP_WITH_SYMPTOM, SLIP_OF_DESTINATION },
 	{ ".rs", NULL, "\\.dedup\\(\\)", "dedup removes only adjacent repeats. Is the vector sorted at this point?",
-		TRAP_WITH_SYMPTOM, "no duplication" },
+		TRAP_WITH_SYMPTOM, "no duplication", "\\.sort" },
 	{ ".rs", NULL, START PATH "\\.clone\\(\\)\\.(push|insert|remove|extend|clear)\\(",
 		"this changes a clone, which is then dropped", TRAP_ALWAYS, SLIP_OF_REPEATS },
 	{ ".rs", NULL, "\\.elapsed\\(\\)", REAL_CLOCK("node.now()"), TRAP_AFTER_WAIT, NULL },

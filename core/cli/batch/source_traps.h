@@ -17,6 +17,7 @@ struct source_trap {
 	const char *pattern, *advice;
 	enum trap_relevance relevance;
 	const char *symptom; /* the kind of a slip that it explains, or words of a rule; or NULL */
+	const char *remedy;  /* the line is harmless if this matches in it, or in the line before or after; or NULL */
 };
 
 /* Ends with a row whose suffix is NULL. */
