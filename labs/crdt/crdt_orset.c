@@ -160,8 +160,7 @@ static void need_live_add(struct play *p, const struct updates *u, const struct 
 		FAIL_OPS(p, OPS(read), .rule = "integrity: a read returns only elements that were added",
 			.expected = play_text(p, "no %lld, because no add of it can have reached this node", (long long)element),
 			.seen = crdt_say_value(p, read),
-			.hint = "where does this element come from? Can a remove insert it? "
-				"Do elements keep their sign and all 64 bits?",
+			.hint = "where does this element come from? Find the first message that contains it",
 			.lesson_rule = RULE_SET_CONTENTS, .subject = SUBJECT("element", say_number(p, element), 0),
 			.claims = { CLAIM_WRONG(read->return_seq, "returned it") });
 	if (op_is(remove, "remove") && !crdt_possibly_saw(p, remove, add))
@@ -196,7 +195,7 @@ static void need_no_32_bit_twin(struct play *p, const struct op *add, const stru
 					say_update(p, add),
 					crdt_say_value(p, read)),
 				.hint = play_text(p, "%lld and %lld are equal in their low 32 bits. Do comparisons and hashes of "
-					"elements use all 64? If so, does every add get a new tag and reach every node?",
+					"elements use all 64?",
 					(long long)add->key, (long long)twin),
 				.lesson_rule = RULE_ADD_WINS, .subject = subject_in_request(p, add, "element"),
 				.claims = { CLAIM(add->call_seq, "added it"), CLAIM_LACKS(read->return_seq, "lacks it") });
@@ -209,8 +208,8 @@ static _Noreturn void fail_missing(struct play *p, const struct op *add, const s
 		FAIL_OPS(p, OPS(add, read), .rule = "no lost updates: an element stays until it is removed",
 			.expected = play_text(p, "%lld is present", (long long)add->key),
 			.seen = play_text(p, "%s, but %s", say_update(p, add), crdt_say_value(p, read)),
-			.hint = crdt_why_missing(p, add, read, "does every add reach every node? Is its tag unique across elements "
-				"and nodes? Can a merge with an older state drop it?"),
+			.hint = crdt_why_missing(p, add, read,
+				"follow this add to the node that lacks it. Where does it disappear?"),
 			.lesson_rule = add->node == read->node ? RULE_READ_YOUR_WRITES : RULE_CONVERGENCE,
 			.subject = subject_in_request(p, add, "element"),
 			.claims = { CLAIM(add->call_seq, "added it"), CLAIM_LACKS(read->return_seq, "lacks it") });

@@ -374,7 +374,7 @@ static _Noreturn void fail_read(struct play *p, const struct op *op, const struc
 		f.hint = v->parity ? "is every fragment verified against its checksum before it is used, including the XOR? "
 			"Check reads, fetches and repairs" : (v->corrupted & lane_bit(op->node)) ?
 			"does this node verify the checksum that it saved when it received the block, on every read and over all "
-			"digits? Does a repaired replica have one too?" :
+			"digits?" :
 			"the test did not damage this node's disk. Is the checksum verified before a block is copied?";
 	}
 	play_fail_ops(p, OPS(op), f);

@@ -294,6 +294,22 @@ bool dfs_is_readable(struct play *p, struct dfs_version *v, lane_set listed, str
 	return false;
 }
 
+/* For a block that has too few copies, all of them on live nodes. */
+static const char *why_few_copies(struct play *p, const struct dfs_version *v, lane_set listed)
+{
+	lane_set absent = dfs_pipeline(v) & dfs_live_nodes(p) & ~listed & ~v->corrupted;
+	for (lane_set rest = absent; rest; rest &= rest - 1)
+		if (!suspect_crash(p, lane_bit(lane_first(rest)), v->allocate->call_seq, trace_count(play_trace(p))))
+			return play_text(p, "%s was in the pipeline, and has not crashed since. %s",
+				play_node_name(p, lane_first(rest)), v->listed & lane_bit(lane_first(rest)) ?
+				"An earlier locate listed it, so what removed its copy?" : "Did it store this version and report it?");
+	if (absent)
+		return play_text(p, "%s was in the pipeline, and has restarted. Does it still report this version?",
+			play_node_name(p, lane_first(absent)));
+	return "a crash or corruption has cost this block a copy. Follow its repair: which order did n1 send last, and "
+		"what became of it?";
+}
+
 bool dfs_is_placed(struct play *p, struct dfs_version *v, lane_set listed, struct finding *f)
 {
 	lane_set dead = listed & ~dfs_live_nodes(p);
@@ -303,10 +319,7 @@ bool dfs_is_placed(struct play *p, struct dfs_version *v, lane_set listed, struc
 		.seen = play_text(p, "%s%s", say_listed(p, v, listed),
 			dead ? play_text(p, "; down: %s", say_nodes(p, dead)) : ""),
 		.hint = dead ? "when does n1 declare a data node dead, and stop counting its replicas?" :
-			!listed ? "did each node of the pipeline store this version, keep it and report it? "
-			"Does n1 accept their reports?" :
-			"does n1 keep looking for blocks with too few copies, and repeat an order that had no effect? Can the node "
-			"that gets the order fetch, store and report the block?",
+			lane_set_count(listed) < DFS_COPIES ? why_few_copies(p, v, listed) : NULL,
 		.lesson_rule = rule_of_copies(p, v), .subject = dfs_subject(p, v),
 		.claims = { CLAIM(dead ? crash_of(p, dead) : 0, "crashed"), listing(p, v, listed, true) } };
 	if (dead || lane_set_count(listed) < DFS_COPIES)

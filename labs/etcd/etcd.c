@@ -141,6 +141,19 @@ static bool lists(struct play *p, const struct op *op, const char *const *names)
 	return op->status == OP_OK && n == json_array_size(instances);
 }
 
+static const char *listing_hint(struct play *p, const struct op *op, const char *const *names)
+{
+	size_t listed = json_array_size(json_get(play_answer(p, op), "instances")), expected = 0;
+	while (names[expected])
+		expected++;
+	if (listed == 0)
+		return expected ? "what did etcd reply to the range request? Its keys are in base64" :
+			"what does the node do with an empty result, which has no \"kvs\"?";
+	if (listed < expected)
+		return "which names are missing, and were they in etcd's reply?";
+	return "does the range cover exactly this prefix, including its last slash? A name is all that follows the prefix";
+}
+
 static void need_instances(struct play *p, int node, const char *service, const char *const *names)
 {
 	const char *expected = "";
@@ -160,9 +173,7 @@ static void need_instances(struct play *p, int node, const char *service, const 
 				.seen = play_text(p, "%s (%zu names)", say_answer(p, op),
 					json_array_size(json_get(play_answer(p, op), "instances"))),
 				.nodes = lane_bit(node), .evidence = { op->call_seq, op->return_seq },
-				.hint = "does the range cover exactly this prefix, including its last slash? A name is all that "
-					"follows the prefix. Keys are in base64, and an empty result has no \"kvs\". "
-					"Is the number of names limited?",
+				.hint = listing_hint(p, op, names),
 				.lesson_rule = RULE_DISCOVERY, .subject = SUBJECT("service", service, op->call_seq),
 				.claims = { CLAIM_WRONG(op->return_seq ? op->return_seq : op->call_seq, op->status == OP_OK ?
 					"listed other names" : "listed nothing") } });

@@ -67,13 +67,11 @@ static const struct wording
 
 static const char
 	TOO_FEW_ROUNDS[] = "no loyal node sent an order in the last round. Does the algorithm run all m + 1 rounds?",
-	CHECK_ORAL[] = "does a missing order or a tie count as retreat, at every level? Are late orders and those with "
-		"another sender's path ignored? Does the first valid order for a path stay? Does each campaign have its own "
-		"start, m and orders?",
+	CHECK_ORAL[] = "take the majority by hand. Does the order of each path count, and does a missing order or a tie "
+		"count as retreat, at every level?",
 	CHECK_SIGNED[] = "does a node verify every signature and the round, relay each new order in all m + 1 rounds, "
 		"and retreat unless it has exactly one?",
-	CHECK_RELAY[] = "does the node send its value for each path to every node outside that path? Does it keep the "
-		"first valid order for a path, and ignore late ones, by the clock of their own campaign?";
+	CHECK_RELAY[] = "does the node send its value for each path to every node outside that path?";
 
 /* What the nodes were told in one campaign. */
 struct evidence {
@@ -86,6 +84,7 @@ struct evidence {
 	/* For each node and value (retreat, attack), the arrival of an order that it must ignore; 0: none. */
 	uint64_t late[GENERALS_MAX][2], invalid[GENERALS_MAX][2];
 	int rounds;    /* the longest path that a loyal node sent */
+	bool repeated; /* a loyal node got two valid orders for one path */
 	bool unclear;  /* an order arrived just as its round ended */
 	bool too_slow; /* a loyal node, or a message of one, was nearly late */
 };
@@ -241,6 +240,7 @@ static void note_order(struct evidence *v, const struct event *sent, const json_
 	v->unclear |= !loyal && spare_ms > -BOUNDARY_MS && spare_ms < BOUNDARY_MS;
 	if (arrival && spare_ms < 0)
 		v->late[sent->dst][attack] = arrival;
+	v->repeated |= arrival && told->seq && is_loyal(p, sent->dst);
 	if (end && spare_ms >= 0 && (!told->seq || end->seq < told->seq))
 		*told = (struct told){ end->seq, attack };
 }
@@ -348,11 +348,25 @@ static struct deviation deviation_of(const struct evidence *v, int node)
 
 /* --- interactive consistency --- */
 
+/* Adds a question for each kind of order that a loyal node got in this campaign, and had to ignore. */
+static const char *with_ignored_orders(const struct evidence *v, const char *hint)
+{
+	bool late = false, invalid = false;
+	for (int node = 0; node < play_nodes(v->p); node++) {
+		late |= is_loyal(v->p, node) && (v->late[node][false] || v->late[node][true]);
+		invalid |= is_loyal(v->p, node) && (v->invalid[node][false] || v->invalid[node][true]);
+	}
+	return play_text(v->p, "%s%s%s%s", hint,
+		late ? " Is a late order ignored, by the clock of its own campaign?" : "",
+		invalid ? " Is an invalid order ignored, such as one with another sender's path?" : "",
+		v->repeated ? " Does the first valid order for a path stay?" : "");
+}
+
 static const char *hint_for(const struct evidence *v, const char *usual)
 {
 	if (v->c->sign)
 		return CHECK_SIGNED;
-	return v->rounds > 0 && v->rounds <= v->c->faults ? TOO_FEW_ROUNDS : usual;
+	return v->rounds > 0 && v->rounds <= v->c->faults ? TOO_FEW_ROUNDS : with_ignored_orders(v, usual);
 }
 
 static const char *say_traitors(struct play *p)
@@ -492,7 +506,8 @@ static _Noreturn void fail_majority(const struct evidence *v, int node, int lead
 	struct deviation why = deviation_of(v, node);
 	int rule = c->faults > 1 ? RULE_RECURSIVE_MAJORITY : RULE_MAJORITY;
 	FAIL_AS(v->p, &wrong_majority, .at = { c->ops[node]->return_seq }, .n = { c->id },
-		.text = { order_name(lead > 0), order_name(lead <= 0) }, .hint = why.hint ? why.hint : CHECK_ORAL,
+		.text = { order_name(lead > 0), order_name(lead <= 0) },
+		.hint = why.hint ? why.hint : with_ignored_orders(v, CHECK_ORAL),
 		.lesson_rule = why.rule ? why.rule : rule, .claims = { why.claim });
 }
 

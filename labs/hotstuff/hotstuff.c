@@ -6,11 +6,7 @@
 
 #define SIGNED_FIELDS "type view value parent"
 
-static const char why_behind[] =
-	"does a replica that is behind repeat its new_view to all? Does an idle one answer with "
-	"the QC of its latest commit, and is a missing block fetched again after each timeout?";
-
-static void miss_request(struct play *p) { bft_play_missed_request(p, why_behind); }
+static void miss_request(struct play *p) { bft_play_missed_request(p, BFT_HINT_BEHIND); }
 
 static void judge(struct play *p)
 {
@@ -21,7 +17,7 @@ static void judge(struct play *p)
 	hotstuff_need_valid_messages(p, ~play_traitors(p));
 	ledger_judge(p);
 	if (play_test(p)->storms || play_traitors(p))
-		bft_need_all_replies(p, why_behind);
+		bft_need_all_replies(p, BFT_HINT_BEHIND);
 	if (play_test(p)->day.garbage && day_is_whole(p))
 		ledger_need_validation(p);
 	if (play_test(p)->kind == TEST_EFFICIENCY)
@@ -43,6 +39,23 @@ static bool has_broadcast_new_view(struct play *p, uint64_t since)
 	return false;
 }
 
+/* The view that 2f + 1 correct replicas ask for in their latest new_view; 0 if there is none. */
+static int64_t requested_view(struct play *p, uint64_t since)
+{
+	int64_t asked[NODES_MAX] = { 0 };
+	FOR_EVENTS(e, p, since, EVENT_SEND, "new_view")
+		if (lane_is_node(play_lanes(p), e->src) && bft_is_correct(p, e->src))
+			asked[e->src] = bft_int(e, "view");
+	for (int node = 0; node < play_nodes(p); node++) {
+		int same = 0;
+		for (int other = 0; other < play_nodes(p); other++)
+			same += asked[other] == asked[node];
+		if (asked[node] > 0 && same >= bft_quorum(p))
+			return asked[node];
+	}
+	return 0;
+}
+
 static const char *why_unanswered(struct play *p, const struct op *op)
 {
 	const char *forgery = hotstuff_forgery_hint(p);
@@ -58,8 +71,15 @@ static const char *why_unanswered(struct play *p, const struct op *op)
 	if (play_steps_are_exact(p) && !has_broadcast_new_view(p, op->call_seq))
 		return "no correct replica has broadcast a new_view since this request. Does a stalled replica repeat its "
 			"new_view to all?";
-	return "compare the replicas' views and highest QCs. If the views differ, does a replica count its own new_view, "
-		"and does an idle one answer it? If the QCs differ, are missing blocks fetched?";
+	int64_t view = requested_view(p, op->call_seq);
+	if (view)
+		return play_text(p, "2f + 1 correct replicas last asked for view %lld. Does a replica count its own new_view "
+			"when it forms the TC?", (long long)view);
+	const char *lag = bft_find_lag(p).text;
+	if (lag)
+		return play_text(p, "%s. Does a replica that is behind get the QC of that commit, and are missing blocks "
+			"fetched?", lag);
+	return "compare the views and the highest QCs in the replicas' last messages";
 }
 
 #define PART(word, says) .id = (word), .title = (says), .next = ledger_next, .judge = judge, \

@@ -11,15 +11,13 @@ static const struct wording
 	first_timeout = { "Pacemaker: a replica times out after timeout_ms in one view", GUIDE,
 		"a new_view 900 ms after the view has changed", "the view changed at {@a}, and n4 sent {x}",
 		"does the timer restart when the view changes, and only then? A repeated proposal or QC, a vote, a new_view or "
-		"a request must not restart it. Does your replica learn the view from the QC or TC of every message?",
+		"a request must not restart it",
 		.lesson_rule = RULE_TIMEOUT },
 	further_timeout = { "Pacemaker: a stalled replica repeats its new_view", GUIDE,
 		"another new_view after each further timeout", "n4 timed out at {@a}, and then sent {x}",
 		"does your replica restart the timer after each timeout?", .lesson_rule = RULE_BROADCAST },
 	wrong_request = { "Pacemaker: a new_view asks the right leader", GUIDE,
-		"a new_view for view {0} to {y}, with a QC for view {1}", "n4 sent {x} to {z} at {@a}",
-		"does the first timeout in each view ask only the next leader, counting from the view after a vote? Does each "
-		"further one ask all, counting from the current view? Does it carry the highest QC?",
+		"a new_view for view {0} to {y}, with a QC for view {1}", "n4 sent {x} to {z} at {@a}", NULL,
 		.lesson_rule = RULE_NEXT_LEADER, .subject = SUBJECT("view", "{0}", 0),
 		.claims = { CLAIM_WRONG('a', "asked {z} for view {2}") } },
 	stopped_voting = { "Pacemaker: a replica keeps voting after a timeout", GUIDE, "a vote in view {0}",
@@ -83,8 +81,14 @@ static const struct event *expect_request(struct bft_script *s, struct bft_wait 
 	s->since = trace_count(play_trace(p));
 	const struct event *e = bft_expect_after(s, NEW_VIEW, wait, wait.least_ms ? &first_timeout : &further_timeout);
 	lane_set receivers = receivers_of(s, e);
-	if (bft_int(e, "view") != view || receivers != to || hotstuff_view_in(e, "qc") != qc_view)
-		FAIL_AS(p, &wrong_request, .at = { e->seq }, .n = { view, qc_view, bft_int(e, "view") },
+	const char *hint = NULL;
+	if (receivers != to || bft_int(e, "view") != view)
+		hint = wait.least_ms ? "does the first timeout in each view ask only the next leader, counting from the view "
+			"after a vote?" : "does each further timeout ask all replicas, counting from the current view?";
+	else if (hotstuff_view_in(e, "qc") != qc_view)
+		hint = "does a new_view carry the highest QC?";
+	if (hint)
+		FAIL_AS(p, &wrong_request, .at = { e->seq }, .n = { view, qc_view, bft_int(e, "view") }, .hint = hint,
 			.text = { play_quote(p, e->text), say_nodes(p, to), say_nodes(p, receivers) },
 			.lesson_rule = wait.least_ms ? RULE_NEXT_LEADER : RULE_BROADCAST);
 	return e;

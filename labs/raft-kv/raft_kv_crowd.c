@@ -54,6 +54,5 @@ void crowd_check(struct play *p)
 		play_wait(p, play_send_body(p, -1, node, slice_of(write_body(p, i)), KV_TRY_MS / 4));
 	kv_bulk_need(p, &(struct kv_bulk){ .nodes = scene_here(p), .n = CROWD, .body = read_body, .value = changed_value,
 		.concurrent = true, .rule = RESULTS, .expected = "since a cas to that value was acknowledged",
-		.hint = "was that cas executed, or taken for one of a session with a similar name? Was a late copy of the "
-			"key's first write executed again? Does each waiting client get its own result?" });
+		.hint = "which request wrote the value in this reply, and to which key?" });
 }

@@ -5,7 +5,10 @@
  * respect real time. */
 #include "shard_kv.h"
 
+#include "field.h"
 #include "parts/raft_suspects.h"
+#include "query.h"
+#include "suspects.h"
 
 #define GUIDE "the lab's guide, part 1"
 #define HINT_LOG "does this request go through the controller's log, and is it evaluated when the entry is applied?"
@@ -81,6 +84,33 @@ static const char *with_snapshot(struct play *p, const char *hint, const struct 
 		"the list of configurations and the sessions"));
 }
 
+/* Another copy of the change was sent, and was not refused. */
+static bool was_retried(struct play *p, const struct admin_op *o)
+{
+	FOR_OPS(copy, p, o->reply->f)
+		if (o->kind != ADMIN_QUERY && copy != o->reply && copy->status != OP_FAILED &&
+			fields_same(copy->request, o->reply->request, "session seq group shard"))
+			return true;
+	return false;
+}
+
+static const char *numbering_hint(struct play *p)
+{
+	for (const struct admin_op *o = shard_world(p)->admin; o; o = o->older)
+		if (was_retried(p, o))
+			return HINT_TWICE ".";
+	return "does numbering begin with configuration 0, and advance only for a successful change?";
+}
+
+/* One incarnation of a node computes each configuration once, so it can differ from itself only by modifying it. */
+static const char *disagreement_hint(struct play *p, const struct op *earlier, const struct op *reply)
+{
+	if (earlier->node == reply->node && !suspect_crash(p, lane_bit(reply->node), earlier->call_seq, reply->return_seq))
+		return "one node gave both replies. Does a change copy the lists of the previous configuration?";
+	return "this configuration was computed twice. Is rebalancing deterministic, without randomness or the order of a "
+		"hash table?";
+}
+
 /* --- one reply --- */
 
 static struct shard_config read_config(struct play *p, const struct op *reply)
@@ -124,16 +154,15 @@ static void take_config(struct play *p, const struct admin_op *o)
 	if (o->number == 0 && !known->reply && !are_equal(known, &got))
 		FAIL_OPS(p, OPS(o->reply), .rule = "correct replies: group 1 begins with all shards", .source = GUIDE,
 			.expected = play_text(p, "configuration 0 has %s", say_config(p, known)), .seen = say_op(p, o),
-			.hint = "how does your node create configuration 0? "
-				"Does a later change modify its lists instead of copies?",
+			.hint = w->changes ? "does a later change modify the lists of configuration 0 instead of copies?" :
+				"how does your node create configuration 0?",
 			.lesson_rule = RULE_QUERIES, .subject = config_subject(p, 0),
 			.claims = { CLAIM_WRONG(o->reply->return_seq, "returned other owners") });
 	if (known->reply && !are_equal(known, &got))
 		FAIL_OPS(p, OPS(known->reply, o->reply), .rule = "agreement: a configuration never changes", .source = GUIDE,
 			.expected = play_text(p, "configuration %lld is the same in every reply", (long long)o->number),
 			.seen = play_text(p, "%s, but %s", say_answer(p, known->reply), say_answer(p, o->reply)),
-			.hint = with_snapshot(p, "is rebalancing deterministic, without randomness or the order of a hash table? "
-				"Does a change copy the lists of the previous configuration?", o->reply),
+			.hint = with_snapshot(p, disagreement_hint(p, known->reply, o->reply), o->reply),
 			.lesson_rule = RULE_IMMUTABLE, .subject = config_subject(p, o->number),
 			.claims = { CLAIM(known->reply->return_seq, "returned it"),
 				CLAIM_WRONG(o->reply->return_seq, "returned another one") });
@@ -172,7 +201,7 @@ void configs_take(struct play *p, struct admin_op *o)
 			.expected = play_text(p, "a number from %d to %lld, since %lld changes were requested", least,
 				(long long)w->changes, (long long)w->changes),
 			.seen = say_op(p, o),
-			.hint = with_snapshot(p, "does numbering begin with configuration 0? If so, " HINT_TWICE ".", o->reply),
+			.hint = with_snapshot(p, numbering_hint(p), o->reply),
 			.lesson_rule = RULE_CHANGES,
 			.subject = config_subject(p, o->number), .claims = { config_claim(p, o->reply, true) });
 	if (o->kind == ADMIN_QUERY)
@@ -317,8 +346,11 @@ static const char *refusal_hint(struct play *p, const struct admin_op *o, const 
 		return play_text(p, "%s replied without contacting another node, and it was %s that had returned number %lld. "
 			"A deposed or new leader can lack the latest configuration: " HINT_LOG, play_node_name(p, reply->node),
 			play_node_name(p, newest->reply->node), (long long)newest->number);
-	return with_snapshot(p, o->kind == ADMIN_QUERY ? "does the controller keep all configurations? If so, " HINT_LOG :
-		"check the conditions for error 22. Or " HINT_TWICE ".", reply);
+	if (o->kind == ADMIN_QUERY)
+		return with_snapshot(p, newest && o->asked != LATEST && o->asked < newest->number ?
+			"a later configuration existed too. Does the controller keep all configurations?" : HINT_LOG, reply);
+	return with_snapshot(p, was_retried(p, o) ? HINT_TWICE "." :
+		"which of your conditions for error 22 did this change meet?", reply);
 }
 
 static void need_real_time(struct play *p, const struct admin_op *o, bool complete)

@@ -89,12 +89,56 @@ static const char *former_leader_hint(struct play *p, const struct op *write)
 	return "";
 }
 
-static const char *why_lost(struct play *p, const struct op *write)
+/* By the reports, another node had become the group's leader when this one replied. Without reports, false. */
+static bool is_deposed(struct play *p, const struct op *answer)
 {
-	return !has_moved(p, write->key) ? NULL : play_text(p, "shard %d has moved, and group %d acknowledged the write. "
-		"Did a late or duplicate transfer install older data? Did the new owner serve before the data arrived, or the "
-		"old owner after it sent the data? Both must be checked when a request is applied.%s",
-		shard_of(write->key), group_of(write->node), former_leader_hint(p, write));
+	const struct raft_leader *latest = NULL;
+	for (const struct raft_leader *l = shard_world(p)->raft[group_of(answer->node)]->leader; l; l = l->next)
+		if (l->seq < answer->return_seq && (!latest || l->term > latest->term))
+			latest = l;
+	return latest && latest->node != answer->node;
+}
+
+/* Whether the key's shard has changed groups between the request at `since` and the reply. */
+static bool has_moved_since(struct play *p, uint64_t since, const struct event *reply)
+{
+	const struct shard_world *w = shard_world(p);
+	const struct event *request = trace_request(play_trace(p), reply);
+	int64_t key = request ? field_int_or(request->text, "key", -1) : -1;
+	for (int64_t number = 1; key >= 0 && number <= w->latest; number++) {
+		const struct shard_config *c = &w->config[number];
+		if (!c->creator || c->owner[shard_of(key)] == c[-1].owner[shard_of(key)] ||
+			c->creator->first->call_seq > reply->seq)
+			continue;
+		if (c->creator->reply->return_seq > since ||
+			group_of(trace_at(play_trace(p), since)->dst) != group_of(reply->src))
+			return true;
+	}
+	return false;
+}
+
+/* The shard's owner has changed between the write and the answer. */
+static bool has_changed_owner(struct play *p, const struct op *write, const struct op *answer)
+{
+	return group_of(write->node) != group_of(answer->node) ||
+		has_moved_since(p, write->call_seq, trace_at(play_trace(p), answer->return_seq));
+}
+
+/* For an answer that lacks the write, in a shard that has moved at some time. */
+static const char *why_lost(struct play *p, const struct op *write, const struct op *answer)
+{
+	int shard = shard_of(write->key), writer = group_of(write->node), reader = group_of(answer->node);
+	if (is_deposed(p, answer))
+		return play_text(p, "%s was not its group's latest leader. Did a follower or a deposed leader answer alone?",
+			play_node_name(p, answer->node));
+	if (!has_changed_owner(p, write, answer))
+		return play_text(p, "group %d had received shard %d in a handoff, and has owned it since the write. Did it "
+			"install a late or duplicate transfer after the write?", writer, shard);
+	if (answer->code == ERROR_NO_KEY)
+		return play_text(p, "shard %d has moved since the write, and group %d had no value for the key. Did it serve "
+			"before the data arrived? That must be checked when a request is applied", shard, reader);
+	return play_text(p, "shard %d has moved since group %d acknowledged the write. Which transfer did group %d "
+		"install, and was it built after the write?%s", shard, writer, reader, former_leader_hint(p, write));
 }
 
 /* The update whose value a read returned; or NULL. */
@@ -132,31 +176,37 @@ static const char *resent_hint(struct play *p, const struct op *answer, const st
 	return NULL;
 }
 
-/* By the reports, another node had become the group's leader when this one replied. Without reports, false. */
-static bool is_deposed(struct play *p, const struct op *answer)
-{
-	const struct raft_leader *latest = NULL;
-	for (const struct raft_leader *l = shard_world(p)->raft[group_of(answer->node)]->leader; l; l = l->next)
-		if (l->seq < answer->return_seq && (!latest || l->term > latest->term))
-			latest = l;
-	return latest && latest->node != answer->node;
-}
-
 static const char *why_old(struct play *p, const struct op *answer, const struct op *write, bool lost)
 {
 	(void)lost;
-	const char *resent = resent_hint(p, answer, write), *moved = why_lost(p, write);
-	if (moved && is_deposed(p, answer))
-		moved = play_text(p, "%s was not its group's latest leader. Did a follower or a deposed leader answer alone?",
-			play_node_name(p, answer->node));
+	const char *resent = resent_hint(p, answer, write);
+	const char *moved = has_moved(p, write->key) ? why_lost(p, write, answer) : NULL;
 	return !moved ? resent : play_text(p, "%s%s%s", resent ? resent : "", resent ? " If it was not: " : "", moved);
 }
 
+/* A shard that a change between these places of the trace gave to the group; -1: none. */
+static int shard_gained(const struct shard_world *w, int group, uint64_t from, uint64_t until)
+{
+	for (const struct shard_config *c = w->config + 1; c <= w->config + w->latest; c++) {
+		if (!c->creator || c->creator->reply->return_seq < from || c->creator->first->call_seq > until)
+			continue;
+		for (int shard = 0; shard < SHARD_COUNT; shard++)
+			if (c->owner[shard] == group && c[-1].owner[shard] != group)
+				return shard;
+	}
+	return -1;
+}
+
+/* NULL if no change between the copies of the request concerned its shard or its group. */
 static const char *why_twice(struct play *p, const struct kv_op *o)
 {
-	(void)o;
-	return shard_world(p)->latest == 0 ? NULL : "does the session table move with each shard, and does the new owner "
-		"keep the highest seq of each session? Is the table checked when an entry is applied?";
+	const struct op *last = o->tries[o->tries_n - 1];
+	if (last->return_seq && has_moved_since(p, kv_call(o), trace_at(play_trace(p), last->return_seq)))
+		return play_text(p, "shard %d changed its owner between the copies of this request. Does the session table "
+			"move with the shard?", shard_of(o->key));
+	int shard = shard_gained(shard_world(p), group_of(last->node), kv_call(o), last->call_seq);
+	return shard < 0 ? NULL : play_text(p, "group %d gained shard %d between the copies of this request. When it "
+		"installs a shard, does it keep the highest seq of each session?", group_of(last->node), shard);
 }
 
 static const char *why_stalled(struct play *p, const struct kv_op *o)
@@ -178,24 +228,6 @@ static const char *tell(struct play *p, int node)
 	return raft_story(p, shard_world(p)->raft[group_of(node)], node);
 }
 
-/* Whether the key's shard has changed groups between the request at `since` and the reply. */
-static bool has_moved_since(struct play *p, uint64_t since, const struct event *reply)
-{
-	const struct shard_world *w = shard_world(p);
-	const struct event *request = trace_request(play_trace(p), reply);
-	int64_t key = request ? field_int_or(request->text, "key", -1) : -1;
-	for (int64_t number = 1; key >= 0 && number <= w->latest; number++) {
-		const struct shard_config *c = &w->config[number];
-		if (!c->creator || c->owner[shard_of(key)] == c[-1].owner[shard_of(key)] ||
-			c->creator->first->call_seq > reply->seq)
-			continue;
-		if (c->creator->reply->return_seq > since ||
-			group_of(trace_at(play_trace(p), since)->dst) != group_of(reply->src))
-			return true;
-	}
-	return false;
-}
-
 static int narrower_rule(struct play *p, const char *property, uint64_t since, const struct event *wrong)
 {
 	bool is_about_sessions = strcmp(property, PROPERTY_EXACTLY_ONCE) == 0 || strcmp(property, PROPERTY_SAME_REPLY) == 0;
@@ -213,7 +245,6 @@ void owners_begin(struct kv *kv)
 	kv->route = route;
 	kv->narrower_rule = narrower_rule;
 	kv->tell = tell;
-	kv->why_lost = why_lost;
 	kv->why_old = why_old;
 	kv->why_twice = why_twice;
 	kv->why_stalled = why_stalled;

@@ -275,6 +275,19 @@ static const struct write *obstacle(const struct model *m, const struct write *w
 	return lock ? lock : version && version->commit_ts > w->start_ts ? version : w;
 }
 
+static const char *prewrite_hint(const struct model *m, const struct write *w, bool must_refuse)
+{
+	const struct write *lock = newest(m, w->key, LOCKED, INT64_MAX);
+	if (!must_refuse)
+		return lock == w ? "this prewrite is a duplicate. Is it granted again?" :
+			"what made the node refuse? A refused prewrite leaves no record, and a finished one no lock";
+	if (w->state == ROLLED_BACK)
+		return "does a prewrite check for a rollback record? A rollback leaves one even without a lock, or under "
+			"another transaction's";
+	return lock && lock != w ? "does a prewrite check for another transaction's lock?" :
+		"does a prewrite check for a later version?";
+}
+
 static void check_prewrite(struct model *m, struct write *w)
 {
 	struct play *p = m->play;
@@ -283,9 +296,7 @@ static void check_prewrite(struct model *m, struct write *w)
 	if (w->state != COMMITTED && json_is_true(field(p, op, "granted")) != !why)
 		FAIL_REPLY(m, op, RULE_PREWRITE, "A prewrite is granted exactly if it has no conflict",
 			why ? play_text(p, "a refusal, because %s", why) : "a grant, because no other lock or later version exists",
-			"does a prewrite check for a rollback record, another lock and a later version? A duplicate is granted "
-			"again. Does a rollback leave its record even without a lock, or under another transaction's? "
-			"A refusal leaves none", obstacle(m, w));
+			prewrite_hint(m, w, why != NULL), obstacle(m, w));
 	if (!why)
 		w->state = LOCKED;
 	if (w->state == COMMITTED && equals(json_object_get(shard_read(p, w->key, m->clock), "lock"), w->start_ts))

@@ -1,6 +1,7 @@
 /* tendermint.c - the ledger of pbft (ledger.h), ordered by Tendermint (Buchman, Kwon and Milosevic 2018). Up to f of
  * 3f + 1 validators are Byzantine (lie.h). Validators may pause and messages may be lost, but no validator restarts. */
 #include "parts/bft_catch_up.h"
+#include "field.h"
 #include "parts/elective_pictures.h"
 #include "scene.h"
 #include "situation.h"
@@ -8,11 +9,7 @@
 
 #define SIGNED_FIELDS "type height round value"
 
-static const char why_behind[] =
-	"does a validator that is behind keep gossiping? Do the others answer with the precommits "
-	"that decided its height, even when they are idle?";
-
-static void miss_request(struct play *p) { bft_play_missed_request(p, why_behind); }
+static void miss_request(struct play *p) { bft_play_missed_request(p, BFT_HINT_BEHIND); }
 
 static void judge(struct play *p)
 {
@@ -22,7 +19,7 @@ static void judge(struct play *p)
 	tendermint_need_rules(p);
 	ledger_judge(p);
 	if (play_test(p)->storms || play_traitors(p))
-		bft_need_all_replies(p, why_behind);
+		bft_need_all_replies(p, BFT_HINT_BEHIND);
 	if (play_test(p)->day.garbage && day_is_whole(p))
 		ledger_need_validation(p);
 	if (play_test(p)->kind == TEST_EFFICIENCY)
@@ -30,21 +27,38 @@ static void judge(struct play *p)
 			"your validator gossip only when a height has stalled?");
 }
 
+/* A Byzantine validator has precommitted two values in one round. */
+static bool has_equivocated(struct play *p)
+{
+	const struct event *last[NODES_MAX] = { NULL };
+	FOR_EVENTS(e, p, 0, EVENT_SEND, "precommit") {
+		if (!lane_is_node(play_lanes(p), e->src) || bft_is_correct(p, e->src))
+			continue;
+		if (last[e->src] && fields_same(last[e->src]->text, e->text, "by height round") &&
+			!fields_same(last[e->src]->text, e->text, "value"))
+			return true;
+		last[e->src] = e;
+	}
+	return false;
+}
+
 static const char *why_unanswered(struct play *p, const struct op *op)
 {
 	if (op->final && play_test(p)->treason.mutations)
 		tendermint_need_rules(p); /* a vote on forged evidence explains the stall that follows it */
 	if (strcmp(play_test(p)->part->id, "vote") == 0)
-		return "trace this request through proposal, prevote and precommit. Does your validator keep messages that "
-			"arrive before their height or their request?";
+		return "trace this request through proposal, prevote and precommit. Which of them is the first to be missing?";
 	if (strcmp(play_test(p)->part->id, "round") == 0)
 		return "when the proposer is silent, do the validators prevote nil, precommit nil and start the next round?";
-	if (!message_since(p, op->call_seq, EVENT_SEND, "gossip", scene_all(p) & ~play_traitors(p), scene_all(p)))
-		return "no correct validator has gossiped since this request. Does a stalled validator gossip every message it "
-			"holds?";
-	return play_text(p, "compare the validators' heights and rounds. If the heights differ, does one that is ahead "
-		"answer with the precommits that decided? If not, does a stalled validator gossip every message it holds?%s",
-		play_traitors(p) ? " Does an author of two values count once for each?" : "");
+	struct bft_lag lag = bft_find_lag(p);
+	lane_set stalled = lag.text ? lane_bit(lag.behind) : scene_all(p) & ~play_traitors(p);
+	if (!message_since(p, op->call_seq, EVENT_SEND, "gossip", stalled, scene_all(p)))
+		return play_text(p, "%s sent no gossip after this request. Does a stalled validator gossip every message it "
+			"holds?", say_nodes(p, stalled));
+	const char *hint = !lag.text ? "compare the validators' rounds and steps. Which vote is each waiting for?" :
+		play_text(p, "%s. Does a validator that is ahead answer gossip with the precommits that decided?", lag.text);
+	return play_text(p, "%s%s", hint, !has_equivocated(p) ? "" :
+		" A Byzantine validator has precommitted two values in one round. Does it count once for each?");
 }
 
 #define PART(word, says) .id = (word), .title = (says), .next = ledger_next, .judge = judge, \

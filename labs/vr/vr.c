@@ -303,14 +303,22 @@ static void retry_inherited_request(struct play *p, lane_set old, int64_t n)
 			.claims = { CLAIM(first->call_seq, "got the first copy"), kv_wrong_claim(p, again) });
 }
 
+static const char *why_not_recovered(struct play *p, int node)
+{
+	uint64_t start = last_event(p, EVENT_START, node, LANE_NONE, trace_count(play_trace(p)));
+	FOR_EVENTS(e, p, start, EVENT_SEND, "recovery")
+		if (e->src == node && play_now(p) - e->t_ns < NS_PER_S)
+			return play_text(p, "%s still sends recovery. Which response is it waiting for? A replica's later response "
+				"must replace its earlier one", play_node_name(p, node));
+	return play_text(p, "%s has sent no recovery in the last second. It must resend recovery until it has enough "
+		"responses, and then become a normal backup. Where did it stop?", play_node_name(p, node));
+}
+
 /* Writes until the restarted replica takes part again. */
 static void await_recovery(struct play *p, lane_set node, int64_t n)
 {
 	static const struct wording stuck = { "Liveness: a restarted replica recovers", VR_PAPER "4.3",
-		"{x} acknowledges operations again within {0} s", "{x} has sent no prepare_ok since its restart. {y}",
-		"does {x} resend recovery until it has enough responses? Replicas ignore it during a view change. Does a "
-		"replica's later response replace its earlier one? Does {x} then become a normal backup, "
-		"with its timers running?",
+		"{x} acknowledges operations again within {0} s", "{x} has sent no prepare_ok since its restart. {y}", NULL,
 		.lesson_rule = RULE_RECOVERY_TIME };
 	struct kv_client *c = kv_client_new(p, kv_of(p), scene_all(p));
 	int64_t limit_ms = RECOVER_MS + swarm_recovery_ms(p), deadline_ns = play_now(p) + limit_ms * NS_PER_MS;
@@ -318,7 +326,7 @@ static void await_recovery(struct play *p, lane_set node, int64_t n)
 	for (; (node &= vr_of(p)->idle) != 0; play_for(p, limit_ms / 50)) {
 		if (play_now(p) > deadline_ns)
 			FAIL_AS(p, &stuck, .n = { limit_ms / 1000 }, .text = { say_nodes(p, node), kv_tell_nodes(p) },
-				.nodes = node,
+				.nodes = node, .hint = why_not_recovered(p, lane_first(node)),
 				.subject = SUBJECT("node", play_node_name(p, lane_first(node)), 0),
 				.claims = { CLAIM(last_event(p, EVENT_START, lane_first(node), LANE_NONE, trace_count(play_trace(p))),
 					"restarted"),

@@ -1,6 +1,7 @@
 #include "kv_retries.h"
 
 #include "field.h"
+#include "hint_conditions.h"
 #include "kit.h"
 #include "kv.h"
 #include "kv_findings.h"
@@ -64,9 +65,8 @@ static void take_reply(struct play *p, struct update *u, const struct event *rep
 	const struct wording differs = { "Exactly-once semantics: a retry gets the original result",
 		kv_of(p)->sources.exactly_once, "the same result for every copy of {x}, the latest operation of its session",
 		"{a} replied {y} at {@a}, and {b} replied {z} at {@b}",
-		"does every node record each session's last result when it applies a command, even if that is error 20 or 22? "
-		"Does the record go unchanged wherever the data is saved or sent? Does a waiting client get the result of its "
-		"own command?",
+		"does every node record each session's last result when it applies a command, even if that is error 20 or 22?"
+		IF_CRASH(" Is that record saved and restored unchanged?"),
 		.property = PROPERTY_SAME_REPLY };
 	if (strcmp(u->op->f, "read") == 0 || reply->seq > u->superseded || !is_result(p, reply))
 		return;

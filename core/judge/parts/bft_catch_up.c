@@ -17,6 +17,25 @@ static const struct wording believed_copy = { "Agreement: correct replicas execu
 	.property = "verified catching up", .subject = SUBJECT("request", "{y}", 0),
 	.claims = { CLAIM('b', "sent an altered copy"), CLAIM_WRONG('a', "executed it first") } };
 
+struct bft_lag bft_find_lag(struct play *p)
+{
+	int64_t executed[NODES_MAX] = { 0 };
+	int ahead = LANE_NONE, behind = LANE_NONE;
+	FOR_EVENTS(e, p, 0, EVENT_REPLY, NULL)
+		if (lane_is_node(play_lanes(p), e->src) && bft_answered_value(p, e) && bft_int(e, "number") > executed[e->src])
+			executed[e->src] = bft_int(e, "number");
+	for (int node = 0; node < play_nodes(p); node++) {
+		if (!bft_is_correct(p, node))
+			continue;
+		ahead = ahead == LANE_NONE || executed[node] > executed[ahead] ? node : ahead;
+		behind = behind == LANE_NONE || executed[node] < executed[behind] ? node : behind;
+	}
+	if (ahead == LANE_NONE || executed[ahead] == executed[behind])
+		return (struct bft_lag){ NULL, LANE_NONE };
+	return (struct bft_lag){ play_text(p, "%s has executed request number %lld, and %s has not",
+		play_node_name(p, ahead), (long long)executed[ahead], play_node_name(p, behind)), behind };
+}
+
 /* --- one missed request --- */
 
 bool bft_misses_request(struct play *p) { return swarm_option(p, "a replica misses a request"); }

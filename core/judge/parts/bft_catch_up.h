@@ -24,6 +24,16 @@ bool bft_has_backlog(struct play *);
 bool bft_has_no_backlog(struct play *);
 bool bft_misses_after_backlog(struct play *);
 
+/* The hint for a replica that has not caught up with the others. */
+#define BFT_HINT_BEHIND "the other replicas are idle. What does the one that is behind send them, and what do they " \
+	"answer?"
+/* By the replies of the correct replicas: "n2 has executed request number 5, and n3 has not", and n3. */
+struct bft_lag {
+	const char *text; /* NULL: they are level */
+	int behind;
+};
+struct bft_lag bft_find_lag(struct play *);
+
 /* n4 misses a read, and must catch up while the others are idle. */
 void bft_play_missed_request(struct play *, const char *hint);
 /* In one run of five, n4 misses hundreds of requests and more than a minute. The others run the row's workload. */

@@ -110,8 +110,7 @@ static const struct wording
 		"after its restart, the log of {a} ends at its snapshot (index {0}, term {1}), or goes on with entries of that "
 		"term or higher",
 		"in init, {a} reported last_index {2} and last_term {3} at {@a}, and that snapshot at {@b}",
-		"can a crash leave a new snapshot beside an old log? Does init discard a log that conflicts with the snapshot? "
-		"If the log is empty, does last_term come from the snapshot?",
+		"can a crash leave a new snapshot beside an old log? Does init discard a log that conflicts with the snapshot?",
 		.property = "log order", .subject = SUBJECT("log index", "{0}", 0),
 		.claims = { CLAIM_WRONG('a', "ends its log at {2} (term {3})"), CLAIM('b', "loaded it with term {1}") } },
 	uncommitted = { "Commit rule: only committed entries are applied", FIGURE_2 " (commitIndex, lastApplied)",
@@ -509,7 +508,8 @@ static void need_recovered(struct play *p, const struct raft *r, const struct ra
 	int64_t index = report_number(trace_at(play_trace(p), n->loaded_seq)->text, "index");
 	int64_t term = r->log.entry[index].term;
 	if (s.last_index >= 0 && s.last_term >= 0 && (s.last_index < index || s.last_term < term))
-		FAIL_AS(p, &log_apart, .at = { n->state_seq, n->loaded_seq }, .n = { index, term, s.last_index, s.last_term });
+		FAIL_AS(p, &log_apart, .at = { n->state_seq, n->loaded_seq }, .n = { index, term, s.last_index, s.last_term },
+			.hint = s.last_term == 0 ? "does an empty log take last_index and last_term from the snapshot?" : NULL);
 }
 
 /* Remembers how far was applied in a term: leaders of later ones must have that. */

@@ -1,5 +1,5 @@
 # test: majority-liar  an oral order is dropped if another path has brought the same one
-# next: first valid order for a path
+# next: the order of each path count
 # rule: 12, 6
 import pathlib
 import sys

@@ -1,5 +1,5 @@
 # test: handoff-crash  checks that a shard is awaited when its transfer arrives, but not when that entry is applied
-# next: Did a late or duplicate transfer install older data
+# next: install a late or duplicate transfer after the write
 # rule: 26 then 20
 import pathlib
 import sys

@@ -1,5 +1,5 @@
 # test: handoff-late  a transfer is installed whatever its configuration number
-# next: late or duplicate transfer
+# next: was it built after the write
 # rule: 26 then 20
 import pathlib
 import sys

@@ -1,5 +1,5 @@
 # test: config-balance  each replica fills the groups in an order of its own
-# next: is rebalancing deterministic
+# next: rebalancing deterministic
 # rule: 2
 import os
 import pathlib

@@ -1,5 +1,5 @@
 # test: storm  an idle validator does not answer gossip
-# next: even when they are idle
+# next: what do they answer
 # rule: 26
 import pathlib
 import sys
