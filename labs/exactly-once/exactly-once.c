@@ -427,7 +427,7 @@ static const char *hint_several(struct play *p, enum counter_wrong wrong, const 
 		return EXPIRED;
 	if (retried)
 		return hint_unrecognized(p, read, retried);
-	if (wrong != COUNTER_TWICE && read->value == 0)
+	if (wrong != COUNTER_TWICE && read->result == 0)
 		return "the read shows none of the adds. Is n1's test for a duplicate inverted, so that it skips new keys? "
 			"Or did the front end accept a reply that belongs to another request?";
 	return wrong == COUNTER_TWICE ? KEY : "trace one missing add. Did its front end accept a reply that belongs to "
@@ -821,7 +821,7 @@ static bool was_added(struct play *p)
 	return false;
 }
 
-/* A report from before n1's adds says nothing about the table that they have left. */
+/* An empty table cannot have stayed empty through n1's adds. Another may have kept its size. */
 static void need_fresh_report(struct play *p, uint64_t report)
 {
 	uint64_t start = last_event(p, EVENT_START, SERVER, SERVER, trace_count(play_trace(p)) + 1);
@@ -833,7 +833,7 @@ static void need_fresh_report(struct play *p, uint64_t report)
 		first = first ? first : add;
 		adds++;
 	}
-	if (adds > KEYS_LEFT && report < first->call_seq)
+	if (adds > KEYS_LEFT && report < first->call_seq && reported_keys(p, report) == 0)
 		FAIL(p, .rule = "state reporting: n1 reports the size of its deduplication table",
 			.expected = "a report after each change of the table",
 			.seen = play_text(p, "n1 last reported at %s, and %zu adds were acknowledged after that",
@@ -856,14 +856,14 @@ static struct slice normalized(struct play *p, struct slice text)
 	return copy;
 }
 
-/* The text holds a string that the add's message had and the previous add's had not, such as its key. */
-static bool holds_key(struct slice text, struct slice message, struct slice previous)
+/* A string of the text that the add's message had and the previous add's had not, such as its key; or none. */
+static struct slice find_key(struct slice text, struct slice message, struct slice previous)
 {
 	struct slice key, value;
-	for (size_t pos = 0; message.n && json_member_next(message, &pos, &key, &value);)
+	for (size_t pos = 0; message.n && previous.n && json_member_next(message, &pos, &key, &value);)
 		if (value.s[0] == '"' && !text_holds_value(previous, value) && memmem(text.s, text.n, value.s, value.n))
-			return true;
-	return false;
+			return value;
+	return SLICE_NONE;
 }
 
 /* 0 unless the file is one JSON value with the last add's key. Then n1 has just written all of it, whereas a log or a
@@ -872,18 +872,21 @@ static int64_t keys_in_file(struct play *p, struct slice file)
 {
 	const struct trace *t = play_trace(p);
 	struct slice text = normalized(p, file), previous[NODES_MAX] = { { 0 } };
-	int64_t keys = 0;
-	bool has_last = false;
+	struct slice last = SLICE_NONE;
+	json_t *keys = json_object(); /* a set, because a front end may reuse a few names */
 	FOR_OPS(add, p, "add") {
 		uint64_t arrival = first_arrival(p, add, trace_count(t));
 		if (!arrival)
 			continue;
 		struct slice message = normalized(p, trace_body(t, trace_at(t, arrival)));
-		has_last = previous[add->node].n && holds_key(text, message, previous[add->node]);
-		keys += has_last;
+		last = find_key(text, message, previous[add->node]);
+		if (last.n)
+			json_object_set_new_nocheck(keys, play_text(p, "%.*s", (int)last.n, last.s), json_true());
 		previous[add->node] = message;
 	}
-	return has_last ? keys : 0;
+	int64_t count = last.n ? (int64_t)json_object_size(keys) : 0;
+	json_decref(keys);
+	return count;
 }
 
 /* The margins allow for a node that saves before it expires keys, or counts them in another way. */

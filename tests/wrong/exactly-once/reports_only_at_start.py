@@ -1,4 +1,4 @@
-# test: pruned  n1 reports its table only when it starts, and never expires a key
+# test: pruned  n1 reports its table only before it loads it, and never expires a key
 # next: wherever it adds or deletes a key
 # rule: 14
 import pathlib
@@ -11,7 +11,7 @@ for old, new in [
     ('node.state({"value": value, "table": len(seen)})',
      'pass'),
     ('    if saved:\n',
-     '    node.state({"table": len(saved["seen"]) if saved else 0})\n    if saved:\n'),
+     '    node.state({"table": 0})\n    if saved:\n'),
 ]:
     assert old in text
     text = text.replace(old, new)
