@@ -101,6 +101,9 @@ static bool has_changes(const json_t *value)
 	for (void *at = json_object_iter(object); at; at = json_object_iter_next(object, at))
 		if (strcmp(json_object_iter_key(at), "changes") == 0 || has_changes(json_object_iter_value(at)))
 			return true;
+	for (size_t i = 0; i < json_array_size(value); i++)
+		if (has_changes(json_array_get(value, i)))
+			return true;
 	return false;
 }
 
