@@ -54,6 +54,21 @@ static void need_lists(struct play *p, const struct views *v)
 	}
 }
 
+/* Such a node has no reason to probe. */
+static bool is_probed_by_all(struct play *p, int node, int64_t since_ns)
+{
+	lane_set unheard = 0;
+	for (int other = 0; other < play_nodes(p); other++)
+		unheard |= other != node && play_is_up(p, other) ? lane_bit(other) : 0;
+	if (!unheard)
+		return false;
+	FOR_EVENTS(e, p, 0, EVENT_RECV, NULL)
+		if (e->dst == node && e->t_ns >= since_ns && lane_is_node(play_lanes(p), e->src) &&
+			!trace_request(play_trace(p), trace_message(play_trace(p), e->msg)))
+			unheard &= ~lane_bit(e->src);
+	return !unheard;
+}
+
 /* Replies do not count, since a node that only answers detects nothing. */
 static void need_recent_probes(struct play *p)
 {
@@ -68,7 +83,8 @@ static void need_recent_probes(struct play *p)
 		const struct event *e = last[node];
 		const char *name = play_node_name(p, node);
 		if (last_event(p, EVENT_KILL, node, LANE_NONE, trace_count(play_trace(p))) ||
-			play_now(p) - (e ? e->t_ns : 0) <= IDLE_MS * NS_PER_MS)
+			play_now(p) - (e ? e->t_ns : 0) <= IDLE_MS * NS_PER_MS ||
+			is_probed_by_all(p, node, play_now(p) - IDLE_MS * NS_PER_MS))
 			continue;
 		FAIL(p, .rule = "Participation: every node keeps probing", .kind = FINDING_LIVENESS, .nodes = lane_bit(node),
 			.expected = "a probe from every node at least once in 10 periods",
