@@ -51,8 +51,22 @@ static void need_fence(struct play *p, int64_t round)
 			CLAIM_WRONG(stale->return_seq, play_text(p, "accepted %lld", (long long)stale->extra)) });
 }
 
+/* A server that raises the fence when it grants the lock has none for these tokens, even without a crash. */
+static bool fences_unissued_tokens(struct play *p)
+{
+	const struct op *higher = send_write(p, FIRST_TOKEN + 1);
+	play_wait(p, higher);
+	const struct op *lower = send_write(p, FIRST_TOKEN);
+	play_wait(p, lower);
+	return higher->status != OP_OK || lower->status != OP_OK;
+}
+
 void lock_interrupt_saves(struct play *p)
 {
+	if (!fences_unissued_tokens(p)) {
+		play_skip(p, NULL, "the server does not compare tokens that it has never issued");
+		return;
+	}
 	const struct crash_sweep sweep = { .node = LOCK_SERVER, .reach = write_higher_token, .begin = begin_write,
 		.verify = need_fence, .write = write_higher_token };
 	crash_after_truncation(p, &sweep, sweep_crashes(p, &sweep));
