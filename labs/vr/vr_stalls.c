@@ -44,6 +44,15 @@ static struct ignored ignored_prepares(struct play *p, int primary, int backup, 
 	return found;
 }
 
+static bool is_acknowledged(struct play *p, const struct event *prepare, int64_t view)
+{
+	FOR_EVENTS(e, p, 0, EVENT_RECV, "prepare_ok")
+		if (e->src == prepare->dst && e->dst == prepare->src && is_in_view(p, e, view) &&
+			op_of(p, e) >= op_of(p, prepare))
+			return true;
+	return false;
+}
+
 static void replace_claims(struct play *p, struct facts *f, int64_t op)
 {
 	memset(f->claims, 0, sizeof f->claims);
@@ -90,7 +99,7 @@ void vr_explain_stall(const struct vr *x, struct play *p, struct facts *f)
 	}
 	for (lane_set rest = scene_here(p) & ~x->failed & ~lane_bit(primary); rest; rest &= rest - 1) {
 		struct ignored ignored = ignored_prepares(p, primary, lane_first(rest), x->view);
-		if (ignored.count >= IGNORED_PREPARES && ignored.last) {
+		if (ignored.count >= IGNORED_PREPARES && ignored.last && !is_acknowledged(p, ignored.last, x->view)) {
 			blame_backup(p, ignored, x->view, f);
 			return;
 		}
