@@ -132,8 +132,9 @@ class Engine:
                 return f"debootstrap cannot make {image}: {made.stdout.strip().splitlines()[-1:]}"
             for package in pathlib.Path(folder, "var/cache/apt/archives").glob("*.deb"):
                 package.unlink()
-            for name in ("usr/share/doc", "usr/share/locale"):
-                shutil.rmtree(pathlib.Path(folder, name))
+            shutil.rmtree(pathlib.Path(folder, "usr/share/locale"))
+            # Debian's slim images keep the licences, which the archive copies.
+            call("find", f"{folder}/usr/share/doc", "-type", "f", "!", "-name", "copyright", "-delete")
             pathlib.Path(folder, "etc/dpkg/dpkg.cfg.d/no-fsync").write_text("force-unsafe-io\n")
             made = call("sh", "-c", f"tar -C {folder} -c . | docker import - {image}", limit=BUILD_LIMIT_S)
             return None if made.returncode == 0 else f"{image} cannot be imported: {made.stdout[-300:]}"
