@@ -363,9 +363,9 @@ json_t *slip_find(struct play *p)
 	while (s.until > 0 && trace_at(p->trace, s.until)->t_ns > s.t_ns)
 		s.until--;
 	bool is_obscured = has_plainer_cause(p);
-	unsigned met = DESPITE_DROPPING | (play_steps_are_exact(p) ? IN_LOCKSTEP : 0) |
-		(p->lanes.nodes > 1 ? WITH_PEERS : 0) |
-		(json_array_size(json_get(p->result->explanation, "hint_events")) ? 0 : IF_UNDIAGNOSED);
+	unsigned met = DESPITE_DROPPING | (play_steps_are_exact(p) ? IN_LOCKSTEP : 0U) |
+		(p->lanes.nodes > 1 ? WITH_PEERS : 0U) |
+		(json_array_size(json_get(p->result->explanation, "hint_events")) ? 0U : IF_UNDIAGNOSED);
 	for (const struct slip_kind *kind = kinds; kind < kinds + ARRAY_LEN(kinds); kind++) {
 		if (!(kind->explains & class_of(&s)) || (kind->conditions & ~met) ||
 			(is_obscured && !(kind->conditions & DESPITE_DROPPING)))
