@@ -58,6 +58,7 @@ STARTERS = [*LANGUAGES, "python-threads", "goroutines"]
 LANGUAGE = {".c": "c", ".py": "python"}  # of right and wrong solutions
 WRONG_SEEDS = {"sim": 20, "proc": 1}  # at most; it stops at the first that fails
 WRONG_STORMS = 100
+CHECKS_PER_CORE = 1 if SOAK else 2  # one computes while the other waits for a process or for Python's lock
 SLOW_IN_GO = ("raft-kv", "paxos", "pbft", "kafka", "kademlia")  # at the depth "ci", only their first part is played
 
 # Seconds of the processor. The long runs are for the solutions in C.
@@ -99,14 +100,14 @@ def started_pool(size):
 
 
 class Tally(harness.Tally):
-    """Counts and prints. What computes has a core of its own; what waits for the wall clock goes on beside it."""
+    """Counts and prints. What computes stays on one core; what waits for the wall clock goes on beside it."""
 
     def __init__(self, nice):
         super().__init__()
         self.leads = {}  # of each wrong solution: whether its verdict leads to what is wrong
         self.citations = []  # of each wrong solution: what kind of rule its verdict cites
         self.failing_seeds = {}  # of each wrong solution, on sim
-        self.cores, self.nice = sorted(os.sched_getaffinity(0)), nice
+        self.cores, self.nice = sorted(os.sched_getaffinity(0)) * CHECKS_PER_CORE, nice
         self.computing = concurrent.futures.ThreadPoolExecutor(len(self.cores), initializer=self.take_core)
         self.waiting = started_pool(6)
         self.futures = []
