@@ -113,6 +113,36 @@ static bool may_be_position(const struct raft *r, struct play *p, const char *ke
 	return false;
 }
 
+/* The append_entries that this reply answers; or NULL. */
+static const struct event *request_of(struct play *p, const struct event *e)
+{
+	const struct trace *t = play_trace(p);
+	const struct event *received = e->cause ? trace_at(t, e->cause) : NULL;
+	const struct event *request = received && received->msg ? trace_message(t, received->msg) : NULL;
+	return request && event_is(p, request, "append_entries") && raft_is_answer_to(p, e, request) ? request : NULL;
+}
+
+/* A count of stored entries never exceeds its batch, and has equalled batches of two lengths. */
+static bool may_be_count(struct play *p, const char *key)
+{
+	int64_t matched = -1;
+	bool varies = false;
+	FOR_EVENTS(e, p, 0, EVENT_SEND, "append_entries_ok") {
+		const struct event *request = field_is_true(e->text, "success") ? request_of(p, e) : NULL;
+		if (!request)
+			continue;
+		struct slice entries = entries_of(request->text), entry;
+		int64_t value = field_int_or(e->text, key, -1), count = 0;
+		for (size_t pos = 0; json_item_next(entries, &pos, &entry);)
+			count++;
+		if (value > count)
+			return false;
+		varies |= value == count && matched >= 0 && matched != count;
+		matched = value == count ? count : matched;
+	}
+	return varies;
+}
+
 /* Asked only when an acknowledged entry seems to be lost, because it reads the whole trace. */
 static bool may_be_partial(const struct raft *r, struct play *p, const struct raft_acknowledged *a)
 {
@@ -120,7 +150,8 @@ static bool may_be_partial(const struct raft *r, struct play *p, const struct ra
 	struct slice reply = trace_at(t, a->seq)->text, request = trace_body(t, trace_at(t, a->handler));
 	struct position lower;
 	for (size_t pos = 0; next_lower_position(reply, request, a->index, &pos, &lower);) {
-		if (!may_be_position(r, p, lower.key))
+		bool is_short = lower.index < a->index - report_number(request, "prev_log_index");
+		if (!may_be_position(r, p, lower.key) && !(is_short && may_be_count(p, lower.key)))
 			continue;
 		if (!lower.is_named)
 			play_skip(p, "the check that an acknowledged entry stays in the log", play_text(p,
@@ -129,15 +160,6 @@ static bool may_be_partial(const struct raft *r, struct play *p, const struct ra
 		return true;
 	}
 	return false;
-}
-
-/* The append_entries that this reply answers; or NULL. */
-static const struct event *request_of(struct play *p, const struct event *e)
-{
-	const struct trace *t = play_trace(p);
-	const struct event *received = e->cause ? trace_at(t, e->cause) : NULL;
-	const struct event *request = received && received->msg ? trace_message(t, received->msg) : NULL;
-	return request && event_is(p, request, "append_entries") && raft_is_answer_to(p, e, request) ? request : NULL;
 }
 
 /* The first reply to a new leader may have been built before the node adopted its term. */
