@@ -225,6 +225,15 @@ static enum own_fields own_fields_of(struct slice body)
 	return found;
 }
 
+/* The election's first request had a field set. So a zero is no unused field, but marks a pre-vote. */
+static bool marks_elections(struct play *p, const struct event *stood, int64_t term)
+{
+	FOR_EVENTS(e, p, stood->cause, EVENT_SEND, "request_vote")
+		if (e->src == stood->src && report_number(e->text, "term") == term)
+			return own_fields_of(e->text) == OWN_FIELDS_SET;
+	return false;
+}
+
 /* If the request has such fields, its sender's report of its own vote tells that the election is real. */
 static bool asks_for_vote(const struct raft_proof *proof, struct play *p, const struct event *request, int64_t term)
 {
@@ -232,7 +241,8 @@ static bool asks_for_vote(const struct raft_proof *proof, struct play *p, const 
 		return false;
 	enum own_fields fields = own_fields_of(request->text);
 	uint64_t stood = raft_proof_voted(proof, term, request->src, request->src);
-	if (fields == OWN_FIELDS_NONE || (fields == OWN_FIELDS_ZERO && stood && stood < request->seq))
+	if (fields == OWN_FIELDS_NONE || (fields == OWN_FIELDS_ZERO && stood && stood < request->seq &&
+		!marks_elections(p, trace_at(play_trace(p), stood), term)))
 		return true;
 	return stood && play_steps_are_exact(p) && trace_at(play_trace(p), stood)->cause == request->cause &&
 		!field_is(trace_at(play_trace(p), stood)->text, "role", "follower");
