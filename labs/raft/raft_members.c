@@ -167,7 +167,8 @@ void raft_malformed_change(struct play *p, lane_set set, int64_t n)
 		const struct op *op = play_ask(p, raft_need_leader(p), "%s", requests[i]);
 		if (op->code == ERROR_NOT_SUPPORTED)
 			play_need_answer(p, op);
-		if (op->code != ERROR_MALFORMED && (op->code != ERROR_UNAVAILABLE || play_time_is_exact(p)))
+		bool may_refuse = !play_time_is_exact(p) || i + 1 == ARRAY_LEN(requests); /* n99 can never catch up */
+		if (op->code != ERROR_MALFORMED && (op->code != ERROR_UNAVAILABLE || !may_refuse))
 			FAIL_AS(p, &accepted, .at = { op->call_seq, op->return_seq }, .text = { requests[i], say_answer(p, op) },
 				.claims = { CLAIM_WRONG(op->return_seq ? op->return_seq : op->call_seq, "gave no error 12") });
 	}
