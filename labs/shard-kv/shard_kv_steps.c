@@ -791,10 +791,12 @@ static void compact_swept_log(struct play *p, int64_t round)
 
 static const struct op *begin_swept_write(struct play *p, int64_t round)
 {
-	enum { UNUSED_KEY = 31 * SHARD_COUNT };
-	const char *body = play_text(p, "{\"type\":\"write\",\"key\":%d,\"value\":1,\"session\":\"w%lld\",\"seq\":1}",
-		UNUSED_KEY, (long long)round);
-	return play_send_body(p, -1, lane_first(leader_of(p, group_of(swept_node(p)))), slice_of(body), PROBE_MS);
+	(void)round;
+	struct kv_client *c = new_client(p);
+	struct kv_op *write = kv_write(p, c, SHARD_COUNT); /* in the shard of key 0 */
+	const struct op *request = kv_try(p, write, lane_first(leader_of(p, group_of(swept_node(p)))));
+	kv_let_go(c, write);
+	return request;
 }
 
 /* The restarted node is part of its group's only majority. */
