@@ -11,30 +11,42 @@
 #include "query.h"
 #include "stored_data.h"
 
-enum { INCARNATIONS = 3, REPLY_MS = 5000, TOLERANCE_S = 60 };
+enum { INCARNATIONS = 3, REPLY_MS = 5000, COARSE_CLOCK_MS = 20 };
 
-/* In seconds, milliseconds, microseconds or nanoseconds. */
-static bool is_real_time(uint64_t number)
+/* The real time, in nanoseconds, from before a node started until it had issued an ID. */
+struct interval {
+	uint64_t from, to;
+};
+
+static uint64_t real_time_ns(void)
 {
-	uint64_t now = (uint64_t)time(NULL);
-	while (number > now + TOLERANCE_S)
-		number /= 1000;
-	return number >= now - TOLERANCE_S;
+	struct timespec now;
+	clock_gettime(CLOCK_REALTIME, &now);
+	return (uint64_t)now.tv_sec * NS_PER_S + (uint64_t)now.tv_nsec;
+}
+
+/* In seconds, milliseconds, microseconds or nanoseconds. Random digits after a time seldom fall into the interval. */
+static bool is_real_time(uint64_t number, struct interval start)
+{
+	for (uint64_t unit = 1; unit <= NS_PER_S; unit *= 1000)
+		if (number >= start.from / unit && number <= start.to / unit)
+			return true;
+	return false;
 }
 
 /* The length of the number at the start of the text, if that is the real time; otherwise 0. */
-static size_t time_length(const char *text)
+static size_t time_length(const char *text, struct interval start)
 {
 	for (int base = 10; base <= 16 && isxdigit((unsigned char)*text); base += 6) {
 		char *end = NULL;
-		if (is_real_time(strtoull(text, &end, base)))
+		if (is_real_time(strtoull(text, &end, base), start))
 			return (size_t)(end - text);
 	}
 	return 0;
 }
 
 /* The ID, with each reading of the real clock replaced by TIME. */
-static const char *id_pattern(struct play *p, const struct op *op)
+static const char *id_pattern(struct play *p, const struct op *op, struct interval start)
 {
 	enum { ID_BYTES_MAX = 200 };
 	struct slice id = json_member(op->answer, "id");
@@ -43,7 +55,7 @@ static const char *id_pattern(struct play *p, const struct op *op)
 		return text;
 	struct buf pattern = BUF_EMPTY;
 	for (const char *at = text; *at;) {
-		size_t length = at > text && isxdigit((unsigned char)at[-1]) ? 0 : time_length(at);
+		size_t length = at > text && isxdigit((unsigned char)at[-1]) ? 0 : time_length(at, start);
 		if (length)
 			buf_str(&pattern, "TIME");
 		else
@@ -64,11 +76,14 @@ static bool may_remember(struct play *p)
 void need_more_than_real_time(struct play *p, int rule)
 {
 	const struct op *first[INCARNATIONS];
+	const char *pattern[INCARNATIONS];
 	for (int i = 0; i < INCARNATIONS; i++) {
 		play_kill(p, 0);
+		uint64_t from = real_time_ns() - COARSE_CLOCK_MS * NS_PER_MS;
 		play_start(p, 0);
 		first[i] = need_served(p, 0, "{\"type\":\"generate\"}", REPLY_MS);
-		if (play_is_partial(p) || may_remember(p) || strcmp(id_pattern(p, first[i]), id_pattern(p, first[0])) != 0)
+		pattern[i] = id_pattern(p, first[i], (struct interval){ from, real_time_ns() });
+		if (play_is_partial(p) || may_remember(p) || strcmp(pattern[i], pattern[0]) != 0)
 			return;
 	}
 	struct slice before = json_member(first[0]->answer, "id"), after = json_member(first[1]->answer, "id");
