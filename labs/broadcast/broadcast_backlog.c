@@ -128,7 +128,7 @@ static _Noreturn void fail_missing(struct play *p, const struct op *broadcast, c
 		.lesson_rule = RULE_NO_GIVING_UP,
 		.subject = SUBJECT("value", say_number(p, broadcast->value), broadcast->call_seq),
 		.claims = { CLAIM(broadcast->return_seq, "acknowledged it"),
-			CLAIM_WRONG(lost ? lost->seq : 0, "stopped resending it"),
+			CLAIM_WRONG(lost ? lost->seq : 0, "last sent it"),
 			CLAIM(arrival ? arrival->seq : 0, "received it"), CLAIM_LACKS(read->return_seq, "lacks it") });
 }
 

@@ -450,7 +450,7 @@ static void blame_sender(struct play *p, const struct event *drop, int64_t value
 	const struct event *last = sent_again(p, drop, value, lane_bit(drop->dst));
 	if (!suspect_crash(p, lane_bit(drop->src), drop->seq, trace_count(play_trace(p))))
 		finding_add_claim(f, (struct finding_claim)CLAIM_WRONG(last ? last->seq : drop->seq,
-			last ? "stopped resending it" : "never resent it"));
+			last ? "last resent it" : "never resent it"));
 }
 
 static _Noreturn void fail_lost(struct play *p, const struct replica_run *run, const struct set_value *v)
