@@ -321,7 +321,7 @@ def a_class(where, *place):
     checks["all readable ones are graded"] = len(scores) == len(list(folder.iterdir())) - len(UNREADABLE)
     checks["each mistake costs its test"] = all(test in failed(where / "grades", name) for name, test, _ in learners())
     checks["a starter has not done the work"] = all(scores[f"begins in {language}"] < 50 for language in ("python", "c"))
-    checks["who is done has all points"] = {s for name, s in scores.items() if re.match("done|compiles", name)} == {100}
+    checks["who is done has all points"] = {s for name, s in scores.items() if re.match("done |compiles", name)} == {100}
     checks["a bare repository is read, and runs nothing"] = scores.get("pushes") == 100
     for name in UNREADABLE:
         checks[f"{name} is refused with a reason"] = name not in scores and f"\n  {name}: " in said
