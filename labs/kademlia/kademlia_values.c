@@ -263,13 +263,13 @@ static void need_get(struct play *p, int key, lane_set holders, lane_set last, c
 {
 	lane_set untried = kad_overlay(p)->members, tried = 0;
 	const struct op *op = NULL;
-	for (int i = 0; i < KAD_GET_ATTEMPTS && untried; i++) {
+	do {
 		op = get(p, play_one(p, untried & ~last ? untried & ~last : untried), key);
 		if (op->status == OP_OK)
 			return;
 		untried &= ~lane_bit(op->node);
 		tried |= lane_bit(op->node);
-	}
+	} while (untried && lane_set_count(tried) < KAD_GET_ATTEMPTS);
 	FAIL_OPS(p, OPS(op), .rule = "get finds a stored value", .kind = FINDING_LIVENESS,
 		.expected = play_text(p, "the value %lld for key %d, which is stored at %s",
 			(long long)kad_value_of(p, key), key,

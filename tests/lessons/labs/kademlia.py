@@ -12,7 +12,7 @@ ONLY_WRITER_REPUBLISHES = edit(
 BREAKS = [
     Break("table", wrong("evicts_live_contacts"), "table-full", fails="a node keeps its live contacts"),
     Break("lookup", wrong("joins_without_lookups"), "lookup-64", fails="56 of 100"),
-    Break("store", STORES_WITHOUT_LOOKUP, "store-get", fails="a value is stored at k nodes"),
+    Break("store", STORES_WITHOUT_LOOKUP, "store-get", fails="a value is stored at the nodes closest"),
     Break("churn", ONLY_WRITER_REPUBLISHES, "churn-crash", fails="republishing restores k copies"),
 ]
 
