@@ -21,18 +21,18 @@ SLICES, STEPS = (2, 50) if TINY else (20, 15000)
 ROUNDS = 1 if TINY else 3
 
 
-def has_baseline():
-    return TINY or not subprocess.run(["git", "cat-file", "-e", BASELINE], cwd=ROOT, capture_output=True).returncode
+def has_baseline(commit=BASELINE):
+    return TINY or not subprocess.run(["git", "cat-file", "-e", commit], cwd=ROOT, capture_output=True).returncode
 
 
-def baseline_tree(folder):
+def baseline_tree(folder, commit=BASELINE):
     if TINY:
         return ROOT
     if "BENCH_BASELINE" in os.environ:
         return Path(os.environ["BENCH_BASELINE"])
-    tree = folder / BASELINE
+    tree = folder / commit
     tree.mkdir()
-    archive = subprocess.check_output(["git", "archive", BASELINE], cwd=ROOT)
+    archive = subprocess.check_output(["git", "archive", commit], cwd=ROOT)
     subprocess.run(["tar", "-x", "-C", tree], input=archive, check=True)
     subprocess.run(["make", "-j2", "BUILD=build"], cwd=tree, check=True, stdout=subprocess.DEVNULL)
     return tree

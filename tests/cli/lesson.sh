@@ -11,7 +11,7 @@ SCREEN_LIMIT_S=60
 "$dlab" new ws > /dev/null || exit 2
 right=$root/solutions/echo/python/echo.py
 save() { cat > ws/echo/sedX1 && mv ws/echo/sedX1 ws/echo/echo.py; } # by rename, from another window
-storm_is_running() { grep -qE 'Running storm .* [1-9][0-9]*/500' shown; }
+storm_is_running() { grep -qE 'Running storm .* [1-9][0-9]*/50( |$)' shown; }
 next_is() { (cd ws && "$dlab" next) | grep -q "Now: test .* of $1:"; }
 
 # --- reading ---

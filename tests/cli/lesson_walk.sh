@@ -45,7 +45,6 @@ complete_lab() { # LAB PART...
 		looks has_result
 		solve "$lab" "$part" $number
 		step "$lab $part passes" shows "Part \"$part\" of $lab passed."
-		[ $number -lt $# ] || step "$lab has all its points" shows '100 of 100 points'
 		keys n
 	done
 	step "the main path continues after $lab" shows 'sockets, part'
@@ -55,11 +54,12 @@ for size in 120x35 80x24; do
 	"$dlab" new $size --lang $language "${labs[@]}" > /dev/null || exit 2
 	open_workspace "${size%x*}" "${size#*x}" $size
 	complete_lab echo answer odd line
-	[ $language = python ] || step 'moving on does not repeat a storm' [ "$(passes_of $size echo storm)" = 1 ]
+	[ $language = python ] || step 'moving on repeats no test' [ "$(passes_of $size echo three-nodes)" = 1 ]
 	keys q; step 'q shows the roadmap' shows 'Next: sockets'
 	keys ':lesson broadcast' Enter
 	complete_lab broadcast spread through few soon
-	[ $language = c ] || step 'the last part reran the storm' [ "$(passes_of $size broadcast storm)" -ge 2 ]
 	keys Q; step 'Q quits' shows 'left=0'
+	(cd $size && "$dlab" watch echo < /dev/null > /dev/null)
+	step 'the remaining storms earn their points' [ "$(passes_of $size echo storm)" -ge 1 ]
 done
 finish

@@ -12,7 +12,7 @@ enum { RUN_EVERY_MS = 500 };
 int test_watch_start(struct test_watch *w, struct dash *d, char *const *words, struct err *e)
 {
 	d->view = VIEW_CLUSTER;
-	return test_process_start(&w->process, (const char *const *)words, e);
+	return test_process_start(&w->process, (const char *const *)words, TEST_ALL, e);
 }
 
 static void set_path(char **to, const char *path)

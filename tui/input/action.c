@@ -911,6 +911,7 @@ const struct action all_actions[] = {
 	{ "move-on", { 'n' }, "n", LESSON, "next", "the next part, or a search's next match", do_move_on },
 	{ "results", { KEYS_TAB }, "Tab", LESSON, "results", "the whole verdict, hints and all tests", lesson_key_results },
 	{ "failure", { 'o' }, "o", IN(HOME) | LESSON, "failure", "open the run of the latest failure", do_failure },
+	{ "late-failure", { 'L' }, "L", LESSON, NULL, "the test that failed in the background", lesson_key_late_failure },
 	{ "scene", { 'x' }, "x", IN(HOME) | LESSON, "demo", "play the demo of the part or the lab", do_scene },
 	{ "answer", { 'a' }, "a", LESSON, "answer", "reveal the answer, or go to the next question", lesson_key_answer },
 	{ "folds", { 'f' }, "f", TEXTS, NULL, "open or close the folds", guide_folds_key },

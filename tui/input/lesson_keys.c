@@ -40,7 +40,17 @@ void lesson_key_shell(struct dash *d, const char *arg)
 void lesson_key_run(struct dash *d, const char *arg)
 {
 	(void)arg;
-	study_run(&d->lesson->study);
+	study_run_fresh(&d->lesson->study);
+	lesson_tick(d);
+}
+
+void lesson_key_late_failure(struct dash *d, const char *arg)
+{
+	(void)arg;
+	if (d->lesson->study.late.test)
+		study_open_late_failure(&d->lesson->study);
+	else
+		dash_say(d, true, "no test has failed in the background");
 	lesson_tick(d);
 }
 

@@ -122,10 +122,14 @@ bool lesson_tick(struct dash *d)
 	struct lesson *l = d->lesson;
 	if (!l)
 		return false;
-	pid_t process = l->study.process.pid;
-	bool changed = study_tick(&l->study);
-	if (process && process != l->study.process.pid) /* a step has ended, and its results are recorded */
+	const struct study *s = &l->study;
+	pid_t process = s->process.pid, background = s->background.process.pid;
+	const struct test *late = s->late.test;
+	bool diagnosed = s->diagnosed, changed = study_tick(&l->study);
+	if ((process && process != s->process.pid) || (background && background != s->background.process.pid) ||
+		late != s->late.test) /* new results are recorded */
 		home_read(&d->home);
+	l->round_ended &= diagnosed == s->diagnosed; /* the run is opened again, with its source lines */
 	l->covered |= !lesson_is_shown(d) || d->help;
 	if (l->lab != l->study.lab || l->part != l->study.part)
 		begin_part(d);

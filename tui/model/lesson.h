@@ -53,6 +53,7 @@ void lesson_key_run(struct dash *, const char *arg);
 void lesson_key_hint(struct dash *, const char *arg);
 void lesson_key_answer(struct dash *, const char *arg);
 void lesson_key_failure(struct dash *, const char *arg);
+void lesson_key_late_failure(struct dash *, const char *arg);
 void lesson_key_move_on(struct dash *, const char *arg);
 void lesson_key_previous_part(struct dash *, const char *arg);
 void lesson_key_next_part(struct dash *, const char *arg);

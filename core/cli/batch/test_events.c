@@ -8,14 +8,16 @@
 
 static int events_fd = -1;
 
-void test_events_open(void)
+enum test_mode test_events_open(void)
 {
 	const char *value = getenv(TEST_EVENTS_VARIABLE);
 	int64_t fd;
-	if (value && slice_int(slice_of(value), &fd) && fd > STDERR_FILENO && fd < INT_MAX &&
+	if (value && *value && slice_int(slice_of(value + 1), &fd) && fd > STDERR_FILENO && fd < INT_MAX &&
 		fcntl((int)fd, F_SETFD, FD_CLOEXEC) == 0)
 		events_fd = (int)fd;
+	enum test_mode mode = value && events_fd >= 0 ? (enum test_mode)*value : TEST_ALL;
 	unsetenv(TEST_EVENTS_VARIABLE);
+	return mode;
 }
 
 bool test_events_are_sent(void)

@@ -1,6 +1,7 @@
 /* test_events.h - how `dlab test` reports its progress to the dlab process that started it.
  *
- * The parent names an open descriptor in the environment. Each event is a line: "KIND TEST DONE RUNS FILE". */
+ * The parent sets a variable to a mode and an open descriptor, as in "q7". Each event is a line:
+ * "KIND TEST DONE RUNS FILE". */
 #ifndef DLAB_TEST_EVENTS_H
 #define DLAB_TEST_EVENTS_H
 
@@ -8,10 +9,20 @@
 
 #define TEST_EVENTS_VARIABLE "DLAB_TEST_EVENTS_FD"
 
+/* Which seeds run (seed_memory.h). */
+enum test_mode {
+	TEST_ALL = 'a',
+	TEST_FRESH = 'f',     /* the directed tests and the first storms */
+	TEST_QUICK = 'q',     /* the same, unless they are remembered */
+	TEST_REST = 'r',      /* the remaining storms of a test that is being checked */
+	TEST_REST_IDLE = 'i', /* likewise, at idle priority; a run that this may have failed only sets the exit status */
+};
+
 enum test_event_kind {
 	TEST_EVENT_RUNNING = 'r',
 	TEST_EVENT_PASSED = 'p',
-	TEST_EVENT_FAILED = 'f', /* sent once its verdict is in the output */
+	TEST_EVENT_REMEMBERED = 'm', /* it passed before, with the same node */
+	TEST_EVENT_FAILED = 'f', /* sent once its verdict is in the output; with -x, also before the reruns */
 	TEST_EVENT_NO_VERDICT = 'n', /* likewise */
 };
 
@@ -23,7 +34,7 @@ struct test_event {
 };
 
 /* Takes over the descriptor, so that builds and nodes do not inherit it. Without one, no events are sent. */
-void test_events_open(void);
+enum test_mode test_events_open(void);
 bool test_events_are_sent(void);
 void test_events_send(struct test_event);
 /* Parses a line without its newline, in place. The event borrows from it. */

@@ -49,7 +49,7 @@ static void print_place(const struct lab *lab, struct progress *p, const struct 
 static void print_next(const struct road *r, struct progress *p, const struct style *s)
 {
 	const char *lab = r->lab->id;
-	if (r->before && !r->begun)
+	if (r->before && !r->begun && !road_being_checked(r->before, p))
 		print_folded(s, s->green, xasprintf("%s is done.", r->before->id));
 	print_folded(s, s->bold, xasprintf("Now: test \"%s\" of %s: %s.", r->test->id, lab, r->test->title));
 	if (r->part)
@@ -76,6 +76,16 @@ static void mention_promoted(const struct workspace *w, const struct road *r, st
 		bool lacking = !workspace_has_lab(w, lab) && r->lab->stage >= lab->stage;
 		if (roadmap_is_promoted(lab) && lab != r->lab && (lab == postponed || lacking) && !road_is_done(lab, p))
 			print_folded(s, s->dim, xasprintf("The main path also includes %s. `dlab next %s` starts it.", lab->id, lab->id));
+	}
+}
+
+static void mention_checks(struct progress *p, const struct style *s)
+{
+	for (const struct lab *lab = NULL; (lab = roadmap_after(lab));) {
+		const struct test *t = road_being_checked(lab, p);
+		if (t)
+			print_folded(s, s->yellow, xasprintf("%s/%s is still being checked, and has no points yet. `dlab` and "
+				"`dlab watch` run its remaining seeds.", lab->id, t->id));
 	}
 }
 
@@ -153,7 +163,8 @@ static int show(struct workspace *w, const struct lab *chosen)
 	if (!progress && *e.text)
 		return cmd_world(&e);
 	road_find(&road, w, progress);
-	if (chosen && road.lab != chosen && w->doc && (road.before != chosen || road.begun))
+	if (chosen && road.lab != chosen && w->doc && (road.before != chosen || road.begun) &&
+		!road_being_checked(chosen, progress))
 		print_folded(&style, style.green, xasprintf("%s is done.", chosen->id));
 	if (!w->doc)
 		print_folded(&style, "", xstrdup("First, create a workspace: the folder that holds your code."));
@@ -162,6 +173,7 @@ static int show(struct workspace *w, const struct lab *chosen)
 	else
 		print_folded(&style, style.green, xstrdup(course_followed() ?
 			"You have passed every visible test of the course." : "You have completed every lab in this workspace."));
+	mention_checks(progress, &style);
 	print_commands(w, &road, &style);
 	if (w->doc && road.lab) {
 		const char *language = json_get_string(w->doc, "language", "");

@@ -71,7 +71,13 @@ static void press_next(struct watch *x)
 
 static void press_run(struct watch *x)
 {
-	study_run(&x->study);
+	study_run_fresh(&x->study);
+}
+
+static void press_late(struct watch *x)
+{
+	if (x->study.late.test)
+		study_open_late_failure(&x->study);
 }
 
 static void press_hint(struct watch *x)
@@ -127,6 +133,7 @@ static const struct key {
 } all_keys[] = {
 	{ 'n', "next", press_next }, { 't', "test", press_run }, { 'h', "hint", press_hint }, { 'g', "lesson", press_lesson },
 	{ 'e', "edit", press_edit }, { 'l', "list", press_list }, { 'o', "open", press_open }, { 'q', "quit", press_quit },
+	{ 'L', NULL, press_late }, /* the failure's announcement names it */
 };
 
 static void read_key(struct watch *x)
@@ -145,7 +152,7 @@ static void read_key(struct watch *x)
 static void print_keys(struct buf *b, const struct style *style)
 {
 	int used = 0;
-	for (const struct key *k = all_keys; k < all_keys + ARRAY_LEN(all_keys); k++) {
+	for (const struct key *k = all_keys; k->name; k++) {
 		int w = 2 + (int)strlen(k->name);
 		bool beside = used && used + 2 + w <= style->width;
 		buf_printf(b, "%s%s%c%s %s", beside ? "  " : "\n", style->bold, k->letter, style->off, k->name);
@@ -178,13 +185,20 @@ static void draw(const struct watch *x, const char *title)
 	buf_done(&b);
 }
 
-/* Without a terminal, a part that passes leads straight to the next. */
+/* Without a terminal, a part that passes leads straight to the next, and a late failure straight back. */
 static void log_round(struct watch *x)
 {
 	struct study *s = &x->study;
 	if (s->output.n > x->logged)
 		x->logged += fwrite(s->output.s + x->logged, 1, s->output.n - x->logged, stdout);
-	if (study_wait_ms(s) >= 0 || x->logged_end)
+	if (study_is_busy(s))
+		return;
+	if (s->late.test) {
+		study_open_late_failure(s);
+		return;
+	}
+	bool is_last = s->state == STUDY_PASSED && !s->next.lab;
+	if (x->logged_end || (is_last && study_wait_ms(s) >= 0))
 		return;
 	x->logged_end = true;
 	if (*s->notice.text)
@@ -248,6 +262,7 @@ static void watch(struct watch *x)
 	sigprocmask(SIG_BLOCK, &ours, &before);
 	int signal_fd = signalfd(-1, &ours, SFD_CLOEXEC | SFD_NONBLOCK);
 	x->interactive = style_of(stdout).terminal && isatty(STDIN_FILENO) && tcgetattr(STDIN_FILENO, &x->before) == 0;
+	x->study.is_unattended = !x->interactive;
 	read_single_keys(x, true);
 	study_run(&x->study);
 	while (!x->over)
@@ -335,7 +350,8 @@ const struct command cmd_watch = {
 	.arguments = "[LAB[/TEST]] [-t TEST]",
 	.summary = "Rerun your part's tests whenever you save a file",
 	.help = "Runs the tests of your current part (see `dlab next`), or of LAB's, then those of the earlier parts, and\n"
-		"the randomized fault test last. It stops at the first failure, and a save starts over.\n"
+		"50 seeds of the randomized fault test. It stops at the first failure, and repeats that first after a save.\n"
+		"The other seeds run in the background.\n"
 		"Keys: n next part, t test again, h hint, g lesson, e edit, l list all tests, o open the run, q quit.\n"
 		"Without a terminal, it moves to the next part automatically and exits when every test passes.\n"
 		"`dlab` alone does the same in the dashboard, beside the lesson.",

@@ -51,7 +51,9 @@ static void read_results(struct study *s, struct progress *p)
 		struct study_test *t = &s->tests[i];
 		struct progress_row row;
 		bool tried = p && progress_find(p, s->lab->id, t->test->id, &arena, &row, &ignored) == 1;
-		t->ever_passed = tried && row.first_pass_s;
+		t->being_checked = tried && row.being_checked;
+		t->ever_passed = tried && (row.first_pass_s || row.seeds.first);
+		t->last_seed = tried ? row.last_seed : 0;
 		if (!t->fresh)
 			t->result = tried ? stored_result(&row) : RESULT_NONE;
 	}
@@ -176,12 +178,16 @@ int study_open(struct study *s, struct err *e)
 	progress_close(p);
 	if (road.lab)
 		study_go(s, (struct study_place){ road.lab, road.part });
+	struct study_check last = road.lab ? (struct study_check){ 0 } : study_first_check(s);
+	if (last.test)
+		study_go(s, (struct study_place){ last.lab, catalogue_part(last.test) });
 	return 0;
 }
 
 void study_close(struct study *s)
 {
 	test_process_done(&s->process);
+	test_process_done(&s->background.process);
 	changes_close(s->changes);
 	json_decref(s->writes);
 	buf_done(&s->output);

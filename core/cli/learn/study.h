@@ -1,7 +1,8 @@
 /* study.h - the edit-and-test loop of the dashboard and of `dlab watch`: the current part, and what a save runs.
  *
  * A save starts a round, which stops at its first failure. Its steps, each one `dlab test`, are in enum study_step.
- * Only `dlab test` records results, so an interrupted test earns nothing. Nothing here draws or reads keys. */
+ * A round runs only the first storms (seed_memory.h); the others run between rounds. Only `dlab test` records results.
+ * Nothing here draws or reads keys. */
 #ifndef DLAB_STUDY_H
 #define DLAB_STUDY_H
 
@@ -18,9 +19,9 @@ enum study_state {
 };
 
 enum study_step {
+	STEP_FAILURES,   /* the runs that failed last time, and those with a recorded safety violation */
 	STEP_PART,       /* the part's directed tests */
 	STEP_EARLIER,    /* those of earlier parts that have passed before */
-	STEP_VIOLATIONS, /* each run with a recorded safety violation, which the usual seeds may miss */
 	STEP_STORMS,     /* the part's randomized fault tests; at the end of a lab, also the earlier ones */
 	STEP_END,
 };
@@ -31,8 +32,10 @@ struct study_test {
 	const struct test *test;
 	int part;                 /* its index in `parts`; -1: of an optional part */
 	enum study_result result; /* the latest */
-	bool fresh;               /* that result is from this round, or one on the same code */
-	bool ever_passed;
+	bool fresh;               /* that result is from this round */
+	bool ever_passed, being_checked;
+	uint64_t last_seed;
+	struct violation repeated; /* its latest run of STEP_FAILURES in this round */
 };
 
 struct study_place {
@@ -40,9 +43,24 @@ struct study_place {
 	const struct part *part; /* NULL: the tests that are in no part */
 };
 
+struct study_check {
+	const struct lab *lab;
+	const struct test *test; /* NULL: none */
+};
+
+struct study_background {
+	struct study_check check;
+	struct test_process process;
+	bool has_failed;
+	size_t done, runs; /* of its seeds; 0 unless they are running */
+	int skipped;       /* tests that cannot be checked now */
+	int64_t due_ns;    /* when to look for the next test; 0: one is running, or none is left */
+};
+
 struct study {
 	struct workspace w;
 	bool one_lab;               /* set by the caller: never leave this lab */
+	bool is_unattended;         /* set by the caller: a script waits for all storms, so they get the usual priority */
 	const char *const *chosen;  /* set by the caller: the words of -t, which replace the part; or NULL */
 
 	const struct lab *lab;
@@ -60,13 +78,19 @@ struct study {
 	int active_s;
 	const struct study_test *active; /* the test that runs, or that failed; or NULL */
 	size_t done, runs;          /* of its seeds */
-	struct violation repeated;  /* the latest of STEP_VIOLATIONS */
+	enum test_mode mode;        /* TEST_QUICK or TEST_FRESH */
+	bool one_seed;              /* the process repeats one run of the active test */
+	bool remembered;            /* a test of this part had passed with the same files, and did not run */
+	bool diagnosed;             /* the verdict has its source lines */
 	char *failed_run;           /* owned; its run file; or NULL */
 	json_t *verdict;            /* owned; read from that file (verdict_text.h); or NULL */
 	struct buf output;          /* owned; of the round's processes */
 	size_t step_output;         /* where that of the current step begins */
 	struct test_process process;
 	int status;                 /* the exit status of the last round that ended */
+
+	struct study_background background;
+	struct study_check late;    /* failed in the background, and has not been repeated */
 
 	struct changes *changes;    /* owned; NULL: files cannot be watched, and `notice` says why */
 	json_t *writes;             /* owned; see study_saves.c */
@@ -93,15 +117,28 @@ const struct test *study_open_test(const struct study *);
 /* study_round.c */
 
 void study_run(struct study *);
-/* Goes to `next`, and runs it. Tests of other parts that have just passed on the same code are not repeated. */
+/* Also runs the tests that have passed with the same files. */
+void study_run_fresh(struct study *);
+/* Goes to `next`, and runs it. */
 void study_run_next(struct study *);
 void study_stop(struct study *);
 /* Call it when study_fd is readable or study_wait_ms has passed. True if there is something new to show. */
 bool study_tick(struct study *);
 int study_wait_ms(const struct study *); /* -1: no limit */
+/* Whether a round is due, or its process is running. */
+bool study_is_busy(const struct study *);
 /* The file and line of the round's first compile error, or of its verdict's first code finding. The file is relative to
  * the workspace and owned by the caller; NULL if there is none. */
 char *study_find_mistake(const struct study *, int *line);
+
+/* study_background.c */
+
+struct study_check study_first_check(const struct study *);
+/* Stops its process. The checks continue once no round runs. */
+void study_restart_background(struct study *);
+bool study_tick_background(struct study *);
+/* Goes to the part of `late`, and runs it. */
+void study_open_late_failure(struct study *);
 
 /* study_saves.c */
 

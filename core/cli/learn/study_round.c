@@ -14,24 +14,22 @@ enum {
 	FIXED_WORDS = 3,
 };
 
-static void outdate_results(struct study *s)
-{
-	for (size_t i = 0; i < s->tests_n; i++)
-		s->tests[i].fresh = false;
-}
-
 void study_stop(struct study *s)
 {
 	test_process_done(&s->process);
-	outdate_results(s);
+	study_restart_background(s);
+	for (size_t i = 0; i < s->tests_n; i++) {
+		s->tests[i].fresh = false;
+		s->tests[i].repeated.test = NULL;
+	}
 	free(s->failed_run);
 	s->failed_run = NULL;
 	json_decref(s->verdict);
 	s->verdict = NULL;
 	s->active = NULL;
-	s->repeated.test = NULL;
 	s->output.n = s->step_output = 0;
-	s->saved_here = false;
+	s->saved_here = s->remembered = s->diagnosed = false;
+	s->mode = TEST_QUICK;
 	s->state = STUDY_IDLE;
 	s->round++;
 }
@@ -40,31 +38,27 @@ void study_run(struct study *s)
 {
 	if (s->state != STUDY_DUE)
 		study_stop(s);
-	outdate_results(s); /* those that study_run_next kept */
 	s->state = STUDY_DUE;
 	s->due_ns = clock_ns() + SETTLE_MS * NS_PER_MS;
 }
 
+void study_run_fresh(struct study *s)
+{
+	study_run(s);
+	s->mode = TEST_FRESH;
+}
+
 void study_run_next(struct study *s)
 {
-	bool sees_saves = s->changes && !*s->notice.text;
-	bool same_code = s->state == STUDY_PASSED && s->next.lab == s->lab && sees_saves;
-	size_t kept = same_code ? s->tests_n : 0;
-	struct study_test *before = s->tests;
-	s->tests = NULL;
-	s->tests_n = 0;
 	study_go(s, s->next);
 	study_run(s);
-	for (size_t i = 0; i < kept && i < s->tests_n; i++)
-		s->tests[i].fresh = before[i].fresh && before[i].test == s->tests[i].test && !study_is_current(s, &s->tests[i]);
-	free(before);
 }
 
 /* --- what runs next --- */
 
 static bool is_earlier(const struct study *s, const struct study_test *t)
 {
-	return !s->chosen && t->part >= 0 && t->part < s->part && t->ever_passed;
+	return !s->chosen && t->part >= 0 && t->part < s->part && (t->ever_passed || t->test == s->late.test);
 }
 
 static bool is_in_step(const struct study *s, const struct study_test *t)
@@ -90,7 +84,7 @@ static void start_process(struct study *s, const char *const *words)
 	s->step_output = s->output.n;
 	s->active_ns = clock_ns();
 	s->active_s = 0;
-	if (test_process_start(&s->process, words, &s->notice) != 0)
+	if (test_process_start(&s->process, words, s->mode, &s->notice) != 0)
 		end_round(s, STUDY_BROKEN, EXIT_WORLD);
 }
 
@@ -108,33 +102,53 @@ static bool start_tests(struct study *s)
 	return n > FIXED_WORDS;
 }
 
-static bool start_violation(struct study *s)
+/* Its recorded safety violation, or else its last failure, on the usual fabric. */
+static struct violation failure_of(const struct study *s, const struct study_test *t, struct progress *p)
 {
-	struct err ignored;
-	struct violation v = { 0 };
-	struct progress *p = progress_look(s->w.state, &ignored);
-	for (size_t i = 0; i < s->tests_n && !v.test; i++)
-		if (study_is_current(s, &s->tests[i]) || is_earlier(s, &s->tests[i]))
-			v = violation_find(p, s->lab, s->tests[i].test);
-	progress_close(p);
-	bool not_cleared = v.test == s->repeated.test && v.seed == s->repeated.seed &&
-		!strcmp(v.fabric, s->repeated.fabric);
-	if (!v.test || not_cleared) /* as with a read-only progress file */
-		return false;
-	s->repeated = v;
+	struct violation v = violation_find(p, s->lab, t->test), before = t->repeated;
+	if (!v.test && !before.test && t->result == RESULT_FAILED)
+		v = (struct violation){ .test = t->test, .seed = t->last_seed };
+	bool not_cleared = before.test && v.seed == before.seed && !strcmp(v.fabric, before.fabric);
+	return not_cleared ? (struct violation){ 0 } : v; /* as with a read-only progress file */
+}
+
+static void repeat(struct study *s, struct study_test *t, struct violation v)
+{
 	char *seed = xasprintf("%llu", (unsigned long long)v.seed);
-	start_process(s, (const char *[]){ s->lab->id, "--brief", "-t", v.test->id, "--fabric", v.fabric, "--seed", seed,
-		NULL });
+	t->repeated = v;
+	s->active = t;
+	s->one_seed = v.seed != 1 || t->test->storms > 1 || (*v.fabric && strcmp(v.fabric, "sim") != 0) ||
+		s->lab->kind == LAB_SOCKETS;
+	if (s->late.test == t->test)
+		s->late = (struct study_check){ 0 };
+	start_process(s, (const char *[]){ s->lab->id, "--brief", "--first-failure", "-t", t->test->id,
+		s->one_seed ? "--seed" : NULL, seed, *v.fabric ? "--fabric" : NULL, v.fabric, NULL });
 	free(seed);
-	return true;
+}
+
+static bool start_failure(struct study *s)
+{
+	struct violation v = { 0 };
+	struct study_test *t = NULL;
+	struct progress *p = progress_look(s->w.state, &(struct err){ "" });
+	for (size_t i = 0; i < s->tests_n && !v.test; i++) {
+		t = &s->tests[i];
+		if (study_is_current(s, t) || is_earlier(s, t))
+			v = failure_of(s, t, p);
+	}
+	progress_close(p);
+	if (v.test)
+		repeat(s, t, v);
+	return v.test;
 }
 
 static void continue_round(struct study *s)
 {
 	s->active = NULL;
+	s->one_seed = false;
 	study_refresh(s);
 	for (; s->step < STEP_END; s->step++)
-		if (s->step == STEP_VIOLATIONS ? start_violation(s) : start_tests(s))
+		if (s->step == STEP_FAILURES ? start_failure(s) : start_tests(s))
 			return;
 	end_round(s, STUDY_PASSED, EXIT_PASSED);
 }
@@ -144,7 +158,7 @@ static void begin_round(struct study *s)
 	if (s->changes)
 		*s->notice.text = '\0';
 	s->state = STUDY_RUNNING;
-	s->step = STEP_PART;
+	s->step = STEP_FAILURES;
 	s->saved_here = false;
 	continue_round(s);
 }
@@ -172,10 +186,13 @@ static void take_event(struct study *s, struct study_test *t, const struct test_
 	if (event->kind == TEST_EVENT_FAILED || event->kind == TEST_EVENT_NO_VERDICT) {
 		t->result = event->kind == TEST_EVENT_FAILED ? RESULT_FAILED : RESULT_NONE;
 		t->fresh = true;
+		s->diagnosed = s->state == STUDY_FAILED;
+		free(s->failed_run);
 		s->failed_run = *event->file ? xstrdup(event->file) : NULL;
 		read_verdict(s);
-		end_round(s, STUDY_FAILED, EXIT_FAILED); /* the process goes on, to find the faults behind it */
-	} else if (event->kind == TEST_EVENT_PASSED && s->step != STEP_VIOLATIONS) {
+		end_round(s, STUDY_FAILED, EXIT_FAILED); /* the process goes on, to find its source lines and faults */
+	} else if (event->kind != TEST_EVENT_RUNNING && !s->one_seed) {
+		s->remembered |= event->kind == TEST_EVENT_REMEMBERED && study_is_current(s, t);
 		t->result = RESULT_PASSED;
 		t->fresh = true;
 	}
@@ -186,23 +203,31 @@ static void take_results(struct study *s)
 	size_t known = s->output.n - s->step_output;
 	if (s->process.output.n > known)
 		buf_add(&s->output, s->process.output.s + known, s->process.output.n - known);
-	for (struct test_event event; s->state == STUDY_RUNNING && test_process_event(&s->process, &event);)
+	for (struct test_event event; test_process_event(&s->process, &event);)
 		for (size_t i = 0; i < s->tests_n; i++)
 			if (strcmp(s->tests[i].test->id, event.test) == 0)
 				take_event(s, &s->tests[i], &event);
-	if (s->state == STUDY_FAILED && !s->process.pid) /* the run file now has those faults */
+	if (s->state == STUDY_FAILED && !s->process.pid) { /* the run file now has those faults */
+		s->diagnosed = true;
 		read_verdict(s);
+	}
 	if (s->state != STUDY_RUNNING || s->process.pid)
 		return;
-	if (s->process.status == EXIT_PASSED && s->active)
+	if (s->process.status == EXIT_PASSED && s->process.events_taken)
 		continue_round(s);
 	else
 		end_round(s, STUDY_BROKEN, s->process.status ? s->process.status : EXIT_WORLD);
 }
 
+bool study_is_busy(const struct study *s)
+{
+	return s->process.pid || s->state == STUDY_DUE;
+}
+
 bool study_tick(struct study *s)
 {
-	bool busy = s->process.pid || s->state == STUDY_DUE;
+	bool busy = study_is_busy(s) || s->background.process.pid;
+	bool checked = study_tick_background(s);
 	bool reported = test_process_poll(&s->process);
 	bool saved = study_take_saves(s, busy); /* after the poll, so that a node's last write does not count as a save */
 	if (s->state == STUDY_DUE && clock_ns() >= s->due_ns) {
@@ -213,12 +238,12 @@ bool study_tick(struct study *s)
 		take_results(s);
 	int before_s = s->active_s;
 	s->active_s = s->state == STUDY_RUNNING ? (int)((clock_ns() - s->active_ns) / NS_PER_S) : 0;
-	return reported || saved || s->active_s != before_s;
+	return reported || checked || saved || s->active_s != before_s;
 }
 
 int study_wait_ms(const struct study *s)
 {
-	return s->process.pid || s->state == STUDY_DUE ? POLL_MS : -1;
+	return study_is_busy(s) || s->background.process.pid || s->background.due_ns ? POLL_MS : -1;
 }
 
 /* --- the line to fix --- */

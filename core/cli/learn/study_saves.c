@@ -28,7 +28,7 @@ static bool is_save(struct study *s, const char *path, bool busy)
 	json_int_t interruptions = json_integer_value(known);
 	if (!is_source_file(path) || interruptions >= INTERRUPTIONS_MAX)
 		return false;
-	json_object_set_new_nocheck(s->writes, path, json_integer(interruptions + (s->state != STUDY_DUE)));
+	json_object_set_new_nocheck(s->writes, path, json_integer(interruptions + (s->process.pid != 0)));
 	return true;
 }
 

@@ -70,7 +70,7 @@ char *study_title(const struct study *x)
 static bool lab_passes(const struct study *x)
 {
 	for (size_t i = 0; i < x->tests_n; i++)
-		if (x->tests[i].part >= 0 && x->tests[i].result != RESULT_PASSED)
+		if (x->tests[i].part >= 0 && (x->tests[i].result != RESULT_PASSED || x->tests[i].being_checked))
 			return false;
 	return x->tests_n > 0;
 }
@@ -128,7 +128,7 @@ static const char *mark_of(const struct study *x, const struct study_test *t, co
 		*colour = s->bold;
 		return s->arrow;
 	}
-	*colour = !known ? "" : t->result == RESULT_PASSED ? s->green : s->red;
+	*colour = !known ? "" : t->result != RESULT_PASSED ? s->red : t->being_checked ? s->yellow : s->green;
 	return !known ? s->skip : t->result == RESULT_PASSED ? s->pass : s->fail;
 }
 
@@ -164,9 +164,10 @@ static void print_running(struct buf *b, const struct study *x, const struct sty
 {
 	struct buf text = BUF_EMPTY;
 	if (!x->active)
-		buf_str(&text, x->state == STUDY_DUE || x->step == STEP_PART ? "Starting the tests" : "Continuing the tests");
-	else if (x->step == STEP_VIOLATIONS)
-		buf_printf(&text, "Repeating seed %llu of %s", (unsigned long long)x->repeated.seed, x->active->test->id);
+		buf_str(&text, x->state == STUDY_DUE || x->step <= STEP_PART ? "Starting the tests" : "Continuing the tests");
+	else if (x->one_seed)
+		buf_printf(&text, "Repeating seed %llu of %s", (unsigned long long)x->active->repeated.seed,
+			x->active->test->id);
 	else
 		buf_printf(&text, "%s %s", study_is_current(x, x->active) ? "Running" : "Rechecking", x->active->test->id);
 	bool storms = x->active && x->step == STEP_STORMS && x->runs > 1;
@@ -177,8 +178,6 @@ static void print_running(struct buf *b, const struct study *x, const struct sty
 		buf_printf(&text, ", %d s", x->active_s);
 	}
 	study_print_line(b, s, s->bold, "%s", buf_cstr(&text));
-	if (storms)
-		study_print_line(b, s, s->dim, "It counts once every seed has passed. A save starts over.");
 	buf_done(&text);
 }
 
@@ -192,6 +191,8 @@ static void print_failed(struct buf *b, const struct study *x, const struct styl
 	else
 		study_print_line(b, s, s->red, "An earlier part broke. The test \"%s\" no longer passes (%s).",
 			t->id, t->title);
+	if (!x->diagnosed)
+		study_print_line(b, s, s->dim, "Looking for the cause...");
 }
 
 static void print_broken(struct buf *b, const struct study *x, const struct style *s)
@@ -211,7 +212,20 @@ static void print_passed(struct buf *b, const struct study *x, const struct styl
 	study_print_line(b, s, s->green, "%s %s", s->pass, text);
 	if (x->next.lab)
 		study_print_line(b, s, s->bold, "Press n to move on.");
+	if (x->remembered)
+		study_print_line(b, s, s->dim, "No file has changed since these tests passed. Press t to run them again.");
 	free(text);
+}
+
+static void print_background(struct buf *b, const struct study *x, const struct style *s)
+{
+	const struct study_background *back = &x->background;
+	if (x->late.test)
+		study_print_line(b, s, s->red, "%s/%s did not pass a later seed. Press L to open it.", x->late.lab->id,
+			x->late.test->id);
+	else if (back->process.pid && back->runs)
+		study_print_line(b, s, s->dim, "Still checking %s/%s: %zu/%zu", back->check.lab->id, back->check.test->id,
+			back->done, back->runs);
 }
 
 void study_print_status(struct buf *b, const struct study *x, const struct style *s)
@@ -227,6 +241,7 @@ void study_print_status(struct buf *b, const struct study *x, const struct style
 	case STUDY_FAILED: print_failed(b, x, s); break;
 	case STUDY_BROKEN: print_broken(b, x, s); break;
 	}
+	print_background(b, x, s);
 	if (*x->notice.text)
 		study_print_line(b, s, s->yellow, "%s. Press t to run the tests.", x->notice.text);
 }

@@ -9,6 +9,7 @@
 /* All zeros is a process that was never started. */
 struct test_process {
 	pid_t pid;                /* 0: it is not running */
+	enum test_mode mode;
 	int status;               /* its exit status, once it has ended */
 	int output_fd, events_fd; /* open while it runs */
 	struct buf output;        /* owned; stdout and stderr so far, not sanitized */
@@ -17,7 +18,7 @@ struct test_process {
 };
 
 /* Replaces any earlier process. `words` are the arguments of `dlab test`, and end with NULL. */
-int test_process_start(struct test_process *, const char *const *words, struct err *);
+int test_process_start(struct test_process *, const char *const *words, enum test_mode, struct err *);
 /* Never waits. True if the process has written something or has ended. */
 bool test_process_poll(struct test_process *);
 /* The next event that has arrived, valid until the next poll. */
