@@ -30,7 +30,7 @@
 #include "server_node.h"
 #include "stack_probe.h"
 
-enum { EXIT_WAIT_MS = 1000, QUIET_CHECK = 64, SETTLE_MS = 50, DRAIN_ROUNDS = 4 };
+enum { EXIT_WAIT_MS = 1000, QUIET_CHECK = 64, SETTLE_MS = 50, DRAIN_ROUNDS = 4, LOG_SIGNALS_PER_STEP = 4 };
 
 /* A node rarely logs, and a system call after each step that finds nothing costs as much as all our own
  * work on the step. So the kernel tells of a write to stderr by SIGIO. That is exact: the signal is pending
@@ -73,6 +73,13 @@ static void log_signals_of(struct fabric *f, int node)
 	told = told && fcntl(fd, F_SETFL, fcntl(fd, F_GETFL) | O_ASYNC) == 0;
 	f->may_log |= lane_bit(node);
 	f->untold = told ? f->untold & ~lane_bit(node) : f->untold | lane_bit(node);
+}
+
+/* For a node that logs in pieces: each signal costs two task switches, which is far more than a read after each step. */
+static void log_signals_drop(struct fabric *f, int node)
+{
+	fcntl(f->child[node].err, F_SETFL, O_NONBLOCK);
+	f->untold |= lane_bit(node);
 }
 
 static void pin(struct fabric *f)
@@ -349,6 +356,8 @@ void sim_read_step(struct fabric *f, int node)
 	f->start_waited_ns = 0;
 	bool first = f->init_pending[node]; /* it may have done much before it answered */
 	sim_set_init_pending(f, node, false);
+	if (!first && (unsigned)log_signals - (unsigned)f->log_signals > LOG_SIGNALS_PER_STEP && c->pid)
+		log_signals_drop(f, node);
 	if (c->pid && may_have_log(f, node))
 		sim_take_log(f, node, false);
 	const struct route_node *n = &f->router.node[node];

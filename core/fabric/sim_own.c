@@ -263,6 +263,9 @@ static void run(struct fabric *f, int node, int64_t horizon, int64_t until_ns)
 	own->wake = state == VTIME_SPOKE ? f->now : state == VTIME_BUSY ? vtime_now(own->vtime) : vtime_next(own->vtime);
 	f->ran_last = -1;
 	tell_doubt(f, node);
+	if (vtime_take_slow_log(own->vtime))
+		router_say(&f->router, f->now, EVENT_LINT, node, 0, SLICE("writes its log in small pieces, which is slow on sim; "
+			"give stderr a line buffer (in Haskell: hSetBuffering stderr LineBuffering)"));
 	if (state == VTIME_ENDED)
 		has_ended(f, node);
 	else if (state == VTIME_SPOKE && vtime_logged(own->vtime))

@@ -565,6 +565,7 @@ static bool take_stop(struct vtime *v, struct thread *t, int status)
 	t->broken_off = false;
 	t->signal = signal;
 	t->of->image->stays = true; /* its handler may come back into the middle of that */
+	t->of->image->was_signalled_in_write |= t->nr == SYS_write;
 	return true;
 }
 
@@ -574,7 +575,7 @@ static bool run_on(struct vtime *v, struct thread *t)
 	struct vtime_page *page = t->of->image->page;
 	int signal = t->signal;
 	bool has_pass = pass_give(v, t);
-	int64_t stop_at = polling_clock_limit(v);
+	int64_t log_room = pass_give_for_log(v, t), stop_at = polling_clock_limit(v);
 	uint64_t reads = (uint64_t)page->reads;
 	stop_at = v->slice_end < stop_at ? v->slice_end : stop_at;
 	page->now = v->now;
@@ -592,6 +593,8 @@ static bool run_on(struct vtime *v, struct thread *t)
 	polling_note_clock(v, t, (int64_t)((uint64_t)page->reads - reads));
 	if (has_pass)
 		pass_collect(v, t);
+	if (log_room)
+		pass_collect_for_log(v, page, log_room);
 	if (status == AWAIT_CALLS)
 		return take_call(t);
 	if (status == AWAIT_STUCK)

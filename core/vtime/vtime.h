@@ -105,6 +105,8 @@ int64_t vtime_next(const struct vtime *);
 int vtime_status(const struct vtime *);
 /* Why this run may not repeat itself: a sentence without its subject, borrowed; NULL: it does. */
 const char *vtime_doubt(const struct vtime *);
+/* True once, if it has been stopped thousands of times in the middle of a line of its log. */
+bool vtime_take_slow_log(struct vtime *);
 /* What each of its threads waits in, a line each. */
 void vtime_print_waits(const struct vtime *, struct buf *);
 /* Kills and reaps all of its processes. NULL is harmless. */

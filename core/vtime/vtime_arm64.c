@@ -310,8 +310,9 @@ void breakpoint_leave(struct thread *t, int *other_stop)
 
 /* The first three instructions are replaced. The others show that the function saves x30 and needs no other register
  * that a call may change. */
-bool write_divert(struct thread *t)
+bool write_divert(struct thread *t, bool even_with_threads)
 {
+	(void)even_with_threads; /* that path is not known */
 	static const uint32_t known[] = { /* glibc's write, for a program with one thread */
 		0xaa1303e0, /* mov x0, x19 */
 		0xd2800808, /* mov x8, #SYS_write */

@@ -290,7 +290,7 @@ static enum fate speak(struct vtime *v, struct thread *t, enum fd_kind kind)
 		t->blocks_outside = true;
 		return call_goes(v, t);
 	}
-	if (kind == FD_STDOUT && pass_install(v, t))
+	if (kind == FD_STDOUT ? pass_install(v, t) : pass_install_for_log(v, t))
 		return call_over(v, t, 0);
 	v->spoke = true;
 	v->logged = kind == FD_STDERR;

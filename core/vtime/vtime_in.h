@@ -7,7 +7,7 @@
  *   vtime_calls.c   the table: what each call means
  *   vtime_fds.c     calls that wait for descriptors
  *   vtime_sockets.c those of the simulated network; vtime_transfer.c: their bytes
- *   vtime_pass.c    a write that need not stop
+ *   vtime_pass.c    writes that need not stop
  *   vtime_files.c   the times of files
  *   vtime_view.c    calls that name something private to the program: vtime_proc.c, vtime_shm.c
  *   vtime_disk.c    calls that matter at a power loss
@@ -71,6 +71,7 @@ struct vtime_page {
 	int64_t free_reads;  /* so many more take no time (starts_instantly) */
 	int64_t functions;   /* so many more of Go's may begin before the meter traps */
 	int64_t pass, said;  /* 1: it may write once to its stdout without a stop; when it did */
+	int64_t log_room;    /* bytes that it may write to its stderr without a stop, if they end no line */
 	int64_t wall;        /* what CLOCK_REALTIME is ahead */
 	int64_t zero[2];     /* a time-out of 0 */
 	unsigned char scratch[2048]; /* what our own calls point to */
@@ -127,6 +128,7 @@ struct image { /* shared by a process and its forks, until one of them starts an
 	struct vtime_page *page;
 	int users;
 	bool stays; /* its write is not changed (any more) */
+	bool was_signalled_in_write; /* nor for its log: the handler returns into the middle of that code */
 	uint64_t trampolines_at, trampolines_n; /* bytes of its meter */
 };
 
@@ -258,6 +260,11 @@ struct vtime {
 	uint64_t changes;     /* how often one of the first three descriptors of a process may have become another thing */
 	bool is_heard, spoke, logged;
 	int64_t said;
+	struct log_pieces {
+		int64_t stops; /* inside lines of its log, less a few for each line */
+		int64_t room;  /* for page->log_room */
+		bool is_frequent, is_reported;
+	} log;
 	struct net *net;      /* borrowed; NULL: it has none */
 	int host;
 	struct file_times *files, own_files; /* borrowed: somebody's, or the latter */
@@ -469,6 +476,11 @@ bool pass_install(const struct vtime *, struct thread *);
 /* Before it is let go. True: it has one, which is to be collected at its next stop. */
 bool pass_give(const struct vtime *, const struct thread *);
 void pass_collect(struct vtime *, struct thread *);
+/* At a write to its stderr; returns as pass_install does. */
+bool pass_install_for_log(struct vtime *, struct thread *);
+/* Around every run. The first returns the room that the thread was given. */
+int64_t pass_give_for_log(const struct vtime *, const struct thread *);
+void pass_collect_for_log(struct vtime *, const struct vtime_page *, int64_t given);
 
 /* --- vtime_sockets.c, vtime_transfer.c --- */
 
@@ -652,7 +664,7 @@ void regs_set_result(const struct thread *, long result);
 /* Code that jumps to an address. */
 void jump_write(unsigned char code[JUMP_BYTES], uint64_t to);
 /* Changes the C library's write, in which the thread has stopped, to call the stub. False if its code is unknown. */
-bool write_divert(struct thread *);
+bool write_divert(struct thread *, bool even_with_threads);
 /* Changes the text so that it counts. Returns what it jumps to then; n 0: it is no Go. The program begins at `base`. */
 struct code meter_build(struct code *text, uint64_t base);
 /* Moves the thread past the meter's trap. */

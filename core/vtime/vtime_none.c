@@ -59,6 +59,7 @@ NEVER_CALLED(void, vtime_set_clock, struct vtime *v, int64_t now_ns, const struc
 NEVER_CALLED(int64_t, vtime_now, const struct vtime *v)
 NEVER_CALLED(int64_t, vtime_said, const struct vtime *v)
 NEVER_CALLED(bool, vtime_logged, const struct vtime *v)
+NEVER_CALLED(bool, vtime_take_slow_log, struct vtime *v)
 NEVER_CALLED(int64_t, vtime_next, const struct vtime *v)
 NEVER_CALLED(int, vtime_status, const struct vtime *v)
 NEVER_CALLED(const char *, vtime_doubt, const struct vtime *v)

@@ -81,9 +81,20 @@ INSIDE long stub_time(int64_t *to)
 	return now;
 }
 
+static inline __attribute__((always_inline)) bool has_newline(const volatile char *text, size_t n)
+{
+	while (n > 0 && text[n - 1] != '\n')
+		n--;
+	return n > 0;
+}
+
 INSIDE long stub_write(int fd, const void *from, size_t n)
 {
 	int64_t now;
+	if (fd == 2 && n > 0 && n <= (size_t)PAGE->log_room && !has_newline(from, n)) {
+		PAGE->log_room = PAGE->log_room - (int64_t)n;
+		return stub_write_unseen(fd, from, n);
+	}
 	if (fd != 1 || n > SPEECH_SURE || !PAGE->pass || !tick(&now))
 		return ask(SYS_write, fd, (long)from, (long)n);
 	PAGE->pass = 0;

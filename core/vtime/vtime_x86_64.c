@@ -165,24 +165,26 @@ uint64_t mappings_floor(const struct user_regs_struct *r)
 
 /* --- a write with a pass --- */
 
-/* The path of glibc's write for a program with one thread. */
-static const unsigned char known[] = {
-	0x74, 0x17,                         /* je with_threads */
-	0xb8, 0x01, 0x00, 0x00, 0x00,       /* mov $SYS_write, %eax     from here */
-	0x0f, 0x05,                         /* syscall */
-	0x48, 0x3d, 0x00, 0xf0, 0xff, 0xff, /* cmp $-4096, %rax         to here it is changed */
-	0x77, 0x58,                         /* ja failed */
-	0xc3,                               /* ret */
-};
+/* The two paths of glibc's write. */
+#define CHANGED_CODE \
+	0xb8, 0x01, 0x00, 0x00, 0x00,      /* mov $SYS_write, %eax */ \
+	0x0f, 0x05,                        /* syscall */ \
+	0x48, 0x3d, 0x00, 0xf0, 0xff, 0xff /* cmp $-4096, %rax */
+/* je with_threads; ...; ja failed; ret */
+static const unsigned char one_thread[] = { 0x74, 0x17, CHANGED_CODE, 0x77, 0x58, 0xc3 };
+/* the end of mov 8(%rsp), %edi; ...; ja failed; the start of mov %r8d, %edi */
+static const unsigned char with_threads[sizeof one_thread] = { 0x24, 0x08, CHANGED_CODE, 0x77, 0x31, 0x44 };
 
 enum { CHANGED_AT = 2, CALL_END = 9 };
 
-bool write_divert(struct thread *t)
+bool write_divert(struct thread *t, bool even_with_threads)
 {
-	unsigned char code[sizeof known];
+	unsigned char code[sizeof one_thread];
 	unsigned char call[] = { 0x48, 0xb8, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xd0, 0x90 }; /* mov $stub, %rax; call *%rax; nop */
 	uint64_t at = t->regs.rip - CALL_END, stub = stub_place((uintptr_t)stub_write_entry);
-	if (memory_get(t, at, code, sizeof code) != 0 || memcmp(code, known, sizeof code) != 0)
+	if (memory_get(t, at, code, sizeof code) != 0)
+		return false;
+	if (memcmp(code, one_thread, sizeof code) != 0 && !(even_with_threads && memcmp(code, with_threads, sizeof code) == 0))
 		return false;
 
 	memcpy(call + 2, &stub, sizeof stub);

@@ -14,6 +14,7 @@ enum { SYSCALL_BYTES = 2, GATE_BYTES = 3, JUMP_BYTES = 12 };
 #define REGS_PC(r) ((r)->rip)
 #define REGS_SP(r) ((r)->rsp)
 
+/* With threads, glibc's write keeps a value in r8 across its system call. */
 #define STUB_ASSEMBLY \
 	"	syscall; int3\n" \
 	"stub_pass:\n" \
@@ -22,7 +23,7 @@ enum { SYSCALL_BYTES = 2, GATE_BYTES = 3, JUMP_BYTES = 12 };
 	"	mov $1, %eax; jmp stub_pass\n" \
 	".globl stub_write_entry\n" \
 	"stub_write_entry:\n" \
-	"	call stub_write; cmp $-4096, %rax; ret\n"
+	"	push %r8; call stub_write; pop %r8; cmp $-4096, %rax; ret\n"
 
 /* A system call from the stub, which the filter reports. */
 static inline __attribute__((always_inline)) long ask(long nr, long a, long b, long c)
