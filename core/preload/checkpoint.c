@@ -3,6 +3,7 @@
  * When it is loaded, before any of the program's code has run, it saves the process's memory and registers. On
  * CHECKPOINT_SIGNAL it closes the program's files and restores both, so that the constructor returns once more.
  * A process that has changed anything else kills itself. If there is no checkpoint, the signal gets no handler. */
+#include <malloc.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
@@ -125,6 +126,8 @@ static void receive_variables(char **env, const char *end)
 static __attribute__((constructor)) void start(void)
 {
 	const char *environment_end = getenv(CHECKPOINT_VARIABLE) ? NULL : clear_preload(environ);
+	if (!environment_end)
+		malloc_trim(0); /* a quarter of a fork server's memory is what Python's compiler has freed */
 	if (!take_checkpoint())
 		return;
 	struct checkpoint_ready ready = { CHECKPOINT_MAGIC, checkpoint->memory.saved_bytes };

@@ -1,5 +1,6 @@
 /* checkpoint_memory.c - saves and restores the address space of this process. See proc(5) for maps and pagemap. */
 #include <string.h>
+#include <sys/prctl.h>
 #include <sys/syscall.h>
 
 #include "checkpoint_in.h"
@@ -8,8 +9,11 @@ enum {
 	WRITABLE_BYTES_MAX = 512 << 20, /* more than that is address space reserved by a sanitizer or a runtime */
 	LARGE_STORE_BYTES = 4 << 20,
 	PAGEMAP_BATCH = 512,
+	SET_MEMORY_MERGE = 67, /* PR_SET_MEMORY_MERGE, which older headers lack */
 };
-#define PAGE_PRESENT_OR_SWAPPED (UINT64_C(3) << 62)
+#define PAGE_PRESENT (UINT64_C(1) << 63)
+#define PAGE_SWAPPED (UINT64_C(1) << 62)
+#define PAGE_EXCLUSIVE (UINT64_C(1) << 56) /* no other process maps it */
 
 static char *pointer(uintptr_t address)
 {
@@ -66,6 +70,15 @@ static size_t writable_bytes(const struct memory_checkpoint *s, char sharing)
 	return sum;
 }
 
+/* Reads the entries of the pages from `start` on, but not beyond `end`. Returns how many; 0 after an error. */
+static size_t read_entries(const struct memory_checkpoint *s, int pagemap, const char *start, const char *end,
+	uint64_t entries[PAGEMAP_BATCH])
+{
+	size_t pages = (size_t)(end - start) / s->page_bytes, n = pages < PAGEMAP_BATCH ? pages : PAGEMAP_BATCH;
+	off_t offset = (off_t)((uintptr_t)start / s->page_bytes * sizeof *entries);
+	return pread(pagemap, entries, n * sizeof *entries, offset) == (ssize_t)(n * sizeof *entries) ? n : 0;
+}
+
 /* --- saving --- */
 
 static bool add_page(struct memory_checkpoint *s, char *page, bool has_content)
@@ -88,13 +101,12 @@ static bool add_page(struct memory_checkpoint *s, char *page, bool has_content)
 static bool save_mapping(struct memory_checkpoint *s, const struct mapping *m, int pagemap)
 {
 	uint64_t entries[PAGEMAP_BATCH];
-	for (size_t page = m->start / s->page_bytes, end = m->end / s->page_bytes; page < end;) {
-		size_t n = end - page < PAGEMAP_BATCH ? end - page : PAGEMAP_BATCH;
-		if (pread(pagemap, entries, n * sizeof *entries, (off_t)(page * sizeof *entries)) !=
-			(ssize_t)(n * sizeof *entries))
+	for (char *page = pointer(m->start), *end = pointer(m->end); page < end;) {
+		size_t n = read_entries(s, pagemap, page, end, entries);
+		if (n == 0)
 			return false;
-		for (size_t i = 0; i < n; i++, page++)
-			if (!add_page(s, pointer(page * s->page_bytes), m->inode || (entries[i] & PAGE_PRESENT_OR_SWAPPED)))
+		for (size_t i = 0; i < n; i++, page += s->page_bytes)
+			if (!add_page(s, page, m->inode || (entries[i] & (PAGE_PRESENT | PAGE_SWAPPED))))
 				return false;
 	}
 	return true;
@@ -105,7 +117,7 @@ static bool pagemap_works(const struct memory_checkpoint *s, int pagemap)
 {
 	uint64_t entry = 0;
 	off_t of_entry = (off_t)((uintptr_t)&entry / s->page_bytes * sizeof entry);
-	return pread(pagemap, &entry, sizeof entry, of_entry) == sizeof entry && (entry & PAGE_PRESENT_OR_SWAPPED);
+	return pread(pagemap, &entry, sizeof entry, of_entry) == sizeof entry && (entry & PAGE_EXCLUSIVE);
 }
 
 /* The store is read-only when the mappings are listed, so that it is not saved itself. Large pages make it much
@@ -125,6 +137,7 @@ bool memory_save(struct memory_checkpoint *s, size_t own_bytes)
 {
 	s->page_bytes = (size_t)sysconf(_SC_PAGESIZE);
 	s->program_break = syscall(SYS_brk, 0L);
+	prctl(SET_MEMORY_MERGE, 0L, 0L, 0L, 0L); /* a changed page must not become shared again */
 	if (!list_mappings(s) || writable_bytes(s, 's') >= own_bytes + s->page_bytes)
 		return false;
 	size_t room = writable_bytes(s, 'p');
@@ -183,21 +196,42 @@ static bool restore_mappings(struct memory_checkpoint *s)
 	return next == s->n_mappings;
 }
 
-/* An unchanged page is not written, so that it stays shared with the fork server or the file. */
-static bool restore_extent(const struct extent *e, size_t page_bytes)
+static bool is_zero(const char *page, size_t bytes)
+{
+	return *page == 0 && memcmp(page, page + 1, bytes - 1) == 0;
+}
+
+/* A write gives the process its own copy of a page, so one that is still shared with the fork server or a file is
+ * unchanged. The exception is the kernel's zero page, which replaces memory that was released and then read. */
+static bool may_have_changed(const char *page, size_t bytes, uint64_t entry)
+{
+	return !(entry & PAGE_PRESENT) || (entry & PAGE_EXCLUSIVE) || is_zero(page, bytes);
+}
+
+static bool restore_extent(const struct memory_checkpoint *s, const struct extent *e, int pagemap)
 {
 	if (!e->saved)
 		return madvise(e->start, e->bytes, MADV_DONTNEED) == 0;
-	for (size_t at = 0; at < e->bytes; at += page_bytes)
-		if (memcmp(e->start + at, e->saved + at, page_bytes) != 0)
-			memcpy(e->start + at, e->saved + at, page_bytes);
+	uint64_t entries[PAGEMAP_BATCH];
+	for (size_t at = 0, bytes = s->page_bytes; at < e->bytes;) {
+		size_t n = read_entries(s, pagemap, e->start + at, e->start + e->bytes, entries);
+		if (n == 0)
+			return false;
+		for (size_t i = 0; i < n; i++, at += bytes)
+			if (may_have_changed(e->start + at, bytes, entries[i]) && memcmp(e->start + at, e->saved + at, bytes) != 0)
+				memcpy(e->start + at, e->saved + at, bytes);
+	}
 	return true;
 }
 
 bool memory_restore(struct memory_checkpoint *s)
 {
+	int pagemap = open("/proc/self/pagemap", O_RDONLY | O_CLOEXEC);
+	if (pagemap < 0)
+		return false;
 	bool restored = restore_mappings(s);
 	for (size_t i = 0; restored && i < s->n_extents; i++)
-		restored = restore_extent(&s->extents[i], s->page_bytes);
+		restored = restore_extent(s, &s->extents[i], pagemap);
+	close(pagemap);
 	return restored;
 }

@@ -215,7 +215,7 @@ def hide_server_frame() -> None:
 
 def set_variables(variables: bytes) -> None:
     known = vars(os.environ)["_data"]  # os.environ's own methods take several times as long
-    for entry in variables.split(b"\0")[:-1]:
+    for entry in variables.rstrip(b"\0").split(b"\0"):
         name, _, value = entry.partition(b"=")
         known.pop(name, None)
         known[name] = value
@@ -224,32 +224,34 @@ def set_variables(variables: bytes) -> None:
         time.clock_gettime(RESTART_CLOCK)
 
 
-def become_node(variables: bytes, pipes: "list[int]") -> None:
+def become_node(pipes: "list[int]") -> None:
     os.setsid()
     for number, pipe in enumerate(pipes):
         os.dup2(pipe, number)
         os.close(pipe)
-    set_variables(variables)
 
 
 # --- reusing the process in later runs (node_pool.h, preload/checkpoint_protocol.h) ---
 
-def take_checkpoint(library: str) -> None:
-    """Returns again each time that dlab makes this process another node."""
+def take_checkpoint(library: str, variables: bytes) -> bytes:
+    """Returns the node's variables, and returns again each time that dlab makes this process another node."""
+    os.putenv("DLAB_CHECKPOINT", library)
     try:
         _imp.create_dynamic(sys.modules["_frozen_importlib"].ModuleSpec("checkpoint", None, origin=library))
     except ImportError:  # the library is no module: its constructor does the work
         pass
+    os.unsetenv("DLAB_CHECKPOINT")
     try:
         length = int.from_bytes(os.read(CONTROL_FD, 4), sys.byteorder)
     except OSError:  # the first time
-        return
+        return variables
     if not length:
         os._exit(0)
-    set_variables(os.read(CONTROL_FD, length))
+    variables = os.read(CONTROL_FD, length)
     os.close(CONTROL_FD)
     if "random" in sys.modules:
         sys.modules["random"].seed()
+    return variables
 
 
 # --- the server ---
@@ -304,14 +306,15 @@ def serve(script: str) -> "tuple[object, dict[str, object]]":
             first = None
             gc.freeze()  # a collection in a node would write to every page, and so copy it
         if fork_orphan():
-            become_node(variables, pipes)
+            become_node(pipes)
             os.write(CONTROL_FD, b"%d" % os.getpid())
             control.close()
+            variables, _, library = variables[:-1].partition(b"\0DLAB_CHECKPOINT=")  # the last one, if any
             if first:
                 first.in_node()
-            elif "DLAB_CHECKPOINT" in os.environ:
-                take_checkpoint(os.environ["DLAB_CHECKPOINT"])
-            os.environ.pop("DLAB_CHECKPOINT", None)
+            elif library:
+                variables = take_checkpoint(os.fsdecode(library), variables)
+            set_variables(variables)
             return compiled[script][1], vars(sys.modules["__main__"])
         for pipe in pipes:
             os.close(pipe)
@@ -362,10 +365,11 @@ def serve_snapshot(script: str) -> "tuple[object, dict[str, object]]":
     os.write(SNAPSHOT_CONTROL_FD, b"0")
     if not os.read(SNAPSHOT_CONTROL_FD, 1) or os.fork() != 0:
         os._exit(1)
-    request = receive(control)
+    variables, pipes = receive(control)
     control.detach()  # the node's stdout replaces it
     code = unpack_files(files, script)
-    become_node(*request)
+    become_node(pipes)
+    set_variables(variables)
     sys.path[:] = program_path
     os.kill(os.getpid(), SIGSTOP)
     return code, vars(sys.modules["__main__"])

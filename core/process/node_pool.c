@@ -17,8 +17,8 @@
 enum {
 	RUNS_BEFORE_REUSE = 4, /* a checkpoint costs about as much as a start, so a few runs are faster without */
 	PROCESSES_MAX = 48,
-	IDLE_RUNS_MAX = 24,
-	CHECKPOINT_BYTES_MAX = 160 << 20, /* of all processes together */
+	IDLE_RUNS_MAX = 100,
+	CHECKPOINT_BYTES_MAX = 256 << 20, /* of all processes together */
 	SHARE_OF_MEMORY = 8,            /* the pools of all cores together keep to an eighth of the machine's */
 	ENVIRONMENT_PADDING = 256,
 	RESTORE_LIMIT_MS = 1000,
@@ -29,7 +29,7 @@ enum {
 /* What a process must have in common with a node in order to become it. */
 struct shape {
 	unsigned hash_seed;
-	uint64_t names;     /* a hash of the names of the node's own variables */
+	uint64_t names;     /* a hash of the names of the node's own variables; in Python, whether it has the rough clock */
 	size_t value_bytes; /* of those variables; for a process, the most that it has room for */
 };
 
@@ -82,18 +82,25 @@ struct node_pool *node_pool_new(const char *program, struct fork_servers *server
 
 static void forget(struct node_pool *pool, struct pooled *p)
 {
+	pooled_end(&p->os, pool->guard);
 	*p = pool->process[--pool->n];
 }
 
 /* Keeps only the waiting processes that were a node in run `oldest` or later. */
 static void evict(struct node_pool *pool, uint64_t oldest)
 {
+	for (size_t i = pool->n; i-- > 0;)
+		if (!pool->process[i].os.waiting || pool->process[i].last_run < oldest)
+			forget(pool, &pool->process[i]);
+}
+
+/* Later seeds use other hash seeds (python_hash_seed). A process goes when its fork server is replaced. */
+static void evict_replaced(struct node_pool *pool, unsigned hash_seed)
+{
 	for (size_t i = pool->n; i-- > 0;) {
-		struct pooled *p = &pool->process[i];
-		if (p->os.waiting && p->last_run >= oldest)
-			continue;
-		pooled_end(&p->os, pool->guard);
-		forget(pool, p);
+		unsigned its = pool->process[i].shape.hash_seed;
+		if (its != hash_seed && its % HASH_SEEDS == hash_seed % HASH_SEEDS)
+			forget(pool, &pool->process[i]);
 	}
 }
 
@@ -121,9 +128,9 @@ int64_t node_pool_cpu_ns(const struct node_pool *pool)
 /* --- starting a node --- */
 
 /* Appends the request for a node with this environment. */
-static struct shape make_request(struct buf *request, char *const *env, unsigned hash_seed)
+static struct shape make_request(struct buf *request, char *const *env)
 {
-	struct shape shape = { .hash_seed = hash_seed };
+	struct shape shape = { 0 };
 	uint32_t bytes = 0;
 	buf_add(request, (const char *)&bytes, sizeof bytes);
 	fork_add_variables(request, env);
@@ -230,7 +237,10 @@ const char *node_pool_spawn(struct node_pool *pool, unsigned hash_seed, const ch
 		evict(pool, UINT64_MAX);
 	}
 	struct buf request = BUF_EMPTY;
-	struct shape shape = make_request(&request, spec->env, pool->servers ? hash_seed : 0);
+	struct shape shape = make_request(&request, spec->env);
+	if (pool->servers) /* its checkpoint is taken before the variables are set */
+		shape = (struct shape){ hash_seed, fork_env_has_clock(spec->env), shape.value_bytes };
+	evict_replaced(pool, shape.hash_seed);
 	struct pooled *waiting = find_waiting(pool, shape);
 	bool reused = waiting && reuse(pool, waiting, buf_as_slice(&request), c);
 	buf_done(&request);

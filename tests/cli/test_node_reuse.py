@@ -93,6 +93,29 @@ def test_a_python_node_finds_nothing_of_the_last_one():
     assert len({start[1] for start in read_starts()}) == len(read_starts()), "the random module repeats itself"
 
 
+def test_memory_of_the_fork_server_that_a_node_has_released_comes_back():
+    """Once it is read again, the page is the kernel's zero page, which is shared like an unchanged one."""
+    write("node.py", f"""import ctypes, mmap
+text = "{"x" * 200_000}"
+print(text.count("x"))
+page = (id(text) + 70_000) // mmap.PAGESIZE * mmap.PAGESIZE
+ctypes.CDLL(None).madvise(ctypes.c_void_p(page), ctypes.c_size_t(mmap.PAGESIZE), mmap.MADV_DONTNEED)
+assert text.count("x") < len(text)
+{PYTHON_NODE}""")
+    assert count_reuses(command_for([sys.executable, "node.py"], 20)) >= 2
+
+
+def test_a_process_ends_when_later_seeds_need_another_hash_seed():
+    write("node.py", f"""import os
+own = int(os.environ["PYTHONHASHSEED"])
+with open("hash_seeds", "a+") as earlier:
+    earlier.seek(0)
+    assert not any(os.path.exists(f"/proc/{{pid}}") for pid, seed in map(str.split, earlier) if int(seed) == own - 8)
+    print(os.getpid(), own, file=earlier)
+{PYTHON_NODE}""")
+    play(command_for([sys.executable, "node.py"], 14, ("echo", "-t", "one", "--seed", "244")), DLAB_CONFIRM="0")
+
+
 def test_storms_are_the_same_and_no_run_sees_a_pid_twice():
     write("note_start.c", """#include <stdio.h>
 #include <stdlib.h>
