@@ -8,6 +8,7 @@
 enum {
 	WRITABLE_BYTES_MAX = 512 << 20, /* more than that is address space reserved by a sanitizer or a runtime */
 	LARGE_STORE_BYTES = 4 << 20,
+	SMALL_STORE_BYTES = 1 << 20, /* comparing so much costs less than asking which pages have changed */
 	PAGEMAP_BATCH = 512,
 	SET_MEMORY_MERGE = 67, /* PR_SET_MEMORY_MERGE, which older headers lack */
 };
@@ -70,13 +71,16 @@ static size_t writable_bytes(const struct memory_checkpoint *s, char sharing)
 	return sum;
 }
 
-/* Reads the entries of the pages from `start` on, but not beyond `end`. Returns how many; 0 after an error. */
-static size_t read_entries(const struct memory_checkpoint *s, int pagemap, const char *start, const char *end,
-	uint64_t entries[PAGEMAP_BATCH])
+static size_t pages_in_batch(const struct memory_checkpoint *s, size_t bytes_left)
 {
-	size_t pages = (size_t)(end - start) / s->page_bytes, n = pages < PAGEMAP_BATCH ? pages : PAGEMAP_BATCH;
+	return bytes_left / s->page_bytes < PAGEMAP_BATCH ? bytes_left / s->page_bytes : PAGEMAP_BATCH;
+}
+
+/* Of n pages, from the one that holds `start`. */
+static bool read_entries(const struct memory_checkpoint *s, int pagemap, const void *start, size_t n, uint64_t *entries)
+{
 	off_t offset = (off_t)((uintptr_t)start / s->page_bytes * sizeof *entries);
-	return pread(pagemap, entries, n * sizeof *entries, offset) == (ssize_t)(n * sizeof *entries) ? n : 0;
+	return pread(pagemap, entries, n * sizeof *entries, offset) == (ssize_t)(n * sizeof *entries);
 }
 
 /* --- saving --- */
@@ -102,8 +106,8 @@ static bool save_mapping(struct memory_checkpoint *s, const struct mapping *m, i
 {
 	uint64_t entries[PAGEMAP_BATCH];
 	for (char *page = pointer(m->start), *end = pointer(m->end); page < end;) {
-		size_t n = read_entries(s, pagemap, page, end, entries);
-		if (n == 0)
+		size_t n = pages_in_batch(s, (size_t)(end - page));
+		if (!read_entries(s, pagemap, page, n, entries))
 			return false;
 		for (size_t i = 0; i < n; i++, page += s->page_bytes)
 			if (!add_page(s, page, m->inode || (entries[i] & (PAGE_PRESENT | PAGE_SWAPPED))))
@@ -116,8 +120,7 @@ static bool save_mapping(struct memory_checkpoint *s, const struct mapping *m, i
 static bool pagemap_works(const struct memory_checkpoint *s, int pagemap)
 {
 	uint64_t entry = 0;
-	off_t of_entry = (off_t)((uintptr_t)&entry / s->page_bytes * sizeof entry);
-	return pread(pagemap, &entry, sizeof entry, of_entry) == sizeof entry && (entry & PAGE_EXCLUSIVE);
+	return read_entries(s, pagemap, &entry, 1, &entry) && (entry & PAGE_EXCLUSIVE);
 }
 
 /* The store is read-only when the mappings are listed, so that it is not saved itself. Large pages make it much
@@ -208,30 +211,36 @@ static bool may_have_changed(const char *page, size_t bytes, uint64_t entry)
 	return !(entry & PAGE_PRESENT) || (entry & PAGE_EXCLUSIVE) || is_zero(page, bytes);
 }
 
+/* An unchanged page is not written, so that it stays shared. */
+static void restore_page(char *page, const char *saved, size_t bytes)
+{
+	if (memcmp(page, saved, bytes) != 0)
+		memcpy(page, saved, bytes);
+}
+
+/* Without a pagemap (-1), every page is compared. */
 static bool restore_extent(const struct memory_checkpoint *s, const struct extent *e, int pagemap)
 {
 	if (!e->saved)
 		return madvise(e->start, e->bytes, MADV_DONTNEED) == 0;
 	uint64_t entries[PAGEMAP_BATCH];
 	for (size_t at = 0, bytes = s->page_bytes; at < e->bytes;) {
-		size_t n = read_entries(s, pagemap, e->start + at, e->start + e->bytes, entries);
-		if (n == 0)
-			return false;
+		size_t n = pages_in_batch(s, e->bytes - at);
+		bool is_known = pagemap >= 0 && read_entries(s, pagemap, e->start + at, n, entries);
 		for (size_t i = 0; i < n; i++, at += bytes)
-			if (may_have_changed(e->start + at, bytes, entries[i]) && memcmp(e->start + at, e->saved + at, bytes) != 0)
-				memcpy(e->start + at, e->saved + at, bytes);
+			if (!is_known || may_have_changed(e->start + at, bytes, entries[i]))
+				restore_page(e->start + at, e->saved + at, bytes);
 	}
 	return true;
 }
 
 bool memory_restore(struct memory_checkpoint *s)
 {
-	int pagemap = open("/proc/self/pagemap", O_RDONLY | O_CLOEXEC);
-	if (pagemap < 0)
-		return false;
+	int pagemap = s->saved_bytes > SMALL_STORE_BYTES ? open("/proc/self/pagemap", O_RDONLY | O_CLOEXEC) : -1;
 	bool restored = restore_mappings(s);
 	for (size_t i = 0; restored && i < s->n_extents; i++)
 		restored = restore_extent(s, &s->extents[i], pagemap);
-	close(pagemap);
+	if (pagemap >= 0)
+		close(pagemap);
 	return restored;
 }

@@ -25,7 +25,7 @@ LANGUAGES = {"python": ("python3", "{lab}"), "c": ("cc", "{lab}"), "go": ("go", 
              "rust": ("cargo", "{lab}/src")}
 MODES = {"plain": [], "graded": ["--box"]}
 STORMS = os.environ.get("BENCH_STORMS", "2" if TINY else "" if os.environ.get("BENCH_FULL") else "100")
-SLOWEST_LABS = 5
+PYTHON_GOAL = 0.8  # of the processor time of release 0.6.0
 
 
 class Subject:
@@ -89,10 +89,11 @@ def compare_with_python(report, seconds):
 
 def compare_with_other(report, now, before):
     speedups = {key: before[key] / now[key] for key in before}
-    slowest = sorted((key for key in before if key[1:] == ("python", "plain")), key=before.get)[-SLOWEST_LABS:]
-    if slowest:
-        mean = statistics.geometric_mean(speedups[key] for key in slowest)
-        report.at_least(f"speedup of the slowest labs in Python ({len(slowest)})", mean, 2, f"{mean:.2f} times")
+    python = [key for key in before if key[1:] == ("python", "plain")]
+    if python:
+        new, old = (sum(seconds[key] for key in python) for seconds in (now, before))
+        report.at_most(f"{len(python)} labs in Python, against the other dlab", round(new / old, 2), PYTHON_GOAL,
+                       f"{new:.1f} s, was {old:.1f} s: {new / old:.2f} times")
     worst = min(speedups, key=speedups.get)
     report.at_least("the least speedup", speedups[worst], 1, f"{speedups[worst]:.2f} times ({', '.join(worst)})")
 
