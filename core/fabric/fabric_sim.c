@@ -75,7 +75,7 @@ static void log_signals_of(struct fabric *f, int node)
 	f->untold = told ? f->untold & ~lane_bit(node) : f->untold | lane_bit(node);
 }
 
-/* For a node that logs in pieces: each signal costs two task switches, which is far more than a read after each step. */
+/* For a node that logs in pieces: each signal costs two task switches, far more than a read after each step. */
 static void log_signals_drop(struct fabric *f, int node)
 {
 	fcntl(f->child[node].err, F_SETFL, O_NONBLOCK);
