@@ -46,13 +46,16 @@ void pass_collect(struct vtime *v, struct thread *t)
  * pieces need no stop. They then take no virtual time and end no turn, which changes the run. So this begins only when
  * a program has written many lines in many pieces. */
 
-enum { STOPS_PER_LINE = 4, STOPS_BEFORE_PASSES = 128, STOPS_BEFORE_WARNING = 4096 };
+enum { PIECE_BYTES_MAX = 256, STOPS_PER_LINE = 4, STOPS_BEFORE_PASSES = 128, STOPS_BEFORE_WARNING = 4096 };
 enum { LOG_ROOM = 4096 }; /* with SPEECH_SURE, it fits into the pipe, which is emptied after each write that we see */
 
-static bool ends_line(const struct thread *t)
+/* A full buffer usually ends within a line too, but it is larger. */
+static bool writes_piece(const struct thread *t)
 {
-	char last;
-	return t->nr != SYS_write || memory_get(t, t->arg[1] + t->arg[2] - 1, &last, 1) != 0 || last == '\n';
+	char text[PIECE_BYTES_MAX];
+	size_t n = t->arg[2];
+	return t->nr == SYS_write && n > 0 && n <= sizeof text && memory_get(t, t->arg[1], text, n) == 0 &&
+		!memchr(text, '\n', n);
 }
 
 static bool another_is_in_write(const struct vtime *v, const struct thread *t)
@@ -66,7 +69,7 @@ static bool another_is_in_write(const struct vtime *v, const struct thread *t)
 bool pass_install_for_log(struct vtime *v, struct thread *t)
 {
 	struct log_pieces *log = &v->log;
-	bool is_piece = !t->again && v->begun && !ends_line(t); /* a start may differ from run to run */
+	bool is_piece = !t->again && v->begun && writes_piece(t); /* a start may differ from run to run */
 	if (is_piece)
 		log->stops++;
 	else
