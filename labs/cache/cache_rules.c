@@ -270,8 +270,12 @@ static _Noreturn void fail_stale(struct play *p, const struct store_log *log, co
 	play_fail_ops(p, OPS(put, get), f);
 }
 
+/* The result may pass through the other web server, or go from a cache server straight to the client. */
 static void need_lookup(struct play *p, const struct op *get)
 {
+	for (int lane = WEB_SERVERS; lane <= store_lane(p); lane++)
+		if (known_until(p, lane, get->return_seq, PAST_POSSIBLE) > get->call_seq)
+			return;
 	for (uint64_t seq = get->call_seq; seq < get->return_seq; seq++) {
 		const struct event *e = trace_at(play_trace(p), seq);
 		if (e->kind == EVENT_RECV && e->dst == get->node && e->src >= WEB_SERVERS && e->src <= store_lane(p))

@@ -221,6 +221,15 @@ static void need_accuracy(struct play *p, const struct op *op)
 			.claims = { claim_error(p, op, error) });
 }
 
+/* A node that replies on a timer may also flush its replies when a message arrives, without waiting for that. */
+static bool replies_on_timers(struct play *p)
+{
+	FOR_EVENTS(reply, p, 0, EVENT_REPLY, NULL)
+		if (reply->cause && trace_at(play_trace(p), reply->cause)->kind == EVENT_TIMER)
+			return true;
+	return false;
+}
+
 /* In lockstep, the trace shows which input a node was handling when it replied. */
 static void need_local_reply(struct play *p, const struct op *op)
 {
@@ -228,7 +237,7 @@ static void need_local_reply(struct play *p, const struct op *op)
 		return;
 	uint64_t cause = trace_at(play_trace(p), op->return_seq)->cause;
 	const struct event *e = cause ? trace_at(play_trace(p), cause) : NULL;
-	if (e && e->kind == EVENT_RECV && lane_is_node(play_lanes(p), e->src))
+	if (e && e->kind == EVENT_RECV && lane_is_node(play_lanes(p), e->src) && !replies_on_timers(p))
 		FAIL_OPS(p, OPS(op), .rule = "a node answers from its own state", .kind = FINDING_LIVENESS,
 			.expected = "a reply that does not wait for another node",
 			.seen = play_text(p, "the request came at %s, and the node replied only when %s", say_time(p, op->call_ns),

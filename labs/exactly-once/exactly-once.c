@@ -812,6 +812,16 @@ static int64_t reported_keys(struct play *p, uint64_t seq)
 	return json_get_int(play_json(p, trace_at(play_trace(p), seq)->text), "table", -1);
 }
 
+/* n1's last report that has the table's size; 0: none. Other reports may follow it. */
+static uint64_t last_table_report(struct play *p)
+{
+	uint64_t last = 0;
+	FOR_EVENTS(e, p, 0, EVENT_STATE, NULL)
+		if (e->src == SERVER && field_value(e->text, "table").s)
+			last = e->seq;
+	return last;
+}
+
 static bool was_added(struct play *p)
 {
 	const struct history *h = play_history(p);
@@ -893,7 +903,7 @@ static int64_t keys_in_file(struct play *p, struct slice file)
 static void need_true_report(struct play *p, const char *file, struct slice text)
 {
 	enum { FEW_KEYS = 10 };
-	uint64_t report = last_event(p, EVENT_STATE, SERVER, SERVER, trace_count(play_trace(p)) + 1);
+	uint64_t report = last_table_report(p);
 	long long reported = report ? reported_keys(p, report) : -1, stored = keys_in_file(p, text);
 	if (stored > (reported == 0 ? FEW_KEYS : 2 * KEYS_LEFT))
 		FAIL(p, .rule = "state reporting: n1 reports the size of its deduplication table",
@@ -911,7 +921,7 @@ static void judge_table(struct play *p)
 	judge(p);
 	if (!was_added(p))
 		return; /* nothing has changed the table */
-	uint64_t seq = last_event(p, EVENT_STATE, SERVER, SERVER, trace_count(play_trace(p)) + 1);
+	uint64_t seq = last_table_report(p);
 	int64_t keys = seq ? reported_keys(p, seq) : -1;
 	if (keys < 0)
 		FAIL(p, .rule = "state reporting: n1 reports the size of its deduplication table",

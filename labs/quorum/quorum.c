@@ -200,17 +200,18 @@ static void need_quorums(struct play *p)
 		if (op->status != OP_OK || (!is_put && !op_is(op, "get")))
 			continue;
 		lane_set quorum = possible_copies(p, op);
+		bool is_sloppy = is_put && play_nodes(p) > config_of(p, "n");
 		if (lane_set_count(quorum) < (is_put ? w : r))
 			FAIL_OPS(p, OPS(op), .kind = FINDING_SAFETY,
 				.rule = is_put ? "write quorum: an acknowledged write is stored on w distinct nodes" :
 					"read quorum: a get has responses from r distinct nodes",
 				.expected = play_text(p, "%lld nodes respond before %s_ok", (long long)(is_put ? w : r), op->f),
 				.seen = play_text(p, "%s, when only %s can have responded", say_answer(p, op), say_nodes(p, quorum)),
-				.hint = is_put && play_nodes(p) > config_of(p, "n") ?
+				.hint = is_sloppy ?
 					"does the coordinator wait for w acknowledgements? If so, " HINT_FALLBACK_TWICE :
 					"which responses does the coordinator count? Each node counts once, and neither a timeout nor a reply to "
 					"another request counts",
-				.lesson_rule = is_put ? RULE_DISTINCT_NODES : RULE_QUORUM_INTERSECTION,
+				.lesson_rule = is_sloppy ? RULE_DISTINCT_NODES : RULE_QUORUM_INTERSECTION,
 				.subject = subject_in_request(p, op, "key"), .claims = { CLAIM_WRONG(op->return_seq, play_text(p,
 					"replied with %d of %lld nodes", lane_set_count(quorum), (long long)(is_put ? w : r))) });
 	}
@@ -298,6 +299,11 @@ static void delete(struct play *p, lane_set at, int64_t n) { play_load(p, (struc
 static void delete_newest(struct play *p, lane_set at, int64_t n)
 {
 	play_load(p, (struct load){ DELETE, FRESH + store_of(p)->fresh - n, n, 1, at });
+}
+
+static void put_beside_newest(struct play *p, lane_set at, int64_t n)
+{
+	play_load(p, (struct load){ NEW, FRESH + store_of(p)->fresh - n, n, 1, at });
 }
 
 static void get_newest(struct play *p, lane_set at, int64_t n)
@@ -487,6 +493,51 @@ static void put_counting_nodes(struct play *p, lane_set at, int64_t n)
 		need_answers(p, 100);
 }
 
+/* --- a fallback node has hints for two replicas --- */
+
+/* The replica returns while the others are down, and must catch up from the fallback nodes. */
+static void need_handoff(struct play *p, lane_set replica)
+{
+	enum { HANDOFF_MS = 3000 };
+	scene_start(p, replica);
+	play_for(p, HANDOFF_MS);
+	need_equal_replicas(p, 0, 0);
+}
+
+/* `a` goes down, and then `b`. Some keys get hints for `a` alone, and the others for both. */
+static void miss_in_turn(struct play *p, lane_set a, lane_set b)
+{
+	lane_set last = replicas(p) & ~a & ~b;
+	int64_t first_key = FRESH + store_of(p)->fresh;
+	scene_kill(p, a);
+	put_new(p, b, 1);
+	put_new(p, last, 2);
+	scene_kill(p, b);
+	put_new(p, last, 1);
+	play_load(p, (struct load){ NEW, first_key, 2, 1, last });
+	scene_kill(p, last);
+}
+
+/* Nodes choose their own fallback nodes, so this tries every order in which two replicas go down and return. In half
+ * of the rounds, the fallback nodes restart between the two handoffs. */
+static void return_in_turn(struct play *p)
+{
+	enum { REPLICAS = 3, ROUNDS = 12, RECOVERY_MS = 3000 };
+	for (int round = 0; round < ROUNDS; round++) {
+		int node = round % REPLICAS, step = 1 + round / REPLICAS % 2;
+		lane_set a = lane_bit(node), b = lane_bit((node + step) % REPLICAS);
+		lane_set first = round < ROUNDS / 2 ? b : a;
+		scene_start(p, scene_all(p));
+		play_for(p, RECOVERY_MS);
+		miss_in_turn(p, a, b);
+		need_handoff(p, first);
+		scene_kill(p, first);
+		if (first == a)
+			scene_restart(p, scene_all(p) & ~replicas(p));
+		need_handoff(p, (a | b) & ~first);
+	}
+}
+
 /* --- a hint comes while an older one is being given back --- */
 
 enum { OFFER_MS = 2000, BACK_MS = 5000, LOOK_MS = 100 };
@@ -581,7 +632,7 @@ static const struct scene_word words[] = {
 	{ .name = "counted", .act = put_counting_nodes }, { .name = "delete-newest", .act = delete_newest },
 	{ .name = "pile", .act = pile_up }, { .name = "many", .act = put_many },
 	{ .name = "block-handoff", .act = block_handoff }, { .name = "await-many", .act = await_many },
-	{ .name = "get-newest", .act = get_newest }, { 0 },
+	{ .name = "get-newest", .act = get_newest }, { .name = "beside-newest", .act = put_beside_newest }, { 0 },
 };
 
 static void play_script(struct play *p)
@@ -702,7 +753,7 @@ static const struct test tests[] = {
 		{ "delete", "n3 misses a delete, once the node has deletes", .play = quorum_handoff_delete,
 			.needs = EXACT_TIME }) },
 	{ .id = "handoff-alone", .title = "hints survive crashes of fallback nodes",
-		.points = 5, SCRIPT(handoff, 5), NRW(3, 2, 3), .phases = PHASES(
+		.points = 5, SCRIPT(handoff, 5), NRW(3, 2, 3), .limit_ms = 360000, .phases = PHASES(
 		{ "restart", "the only three nodes that have the values crash",
 			.script = "kill n2 n3; new 20; kill n1 n4 n5; start n4 n5 n2 n3; for 3000; equal" },
 		{ "two-owners", "two replicas with hints return at different times",
@@ -712,7 +763,14 @@ static const struct test tests[] = {
 			.script = "start n1; kill n2; new 10; kill n1 n4; start n2 n3; for 3000; known 40" },
 		{ "distinct", "other pairs of replicas go down, and then a fallback node",
 			.script = "start n4; kill n3; counted 4; start n3; kill n2; counted 4; b = replicas; a = 1 of all-b; "
-				"kill a; counted 1" }) },
+				"kill a; counted 1" },
+			{ "in-turn", "two replicas go down and return in every order", .play = return_in_turn,
+				.needs = EXACT_TIME },
+			{ "merged-hint", "fallback nodes restart after a second hint for a key",
+				.script = "start all; for 3000; kill n3; new n1 2; beside-newest n1 2; kill n1 n2; restart n4 n5; "
+					"start n3; for 3000; equal", .needs = EXACT_TIME },
+			{ "replica-restart", "a replica restarts after its handoff", .script = "restart n3; for 3000; equal",
+				.needs = EXACT_TIME }) },
 	{ .id = "repair-read", .title = "a read repairs stale replicas", .points = 5, SCRIPT(repair, 3), NRW(3, 2, 2),
 		.phases = PHASES(
 		/* Anti-entropy hides a missing repair in most rounds, but rarely in all. */
@@ -783,6 +841,7 @@ const struct lab lab_quorum = {
 		RULE(RULE_CONVERGENCE, PROPERTY_REPLICAS_CONVERGE),
 		RULE_IN("handoff", RULE_HANDOFF, PROPERTY_REPLICAS_CONVERGE),
 		RULE_IN("handoff-alone/restart", RULE_DURABLE_HINTS, PROPERTY_REPLICAS_CONVERGE),
+		RULE_IN("handoff-alone/merged-hint", RULE_DURABLE_HINTS, PROPERTY_REPLICAS_CONVERGE),
 		RULE_IN("repair", RULE_READ_REPAIR, PROPERTY_REPLICAS_CONVERGE),
 		RULE(RULE_NO_RESURRECTION, "no resurrection"),
 		RULE(RULE_REPAIR_COST, "bytes sent to repair five differences"),

@@ -7,6 +7,7 @@
 #include "field.h"
 #include "liveness.h"
 #include "query.h"
+#include "scene.h"
 #include "stored_data.h"
 #include "validation.h"
 
@@ -157,8 +158,8 @@ static void need_clock_recovered(struct play *p, int64_t round)
 	(void)round;
 	int node = play_nodes(p) - 1;
 	const struct op *last = NULL;
-	FOR_OPS(op, p, "event")
-		if (op->node == node && op->status == OP_OK)
+	FOR_OPS(op, p, NULL)
+		if (op->node == node && op->status == OP_OK && (op_is(op, "event") || op_is(op, "receive")))
 			last = op;
 	if (!last)
 		return;
@@ -184,4 +185,20 @@ void play_interrupted_clock_saves(struct play *p)
 	const struct crash_sweep sweep = { .node = play_nodes(p) - 1, .reach = record_event, .begin = request_event,
 		.verify = need_clock_recovered, .write = record_event };
 	crash_after_truncation(p, &sweep, sweep_crashes(p, &sweep));
+}
+
+/* --- a crash after `receive` --- */
+
+void play_restart_after_receive(struct play *p)
+{
+	enum { LEAP = 100000, SETTLE_MS = 1000 };
+	int node = play_nodes(p) - 1;
+	play_for(p, SETTLE_MS); /* a late note would make the node save */
+	struct reading now = read_clock(p, node);
+	long long time = (now.own < 0 || now.own > TWO_TO_THE_32 ? TWO_TO_THE_32 : now.own) + LEAP;
+	const char *received = json_is_object(now.time) ? play_text(p, "{\"%s\":%lld}", play_node_name(p, 0), time) :
+		play_text(p, "%lld", time);
+	need_answer(p, play_ask(p, node, "{\"type\":\"receive\",\"time\":%s}", received));
+	scene_restart(p, lane_bit(node));
+	need_clock_recovered(p, 0);
 }

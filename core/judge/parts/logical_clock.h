@@ -15,5 +15,7 @@ void need_timestamped_messages(struct play *);
 void need_clock_unchanged(struct play *, const char *const *requests);
 /* A phase: the last node crashes at each step of saving its clock, and must continue above its last timestamp. */
 void play_interrupted_clock_saves(struct play *);
+/* A last phase: the same after a `receive`. Its timestamp is made up, so need_causes must not run afterwards. */
+void play_restart_after_receive(struct play *);
 
 #endif

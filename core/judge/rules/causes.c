@@ -2,8 +2,11 @@
  *
  * Lamport, Time, Clocks, and the Ordering of Events in a Distributed System (1978): when a happened before b, the stamp
  * of a is smaller (the clock condition). What "happened before" is comes from past.h, so that a node is blamed only for
- * what it has surely read. It is enough to compare each stamp with the last one of every node that was known then:
- * those before it are smaller still, or were found out earlier.
+ * what it has surely read. It is enough to compare each stamp with the node's last one, and with the last one that it
+ * has received from each peer: those before them are smaller still, or were found out earlier.
+ *
+ * What no peer or client can tell from a network fault is allowed. A message may wait in its sender's queue, or be
+ * sent again unchanged. A crash may undo a receipt that no later timestamp has shown.
  *
  * A stamp is one number, or a vector with one for each node (Mattern, Virtual Time and Global States of Distributed
  * Systems, 1989). A vector also says what has *not* happened before: so none of its entries may be greater than what
@@ -14,6 +17,7 @@
 #include "field.h"
 #include "kit.h"
 #include "phase.h"
+#include "query.h"
 
 #define PROPERTY_CLOCK_RESTART "clock survives a restart"
 #define PROPERTY_CLOCK_TICK "every event advances the clock"
@@ -21,7 +25,7 @@
 
 struct stamp {
 	uint64_t seq;
-	uint64_t since; /* what was known then is in the stamp: an answer may come long after its event */
+	uint64_t since; /* what was known then is in the stamp: a message may leave long after its event */
 	int64_t *entry;
 	int64_t *most;  /* by entry, the greatest number that its node has said or was told up to here */
 };
@@ -202,10 +206,7 @@ static const char *hint_for_restart(struct play *p, const struct stamps *s, cons
 	uint64_t crash = last_event(p, EVENT_KILL, node, LANE_NONE, restart);
 	const struct stamp *issued = last_stamp(s, node, restart);
 	const char *fact = "the restart set the node's clock back", *ask = "and reload it at startup";
-	if (issued && too_small(s, issued, b, node) < 0) {
-		fact = "the restarted node is ahead of what it had issued, but not of what it had received";
-		ask = "also after it has merged a received timestamp";
-	} else if (issued && b->entry[own] > issued->entry[own]) {
+	if (issued && b->entry[own] > issued->entry[own]) {
 		fact = "the restarted node kept its own entry, but not the others";
 		ask = "with all entries";
 	} else if (b->entry[own] == 1) {
@@ -370,6 +371,15 @@ static _Noreturn void fail_guess(struct play *p, const struct stamps *s, const s
 
 /* --- the rule --- */
 
+/* The node of `b` got this timestamp straight from its issuer, and has not restarted since. */
+static bool was_received(struct play *p, const struct stamp *a, const struct stamp *b)
+{
+	const struct trace *t = play_trace(p);
+	int node = trace_at(t, b->seq)->src;
+	uint64_t heard = heard_at(p, a->seq, b->seq, PAST_PROVEN);
+	return heard > last_event(p, EVENT_START, node, node, b->seq) && trace_at(t, heard)->src == trace_at(t, a->seq)->src;
+}
+
 /* What the node stamped itself comes first: that needs no words about messages. A client may play a node, and ask with
  * a stamp. */
 static void need_later(struct play *p, const struct stamps *s, const struct stamp *b)
@@ -379,7 +389,8 @@ static void need_later(struct play *p, const struct stamps *s, const struct stam
 		int node = (own + i) % nodes;
 		uint64_t known = node == own ? b->since - 1 : known_until(p, node, b->since, PAST_PROVEN);
 		const struct stamp *a = last_stamp(s, node, known);
-		if (a && (entry = too_small(s, a, b, own)) >= 0 && !same_event(p, s, a, b))
+		if (a && (entry = too_small(s, a, b, own)) >= 0 &&
+			(node == own ? !same_event(p, s, a, b) : was_received(p, a, b)))
 			fail_stamp(p, s, a, b, entry);
 	}
 	struct stamp asked = { .seq = b->since, .entry = b->since < b->seq ? read_stamp(p, s->rule, b->since) : NULL };
@@ -411,22 +422,73 @@ static uint64_t arrival(struct play *p, const struct op *op)
 	return end ? end->seq : op->call_seq;
 }
 
-/* By the place of an answer, that of its request. */
-static const uint64_t *requests(struct play *p)
+/* No earlier SEND, or RECV, on this link had this timestamp. */
+static bool is_first_copy(struct play *p, const struct causes *rule, const struct event *e)
+{
+	struct slice stamp = written(p, rule, e->seq);
+	for (uint64_t seq = e->seq; stamp.s && (seq = last_event(p, e->kind, e->src, e->dst, seq));)
+		if (written(p, rule, seq).s && json_same(written(p, rule, seq), stamp))
+			return false;
+	return e->src != e->dst;
+}
+
+/* Links a `send` request to its message: the one that its handler sent to that peer, or else the next new `note`. */
+static void link_note(struct play *p, const struct causes *rule, const struct op *send, uint64_t *request)
+{
+	const struct trace *t = play_trace(p);
+	int to = lane_find(play_lanes(p), slice_of(json_get_string(play_json(p, send->request), "to", "")));
+	uint64_t since = arrival(p, send);
+	if (trace_at(t, since)->kind == EVENT_DROP)
+		return;
+	for (uint64_t seq = since + 1; seq <= trace_count(t); seq++) {
+		const struct event *e = trace_at(t, seq);
+		if (e->kind == EVENT_KILL && e->src == send->node)
+			return;
+		if (e->kind == EVENT_SEND && e->src == send->node && e->dst == to && !request[seq] &&
+			(e->cause == since || (event_is(p, e, "note") && is_first_copy(p, rule, e)))) {
+			request[seq] = since;
+			return;
+		}
+	}
+}
+
+/* By the place of an answer or a note, that of its request. */
+static const uint64_t *requests(struct play *p, const struct causes *rule)
 {
 	const struct history *h = play_history(p);
 	uint64_t *request = arena_zero(play_arena(p), (trace_count(play_trace(p)) + 1) * sizeof *request);
 	for (size_t i = 0; i < history_count(h); i++)
 		if (history_at(h, i)->return_seq)
 			request[history_at(h, i)->return_seq] = arrival(p, history_at(h, i));
+	FOR_OPS(op, p, rule->send)
+		if (rule->send && op->call_seq && op->status != OP_FAILED)
+			link_note(p, rule, op, request);
 	return request;
+}
+
+/* A message that no request accounts for left on a timer, or after a sleep, so its timestamp may have any age. */
+static bool may_be_queued(struct play *p, const struct event *e, const uint64_t *request)
+{
+	const struct event *input = e->cause ? trace_at(play_trace(p), e->cause) : NULL;
+	return e->kind == EVENT_SEND && !request[e->seq] && input &&
+		(input->kind == EVENT_TIMER || e->t_ns - input->t_ns >= NS_PER_MS);
+}
+
+/* No peer or client sees a report, so a crash may undo it. */
+static void forget_reports(struct play *p, struct stamps *s, int node)
+{
+	while (s->n[node] && trace_at(play_trace(p), s->of[node][s->n[node] - 1].seq)->kind == EVENT_STATE)
+		s->n[node]--;
 }
 
 /* --- a receipt has a number of its own ---
  *
  * After a message stamped 5 the receipt has at least 6, and the next event of that node 7. Only receipts count that
  * must move the clock on: a second copy may be taken for what it is. Of a vector, the clock is the node's own entry.
- * A first copy must move the clock on even if a later message has overtaken it. */
+ * A first copy must move the clock on even if a later message has overtaken it.
+ *
+ * This is a convention for counting, so it holds only for the notes that clients ask for, and not for a protocol that
+ * is built on the clock. As in Lamport's lock, a message that a receipt causes may share its timestamp. */
 
 struct receipt {
 	uint64_t seq;   /* of the last one that moved the clock; 0: an event since then has told a stamp */
@@ -443,16 +505,6 @@ static bool has_news(const struct stamps *s, const int64_t *told, int node)
 	return false;
 }
 
-/* The receiver has had no message with this timestamp from this sender. */
-static bool is_first_copy(struct play *p, const struct causes *rule, const struct event *e)
-{
-	struct slice stamp = written(p, rule, e->seq);
-	for (uint64_t seq = e->seq; (seq = last_event(p, EVENT_RECV, e->src, e->dst, seq));)
-		if (written(p, rule, seq).s && json_same(written(p, rule, seq), stamp))
-			return false;
-	return e->src != e->dst;
-}
-
 /* The previous message from this sender had a greater scalar timestamp. */
 static bool is_overtaken(struct play *p, const struct causes *rule, const struct event *e, int64_t told)
 {
@@ -463,7 +515,8 @@ static bool is_overtaken(struct play *p, const struct causes *rule, const struct
 	return false;
 }
 
-static void note_receipt(struct play *p, struct stamps *s, const struct event *e, struct receipt *r)
+static void note_receipt(struct play *p, struct stamps *s, const struct event *e, const uint64_t *request,
+	struct receipt *r)
 {
 	const struct causes *rule = s->rule;
 	const struct event *sent = trace_message(play_trace(p), e->msg);
@@ -474,7 +527,8 @@ static void note_receipt(struct play *p, struct stamps *s, const struct event *e
 	bool fresh = rule->vector ? has_news(s, told, e->dst) : *told >= r->clock;
 	bool moves = fresh || ((rule->vector || is_overtaken(p, rule, e, *told)) && is_first_copy(p, rule, e));
 	int64_t clock = fresh && !rule->vector ? *told : r->clock;
-	if (moves && !trace_request(play_trace(p), sent)) /* nobody may have waited for an answer */
+	bool is_note = !rule->send || request[sent->seq];
+	if (moves && is_note && !trace_request(play_trace(p), sent)) /* nobody may have waited for an answer */
 		*r = (struct receipt){ e->seq, clock + (clock < INT64_MAX), e->seq, fresh ? r->stale : e->seq };
 	raise_most(s, s->most[e->dst], told);
 }
@@ -505,7 +559,8 @@ static void need_counted(struct play *p, const struct causes *rule, uint64_t sin
 		return;
 	int64_t own = stamp[rule->vector ? e->src : 0];
 	bool now = since == seq || since >= r->heard; /* else the answer may be late, and its event older */
-	if (r->seq && now && e->kind != EVENT_STATE && own <= r->clock)
+	bool is_own_event = e->kind != EVENT_STATE && e->cause != r->seq;
+	if (r->seq && now && is_own_event && own <= r->clock)
 		fail_uncounted(p, rule, r, seq);
 	if (own >= r->clock)
 		*r = (struct receipt){ 0, own, r->heard, 0 };
@@ -522,8 +577,8 @@ static void need_receipts(struct play *p, const struct causes *rule, const uint6
 		if (e->kind == EVENT_START && lane_is_node(play_lanes(p), e->src))
 			of[e->src] = (struct receipt){ 0 };
 		else if (e->kind == EVENT_RECV && lane_is_node(play_lanes(p), e->dst))
-			note_receipt(p, &heard, e, &of[e->dst]);
-		else if (is_stamped(p, e) && (e->kind != EVENT_REPLY || request[seq]))
+			note_receipt(p, &heard, e, request, &of[e->dst]);
+		else if (is_stamped(p, e) && (e->kind != EVENT_REPLY || request[seq]) && !may_be_queued(p, e, request))
 			need_counted(p, rule, request[seq] ? request[seq] : seq, seq, &of[e->src]);
 	}
 }
@@ -605,20 +660,24 @@ void need_causes(struct play *p, const struct causes *rule)
 	if (rule->send)
 		need_sending(p, rule->send);
 	struct stamps s;
-	const uint64_t *request = requests(p);
+	const uint64_t *request = requests(p, rule);
 	const struct trace *t = play_trace(p);
 	bool checks_history = rule->vector && play_supports(p, EXACT_ORDER, "the check that no entry is too high");
 	begin_stamps(p, &s, rule);
 	for (uint64_t seq = 1; seq <= trace_count(t); seq++) {
 		struct stamp b = { .seq = seq, .since = request[seq] ? request[seq] : seq };
-		bool late = trace_at(t, seq)->kind == EVENT_REPLY && !request[seq]; /* nobody knows how old its stamp is */
-		hear_client(p, &s, trace_at(t, seq));
-		if (late || !is_stamped(p, trace_at(t, seq)) || !(b.entry = read_stamp(p, rule, seq)))
+		const struct event *e = trace_at(t, seq);
+		bool late = e->kind == EVENT_REPLY && !request[seq]; /* nobody knows how old its stamp is */
+		hear_client(p, &s, e);
+		if (e->kind == EVENT_START && lane_is_node(play_lanes(p), e->src))
+			forget_reports(p, &s, e->src);
+		if (late || !is_stamped(p, e) || !(b.entry = read_stamp(p, rule, seq)))
 			continue;
-		need_later(p, &s, &b);
+		if (!may_be_queued(p, e, request))
+			need_later(p, &s, &b);
 		if (checks_history)
 			need_heard(p, &s, &b);
-		add_stamp(p, &s, trace_at(t, seq)->src, b);
+		add_stamp(p, &s, e->src, b);
 	}
 	play_measure(p, "timestamped events", (double)s.all, "", NULL);
 	if (s.all == 0)

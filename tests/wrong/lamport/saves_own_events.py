@@ -1,4 +1,4 @@
-# test: count-restart  saves the clock for what happens here, not for what it hears
+# test: count-restart  answers a receive without saving the clock
 # next: save every change to its clock
 # rule: 4
 import pathlib, sys
