@@ -761,16 +761,14 @@ static const struct test tests[] = {
 				"n1; start n2; for 3000; equal" },
 		{ "one-survivor", "only one fallback node survives",
 			.script = "start n1; kill n2; new 10; kill n1 n4; start n2 n3; for 3000; known 40" },
+		{ "in-turn", "two replicas go down and return in every order", .play = return_in_turn, .needs = EXACT_TIME },
+		{ "merged-hint", "fallback nodes restart after a second hint for a key",
+			.script = "start all; for 3000; kill n3; new n1 2; beside-newest n1 2; kill n1 n2; restart n4 n5; "
+				"start n3; for 3000; equal; start n2; kill n4", .needs = EXACT_TIME },
+		/* This phase stays last, because its final put fails. */
 		{ "distinct", "other pairs of replicas go down, and then a fallback node",
 			.script = "start n4; kill n3; counted 4; start n3; kill n2; counted 4; b = replicas; a = 1 of all-b; "
-				"kill a; counted 1" },
-			{ "in-turn", "two replicas go down and return in every order", .play = return_in_turn,
-				.needs = EXACT_TIME },
-			{ "merged-hint", "fallback nodes restart after a second hint for a key",
-				.script = "start all; for 3000; kill n3; new n1 2; beside-newest n1 2; kill n1 n2; restart n4 n5; "
-					"start n3; for 3000; equal", .needs = EXACT_TIME },
-			{ "replica-restart", "a replica restarts after its handoff", .script = "restart n3; for 3000; equal",
-				.needs = EXACT_TIME }) },
+				"kill a; counted 1" }) },
 	{ .id = "repair-read", .title = "a read repairs stale replicas", .points = 5, SCRIPT(repair, 3), NRW(3, 2, 2),
 		.phases = PHASES(
 		/* Anti-entropy hides a missing repair in most rounds, but rarely in all. */

@@ -142,7 +142,9 @@ static const struct test tests[] = {
 			.script = "for 30; alone a; attempt a 12; promote l; for 30; alone b; write l 1; kill l a; start a; "
 				"heal; promote b; read b; start l; write b 1" },
 		{ "late-acks", "old acknowledgements reach a replaced leader during a read",
-			.script = "for 500; late-acks b" }) },
+			.script = "for 500; late-acks b" },
+		{ "known-epoch", "a leader is rejected, then fenced, and restarts",
+			.script = "promote b; write b 1; for 500; fence-late b 3" }) },
 	{ .id = "chain-path", .title = "writes travel along the chain", .points = 6, IN(chain, "chain", 4), UNRELIABLE(2),
 		.needs = MAY_MISS, .play = repl_play_script, .phases = PHASES(
 		{ "path", "no node can send beyond its successor", .script = "shortcuts; 3 x (write n1 3; read n4)" },

@@ -129,6 +129,26 @@ static void acknowledge_late(struct play *p, lane_set leader, int64_t key)
 	play_wait(p, second);
 }
 
+/* The successor's first fences are lost, so the leader can learn the new epoch from a rejected write, before it is
+ * fenced. It completes the successor's majority, restarts, and then reaches only the node that knows of no failover. */
+static void fence_after_rejection(struct play *p, lane_set leader, int64_t writes)
+{
+	enum { LOSS_MS = 30 };
+	lane_set successor = play_some(p, scene_all(p) & ~leader, 1);
+	scene_alone(p, scene_all(p));
+	const struct op *failover = send_failover(p, successor);
+	play_for(p, LOSS_MS);
+	scene_alone(p, scene_all(p) & ~leader & ~successor);
+	play_send_body(p, -1, lane_first(leader), slice_of(repl_request_body(p, WRITE, 0, SLICE_NONE)), ATTEMPT_MS);
+	demand_failover(p, failover);
+	scene_alone(p, scene_all(p));
+	scene_restart(p, leader);
+	scene_alone(p, successor);
+	attempt(p, leader, writes);
+	play_heal(p);
+	repl_read_at(p, successor, 0);
+}
+
 /* Long before `tear`, so that two saves of one file can be separated there. */
 static void watch_saves(struct play *p, lane_set nodes, int64_t unused)
 {
@@ -237,7 +257,8 @@ static const struct scene_word words[] = {
 	{ .name = "far-behind", .act = repl_promote_far_behind }, { .name = "burst", .act = repl_burst },
 	{ .name = "repeat", .act = repl_repeat_write }, { .name = "late-acks", .act = acknowledge_late },
 	{ .name = "long-outage", .act = repl_miss_one_write }, { .name = "lose-acks", .act = lose_acknowledgements },
-	{ .name = "watch-saves", .act = watch_saves }, { .name = "lose-fence", .act = promote_after_loss }, { 0 },
+	{ .name = "watch-saves", .act = watch_saves }, { .name = "lose-fence", .act = promote_after_loss },
+	{ .name = "fence-late", .act = fence_after_rejection }, { 0 },
 };
 
 void repl_play_script(struct play *p)

@@ -112,6 +112,10 @@ static void vectors_follow_causes(void **state)
 		/* n3 hears of n1 by way of n2, which had two receipts that nobody saw */
 		{ { NOTE(1, 2, "{\"n1\":4}"), NOTE(2, 3, "{\"n1\":4,\"n2\":3}"), EVENT(3, "{\"n1\":4,\"n2\":3,\"n3\":2}") }, NULL },
 		{ { NOTE(1, 2, "{\"n1\":4}"), NOTE(2, 3, "{\"n1\":4,\"n2\":3}"), EVENT(3, "{\"n2\":3,\"n3\":2}") }, LATER },
+		/* A restart may undo a receipt, unless a timestamp has shown it. */
+		{ { NOTE(1, 2, "{\"n1\":2}"), { 2, 2, "", NULL, false }, EVENT(2, "{\"n2\":1}") }, NULL },
+		{ { NOTE(1, 2, "{\"n1\":2}"), EVENT(2, "{\"n1\":2,\"n2\":2}"), { 2, 2, "", NULL, false },
+			EVENT(2, "{\"n2\":3}") }, LATER },
 	};
 	judge(stories, ARRAY_LEN(stories), causes);
 }

@@ -1,4 +1,4 @@
-# test: handoff-alone  an acknowledgement clears the hints of the last replica in the loop, whoever sent it
+# test: handoff-alone  an acknowledgement clears the first equal hint, whichever replica it is for
 # next: hinted handoff
 # rule: 13
 import pathlib
@@ -9,13 +9,18 @@ from quorum import ANSWER_MS, Quorum, main
 
 class Wrong(Quorum):
     def give_back(self):
-        def answered(msg):
-            if msg["body"]["type"] == "states_ok":
-                self.hints[name] = {key: state for key, state in self.hints[name].items() if given.get(key) != state}
-                self.save()
-        for name in [name for name, states in self.hints.items() if states]:
-            given = dict(self.hints[name])
-            self.node.rpc(name, {"type": "states", "states": given, "back": False}, answered, ANSWER_MS)
+        def answered(given, msg):
+            if msg["body"]["type"] != "states_ok":
+                return
+            for key, state in given.items():
+                owner = next((name for name, states in self.hints.items() if states.get(key) == state), None)
+                if owner:
+                    del self.hints[owner][key]
+            self.save()
+        for name, states in self.hints.items():
+            if states:
+                self.node.rpc(name, {"type": "states", "states": states, "back": False},
+                              lambda msg, given=dict(states): answered(given, msg), ANSWER_MS)
         if any(self.hints.values()):
             self.schedule_handoff()
 
