@@ -377,7 +377,8 @@ static bool was_received(struct play *p, const struct stamp *a, const struct sta
 	const struct trace *t = play_trace(p);
 	int node = trace_at(t, b->seq)->src;
 	uint64_t heard = heard_at(p, a->seq, b->seq, PAST_PROVEN);
-	return heard > last_event(p, EVENT_START, node, node, b->seq) && trace_at(t, heard)->src == trace_at(t, a->seq)->src;
+	return heard > last_event(p, EVENT_START, node, node, b->seq) &&
+		trace_at(t, heard)->src == trace_at(t, a->seq)->src;
 }
 
 /* What the node stamped itself comes first: that needs no words about messages. A client may play a node, and ask with

@@ -1,4 +1,4 @@
-# test: handoff-alone  an acknowledgement clears the first equal hint, whichever replica it is for
+# test: handoff-alone  an acknowledgement clears the key's first hint, whichever replica it is for
 # next: hinted handoff
 # rule: 13
 import pathlib
@@ -13,9 +13,8 @@ class Wrong(Quorum):
             if msg["body"]["type"] != "states_ok":
                 return
             for key, state in given.items():
-                owner = next((name for name, states in self.hints.items() if states.get(key) == state), None)
-                if owner:
-                    del self.hints[owner][key]
+                if self.hints[msg["src"]].get(key) == state:
+                    del next(states for states in self.hints.values() if key in states)[key]
             self.save()
         for name, states in self.hints.items():
             if states:

@@ -1,5 +1,5 @@
 # test: failover-fence  a higher epoch in a reply is not saved, and a later fence finds nothing new to save
-# next: even after a restart
+# next: after it had been replaced
 # rule: 18
 import pathlib
 import sys
