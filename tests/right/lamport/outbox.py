@@ -1,4 +1,4 @@
-"""Messages get their timestamps in the handler, and leave in order on a timer, or before lock_ok (rule 11)."""
+"""Messages get their timestamps in the handler, and leave in order on a timer. So does lock_ok (rule 11)."""
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lamport/python"))
@@ -12,9 +12,7 @@ class Outbox(lamport.Lamport):
         self.send, self.node.send = self.node.send, self.enqueue
 
     def enqueue(self, dest, body):
-        if dest not in self.node.node_ids:
-            if body["type"] == "lock_ok":
-                self.flush()
+        if dest not in self.node.node_ids and body["type"] != "lock_ok":
             return self.send(dest, body)
         if not self.outbox:
             self.node.timer("flush", 8, self.flush)
