@@ -17,8 +17,9 @@ struct file {
 	char *name;       /* owned */
 	struct buf before;/* owned */
 	bool existed;
-	bool too_long;    /* it cannot be given back */
-	int first, last;  /* of the changes in this step; 0: it was not touched */
+	int first;        /* its first change in this step; 0: it was not touched */
+	bool is_gone;     /* its latest change removed it */
+	bool alone_at_first, alone_at_last; /* after that change, no other file differed from before the step */
 	struct file *temporary; /* its first change in this step was a rename of that file; or NULL */
 	bool saved_again;       /* its second change was another such rename */
 	int changes;            /* in this step */
@@ -34,7 +35,8 @@ struct writes {
 	struct file file[FILES_MOST];
 	int files;
 	int changes;      /* in this step */
-	bool unclear;     /* more has happened than is told here */
+	bool unclear;     /* more has happened in this step than is told here */
+	bool is_unreliable; /* for good: a file could not be kept, or changes may have been missed */
 	bool watches_saves;
 	struct file *moved; /* the source of the latest rename; or NULL */
 	uint32_t cookie;    /* of that rename */
@@ -94,14 +96,35 @@ static struct file *file_named(struct writes *w, const char *name)
 	return &w->file[w->files++];
 }
 
-static void file_keep(const struct writes *w, struct file *f)
+/* Writes below a folder, or through another link, cause no event under this name. */
+static bool read_plain_file(const char *path, struct buf *to)
 {
-	struct err e;
+	struct stat st;
+	to->n = 0;
+	return lstat(path, &st) == 0 && S_ISREG(st.st_mode) && st.st_nlink == 1 &&
+		file_read(path, BYTES_MOST, to, &(struct err){ "" }) == 0;
+}
+
+static void file_keep(struct writes *w, struct file *f)
+{
 	char *path = path_of(w, f);
-	f->before.n = 0;
 	f->existed = file_exists(path);
-	f->too_long = f->existed && file_read(path, BYTES_MOST, &f->before, &e) != 0;
+	w->is_unreliable |= !read_plain_file(path, &f->before) && f->existed;
 	free(path);
+}
+
+/* It may differ from what it was before the step. A file that came and went differs only in between. */
+static bool is_changed(const struct file *f)
+{
+	return f->first && (f->existed || !f->is_gone);
+}
+
+static bool others_are_changed(const struct writes *w, const struct file *f)
+{
+	for (const struct file *other = w->file; other < w->file + w->files; other++)
+		if (other != f && is_changed(other))
+			return true;
+	return false;
 }
 
 static void follow_renames(struct writes *w, struct file *f, const struct inotify_event *e)
@@ -123,12 +146,17 @@ static void take_change(struct writes *w, const struct inotify_event *e)
 {
 	struct file *f = e->len ? file_named(w, e->name) : NULL;
 	w->changes++;
-	if (!f || (e->mask & (IN_ISDIR | IN_Q_OVERFLOW))) {
+	w->is_unreliable |= (e->mask & IN_Q_OVERFLOW) != 0;
+	if (!f || (e->mask & IN_ISDIR)) {
 		w->unclear = true;
 		return;
 	}
-	f->first = f->first ? f->first : w->changes;
-	f->last = w->changes;
+	f->is_gone = e->mask & (IN_MOVED_FROM | IN_DELETE);
+	f->alone_at_last = !(e->mask & IN_MOVED_FROM) && !others_are_changed(w, f); /* a rename is atomic */
+	if (!f->first) {
+		f->first = w->changes;
+		f->alone_at_first = f->alone_at_last;
+	}
 	follow_renames(w, f, e);
 }
 
@@ -164,9 +192,12 @@ struct writes *writes_watch(const char *folder)
 	w->next = inotify.watched;
 	inotify.watched = w;
 	for (const struct dirent *e; (e = readdir(d));) {
-		struct file *f = e->d_name[0] == '.' ? NULL : file_named(w, e->d_name);
+		if (strcmp(e->d_name, ".") == 0 || strcmp(e->d_name, "..") == 0)
+			continue;
+		struct file *f = file_named(w, e->d_name);
 		if (f)
 			file_keep(w, f);
+		w->is_unreliable |= !f;
 	}
 	closedir(d);
 	return w;
@@ -231,7 +262,7 @@ void writes_free(struct writes *w)
 static void forget_changes(struct writes *w)
 {
 	for (struct file *f = w->file; f < w->file + w->files; f++) {
-		f->first = f->last = f->changes = f->renamed_at = 0;
+		f->first = f->changes = f->renamed_at = 0;
 		f->saved_again = false;
 	}
 	w->changes = 0;
@@ -258,39 +289,40 @@ void writes_step(struct writes *w)
 		}
 }
 
-/* Something to read was written, and it is no file that came and went within the step. */
-static bool was_written(const struct writes *w, const struct file *f)
-{
-	if (!f->first || f->existed)
-		return f->first;
-	char *path = path_of(w, f);
-	bool exists = file_exists(path);
-	free(path);
-	return exists;
-}
-
-static const struct file *first_written(const struct writes *w)
+static const struct file *first_changed(const struct writes *w)
 {
 	const struct file *first = NULL;
-	for (int i = 0; i < w->files; i++)
-		if (was_written(w, &w->file[i]) && (!first || w->file[i].first < first->first))
-			first = &w->file[i];
+	for (const struct file *f = w->file; f < w->file + w->files; f++)
+		if (is_changed(f) && (!first || f->first < first->first))
+			first = f;
 	return first;
 }
 
-/* The number of other files that were written, all after this change. -1 if one cannot be taken back to it. */
-static int written_after(const struct writes *w, const struct file *first, int change)
+/* A file without events must still be as it was, which one that is written through mmap is not. */
+static bool is_restorable(const struct writes *w, const struct file *f)
 {
-	int others = 0;
-	for (int i = 0; i < w->files; i++) {
-		const struct file *f = &w->file[i];
-		if (f == first || !was_written(w, f))
-			continue;
-		if (f->first < change || f->too_long)
-			return -1;
-		others++;
-	}
-	return others;
+	struct buf now = BUF_EMPTY;
+	char *path = path_of(w, f);
+	bool exists = f->first ? !f->is_gone : f->existed;
+	bool ok = !exists ||
+		(read_plain_file(path, &now) && (f->first || slice_eq(buf_as_slice(&now), buf_as_slice(&f->before))));
+	free(path);
+	buf_done(&now);
+	return ok;
+}
+
+static bool all_are_restorable(const struct writes *w)
+{
+	for (const struct file *f = w->file; f < w->file + w->files; f++)
+		if (!is_restorable(w, f))
+			return false;
+	return !w->unclear && !w->is_unreliable;
+}
+
+/* There was a moment when this file had its final content and all others were as before, and the step went on. */
+static bool was_complete_before_others(const struct writes *w, const struct file *f)
+{
+	return f->alone_at_last && others_are_changed(w, f);
 }
 
 /* Reads what the first of several saves wrote. False unless that save used the placeholder. */
@@ -308,12 +340,12 @@ static bool read_first_save(const struct file *f, struct buf *to)
 bool writes_several(struct writes *w)
 {
 	take_changes();
-	const struct file *first = first_written(w);
+	const struct file *first = first_changed(w);
 	struct buf saved = BUF_EMPTY;
-	bool several = first && !w->unclear && (written_after(w, first, first->last) > 0 ||
-		(written_after(w, first, first->first) >= 0 && read_first_save(first, &saved)));
+	bool several = first &&
+		(was_complete_before_others(w, first) || (first->alone_at_first && read_first_save(first, &saved)));
 	buf_done(&saved);
-	return several;
+	return several && all_are_restorable(w);
 }
 
 static void restore_first_save(const struct writes *w, const struct file *f)
@@ -340,10 +372,10 @@ static void file_give_back(const struct writes *w, const struct file *f)
 
 bool writes_tear(struct writes *w, struct buf *what)
 {
-	const struct file *first = first_written(w);
+	const struct file *first = first_changed(w);
 	const char *between = " but not ";
 	buf_printf(what, "`%s`", first->name);
-	bool separates_saves = written_after(w, first, first->last) <= 0;
+	bool separates_saves = !was_complete_before_others(w, first);
 	if (separates_saves) {
 		placeholders.were_needed = true;
 		restore_first_save(w, first);
@@ -351,7 +383,7 @@ bool writes_tear(struct writes *w, struct buf *what)
 		between = ", nor ";
 	}
 	for (int i = 0; i < w->files; i++)
-		if (&w->file[i] != first && was_written(w, &w->file[i])) {
+		if (&w->file[i] != first && is_changed(&w->file[i])) {
 			file_give_back(w, &w->file[i]);
 			buf_printf(what, "%s`%s`", between, w->file[i].name);
 			between = ", ";

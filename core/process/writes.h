@@ -3,7 +3,11 @@
  * On sim nodes are killed between two steps, and then all that a step wrote is on the disk. A crash asks for no
  * permission: it may come when the first file is written and the second is not. So this keeps what the files of a node
  * held before its last step, and can give that back to all of them but the first. A node cannot tell the two apart when
- * nothing else of that step has left the machine either. */
+ * nothing else of that step has left the machine either.
+ *
+ * The result must be a state that the folder really had during the step. If that is not certain, the step stays whole:
+ * for example, when a journal existed as the first file was finished, or once the folder has had a subfolder, a link
+ * or a file over 1 MB. A hard link that comes and goes within one step is not noticed. */
 #ifndef DLAB_WRITES_H
 #define DLAB_WRITES_H
 
@@ -29,7 +33,8 @@ bool writes_placeholders_are_suspect(void);
 void writes_start(struct writes *);
 /* A step begins: what is there now was there before it. */
 void writes_step(struct writes *);
-/* The step wrote one file, and others only afterwards. Or it began with a save that can be separated. */
+/* The step finished one file while all others were as before, and then wrote others. Or it began with a save that can
+ * be separated. */
 bool writes_several(struct writes *);
 /* Takes back all but the first. Nobody else may write meanwhile. "`counter`, and not `seen`" is appended. Returns
  * true if it separated two saves of one file. */

@@ -1,11 +1,14 @@
 /* test_writes.c - what a node wrote in one step, and a death between two of its files. */
 #include "files.h"
+#include "guard.h"
 #include "writes.h"
 
+#include <fcntl.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/mman.h>
 #include <unistd.h>
 
 #include <cmocka.h>
@@ -208,6 +211,174 @@ static void a_deleted_placeholder_is_not_a_save(void **state)
 	assert_false(writes_several(b->writes));
 }
 
+static void remove_file(const struct bench *b, const char *name)
+{
+	char *path = xasprintf("%s/%s", b->folder, name);
+	assert_int_equal(unlink(path), 0);
+	free(path);
+}
+
+static void a_step_with_a_journal_is_left_alone(void **state)
+{
+	struct bench *b = *state;
+	begin(b);
+	save(b, "journal", "2 ab");
+	save(b, "value", "2");
+	save(b, "keys", "ab");
+	remove_file(b, "journal");
+	assert_false(writes_several(b->writes));
+}
+
+static void a_folder_with_a_mapped_file_is_left_alone(void **state)
+{
+	struct bench *b = *state;
+	save(b, "mapped", "1");
+	char *path = xasprintf("%s/mapped", b->folder);
+	int fd = open(path, O_RDWR | O_CLOEXEC);
+	char *mapped = mmap(NULL, 1, PROT_WRITE, MAP_SHARED, fd, 0);
+	assert_true(mapped != MAP_FAILED);
+	begin(b);
+	save(b, "value", "2");
+	save(b, "keys", "ab");
+	assert_true(writes_several(b->writes));
+	*mapped = '2';
+	assert_false(writes_several(b->writes));
+	munmap(mapped, 1);
+	close(fd);
+	free(path);
+}
+
+/* --- after any writes, renames and deletions, a crash leaves the files of some prefix of them --- */
+
+enum { FOLDERS = 200, SOAK_FOLDERS = 5000, STEPS = 8, OPERATIONS_MAX = 5, CALLS_PER_OPERATION = 3 };
+
+static const char *const names[] = { "a", "b", ".c", "tmp", "below/d" };
+
+struct random_step {
+	struct bench *bench;
+	struct rng rng;
+	size_t names_n; /* so many of the names are used */
+	uint64_t prefix[1 + OPERATIONS_MAX * CALLS_PER_OPERATION]; /* the folder's hash after each system call */
+	size_t n;
+};
+
+/* An empty "tmp" counts as absent, because it may be a placeholder. */
+static uint64_t folder_hash(const struct bench *b)
+{
+	uint64_t hash = 0;
+	for (size_t i = 0; i < ARRAY_LEN(names); i++) {
+		struct buf text = BUF_EMPTY;
+		char *path = xasprintf("%s/%s", b->folder, names[i]);
+		if (file_read(path, BUFSIZ, &text, &(struct err){ "" }) == 0 && (text.n || strcmp(names[i], "tmp") != 0))
+			hash = hash_bytes(hash_bytes(hash, &i, sizeof i), buf_cstr(&text), text.n + 1);
+		buf_done(&text);
+		free(path);
+	}
+	return hash;
+}
+
+static void note_prefix(struct random_step *s)
+{
+	s->prefix[s->n++] = folder_hash(s->bench);
+}
+
+static char *random_path(struct random_step *s)
+{
+	return xasprintf("%s/%s", s->bench->folder, names[rng_below(&s->rng, s->names_n)]);
+}
+
+static void write_random_text(struct random_step *s, const char *path, int flag)
+{
+	int fd = open(path, O_WRONLY | O_CREAT | O_CLOEXEC | flag, 0666);
+	note_prefix(s);
+	assert_true(dprintf(fd, "%u;", (unsigned)rng_next(&s->rng)) > 0);
+	note_prefix(s);
+	close(fd);
+}
+
+/* One that fails, because its file is missing, changes nothing. */
+static void random_operation(struct random_step *s)
+{
+	enum { APPEND, OVERWRITE, RENAME, DELETE, KINDS = 8 }; /* the rest are saves */
+	char *path = random_path(s), *other = random_path(s), *tmp = xasprintf("%s/tmp", s->bench->folder);
+	uint64_t kind = rng_below(&s->rng, KINDS);
+	int rc = 0;
+	if (kind == APPEND || kind == OVERWRITE) {
+		write_random_text(s, path, kind == APPEND ? O_APPEND : O_TRUNC);
+	} else if (kind == RENAME) {
+		rc = rename(other, path);
+	} else if (kind == DELETE) {
+		rc = unlink(path);
+	} else {
+		write_random_text(s, tmp, O_TRUNC);
+		rc = rename(tmp, path);
+	}
+	if (rc == 0)
+		note_prefix(s);
+	free(path);
+	free(other);
+	free(tmp);
+}
+
+static bool add_random_link(struct random_step *s)
+{
+	char *path = random_path(s), *other = random_path(s);
+	bool is_added = link(other, path) == 0;
+	free(path);
+	free(other);
+	return is_added;
+}
+
+/* Counts the crashes between two files, and those between two saves of one. */
+static void play_random_step(struct random_step *s, unsigned crashes[2])
+{
+	struct writes *w = s->bench->writes;
+	struct buf said = BUF_EMPTY;
+	writes_step(w);
+	s->n = 0;
+	note_prefix(s);
+	for (int64_t left = rng_between(&s->rng, 1, OPERATIONS_MAX); left > 0; left--)
+		random_operation(s);
+	if (!writes_several(w))
+		return;
+	crashes[writes_tear(w, &said)]++;
+	writes_start(w);
+	uint64_t hash = folder_hash(s->bench);
+	while (s->n > 0 && s->prefix[s->n - 1] != hash)
+		s->n--;
+	if (s->n == 0)
+		fail_msg("no prefix of the step leaves the files of a crash after %s", buf_cstr(&said));
+	buf_done(&said);
+}
+
+static void a_crash_leaves_a_prefix(void **state)
+{
+	struct bench *b = *state;
+	unsigned crashes[2] = { 0 }, folders = getenv("DLAB_SOAK") ? SOAK_FOLDERS : FOLDERS;
+	char *below = xasprintf("%s/below", b->folder);
+	for (unsigned seed = 1; seed <= folders; seed++) {
+		struct random_step s = { .bench = b, .names_n = 1 + seed % ARRAY_LEN(names) };
+		rng_seed(&s.rng, seed);
+		if (s.names_n == ARRAY_LEN(names))
+			assert_int_equal(folder_make(below, &(struct err){ "" }), 0);
+		random_operation(&s);
+		begin(b);
+		if (seed % 3 != 0)
+			writes_watch_saves(b->folder);
+		for (int i = 0; i < STEPS; i++) {
+			if (seed % 4 == 0)
+				add_random_link(&s);
+			play_random_step(&s, crashes);
+		}
+		writes_free(b->writes);
+		b->writes = NULL;
+		folder_empty(b->folder);
+	}
+	free(below);
+	print_message("%u crashes between files, %u between saves\n", crashes[0], crashes[1]);
+	assert_true(crashes[0] > folders / 10 && crashes[1] > folders / 10);
+}
+
 int main(void)
 {
 #define T(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
@@ -220,6 +391,9 @@ int main(void)
 		T(the_first_save_stays),
 		T(a_starting_node_finds_no_placeholder),
 		T(a_deleted_placeholder_is_not_a_save),
+		T(a_step_with_a_journal_is_left_alone),
+		T(a_folder_with_a_mapped_file_is_left_alone),
+		T(a_crash_leaves_a_prefix),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
