@@ -192,7 +192,11 @@ void raft_backup(struct play *p, lane_set set, int64_t unused)
 		c.leaders = r->leaders;
 	} while (play_until(p, has_or_elected, &c, BACKUP_MS) && !has_caught_up(p, &c));
 	const char *limit = play_text(p, "%.1f", BACKUP_MS / 1000.0), *took = play_text(p, "%.1f", seconds_since(p, since_ns));
-	play_measure(p, "time to catch up", seconds_since(p, since_ns), "s", play_text(p, "<= %s s", limit));
+	if (has_caught_up(p, &c))
+		play_measure(p, "time to catch up", seconds_since(p, since_ns), "s", play_text(p, "<= %s s", limit));
+	else
+		play_measure(p, "entries applied when the time was up", (double)raft_applied(p, c.node)->index, "",
+			play_text(p, ">= %lld", (long long)c.index));
 	if (play_supports(p, EXACT_TIME, "the time limit for the repair") && !has_caught_up(p, &c) &&
 		(scene_here(p) & lane_bit(c.node)))
 		FAIL_AS(p, &slow_backup, .at = { raft_node(p, c.node)->state_seq }, .text = { limit, took },

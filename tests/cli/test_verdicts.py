@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """A verdict names the faults that a failure depends on, and a lab with a safety violation is never shown as passed."""
 import json
+import re
 import sys
 
 from class_fixtures import GradingTest, starter
@@ -122,6 +123,13 @@ class Verdicts(GradingTest):
         self.assertEqual([line.strip() for line in text.splitlines()
                           if "requests checked" in line and "partial-write" in line],
                          ["requests checked " + ", then ".join(values) + ", in phase partial-write"])
+
+    def test_a_wait_that_was_given_up_is_not_shown_as_a_time(self):
+        text = self.dlab("test", "raft", "-t", "log-backup", "--", sys.executable,
+                         ROOT / "tests/wrong/raft/backs_up_one_by_one.py", status=1, env={"DLAB_RERUN": "0"})
+        self.assertNotIn("time to catch up", text)
+        applied, needed = re.search(r"entries applied when the time was up (\d+) \(>= (\d+)\)", text).groups()
+        self.assertLess(int(applied), int(needed))
 
     def test_a_rubric_caps_the_score(self):
         def score(**rubric):
