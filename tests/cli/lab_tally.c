@@ -1,5 +1,11 @@
-/* lab_tally.c - a lab for the tests of replay and shrink alone: every node gets every number. */
+/* lab_tally.c - a lab for the tests of replay, shrink and reruns: every node gets every number. */
+#include <signal.h>
+#include <stdlib.h>
+#include <unistd.h>
+
 #include "lab.h"
+#include "phase.h"
+#include "scene.h"
 
 extern const struct lab lab_tally;
 
@@ -138,6 +144,47 @@ static const struct test tally_tests[] = {
 	{ 0 },
 };
 
+/* --- graders that break in a rerun (reruns.sh) --- */
+
+enum defect { EMPTY_SET, EMPTY_CHOICE, NO_TARGET, NO_VICTIM, ABORT, CRASH, SPIN, EVERY_RERUN };
+
+static void break_grader(struct play *p, enum defect defect)
+{
+	switch (defect) {
+	case EMPTY_SET: play_kill(p, lane_first(0)); break;
+	case EMPTY_CHOICE: play_kill(p, play_one(p, 0)); break;
+	case NO_TARGET: play_ask(p, -1, "{\"type\":\"read\"}"); break;
+	case NO_VICTIM: play_power_loss(p, -1); break;
+	case CRASH: raise(SIGSEGV); break;
+	case SPIN:
+		while (play_is_partial(p))
+			continue;
+		break;
+	default: abort();
+	}
+}
+
+static void play_broken(struct play *p)
+{
+	static pid_t first_process;
+	enum defect defect = (enum defect)play_phase_number(p);
+	first_process = first_process ? first_process : getpid();
+	scene_alone(p, lane_bit(2));
+	if (defect == EVERY_RERUN ? getpid() != first_process : play_is_partial(p))
+		break_grader(p, defect);
+	play_adds(p, &(struct workload){ .clients = 1, .count = 4, .rate = 200, .next = next_add });
+}
+
+#define BROKEN(name, defect) { .id = "broken-" name, .title = "the grader breaks in a rerun", .nodes = 3, \
+	.phases = PHASES({ "cut", "n3 is cut off for a while", .play = play_broken, .n = (defect) }) }
+
+static const struct test broken_tests[] = {
+	BROKEN("empty-set", EMPTY_SET), BROKEN("empty-choice", EMPTY_CHOICE), BROKEN("no-target", NO_TARGET),
+	BROKEN("no-victim", NO_VICTIM), BROKEN("abort", ABORT), BROKEN("crash", CRASH), BROKEN("spin", SPIN),
+	BROKEN("every-rerun", EVERY_RERUN), { 0 },
+};
+
 const struct lab lab_tally = {
 	.id = "tally", .title = "every node gets every number", .stage = 9, .kind = LAB_LINES, .tests = tally_tests,
+	.optional = broken_tests,
 };

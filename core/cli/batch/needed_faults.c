@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "determinism.h"
+#include "fault_summary.h"
 #include "phase.h"
 #include "server_node.h"
 #include "shrink.h"
@@ -11,6 +12,14 @@ enum {
 	RERUNS_MAX = 40, EVENTS_BUDGET = 120000, /* of all reruns together */
 	SPIN_MIN_MS = 2000, SPIN_MS_PER_EVENT = 5,
 	LINES_SHOWN = 6
+};
+
+struct needed_faults {
+	size_t injected, kept;        /* faults in the failed run, and in the smallest run that has the same failure */
+	size_t reruns;                /* spent on the search */
+	bool minimal;                 /* removing any one more fault avoids the failure */
+	int64_t bare_ns;              /* when a run without the faults breaks the rule in another failure; 0: it does not */
+	struct fault_summary summary; /* the kept faults, as they occurred in the failed run */
 };
 
 bool needed_faults_enabled(void)
@@ -177,10 +186,9 @@ bool needed_faults_can_search(const struct run_spec *spec, const struct result *
 	return spec->fabric->deterministic && !is_server_node(spec->argv) && !has_hung(failed) && budget_for(failed);
 }
 
-struct needed_faults *needed_faults_find(const struct run_spec *spec, const struct result *first, const char *run_file,
+static bool find(struct needed_faults *f, const struct run_spec *spec, const struct result *first, const char *run_file,
 	char **difference)
 {
-	struct needed_faults *f = xcalloc(1, sizeof *f);
 	struct rerun_job r = { .spec = *spec, .summary = &f->summary, .until_ns = first->t_ns, .original = first,
 		.run_file = run_file, .difference = difference };
 	bool found = rerun(&r) && !*difference && r.result.verdict == VERDICT_FAIL && r.result.t_ns == first->t_ns &&
@@ -195,17 +203,7 @@ struct needed_faults *needed_faults_find(const struct run_spec *spec, const stru
 	bool is_conclusive = !is_script || first->kind == FINDING_SAFETY;
 	found &= !is_script || first->kind != FINDING_COST; /* its faults only set up what is measured */
 	f->bare_ns = is_conclusive ? f->bare_ns : 0;
-	if (found && (f->kept || is_conclusive))
-		return f;
-	needed_faults_free(f);
-	return NULL;
-}
-
-void needed_faults_free(struct needed_faults *f)
-{
-	if (f)
-		fault_summary_done(&f->summary);
-	free(f);
+	return found && (f->kept || is_conclusive);
 }
 
 /* --- the answer --- */
@@ -261,7 +259,7 @@ static void add_lines(struct buf *b, const struct fault_summary *s)
 		buf_printf(b, "\n- and %zu more", s->n - LINES_SHOWN);
 }
 
-char *needed_faults_text(const struct needed_faults *f)
+static char *to_text(const struct needed_faults *f)
 {
 	struct buf b = BUF_EMPTY;
 	add_sentence(&b, f);
@@ -273,14 +271,23 @@ char *needed_faults_text(const struct needed_faults *f)
 	return text;
 }
 
-json_t *needed_faults_json(const struct needed_faults *f)
+static json_t *to_json(const struct needed_faults *f)
 {
 	json_t *faults = json_array();
 	for (size_t i = 0; i < f->summary.n; i++)
 		json_array_append_new(faults, json_string(f->summary.line[i].text));
-	char *text = needed_faults_text(f);
+	char *text = to_text(f);
 	json_t *o = json_pack("{s:o, s:i, s:i, s:b, s:i, s:o?}", "faults", faults, "injected", (int)f->injected, "kept",
 		(int)f->kept, "minimal", f->minimal, "reruns", (int)f->reruns, "text", json_string(text));
 	free(text);
 	return o;
+}
+
+json_t *needed_faults_find(const struct run_spec *spec, const struct result *failed, const char *run_file,
+	char **difference)
+{
+	struct needed_faults f = { 0 };
+	json_t *found = find(&f, spec, failed, run_file, difference) ? to_json(&f) : NULL;
+	fault_summary_done(&f.summary);
+	return found;
 }

@@ -92,7 +92,7 @@ void test_report_done(struct test_report *t)
 	job_free(t->last);
 	json_decref(t->runs);
 	json_decref(t->skipped);
-	needed_faults_free(t->faults);
+	json_decref(t->faults);
 	free(t->difference);
 }
 
@@ -342,7 +342,7 @@ json_t *report_json(const struct lab_report *l)
 			"title", t->test->title, "points", (int)t->test->points, "passed", test_report_passed(t), "seeds", (int)t->n,
 			"seeds_passed", (int)t->passed, "runs", t->runs, "safety_violation", *t->violated != '\0',
 			"situations", situations_to_json(&t->situations), "skipped", t->skipped ? json_incref(t->skipped) : json_array(),
-			"depends_on", t->faults ? needed_faults_json(t->faults) : NULL,
+			"depends_on", json_incref(t->faults),
 			"rerun_differs", json_string(t->difference)));
 	}
 	return json_pack("{s:s, s:s, s:s, s:s*, s:b, s:o}", "lab", l->lab->id, "title", l->lab->title, "fabric", l->fabric,

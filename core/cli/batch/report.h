@@ -21,7 +21,7 @@ struct test_report {
 	struct job *worst;/* owned; the first that did not pass, by seed; or NULL */
 	struct job *last; /* owned; the last one that passed; or NULL */
 	json_t *runs;     /* owned; all of them, by seed; NULL: nobody will read them */
-	struct needed_faults *faults; /* owned; what the failure of `worst` depends on; or NULL */
+	json_t *faults;   /* owned; what the failure of `worst` depends on; or NULL */
 	char *difference; /* owned; how a rerun of `worst` differed from it; or NULL */
 	uint64_t first_seed, last_seed; /* the lowest and the highest seed that ran */
 	char violated[160];             /* the safety property that the lowest such seed violated; "": none did */

@@ -219,11 +219,10 @@ static json_t *verdict_with_lesson(const struct lab_report *l, const struct job 
 static json_t *with_reruns(const struct test_report *t)
 {
 	json_t *explanation = json_deep_copy(t->worst->result.explanation);
-	char *faults = t->faults ? needed_faults_text(t->faults) : NULL;
+	const char *faults = json_get_string(t->faults, "text", NULL);
 	if (faults || t->difference)
 		json_array_append_new(json_get(explanation, "facts"),
 			json_pack("{s:s, s:s}", "about", faults ? "faults" : "rerun", "text", faults ? faults : t->difference));
-	free(faults);
 	return explanation;
 }
 

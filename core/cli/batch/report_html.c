@@ -102,9 +102,9 @@ static void add_explanation(struct buf *b, const struct result *r)
 	buf_done(&hint);
 }
 
-static void add_faults(struct buf *b, const struct needed_faults *faults)
+static void add_faults(struct buf *b, const json_t *faults)
 {
-	char *text = faults ? needed_faults_text(faults) : NULL, *rest = text;
+	char *text = faults ? xstrdup(json_get_string(faults, "text", "")) : NULL, *rest = text;
 	for (const char *before = "<dt>faults</dt><dd>"; rest; before = "<br>") {
 		buf_str(b, before);
 		export_add_text(b, strsep(&rest, "\n"));

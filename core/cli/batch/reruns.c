@@ -1,11 +1,16 @@
 #include "reruns.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
+#include "bounded_call.h"
 #include "build_warnings.h"
 #include "code_findings.h"
+#include "docker_pods.h"
+#include "lab_folder.h"
 #include "launcher.h"
 #include "program_kind.h"
+#include "sanitized_program.h"
 #include "sanitizer_rerun.h"
 #include "server_node.h"
 #include "source_lines.h"
@@ -15,6 +20,8 @@
 
 enum { SIM_SEEDS = 5, REAL_TIME_SEEDS = 3, STACKS_SLOWER = 4, SEARCH_SLOWER = 10, SPARE_S = 10 };
 enum { SANITIZED_SLOWER = 10, SANITIZED_REAL_TIME_S = 5 };
+/* A rerun may go without an event for longer than a node's step may take, and than the failed run's checks took. */
+enum { STALL_CPU_S = 15, STALL_REAL_S = 300, STALL_SLOWER = 10 };
 
 /* Each function of a row gets the case. `again` starts as a copy of its run_spec, for a trial that is not stored. */
 struct rerun_kind {
@@ -23,6 +30,7 @@ struct rerun_kind {
 	void (*change)(const struct rerun_case *, struct run_spec *again); /* or NULL */
 	void (*add)(struct rerun_case *, const struct run_spec *again);    /* NULL: the engine repeats the run */
 	void (*otherwise)(struct rerun_case *);                            /* if it does not apply; or NULL */
+	const char *seeks; /* what is lost if the grader breaks in `add`; NULL: that runs no grader */
 };
 
 static bool has_failed(const struct rerun_case *c)
@@ -30,12 +38,30 @@ static bool has_failed(const struct rerun_case *c)
 	return c->result->verdict == VERDICT_FAIL && c->result->explanation;
 }
 
+struct trial {
+	const struct run_spec *spec;
+	enum verdict verdict;
+};
+
+static void make_trial(const void *ctx, size_t i, struct job *j)
+{
+	(void)i;
+	j->spec = *((const struct trial *)ctx)->spec;
+}
+
+static bool trial_ended(void *ctx, size_t i, struct job *j)
+{
+	(void)i;
+	((struct trial *)ctx)->verdict = j->result.verdict;
+	return true;
+}
+
+/* As a job, because the spec's guard and launcher belong to the parent process. */
 static bool ends_in(const struct run_spec *spec, enum verdict verdict)
 {
-	struct result result;
-	bool same = run_test(spec, &result, &(struct err){ "" }) == 0 && result.verdict == verdict;
-	result_done(&result);
-	return same;
+	struct trial t = { spec, VERDICT_WORLD };
+	jobs_run(&(struct job_list){ .n = 1, .ctx = &t, .make = make_trial, .ended = trial_ended }, 1, &(struct err){ "" });
+	return t.verdict == verdict;
 }
 
 /* --- without placeholder files (writes.h) --- */
@@ -187,8 +213,10 @@ static bool can_sanitize(struct rerun_case *c)
 	return kind == BINARY_C || kind == BINARY_C_WITH_UBSAN;
 }
 
-static void allow_time_for_sanitizers(const struct rerun_case *c, struct run_spec *again)
+/* The rerun's own process would forget a failed build, and each test would repeat it. */
+static void prepare_sanitizers(const struct rerun_case *c, struct run_spec *again)
 {
+	free(sanitized_program(again));
 	again->real_limit_ns = SANITIZED_SLOWER * c->result->real_ns + SPARE_S * NS_PER_S;
 }
 
@@ -237,15 +265,84 @@ static void add_needed_faults(struct rerun_case *c, const struct run_spec *again
 static const struct rerun_kind kinds[] = {
 	{ RERUN_CONFIRM, .applies = placeholders_may_matter, .change = forbid_placeholders },
 	{ RERUN_CONFIRM, .applies = fast_start_may_matter },
-	{ RERUN_COMPARE, .applies = may_expect_n0, .change = start_at_n0, .add = advise_first_zero },
-	{ RERUN_COMPARE, .applies = switched_threads, .change = never_switch_threads, .add = warn_of_race },
+	{ RERUN_COMPARE, .applies = may_expect_n0, .change = start_at_n0, .add = advise_first_zero,
+		.seeks = "the effect of --first 0" },
+	{ RERUN_COMPARE, .applies = switched_threads, .change = never_switch_threads, .add = warn_of_race,
+		.seeks = "a race condition" },
 	{ RERUN_REPORT, .applies = can_collect_stacks, .change = allow_time_for_stacks, .add = add_source_lines,
-		.otherwise = add_logged_crash },
-	{ RERUN_REPORT, .applies = can_sanitize, .change = allow_time_for_sanitizers, .add = add_memory_errors,
-		.otherwise = add_logged_memory_errors },
+		.otherwise = add_logged_crash, .seeks = "source lines" },
+	{ RERUN_REPORT, .applies = can_sanitize, .change = prepare_sanitizers, .add = add_memory_errors,
+		.otherwise = add_logged_memory_errors, .seeks = "memory errors" },
 	{ RERUN_REPORT, .applies = may_have_warnings, .add = add_build_warnings }, /* repeats at most the build */
-	{ RERUN_SEARCH, .applies = can_search_faults, .change = allow_time_for_search, .add = add_needed_faults },
+	{ RERUN_SEARCH, .applies = can_search_faults, .change = allow_time_for_search, .add = add_needed_faults,
+		.seeks = "the faults that it needs" },
 };
+
+/* --- a process for each rerun --- */
+
+struct addition {
+	const struct rerun_kind *kind;
+	struct rerun_case *failure;
+	const struct run_spec *again;
+};
+
+static void add_and_answer(void *ctx, struct buf *answer)
+{
+	const struct addition *a = ctx;
+	struct rerun_case *c = a->failure;
+	a->kind->add(c, a->again);
+	json_t *doc = result_to_json(c->result);
+	if (c->faults)
+		json_object_set(doc, "faults", c->faults);
+	if (c->difference)
+		json_object_set_new(doc, "difference", json_string_nocheck(c->difference));
+	json_print(answer, doc);
+	json_decref(doc);
+}
+
+static void swap_texts(char **a, char **b)
+{
+	char *text = *a;
+	*a = *b;
+	*b = text;
+}
+
+/* Takes all that a rerun may change. A report shares the explanation, so that stays the same object. */
+static void take_additions(struct rerun_case *c, const json_t *doc)
+{
+	struct result added, *r = c->result;
+	result_from_json(&added, doc);
+	swap_texts(&r->seen, &added.seen);
+	swap_texts(&r->hint, &added.hint);
+	swap_texts(&r->events, &added.events);
+	for (; r->notices_n < added.notices_n; r->notices_n++)
+		r->notices[r->notices_n] = xstrdup(added.notices[r->notices_n]);
+	json_object_clear(r->explanation);
+	json_object_update(r->explanation, added.explanation);
+	result_done(&added);
+	const char *difference = json_get_string(doc, "difference", NULL);
+	c->difference = difference ? xstrdup(difference) : NULL;
+	c->faults = json_incref(json_get(doc, "faults"));
+}
+
+static void add_in_own_process(struct addition a)
+{
+	const struct result *r = a.failure->result;
+	const struct bounded_call call = { add_and_answer, &a, STALL_CPU_S * NS_PER_S + STALL_SLOWER * r->cpu_ns,
+		STALL_REAL_S * NS_PER_S + STALL_SLOWER * r->real_ns };
+	struct buf answer = BUF_EMPTY;
+	struct err e = { "gave no answer" };
+	pods_reuse_end(); /* two processes cannot share containers or a grader program; the next run starts them again */
+	lab_folder_stop_grader();
+	json_t *doc = bounded_call(&call, &answer, &e) == 0 ? json_loadb(answer.s, answer.n, JSON_ALLOW_NUL, NULL) : NULL;
+	if (doc)
+		take_additions(a.failure, doc);
+	else
+		fprintf(stderr, "dlab: warning: the rerun of %s/%s that looks for %s broke off: its process %s. This is not "
+			"your node's fault, and the verdict stands\n", a.again->lab->id, a.again->test->id, a.kind->seeks, e.text);
+	json_decref(doc);
+	buf_done(&answer);
+}
 
 static void rerun(const struct rerun_kind *kind, struct rerun_case *c)
 {
@@ -255,7 +352,9 @@ static void rerun(const struct rerun_kind *kind, struct rerun_case *c)
 	again.store_path = NULL;
 	if (kind->change)
 		kind->change(c, &again);
-	if (kind->add)
+	if (kind->seeks)
+		add_in_own_process((struct addition){ kind, c, &again });
+	else if (kind->add)
 		kind->add(c, &again);
 }
 

@@ -1,7 +1,8 @@
 /* reruns.h - every way in which a failed run is repeated before its verdict is printed.
  *
  * The table in reruns.c has a row for each: its condition, what it changes, and what it adds to the result. Only a
- * rerun of the first stage can change a verdict. */
+ * rerun of the first stage can change a verdict. The others run in a process of their own, so a grader that crashes or
+ * spins there loses only what that row adds. */
 #ifndef DLAB_RERUNS_H
 #define DLAB_RERUNS_H
 
@@ -19,7 +20,7 @@ struct rerun_case {
 	struct result *result;        /* borrowed */
 	const char *run_file;         /* borrowed; or NULL */
 	bool is_doubted;              /* RERUN_CONFIRM: the failure may be dlab's fault */
-	struct needed_faults *faults; /* RERUN_SEARCH: what the failure depends on; owned by the caller, or NULL */
+	json_t *faults;               /* RERUN_SEARCH: what the failure depends on; owned by the caller, or NULL */
 	char *difference;             /* RERUN_SEARCH: how the rerun differed; likewise */
 };
 

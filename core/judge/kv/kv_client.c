@@ -2,6 +2,7 @@
 #include "kv.h"
 
 #include "kv_findings.h"
+#include "missing_node.h"
 #include "play.h"
 
 static const char *const names[] = { [LIN_READ] = "read", [LIN_WRITE] = "write", [LIN_CAS] = "cas" };
@@ -69,7 +70,8 @@ static int node_from(const struct play *p, lane_set nodes, int node)
 	int n = play_nodes(p);
 	if (!(nodes & lanes_all_nodes(play_lanes(p))) && play_is_partial(p)) /* shrink has left out a restart */
 		return node % n;
-	assert(nodes & lanes_all_nodes(play_lanes(p)));
+	if (!(nodes & lanes_all_nodes(play_lanes(p))))
+		missing_node();
 	while (!(nodes & lane_bit(node % n)))
 		node++;
 	return node % n;

@@ -12,6 +12,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "bounded_call.h"
 #include "byzantine.h"
 #include "byzantine_mark.h"
 #include "calls.h"
@@ -20,6 +21,7 @@
 #include "finding_kind.h"
 #include "kit.h"
 #include "machine_trouble.h"
+#include "missing_node.h"
 #include "phase.h"
 #include "profile.h"
 #include "stored_data.h"
@@ -452,6 +454,8 @@ static void read_own_body(struct envelope *e, struct slice body, bool request)
 static void post(struct play *p, int src, int node, struct slice body, struct slice *type)
 {
 	struct envelope e;
+	if (node < 0)
+		missing_node();
 	read_own_body(&e, body, lane_is_client(&p->lanes, src));
 	struct parcel parcel = { .src = src, .node = node, .body = body, .type = trace_type(p->trace, e.type),
 		.in_reply_to = e.in_reply_to };
@@ -763,6 +767,7 @@ static void check_real_time_limit(struct play *p, int64_t test_limit_ms)
 static void look_at_limits(struct play *p)
 {
 	int64_t limit_ms = (p->test->limit_ms ? p->test->limit_ms : LAB_LIMIT_MS) + swarm_extra_limit_ms(p);
+	bounded_call_progress();
 	check_real_time_limit(p, limit_ms);
 	if (p->phase == PLAY_PLAYING && play_now(p) - p->t0_ns > limit_ms * NS_PER_MS)
 		FAIL(p, .rule = "the test ends in time",

@@ -25,6 +25,7 @@
 #include "machine_faults.h"
 #include "machine_trouble.h"
 #include "measure_names.h"
+#include "missing_node.h"
 #include "node_steps.h"
 #include "phase.h"
 #include "phase_log.h"
@@ -568,8 +569,10 @@ static int run_open(struct play *p, int *repeats_left, keep_fn keep, void *ctx, 
 		p->store = NULL;
 		return run_attempt_end(p, &attempt, true) ? RUN_AGAIN : -1;
 	}
+	missing_node_set_run(p);
 	if (setjmp(p->stop) == 0)
 		play_all(p);
+	missing_node_set_run(NULL);
 	bool is_repeated = run_attempt_end(p, &attempt, false);
 	etcd_service_end(p);
 	trace_last_logs(p);

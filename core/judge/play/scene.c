@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "calls.h"
+#include "missing_node.h"
 #include "phase.h"
 #include "play.h"
 #include "test_row.h"
@@ -33,6 +34,8 @@ lane_set scene_here(const struct play *p)
 
 int lane_first(lane_set set)
 {
+	if (!set)
+		missing_node();
 	int i = 0;
 	while (!(set & lane_bit(i)))
 		i++;
@@ -41,6 +44,8 @@ int lane_first(lane_set set)
 
 int play_one(struct play *p, lane_set of)
 {
+	if (!of)
+		missing_node();
 	for (uint64_t skip = rng_below(&p->rng, (uint64_t)lane_set_count(of)); skip > 0; skip--)
 		of &= of - 1;
 	return lane_first(of);

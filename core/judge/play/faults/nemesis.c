@@ -6,6 +6,7 @@
 #include "fault_support.h"
 #include "machine_faults.h"
 #include "machine_trouble.h"
+#include "missing_node.h"
 #include "play.h"
 #include "storm.h"
 #include "storm_clock.h"
@@ -137,6 +138,8 @@ void play_release_held(struct play *p)
 
 static void node_fault(struct play *p, int kind, int node)
 {
+	if (node < 0)
+		missing_node();
 	play_fault_quietly(p, &(struct fault){ .kind = (uint8_t)kind, .from = lane_bit(node) });
 }
 
