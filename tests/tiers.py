@@ -142,6 +142,7 @@ def soak():
     yield script("arm64/run.py", name="arm64", minutes=13 * 60, alone=True)
     for lab in lab_ids():
         yield script("labs/check-labs.py", lab, name=f"lab {lab}", minutes=120, alone=True, lab=lab)
+    yield script("labs/always_ends.py", name="wrong nodes end with -v and --json", minutes=480)
     yield script("labs/large_runs.py", name="large runs", minutes=120)
     yield script("labs/known_misses.py", name="known misses", minutes=120, alone=True)
     yield script("labs/scenario_soak.py", "--nodes", "/c/", name="false alarms in scenarios", minutes=240, alone=True)

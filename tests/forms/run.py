@@ -16,16 +16,14 @@ import pathlib
 import random
 import re
 import shlex
-import subprocess
 import sys
 import tempfile
-import zlib
 
 sys.path[1:1] = [str(pathlib.Path(__file__).resolve().parents[1] / folder) for folder in ("", "labs")]
 import harness
 import recorded_seeds
 from job import Job
-from lab import Lab
+from lab import Lab, commit_number
 from tiers import BUILD, ROOT
 
 DLAB = BUILD / "tests/forms/dlab"
@@ -171,11 +169,6 @@ def chosen_forms(text):
 
 def count(text):
     return text if text == "all" else int(text)
-
-
-def commit_number():
-    commit = subprocess.run(["git", "-C", ROOT, "rev-parse", "HEAD"], capture_output=True, check=False).stdout
-    return zlib.crc32(commit) % 10000
 
 
 def read_options():

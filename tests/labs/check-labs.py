@@ -13,6 +13,7 @@
   every event, fault and time that such a verdict cites is in its run file, and it fits one screen (citations.py);
   each check names a rule; such a verdict cites the rule of `# rule:`, and its claims agree with the run (findings.py);
   each rule of the lesson has a check and a wrong node, or says that it is not tested (rule_table.py);
+  with --ci, a few of them get -v and the search for their faults, and dlab still ends (always_ends.py);
   the first screen of the failure marks only those claims (first_screen.py);
   what is right in another way than the solutions (tests/right/LAB) passes: all, or the part or test of `# part: NAME`;
   the guide names the same messages, tests and points as the judge, and the hints have three levels for each;
@@ -40,6 +41,7 @@ import traceback
 from typing import NamedTuple
 
 sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
+import always_ends
 import citations
 import findings
 import first_screen
@@ -51,7 +53,7 @@ import storm_coverage
 import texts
 from harness import SOAK
 from job import Job
-from lab import DLAB, ROOT, Lab, Share, spread
+from lab import DLAB, ROOT, Lab, Share, commit_number, spread
 
 LANGUAGES = ("c", "python", "go")
 STARTERS = [*LANGUAGES, "python-threads", "goroutines"]
@@ -73,6 +75,7 @@ class Depth(NamedTuple):
     all_wrong: bool = False   # otherwise only the first wrong solution
     recorded: bool = False    # wrong solutions play their recorded seed, and no other
     rerun_one_in: int = 1     # of the wrong solutions; dlab repeats only their failures, which adds source lines
+    search_one_in: int = 0    # of the wrong solutions; they get -v and the search for their faults. 0: none
     real_time: bool = False   # a lab whose own fabric is proc runs there too
     whole: bool = False       # right solutions, further seeds, and every lab in real time
     optimization: str = "-O2"
@@ -81,7 +84,7 @@ class Depth(NamedTuple):
 DEPTHS = {
     "sample": Depth(languages=("c",), recorded=True, optimization="-O0"),
     "ci": Depth(("c", "go"), all_storms=("c",), starters=1, all_wrong=True, recorded=True, rerun_one_in=12,
-                real_time=True, optimization="-O1"),
+                search_one_in=300, real_time=True, optimization="-O1"),
     "quick": Depth(LANGUAGES, starters=len(STARTERS), all_wrong=True, real_time=True),
     "record": Depth(all_wrong=True),
     "whole": Depth(LANGUAGES, all_storms=LANGUAGES, starters=len(STARTERS), all_wrong=True, real_time=True, whole=True),
@@ -301,13 +304,19 @@ def check_wrong(tally, lab, path, fabric, options, rerun=True):
         first, seeds = recorded_seeds.seed_of(path), 1
         advice = f"\n    If a change has moved the seeds, run: tests/labs/check-labs.py --record {lab.id}"
     env = {**os.environ, "COLUMNS": str(citations.SCREEN_COLUMNS), "DLAB_RERUN": str(int(rerun))}
+    one_in = options.depth.search_one_in
+    searches = one_in and always_ends.is_sampled(path, one_in, options.turn)
+    env["DLAB_NO_SHRINK"] = "0" if searches else "1"
     with tempfile.TemporaryDirectory() as folder:  # wrong solutions of one test would overwrite each other's run files
         job = lab.grade("wrong", command, "-t", test, "--fabric", fabric, "--seed", str(first), "--seeds", str(seeds), "-x",
-                        cwd=folder, env=env)
+                        *(["-v"] if searches else []), cwd=folder, env=env)
+        if searches:
+            tally.say(always_ends.has_ended(job), f"{lab.id}: {path.name} ends with -v and --json", job.text[-3000:])
         failed = not error and job.status == 1 and helpful(first_failure(job), "# does not start" not in path.read_text())
         if failed:
             untrue = list(citations.problems(first_failure(job), pathlib.Path(folder, first_failure(job)["file"])))
             tally.say(not untrue, f"{lab.id}: {path.name}: what the verdict cites is in the run", "\n".join(untrue))
+        if failed and not searches:
             unfit = list(citations.screen_problems(first_failure(job), job.text))
             tally.say(not unfit, f"{lab.id}: {path.name}: the verdict fits one screen", "\n".join([*unfit, job.text]))
         if failed and fabric == "sim" and must_name_rules(lab, options):
@@ -409,6 +418,7 @@ def read_options():
         depths.add_argument(f"--{name}", dest="depth", action="store_const", const=DEPTHS[name], help=text)
     parser.add_argument("--verdicts", action="store_true", help="print what each wrong solution is told")
     parser.add_argument("--times", type=int, default=1, help="so many times the seeds")
+    parser.add_argument("--turn", type=int, default=commit_number(), help="selects the sample of --ci; new with each commit")
     parser.add_argument("labs", nargs="*")
     parser.set_defaults(depth=DEPTHS["whole"])
     options = parser.parse_args()

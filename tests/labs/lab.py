@@ -2,9 +2,11 @@
 import collections
 import json
 import os
+import subprocess
 import tempfile
 import threading
 import time
+import zlib
 
 from job import Job
 from tiers import BUILD, ROOT
@@ -17,6 +19,11 @@ Share = collections.namedtuple("Share", "all seeds")
 # What was played, in words; the job that failed, or None; how much of a core the node takes while its run's clock goes, or None
 # when not all tests of seed 1 were played; the tests whose seed 1 did not reach a situation that they state.
 Played = collections.namedtuple("Played", "what failed load missed", defaults=[()])
+
+
+def commit_number():
+    commit = subprocess.run(["git", "-C", ROOT, "rev-parse", "HEAD"], capture_output=True, check=False).stdout
+    return zlib.crc32(commit) % 10000
 
 
 def spread(things, group):
@@ -48,10 +55,10 @@ class Lab:
         """The names of a part's tests; of all for None. A test's own name stands for that one alone."""
         return [t["id"] for t in self.tests if part in (None, t["id"], self.part_of(t["id"]))]
 
-    def run(self, what, words, **more):
+    def run(self, what, words, minutes=60, **more):  # a whole lab in real time takes over ten
         with self.lock:
             self.began = self.began or time.monotonic()
-        job = Job(words, minutes=60, **more)  # a whole lab in real time takes over ten
+        job = Job(words, minutes=minutes, **more)
         with self.lock:
             self.cost[what] += job.cpu
             self.ended = time.monotonic()
