@@ -4,8 +4,8 @@
 These flags start the search for a failure's faults, which takes a lab's scripts into states that no other run reaches.
 A rerun in which the grader crashes or spins counts as a failure here, although dlab survives it.
 
-It takes one node of each test first, and goes on where it was stopped: build/always-ends.json has the nodes that have
-passed on the same sources. `check-labs.py --ci` checks a few nodes in this way, and others for each commit.
+The labs take turns, each with one node of every test first. It goes on where it was stopped: build/always-ends.json has
+the nodes that have passed on the same sources. `check-labs.py --ci` checks a few in this way, and others for each commit.
 
 usage: always_ends.py [--minutes M] [LAB...]      ends with a line `N passed, N failed`
 """
@@ -44,11 +44,11 @@ def test_of(path):
 
 
 def wrong_nodes(names):
-    """Pairs of a lab and a path. The labs are in the order of their names, if there are any."""
+    """Pairs of a lab and a path. `names` selects the labs and their order, unless it is empty."""
     labs = {row["id"]: Lab(row) for row in json.loads(Job([DLAB, "list", "--json"]).text)["labs"]}
     nodes = [(labs[name], path) for name in names or labs for path in sorted((ROOT / "tests/wrong" / name).glob("*.*"))
              if path.suffix in LANGUAGE]
-    return spread(nodes, lambda node: (node[0].id, test_of(node[1])))
+    return spread(spread(nodes, lambda node: (node[0].id, test_of(node[1]))), lambda node: node[0].id)
 
 
 def grade(lab, path):
