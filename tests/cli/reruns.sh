@@ -8,7 +8,8 @@ export DLAB_CONFIRM=0
 nobody() { ! nodes_here; }
 fails() { # TEST: with its verdict, and a report
 	rm -f report.json
-	ok "$1: status 1" exits 1 timeout 600 ./dlab test tally -t "$1" -j 1 -v --json report.json -- "$python" -S "$node" once
+	ok "$1: status 1" exits 1 timeout 600 ./dlab test tally -t "$1" -j 1 -v --json report.json \
+		-- "$python" -S "$node" once
 	ok "$1: the verdict" has 'every node has every number'
 	ok "$1: the report" has '"every node has every number"' report.json
 }

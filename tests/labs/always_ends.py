@@ -5,7 +5,7 @@ These flags start the search for a failure's faults, which takes a lab's scripts
 A rerun in which the grader crashes or spins counts as a failure here, although dlab survives it.
 
 The labs take turns, each with one node of every test first. It goes on where it was stopped: build/always-ends.json has
-the nodes that have passed on the same sources. `check-labs.py --ci` checks a few in this way, and others for each commit.
+the nodes that have passed on the same sources. `check-labs.py --ci` checks a few, and others for each commit.
 
 usage: always_ends.py [--minutes M] [LAB...]      ends with a line `N passed, N failed`
 """
@@ -32,7 +32,8 @@ SLOWEST_SHOWN = 5
 
 def has_ended(job):
     """Of a job that Lab.grade has run with a wrong node."""
-    return job.status == 1 and any(run["verdict"] == "failed" for run in job.runs) and "dlab: warning: the rerun" not in job.text
+    is_reported = job.status == 1 and any(run["verdict"] == "failed" for run in job.runs)
+    return is_reported and "dlab: warning: the rerun" not in job.text
 
 
 def is_sampled(path, one_in, turn):
@@ -54,8 +55,8 @@ def wrong_nodes(names):
 def grade(lab, path):
     command, _ = lab.build(LANGUAGE[path.suffix], path)
     with tempfile.TemporaryDirectory() as folder:
-        return lab.grade("wrong", command, "-t", test_of(path), "--seed", recorded_seeds.seed_of(path), "--seeds", 1, "-v",
-                         cwd=folder, minutes=LIMIT_MINUTES)
+        return lab.grade("wrong", command, "-t", test_of(path), "--seed", recorded_seeds.seed_of(path), "--seeds", 1,
+                         "-v", cwd=folder, minutes=LIMIT_MINUTES)
 
 
 def main():

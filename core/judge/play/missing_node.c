@@ -12,6 +12,6 @@ void missing_node_set_run(struct play *p)
 _Noreturn void missing_node(void)
 {
 	assert(running);
-	play_unknown(running, play_is_partial(running) ? "with a fault omitted, the test's next step has no node to act on" :
+	play_unknown(running, play_is_partial(running) ? "with a fault omitted, the next step has no node to act on" :
 		"the test's next step has no node to act on. This is a bug in the lab");
 }

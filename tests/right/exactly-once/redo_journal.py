@@ -1,5 +1,5 @@
 # part: crash-steps
-"""Keeps each member of its state in a file of its own. A redo journal, which exists only during a save, makes that atomic."""
+"""Keeps each member of its state in its own file. A redo journal that exists only during a save makes that atomic."""
 import os
 import pathlib
 import runpy

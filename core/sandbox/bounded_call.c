@@ -13,8 +13,6 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "child.h"
-
 enum { CHECK_MS = 100 };
 
 /* In the forked process: a flag that it sets, and that its parent clears. */
@@ -95,13 +93,9 @@ static int reap(pid_t pid, bool has_stalled, struct err *e)
 		;
 	if (has_stalled)
 		return err_set(e, "made no progress, and was stopped");
-	if (status == 0)
-		return 0;
-	struct buf how = BUF_EMPTY;
-	child_print_status(&how, status);
-	err_set(e, "%s", buf_cstr(&how));
-	buf_done(&how);
-	return -1;
+	if (WIFSIGNALED(status))
+		return err_set(e, "was killed by signal %d (%s)", WTERMSIG(status), strsignal(WTERMSIG(status)));
+	return status == 0 ? 0 : err_set(e, "exited with status %d", WEXITSTATUS(status));
 }
 
 static int fork_and_wait(const struct bounded_call *call, atomic_bool *progress, struct buf *answer, struct err *e)
