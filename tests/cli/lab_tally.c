@@ -175,8 +175,10 @@ static void play_broken(struct play *p)
 	play_adds(p, &(struct workload){ .clients = 1, .count = 4, .rate = 200, .next = next_add });
 }
 
+static const struct part broken_part = { .id = "broken" };
+
 #define BROKEN(name, defect) { .id = "broken-" name, .title = "the grader breaks in a rerun", .nodes = 3, \
-	.phases = PHASES({ "cut", "n3 is cut off for a while", .play = play_broken, .n = (defect) }) }
+	.part = &broken_part, .phases = PHASES({ "cut", "n3 is cut off", .play = play_broken, .n = (defect) }) }
 
 static const struct test broken_tests[] = {
 	BROKEN("empty-set", EMPTY_SET), BROKEN("empty-choice", EMPTY_CHOICE), BROKEN("no-target", NO_TARGET),
