@@ -15,5 +15,5 @@ if ! command -v "$compiler" >/dev/null; then
 		finish
 	fi
 fi
-ok 'no warnings' make -s V=1 -k -C "$root" -j"$(nproc)" WERROR=1 CC="$compiler" BUILD="$work" objects
+ok 'no warnings' make -s V=1 -k -C "$root" -j"$(nproc)" WERROR=1 UNITS=no CC="$compiler" BUILD="$work" objects
 finish
