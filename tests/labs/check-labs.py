@@ -161,6 +161,8 @@ def tests_to_play(lab, language, depth):
     """Those that a reference plays with seed 1, apart from a plain `dlab test`."""
     if language in depth.all_storms and not depth.whole:  # its plain `dlab test` has seed 1 of the others
         return lab.optional_tests
+    if depth is DEPTHS["sample"]:  # the depth "ci" plays them all
+        return lab.first_tests()
     brief = depth is DEPTHS["ci"] and language == "go" and lab.id in SLOW_IN_GO
     return lab.tests_of(lab.parts[0]["id"] if brief else None)
 
@@ -411,7 +413,7 @@ def check_lab(tally, lab, number, workspaces, options):
 def read_options():
     parser = argparse.ArgumentParser()
     depths = parser.add_mutually_exclusive_group()
-    for name, text in (("sample", "the texts, the C reference with seed 1, and one wrong solution"),
+    for name, text in (("sample", "the texts, the C reference on one test of each part, and one wrong solution"),
                        ("ci", "all storms of the C reference, and every wrong solution with its recorded seed"),
                        ("quick", "seed 1, and nothing by the wall clock that need not be"),
                        ("record", "find and record a seed with which each wrong solution fails")):

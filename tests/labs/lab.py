@@ -55,6 +55,13 @@ class Lab:
         """The names of a part's tests; of all for None. A test's own name stands for that one alone."""
         return [t["id"] for t in self.tests if part in (None, t["id"], self.part_of(t["id"]))]
 
+    def first_tests(self):
+        """The name of the first test of each part."""
+        first = {}
+        for test in self.tests:
+            first.setdefault(self.part_of(test["id"]), test["id"])
+        return list(first.values())
+
     def run(self, what, words, minutes=60, **more):  # a whole lab in real time takes over ten
         with self.lock:
             self.began = self.began or time.monotonic()

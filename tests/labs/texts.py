@@ -132,12 +132,17 @@ def wrong_links(path, text):
 # --- names ---
 
 @functools.lru_cache(maxsize=None)
-def sources(lab):
-    """All that a lab's texts may speak of: its judge, its solutions, its starters, the SDKs."""
-    places = [f"labs/{lab}.c", f"labs/{lab}/*", f"solutions/{lab}/*/*", f"stages/*/{lab}/start*",
-              f"stages/*/{lab}/start/*/*", "core/sdk/*/*", "core/judge/**/*.[ch]", "stages/manual/protocol.md"]
+def words_in(*places):
     files = [path for place in places for path in ROOT.glob(place) if path.is_file()]
     return set(re.findall(r"\w+", " ".join(path.read_text(errors="replace") for path in files)))
+
+
+@functools.lru_cache(maxsize=None)
+def sources(lab):
+    """All that a lab's texts may speak of: its judge, its solutions, its starters, the SDKs."""
+    own = words_in(f"labs/{lab}.c", f"labs/{lab}/*", f"solutions/{lab}/*/*", f"stages/*/{lab}/start*",
+                   f"stages/*/{lab}/start/*/*")
+    return own | words_in("core/sdk/*/*", "core/judge/**/*.[ch]", "stages/manual/protocol.md")
 
 
 def wrong_names(lab, text):
