@@ -1,28 +1,40 @@
-"""`make try` in a new checkout of HEAD, on two cores, against release 0.3.0. Packages are already installed."""
+"""The processor time of `make try` in a new checkout of HEAD, and of `make test` after it, against release 0.6.0.
+
+Both run on two cores. Packages are already installed.
+"""
 import os
 import subprocess
 import time
 
-from timing import ROOT, TINY, on_two_cores
+from timing import ROOT, TINY, cpu_seconds, on_two_cores
 
-BASELINE = "c79551a6"
-GOAL = 0.6
+BASELINE = "1f8711c4"
+GOALS = {"try": 0.65, "test": 0.7}
 
 
-def seconds_to_try(commit, tree):
+def time_targets(commit, tree):
+    """For each target, its processor time and its wall time."""
     tree.mkdir()
     archive = subprocess.check_output(["git", "archive", commit], cwd=ROOT)
     subprocess.run(["tar", "-x", "-C", tree], input=archive, check=True)
-    began = time.monotonic()
-    subprocess.run(["make", "help" if TINY else "try"], cwd=tree, env={"PATH": os.environ["PATH"], "HOME": str(tree)},
-                   check=True, stdout=subprocess.DEVNULL, preexec_fn=on_two_cores)
-    return time.monotonic() - began
+    times = {}
+    for target in GOALS:
+        began, cpu = time.monotonic(), cpu_seconds()
+        done = subprocess.run(["make", "help" if TINY else target], cwd=tree, preexec_fn=on_two_cores, text=True,
+                              env={"PATH": os.environ["PATH"], "HOME": str(tree)}, stdin=subprocess.DEVNULL,
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+        times[target] = cpu_seconds() - cpu, time.monotonic() - began
+        if done.returncode:
+            raise SystemExit(f"bench: `make {target}` failed at {commit}\n{done.stdout[-6000:]}")
+    return times
 
 
 def run(report, folder):
-    what = f"make try against {BASELINE}"
     if subprocess.run(["git", "cat-file", "-e", BASELINE], cwd=ROOT, capture_output=True).returncode:
-        report.line(what, "not measured: the commit is not in the git history")
+        report.line(f"make try and make test against {BASELINE}", "not measured: the commit is not in the git history")
         return
-    before, now = (seconds_to_try(commit, folder / commit) for commit in (BASELINE, "HEAD"))
-    report.at_most(what, now / before, GOAL, f"{now:.0f} s, was {before:.0f} s: {now / before:.2f} times")
+    baseline, head = (time_targets(commit, folder / commit) for commit in (BASELINE, "HEAD"))
+    for target, goal in GOALS.items():
+        (before, _), (now, wall) = baseline[target], head[target]
+        report.at_most(f"make {target}, processor time against {BASELINE}", now / before, goal,
+                       f"{now:.0f} s, was {before:.0f} s: {now / before:.2f} times; {wall:.0f} s of wall time")
