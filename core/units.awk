@@ -55,7 +55,8 @@ FNR == 1 {
 	}
 }
 /^\t+(struct|union) [a-z_0-9]+ [{]/ { declare("tag:" $2) }
-in_static && /^\t[a-z_0-9]+(\[\])? = [{]/ { declare(word($0)) }
+/^[a-z]/ { in_static = 0 }
+in_static && /^\t[a-z_0-9]+(\[\])? = / { declare(word($0)) }
 !in_enum && !in_static && /^([ \t\/]|$)/ { next }
 { gsub(/\/[*][^*]*[*]\//, ""); sub(/\/[*\/].*/, "") }
 /^#include "/ { split($0, quoted, "\""); includes[FILENAME] = includes[FILENAME] " " quoted[2] }
@@ -65,10 +66,10 @@ in_static && /^\t[a-z_0-9]+(\[\])? = [{]/ { declare(word($0)) }
 /^#define/ { declare(word($2)); if (!is_header) undefs[FILENAME] = undefs[FILENAME] "#undef " word($2) "\n" }
 /^#/ { next }
 in_enum { if (!/^[ \t]*[*]/) constants($0); next }
-in_static { if (/^[}]/) variables_or_function(substr($0, 2)); in_static = !/^([^\t].*)?;|[}]; *$/; next }
+in_static { if (/^[}]/) variables_or_function(substr($0, 2)); next }
 match($0, /(struct|union|enum) [a-z_0-9]+ [{]/) { declare("tag:" last_word(substr($0, RSTART, RLENGTH - 1))) }
 /^(static |const )*enum[a-z_0-9 ]*[{]/ { constants(substr($0, index($0, "{") + 1)); next }
-/^static [^(]*([={]|$)/ && !/; *$/ { in_static = 1 }
+/^static [^(]*([={]|$)/ && !/; *$/ { in_static = 1 } # variables whose declaration goes on in the next line
 /^(static|typedef|extern) / || (is_header && !/^((struct|union) [a-z_0-9]+( [{]|;)|[}])/) { variables_or_function($0) }
 
 function folder_of(file) {
