@@ -1,10 +1,12 @@
 #!/usr/bin/env python3
 """The Makefile compiles files together, and gives the same program as it would from single files."""
 import os
+import shutil
 
 from harness import ROOT, Case, main, run
 
 LINK = "program: $(filter-out %/labs.o,$(OBJ))\n\t$(CC) -o $@ $^\n"
+HIDDEN_CLASH = "#define STATIC(name) static int name\nSTATIC(calls);"
 MAIN = """#include <stdio.h>
 #include "counters.h"
 int main(void) { int first = one(); printf("%d %d %s\\n", first, two(), __FILE__); }
@@ -37,12 +39,14 @@ class Units(Case):
             os.utime(path, (path.stat().st_mtime - 10,) * 2)
         (self.sources / name).write_text((self.sources / name).read_text().replace(old, new))
 
-    def make(self, status=0):
+    def make(self, status=0, compiler="gcc"):
+        if not shutil.which(compiler):
+            self.skipTest(f"{compiler} is not installed")
         return run("make", "-f", "Makefile", "-f", "link.mk", "program", "BUILD=build", "WERROR=1", cwd=self.folder,
-                   env={"MAKEFLAGS": ""}, status=status)
+                   env={"MAKEFLAGS": "", "CC": compiler}, status=status)
 
     def assert_prints(self, numbers):
-        self.assertRegex(run(self.folder / "program"), rf"^{numbers} (\./)?core/net/print\.c$")
+        self.assertRegex(run(self.folder / "program"), rf"^{numbers} core/net/print\.c$")
 
     def test_an_edit_ends_the_unit(self):
         self.assertIn("(3 files)", self.make())
@@ -71,11 +75,16 @@ class Units(Case):
         self.assert_prints("1 1")
 
     def test_a_clash_that_the_plan_misses_merges_no_variables(self):
-        self.write_counter("two", "#define STATIC(name) static int name\nSTATIC(calls);")
+        self.write_counter("two", HIDDEN_CLASH)
         self.assertIn("(3 files)", self.make())
         self.assert_prints("1 1")
         self.edit("counters.h", "int two(void);", "int two(int);")  # the fallback has recorded its headers
         self.assertIn("error: ", self.make(status=2))
+
+    def test_nor_does_it_with_clang(self):
+        self.write_counter("two", HIDDEN_CLASH)
+        self.make(compiler="clang")
+        self.assert_prints("1 1")
 
     def test_a_warning_names_its_file_and_line(self):
         self.write_counter("two", "static int unused;\n#define calls *(int[]){ 0 }")
