@@ -12,8 +12,6 @@
 #include "vr_messages.h"
 #include "wording.h"
 
-#define OWN_OFFER "Its own log counts only if it sends do_view_change to itself too"
-
 static const struct wording
 	not_primary = { "Safety: only the primary of a view leads it", VR_PAPER "4",
 		"{x} for view {0} comes from {y}", "{a} sent it at {@a}",
@@ -78,15 +76,15 @@ static const struct wording
 	few_offers = { "Quorum: a new primary waits for the logs of a majority", VR_PAPER "4.2",
 		"do_view_change for view {0} from {1} of the {2} replicas, before start_view",
 		"{a} sent start_view at {@a}, with such messages from {x}",
-		"does {a} count each sender once, and only for this view? " OWN_OFFER,
+		"does {a} count each sender once, and only for this view?",
 		.lesson_rule = RULE_LOG_SELECTION, .subject = SUBJECT("view", "{0}", 0),
 		.claims = { CLAIM_WRONG('a', "started it") } },
 	wrong_log = { "Safety: a new view starts from the most recent log", VR_PAPER "4.2",
 		"view {0} begins with the log of {a}, which has last_normal {1} and length {2}",
 		"{b} sent start_view at {@b} with {x}",
-		"does {b} compare last_normal first, and the length only to break a tie? " OWN_OFFER,
+		"does {b} compare last_normal first, and the length only to break a tie? Its own log is one of them",
 		.lesson_rule = RULE_LOG_SELECTION, .subject = SUBJECT("view", "{0}", 0),
-		.claims = { CLAIM('a', "offered {2} from view {1}"), CLAIM_WRONG('b', "started with another log") } },
+		.claims = { CLAIM('a', "had {2} from view {1}"), CLAIM_WRONG('b', "started with another log") } },
 	reused_nonce = { "Uniqueness: each recovery has a new nonce", VR_PAPER "4.3",
 		"a nonce that {a} has not used before its crash", "{a} sent the nonce {x} at {@a}, and again at {@b}",
 		"a delayed response to the earlier recovery would look fresh. Does {a} draw its nonce at random?",
@@ -399,16 +397,46 @@ static _Noreturn void fail_selection(struct play *p, const struct vr_view *v, co
 	const struct vr_message *taken = v->offers;
 	while (taken && !(taken->op == v->start->op && begins_with(v->start, taken)))
 		taken = taken->next;
-	FAIL_AS(p, &wrong_log, .at = { best->e->seq, v->start->e->seq }, .n = { v->number, best->last_normal, best->op },
+	FAIL_AS(p, &wrong_log, .at = { best->e->seq, v->start->e->seq }, .n = { v->number, log_view(best), best->op },
 		.text = { taken ? play_text(p, "the log of %s, which has last_normal %lld and length %lld",
 			play_node_name(p, taken->e->src), (long long)taken->last_normal, (long long)taken->op) :
 			play_text(p, "another log, of length %lld", (long long)v->start->op) },
 		.hint = taken ? NULL : "no do_view_change that {b} received had this log. Does {b} replace its whole "
-			"uncommitted log with the selected one, before it executes anything? " OWN_OFFER);
+			"uncommitted log with the selected one, before it executes anything?");
+}
+
+/* How many operations at the start of this message's log are those of the view. */
+static int64_t common_length(const struct vr_message *start, const struct vr_view *v)
+{
+	int64_t n = 0;
+	while (n < start->op && (size_t)n < v->log_n && v->log[n].first && same_value(v->log[n].request, start->entries[n]))
+		n++;
+	return n;
+}
+
+/* A primary may count its own log without a message to itself. That log is hidden, but at least as recent as what the
+ * primary has vouched for. So the view may begin with any earlier view's log that is recent enough. */
+static void check_selection_with_own_log(struct vr *x, struct play *p, struct vr_view *v, const struct vr_message *best)
+{
+	int primary = v->start->e->src;
+	const struct vr_message *vouched = x->replicas[primary].vouched;
+	view_of(x, p, 0);
+	for (const struct vr_view *old = x->views; old; old = old->next) {
+		if (old->number >= v->number || (old->number > 0 && !old->start))
+			continue;
+		const struct vr_message log = { .kind = VR_DO_VIEW_CHANGE, .last_normal = old->number,
+			.op = common_length(v->start, old) };
+		if (log.op >= old->inherited && !(vouched && is_more_recent(vouched, &log)) &&
+			lane_set_count(outranked(v, &log) | lane_bit(primary)) >= majority(p)) {
+			v->inherited = log.op;
+			return;
+		}
+	}
+	fail_selection(p, v, vouched && is_more_recent(vouched, best) ? vouched : best);
 }
 
 /* The primary may use any majority of the offers that it has received, and may append to the log that it selects. */
-static void check_selection(struct play *p, struct vr_view *v)
+static void check_selection(struct vr *x, struct play *p, struct vr_view *v)
 {
 	const struct vr_message *best = NULL, *selected = NULL;
 	for (const struct vr_message *offer = v->offers; offer; offer = offer->next) {
@@ -417,13 +445,16 @@ static void check_selection(struct play *p, struct vr_view *v)
 			begins_with(v->start, offer))
 			selected = offer;
 	}
-	lane_set senders = best ? outranked(v, best) : 0;
-	if (!best || lane_set_count(senders) < majority(p))
+	lane_set senders = best ? outranked(v, best) : 0, primary = lane_bit(v->start->e->src);
+	if (!best || lane_set_count(senders | primary) < majority(p))
 		FAIL_AS(p, &few_offers, .at = { v->start->e->seq }, .n = { v->number, majority(p), play_nodes(p) },
 			.text = { say_only(p, senders) }, .claims = { CLAIM(best ? best->e->seq : 0, "offered its log") });
-	if (!selected)
+	if (selected)
+		v->inherited = selected->op;
+	else if (senders & primary)
 		fail_selection(p, v, best);
-	v->inherited = selected->op;
+	else
+		check_selection_with_own_log(x, p, v, best);
 }
 
 /* --- recovery --- */
@@ -551,7 +582,7 @@ static void check_message(struct vr *x, struct play *p, const struct vr_message 
 	if (m->kind == VR_RECOVERY_RESPONSE && is_from_primary(p, m))
 		check_nothing_forgotten(x, p, m);
 	if (m == v->start && m->view > 0)
-		check_selection(p, v);
+		check_selection(x, p, v);
 	check_entries(x, p, m);
 	if (m->commit > x->committed)
 		fail_early_commit(x, p, m);
