@@ -7,6 +7,7 @@
 #define HOTSTUFF_PAPER "Yin and others (2019), "
 
 enum { VIEWS_PER_TURN = 10 };
+enum { HOTSTUFF_COPIES_MS = 50 }; /* the copies of one message need not leave in one handler */
 
 /* The numbers of the lesson's rules. */
 enum {

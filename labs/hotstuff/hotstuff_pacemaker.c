@@ -60,15 +60,14 @@ static const struct wording
 
 #define NEW_VIEW BFT_MATCH(.type = "new_view")
 
-/* The receivers of the copies that n4 sent together with this one. */
-static lane_set receivers_of(struct bft_script *s, const struct event *first)
+/* Waits, and returns the receivers of all copies of this message. */
+static lane_set receivers_after(struct bft_script *s, const struct event *first, int64_t ms)
 {
 	lane_set to = 0;
-	play_for(s->play, 1);
+	play_for(s->play, ms);
 	for (uint64_t seq = first->seq; seq <= trace_count(play_trace(s->play)); seq++) {
 		const struct event *e = trace_at(play_trace(s->play), seq);
-		if (e->t_ns == first->t_ns && bft_is_authored(s->play, e, "new_view") && e->dst != N4 &&
-			bft_int(e, "view") == bft_int(first, "view"))
+		if (bft_is_authored(s->play, e, "new_view") && e->dst != N4 && bft_int(e, "view") == bft_int(first, "view"))
 			to |= lane_bit(e->dst);
 	}
 	return to;
@@ -80,7 +79,9 @@ static const struct event *expect_request(struct bft_script *s, struct bft_wait 
 	struct play *p = s->play;
 	s->since = trace_count(play_trace(p));
 	const struct event *e = bft_expect_after(s, NEW_VIEW, wait, wait.least_ms ? &first_timeout : &further_timeout);
-	lane_set receivers = receivers_of(s, e);
+	lane_set receivers = receivers_after(s, e, 1);
+	if (to & ~receivers)
+		receivers = receivers_after(s, e, HOTSTUFF_COPIES_MS);
 	const char *hint = NULL;
 	if (receivers != to || bft_int(e, "view") != view)
 		hint = wait.least_ms ? "does the first timeout in each view ask only the next leader, counting from the view "

@@ -204,11 +204,23 @@ static struct hotstuff_block extend(struct bft_script *s, struct hotstuff_block 
 	return b;
 }
 
+/* A replica may send its vote to others too, in any order. Returns the copy for n1, or else the first. */
+static const struct event *copy_for_leader(struct play *p, const struct event *vote)
+{
+	if (vote->dst == N1)
+		return vote;
+	play_for(p, HOTSTUFF_COPIES_MS);
+	FOR_EVENTS(e, p, vote->seq, EVENT_SEND, NULL)
+		if (e->src == N4 && e->dst == N1 && fields_same(e->text, vote->text, "sig"))
+			return e;
+	return vote;
+}
+
 void hotstuff_play_vote(struct play *p)
 {
 	struct bft_script *s = bft_script_of(p);
 	struct hotstuff_block b = extend(s, HOTSTUFF_GENESIS, 1, s->newer);
-	const struct event *vote = bft_expect(s, VOTE_IN(1, s->newer), &no_vote);
+	const struct event *vote = copy_for_leader(p, bft_expect(s, VOTE_IN(1, s->newer), &no_vote));
 	if (vote->dst != N1 || strcmp(bft_string(p, vote, "parent"), b.parent) != 0)
 		FAIL_AS(p, &wrong_vote, .at = { vote->seq },
 			.text = { play_text(p, "%s to %s", play_quote(p, vote->text), lane_name(play_lanes(p), vote->dst)) });
