@@ -7,6 +7,8 @@
 #include "phase.h"
 #include "wording.h"
 
+#include <stdlib.h>
+
 #define GUIDE "the lab's guide, parts 1 and 3"
 
 enum { SHORTEST_MS = ATTEMPT_MS - ATTEMPT_TOLERANCE_MS, LONGEST_MS = ATTEMPT_MS + ATTEMPT_TOLERANCE_MS };
@@ -183,10 +185,17 @@ static bool follow_step(const struct execution *x, struct job *const *calls, str
 	return true;
 }
 
+/* The reply may leave just after the span has ended, and so after the last event of the run. */
+static bool has_just_ended(const struct execution *x, const struct span *s)
+{
+	int64_t end_ms = time_ms(x, x->arrived) + (s->end_ms - s->start_ms);
+	return llabs(time_ms(x, trace_count(play_trace(x->p))) - end_ms) <= TIME_TOLERANCE_MS;
+}
+
 static void follow_execution(const struct execution *x)
 {
 	const struct span *own = x->has_spans ? server_span(x->job, x->parent_id) : NULL;
-	if (own && !x->replied)
+	if (own && !x->replied && !has_just_ended(x, own))
 		FAIL_AS(x->p, &no_reply, .at = { x->arrived }, .text = { x->job->name });
 	if (!x->replied)
 		return;
