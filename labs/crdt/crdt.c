@@ -352,6 +352,8 @@ static const struct test tests[] = {
 		{ "relay", "nodes meet in pairs, so a word can precede its parent", .play = text_play_relay,
 			.needs = EXACT_TIME },
 		{ "skew", "nodes with slow wall clocks insert before new words", .play = text_play_skew,
+			.needs = EXACT_TIME },
+		{ "lone-edits", "an insert and a delete must each spread on their own", .play = text_play_lone_edits,
 			.needs = EXACT_TIME }) },
 	{ .id = "text-typing", .title = "concurrent phrases do not interleave", .points = 5, RGA, .nodes = 2,
 		.needs = MAY_MISS, .phases = PHASES(

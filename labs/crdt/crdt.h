@@ -90,6 +90,7 @@ void text_next_edit(struct play *, struct op *, struct rng *, struct buf *body, 
 void text_each(struct play *, const struct op *);
 void text_judge(struct play *);
 void text_play_relay(struct play *);
+void text_play_lone_edits(struct play *);
 void text_play_skew(struct play *);
 
 /* --- crdt_typing.c --- */

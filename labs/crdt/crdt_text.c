@@ -361,6 +361,18 @@ void text_play_relay(struct play *p)
 	crdt_relay(p, relay_edit, text_judge);
 }
 
+/* --- edits that no later edit carries along --- */
+
+void text_play_lone_edits(struct play *p)
+{
+	int node = play_one(p, scene_all(p));
+	send_edit(p, node, true, 0);
+	crdt_sync(p);
+	send_edit(p, node, false, 0);
+	crdt_sync(p);
+	text_judge(p);
+}
+
 /* --- skewed clocks --- */
 
 static void set_skew(struct play *p, lane_set nodes, int64_t ms)
