@@ -23,6 +23,7 @@
 #include "parts/boundary_crashes.h"
 #include "parts/pictures.h"
 #include "parts/raft.h"
+#include "parts/raft_candidates.h"
 #include "parts/write_crash.h"
 #include "phase.h"
 #include "query.h"
@@ -578,6 +579,23 @@ static void crash_holder(struct play *p, lane_set set, int64_t crashes_leader)
 	play_for(p, ELECTION_MS);
 }
 
+static void write_unanswered(struct play *p, int node)
+{
+	struct kv_client *c = kv_client_new(p, kv_of(p), lane_bit(node));
+	struct kv_op *write = kv_write(p, c, 0);
+	kv_try(p, write, node);
+	kv_let_go(c, write);
+}
+
+static void meet_three_candidates(struct play *p, lane_set set, int64_t n)
+{
+	struct world *w = play_data(p);
+	(void)set;
+	(void)n;
+	if (has_reports(p))
+		raft_meet_three_candidates(&w->raft, p, lane_first(leader(p)), write_unanswered);
+}
+
 /* --- a leader that is one no more, and does not know it --- */
 
 /* Its clients wait for what is in its log alone. The others put something else there, and then it hears of them. */
@@ -853,7 +871,7 @@ static const struct scene_word words[] = {
 	{ .name = "crash-follower", .act = crash_holder }, { .name = "fill-log", .act = fill_log },
 	{ .name = "reelected", .act = await_reelection, .n = SETTLE_MS },
 	{ .name = "isolate-winner", .act = isolate_winner, .n = SETTLE_MS },
-	{ .name = "crowd", .act = crowd },
+	{ .name = "crowd", .act = crowd }, { .name = "three-candidates", .act = meet_three_candidates },
 	{ .name = "until-compacted", .act = kv_until_compacted, .n = 2 * SNAPSHOT_ENTRIES },
 	{ .name = "tear-compaction", .act = tear_compaction, .n = 2 * SNAPSHOT_ENTRIES },
 	{ .name = "ask-deposed", .act = ask_deposed }, { .name = "retry-unchanged", .act = retry_unchanged },
@@ -1046,7 +1064,9 @@ static const struct test tests[] = {
 		{ "relayed", "a node installs a snapshot, leads and passes it on",
 			.script = "rate 0; write; for 300; a = leader; b = 2 of all-a; c = 1 of b; d = b-c; alone b; "
 				"load here 60; until-compacted a; alone d; for 500; star c all-ab; reelected c; star c all-a; "
-				"for 500; star d all-ab; reelected d; for 100; heal; for 300" }) },
+				"for 500; star d all-ab; reelected d; for 100; heal; for 300" },
+		{ "votes", "a node restarts between the requests of three candidates", .needs = EXACT_TIME,
+			.script = "write; for 300; three-candidates; write" }) },
 	{ STORMS, .points = 4, .nodes = 3, .play = play_with_sessions, .config = "{\"snapshot_entries\":10}",
 		.swarm.max_nodes = 5, .phases = PHASES(
 		{ "faults", "clients time out, switch nodes and resend completed requests", .script = "storm 1500",

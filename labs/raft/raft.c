@@ -206,7 +206,10 @@ static const struct test tests[] = {
 		{ "leader", "only the leader crashes and restarts",
 			.script = "a = leader; kill a; commit; start a; commit; caught-up" },
 		{ "backlog", "a follower misses 1,100 commands, and all nodes restart", .needs = EXACT_TIME,
-			.script = "backlog 1100" }) },
+			.script = "backlog 1100" },
+		{ "first-entry", "a new leader restarts before it gets a command",
+			.script = "commit; caught-up; a = leader; c = 1 of all-a; kill c; restart a; b = leader; for 200; "
+				"kill all; for 100; start bc; commit; start all; commit" }) },
 	{ .id = "persist-one-by-one", .title =
 		"different majorities restart in turn", .points = 3, .nodes = 5, PART(persist),
 		.script = "commit 3; a = leader; b = 2 of all-a; kill b; commit 3; kill all; c = 1 of all-b; start b; for 500; "
@@ -232,7 +235,14 @@ static const struct test tests[] = {
 		{ "torn-write", "a new candidate crashes after its first file write", .needs = EXACT_STEPS,
 			.script = "torn-vote" },
 		{ "torn-grant", "a voter crashes after each file write of its vote", .needs = EXACT_TIME,
-			.play = raft_crash_votes }) },
+			.play = raft_crash_votes },
+		{ "known-term", "a node refuses one candidate, votes for the next, and restarts", .needs = EXACT_TIME,
+			.play = raft_vote_in_known_term },
+		{ "new-term", "nodes restart as a heartbeat or a reply raises their term",
+			.script = "heal; start all; commit; a = leader; kill a; commit; start a; restart-in-new-term a; commit; "
+				"a = leader; hold a; deaf a; commit; b = leader; c = 1 of all-ab; star c a; release a; "
+				"restart-in-new-term a; heal; commit; "
+				"a = leader; kill a; commit; b = leader; c = 1 of all-ab; star c a; start a; restart-in-new-term a" }) },
 	{ .id = "persist-replaced", .title = "log truncation survives a crash", .points = 2, .nodes = 5, PART(persist),
 		.needs = NEEDS_BITE, .phases = PHASES(
 		{ "short", "two entries replace eight",
@@ -374,7 +384,10 @@ static const struct test tests[] = {
 				"caught-up; kill m-b; heal; commit-with-uninformed b 2; start all; commit; caught-up" },
 		{ "commit", "a follower restarts, unaware that a change has committed", .needs = EXACT_TIME,
 			.script = THREE_OF_FOUR "deaf c; hold b; begin-removal d; for 110; deaf b; release b; for 10; restart b; "
-				"end-removal b" }) },
+				"end-removal b" },
+		{ "own-change", "a leader restarts, and meets a node that missed its change", .needs = EXACT_TIME,
+			.script = "start members; commit; caught-up; a = leader; c = 1 of members-a; kill c; remove c; "
+				"kill members; for 100; start ac; for 1000; kill c; start members; commit" }) },
 	{ .id = "member-remove", .title = "changes are refused, and followers removed", .points = 2, .kind = TEST_LIVENESS,
 		.nodes = 4, PART(member), .needs = NEEDS_BITE, .phases = PHASES(
 		{ "malformed", "the leader gets malformed changes, a follower a valid one",

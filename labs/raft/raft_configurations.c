@@ -118,7 +118,8 @@ static void take_entry(struct configurations *all, struct play *p, const struct 
 	struct slice list = field_value(e->text, "members");
 	int64_t index = report_number(e->text, "index");
 	all->applied = index > all->applied ? index : all->applied;
-	if (!list.n || list.s[0] != '[' || field_is_true(e->text, "snapshot"))
+	if (!list.n || list.s[0] != '[' || field_is_true(e->text, "snapshot") ||
+		raft_is_initial_entry(&raft_world(p)->raft, index))
 		return;
 	const struct configuration c = { index, raft_names(p, play_json(p, list)), e->seq };
 	if (!c.members)

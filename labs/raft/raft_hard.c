@@ -559,6 +559,8 @@ void raft_garbage(struct play *p, lane_set set, int64_t gap_ms)
 		.lesson_rule = RULE_MALFORMED };
 	const struct raft_world *w = raft_world(p);
 	int64_t term = w->raft.top_term, next = w->index + 1;
+	/* The cluster was idle before the last command. A leader that appended no-ops then may go on with that. */
+	bool appends_no_ops = w->index > 1 && w->index <= w->raft.log.entries && !w->raft.log.entry[w->index - 1].command.s;
 	(void)set;
 	for (size_t i = 0; i < ARRAY_LEN(garbage); i++) {
 		for (int node = 0; node < play_nodes(p); node++)
@@ -567,8 +569,10 @@ void raft_garbage(struct play *p, lane_set set, int64_t gap_ms)
 	}
 	need_propose_rejected(p);
 	raft_need_commits(p, 1, 0);
+	if (appends_no_ops)
+		play_skip(p, "the check that the log is unchanged", "the leader appends no-op entries while it is idle");
 	if (play_supports(p, EXACT_TIME, "the check that the term and the log are unchanged") &&
-		(w->raft.top_term != term || w->index != next))
+		(w->raft.top_term != term || (w->index != next && !appends_no_ops)))
 		FAIL_AS(p, &changed, .n = { term, next, w->raft.top_term, w->index }, .nodes = scene_all(p),
 			.hint = w->raft.top_term >= 1000 ? "a client's malformed message had such a term. Does the node check the "
 				"sender before it adopts a term?" : w->raft.top_term == term ? "which malformed request was appended? "

@@ -887,6 +887,7 @@ static const struct scene_word words[] = {
 	{ .name = "burst", .act = raft_burst }, { .name = "backup", .act = raft_backup },
 	{ .name = "wins", .act = raft_wins }, { .name = "forgotten-vote", .act = raft_forgotten_vote },
 	{ .name = "held-vote", .act = raft_held_vote },
+	{ .name = "restart-in-new-term", .act = raft_restart_in_new_term, .n = 2000 },
 	{ .name = "torn-vote", .act = raft_torn_vote, .n = 100 }, { .name = "figure-8", .act = raft_figure_8 },
 	{ .name = "figure-8-random", .act = raft_figure_8_random }, { .name = "churn", .act = raft_churn },
 	{ .name = "storm", .act = raft_storm }, { .name = "garbage", .act = raft_garbage },

@@ -2,6 +2,7 @@
 #include "field.h"
 #include "parts/boundary_crashes.h"
 #include "parts/pivot.h"
+#include "parts/raft_candidates.h"
 #include "parts/write_crash.h"
 #include "raft_steps.h"
 #include "redelivery.h"
@@ -158,36 +159,9 @@ void raft_crash_rejections(struct play *p, lane_set set, int64_t times)
 	play_sometimes(p, crashes > 0, "a follower crashes right after it rejects an append_entries");
 }
 
-enum { STAND_ALONE_MS = 700, STEP_MS = 2 };
+/* --- a crash in a vote --- */
 
-struct candidacy {
-	int64_t term;
-	struct past_messages requests;
-};
-
-static bool is_candidate(struct play *p, void *node)
-{
-	return raft_node(p, *(int *)node)->role == RAFT_CANDIDATE;
-}
-
-/* The isolated node starts one election, which no other node hears of, and crashes. With pre-vote it needs helpers. */
-static struct candidacy stand_unheard(struct play *p, int node, lane_set helpers, int voter)
-{
-	struct candidacy c = { .term = -1 };
-	if (!play_until(p, is_candidate, &node, STAND_ALONE_MS)) {
-		scene_star(p, node, helpers);
-		play_until(p, is_candidate, &node, LEADER_MS);
-		scene_alone(p, scene_all(p));
-	}
-	if (is_candidate(p, &node)) {
-		uint64_t handler = trace_at(play_trace(p), raft_node(p, node)->term_seq)->cause;
-		play_for(p, STEP_MS);
-		c.term = raft_node(p, node)->term;
-		c.requests = past_messages(p, handler, lane_bit(node), lane_bit(voter));
-	}
-	play_kill(p, node);
-	return c;
-}
+enum { STEP_MS = 2 };
 
 static int voter_of(struct play *p, int leader)
 {
@@ -225,9 +199,9 @@ static bool crash_in_vote(struct play *p, int nth)
 	if (successor < 0)
 		return true;
 	lane_set candidates = lane_bit(old) | lane_bit(successor), helpers = scene_all(p) & ~candidates & ~lane_bit(voter);
-	const struct candidacy outdated = stand_unheard(p, old, helpers, voter);
+	const struct raft_candidacy outdated = raft_stand_unheard(&raft_world(p)->raft, p, old, helpers, voter);
 	play_start(p, successor);
-	const struct candidacy current = stand_unheard(p, successor, helpers, voter);
+	const struct raft_candidacy current = raft_stand_unheard(&raft_world(p)->raft, p, successor, helpers, voter);
 	scene_star(p, voter, candidates);
 	play_start(p, voter);
 	write_crash_arm(p, voter, nth);
@@ -252,6 +226,42 @@ void raft_crash_votes(struct play *p)
 		raft_need_applied(p, CAUGHT_UP_MS);
 		has_more_writes = crash_in_vote(p, nth);
 	}
+}
+
+/* --- a crash after a handler that changes only the term, or only the vote --- */
+
+struct known_term {
+	int node;
+	int64_t term;
+};
+
+static bool has_new_term(struct play *p, void *arg)
+{
+	const struct known_term *k = arg;
+	return raft_node(p, k->node)->term > k->term;
+}
+
+/* Restarts the node before a later save of its vote or log can include the new term. */
+void raft_restart_in_new_term(struct play *p, lane_set set, int64_t limit_ms)
+{
+	if (!set)
+		return;
+	struct known_term k = { lane_first(set), raft_node(p, lane_first(set))->term };
+	if (play_until(p, has_new_term, &k, limit_ms))
+		scene_restart(p, set);
+}
+
+static void propose_unanswered(struct play *p, int leader)
+{
+	enum { PROPOSAL_MS = 100 };
+	raft_send(p, leader, PROPOSAL_MS);
+}
+
+void raft_vote_in_known_term(struct play *p)
+{
+	play_calm(p);
+	commit_everywhere(p, 0);
+	raft_meet_three_candidates(&raft_world(p)->raft, p, raft_need_leader(p), propose_unanswered);
 }
 
 /* --- a crash of the only node that two majorities share --- */

@@ -123,6 +123,7 @@ struct raft_sent {
 	struct raft_sent_entry { int64_t term, leader_term; uint64_t seq; bool is_committed; } *at; /* from index 1 */
 	size_t n, cap;
 	int64_t commit; /* the highest leader_commit */
+	bool has_begun; /* some node has sent an append_entries */
 };
 
 /* All lists are in the run's arena. */
@@ -148,6 +149,9 @@ void raft_begin(struct raft *, struct play *, enum raft_reports asked, lane_set 
 void raft_begin_group(struct raft *, struct play *, lane_set members);
 /* The last index that a node has applied in this term or an earlier one. Every later leader has that entry. */
 int64_t raft_committed_by(const struct raft *, int64_t term);
+/* Whether this applied entry precedes every election and every command. Many libraries start each log with such
+ * entries, which hold the initial configuration. They need no leader and no acknowledgements. */
+bool raft_is_initial_entry(const struct raft *, int64_t index);
 /* From `watch`. */
 void raft_watch(struct raft *, struct play *, const struct event *);
 /* At the end of a play: what still waits to be judged. */

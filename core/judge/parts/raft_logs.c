@@ -398,8 +398,19 @@ static void need_same_entries(struct raft *r, struct play *p, const struct event
 		sent->at[sent->commit].is_committed = sent->at[sent->commit].leader_term == leader_term;
 }
 
+/* What the first leader has committed before it has sent anything are initial entries (raft_is_initial_entry). */
+static void take_initial_entries(struct raft *r, const struct event *e)
+{
+	int64_t prev = report_number(e->text, "prev_log_index"), commit = report_number(e->text, "leader_commit");
+	if (commit > 0 && commit <= prev)
+		r->proof.confirmed = commit;
+}
+
 static void take_append(struct raft *r, struct play *p, const struct event *e)
 {
+	if (!r->sent.has_begun)
+		take_initial_entries(r, e);
+	r->sent.has_begun = true;
 	need_committed(&r->proof, p, e);
 	need_same_entries(r, p, e);
 }

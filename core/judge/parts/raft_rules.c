@@ -455,13 +455,24 @@ static void take_state(struct play *p, struct raft *r, const struct event *e)
 
 /* --- apply reports --- */
 
+bool raft_is_initial_entry(const struct raft *r, int64_t index)
+{
+	if (index < 1 || index > r->log.entries || r->log.entry[index].digest > 0 || r->log.entry[index].command.s)
+		return false;
+	for (const struct raft_vote *v = r->proof.votes; v; v = v->next)
+		if (v->term <= r->log.entry[index].term)
+			return false;
+	return true;
+}
+
 static void take_apply(struct play *p, struct raft *r, const struct event *e)
 {
 	struct raft_node *n = &r->node[e->src];
 	int64_t known = r->log.entries, index = applied_take(&r->log, p, e, &n->fresh_term);
-	if (r->log.entries > known)
+	bool needs_copies = r->log.entries > known && !raft_is_initial_entry(r, index);
+	if (needs_copies)
 		raft_proof_applied(&r->proof, p, e, index, n->fresh_term);
-	if (r->log.entries > known && r->proof.foreign)
+	if (needs_copies && r->proof.foreign)
 		raft_reports_applied(r, p, e, index);
 	note_length(n, index, e->seq);
 	if (!n->first_handler && r->log.node[e->src].snapshot == index)
@@ -490,7 +501,7 @@ static void need_grounds(struct play *p, const struct raft *r, const struct raft
 	const struct raft_leader *l = r->leader;
 	while (l && l->term != n->fresh_term)
 		l = l->next;
-	bool has_leader = l || may_have_led_unseen(p, r, n->fresh_term);
+	bool has_leader = l || may_have_led_unseen(p, r, n->fresh_term) || raft_is_initial_entry(r, n->fresh_index);
 	const struct wording *w = !n->state_seq ? &no_state : n->fresh_term > n->term ? &later_term :
 		!has_leader ? &no_leader : NULL;
 	if (w)

@@ -350,11 +350,17 @@ static void take_entry(struct applied *a, struct play *p, const struct event *e,
 	a->entry[++a->entries] = entry;
 }
 
+/* A log may start from a snapshot of the initial state, at any index. */
+static bool is_initial_snapshot(const struct applied *a, const struct report *r)
+{
+	return a->entries == 0 && r->digest == 0;
+}
+
 /* A snapshot may come before what it was made of: where reports may be told late, or if its node crashed after it
  * had saved the snapshot and before it had reported the entries. */
 static void foretell(struct applied *a, struct play *p, const struct event *e, const struct report *r)
 {
-	a->has_foretold = true;
+	a->has_foretold |= !is_initial_snapshot(a, r);
 	while (a->entries < r->index) {
 		a->entry = arena_room(play_arena(p), a->entry, (size_t)a->entries + 1, &a->cap, sizeof *a->entry);
 		a->entries++;
@@ -367,7 +373,8 @@ static void take_snapshot(struct applied *a, struct play *p, const struct event 
 {
 	const struct applied_entry *entry = r->index <= a->entries ? &a->entry[r->index] : NULL;
 	bool is_first_report = a->node[e->src].index == 0;
-	bool may_be_early = !play_order_is_exact(p) || (a->may_lack_reports && is_first_report);
+	bool may_be_early = !play_order_is_exact(p) || (a->may_lack_reports && is_first_report) ||
+		is_initial_snapshot(a, r);
 	if (!entry && may_be_early && r->index - a->entries <= UNTOLD_MOST)
 		foretell(a, p, e, r);
 	else if (!entry)

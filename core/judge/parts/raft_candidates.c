@@ -1,0 +1,80 @@
+#include "raft_candidates.h"
+
+#include "scene.h"
+#include "situation.h"
+
+static bool is_candidate(struct play *p, void *node)
+{
+	(void)p;
+	return ((const struct raft_node *)node)->role == RAFT_CANDIDATE;
+}
+
+struct raft_candidacy raft_stand_unheard(struct raft *r, struct play *p, int node, lane_set helpers, int voter)
+{
+	enum { ALONE_MS = 700, HELPED_MS = 5000, STEP_MS = 2 };
+	struct raft_node *n = &r->node[node];
+	struct raft_candidacy c = { .term = -1 };
+	if (!play_until(p, is_candidate, n, ALONE_MS)) {
+		scene_star(p, node, helpers);
+		scene_start(p, helpers);
+		play_until(p, is_candidate, n, HELPED_MS);
+		scene_alone(p, scene_all(p));
+	}
+	if (is_candidate(p, n)) {
+		uint64_t handler = trace_at(play_trace(p), n->term_seq)->cause;
+		play_for(p, STEP_MS);
+		c.term = n->term;
+		c.requests = past_messages(p, handler, lane_bit(node), lane_bit(voter));
+	}
+	play_kill(p, node);
+	return c;
+}
+
+/* Starts the node, and delivers the messages while their senders are down. */
+static void deliver_to(struct play *p, int node, lane_set senders, const struct past_messages *messages)
+{
+	enum { REPLY_MS = 20 };
+	scene_star(p, node, senders);
+	play_start(p, node);
+	redeliver_all(p, messages);
+	play_for(p, REPLY_MS);
+	scene_alone(p, scene_all(p));
+}
+
+/* The voter learns the term from a candidate whose log is outdated, so its vote changes nothing else.
+ *
+ * With pre-vote, the outdated candidate needs two helpers that also lack the last entry. So the second candidate gets
+ * that entry only afterwards, in a delayed message. */
+void raft_meet_three_candidates(struct raft *r, struct play *p, int leader, void (*propose)(struct play *, int node))
+{
+	enum { APPEND_MS = 110 };
+	int voter = (leader + 1) % play_nodes(p), old = (leader + 2) % play_nodes(p), chosen = (leader + 3) % play_nodes(p);
+	const struct raft_node *v = &r->node[voter];
+	lane_set candidates = lane_bit(leader) | lane_bit(old) | lane_bit(chosen);
+	lane_set spare = scene_all(p) & ~candidates & ~lane_bit(voter);
+	scene_kill(p, lane_bit(old) | lane_bit(chosen) | spare);
+	uint64_t proposed = trace_count(play_trace(p));
+	propose(p, leader);
+	play_for(p, APPEND_MS);
+	const struct past_messages entry = past_messages(p, proposed, lane_bit(leader), lane_bit(chosen));
+	scene_kill(p, lane_bit(leader) | lane_bit(voter));
+	scene_alone(p, scene_all(p));
+
+	play_start(p, old);
+	const struct raft_candidacy outdated = raft_stand_unheard(r, p, old, spare | lane_bit(chosen), voter);
+	deliver_to(p, chosen, lane_bit(leader), &entry);
+	const struct raft_candidacy first = raft_stand_unheard(r, p, chosen, spare | lane_bit(voter), voter);
+	play_start(p, leader);
+	const struct raft_candidacy second = raft_stand_unheard(r, p, leader, spare | lane_bit(voter), voter);
+
+	int64_t term = v->term;
+	deliver_to(p, voter, candidates, &outdated.requests);
+	bool has_refused = v->term > term && v->vote < 0;
+	play_kill(p, voter);
+	deliver_to(p, voter, candidates, &first.requests);
+	play_sometimes(p, has_refused && v->vote == chosen && v->term == outdated.term && second.term == outdated.term,
+		"a node votes in a term that it already knew, restarts, and meets a rival");
+	play_kill(p, voter);
+	deliver_to(p, voter, candidates, &second.requests);
+	play_calm(p);
+}
