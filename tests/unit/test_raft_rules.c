@@ -324,7 +324,11 @@ static const struct story stories[] = {
 	{ "Reporting: reports", "start n1; raw {\"type\":\"state\",\"role\":\"leader\",\"term\":1}" },
 	{ "Reporting: reports", "start n1; raw {\"type\":\"state\",\"role\":\"boss\",\"term\":1,\"vote\":null,"
 		"\"commit\":0,\"last_index\":0,\"last_term\":0}" },
-	{ "Reporting: reports", "start n1; state n1 f 1 - 0 0 0; apply n1 1 1 -; next n1" }, /* nobody leads term 1 */
+	{ "Reporting: reports", "start n1; state n1 c 1 n1 0 0 0; apply n1 1 1 -; next n1" }, /* nobody leads term 1 */
+	/* A crash has cost the election's requests, so this one may be a pre-vote in the current term. */
+	{ NULL, BEGIN "state n1 c 1 n1 0 0 0; die n1; start n1; state n1 f 1 n1 0 0 0;" ASKS("n1", ",\"round\":0")
+		SAYS_YES("n1") "state n2 f 1 - 0 0 0; next n2" },
+	{ NULL, "start n1; state n1 f 1 - 1 1 1; apply n1 1 1 -; next n1" }, /* an entry from before all elections */
 	{ "Reporting: reports", LEADER "start n4; apply n4 1 1 -; next n4" },
 	/* 13 */
 	{ "Durability: applied", ONE "state n1 f 2 - 1 0 0" },

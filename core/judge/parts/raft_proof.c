@@ -225,12 +225,14 @@ static enum own_fields own_fields_of(struct slice body)
 	return found;
 }
 
-/* The election's first request had a field set. So a zero is no unused field, but marks a pre-vote. */
+/* The election's first request had a field set. So a zero is no unused field, but marks a pre-vote. It may also
+ * do so if a crash has cost that request. */
 static bool marks_elections(struct play *p, const struct event *stood, int64_t term)
 {
 	FOR_EVENTS(e, p, stood->cause, EVENT_SEND, "request_vote")
 		if (e->src == stood->src && report_number(e->text, "term") == term)
-			return own_fields_of(e->text) == OWN_FIELDS_SET;
+			return own_fields_of(e->text) == OWN_FIELDS_SET || field_is(stood->text, "role", "follower") ||
+				last_event(p, EVENT_START, e->src, LANE_NONE, e->seq) > stood->seq;
 	return false;
 }
 
