@@ -13,7 +13,10 @@ class Variant(hotstuff.Replica):
             super().send_to_others(body)
             return
         for place, name in enumerate(name for name in self.names if name != self.me):
-            self.node.timer(f"copy {name}", 2 * place, functools.partial(self.node.send, name, body))
+            self.node.timer(f"copy {name}", 2 * place, functools.partial(self.send_copy, name, body))
+
+    def send_copy(self, name, body):
+        self.node.send(name, dict(body, qc=self.high_qc.encode()))
 
     def send_to_leader(self, view, block, body):
         if body["type"] == "vote" and block.view == 1:
