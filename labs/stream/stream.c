@@ -375,13 +375,12 @@ static void restore_credits(struct play *p)
 static void overload_blocked_channel(struct stream_job *j, int source)
 {
 	stream_trigger(j, source);
-	stream_need_backpressure(j, source, 0, "behind its barrier, while n1 waited for another barrier",
-		"does n1 return a credit when it processes a record, or already when it holds the record back?");
+	stream_overload(j, source, 2 * CREDITS);
 }
 
 static void play_blocked_channel(struct play *p)
 {
-	struct stream_job *j = stream_new(p, WITH_WATERMARKS);
+	struct stream_job *j = stream_new(p, WITH_WATERMARKS | WITH_CREDITS);
 	int blocked = j->overloaded = any_source(j);
 	flow(j, 2);
 	for (int round = 0; round < CREDITS; round++) { /* a credit that is lost in each round adds up */
@@ -400,8 +399,7 @@ static void block_for_long(struct play *p)
 	int blocked = j->overloaded;
 	overload_blocked_channel(j, blocked);
 	stream_stall(j);
-	stream_need_backpressure(j, blocked, stream_records_behind_barrier(j, blocked), "behind its barrier",
-		"does only n1 return credits, and only for records that it has processed?");
+	stream_overload(j, blocked, CREDITS);
 }
 
 /* --- the randomized test --- */

@@ -87,10 +87,12 @@ bool stream_offer(struct stream_job *, int source);
 void stream_feed(struct stream_job *, int source, int events);
 /* The same, but late events do not count. */
 void stream_feed_records(struct stream_job *, int source, int records);
-/* n1 holds back the source's records, because it waits for another barrier. */
+/* The source has sent its barrier and another has not, so n1 may hold back its records. */
 bool stream_is_blocked(const struct stream_job *, int source);
 /* The events that the source has accepted behind its latest barrier, except late ones. */
 int stream_records_behind_barrier(const struct stream_job *, int source);
+/* Offers events until the source keeps refusing, or has accepted `most` records. Returns how many it has accepted. */
+int stream_overload(struct stream_job *, int source, int most);
 /* The source must accept no more than CREDITS events. `why` says why n1 cannot process them. */
 void stream_need_backpressure(struct stream_job *, int source, int accepted, const char *why, const char *hint);
 /* The arrival at n1 of a source's message that was in flight at the latest restore; 0 if there is none. */
@@ -123,5 +125,7 @@ int stream_slowest(const struct stream_job *, const struct position *);
 void stream_need_safe_results(struct stream_job *);
 /* The same, until they reflect every accepted event. No checkpoint may be in progress. */
 void stream_need_results(struct stream_job *);
+/* For CATCH_UP_MS, the row of this record shows nothing from behind the barriers of the checkpoint in progress. */
+bool stream_is_held_back(struct stream_job *, const struct input_event *);
 
 #endif

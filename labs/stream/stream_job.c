@@ -155,6 +155,20 @@ static void need_within_credit(struct stream_job *j, int source, int accepted, c
 		play_text(p, "accepted %d records", accepted)) });
 }
 
+/* The source has just accepted a record behind its barrier, so n1 must have processed all but the last CREDITS. It
+ * may have, because an unaligned checkpoint blocks no channel. */
+static void need_room_behind_barrier(struct stream_job *j, int source)
+{
+	int accepted = stream_records_behind_barrier(j, source), offset = j->now.offset[source];
+	if (accepted <= CREDITS || !(scene_here(j->p) & lane_bit(OPERATOR)))
+		return;
+	while (records_since(j, source, offset) <= CREDITS)
+		offset--;
+	if (stream_is_held_back(j, &j->inputs[source].events[offset]))
+		need_within_credit(j, source, accepted, "behind its barrier, and n1 has not processed the last 9",
+			"does n1 return a credit when it processes a record, or already when it holds the record back?");
+}
+
 /* Returns the refusal, or NULL if the source has accepted the event. */
 static const struct op *offer(struct stream_job *j, int source)
 {
@@ -173,9 +187,7 @@ static const struct op *offer(struct stream_job *j, int source)
 	in->events[*offset].accepted = op->return_seq;
 	in->events[(*offset)++].held = stream_is_blocked(j, source);
 	if ((j->features & WITH_CREDITS) && stream_is_blocked(j, source))
-		need_within_credit(j, source, stream_records_behind_barrier(j, source),
-			"behind its barrier, while n1 waited for another barrier",
-			"does n1 return a credit when it processes a record, or already when it holds the record back?");
+		need_room_behind_barrier(j, source);
 	return NULL;
 }
 
@@ -239,18 +251,23 @@ void stream_feed_records(struct stream_job *j, int source, int records)
 		stream_feed(j, source, 1);
 }
 
-void stream_need_backpressure(struct stream_job *j, int source, int accepted, const char *why, const char *hint)
+int stream_overload(struct stream_job *j, int source, int most)
 {
-	struct play *p = j->p;
-	for (int refusals = 0; refusals < 3 && accepted <= CREDITS;) {
+	int accepted = 0;
+	for (int refusals = 0; refusals < 3 && accepted < most;) {
 		if (stream_offer(j, source)) {
 			accepted += !j->inputs[source].events[j->now.offset[source] - 1].late;
 		} else {
 			refusals++;
-			play_for(p, 2 * RETRY_MS);
+			play_for(j->p, 2 * RETRY_MS);
 		}
 	}
-	need_within_credit(j, source, accepted, why, hint);
+	return accepted;
+}
+
+void stream_need_backpressure(struct stream_job *j, int source, int accepted, const char *why, const char *hint)
+{
+	need_within_credit(j, source, accepted + stream_overload(j, source, CREDITS + 1 - accepted), why, hint);
 }
 
 /* --- checkpoints --- */

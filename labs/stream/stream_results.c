@@ -1,5 +1,6 @@
 /* stream_results.c - compares n1's rows with a sequential computation over the accepted events. Sources drop their own
  * late events, so the expected rows do not depend on how the channels interleave. */
+#include "scene.h"
 #include "stream.h"
 
 #include "field.h"
@@ -61,10 +62,11 @@ static bool has_fired(const struct stream_job *j, const struct position *at, int
 	return start + WINDOW <= stream_watermark(j, at, stream_slowest(j, at));
 }
 
-static void compute(const struct stream_job *j, struct table *t)
+/* The rows of the events up to this position. */
+static void compute(const struct stream_job *j, const struct position *at, struct table *t)
 {
 	for (int source = 1; source < play_nodes(j->p); source++)
-		for (int i = 0; i < j->now.offset[source]; i++) {
+		for (int i = 0; i < at->offset[source]; i++) {
 			const struct input_event *e = &j->inputs[source].events[i];
 			int64_t start = e->time / WINDOW * WINDOW;
 			struct row *row = &t->rows[e->time / WINDOW * j->key_count + e->key];
@@ -424,16 +426,22 @@ static void need_safe_row(const struct comparison *c)
 		"does commit publish all transactions up to its ID, before the reply?");
 }
 
-/* Returns false if a row lags behind, and describes the first such row in `lag`. */
-static bool check_results(struct stream_job *j, struct comparison *lag)
+static const struct op *read_results(struct stream_job *j, struct table *t)
 {
-	struct table seen = { 0 }, right = { 0 };
 	const struct op *op = play_ask(j->p, OPERATOR, "{\"type\":\"results\"}");
 	need_answer(j->p, op);
 	need_keys(j->p, op);
 	for (enum list list = OPEN; list < LISTS; list++)
-		read_list(j, op, list, &seen);
-	compute(j, &right);
+		read_list(j, op, list, t);
+	return op;
+}
+
+/* Returns false if a row lags behind, and describes the first such row in `lag`. */
+static bool check_results(struct stream_job *j, struct comparison *lag)
+{
+	struct table seen = { 0 }, right = { 0 };
+	const struct op *op = read_results(j, &seen);
+	compute(j, &j->now, &right);
 	lag->op = NULL;
 	for (int window = 0; window < window_count(j); window++)
 		for (int key = 0; key < j->key_count; key++) {
@@ -473,5 +481,27 @@ void stream_need_results(struct stream_job *j)
 				play_text(p, "the window fires within 3 s, because every source's watermark is at least %lld",
 					(long long)stream_watermark(j, &j->now, stream_slowest(j, &j->now))),
 				why_not_fired(&lag));
+	}
+}
+
+/* The results are read repeatedly, because records in flight can make a sum equal the aligned one by chance. */
+bool stream_is_held_back(struct stream_job *j, const struct input_event *e)
+{
+	struct position barriers = j->now;
+	struct table aligned = { 0 }, all = { 0 };
+	int64_t row = e->time / WINDOW * j->key_count + e->key, since_ms = play_elapsed_ms(j->p);
+	for (lane_set rest = j->triggered; rest; rest &= rest - 1)
+		barriers.offset[lane_first(rest)] = j->started.offset[lane_first(rest)];
+	compute(j, &barriers, &aligned);
+	compute(j, &j->now, &all);
+	if (e->value == 0 || all.rows[row].sum == aligned.rows[row].sum) /* the row cannot show the difference */
+		return false;
+	for (int64_t pause_ms = 100;; pause_ms *= 2) {
+		struct table seen = { 0 };
+		bool is_due = play_elapsed_ms(j->p) - since_ms > CATCH_UP_MS;
+		read_results(j, &seen);
+		if (seen.rows[row].sum != aligned.rows[row].sum || is_due)
+			return seen.rows[row].sum == aligned.rows[row].sum;
+		play_for(j->p, pause_ms);
 	}
 }
