@@ -584,6 +584,55 @@ static void play_storm(struct play *p)
 	kad_need_gets(p);
 }
 
+enum { READERS = KAD_GET_ATTEMPTS, SCRIPT_EVERY = 10 };
+
+/* The readers are alone in the lower half of the ID space. The first k nodes of the upper half fill their bucket for
+ * it, and crash two at a time. Unless a refresh has replaced those, no reader can reach the holders. Each wait is long
+ * enough to refresh every bucket in turn. */
+static void replace_far_contacts(struct play *p)
+{
+	struct overlay *o = kad_overlay(p);
+	int key = KAD_IDS - 1 - (int)rng_below(play_rng(p), KAD_IDS / 4);
+	for (int node = 0; node < READERS + KAD_K; node++)
+		o->id[node] = (node < READERS ? 0 : KAD_IDS / 2) + (o->id[node] & (KAD_IDS / 4 - 16)) + node;
+	join(p, scene_all(p), READERS + KAD_K);
+	join_next_to(p, key);
+	kad_put(p, 0, key);
+	play_for(p, PROBE_MS); /* a ping in flight would let a holder take a crashed contact's place */
+	for (int node = READERS; node < READERS + KAD_K; node += 2) {
+		kad_crash(p, node);
+		kad_crash(p, node + 1);
+		play_for(p, LONG_OUTAGE_MS);
+	}
+	kad_need_get_through(p, key, lane_bit(READERS) - 1, "the first contacts of these nodes in the key's half of the "
+		"ID space have all crashed, a minute apart. Does every node refresh a bucket in each period? If so: ");
+}
+
+static bool has_turnover(struct play *p)
+{
+	return play_nodes(p) >= READERS + 2 * KAD_K && play_seed(p) % SCRIPT_EVERY == 0;
+}
+
+/* The only holder has joined without a `via`, and got the value from a client. No other node can republish it. */
+static void outgrow_first_node(struct play *p)
+{
+	join(p, scene_all(p), 1);
+	kad_need_puts(p, 1);
+	join(p, scene_all(p), KAD_K);
+	await_repair(p, 0, 0);
+	kad_need_gets(p);
+}
+
+static bool has_lone_holder(struct play *p)
+{
+	return play_seed(p) % (5 * (uint64_t)SCRIPT_EVERY) == 5;
+}
+
+static bool has_no_members(struct play *p)
+{
+	return !play_data(p);
+}
+
 static bool may_crash(struct play *p, int node)
 {
 	lane_set members = kad_overlay(p)->members;
@@ -671,8 +720,14 @@ static const struct test tests[] = {
 		{ "closer", "four nodes join next to its key", .script = "join_near_key; get" },
 		{ "bulk", "they get 70 more keys", .script = "put_bulk 70", .needs = EXACT_TIME },
 		{ "crash", "two holders crash", .script = "crash_holders 2; repair" }) },
-	{ STORMS, .points = 10, CHURN(10), .play = play_storm, .day = { .clients = 6, .rate = 30 },
-		.swarm = { .min_nodes = 8, .max_nodes = 14, .without = SWARM_ALL & ~SWARM_CRASH, .explored = explored } },
+	{ STORMS, .points = 10, CHURN(10), .day = { .clients = 6, .rate = 30 },
+		.swarm = { .min_nodes = 8, .max_nodes = 14, .without = SWARM_ALL & ~SWARM_CRASH, .explored = explored },
+		.phases = PHASES(
+		{ "turnover", "all contacts of a bucket crash, over two minutes", .play = replace_far_contacts,
+			.when = has_turnover, .needs = EXACT_TIME },
+		{ "first-node", "a value is put at a lone node, and four more join", .play = outgrow_first_node,
+			.when = has_lone_holder },
+		{ "churn", "nodes crash and join during requests", .play = play_storm, .when = has_no_members }) },
 	{ 0 },
 };
 

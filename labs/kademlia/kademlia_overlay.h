@@ -95,6 +95,8 @@ int kad_key_index(const struct overlay *, int64_t key);
 void kad_check_access(struct play *, const struct op *);
 /* Asks all members. holders[i] gets those that store key[i]. A key without holders fails the test. */
 void kad_find_holders(struct play *, lane_set holders[KAD_MAX_KEYS]);
+/* Puts the key through this node, and waits for the acknowledgement. */
+const struct op *kad_put(struct play *, int node, int key);
 /* Puts random keys, and checks where they are stored. */
 void kad_need_puts(struct play *, int count);
 /* Puts the first key again, through one of its holders, and checks that it has k copies. Then the same for another
@@ -110,6 +112,8 @@ void kad_crash(struct play *, int node);
 void kad_need_get_after_miss(struct play *);
 /* Puts the key, and reads it through the members that have no holder among their contacts. */
 void kad_need_distant_get(struct play *, int key);
+/* One of the readers finds an acknowledged key. The remark begins the hint. */
+void kad_need_get_through(struct play *, int key, lane_set readers, const char *remark);
 /* Every member gets the first key, and may fail to find it. */
 void kad_get_everywhere(struct play *);
 /* Each key can be read through one of three random members, and an unused key cannot. */

@@ -103,7 +103,7 @@ void kad_find_holders(struct play *p, lane_set holders[KAD_MAX_KEYS])
 	}
 }
 
-static const struct op *put_value(struct play *p, int node, int key)
+const struct op *kad_put(struct play *p, int node, int key)
 {
 	const struct op *op = kad_ask(p, node,
 		play_text(p, "{\"type\":\"put\",\"key\":%d,\"value\":%lld}", key, (long long)kad_value_of(p, key)));
@@ -180,7 +180,7 @@ void kad_need_puts(struct play *p, int count)
 	int misplaced = 0;
 	for (int i = 0; i < count; i++) {
 		int key = unused_key(p), node = play_one(p, o->members), closest = kad_closest(p, o->members, key);
-		const struct op *op = put_value(p, node, key);
+		const struct op *op = kad_put(p, node, key);
 		need_stores_awaited(p, op);
 		kad_find_holders(p, holders);
 		lane_set copies = holders[kad_key_index(o, key)];
@@ -201,7 +201,7 @@ static void need_second_put(struct play *p, int i, int node)
 {
 	const struct overlay *o = kad_overlay(p);
 	lane_set after[KAD_MAX_KEYS];
-	const struct op *first = first_put(p, o->key[i]), *op = put_value(p, node, o->key[i]);
+	const struct op *first = first_put(p, o->key[i]), *op = kad_put(p, node, o->key[i]);
 	kad_find_holders(p, after);
 	if (lane_set_count(after[i]) < KAD_K && lane_set_count(o->members) >= KAD_K)
 		FAIL_OPS(p, OPS(first, op), .rule = "replication: a value is stored at k nodes",
@@ -236,7 +236,7 @@ void kad_need_quick_second_put(struct play *p)
 	const struct overlay *o = kad_overlay(p);
 	lane_set holders[KAD_MAX_KEYS];
 	int key = o->key[0] ^ (KAD_IDS - 1), node = play_one(p, o->members);
-	put_value(p, node, key);
+	kad_put(p, node, key);
 	kad_find_holders(p, holders);
 	int i = kad_key_index(o, key);
 	lane_set others = i < 0 ? 0 : holders[i] & ~lane_bit(node);
@@ -334,7 +334,7 @@ void kad_need_get_after_miss(struct play *p)
 	lane_set holders[KAD_MAX_KEYS];
 	int key = unused_key(p);
 	get_everywhere(p, key);
-	put_value(p, play_one(p, o->members), key);
+	kad_put(p, play_one(p, o->members), key);
 	kad_find_holders(p, holders);
 	lane_set copies = holders[kad_key_index(o, key)];
 	need_get(p, key, copies, copies, "these nodes were also asked for the key before its put. Does a node remember "
@@ -345,7 +345,7 @@ void kad_need_distant_get(struct play *p, int key)
 {
 	const struct overlay *o = kad_overlay(p);
 	lane_set holders[KAD_MAX_KEYS];
-	put_value(p, kad_closest(p, o->members, key), key);
+	kad_put(p, kad_closest(p, o->members, key), key);
 	kad_find_holders(p, holders);
 	lane_set copies = holders[kad_key_index(o, key)], near = copies;
 	for (lane_set nodes = o->members; nodes; nodes &= nodes - 1)
@@ -353,6 +353,13 @@ void kad_need_distant_get(struct play *p, int key)
 			near |= lane_bit(lane_first(nodes));
 	need_get(p, key, copies, near, lane_set_count(o->members & ~near) < KAD_GET_ATTEMPTS ? "" :
 		"these nodes have no holder among their contacts. Does a reply to find_value name closer nodes? Otherwise: ");
+}
+
+void kad_need_get_through(struct play *p, int key, lane_set readers, const char *remark)
+{
+	lane_set holders[KAD_MAX_KEYS];
+	kad_find_holders(p, holders);
+	need_get(p, key, holders[kad_key_index(kad_overlay(p), key)], ~readers, remark);
 }
 
 void kad_need_gets(struct play *p)
