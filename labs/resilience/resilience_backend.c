@@ -114,11 +114,11 @@ static void check_refusal(const struct backend *b, const struct job *job, const 
 			.hint = why_refused(b, job), .lesson_rule = b->part >= PART_OVERLOAD ? RULE_SHEDDING : RULE_ONE_JOB });
 }
 
-/* Of two copies of a request, the older one finishes first, and the newer one is the one that is refused. */
+/* Of two copies of a request, the older one finishes first. The newer one is refused, unless the older had to fail. */
 static struct job *job_answered_by(const struct backend *b, const struct event *reply, bool succeeded)
 {
 	struct job *found = NULL;
-	for (size_t i = 0; i < b->n && !(found && succeeded); i++)
+	for (size_t i = 0; i < b->n && !(found && (succeeded || found->must_fail)); i++)
 		if (trace_answers(play_trace(b->p), reply, b->queue[i].arrival))
 			found = &b->queue[i];
 	return found;

@@ -35,10 +35,11 @@ static int64_t last_reset_ns(const struct gateway *g, int backend, int64_t t_ns)
 	return 0;
 }
 
+/* An attempt counts from the arrival of its call, because it may wait in an outbox. */
 static bool is_attempt_in_flight(const struct gateway *g, int backend, int64_t t_ns)
 {
-	for (const struct attempt *a = g->attempts; a < g->attempts + g->attempts_n && a->sent->t_ns <= t_ns; a++)
-		if (backend_of(a->call) == backend && a->call->op->return_ns >= t_ns)
+	for (const struct gateway_call *call = g->calls; call < g->calls + g->calls_n; call++)
+		if (backend_of(call) == backend && call->attempts && call->op->call_ns <= t_ns && call->op->return_ns >= t_ns)
 			return true;
 	return false;
 }
@@ -144,7 +145,7 @@ static _Noreturn void fail_attempt_while_open(const struct breaker *b, const str
 static void on_attempt(struct breaker *b, const struct gateway_event *attempt)
 {
 	int64_t t_ns = attempt->e->t_ns;
-	int64_t asked_ns = attempt->e == attempt->call->first ? t_ns : t_ns - MS(ASKED_EARLIER_MS);
+	int64_t asked_ns = attempt->e == attempt->call->first ? attempt->call->op->call_ns : t_ns - MS(ASKED_EARLIER_MS);
 	bool may_be_probe = !b->attempt || t_ns - b->attempt->e->t_ns >= MS(PROBE_GAP_MS);
 	if (!b->is_open)
 		count_failures(b, t_ns);

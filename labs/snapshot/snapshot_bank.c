@@ -96,6 +96,7 @@ struct branches {
 	size_t first_op;   /* of the epoch, in the history */
 	int64_t restores;
 	int64_t in_flight; /* deposits and markers, of any epoch */
+	int64_t unsent;    /* deposits whose transfers have been acknowledged */
 	int64_t last_id;
 	const struct snapshot *audited[AUDITED_MAX];
 	size_t audited_n;
@@ -126,6 +127,8 @@ void branches_watch(struct play *p, const struct event *e)
 		if (slice_is(type, "deposit") || slice_is(type, "marker"))
 			b->in_flight += (e->kind == EVENT_SEND) - (e->kind == EVENT_RECV || e->kind == EVENT_DROP);
 	}
+	b->unsent += (e->kind == EVENT_REPLY && event_is(p, e, "transfer_ok")) -
+		(e->kind == EVENT_SEND && event_is(p, e, "deposit"));
 	if (!b->abandoned)
 		snapshot_watch(&b->epoch, p, e);
 }
@@ -551,10 +554,19 @@ void branches_restore_early(struct play *p, const struct snapshot *s)
 		restore_node(p, i, s);
 }
 
+static bool has_sent_deposits(struct play *p, void *arg)
+{
+	(void)arg;
+	return branches_of(p)->unsent <= 0;
+}
+
 void branches_restore(struct play *p, lane_set crashed, const struct snapshot *s, bool records)
 {
 	struct branches *b = branches_of(p);
 	branches_abandon(p);
+	if (b->unsent > 0) /* the trace cannot tell a deposit that leaves after the restore from one of the new epoch */
+		play_until(p, has_sent_deposits, NULL, PATIENCE_MS);
+	b->unsent = 0;
 	scene_kill(p, crashed);
 	scene_start(p, crashed);
 	branches_restore_early(p, s);
