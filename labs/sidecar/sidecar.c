@@ -246,6 +246,21 @@ static void play_updates(struct play *p)
 	need_turns(p, &c);
 }
 
+/* A sidecar may begin each configuration at a random host, so only a host that is starved proves a mistake. */
+static void update_before_each_call(struct play *p)
+{
+	enum { CALLS = 25 * HOSTS };
+	size_t mark = proxy_mark(p);
+	for (int i = 0; i < CALLS; i++) {
+		configure_sidecar(p, all_hosts(p, ROUND_ROBIN));
+		route_many(p, 1);
+	}
+	for (int host = 1; host <= HOSTS; host++)
+		need_share(p, mark, host, binomial_range(CALLS, 1.0 / HOSTS), RULE_ROUND_ROBIN,
+			"round-robin: the hosts take turns",
+			"an update with the same hosts came before each call. Does an update send the turn back to the first host?");
+}
+
 /* --- balancing --- */
 
 /* The weights of the hosts in use add up to ten. They share what the canary leaves. */
@@ -974,7 +989,9 @@ static const struct part
 
 static const struct test tests[] = {
 	{ .id = "discover-turns", .title = "four hosts take turns", .points = 8, IN(discover), PLAY(play_round_robin) },
-	{ .id = "discover-updates", .title = "hosts come and go", .points = 8, IN(discover), PLAY(play_updates) },
+	{ .id = "discover-updates", .title = "hosts come and go", .points = 8, IN(discover), DIRECTED, .phases = PHASES(
+		{ "changes", "hosts are added and removed, between stale updates", .play = play_updates },
+		{ "frequent", "an update with the same hosts precedes each call", .play = update_before_each_call }) },
 	{ .id = "balance-weighted", .title = "shares follow the weights", .points = 8, IN(balance), PLAY(play_weighted) },
 	{ .id = "balance-least", .title = "a slow host gets fewer calls", .points = 8, IN(balance), PLAY(play_least_conn),
 		.phases = PHASES(

@@ -99,7 +99,11 @@ static void add_attempt(struct attempts *as, const struct op *op, const struct e
 		first = as->all[i].op == op ? &as->all[i] : first;
 	if (first)
 		first->next = e;
-	as->all[as->n++] = (struct attempt){ .op = op, .config = config_at(as, e->seq), .first = first, .sent = e,
+	const struct config *config = config_at(as, e->seq);
+	int64_t chosen_ns = first ? earliest_end_ns(first) : op->call_ns;
+	as->all[as->n++] = (struct attempt){ .op = op, .first = first, .sent = e,
+		.config = first || config == config_at(as, op->call_seq) ? config : NULL,
+		.chosen_ns = chosen_ns < e->t_ns ? chosen_ns : e->t_ns,
 		.next = op->return_seq ? trace_at(play_trace(as->p), op->return_seq) : NULL,
 		.host = e->dst };
 }

@@ -14,12 +14,13 @@ enum { EARLIEST_TIMEOUT_MS = ATTEMPT_MS - 50 };
 
 struct attempt {
 	const struct op *op;
-	const struct config *config;   /* in force when it was sent */
+	const struct config *config;   /* in force when it was sent; NULL for a first attempt that an update overtook */
 	const struct attempt *first;   /* of a retry; otherwise NULL */
 	const struct event *sent;
 	const struct event *reply;     /* however late; or NULL */
 	const struct event *next;      /* the retry or the reply to the client that ended it; or NULL */
 	int host;
+	int64_t chosen_ns;             /* n1 chose the host between this time and the sending */
 	bool got_work_ok;
 	int64_t suspect_until_ns;      /* its failure may keep the host ejected until then; 0: it cannot */
 };

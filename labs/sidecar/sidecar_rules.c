@@ -138,6 +138,12 @@ static void check_retry(const struct attempts *as, const struct attempt *a)
 		FAIL_ATTEMPT(as->p, &retry_on_canary, a, 0, .at[1] = a->first->sent->seq);
 }
 
+/* n1 certainly chose the attempt's host under this configuration. */
+static bool is_under(const struct attempt *a, const struct config *c)
+{
+	return a->config == c && a->chosen_ns >= c->op->call_ns;
+}
+
 /* A work_ok from the host arrived between these events, for any attempt. */
 static bool may_be_reset(const struct attempts *as, int host, const struct event *from, const struct event *to)
 {
@@ -172,13 +178,13 @@ static void check_ejection(const struct attempts *as, const struct attempt *a)
 	for (const struct attempt *b = a; n < EJECT_AFTER && b-- > as->all;) {
 		if (b->config != a->config || b->sent->t_ns <= a->sent->t_ns - MS(EJECT_MS - MARGIN_MS))
 			return;
-		if (b->host == a->host && !b->got_work_ok && latest_end_ns(b) < a->sent->t_ns)
+		if (b->host == a->host && !b->got_work_ok && latest_end_ns(b) < a->chosen_ns && is_under(b, a->config))
 			failed[n++] = b;
 	}
 	if (n < EJECT_AFTER || may_be_reset(as, a->host, failed[n - 1]->sent, a->sent))
 		return;
 	lane_set listed = listed_in(a->config);
-	lane_set suspects = possibly_ejected(as, failed[n - 1]->sent->t_ns, a->sent->t_ns);
+	lane_set suspects = possibly_ejected(as, failed[n - 1]->chosen_ns, a->sent->t_ns);
 	lane_set ejected = (suspects & listed) | lane_bit(a->host);
 	bool has_choice = !a->first || (others_in_use(as, a, a->sent) & ~lane_bit(a->first->host));
 	if ((listed & lane_bit(a->host)) && 2 * lane_set_count(ejected) <= lane_set_count(listed) && has_choice)
@@ -211,9 +217,9 @@ static void check_least_conn(const struct attempts *as, const struct attempt *a)
 	int load[HOSTS + 1] = { 0 }, most = 0;
 	for (const struct attempt *b = as->all; b < a; b++) {
 		if (b->host != a->host)
-			load[b->host] += latest_end_ns(b) >= a->sent->t_ns;
+			load[b->host] += latest_end_ns(b) >= a->chosen_ns;
 		else if (earliest_end_ns(b) > a->sent->t_ns)
-			load[b->host] += b->config == a->config;
+			load[b->host] += is_under(b, a->config);
 	}
 	for (int host = 1; host <= HOSTS; host++)
 		most = host != a->host && a->config->weights[host] && load[host] > most ? load[host] : most;
@@ -234,9 +240,9 @@ static bool is_choice_of(const struct attempt *a, enum policy policy)
  * the owner is ejected, a sidecar may choose as it likes. */
 static bool contradicts(const struct attempts *as, const struct attempt *whole, const struct attempt *part)
 {
-	lane_set listed = listed_in(whole->config), ejected = possibly_ejected(as, part->sent->t_ns, part->sent->t_ns);
+	lane_set listed = listed_in(whole->config), ejected = possibly_ejected(as, part->chosen_ns, part->sent->t_ns);
 	return (listed & lane_bit(part->host)) && (listed_in(part->config) & ~ejected & lane_bit(whole->host)) &&
-		!(listed & possibly_ejected(as, whole->sent->t_ns, whole->sent->t_ns)) &&
+		!(listed & possibly_ejected(as, whole->chosen_ns, whole->sent->t_ns)) &&
 		(!ejected || !(listed_in(part->config) & ~listed));
 }
 
@@ -259,7 +265,7 @@ static void check_round_robin(const struct attempts *as, const struct attempt *a
 		calls[b->host]++;
 	for (int host = 1; host <= HOSTS; host++)
 		if (a->config->weights[host] && calls[a->host] - calls[host] > 2 &&
-			!(possibly_ejected(as, oldest->sent->t_ns, a->sent->t_ns) & listed_in(a->config)))
+			!(possibly_ejected(as, oldest->chosen_ns, a->sent->t_ns) & listed_in(a->config)))
 			FAIL_ATTEMPT(as->p, &out_of_turn, a, lane_bit(host), .at[1] = oldest->sent->seq,
 				.n = { calls[a->host], calls[host] });
 }
