@@ -142,13 +142,31 @@ static int rule_of_early_secondary(const struct transaction *t, const struct eve
 	return commits ? RULE_ROLL_FORWARD : RULE_ROLL_BACK;
 }
 
+/* The sender may have learned the outcome by a request of its own design, as TiKV does with CheckTxnStatus. */
+static bool has_asked_otherwise(struct play *p, const struct transaction *t, const struct event *e)
+{
+	static const char *const known[] = { "read", "prewrite", "commit", "rollback", "timestamp" };
+	FOR_EVENTS(arrival, p, t->first->seq, EVENT_RECV, NULL) {
+		if (arrival->seq > e->seq)
+			break;
+		const struct event *sent = trace_message(play_trace(p), arrival->msg);
+		bool is_own = sent && arrival->src == e->src && arrival->dst == shard_of(p, t->primary) &&
+			!trace_request(play_trace(p), sent);
+		for (size_t i = 0; is_own && i < ARRAY_LEN(known); i++)
+			is_own = !event_is(p, sent, known[i]);
+		if (is_own && knows(p, arrival->seq, e))
+			return true;
+	}
+	return false;
+}
+
 /* Until it has sent a commit, the coordinator may roll back its keys in any order. */
 static void check_secondary(struct play *p, const struct transaction *t, const struct event *e, const char *type)
 {
 	int primary_shard = shard_of(p, t->primary);
 	if (field(e, "key") == t->primary || e->src == primary_shard || (e->src == t->first->src && !t->commit))
 		return;
-	if (!knows(p, t->decided, e))
+	if (!knows(p, t->decided, e) && !has_asked_otherwise(p, t, e))
 		FAIL_AS(p, &early_secondary, .at = { e->seq }, .n = { t->start_ts, t->primary, field(e, "key") },
 			.text = { type }, .lesson_rule = rule_of_early_secondary(t, e, type));
 }
