@@ -496,6 +496,33 @@ static void delay_join(struct play *p)
 	recover_from_hold(p);
 }
 
+/* Both followers return together, so one cas may add both. The leader must wait for whichever stalls again. */
+static void delay_joins(struct play *p)
+{
+	enum { ABSENT_MS = 2000, CATCH_UP_MS = 50 };
+	for (int i = 0; i < 2; i++) {
+		int leader = isr_await_all(p).leader;
+		const struct op *last = need_send(p, leader, NULL, &if_healthy);
+		play_pause(p, other(p, leader, 0));
+		play_pause(p, other(p, leader, 1));
+		play_for(p, ABSENT_MS);
+		struct late_requests held = late_requests_hold(p, leader, "lin-kv", "cas");
+		play_resume(p, other(p, leader, 0));
+		play_resume(p, other(p, leader, 1));
+		late_requests_await(p, held, ABSENT_MS);
+		play_for(p, CATCH_UP_MS);
+		play_pause(p, other(p, leader, i));
+		probe(p, leader, last);
+		late_requests_release(p, held);
+		play_for(p, CATCH_UP_MS);
+		need_isr_rules(p);
+		play_calm(p);
+		play_for(p, 2 * ABSENT_MS); /* a broker may have backed off */
+	}
+	need_recovery(p);
+	judge(p);
+}
+
 static void lose_followers(struct play *p)
 {
 	int leader = start(p);
@@ -900,7 +927,9 @@ static const struct test tests[] = {
 			{ "late-removal", "the cas that removes a follower is 7 s late", .play = delay_removal,
 				.needs = EXACT_TIME },
 			{ "late-join", "a follower stalls, and the cas that adds it is 7 s late", .play = delay_join,
-				.needs = EXACT_TIME }) },
+				.needs = EXACT_TIME },
+		{ "two-joins", "both followers rejoin, and one stalls during the cas", .play = delay_joins,
+			.needs = EXACT_TIME }) },
 	{ .id = "isr-watermark", .title = "both followers crash", .points = 10, SCRIPTED(isr, lose_followers) },
 	{ .id = "epoch-failover", .title = "the leader crashes or freezes", .points = 8, IN(epoch),
 		.phases = PHASES(
