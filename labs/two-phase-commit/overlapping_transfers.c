@@ -2,6 +2,7 @@
 
 #include "bank.h"
 #include "claims.h"
+#include "field.h"
 #include "scene.h"
 #include "two_phase_rules.h"
 
@@ -223,6 +224,48 @@ void interrupt_local_transfers(struct play *p)
 {
 	crash_during_local_transfer(p, COORDINATOR);
 	crash_during_local_transfer(p, N3);
+}
+
+static void need_new_balance(struct play *p, const struct op *transfer, const struct op *op, int64_t old)
+{
+	play_wait(p, op);
+	if (transfer->status != OP_OK || transfer->return_seq > op->call_seq || op->status != OP_OK ||
+		json_get_int(play_answer(p, op), "balance", -1) != old)
+		return;
+	FAIL_OPS(p, OPS(transfer, op), .rule = "Durability: an acknowledged transfer takes effect",
+		.expected = "the new balance, once n3 has the decision",
+		.seen = play_text(p, "%s, which is the balance before the acknowledged transfer", say_answer(p, op)),
+		.hint = "n3 stores both accounts, and restarted before it got the decision. Does a recovered prepare record "
+			"lock all of its accounts?",
+		.lesson_rule = RULE_DURABILITY,
+		.subject = SUBJECT("account", play_quote(p, field_value(op->request, "account")), transfer->call_seq),
+		.claims = { CLAIM(transfer->return_seq, "acknowledged a transfer"),
+			CLAIM(last_event(p, EVENT_KILL, N3, LANE_NONE, op->call_seq), "crashed"),
+			CLAIM_WRONG(op->return_seq, "returned the old balance") });
+}
+
+void read_recovered_accounts(struct play *p)
+{
+	static const int accounts[] = { 1, 4 };
+	const struct op *reads[2];
+	int64_t old[2];
+	play_for(p, IDLE_MS); /* the previous transaction may still hold its accounts */
+	for (int i = 0; i < 2; i++)
+		old[i] = bank_need_balance(p, accounts[i]);
+	int payer = old[1] > old[0];
+	play_latency(p, scene_all(p), scene_all(p), LINK_MS, 0, DIST_CONSTANT);
+	const struct op *transfer = play_send(p, COORDINATOR, "{\"type\":\"transfer\",\"from\":%d,\"to\":%d,\"amount\":1}",
+		accounts[payer], accounts[!payer]);
+	play_for(p, LINK_MS + LINK_MS / 2);
+	play_cut_one_way(p, lane_bit(COORDINATOR), lane_bit(N3));
+	play_for(p, 2 * LINK_MS);
+	scene_restart(p, lane_bit(N3));
+	for (int i = 0; i < 2; i++)
+		reads[i] = play_send(p, N3, "{\"type\":\"balance\",\"account\":%d}", accounts[i]);
+	play_for(p, IDLE_MS);
+	play_heal(p);
+	for (int i = 0; i < 2; i++)
+		need_new_balance(p, transfer, reads[i], old[i]);
 }
 
 static struct schedule draw_schedule(struct play *p, struct rng *rng)

@@ -13,6 +13,8 @@ void crash_before_first_commit(struct play *);
 void restart_twice(struct play *);
 /* A restart of n1, and then of the participant, interrupts a transfer with only one participant. */
 void interrupt_local_transfers(struct play *);
+/* A participant restarts in doubt about a transfer between its own accounts, and is asked for both balances. */
+void read_recovered_accounts(struct play *);
 /* One participant misses two decisions, while a third transfer commits without it, and nodes restart twice. */
 void overlap_directed(struct play *);
 /* The same with random accounts, steps, faults and crashes. */

@@ -214,6 +214,8 @@ static const struct test tests[] = {
 			.needs = EXACT_STEPS },
 		{ "each-step", "a participant crashes at each step, for 3 s", .play = day_play },
 		{ "late-prepare", "a prepare arrives after its transfer has timed out", .play = prepare_after_abort,
+			.needs = EXACT_STEPS },
+		{ "both-locks", "a restarted participant holds both accounts of a transfer", .play = read_recovered_accounts,
 			.needs = EXACT_STEPS }) },
 	{ .id = "coordinator-back", .title = "the coordinator crashes at each step", .points = 15, BANK(coordinator),
 		KILL = "kill n1 for 300ms at every step of transfer", .phases = PHASES(
