@@ -258,7 +258,7 @@ static void update_before_each_call(struct play *p)
 	for (int host = 1; host <= HOSTS; host++)
 		need_share(p, mark, host, binomial_range(CALLS, 1.0 / HOSTS), RULE_ROUND_ROBIN,
 			"round-robin: the hosts take turns",
-			"an update with the same hosts came before each call. Does an update send the turn back to the first host?");
+			"an update with the same hosts came before each call. Does an update reset the turn to the first host?");
 }
 
 /* --- balancing --- */
