@@ -1,13 +1,14 @@
 #!/usr/bin/env python3
 """Runs and gradebooks in folders that are not on a local disk."""
 import csv
+import fcntl
 import os
 import shutil
 import subprocess
 import time
 import zipfile
 
-from harness import ROOT, Case, main, run
+from harness import DLAB, ROOT, Case, main, run
 
 ECHO = ROOT / "solutions/echo/python/echo.py"
 GRADE = "grade class --labs echo --seeds 1 --storms 1 -j 1 --out term"
@@ -40,6 +41,24 @@ class OddFolders(Case):
         self.dlab(GRADE, env=self.odd("mmap"))
         self.assertNotEqual((self.work / "term/grades.db").read_bytes()[18], WAL)
         self.assertIn("bo", (self.work / "term/grades.csv").read_text())
+
+    def test_a_run_on_another_host_keeps_this_one_out(self):
+        """Of the locks that an NFS client takes, only those on files reach other hosts."""
+        (self.work / "class/ada").mkdir(parents=True)
+        (self.work / "class/ada/notes.txt").write_text("no code")
+        self.dlab("grade missing --labs echo --out term", status=2)
+        self.assertFalse((self.work / "term").exists())
+        self.dlab(GRADE, status=3)
+        with open(self.work / "term/.grades.lock", "r+") as other_host:
+            fcntl.lockf(other_host, fcntl.LOCK_EX)
+            self.assertIn("still running in term", self.dlab("grade --merge term --out all", status=3).unwrapped)
+            with subprocess.Popen([DLAB, *GRADE.split()], cwd=self.work, stdout=subprocess.DEVNULL,
+                                  stderr=subprocess.PIPE, text=True) as second:
+                said, desk = second.stderr.readline(), (self.work / "term/desk").exists()
+                fcntl.lockf(other_host, fcntl.LOCK_UN)
+                second.communicate(timeout=60)
+        self.assertEqual((said, desk), ("Waiting for another dlab grade to finish in term.\n", False))
+        self.assertEqual(second.returncode, 3)
 
 
 class SharedFolder(Case):

@@ -1,12 +1,9 @@
 #include "cmd_grade_session.h"
 
 #include <dirent.h>
-#include <errno.h>
-#include <fcntl.h>
 #include <sched.h>
 #include <signal.h>
 #include <stdlib.h>
-#include <sys/file.h>
 #include <sys/random.h>
 #include <unistd.h>
 
@@ -22,6 +19,7 @@
 #include "download.h"
 #include "export_check.h"
 #include "files.h"
+#include "folder_lock.h"
 #include "forms.h"
 #include "given_times.h"
 #include "grade_runs.h"
@@ -842,16 +840,19 @@ static int grade_exclusively(struct grade_session *s, const char *folder)
 	if (folder_is_empty(s->desk, &(struct err){ "" }) != 1 &&
 	    !file_exists(path_join(&s->class.arena, folder, "grades.db")))
 		return cmd_usage(&cmd_grade, "dlab would overwrite %s with scratch files; choose another --out", s->desk);
-	int lock = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	if (flock(lock, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
-		fprintf(stderr, "Waiting for another dlab grade to finish in %s.\n", s->o.out);
-		flock(lock, LOCK_EX);
-	}
+	struct folder_lock lock;
+	struct err e = { "" };
 	shared_folder_enter(folder);
+	if (folder_lock_take(&lock, folder, s->o.out, &e) != 0) {
+		folder_lock_release(&lock);
+		return cmd_world(&e);
+	}
 	shared_folder_claim_scratch(s->desk);
 	int status = grade_into(s, folder);
 	clear_desk(s->desk);
-	close(lock);
+	if (!file_exists(path_join(&s->class.arena, folder, "grades.db")))
+		folder_lock_discard(&lock);
+	folder_lock_release(&lock);
 	return status;
 }
 

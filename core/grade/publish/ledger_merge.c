@@ -1,13 +1,10 @@
 #include "ledger_merge.h"
 
-#include <errno.h>
-#include <fcntl.h>
 #include <stdlib.h>
-#include <sys/file.h>
-#include <unistd.h>
 
 #include "file_list.h"
 #include "files.h"
+#include "folder_lock.h"
 #include "grade_runs.h"
 #include "gradebook_copy.h"
 #include "identity.h"
@@ -78,11 +75,11 @@ static int import_folder(const struct ledger *l, const char *part, json_t *folde
 
 static int import_if_idle(const struct ledger *l, const char *part, json_t *folders, json_t *warnings, struct err *e)
 {
-	int lock = open(part, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	int rc = flock(lock, LOCK_SH | LOCK_NB) != 0 && errno == EWOULDBLOCK ?
+	struct folder_lock lock;
+	int rc = !folder_lock_share(&lock, part) ?
 		err_set(e, "dlab grade is still running in %s; merge it when that has finished", part) :
 		import_folder(l, part, folders, warnings, e);
-	close(lock);
+	folder_lock_release(&lock);
 	return rc;
 }
 

@@ -1,0 +1,24 @@
+/* folder_lock.h - lets one `dlab grade` at a time use an output folder, also from different hosts.
+ *
+ * An NFS client does not send a lock on a folder to the server: nfs_dir_operations in Linux has no flock. So the lock is
+ * on a file in the folder. The folder is locked too, because 0.6.0 and earlier releases lock only that. A file system
+ * without locks goes unprotected. */
+#ifndef DLAB_FOLDER_LOCK_H
+#define DLAB_FOLDER_LOCK_H
+
+#include "base.h"
+
+struct folder_lock {
+	int folder, file; /* descriptors; or -1 */
+};
+
+/* Waits for any other run, and says so under the folder's `name`. Call it after shared_folder_enter. */
+int folder_lock_take(struct folder_lock *, const char *folder, const char *name, struct err *);
+/* Keeps runs out while the folder is read, and writes nothing to it. False if one is running. */
+bool folder_lock_share(struct folder_lock *, const char *folder);
+/* Needed after a failure too. */
+void folder_lock_release(struct folder_lock *);
+/* Deletes the lock's file, so that a folder without results can be removed. The caller holds the lock. */
+void folder_lock_discard(const struct folder_lock *);
+
+#endif
