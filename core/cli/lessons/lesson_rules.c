@@ -55,6 +55,47 @@ bool lesson_rule_find(struct slice source, int number, struct lesson_rule *rule)
 	return false;
 }
 
+/* The items of a list, the rows of a table and the lines of a code block stay lines. */
+static void print_plain(struct buf *b, struct slice text)
+{
+	bool fenced = false, continues = false;
+	while (text.n) {
+		struct slice line = guide_take_line(&text, &(bool){ false });
+		while (line.n && isspace((unsigned char)line.s[line.n - 1]))
+			line.n--;
+		while (slice_starts_with(line, " "))
+			line = (struct slice){ line.s + 1, line.n - 1 };
+		fenced ^= slice_starts_with(line, "```");
+		if (!line.n || slice_starts_with(line, "```")) {
+			continues = false;
+			continue;
+		}
+		continues &= !fenced && !slice_starts_with(line, "- ") && !slice_starts_with(line, "|");
+		buf_str(b, !b->n ? "" : continues ? " " : "\n");
+		for (size_t i = 0; i < line.n; i++)
+			if (slice_starts_with((struct slice){ line.s + i, line.n - i }, "**"))
+				i++;
+			else
+				buf_char(b, line.s[i]);
+		continues = true;
+	}
+}
+
+json_t *lesson_rules_as_text(struct slice source)
+{
+	json_t *texts = json_object();
+	struct lesson_rule rule;
+	for (struct rule_reader reader = { .rest = source }; next_rule(&reader, &rule);) {
+		struct buf number = BUF_EMPTY, text = BUF_EMPTY;
+		buf_printf(&number, "%d", rule.number);
+		print_plain(&text, (struct slice){ rule.title.s, (size_t)(rule.text.s + rule.text.n - rule.title.s) });
+		json_object_set_new(texts, buf_cstr(&number), json_string(buf_cstr(&text)));
+		buf_done(&number);
+		buf_done(&text);
+	}
+	return texts;
+}
+
 bool lesson_rule_needs_test(const struct lesson_rule *rule)
 {
 	static const char untested[] = "Not tested";

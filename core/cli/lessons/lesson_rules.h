@@ -15,6 +15,9 @@ struct lesson_rule {
 /* False if the source has no rule with this number. */
 bool lesson_rule_find(struct slice source, int number, struct lesson_rule *);
 
+/* Maps the number of each rule to its text, without emphasis and with each paragraph on one line; owned. */
+json_t *lesson_rules_as_text(struct slice source);
+
 /* False for a fault model or another assumption, and for a rule that says "Not tested". */
 bool lesson_rule_needs_test(const struct lesson_rule *);
 

@@ -4,10 +4,15 @@
 #include "file_list.h"
 #include "files.h"
 #include "lab_search.h"
+#include "lesson_rules.h"
+#include "lesson_view.h"
+#include "markdown_source.h"
 #include "registry.h"
 #include "rubric.h"
 #include "scenario_trial.h"
 #include "stranger.h"
+
+enum { LESSON_BYTES = 1 << 20 };
 
 static const char *all_names(struct course *c)
 {
@@ -59,6 +64,24 @@ json_t *grade_course_rubric(struct course *c, const char **path, struct err *e)
 	err_wrap(e, "rubric %s", *path);
 	json_decref(rubric);
 	return NULL;
+}
+
+json_t *grade_lesson_rules(struct course *c, const struct lab *const *labs)
+{
+	json_t *rules = json_object();
+	for (; *labs; labs++) {
+		const struct lab *lab = c ? course_assignment(c, (*labs)->id)->lab : *labs;
+		struct buf path = BUF_EMPTY, source = BUF_EMPTY;
+		struct err ignored;
+		if (c && course_file(c, arena_printf(&c->arena, "lessons/%s.md", lab->id), &path, &ignored) == 0)
+			markdown_source_read(buf_cstr(&path), LESSON_BYTES, &source, &ignored);
+		else
+			lesson_source(lab, &(struct lesson_view){ 0 }, &source, &ignored);
+		json_object_set_new(rules, (*labs)->id, lesson_rules_as_text(buf_as_slice(&source)));
+		buf_done(&path);
+		buf_done(&source);
+	}
+	return rules;
 }
 
 int grade_try_scenarios(const struct assignment *a, struct err *e)

@@ -11,6 +11,8 @@ int grade_choose_assignments(struct course *, const char *names, const char *col
 	struct err *);
 /* False if the folder has no course, or if the first of the names is a lab that is not one of its assignments. */
 bool grade_course_may_have(const char *folder, const char *names);
+/* For struct grading; owned. The course may be NULL. A lab without a lesson has no rules. */
+json_t *grade_lesson_rules(struct course *, const struct lab *const *labs);
 /* Reads the rubric at *path, or else the course's grade.json, to which it then sets *path. Returns an owned object,
  * which is empty without a file; NULL and an error. */
 json_t *grade_course_rubric(struct course *, const char **path, struct err *);

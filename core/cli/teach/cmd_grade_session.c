@@ -96,7 +96,9 @@ static int grade_here(struct grade_session *s, struct err *e)
 	struct grading g = s->grading;
 	struct references references = { 0 };
 	struct grade_progress p = grade_progress_start(s->book, s->identities, s->o.dry_run);
+	json_t *lesson_rules = grade_lesson_rules(s->o.course, g.labs);
 	arena_init(&references.arena);
+	g.lesson_rules = lesson_rules;
 	g.references = &references;
 	g.files = (struct student_files){ .write = forms_student, .replace_replays = forms_replace_replays };
 	g.starters = path_join(&s->class.arena, s->desk, ".starters");
@@ -111,6 +113,8 @@ static int grade_here(struct grade_session *s, struct err *e)
 		rc = class_grade(&s->class, &g, s->o.jobs ? s->o.jobs : usable_cores(), grade_progress_update, &p, e);
 	grade_progress_clear(&p);
 	arena_done(&references.arena);
+	json_decref(references.starter_hashes);
+	json_decref(lesson_rules);
 	return rc;
 }
 

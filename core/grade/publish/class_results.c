@@ -249,7 +249,8 @@ static json_t *shown_entries(struct class_results *r, size_t lab)
 		for (size_t i = 0; i < a->members_n; i++)
 			json_object_set_new(authors, arena_printf(&r->arena, "%zu", a->member[i]), json_true());
 		json_object_set_new(entries, shown_entry(row, lab),
-			json_pack("{s:O, s:o}", "who", json_get(a->entry, "who"), "authors", authors));
+			json_pack("{s:O, s:o, s:O}", "who", json_get(a->entry, "who"), "authors", authors, "notes",
+			json_get(a->entry, "notes")));
 	}
 	return entries;
 }

@@ -6,6 +6,7 @@
 #include "assignments.h"
 #include "files.h"
 #include "forms_ci.h"
+#include "grade_ledger.h"
 #include "lab_tests.h"
 #include "private_paths.h"
 #include "registry.h"
@@ -55,9 +56,13 @@ static bool is_hidden_failure(const json_t *rubric, const struct grade *g)
 }
 
 /* Leaves nothing that describes the faults, or that the node could have written. */
-static void conceal(struct grade *g)
+static void conceal(struct grade *g, struct arena *a)
 {
-	g->details = grade_is_unsafe(g) ? "{\"kind\":\"safety\"}" : "";
+	json_t *details = json_loads(g->details, 0, NULL);
+	json_t *kept = json_pack("{s:O*, s:O*}", "kind", json_get(details, "kind"), "lesson", json_get(details, "lesson"));
+	g->details = ledger_json_text(a, kept);
+	json_decref(kept);
+	json_decref(details);
 	g->seen = "This test is hidden, so its run is not shown.";
 	g->next = "";
 }
@@ -72,7 +77,7 @@ static int split_off_hidden(struct student_report r, struct grade *g, const char
 	for (int i = 0; i < r.n; i++)
 		if (is_hidden_failure(r.rubric, &g[i])) {
 			hidden[n++] = g[i];
-			conceal(&g[i]);
+			conceal(&g[i], a);
 		}
 	r.folder = arena_printf(a, "%s/" HIDDEN_FOLDER "/%s", folder, r.who);
 	r.grades = hidden;
@@ -102,15 +107,16 @@ int forms_report(struct student_report r, struct grade *g, const char *folder, s
 
 void forms_page(struct buf *b, struct student_report r, struct grade *g, const char *folder)
 {
-	char *own_folder = xasprintf("%s/students/%s", folder, r.who);
-	r.folder = own_folder;
+	struct arena a;
+	arena_init(&a);
+	r.folder = arena_printf(&a, "%s/students/%s", folder, r.who);
 	r.grades = g;
 	for (int i = 0; i < r.n; i++)
 		if (is_hidden_failure(r.rubric, &g[i]))
-			conceal(&g[i]);
+			conceal(&g[i], &a);
 	student_report_page(b, &r);
 	private_paths_remove(b, folder, r.who);
-	free(own_folder);
+	arena_done(&a);
 }
 
 int forms_student(struct gradebook *book, const char *folder, const char *who, struct err *e)

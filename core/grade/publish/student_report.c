@@ -37,6 +37,7 @@ static void add_verdict(struct buf *b, const struct grade *g,
 	bool build_output = strcmp(g->verdict, "no build") == 0;
 	struct phase_label variant = phase_label(json_get(details, "variant"));
 	struct phase_label phase = phase_label(json_get(details, "phase"));
+	const char *lesson = json_get_string(details, "lesson", "");
 	struct buf facts = BUF_EMPTY, hint = BUF_EMPTY, claims = BUF_EMPTY, code = BUF_EMPTY;
 	code_findings_each(json_get(details, "explanation"), add_subject, &code);
 	claim_table_print(&claims, json_get(details, "explanation"), CLAIM_COLUMNS);
@@ -47,6 +48,7 @@ static void add_verdict(struct buf *b, const struct grade *g,
 		{ "Variant", variant.s, false },
 		{ "Phase", phase.s, false },
 		{ "Property", strcmp(g->rule, g->verdict) == 0 ? "" : g->rule, false },
+		{ "Lesson", lesson, strchr(lesson, '\n') },
 		{ "Source", json_get_string(details, "source", ""), false },
 		{ "Expected", json_get_string(details, "expected", ""), false },
 		{ build_output ? "Build output" : g->manual ? "Reason" : "Observed", g->seen,

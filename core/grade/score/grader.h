@@ -35,6 +35,7 @@ struct grading {
 	const char *starters;           /* starter_kit.h */
 	const struct references *references;
 	struct student_files files;
+	const json_t *lesson_rules;     /* borrowed; maps each of `labs` to the texts of its lesson's rules, by number */
 	bool alone;                     /* no other submission is being graded */
 	bool dry_run;                   /* find and repair the work, but run nothing */
 };

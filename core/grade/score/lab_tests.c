@@ -10,6 +10,7 @@
 
 #include "assignments.h"
 #include "files.h"
+#include "finding_data.h"
 #include "lab_build.h"
 #include "lab_folder.h"
 #include "missing_dependency.h"
@@ -267,7 +268,20 @@ static const char *scenario_to_repeat(const struct test_runner *r, const struct 
 		arena_printf(&r->in->arena, "%s" SCENARIO_EXTENSION, t->id);
 }
 
-static const char *details_of(const struct test_runner *r, const struct test *t, const json_t *run)
+/* The text is stored, because another release may number the rules differently. Owned; NULL if the run names no rule. */
+static json_t *cited_rule(const struct test_runner *r, const json_t *run)
+{
+	const struct finding_data finding = finding_data_of(json_get(run, "explanation"), NULL);
+	const char *number = arena_printf(&r->in->arena, "%d", finding.lesson_rule);
+	const char *text = json_get_string(json_get(r->job->grading->lesson_rules, r->job->lab->id), number, "");
+	if (finding.lesson_rule)
+		return json_sprintf("Rule %s of %s%s%s", number, r->in->lab, *text ? ": " : "", text);
+	bool of_protocol = finding.property && strcmp(finding.property, PROPERTY_PROTOCOL) == 0;
+	return of_protocol ? json_string("The protocol, which `dlab guide protocol` describes") : NULL;
+}
+
+/* `cited` is the run whose rule is cited, also if nothing else of it is shown. */
+static const char *details_of(const struct test_runner *r, const struct test *t, const json_t *run, const json_t *cited)
 {
 	static const char *const keys[] = { "source", "expected", "events_that_matter", "stderr", "kind", "faults",
 		"variant", "phase", "explanation" };
@@ -277,6 +291,7 @@ static const char *details_of(const struct test_runner *r, const struct test *t,
 	json_t *details = json_object(), *notices = json_get(run, "notices");
 	for (size_t i = 0; i < ARRAY_LEN(keys); i++)
 		json_object_set(details, keys[i], json_get(run, keys[i]));
+	json_object_set_new(details, "lesson", cited_rule(r, cited));
 	for (size_t i = 0; i < words.n; i++)
 		buf_printf(&text, "%s%s", i ? " " : "", words.path[i]);
 	json_object_set_new(details, "command", json_string(buf_cstr(&text)));
@@ -320,7 +335,7 @@ static void withhold_output(const struct test_runner *r, const struct test *t, c
 	json_t *rest = json_pack("{s:O*, s:O*}", "kind", json_get(run, "kind"), "seed", json_get(run, "seed"));
 	x->seen = "This run is not shown, because it came after the hidden tests. Repeat it to see what happened.";
 	x->next = "";
-	x->details = details_of(r, t, rest);
+	x->details = details_of(r, t, rest, run);
 	json_decref(rest);
 }
 
@@ -334,7 +349,7 @@ static int describe_failure(const struct test_runner *r, const struct test *t, c
 	x->rule = json_get_string(run, "rule", "");
 	x->seen = json_get_string(run, "seen", "");
 	x->next = json_get_string(run, "hint", "");
-	x->details = details_of(r, t, run);
+	x->details = details_of(r, t, run, run);
 	if (r->may_know_hidden && !is_hidden(r->job, t))
 		withhold_output(r, t, run, x);
 	export_replay(r, t, json_get_string(run, "file", ""));

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "file_list.h"
+#include "identical_files.h"
 #include "lab_folder.h"
 #include "likeness.h"
 #include "locate.h"
@@ -60,6 +61,7 @@ int look_learn(struct gradebook *book, const char *starters, struct references *
 		return -1;
 	struct marks known = read_marks(&r->arena, starters, MARKS_EVERY_GRAM);
 	r->starter_files = read_marks(&r->arena, starters, MARKS_FILES);
+	r->starter_hashes = identical_files_hash_all(starters);
 	for (const struct lab *const *lab = registry_known(); *lab; lab++)
 		add_references(r, home, (*lab)->id, &known);
 	free(home);
@@ -86,7 +88,7 @@ int look_at(struct gradebook *book, const struct references *r, const char *who,
 				arena_printf(&a, "contains %s of the reference solution for %s", share, x->lab), e);
 	}
 	arena_done(&a);
-	return rc;
+	return rc == 0 ? identical_files_note(book, r->starter_hashes, who, lab, in, e) : -1;
 }
 
 bool look_is_starter(const struct references *r, struct intake *in)
@@ -122,12 +124,20 @@ static void add_partner(const struct pairs *p, const char *who, const char *part
 static void add_pair(void *ctx, const char *a, const char *b, int percent)
 {
 	const struct pairs *p = ctx;
-	json_t *authors = json_get(json_get(p->entries, a), "authors");
-	for (void *i = json_object_iter(authors); i; i = json_object_iter_next(authors, i))
-		if (json_get(json_get(json_get(p->entries, b), "authors"), json_object_iter_key(i)))
-			return;
+	if (entries_share_author(json_get(p->entries, a), json_get(p->entries, b)))
+		return;
 	add_partner(ctx, a, b, percent);
 	add_partner(ctx, b, a, percent);
+}
+
+static void add_identical_files(json_t *sentences, const json_t *entries)
+{
+	json_t *identical = identical_files_find(entries), *sentence;
+	const char *id;
+	json_object_foreach(identical, id, sentence)
+		json_object_set_new(sentences, id, !json_get(sentences, id) ? json_incref(sentence) :
+			json_sprintf("%s; %s", json_get_string(sentences, id, ""), json_string_value(sentence)));
+	json_decref(identical);
 }
 
 json_t *look_similar(struct gradebook *book, const char *lab, const json_t *entries, struct err *e)
@@ -146,6 +156,7 @@ json_t *look_similar(struct gradebook *book, const char *lab, const json_t *entr
 			marks[students++] = marks[i];
 	struct marks known = keep(&a, &starters);
 	likeness_tell(marks, students, &known, add_pair, &p);
+	add_identical_files(p.sentences, entries);
 	json_decref(p.counts);
 	arena_done(&a);
 	return p.sentences;

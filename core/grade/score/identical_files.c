@@ -1,0 +1,203 @@
+#include "identical_files.h"
+
+#include <fnmatch.h>
+
+#include "files.h"
+#include "language_table.h"
+#include "locate.h"
+
+enum { FILE_BYTES = 1 << 20, HASH_DIGITS = 16, RELEASED_DIGITS = 8, NAMES_SHOWN = 4 };
+
+/* How the hashes of all released SDK files begin. tests/cli/test_grade_copies.py prints any that are missing. */
+static const char released_sdk_files[] =
+	"490443ef ffaeb959 685addc0 95e03152 b0fe98c9 cf98dc49 42bc4660 2958c5fa ea6cc518 00061524 47403c28 b2e08d3c "
+	"1d651665 143794f1 a36fdedd 5ce9031e 8187ff25 e781aa58 184787b8 457a3373 5717c22b 72f88a6f 17942f53 8b7c93fe "
+	"4d0a5fa6 e6ec81d7 288c2a94 a6f00f37 dc17ddc4 ee5ad8a8 a25ba710 c2a029c0 a639dc8f 75f85232 f4e7d573 ebbf549f "
+	"9dd5ab35 e1302ba8 b15e7f22 5bf151cf ae5ce53d c7e4ab27 87d783e5 898fd81a 9a1be651 873e9639 123ded34 bca61e9f "
+	"67bea4dc 7204c5b4 27a71569 5dc81f03";
+
+/* The SDKs for CommonJS and for Java without packages differ from their originals in these lines. */
+static bool is_module_line(const char *line)
+{
+	static const char *const patterns[] = {
+		"import *", "package *", "export {*", "module.exports = *", "\"use strict\"*", "const * = require(*",
+	};
+	for (size_t i = 0; i < ARRAY_LEN(patterns); i++)
+		if (fnmatch(patterns[i], line, 0) == 0)
+			return true;
+	return false;
+}
+
+/* FNV-1a, because stored hashes must not change between releases. Only printable ASCII counts, so line endings and the
+ * encoding do not. NULL if the file is blank or cannot be read. */
+static const char *hash_of(struct arena *a, const char *folder, const char *file)
+{
+	struct buf text = BUF_EMPTY;
+	uint64_t hash = UINT64_C(0xcbf29ce484222325);
+	bool is_blank = true, has_modules = word_in(path_extension(file), ".js .java");
+	bool is_read = file_read(path_join(a, folder, file), FILE_BYTES, &text, &(struct err){ "" }) == 0;
+	size_t n = 0;
+	for (size_t i = 0; is_read && i < text.n; i++)
+		if (text.s[i] > 0 && text.s[i] <= '~')
+			text.s[n++] = text.s[i];
+	text.n = n;
+	buf_cstr(&text);
+	for (char *rest = n ? text.s : NULL, *line; (line = strsep(&rest, "\n"));)
+		for (const char *c = has_modules && is_module_line(line) ? "" : line; *c; c++)
+			if (*c > ' ') {
+				hash = (hash ^ (unsigned char)*c) * UINT64_C(0x100000001b3);
+				is_blank = false;
+			}
+	buf_done(&text);
+	return is_blank ? NULL : arena_printf(a, "%016llx", (unsigned long long)hash);
+}
+
+json_t *identical_files_hash_all(const char *folder)
+{
+	struct arena a;
+	json_t *hashes = json_object();
+	arena_init(&a);
+	const struct file_list files = file_list_tree(&a, folder);
+	for (size_t i = 0; i < files.n; i++) {
+		const char *hash = path_is_source(files.path[i]) ? hash_of(&a, folder, files.path[i]) : NULL;
+		if (hash)
+			json_object_set_new(hashes, hash, json_true());
+	}
+	arena_done(&a);
+	return hashes;
+}
+
+/* --- one submission --- */
+
+static bool is_sdk_file(const char *path)
+{
+	for (size_t i = 0; sdk_source_at(i); i++)
+		if (strcmp(path_name(path), sdk_source_at(i)) == 0)
+			return true;
+	return path_is_java_sdk(path) && path_is_source(path);
+}
+
+/* NULL for a file that came from dlab. */
+static const char *own_hash(const json_t *starters, struct intake *in, const char *file)
+{
+	const char *hash = hash_of(&in->arena, in->tree, file);
+	return !hash || json_get(starters, hash) ||
+		word_in(arena_printf(&in->arena, "%.*s", RELEASED_DIGITS, hash), released_sdk_files) ? NULL : hash;
+}
+
+int identical_files_note(struct gradebook *book, const json_t *starters, const char *who, const char *lab,
+	struct intake *in, struct err *e)
+{
+	struct arena *a = &in->arena;
+	const struct file_list all = file_list_tree(a, in->tree), own = locate_lab_files(in);
+	const char *hash;
+	int rc = 0;
+	for (size_t i = 0; i < all.n && rc == 0; i++)
+		if (is_sdk_file(all.path[i]) && own_hash(starters, in, all.path[i]))
+			rc = gradebook_put_note(book, who, lab, NOTE_COPY, arena_printf(a, "%s is an edited copy of the SDK, which "
+				"the similarity check does not read", path_name(all.path[i])), e);
+	for (size_t i = 0; i < own.n && rc == 0; i++)
+		if (path_is_own_source(own.path[i]) && (hash = own_hash(starters, in, own.path[i])))
+			rc = gradebook_put_note(book, who, lab, NOTE_FILE, arena_printf(a, "%s %s", hash, path_name(own.path[i])), e);
+	return rc;
+}
+
+/* --- a class --- */
+
+bool entries_share_author(const json_t *a, const json_t *b)
+{
+	json_t *authors = json_get(a, "authors");
+	for (void *i = json_object_iter(authors); i; i = json_object_iter_next(authors, i))
+		if (json_get(json_get(b, "authors"), json_object_iter_key(i)))
+			return true;
+	return false;
+}
+
+static json_t *member(json_t *object, const char *key)
+{
+	if (!json_get(object, key))
+		json_object_set_new_nocheck(object, key, json_object());
+	return json_get(object, key);
+}
+
+/* Maps each hash to the ids of the entries that have it, and those to their notes. */
+static json_t *holders_by_hash(struct arena *a, const json_t *entries)
+{
+	json_t *holders = json_object(), *entry, *note;
+	const char *id;
+	json_object_foreach((json_t *)(uintptr_t)entries, id, entry)
+		for (size_t i = 0; (note = json_array_get(json_get(entry, "notes"), i)); i++) {
+			const char *text = json_get_string(note, "text", "");
+			if (json_get_int(note, "kind", 0) == NOTE_FILE && strlen(text) > HASH_DIGITS)
+				json_object_set_nocheck(member(holders, arena_copy(a, (struct slice){ text, HASH_DIGITS }).s), id, note);
+		}
+	return holders;
+}
+
+/* Appends the first keys of an object, or what `entries` calls them. */
+static void print_names(struct buf *b, json_t *object, const json_t *entries)
+{
+	const char *key;
+	json_t *value;
+	size_t n = 0;
+	json_object_foreach(object, key, value)
+		if (n++ < NAMES_SHOWN)
+			buf_printf(b, "%s%s", n > 1 ? ", " : "", json_get_string(json_get(entries, key), "who", key));
+	buf_str(b, n > NAMES_SHOWN ? " and others" : "");
+}
+
+/* Files that the same entries have make one group: {"holders": OBJECT, "files": {NAME: true}}. */
+static void add_to_group(json_t *groups, json_t *holders, const json_t *entries)
+{
+	const json_t *first = json_get(entries, json_object_iter_key(json_object_iter(holders)));
+	struct buf ids = BUF_EMPTY;
+	bool has_stranger = false;
+	const char *id;
+	json_t *note;
+	json_object_foreach(holders, id, note) {
+		has_stranger |= ids.n && !entries_share_author(first, json_get(entries, id));
+		buf_printf(&ids, "%s ", id);
+	}
+	json_t *group = has_stranger ? member(groups, buf_cstr(&ids)) : NULL;
+	json_object_set(group, "holders", holders);
+	json_object_foreach(holders, id, note)
+		if (group)
+			member(member(group, "files"), json_get_string(note, "text", "") + HASH_DIGITS + 1);
+	buf_done(&ids);
+}
+
+static void describe_group(json_t *sentences, const json_t *group, const json_t *entries)
+{
+	struct buf text = BUF_EMPTY;
+	const char *id;
+	json_t *note;
+	buf_str(&text, "identical files (");
+	print_names(&text, json_get(group, "files"), NULL);
+	buf_str(&text, ") in ");
+	print_names(&text, json_get(group, "holders"), entries);
+	json_object_foreach(json_get(group, "holders"), id, note) {
+		struct buf all = BUF_EMPTY;
+		buf_printf(&all, "%s%s%s", json_get_string(sentences, id, ""), json_get(sentences, id) ? "; " : "",
+			buf_cstr(&text));
+		json_object_set_new(sentences, id, json_string_nocheck(buf_cstr(&all)));
+		buf_done(&all);
+	}
+	buf_done(&text);
+}
+
+json_t *identical_files_find(const json_t *entries)
+{
+	struct arena a;
+	arena_init(&a);
+	json_t *by_hash = holders_by_hash(&a, entries), *groups = json_object(), *sentences = json_object(), *value;
+	const char *key;
+	json_object_foreach(by_hash, key, value)
+		if (json_object_size(value) > 1)
+			add_to_group(groups, value, entries);
+	json_object_foreach(groups, key, value)
+		describe_group(sentences, value, entries);
+	json_decref(by_hash);
+	json_decref(groups);
+	arena_done(&a);
+	return sentences;
+}

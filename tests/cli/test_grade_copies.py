@@ -1,0 +1,87 @@
+#!/usr/bin/env python3
+"""The class page names identical files and edited SDK copies, and a student's page cites the lesson's rule."""
+import json
+import re
+import subprocess
+import tarfile
+from pathlib import PurePath
+
+from class_fixtures import below, starter, unbuildable
+from harness import ROOT, main
+from term_fixtures import BROKEN, ECHO, GOOD, TermTest, course, export
+
+ONE = "--course", "course", "--labs", "one"
+RELEASES = "7406937", "9864480", "e03e90db", "c79551a6", "4d25f9bd", "cf7e458c", "1f8711c4"
+SDK_FILE = r"core/sdk/(python|c|go|javascript|java|rust)/.*\.(py|h|go|js|java|rs)"
+MODULE_LINE = rb'(?m)^(import |package |export \{|module\.exports = |"use strict"|const .* = require\().*'
+
+
+def sdk_hash(name, text):
+    """What released_sdk_files in identical_files.c lists."""
+    value = 0xcbf29ce484222325
+    for byte in re.sub(MODULE_LINE, b"", text) if name.endswith((".js", ".java")) else text:
+        value = (value ^ byte) * 0x100000001b3 % 2 ** 64 if 32 < byte < 127 else value
+    return f"{value:016x}"[:8]
+
+
+class Copies(TermTest):
+    def reasons(self, word):
+        return re.findall(rf"<td>([^<]*{word}[^<]*)</td>", self.output("index.html"))
+
+    def test_identical_files_of_any_length(self):
+        def work(text, **more):
+            return {**unbuildable(), "echo/echo.py": text, "echo/__init__.py": "\n", **more}
+        short, given = "print(1)  # teh end\n", starter("python")["echo/echo.py"]
+        self.put({**course(), "class": export(
+            "one", ("a", 0, work(short)), ("b", 0, work("", **{"echo/<b>.py": short.replace("\n", "\r\n")})),
+            ("c d", 0, work("print(2)\n")), ("e", 0, work(given)), ("f", 0, work(given)))})
+        self.assertIn("2 submissions share code", self.dlab("class", *ONE))
+        self.assertEqual(self.reasons("identical"), ["one: identical files (echo.py, &lt;b&gt;.py) in Pupil A, Pupil B"])
+        self.assertEqual(self.files_with("identical", folder="grades/students"), [])
+        self.put({"again": export("one", ("b", 1, work("print(3)\n")), ("c", 1, work("print(2)\n")), first=9)})
+        self.dlab("again", *ONE)
+        self.assertEqual(self.reasons("identical"), [])
+
+    def test_edited_sdk_copies(self):
+        sdk = starter("python")["dlab.py"]
+        languages = "javascript-commonjs", "java-flat", "java", "c"
+        unchanged = {f"{x}/{name}": text for x in languages for name, text in starter(x).items() if name != "dlab.json"}
+        with tarfile.open(ROOT / "tests/compat/releases/c79551a6-interface.tar.xz") as archive:
+            old = {x.name: archive.extractfile(x).read() for x in archive if x.name.endswith(("dlab.py", "dlab.js"))}
+        self.assertTrue(old)
+        self.put({**course(), "class": {
+            "edited": {**BROKEN, "dlab.py": sdk + b"def solve(): pass\n"},
+            "windows": {**BROKEN, "dlab.py": sdk.replace(b"\n", b"\r\n").decode().encode("utf-16")},
+            "others": {**BROKEN, **unchanged, **below("old", old)}}})
+        self.assertEqual(self.dlab("class", *ONE).count("edited copy of the SDK"), 1)
+        self.assertRegex(self.output("index.html"), r">edited</a></td><td>dlab.py is an edited copy of the SDK")
+        self.assertEqual(self.files_with("edited copy", folder="grades/students"), [])
+
+    def test_each_released_sdk_is_known(self):
+        known = (ROOT / "core/grade/score/identical_files.c").read_text()
+        for commit in RELEASES:
+            with subprocess.Popen(["git", "-C", ROOT, "archive", commit, "core/sdk"], stdout=subprocess.PIPE,
+                                  stderr=subprocess.DEVNULL) as git:
+                if not git.stdout.peek():
+                    self.skipTest("needs the git history")
+                with tarfile.open(fileobj=git.stdout, mode="r|") as archive:
+                    hashes = {sdk_hash(x.name, archive.extractfile(x).read()): PurePath(x.name).name
+                              for x in archive if re.fullmatch(SDK_FILE, x.name)}
+            self.assertTrue(hashes)
+            self.assertEqual({value: name for value, name in hashes.items() if value not in known}, {})
+
+
+class Rules(TermTest):
+    def test_a_failure_cites_the_rule_with_its_text(self):
+        lesson = next(ROOT.glob("stages/*/echo/guide.md")).read_text()
+        self.put({**course(), "class/a": {**GOOD, "echo.py": ECHO.replace('m["body"].get("echo")', '"x"')}})
+        self.dlab("class", *ONE)
+        self.assertIn("Rule 1 of echo: Integrity. `echo_ok` returns", self.output("students/a/index.html"))
+        self.assertIn("Lesson: Rule 1 of echo", json.loads(self.output("students/a/results.json"))["tests"][0]["output"])
+        self.put({"course/lessons/echo.md": lesson.replace("**Integrity.**", "**Integrity.** Our <own>\n   words.")})
+        self.dlab("class", *ONE, "--regrade", "a")
+        self.assertIn("Rule 1 of echo: Integrity. Our &lt;own&gt; words.", self.output("students/a/index.html"))
+
+
+if __name__ == "__main__":
+    main()
