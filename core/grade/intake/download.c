@@ -10,6 +10,7 @@
 #include "gradescope_metadata.h"
 #include "identity.h"
 #include "locate.h"
+#include "loose_files.h"
 #include "platform.h"
 
 enum { DOWNLOAD_GB = 16, DOWNLOAD_FILES = 2000000, METADATA_BYTES = 64 << 20, WHO_MAX = 200, WRAPPERS_MAX = 4 };
@@ -19,6 +20,7 @@ struct reader {
 	struct arena *arena;
 	const struct download_options *options;
 	bool canvas_arguments; /* the arguments themselves are files of a Canvas download */
+	json_t *owned;         /* the documents that layouts point to */
 };
 
 /* A folder that may hold a class. */
@@ -27,6 +29,7 @@ struct layout {
 	struct file_list entries, ignored;
 	const char *platform;   /* NULL if none was recognized */
 	const char *assignment; /* GitHub Classroom: the prefix of each repository */
+	const json_t *prefixes; /* loose_files.h; or NULL */
 	bool canvas, gradescope;
 	bool in_unknown_folder; /* it was found inside a folder that could be a student's */
 };
@@ -99,6 +102,26 @@ static json_t *add_plain(const struct reader *r, const char *path, const char *a
 	return identity;
 }
 
+static void add_loose_file(const struct reader *r, const char *path, const char *prefix)
+{
+	const char *who = encoding_name(r->arena, prefix);
+	json_t *identity = add_file(r, who, path, encoding_name(r->arena, loose_file_own_name(path_name(path), prefix)));
+	person_set(identity_person(identity, 0), "folder", who);
+}
+
+static void warn_of_unknown_layout(const struct reader *r, const struct layout *l)
+{
+	const char *example = NULL;
+	for (size_t i = 0; i < l->entries.n && !example && !l->platform; i++)
+		if (l->prefixes ? json_get(l->prefixes, l->entries.path[i]) != NULL : loose_file_has_time(l->entries.path[i]))
+			example = l->entries.path[i];
+	if (example)
+		warning_add(r->class->warnings, "dlab does not know the layout of this download, so it took %s for one "
+			"submission, such as \"%s\". Check the list of submissions, or make one folder for each student",
+			l->prefixes ? "files whose names begin alike" : "each entry",
+			encoding_name(r->arena, json_get_string(l->prefixes, example, example)));
+}
+
 /* The submitters' names, made safe for use as a folder name. */
 static const char *submitters_name(const struct reader *r, const json_t *people, const char *entry)
 {
@@ -127,6 +150,7 @@ static int add_class(const struct reader *r, const struct layout *l, struct err 
 		gradescope_metadata_read(path_join(r->arena, l->folder, GRADESCOPE_METADATA), e) : json_object();
 	int rc = submitters ? 0 : -1;
 	r->class->platform = l->platform ? l->platform : r->class->platform;
+	warn_of_unknown_layout(r, l);
 	for (size_t i = 0; i < l->ignored.n; i++) {
 		file_list_add(r->arena, &r->class->old_names, l->ignored.path[i]);
 		if (!word_in(l->ignored.path[i], GRADESCOPE_METADATA " grade.json"))
@@ -140,6 +164,8 @@ static int add_class(const struct reader *r, const struct layout *l, struct err 
 			add_from_gradescope(r, l, path, entry, json_get(submitters, entry));
 		else if (l->canvas ? platform_parse_canvas(r->arena, entry, &p) : platform_parse_moodle(r->arena, entry, &p))
 			add_from_platform(r, path, &p);
+		else if (json_get(l->prefixes, l->entries.path[i]))
+			add_loose_file(r, path, json_get_string(l->prefixes, l->entries.path[i], ""));
 		else if (!add_plain(r, path, l->assignment, e))
 			rc = -1;
 	}
@@ -184,6 +210,21 @@ static bool is_output(const struct reader *r, const char *path)
 		file_exists(path_join(r->arena, path, "grades.db-wal"))));
 }
 
+/* A document with a student's prefix, such as STUDENT_dlab.json, is part of the submission. */
+static void group_loose_files(const struct reader *r, struct layout *l, const struct file_list *all)
+{
+	struct file_list files = { 0 }, ignored = { 0 };
+	for (size_t i = 0; i < all->n; i++)
+		if (!file_is_folder(path_join(r->arena, l->folder, all->path[i])))
+			file_list_add(r->arena, &files, all->path[i]);
+	json_t *prefixes = loose_files_group(&files, r->options->labs);
+	json_array_append_new(r->owned, prefixes);
+	l->prefixes = prefixes;
+	for (size_t i = 0; i < l->ignored.n; i++)
+		file_list_add(r->arena, json_get(prefixes, l->ignored.path[i]) ? &l->entries : &ignored, l->ignored.path[i]);
+	l->ignored = ignored;
+}
+
 static struct layout read_layout(const struct reader *r, const char *folder)
 {
 	struct layout l = { .folder = folder };
@@ -204,6 +245,8 @@ static struct layout read_layout(const struct reader *r, const char *folder)
 	l.assignment = classroom_assignment(r, &l);
 	l.platform = l.gradescope ? "Gradescope" : l.canvas ? "Canvas" : moodle ? "Moodle" :
 		!l.assignment ? NULL : strstr(path_name(folder), "_submissions_") ? "Classroom 50" : "GitHub Classroom";
+	if (!l.platform)
+		group_loose_files(r, &l, &all);
 	return l;
 }
 
@@ -237,7 +280,7 @@ static struct layout unwrap(const struct reader *r, struct layout l)
 
 static bool holds_several_submissions(const struct reader *r, const struct layout *l)
 {
-	int found = 0;
+	int found = l->prefixes ? 2 : 0;
 	for (size_t i = 0; i < l->entries.n && found < 2; i++) {
 		const char *path = path_join(r->arena, l->folder, l->entries.path[i]);
 		struct layout inner = unwrap(r, read_layout(r, path));
@@ -318,7 +361,30 @@ static int add_path(const struct reader *r, const char *given, bool only, struct
 	struct platform_name p;
 	if (is_workspace(r, &top) || platform_parse_moodle(r->arena, path_name(path), &p))
 		return add_single(r, path, e);
-	return add_class(r, inner.platform ? &inner : &top, e);
+	return add_class(r, inner.platform || (inner.prefixes && !is_workspace(r, &inner)) ? &inner : &top, e);
+}
+
+/* A shell's pattern gives a folder's entries as arguments. */
+static int add_arguments(const struct reader *r, char *const *paths, const struct file_list *names, struct err *e)
+{
+	struct layout l = { .entries = *names };
+	json_t *prefixes = r->options->single || r->canvas_arguments ? NULL : loose_files_group(names, r->options->labs);
+	json_array_append_new(r->owned, prefixes);
+	for (size_t i = 0; i < names->n; i++)
+		if (!file_exists(paths[i]) || file_is_folder(paths[i]) || strstr(names->path[i], "_assignsubmission_"))
+			json_object_del(prefixes, names->path[i]);
+	l.prefixes = json_object_size(prefixes) ? prefixes : NULL;
+	if (l.prefixes)
+		warn_of_unknown_layout(r, &l);
+	for (size_t i = 0; i < names->n; i++) {
+		if (names->n > 1 && path_is_system_file(paths[i]))
+			continue;
+		if (json_get(prefixes, names->path[i]))
+			add_loose_file(r, absolute(r->arena, paths[i]), json_get_string(prefixes, names->path[i], ""));
+		else if (add_path(r, paths[i], names->n == 1, e) != 0)
+			return -1;
+	}
+	return 0;
 }
 
 static int by_name(const void *a, const void *b)
@@ -340,10 +406,11 @@ int download_read(struct class *c, char *const *paths, int n, const struct downl
 	struct file_list names = { 0 };
 	for (int i = 0; i < n; i++)
 		file_list_add(&c->arena, &names, path_name(paths[i]));
-	const struct reader r = { c, &c->arena, options, platform_is_canvas(&c->arena, &names) };
-	for (int i = 0; i < n; i++)
-		if (add_path(&r, paths[i], n == 1, e) != 0)
-			return -1;
+	const struct reader r = { c, &c->arena, options, platform_is_canvas(&c->arena, &names), json_array() };
+	int rc = add_arguments(&r, paths, &names, e);
+	json_decref(r.owned);
+	if (rc != 0)
+		return -1;
 	if (!c->n)
 		return err_set(e, "no submissions were found; give a folder or an archive that contains them");
 	if (n > 1)

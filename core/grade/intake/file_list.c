@@ -1,6 +1,7 @@
 #include "file_list.h"
 
 #include <dirent.h>
+#include <fnmatch.h>
 #include <fts.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -41,7 +42,7 @@ struct file_list file_list_entries(struct arena *a, const char *folder)
 	struct file_list list = { 0 };
 	DIR *dir = opendir(folder);
 	for (const struct dirent *entry; dir && (entry = readdir(dir));)
-		if (entry->d_name[0] != '.' && !word_in(entry->d_name, "__MACOSX Thumbs.db desktop.ini"))
+		if (entry->d_name[0] != '.' && !path_is_system_file(entry->d_name))
 			file_list_add(a, &list, entry->d_name);
 	if (dir)
 		closedir(dir);
@@ -118,6 +119,20 @@ size_t path_through(const char *path, const char *words)
 		at += n + (at[n] == '/');
 	}
 	return 0;
+}
+
+bool path_is_system_file(const char *path)
+{
+	static const char *const patterns[] = {
+		"__MACOSX", ".DS_Store", "._*", "Icon\r", "Network Trash Folder", "Temporary Items", /* macOS */
+		"Thumbs.db*", "ehthumbs*.db", "desktop.ini", "$RECYCLE.BIN", "System Volume Information", "~$*", "*.lnk",
+		"*Zone.Identifier", /* from Windows into WSL */
+		"lost+found", "@eaDir", "#recycle", /* Linux, and network storage */
+	};
+	for (size_t i = 0; i < ARRAY_LEN(patterns); i++)
+		if (fnmatch(patterns[i], path_name(path), FNM_CASEFOLD) == 0)
+			return true;
+	return false;
 }
 
 bool path_is_archive(const char *path)

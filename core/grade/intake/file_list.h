@@ -12,7 +12,7 @@ struct file_list {
 void file_list_add(struct arena *, struct file_list *, const char *path);
 /* The regular files at any depth, relative to `folder`. Symbolic links are not followed. */
 struct file_list file_list_tree(struct arena *, const char *folder);
-/* The direct entries of a folder, except hidden ones and those that Windows and macOS add. */
+/* The direct entries of a folder, except hidden ones and those that an operating system adds. */
 struct file_list file_list_entries(struct arena *, const char *folder);
 /* A hash of the names and contents of all files in a tree. */
 const char *file_tree_digest(struct arena *, const char *folder);
@@ -30,6 +30,8 @@ bool word_in(const char *word, const char *words);
 /* The length of the path up to the end of its first component that is in `words`; 0 if there is none. */
 size_t path_through(const char *path, const char *words);
 
+/* Such as Thumbs.db, __MACOSX and lost+found. */
+bool path_is_system_file(const char *path);
 bool path_is_archive(const char *path);
 bool path_is_source(const char *path);
 /* Source code other than dlab's SDKs and third-party packages. */

@@ -8,7 +8,7 @@
 #include "person_name.h"
 
 /* The best match wins. A suffix match ranks between BY_PROFILE and BY_NAME, by its length. */
-enum { NO_MATCH, BY_PROFILE, BY_NAME = 1000, BY_ID, EXACT };
+enum { NO_MATCH, BY_PROFILE, BY_NAME = 1000, BY_ID, EXACT, BY_PARTICIPANT };
 
 static const char *const id_fields[] = { "canvas_id", "moodle_id", "email", "number", "login", "github" };
 
@@ -175,6 +175,12 @@ static bool ids_differ(const json_t *a, const json_t *b, const char *field)
 	return json_get(a, field) && json_get(b, field) && strcasecmp(person_get(a, field), person_get(b, field)) != 0;
 }
 
+/* After a join, the student has a row for each address, and an assignment's worksheets can have listed both. */
+static int match_participant(const json_t *person, const json_t *row)
+{
+	return BY_PARTICIPANT + (json_get(person, "email") && !ids_differ(person, row, "email"));
+}
+
 static int match_row(const struct matching *m, const json_t *person, const json_t *row)
 {
 	/* In a group assignment, Moodle's number is the group's, and may equal that of an unrelated participant. */
@@ -185,7 +191,7 @@ static int match_row(const struct matching *m, const json_t *person, const json_
 	for (size_t i = 0; i < ARRAY_LEN(id_fields); i++) {
 		const char *ours = person_get(person, id_fields[i]), *theirs = person_get(row, id_fields[i]);
 		if (*ours && strcasecmp(ours, theirs) == 0)
-			return EXACT;
+			return strcmp(id_fields[i], "moodle_id") == 0 ? match_participant(person, row) : EXACT;
 		conflict |= *ours && *theirs;
 	}
 	if (json_get(row, "former_email") && !ids_differ(person, row, "number") &&
@@ -303,7 +309,7 @@ static void note_namesakes(const struct matching *m, json_t *identities)
 			note_namesake(m, identity_person(identity, i), identities == m->identities);
 }
 
-static void warn_of_absence(const json_t *row, json_t *warnings)
+void roster_warn_of_absence(const json_t *row, json_t *warnings)
 {
 	const char *email = person_get(row, "email"), *group = person_get(row, "group");
 	struct buf more = BUF_EMPTY;
@@ -315,7 +321,7 @@ static void warn_of_absence(const json_t *row, json_t *warnings)
 	buf_done(&more);
 }
 
-void identities_apply_roster(json_t *identities, json_t *everyone, const json_t *roster, json_t *warnings)
+json_t *identities_apply_roster(json_t *identities, json_t *everyone, const json_t *roster, json_t *warnings)
 {
 	struct matching m = matching_start(identities, warnings);
 	m.roster = roster;
@@ -335,10 +341,11 @@ void identities_apply_roster(json_t *identities, json_t *everyone, const json_t 
 			complete_person(&m, who, identity_person(identity, i), people);
 		json_object_set_new(identity, "people", people);
 	}
+	json_t *matched = json_array();
 	for (size_t i = 0; i < json_array_size(roster); i++)
-		if (!m.owner[i])
-			warn_of_absence(json_array_get(roster, i), warnings);
+		json_array_append_new(matched, json_boolean(m.owner[i]));
 	matching_done(&m);
+	return matched;
 }
 
 /* --- names that the instructor wrote --- */

@@ -35,8 +35,9 @@ void person_set(json_t *person, const char *field, const char *value);
 
 /* Completes identities from a roster (roster.h), and sets "unmatched" on people that it lacks and "duplicate" on
  * identities that share a student. `everyone` has the identities of all assignments, to notice namesakes.
- * `warnings` is an array of strings. */
-void identities_apply_roster(json_t *identities, json_t *everyone, const json_t *roster, json_t *warnings);
+ * `warnings` is an array of strings. Returns an owned array that says for each row whether a submission matched it. */
+json_t *identities_apply_roster(json_t *identities, json_t *everyone, const json_t *roster, json_t *warnings);
+void roster_warn_of_absence(const json_t *row, json_t *warnings);
 /* Finds the submission that each key of `names` refers to. Returns an owned object that maps the key to the
  * submission's name, or else to the number of submissions that match it equally well. */
 json_t *identities_find(json_t *identities, json_t *names);

@@ -11,7 +11,7 @@
 static const char *const id_fields[] = { "canvas_id", "email", "number", "login", "github", "identifier",
 	"anonymous_id", "submission" };
 
-enum { CANVAS_ID, EMAIL, NUMBER, STRONG_IDS = 5, KEYS = ARRAY_LEN(id_fields) + 3 };
+enum { CANVAS_ID, EMAIL, NUMBER, STRONG_IDS = 5, LOGIN_AS_EMAIL = ARRAY_LEN(id_fields) + 3, KEYS };
 
 struct keys {
 	char *text[KEYS]; /* owned; strongest first; NULL if the record lacks that ID */
@@ -43,6 +43,8 @@ static struct keys keys_of(const json_t *person)
 		k.text[i + 1] = xasprintf("participant %s %s", moodle, person_get(person, "scope"));
 	if (*folder)
 		k.text[i + 2] = strchr(folder, '@') ? lowercase(xasprintf("email %s", folder)) : xasprintf("login %s", folder);
+	if (strchr(person_get(person, "login"), '@'))
+		k.text[LOGIN_AS_EMAIL] = lowercase(xasprintf("email %s", person_get(person, "login")));
 	return k;
 }
 
@@ -121,7 +123,11 @@ static bool fits(const struct person_index *x, const json_t *person, size_t posi
 {
 	if (person_index_is_joined(x, position) && (common != NUMBER || person_index_trusts_number(x, person)))
 		return true;
-	return !ids_conflict(x, person, json_array_get(x->people, position), common);
+	const json_t *holder = json_array_get(x->people, position);
+	if (common != LOGIN_AS_EMAIL)
+		return !ids_conflict(x, person, holder, common);
+	return strcasecmp(person_get(person, "login"), person_get(holder, "login")) != 0 && /* or the login has decided */
+		!ids_conflict(x, person, holder, EMAIL);
 }
 
 size_t person_index_find(const struct person_index *x, const json_t *person)

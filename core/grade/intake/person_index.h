@@ -4,6 +4,7 @@
  * number, login, GitHub login. With the same name and another common ID, the email address may have changed.
  * A student number also outranks the address, unless it is known that several people gave it: the same number links
  * records whose names and addresses differ, and another number with an unrelated name means a reassigned address.
+ * A login that is an address also matches that email address.
  * A plain folder's name counts as a login or email address. Moodle numbers its participants anew for each assignment,
  * and its groups separately, so its number needs the same name or the same "scope", which is an assignment. */
 #ifndef DLAB_PERSON_INDEX_H

@@ -24,6 +24,8 @@ struct semester_lab {
 	json_t *rubric;                      /* without late.days */
 	json_t *late_days;                   /* the rubric's late.days; or NULL */
 	json_t *roster;                      /* or NULL */
+	size_t own_rows;                     /* how many of its first rows are the lab's; other labs supply the rest */
+	json_t *regrades;                    /* those for everyone (regrades.h) */
 	json_t *latest;                      /* maps a submission's name to the position of its last attempt */
 	double possible;
 };
@@ -41,7 +43,7 @@ struct attempt {
 	bool other_worksheet;                     /* its last entry came with the worksheet of another attempt */
 	bool stale;                               /* the course has other tests now */
 	struct submission_time submitted;
-	double earned, possible; /* after the safety cap, before lateness */
+	double earned, possible; /* after the safety cap, before lateness, and without regrades */
 };
 
 /* One student in one lab. */
@@ -54,6 +56,7 @@ struct student_lab {
 	double late_days;    /* without a course */
 	json_t *adjustments; /* adjustments.h; or NULL */
 	json_t *withdrawals; /* maps each withdrawn item to the reason; or NULL */
+	double *regraded;    /* what each attempt earns with this student's regrades; NULL if there are none */
 
 	int64_t slip_days;                 /* available for this lab */
 	struct attempt *counted, *ungraded; /* each may be NULL */
@@ -115,6 +118,8 @@ size_t semester_add_to_student(struct semester *, size_t position, json_t *perso
 size_t semester_add_record(struct semester *, json_t *person, const char *lab, const char *fallback_id);
 /* "Student A (a@example.org)" */
 const char *semester_student_label(struct semester *, const struct student *);
+/* What one of the student's attempts earns before lateness. */
+double student_earned(const struct student_lab *, const struct attempt *);
 /* The best ID for people to read, or "". */
 const char *student_id(const struct student *);
 /* Keeps the rubric file of this run for the named labs. A default file does not replace one that --rubric gave. */

@@ -17,11 +17,16 @@ static const json_t *fact(const struct attempt *a, const char *key)
 	return json_get(json_get(a->entry, "facts"), key);
 }
 
-/* 0 if the record has no time. */
-static int64_t seconds_of(const json_t *record)
+/* 0 if the record has no such time. */
+static int64_t seconds_in(const json_t *record, const char *field)
 {
 	struct timestamp t;
-	return timestamp_parse(json_get_string(record, "submitted", ""), &t) ? t.seconds : 0;
+	return timestamp_parse(json_get_string(record, field, ""), &t) ? t.seconds : 0;
+}
+
+static int64_t seconds_of(const json_t *record)
+{
+	return seconds_in(record, "submitted");
 }
 
 bool attempt_is_later(const struct attempt *a, const struct attempt *than)
@@ -55,13 +60,35 @@ struct attempt *semester_last_attempt(const struct semester *t, size_t lab, cons
 
 /* --- students --- */
 
+/* Only a worksheet's row has an assignment's dates, and the one with a submission belongs to the work. */
+static int rank_of_row(const json_t *row)
+{
+	return (json_get(row, "moodle_id") ? 1 : 0) + (json_get(row, "submitted") ? 1 : 0);
+}
+
+/* For a student with two rows in one lab, as after a join. Of two accounts, either may have got the extension. Of two
+ * rows for one participant, the first is from the newer worksheet. */
+static json_t *combine_rows(struct semester *t, json_t *first, json_t *second, bool second_is_own)
+{
+	static const char *const dates[] = { "extension", "due", "cutoff" };
+	if (json_equal(json_get(first, "moodle_id"), json_get(second, "moodle_id")))
+		return first;
+	bool second_wins = second_is_own && rank_of_row(second) >= rank_of_row(first);
+	json_t *row = semester_own(t, json_copy(second_wins ? second : first)), *other = second_wins ? first : second;
+	for (size_t i = 0; i < ARRAY_LEN(dates); i++)
+		if (seconds_in(other, dates[i]) > seconds_in(row, dates[i]))
+			person_set(row, dates[i], person_get(other, dates[i]));
+	return row;
+}
+
 static void add_rosters(struct semester *t)
 {
 	json_t *row;
 	for (size_t lab = 0; lab < t->labs_n; lab++)
 		for (size_t i = 0; (row = json_array_get(t->lab[lab].roster, i)); i++) {
 			size_t at = semester_add_record(t, row, t->lab[lab].name, "");
-			t->student[at].lab[lab].roster_row = row;
+			struct student_lab *s = &t->student[at].lab[lab];
+			s->roster_row = s->roster_row ? combine_rows(t, s->roster_row, row, i < t->lab[lab].own_rows) : row;
 		}
 }
 

@@ -148,6 +148,7 @@ int semester_rosters_load(struct semester *t, json_t *roster, struct err *e)
 			own = combine(t, roster, own, false); /* it still has the times of this run's download */
 		json_t *rows = combine(t, own, class, true);
 		lab->roster = json_array_size(rows) ? rows : NULL;
+		lab->own_rows = json_array_size(own);
 	}
 	return stored ? 0 : -1;
 }
@@ -219,6 +220,15 @@ static int complete_entry(struct semester *t, json_t *entry, const json_t *match
 	return ledger_revise(&t->ledger, entry, e);
 }
 
+/* A student whom only another assignment's roster lists may have left the course, or joined it later. */
+static void warn_of_absences(const struct semester *t, const struct semester_lab *lab, const json_t *matched,
+	json_t *warnings)
+{
+	for (size_t i = 0; lab->named && i < lab->own_rows; i++)
+		if (json_is_false(json_array_get(matched, i)) && !student_joins_match_other_row(t, lab->roster, i, matched))
+			roster_warn_of_absence(json_array_get(lab->roster, i), warnings);
+}
+
 /* `labs_by_warning` maps each warning to the labs that it is about, as keys. */
 static int apply_to_lab(struct semester *t, const struct semester_lab *lab, json_t *everyone, json_t *labs_by_warning,
 	struct err *e)
@@ -226,7 +236,8 @@ static int apply_to_lab(struct semester *t, const struct semester_lab *lab, json
 	json_t *identities = identities_of(t, lab), *warnings = semester_own(t, json_array()), *entry;
 	int rc = 0;
 	if (lab->roster)
-		identities_apply_roster(identities, everyone, lab->roster, warnings);
+		warn_of_absences(t, lab, semester_own(t, identities_apply_roster(identities, everyone, lab->roster, warnings)),
+			warnings);
 	attempts_warn(identities, warnings);
 	for (size_t i = 0; lab->named && i < json_array_size(warnings); i++) {
 		const char *text = json_string_value(json_array_get(warnings, i));
