@@ -53,12 +53,24 @@ bool grade_course_may_have(const char *folder, const char *names)
 	return may;
 }
 
+/* A students' copy lacks the hidden tests that the course's rubric may name. */
+static bool is_course_test(const void *course, const char *name)
+{
+	const struct course *c = course;
+	const struct slice prefix = { name, strcspn(name, "/") };
+	for (const struct assignment *a = c->assignments; name[prefix.n] && a < c->assignments + c->n; a++)
+		for (size_t i = 0; i < a->tests_n && (slice_is(prefix, a->name) || slice_is(prefix, a->lab->id)); i++)
+			if (a->withheld || strcmp(a->tests[i].test->id, name + prefix.n + 1) == 0)
+				return true;
+	return false;
+}
+
 json_t *grade_course_rubric(struct course *c, const char **path, struct err *e)
 {
 	const char *own = path_join(&c->arena, c->folder, "grade.json");
 	if (!*path && file_exists(own))
 		*path = own;
-	json_t *rubric = *path ? rubric_read(*path, e) : json_object();
+	json_t *rubric = *path ? rubric_read(*path, is_course_test, c, e) : json_object();
 	if (!rubric || course_check_rubric(rubric, e) == 0)
 		return rubric;
 	err_wrap(e, "rubric %s", *path);

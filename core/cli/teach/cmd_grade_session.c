@@ -647,6 +647,16 @@ static int read_course_settings(struct grade_session *s, struct err *e)
 	return given_times_check(o->course, s->in.times, e) == 0 ? 0 : err_wrap(e, "%s", o->times);
 }
 
+static bool is_scenario_test(const void *scenarios, const char *name)
+{
+	const struct scenario_set *set = scenarios;
+	const struct slice lab = { name, strcspn(name, "/") };
+	for (size_t i = 0; name[lab.n] && i < set->n; i++)
+		if (slice_is(lab, set->entry[i].lab->id) && strcmp(set->entry[i].test.id, name + lab.n + 1) == 0)
+			return true;
+	return false;
+}
+
 /* ./grade.json is the default, unless the current folder is a student's. */
 int grade_read_rubric(struct grade_session *s, struct err *e)
 {
@@ -661,7 +671,7 @@ int grade_read_rubric(struct grade_session *s, struct err *e)
 		s->o.rubric = RUBRIC;
 	if (!s->o.rubric)
 		return 0;
-	s->rubric = rubric_read(s->o.rubric, e);
+	s->rubric = rubric_read(s->o.rubric, is_scenario_test, &s->o.scenarios, e);
 	s->in.rubric = json_incref(s->rubric);
 	if (s->rubric && s->o.package < 0)
 		printf("Using the rubric %s.\n", s->o.rubric);

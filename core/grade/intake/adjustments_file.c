@@ -13,6 +13,8 @@ enum { FILE_BYTES = 16 << 20, POINTS_LIMIT = 1000000 };
 #define DIGITS "0123456789"
 #define MINUS_SIGN "\u2212"
 
+#define DROPPED "dropped drop"
+#define FULL_POINTS "full waived"
 #define WHOLE_SCORE "score mark marks grade"
 /* Columns that describe the student or sum up the others, even if they hold numbers. */
 #define DESCRIPTIONS "student email emailaddress mail login username sisloginid submission id studentid " \
@@ -86,6 +88,13 @@ static int read_value(const char *item, const char *points, json_t *entry, struc
 	json_object_set_new(entry, "item", json_string(*item ? item : "adjustment"));
 	if (word_in(points, "withdrawn"))
 		return json_object_set_new(entry, "withdrawn", json_true());
+	if (word_in(points, DROPPED " " FULL_POINTS) && !word_in(item, "attempt waiver")) {
+		json_object_set_new(entry, "regrade", json_string(word_in(points, DROPPED) ? "dropped" : "full"));
+		return *item ? 0 : err_set(e, "\"%s\" is for a test; name it in the column \"item\", as in raft/storm", points);
+	}
+	if (strchr(item, '/'))
+		return err_set(e, "the points of a test are \"dropped\", \"full\" or \"withdrawn\"; give partial credit as an "
+			"adjustment");
 	if (!word_in(item, "attempt waiver"))
 		return *points ? read_points(points, entry, e) : err_set(e, "the points are missing");
 	if (*points)
@@ -104,9 +113,16 @@ static json_t *add_entry(const struct csv_table *t, size_t row, const char *item
 	json_t *name = csv_lowercase(item), *entry = json_pack("{s:I, s:o, s:o, s:s}", "row", (json_int_t)row + 1,
 		"student", csv_unformat_number(student, ","), "assignment", csv_lowercase(csv_table_get(t, row, "assignment")),
 		"reason", *reason ? reason : "no comment");
-	int rc = *student ? read_value(json_string_value(name), points, entry, e) : err_set(e, "the student is missing");
-	if (rc == 0 && !*reason && word_in(json_get_string(entry, "item", ""), "adjustment waiver attempt"))
+	item = json_string_value(name);
+	const char *slash = strchr(item, '/');
+	int rc = *student ? read_value(item, points, entry, e) :
+		err_set(e, "the student is missing%s", slash ? "; for the whole class, write \"everyone\"" : "");
+	bool needs_reason = json_get(entry, "regrade") ||
+		word_in(json_get_string(entry, "item", ""), "adjustment waiver attempt");
+	if (rc == 0 && !*reason && needs_reason)
 		rc = err_set(e, "the reason is missing");
+	if (slash && !*json_get_string(entry, "assignment", ""))
+		json_object_set_new(entry, "assignment", json_stringn(item, (size_t)(slash - item)));
 	json_decref(name);
 	json_array_append_new(entries, entry);
 	return rc == 0 ? entry : NULL;
@@ -129,7 +145,7 @@ static const char *heading_of(const struct csv_table *t, size_t column)
 static int read_item_row(const struct csv_table *t, size_t row, json_t *entries, struct err *e)
 {
 	const char *points = csv_table_get(t, row, "points"), *item = csv_table_get(t, row, "item");
-	if (!*points && !*csv_table_get(t, row, "reason") && !word_in(item, "waiver") && !strchr(item, ' '))
+	if (!*points && !*csv_table_get(t, row, "reason") && !word_in(item, "waiver") && !strpbrk(item, " /"))
 		return 0;
 	json_t *entry = add_entry(t, row, item, points, entries, e), *cells = json_array_get(t->rows, row);
 	if (!entry || json_get(t->header, "item"))

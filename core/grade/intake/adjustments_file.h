@@ -3,9 +3,12 @@
  *     student,assignment,item,points,reason
  *     a@example.org,raft-a,,-5,copied a helper without credit
  *     b@example.org,raft-a,report,17.5,no failure analysis
+ *     everyone,,raft-a/storm,dropped,the handout was unclear
  *
- * The item is "adjustment" (the default), "score", "waiver", "attempt N", or a `manual:` item of the course.
- * The points "withdrawn" remove the item. A file without the columns `item` and `points` has a column for each item:
+ * The item is "adjustment" (the default), "score", "waiver", "attempt N", a `manual:` item of the course, or a test.
+ * A test's points are "dropped" or "full", and the points "withdrawn" remove any item.
+ *
+ * A file without the columns `item` and `points` has a column for each item:
  *
  *     Email,Report (20),Design,Comment
  *     b@example.org,17.5,4,no failure analysis */
@@ -14,8 +17,8 @@
 
 #include "json.h"
 
-/* Returns an owned array of {row, student, assignment, item, reason}, each with "points", "attempt", "withdrawn" or
- * none of these. NULL and an error that names the row. `warnings` is an array of strings.
+/* Returns an owned array of {row, student, assignment, item, reason}, each with "points", "attempt", "regrade",
+ * "withdrawn" or none of these. NULL and an error that names the row. `warnings` is an array of strings.
  *
  * What only the course can decide is left in further keys:
  *     heading    the column from which the item has its name

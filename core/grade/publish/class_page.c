@@ -230,6 +230,14 @@ static void add_warnings(struct buf *b, const struct class_results *r, const jso
 
 /* --- scores --- */
 
+static void add_adjustment(struct buf *b, const char *format, const char *item, const json_t *rows)
+{
+	struct buf text = BUF_EMPTY;
+	adjustment_print(&text, item, rows);
+	grade_html(b, format, buf_cstr(&text));
+	buf_done(&text);
+}
+
 static void add_lab_notes(struct buf *b, const struct semester *t, const struct student_lab *s)
 {
 	const char *item;
@@ -242,12 +250,9 @@ static void add_lab_notes(struct buf *b, const struct semester *t, const struct 
 		buf_str(b, "<div>late, no deduction</div>");
 	if (s->counted && s->attempts_n > 1)
 		grade_html(b, "<div>attempt %d counts</div>", attempt_number(s, s->counted));
-	json_object_foreach(s->adjustments, item, rows) {
-		struct buf text = BUF_EMPTY;
-		adjustment_print(&text, item, rows);
-		grade_html(b, "<div>%s</div>", buf_cstr(&text));
-		buf_done(&text);
-	}
+	json_object_foreach(s->adjustments, item, rows)
+		if (!json_get(json_array_get(rows, 0), "everyone"))
+			add_adjustment(b, "<div>%s</div>", item, rows);
 }
 
 static void add_hidden_link(struct buf *b, const char *folder, const char *who)
@@ -316,10 +321,14 @@ static void begin_view(struct buf *b, const char *name, const char *title, bool 
 
 static int add_lab_view(struct buf *b, struct view *v, bool is_first, const char *folder, struct err *e)
 {
+	const char *item;
+	json_t *rows;
 	if (find_rows(v, e) != 0)
 		return -1;
 	begin_view(b, v->lab->name, v->lab->name, is_first);
 	add_summary(b, v);
+	json_object_foreach(v->lab->regrades, item, rows)
+		add_adjustment(b, "<p>Regrade: %s</p>\n", item, rows);
 	if (v->class->graded) {
 		buf_str(b, "<div class=\"columns\">\n");
 		add_distribution(b, v);

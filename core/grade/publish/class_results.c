@@ -26,7 +26,7 @@ static int add_lab_grades(struct semester *t, const struct student_result *row, 
 	const struct attempt *shown = student_shown_attempt(s);
 	struct grade *g = NULL;
 	bool has_tests = shown && !shown->stale && (s->scored || *row->problem);
-	int n = has_tests ? semester_entry_results(t, lab, shown->entry, a, &g, e) : 0;
+	int n = has_tests ? semester_entry_results(t, lab, shown->entry, s->adjustments, a, &g, e) : 0;
 	double points = 0;
 	for (int i = 0; i < n; i++) {
 		points += g[i].points *= late_share(s->late);

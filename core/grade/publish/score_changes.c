@@ -5,6 +5,7 @@
 #include "forms.h"
 #include "grade_runs.h"
 #include "identity.h"
+#include "regrades.h"
 #include "semester_attempts.h"
 #include "semester_scores.h"
 
@@ -41,7 +42,7 @@ static json_t *basis_of(struct semester *t, const struct student_lab *s)
 		person_set(basis, "attempt", attempt_id(s->counted));
 		person_set(basis, "digest", text_of(s->counted->entry, "digest"));
 		person_set(basis, "results", text_of(s->counted->entry, "replays"));
-		person_set(basis, "earned", number_text(t, s->counted->earned));
+		person_set(basis, "earned", number_text(t, student_earned(s, s->counted)));
 		person_set(basis, "possible", number_text(t, s->counted->possible));
 		person_set(basis, "late", text_of(s->late, "summary"));
 	}
@@ -67,6 +68,17 @@ static struct buf *next_reason(struct buf *b)
 	return b;
 }
 
+/* Whether one basis has a regrade that the other lacks. */
+static bool adds_regrade(const json_t *basis, const json_t *other)
+{
+	const char *item;
+	json_t *text;
+	json_object_foreach(json_get(basis, "items"), item, text)
+		if (item_is_test(item) && !json_equal(text, json_get(json_get(other, "items"), item)))
+			return true;
+	return false;
+}
+
 static void explain_attempt(struct buf *b, const struct student_lab *s, const json_t *before, const json_t *now)
 {
 	if (differs(before, now, "attempt") && !s->counted) {
@@ -80,7 +92,8 @@ static void explain_attempt(struct buf *b, const struct student_lab *s, const js
 	} else if (differs(before, now, "earned")) {
 		buf_str(b, differs(before, now, "digest") ? "graded again with changed tests" :
 			differs(before, now, "results") ? "graded again" : "");
-		if (!b->n || differs(before, now, "possible"))
+		bool regraded = adds_regrade(now, before) || adds_regrade(before, now);
+		if ((!b->n && !regraded) || differs(before, now, "possible"))
 			buf_str(next_reason(b), "the points or the rubric changed");
 	}
 	if (s->counted && differs(before, now, "late"))
@@ -203,7 +216,7 @@ static void compare_lab(struct semester *t, size_t lab, json_t *const *reported,
 		explain(&reason, t, &s->lab[lab], before);
 		json_t *change = add_change(changes, semester_student_label(t, s), s->person, t->lab[lab].name, old, new,
 			buf_cstr(&reason));
-		if (first && !before && !json_object_size(s->lab[lab].adjustments))
+		if (first && !before && !adjustments_are_personal(&s->lab[lab]))
 			json_object_set_new(change, "first", json_boolean(s->lab[lab].scored));
 		buf_done(&reason);
 	}

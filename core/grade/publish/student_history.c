@@ -13,7 +13,8 @@
 #define add_line warning_add
 
 /* Entries that differ only in their facts share their results. */
-static int add_gradings(struct semester *t, const struct attempt *a, json_t *lines, struct err *e)
+static int add_gradings(struct semester *t, const struct student_lab *s, const struct attempt *a, json_t *lines,
+	struct err *e)
 {
 	const struct semester_lab *lab = &t->lab[a->lab];
 	const json_t *entry, *previous = NULL;
@@ -21,7 +22,7 @@ static int add_gradings(struct semester *t, const struct attempt *a, json_t *lin
 		if (json_equal(json_get(entry, "replays"), json_get(previous, "replays")))
 			continue;
 		struct grade *g;
-		int n = semester_entry_results(t, a->lab, entry, &t->arena, &g, e), passed = 0;
+		int n = semester_entry_results(t, a->lab, entry, s->adjustments, &t->arena, &g, e), passed = 0;
 		if (n < 0)
 			return -1;
 		for (int k = 0; k < n; k++)
@@ -57,7 +58,7 @@ static int add_attempt(struct semester *t, const struct student *student, const 
 		add_line(lines, "    From %s", source);
 	if (late)
 		add_line(lines, "    %s", json_get_string(late, "calculation", json_get_string(late, "summary", "")));
-	return *a->problem ? 0 : add_gradings(t, a, lines, e);
+	return *a->problem ? 0 : add_gradings(t, s, a, lines, e);
 }
 
 static int add_lab(struct semester *t, const struct student *student, size_t lab, json_t *lines, struct err *e)

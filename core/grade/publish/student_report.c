@@ -12,6 +12,7 @@
 #include "lab_folder.h"
 #include "lab_tests.h"
 #include "phase_log.h"
+#include "regrades.h"
 #include "score_summary.h"
 #include "storm_count.h"
 
@@ -25,6 +26,17 @@ static const char *hint_heading(const char *label)
 	if (strcmp(label, "guess") == 0)
 		return "Hint (a common cause, not a finding)";
 	return strcmp(label, "diagnosis") == 0 ? "Diagnosis" : "Hint";
+}
+
+/* Empty without a regrade. */
+static struct buf regrade_text(const struct grade *g)
+{
+	struct buf text = BUF_EMPTY;
+	if (g->regrade) {
+		regrade_print(&text, g->regrade);
+		buf_printf(&text, " (%s)", json_get_string(g->regrade, "reason", ""));
+	}
+	return text;
 }
 
 enum { CLAIM_COLUMNS = 80 };
@@ -166,9 +178,13 @@ static void add_table(struct buf *b, const struct student_report *r)
 			continue;
 		}
 		grade_html(b, g->seeds ? "%d of %d" : "not run", (int)g->passed, (int)g->seeds);
-		grade_html(b, grade_passed(g) ? "</td><td class=\"passed\">passed</td></tr>\n" :
-			"</td><td class=\"failed\"><a href=\"#test-%d\">%s%s%s</a></td></tr>\n", section,
+		grade_html(b, grade_passed(g) ? "</td><td class=\"passed\">passed" :
+			"</td><td class=\"failed\"><a href=\"#test-%d\">%s%s%s</a>", section,
 			strcmp(g->verdict, "unknown") == 0 ? "inconclusive" : g->verdict, *rule ? " \xe2\x80\x93 " : "", rule);
+		struct buf regrade = regrade_text(g);
+		grade_html(b, regrade.n ? "<div>Regrade: %s</div></td></tr>\n" : "</td></tr>\n",
+			buf_cstr(&regrade));
+		buf_done(&regrade);
 	}
 	buf_str(b, "</table>\n");
 }
@@ -272,7 +288,10 @@ static json_t *take_string(struct buf *text)
 
 static json_t *test_json(const struct grade *g)
 {
-	struct buf output = BUF_EMPTY;
+	struct buf output = BUF_EMPTY, regrade = regrade_text(g);
+	if (regrade.n)
+		add_as_text(&output, "Regrade", buf_cstr(&regrade), false);
+	buf_done(&regrade);
 	add_verdict(&output, g, add_as_text);
 	buf_str(&output, output.n ? "" : g->verdict);
 	char *unreached = unreached_text(g);

@@ -1,14 +1,20 @@
 #include "adjustments.h"
 
 #include <math.h>
+#include <strings.h>
 
+#include "assignments.h"
 #include "file_list.h"
 #include "identity.h"
+#include "registry.h"
+#include "regrades.h"
 #include "semester_attempts.h"
 #include "semester_names.h"
+#include "semester_scores.h"
 
 #define KIND "adjustments"
 #define BUILT_IN_ITEMS "adjustment score waiver attempt"
+#define EVERYONE "everyone everybody all *"
 
 static double points_of(const json_t *row)
 {
@@ -34,6 +40,14 @@ static int find_lab(const struct semester *t, const json_t *row, size_t *lab, st
 			*lab = i;
 			n++;
 		}
+	for (size_t i = 0; i < t->labs_n && semester_lab_named(t, name) == t->labs_n; i++)
+		if (item_is_test(json_get_string(row, "item", "")) &&
+		    strcmp(assignment_lab(t->lab[i].rubric, t->lab[i].name), name) == 0) { /* as `dlab test` names it */
+			*lab = i;
+			n++;
+		}
+	if (n > 1 && *name)
+		return err_set(e, "several assignments use the lab %s; write the assignment's name in its place", name);
 	return n == 1 ? 0 : *name ? err_set(e, "nothing was graded for \"%s\" in this folder, and --labs does not name it",
 		name) : err_set(e, "name the assignment in a column \"assignment\", or give only one with --labs");
 }
@@ -83,11 +97,57 @@ static int check_item(const struct semester_lab *lab, const json_t *row, struct 
 	const char *item = json_get_string(row, "item", "");
 	const struct manual_item *manual = manual_item(lab, item);
 	if (!manual && !word_in(item, BUILT_IN_ITEMS) && !json_get(row, "withdrawn"))
-		return err_set(e, "%s has no item \"%s\"; use adjustment, score, waiver, attempt N, or a name from the "
-			"course's `manual:` lines", lab->name, item);
+		return err_set(e, "%s has no item \"%s\"; use adjustment, score, waiver, attempt N, a test such as %s/NAME, "
+			"or a name from the course's `manual:` lines", lab->name, item, lab->name);
 	if (manual && (points_of(row) < 0 || points_of(row) > manual->points))
 		return err_set(e, "%s takes 0 to %g points; give extra credit as an adjustment", item, manual->points);
 	return word_in(item, "score") && points_of(row) < 0 ? err_set(e, "a score cannot be negative") : 0;
+}
+
+/* Maps the items of a lab's tests to their points. Without a course, only results name the scenario tests. NULL and an
+ * error. */
+static json_t *tests_of(struct semester *t, size_t lab, struct err *e)
+{
+	const struct semester_lab *l = &t->lab[lab];
+	json_t *tests = semester_own(t, json_object());
+	const struct attempt *a = t->attempt;
+	struct grade *g = NULL;
+	for (size_t i = 0; l->assignment && i < l->assignment->tests_n; i++) {
+		const char *id = l->assignment->tests[i].test->id;
+		json_object_set_new(tests, path_join(&t->arena, l->name, id),
+			json_real(assignment_test_points(l->rubric, l->name, id)));
+	}
+	if (l->assignment)
+		return tests;
+	while (a < t->attempt + t->attempts_n && (a->lab != lab || *a->problem))
+		a++;
+	int n = a < t->attempt + t->attempts_n ? semester_entry_results(t, lab, a->entry, NULL, &t->arena, &g, e) : 0;
+	for (int i = 0; i < n; i++)
+		json_object_set_new(tests, path_join(&t->arena, l->name, g[i].test), json_real(g[i].of));
+	const struct lab *untested = n ? NULL : registry_find(l->name);
+	for (const struct test *x = untested ? untested->tests : NULL; x && x->id; x++)
+		json_object_set_new(tests, path_join(&t->arena, l->name, x->id), json_real(x->points));
+	return n < 0 ? NULL : tests;
+}
+
+/* Sets the row's item to the name in the reports. A test that no longer exists can still be withdrawn. */
+static int name_test(struct semester *t, size_t lab, json_t *tests, json_t *row, struct err *e)
+{
+	const char *item = json_get_string(row, "item", ""), *name = t->lab[lab].name, *test;
+	const char *prefix = path_parent(&t->arena, item), *wanted = path_join(&t->arena, name, path_name(item));
+	bool of_lab = !*prefix || word_in(prefix, name) || word_in(prefix, assignment_lab(t->lab[lab].rubric, name));
+	struct buf all = BUF_EMPTY;
+	json_t *points;
+	json_object_foreach(tests, test, points)
+		if (of_lab && strcasecmp(test, wanted) == 0)
+			return json_object_set_new(row, "item", json_string(test));
+	if (json_get(row, "withdrawn"))
+		return 0;
+	json_object_foreach(tests, test, points)
+		buf_printf(&all, "%s%s", all.n ? ", " : "", path_name(test));
+	err_set(e, "%s has no test \"%s\"; its tests are %s", name, item, buf_cstr(&all));
+	buf_done(&all);
+	return -1;
 }
 
 static const char *numbered_attempt(const struct student_lab *s, int64_t number)
@@ -109,42 +169,83 @@ static bool conflicts(const json_t *fact, const json_t *row)
 	return fact && conflict;
 }
 
+/* Here and below, `s` is NULL for everyone. */
+static const char *key_of(struct semester *t, size_t lab, const struct student *s, const char *item)
+{
+	return arena_printf(&t->arena, "%s %s %s", t->lab[lab].name, item, s ? semester_student_label(t, s) : "*");
+}
+
+/* `facts` are those of the file so far. */
+static bool keeps_a_test(struct semester *t, size_t lab, const struct student *s, json_t *tests, const json_t *facts)
+{
+	const char *item;
+	json_t *points;
+	json_object_foreach(tests, item, points) {
+		const json_t *fact = json_get(facts, key_of(t, lab, s, item));
+		const json_t *rows = fact ? json_get(fact, "rows") :
+			json_get(s ? s->lab[lab].adjustments : t->lab[lab].regrades, item);
+		if (json_number_value(points) > 0 && !regrade_drops(json_array_get(rows, 0)))
+			return true;
+	}
+	return false;
+}
+
 static int add_to_fact(struct semester *t, size_t lab, const struct student *s, const json_t *row, json_t *facts,
 	struct err *e)
 {
-	const char *item = json_get_string(row, "item", ""), *label = semester_student_label(t, s);
-	const char *key = arena_printf(&t->arena, "%s %s %s", t->lab[lab].name, item, label);
-	const char *attempt = numbered_attempt(&s->lab[lab], json_get_int(row, "attempt", 0));
+	const char *item = json_get_string(row, "item", ""), *label = s ? semester_student_label(t, s) : "everyone";
+	const char *key = key_of(t, lab, s, item);
+	const char *attempt = s ? numbered_attempt(&s->lab[lab], json_get_int(row, "attempt", 0)) : NULL;
 	if (json_get(row, "attempt") && !attempt)
 		return err_set(e, "%s has no such attempt; --history lists them", label);
 	if (conflicts(json_get(facts, key), row))
 		return err_set(e, "an earlier row already has this %s for %s; remove one of them", item, label);
 	if (!json_get(facts, key))
-		json_object_set_new_nocheck(facts, key, json_pack("{s:s, s:s, s:O, s:[], s:O}", "lab", t->lab[lab].name, "item",
-			item, "person", s->person, "rows", "reason", json_get(row, "reason")));
+		json_object_set_new_nocheck(facts, key, json_pack("{s:s, s:s, s:O*, s:[], s:O}", "lab", t->lab[lab].name,
+			"item", item, "person", s ? s->person : NULL, "rows", "reason", json_get(row, "reason")));
 	if (!json_get(row, "withdrawn"))
-		json_array_append_new(json_get(json_get(facts, key), "rows"), json_pack("{s:O, s:O*, s:s*}", "reason",
-			json_get(row, "reason"), "points", json_get(row, "points"), "attempt", attempt));
+		json_array_append_new(json_get(json_get(facts, key), "rows"), json_pack("{s:O, s:O*, s:s*, s:O*, s:o*}",
+			"reason", json_get(row, "reason"), "points", json_get(row, "points"), "attempt", attempt,
+			"regrade", json_get(row, "regrade"), "everyone", s ? NULL : json_true()));
 	return 0;
 }
 
-static int take_row(struct semester *t, const json_t *row, json_t *const *found, json_t *facts, struct err *e)
+static int add_regrade(struct semester *t, size_t lab, const struct student *s, json_t *row, json_t *facts,
+	struct err *e)
+{
+	json_t *tests = tests_of(t, lab, e);
+	if (!tests || name_test(t, lab, tests, row, e) != 0 || add_to_fact(t, lab, s, row, facts, e) != 0)
+		return -1;
+	if (regrade_drops(row) && !keeps_a_test(t, lab, s, tests, facts))
+		return err_set(e, "no test of %s would be left to take its points; write \"full\" instead", t->lab[lab].name);
+	if (s && !s->lab[lab].attempts_n)
+		warning_add(t->warnings, "%s: %s has no work, so the regrade has no effect yet", t->lab[lab].name,
+			semester_student_label(t, s));
+	return gradebook_exclude_old_releases(t->ledger.book, e);
+}
+
+static int take_row(struct semester *t, json_t *row, json_t *const *found, json_t *facts, struct err *e)
 {
 	size_t lab = 0;
+	bool is_regrade = json_get(row, "regrade") || item_is_test(json_get_string(row, "item", ""));
 	if (find_lab(t, row, &lab, e) != 0 || check_reading(&t->lab[lab], row, e) != 0 ||
-	    check_item(&t->lab[lab], row, e) != 0)
+	    (!is_regrade && check_item(&t->lab[lab], row, e) != 0))
 		return -1;
 	if (json_get(row, "ignored") && points_of(row) > 0 && t->lab[lab].assignment && t->lab[lab].assignment->manual_n)
 		warning_add(t->warnings, "%s: the points count as extra credit. If they are marks, head their column \"%s\"",
 			t->lab[lab].name, t->lab[lab].assignment->manual[0].name);
 	const char *name = json_get_string(row, "student", "");
 	const json_t *students = json_get(found[lab], name);
+	if (is_regrade && word_in(name, EVERYONE) && json_is_array(students) && !json_array_size(students))
+		return add_regrade(t, lab, NULL, row, facts, e);
 	if (!json_array_size(students))
 		return err_set(e, "\"%s\" matches %s", name, json_is_null(students) ?
 			"several students; write an ID or email address" : "no student in the submissions or the roster");
-	for (size_t i = 0; i < json_array_size(students); i++)
-		if (add_to_fact(t, lab, semester_found_student(t, students, i), row, facts, e) != 0)
+	for (size_t i = 0; i < json_array_size(students); i++) {
+		const struct student *s = semester_found_student(t, students, i);
+		if ((is_regrade ? add_regrade(t, lab, s, row, facts, e) : add_to_fact(t, lab, s, row, facts, e)) != 0)
 			return -1;
+	}
 	return 0;
 }
 
@@ -168,40 +269,66 @@ int adjustments_store(struct semester *t, const json_t *rows, struct err *e)
 
 /* --- applying --- */
 
-static void load_fact(struct semester *t, size_t lab, const json_t *fact)
+static void give_fact(struct semester *t, size_t lab, struct student_lab *s, const json_t *fact)
 {
 	const char *item = json_get_string(fact, "item", "");
-	json_t *person = json_get(fact, "person"), *rows = json_get(fact, "rows");
-	size_t at = person_index_find(&t->index, person);
-	at = at == PERSON_NONE ? semester_add_student(t, person) : at;
-	struct student_lab *s = &t->student[at].lab[lab];
+	json_t *rows = json_get(fact, "rows");
 	s->adjustments = s->adjustments ? s->adjustments : semester_own(t, json_object());
 	s->withdrawals = s->withdrawals ? s->withdrawals : semester_own(t, json_object());
 	if (!json_array_size(rows)) {
 		json_object_del(s->adjustments, item);
 		json_object_set(s->withdrawals, item, json_get(fact, "reason"));
-	} else if (manual_item(&t->lab[lab], item) || word_in(item, BUILT_IN_ITEMS)) {
+	} else if (manual_item(&t->lab[lab], item) || word_in(item, BUILT_IN_ITEMS) || item_is_test(item)) {
 		json_object_set(s->adjustments, item, rows);
 	} else {
 		warning_add(t->warnings, "%s no longer has `manual: %s`, so its points do not count", t->lab[lab].name, item);
 	}
 }
 
+static void load_for_student(struct semester *t, size_t lab, const json_t *fact)
+{
+	json_t *person = json_get(fact, "person");
+	size_t at = person_index_find(&t->index, person);
+	at = at == PERSON_NONE ? semester_add_student(t, person) : at;
+	give_fact(t, lab, &t->student[at].lab[lab], fact);
+}
+
+static void load_for_everyone(struct semester *t, size_t lab, const json_t *fact)
+{
+	const char *item = json_get_string(fact, "item", "");
+	if (json_array_size(json_get(fact, "rows")))
+		json_object_set(t->lab[lab].regrades, item, json_get(fact, "rows"));
+	for (struct student *s = t->student; s < t->student + t->students_n; s++)
+		if (s->lab[lab].attempts_n && !adjustment_of(&s->lab[lab], item))
+			give_fact(t, lab, &s->lab[lab], fact);
+}
+
 int adjustments_load(struct semester *t, struct err *e)
 {
 	json_t *facts = semester_own(t, ledger_facts(&t->ledger, KIND, e)), *fact;
 	const char *key;
-	json_object_foreach(facts, key, fact) {
-		size_t lab = semester_lab_named(t, json_get_string(fact, "lab", ""));
-		if (lab < t->labs_n)
-			load_fact(t, lab, fact);
-	}
+	for (int for_everyone = 0; for_everyone < 2; for_everyone++)
+		json_object_foreach(facts, key, fact) {
+			size_t lab = semester_lab_named(t, json_get_string(fact, "lab", ""));
+			if (lab < t->labs_n && for_everyone == !json_get(fact, "person"))
+				(for_everyone ? load_for_everyone : load_for_student)(t, lab, fact);
+		}
 	return facts ? 0 : -1;
 }
 
 const json_t *adjustment_of(const struct student_lab *s, const char *item)
 {
 	return json_array_get(json_get(s->adjustments, item), 0);
+}
+
+bool adjustments_are_personal(const struct student_lab *s)
+{
+	const char *item;
+	json_t *rows;
+	json_object_foreach(s->adjustments, item, rows)
+		if (!json_get(json_array_get(rows, 0), "everyone"))
+			return true;
+	return false;
 }
 
 static double add_grade(struct buf *grades, const char *lab, const char *item, double points, double of,
@@ -247,6 +374,10 @@ void adjustment_print(struct buf *b, const char *item, const json_t *rows)
 		buf_printf(b, "%s%s", i ? ", " : "", word_in(item, "attempt") ? "choice of attempt" : item);
 		if (json_get(row, "points"))
 			buf_printf(b, word_in(item, "adjustment") ? " %+.9g" : " %.9g", points_of(row));
+		if (item_is_test(item)) {
+			buf_char(b, ' ');
+			regrade_print(b, row);
+		}
 		buf_printf(b, " (%s)", json_get_string(row, "reason", ""));
 	}
 }

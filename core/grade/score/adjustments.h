@@ -1,7 +1,8 @@
 /* adjustments.h - the instructor's decisions about one student in one lab (adjustments_file.h).
  *
  * They belong to the student, not to an attempt, so they survive a regrade. A student's "adjustments" map each item to
- * an array of {reason, points or attempt}. A file replaces the items that it names, and leaves the others. */
+ * an array of {reason, points or attempt}. A file replaces the items that it names, and leaves the others.
+ * A regrade (regrades.h) for everyone is added to each student who has work, and no regrade of that test. */
 #ifndef DLAB_ADJUSTMENTS_H
 #define DLAB_ADJUSTMENTS_H
 
@@ -12,6 +13,8 @@ int adjustments_store(struct semester *, const json_t *rows, struct err *);
 int adjustments_load(struct semester *, struct err *);
 /* The item's first row, or NULL. */
 const json_t *adjustment_of(const struct student_lab *, const char *item);
+/* Whether the student has any besides the regrades for everyone. */
+bool adjustments_are_personal(const struct student_lab *);
 /* Appends a struct grade for each manual item and adjustment, so that all add up to the score, which it returns.
  * `tested` is what the tests earned after lateness; NULL if there are no results. */
 double adjustments_apply(struct semester *, size_t lab, const struct student_lab *, const double *tested,

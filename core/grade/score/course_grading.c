@@ -1,11 +1,10 @@
 #include "course_grading.h"
 
-#include <stdlib.h>
-
 #include "assignments.h"
 #include "course_copy.h"
 #include "files.h"
 #include "registry.h"
+#include "rubric.h"
 
 enum { LAB_FILE_BYTES = 64 << 20 };
 
@@ -88,10 +87,7 @@ int course_check_rubric(const json_t *rubric, struct err *e)
 
 static double weight_of(const json_t *rubric, const struct assignment *a, const struct test *t)
 {
-	char *name = xasprintf("%s/%s", a->lab->id, t->id);
-	const json_t *weight = json_get(json_get(rubric, "tests"), name);
-	free(name);
-	return weight ? json_number_value(weight) : t->points;
+	return rubric_test_weight(rubric, a->name, a->lab->id, t->id, t->points);
 }
 
 static int add_assignment(const struct assignment *a, json_t *rubric, struct err *e)

@@ -14,7 +14,8 @@
 #include "lab.h"
 #include "rubric.h"
 
-enum { BUSY_MS = 20000, FORMAT_VERSION = 5 };
+/* Format 6 has the tables of format 5. A gradebook gets it only with gradebook_exclude_old_releases. */
+enum { BUSY_MS = 20000, FORMAT_VERSION = 5, FORMAT_NEWEST = 6 };
 
 /* Version 1, which dlab 0.2.0 wrote without a version number. */
 static const char CREATE[] =
@@ -124,16 +125,21 @@ static int format_of(struct gradebook *g, struct err *e)
 static int migrate(struct gradebook *g, struct err *e)
 {
 	int version = format_of(g, e);
-	if (version > FORMAT_VERSION)
+	if (version > FORMAT_NEWEST)
 		return err_set(e, "%s has format version %d, but this dlab reads only versions up to %d; upgrade dlab", g->path,
-			version, FORMAT_VERSION);
-	if (version == FORMAT_VERSION)
+			version, FORMAT_NEWEST);
+	if (version >= FORMAT_VERSION)
 		return 0;
 	if (version < 0 || (version < 2 && (execute(g, CREATE, e) != 0 || execute(g, TO_VERSION_2, e) != 0)))
 		return -1;
 	if ((version < 3 && execute(g, TO_VERSION_3, e) != 0) || (version < 4 && execute(g, TO_VERSION_4, e) != 0))
 		return -1;
 	return execute(g, TO_VERSION_5, e);
+}
+
+int gradebook_exclude_old_releases(struct gradebook *g, struct err *e)
+{
+	return execute(g, "PRAGMA user_version = 6", e);
 }
 
 static struct gradebook *open_file(const char *folder, int flags, struct err *e)
@@ -309,14 +315,14 @@ int gradebook_list(struct gradebook *g, const char *who, struct arena *a, struct
 		struct grade x = { column(q, 0, a), column(q, 1, a), column(q, 2, a), sqlite3_column_double(q, 7),
 			sqlite3_column_double(q, 8), column(q, 3, a), column(q, 4, a), column(q, 5, a), column(q, 6, a),
 			sqlite3_column_int64(q, 9), sqlite3_column_int64(q, 10), sqlite3_column_double(q, 11), column(q, 12, a),
-			sqlite3_column_double(q, 7), 0, false };
+			sqlite3_column_double(q, 7), 0, false, NULL };
 		buf_add(&rows, &x, sizeof x);
 		n++;
 	}
 	if (code != SQLITE_DONE)
 		n = failed(g, e);
 	*out = rows.n ? memcpy(arena_alloc(a, rows.n), rows.s, rows.n) : NULL;
-	rubric_apply(g->rubric, *out, n);
+	rubric_apply(g->rubric, json_get(g->rubric, "regrades"), *out, n);
 	buf_done(&rows);
 	sqlite3_finalize(q);
 	return n;
@@ -533,6 +539,8 @@ int gradebook_import(struct gradebook *g, const char *folder, const char *more_s
 {
 	struct gradebook *part = gradebook_open(folder, e);
 	int rc = part ? change(g, "ATTACH ?1 AS part", (const char *[]){ part->path }, 1, e) : -1, code = SQLITE_DONE;
+	if (rc == 0 && format_of(part, e) == FORMAT_NEWEST)
+		rc = gradebook_exclude_old_releases(g, e);
 	gradebook_close(part);
 	if (rc != 0)
 		return -1;
@@ -608,7 +616,7 @@ bool grade_is_unsafe(const struct grade *g)
 	json_t *details = json_loads(g->details, 0, NULL);
 	bool unsafe = strcmp(json_get_string(details, "kind", ""), "safety") == 0;
 	json_decref(details);
-	return unsafe;
+	return unsafe && !g->regrade;
 }
 
 bool grades_print_unsafe(struct buf *b, const struct grade *g, int n)

@@ -34,6 +34,7 @@ struct grade {
 	double earned;       /* in a list: the points before any cap or late deduction */
 	double capped;       /* in a list: how many of them the rubric's safety cap took away */
 	bool manual;         /* not a test, but points from the instructor; `seen` has the reason */
+	const json_t *regrade; /* in a list: the instructor's decision about this test (regrades.h); borrowed, or NULL */
 };
 
 /* Makes the file where it is missing, and migrates an older one. NULL and an error. */
@@ -42,6 +43,8 @@ struct gradebook *gradebook_open(const char *folder, struct err *);
  * folder, and returns its format N. Otherwise 0; -1 and an error. */
 #define GRADEBOOK_BACKUP "grades-format-"
 int gradebook_back_up(const char *folder, struct err *);
+/* Gives the file the format that 0.6.0 and earlier releases refuse. Call it before storing what they would misread. */
+int gradebook_exclude_old_releases(struct gradebook *, struct err *);
 /* How results record this program: "dlab 0.5.0 (build 0123456789ab)". Static. */
 const char *gradebook_build(void);
 /* Neither creates nor migrates the file. */
@@ -121,7 +124,8 @@ int gradebook_list_marks(struct gradebook *, const char *lab, struct arena *, st
 /* The points of a list, and how many there could be: of one submission and one lab, or of all (NULL). */
 double grades_sum(const struct grade *, int n, const char *who, const char *lab, double *of);
 bool grade_passed(const struct grade *);
-/* A run of the test violated a safety property. False for results from dlab 0.2.0, which did not record this. */
+/* A run of the test violated a safety property. False after a regrade, and for results from dlab 0.2.0, which did not
+ * record this. */
 bool grade_is_unsafe(const struct grade *);
 /* Adds "raft/storm, swim/storm": all such tests in a list. False if there is none. */
 bool grades_print_unsafe(struct buf *, const struct grade *, int n);

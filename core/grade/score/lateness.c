@@ -150,7 +150,7 @@ int lateness_resolve(struct semester *t, struct err *e)
 /* They save no points if the tests earned none, the rest of the delay costs all, or the instructor set the score. */
 static bool slip_days_are_wasted(const struct student_lab *s, const struct attempt *a, const json_t *late)
 {
-	bool earned_nothing = a->possible > 0 && a->earned == 0;
+	bool earned_nothing = a->possible > 0 && student_earned(s, a) == 0;
 	return json_get_int(late, "slip_days", 0) &&
 		(earned_nothing || json_number_value(json_get(late, "kept")) == 0 || adjustment_of(s, "score"));
 }

@@ -7,6 +7,7 @@
 #include "files.h"
 #include "format_version.h"
 #include "registry.h"
+#include "regrades.h"
 #include "test_alias.h"
 
 enum { RUBRIC_BYTES = 4 << 20, RUBRIC_FORMAT = 1, PERCENT = 100 };
@@ -147,7 +148,7 @@ static int check(const json_t *doc, struct err *e)
 	if (rc == 0)
 		rc = check_numbers(json_get(doc, "labs"), "labs", knows_lab, "lab (see `dlab list`)", e);
 	if (rc == 0)
-		rc = check_numbers(json_get(doc, "tests"), "tests", knows_test, "test (write LAB/TEST, as in raft/storm)", e);
+		rc = check_numbers(json_get(doc, "tests"), "tests", NULL, NULL, e);
 	if (rc == 0)
 		rc = check_cap(json_get(doc, "safety_cap"), e);
 	if (rc == 0)
@@ -155,6 +156,28 @@ static int check(const json_t *doc, struct err *e)
 	if (rc == 0)
 		rc = check_hidden_results(json_get(doc, "hidden_results"), e);
 	return rc == 0 ? check_late(json_get(doc, "late"), e) : rc;
+}
+
+static int check_test_names(json_t *tests, bool (*is_own_test)(const void *ctx, const char *name), const void *ctx,
+	struct err *e)
+{
+	const char *name;
+	json_t *weight;
+	json_object_foreach(tests, name, weight)
+		if (!knows_test(name) && !is_own_test(ctx, name))
+			return err_set(e, "\"tests\" contains \"%s\", which is not a test (write its name as the reports do, as in "
+				"raft/storm)", name);
+	return 0;
+}
+
+bool rubric_names_own_tests(const json_t *rubric)
+{
+	const char *name;
+	json_t *weight;
+	json_object_foreach(json_get(rubric, "tests"), name, weight)
+		if (!knows_test(name))
+			return true;
+	return false;
 }
 
 static int rename_former_tests(json_t *tests, struct err *e)
@@ -185,12 +208,14 @@ static json_t *parse(struct buf *text, struct err *e)
 	return doc;
 }
 
-json_t *rubric_read(const char *path, struct err *e)
+json_t *rubric_read(const char *path, bool (*is_own_test)(const void *ctx, const char *name), const void *ctx,
+	struct err *e)
 {
 	struct buf text = BUF_EMPTY;
 	json_t *doc = file_read(path, RUBRIC_BYTES, &text, e) == 0 ? parse(&text, e) : NULL;
 	buf_done(&text);
-	if (!doc || check(doc, e) != 0 || rename_former_tests(json_get(doc, "tests"), e) != 0) {
+	if (!doc || check(doc, e) != 0 || check_test_names(json_get(doc, "tests"), is_own_test, ctx, e) != 0 ||
+	    rename_former_tests(json_get(doc, "tests"), e) != 0) {
 		err_wrap(e, "rubric %s", path);
 		json_decref(doc);
 		return NULL;
@@ -214,6 +239,12 @@ static double worth(const json_t *rubric, const char *lab, const char *test, dou
 	return points;
 }
 
+double rubric_test_weight(const json_t *rubric, const char *assignment, const char *lab, const char *test,
+	double otherwise)
+{
+	return worth(rubric, assignment, test, worth(rubric, lab, test, otherwise));
+}
+
 static bool is_scenario(const struct grade *g)
 {
 	char *name = xasprintf("%s/%s", g->lab, g->test);
@@ -232,7 +263,7 @@ static double scale(const json_t *rubric, const struct grade *g, int n)
 	double all = 0;
 	bool own_tests = false;
 	for (int i = 0; i < n && strcmp(g[i].lab, id) == 0; i++) {
-		all += is_scenario(&g[i]) ? g[i].of : 0;
+		all += is_scenario(&g[i]) ? worth(rubric, id, g[i].test, g[i].of) : 0;
 		own_tests |= !is_scenario(&g[i]);
 	}
 	for (const struct test *t = lab && own_tests ? lab->tests : NULL; t && t->id; t++)
@@ -268,7 +299,8 @@ static double cap_factor(const json_t *rubric, const struct grade *g, int n)
 	double percent = json_is_number(cap) ? json_number_value(cap) : number(cap, lab, PERCENT), earned = 0, possible = 0;
 	bool unsafe = false;
 	for (int i = 0; i < n; i++) {
-		unsafe |= percent < PERCENT && worth(rubric, lab, g[i].test, 1) > 0 && grade_is_unsafe(&g[i]);
+		unsafe |= percent < PERCENT && rubric_test_weight(rubric, g->lab, lab, g[i].test, 1) > 0 &&
+			grade_is_unsafe(&g[i]);
 		earned += g[i].earned;
 		possible += g[i].of;
 	}
@@ -294,9 +326,10 @@ static void weigh_by_rubric(const json_t *rubric, struct grade *g, int n)
 	}
 }
 
-static void apply_to_lab(const json_t *rubric, struct grade *g, int n)
+static void apply_to_lab(const json_t *rubric, const json_t *regrades, struct grade *g, int n)
 {
 	(rubric_has_course(rubric) ? weigh_by_course : weigh_by_rubric)(rubric, g, n);
+	regrades_apply(regrades, g, n);
 	double kept = cap_factor(rubric, g, n), days;
 	double late = rubric_late_factor(rubric, g->who, &days) * assignment_lateness(rubric, g->who, g->lab).kept;
 	for (int i = 0; i < n; i++) {
@@ -305,11 +338,11 @@ static void apply_to_lab(const json_t *rubric, struct grade *g, int n)
 	}
 }
 
-void rubric_apply(const json_t *rubric, struct grade *g, int n)
+void rubric_apply(const json_t *rubric, const json_t *regrades, struct grade *g, int n)
 {
 	for (int first = 0, end = 0; rubric && first < n; first = end) {
 		while (end < n && strcmp(g[end].lab, g[first].lab) == 0)
 			end++;
-		apply_to_lab(rubric, g + first, end - first);
+		apply_to_lab(rubric, regrades, g + first, end - first);
 	}
 }

@@ -2,6 +2,7 @@
 
 #include "course_grading.h"
 #include "identity.h"
+#include "rubric.h"
 
 json_t *semester_own(struct semester *t, json_t *doc)
 {
@@ -37,6 +38,7 @@ static int add_lab(struct semester *t, const char *name, struct err *e)
 	if (t->labs_n == SEMESTER_LABS_MAX)
 		return err_set(e, "a gradebook can hold at most %d labs", SEMESTER_LABS_MAX);
 	t->lab[t->labs_n++] = (struct semester_lab){ .name = name, .latest = semester_own(t, json_object()),
+		.regrades = semester_own(t, json_object()),
 		.assignment = t->course ? course_assignment(t->course, name) : NULL,
 		.named = json_get(t->named, name) || !json_object_size(t->named) };
 	return 0;
@@ -84,6 +86,14 @@ static int load_rubrics(struct semester *t, struct err *e)
 	return rc;
 }
 
+/* Earlier releases would ignore the weight of a test that is not a lab's own. */
+static int put_rubric(struct semester *t, const char *lab, json_t *fact, struct err *e)
+{
+	bool is_new = rubric_names_own_tests(json_get(fact, "rubric"));
+	int rc = ledger_put_fact(&t->ledger, "rubric", lab, fact, e);
+	return rc == 0 && is_new ? gradebook_exclude_old_releases(t->ledger.book, e) : rc;
+}
+
 static json_t *with_late_days_of(const json_t *rubric, const json_t *other)
 {
 	json_t *copy = json_deep_copy(rubric), *late = json_get(other, "late");
@@ -106,7 +116,7 @@ int semester_store_rubric(struct semester *t, json_t *rubric, const char *path, 
 		json_t *own = is_default && before && semester_is_summary(t) ?
 			semester_own(t, with_late_days_of(rubric, json_get(before, "rubric"))) : rubric;
 		if (!is_default || !json_is_false(json_get(before, "default")))
-			rc = ledger_put_fact(&t->ledger, "rubric", lab->name, json_pack("{s:O, s:o, s:b}", "rubric", own, "path",
+			rc = put_rubric(t, lab->name, json_pack("{s:O, s:o, s:b}", "rubric", own, "path",
 				json_string_nocheck(path ? path : ""), "default", is_default), e);
 		else if (path && !json_equal(rubric, json_get(before, "rubric")))
 			warning_add(t->warnings, "%s keeps the rubric that --rubric %s gave it; to replace that, pass --rubric %s",
@@ -186,6 +196,14 @@ size_t semester_add_record(struct semester *t, json_t *person, const char *lab, 
 	size_t at = semester_add_student(t, record);
 	json_decref(record);
 	return at;
+}
+
+double student_earned(const struct student_lab *s, const struct attempt *a)
+{
+	for (size_t i = 0; s->regraded && i < s->attempts_n; i++)
+		if (s->attempt[i] == a)
+			return s->regraded[i];
+	return a->earned;
 }
 
 const char *student_id(const struct student *s)

@@ -5,6 +5,7 @@
 #include "adjustments.h"
 #include "identity.h"
 #include "lateness.h"
+#include "regrades.h"
 #include "rubric.h"
 #include "semester_attempts.h"
 
@@ -13,24 +14,40 @@ double late_share(const json_t *late)
 	return late ? json_number_value(json_get(late, "kept")) : 1;
 }
 
-int semester_entry_results(struct semester *t, size_t lab, const json_t *entry, struct arena *a, struct grade **g,
-	struct err *e)
+int semester_entry_results(struct semester *t, size_t lab, const json_t *entry, const json_t *regrades, struct arena *a,
+	struct grade **g, struct err *e)
 {
 	int n = ledger_results(&t->ledger, entry, a, g, e);
-	rubric_apply(t->lab[lab].rubric, *g, n);
+	rubric_apply(t->lab[lab].rubric, regrades, *g, n);
 	return n;
 }
 
-static int sum_attempt(struct semester *t, struct attempt *a, struct err *e)
+static int sum_attempt(struct semester *t, struct attempt *a, const json_t *regrades, double *earned, struct err *e)
 {
 	struct arena scratch;
 	struct grade *g;
+	if (*a->problem || a->stale)
+		return 0;
 	arena_init(&scratch);
-	int n = semester_entry_results(t, a->lab, a->entry, &scratch, &g, e);
-	a->earned = grades_sum(g, n, NULL, NULL, &a->possible);
+	int n = semester_entry_results(t, a->lab, a->entry, regrades, &scratch, &g, e);
+	*earned = grades_sum(g, n, NULL, NULL, &a->possible);
 	t->lab[a->lab].possible = fmax(t->lab[a->lab].possible, a->possible);
 	arena_done(&scratch);
 	return n < 0 ? -1 : 0;
+}
+
+/* The members of a team share an attempt, but each has their own regrades. */
+static int sum_regraded(struct semester *t, struct student_lab *s, struct err *e)
+{
+	const char *item;
+	json_t *rows;
+	json_object_foreach(s->adjustments, item, rows)
+		if (item_is_test(item) && !s->regraded)
+			s->regraded = arena_zero(&t->arena, (s->attempts_n + 1) * sizeof *s->regraded);
+	for (size_t i = 0; s->regraded && i < s->attempts_n; i++)
+		if (sum_attempt(t, s->attempt[i], s->adjustments, &s->regraded[i], e) != 0)
+			return -1;
+	return 0;
 }
 
 static void set_possible(const struct semester *t, struct semester_lab *lab)
@@ -85,7 +102,8 @@ static bool replaces_counted(const struct semester *t, const struct student_lab 
 		return false; /* of two submissions in one download, the instructor then passed only `old` */
 	if (!best_counts(t, a->lab))
 		return attempt_is_later(a, old);
-	double gain = grade_round(a->earned * late_share(late)) - grade_round(old->earned * late_share(s->late));
+	double gain = grade_round(student_earned(s, a) * late_share(late)) -
+		grade_round(student_earned(s, old) * late_share(s->late));
 	int64_t cost = json_get_int(late, "slip_days", 0) - json_get_int(s->late, "slip_days", 0);
 	return a->stale != old->stale ? old->stale : gain != 0 ? gain > 0 : cost ? cost < 0 : attempt_is_later(a, old);
 }
@@ -131,7 +149,7 @@ static void score_lab(struct semester *t, struct student *student, size_t lab)
 		s->problem = s->ungraded ? s->ungraded->problem : arena_printf(&t->arena,
 			"its results for %s belong to other tests than the course now has", t->lab[lab].name);
 	s->scored = !s->problem && (valid || has_points(s));
-	double tested = valid ? s->counted->earned * late_share(s->late) : 0;
+	double tested = valid ? student_earned(s, s->counted) * late_share(s->late) : 0;
 	if (s->scored)
 		s->points = adjustments_apply(t, lab, s, &tested, &unused);
 	buf_done(&unused);
@@ -146,8 +164,12 @@ int semester_scores_compute(struct semester *t, struct err *e)
 {
 	size_t by_due[SEMESTER_LABS_MAX] = { 0 };
 	for (struct attempt *a = t->attempt; a < t->attempt + t->attempts_n; a++)
-		if (!*a->problem && !a->stale && sum_attempt(t, a, e) != 0)
+		if (sum_attempt(t, a, NULL, &a->earned, e) != 0)
 			return -1;
+	for (struct student *s = t->student; s < t->student + t->students_n; s++)
+		for (size_t lab = 0; lab < t->labs_n; lab++)
+			if (sum_regraded(t, &s->lab[lab], e) != 0)
+				return -1;
 	for (size_t lab = 0; lab < t->labs_n; lab++) {
 		size_t at = lab;
 		for (; at > 0 && due_s(t, by_due[at - 1]) > due_s(t, lab); at--)

@@ -9,9 +9,10 @@
 #include "semester.h"
 
 int semester_scores_compute(struct semester *, struct err *);
-/* An entry's results as its lab's rubric weighs them, before lateness. Returns their number; -1 and an error. */
-int semester_entry_results(struct semester *, size_t lab, const json_t *entry, struct arena *, struct grade **,
-	struct err *);
+/* An entry's results as its lab's rubric and the regrades (regrades.h; or NULL) weigh them, before lateness.
+ * Returns their number; -1 and an error. */
+int semester_entry_results(struct semester *, size_t lab, const json_t *entry, const json_t *regrades, struct arena *,
+	struct grade **, struct err *);
 /* The share of its points that work keeps under a deduction, which may be NULL. */
 double late_share(const json_t *late);
 /* Why an attempt is not the student's counted one: "it is past the cutoff". */
