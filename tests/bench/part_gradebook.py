@@ -1,5 +1,5 @@
 """How a report, an undo and a merge scale in a term of three assignments: 3,000 students against 300, and against
-release 0.5.0. BENCH_AGAINST names that release's build/dlab; without it, one is built.
+release 0.6.0. BENCH_AGAINST names that release's build/dlab; without it, one is built. BENCH_STUDENTS replaces 3,000.
 
 One student is really graded. The others get copies of those ledger entries, with their own identities, times and code
 fingerprints. Each measured run computes all scores, compares the code, and writes all tables and pages."""
@@ -20,13 +20,15 @@ sys.path.append(str(Path(__file__).resolve().parents[1] / "cli"))
 from class_fixtures import DLAB, ROOT, write  # noqa: E402
 from term_fixtures import DUE, GOOD, POLICY, course, export  # noqa: E402
 
-BASELINE, TINY = "cf7e458c", bool(os.environ.get("BENCH_TINY"))
+BASELINE, TINY = "1f8711c4", bool(os.environ.get("BENCH_TINY"))
 LINEAR_GOAL, BASELINE_GOAL = 12, 1.05  # both allow for noise
-SMALL, LARGE, ROUNDS = (3, 30, 1) if TINY else (300, 3000, 3)
+STUDENTS = int(os.environ.get("BENCH_STUDENTS", 3000))
+SMALL, LARGE, ROUNDS = (3, 30, 1) if TINY else (STUDENTS // 10, STUDENTS, 3)
 COPY = """INSERT INTO ledger(id, who, lab, recorded, revised, source, seed, facts, digest, problem, replays, notes,
     results, marks) SELECT lower(hex(randomblob(12))), :name, lab, recorded, revised, source, seed,
     replace(replace(replace(facts, 'Pupil A', :name), 'a@example.org', :email), '04:59', :hour || ':59'),
-    digest, problem, replays, notes, results, :marks FROM ledger WHERE who = 'Pupil A'"""
+    digest, problem, replays, replace(notes, :hash, lower(hex(randomblob(8)))), results, :marks
+    FROM ledger WHERE who = 'Pupil A'"""
 
 
 def grade(dlab, top, *words):
@@ -46,10 +48,13 @@ def make_term(dlab, top, size):
     for name in DUE:
         grade(dlab, top, name, "--labs", name, "--course", "course", "--seeds", "1", "--box", "none")
     with contextlib.closing(sqlite3.connect(top / "grades/grades.db")) as db, db:
+        notes = db.execute("SELECT notes FROM ledger").fetchone()[0]
+        file_hash = "".join(re.findall(r"([0-9a-f]{16}) echo.py", notes))
         for hour, step in ("05", 1), ("06", 5):
             for i, email in list(enumerate(emails))[::step]:
                 marks = array.array("I", sorted(rng.sample(range(1 << 32), 200))).tobytes()
-                db.execute(COPY, {"name": f"Student {i}", "email": email, "hour": hour, "marks": marks})
+                db.execute(COPY, {"name": f"Student {i}", "email": email, "hour": hour, "marks": marks,
+                                  "hash": file_hash})
         if "build" in [column for _, column, *_ in db.execute("PRAGMA table_info(ledger)")]:
             db.execute("UPDATE ledger SET build = (SELECT max(build) FROM ledger)")
     grade(dlab, top, "--labs", ",".join(DUE), "--roster", "roster.csv", "--adjust", "adjust.csv")
