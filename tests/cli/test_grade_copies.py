@@ -36,7 +36,8 @@ class Copies(TermTest):
             "one", ("a", 0, work(short)), ("b", 0, work("", **{"echo/<b>.py": short.replace("\n", "\r\n")})),
             ("c d", 0, work("print(2)\n")), ("e", 0, work(given)), ("f", 0, work(given)))})
         self.assertIn("2 submissions share code", self.dlab("class", *ONE))
-        self.assertEqual(self.reasons("identical"), ["one: identical files (echo.py, &lt;b&gt;.py) in Pupil A, Pupil B"])
+        self.assertEqual(self.reasons("identical"),
+                         ["one: identical files (echo.py, &lt;b&gt;.py) in Pupil A, Pupil B"])
         self.assertEqual(self.files_with("identical", folder="grades/students"), [])
         self.put({"again": export("one", ("b", 1, work("print(3)\n")), ("c", 1, work("print(2)\n")), first=9)})
         self.dlab("again", *ONE)
@@ -77,7 +78,8 @@ class Rules(TermTest):
         self.put({**course(), "class/a": {**GOOD, "echo.py": ECHO.replace('m["body"].get("echo")', '"x"')}})
         self.dlab("class", *ONE)
         self.assertIn("Rule 1 of echo: Integrity. `echo_ok` returns", self.output("students/a/index.html"))
-        self.assertIn("Lesson: Rule 1 of echo", json.loads(self.output("students/a/results.json"))["tests"][0]["output"])
+        results = json.loads(self.output("students/a/results.json"))
+        self.assertIn("Lesson: Rule 1 of echo", results["tests"][0]["output"])
         self.put({"course/lessons/echo.md": lesson.replace("**Integrity.**", "**Integrity.** Our <own>\n   words.")})
         self.dlab("class", *ONE, "--regrade", "a")
         self.assertIn("Rule 1 of echo: Integrity. Our &lt;own&gt; words.", self.output("students/a/index.html"))

@@ -15,9 +15,9 @@ ONE_NODE = {**GOOD, "echo.py": ECHO.replace('m["body"].get("echo")', 'm["dest"] 
 class Regrades(TermTest):
     def begin(self, *submissions, head=POLICY, rubric=None):
         """The tests of the assignment `one` earn 1 (one), 2 (three-nodes), 5 (unicode) and 2 points (idle)."""
-        files = course(head, one="hidden: hidden/idle.scenario")
+        text = course(head, one="hidden: hidden/idle.scenario")["course/course.txt"]
         weights = {"one/one": 1, "echo/three-nodes": 2, "one/unicode": 5, "one/idle": 2}
-        self.put({"course/course.txt": files["course/course.txt"].replace("parts: one", "parts: one three-nodes unicode", 1),
+        self.put({"course/course.txt": text.replace("parts: one", "parts: one three-nodes unicode", 1),
                   "course/hidden/idle.scenario": SCENARIO, "class": export("one", *submissions),
                   "course/grade.json": json.dumps({"tests": weights, **(rubric or {})})})
         self.dlab("class", *ONE)

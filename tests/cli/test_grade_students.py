@@ -27,7 +27,8 @@ class Records(TermTest):
         self.assertEqual(self.term("total"), {"new": "20"})
         self.assertEqual(self.table("moodle-worksheet.csv")[1][0], "Participant 11")
         for login, day, points in ("old", "03-16", "9"), ("new", "03-17", "8"):
-            self.put({"m/Pupil A_11_assignsubmission_file/notes.txt": day, "m.csv": worksheet((11, login, "03-15", day))})
+            self.put({"m/Pupil A_11_assignsubmission_file/notes.txt": day,
+                      "m.csv": worksheet((11, login, "03-15", day))})
             self.assertNotIn("roster", self.dlab("m", *ONE, "--roster", "m.csv"))
             self.assertEqual(self.term("one"), {"new": points})
 

@@ -1,8 +1,8 @@
 /* folder_lock.h - lets one `dlab grade` at a time use an output folder, also from different hosts.
  *
- * An NFS client does not send a lock on a folder to the server: nfs_dir_operations in Linux has no flock. So the lock is
- * on a file in the folder. The folder is locked too, because 0.6.0 and earlier releases lock only that. A file system
- * without locks goes unprotected. */
+ * An NFS client does not send a lock on a folder to the server: nfs_dir_operations in Linux has no flock. So the lock
+ * is on a file in the folder. The folder is locked too, because 0.6.0 and earlier releases lock only that. A file
+ * system without locks goes unprotected. */
 #ifndef DLAB_FOLDER_LOCK_H
 #define DLAB_FOLDER_LOCK_H
 

@@ -2,7 +2,7 @@
  *
  * They belong to the student, not to an attempt, so they survive a regrade. A student's "adjustments" map each item to
  * an array of {reason, points or attempt}. A file replaces the items that it names, and leaves the others.
- * A regrade (regrades.h) for everyone is added to each student who has work, and no regrade of that test. */
+ * A regrade (rubric.h) for everyone is added to each student who has work, and no regrade of that test. */
 #ifndef DLAB_ADJUSTMENTS_H
 #define DLAB_ADJUSTMENTS_H
 

@@ -34,7 +34,7 @@ struct grade {
 	double earned;       /* in a list: the points before any cap or late deduction */
 	double capped;       /* in a list: how many of them the rubric's safety cap took away */
 	bool manual;         /* not a test, but points from the instructor; `seen` has the reason */
-	const json_t *regrade; /* in a list: the instructor's decision about this test (regrades.h); borrowed, or NULL */
+	const json_t *regrade; /* in a list: the instructor's decision about this test (rubric.h); borrowed, or NULL */
 };
 
 /* Makes the file where it is missing, and migrates an older one. NULL and an error. */

@@ -98,7 +98,8 @@ int identical_files_note(struct gradebook *book, const json_t *starters, const c
 				"the similarity check does not read", path_name(all.path[i])), e);
 	for (size_t i = 0; i < own.n && rc == 0; i++)
 		if (path_is_own_source(own.path[i]) && (hash = own_hash(starters, in, own.path[i])))
-			rc = gradebook_put_note(book, who, lab, NOTE_FILE, arena_printf(a, "%s %s", hash, path_name(own.path[i])), e);
+			rc = gradebook_put_note(book, who, lab, NOTE_FILE,
+				arena_printf(a, "%s %s", hash, path_name(own.path[i])), e);
 	return rc;
 }
 
@@ -129,7 +130,8 @@ static json_t *holders_by_hash(struct arena *a, const json_t *entries)
 		for (size_t i = 0; (note = json_array_get(json_get(entry, "notes"), i)); i++) {
 			const char *text = json_get_string(note, "text", "");
 			if (json_get_int(note, "kind", 0) == NOTE_FILE && strlen(text) > HASH_DIGITS)
-				json_object_set_nocheck(member(holders, arena_copy(a, (struct slice){ text, HASH_DIGITS }).s), id, note);
+				json_object_set_nocheck(member(holders, arena_copy(a, (struct slice){ text, HASH_DIGITS }).s), id,
+					note);
 		}
 	return holders;
 }

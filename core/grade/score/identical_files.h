@@ -1,7 +1,7 @@
 /* identical_files.h - source files that several submissions have, and SDK copies that no release had.
  *
- * Winnowing (likeness.h) says nothing about a short program, and skips the SDK. So each attempt also has a NOTE_FILE for
- * each of its own source files: a hash that ignores white space, a space, and the file's name. */
+ * Winnowing (likeness.h) says nothing about a short program, and skips the SDK. So each attempt also has a NOTE_FILE
+ * for each of its own source files: a hash that ignores white space, a space, and the file's name. */
 #ifndef DLAB_IDENTICAL_FILES_H
 #define DLAB_IDENTICAL_FILES_H
 

@@ -268,7 +268,7 @@ static const char *scenario_to_repeat(const struct test_runner *r, const struct 
 		arena_printf(&r->in->arena, "%s" SCENARIO_EXTENSION, t->id);
 }
 
-/* The text is stored, because another release may number the rules differently. Owned; NULL if the run names no rule. */
+/* The text is stored, because another release may number the rules differently. Owned; NULL without a rule. */
 static json_t *cited_rule(const struct test_runner *r, const json_t *run)
 {
 	const struct finding_data finding = finding_data_of(json_get(run, "explanation"), NULL);

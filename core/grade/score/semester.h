@@ -25,7 +25,7 @@ struct semester_lab {
 	json_t *late_days;                   /* the rubric's late.days; or NULL */
 	json_t *roster;                      /* or NULL */
 	size_t own_rows;                     /* how many of its first rows are the lab's; other labs supply the rest */
-	json_t *regrades;                    /* those for everyone (regrades.h) */
+	json_t *regrades;                    /* those for everyone (rubric.h) */
 	json_t *latest;                      /* maps a submission's name to the position of its last attempt */
 	double possible;
 };

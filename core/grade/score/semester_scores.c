@@ -5,7 +5,6 @@
 #include "adjustments.h"
 #include "identity.h"
 #include "lateness.h"
-#include "regrades.h"
 #include "rubric.h"
 #include "semester_attempts.h"
 
