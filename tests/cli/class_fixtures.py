@@ -97,7 +97,8 @@ def confirm(user, score):
 
 @contextlib.contextmanager
 def mock_canvas(*users, refusing=None, answer=confirm, requests=None):
-    """Yields the assignment's URL and the accepted scores. The token is "secret"; the first request is throttled.
+    """A server that only takes scores, for replies that canvas_server.py never gives. Yields the assignment's URL and
+    the accepted scores. The token is "secret"; the first score is throttled.
 
     `refusing` maps the users that the token's owner may not grade to an HTTP status. For the other users,
     `answer(user, score)` gives the status, the body and any headers; without a status, the connection is closed. The

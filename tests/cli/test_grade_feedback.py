@@ -74,6 +74,10 @@ class CanvasFeedback(FeedbackTest):
         self.assertIn("For Canvas, import grades/canvas.csv", self.dlab("class", "--course", "course", "--labs", "one"))
         self.assertIn("nothing was sent", self.dlab("--labs", "one", "--push", self.canvas.url, "--dry-run"))
         self.assertEqual(self.canvas.scores, {})
+        self.canvas.set_score(101, 4)
+        self.assertIn("4 in Canvas, 0 here",
+                      self.dlab("--labs", "one", "--push", self.canvas.url, "--dry-run", status=3))
+        self.assertEqual(self.canvas.steps["grade"], 0)
 
     def test_one_right_page_each_despite_failures_and_kills(self):
         n = 300 if SOAK else 6

@@ -416,15 +416,18 @@ static int grade_class(struct grade_session *s, struct err *e)
 
 /* --- results --- */
 
-static int push(const struct grade_options *o, const struct class_results *r, struct err *e)
+static int push(const struct grade_options *o, struct push_plan *plan, struct err *e)
 {
 	struct push_report report = { .rejected = json_array(), .unsent = json_array() };
-	int rc = push_scores(o->push, o->token, r, &report, e);
+	int rc = push_scores(plan, &report, e);
 	size_t lost = json_array_size(report.rejected);
 	if (rc == 0 || report.sent)
 		printf("%zu score%s sent to %s\n", report.sent, report.sent == 1 ? "" : "s", o->push);
 	if (report.lowered)
 		printf("Canvas's late policy deducted points from %zu of them.\n", report.lowered);
+	if (report.hidden)
+		printf("Canvas hides %zu of them, and their pages, until you choose \"Post grades\" in its gradebook.\n",
+			report.hidden);
 	if (report.pages_attached || report.pages_unchanged)
 		printf("Feedback pages: %zu attached, %zu already there.\n", report.pages_attached, report.pages_unchanged);
 	grade_show_warnings(report.rejected);
@@ -551,7 +554,7 @@ static int check_conflicts(const struct grade_session *s, struct err *e)
 
 /* With submissions or --remove, --yes answers another question, and must not confirm what nobody has seen. */
 static int check_export(const struct grade_session *s, struct class_results *r, struct export_check *check,
-	struct err *e)
+	struct push_plan *plan, struct err *e)
 {
 	const struct grade_options *o = &s->o;
 	char *out = command_quote(o->out);
@@ -560,6 +563,14 @@ static int check_export(const struct grade_session *s, struct class_results *r, 
 	if (o->yes && !o->merge && !grade_amends(&o->amendment))
 		check->confirm = o->recompute ? CONFIRM_ALL : CONFIRM_DOWNLOAD;
 	class_results_check(r, s->class.warnings);
+	if (!o->push || !*o->token || r->term->untested || s->conflicts)
+		return export_check_run(check, r, e);
+	if (push_plan_read(plan, o->push, o->token, r, e) != 0)
+		return -1;
+	char *url = command_quote(o->push);
+	check->push = *plan->error.text ? NULL : plan;
+	check->push_url = arena_printf(&r->arena, "%s", url);
+	free(url);
 	return export_check_run(check, r, e);
 }
 
@@ -567,12 +578,13 @@ static int publish(struct grade_session *s, struct semester *t, struct err *e)
 {
 	struct class_results r;
 	struct export_check check = { 0 };
+	struct push_plan plan = { 0 };
 	int rc = class_results_read(&r, t, s->o.total, e);
 	semester_scores_warn(t);
 	student_joins_warn(t);
 	wrong_download_warn(t);
 	if (rc == 0)
-		rc = check_export(s, &r, &check, e);
+		rc = check_export(s, &r, &check, &plan, e);
 	warnings_remove_repeated(s->class.warnings);
 	if (rc == 0 && !s->o.dry_run)
 		rc = write_results(s, &r, &check, e);
@@ -583,17 +595,18 @@ static int publish(struct grade_session *s, struct semester *t, struct err *e)
 	if (rc == 0 && !s->o.dry_run)
 		rc = finish_removal(s, e);
 	if (s->o.push && s->o.dry_run)
-		puts("This was a dry run: nothing was sent, and the scores in Canvas were not compared.");
+		printf("This was a dry run: nothing was sent%s.\n", check.push ? "" : ", and the scores in Canvas were not compared");
 	show_run_number(s, &check);
 	size_t unresolved = rc == 0 ? grade_show_findings(&check) : 0;
 	if (rc == 0)
 		rc = check_conflicts(s, e);
 	if (rc == 0 && s->o.push && !s->o.dry_run)
-		rc = push(&s->o, &r, e);
+		rc = push(&s->o, &plan, e);
 	if (rc == 0 && missing)
 		rc = grade_fail_ungraded(t, s->o.dry_run, e);
 	if (rc == 0 && unresolved && !t->untested && !s->o.parts)
 		rc = err_set(e, "the export to the platform lacks the students named above");
+	push_plan_done(&plan);
 	class_results_done(&r);
 	return rc;
 }
@@ -800,6 +813,14 @@ static int read_inputs(struct grade_session *s, const struct download_options *d
 	return 0;
 }
 
+static int read_canvas_times(struct grade_session *s, struct err *e)
+{
+	const struct grade_options *o = &s->o;
+	int64_t due_s = o->labs_n ? course_assignment(o->course, o->labs[0]->id)->due.last_s : 0;
+	s->in.times = canvas_times_read(o->times, o->token, s->class.identities, due_s, s->class.warnings, e);
+	return s->in.times ? 0 : -1;
+}
+
 static int grade_into(struct grade_session *s, const char *folder)
 {
 	const struct grade_options *o = &s->o;
@@ -812,8 +833,7 @@ static int grade_into(struct grade_session *s, const char *folder)
 	if (read_inputs(s, &download, &e) != 0)
 		return disk_is_full(folder) ? cmd_world(grade_printable(&e)) :
 			cmd_usage(&cmd_grade, "%s", grade_printable(&e)->text);
-	if (canvas_times_is_url(o->times) &&
-	    !(s->in.times = canvas_times_read(o->times, o->token, s->class.identities, s->class.warnings, &e)))
+	if (canvas_times_is_url(o->times) && read_canvas_times(s, &e) != 0)
 		return cmd_world(grade_printable(&e));
 	s->grading = (struct grading){ .folder = folder, .labs = o->labs, .seeds = o->seeds, .rubric = s->rubric,
 		.box = o->box, .image = o->image, .dry_run = o->dry_run, .storm_time_s = o->storm_time_s };

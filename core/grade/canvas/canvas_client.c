@@ -170,6 +170,14 @@ bool canvas_is_throttled(const struct canvas *c)
 		(c->status == HTTP_FORBIDDEN && strstr(c->body.s, "Rate Limit"));
 }
 
+bool canvas_is_refusal(const struct canvas *c)
+{
+	if (c->status == HTTP_UNAUTHORIZED) /* but not an invalid token */
+		return strstr(c->body.s, "\"unauthorized\"") || strstr(c->body.s, "scopes");
+	return !canvas_is_throttled(c) && (c->status == HTTP_FORBIDDEN || c->status == HTTP_NOT_FOUND ||
+		c->status == HTTP_NOT_ALLOWED || c->status == HTTP_NOT_IMPLEMENTED);
+}
+
 static bool has_failed(const struct canvas *c)
 {
 	return c->status == 0 || (c->status >= HTTP_SERVER_ERROR && c->status != HTTP_NOT_IMPLEMENTED);

@@ -54,6 +54,8 @@ json_t *canvas_json(struct canvas *);
 /* ` Canvas says: "..."`, or "". */
 const char *canvas_message(struct canvas *);
 bool canvas_is_throttled(const struct canvas *);
+/* The token or the server does not allow the request, so repeating it is useless. */
+bool canvas_is_refusal(const struct canvas *);
 /* Whether requests about other students may still succeed after this error. */
 bool canvas_error_is_local(struct canvas *);
 /* Describes why the last reply is not what was expected. Returns -1. */

@@ -1,35 +1,34 @@
 #include "canvas_feedback.h"
 
+#include <math.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "canvas_reply.h"
 #include "compare.h"
 
 #define FILE_PREFIX "dlab-feedback-"
+#define FILE_SUFFIX "-points.html"
 #define COMMENT "Your test results are attached. Download the file and open it in a browser."
 #define REPLACES " It replaces the earlier results."
 
 enum { TRIES = 6 };
 
 struct delivery {
+	const struct canvas_assignment *assignment;
 	struct canvas *canvas;
-	int64_t user;
-	const char *url;  /* of the submission */
-	const char *name; /* of the file, without its extension */
-	struct slice page;
-	json_t *submission; /* owned; as last read */
-	int64_t file;       /* 0 until it is uploaded */
+	const struct canvas_page *page;
+	const char *url;         /* of the submission */
+	const char *stem, *name; /* of the file; its stem ends with the version */
+	json_t *submission;      /* owned; as last read */
+	int64_t file;            /* 0 until it is uploaded */
 };
-
-/* Canvas writes IDs as strings if a client asks for that, and so may the storage service. 0 if there is none. */
-static int64_t id_of(const json_t *object, const char *key)
-{
-	int64_t id = 0;
-	return slice_int(slice_of(json_get_string(object, key, "")), &id) ? id : json_get_int(object, key, 0);
-}
 
 /* --- comments --- */
 
-static const json_t *comment_at(const struct delivery *d, size_t i)
+static const json_t *comment_at(const json_t *submission, size_t i)
 {
-	return json_array_get(json_get(d->submission, "submission_comments"), i);
+	return json_array_get(json_get(submission, "submission_comments"), i);
 }
 
 static bool is_edited(const json_t *comment)
@@ -37,29 +36,47 @@ static bool is_edited(const json_t *comment)
 	return json_is_string(json_get(comment, "edited_at"));
 }
 
-/* NULL unless dlab made the comment. A student may attach the page to a question. */
-static const char *page_name(const struct delivery *d, const json_t *comment)
+static bool is_by_student(const struct canvas_assignment *a, const json_t *submission, const json_t *comment)
+{
+	char author[sizeof "-9223372036854775808"];
+	snprintf(author, sizeof author, "%lld", (long long)canvas_id(comment, "author_id"));
+	return json_get(a->submissions, author) || canvas_id(comment, "author_id") == canvas_id(submission, "user_id");
+}
+
+/* "" unless dlab made the comment. A student or a teammate may attach the page to a question. */
+static const char *page_name(const struct canvas_assignment *a, const json_t *submission, const json_t *comment)
 {
 	const json_t *file = json_array_get(json_get(comment, "attachments"), 0);
 	const char *name = json_get_string(file, "display_name", json_get_string(file, "filename", ""));
 	bool is_ours = is_edited(comment) || starts_with(json_get_string(comment, "comment", ""), COMMENT);
-	return is_ours && starts_with(name, FILE_PREFIX) && id_of(comment, "author_id") != d->user ? name : NULL;
+	return is_ours && starts_with(name, FILE_PREFIX) && !is_by_student(a, submission, comment) ? name : "";
 }
 
-static const json_t *latest_page(const struct delivery *d)
+static const json_t *latest_page(const struct canvas_assignment *a, const json_t *submission)
 {
 	const json_t *latest = NULL, *comment;
-	for (size_t i = 0; (comment = comment_at(d, i)); i++)
-		if (page_name(d, comment) && (!latest || id_of(comment, "id") > id_of(latest, "id")))
+	for (size_t i = 0; (comment = comment_at(submission, i)); i++)
+		if (*page_name(a, submission, comment) && (!latest || canvas_id(comment, "id") > canvas_id(latest, "id")))
 			latest = comment;
 	return latest;
 }
 
+/* Up to release 0.6.0, the name ended after the version. Canvas may add "-1" to any name. */
+double canvas_feedback_score(const struct canvas_assignment *a, const json_t *submission)
+{
+	const char *name = page_name(a, submission, latest_page(a, submission));
+	const char *dash = *name ? strchr(name + strlen(FILE_PREFIX), '-') : NULL;
+	char *end = NULL;
+	double points = dash ? strtod(dash + 1, &end) : 0;
+	return end && starts_with(end, "-points") ? points : (double)NAN;
+}
+
 static bool is_delivered(const struct delivery *d)
 {
-	const json_t *latest = latest_page(d);
-	const char *name = latest ? page_name(d, latest) : NULL;
-	return name && starts_with(name, d->name);
+	const json_t *latest = latest_page(d->assignment, d->submission);
+	int64_t attempt = d->page->attempt;
+	return starts_with(page_name(d->assignment, d->submission, latest), d->stem) &&
+		(!attempt || json_get_int(latest, "attempt", attempt) == attempt);
 }
 
 static bool read_comments(struct delivery *d)
@@ -69,40 +86,34 @@ static bool read_comments(struct delivery *d)
 		.url = arena_printf(&c->arena, "%s?include%%5B%%5D=submission_comments", d->url) });
 	json_decref(d->submission);
 	d->submission = canvas_json(c);
-	return json_is_array(json_get(d->submission, "submission_comments")) && id_of(d->submission, "user_id") == d->user;
+	return json_is_array(json_get(d->submission, "submission_comments")) &&
+		canvas_id(d->submission, "user_id") == d->page->user;
 }
 
 /* Students see comments under the attempt that they belong to. */
 static bool post_comment(struct delivery *d)
 {
 	struct canvas *c = d->canvas;
-	long long attempt = json_get_int(d->submission, "attempt", 0);
-	const char *form = arena_printf(&c->arena, "comment[text_comment]=%s&comment[file_ids][]=%lld%s",
-		canvas_escape(c, latest_page(d) ? COMMENT REPLACES : COMMENT), (long long)d->file,
-		attempt ? arena_printf(&c->arena, "&comment[attempt]=%lld", attempt) : "");
+	long long attempt = d->page->attempt ? d->page->attempt : json_get_int(d->submission, "attempt", 0);
+	const char *form = arena_printf(&c->arena, "comment[text_comment]=%s&comment[file_ids][]=%lld%s%s",
+		canvas_escape(c, latest_page(d->assignment, d->submission) ? COMMENT REPLACES : COMMENT), (long long)d->file,
+		attempt ? arena_printf(&c->arena, "&comment[attempt]=%lld", attempt) : "",
+		d->page->for_group ? "&comment[group_comment]=true" : "");
 	long status = canvas_send(c, (struct canvas_request){ .method = "PUT", .url = d->url, .form = form, .once = true });
 	return status == HTTP_OK || status == HTTP_CREATED;
-}
-
-static bool is_refusal(const struct canvas *c)
-{
-	if (c->status == HTTP_UNAUTHORIZED) /* but not an invalid token */
-		return strstr(c->body.s, "\"unauthorized\"") || strstr(c->body.s, "scopes");
-	return !canvas_is_throttled(c) && (c->status == HTTP_FORBIDDEN || c->status == HTTP_NOT_FOUND ||
-		c->status == HTTP_NOT_ALLOWED || c->status == HTTP_NOT_IMPLEMENTED);
 }
 
 /* A page stays if someone has edited its comment, or the token may not delete it. The new comment says which counts. */
 static bool delete_earlier_pages(struct delivery *d)
 {
 	struct canvas *c = d->canvas;
-	const json_t *latest = latest_page(d), *comment;
-	for (size_t i = 0; (comment = comment_at(d, i)); i++) {
-		if (comment == latest || !page_name(d, comment) || is_edited(comment))
+	const json_t *latest = latest_page(d->assignment, d->submission), *comment;
+	for (size_t i = 0; (comment = comment_at(d->submission, i)); i++) {
+		if (comment == latest || !*page_name(d->assignment, d->submission, comment) || is_edited(comment))
 			continue;
 		long status = canvas_send(c, (struct canvas_request){ .method = "DELETE",
-			.url = arena_printf(&c->arena, "%s/comments/%lld", d->url, (long long)id_of(comment, "id")) });
-		if ((status < HTTP_OK || status >= HTTP_REDIRECT) && !is_refusal(c))
+			.url = arena_printf(&c->arena, "%s/comments/%lld", d->url, (long long)canvas_id(comment, "id")) });
+		if ((status < HTTP_OK || status >= HTTP_REDIRECT) && !canvas_is_refusal(c))
 			return false;
 	}
 	return true;
@@ -135,9 +146,9 @@ static void send_file(struct delivery *d, const json_t *permit)
 			add_field(form, key, value);
 	curl_mimepart *part = curl_mime_addpart(form);
 	curl_mime_name(part, "file");
-	curl_mime_filename(part, arena_printf(&c->arena, "%s.html", d->name));
+	curl_mime_filename(part, d->name);
 	curl_mime_type(part, "text/html");
-	curl_mime_data(part, d->page.s, d->page.n);
+	curl_mime_data(part, d->page->html.s, d->page->html.n);
 	canvas_send(c, (struct canvas_request){ .method = "POST", .url = json_get_string(permit, "upload_url", ""),
 		.file = form, .once = true });
 	curl_easy_reset(c->curl); /* so that it no longer refers to the form */
@@ -147,7 +158,7 @@ static void send_file(struct delivery *d, const json_t *permit)
 static int64_t file_in_reply(struct canvas *c)
 {
 	json_t *file = canvas_json(c);
-	int64_t id = id_of(file, "id");
+	int64_t id = canvas_id(file, "id");
 	json_decref(file);
 	return id;
 }
@@ -170,7 +181,7 @@ static json_t *request_upload(struct delivery *d)
 	struct canvas *c = d->canvas;
 	canvas_send(c, (struct canvas_request){ .method = "POST",
 		.url = arena_printf(&c->arena, "%s/comments/files", d->url),
-		.form = arena_printf(&c->arena, "name=%s.html&size=%zu&content_type=text%%2Fhtml", d->name, d->page.n) });
+		.form = arena_printf(&c->arena, "name=%s&size=%zu&content_type=text%%2Fhtml", d->name, d->page->html.n) });
 	json_t *permit = canvas_json(c);
 	if (json_is_string(json_get(permit, "upload_url")))
 		return permit;
@@ -183,7 +194,7 @@ static json_t *request_upload(struct delivery *d)
 static enum feedback_outcome give_up(struct canvas *c, struct err *e)
 {
 	canvas_fail(c, e);
-	return is_refusal(c) ? FEEDBACK_REFUSED : FEEDBACK_FAILED;
+	return canvas_is_refusal(c) ? FEEDBACK_REFUSED : FEEDBACK_FAILED;
 }
 
 static void explain_failed_upload(struct canvas *c, struct err *e)
@@ -227,12 +238,13 @@ static enum feedback_outcome deliver(struct delivery *d, struct err *e)
 	return give_up(c, e);
 }
 
-enum feedback_outcome canvas_attach_feedback(struct canvas *c, int64_t user, struct slice page, uint64_t version,
-	struct err *e)
+enum feedback_outcome canvas_attach_feedback(struct canvas_assignment *a, const struct canvas_page *page, struct err *e)
 {
-	struct delivery d = { .canvas = c, .user = user, .page = page,
-		.url = arena_printf(&c->arena, "%s/submissions/%lld", c->url, (long long)user),
-		.name = arena_printf(&c->arena, FILE_PREFIX "%016llx", (unsigned long long)version) };
+	struct canvas *c = &a->canvas;
+	struct delivery d = { .assignment = a, .canvas = c, .page = page,
+		.url = arena_printf(&c->arena, "%s/submissions/%lld", c->url, (long long)page->user),
+		.stem = arena_printf(&c->arena, FILE_PREFIX "%016llx", (unsigned long long)page->version) };
+	d.name = arena_printf(&c->arena, "%s-%.9g" FILE_SUFFIX, d.stem, page->points);
 	enum feedback_outcome outcome = deliver(&d, e);
 	json_decref(d.submission);
 	return outcome;

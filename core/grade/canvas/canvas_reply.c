@@ -6,18 +6,15 @@
 
 enum { MESSAGE_BYTES = 300 };
 
-/* Canvas sends IDs as strings to clients that ask for it. */
-int64_t canvas_submission_user(const json_t *submission)
+int64_t canvas_id(const json_t *object, const char *key)
 {
 	int64_t id = 0;
-	if (slice_int(slice_of(json_get_string(submission, "user_id", "")), &id))
-		return id;
-	return json_get_int(submission, "user_id", 0);
+	return slice_int(slice_of(json_get_string(object, key, "")), &id) ? id : json_get_int(object, key, 0);
 }
 
 static void add_submission(json_t *submissions, json_t *value)
 {
-	if (json_get(value, "score") && (canvas_submission_user(value) || json_is_string(json_get(value, "anonymous_id"))))
+	if (json_get(value, "score") && (canvas_id(value, "user_id") || json_is_string(json_get(value, "anonymous_id"))))
 		json_array_append(submissions, value);
 }
 
@@ -37,7 +34,7 @@ static bool belongs_to(const json_t *submission, const char *field, const char *
 	int64_t user = 0;
 	if (strcmp(field, "user_id") != 0)
 		return strcmp(json_get_string(submission, field, ""), id) == 0;
-	return slice_int(slice_of(id + strspn(id, "0")), &user) && user == canvas_submission_user(submission);
+	return slice_int(slice_of(id + strspn(id, "0")), &user) && user == canvas_id(submission, "user_id");
 }
 
 const json_t *canvas_reply_find(const json_t *submissions, const char *field, const char *id)

@@ -12,8 +12,8 @@
 json_t *canvas_reply_read(struct slice body);
 /* The submission whose `field` is `id`, or NULL. Replies have no SIS IDs or logins, so without a field any will do. */
 const json_t *canvas_reply_find(const json_t *submissions, const char *field, const char *id);
-/* The Canvas ID of the submission's student; 0 if it is anonymous. */
-int64_t canvas_submission_user(const json_t *submission);
+/* Canvas writes IDs as strings if a client asks for that, and so may the storage service. 0 if there is none. */
+int64_t canvas_id(const json_t *object, const char *key);
 /* The score before the late policy; NAN if there is none. */
 double canvas_submission_score(const json_t *submission);
 double canvas_submission_deduction(const json_t *submission);

@@ -1,14 +1,14 @@
 #include "canvas_times.h"
 
+#include <math.h>
 #include <strings.h>
 
-#include "canvas_client.h"
+#include "file_list.h"
 #include "identity.h"
 #include "lateness.h"
-#include "platform.h"
 #include "timestamp.h"
 
-enum { PAGES_MAX = 10000 };
+enum { DAYS_MAX = 10000 };
 
 bool canvas_times_is_url(const char *value)
 {
@@ -16,94 +16,87 @@ bool canvas_times_is_url(const char *value)
 		strncasecmp(value, "http://", strlen("http://")) == 0);
 }
 
-/* `times` maps an attachment's ID to when it was first submitted. Canvas's times are in UTC, so they sort as text. */
-static void add_attempt(struct arena *a, const json_t *attempt, json_t *times)
+/* The start of a time's minute; 0 if it is missing or has no zone. */
+static int64_t minute_of(const json_t *object, const char *key)
 {
-	const char *time = json_get_string(attempt, "submitted_at", "");
-	const json_t *file;
-	struct timestamp parsed;
-	if (!timestamp_parse(time, &parsed) || !parsed.has_zone)
-		return;
-	for (size_t i = 0; (file = json_array_get(json_get(attempt, "attachments"), i)); i++) {
-		const char *id = json_get_string(file, "id", arena_printf(a, "%lld", (long long)json_get_int(file, "id", 0)));
-		if (strcmp(time, json_get_string(times, id, time)) <= 0)
-			json_object_set_new(times, id, json_string(time));
-	}
+	struct timestamp t;
+	return timestamp_parse(json_get_string(object, key, ""), &t) && t.has_zone ? t.seconds - t.seconds % MINUTE_S : 0;
 }
 
-static int read_page(struct canvas *c, const char *url, json_t *times, struct err *e)
+int64_t canvas_class_due_s(const struct canvas_assignment *a)
 {
-	if (!canvas_owns_url(c, url))
-		return err_set(e, "the list of submissions continues on another host, which does not get the token: %.200s",
-			url);
-	canvas_send(c, (struct canvas_request){ .method = "GET", .url = url });
-	json_t *page = canvas_json(c);
-	const json_t *submission, *attempt;
-	int rc = json_is_array(page) ? 0 : canvas_fail(c, e);
-	for (size_t i = 0; (submission = json_array_get(page, i)); i++) {
-		add_attempt(&c->arena, submission, times);
-		for (size_t k = 0; (attempt = json_array_get(json_get(submission, "submission_history"), k)); k++)
-			add_attempt(&c->arena, attempt, times);
-	}
-	json_decref(page);
-	return rc;
+	return minute_of(a->settings, "due_at");
 }
 
-static int read_all_pages(struct canvas *c, json_t *times, struct err *e)
+/* Every student has a due date of their own, which is the class's unless an override applies to them. */
+static void add_extension(const struct canvas_assignment *a, json_t *times, const json_t *submission)
 {
-	const char *url = arena_printf(&c->arena, "%s/submissions?include%%5B%%5D=submission_history&per_page=100", c->url);
-	for (int pages = 0; url; url = c->next_page, pages++) {
-		if (pages == PAGES_MAX)
-			return err_set(e, "the list of submissions at %s does not end", c->url);
-		if (read_page(c, url, times, e) != 0)
-			return -1;
-	}
-	return 0;
+	int64_t due_s = minute_of(submission, "cached_due_date");
+	if (due_s > canvas_class_due_s(a) && due_s > minute_of(times, "due"))
+		json_object_set(times, "due", json_get(submission, "cached_due_date"));
 }
 
-/* When the last of its files was submitted. NULL if Canvas lacks one of them. */
-static const char *time_of(struct arena *a, const json_t *identity, const json_t *times)
+/* An override can remove the due date, and a grader can set an attempt's status. -1 if the time decides. */
+static int64_t days_late(const struct canvas_assignment *a, const json_t *submission, const json_t *attempt)
 {
-	const char *latest = NULL, *name;
-	struct platform_name file;
-	for (size_t i = 0; (name = json_string_value(json_array_get(json_get(identity, "files"), i))); i++) {
-		bool is_upload = platform_parse_canvas(a, path_name(name), &file);
-		const char *time = is_upload ? json_get_string(times, file.attachment, NULL) : NULL;
-		if (!time)
-			return NULL;
-		if (!latest || strcmp(time, latest) > 0)
-			latest = time;
-	}
-	return latest;
+	const char *status = json_get_string(attempt, "late_policy_status", "");
+	double seconds = json_number_value(json_get(attempt, "seconds_late"));
+	if (strcmp(status, "late") == 0 && seconds > 0)
+		return (int64_t)fmin(ceil(seconds / DAY_S), DAYS_MAX);
+	bool never_due = canvas_class_due_s(a) && json_is_null(json_get(submission, "cached_due_date"));
+	return never_due || (*status && word_in(status, "none extended")) ? 0 : -1;
 }
 
-static json_t *rows_of(struct canvas *c, json_t *identities, const json_t *times, json_t *warnings, struct err *e)
+json_t *canvas_times_of(struct canvas_assignment *a, const json_t *identity, const json_t *own)
+{
+	json_t *times = json_pack("{s:s, s:s}", "source", TIME_CANVAS, "due", "");
+	const json_t *authors = canvas_authors(a, identity), *submission;
+	add_extension(a, times, own);
+	for (size_t i = 0; (submission = json_array_get(authors, i)); i++) {
+		const json_t *attempt = canvas_attempt_with(a, submission, identity);
+		if (!minute_of(attempt, "submitted_at"))
+			continue;
+		int64_t days = days_late(a, submission, attempt);
+		add_extension(a, times, submission);
+		json_object_set(times, "submitted", json_get(attempt, "submitted_at"));
+		if (days >= 0 && days < json_get_int(times, "days", INT64_MAX))
+			json_object_set_new(times, "days", json_integer(days));
+	}
+	if (json_get(times, "days"))
+		json_object_del(times, "submitted");
+	return times;
+}
+
+static json_t *rows_of(struct canvas_assignment *a, json_t *identities, json_t *warnings, struct err *e)
 {
 	json_t *rows = json_array(), *identity;
 	const char *who;
 	json_object_foreach(identities, who, identity) {
-		const char *time = time_of(&c->arena, identity, times);
-		if (time)
-			json_array_append_new(rows, json_pack("{s:I, s:o, s:s, s:s, s:s}",
-				"row", (json_int_t)json_array_size(rows) + 1, "student", json_string_nocheck(who), "assignment", "",
-				"submitted", time, "source", TIME_CANVAS));
+		json_t *row = canvas_times_of(a, identity, NULL);
+		json_object_set_new(row, "row", json_integer((json_int_t)json_array_size(rows) + 1));
+		json_object_set_new(row, "student", json_string_nocheck(who));
+		json_object_set_new(row, "assignment", json_string(""));
+		if (json_get(row, "submitted") || json_get(row, "days"))
+			json_array_append(rows, row);
 		else
 			warning_add(warnings, "--times: Canvas has no attempt with the files of \"%s\"", who);
+		json_decref(row);
 	}
 	if (json_array_size(rows))
 		return rows;
-	err_set(e, "%s has none of these files. Pass that assignment's download, with Canvas's file names", c->url);
+	err_set(e, "%s has none of these files. Pass that assignment's download, with Canvas's file names", a->canvas.url);
 	json_decref(rows);
 	return NULL;
 }
 
-json_t *canvas_times_read(const char *url, const char *token, json_t *identities, json_t *warnings, struct err *e)
+json_t *canvas_times_read(const char *url, const char *token, json_t *identities, int64_t due_s, json_t *warnings,
+	struct err *e)
 {
-	struct canvas c;
-	json_t *times = json_object(), *rows = NULL;
-	if (canvas_open(&c, url, token, e) == 0 && read_all_pages(&c, times, e) == 0)
-		rows = rows_of(&c, identities, times, warnings, e);
-	canvas_close(&c);
-	json_decref(times);
+	struct canvas_assignment a;
+	json_t *rows = canvas_assignment_read(&a, url, token, e) == 0 ? rows_of(&a, identities, warnings, e) : NULL;
+	if (rows && due_s && canvas_class_due_s(&a) > due_s)
+		warning_add(warnings, "--times: in Canvas the class's due date is %s, but the course's earlier one counts. If "
+			"you have moved it, change `due:` in course.txt", json_get_string(a.settings, "due_at", ""));
+	canvas_assignment_done(&a);
 	return rows;
 }

@@ -5,6 +5,7 @@
 #include <strings.h>
 
 #include "key_index.h"
+#include "moodle_worksheet.h"
 #include "person_name.h"
 
 /* The best match wins. A suffix match ranks between BY_PROFILE and BY_NAME, by its length. */
@@ -184,8 +185,7 @@ static int match_participant(const json_t *person, const json_t *row)
 static int match_row(const struct matching *m, const json_t *person, const json_t *row)
 {
 	/* In a group assignment, Moodle's number is the group's, and may equal that of an unrelated participant. */
-	if (json_get(person, "moodle_id") && json_get(row, "group") &&
-	    !same_name(person_get(person, "name"), person_get(row, "name")))
+	if (json_get(person, "moodle_id") && json_get(row, "group") && !moodle_names_member(person_get(person, "name"), row))
 		return NO_MATCH;
 	bool conflict = false;
 	for (size_t i = 0; i < ARRAY_LEN(id_fields); i++) {

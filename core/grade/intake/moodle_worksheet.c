@@ -1,5 +1,6 @@
 #include "moodle_worksheet.h"
 
+#include <stdlib.h>
 #include <strings.h>
 
 #include "identity.h"
@@ -67,6 +68,14 @@ const char *moodle_participant(const char *identifier)
 		return NULL;
 	number += *number == ' ';
 	return *number && !number[strspn(number, "0123456789")] ? number : NULL;
+}
+
+bool moodle_names_member(const char *name, const json_t *row)
+{
+	char *with_group = xasprintf("%s %s", person_get(row, "group"), person_get(row, "name"));
+	bool same = same_name(name, person_get(row, "name")) || (json_get(row, "name") && same_name(name, with_group));
+	free(with_group);
+	return same;
 }
 
 /* A status is a list such as "Submitted for grading - 2 days late - Extension granted until: DATE". Sites can reword

@@ -18,6 +18,9 @@
 const char *moodle_translated_field(const char *heading);
 /* The number in "Participant 12" or "Teilnehmer/in12", or NULL. */
 const char *moodle_participant(const char *identifier);
+/* Whether a name in a download is that of the row's student, and not of a group. Before release 4.1, Moodle gave each
+ * member a copy of the group's files, as GROUP-STUDENT. */
+bool moodle_names_member(const char *name, const json_t *row);
 /* Turns the cells that `people` have into the fields above. An unreadable time is dropped, with a warning. */
 void moodle_worksheet_interpret(json_t *people, const char *path, json_t *warnings);
 

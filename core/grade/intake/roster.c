@@ -34,8 +34,8 @@ static const struct { const char *field, *headings; } columns[] = {
 	{ "sis", "sisuserid sisloginid" },
 };
 
-/* Every worksheet of Moodle has this column. It is not stored, and not worth a warning. */
-static const struct csv_column unneeded = { "unneeded", "gradecanbechanged" };
+/* Every worksheet of Moodle has this column. It is not stored. */
+static const struct csv_column changeable = { "changeable", "gradecanbechanged" };
 
 static bool has_id(const json_t *person)
 {
@@ -183,6 +183,14 @@ static int read_people(const struct csv_table *t, json_t *people, struct err *e)
 	return rc == 0 && !json_array_size(people) ? err_set(e, "there are no students below the header row") : rc;
 }
 
+static void warn_of_locked_grades(const struct csv_table *t, const char *path, json_t *warnings)
+{
+	for (size_t i = t->header_row + 1; i < json_array_size(t->rows); i++)
+		if (strcmp(csv_table_get(t, i, "changeable"), "No") == 0)
+			warning_add(warnings, "%s: Moodle will skip the score of %s, whose grade is locked or overridden there", path,
+				csv_table_get(t, i, *csv_table_get(t, i, "name") ? "name" : "identifier"));
+}
+
 static int parse(struct buf *text, const char *path, json_t *people, json_t *warnings, struct err *e)
 {
 	struct csv_table t;
@@ -193,7 +201,8 @@ static int parse(struct buf *text, const char *path, json_t *people, json_t *war
 	int rc = read_people(&t, people, e);
 	if (rc == 0) {
 		moodle_worksheet_interpret(people, path, warnings);
-		csv_match_headings(json_array_get(t.rows, t.header_row), &unneeded, 1, t.header);
+		csv_match_headings(json_array_get(t.rows, t.header_row), &changeable, 1, t.header);
+		warn_of_locked_grades(&t, path, warnings);
 		csv_table_warn_unused(&t, path, warnings);
 	}
 	csv_table_done(&t);

@@ -304,8 +304,16 @@ void class_results_done(struct class_results *r)
 	arena_done(&r->arena);
 }
 
+bool student_is_exported(const struct class_results *r, const struct student_result *s)
+{
+	return !*s->problem && !s->held && s->assigned_n == r->assigned_n && !json_get(s->identity, "duplicate");
+}
+
 const json_t *student_recipient(const struct class_results *r, const struct student_result *s, size_t index)
 {
-	bool complete = !*s->problem && !s->held && s->assigned_n == r->assigned_n;
-	return complete && !json_get(s->identity, "duplicate") ? identity_person(s->identity, index) : NULL;
+	const json_t *person;
+	for (size_t i = 0; student_is_exported(r, s) && (person = identity_person(s->identity, i)); i++)
+		if (!json_get(person, "held") && index-- == 0)
+			return person;
+	return NULL;
 }

@@ -74,8 +74,9 @@ const char *student_new_grader_error(const struct class_results *, const struct 
 /* The sum over the assignment's labs. `points` has an entry for each lab. */
 double assignment_total(const struct class_results *, const double *points);
 void class_results_done(struct class_results *);
-/* The people who get this score on a platform: none if it is held back, is a duplicate, or lacks a grade for any of
- * the assignment's labs. NULL after the last one. */
+/* False if the score is held back, is a duplicate, or lacks a grade for any of the assignment's labs. */
+bool student_is_exported(const struct class_results *, const struct student_result *);
+/* The people who get such a score on a platform: all who are not marked "held". NULL after the last one. */
 const json_t *student_recipient(const struct class_results *, const struct student_result *, size_t index);
 
 #endif

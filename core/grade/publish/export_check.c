@@ -6,6 +6,7 @@
 #include "grade_runs.h"
 #include "identity.h"
 #include "pending_entries.h"
+#include "push_doubts.h"
 #include "semester_attempts.h"
 #include "semester_scores.h"
 
@@ -350,6 +351,43 @@ static void check_missing_work(struct checker *c, size_t lab)
 	add_finding(c, &f);
 }
 
+/* --- what Canvas knows --- */
+
+static bool is_push_confirmed(struct checker *c, const char *labs, const struct push_doubt *d)
+{
+	const char *facts = arena_printf(c->arena, "%s %s %s", labs, c->check->push->assignment.canvas.url,
+		d->facts ? d->facts : d->problem);
+	return is_confirmed(c, arena_printf(c->arena, "push %016llx", (unsigned long long)hash_bytes(0, facts, strlen(facts))),
+		CONFIRM_ALL);
+}
+
+/* A rule that can be confirmed also sees the targets that are already held, so --yes confirms only what was shown. */
+static void check_push_rule(struct checker *c, const struct push_rule *rule)
+{
+	struct push_plan *p = c->check->push;
+	struct export_finding f = { .effect = rule->is_expected ? LEFT_OUT : HELD_BACK, .fails = !rule->is_expected };
+	const char *labs = labs_option(c);
+	for (struct push_target *t = p->target; t < p->target + p->n; t++) {
+		struct push_doubt d = { 0 };
+		if (!t->row || !student_is_exported(c->results, t->row) || (t->held && (!rule->confirm || t->excused)) ||
+		    !rule->finds(p, t, &d) || (rule->confirm && is_push_confirmed(c, labs, &d)))
+			continue;
+		t->held = true;
+		json_object_set_new(t->person, "held", json_true());
+		f.problem = arena_printf(c->arena, "%s: %s", labs + strlen("--labs "), d.problem);
+		file_list_add(c->arena, &f.students, d.detail ? arena_printf(c->arena, "%s (%s)", t->who, d.detail) : t->who);
+	}
+	if (!f.students.n)
+		return;
+	if (rule->arguments)
+		add_repair(c, &f, rule->advice, arena_printf(c->arena, "%s %s", rule->arguments, labs));
+	else if (rule->advice)
+		file_list_add(c->arena, &f.repairs, rule->advice);
+	if (rule->confirm)
+		add_repair(c, &f, rule->confirm, arena_printf(c->arena, "%s --push %s --yes", labs, c->check->push_url));
+	add_finding(c, &f);
+}
+
 /* --- all of it --- */
 
 static void check_lab(struct checker *c, size_t lab)
@@ -376,6 +414,8 @@ int export_check_run(struct export_check *check, struct class_results *r, struct
 	for (size_t lab = 0; lab < t->labs_n && !c.failed; lab++)
 		if (t->lab[lab].named)
 			check_lab(&c, lab);
+	for (const struct push_rule *rule = push_rules; check->push && rule->finds && !c.failed; rule++)
+		check_push_rule(&c, rule);
 	if (check->confirmed && !c.failed)
 		c.failed = grade_run_keep_decisions(&t->ledger, e) != 0 || grade_run_give_number(&t->ledger, e) != 0;
 	return gradebook_end(t->ledger.book, c.failed ? -1 : 0, e);

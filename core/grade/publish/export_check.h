@@ -2,12 +2,15 @@
  *
  * It finds the scores that may be wrong, and holds them back from the platform (student_recipient). It also finds the
  * students whom the export leaves out. It looks at the ledger and not at the current run, so a finding comes back in
- * every run until the instructor repairs or confirms it. A confirmation is a fact of its run, and can be undone. */
+ * every run until the instructor repairs or confirms it. A confirmation is a fact of its run, and can be undone.
+ * Before a push, it also compares the scores with what Canvas knows (push_doubts.h). */
 #ifndef DLAB_EXPORT_CHECK_H
 #define DLAB_EXPORT_CHECK_H
 
 #include "class_results.h"
 #include "file_list.h"
+
+struct push_plan;
 
 enum export_confirmation { CONFIRM_NOTHING, CONFIRM_DOWNLOAD, CONFIRM_ALL };
 
@@ -25,13 +28,15 @@ struct export_check {
 	const char *out; /* the output folder, quoted for a shell */
 	enum export_confirmation confirm;
 	bool is_shard;   /* the folder is meant to have only a part of the class */
+	struct push_plan *push; /* or NULL */
+	const char *push_url;   /* quoted for a shell */
 
 	struct export_finding *finding;
 	size_t n, cap;
 	size_t confirmed; /* decisions that this run has added */
 };
 
-/* Sets `held` in the rows. */
+/* Sets `held` in the rows, and in the targets of the push and their people. */
 int export_check_run(struct export_check *, struct class_results *, struct err *);
 /* Appends a finding as lines that name at most `names_max` students. */
 void export_finding_print(struct buf *, const struct export_finding *, size_t names_max, const char *line_break);

@@ -7,34 +7,143 @@
 #include "file_list.h"
 #include "files.h"
 #include "identity.h"
+#include "moodle_worksheet.h"
+#include "person_name.h"
 #include "student_pages.h"
 
+struct feedback {
+	const struct class_results *results;
+	struct arena *arena;
+	struct archive_writer archive;
+	size_t pages;
+	json_t *groups; /* the names of those that were seen, as keys */
+	json_t *warnings;
+};
+
 /* Moodle ignores the name in front, and splits at underscores, so the student's own name could only do harm. */
-static int add_page(struct archive_writer *w, const struct class_results *r, const struct student_result *row,
-	const json_t *person, struct err *e)
+static int add_page(struct feedback *f, const char *number, const struct student_result *row, const json_t *person,
+	struct err *e)
 {
-	const char *number = person_get(person, "moodle_id");
 	struct buf page = BUF_EMPTY;
-	if (!*number || json_get(person, "unmatched"))
-		return 0;
-	int rc = student_feedback_page(r, row, person, &page, NULL, e);
+	const char *name = arena_printf(f->arena, "Participant_%s_assignsubmission_file_feedback.html", number);
+	int rc = student_feedback_page(f->results, row, person, &page, NULL, e);
 	if (rc == 0)
-		rc = archive_add_text(w, arena_printf(&w->arena, "Participant_%s_assignsubmission_file_feedback.html", number),
-			buf_as_slice(&page), false, e);
+		rc = archive_add_text(&f->archive, name, buf_as_slice(&page), false, e);
+	f->pages++;
 	buf_done(&page);
 	return rc;
 }
 
-static int write_archive(const struct class_results *r, const char *path, struct err *e)
+/* --- groups --- */
+
+/* The exported lab whose worksheet has the student in a group; labs_n if there is none. */
+static size_t group_lab(const struct semester *t, const struct student *s)
 {
-	struct archive_writer w;
+	size_t lab = 0;
+	while (lab < t->labs_n && !(t->lab[lab].named && json_get(s->lab[lab].roster_row, "moodle_id") &&
+	    json_get(s->lab[lab].roster_row, "group")))
+		lab++;
+	return lab;
+}
+
+/* The name and number that the download gave the student's work; or NULL. */
+static const json_t *submitter_of(const struct student *s, size_t lab)
+{
+	const struct attempt *a = student_shown_attempt(&s->lab[lab]);
+	const json_t *submitter = a ? identity_person(a->identity, 0) : NULL;
+	return json_get(submitter, "moodle_id") ? submitter : NULL;
+}
+
+/* Such a download is from a release that reads participant numbers. A group may also be named after a member. */
+static bool has_own_copy(const struct student *s, size_t lab)
+{
+	const json_t *submitter = submitter_of(s, lab), *in_sheet = s->lab[lab].roster_row;
+	return moodle_names_member(person_get(submitter, "name"), in_sheet) &&
+		json_equal(json_get(submitter, "moodle_id"), json_get(in_sheet, "moodle_id"));
+}
+
+static const struct student_result *row_of(const struct class_results *r, const struct student *s)
+{
+	const char *name = r->row_name[s - r->term->student];
+	for (const struct student_result *row = r->student; name && row < r->student + r->n; row++)
+		if (row->who == name)
+			return row;
+	return NULL;
+}
+
+/* Whether a member may get the page of the row: it must be theirs too, down to the reasons for their points. */
+static bool shares_page(const struct class_results *r, const struct student_result *row, const struct student *member,
+	const json_t *title)
+{
+	const struct student_result *rows[] = { row, row_of(r, member) };
+	uint64_t versions[ARRAY_LEN(rows)] = { 0 };
+	bool written = rows[1] && student_is_exported(r, rows[1]);
+	for (size_t i = 0; written && rows[1] != row && i < ARRAY_LEN(rows); i++) {
+		struct buf page = BUF_EMPTY;
+		written = student_feedback_page(r, rows[i], title, &page, &versions[i], &(struct err){ "" }) == 0;
+		buf_done(&page);
+	}
+	return written && versions[0] == versions[1];
+}
+
+static int add_group_page(struct feedback *f, const struct student_result *row, size_t lab, struct err *e)
+{
+	struct semester *t = f->results->term;
+	const char *group = person_get(row->student->lab[lab].roster_row, "group");
+	const json_t *submitter = submitter_of(row->student, lab);
+	const char *number = person_get(submitter, "moodle_id"), *problem = NULL;
+	json_t *title = semester_own(t, json_object());
+	if (json_get(f->groups, group))
+		return 0;
+	json_object_set_new_nocheck(f->groups, group, json_true());
+	person_set(title, "name", group);
+	if (!same_name(person_get(submitter, "name"), group))
+		problem = "only Moodle's download has a group's number, and its work did not come from there";
+	for (const struct student *s = t->student; !problem && s < t->student + t->students_n; s++) {
+		const json_t *in_sheet = s->lab[lab].roster_row;
+		if (strcmp(person_get(in_sheet, "group"), group) == 0) {
+			if (!shares_page(f->results, row, s, title))
+				problem = "Moodle gives one page to all members, but theirs differ";
+		} else if (strcmp(person_get(in_sheet, "moodle_id"), number) == 0) {
+			return err_set(e, "%s is the number of the group \"%.80s\", and of a participant outside it. Releases of "
+				"Moodle differ in who would get the page. Hand out the pages in students/ yourself", number, group);
+		}
+	}
+	if (!problem)
+		return add_page(f, number, row, title, e);
+	warning_add(f->warnings, MOODLE_FEEDBACK " has no page for the group \"%s\": %s. Hand out the pages in students/ "
+		"yourself, and delete any that you uploaded before", group, problem);
+	return 0;
+}
+
+/* --- the archive --- */
+
+static int add_row(struct feedback *f, const struct student_result *row, struct err *e)
+{
+	const struct semester *t = f->results->term;
+	size_t lab = group_lab(t, row->student);
+	const json_t *person;
+	if (lab < t->labs_n && student_recipient(f->results, row, 0) && !has_own_copy(row->student, lab))
+		return add_group_page(f, row, lab, e);
+	for (size_t i = 0; (person = student_recipient(f->results, row, i)); i++)
+		if (json_get(person, "moodle_id") && !json_get(person, "unmatched") &&
+		    add_page(f, person_get(person, "moodle_id"), row, person, e) != 0)
+			return -1;
+	return 0;
+}
+
+static int write_archive(const struct class_results *r, const char *path, json_t *warnings, struct err *e)
+{
+	struct feedback f = { .results = r, .arena = &r->term->arena, .groups = semester_own(r->term, json_object()),
+		.warnings = warnings };
 	int rc = 0;
-	if (archive_writer_open(&w, path, e) != 0)
+	if (archive_writer_open(&f.archive, path, e) != 0)
 		return -1;
-	for (const struct student_result *row = r->student; row < r->student + r->n; row++)
-		for (size_t i = 0; rc == 0 && student_recipient(r, row, i); i++)
-			rc = add_page(&w, r, row, student_recipient(r, row, i), e);
-	return archive_writer_close(&w, rc, e);
+	for (const struct student_result *row = r->student; rc == 0 && row < r->student + r->n; row++)
+		rc = add_row(&f, row, e);
+	if (rc == 0 && !f.pages)
+		rc = err_set(e, "it would have no pages");
+	return archive_writer_close(&f.archive, rc, e);
 }
 
 void moodle_feedback_write(const struct class_results *r, const char *folder, json_t *warnings)
@@ -46,6 +155,7 @@ void moodle_feedback_write(const struct class_results *r, const char *folder, js
 	unlink(partial);
 	if (!file_exists(path_join(a, folder, "moodle-worksheet.csv")))
 		return;
-	if (write_archive(r, partial, &e) != 0 || (rename(partial, path) != 0 && err_errno(&e, "cannot rename it") != 0))
+	if (write_archive(r, partial, warnings, &e) != 0 ||
+	    (rename(partial, path) != 0 && err_errno(&e, "cannot rename it") != 0))
 		warning_add(warnings, MOODLE_FEEDBACK " was not written: %s", e.text);
 }

@@ -13,16 +13,15 @@ enum { PAGE_FAILURES_MAX = 3 /* students in a row; then the cause is probably th
 
 /* A score that Canvas has confirmed. */
 struct sent_score {
-	const struct student_result *row;
-	const json_t *person;
-	const char *who;
-	double points;
-	int64_t user; /* 0 if the submission is anonymous */
+	const struct push_target *to;
+	int64_t user;    /* 0 if it is unknown */
+	json_t *reached; /* owned; the submissions that got the score */
 	bool overwritten, repeated; /* a later request gave the student another score, or the same */
 };
 
 struct platform {
-	struct canvas canvas;
+	struct push_plan *plan;
+	struct canvas *canvas;
 	struct sent_score *sent; /* in its arena */
 	size_t sent_n, sent_cap;
 	json_t *holders;            /* owned; for each Canvas ID, the position of the score that was last confirmed */
@@ -59,51 +58,33 @@ int push_check_token(const char *token, struct err *e)
 		err_set(e, "the token contains a space, a line break or another invalid character; copy it again from Canvas");
 }
 
-struct recipient {
-	const char *path, *kind, *id;
-	const char *field; /* where the reply repeats the ID; NULL if it does not */
-};
-
-static struct recipient recipient_of(const json_t *person)
-{
-	const struct recipient ways[] = {
-		{ "submissions/", "ID", person_get(person, "canvas_id"), "user_id" },
-		{ "anonymous_submissions/", "anonymous ID", person_get(person, "anonymous_id"), "anonymous_id" },
-		{ "submissions/sis_user_id:", "SIS ID", person_get(person, "number"), NULL },
-		{ "submissions/sis_login_id:", "login", person_login(person), NULL },
-	};
-	size_t i = 0;
-	while (i + 1 < ARRAY_LEN(ways) && !*ways[i].id)
-		i++;
-	return ways[i];
-}
-
-static long put(struct canvas *c, struct recipient who, double points)
+static long put(struct canvas *c, struct canvas_address who, double points)
 {
 	struct buf form = BUF_EMPTY;
 	buf_str(&form, "submission[posted_grade]=");
 	grade_print(&form, points);
 	buf_str(&form, "&prefer_points_over_scheme=true"); /* or "3" could mean the grade 3 of a grading scheme */
 	long status = canvas_send(c, (struct canvas_request){ .method = "PUT", .form = buf_cstr(&form),
-		.url = arena_printf(&c->arena, "%s/%s%s", c->url, who.path, canvas_escape(c, who.id)) });
+		.url = canvas_address_url(c, who) });
 	buf_done(&form);
 	return status;
 }
 
 /* Two submissions may reach one student, by different IDs or through a group in Canvas. The later score remains. */
-static void record(struct platform *p, struct sent_score score, const json_t *submissions)
+static void record(struct platform *p, struct sent_score score)
 {
-	struct arena *a = &p->canvas.arena;
+	const json_t *submissions = score.reached;
+	struct arena *a = &p->canvas->arena;
 	p->sent = arena_room(a, p->sent, p->sent_n, &p->sent_cap, sizeof *p->sent);
 	p->report->sent++;
 	for (size_t i = 0; i < json_array_size(submissions); i++) {
-		int64_t id = canvas_submission_user(json_array_get(submissions, i));
+		int64_t id = canvas_id(json_array_get(submissions, i), "user_id");
 		const char *user = arena_printf(a, "%lld", (long long)id);
 		size_t at = (size_t)json_get_int(p->holders, user, (int64_t)p->sent_n);
 		struct sent_score *earlier = at < p->sent_n ? &p->sent[at] : NULL;
-		if (earlier && !earlier->overwritten && earlier->points != score.points) {
+		if (earlier && !earlier->overwritten && earlier->to->points != score.to->points) {
 			warning_add(p->report->rejected, "the score of %s was overwritten by that of %s: in Canvas they are the same "
-				"student or group", earlier->who, score.who);
+				"student or group", earlier->to->who, score.to->who);
 			earlier->overwritten = true;
 			p->report->sent--;
 		}
@@ -115,11 +96,22 @@ static void record(struct platform *p, struct sent_score score, const json_t *su
 	p->sent[p->sent_n++] = score;
 }
 
-static void check_reply(struct platform *p, struct sent_score score, struct recipient to, const json_t *submissions)
+/* The reply is about several students. */
+static bool is_shared(const json_t *submissions)
 {
-	const char *who = score.who;
-	double points = score.points;
-	const json_t *own = canvas_reply_find(submissions, to.field, to.id);
+	for (size_t i = 1; i < json_array_size(submissions); i++)
+		if (canvas_id(json_array_get(submissions, i), "user_id") != canvas_id(json_array_get(submissions, 0), "user_id"))
+			return true;
+	return false;
+}
+
+static void check_reply(struct platform *p, const struct push_target *target, json_t *submissions)
+{
+	const char *who = target->who;
+	double points = target->points;
+	const struct canvas_address to = target->address;
+	const json_t *own = to.field || !target->user ? canvas_reply_find(submissions, to.field, to.id) :
+		canvas_reply_find(submissions, "user_id", arena_printf(&p->canvas->arena, "%lld", (long long)target->user));
 	if (!own) {
 		warning_add(p->report->rejected, "the score of %s was not confirmed: Canvas answered for another student than "
 			"the %s \"%s\"", who, to.kind, to.id);
@@ -129,35 +121,30 @@ static void check_reply(struct platform *p, struct sent_score score, struct reci
 		warning_add(p->report->rejected, "the score of %s was not confirmed: %.9g was sent, but Canvas shows %.9g. Check "
 			"that the assignment is graded in points", who, points, canvas_submission_score(own));
 	} else {
-		score.user = canvas_submission_user(own);
-		record(p, score, submissions);
+		int64_t user = to.field || !is_shared(submissions) ? canvas_id(own, "user_id") : 0;
+		record(p, (struct sent_score){ target, target->user ? target->user : user, .reached = json_incref(submissions) });
+		p->report->hidden += json_is_null(json_get(own, "posted_at"));
 		p->report->lowered += canvas_submission_deduction(own) > 0;
 	}
 }
 
-/* Escaping leaves dots alone, and ".." would address the assignment itself. */
-static bool is_addressable(struct recipient to)
-{
-	return *to.id && (!to.field || to.id[strspn(to.id, ".")]);
-}
-
 /* -1 and an error if no other score would be accepted either. */
-static int push_one(struct platform *p, struct sent_score score, struct err *e)
+static int push_one(struct platform *p, const struct push_target *target, struct err *e)
 {
-	struct canvas *c = &p->canvas;
-	const char *who = score.who;
+	struct canvas *c = p->canvas;
+	const char *who = target->who;
 	json_t *rejected = p->report->rejected;
-	struct recipient to = recipient_of(score.person);
-	if (!is_addressable(to)) {
+	const struct canvas_address to = target->address;
+	if (!*to.id) {
 		warning_add(rejected, "the score of %s was not sent: no Canvas ID or login is known (see --roster)", who);
 		return 0;
 	}
-	long status = put(c, to, score.points);
+	long status = put(c, to, target->points);
 	if (status == HTTP_OK || status == HTTP_CREATED) {
 		json_t *submissions = canvas_reply_read(buf_as_slice(&c->body));
 		int rc = json_array_size(submissions) ? 0 : canvas_fail(c, e);
 		if (rc == 0)
-			check_reply(p, score, to, submissions);
+			check_reply(p, target, submissions);
 		json_decref(submissions);
 		return rc;
 	}
@@ -172,15 +159,9 @@ static int push_one(struct platform *p, struct sent_score score, struct err *e)
 		warning_add(rejected, "the score of %s was rejected: Canvas cannot find the assignment or the %s \"%s\".%s", who,
 			to.kind, to.id, canvas_message(c));
 	else
-		warning_add(rejected, "the score of %s was rejected (HTTP %ld): check that the assignment is published, and that "
+		warning_add(rejected, "the score of %s was rejected (HTTP %ld): check that the grading period is open, and that "
 			"the token's owner may grade this student.%s", who, status, canvas_message(c));
 	return 0;
-}
-
-/* A team's members get separate requests, so a message must say which one it is about. */
-static const char *label_of(struct arena *a, const struct student_result *s, const json_t *person)
-{
-	return identity_person(s->identity, 1) ? arena_printf(a, "%s (%s)", s->who, person_display_name(person)) : s->who;
 }
 
 static void add_name(struct buf *list, const char *name)
@@ -188,15 +169,64 @@ static void add_name(struct buf *list, const char *name)
 	buf_printf(list, "%s%s", list->n ? ", " : "", name);
 }
 
-static enum feedback_outcome push_page(struct platform *p, const struct class_results *r, const struct sent_score *s,
-	struct err *e)
+/* Unless `group` is NULL, the page has that name, and no member's. */
+static int write_page(struct platform *p, const struct push_target *t, const char *group, struct buf *html,
+	uint64_t *version, struct err *e)
 {
-	struct buf page = BUF_EMPTY;
-	uint64_t version = 0;
-	enum feedback_outcome outcome = student_feedback_page(r, s->row, s->person, &page, &version, e) != 0 ?
-		FEEDBACK_FAILED : canvas_attach_feedback(&p->canvas, s->user, buf_as_slice(&page), version, e);
-	buf_done(&page);
-	return outcome;
+	json_t *title = json_object();
+	person_set(title, "name", group && *group ? group : "Your group");
+	int rc = student_feedback_page(p->plan->results, t->row, group ? title : t->person, html, version, e);
+	json_decref(title);
+	return rc;
+}
+
+static bool is_reached(const struct sent_score *s, const struct push_target *other)
+{
+	for (size_t i = 0; other->user && i < json_array_size(s->reached); i++)
+		if (canvas_id(json_array_get(s->reached, i), "user_id") == other->user)
+			return true;
+	return false;
+}
+
+/* A comment for a group reaches its excused members too. So all must have the same page, without personal reasons.
+ * Returns the group's first target, or NULL if each member gets their own page. */
+static const struct push_target *sharing_group(struct platform *p, const struct sent_score *s)
+{
+	const struct push_target *first = NULL;
+	uint64_t versions[2] = { 0 };
+	if (!is_shared(s->reached) && !(s->to->group && canvas_grades_groups_together(&p->plan->assignment)))
+		return NULL;
+	for (const struct push_target *t = p->plan->target; t < p->plan->target + p->plan->n; t++) {
+		struct buf html = BUF_EMPTY;
+		if (t != s->to && !is_reached(s, t) && !(t->group && t->group == s->to->group))
+			continue;
+		bool same = t->row && ((first && t->row == first->row) ||
+			(write_page(p, t, "", &html, &versions[first != NULL], &(struct err){ "" }) == 0 &&
+			(!first || versions[0] == versions[1])));
+		buf_done(&html);
+		if (!same)
+			return NULL;
+		first = first ? first : t;
+	}
+	return first;
+}
+
+/* `attached` has the groups that got a page in this push, which their other members then find in place. */
+static enum feedback_outcome push_page(struct platform *p, const struct sent_score *s, json_t *attached, struct err *e)
+{
+	const struct push_target *group = sharing_group(p, s), *t = group ? group : s->to;
+	const char *name = canvas_group_name(&p->plan->assignment, t->submission);
+	struct canvas_page page = { .user = s->user, .attempt = t->attempt, .for_group = group, .points = t->points };
+	struct buf html = BUF_EMPTY;
+	enum feedback_outcome outcome = FEEDBACK_FAILED;
+	if (write_page(p, t, group || !t->person ? name : NULL, &html, &page.version, e) == 0) {
+		page.html = buf_as_slice(&html);
+		outcome = canvas_attach_feedback(&p->plan->assignment, &page, e);
+	}
+	buf_done(&html);
+	if (group && outcome == FEEDBACK_ATTACHED)
+		json_object_set_new_nocheck(attached, group->who, json_true());
+	return group && outcome == FEEDBACK_UNCHANGED && json_get(attached, group->who) ? FEEDBACK_ATTACHED : outcome;
 }
 
 static void add_missing_page(json_t *names_by_reason, const char *reason, const char *who)
@@ -208,9 +238,9 @@ static void add_missing_page(json_t *names_by_reason, const char *reason, const 
 }
 
 /* Only a score that Canvas shows gets its page. */
-static void push_pages(struct platform *p, const struct class_results *r)
+static void push_pages(struct platform *p)
 {
-	json_t *missing = json_object(), *names;
+	json_t *missing = json_object(), *attached = json_object(), *names;
 	enum feedback_outcome outcome = FEEDBACK_FAILED;
 	struct err e = { "" };
 	const char *reason;
@@ -220,57 +250,99 @@ static void push_pages(struct platform *p, const struct class_results *r)
 		if (s->overwritten || s->repeated)
 			continue;
 		if (!s->user) {
-			add_missing_page(missing, "Canvas takes no files for anonymous submissions", s->who);
+			add_missing_page(missing, "Canvas does not say whose submission it is", s->to->who);
 			continue;
 		}
 		if (failures < PAGE_FAILURES_MAX)
-			outcome = push_page(p, r, s, &e);
+			outcome = push_page(p, s, attached, &e);
 		p->report->pages_attached += outcome == FEEDBACK_ATTACHED;
 		p->report->pages_unchanged += outcome == FEEDBACK_UNCHANGED;
 		p->report->pages_failed += outcome == FEEDBACK_FAILED;
 		failures = outcome == FEEDBACK_ATTACHED || outcome == FEEDBACK_UNCHANGED ? 0 : failures + 1;
 		if (failures)
-			add_missing_page(missing, e.text, s->who);
+			add_missing_page(missing, e.text, s->to->who);
 	}
 	json_object_foreach(missing, reason, names)
 		warning_add(p->report->unsent, "no page was attached for %s: %s", json_string_value(names), reason);
 	json_decref(missing);
+	json_decref(attached);
 }
 
-int push_scores(const char *url, const char *token, const struct class_results *r, struct push_report *report,
-	struct err *e)
+/* Canvas adds and deletes a group's comment for all who share it. So after a student has changed groups, their page
+ * may have given others a second one, or removed that of their former group. */
+static void check_group_pages(struct platform *p)
 {
-	struct platform p = { .holders = json_object(), .report = report };
-	int rc = canvas_open(&p.canvas, url, token, e);
-	struct buf remaining = BUF_EMPTY, unscored = BUF_EMPTY, held = BUF_EMPTY;
+	struct push_report *first = p->report, again = { .unsent = json_array() };
+	p->report = &again;
+	push_pages(p);
+	p->report = first;
+	if (again.pages_failed && !first->pages_failed) {
+		first->pages_failed = again.pages_failed;
+		json_array_extend(first->unsent, again.unsent);
+	}
+	json_decref(again.unsent);
+}
+
+static void name_rows_without_scores(const struct class_results *r, struct push_report *report)
+{
+	struct buf unscored = BUF_EMPTY, held = BUF_EMPTY;
 	for (const struct student_result *s = r->student; s < r->student + r->n; s++) {
 		bool duplicate = json_get(s->identity, "duplicate");
 		if (s->assigned_n && duplicate && !json_get(s->identity, "earlier"))
 			warning_add(report->rejected, "the score of %s was not sent: the student has several submissions", s->who);
-		if (!duplicate && !student_recipient(r, s, 0))
+		if (!duplicate && !student_is_exported(r, s))
 			add_name(s->held ? &held : &unscored, s->who);
-		for (size_t i = 0; student_recipient(r, s, i); i++) {
-			const json_t *person = student_recipient(r, s, i);
-			struct sent_score score = { .row = s, .person = person, .who = label_of(&p.canvas.arena, s, person),
-				.points = grade_round(assignment_total(r, s->points)) };
-			if (rc == 0)
-				rc = push_one(&p, score, e);
-			if (rc != 0)
-				add_name(&remaining, score.who);
-		}
 	}
 	if (unscored.n)
 		warning_add(report->unsent, "not sent, because their work is missing or not graded: %s", buf_cstr(&unscored));
 	if (held.n)
 		warning_add(report->unsent, "not sent, because their scores are held back: %s", buf_cstr(&held));
+	buf_done(&unscored);
+	buf_done(&held);
+}
+
+/* Canvas shows a score beside the current attempt, which then no longer needs grading there. */
+static void name_resubmitters(const struct platform *p)
+{
+	struct buf names = BUF_EMPTY;
+	for (size_t i = 0; i < p->sent_n; i++) {
+		const struct push_target *t = p->sent[i].to;
+		if (t->attempt && t->attempt < json_get_int(t->submission, "attempt", 0))
+			add_name(&names, t->who);
+	}
+	if (names.n)
+		warning_add(p->report->unsent, "the score is for an earlier attempt than the latest in Canvas: %s. To grade "
+			"that one, download the submissions again", buf_cstr(&names));
+	buf_done(&names);
+}
+
+int push_scores(struct push_plan *plan, struct push_report *report, struct err *e)
+{
+	struct platform p = { .plan = plan, .canvas = &plan->assignment.canvas, .holders = json_object(), .report = report };
+	struct buf remaining = BUF_EMPTY;
+	int rc = *plan->error.text ? err_set(e, "%s", plan->error.text) : 0;
+	for (const struct push_target *t = plan->target; t < plan->target + plan->n; t++) {
+		if (!push_target_is_ready(plan, t))
+			continue;
+		size_t before = p.sent_n;
+		if (rc == 0)
+			rc = push_one(&p, t, e);
+		if (rc != 0)
+			add_name(&remaining, t->who);
+		if (rc == 0 && p.sent_n && !before)
+			rc = push_plan_remember_address(plan, e);
+	}
+	name_rows_without_scores(plan->results, report);
+	name_resubmitters(&p);
 	if (remaining.n)
 		warning_add(report->unsent, "not sent, because of the error below: %s", buf_cstr(&remaining));
 	if (rc == 0)
-		push_pages(&p, r);
+		push_pages(&p);
+	if (rc == 0 && report->pages_attached && canvas_has_groups(&plan->assignment))
+		check_group_pages(&p);
+	for (size_t i = 0; i < p.sent_n; i++)
+		json_decref(p.sent[i].reached);
 	buf_done(&remaining);
-	buf_done(&unscored);
-	buf_done(&held);
 	json_decref(p.holders);
-	canvas_close(&p.canvas);
 	return rc;
 }

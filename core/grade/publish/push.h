@@ -9,12 +9,12 @@
 #ifndef DLAB_PUSH_H
 #define DLAB_PUSH_H
 
-#include "canvas_client.h"
-#include "class_results.h"
+#include "push_plan.h"
 
 struct push_report {
 	size_t sent;      /* scores that Canvas confirmed (canvas_reply.h) */
 	size_t lowered;   /* scores from which its late policy deducted points */
+	size_t hidden;    /* scores that their students cannot see yet */
 	size_t pages_attached, pages_unchanged;
 	size_t pages_failed; /* for a reason that may pass; `unsent` names these, and those that Canvas refuses */
 	json_t *rejected; /* borrowed; gets a sentence for each score that was not confirmed */
@@ -26,9 +26,9 @@ bool push_url_has_scheme(const char *url);
 /* -1 and an error if the value cannot be put into a request. The error never contains the token. */
 int push_check_url(const char *url, struct err *);
 int push_check_token(const char *token, struct err *);
-/* Sends each graded submission's total for the assignment, and continues after an error for one student. Stops with -1
+/* Sends the score of each target that is ready, and continues after an error for one student. Stops with -1
  * and an error if the platform refuses or throttles us altogether, or does not answer as Canvas does. The report is
  * valid in either case. */
-int push_scores(const char *url, const char *token, const struct class_results *, struct push_report *, struct err *);
+int push_scores(struct push_plan *, struct push_report *, struct err *);
 
 #endif

@@ -78,6 +78,21 @@ static json_t *record_of(const json_t *row)
 		"submitted", json_get(row, "submitted"), "days", json_get(row, "days"));
 }
 
+/* An extension is the student's, so it outlasts a new attempt, and a time from the instructor. */
+static int take_due_date(struct semester *t, const struct attempt *a, json_t *due, struct err *e)
+{
+	for (size_t i = 0; json_is_string(due) && i < a->members_n; i++) {
+		const struct student_lab *s = &t->student[a->member[i]].lab[a->lab];
+		bool differs = strcmp(lateness_canvas_due(s), json_string_value(due)) != 0;
+		for (size_t k = 0; differs && k < s->attempts_n; k++) {
+			json_object_set(json_get(s->attempt[k]->entry, "facts"), "due", due);
+			if (ledger_revise(&t->ledger, s->attempt[k]->entry, e) != 0)
+				return -1;
+		}
+	}
+	return 0;
+}
+
 /* `taken` maps attempts to the rows that describe them; NULL for rows of earlier runs, of which the last counts. */
 static int take_row(struct semester *t, struct attempt *a, json_t *row, json_t *taken, struct err *e)
 {
@@ -86,7 +101,7 @@ static int take_row(struct semester *t, struct attempt *a, json_t *row, json_t *
 		return err_set(e, "--times: rows %lld and %lld disagree about the submission \"%s\"",
 			(long long)json_get_int(other, "row", 0), (long long)json_get_int(row, "row", 0), a->who);
 	json_object_set(taken, attempt_id(a), row);
-	return give(t, a, record_of(row), e);
+	return take_due_date(t, a, json_get(row, "due"), e) == 0 ? give(t, a, record_of(row), e) : -1;
 }
 
 /* An old times file must not backdate a resubmission. Days that are given without a download are a correction. */

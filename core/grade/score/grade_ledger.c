@@ -268,6 +268,7 @@ const char LEDGER_IMPORT[] =
 	"UPDATE ledger SET (" LATER_COLUMNS ") = (SELECT " LATER_COLUMNS " FROM part.ledger p WHERE p.id = ledger.id) "
 	"WHERE EXISTS (SELECT 1 FROM part.ledger p WHERE p.id = ledger.id AND iif(" IS_OPEN("p") " = "
 	IS_OPEN("ledger") ", p.revised > ledger.revised, " IS_OPEN("ledger") "));"
-	"INSERT OR IGNORE INTO facts SELECT * FROM part.facts WHERE kind = 'name';"
+	"INSERT OR IGNORE INTO facts SELECT * FROM part.facts WHERE kind = 'name' OR "
+	"(kind = '" FACT_LOCAL "' AND key GLOB '" FACT_PUSHED "*');"
 	"INSERT INTO scores SELECT person, lab, points, basis, 1 FROM part.scores "
 	"WHERE lab NOT IN (SELECT lab FROM main.scores WHERE NOT imported)";

@@ -11,6 +11,7 @@
  *     duplicate     one of them has another submission in the same download
  *     time          the platform's: {"source": TEXT, "submitted": TEXT} or {"canvas_late": BOOL}
  *     given         the instructor's: {"source": TEXT} with "submitted": TEXT or "days": N; {} if withdrawn
+ *     due           Canvas's extension, as a time; "" if it was withdrawn. Each attempt of the student has it
  *     remembered    the roster came from an earlier run, so it may not describe these files */
 #ifndef DLAB_GRADE_LEDGER_H
 #define DLAB_GRADE_LEDGER_H
@@ -19,6 +20,8 @@
 
 /* The kind of fact that a merge leaves behind, such as a path on this machine. */
 #define FACT_LOCAL "local"
+/* The key of a local fact that a merge does copy, followed by a URL: the labs that were pushed there. */
+#define FACT_PUSHED "pushed "
 #define LEDGER_REPLAYS "attempts"
 /* The states of a run that has not finished its tests (grade_runs.h). Any other run has none. */
 #define RUN_TESTING "testing"

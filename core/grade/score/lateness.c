@@ -104,6 +104,31 @@ static void extend_by_worksheet(struct semester *t, size_t lab, struct student *
 	in->accepted_until_s = cutoff_s ? cutoff_s + MINUTE_S - 1 : 0;
 }
 
+const char *lateness_canvas_due(const struct student_lab *s)
+{
+	for (size_t i = s->attempts_n; i-- > 0;)
+		for (size_t k = json_array_size(s->attempt[i]->entries); k-- > 0;) {
+			const json_t *due = json_get(json_get(json_array_get(s->attempt[i]->entries, k), "facts"), "due");
+			if (json_is_string(due))
+				return json_string_value(due);
+		}
+	return "";
+}
+
+/* Canvas's due dates also last for their whole minute. Sets the extension of the terms, if this one is later. */
+static void extend_by_canvas(struct semester *t, const struct assignment *a, const char *due, struct late_terms *terms)
+{
+	struct timestamp time;
+	if (!a || !*due || !timestamp_parse(due, &time))
+		return;
+	int64_t at_s = time.seconds - time.seconds % MINUTE_S;
+	if (at_s <= a->due.last_s || (terms->extension && at_s <= terms->extension->last_s))
+		return;
+	struct course_time *extension = arena_alloc(&t->arena, sizeof *extension);
+	*extension = course_time_at(at_s + MINUTE_S - 1, t->course->zone);
+	terms->extension = extension;
+}
+
 /* --- without a course --- */
 
 static int take_rubric_days(struct semester *t, size_t lab, struct err *e)
@@ -155,8 +180,10 @@ static bool slip_days_are_wasted(const struct student_lab *s, const struct attem
 		(earned_nothing || json_number_value(json_get(late, "kept")) == 0 || adjustment_of(s, "score"));
 }
 
-/* A team has the latest extension of its members, but each spends their own slip days. */
-json_t *lateness_of(struct semester *t, const struct student_lab *s, const struct attempt *a)
+/* A team has the latest extension of its members, but each spends their own slip days. `canvas_due`, unless NULL,
+ * replaces the extensions that were read from Canvas. */
+static json_t *lateness_with(struct semester *t, const struct student_lab *s, const struct attempt *a,
+	const char *canvas_due)
 {
 	const struct semester_lab *lab = &t->lab[a->lab];
 	struct late_terms terms = { .slip_days = s->slip_days,
@@ -166,6 +193,7 @@ json_t *lateness_of(struct semester *t, const struct student_lab *s, const struc
 		const struct student_lab *member = &t->student[a->member[i]].lab[a->lab];
 		if (member->extension.last_s > (terms.extension ? terms.extension->last_s : 0))
 			terms.extension = &member->extension;
+		extend_by_canvas(t, lab->assignment, canvas_due ? canvas_due : lateness_canvas_due(member), &terms);
 		if (member->accepted_until_s > terms.accepted_until_s)
 			terms.accepted_until_s = member->accepted_until_s;
 		days = fmax(days, member->late_days);
@@ -180,6 +208,22 @@ json_t *lateness_of(struct semester *t, const struct student_lab *s, const struc
 	double kept = terms.waiver ? 1 : rubric_late_share(lab->rubric, days);
 	return days == 0 ? NULL : semester_own(t, json_pack("{s:f, s:f, s:o}", "kept", kept, "days", days, "summary",
 		json_sprintf("%g day%s late, %g%% deducted", days, days == 1 ? "" : "s", grade_round(100 * (1 - kept)))));
+}
+
+json_t *lateness_of(struct semester *t, const struct student_lab *s, const struct attempt *a)
+{
+	return lateness_with(t, s, a, NULL);
+}
+
+json_t *lateness_by_canvas(struct semester *t, const struct student_lab *s, json_t *times)
+{
+	struct attempt a = *s->counted;
+	bool has_time = json_get(times, "submitted") || json_get(times, "days");
+	if (has_time && strcmp(json_get_string(a.given, "source", ""), TIME_CANVAS) == 0) {
+		a.given = times;
+		a.submitted = time_of(t, &a);
+	}
+	return lateness_with(t, s, &a, json_get_string(times, "due", ""));
 }
 
 struct sources {

@@ -27,6 +27,11 @@ int lateness_resolve(struct semester *, struct err *);
 void lateness_warn(struct semester *);
 /* The deduction (late_deduction.h) for one member of an attempt; NULL if there is no due date. The term owns it. */
 json_t *lateness_of(struct semester *, const struct student_lab *, const struct attempt *);
+/* The extension that --times has read from Canvas for the student, or "". */
+const char *lateness_canvas_due(const struct student_lab *);
+/* lateness_of the counted attempt, if --times had just read this from Canvas (canvas_times_of). A time from another
+ * source stays. */
+json_t *lateness_by_canvas(struct semester *, const struct student_lab *, json_t *times);
 /* Warns unless the name (semester_names.h) means a student with an attempt in the lab. `where` begins the warning. */
 bool lateness_check_name(struct semester *, size_t lab, const json_t *found, const char *name, const char *where);
 

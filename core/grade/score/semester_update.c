@@ -11,8 +11,10 @@
 static int forget_in_entry(struct semester *t, json_t *entry, const char *kinds, struct err *e)
 {
 	json_t *facts = json_get(entry, "facts");
-	if (word_in("times", kinds))
+	if (word_in("times", kinds)) {
 		json_object_del(facts, "given");
+		json_object_del(facts, "due");
+	}
 	if (word_in("roster", kinds)) {
 		json_object_del(facts, "people");
 		json_object_del(facts, "duplicate");

@@ -1,0 +1,286 @@
+#include "canvas_assignment.h"
+
+#include "canvas_reply.h"
+#include "identity.h"
+#include "platform.h"
+
+#define INCLUDE "include%5B%5D="
+#define DETAILS INCLUDE "submission_history&" INCLUDE "submission_comments&" INCLUDE "user&" INCLUDE "group"
+
+enum { PAGES_MAX = 10000 };
+
+static const char *id_text(struct canvas_assignment *a, const json_t *object, const char *key)
+{
+	return arena_printf(&a->canvas.arena, "%lld", (long long)canvas_id(object, key));
+}
+
+/* --- requests --- */
+
+/* Owned; NULL if the reply is anything else. */
+static json_t *get_object(struct canvas *c, const char *url)
+{
+	canvas_send(c, (struct canvas_request){ .method = "GET", .url = url });
+	json_t *reply = canvas_json(c);
+	if (json_is_object(reply))
+		return reply;
+	json_decref(reply);
+	return NULL;
+}
+
+/* Appends the items of all pages. */
+static int get_list(struct canvas *c, const char *url, json_t *items, struct err *e)
+{
+	for (int pages = 0; url; url = c->next_page, pages++) {
+		if (pages == PAGES_MAX)
+			return err_set(e, "a list at %s does not end", c->url);
+		if (pages && !canvas_owns_url(c, url))
+			return err_set(e, "a list continues on another host, which does not get the token: %.200s", url);
+		canvas_send(c, (struct canvas_request){ .method = "GET", .url = url });
+		json_t *page = canvas_json(c);
+		bool is_list = json_array_extend(items, page) == 0;
+		json_decref(page);
+		if (!is_list) {
+			canvas_fail(c, e);
+			return canvas_is_refusal(c) && !pages ? CANVAS_REFUSED : -1;
+		}
+	}
+	return 0;
+}
+
+static const char *course_url(struct canvas *c, const char *path)
+{
+	const char *end = strstr(c->url, "/assignments/");
+	return arena_printf(&c->arena, "%.*s/%s", (int)(end ? (size_t)(end - c->url) : strlen(c->url)), c->url, path);
+}
+
+/* --- submissions --- */
+
+/* Index 0 is the current attempt, which the history repeats. NULL after the last one. */
+static const json_t *attempt_at(const json_t *submission, size_t index)
+{
+	return index ? json_array_get(json_get(submission, "submission_history"), index - 1) : submission;
+}
+
+static void index_files(struct canvas_assignment *a, json_t *submission)
+{
+	const json_t *attempt, *file;
+	for (size_t i = 0; (attempt = attempt_at(submission, i)); i++)
+		for (size_t k = 0; (file = json_array_get(json_get(attempt, "attachments"), k)); k++) {
+			const char *id = id_text(a, file, "id");
+			if (!json_get(a->by_file, id))
+				json_object_set_new(a->by_file, id, json_array());
+			json_t *authors = json_get(a->by_file, id);
+			if (json_array_get(authors, json_array_size(authors) - 1) != submission)
+				json_array_append(authors, submission);
+		}
+}
+
+static const char *address_key(struct canvas_assignment *a, struct canvas_address to)
+{
+	return arena_printf(&a->canvas.arena, "%s%s", to.path, to.id);
+}
+
+static void add_address(struct canvas_assignment *a, json_t *submission, const char *field, const char *id)
+{
+	json_t *person = json_object();
+	person_set(person, field, id);
+	if (*id)
+		json_object_set_nocheck(a->by_address, address_key(a, canvas_address_of(person)), submission);
+	json_decref(person);
+}
+
+/* Returns the copy that is kept. */
+static json_t *add_submission(struct canvas_assignment *a, json_t *submission)
+{
+	const char *id = id_text(a, submission, "user_id");
+	const json_t *user = json_get(submission, "user");
+	if (!canvas_id(submission, "user_id"))
+		return submission;
+	if (json_get(a->submissions, id))
+		return json_get(a->submissions, id);
+	json_object_set(a->submissions, id, submission);
+	add_address(a, submission, "canvas_id", id);
+	add_address(a, submission, "number", json_get_string(user, "sis_user_id", ""));
+	add_address(a, submission, "login", json_get_string(user, "login_id", ""));
+	index_files(a, submission);
+	return submission;
+}
+
+static int read_submissions(struct canvas_assignment *a, struct err *e)
+{
+	struct canvas *c = &a->canvas;
+	json_t *list = json_array();
+	int rc = get_list(c, arena_printf(&c->arena, "%s/submissions?%s&per_page=100", c->url, DETAILS), list, e);
+	for (size_t i = 0; i < json_array_size(list); i++)
+		add_submission(a, json_array_get(list, i));
+	json_decref(list);
+	return rc;
+}
+
+/* Escaping leaves dots alone, and ".." would address the assignment itself. */
+struct canvas_address canvas_address_of(const json_t *person)
+{
+	const struct canvas_address ways[] = {
+		{ "submissions/", "ID", person_get(person, "canvas_id"), "user_id" },
+		{ "anonymous_submissions/", "anonymous ID", person_get(person, "anonymous_id"), "anonymous_id" },
+		{ "submissions/sis_user_id:", "SIS ID", person_get(person, "number"), NULL },
+		{ "submissions/sis_login_id:", "login", person_login(person), NULL },
+	};
+	size_t i = 0;
+	while (i + 1 < ARRAY_LEN(ways) && !*ways[i].id)
+		i++;
+	struct canvas_address best = ways[i];
+	if (best.field && !best.id[strspn(best.id, ".")])
+		best.id = "";
+	return best;
+}
+
+const char *canvas_address_url(struct canvas *c, struct canvas_address to)
+{
+	return arena_printf(&c->arena, "%s/%s%s", c->url, to.path, canvas_escape(c, to.id));
+}
+
+int canvas_find_submission(struct canvas_assignment *a, struct canvas_address to, const json_t **found, struct err *e)
+{
+	struct canvas *c = &a->canvas;
+	*found = json_get(a->by_address, address_key(a, to));
+	if (*found || !*to.id || a->shows_nothing)
+		return 0;
+	json_t *reply = get_object(c, arena_printf(&c->arena, "%s?%s", canvas_address_url(c, to), DETAILS));
+	if (!reply) {
+		a->shows_nothing = !json_object_size(a->submissions) && c->status == HTTP_NOT_IMPLEMENTED;
+		return canvas_is_refusal(c) ? 0 : canvas_fail(c, e);
+	}
+	json_object_set_nocheck(a->by_address, address_key(a, to), add_submission(a, reply));
+	json_decref(reply);
+	*found = json_get(a->by_address, address_key(a, to));
+	return 0;
+}
+
+/* --- attempts: a download's file names have the IDs of their attachments (platform.h) --- */
+
+/* "" if the file is not an upload to Canvas. NULL after the last one. */
+static const char *attachment_at(struct canvas_assignment *a, const json_t *identity, size_t index)
+{
+	const char *name = json_string_value(json_array_get(json_get(identity, "files"), index));
+	struct platform_name file;
+	if (!name)
+		return NULL;
+	return platform_parse_canvas(&a->canvas.arena, path_name(name), &file) ? file.attachment : "";
+}
+
+const json_t *canvas_authors(struct canvas_assignment *a, const json_t *identity)
+{
+	const char *id = attachment_at(a, identity, 0);
+	return id ? json_get(a->by_file, id) : NULL;
+}
+
+/* Canvas's times are in UTC, so they sort as text. */
+static int compare_times(const json_t *attempt, const json_t *other)
+{
+	return strcmp(json_get_string(attempt, "submitted_at", ""), json_get_string(other, "submitted_at", ""));
+}
+
+static const json_t *first_attempt_with(struct canvas_assignment *a, const json_t *submission, const char *id)
+{
+	const json_t *first = NULL, *attempt, *file;
+	for (size_t i = 0; (attempt = attempt_at(submission, i)); i++)
+		for (size_t k = 0; (file = json_array_get(json_get(attempt, "attachments"), k)); k++)
+			if (strcmp(id_text(a, file, "id"), id) == 0 && (!first || compare_times(attempt, first) < 0))
+				first = attempt;
+	return first;
+}
+
+const json_t *canvas_attempt_with(struct canvas_assignment *a, const json_t *submission, const json_t *identity)
+{
+	const json_t *latest = NULL;
+	const char *id;
+	for (size_t i = 0; (id = attachment_at(a, identity, i)); i++) {
+		const json_t *attempt = first_attempt_with(a, submission, id);
+		if (!attempt)
+			return NULL;
+		if (!latest || compare_times(attempt, latest) > 0)
+			latest = attempt;
+	}
+	return latest;
+}
+
+/* --- groups --- */
+
+bool canvas_has_groups(const struct canvas_assignment *a)
+{
+	return canvas_id(a->settings, "group_category_id");
+}
+
+bool canvas_grades_groups_together(const struct canvas_assignment *a)
+{
+	return canvas_has_groups(a) && !json_is_true(json_get(a->settings, "grade_group_students_individually"));
+}
+
+/* A submission names the group that the student had when it was last saved, but a score goes to their current one. */
+static int read_groups(struct canvas_assignment *a, struct err *e)
+{
+	json_t *list = json_array(), *group;
+	const json_t *member;
+	const char *url = arena_printf(&a->canvas.arena, "%s?%susers&per_page=100", course_url(&a->canvas, "groups"), INCLUDE);
+	struct err why = { "" };
+	int rc = get_list(&a->canvas, url, list, &why);
+	a->groups = rc == 0 && json_get(json_array_get(list, 0), "users") ? json_object() : NULL;
+	for (size_t i = 0; (group = json_array_get(list, i)); i++)
+		for (size_t k = 0; (member = json_array_get(json_get(group, "users"), k)); k++)
+			if (canvas_id(group, "group_category_id") == canvas_id(a->settings, "group_category_id"))
+				json_object_set(a->groups, id_text(a, member, "id"), group);
+	json_decref(list);
+	return rc < 0 ? err_set(e, "%s", why.text) : 0;
+}
+
+static const json_t *group_of(struct canvas_assignment *a, const json_t *submission)
+{
+	return a->groups ? json_get(a->groups, id_text(a, submission, "user_id")) : json_get(submission, "group");
+}
+
+/* If Canvas names no groups, the members of one still share their files. */
+int64_t canvas_group_id(struct canvas_assignment *a, const json_t *submission)
+{
+	if (!canvas_has_groups(a))
+		return 0;
+	if (a->groups || json_get(submission, "group"))
+		return canvas_id(group_of(a, submission), "id");
+	return -canvas_id(json_array_get(json_get(submission, "attachments"), 0), "id");
+}
+
+const char *canvas_group_name(struct canvas_assignment *a, const json_t *submission)
+{
+	return json_get_string(group_of(a, submission), "name", "");
+}
+
+/* --- the assignment --- */
+
+bool canvas_deducts_for_lateness(struct canvas_assignment *a)
+{
+	json_t *reply = get_object(&a->canvas, course_url(&a->canvas, "late_policy"));
+	bool deducts = json_is_true(json_get(json_get(reply, "late_policy"), "late_submission_deduction_enabled"));
+	json_decref(reply);
+	return deducts;
+}
+
+int canvas_assignment_read(struct canvas_assignment *a, const char *url, const char *token, struct err *e)
+{
+	struct canvas *c = &a->canvas;
+	*a = (struct canvas_assignment){ .submissions = json_object(), .by_address = json_object(),
+		.by_file = json_object() };
+	if (canvas_open(c, url, token, e) != 0)
+		return -1;
+	a->settings = get_object(c, arena_printf(&c->arena, "%s?override_assignment_dates=false", c->url));
+	if (!a->settings && !canvas_is_refusal(c))
+		return canvas_fail(c, e);
+	return canvas_has_groups(a) && read_groups(a, e) != 0 ? -1 : read_submissions(a, e);
+}
+
+void canvas_assignment_done(struct canvas_assignment *a)
+{
+	json_t *owned[] = { a->settings, a->submissions, a->by_address, a->by_file, a->groups };
+	for (size_t i = 0; i < ARRAY_LEN(owned); i++)
+		json_decref(owned[i]);
+	canvas_close(&a->canvas);
+}

@@ -1,0 +1,272 @@
+#include "push_plan.h"
+
+#include <stdlib.h>
+
+#include "canvas_reply.h"
+#include "identity.h"
+#include "score_changes.h"
+#include "semester_scores.h"
+
+static struct arena *arena_of(struct push_plan *p)
+{
+	return &p->assignment.canvas.arena;
+}
+
+/* The download's identity of the work that the row has for an exported lab; or NULL. */
+static const json_t *work_of(const struct push_plan *p, const struct student_result *row, size_t lab)
+{
+	const struct attempt *a = p->results->term->lab[lab].named ? student_shown_attempt(&row->student->lab[lab]) : NULL;
+	return a ? a->identity : NULL;
+}
+
+/* The submissions in Canvas that have the row's files; or NULL. */
+static const json_t *authors_of(struct push_plan *p, const struct student_result *row)
+{
+	const json_t *authors = NULL;
+	for (size_t lab = 0; !authors && lab < p->results->term->labs_n; lab++)
+		authors = canvas_authors(&p->assignment, work_of(p, row, lab));
+	return authors;
+}
+
+static int64_t graded_attempt(struct push_plan *p, const struct student_result *row, const json_t *submission)
+{
+	const json_t *attempt = NULL;
+	for (size_t lab = 0; row && !attempt && lab < p->results->term->labs_n; lab++)
+		attempt = canvas_attempt_with(&p->assignment, submission, work_of(p, row, lab));
+	return json_get_int(attempt, "attempt", 0);
+}
+
+/* --- targets --- */
+
+static struct push_target new_target(struct push_plan *p, const struct student_result *row, const json_t *submission)
+{
+	return (struct push_target){ .row = row, .submission = submission, .user = canvas_id(submission, "user_id"),
+		.group = canvas_group_id(&p->assignment, submission), .attempt = graded_attempt(p, row, submission),
+		.excused = json_is_true(json_get(submission, "excused")),
+		.points = row ? grade_round(assignment_total(p->results, row->points)) : 0 };
+}
+
+static void add_target(struct push_plan *p, struct push_target t)
+{
+	p->target = arena_room(arena_of(p), p->target, p->n, &p->cap, sizeof *p->target);
+	p->target[p->n++] = t;
+}
+
+/* An anonymous submission is found by its files. After an error, the targets only name those who get nothing. */
+static void add_people(struct push_plan *p, const struct student_result *row)
+{
+	const json_t *authors = authors_of(p, row);
+	json_t *person;
+	for (size_t i = 0; (person = identity_person(row->identity, i)); i++) {
+		const struct canvas_address address = canvas_address_of(person);
+		const json_t *submission = NULL;
+		if (json_get(person, "anonymous_id") && json_array_size(authors) == 1)
+			submission = json_array_get(authors, 0);
+		else if (!*p->error.text)
+			canvas_find_submission(&p->assignment, address, &submission, &p->error);
+		struct push_target t = new_target(p, row, submission);
+		t.person = person;
+		t.address = address;
+		t.who = !identity_person(row->identity, 1) ? row->who :
+			arena_printf(arena_of(p), "%s (%s)", row->who, person_display_name(person));
+		add_target(p, t);
+	}
+}
+
+static struct push_target new_member(struct push_plan *p, const struct student_result *row, const json_t *submission)
+{
+	struct push_target t = new_target(p, row, submission);
+	const char *id = arena_printf(arena_of(p), "%lld", (long long)t.user);
+	const char *name = json_get_string(json_get(submission, "user"), "name", NULL);
+	t.address = (struct canvas_address){ "submissions/", "ID", id, "user_id" };
+	t.who = arena_printf(arena_of(p), "%s (%s%s)", row ? row->who : "", name ? "" : "Canvas ID ", name ? name : id);
+	return t;
+}
+
+static struct push_target *target_of(const struct push_plan *p, const json_t *submission)
+{
+	for (size_t i = 0; i < p->n; i++)
+		if (p->target[i].submission == submission)
+			return &p->target[i];
+	return NULL;
+}
+
+/* A student who has changed groups is an author of several submissions, of which their latest counts. */
+static void add_authors(struct push_plan *p, const struct student_result *row)
+{
+	const json_t *authors = authors_of(p, row), *submission;
+	for (size_t i = 0; (submission = json_array_get(authors, i)); i++) {
+		struct push_target t = new_member(p, row, submission), *known = target_of(p, submission);
+		if (!known)
+			add_target(p, t);
+		else if (!known->person && t.attempt > known->attempt)
+			*known = t;
+	}
+}
+
+/* Canvas also gives a group's score to those who joined it later, whether or not they have work of their own. */
+static void add_newcomers(struct push_plan *p)
+{
+	size_t known = p->n;
+	const char *id;
+	json_t *submission;
+	json_object_foreach(p->assignment.submissions, id, submission) {
+		int64_t group = target_of(p, submission) ? 0 : canvas_group_id(&p->assignment, submission);
+		size_t i = 0;
+		while (i < known && p->target[i].group != group)
+			i++;
+		if (group && i < known)
+			add_target(p, new_member(p, json_get_int(submission, "attempt", 0) ? NULL : p->target[i].row, submission));
+	}
+}
+
+static bool has_exported_work(const struct push_plan *p, const struct student_result *row)
+{
+	return row->assigned_n || row->incomplete || student_is_exported(p->results, row);
+}
+
+static void add_targets(struct push_plan *p)
+{
+	const struct student_result *first = p->results->student, *end = first + p->results->n;
+	for (const struct student_result *row = first; row < end; row++)
+		if (has_exported_work(p, row))
+			add_people(p, row);
+	for (const struct student_result *row = first; canvas_has_groups(&p->assignment) && row < end; row++)
+		add_authors(p, row);
+	if (canvas_grades_groups_together(&p->assignment))
+		add_newcomers(p);
+}
+
+bool push_target_is_ready(const struct push_plan *p, const struct push_target *t)
+{
+	return t->row && !t->held && student_is_exported(p->results, t->row);
+}
+
+/* --- the address --- */
+
+static const char *address_key(const struct push_plan *p)
+{
+	return arena_printf(&p->results->term->arena, FACT_PUSHED "%s", p->assignment.canvas.url);
+}
+
+int push_plan_remember_address(const struct push_plan *p, struct err *e)
+{
+	const struct semester *t = p->results->term;
+	json_t *labs = json_array();
+	for (size_t lab = 0; lab < t->labs_n; lab++)
+		if (t->lab[lab].named)
+			json_array_append_new(labs, json_string(t->lab[lab].name));
+	return ledger_put_fact(&t->ledger, FACT_LOCAL, address_key(p), labs, e);
+}
+
+/* A total may gain assignments during the term. */
+static int find_other_lab(struct push_plan *p, struct err *e)
+{
+	struct semester *t = p->results->term;
+	const json_t *local = semester_own(t, ledger_facts(&t->ledger, FACT_LOCAL, e)), *labs = json_get(local, address_key(p));
+	const char *name;
+	for (size_t i = 0; (name = json_string_value(json_array_get(labs, i))); i++) {
+		size_t lab = semester_lab_named(t, name);
+		if (lab == t->labs_n || !t->lab[lab].named)
+			p->other_lab = name;
+	}
+	return local ? 0 : -1;
+}
+
+static bool has_other_files(struct push_plan *p)
+{
+	bool from_canvas = false;
+	for (const struct student_result *row = p->results->student; row < p->results->student + p->results->n; row++) {
+		if (authors_of(p, row))
+			return false;
+		for (size_t lab = 0; lab < p->results->term->labs_n; lab++)
+			from_canvas |= json_get(work_of(p, row, lab), "canvas") != NULL;
+	}
+	return from_canvas && json_object_size(p->assignment.by_file);
+}
+
+/* --- earlier scores --- */
+
+static const char *score_key(struct semester *t, size_t student, double points)
+{
+	return arena_printf(&t->arena, "%zu %.9g", student, grade_round(points));
+}
+
+/* Replays the log of changes. A score that is not a number counts as 0, as it does in a total. */
+static int find_former_scores(struct push_plan *p, struct err *e)
+{
+	static const char *const sides[] = { "old", "new" };
+	struct semester *t = p->results->term;
+	double *points = arena_zero(&t->arena, (t->students_n * t->labs_n + 1) * sizeof *points);
+	json_t *log = score_changes_log(t, e), *change;
+	p->former_scores = semester_own(t, json_object());
+	for (size_t i = 0; (change = json_array_get(log, i)); i++) {
+		size_t lab = semester_lab_named(t, json_get_string(change, "lab", ""));
+		size_t student = !ledger_parse_member(change, "person") ? PERSON_NONE :
+			person_index_find(&t->index, json_get(change, "person"));
+		if (student == PERSON_NONE || lab == t->labs_n || !t->lab[lab].named)
+			continue;
+		for (size_t side = 0; side < ARRAY_LEN(sides); side++) {
+			const char *text = json_get_string(change, sides[side], "");
+			double *own = &points[student * t->labs_n], total = 0;
+			char *end;
+			own[lab] = strtod(text, &end);
+			for (size_t k = 0; k < t->labs_n; k++)
+				total += own[k];
+			if (end > text)
+				json_object_set_new(p->former_scores, score_key(t, student, total), json_true());
+		}
+	}
+	return log ? 0 : -1;
+}
+
+bool push_target_had_canvas_score(const struct push_plan *p, const struct push_target *target)
+{
+	struct semester *t = p->results->term;
+	size_t student = (size_t)(target->row->student - t->student);
+	return json_get(p->former_scores, score_key(t, student, canvas_submission_score(target->submission)));
+}
+
+/* --- all of it --- */
+
+bool push_target_paid_for_lateness(const struct push_plan *p, const struct push_target *target)
+{
+	const struct semester *t = p->results->term;
+	for (size_t lab = 0; target->row && lab < t->labs_n; lab++) {
+		const json_t *late = t->lab[lab].named ? target->row->student->lab[lab].late : NULL;
+		if (late_share(late) < 1 || json_get_int(late, "slip_days", 0))
+			return true;
+	}
+	return false;
+}
+
+static bool may_deduct_twice(const struct push_plan *p)
+{
+	for (size_t i = 0; i < p->n; i++)
+		if (json_is_true(json_get(p->target[i].submission, "late")) && push_target_paid_for_lateness(p, &p->target[i]))
+			return true;
+	return false;
+}
+
+int push_plan_read(struct push_plan *p, const char *url, const char *token, const struct class_results *r,
+	struct err *e)
+{
+	struct err why = { "" };
+	*p = (struct push_plan){ .results = r };
+	int rc = canvas_assignment_read(&p->assignment, url, token, &why);
+	if (rc < 0)
+		p->error = why;
+	if (rc == CANVAS_REFUSED)
+		warning_add(r->term->warnings, "Canvas did not list the submissions, so dlab may miss excuses, extensions and "
+			"scores that were changed there: %s", why.text);
+	add_targets(p);
+	p->has_other_files = !*p->error.text && has_other_files(p);
+	p->deducts_too = !*p->error.text && may_deduct_twice(p) && canvas_deducts_for_lateness(&p->assignment);
+	return find_other_lab(p, e) == 0 ? find_former_scores(p, e) : -1;
+}
+
+void push_plan_done(struct push_plan *p)
+{
+	if (p->results)
+		canvas_assignment_done(&p->assignment);
+}

@@ -1,0 +1,51 @@
+/* push_plan.h - matches the class's results with the students of a Canvas assignment, before anything is sent.
+ *
+ * A row's score is for its own people. In a group assignment it is also for the others who submitted its files,
+ * because Canvas's download names only one member of each group. The check before an export then holds back the
+ * doubtful targets (push_doubts.h), and push.h sends the rest. */
+#ifndef DLAB_PUSH_PLAN_H
+#define DLAB_PUSH_PLAN_H
+
+#include "canvas_assignment.h"
+#include "class_results.h"
+
+/* One student in Canvas. */
+struct push_target {
+	const struct student_result *row; /* NULL for a member of a group whose own work is not in the gradebook */
+	json_t *person;                   /* in the row; NULL for a member whom only Canvas knows */
+	const char *who;                  /* for messages */
+	struct canvas_address address;
+	const json_t *submission; /* NULL if Canvas did not show it */
+	int64_t user, group;      /* Canvas's IDs; or 0 */
+	int64_t attempt;          /* the number of the attempt that was graded; 0 if it is unknown */
+	double points;
+	bool excused, held;
+};
+
+struct push_plan {
+	struct canvas_assignment assignment; /* its arena has the targets */
+	const struct class_results *results;
+	struct push_target *target;
+	size_t n, cap;
+	struct err error; /* why Canvas could not be read, in which case nothing may be sent; or "" */
+
+	const char *other_lab;  /* another assignment that was pushed to this address; or NULL */
+	bool has_other_files;   /* the students have submitted files in Canvas, but none of the graded ones */
+	bool deducts_too;       /* Canvas has a late policy; only asked if dlab deducts from work that is late there */
+	json_t *former_scores;  /* has "STUDENT POINTS" for each total that the gradebook has reported */
+};
+
+/* -1 and an error only if the gradebook cannot be read. push_plan_done is needed in every case. */
+int push_plan_read(struct push_plan *, const char *url, const char *token, const struct class_results *, struct err *);
+/* Also for a plan that is all zeros. */
+void push_plan_done(struct push_plan *);
+/* It has a score that is not held back. */
+bool push_target_is_ready(const struct push_plan *, const struct push_target *);
+/* A late policy of the course has cost the row points or slip days. */
+bool push_target_paid_for_lateness(const struct push_plan *, const struct push_target *);
+/* Whether the row has ever had the score that the target has in Canvas. */
+bool push_target_had_canvas_score(const struct push_plan *, const struct push_target *);
+/* Notes in the gradebook that the address belongs to the exported labs. */
+int push_plan_remember_address(const struct push_plan *, struct err *);
+
+#endif
