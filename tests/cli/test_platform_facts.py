@@ -28,7 +28,8 @@ class PlatformTest(TermTest):
 
 class CanvasFacts(PlatformTest):
     def open(self, users, **settings):
-        self.canvas = Canvas({user: [] for user in users}, **{"points_possible": 10, "due_at": after_due(0), **settings})
+        settings = {"points_possible": 10, "due_at": after_due(0), **settings}
+        self.canvas = Canvas({user: [] for user in users}, **settings)
         self.addCleanup(self.canvas.close)
         return self.canvas
 
@@ -168,7 +169,8 @@ class CanvasFacts(PlatformTest):
         self.set_scores({101: 1, 104: 2, 106: 3})
         canvas.excuse(101)
         canvas.groups.update({107: 1, 105: 3})
-        self.assertRegex(self.push(status=3), r"one score to a whole group.*\n  Held back: team3_106, team2_104 \(Student 105")
+        self.assertRegex(self.push(status=3),
+                         r"whole group.*\n  Held back: team3_106 \(3 points\), team2_104 \(Student 105\) \(2 p")
         self.assertEqual((canvas.scores, canvas.excused), ({102: 1, 103: 1, 107: 1, 104: 2}, {101}))
         canvas.groups[105] = 2
         self.set_scores({101: 4})
@@ -177,10 +179,10 @@ class CanvasFacts(PlatformTest):
             [page], [comment] = canvas.pages(user), canvas.comments[user]
             self.assertEqual((re.findall("<h1>(.*)</h1>", page), bool(comment["group_comment_id"])),
                              ([f"Team {group}"], True))
-        canvas.groups[105] = 3
-        self.hand_in(105)
-        self.download("--push", canvas.url)
-        self.assertEqual([len(canvas.pages(user)) for user in (104, 105, 106)], [1, 1, 1])
+        canvas.groups[107] = 3
+        self.push()
+        self.assertEqual([re.findall("<h1>(.*)</h1>", "".join(canvas.pages(user))) for user in (102, 106, 107)],
+                         [["Team 1"], ["Team 3"], ["Team 3"]])
         canvas.scores[103] = 9
         self.set_scores({101: 5})
         self.push(status=3)

@@ -595,7 +595,8 @@ static int publish(struct grade_session *s, struct semester *t, struct err *e)
 	if (rc == 0 && !s->o.dry_run)
 		rc = finish_removal(s, e);
 	if (s->o.push && s->o.dry_run)
-		printf("This was a dry run: nothing was sent%s.\n", check.push ? "" : ", and the scores in Canvas were not compared");
+		printf("This was a dry run: nothing was sent%s.\n",
+			check.push ? "" : ", and the scores in Canvas were not compared");
 	show_run_number(s, &check);
 	size_t unresolved = rc == 0 ? grade_show_findings(&check) : 0;
 	if (rc == 0)

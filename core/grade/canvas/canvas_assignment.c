@@ -222,7 +222,7 @@ static int read_groups(struct canvas_assignment *a, struct err *e)
 {
 	json_t *list = json_array(), *group;
 	const json_t *member;
-	const char *url = arena_printf(&a->canvas.arena, "%s?%susers&per_page=100", course_url(&a->canvas, "groups"), INCLUDE);
+	const char *url = course_url(&a->canvas, "groups?" INCLUDE "users&per_page=100");
 	struct err why = { "" };
 	int rc = get_list(&a->canvas, url, list, &why);
 	a->groups = rc == 0 && json_get(json_array_get(list, 0), "users") ? json_object() : NULL;

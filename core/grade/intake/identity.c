@@ -185,7 +185,8 @@ static int match_participant(const json_t *person, const json_t *row)
 static int match_row(const struct matching *m, const json_t *person, const json_t *row)
 {
 	/* In a group assignment, Moodle's number is the group's, and may equal that of an unrelated participant. */
-	if (json_get(person, "moodle_id") && json_get(row, "group") && !moodle_names_member(person_get(person, "name"), row))
+	if (json_get(person, "moodle_id") && json_get(row, "group") &&
+	    !moodle_names_member(person_get(person, "name"), row))
 		return NO_MATCH;
 	bool conflict = false;
 	for (size_t i = 0; i < ARRAY_LEN(id_fields); i++) {

@@ -187,8 +187,8 @@ static void warn_of_locked_grades(const struct csv_table *t, const char *path, j
 {
 	for (size_t i = t->header_row + 1; i < json_array_size(t->rows); i++)
 		if (strcmp(csv_table_get(t, i, "changeable"), "No") == 0)
-			warning_add(warnings, "%s: Moodle will skip the score of %s, whose grade is locked or overridden there", path,
-				csv_table_get(t, i, *csv_table_get(t, i, "name") ? "name" : "identifier"));
+			warning_add(warnings, "%s: Moodle will skip the score of %s, whose grade is locked or overridden there",
+				path, csv_table_get(t, i, *csv_table_get(t, i, "name") ? "name" : "identifier"));
 }
 
 static int parse(struct buf *text, const char *path, json_t *people, json_t *warnings, struct err *e)

@@ -357,8 +357,8 @@ static bool is_push_confirmed(struct checker *c, const char *labs, const struct 
 {
 	const char *facts = arena_printf(c->arena, "%s %s %s", labs, c->check->push->assignment.canvas.url,
 		d->facts ? d->facts : d->problem);
-	return is_confirmed(c, arena_printf(c->arena, "push %016llx", (unsigned long long)hash_bytes(0, facts, strlen(facts))),
-		CONFIRM_ALL);
+	unsigned long long hash = hash_bytes(0, facts, strlen(facts));
+	return is_confirmed(c, arena_printf(c->arena, "push %016llx", hash), CONFIRM_ALL);
 }
 
 /* A rule that can be confirmed also sees the targets that are already held, so --yes confirms only what was shown. */

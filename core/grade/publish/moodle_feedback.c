@@ -36,14 +36,15 @@ static int add_page(struct feedback *f, const char *number, const struct student
 
 /* --- groups --- */
 
-/* The exported lab whose worksheet has the student in a group; labs_n if there is none. */
-static size_t group_lab(const struct semester *t, const struct student *s)
+/* The exported lab whose worksheet has groups; labs_n if there is none. */
+static size_t group_lab(const struct semester *t)
 {
-	size_t lab = 0;
-	while (lab < t->labs_n && !(t->lab[lab].named && json_get(s->lab[lab].roster_row, "moodle_id") &&
-	    json_get(s->lab[lab].roster_row, "group")))
-		lab++;
-	return lab;
+	const json_t *row;
+	for (size_t lab = 0; lab < t->labs_n; lab++)
+		for (size_t i = 0; t->lab[lab].named && (row = json_array_get(t->lab[lab].roster, i)); i++)
+			if (json_get(row, "moodle_id") && json_get(row, "group"))
+				return lab;
+	return t->labs_n;
 }
 
 /* The name and number that the download gave the student's work; or NULL. */
@@ -93,7 +94,7 @@ static int add_group_page(struct feedback *f, const struct student_result *row, 
 	const json_t *submitter = submitter_of(row->student, lab);
 	const char *number = person_get(submitter, "moodle_id"), *problem = NULL;
 	json_t *title = semester_own(t, json_object());
-	if (json_get(f->groups, group))
+	if (!*group || json_get(f->groups, group)) /* without a group, the roster's warning names the student */
 		return 0;
 	json_object_set_new_nocheck(f->groups, group, json_true());
 	person_set(title, "name", group);
@@ -118,10 +119,9 @@ static int add_group_page(struct feedback *f, const struct student_result *row, 
 
 /* --- the archive --- */
 
-static int add_row(struct feedback *f, const struct student_result *row, struct err *e)
+static int add_row(struct feedback *f, const struct student_result *row, size_t lab, struct err *e)
 {
 	const struct semester *t = f->results->term;
-	size_t lab = group_lab(t, row->student);
 	const json_t *person;
 	if (lab < t->labs_n && student_recipient(f->results, row, 0) && !has_own_copy(row->student, lab))
 		return add_group_page(f, row, lab, e);
@@ -136,11 +136,12 @@ static int write_archive(const struct class_results *r, const char *path, json_t
 {
 	struct feedback f = { .results = r, .arena = &r->term->arena, .groups = semester_own(r->term, json_object()),
 		.warnings = warnings };
+	size_t lab = group_lab(r->term);
 	int rc = 0;
 	if (archive_writer_open(&f.archive, path, e) != 0)
 		return -1;
 	for (const struct student_result *row = r->student; rc == 0 && row < r->student + r->n; row++)
-		rc = add_row(&f, row, e);
+		rc = add_row(&f, row, lab, e);
 	if (rc == 0 && !f.pages)
 		rc = err_set(e, "it would have no pages");
 	return archive_writer_close(&f.archive, rc, e);

@@ -99,8 +99,9 @@ static void record(struct platform *p, struct sent_score score)
 /* The reply is about several students. */
 static bool is_shared(const json_t *submissions)
 {
+	int64_t first = canvas_id(json_array_get(submissions, 0), "user_id");
 	for (size_t i = 1; i < json_array_size(submissions); i++)
-		if (canvas_id(json_array_get(submissions, i), "user_id") != canvas_id(json_array_get(submissions, 0), "user_id"))
+		if (canvas_id(json_array_get(submissions, i), "user_id") != first)
 			return true;
 	return false;
 }
@@ -122,7 +123,8 @@ static void check_reply(struct platform *p, const struct push_target *target, js
 			"that the assignment is graded in points", who, points, canvas_submission_score(own));
 	} else {
 		int64_t user = to.field || !is_shared(submissions) ? canvas_id(own, "user_id") : 0;
-		record(p, (struct sent_score){ target, target->user ? target->user : user, .reached = json_incref(submissions) });
+		record(p, (struct sent_score){ target, target->user ? target->user : user,
+			.reached = json_incref(submissions) });
 		p->report->hidden += json_is_null(json_get(own, "posted_at"));
 		p->report->lowered += canvas_submission_deduction(own) > 0;
 	}
@@ -318,7 +320,8 @@ static void name_resubmitters(const struct platform *p)
 
 int push_scores(struct push_plan *plan, struct push_report *report, struct err *e)
 {
-	struct platform p = { .plan = plan, .canvas = &plan->assignment.canvas, .holders = json_object(), .report = report };
+	struct platform p = { .plan = plan, .canvas = &plan->assignment.canvas, .holders = json_object(),
+		.report = report };
 	struct buf remaining = BUF_EMPTY;
 	int rc = *plan->error.text ? err_set(e, "%s", plan->error.text) : 0;
 	for (const struct push_target *t = plan->target; t < plan->target + plan->n; t++) {

@@ -39,7 +39,8 @@ static bool other_points(struct push_plan *p, const struct push_target *t, struc
 	if (strcmp(type, "pass_fail") == 0 || strcmp(type, "not_graded") == 0)
 		d->problem = "the assignment in Canvas is not graded in points";
 	else if (json_is_number(setting(p, "points_possible")) && theirs != ours)
-		d->problem = format(p, "the assignment has %.9g points in Canvas, but the scores are out of %.9g", theirs, ours);
+		d->problem = format(p, "the assignment has %.9g points in Canvas, but the scores are out of %.9g",
+			theirs, ours);
 	return d->problem;
 }
 
@@ -49,7 +50,7 @@ static bool takes_no_scores(struct push_plan *p, const struct push_target *t, st
 	if (json_is_false(setting(p, "published")))
 		d->problem = "Canvas takes no scores until the assignment is published";
 	else if (json_is_true(setting(p, "moderated_grading")) && !json_is_true(setting(p, "grades_published")))
-		d->problem = "the assignment is moderated, so Canvas takes no scores until the moderator has released its grades";
+		d->problem = "the assignment is moderated, so Canvas takes no scores until its grades are released";
 	return d->problem;
 }
 
@@ -67,7 +68,8 @@ static const struct student_lab *dated_work(struct push_plan *p, const struct pu
 {
 	const struct semester *term = p->results->term;
 	const struct student_lab *s = &t->row->student->lab[lab];
-	if (!term->course || !term->lab[lab].named || !t->submission || !s->counted || !s->late || adjustment_of(s, "score"))
+	if (!term->course || !term->lab[lab].named || !t->submission || !s->counted || !s->late ||
+	    adjustment_of(s, "score"))
 		return NULL;
 	return p->results->assigned_n == 1 || canvas_authors(&p->assignment, s->counted->identity) ? s : NULL;
 }
@@ -78,10 +80,12 @@ static bool other_lateness(struct push_plan *p, const struct push_target *t, str
 	d->problem = "Canvas has extensions or late statuses that these scores do not follow";
 	for (size_t lab = 0; lab < term->labs_n; lab++) {
 		const struct student_lab *s = dated_work(p, t, lab);
-		json_t *times = s ? semester_own(term, canvas_times_of(&p->assignment, s->counted->identity, t->submission)) : NULL;
-		const json_t *late = s ? lateness_by_canvas(term, s, times) : NULL;
-		if (late && (late_share(late) != late_share(s->late) ||
-		    json_get_int(late, "slip_days", 0) != json_get_int(s->late, "slip_days", 0))) {
+		if (!s)
+			continue;
+		json_t *times = semester_own(term, canvas_times_of(&p->assignment, s->counted->identity, t->submission));
+		const json_t *late = lateness_by_canvas(term, s, times);
+		if (late_share(late) != late_share(s->late) ||
+		    json_get_int(late, "slip_days", 0) != json_get_int(s->late, "slip_days", 0)) {
 			d->detail = *json_get_string(late, "summary", "") ? json_get_string(late, "summary", "") : "on time";
 			d->facts = format(p, "%lld %s", (long long)t->user, d->detail);
 			return true;
@@ -145,7 +149,8 @@ static bool others_slip_days(struct push_plan *p, const struct push_target *t, s
 static bool overwrites_other(struct push_plan *p, const struct push_target *t, struct push_doubt *d)
 {
 	bool together = t->group && canvas_grades_groups_together(&p->assignment);
-	d->problem = "Canvas gives one score to a whole group, but its members have different scores, or one has none to send";
+	d->problem = "Canvas gives one score to a whole group, but the members' scores differ, or one is not sent";
+	d->detail = format(p, "%.9g points", t->points);
 	for (const struct push_target *other = p->target; together && other < p->target + p->n; other++)
 		if (other->group == t->group && !other->excused &&
 		    (!push_target_is_ready(p, other) || other->points != t->points))
@@ -177,6 +182,6 @@ const struct push_rule push_rules[] = {
 	{ others_slip_days, "To count everyone's, choose " INDIVIDUALLY ", and download again.",
 	  .confirm = "To give them that member's score" },
 	{ same_student, "To make them one student", "--join ONE,OTHER", .is_expected = false },
-	{ overwrites_other, .advice = "Settle that, or choose " INDIVIDUALLY "." },
+	{ overwrites_other, .advice = "Make them equal with --adjust, or choose " INDIVIDUALLY "." },
 	{ 0 },
 };

@@ -163,7 +163,8 @@ int push_plan_remember_address(const struct push_plan *p, struct err *e)
 static int find_other_lab(struct push_plan *p, struct err *e)
 {
 	struct semester *t = p->results->term;
-	const json_t *local = semester_own(t, ledger_facts(&t->ledger, FACT_LOCAL, e)), *labs = json_get(local, address_key(p));
+	const json_t *local = semester_own(t, ledger_facts(&t->ledger, FACT_LOCAL, e));
+	const json_t *labs = json_get(local, address_key(p));
 	const char *name;
 	for (size_t i = 0; (name = json_string_value(json_array_get(labs, i))); i++) {
 		size_t lab = semester_lab_named(t, name);

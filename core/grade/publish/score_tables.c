@@ -195,15 +195,28 @@ static void advise_on_points(struct buf *advice, const struct class_results *r, 
 }
 
 /* Moodle neither scales a score nor accepts one above the maximum (mod/assign/feedback/offline/locallib.php). */
-static void check_maximum(const struct table *t, const char *text)
+static double read_maximum(const char *text)
 {
 	char *fraction;
-	double maximum = strtod(text, &fraction), possible = grade_round(assignment_total(t->class, t->class->possible));
+	double maximum = strtod(text, &fraction);
 	if (*fraction == ',') {
 		char *decimal = xasprintf("0.%s", fraction + 1);
 		maximum += strtod(decimal, NULL);
 		free(decimal);
 	}
+	return maximum;
+}
+
+/* By bonus points. check_maximum explains a maximum that does not fit. */
+static bool exceeds_maximum(const struct table *t, const double *points, const char *text)
+{
+	double possible = grade_round(assignment_total(t->class, t->class->possible));
+	return grade_round(assignment_total(t->class, points)) > possible && grade_round(read_maximum(text)) == possible;
+}
+
+static void check_maximum(const struct table *t, const char *text)
+{
+	double maximum = read_maximum(text), possible = grade_round(assignment_total(t->class, t->class->possible));
 	if (maximum > 0 && grade_round(maximum) != possible) {
 		struct buf advice = BUF_EMPTY;
 		advise_on_points(&advice, t->class, maximum);
@@ -246,6 +259,9 @@ static void make_worksheet(struct table *t)
 		add_fields(t, (const char *[]){ id, person_get(c.person, "name"), modified }, 3);
 		add_number(t, assignment_total(t->class, c.result->points));
 		maximum = json_get_string(c.person, "maximum", maximum);
+		if (exceeds_maximum(t, c.result->points, maximum))
+			warning_add(t->warnings, "Moodle will skip the score of %s, which is above the maximum grade",
+				person_label(c.person));
 		buf_char(&t->text, '\n');
 		unconfirmed |= !json_get(c.person, "identifier") && !json_get(c.person, "email");
 		free(id);
