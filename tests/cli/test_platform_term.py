@@ -3,6 +3,7 @@ small model, or was held back for the reason that the model expects, and no page
 
 DLAB_SOAK=1 plays more and larger terms."""
 import datetime
+import itertools
 import math
 import random
 import re
@@ -29,6 +30,7 @@ class Model:
     def __init__(self, name, users, groups):
         self.name, self.users, self.groups = name, users, groups
         self.submitted, self.graded, self.extensions, self.bonus = {}, {}, {}, {}
+        self.dropped, self.given, self.waived = set(), set(), set()  # tests; the last with their users
 
     def team(self, user):
         return [other for other in self.users if self.groups[other] == self.groups[user]] if self.groups else [user]
@@ -41,13 +43,17 @@ class Model:
         return max(0, 1 - max(0, math.ceil(late / 24)) / 10)
 
     def score(self, user):
-        earned = sum(TESTS[test] for test in WORK[self.graded[user][1]][1])
+        waived = {test for test, other in self.waived if other == user}
+        counted = TESTS.keys() - self.dropped | waived
+        passed = WORK[self.graded[user][1]][1] | self.given | waived
+        earned = POINTS * sum(TESTS[test] for test in counted & passed) / sum(TESTS[test] for test in counted)
         return round(earned * self.kept(user, self.extensions) + self.bonus.get(user, 0), 2)
 
 
 class PlatformTerm(TermTest):
     def begin(self, seed):
         self.random, self.out = random.Random(seed), f"term{seed}"
+        self.decisions = itertools.cycle(self.random.sample(["dropped", "full", "waived"], 3))
         self.users = list(range(101, 101 + STUDENTS))
         self.put({"course/course.txt": COURSE})
 
@@ -74,7 +80,17 @@ class PlatformTerm(TermTest):
         user = self.random.choice(sorted(model.graded))
         points = self.random.randint(1, 5)
         model.bonus.update(dict.fromkeys(sharers(user), points))
-        self.put({"adjust.csv": f"student,item,points,reason\n{name_of(user)},,{points},for user {user}.\n"})
+        rows = f"{name_of(user)},,{points},for user {user}.\n"
+        decision = next(self.decisions)
+        if decision == "waived":
+            user = self.random.choice(sorted(model.graded))
+            model.waived.update(("three-nodes", sharer) for sharer in sharers(user))
+            rows += f"{name_of(user)},three-nodes,full,for user {user}.\n"
+        else:
+            model.dropped = {"three-nodes"} if decision == "dropped" else set()
+            model.given = {"three-nodes"} if decision == "full" else set()
+            rows += f"everyone,three-nodes,{decision},unfair\n"
+        self.put({"adjust.csv": "student,item,points,reason\n" + rows})
         self.grade_term("--labs", model.name, "--adjust", "adjust.csv")
 
     def check_page(self, model, user, page, score):
