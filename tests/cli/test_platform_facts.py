@@ -116,7 +116,7 @@ class CanvasFacts(PlatformTest):
         self.download("--out", "fresh", "--push", canvas.url)
         self.assertEqual(set(canvas.scores.values()), {0})
 
-    def test_without_pages_a_score_that_the_gradebook_had_is_replaced(self):
+    def test_a_score_that_came_from_the_gradebook_without_a_page_is_replaced(self):
         canvas = self.open([101])
         canvas.instead = {"permit": UNAUTHORIZED}
         self.hand_in(101)
@@ -124,6 +124,13 @@ class CanvasFacts(PlatformTest):
         self.set_scores({101: 4})
         self.push()
         self.assertEqual(canvas.scores, {101: 4})
+        canvas.instead = {}
+        self.push()
+        self.set_scores({101: 5})
+        canvas.set_score(101, 5)  # by importing canvas.csv
+        self.set_scores({101: 6})
+        self.push()
+        self.assertEqual(canvas.scores, {101: 6})
 
     def test_nothing_goes_to_an_assignment_that_does_not_fit(self):
         canvas = self.open([101])

@@ -149,7 +149,7 @@ int canvas_find_submission(struct canvas_assignment *a, struct canvas_address to
 	json_t *reply = get_object(c, arena_printf(&c->arena, "%s?%s", canvas_address_url(c, to), DETAILS));
 	if (!reply) {
 		a->shows_nothing = !json_object_size(a->submissions) && c->status == HTTP_NOT_IMPLEMENTED;
-		return canvas_is_refusal(c) ? 0 : canvas_fail(c, e);
+		return canvas_is_refusal(c) || c->status == HTTP_BAD_REQUEST ? 0 : canvas_fail(c, e);
 	}
 	json_object_set_nocheck(a->by_address, address_key(a, to), add_submission(a, reply));
 	json_decref(reply);

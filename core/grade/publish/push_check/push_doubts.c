@@ -115,16 +115,17 @@ static bool deducted_twice(struct push_plan *p, const struct push_target *t, str
 	return p->deducts_too && json_is_true(json_get(t->submission, "late")) && push_target_paid_for_lateness(p, t);
 }
 
-/* The latest page tells what was last pushed, from whichever gradebook. Without one, a score is dlab's if the gradebook
- * has had it. The score that Canvas's policy gives to missing work has no grader. */
+/* The latest page tells what was last pushed, from whichever gradebook. A score that this gradebook has had since then
+ * came by an import, or lost its page to an error. The score that Canvas's policy gives missing work has no grader. */
 static bool is_changed(struct push_plan *p, const struct push_target *t)
 {
 	double now = canvas_submission_score(t->submission), pushed = canvas_feedback_score(&p->assignment, t->submission);
-	if (canvas_submission_confirms(t->submission, t->points))
+	if (canvas_submission_confirms(t->submission, t->points) || canvas_submission_confirms(t->submission, pushed))
 		return false;
-	if (!isnan(pushed))
-		return !canvas_submission_confirms(t->submission, pushed);
-	return !isnan(now) && !json_is_null(json_get(t->submission, "grader_id")) && !push_target_had_canvas_score(p, t);
+	if (isnan(pushed))
+		return !isnan(now) && !json_is_null(json_get(t->submission, "grader_id")) && !push_target_last_had(p, t, now);
+	int64_t pushed_at = push_target_last_had(p, t, pushed);
+	return !pushed_at || push_target_last_had(p, t, now) < pushed_at;
 }
 
 static bool changed_score(struct push_plan *p, const struct push_target *t, struct push_doubt *d)

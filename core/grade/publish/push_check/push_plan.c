@@ -200,6 +200,7 @@ static int find_former_scores(struct push_plan *p, struct err *e)
 	struct semester *t = p->results->term;
 	double *points = arena_zero(&t->arena, (t->students_n * t->labs_n + 1) * sizeof *points);
 	json_t *log = score_changes_log(t, e), *change;
+	json_int_t order = 0;
 	p->former_scores = semester_own(t, json_object());
 	for (size_t i = 0; (change = json_array_get(log, i)); i++) {
 		size_t lab = semester_lab_named(t, json_get_string(change, "lab", ""));
@@ -215,17 +216,17 @@ static int find_former_scores(struct push_plan *p, struct err *e)
 			for (size_t k = 0; k < t->labs_n; k++)
 				total += own[k];
 			if (end > text)
-				json_object_set_new(p->former_scores, score_key(t, student, total), json_true());
+				json_object_set_new(p->former_scores, score_key(t, student, total), json_integer(++order));
 		}
 	}
 	return log ? 0 : -1;
 }
 
-bool push_target_had_canvas_score(const struct push_plan *p, const struct push_target *target)
+int64_t push_target_last_had(const struct push_plan *p, const struct push_target *target, double points)
 {
 	struct semester *t = p->results->term;
 	size_t student = (size_t)(target->row->student - t->student);
-	return json_get(p->former_scores, score_key(t, student, canvas_submission_score(target->submission)));
+	return json_get_int(p->former_scores, score_key(t, student, points), 0);
 }
 
 /* --- all of it --- */
