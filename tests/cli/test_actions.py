@@ -207,6 +207,7 @@ EXPECTATIONS = {
     "test": Expect("Running|did not pass"),
     "hint": Expect("hint 1 of"),
     "move-on": Expect("has not passed yet"),
+    "late-failure": Expect("no test has failed in the background"),
     "results": Expect("Tab returns to the lesson"),
     "failure": Expect(lambda t: t.after.view == "Score" and t.after.has("echo one.* failed")),
     "scene": Expect("there is no demo for echo", home=Expect(" 1 of ", first=[":lesson lamport\r", "H"])),
