@@ -222,7 +222,7 @@ class Canvas(Assignment):
                 ("link", ",".join(f'<{url}{number}>; rel="{name}"' for name, number in links.items())))
 
     def assignment(self, form):
-        return 200, self.settings
+        return 200, {key: value for key, value in self.settings.items() if key != "grades_published"}
 
     def late_policy(self, form):
         policy = {"late_submission_deduction_enabled": True, "late_submission_deduction": self.late_percent}
@@ -287,6 +287,8 @@ class Canvas(Assignment):
             return 400, {"message": "the file is not available"}
         shared = next(self.ids) if "comment[group_comment]" in form and user in self.groups else None
         for member in self.members(user) if shared else [user]:
+            if int(form.get("comment[attempt]", 0)) > max(len(self.history.get(member, ())), 1):
+                return 400, {"message": "no such attempt"}
             self.comments[member].append({
                 "id": next(self.ids), "author_id": TEACHER, "comment": form["comment[text_comment]"], "edited_at": None,
                 "attempt": int(form.get("comment[attempt]", 0)) or None, "group_comment_id": shared,

@@ -139,8 +139,7 @@ class CanvasFacts(PlatformTest):
         fitting = dict(canvas.settings)
         for settings, text in (({"points_possible": 50}, "has 50 points in Canvas, but the scores are out of 10"),
                                ({"grading_type": "pass_fail"}, "not graded in points"),
-                               ({"published": False}, "until the assignment is published"),
-                               ({"moderated_grading": True, "grades_published": False}, "is moderated")):
+                               ({"published": False}, "until the assignment is published")):
             canvas.settings = {**fitting, **settings}
             self.assertIn(text, self.push(status=3))
         canvas.settings, canvas.history = fitting, {101: [(after_due(-1), 1)]}
@@ -151,6 +150,17 @@ class CanvasFacts(PlatformTest):
         canvas.instead = {}
         self.push("--yes")
         self.push()
+
+    def test_a_moderated_assignment_takes_scores_after_their_release(self):
+        canvas = self.open([101])
+        self.hand_in(101)
+        self.download()
+        canvas.settings.update(moderated_grading=True, grades_published=False)
+        self.assertIn("is moderated", self.push(status=3))
+        self.assertEqual(canvas.scores, {})
+        canvas.settings["grades_published"] = True
+        self.push()
+        self.assertIn(101, canvas.scores)
 
     def test_a_merged_gradebook_knows_whose_address_it_is(self):
         canvas = self.open([101])
@@ -208,6 +218,15 @@ class CanvasFacts(PlatformTest):
         canvas.settings["grade_group_students_individually"] = True
         self.push()
         self.assertEqual(canvas.scores, {101: 2, 102: 0})
+
+    def test_a_member_with_fewer_attempts_gets_a_page(self):
+        canvas = self.open([101, 102, 103], groups={101: 1, 103: 1})
+        self.hand_in(101, 101)
+        self.download()
+        canvas.groups[102] = 1
+        for _ in range(2):
+            self.push()
+            self.assertEqual([len(canvas.pages(user)) for user in (101, 102, 103)], [1, 1, 1])
 
     def test_one_members_slip_days_are_not_the_groups(self):
         self.put(course("late: 10% per day\nslip days: 1\n"))

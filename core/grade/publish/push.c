@@ -160,6 +160,9 @@ static int push_one(struct platform *p, const struct push_target *target, struct
 	else if (status == HTTP_NOT_FOUND)
 		warning_add(rejected, "the score of %s was rejected: Canvas cannot find the assignment or the %s \"%s\".%s", who,
 			to.kind, to.id, canvas_message(c));
+	else if (json_is_true(json_get(p->plan->assignment.settings, "moderated_grading")))
+		warning_add(rejected, "the score of %s was rejected (HTTP %ld): the assignment is moderated, so Canvas takes no "
+			"scores until its grades are released.%s", who, status, canvas_message(c));
 	else
 		warning_add(rejected, "the score of %s was rejected (HTTP %ld): check that the grading period is open, and that "
 			"the token's owner may grade this student.%s", who, status, canvas_message(c));
@@ -190,7 +193,13 @@ static bool is_reached(const struct sent_score *s, const struct push_target *oth
 	return false;
 }
 
+static int64_t page_attempt(const struct push_target *t)
+{
+	return t->attempt ? t->attempt : json_get_int(t->submission, "attempt", 1);
+}
+
 /* A comment for a group reaches its excused members too. So all must have the same page, without personal reasons.
+ * It also has one attempt's number, which Canvas refuses for a member who has made fewer attempts.
  * Returns the group's first target, or NULL if each member gets their own page. */
 static const struct push_target *sharing_group(struct platform *p, const struct sent_score *s)
 {
@@ -202,7 +211,7 @@ static const struct push_target *sharing_group(struct platform *p, const struct 
 		struct buf html = BUF_EMPTY;
 		if (t != s->to && !is_reached(s, t) && !(t->group && t->group == s->to->group))
 			continue;
-		bool same = t->row && ((first && t->row == first->row) ||
+		bool same = t->row && (!first || page_attempt(t) == page_attempt(first)) && ((first && t->row == first->row) ||
 			(write_page(p, t, "", &html, &versions[first != NULL], &(struct err){ "" }) == 0 &&
 			(!first || versions[0] == versions[1])));
 		buf_done(&html);

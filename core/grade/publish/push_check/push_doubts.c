@@ -49,8 +49,6 @@ static bool takes_no_scores(struct push_plan *p, const struct push_target *t, st
 	(void)t;
 	if (json_is_false(setting(p, "published")))
 		d->problem = "Canvas takes no scores until the assignment is published";
-	else if (json_is_true(setting(p, "moderated_grading")) && !json_is_true(setting(p, "grades_published")))
-		d->problem = "the assignment is moderated, so Canvas takes no scores until its grades are released";
 	return d->problem;
 }
 
