@@ -14,6 +14,7 @@ from term_fixtures import BROKEN, GOOD, TermTest, course
 MARKUP, LATIN_1 = "<img src=x onerror=window.ran=1>", os.fsdecode(b"Ren\xe9e")
 SHOWN = "document.querySelector('.view:not([hidden])')"
 WRONG = {**GOOD, "echo.py": GOOD["echo.py"].replace('m["body"].get("echo")', '"wrong"')}
+ORIGINAL = {**GOOD, "echo.py": GOOD["echo.py"] + "own_work = True\n"}  # a shared file would need attention
 
 
 @unittest.skipUnless(installed(), "needs Chromium")
@@ -32,7 +33,7 @@ class ClassPage(TermTest):
 
     def test_assignments_sorting_filters_and_names(self):
         self.put({**course("title: Distributed Systems\n"), "first/Ada": BROKEN,
-                  "second": {"Ada": GOOD, "Zoë O’Neil": WRONG, MARKUP: BROKEN, LATIN_1: BROKEN},
+                  "second": {"Ada": ORIGINAL, "Zoë O’Neil": WRONG, MARKUP: BROKEN, LATIN_1: BROKEN},
                   "roster.csv": "Name,Username\nAda,ada\n"})
         self.dlab("first", "--course", "course", "--labs", "one")
         self.dlab("second", "--labs", "two", "--roster", "roster.csv", "--yes")
