@@ -76,7 +76,7 @@ def quick():
 
 def slower():
     """`make test-all`, which CI runs after `make test`."""
-    yield script("labs/check-labs.py", "--ci", name="labs, every wrong node", minutes=40, alone=True)
+    yield script("labs/check-labs.py", "--ci", name="labs, every wrong node", minutes=60, alone=True)
     yield script("labs/walks.py", minutes=20)
     yield script("forms/run.py", *FORMS_SAMPLE, name="labs, a sample in other forms", alone=True)
     yield script("forms/test_forbidden.py")

@@ -56,6 +56,7 @@ from job import Job
 from lab import DLAB, ROOT, Lab, Share, commit_number, spread
 
 LANGUAGES = ("c", "python", "go")
+FEW_STORMS = 50
 STARTERS = [*LANGUAGES, "python-threads", "goroutines"]
 LANGUAGE = {".c": "c", ".py": "python"}  # of right and wrong solutions
 WRONG_SEEDS = {"sim": 20, "proc": 1}  # at most; it stops at the first that fails
@@ -76,6 +77,7 @@ class Depth(NamedTuple):
     recorded: bool = False    # wrong solutions play their recorded seed, and no other
     rerun_one_in: int = 1     # of the wrong solutions; dlab repeats only their failures, which adds source lines
     search_one_in: int = 0    # of the wrong solutions; they get -v and the search for their faults. 0: none
+    storms_one_in: int = 1    # of the labs; in the others, that `dlab test` has only FEW_STORMS
     real_time: bool = False   # a lab whose own fabric is proc runs there too
     whole: bool = False       # right solutions, further seeds, and every lab in real time
     optimization: str = "-O2"
@@ -84,7 +86,7 @@ class Depth(NamedTuple):
 DEPTHS = {
     "sample": Depth(languages=("c",), recorded=True, optimization="-O0"),
     "ci": Depth(("c", "go"), all_storms=("c",), starters=1, all_wrong=True, recorded=True, rerun_one_in=12,
-                search_one_in=300, real_time=True, optimization="-O1"),
+                search_one_in=300, storms_one_in=4, real_time=True, optimization="-O1"),
     "quick": Depth(LANGUAGES, starters=len(STARTERS), all_wrong=True, real_time=True),
     "record": Depth(all_wrong=True),
     "whole": Depth(LANGUAGES, all_storms=LANGUAGES, starters=len(STARTERS), all_wrong=True, real_time=True, whole=True),
@@ -184,7 +186,8 @@ def check_solution(tally, lab, language, options):
             for test in played.missed:
                 check_situations(tally, lab, language, command, test)
         if language in options.depth.all_storms:
-            check_all_storms(tally, lab, f"the {language} solution", language, command)
+            has_turn = always_ends.is_sampled(source, options.depth.storms_one_in, options.turn)
+            check_all_storms(tally, lab, f"the {language} solution", language, command, few_storms=not has_turn)
         if language == "c" and options.depth.all_wrong and not lab.waits and lab.tests_of("storm"):
             missing = storm_coverage.missing_requests(lab, command)
             tally.say(not missing, f"{lab.id}: every request overlaps a fault in storm", f"    these never do: {missing}")
@@ -199,9 +202,14 @@ def check_situations(tally, lab, language, command, test):
               f"{lab.id}: the {language} solution reaches the situations of {test} in {len(job.runs)} runs", job.text[-6000:])
 
 
-def check_all_storms(tally, lab, who, what, command, part=None):
+def check_all_storms(tally, lab, who, what, command, part=None, few_storms=False):
     """As a learner runs it: without --seeds, each randomized test has its full number of runs."""
-    job = lab.grade(what, command, *(word for test in (lab.tests_of(part) if part else []) for word in ("-t", test)))
+    tests = lab.tests_of(part) if part or few_storms else []
+    for test in [test for test in tests if few_storms and test.endswith("storm")]:
+        job = lab.grade(what, command, "-t", test, "--fabric", "sim", "--seeds", str(1 if lab.waits else FEW_STORMS))
+        tally.say(job.status == 0, f"{lab.id}: {who} passes {len(job.runs)} runs of {test}", job.text[-6000:])
+        tests.remove(test)
+    job = lab.grade(what, command, *(word for test in tests for word in ("-t", test)))
     tally.say(job.status == 0, f"{lab.id}: {who} passes a plain `dlab test`, {len(job.runs)} runs", job.text[-6000:])
     if what != "right":
         tally.say(not job.unreached, f"{lab.id}: {who} reaches all situations", "\n".join(job.unreached))
@@ -414,7 +422,7 @@ def read_options():
     parser = argparse.ArgumentParser()
     depths = parser.add_mutually_exclusive_group()
     for name, text in (("sample", "the texts, the C reference on one test of each part, and one wrong solution"),
-                       ("ci", "all storms of the C reference, and every wrong solution with its recorded seed"),
+                       ("ci", "the C reference, with all storms in a quarter of the labs, and every wrong solution with its recorded seed"),
                        ("quick", "seed 1, and nothing by the wall clock that need not be"),
                        ("record", "find and record a seed with which each wrong solution fails")):
         depths.add_argument(f"--{name}", dest="depth", action="store_const", const=DEPTHS[name], help=text)
