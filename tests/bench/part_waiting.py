@@ -17,6 +17,7 @@ from timing import ROOT, TINY, chosen_labs, cpu_seconds
 BASELINE = "1f8711c4"
 STORMS_GOAL, FAILURE_GOAL = 0.2, 0.3
 PR_SET_CHILD_SUBREAPER = 36
+PASSED = r'(Part "\w+" of|The lab) \w+ passed'
 LATE_FAILURES = ("resends_after_reordering", "match_is_last_index", "snapshot_forgets_last_term")
 
 
@@ -58,7 +59,7 @@ def next_lab(report, trees, folder, lab):
     for tree in trees:
         node = (tree / f"solutions/{lab}/python/{lab}.py").read_text()
         workspace(tree, folder, lab, node, lambda test, tests: test["part"] == tests[-1]["part"])
-        times.append(watch(tree, folder, lab, r"\w\"? (of \w+ )?passed\. "))
+        times.append(watch(tree, folder, lab, PASSED))
     (old, old_directed), (new, new_directed) = times
     ratio = (new - new_directed) / (old - old_directed)
     report.at_most(f"storms before the lab after {lab}", ratio, STORMS_GOAL,
@@ -74,7 +75,7 @@ def repeated_failure(report, trees, folder, name):
         node = f"import runpy\nrunpy.run_path({str(path)!r}, run_name='__main__')\n"
         workspace(tree, folder, "raft", node, lambda test, _: test["id"] == failing)
         subprocess.run([program(tree), "test", "raft", "-t", failing], cwd=folder, capture_output=True)
-        times.append(watch(tree, folder, "raft", "did not pass|no longer passes|passed\\. ")[0])
+        times.append(watch(tree, folder, "raft", "did not pass|no longer passes|" + PASSED)[0])
     old, new = times
     report.at_most(f"the same failure of {failing}", new / old, FAILURE_GOAL,
                    f"{new:.1f} s, was {old:.1f} s: {new / old:.2f} times")
