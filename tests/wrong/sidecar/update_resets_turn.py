@@ -1,5 +1,5 @@
 # test: discover-updates  every new configuration begins at its first host
-# next: send the turn back
+# next: reset the turn
 # rule: 6
 import pathlib
 import sys
