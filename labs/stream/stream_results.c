@@ -484,7 +484,7 @@ void stream_need_results(struct stream_job *j)
 	}
 }
 
-/* The results are read repeatedly, because records in flight can make a sum equal the aligned one by chance. */
+/* The results are read repeatedly, because records in flight can make a sum equal the aligned one by accident. */
 bool stream_is_held_back(struct stream_job *j, const struct input_event *e)
 {
 	struct position barriers = j->now;
