@@ -1,6 +1,5 @@
 #include "docker_api.h"
 
-#include <curl/curl.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,6 +9,7 @@
 
 #include "docker_where.h"
 #include "out_of_memory.h"
+#include "libcurl.h"
 
 enum {
 	VERSION_LEAST = 40, VERSION_MOST = 44, /* of the Engine API: 1.40, 1.44 */
@@ -73,18 +73,18 @@ static size_t take_reply(char *data, size_t size, size_t n, void *ctx)
 
 static CURL *new_handle(const struct docker *d, struct docker_call *call, const char *method)
 {
-	CURL *h = curl_easy_init();
+	CURL *h = libcurl.curl_easy_init();
 	if (!h)
 		out_of_memory();
-	curl_easy_setopt(h, CURLOPT_UNIX_SOCKET_PATH, d->socket);
-	curl_easy_setopt(h, CURLOPT_URL, call->url);
-	curl_easy_setopt(h, CURLOPT_CUSTOMREQUEST, method);
-	curl_easy_setopt(h, CURLOPT_WRITEFUNCTION, take_reply);
-	curl_easy_setopt(h, CURLOPT_WRITEDATA, call);
-	curl_easy_setopt(h, CURLOPT_PRIVATE, call);
-	curl_easy_setopt(h, CURLOPT_NOSIGNAL, 1L);
-	curl_easy_setopt(h, CURLOPT_PROXY, "");
-	curl_easy_setopt(h, CURLOPT_TIMEOUT, (long)CALL_LIMIT_S);
+	libcurl.curl_easy_setopt(h, CURLOPT_UNIX_SOCKET_PATH, d->socket);
+	libcurl.curl_easy_setopt(h, CURLOPT_URL, call->url);
+	libcurl.curl_easy_setopt(h, CURLOPT_CUSTOMREQUEST, method);
+	libcurl.curl_easy_setopt(h, CURLOPT_WRITEFUNCTION, take_reply);
+	libcurl.curl_easy_setopt(h, CURLOPT_WRITEDATA, call);
+	libcurl.curl_easy_setopt(h, CURLOPT_PRIVATE, call);
+	libcurl.curl_easy_setopt(h, CURLOPT_NOSIGNAL, 1L);
+	libcurl.curl_easy_setopt(h, CURLOPT_PROXY, "");
+	libcurl.curl_easy_setopt(h, CURLOPT_TIMEOUT, (long)CALL_LIMIT_S);
 	return h;
 }
 
@@ -95,10 +95,10 @@ static void set_body(CURL *h, struct docker_call *call, json_t *body)
 	json_decref(body);
 	call->body = xstrdup(buf_cstr(&text));
 	buf_done(&text);
-	call->headers = curl_slist_append(NULL, "Content-Type: application/json");
-	curl_easy_setopt(h, CURLOPT_HTTPHEADER, call->headers);
-	curl_easy_setopt(h, CURLOPT_POSTFIELDS, call->body);
-	curl_easy_setopt(h, CURLOPT_POSTFIELDSIZE, (long)strlen(call->body));
+	call->headers = libcurl.curl_slist_append(NULL, "Content-Type: application/json");
+	libcurl.curl_easy_setopt(h, CURLOPT_HTTPHEADER, call->headers);
+	libcurl.curl_easy_setopt(h, CURLOPT_POSTFIELDS, call->body);
+	libcurl.curl_easy_setopt(h, CURLOPT_POSTFIELDSIZE, (long)strlen(call->body));
 }
 
 static void begin(struct docker *d, struct docker_call *call, const char *method, json_t *body, const char *path)
@@ -110,9 +110,9 @@ static void begin(struct docker *d, struct docker_call *call, const char *method
 	if (body)
 		set_body(h, call, body);
 	else if (strcmp(method, "POST") == 0)
-		curl_easy_setopt(h, CURLOPT_POSTFIELDS, "");
+		libcurl.curl_easy_setopt(h, CURLOPT_POSTFIELDS, "");
 	call->easy = h;
-	curl_multi_add_handle(d->multi, h);
+	libcurl.curl_multi_add_handle(d->multi, h);
 	d->pending++;
 }
 
@@ -130,20 +130,21 @@ void docker_send(struct docker *d, struct docker_call *call, const char *method,
 void docker_send_tar(struct docker *d, struct docker_call *call, struct slice archive, const char *path)
 {
 	begin(d, call, "POST", NULL, path);
-	call->headers = curl_slist_append(curl_slist_append(NULL, "Content-Type: application/x-tar"), "Expect:");
-	curl_easy_setopt(call->easy, CURLOPT_HTTPHEADER, call->headers);
-	curl_easy_setopt(call->easy, CURLOPT_POSTFIELDS, archive.s);
-	curl_easy_setopt(call->easy, CURLOPT_POSTFIELDSIZE, (long)archive.n);
-	curl_easy_setopt(call->easy, CURLOPT_TIMEOUT, (long)BUILD_LIMIT_S);
+	call->headers = libcurl.curl_slist_append(NULL, "Content-Type: application/x-tar");
+	call->headers = libcurl.curl_slist_append(call->headers, "Expect:");
+	libcurl.curl_easy_setopt(call->easy, CURLOPT_HTTPHEADER, call->headers);
+	libcurl.curl_easy_setopt(call->easy, CURLOPT_POSTFIELDS, archive.s);
+	libcurl.curl_easy_setopt(call->easy, CURLOPT_POSTFIELDSIZE, (long)archive.n);
+	libcurl.curl_easy_setopt(call->easy, CURLOPT_TIMEOUT, (long)BUILD_LIMIT_S);
 }
 
 static void leave(struct docker_call *call)
 {
 	if (!call->easy)
 		return;
-	curl_multi_remove_handle(call->docker->multi, call->easy);
-	curl_easy_cleanup(call->easy);
-	curl_slist_free_all(call->headers);
+	libcurl.curl_multi_remove_handle(call->docker->multi, call->easy);
+	libcurl.curl_easy_cleanup(call->easy);
+	libcurl.curl_slist_free_all(call->headers);
 	call->easy = call->headers = NULL;
 	call->docker->pending--;
 }
@@ -161,14 +162,14 @@ static void ended(CURL *h, CURLcode code)
 {
 	char *private = NULL;
 	long os_error = 0;
-	curl_easy_getinfo(h, CURLINFO_PRIVATE, &private);
+	libcurl.curl_easy_getinfo(h, CURLINFO_PRIVATE, &private);
 	struct docker_call *call = (struct docker_call *)(void *)private;
-	curl_easy_getinfo(h, CURLINFO_RESPONSE_CODE, &call->status);
-	curl_easy_getinfo(h, CURLINFO_OS_ERRNO, &os_error);
+	libcurl.curl_easy_getinfo(h, CURLINFO_RESPONSE_CODE, &call->status);
+	libcurl.curl_easy_getinfo(h, CURLINFO_OS_ERRNO, &os_error);
 	if (code == CURLE_COULDNT_CONNECT)
 		explain_connect(call->docker->socket, os_error ? (int)os_error : ECONNREFUSED, &call->err);
 	else if (code != CURLE_OK)
-		err_set(&call->err, "the Docker engine did not respond to %s: %s", call->what, curl_easy_strerror(code));
+		err_set(&call->err, "the Docker engine did not respond to %s: %s", call->what, libcurl.curl_easy_strerror(code));
 	if (code != CURLE_OK)
 		call->status = 0;
 	call->done = true;
@@ -180,7 +181,7 @@ static size_t take_ended(struct docker *d)
 {
 	int left;
 	size_t n = 0;
-	for (CURLMsg *m; (m = curl_multi_info_read(d->multi, &left));)
+	for (CURLMsg *m; (m = libcurl.curl_multi_info_read(d->multi, &left));)
 		if (m->msg == CURLMSG_DONE) {
 			ended(m->easy_handle, m->data.result);
 			n++;
@@ -197,15 +198,15 @@ int docker_step(struct docker *d, struct pollfd *fds, size_t n, int wait_ms, str
 		int in = fds[i].events & POLLIN ? CURL_WAIT_POLLIN : 0, out = fds[i].events & POLLOUT ? CURL_WAIT_POLLOUT : 0;
 		wait[i] = (struct curl_waitfd){ .fd = fds[i].fd, .events = (short)(in | out) };
 	}
-	CURLMcode rc = curl_multi_perform(d->multi, &running);
+	CURLMcode rc = libcurl.curl_multi_perform(d->multi, &running);
 	if (take_ended(d)) /* an answer that was there already: nothing would wake us */
 		wait_ms = 0;
 	if (rc == CURLM_OK)
-		rc = curl_multi_poll(d->multi, wait, (unsigned)n, wait_ms, NULL);
+		rc = libcurl.curl_multi_poll(d->multi, wait, (unsigned)n, wait_ms, NULL);
 	if (rc == CURLM_OK)
-		rc = curl_multi_perform(d->multi, &running);
+		rc = libcurl.curl_multi_perform(d->multi, &running);
 	if (rc != CURLM_OK)
-		return err_set(e, "cannot wait for the Docker engine: %s", curl_multi_strerror(rc));
+		return err_set(e, "cannot wait for the Docker engine: %s", libcurl.curl_multi_strerror(rc));
 	take_ended(d);
 	return n ? poll(fds, (nfds_t)n, 0) >= 0 || errno == EINTR ? 0 : err_errno(e, "poll failed") : 0;
 }
@@ -303,8 +304,8 @@ static int ping(struct docker *d, struct err *e)
 	char version[16] = "";
 	struct docker_call call = { 0 };
 	docker_send(d, &call, "GET", NULL, "/_ping");
-	curl_easy_setopt(call.easy, CURLOPT_HEADERFUNCTION, take_header);
-	curl_easy_setopt(call.easy, CURLOPT_HEADERDATA, version);
+	libcurl.curl_easy_setopt(call.easy, CURLOPT_HEADERFUNCTION, take_header);
+	libcurl.curl_easy_setopt(call.easy, CURLOPT_HEADERDATA, version);
 	int rc = docker_finish(d, &call, 1, e);
 	docker_call_done(&call);
 	return rc == 0 ? agree(d, version, e) : -1;
@@ -316,10 +317,12 @@ struct docker *docker_open_at(const char *socket, struct err *e)
 	if (fd < 0)
 		return NULL;
 	close(fd);
+	if (libcurl_load(e) != 0)
+		return NULL;
 	struct docker *d = xcalloc(1, sizeof *d);
 	d->socket = xstrdup(socket);
-	d->multi = curl_multi_init();
-	curl_multi_setopt(d->multi, CURLMOPT_MAX_TOTAL_CONNECTIONS, (long)CONNECTIONS_MAX);
+	d->multi = libcurl.curl_multi_init();
+	libcurl.curl_multi_setopt(d->multi, CURLMOPT_MAX_TOTAL_CONNECTIONS, (long)CONNECTIONS_MAX);
 	if (ping(d, e) == 0)
 		return d;
 	docker_close(d);
@@ -339,7 +342,7 @@ void docker_close(struct docker *d)
 	if (!d)
 		return;
 	assert(d->pending == 0);
-	curl_multi_cleanup(d->multi);
+	libcurl.curl_multi_cleanup(d->multi);
 	free(d->socket);
 	free(d);
 }

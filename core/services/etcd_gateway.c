@@ -1,9 +1,9 @@
 #include "etcd_gateway.h"
 
-#include <curl/curl.h>
 #include <stdlib.h>
 
 #include "out_of_memory.h"
+#include "libcurl.h"
 
 enum { RESPONSE_LIMIT = 4 << 20 };
 
@@ -23,7 +23,9 @@ struct etcd_gateway {
 
 struct etcd_gateway *etcd_gateway_open(struct err *e)
 {
-	CURLM *multi = curl_multi_init();
+	if (libcurl_load(e) != 0)
+		return NULL;
+	CURLM *multi = libcurl.curl_multi_init();
 	if (!multi) {
 		err_set(e, "cannot initialize libcurl");
 		return NULL;
@@ -70,19 +72,20 @@ void etcd_gateway_send(struct etcd_gateway *g, int port, const char *path, const
 	struct exchange *x = xcalloc(1, sizeof *x);
 	char *url = xasprintf("http://127.0.0.1:%d/v3/%s", port, path);
 	struct buf body = BUF_EMPTY;
-	*x = (struct exchange){ .next = g->open, .http = curl_easy_init(), .tag = tag, .is_watch = !strcmp(path, "watch") };
+	*x = (struct exchange){ .next = g->open, .http = libcurl.curl_easy_init(), .tag = tag,
+		.is_watch = !strcmp(path, "watch") };
 	if (!x->http)
 		out_of_memory();
 	g->open = x;
 	json_print(&body, request);
-	curl_easy_setopt(x->http, CURLOPT_URL, url);
-	curl_easy_setopt(x->http, CURLOPT_PROXY, "");
-	curl_easy_setopt(x->http, CURLOPT_COPYPOSTFIELDS, buf_cstr(&body));
-	curl_easy_setopt(x->http, CURLOPT_TIMEOUT_MS, (long)timeout_ms);
-	curl_easy_setopt(x->http, CURLOPT_NOSIGNAL, 1L);
-	curl_easy_setopt(x->http, CURLOPT_WRITEFUNCTION, receive);
-	curl_easy_setopt(x->http, CURLOPT_WRITEDATA, x);
-	curl_multi_add_handle(g->multi, x->http);
+	libcurl.curl_easy_setopt(x->http, CURLOPT_URL, url);
+	libcurl.curl_easy_setopt(x->http, CURLOPT_PROXY, "");
+	libcurl.curl_easy_setopt(x->http, CURLOPT_COPYPOSTFIELDS, buf_cstr(&body));
+	libcurl.curl_easy_setopt(x->http, CURLOPT_TIMEOUT_MS, (long)timeout_ms);
+	libcurl.curl_easy_setopt(x->http, CURLOPT_NOSIGNAL, 1L);
+	libcurl.curl_easy_setopt(x->http, CURLOPT_WRITEFUNCTION, receive);
+	libcurl.curl_easy_setopt(x->http, CURLOPT_WRITEDATA, x);
+	libcurl.curl_multi_add_handle(g->multi, x->http);
 	buf_done(&body);
 	free(url);
 }
@@ -91,8 +94,8 @@ static void drop(struct etcd_gateway *g, struct exchange **link)
 {
 	struct exchange *x = *link;
 	*link = x->next;
-	curl_multi_remove_handle(g->multi, x->http);
-	curl_easy_cleanup(x->http);
+	libcurl.curl_multi_remove_handle(g->multi, x->http);
+	libcurl.curl_easy_cleanup(x->http);
 	json_decref(x->response);
 	buf_done(&x->body);
 	free(x);
@@ -101,8 +104,8 @@ static void drop(struct etcd_gateway *g, struct exchange **link)
 json_t *etcd_gateway_next(struct etcd_gateway *g, void **tag)
 {
 	int count;
-	curl_multi_perform(g->multi, &count);
-	const CURLMsg *done = curl_multi_info_read(g->multi, &count);
+	libcurl.curl_multi_perform(g->multi, &count);
+	const CURLMsg *done = libcurl.curl_multi_info_read(g->multi, &count);
 	struct exchange **link = &g->open;
 	if (!done)
 		return NULL;
@@ -124,6 +127,6 @@ void etcd_gateway_close(struct etcd_gateway *g)
 		return;
 	while (g->open)
 		drop(g, &g->open);
-	curl_multi_cleanup(g->multi);
+	libcurl.curl_multi_cleanup(g->multi);
 	free(g);
 }

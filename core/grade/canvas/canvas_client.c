@@ -17,17 +17,17 @@ enum { FAILURES_MAX = 3 /* in a row; then the cause is probably the server, and 
 /* "scheme://host:port", or "" if the URL is malformed. */
 static const char *origin_of(struct arena *a, const char *url)
 {
-	CURLU *parsed = curl_url();
+	CURLU *parsed = libcurl.curl_url();
 	char *scheme = NULL, *host = NULL, *port = NULL;
-	bool valid = parsed && curl_url_set(parsed, CURLUPART_URL, url, CURLU_GUESS_SCHEME) == CURLUE_OK &&
-		curl_url_get(parsed, CURLUPART_SCHEME, &scheme, 0) == CURLUE_OK &&
-		curl_url_get(parsed, CURLUPART_HOST, &host, 0) == CURLUE_OK &&
-		curl_url_get(parsed, CURLUPART_PORT, &port, CURLU_DEFAULT_PORT) == CURLUE_OK;
+	bool valid = parsed && libcurl.curl_url_set(parsed, CURLUPART_URL, url, CURLU_GUESS_SCHEME) == CURLUE_OK &&
+		libcurl.curl_url_get(parsed, CURLUPART_SCHEME, &scheme, 0) == CURLUE_OK &&
+		libcurl.curl_url_get(parsed, CURLUPART_HOST, &host, 0) == CURLUE_OK &&
+		libcurl.curl_url_get(parsed, CURLUPART_PORT, &port, CURLU_DEFAULT_PORT) == CURLUE_OK;
 	const char *origin = valid ? arena_printf(a, "%s://%s:%s", scheme, host, port) : "";
-	curl_free(scheme);
-	curl_free(host);
-	curl_free(port);
-	curl_url_cleanup(parsed);
+	libcurl.curl_free(scheme);
+	libcurl.curl_free(host);
+	libcurl.curl_free(port);
+	libcurl.curl_url_cleanup(parsed);
 	return origin;
 }
 
@@ -48,9 +48,9 @@ static const char *api_url(struct arena *a, const char *url)
 
 const char *canvas_escape(struct canvas *c, const char *text)
 {
-	char *escaped = curl_easy_escape(c->curl, text, 0);
+	char *escaped = libcurl.curl_easy_escape(c->curl, text, 0);
 	const char *copy = arena_printf(&c->arena, "%s", escaped ? escaped : "");
-	curl_free(escaped);
+	libcurl.curl_free(escaped);
 	return copy;
 }
 
@@ -98,19 +98,24 @@ static size_t take_header(char *data, size_t size, size_t n, void *canvas)
 
 int canvas_open(struct canvas *c, const char *url, const char *token, struct err *e)
 {
-	*c = (struct canvas){ .curl = curl_easy_init() };
+	*c = (struct canvas){ 0 };
 	arena_init(&c->arena);
+	if (libcurl_load(e) != 0)
+		return -1;
+	c->curl = libcurl.curl_easy_init();
 	c->url = api_url(&c->arena, url);
 	c->origin = origin_of(&c->arena, url);
-	c->headers = curl_slist_append(NULL, arena_printf(&c->arena, "Authorization: Bearer %s", token));
-	c->headers = curl_slist_append(c->headers, "Accept: application/json");
+	c->headers = libcurl.curl_slist_append(NULL, arena_printf(&c->arena, "Authorization: Bearer %s", token));
+	c->headers = libcurl.curl_slist_append(c->headers, "Accept: application/json");
 	return c->curl ? 0 : err_set(e, "cannot initialize libcurl");
 }
 
 void canvas_close(struct canvas *c)
 {
-	curl_easy_cleanup(c->curl);
-	curl_slist_free_all(c->headers);
+	if (c->curl) {
+		libcurl.curl_easy_cleanup(c->curl);
+		libcurl.curl_slist_free_all(c->headers);
+	}
 	buf_done(&c->body);
 	arena_done(&c->arena);
 }
@@ -118,31 +123,31 @@ void canvas_close(struct canvas *c)
 static void set_options(struct canvas *c, const struct canvas_request *r)
 {
 	bool encrypted = starts_with(c->origin, "https:"); /* then no request may use plain HTTP */
-	curl_easy_reset(c->curl);
+	libcurl.curl_easy_reset(c->curl);
 #if LIBCURL_VERSION_NUM >= 0x075500
-	curl_easy_setopt(c->curl, CURLOPT_PROTOCOLS_STR, encrypted ? "https" : "http,https");
+	libcurl.curl_easy_setopt(c->curl, CURLOPT_PROTOCOLS_STR, encrypted ? "https" : "http,https");
 #else
-	curl_easy_setopt(c->curl, CURLOPT_PROTOCOLS, (long)(CURLPROTO_HTTPS | (encrypted ? 0 : CURLPROTO_HTTP)));
+	libcurl.curl_easy_setopt(c->curl, CURLOPT_PROTOCOLS, (long)(CURLPROTO_HTTPS | (encrypted ? 0 : CURLPROTO_HTTP)));
 #endif
 	certificates_choose(c->curl);
-	curl_easy_setopt(c->curl, CURLOPT_USERAGENT, "dlab/" DLAB_VERSION);
-	curl_easy_setopt(c->curl, CURLOPT_TIMEOUT, (long)(r->file ? UPLOAD_TIMEOUT_S : TIMEOUT_S));
-	curl_easy_setopt(c->curl, CURLOPT_NOSIGNAL, 1L);
-	curl_easy_setopt(c->curl, CURLOPT_WRITEFUNCTION, take_body);
-	curl_easy_setopt(c->curl, CURLOPT_WRITEDATA, c);
-	curl_easy_setopt(c->curl, CURLOPT_HEADERFUNCTION, take_header);
-	curl_easy_setopt(c->curl, CURLOPT_HEADERDATA, c);
-	curl_easy_setopt(c->curl, CURLOPT_ERRORBUFFER, c->why);
-	curl_easy_setopt(c->curl, CURLOPT_URL, r->url);
-	curl_easy_setopt(c->curl, CURLOPT_CUSTOMREQUEST, r->method);
+	libcurl.curl_easy_setopt(c->curl, CURLOPT_USERAGENT, "dlab/" DLAB_VERSION);
+	libcurl.curl_easy_setopt(c->curl, CURLOPT_TIMEOUT, (long)(r->file ? UPLOAD_TIMEOUT_S : TIMEOUT_S));
+	libcurl.curl_easy_setopt(c->curl, CURLOPT_NOSIGNAL, 1L);
+	libcurl.curl_easy_setopt(c->curl, CURLOPT_WRITEFUNCTION, take_body);
+	libcurl.curl_easy_setopt(c->curl, CURLOPT_WRITEDATA, c);
+	libcurl.curl_easy_setopt(c->curl, CURLOPT_HEADERFUNCTION, take_header);
+	libcurl.curl_easy_setopt(c->curl, CURLOPT_HEADERDATA, c);
+	libcurl.curl_easy_setopt(c->curl, CURLOPT_ERRORBUFFER, c->why);
+	libcurl.curl_easy_setopt(c->curl, CURLOPT_URL, r->url);
+	libcurl.curl_easy_setopt(c->curl, CURLOPT_CUSTOMREQUEST, r->method);
 	/* libcurl itself repeats a request if a reused connection closes without a reply. */
-	curl_easy_setopt(c->curl, CURLOPT_FRESH_CONNECT, (long)(r->once && !r->file));
+	libcurl.curl_easy_setopt(c->curl, CURLOPT_FRESH_CONNECT, (long)(r->once && !r->file));
 	if (r->form)
-		curl_easy_setopt(c->curl, CURLOPT_POSTFIELDS, r->form);
+		libcurl.curl_easy_setopt(c->curl, CURLOPT_POSTFIELDS, r->form);
 	if (r->file)
-		curl_easy_setopt(c->curl, CURLOPT_MIMEPOST, r->file);
+		libcurl.curl_easy_setopt(c->curl, CURLOPT_MIMEPOST, r->file);
 	else if (canvas_owns_url(c, r->url))
-		curl_easy_setopt(c->curl, CURLOPT_HTTPHEADER, c->headers);
+		libcurl.curl_easy_setopt(c->curl, CURLOPT_HTTPHEADER, c->headers);
 }
 
 static void perform(struct canvas *c)
@@ -152,11 +157,11 @@ static void perform(struct canvas *c)
 	c->body.n = 0;
 	c->retry_after_s = 0;
 	c->location = c->next_page = NULL;
-	c->result = curl_easy_perform(c->curl);
+	c->result = libcurl.curl_easy_perform(c->curl);
 	if (c->result == CURLE_OK) {
-		curl_easy_getinfo(c->curl, CURLINFO_RESPONSE_CODE, &c->status);
-		curl_easy_getinfo(c->curl, CURLINFO_RETRY_AFTER, &c->retry_after_s);
-		curl_easy_getinfo(c->curl, CURLINFO_REDIRECT_URL, &redirect);
+		libcurl.curl_easy_getinfo(c->curl, CURLINFO_RESPONSE_CODE, &c->status);
+		libcurl.curl_easy_getinfo(c->curl, CURLINFO_RETRY_AFTER, &c->retry_after_s);
+		libcurl.curl_easy_getinfo(c->curl, CURLINFO_REDIRECT_URL, &redirect);
 	}
 	buf_cstr(&c->body);
 	if (redirect) /* unlike the header, it is never relative */

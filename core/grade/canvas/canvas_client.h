@@ -4,10 +4,9 @@
 #ifndef DLAB_CANVAS_CLIENT_H
 #define DLAB_CANVAS_CLIENT_H
 
-#include <curl/curl.h>
-
 #include "arena.h"
 #include "json.h"
+#include "libcurl.h"
 
 #define CANVAS_URL_FORM "https://SCHOOL/courses/N/assignments/N"
 

@@ -128,9 +128,9 @@ static void add_field(curl_mime *form, const char *name, const json_t *value)
 		buf_str(&text, json_string_value(value));
 	else if (!json_is_null(value))
 		json_print(&text, value);
-	curl_mimepart *part = curl_mime_addpart(form);
-	curl_mime_name(part, name);
-	curl_mime_data(part, buf_cstr(&text), CURL_ZERO_TERMINATED);
+	curl_mimepart *part = libcurl.curl_mime_addpart(form);
+	libcurl.curl_mime_name(part, name);
+	libcurl.curl_mime_data(part, buf_cstr(&text), CURL_ZERO_TERMINATED);
 	buf_done(&text);
 }
 
@@ -138,21 +138,21 @@ static void add_field(curl_mime *form, const char *name, const json_t *value)
 static void send_file(struct delivery *d, const json_t *permit)
 {
 	struct canvas *c = d->canvas;
-	curl_mime *form = curl_mime_init(c->curl);
+	curl_mime *form = libcurl.curl_mime_init(c->curl);
 	const char *key;
 	json_t *fields = json_get(permit, "upload_params"), *value;
 	json_object_foreach(fields, key, value)
 		if (strcmp(key, "file") != 0)
 			add_field(form, key, value);
-	curl_mimepart *part = curl_mime_addpart(form);
-	curl_mime_name(part, "file");
-	curl_mime_filename(part, d->name);
-	curl_mime_type(part, "text/html");
-	curl_mime_data(part, d->page->html.s, d->page->html.n);
+	curl_mimepart *part = libcurl.curl_mime_addpart(form);
+	libcurl.curl_mime_name(part, "file");
+	libcurl.curl_mime_filename(part, d->name);
+	libcurl.curl_mime_type(part, "text/html");
+	libcurl.curl_mime_data(part, d->page->html.s, d->page->html.n);
 	canvas_send(c, (struct canvas_request){ .method = "POST", .url = json_get_string(permit, "upload_url", ""),
 		.file = form, .once = true });
-	curl_easy_reset(c->curl); /* so that it no longer refers to the form */
-	curl_mime_free(form);
+	libcurl.curl_easy_reset(c->curl); /* so that it no longer refers to the form */
+	libcurl.curl_mime_free(form);
 }
 
 static int64_t file_in_reply(struct canvas *c)

@@ -13,12 +13,12 @@ static const char *const system_files[] = {
 
 static bool use_if_present(CURL *curl, const char *path)
 {
-	return file_exists(path) && curl_easy_setopt(curl, CURLOPT_CAINFO, path) == CURLE_OK;
+	return file_exists(path) && libcurl.curl_easy_setopt(curl, CURLOPT_CAINFO, path) == CURLE_OK;
 }
 
 void certificates_choose(CURL *curl)
 {
-	const char *usual = curl_version_info(CURLVERSION_NOW)->cainfo;
+	const char *usual = libcurl.curl_version_info(CURLVERSION_NOW)->cainfo;
 	if (!usual || file_exists(usual))
 		return;
 	for (size_t i = 0; i < ARRAY_LEN(system_files); i++)

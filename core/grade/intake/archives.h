@@ -7,6 +7,7 @@
 #include <archive_entry.h>
 
 #include "base.h"
+#include "shared_library.h"
 
 #define ARCHIVE_FUNCTIONS(X) \
 	X(archive_entry_filetype) X(archive_entry_free) X(archive_entry_hardlink) X(archive_entry_new) \
@@ -21,9 +22,7 @@
 	X(archive_format)
 
 struct archives {
-#define X(name) __typeof__(&name) name;
-	ARCHIVE_FUNCTIONS(X)
-#undef X
+	ARCHIVE_FUNCTIONS(LIBRARY_MEMBER)
 };
 
 /* The same functions for all, and never let go. -1 and an error: the library is not here. */

@@ -1,11 +1,11 @@
 #include "gradescope_metadata.h"
 
-#include <dlfcn.h>
 #include <yaml.h>
 
 #include "encoding.h"
 #include "files.h"
 #include "identity.h"
+#include "shared_library.h"
 #include "platform.h"
 
 enum { METADATA_BYTES = 1 << 30 }; /* it has the autograder's output for every attempt */
@@ -15,28 +15,11 @@ enum { METADATA_BYTES = 1 << 30 }; /* it has the autograder's output for every a
 	X(yaml_document_get_root_node) X(yaml_document_get_node) X(yaml_document_delete)
 
 struct reader {
-#define X(name) __typeof__(&(name)) name; /* NOLINT(bugprone-macro-parentheses): the name of a member */
-	YAML_FUNCTIONS(X)
-#undef X
+	YAML_FUNCTIONS(LIBRARY_MEMBER) /* first, so that shared_library_load can fill them */
 	yaml_document_t document;
 };
 
-static bool load_function(void *library, const char *name, void *function)
-{
-	void *found = dlsym(library, name);
-	memcpy(function, (const void *)&found, sizeof found);
-	return found;
-}
-
-static bool load_library(struct reader *r)
-{
-	void *library = dlopen("libyaml-0.so.2", RTLD_NOW);
-	bool complete = library;
-#define X(name) complete = complete && load_function(library, #name, (void *)&r->name);
-	YAML_FUNCTIONS(X)
-#undef X
-	return complete;
-}
+static const char *const yaml_names[] = { YAML_FUNCTIONS(LIBRARY_NAME) NULL };
 
 static const yaml_node_t *node_at(struct reader *r, int index)
 {
@@ -109,7 +92,7 @@ static int parse(struct buf *text, json_t *all, struct err *e)
 	struct reader r = { 0 };
 	yaml_parser_t parser;
 	int rc;
-	if (!load_library(&r))
+	if (!shared_library_load("libyaml-0.so.2", yaml_names, &r))
 		return err_set(e, "reading it needs libyaml; install it with `apt-get install libyaml-0-2`");
 	if (!r.yaml_parser_initialize(&parser))
 		return err_set(e, "out of memory");
