@@ -20,8 +20,8 @@
  *	}
  *
  * - Handlers run one at a time, to completion. You need no threads or locks.
- * - Use dlab_now and dlab_timer for time, and dlab_random for randomness, so that the simulator can reproduce a
- *   run exactly. Avoid clock_gettime, threads and rand().
+ * - Use dlab_now and dlab_timer for time, so that the simulator can reproduce a run exactly. Avoid clock_gettime
+ *   and threads. For randomness, use dlab_random or rand(). The SDK seeds rand(), so do not call srand.
  * - Messages are buffered and sent in one write when the handler returns.
  * - printf() writes to the node's log, which `dlab replay` shows.
  * - Everything the SDK returns (messages, JSON, strings, builders) is valid until the handler returns, so copy
@@ -1127,6 +1127,20 @@ static uint64_t dlab_seed(const char *given)
 		dlab_die("cannot read", "/dev/urandom");
 	close(fd);
 	return v;
+}
+
+/* Unseeded, libc gives every node the same numbers. This runs before main, so a program's own seed replaces it. */
+static __attribute__((constructor)) void dlab_seed_libc(void)
+{
+	const char *given = getenv("DLAB_SEED");
+	if (!given)
+		return;
+	unsigned seed = (unsigned)dlab_decimal(given);
+	srand(seed);
+#if defined _DEFAULT_SOURCE || defined _BSD_SOURCE || defined _GNU_SOURCE /* strict C does not declare these */
+	srandom(seed);
+	srand48((long)seed);
+#endif
 }
 
 /* --- reports and durable state --- */
