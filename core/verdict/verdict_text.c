@@ -421,6 +421,7 @@ void verdict_print_brief(struct buf *b, const struct verdict_layout *layout, con
 		add_block(&p, (struct block){ .label = "printed", .prints = prints, .rows_max = STDERR_ROWS, .owner = -1 });
 	else
 		add_stderr(&p, STDERR_ROWS);
+	add_field(&p, "warning", member(p.explanation, "warning"), 0, ALL); /* that the run does not repeat */
 	add_advice(&p);
 	give_all_rows(&p);
 	print_page(b, &p);

@@ -60,6 +60,7 @@ class HashOrder(LearnerTest):
     def test_go(self):
         self.write_node("go")
         self.assertRegex(self.fail_echo()[0], r"does not repeat: .* at event \d+ this run: .*echo_ok.* a hash table")
+        self.assertIn("warning the node is not deterministic", self.says("test echo -t one --brief", 1))
 
     def test_c(self):
         self.write_node("c")

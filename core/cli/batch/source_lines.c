@@ -250,10 +250,12 @@ static void add_from(const struct trace *t, const struct run_spec *spec, bool re
 	bool *cited = find_cited(t, r);
 	uint64_t last = exit ? exit->seq : last_needed(t, r, cited);
 	uint64_t differs = repeats ? stack_rerun(spec, t, last, exit, &raw) : 0;
-	if (differs && r->notices_n < NOTICES_MAX)
+	if (differs && r->notices_n < NOTICES_MAX) {
 		r->notices[r->notices_n++] = xasprintf("the node is not deterministic: a repeat of this run differed at event "
-			"%llu. Does it iterate over a hash table, or use its own clock or randomness? -v shows the event",
-			(unsigned long long)differs);
+			"%llu. Does it iterate over a hash table, or take time or random numbers from outside the SDK? "
+			"-v shows the event", (unsigned long long)differs);
+		json_object_set_new(r->explanation, "warning", json_string(r->notices[r->notices_n - 1]));
+	}
 	if (exit && seq_of(last_row(raw.events)) != exit->seq)
 		add_logged_trace(&raw, t, exit, spec->fabric->deterministic);
 	json_t *stacks = read_stacks(spec, raw.texts);
@@ -276,7 +278,7 @@ static void add_from(const struct trace *t, const struct run_spec *spec, bool re
 		}
 		print_story_again(r);
 	}
-	if (has_slip || json_array_size(json_get(table, "stacks")))
+	if (has_slip || differs || json_array_size(json_get(table, "stacks")))
 		store(run_file, r, table);
 	json_t *owned[] = { raw.texts, raw.events, raw.writes, stacks, table };
 	for (size_t i = 0; i < ARRAY_LEN(owned); i++)
