@@ -157,7 +157,16 @@ static void add_cut(struct buf *b, struct slice text, struct slice focus, size_t
 	}
 }
 
-/* Without the quotes around keys, and without white space between tokens. */
+/* Any other key needs its quotes: without them, "5" would look like a number. */
+static bool is_plain_name(struct slice key)
+{
+	for (size_t i = 0; i < key.n; i++)
+		if (!isalpha((unsigned char)key.s[i]) && key.s[i] != '_' && !(i && strchr("0123456789-./", key.s[i])))
+			return false;
+	return key.n && !slice_is(key, "true") && !slice_is(key, "false") && !slice_is(key, "null");
+}
+
+/* Without the quotes around keys that are plain names, and without white space between tokens. */
 static void add_compact(struct buf *b, struct slice json)
 {
 	for (size_t at = 0, end; at < json.n; at = end + 1) {
@@ -165,7 +174,8 @@ static void add_compact(struct buf *b, struct slice json)
 		if (json.s[at] == '"')
 			for (end++; end + 1 < json.n && json.s[end] != '"';)
 				end += json.s[end] == '\\' ? 2 : 1;
-		if (end > at && end + 1 < json.n && json.s[end + 1] == ':')
+		if (end > at && end + 1 < json.n && json.s[end + 1] == ':' &&
+			is_plain_name((struct slice){ json.s + at + 1, end - at - 1 }))
 			buf_add(b, json.s + at + 1, end - at - 1);
 		else if (!isspace((unsigned char)json.s[at]))
 			buf_add(b, json.s + at, end - at + 1);

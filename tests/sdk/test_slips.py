@@ -82,7 +82,10 @@ class InEachLanguage(SlipCase):
                 if which == 9: print((1, "n1") == saved["ballot"])  # slip 9: is not equal to the tuple
                 for peer in ["n1", "c0"] if which == 10 else []:
                     node.timer(peer, 5, lambda: print(peer))  # slip 10: share the variable peer
+                for key in saved["log"]:
+                    if which == 14: terms[key] += 1  # slip 14: terms has the key 3, but not "3"
                 node.reply(msg, {"type": "echo_ok", "echo": "wrong"})
+            terms = {3: 1}
             if which == 11: peers = list(node.node_ids)  # slip 11: node_ids is still empty
             if which == 12:
                 def merge(target, more): target = target | more  # slip 12: assigns to the parameter target
@@ -90,6 +93,25 @@ class InEachLanguage(SlipCase):
                 def choose(number): which = number  # slip 13: Declare `global which` in choose
             node.run()
             """, None, sys.executable, "node.py")
+
+    def test_python_keys_that_became_strings(self):
+        code = """
+            class Bank:
+                balances = None
+            bank = Bank()
+            bank.balances = {5: 1}
+            @node.on("echo")
+            def echo(msg):
+                node.save("changes", {5: 2})
+                for account, change in node.load("changes").items():
+                    bank.balances[%s] = change
+                node.reply(msg, {"type": "echo_ok", "echo": {5: {"name": 1}}})
+            """
+        result = self.grade("echo/one", *self.write_python(code % "account"))
+        self.assertIn('bank.balances has both 5 and "5" as keys', self.text.unwrapped)
+        self.assertIn('echo={"5":{name:1}}', result["events_that_matter"])
+        self.grade("echo/one", *self.write_python(code % "int(account)"))
+        self.assertNotIn("becomes a string", self.text.unwrapped)
 
     @needs("go")
     def test_go(self):
