@@ -7,6 +7,7 @@
 #include <stdlib.h>
 
 #include "changes.h"
+#include "compare.h"
 #include "course_view.h"
 #include "lab_files.h"
 #include "study.h"
@@ -41,9 +42,11 @@ bool study_take_saves(struct study *s, bool busy)
 		const struct lab *lab = s->lab && strcmp(path, s->file) == 0 ? s->lab : lab_of_file(&s->w, path);
 		if (!s->lab || (lab && lab != s->lab && (s->one_lab || course_omits(lab))))
 			continue;
+		if (!busy && slice_ends_with(slice_of(path), ".log"))
+			continue;
 		any = true;
 		if (!is_save(s, path, busy)) {
-			err_set(&s->notice, "%s changed while the tests were running", path);
+			err_set(&s->notice, "%s changed during the tests. A node should write only to its data folder", path);
 			continue;
 		}
 		study_run(s);

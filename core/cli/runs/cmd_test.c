@@ -31,6 +31,7 @@
 #include "test_events.h"
 #include "text.h"
 #include "vtime.h"
+#include "working_folder.h"
 #include "workspace_labs.h"
 #include "workspace.h"
 
@@ -147,6 +148,7 @@ struct plan {
 	bool strangers;        /* no boxes can be made here, and so nodes run as other users */
 	char *words;           /* owned; " -- python3 x.py" */
 	char *notice;          /* owned; why the tests run on proc instead of sim, or NULL */
+	char *stray_files;     /* owned; a warning about files in the working folder, or NULL */
 	char *runs;            /* owned; the folder of their files */
 	size_t runs_n;
 	struct test_report *tests; /* owned */
@@ -658,7 +660,7 @@ static void print_verdicts(struct plan *p)
 		report_find_faults(stdout, &p->style, &p->report);
 }
 
-/* Only the score follows a verdict. */
+/* Only the score follows a verdict, and a warning that puts all of the results in doubt. */
 static void print_rest(struct plan *p)
 {
 	print_last_lines(p);
@@ -672,6 +674,8 @@ static void print_rest(struct plan *p)
 	}
 	if (!has_failure(p))
 		print_remarks(p);
+	if (p->stray_files)
+		report_warning(stdout, &p->style, NULL, p->stray_files);
 }
 
 static void write_json(FILE *f, const struct lab_report *r)
@@ -750,8 +754,11 @@ static int run_plan(struct plan *p, struct err *e)
 	send_event(p, TEST_EVENT_RUNNING, &p->tests[0]);
 	const struct job_list all = { .n = p->runs_n, .ctx = p, .make = make_job, .needed = is_needed,
 		.conditional = is_further, .ended = job_ended };
+	json_t *files = o->box ? NULL : working_folder_snapshot(p->cwd);
 	int rc = jobs_run(&all, workers_of(p), e);
 	status_line_end();
+	p->stray_files = files ? working_folder_warning(p->cwd, files) : NULL;
+	json_decref(files);
 	if (rc != 0)
 		return cmd_world(e);
 	if (p->doubted)
@@ -782,6 +789,7 @@ static void plan_done(struct plan *p)
 	free(p->words);
 	free(p->runs);
 	free(p->notice);
+	free(p->stray_files);
 	progress_close(p->progress);
 }
 
