@@ -48,7 +48,7 @@ struct boxes {
 
 bool box_knows(const char *entry)
 {
-	static const char *const names[] = { "LANG", "LC_ALL", "LC_CTYPE", "TZ", "RUSTUP_HOME" };
+	static const char *const names[] = { "LANG", "LC_ALL", "LC_CTYPE", "LC_MESSAGES", "TZ", "RUSTUP_HOME" };
 	size_t n = strcspn(entry, "=");
 	for (size_t i = 0; i < ARRAY_LEN(names); i++)
 		if (strlen(names[i]) == n && memcmp(entry, names[i], n) == 0)

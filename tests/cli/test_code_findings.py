@@ -207,6 +207,43 @@ class Warnings(Workspace):
         (self.work / "echo/echo.c").write_text(WARNS.replace("arg = NULL", "arg").replace("int spare;", ""))
         self.assertEqual(self.findings(**flags), [])
 
+    def test_a_compiler_that_translates_its_messages(self):
+        """The wrapper chooses its language as gettext does."""
+        self.create(source=WARNS)
+        (self.folder / "cc").write_text("""
+            case ${LC_ALL:-${LC_MESSAGES:-$LANG}} in C | POSIX) exec cc "$@" ;; esac
+            case ${LANGUAGE:-${LC_ALL:-${LC_MESSAGES:-$LANG}}} in de*) ;; *) exec cc "$@" ;; esac
+            cc "$@" 2>&1 | sed s/warning:/Warnung:/ >&2""")
+        flags = {"CC": f"sh {self.folder}/cc", "CFLAGS": "-Wall", "LC_ALL": "", "LANGUAGE": "", "DLAB_RERUN": "0"}
+        for variable in "LANG", "LC_ALL", "LANGUAGE":
+            shutil.rmtree(self.work / "bin", ignore_errors=True)
+            findings = self.findings(**{**flags, "LANG": "C.UTF-8", variable: "de_DE.UTF-8"})
+            self.assertRegex(str(findings), "echo.c:6: warning", variable)
+
+    def test_e_opens_each_line_of_a_verdict(self):
+        self.create("python")
+        (self.work / "echo/helper.py").write_text("\ndef answer(): return {}['echo']\n")
+        (self.work / "echo/echo.py").write_text(
+            "import sys; sys.path.append('.')\nimport dlab, helper\nnode = dlab.Node()\n"
+            "node.on('echo', lambda msg: helper.answer())\nnode.run()\n")
+        terminal = Terminal(str(self.folder / "tmux"))
+        self.addCleanup(terminal.close)
+        editor = "VISUAL=f() { echo OPENS $*; read -r line; }; f"
+        terminal.start(self.work, ["env", editor, DLAB])
+        terminal.wait("Press e to edit")
+        terminal.press("t")
+        for file, line in ("helper", 2), ("echo", 4):
+            terminal.wait(f"Press e to edit echo/{file}.py:{line}")
+            terminal.press("e")
+            terminal.wait(rf"OPENS \+{line} ./echo/{file}.py")
+            terminal.press("Enter")
+        (self.work / "echo/echo.py").write_text("\n\ndef (")
+        terminal.wait("Press e to edit echo/echo.py:3")
+        terminal.press("o")
+        terminal.wait("Score")
+        terminal.press("e")
+        terminal.wait(r"OPENS \+3 .*echo/echo.py")
+
     def test_a_narrowing_conversion_and_strings_compared_by_address(self):
         self.create(source=NARROWS)
         self.assertEqual(self.findings(), [])

@@ -4,13 +4,15 @@
 #include <sys/stat.h>
 
 #include "event_stacks.h"
+#include "failure_screen.h"
 #include "list.h"
 #include "study_programs.h"
+#include "verdict_places.h"
 
 /* A request or a timer has no stack, so it stands for its handler's first action. */
-static bool find_place(struct dash *d, struct stack_frame *place)
+static bool find_place(struct dash *d, uint64_t seq, struct stack_frame *place)
 {
-	const struct event *e = source_at(d->source, d->at);
+	const struct event *e = source_at(d->source, seq);
 	if (!e)
 		return false;
 	struct call_stack stack = event_stack(d->source, e);
@@ -39,16 +41,42 @@ static int edit_place(struct dash *d, struct stack_frame place, struct err *e)
 	return rc;
 }
 
+/* In a verdict, any row but an event with a stack opens the line that it names, or else the verdict's first. */
+static bool edit_verdict(struct dash *d)
+{
+	struct stack_frame place;
+	struct err e;
+	if (d->inspector || d->view != VIEW_SCORE || !failure_is_open(d))
+		return false;
+	uint64_t row = list_selected(d, VIEW_SCORE), seq = row ? list_event(d, VIEW_SCORE, row) : 0;
+	if (seq && find_place(d, seq, &place))
+		return false;
+	struct buf text = BUF_EMPTY;
+	if (row)
+		list_print(&text, d, VIEW_SCORE, row);
+	const char *root = source_meta(d->source, STORE_CWD);
+	json_t *places = verdict_places(source_verdict(d->source), buf_cstr(&text), *root ? root : ".",
+		source_meta(d->source, STORE_LAB));
+	const json_t *first = json_array_get(places, 0);
+	place.file = json_get_string(first, "file", "");
+	place.line = (int)json_get_int(first, "line", 0);
+	if (place.line && edit_place(d, place, &e) != 0)
+		dash_say(d, true, "%s", e.text);
+	json_decref(places);
+	buf_done(&text);
+	return place.line > 0;
+}
+
 void source_key_edit(struct dash *d, const char *arg)
 {
 	struct stack_frame place;
 	struct err e;
 	(void)arg;
-	if (!d->inspector && !list_need_event(d))
+	if (edit_verdict(d) || (!d->inspector && !list_need_event(d)))
 		return;
 	if (!source_call_stacks(d->source))
 		dash_say(d, true, "this run has no source lines: see `dlab guide debugging`");
-	else if (!find_place(d, &place))
+	else if (!find_place(d, d->at, &place))
 		dash_say(d, true, "this event has no source line: select a message that a node sent");
 	else if (edit_place(d, place, &e) != 0)
 		dash_say(d, true, "%s", e.text);

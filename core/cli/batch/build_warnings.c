@@ -19,6 +19,42 @@
 
 enum { KEPT_MAX = 1 << 20, SHOWN_MAX = 2 };
 
+/* --- untranslated messages --- */
+
+static const char *const locale_variables[] = { "LANGUAGE", "LC_MESSAGES", "LC_ALL" };
+
+struct saved_locale {
+	char *value[ARRAY_LEN(locale_variables)]; /* owned; NULL: unset */
+};
+
+/* build_messages.h reads only English, so the programs that start from now on must not translate their messages. They
+ * keep their character set, which javac needs for file names. */
+static struct saved_locale stop_translations(void)
+{
+	struct saved_locale saved;
+	for (size_t i = 0; i < ARRAY_LEN(locale_variables); i++) {
+		const char *value = getenv(locale_variables[i]);
+		saved.value[i] = value ? xstrdup(value) : NULL;
+	}
+	const char *all = getenv("LC_ALL"); /* it overrides LC_MESSAGES */
+	if (all && strchr(all, '_'))
+		setenv("LC_ALL", "C.UTF-8", 1);
+	setenv("LC_MESSAGES", "C", 1);
+	setenv("LANGUAGE", "C", 1);
+	return saved;
+}
+
+static void restore_locale(struct saved_locale saved)
+{
+	for (size_t i = 0; i < ARRAY_LEN(locale_variables); i++) {
+		if (saved.value[i])
+			setenv(locale_variables[i], saved.value[i], 1);
+		else
+			unsetenv(locale_variables[i]);
+		free(saved.value[i]);
+	}
+}
+
 /* --- the kept messages --- */
 
 /* The first line of the file, which identifies the build. Owned by the caller. */
@@ -83,7 +119,9 @@ static int build_capturing(const struct workspace *w, const char *lab, run_comma
 		fcntl(fileno(file), F_SETFD, FD_CLOEXEC);
 		dup2(fileno(file), STDERR_FILENO);
 	}
+	struct saved_locale locale = stop_translations();
 	int rc = workspace_build(w, lab, run, NULL, e);
+	restore_locale(locale);
 	if (saved >= 0) {
 		dup2(saved, STDERR_FILENO);
 		close(saved);
@@ -199,9 +237,11 @@ void build_warnings_add(const struct run_spec *spec, json_t *explanation)
 	struct buf output = BUF_EMPTY;
 	if (!entry)
 		return;
+	struct saved_locale locale = stop_translations();
 	find_messages(spec, entry, &output);
 	json_t *messages = build_messages_read(spec->cwd, buf_as_slice(&output));
 	json_t *ranked = find_conversions(spec, entry, explanation);
+	restore_locale(locale);
 	for (int rank = RANK_SERIOUS; rank < RANK_HIDDEN; rank++)
 		for (size_t i = 0; i < json_array_size(messages); i++)
 			if (rank_of(json_get_string(json_array_get(messages, i), "text", "")) == rank)

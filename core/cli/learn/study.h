@@ -83,7 +83,7 @@ struct study {
 	bool remembered;            /* a test of this part had passed with the same files, and did not run */
 	bool diagnosed;             /* the verdict has its source lines */
 	char *failed_run;           /* owned; its run file; or NULL */
-	json_t *verdict;            /* owned; read from that file (verdict_text.h); or NULL */
+	json_t *verdict;            /* owned; read from that file (verdict_text.h), with its "places"; or NULL */
 	struct buf output;          /* owned; of the round's processes */
 	size_t step_output;         /* where that of the current step begins */
 	struct test_process process;
@@ -127,8 +127,8 @@ bool study_tick(struct study *);
 int study_wait_ms(const struct study *); /* -1: no limit */
 /* Whether a round is due, or its process is running. */
 bool study_is_busy(const struct study *);
-/* The file and line of the round's first compile error, or of its verdict's first code finding. The file is relative to
- * the workspace and owned by the caller; NULL if there is none. */
+/* The file and line of the round's first compile error, or the first of its verdict's places (verdict_places.h), which
+ * study_edit rotates. The file is owned by the caller; NULL if there is none. */
 char *study_find_mistake(const struct study *, int *line);
 
 /* study_background.c */

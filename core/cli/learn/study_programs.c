@@ -140,6 +140,9 @@ int study_edit(struct study *s, struct err *e)
 		return -1;
 	int line = 0;
 	char *mistake = study_find_mistake(s, &line);
+	json_t *places = json_get(s->verdict, "places");
+	if (json_array_append(places, json_array_get(places, 0)) == 0) /* the next call opens the next one */
+		json_array_remove(places, 0);
 	int rc = edit(s, s->w.root, mistake ? mistake : s->file, line, e);
 	free(mistake);
 	return rc;

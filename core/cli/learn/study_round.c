@@ -3,8 +3,8 @@
 
 #include "build_messages.h"
 #include "cmd.h"
-#include "code_findings.h"
 #include "study.h"
+#include "verdict_places.h"
 #include "verdict_text.h"
 
 enum {
@@ -173,6 +173,10 @@ static void read_verdict(struct study *s)
 		return;
 	json_decref(s->verdict);
 	s->verdict = verdict_of_run_file(run);
+	const char *slash = strrchr(s->file, '/');
+	char *folder = xasprintf("%.*s", slash ? (int)(slash - s->file) : 0, s->file);
+	json_object_set_new(s->verdict, "places", verdict_places(s->verdict, "", s->w.root, folder));
+	free(folder);
 	store_close(run);
 }
 
@@ -266,11 +270,11 @@ static char *find_compile_error(const struct study *s, int *line)
 
 char *study_find_mistake(const struct study *s, int *line)
 {
-	struct code_finding first;
+	const json_t *place = json_array_get(json_get(s->verdict, "places"), 0);
 	if (s->state == STUDY_BROKEN && s->output.n > s->step_output)
 		return find_compile_error(s, line);
-	if (s->state != STUDY_FAILED || !code_findings_at(json_get(s->verdict, "explanation"), 0, &first) || !first.file)
+	if (s->state != STUDY_FAILED || !place)
 		return NULL;
-	*line = first.line;
-	return xstrdup(first.file);
+	*line = (int)json_get_int(place, "line", 0);
+	return xstrdup(json_get_string(place, "file", ""));
 }

@@ -191,8 +191,13 @@ static void print_failed(struct buf *b, const struct study *x, const struct styl
 	else
 		study_print_line(b, s, s->red, "An earlier part broke. The test \"%s\" no longer passes (%s).",
 			t->id, t->title);
+	int line = 0;
+	char *file = study_find_mistake(x, &line);
 	if (!x->diagnosed)
 		study_print_line(b, s, s->dim, "Looking for the cause...");
+	else if (file)
+		study_print_line(b, s, s->dim, "Press e to edit %s:%d.", file, line);
+	free(file);
 }
 
 static void print_broken(struct buf *b, const struct study *x, const struct style *s)
