@@ -87,7 +87,8 @@ def slower():
     for folder in ("sdk", "determinism", "page", "otlp", "lint"):
         yield from map(script, scripts_in(folder))
     yield script("sdk/run.py", "--more")
-    yield script("debug/run.py", "FromTheVerdict.test_python", "Python.test_a_node_that_now_exits_early", name="pdb")
+    yield script("debug/run.py", "FromTheVerdict.test_python", "Python.test_a_node_that_now_exits_early",
+                 "Python.test_a_launcher", name="pdb")
     yield script("debug/test_java.py", "Java.test_project", "Java.test_changed_code_and_an_editor", name="jdb")
     yield from (script(f"lessons/{name}") for name in ("form.py", "syllabus.py", "test_diagram.py"))
     yield script("labs/check-tutorial.py", name="the manual's examples")

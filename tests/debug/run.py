@@ -242,6 +242,20 @@ class Python(DebugCase):
             t.type("Q")
             self.assertEqual(t.wait(), 0)
 
+    def test_a_launcher(self):
+        source = self.folder / "launcher.c"
+        source.write_text('#include <unistd.h>\nconst char name[] = ".debug_info";\n'
+                          'int main(int n, char **v) { execlp("python3", "python3", "%s", (char *)0); }'
+                          % FILES["python"])
+        for flag, argument, advice in [("-s", "", "such as `python3 SCRIPT`"),
+                                       ("-g", FILES["python"], f"dlab debug -- python3 {FILES['python']}\n")]:
+            subprocess.run(["cc", flag, "-o", self.work / "launcher", source], check=True)
+            request = self.record(node=f"-- ./launcher run {argument}")[0]
+            self.assertIn(advice, self.dlab("debug", status=2))
+        with self.terminal(f"debug --at {request} -- python3 {FILES['python']}") as t:
+            self.ask(t, PDB, "p count", "0")
+            self.leave(t, PDB)
+
     def test_refusals(self):
         self.record()
         for words, reason in [("--node n9", 'no node "n9"'), ("--node c1", 'no node "c1"'), ("--at 9999", "has only"),

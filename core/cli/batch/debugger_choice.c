@@ -1,15 +1,21 @@
 #include "debugger_choice.h"
 
+#include <elf.h>
+#include <fnmatch.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+
 #include "files.h"
 #include "node_steps.h"
+#include "program_kind.h"
 #include "python_command.h"
 #include "runfile.h"
 
 enum { PROGRAM_BYTES_MAX = 512 << 20 };
 
-static bool contains(const struct buf *b, const char *text)
+static bool contains(struct slice bytes, const char *text)
 {
-	return b->n && memmem(b->s, b->n, text, strlen(text));
+	return bytes.n && memmem(bytes.s, bytes.n, text, strlen(text));
 }
 
 static const char *base_name(const char *path)
@@ -27,22 +33,56 @@ const char *interpreter_of(char *const *argv)
 	return "";
 }
 
-/* By the names of the executable's sections. An interpreter can have debug information too. */
-enum debugger debugger_for_executable(char *const *argv, bool *is_rust)
+size_t launched_word(char *const *argv, const char *cwd)
 {
-	const char *path = argv[0];
+	for (size_t i = 1; argv[i]; i++) {
+		char *path = argv[i][0] == '/' ? xstrdup(argv[i]) : xasprintf("%s/%s", cwd, argv[i]);
+		struct stat st;
+		bool is_script = fnmatch("*.@(py|js|mjs|cjs|ts|jar)", path, FNM_EXTMATCH) == 0;
+		bool is_launched = stat(path, &st) == 0 && S_ISREG(st.st_mode) &&
+			(is_script || program_kind_of(path, NULL) != BINARY_NONE);
+		free(path);
+		if (is_launched)
+			return i;
+	}
+	return 0;
+}
+
+/* These may have debug information of their own. */
+static bool is_launcher(char *const *argv, const char *cwd)
+{
+	return fnmatch("@(python*|go|cargo)", base_name(argv[0]), FNM_EXTMATCH) == 0 || launched_word(argv, cwd);
+}
+
+/* The string table with an ELF file's section names; empty if there is none. */
+static struct slice section_names(struct slice file)
+{
+	Elf64_Ehdr head;
+	Elf64_Shdr names;
+	if (file.n < sizeof head || memcmp(file.s, ELFMAG, SELFMAG) != 0 || file.s[EI_CLASS] != ELFCLASS64)
+		return SLICE("");
+	memcpy(&head, file.s, sizeof head);
+	if (head.e_shoff > file.n || (file.n - head.e_shoff) / sizeof names <= head.e_shstrndx)
+		return SLICE("");
+	memcpy(&names, file.s + head.e_shoff + head.e_shstrndx * sizeof names, sizeof names);
+	bool fits = names.sh_offset <= file.n && names.sh_size <= file.n - names.sh_offset;
+	return fits ? (struct slice){ file.s + names.sh_offset, names.sh_size } : SLICE("");
+}
+
+enum debugger debugger_for_executable(char *const *argv, const char *cwd, bool *is_rust)
+{
 	if (strncmp(interpreter_of(argv), "node", strlen("node")) == 0)
 		return DEBUGGER_INSPECTOR;
 	if (*interpreter_of(argv))
 		return strcmp(interpreter_of(argv), "java") == 0 ? DEBUGGER_JDB : DEBUGGER_NONE;
 	struct buf file = BUF_EMPTY;
-	struct err ignored;
 	enum debugger debugger = DEBUGGER_NONE;
-	if (strncmp(base_name(path), "python", strlen("python")) != 0 &&
-		file_read(path, PROGRAM_BYTES_MAX, &file, &ignored) == 0 && file.n > 4 && memcmp(file.s, "\177ELF", 4) == 0 &&
-		(contains(&file, ".debug_info") || contains(&file, ".zdebug_info")))
-		debugger = contains(&file, ".gopclntab") ? DEBUGGER_DELVE : DEBUGGER_GDB;
-	*is_rust = debugger == DEBUGGER_GDB && contains(&file, "gdb_load_rust_pretty_printers");
+	if (!is_launcher(argv, cwd) && file_read(argv[0], PROGRAM_BYTES_MAX, &file, &(struct err){ "" }) == 0) {
+		struct slice sections = section_names(buf_as_slice(&file));
+		if (contains(sections, "debug_info"))
+			debugger = contains(sections, ".gopclntab") ? DEBUGGER_DELVE : DEBUGGER_GDB;
+	}
+	*is_rust = debugger == DEBUGGER_GDB && contains(buf_as_slice(&file), "gdb_load_rust_pretty_printers");
 	buf_done(&file);
 	return debugger;
 }
@@ -60,7 +100,7 @@ static bool has_debugger(const struct workspace *w, struct store_run *run, const
 	bool is_rust;
 	char **python = python_command_from_stdin(node->argv, node->cwd);
 	bool found = python || is_rebuilt(w, run, node->argv[0]) ||
-		debugger_for_executable(node->argv, &is_rust) != DEBUGGER_NONE;
+		debugger_for_executable(node->argv, node->cwd, &is_rust) != DEBUGGER_NONE;
 	command_free(python);
 	return found;
 }

@@ -1,11 +1,18 @@
 #include "debug_program.h"
 
+#include <fnmatch.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "debug_jdb.h"
 #include "files.h"
+#include "program_kind.h"
 #include "python_command.h"
+#include "text.h"
+
+#define VENV_PYTHON ".venv/bin/python"
+
+enum { SHOWN_COMMAND_COLUMNS = 400 };
 
 static size_t word_count(char *const *argv)
 {
@@ -151,10 +158,46 @@ static int need_gdb(struct err *e)
 	return status <= 0 ? status : err_set(e, "this gdb has no Python support. Install the full one (not gdb-minimal)");
 }
 
-static int explain_no_debugger(char *const *argv, struct err *e)
+/* What runs a script: the word before it, if that is an interpreter, or else the usual one. "" for a program. */
+static const char *interpreter_for(const char *script, const char *before, const char *cwd)
 {
-	return err_set(e, "there is no debugger for %s. The command must be `python3 SCRIPT`, or a program compiled with "
-		"debug information (-g). Give such a command after --, or attach your own debugger with --wait", argv[0]);
+	if (fnmatch("*/@(python*([0-9.])|node|nodejs)", before, FNM_EXTMATCH) == 0)
+		return before;
+	if (fnmatch("*.py", script, 0) != 0)
+		return fnmatch("*.jar", script, 0) == 0 ? "java -jar" : program_kind_of(script, cwd) ? "" : "node";
+	char *environment = xasprintf("%s/" VENV_PYTHON, cwd);
+	bool has_environment = file_exists(environment);
+	free(environment);
+	return has_environment ? VENV_PYTHON : "python3";
+}
+
+/* A command after -- starts in the current folder. */
+static int explain_no_debugger(char *const *argv, const char *cwd, struct err *e)
+{
+	size_t at = launched_word(argv, cwd);
+	if (!at)
+		return err_set(e, "there is no debugger for %s. Give the node's own command after --, such as "
+			"`python3 SCRIPT`, `node SCRIPT` or a program compiled with -g. Or attach your own debugger with --wait",
+			argv[0]);
+	struct buf command = BUF_EMPTY, shown = BUF_EMPTY;
+	const char *interpreter = interpreter_for(argv[at], argv[at - 1], cwd);
+	if (*interpreter && interpreter == argv[at - 1])
+		at--;
+	else if (*interpreter)
+		buf_printf(&command, " %s", interpreter);
+	for (; argv[at]; at++) {
+		buf_char(&command, ' ');
+		command_print_word(&command, argv[at]);
+	}
+	text_add(&shown, buf_as_slice(&command), SHOWN_COMMAND_COLUMNS, false);
+	char *here = realpath(".", NULL);
+	bool is_here = here && strcmp(here, cwd) == 0;
+	err_set(e, "there is no debugger for a node that %s starts this way. Give the node's own command after --%s%s:\n"
+		"  dlab debug --%s", argv[0], is_here ? "" : ", in the folder ", is_here ? "" : cwd, buf_cstr(&shown));
+	free(here);
+	buf_done(&shown);
+	buf_done(&command);
+	return -1;
 }
 
 /* The launcher goes between the interpreter and the script. */
@@ -183,8 +226,8 @@ static char **javascript_command(const struct debug_spec *spec, char *const *arg
 char **debug_program_choose(struct debug_spec *spec, char *const *argv, struct err *e)
 {
 	char **command = python_command(spec, argv);
-	spec->debugger = command ? DEBUGGER_PDB : debugger_for_executable(argv, &spec->is_rust);
-	if (!spec->external && ((spec->debugger == DEBUGGER_NONE && explain_no_debugger(argv, e) != 0) ||
+	spec->debugger = command ? DEBUGGER_PDB : debugger_for_executable(argv, spec->cwd, &spec->is_rust);
+	if (!spec->external && ((spec->debugger == DEBUGGER_NONE && explain_no_debugger(argv, spec->cwd, e) != 0) ||
 		(spec->debugger == DEBUGGER_GDB && need_gdb(e) != 0) ||
 		(spec->debugger == DEBUGGER_JDB && need_program("jdb", "default-jdk-headless", e) != 0) ||
 		(spec->debugger == DEBUGGER_DELVE && need_program("dlv", "delve", e) != 0))) {
