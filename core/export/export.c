@@ -4,6 +4,7 @@
 
 #include "byzantine_mark.h"
 #include "event_types.h"
+#include "export_plot.h"
 #include "rows.h"
 #include "text.h"
 
@@ -16,6 +17,7 @@ const struct export_format *const export_formats[] = {
 	&export_shiviz,
 	&export_mermaid,
 	&export_svg,
+	&export_plot,
 	&export_html,
 	&export_html_player,
 	&export_otlp,

@@ -5,6 +5,7 @@
  * and one script, its policy forbids any other, no text of the run ever stands in a tag, and all of it is escaped. */
 #include "code_findings.h"
 #include "export_player.h"
+#include "export_plot.h"
 #include "explanation.h"
 #include "export_scene.h"
 #include "repeat_command.h"
@@ -291,6 +292,7 @@ static int write_html(struct export *x, struct err *err)
 		add_head(x, key);
 		add_verdict(x, &s);
 		x->shown = player_add(x, key, &x->left, err); /* the diagram says itself what it leaves out */
+		export_plot_section(x, err);
 		add_diagram(x, &s);
 		add_logs(x, err);
 		add_repeat(x);

@@ -6,8 +6,8 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "export.h"
 #include "export_edn.h"
+#include "export_plot.h"
 #include "files.h"
 #include "maelstrom_results.h"
 
@@ -20,6 +20,7 @@ struct source {
 	struct store_run *file;
 	struct store_loaded run;
 	int node; /* whose log is being written */
+	const struct export_format *format; /* of the picture or page that is being written */
 };
 
 /* --- the files --- */
@@ -53,11 +54,12 @@ static int write_report(struct source *s, FILE *f, struct err *e)
 	return 0;
 }
 
-static int write_diagram(struct source *s, FILE *f, struct err *e)
+static int write_export(struct source *s, FILE *f, struct err *e)
 {
-	const struct export_ask ask = { .to_ns = INT64_MAX, .most = DIAGRAM_EVENTS, .path = s->record->run_file };
+	const struct export_ask ask = { .to_ns = INT64_MAX, .path = s->record->run_file,
+		.most = s->format == export_find("svg") ? DIAGRAM_EVENTS : 0 };
 	uint64_t shown, left;
-	return export_run(export_find("svg"), &ask, s->file, f, &shown, &left, e) == 0 ? 0 : -1;
+	return export_run(s->format, &ask, s->file, f, &shown, &left, e) == 0 ? 0 : -1;
 }
 
 static int write_node_log(struct source *s, FILE *f, struct err *e)
@@ -101,13 +103,17 @@ static int write_node_logs(struct source *s, const char *folder, struct err *e)
 
 static int write_files(struct source *s, const char *folder, struct err *e)
 {
-	static const struct { const char *name; file_writer *fill; } files[] = {
-		{ "results.edn", write_results }, { "history.edn", write_history }, { "history.txt", write_history_table },
-		{ "jepsen.log", write_report }, { "messages.svg", write_diagram },
+	const struct { const char *name; file_writer *fill; const struct export_format *format; } files[] = {
+		{ "results.edn", write_results, NULL }, { "history.edn", write_history, NULL },
+		{ "history.txt", write_history_table, NULL }, { "jepsen.log", write_report, NULL },
+		{ "messages.svg", write_export, export_find("svg") }, { "timeline.html", write_export, export_find("html") },
+		{ "latency-raw.svg", write_export, &export_latency_plot }, { "rate.svg", write_export, &export_rate_plot },
 	};
 	int rc = write_node_logs(s, folder, e);
-	for (size_t i = 0; i < ARRAY_LEN(files) && rc == 0; i++)
+	for (size_t i = 0; i < ARRAY_LEN(files) && rc == 0; i++) {
+		s->format = files[i].format;
 		rc = write_file(s, folder, files[i].name, files[i].fill, e);
+	}
 	return rc;
 }
 

@@ -102,7 +102,8 @@ static void add_some(struct making *m)
 		e = (struct event){ .t_ns = m->now, .msg = ++m->msg, .kind = EVENT_CALL,
 			.src = (int16_t)lane_client(&m->lanes, 1 + node), .dst = (int16_t)node,
 			.text = SLICE("{\"type\":\"read\",\"msg_id\":0,\"key\":1}"), .type = trace_type(m->trace, SLICE("read")) };
-		trace_append(m->trace, &e);
+		*history_add(m->history) = (struct op){ .f = "read", .client = 1 + node, .node = node, .status = OP_OK,
+			.call_ns = m->now, .return_ns = m->now, .call_seq = trace_append(m->trace, &e) };
 		e = (struct event){ .t_ns = m->now, .msg = ++m->msg, .kind = EVENT_REPLY, .src = (int16_t)node, .dst = e.src,
 			.text = SLICE("{\"type\":\"read_ok\",\"value\":1}"), .type = trace_type(m->trace, SLICE("read_ok")) };
 		break;

@@ -18,6 +18,9 @@ import sys
 import tempfile
 import time
 
+from part_gradebook import BASELINE, BASELINE_GOAL, baseline_program
+from timing import cpu_seconds
+
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 BUILD = pathlib.Path(os.environ.get("BUILD", "build")).resolve()
 TOOLS = BUILD / "tests" / "bench"
@@ -292,11 +295,32 @@ def screen(folder, *args):
     return json.loads(call(TOOLS / "bench_screen", *args, cwd=folder))
 
 
+def opening(report, folder):
+    """Processor seconds until a screenshot of screen.db is written, for which the whole run is read."""
+    def seconds(*command):
+        before = cpu_seconds()
+        call(*command, cwd=folder)
+        return cpu_seconds() - before
+
+    dlab, baseline, still = BUILD / "dlab", baseline_program(folder), ("open", "screen.db", "--still", "-")
+    commands = [(dlab, *still), (dlab, *still, "--view", "timeline", "--keys", "v"),
+                (dlab, "export", "screen.db", "--as", "plot"), *([(baseline, *still)] if baseline else [])]
+    now, plot, svg, *before = map(min, zip(*([seconds(*command) for command in commands] for _ in range(TIMES))))
+    for then in before:
+        report.at_most(f"reading all of it, against {BASELINE}", now / then, BASELINE_GOAL,
+                       f"{now / then:.2f} times ({now:.2f} s, {then:.2f} s)")
+    if not baseline:
+        report.line(f"reading all of it, against {BASELINE}", "not measured: the commit is not in the git history")
+    report.at_most("its plot in the dashboard, in addition", plot - now, 1, f"{plot - now:+.2f} s")
+    report.at_most("its plot as SVG", svg, 1, f"{svg:.2f} s, {svg / now:.2f} of reading all")
+
+
 def dashboard(report, folder):
     r = screen(folder, "stored", *((5000, 5) if TINY else (1000000, 300)))
     report.at_most("dashboard: a run of a million events, first screen", r["first_s"], 0.2, f"{1000 * r['first_s']:.1f} ms")
     report.at_most("the slowest of 600 jumps, any view", r["jump_s"], 0.05, f"{1000 * r['jump_s']:.1f} ms")
     report.at_most("memory of it", r["memory_mb"], 60, f"{r['memory_mb']:.0f} MB")
+    opening(report, folder)
     ratio = r["wide_frame_s"] / screen(folder, "stored", *((2000, 5) if TINY else (20000, 300)))["wide_frame_s"]
     report.at_most("a wide frame, against one with 20,000 events", ratio, 3,
                    f"{ratio:.1f} times, {1000 * r['wide_frame_s']:.2f} ms")

@@ -133,6 +133,14 @@ d 0 export small.db --as svg --type log --from 0
 ok "svg: a log is in it when it is asked for" has 'n1 log: a line of the log'
 ok "svg: text is escaped" bash -c './dlab export elsewhere/evil.db --as svg --from 0 | grep -q "&lt;script&gt;"'
 
+# --- plot ---
+for run in $runs; do
+	d 0 export "$run" --as plot
+	ok "plot: $run" checked svg out
+done
+d 0 export small.db --as plot --from 999999
+ok "plot: an empty one is reported" has 'the plot has no client requests' errors
+
 # --- html ---
 for run in $runs small.db; do
 	for how in "" "--from 0.9 --to 2" "--node n2" "--from 999999"; do

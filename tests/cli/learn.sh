@@ -72,7 +72,7 @@ ok 'a search ignores case, and needs no quotes' exits 0 "$dlab" guide --search F
 ok 'it names the lesson and quotes it' all_of 'dlab guide lock' 'fencing token'
 ok 'the command that it prints works' exits 0 "$dlab" $(grep -m1 '^dlab guide lock .' out | cut -d' ' -f2-)
 ok 'and shows the phrase' grep -qi fencing out
-ok 'the manual is searched too' exits 0 "$dlab" guide --search sparklines
+ok 'the manual is searched too' exits 0 "$dlab" guide --search Shift-Tab
 ok 'by topic' has 'dlab guide dashboard'
 ok 'no match' exits 1 "$dlab" guide --search 'zebra crossing'
 ok 'an empty search' exits 2 "$dlab" guide --search ' '

@@ -251,6 +251,7 @@ EXPECTATIONS = {
     "causes": Expect(r"\n< +\d+ "),
     "columns": Expect(r"\n +n1 +│ n2 +│ n3\n"),
     "hash-ring": Expect("these nodes show no hash ring"),
+    "plot": Expect("Successes per second"),
     "zoom-in": Expect(lambda t: t.after.body != t.before.body),
     "zoom-out": says("the whole run", first=["+"]),
     "columns-left": Expect("no columns to scroll to"),

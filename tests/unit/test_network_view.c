@@ -713,16 +713,17 @@ static void test_rows_are_grouped_by_side(void **state)
 	run_free(r);
 }
 
-static void test_timeline_has_no_tick_for_an_error(void **state)
+static void test_plot_has_no_success_for_an_error(void **state)
 {
 	struct run *r = run_new(1);
 	(void)state;
-	request(r, 0, "write", "\"value\":1");
-	message(r, EVENT_REPLY, 0, lane_client(&r->lanes, 1), "error", "\"code\":11", -1);
+	request(r, 0, "write", "\"value\":1,\"msg_id\":1");
+	message(r, EVENT_REPLY, 0, lane_client(&r->lanes, 1), "error", "\"code\":11", 1);
 	open_run(r);
 	action_key(&r->dash, '3');
-	expect(r, true, "errors");
-	expect(r, false, "replies");
+	action_key(&r->dash, 'v');
+	expect(r, true, "error: 1");
+	expect(r, true, "ok: 0");
 	run_free(r);
 }
 
@@ -762,7 +763,7 @@ int main(void)
 		cmocka_unit_test(test_equivocation), cmocka_unit_test(test_lookup), cmocka_unit_test(test_ring),
 		cmocka_unit_test(test_default_picture), cmocka_unit_test(test_a_delay_is_drawn),
 		cmocka_unit_test(test_neighbouring_values_differ_in_colour),
-		cmocka_unit_test(test_timeline_has_no_tick_for_an_error),
+		cmocka_unit_test(test_plot_has_no_success_for_an_error),
 		cmocka_unit_test(test_rows_are_grouped_by_side),
 		cmocka_unit_test(test_animation),
 	};

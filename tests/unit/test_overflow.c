@@ -270,12 +270,12 @@ static void require(bool holds, const struct grid *g, const char *what, const ch
 	fail_msg("%dx%d: %s: %s", g->w, g->h, what, detail);
 }
 
-/* Figures that depend on the size of the screen: counts of what is left out, scales and the sparklines' values. */
+/* Figures that depend on the size of the screen: counts of what is left out, scales and the plot's peaks. */
 static bool depends_on_size(const struct grid *g, const struct token *t)
 {
 	return text_at(g, t->end, t->y, " more") || text_at(g, t->end, t->y, " s ") ||
 		text_at(g, t->end, t->y, " s to ") || text_at(g, 3, t->y, "hidden:") ||
-		text_at(g, t->x - 4, t->y, "now ") || text_at(g, t->x - 5, t->y, "peak ") ||
+		text_at(g, t->x - 5, t->y, "peak ") ||
 		text_at(g, t->x - 3, t->y, "of ") || text_at(g, t->end, t->y, " of ");
 }
 

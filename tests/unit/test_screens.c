@@ -194,7 +194,7 @@ static const struct scene {
 	{ "flow-filter-wrong", "2fnode=n9" }, { "timeline", "3" }, { "logs", "4G" }, { "logs-columns", "4Gv" },
 	{ "operations", "5" }, { "score", "6j" }, { "commands", "7" }, { "inspector", "2\n" }, { "help", "2?" },
 	{ "find", "2g/append_ok\n" }, { "prompt", "2:goto 1" }, { "start", "2g" },
-	{ "network", "8" },
+	{ "network", "8" }, { "plot", "3v" },
 };
 static const struct { int w, h; bool ascii, looks; } sizes[] = {
 	{ 80, 24, false, true }, { 80, 24, true, false }, { 100, 30, false, false }, { 200, 60, false, false },
@@ -775,50 +775,12 @@ static void test_wide_cursor(void **state)
 	press(ascii, "1G");
 	grid_init(&g, 140, 40, true);
 	dash_draw(ascii, &g);
-	assert_true(action_click(ascii, &g, 13, 37)); /* the first column of a sparkline */
+	assert_true(action_click(ascii, &g, 12, 37)); /* the first column of the plot */
 	assert_int_equal(ascii->t_ns, 0);
 	grid_done(&g);
 	close_dash(ascii);
 	press(d, ":split off\n");
 	assert_false(screen_has(d, "latency ms"));
-	close_dash(d);
-}
-
-static void feed(struct dash *d, struct moment *m, struct series *s, struct event e)
-{
-	moment_apply(m, source_lanes(d->source), &e);
-	series_see(s, d->source, m, &e);
-}
-
-/* The figures survive the merging of buckets. A duplicate reply does not count. */
-static void test_series(void **state)
-{
-	struct dash *d = open_dash(false);
-	int16_t c1 = (int16_t)lane_client(source_lanes(d->source), 1);
-	struct moment m = { 0 };
-	struct series s;
-	double seconds;
-	(void)state;
-	series_init(&s);
-	for (int64_t i = 0; i < 400; i++) {
-		int64_t t = i * 100 * NS_PER_MS, took = (i < 200 ? 5 : 60) * NS_PER_MS;
-		if (i == 210 || i == 290)
-			feed(d, &m, &s, (struct event){ .t_ns = t, .kind = EVENT_FAULT, .src = LANE_NONE, .dst = LANE_NONE,
-				.text = i == 210 ? SLICE("cut n1 > n2") : SLICE("heal") });
-		feed(d, &m, &s, (struct event){ .t_ns = t, .kind = EVENT_CALL, .src = c1, .text = SLICE("{\"msg_id\":7}") });
-		for (int copy = 0; copy < 2; copy++)
-			feed(d, &m, &s, (struct event){ .t_ns = t + took + copy, .kind = EVENT_REPLY, .dst = c1, .arg = 7 });
-	}
-	assert_int_equal(series_sample(&s, 0, 1, &seconds).replies, 400);
-	for (int quarter = 0; quarter < 4; quarter++) {
-		struct sample x = series_sample(&s, quarter, 4, &seconds);
-		assert_in_range(x.replies * 100 / seconds, 980, 1020);
-		assert_int_equal(x.faults, quarter == 2 ? SERIES_PARTITION : 0);
-		if (quarter != 1)
-			assert_int_equal(x.slowest_ns, (quarter ? 60 : 5) * NS_PER_MS);
-	}
-	assert_int_equal(series_interval(&s, 25 * NS_PER_S, 4), 2);
-	series_done(&s);
 	close_dash(d);
 }
 
@@ -845,7 +807,7 @@ int main(void)
 		cmocka_unit_test(test_filter), cmocka_unit_test(test_moment), cmocka_unit_test(test_play),
 		cmocka_unit_test(test_causes_by_enter), cmocka_unit_test(test_mouse), cmocka_unit_test(test_report),
 		cmocka_unit_test(test_verbs), cmocka_unit_test(test_leave), cmocka_unit_test(test_nasty),
-		cmocka_unit_test(test_guide_search), cmocka_unit_test(test_wide_cursor), cmocka_unit_test(test_series),
+		cmocka_unit_test(test_guide_search), cmocka_unit_test(test_wide_cursor),
 		cmocka_unit_test(test_table), cmocka_unit_test(test_keys_act_on_the_rows_shown),
 		cmocka_unit_test(test_matches_are_highlighted),
 	};

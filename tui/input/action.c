@@ -491,6 +491,11 @@ static void do_columns(struct dash *d, const char *arg)
 		dash_say(d, true, "no node has logged anything yet");
 }
 
+static void do_plot(struct dash *d, const char *arg)
+{
+	d->pane = switched(d->pane, arg);
+}
+
 static void do_ring_view(struct dash *d, const char *arg)
 {
 	const struct board *b = &d->survey.boards.end;
@@ -962,6 +967,7 @@ const struct action all_actions[] = {
 	{ "causes", { 'c' }, "c", IN(FLOW) | ACTION_SWITCH, "causes", "mark the event's causes and effects", do_causes },
 	{ "columns", { 'v' }, "v", IN(LOGS) | ACTION_SWITCH, "columns", "a column for each node, or one list", do_columns },
 	{ "hash-ring", { 'v' }, "v", IN(NETWORK), NULL, "the nodes' hash ring, or the graph", do_ring_view },
+	{ "plot", { 'v' }, "v", IN(TIMELINE) | ACTION_SWITCH, "plot", "latency and throughput, or the bands", do_plot },
 	{ "zoom-in", { '+' }, "+", IN(TIMELINE), "zoom", "zoom in", do_zoom_in },
 	{ "zoom-out", { '-' }, "-", IN(TIMELINE), NULL, "zoom out", do_zoom_out },
 	{ "columns-left", { '{' }, "{", IN(CLUSTER), NULL, "scroll the columns left", do_columns_left },

@@ -136,7 +136,7 @@ struct dash {
 	int row;                    /* Flow: the line of the screen on which the chosen event stands */
 	int list_row;               /* another list: the rows above the selected one, or LIST_ROW_UNSET */
 	int node;                   /* whom verbs are for */
-	int pane;                   /* 1: Logs has a column for each node, Network shows its other picture.
+	int pane;                   /* 1: Logs has a column for each node, Network and Timeline show their other picture.
 	                             * Score: enum failure_page */
 	int evidence;               /* Score: which of the verdict's events */
 	int scroll;                 /* Guide, help, inspector: first line */

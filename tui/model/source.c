@@ -132,6 +132,11 @@ const char *source_path(const struct source *s)
 	return s->path;
 }
 
+struct store_run *source_run(struct source *s)
+{
+	return s->run;
+}
+
 const struct lanes *source_lanes(const struct source *s)
 {
 	return store_lanes(s->run);

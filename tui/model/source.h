@@ -25,6 +25,7 @@ void source_close(struct source *);
 bool source_refresh(struct source *);
 
 const char *source_path(const struct source *); /* borrowed until source_close */
+struct store_run *source_run(struct source *);  /* likewise */
 const struct lanes *source_lanes(const struct source *);
 uint64_t source_count(const struct source *);
 bool source_finished(const struct source *); /* it has ended, or was cut off */

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "event_types.h"
+#include "plot.h"
 
 enum { BATCH = 512 };
 
@@ -10,7 +11,7 @@ void survey_init(struct survey *s, const struct lanes *lanes)
 {
 	*s = (struct survey){ .nodes = lanes->nodes, .periods.view = -1 };
 	boards_init(&s->boards, lanes);
-	series_init(&s->series);
+	s->plot = plot_new(lanes);
 	traffic_index_init(&s->traffic, lanes->nodes);
 }
 
@@ -26,7 +27,7 @@ void survey_done(struct survey *s)
 	boards_done(&s->boards);
 	chart_index_done(&s->charts);
 	fault_rows_done(&s->fault_rows);
-	series_done(&s->series);
+	plot_free(s->plot);
 	traffic_index_done(&s->traffic);
 	*s = (struct survey){ 0 };
 }
@@ -64,8 +65,7 @@ static void note_call(struct survey *s, const struct lanes *lanes, const struct 
 		s->ops_cap = s->ops_cap ? s->ops_cap * 2 : 256;
 		s->ops = xrealloc(s->ops, s->ops_cap * sizeof *s->ops);
 	}
-	s->ops[s->ops_n++] = (struct operation){ .call_ns = e->t_ns, .call = (uint32_t)e->seq,
-		.client = e->src, .node = e->dst };
+	s->ops[s->ops_n++] = (struct operation){ .call = (uint32_t)e->seq, .client = e->src, .node = e->dst };
 	s->pending[client] = (uint32_t)s->ops_n;
 }
 
@@ -142,7 +142,7 @@ static void note(struct survey *s, struct source *source, const struct event *e)
 		keep_key(s);
 	moment_apply(&s->now, lanes, e);
 	s->end_ns = e->t_ns > s->end_ns ? e->t_ns : s->end_ns;
-	series_see(&s->series, source, &s->now, e);
+	plot_see(s->plot, &s->now, e, e->type ? source_type(source, e->type) : SLICE(""));
 	note_place(s, source, e);
 	fault_rows_add(&s->fault_rows, lanes, &s->now, e);
 	boards_see(&s->boards, lanes, e);

@@ -9,7 +9,6 @@
 #include "chart_index.h"
 #include "fault_rows.h"
 #include "periods.h"
-#include "series.h"
 #include "source.h"
 #include "traffic.h"
 
@@ -30,7 +29,6 @@ struct mark {
 };
 
 struct operation {
-	int64_t call_ns;
 	uint32_t call, reply; /* places; reply 0: none yet */
 	int16_t client, node; /* lanes */
 	bool failed;          /* the reply is an error, or reports a failed outcome */
@@ -55,7 +53,7 @@ struct survey {
 	bool clients, services; /* act in it */
 	struct boards boards;
 	struct chart_index charts;
-	struct series series;
+	struct plot *plot;      /* owned */
 	struct traffic_index traffic;
 };
 

@@ -10,16 +10,14 @@
 #include "timeline_caption.h"
 #include "view_board.h"
 #include "view_verdict.h"
+#include "view_wide.h"
 
 enum { NAME_W = 10, SCALE_H = 1, CURSOR_H = 1, LEGEND_H = 1, SIDES_LEAST = 9 /* " n1 | n2 " */ };
 
 /* The rows below those of the nodes. Each appears only if the run has something for it. */
-enum extra_row { ROW_CUTS, ROW_LINKS, ROW_FAULTS, ROW_OK, ROW_ERRORS, ROW_UNANSWERED, EXTRA_ROWS };
+enum extra_row { ROW_CUTS, ROW_LINKS, ROW_FAULTS, EXTRA_ROWS };
 
-enum sign {
-	SIGN_LEADER, SIGN_UP, SIGN_PAUSED, SIGN_CRASH, SIGN_FAULT, SIGN_OK, SIGN_ERROR, SIGN_UNANSWERED,
-		SIGN_EVIDENCE, SIGNS
-};
+enum sign { SIGN_LEADER, SIGN_UP, SIGN_PAUSED, SIGN_CRASH, SIGN_FAULT, SIGN_EVIDENCE, SIGNS };
 
 static const struct {
 	int32_t utf8, ascii;
@@ -28,8 +26,7 @@ static const struct {
 } signs[SIGNS] = {
 	[SIGN_LEADER] = { 0x2588, '#', LOOK_TONE, NULL }, [SIGN_UP] = { 0x2591, '.', LOOK_DIM, "up" },
 	[SIGN_PAUSED] = { 0x2016, '=', LOOK_YELLOW, "paused" }, [SIGN_CRASH] = { 0x2717, 'x', LOOK_RED, "crash" },
-	[SIGN_FAULT] = { 0x25c6, '*', LOOK_YELLOW, NULL }, [SIGN_OK] = { 0x2713, '+', LOOK_GREEN, NULL },
-	[SIGN_ERROR] = { 0x2717, 'x', LOOK_YELLOW, NULL }, [SIGN_UNANSWERED] = { '?', '?', LOOK_DIM, NULL },
+	[SIGN_FAULT] = { 0x25c6, '*', LOOK_YELLOW, NULL },
 	[SIGN_EVIDENCE] = { '!', '!', LOOK_RED | LOOK_REVERSE | LOOK_STRONG, "evidence" },
 };
 
@@ -43,8 +40,7 @@ struct timeline {
 	int nodes;               /* that have a row */
 	bool used[SIGNS];
 	int leader_look;         /* of the last such band, for the legend */
-	bool cited[GRID_MAX];       /* by column: the row that is being drawn has evidence there */
-	uint8_t requests[GRID_MAX]; /* by column: bits from SIGN_OK on */
+	bool cited[GRID_MAX];    /* by column: the row that is being drawn has evidence there */
 };
 
 static int x_of(const struct timeline *t, int64_t t_ns)
@@ -250,40 +246,15 @@ static void draw_faults(struct timeline *t, int y)
 			fill(t, (struct rect){ x_of(t, m->t_ns), y, 1, 1 }, SIGN_FAULT);
 }
 
-/* Returns the outcomes in the whole run, as in `requests`. */
-static unsigned collect_requests(struct timeline *t)
-{
-	const struct survey *s = &t->d->survey;
-	unsigned all = 0;
-	double columns_per_ns = (t->scale.columns - 1) / (double)(t->to_ns - t->from_ns);
-	for (const struct operation *op = s->ops; op < s->ops + s->ops_n; op++) {
-		unsigned bit = 1u << ((!op->reply ? SIGN_UNANSWERED : op->failed ? SIGN_ERROR : SIGN_OK) - SIGN_OK);
-		all |= bit;
-		if (on_axis(t, op->call_ns))
-			t->requests[(int)((double)(op->call_ns - t->from_ns) * columns_per_ns + 0.5)] |= (uint8_t)bit;
-	}
-	return all;
-}
-
-static void draw_requests(struct timeline *t, int y, enum sign sign)
-{
-	for (int i = 0; i < t->scale.columns; i++)
-		if (t->requests[i] >> (sign - SIGN_OK) & 1)
-			fill(t, (struct rect){ t->scale.x + i, y, 1, 1 }, sign);
-}
-
 static void draw_extra(struct timeline *t, enum extra_row row, int y)
 {
-	static const char *const names[] = { "partition", "network", "faults", "replies", "errors", "no reply" };
+	static const char *const names[] = { "partition", "network", "faults" };
 	const struct periods *periods = &t->d->survey.periods;
 	draw_name(t, y, LOOK_PLAIN, names[row]);
-	if (row == ROW_CUTS || row == ROW_LINKS) {
-		draw_band(t, &periods->row[row == ROW_CUTS ? PERIOD_ROW_CUTS : PERIOD_ROW_LINKS], y, 1);
-	} else if (row == ROW_FAULTS) {
+	if (row == ROW_FAULTS)
 		draw_faults(t, y);
-	} else {
-		draw_requests(t, y, (enum sign)(SIGN_OK + (row - ROW_OK)));
-	}
+	else
+		draw_band(t, &periods->row[row == ROW_CUTS ? PERIOD_ROW_CUTS : PERIOD_ROW_LINKS], y, 1);
 }
 
 /* --- around the bands --- */
@@ -349,13 +320,15 @@ void view_timeline(struct dash *d, struct grid *g, struct rect r)
 	const struct survey *s = &d->survey;
 	struct timeline t = { .d = d, .g = g, .terms = board_terms(d), .from_ns = d->from_ns };
 	r = view_verdict(d, g, r);
+	if (d->pane) {
+		view_plot(d, g, r);
+		return;
+	}
 	t.to_ns = d->to_ns > d->from_ns ? d->to_ns : s->end_ns > d->from_ns ? s->end_ns : d->from_ns + NS_PER_MS;
 	t.scale = axis_scale_of((double)t.from_ns / (double)NS_PER_S, (double)t.to_ns / (double)NS_PER_S, r.x + 1 + NAME_W,
 		r.w - NAME_W - 3);
-	unsigned outcomes = collect_requests(&t);
 	bool has[EXTRA_ROWS] = { has_period(&s->periods.row[PERIOD_ROW_CUTS]),
-		has_period(&s->periods.row[PERIOD_ROW_LINKS]),
-		has_momentary_fault(s), outcomes & 1, outcomes & 2, outcomes & 4 };
+		has_period(&s->periods.row[PERIOD_ROW_LINKS]), has_momentary_fault(s) };
 	int extras = 0;
 	for (int row = 0; row < EXTRA_ROWS; row++)
 		extras += has[row];

@@ -10,7 +10,7 @@ enum {
 };
 
 struct panes {
-	struct rect picture, flow, logs, sparklines;
+	struct rect picture, flow, logs, strip;
 	bool three_columns;
 };
 
@@ -31,7 +31,7 @@ static struct panes plan_panes(struct dash *d, struct rect r)
 {
 	struct panes p = { .three_columns =
 		d->inspector ? r.w >= INSPECTOR_COLUMN_W : r.w >= LOGS_COLUMN_W && d->survey.logs.n > 0 };
-	int h = r.h - sparklines_height(r.h), w = p.three_columns ? r.w * 3 / 4 : r.w;
+	int h = r.h - plot_strip_height(r.h), w = p.three_columns ? r.w * 3 / 4 : r.w;
 	int left = d->view == VIEW_FLOW ? w / 3 : w < INSPECTOR_COLUMN_W ? w * 3 / 5 : w / 2;
 	if (d->view == VIEW_CLUSTER)
 		left = board_width(d, left);
@@ -43,7 +43,7 @@ static struct panes plan_panes(struct dash *d, struct rect r)
 	p.flow = (struct rect){ r.x + left + 1, r.y, w - left - 1, h };
 	p.logs = p.three_columns ? (struct rect){ r.x + w + 1, r.y, r.w - w - 1, h } :
 		(struct rect){ r.x, r.y + h - logs, left, logs };
-	p.sparklines = (struct rect){ r.x, r.y + h, r.w, r.h - h };
+	p.strip = (struct rect){ r.x, r.y + h, r.w, r.h - h };
 	return p;
 }
 
@@ -70,8 +70,8 @@ void view_wide(struct dash *d, struct grid *g, struct rect r, view_fn *picture)
 {
 	struct panes p = plan_panes(d, r);
 	bool inspects = d->inspector && source_at(d->source, d->at), covers_picture = inspects && !p.three_columns;
-	if (p.sparklines.h > 0)
-		draw_pane(d, g, p.sparklines, view_sparklines);
+	if (p.strip.h > 0)
+		draw_pane(d, g, p.strip, view_plot_strip);
 	if (!inspects)
 		draw_pane(d, g, p.logs, titled_logs);
 	else

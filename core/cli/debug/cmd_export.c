@@ -89,6 +89,8 @@ static void say_what_was_left(const struct options *o, uint64_t shown, uint64_t 
 			(unsigned long long)shown, shown == 1 ? "" : "s", (unsigned long long)left);
 	else if (shown == 0 && strcmp(o->format->name, "edn") == 0)
 		fprintf(stderr, "dlab export: this run has no client operations\n");
+	else if (shown == 0 && strcmp(o->format->name, "plot") == 0)
+		fprintf(stderr, "dlab export: the plot has no client requests\n");
 	else if (shown == 0)
 		fprintf(stderr, "dlab export: no event matches the selected time range, nodes and types\n");
 }
@@ -158,8 +160,8 @@ static int run(int argc, char **argv)
 }
 
 static const struct cmd_option options[] = {
-	{ .name = "as", .value = "FORMAT", .choices = "json shiviz mermaid svg html player otlp edn",
-	  .help = "json, shiviz, mermaid, svg, html, player, otlp or edn" },
+	{ .name = "as", .value = "FORMAT", .choices = "json shiviz mermaid svg plot html player otlp edn",
+	  .help = "json, shiviz, mermaid, svg, plot, html, player, otlp or edn" },
 	{ .name = "output", .letter = 'o', .value = "FILE", .choices = "@files",
 	  .help = "write to FILE instead of stdout" },
 	{ .name = "from", .value = "S", .help = "start S seconds into the run" },
@@ -190,8 +192,9 @@ const struct command cmd_export = {
 		"`shiviz` writes a log that ShiViz loads directly. Line 1 is the regular expression that parses it.\n"
 		"Its vector clocks count only exported events. A lost message appears as an event of its sender.\n"
 		"`mermaid` writes a sequence diagram for a Markdown page, and `svg` a space-time diagram.\n"
+		"`plot` writes an SVG image of the clients' latency and throughput over time, with the faults as bands.\n"
 		"`html` writes a self-contained page with the verdict and a player (Space plays, Left and Right step,\n"
-		"/ searches). The page loads no other files and runs only its own script. It also has a diagram, the last\n"
+		"/ searches). The page loads no other files and runs only its own script. It also has the plot, a diagram, the last\n"
 		"200 log lines (of all nodes, or those given with --node) and the commands that reproduce the run.\n"
 		"For a demo's run, `html` writes a page that steps through its captions and pictures, unless options\n"
 		"select events. `player` writes the page with the player for any run.\n"

@@ -7,6 +7,7 @@
 
 #include "event_types.h"
 #include "node_steps.h"
+#include "store_ops.h"
 #include "store_origin.h"
 #include "store_tables.h"
 
@@ -429,6 +430,8 @@ struct loading {
 	struct store_loaded *to;   /* borrowed */
 	uint64_t text_left;        /* bytes of text that the file can hold: more is a forgery */
 	uint16_t type[TYPES_MAX];  /* the trace's number of each type of the file */
+	store_op_visitor *visit;   /* for store_each_op, which has no `to` */
+	void *ctx;
 	struct err *err;
 };
 
@@ -478,10 +481,10 @@ static int load_event(struct loading *l, sqlite3_stmt *q, uint64_t n)
 
 static int check_op(struct loading *l, sqlite3_stmt *q)
 {
-	int64_t events = (int64_t)trace_count(l->to->trace);
+	int64_t events = l->to ? (int64_t)trace_count(l->to->trace) : (int64_t)EVENTS_LIMIT;
 	const struct range ranges[] = {
 		{ "client", O_CLIENT, 0, CLIENTS_MAX - 1 },
-		{ "node", O_NODE, 0, l->to->lanes.nodes - 1 },
+		{ "node", O_NODE, 0, l->r->lanes.nodes - 1 },
 		{ "status", O_STATUS, OP_PENDING, OP_SKIPPED },
 		{ "code", O_CODE, INT16_MIN, INT16_MAX },
 		{ "ordinal", O_ORDINAL, 0, UINT32_MAX },
@@ -501,15 +504,10 @@ static int check_op(struct loading *l, sqlite3_stmt *q)
 	return 0;
 }
 
-static int load_op(struct loading *l, sqlite3_stmt *q, uint64_t n)
+static struct op op_numbers(sqlite3_stmt *q)
 {
-	(void)n;
-	struct slice f, request, answer;
-	if (check_op(l, q) || load_text(l, column_slice(q, O_F), &f) || load_text(l, column_slice(q, O_REQUEST), &request) ||
-	    load_text(l, column_slice(q, O_ANSWER), &answer))
-		return -1;
-	*history_add(l->to->history) = (struct op){
-		.f = f.s ? f.s : "",
+	return (struct op){
+		.f = "",
 		.client = sqlite3_column_int(q, O_CLIENT),
 		.node = sqlite3_column_int(q, O_NODE),
 		.final = sqlite3_column_int(q, O_FINAL) != 0,
@@ -521,13 +519,29 @@ static int load_op(struct loading *l, sqlite3_stmt *q, uint64_t n)
 		.value = sqlite3_column_int64(q, O_VALUE),
 		.extra = sqlite3_column_int64(q, O_EXTRA),
 		.result = sqlite3_column_int64(q, O_RESULT),
-		.request = request,
-		.answer = answer,
 		.call_ns = sqlite3_column_int64(q, O_CALL_NS),
 		.return_ns = sqlite3_column_int64(q, O_RETURN_NS),
 		.call_seq = (uint64_t)sqlite3_column_int64(q, O_CALL_SEQ),
 		.return_seq = (uint64_t)sqlite3_column_int64(q, O_RETURN_SEQ),
 	};
+}
+
+static int load_op(struct loading *l, sqlite3_stmt *q, uint64_t n)
+{
+	(void)n;
+	struct op op = op_numbers(q);
+	struct slice f = column_slice(q, O_F);
+	if (check_op(l, q))
+		return -1;
+	if (l->visit) {
+		l->visit(l->ctx, &op, f);
+		return 0;
+	}
+	if (load_text(l, f, &f) || load_text(l, column_slice(q, O_REQUEST), &op.request) ||
+	    load_text(l, column_slice(q, O_ANSWER), &op.answer))
+		return -1;
+	op.f = f.s ? f.s : "";
+	*history_add(l->to->history) = op;
 	return 0;
 }
 
@@ -549,6 +563,12 @@ static int load_table(struct loading *l, const char *table, const char *sql,
 		result = read_failed(l->r, l->err);
 	sqlite3_finalize(q);
 	return result;
+}
+
+int store_each_op(struct store_run *r, store_op_visitor *visit, void *ctx, struct err *err)
+{
+	struct loading l = { .r = r, .visit = visit, .ctx = ctx, .err = err };
+	return load_table(&l, "ops", "SELECT * FROM ops ORDER BY n", load_op);
 }
 
 int store_load(struct store_run *r, struct store_loaded *to, struct err *err)

@@ -1,0 +1,220 @@
+/* plot.c - collects a run's requests and faults. */
+#include "plot.h"
+
+#include <stdlib.h>
+
+#include "compare.h"
+#include "field.h"
+#include "proto.h"
+#include "reachability.h"
+#include "store_ops.h"
+
+enum { USUAL_TIMEOUT_S = 5, FIRST_POLLER = CLIENTS_MAX - NODES_MAX };
+
+const char *const plot_outcome_names[PLOT_OUTCOMES] = { "ok", "error", "timeout", "waiting" };
+const char *const plot_fault_names[PLOT_FAULTS] = { "other", "network", "partition", "pause", "crash" };
+
+struct plot *plot_new(const struct lanes *lanes)
+{
+	struct plot *p = xcalloc(1, sizeof *p);
+	p->lanes = lanes;
+	p->timeout_ns = USUAL_TIMEOUT_S * NS_PER_S;
+	return p;
+}
+
+void plot_free(struct plot *p)
+{
+	if (!p)
+		return;
+	for (struct plot_bands *row = p->faults; row < p->faults + PLOT_FAULTS; row++) {
+		for (size_t i = 0; i < row->n; i++)
+			free(row->band[i].label);
+		free(row->band);
+	}
+	free(p->requests);
+	free(p->messages_ns);
+	free(p);
+}
+
+/* Makes room for one more item. The capacity doubles whenever `n` is a power of two. */
+static void *grown(void *items, size_t n, size_t size)
+{
+	return n & (n - 1) ? items : xrealloc(items, (n ? 2 * n : 1) * size);
+}
+
+/* --- requests --- */
+
+/* The grader's polls and the setup of the nodes are not part of the workload. */
+static bool is_workload(int client, struct slice type)
+{
+	return client >= 0 && client < FIRST_POLLER && !slice_is(type, "init") && !slice_is(type, "topology");
+}
+
+/* A client has one request at a time, so an unanswered one before this has timed out. */
+static struct plot_request *add_request(struct plot *p, struct plot_client *c, int node, int64_t t_ns)
+{
+	struct plot_request *before = c->request ? &p->requests[c->request - 1] : NULL;
+	if (before && before->outcome >= PLOT_TIMEOUT) {
+		before->outcome = PLOT_TIMEOUT;
+		if (t_ns > before->sent_ns && t_ns - before->sent_ns < p->timeout_ns)
+			p->timeout_ns = t_ns - before->sent_ns;
+	}
+	p->requests = grown(p->requests, p->requests_n, sizeof *p->requests);
+	p->requests[p->requests_n] = (struct plot_request){ t_ns, t_ns, (int16_t)node, PLOT_WAITING, false };
+	c->request = ++p->requests_n;
+	return &p->requests[c->request - 1];
+}
+
+static void set_reply(struct plot_request *r, int64_t t_ns, bool is_error, int64_t code)
+{
+	r->end_ns = t_ns > r->sent_ns ? t_ns : r->sent_ns;
+	r->is_negative = is_error && (code == ERROR_NO_KEY || code == ERROR_KEY_EXISTS || code == ERROR_PRECONDITION);
+	r->outcome = is_error && !r->is_negative ? PLOT_ERROR : PLOT_OK;
+}
+
+/* A client of Byzantine replicas sends one request to all of them, and needs f + 1 replies. */
+static void see_request(struct plot *p, struct plot_client *c, const struct event *e)
+{
+	uint64_t hash = hash_bytes(1, e->text.s, e->text.n);
+	if (hash == c->body_hash && e->dst != c->node) {
+		c->replies_due = (p->lanes->nodes - 1) / 3 + 1;
+		p->copies++;
+		return;
+	}
+	*c = (struct plot_client){ c->request, e->seq, hash, e->dst, 1 };
+	p->calls++;
+	if (!p->has_history)
+		add_request(p, c, e->dst, e->t_ns);
+}
+
+static void see_reply(struct plot *p, struct plot_client *c, const struct event *e, bool is_error)
+{
+	if (!p->has_history && c->replies_due > 0 && e->request >= c->seq && --c->replies_due == 0)
+		set_reply(&p->requests[c->request - 1], e->t_ns, is_error, is_error ? field_int_or(e->text, "code", 0) : 0);
+}
+
+static void take_op(void *plot, const struct op *op, struct slice type)
+{
+	struct plot *p = plot;
+	if (!p->has_history) {
+		p->has_history = true;
+		p->requests_n = 0;
+		p->timeout_ns = USUAL_TIMEOUT_S * NS_PER_S;
+		memset(p->client, 0, sizeof p->client);
+	}
+	if (!is_workload(op->client, type) || op->status == OP_SKIPPED || !op->call_seq)
+		return;
+	struct plot_request *r = add_request(p, &p->client[op->client], op->node, op->call_ns);
+	if (op->return_ns != INT64_MAX)
+		set_reply(r, op->return_ns, op->status != OP_OK, op->code);
+	else if (op->status != OP_PENDING)
+		r->outcome = PLOT_TIMEOUT;
+}
+
+int plot_read_history(struct plot *p, struct store_run *run, struct err *e)
+{
+	return p->has_history ? 0 : store_each_op(run, take_op, p, e);
+}
+
+/* --- faults --- */
+
+static void add_band(struct plot_bands *row, struct plot_band band)
+{
+	row->band = grown(row->band, row->n, sizeof *row->band);
+	row->band[row->n++] = band;
+}
+
+/* Ends the row's band if the label has changed, begins the next unless it is empty, and clears the label. A partition
+ * is made of several faults at one instant, so only the last band of an instant is kept. */
+static void set_band(struct plot_bands *row, int64_t t_ns, lane_set nodes, struct buf *label)
+{
+	struct plot_band *open = row->n && row->band[row->n - 1].to_ns == INT64_MAX ? &row->band[row->n - 1] : NULL;
+	if (!open || open->nodes != nodes || strcmp(open->label, buf_cstr(label)) != 0) {
+		if (open)
+			open->to_ns = t_ns;
+		if (open && open->from_ns == t_ns && label->n)
+			free(row->band[--row->n].label);
+		if (label->n)
+			add_band(row, (struct plot_band){ t_ns, INT64_MAX, nodes, xstrdup(buf_cstr(label)) });
+	}
+	buf_done(label);
+}
+
+static void set_node_band(struct plot *p, enum plot_fault kind, int64_t t_ns, lane_set nodes)
+{
+	struct buf label = BUF_EMPTY;
+	reachability_print_names(&label, p->lanes, nodes);
+	buf_str(&label, !nodes ? "" : kind == PLOT_CRASH ? " down" : " paused");
+	set_band(&p->faults[kind], t_ns, nodes, &label);
+}
+
+static void see_node(struct plot *p, const struct moment *m, const struct event *e)
+{
+	lane_set paused = 0;
+	if (e->kind == EVENT_START || e->kind == EVENT_EXIT)
+		p->crashed = e->kind == EVENT_EXIT ? p->crashed | lane_bit(e->src) : p->crashed & ~lane_bit(e->src);
+	for (int n = 0; n < p->lanes->nodes; n++)
+		paused |= m->node[n].life == LIFE_PAUSED && !m->node[n].scripted ? lane_bit(n) : 0;
+	set_node_band(p, PLOT_CRASH, e->t_ns, p->crashed);
+	set_node_band(p, PLOT_PAUSE, e->t_ns, paused);
+}
+
+static lane_set minorities(const struct moment *m, int nodes)
+{
+	int side[NODES_MAX], order[NODES_MAX];
+	lane_set found = 0;
+	for (int which = reachability_sides(m, nodes, side, order); which-- > 0;) {
+		lane_set members = reachability_members(side, nodes, which);
+		found |= 2 * lane_set_count(members) <= nodes ? members : 0;
+	}
+	return found;
+}
+
+void plot_print_band(struct buf *b, const struct plot *p, const struct plot_band *band, double characters)
+{
+	if ((double)strlen(band->label) <= characters)
+		buf_str(b, band->label);
+	else if (band->nodes)
+		reachability_print_names(b, p->lanes, band->nodes);
+	else
+		buf_printf(b, "%.*s...", (int)strcspn(band->label, " ,"), band->label);
+	if ((double)b->n > characters)
+		buf_done(b);
+}
+
+/* The grader's probes are no faults. */
+static void see_fault(struct plot *p, const struct moment *m, const struct event *e)
+{
+	static const char prefix[] = "partition ";
+	struct buf cuts = BUF_EMPTY, label = BUF_EMPTY;
+	int peers = p->lanes->nodes + SERVICES;
+	if (!m->is_probe)
+		reachability_print_cuts(&cuts, m, p->lanes, peers);
+	buf_str(&label, buf_cstr(&cuts) + (starts_with(buf_cstr(&cuts), prefix) ? strlen(prefix) : 0));
+	set_band(&p->faults[PLOT_PARTITION], e->t_ns, label.n ? minorities(m, p->lanes->nodes) : 0, &label);
+	buf_done(&cuts);
+	for (int kind = FAULT_LATENCY; kind < FAULT_KIND_COUNT && !m->is_probe; kind++)
+		if (moment_has_fault(m, kind, peers))
+			buf_printf(&label, "%s%s", label.n ? ", " : "", kind == FAULT_LATENCY ? "delay" : fault_kind_name(kind));
+	set_band(&p->faults[PLOT_NETWORK], e->t_ns, 0, &label);
+	if (!m->is_probe && fault_is_momentary((int)e->arg))
+		add_band(&p->faults[PLOT_OTHER], (struct plot_band){ e->t_ns, e->t_ns, 0, xstrdup("") });
+}
+
+void plot_see(struct plot *p, const struct moment *m, const struct event *e, struct slice type)
+{
+	int sender = e->src - lane_client(p->lanes, 0), receiver = e->dst - lane_client(p->lanes, 0);
+	bool is_message = e->kind == EVENT_SEND || e->kind == EVENT_CALL, of_node = lane_is_node(p->lanes, e->src);
+	if (is_message && of_node) {
+		p->messages_ns = grown(p->messages_ns, p->messages_n, sizeof *p->messages_ns);
+		p->messages_ns[p->messages_n++] = e->t_ns;
+	} else if (is_message && is_workload(sender, type) && lane_is_node(p->lanes, e->dst)) {
+		see_request(p, &p->client[sender], e);
+	} else if (e->kind == EVENT_REPLY && is_workload(receiver, type)) {
+		see_reply(p, &p->client[receiver], e, slice_is(type, "error"));
+	} else if (e->kind == EVENT_FAULT) {
+		see_fault(p, m, e);
+	} else if (of_node && PLOT_KINDS >> e->kind & 1) {
+		see_node(p, m, e);
+	}
+}
