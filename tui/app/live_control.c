@@ -10,7 +10,6 @@
 #include "demo_session.h"
 #include "fault_restore.h"
 #include "injection.h"
-#include "live_lie.h"
 #include "shorten.h"
 #include "source_save.h"
 #include "workspace.h"
@@ -357,8 +356,7 @@ int control_save(struct live_control *c, const char *path, struct err *e)
 {
 	const struct scenario *demo = c->presenter->run.demo;
 	const struct lab *lab = inject_state(c->dash).lab;
-	bool may_lie = lie_find_test(lab, SLICE_NONE, e); /* the file must then name the lab */
-	struct recording r = { .lab = demo ? demo->lab : may_lie ? lab->id : NULL };
+	struct recording r = { .lab = demo ? demo->lab : lab ? lab->id : NULL };
 	struct demo_script script = { 0 };
 	if (in_branch(c) && c->branch.n && c->dash->live_sim) {
 		script_of_branch(c, &script);

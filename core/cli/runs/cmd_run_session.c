@@ -382,13 +382,25 @@ static void do_save(struct session *s, struct slice path)
 	struct recording r = { .config = p->cluster.config, .lanes = &p->lanes, .argv = p->spec->argv, .cwd = p->spec->cwd,
 		.seed = p->spec->seed, .latency_ns = p->test->network.mean_ns, .sockets = p->lab->kind == LAB_SOCKETS,
 		.test_run = p->spec->take_over ? s->origin : NULL, .forked_ns = p->spec->take_over_ns,
-		.disk = p->cluster.has_disks, .lab = lie_find_test(named_lab(p), SLICE_NONE, &e) ? named_lab(p)->id : NULL };
+		.disk = p->cluster.has_disks, .lab = named_lab(p) ? named_lab(p)->id : NULL };
 	for (uint64_t q = 1; q <= trace_count(p->trace); q++)
 		recording_add(&r, trace_at(p->trace, q));
 	if (recording_save(&r, path, play_now(p), &e) == 0)
 		say(s, "saved the scenario %.*s", SLICE_ARG(path));
 	else
 		complain(s, e.text);
+}
+
+/* A message is lost on arrival. One that is already in flight arrives now, so that it is no longer listed. */
+static void expedite_loss(struct play *p, struct fault f, uint64_t fault_seq)
+{
+	const struct event *e = trace_at(p->trace, fault_seq);
+	f.kind = FAULT_DELIVER;
+	if (!message_fault_is_pending(p->trace, e) || is_waiting(p->trace, e))
+		return;
+	if (p->ops->fault(p->fabric, &f, &p->err) != 0)
+		play_stop_world(p);
+	play_pump(p, play_now(p));
 }
 
 /* Faults are recorded and never left out, and a node may be down as long as one likes. */
@@ -404,9 +416,12 @@ static void do_fault(struct session *s, struct slice line)
 		complain(s, e.text);
 	if (n > 0 && (f->kind == FAULT_HEAL || f->kind == FAULT_RELEASE))
 		say_missed(s, f);
+	uint64_t first_seq = trace_count(p->trace) + 1;
 	for (int i = 0; i < n; i++)
 		play_fault_quietly(p, &f[i]);
 	play_pump(p, play_now(p));
+	if (n > 0 && f->kind == FAULT_LOSE && f->number && p->ops->deterministic)
+		expedite_loss(p, *f, first_seq);
 }
 
 /* Into the trace, before it is done. */
