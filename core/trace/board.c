@@ -395,7 +395,7 @@ static struct slice write_values(char *to, size_t cap, struct slice body)
 		if (slice_is(key, "type") || is_opaque || is_envelope(key) || text.n > cap)
 			continue;
 		buf_printf(&text, "%s%.*s ", n++ ? " " : "", SLICE_ARG(key));
-		add_value(&text, only = value);
+		add_value(&text, only = slice_is(value, "[]") ? SLICE("none") : value);
 		name = key;
 	}
 	bool alone = n == 1 && !json_member(body, "probes").n; /* alone, the cost of a read would look like its result */
@@ -454,6 +454,8 @@ static void see_reply(struct board *b, const struct event *e)
 		a->answered = true;
 		a->reply_ms = ms_of(e);
 		a->refused = field_is(e->text, "type", "error");
+		struct slice code = field_value(e->text, "code");
+		a->indefinite = a->refused && (slice_is(code, "0") || slice_is(code, "13"));
 		struct slice why = field_value(e->text, "text");
 		if (a->refused && why.n)
 			shorten_copy(a->told, sizeof a->told, plain(why, room, sizeof room));
@@ -508,7 +510,8 @@ void board_apply(struct board *b, const struct lanes *lanes, const struct event 
 	if (!(BOARD_KINDS >> e->kind & 1))
 		return;
 	bool node = lane_is_node(lanes, e->src);
-	bool asked = e->kind == EVENT_CALL || e->kind == EVENT_REPLY;
+	bool is_held = e->kind == EVENT_SEND && lane_is_client(lanes, e->src); /* a request to a paused node */
+	bool asked = e->kind == EVENT_CALL || e->kind == EVENT_REPLY || is_held;
 	if (e->kind == EVENT_START && node)
 		forget_node(b, e->src);
 	if (!asked && !(node && event_is_report(e->kind)))
@@ -516,6 +519,7 @@ void board_apply(struct board *b, const struct lanes *lanes, const struct event 
 	if (!e->text.n || e->text.s[0] != '{' || !json_valid(e->text, NULL)) /* a stranger's run file may hold anything */
 		return;
 	switch (e->kind) {
+	case EVENT_SEND:
 	case EVENT_CALL: see_call(b, lanes, e); return;
 	case EVENT_REPLY: see_reply(b, e); return;
 	case EVENT_STATE: see_state(b, lanes, e); return;

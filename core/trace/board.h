@@ -16,8 +16,8 @@ enum {
 	BOARD_COLUMNS = 128, /* with more, the oldest are forgotten */
 	BOARD_GROUPS = 8,
 	BOARD_TONES = 200,
-	BOARD_ASKS = 8,
-	BOARD_VALUES = 32,   /* bytes of the values of a request or reply */
+	BOARD_ASKS = 16,
+	BOARD_VALUES = 48,   /* bytes of the values of a request or reply */
 	BOARD_ERROR = 64,    /* bytes of an error's text */
 	BOARD_TEXT = 20      /* bytes of a text, with its NUL: what is longer is shortened */
 };
@@ -78,6 +78,7 @@ struct board_ask {
 	int16_t client, node;
 	bool answered;
 	bool refused; /* the reply is an error, or reports a failed outcome */
+	bool indefinite; /* after that error, the request may still have taken effect */
 };
 
 /* How a colour came into it: a term, an owner, a version. */
@@ -109,7 +110,7 @@ void board_copy(struct board *to, const struct board *from);
 size_t board_bytes(const struct board *);
 /* The kinds of events that can change a board, as bits. board_apply takes only `seq` from the others. */
 #define BOARD_KINDS (UINT64_C(1) << EVENT_START | UINT64_C(1) << EVENT_CALL | UINT64_C(1) << EVENT_REPLY | \
-	UINT64_C(1) << EVENT_STATE | UINT64_C(1) << EVENT_APPLY | UINT64_C(1) << EVENT_SHOW)
+	UINT64_C(1) << EVENT_SEND | UINT64_C(1) << EVENT_STATE | UINT64_C(1) << EVENT_APPLY | UINT64_C(1) << EVENT_SHOW)
 /* The next event, in order. */
 void board_apply(struct board *, const struct lanes *, const struct event *);
 

@@ -8,11 +8,11 @@ struct latest_change {
 	uint64_t listed[NODES_MAX]; /* the event at which each node last listed its keys */
 };
 
-/* Until a node lists its keys, only the way of a request is known. */
+/* Until a node lists its keys, only the way of a request is known. That explains a failure, but not where a key is. */
 static void arrived(const struct observation *o)
 {
 	bool routed = lane_is_node(o->lanes, o->peer);
-	if (o->event->request)
+	if (o->event->request || !o->subject[OWNERS])
 		return;
 	struct chart_column *c = picture_column(o, OWNERS, picture_field(o->body, "key").s, 0);
 	if (c && !*chart_cell(c, o->node)->text.s)
@@ -81,7 +81,6 @@ static void reply(const struct observation *o)
 const struct lab_picture shard_picture = {
 	.table = { { "Load: the keys that each node last listed", "number of", ROWS_NODE_HISTORY },
 		{ "Where each key was routed, and who last listed it as stored", "key", ROWS_NODE_STATE } },
-	.before_board = true,
 	.timeline = "Requests and their routing", .shows = TIMELINE_REQUESTS | TIMELINE_MESSAGES,
 	.memory = sizeof(struct latest_change), .request = arrived, .receive = arrived, .reply = reply,
 };

@@ -54,6 +54,8 @@ static void step(const struct observation *o)
 	if (!c)
 		return;
 	int look = sent ? CHART_BLUE | CHART_FILLED : received ? CHART_GREEN | CHART_FILLED : CHART_TAN;
+	if (o->lanes->nodes > 1)
+		put(o, c, "server", CHART_PLAIN, lane_name(o->lanes, o->node));
 	picture_row(o, 0, "total sent");
 	picture_row(o, 0, "last sent");
 	bool silent = !*chart_cell(c, picture_row(o, 0, "last received"))->text.s && !received;
@@ -65,6 +67,8 @@ static void step(const struct observation *o)
 		put(o, c, "last received", look, chart_text_of(text).s);
 	if (eof && silent)
 		put(o, c, "last received", CHART_ORANGE, "no reply");
+	if (take_prefix(&text, "could not connect: "))
+		put(o, c, "last received", CHART_ORANGE, chart_text_of(text).s);
 	if (eof || (!sent && !received))
 		put(o, c, "last other step", CHART_TAN, eof ? "server closed" : chart_text_of(text).s);
 	int client = lane_find(o->lanes, name);

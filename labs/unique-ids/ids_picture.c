@@ -26,5 +26,6 @@ static void reply(const struct observation *o)
 
 const struct lab_picture ids_picture = {
 	.table = { { "The IDs that each node has issued", "", ROWS_NODE_HISTORY } },
-	.timeline = "Requests and restarts", .shows = TIMELINE_REQUESTS | TIMELINE_MESSAGES, .reply = reply,
+	.timeline = "Requests and restarts", .shows = TIMELINE_REQUESTS | TIMELINE_MESSAGES, .before_board = true,
+	.reply = reply,
 };

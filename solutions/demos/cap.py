@@ -47,16 +47,13 @@ class DrawnCap(cap.Cap):
         peer = self.node.node_ids[place - 1]
         return {"at": f"{register}.{peer}", **({} if self.hears(peer) else UNREACHABLE)} if place else None
 
-    def distant_peers(self) -> Optional[str]:
-        """Says which nodes it hears, or does not hear, although the link towards them suggests otherwise."""
-        names = self.node.node_ids
-        place = names.index(self.node.node_id)
-        remarks = []
-        for other, peer in enumerate(names):
-            hop = names[place + (other > place) - (other < place)]
-            if self.hears(peer) != self.hears(hop):
-                remarks.append(f"{'hears' if self.hears(peer) else 'cannot hear'} {peer}")
-        return ", ".join(remarks) or None
+    def heard_peers(self) -> list[str]:
+        return [peer for peer in self.peers if self.hears(peer)]
+
+    def reach(self) -> Optional[str]:
+        """The picture has only the links between neighbours."""
+        heard = self.heard_peers()
+        return None if heard == self.peers else f"hears {' '.join(heard) or 'no node'}"
 
     def items(self, register: str) -> Iterator[Item]:
         """The nodes form a row. The last has its result beside it, and the others inside."""
@@ -65,7 +62,7 @@ class DrawnCap(cap.Cap):
         is_last = me == self.node.node_ids[-1]
         detail = f"{result.text['from']['label']}: {result.text['label']}" if result and not is_last else None
         yield item(f"{register}.{me}", f"{me}: x = {value}", layer=self.node.node_ids.index(me), row=0,
-                   links=self.link(register), colour=COLOURS[value % 4], detail=detail or self.distant_peers())
+                   links=self.link(register), colour=COLOURS[value % 4], detail=detail or self.reach())
         if result and is_last:
             yield result
 
@@ -75,11 +72,11 @@ class DrawnCap(cap.Cap):
         keys = {"layer": len(self.node.node_ids), "row": 0, "from_": {"at": copy, "label": name}}
         if reply["type"] == "error":
             label, detail = ERRORS.get(reply["code"], ("refused", "bad request"))
-            if max(self.heard_ms.values(), default=0) > self.replied_ms[register]:
+            if 1 + sum(ms > self.replied_ms[register] for ms in self.heard_ms.values()) >= self.quorum():
                 return item(copy + ".result", f"earlier: {label}", mark="faint", **keys)
             return item(copy + ".result", label, detail=detail, mark="gone", **keys)
         detail = "local copy" if register == "ap" else "majority"
-        if register == "ap" and not all(self.hears(peer) for peer in self.heard_ms):
+        if register == "ap" and self.reach():
             detail = "maybe stale"
         return item(copy + ".result", f"returns {reply['value']}", colour=COLOURS[reply["value"] % 4],
                     detail=detail, **keys)

@@ -1,4 +1,5 @@
-"""What the demo nodes share. A demo node subclasses a Python reference solution, and only adds drawing:
+"""What the demo nodes share. A demo node subclasses a Python reference solution, and only adds drawing. Those in
+core/cli/runs/live_defaults.c also serve `dlab run`, so their pictures must stay true after any fault or request.
 
     from drawing import Picture, after_each_event, item, reference
     swim = reference("swim")
@@ -50,6 +51,11 @@ def item(at: object, label: object = None, tone: str | int | None = None, settle
     return Item(str(at), {key.rstrip("_"): value for key, value in keys.items() if value is not None}, tone, settled)
 
 
+def own_row(node: Any, label: str, **keys: Any) -> Item:
+    """Declares the node's row in a `levels` picture."""
+    return item(node.node_id, label, row=node.node_id, empty=True, rank=node.node_ids.index(node.node_id), **keys)
+
+
 class Picture:
     """This node's part of a picture, such as "graph:overlay"."""
 
@@ -93,3 +99,14 @@ def before_each_reply(node: Any, note: Callable[[dict[str, Any], dict[str, Any]]
         return reply(msg, body)
 
     node.reply = note_and_reply
+
+
+def announce(node: Any, text: str) -> None:
+    """A log line that a live run also lists below its picture."""
+    node.log("! " + text)
+
+
+def announce_logs(node: Any, *phrases: str) -> None:
+    """Announces the reference's log lines that contain one of the phrases."""
+    log = node.log
+    node.log = lambda text: log("! " + text if any(phrase in text for phrase in phrases) else text)

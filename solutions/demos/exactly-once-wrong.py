@@ -11,10 +11,10 @@ class Forgetful(demo.DrawnNode):
         self.script.seen.clear()
         super().on_apply(msg)
 
-    def arrival(self, k, request, applied):
-        repeated = any(earlier["key"] == request["key"] for earlier, _ in self.arrivals[:k - 1])
-        return demo.item(f"arrival{k}", "applied AGAIN" if repeated else "applied",
-                         colour="orange" if repeated else "green", **self.place(k, request, applied))
+    def arrival(self, copy):
+        repeated = copy["number"] > 1
+        return demo.item("arrival" + copy["name"], "applied AGAIN" if repeated else "applied",
+                         colour="orange" if repeated else "green", **self.place(copy))
 
 
 demo.main(Forgetful)

@@ -1,72 +1,91 @@
-"""The node of the quorum demo: the reference solution, which also draws the history of the key "cart", as in figure 3
-of the Dynamo paper, and the versions that each replica stores."""
+"""The node of the quorum demo: the reference solution, which also draws the history of each key, as in figure 3 of
+the Dynamo paper, and the versions that each replica stores."""
 from collections.abc import Iterator
 
-from drawing import Item, Picture, after_each_event, item, reference
+from drawing import Item, Picture, after_each_event, announce_logs, before_each_reply, item, reference
 
 quorum = reference("quorum")
-KEY = "cart"
+SHOWN = 3  # puts of each node
+
+
+def vertex(key: str, dot: str) -> str:
+    """Scenarios name the versions of the demo's cart by their dots."""
+    return dot if key == "cart" else f"{dot} {key}"
+
+
+def describe(key: str, state: dict) -> str:
+    return f"{key} = {' and '.join(map(str, state['values'].values()))}" if state["values"] else f"{key} deleted"
 
 
 class DrawnQuorum(quorum.Quorum):
     def __init__(self, node):
         super().__init__(node)
-        self.written: dict[str, dict] = {}  # dot -> value, replaced versions and write quorum, of the puts made here
-        self.read: list[int] = []           # what the latest get here returned, until the next put
-        self.acks: list[str] = []           # of the latest write here
-        self.reply, node.reply = node.reply, self.note_reply
-        history, stored = Picture(node, "graph:versions of the cart"), Picture(node, "levels:what each replica stores")
+        self.puts: list[dict] = []  # that this node has coordinated
+        self.read = None  # the latest get here, until the next put
+        before_each_reply(node, self.note_reply)
+        announce_logs(node, "gave up", "read repair", "hint")
+        history, stored = Picture(node, "graph:puts and their versions"), Picture(node, "levels:what each node stores")
         after_each_event(node, lambda: (history.draw(self.history()), stored.draw(self.stored())))
 
     def note_reply(self, msg, body):
-        if body["type"] == "get_ok" and msg["body"].get("key") == KEY:
-            self.read = body["values"]
-        self.reply(msg, body)
+        if body["type"] == "get_ok":
+            key, values = msg["body"]["key"], body["values"]
+            self.read = item("get", f"get {key} at {self.node.node_id}", colour="tan",
+                             detail=f"returned {' and '.join(map(str, values)) or 'nothing'}",
+                             from_=[vertex(key, dot) for dot, value in self.versions(key).items() if value in values])
 
-    def versions(self) -> dict[str, int]:
-        return self.states.get(KEY, quorum.empty())["values"]
+    def versions(self, key: str) -> dict[str, int]:
+        return self.states.get(key, quorum.empty())["values"]
 
     def keep(self, key, state):
         super().keep(key, state)
-        values = " and ".join(map(str, state["values"].values())) or "nothing"
-        self.node.log(f"stores {key} = {values}" + (": concurrent siblings" if len(state["values"]) > 1 else ""))
+        self.node.log(f"stores {describe(key, state)}" + (": concurrent siblings" if len(state["values"]) > 1 else ""))
 
     def write(self, key, context, values):
-        before = self.versions()
+        before, me = self.versions(key), self.node.node_id
         super().write(key, context, values)
-        self.acks = []
-        for dot in self.versions().keys() - before.keys():
-            replaced = sorted(before.keys() - self.versions().keys())
-            self.written[dot] = {"value": self.versions()[dot], "replaced": replaced, "acks": self.acks}
-        if key == KEY:
-            self.read = []
+        self.puts.append({"key": key, "dot": f"{me}:{self.states[key]['seen'][me]}", "values": values, "acks": [me],
+                          "replaced": sorted(before.keys() - self.versions(key).keys())})
+        self.read = None
 
     def store(self, name, key, state, confirm, turn):
-        acks = self.acks
+        acks = self.puts[-1]["acks"]
 
         def counted(replica, answer):
-            if len(acks) + 1 < self.w:
+            is_new = confirm(replica, answer)
+            if is_new and len(acks) < self.w:
                 acks.append(replica)
-            return confirm(replica, answer)
+            return is_new
         super().store(name, key, state, counted, turn)
 
     def history(self) -> Iterator[Item]:
-        me = self.node.node_id
-        for dot, put in self.written.items():
-            is_sibling = dot in self.versions() and len(self.versions()) > 1
-            yield item(dot, f"cart {put['value']}", tone=put["value"], mark="focus" if is_sibling else None,
-                       heading="concurrent siblings" if is_sibling else None,
-                       detail=f"W={self.w}: {' '.join(sorted([me, *put['acks']]))}",
-                       from_=[{"at": old, "label": f"put at {me}"} for old in put["replaced"]])
+        for put in self.puts[-SHOWN:]:
+            key, acks = put["key"], " ".join(sorted(put["acks"]))
+            is_sibling = put["dot"] in self.versions(key) and len(self.versions(key)) > 1
+            value = put["values"][0] if put["values"] else None
+            yield item(vertex(key, put["dot"]), f"delete {key}" if value is None else f"{key} = {value}", tone=value,
+                       mark="focus" if is_sibling else None, heading="concurrent siblings" if is_sibling else None,
+                       detail=f"W={self.w}: {acks}" if len(put["acks"]) == self.w else f"only {acks}, W={self.w}",
+                       from_=[{"at": vertex(key, old), "label": f"put at {self.node.node_id}"}
+                              for old in put["replaced"]], durable=True)
         if self.read:
-            yield item("get", f"get at {me}", detail=f"returns {' and '.join(map(str, self.read))}",
-                       from_=[dot for dot, value in self.versions().items() if value in self.read])
+            yield self.read
 
     def stored(self) -> Iterator[Item]:
-        me = self.node.node_id
-        yield item(me, empty=True, box=me, order=self.node.node_ids.index(me))
-        for value in self.versions().values():
-            yield item(f"{me}/{value}", value, tone=value, box=me, order=value)
+        """A single key is named in the heading, which leaves room for a block for each sibling."""
+        me, keys = self.node.node_id, sorted(self.states)
+        only = keys[0] if len(keys) == 1 and self.versions(keys[0]) else None
+        heading = f"{me}: {only}" if only else me if me in self.replicas else f"{me}, stand-in"
+        yield item(me, heading, empty=True, box=me, order=self.node.node_ids.index(me))
+        for dot, value in self.versions(only).items():
+            yield item(f"{me}/{dot}", value, tone=value, box=me, order=value, durable=True)
+        for order, key in enumerate([] if only else keys):
+            yield item(f"{me}/{key}", describe(key, self.states[key]), tone=sum(self.versions(key).values()), box=me,
+                       order=order, durable=True)
+        for owner, states in self.hints.items():
+            for key, state in states.items():
+                yield item(f"{me}/{key}/{owner}", f"hint for {owner}", detail=describe(key, state), box=me,
+                           colour="tan", durable=True)
 
 
 quorum.main(DrawnQuorum)

@@ -1,66 +1,80 @@
-"""The node of the replication-lag demo: the reference solution, which also draws its log and its latest request."""
+"""The node of the replication-lag demo: the reference solution, which also draws its log and what its clients got."""
 from collections.abc import Iterator
 
-from drawing import Item, Picture, after_each_event, item, reference
+from drawing import (Item, Picture, after_each_event, announce, announce_logs, before_each_reply, item, own_row,
+                     reference)
 
 replication = reference("replication")
+SHOWN = 4  # entries
+
+
+def describe(position: int, entry: list[int]) -> str:
+    return "#{}: key {} = {}".format(position, *entry) if entry else f"#{position}: a read"
 
 
 class DrawnReplica(replication.Replica):
     def __init__(self, node):
         super().__init__(node)
+        self.acknowledged: set[str] = set()  # the entries that this node has acknowledged to clients
         self.discarded: list[tuple[int, list[int]]] = []  # position and entry
-        self.latest = (0, "")  # the position that the latest request wrote or read, and what its client was told
-        self.appended_ms = 0
+        self.read = (0, None)  # the position and the value of the latest read
+        before_each_reply(node, self.note_reply)
+        announce_logs(node, "the chain of")
         picture = Picture(node, "levels:the log of each replica")
         after_each_event(node, lambda: picture.draw(self.items()))
 
+    def note_reply(self, msg, body):
+        if body["type"] == "write_ok":
+            self.acknowledged.add(describe(body["token"], self.log[body["token"] - 1]))
+
     def append(self, entry):
-        self.latest, self.appended_ms = (len(self.log) + 1, "acknowledged"), self.node.now()
-        self.node.log(f"acknowledges position {len(self.log) + 1} without waiting for a follower")
+        if self.is_async:
+            self.node.log(f"acknowledges position {len(self.log) + 1} without waiting for a follower")
         return super().append(entry)
 
     def read_reply(self, msg, position):
         reply = super().read_reply(msg, position)
         self.node.log(f"read {reply['value']} from its own log, at position {position}")
-        self.latest = (position, f"a client read {reply['value']}")
+        self.read = position, reply["value"]
         return reply
 
     def replace_log(self, entries):
-        lost = [(i + 1, entry) for i, entry in enumerate(self.log) if entries[i:i + 1] != [entry]]
-        if lost:
-            self.node.log(f"discarded its log from position {lost[0][0]}: the new leader does not have it")
+        lost = [(i + 1, entry) for i, entry in enumerate(self.log) if entry and entries[i:i + 1] != [entry]]
+        for position, entry in lost:
+            announce(self.node, f"discards {describe(position, entry)}, which the new leader does not have")
         self.discarded += lost
-        self.latest, self.appended_ms = (0, ""), self.node.now()
+        self.read = 0, None
         super().replace_log(entries)
 
-    def entry_item(self, at: str, row: str, position: int, entry: list[int], **keys) -> Item:
-        return item(at, "#{}: key {} = {}".format(position, *entry), row=row, order=position, **keys)
+    def role(self) -> str:
+        return "leader" if self.is_leader else "follower"
 
-    def own_log(self, me: str) -> Iterator[Item]:
-        for position, entry in enumerate(self.log, 1):
-            is_latest = self.latest[0] == position == len(self.log)
-            yield self.entry_item(f"{me}/{position}", me, position, entry, tone=position,
-                                  detail=self.latest[1] if is_latest else None, mark="focus" if is_latest else None)
-        for position, entry in self.discarded:
-            yield self.entry_item(f"{me}/lost", me, position, entry, mark="gone", detail="acknowledged, LOST")
-        for position, _, _ in self.waiting:
-            yield item(f"{me}/read", "a read waits", row=me, order=position + 1, mark="focus",
-                       detail=f"for position {position}")
-
-    def lag(self) -> Iterator[Item]:
-        """What a follower has left unacknowledged for longer than a round trip. Only the leader knows."""
-        for name in self.followers() if self.node.now() - self.appended_ms >= replication.RETRY_MS else []:
-            for i in range(self.acked.get(name, 0), len(self.log)):
-                yield self.entry_item(f"{name}/lag {i + 1}", name, i + 1, self.log[i], mark="faint",
-                                      detail="not replicated")
+    def remark(self, position: int):
+        if any(waiting[0] == position for waiting in self.waiting):
+            return "the client waits"
+        if self.read[0] == position == len(self.log) and self.read[1] is not None:
+            return f"a client read {self.read[1]}"
+        return "acknowledged" if describe(position, self.log[position - 1]) in self.acknowledged else None
 
     def items(self) -> Iterator[Item]:
         me = self.node.node_id
-        yield item(me, f"{me} {'leader' if self.is_leader else 'follower'}", row=me, empty=True,
-                   rank=self.node.node_ids.index(me))
-        yield from self.own_log(me)
-        yield from self.lag()
+        yield own_row(self.node, f"{me} {self.role()}", detail=f"epoch {self.epoch}")
+        for position, entry in list(enumerate(self.log, 1))[-SHOWN:]:
+            yield item(f"{me}/{position}", describe(position, entry), str(entry), row=me, order=position,
+                       detail=self.remark(position), durable=True)
+        for i, (position, entry) in enumerate(self.discarded[-2:]):
+            label = describe(position, entry)
+            yield item(f"{me}/lost{i or ''}", label, row=me, order=len(self.log) + 1, mark="gone",
+                       detail="acknowledged, LOST" if label in self.acknowledged else "discarded")
+        for position, _, _ in self.waiting:
+            if position > len(self.log):
+                yield item(f"{me}/read", "a read waits", row=me, order=position + 1, mark="focus",
+                           detail=f"for position {position}")
 
 
-replication.main(DrawnReplica)
+class DrawnChain(DrawnReplica, replication.Chain):
+    def role(self) -> str:
+        return "head" if self.is_leader else "middle" if self.successors else "tail"
+
+
+replication.main(DrawnReplica, DrawnChain)

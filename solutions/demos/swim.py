@@ -1,8 +1,8 @@
-"""The node of the suspicion demo: the reference solution, which also draws its latest update, and its source."""
-from drawing import item, reference
+"""The node of the suspicion demo: the reference solution, which also draws whom it suspects, and why."""
+from drawing import announce, announce_logs, item, reference
 
 swim = reference("swim")
-PICTURE = "graph:each member's latest update, and who told it"
+PICTURE = "graph:what each member believes, and who told it"
 ARROW_MS = 700  # how long an arrow stays, at least
 COLOURS = ("green", "orange", "red")  # by state
 
@@ -11,16 +11,19 @@ class DrawnSwim(swim.Swim):
     def init(self, msg):
         super().init(msg)
         self.carrier = None  # the edge for the message whose updates are being learned
-        self.draw("all alive", "incarnation 0", colour="blue")
+        self.unanswered = set()  # the members that this one is probing indirectly
+        announce_logs(self.node, "suspects", "refutes", "declares")
+        self.draw("incarnation 0", colour="blue")
 
-    def draw(self, label: str, detail: str, arrow_ms: int = ARROW_MS, **keys) -> None:
-        self.vertex = item(self.me, f"{self.me}: {label}", detail=detail, layout="ring", **keys)
+    def draw(self, detail: str, arrow_ms: int = ARROW_MS, news: str = "", **keys) -> None:
+        self.vertex = item(self.me, f"{self.me}: {news or self.beliefs()}", detail=detail, layout="ring", **keys)
         self.arrow_ends_ms = self.node.now() + arrow_ms
         self.node.show(PICTURE, *self.vertex)
 
     def tick(self):
-        if self.node.now() >= self.arrow_ends_ms and self.vertex.text.pop("from", None):
-            self.node.show(PICTURE, *self.vertex)
+        keys = self.vertex.text
+        if self.node.now() >= self.arrow_ends_ms and ("from" in keys or "mark" in keys):
+            self.draw(keys["detail"], colour=keys["colour"])
         super().tick()
 
     def ping(self, msg):
@@ -35,6 +38,9 @@ class DrawnSwim(swim.Swim):
         def answered(msg):
             self.carrier = {"at": name, "label": "ack"}
             self.learn(msg["body"].get("news", {}))
+            if body.get("who") in self.unanswered and msg["body"]["type"] != "error":
+                self.unanswered.remove(body["who"])
+                announce(self.node, f"no ack from {body['who']}, but an indirect probe succeeds")
             then(msg["body"]["type"] != "error")
         self.node.rpc(name, dict(body, news=self.news(name)), answered, wait_ms)
 
@@ -44,6 +50,7 @@ class DrawnSwim(swim.Swim):
 
     def ask_others(self, name):
         self.node.show("probe", name, f"no ack from {name}", tone="silent")
+        self.unanswered.add(name)
         super().ask_others(name)
 
     def describe(self, state: int) -> str:
@@ -51,21 +58,22 @@ class DrawnSwim(swim.Swim):
         names = [name for name in sorted(self.known) if self.known[name][1] == state]
         return " ".join([*names, swim.WORDS[state]]) if names else ""
 
+    def beliefs(self) -> str:
+        failed = ", ".join(filter(None, map(self.describe, (swim.SUSPECTED, swim.DEAD))))
+        return "has left" if self.has_left() else failed or f"all {len(self.known)} alive"
+
     def know(self, name, what):
-        """Every suspected or dead member is named, so that members which agree look alike."""
         super().know(name, what)
         incarnation, state = what
-        label = f"{name} alive" if state == swim.ALIVE else self.describe(state)
-        others = ", ".join(filter(None, (self.describe(s) for s in (swim.SUSPECTED, swim.DEAD) if s != state)))
-        detail = others or f"incarnation {incarnation}"
+        colour = COLOURS[max(known[1] for known in self.known.values())]
+        detail = f"{name}: incarnation {incarnation}"
         if name == self.me:
-            self.draw("refutes" if self.carrier else label, detail, self.period // 4, colour=COLOURS[state],
+            self.draw(f"incarnation {incarnation}", self.period // 4, "refutes" if self.carrier else "", colour=colour,
                       mark="focus", from_=self.carrier)
         elif self.carrier or state == swim.ALIVE:
-            self.draw(label, detail, colour=COLOURS[state], from_=self.carrier and dict(self.carrier, mark="focus"))
+            self.draw(detail, colour=colour, from_=self.carrier and dict(self.carrier, mark="focus"))
         else:
-            reason = "no refutation" if state == swim.DEAD else "its probes failed"
-            self.draw(label, others or reason, colour=COLOURS[state], mark="focus")
+            self.draw("no refutation" if state == swim.DEAD else "its probes failed", colour=colour, mark="focus")
 
 
 swim.main(DrawnSwim)

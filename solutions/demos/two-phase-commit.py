@@ -1,7 +1,7 @@
 """The node of the blocked-commit demo: the reference solution, which also draws its part in the latest transfer."""
 from collections.abc import Iterator
 
-from drawing import Item, Picture, after_each_event, before_each_reply, item, reference
+from drawing import Item, Picture, after_each_event, announce_logs, before_each_reply, item, reference
 
 tpc = reference("two-phase-commit")
 COLOURS = {"committed": "green", "aborted": "purple"}
@@ -16,7 +16,9 @@ class DrawnBank(tpc.Bank):
         self.prepared_ms: dict[int, int] = {}  # by transaction
         self.newest = 0      # the highest transaction number that this participant has seen
         self.remark = None   # a label and a detail about this participant's latest request, until it votes again
+        self.changes: dict[str, int] = {}  # of the latest transfer
         before_each_reply(node, self.note_reply)
+        announce_logs(node, "no vote from", "decided to", "recovered")
         picture = Picture(node, "graph:two-phase commit")
         after_each_event(node, lambda: picture.draw(self.items()))
 
@@ -38,7 +40,7 @@ class DrawnBank(tpc.Bank):
             self.node.save("drawn", number)
         missed_prepare = text == "aborted" and number > self.newest
         if any(changes.values()) or missed_prepare:
-            self.state = text
+            self.state, self.changes = text, changes
         self.newest = max(self.newest, number)
 
     def promise(self, number, changes):
@@ -75,7 +77,7 @@ class DrawnBank(tpc.Bank):
 
     def participant(self) -> Item:
         """While it is in doubt about any transaction, it shows the oldest of those, and no other's outcome."""
-        me, account = self.node.node_id, min(self.accounts)
+        me, account = self.node.node_id, min(self.changes.keys() & self.accounts.keys() or self.accounts)
         if not self.promised:
             return item(me, f"{me} {self.state}", colour=COLOURS.get(self.state), layer=1, heading="participants",
                         detail=f"account {account}: {self.accounts[account][0]}")

@@ -42,8 +42,10 @@ def places():
         stored = Place("stored", view, "runs", ("open", run), "PAUSED  failed",
                        f"{MIDDLE}{number}{'gj' * (view == 'Score')}")
         yield stored
-        yield Place("live", view, "empty", tuple(live), "Virtual time is paused", str(number), stored)
+        running = Place("live", view, "empty", tuple(live), "Virtual time is paused", str(number), stored)
+        yield running
         yield Place("demo", view, "empty", ("demo", "split-brain"), "Press PgDn", str(number), stored)
+    yield running._replace(kind="faulty", words=("run", "pbft", "--watch", "-f", "sim", "--disk"), base=running)
     yield Place("home", "Home", "workspace", ("open", "echo"), "PAUSED", "Hgjj")
     yield Place("guide", "Guide", "empty", (), "foundations", "\rjjj")
     lesson = Place("lesson", "Lesson", "workspace", (), "part answer", "jjj")
@@ -250,7 +252,6 @@ EXPECTATIONS = {
                 Network=says("all events", changes=False)),
     "causes": Expect(r"\n< +\d+ "),
     "columns": Expect(r"\n +n1 +│ n2 +│ n3\n"),
-    "hash-ring": Expect("these nodes show no hash ring"),
     "plot": Expect("Successes per second"),
     "zoom-in": Expect(lambda t: t.after.body != t.before.body),
     "zoom-out": says("the whole run", first=["+"]),
@@ -293,9 +294,9 @@ EXPECTATIONS = {
     "skew": fault("skew n1 +5s", arg="n1 +5s"),
     "jump": fault("jump n1 -1s", arg="n1 -1s"),
     "drift": fault("drift n1 +10%", arg="n1 +10%"),
-    "powerloss": Expect("✗ .*disk"),
-    "corrupt": Expect("✗ .*disk"),
-    "lie": Expect("lie needs a lab with Byzantine nodes"),
+    "powerloss": Expect("✗ down", arg="n1"),
+    "corrupt": Expect("corrupt n1\n", arg="n1"),
+    "lie": Expect("lie n1 traitor", arg="n1"),
     "request": fault("send n1 propose command=fig", arg="n1 propose command=fig", live=True),
     "fork": Expect("Fork the run at"),
     "undo": Expect("Undone: kill n1", first=["K", until("kill n1")], demo=Expect("Undone: kill n1", first=BRANCH)),

@@ -143,7 +143,7 @@ def random_loss_is_counted(folder):
 
 def a_quorum_is_strict_or_sloppy(folder):
     commands = "crash n2,n3; n1 put key=k value=1; go 1s; restart n2,n3; go 1s"
-    shows_after(folder, "quorum -n 5 --set n=3", commands, "✓ done", "handed back to n2", "handed back to n3")
+    shows_after(folder, "quorum -n 5 --set n=3", commands, "✓ done", "hints off to n2", "hints off to n3")
     text = run(folder, commands.replace("; ", "\n") + "\n", *"quorum -n 5 --set n=3 --set sloppy=off".split())
     assert "write quorum not reached" in text and "hint" not in text, text
 
@@ -152,6 +152,59 @@ def the_timeout_of_cap_is_a_setting(folder):
     script = "delay 500ms\nn1 cp_write value=1\ngo 4s\n"
     assert "timeout: no majority replied in 300 ms" in run(folder, script, "cap")
     assert "cp_write_ok" in run(folder, script, "cap", "--set", "timeout_ms=2000")
+
+
+KEYS = "n1 put key=apple value=1; n1 put key=grape value=2; go 50ms; "
+WHAT_IFS = [  # a lab, the commands, and what the first screen shows
+    ("echo", "pause n1; n1 echo echo=a; go 1s; resume n1", "reply of n1 +echo a +✓ echo a +after 1.0 s"),
+    ("sockets -n 1", "n1 hello; kill n1; n1 again", "last received .*hello.*Connection refused"),
+    ("exactly-once", "cut n1 > n2; n2 add delta=5; go 20s", "counter = 5", r"duplicate of n2-1-1.*\(\d+ times\)",
+     r"\(outcome unknown\)"),
+    ("cap -n 5", "partition n1 n2; n1 cp_write value=3; go 1s", "write 3: refused", "hears n4 n5"),
+    ("lamport", "n1 lock; go 50ms; n2 lock; go 50ms", "HOLDS the lock", "waits for n1"),
+    ("vector", "n1 event; crash n1; restart n1; go 1ms", r"n1 +│ +1 +│"),
+    ("two-phase-commit", "n1 transfer from=2 to=3 amount=5; crash n1; go 1s", "n2 BLOCKED", "n3 BLOCKED"),
+    ("shard -n 4", KEYS + "n1 leave node=n4; go 50ms", "grape: n4→n3", "n4 owns 0 %", "n3: took over grape from n4"),
+    ("shard -n 4 --set strategy=hash --set spare=1", KEYS + "n1 join node=n4; go 50ms", "n3 +grape, from n1"),
+    ("replication --set mode=chain", "crash n2; n1 write key=1 value=2; go 1s", "the client waits", "n3 tail"),
+    ("raft -n 4", "manual; fire n1; fire n2; deliver n1 > n3; deliver n2 > n4; deliver; deliver", "n1, has 2 of 4",
+     "n2, has 2 of 4", r"fire n2.*\n.*deliver \* > \*\n(?!.*deliver)"),
+    ("swim -n 5", "cut n1 n2; go 2s; pause n3; go 1s; resume n3; go 1s", "no ack from n2, but an indirect probe",
+     "n3: refutes that it is suspected", "n1: all 5 alive"),
+    ("mapreduce -n 4", "n1 count pages=6; go 700ms; crash n2; go 9s", "m0 on n2 is lost", "ran again: .*m0"),
+    ("crdt", "n1 add element=7; n1 add element=8; n1 remove element=7; go 500ms", r"n3 has \{8}", "✗ 7, tag n1.1"),
+    ("pbft", "lie n1; all add amount=5; go 1s", r"n1 backup \(Byzantine\)", "n2 primary +no-op as #1 +add 5 as #2",
+     "reply of n1 n2 n3 n4 +add 5", r"\A(?![\s\S]*primary in view 0)"),
+    ("kafka", "go 1s; crash n2,n3; n1 send key=k msg=a; go 2s", "epoch 1, hidden", "replicas n1, too few"),
+    ("kademlia", "n1 join id=0; n2 join id=900 via=n1; go 50ms; n1 put key=1 value=2; go 50ms",
+     "n2, ID 900 +key 1 = 2 +b9: n1", "n3, not joined", "lookup of 1 asked n2"),
+]
+
+
+def the_first_screen_answers(folder):
+    for number, what_if in enumerate(WHAT_IFS):
+        (folder / str(number)).mkdir()
+        shows_after(folder / str(number), *what_if)
+
+
+def a_dropped_message_leaves_the_list(folder):
+    text = run(folder, "fire n1\nlose n1 > n2 request_vote number 1\nstate\n", "raft", "--latency", "20")
+    assert re.findall(r"in flight: (.*) number", text) == ["n1 > n3 request_vote"], text
+
+
+def a_saved_run_keeps_its_lab(folder):
+    run(folder, "fire n1\nsave saved.scenario\n", "raft")
+    assert "\nlab: raft\n" in (folder / "saved.scenario").read_text()
+
+
+def only_keys_that_work_are_offered(folder):
+    for fabric, is_offered in ("sim", True), ("proc", False):
+        with contextlib.closing(Terminal(folder / fabric)) as terminal:
+            terminal.start(folder, [DLAB, "run", "echo", "--watch", "--fabric", fabric], 100, 100)
+            terminal.wait("reference solution")
+            terminal.press("?")
+            screen = terminal.wait(":quit!")
+            assert [screen.has(key) for key in (":kill", ":manual", ":lie")] == [True, is_offered, False], screen.text
 
 
 def a_branch_is_driven(folder):
@@ -190,7 +243,9 @@ def main():
                  one_message_is_chosen, useless_steps_are_explained, a_node_on_two_sides_is_a_bridge,
                  the_scenario_of_figure_8_plays, figure_8_is_built_with_keys, a_branch_is_driven, a_failure_is_driven,
                  the_experiment_is_told_in_order, a_refused_vote_is_shown, gossip_shows_its_delay,
-                 random_loss_is_counted, a_quorum_is_strict_or_sloppy, the_timeout_of_cap_is_a_setting):
+                 random_loss_is_counted, a_quorum_is_strict_or_sloppy, the_timeout_of_cap_is_a_setting,
+                 the_first_screen_answers, a_dropped_message_leaves_the_list, a_saved_run_keeps_its_lab,
+                 only_keys_that_work_are_offered):
         if not sys.argv[1:] or test.__name__ in sys.argv[1:]:
             with tempfile.TemporaryDirectory(prefix="by-hand-") as folder:
                 tally.attempt(test.__name__.replace("_", " "), test, Path(folder))

@@ -35,7 +35,7 @@
 static const struct { const char *lab, *script, *cells; } cases[] = {
 	{ "echo", OP("n1", "'echo','echo':1", "'echo_ok','echo':'1'"), "c1 to n1 #1: request=1 reply=\"1\";" },
 	{ "sockets", "sock n1 n1 c1 sent 2 bytes\nsock n1 n1 c1 sent 3 bytes\nsock n1 n1 c1 received 1 byte\n",
-	  "c1: total sent=5 bytes last sent=3 bytes last received=1 byte;" },
+	  "c1: server=n1 total sent=5 bytes last sent=3 bytes last received=1 byte;" },
 	{ "exactly-once", OP("n2", "'add','delta':5", "'add_ok'") MESSAGE("n2", "n1", "'a','id':'x','delta':5")
 	  MESSAGE("n2", "n1", "'a','id':'x','delta':5") OP("n1", "'read'", "'read_ok','value':5"),
 	  "read at n1: at least (acknowledged)=5 counter returned=5 at most (requested)=5;"
@@ -69,7 +69,7 @@ static const struct { const char *lab, *script, *cells; } cases[] = {
 	  "kill n1 n1\nstart n1 n1\n", "7: n2=has;" },
 	{ "shard", MESSAGE("n1", "n3", "'put','key':'a'") OP("n1", "'join','node':'n4'", "'join_ok'")
 	  OP("n4", "'keys'", "'keys_ok','keys':['b','c']"),
-	  "keys: n4=2;a: n3=routed to n4=-;b: n4=stores;c: n4=stores;" },
+	  "keys: n4=2;b: n4=stores;c: n4=stores;" },
 	{ "replication", OP("n1", "'write','key':0,'value':5", "'write_ok'") OP("n2", "'read','key':0",
 		"'read_ok','value':4")
 	  OP("n3", "'write','key':0,'value':6", "'error','code':11"),

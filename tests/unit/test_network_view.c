@@ -632,13 +632,11 @@ static void test_ring(void **state)
 		"\"cells\":[{\"at\":\"n2\",\"text\":180},{\"at\":\"bad\",\"text\":\"nan\"}]}", 0);
 	add(r, EVENT_SHOW, 1, "{\"what\":\"vacated\",\"at\":\"n2/1\",\"text\":310}", 0);
 	open_run(r);
+	action_key(&r->dash, '1');
 	expect(r, true, "n2 left");
-	expect(r, true, "n1 75 % 1 key");
-	expect(r, true, "n2 25 % 0 keys");
+	expect(r, true, "n1 owns 75 %: fig");
+	expect(r, true, "n2 owns 25 %: no keys");
 	expect(r, true, "fig: n1");
-	expect(r, true, "~ hidden: graph (press v)");
-	action_key(&r->dash, 'v');
-	expect(r, true, "~ hidden: ring (press v)");
 	run_free(r);
 }
 

@@ -406,7 +406,7 @@ static void check_nodes(const struct dash *d, const struct grid *g)
 static void check_ring(const struct grid *g)
 {
 	for (int k = 0; k < 5; k++)
-		require(has_text(g, keys[k]) || has_text(g, "(press v), "), g, "a key is hidden without a count", keys[k]);
+		require(has_text(g, keys[k]) || has_text(g, " label"), g, "a key is hidden without a count", keys[k]);
 }
 
 static void check_ends(const struct grid *g, const char *first, const char *last)
@@ -421,7 +421,7 @@ static void check_view(const struct dash *d, const struct grid *g)
 		check_ends(g, ":play", ":quit!");
 	else if (d->inspector)
 		require(has_text(g, "before and after") || has_char(g, BELOW), g, "no scroll mark", "inspector");
-	else if (d->view == VIEW_NETWORK && has_text(g, "Share of the ring"))
+	else if (d->view == VIEW_CLUSTER && d->picture == CLUSTER_RING)
 		check_ring(g);
 	else if (d->view == VIEW_NETWORK || (d->view == VIEW_CLUSTER && d->picture != CLUSTER_BOARD))
 		check_nodes(d, g);
@@ -471,7 +471,7 @@ static void add_layout_words(struct token_set *whole)
 	grid_init(&g, LARGE_W, 1, false);
 	grid_str(&g, 0, 0, -1, LOOK_PLAIN, "more nodes labs tests in Operations initials only of this lab a wider window c "
 		"0 hidden node link links message messages details requests Tab turns the page t larger "
-		"latest event graph press label labels no subscripts from evidence ended not down leader of term");
+		"latest event shares label labels no subscripts from evidence ended not down leader of term");
 	set_add_screen(whole, &g);
 	grid_done(&g);
 }
@@ -497,7 +497,8 @@ static void check_scene(struct dash *d, int first_w)
 		d->narration = i % 2 == 0 ? caption : (struct narration){ 0 };
 		draw(d, &g, w, MIN_H + i * 4 % 31);
 		check_tokens(&g, whole);
-		check_nothing_missing(&g, &large);
+		if (d->picture != CLUSTER_RING) /* check_ring counts its labels */
+			check_nothing_missing(&g, &large);
 		check_view(d, &g);
 		grid_done(&g);
 	}
@@ -515,7 +516,7 @@ static struct dash *open_run(int nodes, enum data data)
 	while (dash_tick(d, 0))
 		;
 	dash_goto(d, source_count(d->source));
-	d->picture = d->survey.boards.end.columns ? CLUSTER_BOARD : CLUSTER_FIRST;
+	d->picture = data == DATA_RING ? CLUSTER_RING : data == DATA_KEYS ? CLUSTER_BOARD : CLUSTER_FIRST;
 	return d;
 }
 
@@ -607,7 +608,7 @@ static void test_other_pictures(void **state)
 	(void)state;
 	check_picture(5, DATA_NONE, VIEW_CLUSTER);
 	check_picture(25, DATA_NONE, VIEW_CLUSTER);
-	check_picture(5, DATA_RING, VIEW_NETWORK);
+	check_picture(5, DATA_RING, VIEW_CLUSTER);
 }
 
 /* --- the primitives, at every width --- */

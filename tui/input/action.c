@@ -13,6 +13,7 @@
 #include "injection.h"
 #include "lesson.h"
 #include "list.h"
+#include "live_lie.h"
 #include "menu.h"
 #include "prompt.h"
 #include "scenario_syntax.h"
@@ -496,18 +497,6 @@ static void do_plot(struct dash *d, const char *arg)
 	d->pane = switched(d->pane, arg);
 }
 
-static void do_ring_view(struct dash *d, const char *arg)
-{
-	const struct board *b = &d->survey.boards.end;
-	bool has_ring = false;
-	(void)arg;
-	for (int i = 0; i < b->columns; i++)
-		has_ring |= strcmp(b->group[b->column[i].group].what, "ring") == 0;
-	d->pane = has_ring && !d->pane;
-	if (!has_ring)
-		dash_say(d, true, "these nodes show no hash ring");
-}
-
 static void do_presenter(struct dash *d, const char *arg)
 {
 	if (d->narration.say) {
@@ -808,6 +797,10 @@ static void do_heal(struct dash *d, const char *arg)
 static void do_request(struct dash *d, const char *arg)
 {
 	char begin[PROMPT_MAX];
+	if (*arg && d->source && inject_state(d).sockets && !inject_state(d).servers && d->live_sim && !d->narration.say) {
+		inject(d, arg); /* `send` would close the connection before the reply */
+		return;
+	}
 	if (*arg) {
 		verb(d, "send", arg);
 		return;
@@ -966,7 +959,6 @@ const struct action all_actions[] = {
 	{ "all", { 0 }, "", IN(FLOW) | IN(CLUSTER) | IN(NETWORK) | ACTION_SWITCH, NULL, "show all events", do_all },
 	{ "causes", { 'c' }, "c", IN(FLOW) | ACTION_SWITCH, "causes", "mark the event's causes and effects", do_causes },
 	{ "columns", { 'v' }, "v", IN(LOGS) | ACTION_SWITCH, "columns", "a column for each node, or one list", do_columns },
-	{ "hash-ring", { 'v' }, "v", IN(NETWORK), NULL, "the nodes' hash ring, or the graph", do_ring_view },
 	{ "plot", { 'v' }, "v", IN(TIMELINE) | ACTION_SWITCH, "plot", "latency and throughput, or the bands", do_plot },
 	{ "zoom-in", { '+' }, "+", IN(TIMELINE), "zoom", "zoom in", do_zoom_in },
 	{ "zoom-out", { '-' }, "-", IN(TIMELINE), NULL, "zoom out", do_zoom_out },
@@ -999,13 +991,13 @@ const struct action all_actions[] = {
 	{ "pause", { 'p' }, "p", FAULT, NULL, "pause or resume the selected node", do_pause },
 	{ "isolate", { 'I' }, "I", FAULT, NULL, "disconnect the selected node", do_isolate },
 	{ "heal", { '0' }, "0", FAULT, NULL, "remove all network faults", do_heal },
-	{ "fire", { 'T' }, "T", FAULT, NULL, "fire the selected node's next timer now (sim)", do_fire },
-	{ "in-flight", { 'w' }, "w", RUN_VIEWS | ACTION_INJECTS, NULL, "deliver, drop or duplicate a message in flight",
-	  do_in_flight },
-	{ "deliver", { 'd' }, "d", FAULT, NULL, "deliver all messages in flight now", do_deliver },
-	{ "manual", { 'W' }, "W", FAULT, NULL, "timers and messages wait for T, w and d (sim)", do_manual },
-	{ "go", { 0 }, "", RUN_VIEWS | ACTION_TEXT | ACTION_LIVE, NULL, "let this much time pass, and pause: 500ms (sim)",
-	  do_go },
+	{ "fire", { 'T' }, "T", FAULT | ACTION_SIM, NULL, "fire the selected node's next timer now", do_fire },
+	{ "in-flight", { 'w' }, "w", RUN_VIEWS | ACTION_INJECTS | ACTION_SIM, NULL,
+	  "deliver, drop or duplicate a message in flight", do_in_flight },
+	{ "deliver", { 'd' }, "d", FAULT | ACTION_NO_DOCKER, NULL, "deliver all messages in flight now", do_deliver },
+	{ "manual", { 'W' }, "W", FAULT | ACTION_SIM, NULL, "timers and messages wait for T, w and d", do_manual },
+	{ "go", { 0 }, "", RUN_VIEWS | ACTION_TEXT | ACTION_LIVE | ACTION_SIM, NULL,
+	  "let this much time pass, and pause: 500ms", do_go },
 	{ "link", { 0 }, "", FAULT, NULL, "the faults of the selected node's link to: n2", do_link },
 	{ "cut", { 0 }, "", FAULT, NULL, "partition: n1,n2 | n3, or one-way: n1 > n2", do_cut },
 	{ "halves", { 0 }, "", FAULT, NULL, "put the selected node in a minority", do_halves },
@@ -1017,12 +1009,13 @@ const struct action all_actions[] = {
 	{ "skew", { 0 }, "", FAULT, NULL, "set a wall clock's offset: n1 +5s", do_skew },
 	{ "jump", { 0 }, "", FAULT, NULL, "step a wall clock: n1 -1s", do_clock_jump },
 	{ "drift", { 0 }, "", FAULT, NULL, "speed up or slow down a clock: n1 +10%", do_drift },
-	{ "powerloss", { 0 }, "", FAULT, NULL, "crash and lose unsynced data (--disk)", do_power_loss },
-	{ "corrupt", { 0 }, "", FAULT, NULL, "flip a bit in a stored file (--disk)", do_corrupt },
-	{ "lie", { 0 }, "", FAULT, NULL, "make a node Byzantine: n1, or off", do_lie },
+	{ "powerloss", { 0 }, "", FAULT | ACTION_DISKS, NULL, "crash and lose unsynced data", do_power_loss },
+	{ "corrupt", { 0 }, "", FAULT | ACTION_DISKS, NULL, "flip a bit in a stored file", do_corrupt },
+	{ "lie", { 0 }, "", FAULT | ACTION_LIES, NULL, "make a node Byzantine: n1, or off", do_lie },
 	{ "request", { 0 }, "", FAULT, NULL, "send a client request: n1 add value=3", do_request },
-	{ "fork", { 0 }, "", RUN_VIEWS | ACTION_INJECTS, NULL, "continue live from the selected event (sim)", do_fork },
-	{ "undo", { 'u' }, "u", RUN_VIEWS | ACTION_LIVE, NULL, "take back the last fault or request (sim)", do_undo },
+	{ "fork", { 0 }, "", RUN_VIEWS | ACTION_INJECTS | ACTION_SIM, NULL, "continue live from the selected event",
+	  do_fork },
+	{ "undo", { 'u' }, "u", RUN_VIEWS | ACTION_LIVE | ACTION_SIM, NULL, "take back the last fault or request", do_undo },
 	{ "return", { 'r' }, "r", (RUN_VIEWS & ~FAILURE) | ACTION_DEMO, NULL, "leave a branch for the demo's script",
 	  do_return },
 	{ "save", { 'S' }, "S", RUN_VIEWS | ACTION_TEXT | ACTION_LIVE, NULL, "save the run as a scenario: FILE", do_save },
@@ -1062,11 +1055,23 @@ bool action_is_particular(const struct action *a)
 	return __builtin_popcount(screens_of(a) & RUN_VIEWS) <= 3;
 }
 
+/* What the run's fabric and lab do not have. */
+static unsigned cluster_lacks(struct dash *d)
+{
+	struct run_state s = inject_state(d);
+	struct err ignored;
+	bool is_docker = strcmp(s.fabric, "docker") == 0;
+	return (strcmp(s.fabric, "sim") != 0 ? ACTION_SIM : 0) | (is_docker ? ACTION_NO_DOCKER : 0) |
+		(s.disks ? 0 : ACTION_DISKS) | (is_docker || !lie_find_test(s.lab, SLICE_NONE, &ignored) ? ACTION_LIES : 0);
+}
+
 bool action_is_offered(struct dash *d, const struct action *a)
 {
 	unsigned lacks = d->narration.say ? ACTION_NO_DEMO : ACTION_DEMO;
 	if (!inject_is_possible(d))
 		lacks |= ACTION_INJECTS;
+	else if (a->views >= ACTION_SIM)
+		lacks |= cluster_lacks(d);
 	if (!d->live)
 		lacks |= ACTION_LIVE;
 	bool lacks_run = !d->source && (!(screens_of(a) & ~RUN_VIEWS) || (a->key[0] >= '1' && a->key[0] <= '8'));

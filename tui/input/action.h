@@ -19,6 +19,10 @@ enum {
 	ACTION_LIVE = 1 << 21,    /* in a live run */
 	ACTION_DEMO = 1 << 22,    /* in a demo */
 	ACTION_NO_DEMO = 1 << 23, /* outside a demo */
+	ACTION_SIM = 1 << 24,     /* on sim; this and those below depend on the cluster */
+	ACTION_NO_DOCKER = 1 << 25,
+	ACTION_DISKS = 1 << 26,   /* with simulated disks */
+	ACTION_LIES = 1 << 27,    /* in a lab with Byzantine nodes */
 };
 
 struct action {

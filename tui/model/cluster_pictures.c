@@ -50,7 +50,8 @@ static void add_own_pictures(struct cluster_pictures *list, struct dash *d, bool
 {
 	const struct board *end = &d->survey.boards.end;
 	bool awaited = d->narration.say && d->survey.traffic.end.latency_ns <= 0;
-	add(list, CLUSTER_DRAWING, end->drawing.used);
+	for (int i = 0; i < end->groups; i++)
+		add(list, CLUSTER_RING, strcmp(end->group[i].what, "ring") == 0);
 	add(list, CLUSTER_BOARD, awaited || (end->born && (end->shown || reports_suffice)));
 }
 
@@ -95,6 +96,7 @@ const char *cluster_picture_title(struct dash *d, enum cluster_picture picture)
 	const char *title = NULL;
 	switch (picture) {
 	case CLUSTER_DRAWING: return "What the nodes draw";
+	case CLUSTER_RING: return "The hash ring";
 	case CLUSTER_BOARD: return "What each node holds";
 	case CLUSTER_NETWORK: return "The network and its messages";
 	case CLUSTER_EVENTS: title = lab->timeline; break;

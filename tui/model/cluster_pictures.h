@@ -7,6 +7,7 @@
 enum cluster_picture {
 	CLUSTER_FIRST,   /* in struct dash: the user has not chosen one */
 	CLUSTER_DRAWING, /* the nodes' own graphs, levels and axes (drawing.h) */
+	CLUSTER_RING,    /* the cells that the nodes show as "ring" */
 	CLUSTER_BOARD,   /* the table of what the nodes show and report (board.h) */
 	CLUSTER_TABLE,   /* this and the next two are the lab's (lab_picture.h) */
 	CLUSTER_SECOND_TABLE,

@@ -79,6 +79,8 @@ void link_faults_print(struct buf *b, struct dash *d)
 	for (int kind = 0; kind < FAULT_KIND_COUNT; kind++)
 		if (kind != FAULT_LOSS && fault_is_of_links(kind) && (int)fault_info(kind)->undo == kind)
 			print_kind(b, m, l, kind, peers);
+	if (d->survey.lacks_netem && moment_has_fault(m, FAULT_LATENCY, peers))
+		buf_str(b, " (delayed by dlab's agents, not by netem)");
 	if (dash_is_improvised(d))
 		print_clocks(b, m, l);
 	buf_printf(b, "%s%s", b->n && *d->armed ? "   " : "", d->armed);

@@ -17,7 +17,7 @@ void survey_init(struct survey *s, const struct lanes *lanes)
 
 void survey_done(struct survey *s)
 {
-	struct places *all[] = { &s->logs, &s->commands };
+	struct places *all[] = { &s->logs, &s->announcements, &s->commands };
 	for (size_t i = 0; i < ARRAY_LEN(all); i++)
 		free(all[i]->seq);
 	free(s->ops);
@@ -124,6 +124,9 @@ static void note_place(struct survey *s, struct source *source, const struct eve
 		note_call(s, lanes, e);
 	else if (e->kind == EVENT_REPLY && !slice_is(source_type(source, e->type), "init_ok"))
 		note_reply(s, source, e);
+	if (e->kind == EVENT_LOG && e->text.n > 2 && memcmp(e->text.s, ANNOUNCEMENT_MARK, 2) == 0)
+		places_add(&s->announcements, e->seq);
+	s->lacks_netem |= e->kind == EVENT_NOTE && e->text.n && memmem(e->text.s, e->text.n, "(no netem", 9);
 }
 
 static void keep_key(struct survey *s)

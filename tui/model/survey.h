@@ -13,6 +13,7 @@
 #include "traffic.h"
 
 enum { SURVEY_KEY_EVERY = 4096 };
+#define ANNOUNCEMENT_MARK "! "
 
 /* Places in the trace, ascending. */
 struct places {
@@ -41,6 +42,7 @@ struct survey {
 	size_t marks_n, marks_cap;
 	struct periods periods;
 	struct places logs;     /* stderr */
+	struct places announcements; /* those of its lines that begin with ANNOUNCEMENT_MARK */
 	struct fault_rows fault_rows;
 	struct places commands; /* tc, nft, docker */
 	struct moment now;      /* after `seen` */
@@ -51,6 +53,7 @@ struct survey {
 	uint32_t pending[CLIENTS_MAX]; /* 1 + index in ops of what a client waits for */
 	int nodes;
 	bool clients, services; /* act in it */
+	bool lacks_netem;       /* on docker, dlab's agents delay the messages */
 	struct boards boards;
 	struct chart_index charts;
 	struct plot *plot;      /* owned */

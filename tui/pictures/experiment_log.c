@@ -5,11 +5,16 @@
 #include "reachability.h"
 #include "shorten.h"
 
-enum { LOOK_BACK = 1024 }; /* events, in the search for a reply */
+enum { LOOK_BACK = 1024, ANNOUNCEMENTS_BACK = 256 }; /* events, in the search for a reply; announcements */
+
+static void remove_line(struct experiment_log *log, struct experiment_line *line)
+{
+	memmove(line, line + 1, (size_t)(log->line + --log->lines - line) * sizeof *line);
+}
 
 static void drop_oldest(struct experiment_log *log)
 {
-	memmove(log->line, log->line + 1, (size_t)--log->lines * sizeof *log->line);
+	remove_line(log, log->line);
 	log->has_earlier = true;
 }
 
@@ -43,11 +48,17 @@ static const char *node_verb(const struct event *e)
 	}
 }
 
+/* Firing a timer, choosing the fate of a message in flight, or switching to that. */
+static bool is_by_hand(const struct event *e, const char *text)
+{
+	return e->arg == FAULT_FIRE || e->arg == FAULT_DELIVER || e->arg == FAULT_MANUAL ||
+		(e->arg == FAULT_LOSE && strstr(text, " number "));
+}
+
 static bool is_failure(const struct event *e)
 {
 	if (e->kind == EVENT_FAULT)
-		return e->arg != FAULT_FIRE && e->arg != FAULT_DELIVER && e->arg != FAULT_MANUAL &&
-			!fault_has((int)e->arg, FAULT_REPAIR);
+		return !is_by_hand(e, "") && !fault_has((int)e->arg, FAULT_REPAIR);
 	return e->kind != EVENT_START && e->kind != EVENT_RESUME;
 }
 
@@ -108,10 +119,12 @@ static void print_losses(struct buf *b, struct dash *d, uint64_t since)
 		buf_printf(b, ": %u message%s lost since then", lost, lost == 1 ? "" : "s");
 }
 
+/* Of the steps by hand, only the latest of each kind is listed. */
 static void add_faults(struct experiment_log *log, struct dash *d)
 {
 	const struct lanes *lanes = source_lanes(d->source);
 	bool has_room = true, counts_losses = d->at <= d->survey.seen;
+	uint64_t kinds_by_hand = 0;
 	for (int64_t i = fault_rows_find(&d->survey.fault_rows, d->at); i >= 0 && has_room; i--) {
 		const struct fault_row *row = &d->survey.fault_rows.row[i];
 		const struct event *stored = source_at(d->source, row->seq);
@@ -119,6 +132,12 @@ static void add_faults(struct experiment_log *log, struct dash *d)
 			continue;
 		struct event e = *stored;
 		struct buf text = BUF_EMPTY;
+		if (row->text && is_by_hand(&e, row->text)) {
+			log->has_earlier |= kinds_by_hand >> e.arg & 1;
+			if (kinds_by_hand >> e.arg & 1)
+				continue;
+			kinds_by_hand |= UINT64_C(1) << e.arg;
+		}
 		if (row->text) {
 			print_fault(&text, d, &e, row->text);
 		} else if (node_verb(&e) && lane_is_node(lanes, e.src)) {
@@ -145,11 +164,12 @@ static void add_faults(struct experiment_log *log, struct dash *d)
 
 /* --- leaders --- */
 
-/* A leader that resumes after a pause was not elected again. A role without a term is not an elected one. */
+/* A leader that resumes after a pause was not elected again. A role without a term is not an elected one, and
+ * neither is that of term or view 0. */
 static bool is_election(const struct period_row *row, size_t i)
 {
 	const struct period *p = &row->period[i];
-	return p->kind == PERIOD_LEADER && p->detail >= 0 && (i == 0 || p[-1].kind != PERIOD_PAUSED);
+	return p->kind == PERIOD_LEADER && p->detail > 0 && (i == 0 || p[-1].kind != PERIOD_PAUSED);
 }
 
 static void add_leaders(struct experiment_log *log, struct dash *d, int node, const struct lab_terms *terms)
@@ -163,6 +183,47 @@ static void add_leaders(struct experiment_log *log, struct dash *d, int node, co
 			.ms = (uint32_t)(p->from_ns / NS_PER_MS) };
 		snprintf(line.text, sizeof line.text, "%s became %s in %s %d", lane_name(source_lanes(d->source), node),
 			lab_role(terms, "leader"), terms->term, (int)p->detail);
+		if (!insert(log, &line))
+			return;
+	}
+}
+
+/* --- announcements --- */
+
+/* The line that has this text, if no fault or request lies between the event and it. */
+static struct experiment_line *find_repetition(struct experiment_log *log, const struct board *b,
+	const struct experiment_line *earlier)
+{
+	uint32_t next_request = UINT32_MAX;
+	for (int i = b->asks - 1; i >= 0 && b->ask[i].seq > earlier->seq; i--)
+		next_request = b->ask[i].seq;
+	for (struct experiment_line *l = log->line; l < log->line + log->lines && l->seq < next_request; l++) {
+		if (l->seq > earlier->seq && l->kind != EXPERIMENT_ANNOUNCEMENT)
+			break;
+		if (l->seq > earlier->seq && strcmp(l->text, earlier->text) == 0)
+			return l;
+	}
+	return NULL;
+}
+
+static void add_announcements(struct experiment_log *log, struct dash *d, const struct board *b)
+{
+	const size_t mark = strlen(ANNOUNCEMENT_MARK);
+	int64_t last = places_find(&d->survey.announcements, d->at);
+	log->has_earlier |= last >= ANNOUNCEMENTS_BACK;
+	for (int64_t i = last; i >= 0 && last - i < ANNOUNCEMENTS_BACK; i--) {
+		const struct event *e = source_at(d->source, d->survey.announcements.seq[i]);
+		if (!e || e->text.n < mark || !lane_is_node(source_lanes(d->source), e->src))
+			continue;
+		struct experiment_line line = { .kind = EXPERIMENT_ANNOUNCEMENT, .seq = (uint32_t)e->seq,
+			.ms = (uint32_t)(e->t_ns / NS_PER_MS), .nodes = lane_bit(e->src), .times = 1 };
+		shorten_copy(line.text, sizeof line.text, (struct slice){ e->text.s + mark, e->text.n - mark });
+		struct experiment_line *later = find_repetition(log, b, &line);
+		if (later) {
+			line.nodes |= later->nodes;
+			line.times += later->times;
+			remove_line(log, later);
+		}
 		if (!insert(log, &line))
 			return;
 	}
@@ -182,14 +243,35 @@ static uint32_t find_reply(struct dash *d, const struct board_ask *ask)
 	return (uint32_t)last;
 }
 
-/* Other requests count only during a long wait, so that a burst of requests takes one line each. */
+/* Other requests and announcements count only during a long wait, so that a burst of requests takes one line each. */
 static bool is_interrupted(const struct experiment_log *log, const struct board_ask *ask, uint32_t reply)
 {
 	bool is_long = ask->reply_ms >= ask->call_ms + EXPERIMENT_LONG_WAIT_MS;
 	for (const struct experiment_line *l = log->line; l < log->line + log->lines; l++)
-		if (l->seq > ask->seq && l->seq < reply && (!l->ask || is_long))
+		if (l->seq > ask->seq && l->seq < reply && (l->kind < EXPERIMENT_ANNOUNCEMENT || is_long))
 			return true;
 	return false;
+}
+
+static bool reads_the_same(const struct experiment_line *x, const struct experiment_line *y)
+{
+	const struct board_ask *a = x->ask, *b = y->ask;
+	if (x->kind != y->kind || x->nodes & y->nodes || a->call_ms != b->call_ms || strcmp(a->verb, b->verb) != 0 ||
+	    strcmp(a->asked, b->asked) != 0)
+		return false;
+	return x->kind == EXPERIMENT_REQUEST || (a->answered == b->answered && strcmp(a->told, b->told) == 0 &&
+		a->reply_ms / EXPERIMENT_LONG_WAIT_MS == b->reply_ms / EXPERIMENT_LONG_WAIT_MS);
+}
+
+static void add_request(struct experiment_log *log, struct experiment_line line)
+{
+	line.nodes = line.ask->node >= 0 && line.ask->node < NODES_MAX ? lane_bit(line.ask->node) : 0;
+	for (struct experiment_line *l = log->line; l < log->line + log->lines; l++)
+		if (reads_the_same(l, &line)) {
+			l->nodes |= line.nodes;
+			return;
+		}
+	insert(log, &line);
 }
 
 static void add_requests(struct experiment_log *log, struct dash *d, const struct board *b)
@@ -198,10 +280,10 @@ static void add_requests(struct experiment_log *log, struct dash *d, const struc
 		const struct board_ask *ask = &b->ask[i];
 		uint32_t reply = ask->answered ? find_reply(d, ask) : 0;
 		bool is_split = is_interrupted(log, ask, reply);
-		insert(log, &(struct experiment_line){ .kind = is_split ? EXPERIMENT_REQUEST : EXPERIMENT_EXCHANGE,
+		add_request(log, (struct experiment_line){ .kind = is_split ? EXPERIMENT_REQUEST : EXPERIMENT_EXCHANGE,
 			.seq = ask->seq, .ms = ask->call_ms, .ask = ask });
 		if (is_split)
-			insert(log, &(struct experiment_line){ .kind = EXPERIMENT_REPLY, .seq = reply, .ms = ask->reply_ms,
+			add_request(log, (struct experiment_line){ .kind = EXPERIMENT_REPLY, .seq = reply, .ms = ask->reply_ms,
 				.ask = ask });
 	}
 }
@@ -212,6 +294,7 @@ void experiment_log_read(struct experiment_log *log, struct dash *d, const struc
 	log->lines = 0;
 	log->has_earlier = b->asks_dropped > 0;
 	add_faults(log, d);
+	add_announcements(log, d, b);
 	for (int node = 0; node < b->nodes; node++)
 		add_leaders(log, d, node, terms);
 	add_requests(log, d, b);

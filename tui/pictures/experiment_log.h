@@ -1,6 +1,8 @@
-/* experiment_log.h - what has happened in a live run, in order: faults and their ends, new leaders, and requests.
+/* experiment_log.h - what has happened in a live run, in order: faults and their ends, new leaders, requests, and
+ * what the nodes announce (survey.h).
  *
- * A reply shares the line of its request, unless something happened in between. */
+ * A reply shares the line of its request, unless something happened in between. Nodes share a line if they announce
+ * the same, or get the same request and give the same reply. */
 #ifndef DLAB_EXPERIMENT_LOG_H
 #define DLAB_EXPERIMENT_LOG_H
 
@@ -12,6 +14,7 @@ enum { EXPERIMENT_LINES = 32, EXPERIMENT_TEXT = 160, EXPERIMENT_LONG_WAIT_MS = 1
 enum experiment_kind {
 	EXPERIMENT_FAULT,
 	EXPERIMENT_NOTE,     /* the end of a fault, a step by hand, or a new leader */
+	EXPERIMENT_ANNOUNCEMENT,
 	EXPERIMENT_EXCHANGE, /* a request, and its reply if there is one */
 	EXPERIMENT_REQUEST,  /* a request whose reply has its own line */
 	EXPERIMENT_REPLY
@@ -20,6 +23,8 @@ enum experiment_kind {
 struct experiment_line {
 	enum experiment_kind kind;
 	uint32_t seq, ms;
+	lane_set nodes;              /* that announced it, or got the request */
+	int times;                   /* that it was announced */
 	const struct board_ask *ask; /* borrowed from the board; NULL if the line has a text instead */
 	char text[EXPERIMENT_TEXT];
 };

@@ -10,11 +10,15 @@ bool item_owner_is_down(const struct picture_view *v, const struct drawing_item 
 	return v->moment->node[item->node].life == LIFE_DOWN && !drawing_flag(item_keys(item), "durable");
 }
 
-/* A vertex that is named after its owner stands for that node. */
+/* A vertex or a row that is named after its owner stands for that node. */
+static bool is_node(const struct picture_view *v, const struct drawing_item *item)
+{
+	return v->picture->kind != PICTURE_AXIS && !strcmp(item->at, lane_name(v->lanes, item->node));
+}
+
 static bool is_paused_node(const struct picture_view *v, const struct drawing_item *item)
 {
-	return v->moment->node[item->node].life == LIFE_PAUSED && v->picture->kind == PICTURE_GRAPH &&
-		!strcmp(item->at, lane_name(v->lanes, item->node));
+	return v->moment->node[item->node].life == LIFE_PAUSED && is_node(v, item);
 }
 
 static bool is_hollow(const struct picture_view *v, const struct drawing_item *item)
@@ -60,7 +64,8 @@ int item_label(const struct picture_view *v, const struct drawing_item *item, ch
 	const char *const *sign = signs[v->grid->ascii][item_owner_is_down(v, item) ? ITEM_GONE : item->mark];
 	if (is_paused_node(v, item))
 		sign = paused[v->grid->ascii];
-	snprintf(out, ITEM_LABEL_MAX, "%s%s%s", sign[0], item->label, sign[1]);
+	bool has_lied = v->byzantine & lane_bit(item->node) && v->picture->kind == PICTURE_LEVELS && is_node(v, item);
+	snprintf(out, ITEM_LABEL_MAX, "%s%s%s", sign[0], item->label, has_lied ? " (Byzantine)" : sign[1]);
 	return (int)text_columns(slice_of(out));
 }
 

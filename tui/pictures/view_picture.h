@@ -24,6 +24,7 @@ struct picture_view {
 	const struct moment *moment;
 	const struct lanes *lanes;
 	const int *side;   /* of the network partition, by node */
+	lane_set byzantine; /* the nodes that have lied */
 	uint32_t now_ms;
 	uint32_t fresh_ms; /* what has changed since then is recent */
 	const struct axis_label *times; /* ascending; makes an axis a space-time diagram, with thin rows; or NULL */

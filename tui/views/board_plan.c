@@ -7,7 +7,7 @@
 enum {
 	HEAD_LEAST = 12, HEAD_MOST = 28, CUT_OFF_W = 19, TRACK_W = 5, NOTE_FROM_W = 70, GROUP_NAMES_FROM_W = 90,
 	LOST_W = 14, LOST_NAMED_W = 26, GROUP_GAP = 2, CELL_LEAST = 5, CELL_MOST = 16, CELL_LARGE = 14, CELL_FILLED = 34,
-	ASKS_LEAST = 2, ASKS_LIVE = 5, ASKS_MOST = 6, TALL_USUAL = 3
+	ASKS_LEAST = 2, ASKS_LIVE = 5, ASKS_MOST = 6, ASKS_ALONE = 8, TALL_USUAL = 3
 };
 
 /* --- who reaches whom --- */
@@ -76,7 +76,7 @@ static void choose_lines(struct board_plan *p)
 
 static void fill_with_asks(struct board_plan *p)
 {
-	int most = p->b->columns ? ASKS_MOST : BOARD_ASKS;
+	int most = p->b->columns ? ASKS_MOST : ASKS_ALONE;
 	while (p->asks > 0 && p->asks < listed(p) && (p->asks < most || p->style.log_lines) &&
 	       lines_of(p) < p->r.h)
 		p->asks++;
@@ -300,12 +300,20 @@ static int lost_width(const struct board_plan *p)
 	return w > LOST_NAMED_W ? LOST_NAMED_W : w && !p->style.fill ? larger(w, LOST_W) : w;
 }
 
-/* A filled table leaves out earlier votes, so that they take at most a third of its width. */
+static bool is_current_term(const struct board *b, int column)
+{
+	for (int node = 0; node < b->nodes; node++)
+		if (b->row[node].term == b->column[column].number)
+			return true;
+	return false;
+}
+
+/* A filled table has the votes of the nodes' current terms, and earlier ones within a third of its width. */
 static void drop_old_votes(const struct board_plan *p, struct choice *c, int room)
 {
 	for (int i = p->b->columns - 1, used = 0; i >= 0; i--)
 		if (p->b->group[p->b->column[i].group].votes) {
-			c->in[i] = used == 0 || used + c->heading_w[i] <= room / 3;
+			c->in[i] = used == 0 || used + c->heading_w[i] <= room / 3 || (p->style.live && is_current_term(p->b, i));
 			c->w[i] = larger(c->w[i], c->heading_w[i]);
 			used += c->heading_w[i];
 		}

@@ -3,9 +3,26 @@
 #include <stdlib.h>
 
 #include "network.h"
+#include "overflow.h"
 #include "text.h"
 
 enum { FULL_TURN = 360, LABEL_MAX_W = 20, ASPECT = 4, UPPER_HALF = 0x2580, LOWER_HALF = 0x2584, FULL_BLOCK = 0x2588 };
+enum { LIST_W = 28, RING_GOOD_W = 64 };
+
+/* A token or a key, from the cells that nodes show as "ring" or "vacated". */
+struct ring_item {
+	const char *name; /* borrowed from the board */
+	double degrees;
+	int node;
+	int former_node; /* that had this key before; -1: none */
+	bool token;
+	bool vacated;    /* a position that a token has left; it is not a token */
+};
+
+struct hash_ring {
+	struct ring_item item[BOARD_COLUMNS]; /* clockwise */
+	int items, tokens;
+};
 
 static int by_degrees(const void *a, const void *b)
 {
@@ -60,11 +77,10 @@ static void read_column(struct hash_ring *ring, const struct cluster_state *s, i
 	ring->item[ring->items++] = item;
 }
 
-bool hash_ring_read(struct hash_ring *ring, const struct cluster_state *s)
+static bool read_ring(struct hash_ring *ring, const struct cluster_state *s)
 {
 	const struct board *b = s->board;
 	ring->items = ring->tokens = 0;
-	ring->incomplete = b->born > (uint32_t)b->columns;
 	for (int i = 0; i < b->columns; i++) {
 		const char *what = b->group[b->column[i].group].what;
 		if (strcmp(what, "ring") == 0 || strcmp(what, "vacated") == 0)
@@ -87,7 +103,7 @@ static int owner_at(const struct hash_ring *ring, double degrees)
 	return first;
 }
 
-double hash_ring_share(const struct hash_ring *ring, int node)
+static double share_of(const struct hash_ring *ring, int node)
 {
 	double sum = 0, from = 0;
 	for (const struct ring_item *item = ring->item; item < ring->item + ring->items; item++)
@@ -184,9 +200,11 @@ static void print_label(struct buf *b, const struct cluster_state *s, const stru
 		buf_printf(b, "%s: %s", item->name, node);
 }
 
-static void draw_items(const struct hash_ring *ring, const struct cluster_state *s, struct rect r,
-	const struct ellipse *e, struct omitted *omitted)
+/* Returns the number of labels that have no room. */
+static int draw_items(const struct hash_ring *ring, const struct cluster_state *s, struct rect r,
+	const struct ellipse *e)
 {
+	int hidden = 0;
 	struct buf text = BUF_EMPTY;
 	for (int tokens = 0; tokens < 2; tokens++) /* a token covers a key in the same cell */
 		for (const struct ring_item *item = ring->item; item < ring->item + ring->items; item++)
@@ -196,9 +214,10 @@ static void draw_items(const struct hash_ring *ring, const struct cluster_state 
 		text.n = 0;
 		print_label(&text, s, item);
 		bool filled = item->token || item->vacated || item->former_node >= 0;
-		omitted->labels += !draw_label(s->g, r, e, item, buf_as_slice(&text), filled);
+		hidden += !draw_label(s->g, r, e, item, buf_as_slice(&text), filled);
 	}
 	buf_done(&text);
+	return hidden;
 }
 
 /* Below the top of the ring, if the labels leave room. */
@@ -212,21 +231,49 @@ static void draw_direction(struct grid *g, struct rect r, const struct ellipse *
 		grid_str(g, at.x, at.y, w, LOOK_BOLD, text);
 }
 
-void hash_ring_draw(const struct hash_ring *ring, const struct cluster_state *s, struct rect r, struct omitted *omitted)
+/* Each node's share of the ring and its keys, and then the legend. */
+static void draw_list(const struct hash_ring *ring, const struct cluster_state *s, struct rect r)
 {
+	struct buf text = BUF_EMPTY;
+	for (int node = 0; node < s->lanes->nodes && r.h > 0; node++) {
+		text.n = 0;
+		buf_printf(&text, "%s owns %.0f %%:", lane_name(s->lanes, node), 100 * share_of(ring, node));
+		for (const struct ring_item *item = ring->item; item < ring->item + ring->items; item++)
+			if (item->node == node && !item->token && !item->vacated)
+				buf_printf(&text, "%s %s", text.s[text.n - 1] == ':' ? "" : ",", item->name);
+		buf_str(&text, text.s[text.n - 1] == ':' ? " no keys" : "");
+		int lines = grid_wrapped(s->g, r, look_tone(node + 1), buf_as_slice(&text));
+		r.y += lines;
+		r.h -= lines;
+	}
+	buf_done(&text);
+	if (r.h > 3)
+		grid_wrapped(s->g, (struct rect){ r.x, r.y + 1, r.w, r.h - 1 }, LOOK_DIM, slice_of(utf8_or(s->g,
+			"\u25cf virtual node, \u25cb key, \u2192 its latest move", "> a key's latest move")));
+}
+
+bool hash_ring_draw(const struct cluster_state *s, struct rect r)
+{
+	struct hash_ring ring;
+	if (!read_ring(&ring, s))
+		return false;
+	if (r.w >= RING_GOOD_W + LIST_W && r.h >= 2 * s->lanes->nodes) {
+		r.w -= LIST_W + 1;
+		draw_list(&ring, s, (struct rect){ r.x + r.w + 1, r.y + 1, LIST_W, r.h - 1 });
+	} else if (!dash_shows_excerpt(s->d)) {
+		grid_str(s->g, r.x, r.y, r.w, LOOK_DIM, utf8_or(s->g, "\u2026 shares", "~ shares"));
+	}
 	struct ellipse e = { { r.x + r.w / 2.0, r.y + r.h / 2.0 }, 0, r.h / 2.0 - 1.55 };
 	e.rx = fmin(fmax(r.w / 2.0 - 15.1, r.w / 4.0), (r.h > 20 ? 2.4 : ASPECT) * e.ry);
 	e.ry = fmin(e.ry, e.rx / 2);
-	omitted->details |= ring->incomplete;
-	if (e.ry < 1) {
-		omitted->labels += ring->items;
-		return;
-	}
-	int steps = (int)(16 * e.rx);
+	int steps = e.ry < 1 ? 0 : (int)(16 * e.rx), hidden = (int)s->board->born - s->board->columns;
 	for (int i = 0; i < steps; i++) {
 		double degrees = (double)FULL_TURN * i / steps;
-		put_arc(s->g, on_ellipse(&e, degrees, 0), look_tone(owner_at(ring, degrees) + 1));
+		put_arc(s->g, on_ellipse(&e, degrees, 0), look_tone(owner_at(&ring, degrees) + 1));
 	}
-	draw_items(ring, s, r, &e, omitted);
+	hidden += steps ? draw_items(&ring, s, r, &e) : ring.items;
 	draw_direction(s->g, r, &e);
+	if (hidden)
+		overflow_count(s->g, r.x, r.y + r.h - 1, r.w, hidden, hidden > 1 ? "labels" : "label");
+	return true;
 }

@@ -1,4 +1,4 @@
-/* network.h - the parts of the Network view: a picture (the graph or the hash ring) and a panel of lists beside it. */
+/* network.h - the parts of the Network view: the graph and a panel of lists beside it. */
 #ifndef DLAB_NETWORK_H
 #define DLAB_NETWORK_H
 
@@ -61,26 +61,7 @@ void network_draw_timer(const struct cluster_state *, int node, const struct pen
 char network_letter(const struct cluster_traffic *, int type);
 int network_type_look(int type);
 
-/* A token or a key on the hash ring, from the cells that nodes show as "ring" or "vacated". */
-struct ring_item {
-	const char *name; /* borrowed from the board */
-	double degrees;
-	int node;
-	int former_node; /* that had this key before; -1: none */
-	bool token;
-	bool vacated;    /* a position that a token has left; it is not a token */
-};
-
-struct hash_ring {
-	struct ring_item item[BOARD_COLUMNS]; /* clockwise */
-	int items, tokens;
-	bool incomplete;                      /* the board has forgotten some */
-};
-
-/* False if no node shows a ring. */
-bool hash_ring_read(struct hash_ring *, const struct cluster_state *);
-/* The part of the ring that a node owns, from 0 to 1. */
-double hash_ring_share(const struct hash_ring *, int node);
-void hash_ring_draw(const struct hash_ring *, const struct cluster_state *, struct rect, struct omitted *);
+/* The hash ring, with each node's keys beside it if there is room. False, with nothing drawn, if no node shows one. */
+bool hash_ring_draw(const struct cluster_state *, struct rect);
 
 #endif

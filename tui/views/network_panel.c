@@ -20,7 +20,6 @@ struct section {
 
 struct panel {
 	const struct cluster_state *s;
-	struct hash_ring ring;
 	int in_flight[TRAFFIC_TYPES + 1]; /* by type */
 	int id_bits;
 	struct section section[SECTIONS_MAX];
@@ -229,25 +228,6 @@ static void add_pbft(struct panel *p)
 	section->more = p->s->lanes->nodes > PBFT_REPLICAS_MAX;
 }
 
-/* --- the hash ring --- */
-
-static void draw_share(const struct panel *p, int node, struct rect r)
-{
-	int keys = 0;
-	for (int i = 0; i < p->ring.items; i++)
-		keys += !p->ring.item[i].token && !p->ring.item[i].vacated && p->ring.item[i].node == node;
-	grid_printf(p->s->g, r.x, r.y, r.w, look_tone(node + 1), "%-4s %3.0f %%  %d %s", lane_name(p->s->lanes, node),
-		100 * hash_ring_share(&p->ring, node), keys, keys == 1 ? "key" : "keys");
-}
-
-static void add_ring(struct panel *p)
-{
-	struct section *section = add_section(p, draw_share, true);
-	snprintf(section->title, sizeof section->title, "Share of the ring");
-	for (int node = 0; node < p->s->lanes->nodes; node++)
-		section->row[section->rows++] = node;
-}
-
 /* --- the panel --- */
 
 /* One row to each section in turn. Returns the lines that are left. */
@@ -288,8 +268,6 @@ void network_draw_panel(const struct cluster_state *s, struct rect r)
 		add_lookup(p);
 	if (s->traffic->pbft.primary >= 0)
 		add_pbft(p);
-	if (hash_ring_read(&p->ring, s))
-		add_ring(p);
 	if (s->sides > 1)
 		add_partition(p);
 	struct section *messages = add_messages(p);

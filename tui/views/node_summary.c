@@ -55,6 +55,12 @@ void print_span(struct buf *b, int64_t ns)
 		buf_printf(b, "%llds", ms / 1000);
 }
 
+int live_log_lines(int spare)
+{
+	enum { LEAST = 6, MOST = 9 };
+	return spare < LEAST ? LEAST : spare > MOST ? MOST : spare;
+}
+
 void draw_client_requests(const struct cluster_state *s, struct rect r)
 {
 	struct painter a = { .d = s->d, .g = s->g, .now_ms = (uint32_t)(s->d->t_ns / NS_PER_MS) };

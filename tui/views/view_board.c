@@ -210,7 +210,7 @@ static void draw_state(const struct painter *a, int node, int x, int y, int end)
 		end -= w + 2;
 	}
 	const char *says = *r->role ? r->role : r->note;
-	if (strcmp(says, "follower") != 0 || a->p.style.live)
+	if (strcmp(says, "follower") != 0 || a->d->live)
 		grid_str(a->g, x, y, end > x ? end - x : 0, *r->role ? tone_look(a, r->tone) : LOOK_PLAIN,
 			strcmp(says, "follower") == 0 ? a->p.style.terms->follower : says);
 }
@@ -442,7 +442,8 @@ static int draw_reply(const struct painter *a, int x, int y, int w, const struct
 	if (wrong)
 		return grid_printf(g, x, y, w, LOOK_RED | LOOK_STRONG, "%s wrong: %s", utf8_or(g, "\u25b6", "!"), wrong);
 	if (ask->refused)
-		return grid_printf(g, x, y, w, LOOK_RED, "%s %s", utf8_or(g, "\u2717", "x"), *ask->told ? ask->told : "error");
+		return grid_printf(g, x, y, w, LOOK_RED, "%s %s%s", utf8_or(g, "\u2717", "x"), *ask->told ? ask->told : "error",
+			a->log && ask->indefinite && !strstr(ask->told, "unknown") ? " (outcome unknown)" : "");
 	if (!*ask->told && a->p.style.terms->accepted)
 		return grid_printf(g, x, y, w, LOOK_PLAIN, "%s %s", utf8_or(g, "\u00b7", "-"), a->p.style.terms->accepted);
 	if (dash_is_improvised(a->d) && *ask->field)
@@ -450,15 +451,26 @@ static int draw_reply(const struct painter *a, int x, int y, int w, const struct
 	return grid_printf(g, x, y, w, LOOK_GREEN, "%s %s", tick, *ask->told ? ask->told : "done");
 }
 
-static void draw_ask(const struct painter *a, int x, int y, int asked_w, const struct board_ask *ask,
-	enum experiment_kind kind)
+/* Returns the column after their names. */
+static int draw_names(const struct painter *a, int x, int y, lane_set nodes)
 {
+	struct buf names = BUF_EMPTY;
+	reachability_print_names(&names, a->p.l, nodes);
+	x = grid_text(a->g, x, y, a->p.r.x + a->p.r.w - 1 - x, LOOK_BOLD, buf_as_slice(&names));
+	buf_done(&names);
+	return x;
+}
+
+static void draw_ask(const struct painter *a, int x, int y, int asked_w, const struct experiment_line *line)
+{
+	const struct board_ask *ask = line->ask;
+	enum experiment_kind kind = line->kind;
 	bool ascii = a->g->ascii;
 	int end = a->p.r.x + a->p.r.w - 1;
 	x = grid_str(a->g, x, y, -1, LOOK_DIM,
 		kind == EXPERIMENT_REPLY ? "reply of " : utf8_or(a->g, "client \u25b8 ", "client > "));
-	grid_printf(a->g, x, y, 5, LOOK_BOLD, "%s", lane_name(a->p.l, ask->node));
-	x += 5;
+	int names_end = draw_names(a, x, y, line->nodes);
+	x = names_end < x + 5 ? x + 5 : names_end + 2;
 	int to = grid_printf(a->g, x, y, asked_w, LOOK_PLAIN, "%s ", ask->verb);
 	grid_str(a->g, to, y, x + asked_w - to, LOOK_BOLD, ask->asked);
 	x += asked_w + 2;
@@ -499,6 +511,15 @@ static int asked_width(const struct board *b, int from, int room)
 	return asked_w < most ? asked_w : most;
 }
 
+static void draw_announcement(const struct painter *a, int x, int y, const struct experiment_line *line)
+{
+	int end = a->p.r.x + a->p.r.w - 1;
+	x = draw_names(a, x, y, line->nodes);
+	x = grid_printf(a->g, x, y, end - x, LOOK_PLAIN, ": %s", line->text);
+	if (line->times > lane_set_count(line->nodes) && x < end)
+		grid_printf(a->g, x, y, end - x, LOOK_DIM, " (%d times)", line->times);
+}
+
 static void draw_log(const struct painter *a, int y)
 {
 	const struct experiment_log *log = a->log;
@@ -514,7 +535,9 @@ static void draw_log(const struct painter *a, int y)
 		const struct experiment_line *line = &log->line[i];
 		grid_printf(a->g, left, y, end - left, LOOK_DIM, "%*.3f s", digits, line->ms / 1000.0);
 		if (line->ask)
-			draw_ask(a, x, y, asked_w, line->ask, line->kind);
+			draw_ask(a, x, y, asked_w, line);
+		else if (line->kind == EXPERIMENT_ANNOUNCEMENT)
+			draw_announcement(a, x, y, line);
 		else
 			grid_str(a->g, x, y, end - x, line->kind == EXPERIMENT_FAULT ? LOOK_RED : LOOK_PLAIN, line->text);
 	}
@@ -538,7 +561,8 @@ void board_draw_asks(const struct painter *a, int y)
 	else if (from > 0)
 		grid_put(a->g, a->p.r.x, a->p.r.y + a->p.r.h - 1, LOOK_YELLOW, grid_glyph(a->g, GLYPH_BELOW));
 	for (int i = from; i < b->asks; i++)
-		draw_ask(a, a->p.r.x + 2, y++, asked_w, &b->ask[i], EXPERIMENT_EXCHANGE);
+		draw_ask(a, a->p.r.x + 2, y++, asked_w, &(struct experiment_line){ .kind = EXPERIMENT_EXCHANGE,
+			.ask = &b->ask[i], .nodes = lane_is_node(a->p.l, b->ask[i].node) ? lane_bit(b->ask[i].node) : 0 });
 }
 
 static int hidden_votes(const struct board *b, const int *shown, int n)
@@ -609,7 +633,7 @@ static void draw_legend(const struct painter *a, int y)
 {
 	const char *group = settled_group(&a->p);
 	const char *marks = a->g->ascii ? "> message arriving  x lost" : "\u25b6 message arriving  \u2717 lost";
-	const char *word = group && a->p.style.live && strcmp(group, "log") == 0 ? "committed" : "final";
+	const char *word = group && a->d->live && strcmp(group, "log") == 0 ? "committed" : "final";
 	int w = group ? LEGEND_W + (int)(text_columns(slice_of(group)) + 2 * strlen(word)) : 0;
 	int x = a->p.r.x + a->p.r.w - w;
 	int marks_x = x - (int)text_columns(slice_of(marks)) - 3;

@@ -9,7 +9,7 @@
 #include "view_verdict.h"
 
 enum { NODE_COUNT_W = 22, CHOICE_FROM_H = 14, TITLE_FROM_H = 20, ROOMY_H = 28 };
-enum { REQUESTS_FROM_H = 20, REQUESTS_H = 4 };
+enum { REQUESTS_FROM_H = 20, DRAWING_H = 15 };
 
 static struct rect take_top(struct rect *r, int lines)
 {
@@ -60,12 +60,13 @@ static void view_chart(struct dash *d, struct grid *g, struct rect r, enum clust
 		grid_str(g, r.x, r.y, r.w, LOOK_DIM, "The picture is loading.");
 		return;
 	}
-	if (dash_is_improvised(d) && r.h >= REQUESTS_FROM_H) {
-		r.h -= REQUESTS_H;
-		draw_client_requests(&s, (struct rect){ r.x - 2, r.y + r.h, r.w + 3, REQUESTS_H });
-	}
 	int which = picture == CLUSTER_SECOND_TABLE;
 	const struct chart_table *table = picture == CLUSTER_TABLE || which ? &v->chart.table[which] : NULL;
+	if (dash_is_improvised(d) && r.h >= REQUESTS_FROM_H) {
+		int lines = live_log_lines(r.h - (table ? 2 * chart_table_lines(&s, table) : DRAWING_H));
+		r.h -= lines;
+		draw_client_requests(&s, (struct rect){ r.x - 2, r.y + r.h, r.w + 3, lines });
+	}
 	struct rect nodes = take_top(&r, !table || !table->node_rows || chart_table_lines(&s, table) > r.h);
 	if (!nodes.h && r.h >= ROOMY_H)
 		take_top(&r, 1);
@@ -74,6 +75,8 @@ static void view_chart(struct dash *d, struct grid *g, struct rect r, enum clust
 		chart_table_draw(&s, table, &v->picture->table[which], r);
 	else if (picture == CLUSTER_EVENTS)
 		chart_timeline_draw(&s, v, r);
+	else if (picture == CLUSTER_RING)
+		hash_ring_draw(&s, r);
 	else
 		draw_graph(&s, r);
 	if (nodes.h)
@@ -83,7 +86,8 @@ static void view_chart(struct dash *d, struct grid *g, struct rect r, enum clust
 /* A demo has its captions. */
 static struct rect below_title(struct dash *d, struct grid *g, struct rect r)
 {
-	const char *title = lab_mechanism(slice_of(source_meta(d->source, STORE_LAB)));
+	const char *title = lab_mechanism(lab_of_run(slice_of(source_meta(d->source, STORE_LAB)),
+		slice_of(source_meta(d->source, STORE_OPTIONS))));
 	if (title && !d->narration.title && r.h >= TITLE_FROM_H) {
 		struct rect lines = take_top(&r, 2);
 		chart_title(g, (struct rect){ lines.x + 1, lines.y, lines.w - 2, 1 }, title, "");
@@ -118,18 +122,18 @@ static void draw_choice(struct dash *d, struct grid *g, struct rect r, const str
 	int end = r.x + r.w - 1;
 	int x = grid_printf(g, r.x + 1, r.y, r.w - 2, LOOK_DIM, "picture %d of %d  ", list->shown + 1, list->n);
 	x = grid_str(g, x, r.y, end - x, LOOK_BOLD, "v");
-	grid_printf(g, x, r.y, end - x, LOOK_DIM, " next: %.*s", (int)strcspn(next, ":;.,("), next);
+	grid_printf(g, x, r.y, end - x, LOOK_DIM, " next: %.*s", (int)strcspn(next, ":;.,(["), next);
 	grid_spot(g, (struct spot){ .r = r, .kind = SPOT_KEY, .value = 'v' });
 }
 
-/* Tables draw a line between the sides of a partition. The other pictures place the nodes as they like. */
+/* Tables draw a line between the sides of a partition, and drawings name them at the top. */
 static struct rect beside_links(struct dash *d, struct grid *g, struct rect r, enum cluster_picture picture)
 {
 	struct cluster_state s;
 	if (!dash_is_improvised(d))
 		return r;
 	cluster_state_init(&s, d, g);
-	bool hides_sides = s.sides > 1 && (picture == CLUSTER_DRAWING || picture == CLUSTER_EVENTS);
+	bool hides_sides = s.sides > 1 && picture == CLUSTER_EVENTS;
 	bool is_partial = has_link_within_side(&s, LINK_CLOSED) || has_link_within_side(&s, LINK_ONE_WAY);
 	return hides_sides || is_partial ? link_matrix_draw(&s, r) : r;
 }

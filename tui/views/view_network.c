@@ -1,7 +1,7 @@
 /* view_network.c - the Network view: the picture, the panel, and a line that lists what the picture leaves out. */
 #include "network.h"
 
-enum { PANEL_MIN_W = 22, PANEL_MAX_W = 40, PANEL_FROM_W = 50, BOTH_FROM_W = 130, REQUESTS_FROM_H = 18, REQUESTS = 3 };
+enum { PANEL_MIN_W = 22, PANEL_MAX_W = 40, PANEL_FROM_W = 50, REQUESTS_FROM_H = 18, REQUESTS = 3 };
 
 static void add_count(struct buf *b, int n, const char *noun)
 {
@@ -15,14 +15,12 @@ static void add_item(struct buf *b, bool wanted, const char *text)
 		buf_printf(b, "%s%s", b->n ? ", " : "", text);
 }
 
-/* `other` is the picture that has no room, or NULL. */
-static void draw_omitted(const struct cluster_state *s, const struct omitted *o, const char *other, struct rect r)
+static void draw_omitted(const struct cluster_state *s, const struct omitted *o, struct rect r)
 {
 	struct buf b = BUF_EMPTY;
 	add_item(&b, s->traffic->partial, "earlier events (loading)");
 	add_count(&b, o->nodes, "node");
 	add_item(&b, o->nodes > 0 && !s->d->on_page, "Tab turns the page");
-	add_item(&b, other && !s->d->on_page, other);
 	add_count(&b, o->labels, "label");
 	add_count(&b, o->links, "link");
 	add_item(&b, o->details, "details");
@@ -34,36 +32,15 @@ static void draw_omitted(const struct cluster_state *s, const struct omitted *o,
 	buf_done(&b);
 }
 
-/* Returns the name of the picture that has no room, or NULL. */
-static const char *draw_pictures(const struct cluster_state *s, struct rect r, struct omitted *omitted)
-{
-	struct hash_ring ring;
-	bool has_ring = hash_ring_read(&ring, s);
-	if (has_ring && r.w >= BOTH_FROM_W) {
-		hash_ring_draw(&ring, s, (struct rect){ r.x, r.y, r.w / 2, r.h }, omitted);
-		network_draw_graph(s, (struct rect){ r.x + r.w / 2 + 1, r.y, r.w - r.w / 2 - 1, r.h }, omitted);
-		return NULL;
-	}
-	if (has_ring && !s->d->pane) {
-		hash_ring_draw(&ring, s, r, omitted);
-		return "graph (press v)";
-	}
-	network_draw_graph(s, r, omitted);
-	return has_ring ? "ring (press v)" : NULL;
-}
-
 /* The picture has the whole view, without the panel. */
 static bool draw_excerpt(const struct cluster_state *s, struct rect r)
 {
 	struct omitted omitted = { 0 };
 	int margin = r.h >= REQUESTS_FROM_H;
 	struct rect picture = { r.x + 1, r.y + margin, r.w - 2, r.h - 1 - margin };
-	struct hash_ring ring;
-	if (hash_ring_read(&ring, s) && !s->d->pane)
-		hash_ring_draw(&ring, s, picture, &omitted);
-	else if (!network_draw_labelled(s, picture, &omitted))
+	if (!hash_ring_draw(s, picture) && !network_draw_labelled(s, picture, &omitted))
 		return false;
-	draw_omitted(s, &omitted, NULL, (struct rect){ picture.x, r.y + r.h - 1, picture.w, 1 });
+	draw_omitted(s, &omitted, (struct rect){ picture.x, r.y + r.h - 1, picture.w, 1 });
 	return true;
 }
 
@@ -87,8 +64,8 @@ void view_network(struct dash *d, struct grid *g, struct rect r)
 	if (picture.w < 1 || picture.h < 1)
 		return;
 	omitted.panel = panel_w == 0;
-	const char *other = draw_pictures(&s, picture, &omitted);
-	draw_omitted(&s, &omitted, other, (struct rect){ picture.x, r.y + r.h - 1, picture.w, 1 });
+	network_draw_graph(&s, picture, &omitted);
+	draw_omitted(&s, &omitted, (struct rect){ picture.x, r.y + r.h - 1, picture.w, 1 });
 	if (panel_w)
 		network_draw_panel(&s, (struct rect){ r.x + r.w - 1 - panel_w, r.y + top, panel_w, r.h - top });
 }

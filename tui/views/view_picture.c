@@ -10,7 +10,7 @@ enum {
 	SHARE_MIN = 2,  /* a title and one line */
 	REQUESTS_H = 3, /* two requests, below the count of the earlier ones */
 	LIVE_REQUESTS_H = 5,
-	LIVE_LOG_H = 8, /* if the pictures can spare them */
+	LIVE_LOG_FROM_H = 16,
 	TALL_H = 20
 };
 
@@ -35,7 +35,7 @@ static struct picture_view view_of(const struct cluster_state *s)
 {
 	struct dash *d = s->d;
 	struct picture_view v = { .dash = d, .grid = s->g, .moment = s->moment, .lanes = s->lanes,
-		.side = s->side, .now_ms = (uint32_t)(d->t_ns / NS_PER_MS) };
+		.side = s->side, .byzantine = s->traffic->pbft.byzantine, .now_ms = (uint32_t)(d->t_ns / NS_PER_MS) };
 	uint32_t recent_ms = (uint32_t)(FRESH_MS * (d->speed < 1 ? d->speed : 1));
 	v.fresh_ms = v.now_ms > recent_ms ? v.now_ms - recent_ms : 0;
 	if (d->mark_ns >= 0 && !d->playing) /* in a demo, all that its step has changed */
@@ -76,8 +76,8 @@ static void share_lines(const struct shares *s, int h, int lines[DRAWING_PICTURE
  * the pictures stay in place. A demo has them only in a branch, where no caption reports the replies. */
 static int request_lines(const struct cluster_state *s, int need, int h)
 {
-	if (s->d->live && !s->d->narration.title && h >= TALL_H)
-		return need + LIVE_LOG_H <= h ? LIVE_LOG_H : LIVE_REQUESTS_H;
+	if (s->d->live && !s->d->narration.title && h >= LIVE_LOG_FROM_H)
+		return live_log_lines(h - need);
 	if (s->d->narration.branch && need + LIVE_REQUESTS_H <= h)
 		return LIVE_REQUESTS_H;
 	if (s->d->narration.branch && s->board->asks > 0)

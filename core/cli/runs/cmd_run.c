@@ -276,7 +276,7 @@ static int play_new(const struct options *o, const struct workspace *w, const st
 		const struct lab *lab = o->sockets || (named && named->kind == LAB_SOCKETS) ? &lab_raw : &lab_lines;
 		struct test test = lab->tests[0];
 		test.nodes = nodes;
-		test.network = network_of(o->latency_ms);
+		test.network = network_of(reference && o->latency_ms < 0 ? live_default_latency_ms(named) : o->latency_ms);
 		test.disk = o->disk ? DISK_FAULTS : 0;
 		test.etcd = o->etcd || (named && named->tests[0].etcd);
 		char *config = announce_config(o->config), *settings = stored_options(named, reference, config);

@@ -4,25 +4,33 @@
 
 #include "node_settings.h"
 
-/* The settings that change what a class sees. The dashboard shows them. */
+/* The settings are those that change what a class sees. The dashboard shows them. */
 static const struct live_default {
 	const char *lab;
-	int nodes;
-	const char *settings;
 	const char *node;         /* in solutions/demos: the reference with the demo's picture; or NULL */
+	const char *settings;
+	int nodes;
+	int latency_ms;           /* constant; 0: the usual random one */
 	const char *size_setting; /* one whose default is the number of nodes, or NULL */
 } defaults[] = {
-	{ "cap", .settings = "timeout_ms=300" },
+	{ "exactly-once", "exactly-once.py", .settings = "" },
+	{ "cap", "cap.py", .settings = "timeout_ms=300" },
+	{ "lamport", "lamport.py", "", .latency_ms = 1 }, /* its lock needs FIFO links */
 	{ "broadcast", .settings = "hub=off" },
-	{ "shard", .settings = "strategy=ring" },
-	{ "replication", .settings = "mode=async" },
-	{ "quorum", .settings = "r=2 w=2 sloppy=on overwrite=on", .size_setting = "n" },
-	{ "raft", .settings = "pre_vote=off check_quorum=off no_op=off" },
-	{ "two-phase-commit", .settings = "", .node = "two-phase-commit.py" },
-	{ "crdt", .settings = "crdt=or-set" },
-	{ "pbft", .nodes = 4, .settings = "" },
-	{ "tendermint", .nodes = 4, .settings = "" },
-	{ "hotstuff", .nodes = 4, .settings = "" },
+	{ "shard", "shard_ring.py", .settings = "strategy=ring spare=0" },
+	{ "replication", "replication.py", .settings = "mode=async" },
+	{ "quorum", "quorum.py", "r=2 w=2 sloppy=on overwrite=on", .size_setting = "n" },
+	{ "raft", "raft_paper.py", .settings = "pre_vote=off check_quorum=off no_op=off" },
+	{ "raft-kv", "raft_kv.py", .settings = "" },
+	{ "swim", "swim.py", .settings = "" },
+	{ "two-phase-commit", "two-phase-commit.py", "", .latency_ms = 40 }, /* to crash a node between the phases */
+	{ "mapreduce", "mapreduce.py", .settings = "task_ms=500" },
+	{ "crdt", "crdt.py", .settings = "crdt=or-set" },
+	{ "pbft", "pbft_replica.py", "", .nodes = 4 },
+	{ "tendermint", .settings = "", .nodes = 4 },
+	{ "hotstuff", .settings = "", .nodes = 4 },
+	{ "kafka", "kafka.py", .settings = "" },
+	{ "kademlia", "kademlia_tables.py", .settings = "" },
 };
 
 static const struct live_default *default_of(const struct lab *lab)
@@ -37,6 +45,11 @@ static const struct live_default *default_of(const struct lab *lab)
 int live_default_nodes(const struct lab *lab)
 {
 	return default_of(lab)->nodes;
+}
+
+int live_default_latency_ms(const struct lab *lab)
+{
+	return default_of(lab)->latency_ms ? default_of(lab)->latency_ms : -1;
 }
 
 const char *live_default_node(const struct lab *lab)

@@ -7,6 +7,8 @@
 
 /* The cluster's size; 0 if the lab needs no particular one. */
 int live_default_nodes(const struct lab *);
+/* -1: the usual one. */
+int live_default_latency_ms(const struct lab *);
 /* A file in solutions/demos that extends the reference with its demo's picture; NULL: the reference itself. */
 const char *live_default_node(const struct lab *);
 /* Adds the lab's settings that `config` lacks. Fails if it has one that the reference would not understand. */

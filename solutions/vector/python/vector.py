@@ -57,6 +57,7 @@ class Vector:
     def on_init(self, msg):
         self.others = [n for n in self.node.node_ids if n != self.node.node_id]
         self.time = self.node.load("time") or {}
+        self.node.show_all("vector", sorted(self.time.items()))
 
     # --- count ---
 
