@@ -6,6 +6,7 @@
 #include "code_findings.h"
 #include "export_player.h"
 #include "export_plot.h"
+#include "advice.h"
 #include "explanation.h"
 #include "export_scene.h"
 #include "repeat_command.h"
@@ -169,13 +170,12 @@ static void add_subject(void *x, const char *about, const char *text)
 
 static void add_explanation(struct export *x)
 {
-	struct buf hint = BUF_EMPTY, story = BUF_EMPTY;
+	struct buf story = BUF_EMPTY;
 	struct slice stored = meta(x, STORE_EXPLANATION);
 	json_t *explanation = json_loadb(stored.s, stored.n, 0, NULL);
-	const char *label = explanation_print_hint(&hint, explanation, meta(x, STORE_HINT).s);
 	code_findings_each(explanation, add_subject, x);
 	explanation_each_subject(explanation, add_subject, x);
-	add_term(x, label, buf_as_slice(&hint));
+	advice_each(explanation, meta(x, STORE_HINT).s, advice_events(explanation), add_subject, x);
 	explanation_print_story(&story, explanation);
 	if (story.n) {
 		buf_str(&x->out, "<dt>events</dt><dd><pre>");
@@ -183,7 +183,6 @@ static void add_explanation(struct export *x)
 		buf_str(&x->out, "</pre></dd>\n");
 	}
 	json_decref(explanation);
-	buf_done(&hint);
 	buf_done(&story);
 }
 

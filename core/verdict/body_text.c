@@ -116,6 +116,15 @@ bool body_lists(struct slice body, struct slice value)
 	return search_body(body, value, true);
 }
 
+int body_fields(struct slice body)
+{
+	struct slice key, value;
+	int n = 0;
+	for (size_t pos = 0; json_member_next(body, &pos, &key, &value);)
+		n += !slice_is(key, "type") && !field_is_message_id(key);
+	return n;
+}
+
 uint64_t body_hash(struct slice body)
 {
 	struct slice key, value;

@@ -14,6 +14,8 @@ bool body_has(struct slice body, struct slice value);
 bool body_lists(struct slice body, struct slice value);
 /* Where plain text, such as a file or a line of output, has the value as a whole word or number; or NULL. */
 const char *body_find(struct slice text, struct slice value);
+/* The number of fields other than the type. */
+int body_fields(struct slice);
 uint64_t body_hash(struct slice);
 /* Appends `vote term=3 log=[{...`, safe for a terminal. The longest values are cut first, so that every field stays
  * visible, and they keep the part around `focus` (which may be empty). */

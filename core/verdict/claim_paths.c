@@ -6,9 +6,11 @@
 #include "body_text.h"
 #include "byzantine_mark.h"
 #include "canon.h"
+#include "field.h"
 #include "inquiry.h"
+#include "proto.h"
 
-enum { CAUSES_MAX = 6, DEPTH_MAX = 4, UNUSUAL_MAX = 2, UNUSUAL_MS = 1000 };
+enum { CAUSES_MAX = 6, DEPTH_MAX = 4, UNUSUAL_MAX = 2, UNUSUAL_MS = 1000, UNIQUE_FIELDS = 3, IDS_TRIED = 8 };
 
 static bool is_startup(const struct inquiry *q, const struct event *e)
 {
@@ -35,7 +37,11 @@ static void nominate_causes(struct inquiry *q, const struct event *e)
 {
 	static const enum rank of_wrong[CAUSES_MAX] = { RANK_TRIGGER, RANK_TRIGGER, RANK_CAUSE, RANK_CHANGE, RANK_CONTEXT };
 	static const enum rank of_other[CAUSES_MAX] = { RANK_CAUSE, RANK_CONTEXT };
-	const enum rank *ranks = e == q->culprit || inquiry_is_wrong(q, e) ? of_wrong : of_other;
+	/* A broken acknowledgement rested on a message that another node had accepted. */
+	static const enum rank of_promise[CAUSES_MAX] = { RANK_CAUSE, RANK_EVIDENCE, RANK_CONTEXT };
+	const enum rank *ranks = q->run->is_safety && e->kind == EVENT_REPLY && q->claims_n &&
+		q->claims[0].seq == e->seq && !json_array_size(q->run->diagnosed) ? of_promise : of_other;
+	ranks = e == q->culprit || inquiry_is_wrong(q, e) ? of_wrong : ranks;
 	nominate_lie(q, e);
 	if (e->kind == EVENT_START || e->kind == EVENT_READY)
 		inquiry_nominate(q, inquiry_last(q, EVENT_KILL, e->src, e->seq), RANK_TRIGGER);
@@ -144,6 +150,73 @@ static void nominate_stale_arrival(struct inquiry *q)
 	inquiry_nominate(q, last, RANK_TRIGGER);
 }
 
+/* The first answer to a request that the client has now sent again. A read has too few fields to tell it apart. */
+static void nominate_first_copy(struct inquiry *q)
+{
+	const struct event *retry = q->culprit->kind == EVENT_REPLY ? request_of(q, q->culprit) : NULL;
+	retry = retry && body_fields(retry->text) >= UNIQUE_FIELDS ? retry : NULL;
+	uint64_t hash = retry ? body_hash(retry->text) : 0;
+	for (uint64_t seq = 1; retry && seq < retry->seq; seq++) {
+		const struct event *e = trace_at(q->trace, seq), *first = e->kind == EVENT_REPLY ? request_of(q, e) : NULL;
+		if (first && first->type == retry->type && !field_is(e->text, "type", "error") &&
+			body_hash(first->text) == hash) {
+			inquiry_nominate(q, e, RANK_EVIDENCE);
+			return;
+		}
+	}
+}
+
+/* The first message with this field that another node's timer sent, and that arrived; NULL if the field is not new. */
+static const struct event *first_query(const struct inquiry *q, struct slice field)
+{
+	for (uint64_t seq = 1; seq < q->culprit->seq; seq++) {
+		const struct event *e = trace_at(q->trace, seq), *cause = inquiry_cause(q, e), *end = inquiry_fate(q, e);
+		const char *at = e->kind == EVENT_SEND ? memmem(e->text.s, e->text.n, field.s, field.n) : NULL;
+		if (!at || !strchr(",} ", at[field.n]))
+			continue;
+		if (seq < q->origin->seq)
+			return NULL;
+		if (e->dst == q->origin->dst && cause && cause->kind == EVENT_TIMER && end && end->kind == EVENT_RECV)
+			return e;
+	}
+	return NULL;
+}
+
+/* That, for the first field of the object or list that has one. */
+static const struct event *query_about(const struct inquiry *q, struct slice json, int *tries)
+{
+	const struct event *query = NULL;
+	struct slice key, value;
+	for (size_t pos = 0; *json.s == '[' && !query && json_item_next(json, &pos, &value);)
+		query = query_about(q, value, tries);
+	for (size_t pos = 0; *json.s == '{' && !query && json_member_next(json, &pos, &key, &value);)
+		if (strchr("[{", *value.s))
+			query = query_about(q, value, tries);
+		else if (!field_is_message_id(key) && !slice_is(key, "type") && ++*tries <= IDS_TRIED)
+			query = first_query(q, (struct slice){ key.s - 1, (size_t)(value.s + value.n - key.s + 1) });
+	return query;
+}
+
+/* The first message that the handler of this input sent; or NULL. */
+static const struct event *first_sent(const struct inquiry *q, const struct event *input)
+{
+	for (uint64_t seq = input ? input->seq : q->until; seq < q->until; seq++)
+		if (trace_at(q->trace, seq)->kind == EVENT_SEND && trace_at(q->trace, seq)->cause == input->seq)
+			return trace_at(q->trace, seq);
+	return NULL;
+}
+
+/* A node that tires of waiting asks about the subject, under an id that the subject's first message introduced. That
+ * exchange is in no tree, and its answer may contradict the outcome. */
+static void nominate_query(struct inquiry *q)
+{
+	const struct event *first = first_sent(q, q->origin);
+	q->query = first ? query_about(q, first->text, &(int){ 0 }) : NULL;
+	q->response = q->query ? first_sent(q, inquiry_fate(q, q->query)) : NULL;
+	inquiry_nominate(q, q->query, RANK_EVIDENCE);
+	inquiry_nominate(q, q->response, RANK_EVIDENCE);
+}
+
 void nominate_paths(struct inquiry *q)
 {
 	uint8_t *depth = arena_zero(&q->arena, trace_count(q->trace) + 1);
@@ -170,4 +243,7 @@ void nominate_paths(struct inquiry *q)
 		nominate_consequences(q, depth);
 	if (q->origin && q->run->is_safety)
 		nominate_stale_arrival(q);
+	if (q->origin && q->origin->kind == EVENT_CALL && q->run->is_safety)
+		nominate_query(q);
+	nominate_first_copy(q);
 }

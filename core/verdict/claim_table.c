@@ -1,9 +1,24 @@
 #include "claim_table.h"
 
+#include <stdio.h>
+
+#include "body_text.h"
 #include "shorten.h"
 #include "text.h"
 
-enum { NAME_COLUMNS_MAX = 12, NAME_GAP = 2, CELL_GAP = 1 };
+enum { NAME_COLUMNS_MAX = 12, NAME_GAP = 2, CELL_GAP = 1, SUBJECT_BYTES_MAX = 20 };
+
+/* A small number needs its kind, as in "term 3". */
+static void copy_claim(const struct claim_table *t, const char *says, char *out)
+{
+	const char *it = body_find(slice_of(says), SLICE("it"));
+	bool needs_kind = strspn(t->name, "0123456789") == strlen(t->name) && strlen(t->name) < 4;
+	if (!it || !*t->name || strlen(t->name) + (needs_kind ? strlen(t->kind) : 0) > SUBJECT_BYTES_MAX)
+		snprintf(out, CLAIM_BYTES, "%s", says);
+	else
+		snprintf(out, CLAIM_BYTES, "%.*s%s%s%s%s", (int)(it - says), says, needs_kind ? t->kind : "",
+			needs_kind ? " " : "", t->name, it + strlen("it"));
+}
 
 struct claim_table claim_table_of(const json_t *explanation)
 {
@@ -13,9 +28,9 @@ struct claim_table claim_table_of(const json_t *explanation)
 	for (size_t i = 0; i < json_array_size(claims) && t.cells < FINDING_CLAIMS_MAX; i++) {
 		const json_t *claim = json_array_get(claims, i);
 		int64_t seq = json_get_int(claim, "seq", 0);
-		struct claim_cell cell = { .node = json_get_string(claim, "node", ""),
-			.says = json_get_string(claim, "says", ""), .seq = seq > 0 ? (uint64_t)seq : 0,
+		struct claim_cell cell = { .node = json_get_string(claim, "node", ""), .seq = seq > 0 ? (uint64_t)seq : 0,
 			.is_wrong = json_is_true(json_get(claim, "wrong")) };
+		copy_claim(&t, json_get_string(claim, "says", ""), cell.says);
 		if (*cell.node && *cell.says)
 			t.cell[t.cells++] = cell;
 	}

@@ -3,8 +3,8 @@
  * Each node that has a claim gets a row. Its claims are cells, from left to right in the order of the run:
  *
  *     element 1000171
- *     n1                       ▶ lacks it ◀
- *     n5  [ acknowledged it ]
+ *     n1                            ▶ lacks 1000171 ◀
+ *     n5  [ acknowledged 1000171 ]
  *
  * It needs only the explanation, not the trace. */
 #ifndef DLAB_CLAIM_TABLE_H
@@ -12,10 +12,11 @@
 
 #include "finding_data.h"
 
-enum { CLAIM_MARK_COLUMNS = 2 }; /* on each side of a cell's text */
+enum { CLAIM_MARK_COLUMNS = 2 /* on each side of a cell's text */, CLAIM_BYTES = 320 };
 
 struct claim_cell {
-	const char *node, *says;
+	const char *node;
+	char says[CLAIM_BYTES]; /* with the subject in place of "it", so that it can be read without the heading */
 	uint64_t seq; /* 0: it has no event */
 	bool is_wrong;
 	int x, y, w;  /* from claim_table_place; the width includes the marks */

@@ -1,10 +1,11 @@
 #include "explanation.h"
 
+#include <signal.h>
+
 #include "call_stacks.h"
 #include "inquiry.h"
-#include "text.h"
 
-enum { WAIT_MS = 1000, FLOOD_EVENTS = 5000, FLOOD_MS = 500, WRITES_SHOWN = 4, SLIP_COLUMNS = 320 };
+enum { FLOOD_EVENTS = 5000, FLOOD_MS = 500, WRITES_SHOWN = 4 };
 
 static bool ends_in_flood(const struct inquiry *q)
 {
@@ -12,22 +13,18 @@ static bool ends_in_flood(const struct inquiry *q)
 		q->until - FLOOD_EVENTS)->t_ns < FLOOD_MS * NS_PER_MS;
 }
 
-/* A finding without a subject is about the run as a whole. If the evidence spans a long time, something failed to
- * happen in it, and the traffic shows what happened instead. */
+/* A finding without a subject is about the run as a whole. */
 static void explain_traffic(struct inquiry *q)
 {
 	const struct finding_data *f = q->run->finding;
 	if (!q->symptom || (f && (f->lesson_rule || f->property) && !f->subject.kind && !q->claims_n) || ends_in_flood(q))
 		traffic_table(q, q->run->cost_since_ns);
-	else if (q->t_ns - q->first->t_ns >= WAIT_MS * NS_PER_MS)
-		traffic_table(q, q->first->t_ns);
 }
 
 static void explain_messages(struct inquiry *q)
 {
 	const struct failed_run *run = q->run;
-	if (run->is_safety || run->is_cost || !explain_request(q))
-		explain_subject(q);
+	explain_subject(q);
 	if (run->is_cost)
 		traffic_table(q, run->cost_since_ns);
 	else if (!run->is_safety && !json_array_size(q->facts))
@@ -51,6 +48,12 @@ json_t *explanation_make(const struct failed_run *run)
 		"conclusions", q.conclusions);
 	if (run->finding)
 		json_object_set_new(explanation, "finding", finding_data_to_json(run->finding, q.lanes));
+	for (size_t i = 0; i < run->evidence_n; i++) {
+		uint64_t seq = run->evidence[i];
+		const struct event *e = seq - 1 < trace_count(q.trace) ? trace_at(q.trace, seq) : NULL;
+		if (e && e->kind == EVENT_EXIT && e->arg != 1000 + SIGKILL)
+			json_object_set_new(explanation, "crash", json_true());
+	}
 	inquiry_done(&q);
 	return explanation;
 }
@@ -174,42 +177,7 @@ void explanation_print_story(struct buf *b, const json_t *x)
 	}
 }
 
-json_t *explanation_slip(const char *kind, struct slice text, uint64_t seq)
-{
-	struct buf safe = BUF_EMPTY;
-	text_add(&safe, text, SLIP_COLUMNS, false);
-	json_t *slip = json_pack("{s:s, s:s, s:o}", "kind", kind, "text", buf_cstr(&safe),
-		"events", seq ? json_pack("[I]", (json_int_t)seq) : json_array());
-	buf_done(&safe);
-	return slip;
-}
-
 const char *explanation_slip_text(const json_t *x)
 {
 	return json_get_string(json_get(x, "slip"), "text", "");
-}
-
-json_t *explanation_cited(const json_t *x)
-{
-	return *explanation_slip_text(x) ? json_get(json_get(x, "slip"), "events") : json_get(x, "hint_events");
-}
-
-const char *explanation_print_hint_citing(struct buf *b, const json_t *x, const char *hint, const json_t *events)
-{
-	const char *slip = explanation_slip_text(x);
-	size_t n = json_array_size(events);
-	if (!*slip && (!hint || !*hint))
-		return "next";
-	buf_str(b, *slip ? slip : hint);
-	for (size_t i = 0; i < n; i++)
-		buf_printf(b, "%s%lld%s", i ? ", " : n > 1 ? " (events " : " (event ",
-			(long long)json_integer_value(json_array_get(events, i)), i + 1 == n ? ")" : "");
-	if (*slip || json_array_size(explanation_cited(x)))
-		return "diagnosis";
-	return strcmp(json_get_string(x, "hint_kind", ""), "common cause") == 0 ? "guess" : "next";
-}
-
-const char *explanation_print_hint(struct buf *b, const json_t *x, const char *hint)
-{
-	return explanation_print_hint_citing(b, x, hint, explanation_cited(x));
 }

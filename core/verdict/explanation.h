@@ -4,8 +4,8 @@
  * in a run file (STORE_EXPLANATION) and in `dlab test --json`:
  *
  *   "finding"     the rule, the subject and the claims (finding_data.h)
- *   "facts"       [{about, text}]; `about` is "value", "request", "traffic" or "state"; a run file may also have the
- *                 results of reruns, "faults" or "rerun"
+ *   "facts"       [{about, text}]; `about` is "value", "traffic" or "state"; a run file may also have the results of
+ *                 reruns, "faults" or "rerun", and before 0.7.0 "request"
  *   "story"       [{seq, t_ns, text, evidence}]: the events that matter, in order, at most STORY_LINES. A line also has
  *                 a `priority` and a `short` text for the short verdict, the `handler` (the seq of a node's input)
  *                 and that input's `node`, which `crashes` if it does so in this run. A message's arrival or loss has
@@ -13,10 +13,11 @@
  *   "prints"      [{handler, node, count, lines}]: the first and last lines that those handlers printed. If a
  *                 handler crashed, `own_lines` has the last ones that are no part of its stack trace
  *   "conclusions" [{about, text, priority}]: what the short verdict has in place of the facts
- *   "hint_kind"   "diagnosis", "common cause" or "next step"
- *   "hint_events" [seq]: the events that support a diagnosis
- *   "slip"        {kind, text, events}: a programming mistake that the run shows (slips.h), if there is one. It is
- *                 shown as the diagnosis, instead of the hint */
+ *   "check"       {file, line} of the check in dlab's source; absent for a grader program
+ *   "crash"       true if the evidence has a node that ended by itself
+ *   "differs_at"  the event at which a rerun differed, if the node is not deterministic
+ *
+ * advice.h has the members about the advice. */
 #ifndef DLAB_EXPLANATION_H
 #define DLAB_EXPLANATION_H
 
@@ -29,13 +30,7 @@
 enum { STORY_LINES = 22 };
 
 #define SLIP_OF_SDK "sdk warning" /* the kind of a slip that an SDK has logged */
-/* Kinds that are symptoms, whose cause the source or the compiler may show. */
-#define SLIP_OF_DESTINATION "unknown destination"
-#define SLIP_OF_IDENTIFIER "shared identifier"
-#define SLIP_OF_IDLE_TIMER "idle timer"
-#define SLIP_OF_LOOP "shared loop variable"
-#define SLIP_OF_NARROWING "narrowed number"
-#define SLIP_OF_REPEATS "growing list"
+#define SLIP_OF_NARROWING "narrowed number" /* the compiler may show its cause */
 
 /* What a short verdict shows first. Below PRIORITY_CONTEXT, it shows nothing. */
 enum {
@@ -58,7 +53,7 @@ struct failed_run {
 	const uint64_t *evidence;           /* entries that are 0 are ignored */
 	size_t evidence_n;
 	const struct finding_data *finding; /* or NULL */
-	const json_t *diagnosed;            /* explanation_cited; or NULL */
+	const json_t *diagnosed;            /* advice_events; or NULL */
 	lane_set nodes;                     /* the accused */
 	int64_t t_ns;                       /* of the violation */
 	int64_t cost_since_ns;              /* when the grader began to count messages */
@@ -69,10 +64,8 @@ struct failed_run {
 	size_t files_n;
 };
 
-/* All but the members about the hint and the slip. Owned by the caller. */
+/* All but "check" and the members about the advice. Owned by the caller. */
 json_t *explanation_make(const struct failed_run *);
-/* A value for "slip", owned by the caller. The text is untrusted, and `seq` may be 0. */
-json_t *explanation_slip(const char *kind, struct slice text, uint64_t seq);
 
 /* The functions below accept NULL and malformed explanations, because a run file is untrusted. */
 
@@ -91,12 +84,5 @@ void explanation_print_callers(struct buf *, const json_t *);
 const json_t *explanation_prints(const json_t *, const json_t *line);
 /* The slip's text, or "". */
 const char *explanation_slip_text(const json_t *);
-/* The events that the slip cites, or without one those of the hint. */
-json_t *explanation_cited(const json_t *);
-/* Appends the slip, or else the hint, which may be NULL. Returns its label: "diagnosis", "guess" (a common cause) or
- * "next". */
-const char *explanation_print_hint(struct buf *, const json_t *, const char *hint);
-/* The same, but it cites only these events. */
-const char *explanation_print_hint_citing(struct buf *, const json_t *, const char *hint, const json_t *events);
 
 #endif

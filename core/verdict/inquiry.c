@@ -88,6 +88,10 @@ static int64_t failure_ns(const struct inquiry *q)
 		bool gave_up = op->timeout_ms > 0 && op->timeout_ms < (end_ns - op->call_ns) / NS_PER_MS;
 		t_ns = gave_up ? op->call_ns + op->timeout_ms * NS_PER_MS : end_ns;
 	}
+	for (size_t i = 0; i < json_array_size(q->run->diagnosed); i++) { /* a stall may show only later */
+		int64_t later_ns = trace_at(q->trace, (uint64_t)json_integer_value(json_array_get(q->run->diagnosed, i)))->t_ns;
+		t_ns = later_ns > t_ns ? later_ns : t_ns;
+	}
 	return t_ns;
 }
 

@@ -32,6 +32,8 @@ struct inquiry {
 	const struct event *first;   /* the origin or the first evidence, whichever is earlier */
 	const struct event *symptom; /* the last evidence up to the failure */
 	const struct event *culprit; /* the event of the last wrong claim, or else the symptom */
+	const struct event *arrival; /* of a missing value at the node that lacks it */
+	const struct event *query, *response; /* with which a waiting node asked about the subject */
 	json_t *facts, *conclusions; /* owned */
 };
 
@@ -67,8 +69,7 @@ const char *inquiry_abridge(struct inquiry *, struct slice text, size_t columns)
 /* Frees the buffer. */
 const char *inquiry_take(struct inquiry *, struct buf *);
 
-/* The parts. The first returns false if no request has failed. */
-bool explain_request(struct inquiry *);
+/* The parts. */
 void explain_subject(struct inquiry *);
 void explain_state(struct inquiry *);
 /* The table of the messages from a time on. */

@@ -14,6 +14,12 @@ bool log_report(const struct event *e, const char *prefix, struct slice *rest)
 	return found != NULL;
 }
 
+uint64_t log_handler(const struct trace *t, uint64_t input)
+{
+	const struct event *e = input ? trace_at(t, input) : NULL;
+	return e && e->kind != EVENT_START && !(e->msg && slice_is(trace_type_name(t, e->type), "init")) ? input : 0;
+}
+
 /* The length of the colour code at the start of the text, or 0. gcc and grep follow each with "erase in line". */
 static size_t colour_code_length(struct slice text)
 {

@@ -103,6 +103,8 @@ static int base_priority(const struct inquiry *q, const struct event *e)
 		return PRIORITY_DIAGNOSED;
 	if (claim_at(q, e))
 		return PRIORITY_CLAIM;
+	if (e == q->arrival || e == q->query || e == q->response)
+		return PRIORITY_EVIDENCE + 8;
 	if (q->culprit && e == inquiry_cause(q, q->culprit))
 		return PRIORITY_EVIDENCE + 6;
 	if (q->symptom && q->run->is_safety && e->seq > q->symptom->seq)

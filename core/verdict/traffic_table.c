@@ -137,8 +137,7 @@ static void conclude(struct inquiry *q, const struct table *t, int64_t since_ns)
 		if (2 * r->repeats > r->messages && r->trigger && r->trigger->kind == EVENT_TIMER)
 			buf_printf(&b, ", %llu equal to an earlier one", (unsigned long long)r->repeats);
 	}
-	bool is_secondary = json_array_size(q->conclusions) || (q->claims_n > 1 && !q->run->is_cost);
-	int priority = is_secondary ? PRIORITY_STATE : PRIORITY_CONCLUSION;
+	int priority = json_array_size(q->conclusions) ? PRIORITY_STATE : PRIORITY_CONCLUSION;
 	inquiry_conclude(q, "traffic", priority, "since %.3f s, nodes sent %s%s", (double)since_ns / (double)NS_PER_S,
 		inquiry_take(q, &b), r < t->row + t->n ? "; and others" : "");
 }

@@ -5,6 +5,7 @@
 #include <limits.h>
 #include <stdlib.h>
 
+#include "advice.h"
 #include "claim_text.h"
 #include "code_findings.h"
 #include "compare.h"
@@ -149,6 +150,19 @@ static void add_code_findings(struct page *p)
 		add_field(p, f.label, f.text, PRIORITY_ALWAYS, ALL);
 }
 
+static void add_advice_field(void *page, const char *label, const char *text)
+{
+	struct page *p = page;
+	add_field(p, label, arena_printf(&p->arena, "%s", text), PRIORITY_ALWAYS, ALL);
+}
+
+/* A dropped message explains whatever follows, so it comes right after the rule. Other advice comes last. */
+static void add_advice(struct page *p, bool is_early)
+{
+	if (is_early == (advice_basis_of(p->explanation) == ADVICE_DROP))
+		advice_each(p->explanation, member(p->verdict, "hint"), advice_events(p->explanation), add_advice_field, p);
+}
+
 static void add_claim(struct page *p, bool is_full)
 {
 	const char *rule = member(p->verdict, "rule"), *source = member(p->verdict, "source");
@@ -162,18 +176,12 @@ static void add_claim(struct page *p, bool is_full)
 	bool has_room = strlen(source) <= SHORT_SOURCE || rows_of(p, cited) == rows_of(p, rule);
 	has_room &= !starts_with(source, "the lab's guide") || !finding_data_of(p->explanation, NULL).lesson_rule;
 	add_field(p, "rule", is_full || has_room ? cited : rule, PRIORITY_ALWAYS, ALL);
+	add_advice(p, true);
 	struct buf first = BUF_EMPTY, second = BUF_EMPTY;
 	if (!is_full)
 		claim_shorten(&first, &second, rule, expected, seen);
 	add_field(p, "expected", is_full ? expected : take(p, &first), PRIORITY_ALWAYS, ALL);
 	add_field(p, "seen", is_full ? seen : take(p, &second), PRIORITY_ALWAYS, ALL);
-}
-
-static void add_advice(struct page *p)
-{
-	struct buf text = BUF_EMPTY;
-	const char *label = explanation_print_hint(&text, p->explanation, member(p->verdict, "hint"));
-	add_field(p, label, take(p, &text), PRIORITY_ALWAYS, ALL);
 }
 
 static void add_warnings(struct page *p, int rows_max)
@@ -394,17 +402,22 @@ static bool shows_event(const struct page *p, const json_t *seq)
 	return false;
 }
 
-/* The advice can only get shorter, so the page still fits. */
-static void cite_shown_events(struct page *p, struct block *advice)
+static void replace_field(void *page, const char *label, const char *text)
 {
-	const json_t *cited = explanation_cited(p->explanation);
+	struct page *p = page;
+	for (struct block *k = p->block; k < p->block + p->n; k++)
+		k->text = k->label && strcmp(k->label, label) == 0 ? arena_printf(&p->arena, "%s", text) : k->text;
+}
+
+/* The advice can only get shorter, so the page still fits. */
+static void cite_shown_events(struct page *p)
+{
+	const json_t *cited = advice_events(p->explanation);
 	json_t *shown = json_array();
-	struct buf text = BUF_EMPTY;
 	for (size_t i = 0; i < json_array_size(cited); i++)
 		if (shows_event(p, json_array_get(cited, i)))
 			json_array_append(shown, json_array_get(cited, i));
-	explanation_print_hint_citing(&text, p->explanation, member(p->verdict, "hint"), shown);
-	advice->text = take(p, &text);
+	advice_each(p->explanation, member(p->verdict, "hint"), shown, replace_field, p);
 	json_decref(shown);
 }
 
@@ -422,7 +435,7 @@ void verdict_print_brief(struct buf *b, const struct verdict_layout *layout, con
 	else
 		add_stderr(&p, STDERR_ROWS);
 	add_field(&p, "warning", member(p.explanation, "warning"), 0, ALL); /* that the run does not repeat */
-	add_advice(&p);
+	add_advice(&p, false);
 	give_all_rows(&p);
 	print_page(b, &p);
 }
@@ -436,13 +449,10 @@ static void make_short_page(struct page *p, const struct verdict_layout *layout,
 		add_stderr(p, STDERR_ROWS);
 	add_conclusions(p);
 	add_warnings(p, 3);
-	int advice = p->n;
-	add_advice(p);
-	bool has_advice = p->n > advice;
+	add_advice(p, false);
 	add_field(p, "lesson", member(verdict, "lesson"), PRIORITY_ALWAYS, ALL);
 	fit(p, rows);
-	if (has_advice)
-		cite_shown_events(p, &p->block[advice]);
+	cite_shown_events(p);
 }
 
 void verdict_print_short(struct buf *b, const struct verdict_layout *layout, const json_t *verdict, int rows)
@@ -480,13 +490,16 @@ void verdict_print_full(struct buf *b, const struct verdict_layout *layout, cons
 	struct page p;
 	page_init(&p, layout, verdict);
 	add_claim(&p, true);
+	const json_t *check = json_get(p.explanation, "check");
+	add_field(&p, "check", !check ? "" : arena_printf(&p.arena, "%s:%lld in dlab's source", member(check, "file"),
+		(long long)json_get_int(check, "line", 0)), 0, ALL);
 	add_field(&p, "nodes", member(verdict, "nodes"), 0, ALL);
 	add_field(&p, "when", member(verdict, "when"), 0, ALL);
 	explanation_each_subject(p.explanation, add_subject, &p);
 	add_events(&p, true);
 	add_field(&p, "stderr", member(verdict, "stderr"), 0, ALL);
 	add_warnings(&p, ALL);
-	add_advice(&p);
+	add_advice(&p, false);
 	add_field(&p, "lesson", member(verdict, "lesson"), 0, ALL);
 	give_all_rows(&p);
 	print_page(b, &p);

@@ -733,9 +733,7 @@ static const char *unanswered(struct play *p, const struct op *op)
 			"restarted before it. Does n1 judge it by what it remembers of the earlier incarnation, such as old keys or a "
 			"low-water mark?", w.arrived, front);
 	if (w.arrived > 1 && w.answered < w.arrived)
-		return hint_diagnosis(p, w.evidence[0], w.last,
-			play_text(p, "n1 received the request %d times but directly replied to %d. Does it reply to duplicates?",
-			w.arrived, w.answered));
+		return "does n1 reply to duplicates?";
 	return w.sent > 1 ? again :
 		play_text(p, "%s sent the request to n1 only once: %s", front, again);
 }

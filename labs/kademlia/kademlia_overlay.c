@@ -80,14 +80,11 @@ const char *kad_say_copies(struct play *p, lane_set holders)
 const struct op *kad_ask(struct play *p, int node, const char *body)
 {
 	const struct op *op = play_ask(p, node, "%s", body);
-	if (!op->answer.n) {
-		uint64_t evidence[4] = { 0 };
-		const char *waits = say_waits(p, op, trace_count(play_trace(p)), evidence);
+	if (!op->answer.n)
 		FAIL_OPS(p, OPS(op), .rule = play_text(p, "a node answers %s", op->f), .kind = FINDING_LIVENESS,
-			.expected = "a reply within 5 s", .seen = play_text(p, "%s%s", say_answer(p, op), waits),
+			.expected = "a reply within 5 s", .seen = say_answer(p, op),
 			.hint = "what is this request still waiting for? A lookup must go on after a timeout, and end when the k "
 				"closest live candidates have replied, even if there are fewer than k", .lesson_rule = RULE_REPLIES);
-	}
 	play_need_answer(p, op);
 	need_keys(p, op);
 	return op;

@@ -10,30 +10,15 @@
 #include "kit.h"
 #include "query.h"
 
-static bool sends_key(struct play *p, const struct event *e, const char *key)
-{
-	return lane_is_node(play_lanes(p), e->src) && lane_is_node(play_lanes(p), e->dst) &&
-		message_names_key(p, e, key);
-}
-
 /* Many messages about one key while its request waits suggest that the nodes disagree about its owner. */
 static const char *why_circulating(struct play *p, const struct op *op)
 {
 	const char *key = json_get_string(play_json(p, op->request), "key", NULL);
-	const struct event *previous = NULL, *last = NULL;
 	int count = 0;
-	FOR_EVENTS(e, p, op->call_seq, EVENT_SEND, NULL) {
-		if (!key || e->t_ns > op->return_ns || !sends_key(p, e, key))
-			continue;
-		previous = last;
-		last = e;
-		count++;
-	}
-	if (!previous || count <= 4 * play_nodes(p))
-		return NULL;
-	return play_text(p, "while this request waited, %d messages between nodes named %s. The last two: %s, and %s. Is "
-		"that a forwarding loop? To compute the same owner, nodes need the same member list or boundaries, and a hash "
-		"that gives the same result in every process", count, key, hint_cite(p, previous->seq), hint_cite(p, last->seq));
+	FOR_EVENTS(e, p, op->call_seq, EVENT_SEND, NULL)
+		count += key && e->t_ns <= op->return_ns && lane_is_node(play_lanes(p), e->src) && message_names_key(p, e, key);
+	return count <= 4 * play_nodes(p) ? NULL : "do all nodes compute the same owner, from the same member list or "
+		"boundaries, and a hash that gives the same result in every process?";
 }
 
 static const char *why_refused(struct play *p, const struct op *op)

@@ -17,7 +17,6 @@
 #include "scene.h"
 #include "storm.h"
 #include "swarm.h"
-#include "undecided_vote.h"
 #include "validation.h"
 #include "weather.h"
 #include "wording.h"
@@ -137,13 +136,10 @@ static _Noreturn void fail_blocked(struct play *p, const struct op *op)
 	lane_set down = scene_all(p) & ~scene_here(p);
 	bank_judge(p);
 	bool has_restarted = world_of(p)->restarted & lane_bit(op->node);
-	struct finding cause = { .claims = { CLAIM_NEVER(op->node, "keeps it locked") } };
-	claim_undecided_vote(p, op, lane_bit(op->node), &cause);
 	FAIL_AS(p, has_restarted ? &recovering : &survivor, .at = { op->call_seq }, .n = { RESOLVE_MS / 1000 },
 		.text = { say_answer(p, op), down ? say_nodes(p, down) : "no node",
 			play_quote(p, field_value(op->request, "account")) },
-		.lesson_rule = rule_of_blocking(p, has_restarted), .hint = cause.hint,
-		.claims = { cause.claims[0], cause.claims[1], cause.claims[2] });
+		.lesson_rule = rule_of_blocking(p, has_restarted), .claims = { CLAIM_NEVER(op->node, "keeps it locked") });
 }
 
 static void need_unblocked(struct play *p, lane_set nodes, int64_t n)

@@ -96,7 +96,7 @@ static bool has_overlaps(struct play *p)
 
 static const char *unanswered(struct play *p, const struct op *op)
 {
-	return suspect_crash(p, ANY_LANE, 1, op->call_seq) ? bank_lock_hint(p, op) : NULL;
+	return op->answer.n || suspect_crash(p, ANY_LANE, 1, op->call_seq) ? bank_lock_hint(p, op) : NULL;
 }
 
 static void look_at(struct play *p, const struct op *op)

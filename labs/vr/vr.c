@@ -17,7 +17,6 @@
 #include "query.h"
 #include "situation.h"
 #include "vr_rules.h"
-#include "vr_stalls.h"
 #include "storm_clock.h"
 #include "swarm.h"
 #include "wording.h"
@@ -126,13 +125,6 @@ static const char *why_stalled(struct play *p, const struct kv_op *o)
 	const char *why = why_no_primary(p);
 	return why ? why : "follow one request. Does it reach the primary, and is it prepared? Is a majority enough to "
 		"commit it?";
-}
-
-static void claim_stall(struct play *p, const struct kv_op *o, struct facts *f)
-{
-	(void)o;
-	if (!why_no_primary(p))
-		vr_explain_stall(vr_of(p), p, f);
 }
 
 static const char *why_slow(struct play *p, uint64_t crash, uint64_t end)
@@ -532,7 +524,6 @@ static void play_store(struct play *p)
 	kv->why_old = why_stale;
 	kv->why_twice = why_twice;
 	kv->why_stalled = why_stalled;
-	kv->claim_stall = claim_stall;
 	kv->sources = (struct kv_sources){ .progress = VR_PAPER "4", .durability = VR_PAPER "4.2",
 		.exactly_once = VR_PAPER "4.1", .fresh_reads = VR_PAPER "4.1" };
 	play_phases(p, words);

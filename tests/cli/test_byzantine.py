@@ -112,9 +112,9 @@ class Tendermint(unittest.TestCase):
         dlab("test", "tendermint", "-t", "storm", "--seeds", SEEDS, "--no-shrink", "--json", "out.json", "--",
              sys.executable, ROOT / "tests/wrong/tendermint/trusts_relayed_votes.py", cwd=self.folder, status=None)
         runs = json.loads(pathlib.Path(self.folder, "out.json").read_text())["tests"][0]["runs"]
-        hints = [run["hint"] for run in runs if run["verdict"] == "failed"]
+        hints = [str(run["explanation"]["advice"]) for run in runs if run["verdict"] == "failed"]
         self.assertEqual([hint for hint in hints if "verify every signature in a gossip" not in hint], [])
-        self.assertTrue(any("Earlier, " in hint for hint in hints), hints)
+        self.assertTrue(any("had earlier received" in hint for hint in hints), hints)
 
     def test_other_fabrics_leave_them_out(self):
         seed = min(self.twins).name.split(".")[-2]

@@ -188,22 +188,6 @@ class Explanations(WorkspaceTest):
         page = self.dlab("export --as html")
         self.assertRegex(page, r"last logged at \S+ s: &lt;b&gt;")
 
-    def test_a_request_that_ends_nowhere(self):
-        said = self.fail_with("five-nodes", 'spread(dict(type="tell", v=value))', "values.add(value)")
-        self.assertRegex(said, r"n\d -> (n\d) tell: sent at \S+ s; 1 arrived, and \1 sent nothing")
-
-    def test_a_request_that_loops(self):
-        said = self.fail_with("one-node", 'node.send("n1", dict(type="tell", v=value))',
-                              'tell.n = getattr(tell, "n", 0) + 1; tell.n < 50 and node.send("n1", msg["body"])')
-        self.assertRegex(said, r"a loop through n1: n1 sent the same tell \d+ times")
-
-    def test_equal_replies_to_different_requests_are_no_loop(self):
-        said = self.fail_with("one-node", 'node.send("n1", dict(type="tell", v=0))',
-                              'tell.n = getattr(tell, "n", 0) + 1; tell.n < 50 and '
-                              'node.send("n1", dict(type="tell", v=0 if value else tell.n))')
-        self.assertIn("n1 -> n1 tell", said)
-        self.assertNotIn("a loop through", said)
-
     def test_too_many_messages(self):
         said = self.fail_with("five-nodes", SEND_ONCE, 'spread(msg["body"])')
         self.assertRegex(said, r"type <- trigger; senders \d{4,} \d+ \d+ 0 tell <- tell; 5 nodes")

@@ -23,7 +23,7 @@ By default it checks all of that, with every storm and as many further seeds as 
 --ci and --sample check less (DEPTHS, below). --ci runs each wrong solution with its recorded seed only; --record searches
 for those seeds again (recorded_seeds.py). --verdicts prints what each wrong solution is told, to be read.
 
-usage: check-labs.py [--sample | --ci | --quick | --record] [--verdicts] [--times N] [LAB...]
+usage: check-labs.py [--sample | --ci | --quick | --wrong | --record] [--verdicts] [--times N] [LAB...]
 It ends with a line `N passed, N failed`.
 """
 import argparse
@@ -88,6 +88,7 @@ DEPTHS = {
     "ci": Depth(("c", "go"), all_storms=("c",), starters=1, all_wrong=True, recorded=True, rerun_one_in=12,
                 search_one_in=300, storms_one_in=4, real_time=True, optimization="-O1"),
     "quick": Depth(LANGUAGES, starters=len(STARTERS), all_wrong=True, real_time=True),
+    "wrong": Depth(all_wrong=True, recorded=True, rerun_one_in=12),
     "record": Depth(all_wrong=True),
     "whole": Depth(LANGUAGES, all_storms=LANGUAGES, starters=len(STARTERS), all_wrong=True, real_time=True, whole=True),
 }
@@ -258,12 +259,15 @@ def check_starter(tally, lab, language, workspace):
 
 
 def first_suspect(run):
-    """What was seen, and of several suspects the likeliest."""
-    return f"{run.get('seen')} | {run.get('hint', '').split('; or ')[0]}"
+    """What was seen, and of each piece of advice the likeliest suspect: the choice, a note, and the check's own."""
+    ranked = run["explanation"].get("advice", [])
+    texts = [one["text"] for one in ranked if one is ranked[0] or "kind" not in one]
+    return " | ".join([str(run.get("seen")), *(text.split("; or ")[0] for text in [run.get("hint", ""), *texts])])
 
 
 def tell_verdict(path, run):
-    words = [f"{key:>9}: {run.get(key)}" for key in ("rule", "expected", "seen", "hint")]
+    words = [f"{key:>9}: {run.get(key)}" for key in ("rule", "expected", "seen")]
+    words += [f"{one['basis']:>9}: {one['text']}" for one in run["explanation"].get("advice", [])]
     return "\n".join([f"{path.name}: {path.read_text().splitlines()[0]}", *(textwrap.fill(w, 120, subsequent_indent=" " * 11)
                                                                              for w in words)])
 
@@ -424,6 +428,7 @@ def read_options():
     for name, text in (("sample", "the texts, the C reference on one test of each part, and one wrong solution"),
                        ("ci", "the C reference, with all storms in a quarter of the labs, and every wrong solution with its recorded seed"),
                        ("quick", "seed 1, and nothing by the wall clock that need not be"),
+                       ("wrong", "the texts, and every wrong solution with its recorded seed"),
                        ("record", "find and record a seed with which each wrong solution fails")):
         depths.add_argument(f"--{name}", dest="depth", action="store_const", const=DEPTHS[name], help=text)
     parser.add_argument("--verdicts", action="store_true", help="print what each wrong solution is told")

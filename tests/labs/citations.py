@@ -33,7 +33,6 @@ CLAIMS = [(re.compile(pattern), kinds.split()) for pattern, kinds in [
     (rf"did reach {DST}, in {TYPE} from (?P<src>[nc]\d+) at {TIME}", "recv call"),
     (rf"messages carrying it to {DST} were lost, the last at {TIME}", "drop"),
     (rf"a reply still had it at {TIME}", "reply"),
-    (rf" is {TYPE} from {SRC} to {DST} at {TIME}", "send"),
 ]]
 PRONOUNS = ("it", "one", "them", "that", "this", "nothing")
 # The grader computes these times, so no event need have them.
@@ -142,5 +141,6 @@ def untruths(run, events, faults):
     lines = [one["text"] for one in explanation["facts"] + explanation["story"] + explanation["conclusions"]]
     lines += [line["short"] for line in explanation["story"] if "short" in line]
     yield from refuted_advice(run, events)
+    lines += [one["text"] for one in explanation.get("advice", [])]
     for text in [*(run.get(key, "") for key in ("expected", "seen", "hint")), *run["notices"], *lines, *faults]:
         yield from false_claims(text, events)

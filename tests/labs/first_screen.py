@@ -44,9 +44,11 @@ def picture_of(screen):
     return screen[title], rest[:end]
 
 
-def says(cell, claim):
-    """A cell may be shortened."""
-    return claim["says"].strip().startswith(cell.removesuffix("…").rstrip())
+def says(cell, claim, subject):
+    """A cell may be shortened, and may name the subject."""
+    names = "it", subject.get("name", ""), f"{subject.get('kind')} {subject.get('name')}"
+    forms = [re.sub(r"\bit\b", name.replace("\\", "\\\\"), claim["says"], count=1) for name in names]
+    return any(form.strip().startswith(cell.removesuffix("…").rstrip()) for form in forms)
 
 
 def marked_cells(lines):
@@ -62,7 +64,8 @@ def picture_problems(screen, finding):
     shown = []
     for node, cell in marked_cells(lines):
         wrong, text = cell["wrong"] is not None, cell["wrong"] or cell["other"]
-        matching = [c for c in claims if c["node"] == node and c["wrong"] == wrong and (is_lab_table or says(text, c))]
+        matching = [c for c in claims if c["node"] == node and c["wrong"] == wrong and
+                    (is_lab_table or says(text, c, subject))]
         shown += matching
         if not matching:
             yield f"the marked cell {cell[0]!r} of {node} is no claim"

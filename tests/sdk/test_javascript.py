@@ -78,11 +78,6 @@ class Idioms(Case):
         self.use_commonjs()
         self.write('const { setTimeout } = require("timers/promises");\n' + REQUIRE + NODE % "await setTimeout(5)")
         self.assertIn("dlab.js first", " ".join(self.dlab("test", "echo", "-t", "one", status=1).split()))
-        shutil.copy(ROOT / "tests/compat/dlab_0.3.0.cjs", self.work / "dlab.js")
-        self.write(REQUIRE + NODE % "await new Promise((done) => setTimeout(done, 60000))")
-        verdict = " ".join(self.dlab("test", "echo", "-t", "one", status=1).split())
-        self.assertIn("your program uses setTimeout", verdict)
-        self.assertNotIn("flush stdout", verdict)
 
 
 class CommonJs(Case):

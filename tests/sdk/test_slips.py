@@ -220,7 +220,7 @@ class FromTheTrace(SlipCase):
     def slip(self, test, code):
         result = self.grade(test, *self.write_python(textwrap.dedent(BROADCAST) + textwrap.dedent(code)))
         slip = result["explanation"].get("slip", {"kind": None, "text": "", "events": []})
-        self.assertIn(slip["text"], self.text.unwrapped)
+        self.assertIn(slip["text"].split(". ")[0], self.text.unwrapped)
         for event in slip["events"]:
             self.assertRegex(self.text, rf"(?m)^  [ >] +{event} ")
         self.assertTrue(result["hint"])
@@ -239,11 +239,6 @@ class FromTheTrace(SlipCase):
     def test_a_timer_that_fires_once(self):
         code = 'node.on("init", lambda msg: node.timer("retry", 500, resend))'
         self.assertEqual(self.slip("broadcast/partition", code), "stopped timer")
-
-    def test_a_timer_that_sends_nothing(self):
-        self.assertEqual(self.slip("broadcast/partition", """
-            def tick(): node.timer("retry", 500, tick)
-            node.on("init", lambda msg: tick())"""), "idle timer")
 
     def test_timers_that_share_a_name(self):
         self.assertEqual(self.slip("broadcast/partition", """
@@ -274,12 +269,6 @@ class FromTheTrace(SlipCase):
             def give_up(msg): node.reply(msg, {"type": "error", "code": 11})
             node.on("echo", lambda request: node.rpc("n1", {"type": "ignore"}, give_up, 100))"""), "misdirected reply")
         self.assertIn("reply to the timeout's message", self.text.unwrapped)
-
-    def test_a_lone_node_has_no_idle_timer(self):
-        self.assertIsNone(self.slip("broadcast/one-node", """
-            def tick(): node.timer("retry", 500, tick)
-            node.on("init", lambda msg: tick())
-            node.on("read", lambda msg: node.reply(msg, {"type": "read_ok", "messages": []}))"""))
 
     def test_destinations_are_explained(self):
         for dest, words in [("0", "is a number"), ('"n1"', "has quotes"), (" n1", "around the name n1"),

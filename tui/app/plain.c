@@ -2,6 +2,7 @@
 #include <poll.h>
 #include <stdio.h>
 
+#include "advice.h"
 #include "app.h"
 #include "cmd.h"
 #include "explanation.h"
@@ -11,12 +12,12 @@
 
 enum { LOOK_MS = 100 };
 
-static void print_field(const char *name, const char *text)
+static void print_field(void *out, const char *name, const char *text)
 {
 	struct buf b = BUF_EMPTY;
 	text_add(&b, slice_of(text), SIZE_MAX, rows_ascii());
 	if (*text)
-		printf("%s: %s\n", name, buf_cstr(&b));
+		fprintf(out, "%s: %s\n", name, buf_cstr(&b));
 	buf_done(&b);
 }
 
@@ -25,13 +26,10 @@ static void print_verdict(struct source *s)
 	static const char *const keys[] = { STORE_VERDICT, STORE_VARIANT, STORE_PHASE, STORE_RULE, STORE_EXPECTED,
 		STORE_SEEN };
 	for (size_t i = 0; i < ARRAY_LEN(keys); i++)
-		print_field(keys[i], source_meta(s, keys[i]));
-	struct buf hint = BUF_EMPTY;
+		print_field(stdout, keys[i], source_meta(s, keys[i]));
 	json_t *explanation = json_loads(source_meta(s, STORE_EXPLANATION), 0, NULL);
-	const char *label = explanation_print_hint(&hint, explanation, source_meta(s, STORE_HINT));
-	print_field(label, buf_cstr(&hint));
+	advice_each(explanation, source_meta(s, STORE_HINT), advice_events(explanation), print_field, stdout);
 	json_decref(explanation);
-	buf_done(&hint);
 }
 
 int plain_run(const char *path, struct err *e)

@@ -1,5 +1,6 @@
 #include "failure_story.h"
 
+#include "advice.h"
 #include "code_findings.h"
 #include "explanation.h"
 
@@ -29,7 +30,6 @@ json_t *failure_story_items(struct source *s)
 	if (!explanation)
 		return NULL;
 	json_t *items = json_array();
-	struct buf hint = BUF_EMPTY;
 	for (size_t i = 0; i < STORY_LINES; i++)
 		add_event(items, s, json_array_get(json_get(explanation, "story"), i));
 	code_findings_each(explanation, add_field, items);
@@ -39,9 +39,7 @@ json_t *failure_story_items(struct source *s)
 	add_field(items, "expected", source_meta(s, STORE_EXPECTED));
 	add_field(items, "seen", source_meta(s, STORE_SEEN));
 	explanation_each_subject(explanation, add_field, items);
-	const char *label = explanation_print_hint(&hint, explanation, source_meta(s, STORE_HINT));
-	add_field(items, label, buf_cstr(&hint));
-	buf_done(&hint);
+	advice_each(explanation, source_meta(s, STORE_HINT), advice_events(explanation), add_field, items);
 	return items;
 }
 

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "catalogue.h"
+#include "advice.h"
 #include "explanation.h"
 #include "runfile.h"
 #include "shorten.h"
@@ -53,11 +54,17 @@ static void copy_meta(char *to, size_t cap, struct store_run *run, const char *k
 		shorten_copy(to, cap, value);
 }
 
+static void add_advice(void *b, const char *label, const char *text)
+{
+	(void)label;
+	buf_printf(b, "%s%s", ((struct buf *)b)->n ? "; " : "", text);
+}
+
 static void copy_explanation(struct latest_failure *f, struct store_run *run)
 {
 	struct buf hint = BUF_EMPTY;
 	json_t *explanation = json_loads(store_meta_get(run, STORE_EXPLANATION).s, 0, NULL);
-	explanation_print_hint(&hint, explanation, store_meta_get(run, STORE_HINT).s);
+	advice_each(explanation, store_meta_get(run, STORE_HINT).s, NULL, add_advice, &hint);
 	f->lesson_rule = finding_data_of(explanation, NULL).lesson_rule;
 	shorten_copy(f->hint, sizeof f->hint, slice_of(buf_cstr(&hint)));
 	json_decref(explanation);

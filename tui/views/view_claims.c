@@ -1,5 +1,7 @@
 #include "view_claims.h"
 
+#include <stdio.h>
+
 #include "demo_script.h"
 #include "overflow.h"
 #include "view_chart.h"
@@ -41,8 +43,10 @@ static struct claim_table table_of_caption(const struct dash *d, int columns)
 	if (!f || !f->subject || !d->narration.gate || d->narration.branch)
 		return t;
 	t.kind = f->subject;
-	for (const struct script_claim *claim = f->claims; claim < f->claims + f->claims_n; claim++)
-		t.cell[t.cells++] = (struct claim_cell){ .node = claim->who, .says = claim->says, .is_wrong = claim->is_wrong };
+	for (const struct script_claim *claim = f->claims; claim < f->claims + f->claims_n; claim++) {
+		t.cell[t.cells] = (struct claim_cell){ .node = claim->who, .is_wrong = claim->is_wrong };
+		snprintf(t.cell[t.cells++].says, CLAIM_BYTES, "%s", claim->says);
+	}
 	claim_table_place(&t, columns);
 	return t;
 }

@@ -3,6 +3,7 @@
 #include <ctype.h>
 #include <stdlib.h>
 
+#include "advice.h"
 #include "body_text.h"
 #include "catalogue.h"
 #include "explain.h"
@@ -60,7 +61,8 @@ bool warning_is_relevant(const struct result *r, const char *warning)
 	if (strstr(warning, WARNING_SLEPT)) /* unless the diagnosis says it */
 		return strcmp(warning, explanation_slip_text(r->explanation)) != 0;
 	if (is_extra_reply)
-		return r->kind != FINDING_SAFETY && r->kind != FINDING_COST && !is_about_other_node(r, warning);
+		return r->kind != FINDING_SAFETY && r->kind != FINDING_COST && !is_about_other_node(r, warning) &&
+			advice_basis_of(r->explanation) <= ADVICE_GUESS;
 	if (strstr(warning, WARNING_UNEXPECTED_KEY) || strstr(warning, WARNING_NO_SRC))
 		return r->kind == FINDING_OTHER || r->kind == FINDING_NODE;
 	return true;

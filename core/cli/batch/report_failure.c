@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 #include <time.h>
 
+#include "advice.h"
 #include "debugger_choice.h"
 #include "explanation.h"
 #include "files.h"
@@ -63,10 +64,7 @@ void report_facts(FILE *f, const struct style *s, const json_t *explanation)
 
 void report_hint(FILE *f, const struct style *s, const json_t *explanation, const char *hint)
 {
-	struct buf text = BUF_EMPTY;
-	const char *label = explanation_print_hint(&text, explanation, hint);
-	report_field(f, s, label, buf_cstr(&text));
-	buf_done(&text);
+	advice_each(explanation, hint, advice_events(explanation), print_subject, &(struct field_output){ f, s });
 }
 
 /* --- commands --- */
@@ -159,26 +157,12 @@ static int rows_taken(const struct verdict_layout *layout, const char *text)
 
 /* --- the verdict --- */
 
-/* Only the current Python SDK catches breakpoint(). Otherwise pdb prints its prompt, and the node hangs. */
-static const char *advice(const struct result *r)
-{
-	bool in_pdb = r->timed_out && r->stderr_tail &&
-		(strstr(r->stderr_tail, "()\n-> ") || strstr(r->stderr_tail, "bdb.BdbQuit"));
-	for (int i = 0; i < r->notices_n; i++)
-		in_pdb |= strstr(r->notices[i], "(Pdb)") != NULL;
-	return in_pdb ? "the node stopped in pdb, but a test has no terminal. "
-		"Run `dlab debug` to stop at your breakpoint()" :
-		r->hint;
-}
-
 static json_t *verdict_of(const struct result *r, bool verbose)
 {
 	json_t *verdict = result_to_json(r), *notices = json_get(verdict, "notices");
 	for (int i = r->notices_n; !verbose && i-- > 0;)
 		if (!warning_is_relevant(r, r->notices[i]))
 			json_array_remove(notices, (size_t)i);
-	if (advice(r) != r->hint)
-		json_object_set_new(verdict, "hint", json_string(advice(r)));
 	return verdict;
 }
 

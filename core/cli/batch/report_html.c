@@ -4,6 +4,7 @@
 
 #include "catalogue.h"
 #include "code_findings.h"
+#include "advice.h"
 #include "explanation.h"
 #include "export.h"
 #include "phase_log.h"
@@ -95,11 +96,8 @@ static void add_subject(void *b, const char *about, const char *text)
 
 static void add_explanation(struct buf *b, const struct result *r)
 {
-	struct buf hint = BUF_EMPTY;
-	const char *label = explanation_print_hint(&hint, r->explanation, r->hint);
 	explanation_each_subject(r->explanation, add_subject, b);
-	add_term(b, label, buf_cstr(&hint));
-	buf_done(&hint);
+	advice_each(r->explanation, r->hint, advice_events(r->explanation), add_subject, b);
 }
 
 static void add_faults(struct buf *b, const json_t *faults)

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "advice.h"
 #include "bounded_call.h"
 #include "build_warnings.h"
 #include "code_findings.h"
@@ -130,13 +131,8 @@ static void advise_first_zero(struct rerun_case *c, const struct run_spec *again
 		if ((i > 0 && !seed_ends_in(*again, c->spec->first, again->seed + i, VERDICT_FAIL)) ||
 			!seed_ends_in(*again, again->first, again->seed + i, VERDICT_PASS))
 			return;
-	char *hint = xasprintf("this run passes when the first node is n0, as in Maelstrom. If your node expects those "
-		"names, add --first 0%s%s", r->hint ? ". Otherwise: " : "", r->hint ? r->hint : "");
-	free(r->hint);
-	r->hint = hint;
-	json_object_set_new(r->explanation, "hint_kind", json_string("next step"));
-	json_object_set_new(r->explanation, "hint_events", json_array());
-	json_object_del(r->explanation, "slip");
+	advice_offer(r->explanation, &r->hint, (struct advice){ .basis = ADVICE_FIRST, .text = "this run passes when the "
+		"first node is n0, as in Maelstrom. If your node expects those names, add --first 0" });
 }
 
 /* --- with each thread running until it waits --- */

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "address_lines.h"
+#include "advice.h"
 #include "call_stacks.h"
 #include "code_findings.h"
 #include "jobs.h"
@@ -69,7 +70,7 @@ static json_t *find_reports(const struct trace *t, const char *program)
 
 bool result_is_crash(const struct result *r)
 {
-	return !r->timed_out && r->seen && (strstr(r->seen, " was killed by signal ") || strstr(r->seen, " exited with "));
+	return !r->timed_out && json_is_true(json_get(r->explanation, "crash"));
 }
 
 static bool crash_has_line(const struct result *r)
@@ -81,16 +82,6 @@ static bool crash_has_line(const struct result *r)
 static void add_finding(struct result *r, const char *label, const struct sanitizer_finding *f)
 {
 	code_findings_add(r->explanation, (struct code_finding){ label, f->text, f->file, f->line });
-}
-
-/* A guess about the protocol would send the learner to the wrong place. */
-static void replace_hint(struct result *r)
-{
-	free(r->hint);
-	r->hint = xstrdup("fix the error that the sanitizer found first: this failure may follow from it");
-	json_object_set_new(r->explanation, "hint_kind", json_string("next step"));
-	json_object_set_new(r->explanation, "hint_events", json_array());
-	json_object_del(r->explanation, "slip");
 }
 
 /* Adds the first error, and the first other undefined behaviour before it. True if there was an error. */
@@ -110,7 +101,8 @@ static bool explain_reports(const struct run_spec *spec, json_t *reports, struct
 	stack_reader_free(reader);
 	if (error.line) {
 		add_finding(r, CODE_ERROR, &error);
-		replace_hint(r);
+		advice_offer(r->explanation, &r->hint, (struct advice){ .basis = ADVICE_FIRST,
+			.text = "fix the error that the sanitizer found first: this failure may follow from it" });
 	}
 	if (other.line && (other.line != error.line || strcmp(other.file, error.file) != 0))
 		add_finding(r, CODE_UNDEFINED, &other);
@@ -222,19 +214,12 @@ static bool job_ended(void *ctx, size_t i, struct job *j)
 	return true;
 }
 
-static bool is_nondeterministic(const struct result *r)
-{
-	for (int i = 0; i < r->notices_n; i++)
-		if (strstr(r->notices[i], "not deterministic"))
-			return true;
-	return false;
-}
-
 /* No sanitizer of gcc sees a read of uninitialized memory, but a run that depends on one changes with its content. */
 static void note_difference(const struct rerun *x, struct result *r)
 {
 	struct code_finding any;
-	if (x->ends_differently && x->is_lockstep && !is_nondeterministic(r) && !code_findings_at(r->explanation, 0, &any))
+	if (x->ends_differently && x->is_lockstep && !json_get(r->explanation, "differs_at") &&
+		!code_findings_at(r->explanation, 0, &any))
 		code_findings_add(r->explanation, (struct code_finding){ .label = CODE_UNDEFINED, .text = "this run ends "
 			"differently in a build that fills uninitialized memory with a pattern. Is a local variable, or memory "
 			"from malloc or realloc, read before it is set?" });

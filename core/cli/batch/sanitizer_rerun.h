@@ -1,6 +1,6 @@
 /* sanitizer_rerun.h - names the memory errors and the undefined behaviour of a C node that failed (code_findings.h).
  *
- * The last two functions add to the result's explanation and may replace its hint. The verdict never changes. */
+ * The last two functions add to the result's explanation and may offer advice. The verdict never changes. */
 #ifndef DLAB_SANITIZER_RERUN_H
 #define DLAB_SANITIZER_RERUN_H
 

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "address_lines.h"
+#include "advice.h"
 #include "call_stacks.h"
 #include "explanation.h"
 #include "node_exit.h"
@@ -245,11 +246,13 @@ static void print_story_again(struct result *r)
 static void add_from(const struct trace *t, const struct run_spec *spec, bool repeats, struct result *r,
 	const char *run_file)
 {
-	struct raw_stacks raw = { json_array(), json_array(), json_array(), NULL };
+	struct raw_stacks raw = { json_array(), json_array(), json_array(), NULL, 0 };
 	const struct event *exit = failed_exit(t, r);
 	bool *cited = find_cited(t, r);
 	uint64_t last = exit ? exit->seq : last_needed(t, r, cited);
 	uint64_t differs = repeats ? stack_rerun(spec, t, last, exit, &raw) : 0;
+	if (differs)
+		json_object_set_new(r->explanation, "differs_at", json_integer((json_int_t)differs));
 	if (differs && r->notices_n < NOTICES_MAX) {
 		r->notices[r->notices_n++] = xasprintf("the node is not deterministic: a repeat of this run differed at event "
 			"%llu. Does it iterate over a hash table, or take time or random numbers from outside the SDK? "
@@ -259,11 +262,10 @@ static void add_from(const struct trace *t, const struct run_spec *spec, bool re
 	if (exit && seq_of(last_row(raw.events)) != exit->seq)
 		add_logged_trace(&raw, t, exit, spec->fabric->deterministic);
 	json_t *stacks = read_stacks(spec, raw.texts);
-	if (!raw.slip && !(exit && result_is_crash(r)) && repeats && steps_are_lockstep(t))
-		raw.slip = source_slip_find(spec, r, stacks);
-	bool has_slip = raw.slip != NULL;
-	if (has_slip)
-		json_object_set_new(r->explanation, "slip", raw.slip);
+	char *trap = !result_is_crash(r) && repeats && steps_are_lockstep(t) ? source_slip_find(spec, r, stacks) : NULL;
+	advice_offer(r->explanation, &r->hint, (struct advice){ .basis = ADVICE_WARNING, .text = raw.warning,
+		.events = { raw.handler }, .slip = SLIP_OF_SDK });
+	advice_offer(r->explanation, &r->hint, (struct advice){ .basis = ADVICE_NOTE, .text = trap, .slip = "source" });
 	mark_helpers(t, &raw, stacks);
 	json_t *table = make_table(&raw, stacks, NULL);
 	if (exit && r->seen)
@@ -278,11 +280,13 @@ static void add_from(const struct trace *t, const struct run_spec *spec, bool re
 		}
 		print_story_again(r);
 	}
-	if (has_slip || differs || json_array_size(json_get(table, "stacks")))
+	if (raw.warning || differs || json_array_size(json_get(table, "stacks")))
 		store(run_file, r, table);
 	json_t *owned[] = { raw.texts, raw.events, raw.writes, stacks, table };
 	for (size_t i = 0; i < ARRAY_LEN(owned); i++)
 		json_decref(owned[i]);
+	free(raw.warning);
+	free(trap);
 	free(cited);
 }
 

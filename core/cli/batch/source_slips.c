@@ -5,11 +5,11 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
-#include "explanation.h"
 #include "files.h"
 #include "source_traps.h"
 
-enum { SOURCE_BYTES_MAX = 256 << 10, FILES_MAX = 8, LINE_BYTES_MAX = 400, NAMES_MAX = 32, NAME_BYTES_MAX = 40 };
+enum { SOURCE_BYTES_MAX = 256 << 10, FILES_MAX = 8, LINES_MAX = 1024, LINE_BYTES_MAX = 400 };
+enum { NAMES_MAX = 32, NAME_BYTES_MAX = 40 };
 
 /* The declared names that are in scope. Indentation tells where a scope ends. */
 struct scope {
@@ -54,27 +54,48 @@ static void mark_names(const struct scope *scope, char *line)
 	}
 }
 
-/* Whether the trap's remedy is in the three lines from `before` on. */
-static bool has_remedy(const struct source_trap *x, const char *before)
+static bool is_control_statement(const char *text)
 {
-	regex_t remedy;
-	size_t n = 0;
-	if (!x->remedy)
-		return false;
-	if (regcomp(&remedy, x->remedy, REG_EXTENDED) != 0)
-		abort();
-	for (int lines = 0; before[n] && lines < 3 && n < 3 * LINE_BYTES_MAX; n++)
-		lines += before[n] == '\n';
-	char *text = xasprintf("%.*s", (int)n, before);
-	bool found = regexec(&remedy, text, 0, NULL, 0) == 0;
-	free(text);
-	regfree(&remedy);
-	return found;
+	static const char *const words[] = { "if", "elif", "else", "for", "while", "do", "loop", "switch", "match", "case",
+		"default", "try", "except", "catch", "finally", "with", "" };
+	size_t n = strspn(text, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_{");
+	for (size_t i = 0; i < ARRAY_LEN(words); i++)
+		if (slice_is((struct slice){ text, n }, words[i]))
+			return true;
+	return false;
 }
 
-/* The number of the line that matches outside a comment or a print; or 0. An expression that is often meant has to be
- * the only one of its kind. */
-static int find_line(const struct source_trap *x, const char *code)
+/* The line that opens the innermost function around a line, by indentation. At the top level, the line itself. */
+static int function_of(const char *code, int line)
+{
+	struct { size_t indent; int line; } open[NAMES_MAX];
+	size_t n = 0;
+	for (int number = 1; *code && number <= line; number++) {
+		size_t indent = strspn(code, " \t"), length = strcspn(code, "\n");
+		bool is_blank = indent == length || strchr("\r#/", code[indent]);
+		while (!is_blank && n && open[n - 1].indent >= indent)
+			n--;
+		if (!is_blank && number < line && n < NAMES_MAX && !is_control_statement(code + indent)) {
+			open[n].indent = indent;
+			open[n++].line = number;
+		}
+		code += length + (code[length] != '\0');
+	}
+	return n ? open[n - 1].line : line;
+}
+
+/* `lines` has those of the file that are on a stack. */
+static bool is_on_stack(const char *code, int line, const json_t *lines)
+{
+	int function = function_of(code, line);
+	for (size_t i = 0; i < json_array_size(lines); i++)
+		if (function_of(code, (int)json_integer_value(json_array_get(lines, i))) == function)
+			return true;
+	return false;
+}
+
+/* The number of the first line that matches outside a comment or a print; or 0. */
+static int find_line(const struct source_trap *x, const char *file, const json_t *lines)
 {
 	regex_t wanted, ignored, declaration;
 	if (regcomp(&wanted, x->pattern, REG_EXTENDED) != 0 ||
@@ -82,10 +103,10 @@ static int find_line(const struct source_trap *x, const char *code)
 		regcomp(&ignored, "^[ \t]*(#|//|/?\\*)|\\b[fe]?[pP]rint|[lL]og\\(", REG_EXTENDED | REG_NOSUB) != 0)
 		abort();
 	struct scope scope = { .n = 0 };
-	int found = 0, matches = 0, number = 1;
+	int found = 0, number = 1;
 	bool continues = false; /* the line before has an open bracket, so this one is no statement */
-	const char *before = code;
-	for (size_t n; *code; before = code, code += n + (code[n] != '\0'), number++) {
+	const char *code = file;
+	for (size_t n; *code && !found; code += n + (code[n] != '\0'), number++) {
 		char line[LINE_BYTES_MAX];
 		n = strcspn(code, "\n");
 		snprintf(line, sizeof line, "%.*s", (int)strcspn(code, "\r\n"), code);
@@ -100,14 +121,13 @@ static int find_line(const struct source_trap *x, const char *code)
 		if (x->declaration)
 			declare(&scope, &declaration, line);
 		mark_names(&scope, line);
-		if ((scope.n || !x->declaration) && regexec(&wanted, line, 0, NULL, 0) == 0 && !has_remedy(x, before) &&
-			!matches++)
+		if ((scope.n || !x->declaration) && regexec(&wanted, line, 0, NULL, 0) == 0 && is_on_stack(file, number, lines))
 			found = number;
 	}
 	regfree(&wanted);
 	regfree(&ignored);
 	regfree(&declaration);
-	return matches > 1 && x->relevance == TRAP_WITH_SYMPTOM ? 0 : found;
+	return found;
 }
 
 static void read_source(struct buf *code, const char *cwd, const char *file)
@@ -120,59 +140,37 @@ static void read_source(struct buf *code, const char *cwd, const char *file)
 	free(path);
 }
 
-/* A slip that the trace shows is never replaced. It may get its cause. */
-static bool is_relevant(const struct source_trap *x, const struct result *r)
-{
-	const char *kind = json_get_string(json_get(r->explanation, "slip"), "kind", NULL);
-	if (kind)
-		return (x->symptom && strcmp(kind, x->symptom) == 0) ||
-			(x->relevance == TRAP_ALWAYS && strcmp(kind, SLIP_OF_IDLE_TIMER) == 0);
-	if (x->relevance == TRAP_AFTER_WAIT)
-		return r->kind == FINDING_LIVENESS || (r->kind == FINDING_OTHER && r->t_ns >= NS_PER_S);
-	return x->relevance == TRAP_ALWAYS || strstr(r->rule, x->symptom);
-}
-
-/* The cause replaces what follows the first sentence of the symptom. */
-static json_t *make_slip(const struct result *r, const char *file, int line, const char *advice)
-{
-	const char *slash = strrchr(file, '/'), *symptom = explanation_slip_text(r->explanation);
-	const char *stop = strstr(symptom, ". ");
-	const json_t *events = json_get(json_get(r->explanation, "slip"), "events");
-	char *text = xasprintf("%.*s%s:%d: %s", stop ? (int)(stop + 2 - symptom) : 0, symptom, slash ? slash + 1 : file,
-		line, advice);
-	json_t *slip = explanation_slip("source", slice_of(text), (uint64_t)json_integer_value(json_array_get(events, 0)));
-	free(text);
-	return slip;
-}
-
-static json_t *search_file(const struct run_spec *spec, const struct result *r, const char *file)
+static char *search_file(const struct run_spec *spec, bool has_waited, const char *file, const json_t *lines)
 {
 	struct buf code = BUF_EMPTY;
-	json_t *slip = NULL;
-	const char *suffix = strrchr(file, '.');
-	for (const struct source_trap *x = source_traps; !slip && x->suffix; x++) {
-		if (!suffix || strcmp(suffix, x->suffix) != 0 || !is_relevant(x, r))
-			continue;
-		if (!code.n)
-			read_source(&code, spec->cwd, file);
-		int line = find_line(x, buf_cstr(&code));
-		slip = line ? make_slip(r, file, line, x->advice) : NULL;
+	char *slip = NULL;
+	const char *suffix = strrchr(file, '.'), *slash = strrchr(file, '/');
+	read_source(&code, spec->cwd, file);
+	for (const struct source_trap *x = source_traps; suffix && !slip && x->suffix; x++) {
+		bool applies = strcmp(suffix, x->suffix) == 0 && (has_waited || !x->needs_wait);
+		int line = applies ? find_line(x, buf_cstr(&code), lines) : 0;
+		slip = line ? xasprintf("%s:%d: %s", slash ? slash + 1 : file, line, x->advice) : NULL;
 	}
 	buf_done(&code);
 	return slip;
 }
 
-json_t *source_slip_find(const struct run_spec *spec, const struct result *r, const json_t *stacks)
+char *source_slip_find(const struct run_spec *spec, const struct result *r, const json_t *stacks)
 {
-	json_t *searched = json_object(), *slip = NULL;
+	bool has_waited = r->kind == FINDING_LIVENESS || (r->kind == FINDING_OTHER && r->t_ns >= NS_PER_S);
+	json_t *files = json_object();
+	char *slip = NULL;
 	for (size_t i = 0; i < json_array_size(stacks); i++)
 		for (size_t k = 0; k < json_array_size(json_array_get(stacks, i)); k++) {
-			const char *file = json_get_string(json_array_get(json_array_get(stacks, i), k), "file", "");
-			if (slip || json_object_get(searched, file) || json_object_size(searched) == FILES_MAX)
-				continue;
-			json_object_set_new(searched, file, json_true());
-			slip = search_file(spec, r, file);
+			const json_t *frame = json_array_get(json_array_get(stacks, i), k);
+			const char *file = json_get_string(frame, "file", "");
+			if (!json_object_get(files, file) && json_object_size(files) < FILES_MAX)
+				json_object_set_new(files, file, json_array());
+			if (json_array_size(json_object_get(files, file)) < LINES_MAX)
+				json_array_append(json_object_get(files, file), json_get(frame, "line"));
 		}
-	json_decref(searched);
+	for (void *it = json_object_iter(files); it && !slip; it = json_object_iter_next(files, it))
+		slip = search_file(spec, has_waited, json_object_iter_key(it), json_object_iter_value(it));
+	json_decref(files);
 	return slip;
 }

@@ -4,20 +4,12 @@
 
 #include "base.h"
 
-enum trap_relevance {
-	TRAP_ALWAYS,       /* it cannot do what it seems to do */
-	TRAP_AFTER_WAIT,   /* it can be harmless, so it counts only for a failure of liveness */
-	TRAP_WITH_SYMPTOM, /* it is often meant, so it counts only with its symptom */
-};
-
 struct source_trap {
 	const char *suffix;
 	/* Or NULL. Its second group is a name. The pattern then applies only in that name's scope, and has @ for it. */
 	const char *declaration;
 	const char *pattern, *advice;
-	enum trap_relevance relevance;
-	const char *symptom; /* the kind of a slip that it explains, or words of a rule; or NULL */
-	const char *remedy;  /* the line is harmless if this matches in it, or in the line before or after; or NULL */
+	bool needs_wait; /* it can be harmless, so it counts only for a failure of liveness */
 };
 
 /* Ends with a row whose suffix is NULL. */

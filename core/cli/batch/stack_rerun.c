@@ -2,7 +2,6 @@
 
 #include <signal.h>
 
-#include "explanation.h"
 #include "jobs.h"
 #include "log_text.h"
 #include "node_steps.h"
@@ -133,8 +132,10 @@ static void take_logged_stack(struct collector *c, const struct event *e)
 /* Before a crash, only what the last handler did is likely to be its cause. */
 static void take_warning(struct collector *c, const struct event *e, struct slice text)
 {
-	if (!c->out->slip && (!c->exit || (e->src == c->exit->src && e->t_ns == c->exit->t_ns)))
-		c->out->slip = explanation_slip(SLIP_OF_SDK, text, 0);
+	if (c->out->warning || (c->exit && (e->src != c->exit->src || e->t_ns != c->exit->t_ns)))
+		return;
+	c->out->warning = xasprintf("%.*s", SLICE_ARG(text));
+	c->out->handler = log_handler(c->recorded, c->node[e->src].handler);
 }
 
 /* --- the comparison --- */

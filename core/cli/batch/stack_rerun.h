@@ -10,7 +10,8 @@
 /* The rows are those of call_stacks.h, with indexes into `texts`. All members are owned. */
 struct raw_stacks {
 	json_t *texts, *events, *writes;
-	json_t *slip; /* the first warning of an SDK, which some give only in this rerun; or NULL */
+	char *warning;    /* the first of an SDK, which some give only in this rerun; or NULL */
+	uint64_t handler; /* that caused it (log_handler) */
 };
 
 /* Fills the empty arrays, for the events up to `last`. `exit` is the crash or hang that failed the run, or NULL.

@@ -4,6 +4,7 @@
 
 #include "assignments.h"
 #include "base64.h"
+#include "advice.h"
 #include "claim_table.h"
 #include "code_findings.h"
 #include "explanation.h"
@@ -21,11 +22,15 @@ static void add_subject(void *facts, const char *about, const char *text)
 	buf_printf(facts, "%s: %s\n", about, text);
 }
 
-static const char *hint_heading(const char *label)
+struct advice_texts {
+	struct buf diagnosis, note, guess, next;
+};
+
+static void add_advice(void *ctx, const char *label, const char *text)
 {
-	if (strcmp(label, "guess") == 0)
-		return "Hint (a common cause, not a finding)";
-	return strcmp(label, "diagnosis") == 0 ? "Diagnosis" : "Hint";
+	struct advice_texts *a = ctx;
+	struct buf *other = strcmp(label, "note") == 0 ? &a->note : strcmp(label, "guess") == 0 ? &a->guess : &a->next;
+	buf_str(strcmp(label, "diagnosis") == 0 ? &a->diagnosis : other, text);
 }
 
 /* Empty without a regrade. */
@@ -50,10 +55,12 @@ static void add_verdict(struct buf *b, const struct grade *g,
 	struct phase_label variant = phase_label(json_get(details, "variant"));
 	struct phase_label phase = phase_label(json_get(details, "phase"));
 	const char *lesson = json_get_string(details, "lesson", "");
-	struct buf facts = BUF_EMPTY, hint = BUF_EMPTY, claims = BUF_EMPTY, code = BUF_EMPTY;
+	struct buf facts = BUF_EMPTY, claims = BUF_EMPTY, code = BUF_EMPTY;
 	code_findings_each(json_get(details, "explanation"), add_subject, &code);
 	claim_table_print(&claims, json_get(details, "explanation"), CLAIM_COLUMNS);
-	const char *hint_label = explanation_print_hint(&hint, json_get(details, "explanation"), g->next);
+	struct advice_texts a = { BUF_EMPTY, BUF_EMPTY, BUF_EMPTY, BUF_EMPTY };
+	advice_each(json_get(details, "explanation"), g->next, advice_events(json_get(details, "explanation")), add_advice,
+		&a);
 	explanation_each_subject(json_get(details, "explanation"), add_subject, &facts);
 	const struct { const char *label, *text; bool preformatted; } parts[] = {
 		{ "In the code", buf_cstr(&code), false },
@@ -71,14 +78,20 @@ static void add_verdict(struct buf *b, const struct grade *g,
 		{ "Relevant events", json_get_string(details, "events_that_matter", ""), true },
 		{ "Node log", json_get_string(details, "stderr", ""), true },
 		{ "Warnings", json_get_string(details, "warnings", ""), false },
-		{ hint_heading(hint_label), buf_cstr(&hint), false },
+		{ "Diagnosis", buf_cstr(&a.diagnosis), false },
+		{ "Note", buf_cstr(&a.note), false },
+		{ "Hint (a common cause, not a finding)", buf_cstr(&a.guess), false },
+		{ "Hint", buf_cstr(&a.next), false },
 		{ "To repeat it", json_get_string(details, "command", ""), true },
 	};
 	for (size_t i = 0; i < ARRAY_LEN(parts); i++)
 		if (*parts[i].text)
 			add(b, parts[i].label, parts[i].text, parts[i].preformatted);
 	buf_done(&facts);
-	buf_done(&hint);
+	buf_done(&a.diagnosis);
+	buf_done(&a.note);
+	buf_done(&a.guess);
+	buf_done(&a.next);
 	buf_done(&claims);
 	buf_done(&code);
 	json_decref(details);

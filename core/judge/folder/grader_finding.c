@@ -106,5 +106,5 @@ _Noreturn void grader_fail_run(struct play *p, const json_t *reply)
 		finding_add_claim(&f, claim_of(p, json_array_get(claims, i)));
 	}
 	grader_session_audit(p, true);
-	play_fail_ops(p, ops, n, f);
+	(play_fail_ops)(p, ops, n, f); /* the check is in the grader program */
 }

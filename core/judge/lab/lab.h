@@ -349,6 +349,10 @@ struct finding {
 	struct finding_claim claims[FINDING_CLAIMS_MAX];
 };
 _Noreturn void play_fail(struct play *, const struct finding *);
+/* Each way to fail a test is also a macro, which records the check's place in the source. Returns the play. */
+struct play *play_check_at(struct play *, const char *file, int line);
+#define CHECK_HERE(p) play_check_at((p), __FILE__, __LINE__)
+#define play_fail(p, ...) play_fail(CHECK_HERE(p), __VA_ARGS__)
 /* Sugar: FAIL(p, .rule = "...", .expected = "...", .seen = play_text(p, "... %d", x)); */
 #define FAIL(p, ...) play_fail((p), &(struct finding){ __VA_ARGS__ })
 /* The checker ran out of time or memory: no pass. */

@@ -91,7 +91,7 @@ static void add_data(struct finding *out, struct play *p, const struct wording *
 			finding_add_claim(out, f->claims[i]);
 }
 
-_Noreturn void play_fail_as(struct play *p, const struct wording *w, const struct facts *f)
+_Noreturn void (play_fail_as)(struct play *p, const struct wording *w, const struct facts *f)
 {
 	const char *hint = f->hint ? f->hint : w->hint;
 	bool has_own_rule = f->lesson_rule || f->property;
@@ -104,5 +104,5 @@ _Noreturn void play_fail_as(struct play *p, const struct wording *w, const struc
 		if (f->at[i])
 			add_evidence(&out, p, f->at[i]);
 	add_data(&out, p, w, f);
-	play_fail(p, &out);
+	(play_fail)(p, &out);
 }

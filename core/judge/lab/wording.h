@@ -39,6 +39,7 @@ struct facts {
 
 /* Fails the test. The evidence is in the order of the trace, and the verdict's time that of the last event. */
 _Noreturn void play_fail_as(struct play *, const struct wording *, const struct facts *);
+#define play_fail_as(p, ...) play_fail_as(CHECK_HERE(p), __VA_ARGS__)
 /* Sugar: FAIL_AS(p, &words[TWO_LEADERS], .at = { first, second }, .n = { term }); */
 #define FAIL_AS(p, wording, ...) play_fail_as((p), (wording), &(struct facts){ __VA_ARGS__ })
 

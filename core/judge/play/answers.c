@@ -10,156 +10,13 @@
 #include "kit.h"
 #include "play.h"
 #include "proto.h"
-#include "server_node.h"
 #include "suspects.h"
 #include "swarm.h"
-#include "undecided_vote.h"
 #include "voices.h"
 
 enum {
-	WAITS_SHOWN = 4,
 	STORM_REQUESTS = 20 /* with fewer, the few clients of a storm may all have waited through the worst of it */
 };
-
-/* --- who waits for whom --- */
-
-struct numbers {
-	int64_t at[256]; /* the last so many answers are enough to tell which request is open */
-	size_t n;
-};
-
-static bool numbers_has(const struct numbers *s, int64_t id)
-{
-	for (size_t i = 0; i < s->n && i < ARRAY_LEN(s->at); i++)
-		if (s->at[i] == id)
-			return true;
-	return false;
-}
-
-/* From cause to cause, one is led from this event to that one. */
-static bool stems_from(const struct trace *t, uint64_t seq, uint64_t from)
-{
-	while (seq > from)
-		seq = trace_at(t, seq)->cause;
-	return seq == from;
-}
-
-/* The last request of a node, to another or to a service, without an answer; one that `from` led to, if there is one.
- * NULL: it waits for nobody. */
-static const struct event *open_request(struct play *p, int node, uint64_t from, uint64_t until)
-{
-	const struct trace *t = play_trace(p);
-	struct numbers answered = { .n = 0 };
-	const struct event *other = NULL;
-	for (uint64_t s = until; s >= from && s > 0; s--) {
-		const struct event *e = trace_at(t, s);
-		if (e->kind == EVENT_RECV && e->dst == node && trace_request(t, e))
-			answered.at[answered.n++ % ARRAY_LEN(answered.at)] = trace_exchange(t, e);
-		else if (e->kind == EVENT_SEND && e->src == node && trace_is_request(t, e) &&
-			!numbers_has(&answered, trace_exchange(t, e))) {
-			if (stems_from(t, s, from))
-				return e;
-			other = other ? other : e;
-		}
-	}
-	return other;
-}
-
-/* The bodies have the same fields in the same order, and differ at most in their message IDs. */
-static bool is_same_request(struct slice a, struct slice b)
-{
-	struct slice key, value, other_key, other_value;
-	size_t pos = 0, other_pos = 0;
-	while (json_member_next(a, &pos, &key, &value))
-		if (!json_member_next(b, &other_pos, &other_key, &other_value) || !slice_eq(key, other_key) ||
-			(!field_is_message_id(key) && !json_same(value, other_value)))
-			return false;
-	return !json_member_next(b, &other_pos, &other_key, &other_value);
-}
-
-/* The first of the unanswered copies of a request since `from`, and how many there are. */
-static const struct event *first_attempt(struct play *p, const struct event *last, uint64_t from, int *attempts)
-{
-	const struct trace *t = play_trace(p);
-	const struct event *first = last;
-	*attempts = 1;
-	for (uint64_t seq = last->seq - 1; seq > from; seq--) {
-		const struct event *e = trace_at(t, seq);
-		if (e->kind != EVENT_SEND || e->src != last->src || e->dst != last->dst || e->type != last->type ||
-			!is_same_request(last->text, e->text))
-			continue;
-		if (trace_reply(t, e))
-			break;
-		first = e;
-		++*attempts;
-	}
-	return first;
-}
-
-/* For a node that waits for words that are no answers: the last one of each other node. */
-static void say_heard(struct play *p, struct buf *b, int node, uint64_t from, uint64_t until, uint64_t evidence[4])
-{
-	size_t heard = 0;
-	for (int other = 0, n = 0; other < play_nodes(p) && n < WAITS_SHOWN; other++) {
-		if (other == node)
-			continue;
-		uint64_t last = last_event(p, EVENT_RECV, other, node, until + 1);
-		const char *what = last > from ? trace_type_name(play_trace(p), trace_at(play_trace(p), last)->type).s : "nothing";
-		buf_printf(b, "%s%s from %s", n++ ? ", " : "; meanwhile it received ", what, play_node_name(p, other));
-		if (last > from)
-			evidence[heard++] = last;
-	}
-}
-
-/* Of a request between nodes, or of its answer; NULL: neither was lost. */
-static const char *say_loss(const struct trace *t, const struct event *sent, uint64_t until)
-{
-	for (uint64_t s = sent->seq; s <= until; s++) {
-		const struct event *e = trace_at(t, s), *began = e->kind == EVENT_DROP ? trace_message(t, e->msg) : NULL;
-		if (began && began->msg == sent->msg)
-			return ", but the request never arrived";
-		if (began && trace_answers(t, began, sent))
-			return ", but the reply was lost";
-	}
-	return NULL;
-}
-
-static bool was_down(struct play *p, int node, uint64_t place)
-{
-	return suspect_crash(p, lane_bit(node), last_event(p, EVENT_START, node, node, place + 1), place) != 0;
-}
-
-const char *say_waits(struct play *p, const struct op *op, uint64_t until, uint64_t evidence[4])
-{
-	const struct lanes *l = play_lanes(p);
-	struct buf b = BUF_EMPTY;
-	uint64_t from = op->call_seq;
-	int node = op->node;
-	for (int i = 0; i < WAITS_SHOWN && lane_is_node(l, node) && !was_down(p, node, until); i++) {
-		const struct event *e = open_request(p, node, from, until);
-		if (!e)
-			break;
-		const char *lost = say_loss(play_trace(p), e, until);
-		int attempts = 1;
-		const struct event *first = lost ? e : first_attempt(p, e, from, &attempts);
-		buf_printf(&b, "; %s had no reply from %s to %s (sent %sat %s)", lane_name(l, node), lane_name(l, e->dst),
-			trace_type_name(play_trace(p), e->type).s, attempts > 1 ? play_text(p, "%d times, first ", attempts) : "",
-			say_time(p, first->t_ns));
-		if (lane_is_node(l, e->dst) && was_down(p, e->dst, until))
-			buf_printf(&b, " while %s is down", lane_name(l, e->dst));
-		evidence[i] = first->seq;
-		from = e->seq;
-		node = e->dst;
-		buf_str(&b, lost ? lost : "");
-		if (lost)
-			break;
-	}
-	if (!b.n)
-		say_heard(p, &b, op->node, op->call_seq, until, evidence);
-	const char *text = play_text(p, "%s", buf_cstr(&b));
-	buf_done(&b);
-	return text;
-}
 
 /* --- answers --- */
 
@@ -253,118 +110,39 @@ static const struct event *reply_with_string_id(struct play *p, const struct op 
 	return NULL;
 }
 
-static const char *hint_for_silence(struct play *p, const struct op *op, bool heard)
+static const char *hint_for_silence(struct play *p, const struct op *op)
 {
 	const struct event *reply = reply_with_string_id(p, op);
 	if (reply)
 		return hint_diagnosis(p, reply->seq, op->call_seq,
 			"in_reply_to must be a number, not a string: copy the request's msg_id as it is");
 	const char *own = hint_of_part(p, op);
-	if (own)
-		return own;
-	if (open_request(p, op->node, op->call_seq, place_of_end(p, op)))
-		return "follow this request: which reply is a node still waiting for, and what does it do if that reply never "
-			"arrives?";
-	if (heard)
-		return "which messages does this node need before it can answer? Compare them with those it received";
-	uint64_t sent = last_event(p, EVENT_SEND, op->node, LANE_NONE, place_of_end(p, op));
-	if (sent && sent < op->call_seq && !is_server_node(p->spec->argv))
-		return hint_diagnosis(p, sent, op->call_seq,
-			play_text(p, "%s contacted other nodes earlier, but none since this request arrived. Which nodes does it "
-			"need, and what stops it from asking them?", play_node_name(p, op->node)));
+	if (own || last_event(p, EVENT_SEND, op->node, LANE_NONE, place_of_end(p, op)))
+		return own; /* the trace says more about a node that waits for others (stall.h) */
 	return play_text(p, "the request was %s. Does every path through its handler reply, with in_reply_to set to the "
 		"request's msg_id? Without an SDK, end the line and flush stdout", play_quote(p, op->request));
-}
-
-/* A node that waits for a reply, or the last message that it got from another. */
-static struct finding_claim claim_of_wait(struct play *p, uint64_t seq)
-{
-	const struct event *e = seq ? trace_at(play_trace(p), seq) : NULL;
-	if (!e)
-		return (struct finding_claim){ 0 };
-	const char *type = trace_type_name(play_trace(p), e->type).s;
-	return (struct finding_claim)CLAIM(seq, e->kind == EVENT_SEND ?
-		play_text(p, "had no reply to %s", type) : play_text(p, "received %s", type));
 }
 
 static _Noreturn void fail_silence(struct play *p, const struct op *op, const char *expected)
 {
 	if (op->alike)
 		fail_voices(p, op, hint_of_part(p, op));
-	uint64_t e[WAITS_SHOWN] = { 0 };
-	const char *waits = say_waits(p, op, place_of_end(p, op), e);
-	struct finding f = { .rule = play_text(p, "a node answers %s", op->f), .expected = expected,
-		.kind = FINDING_LIVENESS,
-		.seen = play_text(p, "%s did not answer %s within %.1f s%s", play_node_name(p, op->node), op->f,
-			(double)answer_limit_ns(p, op) / (double)NS_PER_S, play_nodes(p) > 1 ? waits : ""),
-		.hint = hint_for_silence(p, op, e[0] != 0),
-		.t_ns = op->call_ns + answer_limit_ns(p, op), .evidence = { e[0], e[1], e[2], e[3] },
+	FAIL_OPS(p, OPS(op), .rule = play_text(p, "a node answers %s", op->f), .expected = expected,
+		.kind = FINDING_LIVENESS, .hint = hint_for_silence(p, op), .t_ns = op->call_ns + answer_limit_ns(p, op),
+		.seen = play_text(p, "%s did not answer %s within %.1f s", play_node_name(p, op->node), op->f,
+			(double)answer_limit_ns(p, op) / (double)NS_PER_S),
 		.property = "availability", .subject = SUBJECT("request", op->f, op->call_seq),
-		.claims = { CLAIM_WRONG(op->call_seq, "did not answer it"),
-			claim_of_wait(p, e[0]), claim_of_wait(p, e[1]) } };
-	int awaited = e[0] ? trace_at(play_trace(p), e[0])->dst : op->node;
-	if (lane_is_node(play_lanes(p), awaited))
-		claim_undecided_vote(p, op, lane_bit(awaited), &f);
-	play_fail_ops(p, OPS(op), f);
-}
-
-/* The last message to or from the node that was lost while the client waited; one that the request led to, if there is
- * one. 0: none. */
-static uint64_t lost_meanwhile(struct play *p, const struct op *op)
-{
-	const struct trace *t = play_trace(p);
-	uint64_t other = 0;
-	for (uint64_t seq = op->return_seq; --seq > op->call_seq;) {
-		const struct event *e = trace_at(t, seq);
-		if (e->kind != EVENT_DROP || (e->src != op->node && e->dst != op->node))
-			continue;
-		if (stems_from(t, seq, op->call_seq))
-			return seq;
-		other = other ? other : seq;
-	}
-	return other;
-}
-
-/* Returns unless a coordinator has left a participant of an earlier transfer without its decision. */
-static void fail_if_left_in_doubt(struct play *p, const struct op *op, const char *expected)
-{
-	struct finding f = { .rule = play_text(p, "a node answers %s", op->f), .expected = expected,
-		.kind = FINDING_LIVENESS, .property = "availability", .subject = SUBJECT("request", op->f, op->call_seq),
-		.claims = { CLAIM_WRONG(op->return_seq, "failed the request") } };
-	claim_undecided_vote(p, op, ANY_LANE, &f);
-	if (!f.hint)
-		return;
-	f.seen = say_answer(p, op);
-	play_fail_ops(p, OPS(op), f);
+		.claims = { CLAIM_WRONG(op->call_seq, "did not answer it") });
 }
 
 static _Noreturn void fail_refusal(struct play *p, const struct op *op, const char *expected)
 {
-	if (op->code != ERROR_NOT_SUPPORTED)
-		fail_if_left_in_doubt(p, op, expected);
 	const char *own = op->code == ERROR_NOT_SUPPORTED ? NULL : hint_of_part(p, op);
-	uint64_t lost = op->code == ERROR_NOT_SUPPORTED ? 0 : lost_meanwhile(p, op);
-	if (own)
+	if (own || (op->code != ERROR_NOT_SUPPORTED && play_nodes(p) > 1))
 		FAIL_OPS(p, OPS(op), .rule = play_text(p, "a node answers %s", op->f), .expected = expected,
-			.kind = FINDING_LIVENESS,
-			.seen = say_answer(p, op), .hint = own,
-			.property = "availability");
-	if (lost)
-		FAIL(p, .rule = play_text(p, "a node answers %s", op->f), .expected = expected,
-			.kind = FINDING_LIVENESS,
-			.seen = play_text(p, "%s; %s", say_answer(p, op), say_event(p, lost)),
-			.hint = play_text(p, "what does %s do when that message is lost? Should it retry, or ask another node? "
-				"Can it answer from its local state?",
-				play_node_name(p, op->node)),
-			.nodes = lane_bit(op->node), .t_ns = op->return_ns, .evidence = { op->call_seq, lost, op->return_seq },
-			.property = "availability", .subject = SUBJECT("request", op->f, op->call_seq),
-			.claims = { CLAIM(lost, "had a message lost"), CLAIM_WRONG(op->return_seq, "failed the request") });
-	if (op->code != ERROR_NOT_SUPPORTED && play_nodes(p) > 1)
-		FAIL_OPS(p, OPS(op), .rule = play_text(p, "a node answers %s", op->f), .expected = expected,
-			.kind = FINDING_LIVENESS,
-			.seen = say_answer(p, op),
-			.hint = "follow this request from node to node: where does it get stuck, and what would let it continue?",
-			.property = "availability");
+			.kind = FINDING_LIVENESS, .seen = say_answer(p, op), .property = "availability",
+			.hint = own ? own : "follow this request from node to node: why does it fail, and what would let it "
+				"continue?");
 	play_need_answer(p, op);
 	abort(); /* it is no answer */
 }

@@ -45,9 +45,7 @@ void need_keys(struct play *, const struct op *);
 /* After a day with odd messages: n1 is asked each of the lab's requests without a key, or with an odd one, and answers
  * error 12. */
 void need_odd_refused(struct play *);
-/* Of an operation without an answer at `until`: "; n1 waits for n4 (prepare, since 1.640 s), which is down", or, when
- * it waits for no answer, "; meanwhile it heard ack from n2, nothing from n3". Up to four
- * places that prove it are put into evidence. */
+/* Why an operation has no answer at `until`, after "; ", with up to four events. The diagnosis says the same. */
 const char *say_waits(struct play *, const struct op *, uint64_t until, uint64_t evidence[4]);
 
 /* --- costs: a figure and its bound; most 0: it only informs (answers.c) --- */
@@ -194,6 +192,7 @@ void need_spread(struct play *, unsigned most, const char *what);
 	sizeof((const struct op *const[]){ __VA_ARGS__ }) / sizeof(struct op *)
 #define FAIL_OPS(p, ops, ...) play_fail_ops((p), ops, (struct finding){ __VA_ARGS__ })
 _Noreturn void play_fail_ops(struct play *, const struct op *const *, size_t n, struct finding);
+#define play_fail_ops(p, ...) play_fail_ops(CHECK_HERE(p), __VA_ARGS__)
 /* Keeps the evidence in order. If it is full, the earliest event makes room: the latest completes the violation. */
 void finding_add_evidence(struct finding *, uint64_t seq);
 /* "1.640 s" */

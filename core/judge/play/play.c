@@ -13,7 +13,6 @@
 #include <stdlib.h>
 
 #include "bounded_call.h"
-#include "byzantine.h"
 #include "byzantine_mark.h"
 #include "calls.h"
 #include "canon.h"
@@ -241,7 +240,6 @@ static void set_verdict(struct play *p, enum verdict v, const struct finding *f)
 	snprintf(r->source, sizeof r->source, "%s", f->source ? f->source : "");
 	r->expected = f->expected ? xstrdup(f->expected) : NULL;
 	r->seen = f->seen ? xstrdup(f->seen) : NULL;
-	r->hint = f->hint ? xstrdup(f->hint) : NULL;
 	r->t_ns = f->t_ns ? f->t_ns : play_now(p);
 	struct buf b = BUF_EMPTY;
 	lane_set_print(&b, &p->lanes, f->nodes);
@@ -251,23 +249,24 @@ static void set_verdict(struct play *p, enum verdict v, const struct finding *f)
 	phases_locate(p, f);
 }
 
-_Noreturn void play_fail(struct play *p, const struct finding *f)
+struct play *play_check_at(struct play *p, const char *file, int line)
+{
+	p->check_file = file;
+	p->check_line = line;
+	return p;
+}
+
+_Noreturn void (play_fail)(struct play *p, const struct finding *given)
 {
 	if (takes_over(p)) /* a fork is there to see what comes after */
 		play_hand_over(p);
-	struct finding given = *f;
-	const char *stale_read = stale_read_hint(p, f);
-	given.hint = stale_read ? stale_read : f->hint;
-	struct finding supported = hint_resolve(p, &given), all = diagnose_output(p, &supported);
-	const char *fixed_advice = supported.hint && all.hint == supported.hint ? all.hint : NULL;
-	if (!all.hint && (f->hint || f->evidence[0]))
-		all.hint = hint_without_cause(p, &all);
-	const char *general = all.hint = byzantine_hint(p, &all);
-	all.hint = javascript_hint(p, &all);
-	classify_hint(p, &all, fixed_advice && all.hint == general);
-	set_verdict(p, VERDICT_FAIL, &all);
-	struct failure *failure = p->failure = arena_alloc(&p->arena, sizeof *failure);
-	*failure = (struct failure){ .accused = all.nodes, .data = finding_resolve(p, &all) };
+	struct finding f = *given;
+	struct advice own = hint_resolve(p, &f);
+	record_unfinished_lines(p);
+	set_verdict(p, VERDICT_FAIL, &f);
+	explanation_begin(p, own);
+	p->failure = arena_alloc(&p->arena, sizeof *p->failure);
+	*p->failure = (struct failure){ .data = finding_resolve(p, &f), .accused = f.nodes, .t_ns = f.t_ns };
 	over(p);
 }
 

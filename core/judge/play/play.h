@@ -64,6 +64,7 @@ enum play_phase { PLAY_STARTING, PLAY_PLAYING, PLAY_CHECKING, PLAY_OVER };
 /* What the explanation needs of the finding that failed the test. */
 struct failure {
 	lane_set accused;
+	int64_t t_ns; /* as the check gave it; 0: the end of the run */
 	struct finding_data data;
 };
 
@@ -140,6 +141,8 @@ struct play {
 	char *part_path;         /* owned; where it is written until the run has ended */
 	int store_lock;          /* of a file that is written in its place; -1: none */
 	unsigned lint_kinds[16]; /* per kind of lint: how often */
+	const char *check_file;  /* static; with the line, the place of the check that is failing; or NULL */
+	int check_line;
 };
 
 /* Handles what the fabric has, and the agenda, up to a time (which may have passed already). */

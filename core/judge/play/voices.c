@@ -155,7 +155,7 @@ void fail_voices(struct play *p, const struct op *op, const char *hint)
 		if (v.said[i])
 			f.evidence[n++] = v.said[i];
 	for (int i = 0; i < play_nodes(p); i++)
-		if (f.nodes & lane_bit(i))
+		if ((f.nodes & lane_bit(i)) && (v.said[i] || (p->node[i].up && !p->node[i].paused)))
 			finding_add_claim(&f, claim_of(p, &v, i, do_differ));
 	play_fail(p, &f);
 }

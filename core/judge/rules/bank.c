@@ -10,7 +10,6 @@
 #include "query.h"
 #include "suspects.h"
 #include "swarm.h"
-#include "undecided_vote.h"
 #include "validation.h"
 
 enum { ACCOUNTS = BANK_ACCOUNTS, START = 10000, FEW = 500 };
@@ -643,7 +642,6 @@ static _Noreturn void fail_unserved(struct play *p, const struct op *op)
 		.hint = bank_lock_hint(p, op), .property = "resolution", .subject = SUBJECT("request", op->f, op->call_seq),
 		.claims = { CLAIM_WRONG(op->return_seq ? op->return_seq : op->call_seq,
 			op->return_seq ? "failed the request" : "did not reply") } };
-	claim_undecided_vote(p, op, op->node == 0 ? ANY_LANE : lane_bit(op->node), &f);
 	play_fail_ops(p, OPS(op), f);
 }
 

@@ -415,7 +415,8 @@ static _Noreturn void fail_back(struct story *s, const struct op *read, int64_t 
 			.seen = say_read_with(s, read, value),
 			.hint = misses_tombstone ? HINT_TOMBSTONE : HINT_MISSED, .kind = FINDING_LIVENESS,
 			.property = PROPERTY_REPLICAS_CONVERGE, .subject = subject_in_request(p, write, s->v->value),
-			.claims = { claim_update(s, by), CLAIM_WRONG(read->return_seq, "still has it") });
+			.claims = { claim_update(s, by),
+				CLAIM_WRONG(read->return_seq, play_text(p, "still has %lld", (long long)value)) });
 	FAIL_OPS(s->p, OPS(write, by->before, by, read),
 		.rule = removed ? "no resurrection: a deleted value does not reappear" :
 			"Overwriting: a put replaces the values that its context covers", .kind = FINDING_SAFETY,

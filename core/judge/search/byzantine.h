@@ -10,6 +10,7 @@
 #ifndef DLAB_BYZANTINE_H
 #define DLAB_BYZANTINE_H
 
+#include "advice.h"
 #include "interceptor.h"
 #include "lab.h"
 #include "traitor.h"
@@ -50,9 +51,8 @@ typedef bool (*fault_filter)(struct play *);
 /* Chooses the Byzantine nodes, and sets `who` in the traitors, which must outlive the run. The result is in the run's
  * arena. NULL if the test generates nothing. */
 const struct interceptor *byzantine_begin(struct play *, struct traitors *, fault_filter is_left_out);
-/* The finding's hint. It begins with a question about signatures if the first event of the evidence is a node's direct
- * reaction to a message with an invalid one. */
-const char *byzantine_hint(struct play *, const struct finding *);
+/* A candidate if the node of this event had received a forged message; a strong one if it was handling that. */
+struct advice byzantine_advice(struct play *, uint64_t seq);
 /* This message has a signature that a mutation has made invalid. False for NULL. */
 bool byzantine_is_forged(const struct event *sent);
 

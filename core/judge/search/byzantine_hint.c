@@ -1,7 +1,5 @@
 #include "byzantine.h"
 
-#include <string.h>
-
 #include "byzantine_mark.h"
 
 /* The message whose arrival led to this event, or NULL. */
@@ -30,20 +28,16 @@ static const struct event *earlier_forgery(const struct trace *t, uint64_t seq)
 	return NULL;
 }
 
-const char *byzantine_hint(struct play *p, const struct finding *f)
+struct advice byzantine_advice(struct play *p, uint64_t seq)
 {
-	if (!play_traitors(p))
-		return f->hint;
-	const struct event *sent = trigger_of(play_trace(p), f->evidence[0]);
-	bool is_trigger = byzantine_is_forged(sent);
-	if (!is_trigger && !(sent = f->hint && *f->hint ? earlier_forgery(play_trace(p), f->evidence[0]) : NULL))
-		return f->hint;
+	const struct event *trigger = trigger_of(play_trace(p), seq);
+	bool is_trigger = byzantine_is_forged(trigger);
+	const struct event *sent = is_trigger ? trigger : play_traitors(p) ? earlier_forgery(play_trace(p), seq) : NULL;
+	if (!sent)
+		return (struct advice){ 0 };
 	const char *type = play_quote(p, trace_type_name(play_trace(p), sent->type));
-	if (!is_trigger)
-		return play_text(p, "%s%s Earlier, %s received a forged %s from the Byzantine node %s. Does it verify every "
-			"signature in a %s?", f->hint, f->hint[strlen(f->hint) - 1] == '?' ? "" : ".",
-			play_node_name(p, sent->dst), type, play_node_name(p, sent->src), type);
-	return play_text(p, "%s did this on receiving a forged %s from the Byzantine node %s. Does it verify every "
-		"signature in a %s?%s%s", play_node_name(p, sent->dst), type, play_node_name(p, sent->src), type,
-		f->hint ? " If so, " : "", f->hint ? f->hint : "");
+	return (struct advice){ .basis = is_trigger ? ADVICE_MISTAKE : ADVICE_NOTE, .events = { sent->seq },
+		.text = play_text(p, "%s %s a forged %s from the Byzantine node %s. Does it verify every signature in a %s?",
+			play_node_name(p, sent->dst), is_trigger ? "did this on receiving" : "had earlier received", type,
+			play_node_name(p, sent->src), type) };
 }

@@ -1,5 +1,5 @@
 # test: loss  n1 ignores a request that it knows: whose answer was lost asks in vain
-# next: Does it reply to duplicates
+# next: reply to duplicates
 # rule: 4
 import os, sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../core/sdk/python"))

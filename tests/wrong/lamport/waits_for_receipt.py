@@ -1,5 +1,5 @@
 # test: count-odd  answers send when the other node has answered the note: some are lost
-# next: n4 had no reply from n3 to note
+# next: The answer was lost
 # rule: 5
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lamport/python"))

@@ -1,5 +1,5 @@
 # test: one-garbage  a job of zero pages gets error 12, and is queued anyway
-# next: no reply from n2 to reduce
+# next: n1 sent reduce to n2
 # rule: 6, 5 then 4
 import pathlib
 import sys

@@ -1,5 +1,5 @@
 # test: hash-four  a routing node relays only successful replies
-# next: it received error from
+# next: n2 refused it, and n1 sent nothing
 # rule: 7
 import pathlib
 import sys

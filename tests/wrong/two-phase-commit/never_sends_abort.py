@@ -1,5 +1,5 @@
 # test: calm-one  after a no vote, n1 answers the client and never sends the abort
-# next: ended without sending it the decision
+# next: is an account still locked
 # rule: 7
 import pathlib
 import sys

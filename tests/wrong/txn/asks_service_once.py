@@ -1,5 +1,5 @@
 # test: serializable-network  a request to lin-kv is not repeated, and the client gets error 0
-# next: was lost
+# next: follow this request
 # rule: 21
 import pathlib
 import sys

@@ -1,5 +1,5 @@
 # test: partition
-# next: Can it answer from its local state
+# next: None of them arrived
 # rule: 2
 """Every id comes from a counter on the first node: who is cut off from it has none."""
 import os, sys

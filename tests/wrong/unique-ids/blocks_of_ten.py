@@ -1,5 +1,5 @@
 # test: partition
-# next: Can it answer from its local state
+# next: None of them arrived
 # rule: 2
 """Fetches blocks of ten numbers from the first node; ends when a block is used up behind a cut."""
 import os, sys

@@ -1,5 +1,5 @@
 # test: storm  after a restart, it serves nothing until another node has answered
-# next: had no reply from
+# next: has sent the same hello
 # rule: 2
 import pathlib
 import sys

@@ -1,5 +1,5 @@
 # test: count-odd  replies to send only when the note is acknowledged
-# next: had no reply from
+# next: The answer was lost
 # rule: 5
 import pathlib
 import sys

@@ -1,5 +1,5 @@
 # test: use-two  acknowledges a write only when another replica has it
-# next: had no reply from
+# next: None of them arrived
 # rule: 14
 import pathlib
 import sys

@@ -37,5 +37,5 @@ _Noreturn void fail_job_result(struct play *p, const struct op *job, struct find
 			"apart?%s%s", other->f, f.hint ? " If so: " : "", f.hint ? f.hint : "");
 		finding_add_claim(&f, (struct finding_claim)CLAIM(other->call_seq, "got a concurrent job"));
 	}
-	play_fail_ops(p, OPS(job), f);
+	(play_fail_ops)(p, OPS(job), f);
 }

@@ -5,6 +5,7 @@
 
 #include "calls.h"
 #include "explanation.h"
+#include "hint_conditions.h"
 #include "kit.h"
 #include "malformed_line.h"
 #include "server_node.h"
@@ -74,8 +75,7 @@ static const char *remedy(const struct event *e)
 	}
 }
 
-/* A line without its newline is still in the fabric's buffer, so the trace does not have it yet. */
-static void record_unfinished_lines(struct play *p)
+void record_unfinished_lines(struct play *p)
 {
 	if (!p->fabric || !p->ops->unfinished_line || p->lab->kind != LAB_LINES)
 		return;
@@ -104,25 +104,15 @@ static const struct event *first_dropped(struct play *p, int64_t until_ns, size_
 	return first;
 }
 
-struct finding diagnose_output(struct play *p, const struct finding *f)
+const char *advise_dropped_line(struct slip_search *s)
 {
-	struct finding out = *f;
 	size_t count = 0;
-	record_unfinished_lines(p);
-	const struct event *e = first_dropped(p, f->t_ns ? f->t_ns : INT64_MAX, &count);
+	const struct event *e = first_dropped(s->p, s->p->failure->t_ns ? s->t_ns : INT64_MAX, &count);
 	if (!e)
-		return out;
-	const char *seen = f->seen ? f->seen : f->rule, *line = play_quote(p, e->text);
-	const char *reason = bad_text(e->why);
-	out.seen = play_text(p, "%s. dlab dropped %zu invalid line%s: %s %s: %s", seen, count, count == 1 ? "" : "s",
-		play_node_name(p, e->src), reason, line);
-	out.hint = remedy(e);
-	if (f->hint && p->phase != PLAY_STARTING)
-		out.hint = play_text(p, "%s. Dropped lines are never delivered, so fix this first. If the test still fails: %s",
-			remedy(e), f->hint);
-	finding_add_evidence(&out, e->seq);
-	citation_add(p, e->seq, NULL);
-	return out;
+		return NULL;
+	s->found.events[0] = e->seq;
+	return play_text(s->p, "dlab dropped %zu invalid line%s, because %s %s; %s. The line: %s", count,
+		count == 1 ? "" : "s", play_node_name(s->p, e->src), bad_text(e->why), remedy(e), play_quote(s->p, e->text));
 }
 
 bool dropped_a_message(struct play *p, int node)
@@ -229,36 +219,42 @@ bool may_need_first_zero(const struct play *p)
 
 /* --- the explanation --- */
 
-/* The engine's advice about a process that has ended only says where to look. */
-void classify_hint(struct play *p, const struct finding *f, bool is_advice)
+void explanation_begin(struct play *p, struct advice own)
 {
-	json_t *events = citations_in(p, f->hint, true);
-	for (size_t i = 0; i < ARRAY_LEN(f->evidence); i++)
-		if (f->evidence[i] - 1 < trace_count(p->trace)) {
-			const struct event *e = trace_at(p->trace, f->evidence[i]);
-			is_advice &= e->kind != EVENT_EXIT || p->node[e->src].exit_status < 0;
-		}
-	const char *kind = json_array_size(events) ? "diagnosis" : is_advice ? "common cause" : "next step";
-	json_decref(p->result->explanation);
-	p->result->explanation = json_pack("{s:s, s:o}", "hint_kind", kind, "hint_events", events);
+	struct result *r = p->result;
+	json_decref(r->explanation);
+	r->explanation = json_pack("{s:s, s:[]}", "hint_kind", "next step", "hint_events");
+	if (p->check_file)
+		json_object_set_new(r->explanation, "check",
+			json_pack("{s:s, s:i}", "file", p->check_file, "line", p->check_line));
+	advice_offer(r->explanation, &r->hint, own);
+}
+
+/* The finding's own events, then those that its sentences and its hint describe. */
+static void gather_evidence_of_run(struct play *p, uint64_t evidence[3 * EVIDENCE_MAX])
+{
+	const struct result *r = p->result;
+	struct finding described = { 0 };
+	citations_add_to(p, r->expected, &described);
+	citations_add_to(p, r->seen, &described);
+	for (size_t i = 0; i < EVIDENCE_MAX; i++) {
+		evidence[i] = r->evidence[i];
+		evidence[EVIDENCE_MAX + i] = described.evidence[i];
+		evidence[2 * EVIDENCE_MAX + i] = (uint64_t)json_integer_value(
+			json_array_get(json_get(r->explanation, "hint_events"), i));
+	}
 }
 
 void explain_failure(struct play *p)
 {
 	struct result *r = p->result;
-	uint64_t evidence[2 * EVIDENCE_MAX] = { 0 };
-	json_t *cited = citations_in(p, r->seen, false);
-	json_array_extend(cited, json_get(r->explanation, "hint_events"));
-	memcpy(evidence, r->evidence, sizeof r->evidence);
-	for (size_t i = 0; i < EVIDENCE_MAX; i++)
-		evidence[EVIDENCE_MAX + i] = (uint64_t)json_integer_value(json_array_get(cited, i));
-	json_t *slip = slip_find(p);
-	if (slip)
-		json_object_set_new(r->explanation, "slip", slip);
+	uint64_t evidence[3 * EVIDENCE_MAX];
+	advisers_run(p);
+	gather_evidence_of_run(p, evidence);
 	struct failed_run run = { .trace = p->trace, .history = p->history, .network = &p->cluster.network,
 		.evidence = evidence, .evidence_n = ARRAY_LEN(evidence), .t_ns = r->t_ns,
 		.nodes = p->failure ? p->failure->accused : 0, .finding = p->failure ? &p->failure->data : NULL,
-		.diagnosed = explanation_cited(r->explanation),
+		.diagnosed = advice_events(r->explanation),
 		.cost_since_ns = p->cost_since_ns < r->t_ns ? p->cost_since_ns : 0, .is_safety = r->kind == FINDING_SAFETY,
 		.is_cost = r->kind == FINDING_COST, .has_causes = play_steps_are_exact(p),
 		.is_opaque = is_server_node(p->cluster.argv) };
@@ -270,5 +266,4 @@ void explain_failure(struct play *p)
 	r->events = story.n ? xstrdup(buf_cstr(&story)) : NULL;
 	buf_done(&story);
 	json_decref(made);
-	json_decref(cited);
 }

@@ -24,7 +24,7 @@ const char *hint_diagnosis(struct play *p, uint64_t seq, uint64_t other_seq, con
 
 struct citation {
 	uint64_t seq;
-	const char *text; /* NULL: the hint cites the event directly */
+	const char *text;
 	struct citation *older;
 };
 
@@ -36,16 +36,11 @@ const char *citation_add(struct play *p, uint64_t seq, const char *text)
 	return text;
 }
 
-json_t *citations_in(const struct play *p, const char *text, bool of_hint)
+void citations_add_to(const struct play *p, const char *text, struct finding *f)
 {
-	struct finding sorted = { 0 };
-	json_t *events = json_array();
 	for (const struct citation *c = p->citations; c && text; c = c->older)
-		if (c->text ? strstr(text, c->text) != NULL : of_hint)
-			finding_add_evidence(&sorted, c->seq);
-	for (size_t i = 0; i < ARRAY_LEN(sorted.evidence) && sorted.evidence[i]; i++)
-		json_array_append_new(events, json_integer((json_int_t)sorted.evidence[i]));
-	return events;
+		if (strstr(text, c->text))
+			finding_add_evidence(f, c->seq);
 }
 
 /* The last event at or before the time of the failure. */
@@ -71,8 +66,8 @@ static bool has_sign(struct play *p, const struct finding *f, char sign)
 	}
 }
 
-/* Copies the supported parts of the hint, and adds the events that they cite to the evidence. */
-static void copy_supported(struct play *p, struct finding *f, struct buf *b)
+/* Copies the supported parts of the hint, and adds the events that they cite to the evidence of both. */
+static void copy_supported(struct play *p, struct finding *f, struct finding *cited, struct buf *b)
 {
 	int hidden = 0; /* open conditions, counted from the outermost one that does not hold */
 	for (const char *at = f->hint; *at; at++) {
@@ -85,7 +80,7 @@ static void copy_supported(struct play *p, struct finding *f, struct buf *b)
 			at += at[1] == CLOSE;
 			if (!hidden && seq <= trace_count(play_trace(p))) {
 				finding_add_evidence(f, seq);
-				citation_add(p, seq, NULL);
+				finding_add_evidence(cited, seq);
 			}
 		} else if (*at == CLOSE) {
 			hidden -= hidden > 0;
@@ -115,7 +110,7 @@ static uint64_t starting_point(struct play *p, const struct finding *f)
 	return seq;
 }
 
-const char *hint_without_cause(struct play *p, const struct finding *f)
+static const char *hint_without_cause(struct play *p, const struct finding *f)
 {
 	unsigned long long seq = starting_point(p, f);
 	if (!seq)
@@ -123,15 +118,39 @@ const char *hint_without_cause(struct play *p, const struct finding *f)
 	return play_text(p, "start at event %llu; `dlab replay --around %llu` shows its context", seq, seq);
 }
 
-struct finding hint_resolve(struct play *p, const struct finding *f)
+/* An ordinary fault is the test's doing, so by itself it proves no cause. */
+static bool is_fault(const struct event *e)
 {
-	struct finding out = *f;
+	return (e->kind == EVENT_KILL && e->arg != FAULT_WRITECRASH) || e->kind == EVENT_PAUSE || e->kind == EVENT_FAULT;
+}
+
+/* The advice about a process that has ended only says where to look. */
+static bool is_about_exit(const struct play *p, const struct finding *f)
+{
+	for (size_t i = 0; i < ARRAY_LEN(f->evidence); i++) {
+		const struct event *e = f->evidence[i] - 1 < trace_count(p->trace) ? trace_at(p->trace, f->evidence[i]) : NULL;
+		if (e && e->kind == EVENT_EXIT && p->node[e->src].exit_status >= 0)
+			return true;
+	}
+	return false;
+}
+
+struct advice hint_resolve(struct play *p, struct finding *f)
+{
+	struct finding cited = { 0 };
 	struct buf b = BUF_EMPTY;
 	if (f->hint)
-		copy_supported(p, &out, &b);
+		copy_supported(p, f, &cited, &b);
 	if (f->hint && *f->hint == OPEN)
 		lower_first_word(&b);
-	out.hint = b.n ? play_text(p, "%s", buf_cstr(&b)) : NULL;
+	struct advice own = { .basis = !b.n || is_about_exit(p, f) ? ADVICE_POINTER : ADVICE_GUESS };
+	if (b.n || f->hint || f->evidence[0])
+		own.text = b.n ? play_text(p, "%s", buf_cstr(&b)) : hint_without_cause(p, f);
 	buf_done(&b);
-	return out;
+	citations_add_to(p, own.text, &cited);
+	for (size_t i = 0; i < ARRAY_LEN(cited.evidence) && cited.evidence[i] - 1 < trace_count(p->trace); i++)
+		own.basis = is_fault(trace_at(p->trace, cited.evidence[i])) ? own.basis : ADVICE_TRACE;
+	if (own.basis == ADVICE_TRACE)
+		memcpy(own.events, cited.evidence, sizeof own.events);
+	return own;
 }

@@ -9,11 +9,12 @@
  * event that broke the rule. Faults that a script only acts out, such as a request that it sends twice, are no signs.
  * For a sign that is specific to a lab, use suspects.h and hint_cite.
  *
- * A hint is shown as a diagnosis only if it cites events: with hint_diagnosis, hint_cite, say_event or say_answer.
- * Any other hint is marked as a common cause. */
+ * A hint that cites an event other than a fault, with hint_diagnosis, hint_cite, say_event or say_answer, is shown as a
+ * diagnosis up to its first question. The rest, and any other hint, is a guess (advice.h). */
 #ifndef DLAB_HINT_CONDITIONS_H
 #define DLAB_HINT_CONDITIONS_H
 
+#include "advice.h"
 #include "lab.h"
 
 /* play_quote never passes on a control character, so a node's output cannot open or close a condition. */
@@ -36,11 +37,9 @@ const char *hint_diagnosis(struct play *, uint64_t seq, uint64_t other_seq, cons
 
 /* Records that the text describes this event, and returns the text. */
 const char *citation_add(struct play *, uint64_t seq, const char *text);
-/* The events whose descriptions are in the text, and with `of_hint` those of hint_resolve. Owned by the caller. */
-json_t *citations_in(const struct play *, const char *text, bool of_hint);
-/* The finding with its conditions and citations resolved; its hint is NULL if nothing remains. */
-struct finding hint_resolve(struct play *, const struct finding *);
-/* The hint for a finding that has none. Like all these strings, it is static or in the run's arena. */
-const char *hint_without_cause(struct play *, const struct finding *);
+/* Adds the events whose descriptions are in the text, which may be NULL, to the finding's evidence. */
+void citations_add_to(const struct play *, const char *text, struct finding *);
+/* The check's own candidate, in the run's arena. The events that the hint marks join the finding's evidence. */
+struct advice hint_resolve(struct play *, struct finding *);
 
 #endif

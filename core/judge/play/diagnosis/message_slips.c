@@ -5,8 +5,6 @@
 
 #include "body_text.h"
 #include "compare.h"
-#include "diagnosis.h"
-#include "explanation.h"
 #include "field.h"
 #include "kit.h"
 #include "proto.h"
@@ -87,7 +85,7 @@ const char *slip_unknown_destination(struct slip_search *s)
 			continue;
 		struct slice dest = destination_in(e->text);
 		const char *why = dest.s ? explain_destination(s, dest) : NULL;
-		s->event = seq;
+		s->found.events[0] = seq;
 		return why ? play_text(s->p, "%s's destination \"%s\" %s", name_of(s, e->src), play_quote(s->p, dest), why) :
 			NULL;
 	}
@@ -121,7 +119,7 @@ const char *slip_rejected_message(struct slip_search *s)
 		if (!sent || !slip_is_own_send(s, sent) || (code != ERROR_MALFORMED && code != ERROR_NOT_SUPPORTED) ||
 			body_find(reason, SLICE("no handler")))
 			continue;
-		s->event = sent->seq;
+		s->found.events[0] = sent->seq;
 		return play_text(s->p, "%s rejected %s from %s with error %lld%s%s. %s", name_of(s, e->src), slip_type(s, sent),
 			name_of(s, sent->src), (long long)code, reason.n ? ": " : "", play_quote(s->p, reason),
 			say_null_field(s, sent, reason));
@@ -130,12 +128,6 @@ const char *slip_rejected_message(struct slip_search *s)
 }
 
 /* --- retries that all go to the last node --- */
-
-static bool is_copy_of(const struct event *e, const struct event *other)
-{
-	return e->kind == EVENT_SEND && e->src == other->src && e->type == other->type &&
-		body_hash(e->text) == body_hash(other->text);
-}
 
 static bool is_sent_by_timer(const struct slip_search *s, const struct event *e)
 {
@@ -154,7 +146,7 @@ static const struct event *abandoned_copy(const struct slip_search *s, const str
 			continue;
 		if (e->kind == EVENT_DROP && first[e->dst] && first[e->dst]->msg == e->msg && seq < retry->seq)
 			lost |= lane_bit(e->dst);
-		if (!is_copy_of(e, retry))
+		if (!slip_is_copy(e, retry))
 			continue;
 		handler = handler ? handler : e->cause;
 		if (e->cause == handler)
@@ -179,13 +171,13 @@ const char *slip_shared_loop_variable(struct slip_search *s)
 			continue;
 		before = e;
 		if (!other || other->t_ns != e->t_ns || other->dst != e->dst || e->dst < last - (e->src == last) ||
-			!is_copy_of(e, other))
+			!slip_is_copy(e, other))
 			continue;
 		searches++;
 		const struct event *lost = abandoned_copy(s, e);
 		if (!lost)
 			continue;
-		s->event = e->seq;
+		s->found.events[0] = e->seq;
 		return play_text(s->p, "%s's %s to %s was lost, but all of its retries went to %s, the last node. Do the "
 			"callbacks share the loop's variable, and so see only its last value? Give each its own copy",
 			name_of(s, e->src), slip_type(s, e), name_of(s, lost->dst), name_of(s, e->dst));
@@ -241,7 +233,7 @@ static const char *say_shared_identifier(struct slip_search *s, const struct eve
 		const char *name = shared_identifier(s, e, old);
 		if (!name)
 			continue;
-		s->event = e->seq;
+		s->found.events[0] = e->seq;
 		return play_text(s->p, "%s sent %s with %s=%s, as %s did at %s for a different %s. %s", name_of(s, e->src),
 			slip_type(s, e), name, play_quote(s->p, field_value(e->text, name)), name_of(s, old->src),
 			say_time(s->p, old->t_ns), slip_type(s, call), old->src == e->src ?
@@ -308,7 +300,7 @@ static const char *say_narrowed(struct slip_search *s, const struct event *call,
 			altered_copy(s, call, field, slice_of(exact), forms[i].number);
 		if (!e)
 			continue;
-		s->event = e->seq;
+		s->found.events[0] = e->seq;
 		return play_text(s->p, "%s was given %s, and sent %lld, which is that number %s. Keep it in a 64-bit integer "
 			"everywhere", name_of(s, e->src), exact, (long long)forms[i].number, forms[i].how);
 	}
@@ -348,7 +340,7 @@ static const char *say_repeats(struct slip_search *s, const struct event *e, str
 	}
 	if (items < LONG_LIST || repeats < MANY_REPEATS || submissions(s, sample, e->seq) != 1)
 		return NULL;
-	s->event = e->seq;
+	s->found.events[0] = e->seq;
 	return play_text(s->p, "%s's %s has a list of %d items, with %d copies of %s, which was submitted once. Why is a "
 		"known value not recognized?", name_of(s, e->src), slip_type(s, e), items, repeats, play_quote(s->p, sample));
 }

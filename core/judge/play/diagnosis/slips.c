@@ -2,16 +2,14 @@
 
 #include "body_text.h"
 #include "compare.h"
-#include "diagnosis.h"
 #include "explain.h"
-#include "explanation.h"
 #include "field.h"
 #include "kit.h"
 #include "log_text.h"
 #include "node_exit.h"
 #include "sleep_watch.h"
 
-enum { SHORT_WAIT_MS = 5, LONG_WAIT_MS = 1000, UNHANDLED_MAX = 64 };
+enum { SHORT_WAIT_MS = 5, UNHANDLED_MAX = 64 };
 
 const struct event *slip_handler(const struct slip_search *s, const struct event *e)
 {
@@ -40,19 +38,21 @@ static const char *name_of(const struct slip_search *s, int lane)
 
 /* --- what the SDK reported --- */
 
-static const char *sdk_warning(struct slip_search *s)
+const char *slip_sdk_warning(struct slip_search *s)
 {
 	struct slice text;
 	for (uint64_t seq = 1; seq <= trace_count(s->trace); seq++) {
 		const struct event *e = trace_at(s->trace, seq);
-		if (e->t_ns <= s->t_ns && log_report(e, LOG_WARNING, &text) && !(play_traitors(s->p) & lane_bit(e->src)))
-			return play_text(s->p, "%.*s", SLICE_ARG(text));
+		if (e->t_ns > s->t_ns || !log_report(e, LOG_WARNING, &text) || (play_traitors(s->p) & lane_bit(e->src)))
+			continue;
+		s->found.events[0] = log_handler(s->trace, e->cause);
+		return play_text(s->p, "%.*s", SLICE_ARG(text));
 	}
 	return NULL;
 }
 
 /* Python says these only in the log. */
-static const char *runtime_warning(struct slip_search *s)
+const char *slip_runtime_warning(struct slip_search *s)
 {
 	static const char *const signs[] = { "SyntaxWarning: \"is", "' was never awaited" };
 	struct slice rest;
@@ -63,6 +63,7 @@ static const char *runtime_warning(struct slip_search *s)
 				continue;
 			const char *slash = memrchr(e->text.s, '/', (size_t)(rest.s - e->text.s));
 			const char *start = slash ? slash + 1 : e->text.s;
+			s->found.events[0] = log_handler(s->trace, e->cause);
 			return play_text(s->p, "Python warned: %.*s", (int)(rest.s + rest.n - start), start);
 		}
 	return NULL;
@@ -103,28 +104,22 @@ static const struct event *answered_by(const struct slip_search *s, const struct
 	return NULL;
 }
 
-static bool is_repeated_after(const struct slip_search *s, const struct event *sent, uint64_t from)
+bool slip_is_copy(const struct event *e, const struct event *sent)
 {
-	uint64_t hash = body_hash(sent->text);
-	for (uint64_t seq = from + 1; seq <= s->until; seq++) {
-		const struct event *e = trace_at(s->trace, seq);
-		if (e->kind == EVENT_SEND && e->src == sent->src && e->dst == sent->dst && e->type == sent->type &&
-			body_hash(e->text) == hash)
-			return true;
-	}
-	return false;
+	return e->kind == EVENT_SEND && e->src == sent->src && e->type == sent->type &&
+		body_hash(e->text) == body_hash(sent->text);
 }
 
-static bool has_data(const struct event *sent)
+bool slip_is_repeated(const struct slip_search *s, const struct event *sent, uint64_t from)
 {
-	struct slice key, value;
-	for (size_t pos = 0; json_member_next(sent->text, &pos, &key, &value);)
-		if (!slice_is(key, "type") && !field_is_message_id(key))
+	for (uint64_t seq = from + 1; seq <= s->until; seq++)
+		if (trace_at(s->trace, seq)->dst == sent->dst && slip_is_copy(trace_at(s->trace, seq), sent))
 			return true;
 	return false;
 }
 
-/* A node may ignore a bare acknowledgement on purpose. That matters only if it then sends too much. */
+/* A node may ignore a bare acknowledgement on purpose. That matters only if it then sends too much. What a timer
+ * announces may be only for debugging. */
 static const char *say_unhandled(struct slip_search *s, const struct event *e)
 {
 	const struct event *sent = trace_message(s->trace, e->msg);
@@ -137,12 +132,15 @@ static const char *say_unhandled(struct slip_search *s, const struct event *e)
 		slip_type(s, e), name_of(s, e->src));
 	if (asked && trace_is_request(s->trace, asked))
 		return play_text(s->p, "%s without in_reply_to. An RPC's callback gets only what is sent with reply", fact);
-	if (asked && !has_data(sent) && !(s->p->result->kind == FINDING_COST && is_repeated_after(s, asked, e->seq)))
+	if (asked && !body_fields(sent->text) &&
+		!(s->p->result->kind == FINDING_COST && slip_is_repeated(s, asked, e->seq)))
 		return NULL;
+	if (slip_handler(s, sent) && slip_handler(s, sent)->kind == EVENT_TIMER && !trace_is_request(s->trace, sent))
+		s->found.basis = ADVICE_NOTE;
 	return play_text(s->p, "%s. Register one before the node runs, with exactly that type", fact);
 }
 
-static const char *no_handler(struct slip_search *s)
+const char *slip_no_handler(struct slip_search *s)
 {
 	for (uint64_t seq = 1, tried = 0; seq <= trace_count(s->trace) && tried < UNHANDLED_MAX; seq++) {
 		const struct event *e = trace_at(s->trace, seq);
@@ -151,7 +149,7 @@ static const char *no_handler(struct slip_search *s)
 		const char *text = arrival && arrival->seq <= s->until ? say_unhandled(s, arrival) : NULL;
 		tried += arrival || log_report(e, LOG_NO_HANDLER, &rest);
 		if (text) {
-			s->event = arrival->seq;
+			s->found.events[0] = arrival->seq;
 			return text;
 		}
 	}
@@ -160,21 +158,18 @@ static const char *no_handler(struct slip_search *s)
 
 /* --- replies --- */
 
-/* The events of the finding's subject, evidence and claims, by an index below CITED_MAX; or NULL. */
-enum { CITED_MAX = 1 + EVIDENCE_MAX + FINDING_CLAIMS_MAX };
-
-static const struct event *cited_event(const struct slip_search *s, size_t i)
+const struct event *slip_cited(const struct slip_search *s, size_t i)
 {
 	const struct finding_data *data = &s->p->failure->data;
 	uint64_t seq = i < FINDING_CLAIMS_MAX ? data->claims[i].seq :
-		i < CITED_MAX - 1 ? s->p->result->evidence[i - FINDING_CLAIMS_MAX] : data->subject.origin;
+		i < SLIP_CITED_MAX - 1 ? s->p->result->evidence[i - FINDING_CLAIMS_MAX] : data->subject.origin;
 	return seq >= 1 && seq <= s->until ? trace_at(s->trace, seq) : NULL;
 }
 
 bool slip_is_cited(const struct slip_search *s, const struct event *call)
 {
-	for (size_t i = 0; i < CITED_MAX; i++) {
-		const struct event *e = cited_event(s, i);
+	for (size_t i = 0; i < SLIP_CITED_MAX; i++) {
+		const struct event *e = slip_cited(s, i);
 		e = e && e->kind == EVENT_RECV ? trace_message(s->trace, e->msg) : e;
 		if (e && (e == call || e->cause == call->seq || e == trace_reply(s->trace, call)))
 			return true;
@@ -193,10 +188,10 @@ static const struct event *timed_out_request(const struct slip_search *s, const 
 	return NULL;
 }
 
-static const char *reply_from_timeout(struct slip_search *s)
+const char *slip_reply_from_timeout(struct slip_search *s)
 {
-	for (size_t i = 0; i < CITED_MAX; i++) {
-		const struct event *e = cited_event(s, i);
+	for (size_t i = 0; i < SLIP_CITED_MAX; i++) {
+		const struct event *e = slip_cited(s, i);
 		e = e && e->kind == EVENT_CALL ? trace_reply(s->trace, e) : e;
 		const struct event *timer = e && e->kind == EVENT_REPLY && e->seq <= s->until ? slip_handler(s, e) : NULL;
 		const struct event *call = timer ? trace_request(s->trace, e) : NULL;
@@ -205,7 +200,7 @@ static const char *reply_from_timeout(struct slip_search *s)
 		const struct event *request = timed_out_request(s, timer, call->seq);
 		if (!request)
 			continue;
-		s->event = e->seq;
+		s->found.events[0] = e->seq;
 		if (e->t_ns - call->t_ns <= SHORT_WAIT_MS * NS_PER_MS)
 			return play_text(s->p, "%s gave up on its %s after only %lld ms, and then replied. Timeouts are in "
 				"milliseconds, not seconds", name_of(s, e->src), slip_type(s, request),
@@ -218,10 +213,10 @@ static const char *reply_from_timeout(struct slip_search *s)
 }
 
 /* The callback's message has hidden the client's request, so the reply answers that message. */
-static const char *misdirected_reply(struct slip_search *s)
+const char *slip_misdirected_reply(struct slip_search *s)
 {
-	for (size_t i = 0; i < CITED_MAX; i++) {
-		const struct event *call = cited_event(s, i);
+	for (size_t i = 0; i < SLIP_CITED_MAX; i++) {
+		const struct event *call = slip_cited(s, i);
 		if (!call || call->kind != EVENT_CALL || trace_reply(s->trace, call))
 			continue;
 		const char *type = play_text(s->p, "%s_ok", slip_type(s, call));
@@ -235,7 +230,7 @@ static const char *misdirected_reply(struct slip_search *s)
 			struct slice sent = trace_type_name(s->trace, e->type);
 			if (!(is_timeout || is_answer) || !(slice_is(sent, type) || slice_is(sent, "error")))
 				continue;
-			s->event = e->seq <= s->until ? e->seq : 0;
+			s->found.events[0] = e->seq <= s->until ? e->seq : 0;
 			return play_text(s->p, "%s sent %s to %s, not to the client. Does the RPC's callback reply to %s "
 				"instead of the client's request?", name_of(s, e->src), slip_type(s, e), name_of(s, e->dst),
 				is_timeout ? "the timeout's message" : "its own message");
@@ -246,7 +241,7 @@ static const char *misdirected_reply(struct slip_search *s)
 
 /* --- sleeping --- */
 
-static const char *say_sleep(struct play *p)
+static const char *say_sleep(struct play *p, uint64_t *handler)
 {
 	const struct sleeping_handler *sleeper = p->ops == &fabric_sim ? sim_sleeping_handler(p->fabric) : NULL;
 	if (!sleeper || p->result->timed_out) /* the verdict on a hang says it */
@@ -254,126 +249,24 @@ static const char *say_sleep(struct play *p)
 	for (uint64_t seq = 1; seq <= trace_count(p->trace); seq++) {
 		const struct event *e = trace_at(p->trace, seq), *input = &sleeper->input;
 		if (e->kind == input->kind && e->t_ns == input->t_ns && e->dst == input->dst && e->msg == input->msg &&
-			slice_eq(e->text, input->text))
+			slice_eq(e->text, input->text)) {
+			*handler = seq;
 			return play_text(p, "%s " WARNING_SLEPT " in its handler for %s. That takes real time, but no simulated "
 				"time, so nothing happens meanwhile. Wait with a timer", play_node_name(p, e->dst),
 				e->kind == EVENT_TIMER && slice_is(e->text, RPC_TIMER) ? "an RPC's timeout" : handler_name(p, e));
+		}
 	}
 	return NULL;
 }
 
 void slip_warn_of_sleep(struct play *p)
 {
-	const char *text = say_sleep(p);
+	const char *text = say_sleep(p, &(uint64_t){ 0 });
 	if (text && p->result->notices_n < NOTICES_MAX)
 		p->result->notices[p->result->notices_n++] = xstrdup(text);
 }
 
-static const char *sleeping_handler(struct slip_search *s)
+const char *slip_sleep(struct slip_search *s)
 {
-	return say_sleep(s->p);
-}
-
-/* --- the table --- */
-
-enum failure_class { OF_SAFETY = 1, OF_PROGRESS = 2, OF_COST = 4, OF_OTHER = 8, OF_ANY = 15 };
-
-enum slip_condition {
-	IN_LOCKSTEP = 1,      /* it relies on the handler that produced an event */
-	WITH_PEERS = 2,       /* a lone node's timers have nothing to send */
-	IF_UNDIAGNOSED = 4,   /* the check's own diagnosis says more */
-	DESPITE_DROPPING = 8, /* it can be why dlab dropped a line or stopped a node */
-};
-
-/* The first row that finds something decides. */
-static const struct slip_kind {
-	const char *id;
-	unsigned explains;   /* enum failure_class */
-	unsigned conditions; /* enum slip_condition */
-	const char *(*find)(struct slip_search *);
-} kinds[] = {
-	{ SLIP_OF_SDK, OF_ANY, 0, sdk_warning },
-	{ "runtime warning", OF_ANY, 0, runtime_warning },
-	{ SLIP_OF_DESTINATION, OF_ANY, DESPITE_DROPPING, slip_unknown_destination },
-	{ "no handler", OF_ANY, 0, no_handler },
-	{ "rejected message", OF_ANY, 0, slip_rejected_message },
-	{ SLIP_OF_NARROWING, OF_ANY, 0, slip_narrowed_number },
-	{ SLIP_OF_IDENTIFIER, OF_SAFETY, IN_LOCKSTEP | IF_UNDIAGNOSED, slip_shared_identifier },
-	{ SLIP_OF_REPEATS, OF_ANY & ~OF_SAFETY, DESPITE_DROPPING, slip_growing_list },
-	{ "misdirected reply", OF_PROGRESS, IN_LOCKSTEP, misdirected_reply },
-	{ "short timeout", OF_PROGRESS | OF_COST, IN_LOCKSTEP, slip_short_timeout },
-	{ "reply from timeout", OF_ANY, IN_LOCKSTEP, reply_from_timeout },
-	{ "sleep", OF_PROGRESS | OF_COST, IN_LOCKSTEP, sleeping_handler },
-	{ SLIP_OF_LOOP, OF_PROGRESS | OF_COST, IN_LOCKSTEP, slip_shared_loop_variable },
-	{ "replaced timer", OF_PROGRESS, IN_LOCKSTEP | WITH_PEERS, slip_replaced_timer },
-	{ "stopped timer", OF_PROGRESS, IN_LOCKSTEP | WITH_PEERS, slip_stopped_timer },
-	{ SLIP_OF_IDLE_TIMER, OF_PROGRESS, IN_LOCKSTEP | WITH_PEERS, slip_idle_timer },
-};
-
-/* Many checks do not say that they are about liveness. Those that waited a long time for something are. */
-static bool has_waited(const struct slip_search *s)
-{
-	const char *property = s->p->failure->data.property;
-	if (property && (strcmp(property, "availability") == 0 || strcmp(property, PROPERTY_PROTOCOL) == 0))
-		return strcmp(property, "availability") == 0;
-	for (size_t i = 0; i < CITED_MAX; i++)
-		if (cited_event(s, i) && s->t_ns - cited_event(s, i)->t_ns >= LONG_WAIT_MS * NS_PER_MS)
-			return true;
-	return false;
-}
-
-static enum failure_class class_of(const struct slip_search *s)
-{
-	if (strcmp(s->p->result->rule, RULE_NO_FLOOD) == 0)
-		return OF_COST;
-	switch (s->p->result->kind) {
-	case FINDING_SAFETY: return OF_SAFETY;
-	case FINDING_LIVENESS: return OF_PROGRESS;
-	case FINDING_COST: return OF_COST;
-	default: return has_waited(s) ? OF_PROGRESS : OF_OTHER;
-	}
-}
-
-/* A crash, a hang or a line that dlab dropped has to be fixed first. */
-static bool has_plainer_cause(struct play *p)
-{
-	for (int node = 0; node < p->lanes.nodes; node++)
-		if ((p->node[node].exit_status >= 0 && !p->node[node].may_end) || dropped_a_message(p, node))
-			return true;
-	return false;
-}
-
-static lane_set nodes_of_finding(struct play *p)
-{
-	const struct finding_data *data = &p->failure->data;
-	lane_set all = lanes_all_nodes(&p->lanes), nodes = p->failure->accused;
-	for (size_t i = 0; i < finding_claim_count(data); i++)
-		nodes |= lane_is_node(&p->lanes, data->claims[i].node) ? lane_bit(data->claims[i].node) : 0;
-	return (nodes & all ? nodes & all : all) & ~play_traitors(p);
-}
-
-json_t *slip_find(struct play *p)
-{
-	if (!p->failure || p->lab->kind != LAB_LINES)
-		return NULL;
-	struct slip_search s = { .p = p, .trace = p->trace, .until = trace_count(p->trace), .t_ns = p->result->t_ns,
-		.nodes = nodes_of_finding(p) };
-	const struct event *origin = cited_event(&s, CITED_MAX - 1);
-	s.first_node = origin && has_node(&s, event_lane(origin)) ? event_lane(origin) : 0;
-	while (s.until > 0 && trace_at(p->trace, s.until)->t_ns > s.t_ns)
-		s.until--;
-	bool is_obscured = has_plainer_cause(p);
-	unsigned met = DESPITE_DROPPING | (play_steps_are_exact(p) ? IN_LOCKSTEP : 0U) |
-		(p->lanes.nodes > 1 ? WITH_PEERS : 0U) |
-		(json_array_size(json_get(p->result->explanation, "hint_events")) ? 0U : IF_UNDIAGNOSED);
-	for (const struct slip_kind *kind = kinds; kind < kinds + ARRAY_LEN(kinds); kind++) {
-		if (!(kind->explains & class_of(&s)) || (kind->conditions & ~met) ||
-			(is_obscured && !(kind->conditions & DESPITE_DROPPING)))
-			continue;
-		s.event = 0;
-		const char *text = kind->find(&s);
-		if (text)
-			return explanation_slip(kind->id, slice_of(text), s.event);
-	}
-	return NULL;
+	return say_sleep(s->p, s->found.events);
 }

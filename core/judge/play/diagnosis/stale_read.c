@@ -1,8 +1,7 @@
 /* stale_read.c - a wrong reply that was computed from an old value, which seq-kv is allowed to return. */
-#include "diagnosis.h"
+#include "slips.h"
 
 #include "field.h"
-#include "hint_conditions.h"
 #include "kit.h"
 
 enum { READS_MAX = 64, KEY_DOES_NOT_EXIST = 20 };
@@ -26,8 +25,9 @@ static const struct event *last_change(const struct trace *t, const struct event
 }
 
 /* NULL unless the service's reply to this read lacks the value that was written last. */
-static const char *describe(struct play *p, const struct event *read, const struct event *arrival)
+static const char *describe(struct slip_search *s, const struct event *read, const struct event *arrival)
 {
+	struct play *p = s->p;
 	const struct event *reply = trace_message(p->trace, arrival->msg), *change = last_change(p->trace, read, reply);
 	const struct event *write = change ? trace_request(p->trace, change) : NULL;
 	if (!write)
@@ -37,10 +37,12 @@ static const char *describe(struct play *p, const struct event *read, const stru
 	bool is_missing = field_int_or(reply->text, "code", 0) == KEY_DOES_NOT_EXIST;
 	if (!newest.s || (!is_missing && (!got.s || json_same(got, newest))))
 		return NULL;
-	return hint_diagnosis(p, write->seq, arrival->seq, play_text(p, "seq-kv gave %s a stale value of key %s: %s, after "
-		"%s had written %s. It may do so, because it is only sequentially consistent",
+	s->found.events[0] = write->seq;
+	s->found.events[1] = arrival->seq;
+	return play_text(p, "seq-kv gave %s a stale value of key %s: %s, after %s had written %s. It may do so, because it "
+		"is only sequentially consistent",
 		play_node_name(p, arrival->dst), play_quote(p, field_value(read->text, "key")),
-		is_missing ? "none" : play_quote(p, got), play_node_name(p, write->src), play_quote(p, newest)));
+		is_missing ? "none" : play_quote(p, got), play_node_name(p, write->src), play_quote(p, newest));
 }
 
 static bool was_read_again(const struct event *read, const struct event *const *later, size_t n)
@@ -52,24 +54,26 @@ static bool was_read_again(const struct event *read, const struct event *const *
 }
 
 /* The event of the last wrong claim, or else the last evidence; or NULL. */
-static const struct event *wrong_event(const struct trace *t, const struct finding *f)
+static const struct event *wrong_event(const struct play *p)
 {
+	const struct finding_claim *claims = p->failure->data.claims;
 	uint64_t claimed = 0, last = 0;
 	for (size_t i = 0; i < FINDING_CLAIMS_MAX; i++)
-		claimed = f->claims[i].is_wrong && f->claims[i].seq > claimed ? f->claims[i].seq : claimed;
-	for (size_t i = 0; i < ARRAY_LEN(f->evidence); i++)
-		last = f->evidence[i] > last ? f->evidence[i] : last;
+		claimed = claims[i].is_wrong && claims[i].seq > claimed ? claims[i].seq : claimed;
+	for (size_t i = 0; i < EVIDENCE_MAX; i++)
+		last = p->result->evidence[i] > last ? p->result->evidence[i] : last;
 	last = claimed ? claimed : last;
-	return last - 1 < trace_count(t) ? trace_at(t, last) : NULL;
+	return last - 1 < trace_count(p->trace) ? trace_at(p->trace, last) : NULL;
 }
 
 /* Only the node's last read of each key while it served the request counts. */
-const char *stale_read_hint(struct play *p, const struct finding *f)
+const char *advise_stale_read(struct slip_search *s)
 {
-	const struct event *wrong = wrong_event(p->trace, f), *later[READS_MAX];
+	struct play *p = s->p;
+	const struct event *wrong = wrong_event(p), *later[READS_MAX];
 	const struct event *call = wrong && wrong->kind == EVENT_REPLY ? trace_request(p->trace, wrong) : NULL;
 	size_t n = 0;
-	if (!call || f->kind == FINDING_COST || f->kind == FINDING_NODE)
+	if (!call || p->result->kind == FINDING_NODE)
 		return NULL;
 	for (uint64_t seq = wrong->seq; seq > call->seq && n < READS_MAX; seq--) {
 		const struct event *e = trace_at(p->trace, seq);
@@ -79,7 +83,7 @@ const char *stale_read_hint(struct play *p, const struct finding *f)
 		if (!read || was_read_again(read, later, n))
 			continue;
 		later[n++] = read;
-		const char *hint = has_type(p->trace, read, "read") ? describe(p, read, e) : NULL;
+		const char *hint = has_type(p->trace, read, "read") ? describe(s, read, e) : NULL;
 		if (hint)
 			return hint;
 	}

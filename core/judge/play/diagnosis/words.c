@@ -93,7 +93,7 @@ static void claim_ops(struct play *p, struct finding *f, const struct op *const 
 		f->subject = (struct finding_subject)SUBJECT("request", last->f, last->call_seq);
 }
 
-_Noreturn void play_fail_ops(struct play *p, const struct op *const *ops, size_t n, struct finding f)
+_Noreturn void (play_fail_ops)(struct play *p, const struct op *const *ops, size_t n, struct finding f)
 {
 	const struct trace *t = play_trace(p);
 	bool has_reply = false;
@@ -110,7 +110,7 @@ _Noreturn void play_fail_ops(struct play *p, const struct op *const *ops, size_t
 	uint64_t latest = has_reply ? f.evidence[evidence_count(&f) - 1] : 0;
 	if (!f.t_ns && latest && latest <= trace_count(t))
 		f.t_ns = trace_at(t, latest)->t_ns ? trace_at(t, latest)->t_ns : 1; /* 0 would mean now */
-	play_fail(p, &f);
+	(play_fail)(p, &f);
 }
 
 /* --- sentences --- */

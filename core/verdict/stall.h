@@ -1,0 +1,27 @@
+/* stall.h - explains a lack of progress from the trace alone, for any lab and any message format.
+ *
+ * It looks for what repeats without progress, and for what has stopped. Correct nodes also repeat heartbeats, ignore
+ * messages and leave losses unrepaired. So a message counts only if it belongs to an open request, or if the run shows
+ * that messages of its type normally get another answer. */
+#ifndef DLAB_STALL_H
+#define DLAB_STALL_H
+
+#include "advice.h"
+#include "trace.h"
+
+struct stall {
+	const struct trace *trace;
+	struct arena *arena;   /* holds the result's text */
+	const uint64_t *cited; /* the events of the finding; entries that are 0 are ignored */
+	size_t cited_n;
+	uint64_t until;        /* the last event up to the failure */
+	int64_t t_ns;          /* of the failure */
+	lane_set accused;
+	lane_set excused;      /* nodes that the grader plays or alters */
+	uint64_t diagnosed;    /* the last event of the check's own diagnosis; or 0 */
+};
+
+/* The strongest sign, with one turn of a loop as its events. Its text is NULL if there is none. */
+struct advice stall_explain(const struct stall *);
+
+#endif

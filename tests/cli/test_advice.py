@@ -1,0 +1,139 @@
+#!/usr/bin/env python3
+"""One ranking chooses the advice, a stall is explained from the trace, and code that does not run changes nothing."""
+import json
+import re
+import shutil
+import sys
+import textwrap
+
+from harness import ROOT, SOAK, Case, main
+
+sys.path.insert(0, str(ROOT / "tests/labs"))
+import citations
+import recorded_seeds
+
+# A broadcast that is acknowledged when every peer has the value. Each test replaces a function.
+NODE = """import dlab
+node, values, waiting = dlab.Node(), set(), {}
+def peers(): return [name for name in node.node_ids if name != node.node_id]
+def refuse(msg): node.reply(msg, dict(type="error", code=11))
+def store(msg):
+    values.add(msg["body"]["v"])
+    node.reply(msg, dict(type="tell_ok"))
+def retry(peer, value): node.timer(f"{peer} {value}", 50, lambda: tell(peer, value))
+def tell(peer, value):
+    def answered(reply):
+        if reply["body"]["type"] != "tell_ok":
+            return retry(peer, value)
+        msg, missing = waiting[value]
+        missing.remove(peer)
+        if not missing:
+            node.reply(msg, dict(type="broadcast_ok"))
+    node.rpc(peer, dict(type="tell", v=value), answered, 100)
+def broadcast(msg):
+    value = msg["body"]["message"]
+    values.add(value)
+    waiting[value] = msg, peers()
+    for peer in peers():
+        tell(peer, value)
+%s
+node.on("topology", lambda msg: node.reply(msg, dict(type="topology_ok")))
+node.on("read", lambda msg: node.reply(msg, dict(type="read_ok", messages=sorted(values))))
+node.on("broadcast", broadcast)
+node.on("tell", store)
+node.run()
+"""
+CLUTTER = """
+def stats(ticks=0):
+    for peer in peers():
+        node.send(peer, dict(type="stats", ticks=ticks))
+        node.rpc(peer, dict(type="ping", ticks=ticks), lambda reply: None)
+    node.timer("stats", 1000, lambda: stats(ticks + 1))
+node.on("init", lambda msg: (stats(), node.timer("once", 10, lambda: None)))
+node.on("stats", lambda msg: None)
+node.on("ping", lambda msg: node.reply(msg, dict(type="pong", ticks=msg["body"]["ticks"])))
+"""
+# The test, the mistake, and the diagnosis.
+STALLS = [
+    ("five-nodes", "def store(msg): refuse(msg)",
+     r"has sent (the same )?tell to n\d \d+ times .* refused it each time"),
+    ("loss", "def retry(peer, value): pass",
+     r"sent tell to n\d at \S+ s\. (It|The answer) was lost, and n\d never sent"),
+    ("loss", """
+        def store(msg, store=store):
+            if msg["body"]["v"] not in values: store(msg)""", r"times since .* received it, and did not answer"),
+    ("five-nodes", """
+        def store(msg, store=store):
+            refuse(msg) if msg["body"]["v"] not in values else store(msg)
+            values.add(msg["body"]["v"])
+        def retry(peer, value): node.timer("retry", 50, lambda: tell(peer, value))""",
+     r'set the timer "retry", but replaced it'),
+    ("five-nodes", """
+        def store(msg): refuse(msg)
+        def retry(peer, value): peer == "n2" and tell(peer, value)""", r"the same tell to n2 \d+ times in a loop"),
+]
+# The Python rows of source_traps.c. tests/unit/test_source_slips.c has those of every language.
+UNUSED = ["sorted(items)", 'if items == "a" or "b":\n        pass', "return time.time() - items"]
+
+
+class Advice(Case):
+    env = {"DLAB_NO_SHRINK": "1", "DLAB_CONFIRM": "0", "COLUMNS": "80"}
+
+    def verdict(self, test, *command, options=(), seed=1, env=None):
+        lab, name = test.split("/")
+        text = self.dlab("test", lab, "-t", name, "-j", "1", "--seed", seed, "--json", "out.json", *options, "--",
+                         sys.executable, *command, status=1, env=env)
+        self.failed = json.loads((self.work / "out.json").read_text())["tests"][0]["runs"][0]
+        self.assertEqual(citations.problems(self.failed, self.work / self.failed["file"]), [])
+        return text
+
+    def broadcast(self, test, code, **more):
+        for name in ("dlab.py", "dlab_validate.py"):
+            shutil.copy(ROOT / "core/sdk/python" / name, self.work)
+        (self.work / "node.py").write_text(NODE % code)
+        return self.verdict(f"broadcast/{test}", "node.py", **more).unwrapped
+
+    def test_a_stall_is_explained_despite_clutter(self):
+        for test, mistake, words in STALLS:
+            with self.subTest(words):
+                said = self.broadcast(test, CLUTTER + textwrap.dedent(mistake), env={"DLAB_RERUN": "0"})
+                self.assertRegex(said, f"diagnosis [^?]*{words}")
+
+    def test_clutter_alone_gets_no_diagnosis(self):
+        said = self.broadcast("five-nodes", CLUTTER + "def broadcast(msg): pass", env={"DLAB_RERUN": "0"})
+        self.assertNotRegex(said, " (diagnosis|note) ")
+
+    def test_a_dropped_message_comes_first_and_the_check_has_its_place(self):
+        said = self.broadcast("five-nodes", 'def tell(peer, value): node.send(peer, dict(type="tell", v="x" * 70000))',
+                              options=["-v"], env={"DLAB_RERUN": "0"})
+        self.assertRegex(said, r" rule [^.]* diagnosis dlab dropped .*60,000 bytes.* expected ")
+        check = self.failed["explanation"]["check"]
+        self.assertIn(f" check {check['file']}:{check['line']} ", said)
+        lines = (ROOT / check["file"]).read_text().splitlines()
+        self.assertIn("FAIL", "".join(lines[max(0, check["line"] - 12):check["line"]]))
+
+    def test_a_failure_shows_its_earlier_half(self):
+        node = ROOT / "tests/wrong/two-phase-commit/presumes_abort_while_voting.py"
+        said = self.verdict("two-phase-commit/storm", node, options=["--seeds", 1], seed=recorded_seeds.seed_of(node),
+                            env={"DLAB_RERUN": "0"}).unwrapped
+        self.assertRegex(said, r" ask number=(\d+) .* decide number=\1 commit=false .* transfer_ok ")
+
+    def test_unused_code_changes_no_verdict(self):
+        unused = "".join(f"def unused{i}(items):\n    {code}\n" for i, code in enumerate(UNUSED))
+        (self.work / "solutions").symlink_to(ROOT / "solutions")
+        nodes = sorted((ROOT / "tests/wrong").glob("*/*.py"))[::40] if SOAK else []
+        for path in [ROOT / "tests/wrong/exactly-once/no_retry.py", ROOT / "tests/wrong/cap/never_refuses.py", *nodes]:
+            copy = self.work / path.relative_to(ROOT)
+            copy.parent.mkdir(parents=True, exist_ok=True)
+            verdicts = []
+            for extra in "", unused:
+                copy.write_text(path.read_text() + extra)
+                said = self.dlab("test", path.parent.name, "-t", path.read_text().split()[2], "-j", 1, "--seeds", 1,
+                                 "--seed", recorded_seeds.seed_of(path), "--", sys.executable, copy, status=None)
+                verdicts.append(re.findall(r"(?ms)^    rule .*^    look ", said))
+            self.assertEqual(*verdicts, path)
+            self.assertTrue(verdicts[0] or path in nodes, path)
+
+
+if __name__ == "__main__":
+    main()
