@@ -51,8 +51,8 @@ const char *repl_why_lost(struct play *p, const struct op *write, const struct o
 	const char *leader = play_node_name(p, failover->node);
 	uint64_t torn = suspect_torn_save(p, possible_copies(p, failover), write->call_seq, failover->return_seq);
 	uint64_t stale = stale_arrival(p, write, failover), arrival = last_arrival(p, write, failover);
-	uint64_t crash = suspect_crash(p, possible_copies(p, write) & possible_copies(p, failover), write->call_seq,
-		failover->return_seq);
+	const struct event *copy = next_carrying(p, EVENT_RECV, repl_value_in(p, write->request), write->call_seq,
+		write->return_seq, ANY_LANE, possible_copies(p, write) & possible_copies(p, failover));
 	if (torn)
 		return hint_diagnosis(p, torn, 0, "a node of this failover had crashed between two saves. Does it save its log "
 			"and the log's epoch in one step?");
@@ -62,10 +62,10 @@ const char *repl_why_lost(struct play *p, const struct op *write, const struct o
 	if (arrival)
 		return hint_diagnosis(p, arrival, 0, play_text(p, "this value had reached %s when it took over. Which logs did "
 			"it compare, and which one did it adopt? Compare their epochs first, then lengths", leader));
-	if (crash)
-		return hint_diagnosis(p, crash, 0, play_text(p, "no message showed %s this value, and a node that may have "
-			"stored it had crashed. Does a node save its whole log before it acknowledges, even a shorter one?",
-			leader));
+	if (copy)
+		return hint_diagnosis(p, copy->seq, 0, play_text(p, "%s had received this value, but did not pass it on to %s. "
+			"Did it put the value in its log, at the leader's position%s?", play_node_name(p, copy->dst), leader,
+			suspect_crash(p, lane_bit(copy->dst), copy->seq, failover->return_seq) ? ", and save that log" : ""));
 	return play_text(p, "no message showed %s this value. Does each node send it its whole log, and is that a prefix "
 		"of its leader's, also after overlapping appends?", leader);
 }

@@ -279,10 +279,9 @@ static const char *hint_for_lost_sibling(struct story *s, const struct op *read,
 	if (n >= MANY)
 		return play_text(s->p, "this read has %zu other siblings. Is there a limit on their number? If not, how does a "
 			"node compare versions, and can it detect concurrent writes?", n);
-	return play_text(s->p, "the read has only one of these two values. %s How does a "
-		"node compare versions, and can it detect concurrent writes?%s",
-		got ? "The other had reached a node that took part in it." : "Did it reach a replica with the other?",
-		crashed ? " Did a crash lose the value, or make a node use a version twice?" : "");
+	return play_text(s->p, "%s a node give each write a new version%s, and can it detect concurrent writes?",
+		got ? "does" : "did this value reach a replica with the other? Does",
+		crashed ? ", keep both through a crash" : "");
 }
 
 /* The size of a quorum, "r" or "w", in the test's config; 0 if it has none. */

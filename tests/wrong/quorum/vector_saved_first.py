@@ -1,5 +1,5 @@
 # test: siblings-crash  the new version vector is saved with the old values, and then with the new ones
-# next: Did a crash lose the value
+# next: a new version, keep both through a crash
 # rule: 8
 import pathlib
 import sys
