@@ -247,7 +247,12 @@ void swim_play_broken_link(struct play *p)
 	observe(p, scene_all(p), SHORT_PAUSE_MS);
 	if (victim)
 		play_kill(p, lane_first(victim));
-	observe(p, scene_all(p) & ~victim, victim ? swim_detection_ms(p) + POLL_MS : GOSSIP_MS);
+	lane_set live = scene_all(p) & ~victim;
+	observe(p, live, victim ? swim_detection_ms(p) + POLL_MS : GOSSIP_MS);
+	if (lane_set_count(live) == 3 && has_long_forms(p)) { /* the ends' probes drift until they meet at the only helper */
+		play_fault(p, (struct fault){ .kind = FAULT_DRIFT, .from = a, .drift_ppm = 10000 });
+		observe(p, live, 100 * (int64_t)SWIM_PERIOD_MS);
+	}
 }
 
 /* The victim is the first or the last node, which a node that always probes the same dead member would pick. */
