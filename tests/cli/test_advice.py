@@ -72,7 +72,7 @@ STALLS = [
         def store(msg): refuse(msg)
         def retry(peer, value): peer == "n2" and tell(peer, value)""", r"the same tell to n2 \d+ times in a loop"),
 ]
-# The Python rows of source_traps.c. tests/unit/test_source_slips.c has those of every language.
+# The Python rows of source_traps.c. tests/unit/test_source_traps.c has those of every language.
 UNUSED = ["sorted(items)", 'if items == "a" or "b":\n        pass', "return time.time() - items"]
 
 

@@ -1,4 +1,4 @@
-/* Each row of source_traps finds a minimal mistake at its line, and no row finds the corrected code. */
+/* Each row of source_traps finds a minimal mistake at its line, and no row finds corrected or unused code. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -9,7 +9,6 @@
 #include <cmocka.h>
 #undef run_test /* run.h has a function of this name */
 
-#include "explanation.h"
 #include "files.h"
 #include "scratch.h"
 #include "source_slips.h"
@@ -29,7 +28,6 @@ static const struct example {
 	{ ".go", "\tcount := count + 1", "\tcount = count + 1" },
 	{ ".go", "func (s State) add() {\n\ts.count++", "func (s *State) add() {\n\ts.count++" },
 	{ ".go", "func main() {\n\tme := n.ID", "func main() {\n\tn.OnInit(func() {\n\t\tme = n.ID" },
-	{ ".go", "for _, peer := range n.IDs {", "for _, peer := range n.IDs {\n\tpeer := peer" },
 	{ ".go", "time.AfterFunc(time.Second, retry)", "n.Timer(\"retry\", 1000, retry)" },
 	{ ".go", "if time.Since(last) > limit {", "if n.Now()-last > limit {" },
 
@@ -46,8 +44,6 @@ static const struct example {
 
 	{ ".js", "const seen = [];\nif (value in seen) return;", "const seen = [];\nif (seen.includes(value)) return;" },
 	{ ".js", "const seen = new Set();\nreply(seen.length);", "const seen = new Set();\nreply(seen.size);" },
-	{ ".js", "for (const peer in node.ids) {", "for (const peer of node.ids) {" },
-	{ ".js", "for (var i = 0; i < n; i++) {", "for (let i = 0; i < n; i++) {" },
 	{ ".js", "logs = Array(3).fill([]);", "logs = Array.from({ length: 3 }, () => []);" },
 	{ ".js", "if (seen.indexOf(value)) return;", "if (seen.indexOf(value) >= 0) return;" },
 	{ ".js", "numbers = parts.map(parseInt);", "numbers = parts.map(Number);" },
@@ -58,8 +54,6 @@ static const struct example {
 	{ ".py", "if kind == \"a\" or \"b\":", "if kind == \"a\" or kind == \"b\":" },
 	{ ".py", "if time.time() - last > 1:", "if node.now() - last > 1000:" },
 
-	{ ".rs", "let peer = msg.body[\"to\"].to_string();", "let peer = msg.body[\"to\"].text().to_string();" },
-	{ ".rs", "values.dedup();", "values.sort();\nvalues.dedup();" },
 	{ ".rs", "state.values.clone().push(value);", "state.values.push(value);" },
 	{ ".rs", "if last.elapsed() > limit {", "if node.now() - last > limit {" },
 };
@@ -81,22 +75,17 @@ static int tear_down(void **state)
 	return status;
 }
 
-/* What a verdict says of the code, after a failure for which this trap counts. "" for nothing. The caller frees it. */
-static char *slip_in(const struct source_trap *trap, const char *code)
+/* What a verdict says of the code, if its stacks have only this line. "" for nothing. The caller frees it. */
+static char *slip_in(const struct source_trap *trap, const char *code, int line)
 {
-	struct result failure = { .kind = trap->relevance == TRAP_AFTER_WAIT ? FINDING_LIVENESS : FINDING_SAFETY };
-	if (trap->relevance == TRAP_WITH_SYMPTOM)
-		failure.explanation = json_pack("{s:o}", "slip", explanation_slip(trap->symptom, SLICE("symptom"), 0));
 	char *path = xasprintf("%s/node%s", folder, trap->suffix);
 	assert_int_equal(file_replace(path, slice_of(code), &(struct err){ "" }), 0);
-	json_t *stacks = json_pack("[[{s:s}]]", "file", path);
-	json_t *slip = source_slip_find(&(struct run_spec){ .cwd = folder }, &failure, stacks);
-	char *text = xstrdup(json_get_string(slip, "text", ""));
-	json_decref(slip);
+	json_t *stacks = json_pack("[[{s:s, s:i}]]", "file", path, "line", line);
+	char *text = source_slip_find(&(struct run_spec){ .cwd = folder }, &(struct result){ .kind = FINDING_LIVENESS },
+		stacks);
 	json_decref(stacks);
-	json_decref(failure.explanation);
 	free(path);
-	return text;
+	return text ? text : xstrdup("");
 }
 
 static int count_lines(const char *code)
@@ -119,7 +108,12 @@ static void each_trap_finds_its_mistake_and_not_the_correction(void **state)
 		const struct example *example = &examples[i];
 		assert_string_equal(trap->suffix, example->suffix);
 		char *expected = xasprintf("node%s:%d: %s", trap->suffix, count_lines(example->wrong), trap->advice);
-		char *of_wrong = slip_in(trap, example->wrong), *of_right = slip_in(trap, example->right);
+		char *of_wrong = slip_in(trap, example->wrong, count_lines(example->wrong));
+		char *of_right = slip_in(trap, example->right, count_lines(example->right));
+		char *unused = xasprintf("used() {\n\tsend()\n}\n%s", example->wrong), *of_unused = slip_in(trap, unused, 2);
+		assert_string_equal(of_unused, "");
+		free(of_unused);
+		free(unused);
 		if (strcmp(of_wrong, expected) != 0)
 			fail_msg("for\n%s\nexpected \"%s\", got \"%s\"", example->wrong, expected, of_wrong);
 		if (*of_right)
