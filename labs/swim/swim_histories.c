@@ -249,7 +249,7 @@ void swim_play_broken_link(struct play *p)
 		play_kill(p, lane_first(victim));
 	lane_set live = scene_all(p) & ~victim;
 	observe(p, live, victim ? swim_detection_ms(p) + POLL_MS : GOSSIP_MS);
-	if (lane_set_count(live) == 3 && has_long_forms(p)) { /* the ends' probes drift until they meet at the only helper */
+	if (lane_set_count(live) == 3 && has_long_forms(p)) { /* so that the ends' probes meet at the only helper */
 		play_fault(p, (struct fault){ .kind = FAULT_DRIFT, .from = a, .drift_ppm = 10000 });
 		observe(p, live, 100 * (int64_t)SWIM_PERIOD_MS);
 	}
