@@ -65,6 +65,7 @@ struct search {
 	struct counter counter[COUNTERS_MAX];
 	size_t streams_n;
 	uint64_t moved_on[NODES_MAX];        /* the node's last traced message of a type that was new for it */
+	lane_set awaits;                     /* the nodes with a traced RPC that gets no reply */
 	const struct event *cycle;
 	enum sign sign;                      /* the best so far, */
 	struct advice advice;                /* and its account */
@@ -220,7 +221,8 @@ static void find_open_requests(struct search *s)
 
 /* --- second pass: streams, cycles and counters --- */
 
-/* A timer follows from the handler that set it, unless it was already running in the background. */
+/* A timer follows from the handler that set it, unless it was already running in the background. The SDK's timer
+ * serves all RPCs, so it follows from those that get no reply. */
 static void read_timer(struct search *s, const struct event *e)
 {
 	uint64_t *pending = slot(s, SLOT_TIMER, hash_bytes((uint64_t)e->src, e->text.s, e->text.n));
@@ -231,7 +233,8 @@ static void read_timer(struct search *s, const struct event *e)
 	if (is_set)
 		mark(s, e)->is_traced &= (!set || mark(s, set)->is_traced) && !slice_is(e->text, SDK_RPC_TIMER);
 	else
-		mark(s, e)->is_traced = mark(s, set)->is_traced;
+		mark(s, e)->is_traced = slice_is(e->text, SDK_RPC_TIMER) ? s->awaits & lane_bit(e->src) :
+			mark(s, set)->is_traced;
 	*pending = is_set ? e->seq : 0;
 }
 
@@ -252,6 +255,8 @@ static void extend_stream(struct search *s, const struct event *e)
 		(input_of(s, e, EVENT_TIMER) && outcome_of(s, traced) >= IGNORED));
 	struct stream *t = stream_of(s, e, m->is_traced);
 	enum outcome outcome = outcome_of(s, e);
+	if (m->is_traced && trace_is_request(s->trace, e) && (outcome == IGNORED || outcome >= LOST))
+		s->awaits |= lane_bit(e->src);
 	if (m->is_traced && s->type[e->type].has_effect && !input_of(s, e, EVENT_TIMER) &&
 		!(*slot(s, SLOT_TYPE, (uint64_t)e->src << 16 | e->type))++)
 		s->moved_on[e->src] = e->seq;
@@ -384,6 +389,16 @@ static void offer(struct search *s, enum sign sign, const char *text, const stru
 	s->advice = (struct advice){ .basis = ADVICE_STALL, .text = text, .events = { seq_of(e), seq_of(then) } };
 }
 
+/* Only an accused node gets this type from its sender, so it is no heartbeat. */
+static bool singles_out(const struct search *s, const struct stream *t)
+{
+	for (const struct stream *other = s->stream + 1; other <= s->stream + s->streams_n; other++)
+		if (other->last && other->last->src == t->last->src && other->last->type == t->last->type &&
+			other->last->dst != t->last->dst && other->last->seq > t->first->seq)
+			return false;
+	return s->lanes->nodes > 2 && s->in->accused == lane_bit(t->last->dst);
+}
+
 static void offer_repeats(struct search *s, const struct stream *t)
 {
 	const struct event *e = t->arrived >= REPEATS_MIN ? t->last_arrived : t->last;
@@ -400,8 +415,8 @@ static void offer_repeats(struct search *s, const struct stream *t)
 		result = SAY(s, "%s refused it each time", receiver);
 	} else if (outcome == LOST && is_traced && !t->arrived && !is_inert(s, e)) {
 		result = mark(s, e)->end->why == DROP_DEAD ? SAY(s, "%s is down", receiver) : "None of them arrived";
-	} else if (outcome == ANSWERED && is_traced && arrives && input_of(s, t->first, EVENT_CALL) &&
-		body_fields(e->text)) {
+	} else if (outcome == ANSWERED && arrives && body_fields(e->text) &&
+		((is_traced && input_of(s, t->first, EVENT_CALL)) || singles_out(s, t))) {
 		result = SAY(s, "It went on, although %s answered", receiver);
 	}
 	if (result)
@@ -460,8 +475,10 @@ static void offer_stop(struct search *s, const struct event *e)
 	enum outcome outcome = outcome_of(s, e);
 	const struct mark *m = mark(s, e);
 	const struct event *end = mark(s, m->answer)->end ? mark(s, m->answer)->end : m->end;
+	uint64_t next_step = s->moved_on[e->src];
+	bool has_moved_on = next_step > e->seq && trace_at(s->trace, next_step)->cause != e->cause;
 	if (!end || outcome == ANSWERED || is_inert(s, e) ||
-		(m->is_traced ? s->moved_on[e->src] > end->seq : outcome < LOST || !(s->in->accused & lane_bit(e->dst))))
+		(m->is_traced ? has_moved_on : outcome < LOST || !(s->in->accused & lane_bit(e->dst))))
 		return;
 	struct sequel q = sequel_of(s, e, end);
 	if (q.is_repeated || q.sender_is_down || (!m->is_traced && !q.is_abandoned))

@@ -660,10 +660,7 @@ static const char *unapplied_hint(struct play *p, lane_set late)
 	uint64_t cause = n->seq ? trace_at(t, n->seq)->cause : 0;
 	if (unsent || !cause || !slice_is(trace_type_name(t, trace_at(t, cause)->type), "install_snapshot"))
 		return unsent;
-	return hint_diagnosis(p, cause, n->seq, play_text(p,
-		"%s installed a snapshot up to index %lld and then stalled. Does the leader set match_index "
-		"from the snapshot it actually sent? Check its next message and the reply", play_node_name(p, lane_first(late)),
-		(long long)n->snapshot));
+	return "does the leader set next_index and match_index from the snapshot it actually sent?";
 }
 
 /* The node misses more entries than a log has to keep. */

@@ -45,6 +45,17 @@ static bool waited_afterwards(const struct slip_search *s)
 		is_passive(s, trace_count(s->trace), play_now(s->p));
 }
 
+/* A finding may list every node that it concerns. Its wrong claims are more exact. */
+static lane_set accused_nodes(const struct play *p)
+{
+	lane_set nodes = 0;
+	for (size_t i = 0; i < finding_claim_count(&p->failure->data); i++) {
+		const struct finding_claim *c = &p->failure->data.claims[i];
+		nodes |= c->is_wrong && lane_is_node(&p->lanes, c->node) ? lane_bit(c->node) : 0;
+	}
+	return nodes && p->failure->accused == lanes_all_nodes(&p->lanes) ? nodes : p->failure->accused;
+}
+
 static const char *advise_stall(struct slip_search *s)
 {
 	uint64_t cited[SLIP_CITED_MAX];
@@ -56,7 +67,7 @@ static const char *advise_stall(struct slip_search *s)
 	bool is_late = waited_afterwards(s);
 	s->found = stall_explain(&(struct stall){ .trace = s->trace, .arena = &s->p->arena, .cited = cited,
 		.cited_n = SLIP_CITED_MAX, .until = is_late ? trace_count(s->trace) : s->until,
-		.t_ns = is_late ? play_now(s->p) : s->t_ns, .accused = s->p->failure->accused,
+		.t_ns = is_late ? play_now(s->p) : s->t_ns, .accused = accused_nodes(s->p),
 		.excused = play_traitors(s->p) | s->p->scripted,
 		.diagnosed = (uint64_t)json_integer_value(json_array_get(own, json_array_size(own) - 1)) });
 	return s->found.text;
