@@ -63,6 +63,8 @@ class Drawn(mapreduce.MapReduce):
         elif not self.is_needed(task):
             attempt.update(detail="result not needed", mark="gone")
             announce(self.node, f"{worker}'s result of {task[1]} {task[2]} comes too late, and is not counted again")
+        elif attempt["colour"] == "tan":
+            attempt.update(detail="slow, but first")
         super().took(worker, task, answer)
 
     def lose(self, job, worker):

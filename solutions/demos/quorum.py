@@ -65,7 +65,7 @@ class DrawnQuorum(quorum.Quorum):
             value = put["values"][0] if put["values"] else None
             yield item(vertex(key, put["dot"]), f"delete {key}" if value is None else f"{key} = {value}", tone=value,
                        mark="focus" if is_sibling else None, heading="concurrent siblings" if is_sibling else None,
-                       detail=f"W={self.w}: {acks}" if len(put["acks"]) == self.w else f"only {acks}, W={self.w}",
+                       detail=f"W={self.w}: {acks}" if len(put["acks"]) == self.w else f"acks: only {acks}",
                        from_=[{"at": vertex(key, old), "label": f"put at {self.node.node_id}"}
                               for old in put["replaced"]], durable=True)
         if self.read:

@@ -10,7 +10,7 @@ static const struct { const char *lab, *sentence; } mechanisms[] = {
 	{ "saga", "Sagas: n1 books a trip one service at a time, and undoes the earlier steps if a later one fails" },
 	{ "shard-kv", "Sharding: the controller assigns each shard to a Raft group, and groups hand shards over" },
 	{ "three-phase-commit", "Three-phase commit: participants vote, then precommit, then commit; n1 coordinates" },
-	{ "vector", "Each row has a node's vector clock, with a dot for 0. Several values are concurrent siblings" },
+	{ "vector", "A row has a node's vector clock (a dot is 0), or its values: several are concurrent siblings" },
 	{ "vr", "Viewstamped Replication: a view's primary orders the log, and a majority's copies commit an entry" },
 	{ "zab", "Zab: a leader gives each transaction a zxid (epoch:counter), and a majority's copies commit it" },
 };
