@@ -75,6 +75,8 @@ class Machine:
         (self.root / "etc/resolv.conf").touch()
         for name in GUEST_PROGRAMS:
             self.add_program(shutil.which(name), f"/{'bin' if name == 'busybox' else 'sbin'}/{name}")
+        libcurl = os.path.normpath(call("cc", "-print-file-name=libcurl.so.4").stdout.strip())
+        self.add_program(libcurl, libcurl)  # dlab loads it at run time, so ldd does not list it
 
     def add(self, source, target=None):
         """Copies a file or folder into the VM, by default to the same path."""
