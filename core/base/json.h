@@ -18,6 +18,7 @@ bool json_whole(const json_t *, int64_t *);
 int64_t json_get_int(const json_t *j, const char *key, int64_t otherwise);
 /* The member as text; borrowed from j; `otherwise` when it is no string. */
 const char *json_get_string(const json_t *j, const char *key, const char *otherwise);
+static inline const char *json_text(const json_t *j, const char *key) { return json_get_string(j, key, ""); }
 /* The document in one line, appended. */
 void json_print(struct buf *, const json_t *);
 

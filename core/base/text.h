@@ -20,6 +20,7 @@ int text_char_columns(int32_t c);
 size_t text_add(struct buf *, struct slice s, size_t columns, bool ascii);
 /* Columns of a text that text_add has made. */
 size_t text_columns(struct slice s);
+static inline int columns_in(const char *s) { return (int)text_columns(slice_of(s)); }
 /* The text broken at blanks, so that no line is wider than `width` bytes if it can be helped; in `code` only where a
  * line has no other blank. Owned by the caller. */
 char *text_fold(const char *, size_t width);

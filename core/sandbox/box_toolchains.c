@@ -59,12 +59,6 @@ static char *parent_of(const char *path)
 	return xasprintf("%.*s", slash ? (int)(slash - path) : 0, path);
 }
 
-static bool is_within(const char *path, const char *folder)
-{
-	size_t n = strlen(folder);
-	return strncmp(path, folder, n) == 0 && (!path[n] || path[n] == '/');
-}
-
 static bool is_listed(const char *list, const char *entry)
 {
 	char *all = xasprintf(":%s:", list), *one = xasprintf(":%s:", entry);
@@ -80,9 +74,9 @@ static bool is_visible(const struct toolchains *t, const char *path)
 	static const char *const system[] = { "/usr", "/opt", "/bin", "/sbin", "/lib", "/lib64", "/etc/alternatives" };
 	bool visible = false;
 	for (size_t i = 0; i < ARRAY_LEN(system); i++)
-		visible |= is_within(path, system[i]);
+		visible |= path_is_within(path, system[i]);
 	for (size_t i = 0; i < t->mounts; i++)
-		visible |= is_within(path, t->mount[i]);
+		visible |= path_is_within(path, t->mount[i]);
 	return visible;
 }
 
@@ -143,7 +137,7 @@ static bool add_mount(struct toolchains *t, const char *folder, const char *belo
 	const char *home = getenv("HOME");
 	char *path = xasprintf("%s/%s", folder, below), *real = realpath(path, NULL);
 	char *real_home = home ? realpath(home, NULL) : NULL;
-	bool usable = real && real[1] && !(real_home && is_within(real_home, real)) && t->mounts < TOOLCHAIN_PATHS_MAX;
+	bool usable = real && real[1] && !(real_home && path_is_within(real_home, real)) && t->mounts < TOOLCHAIN_PATHS_MAX;
 	if (usable && !is_visible(t, real))
 		t->mount[t->mounts++] = xstrdup(real);
 	if (usable && *path == '/')
@@ -215,7 +209,7 @@ static void add_java_settings(struct toolchains *t, const char *bin)
 	char *path = xasprintf("%s/../conf/security/java.security", bin), *real = realpath(path, NULL);
 	if (real && slice_ends_with(slice_of(real), "/security/java.security")) {
 		real[strlen(real) - strlen("/security/java.security")] = '\0';
-		if (!is_within(real, "/etc") && add_mount(t, real, ".")) /* box_room.c shows those in /etc */
+		if (!path_is_within(real, "/etc") && add_mount(t, real, ".")) /* box_room.c shows those in /etc */
 			add_links(t, path, 0);
 	}
 	free(real);

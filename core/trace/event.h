@@ -120,4 +120,6 @@ bool event_is_damage(const struct event *);
 /* The lane at which an event happened; LANE_NONE for those of the network or the lab. */
 int event_lane(const struct event *);
 
+static inline double event_seconds(const struct event *e) { return (double)e->t_ns / (double)NS_PER_S; }
+
 #endif

@@ -53,11 +53,6 @@ static const struct event *arrival_after(const struct trace *t, const struct eve
 	return NULL;
 }
 
-static double seconds(const struct event *e)
-{
-	return (double)e->t_ns / (double)NS_PER_S;
-}
-
 bool message_fault_describe(struct buf *b, const struct trace *t, const struct event *fault)
 {
 	const struct event *send = message_fault_target(t, fault);
@@ -67,13 +62,13 @@ bool message_fault_describe(struct buf *b, const struct trace *t, const struct e
 	const struct lanes *l = trace_lanes(t);
 	struct fault named = message_fault(t, send, (int)fault->arg);
 	buf_printf(b, "the %s%smessage that %s sent to %s at %.3f s was ", named.type, *named.type ? " " : "",
-		lane_name(l, send->src), lane_name(l, send->dst), seconds(send));
+		lane_name(l, send->src), lane_name(l, send->dst), event_seconds(send));
 	if (fault->arg == FAULT_LOSE)
 		buf_str(b, "lost");
 	else if (fault->arg == FAULT_REDELIVER)
-		buf_printf(b, "redelivered at %.3f s", seconds(fault));
+		buf_printf(b, "redelivered at %.3f s", event_seconds(fault));
 	else if (arrival)
-		buf_printf(b, "held until %.3f s", seconds(arrival));
+		buf_printf(b, "held until %.3f s", event_seconds(arrival));
 	else
 		buf_str(b, "held, and never arrived");
 	return true;

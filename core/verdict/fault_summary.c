@@ -8,11 +8,6 @@
 
 enum { NAMES_MAX = 6 }; /* of the largest group in a partition */
 
-static double seconds(const struct event *e)
-{
-	return (double)e->t_ns / (double)NS_PER_S;
-}
-
 static int first_node(lane_set nodes)
 {
 	return lane_set_count((nodes & -nodes) - 1);
@@ -74,20 +69,20 @@ static void add_crash(struct fault_summary *s, const struct trace *t, const stru
 	struct buf b = BUF_EMPTY;
 	const struct event *start = next_on_node(t, e, EVENT_START, first_node(nodes));
 	add_nodes(&b, trace_lanes(t), nodes);
-	buf_printf(&b, " %s at %.3f s", e->kind == EVENT_KILL ? "crashed" : "lost power", seconds(e));
+	buf_printf(&b, " %s at %.3f s", e->kind == EVENT_KILL ? "crashed" : "lost power", event_seconds(e));
 	if (start)
-		buf_printf(&b, " and restarted at %.3f s", seconds(start));
+		buf_printf(&b, " and restarted at %.3f s", event_seconds(start));
 	add_line(s, &b, true);
 }
 
 static void add_period(struct buf *b, const struct event *from, const struct event *until)
 {
 	if (until && until->t_ns - from->t_ns < NS_PER_MS)
-		buf_printf(b, " for an instant at %.3f s", seconds(from));
+		buf_printf(b, " for an instant at %.3f s", event_seconds(from));
 	else if (until)
-		buf_printf(b, " from %.3f s to %.3f s", seconds(from), seconds(until));
+		buf_printf(b, " from %.3f s to %.3f s", event_seconds(from), event_seconds(until));
 	else
-		buf_printf(b, " from %.3f s on", seconds(from));
+		buf_printf(b, " from %.3f s on", event_seconds(from));
 }
 
 static void add_pause(struct fault_summary *s, const struct trace *t, const struct event *e)
@@ -175,7 +170,7 @@ static void add_other(struct fault_summary *s, const struct trace *t, const stru
 	if (fault_has(f->kind, FAULT_LASTS))
 		add_period(&b, e, end_of(t, e, f));
 	else
-		buf_printf(&b, " at %.3f s", seconds(e));
+		buf_printf(&b, " at %.3f s", event_seconds(e));
 	buf_printf(&b, " (%.*s)", SLICE_ARG(e->text));
 	add_line(s, &b, false);
 }
@@ -191,7 +186,7 @@ static void add_one_message(struct fault_summary *s, const struct trace *t, cons
 static void add_generated(struct fault_summary *s, const struct event *note)
 {
 	struct buf b = BUF_EMPTY;
-	buf_printf(&b, "at %.3f s, %.*s", seconds(note), SLICE_ARG(note->text));
+	buf_printf(&b, "at %.3f s, %.*s", event_seconds(note), SLICE_ARG(note->text));
 	add_line(s, &b, false);
 }
 

@@ -370,11 +370,6 @@ static const char *type_of(const struct search *s, const struct event *e)
 	return safe(s, trace_type_name(s->trace, e->type));
 }
 
-static double seconds(const struct event *e)
-{
-	return (double)e->t_ns / (double)NS_PER_S;
-}
-
 static uint64_t seq_of(const struct event *e)
 {
 	return e ? e->seq : 0;
@@ -421,7 +416,7 @@ static void offer_repeats(struct search *s, const struct stream *t)
 	}
 	if (result)
 		offer(s, sign, SAY(s, "%s has sent %s%s to %s %u times since %.3f s. %s", lane_name(s->lanes, e->src),
-			t->varies ? "" : "the same ", type_of(s, e), receiver, t->sent, seconds(t->first), result), e,
+			t->varies ? "" : "the same ", type_of(s, e), receiver, t->sent, event_seconds(t->first), result), e,
 			mark(s, e)->answer);
 }
 
@@ -502,13 +497,13 @@ static void offer_stop(struct search *s, const struct event *e)
 	} else if (q.crash) {
 		then = q.crash;
 		result = SAY(s, "%s crashed at %.3f s without having answered, and %s never sent it again, to any node",
-			receiver, seconds(then), sender);
+			receiver, event_seconds(then), sender);
 	} else {
 		sign = outcome == IGNORED ? NEVER_ANSWERED : NO_SIGN;
 		result = SAY(s, "%s received it, and never answered", receiver);
 	}
 	offer(s, q.is_resumed && !timer ? NO_SIGN : sign, SAY(s, "%s sent %s to %s at %.3f s. %s", sender, type_of(s, e),
-		receiver, seconds(e), result), e, then);
+		receiver, event_seconds(e), result), e, then);
 }
 
 static void offer_counter(struct search *s, const struct counter *c)
@@ -516,7 +511,7 @@ static void offer_counter(struct search *s, const struct counter *c)
 	if (c->rises < RISES_MIN || !c->is_relevant)
 		return;
 	offer(s, c->overtakes ? CYCLE : COUNTER_RISES, SAY(s, "%s has risen from %lld to %lld since %.3f s, %u times on "
-		"the timer \"%s\"%s", safe(s, c->key), (long long)c->from, (long long)c->to, seconds(c->first), c->rises,
+		"the timer \"%s\"%s", safe(s, c->key), (long long)c->from, (long long)c->to, event_seconds(c->first), c->rises,
 		safe(s, input_of(s, c->last, EVENT_TIMER)->text), 2 * c->hasty_rises < c->rises ? "" :
 		SAY(s, ", mostly within %d ms of the previous rise", HASTE_MS)), c->last, mark(s, c->last)->answer);
 	if (c->overtakes) /* what the check misses had no time to happen */

@@ -40,11 +40,6 @@ struct page {
 	int n;
 };
 
-static const char *member(const json_t *object, const char *key)
-{
-	return json_get_string(object, key, "");
-}
-
 static const char *take(struct page *p, struct buf *b)
 {
 	const char *text = arena_printf(&p->arena, "%s", buf_cstr(b));
@@ -160,14 +155,14 @@ static void add_advice_field(void *page, const char *label, const char *text)
 static void add_advice(struct page *p, bool is_early)
 {
 	if (is_early == (advice_basis_of(p->explanation) == ADVICE_DROP))
-		advice_each(p->explanation, member(p->verdict, "hint"), advice_events(p->explanation), add_advice_field, p);
+		advice_each(p->explanation, json_text(p->verdict, "hint"), advice_events(p->explanation), add_advice_field, p);
 }
 
 static void add_claim(struct page *p, bool is_full)
 {
-	const char *rule = member(p->verdict, "rule"), *source = member(p->verdict, "source");
+	const char *rule = json_text(p->verdict, "rule"), *source = json_text(p->verdict, "source");
 	const char *cited = *source ? arena_printf(&p->arena, "%s  (%s)", rule, source) : rule;
-	const char *expected = member(p->verdict, "expected"), *seen = member(p->verdict, "seen");
+	const char *expected = json_text(p->verdict, "expected"), *seen = json_text(p->verdict, "seen");
 	add_code_findings(p);
 	add_field(p, "variant", label_of(p, "variant"), PRIORITY_SETTING, is_full ? ALL : 1);
 	const char *phase = label_of(p, "phase");
@@ -195,7 +190,7 @@ static void add_warnings(struct page *p, int rows_max)
 /* The end of a node's stderr has the reason why it did not start. */
 static void add_stderr(struct page *p, int rows_max)
 {
-	const char *text = member(p->verdict, "stderr");
+	const char *text = json_text(p->verdict, "stderr");
 	json_t *lines = json_array();
 	for (size_t n; *text; text += n + (text[n] != '\0')) {
 		n = strcspn(text, "\n");
@@ -253,7 +248,7 @@ static void add_handler(struct page *p, const json_t *line, int owner, bool is_f
 		.priority = json_is_true(json_get(line, "crashes")) ? priority : 0, .rows_max = is_full ? ALL : 1 });
 	if (prints)
 		add_block(p, (struct block){ .head = indent, .prints = prints, .owner = owner,
-			.text = arena_printf(&p->arena, "%s printed: ", member(prints, "node")),
+			.text = arena_printf(&p->arena, "%s printed: ", json_text(prints, "node")),
 			.priority = is_symptom(line) ? PRIORITY_FAILING_PRINTS : priority,
 			.rows_max = is_full ? ALL : is_symptom(line) ? PRINTS_FIRST : 1 });
 }
@@ -271,7 +266,8 @@ static void add_claims_without_event(struct page *p)
 			continue;
 		add_block(p, (struct block){ .priority = priority, .rows_max = 1, .owner = -1,
 			.head = arena_printf(&p->arena, "%-*s", columns, json_is_true(json_get(claim, "wrong")) ? ">" : ""),
-			.text = "", .claim = arena_printf(&p->arena, "%s %s", member(claim, "node"), member(claim, "says")) });
+			.text = "",
+			.claim = arena_printf(&p->arena, "%s %s", json_text(claim, "node"), json_text(claim, "says")) });
 		priority -= priority > 2 * PRIORITY_STEP ? 2 * PRIORITY_STEP : 0;
 	}
 }
@@ -288,12 +284,12 @@ static void add_events(struct page *p, bool is_full)
 	const json_t *story = json_get(p->explanation, "story");
 	for (size_t i = 0; i < json_array_size(story) && i < STORY_LINES; i++) {
 		const json_t *line = json_array_get(story, i);
-		const char *text = is_full ? member(line, "text") : json_get_string(line, "short", member(line, "text"));
+		const char *text = is_full ? json_text(line, "text") : json_get_string(line, "short", json_text(line, "text"));
 		struct buf head = BUF_EMPTY, place = BUF_EMPTY;
 		explanation_print_head(&head, p->explanation, line);
 		bool has_place = explanation_print_place(&place, p->explanation, line);
 		struct block event = { .head = take(p, &head), .text = text, .priority = priority_of(line), .owner = -1,
-			.seq = json_get_int(line, "seq", 0), .claim = member(line, "claim"),
+			.seq = json_get_int(line, "seq", 0), .claim = json_text(line, "claim"),
 			.rows_max = is_full ? ALL : EVENT_ROWS };
 		const char *where = take(p, &place);
 		if (!is_full && event.priority <= PRIORITY_CONCLUSION) /* its place gets no row of its own */
@@ -322,10 +318,10 @@ static void add_conclusions(struct page *p)
 	const json_t *conclusions = json_get(p->explanation, "conclusions");
 	for (size_t i = 0; i < json_array_size(conclusions); i++) {
 		const json_t *c = json_array_get(conclusions, i);
-		const char *text = member(c, "text"), *clause = strrchr(text, ';');
-		if (clause && strstr(member(p->verdict, "seen"), clause))
+		const char *text = json_text(c, "text"), *clause = strrchr(text, ';');
+		if (clause && strstr(json_text(p->verdict, "seen"), clause))
 			text = arena_printf(&p->arena, "%.*s", (int)(clause - text), text);
-		add_field(p, member(c, "about"), text, priority_of(c), 3);
+		add_field(p, json_text(c, "about"), text, priority_of(c), 3);
 	}
 }
 
@@ -417,7 +413,7 @@ static void cite_shown_events(struct page *p)
 	for (size_t i = 0; i < json_array_size(cited); i++)
 		if (shows_event(p, json_array_get(cited, i)))
 			json_array_append(shown, json_array_get(cited, i));
-	advice_each(p->explanation, member(p->verdict, "hint"), shown, replace_field, p);
+	advice_each(p->explanation, json_text(p->verdict, "hint"), shown, replace_field, p);
 	json_decref(shown);
 }
 
@@ -434,7 +430,7 @@ void verdict_print_brief(struct buf *b, const struct verdict_layout *layout, con
 		add_block(&p, (struct block){ .label = "printed", .prints = prints, .rows_max = STDERR_ROWS, .owner = -1 });
 	else
 		add_stderr(&p, STDERR_ROWS);
-	add_field(&p, "warning", member(p.explanation, "warning"), 0, ALL); /* that the run does not repeat */
+	add_field(&p, "warning", json_text(p.explanation, "warning"), 0, ALL); /* that the run does not repeat */
 	add_advice(&p, false);
 	give_all_rows(&p);
 	print_page(b, &p);
@@ -450,7 +446,7 @@ static void make_short_page(struct page *p, const struct verdict_layout *layout,
 	add_conclusions(p);
 	add_warnings(p, 3);
 	add_advice(p, false);
-	add_field(p, "lesson", member(verdict, "lesson"), PRIORITY_ALWAYS, ALL);
+	add_field(p, "lesson", json_text(verdict, "lesson"), PRIORITY_ALWAYS, ALL);
 	fit(p, rows);
 	cite_shown_events(p);
 }
@@ -491,16 +487,16 @@ void verdict_print_full(struct buf *b, const struct verdict_layout *layout, cons
 	page_init(&p, layout, verdict);
 	add_claim(&p, true);
 	const json_t *check = json_get(p.explanation, "check");
-	add_field(&p, "check", !check ? "" : arena_printf(&p.arena, "%s:%lld in dlab's source", member(check, "file"),
+	add_field(&p, "check", !check ? "" : arena_printf(&p.arena, "%s:%lld in dlab's source", json_text(check, "file"),
 		(long long)json_get_int(check, "line", 0)), 0, ALL);
-	add_field(&p, "nodes", member(verdict, "nodes"), 0, ALL);
-	add_field(&p, "when", member(verdict, "when"), 0, ALL);
+	add_field(&p, "nodes", json_text(verdict, "nodes"), 0, ALL);
+	add_field(&p, "when", json_text(verdict, "when"), 0, ALL);
 	explanation_each_subject(p.explanation, add_subject, &p);
 	add_events(&p, true);
-	add_field(&p, "stderr", member(verdict, "stderr"), 0, ALL);
+	add_field(&p, "stderr", json_text(verdict, "stderr"), 0, ALL);
 	add_warnings(&p, ALL);
 	add_advice(&p, false);
-	add_field(&p, "lesson", member(verdict, "lesson"), 0, ALL);
+	add_field(&p, "lesson", json_text(verdict, "lesson"), 0, ALL);
 	give_all_rows(&p);
 	print_page(b, &p);
 }

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "compare.h"
 #include "text.h"
 
 enum { STACK_MAX = 8, BAR_LINES_MAX = 7, HEAD_LINES_MAX = 3, GAP_MAX = 2, SHORTEST_MS = 10 };
@@ -17,21 +18,6 @@ struct extent {
 struct spacing {
 	int bar, point, gap;
 };
-
-static int least(int a, int b)
-{
-	return a < b ? a : b;
-}
-
-static int most(int a, int b)
-{
-	return a > b ? a : b;
-}
-
-static int columns_of(const char *s)
-{
-	return (int)text_columns(slice_of(s));
-}
 
 /* --- reading the items --- */
 
@@ -112,7 +98,7 @@ static void read_label(const struct picture_view *v, struct axis_item *it)
 		item_label(v, it->item, it->label);
 	if (it->open && !v->times && v->moment->node[it->item->node].life == LIFE_PAUSED)
 		memcpy(it->label + strlen(it->label), " (paused)", sizeof " (paused)");
-	it->columns = columns_of(it->label);
+	it->columns = columns_in(it->label);
 }
 
 static struct extent read_items(struct axis_layout *l, const struct picture_view *v)
@@ -161,15 +147,15 @@ static void place_across(struct axis_layout *l, struct axis_item *it)
 	if (it->to < l->scale.low)
 		it->shape = AXIS_NOTHING;
 	it->r.x = axis_column(&l->scale, it->from);
-	it->r.w = most(1, axis_column(&l->scale, it->to) - it->r.x);
+	it->r.w = int_max(1, axis_column(&l->scale, it->to) - it->r.x);
 }
 
 static int name_columns(const struct axis_layout *l, int limit)
 {
-	int columns = columns_of(l->unit);
+	int columns = columns_in(l->unit);
 	for (int i = 0; i < l->rows; i++)
-		columns = most(columns, columns_of(l->row[i].name));
-	return least(columns, limit);
+		columns = int_max(columns, columns_in(l->row[i].name));
+	return int_min(columns, limit);
 }
 
 /* --- lanes --- */
@@ -188,8 +174,8 @@ static struct rect claim_of(const struct axis_item *it)
 {
 	if (it->label_x < 0)
 		return it->r;
-	int x = least(it->r.x, it->label_x - 1), end = it->label_x + it->columns + 2;
-	return (struct rect){ x, 0, most(end, it->r.x + 1) - x, 0 };
+	int x = int_min(it->r.x, it->label_x - 1), end = it->label_x + it->columns + 2;
+	return (struct rect){ x, 0, int_max(end, it->r.x + 1) - x, 0 };
 }
 
 /* Bars that only follow each other share a lane, even if rounding gives them the same column. */
@@ -245,14 +231,14 @@ static int pack(struct axis_layout *l, struct axis_item *const *sorted, int n, i
 	for (int i = 0; i < n; i++) {
 		struct axis_item *it = sorted[i];
 		struct axis_row *row = &l->row[it->row];
-		it->lane = it->shape == AXIS_POINT ? least(lane_with_label(l, sorted, i, lanes), lanes - 1) :
+		it->lane = it->shape == AXIS_POINT ? int_min(lane_with_label(l, sorted, i, lanes), lanes - 1) :
 			free_lane(sorted, i, it);
 		if (it->lane >= lanes)
 			it->lane = -1;
 		else if (it->shape == AXIS_BAR)
 			row->tall |= (uint8_t)(1U << it->lane);
 		total += it->lane >= row->lanes;
-		row->lanes = most(row->lanes, it->lane + 1);
+		row->lanes = int_max(row->lanes, it->lane + 1);
 	}
 	return total;
 }
@@ -287,7 +273,7 @@ static bool place_head(const struct axis_layout *l, struct axis_item *it, struct
 	int w = it->columns + 2;
 	const int starts[] = { it->r.x - w / 2, it->r.x, it->r.x - w + 1 };
 	for (int i = 0; i < 3; i++) {
-		it->label_x = most(r.x, least(starts[i], r.x + r.w - w));
+		it->label_x = int_max(r.x, int_min(starts[i], r.x + r.w - w));
 		if (head_is_free(l, it))
 			return true;
 	}
@@ -298,13 +284,13 @@ static bool place_head(const struct axis_layout *l, struct axis_item *it, struct
 /* Stacks the labels of the vertical lines above the rows, and returns how many lines that takes. */
 static int place_heads(struct axis_layout *l, struct rect r)
 {
-	int limit = most(1, least(HEAD_LINES_MAX, r.h - 2 - l->rows)), lines = 0;
+	int limit = int_max(1, int_min(HEAD_LINES_MAX, r.h - 2 - l->rows)), lines = 0;
 	for (struct axis_item *it = l->item; it < l->item + l->items; it++) {
 		if (it->shape != AXIS_LINE || !it->columns)
 			continue;
 		while (!place_head(l, it, r) && it->lane + 1 < limit)
 			it->lane++;
-		lines = most(lines, it->lane + 1);
+		lines = int_max(lines, it->lane + 1);
 		l->hidden += it->label_x < 0;
 	}
 	return lines;
@@ -330,11 +316,11 @@ static int lines_needed(const struct axis_layout *l, struct spacing s)
 static struct spacing choose_spacing(const struct axis_layout *l, int thickest)
 {
 	for (int bar = thickest; bar > 0; bar--)
-		for (int point = least(bar, 2); point > 0; point--) {
+		for (int point = int_min(bar, 2); point > 0; point--) {
 			struct spacing s = { bar, point, 1 };
 			int spare = l->plot.h - lines_needed(l, s);
 			if (spare >= 0)
-				return (struct spacing){ bar, point, least(GAP_MAX, 1 + spare / (l->rows + 1)) };
+				return (struct spacing){ bar, point, int_min(GAP_MAX, 1 + spare / (l->rows + 1)) };
 		}
 	return (struct spacing){ 1, 1, 0 };
 }
@@ -351,7 +337,7 @@ static struct axis_row *next_row(struct axis_layout *l)
 /* Rows are centred in the plot. Those that do not fit keep the height 0. */
 static void place_rows(struct axis_layout *l, struct spacing s)
 {
-	int y = l->plot.y + most(0, l->plot.h - lines_needed(l, s)) / 2;
+	int y = l->plot.y + int_max(0, l->plot.h - lines_needed(l, s)) / 2;
 	for (struct axis_row *row; y < l->plot.y + l->plot.h && (row = next_row(l));) {
 		row->y = y;
 		row->h = lane_top(row, row->lanes, s);

@@ -4,6 +4,7 @@
  * newest. */
 #include <math.h>
 
+#include "compare.h"
 #include "graph.h"
 #include "text.h"
 
@@ -29,16 +30,6 @@ struct window {
 	double first_row, rows; /* rows: from the first to the last, so 0 for a single one */
 };
 
-static int least(int a, int b)
-{
-	return a < b ? a : b;
-}
-
-static int most(int a, int b)
-{
-	return a > b ? a : b;
-}
-
 /* Rounding errors, which differ between processors, do not change it. */
 static int nearest(double v)
 {
@@ -52,20 +43,20 @@ static void measure_layers(struct window *w, const struct graph *g)
 		w->layer[i].spacing = g->last_row + 1;
 	for (const struct graph_vertex *v = g->vertex; v < g->vertex + g->vertices; v++) {
 		struct layer *l = &w->layer[v->layer];
-		l->columns = most(l->columns, v->columns);
-		l->label_columns = most(l->label_columns, v->label_columns);
+		l->columns = int_max(l->columns, v->columns);
+		l->label_columns = int_max(l->label_columns, v->label_columns);
 		l->has_detail |= v->has_detail;
 		if (g->layout != GRAPH_TREE)
-			l->columns = most(l->columns, (int)text_columns(slice_of(v->heading)));
+			l->columns = int_max(l->columns, (int)text_columns(slice_of(v->heading)));
 		for (const struct graph_vertex *other = g->vertex; other < v; other++)
 			if (other->layer == v->layer)
 				l->spacing = fmin(l->spacing, fabs(other->row - v->row));
 	}
 	for (const struct graph_edge *e = g->edge; e < g->edge + g->edges; e++) {
 		int a = g->vertex[e->from].layer, b = g->vertex[e->to].layer;
-		struct layer *l = &w->layer[least(a, b)];
+		struct layer *l = &w->layer[int_min(a, b)];
 		if (a != b)
-			l->edge_columns = most(l->edge_columns, (int)text_columns(slice_of(e->label)));
+			l->edge_columns = int_max(l->edge_columns, (int)text_columns(slice_of(e->label)));
 	}
 }
 
@@ -103,8 +94,8 @@ static bool is_in_window(const struct window *w, const struct graph_vertex *v)
 /* A label is in the middle of its box, and so is a label with its detail. */
 static int box_height(int limit, bool has_detail)
 {
-	limit = least(limit, BOX_MAX_H + has_detail);
-	return most(1, limit - (limit % 2 == has_detail));
+	limit = int_min(limit, BOX_MAX_H + has_detail);
+	return int_max(1, limit - (limit % 2 == has_detail));
 }
 
 /* --- layers from left to right --- */
@@ -116,10 +107,10 @@ enum { FORM_LABELS = DRAWING_NAME, FORM_DETAILS = 2 * DRAWING_NAME, FORM_EDGE_LA
 static int box_width(const struct layer *l, int form)
 {
 	if (form <= FORM_LABELS)
-		return most(1, least(l->label_columns, BOX_MIN_W + form));
+		return int_max(1, int_min(l->label_columns, BOX_MIN_W + form));
 	if (form <= FORM_DETAILS)
-		return most(1, most(l->label_columns, least(l->columns, form - FORM_LABELS)));
-	return l->columns + 2 * most(0, form - FORM_GAPS);
+		return int_max(1, int_max(l->label_columns, int_min(l->columns, form - FORM_LABELS)));
+	return l->columns + 2 * int_max(0, form - FORM_GAPS);
 }
 
 static int gap_width(const struct layer *l, int form)
@@ -127,7 +118,7 @@ static int gap_width(const struct layer *l, int form)
 	if (form < FORM_EDGE_LABELS)
 		return GAP_MIN_W;
 	int labelled = l->edge_columns ? l->edge_columns + 3 : 0;
-	return form < FORM_GAPS ? most(GAP_MIN_W, labelled) : most(GAP_GOOD_W, labelled + 4) + 2 * (form - FORM_GAPS);
+	return form < FORM_GAPS ? int_max(GAP_MIN_W, labelled) : int_max(GAP_GOOD_W, labelled + 4) + 2 * (form - FORM_GAPS);
 }
 
 static int total_width(const struct window *w, int form)
@@ -146,12 +137,12 @@ static void place_columns(struct window *w, const struct graph *g)
 	int form = FORM_WIDEST;
 	while (form > 0 && total_width(w, form) > r.w)
 		form--;
-	int spare = most(0, r.w - total_width(w, form)), gaps = w->layers - 1;
-	int extra = gaps ? least(spare / gaps, GAP_MAX_W - GAP_GOOD_W - PADDING_MAX) : 0;
+	int spare = int_max(0, r.w - total_width(w, form)), gaps = w->layers - 1;
+	int extra = gaps ? int_min(spare / gaps, GAP_MAX_W - GAP_GOOD_W - PADDING_MAX) : 0;
 	int x = r.x + (spare - extra * gaps) / 2;
 	for (struct layer *l = w->layer + w->first; l < w->layer + w->first + w->layers; l++) {
 		l->start = x;
-		l->size = least(box_width(l, form), r.w);
+		l->size = int_min(box_width(l, form), r.w);
 		x += l->size + gap_width(l, form) + extra;
 	}
 }
@@ -162,7 +153,7 @@ static int gap_between_rows(const struct graph *g)
 	int gap = 0;
 	for (const struct graph_edge *e = g->edge; e < g->edge + g->edges; e++)
 		if (g->vertex[e->from].layer == g->vertex[e->to].layer)
-			gap = most(gap, *e->label ? 3 : 2);
+			gap = int_max(gap, *e->label ? 3 : 2);
 	return gap;
 }
 
@@ -185,7 +176,7 @@ static void place_across(struct graph *g, struct window *w)
 	place_columns(w, g);
 	limit_rows(w, g, r.h);
 	bool detail = any_detail(w);
-	int h = box_height(r.h, detail), gap = most(1, gap_between_rows(g));
+	int h = box_height(r.h, detail), gap = int_max(1, gap_between_rows(g));
 	while (h > 1 && row_pitch(w, r.h, h) < h + (h > 2 ? gap : 1))
 		h = h > 3 ? box_height(h - 1, detail) : h - 1;
 	int pitch = row_pitch(w, r.h, h), top = r.y + (r.h - h - nearest(w->rows * pitch)) / 2;
@@ -230,20 +221,21 @@ static void place_down(struct graph *g, struct window *w)
 	struct rect r = g->area;
 	int narrowest = 1;
 	for (int i = 0; i < g->layers; i++)
-		narrowest = most(narrowest, (int)ceil(least(w->layer[i].label_columns, BOX_MIN_W) / w->layer[i].spacing));
-	limit_rows(w, g, most(1, (r.w + 1) / (narrowest + 1)));
+		narrowest = int_max(narrowest, (int)ceil(int_min(w->layer[i].label_columns, BOX_MIN_W) / w->layer[i].spacing));
+	limit_rows(w, g, int_max(1, (r.w + 1) / (narrowest + 1)));
 	int pitch = (int)fmin((r.w + 1) / (w->rows + 1), PITCH_MAX_W);
 	int left = r.x + (r.w + 1 - nearest((w->rows + 1) * pitch)) / 2;
-	place_lines(w, g, most(2, least(BOX_MAX_H + 1, pitch / 3 + 1)));
+	place_lines(w, g, int_max(2, int_min(BOX_MAX_H + 1, pitch / 3 + 1)));
 	for (struct graph_vertex *v = g->vertex; v < g->vertex + g->vertices; v++) {
 		const struct layer *l = &w->layer[v->layer];
 		if (!is_in_window(w, v))
 			continue;
 		int middle = left + nearest((v->row - w->first_row) * pitch) + (pitch - 1) / 2;
-		int room = least((int)(l->spacing * pitch + 1e-6) - 1, 2 * least(middle - r.x, r.x + r.w - middle) + 1);
-		int width = least(room, most(l->columns, least(l->columns + 2 * l->size, room - 2)));
-		width = most(1, least(width, r.w));
-		v->box = (struct rect){ most(r.x, least(middle - width / 2, r.x + r.w - width)), l->start, width, l->size };
+		int room = int_min((int)(l->spacing * pitch + 1e-6) - 1, 2 * int_min(middle - r.x, r.x + r.w - middle) + 1);
+		int width = int_min(room, int_max(l->columns, int_min(l->columns + 2 * l->size, room - 2)));
+		width = int_max(1, int_min(width, r.w));
+		v->box = (struct rect){ int_max(r.x, int_min(middle - width / 2, r.x + r.w - width)), l->start, width,
+			l->size };
 	}
 }
 
@@ -280,7 +272,7 @@ static bool try_ring(struct graph *g, int n, int w, int h, int gap)
 
 static void place_ring(struct graph *g, const struct layer *l)
 {
-	int n = g->vertices, shortest = most(1, least(least(l->label_columns, BOX_MIN_W), g->area.w));
+	int n = g->vertices, shortest = int_max(1, int_min(int_min(l->label_columns, BOX_MIN_W), g->area.w));
 	for (int h = BOX_MAX_H + l->has_detail; h > 0; h -= 2)
 		if (try_ring(g, n, l->columns + 2 * h - 2, h, 1 + (h > 2)) ||
 		    try_ring(g, n, l->columns, h, 1 + (h > 2)))
@@ -299,8 +291,8 @@ static struct rect without_headings(const struct graph *g, struct rect r)
 	if (g->layout != GRAPH_TREE)
 		return r.h > 1 ? (struct rect){ r.x, r.y + 1, r.w, r.h - 1 } : r;
 	for (int i = 0; i < g->vertices; i++)
-		w = most(w, 1 + (int)text_columns(slice_of(g->vertex[i].heading)));
-	w = least(w, r.w / 4);
+		w = int_max(w, 1 + (int)text_columns(slice_of(g->vertex[i].heading)));
+	w = int_min(w, r.w / 4);
 	return (struct rect){ r.x + w, r.y, r.w - w, r.h };
 }
 
@@ -324,9 +316,10 @@ int graph_lines(const struct graph *g, int width)
 	struct window w;
 	measure_layers(&w, g);
 	if (g->layout == GRAPH_RING)
-		return g->vertices < 3 ? 1 : most(g->vertices, g->vertices * (w.layer[0].label_columns + 1) / most(width, 1));
+		return g->vertices < 3 ? 1 :
+			int_max(g->vertices, g->vertices * (w.layer[0].label_columns + 1) / int_max(width, 1));
 	if (g->layout == GRAPH_TREE)
 		return total_height(&w, 2, GAP_GOOD_H);
 	int h = 1 + any_detail(&w);
-	return g->has_headings + h + (int)fmin(ceil(g->last_row * (h + most(h - 1, gap_between_rows(g)))), GRID_MAX);
+	return g->has_headings + h + (int)fmin(ceil(g->last_row * (h + int_max(h - 1, gap_between_rows(g)))), GRID_MAX);
 }

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "compare.h"
 #include "text.h"
 
 enum {
@@ -12,16 +13,6 @@ enum {
 	SEARCH_STEPS = 48
 };
 static const double SIZE_LIMIT = 1e9;
-
-static int max_of(int a, int b)
-{
-	return a > b ? a : b;
-}
-
-static int min_of(int a, int b)
-{
-	return a < b ? a : b;
-}
 
 /* --- reading the items --- */
 
@@ -75,7 +66,7 @@ static void read_item(const struct picture_view *v, struct levels_layout *l, con
 	int row = find_row(l, keys), group = find_group(l, keys, row);
 	double size = amount(keys, "size"), column = 0;
 	double planned = amount(keys, "rows");
-	l->planned_rows = max_of(l->planned_rows, planned < DRAWING_ITEMS ? (int)planned : DRAWING_ITEMS);
+	l->planned_rows = int_max(l->planned_rows, planned < DRAWING_ITEMS ? (int)planned : DRAWING_ITEMS);
 	l->row[row].sized |= size > 0 || drawing_number(keys, "column", &column);
 	column = amount(keys, "column");
 	if (drawing_flag(keys, "empty")) {
@@ -88,7 +79,7 @@ static void read_item(const struct picture_view *v, struct levels_layout *l, con
 	}
 	int label_w = item_label(v, item, label);
 	l->block[l->blocks++] = (struct levels_block){ .item = item, .row = row, .group = group, .column = column,
-		.size = size > 0 ? size : 1, .label_w = label_w, .text_w = max_of(label_w, columns_of_key(item, "detail")),
+		.size = size > 0 ? size : 1, .label_w = label_w, .text_w = int_max(label_w, columns_of_key(item, "detail")),
 		.arrow = columns_of_key(item, "arrow") > 0 };
 }
 
@@ -186,8 +177,8 @@ static struct levels_layout *read_picture(const struct picture_view *v, int widt
 			first = i;
 		}
 	for (int i = 0; i < l->rows; i++) {
-		int w = max_of(levels_heading(v, &l->row[i], heading), columns_of_key(l->row[i].declaration, "detail"));
-		l->name_w = max_of(l->name_w, w ? min_of(w + 2, width / 4) : 0);
+		int w = int_max(levels_heading(v, &l->row[i], heading), columns_of_key(l->row[i].declaration, "detail"));
+		l->name_w = int_max(l->name_w, w ? int_min(w + 2, width / 4) : 0);
 	}
 	return l;
 }
@@ -202,8 +193,8 @@ static int scaled(double size, double unit)
 static int slot_width(const struct levels_layout *l, const struct levels_shelf *s, const struct levels_block *b,
 	double unit)
 {
-	int least = l->row[s->row].sized ? 2 : (s->roomy ? b->text_w : min_of(b->label_w, LABEL_W_MIN)) + 3;
-	return max_of(least, scaled(b->size, unit));
+	int least = l->row[s->row].sized ? 2 : (s->roomy ? b->text_w : int_min(b->label_w, LABEL_W_MIN)) + 3;
+	return int_max(least, scaled(b->size, unit));
 }
 
 /* Places blocks from `origin` on, and returns the column after the last. */
@@ -211,7 +202,7 @@ static int place_blocks(struct levels_layout *l, const struct levels_shelf *s, i
 	double unit)
 {
 	for (struct levels_block *b = &l->block[first]; b < &l->block[end]; b++) {
-		b->x = max_of(x, origin + scaled(b->column, unit));
+		b->x = int_max(x, origin + scaled(b->column, unit));
 		b->w = b->item ? slot_width(l, s, b, unit) - 1 : 0;
 		x = b->item ? b->x + b->w + 1 : x;
 	}
@@ -233,13 +224,13 @@ static int place_shelf(const struct picture_view *v, struct levels_layout *l, co
 		const struct levels_part *box = &l->group[l->block[first].group];
 		int heading_w = levels_heading(v, box, heading), inside = x + 2 + (l->framed ? 0 : heading_w + 1);
 		int right = place_blocks(l, s, first, end, inside, inside, unit);
-		right = max_of(right, inside + scaled(box->capacity > 0 ? box->capacity : !l->row[s->row].sized, unit));
-		right = max_of(right, x + heading_w + 4);
+		right = int_max(right, inside + scaled(box->capacity > 0 ? box->capacity : !l->row[s->row].sized, unit));
+		right = int_max(right, x + heading_w + 4);
 		l->block[first].box_x = x;
 		l->block[first].box_w = right + 1 - x;
 		x = right + 2;
 	}
-	return max_of(x, scaled(l->row[s->row].capacity, unit)) - 1;
+	return int_max(x, scaled(l->row[s->row].capacity, unit)) - 1;
 }
 
 /* How many of a shelf's blocks fit in their narrowest form; at least one. */
@@ -317,7 +308,7 @@ static void wrap_shelf(const struct picture_view *v, struct levels_layout *l, in
 /* With a line between rows, and with the rows that are still to come. */
 static int planned_height(const struct levels_layout *l, int block_h)
 {
-	return total_height(l, block_h, true) + max_of(0, l->planned_rows - l->shelves) * (block_h + 1);
+	return total_height(l, block_h, true) + int_max(0, l->planned_rows - l->shelves) * (block_h + 1);
 }
 
 static void place_vertically(struct levels_layout *l, struct rect r)

@@ -25,11 +25,6 @@ static int32_t sign(const struct axis_painter *p, int32_t utf8, int32_t ascii)
 	return p->g->ascii ? ascii : utf8;
 }
 
-static int columns_of(const char *s)
-{
-	return (int)text_columns(slice_of(s));
-}
-
 static bool is_free(const struct axis_painter *p, int x, int y)
 {
 	x -= p->r.x;
@@ -103,7 +98,7 @@ static void draw_axis(struct axis_painter *p)
 	if (p->v->times)
 		draw_times(p, y);
 	for (int n = 0, x; !p->v->times && (x = axis_tick(&l->scale, n, label)) >= 0; n++) {
-		int w = columns_of(label), start = x - w / 2 + w > right ? right - w : x - w / 2;
+		int w = columns_in(label), start = x - w / 2 + w > right ? right - w : x - w / 2;
 		grid_put(p->g, x, y, LOOK_BOLD, sign(p, 0x252c, '+'));
 		start = n == 0 && start < next ? next : start;
 		if (start >= next && start + w <= right)
@@ -287,7 +282,7 @@ static bool label_inside(struct axis_painter *p, const struct axis_item *it, str
 	int lines = grid_count_lines(label, room.w), look = bar_look(p, it);
 	if (lines > room.h || lines > 2)
 		return false;
-	bool detailed = *it->detail && lines < room.h && columns_of(it->detail) <= room.w;
+	bool detailed = *it->detail && lines < room.h && columns_in(it->detail) <= room.w;
 	for (room.y += (room.h - lines - detailed) / 2; label.n; room.y++)
 		draw_text_line(p, room, look, grid_next_line(&label, room.w));
 	if (detailed)
@@ -299,8 +294,8 @@ static bool label_inside(struct axis_painter *p, const struct axis_item *it, str
  * It is shortened to no less than `fewest` columns. */
 static bool put_beside(struct axis_painter *p, const struct axis_item *it, const char *s, int y, int dx, int fewest)
 {
-	int x = dx > 0 ? it->r.x + it->r.w : it->r.x - 1, run = free_run(p, x, y, dx, columns_of(s) + 2);
-	int w = run - 2 + (x + run == p->r.x + p->r.w && run < columns_of(s) + 2);
+	int x = dx > 0 ? it->r.x + it->r.w : it->r.x - 1, run = free_run(p, x, y, dx, columns_in(s) + 2);
+	int w = run - 2 + (x + run == p->r.x + p->r.w && run < columns_in(s) + 2);
 	if (w < fewest)
 		return false;
 	struct rect r = { dx > 0 ? x + 1 : x - w, y, w, 1 };
@@ -318,7 +313,7 @@ static bool label_beside(struct axis_painter *p, const struct axis_item *it, int
 		if (!put_beside(p, it, it->label, y, dx, fewest))
 			continue;
 		if (*it->detail && y + 1 < it->r.y + it->r.h)
-			put_beside(p, it, it->detail, y + 1, dx, columns_of(it->detail));
+			put_beside(p, it, it->detail, y + 1, dx, columns_in(it->detail));
 		return true;
 	}
 	return false;

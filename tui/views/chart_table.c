@@ -24,14 +24,9 @@ struct table_plan {
 	struct palette palette;  /* by look, without CHART_FILLED */
 };
 
-static int width_of(const char *s)
-{
-	return (int)text_columns(slice_of(s));
-}
-
 void chart_title(struct grid *g, struct rect r, const char *title, const char *note)
 {
-	int note_w = *note ? width_of(note) + 1 : 0;
+	int note_w = *note ? columns_in(note) + 1 : 0;
 	int x = overflow_text(g, r.x, r.y, r.w - note_w, LOOK_BOLD, title) + 1, end = r.x + r.w - note_w;
 	if (x < end)
 		grid_fill(g, (struct rect){ x, r.y, end - x, 1 }, LOOK_DIM, grid_glyph(g, GLYPH_DASH));
@@ -130,10 +125,10 @@ static struct chart_text row_heading(const struct table_plan *p, int row)
 
 static int column_width(const struct table_plan *p, const struct chart_column *c)
 {
-	int w = width_of(c->name.s);
+	int w = columns_in(c->name.s);
 	for (int i = 0; i < p->rows; i++) {
 		const struct chart_cell *cell = chart_cell(c, p->row[i]);
-		int needed = width_of(cell->text.s) + (cell->evidence ? 2 * MARK_W : 0);
+		int needed = columns_in(cell->text.s) + (cell->evidence ? 2 * MARK_W : 0);
 		w = needed > w ? needed : w;
 	}
 	return w + 2;
@@ -338,12 +333,12 @@ static void draw_table(struct table_plan p, struct rect r)
 	const struct cluster_state *s = p.s;
 	const struct chart_table *t = p.t;
 	const struct table_form *form = p.form;
-	p.head_w = width_of(form->columns) + 2;
+	p.head_w = columns_in(form->columns) + 2;
 	p.width = r.w;
 	choose_rows(&p, r.h);
 	choose_heights(&p, r.h);
 	for (int i = 0; i < p.rows; i++) {
-		int w = width_of(row_heading(&p, p.row[i]).s) + 2, below = width_of(cut_off(&p, p.row[i]).s) + 2;
+		int w = columns_in(row_heading(&p, p.row[i]).s) + 2, below = columns_in(cut_off(&p, p.row[i]).s) + 2;
 		w = below > w ? below : w;
 		p.head_w = w <= p.head_w ? p.head_w : w < r.w / 2 ? w : r.w / 2;
 	}

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "cluster_pictures.h"
+#include "compare.h"
 #include "text.h"
 #include "view_chart.h"
 #include "view_picture.h"
@@ -65,11 +66,6 @@ static void list_endpoints(struct timeline_plan *p)
 	qsort(p->point, (size_t)p->points, sizeof p->point[0], by_event);
 }
 
-static int larger(int a, int b)
-{
-	return a > b ? a : b;
-}
-
 static void deepen(struct timeline_plan *p, int lane, int depth)
 {
 	if (lane < 0 || depth <= p->depth[lane])
@@ -77,7 +73,7 @@ static void deepen(struct timeline_plan *p, int lane, int depth)
 	p->rows += !p->depth[lane];
 	p->lines += depth - p->depth[lane];
 	p->depth[lane] = (uint8_t)depth;
-	p->name_w = larger(p->name_w, (int)strlen(lane_name(p->s->lanes, lane)));
+	p->name_w = int_max(p->name_w, (int)strlen(lane_name(p->s->lanes, lane)));
 }
 
 /* Puts each endpoint as far left as the order of events and the labels in its row allow. */
@@ -92,17 +88,17 @@ static void place(struct timeline_plan *p)
 	for (struct endpoint *e = p->point; e < p->point + p->points; e++) {
 		const struct chart_item *item = p->item[e->item];
 		if (e->ends) {
-			x = p->to[e->item] = larger(x + 1, p->from[e->item] + item_width(p, item));
+			x = p->to[e->item] = int_max(x + 1, p->from[e->item] + item_width(p, item));
 			open[item->lane]--;
 		} else {
-			x = p->from[e->item] = larger(x + STEP_W, free_x[item->lane]);
+			x = p->from[e->item] = int_max(x + STEP_W, free_x[item->lane]);
 			free_x[item->lane] = x + (is_bar(item) ? 0 : item_width(p, item));
 			deepen(p, item->lane, open[item->lane] + 1);
 			deepen(p, item->sender, 1);
 			open[item->lane] += is_bar(item);
 		}
 		e->x = x;
-		p->w = larger(p->w, larger(x, free_x[item->lane]));
+		p->w = int_max(p->w, int_max(x, free_x[item->lane]));
 	}
 }
 

@@ -24,14 +24,9 @@ int network_cell_look(int tone, bool settled)
 	return colour | LOOK_STRONG | (tone || settled ? LOOK_REVERSE : 0);
 }
 
-static int columns_of(const char *text)
-{
-	return (int)text_columns(slice_of(text));
-}
-
 int network_label_width(const char *before, const char *text, const char *after)
 {
-	return columns_of(before) + columns_of(text) + columns_of(after) + 2;
+	return columns_in(before) + columns_in(text) + columns_in(after) + 2;
 }
 
 void network_draw_label(struct grid *g, struct rect r, int look, const char *before, const char *text,
@@ -42,7 +37,7 @@ void network_draw_label(struct grid *g, struct rect r, int look, const char *bef
 		r = (struct rect){ r.x + (r.w - w + 1) / 2, r.y, w, 1 };
 	grid_fill(g, r, look, ' ');
 	int x = grid_str(g, r.x + padding, r.y, r.w, look, before);
-	x = overflow_text(g, x, r.y, r.x + r.w - x - columns_of(after), look, text);
+	x = overflow_text(g, x, r.y, r.x + r.w - x - columns_in(after), look, text);
 	grid_str(g, x, r.y, r.x + r.w - x, look, after);
 }
 

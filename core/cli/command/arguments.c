@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "catalogue.h"
+#include "compare.h"
 #include "file_list.h"
 #include "files.h"
 #include "language.h"
@@ -138,12 +139,6 @@ static bool takes(const struct command *c, const char *kind)
 	return c->completes && word_in(kind, c->completes);
 }
 
-static bool is_below(const char *path, const char *folder)
-{
-	size_t n = strlen(folder);
-	return strncmp(path, folder, n) == 0 && (!path[n] || path[n] == '/');
-}
-
 static const struct lab *lab_of_folder(void)
 {
 	struct workspace w;
@@ -155,7 +150,7 @@ static const struct lab *lab_of_folder(void)
 	for (const struct lab *const *l = registry_known(); here && w.doc && *l && !found; l++) {
 		char *usual = language_lab_folder(language, w.root, (*l)->id),
 			*plain = language_lab_folder(NULL, w.root, (*l)->id);
-		if (is_below(here, usual) || is_below(here, plain))
+		if (path_is_within(here, usual) || path_is_within(here, plain))
 			found = catalogue_lab((*l)->id);
 		free(usual);
 		free(plain);

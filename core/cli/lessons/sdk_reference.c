@@ -1,8 +1,8 @@
 #include "sdk_reference.h"
 
-#include <ctype.h>
 #include <stdlib.h>
 
+#include "compare.h"
 #include "files.h"
 #include "guide.h"
 #include "translations.h"
@@ -62,11 +62,6 @@ void sdk_reference_filter(struct slice page, const struct language *language, st
 }
 
 /* --- an older copy --- */
-
-static bool is_word_char(char c)
-{
-	return isalnum((unsigned char)c) || c == '_';
-}
 
 static bool has_word(struct buf *text, struct slice word)
 {

@@ -11,11 +11,6 @@
 #include "student_joins.h"
 #include "student_removal.h"
 
-static const char *text_of(const json_t *row, const char *key)
-{
-	return json_get_string(row, key, "");
-}
-
 bool grade_amends(const struct grade_amendment *a)
 {
 	return a->undo || a->join || a->remove;
@@ -26,8 +21,8 @@ int grade_drop_stale_results(const struct semester *like, struct err *e)
 	json_t *stale = ledger_drop_stale_results(&like->ledger, e), *row;
 	int rc = stale ? 0 : -1;
 	for (size_t i = 0; rc == 0 && (row = json_array_get(stale, i)); i++)
-		rc = forms_replace_replays(like->course_rubric, like->ledger.folder, NULL, text_of(row, "who"),
-			text_of(row, "lab"), e);
+		rc = forms_replace_replays(like->course_rubric, like->ledger.folder, NULL, json_text(row, "who"),
+			json_text(row, "lab"), e);
 	json_decref(stale);
 	return rc;
 }
@@ -49,7 +44,7 @@ static json_t *labs_to_export(const struct ledger *l, const char *ids, struct er
 		SQL_TEXTS(ids), e);
 	json_t *labs = rows ? json_object() : NULL;
 	if (json_array_size(rows))
-		json_object_set_new(labs, text_of(json_array_get(rows, 0), "lab"), json_true());
+		json_object_set_new(labs, json_text(json_array_get(rows, 0), "lab"), json_true());
 	json_decref(rows);
 	return labs;
 }
@@ -75,7 +70,7 @@ static int undo(struct ledger *l, const struct semester *like, int64_t number, j
 	for (size_t i = 0; i < json_array_size(runs); i++)
 		if (json_get_int(json_array_get(runs, i), "number", 0) == number)
 			json_object_set_new(report, "summary",
-				json_string_nocheck(undo_summary(&a, number, text_of(json_array_get(runs, i), "command"))));
+				json_string_nocheck(undo_summary(&a, number, json_text(json_array_get(runs, i), "command"))));
 	arena_done(&a);
 	json_decref(inputs);
 	json_decref(ids);
@@ -105,7 +100,7 @@ static int remove_student(struct ledger *l, const struct semester *like, const c
 	json_t *inputs = json_object();
 	int rc = student_remove(like, name, inputs, report, e);
 	long long own = json_get_int(report, "entries", 0), in_teams = json_get_int(report, "team_entries", 0);
-	buf_printf(&summary, "To remove: %s, with %lld grading%s of their own work.", text_of(report, "student"), own,
+	buf_printf(&summary, "To remove: %s, with %lld grading%s of their own work.", json_text(report, "student"), own,
 		own == 1 ? "" : "s");
 	buf_str(&summary, in_teams ? " Their teams keep their results." : "");
 	json_object_set_new(report, "summary", json_string_nocheck(buf_cstr(&summary)));
@@ -130,7 +125,7 @@ static const char *command_of(struct arena *a, const json_t *runs, const json_t 
 	for (size_t i = 0; target && (other = json_array_get(runs, i)); i++)
 		if (json_equal(json_get(other, "id"), target))
 			return arena_printf(a, "--undo %lld", (long long)json_get_int(other, "number", 0));
-	return text_of(run, "command");
+	return json_text(run, "command");
 }
 
 static const char *status_of(struct arena *a, const struct ledger *l, const json_t *run)
@@ -160,14 +155,14 @@ int grade_show_runs(const struct ledger *l, struct err *e)
 	int width = (int)strlen("By");
 	arena_init(&a);
 	for (size_t i = 0; (run = json_array_get(runs, i)); i++)
-		if ((int)strlen(text_of(run, "author")) > width)
-			width = (int)strlen(text_of(run, "author"));
+		if ((int)strlen(json_text(run, "author")) > width)
+			width = (int)strlen(json_text(run, "author"));
 	warning_add(lines, "Run  %-16s  %-*s  Scores  Read", "Time (UTC)", width, "By");
 	for (size_t i = 0; (run = json_array_get(runs, i)); i++)
 		if (json_get(run, "number"))
 			warning_add(lines, "%3lld  %-16s  %-*s  %6s  %s%s", (long long)json_get_int(run, "number", 0),
-				json_get_string(run, "time", "-"), width, *text_of(run, "author") ? text_of(run, "author") : "-",
-				*text_of(run, "author") ? arena_printf(&a, "%lld", (long long)json_get_int(run, "changes", 0)) : "-",
+				json_get_string(run, "time", "-"), width, *json_text(run, "author") ? json_text(run, "author") : "-",
+				*json_text(run, "author") ? arena_printf(&a, "%lld", (long long)json_get_int(run, "changes", 0)) : "-",
 				command_of(&a, runs, run), status_of(&a, l, run));
 	if (runs)
 		grade_show_lines(lines);

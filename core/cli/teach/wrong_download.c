@@ -10,11 +10,6 @@
 
 enum { NEAR_S = 3 * DAY_S, FAR_S = 7 * DAY_S, TIMES_MIN = 3 };
 
-static const char *text_of(const json_t *entry, const char *key)
-{
-	return json_get_string(entry, key, "");
-}
-
 static const json_t *identity_of(const json_t *entry)
 {
 	return json_get(json_get(entry, "facts"), "identity");
@@ -30,14 +25,14 @@ static bool is_numbered(const json_t *identity)
 static bool same_upload(const json_t *a, const json_t *b)
 {
 	return is_numbered(identity_of(a)) ? json_equal(identity_of(a), identity_of(b)) :
-		strcmp(text_of(a, "source"), text_of(b, "source")) == 0;
+		strcmp(json_text(a, "source"), json_text(b, "source")) == 0;
 }
 
 /* The digest of the tests follows a "+". */
 static bool same_files(const json_t *a, const json_t *b)
 {
-	size_t n = strcspn(text_of(a, "digest"), "+");
-	return n && strncmp(text_of(a, "digest"), text_of(b, "digest"), n) == 0;
+	size_t n = strcspn(json_text(a, "digest"), "+");
+	return n && strncmp(json_text(a, "digest"), json_text(b, "digest"), n) == 0;
 }
 
 /* Canvas numbers uploads in ascending order. 0 for other platforms. */
@@ -65,12 +60,12 @@ static struct history history_of(struct semester *t, const json_t *entry, const 
 	struct history h = { 0 };
 	const json_t *old;
 	for (size_t i = 0; (old = json_array_get(earlier, i)); i++) {
-		bool here = strcmp(text_of(old, "lab"), text_of(entry, "lab")) == 0;
+		bool here = strcmp(json_text(old, "lab"), json_text(entry, "lab")) == 0;
 		h.same_here |= here && same(entry, old);
 		h.other_here |= here && !same(entry, old);
 		h.newer_here |= here && last_upload(t, entry) && last_upload(t, old) > last_upload(t, entry);
-		if (!json_get(t->named, text_of(old, "lab")) && same(entry, old))
-			h.elsewhere = text_of(old, "lab");
+		if (!json_get(t->named, json_text(old, "lab")) && same(entry, old))
+			h.elsewhere = json_text(old, "lab");
 	}
 	return h;
 }
@@ -85,12 +80,12 @@ static struct tally count_lab(struct semester *t, const char *lab, bool (*same)(
 	json_t *earlier = semester_own(t, json_object()), *entry;
 	struct tally n = { 0 };
 	for (size_t i = 0; (entry = json_array_get(t->entries, i)); i++) {
-		const char *who = text_of(entry, "who");
+		const char *who = json_text(entry, "who");
 		if (!json_get(earlier, who))
 			json_object_set_new_nocheck(earlier, who, json_array());
 		if (!json_get(entry, "current"))
 			json_array_append(json_get(earlier, who), entry);
-		if (!json_get(entry, "current") || strcmp(text_of(entry, "lab"), lab) != 0)
+		if (!json_get(entry, "current") || strcmp(json_text(entry, "lab"), lab) != 0)
 			continue;
 		struct history h = history_of(t, entry, json_get(earlier, who), same);
 		/* A folder of repositories, or any download without a course, can be for several labs. */

@@ -1,6 +1,5 @@
 #include "translations.h"
 
-#include <ctype.h>
 #include <stdlib.h>
 
 #include "compare.h"
@@ -97,11 +96,6 @@ const char *translate_block(const struct translations *t, const char *python)
 }
 
 /* --- matching --- */
-
-static bool is_word_char(char c)
-{
-	return isalnum((unsigned char)c) || c == '_';
-}
 
 static size_t word_length(const char *text)
 {

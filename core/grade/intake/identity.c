@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <strings.h>
 
+#include "compare.h"
 #include "key_index.h"
 #include "moodle_worksheet.h"
 #include "person_name.h"
@@ -164,11 +165,6 @@ static int match_suffix(const struct matching *m, const char *folder, const char
 	return common || isdigit((unsigned char)folder[length - n - 2]) ? BY_PROFILE + (int)n : NO_MATCH;
 }
 
-static int better(int a, int b)
-{
-	return a > b ? a : b;
-}
-
 /* --- rosters --- */
 
 static bool ids_differ(const json_t *a, const json_t *b, const char *field)
@@ -201,11 +197,11 @@ static int match_row(const struct matching *m, const json_t *person, const json_
 	if (conflict) /* a namesake */
 		return NO_MATCH;
 	const char *folder = person_get(person, "folder");
-	int rank = better(match_person(row, folder), match_person(row, person_get(person, "name")));
-	rank = better(rank, match_person(row, person_get(person, "github")));
-	rank = better(rank, match_person(row, person_get(person, "email")));
-	rank = better(rank, match_suffix(m, folder, person_get(row, "github")));
-	return better(rank, match_suffix(m, folder, person_get(row, "login")));
+	int rank = int_max(match_person(row, folder), match_person(row, person_get(person, "name")));
+	rank = int_max(rank, match_person(row, person_get(person, "github")));
+	rank = int_max(rank, match_person(row, person_get(person, "email")));
+	rank = int_max(rank, match_suffix(m, folder, person_get(row, "github")));
+	return int_max(rank, match_suffix(m, folder, person_get(row, "login")));
 }
 
 static bool is_group_member(const struct matching *m, const json_t *person, const json_t *row)
@@ -360,8 +356,8 @@ static int match_submission(const struct matching *m, const char *who, const cha
 			return EXACT;
 	for (size_t i = 0; identity_person(identity, i); i++) {
 		const json_t *person = identity_person(identity, i);
-		rank = better(rank, match_person(person, key));
-		rank = better(rank, match_suffix(m, person_get(person, "folder"), key));
+		rank = int_max(rank, match_person(person, key));
+		rank = int_max(rank, match_suffix(m, person_get(person, "folder"), key));
 	}
 	return rank;
 }

@@ -14,18 +14,13 @@
 #include "score_changes.h"
 #include "student_removal.h"
 
-static const char *text_of(const json_t *row, const char *key)
-{
-	return json_get_string(row, key, "");
-}
-
 /* --- importing --- */
 
 static int describe_folder(const struct ledger *l, const char *name, json_t *folders, struct err *e)
 {
 	json_t *rows = gradebook_select(l->book, "SELECT id FROM runs", NULL, 0, e), *ids = json_object();
 	for (size_t i = 0; i < json_array_size(rows); i++)
-		json_object_set_new(ids, text_of(json_array_get(rows, i), "id"), json_true());
+		json_object_set_new(ids, json_text(json_array_get(rows, i), "id"), json_true());
 	json_array_append_new(folders, json_pack("{s:o, s:o}", "folder", json_string_nocheck(name), "runs", ids));
 	json_decref(rows);
 	return rows ? 0 : -1;
@@ -39,10 +34,10 @@ static int warn_of_old_times(const struct ledger *l, const struct ledger *from, 
 	json_t *theirs = gradebook_select(from->book, GIVEN_TIMES, NULL, 0, e), *row;
 	for (size_t i = 0; (row = json_array_get(theirs, i)); i++) {
 		json_t *ours = gradebook_select(l->book, GIVEN_TIMES " AND id = ?1 AND given != ?2",
-			SQL_TEXTS(text_of(row, "id"), text_of(row, "given")), e);
+			SQL_TEXTS(json_text(row, "id"), json_text(row, "given")), e);
 		if (json_array_size(ours))
 			warning_add(warnings, "%s: %s has other --times for \"%s\", and those that were given last count",
-				text_of(row, "lab"), from->folder, text_of(row, "who"));
+				json_text(row, "lab"), from->folder, json_text(row, "who"));
 		json_decref(ours);
 	}
 	json_decref(theirs);
@@ -133,7 +128,7 @@ static bool is_new(json_t *set, const char *key)
 
 static bool has_run(const json_t *folder, const json_t *run)
 {
-	return json_get(json_get(folder, "runs"), text_of(run, "id"));
+	return json_get(json_get(folder, "runs"), json_text(run, "id"));
 }
 
 static bool alone_has_run(const struct search *s, const json_t *folder, const json_t *run)
@@ -148,7 +143,8 @@ static const char *order_key(struct search *s, const json_t *runs)
 {
 	uint64_t hash = 0;
 	for (size_t i = 0; i < json_array_size(runs); i++)
-		hash = hash_bytes(hash, text_of(json_array_get(runs, i), "id"), strlen(text_of(json_array_get(runs, i), "id")));
+		hash = hash_bytes(hash, json_text(json_array_get(runs, i), "id"),
+			strlen(json_text(json_array_get(runs, i), "id")));
 	return arena_printf(&s->arena, "%llx", (unsigned long long)hash);
 }
 
@@ -182,12 +178,12 @@ static bool repeats_a_shard(struct search *s, const json_t *folder)
 
 static void report(struct search *s, const json_t *change, const json_t *folder, bool last)
 {
-	const char *student = text_of(change, "student"), *lab = text_of(change, "lab");
-	const char *old = text_of(change, "old"), *new = text_of(change, "new");
+	const char *student = json_text(change, "student"), *lab = json_text(change, "lab");
+	const char *old = json_text(change, "old"), *new = json_text(change, "new");
 	if (is_new(s->reported, arena_printf(&s->arena, "%s %s", lab, student)))
 		warning_add(s->like->warnings, "conflict in %s for %s: the score is %s, because the latest run counts. With "
-			"the runs of %s %s, it would be %s: %s", lab, student, *old ? old : "empty", text_of(folder, "folder"),
-			last ? "last" : "first", *new ? new : "empty", text_of(change, "reason"));
+			"the runs of %s %s, it would be %s: %s", lab, student, *old ? old : "empty", json_text(folder, "folder"),
+			last ? "last" : "first", *new ? new : "empty", json_text(change, "reason"));
 }
 
 static int take_baseline(const struct search *s, struct err *e)
@@ -259,7 +255,8 @@ static void warn_of_undone(const json_t *folders, const json_t *runs, json_t *wa
 			     (folder = json_array_get(folders, f)); f++)
 				if (has_run(folder, run) && !has_run(folder, undo))
 					warning_add(warnings, "%s still counted a run that run %lld has undone (%s). It stays undone",
-						text_of(folder, "folder"), (long long)json_get_int(undo, "number", 0), text_of(run, "command"));
+						json_text(folder, "folder"), (long long)json_get_int(undo, "number", 0),
+						json_text(run, "command"));
 }
 
 int ledger_merge_finish(const struct semester *like, const json_t *folders, json_t *merged, struct err *e)

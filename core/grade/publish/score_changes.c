@@ -13,11 +13,6 @@
 /* A local fact: format 3 wrote the table `scores`, and left out work that is not graded. */
 #define ONLY_POINTS "only_points"
 
-static const char *text_of(const json_t *object, const char *key)
-{
-	return json_get_string(object, key, "");
-}
-
 static const char *number_text(struct semester *t, double points)
 {
 	return arena_printf(&t->arena, "%.9g", grade_round(points));
@@ -30,7 +25,7 @@ static const char *score_text(struct semester *t, const struct student_lab *s)
 
 static bool is_ungraded(const json_t *reported)
 {
-	return strcmp(text_of(reported, "points"), NOT_GRADED) == 0;
+	return strcmp(json_text(reported, "points"), NOT_GRADED) == 0;
 }
 
 /* Owned. All values are strings, so that they compare equal after they were stored. */
@@ -40,11 +35,11 @@ static json_t *basis_of(struct semester *t, const struct student_lab *s)
 	const char *item;
 	if (s->counted && !s->problem) {
 		person_set(basis, "attempt", attempt_id(s->counted));
-		person_set(basis, "digest", text_of(s->counted->entry, "digest"));
-		person_set(basis, "results", text_of(s->counted->entry, "replays"));
+		person_set(basis, "digest", json_text(s->counted->entry, "digest"));
+		person_set(basis, "results", json_text(s->counted->entry, "replays"));
 		person_set(basis, "earned", number_text(t, student_earned(s, s->counted)));
 		person_set(basis, "possible", number_text(t, s->counted->possible));
-		person_set(basis, "late", text_of(s->late, "summary"));
+		person_set(basis, "late", json_text(s->late, "summary"));
 	}
 	json_object_foreach(s->adjustments, item, rows) {
 		struct buf text = BUF_EMPTY;
@@ -59,7 +54,7 @@ static json_t *basis_of(struct semester *t, const struct student_lab *s)
 
 static bool differs(const json_t *before, const json_t *now, const char *key)
 {
-	return strcmp(text_of(before, key), text_of(now, key)) != 0;
+	return strcmp(json_text(before, key), json_text(now, key)) != 0;
 }
 
 static struct buf *next_reason(struct buf *b)
@@ -85,9 +80,9 @@ static void explain_attempt(struct buf *b, const struct student_lab *s, const js
 		buf_str(b, "no submission belongs to this student any more");
 	} else if (differs(before, now, "attempt")) {
 		buf_printf(b, "attempt %d counts%s, with %s points from the tests", attempt_number(s, s->counted),
-			json_get(before, "attempt") ? " in place of the previous one" : "", text_of(now, "earned"));
+			json_get(before, "attempt") ? " in place of the previous one" : "", json_text(now, "earned"));
 		if (json_get(now, "late"))
-			buf_str(next_reason(b), text_of(now, "late"));
+			buf_str(next_reason(b), json_text(now, "late"));
 		return;
 	} else if (differs(before, now, "earned")) {
 		buf_str(b, differs(before, now, "digest") ? "graded again with changed tests" :
@@ -108,11 +103,11 @@ static void explain_items(struct buf *b, const struct student_lab *s, json_t *be
 	json_object_foreach(now, item, text)
 		if (differs(before, now, item))
 			buf_printf(next_reason(b), "%s%s%s", json_string_value(text), json_get(before, item) ? " replaces " : "",
-				text_of(before, item));
+				json_text(before, item));
 	json_object_foreach(before, item, text)
 		if (!json_get(now, item))
 			buf_printf(next_reason(b), "%s was withdrawn%s%s", json_string_value(text),
-				json_get(s->withdrawals, item) ? ": " : "", text_of(s->withdrawals, item));
+				json_get(s->withdrawals, item) ? ": " : "", json_text(s->withdrawals, item));
 }
 
 static void explain(struct buf *b, struct semester *t, const struct student_lab *s, const json_t *reported)
@@ -148,17 +143,17 @@ static void add_lost_row(struct semester *t, const struct student *s, const json
 {
 	json_t *person = semester_own(t, json_copy(s->person));
 	json_object_set(person, "row", json_get(lost, "person"));
-	add_change(changes, text_of(lost, "person"), person, text_of(lost, "lab"), text_of(lost, "points"), "",
+	add_change(changes, json_text(lost, "person"), person, json_text(lost, "lab"), json_text(lost, "points"), "",
 		arena_printf(&t->arena, "this row cannot be kept, because an older dlab stored it and \"%s\" for one student, "
-		"%s. If they are namesakes, undo the run that graded %s, and grade its download again", text_of(kept, "person"),
-		semester_student_label(t, s), text_of(lost, "lab")));
+		"%s. If they are namesakes, undo the run that graded %s, and grade its download again",
+		json_text(kept, "person"), semester_student_label(t, s), json_text(lost, "lab")));
 }
 
 /* A score from an older format names its submission. That format kept one identity for each name, so a namesake in a
  * later assignment took over the earlier work. */
 static void place_migrated(struct semester *t, size_t lab, json_t *row, json_t **reported, json_t *changes)
 {
-	const struct attempt *a = semester_last_attempt(t, lab, text_of(row, "person"));
+	const struct attempt *a = semester_last_attempt(t, lab, json_text(row, "person"));
 	for (size_t i = 0; a && i < a->members_n; i++) {
 		const struct student *s = &t->student[a->member[i]];
 		json_t **slot = &reported[a->member[i] * t->labs_n + lab];
@@ -173,7 +168,7 @@ static void place_migrated(struct semester *t, size_t lab, json_t *row, json_t *
 /* If a roster shows that two rows were one student, the score that no longer holds is the one to report. */
 static void place_score(struct semester *t, json_t *row, json_t **reported, json_t *changes)
 {
-	size_t lab = semester_lab_named(t, text_of(row, "lab"));
+	size_t lab = semester_lab_named(t, json_text(row, "lab"));
 	if (!ledger_parse_member(row, "basis")) {
 		if (lab < t->labs_n)
 			place_migrated(t, lab, row, reported, changes);
@@ -183,12 +178,12 @@ static void place_score(struct semester *t, json_t *row, json_t **reported, json
 	size_t at = person_index_find(&t->index, person);
 	if (at == PERSON_NONE || lab == t->labs_n) {
 		add_change(changes, semester_student_label(t, &(struct student){ .person = person }), person,
-			text_of(row, "lab"),
-			text_of(row, "points"), "", "no submission or adjustment belongs to this name any more");
+			json_text(row, "lab"),
+			json_text(row, "points"), "", "no submission or adjustment belongs to this name any more");
 		return;
 	}
 	json_t **slot = &reported[at * t->labs_n + lab];
-	if (!*slot || strcmp(text_of(*slot, "points"), score_text(t, &t->student[at].lab[lab])) == 0)
+	if (!*slot || strcmp(json_text(*slot, "points"), score_text(t, &t->student[at].lab[lab])) == 0)
 		*slot = row;
 }
 
@@ -207,7 +202,7 @@ static void compare_lab(struct semester *t, size_t lab, json_t *const *reported,
 	for (size_t i = 0; i < t->students_n; i++) {
 		const struct student *s = &t->student[i];
 		const json_t *before = reported[i * t->labs_n + lab];
-		const char *old = text_of(before, "points"), *new = score_text(t, &s->lab[lab]);
+		const char *old = json_text(before, "points"), *new = score_text(t, &s->lab[lab]);
 		struct buf reason = BUF_EMPTY;
 		if (strcmp(old, new) == 0 && !(strict && decisions_differ(t, &s->lab[lab], before)))
 			continue;
@@ -289,7 +284,7 @@ static int write_log(struct semester *t, struct err *e)
 	buf_str(&b, "time_utc,student,assignment,from,to,reason,run\n");
 	for (size_t i = 0; i < json_array_size(log); i++)
 		for (size_t k = 0; k < ARRAY_LEN(columns); k++) {
-			csv_add_field(&b, text_of(json_array_get(log, i), columns[k]));
+			csv_add_field(&b, json_text(json_array_get(log, i), columns[k]));
 			buf_char(&b, k + 1 < ARRAY_LEN(columns) ? ',' : '\n');
 		}
 	return forms_write(t->ledger.folder, "changes.csv", &b, e);
@@ -305,14 +300,14 @@ int score_changes_commit(struct semester *t, const json_t *changes, struct err *
 	for (size_t i = 0; rc == 0 && (c = json_array_get(changes, i)); i++)
 		rc = gradebook_run(book,
 			"INSERT OR IGNORE INTO changes VALUES(strftime('%Y-%m-%d %H:%M:%f'), ?, ?, ?, ?, ?, ?, ?)",
-			SQL_TEXTS(ledger_json_text(&t->arena, json_get(c, "person")), text_of(c, "student"), text_of(c, "lab"),
-			text_of(c, "old"), text_of(c, "new"), text_of(c, "reason"), t->ledger.run), e);
+			SQL_TEXTS(ledger_json_text(&t->arena, json_get(c, "person")), json_text(c, "student"), json_text(c, "lab"),
+			json_text(c, "old"), json_text(c, "new"), json_text(c, "reason"), t->ledger.run), e);
 	return gradebook_end(book, rc, e) == 0 ? write_log(t, e) : -1;
 }
 
 void score_change_print(struct buf *b, const json_t *change)
 {
-	const char *old = text_of(change, "old"), *new = text_of(change, "new");
-	buf_printf(b, "%s from %s to %s: %s", text_of(change, "lab"), *old ? old : "no score", *new ? new : "no score",
-		text_of(change, "reason"));
+	const char *old = json_text(change, "old"), *new = json_text(change, "new");
+	buf_printf(b, "%s from %s to %s: %s", json_text(change, "lab"), *old ? old : "no score", *new ? new : "no score",
+		json_text(change, "reason"));
 }

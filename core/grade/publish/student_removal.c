@@ -27,11 +27,6 @@ struct removal {
 	json_t *entries, *runs; /* for the run's inputs */
 };
 
-static const char *text_of(const json_t *row, const char *key)
-{
-	return json_get_string(row, key, "");
-}
-
 /* The term knows only the runs that count, so each record is first added to it. */
 static bool is_theirs(const struct removal *r, json_t *person, const char *lab, const char *who)
 {
@@ -42,7 +37,7 @@ static void redact(const struct removal *r, json_t *object, const char *key)
 {
 	if (r->traces && json_is_string(json_get(object, key)))
 		json_object_set_new(object, key,
-			json_string_nocheck(traces_redact(&r->t->arena, r->traces, text_of(object, key))));
+			json_string_nocheck(traces_redact(&r->t->arena, r->traces, json_text(object, key))));
 }
 
 /* --- entries --- */
@@ -61,22 +56,22 @@ static void drop_member(json_t *people, size_t index, size_t members)
 
 static const char *team_name(const struct removal *r, const json_t *entry)
 {
-	const char *who = text_of(entry, "who");
+	const char *who = json_text(entry, "who");
 	const json_t *own = r->t->student[r->student].person;
 	bool names_them = strcmp(traces_redact(&r->t->arena, r->traces, who), who) != 0 ||
 		(json_get(own, "name") && strstr(who, person_get(own, "name")));
-	return names_them ? arena_printf(&r->t->arena, "team %.8s", text_of(entry, "id")) : who;
+	return names_them ? arena_printf(&r->t->arena, "team %.8s", json_text(entry, "id")) : who;
 }
 
 static int leave_team(const struct removal *r, json_t *entry, size_t index, struct err *e)
 {
 	struct arena *a = &r->t->arena;
 	json_t *original = json_get(entry, "original");
-	const char *id = text_of(entry, "id"), *who = text_of(entry, "who");
+	const char *id = json_text(entry, "id"), *who = json_text(entry, "who");
 	size_t members = json_array_size(people_of(entry));
 	drop_member(json_get(original, "people"), index, members);
 	drop_member(json_get(json_get(original, "identity"), "people"), index, members);
-	if (!*text_of(r->renamed, who))
+	if (!*json_text(r->renamed, who))
 		json_object_set_new_nocheck(r->renamed, who, json_string_nocheck(team_name(r, entry)));
 	size_t listed = json_array_size(json_get(original, "people")) +
 		json_array_size(json_get(json_get(original, "identity"), "people"));
@@ -84,16 +79,16 @@ static int leave_team(const struct removal *r, json_t *entry, size_t index, stru
 	redact(r, entry, "source");
 	return gradebook_run(r->t->ledger.book, "UPDATE ledger SET who = ?3, original = ?4, facts = ?4, source = ?5, "
 		"results = replace(results, ?2, ?3), notes = replace(notes, ?2, ?3), problem = replace(problem, ?2, ?3) "
-		"WHERE id = ?1", SQL_TEXTS(id, who, text_of(r->renamed, who), ledger_json_text(a, original),
-		text_of(entry, "source")), e);
+		"WHERE id = ?1", SQL_TEXTS(id, who, json_text(r->renamed, who), ledger_json_text(a, original),
+		json_text(entry, "source")), e);
 }
 
 static int clean_entry(const struct removal *r, json_t *entry, struct err *e)
 {
-	const char *who = text_of(entry, "who");
+	const char *who = json_text(entry, "who");
 	size_t members = json_array_size(people_of(entry)), theirs = 0, index = 0;
 	for (size_t i = 0; i < members; i++)
-		if (is_theirs(r, json_array_get(people_of(entry), i), text_of(entry, "lab"),
+		if (is_theirs(r, json_array_get(people_of(entry), i), json_text(entry, "lab"),
 		    i ? arena_printf(&r->t->arena, "%s %zu", who, i + 1) : who)) {
 			theirs++;
 			index = i;
@@ -101,14 +96,14 @@ static int clean_entry(const struct removal *r, json_t *entry, struct err *e)
 	if (!theirs)
 		return 0;
 	const struct student other = { .person = json_array_get(people_of(entry), index ? 0 : 1) };
-	json_object_set_new_nocheck(r->teammates, arena_printf(&r->t->arena, "%s %s", text_of(entry, "run"),
-		text_of(entry, "lab")), json_string_nocheck(theirs < members ? student_id(&other) : ""));
+	json_object_set_new_nocheck(r->teammates, arena_printf(&r->t->arena, "%s %s", json_text(entry, "run"),
+		json_text(entry, "lab")), json_string_nocheck(theirs < members ? student_id(&other) : ""));
 	if (theirs < members)
 		return leave_team(r, entry, index, e);
 	if (!json_get(r->renamed, who))
 		json_object_set_new_nocheck(r->renamed, who, json_string(""));
-	json_object_set_new(r->entries, text_of(entry, "id"), json_integer(0));
-	return gradebook_run(r->t->ledger.book, "DELETE FROM ledger WHERE id = ?1", SQL_TEXTS(text_of(entry, "id")), e);
+	json_object_set_new(r->entries, json_text(entry, "id"), json_integer(0));
+	return gradebook_run(r->t->ledger.book, "DELETE FROM ledger WHERE id = ?1", SQL_TEXTS(json_text(entry, "id")), e);
 }
 
 /* --- runs --- */
@@ -144,8 +139,8 @@ static const char *name_after(const struct removal *r, const char *name, const c
 {
 	if (r->student == PERSON_NONE)
 		json_object_set_new_nocheck(r->names, name, json_true());
-	if (*text_of(r->renamed, name))
-		return text_of(r->renamed, name);
+	if (*json_text(r->renamed, name))
+		return json_text(r->renamed, name);
 	return r->student != PERSON_NONE && json_get(r->names, name) ? teammate(r, lab, row) : name;
 }
 
@@ -154,9 +149,9 @@ static bool clean_times(const struct removal *r, json_t *rows, const char *lab)
 	bool changed = false;
 	for (size_t i = json_array_size(rows); i-- > 0;) {
 		json_t *row = json_array_get(rows, i);
-		const char *own_lab = text_of(row, "assignment");
-		const char *name = name_after(r, text_of(row, "student"), *own_lab ? own_lab : lab, row);
-		changed |= strcmp(name, text_of(row, "student")) != 0;
+		const char *own_lab = json_text(row, "assignment");
+		const char *name = name_after(r, json_text(row, "student"), *own_lab ? own_lab : lab, row);
+		changed |= strcmp(name, json_text(row, "student")) != 0;
 		if (*name)
 			json_object_set_new(row, "student", json_string_nocheck(name));
 		else
@@ -191,13 +186,13 @@ static bool clean_facts(const struct removal *r, json_t *facts)
 	bool changed = false;
 	for (size_t i = json_array_size(facts); i-- > 0;) {
 		json_t *fact = json_array_get(facts, i), *value = json_get(fact, "value"), *rows = json_get(value, "rows");
-		const char *kind = text_of(fact, "kind"), *key = text_of(fact, "key");
+		const char *kind = json_text(fact, "kind"), *key = json_text(fact, "key");
 		changed |= word_in(kind, "roster") ? clean_people(r, value, key) :
 			clean_by_name(r, word_in(kind, "times") ? value : late_days_of(value), key);
 		redact(r, value, "reason");
 		for (size_t k = 0; k < json_array_size(rows); k++)
 			redact(r, json_array_get(rows, k), "reason");
-		bool theirs = is_theirs(r, json_get(value, "person"), text_of(json_get(value, "person"), "scope"), "");
+		bool theirs = is_theirs(r, json_get(value, "person"), json_text(json_get(value, "person"), "scope"), "");
 		/* Format 3 kept the key of a forgotten adjustment. */
 		if (theirs || (r->traces && json_is_null(value) && word_in(kind, "adjustments") &&
 		    strcmp(traces_redact(&r->t->arena, r->traces, key), key) != 0)) {
@@ -210,7 +205,7 @@ static bool clean_facts(const struct removal *r, json_t *facts)
 
 static int clean_run(struct removal *r, json_t *run, struct err *e)
 {
-	r->run = text_of(run, "id");
+	r->run = json_text(run, "id");
 	json_t *inputs = json_get(run, "inputs");
 	const char *lab = json_object_iter_key(json_object_iter(json_get(inputs, "labs")));
 	lab = lab ? lab : "";
@@ -219,7 +214,7 @@ static int clean_run(struct removal *r, json_t *run, struct err *e)
 	changed |= clean_by_name(r, late_days_of(inputs), lab);
 	changed |= clean_facts(r, json_get(inputs, "facts"));
 	if (changed)
-		json_object_set_new(r->runs, text_of(run, "id"), json_true());
+		json_object_set_new(r->runs, json_text(run, "id"), json_true());
 	redact(r, run, "command");
 	return r->student == PERSON_NONE ? 0 : grade_run_rewrite(&r->t->ledger, run, e);
 }
@@ -235,12 +230,13 @@ static int clean_table(const struct removal *r, const char *select, const char *
 	int rc = rows ? 0 : -1;
 	for (size_t i = 0; rc == 0 && (row = json_array_get(rows, i)); i++) {
 		const json_t *text = semester_own(r->t, json_incref(json_get(row, "text")));
-		bool theirs = json_get(r->renamed, text_of(row, "person")); /* a score from format 2 */
+		bool theirs = json_get(r->renamed, json_text(row, "person")); /* a score from format 2 */
 		if (ledger_parse_member(row, "person"))
-			theirs |= is_theirs(r, json_get(row, "person"), text_of(json_get(row, "person"), "scope"), "");
+			theirs |= is_theirs(r, json_get(row, "person"), json_text(json_get(row, "person"), "scope"), "");
 		redact(r, row, "text");
 		if (theirs || (text && !json_equal(text, json_get(row, "text"))))
-			rc = gradebook_run(book, theirs ? delete : update, SQL_TEXTS(text_of(row, "id"), text_of(row, "text")), e);
+			rc = gradebook_run(book, theirs ? delete : update,
+				SQL_TEXTS(json_text(row, "id"), json_text(row, "text")), e);
 	}
 	return rc;
 }
@@ -316,7 +312,7 @@ static int remove_unused_replays(const struct removal *r, struct err *e)
 	struct file_list folders = file_list_entries(&t->arena, top);
 	int rc = used ? 0 : -1;
 	for (size_t i = 0; i < json_array_size(used); i++)
-		json_object_set_new(set, text_of(json_array_get(used, i), "replays"), json_true());
+		json_object_set_new(set, json_text(json_array_get(used, i), "replays"), json_true());
 	for (size_t i = 0; i < folders.n && rc == 0; i++)
 		if (!json_get(set, folders.path[i]))
 			rc = tree_remove(path_join(&t->arena, top, folders.path[i]), e);
@@ -445,10 +441,10 @@ int student_removal_check(const struct ledger *l, const struct ledger *other, st
 		"WHERE removed NOT NULL", NULL, 0, e), *removal;
 	int rc = removals ? 0 : -1;
 	for (size_t i = 0; rc == 0 && (removal = json_array_get(removals, i)); i++) {
-		json_t *found = gradebook_select(other->book, STILL_THERE, SQL_TEXTS(text_of(removal, "removed")), e);
+		json_t *found = gradebook_select(other->book, STILL_THERE, SQL_TEXTS(json_text(removal, "removed")), e);
 		rc = !found ? -1 : !json_array_size(found) ? 0 : err_set(e, "%s still has a student%s who was removed from %s. "
 			"Remove the student there too with --remove, and merge again", other->folder,
-			text_of(json_array_get(found, 0), "hint"), l->folder);
+			json_text(json_array_get(found, 0), "hint"), l->folder);
 		json_decref(found);
 	}
 	json_decref(removals);

@@ -21,14 +21,9 @@ const char *ledger_json_text(struct arena *a, const json_t *doc)
 	return text;
 }
 
-static const char *text_of(const json_t *row, const char *key)
-{
-	return json_get_string(row, key, "");
-}
-
 bool ledger_parse_member(json_t *row, const char *key)
 {
-	return json_object_set_new(row, key, json_loads(text_of(row, key), JSON_DECODE_ANY | JSON_ALLOW_NUL, NULL)) == 0;
+	return json_object_set_new(row, key, json_loads(json_text(row, key), JSON_DECODE_ANY | JSON_ALLOW_NUL, NULL)) == 0;
 }
 
 json_t *ledger_parse_column(const struct ledger *l, json_t *rows, const char *column, struct err *e)
@@ -50,7 +45,7 @@ json_t *ledger_facts(const struct ledger *l, const char *kind, struct err *e)
 		"value NOT NULL ORDER BY recorded, rowid", SQL_TEXTS(kind), e), "value", e);
 	json_t *facts = rows ? json_object() : NULL, *row;
 	for (size_t i = 0; (row = json_array_get(rows, i)); i++)
-		json_object_set_nocheck(facts, text_of(row, "key"), json_get(row, "value"));
+		json_object_set_nocheck(facts, json_text(row, "key"), json_get(row, "value"));
 	json_decref(rows);
 	return facts;
 }
@@ -92,9 +87,10 @@ static int keep_replays(const struct ledger *l, struct arena *a, const json_t *e
 {
 	const json_t *result;
 	for (size_t i = 0; (result = json_array_get(results, i)); i++)
-		for (size_t k = 0; k < ARRAY_LEN(replay_places) && strcmp(text_of(result, "verdict"), "passed") != 0; k++) {
-			const char *file = arena_printf(a, "%s-%s.html", text_of(entry, "lab"), text_of(result, "test"));
-			const char *from = arena_printf(a, "%s/%s/%s/%s", l->folder, replay_places[k], text_of(entry, "who"), file);
+		for (size_t k = 0; k < ARRAY_LEN(replay_places) && strcmp(json_text(result, "verdict"), "passed") != 0; k++) {
+			const char *file = arena_printf(a, "%s-%s.html", json_text(entry, "lab"), json_text(result, "test"));
+			const char *from = arena_printf(a, "%s/%s/%s/%s", l->folder, replay_places[k], json_text(entry, "who"),
+				file);
 			if (keep_replay(l, a, from, arena_printf(a, "%s/%s/%s", hash, replay_places[k], file), e) != 0)
 				return -1;
 		}
@@ -106,7 +102,8 @@ int ledger_show_replay(const struct ledger *l, const json_t *entry, const char *
 	struct arena a;
 	int rc = 0;
 	arena_init(&a);
-	const char *file = arena_printf(&a, "%s-%s.html", text_of(entry, "lab"), test), *hash = text_of(entry, "replays");
+	const char *file = arena_printf(&a, "%s-%s.html", json_text(entry, "lab"), test);
+	const char *hash = json_text(entry, "replays");
 	for (size_t k = 0; k < ARRAY_LEN(replay_places) && rc == 0; k++)
 		rc = link_file(&a, arena_printf(&a, "%s/" LEDGER_REPLAYS "/%s/%s/%s", l->folder, hash, replay_places[k], file),
 			arena_printf(&a, "%s/%s/%s/%s", l->folder, replay_places[k], name, file), e);
@@ -166,7 +163,7 @@ int ledger_revise(const struct ledger *l, const json_t *entry, struct err *e)
 	arena_init(&a);
 	const char *text = ledger_json_text(&a, json_get(entry, "facts"));
 	int rc = gradebook_run(l->book, "UPDATE ledger SET facts = ?2 WHERE id = ?1 AND facts != ?2",
-		SQL_TEXTS(text_of(entry, "id"), text), e);
+		SQL_TEXTS(json_text(entry, "id"), text), e);
 	arena_done(&a);
 	return rc;
 }
@@ -179,7 +176,7 @@ static const char SETTLE[] =
 
 static int settle_entry(const struct ledger *l, const json_t *entry, struct err *e)
 {
-	const char *who = text_of(entry, "who"), *lab = text_of(entry, "lab");
+	const char *who = json_text(entry, "who"), *lab = json_text(entry, "lab");
 	json_t *results = gradebook_select(l->book, "SELECT test, points, possible, verdict, rule, seen, next, seeds, "
 		"passed, seconds, details FROM grades" OF_LAB " ORDER BY n", SQL_TEXTS(who, lab), e);
 	json_t *notes = gradebook_select(l->book, "SELECT kind, text FROM notes" OF_LAB " ORDER BY rowid",
@@ -192,7 +189,7 @@ static int settle_entry(const struct ledger *l, const json_t *entry, struct err 
 		const char *hash = arena_printf(&a, "%016llx",
 			(unsigned long long)hash_bytes(hash_bytes(0, who, strlen(who)), text, strlen(text)));
 		if (keep_replays(l, &a, entry, results, hash, e) == 0)
-			rc = gradebook_run(l->book, SETTLE, SQL_TEXTS(who, lab, text_of(entry, "id"), text, noted, hash), e);
+			rc = gradebook_run(l->book, SETTLE, SQL_TEXTS(who, lab, json_text(entry, "id"), text, noted, hash), e);
 	}
 	arena_done(&a);
 	json_decref(results);
@@ -225,19 +222,19 @@ json_t *ledger_entries(const struct ledger *l, struct err *e)
 
 static const char *copy_of(struct arena *a, const json_t *row, const char *key)
 {
-	return arena_copy(a, slice_of(text_of(row, key))).s;
+	return arena_copy(a, slice_of(json_text(row, key))).s;
 }
 
 int ledger_results(const struct ledger *l, const json_t *entry, struct arena *a, struct grade **out, struct err *e)
 {
 	json_t *rows = ledger_parse_column(l, gradebook_select(l->book, "SELECT results FROM ledger WHERE id = ?1",
-		SQL_TEXTS(text_of(entry, "id")), e), "results", e);
+		SQL_TEXTS(json_text(entry, "id")), e), "results", e);
 	const json_t *results = json_get(json_array_get(rows, 0), "results"), *r;
 	int n = rows ? (int)json_array_size(results) : -1;
 	*out = arena_alloc(a, (json_array_size(results) + 1) * sizeof **out);
 	for (size_t i = 0; (r = json_array_get(results, i)); i++) {
 		double points = json_number_value(json_get(r, "points"));
-		(*out)[i] = (struct grade){ .who = text_of(entry, "who"), .lab = text_of(entry, "lab"),
+		(*out)[i] = (struct grade){ .who = json_text(entry, "who"), .lab = json_text(entry, "lab"),
 			.test = copy_of(a, r, "test"), .points = points, .earned = points,
 			.of = json_number_value(json_get(r, "possible")), .verdict = copy_of(a, r, "verdict"),
 			.rule = copy_of(a, r, "rule"), .seen = copy_of(a, r, "seen"), .next = copy_of(a, r, "next"),

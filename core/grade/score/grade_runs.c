@@ -6,11 +6,6 @@
 
 #define NEXT_RUN_NUMBER "(SELECT coalesce(max(number), 0) + 1 FROM runs)"
 
-static const char *text_of(const json_t *row, const char *key)
-{
-	return json_get_string(row, key, "");
-}
-
 static const char *user_name(struct arena *a)
 {
 	const struct passwd *user = getpwuid(geteuid());
@@ -23,7 +18,7 @@ int grade_run_begin(struct ledger *l, const char *command, const json_t *inputs,
 	struct arena a;
 	arena_init(&a);
 	json_t *drawn = gradebook_select(l->book, "SELECT lower(hex(randomblob(12))) AS id", NULL, 0, e);
-	snprintf(l->run, sizeof l->run, "%s", text_of(json_array_get(drawn, 0), "id"));
+	snprintf(l->run, sizeof l->run, "%s", json_text(json_array_get(drawn, 0), "id"));
 	int rc = !drawn ? -1 : gradebook_run(l->book, "INSERT INTO runs SELECT ?1, NULL, "
 		"max(julianday('now'), coalesce(max(recorded), 0) + 1e-8), ?2, ?3, ?4, NULL, NULL FROM runs",
 		SQL_TEXTS(l->run, user_name(&a), command, ledger_json_text(&a, inputs)), e);
@@ -77,7 +72,7 @@ static void mark_undone(json_t *runs)
 {
 	json_t *undone_by = json_object();
 	for (size_t i = json_array_size(runs); i-- > 0;) {
-		json_t *run = json_array_get(runs, i), *by = json_get(undone_by, text_of(run, "id"));
+		json_t *run = json_array_get(runs, i), *by = json_get(undone_by, json_text(run, "id"));
 		const json_t *targets = json_get(json_get(run, "inputs"), "undo");
 		json_object_set(run, "undone_by", by);
 		for (size_t k = 0; !by && json_is_string(json_array_get(targets, k)); k++)
@@ -102,7 +97,7 @@ int grade_run_rewrite(const struct ledger *l, const json_t *run, struct err *e)
 	struct arena a;
 	arena_init(&a);
 	int rc = gradebook_run(l->book, "UPDATE runs SET command = ?2, inputs = ?3 WHERE id = ?1",
-		SQL_TEXTS(text_of(run, "id"), text_of(run, "command"), ledger_json_text(&a, json_get(run, "inputs"))), e);
+		SQL_TEXTS(json_text(run, "id"), json_text(run, "command"), ledger_json_text(&a, json_get(run, "inputs"))), e);
 	arena_done(&a);
 	return rc;
 }
