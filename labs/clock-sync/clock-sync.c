@@ -464,6 +464,8 @@ static const struct test tests[] = {
 					"exchange all 30; for 500; exchange all 30" },
 			{ "large-counter", "they exchange timestamps with a counter above 1,000",
 				.script = "ahead n1; tick n1; behind all; tick n1 1100; exchange all 20" }) },
+	{ .id = "hlc-garbage", .title = "malformed requests get error 12", .points = 5, CLUSTER(hlc, 2),
+		.day = { .node = ANY_NODE, .garbage = true, .answered = 100 } },
 	{ .id = "hlc-restart", .title = "timestamps grow across restarts", .points = 5, CLUSTER(hlc, 2),
 		.play = play_script, .phases = PHASES(
 			{ "after-tick", "n1 restarts after its wall clock has jumped back",
@@ -477,8 +479,6 @@ static const struct test tests[] = {
 				.script = "for 30; ahead n1; tear n1; behind n1; start n1; tick n1" },
 			{ "each-write", "n1 crashes after each change to its files", .play = crash_at_each_write,
 				.needs = EXACT_TIME }) },
-	{ .id = "hlc-garbage", .title = "malformed requests get error 12", .points = 5, CLUSTER(hlc, 2),
-		.day = { .node = ANY_NODE, .garbage = true, .answered = 100 } },
 	{ STORMS, .points = 5, CLUSTER(storm, 3), STORM_DAY, .swarm = { SWARM, .variants = variants } },
 	{ 0 },
 };

@@ -971,6 +971,15 @@ static const struct test tests[] = {
 	{ .id = "read-partition", .title = "many kinds of network partition", .points = 10, .nodes = 5, PART(reads),
 		.needs = NEEDS_BITE,
 		.script = "clients 6; rate 20; cut-often 9000; run 9000; wait" },
+	{ .id = "read-progress", .title = "only the majority makes progress", .points = 8, .kind = TEST_LIVENESS,
+		.nodes = 5, PART(reads), .needs = NEEDS_BITE, .phases = PHASES(
+		{ "minority", "the leader and a follower are cut off from three nodes",
+			.script = "clients 3; load 10; a = leader; b = 1 of all-a; split all-ab; rate 15; run here 3000; "
+				"for 10; minority ab 3000; wait; heal; again 1" },
+		{ "old-acks", "a re-elected leader gets replies from its earlier term",
+			.script = "write; for 300; a = leader; b = 1 of all-a; c = all-ab; split c; fill-log a 12; for 50; "
+				"hold b; for 110; pause b; write; alone b; write; for 300; e = leader; star a c-e; reelected a; "
+				"d = 1 of c-e; star a bd; release b; for 10; star a d; minority a 1; heal; resume b; again" }) },
 	{ .id = "read-crash", .title = "nodes crash and restart", .points = 10, .nodes = 3, PART(reads), .phases = PHASES(
 		{ "restarts", "the leader, a follower and then all nodes restart",
 			.script = "clients 6; rate 20; 2 x (run 2500; for 400; a = leader; kill a; for 600; start a; "
@@ -983,15 +992,6 @@ static const struct test tests[] = {
 			.script = "heal; read; 2 x (crash-leader; crash-follower)" },
 		{ "overlap", "the one node that two majorities share has a fault", .needs = EXACT_TIME,
 			.script = KV_PIVOTS }) },
-	{ .id = "read-progress", .title = "only the majority makes progress", .points = 8, .kind = TEST_LIVENESS,
-		.nodes = 5, PART(reads), .needs = NEEDS_BITE, .phases = PHASES(
-		{ "minority", "the leader and a follower are cut off from three nodes",
-			.script = "clients 3; load 10; a = leader; b = 1 of all-a; split all-ab; rate 15; run here 3000; "
-				"for 10; minority ab 3000; wait; heal; again 1" },
-		{ "old-acks", "a re-elected leader gets replies from its earlier term",
-			.script = "write; for 300; a = leader; b = 1 of all-a; c = all-ab; split c; fill-log a 12; for 50; "
-				"hold b; for 110; pause b; write; alone b; write; for 300; e = leader; star a c-e; reelected a; "
-				"d = 1 of c-e; star a bd; release b; for 10; star a d; minority a 1; heal; resume b; again" }) },
 
 	{ .id = "once", .title = "a retried operation runs once", .points = 12, .nodes = 3, WITH_SESSIONS(once),
 		.needs = NEEDS_BITE, .phases = PHASES(

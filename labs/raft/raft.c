@@ -104,6 +104,9 @@ static const struct test tests[] = {
 		.nodes = 3, .play = raft_play_stand, .part = &elect, .needs = ASKS_NOTHING },
 	{ .id = "elect-one", .title = "one stable leader is elected", .points = 3, .kind = TEST_LIVENESS, .nodes = 3, ELECT,
 		.script = "leader; undisturbed 2000" },
+	{ .id = "elect-undisturbed", .title = "a healthy leader keeps its term", .points = 2, .kind = TEST_LIVENESS,
+		.nodes = 5, ELECT, .network = EVEN,
+		.script = "leader; undisturbed 8000" },
 	{ .id = "elect-again", .title = "re-election after partitions", .points = 3, .kind = TEST_LIVENESS, .nodes = 3,
 		ELECT_BITE, .phases = PHASES(
 		{ "isolated", "the leader is isolated, and reconnected",
@@ -120,9 +123,6 @@ static const struct test tests[] = {
 			"leader; heal); a = leader; b = 2 of all-a; alone ab; leader; heal" },
 	{ .id = "elect-no-quorum", .title = "a minority elects no leader", .points = 2, .nodes = 5, ELECT_BITE,
 		.script = "leader; for 300; a = leader; b = 2 of all-a; c = 1 of b; star c b-c; no-leader 3000; heal; leader" },
-	{ .id = "elect-undisturbed", .title = "a healthy leader keeps its term", .points = 2, .kind = TEST_LIVENESS,
-		.nodes = 5, ELECT, .network = EVEN,
-		.script = "leader; undisturbed 8000" },
 	{ .id = "elect-stale-leader", .title = "stale heartbeats are ignored", .points = 2, .kind = TEST_LIVENESS,
 		.nodes = 5, ELECT_BITE, .phases = PHASES(
 		{ "deaf", "an old leader can send, but not receive",
@@ -134,6 +134,21 @@ static const struct test tests[] = {
 		PART(logs), .phases = PHASES(
 		{ "commit", "the leader gets eight commands", .script = "8 x (commit); applied" },
 		{ "follower", "a follower gets a proposal", .script = "a = leader; b = 1 of all-a; refuses b" }) },
+	{ .id = "log-concurrent", .title = "twenty concurrent commands", .points = 2, .kind = TEST_LIVENESS, .nodes = 7,
+		PART(logs), .phases = PHASES(
+		{ "bursts", "the leader gets three bursts of twenty commands", .script = "3 x (commit 20)" },
+		{ "uneven", "followers acknowledge different prefixes, in any order", .needs = EXACT_TIME,
+			.script = "3 x (burst all 25)" }) },
+	{ .id = "log-no-quorum", .title = "a minority's entries stay undecided", .points = 3, .nodes = 5, PART(logs),
+		.needs = NEEDS_BITE, .phases = PHASES(
+		{ "minority", "three of five nodes are isolated",
+			.script = "commit; applied; a = leader; b = 3 of all-a; alone b; 3 x (propose a); stuck 3000" },
+		{ "overwritten", "an entry is overwritten on its leader, but commits later",
+			.script = "c = here-a; d = 1 of b; star d b-d; wins d; propose d; star d a; for 300; star c b-d; "
+				"wins c; heal; commit 3" }) },
+	{ .id = "log-messages", .title = "message cost, busy and idle", .points = 1, .kind = TEST_EFFICIENCY, .nodes = 3,
+		PART(logs),
+		.script = "commit; for 500; cost 20" },
 	{ .id = "log-follower", .title = "followers are disconnected", .points = 2, .nodes = 3, PART(logs),
 		.needs = NEEDS_BITE, .phases = PHASES(
 		{ "one", "two nodes continue without the third",
@@ -160,18 +175,6 @@ static const struct test tests[] = {
 		{ "deposed", "only a deposed leader has a log that can win",
 			.script = "heal; commit; caught-up; a = leader; alone all; propose a; c = 1 of all-a; star c all-ac; "
 				"wins c; b = 2 of all-ac; split ab; leader" }) },
-	{ .id = "log-no-quorum", .title = "a minority's entries stay undecided", .points = 3, .nodes = 5, PART(logs),
-		.needs = NEEDS_BITE, .phases = PHASES(
-		{ "minority", "three of five nodes are isolated",
-			.script = "commit; applied; a = leader; b = 3 of all-a; alone b; 3 x (propose a); stuck 3000" },
-		{ "overwritten", "an entry is overwritten on its leader, but commits later",
-			.script = "c = here-a; d = 1 of b; star d b-d; wins d; propose d; star d a; for 300; star c b-d; "
-				"wins c; heal; commit 3" }) },
-	{ .id = "log-concurrent", .title = "twenty concurrent commands", .points = 2, .kind = TEST_LIVENESS, .nodes = 7,
-		PART(logs), .phases = PHASES(
-		{ "bursts", "the leader gets three bursts of twenty commands", .script = "3 x (commit 20)" },
-		{ "uneven", "followers acknowledge different prefixes, in any order", .needs = EXACT_TIME,
-			.script = "3 x (burst all 25)" }) },
 	{ .id = "log-late", .title = "delayed messages undo nothing", .points = 3, .nodes = 3, PART(logs),
 		.needs = NEEDS_BITE,
 		.script = "4 x (commit; a = leader; b = 1 of all-a; c = 1 of all-ab; alone c; burst b 8; "
@@ -193,9 +196,6 @@ static const struct test tests[] = {
 		.nodes = 5, PART(logs), .needs = NEEDS_BITE,
 		.script = "commit; applied; a = leader; alone all-a; 50 x (propose a 800); for 1000; alone a; commit 50; "
 			"b = leader; alone all; 50 x (propose b 800); for 1000; alone ab; commit 10; leader; alone b; backup a" },
-	{ .id = "log-messages", .title = "message cost, busy and idle", .points = 1, .kind = TEST_EFFICIENCY, .nodes = 3,
-		PART(logs),
-		.script = "commit; for 500; cost 20" },
 	{ .id = "log-bytes", .title = "each entry is sent about once", .points = 1, .kind = TEST_EFFICIENCY, .nodes = 3,
 		PART(logs),
 		.script = "commit; bytes" },
@@ -377,17 +377,6 @@ static const struct test tests[] = {
 			.script = THREE_OF_FOUR "hold b; hold c; 7 x (propose a); for 15; release c; hold c; for 15; deaf c; "
 				"begin-removal d; for 5; release b; hold b; for 15; release c; installs b 150; deaf b; release b; "
 				"for 10; end-removal b" }) },
-	{ .id = "member-unknown", .title = "a follower accepts an unknown leader", .points = 2,
-		.kind = TEST_LIVENESS, .nodes = 5, PART(member), .needs = NEEDS_BITE, .config = THREE, .phases = PHASES(
-		{ "leader", "a member misses two additions, and a new member leads",
-			.script = "m = members; commit 3; caught-up; a = leader; b = 1 of m-a; alone b; add n4; add n5; commit; "
-				"caught-up; kill m-b; heal; commit-with-uninformed b 2; start all; commit; caught-up" },
-		{ "commit", "a follower restarts, unaware that a change has committed", .needs = EXACT_TIME,
-			.script = THREE_OF_FOUR "deaf c; hold b; begin-removal d; for 110; deaf b; release b; for 10; restart b; "
-				"end-removal b" },
-		{ "own-change", "a leader restarts, and meets a node that missed its change", .needs = EXACT_TIME,
-			.script = "start members; commit; caught-up; a = leader; c = 1 of members-a; kill c; remove c; "
-				"kill members; for 100; start ac; for 1000; kill c; start members; commit" }) },
 	{ .id = "member-remove", .title = "changes are refused, and followers removed", .points = 2, .kind = TEST_LIVENESS,
 		.nodes = 4, PART(member), .needs = NEEDS_BITE, .phases = PHASES(
 		{ "malformed", "the leader gets malformed changes, a follower a valid one",
@@ -401,15 +390,6 @@ static const struct test tests[] = {
 		{ "two", "another is removed, and the last two need each other",
 			.script = "remove c; kill c; commit; applied; a = leader; alone all; propose a; stuck 500; heal; "
 				"restart members" }) },
-	{ .id = "member-remove-leader", .title = "the leader is removed and steps down", .points = 2, .kind = TEST_LIVENESS,
-		.nodes = 4, PART(member), .needs = MAY_MISS, .phases = PHASES(
-		{ "step-down", "the leader removes itself, and the others elect another",
-			.script = "commit 3; applied; a = leader; remove a; steps-down a 5000; alone a; for 700; kill a; "
-				"heal; commit 3" },
-		{ "repeated", "an isolated leader is asked twice to remove a member",
-			.script = "b = leader; c = 1 of members-b; kill c; repeated-removal c; remove c" },
-		{ "last-two", "the leader of two restarts with its removal uncommitted",
-			.script = "commit; caught-up; pending-removal" }) },
 	{ .id = "member-one-at-a-time", .title = "an uncommitted change blocks, or is undone", .points = 3, .nodes = 5,
 		PART(member), .needs = NEEDS_BITE, .config = THREE_FOLD_LATE, .phases = PHASES(
 		{ "second-change", "a second change arrives while the first is uncommitted",
@@ -426,6 +406,26 @@ static const struct test tests[] = {
 				"split ac; commit" },
 		{ "catching-up", "a removal arrives while a new member may be catching up",
 			.script = "heal; commit; caught-up; delayed-change" }) },
+	{ .id = "member-unknown", .title = "a follower accepts an unknown leader", .points = 2,
+		.kind = TEST_LIVENESS, .nodes = 5, PART(member), .needs = NEEDS_BITE, .config = THREE, .phases = PHASES(
+		{ "leader", "a member misses two additions, and a new member leads",
+			.script = "m = members; commit 3; caught-up; a = leader; b = 1 of m-a; alone b; add n4; add n5; commit; "
+				"caught-up; kill m-b; heal; commit-with-uninformed b 2; start all; commit; caught-up" },
+		{ "commit", "a follower restarts, unaware that a change has committed", .needs = EXACT_TIME,
+			.script = THREE_OF_FOUR "deaf c; hold b; begin-removal d; for 110; deaf b; release b; for 10; restart b; "
+				"end-removal b" },
+		{ "own-change", "a leader restarts, and meets a node that missed its change", .needs = EXACT_TIME,
+			.script = "start members; commit; caught-up; a = leader; c = 1 of members-a; kill c; remove c; "
+				"kill members; for 100; start ac; for 1000; kill c; start members; commit" }) },
+	{ .id = "member-remove-leader", .title = "the leader is removed and steps down", .points = 2, .kind = TEST_LIVENESS,
+		.nodes = 4, PART(member), .needs = MAY_MISS, .phases = PHASES(
+		{ "step-down", "the leader removes itself, and the others elect another",
+			.script = "commit 3; applied; a = leader; remove a; steps-down a 5000; alone a; for 700; kill a; "
+				"heal; commit 3" },
+		{ "repeated", "an isolated leader is asked twice to remove a member",
+			.script = "b = leader; c = 1 of members-b; kill c; repeated-removal c; remove c" },
+		{ "last-two", "the leader of two restarts with its removal uncommitted",
+			.script = "commit; caught-up; pending-removal" }) },
 
 	{ STORMS, .points = 3, .nodes = 3, RANDOM_FAULTS, .config = FOLD(5),
 		.swarm = { .max_nodes = 5, .variants = variants } },

@@ -520,6 +520,11 @@ static const struct test tests[] = {
 		{ "first-proposal", "a follower crashes while it saves an epoch's first proposal", .needs = EXACT_TIME,
 			.play = zab_crash_in_first_proposal }) },
 
+	{ .id = "observer-quorum", .title = "observers are in no quorum", .points = 8, TWO_OBSERVERS,
+		STORE(observing), .phases = PHASES(
+		{ "minority", "the leader is partitioned with both observers",
+			.script = "o = observers; write; a = leader; split all-ao; ask a; write; read; elected; heal; delivered" },
+		{ "down", "both observers and one voter are down", .script = "kill o; kill leader; write" }) },
 	{ .id = "observer-learn", .title = "observers deliver, and serve local reads", .points = 5, TWO_OBSERVERS,
 		.needs = MAY_MISS,
 		STORE(observing), .phases = PHASES(
@@ -529,11 +534,6 @@ static const struct test tests[] = {
 		{ "isolated", "every node answers local reads while isolated", .script = "local here 1000" },
 		{ "backlog", "two nodes miss 132 sessions, and then all restart",
 			.script = "crowd", .needs = EXACT_TIME }) },
-	{ .id = "observer-quorum", .title = "observers are in no quorum", .points = 8, TWO_OBSERVERS,
-		STORE(observing), .phases = PHASES(
-		{ "minority", "the leader is partitioned with both observers",
-			.script = "o = observers; write; a = leader; split all-ao; ask a; write; read; elected; heal; delivered" },
-		{ "down", "both observers and one voter are down", .script = "kill o; kill leader; write" }) },
 
 	{ STORMS, .points = 7, .nodes = 3, .play = play_store, .check = check, .phases = storm_phases,
 		.swarm = { .variants = other_storms } },

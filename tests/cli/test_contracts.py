@@ -52,6 +52,8 @@ class Contracts(unittest.TestCase):
                 ("Test: `one-garbage`", "Test: `storm`", "an earlier part names `one-garbage`"),
                 ("`one-slow`, `storm`.", "`one-slow`.", "no rule names `storm`"),
                 ("Rules 1 and 2", "Rules 1 and 7", "refers to a rule that does not exist"),
+                ("This passes `one-calm`.", "This passes `one-garbage`.", "`one-slow` of step 2 before `one-garbage`"),
+                ("This passes `one-calm`.", "", "runs `one-calm` of step 4 before `one-slow` of step 2"),
                 ("### Break it\n", f"### Break it\n\n{contracts.HEAD}\n", "outside the contracts")):
             with self.subTest(expected):
                 self.assertIn(expected, "\n".join(problems((TEMPLATE + PART_TWO).replace(old, new), two_calm="two")))

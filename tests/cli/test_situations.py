@@ -106,8 +106,8 @@ class Situations(GradingTest):
             self.assertEqual(*outcomes, plan)
 
     def grade_plan(self, *plan):
-        """The points, verdict and number of seeds of bully-crash, which is the lab's third test."""
-        self.put({"class/ada": {**starter("python"), "election/election.py": self.node("reach", "reach", *plan)}})
+        """The points, verdict and number of seeds of bully-crash, which is the fourth test that has an n4."""
+        self.put({"class/ada": {**starter("python"), "election/election.py": self.node(*["reach"] * 3, *plan)}})
         self.grade("class", "--seed", "7", labs="election")
         return self.query("grades", "SELECT points, verdict, seeds FROM grades WHERE test = 'bully-crash'")[0]
 

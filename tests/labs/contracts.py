@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Checks the form of a lesson's contracts, and that their rules and the lab's tests refer to each other.
+"""Checks the form of a lesson's contracts, that their rules and the lab's tests refer to each other, and that the tests
+come in the order of the steps.
 
 labs/README.md describes the format. A lesson without any `### Contract` section is not checked. Whether a test really
 catches the violation of a rule is for the wrong nodes to show.
@@ -22,6 +23,7 @@ SECTION = re.compile(r"^### (.*?)\n(.*?)(?=^### |\Z)", re.M | re.S)
 ITEM = re.compile(r"^(\d+)\. (.*\n(?:\n* +\S.*\n)*)", re.M)
 TITLE = re.compile(r"\*\*([^*]+)\.\*\* ")
 TESTS = re.compile(r" Tests?: (`[\w-]+`(?:, `[\w-]+`)*)\.$")
+NAME = re.compile(r"(?:`|-t\s+)([\w-]+)(?=`|\s+-)")
 ASSUMPTION = re.compile(r"(Fault model|Assumption)\b")
 REFERENCE = re.compile(r"\b[Rr]ules?\s+(\d+(?:(?:,|\s+and|\s+to)\s+\d+)*)\b")
 
@@ -68,6 +70,18 @@ def problems_of_part(sections):
             yield "has a contract without rules"
 
 
+def problems_of_order(steps, tests):
+    """The lesson screen stops at a part's first failure, so no test may run before one of an earlier step.
+
+    A test belongs to the first step that names it, or else to the last. The screen runs randomized tests last."""
+    items = ITEM.findall(steps)
+    step_of = {name: int(number) for number, text in reversed(items) for name in NAME.findall(text)}
+    order = [(step_of.get(test, len(items)), test) for test in sorted(tests, key=lambda test: test.endswith("storm"))]
+    for (step, test), (next_step, next_test) in zip(order, order[1:]):
+        if step > next_step:
+            yield f"runs `{test}` of step {step} before `{next_test}` of step {next_step}"
+
+
 def problems_of_numbers(guide, rules):
     """A rule keeps its number when it moves, so the numbers need not be in order."""
     for expected, rule in enumerate(sorted(rules), 1):
@@ -80,7 +94,7 @@ def problems_of_numbers(guide, rules):
 
 
 def problems(guide, tests):
-    """`tests` maps each test of the lab to its part. A part such as `storm` needs no section in the lesson."""
+    """`tests` maps each test of the lab, in order, to its part. A part such as `storm` needs no section in the lesson."""
     guide = FENCED.sub("", guide) + "\n"
     if not re.search(r"^### Contract$", guide, re.M):
         return
@@ -88,6 +102,9 @@ def problems(guide, tests):
     for part, text in parts:
         sections = SECTION.findall(text)
         yield from (f"part {part} {problem}" for problem in problems_of_part(sections))
+        owners = {part} | (set(tests.values()) - dict(parts).keys() if part == parts[-1][0] else set())
+        steps, own = dict(sections).get("One way to build it", ""), [test for test in tests if tests[test] in owners]
+        yield from (f"part {part} {problem}" for problem in problems_of_order(steps, own))
         contract = dict(sections).get("Contract", "")
         rules += rules_of(contract)
         tables += contract.count(HEAD)
