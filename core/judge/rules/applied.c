@@ -40,7 +40,7 @@ static const struct wording
 		.claims = { CLAIM_WRONG('a', "refused the command"), CLAIM('b', "applied it") } },
 	odd_promise = { "Reply format: propose_ok has an index and a digest", "the lab's guide, part 2",
 		"{\"type\":\"propose_ok\",\"index\":7,\"digest\":...} with integer values", "{b} replied {x}",
-		"{b} should reply when it applies the entry, because both values are known then",
+		"the digest is the state machine's value right after this command. Does {b} keep it, and reply with it?",
 		.property = "correct replies", .subject = SUBJECT("request", "propose", 'a'),
 		.claims = { CLAIM_WRONG('b', "left out a number") } },
 	bad_promise = { "Correct replies: propose_ok matches the applied entry", PAPER "5.3",

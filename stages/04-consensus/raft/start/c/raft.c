@@ -32,6 +32,14 @@ static void report(struct dlab *d, const struct raft *r)
 	dlab_state(d, body);
 }
 
+/* The state machine: returns the digest after this command. The first digest is 0. */
+int64_t next_digest(int64_t digest, const char *command)
+{
+	for (; command && *command; command++)
+		digest = (digest * 31 + (unsigned char)*command) % 1000000007;
+	return digest;
+}
+
 /* Part 1, step 3: count the votes here. */
 static void on_vote(struct dlab *d, const struct dlab_msg *answer, void *arg)
 {

@@ -30,6 +30,14 @@ func (r *raft) report() {
 		"last_index": len(r.log), "last_term": lastTerm})
 }
 
+// The state machine: returns the digest after this command. The first digest is 0.
+func nextDigest(digest int64, command string) int64 {
+	for _, b := range []byte(command) {
+		digest = (digest*31 + int64(b)) % 1000000007
+	}
+	return digest
+}
+
 func (r *raft) startElectionTimer() {
 	r.n.Timer("election", int64(150+r.n.Random(150)), r.onElectionTimeout)
 }

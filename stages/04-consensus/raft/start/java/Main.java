@@ -28,6 +28,14 @@ public final class Main {
             "last_index", log.size(), "last_term", log.isEmpty() ? 0 : log.get(log.size() - 1).term()));
     }
 
+    /** The state machine: returns the digest after this command. The first digest is 0. */
+    private static long nextDigest(long digest, String command) {
+        for (int i = 0; command != null && i < command.length(); i++) {
+            digest = (digest * 31 + command.charAt(i)) % 1000000007;
+        }
+        return digest;
+    }
+
     private void startElectionTimer() {
         node.timer("election", 150 + node.random(150), this::onElectionTimeout);
     }

@@ -24,6 +24,16 @@ function report() {
   node.state({ role, term, vote, commit, last_index: log.length, last_term: log.at(-1)?.term ?? 0 });
 }
 
+/**
+ * The state machine: returns the digest after this command. The first digest is 0.
+ * @param {number} digest
+ * @param {string | null} command
+ */
+function nextDigest(digest, command) {
+  for (const character of command ?? "") digest = (digest * 31 + character.charCodeAt(0)) % 1000000007;
+  return digest;
+}
+
 function startElectionTimer() {
   node.timer("election", 150 + node.random(150), onElectionTimeout);
 }

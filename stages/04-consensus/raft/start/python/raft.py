@@ -27,6 +27,13 @@ def report():
                 "last_index": len(raft.log), "last_term": raft.log[-1]["term"] if raft.log else 0})
 
 
+def next_digest(digest, command):
+    """The state machine: returns the digest after this command. The first digest is 0."""
+    for byte in (command or "").encode():
+        digest = (digest * 31 + byte) % 1000000007
+    return digest
+
+
 def start_election_timer():
     node.timer("election", 150 + node.random(150), on_election_timeout)
 

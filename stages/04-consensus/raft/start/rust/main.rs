@@ -32,6 +32,12 @@ fn report(node: &mut Node, raft: &Raft) {
     });
 }
 
+/// The state machine: returns the digest after this command. The first digest is 0.
+#[allow(dead_code)] // until part 2
+fn next_digest(digest: i64, command: &str) -> i64 {
+    command.bytes().fold(digest, |digest, byte| (digest * 31 + i64::from(byte)) % 1000000007)
+}
+
 fn start_election_timer(node: &mut Node) {
     let timeout_ms = 150 + node.random(150);
     node.timer("election", timeout_ms, on_election_timeout);
