@@ -670,6 +670,13 @@ static void deliver_stale_tasks(struct play *p)
 	judge(p);
 }
 
+/* With one worker, a shuffle that fetches all pairs at once meets the limit on a message's size. */
+static void index_four_pages(struct play *p)
+{
+	need_answer(p, play_ask(p, 0, "%s", INDEX(4)));
+	judge(p);
+}
+
 /* Jobs wait in line, some of them equal. Each gets time for those ahead of it. */
 static void play_burst(struct play *p)
 {
@@ -713,7 +720,10 @@ static const struct test tests[] = {
 	{ .id = "one-count", .title = "word count on one worker", .points = 8, EACH(2, one),
 		.day = { ASK(COUNT(1), COUNT(3)), .count = 2 } },
 	{ .id = "one-index", .title = "inverted index on one worker", .points = 5, EACH(2, one),
-		.day = { ASK(INDEX(1), INDEX(4)), .count = 2 } },
+		.day = { ASK(INDEX(1), INDEX(2)), .count = 2 },
+		.phases = PHASES(
+			{ "pages", "one page is indexed, and then two", .play = day_play },
+			{ "size-limit", "the pairs of four pages exceed one message", .play = index_four_pages }) },
 	{ .id = "one-garbage", .title = "malformed requests are harmless", .points = 5, EACH(2, one),
 		.day = { ASK(COUNT(1)), .garbage = true } },
 	{ .id = "many-count", .title = "word count on four workers", .points = 15, EACH(5, many),
