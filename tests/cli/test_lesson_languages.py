@@ -195,6 +195,7 @@ class Workspace(Case):
     def test_commonjs_gets_require(self):
         self.create("javascript-commonjs")
         self.assertIn('const { createHmac } = require("node:crypto");', self.dlab("guide pbft --full"))
+        self.assertIn('const { createHmac } = require("node:crypto");', (self.work / "pbft/pbft.js").read_text())
 
     def test_an_older_sdk_copy_is_named(self):
         self.create("c")

@@ -96,10 +96,14 @@ def function(language, name, variables, code):
         f" {{ {{\n{code}\n}} }}"
 
 
-def sort_lines(language, lab):
-    """The lines of the lab's blocks, by the place where they go."""
+def compact(code):
+    return "".join(IMPORT.sub("", code).split())
+
+
+def sort_lines(language, lab, starter):
+    """The lines of the lab's blocks that the starter lacks, by the place where they go."""
     places = {"import": [], "top": [GIVEN.get(lab, {}).get(language, "")], "main": [], "state": [], "handler": []}
-    for block in blocks_of(lab):
+    for block in (block for block in blocks_of(lab) if compact(block[language]) not in compact(starter)):
         place = "top" if re.search("^def ", block["python"], re.M) else "handler"
         for line in block[language].splitlines():
             place = next((to for comment, to in PLACES.items() if line.startswith(f"// {comment}")), place)
@@ -218,15 +222,17 @@ def starts_server(language, folder):
 
 
 def check(language, all_calls):
-    programs = {lab: sort_lines(language, lab) for lab in LESSONS if blocks_of(lab)}
-    for place, lines in sort_calls(language, all_calls).items():
-        programs["echo"][place] += lines
-    files = [STARTERS[language].format(lab=lab, package=lab.replace("-", "_")) for lab in programs]
+    labs = [lab for lab in LESSONS if blocks_of(lab)]
+    files = [STARTERS[language].format(lab=lab, package=lab.replace("-", "_")) for lab in labs]
     with tempfile.TemporaryDirectory() as folder:
         subprocess.run([DLAB, "new", folder, "--lang", language], check=True, stdout=subprocess.DEVNULL)
-        for file, places in zip(files, programs.values()):
-            Path(folder, file).write_text(fill_starter(language, Path(folder, file).read_text(), places))
-        errors = [line for command in commands(language, programs, files) for line in errors_of(command, folder)]
+        for lab, file in zip(labs, files):
+            starter = Path(folder, file).read_text()
+            places = sort_lines(language, lab, starter)
+            for place, lines in sort_calls(language, all_calls).items() if lab == "echo" else ():
+                places[place] += lines
+            Path(folder, file).write_text(fill_starter(language, starter, places))
+        errors = [line for command in commands(language, labs, files) for line in errors_of(command, folder)]
         tally.check(f"{language}: the command in `sockets` starts the server", starts_server(language, folder))
     blocks = sum(len(blocks_of(lab)) for lab in LESSONS)
     tally.check(f"{language}: {blocks} blocks, {len(all_calls)} calls", not errors, "\n".join(errors))

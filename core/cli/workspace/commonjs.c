@@ -37,6 +37,8 @@ static void convert_line(struct buf *out, const char *line, bool *is_strict)
 		sscanf(line, "import %63s from \"%63[^\"]", name, from) == 2) {
 		buf_printf(out, "%sconst %s = require(\"%s\");\n", *is_strict ? "" : "\"use strict\";\n\n", name, from);
 		*is_strict = true;
+	} else if (sscanf(line, "import {%63[^}]} from \"%63[^\"]", name, from) == 2) {
+		buf_printf(out, "const {%s} = require(\"%s\");\n", name, from);
 	} else if (strncmp(line, "export {", strlen("export {")) == 0) {
 		buf_printf(out, "module.exports = %s\n", line + strlen("export "));
 	} else {
