@@ -137,6 +137,27 @@ static void judge_end(struct play *p)
 	need_lists(p, &v);
 }
 
+/* --- a crash that only gossip reveals in time --- */
+
+/* A member that has just probed a node may not probe it again until the end of its next pass. */
+static void crash_most_probed(struct play *p, void *arg)
+{
+	int probes[NODES_MAX] = { 0 }, victim = 1;
+	(void)arg;
+	FOR_EVENTS(e, p, 0, EVENT_SEND, NULL)
+		if (lane_is_node(play_lanes(p), e->src) && lane_is_node(play_lanes(p), e->dst) &&
+			!trace_request(play_trace(p), e))
+			probes[e->dst]++;
+	for (int node = 2; node < play_nodes(p); node++)
+		victim = probes[node] > probes[victim] ? node : victim;
+	play_fault(p, (struct fault){ .kind = FAULT_KILL, .from = lane_bit(victim) });
+}
+
+static void schedule_crash(struct play *p)
+{
+	play_at(p, 5 * PERIOD_MS, crash_most_probed, NULL);
+}
+
 /* --- a second crash, during the suspicion that follows the first --- */
 
 enum { ACCUSERS = 2, ACCUSERS_CRASH_MS = 2600, ACCUSERS_DOWN_MS = 6400 };
@@ -308,7 +329,9 @@ static const struct test tests[] = {
 	{ .id = "gossip-16", .title = "one of 16 nodes crashes", .points = 5, SWIM(gossip, 16),
 		.day = { .ms = 10000, .weather = "1s kill n?", FEW } },
 	{ .id = "gossip-32", .title = "one of 32 nodes crashes", .points = 10, SWIM(gossip, 32),
-		.day = { .ms = 12000, .weather = "1s kill n?", FEW } },
+		.day = { .ms = 12000, FEW }, .phases = PHASES(
+		{ "victim", "the node that gets the most probes is set to crash", .play = schedule_crash },
+		{ "crash", "one node crashes after 1 s", .play = day_play }) },
 	{ .id = "indirect-cut", .title = "a link between two nodes fails", .points = 10, SWIM(indirect, 5),
 		.day = { .ms = 6000, .weather = "cut n2 | n3; 3s cut n2 | n4" } },
 	{ .id = "suspect-pause", .title = "a paused node refutes suspicion", .points = 10, SWIM(suspect, 5),

@@ -82,6 +82,7 @@ static void run_once(struct sum *s, const struct plan *plan)
 	part.poll_ms = plan->nodes < LARGE ? POLL_MS : POLL_LARGE_MS;
 	test.part = &part;
 	test.nodes = plan->nodes;
+	test.phases = NULL;
 	test.day.weather = buf_cstr(&weather);
 	test.day.per_node_s = 0; /* a figure here, and no bound */
 	struct err e = { "" };
