@@ -94,7 +94,7 @@ def problems_of_numbers(guide, rules):
 
 
 def problems(guide, tests):
-    """`tests` maps each test of the lab, in order, to its part. A part such as `storm` needs no section in the lesson."""
+    """`tests` maps each test, in order, to its part. A part such as `storm` needs no section in the lesson."""
     guide = FENCED.sub("", guide) + "\n"
     if not re.search(r"^### Contract$", guide, re.M):
         return
@@ -103,7 +103,8 @@ def problems(guide, tests):
         sections = SECTION.findall(text)
         yield from (f"part {part} {problem}" for problem in problems_of_part(sections))
         owners = {part} | (set(tests.values()) - dict(parts).keys() if part == parts[-1][0] else set())
-        steps, own = dict(sections).get("One way to build it", ""), [test for test in tests if tests[test] in owners]
+        steps = dict(sections).get("One way to build it", "")
+        own = [test for test in tests if tests[test] in owners]
         yield from (f"part {part} {problem}" for problem in problems_of_order(steps, own))
         contract = dict(sections).get("Contract", "")
         rules += rules_of(contract)

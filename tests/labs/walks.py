@@ -1,10 +1,11 @@
 #!/usr/bin/env python3
-"""Checks that a node which follows a lesson's steps passes, part by part.
+"""Checks that a node which follows a lesson's steps passes, part by part, and that it needs each part.
 
 A walk is one patch for each part, solutions/LAB/walk/N-PART.patch, starting from the Python starter. Each main-path lab
 has one. The node after a part must pass that part's tests and, with DLAB_SOAK=1 or --seeds, those of all earlier parts.
-Tests without a part of the lesson count as the last part's. The electives' walks are in tests/walks. They are not
-written for learners, and run only when they are named.
+Tests without a part of the lesson count as the last part's. The node before a part must fail one of its tests with
+seed 1 and, with DLAB_SOAK=1 or --seeds, with most seeds. The electives' walks are in tests/walks. They are not written
+for learners, and run only when they are named.
 
 To change a walk, --unpack it into one file for each part, edit those, and --pack them again:
 
@@ -27,7 +28,16 @@ from harness import tally
 from job import Job
 from lab import DLAB, ROOT, Lab
 
-SOAK_SEEDS, QUICK_STORMS = 10, 3
+SOAK_SEEDS, QUICK_STORMS, SCREEN_STORMS = 10, 3, 50
+# The parts that the node before them may pass, and why.
+NO_NEW_CODE = {
+    ("echo", "line"): "it rebuilds what the SDK does, and a test cannot tell which of the two reads the lines",
+    ("unique-ids", "clock"): "it shows why a clock cannot replace the saved number of part 2",
+    ("quorum", "cut"): "it measures availability; a node may stay silent instead of replying with an error",
+    ("pbft", "traitor"): "it attacks the checks of the earlier parts, and adds no mechanism",
+    ("three-phase-commit", "partition"): "it shows a failure that the protocol cannot prevent",
+    ("generals", "bound"): "it shows a failure that no protocol can prevent",
+}
 
 
 def folder_of(lab):
@@ -91,6 +101,38 @@ def play(lab, program, tests, seeds):
     return None
 
 
+def failing_seeds(lab, program, tests, seeds):
+    """The seeds with which the node fails one of the tests. For a randomized test, each stands for a block of runs."""
+    environment = {**os.environ, "DLAB_RERUN": "0", "DLAB_CONFIRM": "0"}
+
+    def fails(test, seed):
+        runs = SCREEN_STORMS if test.endswith("storm") else 1
+        job = lab.grade("walk", ["python3", program], "-t", test, "--seed", str((seed - 1) * runs + 1),
+                        "--seeds", str(runs), "-x", cwd=program.parents[1], env=environment)
+        return any(run["verdict"] == "failed" for run in job.runs)
+
+    tests = sorted(tests, key=lambda test: test.endswith("storm"))
+    for seed in range(1, seeds + 1):
+        if failed := next((test for test in tests if fails(test, seed)), None):
+            tests.sort(key=lambda test: test != failed)  # it will probably fail with the next seed too
+            yield seed
+
+
+def check_needs(lab, nodes, program, options):
+    """Runs the node before each part, first the starter, on that part's tests."""
+    seeds = options.seeds or 1
+    for number, (step, source) in enumerate(zip(nodes, ["".join(base_of(lab)), *nodes.values()]), 1):
+        part = step.split("-", 1)[1]
+        if options.test or (options.part and number not in options.part) or (lab.id, part) in NO_NEW_CODE:
+            continue
+        program.write_text(source)
+        tests = [test["id"] for test in lab.tests if test["part"] == part]
+        failed = list(failing_seeds(lab, program, tests, seeds))
+        is_needed = 1 in failed and len(failed) > seeds / 2
+        yield (f"the node before part {step} fails it with {len(failed)} of {seeds} seeds",
+               None if is_needed else f"it must fail with seed 1 and most others, but fails with {failed}")
+
+
 def check_parts(lab, nodes, program, options):
     tests = []
     for number, (step, source) in enumerate(nodes.items(), 1):
@@ -118,6 +160,7 @@ def check(lab, nodes, program, options):
         job = Job(["flake8", "--config", ROOT / ".flake8", "--extend-ignore=E401,E402", program])
         yield "the finished node passes the linter", job.text if job.status else None
     if not options.pack:
+        yield from check_needs(lab, nodes, program, options)
         yield from check_parts(lab, nodes, program, options)
 
 
