@@ -687,13 +687,13 @@ static const struct test tests[] = {
 		.play = play_with_strict_replies, .phases = PHASES(
 		{ "small", "lookups among one to three nodes", .script = "start_small" },
 		{ "sixteen", "60 lookups among 16 nodes", .script = "join all; lookups 60; tables" }) },
-	{ .id = "lookup-64", .title = "O(log n) hops and contacts", .points = 15, STATIC(lookup, 64),
-		.play = play_script, .script = "join all; lookups 100; tables" },
 	{ .id = "lookup-crash", .title = "lookups pass crashed contacts", .points = 10, STATIC(lookup, 16),
 		.play = play_script, .phases = PHASES(
 		{ "crash", "60 lookups after three of 16 nodes have crashed", .script = "join all; crash 3; lookups 60" },
 		{ "concurrent", "one node runs 20 lookups concurrently, twice", .script = "concurrent_lookups 20",
 			.needs = EXACT_TIME }) },
+	{ .id = "lookup-64", .title = "O(log n) hops and contacts", .points = 15, STATIC(lookup, 64),
+		.play = play_script, .script = "join all; lookups 100; tables" },
 	{ .id = "store-get", .title = "values are stored at k nodes", .points = 10, STATIC(store, 16),
 		.play = play_script, .phases = PHASES(
 		{ "far", "a value is read through nodes that know none of its holders",
