@@ -148,5 +148,9 @@ class Sixth(Fifth):
     commit = "cf7e458c"
 
 
+class Seventh(Sixth):
+    commit = "1f8711c4"
+
+
 if __name__ == "__main__":
     main()
