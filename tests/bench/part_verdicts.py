@@ -1,4 +1,4 @@
-"""Against release 0.5.0: the time from command to finished verdict over the main path's wrong nodes, that of the
+"""Against release 0.6.0: the time from command to finished verdict over the main path's wrong nodes, that of the
 simulator's steps, and that of a full pass of raft and pbft. It takes every 20th wrong node, or all with BENCH_FULL=1.
 BENCH_BASELINE names a built tree of that release; without it, one is built."""
 import json
@@ -15,8 +15,8 @@ from timing import DLAB, ROOT, TINY, c_node, chosen_labs, on_two_cores, time_tes
 sys.path.insert(0, str(ROOT / "tests/labs"))
 import recorded_seeds
 
-BASELINE = "cf7e458c"
-VERDICT_GOAL, STEP_GOAL, FULL_PASS_GOAL = 1.1, 1.05, 1.05
+BASELINE = "1f8711c4"
+VERDICT_GOAL, STEP_GOAL, FULL_PASS_GOAL = 1.05, 1.05, 1.05
 SLICES, STEPS = (2, 50) if TINY else (20, 15000)
 ROUNDS = 1 if TINY else 3
 
