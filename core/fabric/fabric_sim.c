@@ -395,15 +395,24 @@ static bool wrote_after_done(struct fabric *f, int node)
 	return true;
 }
 
+void sim_begin_step(struct fabric *f, int node)
+{
+	bool is_starting = f->own[node].vtime && f->router.node[node].phase == NODE_INIT;
+	f->step_sent_ns[node] = 0;
+	if (!f->writes[node])
+		return;
+	if (is_starting || f->write_crash[node]) /* a placeholder would make one save count as two writes */
+		writes_start(f->writes[node]);
+	else
+		writes_step(f->writes[node]);
+}
+
 static void step(struct fabric *f, int node, struct slice line)
 {
 	struct child *c = &f->child[node];
 	if (!f->own[node].vtime && wrote_after_done(f, node))
 		return;
-	if (f->writes[node] && f->write_crash[node]) /* a placeholder would make one save count as two writes */
-		writes_start(f->writes[node]);
-	else if (f->writes[node])
-		writes_step(f->writes[node]);
+	sim_begin_step(f, node);
 	if (f->own[node].vtime) {
 		own_wake(f, node, line);
 		return;
@@ -644,9 +653,11 @@ static void sim_watch_writes(struct fabric *f, lane_set nodes)
 		}
 }
 
+/* A message that left at an earlier instant may have arrived, so the writes before it must stay. */
 static bool sim_wrote_several(struct fabric *f, int node)
 {
-	return f->writes[node] && writes_several(f->writes[node]);
+	bool has_sent = f->step_sent_ns[node] && f->step_sent_ns[node] < f->now;
+	return f->writes[node] && !has_sent && writes_several(f->writes[node]);
 }
 
 static enum note_type sim_tear(struct fabric *f, int node, struct buf *what)

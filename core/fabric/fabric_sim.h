@@ -28,6 +28,7 @@ struct own {
 	int64_t lines, second; /* how much it has written in this second */
 	bool doubted;          /* it was told that it may not repeat itself */
 	bool holds_output;     /* it ran ahead and wrote a line that is not due yet */
+	bool is_in_step;       /* it has run since it was last quiet */
 };
 
 struct fabric {
@@ -42,6 +43,7 @@ struct fabric {
 	int64_t start_waited_ns;      /* of the first node's init limit, what own_find_manner has used up */
 	bool hung;                    /* a node timed out, and next() has not reported it yet */
 	struct writes *writes[NODES_MAX]; /* owned; NULL: nobody asked for it */
+	int64_t step_sent_ns[NODES_MAX];  /* in virtual time: when the node's last step first sent a message; 0: never */
 	struct disk *disk[NODES_MAX];     /* owned; see sim_disk */
 	struct write_crash *write_crash[NODES_MAX]; /* owned; NULL: that fault is not set */
 	bool counts_writes;               /* for that fault, of the node that runs in virtual time now */
@@ -67,6 +69,8 @@ struct fabric {
 /* --- of every node: fabric_sim.c --- */
 
 void sim_set_init_pending(struct fabric *, int node, bool pending);
+/* The node's earlier file writes can no longer be taken back (writes.h). */
+void sim_begin_step(struct fabric *, int node);
 /* Reads until the node says done, ends, floods or takes too long. */
 void sim_read_step(struct fabric *, int node);
 /* Takes only the complete lines that were read already. */

@@ -3,7 +3,8 @@
  *
  * That is found out once, at the first start; all nodes are then started anew, in virtual time of their own
  * (vtime.h). Such a node takes part by its clock: it runs until somebody else is due, and every line that it
- * writes has the time at which it wrote it. */
+ * writes has the time at which it wrote it. Its step begins when it wakes or gets an input, and ends when all of its
+ * threads wait. It may still owe a reply or a report then, since a thread can sleep. */
 #include "disk.h"
 #include "fabric_sim.h"
 
@@ -82,14 +83,28 @@ void own_stir(struct fabric *f, int node)
 	f->own[node].wake = its_now > f->now ? its_now : f->now;
 }
 
+static void run(struct fabric *f, int node, int64_t horizon, int64_t until_ns);
+
+/* Held messages arrive at one instant, and can fill the pipe before the node has had a turn. It then runs ahead. */
 void own_wake(struct fabric *f, int node, struct slice line)
 {
-	struct child *c = &f->child[node];
-	if (child_write(c, line.s, line.n) != 0 && errno != EPIPE) {
-		sim_end_node(f, node, EXIT_NOT_READING);
-		return;
+	enum { CATCH_UP_NS = 100000000 };
+	struct own *own = &f->own[node];
+	struct buf copy = BUF_EMPTY;
+	while (own->vtime && child_write(&f->child[node], line.s, line.n) != 0 && errno != EPIPE) {
+		if (!copy.n) { /* the router reuses the line's buffer */
+			buf_slice(&copy, line);
+			line = buf_as_slice(&copy);
+			own->is_in_step = true;
+		}
+		if (own->is_in_step && vtime_now(own->vtime) < f->now + CATCH_UP_NS)
+			run(f, node, (vtime_now(own->vtime) > f->now ? vtime_now(own->vtime) : f->now) + NS_PER_MS, f->now);
+		else
+			sim_end_node(f, node, EXIT_NOT_READING);
 	}
-	own_stir(f, node);
+	buf_done(&copy);
+	if (own->vtime)
+		own_stir(f, node);
 }
 
 /* As if it had been started so. What its first life has done to its folder is undone, and its init said again. */
@@ -139,7 +154,10 @@ static void take_message(struct fabric *f, int node, struct slice line)
 {
 	const struct route_node *n = &f->router.node[node];
 	bool was_installing = n->phase == NODE_INIT && n->incarnation == 1;
+	uint64_t messages = f->router.messages;
 	router_line(&f->router, f->now, node, line);
+	if (f->router.messages != messages && !f->step_sent_ns[node])
+		f->step_sent_ns[node] = f->now;
 	if (was_installing && n->phase != NODE_INIT && f->disk[node] && is_server_node(f->cluster.argv))
 		disk_sync_all(f->disk[node]);
 }
@@ -151,7 +169,8 @@ static void take_lines(struct fabric *f, int node)
 	struct slice line;
 	enum line_kind kind;
 	if (own->second != f->now / NS_PER_S)
-		*own = (struct own){ .vtime = own->vtime, .wake = own->wake, .second = f->now / NS_PER_S, .doubted = own->doubted };
+		own->lines = 0;
+	own->second = f->now / NS_PER_S;
 	while ((kind = line_next(&c->out_buf, cluster_line_max(&f->cluster), false, &line)) != LINE_NONE) {
 		if (f->cluster.kind == CLUSTER_SOCKETS) {
 			router_log(&f->router, f->now, node, line);
@@ -252,8 +271,11 @@ static void run(struct fabric *f, int node, int64_t horizon, int64_t until_ns)
 		horizon = f->now + SOCKETS_TURN_NS;
 	if (horizon < f->now + LEAST_TURN_NS)
 		horizon = f->now + LEAST_TURN_NS;
+	if (!own->is_in_step)
+		sim_begin_step(f, node);
 	write_crash_before_run(f, node);
 	enum vtime_state state = run_ahead(f, node, horizon);
+	own->is_in_step = state != VTIME_QUIET;
 	if (own->holds_output) {
 		own->wake = vtime_said(own->vtime);
 		return;
