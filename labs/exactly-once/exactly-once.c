@@ -631,7 +631,7 @@ static void play_incarnations(struct play *p)
 static void watch_server_saves(struct play *p)
 {
 	const char *faults = play_test(p)->day.weather;
-	if (faults && strstr(faults, EVERY_STEP) && play_supports(p, EXACT_STEPS, "a crash between two saves"))
+	if (faults && strstr(faults, EVERY_STEP) && play_supports(p, EXACT_TIME, "a crash between two saves"))
 		play_watch_saves(p, lane_bit(SERVER));
 }
 

@@ -174,7 +174,8 @@ static uint64_t first_store(struct play *p, const struct op *put)
 {
 	for (uint64_t seq = put->call_seq; seq < put->return_seq; seq++) {
 		const struct event *e = trace_at(play_trace(p), seq);
-		if (e->kind == EVENT_SEND && e->src == put->node && !event_is(p, e, "find_node") && !event_is(p, e, "ping"))
+		if (e->kind == EVENT_SEND && e->src == put->node && !event_is(p, e, "find_node") && !event_is(p, e, "ping") &&
+			!message_is_empty(p, e))
 			return seq;
 	}
 	return put->return_seq;
@@ -185,7 +186,7 @@ int kad_skipped_candidate(struct play *p, const struct op *put, lane_set holders
 	const struct overlay *o = kad_overlay(p);
 	struct transcript t = read_transcript(p, put, first_store(p, put));
 	lane_set skipped = (live_candidates(p, put, &t) | (t.replied & o->members & ~o->crashed)) & ~holders;
-	if (!skipped || !play_supports(p, EXACT_STEPS, "the check that a put uses its closest candidates") ||
+	if (!skipped || !play_supports(p, EXACT_STEPS, "the check that a put uses its closest candidates (rule 16)") ||
 		!is_undisturbed(p, put, &t))
 		return -1;
 	int node = kad_closest(p, skipped, t.target);

@@ -87,7 +87,10 @@ static void need_closest_contacts(struct play *p, const struct event *reply, lan
 {
 	const struct overlay *o = kad_overlay(p);
 	lane_set omitted = o->table[reply->src].kept & ~o->crashed & ~named & ~lane_bit(reply->dst);
-	int target = omitted && play_supports(p, EXACT_STEPS, "the check that a reply has the closest contacts") ?
+	const struct event *query = omitted ? trace_request(play_trace(p), reply) : NULL;
+	if (query && !play_steps_are_exact(p) && query->seq < o->table[reply->src].inspect->return_seq)
+		return; /* a thread may have built this reply before the table had that contact */
+	int target = omitted && play_supports(p, EXACT_TIME, "the check that a reply has the closest contacts") ?
 		target_of(p, reply) : -1;
 	if (target < 0)
 		return;
@@ -145,7 +148,8 @@ static void on_arrival(struct play *p, const struct event *e)
 		kad_note_heard(p, e->dst, e->src, e->seq);
 	if (!(o->members & lane_bit(e->dst)))
 		o->table[e->dst].named |= lane_bit(e->src) |
-			(is_query ? 0 : event_is(p, sent, "find_node_ok") ? read_contacts(p, sent) : scene_all(p));
+			(event_is(p, sent, "find_node_ok") ? read_contacts(p, sent) :
+				is_query || message_is_empty(p, sent) ? 0 : scene_all(p));
 }
 
 /* After its join, a node may have learned of any node that has joined. */

@@ -938,12 +938,12 @@ static const struct test tests[] = {
 	{ .id = "epoch-restart", .title = "brokers crash and restart", .points = 6, IN(epoch),
 		.phases = PHASES(
 			{ "first-save", "brokers crash at each file write, from an empty log", .play = crash_in_first_save,
-				.needs = EXACT_STEPS },
+				.needs = EXACT_TIME },
 			{ "all", "all crash after an acknowledgement; followers return", .play = restart_all },
 			{ "late-join", "a cas arrives 7 s after its leader has restarted",
 				.play = delay_join, .n = LEADER_RESTARTS, .needs = EXACT_TIME },
 			{ "two-saves", "the leader crashes while it saves a message",
-				.play = crash_between_saves, .needs = EXACT_STEPS }) },
+				.play = crash_between_saves, .needs = EXACT_TIME }) },
 	{ .id = "epoch-diverge", .title = "an isolated leader returns", .points = 8, IN(epoch),
 		.phases = PHASES(
 			{ "isolated", "an isolated leader appends, leads again and restarts", .play = diverge },

@@ -1,5 +1,6 @@
 #include "pbft_view_changes.h"
 
+#include "need_field.h"
 #include "parts/bft.h"
 #include "pbft_certificates.h"
 #include "pbft_history.h"
@@ -101,6 +102,8 @@ static void note_received(struct checker *c, const struct event *e)
 	bool is_vote = slice_is(type, "prepare") || slice_is(type, "commit") || slice_is(type, "pre_prepare") ||
 		slice_is(type, "view_change") || slice_is(type, "checkpoint");
 	struct event sent = { .text = trace_body(t, e) };
+	if (message_is_empty(c->p, e))
+		return;
 	if (slice_is(type, "commit") && !bft_is_correct(c->p, e->src))
 		add_commit(c, e, &sent);
 	if (!is_vote && !slice_is(type, "new_view"))
@@ -256,7 +259,7 @@ void pbft_need_view_changes(struct play *p)
 {
 	struct checker c = { .p = p, .unseen = !play_test(p)->treason.ways ? play_traitors(p) : 0 };
 	struct slice previous = SLICE("");
-	if (!play_supports(p, EXACT_STEPS, "the checks of each view_change") ||
+	if (!play_supports(p, EXACT_TIME, "the checks of each view_change") ||
 		!play_test(p)->treason.signs || lane_set_count(play_traitors(p)) > bft_quorum(p) / 2)
 		return;
 	for (uint64_t seq = 1; seq <= trace_count(play_trace(p)); seq++) {

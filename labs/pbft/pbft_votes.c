@@ -321,7 +321,7 @@ static void need_right_time(struct play *p, const struct talk *t, const struct e
 	bool commits = slice_is(w.type, "commit"), answers = e->kind == EVENT_REPLY && slice_is(w.type, "add_ok");
 	/* Threads may send in another order than they have decided. */
 	if ((commits || slice_is(w.type, "prepare")) && left && left->t_ns < e->t_ns && w.view < bft_int(left, "view") &&
-		play_supports(p, EXACT_STEPS, "the check for votes in an abandoned view"))
+		play_supports(p, EXACT_STEPS, "the check for votes in an abandoned view (rule 22)"))
 		FAIL_AS(p, &left_view, .at = { e->seq, left->seq }, .n = { w.view, w.number },
 			.text = { play_quote(p, w.type) });
 	if (!commits && !answers)

@@ -728,12 +728,12 @@ static const struct test tests[] = {
 			.weather = "300ms kill n1 for 200ms; 1s kill n2 for 200ms; 1700ms kill n3 for 200ms; 2400ms kill n1 for 200ms" },
 		.play = play_script, .phases = PHASES(
 		{ "first-save", "a coordinator crashes in its first put, and puts again", .play = quorum_crash_in_first_put,
-			.slot = AFTER_BEGIN, .needs = EXACT_STEPS },
+			.slot = AFTER_BEGIN, .needs = EXACT_TIME },
 		{ "quorum-crash", "both nodes that have acknowledged ten puts crash",
 			.script = "kill n3; new n1 10; kill n1 n2; start n2 n3; get 10; start n1", .slot = AFTER_BEGIN },
 		{ "load", "replicas crash in turn under load", .play = day_play },
 		{ "torn-saves", "a replica or the coordinator crashes between two saves", .play = tear_saves,
-			.slot = BEFORE_JUDGE, .needs = EXACT_STEPS }) },
+			.slot = BEFORE_JUDGE, .needs = EXACT_TIME }) },
 	{ .id = "handoff-down", .title = "writes succeed while a replica is down", .points = 10,
 		SCRIPT(handoff, 5), NRW(3, 2, 3), .limit_ms = 240000, .phases = PHASES(
 		{ "no-fallbacks", "both fallback nodes are down",

@@ -896,7 +896,7 @@ static void play_script(struct play *p)
 	play_set_data(p, w);
 	play_phases(p, words);
 	kv_end(p);
-	play_for(p, 0); /* what ended the play may stand in the midst of a handler's words */
+	raft_await_reports(p);
 	raft_end(&w->raft, p);
 	kv_judge(p);
 }
@@ -1045,7 +1045,7 @@ static const struct test tests[] = {
 		{ "known-sessions", "a snapshot updates sessions that the follower knows",
 			.script = "remember; for 300; a = leader; b = 1 of all-a; alone b; remember-next; write; "
 				"load here 45; alone all-ab; write; kill a; heal; read; repeat; read; start a" },
-		{ "torn-write", "a leader crashes after the first file write of a compaction", .needs = EXACT_STEPS,
+		{ "torn-write", "a leader crashes after the first file write of a compaction", .needs = EXACT_TIME,
 			.script = "for 500; a = leader; b = 1 of all-a; kill b; until-compacted a; remember; "
 				"tear-compaction a; kill all-ab; start b; write; repeat; read" },
 		{ "overlap", "the one node that two majorities share has a fault", .needs = EXACT_TIME,

@@ -232,7 +232,7 @@ static const struct test tests[] = {
 			.script = "2 x (commit; applied; forgotten-vote 1; heal)" },
 		{ "held-request", "the first candidate's requests arrive after such restarts",
 			.script = "commit; applied; held-vote; heal; commit; applied; held-vote 1; heal; commit; applied" },
-		{ "torn-write", "a new candidate crashes after its first file write", .needs = EXACT_STEPS,
+		{ "torn-write", "a new candidate crashes after its first file write", .needs = EXACT_TIME,
 			.script = "torn-vote" },
 		{ "torn-grant", "a voter crashes after each file write of its vote", .needs = EXACT_TIME,
 			.play = raft_crash_votes },
@@ -252,7 +252,7 @@ static const struct test tests[] = {
 		{ "long", "40 entries replace 36",
 			.script = "a = leader; alone a; 36 x (propose a); 2 x (commit 20); heal; caught-up; restart a; "
 				"commit; caught-up" },
-		{ "rejection", "a follower crashes after it has found a conflict", .needs = EXACT_STEPS,
+		{ "rejection", "a follower crashes after it has found a conflict", .needs = EXACT_TIME,
 			.script = "a = leader; b = 1 of all-a; c = all-ab; alone c; 2 x (propose a); for 110; kill ab; heal; "
 				"commit 2; applied; d = leader; restart d; commit; crash-rejections b" }) },
 	{ .id = "persist-figure-8", .title = "Figure 8: entries from earlier terms", .points = 3, .nodes = 5, PART(persist),
@@ -273,8 +273,11 @@ static const struct test tests[] = {
 		.needs = NEEDS_BITE,
 		.script = "commit; churn 6000" },
 	{ .id = "persist-churn-lossy", .title = "crashes, partitions and loss under load", .points = 2, .nodes = 5,
-		PART(persist), .needs = NEEDS_BITE, .network = LOSSY,
-		.script = "commit; churn 6000" },
+		PART(persist), .needs = NEEDS_BITE, .network = LOSSY, .phases = PHASES(
+		{ "churn", "nodes crash and are isolated for 6 s", .script = "commit; churn 6000" },
+		{ "stale-entries", "a majority needs an old leader with stale entries", .needs = EXACT_TIME,
+			.script = "for 600; heal; start all; 2 x (commit; caught-up; a = leader; alone a; 8 x (propose a); "
+				"commit; b = leader; c = 1 of all-ab; star b c; 2 x (propose b); for 20; star b ac; for 200; heal)" }) },
 
 	{ .id = "snap-bounded", .title = "disk usage stays bounded", .points = 3, .kind = TEST_EFFICIENCY, .nodes = 3,
 		PART(snap), .config = FOLD(20), .phases = PHASES(
@@ -351,7 +354,7 @@ static const struct test tests[] = {
 		{ "resent", "a follower compacts entries that the leader sends again",
 			.script = "heal; a = leader; b = 1 of all-a; c = all-ab; 8 x (commit; alone b; commit; heal; "
 				"for 200; 3 x (commit); mute b; commit; for 200; alone c; commit; heal; for 200)" },
-		{ "torn-write", "leaders crash after the first file write of a compaction", .needs = EXACT_STEPS,
+		{ "torn-write", "leaders crash after the first file write of a compaction", .needs = EXACT_TIME,
 			.script = "torn-snapshots 8" },
 		{ "overlap", "the one node that two majorities share has a fault", .needs = EXACT_TIME,
 			.script = "pivot 6" },

@@ -2,6 +2,7 @@
 #include "raft_steps.h"
 
 #include "field.h"
+#include "need_field.h"
 #include "kit.h"
 #include "parts/write_crash.h"
 #include "query.h"
@@ -448,13 +449,24 @@ static void need_one_leader(struct play *p, lane_set set, int64_t limit_ms)
 		FAIL_ALL(p, set, &two_lead, .n = { limit_ms / 1000 });
 }
 
+/* Where the messages are the learner's own, any that is not empty may have it under another name. */
+static bool may_have_term(struct play *p, const struct event *e)
+{
+	const struct raft_proof *proof = &raft_world(p)->raft.proof;
+	return report_number(trace_body(play_trace(p), e), "term") > 0 || trace_request(play_trace(p), e) ||
+		(!proof->has_granted && !message_is_empty(p, e));
+}
+
 /* The old leader reaches only a follower, which may ignore its heartbeats instead of rejecting them. */
 static void need_yield(struct play *p, lane_set old, int64_t limit_ms)
 {
 	lane_set set = raft_company(p);
 	uint64_t since = trace_count(play_trace(p));
 	bool yielded = play_until(p, has_one_leader, &set, limit_ms);
-	bool told = yielded || message_since(p, since, EVENT_RECV, NULL, set & ~old, old);
+	bool told = yielded;
+	FOR_EVENTS(e, p, since, EVENT_RECV, NULL)
+		told |= lane_is_node(play_lanes(p), e->src) && (set & ~old & lane_bit(e->src)) && (old & lane_bit(e->dst)) &&
+			may_have_term(p, e);
 	if (play_sometimes(p, told, "a follower replies to the heartbeat of an old leader") && !yielded)
 		FAIL_ALL(p, set, &two_lead, .n = { limit_ms / 1000 });
 }
@@ -962,7 +974,7 @@ void raft_play(struct play *p)
 	play_phases(p, words);
 	if (!w->leaving)
 		quiet_phase(p, w);
-	play_for(p, 0); /* what ended the play may stand in the midst of a handler's words */
+	raft_await_reports(p);
 	raft_end(&w->raft, p);
 	raft_need_configurations(p);
 }
@@ -988,7 +1000,10 @@ static enum standing best_standing(struct play *p)
 	enum standing best = SILENT;
 	for (int i = 0; i < play_nodes(p); i++) {
 		const struct raft_node *n = raft_node(p, i);
-		bool asks = measure_bytes(p, lane_bit(i), scene_all(p) & ~lane_bit(i)) > 0;
+		bool asks = false;
+		FOR_EVENTS(e, p, 0, EVENT_SEND, NULL)
+			asks |= e->src == i && e->dst != i && lane_is_node(play_lanes(p), e->dst) &&
+				(may_have_term(p, e) || event_is(p, e, "request_vote"));
 		enum standing s = !n->state_seq ? SILENT : n->role == RAFT_FOLLOWER ? (asks ? ONLY_ASKS : WAITS) :
 			n->term < 1 ? OLD_TERM : n->vote != i ? NO_VOTE : asks ? STANDS : ASKS_NOBODY;
 		best = s > best ? s : best;

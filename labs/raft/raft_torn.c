@@ -150,7 +150,7 @@ void raft_crash_rejections(struct play *p, lane_set set, int64_t times)
 	struct replier r = { lane_first(set), trace_count(play_trace(p)), NULL };
 	int crashes = 0;
 	play_start(p, r.node);
-	if (raft_world(p)->raft.proof.foreign)
+	if (raft_world(p)->raft.proof.foreign || !raft_world(p)->raft.proof.spoken)
 		return;
 	while (crashes < times && play_until(p, has_replied, &r, REPLY_MS) && !field_is_true(r.reply->text, "success")) {
 		scene_restart(p, set);

@@ -153,15 +153,14 @@ static void fence_after_rejection(struct play *p, lane_set leader, int64_t write
 static void watch_saves(struct play *p, lane_set nodes, int64_t unused)
 {
 	(void)unused;
-	if (play_steps_are_exact(p))
-		play_watch_saves(p, nodes);
+	play_watch_saves(p, nodes);
 }
 
 /* The leader has just been promoted, and only `at` can hear it. That follower crashes while it saves the new log. */
 static void crash_while_saving(struct play *p, lane_set at, int64_t unused)
 {
 	(void)unused;
-	if (play_supports(p, EXACT_STEPS, "a crash between two saves"))
+	if (play_supports(p, EXACT_TIME, "a crash between two saves"))
 		crash_between_saves(p, lane_first(at), 1);
 }
 

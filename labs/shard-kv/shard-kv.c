@@ -62,7 +62,7 @@ static void play_script(struct play *p)
 	}
 	kv_need_same_results(p);
 	kv_need_definite_errors(p);
-	play_for(p, 0); /* the last reply may have come in the middle of a handler's reports */
+	raft_await_reports(p);
 	for (int group = 0; group < w->groups; group++)
 		raft_end(w->raft[group], p);
 }

@@ -136,12 +136,12 @@ static const struct test tests[] = {
 				"2900ms kill n5 for 300ms" },
 		.phases = PHASES(
 		{ "first-save", "n5 crashes at each file write of a join, at first empty", .play = shard_crash_in_first_join,
-			.slot = AFTER_BEGIN, .needs = EXACT_STEPS },
+			.slot = AFTER_BEGIN, .needs = EXACT_TIME },
 		{ "resend", "senders crash before their transfers are acknowledged", .play = shard_hand_over_twice,
 			.slot = AFTER_BEGIN },
 		{ "load", "nodes crash for 300 ms during joins and leaves", .play = day_play },
 		{ "torn-saves", "n5 crashes between two saves, in three leaves and joins", .play = shard_tear_saves,
-			.slot = AFTER_JUDGE, .needs = EXACT_STEPS }) },
+			.slot = AFTER_JUDGE, .needs = EXACT_TIME }) },
 	/* Nothing comes twice: who passes on a put would have to know that it is the same one, as in the lab exactly-once. */
 	{ STORMS, .points = 5, MOVING, STORM_DAY,
 		.swarm = { .min_nodes = 4, .without = SWARM_DUPLICATE, .variants = variants, .explored = explored } },

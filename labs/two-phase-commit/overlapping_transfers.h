@@ -1,6 +1,6 @@
 /* overlapping_transfers.h - schedules in which several transfers are at different steps when nodes crash.
  *
- * They need no knowledge of the nodes' message types. Each is a phase that needs EXACT_STEPS. The caller checks
+ * They need no knowledge of the nodes' message types. Each is a phase that needs EXACT_TIME. The caller checks
  * the resulting history with bank_judge. */
 #ifndef DLAB_OVERLAPPING_TRANSFERS_H
 #define DLAB_OVERLAPPING_TRANSFERS_H

@@ -90,7 +90,7 @@ static void restart_at_block_ends(struct play *p)
 	}
 }
 
-/* So many IDs would take minutes without lockstep, or with a write to disk for each. */
+/* So many IDs would take minutes with a write to disk for each. */
 static bool can_issue_many(struct play *p)
 {
 	struct saving { bool is_measured, is_frequent; } *saving = PLAY_STATE(p, struct saving);
@@ -272,12 +272,12 @@ static const struct test tests[] = {
 		.phases = PHASES(
 			{ "crashes", "nodes restart separately and together, n1 over ten times", .play = day_play },
 			{ "round-numbers", "n1 restarts after round numbers of IDs, such as 100",
-				.play = play_block_ends, .needs = EXACT_STEPS },
-			{ "many-ids", "n1 issues 66,000 IDs, and restarts", .play = play_many_ids, .needs = EXACT_STEPS },
+				.play = play_block_ends, .needs = EXACT_TIME },
+			{ "many-ids", "n1 issues 66,000 IDs, and restarts", .play = play_many_ids, .needs = EXACT_TIME },
 			{ "random", "n1 issues 198,000 more, if they look random",
-				.play = play_random_ids, .needs = EXACT_STEPS },
+				.play = play_random_ids, .needs = EXACT_TIME },
 			{ "many-restarts", "n1 restarts until it has had 260 incarnations",
-				.play = play_many_restarts, .needs = EXACT_STEPS },
+				.play = play_many_restarts, .needs = EXACT_TIME },
 			{ "mid-save", "n1 crashes in the middle of a save",
 				.play = play_interrupted_saves, .needs = EXACT_TIME }) },
 	/* Who takes a life's number from the clock passes above, and fails here. */

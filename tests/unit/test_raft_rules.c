@@ -190,7 +190,7 @@ static bool breaks(struct teller *w, const char *steps)
 	return false;
 }
 
-static void judge(const struct story *s, const struct fabric_ops *ops)
+static void judge(const struct story *s, const struct fabric_ops *ops, enum manner manner)
 {
 	struct teller *w = xcalloc(1, sizeof *w);
 	w->play.result = &w->result;
@@ -198,6 +198,7 @@ static void judge(const struct story *s, const struct fabric_ops *ops)
 	w->play.ops = ops;
 	w->play.lab = &lab;
 	w->play.test = &test;
+	w->play.manner = manner;
 	w->play.cluster.manner = &w->play.manner;
 	lanes_init(&w->play.lanes, 5, 1);
 	arena_init(&w->play.arena);
@@ -228,6 +229,7 @@ static void judge(const struct story *s, const struct fabric_ops *ops)
 #define SAYS_YES(node) "msg n2 " node " {\"type\":\"request_vote_ok\",\"term\":1,\"vote_granted\":true};"
 #define APPENDS(node, entries) \
 	"msg n1 " node " {\"type\":\"append_entries\",\"term\":1,\"prev_log_index\":0,\"entries\":[" entries "]};"
+#define OWN(link, fields) "msg " link " {\"type\":\"own\"" fields "};"
 #define NOTHING(node) \
 	"msg n1 " node " {\"type\":\"append_entries\",\"term\":1,\"prev_log_index\":0,\"entries\":null};"
 #define A "{\"command\":\"a\"}"
@@ -364,18 +366,25 @@ static const struct story stories[] = {
 	{ "Quorum: a leader", LEADER "drop n5; drop n4; dropped n4; dropped n5; state n3 c 2 n3 0 0 0;"
 		VOTE("n5", "2", "n3") "state n3 l 2 n3 0 0 0; next n3" },
 	/* words of its own */
-	{ "Commit rule: a majority",
-		LEADER "ask a; msg n2 n1 {\"type\":\"have\"};" APPENDS("n2", A) CONFIRMS("n2") "apply n1 1 1 a" },
-	{ NULL, LEADER "ask a; msg n2 n1 {\"type\":\"have\"};" APPENDS("n2", A) CONFIRMS("n2") "msg n1 n3; apply n1 1 1 a" },
+	{ "Commit rule: a majority", LEADER "ask a;" OWN("n1 n2", ",\"log\":[1]") "apply n1 1 1 a" },
+	{ NULL, LEADER "ask a;" APPENDS("n2", A) CONFIRMS("n2") OWN("n1 n3", ",\"log\":[1]") "apply n1 1 1 a" },
+	{ NULL, LEADER "ask a;" APPENDS("n2", A) CONFIRMS("n2") APPENDS("n3", A) OWN("n3 n1", ",\"has\":1")
+		"apply n1 1 1 a" },
+	/* which carry no entry and no acknowledgement */
+	{ "Commit rule: a majority", LEADER "ask a;" APPENDS("n2", A) CONFIRMS("n2") APPENDS("n3", A) OWN("n3 n1", "")
+		"apply n1 1 1 a" },
+	{ "Commit rule: a majority", LEADER "ask a;" APPENDS("n2", A) CONFIRMS("n2") OWN("n1 n3", ",\"round\":1")
+		OWN("n3 n1", ",\"round\":1") OWN("n2 n1", ",\"request\":{\"key\":1}") "apply n1 1 1 a" },
 	/* or keys of its own */
 	{ NULL, LEADER "ask a; msg n1 n2 {\"type\":\"append_entries\",\"term\":1,\"from\":0,\"log\":[{}]};" CONFIRMS("n2")
-		"msg n1 n3; apply n1 1 1 a" },
+		OWN("n1 n3", ",\"log\":[1]") "apply n1 1 1 a" },
 	{ NULL, LEADER "ask a; msg n1 n2 {\"type\":\"append_entries\",\"term\":1,\"prev_log_index\":0,\"log\":[{}]};"
-		CONFIRMS("n2") "msg n1 n3; apply n1 1 1 a" },
+		CONFIRMS("n2") OWN("n1 n3", ",\"log\":[1]") "apply n1 1 1 a" },
 	{ NULL, LEADER "ask a; ask b; msg n1 n2 {\"type\":\"append_entries\",\"term\":1,\"prev_log_index\":0,"
-		"\"entries\":\"1 a 1 b\"};" CONFIRMS("n2") "msg n1 n3; apply n1 1 1 a; apply n1 2 1 b" },
+		"\"entries\":\"1 a 1 b\"};" CONFIRMS("n2") OWN("n1 n3", ",\"log\":[1]")
+		"apply n1 1 1 a; apply n1 2 1 b" },
 	{ NULL, LEADER "ask a; msg n1 n2 {\"type\":\"append_entries\",\"prev_log_index\":0,\"entries\":[{}]};"
-		CONFIRMS("n2") "msg n1 n3; apply n1 1 1 a" },
+		CONFIRMS("n2") OWN("n1 n3", ",\"log\":[1]") "apply n1 1 1 a" },
 	{ "Commit rule: a",
 		LEADER "ask a;" NOTHING("n2") NOTHING("n3") CONFIRMS("n2") CONFIRMS("n3") "apply n1 1 1 a" },
 	{ NULL, LEADER "ask a;" APPENDS("n2", A ",{}") APPENDS("n3", A) CONFIRMS("n3") CONFIRMS("n2") "apply n1 1 1 a" },
@@ -405,6 +414,23 @@ static const struct story stories_by_the_clock[] = {
 	{ NULL, ONE "ask b; apply n1 2 1 b; ask c; rest; ok n1 3 96354; next n1; apply n1 3 1 c" },
 };
 
+/* In virtual time, a report may follow its handler's messages by 120 ms. */
+static const struct story stories_with_threads[] = {
+	{ NULL, BEGIN "die n1; start n1; msg n1 n2; msg n2 n1; state n1 f 0 - 0 0 0; rest; next n1" },
+	{ NULL, BEGIN ASKS("n1", "") SAYS_YES("n1") "next n2; state n2 f 1 n1 0 0 0; rest; next n2" },
+	{ NULL, BEGIN ASKS("n1", "") SAYS_YES("n1") "die n2; rest; next n1" },
+	{ "Reporting: every", BEGIN ASKS("n1", "") SAYS_YES("n1") "rest; next n2" },
+	/* The reply may be for the pre-vote. */
+	{ NULL, BEGIN ASKS("n1", ",\"pre_vote\":true") ASKS("n1", "") SAYS_YES("n1") "rest; next n2" },
+	{ "Leader Completeness: no vote", BEGIN "state n1 c 1 n1 0 0 0;" ASKS("n1", "") SAYS_YES("n1")
+		"state n2 f 1 n1 0 1 0; rest; next n2" },
+	/* The report may be older than the acknowledgement, unless it comes too late for that. */
+	{ NULL, LEADER "ask a;" APPENDS("n2", "{\"term\":1}") CONFIRMS("n2") "state n2 f 1 n1 0 0 0" },
+	{ "Durability: an acknowledged", LEADER "ask a;" APPENDS("n2", "{\"term\":1}") CONFIRMS("n2") "rest; state n2 f 1 n1 0 0 0" },
+	{ "Durability: an acknowledged", LEADER "ask a;" APPENDS("n2", "{\"term\":1}") CONFIRMS("n2")
+		"state n2 f 1 n1 0 1 1; state n2 f 1 n1 0 0 0" },
+};
+
 /* Containers: what n1 reported may be told after what followed from it on n2. */
 static const struct story stories_in_containers[] = {
 	{ NULL, LEADER "ask a; snap n2 1 1 97; apply n1 1 1 a; ok n1 1 97;"
@@ -420,11 +446,13 @@ static void each_story_ends_as_said(void **state)
 {
 	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(stories); i++)
-		judge(&stories[i], &fabric_sim);
+		judge(&stories[i], &fabric_sim, MANNER_LOCKSTEP);
+	for (size_t i = 0; i < ARRAY_LEN(stories_with_threads); i++)
+		judge(&stories_with_threads[i], &fabric_sim, MANNER_OWN_TIME);
 	for (size_t i = 0; i < ARRAY_LEN(stories_by_the_clock); i++)
-		judge(&stories_by_the_clock[i], &fabric_proc);
+		judge(&stories_by_the_clock[i], &fabric_proc, MANNER_UNKNOWN);
 	for (size_t i = 0; i < ARRAY_LEN(stories_in_containers); i++)
-		judge(&stories_in_containers[i], &fabric_docker);
+		judge(&stories_in_containers[i], &fabric_docker, MANNER_UNKNOWN);
 }
 
 /* Where whole reports are not asked for, what is there is judged. */

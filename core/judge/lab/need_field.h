@@ -24,4 +24,10 @@ bool have_int_field(struct play *, const struct event *e, const char *key, int64
 _Noreturn void fail_field(struct play *, const struct event *e, struct slice object, const char *key, const char *type);
 void skip_field(struct play *, const struct event *e, const char *key, const char *type, const char *what);
 
+/* The message is no reply, and has nothing but a type and a msg_id, apart from the zeros of unused fields. So it
+ * carries no data, whatever its type is: it excuses no node, and is no reason to give up a check. */
+bool message_is_empty(const struct play *, const struct event *);
+/* For the notice of a check that was not made: `what`, and the lesson's rule for the property if it has one. */
+const char *with_rule(struct play *, const char *what, const char *property);
+
 #endif

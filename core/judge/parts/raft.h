@@ -6,7 +6,8 @@
  * about the evidence behind reports, in raft_proof.c.
  *
  * A handler's reports may come in any order, and before or after its messages. So what needs two of them is judged when
- * the node's next handler begins ("settled").
+ * the node's next handler begins ("settled"). Without lockstep no handler is known to be over, so the same checks
+ * follow the trace at a distance (raft_report_delay_ms), and a reply is matched to its request in other ways.
  *
  * Source: Ongaro and Ousterhout, In Search of an Understandable Consensus Algorithm (Extended Version), 2014. */
 #ifndef DLAB_RAFT_H
@@ -43,6 +44,7 @@ struct raft_leader { struct raft_leader *next; int64_t term; int node; uint64_t 
 struct raft_acknowledged {
 	uint64_t seq, handler;   /* of the reply, and of the message that it answers; seq 0: there is none */
 	int64_t leader_term, index, term;
+	bool was_reported;       /* a report has shown it, so later ones cannot be older than the reply */
 	bool was_loaded;         /* the node has had it after a restart */
 	bool is_committed;       /* in `leader_term` or earlier, so every later leader has it */
 };
@@ -51,6 +53,7 @@ struct raft_acknowledged {
 struct raft_node {
 	uint64_t start_seq;      /* its last START */
 	bool has_restarted;
+	uint64_t stopped_seq;    /* its last exit or resume; UINT64_MAX while it is paused */
 	uint64_t torn_seq;       /* the note that it was killed between two files */
 	uint64_t state_seq;      /* its last report of this life */
 	uint64_t first_handler;  /* the first event after init that it has handled in this incarnation */
@@ -69,14 +72,14 @@ struct raft_node {
 	uint64_t kept_seq;
 	struct raft_acknowledged acknowledged; /* also in earlier lives */
 	uint64_t newest_message; /* the latest SEND among the messages that it has received from nodes */
+	int64_t heard_term;      /* the highest term among those messages, except votes and requests for them */
 	unsigned candidacies, victories; /* terms in which it was candidate, leader */
 	int64_t first_candidate, last_candidate; /* terms */
 	/* Of the handler that runs, or ran last: to be judged when the next one begins. */
 	int64_t fresh_index, fresh_term; /* the last entry applied in it; 0: none */
 	uint64_t fresh_seq;
 	struct raft_vote *given;         /* votes that it sent in it */
-	const struct raft_leader *won;
-	int64_t unsettled_ns;            /* the last of it came then; -1: nothing to judge */
+	bool is_unsettled;
 };
 
 /* --- the evidence behind reports (raft_proof.c) --- */
@@ -93,6 +96,7 @@ struct raft_vote {
 struct raft_copy {
 	int64_t term, carried, accepted, confirmed;
 	uint64_t accepted_seq;   /* of the reply that raised `accepted`; 0: that is only an upper bound */
+	int64_t unanswered;      /* append_entries that came, less the append_entries_ok that were sent */
 	uint64_t msg;            /* the last append_entries that came */
 	int64_t reach;           /* and up to where it went */
 };
@@ -112,9 +116,14 @@ struct raft_proof {
 	struct raft_copy *copy;      /* [leader * nodes + follower] */
 	int64_t confirmed;           /* the last index that a majority has confirmed to a leader, with one of its own term */
 	struct { int64_t index, term; int leader; } counted; /* likewise, with older ones only */
-	bool spoken, foreign;        /* the paper's words were used; others, too */
+	int64_t leader_term;         /* the highest in any append_entries */
+	bool spoken, foreign;        /* the paper's words were used; other messages may have carried entries */
 	/* The first reason why a message could not be read for the checks on elections, or on logs; or NULL. */
 	const char *unread_for_elections, *unread_for_logs;
+	const char *other_type;      /* likewise, for the first one of an unknown type that was not empty */
+	bool has_granted;            /* a message has certainly granted a vote */
+	bool has_unclear_vote;       /* without lockstep, one may have granted a vote or a pre-vote */
+	bool has_matched;            /* the request of an append_entries_ok was known */
 	uint8_t word[TYPES_MAX];     /* which one a type is */
 };
 
@@ -140,6 +149,7 @@ struct raft {
 	size_t leaders;
 	struct raft_reach *reach;    /* per term of those that applied: the greatest index applied in it */
 	int64_t top_term;            /* the greatest that any node reported */
+	uint64_t judged_seq;         /* without lockstep: the last event whose reports were all due */
 };
 
 /* Takes in what was traced since the start of the run. Call it first in `play`, before play_set_data.
@@ -154,6 +164,10 @@ int64_t raft_committed_by(const struct raft *, int64_t term);
 bool raft_is_initial_entry(const struct raft *, int64_t index);
 /* From `watch`. */
 void raft_watch(struct raft *, struct play *, const struct event *);
+/* How long after a handler's other output its reports may come. It is 0 in lockstep. */
+int64_t raft_report_delay_ms(const struct play *);
+/* Before raft_end: lets the nodes finish the reports that they owe. */
+void raft_await_reports(struct play *);
 /* At the end of a play: what still waits to be judged. */
 void raft_end(struct raft *, struct play *);
 /* The node that is up and reports leader of the greatest term; -1: none. */
@@ -169,6 +183,7 @@ bool raft_can_tear(struct play *);
 void raft_tear(struct raft *, struct play *, int node);
 
 /* --- raft_logs.c --- */
+#define RAFT_KEPT_ENTRIES "the check that an acknowledged entry stays in the log"
 void raft_logs_message(struct raft *, struct play *, const struct event *);
 void raft_logs_report(struct raft *, struct play *, const struct event *, int64_t last_index, int64_t last_term);
 void raft_logs_votes(const struct raft *, struct play *, const struct raft_vote *given);
@@ -184,7 +199,8 @@ void raft_reports_skipped(const struct raft *, struct play *);
 /* --- raft_proof.c --- */
 /* In any configuration that clients have asked for. */
 bool raft_proof_is_majority(const struct raft_proof *, lane_set);
-bool raft_is_answer_to(const struct play *, const struct event *answer, const struct event *asked);
+/* The SEND of the request that a reply answers, if that is certain and it has this type; or NULL. */
+const struct event *raft_request_of(const struct play *, const struct event *reply, const char *type);
 void raft_proof_begin(struct raft_proof *, struct play *, lane_set members);
 void raft_proof_reconfigure(struct raft_proof *, struct play *, const struct event *);
 /* An answer to a client; top_term: the greatest that any node has reported, or -1 if this node is in an earlier one. */
@@ -202,7 +218,7 @@ void raft_proof_vote(struct raft_proof *, struct play *, const struct event *, i
 /* Notes what was said from node to node; a vote that is given is put before `given`. */
 void raft_proof_message(struct raft_proof *, struct play *, const struct event *, struct raft_vote **given);
 /* Judge: a leader, the votes that a node gave, an entry that nobody had applied before. */
-void raft_proof_elected(const struct raft_proof *, struct play *, const struct raft_leader *, enum raft_reports);
+void raft_proof_elected(const struct raft_proof *, struct play *, const struct raft_leader *, lane_set may_not_report);
 void raft_proof_given(const struct raft_proof *, struct play *, const struct raft_vote *given, enum raft_reports);
 void raft_proof_applied(const struct raft_proof *, struct play *, const struct event *, int64_t index, int64_t term);
 /* Claims what each follower has acknowledged to the latest leader that it has heard. */

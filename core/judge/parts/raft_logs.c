@@ -1,8 +1,9 @@
 /* raft_logs.c - rules on the nodes' logs that need only the mistake, and not the lost entry that may follow from it.
  *
- * They apply to messages with the paper's names and fields, and only where the trace shows which message a handler ran
- * for. Of other messages, only the votes are checked, from their reports. */
+ * They apply on sim, to messages with the paper's names and fields. Of other messages, only the votes are checked, from
+ * their reports and in lockstep. */
 #include "field.h"
+#include "need_field.h"
 #include "phase.h"
 #include "raft.h"
 
@@ -113,22 +114,13 @@ static bool may_be_position(const struct raft *r, struct play *p, const char *ke
 	return false;
 }
 
-/* The append_entries that this reply answers; or NULL. */
-static const struct event *request_of(struct play *p, const struct event *e)
-{
-	const struct trace *t = play_trace(p);
-	const struct event *received = e->cause ? trace_at(t, e->cause) : NULL;
-	const struct event *request = received && received->msg ? trace_message(t, received->msg) : NULL;
-	return request && event_is(p, request, "append_entries") && raft_is_answer_to(p, e, request) ? request : NULL;
-}
-
 /* A count of stored entries never exceeds its batch, and has equalled batches of two lengths. */
 static bool may_be_count(struct play *p, const char *key)
 {
 	int64_t matched = -1;
 	bool varies = false;
 	FOR_EVENTS(e, p, 0, EVENT_SEND, "append_entries_ok") {
-		const struct event *request = field_is_true(e->text, "success") ? request_of(p, e) : NULL;
+		const struct event *request = field_is_true(e->text, "success") ? raft_request_of(p, e, "append_entries") : NULL;
 		if (!request)
 			continue;
 		struct slice entries = entries_of(request->text), entry;
@@ -154,7 +146,7 @@ static bool may_be_partial(const struct raft *r, struct play *p, const struct ra
 		if (!may_be_position(r, p, lower.key) && !(is_short && may_be_count(p, lower.key)))
 			continue;
 		if (!lower.is_named)
-			play_skip(p, "the check that an acknowledged entry stays in the log", play_text(p,
+			play_skip(p, with_rule(p, RAFT_KEPT_ENTRIES, "log durability"), play_text(p,
 				"`%s` in `append_entries_ok` may mean that fewer entries were stored",
 				play_quote(p, slice_of(lower.key))));
 		return true;
@@ -162,28 +154,39 @@ static bool may_be_partial(const struct raft *r, struct play *p, const struct ra
 	return false;
 }
 
-/* The first reply to a new leader may have been built before the node adopted its term. */
-static void need_term_adopted(const struct raft_node *n, struct play *p, const struct event *e, int64_t leader_term)
+/* The first reply to a new leader may have been built before the node adopted its term. `asked` is a place in the
+ * trace that precedes the handler of this reply. */
+static void need_term_adopted(const struct raft_node *n, struct play *p, const struct event *e, uint64_t asked,
+	int64_t leader_term)
 {
 	if (!n->state_seq || n->term >= leader_term || report_number(e->text, "term") != n->term)
 		return;
-	for (uint64_t seq = e->cause; seq > n->state_seq; seq--) {
+	for (uint64_t seq = asked; seq > n->state_seq; seq--) {
 		const struct event *old = trace_at(play_trace(p), seq);
 		bool is_reply = old->kind == EVENT_SEND && old->src == e->src && old->type == e->type;
-		const struct event *request = is_reply ? request_of(p, old) : NULL;
+		const struct event *request = is_reply ? raft_request_of(p, old, "append_entries") : NULL;
 		if (request && report_number(request->text, "term") == leader_term)
 			FAIL_AS(p, &old_term, .at = { seq, e->seq }, .n = { leader_term, n->term });
 	}
 }
 
-static void take_acknowledgement(struct raft_node *n, struct play *p, const struct event *e)
+static bool ends_with_entry(struct slice report, const struct raft_acknowledged *a)
 {
-	const struct event *request = request_of(p, e);
+	return report_number(report, "last_term") == a->term && report_number(report, "last_index") >= a->index;
+}
+
+static void take_acknowledgement(struct raft *r, struct raft_node *n, struct play *p, const struct event *e)
+{
+	const struct event *request = raft_request_of(p, e, "append_entries");
 	if (!request)
 		return;
+	r->proof.has_matched = true;
 	int64_t term = report_number(request->text, "term");
-	need_term_adopted(n, p, e, term);
-	if (!field_is_true(e->text, "success"))
+	bool is_lockstep = play_steps_are_exact(p);
+	uint64_t asked = is_lockstep ? e->cause : request->seq;
+	need_term_adopted(n, p, e, asked, term);
+	bool may_be_replaced = !is_lockstep && (n->heard_term > term || r->proof.foreign); /* by a message that waits */
+	if (!field_is_true(e->text, "success") || may_be_replaced)
 		return;
 	struct slice entries = entries_of(request->text), entry, last = SLICE_NONE;
 	int64_t count = 0;
@@ -195,8 +198,10 @@ static void take_acknowledgement(struct raft_node *n, struct play *p, const stru
 	if (prev < 0 || term != report_number(e->text, "term") || says_partial(e->text, request->text, prev + count) ||
 		(n->acknowledged.seq && prev + count <= n->acknowledged.index))
 		return;
-	n->acknowledged = (struct raft_acknowledged){ .seq = e->seq, .handler = e->cause, .leader_term = term,
+	n->acknowledged = (struct raft_acknowledged){ .seq = e->seq, .handler = asked, .leader_term = term,
 		.index = prev + count, .term = term_of(last) };
+	n->acknowledged.was_reported = n->state_seq &&
+		ends_with_entry(trace_at(play_trace(p), n->state_seq)->text, &n->acknowledged);
 }
 
 /* A later leader can replace only those of the acknowledged entries that were not committed. */
@@ -213,13 +218,14 @@ static void keep_committed(const struct raft *r, struct raft_acknowledged *a)
 	a->seq = a->index ? a->seq : 0;
 }
 
-/* Anything but a vote may come from a later leader, and replace entries. */
+/* Anything but a vote or an empty message may come from a later leader, and replace entries. */
 static void take_arrival(const struct raft *r, struct raft_node *n, struct play *p, const struct event *e)
 {
-	if (!n->acknowledged.seq || event_is(p, e, "request_vote") || event_is(p, e, "request_vote_ok"))
+	if (event_is(p, e, "request_vote") || event_is(p, e, "request_vote_ok"))
 		return;
 	int64_t term = report_number(trace_body(play_trace(p), e), "term");
-	if (term > 0 && term <= n->acknowledged.leader_term)
+	n->heard_term = term > n->heard_term ? term : n->heard_term;
+	if (!n->acknowledged.seq || (term > 0 && term <= n->acknowledged.leader_term) || message_is_empty(p, e))
 		return;
 	if (r->reports == RAFT_WHOLE && (event_is(p, e, "append_entries") || event_is(p, e, "append_entries_ok")))
 		keep_committed(r, &n->acknowledged);
@@ -264,11 +270,23 @@ static uint64_t last_rejection(struct play *p, int node, uint64_t since)
 	return rejection;
 }
 
+/* The report was made after the handler that sent the acknowledgement. */
+static bool is_after_reply(struct play *p, const struct raft_node *n, const struct event *report)
+{
+	const struct raft_acknowledged *a = &n->acknowledged;
+	if (play_steps_are_exact(p))
+		return report->cause != a->handler;
+	int64_t since_ns = report->t_ns - trace_at(play_trace(p), a->seq)->t_ns;
+	return a->was_reported || n->start_seq > a->seq ||
+		(n->stopped_seq < a->seq && since_ns > raft_report_delay_ms(p) * NS_PER_MS);
+}
+
 void raft_logs_report(struct raft *r, struct play *p, const struct event *e, int64_t last_index, int64_t last_term)
 {
 	struct raft_node *n = &r->node[e->src];
 	struct raft_acknowledged *a = &n->acknowledged;
-	if (!a->seq || e->cause == a->handler || last_index < 0 || last_term < 0)
+	a->was_reported |= ends_with_entry(e->text, a);
+	if (!a->seq || !is_after_reply(p, n, e) || last_index < 0 || last_term < 0)
 		return;
 	if (last_index >= a->index && last_term >= a->term) {
 		a->was_loaded |= !n->state_seq;
@@ -302,18 +320,32 @@ static bool is_from_init(struct play *p, uint64_t report)
 	return handler && event_is(p, trace_at(play_trace(p), handler), "init");
 }
 
+/* Without lockstep, a report may come after a leader of that term or a later one has changed the log. */
+static bool may_have_followed(const struct raft *r, struct play *p, uint64_t report, int64_t term)
+{
+	int node = trace_at(play_trace(p), report)->src;
+	FOR_EVENTS(e, p, 0, EVENT_RECV, NULL)
+		if (e->seq < report && e->dst == node && !event_is(p, e, "request_vote") &&
+			!event_is(p, e, "request_vote_ok") && report_number(trace_body(play_trace(p), e), "term") >= term)
+			return true;
+	return r->proof.foreign;
+}
+
 /* Compares the logs in the candidate's and the voter's reports of their votes. */
 static void need_up_to_date(const struct raft *r, struct play *p, int64_t election, int node, uint64_t voted)
 {
 	uint64_t stood = raft_proof_voted(&r->proof, election, node, node);
-	if (!stood || !play_steps_are_exact(p) || r->allows_any_vote)
+	if (!stood || !play_time_is_exact(p) || r->allows_any_vote)
 		return;
 	struct slice candidate = trace_at(play_trace(p), stood)->text, voter = trace_at(play_trace(p), voted)->text;
 	int64_t index = report_number(candidate, "last_index"), term = report_number(candidate, "last_term");
 	int64_t own_index = report_number(voter, "last_index"), own_term = report_number(voter, "last_term");
 	if (own_term >= election) /* it follows this candidate already, which has won without it */
 		return;
-	if (index >= 0 && term >= 0 && (term < own_term || (term == own_term && index < own_index)))
+	if (index < 0 || term < 0 || term > own_term || (term == own_term && index >= own_index))
+		return;
+	if (play_steps_are_exact(p) || (!field_is(candidate, "role", "follower") &&
+		!may_have_followed(r, p, stood, election) && !may_have_followed(r, p, voted, election)))
 		FAIL_AS(p, &outdated_candidate, .at = { stood, voted }, .n = { election, index, term, own_index, own_term },
 			.hint = is_from_init(p, voted) ? "{b} restarted with this vote, and then granted it. Can a crash between "
 				"two file writes pair a new term with an old vote? "
@@ -334,8 +366,8 @@ void raft_logs_votes(const struct raft *r, struct play *p, const struct raft_vot
 {
 	const struct trace *t = play_trace(p);
 	for (; given; given = given->untold)
-		if (given->seq &&
-			(trace_at(t, given->seq)->cause == trace_at(t, given->granted)->cause || !has_leader(r, given->term)))
+		if (given->seq && (!play_steps_are_exact(p) || !has_leader(r, given->term) ||
+			trace_at(t, given->seq)->cause == trace_at(t, given->granted)->cause))
 			need_up_to_date(r, p, given->term, given->candidate, given->seq);
 }
 
@@ -344,7 +376,7 @@ void raft_logs_votes(const struct raft *r, struct play *p, const struct raft_vot
 void raft_logs_reported_vote(const struct raft *r, struct play *p, const struct event *e)
 {
 	const struct raft_node *n = &r->node[e->src];
-	if (r->reports == RAFT_WHOLE && n->state_seq && !has_leader(r, n->term))
+	if (r->reports == RAFT_WHOLE && play_steps_are_exact(p) && n->state_seq && !has_leader(r, n->term))
 		need_up_to_date(r, p, n->term, n->vote, e->seq);
 }
 
@@ -417,12 +449,12 @@ static void take_append(struct raft *r, struct play *p, const struct event *e)
 
 void raft_logs_message(struct raft *r, struct play *p, const struct event *e)
 {
-	if (!play_steps_are_exact(p))
+	if (!play_time_is_exact(p))
 		return;
 	if (e->kind == EVENT_RECV)
 		take_arrival(r, &r->node[e->dst], p, e);
 	else if (event_is(p, e, "append_entries_ok"))
-		take_acknowledgement(&r->node[e->src], p, e);
+		take_acknowledgement(r, &r->node[e->src], p, e);
 	else if (r->reports == RAFT_ANY && event_is(p, e, "append_entries"))
 		take_append(r, p, e);
 }

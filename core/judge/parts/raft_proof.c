@@ -7,8 +7,10 @@
 #include "query.h"
 #include "raft.h"
 
+#include "calls.h"
 #include "canon.h"
 #include "kit.h"
+#include "need_field.h"
 #include "past.h"
 #include "hint_conditions.h"
 #include "scene.h"
@@ -250,29 +252,61 @@ static bool asks_for_vote(const struct raft_proof *proof, struct play *p, const 
 		!field_is(trace_at(play_trace(p), stood)->text, "role", "follower");
 }
 
-/* The message that its node was given last. By the machine's clock that one may still wait to be read. */
-bool raft_is_answer_to(const struct play *p, const struct event *answer, const struct event *asked)
+/* The request of a reply without an id: the last one, if it is the only one that the node has not answered. */
+static const struct event *only_open_request(const struct play *p, const struct event *reply, const char *type)
 {
 	const struct trace *t = play_trace(p);
-	if (asked->src != answer->dst)
-		return false;
-	return trace_request(t, answer) ? trace_answers(t, answer, asked) : play_steps_are_exact(p);
+	const struct event *only = NULL;
+	uint64_t seq = reply->seq;
+	while (seq > 1 && trace_at(t, seq - 1)->t_ns >= reply->t_ns - raft_report_delay_ms(p) * NS_PER_MS)
+		seq--;
+	for (int open = 0; seq < reply->seq; seq++) {
+		const struct event *e = trace_at(t, seq);
+		if (e->kind == EVENT_RESUME && e->src == reply->src)
+			return NULL; /* an older one may be open */
+		if (e->kind == EVENT_START && e->src == reply->src)
+			open = 0;
+		if (e->kind == EVENT_RECV && e->src == reply->dst && e->dst == reply->src && event_is(p, e, type))
+			only = open++ ? NULL : trace_message(t, e->msg);
+		if (e->kind == EVENT_SEND && e->src == reply->src && e->dst == reply->dst && e->type == reply->type) {
+			open -= open > 0;
+			only = NULL;
+		}
+	}
+	return only;
+}
+
+/* In lockstep, that is the message that its node was given last. Otherwise that one may still wait to be read. */
+const struct event *raft_request_of(const struct play *p, const struct event *reply, const char *type)
+{
+	const struct trace *t = play_trace(p);
+	const struct event *request = trace_request(t, reply);
+	if (play_steps_are_exact(p)) {
+		const struct event *last = reply->cause ? trace_message(t, trace_at(t, reply->cause)->msg) : NULL;
+		request = last && (!request || trace_answers(t, reply, last)) ? last : NULL;
+	} else if (!request && play_time_is_exact(p)) {
+		request = only_open_request(p, reply, type);
+	}
+	return event_is(p, request, type) && request->src == reply->dst && request->dst == reply->src ? request : NULL;
 }
 
 /* Counts when the request asks for a vote in the answer's term. */
 static void take_vote_ok(struct raft_proof *proof, struct play *p, const struct event *e, struct raft_vote **given)
 {
-	const struct trace *t = play_trace(p);
-	const struct event *told = e->cause ? trace_at(t, e->cause) : NULL, *asked = told ? trace_message(t, told->msg) : NULL;
+	const struct event *asked = raft_request_of(p, e, "request_vote");
 	int64_t term = report_number(e->text, "term");
 	bool is_granted = false;
 	if (field_bool(e->text, "vote_granted", &is_granted) != FIELD_READ)
 		note_unread(p, &proof->unread_for_elections, e, "vote_granted", "true or false");
 	else if (is_granted && term < 0)
 		note_unread(p, &proof->unread_for_elections, e, "term", "an integer");
-	if (!is_granted || term < 0 || !asked || !raft_is_answer_to(p, e, asked) || word_of(p, proof, asked) != WORD_VOTE ||
-		!asks_for_vote(proof, p, asked, term))
+	if (!is_granted || term < 0)
 		return;
+	if (!asked || !asks_for_vote(proof, p, asked, term)) {
+		proof->has_unclear_vote |= !play_steps_are_exact(p);
+		return;
+	}
+	proof->has_granted = true;
 	struct raft_vote *v = vote_at(proof, p, term, e->src, e->dst);
 	if (v->granted)
 		return; /* it was asked again */
@@ -281,11 +315,27 @@ static void take_vote_ok(struct raft_proof *proof, struct play *p, const struct 
 	*given = v;
 }
 
-/* Word of the vote can have come to the candidate before this place of the trace. */
-static bool vote_arrived(struct play *p, const struct raft_vote *v, uint64_t seq)
+/* Without lockstep: the node got the leader's request_vote, and a message can have come back before the election. */
+static bool may_have_answered(struct play *p, const struct raft_leader *l, int node)
+{
+	bool was_asked = false;
+	FOR_EVENTS(e, p, 0, EVENT_RECV, "request_vote") {
+		if (e->src != l->node || report_number(trace_body(play_trace(p), e), "term") != l->term)
+			continue;
+		if (e->dst == node)
+			return was_known(p, e->seq, l->seq, PAST_POSSIBLE);
+		was_asked = true;
+	}
+	return !was_asked || node == l->node;
+}
+
+/* Word of the vote can have come to the leader before its election. */
+static bool vote_arrived(struct play *p, const struct raft_vote *v, const struct raft_leader *l)
 {
 	const struct event *report = trace_at(play_trace(p), v->seq);
-	return !play_steps_are_exact(p) || was_known(p, report->cause ? report->cause : v->seq, seq, PAST_POSSIBLE);
+	if (!play_steps_are_exact(p))
+		return !play_time_is_exact(p) || may_have_answered(p, l, v->voter);
+	return was_known(p, report->cause ? report->cause : v->seq, l->seq, PAST_POSSIBLE);
 }
 
 static const struct wording
@@ -334,7 +384,7 @@ static const char *votes_text(struct play *p, const struct raft_proof *proof, co
 		const struct raft_vote *v = vote_find(proof, l->term, i, LANE_NONE);
 		if (!v)
 			continue;
-		bool unheard = v->candidate == l->node && !vote_arrived(p, v, l->seq);
+		bool unheard = v->candidate == l->node && !vote_arrived(p, v, l);
 		text = play_text(p, "%s%s%s voted for %s%s", text, voters++ ? ", " : "", play_node_name(p, i),
 			v->candidate == i ? "itself" : play_node_name(p, v->candidate),
 			unheard ? play_text(p, " (not yet received by %s)", leader) : "");
@@ -350,7 +400,9 @@ static bool may_have_voted(const struct raft_proof *proof, struct play *p, const
 	uint64_t stood = raft_proof_voted(proof, l->term, l->node, l->node);
 	uint64_t began = stood ? trace_at(play_trace(p), stood)->cause : 0;
 	lane_set all = lanes_all_nodes(play_lanes(p));
-	if (!began || !play_steps_are_exact(p))
+	if (!play_steps_are_exact(p))
+		return !play_time_is_exact(p) || may_have_answered(p, l, node);
+	if (!began)
 		return true;
 	const struct event *request = message_since(p, began, EVENT_SEND, "request_vote", lane_bit(l->node), all);
 	return !request || request->cause != began || message_since(p, began, EVENT_RECV, NULL, all, lane_bit(node));
@@ -361,7 +413,7 @@ lane_set raft_proof_voters(const struct raft_proof *proof, struct play *p, const
 	lane_set voters = 0;
 	for (int i = 0; i < play_nodes(p); i++) {
 		const struct raft_vote *v = vote_find(proof, l->term, i, LANE_NONE);
-		if (v && v->candidate == l->node && vote_arrived(p, v, l->seq))
+		if (v && v->candidate == l->node && vote_arrived(p, v, l))
 			voters |= lane_bit(i);
 	}
 	return voters;
@@ -418,13 +470,14 @@ static void claim_earlier_votes(const struct raft_proof *proof, struct play *p, 
 }
 
 void raft_proof_elected(const struct raft_proof *proof, struct play *p, const struct raft_leader *l,
-	enum raft_reports reports)
+	lane_set may_not_report)
 {
 	if (!play_order_is_exact(p))
 		return;
 	lane_set voters = raft_proof_voters(proof, p, l);
-	for (int i = 0; i < play_nodes(p) && reports == RAFT_ANY; i++)
-		if (!vote_find(proof, l->term, i, LANE_NONE) && may_have_voted(proof, p, l, i))
+	for (int i = 0; i < play_nodes(p); i++)
+		if ((may_not_report & lane_bit(i)) && !vote_find(proof, l->term, i, LANE_NONE) &&
+			may_have_voted(proof, p, l, i))
 			voters |= lane_bit(i);
 	const struct raft_configs *c = l->term > proof->settled ? &proof->present : &proof->config;
 	bool changed = c->set[0] != proof->config.set[0];
@@ -501,7 +554,9 @@ static void take_append(struct raft_proof *proof, struct play *p, const struct e
 	if (term != c->term)
 		return;
 	c->carried = before + n > c->carried ? before + n : c->carried;
+	c->unanswered++;
 	c->msg = e->msg;
+	proof->leader_term = term > proof->leader_term ? term : proof->leader_term;
 	c->reach = before + n;
 }
 
@@ -511,10 +566,10 @@ static void send_append_ok(struct raft_proof *proof, struct play *p, const struc
 	const struct trace *t = play_trace(p);
 	const struct event *told = e->cause ? trace_at(t, e->cause) : NULL;
 	struct raft_copy *c = copy_of(proof, p, e->dst, e->src);
+	c->unanswered -= c->unanswered > 0;
 	if (!field_is_true(trace_body(t, e), "success"))
 		return;
-	bool sure = told && trace_request(t, e) && told->msg && told->msg == c->msg &&
-		raft_is_answer_to(p, e, trace_message(t, c->msg));
+	bool sure = told && told->msg && told->msg == c->msg && trace_answers(t, e, trace_message(t, c->msg));
 	int64_t index = sure ? c->reach : c->carried;
 	if (index > c->accepted)
 		c->accepted_seq = told && told->msg == c->msg && index == c->reach ? e->seq : 0;
@@ -679,12 +734,45 @@ static bool carries_entries(struct play *p, const struct event *e)
 	return false;
 }
 
+/* Entries need a list, an object, or a string that is more than a node's name. */
+static bool has_room_for_entries(struct play *p, const struct event *e)
+{
+	const char *key;
+	json_t *value, *body = (json_t *)(uintptr_t)play_json(p, trace_body(play_trace(p), e));
+	json_object_foreach(body, key, value) {
+		bool is_text = json_string_length(value) && strcmp(key, "type") != 0 && !field_is_message_id(slice_of(key)) &&
+			lane_find(play_lanes(p), slice_of(json_string_value(value))) < 0;
+		if (is_text || json_array_size(value) || json_object_size(value))
+			return true;
+	}
+	return false;
+}
+
+/* A message of the learner's own has arrived. A client's request or its reply carries no entries, and nor does a
+ * message to the leader. But any may pass on its sender's acknowledgements, or stand for those that it has not sent. */
+static void take_other(struct raft_proof *proof, struct play *p, const struct event *e)
+{
+	struct slice type = trace_type_name(play_trace(p), e->type);
+	if (message_is_empty(p, e) || call_asked(play_lab(p), type) || call_answered(play_lab(p), type))
+		return;
+	static const char unknown[] = "is not a message of `dlab guide raft --full`";
+	if (!proof->other_type)
+		proof->other_type = play_text(p, "`%s` %s", type_name(p, e), unknown);
+	bool is_to_leader = proof->leader_term && copy_of(proof, p, e->dst, e->src)->term == proof->leader_term;
+	if (!proof->foreign && !is_to_leader && has_room_for_entries(p, e)) {
+		proof->foreign = true;
+		proof->unread_for_logs = play_text(p, "`%s` %s", type_name(p, e), unknown);
+	}
+	for (int leader = 0; leader < play_nodes(p) && !proof->foreign; leader++) {
+		struct raft_copy *c = copy_of(proof, p, leader, e->src);
+		c->confirmed = c->accepted = c->unanswered ? c->carried : c->accepted;
+		count_copies(proof, p, leader, c);
+	}
+}
+
 void raft_proof_message(struct raft_proof *proof, struct play *p, const struct event *e, struct raft_vote **given)
 {
 	enum word word = word_of(p, proof, e);
-	proof->foreign |= word == WORD_OTHER;
-	if (word == WORD_OTHER && !proof->unread_for_elections)
-		proof->unread_for_elections = play_text(p, "`%s` is not a message of `dlab guide raft --full`", type_name(p, e));
 	if (e->kind == EVENT_SEND && word == WORD_VOTE_OK)
 		take_vote_ok(proof, p, e, given);
 	else if (e->kind == EVENT_SEND && word == WORD_APPEND_OK)
@@ -693,6 +781,8 @@ void raft_proof_message(struct raft_proof *proof, struct play *p, const struct e
 		take_append(proof, p, e);
 	else if (e->kind == EVENT_RECV && word == WORD_APPEND_OK)
 		hear_append_ok(proof, p, e);
+	else if (e->kind == EVENT_RECV && word == WORD_OTHER)
+		take_other(proof, p, e);
 	else if (e->kind == EVENT_RECV && word == WORD_SNAPSHOT && !proof->foreign && carries_entries(p, e)) {
 		proof->foreign = true;
 		proof->unread_for_logs = "`install_snapshot` also has log entries";

@@ -2,6 +2,7 @@
  * has sent anything to whom. It is weaker than raft_proof.c, so the result says which checks did not apply. */
 #include "raft.h"
 
+#include "need_field.h"
 #include "phase.h"
 #include "scene.h"
 #include "wording.h"
@@ -61,12 +62,23 @@ void raft_reports_skipped(const struct raft *r, struct play *p)
 {
 	if (!play_supports(p, EXACT_ORDER, "the checks of the votes and acknowledgements behind Raft's reports"))
 		return;
-	const char *unread = r->proof.unread_for_elections;
-	if (r->proof.foreign && r->reports != RAFT_ELECTION)
-		play_skip(p, "the checks of which entries a follower has acknowledged, and which of them a leader may count",
-			r->proof.unread_for_logs ? r->proof.unread_for_logs : unread);
-	else if (unread)
-		play_skip(p, "the comparison of messages with reported roles and votes", unread);
-	else
-		play_supports(p, EXACT_STEPS, "the comparison of each Raft message with its sender's reported role and log");
+	const struct raft_proof *proof = &r->proof;
+	const char *for_counts = proof->foreign ? proof->unread_for_logs : proof->spoken ? NULL : proof->other_type;
+	const char *for_votes = proof->unread_for_elections;
+	static const char unclear[] = "without lockstep, the requests of this node's replies are not certain";
+	if (!for_votes && !proof->has_granted)
+		for_votes = proof->has_unclear_vote ? unclear : proof->other_type;
+	bool is_unmatched = proof->spoken && !proof->has_matched && play_time_is_exact(p);
+	const char *for_logs = for_counts ? for_counts : is_unmatched ? unclear : NULL;
+	const char *for_candidates = play_steps_are_exact(p) ? NULL : for_votes ? for_votes : for_counts;
+	if (for_votes)
+		play_skip(p, with_rule(p, "the comparison of messages with reported roles and votes", "reporting"), for_votes);
+	if (r->reports != RAFT_ELECTION && for_counts)
+		play_skip(p, with_rule(p, "the check of which copies a leader counts", "commit rule"), for_counts);
+	if (r->reports != RAFT_ELECTION && for_logs)
+		play_skip(p, with_rule(p, RAFT_KEPT_ENTRIES, "log durability"), for_logs);
+	if (for_candidates && !r->allows_any_vote)
+		play_skip(p, with_rule(p, "the check that no node votes for an outdated log", "leader completeness"),
+			for_candidates);
+	play_supports(p, EXACT_TIME, "the comparison of each Raft message with its sender's reported role and log");
 }

@@ -4,6 +4,7 @@
 #include "raft.h"
 
 #include "hint_conditions.h"
+#include "need_field.h"
 #include "query.h"
 #include "wording.h"
 
@@ -20,7 +21,7 @@ static const struct wording
 		.claims = { CLAIM_WRONG('b', "applied before any state") } },
 	silent_restart = { "Recovery: a restarted node reports its state in init", "the lab's guide, Reports",
 		"{a} reports its state in the init handler, after it has loaded its files",
-		"{a} restarted at {@a}, and had reported nothing when its next handler began at {@b}",
+		"{a} restarted at {@a}, and had reported nothing {x} at {@b}",
 		"does the init handler of {a} send a state report, also when it has found saved state?",
 		.property = "recovery", .subject = SUBJECT("node", "{a}", 0),
 		.claims = { CLAIM_WRONG('a', "restarted without a report") } },
@@ -225,7 +226,7 @@ static void take_vote(struct play *p, struct raft *r, struct raft_node *n, const
 	n->vote = vote;
 	n->vote_seq = e->seq;
 	raft_proof_vote(&r->proof, p, e, n->term, vote);
-	if (r->proof.foreign)
+	if (r->proof.foreign || r->proof.other_type)
 		raft_logs_reported_vote(r, p, e);
 }
 
@@ -362,21 +363,12 @@ static void need_complete(struct play *p, const struct raft *r, int node, const 
 	play_fail_as(p, &incomplete, &f);
 }
 
-static void unsettle(struct raft_node *n, const struct event *e)
-{
-	n->unsettled_ns = e->t_ns;
-}
-
 static void add_leader(struct play *p, struct raft *r, int node, const struct event *e, int64_t term)
 {
 	struct raft_leader *l = arena_alloc(play_arena(p), sizeof *l);
 	*l = (struct raft_leader){ r->leader, term, node, e->seq };
-	if (play_steps_are_exact(p)) { /* all voters' handlers are over */
-		raft_proof_elected(&r->proof, p, l, r->reports);
-	} else {
-		r->node[node].won = l;
-		unsettle(&r->node[node], e);
-	}
+	if (play_steps_are_exact(p)) /* all voters' handlers are over */
+		raft_proof_elected(&r->proof, p, l, r->reports == RAFT_ANY ? lanes_all_nodes(play_lanes(p)) : 0);
 	for (const struct raft_leader *other = r->leader; other; other = other->next)
 		if (other->term == term && other->node != node)
 			FAIL_AS(p, &two_leaders, .at = { other->seq, e->seq }, .n = { term });
@@ -472,7 +464,7 @@ static void take_apply(struct play *p, struct raft *r, const struct event *e)
 	bool needs_copies = r->log.entries > known && !raft_is_initial_entry(r, index);
 	if (needs_copies)
 		raft_proof_applied(&r->proof, p, e, index, n->fresh_term);
-	if (needs_copies && r->proof.foreign)
+	if (needs_copies && (r->proof.foreign || r->proof.other_type))
 		raft_reports_applied(r, p, e, index);
 	note_length(n, index, e->seq);
 	if (!n->first_handler && r->log.node[e->src].snapshot == index)
@@ -480,7 +472,7 @@ static void take_apply(struct play *p, struct raft *r, const struct event *e)
 	n->fresh_index = index;
 	n->fresh_seq = e->seq;
 	n->applied_alone = r->log.node[e->src].snapshot == index ? n->applied_alone : index;
-	unsettle(n, e);
+	n->is_unsettled = true;
 }
 
 /* --- what is judged when a handler is over --- */
@@ -496,17 +488,21 @@ static bool may_have_led_unseen(const struct play *p, const struct raft *r, int6
 	return false;
 }
 
-static void need_grounds(struct play *p, const struct raft *r, const struct raft_node *n)
+static void need_grounds(struct play *p, const struct raft *r, const struct raft_node *n, const struct event *apply)
 {
+	int64_t index = report_number(apply->text, "index"), term = report_number(apply->text, "term");
 	const struct raft_leader *l = r->leader;
-	while (l && l->term != n->fresh_term)
+	while (l && l->term != term)
 		l = l->next;
-	bool has_leader = l || may_have_led_unseen(p, r, n->fresh_term) || raft_is_initial_entry(r, n->fresh_index);
-	const struct wording *w = !n->state_seq ? &no_state : n->fresh_term > n->term ? &later_term :
+	bool may_be_late = false; /* its leader was deposed or stopped before its report was due */
+	for (int i = 0; i < play_nodes(p) && !l && !play_steps_are_exact(p); i++)
+		may_be_late |= r->node[i].stopped_seq || r->node[i].term > term;
+	bool has_leader = l || may_be_late || may_have_led_unseen(p, r, term) || raft_is_initial_entry(r, index);
+	const struct wording *w = !n->state_seq ? &no_state : term > n->term ? &later_term :
 		!has_leader ? &no_leader : NULL;
 	if (w)
-		FAIL_AS(p, w, .at = { w == &later_term ? n->term_seq : n->fresh_seq, n->fresh_seq },
-			.n = { n->fresh_index, n->fresh_term, n->term });
+		FAIL_AS(p, w, .at = { w == &later_term ? n->term_seq : apply->seq, apply->seq },
+			.n = { index, term, n->term });
 }
 
 /* The state report of init precedes that of the snapshot, so need_kept has not compared them. A leader may repair the
@@ -523,9 +519,18 @@ static void need_recovered(struct play *p, const struct raft *r, const struct ra
 			.hint = s.last_term == 0 ? "does an empty log take last_index and last_term from the snapshot?" : NULL);
 }
 
-/* Remembers how far was applied in a term: leaders of later ones must have that. */
-static void note_reach(struct play *p, struct raft *r, const struct raft_node *n, int64_t term)
+/* The node has applied this entry, in `term` or earlier. Its later reports must have it, and so must the leaders of
+ * later terms. */
+static void note_applied(struct play *p, struct raft *r, struct raft_node *n, uint64_t seq, int64_t term)
 {
+	int64_t index = report_number(trace_at(play_trace(p), seq)->text, "index");
+	if (seq > n->start_seq && index >= n->kept) {
+		n->kept = index;
+		n->kept_alone = n->applied_alone <= index ? n->applied_alone : n->kept_alone;
+		n->kept_seq = seq;
+	}
+	if (!n->state_seq)
+		return;
 	struct raft_reach *reach = r->reach;
 	while (reach && reach->term != term)
 		reach = reach->next;
@@ -534,53 +539,51 @@ static void note_reach(struct play *p, struct raft *r, const struct raft_node *n
 		reach->next = r->reach;
 		r->reach = reach;
 	}
-	if (n->fresh_index > reach->index)
-		*reach = (struct raft_reach){ reach->next, term, n->fresh_index, n->fresh_seq };
+	if (index > reach->index)
+		*reach = (struct raft_reach){ reach->next, term, index, seq };
 }
 
-/* `over`: all that the handler reported is there. Else its last words may be missing: the term in which it applied
- * something, and the entry for which it gave an answer. */
-static void settle(struct play *p, struct raft *r, struct raft_node *n, bool over)
+/* In lockstep: all that the node's last handler reported is there. */
+static void settle(struct play *p, struct raft *r, struct raft_node *n)
 {
-	if (n->unsettled_ns < 0)
+	if (!n->is_unsettled || !play_steps_are_exact(p))
 		return;
-	n->unsettled_ns = -1;
-	if (over) {
-		raft_proof_given(&r->proof, p, n->given, r->reports);
-		raft_logs_votes(r, p, n->given);
-	}
-	if (over && n->won)
-		raft_proof_elected(&r->proof, p, n->won, r->reports);
-	if (over && n->loaded_seq)
+	n->is_unsettled = false;
+	raft_proof_given(&r->proof, p, n->given, r->reports);
+	raft_logs_votes(r, p, n->given);
+	if (n->loaded_seq)
 		need_recovered(p, r, n);
 	n->loaded_seq = 0;
 	n->given = NULL;
-	n->won = NULL;
-	if (n->fresh_index) {
-		n->kept = n->fresh_index;
-		n->kept_alone = n->applied_alone;
-		n->kept_seq = n->fresh_seq;
-		if (over && r->reports != RAFT_ANY)
-			need_grounds(p, r, n);
-		if (n->state_seq)
-			note_reach(p, r, n, over ? n->term : r->top_term);
-		n->fresh_index = 0;
-	}
-	if (over)
-		applied_settle(&r->log, p, (int)(n - r->node));
+	if (n->fresh_index && r->reports != RAFT_ANY)
+		need_grounds(p, r, n, trace_at(play_trace(p), n->fresh_seq));
+	if (n->fresh_index)
+		note_applied(p, r, n, n->fresh_seq, n->term);
+	n->fresh_index = 0;
+	applied_settle(&r->log, p, (int)(n - r->node), UINT64_MAX);
 }
 
-/* Where lines of a handler may still be under way, a moment must pass. */
+static void need_restart_reported(struct play *p, const struct raft *r, const struct raft_node *n, uint64_t seq)
+{
+	if (n->has_restarted && !n->state_seq && r->reports != RAFT_ANY)
+		FAIL_AS(p, &silent_restart, .at = { n->start_seq, seq }, .text = { play_steps_are_exact(p) ?
+			"when its next handler began" : play_text(p, "%lld ms after its init_ok",
+				(long long)raft_report_delay_ms(p)) });
+}
+
 static void handler_begins(struct play *p, struct raft *r, const struct event *e)
 {
 	struct raft_node *n = &r->node[e->dst];
+	const struct trace *t = play_trace(p);
 	if (!n->first_handler && !event_is(p, e, "init"))
 		n->first_handler = e->seq;
-	if (n->first_handler == e->seq && n->has_restarted && !n->state_seq && r->reports != RAFT_ANY &&
-		play_steps_are_exact(p))
-		FAIL_AS(p, &silent_restart, .at = { n->start_seq, e->seq });
-	if (n->unsettled_ns >= 0 && (play_steps_are_exact(p) || e->t_ns - n->unsettled_ns > NS_PER_S))
-		settle(p, r, n, true);
+	if (n->first_handler == e->seq && play_steps_are_exact(p))
+		need_restart_reported(p, r, n, e->seq);
+	settle(p, r, n);
+	/* Reports of one instant were printed together, so neither is older than the other. */
+	if (n->first_handler == e->seq && n->loaded_seq && n->state_seq && play_time_is_exact(p) &&
+		trace_at(t, n->loaded_seq)->t_ns == trace_at(t, n->state_seq)->t_ns)
+		need_recovered(p, r, n);
 }
 
 static const struct raft_leader *led(const struct raft *r, int node, int64_t term)
@@ -631,36 +634,117 @@ static void take_message(struct play *p, struct raft *r, const struct event *e)
 {
 	struct raft_node *sender = &r->node[e->src];
 	const struct event *sent = e->kind == EVENT_RECV ? trace_message(play_trace(p), e->msg) : NULL;
-	if (sent && sent->seq > r->node[e->dst].newest_message)
+	if (sent && sent->seq > r->node[e->dst].newest_message && !message_is_empty(p, sent))
 		r->node[e->dst].newest_message = sent->seq;
 	if (e->kind == EVENT_RECV && play_steps_are_exact(p)) {
-		settle(p, r, sender, true); /* what it sent arrives when its handler is over */
+		settle(p, r, sender); /* what it sent arrives when its handler is over */
 		need_role(p, r, e);
 		if (sent)
 			need_term_reported(p, r, sent);
 	}
 	raft_proof_message(&r->proof, p, e, &sender->given);
 	raft_logs_message(r, p, e);
-	if (sender->given)
-		unsettle(sender, e);
+	sender->is_unsettled |= sender->given != NULL;
+	if (!play_steps_are_exact(p)) /* judge_send takes each vote alone */
+		sender->given = NULL;
 }
 
 static void life_begins(struct raft_node *n, const struct event *e)
 {
 	n->has_restarted = n->start_seq != 0;
 	n->start_seq = e->seq;
-	n->state_seq = n->commit_seq = n->first_handler = 0;
-	n->commit = n->applied_alone = n->kept = n->kept_alone = 0;
+	n->state_seq = n->commit_seq = n->first_handler = n->loaded_seq = 0;
+	n->commit = n->fresh_index = n->applied_alone = n->kept = n->kept_alone = 0;
 	n->role = RAFT_FOLLOWER;
 	n->woke = -1;
 }
-
-/* --- the whole --- */
 
 static bool is_outsider(const struct raft *r, const struct lanes *l, int lane)
 {
 	return lane_is_node(l, lane) && (r->outsiders & lane_bit(lane));
 }
+
+/* --- without lockstep: the same checks, when an event's reports are due --- */
+
+/* On sim it is below the lesson's shortest election timeout, so that the next election's report is no substitute. */
+int64_t raft_report_delay_ms(const struct play *p)
+{
+	return play_steps_are_exact(p) ? 0 : play_time_is_exact(p) ? 120 : 1000;
+}
+
+void raft_await_reports(struct play *p)
+{
+	play_for(p, play_time_is_exact(p) ? 2 * raft_report_delay_ms(p) : 0);
+}
+
+/* A voter may have been stopped, or have gone on to a later term, before its report was due. */
+static void judge_election(struct play *p, const struct raft *r, const struct event *e)
+{
+	const struct raft_leader *l = r->leader;
+	while (l && l->seq > e->seq)
+		l = l->next;
+	if (!l || l->seq != e->seq)
+		return;
+	lane_set may_not_report = 0;
+	for (int i = 0; i < play_nodes(p); i++)
+		if (r->reports == RAFT_ANY || r->node[i].stopped_seq || r->node[i].term > l->term)
+			may_not_report |= lane_bit(i);
+	raft_proof_elected(&r->proof, p, l, may_not_report);
+}
+
+static void judge_send(struct play *p, const struct raft *r, const struct event *e, bool has_run)
+{
+	const struct raft_vote *v = event_is(p, e, "request_vote_ok") ? r->proof.votes : NULL;
+	while (v && v->granted != e->seq)
+		v = v->next;
+	raft_proof_given(&r->proof, p, v, v && has_run && r->node[e->src].term <= v->term ? r->reports : RAFT_ANY);
+	raft_logs_votes(r, p, v);
+	if (has_run && play_time_is_exact(p)) {
+		need_role(p, r, e);
+		need_term_reported(p, r, e);
+	}
+}
+
+static void judge_event(struct play *p, struct raft *r, const struct event *e)
+{
+	struct raft_node *n = &r->node[e->src];
+	bool has_run = n->stopped_seq < e->seq; /* otherwise a crash or a pause may have cost it its reports */
+	if (e->kind == EVENT_STATE)
+		judge_election(p, r, e);
+	if (e->kind == EVENT_SEND && lane_is_node(play_lanes(p), e->dst))
+		judge_send(p, r, e, has_run);
+	if (e->kind == EVENT_APPLY && has_run && n->loaded_seq == e->seq)
+		need_recovered(p, r, n);
+	if (e->kind == EVENT_APPLY && has_run && r->reports != RAFT_ANY)
+		need_grounds(p, r, n, e);
+	if (e->kind == EVENT_APPLY)
+		note_applied(p, r, n, e->seq, has_run ? n->term : r->top_term);
+	if (e->kind == EVENT_REPLY && has_run)
+		applied_settle(&r->log, p, e->src, e->seq);
+	if (e->kind == EVENT_REPLY && has_run && play_time_is_exact(p) && event_is(p, e, "init_ok"))
+		need_restart_reported(p, r, n, e->seq);
+}
+
+static void judge_due_events(struct play *p, struct raft *r, const struct event *now)
+{
+	int64_t due_ns = now->t_ns - raft_report_delay_ms(p) * NS_PER_MS;
+	while (trace_at(play_trace(p), r->judged_seq + 1)->t_ns < due_ns) {
+		const struct event *e = trace_at(play_trace(p), ++r->judged_seq);
+		if (lane_is_node(play_lanes(p), e->src) && !is_outsider(r, play_lanes(p), e->src) &&
+			!is_outsider(r, play_lanes(p), e->dst))
+			judge_event(p, r, e);
+	}
+}
+
+/* An applied entry need not wait once its node has exited, or has reported it as committed: no older report follows. */
+static void settle_early(struct play *p, struct raft *r, const struct event *e)
+{
+	struct raft_node *n = &r->node[e->src];
+	if (!play_steps_are_exact(p) && n->fresh_index && (e->kind == EVENT_EXIT || n->commit >= n->fresh_index))
+		note_applied(p, r, n, n->fresh_seq, n->commit >= n->fresh_index ? n->term : r->top_term);
+}
+
+/* --- the whole --- */
 
 void raft_watch(struct raft *r, struct play *p, const struct event *e)
 {
@@ -668,6 +752,8 @@ void raft_watch(struct raft *r, struct play *p, const struct event *e)
 	bool begins = e->kind == EVENT_CALL || e->kind == EVENT_RECV || e->kind == EVENT_TIMER;
 	if (r->outsiders && (is_outsider(r, l, e->src) || is_outsider(r, l, e->dst)))
 		return;
+	if (!play_steps_are_exact(p))
+		judge_due_events(p, r, e);
 	applied_watch(&r->log, p, e);
 	if (lane_is_client(l, e->src) && (e->kind == EVENT_CALL || e->kind == EVENT_SEND))
 		raft_proof_reconfigure(&r->proof, p, e);
@@ -677,11 +763,15 @@ void raft_watch(struct raft *r, struct play *p, const struct event *e)
 	case EVENT_STATE: take_state(p, r, e); break;
 	case EVENT_APPLY: take_apply(p, r, e); break;
 	case EVENT_START: life_begins(&r->node[e->src], e); break;
-	case EVENT_EXIT: settle(p, r, &r->node[e->src], play_steps_are_exact(p)); break;
+	case EVENT_PAUSE: r->node[e->src].stopped_seq = UINT64_MAX; break;
+	case EVENT_RESUME: r->node[e->src].stopped_seq = e->seq; break;
+	case EVENT_EXIT:
+		r->node[e->src].stopped_seq = e->seq;
+		settle(p, r, &r->node[e->src]);
+		break;
 	case EVENT_REPLY:
 		raft_proof_reconfigured(&r->proof, p, e, r->node[e->src].term < r->top_term ? -1 : r->top_term);
-		if (r->log.node[e->src].promises)
-			unsettle(&r->node[e->src], e);
+		r->node[e->src].is_unsettled |= r->log.node[e->src].promises != NULL;
 		break;
 	case EVENT_SEND:
 	case EVENT_RECV:
@@ -690,16 +780,16 @@ void raft_watch(struct raft *r, struct play *p, const struct event *e)
 		break;
 	default: break;
 	}
+	if (e->kind == EVENT_STATE || e->kind == EVENT_APPLY || e->kind == EVENT_EXIT)
+		settle_early(p, r, e);
 }
 
 static void begin(struct raft *r, struct play *p, enum raft_reports asked, lane_set members, lane_set outsiders)
 {
 	*r = (struct raft){ .reports = asked, .outsiders = outsiders };
 	raft_proof_begin(&r->proof, p, members);
-	for (int i = 0; i < NODES_MAX; i++) {
+	for (int i = 0; i < NODES_MAX; i++)
 		r->node[i].vote = LANE_NONE;
-		r->node[i].unsettled_ns = -1;
-	}
 	applied_begin(&r->log, p);
 	for (uint64_t seq = 1; seq <= trace_count(play_trace(p)); seq++)
 		raft_watch(r, p, trace_at(play_trace(p), seq));
@@ -718,7 +808,7 @@ void raft_begin_group(struct raft *r, struct play *p, lane_set members)
 void raft_end(struct raft *r, struct play *p)
 {
 	for (int i = 0; i < play_nodes(p); i++)
-		settle(p, r, &r->node[i], play_steps_are_exact(p));
+		settle(p, r, &r->node[i]);
 	raft_reports_skipped(r, p);
 }
 

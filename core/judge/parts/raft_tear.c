@@ -9,7 +9,7 @@
 bool raft_can_tear(struct play *p)
 {
 	static const char what[] = "the crash between two file writes";
-	if (!play_supports(p, EXACT_STEPS, what))
+	if (!play_supports(p, EXACT_TIME, what))
 		return false;
 	bool watches = play_watch_saves(p, scene_all(p));
 	if (!watches)

@@ -8,7 +8,7 @@
  * crashes there, and restarts. Only that step's first save survives, and none of its messages: the node cannot send to
  * the others until the caller heals the network. False, with no fault, if there was no such step.
  *
- * Needs EXACT_STEPS. Two saves of one file are separated only from their second occurrence (play_watch_saves). */
+ * Needs EXACT_TIME. Two saves of one file are separated only from their second occurrence (play_watch_saves). */
 bool crash_between_saves(struct play *, int node, int nth);
 
 #endif

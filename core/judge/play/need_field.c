@@ -1,6 +1,8 @@
 #include "need_field.h"
 
+#include "canon.h"
 #include "claims.h"
+#include "field.h"
 #include "kit.h"
 #include "phase.h"
 
@@ -62,4 +64,25 @@ bool have_int_field(struct play *p, const struct event *e, const char *key, int6
 	if (!is_read)
 		skip_field(p, e, key, "an integer", what);
 	return is_read;
+}
+
+bool message_is_empty(const struct play *p, const struct event *e)
+{
+	struct slice key, value;
+	for (size_t pos = 0; json_member_next(trace_body(play_trace(p), e), &pos, &key, &value);) {
+		char room[8];
+		bool is_unused = slice_is(value, "null") || slice_is(value, "false") || json_same(value, SLICE("0")) ||
+			slice_is(value, "\"\"") || json_same(value, SLICE("[]")) || json_same(value, SLICE("{}"));
+		if (!is_unused && !field_is_message_id(key) && !slice_is(json_key(key, room, sizeof room), "type"))
+			return false;
+	}
+	return !trace_request(play_trace(p), e);
+}
+
+const char *with_rule(struct play *p, const char *what, const char *property)
+{
+	for (const struct property_rule *row = play_lab(p)->rules; row && row->property; row++)
+		if (strcmp(row->property, property) == 0)
+			return play_text(p, "%s (rule %d)", what, row->lesson_rule);
+	return what;
 }

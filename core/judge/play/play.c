@@ -745,7 +745,7 @@ static const char *how_far(struct play *p)
 		unanswered);
 }
 
-/* A slow machine is not the node's fault, so this gives no verdict. In real time, a long test gets its own limit.
+/* A slow machine is not the node's fault, so this gives no verdict. Without lockstep, a long test gets its own limit.
  * The clock is read only now and then, unless a step can be slow: a server may work for seconds between two events. */
 static void check_real_time_limit(struct play *p, int64_t test_limit_ms)
 {
@@ -754,7 +754,7 @@ static void check_real_time_limit(struct play *p, int64_t test_limit_ms)
 		return;
 	int64_t limit = p->spec->real_limit_ns ? p->spec->real_limit_ns : server_node_run_limit_ns(p->spec->argv);
 	if (!limit)
-		limit = (is_real_time && test_limit_ms > LAB_LIMIT_MS ? test_limit_ms : LAB_LIMIT_MS) * NS_PER_MS;
+		limit = (!play_steps_are_exact(p) && test_limit_ms > LAB_LIMIT_MS ? test_limit_ms : LAB_LIMIT_MS) * NS_PER_MS;
 	if (clock_ns() - p->real_began_ns > limit) {
 		p->result->timed_out = true;
 		bool can_raise = is_server_node(p->spec->argv) && !p->spec->real_limit_ns;

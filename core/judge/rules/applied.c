@@ -456,11 +456,13 @@ static void need_promise(struct play *p, const struct applied *a, const struct a
 			"does {b} reply as soon as it appends the entry? It must wait until the entry is committed and applied");
 }
 
-void applied_settle(struct applied *a, struct play *p, int node)
+void applied_settle(struct applied *a, struct play *p, int node, uint64_t until)
 {
-	struct applied_node *n = &a->node[node];
-	for (; n->promises; n->promises = n->promises->next)
-		need_promise(p, a, n->promises);
+	struct applied_promise **k = &a->node[node].promises;
+	while (*k && (*k)->seq > until)
+		k = &(*k)->next;
+	for (; *k; *k = (*k)->next)
+		need_promise(p, a, *k);
 }
 
 void applied_begin(struct applied *a, struct play *p)

@@ -726,7 +726,7 @@ static void need_burst(struct play *p, int node, const char *body)
 void bank_need_queues(struct play *p)
 {
 	enum { LINK_MS = 10 };
-	if (!play_supports(p, EXACT_STEPS, "the bursts of requests for a locked account"))
+	if (!play_supports(p, EXACT_TIME, "the bursts of requests for a locked account"))
 		return;
 	play_latency(p, lanes_all_nodes(play_lanes(p)), lanes_all_nodes(play_lanes(p)), LINK_MS, 0, DIST_CONSTANT);
 	const struct op *transfer = play_send(p, 0, "{\"type\":\"transfer\",\"from\":0,\"to\":1,\"amount\":7}");
@@ -740,7 +740,7 @@ void bank_need_queues(struct play *p)
 bool bank_run_is_long(struct play *p)
 {
 	return play_test(p)->storms && play_seed(p) % 250 == 61 &&
-		play_supports(p, EXACT_STEPS, "the runs with a thousand transfers");
+		play_supports(p, EXACT_TIME, "the runs with a thousand transfers");
 }
 
 void bank_many_transfers(struct play *p, int64_t most_ms)

@@ -16,6 +16,7 @@
 #include "claims.h"
 #include "field.h"
 #include "kit.h"
+#include "need_field.h"
 #include "phase.h"
 #include "query.h"
 
@@ -156,12 +157,14 @@ static const struct stamp *last_stamp(const struct stamps *s, int node, uint64_t
 }
 
 /* What one step of a node says with one stamp is one event: a message to several, a report of it. By the machine's
- * clock nobody can tell where a step ends. A report may also come later, and again: it says what the clock shows. */
+ * clock nobody can tell where a step ends, except that a reply's step follows its request. A report may also come
+ * later, and again: it says what the clock shows. */
 static bool same_event(struct play *p, const struct stamps *s, const struct stamp *a, const struct stamp *b)
 {
 	const struct event *x = trace_at(play_trace(p), a->seq), *y = trace_at(play_trace(p), b->seq);
 	return memcmp(a->entry, b->entry, (size_t)s->width * sizeof *a->entry) == 0 && x->src == y->src &&
-		(x->cause == y->cause || y->kind == EVENT_STATE || !play_steps_are_exact(p));
+		(y->kind == EVENT_STATE ||
+			(play_steps_are_exact(p) ? x->cause == y->cause : y->kind != EVENT_REPLY || b->since <= a->seq));
 }
 
 /* --- the verdict: the earlier event, what lies between, the later one --- */
@@ -683,7 +686,8 @@ void need_causes(struct play *p, const struct causes *rule)
 	play_measure(p, "timestamped events", (double)s.all, "", NULL);
 	if (s.all == 0)
 		need_stamps(p, rule);
-	if (play_supports(p, EXACT_STEPS, "the check of the timestamps of receive events"))
+	if (play_supports(p, EXACT_STEPS,
+		with_rule(p, "the check of the timestamps of receive events", "a receipt is an event")))
 		need_receipts(p, rule, request);
 }
 

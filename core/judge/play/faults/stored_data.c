@@ -176,7 +176,7 @@ uint64_t play_stored_hash(struct play *p, int node)
 
 bool play_watch_saves(struct play *p, lane_set nodes)
 {
-	if (!play_steps_are_exact(p) || !play_watch_writes(p, nodes))
+	if (!play_time_is_exact(p) || p->cluster.has_disks || !play_watch_writes(p, nodes))
 		return false;
 	if (!writes_has_placeholders())
 		play_skip(p, "a crash between two saves of one file", "dlab could not observe the node's temporary files");
