@@ -80,6 +80,7 @@ def slower():
     yield script("labs/walks.py", minutes=20)
     yield script("forms/run.py", *FORMS_SAMPLE, name="labs, a sample in other forms", alone=True)
     yield script("forms/test_forbidden.py")
+    yield script("labs/disguises.py", "--ci", name="labs, a sample in disguise")
     elsewhere = [f"cli/{name}" for name in (*MAIN_PATHS, *SOAK_ONLY)]
     yield from (script(path) for path in scripts_in("cli") if path not in elsewhere)
     for suite in unit_tests(SANITIZED_BUILD):
@@ -120,6 +121,7 @@ def soak():
     yield script("determinism/compilers.py", minutes=60)
     yield script("labs/etcd_raft.py", name="etcd's Raft library", minutes=60)
     yield script("forms/run.py", minutes=120, alone=True)
+    yield script("labs/disguises.py", minutes=8 * 60, alone=True)
     yield script("forms/libraries.py", minutes=30)
     yield script("sdk/languages.py", minutes=60)
     yield script("sdk/newest_runtimes.py", minutes=60)
