@@ -56,12 +56,17 @@ static bool saves_often(struct play *p)
 }
 
 /* An ID that packs its parts into fixed fields repeats when one of them overflows. So n1 issues more IDs in one
- * incarnation than 16 bits can count, or as many as fit into half of the test's virtual time. */
+ * incarnation than 16 bits can count, or as many as fit into half of the test's virtual time. Without lockstep,
+ * that can take minutes of real time. */
 static void overflow_sequence(struct play *p)
 {
-	enum { IDS = 66000 };
-	int64_t end_ms = play_elapsed_ms(p) + LAB_LIMIT_MS / 2;
+	enum { IDS = 66000, REAL_MS = 30000 };
+	int64_t end_ms = play_elapsed_ms(p) + LAB_LIMIT_MS / 2, real_end_ns = clock_ns() + REAL_MS * NS_PER_MS;
 	for (int i = 0; i < IDS && play_elapsed_ms(p) < end_ms; i++) {
+		if (!play_steps_are_exact(p) && clock_ns() > real_end_ns) {
+			play_skip(p, "uniqueness among 66,000 IDs (rule 1)", "so many IDs of this node would take too long");
+			return;
+		}
 		need_served(p, 0, GENERATE, REPLY_MS);
 		if (i % IDS_PER_MS == 0)
 			play_for(p, 1);
@@ -164,7 +169,7 @@ static void play_many_restarts(struct play *p)
 		real_end_ns += REAL_MS_EACH * NS_PER_MS;
 	}
 	if (incarnations < INCARNATIONS)
-		play_skip(p, NULL, "so many restarts of this node would take too long");
+		play_skip(p, "uniqueness over 260 incarnations (rule 5)", "so many restarts of this node would take too long");
 	judge(p);
 }
 

@@ -59,17 +59,17 @@ class LateReports(OwnClock):
 
 
 class ExtraMessage(PlainNode):
-    """Sends `hello` to the next node at most every 2 s, and ignores it. Kademlia may greet only a node it knows."""
-    _hello_ms = 0
+    """Sends `greeting` to the next node at most every 2 s, and ignores it. Kademlia may greet only a node it knows."""
+    _greeting_ms = 0
 
     def _dispatch(self, msg):
         kind, ids = msg["body"].get("type"), self.node_ids
-        if kind == "hello" and msg["src"] in ids:
+        if kind == "greeting" and msg["src"] in ids:
             return
         super()._dispatch(msg)
-        if kind == "init" or len(ids) < 2 or self.node_id not in ids or self._now < self._hello_ms:
+        if kind == "init" or len(ids) < 2 or self.node_id not in ids or self._now < self._greeting_ms:
             return
         peer = msg["src"] if "/kademlia/" in sys.argv[0] else ids[(ids.index(self.node_id) + 1) % len(ids)]
         if peer in ids:
-            self._hello_ms = self._now + 2000
-            self.send(peer, {"type": "hello"})
+            self._greeting_ms = self._now + 2000
+            self.send(peer, {"type": "greeting"})

@@ -22,6 +22,7 @@ from lab import DLAB, ROOT, Lab
 
 DISGUISES = {"own-clock": "OwnClock", "extra-message": "ExtraMessage", "late-reports": "LateReports"}
 LATE_REPORT_LABS = ("raft", "raft-kv")  # only their right nodes get that disguise
+CLOCK_LABS = ("lamport", "vector")  # every message needs a timestamp there, so an empty one is not harmless
 LOCKSTEP_MISTAKES = ("echo/spins_on_a_timer",)  # these nodes are right with a clock of their own
 CAUGHT_PERCENT, WRONG_SEEDS, WRONG_STORMS = 98, 20, 100
 SETTINGS = {"DLAB_RERUN": "0", "DLAB_CONFIRM": "0", "DLAB_NO_SHRINK": "1"}
@@ -48,6 +49,12 @@ def header(path, key):
 def name_of(path):
     """LAB/NODE, or LAB/python for a reference."""
     return f"{path.parts[-3]}/python" if path.parent.name == "python" else f"{path.parent.name}/{path.stem}"
+
+
+def applies(disguise, lab, path):
+    if disguise == "late-reports":
+        return lab.id in LATE_REPORT_LABS and "wrong" not in path.relative_to(ROOT).parts
+    return lab.id not in CLOCK_LABS if disguise == "extra-message" else name_of(path) not in LOCKSTEP_MISTAKES
 
 
 def grade(lab, path, tree, *options):
@@ -124,10 +131,9 @@ def main():
         for tree in trees:
             copy_sources(tree, tree.name)
         wrong_runs = [pool.submit(check_wrong, lab, path, tree, options) for lab, path in wrong for tree in trees
-                      if tree.name == "extra-message"
-                      or tree.name == "own-clock" and name_of(path) not in LOCKSTEP_MISTAKES]
+                      if applies(tree.name, lab, path)]
         right_runs = [pool.submit(check_right, lab, path, tree, options) for lab, path in right for tree in trees
-                      if tree.name != "late-reports" or lab.id in LATE_REPORT_LABS]
+                      if applies(tree.name, lab, path)]
         caught = sum(run.result() for run in wrong_runs)
         for run in right_runs:
             run.result()
