@@ -207,9 +207,13 @@ void raft_steps_down(struct play *p, lane_set removed, int64_t limit_ms)
 void raft_early_change(struct play *p, lane_set set, int64_t timeout_ms)
 {
 	lane_set here = set & scene_here(p), away = set & ~here;
-	play_sometimes(p, here && away && raft_node(p, lane_first(here))->role == RAFT_LEADER,
+	const struct applied *log = &raft_world(p)->raft.log;
+	/* A node with threads may have reported its election so late that the partition came after its first commit. */
+	bool is_early = here && away &&
+		(play_steps_are_exact(p) || log->entry[log->entries].term < raft_node(p, lane_first(here))->term);
+	play_sometimes(p, is_early && raft_node(p, lane_first(here))->role == RAFT_LEADER,
 		"a new leader is asked for a change before it has committed an entry");
-	if (!here || !away || play_is_partial(p))
+	if (!is_early || play_is_partial(p))
 		return;
 	bool leads = raft_node(p, lane_first(here))->role == RAFT_LEADER;
 	struct op *op = send_change(p, lane_first(here), "remove", lane_first(away), timeout_ms);

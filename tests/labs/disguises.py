@@ -16,7 +16,6 @@ import tempfile
 from pathlib import Path
 
 sys.path.insert(1, str(Path(__file__).resolve().parents[1]))
-import recorded_seeds
 from harness import tally
 from lab import DLAB, ROOT, Lab
 
@@ -24,12 +23,13 @@ DISGUISES = {"own-clock": "OwnClock", "extra-message": "ExtraMessage", "late-rep
 LATE_REPORT_LABS = ("raft", "raft-kv")  # only their right nodes get that disguise
 CLOCK_LABS = ("lamport", "vector")  # every message needs a timestamp there, so an empty one is not harmless
 LOCKSTEP_MISTAKES = ("echo/spins_on_a_timer",)  # these nodes are right with a clock of their own
-CAUGHT_PERCENT, WRONG_SEEDS, WRONG_STORMS = 98, 20, 100
+CAUGHT_PERCENT, WRONG_SEEDS, WRONG_STORMS = 98, 20, 500
 SETTINGS = {"DLAB_RERUN": "0", "DLAB_CONFIRM": "0", "DLAB_NO_SHRINK": "1"}
 
 # For CI: a wrong node for each kind of check that needs care without lockstep, and right nodes on such tests.
-SAMPLE_WRONG = ("raft/restart_reports_nothing", "raft/acknowledges_its_whole_log", "two-phase-commit/saves_epoch_late")
-SAMPLE_RIGHT = {"raft/python": ("persist-vote",)}
+SAMPLE_WRONG = ("raft/restart_reports_nothing", "raft/acknowledges_its_whole_log", "raft/votes_in_secret",
+                "raft/conflict_cuts_to_commit", "two-phase-commit/saves_epoch_late")
+SAMPLE_RIGHT = {"raft/python": ("persist-replaced", "member-remove"), "two-phase-commit/python": ("votes-many",)}
 
 
 def copy_sources(folder, disguise):
@@ -66,7 +66,7 @@ def grade(lab, path, tree, *options):
 def check_wrong(lab, path, tree, options):
     """Returns whether the node was caught."""
     test = header(path, "test").split()[0]
-    seeds = max(WRONG_STORMS, recorded_seeds.seed_of(path)) if test.endswith("storm") else options.seeds
+    seeds = WRONG_STORMS if test.endswith("storm") else options.seeds
     job = grade(lab, path, tree, "-t", test, "--seeds", str(seeds), "-x")
     what = f"{name_of(path)}, {tree.name}"
     failure = next((run for run in job.runs if run["verdict"] == "failed"), None)
