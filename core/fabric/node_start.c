@@ -111,6 +111,10 @@ static bool starts_instantly(const struct cluster *c)
 	return is_python;
 }
 
+/* As long as the stack probe's entry. Go copies its environment to the heap, so one more entry would move its system
+ * calls, and in virtual time the rerun for source lines would differ. */
+#define STACK_PROBE_PLACEHOLDER "DLAB_PROBES=0"
+
 /* The environment of a node that is about to start. `keeps_time`: it has a clock of its own. */
 static char **node_env(const struct router *r, int64_t now, int node, const struct node_door *door, bool keeps_time)
 {
@@ -123,6 +127,9 @@ static char **node_env(const struct router *r, int64_t now, int node, const stru
 	int ours = preloads ? clock_env(c, keeps_time ? VTIME_EPOCH_S * NS_PER_S : c->clock_ns, at) : 0;
 	ours += c->probe ? stack_probe_env(c->probe, at + ours) : 0;
 	at += ours;
+	if (!c->probe && keeps_time && r->lockstep && program_kind_of(c->argv[0], c->cwd) == BINARY_GO &&
+		c->kind != CLUSTER_SOCKETS)
+		*at++ = xstrdup(STACK_PROBE_PLACEHOLDER);
 	for (size_t i = 0; i < n; i++)
 		if (is_passed_on(c, environ[i]) && !is_said(env, ours, environ[i]))
 			*at++ = xstrdup(environ[i]);
