@@ -2,6 +2,7 @@
  *
  * The safety rules hold in every test and are judged online: parts/raft.h. A test is a script (scene.h) that says what
  * happens to the cluster, and what must come of it; its words stand in raft_steps.c. */
+#include "mit_course.h"
 #include "parts/pictures.h"
 #include "parts/write_crash.h"
 #include "raft_steps.h"
@@ -49,7 +50,8 @@ static const struct part
 /* An eighth of the seeds. */
 static bool changes_members(struct play *p)
 {
-	return swarm_option(p, "added strategies") && swarm_option(p, "other faults") && swarm_option(p, "members");
+	return !mit_course_is_followed() && swarm_option(p, "added strategies") && swarm_option(p, "other faults") &&
+		swarm_option(p, "members");
 }
 
 /* Another eighth. Such a crash needs a traced step and a restart, so these runs take longer than the others. */
@@ -90,6 +92,7 @@ static const struct test_phase storm_phases[] = {
 
 #define RANDOM_FAULTS .play = raft_play, .limit_ms = LIMIT, .phases = storm_phases
 
+/* mit_course.c keeps only the first. */
 static const struct test variants[] = {
 	{ .id = "whole-log", .title = "logs are never compacted", .nodes = 3, RANDOM_FAULTS, .swarm.max_nodes = 5 },
 	{ .id = "growing", .title = "two nodes join three members during the faults", .nodes = 5, .config = THREE_FOLD,

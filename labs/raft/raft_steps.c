@@ -4,13 +4,14 @@
 #include "field.h"
 #include "need_field.h"
 #include "kit.h"
+#include "mit_course.h"
 #include "parts/write_crash.h"
 #include "query.h"
 #include "situation.h"
 #include "wording.h"
 
 enum {
-	TRY_MS = 2000, PAUSE_MS = 20, AT_ONCE_MAX = 100,
+	TRY_MS = 2000, PAUSE_MS = 20, AT_ONCE_MAX = 100, MANY_TERMS = 5,
 	ASLEEP_MS = 2000 /* no election for so long: three time-outs of the slowest */
 };
 
@@ -297,12 +298,18 @@ static int newest_log(struct play *p, lane_set set)
  * began one of them; or -1. */
 static int outrun_node(struct play *p, lane_set set, int64_t since)
 {
-	enum { MANY = 5 };
 	int newest = newest_log(p, set);
-	for (lane_set rest = highest_term(p, set) >= since + MANY ? set : 0; rest; rest &= rest - 1)
+	for (lane_set rest = highest_term(p, set) >= since + MANY_TERMS ? set : 0; rest; rest &= rest - 1)
 		if (raft_node(p, lane_first(rest))->last_candidate > since && has_newer_log(p, newest, lane_first(rest)))
 			return newest;
 	return -1;
+}
+
+/* The same may have happened if the shim for MIT's lab cannot report the logs. */
+static bool may_be_outrun_unseen(struct play *p, lane_set set, int64_t since)
+{
+	const struct raft_world *w = raft_world(p);
+	return w->commands && w->raft.reports != RAFT_WHOLE && highest_term(p, set) >= since + MANY_TERMS;
 }
 
 /* Nodes with older logs keep standing, and the one with the newest never does. NULL: that is not so. */
@@ -420,7 +427,7 @@ int raft_need_leader(struct play *p)
 	int64_t limit_ms = patience(p, LEADER_MS), term = highest_term(p, set);
 	bool elected = play_until(p, has_leader, &set, limit_ms);
 	/* If every new term restarts the timers, as in etcd, the only electable node may time out last many times. */
-	if (!elected && outrun_node(p, set, term) >= 0) {
+	if (!elected && (outrun_node(p, set, term) >= 0 || may_be_outrun_unseen(p, set, term))) {
 		elected = play_until(p, has_leader, &set, 2 * limit_ms);
 		limit_ms *= 3;
 	}
@@ -944,11 +951,25 @@ static void quiet_phase(struct play *p, struct raft_world *w)
 		w->lossy = false;
 	}
 	play_note(p, "quiet phase: no faults, all nodes are up");
-	if (w->raft.reports == RAFT_WHOLE) {
+	if (!(play_test(p)->needs & ASKS_NOTHING)) {
 		raft_need_commits(p, 1, 0);
 		raft_need_applied(p, CAUGHT_UP_MS);
 	}
 	need_one_leader(p, 0, LEADER_MS);
+}
+
+/* The shim for MIT's lab leaves out of its reports what it cannot see, and does so from the first one on. */
+static enum raft_reports reports_asked(struct play *p)
+{
+	const struct event *first = mit_course_is_followed() ? event_after(p, 0, EVENT_STATE, NULL) : NULL;
+	bool only_elects = play_test(p)->needs & ASKS_NOTHING;
+	if (!first || json_member(first->text, "commit").s)
+		return only_elects ? RAFT_ELECTION : RAFT_WHOLE;
+	bool has_votes = json_member(first->text, "vote").s;
+	if (!only_elects || !has_votes)
+		play_skip(p, has_votes ? "each node's commit index and last log entry" :
+			"each node's vote, commit index and last log entry", "there is no DlabState (see `dlab guide mit`)");
+	return has_votes ? RAFT_ELECTION : RAFT_ANY;
 }
 
 static struct raft_world *world_begin(struct play *p)
@@ -959,7 +980,7 @@ static struct raft_world *world_begin(struct play *p)
 	lane_set members = raft_names(p, json_get(config, "members"));
 	w->members = members ? members : scene_all(p);
 	w->lossy = t->network.loss_million > 0;
-	raft_begin(&w->raft, p, t->needs & ASKS_NOTHING ? RAFT_ELECTION : RAFT_WHOLE, w->members);
+	raft_begin(&w->raft, p, reports_asked(p), w->members);
 	w->raft.folds = json_get_int(config, "snapshot_entries", 0) > 0;
 	/* The election restriction is a late step of part 2, and the tests of the earlier steps must pass without it. */
 	w->raft.allows_any_vote = (t->needs & ASKS_NOTHING) ||

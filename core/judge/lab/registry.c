@@ -72,6 +72,17 @@ int registry_add(const struct lab *lab, const char *folder, struct err *e)
 	return 0;
 }
 
+void registry_replace(const struct lab *lab)
+{
+	if (!registry.known) {
+		registry.known = copy_list(all_labs, 0);
+		registry.folders = xcalloc(count(all_labs), sizeof(char *));
+	}
+	for (const struct lab **known = registry.known; *known; known++)
+		if (strcmp((*known)->id, lab->id) == 0)
+			*known = lab;
+}
+
 void registry_set_listed(const struct lab *const *labs)
 {
 	const struct lab **copy = labs ? copy_list(labs, 0) : NULL;

@@ -22,6 +22,8 @@ const char *registry_folder(const char *id);
 
 /* The lab must live as long as the process. The folder, an absolute path, is copied. Fails if the name is taken. */
 int registry_add(const struct lab *, const char *folder, struct err *);
+/* Puts the lab in the place of the one with its name. It must live as long as the process. */
+void registry_replace(const struct lab *);
 /* Copies the list, which ends with NULL. NULL lists every known lab again. */
 void registry_set_listed(const struct lab *const *);
 
