@@ -12,6 +12,7 @@
 #include "files.h"
 #include "format_version.h"
 #include "go_version.h"
+#include "mit_checkout.h"
 #include "sdk_version.h"
 
 enum { LAB_NAME_MAX = 60 };
@@ -111,34 +112,39 @@ json_t *workspace_read(const char *path, struct err *e)
 	return doc;
 }
 
-static char *find_root(bool *found)
+static bool has_workspace_file(const char *folder)
+{
+	char *file = xasprintf("%s/dlab.json", folder);
+	bool has = exists(file);
+	free(file);
+	return has;
+}
+
+/* The current folder or the nearest one above it; or NULL. Owned by the caller. */
+static char *find_root(bool (*is_root)(const char *folder))
 {
 	char *at = realpath(".", NULL);
-	*found = false;
-	while (at) {
-		char *file = xasprintf("%s/dlab.json", at);
-		*found = exists(file);
-		free(file);
+	while (at && !is_root(at)) {
 		char *slash = strrchr(at, '/');
-		if (*found || !slash || slash == at)
-			break;
+		if (!slash || slash == at) {
+			free(at);
+			return NULL;
+		}
 		*slash = '\0';
 	}
-	if (*found)
-		return at;
-	free(at);
-	return realpath(".", NULL);
+	return at;
 }
 
 int workspace_open(struct workspace *w, struct err *e)
 {
-	bool found;
-	*w = (struct workspace){ .root = find_root(&found) };
+	char *found = find_root(has_workspace_file), *checkout = found ? NULL : find_root(mit_checkout_is_root);
+	*w = (struct workspace){ .root = found ? found : checkout ? checkout : realpath(".", NULL) };
 	if (!w->root) {
 		err_errno(e, "cannot find the current folder");
 		return WORKSPACE_NOWHERE;
 	}
 	w->state = xasprintf("%s/.dlab", w->root);
+	w->doc = checkout ? mit_checkout_document() : NULL;
 	if (!found)
 		return 0;
 	char *path = xasprintf("%s/dlab.json", w->root);
@@ -229,7 +235,9 @@ char **workspace_command(const struct workspace *w, const char *lab, struct err 
 	const json_t *entry = json_get(json_get(w->doc, "labs"), lab);
 	if (entry)
 		return sdk_check(w->root, e) == 0 ? words_of(json_get(entry, "run")) : NULL;
-	if (w->doc)
+	if (mit_checkout_is_document(w->doc))
+		err_set(e, "in a checkout of MIT 6.5840, dlab builds only raft (see `dlab guide mit`)");
+	else if (w->doc)
 		err_set(e, "dlab.json has no entry for %s: run `dlab new --add .`, add it to \"labs\" yourself, or give the "
 			"command after --", lab);
 	else

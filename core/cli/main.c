@@ -85,10 +85,13 @@ static int run_in_course(const struct command *c, int argc, char **argv)
 {
 	bool shows_roadmap = word_in(c->name, "next list plan guide hint open");
 	bool uses_labs = word_in(c->name, "test explore watch demo replay debug export shrink run compare solution reset");
+	bool has_own_node = false;
 	struct err e;
+	for (int i = 0; i < argc; i++)
+		has_own_node |= strcmp(argv[i], "--") == 0;
 	if (c == &cmd_grade)
 		setenv(NO_COURSE_VARIABLE, "1", 1);
-	if ((shows_roadmap || uses_labs) && course_follow_here(shows_roadmap, &e) != 0)
+	if ((shows_roadmap || uses_labs) && course_follow_here(shows_roadmap, has_own_node, &e) != 0)
 		return cmd_world(&e);
 	if (!getenv(NO_COURSE_VARIABLE) || lab_search_is_restricted())
 		lab_search(c->name, warn_of_lab); /* after the course, whose labs keep their names */

@@ -6,6 +6,8 @@
 #include "course_text.h"
 #include "course_view.h"
 #include "files.h"
+#include "mit_checkout.h"
+#include "mit_course.h"
 #include "workspace.h"
 
 #define README_BEGIN "<!-- `dlab course update` rewrites this section. -->\n"
@@ -116,11 +118,16 @@ static int follow_installed(struct err *e)
 	return rc;
 }
 
-int course_follow_here(bool or_installed, struct err *e)
+int course_follow_here(bool or_installed, bool has_own_node, struct err *e)
 {
 	struct workspace w;
 	if (workspace_open(&w, &(struct err){ "" }) != 0) /* the command reports it */
 		return 0;
+	if (mit_checkout_is_document(w.doc)) {
+		mit_checkout_hide(w.state);
+		if (!has_own_node && !courses_are_off())
+			mit_course_follow();
+	}
 	int rc = w.doc ? workspace_course_follow(w.root, w.doc, e) : or_installed ? follow_installed(e) : 0;
 	workspace_close(&w);
 	return rc;

@@ -27,8 +27,9 @@ bool workspace_has_course(const json_t *doc);
 char *workspace_course_copy(const char *root, const json_t *doc, struct err *);
 /* Follows the workspace's course, if it has one. The error says how to repair a damaged copy. */
 int workspace_course_follow(const char *root, const json_t *doc, struct err *);
-/* The same for the current folder. Outside any workspace, follows the installed course if `or_installed`. */
-int course_follow_here(bool or_installed, struct err *);
+/* The same for the current folder. Outside any workspace, follows the installed course if `or_installed`.
+ * In a checkout of MIT 6.5840 it follows that course, unless the user gave the command of a node. */
+int course_follow_here(bool or_installed, bool has_own_node, struct err *);
 
 /* Writes a new copy beside the current one, and names it in `doc`, which the caller then saves. */
 int workspace_course_stage(const char *root, json_t *doc, const struct course *, struct err *);

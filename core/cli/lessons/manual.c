@@ -14,7 +14,8 @@ const struct manual_group manual_groups[] = {
 	{ "Debug", "replay", { "debugging", "troubleshooting", "dashboard", "pictures", "faults", "limits" } },
 	{ "Teach", "course",
 	  { "course", "grading", "gradebook", "autograders", "sandbox", "classroom", "scenarios", "own-lab" } },
-	{ "Other tools", "maelstrom", { "maelstrom", "histories", "virtual-time", "docker", "performance", "upgrading" } },
+	{ "Other tools", "maelstrom",
+	  { "maelstrom", "mit", "histories", "virtual-time", "docker", "performance", "upgrading" } },
 	{ 0 },
 };
 

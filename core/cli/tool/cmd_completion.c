@@ -239,7 +239,7 @@ static int print_words(const char *kind, const struct cmd_words *words)
 	struct err e;
 	if (!word_in(kind, "labs tests parts") || words->n > 1)
 		return cmd_usage(&cmd_completion, "--words takes labs, tests LAB or parts LAB");
-	if (course_follow_here(false, &e) != 0)
+	if (course_follow_here(false, false, &e) != 0)
 		return cmd_world(&e);
 	if (!course_followed())
 		return EXIT_FAILED;

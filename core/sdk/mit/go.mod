@@ -1,0 +1,3 @@
+module labrpc
+
+go 1.15

@@ -1,0 +1,161 @@
+package labrpc
+
+import (
+	"reflect"
+	"runtime"
+	"sync"
+	"time"
+)
+
+// The grader needs a node's state before each message that depends on it. GetState gives the term and the leader, and
+// the RPCs show candidates and votes. The optional DlabState gives everything.
+type inspectable interface {
+	DlabState() (role string, term, vote, commit, lastIndex, lastTerm int)
+}
+
+const (
+	lockPatience = 4 // ticks of 1 ms, because a pause of the node could use up a single timer
+	pollInterval = 200 * time.Millisecond
+)
+
+var (
+	seen struct {
+		sync.Mutex
+		version      int            // counts the samples and applied entries that were taken in
+		last         object         // the last state report
+		votes        map[int]string // by term
+		heardTerm    int            // the highest in another node's message
+		followedTerm int            // the last in which it accepted a leader's entries
+	}
+	hasVotes   bool // showsVotes
+	isStarted  = make(chan struct{})
+	mayChange  = make(chan struct{}, 1)
+	warnOfLock sync.Once
+)
+
+// Waits for the student's lock, so the caller must not hold ours.
+func sample() object {
+	<-isStarted
+	if full, has := raft.(inspectable); has {
+		role, term, vote, commit, lastIndex, lastTerm := full.DlabState()
+		state := object{"type": "state", "role": role, "term": term, "vote": nil, "commit": commit,
+			"last_index": lastIndex, "last_term": lastTerm}
+		if vote >= 0 && vote < len(nodes) {
+			state["vote"] = nodes[vote]
+		}
+		return state
+	}
+	term, isLeader := raft.GetState()
+	if isLeader {
+		return object{"type": "state", "role": "leader", "term": term}
+	}
+	return object{"type": "state", "role": "follower", "term": term}
+}
+
+// The caller holds the lock.
+func addWhatMessagesShow(state object) {
+	term := state["term"].(int)
+	if state["role"] == "leader" {
+		seen.votes[term] = self
+	} else if seen.votes[term] == self && seen.followedTerm != term {
+		state["role"] = "candidate"
+	}
+	if hasVotes {
+		state["vote"] = nil
+	}
+	if vote, has := seen.votes[term]; has && hasVotes {
+		state["vote"] = vote
+	}
+}
+
+// Reports the state if it has changed, and returns the term. A sample that another report has overtaken is repeated.
+func report() int {
+	seen.Lock()
+	defer seen.Unlock()
+	var state object
+	for version := -1; version != seen.version; seen.Lock() {
+		version = seen.version
+		seen.Unlock()
+		state = sample()
+	}
+	seen.version++
+	if state["commit"] == nil {
+		addWhatMessagesShow(state)
+	}
+	if !reflect.DeepEqual(state, seen.last) {
+		seen.last = state
+		send("dlab", state, callers{})
+	}
+	return state["term"].(int)
+}
+
+func reportApplied(body object) {
+	seen.Lock()
+	defer seen.Unlock()
+	seen.version++
+	body["type"] = "apply"
+	send("dlab", body, callers{})
+	reportSoon()
+}
+
+// For changes that no message follows, such as a leader's stepping down.
+func reportSoon() {
+	select {
+	case mayChange <- struct{}{}:
+	default:
+	}
+}
+
+func keepReporting() {
+	for poll := time.NewTicker(pollInterval); ; report() {
+		select {
+		case <-poll.C:
+		case <-mayChange:
+			runtime.Gosched() // the student's goroutines go first
+		}
+	}
+}
+
+func noteTerm(body object) {
+	seen.Lock()
+	defer seen.Unlock()
+	if term, _ := body["term"].(int); term > seen.heardTerm {
+		seen.heardTerm = term
+	}
+}
+
+// A node that asks for votes in a term that it began itself has voted for itself.
+// The student may hold the lock during the call, so the request does not wait long for the report.
+func reportRequest(request object) {
+	seen.Lock()
+	if term, _ := request["term"].(int); request["type"] == "request_vote" && term > seen.heardTerm {
+		seen.votes[term] = self
+	}
+	seen.Unlock()
+	reported, ticker := make(chan int, 1), time.NewTicker(time.Millisecond)
+	defer ticker.Stop()
+	go func() { reported <- report() }()
+	for i := 0; i < lockPatience; i++ {
+		select {
+		case <-reported:
+			return
+		case <-ticker.C:
+		}
+	}
+	warnOfLock.Do(func() { warn("GetState blocked during a Call. Is the lock held across a Call or a sleep?") })
+}
+
+// False for a vote that cannot be reported, because the node has left its term. The network then loses that reply.
+func reportReply(caller string, request, reply object) bool {
+	term, hasTerm := request["term"].(int)
+	isVote := hasTerm && reply["vote_granted"] == true
+	seen.Lock()
+	if isVote && hasVotes {
+		seen.votes[term] = caller
+	}
+	if request["type"] == "append_entries" && reply["success"] == true {
+		seen.followedTerm = term
+	}
+	seen.Unlock()
+	return report() <= term || !isVote
+}

@@ -1,0 +1,139 @@
+package labrpc
+
+import (
+	"bytes"
+	"compress/flate"
+	"encoding/gob"
+	"io"
+	"math/rand"
+	"reflect"
+	"strings"
+	"sync"
+	"time"
+)
+
+// As on the course's network, a call that gets no reply mostly fails soon, but sometimes waits for a late one.
+const (
+	shortTimeout = 150 * time.Millisecond
+	longTimeout  = 2 * time.Second
+	compressFrom = 2000 // bytes
+)
+
+type ClientEnd struct{ name string }
+
+type handler struct {
+	method reflect.Method
+	kind   string // the type of its requests
+}
+
+var (
+	handlers = map[string]handler{} // by kind; constant once the student's code runs
+	kinds    = map[string]string{}  // by the name in Call, such as "Raft.RequestVote"
+
+	calls struct {
+		sync.Mutex
+		lastID  int64
+		waiting map[int64]chan []byte
+		random  *rand.Rand
+	}
+	compressor struct {
+		sync.Mutex
+		writer *flate.Writer
+	}
+)
+
+func findHandlers(raftType reflect.Type) {
+	for i := 0; i < raftType.NumMethod(); i++ {
+		method := raftType.Method(i)
+		if t := method.Type; t.NumIn() == 3 && t.NumOut() == 0 && t.In(2).Kind() == reflect.Ptr {
+			kind := messageKind(method)
+			if _, isTaken := handlers[kind]; isTaken {
+				kind = method.Name
+			}
+			handlers[kind], kinds[method.Name] = handler{method, kind}, kind
+		}
+	}
+}
+
+// Values travel as gob, as in the course. Compression keeps a whole log within dlab's limit on a message.
+// The first byte says whether it was used.
+func pack(value interface{}) []byte {
+	plain := bytes.NewBufferString("p")
+	must(gob.NewEncoder(plain).Encode(value))
+	if plain.Len() < compressFrom {
+		return plain.Bytes()
+	}
+	compressor.Lock()
+	defer compressor.Unlock()
+	if compressor.writer == nil {
+		compressor.writer, _ = flate.NewWriter(nil, flate.BestSpeed)
+	}
+	small := bytes.NewBufferString("z")
+	compressor.writer.Reset(small)
+	compressor.writer.Write(plain.Bytes()[1:])
+	must(compressor.writer.Close())
+	return small.Bytes()
+}
+
+func unpack(data []byte, into interface{}) {
+	var reader io.Reader = bytes.NewReader(data[1:])
+	if data[0] == 'z' {
+		reader = flate.NewReader(reader)
+	}
+	must(gob.NewDecoder(reader).Decode(into))
+}
+
+func (e *ClientEnd) Call(method string, args interface{}, reply interface{}) bool {
+	kind, isKnown := kinds[method[strings.LastIndex(method, ".")+1:]]
+	if !isKnown {
+		panic("Raft has no RPC handler " + method)
+	}
+	body, arrived, timeout := describe(kind, args), make(chan []byte, 1), shortTimeout
+	body["wire"] = pack(args)
+	calls.Lock()
+	calls.lastID++
+	id := calls.lastID
+	calls.waiting[id] = arrived
+	if calls.random.Intn(3) == 0 {
+		timeout = longTimeout
+	}
+	calls.Unlock()
+	body["msg_id"] = id
+
+	reportRequest(body)
+	send(e.name, body, currentStack())
+	timer := time.NewTimer(timeout)
+	defer timer.Stop()
+	select {
+	case data := <-arrived:
+		unpack(data, reply)
+		noteTerm(describe(kind+"_ok", reply))
+		reportSoon()
+		return true
+	case <-timer.C:
+		takeCall(id)
+		return false
+	}
+}
+
+// Nil if the call has ended.
+func takeCall(id int64) chan []byte {
+	calls.Lock()
+	defer calls.Unlock()
+	arrived := calls.waiting[id]
+	delete(calls.waiting, id)
+	return arrived
+}
+
+func (h handler) serve(m *message) {
+	args, reply := reflect.New(h.method.Type.In(1)), reflect.New(h.method.Type.In(2).Elem())
+	unpack(m.Body.Wire, args.Interface())
+	request := describe(h.kind, args.Interface())
+	noteTerm(request)
+	h.method.Func.Call([]reflect.Value{reflect.ValueOf(raft), args.Elem(), reply})
+	body := describe(h.kind+"_ok", reply.Interface())
+	body["wire"] = pack(reply.Interface())
+	if reportReply(m.Src, request, body) {
+		m.reply(body, callers{h.method.Func.Pointer() + 1}) // the handler's first line
+	}
+}

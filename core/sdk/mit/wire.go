@@ -1,0 +1,147 @@
+// Package labrpc replaces the package of that name in MIT 6.5840, and runs a student's Raft as a dlab node.
+//
+// It compiles as part of the student's module, so it uses only the language of Go 1.15.
+// This file has dlab's protocol. rpc.go, persister.go and service.go stand in for the course's network, persister and
+// tester. fields.go and reports.go tell the grader what the RPCs and the public interface show.
+package labrpc
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"os"
+	"runtime"
+	"sync"
+	"syscall"
+)
+
+type object = map[string]interface{}
+
+type message struct {
+	Src  string
+	Body struct {
+		Type      string
+		MsgID     int64    `json:"msg_id"`
+		InReplyTo int64    `json:"in_reply_to"`
+		NodeID    string   `json:"node_id"`
+		NodeIDs   []string `json:"node_ids"`
+		Command   *string
+		Wire      []byte // the argument or reply of an RPC
+	}
+}
+
+type callers [16]uintptr
+
+var (
+	self  = os.Getenv("DLAB_NODE")
+	nodes []string
+
+	output struct {
+		sync.Mutex
+		file    *os.File
+		pending []byte
+		stacks  map[callers][]byte
+	}
+	wantsStacks = os.Getenv("DLAB_STACKS") != ""
+)
+
+// This runs before the student's package can print.
+func init() {
+	output.file, os.Stdout = os.Stdout, os.Stderr
+	output.pending = make([]byte, 0, 1<<16)
+	output.stacks = map[callers][]byte{}
+}
+
+func must(err error) {
+	if err != nil {
+		panic(err)
+	}
+}
+
+// A verdict shows such a line.
+func warn(format string, values ...interface{}) {
+	fmt.Fprintf(os.Stderr, "dlab: warning: "+format+"\n", values...)
+}
+
+func encodeLine(dest string, body object) []byte {
+	line, err := json.Marshal(object{"src": self, "dest": dest, "body": body})
+	must(err)
+	return append(line, '\n')
+}
+
+func currentStack() (stack callers) {
+	runtime.Callers(2, stack[:])
+	return stack
+}
+
+// Virtual time repeats a run only if it allocates as before, so the line is built even when dlab does not ask for it.
+// The caller holds the lock.
+func queueStack(stack callers, savedFile string) {
+	if output.stacks[stack] == nil {
+		text, frames := "", runtime.CallersFrames(stack[:])
+		for frame, _ := frames.Next(); frame.PC != 0; frame, _ = frames.Next() {
+			text += fmt.Sprintf("%s()\n\t%s:%d\n", frame.Function, frame.File, frame.Line)
+		}
+		body := object{"type": "stack", "text": text}
+		if savedFile != "" {
+			body["saved"] = savedFile
+		}
+		output.stacks[stack] = encodeLine("dlab", body)
+	}
+	if wantsStacks {
+		output.pending = append(output.pending, output.stacks[stack]...)
+	}
+}
+
+func send(dest string, body object, stack callers) {
+	line := encodeLine(dest, body)
+	output.Lock()
+	defer output.Unlock()
+	if dest != "dlab" {
+		queueStack(stack, "")
+	}
+	output.pending = append(output.pending, line...)
+	output.file.Write(output.pending)
+	output.pending = output.pending[:0]
+}
+
+func (m *message) reply(body object, stack callers) {
+	body["in_reply_to"] = m.Body.MsgID
+	send(m.Src, body, stack)
+}
+
+// Nonblocking reads let Go's runtime sleep, which is faster in virtual time. dlab stops a node whose stdin is full, so
+// the rest of a burst is read between any two messages.
+func readMessages(handle func(*message)) {
+	must(syscall.SetNonblock(0, true))
+	stdin, chunk, input := os.NewFile(0, "stdin"), make([]byte, 1<<18), new(bytes.Buffer)
+	for {
+		if bytes.IndexByte(input.Bytes(), '\n') < 0 {
+			n, err := stdin.Read(chunk)
+			if err != nil {
+				return
+			}
+			input.Write(chunk[:n])
+			continue
+		}
+		line, _ := input.ReadBytes('\n')
+		if m := new(message); json.Unmarshal(line, m) == nil {
+			handle(m)
+		}
+		if input.Len() > 0 {
+			runtime.Gosched()
+			if n, _ := syscall.Read(0, chunk); n > 0 {
+				input.Write(chunk[:n])
+			}
+		}
+	}
+}
+
+func nodeIndex(name string) int {
+	for i, node := range nodes {
+		if node == name {
+			return i
+		}
+	}
+	return -1
+}

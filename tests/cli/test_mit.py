@@ -1,0 +1,142 @@
+#!/usr/bin/env python3
+"""`dlab test raft` in a checkout of MIT's lab. The Raft is our own, from tests/nodes/mit."""
+import json
+import shutil
+import unittest
+
+from harness import ROOT, SOAK, Case, main, run
+
+FULL_STATE = """package raft
+
+func (rf *Raft) DlabState() (string, int, int, int, int, int) {
+	rf.mu.Lock()
+	defer rf.mu.Unlock()
+	return rf.role, rf.Term, rf.Vote, rf.commit, rf.last(), rf.termAt(rf.last())
+}
+"""
+NOT_GO = "The course's own file. dlab must build without it.\n"
+
+
+@unittest.skipUnless(shutil.which("go"), "Go is not installed")
+class Checkout(Case):
+    env = {"CGO_ENABLED": "0"}
+
+    def setUp(self):
+        super().setUp()
+        self.work = self.folder / "my labs"
+        self.module = shutil.copytree(ROOT / "tests/nodes/mit", self.work / "src")
+        self.package = self.module / "raft"
+        (self.package / "config.go").write_text(NOT_GO)
+
+    def edit(self, old, new, path=None):
+        path = path or self.package / "raft.go"
+        self.assertIn(old, path.read_text())
+        path.write_text(path.read_text().replace(old, new))
+
+    def use_layout_of_2025(self):
+        self.package = self.package.rename(self.module / "raft1")
+        for folder in ("tester1", "raftapi"):
+            (self.module / folder).mkdir()
+        for old, new in {"config.go": "raft1/server.go", "persister.go": "tester1/persister.go"}.items():
+            (self.package / old).rename(self.module / new)
+        (self.package / "test.go").write_text(NOT_GO)
+        source = (self.package / "raft.go").read_text()
+        apply_msg = source[source.index("type ApplyMsg"):source.index("type Entry")]
+        (self.module / "raftapi/raftapi.go").write_text(
+            f"package raftapi\n{apply_msg}type Raft interface{{ GetState() (int, bool) }}\n")
+        self.edit("6.824", "6.5840", self.module / "go.mod")
+        for old, new in {apply_msg: "", "ApplyMsg": "raftapi.ApplyMsg", "*Persister": "*tester.Persister",
+                         ") *Raft {": ') raftapi.Raft {\n\ttester.Annotate("peer", "starts", "")',
+                         '"6.824/labrpc"': '"6.5840/labrpc"\n"6.5840/raftapi"\ntester "6.5840/tester1"'}.items():
+            self.edit(old, new)
+
+    def results(self, words, **options):
+        report = self.dlab(f"test raft -j 1 --no-shrink --json {self.folder}/report.json {words}", **options)
+        return report, {test["id"]: test for test in json.loads((self.folder / "report.json").read_text())["tests"]}
+
+    def test_a_correct_raft_passes_and_the_checkout_is_unchanged(self):
+        git = ["git", "-C", self.work, "-c", "user.name=a", "-c", "user.email=a@example.org"]
+        for words in (["init"], ["add", "."], ["commit", "-m", "start"]):
+            run(*git, *words)
+        tests = "" if SOAK else "-t elect-again -t log-rejoin -t persist-figure-8 -t snap-install"
+        output, _ = self.results(tests, cwd="src/raft")
+        self.assertIn("no DlabState (see `dlab guide mit`): each node's commit index and last log", output.unwrapped)
+        self.assertIn("builds only raft", self.says("test echo", status=2))
+        self.assertIn("has no dlab.json", self.says("next --challenge", status=3))
+        self.assertEqual(run(*git, "status", "--porcelain"), "")
+        self.assertEqual(run(*git, "status", "--porcelain", "--ignored"), "!! .dlab/\n")
+
+    def test_the_layout_of_2025_with_its_full_state(self):
+        self.use_layout_of_2025()
+        (self.package / "dlab.go").write_text(FULL_STATE)
+        output, _ = self.results("" if SOAK else "-t log-late -t snap-restart")
+        self.assertNotIn("DlabState", output)
+
+    def test_storms_change_no_members(self):
+        _, tests = self.results("-t storm --seeds 12")
+        self.assertEqual({run.get("variant", {}).get("id") for run in tests["storm"]["runs"]}, {None, "whole-log"})
+
+    def test_only_the_course_s_tests_are_listed(self):
+        listed = self.says("list raft")
+        self.assertIn("snap-install", listed)
+        self.assertNotIn("member-add", listed)
+        self.assertIn("raft/member-add", self.says("test raft -t member-add -- true", status=1))
+
+    def test_a_second_vote_is_caught_with_a_line_of_the_code(self):
+        self.edit(" && (rf.Vote == -1 || rf.Vote == args.CandidateId)", "")
+        verdict = self.says("test raft -j 1 -t elect-many", status=1)
+        self.assertIn("one vote per term", verdict)
+        self.assertRegex(verdict, r"raft\.go:\d+")
+
+    def test_figure_8_is_caught(self):
+        self.edit(" && rf.termAt(index) == rf.Term", "")
+        self.assertIn("State Machine Safety", self.says("test raft -j 1 -t persist-figure-8", status=1))
+
+    def test_a_lower_commit_index_is_caught_with_the_full_state(self):
+        (self.package / "dlab.go").write_text(FULL_STATE)
+        self.edit('rf.Term+1, rf.me, "candidate"', 'rf.Term+1, rf.me, "candidate"\nrf.commit = rf.Base')
+        self.assertRegex(self.says("test raft -j 1 -t log-leader", status=1), "Monotonic commit|Commit rule")
+
+    def test_a_pre_vote_flag_leaves_votes_unchecked(self):
+        self.edit("LastLogIndex, LastLogTerm int }", "LastLogIndex, LastLogTerm int; PreVote bool }")
+        self.edit("rf.termAt(rf.last())}, 1", "rf.termAt(rf.last()), false}, 1")
+        self.assertIn("each node's vote", self.says("test raft -j 1 -t log-leader"))
+
+    def test_a_panic_names_its_line(self):
+        self.edit("rf.Log = append(rf.Log, Entry{rf.Term, command})", "rf.Log[9].Command = command")
+        self.assertRegex(self.says("test raft -j 1 -t log-agree", status=1), r"index out of range.*raft\.go:\d+")
+
+    def test_what_cannot_be_built_is_explained(self):
+        self.edit("rand.Intn(300)", "rand.Intn(limit)")
+        self.assertRegex(self.says("test raft", status=1), r"raft/raft\.go:\d+:\d+: undefined: limit.*does not compile")
+        (self.package / "raft.go").write_text(SKELETON)
+        self.assertIn("still the course's skeleton", self.says("test raft", status=1))
+
+        tools = self.folder / "tools"
+        tools.mkdir()
+        for name in ("sh", "dirname", "mkdir", "cp", "awk", "sed"):
+            (tools / name).symlink_to(shutil.which(name))
+        self.assertIn("needs Go, which is not in PATH", self.says("test raft", status=1, env={"PATH": str(tools)}))
+        (tools / "go").write_text("#!/bin/sh\necho go version go1.19.8 linux/amd64\n")
+        (tools / "go").chmod(0o755)
+        self.edit("go 1.15", "go 1.22", self.module / "go.mod")
+        self.assertIn("needs Go 1.22 or later", self.says("test raft", status=1, env={"PATH": str(tools)}))
+
+
+SKELETON = """package raft
+
+import "6.824/labrpc"
+
+type ApplyMsg struct{}
+type Raft struct{}
+type RequestVoteArgs struct{}
+
+func (*Raft) GetState() (int, bool)                                  { return 0, false }
+func (*Raft) Start(interface{}) (int, int, bool)                     { return -1, -1, true }
+func (*Raft) Snapshot(int, []byte)                                   {}
+func (*Raft) RequestVote(*RequestVoteArgs, *struct{})                {}
+func Make([]*labrpc.ClientEnd, int, *Persister, chan ApplyMsg) *Raft { return &Raft{} }
+"""
+
+if __name__ == "__main__":
+    main()
