@@ -966,9 +966,11 @@ static enum raft_reports reports_asked(struct play *p)
 	if (!first || json_member(first->text, "commit").s)
 		return only_elects ? RAFT_ELECTION : RAFT_WHOLE;
 	bool has_votes = json_member(first->text, "vote").s;
-	if (!only_elects || !has_votes)
-		play_skip(p, has_votes ? "each node's commit index and last log entry" :
-			"each node's vote, commit index and last log entry", "there is no DlabState (see `dlab guide mit`)");
+	static const char why[] = "there is no DlabState (see `dlab guide mit`)";
+	if (!has_votes)
+		play_skip(p, "each node's vote", why);
+	if (!only_elects)
+		play_skip(p, "the commit index and the log of each node, until it applies an entry", why);
 	return has_votes ? RAFT_ELECTION : RAFT_ANY;
 }
 
@@ -998,6 +1000,8 @@ void raft_play(struct play *p)
 	raft_await_reports(p);
 	raft_end(&w->raft, p);
 	raft_need_configurations(p);
+	if (w->commands && w->raft.reports == RAFT_ELECTION && w->raft.proof.foreign) /* only with MIT's interface */
+		play_skip(p, "which copies a leader counts", "the RPCs and their fields lack the paper's names");
 }
 
 /* --- the first test: somebody stands --- */

@@ -60,7 +60,7 @@ class Checkout(Case):
             run(*git, *words)
         tests = "" if SOAK else "-t elect-again -t log-rejoin -t persist-figure-8 -t snap-install"
         output, _ = self.results(tests, cwd="src/raft")
-        self.assertIn("no DlabState (see `dlab guide mit`): each node's commit index and last log", output.unwrapped)
+        self.assertIn("no DlabState (see `dlab guide mit`): the commit index and the log", output.unwrapped)
         self.assertIn("builds only raft", self.says("test echo", status=2))
         self.assertIn("has no dlab.json", self.says("next --challenge", status=3))
         self.assertEqual(run(*git, "status", "--porcelain"), "")

@@ -1,8 +1,11 @@
 package labrpc
 
 import (
+	"encoding/json"
+	"fmt"
 	"reflect"
 	"regexp"
+	"strconv"
 	"strings"
 )
 
@@ -22,7 +25,8 @@ const (
 var (
 	termField   = paperField{"term", reflect.Int, "(cur|current|candidate|leader|follower|reply)?term"}
 	paperFields = map[string][]paperField{
-		"request_vote": {termField, {"last_log_index", reflect.Int, ".*last(log)?(index|idx)"},
+		"request_vote": {termField, {"candidate_id", reflect.Int, "candidate(id|index|idx)?"},
+			{"last_log_index", reflect.Int, ".*last(log)?(index|idx)"},
 			{"last_log_term", reflect.Int, ".*last(log)?term"}},
 		"request_vote_ok": {termField, {"vote_granted", reflect.Bool, "(is)?(vote)?(grant(ed)?|voted?)|success"}},
 		"append_entries": {termField, {"prev_log_index", reflect.Int, "prev?(log)?(index|idx)"},
@@ -56,42 +60,60 @@ func messageKind(method reflect.Method) string {
 	return method.Name
 }
 
-func paperName(messageKind, name string, kind reflect.Kind) string {
-	for _, field := range paperFields[messageKind] {
-		if field.kind == kind && patterns[field.pattern].MatchString(strings.ToLower(name)) {
-			return field.name
-		}
-	}
-	return name
-}
-
-// The body of a message: the numbers, flags and log entries of an RPC's argument or reply.
-func describe(kind string, value interface{}) object {
-	body := object{"type": kind}
-	addFields(body, kind, reflect.ValueOf(value))
-	return body
-}
-
-func addFields(body object, kind string, value reflect.Value) {
+// The exported fields of a struct, by their names in a message.
+func fieldsOf(kind string, value reflect.Value) map[string]reflect.Value {
+	fields := map[string]reflect.Value{}
 	for value.Kind() == reflect.Ptr {
 		value = value.Elem()
 	}
 	for i := 0; value.Kind() == reflect.Struct && i < value.NumField(); i++ {
-		field, v := value.Type().Field(i), value.Field(i)
-		switch k := v.Kind(); {
-		case field.PkgPath != "": // gob does not send it
-		case field.Anonymous:
-			addFields(body, kind, v)
-		case k == reflect.Bool:
-			body[paperName(kind, field.Name, k)] = v.Bool()
-		case k >= reflect.Int && k <= reflect.Uint64:
-			body[paperName(kind, field.Name, reflect.Int)] = v.Convert(reflect.TypeOf(0)).Interface()
-		case k == reflect.Slice && paperName(kind, field.Name, k) == "entries":
-			body["entries"] = describeEntries(v)
-		case k == reflect.Interface && kind == "entry":
-			if _, text, isCommand := splitCommand(v.Interface()); isCommand {
-				body["command"] = text
+		field, fieldKind := value.Type().Field(i), value.Field(i).Kind()
+		if isInteger(value.Field(i)) {
+			fieldKind = reflect.Int
+		}
+		name := field.Name
+		for _, paper := range paperFields[kind] {
+			_, isTaken := fields[paper.name]
+			if !isTaken && paper.kind == fieldKind && patterns[paper.pattern].MatchString(strings.ToLower(field.Name)) {
+				name = paper.name
 			}
+		}
+		if field.PkgPath == "" {
+			fields[name] = value.Field(i)
+		}
+	}
+	return fields
+}
+
+func isInteger(v reflect.Value) bool { return v.Kind() >= reflect.Int && v.Kind() <= reflect.Uint64 }
+
+// The body of a message, with the numbers, flags and log entries of an RPC's argument or reply.
+// It is complete if the value has nothing else.
+func describe(kind string, value interface{}) (body object, isComplete bool) {
+	fields := fieldsOf(kind, reflect.ValueOf(value))
+	body, isComplete = object{"type": kind}, len(fields) > 0
+	for name, v := range fields {
+		switch {
+		case v.Kind() == reflect.Bool:
+			body[name] = v.Bool()
+		case isInteger(v):
+			body[name] = v.Convert(reflect.TypeOf(0)).Interface()
+		case name == "entries":
+			body[name], isComplete = describeEntries(v), false
+		default:
+			isComplete = false
+		}
+	}
+	return body, isComplete
+}
+
+// The reverse, for a complete body. Like gob, it leaves a field alone if the sender's is zero.
+func restore(kind string, body map[string]json.RawMessage, into interface{}) {
+	for name, field := range fieldsOf(kind, reflect.ValueOf(into)) {
+		if text := string(body[name]); text == "true" {
+			field.SetBool(true)
+		} else if number, _ := strconv.Atoi(text); number != 0 {
+			field.Set(reflect.ValueOf(number).Convert(field.Type()))
 		}
 	}
 }
@@ -103,16 +125,12 @@ func describeEntries(entries reflect.Value) []object {
 		if i >= entriesShown && i < len(list)-1 {
 			continue
 		}
-		entry := object{}
-		addFields(entry, "entry", entries.Index(i))
-		if term, has := entry["term"]; has {
-			list[i]["term"] = term
-		}
-		if text, has := entry["command"].(string); has && len(list) <= commandsShown {
-			if len(text) > commandBytes {
-				text = text[:commandBytes]
+		for name, v := range fieldsOf("entry", entries.Index(i)) {
+			if name == "term" {
+				list[i]["term"] = v.Interface()
+			} else if _, text, isOurs := splitCommand(v.Interface()); isOurs && len(list) <= commandsShown {
+				list[i]["command"] = fmt.Sprintf("%.*s", commandBytes, text)
 			}
-			list[i]["command"] = text
 		}
 	}
 	return list
@@ -124,15 +142,14 @@ func showsVotes() bool {
 	if !exists {
 		return false
 	}
-	nodeField := regexp.MustCompile("(?i)^(candidate|from|to|server|peer)")
-	request := describe("request_vote", newArgs(h).Interface())
-	reply := describe("request_vote_ok", reflect.New(h.method.Type.In(2).Elem()).Interface())
+	request := fieldsOf("request_vote", newArgs(h))
 	for name := range request {
-		if name != strings.ToLower(name) && !nodeField.MatchString(name) {
+		if name != strings.ToLower(name) {
 			return false
 		}
 	}
-	return request["term"] != nil && reply["vote_granted"] != nil
+	reply := fieldsOf("request_vote_ok", reflect.New(h.method.Type.In(2).Elem()))
+	return request["term"].IsValid() && reply["vote_granted"].IsValid()
 }
 
 func newArgs(h handler) reflect.Value {

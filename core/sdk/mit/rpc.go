@@ -28,12 +28,12 @@ type handler struct {
 
 var (
 	handlers = map[string]handler{} // by kind; constant once the student's code runs
-	kinds    = map[string]string{}  // by the name in Call, such as "Raft.RequestVote"
+	kinds    = map[string]string{}  // by the name of the method
 
 	calls struct {
 		sync.Mutex
 		lastID  int64
-		waiting map[int64]chan []byte
+		waiting map[int64]chan *message
 		random  *rand.Rand
 	}
 	compressor struct {
@@ -55,7 +55,28 @@ func findHandlers(raftType reflect.Type) {
 	}
 }
 
-// Values travel as gob, as in the course. Compression keeps a whole log within dlab's limit on a message.
+func encode(kind string, value interface{}) object {
+	body, isComplete := describe(kind, value)
+	if !isComplete {
+		body["wire"] = pack(value)
+	}
+	return body
+}
+
+// Also notes the sender's term.
+func decode(m *message, into interface{}) object {
+	kind, packed := m.kind(), []byte(nil)
+	if m.get("wire", &packed) {
+		unpack(packed, into)
+	} else {
+		restore(kind, m.Body, into)
+	}
+	body, _ := describe(kind, into)
+	noteTerm(body)
+	return body
+}
+
+// Other values travel as gob, as in the course. Compression keeps a whole log within dlab's limit on a message.
 // The first byte says whether it was used.
 func pack(value interface{}) []byte {
 	plain := bytes.NewBufferString("p")
@@ -88,8 +109,7 @@ func (e *ClientEnd) Call(method string, args interface{}, reply interface{}) boo
 	if !isKnown {
 		panic("Raft has no RPC handler " + method)
 	}
-	body, arrived, timeout := describe(kind, args), make(chan []byte, 1), shortTimeout
-	body["wire"] = pack(args)
+	body, arrived, timeout := encode(kind, args), make(chan *message, 1), shortTimeout
 	calls.Lock()
 	calls.lastID++
 	id := calls.lastID
@@ -105,9 +125,8 @@ func (e *ClientEnd) Call(method string, args interface{}, reply interface{}) boo
 	timer := time.NewTimer(timeout)
 	defer timer.Stop()
 	select {
-	case data := <-arrived:
-		unpack(data, reply)
-		noteTerm(describe(kind+"_ok", reply))
+	case m := <-arrived:
+		decode(m, reply)
 		reportSoon()
 		return true
 	case <-timer.C:
@@ -117,7 +136,7 @@ func (e *ClientEnd) Call(method string, args interface{}, reply interface{}) boo
 }
 
 // Nil if the call has ended.
-func takeCall(id int64) chan []byte {
+func takeCall(id int64) chan *message {
 	calls.Lock()
 	defer calls.Unlock()
 	arrived := calls.waiting[id]
@@ -127,12 +146,12 @@ func takeCall(id int64) chan []byte {
 
 func (h handler) serve(m *message) {
 	args, reply := reflect.New(h.method.Type.In(1)), reflect.New(h.method.Type.In(2).Elem())
-	unpack(m.Body.Wire, args.Interface())
-	request := describe(h.kind, args.Interface())
-	noteTerm(request)
+	if args.Elem().Kind() == reflect.Ptr {
+		args.Elem().Set(newArgs(h))
+	}
+	request := decode(m, args.Interface())
 	h.method.Func.Call([]reflect.Value{reflect.ValueOf(raft), args.Elem(), reply})
-	body := describe(h.kind+"_ok", reply.Interface())
-	body["wire"] = pack(reply.Interface())
+	body := encode(h.kind+"_ok", reply.Interface())
 	if reportReply(m.Src, request, body) {
 		m.reply(body, callers{h.method.Func.Pointer() + 1}) // the handler's first line
 	}

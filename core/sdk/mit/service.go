@@ -38,23 +38,25 @@ func Run(makeRaft interface{}, nilRaft student) {
 	}
 	debug.SetGCPercent(800) // collections are slow in virtual time
 	readMessages(func(m *message) {
-		isPeer := nodeIndex(m.Src) >= 0
-		if h, isRPC := handlers[m.Body.Type]; isPeer && isRPC {
-			go h.serve(m)
-		} else if isPeer {
-			if arrived := takeCall(m.Body.InReplyTo); arrived != nil {
-				arrived <- m.Body.Wire
+		var callID int64
+		var command string
+		kind, isPeer := m.kind(), nodeIndex(m.Src) >= 0
+		switch {
+		case isPeer && m.get("in_reply_to", &callID):
+			if arrived := takeCall(callID); arrived != nil {
+				arrived <- m
 			}
-		} else if m.Body.Type == "init" && raft == nil {
-			self, nodes = m.Body.NodeID, m.Body.NodeIDs
+		case isPeer:
+			go handlers[kind].serve(m)
+		case kind == "init" && raft == nil && m.get("node_ids", &nodes):
 			start(reflect.ValueOf(makeRaft))
 			m.reply(object{"type": "init_ok"}, callers{})
-		} else if m.Body.Type != "propose" {
+		case kind != "propose":
 			m.refuse(10, "the only request is propose")
-		} else if m.Body.Command == nil {
-			m.refuse(12, "the command is missing")
-		} else {
-			go propose(m, *m.Body.Command)
+		case !m.get("command", &command):
+			m.refuse(12, "the command must be a string")
+		default:
+			go propose(m, command)
 		}
 	})
 }
@@ -75,7 +77,7 @@ func seedRandom() {
 func start(makeRaft reflect.Value) {
 	seedRandom()
 	calls.lastID = time.Now().UnixNano()/1000%1e9 + 1 // replies to an earlier incarnation may still arrive
-	calls.waiting, seen.votes, hasVotes = map[int64]chan []byte{}, map[int]string{}, showsVotes()
+	calls.waiting, seen.votes, hasVotes = map[int64]chan *message{}, map[int]string{}, showsVotes()
 	var peers []*ClientEnd
 	for _, name := range nodes {
 		peers = append(peers, &ClientEnd{name})

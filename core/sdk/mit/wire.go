@@ -19,15 +19,17 @@ type object = map[string]interface{}
 
 type message struct {
 	Src  string
-	Body struct {
-		Type      string
-		MsgID     int64    `json:"msg_id"`
-		InReplyTo int64    `json:"in_reply_to"`
-		NodeID    string   `json:"node_id"`
-		NodeIDs   []string `json:"node_ids"`
-		Command   *string
-		Wire      []byte // the argument or reply of an RPC
-	}
+	Body map[string]json.RawMessage
+}
+
+// Leaves `into` alone if the field is missing or has another type.
+func (m *message) get(key string, into interface{}) bool {
+	return m.Body[key] != nil && json.Unmarshal(m.Body[key], into) == nil
+}
+
+func (m *message) kind() (kind string) {
+	m.get("type", &kind)
+	return kind
 }
 
 type callers [16]uintptr
@@ -106,7 +108,7 @@ func send(dest string, body object, stack callers) {
 }
 
 func (m *message) reply(body object, stack callers) {
-	body["in_reply_to"] = m.Body.MsgID
+	body["in_reply_to"] = m.Body["msg_id"]
 	send(m.Src, body, stack)
 }
 
