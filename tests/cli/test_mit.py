@@ -62,6 +62,7 @@ class Checkout(Case):
         output, _ = self.results(tests, cwd="src/raft")
         self.assertIn("no DlabState (see `dlab guide mit`): the commit index and the log", output.unwrapped)
         self.assertIn("builds only raft", self.says("test echo", status=2))
+        self.assertIn("only on sim and proc", self.says("test raft --fabric docker", status=2))
         self.assertIn("has no dlab.json", self.says("next --challenge", status=3))
         self.assertEqual(run(*git, "status", "--porcelain"), "")
         self.assertEqual(run(*git, "status", "--porcelain", "--ignored"), "!! .dlab/\n")

@@ -54,4 +54,5 @@ done
 go build -overlay $out/overlay.json -ldflags=-w -o $out/raft $out/main.go ||
 	fail "$raft does not compile. dlab builds it without the course's tester, and with its own labrpc and Persister" \
 		"(see \`dlab guide mit\`)"
-$out/raft --check || fail "$raft is still the course's skeleton: RequestVoteArgs has no fields. Write leader election first"
+$out/raft --check ||
+	fail "$raft is still the course's skeleton: RequestVoteArgs has no fields. Write leader election first"

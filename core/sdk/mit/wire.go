@@ -6,7 +6,7 @@
 package labrpc
 
 import (
-	"bytes"
+	"bufio"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -112,29 +112,13 @@ func (m *message) reply(body object, stack callers) {
 	send(m.Src, body, stack)
 }
 
-// Nonblocking reads let Go's runtime sleep, which is faster in virtual time. dlab stops a node whose stdin is full, so
-// the rest of a burst is read between any two messages.
+// A blocking read would keep Go's runtime polling, which is slow in virtual time.
 func readMessages(handle func(*message)) {
 	must(syscall.SetNonblock(0, true))
-	stdin, chunk, input := os.NewFile(0, "stdin"), make([]byte, 1<<18), new(bytes.Buffer)
-	for {
-		if bytes.IndexByte(input.Bytes(), '\n') < 0 {
-			n, err := stdin.Read(chunk)
-			if err != nil {
-				return
-			}
-			input.Write(chunk[:n])
-			continue
-		}
-		line, _ := input.ReadBytes('\n')
-		if m := new(message); json.Unmarshal(line, m) == nil {
+	lines := bufio.NewScanner(os.NewFile(0, "stdin"))
+	for lines.Buffer(make([]byte, 1<<17), 1<<20); lines.Scan(); {
+		if m := new(message); json.Unmarshal(lines.Bytes(), m) == nil {
 			handle(m)
-		}
-		if input.Len() > 0 {
-			runtime.Gosched()
-			if n, _ := syscall.Read(0, chunk); n > 0 {
-				input.Write(chunk[:n])
-			}
 		}
 	}
 }

@@ -205,7 +205,8 @@ func (rf *Raft) sendEntries(peer int) {
 	var args interface{} = &InstallSnapshotArgs{rf.Term, rf.Base, rf.Log[0].Term, rf.snapshot}
 	if prev >= rf.Base {
 		entries := append([]Entry{}, rf.Log[prev+1-rf.Base:]...)
-		method, reach, args = "AppendEntries", rf.last(), &AppendEntriesArgs{rf.Term, prev, rf.termAt(prev), rf.commit, entries}
+		method, reach = "AppendEntries", rf.last()
+		args = &AppendEntriesArgs{rf.Term, prev, rf.termAt(prev), rf.commit, entries}
 	}
 	rf.call(peer, method, args, reply, &reply.Term, func() {
 		if !reply.Success {
@@ -287,7 +288,8 @@ func (rf *Raft) apply(applyCh chan ApplyMsg, applied int) {
 		for applied >= rf.commit {
 			rf.committed.Wait()
 		}
-		message := ApplyMsg{SnapshotValid: true, Snapshot: rf.snapshot, SnapshotIndex: rf.Base, SnapshotTerm: rf.Log[0].Term}
+		message := ApplyMsg{SnapshotValid: true, Snapshot: rf.snapshot, SnapshotIndex: rf.Base,
+			SnapshotTerm: rf.Log[0].Term}
 		if applied++; applied > rf.Base {
 			message = ApplyMsg{CommandValid: true, Command: rf.Log[applied-rf.Base].Command, CommandIndex: applied}
 		} else {
