@@ -12,7 +12,6 @@
 #include "files.h"
 #include "format_version.h"
 #include "go_version.h"
-#include "mit_checkout.h"
 #include "sdk_version.h"
 
 enum { LAB_NAME_MAX = 60 };
@@ -112,12 +111,45 @@ json_t *workspace_read(const char *path, struct err *e)
 	return doc;
 }
 
+/* --- finding the workspace --- */
+
+#define MIT_LANGUAGE "go, for MIT 6.5840"
+
+static bool folder_has(const char *folder, const char *name)
+{
+	char *path = xasprintf("%s/%s", folder, name);
+	bool has = exists(path);
+	free(path);
+	return has;
+}
+
 static bool has_workspace_file(const char *folder)
 {
-	char *file = xasprintf("%s/dlab.json", folder);
-	bool has = exists(file);
-	free(file);
-	return has;
+	return folder_has(folder, "dlab.json");
+}
+
+/* The root has the course's Go module in src/, or is that module itself. */
+static bool is_mit_checkout(const char *folder)
+{
+	const char *name = strrchr(folder, '/');
+	bool is_below_root = name != folder && strcmp(name, "/src") == 0;
+	return folder_has(folder, "src/labrpc/labrpc.go") || (!is_below_root && folder_has(folder, "labrpc/labrpc.go"));
+}
+
+/* What its dlab.json would say. */
+static json_t *mit_document(void)
+{
+	char *home = dlab_home(&(struct err){ "" }), *script = xasprintf("%s/core/sdk/mit/build.sh", home ? home : "");
+	json_t *doc = json_pack("{s:s, s:{s:{s:[s], s:[s, o]}}}", "language", MIT_LANGUAGE, "labs", "raft",
+		"run", ".dlab/mit/raft", "build", "sh", json_string_nocheck(script));
+	free(script);
+	free(home);
+	return doc;
+}
+
+bool workspace_is_mit(const json_t *doc)
+{
+	return strcmp(json_get_string(doc, "language", ""), MIT_LANGUAGE) == 0;
 }
 
 /* The current folder or the nearest one above it; or NULL. Owned by the caller. */
@@ -137,14 +169,14 @@ static char *find_root(bool (*is_root)(const char *folder))
 
 int workspace_open(struct workspace *w, struct err *e)
 {
-	char *found = find_root(has_workspace_file), *checkout = found ? NULL : find_root(mit_checkout_is_root);
+	char *found = find_root(has_workspace_file), *checkout = found ? NULL : find_root(is_mit_checkout);
 	*w = (struct workspace){ .root = found ? found : checkout ? checkout : realpath(".", NULL) };
 	if (!w->root) {
 		err_errno(e, "cannot find the current folder");
 		return WORKSPACE_NOWHERE;
 	}
 	w->state = xasprintf("%s/.dlab", w->root);
-	w->doc = checkout ? mit_checkout_document() : NULL;
+	w->doc = checkout ? mit_document() : NULL;
 	if (!found)
 		return 0;
 	char *path = xasprintf("%s/dlab.json", w->root);
@@ -235,7 +267,7 @@ char **workspace_command(const struct workspace *w, const char *lab, struct err 
 	const json_t *entry = json_get(json_get(w->doc, "labs"), lab);
 	if (entry)
 		return sdk_check(w->root, e) == 0 ? words_of(json_get(entry, "run")) : NULL;
-	if (mit_checkout_is_document(w->doc))
+	if (workspace_is_mit(w->doc))
 		err_set(e, "in a checkout of MIT 6.5840, dlab builds only raft (see `dlab guide mit`)");
 	else if (w->doc)
 		err_set(e, "dlab.json has no entry for %s: run `dlab new --add .`, add it to \"labs\" yourself, or give the "

@@ -2,7 +2,9 @@
  *
  * dlab.json: {"language": "python",
  *             "labs": {"echo": {"run": ["python3", "echo/echo.py"], "build": ["make", "-C", "echo"]}}}
- * The paths are relative to the folder of dlab.json; `build` is optional and is run before the tests. */
+ * The paths are relative to the folder of dlab.json; `build` is optional and is run before the tests.
+ *
+ * A checkout of MIT 6.824 or 6.5840 is a workspace without that file. core/sdk/mit/build.sh builds its one lab. */
 #ifndef DLAB_WORKSPACE_H
 #define DLAB_WORKSPACE_H
 
@@ -25,6 +27,8 @@ void workspace_close(struct workspace *);
 int workspace_check(const json_t *, struct err *);
 /* Whether dlab.json, which may be NULL, asks for challenge mode: lessons and starters without the steps. */
 bool workspace_is_challenge(const json_t *);
+/* Whether the document, which may be NULL, is that of an MIT checkout. */
+bool workspace_is_mit(const json_t *);
 /* Reads and checks a dlab.json. The caller owns the result; NULL and an error if it is invalid or too new. */
 json_t *workspace_read(const char *path, struct err *);
 

@@ -6,7 +6,6 @@
 #include "course_text.h"
 #include "course_view.h"
 #include "files.h"
-#include "mit_checkout.h"
 #include "mit_course.h"
 #include "workspace.h"
 
@@ -123,8 +122,10 @@ int course_follow_here(bool or_installed, bool has_own_node, struct err *e)
 	struct workspace w;
 	if (workspace_open(&w, &(struct err){ "" }) != 0) /* the command reports it */
 		return 0;
-	if (mit_checkout_is_document(w.doc)) {
-		mit_checkout_hide(w.state);
+	if (workspace_is_mit(w.doc)) {
+		char *ignored = xasprintf("%s/.gitignore", w.state);
+		file_write_new(ignored, SLICE("*\n"), &(struct err){ "" });
+		free(ignored);
 		if (!has_own_node && !courses_are_off())
 			mit_course_follow();
 	}

@@ -42,10 +42,10 @@ SYMPTOMS = [
      {"a.py": "pass", "roster.csv": "Student,ID,SIS Login ID\nStudent B,2,student-b\n"}, {}),
 ]
 
-# A topic that was a page of its own, and a phrase of the section that it opens.
+# A topic that is no page of its own, and a phrase of the section that it opens.
 FORMER_PAGES = {"commands": "Exit status", "container": "--build-arg", "debugger": "--wait", "explore": "--schedule",
                 "graders": "dlab_grader", "isolation": "G-single", "network": "one-way cut", "site": "dlab site",
-                "platforms": "Windows-1252", "syllabus": "14 weeks"}
+                "platforms": "Windows-1252", "syllabus": "14 weeks", "mit": "DlabState"}
 
 REFERENCE_PAGES = ["glossary", "limits", "performance", "protocol", "sdk", "systems"]
 

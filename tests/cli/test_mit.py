@@ -9,9 +9,9 @@ from harness import ROOT, SOAK, Case, main, run
 FULL_STATE = """package raft
 
 func (rf *Raft) DlabState() (string, int, int, int, int, int) {
-	rf.mu.Lock()
-	defer rf.mu.Unlock()
-	return rf.role, rf.Term, rf.Vote, rf.commit, rf.last(), rf.termAt(rf.last())
+    rf.mu.Lock()
+    defer rf.mu.Unlock()
+    return rf.role, rf.Term, rf.Vote, rf.commit, rf.last(), rf.termAt(rf.last())
 }
 """
 NOT_GO = "The course's own file. dlab must build without it.\n"

@@ -7,7 +7,6 @@
 #include "changes.h"
 #include "course_view.h"
 #include "lab_files.h"
-#include "mit_checkout.h"
 #include "workspace_labs.h"
 
 static int part_index(const struct study *s, const struct part *part)
@@ -89,7 +88,7 @@ static struct study_place find_next(const struct study *s, struct progress *p)
 /* dlab.json may have been edited. If it is invalid now, the previous one stays. */
 static int reload_workspace(struct study *s, struct err *e)
 {
-	if (mit_checkout_is_document(s->w.doc))
+	if (workspace_is_mit(s->w.doc))
 		return 0;
 	char *path = xasprintf("%s/dlab.json", s->w.root);
 	json_t *doc = workspace_read(path, e);

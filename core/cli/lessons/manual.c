@@ -14,8 +14,7 @@ const struct manual_group manual_groups[] = {
 	{ "Debug", "replay", { "debugging", "troubleshooting", "dashboard", "pictures", "faults", "limits" } },
 	{ "Teach", "course",
 	  { "course", "grading", "gradebook", "autograders", "sandbox", "classroom", "scenarios", "own-lab" } },
-	{ "Other tools", "maelstrom",
-	  { "maelstrom", "mit", "histories", "virtual-time", "docker", "performance", "upgrading" } },
+	{ "Other tools", "maelstrom", { "maelstrom", "histories", "virtual-time", "docker", "performance", "upgrading" } },
 	{ 0 },
 };
 
@@ -33,6 +32,7 @@ const struct manual_alias manual_aliases[] = {
 	{ "explore", "faults", "Exploring fault schedules" },
 	{ "graders", "own-lab", "Grader programs" },
 	{ "isolation", "histories", "Isolation levels" },
+	{ "mit", "virtual-time", "Your Raft from MIT 6.5840" },
 	{ "network", "dashboard", "The Network view" },
 	{ "platforms", "grading", "Platforms and spreadsheets" },
 	{ "site", "course", "The course as a web site" },

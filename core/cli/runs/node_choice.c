@@ -12,7 +12,6 @@
 #include "box.h"
 #include "build_warnings.h"
 #include "files.h"
-#include "mit_checkout.h"
 #include "road.h"
 #include "server_lab.h"
 
@@ -95,7 +94,7 @@ int prepare_node(const struct command *c, const struct workspace *w, const struc
 		*argv = server_lab_command(r->lab, &e);
 		return *argv ? 0 : cmd_world(&e);
 	}
-	if (!r->after && mit_checkout_is_document(w->doc) && (r->in_container || r->build != command_run))
+	if (!r->after && workspace_is_mit(w->doc) && (r->in_container || r->build != command_run))
 		return cmd_usage(c, "a checkout of MIT 6.5840 runs only on sim and proc, without --box");
 	if (!r->after && build_node(w, r->lab->id, r->build) != 0)
 		return EXIT_FAILED;

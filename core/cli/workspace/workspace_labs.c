@@ -8,7 +8,6 @@
 #include "commonjs.h"
 #include "files.h"
 #include "java_flat.h"
-#include "mit_checkout.h"
 #include "sdk_version.h"
 #include "server_lab.h"
 
@@ -33,7 +32,7 @@ static void print_members(struct buf *b, const json_t *object, int depth)
 
 int workspace_write(const char *folder, const json_t *doc, struct err *e)
 {
-	if (mit_checkout_is_document(doc))
+	if (workspace_is_mit(doc))
 		return err_set(e, "a checkout of MIT 6.5840 has no dlab.json to keep this setting in");
 	char *path = xasprintf("%s/dlab.json", folder);
 	struct buf b = BUF_EMPTY;

@@ -1,4 +1,4 @@
-/* mit_course.h - the raft lab as it runs in a checkout of MIT 6.5840 (mit_checkout.h).
+/* mit_course.h - the raft lab as it runs in a checkout of MIT 6.5840 (workspace.h).
  *
  * The course has no membership changes, and other budgets. Its interface hides part of a node's state. */
 #ifndef DLAB_MIT_COURSE_H
