@@ -15,7 +15,7 @@ overlay() {
 }
 
 mkdir -p $out
-cp "$shim"/*.go "$shim"/*.go.in $out
+cp -f "$shim"/*.go "$shim"/*.go.in $out
 if [ -d src/labrpc ]; then
 	cd src
 	out=../$out
