@@ -119,7 +119,7 @@ def soak():
         yield script("cli/test_case_studies.py", lab.parent.name, minutes=90, alone=True)
     yield from memory_checks()
     yield script("determinism/compilers.py", minutes=60)
-    yield script("labs/etcd_raft.py", name="etcd's Raft library", minutes=60)
+    yield script("labs/real_libraries.py", name="real libraries", minutes=60)
     yield script("forms/run.py", minutes=120, alone=True)
     yield script("labs/disguises.py", minutes=8 * 60, alone=True)
     yield script("forms/libraries.py", minutes=30)

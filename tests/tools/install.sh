@@ -1,5 +1,5 @@
 #!/bin/sh
-# Installs what is missing on Debian or Ubuntu, and says what. usage: install.sh build|try|test|all|deb|docker|netem|arm64|lint|etcd-raft|servers|libraries
+# Installs what is missing on Debian or Ubuntu, and says what. usage: install.sh build|try|test|all|deb|docker|netem|arm64|lint|real-libraries|servers|libraries
 # As root it calls apt-get; elsewhere it calls it through sudo. With nothing missing it installs nothing.
 set -u
 need=""
@@ -63,9 +63,13 @@ if [ "$1 $(id -u)" = "arm64 0" ]; then
 	want mmdebstrap command -v mmdebstrap
 	want e2fsprogs command -v mke2fs
 fi
-case $1 in etcd-raft)
+case $1 in real-libraries)
 	want golang-go command -v go
 	want golang-etcd-server-dev test -d /usr/share/gocode/src/go.etcd.io/etcd
+	want golang-github-hashicorp-raft-dev test -d /usr/share/gocode/src/github.com/hashicorp/raft
+	want golang-github-hashicorp-memberlist-dev test -d /usr/share/gocode/src/github.com/hashicorp/memberlist
+	want libraft-dev header raft.h
+	want clang-tidy command -v clang-tidy
 	;;
 esac
 case $1 in libraries) want php-cli command -v php ;; esac

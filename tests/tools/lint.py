@@ -18,6 +18,8 @@ from typing import NamedTuple
 
 ROOT = Path(__file__).resolve().parents[2]
 FOLDERS = (".ci", "core", "docker", "labs", "solutions", "stages", "tests", "tui")
+# Only tests/labs/real_libraries.py installs the libraries that these need, so it lints them.
+ADAPTERS = ROOT / "tests/nodes/libraries"
 LANGUAGES = {".c": "c", ".h": "c", ".py": "python", ".pyi": "python", ".sh": "shell", ".bash": "shell", ".go": "go",
              ".js": "javascript", ".cjs": "commonjs", ".java": "java", ".rs": "rust"}
 # Whether the types of Node.js are installed depends on where it came from, so its own API stays unchecked.
@@ -130,10 +132,10 @@ def rust_check(work: Path, programs: list[Path]) -> Check:
 
 
 def checks(paths: list[Path], scratch: Path) -> Iterator[Check]:
+    paths = [path for path in paths if ADAPTERS not in path.resolve().parents]
     files = {name: [path for path in paths if language(path) == name] for name in set(LANGUAGES.values())}
     yield from map(c_check, files["c"])
-    # Only `make soak` installs the library that etcd_raft imports, so its suite vets it.
-    yield from (go_check(path) for path in files["go"] if path.parent.name != "etcd_raft")
+    yield from map(go_check, files["go"])
     in_browser = [path for path in files["javascript"]
                   if {ROOT / "tui", ROOT / "core/export"} & set(path.resolve().parents)]
     files["javascript"] = [path for path in files["javascript"] if path not in in_browser]

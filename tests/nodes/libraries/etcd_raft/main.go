@@ -1,6 +1,6 @@
 // etcd's raft library (RawNode) as a lockstep node for dlab's labs raft and raft-kv (-kv).
-// tests/labs/etcd_raft.py builds and runs it. Elections, replication and commits are the library's. This file adds
-// storage, messages, reports and the two state machines.
+// Elections, replication and commits are the library's. This file adds storage, messages, reports and the two state
+// machines.
 package main
 
 import (
@@ -17,6 +17,7 @@ import (
 	"sync"
 	_ "unsafe"
 
+	"../wire"
 	"go.etcd.io/etcd/raft"
 	pb "go.etcd.io/etcd/raft/raftpb"
 )
@@ -30,9 +31,8 @@ var libraryRand *struct {
 }
 
 var (
-	kv          = flag.Bool("kv", false, "serve raft-kv, with ReadIndex")
-	lessonNames = flag.Bool("names", false, "use the lesson's message names and fields instead of etcd's")
-	preVote     = flag.Bool("prevote", false, "set PreVote and CheckQuorum")
+	kv      = flag.Bool("kv", false, "serve raft-kv, with ReadIndex")
+	preVote = flag.Bool("prevote", false, "set PreVote and CheckQuorum")
 )
 
 const tickMs = 25 // a heartbeat is 2 ticks, and an election timeout 10 to 19
@@ -74,8 +74,6 @@ type packet struct {
 
 var (
 	out        = bufio.NewWriterSize(os.Stdout, 1<<20)
-	me         string
-	peers      = map[string]bool{}
 	rn         *raft.RawNode
 	st         = storage{raft.NewMemoryStorage()}
 	hard       pb.HardState
@@ -86,17 +84,12 @@ var (
 	reads      = map[string]waiter{}
 	readable   []waiter
 	lastReport string
-	file       = os.Getenv("DLAB_DATA_DIR") + "/state"
-	config     struct {
-		Members []string
-		Every   uint64 `json:"snapshot_entries"`
-	}
 )
 
 func id(n string) uint64   { v, _ := strconv.Atoi(n[1:]); return uint64(v) }
 func name(i uint64) string { return fmt.Sprint("n", i) }
-func text(v any) string    { b, _ := json.Marshal(v); return string(b) }
-func send(to string, b M)  { fmt.Fprintln(out, text(M{"src": me, "dest": to, "body": b})) }
+func text(v any) string    { return string(wire.JSON(v)) }
+func send(to string, b M)  { fmt.Fprintln(out, text(M{"src": wire.Me, "dest": to, "body": b})) }
 func fail(code int) M      { return M{"type": "error", "code": code} }
 func last() uint64         { i, _ := st.LastIndex(); return i }
 func termAt(i uint64) uint64 {
@@ -122,15 +115,6 @@ func members() (r []string) {
 	return
 }
 
-func member(n string) bool {
-	for _, v := range members() {
-		if v == n {
-			return true
-		}
-	}
-	return false
-}
-
 func from(i uint64) []pb.Entry {
 	if i > last() {
 		return nil
@@ -144,8 +128,7 @@ func save() {
 	s, _ := st.Snapshot()
 	b, _ := (&pb.Message{Term: hard.Term, From: hard.Vote, Commit: hard.Commit, Snapshot: s,
 		Entries: from(s.Metadata.Index + 1)}).Marshal()
-	os.WriteFile(file+".tmp", b, 0o644)
-	os.Rename(file+".tmp", file)
+	wire.Save("state", b)
 }
 
 func report() {
@@ -173,7 +156,7 @@ func restore(s pb.Snapshot) {
 
 func start() {
 	var err error
-	rn, err = raft.NewRawNode(&raft.Config{ID: id(me), ElectionTick: 10, HeartbeatTick: 2,
+	rn, err = raft.NewRawNode(&raft.Config{ID: id(wire.Me), ElectionTick: 10, HeartbeatTick: 2,
 		Storage: st, Applied: applied,
 		MaxSizePerMsg: 16000, MaxCommittedSizePerReady: 1 << 30, MaxInflightMsgs: 256,
 		PreVote: *preVote, CheckQuorum: *preVote,
@@ -200,12 +183,12 @@ func transmit(m pb.Message) {
 	if m.Entries = nil; m.Type == pb.MsgApp {
 		b["entries"] = list
 	}
-	if *lessonNames {
+	if *wire.LessonNames {
 		for k, v := range map[pb.MessageType]M{
-			pb.MsgVote: {"type": "request_vote", "candidate_id": me,
+			pb.MsgVote: {"type": "request_vote", "candidate_id": wire.Me,
 				"last_log_index": m.Index, "last_log_term": m.LogTerm},
 			pb.MsgVoteResp: {"type": "request_vote_ok", "vote_granted": !m.Reject},
-			pb.MsgApp: {"type": "append_entries", "leader_id": me,
+			pb.MsgApp: {"type": "append_entries", "leader_id": wire.Me,
 				"prev_log_index": m.Index, "prev_log_term": m.LogTerm, "leader_commit": m.Commit},
 			pb.MsgAppResp: {"type": "append_entries_ok", "success": !m.Reject && m.Index > 0, "match_index": m.Index},
 		}[m.Type] {
@@ -279,9 +262,7 @@ func apply(e pb.Entry) {
 		json.Unmarshal(e.Data[1:], &b)
 		result = once(b)
 	} else if len(e.Data) > 0 {
-		for _, c := range e.Data[1:] {
-			sm.Digest = (sm.Digest*31 + int64(c)) % 1000000007
-		}
+		sm.Digest = wire.Digest(sm.Digest, e.Data[1:])
 		note["command"], result = string(e.Data[1:]), M{"type": "propose_ok", "index": e.Index, "digest": sm.Digest}
 	}
 	if applied = e.Index; !*kv {
@@ -339,7 +320,8 @@ func drain() {
 		}
 		rn.Advance(rd)
 		// The library refuses a snapshot that does not list its receiver, so a change renews it.
-		if first, _ := st.FirstIndex(); config.Every > 0 && (applied+1-first > config.Every || changed && first > 1) {
+		every := wire.Config.SnapshotEntries
+		if first, _ := st.FirstIndex(); every > 0 && (applied+1-first > every || changed && first > 1) {
 			st.CreateSnapshot(applied, &conf, []byte(text(sm)))
 			st.Compact(applied)
 			save()
@@ -351,7 +333,7 @@ func drain() {
 		}
 	}
 	// etcd stops a removed member; version 3.4 of the library does not step down by itself.
-	if rn.BasicStatus().RaftState == raft.StateLeader && !member(me) {
+	if rn.BasicStatus().RaftState == raft.StateLeader && !wire.Contains(members(), wire.Me) {
 		start()
 		report()
 	}
@@ -379,7 +361,7 @@ func request(kind string, w waiter) {
 	case !map[string]bool{"propose": !*kv, "reconfigure": !*kv, "read": *kv, "write": *kv, "cas": *kv}[kind]:
 		w.reply(fail(10))
 		return
-	case kind == "propose" && !isText, kind == "reconfigure" && !peers[add+remove], *kv && !valid(b):
+	case kind == "propose" && !isText, kind == "reconfigure" && !wire.IsNode(add+remove), *kv && !valid(b):
 		w.reply(fail(12))
 		return
 	case s.RaftState != raft.StateLeader:
@@ -426,21 +408,18 @@ func request(kind string, w waiter) {
 }
 
 func boot(w waiter) {
-	me = w.body["node_id"].(string)
-	json.Unmarshal([]byte(os.Getenv("DLAB_CONFIG")), &config)
-	all := config.Members == nil
+	var nodes []string
 	for _, n := range w.body["node_ids"].([]any) {
-		if peers[n.(string)] = true; all {
-			config.Members = append(config.Members, n.(string))
-		}
+		nodes = append(nodes, n.(string))
 	}
-	for _, n := range config.Members {
+	wire.Init(w.body["node_id"].(string), nodes)
+	for _, n := range wire.Config.Members {
 		conf.Voters = append(conf.Voters, id(n))
 	}
 	seed, _ := strconv.ParseUint(os.Getenv("DLAB_SEED"), 10, 64)
 	libraryRand.rand = rand.New(rand.NewSource(int64(seed)))
 	var m pb.Message
-	if b, err := os.ReadFile(file); err == nil {
+	if b := wire.Load("state"); b != nil {
 		m.Unmarshal(b)
 		if !raft.IsEmptySnap(m.Snapshot) {
 			st.ApplySnapshot(m.Snapshot)
@@ -469,14 +448,14 @@ func main() {
 		}
 		json.Unmarshal(in.Bytes(), &m)
 		w := waiter{src: m.Src}
-		if !peers[m.Src] {
+		if !wire.IsNode(m.Src) {
 			json.Unmarshal(m.Body, &w.body)
 		}
 		kind, _ := w.body["type"].(string)
 		switch {
 		case rn == nil:
 			boot(w)
-		case peers[m.Src]:
+		case wire.IsNode(m.Src):
 			receive(m.Body)
 		case m.Src == "dlab":
 			rn.Tick()
