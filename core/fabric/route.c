@@ -326,6 +326,8 @@ void router_pause(struct router *r, int64_t now, int node, bool pause)
 	if (n->phase == NODE_DOWN || n->paused == pause)
 		return;
 	n->paused = pause;
+	if (!pause && n->phase == NODE_INIT) /* it could not answer while it was paused, so its time limit starts again */
+		n->init_sent_ns = now;
 	router_say(r, now, pause ? EVENT_PAUSE : EVENT_RESUME, node, 0, SLICE_NONE);
 	if (!pause)
 		release_held(r, now, node);

@@ -28,6 +28,10 @@ for style in "${styles[@]}"; do
 	[ "$style" = counting ] && ok "a loop that counts its iterations is reported" has 'polled memory'
 done
 
+printf '%s\n' 'kill n1' 'start n1' 'pause n1' 'go 20000' 'resume n1' 'go 100' 'n1 echo echo=back' |
+	timeout 200 ./dlab run echo -n 1 -f sim -- "$python" "$root/tests/nodes/polling.py" select >out 2>&1
+ok "a pause does not use up the time to answer init" has 'echo_ok'
+
 if installed go; then
 	go build -o polling "$root/tests/nodes/polling.go"
 	ok "Go polls a channel" reproduces ./polling
