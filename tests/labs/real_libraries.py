@@ -102,6 +102,9 @@ LIBRARIES = [
         Failure("join-again/late-join", "Graceful leave: a node that has left stays off the lists",
                 "deadNode ignores a higher incarnation of a member that has already left, so a delayed \"alive\" of "
                 "that incarnation brings it back."),
+        Failure("storm", "Accuracy: an indirectly reachable node is not suspected",
+                "kRandomNodes gives up after three random draws per member. In a small group it can miss the only "
+                "helper, and then there is no indirect probe.", is_rare=True),
     ]),
 ]
 
