@@ -17,7 +17,7 @@ MODULE_LINE = rb'(?m)^(import |package |export \{|module\.exports = |"use strict
 
 
 def sdk_hash(name, text):
-    """What released_sdk_files in identical_files.c lists."""
+    """What released_files in identical_files.c lists."""
     value = 0xcbf29ce484222325
     for byte in re.sub(MODULE_LINE, b"", text) if name.endswith((".js", ".java")) else text:
         value = (value ^ byte) * 0x100000001b3 % 2 ** 64 if 32 < byte < 127 else value
@@ -70,6 +70,17 @@ class Copies(TermTest):
                               for x in archive if re.fullmatch(SDK_FILE, x.name)}
             self.assertTrue(hashes)
             self.assertEqual({value: name for value, name in hashes.items() if value not in known}, {})
+
+    def test_each_changed_starter_of_the_last_release_is_known(self):
+        known = (ROOT / "core/grade/score/identical_files.c").read_text()
+        git = ["git", "-C", ROOT]
+        changed = subprocess.run([*git, "diff", "--name-only", "--diff-filter=M", RELEASES[-1], "--",
+                                  "stages/*/start/*"], capture_output=True, text=True)
+        if changed.returncode:
+            self.skipTest("needs the git history")
+        hashes = {sdk_hash(name, subprocess.check_output([*git, "show", f"{RELEASES[-1]}:{name}"])): name
+                  for name in changed.stdout.split() if re.search(r"\.(py|c|go|js|java|rs)$", name)}
+        self.assertEqual({value: name for value, name in hashes.items() if value not in known}, {})
 
 
 class Rules(TermTest):

@@ -8,13 +8,15 @@
 
 enum { FILE_BYTES = 1 << 20, HASH_DIGITS = 16, RELEASED_DIGITS = 8, NAMES_SHOWN = 4 };
 
-/* How the hashes of all released SDK files begin. tests/cli/test_grade_copies.py prints any that are missing. */
-static const char released_sdk_files[] =
+/* How the hashes of all released SDK files begin, and then those of the last release's starters that have changed.
+ * tests/cli/test_grade_copies.py prints any that are missing, except for starters that dlab generates. */
+static const char released_files[] =
 	"490443ef ffaeb959 685addc0 95e03152 b0fe98c9 cf98dc49 42bc4660 2958c5fa ea6cc518 00061524 47403c28 b2e08d3c "
 	"1d651665 143794f1 a36fdedd 5ce9031e 8187ff25 e781aa58 184787b8 457a3373 5717c22b 72f88a6f 17942f53 8b7c93fe "
 	"4d0a5fa6 e6ec81d7 288c2a94 a6f00f37 dc17ddc4 ee5ad8a8 a25ba710 c2a029c0 a639dc8f 75f85232 f4e7d573 ebbf549f "
 	"9dd5ab35 e1302ba8 b15e7f22 5bf151cf ae5ce53d c7e4ab27 87d783e5 898fd81a 9a1be651 873e9639 123ded34 bca61e9f "
-	"67bea4dc 7204c5b4 27a71569 5dc81f03";
+	"67bea4dc 7204c5b4 27a71569 5dc81f03 "
+	"0cf7ec85 63e5903e 0195e096 930c45dc aa93b9c1 42a5709d 28b26493 7e1c2492 91a29878 106dea59 af7128b8 f8517522";
 
 /* The SDKs for CommonJS and for Java without packages differ from their originals in these lines. */
 static bool is_module_line(const char *line)
@@ -82,7 +84,7 @@ static const char *own_hash(const json_t *starters, struct intake *in, const cha
 {
 	const char *hash = hash_of(&in->arena, in->tree, file);
 	return !hash || json_get(starters, hash) ||
-		word_in(arena_printf(&in->arena, "%.*s", RELEASED_DIGITS, hash), released_sdk_files) ? NULL : hash;
+		word_in(arena_printf(&in->arena, "%.*s", RELEASED_DIGITS, hash), released_files) ? NULL : hash;
 }
 
 int identical_files_note(struct gradebook *book, const json_t *starters, const char *who, const char *lab,
