@@ -97,10 +97,11 @@ static uint64_t link_of(const struct event *e)
 	return (uint64_t)e->src << 32 | (uint64_t)e->dst << 16 | e->type;
 }
 
+/* A node with threads may also act after a sleep, and then its last input is no cause. */
 static const struct event *input_of(const struct search *s, const struct event *e, int kind)
 {
 	const struct event *input = e->cause && e->cause < e->seq ? trace_at(s->trace, e->cause) : NULL;
-	return input && input->kind == kind ? input : NULL;
+	return input && input->kind == kind && e->t_ns - input->t_ns < HASTE_MS * NS_PER_MS ? input : NULL;
 }
 
 /* The message whose handler produced the event; or NULL. */

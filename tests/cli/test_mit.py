@@ -103,6 +103,12 @@ class Checkout(Case):
         self.edit("rf.termAt(rf.last())}, 1", "rf.termAt(rf.last()), false}, 1")
         self.assertIn("each node's vote", self.says("test raft -j 1 -t log-leader"))
 
+    def test_heartbeats_of_a_sleeping_thread_are_no_loop(self):
+        self.edit("rf.next[peer] = reply.Retry", "")
+        verdict = self.says("test raft -j 1 -t log-rejoin-follower", status=1)
+        self.assertIn("refused it each time", verdict)
+        self.assertNotIn("in a loop", verdict)
+
     def test_a_panic_names_its_line(self):
         self.edit("rf.Log = append(rf.Log, Entry{rf.Term, command})", "rf.Log[9].Command = command")
         self.assertRegex(self.says("test raft -j 1 -t log-agree", status=1), r"index out of range.*raft\.go:\d+")
