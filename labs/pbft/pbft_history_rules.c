@@ -225,7 +225,8 @@ static void check_own_past(const struct log *l, const struct message *vote)
 	for (const struct message *m = l->all; m < vote; m++) {
 		if (m->author == N4 && m->type == vote->type && m->view == vote->view && m->number == vote->number)
 			fail_vote(l, &two_votes, vote, m, NULL);
-		if (m->author == N4 && m->view > vote->view && play_steps_are_exact(l->p) && m->event->t_ns < vote->event->t_ns)
+		if (m->author == N4 && m->view > vote->view && m->event->t_ns < vote->event->t_ns &&
+			play_supports(l->p, EXACT_STEPS, "the check for votes in an abandoned view (rule 22)"))
 			fail_vote(l, &left_view, vote, m, NULL);
 	}
 }

@@ -3,9 +3,11 @@
  * 2002). How nodes find out is their own affair: the judge compares their lists with what was so (need_views). */
 #include "claims.h"
 #include "kit.h"
+#include "need_field.h"
 #include "parts/pictures.h"
 #include "phase.h"
 #include "query.h"
+#include "situation.h"
 #include "swim_histories.h"
 
 enum { PERIOD_MS = SWIM_PERIOD_MS, AWAY_MS = 6000, AWAY_IN_STORM_MS = 700, MESSAGE_BYTES = 300 };
@@ -69,6 +71,18 @@ static bool is_probed_by_all(struct play *p, int node, int64_t since_ns)
 	return !unheard;
 }
 
+/* An empty message without an id is a probe only if its receiver answers, unless the node uses no ids at all. */
+static bool may_be_probe(struct play *p, const struct event *e, bool uses_ids)
+{
+	if (!uses_ids || trace_is_request(play_trace(p), e) || !message_is_empty(p, e))
+		return true;
+	const struct event *end = message_end(p, e->seq);
+	if (!end || end->kind != EVENT_RECV)
+		return true;
+	const struct event *answer = message_since(p, end->seq, EVENT_SEND, NULL, lane_bit(e->dst), lane_bit(e->src));
+	return answer && answer->t_ns - end->t_ns <= PERIOD_MS * NS_PER_MS / 2;
+}
+
 /* Replies do not count, since a node that only answers detects nothing. */
 static void need_recent_probes(struct play *p)
 {
@@ -76,9 +90,14 @@ static void need_recent_probes(struct play *p)
 	const struct event *last[NODES_MAX] = { 0 };
 	if (!play_supports(p, EXACT_TIME, "the check that probing continues") || !day_is_whole(p))
 		return;
-	FOR_EVENTS(e, p, 0, EVENT_SEND, NULL)
-		if (lane_is_node(play_lanes(p), e->src) && !trace_request(play_trace(p), e))
+	bool uses_ids = false;
+	FOR_EVENTS(e, p, 0, EVENT_SEND, NULL) {
+		if (!lane_is_node(play_lanes(p), e->src) || trace_request(play_trace(p), e))
+			continue;
+		uses_ids |= trace_is_request(play_trace(p), e);
+		if (may_be_probe(p, e, uses_ids))
 			last[e->src] = e;
+	}
 	for (int node = 0; node < play_nodes(p); node++) {
 		const struct event *e = last[node];
 		const char *name = play_node_name(p, node);

@@ -426,7 +426,8 @@ static const struct story stories_with_threads[] = {
 		"state n2 f 1 n1 0 1 0; rest; next n2" },
 	/* The report may be older than the acknowledgement, unless it comes too late for that. */
 	{ NULL, LEADER "ask a;" APPENDS("n2", "{\"term\":1}") CONFIRMS("n2") "state n2 f 1 n1 0 0 0" },
-	{ "Durability: an acknowledged", LEADER "ask a;" APPENDS("n2", "{\"term\":1}") CONFIRMS("n2") "rest; state n2 f 1 n1 0 0 0" },
+	{ "Durability: an acknowledged", LEADER "ask a;" APPENDS("n2", "{\"term\":1}") CONFIRMS("n2")
+		"rest; state n2 f 1 n1 0 0 0" },
 	{ "Durability: an acknowledged", LEADER "ask a;" APPENDS("n2", "{\"term\":1}") CONFIRMS("n2")
 		"state n2 f 1 n1 0 1 1; state n2 f 1 n1 0 0 0" },
 };

@@ -120,8 +120,8 @@ static bool may_be_count(struct play *p, const char *key)
 	int64_t matched = -1;
 	bool varies = false;
 	FOR_EVENTS(e, p, 0, EVENT_SEND, "append_entries_ok") {
-		const struct event *request = field_is_true(e->text, "success") ? raft_request_of(p, e, "append_entries") : NULL;
-		if (!request)
+		const struct event *request = raft_request_of(p, e, "append_entries");
+		if (!request || !field_is_true(e->text, "success"))
 			continue;
 		struct slice entries = entries_of(request->text), entry;
 		int64_t value = field_int_or(e->text, key, -1), count = 0;

@@ -686,6 +686,8 @@ void need_causes(struct play *p, const struct causes *rule)
 	play_measure(p, "timestamped events", (double)s.all, "", NULL);
 	if (s.all == 0)
 		need_stamps(p, rule);
+	play_supports(p, EXACT_STEPS, /* same_event */
+		with_rule(p, "the check that sending advances the clock", "every event advances the clock"));
 	if (play_supports(p, EXACT_STEPS,
 		with_rule(p, "the check of the timestamps of receive events", "a receipt is an event")))
 		need_receipts(p, rule, request);
