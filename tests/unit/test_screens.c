@@ -523,8 +523,8 @@ static void test_report(void **state)
 	assert_int_equal(h->lab[h->at].points, 3);
 	assert_int_equal(h->lab[h->at].tried, 2);
 	assert_true(h->test[1].passed);
-	assert_string_equal(h->test[2].verdict, "FAIL");
-	assert_string_equal(h->test[3].verdict, "");
+	assert_string_equal(h->test[3].verdict, "FAIL");
+	assert_string_equal(h->test[4].verdict, "");
 	for (int w = MIN_W; w <= 200; w += 20) {
 		struct buf screen = BUF_EMPTY;
 		shot(&screen, d, w, 24, false);
