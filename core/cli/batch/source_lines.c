@@ -228,9 +228,10 @@ static void store(const char *run_file, const struct result *r, const json_t *ta
 	struct buf all = BUF_EMPTY, explanation = BUF_EMPTY;
 	json_print(&all, table);
 	json_print(&explanation, r->explanation);
-	const struct store_pair pairs[] = { { STORE_CALL_STACKS, buf_as_slice(&all) },
-		{ STORE_EXPLANATION, buf_as_slice(&explanation) }, { STORE_SEEN, slice_of(r->seen) } };
-	store_amend(run_file, pairs, ARRAY_LEN(pairs), STORE_SAME_EVIDENCE, &(struct err){ "" });
+	const struct store_pair pairs[] = { { STORE_EXPLANATION, buf_as_slice(&explanation) },
+		{ STORE_SEEN, slice_of(r->seen) }, { STORE_CALL_STACKS, buf_as_slice(&all) } };
+	size_t n = ARRAY_LEN(pairs) - (json_array_size(json_get(table, "stacks")) ? 0 : 1);
+	store_amend(run_file, pairs, n, STORE_SAME_EVIDENCE, &(struct err){ "" });
 	buf_done(&all);
 	buf_done(&explanation);
 }
