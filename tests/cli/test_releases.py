@@ -87,7 +87,7 @@ class Second(First):
 
     def is_in_kit(self, part):
         """Until labs had folders, labs/parts also held their private files."""
-        return any((ROOT / home / "parts" / f"{part.stem}.h").exists() for home in ("labs", "core/judge"))
+        return any(any((ROOT / home / "parts").glob(f"{part.stem}.[ch]")) for home in ("labs", "core/judge"))
 
     def test_its_labs_compile_with_the_lab_kit(self):
         """Without DLAB_SOAK, just enough files to include every header of the kit that the labs used."""

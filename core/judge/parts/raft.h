@@ -218,7 +218,9 @@ void raft_proof_vote(struct raft_proof *, struct play *, const struct event *, i
 /* Notes what was said from node to node; a vote that is given is put before `given`. */
 void raft_proof_message(struct raft_proof *, struct play *, const struct event *, struct raft_vote **given);
 /* Judge: a leader, the votes that a node gave, an entry that nobody had applied before. */
-void raft_proof_elected(const struct raft_proof *, struct play *, const struct raft_leader *, lane_set may_not_report);
+void raft_proof_elected(const struct raft_proof *, struct play *, const struct raft_leader *, enum raft_reports);
+void raft_proof_elected_with(const struct raft_proof *, struct play *, const struct raft_leader *,
+	lane_set may_not_report);
 void raft_proof_given(const struct raft_proof *, struct play *, const struct raft_vote *given, enum raft_reports);
 void raft_proof_applied(const struct raft_proof *, struct play *, const struct event *, int64_t index, int64_t term);
 /* Claims what each follower has acknowledged to the latest leader that it has heard. */

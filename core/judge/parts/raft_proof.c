@@ -470,6 +470,12 @@ static void claim_earlier_votes(const struct raft_proof *proof, struct play *p, 
 }
 
 void raft_proof_elected(const struct raft_proof *proof, struct play *p, const struct raft_leader *l,
+	enum raft_reports reports)
+{
+	raft_proof_elected_with(proof, p, l, reports == RAFT_ANY ? lanes_all_nodes(play_lanes(p)) : 0);
+}
+
+void raft_proof_elected_with(const struct raft_proof *proof, struct play *p, const struct raft_leader *l,
 	lane_set may_not_report)
 {
 	if (!play_order_is_exact(p))

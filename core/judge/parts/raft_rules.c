@@ -368,7 +368,7 @@ static void add_leader(struct play *p, struct raft *r, int node, const struct ev
 	struct raft_leader *l = arena_alloc(play_arena(p), sizeof *l);
 	*l = (struct raft_leader){ r->leader, term, node, e->seq };
 	if (play_steps_are_exact(p)) /* all voters' handlers are over */
-		raft_proof_elected(&r->proof, p, l, r->reports == RAFT_ANY ? lanes_all_nodes(play_lanes(p)) : 0);
+		raft_proof_elected(&r->proof, p, l, r->reports);
 	for (const struct raft_leader *other = r->leader; other; other = other->next)
 		if (other->term == term && other->node != node)
 			FAIL_AS(p, &two_leaders, .at = { other->seq, e->seq }, .n = { term });
@@ -560,7 +560,7 @@ static void settle(struct play *p, struct raft *r, struct raft_node *n)
 	if (n->fresh_index)
 		note_applied(p, r, n, n->fresh_seq, n->term);
 	n->fresh_index = 0;
-	applied_settle(&r->log, p, (int)(n - r->node), UINT64_MAX);
+	applied_settle(&r->log, p, (int)(n - r->node));
 }
 
 static void need_restart_reported(struct play *p, const struct raft *r, const struct raft_node *n, uint64_t seq)
@@ -689,7 +689,7 @@ static void judge_election(struct play *p, const struct raft *r, const struct ev
 	for (int i = 0; i < play_nodes(p); i++)
 		if (r->reports == RAFT_ANY || r->node[i].stopped_seq || r->node[i].term > l->term)
 			may_not_report |= lane_bit(i);
-	raft_proof_elected(&r->proof, p, l, may_not_report);
+	raft_proof_elected_with(&r->proof, p, l, may_not_report);
 }
 
 static void judge_send(struct play *p, const struct raft *r, const struct event *e, bool has_run)
@@ -720,7 +720,7 @@ static void judge_event(struct play *p, struct raft *r, const struct event *e)
 	if (e->kind == EVENT_APPLY)
 		note_applied(p, r, n, e->seq, has_run ? n->term : r->top_term);
 	if (e->kind == EVENT_REPLY && has_run)
-		applied_settle(&r->log, p, e->src, e->seq);
+		applied_settle_until(&r->log, p, e->src, e->seq);
 	if (e->kind == EVENT_REPLY && has_run && play_time_is_exact(p) && event_is(p, e, "init_ok"))
 		need_restart_reported(p, r, n, e->seq);
 }

@@ -456,13 +456,18 @@ static void need_promise(struct play *p, const struct applied *a, const struct a
 			"does {b} reply as soon as it appends the entry? It must wait until the entry is committed and applied");
 }
 
-void applied_settle(struct applied *a, struct play *p, int node, uint64_t until)
+void applied_settle_until(struct applied *a, struct play *p, int node, uint64_t until)
 {
 	struct applied_promise **k = &a->node[node].promises;
 	while (*k && (*k)->seq > until)
 		k = &(*k)->next;
 	for (; *k; *k = (*k)->next)
 		need_promise(p, a, *k);
+}
+
+void applied_settle(struct applied *a, struct play *p, int node)
+{
+	applied_settle_until(a, p, node, UINT64_MAX);
 }
 
 void applied_begin(struct applied *a, struct play *p)

@@ -43,9 +43,10 @@ void applied_begin(struct applied *, struct play *);
 void applied_watch(struct applied *, struct play *, const struct event *);
 /* A report. Returns its index; *term is that of the entry, or of the last one in the snapshot. */
 int64_t applied_take(struct applied *, struct play *, const struct event *, int64_t *term);
-/* A node's answers must be true when the handler that gave them is over: its reports may come before or after them.
- * Checks the answers up to that place in the trace. */
-void applied_settle(struct applied *, struct play *, int node, uint64_t until);
+/* A node's answers must be true when the handler that gave them is over: its reports may come before or after them. */
+void applied_settle(struct applied *, struct play *, int node);
+/* The same, for the answers up to that place in the trace. */
+void applied_settle_until(struct applied *, struct play *, int node, uint64_t until);
 
 /* A term, an index or a count in a report or message; -1 unless it is from 0 to 10^18, so that sums cannot overflow. */
 int64_t report_number(struct slice body, const char *key);
