@@ -1,5 +1,5 @@
 # test: handoff-down  if there are fallback nodes, a put counts only their acknowledgements
-# next: the hint message from
+# next: has sent hint to n4
 # rule: 11
 import pathlib
 import sys
