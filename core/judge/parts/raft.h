@@ -199,6 +199,8 @@ void raft_reports_skipped(const struct raft *, struct play *);
 /* --- raft_proof.c --- */
 /* In any configuration that clients have asked for. */
 bool raft_proof_is_majority(const struct raft_proof *, lane_set);
+/* By the reply's id. Without one, `asked` must be the last message that its node was given. */
+bool raft_is_answer_to(const struct play *, const struct event *answer, const struct event *asked);
 /* The SEND of the request that a reply answers, if that is certain and it has this type; or NULL. */
 const struct event *raft_request_of(const struct play *, const struct event *reply, const char *type);
 void raft_proof_begin(struct raft_proof *, struct play *, lane_set members);

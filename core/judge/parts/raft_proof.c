@@ -276,6 +276,14 @@ static const struct event *only_open_request(const struct play *p, const struct 
 	return only;
 }
 
+bool raft_is_answer_to(const struct play *p, const struct event *answer, const struct event *asked)
+{
+	const struct trace *t = play_trace(p);
+	if (asked->src != answer->dst)
+		return false;
+	return trace_request(t, answer) ? trace_answers(t, answer, asked) : play_steps_are_exact(p);
+}
+
 /* In lockstep, that is the message that its node was given last. Otherwise that one may still wait to be read. */
 const struct event *raft_request_of(const struct play *p, const struct event *reply, const char *type)
 {
@@ -283,7 +291,7 @@ const struct event *raft_request_of(const struct play *p, const struct event *re
 	const struct event *request = trace_request(t, reply);
 	if (play_steps_are_exact(p)) {
 		const struct event *last = reply->cause ? trace_message(t, trace_at(t, reply->cause)->msg) : NULL;
-		request = last && (!request || trace_answers(t, reply, last)) ? last : NULL;
+		request = last && raft_is_answer_to(p, reply, last) ? last : NULL;
 	} else if (!request && play_time_is_exact(p)) {
 		request = only_open_request(p, reply, type);
 	}
