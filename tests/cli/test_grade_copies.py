@@ -17,7 +17,7 @@ MODULE_LINE = rb'(?m)^(import |package |export \{|module\.exports = |"use strict
 
 
 def sdk_hash(name, text):
-    """What released_files in identical_files.c lists."""
+    """What identical_files.c lists."""
     value = 0xcbf29ce484222325
     for byte in re.sub(MODULE_LINE, b"", text) if name.endswith((".js", ".java")) else text:
         value = (value ^ byte) * 0x100000001b3 % 2 ** 64 if 32 < byte < 127 else value
@@ -42,6 +42,13 @@ class Copies(TermTest):
         self.put({"again": export("one", ("b", 1, work("print(3)\n")), ("c", 1, work("print(2)\n")), first=9)})
         self.dlab("again", *ONE)
         self.assertEqual(self.reasons("identical"), [])
+
+    def test_an_old_starter_is_still_a_starter(self):
+        old = starter("python")["generals/generals.py"].decode()
+        old = re.sub(r"(?s)import hmac\n|# Written for you.*?(?=@node)", "", old)  # as in 0.6.0
+        self.put({"old": {"generals/generals.py": old}, "edited": {"generals/generals.py": old + "print(1)\n"}})
+        self.assertIn("unchanged starter", self.dlab("old", "--labs", "generals", "--dry-run"))
+        self.assertNotIn("unchanged starter", self.dlab("edited", "--labs", "generals", "--dry-run"))
 
     def test_edited_sdk_copies(self):
         sdk = starter("python")["dlab.py"]

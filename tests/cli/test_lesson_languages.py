@@ -2,6 +2,7 @@
 """Lessons, hints and the SDK's reference in each language. tests/lessons/snippets.py compiles their code."""
 import ast
 import functools
+import itertools
 import json
 import re
 import sys
@@ -11,8 +12,8 @@ import unittest
 from harness import ROOT, Case, main
 
 sys.path.append(str(ROOT / "tests/lessons"))
-from translation_kit import (LESSONS, TITLES, blocks_of, guide, rows_of, spans_of, steps_of,  # noqa: E402
-                             translate, translate_spans)
+from translation_kit import (LESSONS, TITLES, blocks_of, guide, rows_of, spans_of, starter_block_of,  # noqa: E402
+                             steps_of, translate, translate_spans)
 
 LANGUAGES = ("python", *TITLES)
 # Where an SDK declares its public names: a file, the text at which they end, and a pattern.
@@ -67,7 +68,7 @@ def is_python(code):
 
 
 def code_blocks(markdown):
-    indented = [found[0] for found in re.finditer(r"(?<=\n\n)( {4,})\S.*\n(?:\1.*\n|\n(?=\1))*", markdown)]
+    indented = [found[0] for found in re.finditer(r"(?<=\n\n)( {4,})\S.*\n(?:\1.*\n|\n+(?=\1))*", markdown)]
     fenced = re.findall(r"^ *```\w*\n(.*?)^ *```$", markdown, re.M | re.S)
     return [textwrap.dedent(code) for code in indented + fenced]
 
@@ -111,10 +112,11 @@ class Lessons(unittest.TestCase):
         for lab, folder in LESSONS.items():
             with self.subTest(lab):
                 python = list(filter(is_python, code_blocks((folder / "guide.md").read_text())))
-                self.assertCountEqual(python, [block["python"] for block in blocks_of(lab)], "update snippets.md")
+                blocks = [x for x in blocks_of(lab) if x["python"] in python or x != starter_block_of(lab)]
+                self.assertCountEqual(python, [block["python"] for block in blocks], "update snippets.md")
                 for language in TITLES if python else ():
                     shown = code_blocks(guide(lab, "--lang", language))
-                    for block in blocks_of(lab):
+                    for block in blocks:
                         self.assertIn(block[language], shown)
                         self.assertEqual([line for line in block[language].splitlines() if len(line) > 73], [])
                         self.assertLessEqual(set(re.findall(USES[language], block[language])), public_names(language))
@@ -196,6 +198,17 @@ class Workspace(Case):
         self.create("javascript-commonjs")
         self.assertIn('const { createHmac } = require("node:crypto");', self.dlab("guide pbft --full"))
         self.assertIn('const { createHmac } = require("node:crypto");', (self.work / "pbft/pbft.js").read_text())
+
+    def test_starters_have_the_given_code_in_both_modes(self):
+        given = {lab: starter_block_of(lab) for lab in LESSONS if starter_block_of(lab)}
+        self.assertIn("raft", given)
+        for language, mode in itertools.product(LANGUAGES, ("", "--challenge")):
+            work = self.folder / (language + mode)
+            self.dlab(f"new {work} --lang {language} {mode}", cwd=self.folder)
+            for lab, block in given.items():
+                starter = "".join(path.read_text() for path in work.glob(f"**/{lab}/**/*.*"))
+                for line in block[language].splitlines():
+                    self.assertIn(line.strip().removeprefix("import "), starter, (lab, language, mode))
 
     def test_an_older_sdk_copy_is_named(self):
         self.create("c")

@@ -119,6 +119,8 @@ def sort_lines(language, lab, starter):
 
 
 def insert(text, before, lines):
+    if not any(lines):  # a hand-written starter may lack the place
+        return text
     at = re.search(before, text, re.M).start()
     return "\n".join([text[:at], *lines, text[at:]])
 

@@ -27,6 +27,13 @@ def blocks_of(lab):
     return groups
 
 
+def starter_block_of(lab):
+    """The one of those blocks that generated starters include, or None."""
+    text = (LESSONS[lab] / "snippets.md").read_text() if blocks_of(lab) else ""
+    before, heading, _ = text.partition("## In the starter\n")
+    return blocks_of(lab)[before.count("```python\n")] if heading else None
+
+
 def rows_of(text):
     """A dict from a language's title to code, for each group of labelled rows."""
     for group in re.findall(r"(?:^    .*\n)+", text, re.M):

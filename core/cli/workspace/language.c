@@ -12,7 +12,7 @@
 #include "lesson_language.h"
 #include "starter.h"
 
-enum { REMARKS_MAX = 1 << 16 };
+enum { REMARKS_MAX = 1 << 16, SNIPPETS_MAX = 1 << 20 };
 
 static bool uses_makefile(const char *root, const json_t *doc, const char *name)
 {
@@ -171,12 +171,15 @@ static void translate_remarks(const char *text, const struct language *l, const 
 static int write_starter(const char *home, const struct language *l, const struct lab *lab, const char *folder,
 	bool challenge, const char *to, struct err *e)
 {
-	struct buf remarks = BUF_EMPTY, translated = BUF_EMPTY, text = BUF_EMPTY;
+	struct buf remarks = BUF_EMPTY, translated = BUF_EMPTY, snippets = BUF_EMPTY, text = BUF_EMPTY;
 	struct starter s = { .lab = lab, .language = l->folder, .template = l->template, .home = home,
 		.challenge = challenge };
 	char *says = xasprintf("%s/start.txt", folder), *name = language_fill(l->starter, lab->id, "");
-	char *path = xasprintf("%s/%s", to, name);
+	char *path = xasprintf("%s/%s", to, name), *snippets_path = xasprintf("%s/snippets.md", folder);
 	int rc = file_exists(says) ? file_read(says, REMARKS_MAX, &remarks, e) : 0;
+	if (rc == 0 && file_exists(snippets_path))
+		rc = file_read(snippets_path, SNIPPETS_MAX, &snippets, e);
+	s.snippets = buf_cstr(&snippets);
 	translate_remarks(buf_cstr(&remarks), l, lab, &translated);
 	s.remarks = buf_as_slice(&translated);
 	if (rc == 0)
@@ -186,6 +189,8 @@ static int write_starter(const char *home, const struct language *l, const struc
 	buf_done(&remarks);
 	buf_done(&translated);
 	buf_done(&text);
+	buf_done(&snippets);
+	free(snippets_path);
 	free(says);
 	free(name);
 	free(path);

@@ -5,8 +5,10 @@
 #include <stdlib.h>
 
 #include "calls.h"
+#include "compare.h"
 #include "files.h"
 #include "template.h"
+#include "translations.h"
 
 enum { TEMPLATE_MAX = 1 << 16, COLUMNS = 4 };
 #define NO_VALIDATION "[no validation]"
@@ -25,6 +27,7 @@ struct dialect {
 	const char *reserved; /* names that a variable cannot have, each between spaces */
 	bool strict;          /* its typed accessors fail on a missing key, so an optional one is read as ANY */
 	bool camel_case;      /* of its variables */
+	bool tabs;            /* it indents with tabs, where snippets.md has four spaces */
 };
 
 static const struct dialect dialects[] = {
@@ -36,7 +39,7 @@ static const struct dialect dialects[] = {
 			[LIST] = ", \"@KEY@\": []", [OBJECT] = ", \"@KEY@\": {}",
 		},
 	}, {
-		.language = "c", .between_asked = "\n", .between_answered = "\n",
+		.language = "c", .between_asked = "\n", .between_answered = "\n", .tabs = true,
 		.reserved = " arg auto body bool break case char const continue d default do double else enum extern float "
 			"for goto if inline int long m register restrict return short signed sizeof static struct switch typedef "
 			"union unsigned void volatile while ",
@@ -54,7 +57,7 @@ static const struct dialect dialects[] = {
 			[OBJECT] = "dlab_put(body, \"@KEY@\", dlab_as_json(dlab_object(d)));",
 		},
 	}, {
-		.language = "go", .between_asked = "\n", .between_answered = "", .reserved = "",
+		.language = "go", .between_asked = "\n", .between_answered = "", .reserved = "", .tabs = true,
 		.asked = { [ANY] = "@FIELD@\t@TYPE@\t`json:\"@KEY@\"`" },
 		.answered = {
 			[ANY] = ", \"@KEY@\": 0", [TEXT] = ", \"@KEY@\": \"\"", [BOOL] = ", \"@KEY@\": false",
@@ -371,6 +374,38 @@ static bool asks_any(const struct lab *lab)
 	return false;
 }
 
+/* Splits the code that the lab gives into its imports (NULL: none) and a table for each other line. */
+static const struct blank *const *given_lines(struct arena *a, const struct starter *s, const char **imports)
+{
+	char *code = arena_printf(a, "%s", translation_for_starter(a, s->snippets, language_find(s->language)));
+	const struct blank **lines = arena_zero(a, (strlen(code) + 1) * sizeof *lines);
+	*imports = NULL;
+	for (size_t n = 0; code && *code;) {
+		const char *line = strsep(&code, "\n"), *indent = "";
+		if (strstr(" import from #include use ", arena_printf(a, " %.*s ", (int)strcspn(line, " "), line))) {
+			*imports = *imports ? arena_printf(a, "%s\n%s", *imports, line) : line;
+		} else if (n || *line) {
+			for (; dialect_of(s->language)->tabs && starts_with(line, "    "); line += strlen("    "))
+				indent = arena_printf(a, "%s\t", indent);
+			struct blank *table = arena_zero(a, 2 * sizeof *table);
+			table[0] = (struct blank){ .name = "GIVEN_LINE", .value = arena_printf(a, "%s%s", indent, line) };
+			lines[n++] = table;
+		}
+	}
+	return lines;
+}
+
+/* One declaration for the given code and the handlers. Each has its own group, so that both stay sorted. */
+static const char *go_imports(struct arena *a, const struct lab *lab, const char *given)
+{
+	const char *list = "";
+	for (const char *c = given; c && (c = strchr(c, ' ')); c = strchr(c, '\n'))
+		list = arena_printf(a, "%s\t%.*s\n", list, (int)strcspn(c + 1, "\n"), c + 1);
+	if (asks_any(lab) && !strstr(list, "\"encoding/json\""))
+		list = arena_printf(a, "%s%s\t\"encoding/json\"\n", list, *list ? "\n" : "");
+	return *list ? arena_printf(a, "(\n%s\n\t\"dlab\"\n)", list) : "\"dlab\"";
+}
+
 static void fill(struct arena *a, const struct starter *s, struct slice template, struct buf *out)
 {
 	size_t n = 0;
@@ -385,12 +420,17 @@ static void fill(struct arena *a, const struct starter *s, struct slice template
 	char *package = arena_printf(a, "%s", s->lab->id);
 	for (char *dash = package; (dash = strchr(dash, '-'));)
 		*dash = '_';
+	const char *imports;
+	const struct blank *const *given = given_lines(a, s, &imports);
 	const struct blank blanks[] = {
 		{ .name = "LAB", .value = s->lab->id },
 		{ .name = "PACKAGE", .value = package },
 		{ .name = "TITLE", .value = s->lab->title },
 		{ .name = "REMARKS", .value = remarks_on(a, s, NULL) },
-		{ .name = "IMPORTS", .value = asks_any(s->lab) ? "(\n\t\"encoding/json\"\n\n\t\"dlab\"\n)" : "\"dlab\"" },
+		{ .name = "IMPORTS", .value = go_imports(a, s->lab, imports) },
+		{ .name = "GIVEN_IMPORTS", .value = imports },
+		{ .name = "GIVEN", .each = only_if(*given) },
+		{ .name = "LINES", .each = given },
 		{ .name = "VALIDATES", .each = only_if(validates) },
 		{ .name = "CALLS", .each = calls },
 		{ 0 },

@@ -3,7 +3,7 @@
  *
  * A lab says more in stages/NN/LAB/start.txt, for all languages: paragraphs for the head of the file and, behind
  * "TYPE: ", for the handler of that request. The paragraph "[no validation]" leaves it to the learner to check the
- * fields of requests. */
+ * fields of requests. The section "In the starter" of its snippets.md has code that the learner is given. */
 #ifndef DLAB_STARTER_H
 #define DLAB_STARTER_H
 
@@ -15,6 +15,7 @@ struct starter {
 	const char *template;  /* the file beside its SDK */
 	const char *home;      /* dlab's own files */
 	struct slice remarks;  /* start.txt, or nothing */
+	const char *snippets;  /* snippets.md, or "" */
 	bool challenge;        /* leaves out the advice in start.txt */
 };
 

@@ -87,6 +87,16 @@ void translations_add(struct translations *t, struct slice file, bool defines_na
 	}
 }
 
+const char *translation_for_starter(struct arena *a, const char *text, const struct language *language)
+{
+	const char *section = strstr(text, "## In the starter\n"), *code = NULL;
+	bool block;
+	for (text = section ? strchr(section, '\n') : ""; *text && *text != '#';)
+		if (read_code(a, &text, &code, &block) == language && block)
+			return code;
+	return "";
+}
+
 const char *translate_block(const struct translations *t, const char *python)
 {
 	for (const struct translation *entry = t->first; entry; entry = entry->next)

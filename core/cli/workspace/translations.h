@@ -33,6 +33,8 @@ void translations_init(struct translations *, const struct language *);
 void translations_done(struct translations *);
 /* Adds the translations in a file's text. `defines_names` is for the SDK's reference. */
 void translations_add(struct translations *, struct slice text, bool defines_names);
+/* The code block in this language below the heading "## In the starter"; "" if the text has none. */
+const char *translation_for_starter(struct arena *, const char *text, const struct language *);
 /* The language that labels a row; NULL if the line is not a row. */
 const struct language *translation_row_language(struct slice line);
 

@@ -8,15 +8,21 @@
 
 enum { FILE_BYTES = 1 << 20, HASH_DIGITS = 16, RELEASED_DIGITS = 8, NAMES_SHOWN = 4 };
 
-/* How the hashes of all released SDK files begin, and then those of the last release's starters that have changed.
- * tests/cli/test_grade_copies.py prints any that are missing, except for starters that dlab generates. */
-static const char released_files[] =
+/* How the hashes of all released SDK files begin. tests/cli/test_grade_copies.py prints any that are missing. */
+static const char released_sdk_files[] =
 	"490443ef ffaeb959 685addc0 95e03152 b0fe98c9 cf98dc49 42bc4660 2958c5fa ea6cc518 00061524 47403c28 b2e08d3c "
 	"1d651665 143794f1 a36fdedd 5ce9031e 8187ff25 e781aa58 184787b8 457a3373 5717c22b 72f88a6f 17942f53 8b7c93fe "
 	"4d0a5fa6 e6ec81d7 288c2a94 a6f00f37 dc17ddc4 ee5ad8a8 a25ba710 c2a029c0 a639dc8f 75f85232 f4e7d573 ebbf549f "
 	"9dd5ab35 e1302ba8 b15e7f22 5bf151cf ae5ce53d c7e4ab27 87d783e5 898fd81a 9a1be651 873e9639 123ded34 bca61e9f "
-	"67bea4dc 7204c5b4 27a71569 5dc81f03 "
-	"0cf7ec85 63e5903e 0195e096 930c45dc aa93b9c1 42a5709d 28b26493 7e1c2492 91a29878 106dea59 af7128b8 f8517522";
+	"67bea4dc 7204c5b4 27a71569 5dc81f03";
+/* The same for the last release's starters that have changed, with those of challenge mode. That test cannot find the
+ * ones that dlab generates. */
+static const char released_starters[] =
+	"0cf7ec85 63e5903e 0195e096 930c45dc aa93b9c1 42a5709d 28b26493 7e1c2492 91a29878 106dea59 af7128b8 f8517522 "
+	"729da7ed 22925402 2a247ac9 3be089ff beeaa7e4 021abada efe6bbba be1a4503 dc6af30e 97215ac8 7caab337 67e5b4b2 "
+	"ea548a93 f9578e72 81274a76 eb510cad d10630fa 466776d8 3d9aefae 3b538132 a64d5563 6cf00d3b 3800c1c5 f0563e24 "
+	"2a095334 6541a5fa 20dc962d 53e284d5 a5214134 bc5c226d 550bb564 a7524317 0c42b651 0c2e66ac 2fbe7509 f43b4187 "
+	"0fb5b9a9 4971ca4d 8edc8593 95c39663 8c7c381e 9fe8e648 61cc6107 e5c816b0 70442959 6ab4c5d3 3f983806 a2b4eddc";
 
 /* The SDKs for CommonJS and for Java without packages differ from their originals in these lines. */
 static bool is_module_line(const char *line)
@@ -79,12 +85,22 @@ static bool is_sdk_file(const char *path)
 	return path_is_java_sdk(path) && path_is_source(path);
 }
 
+static bool is_listed(struct intake *in, const char *hash, const char *list)
+{
+	return hash && word_in(arena_printf(&in->arena, "%.*s", RELEASED_DIGITS, hash), list);
+}
+
+bool identical_files_is_old_starter(struct intake *in, const char *file)
+{
+	return is_listed(in, hash_of(&in->arena, in->tree, file), released_starters);
+}
+
 /* NULL for a file that came from dlab. */
 static const char *own_hash(const json_t *starters, struct intake *in, const char *file)
 {
 	const char *hash = hash_of(&in->arena, in->tree, file);
 	return !hash || json_get(starters, hash) ||
-		word_in(arena_printf(&in->arena, "%.*s", RELEASED_DIGITS, hash), released_files) ? NULL : hash;
+		is_listed(in, hash, released_sdk_files) || is_listed(in, hash, released_starters) ? NULL : hash;
 }
 
 int identical_files_note(struct gradebook *book, const json_t *starters, const char *who, const char *lab,

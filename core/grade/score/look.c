@@ -95,13 +95,16 @@ bool look_is_starter(const struct references *r, struct intake *in)
 {
 	struct file_list files = locate_lab_files(in), own = { 0 };
 	struct buf marks = BUF_EMPTY;
-	for (size_t i = 0; i < files.n; i++)
-		if (path_is_own_source(files.path[i]))
+	bool has_source = false;
+	for (size_t i = 0; i < files.n; i++) {
+		has_source |= path_is_own_source(files.path[i]);
+		if (path_is_own_source(files.path[i]) && !identical_files_is_old_starter(in, files.path[i]))
 			file_list_add(&in->arena, &own, files.path[i]);
+	}
 	marks_add(&marks, in->tree, own, MARKS_FILES);
 	bool read_all = marks.n == own.n * sizeof(uint32_t);
 	struct marks code = keep(&in->arena, &marks);
-	return code.n && read_all && in_common(&code, &r->starter_files) == code.n;
+	return has_source && read_all && in_common(&code, &r->starter_files) == code.n;
 }
 
 struct pairs {
