@@ -90,7 +90,7 @@ static int add_required(struct listing *l, const char *path, struct err *e)
 static int list(struct listing *l, const struct folder_lab *f, struct err *e)
 {
 	static const char *const lesson[] = {
-		"guide.md", "hints.md", "start.txt", "snippets.md", "scenario-limits.json", "figures", "start",
+		"guide.md", "hints.md", "start.txt", "scenario-limits.json", "figures", "start",
 	};
 	int rc = add_required(l, LAB_FILE, e);
 	for (size_t i = 0; i < ARRAY_LEN(lesson) && rc == 0; i++)
