@@ -59,6 +59,7 @@ static const char UPDATE_SEEDS[] =
 struct progress {
 	sqlite3 *db; /* owned */
 	char *path;  /* owned */
+	sqlite3_stmt *find_test; /* owned, or NULL; compiled once, because the roadmap runs it thousands of times */
 };
 
 static int failed(const struct progress *p, struct err *err)
@@ -235,6 +236,7 @@ void progress_close(struct progress *p)
 {
 	if (!p)
 		return;
+	sqlite3_finalize(p->find_test);
 	sqlite3_close(p->db);
 	free(p->path);
 	free(p);
@@ -350,16 +352,19 @@ static sqlite3_stmt *find(const struct progress *p, const char *sql, const char 
 int progress_find(struct progress *p, const char *lab, const char *test, struct arena *a, struct progress_row *row,
 	struct err *err)
 {
-	sqlite3_stmt *q = find(p, "SELECT " COLUMNS " FROM " TESTS " WHERE t.lab = ?1 AND t.test = ?2", lab, err);
+	if (!p->find_test)
+		p->find_test = find(p, "SELECT " COLUMNS " FROM " TESTS " WHERE t.lab = ?1 AND t.test = ?2", NULL, err);
+	sqlite3_stmt *q = p->find_test;
 	if (!q)
 		return -1;
+	bind_text(q, 1, lab);
 	bind_text(q, 2, test);
 	int code = sqlite3_step(q), result = code == SQLITE_ROW;
 	if (code == SQLITE_ROW)
 		read_row(q, a, row);
 	else if (code != SQLITE_DONE)
 		result = failed(p, err);
-	sqlite3_finalize(q);
+	sqlite3_reset(q);
 	return result;
 }
 
