@@ -88,6 +88,10 @@ class LessonScreen(WorkspaceTest):
         self.dlab("next stream")
         self.assertIn("stream, part sink (4 of 5)", self.screen("120x35", "]]]"))
 
+    def test_the_last_tests_show_what_follows_the_parts(self):
+        self.dlab("next raft")
+        self.assertIn("The protocol on one page", self.screen("120x35", "]]]]]"))
+
 
 if __name__ == "__main__":
     main()

@@ -124,7 +124,7 @@ void lesson_key_move_on(struct dash *d, const char *arg)
 	bool same_lab = s->next.lab == s->lab;
 	(void)arg;
 	if (s->state != STUDY_PASSED && (s->state != STUDY_IDLE || study_open_test(s))) {
-		dash_say(d, true, "%s", s->state == STUDY_RUNNING ? LESSON_STILL_RUNNING :
+		dash_say(d, true, "%s", s->state == STUDY_RUNNING || s->state == STUDY_DUE ? LESSON_STILL_RUNNING :
 			"this part has not passed yet; ] shows the next part, and H the other labs");
 	} else if (!s->next.lab) {
 		dash_say(d, false, "You have completed every lab in this workspace.");

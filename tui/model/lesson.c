@@ -142,9 +142,15 @@ bool lesson_tick(struct dash *d)
 
 /* --- the text --- */
 
-/* The first part begins with the lesson's introduction, and the last ends with what follows the parts. */
+/* The first part begins with the lesson's introduction, and the last ends with what follows the parts.
+ * Tests without a section of their own get what follows the previous part. */
 static struct slice text_of_part(const struct study *s, struct slice all, struct slice section)
 {
+	if (!section.n) {
+		const struct part *previous = s->part > 0 ? s->parts[s->part - 1] : NULL;
+		struct slice before = previous ? guide_part(all, previous->id) : SLICE_NONE;
+		return before.n && before.s[before.n] ? slice_of(before.s + before.n) : all;
+	}
 	const char *from = s->part == 0 ? all.s : section.s;
 	const char *to = s->part == s->parts_n - 1 ? all.s + all.n : section.s + section.n;
 	return (struct slice){ from, (size_t)(to - from) };
@@ -154,7 +160,7 @@ static struct slice text_of_page(const struct lesson *l, const struct lesson_vie
 	struct slice section)
 {
 	if (l->page != PAGE_PROTOCOL)
-		return section.n && l->page == PAGE_PART ? text_of_part(&l->study, all, section) : all;
+		return l->page == PAGE_PART ? text_of_part(&l->study, all, section) : all;
 	struct slice page = guide_section(all, LESSON_PROTOCOL);
 	bool challenge = view->challenge || course_requires_challenge(l->study.lab, SLICE_NONE);
 	return page.n ? page : slice_of(challenge ? "Challenge mode has no page for the protocol." :

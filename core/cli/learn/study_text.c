@@ -90,7 +90,7 @@ char *study_passed_text(const struct study *x)
 	if (x->next.lab && next)
 		buf_printf(&b, "Next: part \"%s\" of %s.", next->id, x->next.lab->id);
 	else if (x->next.lab)
-		buf_printf(&b, "Next: the lab %s.", x->next.lab->id);
+		buf_printf(&b, "Next: the %s %s.", x->next.lab == x->lab ? "remaining tests of" : "lab", x->next.lab->id);
 	else
 		buf_printf(&b, "No tests remain%s%s.", x->one_lab ? " in " : "", x->one_lab ? x->lab->id : "");
 	char *text = xstrdup(buf_cstr(&b));
