@@ -154,8 +154,9 @@ static void warn_of_race(struct rerun_case *c, const struct run_spec *again)
 {
 	struct result *r = c->result;
 	if (ends_in(again, VERDICT_PASS) && r->notices_n < NOTICES_MAX)
-		r->notices[r->notices_n++] = xasprintf("possible race condition: the node passes with a different thread "
-			"schedule. `dlab shrink %s/%s` identifies the two threads", again->lab->id, again->test->id);
+		r->notices[r->notices_n++] = xasprintf("the node passes with a different thread schedule, so the bug depends "
+			"on timing. If it is a race, `dlab shrink %s/%s` identifies the two threads",
+			again->lab->id, again->test->id);
 }
 
 /* --- with call stacks (source_lines.h) --- */
