@@ -75,7 +75,6 @@ static struct clients *clients_of(struct play *p)
 static void begin(struct play *p)
 {
 	static const char divergent[] = "compare the brokers' logs at this offset. Do they all apply the same entries?";
-	const bool has_producers = in_part(p, "producer") || in_part(p, "group");
 	struct kafka_options options = { .keys = (int)swarm_range(p, "keys", 1, 4, 7), .writes_per_key = -1,
 		.first_value = KAFKA_FIRST_VALUE, .strict = true, .data = arena_zero(play_arena(p), sizeof(struct clients)) };
 	if (!in_part(p, "isr"))
@@ -90,9 +89,7 @@ static void begin(struct play *p)
 	if (!in_part(p, "isr"))
 		options.hint[KAFKA_LOST_COMMIT] = "can a lower commit overwrite a higher one? Does the broker that answered "
 			"know of every acknowledged commit? A follower may not, and neither may a leader that has been replaced";
-	options.hint[KAFKA_DUPLICATE] = has_producers ? "was it sent again with the same producer and seq, perhaps "
-		"after a later seq? Does a new leader know each producer's last seq?" :
-		"can a forwarded request or a fetch reply be applied twice?";
+	options.hint[KAFKA_DUPLICATE] = "can a forwarded request or a fetch reply be applied twice?";
 	kafka_begin(p, &options);
 	isr_await_leader(p);
 	if (test_is_swarm(play_test(p)))
@@ -963,7 +960,7 @@ static const struct test tests[] = {
 	{ .id = "group-rebalance", .title = "groups survive joins, crashes and silence", .points = 9,
 		SCRIPTED(group, play_groups),
 		.phases = PHASES(
-			{ "stable", "two members call only every 700 ms", .play = keep_members },
+			{ "stable", "two members call just before their sessions end", .play = keep_members },
 			{ "fencing", "commits name a wrong generation or an unknown group", .play = fence_commits },
 			{ "crash", "a member and the leader crash", .play = crash_member_and_leader },
 			{ "lower-commit", "a member commits a lower offset after a higher one", .play = commit_backwards },

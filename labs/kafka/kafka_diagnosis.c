@@ -119,6 +119,10 @@ static bool explain_lost_entry(struct play *p, const struct op *send, uint64_t u
 void explain_log_anomaly(struct play *p, const struct kafka_report *r, struct finding *f)
 {
 	const bool is_conflict = r->anomaly == KAFKA_INCONSISTENT_OFFSETS;
+	const struct op *repeated = r->anomaly == KAFKA_DUPLICATE ? first_send(p, r->entry.value) : NULL;
+	if (repeated && json_get(play_json(p, repeated->request), "producer"))
+		f->hint = "was it sent again with the same producer and seq, perhaps after a later seq? Does a new leader know "
+			"each producer's last seq?";
 	if (!is_conflict && r->anomaly != KAFKA_LOST_WRITE && r->anomaly != KAFKA_UNSEEN)
 		return;
 	const struct op *op = history_at(play_history(p), r->op->index);

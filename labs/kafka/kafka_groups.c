@@ -395,11 +395,14 @@ static bool is_in_time(const struct op *previous, const struct op *op)
 
 void need_stable_group(struct play *p, int group)
 {
-	enum { ROUNDS = 3, PAUSE_MS = 700 };
+	enum { ROUNDS = 3, PAUSE_MS = 700, LAST_REPLY_MS = 980 };
 	const struct op *last[] = { group_consume(p, group, 1), group_consume(p, group, 2) };
 	for (int round = 0; round < ROUNDS && play_supports(p, EXACT_TIME, NULL); round++) {
 		const struct op *before[] = { last[0], last[1] };
-		play_for(p, PAUSE_MS);
+		/* The last round comes as late as the brokers' latency allows. */
+		int64_t busy_ns = play_now(p) - before[0]->call_ns + before[1]->call_ns - before[0]->call_ns;
+		int64_t longest_ms = LAST_REPLY_MS - busy_ns / NS_PER_MS;
+		play_for(p, round == ROUNDS - 1 && longest_ms > PAUSE_MS ? longest_ms : PAUSE_MS);
 		for (int i = 0; i < 2; i++)
 			last[i] = group_consume(p, group, 1 + i);
 		if (is_in_time(before[0], last[0]) && is_in_time(before[1], last[1]) && is_in_time(last[0], last[1]) &&
