@@ -506,7 +506,7 @@ static void find_arrival(struct play *p, struct side *at, const struct side *oth
 static const char *why_diverged(struct play *p, const struct side *behind, const struct side *ahead)
 {
 	const char *node = play_node_name(p, behind->read->op->node);
-	if (behind->arrival && ahead->write->op->call_ns - behind->write->op->call_ns < NS_PER_MS)
+	if (behind->arrival && llabs(ahead->write->op->return_ns - behind->write->op->return_ns) < NS_PER_MS)
 		return hint_diagnosis(p, behind->arrival, 0, play_text(p, "%s received the other value, and kept its own. Both "
 			"were written in the same millisecond. Which copy wins between equal timestamps?", node));
 	if (behind->arrival)
