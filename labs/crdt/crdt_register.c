@@ -44,11 +44,13 @@ static int64_t value_of(struct play *p, const struct crdt_history *h, const stru
 		crdt_fail_format(p, op, "an integer, or null before the first write");
 	for (size_t i = 0; i < h->n && h->op[i]->call_seq < op->return_seq; i++)
 		if (is_write(h->op[i]) && h->op[i]->value == value) {
+			if (value == 0 && !was_known(p, h->op[i]->call_seq, op->return_seq, PAST_POSSIBLE))
+				continue; /* more likely an initial value than shared state */
 			need_way(p, h->op[i]->call_seq, op->return_seq, play_text(p, "the value %lld", (long long)value));
 			return value;
 		}
 	FAIL_OPS(p, OPS(op), .rule = "integrity: a read returns only values that clients wrote",
-		.expected = "a written value, or null before the first write", .seen = crdt_say_value(p, op),
+		.expected = "a written value, or null until the node knows of one", .seen = crdt_say_value(p, op),
 		.hint = "does a new register read as null? Does the reply contain the value rather than its timestamp, "
 			"with its sign and all 64 bits?",
 		.lesson_rule = RULE_VALIDITY, .subject = SUBJECT("value", say_number(p, value), 0),
@@ -135,6 +137,7 @@ void register_play_ties(struct play *p)
 {
 	const struct op *writes[NODES_MAX];
 	int nodes = play_nodes(p);
+	crdt_wait(p, play_send(p, 0, CRDT_READ));
 	crdt_wait(p, crdt_send(p, 0, next_write)); /* of 0, which must not be taken for none */
 	crdt_sync(p);
 	register_judge(p);
