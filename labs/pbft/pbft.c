@@ -80,6 +80,7 @@ static void judge_log(struct play *p)
 	if (day_is_whole(p))
 		need_sent(p, "checkpoint");
 	judge_views(p);
+	pbft_need_every_checkpoint(p);
 }
 
 static const char *why_not_joined(struct play *p, const struct op *op)

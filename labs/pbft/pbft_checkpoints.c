@@ -8,6 +8,7 @@
 #include "wording.h"
 
 enum {
+	CHECKPOINT_INTERVAL = 10,
 	PRIMARY_WINDOW = 20,
 	BACKUP_WINDOW = 30,
 	BURST = 30,
@@ -25,6 +26,12 @@ static const struct wording
 		"have only arrived, or the order of a hash table? Does a state transfer replace all of it?",
 		.lesson_rule = RULE_CHECKPOINTS, .subject = SUBJECT("checkpoint", "{0}", 0),
 		.claims = { CLAIM('a', "announced {z}"), CLAIM_WRONG('b', "announced {w}") } },
+	skipped_checkpoint = { "Checkpoints: one follows every tenth sequence number", PAPER,
+		"a checkpoint message for sequence number {0}",
+		"no replica sent one, although {a} announced checkpoint {1} at {@a}",
+		"is the interval the config's `checkpoint`? Do you test it after each number that you execute?",
+		.lesson_rule = RULE_CHECKPOINTS, .subject = SUBJECT("checkpoint", "{0}", 0),
+		.claims = { CLAIM_WRONG('a', "skipped it") } },
 	beyond_watermark = { "Watermarks: sequence numbers stay within a window", PAPER,
 		"no vote for a sequence number more than 30 above the stable checkpoint",
 		"{a} sent prepare for sequence number {0} at {@a}, when its stable checkpoint was at most {1}",
@@ -132,6 +139,21 @@ void pbft_need_equal_checkpoints(struct play *p)
 			continue;
 		if (!slice_eq(c->first->text, e->text) && !fields_same(c->first->text, e->text, "digest"))
 			fail_digests(p, c->first, e);
+	}
+}
+
+void pbft_need_every_checkpoint(struct play *p)
+{
+	struct checkpoints all = { 0 };
+	FOR_EVENTS(e, p, 0, EVENT_SEND, "checkpoint")
+		record(p, &all, e);
+	for (size_t i = 0; i < all.n; i++) {
+		int64_t previous = (all.item[i].number - 1) / CHECKPOINT_INTERVAL * CHECKPOINT_INTERVAL;
+		size_t k = 0;
+		while (k < all.n && all.item[k].number != previous)
+			k++;
+		if (previous > 0 && k == all.n)
+			FAIL_AS(p, &skipped_checkpoint, .at = { all.item[i].first->seq }, .n = { previous, all.item[i].number });
 	}
 }
 

@@ -9,6 +9,8 @@
 int64_t pbft_highest_stable(struct play *, const struct event *sent);
 /* Correct replicas announce the same digest for the same sequence number. Call it after the ledger has been checked. */
 void pbft_need_equal_checkpoints(struct play *);
+/* A state transfer lets one replica skip a checkpoint, but some replica must have announced each. */
+void pbft_need_every_checkpoint(struct play *);
 /* A primary assigns no new sequence number more than 20 above its stable checkpoint, and a backup prepares
  * none more than 30 above its own. */
 void pbft_need_windows(struct play *);
