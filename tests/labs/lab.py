@@ -2,6 +2,7 @@
 import collections
 import json
 import os
+import shutil
 import subprocess
 import tempfile
 import threading
@@ -22,6 +23,8 @@ Played = collections.namedtuple("Played", "what failed load missed", defaults=[(
 
 
 def commit_number():
+    if not shutil.which("git"):
+        return 0
     commit = subprocess.run(["git", "-C", ROOT, "rev-parse", "HEAD"], capture_output=True, check=False).stdout
     return zlib.crc32(commit) % 10000
 
