@@ -127,7 +127,9 @@ class Engine:
         if os.geteuid() != 0 or not shutil.which("debootstrap"):
             return f"the image {image} cannot be pulled, and only root, with debootstrap installed, can make it"
         with tempfile.TemporaryDirectory(prefix="dlab-base-") as folder:
-            made = call("debootstrap", "--variant=minbase", f"--include={packages}", suite, folder, limit=BUILD_LIMIT_S)
+            # With its own mounts, a timeout leaves no /proc in the folder that is then deleted.
+            made = call("unshare", "--mount", "debootstrap", "--variant=minbase", f"--include={packages}", suite, folder,
+                        limit=BUILD_LIMIT_S)
             if made.returncode != 0:
                 return f"debootstrap cannot make {image}: {made.stdout.strip().splitlines()[-1:]}"
             for package in pathlib.Path(folder, "var/cache/apt/archives").glob("*.deb"):
