@@ -87,12 +87,12 @@ class OnDebian:
         cls.folder.chmod(0o777)
         cls.top = cls.folder / f"dlab-{VERSION}"
         cls.container = run(
-            "docker", "run", "-d", "--rm", "--init", "--network", "none", *BOXES, "-v", f"{cls.folder}:{cls.folder}",
+            "docker", "run", "-d", "--init", "--network", "none", *BOXES, "-v", f"{cls.folder}:{cls.folder}",
             "-v", f"{ARCHIVE}:/dlab.tar.gz:ro", "-v", f"{SOCKET}:{SOCKET}", "--group-add", os.stat(SOCKET).st_gid,
             "-e", f"PATH={cls.top}/bin:/usr/bin:/bin", "-e", f"TOP={cls.top}",
             "-e", f"SOLUTION={cls.top}/share/dlab/solutions/echo/python/echo.py", image, "sleep", "infinity",
         ).stdout.strip()
-        cls.addClassCleanup(run, "docker", "kill", cls.container)
+        cls.addClassCleanup(run, "docker", "rm", "--force", cls.container)
         run("docker", "exec", "-w", cls.folder, cls.container, "tar", "-xzf", "/dlab.tar.gz")
         cls.addClassCleanup(run, "docker", "exec", cls.container, "find", cls.folder, "-mindepth", "1", "-delete")
 
