@@ -18,12 +18,14 @@ LIBRARY_PATH = [path for path in SEARCH_PATH if path == LIBRARY or path.endswith
 sys.path[:] = LIBRARY_PATH
 
 import ast  # noqa: E402
+import dis  # noqa: E402
 import io  # noqa: E402
 import marshal  # noqa: E402
 import resource  # noqa: E402
 import signal  # noqa: E402
 from collections.abc import Iterator  # noqa: E402
 from importlib.machinery import PathFinder  # noqa: E402
+from types import CodeType  # noqa: E402
 
 MEMORY_BYTES = 512 << 20
 SOURCE_BYTES = 1 << 20  # of all files together
@@ -48,12 +50,27 @@ def imports_of(statement: ast.AST) -> "list[str]":
     return []
 
 
-def depends_on_set_order(nodes: "list[ast.AST]") -> bool:
-    """A set of constants can iterate in another order after marshal has stored it. `x in {...}` does not care."""
-    tested = {id(node.comparators[-1]) for node in nodes
-              if isinstance(node, ast.Compare) and isinstance(node.ops[-1], (ast.In, ast.NotIn))}
-    return any(isinstance(node, ast.Set) and id(node) not in tested
-               and not any(isinstance(part, ast.Name) for part in ast.walk(node)) for node in nodes)
+def statements_in(tree: ast.AST) -> "list[ast.AST]":
+    """As ast.walk, but without the expressions, which are most of a tree."""
+    found = [tree]
+    for node in found:
+        for block in "body", "handlers", "cases", "orelse", "finalbody":
+            found += getattr(node, block, ())
+    return found
+
+
+def has_several_orders(constant: object) -> bool:
+    return isinstance(constant, frozenset) and len(constant) > 1
+
+
+def depends_on_set_order(code: CodeType) -> bool:
+    """A set that the compiler made can iterate in another order after marshal has stored it. `x in {...}` does not
+    care."""
+    if any(map(has_several_orders, code.co_consts)):
+        steps = list(dis.get_instructions(code))
+        if any(has_several_orders(load.argval) and use.opname != "CONTAINS_OP" for load, use in zip(steps, steps[1:])):
+            return True
+    return any(depends_on_set_order(inner) for inner in code.co_consts if isinstance(inner, CodeType))
 
 
 def names_in(tree: ast.AST) -> "set[str]":
@@ -102,9 +119,8 @@ class Source:
         if len(self.text) > limit or any(word in self.text for word in STACK_WORDS):
             sys.exit(1)
         self.tree = ast.parse(self.text, path)
-        self.nodes = list(ast.walk(self.tree))
         code = compile(self.text, path, "exec", dont_inherit=True)
-        self.code = None if depends_on_set_order(self.nodes) else code
+        self.code = None if depends_on_set_order(code) else code
 
     def top_level(self) -> "list[ast.stmt]":
         return [statement for statement in self.tree.body if not isinstance(statement, (ast.FunctionDef, ast.ClassDef))]
@@ -155,7 +171,7 @@ class Program:
         if at_start:
             self.at_start[path] = None
         top_level = set(map(id, source.tree.body))
-        for statement in source.nodes:
+        for statement in statements_in(source.tree):
             for name in imports_of(statement):
                 self.add_import(name, path, at_start and id(statement) in top_level)
 
@@ -178,7 +194,7 @@ class Program:
             sys.exit(1)  # the program has a folder that was not found
 
     def may_wait_before_an_import(self) -> bool:
-        waiting = waiting_names([node for source in self.sources.values() for node in source.nodes])
+        waiting = waiting_names([node for source in self.sources.values() for node in ast.walk(source.tree)])
         early = [self.sources[path].up_to_last_import() if path == self.script else self.sources[path].top_level()
                  for path in self.at_start]
         return any(may_wait(statement, waiting) for statements in early for statement in statements)

@@ -7,11 +7,10 @@ import tarfile
 from pathlib import PurePath
 
 from class_fixtures import below, starter, unbuildable
-from harness import ROOT, main
+from harness import RELEASES, ROOT, main
 from term_fixtures import BROKEN, ECHO, GOOD, TermTest, course, export
 
 ONE = "--course", "course", "--labs", "one"
-RELEASES = "7406937", "9864480", "e03e90db", "c79551a6", "4d25f9bd", "cf7e458c", "1f8711c4"
 SDK_FILE = r"core/sdk/(python|c|go|javascript|java|rust)/.*\.(py|h|go|js|java|rs)"
 MODULE_LINE = rb'(?m)^(import |package |export \{|module\.exports = |"use strict"|const .* = require\().*'
 
