@@ -16,7 +16,7 @@ bool grade_amends(const struct grade_amendment *a)
 	return a->undo || a->join || a->remove;
 }
 
-int grade_drop_stale_results(const struct semester *like, struct err *e)
+int grade_rebuild_cache(const struct semester *like, struct err *e)
 {
 	json_t *stale = ledger_drop_stale_results(&like->ledger, e), *row;
 	int rc = stale ? 0 : -1;
@@ -24,14 +24,14 @@ int grade_drop_stale_results(const struct semester *like, struct err *e)
 		rc = forms_replace_replays(like->course_rubric, like->ledger.folder, NULL, json_text(row, "who"),
 			json_text(row, "lab"), e);
 	json_decref(stale);
-	return rc;
+	return rc == 0 ? ledger_restore_results(&like->ledger, e) : -1;
 }
 
 static int begin_and_replay(struct ledger *l, const struct semester *like, const char *command, const json_t *inputs,
 	struct err *e)
 {
 	return grade_run_begin(l, command, inputs, e) != 0 || grade_run_give_number(l, e) != 0 ||
-		ledger_replay_all(like, e) != 0 ? -1 : grade_drop_stale_results(like, e);
+		ledger_replay_all(like, e) != 0 ? -1 : grade_rebuild_cache(like, e);
 }
 
 /* The last graded of the labs that the undone runs were about, or else of all labs. */

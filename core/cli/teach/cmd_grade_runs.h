@@ -20,8 +20,8 @@ bool grade_amends(const struct grade_amendment *);
  * Returns 0, or -1 or SEMESTER_BAD_INPUT and an error. */
 int grade_amend(struct ledger *l, const struct semester *like, const struct grade_amendment *, json_t *report,
 	struct err *);
-/* Deletes the cached results that no longer count, with their replays in the students' folders. */
-int grade_drop_stale_results(const struct semester *like, struct err *);
+/* Replaces the cached results that no longer count by those that do, and deletes their replays beside the pages. */
+int grade_rebuild_cache(const struct semester *like, struct err *);
 int grade_show_runs(const struct ledger *, struct err *);
 /* Names the interrupted runs that the current one continues. Call it once its entries are open. */
 void grade_show_continued_runs(const struct ledger *);

@@ -724,7 +724,7 @@ static int finish_merge(struct grade_session *s, struct err *e)
 	const struct semester like = new_semester(s);
 	json_t *merged = json_array(), *inputs = json_pack("{s:o}", "merged", merged);
 	s->conflicts = ledger_merge_finish(&like, s->folders, merged, e);
-	if (s->conflicts >= 0 && grade_drop_stale_results(&like, e) == 0)
+	if (s->conflicts >= 0 && grade_rebuild_cache(&like, e) == 0)
 		return begin_run(s, s->labs, inputs, e) == 0 ? store_inputs(s, s->labs, e) : -1;
 	json_decref(inputs);
 	return -1;

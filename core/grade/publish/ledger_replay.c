@@ -127,14 +127,70 @@ int ledger_set_aside_interrupted(const struct semester *like, struct err *e)
 
 #define OF_LAB " WHERE who = ?1 AND lab = ?2"
 
+#define HAS_OUR_SETUP "x.setup IS " TEST_SETUP(BEGUN("seed", "x.lab"), "x.lab")
+#define LAST_ENTRY(of) \
+	"(SELECT id FROM ledger WHERE who = " of ".who AND lab = " of ".lab AND shard IS NULL ORDER BY recorded DESC " \
+	"LIMIT 1)"
+
+/* ?1 lists the runs that are not undone. An interrupted one does not count, but can still be continued. */
 static const char STALE_RESULTS[] =
-	"SELECT who, lab FROM attempts a WHERE NOT EXISTS (SELECT 1 FROM ledger x WHERE id = (SELECT id FROM ledger WHERE "
-	"who = a.who AND lab = a.lab AND shard IS NULL ORDER BY recorded DESC LIMIT 1) AND position NOT NULL AND "
-	"x.digest = a.digest AND x.problem = a.problem AND x.setup IS " TEST_SETUP(BEGUN("seed", "a.lab"), "a.lab") ")";
+	"SELECT who, lab FROM attempts a WHERE NOT EXISTS (SELECT 1 FROM ledger x WHERE id = " LAST_ENTRY("a") " AND "
+	"(position NOT NULL OR instr(?1, run)) AND x.digest = a.digest AND x.problem = a.problem AND " HAS_OUR_SETUP ")";
+
+/* The last complete entry that counts, unless the cache has later work. Equal digests do not mean equal results. */
+static const char VALID_ENTRIES[] =
+	"SELECT id, who, lab FROM (SELECT id, who, lab, max(position) FROM ledger x WHERE position NOT NULL AND "
+	"problem = '' AND " HAS_OUR_SETUP " GROUP BY who, lab) v WHERE id = " LAST_ENTRY("v") " OR "
+	"NOT EXISTS (SELECT 1 FROM attempts WHERE who = v.who AND lab = v.lab)";
+
+static const char RESTORE[] =
+	"DELETE FROM grades" OF_LAB "; DELETE FROM notes" OF_LAB ";"
+	"INSERT OR REPLACE INTO attempts SELECT who, lab, digest, '', "
+	"coalesce((SELECT checked FROM attempts" OF_LAB "), recorded), build FROM ledger WHERE id = ?3;"
+	"INSERT OR IGNORE INTO notes SELECT who, lab, json_extract(value, '$.kind'), json_extract(value, '$.text') "
+	"FROM ledger, json_each(ledger.notes) WHERE ledger.id = ?3;"
+	"INSERT OR REPLACE INTO marks SELECT who || '/' || lab, marks FROM ledger WHERE id = ?3 AND marks NOT NULL";
+
+static int restore_entry(const struct ledger *l, const json_t *entry, struct err *e)
+{
+	struct arena a;
+	struct grade *results;
+	arena_init(&a);
+	int n = ledger_results(l, entry, &a, &results, e);
+	int rc = n < 0 ? -1 : gradebook_run(l->book, RESTORE,
+		SQL_TEXTS(json_text(entry, "who"), json_text(entry, "lab"), json_text(entry, "id")), e);
+	for (int i = 0; i < n && rc == 0; i++)
+		rc = gradebook_put(l->book, &results[i], e);
+	arena_done(&a);
+	return rc;
+}
+
+int ledger_restore_results(const struct ledger *l, struct err *e)
+{
+	json_t *entries = gradebook_select(l->book, VALID_ENTRIES, NULL, 0, e);
+	int rc = entries ? 0 : -1;
+	for (size_t i = 0; i < json_array_size(entries) && rc == 0; i++)
+		rc = restore_entry(l, json_array_get(entries, i), e);
+	json_decref(entries);
+	return rc;
+}
+
+static json_t *find_stale_results(const struct ledger *l, struct err *e)
+{
+	json_t *runs = grade_runs(l, e), *run;
+	struct buf ids = BUF_EMPTY;
+	for (size_t i = 0; (run = json_array_get(runs, i)); i++)
+		if (!json_get(run, "undone_by"))
+			buf_printf(&ids, "%s ", json_text(run, "id"));
+	json_t *stale = runs ? gradebook_select(l->book, STALE_RESULTS, SQL_TEXTS(buf_cstr(&ids)), e) : NULL;
+	buf_done(&ids);
+	json_decref(runs);
+	return stale;
+}
 
 json_t *ledger_drop_stale_results(const struct ledger *l, struct err *e)
 {
-	json_t *stale = gradebook_select(l->book, STALE_RESULTS, NULL, 0, e), *row;
+	json_t *stale = find_stale_results(l, e), *row;
 	for (size_t i = 0; (row = json_array_get(stale, i)); i++)
 		if (gradebook_run(l->book, "DELETE FROM grades" OF_LAB "; DELETE FROM notes" OF_LAB ";"
 		    "DELETE FROM attempts" OF_LAB "; DELETE FROM marks WHERE who = ?1 || '/' || ?2",

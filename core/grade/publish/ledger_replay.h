@@ -16,8 +16,10 @@ int ledger_replay(const struct semester *like, const json_t *runs, struct err *)
 int ledger_replay_all(const struct semester *like, struct err *);
 /* Takes out what interrupted runs have entered, but keeps their results in the cache. */
 int ledger_set_aside_interrupted(const struct semester *like, struct err *);
-/* Deletes each cached result (gradebook.h) that is not that of a counting entry with this folder's seeds, so that the
- * submission is tested again when it is next passed. Returns their {who, lab}; owned. NULL and an error. */
+/* Deletes each cached result (gradebook.h) that is from an undone run, or has other seeds than this folder's. Returns
+ * their {who, lab}; owned. NULL and an error. */
 json_t *ledger_drop_stale_results(const struct ledger *, struct err *);
+/* Then fills the cache from the entries that count, so that unchanged work is not tested again. */
+int ledger_restore_results(const struct ledger *, struct err *);
 
 #endif

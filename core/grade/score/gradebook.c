@@ -272,11 +272,9 @@ int gradebook_put(struct gradebook *g, const struct grade *x, struct err *e)
 	const char *texts[] = { x->who, x->lab, x->test, x->verdict, x->rule, x->seen, x->next, x->details };
 	sqlite3_stmt *q = ask(g, "INSERT OR REPLACE INTO grades(who, lab, test, verdict, rule, seen, next, details, points, "
 		"possible, seeds, passed, seconds) VALUES(?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)", texts, ARRAY_LEN(texts));
-	const int64_t numbers[] = { (int64_t)x->points, (int64_t)x->of, x->seeds, x->passed };
-	for (int i = 0; q && i < 4; i++)
-		sqlite3_bind_int64(q, 9 + i, numbers[i]);
-	if (q)
-		sqlite3_bind_double(q, 13, x->seconds);
+	const double numbers[] = { x->points, x->of, (double)x->seeds, (double)x->passed, x->seconds };
+	for (int i = 0; q && i < 5; i++)
+		sqlite3_bind_double(q, 9 + i, numbers[i]);
 	int rc = q && sqlite3_step(q) == SQLITE_DONE ? 0 : failed(g, e);
 	sqlite3_finalize(q);
 	return rc;
