@@ -126,16 +126,24 @@ char *runfile_find(const struct workspace *w, const char *run, struct err *e)
 	return path;
 }
 
-/* Until its run ends, a file is named NAME.partPID.db, after the process that writes it. */
+pid_t runfile_writer(const char *name)
+{
+	for (const char *part = name; (part = strstr(part, ".part"));) {
+		char *end;
+		long pid = strtol(part += strlen(".part"), &end, 10);
+		if (pid > 0 && pid <= INT32_MAX && strcmp(end, ".db") == 0)
+			return (pid_t)pid;
+	}
+	return 0;
+}
+
 char *runfile_in_progress(const struct workspace *w, pid_t session)
 {
 	char *folder = xasprintf("%s/runs", w->state), *found = NULL;
 	DIR *d = opendir(folder);
 	for (const struct dirent *e; !found && d && (e = readdir(d));) {
-		const char *part = strstr(e->d_name, ".part");
-		char *end = NULL;
-		long pid = part ? strtol(part + strlen(".part"), &end, 10) : 0;
-		if (pid <= 0 || strcmp(end, ".db") != 0 || getsid((pid_t)pid) != session)
+		pid_t writer = runfile_writer(e->d_name);
+		if (!writer || getsid(writer) != session)
 			continue;
 		found = xasprintf("%s/%s", folder, e->d_name);
 		if (!has_events(found)) {

@@ -15,6 +15,8 @@
  * Owned by the caller; NULL and an error when there is none. */
 char *runfile_find(const struct workspace *, const char *run, struct err *);
 
+/* Until its run ends, a file is named NAME.partPID.db, after its writer. Returns that PID; 0 for any other name. */
+pid_t runfile_writer(const char *name);
 /* A file in .dlab/runs that has events, and that a process of this session is still writing. Owned by the caller;
  * NULL: none. */
 char *runfile_in_progress(const struct workspace *, pid_t session);

@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 
 #include "cmd.h"
 #include "files.h"
@@ -53,12 +54,24 @@ static bool is_in_use(const struct dash *d)
 	return d->source && (!d->follow || d->live || d->inspector || d->prompt != PROMPT_NONE || d->menu.items);
 }
 
+static ino_t inode_of(const char *path)
+{
+	struct stat st;
+	return stat(path, &st) == 0 ? st.st_ino : 0;
+}
+
+static bool is_shown(const struct test_watch *w, const char *path)
+{
+	return w->shown && strcmp(path, w->shown) == 0 && inode_of(path) == w->shown_inode;
+}
+
 static bool show(struct test_watch *w, struct dash *d, const char *path)
 {
 	struct err ignored;
 	if (!path || d->verbs.open(d->verbs.ctx, d, path, &ignored) != 0)
 		return false;
 	set_path(&w->shown, path);
+	w->shown_inode = inode_of(path);
 	int lab = home_find(&d->home, source_meta(d->source, STORE_LAB));
 	if (lab >= 0)
 		home_choose(&d->home, lab);
@@ -81,7 +94,7 @@ static bool follow_runs(struct test_watch *w, struct dash *d)
 {
 	char *running = w->failure ? NULL : run_in_progress(w);
 	const char *path = w->failure ? w->failure : running ? running : w->latest;
-	bool opened = path && !(w->shown && strcmp(path, w->shown) == 0) && show(w, d, path);
+	bool opened = path && !is_shown(w, path) && show(w, d, path);
 	if (opened) {
 		d->follow = true;
 		if (!w->failure)

@@ -12,6 +12,7 @@ struct test_watch {
 	struct test_process process;
 	char *latest, *failure; /* owned; files of its finished runs, or NULL */
 	char *shown;            /* owned; the file that it has opened last, or NULL */
+	ino_t shown_inode;      /* a repeated run has a new file of the same name */
 	bool failure_waits;     /* the test ended while the user was looking at a run */
 	int64_t sought_ns;      /* when it last looked for a run to show */
 };

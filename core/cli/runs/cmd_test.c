@@ -239,7 +239,8 @@ static void make_job(const void *ctx, size_t i, struct job *j)
 	uint64_t seed = p->seed_plans ? seed_plan_seed(seed_plan_of(p, r), t, i - r->first) :
 		(uint64_t)o->seed + i - r->first;
 	j->spec = spec_of(p, t, seed);
-	j->spec.store_failed_only = seeds_of(p, t) > 1 && !o->keep_all;
+	bool is_shown_live = !p->fabric->deterministic && test_events_are_sent();
+	j->spec.store_failed_only = seeds_of(p, t) > 1 && !o->keep_all && !is_shown_live;
 	j->spec.try_first_zero = i == r->first && !o->box;
 	j->twice = o->check_determinism;
 	j->store_path = xasprintf("%s/%s.%s.%s.%llu%s.db", p->runs, p->lab->id, t->id, p->fabric->name,

@@ -7,19 +7,8 @@
 #include <unistd.h>
 
 #include "db_file.h"
+#include "runfile.h"
 #include "workspace.h"
-
-/* The PID of NAME.partPID.db; 0 for any other name. */
-static pid_t writer_of(const char *name)
-{
-	for (const char *part = name; (part = strstr(part, ".part"));) {
-		char *end;
-		long pid = strtol(part += strlen(".part"), &end, 10);
-		if (pid > 0 && pid <= INT32_MAX && strcmp(end, ".db") == 0)
-			return (pid_t)pid;
-	}
-	return 0;
-}
 
 static void remove_run(int folder, const char *name)
 {
@@ -44,7 +33,7 @@ void partial_runs_remove_abandoned(void)
 	if (!d)
 		return;
 	for (const struct dirent *e; (e = readdir(d));) {
-		pid_t writer = writer_of(e->d_name);
+		pid_t writer = runfile_writer(e->d_name);
 		if (writer && kill(writer, 0) != 0 && errno == ESRCH && !db_is_in_use(dirfd(d), e->d_name))
 			remove_run(dirfd(d), e->d_name);
 	}
