@@ -6,6 +6,13 @@ RUN command -v python3 >/dev/null && command -v tc >/dev/null && command -v nft 
 	apt-get update -qq && \
 	apt-get install -y -qq --no-install-recommends python3-minimal python3 iproute2 nftables iptables && \
 	rm -rf /var/lib/apt/lists/*; }
+# Only a user's shell needs these, so the build goes on without them when it is offline.
+RUN command -v ping >/dev/null && command -v tcpdump >/dev/null || { \
+	timeout 60 apt-get update -qq -o Acquire::Retries=0 -o Acquire::http::Timeout=10 && \
+	apt-get install -y -qq --no-install-recommends iputils-ping tcpdump; \
+	rm -rf /var/lib/apt/lists/*; }
+# tcpdump switches to this user, and the container may not change its user ID.
+RUN sed -i 's/^tcpdump:x:[0-9]*:[0-9]*:/tcpdump:x:0:0:/' /etc/passwd
 COPY dlab-agent /usr/bin/dlab-agent
 RUN /usr/bin/dlab-agent tables "$(dirname "$(find /usr/lib /usr/share -name normal.dist | head -n 1)")"
 LABEL org.dlab.image=agent

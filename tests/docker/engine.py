@@ -119,7 +119,7 @@ class Engine:
         self.stop()
         return f"dockerd does not start here: {words[0][-300:] if words else 'it says nothing'}"
 
-    def need_base(self, suite="bookworm", packages="iproute2,iptables,nftables,python3"):
+    def need_base(self, suite="bookworm", packages="iproute2,iptables,nftables,python3,iputils-ping,tcpdump"):
         """Pulled, or made as a distribution would make it."""
         image = f"debian:{suite}-slim"
         if self.missing_image(image) is None or docker("pull", "-q", image, limit=PULL_LIMIT_S).returncode == 0:

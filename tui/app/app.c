@@ -18,6 +18,7 @@
 #include "lesson.h"
 #include "live_control.h"
 #include "out_of_memory.h"
+#include "pod_shell.h"
 #include "presenter.h"
 #include "rows.h"
 #include "runfile.h"
@@ -206,6 +207,18 @@ static void suspend(void *ctx, bool suspended)
 {
 	struct app *a = ctx;
 	(suspended ? term_suspend : term_resume)(a->term);
+	a->ticked_ns = clock_ns(); /* the time in the other program is not played */
+}
+
+static int node_shell(void *ctx, struct dash *d, struct err *e)
+{
+	struct app *a = ctx;
+	if (!a->control.live)
+		return err_set(e, "the cluster has stopped");
+	suspend(a, true);
+	int rc = pod_shell(live_pid(a->control.live), lane_name(source_lanes(d->source), d->node), e);
+	suspend(a, false);
+	return rc;
 }
 
 /* Returning to the lesson ends a demo or a live run. */
@@ -339,7 +352,7 @@ static int show(const struct app_spec *spec, struct err *e)
 	a.dash.automatic = spec->automatic;
 	a.dash.mouse = spec->live;
 	a.dash.verbs = (struct verbs){ .ctx = &a, .open = open_run, .write = write_screen, .copy = copy,
-		.save = save_scenario, .debug = debug_event, .shrink = shrink_run_file,
+		.save = save_scenario, .debug = debug_event, .shrink = shrink_run_file, .shell = node_shell,
 		.advance = advance, .undo = undo, .rejoin = rejoin,
 		.send = send_line, .fork = fork_run, .demo = demo_key, .suspend = suspend, .scene = play_scene,
 		.stop = stop, .redraw = redraw };

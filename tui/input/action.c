@@ -669,6 +669,16 @@ static void do_debug(struct dash *d, const char *arg)
 		dash_say(d, true, "%s", *e.text ? e.text : "a debugger needs a terminal");
 }
 
+static void do_node_shell(struct dash *d, const char *arg)
+{
+	struct err e;
+	(void)arg;
+	if (!d->live || !d->verbs.shell || strcmp(source_meta(d->source, STORE_FABRIC), "docker") != 0)
+		dash_say(d, true, "a node's shell needs `dlab run` or `dlab demo` with --fabric docker");
+	else if (d->verbs.shell(d->verbs.ctx, d, &e) != 0)
+		dash_say(d, true, "%s", e.text);
+}
+
 static void do_save(struct dash *d, const char *arg)
 {
 	struct err e = { "" };
@@ -991,6 +1001,8 @@ const struct action all_actions[] = {
 	{ "pause", { 'p' }, "p", FAULT, NULL, "pause or resume the selected node", do_pause },
 	{ "isolate", { 'I' }, "I", FAULT, NULL, "disconnect the selected node", do_isolate },
 	{ "heal", { '0' }, "0", FAULT, NULL, "remove all network faults", do_heal },
+	{ "shell", { '!' }, "!", RUN_VIEWS | ACTION_LIVE | ACTION_DOCKER, "shell", "a shell in the selected node's network",
+	  do_node_shell },
 	{ "fire", { 'T' }, "T", FAULT | ACTION_SIM, NULL, "fire the selected node's next timer now", do_fire },
 	{ "in-flight", { 'w' }, "w", RUN_VIEWS | ACTION_INJECTS | ACTION_SIM, NULL,
 	  "deliver, drop or duplicate a message in flight", do_in_flight },
@@ -1061,7 +1073,7 @@ static unsigned cluster_lacks(struct dash *d)
 	struct run_state s = inject_state(d);
 	struct err ignored;
 	bool is_docker = strcmp(s.fabric, "docker") == 0;
-	return (strcmp(s.fabric, "sim") != 0 ? ACTION_SIM : 0) | (is_docker ? ACTION_NO_DOCKER : 0) |
+	return (strcmp(s.fabric, "sim") != 0 ? ACTION_SIM : 0) | (is_docker ? ACTION_NO_DOCKER : ACTION_DOCKER) |
 		(s.disks ? 0 : ACTION_DISKS) | (is_docker || !lie_find_test(s.lab, SLICE_NONE, &ignored) ? ACTION_LIES : 0);
 }
 

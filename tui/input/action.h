@@ -23,6 +23,7 @@ enum {
 	ACTION_NO_DOCKER = 1 << 25,
 	ACTION_DISKS = 1 << 26,   /* with simulated disks */
 	ACTION_LIES = 1 << 27,    /* in a lab with Byzantine nodes */
+	ACTION_DOCKER = 1 << 28,
 };
 
 struct action {

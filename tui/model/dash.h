@@ -58,6 +58,8 @@ struct verbs {
 	int (*save)(void *ctx, const struct dash *, const char *path, struct err *);
 	/* Runs `dlab debug` on the selected event, and returns when the user has left it. */
 	int (*debug)(void *ctx, struct dash *, struct err *);
+	/* The same for a shell in the network of the selected node, which runs on docker. */
+	int (*shell)(void *ctx, struct dash *, struct err *);
 	/* Runs `dlab shrink` on the open run, and opens the shrunk one. */
 	int (*shrink)(void *ctx, struct dash *, struct err *);
 	/* Puts a text where the terminal's clipboard takes it. */

@@ -160,6 +160,11 @@ int live_send(struct live *l, const char *line, struct err *e)
 	return rc;
 }
 
+pid_t live_pid(const struct live *l)
+{
+	return l->pid;
+}
+
 const char *live_path(const struct live *l)
 {
 	return l->path;

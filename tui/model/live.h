@@ -5,6 +5,8 @@
 #ifndef DLAB_LIVE_H
 #define DLAB_LIVE_H
 
+#include <sys/types.h>
+
 #include "base.h"
 
 struct live_spec {
@@ -28,6 +30,7 @@ void live_time(struct live *, int64_t t_ns);
 void live_time_exactly(struct live *, int64_t t_ns);
 /* Its run file; borrowed until live_stop. */
 const char *live_path(const struct live *);
+pid_t live_pid(const struct live *);
 /* The moment up to which it was let go. */
 int64_t live_granted_ns(const struct live *);
 void live_set_granted(struct live *, int64_t t_ns);

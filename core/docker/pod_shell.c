@@ -1,0 +1,76 @@
+#include "pod_shell.h"
+
+#include <errno.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "docker_api.h"
+
+enum { NO_DOCKER_COMMAND = 127 };
+
+/* $0 is the container's name. The status of the user's last command is not a failure of `docker exec`. */
+static const char shell_script[] =
+	"printf '\\n%s\\n' \"This is the network of $HOSTNAME, in the container $0.\"\n"
+	"echo 'The cluster keeps running. Type exit to return to the dashboard. Try:'\n"
+	"for try in 'nft list ruleset' 'tc -s qdisc' 'ping NODE' 'tcpdump -A udp'; do\n"
+	"  command -v ${try%% *} >/dev/null || try=\"($try: this image was built without it)\"\n"
+	"  echo \"    $try\"\n"
+	"done\n"
+	"PS1='\\h# ' bash --norc\n"
+	"exit 0\n";
+
+/* The name of the agent's container, which the caller frees; NULL and an error. */
+static char *find_agent(struct docker *d, pid_t owner, const char *node, struct err *e)
+{
+	json_t *list = NULL;
+	/* The filter is {"name":["dlab-OWNER-.*-NODE-agent"]}. */
+	if (docker_do(d, "GET", NULL, &list, e,
+			"/containers/json?filters=%%7B%%22name%%22%%3A%%5B%%22dlab-%ld-.*-%s-agent%%22%%5D%%7D",
+			(long)owner, node) != 0)
+		return NULL;
+	const char *name = json_string_value(json_array_get(json_get(json_array_get(list, 0), "Names"), 0));
+	char *copy = name ? xstrdup(name + (*name == '/')) : NULL;
+	if (!copy)
+		err_set(e, "the containers of %s are not running", node);
+	json_decref(list);
+	return copy;
+}
+
+static _Noreturn void exec_docker(const char *socket, const char *agent)
+{
+	sigset_t none;
+	sigemptyset(&none);
+	sigprocmask(SIG_SETMASK, &none, NULL);
+	prctl(PR_SET_PDEATHSIG, SIGTERM);
+	execlp("docker", "docker", "-H", xasprintf("unix://%s", socket), "exec", "-it", "-w", "/dev/shm", agent,
+		"bash", "-c", shell_script, agent, (char *)NULL);
+	_exit(NO_DOCKER_COMMAND);
+}
+
+static int run_docker_exec(const char *socket, const char *agent, struct err *e)
+{
+	int status = 0;
+	pid_t pid = fork();
+	if (pid < 0)
+		return err_errno(e, "cannot start a shell");
+	if (pid == 0)
+		exec_docker(socket, agent);
+	while (waitpid(pid, &status, 0) < 0 && errno == EINTR)
+		;
+	if (WIFEXITED(status) && WEXITSTATUS(status) == NO_DOCKER_COMMAND)
+		return err_set(e, "a shell in %s needs the docker command", agent);
+	return status == 0 ? 0 : err_set(e, "`docker exec -it %s bash` failed", agent);
+}
+
+int pod_shell(pid_t owner, const char *node, struct err *e)
+{
+	struct docker *d = docker_open(e);
+	char *agent = d ? find_agent(d, owner, node, e) : NULL;
+	int rc = agent ? run_docker_exec(docker_socket(d), agent, e) : -1;
+	free(agent);
+	docker_close(d);
+	return rc;
+}
