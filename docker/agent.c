@@ -14,11 +14,12 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include "files.h"
 #include "node.h"
 #include "pod.h"
 #include "shaping.h"
 
-enum { POLLS = 10, BACKLOG_OF_CONNECTIONS = 4, COPY_ROOM = 65536, CONTROL_MAX = 4 << 20 };
+enum { POLLS = 10, BACKLOG_OF_CONNECTIONS = 4, COPY_ROOM = 65536, CONTROL_MAX = 4 << 20, STALL_MS = 10 };
 
 /* --- what it makes at its start --- */
 
@@ -179,6 +180,8 @@ static void obey(struct agent *a, struct slice line)
 		agent_abort(a, (int)number_of(line));
 	} else if (word_is(&line, "order")) {
 		link_keep_order(a->link);
+	} else if (word_is(&line, "measure")) {
+		report_text(&a->report, "stored", "%lld", (long long)tree_length(POD_DATA));
 	} else if (word_is(&line, "sync ")) {
 		report_text(&a->report, "ran", "%.*s 0 ", SLICE_ARG(line));
 	} else if (word_is(&line, "run ")) {
@@ -243,13 +246,13 @@ static void watch_all(struct agent *a, struct watch *w)
 static void wait_for(struct agent *a, struct watch *w)
 {
 	struct timespec ts, *limit = NULL;
-	int64_t due = link_due(a->link);
+	int64_t due = link_due(a->link), began_ns = clock_ns();
 	if (a->knock_ns && a->knock_ns < due)
 		due = a->knock_ns;
 	if (a->log_due_ns && a->log_due_ns < due)
 		due = a->log_due_ns;
 	if (due != INT64_MAX) {
-		int64_t left = due - clock_ns();
+		int64_t left = due - began_ns;
 		left = left > 0 ? left : 0;
 		ts = (struct timespec){ left / NS_PER_S, left % NS_PER_S };
 		limit = &ts;
@@ -257,6 +260,9 @@ static void wait_for(struct agent *a, struct watch *w)
 	if (ppoll(w->fd, (nfds_t)w->n, limit, NULL) < 0)
 		for (int i = 0; i < w->n; i++)
 			w->fd[i].revents = 0;
+	int64_t late_ns = clock_ns() - (due > began_ns ? due : began_ns);
+	if (late_ns > STALL_MS * NS_PER_MS)
+		report_text(&a->report, "stalled", "%lld", (long long)late_ns);
 }
 
 static int run(struct agent *a)

@@ -101,8 +101,9 @@ static void send_now(struct agent *a, int dst, const struct parcel_body *b)
 	do
 		n = sendmsg(a->udp, &m, 0);
 	while (n < 0 && (errno == EINTR || errno == ECONNREFUSED)); /* an answer to an earlier one */
-	if (n < 0)
-		report_text(&a->report, "lost", "%d %llu %d", a->me, (unsigned long long)b->k, DROP_FULL);
+	if (n < 0) /* a user's firewall rule or route can also refuse it */
+		report_text(&a->report, "lost", "%d %llu %d", a->me, (unsigned long long)b->k,
+			errno == EAGAIN || errno == ENOBUFS ? DROP_FULL : DROP_LOSS);
 }
 
 void net_due(struct agent *a)

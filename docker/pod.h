@@ -27,6 +27,7 @@
  *   run ID TOOL SCRIPT  nft, iptables or tc, which reads SCRIPT; its newlines are written as POD_NEWLINE
  *   abort NODE          abort the pod's TCP connections with that node, and answer with ran 0 ERRNO TEXT. With the
  *                       pod's own number, only find out whether the kernel can
+ *   measure             answer with stored
  *   sync ID             answer with ran ID 0: what was said before is done
  *   reset ID            end the node, restore its container (container_state.h) and answer with ran ID 0, or exit if
  *                       that fails. The next line holds the agent's arguments for another test: pod ME FIRST ...
@@ -49,6 +50,8 @@
  *                       it held too much (core/process/hoard.h)
  *   shut T              the node closed its stdout
  *   unfit T REASON      the node must be ended; enum exit_reason
+ *   stored T BYTES      the size of the files in POD_DATA; -1: it cannot be read
+ *   stalled T NS        the agent woke up this much too late
  *   ran T ID STATUS TEXT  a tool ended with STATUS and wrote TEXT */
 #ifndef DLAB_POD_H
 #define DLAB_POD_H

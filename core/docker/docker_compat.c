@@ -1,5 +1,14 @@
 #include "docker_compat.h"
 
+#include <stdlib.h>
+
+static bool kernel_is_at_least(const char *version, long major, long minor)
+{
+	char *rest;
+	long first = strtol(version, &rest, 10);
+	return first > major || (first == major && *rest == '.' && strtol(rest + 1, NULL, 10) >= minor);
+}
+
 int docker_features(struct docker *d, struct engine_features *features, struct err *e)
 {
 	json_t *info = NULL;
@@ -14,6 +23,7 @@ int docker_features(struct docker *d, struct engine_features *features, struct e
 	}
 	features->cgroups = !features->rootless || strcmp(json_get_string(info, "CgroupDriver", ""), "systemd") == 0;
 	features->tmpfs_copies_up = json_get(info, "BuildahVersion") != NULL;
+	features->has_rto_max = kernel_is_at_least(json_get_string(info, "KernelVersion", ""), 6, 15);
 	json_decref(info);
 	return 0;
 }
@@ -40,6 +50,6 @@ bool docker_error_is_subnet_conflict(const struct err *e)
 bool docker_error_is_not_running(const struct err *e)
 {
 	static const char *const phrases[] = { "not running", "not paused", "stopped container" /* runc */,
-		"can only kill running" /* Podman */ };
+		"already paused", "can only kill running" /* Podman */ };
 	return mentions_any(e, phrases, ARRAY_LEN(phrases));
 }

@@ -12,6 +12,7 @@ struct engine_features {
 	bool cgroups;
 	/* Podman fills a tmpfs with the files that it covers unless told "notmpcopyup", which Docker rejects. */
 	bool tmpfs_copies_up;
+	bool has_rto_max;     /* its kernel, which may not be ours, has net.ipv4.tcp_rto_max_ms */
 };
 
 int docker_features(struct docker *d, struct engine_features *features, struct err *e);

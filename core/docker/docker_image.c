@@ -90,7 +90,8 @@ static void print_build_request(struct buf *path, const struct runtime_image *ru
 	buf_done(&args);
 }
 
-/* A failed build still has HTTP status 200. The reply has one JSON object per line, and one of them has "error". */
+/* A failed build still has HTTP status 200. The reply has one JSON object per line, and one of them has
+ * "errorDetail", or only the deprecated "error". */
 static int check_build_log(const char *log, struct err *e)
 {
 	int rc = 0;
@@ -99,6 +100,7 @@ static int check_build_log(const char *log, struct err *e)
 		size_t n = strcspn(log, "\n");
 		json_t *entry = json_read((struct slice){ log, n }, &ignored);
 		const char *error = json_get_string(entry, "error", NULL);
+		error = json_get_string(json_get(entry, "errorDetail"), "message", error);
 		if (error)
 			rc = err_set(e, "%.*s", (int)strcspn(error, "\n"), error);
 		json_decref(entry);

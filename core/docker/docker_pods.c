@@ -15,6 +15,7 @@
 #include "proto.h"
 #include "server_node.h"
 #include "status_line.h"
+#include "virtual_env.h"
 #include "workspace.h"
 
 #define HARNESS_FOLDER "/dlab-harness" /* docker/pod.h */
@@ -149,13 +150,22 @@ static json_t *agent_command(const struct pods *p, int node)
 }
 
 /* A connection that waited out a long cut is to go on soon after it: the kernel's own pause would be two minutes. */
-static json_t *tcp_settings(void)
+static json_t *tcp_settings(const struct pods *p)
 {
-	static const char longest[] = "net.ipv4.tcp_rto_max_ms"; /* since Linux 6.15 */
 	json_t *o = json_pack("{s:s}", "net.ipv4.tcp_retries2", "120");
-	if (access("/proc/sys/net/ipv4/tcp_rto_max_ms", F_OK) == 0)
-		json_object_set_new(o, longest, json_string("1000"));
+	if (p->engine.has_rto_max)
+		json_object_set_new(o, "net.ipv4.tcp_rto_max_ms", json_string("1000"));
 	return o;
+}
+
+/* For a user's ping and tcpdump. */
+static json_t *peer_names(const struct pods *p, int node)
+{
+	json_t *hosts = json_array();
+	for (int i = 0; i < p->count; i++)
+		if (i != node)
+			json_array_append_new(hosts, json_sprintf("%s:%s", name_of(p, i), p->address[i]));
+	return hosts;
 }
 
 static json_t *agent_body(const struct pods *p, int node)
@@ -165,9 +175,12 @@ static json_t *agent_body(const struct pods *p, int node)
 		json_array_append_new(mounts, read_only_mount(p, p->dial.folder, HARNESS_FOLDER));
 	json_t *host = pods_limits(AGENT_MEMORY_MB, POD_THREADS, mounts);
 	if (p->port)
-		json_object_set_new(host, "Sysctls", tcp_settings());
+		json_object_set_new(host, "Sysctls", tcp_settings(p));
+	json_object_set_new(host, "ExtraHosts", peer_names(p, node));
 	add_rights(host);
 	json_object_set_new(host, "AutoRemove", json_true());
+	if (!p->cluster->prompt) /* in a live cluster, a user may run tcpdump, which calls setgroups */
+		json_array_append_new(json_get(host, "CapAdd"), json_string("SETGID"));
 	if (p->engine.rootless) /* see protect_files in docker/agent.c; the cpu controller is usually not delegated */
 		json_array_append_new(json_get(host, "CapAdd"), json_string("CHOWN"));
 	else
@@ -227,6 +240,24 @@ static bool is_of_path(const char *program)
 	return same;
 }
 
+/* The image's Python replaces that of an active virtual environment, and gets its packages. An image that the user
+ * chose has its own, and the engine may not see those in dlab's own container. Owned; or NULL. */
+static char *borrowed_packages(const struct pods *p)
+{
+	const char *program = p->cluster->argv[0];
+	return !p->cluster->image && !p->own_container && is_of_path(program) ? virtual_env_packages(program) : NULL;
+}
+
+/* The nodes' PYTHONPATH, which may be empty. Owned. */
+static char *python_path(const struct pods *p)
+{
+	const char *inherited = getenv("PYTHONPATH") ? getenv("PYTHONPATH") : "";
+	char *packages = borrowed_packages(p);
+	char *path = xasprintf("%s%s%s", inherited, *inherited && packages ? ":" : "", packages ? packages : "");
+	free(packages);
+	return path;
+}
+
 /* Folders of the host that a node may read, at their own paths. */
 struct folders {
 	char *path[MOUNTS_MAX]; /* owned */
@@ -263,36 +294,40 @@ static void folders_done(struct folders *f)
 		free(f->path[i]);
 }
 
-static void folders_of_variable(struct folders *f, const char *name)
+static void folders_of_python(struct folders *f, const struct pods *p)
 {
-	char *copy = xstrdup(getenv(name) ? getenv(name) : ""), *rest = copy;
+	char *copy = python_path(p), *rest = copy;
 	for (char *one; (one = strsep(&rest, ":"));)
 		folders_add_file(f, one);
 	free(copy);
 }
 
-static void folders_find(struct folders *f, const struct cluster *c)
+static void folders_find(struct folders *f, const struct pods *p)
 {
+	const struct cluster *c = p->cluster;
 	folders_add(f, c->cwd);
 	for (char *const *word = c->argv + is_of_path(c->argv[0]); *word; word++)
 		folders_add_file(f, *word);
-	folders_of_variable(f, "PYTHONPATH");
+	folders_of_python(f, p);
 }
 
 static json_t *node_mounts(const struct pods *p, int node)
 {
 	struct folders f = { .n = 0 };
 	json_t *mounts = json_pack("[o]", volume_mount(p, node));
-	folders_find(&f, p->cluster);
+	folders_find(&f, p);
 	for (int i = 0; i < f.n; i++)
 		json_array_append_new(mounts, read_only_mount(p, f.path[i], f.path[i]));
 	folders_done(&f);
 	return mounts;
 }
 
-static json_t *node_command(const struct cluster *c)
+static json_t *node_command(const struct pods *p)
 {
-	const char *program = c->argv[0];
+	const struct cluster *c = p->cluster;
+	char *packages = borrowed_packages(p);
+	const char *program = packages ? "python3" : c->argv[0]; /* the image has no `python` */
+	free(packages);
 	json_t *words = json_array();
 	json_array_append_new(words, json_string(is_of_path(program) ? strrchr(program, '/') + 1 : program));
 	for (char *const *word = c->argv + 1; *word; word++)
@@ -331,8 +366,10 @@ static json_t *node_environment(const struct pods *p, int node)
 	add_variable(env, "PYTHONDONTWRITEBYTECODE", "1");
 	if (p->port)
 		add_addresses(env, p, node);
-	if (getenv("PYTHONPATH"))
-		add_variable(env, "PYTHONPATH", getenv("PYTHONPATH"));
+	char *path = python_path(p);
+	if (*path)
+		add_variable(env, "PYTHONPATH", path);
+	free(path);
 	return env;
 }
 
@@ -373,7 +410,7 @@ static json_t *node_body(const struct pods *p, int node)
 	json_object_set_new(host, "Tmpfs", memory_folders(cwd, p->engine.tmpfs_copies_up));
 	json_t *body = json_pack("{s:s, s:[s, s], s:o, s:s, s:s, s:o, s:o, s:o}", "Image",
 		p->image, "Entrypoint", "/dlab/dlab-agent", "node",
-		"Cmd", node_command(p->cluster), "User", user, "WorkingDir", cwd ? cwd : "/", "Env", node_environment(p, node),
+		"Cmd", node_command(p), "User", user, "WorkingDir", cwd ? cwd : "/", "Env", node_environment(p, node),
 		"Labels", labels_of(p, node, "node"), "HostConfig", host);
 	free(network);
 	free(cwd);
@@ -391,7 +428,7 @@ static int check_folders(const struct pods *p, struct err *e)
 		rc = err_set(e, "cannot mount the system folder %s into the containers: "
 			"run dlab from a workspace or another folder of your own", cwd ? cwd : p->cluster->cwd);
 	free(cwd);
-	folders_find(&f, p->cluster);
+	folders_find(&f, p);
 	for (int i = 0; i < f.n && rc == 0 && geteuid() == 0; i++)
 		if (stat(f.path[i], &st) == 0 && (st.st_mode & 05) != 05) {
 			char *word = command_quote(f.path[i]);
@@ -416,7 +453,7 @@ static int find_own_container(struct pods *p, struct err *e)
 	struct folders f = { .n = 0 };
 	p->own_container = own_container_inspect(p->docker);
 	int rc = p->cluster->kind == CLUSTER_SOCKETS ? check_shared(p, p->dial.folder, e) : 0;
-	folders_find(&f, p->cluster);
+	folders_find(&f, p);
 	for (int i = 0; i < f.n && rc == 0; i++)
 		rc = check_shared(p, f.path[i], e);
 	folders_done(&f);
@@ -755,6 +792,19 @@ int pods_each(struct pods *p, lane_set nodes, const char *verb, struct err *e)
 	int rc = finish(p, c, e);
 	free(c);
 	return rc;
+}
+
+void pods_ask_paused(struct pods *p, struct docker_call *call)
+{
+	/* The filter is {"status":["paused"]}. */
+	docker_send(p->docker, call, "GET", NULL, "/containers/json?filters=%s", "%7B%22status%22%3A%5B%22paused%22%5D%7D");
+}
+
+bool pods_is_listed(const struct pods *p, struct docker_call *call, int node)
+{
+	char name[sizeof p->pod[node].name + 4];
+	snprintf(name, sizeof name, "\"/%s\"", p->pod[node].name);
+	return strstr(buf_cstr(&call->reply), name) != NULL;
 }
 
 bool pods_out_of_memory(struct pods *p, int node)

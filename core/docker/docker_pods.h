@@ -61,6 +61,10 @@ pid_t pods_pid(const struct pods *, int node);
 bool pods_out_of_memory(struct pods *, int node);
 /* "POST kill" and its like for the learner's container of every node in the set; waits. */
 int pods_each(struct pods *, lane_set nodes, const char *verb, struct err *);
+/* Asks for the engine's paused containers, without waiting. */
+void pods_ask_paused(struct pods *, struct docker_call *);
+/* Whether the answer lists the node's container. */
+bool pods_is_listed(const struct pods *, struct docker_call *, int node);
 /* What the engine's kernel can do, asked of a container of its own. */
 int pods_probe(struct docker *, struct shaping *, struct err *);
 /* What the engine is told of each container of ours: it has no rights, writes to its mounts only (taken over), and uses

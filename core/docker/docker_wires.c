@@ -68,5 +68,5 @@ enum drop wire_drop_reason(const struct wire *w, const struct link_history *link
 	bool cut = link->cut.until_ns > w->sent_ns, lossy = link->loss.until_ns > w->sent_ns;
 	if (cut && (!lossy || link->cut.from_ns <= w->due_ns))
 		return DROP_CUT;
-	return lossy ? DROP_LOSS : DROP_FULL;
+	return DROP_LOSS;
 }

@@ -45,7 +45,8 @@ struct link_history {
 
 /* The fault is in force, or not, after a change of the kernel's rules that took from `began_ns` to `ended_ns`. */
 void fault_window_set(struct fault_window *, bool in_force, int64_t began_ns, int64_t ended_ns);
-/* Why an overdue message was dropped. The fault may have ended long before the message became overdue. */
+/* Why an overdue message was dropped. The fault may have ended long before the message became overdue. Unless a
+ * cut explains it, it is just lost: a full queue and a rule of the user's look the same from here. */
 enum drop wire_drop_reason(const struct wire *, const struct link_history *);
 
 #endif

@@ -7,8 +7,10 @@
  *
  * The router (route.c) judges the nodes' lines and knows clients and services; messages between nodes and the nodes'
  * timers are the agents' (router.remote). What the kernel drops, nobody tells: a message that has not arrived when it
- * must have is taken as dropped, by the cut if there was one. */
-#include "fabric.h"
+ * must have is taken as dropped, by the cut if there was one.
+ *
+ * The link faults of one instant form one change, which is applied before anything else happens (apply_change). */
+#include "fabric_docker.h"
 
 #include <arpa/inet.h>
 #include <errno.h>
@@ -28,6 +30,7 @@
 #include "docker_wires.h"
 #include "guard.h"
 #include "hoard.h"
+#include "machine_delay.h"
 #include "route.h"
 #include "shaping.h"
 
@@ -38,6 +41,7 @@ enum {
 	ACT_LIMIT_MS = 60000,     /* for a tool, a kill, a pause */
 	UP_LIMIT_MS = 60000,      /* for a node's container */
 	SHUT_WAIT_MS = 1000,
+	PAUSES_EVERY_MS = 1000,   /* how often a live cluster looks for containers that the user has paused */
 	GRACE_MS = 300,           /* how long beyond its delay a message may take where something drops messages */
 	LONG_GRACE_MS = 3000,     /* and where nothing does: then it is only late, on a busy machine */
 	UNSENT_WAIT_MS = 2000,    /* how long an arrival waits for the word of its sender */
@@ -51,6 +55,9 @@ struct docker_node {
 	struct shaped_pod shaped;
 	struct buf cuts;          /* the scripts that are in force */
 	struct buf tc;
+	lane_set cut_from;        /* the senders that it could not hear after the last change */
+	bool tool_failed;
+	int64_t stored_bytes;     /* its agent's last answer to `measure` */
 	struct docker_call start; /* of its container */
 	bool hello, here, up, starting, killed;
 	bool launching;           /* its agent has not yet said up, and so would not report its end */
@@ -58,6 +65,13 @@ struct docker_node {
 	int64_t start_ns;         /* when it was asked for, real */
 	int64_t shut_ns;          /* it closed stdout; 0: not */
 	enum exit_reason why;     /* it is being ended for that; EXIT_OTHER: not */
+};
+
+/* Link faults that the router has, and the pods do not have yet. */
+struct link_change {
+	bool is_pending;
+	struct buf orders; /* lines for every node's agent */
+	struct buf events; /* an array of struct event, for the trace */
 };
 
 struct fabric {
@@ -71,6 +85,11 @@ struct fabric {
 	int64_t offset;  /* the agents' clock minus ours */
 	int64_t now;
 	int64_t look_at;
+	int64_t polled_ns;   /* when the agents' streams were last read */
+	int64_t listened_ns; /* they have been read without a break since then, so a later report was not held up here */
+	struct link_change change;
+	struct docker_call pauses; /* lists the paused containers; all zero unless it was sent */
+	int64_t pauses_at;
 	struct link_history history[NODES_MAX][NODES_MAX]; /* of src -> dst */
 	uint64_t asked, answered; /* tools and syncs */
 	int tool_status;          /* of the last tool that failed; 0: none */
@@ -91,6 +110,12 @@ static int nodes_of(const struct fabric *f)
 static bool of_sockets(const struct fabric *f)
 {
 	return f->cluster.kind == CLUSTER_SOCKETS;
+}
+
+/* A user may be typing commands of their own. */
+static bool is_interactive(const struct fabric *f)
+{
+	return !f->cluster.prompt;
 }
 
 /* Servers of raw sockets say nothing to one another that would have to be put in order. */
@@ -292,6 +317,8 @@ static bool hear_got(struct fabric *f, int node, struct slice rest)
 static bool hear_lost(struct fabric *f, struct slice rest)
 {
 	int64_t src = take_int(&rest), k = take_int(&rest), why = take_int(&rest);
+	if (why == DROP_CUT && f->change.is_pending) /* presume_lost records it later, after its cause */
+		return true;
 	struct wire *w = find_wire(f, src, k);
 	if (!w)
 		return false;
@@ -329,6 +356,8 @@ static void hear_end(struct fabric *f, int node, int64_t status, enum hoard hoar
 	}
 	if (own && status >= 0)
 		arg = WIFSIGNALED((int)status) ? 1000 + WTERMSIG((int)status) : WEXITSTATUS((int)status);
+	if (n->killed)
+		router_say(&f->router, f->now, EVENT_KILL, node, 0, SLICE_NONE);
 	n->up = n->killed = false;
 	n->why = EXIT_OTHER;
 	n->shut_ns = 0;
@@ -342,19 +371,21 @@ static void hear_end_words(struct fabric *f, int node, struct slice rest)
 	hear_end(f, node, status, (enum hoard)take_int(&rest));
 }
 
-static void hear_ran(struct fabric *f, struct slice rest)
+static void hear_ran(struct fabric *f, int node, struct slice rest)
 {
 	f->answered++;
 	take_int(&rest);
 	int64_t status = take_int(&rest);
 	if (status == 0)
 		return;
+	f->node[node].tool_failed = true;
 	f->tool_status = (int)status;
 	snprintf(f->tool_said, sizeof f->tool_said, "%.*s", rest.n < 150 ? (int)rest.n : 150, rest.s);
 }
 
 static void hear_up(struct fabric *f, int node)
 {
+	machine_delay_note(DELAY_START, f->now - f->node[node].start_ns);
 	f->node[node].up = true;
 	f->router.node[node].init_sent_ns = f->now;
 }
@@ -436,10 +467,16 @@ static void take_line(struct fabric *f, int node, struct slice line)
 	} else if (slice_is(word, "nowhere")) {
 		snprintf(f->nowhere, sizeof f->nowhere, "%.*s", rest.n < 150 ? (int)rest.n : 150, rest.s);
 	} else if (slice_is(word, "ran")) {
-		hear_ran(f, rest);
+		hear_ran(f, node, rest);
+	} else if (slice_is(word, "stored")) {
+		f->node[node].stored_bytes = take_int(&rest);
+	} else if (slice_is(word, "stalled")) {
+		machine_delay_note(DELAY_PROCESSOR, take_int(&rest));
 	} else if (word.n) {
 		f->node[node].launching &= !slice_is(word, "up");
-		said_add(&f->said, t - f->began - f->offset, node, line);
+		t -= f->began + f->offset;
+		machine_delay_note(DELAY_PROCESSOR, f->polled_ns - (t > f->listened_ns ? t : f->listened_ns));
+		said_add(&f->said, t, node, line);
 	}
 }
 
@@ -466,12 +503,17 @@ static int wait_agents(struct fabric *f, int64_t wait_ns, struct err *e)
 	for (int i = 0; i < n; i++)
 		fds[i] = (struct pollfd){ .fd = f->node[i].talk.fd,
 			.events = (short)(POLLIN | (talk_waits(&f->node[i].talk) ? POLLOUT : 0)) };
+	if (real_now(f) - f->polled_ns > lag_ns(f))
+		f->listened_ns = real_now(f);
+	int64_t due_ns = real_now(f) + wait_ns;
 	if (docker_pending(f->pods.docker)) {
 		rc = docker_step(f->pods.docker, fds, (size_t)n, (int)((wait_ns + NS_PER_MS - 1) / NS_PER_MS), e);
 	} else {
 		struct timespec ts = { wait_ns / NS_PER_S, wait_ns % NS_PER_S };
 		rc = ppoll(fds, (nfds_t)n, &ts, NULL) < 0 && errno != EINTR ? err_errno(e, "cannot wait for the agents") : 0;
 	}
+	f->polled_ns = real_now(f);
+	machine_delay_note(DELAY_PROCESSOR, f->polled_ns - due_ns);
 	for (int i = 0; i < n && rc == 0; i++) {
 		if (fds[i].revents & POLLOUT)
 			talk_flush(&f->node[i].talk);
@@ -481,11 +523,35 @@ static int wait_agents(struct fabric *f, int64_t wait_ns, struct err *e)
 	return rc;
 }
 
+/* Moves the clock past a wait for the engine or a tool. Nothing was delivered to a node from here meanwhile. */
+static void hear_until(struct fabric *f, int64_t t_ns)
+{
+	while (said_due(&f->said) <= t_ns)
+		hear_in_time(f);
+	if (t_ns > f->now)
+		f->now = t_ns;
+}
+
+/* An agent that the user has paused would never answer. The engine refuses this for all others. */
+static void unpause_agents(struct fabric *f)
+{
+	for (int i = 0; i < f->pods.count; i++) {
+		const char *name = f->pods.pod[i].agent;
+		if (docker_do(f->pods.docker, "POST", NULL, NULL, &(struct err){ "" }, "/containers/%s/unpause", name) == 0)
+			log_command(f, i, "docker unpause ", slice_of(name));
+	}
+}
+
 /* Until what was asked of tools and agents is done. */
 static int wait_answers(struct fabric *f, struct err *e)
 {
 	int64_t limit = clock_ns() + ACT_LIMIT_MS * NS_PER_MS;
+	int64_t unpause_at = clock_ns() + PAUSES_EVERY_MS * NS_PER_MS;
 	while (f->answered < f->asked) {
+		if (is_interactive(f) && clock_ns() > unpause_at) {
+			unpause_agents(f);
+			unpause_at = INT64_MAX;
+		}
 		if (clock_ns() > limit)
 			return err_set(e, "an agent did not respond within %d s: the machine may be overloaded", ACT_LIMIT_MS / 1000);
 		if (wait_agents(f, 100 * NS_PER_MS, e) != 0)
@@ -494,26 +560,33 @@ static int wait_answers(struct fabric *f, struct err *e)
 	return 0;
 }
 
+/* Afterwards, every agent has obeyed its orders, and its earlier reports have been read. */
+static int sync_agents(struct fabric *f, struct err *e)
+{
+	for (int i = 0; i < f->pods.count; i++)
+		ask_sync(f, i);
+	return wait_answers(f, e);
+}
+
 /* --- shaping --- */
 
-static void fault_to_agent(struct fabric *f, int node, const struct fault *fault)
+static void order_fault(struct buf *orders, const struct fabric *f, const struct fault *fault)
 {
-	struct buf b = BUF_EMPTY;
 	struct lanes names; /* as the agents know them: without the name etcd */
 	lanes_init(&names, f->cluster.lanes->nodes, f->cluster.lanes->first);
-	fault_print(&b, &names, fault);
-	say_to(&f->node[node], "fault %.*s\n", SLICE_ARG(b));
-	buf_done(&b);
+	buf_str(orders, "fault ");
+	fault_print(orders, &names, fault);
+	buf_char(orders, '\n');
 }
 
 /* What the test's own network does, as faults for agents that do it themselves. */
-static void base_to_agent(struct fabric *f, int node)
+static void order_base_network(struct buf *orders, const struct fabric *f)
 {
 	const struct network *n = &f->cluster.network;
 	unsigned own = shaping_agent_kinds(&f->shaping);
 	lane_set all = lanes_all_nodes(f->cluster.lanes);
 	if (n->in_order)
-		say_to(&f->node[node], "order\n");
+		buf_str(orders, "order\n");
 	const struct fault faults[] = {
 		{ .kind = FAULT_LATENCY, .dist = n->dist, .mean_ns = n->mean_ns, .jitter_ns = n->jitter_ns },
 		{ .kind = FAULT_LOSS, .p_million = n->loss_million },
@@ -525,7 +598,7 @@ static void base_to_agent(struct fabric *f, int node)
 		struct fault one = faults[i];
 		one.from = one.to = all;
 		if (own & FAULT_BIT(one.kind))
-			fault_to_agent(f, node, &one);
+			order_fault(orders, f, &one);
 	}
 }
 
@@ -563,19 +636,120 @@ static void shape_node(struct fabric *f, int node)
 		buf_done(&cuts);
 	shaping_print_tc(&tc, &n->shaped, &f->shaping, f->router.link);
 	run_if_changed(f, node, "tc", &n->tc, &tc);
+	n->tc.n = 0; /* the next script is compared with one that creates no class */
+	shaping_print_tc(&n->tc, &n->shaped, &f->shaping, f->router.link);
 }
 
-static int shape_all(struct fabric *f, struct err *e)
+static int shape_once(struct fabric *f, struct err *e)
 {
 	f->tool_status = 0;
-	for (int i = 0; i < f->pods.count; i++)
+	for (int i = 0; i < f->pods.count; i++) {
+		f->node[i].tool_failed = false;
 		shape_node(f, i);
+	}
+	return sync_agents(f, e);
+}
+
+/* The next shape_node builds all of the pod's rules again. */
+static void discard_rules(struct fabric *f, int node)
+{
+	struct docker_node *n = &f->node[node];
+	log_command(f, node, prompt_of("tc"), SLICE(SHAPING_CLEAR_TC));
+	ask_tool(f, node, "tc", SLICE(SHAPING_CLEAR_TC));
+	n->shaped.rooted = false;
+	n->shaped.classed = 0;
+	n->tc.n = 0;
+	buf_char(&n->cuts, '\n'); /* differs from any script */
+}
+
+/* A script fails if the user has added a qdisc, or removed ours. */
+static int shape_all(struct fabric *f, struct err *e)
+{
+	if (shape_once(f, e) != 0)
+		return -1;
+	if (f->tool_status == 0)
+		return 0;
 	for (int i = 0; i < f->pods.count; i++)
-		ask_sync(f, i);
-	if (wait_answers(f, e) != 0)
+		if (f->node[i].tool_failed)
+			discard_rules(f, i);
+	if (wait_answers(f, e) != 0 || shape_once(f, e) != 0)
 		return -1;
 	return f->tool_status ? err_set(e, "cannot apply the network fault: %s", f->tool_said) : 0;
 }
+
+/* --- changes of the links --- */
+
+static lane_set cut_senders(const struct fabric *f, int node)
+{
+	lane_set senders = 0;
+	for (int i = 0; i < nodes_of(f); i++)
+		if (i != node && link_is_cut(f->router.link, i, node))
+			senders |= lane_bit(i);
+	return senders;
+}
+
+/* The node's agent drops the datagrams of exactly these senders. */
+static void order_cuts(struct fabric *f, int node, lane_set senders)
+{
+	struct talk *t = &f->node[node].talk;
+	lane_set others = lanes_all_nodes(f->cluster.lanes) & ~senders;
+	if (senders)
+		order_fault(talk_buf(t), f, &(struct fault){ .kind = FAULT_CUT, .from = senders, .to = lane_bit(node) });
+	order_fault(talk_buf(t), f, &(struct fault){ .kind = FAULT_UNCUT, .from = others, .to = lane_bit(node) });
+	talk_flush(t);
+}
+
+static bool is_link_rule(int kind)
+{
+	return fault_is_of_links(kind) && kind != FAULT_RESET;
+}
+
+bool docker_fabric_defer(struct fabric *f, const struct event *fault)
+{
+	if (!is_link_rule((int)fault->arg))
+		return false;
+	buf_add(&f->change.events, fault, sizeof *fault);
+	return true;
+}
+
+static void record_change(struct fabric *f)
+{
+	struct link_change *c = &f->change;
+	hear_until(f, f->polled_ns);
+	for (size_t at = 0; at < c->events.n; at += sizeof(struct event)) {
+		struct event *fault = router_push(&f->router);
+		memcpy(fault, c->events.s + at, sizeof *fault);
+		fault->t_ns = f->now;
+	}
+	c->events.n = c->orders.n = 0;
+	c->is_pending = false;
+}
+
+/* Each pod's kernel gets its new rules at a different moment. Until all have them, the agents block every link that is
+ * cut before or after the change. The trace records the change then, and only afterwards does a link open. */
+static int apply_change(struct fabric *f, struct err *e)
+{
+	if (!f->change.is_pending)
+		return 0;
+	int64_t asked_ns = f->now, began_ns = real_now(f);
+	for (int i = 0; i < nodes_of(f); i++) {
+		buf_slice(talk_buf(&f->node[i].talk), buf_as_slice(&f->change.orders));
+		order_cuts(f, i, f->node[i].cut_from | cut_senders(f, i));
+		f->node[i].cut_from = cut_senders(f, i);
+	}
+	if (shape_all(f, e) != 0)
+		return -1;
+	record_change(f);
+	for (int i = 0; i < nodes_of(f); i++)
+		order_cuts(f, i, shaping_cut_tool(&f->shaping) ? 0 : f->node[i].cut_from);
+	int rc = sync_agents(f, e);
+	hear_until(f, f->polled_ns - lag_ns(f));
+	record_link_history(f, asked_ns, real_now(f));
+	machine_delay_note(DELAY_FAULT, real_now(f) - began_ns);
+	return rc;
+}
+
+/* --- probes --- */
 
 /* True when a tool could do it at the first pod. */
 static bool probe(struct fabric *f, const char *tool, struct slice script, struct err *e)
@@ -633,7 +807,8 @@ static int probe_all(struct fabric *f, struct err *e)
 	s->iptables = !s->nft;
 	s->iptables = s->iptables && probe_firewall(f, &tool);
 	/* A delay that varies lets packets of netem overtake one another; the agents can keep them in order. */
-	s->netem = !f->cluster.network.in_order && probe_tc(f, "netem", shaping_probe_netem(), &tool);
+	s->in_order = f->cluster.network.in_order;
+	s->netem = !s->in_order && probe_tc(f, "netem", shaping_probe_netem(), &tool);
 	s->netem_doubles = s->netem && probe_tc(f, "netem", shaping_probe_doubles(), &tool);
 	s->htb = !s->netem && probe_tc(f, "htb", shaping_probe_htb(), &tool);
 	return wait_answers(f, e);
@@ -645,6 +820,8 @@ static int probe_all(struct fabric *f, struct err *e)
 static void begin_clock(struct fabric *f)
 {
 	f->began = clock_ns();
+	f->polled_ns = f->listened_ns = 0;
+	machine_delay_reset();
 	for (int i = 0; i < f->pods.count; i++) {
 		say_to(&f->node[i], "clock %lld\n", (long long)(f->began + f->offset));
 		f->node[i].warm = true;
@@ -681,6 +858,9 @@ static void free_fabric(struct fabric *f, bool keep_pods)
 		wires_done(&n->wires);
 	}
 	said_done(&f->said);
+	buf_done(&f->change.orders);
+	buf_done(&f->change.events);
+	docker_call_done(&f->pauses);
 	if (keep_pods)
 		pods_keep(&f->pods);
 	else if (f->pods.docker)
@@ -741,7 +921,7 @@ static struct fabric *docker_fabric_open(const struct cluster *c, struct err *e)
 	for (int i = 0; i < nodes_of(f) && rc == 0; i++)
 		send_config(f, i);
 	for (int i = 0; i < nodes_of(f) && rc == 0 && !of_sockets(f); i++) {
-		base_to_agent(f, i);
+		order_base_network(talk_buf(&f->node[i].talk), f);
 		if (c->traitors.who & lane_bit(i))
 			send_byzantine_rules(f, i);
 	}
@@ -800,8 +980,35 @@ static void look_at_node(struct fabric *f, int node)
 		end_node(f, node, EXIT_NO_INIT);
 }
 
+/* Also called when dlab changes a container itself, which outdates the answer. */
+static void forget_pauses(struct fabric *f)
+{
+	docker_call_done(&f->pauses);
+	f->pauses_at = real_now(f) + PAUSES_EVERY_MS * NS_PER_MS;
+}
+
+/* Records the user's own `docker pause` and `docker unpause`. */
+static void look_at_pauses(struct fabric *f)
+{
+	if (f->now >= f->pauses_at) {
+		pods_ask_paused(&f->pods, &f->pauses);
+		f->pauses_at = INT64_MAX;
+	}
+	if (!f->pauses.done)
+		return;
+	bool is_known = docker_check(&f->pauses, &(struct err){ "" }) == 0;
+	for (int i = 0; is_known && i < nodes_of(f); i++) {
+		bool paused = pods_is_listed(&f->pods, &f->pauses, i);
+		if (f->node[i].up && paused != f->router.node[i].paused)
+			router_pause(&f->router, f->now, i, paused);
+	}
+	forget_pauses(f);
+}
+
 static int look_after(struct fabric *f, struct err *e)
 {
+	if (is_interactive(f))
+		look_at_pauses(f);
 	for (int i = 0; i < nodes_of(f); i++) {
 		const struct docker_node *n = &f->node[i];
 		if (look_at_start(f, i, e) != 0)
@@ -837,7 +1044,14 @@ static int docker_fabric_next(struct fabric *f, int64_t until_ns, struct event *
 	for (;;) {
 		if (router_next(&f->router, event))
 			return 1;
-		int64_t past = real_now(f) - lag_ns(f), next = next_thing(f);
+		if (f->change.is_pending) {
+			if (until_ns <= f->now && link_due(f->router.link) > f->now)
+				return 0; /* further faults of this instant may follow */
+			if (apply_change(f, e) != 0)
+				return -1;
+			continue;
+		}
+		int64_t past = f->polled_ns - lag_ns(f), next = next_thing(f);
 		if (next <= past && (next <= until_ns || next <= f->now)) {
 			do_next_thing(f);
 			continue;
@@ -854,7 +1068,7 @@ static int docker_fabric_next(struct fabric *f, int64_t until_ns, struct event *
 		int64_t wake = next < until_ns ? next : until_ns;
 		if (f->look_at < wake)
 			wake = f->look_at;
-		if (wait_agents(f, wake - past, e) != 0)
+		if (wait_agents(f, wake + lag_ns(f) - real_now(f), e) != 0)
 			return -1;
 	}
 }
@@ -889,6 +1103,18 @@ static bool docker_fabric_under_way(struct fabric *f, struct event *event)
 static int64_t docker_fabric_now(const struct fabric *f)
 {
 	return f->now;
+}
+
+int64_t docker_fabric_uptime_ns(const struct fabric *f, int node)
+{
+	return f->node[node].up ? f->now - f->router.node[node].init_sent_ns : 0;
+}
+
+int64_t docker_fabric_stored_bytes(struct fabric *f, int node)
+{
+	say_to(&f->node[node], "measure\n");
+	ask_sync(f, node);
+	return wait_answers(f, &(struct err){ "" }) == 0 ? f->node[node].stored_bytes : -1;
 }
 
 /* --- verbs --- */
@@ -984,8 +1210,11 @@ static lane_set living(const struct fabric *f, lane_set wanted)
 /* A verb for containers of which one has just ended by itself; its agent tells that soon. */
 static int each_living(struct fabric *f, lane_set nodes, const char *verb, struct err *e)
 {
+	int64_t began_ns = real_now(f);
 	int rc = pods_each(&f->pods, nodes, verb, e);
-	return rc != 0 && docker_error_is_not_running(e) ? 0 : rc;
+	machine_delay_note(DELAY_FAULT, real_now(f) - began_ns);
+	forget_pauses(f);
+	return rc != 0 && !docker_error_is_not_running(e) ? -1 : wait_agents(f, 0, e);
 }
 
 /* What they said before is said, and heard before this returns: until the agents tell the end. */
@@ -997,7 +1226,6 @@ static int kill_nodes(struct fabric *f, lane_set wanted, struct err *e)
 	for (int i = 0; i < nodes_of(f); i++)
 		if (nodes & lane_bit(i)) {
 			log_verb(f, i, "kill");
-			router_say(&f->router, f->now, EVENT_KILL, i, 0, SLICE_NONE);
 			f->node[i].killed = true;
 		}
 	if (each_living(f, nodes, "kill", e) != 0)
@@ -1006,27 +1234,33 @@ static int kill_nodes(struct fabric *f, lane_set wanted, struct err *e)
 	while (living(f, nodes)) {
 		if (clock_ns() > limit)
 			return err_set(e, "a killed container did not exit within %d s", ACT_LIMIT_MS / 1000);
-		while (living(f, nodes) && next_thing(f) <= real_now(f))
-			do_next_thing(f);
+		hear_until(f, f->polled_ns - lag_ns(f));
 		if (living(f, nodes) && wait_agents(f, NS_PER_MS, e) != 0)
 			return -1;
 	}
 	return 0;
 }
 
+/* A node is recorded as paused only while it certainly is: after the engine has paused it, and until it is asked to
+ * resume it. */
 static int pause_nodes(struct fabric *f, lane_set wanted, bool pause, struct err *e)
 {
 	lane_set nodes = living(f, wanted);
 	for (int i = 0; i < nodes_of(f); i++)
 		if (f->router.node[i].paused == pause)
 			nodes &= ~lane_bit(i);
+	if (!nodes)
+		return 0;
 	if (wait_started(f, nodes, e) != 0 || each_living(f, nodes, pause ? "pause" : "unpause", e) != 0)
 		return -1;
+	if (pause)
+		hear_until(f, f->polled_ns);
 	for (int i = 0; i < nodes_of(f); i++)
-		if (nodes & lane_bit(i)) {
+		if (living(f, nodes) & lane_bit(i)) {
 			log_verb(f, i, pause ? "pause" : "unpause");
 			router_pause(&f->router, f->now, i, pause);
 		}
+	hear_until(f, f->polled_ns - lag_ns(f));
 	return 0;
 }
 
@@ -1038,24 +1272,22 @@ static int start_nodes(struct fabric *f, lane_set nodes, struct err *e)
 	return 0;
 }
 
-static int link_fault_everywhere(struct fabric *f, const struct fault *fault, struct err *e)
+static int add_to_change(struct fabric *f, const struct fault *fault, struct err *e)
 {
 	unsigned own = shaping_agent_kinds(&f->shaping);
 	if (f->pods.port && own & FAULT_BIT(fault->kind))
 		return err_set(e, "the \"%s\" fault is unavailable for raw sockets on this kernel (see `dlab doctor`)",
 			fault_kind_name(fault->kind));
 	link_fault(f->router.link, f->now, fault);
-	for (int i = 0; i < nodes_of(f); i++) {
-		if (fault->kind == FAULT_LATE)
-			wires_wait(&f->node[i].wires, fault->mean_ns);
-		if (own & FAULT_BIT(fault->kind) || fault->kind == FAULT_HEAL)
-			fault_to_agent(f, i, fault);
-		if (fault->kind == FAULT_HEAL && !of_sockets(f))
-			base_to_agent(f, i);
-	}
-	int rc = shape_all(f, e);
-	record_link_history(f, f->now, real_now(f)); /* the old rules drop messages until the tools have run */
-	return rc;
+	for (int i = 0; i < nodes_of(f) && fault->kind == FAULT_LATE; i++)
+		wires_wait(&f->node[i].wires, fault->mean_ns);
+	own &= ~(FAULT_BIT(FAULT_CUT) | FAULT_BIT(FAULT_UNCUT)); /* see order_cuts */
+	if (own & FAULT_BIT(fault->kind) || fault->kind == FAULT_HEAL)
+		order_fault(&f->change.orders, f, fault);
+	if (fault->kind == FAULT_HEAL && !of_sockets(f))
+		order_base_network(&f->change.orders, f);
+	f->change.is_pending = true;
+	return 0;
 }
 
 /* At the pods of `from`. With no nodes in `to`, it only checks that the kernel can. */
@@ -1094,20 +1326,25 @@ static void clock_fault(struct fabric *f, const struct fault *fault)
 {
 	router_clock_fault(&f->router, f->now, fault);
 	for (int i = 0; i < nodes_of(f); i++)
-		if (fault->from & lane_bit(i))
-			fault_to_agent(f, i, fault);
+		if (fault->from & lane_bit(i)) {
+			order_fault(talk_buf(&f->node[i].talk), f, fault);
+			talk_flush(&f->node[i].talk);
+		}
 }
 
 static int docker_fabric_fault(struct fabric *f, const struct fault *fault, struct err *e)
 {
 	if (fabric_check_fault(&fabric_docker, &f->cluster, fault->kind, e) != 0)
 		return -1;
-	switch (fault->kind) {
-	case FAULT_SKEW:
-	case FAULT_JUMP:
-	case FAULT_DRIFT:
+	if (is_link_rule(fault->kind))
+		return add_to_change(f, fault, e);
+	if (fault_is_of_clocks(fault->kind)) {
 		clock_fault(f, fault);
 		return 0;
+	}
+	if (apply_change(f, e) != 0)
+		return -1;
+	switch (fault->kind) {
 	case FAULT_KILL:
 		return (fault->silent && f->pods.port ? kill_silently : kill_nodes)(f, fault->from, e);
 	case FAULT_START:
@@ -1115,10 +1352,9 @@ static int docker_fabric_fault(struct fabric *f, const struct fault *fault, stru
 	case FAULT_PAUSE:
 	case FAULT_RESUME:
 		return pause_nodes(f, fault->from, fault->kind == FAULT_PAUSE, e);
-	case FAULT_RESET:
-		return abort_connections(f, fault->from, fault->to, e);
 	default:
-		return link_fault_everywhere(f, fault, e);
+		assert(fault->kind == FAULT_RESET);
+		return abort_connections(f, fault->from, fault->to, e);
 	}
 }
 
@@ -1144,7 +1380,7 @@ static int clear_shaping(struct fabric *f, struct err *e)
 		if (f->node[i].cuts.n || f->shaping.iptables) /* the base rules of nftables replace themselves */
 			ask_tool(f, i, firewall, slice_of(shaping_clear_firewall(&f->shaping)));
 		if (f->node[i].shaped.rooted)
-			ask_tool(f, i, "tc", SLICE("qdisc del dev eth0 root\n"));
+			ask_tool(f, i, "tc", SLICE(SHAPING_CLEAR_TC));
 	}
 	return wait_answers(f, e) == 0 && f->tool_status == 0 ? 0 : -1;
 }

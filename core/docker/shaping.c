@@ -228,7 +228,9 @@ void shaping_print_status(struct buf *b, const struct shaping *s)
 	const char *netem = s->netem ? "netem" : NULL, *agents = "agent";
 	buf_printf(b, "partitions: %s, loss: %s, duplication: %s, delay: %s, rate limits: %s", cuts, netem ? netem : cuts,
 		s->netem_doubles ? "netem" : agents, netem ? netem : agents, netem ? netem : s->htb ? "htb" : agents);
-	if (!s->netem)
+	if (s->in_order)
+		buf_str(b, " (no netem: this test needs FIFO links)");
+	else if (!s->netem)
 		buf_str(b, " (no netem: the kernel lacks sch_netem)");
 	if (!shaping_cut_tool(s))
 		buf_str(b, " (no nftables or iptables: nodes are not restricted to their peers)");

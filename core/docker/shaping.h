@@ -15,10 +15,13 @@
 
 #include "link.h"
 
+#define SHAPING_CLEAR_TC "qdisc del dev eth0 root\n"
+
 struct shaping {
 	bool nft, iptables; /* one of them at most */
 	bool netem, netem_doubles;
 	bool htb;           /* asked for where netem is missing */
+	bool in_order;      /* netem is not used, because its delays would reorder messages */
 };
 
 /* One pod, as its scripts need to know it. */

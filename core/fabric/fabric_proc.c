@@ -21,6 +21,7 @@
 #include "fault_support.h"
 #include "guard.h"
 #include "held_prints.h"
+#include "machine_delay.h"
 #include "node_start.h"
 #include "server_node.h"
 #include "slow_start.h"
@@ -40,6 +41,7 @@ struct proc_node {
 	bool stop_told;
 	uint64_t bytes_seen; /* without a whole line since */
 	int64_t line_began;  /* when the first byte of the current line was read */
+	struct wait_meter waits;
 	int port;
 	int64_t connect_at;  /* CLUSTER_SOCKETS: when to try its port again; 0: it is ready */
 };
@@ -139,6 +141,7 @@ static struct fabric *proc_open(const struct cluster *c, struct err *e)
 	struct fabric *f = xcalloc(1, sizeof *f);
 	f->cluster = *c;
 	router_init(&f->router, &f->cluster, false, true);
+	machine_delay_reset();
 	f->began = clock_ns();
 	if (c->kind == CLUSTER_SOCKETS && choose_ports(f, e) != 0) {
 		router_done(&f->router);
@@ -347,10 +350,12 @@ static int wait_nodes(struct fabric *f, int64_t wake, struct err *e)
 	if (left < 0)
 		left = 0;
 	struct timespec ts = { left / NS_PER_S, left % NS_PER_S };
+	int64_t due_ns = real_now(f) + left;
 	int got = ppoll(fds, (nfds_t)n, &ts, NULL);
 	if (got < 0 && errno != EINTR)
 		return err_errno(e, "cannot wait for the nodes");
 	f->now = real_now(f);
+	machine_delay_note(DELAY_PROCESSOR, f->now - due_ns);
 	for (int i = 0; i < n && got > 0; i++) /* first, because an SDK sends a handler's messages when it has returned */
 		if (fds[i].revents && f->node[who[i]].child.pid && fds[i].fd == f->node[who[i]].child.err)
 			take_logs(f, who[i], false);
@@ -398,6 +403,8 @@ static void look_at_node(struct fabric *f, int node)
 	struct proc_node *n = &f->node[node];
 	const struct route_node *r = &f->router.node[node];
 	tell_stop(f, node);
+	if (r->phase == NODE_READY || r->incarnation > 1) /* the test waits for the first start */
+		wait_meter_sample(&n->waits, n->child.pid);
 	if (child_reads_no_more(&n->child))
 		pipe_closed(f, node, EXIT_CLOSED_STDIN);
 	char why[HOARD_TEXT_MAX];

@@ -127,7 +127,11 @@ void raft_storage(struct play *p, lane_set set, int64_t n)
 				.nodes = lane_bit(worst),
 				.claims = { CLAIM_NEVER(worst, play_text(p, "stores %lld bytes", (long long)most)) });
 	}
-	play_measure(p, "largest data folder", (double)most / 1000, "kB", play_text(p, "<= %.0f kB", STORAGE_MAX / 1000.0));
+	if (play_storage_bytes(p, 0) < 0)
+		play_skip(p, "the limit on stored data", "the data folders cannot be measured");
+	else
+		play_measure(p, "largest data folder", (double)most / 1000, "kB",
+			play_text(p, "<= %.0f kB", STORAGE_MAX / 1000.0));
 }
 
 /* --- messages that come late, and a log that is wrong for long --- */

@@ -173,14 +173,14 @@ static void test_a_drop_is_explained_by_the_fault_of_its_time(void **state)
 {
 	struct link_history link = { 0 };
 	(void)state;
-	assert_int_equal(reason(&link, 50), DROP_FULL);
+	assert_int_equal(reason(&link, 50), DROP_LOSS);
 	fault_window_set(&link.loss, true, 100, 120);
 	assert_int_equal(reason(&link, 150), DROP_LOSS);
 	fault_window_set(&link.loss, false, 200, 220);
 	fault_window_set(&link.loss, false, 400, 420); /* a change of another fault */
 	assert_int_equal(reason(&link, 199), DROP_LOSS);
 	assert_int_equal(reason(&link, 210), DROP_LOSS); /* the kernel still had the rule */
-	assert_int_equal(reason(&link, 230), DROP_FULL);
+	assert_int_equal(reason(&link, 230), DROP_LOSS);
 	fault_window_set(&link.cut, true, 225, 240);
 	assert_int_equal(reason(&link, 199), DROP_LOSS); /* it was due before the partition */
 	assert_int_equal(reason(&link, 230), DROP_CUT);

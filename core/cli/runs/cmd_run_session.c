@@ -419,7 +419,7 @@ static void do_fault(struct session *s, struct slice line)
 	uint64_t first_seq = trace_count(p->trace) + 1;
 	for (int i = 0; i < n; i++)
 		play_fault_quietly(p, &f[i]);
-	play_pump(p, play_now(p));
+	play_pump(p, play_now(p) + (p->ops == &fabric_docker)); /* there, links change when time passes */
 	if (n > 0 && f->kind == FAULT_LOSE && f->number && p->ops->deterministic)
 		expedite_loss(p, *f, first_seq);
 }

@@ -5,25 +5,96 @@
 
 #include "kit.h"
 
-struct run_attempt run_attempt_begin(const struct play *p, int *repeats_left)
+struct run_attempt run_attempt_begin(const struct play *p, struct run_repeats *repeats)
 {
-	return (struct run_attempt){ suspension_mark(), *p->cluster.manner, repeats_left };
+	return (struct run_attempt){ suspension_mark(), *p->cluster.manner, repeats };
 }
 
-static void withdraw_verdict(struct result *r)
+static void withdraw_verdict(struct result *r, const char *rule, const char *why)
 {
 	free(r->expected);
 	free(r->seen);
 	free(r->hint);
 	r->expected = r->hint = NULL;
-	r->seen = xstrdup("dlab was suspended during the run, by Ctrl-Z or because the machine slept. Run the test again");
-	snprintf(r->rule, sizeof r->rule, "the run was interrupted");
+	r->seen = xstrdup(why);
+	snprintf(r->rule, sizeof r->rule, "%s", rule);
 	r->source[0] = r->nodes[0] = '\0';
 	memset(r->evidence, 0, sizeof r->evidence);
 	r->verdict = VERDICT_UNKNOWN;
 	r->kind = FINDING_OTHER;
 	r->timed_out = true;
 	r->start_failed = r->needs_vtime = false;
+}
+
+/* False if the run cannot be repeated. */
+static bool discard_attempt(struct play *p, struct run_repeats *repeats)
+{
+	if (p->spec->watch || p->spec->take_over || p->spec->store_live || repeats->left == 0)
+		return false;
+	repeats->left--;
+	p->result->verdict = VERDICT_WORLD;
+	return true;
+}
+
+/* No delay excuses a crash or a malformed message. On proc, slow_start.h has already judged the first start. */
+static bool may_come_from_delay(const struct play *p)
+{
+	const struct result *r = p->result;
+	if (r->start_failed)
+		return r->timed_out && p->ops == &fabric_docker;
+	if (r->timed_out)
+		return true;
+	if (r->verdict == VERDICT_UNKNOWN) /* unless the fabric has refused the test */
+		return !p->err.text[0] && history_count(p->history) > 0;
+	for (int i = 0; i < p->lanes.nodes; i++)
+		if (p->node[i].exit_status >= 0 && !p->node[i].may_end)
+			return false;
+	const char *property = p->failure ? p->failure->data.property : NULL;
+	return r->verdict == VERDICT_FAIL && !(property && strcmp(property, PROPERTY_PROTOCOL) == 0);
+}
+
+static struct machine_delay measure_delay(const struct play *p)
+{
+	pid_t pids[NODES_MAX];
+	for (int i = 0; i < p->lanes.nodes; i++)
+		pids[i] = p->ops->pid ? p->ops->pid(p->fabric, i) : 0;
+	return machine_delay_worst(pids, p->lanes.nodes);
+}
+
+/* Delays strike at random, so the same failure in every attempt is the node's. But steady load raises every cost, and
+ * severe load can prevent all progress. */
+static bool is_confirmed(const struct result *r, const struct run_repeats *repeats)
+{
+	if (repeats->same_failures <= SUSPENSION_REPEATS_MAX || r->kind == FINDING_COST)
+		return false;
+	return r->kind == FINDING_SAFETY || repeats->delay.level == DELAY_MILD;
+}
+
+/* Few safety properties depend on time, as a lease does, so only a severe delay puts a violation in doubt. */
+static bool excuse_delay(struct play *p, struct run_repeats *repeats)
+{
+	struct result *r = p->result;
+	if (r->verdict == VERDICT_WORLD || p->spec->probe || !may_come_from_delay(p))
+		return false;
+	struct machine_delay delay = measure_delay(p);
+	if (delay.level < (r->kind == FINDING_SAFETY ? DELAY_SEVERE : DELAY_MILD))
+		return false;
+	repeats->same_failures = strcmp(repeats->rule, r->rule) == 0 ? repeats->same_failures + 1 : 1;
+	repeats->delay = delay;
+	memcpy(repeats->rule, r->rule, sizeof r->rule);
+	if (discard_attempt(p, repeats))
+		return true;
+	if (!is_confirmed(r, repeats))
+		withdraw_verdict(r, "the machine was too slow", play_text(p, "%s. That may be why it ended with \"%s\". Run "
+			"the test again with fewer programs running, or with --fabric sim", delay.text, r->rule));
+	return false;
+}
+
+void run_repeats_report(const struct run_repeats *repeats, struct result *r)
+{
+	if (repeats->same_failures > 0 && r->verdict == VERDICT_PASS && r->notices_n < NOTICES_MAX)
+		r->notices[r->notices_n++] = xasprintf("an attempt that ended with \"%s\" was repeated, because %s",
+			repeats->rule, repeats->delay.text);
 }
 
 /* In real time, a suspension can cause any result, even a pass: the clients skip the requests of that time.
@@ -33,17 +104,16 @@ bool run_attempt_end(struct play *p, const struct run_attempt *attempt, bool fab
 	struct result *r = p->result;
 	bool is_simulated = p->ops->deterministic;
 	bool is_certain = is_simulated && !fabric_failed && (r->verdict == VERDICT_PASS || r->kind == FINDING_SAFETY);
-	if (is_certain || p->unjudged || !suspended_since(attempt->mark))
+	if (is_certain || p->unjudged)
 		return false;
+	if (!suspended_since(attempt->mark))
+		return !is_simulated && !fabric_failed && excuse_delay(p, attempt->repeats);
 	*p->cluster.manner = attempt->manner;
-	bool is_watched = p->spec->watch || p->spec->take_over || p->spec->store_live;
-	if (!is_watched && *attempt->repeats_left > 0) {
-		--*attempt->repeats_left;
-		r->verdict = VERDICT_WORLD;
+	if (discard_attempt(p, attempt->repeats))
 		return true;
-	}
 	if (r->verdict != VERDICT_WORLD && (!is_simulated || r->timed_out || r->needs_vtime))
-		withdraw_verdict(r);
+		withdraw_verdict(r, "the run was interrupted",
+			"dlab was suspended during the run, by Ctrl-Z or because the machine slept. Run the test again");
 	return false;
 }
 

@@ -4,6 +4,7 @@
 #include "claims.h"
 #include "event_types.h"
 #include "explain.h"
+#include "fabric_docker.h"
 #include "field.h"
 #include "files.h"
 
@@ -193,8 +194,6 @@ static void notify(struct play *p, const struct event *e)
 uint64_t play_record(struct play *p, struct event *e)
 {
 	e->t_ns = play_now(p);
-	if (e->kind == EVENT_FAULT && p->is_probing)
-		e->why = WHY_GRADER;
 	uint64_t seq = trace_append(p->trace, e);
 	notify(p, trace_at(p->trace, seq));
 	return seq;
@@ -1082,6 +1081,8 @@ int play_dial(struct play *p, int node, struct dialled *d)
 
 int64_t play_storage_bytes(const struct play *p, int node)
 {
+	if (p->ops == &fabric_docker)
+		return docker_fabric_stored_bytes(p->fabric, node);
 	if (!p->cluster.data_root)
 		return -1;
 	char *folder = xasprintf("%s/%s", p->cluster.data_root, play_node_name(p, node));

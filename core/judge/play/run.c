@@ -553,9 +553,9 @@ static int accept_verdict(struct play *p, struct err *e)
 	return -1;
 }
 
-static int run_open(struct play *p, int *repeats_left, keep_fn keep, void *ctx, struct err *e)
+static int run_open(struct play *p, struct run_repeats *repeats, keep_fn keep, void *ctx, struct err *e)
 {
-	struct run_attempt attempt = run_attempt_begin(p, repeats_left);
+	struct run_attempt attempt = run_attempt_begin(p, repeats);
 	/* Before the fabric keeps this thread on one core: the writer's thread is to use the others. */
 	if (p->spec->store_path && !p->spec->store_failed_only && open_store(p, e) != 0)
 		return -1;
@@ -579,6 +579,7 @@ static int run_open(struct play *p, int *repeats_left, keep_fn keep, void *ctx, 
 	trace_under_way(p);
 	trace_verdict(p);
 	fill_result(p);
+	run_repeats_report(repeats, p->result);
 	PROFILED(PROFILE_STARTS, p->ops->close(p->fabric));
 	p->result->profile = profile_end();
 	int rc = accept_verdict(p, e);
@@ -609,8 +610,8 @@ static int64_t processor_ns(void)
 	return ns;
 }
 
-static int run_once(const struct run_spec *spec, int *repeats_left, struct result *r, struct err *e, keep_fn keep,
-	void *ctx)
+static int run_once(const struct run_spec *spec, struct run_repeats *repeats, struct result *r, struct err *e,
+	keep_fn keep, void *ctx)
 {
 	int64_t began_ns = processor_ns() + launcher_cpu_ns(spec->launcher);
 	*r = (struct result){ 0 };
@@ -627,7 +628,7 @@ static int run_once(const struct run_spec *spec, int *repeats_left, struct resul
 		chmod(root, 0711); /* each finds its own folder */
 	if (spec->guard)
 		guard_folder(spec->guard, root);
-	int rc = run_open(p, repeats_left, keep, ctx, e);
+	int rc = run_open(p, repeats, keep, ctx, e);
 	/* With disks, another thread order also moves the syncs, so a pass would be no sign of a race. */
 	r->switched_threads = p->turns.n > 0 && !spec->watch && !p->cluster.has_disks;
 	if (rc == 0 && r->verdict != VERDICT_PASS && disk_is_full(root)) /* a node that could not write is not to blame */
@@ -647,8 +648,9 @@ static int run_once(const struct run_spec *spec, int *repeats_left, struct resul
 int run_test_with(const struct run_spec *spec, struct result *r, struct err *e, keep_fn keep, void *ctx)
 {
 	writes_allow_placeholders(true);
-	int rc, repeats_left = SUSPENSION_REPEATS_MAX;
-	while ((rc = run_once(spec, &repeats_left, r, e, keep, ctx)) == RUN_AGAIN)
+	struct run_repeats repeats = { .left = SUSPENSION_REPEATS_MAX };
+	int rc;
+	while ((rc = run_once(spec, &repeats, r, e, keep, ctx)) == RUN_AGAIN)
 		result_done(r);
 	return rc;
 }

@@ -60,6 +60,9 @@ const char *image_library_hint(const struct play *p)
 	const char *log = p->result->stderr_tail;
 	if (!log || strcmp(p->ops->name, "docker") != 0)
 		return NULL;
+	if (strstr(log, "ModuleNotFoundError") || strstr(log, "ImportError") || strstr(log, " in the container: "))
+		return "the node ran in a Docker image, which lacks this machine's programs and installed packages. Activate "
+			"a virtual environment that has the packages, or choose an image with --image (`dlab guide docker`)";
 	bool too_old = strstr(log, ": version `") && strstr(log, "' not found");
 	if (!too_old && !strstr(log, "error while loading shared libraries"))
 		return NULL;

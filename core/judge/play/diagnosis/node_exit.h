@@ -9,7 +9,7 @@ const char *exit_seen(struct play *, const struct event *exit);
 /* For an EXIT with EXIT_NO_DONE. Its `seen` has EXIT_STUCK, after which a rerun may insert the line. */
 struct finding hang_finding(struct play *, const struct event *exit);
 #define EXIT_STUCK " was stuck"
-/* Advice for a node that the dynamic linker refused to start in its container; otherwise NULL. */
+/* Advice for a node whose Docker image lacks its program, a library or a package; otherwise NULL. */
 const char *image_library_hint(const struct play *);
 /* The last lines that the node has logged, each shortened; owned by the caller. NULL if there is none. */
 char *last_log_lines(const struct trace *, int node);

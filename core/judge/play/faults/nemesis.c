@@ -3,6 +3,7 @@
 
 #include "claims.h"
 #include "crash_point.h"
+#include "fabric_docker.h"
 #include "fault_support.h"
 #include "machine_faults.h"
 #include "machine_trouble.h"
@@ -22,9 +23,10 @@ static void trace_fault(struct play *p, const struct fault *f)
 	struct buf b = BUF_EMPTY;
 	fault_print(&b, &p->lanes, f);
 	struct event e = { .kind = EVENT_FAULT, .src = LANE_NONE, .dst = LANE_NONE, .arg = f->kind,
-		.text = arena_copy(&p->arena, buf_as_slice(&b)) };
+		.why = p->is_probing ? WHY_GRADER : 0, .text = arena_copy(&p->arena, buf_as_slice(&b)) };
 	buf_done(&b);
-	play_record(p, &e);
+	if (p->ops != &fabric_docker || !docker_fabric_defer(p->fabric, &e))
+		play_record(p, &e);
 }
 
 static void note_asked(struct play *p, const struct fault *f)
@@ -200,11 +202,13 @@ static int first_unready(const struct play *p)
 	return 0;
 }
 
-/* Whether a node on proc deserves more time, because the machine was busy. */
+/* Whether a node in real time deserves more time, because the machine was busy or the engine slow. */
 static bool keeps_waiting(struct play *p, int64_t elapsed_ns)
 {
 	pid_t pids[NODES_MAX];
 	int node = first_unready(p);
+	if (p->ops == &fabric_docker)
+		return docker_fabric_uptime_ns(p->fabric, node) < p->cluster.init_limit_ns + START_GRACE_MS * NS_PER_MS;
 	if (p->ops != &fabric_proc)
 		return false;
 	for (int i = 0; i < p->lanes.nodes; i++)
