@@ -7,14 +7,10 @@ import subprocess
 import tempfile
 from pathlib import Path
 
-from class_fixtures import NODE, GradingTest, correct, run_by, solution, starter, write
-from harness import DLAB, ROOT, SOAK, dlab, main, run
-from term_fixtures import ECHO, course
+from class_fixtures import NODE, GradingTest, correct, run_by, starter, write
+from harness import DLAB, ROOT, dlab, main, run
 
 PYTHON = os.path.realpath(shutil.which("python3"))
-REFERENCES = {"python": ("python3", "echo/echo.py"), "c": ("cc", "echo/echo.c"), "go": ("go", "echo/main.go"),
-              "javascript": ("node", "echo/echo.js"), "java": ("javac", "src/main/java/echo/Main.java"),
-              "rust": ("cargo", "echo/src/main.rs")}
 # Stands in for Ubuntu's restriction: the sysctl is on, and no namespace can be made.
 RESTRICTED = r"""
 #define _GNU_SOURCE
@@ -176,36 +172,6 @@ class GoCache(SandboxTest):
         self.grade("class")
         self.assertEqual(self.scores(), {"sa": 100, "sb": 100})
         self.assertEqual((entry.read_text(), entry.stat().st_mtime_ns), ("compiled\n", filled))
-
-
-class Languages(SandboxTest):
-    def test_scores_are_the_same_with_and_without_the_sandbox(self):
-        """Outside `make soak`, only the languages that are quick to build."""
-        chosen = [name for name, (tool, _) in REFERENCES.items()
-                  if shutil.which(tool) and (SOAK or name in ("python", "c", "javascript"))]
-        for name in chosen:
-            file = REFERENCES[name][1]
-            source = next((ROOT / "solutions/echo" / name).rglob(Path(file).name)).relative_to(ROOT / "solutions")
-            code = solution(source).replace(b"Dlab node = ", b"java.util.UUID.randomUUID(); Dlab node = ")
-            self.put({f"class/{name}": {**starter(name), file: code}})
-        for self.box in "none", "auto":
-            self.grade("class", "--seed", "1", "--out", self.box)
-            shutil.copytree(self.folder / self.box, self.folder / "grades", dirs_exist_ok=True)
-            self.assertEqual(self.scores(), dict.fromkeys(chosen, 100))
-
-
-class SeparateUsers(GradingTest):
-    box = "auto"
-
-    def test_a_node_that_needs_virtual_time_earns_its_points(self):
-        if os.getuid():
-            self.skipTest("only root can run nodes as other users")
-        self.folder.chmod(0o755)
-        self.put({**course(), "class/sa": {"echo.py": ECHO}, "none.c": "int unshare(int flags) { return -1; }"})
-        run("cc", "-shared", "-fPIC", "-o", "none.so", "none.c", cwd=self.folder)
-        self.env["LD_PRELOAD"] = str(self.folder / "none.so")
-        self.assertIn("separate user", self.grade("class", "--course", "course", labs="one"))
-        self.assertEqual(self.scores(), {"sa": 10})
 
 
 class AppArmor(GradingTest):

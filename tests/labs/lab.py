@@ -85,11 +85,14 @@ class Lab:
         if binary.exists() and binary.stat().st_mtime > max(path.stat().st_mtime for path in used):
             return [binary], ""
         NODES.mkdir(parents=True, exist_ok=True)
+        new = f"{binary}.{threading.get_native_id()}"  # another check may be building or running the same node
         if language == "c":
-            job = self.run("built", ["cc", self.optimization, "-Wall", "-Wextra", "-I", ROOT / "core/sdk/c", "-o", binary,
+            job = self.run("built", ["cc", self.optimization, "-Wall", "-Wextra", "-I", ROOT / "core/sdk/c", "-o", new,
                                      *(path for path in files if path.suffix == ".c"), "-lpthread", "-lm"])
         else:
-            job = self.run("built", ["go", "build", "-o", binary, "."], cwd=source)
+            job = self.run("built", ["go", "build", "-o", new, "."], cwd=source)
+        if not job.status:
+            os.replace(new, binary)
         if job.status or job.text:
             binary.unlink(missing_ok=True)  # a warning must be seen again next time
         return [binary], job.text or ("no binary" if job.status else "")
