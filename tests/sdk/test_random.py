@@ -56,6 +56,35 @@ func main() {
     n.Run()
 }
 """
+JAVASCRIPT = """import * as dlab from "./dlab.js";
+%s
+const node = new dlab.Node();
+node.on("echo", (msg) => node.reply(msg, { type: "echo_ok", echo: msg.body.echo }));
+node.run();
+"""
+# Each of these exits unless the seed that it sets before the SDK starts still holds afterwards.
+SEEDS_FIRST_PYTHON = """import random
+seed, draws = %s
+random.seed(seed)
+twin = random.Random(seed)
+assert all(random.random() == twin.random() for _ in range(draws))
+import dlab
+assert random.random() == twin.random()
+"""
+SEEDS_FIRST_C = """#include <stdlib.h>
+static int expected;
+static __attribute__((constructor)) void seed(void) { srand(7); expected = rand(); srand(7); }
+#include "%s"
+static __attribute__((constructor)) void check(void) { if (rand() != expected) exit(1); }
+"""
+SEEDS_FIRST_GO = """package main
+import "math/rand"
+var _ = func() bool { rand.Seed(7); return true }()
+func init() {
+    if rand.Int63() != rand.New(rand.NewSource(7)).Int63() { panic("the seed was lost") }
+}
+"""
+SEEDS_FIRST_JAVASCRIPT = 'import "./generator.js";\n' + JAVASCRIPT % "if (Math.random() !== 0.5) process.exit(1);"
 
 
 class OwnRandomNumbers(Case):
@@ -82,6 +111,13 @@ class OwnRandomNumbers(Case):
             (self.work / "node.py").write_text(PYTHON % first_line)
             self.check("python3", "node.py", seeds=14, method="checkpoint")
 
+    @unittest.skipUnless(shutil.which("node"), "needs Node.js")
+    def test_javascript(self):
+        shutil.copy(SDK / "javascript/dlab.js", self.work)
+        (self.work / "package.json").write_text('{"type": "module"}')
+        (self.work / "node.js").write_text(JAVASCRIPT % 'console.log("drew", Math.random(), Math.random(), 7);')
+        self.check("node", "node.js", seeds=3, method="host")
+
     def test_a_python_module_of_the_same_name(self):
         (self.work / "random.py").write_text("NAME = 'mine'")
         (self.work / "node.py").write_text("import dlab, random\nprint(random.NAME)")
@@ -99,6 +135,58 @@ class OwnRandomNumbers(Case):
         (self.work / "main.go").write_text(GO)
         run("go", "build", "-o", "node", ".", cwd=self.work, env={"GOFLAGS": "-mod=mod", "GOPROXY": "off"})
         self.check("./node")
+
+
+class OwnSeed(Case):
+    env = {"DLAB_CONFIRM": "0", "CFLAGS": "-O0", "GOPROXY": "off"}
+
+    def enter_workspace(self, language):
+        self.dlab("new", language, "--lang", language)
+        self.work /= language
+        shutil.copytree(ROOT / "solutions/echo" / language, self.work / "echo", dirs_exist_ok=True,
+                        ignore=shutil.ignore_patterns("go.mod"))
+
+    def assert_passes(self, options, *methods):
+        done = self.dlab(f"test echo -t one -j 1 --json report.json {options}", status=None)
+        if "the sandbox" in done or "user namespaces" in done:
+            self.skipTest("the sandbox is unavailable")
+        self.assertEqual(done.returncode, 0, done)
+        runs = json.loads((self.work / "report.json").read_text())["tests"][0]["runs"]
+        self.assertLessEqual(set(methods), {run["starts"]["method"] for run in runs})
+
+    def test_python(self):
+        self.enter_workspace("python")
+        node = self.work / "echo/echo.py"
+        shutil.copy(SDK / "python/dlab.py", node.parent)
+        node.write_text(SEEDS_FIRST_PYTHON % "2024, 0" + node.read_text())
+        self.assert_passes("-n 14", "cold", "fork", "checkpoint")
+        self.assert_passes("-n 2 --box", "snapshot")
+
+    def test_each_kind_of_python_seed(self):
+        env = {"PYTHONPATH": str(SDK / "python"), "DLAB_LOCKSTEP": "1", "DLAB_SEED": "1"}
+        for seed_and_draws in "0, 0", "-2**200, 0", "0.5, 0", "'salt' * 500, 0", "b'', 0", "7, 1", "7, 312", "7, 5000":
+            run("python3", "-c", SEEDS_FIRST_PYTHON % seed_and_draws, env=env)
+        unseeded = "import dlab, random", "import random, dlab", "import random; random.seed(); import dlab"
+        draws = {run("python3", "-c", f"{start}; print(random.random())", env=env) for start in unseeded}
+        self.assertEqual(len(draws), 1)
+
+    def test_c(self):
+        (self.work / "node.c").write_text(SEEDS_FIRST_C % (ROOT / "solutions/echo/c/echo.c"))
+        run("cc", "-I", SDK / "c", "-o", "node", "node.c", "-lm", cwd=self.work)
+        self.assert_passes("-n 8 -- ./node", "cold", "checkpoint")
+
+    @unittest.skipUnless(shutil.which("go"), "needs Go")
+    def test_go(self):
+        self.enter_workspace("go")
+        (self.work / "echo/seed.go").write_text(SEEDS_FIRST_GO)
+        self.assert_passes("", "cold")
+
+    @unittest.skipUnless(shutil.which("node"), "needs Node.js")
+    def test_javascript(self):
+        self.enter_workspace("javascript")
+        (self.work / "generator.js").write_text("Math.random = () => 0.5;")
+        (self.work / "node.js").write_text(SEEDS_FIRST_JAVASCRIPT)
+        self.assert_passes("-n 3 -- node node.js", "host")
 
 
 if __name__ == "__main__":

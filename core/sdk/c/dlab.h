@@ -1129,8 +1129,8 @@ static uint64_t dlab_seed(const char *given)
 	return v;
 }
 
-/* Unseeded, libc gives every node the same numbers. This runs before main, so a program's own seed replaces it. */
-static __attribute__((constructor)) void dlab_seed_libc(void)
+/* Unseeded, libc gives every node the same numbers. This runs first, so a program's own seed replaces it. */
+static __attribute__((constructor(101))) void dlab_seed_libc(void)
 {
 	const char *given = getenv("DLAB_SEED");
 	if (!given)

@@ -694,6 +694,7 @@ function replaceClocksAndRandomness() {
     construct: (target, args, type) => Reflect.construct(target, args.length ? args : [Date.now()], type),
     apply: () => String(new Date()),
   });
+  if (!/^function random\(\) \{ \[native/.test(String(Math.random))) return; // the program has its own generator
   let state = mix(BigInt(process.env.DLAB_SEED || 0)); // a sequence apart from that of Node.random
   Math.random = () => Number(mix((state = BigInt.asUintN(64, state + RANDOM_STEP))) >> 11n) / 2 ** 53;
 }
