@@ -44,7 +44,7 @@ enum { FORM_JSON, FORM_JUNIT, FORM_HTML, FORMS };
 struct options {
 	const char *test[WORDS_MAX + 1]; /* each the name of one test, or of several; ended by NULL */
 	size_t words_n;
-	const char *fabric, *image;
+	const char *fabric, *image, *diagnose;
 	const char *file[FORMS]; /* where a form of the report goes, in the order of `forms`; or NULL */
 	int64_t seed, seeds, jobs, first;
 	bool check_determinism, keep_all, first_failure, box, brief, verbose, no_shrink;
@@ -74,6 +74,13 @@ static int take_scenario(struct options *x, const char *value)
 	return scenario_set_add(&x->scenarios, value, &e) == 0 ? 0 : cmd_usage(&cmd_test, "%s", e.text);
 }
 
+static int take_diagnose(struct options *x, const char *value)
+{
+	x->diagnose = value;
+	return strcmp(value, "always") == 0 || strcmp(value, "safety") == 0 || strcmp(value, "never") == 0 ? 0 :
+		cmd_usage(&cmd_test, "--diagnose must be always, safety or never, not \"%s\"", value);
+}
+
 static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 {
 	struct options *x = ctx;
@@ -81,6 +88,8 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 		return take_test(x, value);
 	if (strcmp(o->name, "scenario") == 0)
 		return take_scenario(x, value);
+	if (strcmp(o->name, "diagnose") == 0)
+		return take_diagnose(x, value);
 	if (strcmp(o->name, "fabric") == 0)
 		x->fabric = value;
 	else if (strcmp(o->name, "image") == 0)
@@ -648,10 +657,20 @@ static bool wants_faults(const struct options *o)
 	return !o->no_shrink && (o->verbose || has_report_file(o) || test_events_are_sent());
 }
 
+static bool wants_diagnosis(const struct plan *p)
+{
+	const char *when = p->options->diagnose;
+	for (size_t i = 0; i < p->tests_n; i++)
+		if (*p->tests[i].violated && strcmp(when, "safety") == 0)
+			return true;
+	return strcmp(when, "always") == 0;
+}
+
 static void print_verdicts(struct plan *p)
 {
 	const struct options *o = p->options;
-	report_find_source_lines(&p->report, o->verbose || o->file[FORM_JSON] || o->file[FORM_HTML]);
+	if (wants_diagnosis(p))
+		report_find_source_lines(&p->report, o->verbose || o->file[FORM_JSON] || o->file[FORM_HTML]);
 	if (wants_faults(p->options) && p->options->verbose)
 		report_find_faults(stdout, &p->style, &p->report);
 	report_failures(stdout, &p->style, &p->report);
@@ -877,7 +896,7 @@ static int prepare(struct plan *p, const struct workspace *w, char **after, stru
 
 static int run(int argc, char **argv)
 {
-	struct options o = { .seed = 1, .seeds = 1, .first = 1 };
+	struct options o = { .seed = 1, .seeds = 1, .first = 1, .diagnose = "always" };
 	struct cmd_words words;
 	struct workspace w;
 	struct err e = { "" };
@@ -915,7 +934,7 @@ static int run(int argc, char **argv)
 			.n = p.tests_n, .command_words = p.words,
 			.brief = o.brief, .verbose = o.verbose, .notice = p.notice };
 		rc = run_plan(&p, &e);
-		if ((rc == EXIT_FAILED || rc == EXIT_WORLD) && o.box && !p.strangers)
+		if ((rc == EXIT_FAILED || rc == EXIT_WORLD) && o.box && !p.strangers && wants_diagnosis(&p))
 			warn_of_hidden_files(p.argv, p.cwd);
 	}
 	plan_done(&p);
@@ -956,6 +975,9 @@ static const struct cmd_option options[] = {
 	{ .name = "no-shrink",
 	  .help = "with -v or a report file: do not search for the faults that a failure depends on "
 		"(or set DLAB_NO_SHRINK=1)" },
+	{ .name = "diagnose", .value = "WHEN", .choices = "always safety never",
+	  .help = "when to look for a failure's source lines and memory errors: always (default), safety (if a safety "
+		"property is violated) or never" },
 	{ .name = "keep", .help = "with --seeds: also keep the run files of passing runs" },
 	{ .name = "watch", .letter = 'w', .help = "follow the test in the dashboard, which stops at a failure" },
 	{ .name = "json", .value = "FILE", .choices = "@files",

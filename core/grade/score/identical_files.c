@@ -103,6 +103,11 @@ static const char *own_hash(const json_t *starters, struct intake *in, const cha
 		is_listed(in, hash, released_sdk_files) || is_listed(in, hash, released_starters) ? NULL : hash;
 }
 
+bool identical_files_is_unedited_sdk(const json_t *starters, struct intake *in, const char *file)
+{
+	return is_sdk_file(file) && !own_hash(starters, in, file);
+}
+
 int identical_files_note(struct gradebook *book, const json_t *starters, const char *who, const char *lab,
 	struct intake *in, struct err *e)
 {

@@ -12,6 +12,8 @@
 json_t *identical_files_hash_all(const char *folder);
 /* Whether the file is a starter of the last release that has changed since. */
 bool identical_files_is_old_starter(struct intake *, const char *file);
+/* Whether the file is one of the SDK, as `starters` or an earlier release has it. */
+bool identical_files_is_unedited_sdk(const json_t *starters, struct intake *, const char *file);
 /* Stores the notes for the lab's files that are not in `starters`, and a NOTE_COPY for each edited file of the SDK. */
 int identical_files_note(struct gradebook *, const json_t *starters, const char *who, const char *lab, struct intake *,
 	struct err *);

@@ -8,6 +8,7 @@
 #include "box.h"
 #include "docker_command.h"
 #include "files.h"
+#include "identical_files.h"
 #include "lab_tests.h"
 #include "missing_dependency.h"
 #include "resource_shortage.h"
@@ -195,10 +196,30 @@ static int build_once(const struct grading *g, struct intake *in, const struct w
 	return could_not_start ? -1 : blame(in, missing, output, e);
 }
 
+/* Python caches a module's compiled code beside it, but an isolated node may not write there, and would compile the
+ * SDK at each cold start. Other modules get no cache, which would hide their warnings and could reorder their sets.
+ * Returns the command that fills the cache; NULL if there is nothing to compile. */
+static char *const *sdk_cache_command(const struct grading *g, struct intake *in)
+{
+	static const char *const compiler[] = { "python3", "-I", "-m", "py_compile" };
+	if (g->box != BOX_OWN && g->box != BOX_USER)
+		return NULL;
+	const struct file_list files = file_list_tree(&in->arena, in->tree);
+	const char **argv = arena_zero(&in->arena, sizeof compiler + (files.n + 1) * sizeof *argv);
+	size_t n = ARRAY_LEN(compiler);
+	memcpy(argv, compiler, sizeof compiler);
+	for (size_t i = 0; i < files.n; i++)
+		if (word_in(path_extension(files.path[i]), ".py") &&
+		    identical_files_is_unedited_sdk(g->references->starter_hashes, in, files.path[i]))
+			argv[n++] = path_join(&in->arena, in->tree, files.path[i]);
+	return n > ARRAY_LEN(compiler) ? (char *const *)(uintptr_t)argv : NULL;
+}
+
 int lab_build(const struct grading *g, struct intake *in, const struct workspace *w, const char *log_path,
 	char output[BUILD_OUTPUT_MAX], struct err *e)
 {
 	struct shortage_watch watch = { .folder = g->folder, .alone = g->alone };
+	char *const *fill_cache = sdk_cache_command(g, in); /* reads the files before the build can add links */
 	int rc, shortage;
 	do {
 		*output = '\0';
@@ -209,6 +230,8 @@ int lab_build(const struct grading *g, struct intake *in, const struct workspace
 	} while (shortage == SHORTAGE_RETRY);
 	if (rc != 0)
 		return shortage != 0 ? -1 : rc;
+	if (fill_cache) /* a failure only costs time */
+		lab_build_run(g, &in->arena, w->root, fill_cache, "/dev/null", output, &(struct err){ "" });
 	const json_t *run = words_of(w, in->lab, "run");
 	const char *program = json_string_value(json_array_get(run, 0));
 	if (restore_own_files(in, w, e) != 0 || (g->box == BOX_DOCKER && check_mounts(in, run, e) != 0))

@@ -185,13 +185,12 @@ static bool grader_failed(const struct test_runner *r, const struct test *t, str
 
 /* Runs seeds up to the first failure. Returns the report, which the caller owns; NULL and an error. */
 static json_t *run_seeds_once(const struct test_runner *r, const struct test *t, int64_t first, int64_t count,
-	bool find_faults, struct err *e)
+	const char *const *options, struct err *e)
 {
 	struct arena *a = &r->in->arena;
 	struct file_list words = test_command(r, t, first,
 		scenario_grading_path(a, r->job->grading->folder, r->job->lab->id, t->id));
-	if (!find_faults)
-		file_list_add(a, &words, "--no-shrink");
+	add_words(a, &words, options);
 	add_words(a, &words, (const char *[]){ "--seeds", arena_printf(a, "%lld", (long long)count), "--first-failure",
 		"--jobs", "1", "--json", r->job->report, "--", NULL });
 	add_words(a, &words, (const char *const *)r->command);
@@ -220,12 +219,12 @@ static const char *failure_output(const struct test_runner *r, const json_t *rep
 }
 
 /* The same, but a failure stands only if the machine had enough resources. */
-static json_t *run_seeds(struct test_runner *r, const struct test *t, int64_t first, int64_t count, bool find_faults,
-	struct err *e)
+static json_t *run_seeds(struct test_runner *r, const struct test *t, int64_t first, int64_t count,
+	const char *const *options, struct err *e)
 {
 	for (;;) {
 		shortage_watch_start(&r->shortage);
-		json_t *report = run_seeds_once(r, t, first, count, find_faults, e);
+		json_t *report = run_seeds_once(r, t, first, count, options, e);
 		int shortage = shortage_check(&r->shortage, failure_output(r, report, e), t->nodes > 0 ? t->nodes : 1, e);
 		if (shortage == 0)
 			return report;
@@ -458,6 +457,18 @@ static bool may_search_faults(const struct test_runner *r)
 	return r->fault_searches < FAULT_SEARCHES_MAX && (!limit_ns || clock_ns() - r->job->started_ns < limit_ns / 4);
 }
 
+/* Only a failure that keep_failure would prefer to `kept` is worth the reruns that explain it. */
+static const char *const *rerun_options(const struct test_runner *r, const json_t *kept)
+{
+	static const char *const all[] = { NULL };
+	static const char *const no_search[] = { "--no-shrink", NULL };
+	static const char *const if_unsafe[] = { "--no-shrink", "--diagnose", "safety", NULL };
+	static const char *const none[] = { "--no-shrink", "--diagnose", "never", NULL };
+	if (kept)
+		return is_unsafe(kept) ? none : if_unsafe;
+	return may_search_faults(r) ? all : no_search;
+}
+
 static int flag_fewer_storms(const struct test_runner *r, const struct grade *x, int64_t most, struct err *e)
 {
 	return flag(r->job, arena_printf(&r->in->arena, "%lld of the %lld runs of %s fitted into the time limit, and all "
@@ -483,7 +494,7 @@ static int run_test(struct test_runner *r, const struct test *t, struct err *e)
 			rc = failure || x.seeds >= runs.most ? 0 : flag_fewer_storms(r, &x, runs.most, e);
 			break;
 		}
-		json_t *report = run_seeds(r, t, first + x.seeds, batch, !failure && may_search_faults(r), e);
+		json_t *report = run_seeds(r, t, first + x.seeds, batch, rerun_options(r, failure), e);
 		if (deserves_retry(r, report))
 			r->retried = true;
 		else
