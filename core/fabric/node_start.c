@@ -264,7 +264,13 @@ static int start(const struct router *r, int node, char **env, struct vtime_plac
 	const struct cluster *c = r->cluster;
 	char *data = node_data_dir(c, node);
 	uid_t user = stranger_node(node);
-	char **argv = c->strangers && chown(data, user, user) == 0 ? stranger_command(user, c->cwd, c->argv) : NULL;
+	if (c->strangers && chown(data, user, user) != 0) {
+		int rc = err_errno(e, "cannot give %s to the node's user", data);
+		free(data);
+		env_free(env);
+		return rc;
+	}
+	char **argv = c->strangers && !vtime ? stranger_command(user, c->cwd, c->argv) : NULL;
 	struct box_place place = { .boxes = c->boxes, .node = node,
 		.box = { .home = c->cwd, .data = data, .network = c->kind == CLUSTER_SOCKETS && !vtime } };
 	struct child_spec spec = { .argv = argv ? argv : c->argv, .env = env, .cwd = c->cwd,
@@ -287,6 +293,11 @@ static int start(const struct router *r, int node, char **env, struct vtime_plac
 	return rc;
 }
 
+struct user_ids node_user(const struct cluster *c, int node)
+{
+	return c->strangers ? stranger_ids(stranger_node(node), c->cwd) : (struct user_ids){ 0, 0 };
+}
+
 int node_start(const struct router *r, int64_t now, int node, const struct node_door *door, struct child *child,
 	struct err *e)
 {
@@ -301,7 +312,7 @@ int node_start_in_vtime(const struct router *r, int64_t now, int node, const str
 	struct vtime_place place = { .vtime = v, .spec = { .is_heard = true, .seed = seed,
 		.now_ns = now + vtime_start_delay(seed), .clock = r->node[node].clock.local, .disk = storage->disk,
 		.turns = c->turns, .name = lane_name(c->lanes, node), .files = storage->times, .net = door->net, .host = node,
-		.starts_instantly = starts_instantly(c) } };
+		.starts_instantly = starts_instantly(c), .user = node_user(c, node), .processes_max = NODE_THREADS } };
 	return start(r, node, node_env(r, now, node, door, true), &place, child, e);
 }
 

@@ -5,6 +5,7 @@
 #include "child.h"
 #include "hoard.h"
 #include "route.h"
+#include "user_ids.h"
 #include "vtime.h"
 
 /* Of a node that speaks over raw sockets. */
@@ -40,5 +41,7 @@ int node_start_in_vtime(const struct router *, int64_t now, int node, const stru
 char **node_environment(const struct router *, int64_t now, int node);
 /* Whether it holds more than it may (hoard.h). Then `why` says so, and it is to be ended. */
 bool node_hoards(const struct cluster *, const struct child *, int node, char why[HOARD_TEXT_MAX]);
+/* All zero unless nodes run as separate users. */
+struct user_ids node_user(const struct cluster *, int node);
 
 #endif

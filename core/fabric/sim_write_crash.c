@@ -115,7 +115,7 @@ bool write_crash_step(struct fabric *f, int node, struct slice line)
 	struct call_stepper stepper;
 	if (!w)
 		return false;
-	bool traced = call_stepper_begin(&stepper, c->pid);
+	bool traced = call_stepper_begin(&stepper, c->pid, node_user(&f->cluster, node));
 	bool given = child_write(c, line.s, line.n) == 0;
 	bool due = traced && given && run_traced(f, node, w, &stepper);
 	call_stepper_end(&stepper, due);

@@ -109,7 +109,7 @@ static bool await_stop(struct call_stepper *s, pid_t thread)
 }
 
 /* An interrupted thread stops before it returns to its program, so nothing needs to wait for that here. */
-bool call_stepper_begin(struct call_stepper *s, pid_t child)
+bool call_stepper_begin(struct call_stepper *s, pid_t child, struct user_ids user)
 {
 	const long options = PTRACE_O_TRACESYSGOOD | PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK;
 	*s = (struct call_stepper){ .child = child };
@@ -117,7 +117,7 @@ bool call_stepper_begin(struct call_stepper *s, pid_t child)
 	s->group = s->threads ? getpgid(s->thread[s->threads - 1]) : -1;
 	for (int i = s->threads; i-- > 0;) {
 		pid_t thread = s->thread[i];
-		if (getpgid(thread) == s->group && ptrace(PTRACE_SEIZE, thread, NULL, options) == 0)
+		if (getpgid(thread) == s->group && user_seize(user, thread, options) == 0)
 			ptrace(PTRACE_INTERRUPT, thread, NULL, NULL);
 		else
 			remove_thread(s, thread);

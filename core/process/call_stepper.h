@@ -8,6 +8,7 @@
 #include <sys/types.h>
 
 #include "base.h"
+#include "user_ids.h"
 
 enum { CALL_STEPPER_THREADS_MAX = 1024 };
 
@@ -20,7 +21,7 @@ struct call_stepper {
 };
 
 /* On return, no thread can make a system call unseen. False if the program cannot be traced. */
-bool call_stepper_begin(struct call_stepper *, pid_t child);
+bool call_stepper_begin(struct call_stepper *, pid_t child, struct user_ids);
 /* Continues until some thread stops, or a signal interrupts the wait. False when the program has ended. */
 bool call_stepper_next(struct call_stepper *);
 /* Lets the program go, or kills it where it is. The child itself is left for the caller to reap. */

@@ -49,10 +49,15 @@ int stranger_check(const char *folder, struct err *e)
 	return rc;
 }
 
-char **stranger_command(uid_t user, const char *folder, char *const *argv)
+struct user_ids stranger_ids(uid_t user, const char *folder)
 {
 	struct stat st;
-	gid_t group = stat(folder, &st) == 0 && st.st_gid != 0 ? st.st_gid : user;
+	return (struct user_ids){ user, stat(folder, &st) == 0 && st.st_gid != 0 ? st.st_gid : user };
+}
+
+char **stranger_command(uid_t user, const char *folder, char *const *argv)
+{
+	gid_t group = stranger_ids(user, folder).gid;
 	size_t n = 0;
 	while (argv[n])
 		n++;

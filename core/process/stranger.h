@@ -10,11 +10,14 @@
 #include <sys/types.h>
 
 #include "base.h"
+#include "user_ids.h"
 
 /* 0 when nodes that start in `folder` can be strangers; else -1, and an error that says what to do. */
 int stranger_check(const char *folder, struct err *);
 /* A command as that user, in the group of the folder where it starts; owned (command_free). */
 char **stranger_command(uid_t, const char *folder, char *const *argv);
+/* The ids that such a command has. */
+struct user_ids stranger_ids(uid_t, const char *folder);
 /* Who node `node` of a run of this process is. */
 uid_t stranger_node(int node);
 

@@ -736,7 +736,7 @@ static bool all_wait(struct vtime *v)
 	return true;
 }
 
-enum vtime_state vtime_run(struct vtime *v, int64_t now_ns, int64_t horizon_ns)
+static enum vtime_state run_threads(struct vtime *v, int64_t now_ns, int64_t horizon_ns)
 {
 	pass_to(v, now_ns + MONOTONIC_BASE);
 	v->horizon = horizon_ns >= VTIME_NEVER - MONOTONIC_BASE ? VTIME_NEVER : horizon_ns + MONOTONIC_BASE;
@@ -774,6 +774,14 @@ enum vtime_state vtime_run(struct vtime *v, int64_t now_ns, int64_t horizon_ns)
 	}
 }
 
+enum vtime_state vtime_run(struct vtime *v, int64_t now_ns, int64_t horizon_ns)
+{
+	user_files_begin(v->user);
+	enum vtime_state state = run_threads(v, now_ns, horizon_ns);
+	user_files_end(v->user);
+	return state;
+}
+
 /* --- the door --- */
 
 void vtime_halt_when(struct vtime *v, bool (*halts)(void *ctx), void *ctx)
@@ -809,6 +817,7 @@ struct vtime *vtime_start(const struct vtime_spec *spec)
 	}
 	v->changes = 1;
 	v->seed = spec->seed;
+	v->user = spec->user;
 	v->slowness = spec->slowness;
 	meter_fill(v);
 	v->turns = spec->turns;
@@ -837,7 +846,9 @@ struct vtime *vtime_start(const struct vtime_spec *spec)
 		errno = ECHILD;
 		return NULL;
 	}
+	user_files_begin(v->user);
 	v->is_starting = (spec->snapshot || program_begins(v, t)) && spec->starts_instantly;
+	user_files_end(v->user);
 	grant_free_reads(v);
 	return v;
 }

@@ -22,6 +22,7 @@
 #include "file_times.h"
 #include "local_clock.h"
 #include "turns.h"
+#include "user_ids.h"
 
 #define VTIME_NEVER INT64_MAX
 /* For its environment: a detector of leaks (-fsanitize=address) would hold the program itself, and waits for that
@@ -46,6 +47,8 @@ struct vtime_spec {
 	char *const *argv; /* borrowed, as all here; argv[0] is a path or a name looked up in PATH */
 	char *const *env;
 	const char *cwd;   /* NULL: ours */
+	struct user_ids user;   /* it runs as this user; all zero: as we do */
+	unsigned processes_max; /* of that user */
 	int fd[3];         /* its stdin, stdout and stderr */
 	bool is_heard;     /* run() returns SPOKE; else whoever reads what it writes does that in real time */
 	bool removes_sockets; /* vtime_end removes the Unix socket files that the program created */
@@ -117,7 +120,5 @@ void vtime_end(struct vtime *);
 int vtime_enter(void);
 /* 0, or an error that says why there is no virtual time here. */
 int vtime_check(struct err *);
-/* Makes vtime_check fail from now on, with this reason (static). */
-void vtime_disable(const char *reason);
 
 #endif

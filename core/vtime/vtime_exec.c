@@ -440,7 +440,7 @@ static pid_t fork_into(void *unused, const struct vtime_spec *spec)
 	if (pid != 0)
 		return pid;
 	signals_reset();
-	if (take_place(spec) == 0 && vtime_enter() == 0)
+	if (take_place(spec) == 0 && user_become(spec->user, spec->processes_max) == 0 && vtime_enter() == 0)
 		execvpe(spec->argv[0], spec->argv, spec->env);
 	_exit(errno);
 }

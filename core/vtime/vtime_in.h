@@ -228,6 +228,7 @@ struct timer {
 };
 
 struct vtime {
+	struct user_ids user;
 	struct process **process; /* owned, as all in here */
 	struct thread **thread;
 	struct timer *timer;

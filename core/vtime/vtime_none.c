@@ -13,11 +13,6 @@ int vtime_check(struct err *e)
 	return err_set(e, "virtual time needs Linux on x86-64 or arm64");
 }
 
-void vtime_disable(const char *reason)
-{
-	(void)reason;
-}
-
 struct vtime *vtime_start(const struct vtime_spec *spec)
 {
 	(void)spec;

@@ -50,18 +50,9 @@ static enum support probe(void)
 	return NOT_PROBED;
 }
 
-static const char *disabled_because;
-
-void vtime_disable(const char *reason)
-{
-	disabled_because = reason;
-}
-
 int vtime_check(struct err *e)
 {
 	static enum support support = NOT_PROBED;
-	if (disabled_because)
-		return err_set(e, "%s", disabled_because);
 	if (support == NOT_PROBED)
 		support = probe();
 	if (support == NO_PTRACE && yama_forbids_ptrace())

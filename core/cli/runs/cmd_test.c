@@ -334,7 +334,7 @@ static void warn_not_recorded(const struct err *e)
 static const char *usual_fabric(const struct plan *p)
 {
 	struct err ignored;
-	bool shut_in = p->options->box && !p->strangers && vtime_check(&ignored) == 0;
+	bool shut_in = p->options->box && vtime_check(&ignored) == 0;
 	return p->lab->kind == LAB_SOCKETS && !shut_in ? "proc" : "sim";
 }
 
@@ -842,8 +842,6 @@ static int prepare_box(struct plan *p, const struct workspace *w, char *const *a
 	if (p->strangers)
 		fprintf(stderr, "Warning: the sandbox is unavailable here, so each node runs as another user. This isolation is "
 			"weaker.\n");
-	if (p->strangers) /* without CAP_SYS_PTRACE, we cannot read their memory */
-		vtime_disable("virtual time cannot trace nodes that run as other users");
 	return p->strangers ? 0 : cmd_world(e);
 }
 
