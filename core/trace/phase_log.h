@@ -14,6 +14,9 @@
 
 #include "json.h"
 
+/* The "rule" of a run whose whole test was skipped. Its verdict is "unknown", and "seen" has the reason. */
+#define TEST_CANNOT_RUN "the test cannot run here"
+
 /* The members of a log that the object has, as a new log; NULL if it has none. */
 json_t *phase_log_from_run(const json_t *run);
 /* The entry of "phases" that contains an event or a time; borrowed; or NULL. */

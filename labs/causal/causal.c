@@ -733,7 +733,7 @@ static const struct test tests[] = {
 	{ .id = "leaders-restart", .title = "nodes restart before they have replicated", .points = 7, .nodes = 3,
 		.part = &leaders, .needs = MAY_MISS, .play = play_script, .phases = PHASES(
 		{ "first-save", "n1 crashes in its first write, and writes again", .play = crash_in_first_write,
-			.needs = EXACT_STEPS },
+			.needs = EXACT_STEPS | NEEDS_WRITE_CRASH },
 		{ "all", "all nodes restart twice while they are isolated",
 			.script = "write all 3; converge; read all; alone all; restart all; read all; write all 2; restart "
 				"all; read all; for 1000; heal; converge" },

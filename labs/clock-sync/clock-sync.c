@@ -242,9 +242,7 @@ static void crash_in_tick(struct play *p, lane_set nodes, int64_t n)
 {
 	int node = lane_first(nodes);
 	(void)n;
-	bool can_tear = play_watch_saves(p, nodes);
-	if (!can_tear)
-		play_skip(p, "the crash between two saves", "dlab cannot watch the node's files here");
+	bool can_tear = play_supports(p, EXACT_TIME, "the crash between two saves") && play_watch_saves(p, nodes);
 	tick(p, nodes, 5);
 	play_for(p, 30); /* the next tick advances the physical part, and resets the counter */
 	need_answer(p, play_ask(p, node, "{\"type\":\"tick\"}"));
@@ -478,7 +476,7 @@ static const struct test tests[] = {
 			{ "between-saves", "n1 crashes in the middle of saving a timestamp", .needs = EXACT_STEPS,
 				.script = "for 30; ahead n1; tear n1; behind n1; start n1; tick n1" },
 			{ "each-write", "n1 crashes after each change to its files", .play = crash_at_each_write,
-				.needs = EXACT_TIME }) },
+				.needs = NEEDS_WRITE_CRASH }) },
 	{ STORMS, .points = 5, CLUSTER(storm, 3), STORM_DAY, .swarm = { SWARM, .variants = variants } },
 	{ 0 },
 };

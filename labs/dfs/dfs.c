@@ -67,9 +67,7 @@ static void corrupt(struct play *p, int node)
 	play_kill(p, node);
 	for (struct dfs_version *v = dfs_versions(p); v; v = v->older) {
 		int found = v->commit ? damage(p, node, v, slice_of(v->data)) : 0;
-		if (found < 0)
-			play_unknown(p, "this test changes files in the data folders, which works on sim and proc only");
-		if (!found && v->commit && (dfs_pipeline(v) & ~v->corrupted & lane_bit(node)))
+		if (found <= 0 && v->commit && (dfs_pipeline(v) & ~v->corrupted & lane_bit(node)))
 			FAIL_OPS(p, OPS(v->write), .rule = "a replica is stored as plain text",
 				.expected = play_text(p, "a file in the data folder of %s contains the digits of %s",
 					play_node_name(p, node),
@@ -278,7 +276,8 @@ static void crash_after_write(struct play *p)
 	scene_start(p, dfs_pipeline(v));
 	for (int i = 0; i < DFS_COPIES; i++) {
 		const struct op *read = dfs_try_read(p, v->pipeline[i], v, dfs_pipeline(v));
-		if (read->code == ERROR_NO_KEY && !play_overwrite_stored(p, read->node, slice_of(v->data), slice_of(v->data)))
+		if (read->code == ERROR_NO_KEY && play_supports(p, NEEDS_DATA_FOLDERS, "the search for a block on disk") &&
+			!play_overwrite_stored(p, read->node, slice_of(v->data), slice_of(v->data)))
 			FAIL_OPS(p, OPS(v->write, read),
 				.rule = "durability: an acknowledged block survives a crash of its pipeline",
 				.expected = play_text(p, "%s has %s on disk", play_node_name(p, read->node), dfs_say(p, v)),
@@ -556,11 +555,9 @@ static int64_t stored_bytes(struct play *p)
 	return sum;
 }
 
-static bool is_measured(struct play *p, int64_t bytes)
+static bool is_measured(struct play *p)
 {
-	if (bytes < 0)
-		play_skip(p, "the limit on disk space", "dlab cannot read the data folders on this fabric");
-	return bytes >= 0;
+	return play_supports(p, NEEDS_DATA_FOLDERS, "the limit on disk space");
 }
 
 /* Three racks are impossible, but three nodes are not. */
@@ -578,7 +575,7 @@ static void play_parity(struct play *p)
 		dfs_need_racks(p, dfs_write_block(p, i % 2, i / 2, true, LARGE_DIGITS), DFS_COPIES);
 	need_listed_promptly(p, dfs_versions(p));
 	dfs_need_soon_for_all(p, dfs_is_served);
-	if (is_measured(p, before))
+	if (is_measured(p))
 		need_at_most(p, "bytes stored per digit written",
 			(double)(stored_bytes(p) - before) / (LARGE_BLOCKS * LARGE_DIGITS),
 			2.2, "", "does each node store only its own fragment, which is half as long as the block?");
@@ -644,7 +641,7 @@ static void play_parity_repair(struct play *p)
 	scene_restart(p, lane_bit(0));
 	dfs_need_repair(p);
 	dfs_need_soon_for_all(p, dfs_is_in_three_racks);
-	if (is_measured(p, before))
+	if (is_measured(p))
 		need_at_most(p, "bytes stored per digit of a repaired block",
 			(double)(play_storage_bytes(p, neighbour) - before) / (lost * LARGE_DIGITS), 0.75, "",
 			"does the new node store only the missing fragment, or the whole block?");
@@ -747,6 +744,7 @@ static const struct part meta = { .id = "meta", .title = "the metadata server" }
 #define THREE_RACKS RACKS("a", "b", "b", "c", "c")
 #define INTERLEAVED_RACKS RACKS("a2", "b", "a", "a2", "b") /* one name is a prefix of another */
 #define IN(group) .part = &(group), .needs = MAY_MISS, .limit_ms = LIMIT_MS
+#define CHECKSUM_ROW .part = &checksum, .needs = MAY_MISS | NEEDS_DATA_FOLDERS, .limit_ms = LIMIT_MS
 #define PLAY(group, function) IN(group), .play = (function)
 
 static const struct test_phase storm_phases[] = {
@@ -773,7 +771,7 @@ static const struct test tests[] = {
 		IN(meta),
 		.phases = PHASES(
 			{ "first-save", "n1 crashes at each file write of its first allocation",
-				.play = crash_in_first_allocation, .needs = EXACT_STEPS },
+				.play = crash_in_first_allocation, .needs = EXACT_STEPS | NEEDS_WRITE_CRASH },
 			{ "restarts", "n1 restarts after allocations and commits", .play = play_namespace },
 			{ "long-file", "a file has 140 blocks, and a commit is repeated", .play = write_long_file },
 			{ "two-saves", "n1 crashes while it saves a commit", .play = crash_between_saves, .needs = EXACT_STEPS }) },
@@ -787,7 +785,7 @@ static const struct test tests[] = {
 		IN(pipeline),
 		.phases = PHASES(
 			{ "first-save", "a data node crashes while it saves its first block", .play = crash_in_first_write,
-				.needs = EXACT_STEPS },
+				.needs = EXACT_STEPS | NEEDS_WRITE_CRASH },
 			{ "failed", "writes fail or stay uncommitted; data nodes restart", .play = play_pipeline_crash },
 			{ "acknowledged", "the whole pipeline crashes right after a write", .play = crash_after_write }) },
 	{ .id = "pipeline-garbage", .title = "malformed requests are harmless", .points = 4, TWO_RACKS, .part = &pipeline,
@@ -822,13 +820,13 @@ static const struct test tests[] = {
 				.play = need_lasting_deletion, .needs = EXACT_TIME },
 			{ "equal", "blocks and versions have equal data", .play = write_equal_data, .needs = EXACT_TIME }) },
 	{ .id = "checksum-read", .title = "a corrupt replica is not served", .points = 8, TWO_RACKS,
-		IN(checksum),
+		CHECKSUM_ROW,
 		.phases = PHASES(
 			{ "stopped", "two nodes of a block are damaged while they are down", .play = play_corrupt_read },
 			{ "running", "each node in turn is damaged while it runs",
 				.play = corrupt_each_node, .needs = EXACT_STEPS }) },
 	{ .id = "checksum-copy", .title = "a corrupt replica is not copied", .points = 5, TWO_RACKS,
-		PLAY(checksum, play_corrupt_copy) },
+		CHECKSUM_ROW, .play = play_corrupt_copy },
 	{ .id = "parity-read", .title = "fragments survive the loss of a rack", .points = 7, THREE_RACKS,
 		IN(parity),
 		.phases = PHASES(

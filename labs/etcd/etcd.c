@@ -62,7 +62,7 @@ static _Noreturn void fail_stability(struct play *p, struct finding f)
 {
 	need_etcd_safety(p);
 	if (!play_time_is_exact(p))
-		play_unknown(p, play_text(p, "%s. In real time a busy machine can cause that: run the test on sim", f.seen));
+		play_too_slow(p, play_text(p, "%s. In real time a busy machine can cause that: run the test on sim", f.seen));
 	fail_liveness(p, f);
 }
 

@@ -967,7 +967,8 @@ static void play_slow_adds(struct play *p)
 	add_slowly(p); /* an abandoned add must not keep later keys from expiring */
 	read_everywhere(p);
 	judge_table(p);
-	play_read_files(p, SERVER, need_true_report);
+	if (play_supports(p, NEEDS_DATA_FOLDERS, "the comparison of the reported table with the saved one"))
+		play_read_files(p, SERVER, need_true_report);
 }
 
 static const struct call calls[] = {
@@ -1046,7 +1047,8 @@ static const struct test tests[] = {
 			{ "twice", "n1 restarts twice in a row", .play = restart_twice },
 			{ "pending", "n1 restarts with 70 replies outstanding",
 				.play = play_pending_restart, .needs = EXACT_TIME },
-			{ "mid-save", "n1 crashes in the middle of a save", .play = play_interrupted_saves, .needs = EXACT_TIME },
+			{ "mid-save", "n1 crashes in the middle of a save", .play = play_interrupted_saves,
+				.needs = NEEDS_WRITE_CRASH },
 			{ "extremes", "n1 restarts after very large adds", .play = restart_after_extremes }) },
 	{ .id = "crash-steps", .title = "n1 crashes at every step of an add", .points = 5, .nodes = 3, .part = &lives,
 		DAY(.clients = 2, .rate = 20, .ms = 500000, .weather = EVERY_STEP) },

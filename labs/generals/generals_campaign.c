@@ -553,5 +553,5 @@ void campaigns_check(struct play *p, const struct campaign *all, size_t n)
 		if (has_exact_oral_orders(&judged[i]))
 			need_oral_rules(&judged[i]);
 	if (!count)
-		play_unknown(p, "loyal nodes missed the ends of their rounds, perhaps because the machine is busy; use sim");
+		play_too_slow(p, "loyal nodes missed the ends of their rounds, perhaps because the machine is busy; use sim");
 }

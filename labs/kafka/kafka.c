@@ -935,7 +935,7 @@ static const struct test tests[] = {
 	{ .id = "epoch-restart", .title = "brokers crash and restart", .points = 6, IN(epoch),
 		.phases = PHASES(
 			{ "first-save", "brokers crash at each file write, from an empty log", .play = crash_in_first_save,
-				.needs = EXACT_TIME },
+				.needs = NEEDS_WRITE_CRASH },
 			{ "all", "all crash after an acknowledgement; followers return", .play = restart_all },
 			{ "late-join", "a cas arrives 7 s after its leader has restarted",
 				.play = delay_join, .n = LEADER_RESTARTS, .needs = EXACT_TIME },

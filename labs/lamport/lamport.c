@@ -504,7 +504,7 @@ static const struct test tests[] = {
 		.phases = PHASES(
 			{ "crashes", "n2 crashes right after it has sent or received a note", .play = day_play },
 			{ "mid-save", "n2 crashes in the middle of saving its clock",
-				.play = play_interrupted_clock_saves, .needs = EXACT_TIME },
+				.play = play_interrupted_clock_saves, .needs = NEEDS_WRITE_CRASH },
 			{ "receive", "n2 crashes right after it has answered a receive", .play = play_restart_after_receive }) },
 	{ .id = "count-garbage", .title = "survives malformed messages", .points = 5, TALK(3), .day.garbage = true },
 	{ .id = "order", .title = "sorts events into a total order", .points = 15, .nodes = 5, .part = &order,

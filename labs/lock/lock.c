@@ -681,10 +681,7 @@ static void crash_between_saves(struct play *p)
 	static const char TORN[] = "the server crashed while it executed this request. Does it save the znodes, the "
 		"counter and the session's request number in one write?";
 	lock_monitor_stop(p); /* a poll could show a change that the crash takes back */
-	if (!play_watch_writes(p, lane_bit(N1))) {
-		play_skip(p, NULL, "the server's writes cannot be observed");
-		return;
-	}
+	play_watch_writes(p, lane_bit(N1));
 	struct op *op = interrupt_saves(p, "enqueue", N3, B);
 	struct znode z = op->status == OP_OK ? lock_await(p, op) : lock_enqueue(p, N3, B);
 	need_znode(p, &z, RULE_ENQUEUE, TORN);
@@ -802,7 +799,7 @@ static const struct test tests[] = {
 		{ "many", "the server restarts while two nodes queue for 70 locks", .play = lock_use_many,
 			.needs = EXACT_TIME },
 		{ "mid-save", "the server crashes in the middle of a save", .play = lock_interrupt_saves,
-			.needs = EXACT_TIME }) },
+			.needs = NEEDS_WRITE_CRASH }) },
 	{ STORMS, .points = 5, .part = &fence, .nodes = 3, FAULTY_CLOCKS,
 		.swarm = { .max_nodes = 5, .longest_ms = 4000 },
 		.day = { .clients = 3, .rate = 40, .ms = 1500, .answer_ms = 1000, .weather = "storm for 1500ms" },

@@ -1,5 +1,6 @@
 #include "lock_clients.h"
 
+#include "phase.h"
 #include "query.h"
 #include "scene.h"
 #include "swarm.h"
@@ -190,7 +191,7 @@ void need_znodes(struct play *p, const struct znode *z, size_t n, int rule, cons
 	if (n == 0)
 		return;
 	if (!play_time_is_exact(p) && play_elapsed_ms(p) > 500)
-		play_unknown(p,
+		play_too_slow(p,
 			"a znode is missing, but in real time a busy machine can expire a session: run the test on sim");
 	lock_fail_liveness(p, (struct finding){ .rule = "a znode lasts as long as its session",
 		.expected = play_text(p, "%s exists", say_znode(p, z)), .hint = hint,

@@ -181,10 +181,7 @@ static void play_acceptor_restart(struct play *p)
 /* The reply counts as unsent, so the acceptor may report its old vote or the new one, but no mixture of them. */
 static void tear_vote(struct play *p)
 {
-	if (!play_watch_saves(p, lane_bit(0))) {
-		play_skip(p, NULL, "file writes cannot be watched here");
-		return;
-	}
+	play_watch_saves(p, lane_bit(0));
 	need_granted(p, 7000, "plum");
 	bool voted = ask_acceptor(p, 0, 8000, "pear", REJECT_MS)->status == OP_OK;
 	scene_kill(p, lane_bit(0));
@@ -755,7 +752,7 @@ static const struct test tests[] = {
 		{ "replies", "n1 crashes after each promise and vote", .play = play_acceptor_restart },
 		{ "torn-write", "n1 crashes after the first file write of a vote", .needs = EXACT_STEPS,
 			.play = tear_vote },
-		{ "first-vote", "n2 crashes after each file write of its first vote", .needs = EXACT_TIME,
+		{ "first-vote", "n2 crashes after each file write of its first vote", .needs = NEEDS_WRITE_CRASH,
 			.play = crash_in_first_vote }) },
 
 	{ .id = "decree-one", .title = "all clients learn the same value", .points = 7, .nodes = 3,
@@ -799,7 +796,7 @@ static const struct test tests[] = {
 			.script = "comeback" },
 		{ "long-log", "a node misses 132 sessions, and all nodes restart", .needs = EXACT_TIME,
 			.script = "write; crowd leader" },
-		{ "overlap", "the one node that two majorities share has a fault", .needs = EXACT_TIME,
+		{ "overlap", "the one node that two majorities share has a fault", .needs = NEEDS_WRITE_CRASH,
 			.script = KV_PIVOTS }) },
 	{ .id = "failover-partition", .title = "partitions, retries and lost messages", .points = 8, .nodes = 5,
 		STORE(failover), .phases = PHASES(

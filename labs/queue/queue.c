@@ -606,7 +606,7 @@ static const struct test tests[] = {
 			{ "many", "140 subscriptions get a message before a crash",
 				.play = queue_play_many_subscriptions, .needs = EXACT_TIME },
 			{ "mid-save", "the broker crashes in the middle of a save",
-				.play = queue_play_interrupted_saves, .needs = EXACT_TIME }) },
+				.play = queue_play_interrupted_saves, .needs = NEEDS_WRITE_CRASH }) },
 	{ .id = "durable-garbage", .title = "malformed requests are harmless", .points = 4, BROKER(durable, DURABLE),
 		.day = { .garbage = true, .answered = 100 },
 		.phases = PHASES(

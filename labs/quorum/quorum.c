@@ -728,7 +728,7 @@ static const struct test tests[] = {
 			.weather = "300ms kill n1 for 200ms; 1s kill n2 for 200ms; 1700ms kill n3 for 200ms; 2400ms kill n1 for 200ms" },
 		.play = play_script, .phases = PHASES(
 		{ "first-save", "a coordinator crashes in its first put, and puts again", .play = quorum_crash_in_first_put,
-			.slot = AFTER_BEGIN, .needs = EXACT_TIME },
+			.slot = AFTER_BEGIN, .needs = NEEDS_WRITE_CRASH },
 		{ "quorum-crash", "both nodes that have acknowledged ten puts crash",
 			.script = "kill n3; new n1 10; kill n1 n2; start n2 n3; get 10; start n1", .slot = AFTER_BEGIN },
 		{ "load", "replicas crash in turn under load", .play = day_play },

@@ -809,8 +809,10 @@ static void need_bounded(struct play *p, lane_set set, int64_t n)
 	const struct weight *a = &w->early, *b = &w->late;
 	int64_t bound = a->bytes + a->bytes / 2 + STORAGE_SLACK;
 	(void)set, (void)n;
+	if (!play_supports(p, NEEDS_DATA_FOLDERS, "the limit on disk usage"))
+		return;
 	if (!a->bytes || !b->bytes) {
-		play_skip(p, "the limit on disk usage", "the data folders are empty or cannot be measured");
+		play_skip(p, "the limit on disk usage", "the data folders are empty");
 		return;
 	}
 	play_measure(p, "data folder", (double)b->bytes, "bytes", play_text(p, "<= %lld", (long long)bound));
@@ -990,7 +992,7 @@ static const struct test tests[] = {
 				"alone a; restart b; release c; for 20; write; loyal a 1" },
 		{ "last-write", "one of the two nodes with a new write restarts",
 			.script = "heal; read; 2 x (crash-leader; crash-follower)" },
-		{ "overlap", "the one node that two majorities share has a fault", .needs = EXACT_TIME,
+		{ "overlap", "the one node that two majorities share has a fault", .needs = NEEDS_WRITE_CRASH,
 			.script = KV_PIVOTS }) },
 
 	{ .id = "once", .title = "a retried operation runs once", .points = 12, .nodes = 3, WITH_SESSIONS(once),
@@ -1048,9 +1050,9 @@ static const struct test tests[] = {
 		{ "torn-write", "a leader crashes after the first file write of a compaction", .needs = EXACT_TIME,
 			.script = "for 500; a = leader; b = 1 of all-a; kill b; until-compacted a; remember; "
 				"tear-compaction a; kill all-ab; start b; write; repeat; read" },
-		{ "overlap", "the one node that two majorities share has a fault", .needs = EXACT_TIME,
+		{ "overlap", "the one node that two majorities share has a fault", .needs = NEEDS_WRITE_CRASH,
 			.script = "start all; remember; " KV_PIVOTS "; repeat; read" },
-		{ "next-entry", "a node crashes while it saves the entry after a snapshot", .needs = EXACT_TIME,
+		{ "next-entry", "a node crashes while it saves the entry after a snapshot", .needs = NEEDS_WRITE_CRASH,
 			.play = crash_after_snapshot }) },
 
 	{ .id = "everything", .title = "all faults combined, five nodes", .points = 6, .nodes = 5,
@@ -1079,7 +1081,8 @@ static const struct test tests[] = {
 			.play = deliver_late_replies },
 		{ "paused", "a paused leader gets reads before its overdue timers", .needs = EXACT_TIME,
 			.when = has_paused_leader, .script = "write; pause-leader leader" },
-		{ "overlap", "the one node that two majorities share has a fault", .needs = EXACT_TIME, .when = has_pivot,
+		{ "overlap", "the one node that two majorities share has a fault",
+			.needs = NEEDS_WRITE_CRASH, .when = has_pivot,
 			.script = "write; pivot leader" }) },
 	{ 0 },
 };

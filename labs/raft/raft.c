@@ -85,7 +85,7 @@ static const struct test_phase storm_phases[] = {
 		.when = changes_members },
 	{ "bare-majority", "a minority crashes, and the others must commit", .play = raft_bare_majority,
 		.when = ends_with_bare_majority },
-	{ "overlap", "the one node that two majorities share has a fault", .script = "pivot 1", .needs = EXACT_TIME,
+	{ "overlap", "the one node that two majorities share has a fault", .script = "pivot 1", .needs = NEEDS_WRITE_CRASH,
 		.when = ends_with_pivot },
 	{ 0 },
 };
@@ -225,7 +225,7 @@ static const struct test tests[] = {
 		{ "follower", "it continues with the other, restarted follower",
 			.script = "commit; applied; a = leader; b = 1 of all-a; c = 1 of all-ab; alone b; commit 2; for 100; "
 				"kill all-b; heal; start c; commit 2; start all; commit; caught-up" },
-		{ "overlap", "the one node that two majorities share has a fault", .needs = EXACT_TIME,
+		{ "overlap", "the one node that two majorities share has a fault", .needs = NEEDS_WRITE_CRASH,
 			.script = "pivot 3" }) },
 	{ .id = "persist-vote", .title = "a vote survives a crash", .points = 3, .nodes = 5, PART(persist),
 		.needs = NEEDS_BITE, .phases = PHASES(
@@ -237,7 +237,7 @@ static const struct test tests[] = {
 			.script = "commit; applied; held-vote; heal; commit; applied; held-vote 1; heal; commit; applied" },
 		{ "torn-write", "a new candidate crashes after its first file write", .needs = EXACT_TIME,
 			.script = "torn-vote" },
-		{ "torn-grant", "a voter crashes after each file write of its vote", .needs = EXACT_TIME,
+		{ "torn-grant", "a voter crashes after each file write of its vote", .needs = NEEDS_WRITE_CRASH,
 			.play = raft_crash_votes },
 		{ "known-term", "a node refuses one candidate, votes for the next, and restarts", .needs = EXACT_TIME,
 			.play = raft_vote_in_known_term },
@@ -323,9 +323,9 @@ static const struct test tests[] = {
 			.script = "a = leader; b = 1 of all-a; alone b; commit 15; heal; torn-install b; caught-up; "
 				"a = leader; alone a; 25 x (propose a); commit 15; heal; torn-install a; commit; caught-up; "
 				"restart a" },
-		{ "every-write", "a node crashes after each file write of an installation", .needs = EXACT_TIME,
+		{ "every-write", "a node crashes after each file write of an installation", .needs = NEEDS_WRITE_CRASH,
 			.script = "commit; caught-up", .play = raft_crash_installations },
-		{ "next-entry", "it crashes while it saves the entry after a snapshot", .needs = EXACT_TIME,
+		{ "next-entry", "it crashes while it saves the entry after a snapshot", .needs = NEEDS_WRITE_CRASH,
 			.play = raft_crash_after_snapshot }) },
 	{ .id = "snap-install-lossy-crash", .title = "snapshots with crashes and loss", .points = 2, .nodes = 5, PART(snap),
 		.network = LOSSY, .config = FOLD(10), .phases = PHASES(
@@ -359,7 +359,7 @@ static const struct test tests[] = {
 				"for 200; 3 x (commit); mute b; commit; for 200; alone c; commit; heal; for 200)" },
 		{ "torn-write", "leaders crash after the first file write of a compaction", .needs = EXACT_TIME,
 			.script = "torn-snapshots 8" },
-		{ "overlap", "the one node that two majorities share has a fault", .needs = EXACT_TIME,
+		{ "overlap", "the one node that two majorities share has a fault", .needs = NEEDS_WRITE_CRASH,
 			.script = "pivot 6" },
 		{ "old-messages", "a restarted follower gets entries that it has compacted", .needs = EXACT_TIME,
 			.script = "old-messages 6; old-messages 7" }) },

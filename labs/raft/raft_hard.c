@@ -111,6 +111,7 @@ void raft_bytes(struct play *p, lane_set set, int64_t n)
 void raft_storage(struct play *p, lane_set set, int64_t n)
 {
 	int64_t most = 0;
+	bool is_measured = play_supports(p, NEEDS_DATA_FOLDERS, "the limit on disk usage");
 	(void)set, (void)n;
 	for (int i = 1; i <= BATCHES; i++) {
 		int worst = 0;
@@ -127,9 +128,7 @@ void raft_storage(struct play *p, lane_set set, int64_t n)
 				.nodes = lane_bit(worst),
 				.claims = { CLAIM_NEVER(worst, play_text(p, "stores %lld bytes", (long long)most)) });
 	}
-	if (play_storage_bytes(p, 0) < 0)
-		play_skip(p, "the limit on stored data", "the data folders cannot be measured");
-	else
+	if (is_measured)
 		play_measure(p, "largest data folder", (double)most / 1000, "kB",
 			play_text(p, "<= %.0f kB", STORAGE_MAX / 1000.0));
 }
@@ -369,10 +368,7 @@ void raft_torn_vote(struct play *p, lane_set set, int64_t lost_ms)
 {
 	struct raft_world *w = raft_world(p);
 	set = scene_all(p) & ~lane_bit(raft_need_leader(p));
-	if (!play_watch_saves(p, set)) {
-		play_skip(p, NULL, RAFT_CANNOT_TEAR);
-		return;
-	}
+	play_watch_saves(p, set);
 	scene_alone(p, scene_all(p) & ~set);
 	w->doomed = play_is_partial(p) ? 0 : set;
 	if (!play_sometimes(p, play_until(p, somebody_dies, NULL, VOTE_MS), "a node crashes as it becomes a candidate")) {

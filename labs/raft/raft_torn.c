@@ -91,7 +91,7 @@ void raft_crash_installations(struct play *p)
 {
 	enum { WRITES_MOST = 6 };
 	int nth = 1;
-	while (nth <= WRITES_MOST && write_crash_is_supported(p) && crash_in_installation(p, nth))
+	while (nth <= WRITES_MOST && crash_in_installation(p, nth))
 		nth++;
 }
 
@@ -219,7 +219,7 @@ static bool crash_in_vote(struct play *p, int nth)
 void raft_crash_votes(struct play *p)
 {
 	enum { WRITES_MOST = 4 };
-	bool has_more_writes = write_crash_is_supported(p);
+	bool has_more_writes = true;
 	for (int nth = 1; nth <= WRITES_MOST && has_more_writes; nth++) {
 		play_calm(p);
 		raft_need_commits(p, 1, 0);

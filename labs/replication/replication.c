@@ -90,7 +90,7 @@ static const struct test tests[] = {
 	{ .id = "async-restart", .title = "the leader and the followers restart", .points = 6, IN(async, "async", 3),
 		.play = repl_play_script, .phases = PHASES(
 		{ "first-save", "the leader crashes in its first write, and writes again", .play = repl_crash_in_first_write,
-			.needs = EXACT_TIME },
+			.needs = NEEDS_WRITE_CRASH },
 		{ "restarts", "the leader and the followers crash between writes",
 			.script = "write n1 4; converge; kill n2; write n1 4; kill n1; start n1 n2; converge; write n1 2; "
 				"converge; kill n1 n3; start n3; unchanged n3; start n1; write n1 3; converge" }) },

@@ -537,7 +537,7 @@ static const struct test tests[] = {
 		{ "repeat", "every trip is undone, and its first request arrives again", .play = service_repeat_all }) },
 	{ .id = "service-restart", .title = "a service crashes", .points = 5, IN(service), .phases = PHASES(
 		{ "first-save", "a service crashes at each file write of its first sale", .play = service_crash_in_first_sale,
-			.needs = EXACT_STEPS },
+			.needs = EXACT_STEPS | NEEDS_WRITE_CRASH },
 		{ "crashes", "the service crashes after each change, or between two saves", .play = play_restart },
 		{ "many", "the service restarts after 270 further trips", .play = service_add_many_trips,
 			.needs = EXACT_TIME },
@@ -559,7 +559,7 @@ static const struct test tests[] = {
 	{ .id = "outbox-crash", .title = "n1 crashes at each step of a saga", .points = 12,
 		SCRIPT(outbox), .phases = PHASES(
 		{ "first-save", "n1 crashes at each file write of its first trip", .play = crash_in_first_booking,
-			.needs = EXACT_STEPS },
+			.needs = EXACT_STEPS | NEEDS_WRITE_CRASH },
 		{ "each-step", "n1 crashes after each step, and loses messages in flight", .play = play_saga_crashes },
 		{ "accepting", "n1 crashes between two saves while it accepts a trip", .play = crash_while_accepting,
 			.n = SAGA, .needs = EXACT_STEPS },

@@ -3,6 +3,7 @@
 #include "scheduler_expiry.h"
 
 #include "kit.h"
+#include "phase.h"
 #include "scheduler_client.h"
 
 #define EXPIRY_MS 2000
@@ -23,7 +24,7 @@ static void expire_silent_machines(struct play *p, const struct liveness *l)
 		if (y->expired >> m & 1 || silence_ms < EXPIRY_MS - TOLERANCE_MS)
 			continue;
 		if (silence_ms < EXPIRY_MS + TOLERANCE_MS)
-			play_unknown(p, "the run is too slow to tell whether a machine has expired");
+			play_too_slow(p, "the run is too slow to tell whether a machine has expired");
 		play_note(p, "m%d has expired", m + 1);
 		yarn_expire(y, m);
 		y->suspect = play_text(p, "m%d expired. Are its running tasks pending again, and do only the tasks count that "

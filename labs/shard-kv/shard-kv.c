@@ -230,9 +230,9 @@ static const struct test tests[] = {
 				"tear-compaction a 25; kill g1-ab; start b; write; repeat g1; read" },
 		{ "replayed", "a restarted group gets a finished handoff's messages", .needs = EXACT_TIME,
 			.script = "start all; join 2; move 1; settle; write; replay-handoff" },
-		{ "overlap", "the one node that two majorities share has a fault", .needs = EXACT_TIME,
+		{ "overlap", "the one node that two majorities share has a fault", .needs = NEEDS_WRITE_CRASH,
 			.script = "pivot" },
-		{ "next-entry", "a node crashes while it saves the entry after a snapshot", .needs = EXACT_TIME,
+		{ "next-entry", "a node crashes while it saves the entry after a snapshot", .needs = NEEDS_WRITE_CRASH,
 			.script = "crash-after-snapshot" }) },
 
 	{ STORMS, .points = 7, STORM_OF(9, "join 2; "), .swarm.variants = storm_variants },

@@ -136,7 +136,7 @@ static const struct test tests[] = {
 				"2900ms kill n5 for 300ms" },
 		.phases = PHASES(
 		{ "first-save", "n5 crashes at each file write of a join, at first empty", .play = shard_crash_in_first_join,
-			.slot = AFTER_BEGIN, .needs = EXACT_TIME },
+			.slot = AFTER_BEGIN, .needs = NEEDS_WRITE_CRASH },
 		{ "resend", "senders crash before their transfers are acknowledged", .play = shard_hand_over_twice,
 			.slot = AFTER_BEGIN },
 		{ "load", "nodes crash for 300 ms during joins and leaves", .play = day_play },

@@ -914,7 +914,7 @@ static const struct test tests[] = {
 	{ .id = "mvcc-restart", .title = "a shard crashes", .points = 5, ORACLE(mvcc),
 		.limit_ms = 300000, .phases = PHASES(
 		{ "first-save", "the shard crashes at each file write of its first prewrite",
-			.play = shard_crash_in_first_prewrite, .needs = EXACT_STEPS },
+			.play = shard_crash_in_first_prewrite, .needs = EXACT_STEPS | NEEDS_WRITE_CRASH },
 		{ "each-change", "the shard crashes after each change, or between two saves",
 			.play = shard_crash_at_each_change },
 		{ "requests", "the shard crashes among random requests", .play = play_restart },

@@ -592,7 +592,7 @@ static const struct test tests[] = {
 	{ .id = "barrier-restore", .title = "all nodes crash and restore", .points = 9, IN(barrier, 3),
 		.phases = PHASES(
 			{ "first-save", "n1 crashes at each file write of its first checkpoint",
-				.play = crash_in_first_checkpoint, .needs = EXACT_STEPS },
+				.play = crash_in_first_checkpoint, .needs = EXACT_STEPS | NEEDS_WRITE_CRASH },
 			{ "older", "all nodes crash, and restore an older checkpoint", .play = play_restore },
 			{ "source", "a source crashes right after its barrier", .play = crash_source },
 			{ "incomplete", "20 checkpoints in a row never complete", .play = abandon_checkpoints }) },

@@ -623,7 +623,7 @@ static const struct test tests[] = {
 	{ .id = "recover-participant", .title = "a participant crashes at each step", .points = 13,
 		SCRIPT(recover), .phases = PHASES(
 		{ "first-save", "a participant crashes at each write of its first transfer",
-			.play = bank_crash_in_first_transfer, .n = 1, .needs = EXACT_STEPS },
+			.play = bank_crash_in_first_transfer, .n = 1, .needs = EXACT_STEPS | NEEDS_WRITE_CRASH },
 		{ "each-step", "a participant crashes, and restarts while n1 is down",
 			.script = A_RECOVERS("prepare", "a") A_RECOVERS("prepare", "c") A_RECOVERS("precommit", "a")
 				A_RECOVERS("precommit", "c") A_RECOVERS("decide", "a") },

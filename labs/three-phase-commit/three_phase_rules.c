@@ -106,7 +106,7 @@ static void note_delay(struct three_phase *x, struct play *p, int64_t since_ns, 
 static void excuse_if_late(const struct three_phase *x, struct play *p)
 {
 	if (x->late)
-		play_unknown(p,
+		play_too_slow(p,
 			"a node was slower than three-phase commit tolerates. Use --fabric sim, or a less busy machine");
 }
 

@@ -206,7 +206,7 @@ static const struct test tests[] = {
 	{ .id = "participant", .title = "a participant crashes at each step", .points = 20, BANK(participant),
 		KILL = "kill n? for 3s at every step of transfer", .phases = PHASES(
 		{ "first-save", "a participant crashes at each write of its first transfer",
-			.play = bank_crash_in_first_transfer, .n = 1, .needs = EXACT_TIME },
+			.play = bank_crash_in_first_transfer, .n = 1, .needs = NEEDS_WRITE_CRASH },
 		{ "old-messages", "old messages arrive again after the participants restart",
 			.play = repeat_old_messages, .n = RESTART_PARTICIPANTS, .needs = EXACT_TIME },
 		{ "outage", "a participant is down for a minute after its vote", .play = outlast_retries,
@@ -219,7 +219,7 @@ static const struct test tests[] = {
 	{ .id = "coordinator-back", .title = "the coordinator crashes at each step", .points = 15, BANK(coordinator),
 		KILL = "kill n1 for 300ms at every step of transfer", .phases = PHASES(
 		{ "first-save", "n1 crashes at each write of its first transfer", .play = bank_crash_in_first_transfer,
-			.needs = EXACT_TIME },
+			.needs = NEEDS_WRITE_CRASH },
 		{ "idle", "n1 restarts during a transfer, and gets no new request", .play = recover_while_idle,
 			.needs = EXACT_TIME },
 		{ "locked", "a restarted n1 needs an account that is in doubt", .play = ask_too_soon,

@@ -284,7 +284,7 @@ static const struct test tests[] = {
 			{ "many-restarts", "n1 restarts until it has had 260 incarnations",
 				.play = play_many_restarts, .needs = EXACT_TIME },
 			{ "mid-save", "n1 crashes in the middle of a save",
-				.play = play_interrupted_saves, .needs = EXACT_TIME }) },
+				.play = play_interrupted_saves, .needs = NEEDS_WRITE_CRASH }) },
 	/* Who takes a life's number from the clock passes above, and fails here. */
 	{ .id = "clock-back", .title = "the clock jumps back at each restart", .points = 10, LIVES(clock, 300, KILLS),
 		.rough_clock = true,

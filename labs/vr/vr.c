@@ -339,9 +339,7 @@ static void need_small_disk(struct play *p, lane_set set, int64_t n)
 	(void)set, (void)n;
 	for (int node = 0; node < play_nodes(p); node++)
 		most = play_storage_bytes(p, node) > most ? play_storage_bytes(p, node) : most;
-	if (most < 0)
-		play_skip(p, "the limit on stored data", "the data folders cannot be measured");
-	else
+	if (play_supports(p, NEEDS_DATA_FOLDERS, "the limit on stored data"))
 		need_at_most(p, "data on a replica's disk", (double)most, DISK_BYTES, "bytes",
 			"VR keeps its log in memory, and recovers it from the other replicas. Save only that the node has run");
 }

@@ -515,9 +515,9 @@ static const struct test tests[] = {
 		{ "torn-twice", "one follower crashes in two synchronizations in a row", .needs = EXACT_STEPS,
 			.script = "write; a = leader; b = 1 of all-a; "
 				"2 x (write; delivered; kill b; write; restart all-b; read; tear b; write; delivered)" },
-		{ "overlap", "the one node that two quorums share has a fault", .needs = EXACT_TIME,
+		{ "overlap", "the one node that two quorums share has a fault", .needs = NEEDS_WRITE_CRASH,
 			.script = KV_PIVOTS },
-		{ "first-proposal", "a follower crashes while it saves an epoch's first proposal", .needs = EXACT_TIME,
+		{ "first-proposal", "a follower crashes while it saves an epoch's first proposal", .needs = NEEDS_WRITE_CRASH,
 			.play = zab_crash_in_first_proposal }) },
 
 	{ .id = "observer-quorum", .title = "observers are in no quorum", .points = 8, TWO_OBSERVERS,

@@ -11,8 +11,15 @@
 
 #include "lab.h"
 
-/* What a phase or a check needs: play_time_is_exact, play_steps_are_exact, play_order_is_exact. */
-enum { EXACT_TIME = 1, EXACT_STEPS = 2, EXACT_ORDER = 4 };
+/* What a test, a phase or a check needs. A test's `needs` shares its bits with NEEDS_BITE and the others in lab.h. */
+enum {
+	EXACT_TIME = 1,           /* play_time_is_exact */
+	EXACT_STEPS = 2,          /* play_steps_are_exact; not for a whole test */
+	EXACT_ORDER = 64,         /* play_order_is_exact */
+	NEEDS_WRITE_CRASH = 128,  /* a crash right after a file write (write_crash.h); implies EXACT_TIME */
+	NEEDS_DISK_MODEL = 256,   /* power loss and bit flips; implies EXACT_TIME */
+	NEEDS_DATA_FOLDERS = 512, /* the grader reads or changes the nodes' files (stored_data.h) */
+};
 
 /* The workload (day_play) is a phase too. Others can run inside it, to share its setup or its checks. */
 enum phase_slot {
@@ -46,6 +53,8 @@ int64_t play_phase_number(const struct play *);
 void play_skip(struct play *, const char *what, const char *why);
 /* True if the run has what `needs` names. Otherwise it calls play_skip with the reason. */
 bool play_supports(struct play *, unsigned needs, const char *what);
+/* Ends a real-time run whose timing allows no verdict. Unlike play_unknown, this gives no score instead of 0. */
+_Noreturn void play_too_slow(struct play *, const char *why);
 
 /* Waits for `ms`, to outlast any limit on retries. In real time it waits only `real_time_ms`, and reports that. */
 enum { LONG_OUTAGE_MS = 65000 };
@@ -53,6 +62,8 @@ void play_long_outage(struct play *, int64_t ms, int64_t real_time_ms);
 
 /* --- for the engine --- */
 
+/* Ends the run without a verdict or a score. */
+_Noreturn void play_cannot_run(struct play *, const char *why);
 /* The test has its own code or script, and is not only a workload. */
 bool test_is_scripted(const struct test *);
 void phases_play_slot(struct play *, enum phase_slot);

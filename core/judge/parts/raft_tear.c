@@ -8,13 +8,7 @@
 
 bool raft_can_tear(struct play *p)
 {
-	static const char what[] = "the crash between two file writes";
-	if (!play_supports(p, EXACT_TIME, what))
-		return false;
-	bool watches = play_watch_saves(p, scene_all(p));
-	if (!watches)
-		play_skip(p, what, RAFT_CANNOT_TEAR);
-	return watches;
+	return play_supports(p, EXACT_TIME, "the crash between two file writes") && play_watch_saves(p, scene_all(p));
 }
 
 void raft_tear(struct raft *r, struct play *p, int node)

@@ -9,14 +9,7 @@
 
 bool write_crash_is_supported(struct play *p)
 {
-	static const char what[] = "crashes after a file write";
-	struct err why;
-	if (!play_supports(p, EXACT_TIME, what))
-		return false;
-	bool possible = fabric_check_fault(p->ops, &p->cluster, FAULT_WRITECRASH, &why) == 0;
-	if (!possible)
-		play_skip(p, what, "file writes cannot be watched here");
-	return possible;
+	return play_supports(p, NEEDS_WRITE_CRASH, "crashes after a file write");
 }
 
 bool write_crash_arm(struct play *p, int node, int nth)

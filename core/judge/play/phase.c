@@ -80,23 +80,10 @@ void play_skip(struct play *p, const char *what, const char *why)
 	json_decref(one);
 }
 
-static const char *why_unsupported(const struct play *p, unsigned needs)
+_Noreturn void play_too_slow(struct play *p, const char *why)
 {
-	if ((needs & (EXACT_TIME | EXACT_STEPS)) && !play_time_is_exact(p))
-		return "this fabric runs in real time";
-	if ((needs & EXACT_STEPS) && !play_steps_are_exact(p))
-		return "the node does not run in lockstep";
-	if ((needs & EXACT_ORDER) && !play_order_is_exact(p))
-		return "dlab does not deliver the messages on this fabric";
-	return NULL;
-}
-
-bool play_supports(struct play *p, unsigned needs, const char *what)
-{
-	const char *why = why_unsupported(p, needs);
-	if (why)
-		play_skip(p, what, why);
-	return !why;
+	p->result->timed_out = !play_time_is_exact(p);
+	play_unknown(p, why);
 }
 
 void play_long_outage(struct play *p, int64_t ms, int64_t real_time_ms)

@@ -23,6 +23,7 @@
 #include "machine_trouble.h"
 #include "missing_node.h"
 #include "phase.h"
+#include "phase_log.h"
 #include "profile.h"
 #include "stored_data.h"
 #include "suspects.h"
@@ -272,6 +273,13 @@ _Noreturn void (play_fail)(struct play *p, const struct finding *given)
 _Noreturn void play_unknown(struct play *p, const char *why)
 {
 	set_verdict(p, VERDICT_UNKNOWN, &(struct finding){ .rule = "the checker could not decide", .seen = why,
+		.property = PROPERTY_PROTOCOL });
+	over(p);
+}
+
+_Noreturn void play_cannot_run(struct play *p, const char *why)
+{
+	set_verdict(p, VERDICT_UNKNOWN, &(struct finding){ .rule = TEST_CANNOT_RUN, .seen = why,
 		.property = PROPERTY_PROTOCOL });
 	over(p);
 }

@@ -26,6 +26,7 @@
 #include "machine_trouble.h"
 #include "measure_names.h"
 #include "missing_node.h"
+#include "needs.h"
 #include "node_steps.h"
 #include "phase.h"
 #include "phase_log.h"
@@ -344,7 +345,7 @@ static void set_up(struct play *p, const struct run_spec *spec, struct result *r
 		p->cluster.init_limit_ns = server_node_init_limit_ns(spec->argv);
 		p->cluster.turns = NULL; /* another thread order elects other leaders, so a pass would be no sign of a race */
 	}
-	if (test_needs_disks(p->test) && fabric_check_disks(p->ops, &p->err) == 0) {
+	if (test_needs_disks(p->test) && !(needs_missing_on(p->ops) & NEEDS_DISK_MODEL)) {
 		p->cluster.has_disks = true;
 		p->cluster.manner = &p->manner; /* other tests of this command still run in lockstep */
 		p->manner = MANNER_OWN_TIME;
@@ -442,6 +443,7 @@ static void play_all(struct play *p)
 	const char *mistake = test_row_mistake(p->test);
 	if (mistake)
 		play_unknown(p, play_text(p, "invalid lab test \"%s\": %s", p->test->id, mistake));
+	needs_check_test(p);
 	machine_faults_check(p);
 	if (p->test->etcd)
 		etcd_service_begin(p);
@@ -466,6 +468,7 @@ static void play_all(struct play *p)
 	status_line_activity("checking the run");
 	if (p->unjudged)
 		return;
+	needs_check_phases(p);
 	test_row_report_unreached(p);
 	if (p->test->check)
 		PROFILED(PROFILE_CHECKERS, p->test->check(p));

@@ -73,8 +73,8 @@ const char *test_row_mistake(const struct test *t)
 {
 	struct phase_summary phases = summarize(t->phases);
 	bool is_workload = t->play ? t->play == day_play : !t->phases;
-	if (t->needs & (EXACT_TIME | EXACT_STEPS))
-		return "EXACT_TIME and EXACT_STEPS belong in the .needs of a phase";
+	if (t->needs & EXACT_STEPS) /* a node with threads could never be graded */
+		return "EXACT_STEPS belongs in the .needs of a phase";
 	if ((t->needs & NEEDS_BITE) && (t->needs & MAY_MISS))
 		return "MAY_MISS cancels NEEDS_BITE";
 	if (phases.empty)

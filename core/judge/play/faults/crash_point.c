@@ -1,5 +1,6 @@
 #include "crash_point.h"
 
+#include "phase.h"
 #include "play.h"
 
 enum { SYNC_NS = 500000, EVEN_POINTS = 32, DOUBLINGS_MAX = 16 };
@@ -21,8 +22,7 @@ bool play_to_crash_point(struct play *p, const struct op *op, int point)
 
 bool play_crash_after_write(struct play *p, int node, int nth)
 {
-	struct err unsupported;
-	if (fabric_check_fault(p->ops, &p->cluster, FAULT_WRITECRASH, &unsupported) != 0)
+	if (!play_supports(p, NEEDS_WRITE_CRASH, "crashes after a file write"))
 		return false;
 	struct fault crash = { .kind = FAULT_WRITECRASH, .from = lane_bit(node), .number = (uint32_t)nth };
 	play_strike(p, &crash, nth > 0);

@@ -14,12 +14,20 @@ static bool names_disk_fault(const char *text)
 	return text && (strstr(text, "powerloss ") || strstr(text, "corrupt "));
 }
 
-bool test_needs_disks(const struct test *t)
+bool test_has_disk_faults(const struct test *t)
 {
 	for (const struct test_phase *phase = t->phases; phase && phase->id; phase++)
-		if (names_disk_fault(phase->script))
+		if (names_disk_fault(phase->script) && !(phase->needs & NEEDS_DISK_MODEL))
 			return true;
 	return t->disk || names_disk_fault(t->day.weather) || names_disk_fault(t->script);
+}
+
+bool test_needs_disks(const struct test *t)
+{
+	unsigned needs = t->needs;
+	for (const struct test_phase *phase = t->phases; phase && phase->id; phase++)
+		needs |= phase->needs;
+	return (needs & NEEDS_DISK_MODEL) || test_has_disk_faults(t);
 }
 
 static bool has_clock_faults(const struct test *t)
@@ -30,9 +38,8 @@ static bool has_clock_faults(const struct test *t)
 void machine_faults_check(struct play *p)
 {
 	struct err e;
-	if ((test_needs_disks(p->test) && fabric_check_disks(p->ops, &e) != 0) ||
-		(has_clock_faults(p->test) && fabric_check_fault(p->ops, &p->cluster, FAULT_SKEW, &e) != 0))
-		play_unknown(p, play_text(p, "%s", e.text));
+	if (has_clock_faults(p->test) && fabric_check_fault(p->ops, &p->cluster, FAULT_SKEW, &e) != 0)
+		play_cannot_run(p, play_text(p, "%s", e.text));
 	if (p->test->clocks.drift_percent * PPM / 100 > DRIFT_MAX_PPM)
 		play_unknown(p, "the test's clock drift is above the limit of 50%");
 }

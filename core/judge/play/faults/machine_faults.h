@@ -6,6 +6,8 @@
 
 /* True if the test sets `disk`, or its schedule or script names a disk fault. */
 bool test_needs_disks(const struct test *);
+/* It has disk faults outside the phases that declare NEEDS_DISK_MODEL, and so cannot run without them. */
+bool test_has_disk_faults(const struct test *);
 /* Before the nodes start. Leaves the verdict open if the fabric cannot inject what the test needs. */
 void machine_faults_check(struct play *);
 /* Starts the random clock faults, if the test has any. */

@@ -8,6 +8,7 @@
 #include "machine_faults.h"
 #include "machine_trouble.h"
 #include "missing_node.h"
+#include "phase.h"
 #include "play.h"
 #include "storm.h"
 #include "storm_clock.h"
@@ -43,7 +44,7 @@ void play_fault_quietly(struct play *p, const struct fault *f)
 	if (f->kind == FAULT_KILL && (p->test->disk & POWER_LOSS))
 		f = &power_loss;
 	if (fault_check_supported(p->ops, &p->cluster, f, &p->err) != 0)
-		play_unknown(p, play_text(p, "%s", p->err.text));
+		play_cannot_run(p, play_text(p, "%s", p->err.text));
 	trace_fault(p, f);
 	note_asked(p, f);
 	clock_faults_note(p, f);

@@ -3,6 +3,7 @@
 #include "canon.h"
 #include "follow_up.h"
 #include "lab_terms.h"
+#include "phase.h"
 #include "play.h"
 #include "server_node.h"
 #include "storm_clock.h"
@@ -304,7 +305,7 @@ static void start_server_faults(struct play *p, struct storm *s, int64_t ms, lan
 		((s->faults & SWARM_DELAY) && play_time_is_exact(p) ? NEMESIS_LATENCY : 0u) |
 		(mortals(p) ? NEMESIS_KILL_ROLE | NEMESIS_KILL : 0u);
 	if (!kinds)
-		play_unknown(p, "the storm excludes every fault that this fabric can inject into servers");
+		play_cannot_run(p, "the storm excludes every fault that this fabric can inject into servers");
 	play_nemesis(p, &(struct nemesis){ .every_ms = SERVER_GAP_MS, .hold_ms = SERVER_FAULT_MS, .duration_ms = ms,
 		.role = reported_leader, .kinds = kinds, .spare = spare });
 }
