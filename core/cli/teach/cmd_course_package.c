@@ -8,6 +8,7 @@
 #include "demo_recordings.h"
 #include "files.h"
 #include "lab_search.h"
+#include "missing_tests.h"
 #include "own_lab_package.h"
 #include "own_lab_trial.h"
 #include "package.h"
@@ -171,6 +172,7 @@ int cmd_course_package(const struct command *command, const char *folder, const 
 	int status = check_course(&p, o->rubric, &e) == 0 ? EXIT_PASSED : cmd_usage(command, "%s", e.text);
 	if (status == EXIT_PASSED) {
 		p.seeds = arena_printf(&p.course->arena, "%lld", (long long)seeds);
+		missing_tests_of_course_package(p.course);
 		printf("Packing %zu assignment%s, and recording the demos.\n", p.course->n, p.course->n == 1 ? "" : "s");
 		fflush(stdout);
 		status = write_packages(&p, &e) == 0 ? EXIT_PASSED : cmd_world(&e);

@@ -8,6 +8,7 @@
 #include "cmd_grade_session.h"
 #include "files.h"
 #include "identity.h"
+#include "missing_tests.h"
 #include "package.h"
 
 /* A value that was pasted, or read from a file, often ends in a line break. */
@@ -46,8 +47,10 @@ static int package(struct grade_session *s)
 		.rubric = s->rubric, .seeds = arena_printf(&s->class.arena, "%lld", (long long)s->o.seeds) };
 	char *path = package_write(s->o.package, &settings, s->o.out, &e);
 	int status = path ? EXIT_PASSED : cmd_world(&e);
-	if (path)
+	if (path) {
+		missing_tests_of_package(s->o.labs);
 		printf("%s\n", path);
+	}
 	free(labs);
 	free(path);
 	return status;

@@ -27,6 +27,7 @@
 #include "ledger_merge.h"
 #include "ledger_migrate.h"
 #include "ledger_replay.h"
+#include "missing_tests.h"
 #include "moodle_feedback.h"
 #include "parts.h"
 #include "push.h"
@@ -395,6 +396,8 @@ static int grade_class(struct grade_session *s, struct err *e)
 	if ((here && choose_box(g, e) != 0) || (o->course && grade_check_secrecy(o->course, g, e) != 0) ||
 	    grade_restrict_labs(o->course, e) != 0)
 		return -1;
+	if (!o->slurm)
+		missing_tests_of_grading(g);
 	int rc = atomically(s, register_class, e);
 	if (rc != 0)
 		return rc;

@@ -15,6 +15,7 @@
 #include "starter_kit.h"
 #include "stranger.h"
 #include "toolchain_probe.h"
+#include "unreliable_results.h"
 
 /* --- unpacking --- */
 
@@ -72,6 +73,19 @@ static int add_notes(const struct lab_job *job, enum note_kind kind, const struc
 	return rc;
 }
 
+static bool has_unreliable_results(const struct lab_job *job, struct arena *a)
+{
+	struct err ignored; /* the next use of the gradebook reports it */
+	struct grade *grades;
+	int n = gradebook_list(job->book, job->who, a, &grades, &ignored);
+	json_t *rows = gradebook_select(job->book, "SELECT build FROM attempts WHERE who = ?1 AND lab = ?2",
+		SQL_TEXTS(job->who, job->lab->id), &ignored);
+	bool unreliable = results_are_unreliable(grades, n, job->lab->id, json_text(json_array_get(rows, 0), "build"),
+		json_get(job->grading->rubric, "regrades"));
+	json_decref(rows);
+	return unreliable;
+}
+
 static int drop_stale_results(const struct lab_job *job, struct intake *in, struct err *e)
 {
 	const struct grading *g = job->grading;
@@ -80,12 +94,14 @@ static int drop_stale_results(const struct lab_job *job, struct intake *in, stru
 	const char *before = gradebook_digest(job->book, job->who, name, &in->arena, e);
 	if (!before)
 		return -1;
-	bool same = strcmp(before, now) == 0;
-	if (same && (!gradebook_has_other_build(job->book, job->who, name) || lab_tests_complete(job)))
+	bool same = strcmp(before, now) == 0, unreliable = same && has_unreliable_results(job, &in->arena);
+	if (same && !unreliable && (!gradebook_has_other_build(job->book, job->who, name) || lab_tests_complete(job)))
 		return 0; /* one build runs all tests of an attempt */
 	if (g->files.replace_replays(g->rubric, g->folder, NULL, job->who, name, e) != 0 ||
 	    gradebook_restart(job->book, job->who, name, now, e) != 0)
 		return -1;
+	if (unreliable)
+		return add_note(job, NOTE_STATUS, "graded again, because the machine may have cost it points", e);
 	return !*before || same ? 0 : add_note(job, NOTE_STATUS, strcmp(before, DIGEST_UNKNOWN) == 0 ?
 		"graded again, because dlab 0.2.0 did not record which files it graded" :
 		strncmp(before, files, strlen(files)) == 0 ? "graded again, because the course's tests changed" :

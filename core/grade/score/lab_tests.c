@@ -17,11 +17,13 @@
 #include "phase_log.h"
 #include "private_paths.h"
 #include "registry.h"
+#include "rubric.h"
 #include "scenario_grading.h"
 #include "scenario_test.h"
 #include "situation.h"
 #include "start_report.h"
 #include "storm_count.h"
+#include "unreliable_results.h"
 
 enum {
 	START_FAILURES_MAX = 2, /* in a row; one may be the machine's fault */
@@ -112,6 +114,19 @@ static uint64_t seed_of(const struct grading *g, const struct lab *lab, const st
 	return rng_derive(g->seed, purpose) >> 12; /* a number that JSON holds exactly */
 }
 
+/* A node that runs as a separate user can signal its test for a moment (user_seize). That must not stall the class. */
+static int await_exit(pid_t pid, bool resumes, int *status)
+{
+	for (;;) {
+		pid_t changed = waitpid(pid, status, resumes ? WUNTRACED : 0);
+		if (changed < 0 && errno == EINTR)
+			continue;
+		if (changed < 0 || !WIFSTOPPED(*status))
+			return changed < 0 ? -1 : 0;
+		kill(pid, SIGCONT);
+	}
+}
+
 int lab_job_spawn(const struct lab_job *job, const char *folder, const char *program, char *const *argv, struct err *e)
 {
 	pid_t parent = getpid(), pid = fork();
@@ -129,9 +144,8 @@ int lab_job_spawn(const struct lab_job *job, const char *folder, const char *pro
 		_exit(STATUS_WORLD);
 	}
 	int status;
-	while (waitpid(pid, &status, 0) < 0)
-		if (errno != EINTR)
-			return err_errno(e, MACHINE_ERROR "cannot wait for a test");
+	if (await_exit(pid, job->grading->box == BOX_USER, &status) != 0)
+		return err_errno(e, MACHINE_ERROR "cannot wait for a test");
 	return WIFEXITED(status) ? WEXITSTATUS(status) : err_set(e, MACHINE_ERROR "a test was killed by a signal");
 }
 
@@ -205,11 +219,16 @@ static json_t *run_seeds_once(const struct test_runner *r, const struct test *t,
 	return status == 0 || status == STATUS_FAILED ? json_read_file(r->job->report, REPORT_MAX, e) : NULL;
 }
 
+static const json_t *last_run(const json_t *report)
+{
+	const json_t *runs = json_get(json_array_get(json_get(report, "tests"), 0), "runs");
+	return json_array_get(runs, json_array_size(runs) - 1);
+}
+
 /* What the node or dlab said about the failure that ended these runs; NULL if all passed. */
 static const char *failure_output(const struct test_runner *r, const json_t *report, const struct err *e)
 {
-	const json_t *runs = json_get(json_array_get(json_get(report, "tests"), 0), "runs");
-	const json_t *last = json_array_get(runs, json_array_size(runs) - 1);
+	const json_t *last = last_run(report);
 	if (!last)
 		return report ? "" : e->text;
 	if (strcmp(json_get_string(last, "verdict", ""), "passed") == 0)
@@ -355,7 +374,9 @@ static int describe_failure(const struct test_runner *r, const struct test *t, c
 	if (json_is_true(json_get(run, "timed_out")))
 		return flag(r->job, arena_printf(&r->in->arena, "a %s timed out; if the machine was overloaded, grade again "
 			"with --regrade", kind_of(r->job, t)), e);
-	return strcmp(x->verdict, "unknown") != 0 ? 0 : flag(r->job,
+	if (strcmp(x->verdict, "unknown") != 0 || strcmp(x->rule, TEST_CANNOT_RUN) == 0)
+		return 0;
+	return flag(r->job,
 		arena_printf(&r->in->arena, "the %s %s was inconclusive and earned no points", kind_of(r->job, t), t->id), e);
 }
 
@@ -429,18 +450,43 @@ static int flag_notice(const struct test_runner *r, const struct test *t, const 
 		arena_printf(&r->in->arena, "a %s did not run in virtual time", kind_of(r->job, t)), e);
 }
 
-/* A node that has started before and now times out at startup was probably starved by another submission. */
-static bool deserves_retry(const struct test_runner *r, const json_t *report)
-{
-	const json_t *runs = json_get(json_array_get(json_get(report, "tests"), 0), "runs");
-	const json_t *last = json_array_get(runs, json_array_size(runs) - 1);
-	return r->any_passed && !r->retried && json_is_true(json_get(last, "start_failed")) &&
-		json_is_true(json_get(last, "timed_out"));
-}
-
 static bool ran_on_sim(const json_t *report)
 {
 	return strcmp(json_get_string(report, "fabric", ""), "sim") == 0;
+}
+
+/* The last run has no verdict because real time ran out, and not because the node was spinning. */
+static bool was_machine_slow(const json_t *report)
+{
+	const json_t *run = last_run(report);
+	return strcmp(json_get_string(run, "verdict", ""), "unknown") == 0 && json_is_true(json_get(run, "timed_out")) &&
+		!(ran_on_sim(report) && time_hung(run, "unknown"));
+}
+
+/* A node that has started before and now times out at startup was probably starved by another submission. */
+static bool deserves_retry(const struct test_runner *r, const json_t *report)
+{
+	const json_t *run = last_run(report);
+	bool started_late = json_is_true(json_get(run, "start_failed")) && json_is_true(json_get(run, "timed_out"));
+	return !r->retried && ((r->any_passed && started_late) || was_machine_slow(report));
+}
+
+/* An error if the machine kept the last run from a verdict, and the test counts. */
+static int check_machine(const struct test_runner *r, const struct test *t, const json_t *report, struct err *e)
+{
+	const json_t *run = last_run(report), *rubric = r->job->grading->rubric;
+	const char *why = json_get_string(run, "seen", ""), *lab = r->job->lab->id;
+	if (was_machine_slow(report))
+		return err_set(e, MACHINE_ERROR "the machine was too slow for the %s %s/%s (%.200s). Grade again when it is "
+			"less busy", kind_of(r->job, t), lab, t->id, may_quote(r, t) ? why : "no verdict");
+	struct grade x = new_grade(r->job, t, "unknown");
+	x.rule = json_get_string(run, "rule", "");
+	rubric_apply(rubric, NULL, &x, 1);
+	if (!results_are_unreliable(&x, 1, lab, gradebook_build(), json_get(rubric, "regrades")))
+		return 0;
+	return err_set(e, MACHINE_ERROR "the %s %s/%s cannot run here: %s. Grade %s, or give the test 0 points in the "
+		"rubric", kind_of(r->job, t), lab, t->id, why,
+		r->job->grading->box == BOX_DOCKER ? "without --box docker" : "on another machine");
 }
 
 /* Adds a report's situations. As in `dlab test`, only a test on sim gets further seeds to reach them. */
@@ -497,8 +543,10 @@ static int run_test(struct test_runner *r, const struct test *t, struct err *e)
 		json_t *report = run_seeds(r, t, first + x.seeds, batch, rerun_options(r, failure), e);
 		if (deserves_retry(r, report))
 			r->retried = true;
+		else if (!report || (!failure && check_machine(r, t, report, e) != 0))
+			rc = -1;
 		else
-			rc = report && flag_notice(r, t, report, e) == 0 ? count_runs(r, report, &x, &failure, e) : -1;
+			rc = flag_notice(r, t, report, e) == 0 ? count_runs(r, report, &x, &failure, e) : -1;
 		skipped_merge(&skipped, json_get(json_array_get(json_get(report, "tests"), 0), "skipped"));
 		if (needs_further_seed(&situations, report) && !failure && x.seeds == count && count < most)
 			count++;

@@ -41,7 +41,8 @@ struct attempt {
 	bool dropped;                             /* it could not be graded, and a later entry has taken its place */
 	bool borrowed_time;                       /* its time was given for an earlier attempt */
 	bool other_worksheet;                     /* its last entry came with the worksheet of another attempt */
-	bool stale;                               /* the course has other tests now */
+	bool stale;                               /* the course has other tests now, or: */
+	bool unreliable;                          /* unreliable_results.h */
 	struct submission_time submitted;
 	double earned, possible; /* after the safety cap, before lateness, and without regrades */
 };

@@ -7,6 +7,7 @@
 #include "lateness.h"
 #include "rubric.h"
 #include "semester_attempts.h"
+#include "unreliable_results.h"
 
 double late_share(const json_t *late)
 {
@@ -29,6 +30,8 @@ static int sum_attempt(struct semester *t, struct attempt *a, const json_t *regr
 		return 0;
 	arena_init(&scratch);
 	int n = semester_entry_results(t, a->lab, a->entry, regrades, &scratch, &g, e);
+	const struct semester_lab *lab = &t->lab[a->lab];
+	a->stale = a->unreliable = results_are_unreliable(g, n, lab->name, json_text(a->entry, "build"), lab->regrades);
 	*earned = grades_sum(g, n, NULL, NULL, &a->possible);
 	t->lab[a->lab].possible = fmax(t->lab[a->lab].possible, a->possible);
 	arena_done(&scratch);
@@ -145,8 +148,9 @@ static void score_lab(struct semester *t, struct student *student, size_t lab)
 	if (adjustment_of(s, "score") || (valid && is_chosen(s, s->counted)))
 		s->ungraded = NULL;
 	else if (!valid && s->attempts_n)
-		s->problem = s->ungraded ? s->ungraded->problem : arena_printf(&t->arena,
-			"its results for %s belong to other tests than the course now has", t->lab[lab].name);
+		s->problem = s->ungraded ? s->ungraded->problem : arena_printf(&t->arena, "its results for %s %s",
+			t->lab[lab].name, s->counted && s->counted->unreliable ? "may have lost points because of the machine" :
+			"belong to other tests than the course now has");
 	s->scored = !s->problem && (valid || has_points(s));
 	double tested = valid ? student_earned(s, s->counted) * late_share(s->late) : 0;
 	if (s->scored)
@@ -194,6 +198,8 @@ const char *semester_why_not_counted(struct semester *t, const struct student_la
 		return "it is past the cutoff";
 	if (!best_counts(t, a->lab))
 		return "there is a later attempt";
+	if (a->unreliable)
+		return "the machine may have cost it points";
 	return a->stale ? "the tests have changed since it was graded" : "another attempt is at least as good";
 }
 

@@ -1,0 +1,67 @@
+#include "unreliable_results.h"
+
+#include <stdlib.h>
+
+#include "phase_log.h"
+
+static bool contains_any(const char *text, const char *const *phrases)
+{
+	while (*phrases && !strstr(text, *phrases))
+		phrases++;
+	return *phrases;
+}
+
+/* These releases gave 0 points for a test that the machine could not run. Their results do not record the isolation,
+ * so the functions below go by those releases' wording. */
+static bool is_0_7_or_older(const char *build)
+{
+	return strverscmp(build, "dlab 0.7.1") < 0 && strcmp(build, gradebook_build()) != 0;
+}
+
+static bool was_stopped_by_machine(const struct grade *g)
+{
+	static const char *const reasons[] = { "disk faults", "--fabric sim", "sim and proc only", "trace system calls",
+		"busy", "too slow", "was suspended", "s of real time", NULL };
+	return strcmp(g->verdict, "unknown") == 0 && contains_any(g->seen, reasons);
+}
+
+/* In two-phase-commit, this check followed a sweep of crashes that had been skipped. */
+static bool judged_skipped_phase(const struct grade *g)
+{
+	return strcmp(g->rule, "every node participates") == 0 && strstr(g->details, "\"first-save\"");
+}
+
+/* Partitions leaked, and the engine's delays counted as the node's. */
+static bool may_be_docker_fault(const struct grade *g)
+{
+	static const char *const partitions[] = { "partition", "cut ", "CUT", NULL };
+	return strstr(g->details, "--fabric docker") &&
+		(contains_any(g->details, partitions) || strstr(g->seen, "did not answer init"));
+}
+
+static bool is_unreliable(const struct grade *g, const char *build)
+{
+	if (strcmp(g->rule, TEST_CANNOT_RUN) == 0)
+		return true;
+	return is_0_7_or_older(build) && (was_stopped_by_machine(g) || judged_skipped_phase(g) || may_be_docker_fault(g));
+}
+
+static bool is_regraded(const struct grade *g, const json_t *regrades)
+{
+	char *item = xasprintf("%s/%s", g->lab, g->test);
+	bool found = json_array_size(json_get(regrades, item)) > 0;
+	free(item);
+	return found;
+}
+
+bool results_are_unreliable(const struct grade *grades, int n, const char *lab, const char *build,
+	const json_t *regrades)
+{
+	for (int i = 0; i < n; i++) {
+		const struct grade *g = &grades[i];
+		bool lost_points = strcmp(g->lab, lab) == 0 && g->of > 0 && !grade_passed(g);
+		if (lost_points && is_unreliable(g, build) && !is_regraded(g, regrades))
+			return true;
+	}
+	return false;
+}
