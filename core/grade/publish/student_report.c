@@ -10,6 +10,7 @@
 #include "explanation.h"
 #include "files.h"
 #include "grade_html.h"
+#include "lab_build.h"
 #include "lab_folder.h"
 #include "lab_tests.h"
 #include "phase_log.h"
@@ -365,7 +366,8 @@ static bool has_hidden_results(const struct student_report *r)
 static bool needs_instructor(const char *problem)
 {
 	return strcmp(problem, GRADING_UNFINISHED) == 0 || strncmp(problem, GRADER_ERROR, strlen(GRADER_ERROR)) == 0 ||
-		strncmp(problem, MACHINE_ERROR, strlen(MACHINE_ERROR)) == 0;
+		strncmp(problem, MACHINE_ERROR, strlen(MACHINE_ERROR)) == 0 ||
+		strncmp(problem, MISSING_TOOL, strlen(MISSING_TOOL)) == 0;
 }
 
 void student_report_gradescope(struct buf *b, const struct student_report *r)

@@ -44,11 +44,11 @@ static int check_tool(const struct grading *g, const char *program, const char *
 		return 0;
 	if (g->box != BOX_DOCKER)
 		return check_program(program, root, e) == 0 ? 0 :
-			err_set(e, "the submission needs %s, which is not installed or not visible in the sandbox%s", program,
+			err_set(e, MISSING_TOOL "%s, which is not installed or not visible in the sandbox%s", program,
 				g->box == BOX_OWN ? " (see DLAB_TOOLCHAINS in `dlab guide sandbox`)" : "");
 	const char *argv[] = { "sh", "-c", "command -v \"$0\" >/dev/null 2>&1", program, NULL };
 	int status = g->dry_run ? 0 : docker_command(g->image, root, (char *const *)(uintptr_t)argv, STDERR_FILENO, e);
-	return status <= 0 ? status : err_set(e, "the submission needs %s, which is not in the image (see --image)",
+	return status <= 0 ? status : err_set(e, MISSING_TOOL "%s, which is not in the image (see --image)",
 		program);
 }
 

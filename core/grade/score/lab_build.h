@@ -6,6 +6,9 @@
 #include "intake.h"
 #include "workspace.h"
 
+/* How the error begins if the machine lacks a compiler or an interpreter. */
+#define MISSING_TOOL "the submission needs "
+
 enum { BUILD_FAILED = 1, BUILD_OUTPUT_MAX = 2000 };
 
 /* -1 and an error if the lab's compiler or interpreter is not installed. Runs none of the student's code. */
