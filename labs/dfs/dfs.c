@@ -555,11 +555,6 @@ static int64_t stored_bytes(struct play *p)
 	return sum;
 }
 
-static bool is_measured(struct play *p)
-{
-	return play_supports(p, NEEDS_DATA_FOLDERS, "the limit on disk space");
-}
-
 /* Three racks are impossible, but three nodes are not. */
 static void allocate_in_two_racks(struct play *p)
 {
@@ -575,7 +570,7 @@ static void play_parity(struct play *p)
 		dfs_need_racks(p, dfs_write_block(p, i % 2, i / 2, true, LARGE_DIGITS), DFS_COPIES);
 	need_listed_promptly(p, dfs_versions(p));
 	dfs_need_soon_for_all(p, dfs_is_served);
-	if (is_measured(p))
+	if (storage_is_measured(p, before))
 		need_at_most(p, "bytes stored per digit written",
 			(double)(stored_bytes(p) - before) / (LARGE_BLOCKS * LARGE_DIGITS),
 			2.2, "", "does each node store only its own fragment, which is half as long as the block?");
@@ -641,7 +636,7 @@ static void play_parity_repair(struct play *p)
 	scene_restart(p, lane_bit(0));
 	dfs_need_repair(p);
 	dfs_need_soon_for_all(p, dfs_is_in_three_racks);
-	if (is_measured(p))
+	if (storage_is_measured(p, before))
 		need_at_most(p, "bytes stored per digit of a repaired block",
 			(double)(play_storage_bytes(p, neighbour) - before) / (lost * LARGE_DIGITS), 0.75, "",
 			"does the new node store only the missing fragment, or the whole block?");

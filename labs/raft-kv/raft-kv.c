@@ -809,10 +809,8 @@ static void need_bounded(struct play *p, lane_set set, int64_t n)
 	const struct weight *a = &w->early, *b = &w->late;
 	int64_t bound = a->bytes + a->bytes / 2 + STORAGE_SLACK;
 	(void)set, (void)n;
-	if (!play_supports(p, NEEDS_DATA_FOLDERS, "the limit on disk usage"))
-		return;
 	if (!a->bytes || !b->bytes) {
-		play_skip(p, "the limit on disk usage", "the data folders are empty");
+		play_skip(p, "the limit on disk usage", "the data folders are empty or cannot be measured");
 		return;
 	}
 	play_measure(p, "data folder", (double)b->bytes, "bytes", play_text(p, "<= %lld", (long long)bound));

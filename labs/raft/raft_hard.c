@@ -111,7 +111,6 @@ void raft_bytes(struct play *p, lane_set set, int64_t n)
 void raft_storage(struct play *p, lane_set set, int64_t n)
 {
 	int64_t most = 0;
-	bool is_measured = play_supports(p, NEEDS_DATA_FOLDERS, "the limit on disk usage");
 	(void)set, (void)n;
 	for (int i = 1; i <= BATCHES; i++) {
 		int worst = 0;
@@ -128,7 +127,7 @@ void raft_storage(struct play *p, lane_set set, int64_t n)
 				.nodes = lane_bit(worst),
 				.claims = { CLAIM_NEVER(worst, play_text(p, "stores %lld bytes", (long long)most)) });
 	}
-	if (is_measured)
+	if (storage_is_measured(p, play_storage_bytes(p, 0)))
 		play_measure(p, "largest data folder", (double)most / 1000, "kB",
 			play_text(p, "<= %.0f kB", STORAGE_MAX / 1000.0));
 }

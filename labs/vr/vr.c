@@ -16,6 +16,7 @@
 #include "phase.h"
 #include "query.h"
 #include "situation.h"
+#include "stored_data.h"
 #include "vr_rules.h"
 #include "storm_clock.h"
 #include "swarm.h"
@@ -339,7 +340,7 @@ static void need_small_disk(struct play *p, lane_set set, int64_t n)
 	(void)set, (void)n;
 	for (int node = 0; node < play_nodes(p); node++)
 		most = play_storage_bytes(p, node) > most ? play_storage_bytes(p, node) : most;
-	if (play_supports(p, NEEDS_DATA_FOLDERS, "the limit on stored data"))
+	if (storage_is_measured(p, most))
 		need_at_most(p, "data on a replica's disk", (double)most, DISK_BYTES, "bytes",
 			"VR keeps its log in memory, and recovers it from the other replicas. Save only that the node has run");
 }

@@ -160,6 +160,13 @@ const char *hint_for_interrupted_save(struct play *p, int node, uint64_t after, 
 	return NULL;
 }
 
+bool storage_is_measured(struct play *p, int64_t bytes)
+{
+	if (bytes < 0)
+		play_skip(p, "the limit on stored data", "the data folders cannot be measured");
+	return bytes >= 0;
+}
+
 /* A sum, because the order of a folder's entries is arbitrary. */
 static void add_hash(int fd, const char *name, struct slice text, void *sum)
 {

@@ -1,7 +1,7 @@
 /* stored_data.h - looks into a node's data folder, or silently corrupts known data there.
  *
  * Unlike the fault `corrupt`, overwriting needs no simulated disk, and hits a chosen piece of data. The lesson must
- * therefore say how that data is stored. Both work on sim and proc; on docker, the folders are in the containers. */
+ * therefore say how that data is stored. Reading and overwriting need NEEDS_DATA_FOLDERS (phase.h). */
 #ifndef DLAB_STORED_DATA_H
 #define DLAB_STORED_DATA_H
 
@@ -24,6 +24,8 @@ struct saved_file;
 size_t play_saved_files(struct play *, const struct saved_file **);
 /* Calls `read` with a copy of each of one node's files. It may fail the test. */
 void play_read_files(struct play *, int node, void (*read)(struct play *, const char *name, struct slice text));
+/* For a result of play_storage_bytes. If the measurement failed, this reports the limit as skipped. */
+bool storage_is_measured(struct play *, int64_t bytes);
 /* A hash of the contents of the node's files; 0 if there are none, or if the folder cannot be read. */
 uint64_t play_stored_hash(struct play *, int node);
 /* Like play_watch_writes (weather.h), but play_tear can then also crash a node between its first two saves of one file.
