@@ -48,7 +48,7 @@ def unmeasured(measures):
 
 
 def untruths(path):
-    with contextlib.closing(sqlite3.connect(path)) as db:
+    with contextlib.closing(sqlite3.connect(f"{Path(path).resolve().as_uri()}?mode=ro", uri=True)) as db:
         meta = dict(db.execute("SELECT key, value FROM meta WHERE key IN ('fabric', 'measures')"))
         if meta.get("fabric") == "sim":
             return []

@@ -34,9 +34,28 @@ for line in sys.stdin:
     if "DLAB_LOCKSTEP" in os.environ:
         print('{"dest":"dlab","body":{"type":"done"}}', flush=True)
 """
+# With the lowest priority, a little work takes long beside a busy loop.
+STARVE = "os.nice(19); end = time.time() + 1.5\nwhile time.time() < end: pass\ntime.sleep(0.3)\n"
+REFUSE = "reply.update(type='error', code=11)"
+
+
+def on_one_core():
+    os.sched_setaffinity(0, [min(os.sched_getaffinity(0))])
 
 
 class MachineTrouble(Case):
+    def keep_the_core_busy(self, loops):
+        for _ in range(loops):
+            other = subprocess.Popen(["sh", "-c", "while :; do :; done"], preexec_fn=on_one_core,
+                                     start_new_session=True)
+            self.addCleanup(other.wait)
+            self.addCleanup(other.kill)
+
+    def result_under_load(self, at_echo):
+        self.keep_the_core_busy(3)
+        self.start("--fabric proc", at_echo, preexec_fn=on_one_core)
+        return self.result()
+
     def start(self, options, at_echo, at_start="", test="echo -t one", **more):
         (self.work / "node.py").write_text(NODE)
         (self.work / "node").write_text(f'#!/bin/sh\nexec {sys.executable} node.py "$@"\n')  # which always starts cold
@@ -62,6 +81,22 @@ class MachineTrouble(Case):
         self.process.wait(3 * WAIT_S)
         return json.loads((self.work / "report.json").read_text())["tests"][0]["runs"][0]
 
+    def test_a_failure_under_load_is_repeated(self):
+        result = self.result_under_load(f"if run == 1: exec({STARVE + REFUSE!r})")
+        self.assertEqual(result["verdict"], "passed")
+        self.assertIn("was repeated, because the machine is busy", "".join(result["notices"]))
+
+    def test_three_failures_under_load_have_no_verdict(self):
+        result = self.result_under_load(STARVE + REFUSE)
+        self.assertEqual((result["verdict"], result["timed_out"]), ("unknown", True))
+        self.assertRegex(result["seen"], r"waited \d+ ms for a processor")
+
+    def test_a_node_that_spins_under_load_fails(self):
+        self.assertEqual(self.result_under_load("while True: pass")["verdict"], "failed")
+
+    def test_a_crash_under_load_fails(self):
+        self.assertEqual(self.result_under_load(STARVE + "os._exit(1)")["verdict"], "failed")
+
     def test_a_suspended_run_is_repeated(self):
         self.start("--fabric proc", "if run == 1: wait_for_the_test(); reply['echo'] = 'late'")
         self.suspend(1)
@@ -81,9 +116,9 @@ class MachineTrouble(Case):
         self.assertIn("dlab was suspended", result["seen"])
 
     def test_a_node_cannot_pretend_a_suspension(self):
-        self.start("--fabric proc", "os.kill(os.getppid(), signal.SIGCONT); reply['echo'] = 'wrong'")
+        self.start("--fabric proc", "os.kill(os.getppid(), signal.SIGCONT); os._exit(1)")
         self.assertEqual(self.result()["verdict"], "failed")
-        self.assertEqual((self.work / "runs").read_text(), "x")
+        self.assertNotIn("xxx", (self.work / "runs").read_text())  # a crash is tried once more, with other names
 
     def test_a_crash_on_sim_fails_however_often_dlab_is_suspended(self):
         self.start("", "wait_for_the_test(); os._exit(1)")
@@ -99,14 +134,7 @@ class MachineTrouble(Case):
 
     @soak_only
     def test_a_node_that_waits_for_a_processor_gets_more_time(self):
-        def on_one_core():
-            os.sched_setaffinity(0, [min(os.sched_getaffinity(0))])
-
-        for _ in range(8):
-            other = subprocess.Popen(["sh", "-c", "while :; do :; done"], preexec_fn=on_one_core,
-                                     start_new_session=True)
-            self.addCleanup(other.wait)
-            self.addCleanup(other.kill)
+        self.keep_the_core_busy(8)
         for fabric, seconds in ("proc", 14), ("sim", 24):
             self.start(f"--fabric {fabric}", "", f"end = time.time() + {seconds}\nwhile time.time() < end: pass",
                        preexec_fn=on_one_core)

@@ -30,6 +30,7 @@ from engine import (AGENT_IMAGE, BASE, Engine, SmallEngine, build_agent_image, c
                     skip_all, soak, without_agent_image)
 from harness import BUILD, DLAB, ROOT, tally
 from lab import build_image as build_lab_image
+from trace_truth import untruths_below
 
 HOSTILE = ROOT / "tests" / "docker" / "hostile.py"
 ENV = {**os.environ, "PYTHONPATH": str(ROOT / "core/sdk/python"), "DLAB_HOME": str(ROOT)}
@@ -136,8 +137,24 @@ def raft_kv_passes():
 
 
 @check
-def raft_passes():
-    test_lab("raft", "persist-all", *soak("elect-again"))
+def the_advertised_commands():
+    done = call(sys.executable, ROOT / "tests/docker/advertised.py", limit=1800)
+    need(done.returncode == 0, done.stdout[-8000:])
+
+
+@check
+def a_virtual_environment():
+    """Its packages are there while it is active. Otherwise the verdict says what differs."""
+    folder = pathlib.Path(HERE.folder)
+    need(call(sys.executable, "-m", "venv", "--without-pip", folder / "env").returncode == 0)
+    (next(folder.glob("env/lib/*/site-packages")) / "installed.py").touch()
+    (folder / "work").mkdir()
+    (folder / "work/node.py").write_text("import installed\n" + solution("echo")[-1].read_text())
+    test = functools.partial(dlab, "test", "echo/one", "--fabric", "docker", "--", cwd=folder / "work")
+    done = test("python", "node.py", env={"PATH": f"{folder}/env/bin:{ENV['PATH']}"})
+    need(done.returncode == 0, done.stdout)
+    done = test("python3", "node.py")
+    need(done.returncode == 1 and "--image" in done.stdout, done.stdout)
 
 
 @check
@@ -537,7 +554,8 @@ def a_full_disk():
 class Relay:
     """An engine that can stop: passes bytes between a socket of its own and the real one."""
 
-    def __init__(self, folder):
+    def __init__(self, folder, inspect=lambda data: None):
+        self.inspect = inspect
         self.path, self.pairs = f"{folder}/engine.sock", []
         self.listener = socket.socket(socket.AF_UNIX)
         self.listener.bind(self.path)
@@ -554,10 +572,10 @@ class Relay:
                 for a, b in ((near, far), (far, near)):
                     threading.Thread(target=self.pump, args=(a, b), daemon=True).start()
 
-    @staticmethod
-    def pump(a, b):
+    def pump(self, a, b):
         with contextlib.suppress(OSError):
             while data := a.recv(65536):
+                self.inspect(data)
                 b.sendall(data)
             b.shutdown(socket.SHUT_WR)
 
@@ -581,6 +599,24 @@ def an_engine_that_stops():
         need("Docker engine" in out, out)
     dlab("clean")
     gone(run.pid)
+
+
+@check
+def a_slow_restart_is_not_the_nodes_fault():
+    """It takes longer than a node may take to answer init."""
+    verbs = []
+
+    def delay_restart(data):
+        for verb in re.findall(rb"^POST \S+/(kill|start) ", data):
+            verbs.append(verb)
+            if verbs[-2:] == [b"kill", b"start"]:
+                time.sleep(13)
+
+    echo_lab("nodes: 2\nrate: 20\nduration: 1s\nfaults: 500ms kill n1")
+    relay = Relay(HERE.folder, delay_restart)
+    done = dlab("test", "mine", "--fabric", "docker", *solution("echo"), env={"DOCKER_HOST": f"unix://{relay.path}"})
+    relay.stop()
+    need(done.returncode == 0 and b"kill" in verbs, done.stdout)
 
 
 # --- nothing is left behind ---
@@ -884,17 +920,23 @@ def hostile_deaf():
 
 # ---
 
+def run_and_check_traces(function):
+    function()
+    untruths = untruths_below(HERE.folder)
+    need(not untruths, *untruths[:10])
+
+
 def run_one(name, function, _):
     with tempfile.TemporaryDirectory(prefix="dlab-docker-") as folder:
         os.chmod(folder, 0o755)
         HERE.folder = folder
-        tally.attempt(name, function)
+        tally.attempt(name, run_and_check_traces, function)
 
 
-ONE_OF_EACH_KIND = (the_contract, the_kernel_cuts_where_it_can, raft_passes, a_wrong_broadcast_fails, sockets_in_c_passes,
+ONE_OF_EACH_KIND = (the_contract, the_kernel_cuts_where_it_can, the_advertised_commands, a_wrong_broadcast_fails, sockets_in_c_passes,
                     strangers_are_graded, no_permission, a_killed_harness_leaves_nothing, hostile_network,
                     reused_containers_keep_no_state, containers_that_keep_state_are_replaced, the_manuals_example,
-                    an_image_of_another_dlab)
+                    an_image_of_another_dlab, a_virtual_environment)
 
 
 def run_all(chosen):

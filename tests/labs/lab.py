@@ -10,6 +10,7 @@ import time
 import zlib
 
 from job import Job
+from trace_truth import untruths
 from tiers import BUILD, ROOT
 
 DLAB = BUILD / "dlab"
@@ -108,6 +109,9 @@ class Lab:
         job.unreached = [f"{test['id']}: {one['what']}" for test in graded["tests"] for one in test["situations"]
                          if not one["reached"]]
         job.runs = [run for test in graded["tests"] for run in test["runs"]]
+        for path in (run["file"] for run in job.runs if graded["fabric"] != "sim" and run.get("file")):
+            found = untruths(os.path.join(cwd, path))
+            assert not found, found[:10]
         return job
 
     def play(self, what, command, share, tests):

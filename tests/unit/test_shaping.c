@@ -197,6 +197,9 @@ static void test_the_status_says_what_is_missing(void **state)
 	shaping_print_status(&w->text, &second_choice);
 	expect(w, "partitions: iptables, loss: iptables, duplication: agent, delay: agent, rate limits: htb (no netem: "
 		"the kernel lacks sch_netem) (no nftables: the kernel lacks nf_tables)");
+	shaping_print_status(&w->text, &(struct shaping){ .nft = true, .in_order = true });
+	expect(w, "partitions: nftables, loss: nftables, duplication: agent, delay: agent, rate limits: agent "
+		"(no netem: this test needs FIFO links)");
 }
 
 int main(void)

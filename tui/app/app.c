@@ -207,7 +207,6 @@ static void suspend(void *ctx, bool suspended)
 {
 	struct app *a = ctx;
 	(suspended ? term_suspend : term_resume)(a->term);
-	a->ticked_ns = clock_ns(); /* the time in the other program is not played */
 }
 
 static int node_shell(void *ctx, struct dash *d, struct err *e)
