@@ -94,10 +94,10 @@ def pause_by_hand(screen, agent):
 
 
 def looking_inside():
-    """The manual starts from the README's command. NODE replaces the reference, which an emulator cannot keep up."""
+    """The manual starts from the README's command. NODE replaces the reference, for which an emulator is too slow."""
     assert docker_commands(MANUAL) == [README_RUN]
     with dashboard(f"{README_RUN} {os.environ.get('NODE', '')}") as screen:
-        see(screen, "cluster", "leader", "n5")
+        see(screen, "cluster", *(f"n{i} .*term" for i in range(1, 6)))
         screen.press(from_manual(":cut"), "Enter")
         see(screen, "partition", "PARTITION")
         screen.press("!")

@@ -2,7 +2,8 @@
 """The docker fabric's network faults on a kernel that has netem, in a virtual machine (netem_vm.py).
 
 Everything is skipped, with the reason, if the VM cannot be built. DLAB_SOAK=1 adds the other faults, and lab tests.
-`netem.py demo` plays a live demo instead, and `netem.py '*heal*'` runs only the matching contract cases.
+`netem.py demo` plays a live demo instead. `netem.py labs` runs only the lab tests with loss or delay, and the manual's
+"Looking inside". `netem.py '*heal*'` runs only the matching contract cases.
 """
 import os
 import pathlib
@@ -18,15 +19,21 @@ from netem_vm import Machine, Unavailable
 
 LIMIT_S = 1800
 CASES = ["*latency_is_one_way", "*loss_is_as_asked", *soak("*doubled", "*overtaken", "*rate*", "*cut*", "*heal*")]
-LABS = soak(("sockets", "two-in-one"), ("broadcast", "loss"), ("raft", "log-follower"), ("sockets", "half-close"))
-DEMOS = []
-if sys.argv[1:] == ["demo"]:
+LOSSY_LABS = [("broadcast", "loss"), ("chat", "room-loss"), ("exactly-once", "loss"), ("two-phase-commit", "votes-loss"),
+              ("raft", "snap-install-lossy")]
+MANUAL = "advertised.py looking_inside"
+LABS = soak(("sockets", "two-in-one"), ("sockets", "half-close"), ("raft", "log-follower"), *LOSSY_LABS)
+DEMOS = soak(MANUAL)
+IS_DEMO = sys.argv[1:] == ["demo"]
+if IS_DEMO:
     CASES, LABS, DEMOS = [], [], ["live_demo.py --netem"]
+elif sys.argv[1:] == ["labs"]:
+    CASES, LABS, DEMOS = [], LOSSY_LABS, [MANUAL]
 elif sys.argv[1:]:
-    CASES, LABS = sys.argv[1:], []
+    CASES, LABS, DEMOS = sys.argv[1:], [], []
 PICTURES = [] if sys.argv[1:] else ["a live partition on Docker shows the same picture as on sim"]
 NAMES = ["netem is used", *CASES, *PICTURES, *map(" ".join, LABS), *DEMOS]
-CPUS = 1 if DEMOS else 2  # the demo needs no speed, and two emulated processors can lock up on a busy host
+CPUS = 1 if IS_DEMO else 2  # the demo needs no speed, and two emulated processors can lock up on a busy host
 SCREENS = "1" if os.environ.get("SCREENS") else ""
 
 PRELUDE = r"""
@@ -73,13 +80,14 @@ def script():
         text += f'try "{lab} {test}" timeout 400 dlab test {lab} -t {test} --fabric docker -- /src/node_{lab}\n'
     for demo in DEMOS:
         text += "mkdir -p /dev/pts && mount -t devpts devpts /dev/pts\n"
+        text += "export POLL_S=1 NODE='-- /src/node_raft'\n"
         text += f'try "{demo}" env BUILD=/bin WAIT_S=300 SCREENS={SCREENS} {sys.executable} /src/tests/docker/{demo}\n'
         text += "cat said\n" if SCREENS else ""
     return text
 
 
 def add_demo_tools(machine):
-    """This Python, a terminal, and what live_demo.py reads."""
+    """This Python, a terminal, and what the scripts in DEMOS read."""
     for name in ("tmux", "bash", "docker"):
         if not shutil.which(name):
             raise Unavailable(f"not installed: {name}")
@@ -91,7 +99,8 @@ def add_demo_tools(machine):
         machine.add_program(program, program)
     for path in ("/lib/terminfo", "/usr/lib/locale/C.utf8"):
         machine.add(path)
-    for path in ("tests/cli", "tests/docker", "tests/harness.py", "tests/job.py", "solutions", "core/sdk/python"):
+    for path in ("tests/cli", "tests/docker", "tests/harness.py", "tests/job.py", "tests/trace_truth.py", "README.md",
+                 "solutions", "core/sdk/python"):
         machine.add(ROOT / path, f"/src/{path}")
 
 
