@@ -59,6 +59,8 @@ struct docker_node {
 	bool tool_failed;
 	int64_t stored_bytes;     /* its agent's last answer to `measure` */
 	struct docker_call start; /* of its container */
+	struct docker_call kill;  /* the engine answers long after the node's end, once it has cleaned up */
+	bool killing;             /* that answer is outstanding, and a start waits for it */
 	bool hello, here, up, starting, killed;
 	bool launching;           /* its agent has not yet said up, and so would not report its end */
 	bool warm;                /* its container runs, and no node was started in it yet */
@@ -852,6 +854,7 @@ static void free_fabric(struct fabric *f, bool keep_pods)
 		struct docker_node *n = &f->node[i];
 		if (n->starting)
 			docker_call_done(&n->start);
+		docker_call_done(&n->kill);
 		talk_done(&n->talk);
 		buf_done(&n->cuts);
 		buf_done(&n->tc);
@@ -952,17 +955,38 @@ static void deliver_one(struct fabric *f)
 		post_line(f, node, line);
 }
 
+static void send_start_if_due(struct fabric *f, int node)
+{
+	struct docker_node *n = &f->node[node];
+	if (n->starting && !n->killing)
+		docker_send(f->pods.docker, &n->start, "POST", NULL, "/containers/%s/start", f->pods.pod[node].name);
+}
+
+static int look_at_kill(struct fabric *f, int node, struct err *e)
+{
+	struct docker_node *n = &f->node[node];
+	struct err why;
+	if (!n->kill.done)
+		return 0;
+	bool failed = docker_check(&n->kill, &why) != 0 && !docker_error_is_not_running(&why);
+	docker_call_done(&n->kill);
+	n->killing = false;
+	send_start_if_due(f, node);
+	return failed ? err_set(e, "%s", why.text) : 0;
+}
+
 static int look_at_start(struct fabric *f, int node, struct err *e)
 {
 	struct docker_node *n = &f->node[node];
+	if (look_at_kill(f, node, e) != 0)
+		return -1;
 	if (!n->starting || !n->start.done)
 		return 0;
 	bool again = n->start.status == 304 && !n->up; /* the container of before is just ending */
 	int rc = docker_check(&n->start, e);
 	docker_call_done(&n->start);
 	n->starting = again && rc == 0;
-	if (n->starting)
-		docker_send(f->pods.docker, &n->start, "POST", NULL, "/containers/%s/start", f->pods.pod[node].name);
+	send_start_if_due(f, node);
 	return rc == 0 ? 0 : err_wrap(e, "cannot start the container for %s", lane_name(f->cluster.lanes, node));
 }
 
@@ -1105,6 +1129,12 @@ static int64_t docker_fabric_now(const struct fabric *f)
 	return f->now;
 }
 
+int64_t docker_fabric_trace_ns(const struct fabric *f)
+{
+	const struct event_queue *q = &f->router.queue;
+	return q->n ? q->ring[q->head & (q->cap - 1)].t_ns : f->now;
+}
+
 int64_t docker_fabric_uptime_ns(const struct fabric *f, int node)
 {
 	return f->node[node].up ? f->now - f->router.node[node].init_sent_ns : 0;
@@ -1129,10 +1159,9 @@ static void start_container(struct fabric *f, int node)
 {
 	struct docker_node *n = &f->node[node];
 	n->starting = !n->warm;
-	if (n->starting) {
+	if (n->starting)
 		log_verb(f, node, "start");
-		docker_send(f->pods.docker, &n->start, "POST", NULL, "/containers/%s/start", f->pods.pod[node].name);
-	}
+	send_start_if_due(f, node);
 	n->warm = false;
 }
 
@@ -1226,18 +1255,22 @@ static int kill_nodes(struct fabric *f, lane_set wanted, struct err *e)
 	for (int i = 0; i < nodes_of(f); i++)
 		if (nodes & lane_bit(i)) {
 			log_verb(f, i, "kill");
-			f->node[i].killed = true;
+			f->node[i].killed = f->node[i].killing = true;
+			docker_send(f->pods.docker, &f->node[i].kill, "POST", NULL, "/containers/%s/kill", f->pods.pod[i].name);
 		}
-	if (each_living(f, nodes, "kill", e) != 0)
-		return -1;
-	int64_t limit = clock_ns() + ACT_LIMIT_MS * NS_PER_MS;
+	forget_pauses(f);
+	int64_t began_ns = clock_ns(), limit = began_ns + ACT_LIMIT_MS * NS_PER_MS;
 	while (living(f, nodes)) {
+		for (int i = 0; i < nodes_of(f); i++)
+			if (look_at_kill(f, i, e) != 0)
+				return -1;
 		if (clock_ns() > limit)
 			return err_set(e, "a killed container did not exit within %d s", ACT_LIMIT_MS / 1000);
 		hear_until(f, f->polled_ns - lag_ns(f));
 		if (living(f, nodes) && wait_agents(f, NS_PER_MS, e) != 0)
 			return -1;
 	}
+	machine_delay_note(DELAY_FAULT, clock_ns() - began_ns);
 	return 0;
 }
 

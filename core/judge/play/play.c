@@ -194,7 +194,7 @@ static void notify(struct play *p, const struct event *e)
 
 uint64_t play_record(struct play *p, struct event *e)
 {
-	e->t_ns = play_now(p);
+	e->t_ns = p->ops == &fabric_docker ? docker_fabric_trace_ns(p->fabric) : play_now(p);
 	uint64_t seq = trace_append(p->trace, e);
 	notify(p, trace_at(p->trace, seq));
 	return seq;
