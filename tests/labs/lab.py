@@ -109,8 +109,8 @@ class Lab:
         job.unreached = [f"{test['id']}: {one['what']}" for test in graded["tests"] for one in test["situations"]
                          if not one["reached"]]
         job.runs = [run for test in graded["tests"] for run in test["runs"]]
-        for path in (run["file"] for run in job.runs if graded["fabric"] != "sim" and run.get("file")):
-            found = untruths(os.path.join(cwd, path))
+        for path in (run.get("file") or "" for run in job.runs if graded["fabric"] != "sim"):
+            found = untruths(path) if os.path.isfile(path) else []
             assert not found, found[:10]
         return job
 

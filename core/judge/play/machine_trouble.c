@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "kit.h"
+#include "phase_log.h"
 
 struct run_attempt run_attempt_begin(const struct play *p, struct run_repeats *repeats)
 {
@@ -44,8 +45,8 @@ static bool may_come_from_delay(const struct play *p)
 		return r->timed_out && p->ops == &fabric_docker;
 	if (r->timed_out)
 		return true;
-	if (r->verdict == VERDICT_UNKNOWN) /* unless the fabric has refused the test */
-		return !p->err.text[0] && history_count(p->history) > 0;
+	if (r->verdict == VERDICT_UNKNOWN)
+		return strcmp(r->rule, TEST_CANNOT_RUN) != 0;
 	for (int i = 0; i < p->lanes.nodes; i++)
 		if (p->node[i].exit_status >= 0 && !p->node[i].may_end)
 			return false;
