@@ -872,6 +872,11 @@ static void free_fabric(struct fabric *f, bool keep_pods)
 	free(f);
 }
 
+void docker_fabric_print_tools(struct buf *b, const struct fabric *f)
+{
+	shaping_print_status(b, &f->shaping);
+}
+
 static void say_status(struct fabric *f)
 {
 	struct buf b = BUF_EMPTY;

@@ -13,5 +13,7 @@ int64_t docker_fabric_trace_ns(const struct fabric *);
 int64_t docker_fabric_uptime_ns(const struct fabric *, int node);
 /* The bytes in the node's data folder; -1 if its agent cannot read it. */
 int64_t docker_fabric_stored_bytes(struct fabric *, int node);
+/* Appends which tool injects each kind of network fault. */
+void docker_fabric_print_tools(struct buf *, const struct fabric *);
 
 #endif

@@ -4,7 +4,7 @@
 
 json_t *phase_log_from_run(const json_t *run)
 {
-	static const char *const keys[] = { "variant", "phases", "phase", "skipped" };
+	static const char *const keys[] = { "variant", "phases", "phase", "skipped", "fault_tools" };
 	json_t *log = NULL;
 	for (size_t i = 0; i < ARRAY_LEN(keys); i++)
 		if (json_get(run, keys[i])) {

@@ -7,6 +7,7 @@
  *   "phases"    [{id, title, seq, t_ns}], in order; each lasts from event `seq` until the next one begins
  *   "phase"     {id, title}: the phase in which the run failed
  *   "skipped"   [{what, why, phase?}]: phases and checks that the fabric or the node could not run
+ *   "fault_tools"  on docker, a text that says which tool injects each kind of network fault
  *
  * The functions accept NULL and malformed logs, because a run file is untrusted. */
 #ifndef DLAB_PHASE_LOG_H

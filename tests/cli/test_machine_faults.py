@@ -131,7 +131,7 @@ def disk_faults_are_refused_with_a_reason():
         out, trace = run(COMMANDS["c"], "powerloss n1; n1 read", "-f", fabric, status=2)
         assert reason in out and "read_ok" in out and not [e for e in trace if e.kind in ("fault", "exit")], out
     assert "need --fabric sim" in dlab(2, "run", "--disk", "--", *COMMANDS["c"])
-    assert "need --fabric sim" in test(1, "power", "c", "fsync", "--fabric", "proc")
+    assert "cannot run here" in test(1, "power", "c", "fsync", "--fabric", "proc")
 
 
 # --- clocks ---

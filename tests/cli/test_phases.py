@@ -1,6 +1,10 @@
 #!/usr/bin/env python3
 """Verdicts, hints, lists and JSON name a test's phases, and report those that could not run."""
+import contextlib
 import json
+import re
+import shutil
+import sqlite3
 import subprocess
 
 from class_fixtures import GradingTest, starter
@@ -32,11 +36,27 @@ class Phases(WorkspaceTest):
         self.assertIn('no phase "nothing"', self.says("hint vector storm/nothing", 2))
 
     def test_real_time_reports_what_it_skips(self):
-        said = self.says(f"test vector -t use-five -f proc --json out.json --junit out.xml {WRONG}")
+        said = self.says(f"test vector -t use-five -f proc -v --json out.json --junit out.xml {WRONG}")
         for text in said, (self.work / "out.xml").read_text():
             self.assertRegex(text, "Not checked, because this fabric runs in real time: .*phase all-isolated")
         self.assertIn("skipped in 1 passing test", said)
         self.assertIn("missed-write", [one.get("phase") for one in self.result()["skipped"]])
+
+    def test_a_pass_in_real_time_is_marked_until_the_rest_is_checked(self):
+        def listed():
+            test = self.labs()["vector"]["tests"][0]
+            return test["passed"], test["incomplete"]
+        shutil.copy(ROOT / "solutions/vector/python/vector.py", self.work / "vector")
+        name = self.labs()["vector"]["tests"][0]["id"]
+        said = self.says(f"test vector -t {name} -f proc")
+        self.assertNotIn("Not checked", said)
+        self.assertEqual(listed(), (True, True))
+        self.assertIn("partly skipped", self.says("list vector"))
+        with contextlib.closing(sqlite3.connect(self.work / ".dlab/progress.db")) as db, db:
+            db.execute("INSERT INTO violations VALUES('vector', ?, 'docker', 77, 'a rule')", [name])
+        self.assertFalse(listed()[0])
+        self.dlab(re.search("dlab (test .* --fabric sim)", said)[1])
+        self.assertEqual(listed(), (True, False))
 
     def test_storms_name_their_variants_in_every_worker(self):
         node = ROOT / "solutions/vector/python/vector.py"

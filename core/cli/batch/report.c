@@ -112,7 +112,7 @@ void report_lab_head(FILE *f, const struct style *s, const struct lab_report *l)
 static const char *mark(const struct style *s, const struct test_report *t, const char **colour)
 {
 	enum verdict v = t->worst ? t->worst->result.verdict : VERDICT_PASS;
-	bool not_run = t->done == 0;
+	bool not_run = t->done == 0 || test_report_cannot_run(t);
 	*colour = not_run ? s->dim : v == VERDICT_PASS ? s->green : v == VERDICT_FAIL ? s->red : s->yellow;
 	return not_run ? s->skip : v == VERDICT_PASS ? s->pass : v == VERDICT_FAIL ? s->fail : s->unknown;
 }
@@ -198,9 +198,11 @@ static void print_title(FILE *f, const struct style *s, const char *title, int u
 	buf_done(&b);
 }
 
-static void print_situations(FILE *f, const struct style *s, const struct test_report *t)
+static void print_situations(FILE *f, const struct style *s, const struct lab_report *l, const struct test_report *t)
 {
-	char *missed = test_report_unreached(t);
+	bool has_summary = report_is_real_time(l) && !l->verbose && !l->own_command; /* report_skips */
+	const json_t *skipped = has_summary ? NULL : t->skipped;
+	char *missed = t->done && !t->worst ? unchecked_text(&t->situations, t->done, skipped) : NULL;
 	char *lines = missed ? text_fold(missed, s->terminal ? (size_t)s->width - BLOCK_INDENT : SIZE_MAX) : NULL;
 	for (char *rest = lines; rest;)
 		fprintf(f, "      %s%s%s\n", s->yellow, strsep(&rest, "\n"), s->off);
@@ -224,6 +226,8 @@ void report_test_line(FILE *f, const struct style *s, const struct lab_report *l
 	print_title(f, s, t->test->title, 7 + id_width(l));
 	if (t->done == 0)
 		fprintf(f, "%snot run%s", s->dim, s->off);
+	else if (test_report_cannot_run(t))
+		fputs("skipped", f);
 	else if (t->n - t->further > 1 || t->shortened)
 		fprintf(f, "%zu of %zu seed%s", t->passed, t->n, t->n == 1 ? "" : "s");
 	else if (catalogue_is_optional(l->lab, t->test->part))
@@ -233,7 +237,7 @@ void report_test_line(FILE *f, const struct style *s, const struct lab_report *l
 	if (t->done)
 		fprintf(f, "  %s%.2f s%s", s->dim, seconds(t->real_ns), s->off);
 	fputc('\n', f);
-	print_situations(f, s, t);
+	print_situations(f, s, l, t);
 	char *lesson = l->verbose || l->own_command ? NULL : lesson_on_one_line(l->lab);
 	if (t->done)
 		print_measures(f, s, shown_run(t), t->done > 1, lesson);
@@ -308,22 +312,24 @@ const struct test_report *report_violation(const struct lab_report *l)
 
 void report_lab_tail(FILE *f, const struct style *s, const struct lab_report *l)
 {
-	size_t passed = 0, incomplete = 0;
+	size_t passed = 0, skipped = 0;
 	double points = 0, all = 0;
 	for (size_t i = 0; i < l->n; i++) {
 		bool ok = test_report_passed(&l->tests[i]);
 		passed += ok;
-		incomplete += ok && l->tests[i].skipped;
+		skipped += test_report_cannot_run(&l->tests[i]);
 		points += ok && !l->tests[i].shortened ? course_test_points(l->lab, l->tests[i].test) : 0;
 		all += course_test_points(l->lab, l->tests[i].test);
 	}
-	fprintf(f, "%s%s%s%zu of %zu tests passed, %s of %s points%s  %s%.2f s%s%s\n",
-		passed == l->n || l->verbose ? "\n" : "", s->bold,
-		passed == l->n ? s->green : s->red, passed, l->n, points_text(points).s, points_text(all).s, s->off, s->dim,
-		seconds(l->real_ns), passed == l->n || l->verbose ? "" : "  (-v prints every detail)", s->off);
-	if (incomplete)
-		fprintf(f, "%sPhases or checks were skipped in %zu passing test%s.%s\n", s->yellow, incomplete,
-			incomplete == 1 ? "" : "s", s->off);
+	bool none_failed = passed + skipped == l->n;
+	const char *unless_failed = skipped ? s->yellow : s->green;
+	fprintf(f, "%s%s%s%zu of %zu tests passed, ", none_failed || l->verbose ? "\n" : "", s->bold,
+		none_failed ? unless_failed : s->red, passed, l->n);
+	if (skipped)
+		fprintf(f, "%zu skipped, ", skipped);
+	fprintf(f, "%s of %s points%s  %s%.2f s%s%s\n", points_text(points).s, points_text(all).s, s->off, s->dim,
+		seconds(l->real_ns), none_failed || l->verbose ? "" : "  (-v prints every detail)", s->off);
+	report_skips(f, s, l);
 	const struct test_report *t = report_violation(l);
 	if (t && (passed > 0 || l->n == 1)) /* an untouched starter fails everything, and needs no warning */
 		fprintf(f, "%sThe lab is not passed until the test \"%s\" passes with seed %llu.%s\n", s->red, t->test->id,
@@ -337,13 +343,13 @@ json_t *report_json(const struct lab_report *l)
 	json_t *tests = json_array();
 	for (size_t i = 0; i < l->n; i++) {
 		const struct test_report *t = &l->tests[i];
-		json_array_append_new(tests, json_pack("{s:s, s:s, s:i, s:b, s:i, s:i, s:O, s:b, s:o, s:o, s:o*, s:o*}",
+		json_array_append_new(tests, json_pack("{s:s, s:s, s:i, s:b, s:i, s:i, s:O, s:b, s:o, s:o, s:o*, s:o*, s:b}",
 			"id", t->test->id,
 			"title", t->test->title, "points", (int)t->test->points, "passed", test_report_passed(t), "seeds", (int)t->n,
 			"seeds_passed", (int)t->passed, "runs", t->runs, "safety_violation", *t->violated != '\0',
 			"situations", situations_to_json(&t->situations), "skipped", t->skipped ? json_incref(t->skipped) : json_array(),
 			"depends_on", json_incref(t->faults),
-			"rerun_differs", json_string(t->difference)));
+			"rerun_differs", json_string(t->difference), "cannot_run", test_report_cannot_run(t)));
 	}
 	return json_pack("{s:s, s:s, s:s, s:s*, s:b, s:o}", "lab", l->lab->id, "title", l->lab->title, "fabric", l->fabric,
 		"notice", l->notice, "safety_violation", report_violation(l) != NULL, "tests", tests);
@@ -382,6 +388,13 @@ static void junit_problem(FILE *f, const struct lab_report *l, const struct test
 	fprintf(f, "</%s>", tag);
 }
 
+static void junit_skipped(FILE *f, const struct test_report *t)
+{
+	fputs("<skipped message=\"", f);
+	xml_text(f, t->worst->result.seen);
+	fputs("\"/>", f);
+}
+
 static void junit_unchecked(FILE *f, const struct test_report *t)
 {
 	char *text = test_report_unreached(t);
@@ -398,8 +411,9 @@ static void junit_lab(FILE *f, const struct lab_report *l)
 	size_t failures = 0, errors = 0, skipped = 0;
 	for (size_t i = 0; i < l->n; i++) {
 		const struct test_report *t = &l->tests[i];
-		skipped += t->done == 0;
-		if (t->done && t->worst)
+		if (t->done == 0 || test_report_cannot_run(t))
+			skipped++;
+		else if (t->worst)
 			*(t->worst->result.verdict == VERDICT_WORLD ? &errors : &failures) += 1;
 	}
 	fprintf(f, " <testsuite name=\"%s\" tests=\"%zu\" failures=\"%zu\" errors=\"%zu\" skipped=\"%zu\" time=\"%.3f\">\n",
@@ -409,6 +423,8 @@ static void junit_lab(FILE *f, const struct lab_report *l)
 		fprintf(f, "  <testcase classname=\"%s\" name=\"%s\" time=\"%.3f\">", l->lab->id, t->test->id, seconds(t->real_ns));
 		if (t->done == 0)
 			fputs("<skipped/>", f);
+		else if (test_report_cannot_run(t))
+			junit_skipped(f, t);
 		else if (t->worst)
 			junit_problem(f, l, t);
 		else

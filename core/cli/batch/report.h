@@ -36,6 +36,7 @@ struct lab_report {
 	struct test_report *tests; /* borrowed */
 	size_t n;
 	const char *command_words; /* how to repeat it: " -- python3 x.py", or "" in a workspace */
+	const char *sim_words;     /* borrowed; the same for sim, if that would check more; or NULL */
 	const char *own_command;   /* borrowed; what repeats it, if that is not `dlab test`. Its test has no points */
 	int64_t real_ns;
 	bool verbose;              /* whole verdicts, and all measures and warnings (relevance.h) */
@@ -43,6 +44,8 @@ struct lab_report {
 };
 
 bool test_report_passed(const struct test_report *);
+/* The fabric or the machine lacks what the whole test needs. `worst` has the reason. */
+bool test_report_cannot_run(const struct test_report *);
 /* It passed, but missed a situation or skipped something: sentences, owned by the caller. Otherwise NULL. */
 char *test_report_unreached(const struct test_report *);
 /* Adds a run; takes what it keeps. */
@@ -86,6 +89,9 @@ struct store_run;
 void report_debug(FILE *, const struct style *, const char *path, struct store_run *);
 /* The command that does a run again. */
 void report_repeat(struct buf *, const struct lab_report *, const struct job *);
+bool report_is_real_time(const struct lab_report *);
+/* What was skipped, which tools injected the faults, and the command that checks the rest. */
+void report_skips(FILE *, const struct style *, const struct lab_report *);
 void report_lab_tail(FILE *, const struct style *, const struct lab_report *);
 json_t *report_json(const struct lab_report *);
 /* One page that needs nothing else: for an instructor, or to hand back with the points.

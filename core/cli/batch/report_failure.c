@@ -320,7 +320,7 @@ static void make_latest(const struct lab_report *l)
 		struct timespec now[2];
 		clock_gettime(CLOCK_REALTIME, &now[0]);
 		now[1] = now[0];
-		if (l->tests[i].worst && l->tests[i].worst->store_path)
+		if (l->tests[i].worst && l->tests[i].worst->store_path && !test_report_cannot_run(&l->tests[i]))
 			utimensat(AT_FDCWD, l->tests[i].worst->store_path, now, 0);
 	}
 }
@@ -350,7 +350,7 @@ static void update_listed_run(const struct test_report *t)
 void report_find_source_lines(const struct lab_report *l, bool all)
 {
 	for (const struct test_report *t = l->tests; t < l->tests + l->n; t++) {
-		if (!t->worst)
+		if (!t->worst || test_report_cannot_run(t))
 			continue;
 		struct rerun_case failure = case_of(t->worst);
 		reruns_make(RERUN_REPORT, &failure);
@@ -411,7 +411,8 @@ void report_failures(FILE *f, const struct style *s, const struct lab_report *l)
 	bool is_first = true;
 	make_latest(l);
 	for (const struct test_report *t = l->tests; t < l->tests + l->n; t++) {
-		if (!t->worst)
+		bool is_in_summary = test_report_cannot_run(t) && !l->brief && !l->own_command;
+		if (!t->worst || is_in_summary)
 			continue;
 		const struct test_report *before = same_rule_before(l, t);
 		if (is_first || t->worst->result.verdict == VERDICT_WORLD || (l->verbose && !before))

@@ -38,6 +38,8 @@ static const char *outcome(const struct test_report *t)
 {
 	if (!t->done)
 		return "not run";
+	if (test_report_cannot_run(t))
+		return "skipped";
 	return test_report_passed(t) ? "passed" : t->worst ? verdict_name(t->worst->result.verdict) : "unknown";
 }
 

@@ -106,6 +106,7 @@ static json_t *test_json(struct view *v, const struct lab *lab, const struct tes
 	json_object_set_new(j, "phases", phase_list(t));
 	int tried = row_of(v, lab, t, &row);
 	json_object_set_new(j, "passed", json_boolean(row.passes > 0));
+	json_object_set_new(j, "incomplete", json_boolean(row.incomplete));
 	json_object_set_new(j, "being_checked", json_boolean(row.being_checked));
 	json_object_set_new(j, "safety_violation", json_boolean(row.violated));
 	json_object_set_new(j, "attempts", json_integer(row.attempts));
@@ -264,6 +265,8 @@ static void print_test_line(struct view *v, const struct lab *lab, const struct 
 		printf("  %s(seed %llu violated: %s)%s\n", s->red, (unsigned long long)row.violated_seed, row.violated, s->off);
 	else if (row.being_checked)
 		printf("  %s(still being checked)%s\n", s->yellow, s->off);
+	else if (strcmp(row.last_verdict, "PASS") == 0 && row.incomplete)
+		printf("  %s(passed in real time, partly skipped)%s\n", s->yellow, s->off);
 	else if (strcmp(row.last_verdict, "PASS") == 0)
 		printf("  %s(last: passed)%s\n", s->dim, s->off);
 	else

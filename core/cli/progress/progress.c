@@ -35,10 +35,17 @@ static const char CREATE_VIOLATIONS[] =
 	"seed INTEGER NOT NULL, rule TEXT NOT NULL, UNIQUE(lab, test, fabric, seed))";
 static const char ADD_VIOLATION[] = "INSERT OR REPLACE INTO violations VALUES(?1, ?2, ?3, ?4, ?5)";
 static const char CLEAR_VIOLATIONS[] =
-	"DELETE FROM violations WHERE lab = ?1 AND test = ?2 AND (fabric = 'sim') = (?3 = 'sim') "
-	"AND (fabric != 'sim' OR seed BETWEEN ?4 AND ?5)";
+	"DELETE FROM violations WHERE lab = ?1 AND test = ?2 "
+	"AND (fabric != 'sim' OR (?3 = 'sim' AND seed BETWEEN ?4 AND ?5))";
 
-/* Nor does this one. A row with `first` is of a test that is being checked. */
+/* How many of a test's passes were incomplete. Older versions ignore this table too. */
+static const char CREATE_INCOMPLETE[] =
+	"CREATE TABLE IF NOT EXISTS incomplete(lab TEXT NOT NULL, test TEXT NOT NULL, n INTEGER NOT NULL, "
+	"PRIMARY KEY(lab, test)) WITHOUT ROWID";
+static const char ADD_INCOMPLETE[] =
+	"INSERT INTO incomplete VALUES(%Q, %Q, 1) ON CONFLICT(lab, test) DO UPDATE SET n = n + 1";
+
+/* And this one. A row with `first` is of a test that is being checked. */
 static const char CREATE_SEEDS[] =
 	"CREATE TABLE IF NOT EXISTS seeds(lab TEXT NOT NULL, test TEXT NOT NULL, fingerprint INTEGER NOT NULL, "
 	"first INTEGER, n INTEGER, PRIMARY KEY(lab, test)) WITHOUT ROWID";
@@ -54,7 +61,8 @@ static const char UPDATE_SEEDS[] =
 	"(SELECT max(rowid) FROM violations WHERE lab = t.lab AND test = t.test) " \
 	"LEFT JOIN seeds s ON s.lab = t.lab AND s.test = t.test AND last_verdict = 'PASS'"
 #define COLUMNS "t.lab, t.test, attempts, CASE WHEN v.rule IS NULL THEN passes ELSE 0 END, first_pass, last_verdict, " \
-	"last_rule, last_seed, last_time, v.rule, v.fabric, v.seed, s.fingerprint, s.first, s.n"
+	"last_rule, last_seed, last_time, v.rule, v.fabric, v.seed, s.fingerprint, s.first, s.n, " \
+	"passes = (SELECT i.n FROM incomplete i WHERE i.lab = t.lab AND i.test = t.test)"
 
 struct progress {
 	sqlite3 *db; /* owned */
@@ -137,6 +145,7 @@ static int migrate(const struct progress *p, const char *dir, struct err *err)
 {
 	int64_t done;
 	if (run_sql(p, CREATE_VIOLATIONS, err) != 0 || run_sql(p, CREATE_SEEDS, err) != 0 ||
+	    run_sql(p, CREATE_INCOMPLETE, err) != 0 ||
 	    pragma(p, "SELECT count(*) FROM sqlite_schema WHERE name = 'carried'", &done, err) != 0)
 		return -1;
 	char *root = xasprintf("%s/..", dir);
@@ -281,6 +290,8 @@ static int record(const struct progress *p, sqlite3_stmt *q, const struct progre
 	sqlite3_reset(q);
 	if (result == 0)
 		result = run_printed(p, sqlite3_mprintf(END_SEEDS, r->lab, r->test, (long long)r->fingerprint), err);
+	if (result == 0 && r->passed && r->incomplete)
+		result = run_printed(p, sqlite3_mprintf(ADD_INCOMPLETE, r->lab, r->test), err);
 	return result == 0 ? record_violation(p, r, err) : result;
 }
 
@@ -333,6 +344,7 @@ static void read_row(sqlite3_stmt *q, struct arena *a, struct progress_row *row)
 		.violated = sqlite3_column_type(q, 9) == SQLITE_NULL ? NULL : column_text(q, 9, a),
 		.violated_fabric = column_text(q, 10, a),
 		.violated_seed = (uint64_t)sqlite3_column_int64(q, 11),
+		.incomplete = sqlite3_column_int(q, 15),
 		.being_checked = sqlite3_column_int64(q, 13) > 0 && sqlite3_column_type(q, 9) == SQLITE_NULL,
 		.seeds = { (uint64_t)sqlite3_column_int64(q, 12), (uint64_t)sqlite3_column_int64(q, 13),
 			(uint64_t)sqlite3_column_int64(q, 14) },

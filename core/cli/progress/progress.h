@@ -3,8 +3,8 @@
  * Many processes may record at a time (dlab test -j 2, two terminals): each record is one transaction, and
  * one waits for the other. A test that was passed once stays passed: its points are not lost again.
  *
- * The exception is a safety violation. The test then counts as not passed until it passes a run that could have shown
- * the same violation: on sim, one that includes the same seed; in real time, any run in real time. */
+ * The exception is a safety violation. The test then counts as not passed until it passes again. A violation on sim
+ * needs a pass on sim that includes the same seed. No seed repeats one in real time, so any pass clears it. */
 #ifndef DLAB_PROGRESS_H
 #define DLAB_PROGRESS_H
 
@@ -27,6 +27,7 @@ struct progress_result {
 	const char *rule;       /* the broken rule, or NULL */
 	bool passed;
 	bool partial;           /* no run failed, but some were left out: it can only clear a violation */
+	bool incomplete;        /* it ran in real time, and skipped phases or checks */
 	uint64_t seed;
 	int64_t time_s;         /* of the wall clock, since 1970 */
 	const char *fabric;     /* NULL: sim */
@@ -46,6 +47,7 @@ struct progress_row {
 	const char *violated;            /* the property of a safety violation that is not cleared; NULL: none */
 	const char *violated_fabric;
 	uint64_t violated_seed;
+	bool incomplete;                 /* every pass was incomplete */
 	bool being_checked;              /* its first storms passed, and the others have not all run (seed_memory.h) */
 	struct passed_seeds seeds;       /* unless it is being checked, only the fingerprint: all seeds passed */
 };

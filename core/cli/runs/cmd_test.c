@@ -156,6 +156,7 @@ struct plan {
 	char *cwd;             /* owned */
 	bool strangers;        /* no boxes can be made here, and so nodes run as other users */
 	char *words;           /* owned; " -- python3 x.py" */
+	char *sim_words;       /* owned; lab_report.sim_words */
 	char *notice;          /* owned; why the tests run on proc instead of sim, or NULL */
 	char *stray_files;     /* owned; a warning about files in the working folder, or NULL */
 	char *runs;            /* owned; the folder of their files */
@@ -405,12 +406,13 @@ static void record_test(struct plan *p, struct test_report *t)
 	const struct job *last = t->worst ? t->worst : t->last;
 	static const char *const names[] = { "PASS", "FAIL", "UNKNOWN" };
 	t->shortened = test_report_passed(t) && is_partial(p, t);
-	if (!p->progress || last->result.verdict == VERDICT_WORLD || t == p->recorded)
+	if (!p->progress || last->result.verdict == VERDICT_WORLD || t == p->recorded || test_report_cannot_run(t))
 		return;
 	struct progress_result r = { .lab = p->lab->id, .test = t->test->id, .verdict = names[last->result.verdict],
 		.rule = last->result.rule, .passed = test_report_passed(t), .seed = last->spec.seed, .time_s = time(NULL),
 		.fabric = p->fabric->name, .first_seed = t->first_seed, .last_seed = t->last_seed, .violated = t->violated,
 		.violated_seed = t->violated_seed, .partial = is_partial(p, t),
+		.incomplete = t->skipped && !p->fabric->deterministic,
 		.fingerprint = test_report_passed(t) ? seed_memory_fingerprint(&p->memory) : 0 };
 	struct err e;
 	if (progress_record(p->progress, &r, 1, &e) != 0)
@@ -807,6 +809,7 @@ static void plan_done(struct plan *p)
 	command_free(p->argv);
 	free(p->cwd);
 	free(p->words);
+	free(p->sim_words);
 	free(p->runs);
 	free(p->notice);
 	free(p->stray_files);
@@ -846,15 +849,15 @@ static int prepare_box(struct plan *p, const struct workspace *w, char *const *a
 }
 
 /* The rest of a command that repeats one run: every option that can change its verdict, and the node. */
-static char *repeat_words(const struct options *o, char *const *after)
+static char *repeat_words(const struct options *o, const char *image, char *const *after)
 {
 	struct buf b = BUF_EMPTY;
 	buf_str(&b, o->first == 0 ? " --first 0" : "");
 	buf_str(&b, o->check_determinism ? " --check-determinism" : "");
 	buf_str(&b, o->box ? " --box" : "");
-	if (o->image) {
+	if (image) {
 		buf_str(&b, " --image ");
-		command_print_word(&b, o->image);
+		command_print_word(&b, image);
 	}
 	for (size_t i = 0; i < o->scenarios.n; i++)
 		scenario_print_option(&b, o->scenarios.entry[i].scenario->path);
@@ -887,7 +890,8 @@ static int prepare(struct plan *p, const struct workspace *w, char **after, stru
 	rc = prepare_node(&cmd_test, w, &node, &p->argv, &p->cwd);
 	if (rc != 0)
 		return rc;
-	p->words = repeat_words(o, after);
+	p->words = repeat_words(o, o->image, after);
+	p->sim_words = p->fabric->deterministic ? NULL : repeat_words(o, NULL, after);
 	p->runs = workspace_runs(w, e);
 	return p->runs ? 0 : cmd_world(e);
 }
@@ -929,7 +933,7 @@ static int run(int argc, char **argv)
 	if (rc == 0 && p.tests_n) {
 		count_runs(&p);
 		p.report = (struct lab_report){ .lab = p.lab, .fabric = p.fabric->name, .seed = (uint64_t)o.seed, .tests = p.tests,
-			.n = p.tests_n, .command_words = p.words,
+			.n = p.tests_n, .command_words = p.words, .sim_words = p.sim_words,
 			.brief = o.brief, .verbose = o.verbose, .notice = p.notice };
 		rc = run_plan(&p, &e);
 		if ((rc == EXIT_FAILED || rc == EXIT_WORLD) && o.box && !p.strangers && wants_diagnosis(&p))

@@ -1,5 +1,6 @@
 #include "needs.h"
 
+#include "fabric_docker.h"
 #include "kit.h"
 #include "machine_faults.h"
 #include "play.h"
@@ -55,7 +56,7 @@ void needs_check_test(struct play *p)
 	unsigned needs = needs_of_test(p->test);
 	const char *why = why_unsupported(p, needs);
 	if (why && (needs & NEEDS_DISK_MODEL))
-		play_cannot_run(p, play_text(p, "disk faults need the simulator's disk model, and %s", why));
+		play_cannot_run(p, play_text(p, "disk faults need the simulator's disk model, but %s", why));
 	if (why)
 		play_cannot_run(p, why);
 }
@@ -67,4 +68,16 @@ void needs_check_phases(struct play *p)
 	for (const struct test_phase *phase = p->test->phases; phase && phase->id; phase++)
 		if (phase->needs & needs_missing_on(p->ops))
 			play_cannot_run(p, why_unsupported(p, phase->needs));
+}
+
+void needs_log_fault_tools(struct play *p)
+{
+	if (p->ops != &fabric_docker)
+		return;
+	struct buf tools = BUF_EMPTY;
+	docker_fabric_print_tools(&tools, p->fabric);
+	if (!p->result->phase_log)
+		p->result->phase_log = json_object();
+	json_object_set_new(p->result->phase_log, "fault_tools", json_string(buf_cstr(&tools)));
+	buf_done(&tools);
 }

@@ -16,5 +16,7 @@ unsigned needs_of_test(const struct test *);
 void needs_check_test(struct play *);
 /* The same after the play, if the machine allowed none of its phases, and there is nothing to judge. */
 void needs_check_phases(struct play *);
+/* Adds "fault_tools" to the run's phase log. */
+void needs_log_fault_tools(struct play *);
 
 #endif

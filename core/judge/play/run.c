@@ -449,6 +449,7 @@ static void play_all(struct play *p)
 		etcd_service_begin(p);
 	status_line_activity("starting the nodes");
 	start_all(p);
+	needs_log_fault_tools(p);
 	status_line_activity("%s", p->test->title ? p->test->title : "");
 	p->phase = PLAY_PLAYING;
 	clock_faults_begin(p);
