@@ -50,7 +50,7 @@ static void mistakes_are_named(void **state)
 		{ { .phases = PHASES(INSIDE) }, "runs in sequence" },
 		{ { .phases = PHASES(CRASH, INSIDE) }, ".slot" },
 		{ { .play = nothing, .phases = PHASES({ .id = "idle" }) }, "neither" },
-		{ { .play = nothing, .needs = EXACT_TIME }, "of a phase" },
+		{ { .play = nothing, .needs = EXACT_STEPS }, "of a phase" },
 		{ { .play = nothing, .needs = NEEDS_BITE | MAY_MISS }, "cancels" },
 		{ { .nodes = 3 }, "needs a .part" },
 		{ { .nodes = 3, .phases = PHASES({ "load", "requests", .play = day_play }) }, "needs a .part" },
