@@ -39,6 +39,10 @@ expect() { # STATUS PATTERN COMMAND...: a check of the exit status, and of the o
 	[ "$status" = "$1" ] && grep -Eq -e "$2" <<<"$output"
 	ok "${*:3}: expected status $1 and /$2/, got $status and" [ $? = 0 ] || show_output
 }
+same_as_golden() { # FILE PATH: a check against tests/golden/PATH; with GOLDEN=write, the file replaces that one
+	[ "${GOLDEN:-}" != write ] || cp "$1" "$root/tests/golden/$2"
+	ok "golden $2: it differs. If that is intended, run \`make golden\`" diff -u "$root/tests/golden/$2" "$1"
+}
 show_output() { tail -n 20 <<<"$output" | sed 's/^/    /'; }
 skip() { # NAME REASON
 	skipped=$((skipped + 1))

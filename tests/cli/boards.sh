@@ -2,8 +2,6 @@
 # Cluster's first picture and the board of every lab, as its first test leaves them: a run on sim is the same each time.
 #   GOLDEN=write tests/cli/boards.sh [BUILD]     writes tests/golden/boards/.
 source "$(dirname "$0")/tally.bash"
-golden="$root/tests/golden/boards"
-[ "${GOLDEN:-}" != write ] || mkdir -p "$golden"
 # Where the first test is too small to fill a board.
 declare -A fuller=([mapreduce]=one-count [pbft]=phases-one [quorum]=enough-two [two-phase-commit]=calm-one
 	[dag]=cache-reuse [zab]=broadcast-basic [reconcile]=level-scale
@@ -19,8 +17,7 @@ for node in "$root"/solutions/*/python/*.py; do
 	cmp -s <(head -n 26 "$lab.txt") <(head -n 26 board) || head -n 26 board >> "$lab.txt"
 	# A socket server's virtual time depends on the system calls that its interpreter makes.
 	[ "$lab" != sockets ] || sed -i -E '/ seed /s/[0-9.]+ s /TIME /; /┬/,+1d' "$lab.txt"
-	[ "${GOLDEN:-}" != write ] || cp "$lab.txt" "$golden/"
-	ok "$lab" diff "$golden/$lab.txt" "$lab.txt"
+	same_as_golden "$lab.txt" "boards/$lab.txt"
 done
 ok "there are many" [ "$passed" -gt 12 ]
 finish

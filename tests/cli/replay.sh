@@ -14,8 +14,7 @@ nobody() { ! nodes_here; }
 events() { ./dlab replay "$1" --raw | wc -l; }
 golden() { # NAME: `out` without what differs from machine to machine
 	sed -e '/^    repeat /,$d' -e 's/ *$//' out > "$1"
-	[ "${GOLDEN:-}" = write ] && cp "$1" "$root/tests/golden/$1"
-	ok "golden $1" diff -u "$root/tests/golden/$1" "$1"
+	same_as_golden "$1" "$1"
 }
 
 # --- a run to look at ---

@@ -6,7 +6,6 @@ source "$(dirname "$0")/tally.bash"
 for test in participant coordinator-back; do
 	ok "$test" ./dlab test two-phase-commit -t $test -- "$python" "$root/solutions/two-phase-commit/python/two_phase_commit.py" > out
 	./dlab export two-phase-commit/$test --as json | python3 "$root/tests/labs/steps.py" transfer > steps-$test.txt
-	[ "${GOLDEN:-}" = write ] && cp steps-$test.txt "$root/tests/golden/"
-	ok "steps of $test" diff -u "$root/tests/golden/steps-$test.txt" steps-$test.txt
+	same_as_golden steps-$test.txt steps-$test.txt
 done
 finish

@@ -9,7 +9,7 @@
 #include <cmocka.h>
 
 #include "action.h"
-#include "files.h"
+#include "golden.h"
 #include "levels_layout.h"
 
 static const char run_file[] = "levels-view.db";
@@ -141,23 +141,15 @@ static struct run *every_feature(void)
 static void test_golden(void **state)
 {
 	static const struct { int w, h; bool ascii; } sizes[] = { { 100, 28, false }, { 80, 14, true }, { 60, 5, true } };
-	static const char path[] = DLAB_TESTS "/golden/screens/levels.txt";
 	struct run *r = every_feature();
-	struct buf now = BUF_EMPTY, then = BUF_EMPTY;
-	struct err e;
-	const char *golden = getenv("GOLDEN");
+	struct buf now = BUF_EMPTY;
 	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(sizes); i++) {
 		r->dash.ascii = sizes[i].ascii;
 		buf_printf(&now, "== %dx%d\n%s", sizes[i].w, sizes[i].h, screen(r, sizes[i].w, sizes[i].h, i == 1));
 	}
-	FILE *file = golden && strcmp(golden, "write") == 0 ? fopen(path, "w") : NULL;
-	if (file)
-		assert_true(fputs(buf_cstr(&now), file) >= 0 && fclose(file) == 0);
-	assert_int_equal(file_read(path, 1 << 20, &then, &e), 0);
-	assert_string_equal(buf_cstr(&now), buf_cstr(&then));
+	assert_true(golden_matches("levels", &now));
 	buf_done(&now);
-	buf_done(&then);
 	run_free(r);
 }
 

@@ -15,6 +15,7 @@
 #include "demo_frames.h"
 #include "scenario_files.h"
 #include "files.h"
+#include "golden.h"
 #include "registry.h"
 
 /* A roadmap of its own, in the place of the program's: a new lab changes no screen here. */
@@ -212,36 +213,15 @@ static void print_scene(struct buf *b, const struct scene *scene)
 	}
 }
 
-static void write_file(const char *path, const struct buf *b)
-{
-	FILE *f = fopen(path, "w");
-	assert_non_null(f);
-	assert_int_equal(fwrite(b->s, 1, b->n, f), b->n);
-	assert_int_equal(fclose(f), 0);
-}
-
 static void test_golden(void **state)
 {
-	const char *golden = getenv("GOLDEN");
 	int differ = 0;
 	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(scenes); i++) {
-		char *path = xasprintf("%s/golden/screens/%s.txt", DLAB_TESTS, scenes[i].name);
-		struct buf now = BUF_EMPTY, then = BUF_EMPTY;
-		struct err e;
+		struct buf now = BUF_EMPTY;
 		print_scene(&now, &scenes[i]);
-		if (golden && strcmp(golden, "write") == 0)
-			write_file(path, &now);
-		if (file_read(path, 1 << 22, &then, &e) != 0 || !slice_eq(buf_as_slice(&now), buf_as_slice(&then))) {
-			char *mine = xasprintf("%s.txt", scenes[i].name);
-			write_file(mine, &now);
-			print_message("%s is not as before: diff -u %s %s\n", scenes[i].name, path, mine);
-			free(mine);
-			differ++;
-		}
+		differ += !golden_matches(scenes[i].name, &now);
 		buf_done(&now);
-		buf_done(&then);
-		free(path);
 	}
 	assert_int_equal(differ, 0);
 }
