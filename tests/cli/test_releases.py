@@ -7,7 +7,7 @@ import json
 import re
 import shutil
 
-from harness import ROOT, SOAK, main, run
+from harness import ROOT, main, run
 from learner_fixtures import LearnerTest
 from release_fixtures import EXPLORE, flags, json_keys, listed
 
@@ -63,10 +63,11 @@ class First(LearnerTest):
             self.assertEqual({key: new.get(key) for key in old}, old)
 
 
-def kit_headers(source):
-    names = re.findall(r'^#include "(.*)"', source.read_text(), re.M)
-    own = [name for name in names if (source.parent / name).exists()]
-    return set(names).difference(own).union(*(kit_headers(source.parent / name) for name in own))
+def names_in_headers(tree):
+    """The headers' own names, and the compound identifiers outside their comments and strings."""
+    headers = [*tree.glob("core/**/*.h"), *tree.glob("labs/parts/*.h")]
+    code = "".join(re.sub(r'(?s:/\*.*?\*/)|".*?"', "", path.read_text()) for path in headers)
+    return {path.name for path in headers} | set(re.findall(r"\w+_\w+|\b[A-Z]{3,}\b", code))
 
 
 class Second(First):
@@ -89,21 +90,26 @@ class Second(First):
         """Until labs had folders, labs/parts also held their private files."""
         return any(any((ROOT / home / "parts").glob(f"{part.stem}.[ch]")) for home in ("labs", "core/judge"))
 
-    def test_its_labs_compile_with_the_lab_kit(self):
-        """Without DLAB_SOAK, just enough files to include every header of the kit that the labs used."""
-        archive = self.folder / "labs.tar"
-        if not shutil.which("git") or run("git", "-C", ROOT, "archive", "-o", archive, self.commit, "labs",
+    def check_out(self, *paths):
+        archive = self.folder / "source.tar"
+        if not shutil.which("git") or run("git", "-C", ROOT, "archive", "-o", archive, self.commit, *paths,
                                           status=None).returncode:
             self.skipTest("the git history is not available")
         shutil.unpack_archive(archive, self.folder)
+
+    def test_the_lab_kit_has_what_its_readme_named(self):
+        self.check_out("labs/README.md", "*.h")
+        named = set(re.findall(r"\w+(?:\.h\b)?", (self.folder / "labs/README.md").read_text()))
+        named &= names_in_headers(self.folder)
+        self.assertIn("kit.h", named)
+        self.assert_kept(named, names_in_headers(ROOT), "the lab kit")
+
+    def test_its_labs_compile_with_the_lab_kit(self):
+        self.check_out("labs")
         for path in self.folder.glob("labs/parts/*"):
             if self.is_in_kit(path):
                 path.unlink()
-        sources, seen = [], set()
-        for path in sorted(self.folder.glob("labs/**/*.c"), key=lambda path: (-path.stat().st_size, path)):
-            if SOAK or not kit_headers(path) <= seen:
-                sources.append(path)
-                seen |= kit_headers(path)
+        sources = sorted(self.folder.glob("labs/**/*.c"))
         options = run("make", "-s", "--no-print-directory", "--eval", "options: ; @echo $(CFLAGS_ALL)", "options",
                       cwd=ROOT).stdout
         run("cc", "-std=c11", "-D_GNU_SOURCE", "-fsyntax-only", "-Werror", "-iquote", self.folder / "labs",
@@ -150,6 +156,10 @@ class Sixth(Fifth):
 
 class Seventh(Sixth):
     commit = "1f8711c4"
+
+
+class Eighth(Seventh):
+    commit = "6ac07510"
 
 
 if __name__ == "__main__":
