@@ -1,16 +1,18 @@
-"""What `make soak` has finished, kept in a file so that it can resume. A change to any source file resets it."""
+"""What `make soak` has finished, kept in a file so that it can resume. Any change but to a document resets it."""
 import hashlib
 import json
 import threading
 
 SOURCES = ("core", "labs", "tui", "stages", "solutions", "tests", "docker")
+DOCUMENTS = (".md", ".svg", ".png", ".gif")
+GENERATED = {"__pycache__", ".dlab", "figures"}
 
 
 def fingerprint(root):
     digest = hashlib.sha256()
     for path in [root / "Makefile", *sorted(path for folder in SOURCES for path in (root / folder).rglob("*"))]:
         name = path.relative_to(root)
-        if path.is_file() and not {"__pycache__", ".dlab"} & set(name.parts):
+        if path.is_file() and path.suffix not in DOCUMENTS and not GENERATED & set(name.parts):
             digest.update(bytes(name) + b"\0" + hashlib.sha256(path.read_bytes()).digest())
     return digest.hexdigest()
 

@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
-"""Runs the suites of a tier (tiers.py) and adds up what they count. usage: suites.py [quick|all|soak] [--list] [--only NAME...]
+"""Runs the suites of a tier (tiers.py) and adds up what they count.
+
+usage: suites.py [quick|all|soak] [--list] [--share K/N] [--only NAME...]
 
 A suite is a command whose output ends with a line `N passed, N failed` (`, N skipped` may follow), or a cmocka program.
 A failing suite prints the end of its output, without its passes. A passing one prints what it skipped and its `time` lines.
@@ -18,7 +20,7 @@ import threading
 
 from job import Job, drop_user_settings, prefer_plain_python
 from soak_progress import Progress
-from tiers import BUILD, ROOT, TIERS, choose
+from tiers import BUILD, ROOT, TIERS, choose, take_share
 
 PRINTING = threading.Lock()
 NOTES = re.compile(r"^.*\bskipped\b:? .*$|^\[  SKIPPED \] \D.*$|^ *time .*$", re.M)
@@ -43,7 +45,8 @@ def counts(text, status):
 
 def run(suite, progress):
     with tempfile.TemporaryDirectory(prefix="dlab-suite-") as folder:
-        job = Job(suite.command, suite.minutes, cwd=folder, env={**os.environ, "ROOT": str(ROOT), **suite.env})
+        job = Job([*suite.command, *suite.labs], suite.minutes, cwd=folder,
+                  env={**os.environ, "ROOT": str(ROOT), **suite.env})
     result = counts(job.text, job.status)
     with PRINTING:
         tell(suite, result, job)
@@ -92,17 +95,28 @@ def run_all(suites, progress=None):
     return results + [run(suite, progress) for suite in left if suite.alone]
 
 
+def share(text):
+    match = re.fullmatch(r"(\d+)/(\d+)", text)
+    if not match or not 1 <= int(match[1]) <= int(match[2]):
+        raise argparse.ArgumentTypeError(f"{text} is not K/N, with K from 1 to N")
+    return int(match[1]), int(match[2])
+
+
 def main():
     parser = argparse.ArgumentParser()
     parser.add_argument("tier", nargs="?", choices=TIERS)
     parser.add_argument("--only", nargs="*", default=[], metavar="NAME", help="labs, or parts of the names of suites")
     parser.add_argument("--list", action="store_true", help="print the names of the suites")
+    parser.add_argument("--share", type=share, metavar="K/N", help="only the Kth of N shares")
     options = parser.parse_args()
     try:
         chosen = choose([suite for tier in ([options.tier] if options.tier else ["quick", "all"]) for suite in TIERS[tier]()],
                         options.only)
     except LookupError as name:
         parser.error(f"no suite of this tier is called {name}; --list prints their names")
+    if options.share:
+        chosen = take_share(chosen, *options.share)
+        print("The labs of this share:", *sorted({lab for suite in chosen for lab in suite.labs}), flush=True)
     if options.list:
         print(*(suite.name for suite in chosen), sep="\n")
         return 0

@@ -9,15 +9,14 @@ BUILD = ROOT / os.environ.get("BUILD", "build")
 SANITIZED_BUILD = ROOT / "build-asan"
 SANITIZED = {"ASAN_OPTIONS": "detect_leaks=1:abort_on_error=1", "UBSAN_OPTIONS": "print_stacktrace=1:halt_on_error=1"}
 OWN_FILES = {"DLAB_HOME": str(ROOT)}  # a program in build/tests would otherwise use the files of an installed dlab
-FUZZ_SECONDS, SEARCH_MINUTES = 120, 120
+FUZZ_SECONDS, SEARCH_MINUTES = 60, 20
+SOAK_LABS = ("broadcast", "two-phase-commit")  # the sample of sweeps that take hours for all labs
 
 # The scripts of tests/cli that `make test` runs, and those that only `make soak` runs. The others, and so each new one,
 # belong to `make test-all`.
 MAIN_PATHS = ("run.sh", "learn.sh", "replay.sh", "screen.sh", "check.sh", "test_maelstrom.py", "test_scenarios.py",
-              "test_grade_scenarios.py", "test_tiers.py")
+              "test_grade_scenarios.py", "test_tiers.py", "boards.sh", "steps.sh")
 SOAK_ONLY = ("threads.sh", "test_grade_course_cases.py", "test_grade_own_lab.py", "test_own_lab_soak.py")
-
-FORMS_SAMPLE = ("--directed", "2", "--storms", "1", "--wrong", "1")  # of each lab
 
 
 class Suite(NamedTuple):
@@ -27,7 +26,9 @@ class Suite(NamedTuple):
     env: dict = {}
     alone: bool = False    # it measures the wall clock, or uses every core; the others run side by side
     needs: tuple = ()      # make targets, besides `programs`
-    lab: str = ""          # the one lab that it checks
+    labs: tuple = ()       # the labs that it checks, which follow the command as arguments
+    group: str = ""        # the suites of a group need a long build, so they belong to one share
+    by_name: bool = False  # it runs only if it or one of its labs is named
     endless: bool = False  # it keeps its own progress, and has more to do after a pass
 
 
@@ -61,7 +62,7 @@ def unit_tests(build):
 
 def lab_ids():
     folders = [path.name for path in (ROOT / "labs").iterdir() if (path / f"{path.name}.c").exists()]
-    return sorted(folders + [path.stem for path in (ROOT / "labs").glob("*.c")])
+    return tuple(sorted(folders + [path.stem for path in (ROOT / "labs").glob("*.c")]))
 
 
 # Within a tier the longest suites come first, so that no core is idle at the end.
@@ -69,24 +70,36 @@ def lab_ids():
 def quick():
     """`make test`. It needs a C compiler and Python, and no other language."""
     yield script("labs/check-labs.py", "--sample", name="labs, a sample")
+    yield script("labs/check-labs.py", "--short", name="labs, by name", minutes=60, labs=lab_ids(), by_name=True)
     yield from (script(f"cli/{name}") for name in MAIN_PATHS)
     yield from unit_tests(BUILD)
     yield script("tools/layers.py", name="layers")
 
 
+def checks_of_labs():
+    labs = lab_ids()
+    yield script("labs/check-labs.py", "--ci", name="labs, every node", minutes=180, alone=True, labs=labs)
+    yield script("labs/grading_ways.py", "--brief", name="labs, every way of grading", minutes=180, alone=True,
+                 labs=labs, needs=("deps-docker",))
+    yield script("forms/run.py", name="labs, in other forms", minutes=60, alone=True,
+                 labs=tuple(lab for lab in labs if lab != "sockets"))
+    yield script("labs/walks.py", name="labs, walks", minutes=20,
+                 labs=tuple(lab for lab in labs if (ROOT / "solutions" / lab / "walk").is_dir()))
+
+
 def slower():
-    """`make test-all`, which CI runs after `make test`."""
-    yield script("labs/check-labs.py", "--ci", name="labs, every wrong node", minutes=60, alone=True)
-    yield script("labs/walks.py", minutes=20)
-    yield script("forms/run.py", *FORMS_SAMPLE, name="labs, a sample in other forms", alone=True)
+    """`make test-all`, which CI runs in shares."""
+    yield from checks_of_labs()
     yield script("forms/test_forbidden.py")
     yield script("labs/disguises.py", "--ci", name="labs, a sample in disguise")
     elsewhere = [f"cli/{name}" for name in (*MAIN_PATHS, *SOAK_ONLY)]
     yield from (script(path) for path in scripts_in("cli") if path not in elsewhere)
     for suite in unit_tests(SANITIZED_BUILD):
-        yield suite._replace(name=f"{suite.name}, sanitizers", env={**suite.env, **SANITIZED}, needs=("sanitized",))
+        yield suite._replace(name=f"{suite.name}, sanitizers", env={**suite.env, **SANITIZED}, needs=("sanitized",),
+                             group="sanitizers")
     for folder in ("sdk", "determinism", "page", "otlp", "lint"):
         yield from map(script, scripts_in(folder))
+    yield script("compat/test_first_labs.py")
     yield script("sdk/run.py", "--more")
     yield script("debug/run.py", "FromTheVerdict.test_python", "Python.test_a_node_that_now_exits_early",
                  "Python.test_a_launcher", name="pdb")
@@ -94,6 +107,9 @@ def slower():
     yield from (script(f"lessons/{name}") for name in ("form.py", "syllabus.py", "test_diagram.py"))
     yield script("labs/check-tutorial.py", name="the manual's examples")
     yield script("hostile/boxes.py", alone=True)
+    yield Suite("strict", ["sh", "-c", 'make -s -C "$ROOT" strict && echo "1 passed, 0 failed"'], minutes=30,
+                alone=True, group="strict")
+    yield make("netem", "test-docker-netem", minutes=30, group="netem")
 
 
 def memory_checks():
@@ -108,25 +124,35 @@ def memory_checks():
         yield Suite(f"{target}, fuzzing", ["sh", "-c", fuzz, BUILD / "fuzz" / target, corpus], needs=("fuzzers",))
 
 
+def sweeps():
+    """Each would take hours, so only a sample runs unless it is named."""
+    for path in "labs/check-labs.py", "labs/grading_ways.py", "labs/always_ends.py", "labs/walks.py":
+        for lab in lab_ids():
+            yield script(path, name=f"sweep {path} {lab}", minutes=240, alone=True, labs=(lab,),
+                         by_name=lab not in SOAK_LABS)
+    for words in ["forms/run.py"], ["labs/disguises.py"], ["labs/scenario_soak.py", "--nodes", "/c/"]:
+        yield script(*words, *SOAK_LABS, name=f"sample of {words[0]}", minutes=60, alone=True)
+        yield script(*words, name=f"sweep {words[0]}", minutes=8 * 60, alone=True, by_name=True)
+    for number, lab in enumerate(sorted(ROOT.glob("stages/*/case-studies/*/lab.txt"))):
+        yield script("cli/test_case_studies.py", lab.parent.name, name=f"sweep case-studies/{lab.parent.name}",
+                     minutes=90, alone=True, by_name=number > 0)
+    yield script("arm64/run.py", "sample", name="sample of arm64", minutes=120, alone=True)
+    yield script("arm64/run.py", name="sweep arm64", minutes=13 * 60, alone=True, by_name=True)
+
+
 def soak():
-    """`make soak`: the other tiers again, with DLAB_SOAK=1 in the environment, and everything else."""
+    """`make soak`: the other tiers' scripts again, with DLAB_SOAK=1 in the environment, and everything else."""
     for folder in ("faults", "debug", "package"):
         yield from map(script, scripts_in(folder))
     yield from (script(f"cli/{name}", minutes=60) for name in SOAK_ONLY)
     yield from (suite._replace(minutes=6 * suite.minutes) for suite in (*quick(), *slower())
                 if not suite.name.startswith(("labs, ", "cli/test_case_studies.py")))
-    for lab in sorted(ROOT.glob("stages/*/case-studies/*/lab.txt")):
-        yield script("cli/test_case_studies.py", lab.parent.name, minutes=90, alone=True)
     yield from memory_checks()
     yield script("determinism/compilers.py", minutes=60)
     yield script("labs/real_libraries.py", name="real libraries", minutes=60)
-    yield script("forms/run.py", minutes=120, alone=True)
-    yield script("labs/disguises.py", minutes=8 * 60, alone=True)
     yield script("forms/libraries.py", minutes=30)
     yield script("sdk/languages.py", minutes=60)
     yield script("sdk/newest_runtimes.py", minutes=60)
-    for folder in sorted((TESTS / "walks").iterdir()):
-        yield script("labs/walks.py", folder.name, minutes=60)
     yield script("lessons/breaks.py", minutes=60)
     yield script("lessons/figures.py", "--check", minutes=60)
     yield script("lessons/snippets.py", minutes=20)
@@ -134,34 +160,48 @@ def soak():
     yield script("bench/run.py", name="benchmarks, tiny", env={"BENCH_TINY": "1", "BUILD": str(BUILD)},
                  needs=("bench-programs",))
     for path in (*scripts_in("compat"), *scripts_in("hostile"), "hostile/grading.py"):
-        yield script(path, minutes=60, alone=True)
+        if path != "compat/test_first_labs.py":
+            yield script(path, minutes=60, alone=True)
     yield make("lint, path analysis", "lint", minutes=90)
-    yield Suite("warnings at -O2", ["sh", "-c", 'make -s -C "$ROOT" strict && echo "1 passed, 0 failed"'], minutes=60,
-                alone=True)
     yield make("docker", "test-docker", minutes=90)
     yield script("docker/course.py", name="the course container", minutes=120, alone=True, needs=("deps-docker",))
-    yield make("netem", "test-docker-netem", minutes=60)
     yield script("docker/netem.py", "demo", minutes=60, alone=True, needs=("deps-docker",))
-    yield script("arm64/run.py", name="arm64", minutes=13 * 60, alone=True)
-    for lab in lab_ids():
-        yield script("labs/check-labs.py", lab, name=f"lab {lab}", minutes=120, alone=True, lab=lab)
-    yield script("labs/always_ends.py", name="wrong nodes end with -v and --json", minutes=480)
+    yield from sweeps()
     yield script("labs/large_runs.py", name="large runs", minutes=120)
     yield script("labs/known_misses.py", name="known misses", minutes=120, alone=True)
-    yield script("labs/scenario_soak.py", "--nodes", "/c/", name="false alarms in scenarios", minutes=240, alone=True)
     yield script("labs/soak.py", "--minutes", str(SEARCH_MINUTES), name="false alarms in further seeds",
-                 minutes=2 * SEARCH_MINUTES, alone=True, endless=True)
+                 minutes=SEARCH_MINUTES + 60, alone=True, endless=True)
 
 
 TIERS = {"quick": quick, "all": slower, "soak": soak}
 
 
+def select(suites, whole, labs):
+    """The suites whose names are in `whole`, and the part of each other one that checks these labs."""
+    parts = [s if s.name in whole else s._replace(labs=tuple(lab for lab in s.labs if lab in labs)) for s in suites]
+    return [suite for suite in parts if suite.name in whole or suite.labs]
+
+
 def choose(suites, names):
-    """A lab's id stands for that lab's suite, if there is one. Other names match parts of suites' names."""
-    chosen = set()
-    for name in names:
-        found = [s.name for s in suites if s.lab == name] or [s.name for s in suites if name in s.name]
+    """A lab's id stands for that lab's checks. Other names match parts of suites' names."""
+    labs = {lab for suite in suites for lab in suite.labs if lab in names}
+    whole = set() if names else {suite.name for suite in suites if not suite.by_name}
+    for name in set(names) - labs:
+        found = [suite.name for suite in suites if name in suite.name]
         if not found:
             raise LookupError(name)
-        chosen.update(found)
-    return [suite for suite in suites if suite.name in chosen or not names]
+        whole.update(found)
+    return select(suites, whole, labs)
+
+
+def nodes_count(lab):
+    return sum(len(list((TESTS / kind / lab).glob("*.py"))) for kind in ("right", "wrong"))
+
+
+def take_share(suites, number, shares):
+    """Deals out the groups, labs and scripts in turn. The largest come first, and so go to different shares."""
+    groups = sorted({suite.group for suite in suites if suite.group})
+    labs = sorted({lab for suite in suites for lab in suite.labs}, key=lambda lab: (-nodes_count(lab), lab))
+    scripts = [suite.name for suite in suites if not suite.group and not suite.labs]
+    units = [*groups, *labs, *scripts][number - 1::shares]
+    return select(suites, {suite.name for suite in suites if (suite.group or suite.name) in units}, units)

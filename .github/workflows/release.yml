@@ -1,6 +1,6 @@
 # Publishes a release when a tag such as v0.3.0 is pushed: the course container on ghcr.io, and the archives and Debian
 # packages on the release's page, each for amd64 and arm64, with and without the solutions. The release stays a draft
-# until then.
+# until then. Nothing is built unless the tests pass.
 name: release
 on:
   push:
@@ -11,7 +11,12 @@ env:
   GH_REPO: ${{ github.repository }}
 
 jobs:
+  test:
+    uses: ./.github/workflows/test.yml
+    permissions: {contents: read}
+
   draft:
+    needs: test
     runs-on: ubuntu-24.04
     permissions: {contents: write}
     outputs:

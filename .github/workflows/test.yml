@@ -1,9 +1,10 @@
-# Runs the second tier of tests (tests/README.md) on each pull request, and on what reaches main.
+# Runs all shares of the second tier (tests/README.md) on each pull request, on what reaches main, and for a release.
 name: test
 on:
   pull_request:
   push:
     branches: [main]
+  workflow_call:
 permissions: {contents: read}
 concurrency:
   group: test-${{ github.ref }}
@@ -11,6 +12,10 @@ concurrency:
 
 jobs:
   test:
+    strategy:
+      fail-fast: false
+      matrix:
+        share: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16]
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     container:
@@ -26,4 +31,4 @@ jobs:
           fetch-depth: 0 # the compatibility tests compile the labs of earlier releases
           persist-credentials: false
       - run: git config --system --add safe.directory '*'
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.share }}/${{ strategy.job-total }}

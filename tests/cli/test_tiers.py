@@ -1,12 +1,14 @@
 #!/usr/bin/env python3
-"""The runner of the tests: no script is left out of the tiers, names choose suites, and `make soak` resumes."""
+"""The runner of the tests: no script is left out of the tiers or shares, names choose suites, and soak resumes."""
 import contextlib
 import io
+import json
 import pathlib
+import re
 import tempfile
 import unittest
 
-from harness import ROOT, main, run
+from harness import ROOT, dlab, main, run
 import suites
 import tiers
 from soak_progress import Progress
@@ -31,6 +33,10 @@ finish
 """
 
 
+def work(chosen):
+    return [(suite.name, lab) for suite in chosen for lab in suite.labs or [""]]
+
+
 class Tiers(unittest.TestCase):
     def test_soak_runs_every_script(self):
         run = {word for suite in tiers.soak() for word in suite.command}
@@ -46,10 +52,45 @@ class Tiers(unittest.TestCase):
 
     def test_a_name_is_a_lab_or_part_of_a_name(self):
         def chosen(*names):
-            return [suite.name for suite in tiers.choose(list(tiers.soak()), names)]
-        self.assertEqual(chosen("raft"), ["lab raft"])
-        self.assertEqual(chosen("raft-kv", "text, valgrind"), ["test_text, valgrind", "lab raft-kv"])
+            return work(tiers.choose(list(tiers.quick()), names))
+        self.assertEqual(chosen("raft"), [("labs, by name", "raft")])
+        self.assertEqual(chosen("raft-kv", "raft_rul"), [("labs, by name", "raft-kv"), ("test_raft_rules", "")])
+        self.assertNotIn(("labs, by name", "raft"), chosen())
         self.assertRaises(LookupError, chosen, "raft", "no such suite")
+
+    def test_the_shares_have_everything_once(self):
+        tier = list(tiers.slower())
+        for count in 1, 2, 7, 16:
+            shares = [tiers.take_share(tiers.choose(tier, []), number + 1, count) for number in range(count)]
+            self.assertCountEqual([one for share in shares for one in work(share)], work(tier))
+            self.assertEqual(sum(any("sanitized" in suite.needs for suite in share) for share in shares), 1)
+
+    def test_every_lab_and_node_belongs_to_a_share(self):
+        labs = {lab["id"] for lab in json.loads(dlab("list --json").stdout)["labs"]}
+        for name in "labs, every node", "labs, every way of grading":
+            self.assertEqual({lab for suite, lab in work(tiers.slower()) if suite == name}, labs)
+        for top in tiers.TESTS / "right", tiers.TESTS / "wrong":
+            self.assertLessEqual({path.relative_to(top).parts[0] for path in top.rglob("*.py")}, labs)
+
+    def test_the_workflow_runs_every_share(self):
+        count = int(re.search(r"^SHARES=(\d+)", (ROOT / ".ci/run").read_text(), re.M)[1])
+        self.assertIn(f"share: {list(range(1, count + 1))}", (ROOT / ".github/workflows/test.yml").read_text())
+
+    def test_ci_runs_the_common_steps_by_default_and_in_the_first_share(self):
+        with tempfile.TemporaryDirectory() as folder:
+            make = pathlib.Path(folder, "make")
+            make.write_text('#!/bin/sh\necho "made $*"; echo "1 passed, 0 failed"\n')
+            make.chmod(0o755)
+
+            def targets(*words, status=0):
+                output = run(ROOT / ".ci/run", *words, env={"PATH": f"{folder}:/usr/bin:/bin"}, status=status)
+                return " ".join(re.findall(r"^made (.*)", output, re.M))
+            self.assertEqual(targets("2/3"), "test-all SHARE=2/3")
+            for words in [], ["1/3"]:
+                self.assertRegex(targets(*words), r"^test .* test-docker test-all SHARE=\d+/\d+ -k run-lint$")
+            for share in "0/3", "4/3", "3", "":
+                self.assertEqual(targets(share, status=2), "")
+                run("python3", tiers.TESTS / "suites.py", "--list", "--share", share, status=2)
 
     def test_a_silent_suite_fails(self):
         for text in "", "all is well\n", "0 passed, 0 failed\n", "[  PASSED  ] 0 test(s).\n":
@@ -79,6 +120,7 @@ class Tiers(unittest.TestCase):
                 self.assertEqual([counts for counts, _ in results], [(2, 0, 0), (1, 1, 0), (0, 0, 1)])
                 return (root / "ran").read_text().split()
             self.assertEqual(soak(), ["passes", "fails", "skips"])
+            (root / "core/README.md").write_text("A document.\n")
             self.assertEqual(soak(), ["fails", "skips"])
             (root / "core/new.c").write_text("int x;\n")
             self.assertEqual(soak(), ["passes", "fails", "skips"])

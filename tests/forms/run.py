@@ -13,7 +13,6 @@ import concurrent.futures
 import json
 import os
 import pathlib
-import random
 import re
 import shlex
 import sys
@@ -23,7 +22,7 @@ sys.path[1:1] = [str(pathlib.Path(__file__).resolve().parents[1] / folder) for f
 import harness
 import recorded_seeds
 from job import Job
-from lab import Lab, commit_number
+from lab import Lab
 from tiers import BUILD, ROOT
 
 DLAB = BUILD / "tests/forms/dlab"
@@ -133,13 +132,6 @@ def fields_of_replies(lab):
                    for key, kind in re.findall(r"(\w+)\??:([^ }]+)", call["answer"] or ""))
 
 
-def sample(things, count, *salt):
-    """The same for one commit, and others for the next."""
-    if count == "all":
-        return things
-    return random.Random(repr(salt)).sample(things, min(int(count), len(things)))
-
-
 def check_lab(tally, lab, options):
     command, error = lab.build("c", ROOT / "solutions" / lab.id / "c")
     if error:
@@ -147,13 +139,13 @@ def check_lab(tally, lab, options):
         return
     tests = [test for test in lab.tests_of(None) if not options.test or test in options.test]
     storms = [test for test in tests if test.endswith("storm")]
-    directed = sample([test for test in tests if test not in storms], options.directed, options.turn, lab.id)
+    directed = [test for test in tests if test not in storms]
     batches = [(directed, 1, 1), (storms, 1, options.storms)]
     reference = Node(lab, "reference", command, fields_of_replies(lab))
     check_node(tally, reference, [batch for batch in batches if batch[0] and batch[2]], options.forms, "passed")
     paths = sorted(path for path in (ROOT / "tests/wrong" / lab.id).glob("*.*") if path.suffix in (".c", ".py"))
     own_test = {path: re.match(r"\W+test:\s*([\w-]+)", path.read_text())[1] for path in paths}
-    for path in sample([path for path in paths if own_test[path] in tests], options.wrong, options.turn, lab.id):
+    for path in [path for path in paths if own_test[path] in tests][:options.wrong]:
         command, _ = lab.build("c" if path.suffix == ".c" else "python", path)
         node = Node(lab, path.name, command, reference.fields.read_text())
         check_node(tally, node, [([own_test[path]], recorded_seeds.seed_of(path), 1)], options.forms, "failed")
@@ -168,7 +160,7 @@ def chosen_forms(text):
 
 
 def count(text):
-    return text if text == "all" else int(text)
+    return None if text == "all" else int(text)
 
 
 def read_options():
@@ -177,10 +169,8 @@ def read_options():
     parser.add_argument("-j", type=int, default=len(os.sched_getaffinity(0)), help="labs at a time")
     parser.add_argument("-t", "--test", action="append", help="only this test, and the wrong nodes that name it")
     parser.add_argument("--forms", type=chosen_forms, default=COMBINATIONS, help="forms or combinations, with commas")
-    parser.add_argument("--directed", type=count, default="all", metavar="all|N", help="directed tests of a reference")
     parser.add_argument("--storms", type=int, default=20 if harness.SOAK else 1, metavar="N")
     parser.add_argument("--wrong", type=count, default="all" if harness.SOAK else 1, metavar="all|N", help="per lab")
-    parser.add_argument("--turn", type=int, default=commit_number(), help="selects the samples; new with each commit")
     return parser.parse_args()
 
 
@@ -199,7 +189,7 @@ def main():
                       [lab for name, lab in labs.items() if name in (options.labs or labs)]))
     costs = collections.Counter({name: lab.cost["forms"] for name, lab in labs.items() if lab.cost["forms"]})
     dearest = ", ".join(f"{name} {seconds:.1f}" for name, seconds in costs.most_common(5))
-    print(f"--turn {options.turn}; {sum(costs.values()):.0f} s of processor time ({dearest})")
+    print(f"{sum(costs.values()):.0f} s of processor time ({dearest})")
     tally.finish()
 
 

@@ -5,7 +5,7 @@ These flags start the search for a failure's faults, which takes a lab's scripts
 A rerun in which the grader crashes or spins counts as a failure here, although dlab survives it.
 
 The labs take turns, each with one node of every test first. It goes on where it was stopped: build/always-ends.json has
-the nodes that have passed on the same sources. `check-labs.py --ci` checks a few, and others for each commit.
+the nodes that have passed on the same sources. `check-labs.py --ci` checks one of each lab.
 
 usage: always_ends.py [--minutes M] [LAB...]      ends with a line `N passed, N failed`
 """
@@ -16,7 +16,6 @@ import re
 import sys
 import tempfile
 import time
-import zlib
 
 sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
 import recorded_seeds
@@ -34,10 +33,6 @@ def has_ended(job):
     """Of a job that Lab.grade has run with a wrong node."""
     is_reported = job.status == 1 and any(run["verdict"] == "failed" for run in job.runs)
     return is_reported and "dlab: warning: the rerun" not in job.text
-
-
-def is_sampled(path, one_in, turn):
-    return zlib.crc32(f"{turn} {path.parent.name}/{path.name}".encode()) % one_in == 0
 
 
 def test_of(path):

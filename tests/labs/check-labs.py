@@ -13,17 +13,17 @@
   every event, fault and time that such a verdict cites is in its run file, and it fits one screen (citations.py);
   each check names a rule; such a verdict cites the rule of `# rule:`, and its claims agree with the run (findings.py);
   each rule of the lesson has a check and a wrong node, or says that it is not tested (rule_table.py);
-  with --ci, a few of them get -v and the search for their faults, and dlab still ends (always_ends.py);
+  with --ci, the first of each lab gets -v and the search for its faults, and dlab still ends (always_ends.py);
   the first screen of the failure marks only those claims (first_screen.py);
   what is right in another way than the solutions (tests/right/LAB) passes: all, or the part or test of `# part: NAME`;
   the guide names the same messages, tests and points as the judge, and the hints have three levels for each;
   links, commands and names in all texts lead to what there is, and 80 columns cut nothing (texts.py).
 
 By default it checks all of that, with every storm and as many further seeds as fit into a share of processor time. --quick,
---ci and --sample check less (DEPTHS, below). --ci runs each wrong solution with its recorded seed only; --record searches
-for those seeds again (recorded_seeds.py). --verdicts prints what each wrong solution is told, to be read.
+--ci, --short and --sample check less (DEPTHS, below). The last three give a wrong solution only its recorded seed; --record
+searches for those seeds again (recorded_seeds.py). --verdicts prints what each wrong solution is told, to be read.
 
-usage: check-labs.py [--sample | --ci | --quick | --wrong | --record] [--verdicts] [--times N] [LAB...]
+usage: check-labs.py [--sample | --short | --ci | --quick | --wrong | --record] [--verdicts] [--times N] [LAB...]
 It ends with a line `N passed, N failed`.
 """
 import argparse
@@ -53,16 +53,16 @@ import storm_coverage
 import texts
 from harness import SOAK
 from job import Job
-from lab import DLAB, ROOT, Lab, Share, commit_number, spread
+from lab import DLAB, ROOT, Lab, Share, spread
+from tiers import lab_ids
 
 LANGUAGES = ("c", "python", "go")
-FEW_STORMS = 50
+FEW_STORMS = 5
 STARTERS = [*LANGUAGES, "python-threads", "goroutines"]
 LANGUAGE = {".c": "c", ".py": "python"}  # of right and wrong solutions
 WRONG_SEEDS = {"sim": 20, "proc": 1}  # at most; it stops at the first that fails
 WRONG_STORMS = 100
 CHECKS_PER_CORE = 1 if SOAK else 2  # one computes while the other waits for a process or for Python's lock
-SLOW_IN_GO = ("raft-kv", "paxos", "pbft", "kafka", "kademlia")  # at the depth "ci", only their first part is played
 
 # Seconds of the processor. The long runs are for the solutions in C.
 WHOLE = {"c": 25, "python": 6, "go": 6, "right": 3} if SOAK else {"c": 3, "python": 0, "go": 0, "right": 0}
@@ -76,8 +76,8 @@ class Depth(NamedTuple):
     all_wrong: bool = False   # otherwise only the first wrong solution
     recorded: bool = False    # wrong solutions play their recorded seed, and no other
     rerun_one_in: int = 1     # of the wrong solutions; dlab repeats only their failures, which adds source lines
-    search_one_in: int = 0    # of the wrong solutions; they get -v and the search for their faults. 0: none
-    storms_one_in: int = 1    # of the labs; in the others, that `dlab test` has only FEW_STORMS
+    search: bool = False      # the first wrong solution also gets -v and the search for its faults
+    briefly: tuple = ()       # references, or "right" solutions, that play seed 1 of each test and FEW_STORMS
     real_time: bool = False   # a lab whose own fabric is proc runs there too
     whole: bool = False       # right solutions, further seeds, and every lab in real time
     optimization: str = "-O2"
@@ -85,8 +85,9 @@ class Depth(NamedTuple):
 
 DEPTHS = {
     "sample": Depth(languages=("c",), recorded=True, optimization="-O0"),
-    "ci": Depth(("c", "go"), all_storms=("c",), starters=1, all_wrong=True, recorded=True, rerun_one_in=12,
-                search_one_in=300, storms_one_in=4, real_time=True, optimization="-O1"),
+    "short": Depth(briefly=("c",), all_wrong=True, recorded=True, rerun_one_in=12, optimization="-O1"),
+    "ci": Depth(("c", "go"), all_storms=("c",), briefly=("python", "right"), starters=1, all_wrong=True, recorded=True,
+                rerun_one_in=12, search=True, real_time=True, optimization="-O1"),
     "quick": Depth(LANGUAGES, starters=len(STARTERS), all_wrong=True, real_time=True),
     "wrong": Depth(all_wrong=True, recorded=True, rerun_one_in=12),
     "record": Depth(all_wrong=True),
@@ -110,7 +111,6 @@ class Tally(harness.Tally):
 
     def __init__(self, nice):
         super().__init__()
-        self.leads = {}  # of each wrong solution: whether its verdict leads to what is wrong
         self.citations = []  # of each wrong solution: what kind of rule its verdict cites
         self.failing_seeds = {}  # of each wrong solution, on sim
         self.cores, self.nice = sorted(os.sched_getaffinity(0)) * CHECKS_PER_CORE, nice
@@ -166,8 +166,7 @@ def tests_to_play(lab, language, depth):
         return lab.optional_tests
     if depth is DEPTHS["sample"]:  # the depth "ci" plays them all
         return lab.first_tests()
-    brief = depth is DEPTHS["ci"] and language == "go" and lab.id in SLOW_IN_GO
-    return lab.tests_of(lab.parts[0]["id"] if brief else None)
+    return lab.tests_of(None)
 
 
 def check_solution(tally, lab, language, options):
@@ -187,8 +186,7 @@ def check_solution(tally, lab, language, options):
             for test in played.missed:
                 check_situations(tally, lab, language, command, test)
         if language in options.depth.all_storms:
-            has_turn = always_ends.is_sampled(source, options.depth.storms_one_in, options.turn)
-            check_all_storms(tally, lab, f"the {language} solution", language, command, few_storms=not has_turn)
+            check_all_storms(tally, lab, f"the {language} solution", language, command)
         if language == "c" and options.depth.all_wrong and not lab.waits and lab.tests_of("storm"):
             missing = storm_coverage.missing_requests(lab, command)
             tally.say(not missing, f"{lab.id}: every request overlaps a fault in storm", f"    these never do: {missing}")
@@ -203,13 +201,9 @@ def check_situations(tally, lab, language, command, test):
               f"{lab.id}: the {language} solution reaches the situations of {test} in {len(job.runs)} runs", job.text[-6000:])
 
 
-def check_all_storms(tally, lab, who, what, command, part=None, few_storms=False):
+def check_all_storms(tally, lab, who, what, command, part=None):
     """As a learner runs it: without --seeds, each randomized test has its full number of runs."""
-    tests = lab.tests_of(part) if part or few_storms else []
-    for test in [test for test in tests if few_storms and test.endswith("storm")]:
-        job = lab.grade(what, command, "-t", test, "--fabric", "sim", "--seeds", str(1 if lab.waits else FEW_STORMS))
-        tally.say(job.status == 0, f"{lab.id}: {who} passes {len(job.runs)} runs of {test}", job.text[-6000:])
-        tests.remove(test)
+    tests = lab.tests_of(part) if part else []
     job = lab.grade(what, command, *(word for test in tests for word in ("-t", test)))
     tally.say(job.status == 0, f"{lab.id}: {who} passes a plain `dlab test`, {len(job.runs)} runs", job.text[-6000:])
     if what != "right":
@@ -250,6 +244,18 @@ def check_right(tally, lab, path, options):
         check_all_storms(tally, lab, path.name, "right", command, part)
 
 
+def check_briefly(tally, lab, language, source):
+    """Of a reference's folder, or a right solution's file."""
+    command, error = lab.build(language, source)
+    tests = lab.tests_of(first_line(source, "part") if source.is_file() else None)
+    tally.say(tests and not error, f"{lab.id}: {source.name} builds cleanly, and has tests", error)
+    for is_storm, seeds in (False, 1), (True, FEW_STORMS):
+        if words := [word for test in tests if test.endswith("storm") == is_storm for word in ("-t", test)]:
+            with tempfile.TemporaryDirectory() as folder:
+                job = lab.grade("right", command, *words, "--seeds", seeds, cwd=folder)
+            tally.say(job.status == 0, f"{lab.id}: {source.name} passes {len(job.runs)} runs", job.text[-6000:])
+
+
 # --- what must fail ---
 
 def check_starter(tally, lab, language, workspace):
@@ -281,7 +287,6 @@ def check_suspect(tally, lab, path, run, options):
         tally.say(False, f"{lab.id}: {path.name}: its second line names what the verdict leads to: `next: ...`")
         return
     leads = words[1] != "-"
-    tally.leads[path] = leads
     tally.say(not leads or words[1] in first_suspect(run),
               f"{lab.id}: {path.name}: the verdict leads to what its second line names", tell_verdict(path, run))
 
@@ -303,7 +308,7 @@ def check_finding(tally, lab, path, run, folder, with_screen):
         tally.say(not problems, f"{lab.id}: {path.name}: the first screen marks the claims", "\n".join(problems))
 
 
-def check_wrong(tally, lab, path, fabric, options, rerun=True):
+def check_wrong(tally, lab, path, fabric, options, rerun=True, searches=False):
     test = first_line(path, "test")
     what = f"{lab.id}: {path.name} fails {test} on {fabric}"
     if test not in [t["id"] for t in lab.tests]:
@@ -318,8 +323,6 @@ def check_wrong(tally, lab, path, fabric, options, rerun=True):
         first, seeds = recorded_seeds.seed_of(path), 1
         advice = f"\n    If a change has moved the seeds, run: tests/labs/check-labs.py --record {lab.id}"
     env = {**os.environ, "COLUMNS": str(citations.SCREEN_COLUMNS), "DLAB_RERUN": str(int(rerun))}
-    one_in = options.depth.search_one_in
-    searches = one_in and always_ends.is_sampled(path, one_in, options.turn)
     env["DLAB_NO_SHRINK"] = "0" if searches else "1"
     with tempfile.TemporaryDirectory() as folder:  # wrong solutions of one test would overwrite each other's run files
         job = lab.grade("wrong", command, "-t", test, "--fabric", fabric, "--seed", str(first), "--seeds", str(seeds), "-x",
@@ -390,6 +393,9 @@ def check_rules(tally, lab):
 
 def check_pages(tally, _):
     check_rules(tally, None)
+    wrong = [path.read_text() for folder in ROOT.glob("tests/wrong/*") for path in programs(folder)]
+    leading = sum(not re.search(r"^\W+next: *-$", text, re.M) for text in wrong)
+    tally.say(10 * leading >= 9 * len(wrong), f"nine in ten verdicts lead to what is wrong: {leading} of {len(wrong)}")
     tell_problems(tally, "links and commands of the other pages", texts.problems_of_pages())
 
 
@@ -411,11 +417,17 @@ def check_lab(tally, lab, number, workspaces, options):
         tally.later(False, check_rules, lab)
     for language in depth.languages:
         tally.later(False, check_solution, lab, language, options)
+    for language in set(depth.briefly) & set(LANGUAGES):
+        tally.later(False, check_briefly, lab, language, ROOT / "solutions" / lab.id / language)
+    for path in programs(ROOT / "tests/right" / lab.id) if "right" in depth.briefly else []:
+        tally.later(False, check_briefly, lab, LANGUAGE[path.suffix], path)
     for turn in range(depth.starters):
         language = STARTERS[(number + turn) % len(STARTERS)]
         tally.later(lab.waits, check_starter, lab, language, workspaces / language)
     for place, path in enumerate(wrong_solutions(tally, lab)[:None if depth.all_wrong else 1], 1):
         tally.later(False, check_wrong, lab, path, "sim", options, place % depth.rerun_one_in == 0)
+        if depth.search and place == 1:
+            tally.later(False, check_wrong, lab, path, "sim", options, False, True)
         if lab.waits and depth.real_time and not depth.recorded:
             tally.later(True, check_wrong, lab, path, "proc", options)
     for path in programs(ROOT / "tests/right" / lab.id) if depth.whole else []:
@@ -426,14 +438,14 @@ def read_options():
     parser = argparse.ArgumentParser()
     depths = parser.add_mutually_exclusive_group()
     for name, text in (("sample", "the texts, the C reference on one test of each part, and one wrong solution"),
-                       ("ci", "the C reference, with all storms in a quarter of the labs, and every wrong solution with its recorded seed"),
+                       ("short", "the texts, the C reference with a few storms, and every wrong solution"),
+                       ("ci", "the C reference with all storms, every other correct node with a few, and every wrong one"),
                        ("quick", "seed 1, and nothing by the wall clock that need not be"),
                        ("wrong", "the texts, and every wrong solution with its recorded seed"),
                        ("record", "find and record a seed with which each wrong solution fails")):
         depths.add_argument(f"--{name}", dest="depth", action="store_const", const=DEPTHS[name], help=text)
     parser.add_argument("--verdicts", action="store_true", help="print what each wrong solution is told")
     parser.add_argument("--times", type=int, default=1, help="so many times the seeds")
-    parser.add_argument("--turn", type=int, default=commit_number(), help="selects the sample of --ci; new with each commit")
     parser.add_argument("labs", nargs="*")
     parser.set_defaults(depth=DEPTHS["whole"])
     options = parser.parse_args()
@@ -457,16 +469,13 @@ def main():
             tally.say(job.status == 0, f"dlab new --lang {language}", job.text)
         if not options.labs:
             tally.later(False, check_pages, None)
-        for number, lab in enumerate(labs):
-            check_lab(tally, lab, number, folder, options)
+        for lab in labs:
+            check_lab(tally, lab, lab_ids().index(lab.id), folder, options)
         tally.wait()
     finally:
         shutil.rmtree(folder)
     if options.depth is DEPTHS["record"]:
         recorded_seeds.record(tally.failing_seeds)
-    right, others = (list(tally.leads.values()).count(leads) for leads in (True, False))
-    if right + others and options.depth.all_wrong:
-        tally.say(right >= 9 * others, f"nine in ten verdicts lead to what is wrong: {right} of {right + others}")
     print(f"  rules  {findings.summary(tally.citations)}")
     for lab in labs:
         tell_time(lab)

@@ -7,7 +7,6 @@ import argparse
 import concurrent.futures
 import json
 import os
-import random
 import re
 import shutil
 import subprocess
@@ -100,8 +99,6 @@ def choose_nodes(labs, options):
     if options.ci:
         return ([node for node in wrong if name_of(node[1]) in SAMPLE_WRONG],
                 [node for node in right if name_of(node[1]) in SAMPLE_RIGHT])
-    if options.sample:
-        wrong, right = random.Random(options.turn).sample(wrong, min(options.sample, len(wrong))), []
     return [[(lab, path) for lab, path in nodes if not options.names or {lab.id, name_of(path)} & set(options.names)]
             for nodes in (wrong, [] if options.wrong else right)]
 
@@ -114,8 +111,6 @@ def read_options():
     parser.add_argument("-d", "--disguise", action="append", choices=DISGUISES)
     parser.add_argument("--ci", action="store_true", help="only a small fixed sample")
     parser.add_argument("--wrong", action="store_true", help="only wrong nodes")
-    parser.add_argument("--sample", type=int, metavar="N", help="only N random wrong nodes")
-    parser.add_argument("--turn", type=int, default=1, help="selects those")
     parser.add_argument("--seeds", type=int, default=WRONG_SEEDS, help="at most, for a wrong node's directed test")
     parser.add_argument("--storms", type=int, default=20, help="for a right node")
     return parser.parse_args()
@@ -138,7 +133,7 @@ def main():
         for run in right_runs:
             run.result()
     figure = f"{caught} of {len(wrong_runs)} disguised wrong nodes are caught"
-    if options.names or options.sample:
+    if options.names:
         print(figure)
     else:
         tally.check(figure, wrong_runs and 100 * caught >= CAUGHT_PERCENT * len(wrong_runs))

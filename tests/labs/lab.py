@@ -2,12 +2,9 @@
 import collections
 import json
 import os
-import shutil
-import subprocess
 import tempfile
 import threading
 import time
-import zlib
 
 from job import Job
 from trace_truth import untruths
@@ -21,13 +18,6 @@ Share = collections.namedtuple("Share", "all seeds")
 # What was played, in words; the job that failed, or None; how much of a core the node takes while its run's clock goes, or None
 # when not all tests of seed 1 were played; the tests whose seed 1 did not reach a situation that they state.
 Played = collections.namedtuple("Played", "what failed load missed", defaults=[()])
-
-
-def commit_number():
-    if not shutil.which("git"):
-        return 0
-    commit = subprocess.run(["git", "-C", ROOT, "rev-parse", "HEAD"], capture_output=True, check=False).stdout
-    return zlib.crc32(commit) % 10000
 
 
 def spread(things, group):

@@ -157,8 +157,11 @@ def check(lab, nodes, program, options):
         is_current = "".join(base_of(lab)) == program.read_text()
         yield "the walk begins with the starter", None if is_current else "unpack it, edit it and pack it again"
         program.write_text(list(nodes.values())[-1])
-        job = Job(["flake8", "--config", ROOT / ".flake8", "--extend-ignore=E401,E402", program])
-        yield "the finished node passes the linter", job.text if job.status else None
+        if shutil.which("flake8"):
+            job = Job(["flake8", "--config", ROOT / ".flake8", "--extend-ignore=E401,E402", program])
+            yield "the finished node passes the linter", job.text if job.status else None
+        else:
+            tally.skip(f"{lab.id}: the linter", "flake8 is not installed")
     if not options.pack:
         yield from check_needs(lab, nodes, program, options)
         yield from check_parts(lab, nodes, program, options)

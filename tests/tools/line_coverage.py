@@ -25,7 +25,7 @@ LARGEST = 20
 def ci_suites():
     """Without those that run another build, or no dlab."""
     for suite in (*quick(), *slower(), script("docker/run.py", alone=True, minutes=30)):
-        if "sanitized" not in suite.needs and not suite.name.startswith(("lint/", "layers")):
+        if not suite.group and not suite.name.startswith(("lint/", "layers")):
             yield suite._replace(minutes=3 * suite.minutes)
 
 
