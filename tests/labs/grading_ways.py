@@ -32,7 +32,6 @@ from submissions import TOOLS, submissions_of
 
 FULL, CAUGHT, NAMED, NO_SCORE, SKIPPED, FAILED = "100", "caught", "named", "no score", "skipped", "FAILED"
 WRONG_SEEDS, OVERLOAD_TRIES = 5, 3
-OVERLOADED = re.compile(r"overloaded|too busy")
 
 
 class Way(NamedTuple):
@@ -58,7 +57,7 @@ WAYS = {
 
 # Where there may be no score: the ways, the labs or languages, and words of the reason.
 EXCUSES = (
-    (("docker", "users", "gradescope", "classroom50"), ("lsm", "dfs"), "cannot run here"),  # disk faults
+    (("docker",), ("lsm", "dfs"), "cannot run here"),  # disk faults
     (("docker",), ("c", "go", "javascript", "java", "rust"), "not in the image"),
 )
 
@@ -96,7 +95,7 @@ def judge_no_score(submission, way, grade):
     for ways, rows, words in EXCUSES:
         if way in ways and {submission.lab.id, submission.kind} & set(rows) and words in reason:
             return NO_SCORE, reason
-    if OVERLOADED.search(reason):
+    if "less busy" in reason:
         return SKIPPED, reason
     return FAILED, f"no score: {reason}\n{grade.output[-2000:]}"
 
