@@ -31,7 +31,7 @@ from lab import Lab
 from submissions import TOOLS, submissions_of
 
 FULL, CAUGHT, NAMED, NO_SCORE, SKIPPED, FAILED = "100", "caught", "named", "no score", "skipped", "FAILED"
-WRONG_SEEDS, OVERLOAD_TRIES = 5, 3
+WRONG_SEEDS, OVERLOAD_TRIES, ROWS_PER_COURSE = 5, 3, 10
 
 
 class Way(NamedTuple):
@@ -117,31 +117,31 @@ def judge(submission, way, grade):
 
 
 def grade_once(submission, way, seed, packages, keep):
-    """After a failure, the folder is moved to `keep`."""
+    """The outcome, its explanation and the score. After a failure, the folder is moved to `keep`."""
     shutil.rmtree(keep, ignore_errors=True)
     with tempfile.TemporaryDirectory(prefix="grading-") as name:
-        folder = Path(name)
+        folder, grade = Path(name), None
         folder.chmod(0o755)
         try:
             submission.write(folder / "submission")
-            grade = WAYS[way].grade(submission, folder, seed, packages)
+            grade = WAYS[way].grade(submission, folder, seed, packages[submission.name])
             (folder / "output.txt").write_text(grade.output)
             outcome, detail = judge(submission, way, grade)
         except Exception:
             outcome, detail = FAILED, traceback.format_exc()
         if outcome == FAILED:
             shutil.move(folder, keep)
-    return outcome, detail
+    return outcome, detail, grade and grade.score
 
 
 def grade_cell(submission, way, packages, keep):
     """Grading derives its own seeds, so a wrong node gets further ones. A correct node's failure is never repeated."""
     for seed in range(1, WRONG_SEEDS + 1) if submission.kind == "wrong" else [1]:
         for _ in range(OVERLOAD_TRIES):
-            outcome, detail = grade_once(submission, way, seed, packages, keep)
+            outcome, detail, score = grade_once(submission, way, seed, packages, keep)
             if outcome != SKIPPED:
                 break
-        if outcome != FAILED:
+        if outcome != FAILED or score is None:
             break
     return {"outcome": outcome, "detail": detail, "seed": seed}
 
@@ -229,8 +229,10 @@ def read_options():
 
 def fill_table(table, options, stack):
     missing = missing_needs(table.ways, stack)
-    packages = graders.Packages([row for row in table.rows
-                                 if not all(table.is_settled(row, way) for way in table.ways)])
+    packages = {}
+    for first in range(0, len(table.rows), ROWS_PER_COURSE):
+        rows = table.rows[first:first + ROWS_PER_COURSE]
+        packages.update(dict.fromkeys((row.name for row in rows), graders.Packages(rows)))
     pool = concurrent.futures.ThreadPoolExecutor(options.j)
     stack.callback(pool.shutdown, cancel_futures=True)
     for real_time in False, True:  # the others would compete with the cells in real time
