@@ -199,9 +199,10 @@ def nodes_count(lab):
 
 
 def take_share(suites, number, shares):
-    """Deals out the groups, labs and scripts in turn. The largest come first, and so go to different shares."""
+    """Deals out the groups, labs and scripts from the largest down. Every other round runs backwards, for balance."""
     groups = sorted({suite.group for suite in suites if suite.group})
     labs = sorted({lab for suite in suites for lab in suite.labs}, key=lambda lab: (-nodes_count(lab), lab))
     scripts = [suite.name for suite in suites if not suite.group and not suite.labs]
-    units = [*groups, *labs, *scripts][number - 1::shares]
+    units = [unit for place, unit in enumerate([*groups, *labs, *scripts])
+             if place % (2 * shares) in (number - 1, 2 * shares - number)]
     return select(suites, {suite.name for suite in suites if (suite.group or suite.name) in units}, units)
