@@ -372,8 +372,8 @@ void need_proof(struct play *p, const struct shares *s, const char *(*ask)(struc
 	play_note(p, "isolating every node to check which keys it can serve");
 	uint64_t before = trace_count(play_trace(p));
 	play_probe_alone(p);
-	if (trace_count(play_trace(p)) == before) /* shrink has left the partition out, so the probes would prove nothing */
-		return;
+	if (play_is_partial(p) && trace_count(play_trace(p)) == before)
+		return; /* shrink has left the partition out, so the probes would prove nothing */
 	for (size_t i = 0; i < s->n; i += step, n++) {
 		const char *body = ask(p, s->item[i].key);
 		int next = (s->item[i].node + 1 + (int)(n % (size_t)(play_nodes(p) - 1))) % play_nodes(p);
