@@ -43,7 +43,7 @@ void election_set_latency(struct play *p, lane_set from, lane_set to, int64_t ms
 {
 	state(p)->steering = true;
 	play_latency(p, from, to, ms, 0, DIST_CONSTANT);
-	play_for(p, 0);
+	play_for(p, play_order_is_exact(p) ? 0 : 1); /* docker records the fault only when time passes */
 	state(p)->steering = false;
 }
 
