@@ -3,7 +3,9 @@
 It follows mod/assign in Moodle's source: classes/downloader.php (before 4.1, locallib.php), gradingtable.php,
 feedback/offline/importgradeslib.php and feedback/file/importziplib.php."""
 import csv
+import html
 import io
+import re
 import zipfile
 
 # What the numbers of a group assignment mean, in the download and in the feedback archive.
@@ -18,12 +20,13 @@ def moodle_time(time):
 class Moodle:
     """`participants` maps each user to their number in this assignment, and `groups` to their group's."""
 
-    def __init__(self, participants, groups=None, release="current", maximum=10):
+    def __init__(self, participants, groups=None, release="current", maximum=10, due=None):
+        self.release, self.due, self.overrides, self.cutoffs = release, due, {}, {}
         self.participants, self.groups, self.maximum = participants, groups or {}, maximum
         self.downloads_by, self.uploads_by = RELEASES[release] if groups else ("participant", "participant")
         self.work, self.extensions, self.locked, self.scores, self.feedback = {}, {}, set(), {}, {}
         self.addresses = {user: f"s{user}@example.org" for user in participants}
-        self.group_names = {number: f"Team {number}" for number in self.groups.values()}
+        self.group_names = {n: f"Team {n}" if n else "Default group" for n in self.groups.values()}
 
     def members(self, user):
         return [other for other in self.groups if self.groups[other] == self.groups[user]] if self.groups else [user]
@@ -33,22 +36,40 @@ class Moodle:
 
     def prefix(self, user):
         group = self.group_names.get(self.groups.get(user))
+        group = group and re.sub(r"""[&<>"`|':\\/]""", "", html.escape(group, quote=False).replace("_", " "))
         if self.downloads_by == "group":
-            return f"{group}_{self.groups[user]}"
+            return f"{group}_{self.groups[user]}" if self.groups[user] else group
         return f"{group + '-' if group else ''}Student {user}_{self.participants[user]}"
 
     def download(self):
         return {f"{self.prefix(user)}_assignsubmission_file": files for user, (_, files) in self.work.items()}
 
+    def status(self, user):
+        due = self.extensions.get(user, self.overrides.get(user, self.due))
+        items = ["Submitted for grading" if user in self.work else "No submission"]
+        if due and user in self.work and self.work[user][0] > due:
+            late = self.work[user][0] - due
+            items.append(f"{late.days} days {late.seconds // 3600} hours late")
+        if user in self.scores:
+            items.append("Graded")
+        elif due and user not in self.work:
+            items.append("Assignment is overdue by: 3 days 2 hours")
+        if user in self.extensions:
+            items.append(f"Extension granted until: {moodle_time(self.extensions[user])}")
+        return " - ".join(items + ["", ""] * (self.release == "current"))
+
+    def dates(self, user):
+        """An override for anyone adds these columns."""
+        return {"Due date": moodle_time(self.overrides.get(user, self.due)),
+                "Cut-off date": moodle_time(self.cutoffs[user]) if user in self.cutoffs else ""}
+
     def worksheet(self):
         rows = []
         for user, number in self.participants.items():
-            status = "Submitted for grading" if user in self.work else "No submission"
-            if user in self.extensions:
-                status += f" - Extension granted until: {moodle_time(self.extensions[user])}"
             rows.append({
                 "Identifier": f"Participant {number}", "Full name": f"Student {user}",
-                "Email address": self.addresses[user], "Status": status,
+                "Email address": self.addresses[user], "Status": self.status(user),
+                **(self.dates(user) if self.overrides else {}),
                 **({"Group": self.group_names[self.groups[user]]} if self.groups else {}),
                 "Grade": self.scores.get(user, ""), "Maximum grade": f"{self.maximum:.2f}",
                 "Grade can be changed": "No" if user in self.locked else "Yes",
@@ -65,7 +86,7 @@ class Moodle:
         users = {f"Participant {number}": user for user, number in self.participants.items()}
         for row in csv.DictReader(io.StringIO(path.read_text(encoding="utf-8"))):
             user = users.get(row["Identifier"])
-            if user and user not in self.locked and 0 <= float(row["Grade"]) <= self.maximum:
+            if user is not None and user not in self.locked and 0 <= float(row["Grade"]) <= self.maximum:
                 self.scores[user] = float(row["Grade"])
 
     def upload_feedback(self, path):

@@ -21,19 +21,19 @@ class Times(CourseGradingTest):
         self.put({"class": {f"Student {n}_{n}_assignsubmission_file": work() for n in rows},
                   "sheet.csv": "Identifier,Full name,Last modified (submission),Last modified (grade)\n" +
                   "".join(f'Participant {n},Student {n},"{time}",-\n' for n, time in rows.items())})
-        self.assertIn("no trustworthy time for 4 submissions", self.by_course("class"))
-        said = self.by_course("class", "--roster", "sheet.csv")
-        self.assertEqual([row[-1] for row in self.table("moodle-worksheet.csv")[1:]], ["80", "72", "64", "80"])
+        self.assertIn("no trustworthy time for 4 submissions", self.by_course("class", status=3))
+        said = self.by_course("class", "--roster", "sheet.csv", status=3)
+        self.assertEqual([row[-1] for row in self.table("moodle-worksheet.csv")[1:]], ["80", "72", "64"])
         self.assertIn("its times were read as America/New_York", said)
-        self.assertIn('ignored the time of submission of "Student 4": "maanantai', said)
+        self.assertIn('Held back: Student 4_4 (the time of submission "maanantai', said)
 
     def test_canvas_has_only_a_mark(self):
         self.put({"class": {"a_11_21_lab.zip": zipped(work()), "b_LATE_12_22_lab.zip": zipped(work())},
                   "times.csv": "student,days\n12,2\n"})
-        self.assertIn('Canvas marks "b_12" as late, but not by how much', self.by_course("class"))
+        self.assertIn("by how much.\n  Held back: b_12.", self.by_course("class", status=3))
         self.assertIn("download has no times", self.output("index.html"))
         self.assertEqual(self.scores(), {"a_11": 80, "b_12": 80})
-        self.assertNotIn('marks "b_12"', self.by_course("class", "--times", "times.csv"))
+        self.assertNotIn("by how much", self.by_course("class", "--times", "times.csv"))
         self.assertEqual(self.scores(), {"a_11": 80, "b_12": 72})
 
     def test_the_instructors_file_comes_first(self):
@@ -41,7 +41,7 @@ class Times(CourseGradingTest):
                   "course/grade.json": '{"late": {"days": {"a": 5, "d": 4}}}',
                   "times.csv": "student;submitted;days;assignment\r\na;;0;\r\nb;2027-03-14 00:00;;\r\n"
                                "c;;1;\r\nc;;6;warm-up\r\nz;;1;\r\n".encode("utf-16")})
-        self.assertIn('row 6: "z" matches no submission', self.by_course("export", "--times", "times.csv"))
+        self.assertIn('row 6: "z" matches no submission', self.by_course("export", "--times", "times.csv", status=3))
         self.assertEqual(self.scores(), {"a": 80, "b": 72, "c": 0, "d": 56, "e": 64})
 
     def test_bad_files(self):

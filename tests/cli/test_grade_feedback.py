@@ -132,7 +132,7 @@ class CanvasFeedback(FeedbackTest):
         canvas, times = self.canvas, ("--times", self.canvas.url)
         canvas.history[101] = [(after_due(-50), 1), (after_due(-1), 5101), (after_due(70), 2)]
         canvas.history[102] = [(after_due(1), 3)]
-        self.assertIn('no attempt with the files of "s102_102"', self.dlab("class", *ONE, *times))
+        self.assertIn('no attempt with the files of "s102_102"', self.dlab("class", *ONE, *times, status=3))
         for who, text in ("s101_101", "according to Canvas: on time"), ("s105_105", "5 h after the due date"):
             self.assertIn(text, self.output(f"students/{who}/index.html"))
         self.assertIn("needs Canvas's download", self.dlab(*ONE, *times, status=2))
@@ -172,7 +172,8 @@ class MoodleFeedback(FeedbackTest):
     def test_a_hidden_failure_stays_hidden(self):
         self.put({"course": course_fixtures.course(course_fixtures.WITH_SCENARIOS),
                   "class/Bo Li_12_assignsubmission_file": course_fixtures.work(course_fixtures.FORGETFUL)})
-        self.dlab("class", "--course", "course", "--labs", "warm-up")
+        self.dlab("class", "--course", "course", "--labs", "warm-up", status=3)
+        self.dlab("--yes")  # without a time
         page = self.pages()[12]
         self.assertIn("This test is hidden", page)
         self.assertEqual((re.findall('download="(.*?)"', page), page.count("<dt>Node log")),

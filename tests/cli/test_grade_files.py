@@ -37,10 +37,10 @@ class FileTest(CourseGradingTest):
 
 
 class Moodle(FileTest):
-    def with_sheet(self, headings, *rows):
+    def with_sheet(self, headings, *rows, status=0):
         self.put({"class": {f"Student {n}_{n}_assignsubmission_file": work() for n in range(1, len(rows) + 1)},
                   "sheet.csv": sheet(headings, *rows)})
-        return self.by_course("class", "--roster", "sheet.csv")
+        return self.by_course("class", "--roster", "sheet.csv", status=status)
 
     def uploaded(self):
         return [row[-1] for row in self.table("moodle-worksheet.csv")[1:]]
@@ -73,14 +73,15 @@ class Moodle(FileTest):
         self.assertNotIn("ignored", said)
 
     def test_the_advice_on_the_maximum_fits_a_course(self):
-        said = self.with_sheet("Identifier|Full name|Maximum grade", ["Participant 1", "Student 1", "100.00"])
+        said = self.with_sheet("Identifier|Full name|Maximum grade", ["Participant 1", "Student 1", "100.00"], status=3)
         self.assertRegex(said, "maximum grade of 100, .* `points:` in course.txt")
 
     def test_nothing_is_ignored_silently(self):
-        said = self.with_sheet("Identifier|Full name|Status|Grade|Deadline",
-                               ["Participant 1", "Student 1", "Extension granted until: soon", "", "x", "y"])
+        said = self.with_sheet("Identifier|Full name|Status|Last modified (submission)|Deadline",
+                               ["Participant 1", "Student 1", "Extension granted until: soon", "2027-03-15 09:00", "x",
+                                "y"], status=3)
         self.assertIn('sheet.csv: ignored the columns "Deadline", 6 (no heading)', said)
-        self.assertIn('ignored the extension of "Student 1"', said)
+        self.assertIn('Held back: Student 1_1 (the extension "Extension granted until: soon"', said)
 
 
 class Spreadsheets(FileTest):

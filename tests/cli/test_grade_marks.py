@@ -28,14 +28,15 @@ class Marks(TermTest):
         said = self.adjust("Name;Email;Section;Report (5);Code style / 3;Total;Comment\n"
                            "Pupil A;a@example.org;2;4,333333333;2,125;6,46;\n"
                            "Pupil B;b@example.org;2;;1,0E+00;1;no report\n"
-                           ";Average;;4,33;1,56;3,73;\n")
+                           ";Average;;4,33;1,56;3,73;\n", status=3)
+        self.assertIn("Held back: Pupil B (report).", said)
         self.assertIn('ignored the columns "Name", "Section", "Total"', said)
         self.assertEqual(self.term("one"), {"a": "16.46", "b": "9"})
 
     def test_a_score_column_sets_the_score(self):
         self.adjust("Email,Score,Comment\na@example.org,7.5,oral exam\nb@example.org,3,\n", labs="two")
         self.assertEqual(self.term("two"), {"a": "7.5", "b": "3"})
-        self.adjust("Email,Item,Mark,Feedback\na@example.org,Report,4,\n")
+        self.adjust("Email,Item,Mark,Feedback\na@example.org,Report,4,\n", status=3)
         self.assertEqual(self.term("one")["a"], "14")
 
     def test_an_unknown_heading_never_gives_extra_credit(self):
@@ -79,7 +80,7 @@ class Marks(TermTest):
         self.assertEqual(self.scores_on_page("a"), [["one", "10", "", "", "10 of 18 points"]])
         self.put({"second": export("two", ("a", 0, UNREADABLE), ("b", 0, GOOD), first=3)})
         self.dlab("second", "--labs", "two", status=3)
-        self.adjust("student,item,points,reason\nb,report,4.5,\nb,,-1,copied\n")
+        self.adjust("student,item,points,reason\nb,report,4.5,\nb,,-1,copied\n", status=3)
         self.assertEqual(self.scores_on_page("b"), [["one", "14.5", "-2", "-1", "11.5 of 18 points"],
                                                     ["two", "10", "", "", "10 of 10 points"],
                                                     ["Total", "24.5", "-2", "-1", "21.5 of 28 points"]])

@@ -118,12 +118,14 @@ class Downloads(GradingTest):
         self.put({"class/Student A_1_assignsubmission_file": unbuildable(), "rubric.json": '{"labs": {"echo": 12.5}}',
                   "sheet.csv": 'Identifier,Full name,Maximum grade,Grade can be changed\n'
                                'Participant 1,Student A,"12,50",Yes\n'})
-        said = self.grade("class", "--roster", "sheet.csv")
+        said = self.grade("class", "--roster", "sheet.csv", status=3)
+        self.assertFalse((self.folder / "grades/moodle-worksheet.csv").exists())
         self.assertIn("maximum grade of 12.5, but the scores are out of 100", said)
         self.assertIn('{"labs": {"echo": 12.5}} in ./grade.json', said)
+        said = self.grade("class", "--roster", "sheet.csv", "--rubric", "rubric.json")
         self.assertRegex(said, "(?s)For Moodle, .*/moodle-worksheet.csv.*/moodle-feedback.zip")
         self.assertNotIn("canvas.csv", said)
-        self.assertNotIn("Warning", self.grade("class", "--roster", "sheet.csv", "--rubric", "rubric.json"))
+        self.assertNotIn("Warning", said)
 
     def test_moodle(self):
         files = {"Student A_1234_assignsubmission_file/lab.zip": zipped(below("lab", correct())),

@@ -49,7 +49,7 @@ class Records(TermTest):
         runs = [("first", *ONE, "--roster", "canvas.csv", "--times", "days.csv"), ("second", *TWO)]
         for out, order in ("grades", runs), ("reversed", runs[::-1]):
             for words in order:
-                self.dlab(*words, "--out", out)
+                self.dlab(*words, "--out", out, status=3 if (out, words[0]) == ("reversed", "second") else 0)
             self.assertEqual([(row["one"], row["two"]) for row in self.rows(f"../{out}/term.csv")], [("10", "9")])
 
     def test_only_the_assignments_own_roster_warns(self):

@@ -119,7 +119,7 @@ class MismatchedFiles(TermTest):
 
     def test_a_new_download_with_an_old_worksheet(self):
         self.put_resubmission("2027-03-25 09:05")
-        said = self.dlab("second", *ONE, "--roster", "1.csv")
+        said = self.dlab("second", *ONE, "--roster", "1.csv", status=3)
         for roster in ("2.csv", "1.csv"):
             self.dlab("second", *ONE, "--roster", roster)
             self.assertEqual(self.term("one"), {"a": "0"})
@@ -153,7 +153,7 @@ class MismatchedFiles(TermTest):
                 self.assertEqual("had a newer worksheet" in said, "old" in folders)
         self.dlab("--roster", "withdrawn.csv", "--out", "new")
         self.assertIn("one from 10 to 0", self.dlab("--merge", "new", *ONE))
-        self.dlab("--forget", "roster", "--roster", "1.csv")
+        self.dlab("--forget", "roster", "--roster", "1.csv", status=3)
         self.assertNotIn("had a newer worksheet", self.dlab("--merge", "new", *ONE))
 
     def test_an_old_worksheet_withdraws_no_extension(self):
@@ -190,7 +190,7 @@ class Terms(TermTest):
         self.put({**course(POLICY + "slip days: 2\n"), "first": export("one", ("a", 30, GOOD), ("b", 0, GOOD)),
                   "second": export("two", ("a", 5, GOOD))})
         self.dlab("first", *ONE, "--out", "g", "--seed", "1")
-        self.assertIn("no results for one, so slip days", self.dlab("second", *TWO, "--out", "h", "--seed", "2"))
+        self.assertIn("no results for one", self.dlab("second", *TWO, "--out", "h", "--seed", "2", status=3))
         self.assertIn("two from 10 to 9", self.dlab("--merge", "g", "h", "--course", "course", "--labs", "one,two"))
         self.assertEqual(self.table("grades.csv")[1:], [["Pupil A", "10", "9", "19", "20"],
                                                         ["Pupil B", "10", "0", "10", "20"]])

@@ -6,7 +6,7 @@ from canvas_server import UNAUTHORIZED, Canvas
 from class_fixtures import zipped
 from harness import main
 from moodle_site import RELEASES, Moodle
-from term_fixtures import BROKEN, DUE, GOOD, TermTest, course
+from term_fixtures import BROKEN, DUE, GOOD, TermTest, course, export
 
 ONE = ("--course", "course", "--labs", "one")
 
@@ -20,10 +20,10 @@ class PlatformTest(TermTest):
         super().setUp()
         self.put(course("late: 10% per day\n"))
 
-    def set_scores(self, scores, item="score"):
+    def set_scores(self, scores, item="score", status=0):
         self.put({"adjust.csv": "student,assignment,item,points,reason\n" + "".join(
             f"{who},one,{item},{points},private remark\n" for who, points in scores.items())})
-        return self.dlab("--labs", "one", "--adjust", "adjust.csv")
+        return self.dlab("--labs", "one", "--adjust", "adjust.csv", status=status)
 
 
 class CanvasFacts(PlatformTest):
@@ -60,8 +60,9 @@ class CanvasFacts(PlatformTest):
         self.hand_in(*range(101, 107), hours=60)
         canvas.overrides = {102: after_due(48), 103: None, 106: after_due(-24)}
         canvas.statuses = {(104, 1): ("extended", None), (105, 1): ("late", 3 * 3600)}
-        self.download("--times", canvas.url, work=GOOD)
-        self.push()
+        self.assertRegex(self.download("--times", canvas.url, work=GOOD, status=3),
+                         r"own due date.*\n  Held back: s106_106 \(due Thu [^,]*\)\.")
+        self.push("--yes")
         self.assertEqual(canvas.scores, {101: 7, 102: 9, 103: 10, 104: 10, 105: 9, 106: 7})
         canvas.overrides = {101: after_due(72), 103: None}
         self.assertRegex(self.push(status=3), r"Held back: s101_101 \(extension until .*\), s102_102 \(3 days late")
@@ -70,15 +71,15 @@ class CanvasFacts(PlatformTest):
         self.assertEqual((canvas.scores[101], canvas.scores[102]), (10, 7))
         self.put({"times.csv": f"student,submitted\n101,{after_due(80)}\n"})
         self.assertIn("one from 10 to 9", self.dlab("--labs", "one", "--times", "times.csv"))
-        self.assertIn("one from 9 to 6", self.dlab("--undo", "2"))
-        self.dlab("--labs", "one", "--forget", "times")
+        self.assertIn("one from 9 to 6", self.dlab("--undo", "3"))
+        self.dlab("--labs", "one", "--forget", "times", status=3)
         self.assertNotIn("extended to", self.output("students/s102_102/index.html"))
 
     def test_the_classs_date_and_policy_in_canvas(self):
         canvas = self.open([101, 102], due_at=after_due(24))
         self.hand_in(101)
         self.hand_in(102, hours=30)
-        self.assertIn("the course's earlier one counts", self.download("--times", canvas.url, work=GOOD))
+        self.assertIn("Held back: s102_102.", self.download("--times", canvas.url, work=GOOD, status=3))
         self.assertRegex(self.push(status=3), r"lateness was counted from .*\n  Held back: s102_102\.")
         canvas.settings["due_at"], canvas.late_percent = after_due(0), 10
         self.assertRegex(self.push(status=3), r"lose points twice\.\n  Held back: s102_102\.")
@@ -91,9 +92,10 @@ class CanvasFacts(PlatformTest):
         self.hand_in(101, hours=-9)
         self.download()
         self.hand_in(101)
-        self.assertIn("for an earlier attempt than the latest in Canvas: s101_101", self.push())
+        self.assertRegex(self.push(status=3), r"later attempts.*\n  Held back: s101_101")
+        self.push("--yes")
         self.assertEqual([comment["attempt"] for comment in canvas.comments[101]], [1])
-        self.assertNotIn("earlier attempt", self.download("--push", canvas.url))
+        self.assertNotIn("later attempts", self.download("--push", canvas.url))
         self.assertEqual([comment["attempt"] for comment in canvas.comments[101]], [2])
 
     def test_a_score_that_someone_changed_stays(self):
@@ -245,12 +247,79 @@ class CanvasFacts(PlatformTest):
         self.assertNotRegex(said.replace(canvas.url, ""), r"Student|\b10[12]\b")
         self.assertEqual((canvas.scores, len(canvas.pages(101))), ({101: 0}, 1))
 
+    def imported(self):
+        return {int(row[1]): float(row[-1]) for row in self.table("canvas.csv")[2:]}
+
+    def test_a_late_status_counts_to_the_second(self):
+        self.put(course("late: 1% per hour\ngrace: 15 minutes\ncutoff: 36 hours\n"))
+        canvas = self.open(range(101, 106))
+        self.hand_in(*canvas.history)
+        delays = {101: 900, 102: 7200, 103: 7201, 104: 36 * 3600, 105: 36 * 3600 + 1}
+        canvas.statuses = {(user, 1): ("late", seconds) for user, seconds in delays.items()}
+        self.download("--times", canvas.url, work=GOOD)
+        self.assertEqual(self.imported(), {101: 10, 102: 9.8, 103: 9.7, 104: 6.4, 105: 0})
+        self.query("grades", "UPDATE ledger SET facts = json_remove(facts, '$.given.seconds')")  # as in 0.7.0
+        self.assertIn("an earlier release rounded", self.dlab(status=3))
+        self.assertEqual(self.imported(), {})
+        self.download("--times", canvas.url, work=GOOD)
+        self.assertEqual(self.imported()[102], 9.8)
+
+    def test_the_file_keeps_what_canvas_has_shown(self):
+        canvas = self.open(range(101, 105), due_at=after_due(24))
+        self.hand_in(101, 102, 103)
+        self.hand_in(104, hours=5)
+        canvas.excuse(101)
+        canvas.set_score(102, 3)
+        self.download("--times", canvas.url, work=GOOD, status=3)
+        self.assertEqual(self.imported(), {103: 10})
+        self.set_scores({102: 1, 104: 1}, "adjustment", status=3)
+        self.assertEqual(self.imported(), {103: 10})
+        self.dlab("--merge", "grades", *ONE, "--out", "merged", status=3)
+        self.set_scores({102: "withdrawn"}, "adjustment", status=3)
+        self.set_scores({102: 3}, status=3)
+        self.assertEqual(self.imported(), {102: 3, 103: 10})
+        self.dlab("--yes")
+        self.assertEqual(self.imported(), {102: 3, 103: 10, 104: 10})
+        canvas.excused.clear()
+        self.push()
+        self.dlab()
+        self.assertIn(101, self.imported())
+
+    def test_the_file_keeps_what_canvass_gradebook_shows(self):
+        self.open([101, 102, 103])
+        self.hand_in(101, 102, 103)
+        header = "Student,ID,SIS User ID,Section,One more (6),One (7)\n"
+        self.put({"roster.csv": header + "A,101,1,,,EX\nB,102,2,,,4.00\nC,103,3,,EX,\n"})
+        self.assertIn("s102_102 (4.00 there, 0 here)", self.download("--roster", "roster.csv", status=3))
+        self.assertEqual(self.imported(), {103: 0})
+        self.put({"roster.csv": header + "A,101,1,,,\nB,102,2,,,\n"})
+        self.dlab("--roster", "roster.csv")
+        self.assertEqual(len(self.imported()), 3)
+
+    def test_late_work_without_a_time_needs_canvass_policy(self):
+        canvas = self.open([101, 102])
+        self.hand_in(101)
+        self.hand_in(102, hours=5)
+        self.assertIn("does not say by how much", self.download("--push", canvas.url, work=GOOD, status=3))
+        self.assertEqual(canvas.scores, {101: 10})
+        canvas.late_percent = 10
+        self.push()
+        self.assertEqual(canvas.scores, {101: 10, 102: 10})
+
+    def test_an_upload_goes_only_to_a_web_address(self):
+        canvas = self.open([101])
+        self.hand_in(101)
+        canvas.instead = {"permit": (200, {"upload_url": f"file://{self.folder}/pid", "upload_params": {}})}
+        self.assertIn("is not a valid https:// address", self.download("--push", canvas.url, status=3))
+
     def test_a_token_that_may_not_list_submissions(self):
         canvas = self.open([101, 102])
         self.hand_in(101, 102)
         canvas.excuse(101)
         canvas.instead = dict.fromkeys(["assignment", "index"], (401, {"errors": [{"message": "Insufficient scopes"}]}))
-        self.assertIn("did not list the submissions", self.download("--push", canvas.url))
+        self.assertIn("did not show the assignment", self.download("--push", canvas.url, status=3))
+        self.assertEqual(canvas.scores, {})
+        self.push("--yes")
         self.assertEqual(canvas.scores, {102: 0})
 
 
@@ -275,6 +344,63 @@ class MoodleFacts(PlatformTest):
                 site.upload_worksheet(self.folder / f"out{number}/moodle-worksheet.csv")
                 self.assertEqual(site.scores, {1: 0, 2: 0, 3: 0})
                 self.assertEqual(self.titles(site, f"out{number}"), expected[number])
+
+    def uploaded(self, site, *words, status=0):
+        """Passes the site's current worksheet, and uploads the result."""
+        self.put({"class": site.download(), "sheet.csv": site.worksheet()})
+        self.said = self.dlab(*words, *ONE, "--roster", "sheet.csv", status=status)
+        if (self.folder / "grades/moodle-worksheet.csv").exists():
+            site.upload_worksheet(self.folder / "grades/moodle-worksheet.csv")
+        return site.scores
+
+    def test_a_group_matches_only_its_own_name(self):
+        active = ["Default group", "Lab 1 Team 2", "TCP/IP", "R&D", "C#", "red", "a_b: 1", "1.2"]
+        idle = ["Lab 2 Team 1", "TCP IP", "RD 2", "C", "Red", "1-2"]
+        names = dict(enumerate(active + idle))
+        site = Moodle({user: 100 + user for user in names}, {user: user for user in names})
+        site.group_names = names
+        for user in range(len(active)):
+            site.submit(user, DUE["one"], BROKEN)
+        self.assertEqual([names[user] for user in sorted(self.uploaded(site, "class"))], active)
+        self.assertEqual(sorted(self.titles(site, "grades")), list(range(1, len(active))))
+
+    def test_groups_that_the_download_cannot_tell_apart(self):
+        site = Moodle({1: 11, 2: 12, 3: 13, 4: 14}, {1: 50, 2: 51, 3: 52, 4: 53})
+        site.group_names = {50: "A/B", 51: "AB", 52: "Twins", 53: "Twins"}
+        for user in 1, 3:
+            site.submit(user, DUE["one"], BROKEN)
+        self.assertEqual(self.uploaded(site, "class", status=3), {})
+        self.assertRegex(self.said, r"(?s)several groups.*Held back: AB_50.*disagree.*Held back: Twins_52")
+
+    def test_an_entered_grade_stays_and_an_uploaded_one_is_replaced(self):
+        site = Moodle({1: 11, 2: 12}, {1: 50, 2: 50})
+        site.submit(1, DUE["one"], GOOD)
+        site.scores[2] = 4
+        self.assertEqual(self.uploaded(site, "class", status=3), {1: 10, 2: 4})
+        self.set_scores({"Student 1": 7}, status=3)
+        self.assertEqual(self.uploaded(site, status=3), {1: 7, 2: 4})
+        self.assertEqual(self.uploaded(site, "--yes"), {1: 7, 2: 10})
+
+    def test_later_work_and_an_earlier_due_date(self):
+        site, day = Moodle({1: 11, 2: 12, 3: 13}, due=DUE["one"]), datetime.timedelta(days=1)
+        for user in site.participants:
+            site.submit(user, DUE["one"], GOOD)
+        self.uploaded(site, "class")
+        site.scores, site.overrides = {}, {2: DUE["one"] - day}
+        site.submit(1, DUE["one"] + day, GOOD)
+        self.assertEqual(self.uploaded(site, status=3), {3: 10})
+        self.put({"times.csv": "student,days\nStudent 2,1\n"})
+        self.assertEqual(self.uploaded(site, "class", "--times", "times.csv"), {1: 9, 2: 9, 3: 10})
+
+    def test_a_misspelt_extension_also_holds_the_slip_days_of_later_work(self):
+        policy, extension = "late: 10% per day\nslip days: 1\n", "extension: {}@example.org 2027-03-20"
+        self.put({**course(policy, one=extension.format("aa")), "first": export("one", ("a", 5, GOOD), ("b", 0, GOOD)),
+                  "second": export("two", ("a", 5, GOOD), first=3)})
+        self.assertRegex(self.dlab("first", *ONE, status=3), r'"aa@example.org" is for.\n  Held back: Pupil A\.')
+        self.assertIn("Held back: Pupil A.", self.dlab("second", "--labs", "two", status=3))
+        self.put(course(policy, one=extension.format("a")))
+        self.dlab("--labs", "two")
+        self.assertEqual(self.table("moodle.csv")[1:], [["", "a@example.org", "10"]])
 
     def test_a_number_with_two_meanings_stops_the_archive(self):
         said = self.grade_site(Moodle({1: 11, 2: 12, 3: 13}, {1: 13, 2: 13, 3: 51}), "grades")

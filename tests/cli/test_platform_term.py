@@ -30,10 +30,16 @@ class Model:
     def __init__(self, name, users, groups):
         self.name, self.users, self.groups = name, users, groups
         self.submitted, self.graded, self.extensions, self.bonus = {}, {}, {}, {}
+        self.changed = set()
         self.dropped, self.given, self.waived = set(), set(), set()  # tests; the last with their users
 
     def team(self, user):
         return [other for other in self.users if self.groups[other] == self.groups[user]] if self.groups else [user]
+
+    def overwritten(self):
+        """Those whose changed scores an import of canvas.csv would replace."""
+        return [user for user in self.changed
+                if user not in self.canvas.excused and (not self.together or user == self.team(user)[0])]
 
     def time(self, hours):
         return DUE[self.name] + datetime.timedelta(hours=hours)
@@ -91,7 +97,7 @@ class PlatformTerm(TermTest):
             model.given = {"three-nodes"} if decision == "full" else set()
             rows += f"everyone,three-nodes,{decision},unfair\n"
         self.put({"adjust.csv": "student,item,points,reason\n" + rows})
-        self.grade_term("--labs", model.name, "--adjust", "adjust.csv")
+        self.grade_term("--labs", model.name, "--adjust", "adjust.csv", status=3 if model.overwritten() else 0)
 
     def check_page(self, model, user, page, score):
         """Names and reasons are the student's own, unless the page is for their group."""
@@ -106,7 +112,7 @@ class PlatformTerm(TermTest):
 class CanvasTerm(PlatformTerm):
     def open(self, name, groups, individually):
         model = Model(name, self.users, groups)
-        model.together, model.known_extensions, model.changed, model.pushed = groups and not individually, {}, set(), {}
+        model.together, model.known_extensions, model.pushed = groups and not individually, {}, {}
         model.kinds, model.named = {}, {}
         model.canvas = Canvas({user: [] for user in self.users}, groups=groups, points_possible=POINTS,
                               due_at=f"{model.time(0):%FT%H:%M:59Z}", grade_group_students_individually=individually)
@@ -130,7 +136,8 @@ class CanvasTerm(PlatformTerm):
 
     def download(self, model):
         self.put({"class.zip": zipped(model.canvas.download(lambda file: zipped(WORK[model.kinds[file]][0])))})
-        self.grade_term("class.zip", "--labs", model.name, "--times", model.canvas.url, "--yes")
+        self.grade_term("class.zip", "--labs", model.name, "--times", model.canvas.url, "--yes",
+                        status=3 if model.overwritten() else 0)
         model.graded, model.known_extensions = dict(model.submitted), dict(model.extensions)
         model.attempts = {user: len(model.canvas.history[user]) for user in model.graded}
 
@@ -140,6 +147,7 @@ class CanvasTerm(PlatformTerm):
         holds = {} if confirmed else {
             **{user: "extensions" for user in users
                if model.kept(user, model.extensions) != model.kept(user, model.known_extensions)},
+            **{user: "later attempts" for user in users if model.submitted[user] != model.graded[user]},
             **{user: "changed scores" for user in users & model.changed}}
         groups = {user: "whole group" for user in users if model.together and holds.keys() & model.team(user)}
         return {**groups, **holds, **{user: "excused" for user in model.graded if user not in users}}

@@ -550,8 +550,9 @@ static int finish_removal(const struct grade_session *s, struct err *e)
 /* Such a merge is stored, but a script must not go on as if the grades were final. */
 static int check_conflicts(const struct grade_session *s, struct err *e)
 {
-	return !s->conflicts ? 0 : err_set(e, "the folders disagree about %d score%s%s. Check each conflict above, and "
-		"correct it with --adjust, --times or --undo", s->conflicts, s->conflicts == 1 ? "" : "s",
+	size_t n = json_object_size(s->conflicts);
+	return !n ? 0 : err_set(e, "the folders disagree about %zu score%s%s. Check each conflict above, and "
+		"correct it with --adjust, --times or --undo", n, n == 1 ? "" : "s",
 		s->o.push ? ", so nothing was sent" : "");
 }
 
@@ -561,18 +562,21 @@ static int check_export(const struct grade_session *s, struct class_results *r, 
 {
 	const struct grade_options *o = &s->o;
 	char *out = command_quote(o->out);
-	*check = (struct export_check){ .out = arena_printf(&r->arena, "%s", out), .is_shard = o->parts };
+	*check = (struct export_check){ .out = arena_printf(&r->arena, "%s", out), .is_shard = o->parts,
+		.title = o->assignment, .conflicts = s->conflicts };
 	free(out);
 	if (o->yes && !o->merge && !grade_amends(&o->amendment))
 		check->confirm = o->recompute ? CONFIRM_ALL : CONFIRM_DOWNLOAD;
 	class_results_check(r, s->class.warnings);
-	if (!o->push || !*o->token || r->term->untested || s->conflicts)
+	const char *address = o->push ? o->push : o->times;
+	bool reads_canvas = o->push || canvas_times_is_url(o->times);
+	if (!reads_canvas || !*o->token || r->term->untested || json_object_size(s->conflicts))
 		return export_check_run(check, r, e);
-	if (push_plan_read(plan, o->push, o->token, r, e) != 0)
+	if (push_plan_read(plan, address, o->token, r, e) != 0)
 		return -1;
-	char *url = command_quote(o->push);
-	check->push = *plan->error.text ? NULL : plan;
-	check->push_url = arena_printf(&r->arena, "%s", url);
+	char *url = command_quote(address);
+	check->push = *plan->error.text && !canvas_times_is_url(o->times) ? NULL : plan; /* the push reports the error */
+	check->push_url = o->push ? arena_printf(&r->arena, "%s", url) : NULL;
 	free(url);
 	return export_check_run(check, r, e);
 }
@@ -726,8 +730,8 @@ static int finish_merge(struct grade_session *s, struct err *e)
 {
 	const struct semester like = new_semester(s);
 	json_t *merged = json_array(), *inputs = json_pack("{s:o}", "merged", merged);
-	s->conflicts = ledger_merge_finish(&like, s->folders, merged, e);
-	if (s->conflicts >= 0 && grade_rebuild_cache(&like, e) == 0)
+	s->conflicts = json_object();
+	if (ledger_merge_finish(&like, s->folders, merged, s->conflicts, e) == 0 && grade_rebuild_cache(&like, e) == 0)
 		return begin_run(s, s->labs, inputs, e) == 0 ? store_inputs(s, s->labs, e) : -1;
 	json_decref(inputs);
 	return -1;
@@ -808,7 +812,10 @@ static int read_inputs(struct grade_session *s, const struct download_options *d
 	struct grade_options *o = &s->o;
 	s->in = (struct semester_inputs){ .rubric_is_default = !o->rubric, .adjustments_path = o->adjust,
 		.forget = o->forget.s };
-	if ((o->roster && !(s->in.roster = roster_read(o->roster, s->class.warnings, e))) ||
+	const char *titles[GRADE_LABS_MAX + 1] = { o->assignment };
+	for (int i = 0; i < o->labs_n && !o->assignment; i++)
+		titles[i] = o->labs[i]->id;
+	if ((o->roster && !(s->in.roster = roster_read(o->roster, titles, s->class.warnings, e))) ||
 	    (o->adjust && !(s->in.adjustments = adjustments_file_read(o->adjust, s->class.warnings, e))) ||
 	    (!o->merge && !o->recompute && download_read(&s->class, s->words.word, s->words.n, download, e) != 0) ||
 	    grade_read_rubric(s, e) != 0)
@@ -820,8 +827,7 @@ static int read_inputs(struct grade_session *s, const struct download_options *d
 static int read_canvas_times(struct grade_session *s, struct err *e)
 {
 	const struct grade_options *o = &s->o;
-	int64_t due_s = o->labs_n ? course_assignment(o->course, o->labs[0]->id)->due.last_s : 0;
-	s->in.times = canvas_times_read(o->times, o->token, s->class.identities, due_s, s->class.warnings, e);
+	s->in.times = canvas_times_read(o->times, o->token, s->class.identities, s->class.warnings, e);
 	return s->in.times ? 0 : -1;
 }
 

@@ -24,7 +24,7 @@ struct grade_session {
 	const char *former_course;            /* the folder that --course replaces, if it still exists; or NULL */
 	bool course_changed;                  /* since the last run */
 	bool read_files;                      /* the run has inputs that an undo would take back */
-	int conflicts;                        /* of a merge */
+	json_t *conflicts;                    /* owned; of a merge */
 };
 
 /* Sets `rubric`, from --rubric, the course or ./grade.json. */

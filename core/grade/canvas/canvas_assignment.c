@@ -1,5 +1,6 @@
 #include "canvas_assignment.h"
 
+#include "canvas_fields.h"
 #include "canvas_reply.h"
 #include "identity.h"
 #include "platform.h"
@@ -27,6 +28,12 @@ static json_t *get_object(struct canvas *c, const char *url)
 	return NULL;
 }
 
+static void note_unread(struct canvas_assignment *a, const char *what)
+{
+	if (!a->unread)
+		a->unread = arena_printf(&a->canvas.arena, "Canvas did not show %s (HTTP %ld)", what, a->canvas.status);
+}
+
 /* Appends the items of all pages. */
 static int get_list(struct canvas *c, const char *url, json_t *items, struct err *e)
 {
@@ -44,6 +51,9 @@ static int get_list(struct canvas *c, const char *url, json_t *items, struct err
 			return canvas_is_refusal(c) && !pages ? CANVAS_REFUSED : -1;
 		}
 	}
+	for (size_t i = 0; i < json_array_size(items); i++)
+		if (canvas_fields_check(json_array_get(items, i), e) != 0)
+			return -1;
 	return 0;
 }
 
@@ -148,13 +158,14 @@ int canvas_find_submission(struct canvas_assignment *a, struct canvas_address to
 		return 0;
 	json_t *reply = get_object(c, arena_printf(&c->arena, "%s?%s", canvas_address_url(c, to), DETAILS));
 	if (!reply) {
-		a->shows_nothing = !json_object_size(a->submissions) && c->status == HTTP_NOT_IMPLEMENTED;
+		if (!a->is_listed)
+			note_unread(a, "the submissions");
 		return canvas_is_refusal(c) || c->status == HTTP_BAD_REQUEST ? 0 : canvas_fail(c, e);
 	}
 	json_object_set_nocheck(a->by_address, address_key(a, to), add_submission(a, reply));
 	json_decref(reply);
 	*found = json_get(a->by_address, address_key(a, to));
-	return 0;
+	return canvas_fields_check(*found, e);
 }
 
 /* --- attempts: a download's file names have the IDs of their attachments (platform.h) --- */
@@ -205,6 +216,17 @@ const json_t *canvas_attempt_with(struct canvas_assignment *a, const json_t *sub
 	return latest;
 }
 
+bool canvas_is_latest(struct canvas_assignment *a, const json_t *submission, const json_t *identity)
+{
+	const json_t *files = json_get(submission, "attachments");
+	size_t common = 0;
+	const char *id;
+	for (size_t i = 0; (id = attachment_at(a, identity, i)); i++)
+		for (size_t k = 0; k < json_array_size(files); k++)
+			common += strcmp(id_text(a, json_array_get(files, k), "id"), id) == 0;
+	return common && common >= json_array_size(files);
+}
+
 /* --- groups --- */
 
 bool canvas_has_groups(const struct canvas_assignment *a)
@@ -225,7 +247,10 @@ static int read_groups(struct canvas_assignment *a, struct err *e)
 	const char *url = course_url(&a->canvas, "groups?" INCLUDE "users&per_page=100");
 	struct err why = { "" };
 	int rc = get_list(&a->canvas, url, list, &why);
-	a->groups = rc == 0 && json_get(json_array_get(list, 0), "users") ? json_object() : NULL;
+	if (rc != 0 || (json_array_size(list) && !json_get(json_array_get(list, 0), "users")))
+		note_unread(a, "the members of the groups");
+	else if (json_array_size(list))
+		a->groups = json_object();
 	for (size_t i = 0; (group = json_array_get(list, i)); i++)
 		for (size_t k = 0; (member = json_array_get(json_get(group, "users"), k)); k++)
 			if (canvas_id(group, "group_category_id") == canvas_id(a->settings, "group_category_id"))
@@ -256,12 +281,14 @@ const char *canvas_group_name(struct canvas_assignment *a, const json_t *submiss
 
 /* --- the assignment --- */
 
-bool canvas_deducts_for_lateness(struct canvas_assignment *a)
+/* A course without a policy has the status 404 (late_policy_controller.rb). */
+int canvas_deducts_for_lateness(struct canvas_assignment *a)
 {
 	json_t *reply = get_object(&a->canvas, course_url(&a->canvas, "late_policy"));
-	bool deducts = json_is_true(json_get(json_get(reply, "late_policy"), "late_submission_deduction_enabled"));
+	const json_t *enabled = json_get(json_get(reply, "late_policy"), "late_submission_deduction_enabled");
+	int deducts = json_is_boolean(enabled) ? json_is_true(enabled) : -1;
 	json_decref(reply);
-	return deducts;
+	return a->canvas.status == HTTP_NOT_FOUND ? 0 : deducts;
 }
 
 int canvas_assignment_read(struct canvas_assignment *a, const char *url, const char *token, struct err *e)
@@ -274,7 +301,19 @@ int canvas_assignment_read(struct canvas_assignment *a, const char *url, const c
 	a->settings = get_object(c, arena_printf(&c->arena, "%s?override_assignment_dates=false", c->url));
 	if (!a->settings && !canvas_is_refusal(c))
 		return canvas_fail(c, e);
-	return canvas_has_groups(a) && read_groups(a, e) != 0 ? -1 : read_submissions(a, e);
+	long first_status = c->status;
+	if (!json_object_size(a->settings))
+		note_unread(a, "the assignment");
+	if ((a->settings && canvas_fields_check(a->settings, e) != 0) || (canvas_has_groups(a) && read_groups(a, e) != 0))
+		return -1;
+	int rc = read_submissions(a, e);
+	a->is_listed = rc == 0;
+	a->shows_nothing = first_status == HTTP_NOT_IMPLEMENTED && c->status == HTTP_NOT_IMPLEMENTED;
+	if (a->shows_nothing)
+		a->unread = NULL;
+	else if (!a->is_listed && canvas_has_groups(a))
+		note_unread(a, "the submissions");
+	return rc;
 }
 
 void canvas_assignment_done(struct canvas_assignment *a)

@@ -20,7 +20,9 @@ struct canvas_assignment {
 	json_t *by_address;  /* the same, by "sis_user_id:NUMBER" and the other ways to address a student */
 	json_t *by_file;     /* maps an attachment's ID to the submissions that have it in any attempt */
 	json_t *groups;      /* maps a Canvas ID to the student's current group; NULL if Canvas did not list them */
-	bool shows_nothing;  /* it refuses requests for single submissions too */
+	bool is_listed;      /* Canvas has listed the submissions */
+	bool shows_nothing;  /* the server implements no reads, so it is not Canvas, and only takes scores */
+	const char *unread;  /* a sentence about the first thing that Canvas refused to show; or NULL */
 };
 
 /* How a request names a student. */
@@ -45,6 +47,8 @@ int canvas_find_submission(struct canvas_assignment *, struct canvas_address, co
 const json_t *canvas_authors(struct canvas_assignment *, const json_t *identity);
 /* The first attempt by which all the files of the identity were submitted; NULL if the submission lacks one. */
 const json_t *canvas_attempt_with(struct canvas_assignment *, const json_t *submission, const json_t *identity);
+/* The identity has all the files of the submission's current attempt. */
+bool canvas_is_latest(struct canvas_assignment *, const json_t *submission, const json_t *identity);
 
 bool canvas_has_groups(const struct canvas_assignment *);
 /* A score for one member then goes to all who are not excused. */
@@ -53,7 +57,7 @@ bool canvas_grades_groups_together(const struct canvas_assignment *);
 int64_t canvas_group_id(struct canvas_assignment *, const json_t *submission);
 /* "" if it is unknown. */
 const char *canvas_group_name(struct canvas_assignment *, const json_t *submission);
-/* Asks whether the course has a late policy that deducts points. */
-bool canvas_deducts_for_lateness(struct canvas_assignment *);
+/* Asks whether the course has a late policy that deducts points: 1 or 0, and -1 if Canvas does not say. */
+int canvas_deducts_for_lateness(struct canvas_assignment *);
 
 #endif

@@ -122,13 +122,7 @@ void canvas_close(struct canvas *c)
 
 static void set_options(struct canvas *c, const struct canvas_request *r)
 {
-	bool encrypted = starts_with(c->origin, "https:"); /* then no request may use plain HTTP */
 	libcurl.curl_easy_reset(c->curl);
-#if LIBCURL_VERSION_NUM >= 0x075500
-	libcurl.curl_easy_setopt(c->curl, CURLOPT_PROTOCOLS_STR, encrypted ? "https" : "http,https");
-#else
-	libcurl.curl_easy_setopt(c->curl, CURLOPT_PROTOCOLS, (long)(CURLPROTO_HTTPS | (encrypted ? 0 : CURLPROTO_HTTP)));
-#endif
 	certificates_choose(c->curl);
 	libcurl.curl_easy_setopt(c->curl, CURLOPT_USERAGENT, "dlab/" DLAB_VERSION);
 	libcurl.curl_easy_setopt(c->curl, CURLOPT_TIMEOUT, (long)(r->file ? UPLOAD_TIMEOUT_S : TIMEOUT_S));
@@ -150,14 +144,24 @@ static void set_options(struct canvas *c, const struct canvas_request *r)
 		libcurl.curl_easy_setopt(c->curl, CURLOPT_HTTPHEADER, c->headers);
 }
 
-static void perform(struct canvas *c)
+/* After an address with HTTPS, no request may use plain HTTP. libcurl's option for this depends on its version. */
+static bool allows_scheme(struct canvas *c, const char *url)
+{
+	const char *origin = origin_of(&c->arena, url);
+	if (starts_with(origin, "https:") || (starts_with(origin, "http:") && starts_with(c->origin, "http:")))
+		return true;
+	snprintf(c->why, sizeof c->why, "%.150s is not a valid https:// address", url);
+	return false;
+}
+
+static void perform(struct canvas *c, const char *url)
 {
 	const char *redirect = NULL;
 	c->status = 0;
 	c->body.n = 0;
 	c->retry_after_s = 0;
 	c->location = c->next_page = NULL;
-	c->result = libcurl.curl_easy_perform(c->curl);
+	c->result = allows_scheme(c, url) ? libcurl.curl_easy_perform(c->curl) : CURLE_UNSUPPORTED_PROTOCOL;
 	if (c->result == CURLE_OK) {
 		libcurl.curl_easy_getinfo(c->curl, CURLINFO_RESPONSE_CODE, &c->status);
 		libcurl.curl_easy_getinfo(c->curl, CURLINFO_RETRY_AFTER, &c->retry_after_s);
@@ -209,10 +213,10 @@ void canvas_wait(const struct canvas *c, unsigned tries)
 long canvas_send(struct canvas *c, struct canvas_request r)
 {
 	set_options(c, &r);
-	perform(c);
+	perform(c, r.url);
 	for (unsigned tries = 1; tries < TRIES && should_retry(c, &r); tries++) {
 		canvas_wait(c, tries);
-		perform(c);
+		perform(c, r.url);
 	}
 	if (!r.once)
 		c->failures = has_failed(c) ? c->failures + 1 : 0;

@@ -28,21 +28,26 @@ int64_t canvas_class_due_s(const struct canvas_assignment *a)
 	return minute_of(a->settings, "due_at");
 }
 
+int64_t canvas_own_due_s(const json_t *submission)
+{
+	return minute_of(submission, "cached_due_date");
+}
+
 /* Every student has a due date of their own, which is the class's unless an override applies to them. */
 static void add_extension(const struct canvas_assignment *a, json_t *times, const json_t *submission)
 {
-	int64_t due_s = minute_of(submission, "cached_due_date");
+	int64_t due_s = canvas_own_due_s(submission);
 	if (due_s > canvas_class_due_s(a) && due_s > minute_of(times, "due"))
 		json_object_set(times, "due", json_get(submission, "cached_due_date"));
 }
 
 /* An override can remove the due date, and a grader can set an attempt's status. -1 if the time decides. */
-static int64_t days_late(const struct canvas_assignment *a, const json_t *submission, const json_t *attempt)
+static int64_t seconds_late(const struct canvas_assignment *a, const json_t *submission, const json_t *attempt)
 {
 	const char *status = json_get_string(attempt, "late_policy_status", "");
 	double seconds = json_number_value(json_get(attempt, "seconds_late"));
 	if (strcmp(status, "late") == 0 && seconds > 0)
-		return (int64_t)fmin(ceil(seconds / DAY_S), DAYS_MAX);
+		return (int64_t)fmin(ceil(seconds), (double)DAYS_MAX * DAY_S);
 	bool never_due = canvas_class_due_s(a) && json_is_null(json_get(submission, "cached_due_date"));
 	return never_due || (*status && word_in(status, "none extended")) ? 0 : -1;
 }
@@ -51,19 +56,24 @@ json_t *canvas_times_of(struct canvas_assignment *a, const json_t *identity, con
 {
 	json_t *times = json_pack("{s:s, s:s}", "source", TIME_CANVAS, "due", "");
 	const json_t *authors = canvas_authors(a, identity), *submission;
+	int64_t least_s = INT64_MAX;
 	add_extension(a, times, own);
 	for (size_t i = 0; (submission = json_array_get(authors, i)); i++) {
 		const json_t *attempt = canvas_attempt_with(a, submission, identity);
 		if (!minute_of(attempt, "submitted_at"))
 			continue;
-		int64_t days = days_late(a, submission, attempt);
+		int64_t late_s = seconds_late(a, submission, attempt);
 		add_extension(a, times, submission);
 		json_object_set(times, "submitted", json_get(attempt, "submitted_at"));
-		if (days >= 0 && days < json_get_int(times, "days", INT64_MAX))
-			json_object_set_new(times, "days", json_integer(days));
+		if (late_s >= 0 && late_s < least_s)
+			least_s = late_s;
 	}
-	if (json_get(times, "days"))
-		json_object_del(times, "submitted");
+	if (least_s == INT64_MAX)
+		return times;
+	json_object_del(times, "submitted");
+	json_object_set_new(times, "days", json_integer((least_s + DAY_S - 1) / DAY_S));
+	if (least_s)
+		json_object_set_new(times, "seconds", json_integer(least_s));
 	return times;
 }
 
@@ -89,14 +99,13 @@ static json_t *rows_of(struct canvas_assignment *a, json_t *identities, json_t *
 	return NULL;
 }
 
-json_t *canvas_times_read(const char *url, const char *token, json_t *identities, int64_t due_s, json_t *warnings,
-	struct err *e)
+json_t *canvas_times_read(const char *url, const char *token, json_t *identities, json_t *warnings, struct err *e)
 {
 	struct canvas_assignment a;
-	json_t *rows = canvas_assignment_read(&a, url, token, e) == 0 ? rows_of(&a, identities, warnings, e) : NULL;
-	if (rows && due_s && canvas_class_due_s(&a) > due_s)
-		warning_add(warnings, "--times: in Canvas the class's due date is %s, but the course's earlier one counts. If "
-			"you have moved it, change `due:` in course.txt", json_get_string(a.settings, "due_at", ""));
+	int rc = canvas_assignment_read(&a, url, token, e);
+	if (rc == 0 && !json_object_size(a.settings))
+		rc = err_set(e, "--times: %s, so extensions are unknown. Use a token that may read it", a.unread);
+	json_t *rows = rc == 0 ? rows_of(&a, identities, warnings, e) : NULL;
 	canvas_assignment_done(&a);
 	return rows;
 }

@@ -10,14 +10,14 @@
 /* Whether the value of --times is an assignment's URL, and not a file. */
 bool canvas_times_is_url(const char *value);
 /* Returns owned rows as times_file.h describes them, with the members of canvas_times_of, for the submissions in
- * `identities` (identity.h). It warns of those that Canvas does not have, and if the class's due date in Canvas is
- * after `due_s`, unless that is 0. NULL and an error. */
-json_t *canvas_times_read(const char *url, const char *token, json_t *identities, int64_t due_s, json_t *warnings,
-	struct err *);
+ * `identities` (identity.h). It warns of those that Canvas does not have. NULL and an error. */
+json_t *canvas_times_read(const char *url, const char *token, json_t *identities, json_t *warnings, struct err *);
 /* An owned object with "source" and "due": the latest extension of the authors and of `own` (which may be NULL), or "".
- * If Canvas has the files, it also has "submitted", or "days" where a grader has set the late status by hand. */
+ * If Canvas has the files, it also has "submitted", or "days" and "seconds" where a grader has set the late status. */
 json_t *canvas_times_of(struct canvas_assignment *, const json_t *identity, const json_t *own);
 /* The first second of the minute in which the assignment is due for students without an override; or 0. */
 int64_t canvas_class_due_s(const struct canvas_assignment *);
+/* The same for one student. */
+int64_t canvas_own_due_s(const json_t *submission);
 
 #endif

@@ -1,6 +1,7 @@
 #include "csv_table.h"
 
 #include <ctype.h>
+#include <math.h>
 #include <stdlib.h>
 
 #include "csv.h"
@@ -78,6 +79,17 @@ json_t *csv_unformat_number(const char *text, const char *separators)
 	json_t *result = json_string_nocheck(n && (!*rest || word_in(rest, ".0 ,0 .00 ,00")) ? buf_cstr(&digits) : text);
 	buf_done(&digits);
 	return result;
+}
+
+double csv_decimal(const char *text)
+{
+	char *copy = xstrdup(text), *comma = strchr(copy, ','), *end;
+	if (comma)
+		*comma = '.';
+	double number = strtod(copy, &end);
+	bool valid = end > copy && !*end;
+	free(copy);
+	return valid ? number : (double)NAN;
 }
 
 const char *csv_table_get(const struct csv_table *t, size_t row, const char *field)

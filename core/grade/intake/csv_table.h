@@ -40,6 +40,8 @@ struct csv_heading csv_heading(const json_t *row, size_t column);
 /* Undoes a spreadsheet's formatting of a whole number: "2.0", "2,00", and any of the thousands `separators`, as in
  * "20,250,001". Returns an owned string; any other text is unchanged. */
 json_t *csv_unformat_number(const char *text, const char *separators);
+/* A number with a decimal point or comma; NAN for any other text. */
+double csv_decimal(const char *text);
 /* Like csv_cell, by a field of the header. */
 const char *csv_table_get(const struct csv_table *, size_t row, const char *field);
 /* False for an empty row, a rule, or a repetition of the header. */

@@ -5,6 +5,7 @@
 #include <strings.h>
 
 #include "compare.h"
+#include "group_name.h"
 #include "key_index.h"
 #include "moodle_worksheet.h"
 #include "person_name.h"
@@ -137,6 +138,9 @@ static void index_person(struct key_index *x, const json_t *person, size_t posit
 	mailbox[strcspn(mailbox, "@")] = '\0';
 	index_name(x, mailbox, position);
 	free(mailbox);
+	char *group = group_name_in_moodle(json_get_string(person, "group", person_get(person, "name")));
+	index_name(x, group, position);
+	free(group);
 }
 
 /* The positions in `names` that have any of the keys, in order; owned. Frees the keys. */
@@ -204,11 +208,41 @@ static int match_row(const struct matching *m, const json_t *person, const json_
 	return int_max(rank, match_suffix(m, folder, person_get(row, "login")));
 }
 
-static bool is_group_member(const struct matching *m, const json_t *person, const json_t *row)
+static int match_group(const struct matching *m, const json_t *person, const char *group)
 {
-	const char *group = person_get(row, "group"), *folder = person_get(person, "folder");
-	return *group && (same_name(group, person_get(person, "name")) || same_name(group, person_get(person, "github")) ||
-		same_name(group, folder) || match_suffix(m, folder, group));
+	static const char *const fields[] = { "name", "github", "folder" };
+	int match = GROUP_DIFFERS;
+	for (size_t i = 0; *group && i < ARRAY_LEN(fields); i++)
+		match = int_max(match,
+			(int)group_name_match(group, person_get(person, fields[i]), json_get(person, "moodle_id")));
+	return match ? BY_NAME + match : match_suffix(m, person_get(person, "folder"), group);
+}
+
+/* Moodle spells a group alike in each row, but an instructor may type "Team 1" and "team-1". */
+static bool is_in_group(const json_t *row, const char *group)
+{
+	const char *own = person_get(row, "group");
+	if (json_get(row, "moodle_id"))
+		return *own && strcmp(own, group) == 0;
+	return group_name_match(own, group, false) != GROUP_DIFFERS;
+}
+
+/* The group of these rows that the person's name fits best; "" if none fits, and NULL if several do. */
+static const char *find_group(const struct matching *m, const json_t *person, const struct key_index *rows)
+{
+	const char *best = "";
+	int best_rank = NO_MATCH;
+	for (size_t k = 0; k < rows->n; k++) {
+		const json_t *row = json_array_get(m->roster, rows->entry[k].position);
+		const char *group = person_get(row, "group");
+		int rank = match_group(m, person, group);
+		if (rank > best_rank)
+			best = group;
+		else if (rank && rank == best_rank && best && !is_in_group(row, best))
+			best = NULL;
+		best_rank = int_max(best_rank, rank);
+	}
+	return best;
 }
 
 static bool is_earlier(const struct matching *m, const char *who)
@@ -241,11 +275,12 @@ static void complete_person(const struct matching *m, const char *who, json_t *p
 	struct key_index keys = { 0 };
 	index_person(&keys, person, 0);
 	struct key_index rows = candidates(m, &keys);
-	for (size_t k = 0; k < rows.n; k++) {
+	const char *group = find_group(m, person, &rows);
+	for (size_t k = 0; group && k < rows.n; k++) {
 		size_t i = rows.entry[k].position;
 		json_t *row = json_array_get(m->roster, i);
 		int rank = match_row(m, person, row);
-		if (is_group_member(m, person, row)) {
+		if (is_in_group(row, group)) {
 			json_array_append(people, row);
 			claim_row(m, i, who);
 		} else if (rank && rank >= best_rank && !(rank == BY_NAME && m->disputed[i])) {
@@ -265,8 +300,8 @@ static void complete_person(const struct matching *m, const char *who, json_t *p
 		claim_row(m, best, who);
 		return;
 	}
-	json_object_set_new(person, "unmatched", json_true());
-	if (!json_get(json_get(m->identities, who), "settled"))
+	json_object_set_new(person, "unmatched", group ? json_true() : json_string("several groups"));
+	if (group && !json_get(json_get(m->identities, who), "settled"))
 		warning_add(m->warnings, "submission \"%s\" matches %s in the roster", who,
 			ties ? "several students" : "no student");
 }

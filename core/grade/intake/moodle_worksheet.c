@@ -1,8 +1,11 @@
 #include "moodle_worksheet.h"
 
+#include <ctype.h>
+#include <fnmatch.h>
 #include <stdlib.h>
 #include <strings.h>
 
+#include "group_name.h"
 #include "identity.h"
 #include "person_name.h"
 #include "timestamp.h"
@@ -25,6 +28,7 @@ static const struct { const char *field, *headings[TRANSLATIONS_MAX]; } translat
 		"Data limite para submeter trabalhos", "Uiterste inleverdatum" } },
 	{ "cutoff", { "Letzte Abgabemöglichkeit", "Date butoir", "Fecha límite", "Data limite", "Data de fecho",
 		"Afsluitdatum" } },
+	{ "grade", { "Bewertung", "Note", "Calificación", "Valutazione", "Nota", "Cijfer" } },
 	{ "maximum", { "Bestwertung", "Note maximale", "Calificación máxima", "Valutazione massima", "Nota máxima",
 		"Maximaal cijfer" } },
 	{ "submitted", { "Zuletzt geändert (Abgabe)", "Dernière modification (travail remis)",
@@ -38,9 +42,9 @@ static const char *const participants[] = { "Participante", "Participant", "Teil
 	"Deelnemer", NULL };
 static const char *const drafts[] = { "Draft", "Entwurf", "Brouillon", "Borrador", "Bozza", "Trabalho em curso",
 	"Concept", NULL };
-static const struct { const char *field, *description; } times[] = {
-	{ "submitted", "time of submission" }, { "due", "due date" }, { "cutoff", "cut-off date" },
-	{ "extension", "extension" },
+static const struct { const char *field, *description, *if_unreadable; } times[] = {
+	{ "submitted", "time of submission", UNREADABLE_TIME }, { "due", "due date", UNREADABLE_DUE },
+	{ "cutoff", "cut-off date", UNREADABLE_DUE }, { "extension", "extension", UNREADABLE_DUE },
 };
 
 const char *moodle_translated_field(const char *heading)
@@ -73,14 +77,31 @@ const char *moodle_participant(const char *identifier)
 bool moodle_names_member(const char *name, const json_t *row)
 {
 	char *with_group = xasprintf("%s %s", person_get(row, "group"), person_get(row, "name"));
-	bool same = same_name(name, person_get(row, "name")) || (json_get(row, "name") && same_name(name, with_group));
+	char *expected = group_name_in_moodle(with_group), *actual = group_name_in_moodle(name);
+	bool same = same_name(name, person_get(row, "name")) || (json_get(row, "name") && same_name(actual, expected));
+	free(actual);
+	free(expected);
 	free(with_group);
 	return same;
 }
 
+bool moodle_names_other_person(const char *name, const json_t *row)
+{
+	bool anonymous = !json_get(row, "name") || after_prefix(name, participants);
+	return !anonymous && !json_get(row, "group") && !names_share_word(name, person_get(row, "name"));
+}
+
+/* "Assignment is overdue by: 3 days 2 hours", in any language. */
+static bool is_overdue_notice(const char *item)
+{
+	const char *colon = strchr(item, ':');
+	return colon && !strchr(colon + 1, ':') && fnmatch(": [0-9]*", colon, 0) == 0 &&
+		fnmatch("*[0-9][0-9][0-9][0-9]*", colon, 0) != 0;
+}
+
 /* A status is a list such as "Submitted for grading - 2 days late - Extension granted until: DATE". Sites can reword
- * it, but the extension is always last, and no other item has a colon. Returns its time, or else the whole item. */
-static const char *find_extension(const char *status)
+ * it, but only the extension and the overdue notice have a colon. Returns the extension's time, or else all of it. */
+static const char *find_extension(const char *status, bool has_work)
 {
 	struct timestamp t;
 	for (const char *next; (next = strstr(status, " - ")) && strchr(next, ':');)
@@ -88,18 +109,34 @@ static const char *find_extension(const char *status)
 	for (const char *at = status; (at = strchr(at, ' ')); at++)
 		if (timestamp_parse(at + 1, &t))
 			return at + 1;
-	return strchr(status, ':') ? status : "";
+	if (strcasestr(status, "extension"))
+		return status;
+	return strchr(status, ':') && (has_work || !is_overdue_notice(status)) ? status : "";
 }
 
+/* However a site words it, the status of late work has a duration or a date. Other words are known only in English. */
+static bool is_status(const char *text, const char *submitted)
+{
+	if (!strstr(submitted, "day, "))
+		return !ispunct((unsigned char)*text);
+	return strcasestr(text, "submitted") || after_prefix(text, drafts) || fnmatch("* - *[0-9]*", text, 0) == 0;
+}
+
+/* Current releases end the list with empty items. */
 static void read_status(json_t *person)
 {
-	const char *status = person_get(person, "status");
+	char *status = xstrdup(person_get(person, "status"));
+	for (size_t n = strlen(status); n && strchr(" -", status[n - 1]); n--)
+		status[n - 1] = '\0';
 	person_set(person, "draft", after_prefix(status, drafts) ? "yes" : "");
-	person_set(person, "extension", find_extension(status));
+	person_set(person, "extension", find_extension(status, json_get(person, "submitted")));
+	if (*status && !json_get(person, "extension") && !is_status(status, person_get(person, "submitted")))
+		json_object_set_new(person, UNREADABLE_DUE, json_sprintf("the status \"%s\" is unknown", status));
 	json_object_del(person, "status");
+	free(status);
 }
 
-static void read_times(json_t *person, unsigned orders, const char *path, json_t *warnings)
+static void read_times(json_t *person, unsigned orders)
 {
 	struct err e = { "" };
 	struct timestamp t;
@@ -108,8 +145,8 @@ static void read_times(json_t *person, unsigned orders, const char *path, json_t
 		if (!*text || timestamp_parse(text, &t) ||
 		    json_object_set_new(person, times[i].field, timestamp_to_iso(text, orders, &e)) == 0)
 			continue;
-		warning_add(warnings, "%s: ignored the %s of \"%s\": %s", path, times[i].description,
-			person_display_name(person), e.text);
+		json_t *why = json_sprintf("the %s %s", times[i].description, e.text); /* NULL if cut inside a character */
+		json_object_set_new(person, times[i].if_unreadable, why ? why : json_string(times[i].description));
 		json_object_del(person, times[i].field);
 	}
 	/* This time goes back to Moodle, whose upload understands only English and ISO 8601. */
@@ -131,6 +168,8 @@ static void keep_later_cutoffs(json_t *people)
 	json_t *counts = json_object(), *person;
 	int64_t common = INT64_MAX, most = 0;
 	for (size_t i = 0; (person = json_array_get(people, i)); i++) {
+		if (json_get(person, UNREADABLE_DUE) && !json_get(person, "cutoff"))
+			continue;
 		int64_t count = json_get_int(counts, person_get(person, "cutoff"), 0) + 1;
 		json_object_set_new(counts, person_get(person, "cutoff"), json_integer(count));
 		if (count > most || (count == most && cutoff_of(person) < common)) {
@@ -144,7 +183,7 @@ static void keep_later_cutoffs(json_t *people)
 	json_decref(counts);
 }
 
-void moodle_worksheet_interpret(json_t *people, const char *path, json_t *warnings)
+void moodle_worksheet_interpret(json_t *people)
 {
 	json_t *person;
 	unsigned orders = 0;
@@ -154,6 +193,6 @@ void moodle_worksheet_interpret(json_t *people, const char *path, json_t *warnin
 			orders |= timestamp_order(person_get(person, times[k].field));
 	}
 	for (size_t i = 0; (person = json_array_get(people, i)); i++)
-		read_times(person, orders, path, warnings);
+		read_times(person, orders);
 	keep_later_cutoffs(people);
 }

@@ -6,6 +6,7 @@
  *     extension    from the status
  *     due          every row has it once the assignment has an override for anyone
  *     cutoff       only if it is later than that of most students
+ *     grade        the one that Moodle already has, as written
  *     draft        "yes" if the work was uploaded, but not submitted for grading
  *
  * Times are valid (timestamp.h). */
@@ -14,6 +15,10 @@
 
 #include "json.h"
 
+/* These fields say why the time of submission, or one of the other dates, could not be read. */
+#define UNREADABLE_TIME "unreadable_time"
+#define UNREADABLE_DUE "unreadable_due"
+
 /* The field of a person that a heading in one of the other languages stands for, or NULL. */
 const char *moodle_translated_field(const char *heading);
 /* The number in "Participant 12" or "Teilnehmer/in12", or NULL. */
@@ -21,7 +26,9 @@ const char *moodle_participant(const char *identifier);
 /* Whether a name in a download is that of the row's student, and not of a group. Before release 4.1, Moodle gave each
  * member a copy of the group's files, as GROUP-STUDENT. */
 bool moodle_names_member(const char *name, const json_t *row);
-/* Turns the cells that `people` have into the fields above. An unreadable time is dropped, with a warning. */
-void moodle_worksheet_interpret(json_t *people, const char *path, json_t *warnings);
+/* The name has nothing in common with that of the row, which has no group either. */
+bool moodle_names_other_person(const char *name, const json_t *row);
+/* Turns the cells that `people` have into the fields above. */
+void moodle_worksheet_interpret(json_t *people);
 
 #endif

@@ -79,12 +79,13 @@ bool platform_parse_moodle(struct arena *a, const char *entry, struct platform_n
 {
 	static const char marker[] = "_assignsubmission_";
 	const char *end = strstr(entry, marker), *id = end ? memrchr(entry, '_', (size_t)(end - entry)) : NULL;
-	if (!id || !id_length(id + 1))
+	if (!end || end == entry || (id && !id_length(id + 1)))
 		return false;
 	const char *plugin = end + sizeof marker - 1, *file = strchr(plugin, '_');
 	*out = (struct platform_name){ .who = arena_printf(a, "%.*s", (int)(end - entry), entry),
-		.name = arena_printf(a, "%.*s", (int)(id - entry), entry), .id_field = "moodle_id",
-		.id = arena_printf(a, "%.*s", (int)(end - id - 1), id + 1), .file = file ? file + 1 : "" };
+		.name = arena_printf(a, "%.*s", (int)((id ? id : end) - entry), entry), .id_field = "moodle_id",
+		.id = id ? arena_printf(a, "%.*s", (int)(end - id - 1), id + 1) : MOODLE_DEFAULT_GROUP,
+		.file = file ? file + 1 : "" };
 	return true;
 }
 

@@ -12,6 +12,8 @@
 #include "json.h"
 
 #define GRADESCOPE_METADATA "submission_metadata.yml"
+/* Stands for the number that Moodle's "Default group" lacks. */
+#define MOODLE_DEFAULT_GROUP "0"
 
 /* Strings live in the arena. */
 struct platform_name {

@@ -1,7 +1,9 @@
 #include "roster.h"
 
+#include <fnmatch.h>
 #include <stdlib.h>
 
+#include "compare.h"
 #include "csv_table.h"
 #include "file_list.h"
 #include "files.h"
@@ -30,6 +32,7 @@ static const struct { const char *field, *headings; } columns[] = {
 	{ "status", "status" },
 	{ "due", "duedate" },
 	{ "cutoff", "cutoffdate" },
+	{ "grade", "grade" },
 	{ "maximum", "maximumgrade" },
 	{ "sis", "sisuserid sisloginid" },
 };
@@ -89,7 +92,7 @@ static void drop_if_translated(const struct csv_table *t, const char *field)
 /* Some headings have a known meaning only in Moodle's worksheet. */
 static void settle_worksheet_columns(const struct csv_table *t)
 {
-	static const char *const fields[] = { "status", "due", "cutoff" };
+	static const char *const fields[] = { "status", "due", "cutoff", "grade" };
 	if (has_participants(t, "id")) { /* in German */
 		json_object_set(t->header, "identifier", json_get(t->header, "id"));
 		json_object_del(t->header, "id");
@@ -159,17 +162,36 @@ static bool is_new(json_t *seen, const json_t *person)
 	return json_object_size(seen) > before;
 }
 
+/* A spreadsheet's error is no ID or name. But where it hides a date or a grade, that is unreadable, and not absent. */
+static void read_cells(const struct csv_table *t, size_t row, json_t *person)
+{
+	static const char *const always_filled[] = { "status", "maximum" };
+	const char *field;
+	json_t *column;
+	json_object_foreach(t->header, field, column) {
+		const char *cell = csv_table_get(t, row, field);
+		if (starts_with(field, ROSTER_SCORE))
+			json_object_set_new(person, field, json_string(cell));
+		else if (!word_in(cell, "#N/A #REF! #VALUE! #NAME?") || word_in(field, "submitted status due cutoff grade"))
+			person_set(person, field, cell);
+	}
+	bool is_whole_worksheet = json_get(t->header, "submitted") && json_get(t->header, "changeable");
+	for (size_t i = 0; is_whole_worksheet && i < ARRAY_LEN(always_filled); i++)
+		if (!json_get(person, always_filled[i]))
+			person_set(person, always_filled[i], "(missing)");
+	if (is_whole_worksheet && !json_get(t->header, "grade"))
+		person_set(person, "grade", "(missing)");
+	json_object_del(person, "changeable");
+}
+
 /* Skips rows without an ID, such as "Points Possible", and repeated rows. */
 static int read_people(const struct csv_table *t, json_t *people, struct err *e)
 {
 	json_t *seen = json_object();
 	int rc = 0;
 	for (size_t i = t->header_row + 1; i < json_array_size(t->rows) && rc == 0; i++) {
-		json_t *person = json_object(), *column;
-		const char *field;
-		json_object_foreach(t->header, field, column)
-			if (!word_in(csv_table_get(t, i, field), "#N/A #REF! #VALUE! #NAME?"))
-				person_set(person, field, csv_table_get(t, i, field));
+		json_t *person = json_object();
+		read_cells(t, i, person);
 		bool summary = word_in(csv_cell(json_array_get(t->rows, i), 0), "total totals sum average mean");
 		if (has_id(person) && !summary && csv_table_is_data(t, i)) {
 			if (interpret(person, t->header, e) != 0)
@@ -191,17 +213,36 @@ static void warn_of_locked_grades(const struct csv_table *t, const char *path, j
 				path, csv_table_get(t, i, *csv_table_get(t, i, "name") ? "name" : "identifier"));
 }
 
-static int parse(struct buf *text, const char *path, json_t *people, json_t *warnings, struct err *e)
+/* Canvas heads an assignment's column "TITLE (ID)", and its import takes either that or the title. */
+static void find_score_columns(const struct csv_table *t, const char *const *titles)
+{
+	const json_t *row = json_array_get(t->rows, t->header_row);
+	for (; *titles; titles++) {
+		char *field = xasprintf(ROSTER_SCORE "%s", *titles);
+		size_t n = strlen(*titles);
+		for (size_t i = 0; i < json_array_size(row); i++) {
+			const char *heading = csv_cell(row, i);
+			if (fnmatch("* ([0-9]*)", heading, 0) == 0 && strncasecmp(heading, *titles, n) == 0 &&
+			    (!heading[n] || heading + n == strrchr(heading, ' ')))
+				add_column(t->header, field, i);
+		}
+		free(field);
+	}
+}
+
+static int parse(struct buf *text, const char *path, const char *const *titles, json_t *people, json_t *warnings,
+	struct err *e)
 {
 	struct csv_table t;
 	if (csv_table_find(text, read_header, "cannot find a header row with an ID column (ID, SIS Login ID, Identifier, "
 	    "ID number, Email address, SID or username). Export the file with English headings", &t, e) != 0)
 		return -1;
 	settle_worksheet_columns(&t);
+	csv_match_headings(json_array_get(t.rows, t.header_row), &changeable, 1, t.header);
+	find_score_columns(&t, titles);
 	int rc = read_people(&t, people, e);
 	if (rc == 0) {
-		moodle_worksheet_interpret(people, path, warnings);
-		csv_match_headings(json_array_get(t.rows, t.header_row), &changeable, 1, t.header);
+		moodle_worksheet_interpret(people);
 		warn_of_locked_grades(&t, path, warnings);
 		csv_table_warn_unused(&t, path, warnings);
 	}
@@ -209,12 +250,12 @@ static int parse(struct buf *text, const char *path, json_t *people, json_t *war
 	return rc;
 }
 
-json_t *roster_read(const char *path, json_t *warnings, struct err *e)
+json_t *roster_read(const char *path, const char *const *titles, json_t *warnings, struct err *e)
 {
 	struct buf text = BUF_EMPTY;
 	json_t *people = json_array();
 	int rc = file_read(path, ROSTER_BYTES, &text, e);
-	if (rc == 0 && parse(&text, path, people, warnings, e) != 0)
+	if (rc == 0 && parse(&text, path, titles, people, warnings, e) != 0)
 		rc = err_wrap(e, "%s", path);
 	buf_done(&text);
 	if (rc == 0)

@@ -306,7 +306,12 @@ void class_results_done(struct class_results *r)
 
 bool student_is_exported(const struct class_results *r, const struct student_result *s)
 {
-	return !*s->problem && !s->held && s->assigned_n == r->assigned_n && !json_get(s->identity, "duplicate");
+	return !s->held && student_has_whole_score(r, s);
+}
+
+bool student_has_whole_score(const struct class_results *r, const struct student_result *s)
+{
+	return !*s->problem && s->assigned_n == r->assigned_n && !json_get(s->identity, "duplicate");
 }
 
 const json_t *student_recipient(const struct class_results *r, const struct student_result *s, size_t index)

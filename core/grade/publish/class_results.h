@@ -12,6 +12,8 @@ struct student_result {
 	const char *who;
 	const struct student *student;
 	const json_t *identity;
+	const size_t *member; /* the positions of its students, in the order of the identity's people */
+	size_t members_n;
 	const char *problem; /* why it has no grade; "" if it has one */
 	const char *ungraded; /* why some of its work is not graded, even if it has other grades; or "" */
 	bool fails_run;       /* the run was about that work */
@@ -76,6 +78,8 @@ double assignment_total(const struct class_results *, const double *points);
 void class_results_done(struct class_results *);
 /* False if the score is held back, is a duplicate, or lacks a grade for any of the assignment's labs. */
 bool student_is_exported(const struct class_results *, const struct student_result *);
+/* The same, whether or not it is held back. */
+bool student_has_whole_score(const struct class_results *, const struct student_result *);
 /* The people who get such a score on a platform: all who are not marked "held". NULL after the last one. */
 const json_t *student_recipient(const struct class_results *, const struct student_result *, size_t index);
 

@@ -126,7 +126,8 @@ void class_rows_find(struct class_results *r)
 		for (size_t k = 0; k < n; k++)
 			r->row_name[member[k]] = name;
 		r->student[r->n++] = (struct student_result){ .who = name, .student = s, .problem = "", .ungraded = "",
-			.identity = row_identity(t, member, n), .flaky = "", .unsafe = "" };
+			.identity = row_identity(t, member, n), .flaky = "", .unsafe = "", .members_n = n,
+			.member = memcpy(arena_alloc(&r->arena, n * sizeof *member), member, n * sizeof *member) };
 	}
 	qsort(r->student, r->n, sizeof *r->student, by_name);
 }

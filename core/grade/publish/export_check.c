@@ -7,6 +7,7 @@
 #include "identity.h"
 #include "pending_entries.h"
 #include "push_doubts.h"
+#include "score_doubts.h"
 #include "semester_attempts.h"
 #include "semester_scores.h"
 
@@ -352,41 +353,223 @@ static void check_missing_work(struct checker *c, size_t lab)
 	add_finding(c, &f);
 }
 
+/* --- tables of rules --- */
+
+static struct export_finding new_finding(bool is_expected)
+{
+	return (struct export_finding){ .effect = is_expected ? LEFT_OUT : HELD_BACK, .fails = !is_expected };
+}
+
+/* The members of a team share a name. */
+static void add_student(struct checker *c, struct export_finding *f, const char *who, const char *detail)
+{
+	const char *name = detail ? arena_printf(c->arena, "%s (%s)", who, detail) : who;
+	if (!f->students.n || strcmp(f->students.path[f->students.n - 1], name) != 0)
+		file_list_add(c->arena, &f->students, name);
+}
+
+static void add_with_advice(struct checker *c, struct export_finding *f, const struct doubt_advice *advice,
+	const char *labs)
+{
+	const char *url = c->check->push_url;
+	if (!f->students.n)
+		return;
+	if (advice->arguments)
+		add_repair(c, f, advice->repair, arena_printf(c->arena, "%s %s", advice->arguments, labs));
+	else if (advice->repair)
+		file_list_add(c->arena, &f->repairs, advice->repair);
+	if (advice->confirm && url)
+		add_repair(c, f, advice->confirm, arena_printf(c->arena, "%s --push %s --yes", labs_option(c), url));
+	else if (advice->confirm)
+		add_confirmation(c, f, advice->confirm);
+	add_finding(c, f);
+}
+
+static const char *hashed_key(struct checker *c, const char *kind, const char *facts)
+{
+	return arena_printf(c->arena, "%s %016llx", kind, (unsigned long long)hash_bytes(0, facts, strlen(facts)));
+}
+
+/* Returns the member's name. */
+static const char *hold_member(struct checker *c, const struct student_result *row, size_t member)
+{
+	json_object_set_new(identity_person(row->identity, member), "held", json_true());
+	return row->members_n > 1 ? semester_student_label(c->term, &c->term->student[row->member[member]]) : row->who;
+}
+
+/* --- what the gradebook lacks --- */
+
+static bool is_score_confirmed(struct checker *c, const struct score_case *s, const struct doubt *d)
+{
+	const char *facts = arena_printf(c->arena, "%s %s %s %s", c->term->lab[s->lab].name,
+		s->in->counted ? attempt_id(s->in->counted) : student_id(s->student), d->problem, d->facts ? d->facts : "");
+	return is_confirmed(c, hashed_key(c, "score", facts), CONFIRM_ALL);
+}
+
+static void check_score_rule(struct checker *c, const struct score_rule *rule, struct score_case s)
+{
+	struct export_finding f = new_finding(rule->advice.is_expected);
+	const char *lab = c->term->lab[s.lab].name;
+	for (struct student_result *row = c->results->student; row < c->results->student + c->results->n; row++)
+		for (size_t i = 0; i < row->members_n && student_has_whole_score(c->results, row); i++) {
+			struct doubt d = { 0 };
+			s.row = row;
+			s.student = &c->term->student[row->member[i]];
+			s.in = &s.student->lab[s.lab];
+			if (!score_rule_finds(rule, &s, &d) || (rule->advice.confirm && is_score_confirmed(c, &s, &d)))
+				continue;
+			if (rule->kind != RULE_RECIPIENT)
+				row->held = d.problem;
+			f.problem = arena_printf(c->arena, "%s: %s", lab, d.problem);
+			add_student(c, &f, rule->kind == RULE_RECIPIENT ? hold_member(c, row, i) : row->who, d.detail);
+		}
+	add_with_advice(c, &f, &rule->advice, arena_printf(c->arena, "--labs %s", lab));
+}
+
+/* An autograder, or a student with a copy of the course, grades one submission and exports nothing. */
+static void check_scores(struct checker *c, size_t lab)
+{
+	const struct push_plan *p = c->check->push;
+	struct score_case s = { .results = c->results, .term = c->term, .lab = lab, .title = c->check->title,
+		.conflicts = c->check->conflicts, .canvas_was_read = p, .canvas_deducts = p && p->deducts > 0 };
+	if (c->term->course && c->term->course->audience != COURSE_ORIGINAL && c->results->n == 1)
+		return;
+	c->failed |= score_case_prepare(&s, c->error) != 0;
+	for (const struct score_rule *rule = score_rules; rule->finds && !c->failed; rule++)
+		check_score_rule(c, rule, s);
+}
+
 /* --- what Canvas knows --- */
 
-static bool is_push_confirmed(struct checker *c, const char *labs, const struct push_doubt *d)
+static const char *basis_of(struct checker *c, const struct student_result *row)
 {
-	const char *facts = arena_printf(c->arena, "%s %s %s", labs, c->check->push->assignment.canvas.url,
-		d->facts ? d->facts : d->problem);
-	unsigned long long hash = hash_bytes(0, facts, strlen(facts));
-	return is_confirmed(c, arena_printf(c->arena, "push %016llx", hash), CONFIRM_ALL);
+	const char *basis = "";
+	for (size_t lab = 0; lab < c->term->labs_n; lab++) {
+		const struct student_lab *s = &row->student->lab[lab];
+		if (c->term->lab[lab].named)
+			basis = arena_printf(c->arena, "%s %zu %s %d", basis, s->attempts_n, json_text(s->late, "calculation"),
+				adjustment_of(s, "score") || adjustment_of(s, "attempt"));
+	}
+	return hashed_key(c, "basis", basis);
+}
+
+/* A person's "held" lists the doubts, as they are stored. `key` is that of the confirmation, or NULL. */
+static void hold_target(struct checker *c, struct push_target *t, const struct push_rule *rule, const struct doubt *d,
+	const char *key)
+{
+	t->held = true;
+	if (!json_is_array(json_get(t->person, "held")))
+		json_object_set_new(t->person, "held", json_array());
+	if (!rule->only_push)
+		json_array_append_new(json_get(t->person, "held"), json_pack("{s:o, s:b, s:s*, s:s*, s:s*}",
+			"problem", json_string_nocheck(d->problem), "expected", rule->advice.is_expected, "key", key,
+			"while", d->ends_with_new_basis ? basis_of(c, t->row) : NULL, "until", d->ends_with_score));
 }
 
 /* A rule that can be confirmed also sees the targets that are already held, so --yes confirms only what was shown. */
+static bool sees_target(const struct checker *c, const struct push_rule *rule, const struct push_target *t)
+{
+	if (!t->row || !student_has_whole_score(c->results, t->row))
+		return false;
+	if (!c->check->push_url && (rule->only_push || !t->person))
+		return false;
+	return rule->advice.is_expected || (rule->advice.confirm ? !t->excused : !t->held && !t->row->held);
+}
+
 static void check_push_rule(struct checker *c, const struct push_rule *rule)
 {
 	struct push_plan *p = c->check->push;
-	struct export_finding f = { .effect = rule->is_expected ? LEFT_OUT : HELD_BACK, .fails = !rule->is_expected };
+	struct export_finding f = new_finding(rule->advice.is_expected);
 	const char *labs = labs_option(c);
 	for (struct push_target *t = p->target; t < p->target + p->n; t++) {
-		struct push_doubt d = { 0 };
-		if (!t->row || !student_is_exported(c->results, t->row) || (t->held && (!rule->confirm || t->excused)) ||
-		    !rule->finds(p, t, &d) || (rule->confirm && is_push_confirmed(c, labs, &d)))
+		struct doubt d = { 0 };
+		if (!sees_target(c, rule, t) || !rule->finds(p, t, &d))
 			continue;
-		t->held = true;
-		json_object_set_new(t->person, "held", json_true());
+		const char *key = !rule->advice.confirm ? NULL : hashed_key(c, "push",
+			arena_printf(c->arena, "%s %s %s", labs, p->assignment.canvas.url, d.facts ? d.facts : d.problem));
+		if (key && is_confirmed(c, key, CONFIRM_ALL))
+			continue;
+		hold_target(c, t, rule, &d, key);
 		f.problem = arena_printf(c->arena, "%s: %s", labs + strlen("--labs "), d.problem);
-		file_list_add(c->arena, &f.students, d.detail ? arena_printf(c->arena, "%s (%s)", t->who, d.detail) : t->who);
+		add_student(c, &f, t->who, d.detail);
 	}
-	if (!f.students.n)
+	add_with_advice(c, &f, &rule->advice, labs);
+}
+
+/* --- what Canvas knew when it was last read --- */
+
+/* Names the student by their place in their first attempt; NULL if they have none. */
+static const char *held_key(struct checker *c, size_t student)
+{
+	for (size_t lab = 0; lab < c->term->labs_n; lab++) {
+		const struct student_lab *s = &c->term->student[student].lab[lab];
+		for (size_t i = 0; c->term->lab[lab].named && s->attempts_n && i < s->attempt[0]->members_n; i++)
+			if (s->attempt[0]->member[i] == student)
+				return arena_printf(c->arena, FACT_HELD "%s %s %zu", labs_option(c), attempt_id(s->attempt[0]), i);
+	}
+	return NULL;
+}
+
+static void store_holds(struct checker *c, const json_t *stored)
+{
+	const struct push_plan *p = c->check->push;
+	if (c->check->push_url && (p->other_lab || p->has_other_files || p->assignment.unread || *p->error.text))
 		return;
-	if (rule->arguments)
-		add_repair(c, &f, rule->advice, arena_printf(c->arena, "%s %s", rule->arguments, labs));
-	else if (rule->advice)
-		file_list_add(c->arena, &f.repairs, rule->advice);
-	if (rule->confirm)
-		add_repair(c, &f, rule->confirm, arena_printf(c->arena, "%s --push %s --yes", labs, c->check->push_url));
-	add_finding(c, &f);
+	for (const struct student_result *row = c->results->student; row < c->results->student + c->results->n; row++)
+		for (size_t i = 0; i < row->members_n && !c->failed; i++) {
+			json_t *holds = json_get(identity_person(row->identity, i), "held");
+			const char *key = held_key(c, row->member[i]);
+			if (key && (json_array_size(holds) || json_get(stored, key)))
+				c->failed = ledger_put_fact(&c->term->ledger, FACT_LOCAL, key, json_incref(holds), c->error) != 0;
+		}
+}
+
+static bool still_holds(struct checker *c, const json_t *hold, const struct student_result *row)
+{
+	const char *score = arena_printf(c->arena, "%.9g", grade_round(assignment_total(c->results, row->points)));
+	const char *basis = basis_of(c, row);
+	return strcmp(json_get_string(hold, "while", basis), basis) == 0 && strcmp(json_text(hold, "until"), score) != 0 &&
+		!(json_get(hold, "key") && is_confirmed(c, json_text(hold, "key"), CONFIRM_ALL));
+}
+
+static void report_stored_hold(struct checker *c, const json_t *hold, const char *who)
+{
+	const struct doubt_advice advice = { "To read Canvas again, push, or pass its download with --times URL.",
+		.confirm = json_get(hold, "key") ? "To export them" : NULL };
+	struct export_finding f = new_finding(json_is_true(json_get(hold, "expected")));
+	f.problem = arena_printf(c->arena, "%s, as of the last read from Canvas: %s", labs_option(c) + strlen("--labs "),
+		json_text(hold, "problem"));
+	for (size_t i = 0; i < c->check->n; i++)
+		if (strcmp(c->check->finding[i].problem, f.problem) == 0) {
+			add_student(c, &c->check->finding[i], who, NULL);
+			return;
+		}
+	add_student(c, &f, who, NULL);
+	add_with_advice(c, &f, &advice, NULL);
+}
+
+static void apply_stored_holds(struct checker *c, const json_t *stored)
+{
+	for (const struct student_result *row = c->results->student; row < c->results->student + c->results->n; row++)
+		for (size_t i = 0; i < row->members_n; i++) {
+			const char *key = held_key(c, row->member[i]);
+			const json_t *hold;
+			for (size_t k = 0; key && (hold = json_array_get(json_get(stored, key), k)); k++)
+				if (still_holds(c, hold, row))
+					report_stored_hold(c, hold, hold_member(c, row, i));
+		}
+}
+
+static void check_canvas(struct checker *c)
+{
+	const json_t *stored = semester_own(c->term, ledger_facts(&c->term->ledger, FACT_LOCAL, c->error));
+	c->failed |= !stored;
+	for (const struct push_rule *rule = push_rules; c->check->push && rule->finds && !c->failed; rule++)
+		check_push_rule(c, rule);
+	if (c->check->push)
+		store_holds(c, stored);
+	else
+		apply_stored_holds(c, stored);
 }
 
 /* --- all of it --- */
@@ -415,8 +598,10 @@ int export_check_run(struct export_check *check, struct class_results *r, struct
 	for (size_t lab = 0; lab < t->labs_n && !c.failed; lab++)
 		if (t->lab[lab].named)
 			check_lab(&c, lab);
-	for (const struct push_rule *rule = push_rules; check->push && rule->finds && !c.failed; rule++)
-		check_push_rule(&c, rule);
+	for (size_t lab = 0; lab < t->labs_n && !c.failed; lab++)
+		check_scores(&c, lab);
+	if (!c.failed && !t->untested)
+		check_canvas(&c);
 	if (check->confirmed && !c.failed)
 		c.failed = grade_run_keep_decisions(&t->ledger, e) != 0 || grade_run_give_number(&t->ledger, e) != 0;
 	return gradebook_end(t->ledger.book, c.failed ? -1 : 0, e);

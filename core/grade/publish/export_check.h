@@ -3,7 +3,8 @@
  * It finds the scores that may be wrong, and holds them back from the platform (student_recipient). It also finds the
  * students whom the export leaves out. It looks at the ledger and not at the current run, so a finding comes back in
  * every run until the instructor repairs or confirms it. A confirmation is a fact of its run, and can be undone.
- * Before a push, it also compares the scores with what Canvas knows (push_doubts.h). */
+ * Most reasons are rows of score_doubts.h. A run that reads Canvas also compares the scores with what Canvas knows
+ * (push_doubts.h), and stores those doubts for the runs that do not. */
 #ifndef DLAB_EXPORT_CHECK_H
 #define DLAB_EXPORT_CHECK_H
 
@@ -28,8 +29,10 @@ struct export_check {
 	const char *out; /* the output folder, quoted for a shell */
 	enum export_confirmation confirm;
 	bool is_shard;   /* the folder is meant to have only a part of the class */
-	struct push_plan *push; /* or NULL */
-	const char *push_url;   /* quoted for a shell */
+	struct push_plan *push;  /* NULL unless Canvas was read */
+	const char *push_url;    /* quoted for a shell; NULL unless the scores are pushed */
+	const char *title;       /* of the total's column; or NULL */
+	const json_t *conflicts; /* ledger_merge.h; or NULL */
 
 	struct export_finding *finding;
 	size_t n, cap;

@@ -227,22 +227,21 @@ static int try_orders(struct search *s, struct err *e)
 	return rc;
 }
 
-static int find_conflicts(const struct semester *like, const json_t *folders, const json_t *runs, struct err *e)
+static int find_conflicts(const struct semester *like, const json_t *folders, const json_t *runs, json_t *conflicts,
+	struct err *e)
 {
 	struct search s = { .like = like, .folders = folders, .runs = json_array(), .tried = json_object(),
-		.reported = json_object() };
+		.reported = conflicts };
 	arena_init(&s.arena);
 	for (size_t i = 0; i < json_array_size(runs); i++)
 		if (grade_run_counts(json_array_get(runs, i)))
 			json_array_append(s.runs, json_array_get(runs, i));
 	bool done = gradebook_run(like->ledger.book, "SAVEPOINT trial", NULL, 0, e) == 0 && try_orders(&s, e) == 0 &&
 		gradebook_run(like->ledger.book, "ROLLBACK TO trial; RELEASE trial", NULL, 0, e) == 0;
-	int conflicts = done ? (int)json_object_size(s.reported) : -1;
 	json_decref(s.runs);
 	json_decref(s.tried);
-	json_decref(s.reported);
 	arena_done(&s.arena);
-	return conflicts;
+	return done ? 0 : -1;
 }
 
 static void warn_of_undone(const json_t *folders, const json_t *runs, json_t *warnings)
@@ -259,18 +258,18 @@ static void warn_of_undone(const json_t *folders, const json_t *runs, json_t *wa
 						json_text(run, "command"));
 }
 
-int ledger_merge_finish(const struct semester *like, const json_t *folders, json_t *merged, struct err *e)
+int ledger_merge_finish(const struct semester *like, const json_t *folders, json_t *merged, json_t *conflicts,
+	struct err *e)
 {
 	json_t *runs = grade_runs_number_new(&like->ledger, e) == 0 ? grade_runs(&like->ledger, e) : NULL, *run;
 	for (size_t i = 0; (run = json_array_get(runs, i)); i++)
 		if (json_get(run, "origin"))
 			json_array_append(merged, json_get(run, "id"));
 	warn_of_undone(folders, runs, like->warnings);
-	int conflicts = !runs || ledger_replay(like, runs, e) != 0 ? -1 :
-		json_array_size(merged) ? find_conflicts(like, folders, runs, e) : 0;
+	int rc = !runs || ledger_replay(like, runs, e) != 0 ? -1 :
+		json_array_size(merged) ? find_conflicts(like, folders, runs, conflicts, e) : 0;
 	json_decref(runs);
-	if (conflicts < 0)
+	if (rc != 0)
 		return -1;
-	return gradebook_run(like->ledger.book, "UPDATE runs SET origin = NULL WHERE origin NOT NULL", NULL, 0, e) == 0 ?
-		conflicts : -1;
+	return gradebook_run(like->ledger.book, "UPDATE runs SET origin = NULL WHERE origin NOT NULL", NULL, 0, e);
 }

@@ -6,9 +6,10 @@
 #include "archive_writer.h"
 #include "file_list.h"
 #include "files.h"
+#include "group_name.h"
 #include "identity.h"
 #include "moodle_worksheet.h"
-#include "person_name.h"
+#include "platform.h"
 #include "student_pages.h"
 
 struct feedback {
@@ -78,7 +79,7 @@ static bool shares_page(const struct class_results *r, const struct student_resu
 {
 	const struct student_result *rows[] = { row, row_of(r, member) };
 	uint64_t versions[ARRAY_LEN(rows)] = { 0 };
-	bool written = rows[1] && student_is_exported(r, rows[1]);
+	bool written = rows[1] && student_recipient(r, rows[1], rows[1]->members_n - 1); /* no member is held back */
 	for (size_t i = 0; written && rows[1] != row && i < ARRAY_LEN(rows); i++) {
 		struct buf page = BUF_EMPTY;
 		written = student_feedback_page(r, rows[i], title, &page, &versions[i], &(struct err){ "" }) == 0;
@@ -98,7 +99,9 @@ static int add_group_page(struct feedback *f, const struct student_result *row, 
 		return 0;
 	json_object_set_new_nocheck(f->groups, group, json_true());
 	person_set(title, "name", group);
-	if (!same_name(person_get(submitter, "name"), group))
+	if (strcmp(number, MOODLE_DEFAULT_GROUP) == 0)
+		problem = "it has no number in Moodle";
+	else if (!group_name_match(group, person_get(submitter, "name"), true))
 		problem = "only Moodle's download has a group's number, and its work did not come from there";
 	for (const struct student *s = t->student; !problem && s < t->student + t->students_n; s++) {
 		const json_t *in_sheet = s->lab[lab].roster_row;

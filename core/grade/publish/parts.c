@@ -94,7 +94,8 @@ int parts_by_slurm(struct gradebook *book, struct class *c, const struct grading
 	}
 	int rc = submit(g->folder, part, command, n, cpus, e);
 	if (rc > 0)
-		warning_add(c->warnings, "not all Slurm jobs succeeded; their logs are %s*.log", part);
+		warning_add(c->warnings, "not all Slurm jobs succeeded; their logs are %s*.log. If they reached the "
+			"partition's time limit, set SBATCH_TIMELIMIT and run the same command again", part);
 	for (int i = 0; i < n && rc >= 0; i++)
 		rc = parts_import(book, g->folder, folders[i], folders[i], "", e);
 	return rc;

@@ -312,21 +312,6 @@ static void name_rows_without_scores(const struct class_results *r, struct push_
 	buf_done(&held);
 }
 
-/* Canvas shows a score beside the current attempt, which then no longer needs grading there. */
-static void name_resubmitters(const struct platform *p)
-{
-	struct buf names = BUF_EMPTY;
-	for (size_t i = 0; i < p->sent_n; i++) {
-		const struct push_target *t = p->sent[i].to;
-		if (t->attempt && t->attempt < json_get_int(t->submission, "attempt", 0))
-			add_name(&names, t->who);
-	}
-	if (names.n)
-		warning_add(p->report->unsent, "the score is for an earlier attempt than the latest in Canvas: %s. To grade "
-			"that one, download the submissions again", buf_cstr(&names));
-	buf_done(&names);
-}
-
 int push_scores(struct push_plan *plan, struct push_report *report, struct err *e)
 {
 	struct platform p = { .plan = plan, .canvas = &plan->assignment.canvas, .holders = json_object(),
@@ -345,7 +330,6 @@ int push_scores(struct push_plan *plan, struct push_report *report, struct err *
 			rc = push_plan_remember_address(plan, e);
 	}
 	name_rows_without_scores(plan->results, report);
-	name_resubmitters(&p);
 	if (remaining.n)
 		warning_add(report->unsent, "not sent, because of the error below: %s", buf_cstr(&remaining));
 	if (rc == 0)

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "csv.h"
+#include "csv_table.h"
 #include "forms.h"
 #include "identity.h"
 #include "moodle_feedback.h"
@@ -176,58 +177,14 @@ static void make_moodle(struct table *t)
 	}
 }
 
-/* Says how to make the exported labs worth `total` points together. */
-static void advise_on_points(struct buf *advice, const struct class_results *r, double total)
-{
-	if (r->term->course) {
-		buf_str(advice, "`points:` in course.txt");
-		return;
-	}
-	buf_str(advice, "{\"labs\": {");
-	for (size_t i = 0, left = r->assigned_n; i < r->labs_n && left; i++) {
-		if (!r->assigned[i])
-			continue;
-		double share = grade_round(total / (double)left--);
-		total -= share;
-		buf_printf(advice, "\"%s\": %.9g%s", r->lab[i], share, left ? ", " : "");
-	}
-	buf_str(advice, "}} in ./grade.json (or your --rubric file), and run the command again");
-}
-
 /* Moodle neither scales a score nor accepts one above the maximum (mod/assign/feedback/offline/locallib.php). */
-static double read_maximum(const char *text)
+static bool exceeds_maximum(const struct table *t, const double *points, const char *maximum)
 {
-	char *fraction;
-	double maximum = strtod(text, &fraction);
-	if (*fraction == ',') {
-		char *decimal = xasprintf("0.%s", fraction + 1);
-		maximum += strtod(decimal, NULL);
-		free(decimal);
-	}
-	return maximum;
-}
-
-/* By bonus points. check_maximum explains a maximum that does not fit. */
-static bool exceeds_maximum(const struct table *t, const double *points, const char *text)
-{
-	double possible = grade_round(assignment_total(t->class, t->class->possible));
-	return grade_round(assignment_total(t->class, points)) > possible && grade_round(read_maximum(text)) == possible;
-}
-
-static void check_maximum(const struct table *t, const char *text)
-{
-	double maximum = read_maximum(text), possible = grade_round(assignment_total(t->class, t->class->possible));
-	if (maximum > 0 && grade_round(maximum) != possible) {
-		struct buf advice = BUF_EMPTY;
-		advise_on_points(&advice, t->class, maximum);
-		warning_add(t->warnings, "the Moodle assignment has a maximum grade of %g, but the scores are out of %g. Set "
-			"the points with %s", maximum, possible, buf_cstr(&advice));
-		buf_done(&advice);
-	}
+	return grade_round(assignment_total(t->class, points)) > csv_decimal(maximum);
 }
 
 /* Participant numbers are valid in only one Moodle assignment. */
-static bool spans_worksheets(const struct semester *term)
+bool score_tables_span_worksheets(const struct semester *term)
 {
 	for (const struct student *s = term->student; s < term->student + term->students_n; s++) {
 		const char *previous = NULL;
@@ -248,7 +205,7 @@ static void make_worksheet(struct table *t)
 {
 	const char *maximum = "";
 	bool unconfirmed = false;
-	if (t->class->is_total && spans_worksheets(t->class->term))
+	if (score_tables_span_worksheets(t->class->term))
 		return;
 	for (struct cursor c = { 0 }; next_person(t, &c);) {
 		if (!json_get(c.person, "moodle_id") || json_get(c.person, "unmatched"))
@@ -266,7 +223,6 @@ static void make_worksheet(struct table *t)
 		unconfirmed |= !json_get(c.person, "identifier") && !json_get(c.person, "email");
 		free(id);
 	}
-	check_maximum(t, maximum);
 	if (unconfirmed)
 		warning_add(t->warnings, "moodle-worksheet.csv and " MOODLE_FEEDBACK " assume individual submissions. For a "
 			"group assignment, or to fill moodle.csv, pass Moodle's grading worksheet with --roster");

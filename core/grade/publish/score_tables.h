@@ -9,6 +9,8 @@
  * With a roster, grades.csv also says who made each submission. */
 int score_tables_write(const struct class_results *, const char *folder, const char *assignment, json_t *warnings,
 	struct err *);
+/* The exported labs are different assignments in Moodle, so no worksheet is written. */
+bool score_tables_span_worksheets(const struct semester *);
 /* Deletes them, and term.csv. Call it before a change to the scores is committed, so that a crash leaves no table
  * that contradicts the database. */
 void score_tables_withdraw(const char *folder);

@@ -74,8 +74,8 @@ static int take_rubric_days(struct semester *t, size_t lab, struct err *e)
 
 static json_t *record_of(const json_t *row)
 {
-	return json_pack("{s:s, s:O*, s:O*}", "source", json_get_string(row, "source", TIME_INSTRUCTOR),
-		"submitted", json_get(row, "submitted"), "days", json_get(row, "days"));
+	return json_pack("{s:s, s:O*, s:O*, s:O*}", "source", json_get_string(row, "source", TIME_INSTRUCTOR),
+		"submitted", json_get(row, "submitted"), "days", json_get(row, "days"), "seconds", json_get(row, "seconds"));
 }
 
 /* An extension is the student's, so it outlasts a new attempt, and a time from the instructor. */

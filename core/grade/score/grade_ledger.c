@@ -266,6 +266,6 @@ const char LEDGER_IMPORT[] =
 	"WHERE EXISTS (SELECT 1 FROM part.ledger p WHERE p.id = ledger.id AND iif(" IS_OPEN("p") " = "
 	IS_OPEN("ledger") ", p.revised > ledger.revised, " IS_OPEN("ledger") "));"
 	"INSERT OR IGNORE INTO facts SELECT * FROM part.facts WHERE kind = 'name' OR "
-	"(kind = '" FACT_LOCAL "' AND key GLOB '" FACT_PUSHED "*');"
+	"(kind = '" FACT_LOCAL "' AND (key GLOB '" FACT_PUSHED "*' OR key GLOB '" FACT_HELD "*'));"
 	"INSERT INTO scores SELECT person, lab, points, basis, 1 FROM part.scores "
 	"WHERE lab NOT IN (SELECT lab FROM main.scores WHERE NOT imported)";

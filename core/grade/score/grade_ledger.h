@@ -10,7 +10,8 @@
  *     people        the submitters, as a roster completed them
  *     duplicate     one of them has another submission in the same download
  *     time          the platform's: {"source": TEXT, "submitted": TEXT} or {"canvas_late": BOOL}
- *     given         the instructor's: {"source": TEXT} with "submitted": TEXT or "days": N; {} if withdrawn
+ *     given         the instructor's: {"source": TEXT} with "submitted": TEXT or "days": N; {} if withdrawn.
+ *                   Canvas's days come with the exact "seconds", unless a release up to 0.7.0 stored them
  *     due           Canvas's extension, as a time; "" if it was withdrawn. Each attempt of the student has it
  *     remembered    the roster came from an earlier run, so it may not describe these files */
 #ifndef DLAB_GRADE_LEDGER_H
@@ -22,6 +23,8 @@
 #define FACT_LOCAL "local"
 /* The key of a local fact that a merge does copy, followed by a URL: the labs that were pushed there. */
 #define FACT_PUSHED "pushed "
+/* The same, followed by labs and an attempt: why Canvas's facts hold back its score (export_check.h). */
+#define FACT_HELD "held "
 #define LEDGER_REPLAYS "attempts"
 /* The states of a run that has not finished its tests (grade_runs.h). Any other run has none. */
 #define RUN_TESTING "testing"

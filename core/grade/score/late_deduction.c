@@ -110,6 +110,17 @@ static void deduct(struct calculation *c, int64_t days, int64_t at_s)
 	buf_printf(&c->summary, "%s%g%% deducted", c->past_cutoff ? "past the cutoff, " : "", percent);
 }
 
+static bool apply_grace(struct calculation *c, int64_t late_s)
+{
+	if (late_s > c->policy->grace_s)
+		return false;
+	buf_str(&c->text, ", within the grace period of ");
+	course_duration_print(&c->text, c->policy->grace_s);
+	buf_char(&c->text, '.');
+	buf_str(&c->summary, "within the grace period");
+	return true;
+}
+
 static void count_from_time(struct calculation *c, const struct submission_time *t)
 {
 	int64_t late_s = t->value - c->due->last_s;
@@ -121,13 +132,8 @@ static void count_from_time(struct calculation *c, const struct submission_time 
 	buf_str(&c->text, ". That is ");
 	print_interval(&c->text, t->value - c->due->at_s);
 	buf_str(&c->text, " after the due date");
-	if (late_s <= c->policy->grace_s) {
-		buf_str(&c->text, ", within the grace period of ");
-		course_duration_print(&c->text, c->policy->grace_s);
-		buf_char(&c->text, '.');
-		buf_str(&c->summary, "within the grace period");
+	if (apply_grace(c, late_s))
 		return;
-	}
 	int64_t days = days_begun(c, t->value);
 	if (c->policy->percent_per_hour == 0)
 		buf_printf(&c->text, ", which counts as %lld day%s", (long long)days, plural(days));
@@ -149,6 +155,23 @@ static void count_from_days(struct calculation *c, const struct submission_time 
 	buf_printf(&c->text, " %lld day%s late, according to %s.", (long long)t->value, plural(t->value), t->source);
 	c->past_cutoff = c->policy->cutoff_s >= 0 && (t->value - 1) * DAY_S >= c->policy->cutoff_s;
 	deduct(c, t->value, last_second_after(c, t->value * DAY_S));
+}
+
+/* Whole days stay whole when the clocks change. */
+static void count_from_seconds(struct calculation *c, const struct submission_time *t)
+{
+	int64_t days = (t->value + DAY_S - 1) / DAY_S, rest_s = t->value % DAY_S;
+	buf_char(&c->text, ' ');
+	if (rest_s)
+		print_interval(&c->text, t->value);
+	else
+		buf_printf(&c->text, "%lld day%s", (long long)days, plural(days));
+	buf_printf(&c->text, " late, according to %s", t->source);
+	if (apply_grace(c, t->value))
+		return;
+	buf_char(&c->text, '.');
+	c->past_cutoff = c->policy->cutoff_s >= 0 && t->value > c->policy->cutoff_s;
+	deduct(c, days, last_second_after(c, t->value - rest_s) + rest_s);
 }
 
 static void explain_unknown(struct calculation *c, const struct submission_time *t)
@@ -178,6 +201,8 @@ json_t *late_deduction(const struct course *course, const struct assignment *a, 
 		count_from_time(&c, t);
 	else if (t->kind == TIME_DAYS_LATE)
 		count_from_days(&c, t);
+	else if (t->kind == TIME_SECONDS_LATE)
+		count_from_seconds(&c, t);
 	else
 		explain_unknown(&c, t);
 	if (c.slip_days && course->audience != COURSE_ORIGINAL)

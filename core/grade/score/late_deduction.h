@@ -10,8 +10,8 @@
 
 /* What is known about when a submission was made. */
 struct submission_time {
-	enum { TIME_UNKNOWN, TIME_EXACT, TIME_DAYS_LATE, TIME_CANVAS_LATE, TIME_CANVAS_ON_TIME } kind;
-	int64_t value;      /* seconds since 1970 in UTC, or days after the student's own due date */
+	enum { TIME_UNKNOWN, TIME_EXACT, TIME_DAYS_LATE, TIME_SECONDS_LATE, TIME_CANVAS_LATE, TIME_CANVAS_ON_TIME } kind;
+	int64_t value;      /* seconds since 1970 in UTC, or days or seconds after the student's own due date */
 	const char *source; /* of the value: "Gradescope" */
 };
 

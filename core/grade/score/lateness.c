@@ -6,6 +6,7 @@
 #include "identity.h"
 #include "rubric.h"
 #include "semester_names.h"
+#include "semester_scores.h"
 #include "timestamp.h"
 
 json_t *lateness_platform_time(const json_t *identity)
@@ -41,6 +42,8 @@ static struct submission_time time_of(struct semester *t, const struct attempt *
 {
 	const json_t *record = json_object_size(a->given) ? a->given : a->time, *late = json_get(record, "canvas_late");
 	const char *source = json_get_string(record, "source", "");
+	if (json_get(record, "seconds"))
+		return (struct submission_time){ TIME_SECONDS_LATE, json_get_int(record, "seconds", 0), source };
 	if (json_get(record, "days"))
 		return (struct submission_time){ TIME_DAYS_LATE, json_get_int(record, "days", 0), source };
 	if (late)
@@ -134,7 +137,6 @@ static void extend_by_canvas(struct semester *t, const struct assignment *a, con
 static int take_rubric_days(struct semester *t, size_t lab, struct err *e)
 {
 	json_t *found = semester_find_students_again(t, lab, t->lab[lab].late_days, e), *students;
-	json_t *listed = semester_own(t, json_object());
 	const char *name;
 	struct student *s;
 	json_object_foreach(found, name, students) {
@@ -143,16 +145,10 @@ static int take_rubric_days(struct semester *t, size_t lab, struct err *e)
 				name, json_is_null(students) ? "several submissions" : "no submission");
 		for (size_t i = 0; (s = semester_found_student(t, students, i)); i++) {
 			struct student_lab *in = &s->lab[lab];
+			in->has_late_days = true;
 			in->late_days = fmax(in->late_days, json_number_value(json_get(t->lab[lab].late_days, name)));
-			for (size_t k = 0; k < in->attempts_n; k++)
-				json_object_set_new_nocheck(listed, in->attempt[k]->who, json_true());
 		}
 	}
-	bool warns = t->lab[lab].named && json_get(t->lab[lab].rubric, "late");
-	for (const struct attempt *a = t->attempt; warns && a < t->attempt + t->attempts_n; a++)
-		if (a->lab == lab && json_get(a->identity, "late") && !json_get(listed, a->who))
-			warning_add(t->warnings, "Canvas marks \"%s\" as late, but the rubric gives no days; nothing was deducted",
-				a->who);
 	return found ? 0 : -1;
 }
 
@@ -215,9 +211,8 @@ json_t *lateness_of(struct semester *t, const struct student_lab *s, const struc
 	return lateness_with(t, s, a, NULL);
 }
 
-json_t *lateness_by_canvas(struct semester *t, const struct student_lab *s, json_t *times)
+json_t *lateness_by_canvas(struct semester *t, const struct student_lab *s, struct attempt a, json_t *times)
 {
-	struct attempt a = *s->counted;
 	bool has_time = json_get(times, "submitted") || json_get(times, "days");
 	if (has_time && strcmp(json_get_string(a.given, "source", ""), TIME_CANVAS) == 0) {
 		a.given = times;
@@ -226,26 +221,48 @@ json_t *lateness_by_canvas(struct semester *t, const struct student_lab *s, json
 	return lateness_with(t, s, &a, json_get_string(times, "due", ""));
 }
 
+bool lateness_has_cost(struct semester *t, const struct student_lab *s)
+{
+	for (size_t i = 0; i < s->attempts_n; i++) {
+		const json_t *late = *s->attempt[i]->problem ? NULL : lateness_of(t, s, s->attempt[i]);
+		if (late_share(late) < 1 || json_get_int(late, "slip_days", 0))
+			return true;
+	}
+	return false;
+}
+
+bool lateness_misses_earlier_date(struct semester *t, const struct student_lab *s, int64_t due_s)
+{
+	const struct assignment *a = t->lab[s->counted->lab].assignment;
+	const struct submission_time *time = &s->counted->submitted;
+	if (!due_s || due_s + MINUTE_S > a->due.last_s || s->extension.at_s || adjustment_of(s, "waiver"))
+		return false;
+	return late_policy_deducts(&a->late) && time->kind == TIME_EXACT &&
+		time->value >= due_s + MINUTE_S + a->late.grace_s;
+}
+
+int64_t lateness_worksheet_time(const struct semester *t, const json_t *row, const char *field)
+{
+	struct timestamp time;
+	if (!timestamp_parse(person_get(row, field), &time))
+		return 0;
+	return time.has_zone || !t->course || !t->course->zone ? time.seconds :
+		instant_in_zone(time.seconds, t->course->zone);
+}
+
 struct sources {
 	size_t unknown, from_moodle, given;
 	size_t canvas_late, canvas_on_time; /* the latter only in this run's download */
 };
 
-static void count_source(struct semester *t, const struct attempt *a, struct sources *n)
+static void count_source(const struct attempt *a, struct sources *n)
 {
 	const struct submission_time *time = &a->submitted;
-	const char *lab = t->lab[a->lab].name;
 	n->unknown += time->kind == TIME_UNKNOWN;
 	n->from_moodle += time->kind == TIME_EXACT && strcmp(time->source, TIME_MOODLE) == 0;
 	n->given += json_object_size(a->given) > 0;
 	n->canvas_late += time->kind == TIME_CANVAS_LATE;
 	n->canvas_on_time += time->kind == TIME_CANVAS_ON_TIME && a->current;
-	if (time->kind == TIME_CANVAS_LATE)
-		warning_add(t->warnings, "%s: Canvas marks \"%s\" as late, but not by how much, so nothing was deducted; give "
-			"its time or days with --times", lab, a->who);
-	if (a->borrowed_time)
-		warning_add(t->warnings, "%s: \"%s\" has new files, but still the time of its earlier attempt. Pass the "
-			"download again with a current --times or Moodle worksheet", lab, a->who);
 }
 
 static void warn_of_sources(struct semester *t, size_t lab)
@@ -256,7 +273,7 @@ static void warn_of_sources(struct semester *t, size_t lab)
 	for (size_t i = 0; i < t->students_n; i++) {
 		const struct attempt *a = t->student[i].lab[lab].counted;
 		if (a && !json_get(seen, a->who) && json_object_set_new_nocheck(seen, a->who, json_true()) == 0)
-			count_source(t, a, &n);
+			count_source(a, &n);
 	}
 	if (n.unknown)
 		warning_add(t->warnings, "%s: there is no trustworthy time for %zu submission%s, so nothing was deducted. Give "

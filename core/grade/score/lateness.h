@@ -29,9 +29,15 @@ void lateness_warn(struct semester *);
 json_t *lateness_of(struct semester *, const struct student_lab *, const struct attempt *);
 /* The extension that --times has read from Canvas for the student, or "". */
 const char *lateness_canvas_due(const struct student_lab *);
-/* lateness_of the counted attempt, if --times had just read this from Canvas (canvas_times_of). A time from another
+/* lateness_of an attempt, if --times had just read this from Canvas (canvas_times_of). A time from another
  * source stays. */
-json_t *lateness_by_canvas(struct semester *, const struct student_lab *, json_t *times);
+json_t *lateness_by_canvas(struct semester *, const struct student_lab *, struct attempt, json_t *times);
+/* Any of the student's attempts loses points or slip days, so an extension could change the score. */
+bool lateness_has_cost(struct semester *, const struct student_lab *);
+/* The platform's due date is before the course's, and the counted attempt was late for it. Needs a course. */
+bool lateness_misses_earlier_date(struct semester *, const struct student_lab *, int64_t due_s);
+/* 0 if the row has no such time. */
+int64_t lateness_worksheet_time(const struct semester *, const json_t *row, const char *field);
 /* Warns unless the name (semester_names.h) means a student with an attempt in the lab. `where` begins the warning. */
 bool lateness_check_name(struct semester *, size_t lab, const json_t *found, const char *name, const char *where);
 

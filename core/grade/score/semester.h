@@ -55,6 +55,7 @@ struct student_lab {
 	struct course_time extension; /* at_s is 0 if there is none */
 	int64_t accepted_until_s;
 	double late_days;    /* without a course */
+	bool has_late_days;  /* the rubric lists them, if only as 0 */
 	json_t *adjustments; /* adjustments.h; or NULL */
 	json_t *withdrawals; /* maps each withdrawn item to the reason; or NULL */
 	double *regraded;    /* what each attempt earns with this student's regrades; NULL if there are none */

@@ -5,6 +5,7 @@
 #include "attempts.h"
 #include "identity.h"
 #include "lateness.h"
+#include "moodle_worksheet.h"
 #include "student_joins.h"
 #include "submission_names.h"
 #include "timestamp.h"
@@ -106,7 +107,7 @@ static bool is_older_worksheet(const json_t *roster, const json_t *stored)
 	for (size_t i = 0; (row = json_array_get(roster, i)); i++) {
 		int64_t known_s = submitted_s(json_get(by_participant, person_get(row, "moodle_id")));
 		adds |= submitted_s(row) > known_s;
-		lacks |= submitted_s(row) < known_s;
+		lacks |= submitted_s(row) < known_s && !json_get(row, UNREADABLE_TIME);
 	}
 	json_decref(by_participant);
 	return lacks && !adds;

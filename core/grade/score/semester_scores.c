@@ -213,6 +213,11 @@ const struct attempt *semester_rival_attempt(const struct student_lab *s)
 	return NULL;
 }
 
+bool semester_lost_choice(const struct student_lab *s)
+{
+	return s->counted && adjustment_of(s, "attempt") && !is_chosen(s, s->counted);
+}
+
 static void warn_of_attempt(struct semester *t, const struct student *student, const struct attempt *a)
 {
 	const struct student_lab *s = &student->lab[a->lab];
@@ -244,24 +249,11 @@ static void warn_of_manual_items(struct semester *t, size_t lab)
 	}
 }
 
-static void warn_of_unknown_slip_days(struct semester *t, size_t lab)
-{
-	for (const struct assignment *a = t->course->assignments; a < t->course->assignments + t->course->n; a++)
-		if (t->course->slip_days && a->due.at_s && a->due.at_s < due_s(t, lab) &&
-			semester_lab_named(t, a->name) == t->labs_n)
-			warning_add(t->warnings, "this folder has no results for %s, so slip days that were used there are not "
-				"counted. Use one --out for the term, or --merge the folders", a->name);
-}
-
 static void warn_of_student(struct semester *t, const struct student *student, size_t lab)
 {
 	const struct student_lab *s = &student->lab[lab];
 	for (size_t i = 0; i < s->attempts_n; i++)
 		warn_of_attempt(t, student, s->attempt[i]);
-	if (s->counted && adjustment_of(s, "attempt") && !is_chosen(s, s->counted))
-		warning_add(t->warnings, "%s: the attempt that was chosen for %s is no longer in the gradebook, so attempt %d "
-			"counts. Choose again, or withdraw the choice", t->lab[lab].name, semester_student_label(t, student),
-			attempt_number(s, s->counted));
 	if (s->counted && t->lab[lab].named && json_get(s->roster_row, "draft"))
 		warning_add(t->warnings, "%s: the work of %s is a draft in Moodle, and was never submitted. It was graded all "
 			"the same", t->lab[lab].name, semester_student_label(t, student));
@@ -297,9 +289,7 @@ void semester_scores_warn(struct semester *t)
 			warn_of_student(t, &t->student[i], lab);
 		if (!t->untested)
 			warn_of_different_tests(t, lab);
-		if (t->course && t->course->audience == COURSE_ORIGINAL) {
+		if (t->course && t->course->audience == COURSE_ORIGINAL)
 			warn_of_manual_items(t, lab);
-			warn_of_unknown_slip_days(t, lab);
-		}
 	}
 }

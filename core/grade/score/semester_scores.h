@@ -19,6 +19,8 @@ double late_share(const json_t *late);
 const char *semester_why_not_counted(struct semester *, const struct student_lab *, const struct attempt *);
 /* Another submission of the student from the same download, if nothing says which of them counts; or NULL. */
 const struct attempt *semester_rival_attempt(const struct student_lab *);
+/* The attempt that the instructor chose is no longer in the gradebook. */
+bool semester_lost_choice(const struct student_lab *);
 /* Warns of attempts that do not count, and of scores that are incomplete. */
 void semester_scores_warn(struct semester *);
 

@@ -6,9 +6,12 @@
 #include "canvas_feedback.h"
 #include "canvas_reply.h"
 #include "canvas_times.h"
+#include "former_scores.h"
 #include "lateness.h"
+#include "semester_attempts.h"
 #include "semester_scores.h"
 
+#define READ_AGAIN "Check the address and the token's permissions, and run the same command again."
 #define INDIVIDUALLY "\"Assign grades to each student individually\" in Canvas"
 #define format(plan, ...) arena_printf(&(plan)->results->term->arena, __VA_ARGS__)
 
@@ -19,7 +22,15 @@ static const json_t *setting(const struct push_plan *p, const char *key)
 
 /* --- the assignment --- */
 
-static bool other_assignment(struct push_plan *p, const struct push_target *t, struct push_doubt *d)
+static bool unread(struct push_plan *p, const struct push_target *t, struct doubt *d)
+{
+	(void)t;
+	const char *why = *p->error.text ? p->error.text : p->assignment.unread;
+	d->problem = why ? format(p, "the scores could not be checked: %s", why) : NULL;
+	return why;
+}
+
+static bool other_assignment(struct push_plan *p, const struct push_target *t, struct doubt *d)
 {
 	(void)t;
 	const char *name = json_get_string(p->assignment.settings, "name", NULL);
@@ -30,7 +41,7 @@ static bool other_assignment(struct push_plan *p, const struct push_target *t, s
 	return p->other_lab || p->has_other_files;
 }
 
-static bool other_points(struct push_plan *p, const struct push_target *t, struct push_doubt *d)
+static bool other_points(struct push_plan *p, const struct push_target *t, struct doubt *d)
 {
 	(void)t;
 	const char *type = json_get_string(p->assignment.settings, "grading_type", "");
@@ -44,7 +55,7 @@ static bool other_points(struct push_plan *p, const struct push_target *t, struc
 	return d->problem;
 }
 
-static bool takes_no_scores(struct push_plan *p, const struct push_target *t, struct push_doubt *d)
+static bool takes_no_scores(struct push_plan *p, const struct push_target *t, struct doubt *d)
 {
 	(void)t;
 	if (json_is_false(setting(p, "published")))
@@ -54,7 +65,7 @@ static bool takes_no_scores(struct push_plan *p, const struct push_target *t, st
 
 /* --- one student --- */
 
-static bool excused(struct push_plan *p, const struct push_target *t, struct push_doubt *d)
+static bool excused(struct push_plan *p, const struct push_target *t, struct doubt *d)
 {
 	(void)p;
 	d->problem = "some students are excused in Canvas, and a score would remove that";
@@ -72,31 +83,37 @@ static const struct student_lab *dated_work(struct push_plan *p, const struct pu
 	return p->results->assigned_n == 1 || canvas_authors(&p->assignment, s->counted->identity) ? s : NULL;
 }
 
-static bool other_lateness(struct push_plan *p, const struct push_target *t, struct push_doubt *d)
+static bool other_lateness(struct push_plan *p, const struct push_target *t, struct doubt *d)
 {
 	struct semester *term = p->results->term;
 	d->problem = "Canvas has extensions or late statuses that these scores do not follow";
 	for (size_t lab = 0; lab < term->labs_n; lab++) {
 		const struct student_lab *s = dated_work(p, t, lab);
-		if (!s)
-			continue;
-		json_t *times = semester_own(term, canvas_times_of(&p->assignment, s->counted->identity, t->submission));
-		const json_t *late = lateness_by_canvas(term, s, times);
-		if (late_share(late) != late_share(s->late) ||
-		    json_get_int(late, "slip_days", 0) != json_get_int(s->late, "slip_days", 0)) {
-			d->detail = *json_get_string(late, "summary", "") ? json_get_string(late, "summary", "") : "on time";
+		for (size_t i = 0; s && i < s->attempts_n; i++) {
+			const struct attempt *a = s->attempt[i];
+			if (*a->problem || (!term->lab[lab].assignment->best_attempt && attempt_is_later(s->counted, a)))
+				continue;
+			json_t *times = semester_own(term, canvas_times_of(&p->assignment, a->identity, t->submission));
+			const json_t *late = lateness_by_canvas(term, s, *a, times), *ours = lateness_of(term, s, a);
+			if (late_share(late) == late_share(ours) &&
+			    json_get_int(late, "slip_days", 0) == json_get_int(ours, "slip_days", 0))
+				continue;
+			d->detail = *json_text(late, "summary") ? json_text(late, "summary") : "on time";
 			d->facts = format(p, "%lld %s", (long long)t->user, d->detail);
+			d->ends_with_new_basis = true;
 			return true;
 		}
 	}
 	return false;
 }
 
-static bool later_class_date(struct push_plan *p, const struct push_target *t, struct push_doubt *d)
+static bool later_class_date(struct push_plan *p, const struct push_target *t, struct doubt *d)
 {
-	const struct semester *term = p->results->term;
+	struct semester *term = p->results->term;
+	d->ends_with_new_basis = true;
 	for (size_t lab = 0; lab < term->labs_n; lab++) {
-		if (!dated_work(p, t, lab) || !push_target_paid_for_lateness(p, t) ||
+		const struct student_lab *s = dated_work(p, t, lab);
+		if (!s || !lateness_has_cost(term, s) ||
 		    canvas_class_due_s(&p->assignment) <= term->lab[lab].assignment->due.last_s)
 			continue;
 		d->problem = format(p, "the class's due date is %s in Canvas, but lateness was counted from %s",
@@ -107,10 +124,62 @@ static bool later_class_date(struct push_plan *p, const struct push_target *t, s
 	return false;
 }
 
-static bool deducted_twice(struct push_plan *p, const struct push_target *t, struct push_doubt *d)
+static bool earlier_own_date(struct push_plan *p, const struct push_target *t, struct doubt *d)
+{
+	struct semester *term = p->results->term;
+	int64_t due_s = canvas_own_due_s(t->submission);
+	d->problem = "some students missed their own due date in Canvas, which is before the course's";
+	d->ends_with_new_basis = true;
+	for (size_t lab = 0; lab < term->labs_n && due_s != canvas_class_due_s(&p->assignment); lab++) {
+		const struct student_lab *s = dated_work(p, t, lab);
+		if (!s || !lateness_misses_earlier_date(term, s, due_s))
+			continue;
+		d->detail = format(p, "due %s", course_time_at(due_s, term->course->zone).text);
+		d->facts = format(p, "%lld %s", (long long)t->user, d->detail);
+		return true;
+	}
+	return false;
+}
+
+static bool is_late_in_both(const struct push_plan *p, const struct push_target *t)
+{
+	return json_is_true(json_get(t->submission, "late")) && push_target_paid_for_lateness(p, t);
+}
+
+static bool deducted_twice(struct push_plan *p, const struct push_target *t, struct doubt *d)
 {
 	d->problem = "Canvas has a late policy too, so late work would lose points twice";
-	return p->deducts_too && json_is_true(json_get(t->submission, "late")) && push_target_paid_for_lateness(p, t);
+	return p->deducts > 0 && is_late_in_both(p, t);
+}
+
+static bool unread_policy(struct push_plan *p, const struct push_target *t, struct doubt *d)
+{
+	d->problem = format(p, "Canvas did not show its late policy (HTTP %ld), so late work may lose points twice",
+		p->policy_status);
+	return p->deducts < 0 && is_late_in_both(p, t);
+}
+
+static bool newer_attempt(struct push_plan *p, const struct push_target *t, struct doubt *d)
+{
+	const struct semester *term = p->results->term;
+	int64_t latest = json_get_int(t->submission, "attempt", 0);
+	d->problem = "Canvas has later attempts than those that were graded";
+	d->facts = format(p, "%lld attempt %lld", (long long)t->user, (long long)latest);
+	d->ends_with_new_basis = true;
+	for (size_t lab = 0; lab < term->labs_n; lab++) {
+		const struct student_lab *s = &t->row->student->lab[lab];
+		if (term->lab[lab].named && (adjustment_of(s, "score") || adjustment_of(s, "attempt")))
+			return false;
+		for (size_t i = 0; i < s->attempts_n; i++)
+			if (canvas_is_latest(&p->assignment, t->submission, s->attempt[i]->identity))
+				return false;
+	}
+	return t->attempt && t->attempt < latest;
+}
+
+static int64_t last_had(const struct push_plan *p, const struct push_target *t, double points)
+{
+	return former_scores_last_had(p->results->term, p->former_scores, t->row->student, points);
 }
 
 /* The latest page tells what was last pushed, from whichever gradebook. A score that this gradebook has had since then
@@ -121,31 +190,32 @@ static bool is_changed(struct push_plan *p, const struct push_target *t)
 	if (canvas_submission_confirms(t->submission, t->points) || canvas_submission_confirms(t->submission, pushed))
 		return false;
 	if (isnan(pushed))
-		return !isnan(now) && !json_is_null(json_get(t->submission, "grader_id")) && !push_target_last_had(p, t, now);
-	int64_t pushed_at = push_target_last_had(p, t, pushed);
-	return !pushed_at || push_target_last_had(p, t, now) < pushed_at;
+		return !isnan(now) && !json_is_null(json_get(t->submission, "grader_id")) && !last_had(p, t, now);
+	int64_t pushed_at = last_had(p, t, pushed);
+	return !pushed_at || last_had(p, t, now) < pushed_at;
 }
 
-static bool changed_score(struct push_plan *p, const struct push_target *t, struct push_doubt *d)
+static bool changed_score(struct push_plan *p, const struct push_target *t, struct doubt *d)
 {
 	double now = canvas_submission_score(t->submission);
 	d->problem = "someone has entered or changed scores in Canvas";
 	d->detail = format(p, "%s in Canvas, %.9g here", isnan(now) ? "deleted" : format(p, "%.9g", grade_round(now)),
 		t->points);
 	d->facts = format(p, "%lld %s %s", (long long)t->user, json_get_string(t->submission, "graded_at", ""), d->detail);
+	d->ends_with_score = format(p, "%.9g", grade_round(now));
 	return is_changed(p, t);
 }
 
 /* --- several students --- */
 
-static bool others_slip_days(struct push_plan *p, const struct push_target *t, struct push_doubt *d)
+static bool others_slip_days(struct push_plan *p, const struct push_target *t, struct doubt *d)
 {
 	const struct course *course = p->results->term->course;
 	d->problem = "the download names one member of each group, and only that member's slip days were counted";
 	return !t->person && course && course->slip_days && push_target_paid_for_lateness(p, t);
 }
 
-static bool overwrites_other(struct push_plan *p, const struct push_target *t, struct push_doubt *d)
+static bool overwrites_other(struct push_plan *p, const struct push_target *t, struct doubt *d)
 {
 	bool together = t->group && canvas_grades_groups_together(&p->assignment);
 	d->problem = "Canvas gives one score to a whole group, but the members' scores differ, or one is not sent";
@@ -157,9 +227,10 @@ static bool overwrites_other(struct push_plan *p, const struct push_target *t, s
 	return false;
 }
 
-static bool same_student(struct push_plan *p, const struct push_target *t, struct push_doubt *d)
+static bool same_student(struct push_plan *p, const struct push_target *t, struct doubt *d)
 {
 	d->problem = "different scores belong to the same student in Canvas";
+	d->ends_with_new_basis = true;
 	for (const struct push_target *other = p->target; t->user && other < p->target + p->n; other++)
 		if (other->user == t->user && other->points != t->points && student_is_exported(p->results, other->row))
 			return true;
@@ -167,20 +238,25 @@ static bool same_student(struct push_plan *p, const struct push_target *t, struc
 }
 
 const struct push_rule push_rules[] = {
-	{ excused, .is_expected = true },
-	{ takes_no_scores, .advice = "Push again after that." },
-	{ other_assignment, .confirm = "If it is the right one" },
-	{ other_points, "Set the same points in Canvas and in your course or rubric.",
-	  .confirm = "To send the scores unscaled" },
-	{ other_lateness, "Add `extension:` to the course, or pass Canvas's download again", "DOWNLOAD --times URL",
-	  .confirm = "To ignore them" },
-	{ later_class_date, "If you have moved it, change `due:` in course.txt.", .confirm = "To keep the deductions" },
-	{ deducted_twice, "Turn it off in the settings of Canvas's gradebook.", .confirm = "To apply both" },
-	{ changed_score, "To keep Canvas's, enter each as the item `score`", "--adjust FILE",
-	  .confirm = "To overwrite them" },
-	{ others_slip_days, "To count everyone's, choose " INDIVIDUALLY ", and download again.",
-	  .confirm = "To give them that member's score" },
-	{ same_student, "To make them one student", "--join ONE,OTHER", .is_expected = false },
-	{ overwrites_other, .advice = "Make them equal with --adjust, or choose " INDIVIDUALLY "." },
+	{ excused, .advice = { .is_expected = true } },
+	{ unread, .advice = { READ_AGAIN, .confirm = "To go on without the check" } },
+	{ takes_no_scores, { .repair = "Push again after that." }, .only_push = true },
+	{ other_assignment, { .confirm = "If it is the right one" }, .only_push = true },
+	{ other_points, { "Set the same points in Canvas and in your course or rubric.",
+	  .confirm = "To send the scores unscaled" }, .only_push = true },
+	{ newer_attempt, .advice = { "Download the submissions again", "DOWNLOAD", .confirm = "To keep these scores" } },
+	{ other_lateness, .advice = { "Add `extension:` to the course, or pass Canvas's download again",
+	  "DOWNLOAD --times URL", .confirm = "To ignore them" } },
+	{ later_class_date, .advice = { "If you have moved it, change `due:` in course.txt.",
+	  .confirm = "To keep the deductions" } },
+	{ earlier_own_date, .advice = { "Give their days late", "--times FILE", .confirm = "To use the course's date" } },
+	{ deducted_twice, .advice = { "Turn it off in the settings of Canvas's gradebook.", .confirm = "To apply both" } },
+	{ unread_policy, .advice = { READ_AGAIN, .confirm = "If Canvas deducts nothing" } },
+	{ changed_score, .advice = { "To keep Canvas's, enter each as the item `score`", "--adjust FILE",
+	  .confirm = "To overwrite them" } },
+	{ others_slip_days, { "To count everyone's, choose " INDIVIDUALLY ", and download again.",
+	  .confirm = "To give them that member's score" }, .only_push = true },
+	{ same_student, .advice = { "To make them one student", .arguments = "--join ONE,OTHER" } },
+	{ overwrites_other, { .repair = "Make them equal with --adjust, or choose " INDIVIDUALLY "." }, .only_push = true },
 	{ 0 },
 };

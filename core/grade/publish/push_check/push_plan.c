@@ -3,8 +3,8 @@
 #include <stdlib.h>
 
 #include "canvas_reply.h"
+#include "former_scores.h"
 #include "identity.h"
-#include "score_changes.h"
 #include "semester_scores.h"
 
 static struct arena *arena_of(struct push_plan *p)
@@ -186,49 +186,6 @@ static bool has_other_files(struct push_plan *p)
 	return from_canvas && json_object_size(p->assignment.by_file);
 }
 
-/* --- earlier scores --- */
-
-static const char *score_key(struct semester *t, size_t student, double points)
-{
-	return arena_printf(&t->arena, "%zu %.9g", student, grade_round(points));
-}
-
-/* Replays the log of changes. A score that is not a number counts as 0, as it does in a total. */
-static int find_former_scores(struct push_plan *p, struct err *e)
-{
-	static const char *const sides[] = { "old", "new" };
-	struct semester *t = p->results->term;
-	double *points = arena_zero(&t->arena, (t->students_n * t->labs_n + 1) * sizeof *points);
-	json_t *log = score_changes_log(t, e), *change;
-	json_int_t order = 0;
-	p->former_scores = semester_own(t, json_object());
-	for (size_t i = 0; (change = json_array_get(log, i)); i++) {
-		size_t lab = semester_lab_named(t, json_get_string(change, "lab", ""));
-		size_t student = !ledger_parse_member(change, "person") ? PERSON_NONE :
-			person_index_find(&t->index, json_get(change, "person"));
-		if (student == PERSON_NONE || lab == t->labs_n || !t->lab[lab].named)
-			continue;
-		for (size_t side = 0; side < ARRAY_LEN(sides); side++) {
-			const char *text = json_get_string(change, sides[side], "");
-			double *own = &points[student * t->labs_n], total = 0;
-			char *end;
-			own[lab] = strtod(text, &end);
-			for (size_t k = 0; k < t->labs_n; k++)
-				total += own[k];
-			if (end > text)
-				json_object_set_new(p->former_scores, score_key(t, student, total), json_integer(++order));
-		}
-	}
-	return log ? 0 : -1;
-}
-
-int64_t push_target_last_had(const struct push_plan *p, const struct push_target *target, double points)
-{
-	struct semester *t = p->results->term;
-	size_t student = (size_t)(target->row->student - t->student);
-	return json_get_int(p->former_scores, score_key(t, student, points), 0);
-}
-
 /* --- all of it --- */
 
 bool push_target_paid_for_lateness(const struct push_plan *p, const struct push_target *target)
@@ -242,10 +199,10 @@ bool push_target_paid_for_lateness(const struct push_plan *p, const struct push_
 	return false;
 }
 
-static bool may_deduct_twice(const struct push_plan *p)
+static bool has_late_work(const struct push_plan *p)
 {
 	for (size_t i = 0; i < p->n; i++)
-		if (json_is_true(json_get(p->target[i].submission, "late")) && push_target_paid_for_lateness(p, &p->target[i]))
+		if (json_is_true(json_get(p->target[i].submission, "late")))
 			return true;
 	return false;
 }
@@ -258,13 +215,17 @@ int push_plan_read(struct push_plan *p, const char *url, const char *token, cons
 	int rc = canvas_assignment_read(&p->assignment, url, token, &why);
 	if (rc < 0)
 		p->error = why;
-	if (rc == CANVAS_REFUSED)
+	if (p->assignment.shows_nothing)
 		warning_add(r->term->warnings, "Canvas did not list the submissions, so dlab may miss excuses, extensions and "
 			"scores that were changed there: %s", why.text);
 	add_targets(p);
 	p->has_other_files = !*p->error.text && has_other_files(p);
-	p->deducts_too = !*p->error.text && may_deduct_twice(p) && canvas_deducts_for_lateness(&p->assignment);
-	return find_other_lab(p, e) == 0 ? find_former_scores(p, e) : -1;
+	if (!*p->error.text && has_late_work(p)) {
+		p->deducts = canvas_deducts_for_lateness(&p->assignment);
+		p->policy_status = p->assignment.canvas.status;
+	}
+	p->former_scores = former_scores_find(r->term, r->term->labs_n, e);
+	return p->former_scores ? find_other_lab(p, e) : -1;
 }
 
 void push_plan_done(struct push_plan *p)

@@ -31,8 +31,9 @@ struct push_plan {
 
 	const char *other_lab;  /* another assignment that was pushed to this address; or NULL */
 	bool has_other_files;   /* the students have submitted files in Canvas, but none of the graded ones */
-	bool deducts_too;       /* Canvas has a late policy; only asked if dlab deducts from work that is late there */
-	json_t *former_scores;  /* maps "STUDENT POINTS" to when the gradebook last reported that total */
+	int deducts;            /* canvas_deducts_for_lateness; only asked if some work is late there */
+	long policy_status;     /* of that request */
+	const json_t *former_scores; /* former_scores.h */
 };
 
 /* -1 and an error only if the gradebook cannot be read. push_plan_done is needed in every case. */
@@ -43,8 +44,6 @@ void push_plan_done(struct push_plan *);
 bool push_target_is_ready(const struct push_plan *, const struct push_target *);
 /* A late policy of the course has cost the row points or slip days. */
 bool push_target_paid_for_lateness(const struct push_plan *, const struct push_target *);
-/* Larger the more recently the row had this score; 0 if it never did. */
-int64_t push_target_last_had(const struct push_plan *, const struct push_target *, double points);
 /* Notes in the gradebook that the address belongs to the exported labs. */
 int push_plan_remember_address(const struct push_plan *, struct err *);
 

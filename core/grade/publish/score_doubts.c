@@ -1,0 +1,417 @@
+#include "score_doubts.h"
+
+#include <math.h>
+
+#include "adjustments.h"
+#include "csv_table.h"
+#include "former_scores.h"
+#include "identity.h"
+#include "lateness.h"
+#include "moodle_worksheet.h"
+#include "roster.h"
+#include "score_tables.h"
+#include "semester_names.h"
+#include "semester_scores.h"
+
+#define format(c, ...) arena_printf(&(c)->term->arena, __VA_ARGS__)
+
+static const struct semester_lab *lab_of(const struct score_case *c)
+{
+	return &c->term->lab[c->lab];
+}
+
+/* A member of the counted attempt's team; NULL after the last one. */
+static const struct student_lab *teammate(const struct score_case *c, size_t index)
+{
+	const struct attempt *a = c->in->counted;
+	return index < a->members_n ? &c->term->student[a->member[index]].lab[c->lab] : NULL;
+}
+
+static int64_t submitted_s(const struct score_case *c, const json_t *record)
+{
+	return lateness_worksheet_time(c->term, record, "submitted");
+}
+
+/* --- times --- */
+
+static bool has_given_time(const struct score_case *c)
+{
+	const struct student_lab *member;
+	for (size_t i = 0; (member = teammate(c, i)); i++)
+		if (member->has_late_days)
+			return true;
+	return json_object_size(c->in->counted->given);
+}
+
+static bool is_from_moodle_or_gradescope(const struct attempt *a)
+{
+	const json_t *submitter = identity_person(a->identity, 0);
+	return json_get(submitter, "moodle_id") || json_get(submitter, "email");
+}
+
+/* Plain folders and repositories have no times, and a times file may list only the late students. */
+static bool unknown_time(const struct score_case *c, struct doubt *d)
+{
+	const struct attempt *a = c->in->counted;
+	d->problem = "the time of some submissions is missing or unreadable";
+	d->detail = json_get_string(c->in->roster_row, UNREADABLE_TIME, NULL);
+	bool expected = a->time || c->has_platform_times || (is_from_moodle_or_gradescope(a) && !c->has_given_times);
+	return c->term->course && !has_given_time(c) && (d->detail || (a->submitted.kind == TIME_UNKNOWN && expected));
+}
+
+static bool late_in_canvas(const struct score_case *c, struct doubt *d)
+{
+	d->problem = "Canvas marks some work as late, but its download does not say by how much";
+	return json_get(c->in->counted->identity, "late") && !has_given_time(c) && !c->canvas_deducts;
+}
+
+static bool borrowed_time(const struct score_case *c, struct doubt *d)
+{
+	d->problem = "a submission has new files, but still the time of its earlier attempt";
+	return c->term->course && c->in->counted->borrowed_time;
+}
+
+static bool rounded_time(const struct score_case *c, struct doubt *d)
+{
+	const struct submission_time *time = &c->in->counted->submitted;
+	d->problem = "an earlier release rounded Canvas's lateness up to whole days";
+	if (time->kind != TIME_DAYS_LATE || !time->value || strcmp(time->source, TIME_CANVAS) != 0)
+		return false;
+	const struct late_policy *p = &lab_of(c)->assignment->late;
+	return p->percent_per_hour > 0 || p->grace_s > (time->value - 1) * DAY_S ||
+		(p->cutoff_s > 0 && p->cutoff_s % DAY_S);
+}
+
+static bool stray_time(const struct score_case *c, struct doubt *d)
+{
+	if (!*c->stray_times || has_given_time(c))
+		return false;
+	d->problem = format(c, "it is unknown whom the times or late days of %s are for", c->stray_times);
+	return true;
+}
+
+/* --- due dates --- */
+
+static bool stray_extension(const struct score_case *c, struct doubt *d)
+{
+	if (!*c->stray_extensions || !lateness_has_cost(c->term, c->in))
+		return false;
+	d->problem = format(c, "it is unknown whom the extension of %s is for", c->stray_extensions);
+	return true;
+}
+
+static bool unreadable_due_date(const struct score_case *c, struct doubt *d)
+{
+	const struct student_lab *member;
+	d->problem = "Moodle's worksheet may have extensions that dlab cannot read";
+	for (size_t i = 0; !d->detail && (member = teammate(c, i)); i++)
+		d->detail = json_get_string(member->roster_row, UNREADABLE_DUE, NULL);
+	d->facts = d->detail;
+	return c->term->course && d->detail && lateness_has_cost(c->term, c->in);
+}
+
+/* If all have the same date, it is the class's, which the course replaces. */
+static bool earlier_due_date(const struct score_case *c, struct doubt *d)
+{
+	const json_t *own = c->in->roster_row, *row;
+	d->problem = "some students missed their own due date in Moodle, which is before the course's";
+	d->facts = d->detail = person_get(own, "due");
+	if (!c->term->course || !lateness_misses_earlier_date(c->term, c->in, lateness_worksheet_time(c->term, own, "due")))
+		return false;
+	for (size_t i = 0; (row = json_array_get(lab_of(c)->roster, i)); i++)
+		if (json_get(row, "due") && !json_equal(json_get(row, "due"), json_get(own, "due")))
+			return true;
+	return false;
+}
+
+/* The members of a Moodle group have the same time. */
+static bool lost_teammate(const struct score_case *c, struct doubt *d)
+{
+	struct semester *t = c->term;
+	const json_t *own = c->in->roster_row;
+	d->problem = "a student with an extension submitted together with a group, but is not in it";
+	if (!json_get(own, "group") || !lateness_has_cost(t, c->in))
+		return false;
+	for (const struct student *s = t->student; s < t->student + t->students_n; s++) {
+		const struct student_lab *other = &s->lab[c->lab];
+		if (other->extension.at_s && !other->attempts_n &&
+		    json_equal(json_get(other->roster_row, "submitted"), json_get(own, "submitted")))
+			d->detail = semester_student_label(t, s);
+	}
+	return d->detail;
+}
+
+static bool unknown_slip_days(const struct score_case *c, struct doubt *d)
+{
+	const struct course *course = c->term->course;
+	for (size_t i = 0; json_get_int(c->in->late, "slip_days", 0) && i < course->n && !d->problem; i++) {
+		const struct assignment *a = &course->assignments[i];
+		if (a->due.at_s && a->due.at_s < lab_of(c)->assignment->due.at_s &&
+		    semester_lab_named(c->term, a->name) == c->term->labs_n)
+			d->problem = format(c, "this folder has no results for %s, which may have used up the slip days", a->name);
+	}
+	return d->problem;
+}
+
+/* --- whose work it is, and which --- */
+
+static bool ambiguous_group(const struct score_case *c, struct doubt *d)
+{
+	d->problem = "a submission's name fits several groups in the roster";
+	return json_is_string(json_get(json_array_get(c->in->counted->people, 0), "unmatched"));
+}
+
+/* Numbers are valid in one assignment, and two groups can have the same name. */
+static bool other_submitter(const struct score_case *c, struct doubt *d)
+{
+	const struct attempt *a = c->in->counted;
+	const json_t *submitter = identity_person(a->identity, 0), *first = json_array_get(a->people, 0);
+	d->problem = "Moodle's worksheet and its download disagree about who submitted";
+	if (!json_get(submitter, "moodle_id"))
+		return false;
+	for (size_t i = 1; i < a->members_n; i++) {
+		const json_t *member = json_array_get(a->people, i);
+		if (submitted_s(c, member) != submitted_s(c, first) ||
+		    !json_equal(json_get(member, "group"), json_get(first, "group")))
+			return true;
+	}
+	return moodle_names_other_person(person_get(submitter, "name"), first);
+}
+
+static bool newer_work(const struct score_case *c, struct doubt *d)
+{
+	int64_t latest_s = submitted_s(c, c->in->roster_row);
+	d->problem = "Moodle's worksheet shows later work than was graded";
+	d->facts = d->detail = person_get(c->in->roster_row, "submitted");
+	for (size_t i = 0; latest_s && i < c->in->attempts_n; i++) {
+		int64_t graded_s = submitted_s(c, c->in->attempt[i]->time);
+		if (!graded_s || graded_s >= latest_s)
+			return false;
+	}
+	return latest_s && !adjustment_of(c->in, "score") && !adjustment_of(c->in, "attempt");
+}
+
+static bool lost_choice(const struct score_case *c, struct doubt *d)
+{
+	d->problem = "the attempt that you chose is no longer in the gradebook";
+	return semester_lost_choice(c->in);
+}
+
+static bool merge_conflict(const struct score_case *c, struct doubt *d)
+{
+	d->problem = "the merged folders disagree about some scores";
+	return c->conflicts &&
+		json_get(c->conflicts, format(c, "%s %s", lab_of(c)->name, semester_student_label(c->term, c->student)));
+}
+
+/* --- points --- */
+
+static bool students_copy(const struct score_case *c, struct doubt *d)
+{
+	d->problem = "the students' copy of the course lacks hidden tests and extensions";
+	return c->term->course && c->term->course->audience == COURSE_FOR_STUDENTS;
+}
+
+/* Until the marking of an item begins, the class gets the points of its tests. */
+static bool missing_mark(const struct score_case *c, struct doubt *d)
+{
+	const struct assignment *a = lab_of(c)->assignment;
+	d->problem = "some students lack points that you have entered for others";
+	for (size_t k = 0; a && k < a->manual_n; k++)
+		for (size_t i = 0; !d->detail && !adjustment_of(c->in, a->manual[k].name) && i < c->term->students_n; i++)
+			if (adjustment_of(&c->term->student[i].lab[c->lab], a->manual[k].name))
+				d->facts = d->detail = a->manual[k].name;
+	return d->detail;
+}
+
+/* Says how to make the exported labs worth `total` points together. */
+static void advise_on_points(struct buf *advice, const struct class_results *r, double total)
+{
+	if (r->term->course) {
+		buf_str(advice, "`points:` in course.txt");
+		return;
+	}
+	buf_str(advice, "{\"labs\": {");
+	for (size_t i = 0, left = r->assigned_n; i < r->labs_n && left; i++) {
+		if (!r->assigned[i])
+			continue;
+		double share = grade_round(total / (double)left--);
+		total -= share;
+		buf_printf(advice, "\"%s\": %.9g%s", r->lab[i], share, left ? ", " : "");
+	}
+	buf_str(advice, "}} in ./grade.json (or your --rubric file)");
+}
+
+static bool other_maximum(const struct score_case *c, struct doubt *d)
+{
+	const char *text = person_get(c->in->roster_row, "maximum");
+	double theirs = grade_round(csv_decimal(text));
+	double ours = grade_round(assignment_total(c->results, c->results->possible));
+	if (!*text || !json_get(c->in->roster_row, "moodle_id") || c->spans_worksheets || theirs == ours || ours == 0)
+		return false;
+	if (isnan(theirs)) {
+		d->problem = format(c, "cannot read the maximum grade \"%s\" in Moodle's worksheet", text);
+		return true;
+	}
+	struct buf advice = BUF_EMPTY;
+	advise_on_points(&advice, c->results, theirs);
+	d->problem = format(c, "the Moodle assignment has a maximum grade of %g, but the scores are out of %g. Set the "
+		"points with %s", theirs, ours, buf_cstr(&advice));
+	buf_done(&advice);
+	return true;
+}
+
+/* --- what an import would overwrite --- */
+
+static bool is_entered(const struct score_case *c, const char *cell, bool is_total, struct doubt *d)
+{
+	double theirs = grade_round(csv_decimal(cell));
+	double ours = grade_round(is_total ? assignment_total(c->results, c->row->points) : c->in->points);
+	if (!*cell || theirs == ours)
+		return false;
+	d->detail = format(c, "%s there, %.9g here", cell, ours);
+	d->facts = format(c, "%s %s", cell, person_get(c->in->roster_row, "modified"));
+	return !former_scores_last_had(c->term, is_total ? c->former_totals : c->former_scores, c->student, theirs);
+}
+
+static bool entered_in_moodle(const struct score_case *c, struct doubt *d)
+{
+	d->problem = "someone has entered or changed scores in Moodle";
+	return !(c->spans_worksheets && c->title) &&
+		is_entered(c, person_get(c->in->roster_row, "grade"), !c->spans_worksheets, d);
+}
+
+/* Canvas itself is more recent than its exported gradebook. */
+static const char *canvas_cell(const struct score_case *c)
+{
+	return c->canvas_was_read ? "" :
+		person_get(c->in->roster_row, format(c, ROSTER_SCORE "%s", c->title ? c->title : lab_of(c)->name));
+}
+
+static bool excused_in_canvas(const struct score_case *c, struct doubt *d)
+{
+	d->problem = "some students are excused in Canvas, and a score would remove that";
+	return strcasecmp(canvas_cell(c), "EX") == 0;
+}
+
+static bool entered_in_canvas(const struct score_case *c, struct doubt *d)
+{
+	d->problem = "someone has entered or changed scores in Canvas";
+	return strcasecmp(canvas_cell(c), "EX") != 0 && is_entered(c, canvas_cell(c), c->title, d);
+}
+
+#define KEEP .confirm = "To keep these scores"
+#define DOWNLOAD_AGAIN "Download the submissions and the worksheet again", "DOWNLOAD --roster WORKSHEET"
+#define KEEP_THEIRS "To keep them, enter each as the item `score`", "--adjust FILE", .confirm = "To overwrite them"
+
+const struct score_rule score_rules[] = {
+	{ merge_conflict, RULE_SCORE, { .repair = "Settle each conflict before the next run, which exports them." } },
+	{ students_copy, RULE_WORK, { "Grade with your own course folder, and a new --out.", KEEP } },
+	{ ambiguous_group, RULE_WORK, { .repair = "Rename one of the groups, undo this run, and download again." } },
+	{ other_submitter, RULE_WORK, { DOWNLOAD_AGAIN, KEEP } },
+	{ newer_work, RULE_SCORE, { DOWNLOAD_AGAIN, KEEP } },
+	{ lost_choice, RULE_WORK, { "Choose again, or withdraw the choice", "--adjust FILE", KEEP } },
+	{ unknown_time, RULE_LATENESS, { "Pass Moodle's worksheet with --roster, or give the times", "--times FILE",
+	  .confirm = "To deduct nothing" } },
+	{ late_in_canvas, RULE_LATENESS, { "Add late.days to the rubric or, with a course, ask Canvas",
+	  "DOWNLOAD --times URL", .confirm = "To deduct nothing here" } },
+	{ borrowed_time, RULE_LATENESS, { "Pass the download again with a current --times or Moodle worksheet.", KEEP } },
+	{ rounded_time, RULE_LATENESS, { "Read it again", "DOWNLOAD --times URL", KEEP } },
+	{ stray_time, RULE_LATENESS, { "Correct the name in the rubric, or pass all times again with --forget times.",
+	  .confirm = "If it is none of these" } },
+	{ stray_extension, RULE_LATENESS, { "Correct the name in course.txt, or pass a --roster that has it.",
+	  .confirm = "If it is none of these" } },
+	{ unreadable_due_date, RULE_LATENESS, { "Download it again, with your profile in English", "--roster WORKSHEET",
+	  .confirm = "To keep the deductions" } },
+	{ earlier_due_date, RULE_LATENESS, { "Give their days late", "--times FILE",
+	  .confirm = "To use the course's date" } },
+	{ lost_teammate, RULE_LATENESS, { DOWNLOAD_AGAIN, KEEP } },
+	{ unknown_slip_days, RULE_WORK, { "Grade that assignment here, or add its folder", "--merge FOLDER", KEEP } },
+	{ missing_mark, RULE_WORK, { "Enter them", "--adjust FILE", .confirm = "To count them as 0" } },
+	{ other_maximum, RULE_SCORE, { "After a change in Moodle, pass the new worksheet", "--roster WORKSHEET",
+	  .confirm = "To export the scores unscaled" } },
+	{ excused_in_canvas, RULE_RECIPIENT, { .is_expected = true } },
+	{ entered_in_canvas, RULE_RECIPIENT, { KEEP_THEIRS } },
+	{ entered_in_moodle, RULE_RECIPIENT, { KEEP_THEIRS } },
+	{ 0 },
+};
+
+/* --- where the rules apply --- */
+
+static bool lateness_matters(const struct score_case *c)
+{
+	const struct assignment *a = lab_of(c)->assignment;
+	bool deducts = a ? a->due.at_s && late_policy_deducts(&a->late) : json_get(lab_of(c)->rubric, "late") != NULL;
+	bool has_points = c->term->untested || c->in->attempts_n > 1 || student_earned(c->in, c->in->counted) > 0;
+	return deducts && has_points && !adjustment_of(c->in, "waiver");
+}
+
+/* An exported assignment is late, and gets the slip days that this one leaves. */
+static bool passes_on_slip_days(const struct score_case *c)
+{
+	struct semester *t = c->term;
+	for (size_t lab = 0; t->course && t->course->slip_days && lab < t->labs_n; lab++)
+		if (t->lab[lab].named && t->lab[lab].assignment->due.at_s >= lab_of(c)->assignment->due.at_s &&
+		    lateness_has_cost(t, &c->student->lab[lab]))
+			return true;
+	return false;
+}
+
+bool score_rule_finds(const struct score_rule *rule, const struct score_case *c, struct doubt *d)
+{
+	bool tested = c->in->counted && !adjustment_of(c->in, "score");
+	if (rule->kind == RULE_LATENESS)
+		return tested && lateness_matters(c) && rule->finds(c, d) && (lab_of(c)->named || passes_on_slip_days(c));
+	if (c->term->untested && rule->kind == RULE_RECIPIENT)
+		return false;
+	return lab_of(c)->named && (tested || rule->kind != RULE_WORK) && rule->finds(c, d);
+}
+
+/* One submission alone, as in an autograder, is graded with the names of the whole class. NULL and an error. */
+static const char *find_strays(const struct score_case *c, json_t *names, struct err *e)
+{
+	json_t *found = semester_find_students_again(c->term, c->lab, names, e), *students;
+	struct buf list = BUF_EMPTY;
+	const char *name;
+	json_object_foreach(found, name, students)
+		if (!json_array_size(students) && c->results->n > 1)
+			buf_printf(&list, "%s\"%s\"", list.n ? ", " : "", name);
+	const char *text = format(c, "%s", buf_cstr(&list));
+	buf_done(&list);
+	return found ? text : NULL;
+}
+
+static int find_stray_names(struct score_case *c, struct err *e)
+{
+	struct semester *t = c->term;
+	const struct semester_lab *lab = lab_of(c);
+	const json_t *waiting = semester_own(t, ledger_facts(&t->ledger, "times", e));
+	json_t *extended = semester_own(t, json_object()), *timed = semester_own(t, json_object());
+	for (size_t i = 0; lab->assignment && i < lab->assignment->extensions_n; i++)
+		json_object_set_new(extended, lab->assignment->extensions[i].who, json_true());
+	json_object_update(timed, json_get(waiting, lab->name));
+	json_object_update(timed, lab->late_days);
+	c->stray_extensions = find_strays(c, extended, e);
+	c->stray_times = find_strays(c, timed, e);
+	return waiting && c->stray_extensions && c->stray_times ? 0 : -1;
+}
+
+int score_case_prepare(struct score_case *c, struct err *e)
+{
+	struct semester *t = c->term;
+	for (const struct attempt *a = t->attempt; a < t->attempt + t->attempts_n; a++) {
+		if (a->lab != c->lab || a->submitted.kind == TIME_UNKNOWN || !a->submitted.source)
+			continue;
+		bool given = strcmp(a->submitted.source, TIME_INSTRUCTOR) == 0;
+		c->has_given_times |= given;
+		c->has_platform_times |= !given;
+	}
+	if (lab_of(c)->named && lab_of(c)->roster) {
+		c->spans_worksheets = score_tables_span_worksheets(t);
+		c->former_scores = former_scores_find(t, c->lab, e);
+		c->former_totals = former_scores_find(t, t->labs_n, e);
+		if (!c->former_scores || !c->former_totals)
+			return -1;
+	}
+	return find_stray_names(c, e);
+}

@@ -1,0 +1,48 @@
+/* score_doubts.h - facts in the gradebook that are missing, unreadable or outdated, and could change a score.
+ * The check before an export (export_check.h) holds such a score back from every platform. */
+#ifndef DLAB_SCORE_DOUBTS_H
+#define DLAB_SCORE_DOUBTS_H
+
+#include "class_results.h"
+#include "doubt.h"
+
+/* One student in one lab. */
+struct score_case {
+	const struct class_results *results;
+	struct semester *term;
+	size_t lab;
+	const char *title;       /* of the total's column; or NULL */
+	const json_t *conflicts; /* ledger_merge.h; or NULL */
+	bool canvas_was_read, canvas_deducts;
+
+	/* Set by score_case_prepare. */
+	const json_t *former_scores, *former_totals;
+	const char *stray_extensions, *stray_times; /* lists of names that fit no student, or several */
+	bool has_platform_times, has_given_times, spans_worksheets;
+
+	const struct student_result *row;
+	const struct student *student;
+	const struct student_lab *in;
+};
+
+enum score_rule_kind {
+	RULE_SCORE,     /* about any score */
+	RULE_RECIPIENT, /* about one member of a team */
+	RULE_WORK,      /* about a score that follows from tests */
+	RULE_LATENESS,  /* the same, if lateness can change it. Through slip days, it reaches later assignments */
+};
+
+struct score_rule {
+	bool (*finds)(const struct score_case *, struct doubt *);
+	enum score_rule_kind kind;
+	struct doubt_advice advice;
+};
+
+/* Ends with a row without a function. */
+extern const struct score_rule score_rules[];
+
+/* Finds what is the same for all students of the lab. */
+int score_case_prepare(struct score_case *, struct err *);
+bool score_rule_finds(const struct score_rule *, const struct score_case *, struct doubt *);
+
+#endif
