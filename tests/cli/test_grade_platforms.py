@@ -204,6 +204,10 @@ class Services(GradingTest):
         self.grade("autograder/submission", "--forget", "rubric")
         self.assertEqual(json.loads(self.output("students/submission/results.json"))["score"], 100)
 
+    def test_unreadable_metadata_gives_no_score(self):
+        self.put({"autograder/submission": correct(), "autograder/submission_metadata.json": '{"users": ['})
+        self.assertIn("submission_metadata.json", self.grade("autograder/submission", status=2))
+
     def test_github_ignores_the_students_rubric(self):
         self.put({"late.json": late("student-a"), "repo": {**unbuildable(), "grade.json": '{"labs": {"echo": 999}}'}})
         self.grade("--package", "actions", "--rubric", "late.json", "https://example.org/dlab.deb", storms=())

@@ -177,8 +177,10 @@ static int add_class(const struct reader *r, const struct layout *l, struct err 
 static int add_autograder_submission(const struct reader *r, const char *path, struct err *e)
 {
 	json_t *identity = add_plain(r, path, NULL, e), *user;
-	json_t *metadata = json_read_file(arena_printf(r->arena, "%s_metadata.json", path), METADATA_BYTES,
-		&(struct err){ "" });
+	const char *file = arena_printf(r->arena, "%s_metadata.json", path);
+	json_t *metadata = NULL;
+	if (file_exists(file) && !(metadata = json_read_file(file, METADATA_BYTES, e)))
+		return -1;
 	json_t *users = json_get(metadata, "users");
 	for (size_t i = 0; (user = json_array_get(users, i)); i++)
 		person_set(user, "number", person_get(user, "sid"));

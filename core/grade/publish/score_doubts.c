@@ -300,6 +300,20 @@ static bool entered_in_canvas(const struct score_case *c, struct doubt *d)
 	return strcasecmp(canvas_cell(c), "EX") != 0 && is_entered(c, canvas_cell(c), c->title, d);
 }
 
+static bool unmatched_in_canvas(const struct score_case *c, struct doubt *d)
+{
+	struct score_case other = *c;
+	d->problem = "some work matches nobody in Canvas's gradebook, which has scores or excuses for others without work";
+	if (!json_get(json_array_get(c->in->counted->people, 0), "unmatched") || c->in->roster_row)
+		return false;
+	for (size_t i = 0; i < c->term->students_n; i++) {
+		other.in = &c->term->student[i].lab[c->lab];
+		if (!other.in->attempts_n && *canvas_cell(&other))
+			return true;
+	}
+	return false;
+}
+
 #define KEEP .confirm = "To keep these scores"
 #define DOWNLOAD_AGAIN "Download the submissions and the worksheet again", "DOWNLOAD --roster WORKSHEET"
 #define KEEP_THEIRS "To keep them, enter each as the item `score`", "--adjust FILE", .confirm = "To overwrite them"
@@ -330,6 +344,7 @@ const struct score_rule score_rules[] = {
 	{ missing_mark, RULE_WORK, { "Enter them", "--adjust FILE", .confirm = "To count them as 0" } },
 	{ other_maximum, RULE_SCORE, { "After a change in Moodle, pass the new worksheet", "--roster WORKSHEET",
 	  .confirm = "To export the scores unscaled" } },
+	{ unmatched_in_canvas, RULE_WORK, { "Export that gradebook again", "--roster FILE", KEEP } },
 	{ excused_in_canvas, RULE_RECIPIENT, { .is_expected = true } },
 	{ entered_in_canvas, RULE_RECIPIENT, { KEEP_THEIRS } },
 	{ entered_in_moodle, RULE_RECIPIENT, { KEEP_THEIRS } },
