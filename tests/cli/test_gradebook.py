@@ -154,7 +154,7 @@ class MismatchedFiles(TermTest):
         self.dlab("--roster", "withdrawn.csv", "--out", "new")
         self.assertIn("one from 10 to 0", self.dlab("--merge", "new", *ONE))
         self.dlab("--forget", "roster", "--roster", "1.csv", status=3)
-        self.assertNotIn("had a newer worksheet", self.dlab("--merge", "new", *ONE))
+        self.assertNotIn("had a newer worksheet", self.dlab("--merge", "new", *ONE, status=3))
 
     def test_an_old_worksheet_withdraws_no_extension(self):
         self.put_extension()

@@ -89,7 +89,7 @@ class Undo(TermTest):
         for words in ["v1"], ["v2"], ["v3"], ["--adjust", "pick.csv"]:
             self.dlab(*words, *ONE)
         self.assertIn("No score changed", self.dlab("--undo", "1"))
-        self.assertRegex(self.dlab("--undo", "2"), "(?s)that was chosen .* is no longer.*from 8 to 7")
+        self.assertRegex(self.dlab("--undo", "2", status=3), "(?s)from 8 to 7.*that you chose is no longer")
 
 
 class Merging(TermTest):
@@ -199,8 +199,8 @@ class Assistants(TermTest):
     def test_times_for_all_late_work_end_the_warning_about_canvas(self):
         self.put({**course(), "first": {"a_11_21_echo.py": ECHO, "b_LATE_12_22_echo.py": ECHO},
                   "second": canvas(600, WRONG["echo.py"]), "days.csv": "student,days\n12,2\n"})
-        self.assertIn("has no times", self.dlab("first", *ONE))
-        self.assertIn("has no times", self.dlab(*ONE))
+        self.assertIn("has no times", self.dlab("first", *ONE, status=3))
+        self.assertIn("has no times", self.dlab(*ONE, status=3))
         self.assertNotIn("has no times", self.dlab("first", *ONE, "--times", "days.csv") + self.dlab(*ONE))
         self.assertIn("has no times", self.dlab("second", *TWO))
         self.assertNotIn("has no times", self.dlab(*TWO))

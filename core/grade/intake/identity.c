@@ -5,7 +5,6 @@
 #include <strings.h>
 
 #include "compare.h"
-#include "group_name.h"
 #include "key_index.h"
 #include "moodle_worksheet.h"
 #include "person_name.h"

@@ -5,7 +5,6 @@
 #include <stdlib.h>
 #include <strings.h>
 
-#include "group_name.h"
 #include "identity.h"
 #include "person_name.h"
 #include "timestamp.h"

@@ -1,4 +1,4 @@
-/* person_name.h - compares people's names as platforms, file systems and spreadsheets spell them. */
+/* person_name.h - compares the names of people and groups as platforms, file systems and spreadsheets spell them. */
 #ifndef DLAB_PERSON_NAME_H
 #define DLAB_PERSON_NAME_H
 
@@ -14,5 +14,13 @@ uint64_t name_hash(const char *name);
 /* For finding a name in a text: appends its first character in lower case and without an accent, with one form for
  * all apostrophes, spaces and dashes. A byte that is not UTF-8 is read as Windows-1252. Returns the bytes read. */
 size_t name_fold_character(struct buf *folded, struct slice text);
+
+/* In a group's name, word order counts. */
+enum group_match { GROUP_DIFFERS, GROUP_SIMILAR, GROUP_EQUAL };
+
+/* Without the characters that Moodle removes from a file's name; owned. */
+char *group_name_in_moodle(const char *name);
+/* Similar names differ in case or accents. Unless Moodle wrote the name, they may also differ in punctuation. */
+enum group_match group_name_match(const char *group, const char *name, bool from_moodle);
 
 #endif

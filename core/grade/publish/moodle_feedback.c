@@ -6,9 +6,9 @@
 #include "archive_writer.h"
 #include "file_list.h"
 #include "files.h"
-#include "group_name.h"
 #include "identity.h"
 #include "moodle_worksheet.h"
+#include "person_name.h"
 #include "platform.h"
 #include "student_pages.h"
 
