@@ -41,3 +41,11 @@ struct advice byzantine_advice(struct play *p, uint64_t seq)
 			play_node_name(p, sent->dst), is_trigger ? "did this on receiving" : "had earlier received", type,
 			play_node_name(p, sent->src), type) };
 }
+
+const char *byzantine_hint(struct play *p, const struct finding *f)
+{
+	struct advice forgery = byzantine_advice(p, f->evidence[0]);
+	if (!forgery.text)
+		return f->hint;
+	return f->hint && *f->hint ? play_text(p, "%s If so, %s", forgery.text, f->hint) : forgery.text;
+}

@@ -110,7 +110,7 @@ static uint64_t starting_point(struct play *p, const struct finding *f)
 	return seq;
 }
 
-static const char *hint_without_cause(struct play *p, const struct finding *f)
+const char *hint_without_cause(struct play *p, const struct finding *f)
 {
 	unsigned long long seq = starting_point(p, f);
 	if (!seq)

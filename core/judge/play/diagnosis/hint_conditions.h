@@ -41,5 +41,7 @@ const char *citation_add(struct play *, uint64_t seq, const char *text);
 void citations_add_to(const struct play *, const char *text, struct finding *);
 /* The check's own candidate, in the run's arena. The events that the hint marks join the finding's evidence. */
 struct advice hint_resolve(struct play *, struct finding *);
+/* Deprecated for labs: play_fail supplies this hint for a finding that has none. Static, or in the run's arena. */
+const char *hint_without_cause(struct play *, const struct finding *);
 
 #endif
