@@ -65,7 +65,9 @@ static int run_isolated(const void *ctx, const char *root, char *const *argv, st
 	const struct builder *b = ctx;
 	enum grade_box box = b->grading->box;
 	const char *const limit[] = { "timeout", "-s", "KILL", BUILD_LIMIT_S };
-	const char *const home[] = { "env", arena_printf(b->arena, "HOME=%s", root) }; /* for the compiler's cache */
+	/* Another user cannot write to our caches. */
+	const char *const home[] = { "env", "-u", "GOCACHE", "-u", "XDG_CACHE_HOME", "-u", "CARGO_TARGET_DIR",
+		arena_printf(b->arena, "HOME=%s", root) };
 	struct buf words = BUF_EMPTY;
 	if (box == BOX_USER)
 		buf_add(&words, home, sizeof home);
