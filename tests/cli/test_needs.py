@@ -108,6 +108,17 @@ class Scores(Needs):
             self.grade("class")
             self.assertLess(self.scores()["ada"], 100)
 
+    def test_a_doubtful_attempt_may_be_the_best(self):
+        self.put({"course/course.txt": "course: 1\nassignment: echo\nlab: echo\nparts: one\nattempt: best\n",
+                  "first/ada": correct(), "second/ada": run_by("true")})
+        self.grade("first", "--course", "course")
+        self.query("grades", "DROP TRIGGER edited")
+        self.store_failure("0.7.0", verdict="unknown", seen="the machine is busy")
+        self.grade("second", status=3)
+        self.assertNotIn("ada", self.output("canvas.csv"))
+        self.grade("first")
+        self.assertEqual(self.scores(), {"ada": 100})
+
     def test_packaging_names_what_needs_ptrace(self):
         package = "grade --package actions https://example.org/dlab.deb --labs"
         self.assertRegex(self.says(f"{package} lsm,two-phase-commit"),

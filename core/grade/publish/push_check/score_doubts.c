@@ -197,6 +197,16 @@ static bool lost_choice(const struct score_case *c, struct doubt *d)
 	return semester_lost_choice(c->in);
 }
 
+static bool unreliable_rival(const struct score_case *c, struct doubt *d)
+{
+	const struct assignment *a = lab_of(c)->assignment;
+	d->problem = "the best attempt counts, but the machine may have cost another attempt points";
+	for (size_t i = 0; a && a->best_attempt && i < c->in->attempts_n; i++)
+		if (c->in->attempt[i]->unreliable)
+			return !adjustment_of(c->in, "attempt");
+	return false;
+}
+
 static bool merge_conflict(const struct score_case *c, struct doubt *d)
 {
 	d->problem = "the merged folders disagree about some scores";
@@ -325,6 +335,7 @@ const struct score_rule score_rules[] = {
 	{ other_submitter, RULE_WORK, { DOWNLOAD_AGAIN, KEEP } },
 	{ newer_work, RULE_SCORE, { DOWNLOAD_AGAIN, KEEP } },
 	{ lost_choice, RULE_WORK, { "Choose again, or withdraw the choice", "--adjust FILE", KEEP } },
+	{ unreliable_rival, RULE_WORK, { "Grade that attempt again", "DOWNLOAD", KEEP } },
 	{ unknown_time, RULE_LATENESS, { "Pass Moodle's worksheet with --roster, or give the times", "--times FILE",
 	  .confirm = "To deduct nothing" } },
 	{ late_in_canvas, RULE_LATENESS, { "Add late.days to the rubric or, with a course, ask Canvas",
