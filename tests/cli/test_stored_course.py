@@ -106,7 +106,8 @@ class Learners(LearnerTest):
         before = self.sql("grades/grades.db", rows)
         self.assertEqual(self.sql("grades/grades.db", "PRAGMA user_version"), [(2,)])
         self.dlab("grade --merge grades -o merged")
-        self.assertEqual([row[:len(before[0])] for row in self.sql("merged/grades.db", rows)], before)
+        after = [row[1:len(before[0])] for row in self.sql("merged/grades.db", rows)]  # n only orders the rows
+        self.assertEqual(after, [row[1:] for row in before])
         self.assertEqual((self.top / "merged/grades.csv").read_text(), (self.top / "grades/grades.csv").read_text())
 
 
