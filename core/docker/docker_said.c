@@ -22,6 +22,8 @@ void said_put(struct said_heap *h, struct said s)
 		h->cap = h->cap ? 2 * h->cap : FIRST_CAP;
 		h->said = xrealloc(h->said, h->cap * sizeof *h->said);
 	}
+	if (h->held_ns[s.node] && s.t_ns < h->held_ns[s.node])
+		s.t_ns = h->held_ns[s.node];
 	size_t i = h->n++;
 	h->said[i] = s;
 	for (; i > 0 && earlier(&h->said[i], &h->said[(i - 1) / 2]); i = (i - 1) / 2)
@@ -30,8 +32,18 @@ void said_put(struct said_heap *h, struct said s)
 
 void said_add(struct said_heap *h, int64_t t_ns, int node, struct slice line)
 {
-	struct said s = { .t_ns = t_ns, .order = h->order++, .node = node, .line = xmalloc(line.n + 1), .n = line.n };
+	struct said s = { .t_ns = t_ns, .reported_ns = t_ns, .order = h->order++, .node = node,
+		.line = xmalloc(line.n + 1), .n = line.n };
 	memcpy(s.line, line.s, line.n);
+	said_put(h, s);
+}
+
+void said_postpone(struct said_heap *h, struct said s, int64_t until_ns)
+{
+	size_t n = h->n;
+	h->held_ns[s.node] = until_ns;
+	for (h->n = 0; h->n < n;) /* rebuilds the heap in place */
+		said_put(h, h->said[h->n]);
 	said_put(h, s);
 }
 

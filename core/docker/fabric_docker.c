@@ -299,13 +299,18 @@ static void hear_out(struct fabric *f, int node, struct slice rest)
 		end_node(f, node, EXIT_OUTPUT_LIMIT);
 }
 
+static bool may_still_report(const struct fabric *f, int64_t sender)
+{
+	return sender >= 0 && sender < nodes_of(f) && f->router.node[sender].phase != NODE_DOWN;
+}
+
 /* False when its sender has not spoken of the message yet. */
 static bool hear_got(struct fabric *f, int node, struct slice rest)
 {
 	int64_t src = take_int(&rest), k = take_int(&rest);
 	struct wire *w = find_wire(f, src, k);
 	if (!w)
-		return false;
+		return !may_still_report(f, src);
 	if (w->msg) {
 		struct wire to = *w;
 		to.dst = (int8_t)node;
@@ -323,7 +328,7 @@ static bool hear_lost(struct fabric *f, struct slice rest)
 		return true;
 	struct wire *w = find_wire(f, src, k);
 	if (!w)
-		return false;
+		return !may_still_report(f, src);
 	if (w->msg)
 		push_wire(f, (int)src, w, EVENT_DROP, why >= 0 && why < DROP_COUNT ? (int)why : DROP_FULL);
 	w->settled = true;
@@ -446,12 +451,11 @@ static void hear_in_time(struct fabric *f)
 		return;
 	}
 	/* An arrival before its sending: the sender's words are still on their way. */
-	if (real_now(f) - s.t_ns > UNSENT_WAIT_MS * NS_PER_MS) {
+	if (f->now - s.reported_ns > UNSENT_WAIT_MS * NS_PER_MS) {
 		free(s.line);
 		return;
 	}
-	s.t_ns = f->now + NS_PER_MS;
-	said_put(&f->said, s);
+	said_postpone(&f->said, s, f->now + NS_PER_MS);
 }
 
 /* --- reading --- */

@@ -113,6 +113,24 @@ static void test_what_is_not_taken_waits(void **state)
 
 /* --- what was said --- */
 
+static void test_a_reply_waits_for_a_postponed_arrival(void **state)
+{
+	static const char *const expected[] = { "send", "arrival", "reply", "log" };
+	struct said_heap h = { 0 };
+	(void)state;
+	said_add(&h, 2, 1, SLICE("arrival"));
+	said_add(&h, 3, 1, SLICE("reply"));
+	said_postpone(&h, said_take(&h), 10);
+	said_add(&h, 4, 1, SLICE("log"));
+	said_add(&h, 5, 0, SLICE("send"));
+	for (size_t i = 0; i < ARRAY_LEN(expected); i++) {
+		struct said s = said_take(&h);
+		assert_true(slice_is((struct slice){ s.line, s.n }, expected[i]));
+		free(s.line);
+	}
+	said_done(&h);
+}
+
 static void test_what_was_said_comes_in_its_order(void **state)
 {
 	enum { COUNT = 1000, TIMES = 50 };
@@ -196,6 +214,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_lines_come_out_of_frames), cmocka_unit_test(test_what_is_not_taken_waits),
+		cmocka_unit_test(test_a_reply_waits_for_a_postponed_arrival),
 		cmocka_unit_test(test_what_was_said_comes_in_its_order), cmocka_unit_test(test_what_is_overdue_is_told_once),
 		cmocka_unit_test(test_a_drop_is_explained_by_the_fault_of_its_time),
 	};
