@@ -8,9 +8,9 @@ static const char *needs_text(unsigned needs)
 {
 	if (needs & EXACT_STEPS)
 		return "sim and lockstep";
-	if (needs & EXACT_TIME)
+	if (needs & (EXACT_TIME | NEEDS_WRITE_CRASH | NEEDS_DISK_MODEL))
 		return "sim";
-	return needs & EXACT_ORDER ? "sim or proc" : NULL;
+	return needs & (EXACT_ORDER | NEEDS_DATA_FOLDERS) ? "sim or proc" : NULL;
 }
 
 static void add_phases(json_t *list, const struct test *row, const char *variant)
