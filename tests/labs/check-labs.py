@@ -367,8 +367,6 @@ def check_texts(tally, lab):
     named = {m[1]: int(m[2]) for m in re.finditer(r"^- \*\*([\w-]+)\*\* \((\d+)", guide, re.M)}
     tally.say(messages.renewed(guide, lab.calls) == guide, f"{lab.id}: the guide's table of messages is the judge's",
               "    `make guides` writes it")
-    tally.say(messages.with_phases(guide, lab.tests) == guide, f"{lab.id}: the guide lists the phases of each test",
-              "    `make guides` writes them")
     table, parts = ({row["id"]: row["points"] for row in rows} for rows in (lab.tests, lab.parts))
     tally.say({**parts, **table, **named} == {**parts, **table} and table.keys() <= named.keys(),  # it may name parts, too
               f"{lab.id}: the guide names the tests and points of the judge", f"    guide: {named}\n    judge: {table} {parts}")

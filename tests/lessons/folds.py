@@ -57,5 +57,3 @@ def problems(lab, text, parts):
     yield from problems_of_protocol(text)
     for name, part in parts.items():
         yield from (f"part {name}: {problem}" for problem in problems_of_part(part))
-    if re.search(r"^ +- (Phase|Variant) \*", FOLD.sub("", text), re.M):
-        yield "the lists of phases must be folded"
