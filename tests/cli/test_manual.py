@@ -146,7 +146,6 @@ class Index(unittest.TestCase):
         self.assertEqual(re.findall(r"^(\w.*)\n  \w", printed("help"), re.M), [title for title, _ in listed])
         topics = [topic for _, group in listed for topic in group]
         self.assertCountEqual(topics, [page.stem for page in MANUAL.glob("*.md")])
-        self.assertLessEqual(len(topics), 30)
 
     def test_each_task_page_begins_with_a_command_and_its_output(self):
         """tests/labs/check-tutorial.py runs them."""

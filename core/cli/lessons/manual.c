@@ -8,13 +8,17 @@
 #include "guide.h"
 #include "workspace.h"
 
+#define TOPICS(...) ((const char *const[]){ __VA_ARGS__, NULL })
+
 const struct manual_group manual_groups[] = {
 	{ "Learn", "new",
-	  { "workspace", "install", "sdk", "java", "javascript", "rust", "protocol", "capstone", "glossary", "systems" } },
-	{ "Debug", "replay", { "debugging", "troubleshooting", "dashboard", "pictures", "faults", "limits" } },
+	  TOPICS("workspace", "install", "testing", "sdk", "go", "java", "javascript", "rust", "protocol", "capstone",
+		"glossary", "systems") },
+	{ "Debug", "replay", TOPICS("debugging", "troubleshooting", "dashboard", "pictures", "faults", "limits") },
 	{ "Teach", "course",
-	  { "course", "grading", "gradebook", "autograders", "sandbox", "classroom", "scenarios", "own-lab" } },
-	{ "Other tools", "maelstrom", { "maelstrom", "histories", "virtual-time", "docker", "performance", "upgrading" } },
+	  TOPICS("course", "grading", "gradebook", "autograders", "sandbox", "classroom", "scenarios", "own-lab") },
+	{ "Other tools", "maelstrom",
+	  TOPICS("maelstrom", "histories", "virtual-time", "docker", "performance", "upgrading") },
 	{ 0 },
 };
 

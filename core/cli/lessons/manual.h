@@ -8,7 +8,7 @@
 struct manual_group {
 	const char *title;
 	const char *first_command; /* the group begins with it in all_commands */
-	const char *topics[12];    /* ends with NULL. A page in no list is in the last group */
+	const char *const *topics; /* ends with NULL. A page in no list is in the last group */
 };
 
 /* The page that one kind of user reads first. */
