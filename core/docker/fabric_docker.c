@@ -1480,5 +1480,4 @@ const struct fabric_ops fabric_docker = {
 	.signal = docker_fabric_signal,
 	.dial = docker_fabric_dial,
 	.can = FAULT_BITS_COMMON | FAULT_BIT(FAULT_RESET),
-	.told_late_ns = UNSENT_WAIT_MS * NS_PER_MS,
 };

@@ -136,7 +136,6 @@ struct fabric_ops {
 	void (*set_traitors)(struct fabric *, const struct traitors *);
 	unsigned can;        /* FAULT_BITs */
 	bool deterministic;  /* same seed, same trace */
-	int64_t told_late_ns;/* an arrival may be told so much later than what followed from it; 0: never */
 };
 
 extern const struct fabric_ops fabric_sim, fabric_proc, fabric_docker;

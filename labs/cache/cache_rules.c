@@ -304,8 +304,7 @@ void need_fresh_gets(struct play *p, int64_t stale_ms)
 		const struct op *required = latest_put(p, get, stale_ms), *latest = latest_put(p, get, 0);
 		if (required && (!source || source < required->data))
 			fail_stale(p, &log, required, get, stale_ms);
-		if (play_supports(p, EXACT_ORDER, "the check that web servers keep no values"))
-			need_lookup(p, get);
+		need_lookup(p, get);
 		gets++;
 		stale += latest && (!source || source < latest->data);
 	}

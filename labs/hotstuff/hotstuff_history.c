@@ -269,10 +269,6 @@ static void generate(struct simulation *s, int block)
 
 void hotstuff_play_history(struct play *p)
 {
-	if (!play_supports(p, EXACT_ORDER, NULL)) {
-		day_play(p);
-		return;
-	}
 	struct simulation *s = arena_zero(play_arena(p), sizeof *s);
 	s->p = p;
 	s->g = bft_generated_begin(p);

@@ -284,8 +284,7 @@ static void check_trace(struct play *p, const struct generated *history)
 
 void hotstuff_need_rules(struct play *p)
 {
-	if (play_supports(p, EXACT_ORDER, "the evidence for each vote"))
-		check_trace(p, NULL);
+	check_trace(p, NULL);
 }
 
 void hotstuff_check_history(const struct generated *g) { check_trace(g->play, g); }

@@ -256,8 +256,7 @@ struct lookup_summary kad_check_lookup(struct play *p, const struct op *op)
 	lane_set result = read_result(p, op, t.target, &farthest);
 	if (is_undisturbed(p, op, &t))
 		need_no_closer_candidate(p, op, &t, result, farthest);
-	if (play_supports(p, EXACT_ORDER, "the check that each node in a result has replied"))
-		need_replies(p, op, &t, result);
+	need_replies(p, op, &t, result);
 	for (lane_set heard = result & t.replied & ~lane_bit(op->node); heard; heard &= heard - 1)
 		kad_note_heard(p, op->node, lane_first(heard), t.replied_at[lane_first(heard)]);
 	return (struct lookup_summary){ kad_closest(p, result, t.target), t.queries, t.hops };

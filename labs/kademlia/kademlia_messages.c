@@ -157,8 +157,7 @@ static void need_introduction(struct play *p, const struct event *e)
 {
 	const struct overlay *o = kad_overlay(p);
 	lane_set known = (o->members | o->crashed) & lane_bit(e->src) ? o->ever_joined : o->table[e->src].named;
-	if (e->src != e->dst && !(known & lane_bit(e->dst)) &&
-		play_supports(p, EXACT_ORDER, "the check of overlay routing"))
+	if (e->src != e->dst && !(known & lane_bit(e->dst)))
 		FAIL(p, .rule = "overlay routing: a node contacts only nodes that it has learned of",
 			.expected = play_text(p, "%s sends only to its `via` and to nodes that a message has named",
 				play_node_name(p, e->src)),

@@ -281,10 +281,9 @@ static struct copies *copies_of(const struct replication *r, int64_t value)
 	return known ? &r->message[value - KAFKA_FIRST_VALUE] : NULL;
 }
 
-/* Where an arrival can be recorded too late, a message counts from when it was sent. */
 static void note_arrival(struct play *p, struct replication *r, const struct event *e)
 {
-	bool arrives = e->kind == EVENT_CALL || e->kind == (play_order_is_exact(p) ? EVENT_RECV : EVENT_SEND);
+	bool arrives = e->kind == EVENT_CALL || e->kind == EVENT_RECV;
 	struct slice body = arrives && lane_is_node(play_lanes(p), e->dst) ? trace_body(play_trace(p), e) : SLICE_NONE;
 	struct slice key, field;
 	int64_t value;

@@ -411,7 +411,7 @@ static void need_later_waits(struct play *p, const struct hold *hold, size_t n)
 	size_t i = 1;
 	while (i < n && hold[i - 1].to && hold[i - 1].to <= hold[i].from)
 		i++;
-	if (i >= n || !play_order_is_exact(p) || asked(p, hold[i - 1].op) == asked(p, hold[i].op))
+	if (i >= n || asked(p, hold[i - 1].op) == asked(p, hold[i].op))
 		return;
 	const struct hold *a = &hold[i - 1], *b = &hold[i];
 	bool first_is_later = asked(p, a->op) > asked(p, b->op);

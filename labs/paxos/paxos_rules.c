@@ -1,7 +1,4 @@
-/* paxos_rules.c - each message is first recorded as evidence, and then checked against the evidence so far.
- *
- * More evidence can only excuse a node. So where arrivals may be traced late, the whole run is recorded before any
- * message is checked. What an acceptor has committed itself to is tracked while checking, in its own order. */
+/* paxos_rules.c - each message is first recorded as evidence, and then checked against the evidence so far. */
 #include "paxos_rules.h"
 
 #include <stdlib.h>
@@ -347,8 +344,7 @@ static void record_vote(struct paxos *x, struct play *p, const struct event *e, 
 static void record_promise(struct paxos *x, struct play *p, const struct message *m)
 {
 	struct paxos_promise *promise = arena_alloc(play_arena(p), sizeof *promise);
-	*promise = (struct paxos_promise){ .next = x->promises, .sent = m->e, .slot = m->slot, .ballot = m->ballot,
-		.received = !play_order_is_exact(p) };
+	*promise = (struct paxos_promise){ .next = x->promises, .sent = m->e, .slot = m->slot, .ballot = m->ballot };
 	read_votes(p, m, promise);
 	x->promises = promise;
 	for (size_t i = 0; i < promise->votes_n; i++)
@@ -563,8 +559,6 @@ static uint64_t restart_since(const struct paxos *x, const struct message *m, ui
  * granted it in time, and only sent its replies in another order. */
 static bool may_be_earlier(struct play *p, const struct message *reply, uint64_t since)
 {
-	if (is_node(p, reply->e->dst) && !play_supports(p, EXACT_ORDER, "the check that an acceptor keeps its promises"))
-		return true;
 	for (uint64_t seq = 1; seq < since; seq++) {
 		const struct event *e = trace_at(play_trace(p), seq);
 		if ((e->kind != EVENT_RECV && e->kind != EVENT_CALL) || e->dst != reply->e->src ||
@@ -749,7 +743,7 @@ static void check_message(struct paxos *x, struct play *p, const struct message 
 
 void paxos_watch(struct paxos *x, struct play *p, const struct event *e)
 {
-	if (e->kind == EVENT_START && play_order_is_exact(p))
+	if (e->kind == EVENT_START)
 		x->started[e->src] = e->seq;
 	if (e->kind == EVENT_RECV)
 		record_arrival(x, p, e);
@@ -759,10 +753,8 @@ void paxos_watch(struct paxos *x, struct play *p, const struct event *e)
 	if (is_node(p, e->src))
 		count_request(x, &m);
 	record_request(x, p, &m);
-	if (play_order_is_exact(p)) {
-		record_reply(x, p, &m);
-		check_message(x, p, &m);
-	}
+	record_reply(x, p, &m);
+	check_message(x, p, &m);
 }
 
 void paxos_retract_vote(struct paxos *x, int acceptor, int64_t ballot)
@@ -772,24 +764,8 @@ void paxos_retract_vote(struct paxos *x, int acceptor, int64_t ballot)
 		q->acked[acceptor] = 0;
 }
 
-static void each_message(struct paxos *x, struct play *p,
-	void (*visit)(struct paxos *, struct play *, const struct message *))
-{
-	for (uint64_t seq = 1; seq <= trace_count(play_trace(p)); seq++) {
-		const struct event *e = trace_at(play_trace(p), seq);
-		if (!is_message(e))
-			continue;
-		struct message m = read_message(p, e);
-		visit(x, p, &m);
-	}
-}
-
 void paxos_finish(struct paxos *x, struct play *p)
 {
-	if (!play_order_is_exact(p)) {
-		each_message(x, p, record_reply);
-		each_message(x, p, check_message);
-	}
 	size_t ballots = 0;
 	for (const struct paxos_ballot *b = x->ballots; b; b = b->next)
 		ballots++;

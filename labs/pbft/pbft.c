@@ -283,7 +283,7 @@ static const struct test variants[] = {
 			.play = pbft_play_old_request, .needs = EXACT_TIME, .when = pbft_has_old_request },
 		{ "transfer", "n4 returns, and is needed once n1 is paused", .play = pbft_play_catch_up },
 		{ "late-state", "the transferred state arrives again",
-			.play = pbft_play_late_state, .needs = EXACT_ORDER, .when = pbft_has_late_state }) },
+			.play = pbft_play_late_state, .when = pbft_has_late_state }) },
 	{ .id = "twins", .title = "two copies of one replica share its name and key",
 		DRAWN_STORM, .treason.twins = &format },
 	{ .id = "mutations", .title = "a Byzantine replica alters and replays messages",

@@ -163,7 +163,7 @@ void pbft_need_windows(struct play *p)
 {
 	struct checkpoints all = { 0 };
 	int64_t assigned = 0;
-	if (!play_supports(p, EXACT_ORDER, "the watermarks") || lane_set_count(play_traitors(p)) > faults_tolerated(p))
+	if (lane_set_count(play_traitors(p)) > faults_tolerated(p))
 		return;
 	for (uint64_t seq = 1; seq <= trace_count(play_trace(p)); seq++) {
 		const struct event *e = trace_at(play_trace(p), seq);

@@ -405,10 +405,6 @@ static void need_first_vote(struct generated *g)
 
 void pbft_play_history(struct play *p)
 {
-	if (!play_supports(p, EXACT_ORDER, NULL)) {
-		day_play(p);
-		return;
-	}
 	struct simulation s = { .p = p, .views = 1 };
 	play_note(p, "n1 to n3 order five requests without n4, which shows the grader their digests");
 	play_mute(p, lanes_all_nodes(play_lanes(p)) & ~lane_bit(N4));

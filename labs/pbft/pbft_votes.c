@@ -336,8 +336,7 @@ static void need_right_time(struct play *p, const struct talk *t, const struct e
 static void need_grounds(struct play *p, word_rule rule)
 {
 	struct talk t = { 0 };
-	if (!play_supports(p, EXACT_ORDER, "the evidence for each vote") ||
-		lane_set_count(play_traitors(p)) > bft_quorum(p) / 2)
+	if (lane_set_count(play_traitors(p)) > bft_quorum(p) / 2)
 		return;
 	for (uint64_t s = 1; s <= trace_count(play_trace(p)); s++) {
 		const struct event *e = trace_at(play_trace(p), s);

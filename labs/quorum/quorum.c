@@ -459,7 +459,7 @@ static void need_w_nodes(struct play *p, struct op *put, void *arg)
 {
 	(void)arg;
 	need_keys(p, put);
-	if (put->status != OP_OK || !play_supports(p, EXACT_ORDER, "the count of nodes that a put has reached"))
+	if (put->status != OP_OK)
 		return;
 	lane_set reached = lane_bit(put->node);
 	for (uint64_t seq = put->call_seq; seq < put->return_seq; seq++) {

@@ -248,7 +248,7 @@ void raft_need_configurations(struct play *p)
 	const struct trace *t = play_trace(p);
 	const lane_set initial = raft_world(p)->raft.proof.config.set[0];
 	struct configurations all = { 0 };
-	if (raft_world(p)->raft.proof.config.n == 1 || !play_supports(p, EXACT_ORDER, "the checks of configurations"))
+	if (raft_world(p)->raft.proof.config.n == 1)
 		return;
 	if (raft_world(p)->raft.log.has_foretold) /* a crash has swallowed apply reports, perhaps that of a change */
 		return;

@@ -131,12 +131,6 @@ static void read_event(struct play *p, const struct event *e)
 		note_first(&leg->confirmed, e->seq);
 }
 
-/* Where the trace may show an effect before its cause, the cause only has to exist. */
-static bool precedes(struct play *p, uint64_t cause, uint64_t effect)
-{
-	return is_before(cause, play_order_is_exact(p) ? effect : UINT64_MAX);
-}
-
 static const char *node_of(struct play *p, int service)
 {
 	return play_node_name(p, service + 1);
@@ -159,10 +153,10 @@ static void check_saga(struct play *p, const struct trip *t, int i)
 			.lesson_rule = RULE_BACKWARD_ORDER, .subject = SUBJECT("trip", "{0}", 0),
 			.claims = { CLAIM('a', "granted it"), CLAIM_WRONG('b', "sent refund to {y}") } };
 	const struct leg *leg = &t->legs[i], *previous = &t->legs[i - 1];
-	if (leg->asked && !precedes(p, previous->granted, leg->asked))
+	if (leg->asked && !is_before(previous->granted, leg->asked))
 		FAIL_AS(p, &forward, .at = { leg->asked, is_before(previous->refused, leg->asked) ? previous->refused : 0 },
 			.n = { t->id }, .text = { node_of(p, i), node_of(p, i - 1) });
-	if (is_before(leg->granted, previous->undo) && !precedes(p, leg->undone, previous->undo))
+	if (is_before(leg->granted, previous->undo) && !is_before(leg->undone, previous->undo))
 		FAIL_AS(p, &backward, .at = { leg->granted, previous->undo }, .n = { t->id },
 			.text = { node_of(p, i), node_of(p, i - 1) });
 }
@@ -181,7 +175,7 @@ static void check_confirm(struct play *p, const struct trip *t, uint64_t confirm
 			"Can the timeout or a late reply still change the decision?",
 			.lesson_rule = RULE_ONE_DECISION, .subject = SUBJECT("trip", "{0}", 0) };
 	for (int i = 0; i < LEGS; i++) {
-		if (!precedes(p, t->legs[i].granted, confirm))
+		if (!is_before(t->legs[i].granted, confirm))
 			FAIL_AS(p, &early, .at = { confirm }, .n = { t->id }, .text = { node_of(p, i) });
 		if (t->legs[i].undo)
 			FAIL_AS(p, &both, .at = { confirm, t->legs[i].undo }, .n = { t->id },
@@ -220,8 +214,6 @@ static void check_service(struct play *p, const struct trip *t, int i)
 			.lesson_rule = RULE_SALE, .subject = SUBJECT("trip", "{0}", 0),
 			.claims = { CLAIM_WRONG('a', "refused {1} units") } };
 	const struct leg *leg = &t->legs[i];
-	if (!play_supports(p, EXACT_ORDER, "the checks of the order of a trip's messages"))
-		return;
 	if (leg->granted && is_before(leg->undone, leg->arrived))
 		FAIL_AS(p, &late, .at = { leg->undone, leg->granted }, .n = { t->id },
 			.text = { names[t->method].forward, names[t->method].undo },
@@ -255,7 +247,7 @@ static void check_reason(struct play *p, const struct trip *t)
 	for (int i = 0; i < LEGS; i++)
 		gave_up = is_before(t->legs[i].undo, gave_up) ? t->legs[i].undo : gave_up;
 	for (int i = 0; i < LEGS; i++)
-		if (precedes(p, t->legs[i].refused, gave_up))
+		if (is_before(t->legs[i].refused, gave_up))
 			return;
 	int64_t waited_ms = (trace_at(play_trace(p), gave_up)->t_ns - t->requested->call_ns) / NS_PER_MS;
 	if (waited_ms < GIVE_UP_MS * 3 / 4 && last_event(p, EVENT_KILL, ORCHESTRATOR, LANE_NONE, gave_up) < began)
@@ -295,11 +287,11 @@ static void check_outcome(struct play *p, const struct trip *t)
 	uint64_t said = t->finished->return_seq;
 	for (int i = 0; i < LEGS; i++) {
 		const struct leg *leg = &t->legs[i];
-		if (t->outcome == TRIP_BOOKED && !precedes(p, t->method == SAGA ? leg->granted : leg->confirmed, said))
+		if (t->outcome == TRIP_BOOKED && !is_before(t->method == SAGA ? leg->granted : leg->confirmed, said))
 			FAIL_AS(p, &booked, .at = { said }, .n = { t->id },
 				.text = { node_of(p, i), t->method == SAGA ? "a buy_ok that grants it" : "confirm_ok" },
 				.lesson_rule = t->method == TCC ? RULE_ONE_DECISION : RULE_STATUS);
-		if (t->outcome == TRIP_FAILED && leg->granted && !precedes(p, leg->undone, said))
+		if (t->outcome == TRIP_FAILED && leg->granted && !is_before(leg->undone, said))
 			FAIL_AS(p, &failed, .at = { said, leg->granted }, .n = { t->id }, .text = { names[t->method].undo },
 				.lesson_rule = rule_of_kept_units(p, t, i));
 	}

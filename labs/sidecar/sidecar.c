@@ -33,8 +33,6 @@ static void need_forwarded(struct play *p, const struct op *op)
 {
 	const struct proxied_call *call = proxied(op);
 	need_reply(p, op);
-	if (!call->attempts && !play_order_is_exact(p))
-		play_for(p, 5 * MARGIN_MS); /* the attempt may be traced after the reply */
 	if (!call->attempts)
 		fail_reply(p, op, (struct finding){ .kind = FINDING_LIVENESS,
 			.rule = "availability: while there are hosts, every call is forwarded",
@@ -315,8 +313,7 @@ static void avoid_slow_host(struct play *p, int slow_host)
 			need_forwarded(p, c.op);
 			continue;
 		}
-		if (busy && busy->status == OP_PENDING &&
-			play_supports(p, EXACT_ORDER, "the check that a busy host is avoided")) {
+		if (busy && busy->status == OP_PENDING) {
 			check(p);
 			FAIL_OPS(p, OPS(busy, c.op),
 				.rule = "least connections: a call goes to a host with the fewest attempts in flight",

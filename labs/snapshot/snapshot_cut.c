@@ -254,7 +254,7 @@ void snapshot_fail_incomplete(struct play *p, const struct snapshot *s, const st
 
 void need_not_premature(struct play *p, const struct snapshot *s, const struct op *collect)
 {
-	if (collect->status != OP_OK || !play_supports(p, EXACT_ORDER, "the check that collect waits for all markers"))
+	if (collect->status != OP_OK)
 		return;
 	bool timed_out = waited_long(p, s, collect->node, collect->return_seq);
 	for (int from = 0; from < play_nodes(p); from++) {
@@ -311,7 +311,7 @@ static void need_whole_list(const struct local_state *c, int from, const json_t 
 	int64_t crossed = 0, listed = (int64_t)json_array_size(list);
 	for (const struct deposit *d = c->epoch->deposits; (d = next_incoming(c, d, from)); d = d->older)
 		crossed += d->arrived > c->recorded_by;
-	if (listed >= LONG && listed < crossed && play_order_is_exact(c->p))
+	if (listed >= LONG && listed < crossed)
 		FAIL_AS(c->p, &truncated, .at = { c->recorded_by, c->collect->return_seq }, .nodes = lane_bit(from),
 			.n = { c->snapshot->id, crossed, listed }, .text = { play_node_name(c->p, from) });
 }
@@ -323,7 +323,7 @@ static void need_no_gap(const struct local_state *c, int from, const json_t *lis
 	size_t count = 0, matched = 0;
 	for (const struct deposit *d = c->epoch->deposits; (d = next_incoming(c, d, from)); d = d->older)
 		count += d->arrived > c->recorded_by;
-	if (json_array_size(list) >= count || !play_order_is_exact(p))
+	if (json_array_size(list) >= count)
 		return;
 	const struct deposit **crossed = arena_alloc(play_arena(p), count * sizeof(void *)), *gap = NULL;
 	size_t place = count, before_gap = 0;

@@ -100,8 +100,7 @@ static struct prewrite *find_prewrite(const struct transaction *t, const struct 
 
 static bool knows(struct play *p, uint64_t arrival, const struct event *e)
 {
-	return !play_supports(p, EXACT_ORDER, "the checks of the order of a transaction's requests") ||
-		(arrival && was_known(p, arrival, e->seq, PAST_POSSIBLE));
+	return arrival && was_known(p, arrival, e->seq, PAST_POSSIBLE);
 }
 
 static void on_prewrite(struct play *p, struct transaction *t, const struct event *e)
@@ -224,7 +223,7 @@ static struct transaction *read_event(struct play *p, struct reads *reads, struc
 	if (!sent || sent->kind != EVENT_SEND || !lane_is_node(play_lanes(p), e->src) ||
 		!lane_is_node(play_lanes(p), e->dst))
 		return all;
-	if (e != sent && play_order_is_exact(p))
+	if (e != sent)
 		track_reads(p, reads, all, sent);
 	struct slice type = trace_type_name(play_trace(p), sent->type);
 	bool is_prewrite = slice_is(type, "prewrite"), is_commit = slice_is(type, "commit");

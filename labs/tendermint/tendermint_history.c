@@ -299,10 +299,6 @@ static bool play_height(struct simulation *s)
 
 void tendermint_play_history(struct play *p)
 {
-	if (!play_supports(p, EXACT_ORDER, NULL)) {
-		day_play(p);
-		return;
-	}
 	struct simulation s = { .p = p, .g = bft_generated_begin(p), .height = 1, .order = { 1, 2, 3, 4, 5 } };
 	s.timely = generated_between(s.g, 35, 80);
 	s.attack = generated_between(s.g, 5, 40);

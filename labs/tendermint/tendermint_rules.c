@@ -339,8 +339,6 @@ static void check_vote(struct play *p, const struct tallies *ts, const struct ev
 	const struct tally *other = vote_of(ts, e->src, vote->kind, vote);
 	if (other)
 		fail_vote(p, ts, vote->kind == PROPOSAL ? &two_proposals : &two_votes, e, vote, other->sent[e->src], NULL);
-	if (!play_supports(p, EXACT_ORDER, "the evidence for each vote"))
-		return;
 	play_supports(p, EXACT_STEPS, "the checks of early nil prevotes, and of the order of rounds and requests");
 	if (vote->kind == PROPOSAL)
 		check_proposal(p, ts, e, vote);
@@ -386,7 +384,7 @@ static void take_event(struct play *p, struct tallies *ts, const struct event *e
 	const char *answered = bft_answered_value(p, e);
 	if (e->kind == EVENT_CALL || e->kind == EVENT_RECV)
 		take_request(p, ts, e);
-	if (answered && bft_is_correct(p, e->src) && play_order_is_exact(p))
+	if (answered && bft_is_correct(p, e->src))
 		check_reply(p, ts, e, answered);
 	if (answered && ts->history)
 		ts->replies[bft_answered_request(p, e)] = e;

@@ -129,7 +129,7 @@ static bool lacks_signature(struct play *p, const struct event *gossip, const ch
 static void return_gossip(struct play *p)
 {
 	const struct event *e = message_since(p, 0, EVENT_SEND, "gossip", lane_bit(N4), lane_bit(N2));
-	if (e && play_can_inject(p))
+	if (e)
 		play_inject(p, &(struct injection){ N2, N4, play_text(p, "%.*s", SLICE_ARG(e->text)),
 			"a scripted message", true });
 }

@@ -130,22 +130,14 @@ static void on_prepare(struct three_phase *x, struct play *p, const struct event
 			.crashed = x->down };
 		x->txns = t;
 	}
-	if ((t->crashed & lane_bit(e->src)) && play_order_is_exact(p))
+	if (t->crashed & lane_bit(e->src))
 		FAIL_AS(p, &reused_id, .at = { t->prepare->seq, e->seq }, .text = { name_of(p, t) });
 	t->participants |= lane_bit(e->dst);
-}
-
-/* Where arrivals may be traced late, a message counts as received when it is sent. */
-static lane_set informed_by(struct play *p, const struct event *sent)
-{
-	return lane_bit(sent->src) | (play_order_is_exact(p) ? 0 : lane_bit(sent->dst));
 }
 
 /* Votes have no fixed format, so any chain of messages from the participant counts as one. */
 static void check_votes(struct play *p, const struct three_phase_txn *t, const struct event *e)
 {
-	if (!play_supports(p, EXACT_ORDER, "the checks of votes and of reused IDs"))
-		return;
 	for (int node = 0; node < play_nodes(p); node++)
 		if ((t->participants & lane_bit(node)) && node != e->src &&
 			(!t->prepared[node] || !was_known(p, t->prepared[node], e->seq, PAST_POSSIBLE)))
@@ -163,7 +155,7 @@ static void on_precommit(struct three_phase *x, struct play *p, const struct eve
 		check_votes(p, t, e);
 		t->precommit = e;
 	}
-	t->precommitted |= informed_by(p, e);
+	t->precommitted |= lane_bit(e->src);
 	x->last_precommit = e->seq;
 }
 
@@ -215,7 +207,7 @@ static void on_decide(struct three_phase *x, struct play *p, const struct event 
 		check_nonblocking(x, p, t, e);
 	}
 	check_agreement(x, p, t, e);
-	t->decided |= informed_by(p, e);
+	t->decided |= lane_bit(e->src);
 }
 
 static void on_arrival(struct three_phase *x, struct play *p, const struct event *sent, uint64_t arrival)

@@ -67,8 +67,7 @@ static void learn_names(struct play *p, struct group *g, const struct event *sen
 
 static void check_send(struct play *p, struct group *g, const struct event *e)
 {
-	if (e->dst != e->src && !(g->known[e->src] & lane_bit(e->dst)) &&
-		play_supports(p, EXACT_ORDER, "the check of learned names"))
+	if (e->dst != e->src && !(g->known[e->src] & lane_bit(e->dst)))
 		FAIL(p, .rule = "a node uses only names that it has learned", .nodes = lane_bit(e->src), .evidence = { e->seq },
 			.expected = play_text(p, "%s sends only to its contact, or to a node that a message has named",
 				play_node_name(p, e->src)),

@@ -451,8 +451,6 @@ int executions(const struct job *j)
 void need_retry_policy(struct play *p)
 {
 	const struct tracing *t = play_data(p);
-	if (!play_supports(p, EXACT_ORDER, "the number of attempts"))
-		return;
 	for (const struct job *j = t->jobs; j < t->jobs + t->job_count; j++) {
 		int count = 0;
 		for (const struct attempt *a = j->attempts; a; a = a->next) {

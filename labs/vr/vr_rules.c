@@ -1,8 +1,4 @@
-/* vr_rules.c - each message is first recorded as evidence, and then checked against the evidence so far.
- *
- * More evidence can only excuse a replica. So where arrivals may be traced late, every message counts as received, and
- * the whole run is recorded before any is checked. What a replica has committed itself to is tracked while checking,
- * in its own order. */
+/* vr_rules.c - each message is first recorded as evidence, and then checked against the evidence so far. */
 #include "vr_rules.h"
 
 #include "canon.h"
@@ -485,18 +481,14 @@ static const struct vr_message *recovery_with(const struct vr_replica *r, struct
 	return m;
 }
 
-/* Where START events are not ordered with a node's messages, a new nonce marks the restart. */
 static void check_recovery(struct vr *x, struct play *p, const struct vr_message *m)
 {
 	struct vr_replica *r = &x->replicas[m->e->src];
 	const struct vr_message *first = recovery_with(r, m->nonce);
 	if (first && first->e->seq < r->restart)
 		FAIL_AS(p, &reused_nonce, .at = { first->e->seq, m->e->seq }, .text = { play_quote(p, m->nonce) });
-	if (first)
-		return;
-	push(p, &r->recoveries, m);
-	if (!play_order_is_exact(p) && !r->is_recovering)
-		note_restart(r, m->e->seq);
+	if (!first)
+		push(p, &r->recoveries, m);
 }
 
 static bool is_fresh(const struct vr_replica *r, const struct vr_message *response)
@@ -593,7 +585,7 @@ static void check_message(struct vr *x, struct play *p, const struct vr_message 
 static void check_event(struct vr *x, struct play *p, const struct event *e)
 {
 	const struct lanes *lanes = play_lanes(p);
-	if (e->kind == EVENT_START && play_order_is_exact(p)) {
+	if (e->kind == EVENT_START) {
 		note_restart(&x->replicas[e->src], e->seq);
 		forget_arrivals(x, e->src);
 	}
@@ -622,16 +614,13 @@ void vr_watch(struct vr *x, struct play *p, const struct event *e)
 	struct vr_message *m = is_sent ? vr_message_read(p, e) : NULL;
 	if (m)
 		record_sent(x, p, m);
-	if (e->kind == (play_order_is_exact(p) ? EVENT_RECV : EVENT_SEND) && sent_as(x, e))
+	if (e->kind == EVENT_RECV && sent_as(x, e))
 		record_arrival(x, p, sent_as(x, e));
-	if (play_order_is_exact(p))
-		check_event(x, p, e);
+	check_event(x, p, e);
 }
 
 void vr_finish(struct vr *x, struct play *p)
 {
-	for (uint64_t seq = 1; x->replicas && !play_order_is_exact(p) && seq <= trace_count(play_trace(p)); seq++)
-		check_event(x, p, trace_at(play_trace(p), seq));
 	play_measure(p, "last view", (double)x->view, "", NULL);
 }
 

@@ -1,7 +1,4 @@
-/* zab_rules.c - each message is first recorded as evidence, and then checked against the evidence so far.
- *
- * More evidence can only excuse a node. So where arrivals may be traced late, the whole run is recorded before any
- * message is checked. What a node has committed itself to is tracked while checking, in the node's own order. */
+/* zab_rules.c - each message is first recorded as evidence, and then checked against the evidence so far. */
 #include "zab_rules.h"
 
 #include "calls.h"
@@ -737,8 +734,7 @@ static void check_delivery_order(struct zab *z, struct play *p, const struct mes
 {
 	struct zab_node *node = &z->node[m->e->src];
 	int64_t before = predecessor(p, m->zxid);
-	bool may_resume = play_order_is_exact(p) ? node->delivered_at && node->started_at > node->delivered_at :
-		before < node->delivered;
+	bool may_resume = node->delivered_at && node->started_at > node->delivered_at;
 	if (before && before != node->delivered && !may_resume)
 		FAIL_AS(p, &out_of_order, .at = { m->e->seq, node->delivered_at },
 			.text = { zab_say_zxid(p, m->zxid), zab_say_zxid(p, before), zab_say_zxid(p, node->delivered) },
@@ -848,27 +844,23 @@ static bool has_peers(const struct zab *z)
 void zab_watch(struct play *p, const struct event *e)
 {
 	struct zab *z = zab_of(p);
-	bool exact = play_order_is_exact(p), arrival = e->kind == EVENT_RECV && exact;
+	bool arrival = e->kind == EVENT_RECV;
 	if (e->kind == EVENT_START && is_node(p, e->src)) {
 		z->reported[e->src] = 0;
 		z->leader_restarted |= e->src == z->leader;
-		z->node[e->src].started_at = exact ? e->seq : 0;
+		z->node[e->src].started_at = e->seq;
 	}
 	struct message m = read_message(p, arrival ? trace_message(play_trace(p), e->msg) : e);
 	if (m.kind != OTHER && !arrival)
 		record_sent(z, p, &m);
-	if (m.kind != OTHER && (arrival || !exact))
+	if (m.kind != OTHER && arrival)
 		record_arrival(z, p, &m);
-	if (exact && !arrival && has_peers(z))
+	if (!arrival && has_peers(z))
 		check_message(z, p, &m);
 }
 
 void zab_finish(struct play *p)
 {
 	struct zab *z = zab_of(p);
-	for (uint64_t seq = 1; !play_order_is_exact(p) && has_peers(z) && seq <= trace_count(play_trace(p)); seq++) {
-		struct message m = read_message(p, trace_at(play_trace(p), seq));
-		check_message(z, p, &m);
-	}
 	play_measure(p, "last established epoch", (double)z->established, "", NULL);
 }

@@ -98,7 +98,7 @@ class Lab:
             graded = json.loads(out.read() or "null") or {"tests": []}
         job.unreached = [f"{test['id']}: {one['what']}" for test in graded["tests"] for one in test["situations"]
                          if not one["reached"]]
-        job.runs = [run for test in graded["tests"] for run in test["runs"]]
+        job.runs = [{**run, "test": test["id"]} for test in graded["tests"] for run in test["runs"]]
         for path in (run.get("file") or "" for run in job.runs if graded["fabric"] != "sim"):
             found = untruths(path) if os.path.isfile(path) else []
             assert not found, found[:10]

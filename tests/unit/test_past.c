@@ -121,26 +121,6 @@ static void the_dead_read_no_more(void **state)
 	teller_free(w);
 }
 
-/* Between containers, an arrival waits for the word of its sender; the receiver's next words do not. */
-static void an_arrival_may_be_told_late(void **state)
-{
-	(void)state;
-	struct teller *w = begin(false);
-	struct play *p = &w->play;
-	w->ops.told_late_ns = 10;
-	uint64_t given = happen(w, EVENT_CALL, lane_client(&p->lanes, 1), 0, 1, -1, "{\"type\":\"write\"}");
-	uint64_t shown = happen(w, EVENT_STATE, 1, 1, 0, 0, "");
-	assert_true(was_known(p, given, shown, PAST_POSSIBLE)); /* as far as can be said by now */
-	message(w, 0, 1, 2);
-	w->t_ns = 11;
-	uint64_t elsewhere = happen(w, EVENT_STATE, 2, 2, 0, 0, "");
-	assert_true(was_known(p, given, shown, PAST_POSSIBLE));
-	w->t_ns = 22;
-	happen(w, EVENT_STATE, 0, 0, 0, 0, "");
-	assert_false(was_known(p, given, elsewhere, PAST_POSSIBLE));
-	teller_free(w);
-}
-
 /* n1's request came twice, and n2 answered twice: n1's SDK drops the second answer. */
 static void a_second_answer_proves_nothing(void **state)
 {
@@ -202,7 +182,6 @@ int main(void)
 		cmocka_unit_test(services_bring_word),
 		cmocka_unit_test(unread_is_not_proven),
 		cmocka_unit_test(the_dead_read_no_more),
-		cmocka_unit_test(an_arrival_may_be_told_late),
 		cmocka_unit_test(a_second_answer_proves_nothing),
 		cmocka_unit_test(an_answer_that_nobody_waits_for_proves_nothing),
 		cmocka_unit_test(an_answer_is_to_the_first_copy),

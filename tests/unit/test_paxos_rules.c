@@ -62,11 +62,10 @@ static void tell(struct teller *w, struct paxos *x, const struct step *s)
 	paxos_watch(x, p, trace_at(p->trace, trace_append(p->trace, &e)));
 }
 
-static void check_story(const struct story *story, bool ordered)
+static void check_story(const struct story *story)
 {
 	struct teller *w = teller_new(3);
 	struct paxos *x = arena_zero(&w->play.arena, sizeof *x);
-	w->ops.told_late_ns = ordered ? 0 : NS_PER_MS;
 	if (setjmp(w->play.stop) == 0) {
 		for (const struct step *s = story->steps; s->type; s++)
 			tell(w, x, s);
@@ -81,10 +80,8 @@ static void check_story(const struct story *story, bool ordered)
 static void stories_break_their_rules(void **state)
 {
 	(void)state;
-	for (size_t i = 0; i < ARRAY_LEN(stories); i++) {
-		check_story(&stories[i], true);
-		check_story(&stories[i], false);
-	}
+	for (size_t i = 0; i < ARRAY_LEN(stories); i++)
+		check_story(&stories[i]);
 }
 
 int main(void)

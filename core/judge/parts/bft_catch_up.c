@@ -178,7 +178,7 @@ static void await_despite_copies(struct bft_script *s, const char *value, int64_
 		(play_elapsed_ms(p) < end_ms && play_until(p, read_events, &a, end_ms - play_elapsed_ms(p)))) {
 		if (a.has_occurred)
 			return;
-		const char *body = play_can_inject(p) ? swap_values(s, trace_at(play_trace(p), a.read)->text) : NULL;
+		const char *body = swap_values(s, trace_at(play_trace(p), a.read)->text);
 		if (body)
 			*copy = play_inject(p, &(struct injection){ N1, N3, body, "an altered copy of n4's message", true });
 	}

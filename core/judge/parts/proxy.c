@@ -199,8 +199,7 @@ void need_reply(struct play *p, const struct op *op)
 	need_keys(p, op);
 	if (op->status != OP_OK && op->code != ERROR_REFUSED && op->code != ERROR_OUTCOME_UNKNOWN)
 		need_answer(p, op);
-	if (call && op->status == OP_OK && !(call->served_by & call->tried) &&
-		play_supports(p, EXACT_ORDER, "the check that a backend has run each successful call"))
+	if (call && op->status == OP_OK && !(call->served_by & call->tried))
 		fail_reply(p, op, (struct finding){ .kind = FINDING_SAFETY,
 			.rule = "validity: a call succeeds only if a backend has run it",
 			.expected = "work with the call's id, and work_ok with that id, before call_ok",

@@ -486,8 +486,6 @@ void raft_proof_elected(const struct raft_proof *proof, struct play *p, const st
 void raft_proof_elected_with(const struct raft_proof *proof, struct play *p, const struct raft_leader *l,
 	lane_set may_not_report)
 {
-	if (!play_order_is_exact(p))
-		return;
 	lane_set voters = raft_proof_voters(proof, p, l);
 	for (int i = 0; i < play_nodes(p); i++)
 		if ((may_not_report & lane_bit(i)) && !vote_find(proof, l->term, i, LANE_NONE) &&
@@ -512,8 +510,6 @@ void raft_proof_elected_with(const struct raft_proof *proof, struct play *p, con
 void raft_proof_given(const struct raft_proof *proof, struct play *p, const struct raft_vote *given,
 	enum raft_reports reports)
 {
-	if (!play_order_is_exact(p))
-		return;
 	for (; given; given = given->untold) {
 		const struct raft_vote *other = given->seq ? NULL : vote_find(proof, given->term, given->voter, LANE_NONE);
 		const char *name = play_node_name(p, given->candidate);
@@ -712,8 +708,6 @@ static const char *old_match_hint(const struct raft_proof *proof, struct play *p
 void raft_proof_applied(const struct raft_proof *proof, struct play *p, const struct event *e, int64_t index,
 	int64_t term)
 {
-	if (!play_order_is_exact(p))
-		return;
 	bool alone = false; /* a leader without followers has its majority at once */
 	for (int i = 0; i < play_nodes(p); i++)
 		alone |= is_majority(&proof->config, lane_bit(i));

@@ -60,8 +60,6 @@ void raft_reports_applied(const struct raft *r, struct play *p, const struct eve
 
 void raft_reports_skipped(const struct raft *r, struct play *p)
 {
-	if (!play_supports(p, EXACT_ORDER, "the checks of the votes and acknowledgements behind Raft's reports"))
-		return;
 	const struct raft_proof *proof = &r->proof;
 	const char *for_counts = proof->foreign ? proof->unread_for_logs : proof->spoken ? NULL : proof->other_type;
 	const char *for_votes = proof->unread_for_elections;

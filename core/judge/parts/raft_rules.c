@@ -509,7 +509,7 @@ static void need_grounds(struct play *p, const struct raft *r, const struct raft
  * log before the node reports again. */
 static void need_recovered(struct play *p, const struct raft *r, const struct raft_node *n)
 {
-	if (!n->state_seq || n->role != RAFT_FOLLOWER || !play_order_is_exact(p))
+	if (!n->state_seq || n->role != RAFT_FOLLOWER)
 		return;
 	struct report s = report_read(p, trace_at(play_trace(p), n->state_seq)->text);
 	int64_t index = report_number(trace_at(play_trace(p), n->loaded_seq)->text, "index");

@@ -13,7 +13,7 @@ unsigned needs_missing_on(const struct fabric_ops *fabric)
 		missing |= EXACT_TIME | EXACT_STEPS | NEEDS_TRACING;
 	else if (vtime_check(&(struct err){ "" }) != 0)
 		missing |= NEEDS_TRACING;
-	if (fabric->told_late_ns)
+	if (!(fabric->can & FAULT_BIT(FAULT_HOLD)))
 		missing |= EXACT_ORDER;
 	if (fabric == &fabric_docker)
 		missing |= NEEDS_DATA_FOLDERS;

@@ -211,29 +211,9 @@ uint64_t known_until(struct play *p, int lane, uint64_t b, enum past kind)
 	return view[lane];
 }
 
-/* Where arrivals may be told late: is there a way at all, in whatever order the messages stand? */
-static bool was_reachable(const struct play *p, uint64_t a, uint64_t b)
-{
-	int64_t until_ns = trace_at(p->trace, b)->t_ns + p->ops->told_late_ns;
-	lane_set reached = lane_bit(origin(p, a)), before;
-	if (trace_at(p->trace, trace_count(p->trace))->t_ns <= until_ns)
-		return true; /* not all is told yet */
-	do {
-		before = reached;
-		for (uint64_t s = a; trace_at(p->trace, s)->t_ns <= until_ns; s++) {
-			const struct event *e = trace_at(p->trace, s);
-			if (e->kind == EVENT_SEND && !lane_is_client(&p->lanes, e->src) && !lane_is_client(&p->lanes, e->dst) &&
-				(reached & lane_bit(e->src)))
-				reached |= lane_bit(e->dst);
-		}
-	} while (reached != before);
-	return reached & lane_bit(event_lane(trace_at(p->trace, b)));
-}
-
 bool was_known(struct play *p, uint64_t a, uint64_t b, enum past kind)
 {
-	return known_until(p, origin(p, a), b, kind) >= a ||
-		(kind == PAST_POSSIBLE && p->ops->told_late_ns && was_reachable(p, a, b));
+	return known_until(p, origin(p, a), b, kind) >= a;
 }
 
 uint64_t heard_at(struct play *p, uint64_t a, uint64_t b, enum past kind)

@@ -8,9 +8,7 @@
  *   PAST_POSSIBLE  what has arrived may be known: to excuse a node, or to say that it could not have known.
  *   PAST_PROVEN    the node has written something that it could only write after it had read the message: to blame it.
  * In lockstep (sim) the two differ only in this: an answer proves nothing when it is the second one, or when the node
- * may have given the request up: SDKs drop it then. By the machine's clock no answer does: nodes have clocks, too.
- * Where containers tell what happened (docker), an arrival may stand in the trace after what followed from it: there,
- * any way of messages is possible whose parts were sent by then, in whatever order they stand. */
+ * may have given the request up: SDKs drop it then. By the machine's clock no answer does: nodes have clocks, too. */
 #ifndef DLAB_PAST_H
 #define DLAB_PAST_H
 

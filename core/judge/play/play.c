@@ -61,7 +61,7 @@ bool play_steps_are_exact(const struct play *p)
 	return play_time_is_exact(p) && *p->cluster.manner != MANNER_OWN_TIME;
 }
 
-bool play_order_is_exact(const struct play *p) { return p->ops->told_late_ns == 0; }
+bool play_order_is_exact(const struct play *p) { return p->ops->can & FAULT_BIT(FAULT_HOLD); }
 
 struct slice play_page(struct play *p, int64_t page)
 {

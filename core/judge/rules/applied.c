@@ -356,7 +356,7 @@ static bool is_initial_snapshot(const struct applied *a, const struct report *r)
 	return a->entries == 0 && r->digest == 0;
 }
 
-/* A snapshot may come before what it was made of: where reports may be told late, or if its node crashed after it
+/* A snapshot may come before what it was made of, if its node crashed after it
  * had saved the snapshot and before it had reported the entries. */
 static void foretell(struct applied *a, struct play *p, const struct event *e, const struct report *r)
 {
@@ -373,8 +373,7 @@ static void take_snapshot(struct applied *a, struct play *p, const struct event 
 {
 	const struct applied_entry *entry = r->index <= a->entries ? &a->entry[r->index] : NULL;
 	bool is_first_report = a->node[e->src].index == 0;
-	bool may_be_early = !play_order_is_exact(p) || (a->may_lack_reports && is_first_report) ||
-		is_initial_snapshot(a, r);
+	bool may_be_early = (a->may_lack_reports && is_first_report) || is_initial_snapshot(a, r);
 	if (!entry && may_be_early && r->index - a->entries <= UNTOLD_MOST)
 		foretell(a, p, e, r);
 	else if (!entry)

@@ -666,7 +666,6 @@ void need_causes(struct play *p, const struct causes *rule)
 	struct stamps s;
 	const uint64_t *request = requests(p, rule);
 	const struct trace *t = play_trace(p);
-	bool checks_history = rule->vector && play_supports(p, EXACT_ORDER, "the check that no entry is too high");
 	begin_stamps(p, &s, rule);
 	for (uint64_t seq = 1; seq <= trace_count(t); seq++) {
 		struct stamp b = { .seq = seq, .since = request[seq] ? request[seq] : seq };
@@ -679,7 +678,7 @@ void need_causes(struct play *p, const struct causes *rule)
 			continue;
 		if (!may_be_queued(p, e, request))
 			need_later(p, &s, &b);
-		if (checks_history)
+		if (rule->vector)
 			need_heard(p, &s, &b);
 		add_stamp(p, &s, e->src, b);
 	}

@@ -5,8 +5,6 @@
 lane_set possible_copies(struct play *p, const struct op *op)
 {
 	lane_set copies = 0;
-	if (!play_order_is_exact(p))
-		return lanes_all_nodes(play_lanes(p));
 	for (int node = 0; node < play_nodes(p); node++) {
 		uint64_t heard = known_until(p, node, op->return_seq, PAST_POSSIBLE);
 		if (heard >= op->call_seq && was_known(p, op->call_seq, heard, PAST_POSSIBLE))

@@ -7,8 +7,7 @@
 
 #include "lab.h"
 
-/* The operation must have a reply. The set includes the node that sent it. Where the trace's order is not exact, it is
- * all nodes. */
+/* The operation must have a reply. The set includes the node that sent it. */
 lane_set possible_copies(struct play *, const struct op *);
 
 #endif

@@ -58,12 +58,6 @@ static _Noreturn void fail_two(struct play *p, const struct hold *a, const struc
 			CLAIM_WRONG(b->from, "acquired it too") });
 }
 
-/* Where a container may tell late that a thing was given back, who got it next must have had word of that. */
-static bool came_after(struct play *p, const struct hold *a, const struct hold *b)
-{
-	return a->to && (a->to <= b->from || (!play_order_is_exact(p) && was_known(p, a->to, b->from, PAST_POSSIBLE)));
-}
-
 void need_one_holder(struct play *p, const struct hold *given, size_t n, const char *what, const char *hint)
 {
 	struct hold *h = arena_alloc(play_arena(p), (n + 1) * sizeof *h);
@@ -71,7 +65,7 @@ void need_one_holder(struct play *p, const struct hold *given, size_t n, const c
 		memcpy(h, given, n * sizeof *h);
 	qsort(h, n, sizeof *h, by_from);
 	for (size_t i = 1; i < n; i++)
-		if (!came_after(p, &h[i - 1], &h[i]))
+		if (!h[i - 1].to || h[i - 1].to > h[i].from)
 			fail_two(p, &h[i - 1], &h[i], what, hint);
 	play_measure(p, play_text(p, "times that %s was granted", what), (double)n, "", NULL);
 }

@@ -3,7 +3,11 @@
 #include "canon.h"
 #include "play.h"
 
-bool play_can_inject(const struct play *p) { return play_order_is_exact(p); }
+bool play_can_inject(const struct play *p)
+{
+	(void)p;
+	return true;
+}
 
 bool event_is_injection(const struct event *e) { return event_is_note(e, NOTE_INJECTION); }
 

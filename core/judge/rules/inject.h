@@ -1,7 +1,7 @@
 /* inject.h - lets the grader play nodes: it pauses their processes, and sends messages in their names.
  *
  * An injected message is an ordinary SEND in the trace, after a note that describes it. It arrives immediately,
- * whatever the latency or loss of the link. Docker does not support this (play_can_inject). */
+ * whatever the latency or loss of the link. */
 #ifndef DLAB_INJECT_H
 #define DLAB_INJECT_H
 
@@ -13,6 +13,7 @@ struct injection {
 	bool is_required;               /* `dlab shrink` may not leave it out */
 };
 
+/* Deprecated: true on every fabric. */
 bool play_can_inject(const struct play *);
 /* Drops all that these nodes send to the others, until play_heal. `dlab shrink` keeps this fault. */
 void play_mute(struct play *, lane_set nodes);
