@@ -84,6 +84,8 @@ func init() {
     if rand.Int63() != rand.New(rand.NewSource(7)).Int63() { panic("the seed was lost") }
 }
 """
+EARLIER_GO_PACKAGE = 'package early\nimport "math/rand"\nfunc init() { %s }\n'
+DRAWS_IN_GO = 'package main\nimport (_ "a/early"; _ "dlab"; "math/rand")\nfunc main() { println(rand.Int63()) }\n'
 SEEDS_FIRST_JAVASCRIPT = 'import "./generator.js";\n' + JAVASCRIPT % "if (Math.random() !== 0.5) process.exit(1);"
 
 
@@ -180,6 +182,17 @@ class OwnSeed(Case):
         self.enter_workspace("go")
         (self.work / "echo/seed.go").write_text(SEEDS_FIRST_GO)
         self.assert_passes("", "cold")
+
+    @unittest.skipUnless(shutil.which("go"), "needs Go")
+    def test_a_go_package_that_starts_before_the_sdk(self):
+        (self.work / "go.mod").write_text(f"module a\ngo 1.15\nrequire dlab v0.0.0\nreplace dlab => {SDK}/go\n")
+        (self.work / "main.go").write_text(DRAWS_IN_GO)
+        (self.work / "early").mkdir()
+        for statement, sequences in ("rand.Seed(7)", 1), ("rand.Int()", 2):
+            (self.work / "early/early.go").write_text(EARLIER_GO_PACKAGE % statement)
+            run("go", "build", "-o", "node", ".", cwd=self.work, env=self.env)
+            draws = {run("./node", cwd=self.work, env={"DLAB_SEED": seed}) for seed in "12"}
+            self.assertEqual(len(draws), sequences, statement)
 
     @unittest.skipUnless(shutil.which("node"), "needs Node.js")
     def test_javascript(self):
