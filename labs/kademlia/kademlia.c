@@ -9,6 +9,7 @@
 #include "situation.h"
 #include "storm.h"
 #include "swarm.h"
+#include "warning.h"
 
 enum { REPAIR_MS = 8000, POLL_MS = 500, PROBE_MS = 1000, CHURN_MS = 700, FEWEST_MEMBERS = 6 };
 enum { BULK_REPAIR_MS = 300 }; /* more for each of many keys, since a node may republish one at a time */
@@ -604,8 +605,10 @@ static void replace_far_contacts(struct play *p)
 		kad_crash(p, node + 1);
 		play_for(p, LONG_OUTAGE_MS);
 	}
-	kad_need_get_through(p, key, lane_bit(READERS) - 1, "the first contacts of these nodes in the key's half of the "
-		"ID space have all crashed, a minute apart. Does every node refresh a bucket in each period? If so: ");
+	lane_set readers = (lane_bit(READERS) - 1) & o->members;
+	if (!kad_is_found_through(p, key, readers) && !play_is_partial(p))
+		play_warn(p, play_text(p, "%s did not find a stored value after their first contacts had crashed. "
+			"Does every node refresh a bucket in each period?", say_nodes(p, readers)));
 }
 
 static bool has_turnover(struct play *p)

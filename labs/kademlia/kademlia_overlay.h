@@ -112,8 +112,8 @@ void kad_crash(struct play *, int node);
 void kad_need_get_after_miss(struct play *);
 /* Puts the key, and reads it through the members that have no holder among their contacts. */
 void kad_need_distant_get(struct play *, int key);
-/* One of the readers finds an acknowledged key. The remark begins the hint. */
-void kad_need_get_through(struct play *, int key, lane_set readers, const char *remark);
+/* Whether one of the readers finds an acknowledged key. */
+bool kad_is_found_through(struct play *, int key, lane_set readers);
 /* Every member gets the first key, and may fail to find it. */
 void kad_get_everywhere(struct play *);
 /* Each key can be read through one of three random members, and an unused key cannot. */

@@ -355,11 +355,12 @@ void kad_need_distant_get(struct play *p, int key)
 		"these nodes have no holder among their contacts. Does a reply to find_value name closer nodes? Otherwise: ");
 }
 
-void kad_need_get_through(struct play *p, int key, lane_set readers, const char *remark)
+bool kad_is_found_through(struct play *p, int key, lane_set readers)
 {
-	lane_set holders[KAD_MAX_KEYS];
-	kad_find_holders(p, holders);
-	need_get(p, key, holders[kad_key_index(kad_overlay(p), key)], ~readers, remark);
+	for (; readers; readers &= readers - 1)
+		if (get(p, lane_first(readers), key)->status == OP_OK)
+			return true;
+	return false;
 }
 
 void kad_need_gets(struct play *p)

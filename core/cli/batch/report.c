@@ -13,6 +13,7 @@
 #include "out_of_memory.h"
 #include "start_report.h"
 #include "text.h"
+#include "warning.h"
 
 enum {
 	BLOCK_INDENT = 6, BAR_WIDTH = 20, TITLE_WIDTH = 44, TITLE_LEAST = 20,
@@ -67,6 +68,17 @@ static void note_seed(struct test_report *t, const struct job *j)
 	t->violated_seed = seed;
 }
 
+static bool has_warning(const struct job *j)
+{
+	return start_report_is_unconfirmed(j->result.starts) || result_has_lab_warning(&j->result);
+}
+
+/* A passing test shows one run: the last with a warning about its seed, or else the last. */
+static bool is_shown_instead(const struct job *j, const struct job *shown)
+{
+	return has_warning(j) != has_warning(shown) ? has_warning(j) : j->spec.seed > shown->spec.seed;
+}
+
 void test_report_add(struct test_report *t, struct job *j)
 {
 	bool passed = j->result.verdict == VERDICT_PASS;
@@ -79,8 +91,7 @@ void test_report_add(struct test_report *t, struct job *j)
 	t->cpu_ns += j->result.cpu_ns;
 	if (t->runs)
 		list_run(t->runs, j);
-	bool has_warning = t->last && start_report_is_unconfirmed(t->last->result.starts); /* which must be shown */
-	if (passed && !has_warning && (!t->last || j->spec.seed > t->last->spec.seed))
+	if (passed && (!t->last || is_shown_instead(j, t->last)))
 		keep(&t->last, j);
 	else if (!passed && (!t->worst || j->spec.seed < t->worst->spec.seed))
 		keep(&t->worst, j);

@@ -519,7 +519,7 @@ static void fill_result(struct play *p)
 	r->memory = trace_memory(p->trace) + p->arena.total;
 	struct traffic all = measure_traffic(p, 0, INT64_MAX);
 	r->messages_n = all.server_messages + all.client_messages;
-	r->notices_n = explain_notices(p->trace, r->notices, NOTICES_MAX);
+	r->notices_n += explain_notices(p->trace, r->notices + r->notices_n, NOTICES_MAX - r->notices_n);
 	late_replies_explain(p);
 	damage_notice(p);
 	slip_warn_of_sleep(p);

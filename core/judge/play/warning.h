@@ -1,0 +1,13 @@
+/* warning.h - reports a weakness that no rule of the lesson forbids. It changes neither the verdict nor the points. */
+#ifndef DLAB_WARNING_H
+#define DLAB_WARNING_H
+
+#include "lab.h"
+
+struct result;
+
+/* The text is copied, after the seed. */
+void play_warn(struct play *, const char *text);
+bool result_has_lab_warning(const struct result *);
+
+#endif
