@@ -81,6 +81,8 @@ def checks_of_labs():
     yield script("labs/check-labs.py", "--ci", name="labs, every node", minutes=180, alone=True, labs=labs)
     yield script("labs/grading_ways.py", "--brief", name="labs, every way of grading", minutes=180, alone=True,
                  labs=labs, needs=("deps-docker",))
+    yield script("labs/real_time.py", "--brief", name="labs, in real time", minutes=60, alone=True, labs=labs,
+                 needs=("deps-docker",))
     yield script("forms/run.py", name="labs, in other forms", minutes=60, alone=True,
                  labs=tuple(lab for lab in labs if lab != "sockets"))
     yield script("labs/walks.py", name="labs, walks", minutes=20,
@@ -126,10 +128,15 @@ def memory_checks():
 
 def sweeps():
     """Each would take hours, so only a sample runs unless it is named."""
-    for path in "labs/check-labs.py", "labs/grading_ways.py", "labs/always_ends.py", "labs/walks.py":
+    for path in ("labs/check-labs.py", "labs/grading_ways.py", "labs/always_ends.py", "labs/walks.py",
+                 "labs/real_time.py", "labs/old_solutions.py"):
         for lab in lab_ids():
             yield script(path, name=f"sweep {path} {lab}", minutes=240, alone=True, labs=(lab,),
                          by_name=lab not in SOAK_LABS)
+    yield script("labs/old_solutions.py", "--storms", "5", name="old solutions", minutes=120, alone=True)
+    yield script("labs/old_solutions.py", "-k", "walk", "--storms", "100", name="old walks", minutes=120, alone=True)
+    yield script("labs/real_time.py", "-f", "docker", "--wrong", "60", name="sweep wrong nodes on docker", minutes=60,
+                 alone=True, by_name=True)
     for words in ["forms/run.py"], ["labs/disguises.py"], ["labs/scenario_soak.py", "--nodes", "/c/"]:
         yield script(*words, *SOAK_LABS, name=f"sample of {words[0]}", minutes=60, alone=True)
         yield script(*words, name=f"sweep {words[0]}", minutes=8 * 60, alone=True, by_name=True)

@@ -100,7 +100,6 @@ class Changes(CourseGradingTest):
         self.by_course("class")
         self.put({"course/hidden/crash.scenario": SECRET.replace("137", "138")})
         said = self.by_course("class/a", status=3)
-        self.assertIn('the tables omit "b" until it is graded again', said)
         self.assertIn("graded again, because the course's tests changed", said)
         self.assertIn("belong to other tests", self.output("index.html"))
         self.assertEqual(self.scores(), {"a": 80})

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Proves that guides, starters, solutions, judges and wrong solutions of every lab belong together.
 
-  every solution passes on sim, and once by the wall clock;
+  every solution passes on sim (real_time.py has the other fabrics);
   every solution reaches the situations that the tests state, with the seeds that `dlab test` tries;
   every request of the lab overlaps a fault in its test `storm`;
   every starter, in a workspace as a learner gets it, fails a test with a sentence and a next step;
@@ -78,8 +78,8 @@ class Depth(NamedTuple):
     rerun_one_in: int = 1     # of the wrong solutions; dlab repeats only their failures, which adds source lines
     search: bool = False      # the first wrong solution also gets -v and the search for its faults
     briefly: tuple = ()       # references, or "right" solutions, that play seed 1 of each test and FEW_STORMS
-    real_time: bool = False   # a lab whose own fabric is proc runs there too
-    whole: bool = False       # right solutions, further seeds, and every lab in real time
+    real_time: bool = False   # wrong solutions of a lab whose own fabric is proc run there too
+    whole: bool = False       # right solutions and further seeds
     optimization: str = "-O2"
 
 
@@ -87,7 +87,7 @@ DEPTHS = {
     "sample": Depth(languages=("c",), recorded=True, optimization="-O0"),
     "short": Depth(briefly=("c",), all_wrong=True, recorded=True, rerun_one_in=12, optimization="-O1"),
     "ci": Depth(("c", "go"), all_storms=("c",), briefly=("python", "right"), starters=1, all_wrong=True, recorded=True,
-                rerun_one_in=12, search=True, real_time=True, optimization="-O1"),
+                rerun_one_in=12, search=True, optimization="-O1"),
     "quick": Depth(LANGUAGES, starters=len(STARTERS), all_wrong=True, real_time=True),
     "wrong": Depth(all_wrong=True, recorded=True, rerun_one_in=12),
     "record": Depth(all_wrong=True),
@@ -179,7 +179,6 @@ def check_solution(tally, lab, language, options):
     if error:
         tally.say(False, f"{lab.id}: the {language} solution does not build cleanly", error)
     else:
-        played = None
         if tests := tests_to_play(lab, language, options.depth):
             played = lab.play(language, command, share_of(language, options), tests)
             tally.played(f"{lab.id}: the {language} solution", played)
@@ -190,8 +189,6 @@ def check_solution(tally, lab, language, options):
         if language == "c" and options.depth.all_wrong and not lab.waits and lab.tests_of("storm"):
             missing = storm_coverage.missing_requests(lab, command)
             tally.say(not missing, f"{lab.id}: every request overlaps a fault in storm", f"    these never do: {missing}")
-        if (lab.waits and options.depth.real_time) or (options.depth.whole and played.load):
-            tally.later(True, check_by_wall_clock, lab, language, command, 0 if lab.waits else played.load)
 
 
 def check_situations(tally, lab, language, command, test):
@@ -210,20 +207,6 @@ def check_all_storms(tally, lab, who, what, command, part=None):
         tally.say(not job.unreached, f"{lab.id}: {who} reaches all situations", "\n".join(job.unreached))
         warnings = re.findall(r"^  warning in .*", job.text, re.M)
         tally.say(not warnings, f"{lab.id}: {who} gets no warning", "\n".join(warnings))
-
-
-def check_by_wall_clock(tally, lab, language, command, load):
-    """Tests mostly wait, so some fit side by side: those that together take a quarter of a core."""
-    jobs = max(1, min(4, int(0.25 / max(load, 0.01))))
-    # Outside `make soak` the languages divide the tests among them, so that each test runs once in real time.
-    languages = [name for name in LANGUAGES if (ROOT / "solutions" / lab.id / name).is_dir()]
-    tests = [] if SOAK or lab.waits else lab.tests_of(None)[languages.index(language)::len(languages)]
-    job = lab.grade("wall clock", command, "--fabric", "proc", "-j", str(jobs), *(word for test in tests for word in ("-t", test)))
-    # Tests with disk faults get no verdict here. The others must pass, and there must be some.
-    judged = [run for run in job.runs if not (run["verdict"] == "unknown" and "disk faults need" in run.get("seen", ""))]
-    only_refusals = 0 < len(judged) < len(job.runs) and all(run["verdict"] == "passed" for run in judged)
-    tally.say(job.status == 0 or only_refusals, f"{lab.id}: the {language} solution passes by the wall clock",
-              job.text[-6000:])
 
 
 def first_line(path, key):
@@ -426,7 +409,7 @@ def check_lab(tally, lab, number, workspaces, options):
         tally.later(False, check_wrong, lab, path, "sim", options, place % depth.rerun_one_in == 0)
         if depth.search and place == 1:
             tally.later(False, check_wrong, lab, path, "sim", options, False, True)
-        if lab.waits and depth.real_time and not depth.recorded:
+        if lab.waits and depth.real_time:
             tally.later(True, check_wrong, lab, path, "proc", options)
     for path in programs(ROOT / "tests/right" / lab.id) if depth.whole else []:
         tally.later(False, check_right, lab, path, options)

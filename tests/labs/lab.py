@@ -15,9 +15,9 @@ NODES = BUILD / "nodes"
 
 # Further seeds may bring a node's processor time to `all` seconds, and there are `seeds` at most.
 Share = collections.namedtuple("Share", "all seeds")
-# What was played, in words; the job that failed, or None; how much of a core the node takes while its run's clock goes, or None
-# when not all tests of seed 1 were played; the tests whose seed 1 did not reach a situation that they state.
-Played = collections.namedtuple("Played", "what failed load missed", defaults=[()])
+# What was played, in words; the job that failed, or None;
+# the tests whose seed 1 did not reach a situation that they state.
+Played = collections.namedtuple("Played", "what failed missed", defaults=[()])
 
 
 def spread(things, group):
@@ -109,11 +109,11 @@ class Lab:
         words = [word for test in tests for word in ("-t", test)]
         first = self.grade(what, command, *words, "--seeds", "1", "-x", env={**os.environ, "DLAB_REUSE": "0"})
         if first.status:
-            return Played(f"{len(first.runs)} of {len(tests)} tests", first, None)
-        played, cpu, run_s = [], first.cpu, sum(run["virtual_ns"] for run in first.runs) / 1e9
+            return Played(f"{len(first.runs)} of {len(tests)} tests", first)
+        played = []
         missed = sorted({line.split(":")[0] for line in first.unreached})
-        seeds = max(1, min(share.seeds, int(share.all / cpu)))
+        seeds = max(1, min(share.seeds, int(share.all / first.cpu)))
         for test in tests if seeds > 1 else []:
             played.append(self.grade(what, command, "-t", test, "--seed", "2", "--seeds", str(seeds - 1)))
         return Played(f"{seeds} seed{'s' if seeds > 1 else ''}", next((job for job in played if job.status), None),
-                      cpu / max(run_s, cpu), missed)
+                      missed)

@@ -57,15 +57,15 @@ def hunks(patch):
     return list(zip(map(int, pieces[1::2]), pieces[2::2]))
 
 
-def base_of(lab):
+def base_of(patches):
     """The first patch has the whole starter as its context, so a walk can be unpacked after the starter has changed."""
-    return side(hunks(patches_of(lab)[0])[0][1], "-")
+    return side(hunks(patches[0])[0][1], "-")
 
 
-def unpack(lab):
+def unpack(patches):
     """{"N-PART": the node's source}"""
-    nodes, lines = {}, base_of(lab) if patches_of(lab) else []
-    for patch in patches_of(lab):
+    nodes, lines = {}, base_of(patches) if patches else []
+    for patch in patches:
         for first, hunk in reversed(hunks(patch)):
             old = slice(first - 1, first - 1 + len(side(hunk, "-")))
             if lines[old] != side(hunk, "-"):
@@ -121,7 +121,7 @@ def failing_seeds(lab, program, tests, seeds):
 def check_needs(lab, nodes, program, options):
     """Runs the node before each part, first the starter, on that part's tests."""
     seeds = options.seeds or 1
-    for number, (step, source) in enumerate(zip(nodes, ["".join(base_of(lab)), *nodes.values()]), 1):
+    for number, (step, source) in enumerate(zip(nodes, ["".join(base_of(patches_of(lab))), *nodes.values()]), 1):
         part = step.split("-", 1)[1]
         if options.test or (options.part and number not in options.part) or (lab.id, part) in NO_NEW_CODE:
             continue
@@ -154,7 +154,7 @@ def check(lab, nodes, program, options):
     if options.pack:
         pack(lab, nodes, program)
     if options.pack or not options.folder:
-        is_current = "".join(base_of(lab)) == program.read_text()
+        is_current = "".join(base_of(patches_of(lab))) == program.read_text()
         yield "the walk begins with the starter", None if is_current else "unpack it, edit it and pack it again"
         program.write_text(list(nodes.values())[-1])
         if shutil.which("flake8"):
@@ -187,7 +187,7 @@ def read_options():
 
 def nodes_of(lab, options):
     if not options.folder:
-        return unpack(lab)
+        return unpack(patches_of(lab))
     return {path.stem: path.read_text() for path in sorted((options.folder / lab.id).glob("[0-9]-*.py"))}
 
 
@@ -196,7 +196,7 @@ def main():
     if options.unpack:
         for lab in labs:
             (options.folder / lab.id).mkdir(parents=True, exist_ok=True)
-            for step, source in unpack(lab).items():
+            for step, source in unpack(patches_of(lab)).items():
                 (options.folder / lab.id / f"{step}.py").write_text(source)
         return
     os.environ["DLAB_NO_SHRINK"] = "1"
