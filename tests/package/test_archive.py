@@ -115,6 +115,9 @@ class OnDebian:
         self.assertIn("0 of 1 test", self.shell("dlab new lab; cd lab; dlab test echo -t one", status=1))
         self.assertIn("3 of 3 tests", self.shell('cd lab; cp "$SOLUTION" echo; dlab test echo -t answer --seeds 1'))
 
+    def test_its_sqlite_can_search(self):
+        self.assertIn("dlab guide grading", self.shell("dlab guide --search grade csv"))
+
     def test_a_demo_runs_in_the_dashboard(self):
         screen, terminal = pty.openpty()
         self.addCleanup(os.close, screen)

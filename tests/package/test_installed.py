@@ -55,6 +55,9 @@ class Installed(unittest.TestCase):
         self.assertIn("0 of 1 test", shell("dlab new lab; cd lab; dlab test echo -t one", status=1))
         self.assertIn("100 of 100 points", shell(f"dlab new lab; cd lab; cp {SOLUTION} echo; dlab test echo"))
 
+    def test_its_sqlite_can_search(self):
+        self.assertIn("dlab guide grading", shell("dlab guide --search grade csv"))
+
     def test_a_demo_runs_its_own_nodes(self):
         output = shell("dlab demo split-brain --plain")
         self.assertIn("The end.", output)

@@ -18,6 +18,8 @@
 
 extern const struct command cmd_guide;
 
+enum { QUERY_MAX = 1000 };
+
 struct options {
 	bool raw, guided, protocol;
 	const char *search; /* or NULL */
@@ -124,7 +126,7 @@ static void list_all(const struct manual *manual, struct buf *b)
 		list_course(course_followed(), b);
 	else
 		list_stages(b);
-	buf_str(b, "- `dlab guide --search fencing`: every place that mentions a word or phrase\n");
+	buf_str(b, "- `dlab guide --search fencing token`: search the lessons, manual and help\n");
 	list_manual(manual, b);
 	buf_str(b, "\n`dlab next` shows your next step.\n");
 }
@@ -302,24 +304,29 @@ static int read_words(const struct manual *manual, const struct cmd_words *words
 	return rc == 0 ? 0 : cmd_world(&e);
 }
 
-/* Words after the option's value belong to the phrase, so it needs no quotes. */
+/* Words after the option's value belong to the query, so it needs no quotes. */
 static int search(const char *first, const struct cmd_words *words)
 {
-	struct buf phrase = BUF_EMPTY, text = BUF_EMPTY;
+	struct buf query = BUF_EMPTY, text = BUF_EMPTY;
 	struct style style = style_of(stdout);
-	struct manual manual;
 	struct err e = { "" };
-	buf_str(&phrase, first);
+	buf_str(&query, first);
 	for (int i = 0; i < words->n; i++)
-		buf_printf(&phrase, " %s", words->word[i]);
-	manual_open(&manual);
-	int matches = guide_search(&manual, buf_cstr(&phrase), &style, &text, &e);
-	manual_close(&manual);
-	if (matches > 0)
-		pager_show(buf_as_slice(&text), &style);
-	else if (matches == 0)
-		fprintf(stderr, "dlab guide: no guide mentions \"%s\"\n", buf_cstr(&phrase));
-	buf_done(&phrase);
+		buf_printf(&query, " %s", words->word[i]);
+	if (query.n > QUERY_MAX) {
+		buf_done(&query);
+		return cmd_usage(&cmd_guide, "--search takes at most %d bytes", QUERY_MAX);
+	}
+	int matches = guide_search(buf_cstr(&query), &style, &text, &e);
+	if (matches >= 0 && text.n) {
+		char *page = xasprintf("%s%s", matches ? "" : "No section has all the words. These have some:\n\n",
+			buf_cstr(&text));
+		pager_show(slice_of(page), &style);
+		free(page);
+	} else if (matches == 0) {
+		fprintf(stderr, "dlab guide: nothing found; try other words, or list all pages with `dlab guide`\n");
+	}
+	buf_done(&query);
 	buf_done(&text);
 	return matches < 0 ? cmd_world(&e) : matches > 0 ? EXIT_PASSED : EXIT_FAILED;
 }
@@ -353,7 +360,7 @@ static int run(int argc, char **argv)
 }
 
 static const struct cmd_option options[] = {
-	{ .name = "search", .letter = 's', .value = "TEXT", .help = "list the places in all guides that mention TEXT" },
+	{ .name = "search", .letter = 's', .value = "TEXT", .help = "search the lessons, the manual and the help" },
 	{ .name = "answer", .value = "QUESTION", .choices = "guess break",
 	  .help = "show only the part's Guess (guess) or Break it (break), with its answer" },
 	{ .name = "answers", .help = "show the lesson with all its answers" },
@@ -375,7 +382,9 @@ const struct command cmd_guide = {
 	.help = "With no arguments, lists all guides. `dlab guide raft` shows a lesson, and `dlab guide raft log` one part\n"
 		"of it. `dlab guide 4` or `dlab guide consensus` shows a stage, and `dlab guide protocol` a manual page.\n"
 		"On a terminal, long output goes through $PAGER (default: less). Set PAGER to an empty string to turn\n"
-		"paging off. --search ignores case and line breaks, and exits with status 1 if nothing matches.",
+		"paging off.\n\n"
+		"--search lists the 20 sections that match its words best, in any order and with any ending. It leaves\n"
+		"out answers and hints. If no section has all the words, it lists those with some, and exits with status 1.",
 	.completes = "@pages @labs @parts",
 	.options = options,
 	.run = run,
