@@ -47,7 +47,8 @@ FORMER_PAGES = {"commands": "Exit status", "container": "--build-arg", "debugger
                 "graders": "dlab_grader", "isolation": "G-single", "network": "one-way cut", "site": "dlab site",
                 "platforms": "Windows-1252", "syllabus": "14 weeks", "mit": "DlabState"}
 
-REFERENCE_PAGES = ["glossary", "limits", "performance", "protocol", "sdk", "systems"]
+REFERENCE_PAGES = ["fast-starts", "fault-models", "glossary", "limits", "performance", "protocol", "real-servers",
+                   "sdk", "systems"]
 
 # A figure in the README, its page, and its first match there.
 HEADLINES = [
@@ -191,12 +192,12 @@ class Index(unittest.TestCase):
 
 
 class Glossary(unittest.TestCase):
-    def test_a_term_occurs_in_its_lesson_or_on_the_page_of_its_stage(self):
+    def test_a_term_occurs_in_the_guide_that_its_entry_names(self):
         entries = re.findall(r"^- \*\*(.*?)\*\* \(`(.*?)`\)", (MANUAL / "glossary.md").read_text(), re.M)
         self.assertTrue(entries)
         for term, lab in entries:
-            lesson, = ROOT.glob(f"stages/*/{lab}/guide.md")
-            text = one_line(re.sub(r"[*-]", " ", lesson.read_text() + (lesson.parents[1] / "README.md").read_text()))
+            guide, = [*ROOT.glob(f"stages/*/{lab}/guide.md"), *ROOT.glob(f"stages/??-{lab}/README.md")]
+            text = one_line(re.sub(r"[*-]", " ", guide.read_text()))
             names = re.findall(r"[^ ()][^()]*[^ ()]", term.replace("-", " "))  # a name, and its alias in parentheses
             with self.subTest(term):
                 self.assertTrue(any(name.lower() in text.lower() for name in names), lab)

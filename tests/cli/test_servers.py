@@ -216,8 +216,8 @@ class RealServers(LabCase):
             self.assertLessEqual(int(re.search(r"(\d+) of \d+ operations and faults", output)[1]), 10)
 
     def test_the_example_of_the_manual(self):
-        lab = "lab: 1\n" + example("own-lab.md", "name: one-redis")
-        self.write("labs/one-redis/client.py", example("own-lab.md", "from dlab_client"))
+        lab = "lab: 1\n" + example("real-servers.md", "name: one-redis")
+        self.write("labs/one-redis/client.py", example("real-servers.md", "from dlab_client"))
         self.write("labs/one-redis/lab.txt", lab + "runs: 3\n")
         self.dlab("check-lab", "one-redis", "-j", "1")
         self.write("labs/one-redis/lab.txt", lab.replace("--appendonly yes", ""))

@@ -14,11 +14,13 @@ const struct manual_group manual_groups[] = {
 	{ "Learn", "new",
 	  TOPICS("workspace", "install", "testing", "sdk", "go", "java", "javascript", "rust", "protocol", "capstone",
 		"glossary", "systems") },
-	{ "Debug", "replay", TOPICS("debugging", "troubleshooting", "dashboard", "pictures", "faults", "limits") },
+	{ "Debug", "replay",
+	  TOPICS("debugging", "troubleshooting", "dashboard", "pictures", "faults", "fault-models", "limits", "reports",
+		"fast-starts") },
 	{ "Teach", "course",
 	  TOPICS("course", "grading", "gradebook", "autograders", "sandbox", "classroom", "scenarios", "own-lab") },
 	{ "Other tools", "maelstrom",
-	  TOPICS("maelstrom", "histories", "virtual-time", "docker", "performance", "upgrading") },
+	  TOPICS("maelstrom", "histories", "real-servers", "virtual-time", "docker", "performance", "upgrading") },
 	{ 0 },
 };
 
