@@ -45,7 +45,9 @@ void check_add_verdict(struct buf *b, const struct check_level *level)
 	else
 		buf_json_string(b, says);
 	buf_str(b, ",\"detail\":[");
-	for (const char *comma = ""; detail && *detail && *detail != '\n'; comma = ",") {
+	if (r->cause)
+		add_string(b, "", r->cause);
+	for (const char *comma = r->cause ? "," : ""; detail && *detail && *detail != '\n'; comma = ",") {
 		buf_str(b, comma);
 		buf_json_string(b, next_line(&detail));
 	}

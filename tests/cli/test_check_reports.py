@@ -2,6 +2,7 @@
 """`dlab check --json` and `--html`, and histories as people and their tools save them."""
 import json
 import pathlib
+import re
 import subprocess
 import tempfile
 import unittest
@@ -101,6 +102,32 @@ class Reports(unittest.TestCase):
             self.assertEqual((report["model"], report["anomaly"]), (model, anomaly), history)
             self.assertTrue(report["witness"], history)
             self.report(history, "-m", model)
+
+    def test_a_rejected_update_that_took_effect_is_in_the_witness(self):
+        def failed(f, value):
+            return op(7, f, value, outcome="fail")
+        others = "".join(failed("write", f"[:y {i}]") + failed("write", f"[:x {i}]") for i in range(5, 50))
+        for options, history in [
+                ("-c linearizable", failed("write", 4) + read(1, 4)),
+                ("-c causal", failed("write", 4) + read(1, 4)),
+                ("-c linearizable --initial 1", failed("cas", "[1 4]") + op(1, "cas", "[4 5]")),
+                ("-c linearizable -m kv", failed("write", "[:x 4]") + others + read(1, "[:x 4]")),
+                ("-c linearizable -m append", failed("append", '"a"') + read(1, '"a"', "get")),
+                ("-c linearizable -m list", failed("append", 4) + read(1, "[4]")),
+                ("-c linearizable -m queue", failed("enqueue", 4) + read(1, 4, "dequeue")),
+                ("-c linearizable -m counter", failed("add", 4) + op(0, "add", 1) + read(1, 5)),
+                ("-c eventual -m set", failed("add", 4) + failed("add", 5) + op(0, "add", 5) + read(1, "[5 4]"))]:
+            report = self.report(history, *options.split())
+            first = report["witness"][0]
+            self.assertEqual((first["type"], first["invocation"]["line"]), ("fail", 1), options)
+            self.assertNotIn("--initial", report["explanation"])
+        for history in failed("write", 3) + read(1, 4), read(1, 4) + failed("write", 4), failed("cas", 4) + read(1, 4):
+            self.assertEqual([cited["type"] for cited in self.report(history)["witness"]], ["ok"], history)
+
+    def test_a_lost_or_vanished_update_is_named_by_its_line(self):
+        for lines, history in [(["6", "3"], op(0, "add", 1) + op(0, "add", 2) + read(1, 1)),
+                               (["4", "1", "6"], op(0, "add", 2, outcome="info") + read(1, 2) + read(2, 0))]:
+            self.assertEqual(re.findall(r"\d+", self.report(history)["detail"][0]), lines)
 
     def test_final_counter_reads_allow_unknown_adds(self):
         adds = op(0, "add", 2) + op(0, "add", 10, outcome="info")

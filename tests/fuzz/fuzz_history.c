@@ -37,7 +37,7 @@ static void use(struct arena *a, const struct ops_file *f)
 	buf_done(&words);
 	if (f->history.n > JUDGED_MAX)
 		return;
-	f->object->judge(a, f, CONSISTENCY_ALL, r);
+	ops_judge(a, f, CONSISTENCY_ALL, r);
 	for (size_t level = 0; f->object->levels[level].name; level++) {
 		need(r[level].verdict == LIN_PASS || r[level].says);
 		for (size_t i = 0; i < r[level].n; i++)

@@ -189,12 +189,12 @@ static const char *check_history(struct arena *a, const struct ops_file *f, stru
 {
 	struct consistency_report one[OPS_LEVELS_MAX];
 	bool passed = false;
-	f->object->judge(a, f, CONSISTENCY_ALL, all);
+	ops_judge(a, f, CONSISTENCY_ALL, all);
 	for (int i = 0; f->object->levels[i].name; i++) {
 		if (all[i].verdict == LIN_FAIL && (passed || all[i].n == 0))
 			return passed ? "a stronger level passes while a weaker one fails" : "a failure has no evidence";
 		passed |= all[i].verdict == LIN_PASS;
-		f->object->judge(a, f, i, one);
+		ops_judge(a, f, i, one);
 		if (one[i].verdict != all[i].verdict)
 			return "a level has another verdict when checked alone";
 	}

@@ -84,6 +84,8 @@ static void print_op(const struct ops_file *f, const struct consistency_report *
 /* Both ends of the evidence matter, so a long list loses its middle. A cycle of transactions is shown in full. */
 static void print_evidence(const struct ops_file *f, const struct consistency_report *r)
 {
+	if (r->cause)
+		printf("      %s;\n", r->cause);
 	printf("      %s\n", r->says);
 	for (size_t i = 0; i < r->n; i++) {
 		if (i == SHOWN_MAX / 2 && r->n > SHOWN_MAX + 1 && !r->detail) {
@@ -162,7 +164,7 @@ static int check(struct arena *a, const struct options *o, const char *path, con
 		return unknown_level(f->object, o->level);
 	if (as_text)
 		print_summary(path, f);
-	f->object->judge(a, f, level, reports);
+	ops_judge(a, f, level, reports);
 	if (as_text)
 		print_levels(&result);
 	if (o->json)

@@ -36,6 +36,7 @@ struct consistency_edge {
 struct consistency_report {
 	int verdict;        /* enum lin_verdict */
 	const char *says;   /* unless PASS: what the evidence shows, or why there is no verdict */
+	const char *cause;  /* NULL, or a clause before that, about the update that accounts for the failure */
 	size_t *op;         /* the evidence: each operation's `index` */
 	size_t n, cap;
 	const char *detail; /* NULL, or lines that refer to the evidence as T1, T2, ... */

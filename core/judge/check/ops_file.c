@@ -279,14 +279,14 @@ static int unknown_verb(const struct ops_file *f, const struct recorded_op *op, 
 	return -1;
 }
 
-static int translate(struct ops_file *f, size_t index, struct err *e)
+static int translate(struct ops_file *f, size_t index, bool includes_failed, struct err *e)
 {
 	const struct history_file *h = &f->history;
 	struct recorded_op *r = &h->op[index];
 	const struct ops_verb *v = verb_of(f, r);
 	if (!v)
 		return unknown_verb(f, r, e);
-	if (r->outcome == OUTCOME_FAIL)
+	if (r->outcome == OUTCOME_FAIL && !includes_failed)
 		return 0;
 	if (v->asks && !h->has_values)
 		return err_set(e, "line %u: no event has a \"value\" field, which holds arguments and results", r->call_line);
@@ -337,9 +337,22 @@ int ops_read(struct arena *a, struct slice text, const struct ops_options *o, st
 		return -1;
 	f->op = arena_alloc(a, f->history.n * sizeof *f->op);
 	for (size_t i = 0; i < f->history.n && f->object->verbs; i++)
-		if (translate(f, i, e) != 0)
+		if (translate(f, i, false, e) != 0)
 			return -1;
 	return f->object->prepare ? f->object->prepare(a, f, e) : 0;
+}
+
+bool ops_include_failed(struct arena *a, const struct ops_file *f, struct ops_file *all)
+{
+	struct err ignored;
+	*all = *f;
+	if (f->history.failed == 0)
+		return true;
+	all->op = arena_alloc(a, f->history.n * sizeof *all->op);
+	all->n = 0;
+	for (size_t i = 0; i < f->history.n; i++)
+		translate(all, i, true, &ignored); /* a malformed operation is left out */
+	return !f->object->prepare || f->object->prepare(a, all, &ignored) == 0;
 }
 
 /* --- words --- */

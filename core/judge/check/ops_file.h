@@ -45,6 +45,10 @@ struct ops_file {
 
 /* Allocates in the arena; *f must not move afterwards. Returns -1 and an error that names the line on bad input. */
 int ops_read(struct arena *, struct slice text, const struct ops_options *, struct ops_file *f, struct err *);
+/* Calls the model's `judge`, and names the operation that accounts for each failure, where there is one. */
+void ops_judge(struct arena *, const struct ops_file *, int level, struct consistency_report *reports);
+/* Makes a copy whose `op` also has the failed operations, as LIN_MAYBE. False if the model refuses their values. */
+bool ops_include_failed(struct arena *, const struct ops_file *, struct ops_file *all);
 /* Transactions have more consistency models (txn_model.h) than levels. This makes the named model the only level of
  * f->object, which must hold transactions. Returns -1 and an error if that model is unknown or cannot be checked. */
 int txn_history_select(struct arena *, struct ops_file *f, const char *model, struct err *);

@@ -1,0 +1,106 @@
+/* history_cause.c - adds to the reports of `dlab check` the operation that accounts for a failure. */
+#include "history_models.h"
+#include "order_cause.h"
+
+enum { CAUSE_BUDGET = 1000000 }; /* a hard history keeps its plain witness */
+
+static const char rejected_says[] = "a rejected operation has no effect, yet the second sees its value:";
+
+static void cite_first(struct arena *a, struct consistency_report *r, size_t index)
+{
+	size_t *op = arena_alloc(a, (r->n + 1) * sizeof *op); /* another level may share the old list */
+	op[0] = index;
+	memcpy(op + 1, r->op, r->n * sizeof *op);
+	r->op = op;
+	r->cap = ++r->n;
+}
+
+static bool is_written(const struct ops_file *f, const struct lin_op *reply, int64_t value)
+{
+	for (const struct lin_op *op = f->op; op < f->op + f->n && op->call < reply->ret; op++)
+		if (op->f != LIN_READ && op->key == reply->key && op->value == value &&
+			f->history.op[op->index].outcome != OUTCOME_FAIL)
+			return true;
+	return false;
+}
+
+static bool sees(const struct ops_file *f, const struct lin_op *reply, int64_t value)
+{
+	for (size_t i = 0; i < reply->list_n; i++)
+		if (reply->list[i] == value)
+			return true;
+	return f->object->model && value == (reply->f == LIN_CAS ? reply->from : reply->result);
+}
+
+/* A value that only a failed update has written needs no search, and violates the weaker levels too. */
+static void trace_value(struct arena *a, const struct ops_file *f, const struct lin_op *reply,
+	struct consistency_report *r)
+{
+	for (size_t i = f->n; i-- > 0;) {
+		const struct lin_op *op = &f->op[i];
+		if (f->history.op[op->index].outcome != OUTCOME_FAIL || op->f == LIN_READ || op->key != reply->key ||
+			op->call > reply->ret)
+			continue;
+		if (sees(f, reply, op->value) && !is_written(f, reply, op->value)) {
+			*r = consistency_violation(a, r->anomaly, rejected_says, op, reply);
+			return;
+		}
+	}
+}
+
+/* It precedes the plain witness, which remains the proof. */
+static const char *describe(struct arena *a, const struct history_file *h, const struct order_cause *c)
+{
+	unsigned update = h->op[c->update.index].call_line, last = h->op[c->last.index].ret_line;
+	if (c->kind == ORDER_REJECTED)
+		return arena_printf(a, "the result on line %u fits if the rejected update of line %u took effect",
+			last, update);
+	if (c->kind == ORDER_LOST)
+		return arena_printf(a, "the result on line %u ignores the acknowledged update of line %u", last, update);
+	return arena_printf(a, "line %u reflects the update of line %u, but line %u no longer does",
+		h->op[c->first.index].ret_line, update, last);
+}
+
+static void search_cause(struct arena *a, const struct ops_file *f, int64_t key, struct consistency_report *r)
+{
+	struct order_search s = { a, f->object->model, LIN_REAL_TIME, CAUSE_BUDGET };
+	struct lin_history counted = { arena_alloc(a, f->n * sizeof *f->op), 0 };
+	struct lin_history rejected = { arena_alloc(a, f->n * sizeof *f->op), 0 };
+	for (const struct lin_op *op = f->op; op < f->op + f->n; op++) {
+		struct lin_history *to = f->history.op[op->index].outcome == OUTCOME_FAIL ? &rejected : &counted;
+		if (op->key == key)
+			to->op[to->n++] = *op;
+	}
+	if (order_find_violation(&s, &counted) != LIN_FAIL)
+		return;
+	struct order_cause cause = order_find_cause(&s, &counted, &rejected);
+	if (cause.kind == ORDER_REJECTED)
+		cite_first(a, r, cause.update.index);
+	bool is_said = cause.kind == ORDER_LOST && strcmp(r->anomaly, "stale-read") == 0;
+	if (cause.kind != ORDER_UNEXPLAINED && !is_said)
+		r->cause = describe(a, &f->history, &cause);
+}
+
+static void explain(struct arena *a, const struct ops_file *f, int level, struct consistency_report *r)
+{
+	const struct lin_op *reply = f->op;
+	while (reply->index != r->op[r->n - 1])
+		reply++;
+	if (strcmp(r->anomaly, "unwritten-value") == 0 || strcmp(r->anomaly, "unexpected-element") == 0)
+		trace_value(a, f, reply, r);
+	else if (f->object->model && level == CONSISTENCY_LINEARIZABLE)
+		search_cause(a, f, reply->key, r);
+}
+
+void ops_judge(struct arena *a, const struct ops_file *f, int level, struct consistency_report *reports)
+{
+	struct ops_file all = { .op = NULL };
+	f->object->judge(a, f, level, reports);
+	for (int i = 0; f->object->levels[i].name && (f->object->model || f->object->levels == set_levels); i++) {
+		if ((level != CONSISTENCY_ALL && level != i) || reports[i].verdict != LIN_FAIL || reports[i].n == 0)
+			continue;
+		if (!all.op && !ops_include_failed(a, f, &all))
+			return;
+		explain(a, &all, i, &reports[i]);
+	}
+}
