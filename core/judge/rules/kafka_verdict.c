@@ -9,6 +9,7 @@
 enum {
 	FINAL_MS = 10000, /* as in Maelstrom: how long the final polls wait for a missing message */
 	FINAL_PAUSE_MS = 200,
+	FINAL_RETRY_MS = 500, /* for the remaining logs, after that wait was in vain */
 	FINAL_KEYS = 32   /* in one poll, so that the reply fits into a line */
 };
 
@@ -416,49 +417,63 @@ static bool poll_once(struct play *p, int node, int64_t process, struct list fro
 	return moved;
 }
 
-/* Polls a node from offset 0 to the end of every log. Returns a send that it has not reached in time, or NULL. */
-static const struct kafka_op *read_to_end(struct play *p, int node, struct log_ends ends, const struct op **last)
+/* The next FINAL_KEYS logs from `first` on that are not read to their ends. `value` is the index in `position`. */
+static struct list unfinished_logs(struct play *p, struct log_ends ends, const struct kafka_entry *position,
+	size_t first)
+{
+	struct list from = { 0 };
+	for (size_t i = first; i < ends.n && from.n < FINAL_KEYS; i++)
+		if (position[i].offset <= ends.send[i]->got.at->offset)
+			add(p, &from, ends.send[i]->got.at->key, position[i].offset, (int64_t)i);
+	return from;
+}
+
+/* A node has not returned this send's message in time, and this was the last poll for it. Both NULL: it has. */
+struct unread {
+	const struct kafka_op *send;
+	const struct op *poll;
+};
+
+/* Polls a node from offset 0 to the end of every log. Logs that make no progress are given up, and the later ones are
+ * still polled: a message is lost only if a poll has asked for it. The node has had its FINAL_MS by then. */
+static struct unread read_to_end(struct play *p, int node, struct log_ends ends)
 {
 	struct kafka_entry *position = arena_zero(play_arena(p), (ends.n + 1) * sizeof *position);
 	int64_t deadline_ns = play_now(p) + (FINAL_MS + swarm_recovery_ms(p)) * NS_PER_MS;
-	for (size_t useful = 0;;) {
-		struct list from = { 0 }; /* `value` is the index in `position` */
-		for (size_t i = 0; i < ends.n && from.n < FINAL_KEYS; i++)
-			if (position[i].offset <= ends.send[i]->got.at->offset)
-				add(p, &from, ends.send[i]->got.at->key, position[i].offset, (int64_t)i);
-		if (from.n == 0)
-			return NULL;
-		if (play_now(p) > deadline_ns)
-			return ends.send[from.at->value];
-		if (poll_once(p, node, -1 - node, from, position, last) && useful++ < ends.messages)
-			deadline_ns = play_now(p) + FINAL_MS * NS_PER_MS;
-		else
+	struct unread unread = { NULL, NULL };
+	const struct op *last = NULL;
+	size_t first = 0, useful = 0;
+	for (struct list from; (from = unfinished_logs(p, ends, position, first)).n;) {
+		if (play_now(p) > deadline_ns) {
+			if (!unread.send)
+				unread = (struct unread){ ends.send[from.at->value], last };
+			first = (size_t)from.at[from.n - 1].value + 1;
+		} else if (!poll_once(p, node, -1 - node, from, position, &last) || useful++ >= ends.messages) {
 			play_for(p, FINAL_PAUSE_MS);
+			continue;
+		}
+		deadline_ns = play_now(p) + (unread.send ? FINAL_RETRY_MS : FINAL_MS) * NS_PER_MS;
 	}
+	return unread;
 }
 
-/* Returns the last poll of the first node that did not return every message, and sets `behind` to that message's send.
- * NULL if all nodes did. */
-static const struct op *poll_every_node(struct play *p, const struct kafka_op **behind)
+/* Returns what the first node that is behind has left unread. */
+static struct unread poll_every_node(struct play *p)
 {
-	const struct op *last = NULL, *stuck = NULL;
+	struct unread first = { NULL, NULL };
 	struct log_ends ends = find_log_ends(p);
 	play_note(p, "final polls: every log is read from its start");
 	for (int node = 0; node < play_nodes(p); node++) {
-		const struct kafka_op *missing = read_to_end(p, node, ends, &last);
-		if (missing && !stuck) {
-			*behind = missing;
-			stuck = last;
-		}
+		struct unread unread = read_to_end(p, node, ends);
+		first = first.send ? first : unread;
 	}
-	return stuck;
+	return first;
 }
 
 void kafka_final_polls(struct play *p)
 {
-	const struct kafka_op *behind;
 	need_consistent_logs(p);
-	poll_every_node(p, &behind);
+	poll_every_node(p);
 }
 
 void need_complete_logs(struct play *p)
@@ -468,11 +483,12 @@ void need_complete_logs(struct play *p)
 
 void kafka_judge(struct play *p)
 {
-	const struct kafka_op *behind = NULL;
 	need_consistent_logs(p);
 	if (!day_is_whole(p))
 		return;
-	const struct op *stuck = poll_every_node(p, &behind);
+	struct unread unread = poll_every_node(p);
+	const struct kafka_op *behind = unread.send;
+	const struct op *stuck = unread.poll;
 	if (stuck && stuck->status != OP_OK && kafka_options(p)->strict)
 		need_answer(p, stuck);
 	need_complete_logs(p);
