@@ -622,6 +622,7 @@ static void turn(struct vtime *v, struct thread *t)
 	v->handed_over += v->last != t->id;
 	v->last = t->id;
 	preempt_begin_turn(v, t);
+	busy_note_turn(v);
 	v->gives_way = false;
 	do {
 		if (t->at_call) {
@@ -746,6 +747,7 @@ static enum vtime_state run_threads(struct vtime *v, int64_t now_ns, int64_t hor
 	for (;;) {
 		if (v->spoke) {
 			v->spoke = false;
+			v->has_replied |= !v->logged;
 			return VTIME_SPOKE;
 		}
 		if (v->ended)

@@ -249,6 +249,11 @@ struct vtime {
 	uint64_t inputs;      /* the latter alone */
 	uint64_t orders;
 	int64_t busy;         /* weighted count of polls and clock reads since all threads were last blocked */
+	struct busy_stretch { /* since then too; all zero at its start */
+		int64_t looked_ns;   /* real time */
+		int64_t cpu_ns, now; /* at the first look */
+	} stretch;
+	bool has_replied;     /* it has written to its stdout */
 	int64_t last_io;
 	bool has_new_input;   /* since the last vtime_run */
 	struct rng chance;    /* what programs draw */
@@ -297,6 +302,10 @@ struct vtime {
 	int status;
 	char doubt[220];
 };
+
+/* --- vtime_busy.c --- */
+
+void busy_note_turn(struct vtime *);
 
 /* --- vtime.c --- */
 

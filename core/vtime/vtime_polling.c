@@ -91,6 +91,7 @@ void polling_note_idle(struct vtime *v, int64_t until)
 		if (v->thread[i]->state == SPIN)
 			return;
 	v->busy = 0;
+	v->stretch = (struct busy_stretch){ 0 };
 }
 
 void polling_pause(struct vtime *v, struct thread *t)

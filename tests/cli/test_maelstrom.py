@@ -3,10 +3,12 @@
 import json
 import pathlib
 import platform
+import re
 import shlex
+import subprocess
 import sys
 
-from harness import ROOT, dlab, run_functions, tally
+from harness import DLAB, ROOT, dlab, run_functions, tally
 
 NODE = ROOT / "tests/nodes/maelstrom/workloads.py"
 HAS_VIRTUAL_TIME = platform.machine() in ("x86_64", "aarch64")
@@ -75,6 +77,35 @@ def check_final_polls_count():
     maelstrom(0, "kafka", "--node-count 1 --concurrency 2n --time-limit 20 --rate 100 --seed 1", "quiet")
 
 
+def check_final_polls_ask_for_every_key():
+    options = "--node-count 2 --time-limit 2 --rate 300 --max-writes-per-key 2 --seed 1 --json result.json"
+    maelstrom(0, "kafka", options, "behind")
+    maelstrom(1, "kafka", options, "hides")
+    assert result()["rule"] == "no lost writes" and int(re.search(r"key (\d+)", result()["seen"])[1]) < 40, result()
+
+
+def check_slow_final_polls_give_no_verdict():
+    maelstrom(1, "kafka", "--node-count 2 --concurrency 1 --time-limit 12 --rate 1000 --max-writes-per-key 1 "
+              "--latency 3000 --json result.json")
+    assert result()["verdict"] == "unknown", result()
+
+
+def check_the_date_is_named_only_if_it_matters():
+    for flaw in ("epoch", "twice"):
+        maelstrom(1, "unique-ids", "--node-count 1 --time-limit 2 --json result.json", flaw)
+        assert ("2026-01-01" in result()["hint"]) == (flaw == "epoch"), result()
+        assert ("2026-01-01" in dlab("replay")) == (flaw == "epoch")
+
+
+def check_a_busy_node_is_named_during_the_run(command):
+    words = ["timeout", "300", DLAB, *command.split(), NODE, "echo", "busy"]
+    with subprocess.Popen(words, stdout=subprocess.PIPE, text=True) as process:
+        warning = next((line for line in process.stdout if "warning" in line), "")
+        is_running = process.poll() is None
+        process.terminate()
+    assert is_running and " n1 " in warning, warning
+
+
 def check_refusals():
     for command, words in REFUSED.items():
         assert words in dlab("maelstrom", *command.split(), status=2), command
@@ -114,6 +145,10 @@ def main():
         checks += [(check_names_and_topology,), (check_large_messages,), (check_partition_and_repeat,),
                    (check_rate_and_latency,), (check_reply_with_other_steps,), (check_final_polls_count,),
                    (check_custom_errors,), (check_launcher_without_shebang,),
+                   (check_final_polls_ask_for_every_key,), (check_slow_final_polls_give_no_verdict,),
+                   (check_the_date_is_named_only_if_it_matters,),
+                   (check_a_busy_node_is_named_during_the_run, "maelstrom test -w echo -n n1 --bin python3 --"),
+                   (check_a_busy_node_is_named_during_the_run, "test echo -t one --seeds 2 -j 2 -- python3"),
                    *((check_workload, workload) for workload in FLAWS)]
     else:
         tally.skip("the workloads", "virtual time needs x86-64 or arm64")

@@ -15,6 +15,7 @@
 #include "child.h"
 #include "determinism.h"
 #include "docker_pods.h"
+#include "early_warning.h"
 #include "guard.h"
 #include "lab_folder.h"
 #include "launcher.h"
@@ -184,6 +185,7 @@ struct worker {
 	char *const *argv;     /* borrowed; the command of which this is known: */
 	enum manner manner;
 	struct launcher *launcher; /* owned; or NULL */
+	struct warning_listener listener;
 };
 
 static void do_job(struct job *j, struct worker *w)
@@ -206,10 +208,12 @@ static void do_job(struct job *j, struct worker *w)
 	j->spec.store_path = j->store_path;
 	j->spec.must_repeat = reruns_confirm;
 	pods_reuse_begin();
+	early_warning_listen(w->listener);
 	if (j->twice)
 		determinism_run(&j->spec, &j->result, &j->err);
 	else
 		run_test_with(&j->spec, &j->result, &j->err, j->keep, j->keep_ctx);
+	early_warning_listen((struct warning_listener){ NULL, NULL });
 	reruns_make(RERUN_COMPARE, &(struct rerun_case){ .spec = &j->spec, .result = &j->result });
 	j->spec.manner = NULL;
 	j->spec.launcher = NULL;
@@ -314,7 +318,8 @@ static int run_here(const struct job_list *l, struct err *e)
 	struct guard *guard = guard_start(marker, e);
 	if (!guard)
 		return -1;
-	struct worker w = { .marker = marker, .guard = guard, .boxes = boxes_new(guard), .core = sched_getcpu() };
+	struct worker w = { .marker = marker, .guard = guard, .boxes = boxes_new(guard), .core = sched_getcpu(),
+		.listener = { l->warn, l->ctx } };
 	bool go_on = true;
 	for (size_t i = 0; i < l->n && go_on; i++) {
 		struct job j = make(l, i);
@@ -351,6 +356,8 @@ int jobs_run_one(struct run_spec *spec, struct result *r, struct err *e,
 
 /* --- workers --- */
 
+enum { WARNING_MARK = '!' };
+
 struct worker_process {
 	pid_t pid;
 	int to, from;  /* pipes: job numbers out, results in; -1: closed */
@@ -374,6 +381,23 @@ static bool send_result(int to, const struct job *j)
 	return w >= 0;
 }
 
+/* A line of its own, before the job's result. */
+static void send_warning(void *to, const char *text)
+{
+	dprintf(*(const int *)to, "%c%.*s\n", WARNING_MARK, (int)strcspn(text, "\n"), text);
+}
+
+static void take_warning(struct line_buf *b, const struct job_list *l)
+{
+	char *end = b->s[0] == WARNING_MARK ? memchr(b->s, '\n', b->n) : NULL;
+	if (!end)
+		return;
+	*end++ = '\0';
+	l->warn(l->ctx, b->s + 1);
+	b->n -= (size_t)(end - b->s);
+	memmove(b->s, end, b->n);
+}
+
 static _Noreturn void worker_main(const struct job_list *l, int k, int from, int to, pid_t parent)
 {
 	char marker[64];
@@ -383,7 +407,8 @@ static _Noreturn void worker_main(const struct job_list *l, int k, int from, int
 		_exit(EXIT_FAILURE);
 	make_marker(marker, sizeof marker, k);
 	struct guard *guard = guard_start(marker, &e);
-	struct worker w = { .marker = marker, .guard = guard, .boxes = boxes_new(guard), .core = jobs_core(k) };
+	struct worker w = { .marker = marker, .guard = guard, .boxes = boxes_new(guard), .core = jobs_core(k),
+		.listener = { l->warn ? send_warning : NULL, &to } };
 	uint32_t i;
 	bool told = guard != NULL;
 	while (told && read(from, &i, sizeof i) == (ssize_t)sizeof i) {
@@ -457,7 +482,8 @@ static bool worker_read(struct worker_process *w, const struct job_list *l, stru
 		}
 		memcpy(b->s + b->n, chunk, (size_t)got);
 		b->n += (size_t)got;
-		if (b->s[b->n - 1] != '\n')
+		take_warning(b, l);
+		if (b->n == 0 || b->s[b->n - 1] != '\n')
 			return false;
 		*ended = make(l, w->job);
 		take_result(ended, (struct slice){ b->s, b->n - 1 });

@@ -31,6 +31,8 @@ struct job_list {
 	/* In this process, after each job, in the order of their numbers. The job is let go after it: who wants to keep it
 	 * takes it (job_take). False: no further job is reported. */
 	bool (*ended)(void *ctx, size_t i, struct job *);
+	/* In this process, while a job runs, with its early warning (early_warning.h); or NULL. */
+	void (*warn)(void *ctx, const char *text);
 };
 
 /* Runs all. -1 and an error when workers cannot be made. */

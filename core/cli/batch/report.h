@@ -89,6 +89,9 @@ struct store_run;
 void report_debug(FILE *, const struct style *, const char *path, struct store_run *);
 /* The command that does a run again. */
 void report_repeat(struct buf *, const struct lab_report *, const struct job *);
+/* Prints it above the progress line of the running test, which may be NULL. */
+void report_early_warning(FILE *, const struct style *, const struct lab_report *, const struct test_report *,
+	const char *text);
 bool report_is_real_time(const struct lab_report *);
 /* What was skipped, which tools injected the faults, and the command that checks the rest. */
 void report_skips(FILE *, const struct style *, const struct lab_report *);

@@ -191,6 +191,16 @@ void report_warning(FILE *f, const struct style *s, const char *test, const char
 	flush(f, &b);
 }
 
+void report_early_warning(FILE *f, const struct style *s, const struct lab_report *l, const struct test_report *t,
+	const char *text)
+{
+	report_clear_line(f, s);
+	report_warning(f, s, NULL, text);
+	if (t)
+		report_progress(f, s, l, t);
+	fflush(f);
+}
+
 static json_t *verdict_with_lesson(const struct lab_report *l, const struct job *j)
 {
 	json_t *verdict = verdict_of(&j->result, l->verbose);

@@ -20,7 +20,7 @@
 #include "writes.h"
 
 enum { SIM_SEEDS = 5, REAL_TIME_SEEDS = 3, STACKS_SLOWER = 4, SEARCH_SLOWER = 10, SPARE_S = 10 };
-enum { SANITIZED_SLOWER = 10, SANITIZED_REAL_TIME_S = 5 };
+enum { SANITIZED_SLOWER = 10, SANITIZED_REAL_TIME_S = 5, LATER_DAYS = 3650 };
 /* A rerun may go without an event for longer than a node's step may take, and than the failed run's checks took. */
 enum { STALL_CPU_S = 15, STALL_REAL_S = 300, STALL_SLOWER = 10 };
 
@@ -63,6 +63,45 @@ static bool ends_in(const struct run_spec *spec, enum verdict verdict)
 	struct trial t = { spec, VERDICT_WORLD };
 	jobs_run(&(struct job_list){ .n = 1, .ctx = &t, .make = make_trial, .ended = trial_ended }, 1, &(struct err){ "" });
 	return t.verdict == verdict;
+}
+
+static struct run_spec trial_of(const struct run_spec *spec)
+{
+	struct run_spec trial = *spec;
+	trial.is_trial = true;
+	trial.try_first_zero = false;
+	trial.store_path = NULL;
+	return trial;
+}
+
+static bool seed_ends_in(struct run_spec spec, uint64_t seed, enum verdict verdict)
+{
+	spec.turns = NULL;
+	spec.seed = seed;
+	return ends_in(&spec, verdict);
+}
+
+static void store_advice(const char *run_file, const struct result *r)
+{
+	struct buf explanation = BUF_EMPTY;
+	json_print(&explanation, r->explanation);
+	const struct store_pair pairs[] = { { STORE_EXPLANATION, buf_as_slice(&explanation) },
+		{ STORE_HINT, slice_of(r->hint ? r->hint : "") } };
+	if (run_file)
+		store_amend(run_file, pairs, ARRAY_LEN(pairs), STORE_SAME_EVIDENCE, &(struct err){ "" });
+	buf_done(&explanation);
+}
+
+/* A change gives another run, which may pass by luck. So it must decide the verdict with several seeds. */
+static void advise_if_decisive(struct rerun_case *c, const struct run_spec *changed, const char *text)
+{
+	uint64_t seeds = changed->fabric == &fabric_sim ? SIM_SEEDS : REAL_TIME_SEEDS;
+	for (uint64_t i = 0; i < seeds; i++)
+		if ((i > 0 && !seed_ends_in(trial_of(c->spec), changed->seed + i, VERDICT_FAIL)) ||
+			!seed_ends_in(*changed, changed->seed + i, VERDICT_PASS))
+			return;
+	advice_offer(c->result->explanation, &c->result->hint, (struct advice){ .basis = ADVICE_FIRST, .text = text });
+	store_advice(c->spec->store_path, c->result);
 }
 
 /* --- without placeholder files (writes.h) --- */
@@ -114,25 +153,32 @@ static void start_at_n0(const struct rerun_case *c, struct run_spec *again)
 	again->first = 0;
 }
 
-static bool seed_ends_in(struct run_spec spec, int first, uint64_t seed, enum verdict verdict)
-{
-	spec.turns = NULL;
-	spec.first = first;
-	spec.seed = seed;
-	return ends_in(&spec, verdict);
-}
-
-/* Other names give another run, which may pass by luck. So they must decide the verdict with several seeds. */
 static void advise_first_zero(struct rerun_case *c, const struct run_spec *again)
 {
-	struct result *r = c->result;
-	uint64_t seeds = again->fabric == &fabric_sim ? SIM_SEEDS : REAL_TIME_SEEDS;
-	for (uint64_t i = 0; i < seeds; i++)
-		if ((i > 0 && !seed_ends_in(*again, c->spec->first, again->seed + i, VERDICT_FAIL)) ||
-			!seed_ends_in(*again, again->first, again->seed + i, VERDICT_PASS))
-			return;
-	advice_offer(r->explanation, &r->hint, (struct advice){ .basis = ADVICE_FIRST, .text = "this run passes when the "
-		"first node is n0, as in Maelstrom. If your node expects those names, add --first 0" });
+	advise_if_decisive(c, again, "this run passes when the first node is n0, as in Maelstrom. If your node expects "
+		"those names, add --first 0");
+}
+
+/* --- with a later date. The protocol fixes the date on sim, so a program's "recently" may be in its future --- */
+
+static bool reads_system_clock(struct rerun_case *c)
+{
+	const struct run_spec *s = c->spec;
+	bool has_virtual_clock = s->fabric == &fabric_sim && s->manner && *s->manner == MANNER_OWN_TIME;
+	return has_failed(c) && has_virtual_clock && !s->is_trial && !s->test->storms && !s->schedule &&
+		!c->result->timed_out && !is_server_node(s->argv) && failures_are_rerun();
+}
+
+static void start_years_later(const struct rerun_case *c, struct run_spec *again)
+{
+	(void)c;
+	again->wall_ahead_ns = LATER_DAYS * INT64_C(24) * 3600 * NS_PER_S;
+}
+
+static void advise_earlier_epoch(struct rerun_case *c, const struct run_spec *again)
+{
+	advise_if_decisive(c, again, "the simulated clock starts on 2026-01-01, and this run passes with a later date. If "
+		"your node counts from an epoch, choose an earlier one, or add --fabric proc");
 }
 
 /* --- with each thread running until it waits --- */
@@ -185,19 +231,6 @@ static void add_logged_crash(struct rerun_case *c)
 
 /* --- with sanitizers (sanitizer_rerun.h), and the build's warnings --- */
 
-static void store_code_findings(const struct rerun_case *c)
-{
-	struct code_finding first;
-	struct buf explanation = BUF_EMPTY;
-	if (!c->run_file || !code_findings_at(c->result->explanation, 0, &first))
-		return;
-	json_print(&explanation, c->result->explanation);
-	const struct store_pair pairs[] = { { STORE_EXPLANATION, buf_as_slice(&explanation) },
-		{ STORE_HINT, slice_of(c->result->hint ? c->result->hint : "") } };
-	store_amend(c->run_file, pairs, ARRAY_LEN(pairs), STORE_SAME_EVIDENCE, &(struct err){ "" });
-	buf_done(&explanation);
-}
-
 /* In real time, the rerun takes as long as the run. Only a crash is worth a long wait. */
 static bool can_sanitize(struct rerun_case *c)
 {
@@ -236,8 +269,10 @@ static bool may_have_warnings(struct rerun_case *c)
 
 static void add_build_warnings(struct rerun_case *c, const struct run_spec *again)
 {
+	struct code_finding first;
 	build_warnings_add(again, c->result->explanation);
-	store_code_findings(c);
+	if (code_findings_at(c->result->explanation, 0, &first))
+		store_advice(c->run_file, c->result);
 }
 
 /* --- with fewer faults (needed_faults.h) --- */
@@ -264,6 +299,8 @@ static const struct rerun_kind kinds[] = {
 	{ RERUN_CONFIRM, .applies = fast_start_may_matter },
 	{ RERUN_COMPARE, .applies = may_expect_n0, .change = start_at_n0, .add = advise_first_zero,
 		.seeks = "the effect of --first 0" },
+	{ RERUN_COMPARE, .applies = reads_system_clock, .change = start_years_later, .add = advise_earlier_epoch,
+		.seeks = "the effect of the date" },
 	{ RERUN_COMPARE, .applies = switched_threads, .change = never_switch_threads, .add = warn_of_race,
 		.seeks = "a race condition" },
 	{ RERUN_REPORT, .applies = can_collect_stacks, .change = allow_time_for_stacks, .add = add_source_lines,
@@ -343,10 +380,7 @@ static void add_in_own_process(struct addition a)
 
 static void rerun(const struct rerun_kind *kind, struct rerun_case *c)
 {
-	struct run_spec again = *c->spec;
-	again.is_trial = true;
-	again.try_first_zero = false;
-	again.store_path = NULL;
+	struct run_spec again = trial_of(c->spec);
 	if (kind->change)
 		kind->change(c, &again);
 	if (kind->seeks)

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "explain.h"
 #include "fallback.h"
 #include "maelstrom_options.h"
 #include "maelstrom_settings.h"
@@ -23,6 +24,7 @@ struct session {
 	struct test_report runs_report; /* its only test */
 	char **argv;                    /* owned, as are the next four */
 	char *cwd, *runs, *repeat, *notice;
+	bool has_warned;
 };
 
 /* The report appends the seed, --skip and the node's arguments. */
@@ -139,13 +141,22 @@ static bool job_ended(void *ctx, size_t i, struct job *j)
 	return !s->runs_report.worst;
 }
 
+static void warn_early(void *ctx, const char *text)
+{
+	struct session *s = ctx;
+	if (!s->has_warned)
+		report_early_warning(stdout, &s->style, &s->report, &s->runs_report, text);
+	s->has_warned = true;
+}
+
 static void print_verdict(FILE *f, const struct style *style, const struct session *s)
 {
 	const struct test_report *t = &s->runs_report;
 	report_test_line(f, style, &s->report, t);
 	report_failures(f, style, &s->report);
 	for (int i = 0; !t->worst && i < t->last->result.notices_n; i++)
-		report_warning(f, style, NULL, t->last->result.notices[i]);
+		if (f != stdout || !strstr(t->last->result.notices[i], WARNING_VIRTUAL_TIME)) /* else see warn_early */
+			report_warning(f, style, NULL, t->last->result.notices[i]);
 	if (!t->worst && s->spec.may_be_empty)
 		fputs("  With --rate 0 no request is sent, so this shows only that the nodes start and keep running.\n", f);
 	fprintf(f, "\n%s%s%s\n", style->bold, t->worst ? "The test did not pass." : "The test passed.", style->off);
@@ -197,7 +208,8 @@ static int finish(struct session *s, struct err *e)
 static int run_seeds(struct session *s, struct err *e)
 {
 	const struct maelstrom_command *c = &s->command;
-	const struct job_list jobs = { .n = (size_t)c->test_count, .ctx = s, .make = make_job, .ended = job_ended };
+	const struct job_list jobs = { .n = (size_t)c->test_count, .ctx = s, .make = make_job, .ended = job_ended,
+		.warn = warn_early };
 	struct buf arguments = BUF_EMPTY;
 	if (c->arguments && c->arguments[0])
 		command_print(&arguments, c->arguments);

@@ -460,19 +460,15 @@ static bool is_about_virtual_time(const char *warning)
 	return strstr(warning, WARNING_VIRTUAL_TIME);
 }
 
-/* Such runs are slow, so this warning does not wait for the last test. */
-static void warn_of_virtual_time(struct plan *p, const struct result *r)
+static void warn_of_virtual_time(void *ctx, const char *text)
 {
-	for (int k = 0; k < r->notices_n && !p->warned_of_time && !p->options->brief; k++) {
-		if (r->verdict != VERDICT_PASS || !is_about_virtual_time(r->notices[k]))
-			continue;
-		fputs(p->style.terminal ? "\r\033[K" : "", stdout);
-		report_warning(stdout, &p->style, NULL, r->notices[k]);
-		fflush(stdout);
-		p->warned_of_time = true;
-		p->rows = 0;
-		p->first_on_screen = p->line;
-	}
+	struct plan *p = ctx;
+	if (p->warned_of_time || p->options->brief)
+		return;
+	report_early_warning(stdout, &p->style, &p->report, p->line < p->tests_n ? &p->tests[p->line] : NULL, text);
+	p->warned_of_time = true;
+	p->rows = 0;
+	p->first_on_screen = p->line;
 }
 
 static bool has_report_file(const struct options *o)
@@ -512,7 +508,6 @@ static bool job_ended(void *ctx, size_t i, struct job *j)
 	}
 	p->start_failed |= j->result.start_failed;
 	p->started |= !j->result.start_failed && verdict != VERDICT_WORLD;
-	warn_of_virtual_time(p, &j->result);
 	p->doubted = p->memory.mode == TEST_REST_IDLE && may_have_starved(&j->result);
 	if (p->seed_plans && !t->worst && (verdict == VERDICT_PASS || p->doubted))
 		seed_memory_note(&p->memory, t->test, seed_plan_of(p, t), t->passed + !p->doubted, p->doubted);
@@ -775,7 +770,7 @@ static int run_plan(struct plan *p, struct err *e)
 	report_progress(stdout, &p->style, &p->report, &p->tests[0]);
 	send_event(p, TEST_EVENT_RUNNING, &p->tests[0]);
 	const struct job_list all = { .n = p->runs_n, .ctx = p, .make = make_job, .needed = is_needed,
-		.conditional = is_further, .ended = job_ended };
+		.conditional = is_further, .ended = job_ended, .warn = warn_of_virtual_time };
 	json_t *files = o->box ? NULL : working_folder_snapshot(p->cwd);
 	int rc = jobs_run(&all, workers_of(p), e);
 	status_line_end();

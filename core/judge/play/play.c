@@ -29,6 +29,7 @@
 #include "suspects.h"
 #include "swarm.h"
 #include "diagnosis.h"
+#include "early_warning.h"
 #include "hint_conditions.h"
 #include "late_replies.h"
 #include "log_text.h"
@@ -707,6 +708,10 @@ static void handle(struct play *p, const struct event *given)
 		if (lane_is_node(&p->lanes, e->src) && !event_is_by_twin(e))
 			send_limit_count(p, e);
 		break;
+	case EVENT_LINT:
+		if (e->text.n && memmem(e->text.s, e->text.n, WARNING_VIRTUAL_TIME, strlen(WARNING_VIRTUAL_TIME)))
+			early_warning("%s %.*s", lane_name(&p->lanes, e->src), SLICE_ARG(e->text));
+		break;
 	case EVENT_TIMER: check_timer_loop(p, e); break;
 	case EVENT_CALL: note_call(p, e); break;
 	case EVENT_REPLY: client_reply(p, e); break;
@@ -770,12 +775,26 @@ static void check_real_time_limit(struct play *p, int64_t test_limit_ms)
 	}
 }
 
+/* A lab's test is sized to fit dlab's limits. With `dlab maelstrom` the user chooses the size. */
+static void check_size_of_maelstrom_test(struct play *p, bool is_late)
+{
+	const char *limit = is_late ? "the time for final reads" : NULL;
+	if (trace_count(p->trace) > EVENTS_LIMIT)
+		limit = "events";
+	if (p->arena.total > (size_t)MEMORY_LIMIT_MB << 20)
+		limit = "memory";
+	if (limit && strcmp(p->lab->id, "maelstrom") == 0)
+		play_unknown(p, play_text(p, "the run reached dlab's limit on %s; lower --rate or --time-limit", limit));
+}
+
 static void look_at_limits(struct play *p)
 {
 	int64_t limit_ms = (p->test->limit_ms ? p->test->limit_ms : LAB_LIMIT_MS) + swarm_extra_limit_ms(p);
 	bounded_call_progress();
 	check_real_time_limit(p, limit_ms);
-	if (p->phase == PLAY_PLAYING && play_now(p) - p->t0_ns > limit_ms * NS_PER_MS)
+	bool is_late = p->phase == PLAY_PLAYING && play_now(p) - p->t0_ns > limit_ms * NS_PER_MS;
+	check_size_of_maelstrom_test(p, is_late);
+	if (is_late)
 		FAIL(p, .rule = "the test ends in time",
 			.expected = play_text(p, "the test finishes within %.1f s", (double)limit_ms / 1000),
 			.seen = how_far(p),

@@ -425,6 +425,10 @@ static void no_empty_pass(struct play *p)
 
 static void start_all(struct play *p)
 {
+	const struct fault later = { .kind = FAULT_SKEW, .from = lanes_all_nodes(&p->lanes),
+		.offset_ns = p->spec->wall_ahead_ns };
+	if (later.offset_ns && p->ops->fault(p->fabric, &later, &p->err) != 0)
+		play_stop_world(p);
 	for (int i = 0; i < p->lanes.nodes; i++)
 		if (p->ops->start(p->fabric, i, &p->err) != 0)
 			play_stop_world(p);

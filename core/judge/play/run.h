@@ -23,6 +23,7 @@ struct run_spec {
 	int nodes;              /* 0: the test's own number */
 	int first;              /* number in the first node's name */
 	bool try_first_zero;    /* after a failure, check whether the node passes with names from n0 */
+	int64_t wall_ahead_ns;  /* sim: every wall clock starts this much later */
 	bool box;               /* sim, proc: each node in a box */
 	struct boxes *boxes;    /* borrowed; those (box.h) */
 	struct launcher *launcher; /* borrowed; for this command (launcher.h); NULL: every start is cold */

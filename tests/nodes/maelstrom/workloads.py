@@ -2,7 +2,11 @@
 """A node without the SDK for every Maelstrom workload. usage: workloads.py WORKLOAD [FLAW]
 
 The first node keeps all state, and the others forward to it. FLAW is one of:
+  behind  a node returns the logs of every second key only, and its peer the others, which is no error
+  busy    an echo request makes it compute for ever, with a system call now and then
   custom  some successful cas requests get error 1000, which leaves the outcome open and so is no error
+  epoch   it exits if the date is before 2030
+  hides   no poll returns a log whose key is below 40
   local   every node keeps its own state
   padded  forwarded requests carry 200 kB, which is no error
   quiet   a poll of no keys, and a question about a key without a commit, get no reply, which is no error
@@ -13,6 +17,7 @@ With SENDS_DONE in its environment, it runs in lockstep.
 import json
 import os
 import sys
+import time
 
 workload, flaw = sys.argv[1], sys.argv[2] if len(sys.argv) > 2 else None
 me = owner = None
@@ -20,7 +25,7 @@ values, store, committed, waiting = [], {}, {}, {}
 
 
 def send(dest, body):
-    print(json.dumps({"src": me, "dest": dest, "body": body}), flush=True)
+    print(json.dumps({"src": me, "dest": dest, "body": shown(body) if dest[0] == "c" else body}), flush=True)
 
 
 def register(kind, body):
@@ -55,6 +60,10 @@ def transaction(operations):
 
 
 def execute(kind, body):
+    if flaw == "epoch" and time.gmtime().tm_year < 2030:
+        sys.exit("the timestamp is negative")
+    while flaw == "busy":
+        os.urandom(1 + sum(range(200000)) % 2)
     if workload == "lin-kv":
         return register(kind, body)
     if workload == "kafka":
@@ -69,6 +78,13 @@ def execute(kind, body):
         return {"value": values if workload == "g-set" else sum(values)}
     values.append(body.get("message", body.get("element", body.get("delta"))))
     return {"id": len(values) // 2 if flaw == "twice" else f"{me}-{len(values)}"} if kind == "generate" else {}
+
+
+def shown(reply):
+    if "msgs" not in reply or flaw not in ("behind", "hides"):
+        return reply
+    keys = [key for key in reply["msgs"] if (int(key) >= 40 if flaw == "hides" else int(key) % 2 == (me == owner))]
+    return {**reply, "msgs": {key: reply["msgs"][key] for key in keys}}
 
 
 def lines():
