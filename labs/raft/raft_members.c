@@ -206,6 +206,11 @@ void raft_steps_down(struct play *p, lane_set removed, int64_t limit_ms)
 /* The one that leads, and reaches too few, is to remove the other one. */
 void raft_early_change(struct play *p, lane_set set, int64_t timeout_ms)
 {
+	enum { SETTLE_MS = 20 };
+	if (!play_time_is_exact(p)) { /* the leader may commit before the partition is in force */
+		play_for(p, 1); /* on docker, this lasts until then */
+		play_for(p, SETTLE_MS);
+	}
 	lane_set here = set & scene_here(p), away = set & ~here;
 	const struct applied *log = &raft_world(p)->raft.log;
 	/* A node with threads may have reported its election so late that the partition came after its first commit. */
