@@ -290,9 +290,8 @@ void need_no_reread(struct play *p, const struct op *job, const struct event *re
 	const char *rule,
 	const char *hint)
 {
-	bool is_checked = play_supports(p, EXACT_TIME, "the check for pages that are read again") && !play_is_partial(p);
-	const struct event *earlier = is_checked ? redundant_with(p, read, crashed) : NULL;
-	if (earlier)
+	const struct event *earlier = play_is_partial(p) ? NULL : redundant_with(p, read, crashed);
+	if (earlier && play_supports(p, EXACT_TIME, "the check for pages that are read again"))
 		FAIL_OPS(p, OPS(job), .rule = rule, .hint = hint, .kind = FINDING_COST,
 			.expected = play_text(p, "no new request for page %lld, because %s read it at %s and has not crashed",
 				(long long)page_of(p, read), play_node_name(p, earlier->src), say_time(p, earlier->t_ns)),

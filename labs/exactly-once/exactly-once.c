@@ -797,9 +797,9 @@ static void judge_retries(struct play *p)
 	measure_quantile(window, WAVES, 0.5); /* sorts */
 	for (int i = WAVES - WAVES_BUSY; i < WAVES; i++)
 		busy += window[i];
-	bool wave = all >= OUTAGE_ADDS && play_supports(p, EXACT_TIME, "the check for jitter");
-	need_at_most(p, "retries in the 8 busiest 50 ms intervals", all ? 100 * (double)busy / (double)all : 0,
-		wave ? 50 : 0, "%",
+	double percent = all ? 100 * (double)busy / (double)all : 0;
+	need_at_most(p, "retries in the 8 busiest 50 ms intervals", percent,
+		play_timed_limit(p, percent, all >= OUTAGE_ADDS ? 50 : 0, "the check for jitter"), "%",
 		"these requests all timed out together, so equal delays make them retry together. Do your delays have jitter?");
 }
 
@@ -1023,7 +1023,7 @@ static const struct test tests[] = {
 			{ "overtaken", "270 adds overtake the retry of one add, twice",
 				.play = play_overtaking, .needs = EXACT_TIME },
 			{ "unapplied", "n2 and n1 are read while an add waits for its retry",
-				.play = play_unapplied_add, .needs = EXACT_TIME }) },
+				.play = play_unapplied_add }) },
 	{ .id = "away", .title = "a partition lasts 32 s", .points = 5, .nodes = 3,
 		.part = &count, .needs = NEEDS_BITE, DAY(.clients = 18, .rate = 4, .ms = 33000,
 		.weather = "cut n1 | n2 for 32s; cut n1 > n3 for 32s") },
@@ -1036,7 +1036,7 @@ static const struct test tests[] = {
 		"3500ms " LOSE_SOME "; 3800ms kill n? for 100ms"),
 		.phases = PHASES(
 			{ "incarnations", "n2 has twelve incarnations, with twelve adds each",
-				.play = play_incarnations, .needs = EXACT_TIME },
+				.play = play_incarnations },
 			{ "pending", "front ends crash with requests pending", .play = day_play }) },
 	{ .id = "crash", .title = "n1 crashes and restarts", .points = 10, .nodes = 3, .part = &lives,
 		.needs = NEEDS_BITE, SLOW, DAY(.clients = 20, .rate = 30, .ms = 6500, .answered = 100,

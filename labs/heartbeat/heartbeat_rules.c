@@ -359,7 +359,8 @@ static void check_suspicion(const struct query *q, bool suspected)
 {
 	const struct detector_run *r = q->r;
 	struct range allowed = allowed_timeout(q), limit = allowed;
-	if (!play_supports(r->p, EXACT_TIME, "the exact period and timeout"))
+	bool is_allowed = suspected ? q->silence.most >= allowed.least : q->silence.least <= allowed.most;
+	if (!is_allowed && !play_supports(r->p, EXACT_TIME, "the exact period and timeout"))
 		limit = (struct range){ allowed.least / 3, allowed.most * 1.5 + REAL_SLACK_MS };
 	bool just_resumed = in_ms(q->op->call_ns - r->node[q->op->node].running_ns) <= LAG_MS;
 	if (suspected ? q->silence.most >= limit.least : q->silence.least <= limit.most || just_resumed)
@@ -403,8 +404,8 @@ static void check_phi(const struct query *q, double phi)
 {
 	struct play *p = q->r->p;
 	struct range allowed = phi_range(&q->link->arrivals, q->silence);
-	if (!play_supports(p, EXACT_TIME, "the value of phi") || q->link->arrivals.unsure ||
-		(fmin(phi, PHI_MAX) >= allowed.least && fmin(phi, PHI_MAX) <= allowed.most))
+	if (q->link->arrivals.unsure || (fmin(phi, PHI_MAX) >= allowed.least && fmin(phi, PHI_MAX) <= allowed.most) ||
+		!play_supports(p, EXACT_TIME, "the value of phi"))
 		return;
 	q->r->is_refuted = true;
 	if (q->r->mistake)

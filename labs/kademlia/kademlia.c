@@ -693,8 +693,7 @@ static const struct test tests[] = {
 	{ .id = "lookup-crash", .title = "lookups pass crashed contacts", .points = 10, STATIC(lookup, 16),
 		.play = play_script, .phases = PHASES(
 		{ "crash", "60 lookups after three of 16 nodes have crashed", .script = "join all; crash 3; lookups 60" },
-		{ "concurrent", "one node runs 20 lookups concurrently, twice", .script = "concurrent_lookups 20",
-			.needs = EXACT_TIME }) },
+		{ "concurrent", "one node runs 20 lookups concurrently, twice", .script = "concurrent_lookups 20" }) },
 	{ .id = "lookup-64", .title = "O(log n) hops and contacts", .points = 15, STATIC(lookup, 64),
 		.play = play_script, .script = "join all; lookups 100; tables" },
 	{ .id = "store-get", .title = "values are stored at k nodes", .points = 10, STATIC(store, 16),

@@ -142,7 +142,7 @@ static void need_replies(struct play *p, const struct op *op, const struct trans
 /* False if a node crashed or joined meanwhile, or another lookup of this target may be mixed into the transcript. */
 static bool is_undisturbed(struct play *p, const struct op *op, const struct transcript *t)
 {
-	if (!play_supports(p, EXACT_TIME, "the check for closer candidates") || kad_overlay(p)->changed > op->call_seq)
+	if (kad_overlay(p)->changed > op->call_seq)
 		return false;
 	if (!play_test(p)->storms)
 		return true;
@@ -186,11 +186,12 @@ int kad_skipped_candidate(struct play *p, const struct op *put, lane_set holders
 	const struct overlay *o = kad_overlay(p);
 	struct transcript t = read_transcript(p, put, first_store(p, put));
 	lane_set skipped = (live_candidates(p, put, &t) | (t.replied & o->members & ~o->crashed)) & ~holders;
-	if (!skipped || !play_supports(p, EXACT_STEPS, "the check that a put uses its closest candidates (rule 16)") ||
-		!is_undisturbed(p, put, &t))
+	if (!skipped || !is_undisturbed(p, put, &t))
 		return -1;
 	int node = kad_closest(p, skipped, t.target);
-	return kad_count_closer(p, holders, node, t.target) < KAD_K ? node : -1;
+	if (kad_count_closer(p, holders, node, t.target) >= KAD_K)
+		return -1;
+	return play_supports(p, EXACT_STEPS, "the check that a put uses its closest candidates (rule 16)") ? node : -1;
 }
 
 /* The node's place by distance among all that the lookup knew of, dead or alive. The closest has rank 1. */
@@ -234,7 +235,8 @@ static void need_no_closer_candidate(struct play *p, const struct op *op, const 
 	const struct overlay *o = kad_overlay(p);
 	lane_set omitted = live_candidates(p, op, t) & ~result;
 	int node = omitted ? kad_closest(p, omitted, t->target) : -1;
-	if (node < 0 || (lane_set_count(result) == KAD_K && (o->id[node] ^ t->target) > farthest))
+	if (node < 0 || (lane_set_count(result) == KAD_K && (o->id[node] ^ t->target) > farthest) ||
+		!play_supports(p, EXACT_TIME, "the check for closer candidates"))
 		return;
 	FAIL_OPS(p, OPS(op), .rule = "iterative lookup: it returns the k closest live candidates",
 		.source = "Kademlia, section 2.3",

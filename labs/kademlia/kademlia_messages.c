@@ -90,13 +90,13 @@ static void need_closest_contacts(struct play *p, const struct event *reply, lan
 	const struct event *query = omitted ? trace_request(play_trace(p), reply) : NULL;
 	if (query && !play_steps_are_exact(p) && query->seq < o->table[reply->src].inspect->return_seq)
 		return; /* a thread may have built this reply before the table had that contact */
-	int target = omitted && play_supports(p, EXACT_TIME, "the check that a reply has the closest contacts") ?
-		target_of(p, reply) : -1;
+	int target = omitted ? target_of(p, reply) : -1;
 	if (target < 0)
 		return;
 	int node = kad_closest(p, omitted, target);
 	/* The node that asks may be left out after the k closest have been chosen. */
-	if (kad_count_closer(p, named | lane_bit(reply->dst), node, target) < KAD_K)
+	if (kad_count_closer(p, named | lane_bit(reply->dst), node, target) < KAD_K &&
+		play_supports(p, EXACT_TIME, "the check that a reply has the closest contacts"))
 		fail_reply(p, reply, RULE_CLOSEST_CONTACTS, node, "left it out", "find_node_ok lists the k closest contacts",
 			play_text(p, "the reply for target %d includes %s, at distance %d. It has never crashed, and was in the "
 				"table of %s at %s", target, kad_say_node(p, node), o->id[node] ^ target, play_node_name(p, reply->src),
@@ -195,7 +195,8 @@ static void need_senders(struct play *p, const struct op *inspect, lane_set cont
 	for (int node = 0; node < play_nodes(p) && !o->crashed; node++) {
 		uint64_t heard = o->table[inspect->node].heard[node];
 		if (heard && !(contacts & lane_bit(node)) && size[kad_bucket_of(o->id[node] ^ self)] < KAD_K &&
-			trace_at(play_trace(p), heard)->t_ns + LEARN_MS * NS_PER_MS < inspect->call_ns)
+			trace_at(play_trace(p), heard)->t_ns + LEARN_MS * NS_PER_MS < inspect->call_ns &&
+			play_supports(p, EXACT_TIME, "the check that a sender becomes a contact"))
 			FAIL_OPS(p, OPS(inspect), .rule = "k-buckets: a sender is added if its bucket has room",
 				.source = "Kademlia, section 2.2",
 				.expected = play_text(p, "%s is in bucket %d of %s, since %s", kad_say_node(p, node),
@@ -214,11 +215,10 @@ void kad_track_table(struct play *p, const struct op *inspect, lane_set contacts
 {
 	struct overlay *o = kad_overlay(p);
 	struct table *t = &o->table[inspect->node];
-	if (!play_supports(p, EXACT_TIME, "the check that live contacts stay") ||
-		last_event(p, EVENT_KILL, inspect->node, LANE_NONE, trace_count(play_trace(p)) + 1) > inspect->call_seq)
+	if (last_event(p, EVENT_KILL, inspect->node, LANE_NONE, trace_count(play_trace(p)) + 1) > inspect->call_seq)
 		return;
 	lane_set lost = t->inspect && t->inspect->return_seq < inspect->call_seq ? t->kept & ~o->crashed & ~contacts : 0;
-	if (lost)
+	if (lost && play_supports(p, EXACT_TIME, "the check that live contacts stay"))
 		FAIL_OPS(p, OPS(t->inspect, inspect), .rule = "k-buckets: a node keeps its live contacts",
 			.source = "Kademlia, section 2.2",
 			.expected = play_text(p, "%s still knows %s, which has never crashed", play_node_name(p, inspect->node),

@@ -162,7 +162,8 @@ static void need_stores_awaited(struct play *p, const struct op *put)
 		else if (e->src == put->node)
 			pending = e;
 	}
-	if (!pending || lane_set_count(reached) > 1 || !play_time_is_exact(p))
+	if (!pending || lane_set_count(reached) > 1 ||
+		!play_supports(p, EXACT_TIME, "the check that a put waits for its stores"))
 		return;
 	FAIL_OPS(p, OPS(put), .rule = "replication: a value is stored at k nodes", .source = "Kademlia, section 2.3",
 		.expected = play_text(p, "other nodes store key %d when put_ok is sent", key_of(p, put)),

@@ -407,10 +407,10 @@ static void run_job_after_storm(struct play *p)
 /* What goes through the service has travelled, too. */
 static const lane_set everybody = ~(lane_set)0;
 
-/* In real time, a timeout can repeat a task without any fault. 0 is no limit. */
-static double traffic_limit(struct play *p, double limit)
+/* In real time, a timeout can repeat a task without any fault. */
+static void need_traffic(struct play *p, const char *what, double value, double limit, const char *hint)
 {
-	return play_supports(p, EXACT_TIME, "the limit on traffic") ? limit : 0;
+	need_at_most(p, what, value, play_timed_limit(p, value, limit, "the limit on traffic"), "", hint);
 }
 
 static void judge_many(struct play *p)
@@ -422,8 +422,8 @@ static void judge_many(struct play *p)
 	if (!day_is_whole(p))
 		return;
 	need_spread(p, 50, "pages read");
-	need_at_most(p, "bytes sent to n1 per byte of output",
-		(double)measure_bytes(p, everybody, lane_bit(0)) / answers, traffic_limit(p, 1.5), "",
+	need_traffic(p, "bytes sent to n1 per byte of output",
+		(double)measure_bytes(p, everybody, lane_bit(0)) / answers, 1.5,
 		"n1 should receive each word only once. Do the workers run reduce, or do they send their intermediate pairs to "
 		"n1?");
 }
@@ -435,8 +435,8 @@ static void judge_combine(struct play *p)
 	for (size_t i = 0; i < history_count(play_history(p)); i++)
 		text += (double)pages_of(p, history_at(play_history(p), i)) * (double)play_page(p, 0).n;
 	if (day_is_whole(p))
-		need_at_most(p, "bytes sent by nodes per byte of input",
-			(double)measure_bytes(p, lanes_all_nodes(play_lanes(p)), everybody) / text, traffic_limit(p, 1), "",
+		need_traffic(p, "bytes sent by nodes per byte of input",
+			(double)measure_bytes(p, lanes_all_nodes(play_lanes(p)), everybody) / text, 1,
 			"inspect a shuffle message in `dlab replay`. If it repeats a word, combine the values before sending");
 }
 
@@ -481,13 +481,13 @@ static void need_help(struct play *p, const struct op *op)
 {
 	enum { MOST_MS = 900 };
 	const struct event *a, *b = second_reading(p, op, &a);
-	if (!b || !play_supports(p, EXACT_TIME, "the time limit for a backup task"))
+	if (!b)
 		return;
 	int64_t ms = b->t_ns > a->t_ns ? (b->t_ns - a->t_ns) / NS_PER_MS : 0;
 	bool is_first = op == history_at(play_history(p), 0);
 	if (is_first)
 		play_measure(p, "time until a backup task starts", (double)ms, "ms", play_text(p, "<= %d", MOST_MS));
-	if (ms > MOST_MS)
+	if (ms > MOST_MS && play_supports(p, EXACT_TIME, "the time limit for a backup task"))
 		FAIL_OPS(p, OPS(op), .rule = "Speculative execution: a straggler gets a backup task",
 			.expected = play_text(p,
 				"an idle worker starts reading the straggler's page within %.1f s", MOST_MS / 1000.0),
@@ -747,7 +747,7 @@ static const struct test tests[] = {
 			{ "jobs", "two jobs run while one worker reads slowly", .play = day_play },
 			{ "backup", "the first job got a backup task in time", .play = need_first_backup },
 			{ "again", "after 3 s without jobs, another one needs a backup",
-				.play = straggle_again, .needs = EXACT_TIME }) },
+				.play = straggle_again }) },
 	{ .id = "slow-late", .title = "tasks and replies arrive late or twice", .points = 5, EACH(4, slow),
 		.limit_ms = 180000,
 		.day = { ASK(COUNT(9), COUNT(5)), .count = 8, .answer_ms = 10000,

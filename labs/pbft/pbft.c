@@ -280,7 +280,7 @@ static const struct test variants[] = {
 		CLUSTER(behind, 4), .limit_ms = 600000, BY(N1, false_state), .check = pbft_judge_votes, .phases = PHASES(
 		{ "absence", "n4 is partitioned away, and misses view 1", .play = pbft_play_absence },
 		{ "old-request", "a client's old request follows a checkpoint",
-			.play = pbft_play_old_request, .needs = EXACT_TIME, .when = pbft_has_old_request },
+			.play = pbft_play_old_request, .when = pbft_has_old_request },
 		{ "transfer", "n4 returns, and is needed once n1 is paused", .play = pbft_play_catch_up },
 		{ "late-state", "the transferred state arrives again",
 			.play = pbft_play_late_state, .when = pbft_has_late_state }) },

@@ -111,7 +111,7 @@ static void need_forwarded_view(struct play *p, uint64_t healed)
 {
 	const struct event *started = event_after(p, 0, EVENT_SEND, "new_view");
 	const struct event *asked = message_since(p, healed, EVENT_RECV, "view_change", lane_bit(N4), lane_bit(N2));
-	if (!started || started->seq > healed || !asked || !play_supports(p, EXACT_TIME, "the forwarding of a new_view") ||
+	if (!started || started->seq > healed || !asked ||
 		play_now(p) - asked->t_ns < TRANSFER_MS / 2 * NS_PER_MS ||
 		bft_int(trace_message(play_trace(p), asked->msg), "view") != bft_int(started, "view"))
 		return;

@@ -259,8 +259,7 @@ void pbft_need_view_changes(struct play *p)
 {
 	struct checker c = { .p = p, .unseen = !play_test(p)->treason.ways ? play_traitors(p) : 0 };
 	struct slice previous = SLICE("");
-	if (!play_supports(p, EXACT_TIME, "the checks of each view_change") ||
-		!play_test(p)->treason.signs || lane_set_count(play_traitors(p)) > bft_quorum(p) / 2)
+	if (!play_test(p)->treason.signs || lane_set_count(play_traitors(p)) > bft_quorum(p) / 2)
 		return;
 	for (uint64_t seq = 1; seq <= trace_count(play_trace(p)); seq++) {
 		const struct event *e = trace_at(play_trace(p), seq);
@@ -291,10 +290,9 @@ void pbft_need_prompt_timeout(struct play *p)
 	const struct event *request = event_after(p, 0, EVENT_CALL, "add"), *read = event_after(p, 0, EVENT_CALL, "read");
 	const struct event *change = event_after(p, 0, EVENT_SEND, "view_change");
 	request = !request || (read && read->seq < request->seq) ? read : request;
-	if (!request || !change || message_since(p, 0, EVENT_RECV, "pre_prepare", lane_bit(N1), scene_all(p)) ||
-		!play_supports(p, EXACT_TIME, "the limit on the first timeout"))
+	if (!request || !change || message_since(p, 0, EVENT_RECV, "pre_prepare", lane_bit(N1), scene_all(p)))
 		return;
 	int64_t ms = (change->t_ns - request->t_ns) / NS_PER_MS;
-	if (ms > LONGEST_MS + TICK_MS)
+	if (ms > LONGEST_MS + TICK_MS && play_supports(p, EXACT_TIME, "the limit on the first timeout"))
 		FAIL_AS(p, &too_late, .at = { request->seq, change->seq }, .n = { ms });
 }

@@ -140,7 +140,7 @@ static const struct test tests[] = {
 	{ .id = "log-concurrent", .title = "twenty concurrent commands", .points = 2, .kind = TEST_LIVENESS, .nodes = 7,
 		PART(logs), .phases = PHASES(
 		{ "bursts", "the leader gets three bursts of twenty commands", .script = "3 x (commit 20)" },
-		{ "uneven", "followers acknowledge different prefixes, in any order", .needs = EXACT_TIME,
+		{ "uneven", "followers acknowledge different prefixes, in any order",
 			.script = "3 x (burst all 25)" }) },
 	{ .id = "log-no-quorum", .title = "a minority's entries stay undecided", .points = 3, .nodes = 5, PART(logs),
 		.needs = NEEDS_BITE, .phases = PHASES(
@@ -419,7 +419,7 @@ static const struct test tests[] = {
 		{ "commit", "a follower restarts, unaware that a change has committed", .needs = EXACT_TIME,
 			.script = THREE_OF_FOUR "deaf c; hold b; begin-removal d; for 110; deaf b; release b; for 10; restart b; "
 				"end-removal b" },
-		{ "own-change", "a leader restarts, and meets a node that missed its change", .needs = EXACT_TIME,
+		{ "own-change", "a leader restarts, and meets a node that missed its change",
 			.script = "start members; commit; caught-up; a = leader; c = 1 of members-a; kill c; remove c; "
 				"kill members; for 100; start ac; for 1000; kill c; start members; commit" }) },
 	{ .id = "member-remove-leader", .title = "the leader is removed and steps down", .points = 2, .kind = TEST_LIVENESS,

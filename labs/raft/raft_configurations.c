@@ -181,6 +181,8 @@ static void take_snapshot(const struct configurations *all, struct play *p, cons
 	for (uint64_t seq = e->seq; seq <= trace_count(t) && trace_at(t, seq)->t_ns == e->t_ns; seq++)
 		if (trace_at(t, seq)->kind == EVENT_APPLY)
 			return;
+	if (!play_supports(p, EXACT_TIME, "the check of a snapshot's members"))
+		return;
 	FAIL_AS(p, &uncommitted_snapshot, .at = { e->seq }, .n = { index },
 		.text = { say_nodes(p, members_at(all, index)), say_nodes(p, members) });
 }
@@ -264,7 +266,7 @@ void raft_need_configurations(struct play *p)
 		else if (e->kind == EVENT_SEND && lane_is_node(play_lanes(p), e->src) && !raft_world(p)->raft.proof.foreign &&
 			slice_is(trace_type_name(t, e->type), "append_entries"))
 			take_append(&all, p, e);
-		else if (e->kind == EVENT_SEND && lane_is_node(play_lanes(p), e->src) && play_time_is_exact(p) &&
+		else if (e->kind == EVENT_SEND && lane_is_node(play_lanes(p), e->src) &&
 			slice_is(trace_type_name(t, e->type), "install_snapshot"))
 			take_snapshot(&all, p, e);
 	}

@@ -199,8 +199,8 @@ void raft_backup(struct play *p, lane_set set, int64_t unused)
 	else
 		play_measure(p, "entries applied when the time was up", (double)raft_applied(p, c.node)->index, "",
 			play_text(p, ">= %lld", (long long)c.index));
-	if (play_supports(p, EXACT_TIME, "the time limit for the repair") && !has_caught_up(p, &c) &&
-		(scene_here(p) & lane_bit(c.node)))
+	if (!has_caught_up(p, &c) && (scene_here(p) & lane_bit(c.node)) &&
+		play_supports(p, EXACT_TIME, "the time limit for the repair"))
 		FAIL_AS(p, &slow_backup, .at = { raft_node(p, c.node)->state_seq }, .text = { limit, took },
 			.n = { UNCOMMITTED, c.index, LINK_MS, raft_applied(p, c.node)->index },
 			.claims = { CLAIM(r->log.entry[c.index <= r->log.entries ? c.index : 0].seq, "applied it"),
@@ -570,8 +570,8 @@ void raft_garbage(struct play *p, lane_set set, int64_t gap_ms)
 	raft_need_commits(p, 1, 0);
 	if (appends_no_ops)
 		play_skip(p, "the check that the log is unchanged", "the leader appends no-op entries while it is idle");
-	if (play_supports(p, EXACT_TIME, "the check that the term and the log are unchanged") &&
-		(w->raft.top_term != term || (w->index != next && !appends_no_ops)))
+	if ((w->raft.top_term != term || (w->index != next && !appends_no_ops)) &&
+		play_supports(p, EXACT_TIME, "the check that the term and the log are unchanged"))
 		FAIL_AS(p, &changed, .n = { term, next, w->raft.top_term, w->index }, .nodes = scene_all(p),
 			.hint = w->raft.top_term >= 1000 ? "a client's malformed message had such a term. Does the node check the "
 				"sender before it adopts a term?" : w->raft.top_term == term ? "which malformed request was appended? "

@@ -517,7 +517,7 @@ static void need_undisturbed(struct play *p, lane_set set, int64_t ms)
 	int64_t term = r->top_term, until = play_now(p) + ms * NS_PER_MS;
 	while (play_now(p) < until && r->top_term == term)
 		play_for(p, 50);
-	if (!play_supports(p, EXACT_TIME, "the check that the term stays the same") || r->top_term == term)
+	if (r->top_term == term || !play_supports(p, EXACT_TIME, "the check that the term stays the same"))
 		return;
 	for (int i = 0; i < play_nodes(p); i++) /* who was there first */
 		if (r->node[i].term > r->node[who].term ||

@@ -479,9 +479,11 @@ void need_prompt_cancel(struct play *p, struct trip *t)
 		if (t->legs[i].undo)
 			note_first(&cancelled, t->legs[i].undo);
 	}
-	if (refused && cancelled && play_supports(p, EXACT_TIME, "the check that a refusal cancels a trip promptly") &&
-		trace_at(play_trace(p), cancelled)->t_ns - trace_at(play_trace(p),
-			refused)->t_ns > GIVE_UP_MS * NS_PER_MS * 9 / 10)
+	if (!refused || !cancelled)
+		return;
+	int64_t waited_ns = trace_at(play_trace(p), cancelled)->t_ns - trace_at(play_trace(p), refused)->t_ns;
+	if (waited_ns > GIVE_UP_MS * NS_PER_MS * 9 / 10 &&
+		play_supports(p, EXACT_TIME, "the check that a refusal cancels a trip promptly"))
 		FAIL_AS(p, &slow, .at = { refused, cancelled }, .n = { t->id });
 }
 

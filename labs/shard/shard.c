@@ -105,8 +105,7 @@ static const struct test tests[] = {
 	{ .id = "ring-even", .title = "keys are balanced across five nodes", .points = 10, SCRIPT(ring, 5, "ring\""),
 		.phases = PHASES(
 		{ "balance", "five nodes share 1,500 keys", .script = "fill 300; look; even 125" },
-		{ "drain", "three nodes leave, and hundreds of keys move at a time", .script = "drain",
-			.needs = EXACT_TIME }) },
+		{ "drain", "three nodes leave, and hundreds of keys move at a time", .script = "drain" }) },
 	{ .id = "range-grow", .title = "ranges split under sequential inserts", .points = 5, SCRIPT(range, 4, "range\""),
 		.script = "fill-in-order 100; for 1000; look; even 200; get 50" },
 	{ .id = "range-scan", .title = "a scan queries only the nodes it needs", .points = 10, SCRIPT(range, 4, "range\""),

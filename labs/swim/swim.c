@@ -88,7 +88,7 @@ static void need_recent_probes(struct play *p)
 {
 	enum { IDLE_MS = 10 * PERIOD_MS };
 	const struct event *last[NODES_MAX] = { 0 };
-	if (!play_supports(p, EXACT_TIME, "the check that probing continues") || !day_is_whole(p))
+	if (!day_is_whole(p))
 		return;
 	bool uses_ids = false;
 	FOR_EVENTS(e, p, 0, EVENT_SEND, NULL) {

@@ -103,8 +103,8 @@ void topologies_send(struct play *p, enum overlay overlay, int origin, int to)
 	t->request = play_ask(p, origin, "{\"type\":%s,\"overlay\":\"%s\",\"value\":%lld}", type, overlay_name(overlay),
 		(long long)t->value);
 	play_need_answer(p, t->request);
-	if (play_supports(p, EXACT_TIME, "the check that the origin replies immediately") &&
-		t->request->return_ns - t->request->call_ns >= ACK_TIMEOUT_MS * NS_PER_MS)
+	if (t->request->return_ns - t->request->call_ns >= ACK_TIMEOUT_MS * NS_PER_MS &&
+		play_supports(p, EXACT_TIME, "the check that the origin replies immediately"))
 		FAIL_OPS(p, OPS(t->request), .rule = "the origin replies immediately", .seen = say_answer(p, t->request),
 			.expected = play_text(p, "a reply that does not wait for the delivery of %s", describe(p, t)),
 			.hint = "does the origin wait for an acknowledgement or a timeout before it replies?",
@@ -155,7 +155,7 @@ static const char *lookalike_hint(struct play *p, const struct transfer *t)
 static void check_link(struct play *p, const struct transfer *t, const struct event *e)
 {
 	lane_set allowed = overlay_bypasses(t->overlay, play_nodes(p), e->src, checker(p)->crashed);
-	if (e->src != e->dst && !(allowed & lane_bit(e->dst)))
+	if (e->src != e->dst && !(allowed & lane_bit(e->dst)) && play_supports(p, EXACT_TIME, "the check of links"))
 		FAIL(p, .rule = "packets follow the overlay's links", .nodes = lane_bit(e->src) | lane_bit(e->dst),
 			.expected = play_text(p, "%s sends %s only to its neighbours (%s), or past a crashed one",
 				play_node_name(p, e->src), describe(p, t),
@@ -170,7 +170,7 @@ static void check_link(struct play *p, const struct transfer *t, const struct ev
 static void check_view(struct play *p, const struct event *e)
 {
 	lane_set peers = checker(p)->gossip_peers[e->src] |= lane_bit(e->dst);
-	if (lane_set_count(peers) > GOSSIP_PEERS)
+	if (lane_set_count(peers) > GOSSIP_PEERS && play_supports(p, EXACT_TIME, "the size of a partial view"))
 		FAIL(p, .rule = "a gossip node has a small partial view", .kind = FINDING_COST, .nodes = lane_bit(e->src),
 			.expected = play_text(p, "a node sends to at most %d peers until a node crashes", GOSSIP_PEERS),
 			.seen = play_text(p, "%s has sent packets to %s", play_node_name(p, e->src), say_nodes(p, peers)),
@@ -239,9 +239,8 @@ void topologies_watch(struct play *p, const struct event *e)
 	struct transfer *t = transfer_of(p, e);
 	if (!t)
 		return;
-	if (play_supports(p, EXACT_TIME, "the checks of links, hops and packet counts"))
-		check_link(p, t, e);
-	if (play_time_is_exact(p) && t->overlay == OVERLAY_GOSSIP && !c->crashed)
+	check_link(p, t, e);
+	if (t->overlay == OVERLAY_GOSSIP && !c->crashed)
 		check_view(p, e);
 	if (play_is_up(p, e->dst)) {
 		check_loop(p, t, e);
@@ -438,7 +437,7 @@ static int packet_budget(const struct transfer *t, int nodes)
 static void need_budget(struct play *p, const struct transfer *t)
 {
 	int budget = packet_budget(t, play_nodes(p));
-	if (t->packets > budget)
+	if (t->packets > budget && play_supports(p, EXACT_TIME, "the packet budget"))
 		FAIL(p, .rule = t->to == TO_EVERY_NODE ? "a broadcast stays within its packet budget" :
 			"a route is a shortest path",
 			.expected = play_text(p, "%s takes at most %d packet%s", describe(p, t), budget, budget == 1 ? "" : "s"),
@@ -482,7 +481,7 @@ void topologies_need_delivery(struct play *p)
 	for (; c->checked < c->count; c->checked++) {
 		const struct transfer *t = c->transfers[c->checked];
 		need_arrival(p, t);
-		if (play_time_is_exact(p) && !c->crashed)
+		if (!c->crashed)
 			need_budget(p, t);
 		if (t->to == TO_EVERY_NODE)
 			count_broadcast(p, t);
@@ -493,8 +492,6 @@ void topologies_need_delivery(struct play *p)
 
 void topologies_need_end(struct play *p)
 {
-	if (!play_supports(p, EXACT_TIME, "the wait for late packets"))
-		return;
 	int64_t deadline_ns = play_now(p) + DEADLINE_MS * NS_PER_MS;
 	play_for(p, 2 * (int64_t)DEADLINE_MS);
 	if (checker(p)->last_packet_ns > deadline_ns)
@@ -512,7 +509,7 @@ void topologies_measure(struct play *p, double most_hops)
 	need_at_most(p, "links used", links, 0, "", NULL);
 	need_at_most(p, "packets per broadcast", (double)c->packets / c->broadcasts, 0, "", NULL);
 	need_at_most(p, "mean hops of a broadcast", (double)c->hops / c->deliveries,
-		play_time_is_exact(p) ? most_hops : 0, "",
+		play_timed_limit(p, (double)c->hops / c->deliveries, most_hops, "the limit on hops"), "",
 		"does each node use all of its links: to every node in the mesh, both ways on the ring, and to the random "
 		"peers in gossip?");
 }

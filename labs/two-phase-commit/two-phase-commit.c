@@ -190,8 +190,7 @@ static const struct test tests[] = {
 	{ .id = "votes-many", .title = "twelve concurrent clients", .points = 15, BANK(votes),
 		.day = { .clients = 12, .rate = 300, .count = 600, .answered = 100, .weather = "latency nodes > n4 50ms" },
 		.phases = PHASES(
-		{ "half-decided", "a client reads when only one node has the decision", .play = read_between_decisions,
-			.needs = EXACT_TIME },
+		{ "half-decided", "a client reads when only one node has the decision", .play = read_between_decisions },
 		{ "overtake", "a later transfer overtakes a prepare", .play = overtake_prepare, .needs = EXACT_TIME },
 		{ "queues", "68 requests wait for a locked account, and 68 at n1", .play = bank_need_queues,
 			.needs = EXACT_TIME },

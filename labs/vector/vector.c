@@ -355,9 +355,9 @@ static const struct test tests[] = {
 		.phases = PHASES(
 			{ "unreliable", "a partition, and lost, duplicated and reordered messages", .play = day_play },
 			{ "all-isolated", "each replica accepts a write in isolation, and one 256",
-				.play = play_many_writes, .needs = EXACT_TIME },
+				.play = play_many_writes },
 			{ "missed-write", "one replica misses a write on which the others agree",
-				.play = play_missed_write, .needs = EXACT_TIME }) },
+				.play = play_missed_write }) },
 	{ STORMS, .points = 5, .nodes = 4, .part = &use, .swarm = { .min_nodes = 2, .max_nodes = 5, .variants = variants },
 		.day = { .clients = 4, .node = OWN_NODE, .rate = 50, .ms = 1500, .answered = 100, .weather = "gale for 1500ms" } },
 	{ 0 },

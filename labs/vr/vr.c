@@ -168,7 +168,7 @@ static void idle(struct play *p, lane_set set, int64_t ms)
 	(void)set;
 	play_for(p, ms);
 	const struct event *change = message_since(p, since, EVENT_SEND, "start_view_change", scene_all(p), scene_all(p));
-	if (play_supports(p, EXACT_TIME, "the check that the view stays the same") && highest_view(p) > before)
+	if (highest_view(p) > before && play_supports(p, EXACT_TIME, "the check that the view stays the same"))
 		FAIL(p, .rule = "Stability: a healthy primary is not replaced", .source = VR_PAPER "4.1", .kind = FINDING_COST,
 			.expected = "no view change while the cluster is idle and nothing fails",
 			.seen = play_text(p, "the view rose from %lld to %lld", (long long)before, (long long)highest_view(p)),

@@ -237,8 +237,9 @@ static void benchmark_pipeline(struct play *p, lane_set node, int64_t n)
 	}
 	for (int i = 0; i < WRITES; i++)
 		kv_need(p, clients[i], writes[i]);
-	need_at_most(p, "time for 10 concurrent writes", (double)(play_now(p) - begin_ns) / NS_PER_MS,
-		play_supports(p, EXACT_TIME, "the limit on latency") ? MOST_MS : 0, "ms",
+	double ms = (double)(play_now(p) - begin_ns) / NS_PER_MS;
+	need_at_most(p, "time for 10 concurrent writes", ms,
+		play_timed_limit(p, ms, MOST_MS, "the limit on latency"), "ms",
 		"does the leader propose each request immediately, while earlier proposals are still outstanding?");
 }
 

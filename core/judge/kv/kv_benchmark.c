@@ -71,8 +71,8 @@ void kv_benchmark_failover(struct play *p, int leader, int64_t most_ms,
 	}
 	const struct op *last = kv_need(p, c, o)->answered;
 	uint64_t end = (first ? first : last)->return_seq, crash = last_event(p, EVENT_KILL, leader, LANE_NONE, end);
-	need_at_most(p, "failover time", (double)((first ? first : last)->return_ns - killed_ns) / NS_PER_MS,
-		most_ms && play_supports(p, EXACT_TIME, "the limit on the failover time") ? (double)most_ms : 0,
+	double ms = (double)((first ? first : last)->return_ns - killed_ns) / NS_PER_MS;
+	need_at_most(p, "failover time", ms, play_timed_limit(p, ms, (double)most_ms, "the limit on the failover time"),
 		"ms", crash ? why_slow(p, crash, end) : NULL);
 }
 

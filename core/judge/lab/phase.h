@@ -53,6 +53,9 @@ int64_t play_phase_number(const struct play *);
 void play_skip(struct play *, const char *what, const char *why);
 /* True if the run has what `needs` names. Otherwise it calls play_skip with the reason. */
 bool play_supports(struct play *, unsigned needs, const char *what);
+/* The limit to enforce on a value that the machine's speed affects. In real time, an excess proves nothing: it is
+ * reported as skipped, and the result is 0, which need_at_most takes as no limit. */
+double play_timed_limit(struct play *, double value, double limit, const char *what);
 /* Ends a real-time run whose timing allows no verdict. Unlike play_unknown, this gives no score instead of 0. */
 _Noreturn void play_too_slow(struct play *, const char *why);
 

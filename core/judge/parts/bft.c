@@ -108,8 +108,8 @@ void bft_need_cost(struct play *p, int most, const char *hint)
 	uint64_t counted = measure_traffic(p, 0, idle_from).server_messages - backlog_messages(p, idle_from);
 	double busy = (double)counted / (double)play_test(p)->day.count;
 	uint64_t idle = measure_traffic(p, idle_from, play_now(p)).server_messages;
-	/* On a loaded machine, timeouts expire without a fault, so the figures only inform. */
-	bool is_bounded = play_supports(p, EXACT_TIME, "the limits on messages");
+	/* On a loaded machine, timeouts expire without a fault, so an excess proves nothing. */
+	bool is_bounded = (busy <= most && !idle) || play_supports(p, EXACT_TIME, "the limits on messages");
 	need_at_most(p, "messages per request", busy, is_bounded ? most : 0, "", hint);
 	const struct event *last = idle ?
 		trace_at(play_trace(p), last_event(p, EVENT_SEND, LANE_NONE, LANE_NONE, trace_count(play_trace(p)) + 1)) : NULL;

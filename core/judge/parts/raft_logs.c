@@ -335,7 +335,7 @@ static bool may_have_followed(const struct raft *r, struct play *p, uint64_t rep
 static void need_up_to_date(const struct raft *r, struct play *p, int64_t election, int node, uint64_t voted)
 {
 	uint64_t stood = raft_proof_voted(&r->proof, election, node, node);
-	if (!stood || !play_time_is_exact(p) || r->allows_any_vote)
+	if (!stood || r->allows_any_vote)
 		return;
 	struct slice candidate = trace_at(play_trace(p), stood)->text, voter = trace_at(play_trace(p), voted)->text;
 	int64_t index = report_number(candidate, "last_index"), term = report_number(candidate, "last_term");
@@ -449,8 +449,6 @@ static void take_append(struct raft *r, struct play *p, const struct event *e)
 
 void raft_logs_message(struct raft *r, struct play *p, const struct event *e)
 {
-	if (!play_time_is_exact(p))
-		return;
 	if (e->kind == EVENT_RECV)
 		take_arrival(r, &r->node[e->dst], p, e);
 	else if (event_is(p, e, "append_entries_ok"))

@@ -292,7 +292,7 @@ const struct event *raft_request_of(const struct play *p, const struct event *re
 	if (play_steps_are_exact(p)) {
 		const struct event *last = reply->cause ? trace_message(t, trace_at(t, reply->cause)->msg) : NULL;
 		request = last && raft_is_answer_to(p, reply, last) ? last : NULL;
-	} else if (!request && play_time_is_exact(p)) {
+	} else if (!request) {
 		request = only_open_request(p, reply, type);
 	}
 	return event_is(p, request, type) && request->src == reply->dst && request->dst == reply->src ? request : NULL;
@@ -342,7 +342,7 @@ static bool vote_arrived(struct play *p, const struct raft_vote *v, const struct
 {
 	const struct event *report = trace_at(play_trace(p), v->seq);
 	if (!play_steps_are_exact(p))
-		return !play_time_is_exact(p) || may_have_answered(p, l, v->voter);
+		return may_have_answered(p, l, v->voter);
 	return was_known(p, report->cause ? report->cause : v->seq, l->seq, PAST_POSSIBLE);
 }
 
@@ -409,7 +409,7 @@ static bool may_have_voted(const struct raft_proof *proof, struct play *p, const
 	uint64_t began = stood ? trace_at(play_trace(p), stood)->cause : 0;
 	lane_set all = lanes_all_nodes(play_lanes(p));
 	if (!play_steps_are_exact(p))
-		return !play_time_is_exact(p) || may_have_answered(p, l, node);
+		return may_have_answered(p, l, node);
 	if (!began)
 		return true;
 	const struct event *request = message_since(p, began, EVENT_SEND, "request_vote", lane_bit(l->node), all);

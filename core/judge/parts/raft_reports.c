@@ -66,7 +66,7 @@ void raft_reports_skipped(const struct raft *r, struct play *p)
 	static const char unclear[] = "without lockstep, the requests of this node's replies are not certain";
 	if (!for_votes && !proof->has_granted)
 		for_votes = proof->has_unclear_vote ? unclear : proof->other_type;
-	bool is_unmatched = proof->spoken && !proof->has_matched && play_time_is_exact(p);
+	bool is_unmatched = proof->spoken && !proof->has_matched;
 	const char *for_logs = for_counts ? for_counts : is_unmatched ? unclear : NULL;
 	const char *for_candidates = play_steps_are_exact(p) ? NULL : for_votes ? for_votes : for_counts;
 	if (for_votes)
@@ -78,5 +78,4 @@ void raft_reports_skipped(const struct raft *r, struct play *p)
 	if (for_candidates && !r->allows_any_vote)
 		play_skip(p, with_rule(p, "the check that no node votes for an outdated log", "leader completeness"),
 			for_candidates);
-	play_supports(p, EXACT_TIME, "the comparison of each Raft message with its sender's reported role and log");
 }

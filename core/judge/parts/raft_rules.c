@@ -674,7 +674,7 @@ int64_t raft_report_delay_ms(const struct play *p)
 
 void raft_await_reports(struct play *p)
 {
-	play_for(p, play_time_is_exact(p) ? 2 * raft_report_delay_ms(p) : 0);
+	play_for(p, (play_time_is_exact(p) ? 2 : 1) * raft_report_delay_ms(p));
 }
 
 /* A voter may have been stopped, or have gone on to a later term, before its report was due. */
@@ -699,7 +699,7 @@ static void judge_send(struct play *p, const struct raft *r, const struct event 
 		v = v->next;
 	raft_proof_given(&r->proof, p, v, v && has_run && r->node[e->src].term <= v->term ? r->reports : RAFT_ANY);
 	raft_logs_votes(r, p, v);
-	if (has_run && play_time_is_exact(p)) {
+	if (has_run) {
 		need_role(p, r, e);
 		need_term_reported(p, r, e);
 	}
@@ -721,7 +721,7 @@ static void judge_event(struct play *p, struct raft *r, const struct event *e)
 		note_applied(p, r, n, e->seq, has_run ? n->term : r->top_term);
 	if (e->kind == EVENT_REPLY && has_run)
 		applied_settle_until(&r->log, p, e->src, e->seq);
-	if (e->kind == EVENT_REPLY && has_run && play_time_is_exact(p) && event_is(p, e, "init_ok"))
+	if (e->kind == EVENT_REPLY && has_run && event_is(p, e, "init_ok"))
 		need_restart_reported(p, r, n, e->seq);
 }
 

@@ -192,7 +192,7 @@ static void need_few_per_request(struct play *p, uint64_t messages, double bound
 {
 	const struct costs *c = p->costs;
 	double requests = (double)requests_of(p), each = (double)messages / requests;
-	bool exact = bound > 0 && play_supports(p, EXACT_TIME, "the exact limit on messages per request");
+	bool exact = play_timed_limit(p, each, bound, "the exact limit on messages per request") > 0;
 	play_measure(p, rule, each, "", exact ? play_text(p, "<= %.4g", bound) : NULL);
 	if (bound <= 0 || each <= bound)
 		return;
@@ -212,6 +212,6 @@ void need_costs(struct play *p)
 		need_few_per_request(p, messages, day->per_request);
 	if (day->per_node_s > 0 || !requests_of(p))
 		need_at_most(p, "messages per node per second", (double)messages / node_seconds,
-			day->per_node_s > 0 && play_supports(p, EXACT_TIME, "the limit on the message rate") ? day->per_node_s : 0, "",
+			play_timed_limit(p, (double)messages / node_seconds, day->per_node_s, "the limit on the message rate"), "",
 			"`dlab replay` shows the messages: which ones are sent to every node, or sent repeatedly?");
 }

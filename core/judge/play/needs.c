@@ -51,6 +51,11 @@ bool play_supports(struct play *p, unsigned needs, const char *what)
 	return !why;
 }
 
+double play_timed_limit(struct play *p, double value, double limit, const char *what)
+{
+	return limit <= 0 || value <= limit || play_supports(p, EXACT_TIME, what) ? limit : 0;
+}
+
 void needs_check_test(struct play *p)
 {
 	unsigned needs = needs_of_test(p->test);

@@ -371,11 +371,11 @@ void ledger_need_all_replies(struct play *p, int64_t limit_ms, const char *hint)
 {
 	size_t n = history_count(play_history(p));
 	const struct op *op = n ? history_at(play_history(p), n - 1) : NULL;
-	if (!op || op->status != OP_OK || !day_is_whole(p) ||
-		!play_supports(p, EXACT_TIME, "a reply from every correct replica"))
+	if (!op || op->status != OP_OK || !day_is_whole(p))
 		return;
 	struct repliers r = { op, op->call_seq, scene_all(p) & ~play_traitors(p) };
-	if (have_all_replied(p, &r) || play_until(p, have_all_replied, &r, limit_ms))
+	if (have_all_replied(p, &r) || play_until(p, have_all_replied, &r, limit_ms) ||
+		!play_supports(p, EXACT_TIME, "a reply from every correct replica"))
 		return;
 	struct finding f = { .kind = FINDING_LIVENESS, .rule = "Liveness: every correct replica executes each request",
 		.source = "the lab's guide, Contract", .nodes = r.missing, .hint = hint,

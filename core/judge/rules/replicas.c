@@ -591,12 +591,11 @@ void need_soon(struct play *p, const struct replicas *r)
 	for (size_t i = 0; i < n; i++)
 		latency[i] = run->report.values[i].stable_ns;
 	int64_t median = measure_quantile(latency, n, 0.5), max = latency[n - 1];
-	bool exact = (p->test->day.median_ms || p->test->day.slowest_ms) && /* in real time, the machine's load shows */
-		play_supports(p, EXACT_TIME, "the limits on latency");
-	int64_t median_ms = exact ? p->test->day.median_ms : 0, slowest_ms = exact ? p->test->day.slowest_ms : 0;
+	int64_t median_ms = p->test->day.median_ms, slowest_ms = p->test->day.slowest_ms;
+	bool is_slow = (median_ms && median > median_ms * NS_PER_MS) || (slowest_ms && max > slowest_ms * NS_PER_MS);
 	play_measure(p, "stable latency, median", (double)median / (double)NS_PER_S, "s", say_bound(p, median_ms));
 	play_measure(p, "stable latency, slowest", (double)max / (double)NS_PER_S, "s", say_bound(p, slowest_ms));
-	if ((median_ms && median > median_ms * NS_PER_MS) || (slowest_ms && max > slowest_ms * NS_PER_MS))
+	if (is_slow && play_supports(p, EXACT_TIME, "the limits on latency"))
 		fail_slow(p, run, median, max, play_text(p, "median %s%s%s", say_bound(p, median_ms), slowest_ms ? ", slowest " : "",
 			slowest_ms ? say_bound(p, slowest_ms) : ""));
 }

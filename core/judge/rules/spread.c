@@ -51,7 +51,7 @@ void need_spread(struct play *p, unsigned most, const char *what)
 		look(p, &w, trace_at(play_trace(p), s));
 	int node = busiest(p, &w);
 	double percent = w.all ? 100 * (double)w.done[node] / (double)w.all : 0;
-	bool bound = play_supports(p, EXACT_TIME, "the limit on one node's share"); /* a node may wait for the machine */
+	bool bound = percent <= most || play_supports(p, EXACT_TIME, "the limit on one node's share");
 	play_measure(p, play_text(p, "%s by one node", what), percent, "%", bound ? play_text(p, "<= %u %%", most) : NULL);
 	if (bound && percent > most)
 		FAIL(p, .rule = "Load balancing: work is spread over the workers", .kind = FINDING_COST,

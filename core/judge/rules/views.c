@@ -540,8 +540,8 @@ static void judge_here(struct views_run *r, const struct op *op, int whom, const
 		return;
 	if (!listed && (op->node == whom || !is_hasty(r)))
 		fail_missing(r, op, whom, "Accuracy: a live node stays on every membership list");
-	if (r->v->no_doubts && play_supports(r->p, EXACT_TIME, "the check for false suspicions") &&
-		(r->talk[whom].doubters & lane_bit(op->node)))
+	if (r->v->no_doubts && (r->talk[whom].doubters & lane_bit(op->node)) &&
+		play_supports(r->p, EXACT_TIME, "the check for false suspicions"))
 		fail_false(r, op, whom, (struct finding){ .rule = "Accuracy: an indirectly reachable node is not suspected",
 			.expected = play_text(r->p, "no node suspects %s", play_node_name(r->p, whom)),
 			.seen = play_text(r->p, "%s suspects %s", play_node_name(r->p, op->node), play_node_name(r->p, whom)),
