@@ -36,11 +36,13 @@ class Phases(WorkspaceTest):
         self.assertIn('no phase "nothing"', self.says("hint vector storm/nothing", 2))
 
     def test_real_time_reports_what_it_skips(self):
-        said = self.says(f"test vector -t use-five -f proc -v --json out.json --junit out.xml {WRONG}")
+        node = ROOT / "solutions/cap/python/cap.py"
+        test = next(test["id"] for test in self.labs()["cap"]["tests"] if "bursts" in str(test["phases"]))
+        said = self.says(f"test cap -t {test} -f proc -v --json out.json --junit out.xml -- python3 {node}")
         for text in said, (self.work / "out.xml").read_text():
-            self.assertRegex(text, "Not checked, because this fabric runs in real time: .*phase all-isolated")
+            self.assertRegex(text, "Not checked, because this fabric runs in real time: .*phase bursts")
         self.assertIn("skipped in 1 passing test", said)
-        self.assertIn("missed-write", [one.get("phase") for one in self.result()["skipped"]])
+        self.assertIn("bursts", [one.get("phase") for one in self.result()["skipped"]])
 
     def test_a_pass_in_real_time_is_marked_until_the_rest_is_checked(self):
         def listed():

@@ -64,6 +64,8 @@ void needs_check_test(struct play *p)
 		play_cannot_run(p, play_text(p, "disk faults need the simulator's disk model, but %s", why));
 	if (why)
 		play_cannot_run(p, why);
+	if (p->test->rough_clock && p->ops == &fabric_docker)
+		play_skip(p, "a coarse clock that repeats after a restart", "containers use the machine's clock");
 }
 
 void needs_check_phases(struct play *p)
