@@ -5,6 +5,7 @@
 #include "course_text.h"
 #include "course_view.h"
 #include "markdown_source.h"
+#include "mit_course.h"
 #include "registry.h"
 
 enum { LESSON_MAX = 1 << 20 };
@@ -53,6 +54,9 @@ bool course_omits_part(const struct lab *lab, struct slice part)
 
 void course_lesson_note(const struct lab *lab, struct buf *b)
 {
+	if (mit_course_is_followed() && strcmp(lab->id, "raft") == 0)
+		buf_str(b, "\n**MIT 6.5840:** read this lesson for its ideas and rules. Its code and message formats are for "
+			"dlab's own SDK. See `dlab guide mit`.\n");
 	for (const struct assignment *a = NULL; (a = course_next_assignment(lab, a));) {
 		buf_printf(b, "\n**Assignment %s:** ", a->name);
 		assignment_print_terms(b, a);

@@ -10,7 +10,7 @@ int course_lesson_read(const struct lab *, struct buf *, struct err *);
 char *course_lesson_file(const char *file);
 /* Whether the course leaves out this part of one of its labs. */
 bool course_omits_part(const struct lab *, struct slice part);
-/* Appends a Markdown paragraph for each of the lab's assignments. */
+/* Appends a Markdown paragraph for each of the lab's assignments, or one for MIT's course. */
 void course_lesson_note(const struct lab *, struct buf *);
 
 #endif

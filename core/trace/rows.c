@@ -140,9 +140,14 @@ static bool is_object(struct slice s)
 	return s.n && s.s[0] == '{' && s.n <= 2 * LINE_MAX_BYTES && json_valid(s, NULL);
 }
 
+bool rows_hide_field(struct slice key)
+{
+	return field_is_message_id(key) || slice_is(key, "wire_gob");
+}
+
 static bool is_envelope_key(struct slice key)
 {
-	return slice_is(key, "type") || field_is_message_id(key);
+	return slice_is(key, "type") || rows_hide_field(key);
 }
 
 static struct slice member(struct slice object, struct slice wanted)

@@ -64,6 +64,8 @@ void rows_see(struct rows *, const struct event *);
 
 /* A body for people: add value=3. Anything that is no object with a type is shown as it stands. */
 void rows_print_body(struct buf *, struct slice body);
+/* A message's id, or the encoded bytes that the shim for MIT's lab adds. */
+bool rows_hide_field(struct slice key);
 /* Of a server's packet that opens, closes or resets a connection: appends that in words, unless the buffer is NULL.
  * False for any other body. */
 bool rows_print_connection(struct buf *, struct slice packet);

@@ -6,6 +6,7 @@
 #include "compare.h"
 #include "field.h"
 #include "proto.h"
+#include "rows.h"
 #include "shorten.h"
 #include "text.h"
 
@@ -220,7 +221,7 @@ static void add_fields(struct buf *b, struct slice body, struct slice focus, siz
 	if (has_type)
 		text_add(b, (struct slice){ type.s + 1, type.n - 2 }, columns, false);
 	for (size_t pos = 0; b->n <= columns && json_member_next(body, &pos, &key, &value);) {
-		if (field_is_message_id(key) || (has_type && slice_is(key, "type")))
+		if (rows_hide_field(key) || (has_type && slice_is(key, "type")))
 			continue;
 		buf_str(b, b->n ? " " : "");
 		text_add(b, key, columns, false);

@@ -10,6 +10,7 @@
 #include "code_findings.h"
 #include "compare.h"
 #include "explanation.h"
+#include "mit_words.h"
 #include "phase_log.h"
 
 enum {
@@ -47,10 +48,22 @@ static const char *take(struct page *p, struct buf *b)
 	return text;
 }
 
+static const char *in_course_words(struct page *p, const char *label, const char *text)
+{
+	struct slice name = slice_of(label ? label : "");
+	struct buf b = BUF_EMPTY;
+	if (!text || slice_is(name, "stderr"))
+		return text;
+	mit_words_add(&b, text, slice_is(name, "seen") || slice_is(name, "diagnosis") || slice_is(name, "state"));
+	return take(p, &b);
+}
+
 static int add_block(struct page *p, struct block b)
 {
 	if (p->n == BLOCKS_MAX || !(b.prints || *b.text || (b.claim && *b.claim)))
 		return -1;
+	b.text = in_course_words(p, b.label, b.text);
+	b.claim = in_course_words(p, NULL, b.claim);
 	p->block[p->n] = b;
 	return p->n++;
 }
@@ -402,7 +415,7 @@ static void replace_field(void *page, const char *label, const char *text)
 {
 	struct page *p = page;
 	for (struct block *k = p->block; k < p->block + p->n; k++)
-		k->text = k->label && strcmp(k->label, label) == 0 ? arena_printf(&p->arena, "%s", text) : k->text;
+		k->text = k->label && strcmp(k->label, label) == 0 ? in_course_words(p, label, text) : k->text;
 }
 
 /* The advice can only get shorter, so the page still fits. */

@@ -16,6 +16,36 @@ func (rf *Raft) DlabState() (string, int, int, int, int, int) {
 """
 NOT_GO = "The course's own file. dlab must build without it.\n"
 
+# Mistakes that only the shim can see: the edits, the test and the diagnosis. LINE is the line with the mark.
+MARK = "/* here */"
+SLIPS = {
+    "applyCh with the lock held": (
+        {"rf.mu.Unlock()\n\t\tapplyCh <- message": f"applyCh <- message {MARK}\nrf.mu.Unlock()"},
+        "snap-bounded", r"is blocked in \w+: apply waits to send on a channel at raft.go:LINE"),
+    "a second Lock": (
+        {"lead() {": f"lead() {{ rf.mu.Lock() {MARK}"},
+        "elect-one", r"is blocked in \w+: lead waits for a lock at raft.go:LINE, called from"),
+    "no Unlock": (
+        {"defer rf.mu.Unlock()\n\tlastTerm": "lastTerm"}, "elect-one", "did RequestVote return without Unlock"),
+    "a Call with the lock held": (
+        {"\t\t\trf.mu.Lock()\n\t\t\tdefer rf.mu.Unlock()\n": "",
+         "go func() {": "go func() { rf.mu.Lock(); defer rf.mu.Unlock()"},
+        "elect-many", "lock held across a Call|waits in Call"),
+    "a lower-case field": ({"VoteGranted": "voteGranted"}, "elect-one", "RequestVoteReply.voteGranted is lost"),
+    "a lower-case field in the log": (
+        {"\tCommand interface{}": "\tcommand interface{}", "].Command,": "].command,"},
+        "log-agree", "Entry.command is lost"),
+    "a reply that is not empty": (
+        {"new(Reply)": "&Reply{Success: true}"}, "log-rejoin", "success=false, but the caller saw true"),
+}
+
+REFUSALS = {
+    "test kvraft": "kvraft is not supported", "guide kvraft1": "kvraft1 is not supported",
+    "run shardkv": "shardkv is not supported", "test echo": "builds only raft", "next echo": "builds only raft",
+    "watch echo": "builds only raft", "test raft --fabric docker": "only on sim and proc", "reset raft": "no starter",
+    "course update": "cannot follow another course",
+}
+
 
 @unittest.skipUnless(shutil.which("go"), "Go is not installed")
 class Checkout(Case):
@@ -61,17 +91,90 @@ class Checkout(Case):
         tests = "" if SOAK else "-t elect-again -t log-rejoin -t persist-figure-8 -t snap-install"
         output, _ = self.results(tests, cwd="src/raft")
         self.assertIn("no DlabState (see `dlab guide mit`): the commit index and the log", output.unwrapped)
-        self.assertIn("builds only raft", self.says("test echo", status=2))
-        self.assertIn("only on sim and proc", self.says("test raft --fabric docker", status=2))
-        self.assertIn("has no dlab.json", self.says("next --challenge", status=3))
+        self.assertNotIn("edited", output)
         self.assertEqual(run(*git, "status", "--porcelain"), "")
         self.assertEqual(run(*git, "status", "--porcelain", "--ignored"), "!! .dlab/\n")
+
+        self.edit("return false", "return true", self.module / "labrpc/labrpc.go")
+        run(*git, "commit", "-am", "edit")
+        shutil.rmtree(self.work / ".dlab")
+        self.assertIn("labrpc/labrpc.go has been edited", self.says("test raft -j 1 -t elect-one"))
 
     def test_the_layout_of_2025_with_its_full_state(self):
         self.use_layout_of_2025()
         (self.package / "dlab.go").write_text(FULL_STATE)
         output, _ = self.results("" if SOAK else "-t log-late -t snap-restart")
         self.assertNotIn("DlabState", output)
+
+    def test_files_are_chosen_by_what_make_needs(self):
+        self.use_layout_of_2025()
+        files = {
+            "proxy.go": 'import tester "6.5840/tester1"\ntype peer struct{ link *tester.Link }\nfunc init() {}',
+            "next_year.go": "var prev peer",  # raft.go has local variables of both names
+            "server.go": "func (rf *Raft) Name() string { return map[int]string{first: title}[0] }",
+            "keys.go": "const first = 0",
+            "config.go": "var title string",
+            "setup.go": 'func init() { title = "set" }',
+        }
+        for name, text in files.items():
+            (self.package / name).write_text(f"package raft\n{text}\n")
+        self.edit("go rf.tick()", 'if rf.Name() == "set" { go rf.tick() }')
+        self.dlab("test raft1 -j 1 -t elect-one")
+        (self.package / "keys.go").write_text("package raft\ncons first = 0\n")
+        self.edit("return nil", "return []byte{}", self.module / "tester1/persister.go")
+        self.assertRegex(self.says("test raft", status=1), r"tester1/persister.go has been edited.*keys\.go:2")
+
+    def test_a_program_s_own_seed_holds(self):
+        self.edit("func Make(", "func init() { rand.Seed(42) }\nfunc Make(")
+        self.edit("rf := &Raft{", 'if rand.Int() != rand.New(rand.NewSource(42)).Int() { panic("reseeded") }\n'
+                  "rand.Seed(int64(me))\nrf := &Raft{")
+        self.dlab("test raft -j 1 -t elect-one")
+
+    def test_a_late_reply_reaches_the_caller(self):
+        self.edit("&& rf.Term == term {", '&& rf.Term == term || method == "AppendEntries" && rf.role == "leader" {')
+        for seed in range(1, 11 if SOAK else 4):
+            self.assertIn("Commit rule", self.says(f"test raft -j 1 -t log-again --brief --seed {seed}", status=1))
+
+    def test_a_raft_that_waits_for_each_call_survives_loss(self):
+        self.edit("func Make(", "var isCalling [9]int32\nfunc Make(")
+        self.edit('"sync"', '"sync"\n"sync/atomic"')
+        self.edit("go func() {", """go func() {
+            if method != "RequestVote" {
+                if !atomic.CompareAndSwapInt32(&isCalling[peer], 0, 1) { return }
+                defer atomic.StoreInt32(&isCalling[peer], 0)
+            }""")
+        self.dlab("test raft -j 1 -t persist-lossy -t log-rejoin-follower")
+
+    def test_the_shim_names_what_the_trace_cannot_show(self):
+        source = self.package / "raft.go"
+        correct = source.read_text()
+        for name, (edits, test, diagnosis) in SLIPS.items():
+            with self.subTest(name):
+                source.write_text(correct)
+                for old, new in edits.items():
+                    self.edit(old, new)
+                line = source.read_text().partition(MARK)[0].count("\n") + 1
+                self.assertRegex(self.says(f"test raft -j 1 -t {test} --brief", status=1),
+                                 f"diagnosis .*({diagnosis.replace('LINE', str(line))})")
+
+    def test_parts_have_the_course_s_names(self):
+        for theirs, ours in {"3A": "elect", "2B": "log", "3c": "persist", "3D": "snap"}.items():
+            self.assertEqual(self.dlab(f"guide raft {theirs}"), self.dlab(f"guide raft {ours}"))
+        self.edit("go rf.tick()", "")
+        self.assertEqual(next(iter(self.results("-x -t 3B", status=1)[1])), "log-agree")
+
+    def test_commands_work_or_say_why_not(self):
+        for words, reason in REFUSALS.items():
+            with self.subTest(words):
+                self.assertIn(reason, self.says(words, status=2))
+        (self.module / "kvraft").mkdir()
+        self.assertIn("kvraft is not supported", self.says("test", status=2, cwd="src/kvraft"))
+        self.assertIn("has no dlab.json", self.says("next --challenge", status=3))
+        self.assertIn("src/raft/", self.says("next"))
+        self.assertNotIn("Prerequisites", self.says("next") + self.says("list raft"))
+        shutil.copytree(self.module, self.folder / "class/student/src")
+        self.assertIn("cannot grade a checkout of MIT",
+                      self.says("grade class --labs raft --dry-run", status=3, cwd=".."))
 
     def test_storms_change_no_members(self):
         _, tests = self.results("-t storm --seeds 12")
@@ -89,9 +192,17 @@ class Checkout(Case):
         self.assertIn("one vote per term", verdict)
         self.assertRegex(verdict, r"raft\.go:\d+")
 
-    def test_figure_8_is_caught(self):
+    def test_figure_8_is_caught_and_shown_in_the_course_s_words(self):
         self.edit(" && rf.termAt(index) == rf.Term", "")
-        self.assertIn("State Machine Safety", self.says("test raft -j 1 -t persist-figure-8", status=1))
+        verdict = self.says("test raft -j 1 -t persist-figure-8 -v --no-shrink", status=1)
+        self.assertRegex(verdict, r"State Machine Safety.*\(peer \d\).*applyCh")
+        self.assertNotRegex(verdict, "append_entries|wire_gob|dlab debug")
+        self.assertNotIn("wire_gob", self.says("replay --type append_entries", env={"COLUMNS": "400"}))
+        self.assertIn("cannot run in the debugger", self.says("debug", status=3))
+        for keys in ("6", "6?"):
+            self.dlab("open", "--still", "screen.txt", "--size", "160x90", "--keys", keys)
+            self.assertIn("shrink", (self.work / "screen.txt").read_text())
+            self.assertNotIn("debug", (self.work / "screen.txt").read_text())
 
     def test_a_lower_commit_index_is_caught_with_the_full_state(self):
         (self.package / "dlab.go").write_text(FULL_STATE)

@@ -94,7 +94,7 @@ def commands(text):
 
 
 def wrong_commands(text):
-    made = re.findall(r"(?:dlab new-lab|    name:) ([\w-]+)", text)
+    made = re.findall(r"(?:dlab new-lab|    name:) ([\w-]+)", text) + ["3A"] * ("MIT 6.5840" in text)
     for line in dict.fromkeys(commands(text)):
         word = known_words().wrong_word(line)
         if word and word not in made:

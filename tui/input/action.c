@@ -15,6 +15,7 @@
 #include "list.h"
 #include "live_lie.h"
 #include "menu.h"
+#include "mit_course.h"
 #include "prompt.h"
 #include "scenario_syntax.h"
 #include "source_key.h"
@@ -925,7 +926,7 @@ const struct action all_actions[] = {
 	{ "folds", { 'f' }, "f", TEXTS, NULL, "open or close the folds", guide_folds_key },
 	{ "rule", { 'r' }, "r", LESSON, NULL, "the rule that the failed test broke", lesson_key_rule },
 	{ "protocol", { 'p' }, "p", LESSON, NULL, "the protocol on one page", lesson_key_protocol },
-	{ "sdk", { 's' }, "s", LESSON, NULL, "the SDK's reference, in your language", lesson_key_sdk },
+	{ "sdk", { 's' }, "s", LESSON | ACTION_NO_MIT, NULL, "the SDK's reference, in your language", lesson_key_sdk },
 	{ "shell", { '!' }, "!", LESSON, "shell", "a shell for the lesson's commands", lesson_key_shell },
 	{ "previous-part", { '[' }, "[", LESSON, NULL, "the lab's previous part", lesson_key_previous_part },
 	{ "next-part", { ']' }, "]", LESSON, NULL, "the lab's next part", lesson_key_next_part },
@@ -962,7 +963,7 @@ const struct action all_actions[] = {
 	{ "filter", { 'f' }, "f", (RUN_VIEWS & ~SCORE & ~IN(TIMELINE)) | ACTION_TEXT, "filter",
 	  "keep only such rows: word !word node=n2 type=vote kind=drop", do_filter },
 	{ "copy", { 'y' }, "y", RUN_VIEWS, NULL, "copy the selected row", do_copy },
-	{ "debug", { 'D' }, "D", RUN_VIEWS, NULL, "stop a debugger in the event's handler", do_debug },
+	{ "debug", { 'D' }, "D", RUN_VIEWS | ACTION_NO_MIT, NULL, "stop a debugger in the event's handler", do_debug },
 	{ "source", { 'e' }, "e", RUN_VIEWS, NULL, "edit the line that sent the message", source_key_edit },
 
 	{ "detail", { 'v' }, "v", IN(FLOW), "detail", "all events, no log lines, or the usual rows", do_detail },
@@ -1086,6 +1087,8 @@ bool action_is_offered(struct dash *d, const struct action *a)
 		lacks |= cluster_lacks(d);
 	if (!d->live)
 		lacks |= ACTION_LIVE;
+	if (mit_course_is_followed())
+		lacks |= ACTION_NO_MIT;
 	bool lacks_run = !d->source && (!(screens_of(a) & ~RUN_VIEWS) || (a->key[0] >= '1' && a->key[0] <= '8'));
 	return action_is_here(d, a) && !(a->views & lacks) && !lacks_run;
 }

@@ -166,7 +166,8 @@ static void add_failure_keys(struct footer *f, struct dash *d)
 		add_key(f, 'r', "r", buf_cstr(&rule));
 	if (source_call_stacks(d->source))
 		add_key(f, 'e', "e", "edit");
-	add_key(f, 'D', "D", "debug");
+	if (action_is_offered(d, action_named(d, SLICE("debug"))))
+		add_key(f, 'D', "D", "debug");
 	add_key(f, 's', "s", "shrink");
 	add_key(f, 'v', "v", "more");
 	buf_done(&rule);

@@ -92,7 +92,8 @@ static bool is_rebuilt(const struct workspace *w, struct store_run *run, const c
 {
 	size_t n = strlen(w->root);
 	const json_t *lab = json_get(json_get(w->doc, "labs"), store_meta_get(run, STORE_LAB).s);
-	return json_get(lab, "build") && strncmp(program, w->root, n) == 0 && program[n] == '/';
+	return json_get(lab, "build") && !workspace_is_mit(w->doc) && strncmp(program, w->root, n) == 0 &&
+		program[n] == '/';
 }
 
 static bool has_debugger(const struct workspace *w, struct store_run *run, const struct rerun *node)

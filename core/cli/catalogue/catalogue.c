@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "course_view.h"
+#include "mit_course.h"
 #include "scenario_test.h"
 #include "test_alias.h"
 
@@ -136,7 +137,7 @@ bool stage_is_listed(int stage)
 	const struct lab *const *lab = registry_listed();
 	while (*lab && (*lab)->stage != stage)
 		lab++;
-	return *lab || !course_followed();
+	return *lab || !(course_followed() || mit_course_is_followed());
 }
 
 /* A path as glob takes it: what stands for itself there is marked. */

@@ -2,6 +2,7 @@
 
 #include "catalogue.h"
 #include "course_view.h"
+#include "mit_course.h"
 
 enum track { MAIN_PATH, ELECTIVE, PROMOTED /* on the main path since 0.3.0; an elective before */ };
 
@@ -119,7 +120,7 @@ const struct lab *roadmap_prerequisite(const struct lab *lab, size_t i)
 	const struct roadmap_row *row = row_of(lab);
 	for (size_t k = 0; k < PREREQUISITES_MAX && row->needs[k]; k++) {
 		const struct lab *needed = catalogue_lab(row->needs[k]);
-		if (needed && !course_omits(needed) && i-- == 0)
+		if (needed && !course_omits(needed) && !mit_course_is_followed() && i-- == 0)
 			return needed;
 	}
 	return NULL;

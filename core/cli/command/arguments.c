@@ -7,6 +7,8 @@
 #include "file_list.h"
 #include "files.h"
 #include "language.h"
+#include "mit_course.h"
+#include "mit_words.h"
 #include "option_rules.h"
 #include "time_units.h"
 #include "workspace.h"
@@ -79,7 +81,7 @@ static void add_option(struct line *l, const struct cmd_option *o, bool is_short
 	if (value && !l->test && strcmp(o->name, "test") == 0)
 		l->test = l->n;
 	if (value)
-		add(l, without_unit(l, o, value));
+		add(l, strcmp(o->name, "test") == 0 ? mit_words_argument(value) : without_unit(l, o, value));
 }
 
 /* The letters of "-xvt5" up to the one that takes a value; 0 if one of them is unknown. */
@@ -142,6 +144,8 @@ static bool takes(const struct command *c, const char *kind)
 static const struct lab *lab_of_folder(void)
 {
 	struct workspace w;
+	if (mit_course_is_followed())
+		return catalogue_lab("raft");
 	if (workspace_open(&w, &(struct err){ "" }) != 0)
 		return NULL;
 	char *here = realpath(".", NULL);
@@ -218,9 +222,9 @@ static int split_operand(struct line *l)
 		return 0;
 	if (option_of_name(c, "--test")) {
 		add(l, "--test");
-		add(l, test);
+		add(l, mit_words_argument(test));
 	} else if (takes(c, "@tests") || takes(c, "@parts")) {
-		insert(l, l->operand + 1, test);
+		insert(l, l->operand + 1, mit_words_argument(test));
 	} else {
 		return cmd_usage(c, "this command takes a whole lab, not a test: use `dlab %s %s`", c->name, lab);
 	}
@@ -235,6 +239,21 @@ static bool needs_lab(const struct line *l)
 	return !word_in(name, "guide list next") && !has_own_node && !has_option(l, "from scenario protocols");
 }
 
+/* Without a lab, the current folder names it. */
+static int refuse_other_mit_lab(struct line *l)
+{
+	char *here = realpath(".", NULL);
+	const char *name = l->operand ? l->word[l->operand] : here && needs_lab(l) ? path_name(here) : "";
+	const struct lab *lab = l->operand ? catalogue_lab(name) : NULL;
+	bool needs_node = word_in(l->command->name, "next watch") && mit_course_is_followed();
+	int rc = 0;
+	if (lab ? needs_node && strcmp(name, "raft") != 0 : mit_course_is_other_lab(name))
+		rc = cmd_usage(l->command, "%s is not supported in a checkout of MIT 6.5840, where dlab builds only raft "
+			"(see `dlab guide mit`)", name);
+	free(here);
+	return rc;
+}
+
 static int rewrite_lab(struct line *l)
 {
 	if (has_option(l, "search")) /* its words are text */
@@ -244,6 +263,8 @@ static int rewrite_lab(struct line *l)
 	if (l->operand && split_operand(l) != 0)
 		return EXIT_USAGE;
 	split_test_options(l);
+	if (refuse_other_mit_lab(l) != 0)
+		return EXIT_USAGE;
 	const struct lab *here = !l->operand && needs_lab(l) ? lab_of_folder() : NULL;
 	if (here)
 		set_lab(l, here->id);
@@ -283,7 +304,7 @@ int arguments_rewrite(const struct command *c, struct arena *a, int *argc, char 
 		used = 1;
 		if (**next != '-' || !(*next)[1]) {
 			l.operand = l.operand ? l.operand : l.n;
-			add(&l, *next);
+			add(&l, takes(c, "@labs") && !has_option(&l, "search") ? mit_words_argument(*next) : *next);
 		} else if ((used = read_option(&l, next)) < 0) {
 			return EXIT_USAGE;
 		}

@@ -124,6 +124,10 @@ char **debug_program_build(const struct workspace *w, char *const *argv, const c
 	const char *lab = is_ours && !is_script(argv[0]) ? find_lab(w, argv) : NULL;
 	if (!lab)
 		return with_program(argv[0], argv);
+	if (workspace_is_mit(w->doc)) {
+		err_set(e, "a Raft from MIT 6.5840 cannot run in the debugger; add prints, which `dlab replay` shows");
+		return NULL;
+	}
 	char *script = xasprintf("%s/build.sh", scripts), *program = xasprintf("%s/copy%s", folder, argv[0] + root);
 	const struct build build = { script, folder, argv[0] + root + 1 };
 	printf("Building %s for debugging.\n", build.program);

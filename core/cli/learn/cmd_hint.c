@@ -4,7 +4,6 @@
 #include "catalogue.h"
 #include "cmd.h"
 #include "hint_topic.h"
-#include "lesson_language.h"
 #include "markdown.h"
 #include "phase_list.h"
 #include "progress.h"
@@ -44,7 +43,7 @@ static void print_hint(const struct topic *t, const struct hints *h, int level)
 				t->lesson_rule);
 	}
 	buf_char(&text, '\n');
-	lesson_translate(h->level[level - 1], t->lab, lesson_language_here(), &source);
+	hint_add_text(&source, t, h->level[level - 1]);
 	markdown_print(&text, buf_as_slice(&source), &s, s.width);
 	printf("%s\n", buf_cstr(&text));
 	buf_done(&source);

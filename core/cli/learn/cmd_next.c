@@ -4,6 +4,7 @@
 
 #include "cmd.h"
 #include "course_view.h"
+#include "lab_files.h"
 #include "next_commands.h"
 #include "standing.h"
 #include "style.h"
@@ -176,8 +177,7 @@ static int show(struct workspace *w, const struct lab *chosen)
 	mention_checks(progress, &style);
 	print_commands(w, &road, &style);
 	if (w->doc && road.lab) {
-		const char *language = json_get_string(w->doc, "language", "");
-		char *folder = language_lab_folder(language_in_workspace(language, w->root, w->doc), NULL, road.lab->id);
+		char *folder = lab_code_folder(w, road.lab->id);
 		printf("\nYour code is in %s/.\n", folder);
 		if (cmd_find("open"))
 			printf("`dlab` shows this lesson beside its tests.\n");

@@ -86,6 +86,8 @@ static int reset(struct reset *r, struct err *e)
 		return cmd_usage(&cmd_reset, "%s", e->text);
 	if (!r->w.doc)
 		return cmd_usage(&cmd_reset, "not in a workspace (no dlab.json in this folder or its parents)");
+	if (workspace_is_mit(r->w.doc))
+		return cmd_usage(&cmd_reset, "dlab has no starter for a checkout of MIT 6.5840; restore its files with git");
 	const char *language = json_get_string(r->w.doc, "language", "python");
 	r->language = language_in_workspace(language, r->w.root, r->w.doc);
 	if (!r->language)

@@ -10,6 +10,7 @@
 #include "lesson_rules.h"
 #include "lesson_view.h"
 #include "markdown_source.h"
+#include "mit_words.h"
 #include "progress.h"
 #include "runfile.h"
 #include "scenario_test.h"
@@ -310,7 +311,7 @@ static int reveal_next(json_t *memory, const struct topic *t, struct buf *out, s
 			more && level == newest ? " (`h` for more)" : "");
 		if (h == &t->of_rule && t->rule && level == newest)
 			buf_printf(out, "Rule: %s.\n\n", t->rule);
-		lesson_translate(h->level[level - 1], t->lab, lesson_language_here(), out);
+		hint_add_text(out, t, h->level[level - 1]);
 		buf_str(out, "\n\n");
 	}
 	return 0;
@@ -329,4 +330,12 @@ int hint_reveal(const struct workspace *w, const struct lab *lab, const struct t
 	json_decref(memory);
 	hint_topic_done(&t);
 	return rc;
+}
+
+void hint_add_text(struct buf *out, const struct topic *t, struct slice hint)
+{
+	struct buf text = BUF_EMPTY;
+	lesson_translate(hint, t->lab, lesson_language_here(), &text);
+	mit_words_add(out, buf_cstr(&text), false);
+	buf_done(&text);
 }

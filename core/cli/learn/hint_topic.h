@@ -42,5 +42,7 @@ char *failed_run_field(const struct workspace *w, const char *name, const char *
 /* Appends the test's hints as Markdown: the next one, which then counts as seen, above those seen before.
  * An error if the test is NULL or has no hints. */
 int hint_reveal(const struct workspace *, const struct lab *, const struct test *, struct buf *, struct err *);
+/* Adds a hint's Markdown, in the workspace's language and words. */
+void hint_add_text(struct buf *, const struct topic *, struct slice hint);
 
 #endif

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "catalogue.h"
+#include "files.h"
 #include "language.h"
 
 bool is_source_file(const char *path)
@@ -34,6 +35,19 @@ static const char *script_of(const struct workspace *w, const struct lab *lab)
 	return NULL;
 }
 
+char *lab_code_folder(const struct workspace *w, const char *lab)
+{
+	static const char *const mit_folders[] = { "src/raft1", "src/raft", "raft1" };
+	for (size_t i = 0; workspace_is_mit(w->doc) && i < ARRAY_LEN(mit_folders); i++) {
+		char *path = xasprintf("%s/%s", w->root, mit_folders[i]);
+		bool exists = file_is_folder(path);
+		free(path);
+		if (exists)
+			return xstrdup(mit_folders[i]);
+	}
+	return language_lab_folder(language_of(w), NULL, lab);
+}
+
 char *lab_main_file(const struct workspace *w, const struct lab *lab)
 {
 	const char *script = script_of(w, lab);
@@ -41,9 +55,9 @@ char *lab_main_file(const struct workspace *w, const struct lab *lab)
 		return xstrdup(script);
 	const struct language *language = language_of(w);
 	char *folder = language_lab_folder(language, w->root, lab->id);
-	char *relative = language_lab_folder(language, NULL, lab->id);
+	char *relative = lab_code_folder(w, lab->id);
 	char *name = language ? starter_file(folder, language, lab->id) : NULL;
-	char *path = xasprintf("%s/%s", relative, name ? name : "");
+	char *path = xasprintf("%s/%s", relative, name ? name : workspace_is_mit(w->doc) ? "raft.go" : "");
 	free(name);
 	free(relative);
 	free(folder);
@@ -52,11 +66,10 @@ char *lab_main_file(const struct workspace *w, const struct lab *lab)
 
 const struct lab *lab_of_file(const struct workspace *w, const char *path)
 {
-	const struct language *language = language_of(w);
 	const char *id;
 	json_t *entry;
 	json_object_foreach(json_object_get(w->doc, "labs"), id, entry) {
-		char *folder = language_lab_folder(language, NULL, id);
+		char *folder = lab_code_folder(w, id);
 		bool inside = strncmp(path, folder, strlen(folder)) == 0 && path[strlen(folder)] == '/';
 		free(folder);
 		if (inside)

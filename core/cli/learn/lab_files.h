@@ -5,6 +5,8 @@
 #include "lab.h"
 #include "workspace.h"
 
+/* Owned by the caller. */
+char *lab_code_folder(const struct workspace *, const char *lab);
 /* The source file to edit, or the lab's folder if there is no obvious one. Owned by the caller. */
 char *lab_main_file(const struct workspace *, const struct lab *);
 /* The lab whose folder holds the file. NULL for a shared file, such as the SDK. */

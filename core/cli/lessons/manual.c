@@ -20,7 +20,7 @@ const struct manual_group manual_groups[] = {
 	{ "Teach", "course",
 	  TOPICS("course", "grading", "gradebook", "autograders", "sandbox", "classroom", "scenarios", "own-lab") },
 	{ "Other tools", "maelstrom",
-	  TOPICS("maelstrom", "histories", "real-servers", "virtual-time", "docker", "performance", "upgrading") },
+	  TOPICS("maelstrom", "mit", "histories", "real-servers", "virtual-time", "docker", "performance", "upgrading") },
 	{ 0 },
 };
 
@@ -38,7 +38,6 @@ const struct manual_alias manual_aliases[] = {
 	{ "explore", "faults", "Exploring fault schedules" },
 	{ "graders", "own-lab", "Grader programs" },
 	{ "isolation", "histories", "Isolation levels" },
-	{ "mit", "virtual-time", "Your Raft from MIT 6.5840" },
 	{ "network", "dashboard", "The Network view" },
 	{ "platforms", "grading", "Platforms and spreadsheets" },
 	{ "site", "course", "The course as a web site" },

@@ -5,6 +5,7 @@
 #include "field.h"
 #include "json.h"
 #include "proto.h"
+#include "rows.h"
 #include "traitor.h"
 
 static bool is_on_link(const struct lanes *l, const struct event *e)
@@ -107,7 +108,7 @@ void pending_message_print(struct buf *b, const struct run_state *s, const struc
 	if (!e->text.n || e->text.s[0] != '{' || !json_valid(e->text, NULL))
 		return;
 	for (size_t pos = 0; json_member_next(e->text, &pos, &key, &value);) {
-		if (slice_is(key, "type") || field_is_message_id(key))
+		if (slice_is(key, "type") || rows_hide_field(key))
 			continue;
 		buf_printf(b, " %.*s=", SLICE_ARG(key));
 		for (size_t i = 0; i < value.n; i++)

@@ -156,6 +156,8 @@ static int update_workspace(struct workspace *w, const char *folder)
 {
 	if (!w->doc)
 		return cmd_usage(&cmd_course, "this is no workspace; run the command in the folder with your dlab.json");
+	if (workspace_is_mit(w->doc))
+		return cmd_usage(&cmd_course, "a checkout of MIT 6.5840 cannot follow another course");
 	if (folder)
 		return update_from(w, folder);
 	const char *source = json_get_string(json_get(w->doc, "course"), "source", NULL);

@@ -491,7 +491,7 @@ static int run(int argc, char **argv)
 		return cmd_usage(&cmd_doctor, "%s", e.text);
 	c.language = json_get_string(c.w.doc, "language", "");
 	const struct language *layout = language_in_workspace(c.language, c.w.root, c.w.doc);
-	c.language = layout ? layout->name : c.language;
+	c.language = layout ? layout->name : workspace_is_mit(c.w.doc) ? "go" : c.language;
 	check_all(&c);
 	workspace_close(&c.w);
 	if (c.bad)

@@ -337,6 +337,8 @@ int locate_work(struct intake *in, struct err *e)
 	struct err reason = { "there is no dlab.json" };
 	if (find_config(in, &config, e) != 0 || (config && check_loose_program(in, config, e) != 0))
 		return -1;
+	if (!config && intake_find(in, "labrpc.go"))
+		return err_set(e, "dlab cannot grade a checkout of MIT 6.5840; run `dlab test raft` in it instead");
 	json_t *doc = config ? read_config(in, config, &reason) : NULL;
 	json_t *entry = json_get(json_get(doc, "labs"), in->lab), *inferred = NULL;
 	int rc = 0;

@@ -1,6 +1,7 @@
 #include "mit_course.h"
 
 #include "compare.h"
+#include "mit_words.h"
 #include "registry.h"
 
 enum { MIT_TESTS_MAX = 64 };
@@ -38,9 +39,19 @@ void mit_course_follow(void)
 	}
 	mit_view.lab = *raft;
 	mit_view.lab.tests = mit_view.tests;
-	mit_view.lab.sim_note = "These are the tests for MIT 6.5840: see `dlab guide mit`.";
+	mit_view.lab.sim_note = "MIT 6.5840: -t 3A to -t 3D select its parts. See `dlab guide mit`.";
+	mit_words_enable();
 	registry_replace(&mit_view.lab);
 	registry_set_listed((const struct lab *const[]){ &mit_view.lab, NULL });
+}
+
+bool mit_course_is_other_lab(const char *name)
+{
+	static const char *const folders[] = { "kvraft", "kvsrv", "rsm", "shardkv", "shardctrler", "mr" };
+	for (size_t i = 0; i < ARRAY_LEN(folders); i++)
+		if (mit_course_is_followed() && slice_is((struct slice){ name, strcspn(name, "1/") }, folders[i]))
+			return true;
+	return false;
 }
 
 bool mit_course_is_followed(void)

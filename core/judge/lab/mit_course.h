@@ -9,5 +9,7 @@
 /* Replaces the raft lab for the rest of the process, and lists no other. Call it while the command starts. */
 void mit_course_follow(void);
 bool mit_course_is_followed(void);
+/* Whether the course is followed, and this is the folder of another of its labs, such as "kvraft1". */
+bool mit_course_is_other_lab(const char *name);
 
 #endif

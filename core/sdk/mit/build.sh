@@ -14,15 +14,29 @@ overlay() {
 	printf '"%s": "%s",\n' "$1" "${2:+$out/$2}"
 }
 
+# is_edited FILE: since its first commit, or since dlab first saw it.
+is_edited() {
+	[ -f "$1" ] || return 1
+	first=$out/first-${1##*/}.sum
+	[ -f "$first" ] || cksum <"$1" >"$first"
+	added=$(git log -1 --diff-filter=A --format=%H -- "$1" 2>/dev/null) || added=
+	if [ -n "$added" ]; then
+		! git diff --quiet "$added" -- "$1"
+	else
+		[ "$(cksum <"$1")" != "$(cat "$first")" ]
+	fi
+}
+
 mkdir -p $out
 cp -f "$shim"/*.go "$shim"/*.go.in $out
+cp -f "$shim"/unused/main.go $out/unused.go
 if [ -d src/labrpc ]; then
 	cd src
 	out=../$out
 fi
 
 command -v go >/dev/null || fail "MIT's lab needs Go, which is not in PATH. Install it from https://go.dev/dl/"
-[ -f go.mod ] || fail "$PWD has no go.mod. dlab supports the course's layouts of 2022 to 2025"
+[ -f go.mod ] || fail "$PWD has no go.mod. dlab supports the course's layouts of 2021 to 2026"
 module=$(awk '$1 == "module" { gsub(/["\r]/, "", $2); print $2 }' go.mod)
 wanted=$(sed -n 's/^go 1\.\([0-9]*\).*/\1/p' go.mod)
 installed=$(cd / && go version | sed -n 's/.* go1\.\([0-9]*\).*/\1/p')
@@ -33,18 +47,24 @@ needed=$((${wanted:-0} >= 22 ? 22 : 16))
 
 if [ -d raft1 ]; then
 	raft=raft1 persister=tester1 package=tester
-	set -- labrpc/*.go raft1/server.go raft1/test.go tester1/*.go
+	set -- labrpc/*.go tester1/*.go
 else
 	raft=raft persister=raft package=raft
-	set -- labrpc/*.go raft/config.go raft/persister.go
+	set -- labrpc/*.go raft/persister.go
 fi
-[ -d $raft ] || fail "$PWD has no folder raft or raft1. dlab supports the course's layouts of 2022 to 2025"
+[ -d $raft ] || fail "$PWD has no folder raft or raft1. dlab supports the course's layouts of 2021 to 2026"
+for file in labrpc/labrpc.go $persister/persister.go; do
+	! is_edited "$file" || echo "dlab: $file has been edited, but dlab replaces it with its own" >&2
+done
+go build -ldflags=-w -o $out/unused $out/unused.go
+$out/unused $raft/*.go >$out/omitted
+printf '%s\n' "$@" >>$out/omitted
 for name in main course; do
 	sed "s|MODULE|$module|; s|RAFT|$raft|; s|PACKAGE|$package|" $out/$name.go.in >$out/$name.go
 done
 {
 	echo '{"Replace": {'
-	for file; do overlay "$file"; done
+	sort -u $out/omitted | while read -r file; do overlay "$file"; done
 	for file in "$shim"/*.go; do overlay "labrpc/dlab_${file##*/}" "${file##*/}"; done
 	[ $raft = raft ] || overlay tester1/dlab_annotations.go annotations.go.in
 	overlay $persister/dlab_course.go course.go | tr -d ,
@@ -52,7 +72,7 @@ done
 } >$out/overlay.json
 
 go build -overlay $out/overlay.json -ldflags=-w -o $out/raft $out/main.go ||
-	fail "$raft does not compile. dlab builds it without the course's tester, and with its own labrpc and Persister" \
-		"(see \`dlab guide mit\`)"
+	fail "$raft does not compile. dlab builds it without the course's tester, and replaces labrpc/labrpc.go and" \
+		"$persister/persister.go, so any edits to those are left out (see \`dlab guide mit\`)"
 $out/raft --check ||
 	fail "$raft is still the course's skeleton: RequestVoteArgs has no fields. Write leader election first"

@@ -13,10 +13,7 @@ type inspectable interface {
 	DlabState() (role string, term, vote, commit, lastIndex, lastTerm int)
 }
 
-const (
-	lockPatience = 4 // ticks of 1 ms, because a pause of the node could use up a single timer
-	pollInterval = 200 * time.Millisecond
-)
+const lockPatience = 4 // ticks of 1 ms, because a pause of the node could use up a single timer
 
 var (
 	seen struct {
@@ -27,15 +24,13 @@ var (
 		heardTerm    int            // the highest in another node's message
 		followedTerm int            // the last in which it accepted a leader's entries
 	}
-	hasVotes   bool // showsVotes
-	isStarted  = make(chan struct{})
-	mayChange  = make(chan struct{}, 1)
-	warnOfLock sync.Once
+	hasVotes  bool // showsVotes
+	isStarted = make(chan struct{})
+	mayChange = make(chan struct{}, 1)
 )
 
 // Waits for the student's lock, so the caller must not hold ours.
 func sample() object {
-	<-isStarted
 	if full, has := raft.(inspectable); has {
 		role, term, vote, commit, lastIndex, lastTerm := full.DlabState()
 		state := object{"type": "state", "role": role, "term": term, "vote": nil, "commit": commit,
@@ -70,13 +65,14 @@ func addWhatMessagesShow(state object) {
 
 // Reports the state if it has changed, and returns the term. A sample that another report has overtaken is repeated.
 func report() int {
+	<-isStarted
 	seen.Lock()
 	defer seen.Unlock()
 	var state object
 	for version := -1; version != seen.version; seen.Lock() {
 		version = seen.version
 		seen.Unlock()
-		state = sample()
+		watch("GetState", func() { state = sample() })
 	}
 	seen.version++
 	if state["commit"] == nil {
@@ -107,12 +103,9 @@ func reportSoon() {
 }
 
 func keepReporting() {
-	for poll := time.NewTicker(pollInterval); ; report() {
-		select {
-		case <-poll.C:
-		case <-mayChange:
-			runtime.Gosched() // the student's goroutines go first
-		}
+	for range mayChange {
+		runtime.Gosched() // the student's goroutines go first
+		report()
 	}
 }
 
@@ -126,23 +119,27 @@ func noteTerm(body object) {
 
 // A node that asks for votes in a term that it began itself has voted for itself.
 // The student may hold the lock during the call, so the request does not wait long for the report.
-func reportRequest(request object) {
+// The channel is closed once the report is made.
+func reportRequest(request object) chan struct{} {
 	seen.Lock()
 	if term, _ := request["term"].(int); request["type"] == "request_vote" && term > seen.heardTerm {
 		seen.votes[term] = self
 	}
 	seen.Unlock()
-	reported, ticker := make(chan int, 1), time.NewTicker(time.Millisecond)
+	reported, ticker := make(chan struct{}), time.NewTicker(time.Millisecond)
 	defer ticker.Stop()
-	go func() { reported <- report() }()
+	go func() {
+		report()
+		close(reported)
+	}()
 	for i := 0; i < lockPatience; i++ {
 		select {
 		case <-reported:
-			return
+			return reported
 		case <-ticker.C:
 		}
 	}
-	warnOfLock.Do(func() { warn("GetState blocked during a Call. Is the lock held across a Call or a sleep?") })
+	return reported
 }
 
 // False for a vote that cannot be reported, because the node has left its term. The network then loses that reply.

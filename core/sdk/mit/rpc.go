@@ -5,21 +5,11 @@ import (
 	"compress/flate"
 	"encoding/gob"
 	"io"
-	"math/rand"
 	"reflect"
-	"strings"
 	"sync"
-	"time"
 )
 
-// As on the course's network, a call that gets no reply mostly fails soon, but sometimes waits for a late one.
-const (
-	shortTimeout = 150 * time.Millisecond
-	longTimeout  = 2 * time.Second
-	compressFrom = 2000 // bytes
-)
-
-type ClientEnd struct{ name string }
+const compressFrom = 2000 // bytes
 
 type handler struct {
 	method reflect.Method
@@ -30,12 +20,6 @@ var (
 	handlers = map[string]handler{} // by kind; constant once the student's code runs
 	kinds    = map[string]string{}  // by the name of the method
 
-	calls struct {
-		sync.Mutex
-		lastID  int64
-		waiting map[int64]chan *message
-		random  *rand.Rand
-	}
 	compressor struct {
 		sync.Mutex
 		writer *flate.Writer
@@ -56,9 +40,10 @@ func findHandlers(raftType reflect.Type) {
 }
 
 func encode(kind string, value interface{}) object {
+	checkCapitals(reflect.ValueOf(value))
 	body, isComplete := describe(kind, value)
 	if !isComplete {
-		body["wire"] = pack(value)
+		body["wire_gob"] = pack(value)
 	}
 	return body
 }
@@ -66,7 +51,7 @@ func encode(kind string, value interface{}) object {
 // Also notes the sender's term.
 func decode(m *message, into interface{}) object {
 	kind, packed := m.kind(), []byte(nil)
-	if m.get("wire", &packed) {
+	if m.get("wire_gob", &packed) {
 		unpack(packed, into)
 	} else {
 		restore(kind, m.Body, into)
@@ -104,53 +89,13 @@ func unpack(data []byte, into interface{}) {
 	must(gob.NewDecoder(reader).Decode(into))
 }
 
-func (e *ClientEnd) Call(method string, args interface{}, reply interface{}) bool {
-	kind, isKnown := kinds[method[strings.LastIndex(method, ".")+1:]]
-	if !isKnown {
-		panic("Raft has no RPC handler " + method)
-	}
-	body, arrived, timeout := encode(kind, args), make(chan *message, 1), shortTimeout
-	calls.Lock()
-	calls.lastID++
-	id := calls.lastID
-	calls.waiting[id] = arrived
-	if calls.random.Intn(3) == 0 {
-		timeout = longTimeout
-	}
-	calls.Unlock()
-	body["msg_id"] = id
-
-	reportRequest(body)
-	send(e.name, body, currentStack())
-	timer := time.NewTimer(timeout)
-	defer timer.Stop()
-	select {
-	case m := <-arrived:
-		decode(m, reply)
-		reportSoon()
-		return true
-	case <-timer.C:
-		takeCall(id)
-		return false
-	}
-}
-
-// Nil if the call has ended.
-func takeCall(id int64) chan *message {
-	calls.Lock()
-	defer calls.Unlock()
-	arrived := calls.waiting[id]
-	delete(calls.waiting, id)
-	return arrived
-}
-
 func (h handler) serve(m *message) {
 	args, reply := reflect.New(h.method.Type.In(1)), reflect.New(h.method.Type.In(2).Elem())
 	if args.Elem().Kind() == reflect.Ptr {
 		args.Elem().Set(newArgs(h))
 	}
 	request := decode(m, args.Interface())
-	h.method.Func.Call([]reflect.Value{reflect.ValueOf(raft), args.Elem(), reply})
+	watch(h.method.Name, func() { h.method.Func.Call([]reflect.Value{reflect.ValueOf(raft), args.Elem(), reply}) })
 	body := encode(h.kind+"_ok", reply.Interface())
 	if reportReply(m.Src, request, body) {
 		m.reply(body, callers{h.method.Func.Pointer() + 1}) // the handler's first line

@@ -43,9 +43,7 @@ func Run(makeRaft interface{}, nilRaft student) {
 		kind, isPeer := m.kind(), nodeIndex(m.Src) >= 0
 		switch {
 		case isPeer && m.get("in_reply_to", &callID):
-			if arrived := takeCall(callID); arrived != nil {
-				arrived <- m
-			}
+			deliverReply(m, callID)
 		case isPeer:
 			go handlers[kind].serve(m)
 		case kind == "init" && raft == nil && m.get("node_ids", &nodes):
@@ -65,28 +63,31 @@ func (m *message) refuse(code int, text string) {
 	m.reply(object{"type": "error", "code": code, "text": text}, callers{})
 }
 
-// The course runs all peers in one process, with one seeded generator. Here each needs its own seed, and its own
-// start time in case the student seeds with the clock.
-func seedRandom() {
+// Each peer needs its own seed, and its own start time in case the student seeds with the clock.
+// This runs before the student's package is initialized, so a seed that it sets holds.
+func init() {
 	seed, _ := strconv.ParseUint(os.Getenv("DLAB_SEED"), 10, 64)
-	calls.random = rand.New(rand.NewSource(int64(seed) + time.Now().UnixNano() + int64(nodeIndex(self))))
+	calls.random = rand.New(rand.NewSource(int64(seed)))
 	rand.Seed(calls.random.Int63())
 	time.Sleep(time.Duration(calls.random.Intn(int(time.Millisecond))))
 }
 
 func start(makeRaft reflect.Value) {
-	seedRandom()
+	time.Sleep(time.Duration(calls.random.Intn(int(time.Millisecond)))) // for a seed in Make
+	go keepWatching()
 	calls.lastID = time.Now().UnixNano()/1000%1e9 + 1 // replies to an earlier incarnation may still arrive
-	calls.waiting, seen.votes, hasVotes = map[int64]chan *message{}, map[int]string{}, showsVotes()
+	seen.votes, hasVotes = map[int]string{}, showsVotes()
 	var peers []*ClientEnd
 	for _, name := range nodes {
-		peers = append(peers, &ClientEnd{name})
+		peers = append(peers, &ClientEnd{name: name})
 	}
 	persister := loadPersister()
 	snapshot := persister.ReadSnapshot()
 	applyCh := reflect.MakeChan(reflect.ChanOf(reflect.BothDir, makeRaft.Type().In(3).Elem()), 0)
-	raft = makeRaft.Call([]reflect.Value{reflect.ValueOf(peers), reflect.ValueOf(nodeIndex(self)),
-		reflect.ValueOf(persister), applyCh})[0].Interface().(student)
+	watch("Make", func() {
+		raft = makeRaft.Call([]reflect.Value{reflect.ValueOf(peers), reflect.ValueOf(nodeIndex(self)),
+			reflect.ValueOf(persister), applyCh})[0].Interface().(student)
+	})
 	close(isStarted)
 	state := new(machine)
 	if len(snapshot) > 0 {
@@ -114,7 +115,8 @@ func splitCommand(command interface{}) (term int, text string, isOurs bool) {
 func propose(m *message, text string) {
 	command, digest := joinCommand(report(), text), make(chan int, 1)
 	proposals.Store(command, digest)
-	index, _, isLeader := raft.Start(command)
+	index, isLeader := 0, false
+	watch("Start", func() { index, _, isLeader = raft.Start(command) })
 	if !isLeader {
 		proposals.Delete(command)
 		m.refuse(11, "not the leader")
@@ -144,7 +146,7 @@ func (s *machine) applyAll(applyCh reflect.Value) {
 			s.apply(field("CommandIndex").(int), field("Command"))
 			if config.Interval > 0 && s.Index%config.Interval == 0 {
 				snapshot, _ := json.Marshal(s)
-				raft.Snapshot(s.Index, snapshot)
+				watch("Snapshot", func() { raft.Snapshot(s.Index, snapshot) })
 			}
 		}
 	}

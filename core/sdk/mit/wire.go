@@ -1,8 +1,9 @@
 // Package labrpc replaces the package of that name in MIT 6.5840, and runs a student's Raft as a dlab node.
 //
 // It compiles as part of the student's module, so it uses only the language of Go 1.15.
-// This file has dlab's protocol. rpc.go, persister.go and service.go stand in for the course's network, persister and
-// tester. fields.go and reports.go tell the grader what the RPCs and the public interface show.
+// This file has dlab's protocol. calls.go, rpc.go, persister.go and service.go stand in for the course's network,
+// persister and tester. fields.go and reports.go tell the grader what the RPCs and the public interface show.
+// watchdog.go and encoding_checks.go warn of mistakes that the trace would not show.
 package labrpc
 
 import (
@@ -60,9 +61,13 @@ func must(err error) {
 	}
 }
 
-// A verdict shows such a line.
+var warned sync.Map
+
+// A verdict shows such a line. Each kind is printed once.
 func warn(format string, values ...interface{}) {
-	fmt.Fprintf(os.Stderr, "dlab: warning: "+format+"\n", values...)
+	if _, isRepeated := warned.LoadOrStore(format, true); !isRepeated {
+		fmt.Fprintf(os.Stderr, "dlab: warning: "+format+"\n", values...)
+	}
 }
 
 func encodeLine(dest string, body object) []byte {
