@@ -45,6 +45,7 @@ complete_lab() { # LAB PART...
 		looks has_result
 		solve "$lab" "$part" $number
 		step "$lab $part passes" shows "Part \"$part\" of $lab passed."
+		[ $number -lt $# ] || step "$lab has all its points" shows '100 of 100 points'
 		keys n
 	done
 	step "the main path continues after $lab" shows 'sockets, part'
@@ -59,7 +60,5 @@ for size in 120x35 80x24; do
 	keys ':lesson broadcast' Enter
 	complete_lab broadcast spread through few soon
 	keys Q; step 'Q quits' shows 'left=0'
-	(cd $size && "$dlab" watch echo < /dev/null > /dev/null)
-	step 'the remaining storms earn their points' [ "$(passes_of $size echo storm)" -ge 1 ]
 done
 finish

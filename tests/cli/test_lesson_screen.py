@@ -1,14 +1,16 @@
 #!/usr/bin/env python3
-"""The lesson screen: its pane has room for every figure, and its title counts the lesson's parts."""
+"""The lesson screen: its text, the next step and the results."""
 import contextlib
 import os
 import pty
 import re
+import shutil
 import subprocess
 import unicodedata
 
 from harness import DLAB, ROOT, main
 from learner_fixtures import ENV, WorkspaceTest
+from tmux_terminal import Terminal
 
 PANE = 76  # columns of the lesson's text, at 120x35 and at 80x24
 LANGUAGES = ("python", "c", "go", "javascript", "java", "rust")
@@ -52,6 +54,42 @@ class LessonScreen(WorkspaceTest):
         self.assertEqual(len(legend), PANE)
         for size in "120x35", "80x24":
             self.assertIn(legend, self.screen(size, "/copies dest\n"))
+
+    def test_every_lab_opens_with_its_first_step(self):
+        for lab in self.labs():
+            for size in "120x35", "80x24":
+                self.assertRegex(self.screen(size, f":lesson {lab}\n"), r"Next: steps? 1\b.*\n 1\. ", lab)
+        self.dlab("next --challenge")
+        self.assertNotIn("Next: step", self.screen("80x24", "w"))
+
+    def test_w_goes_to_the_step_of_the_next_test(self):
+        shutil.copy(ROOT / "solutions/exactly-once/python/exactly-once.py", self.work / "exactly-once")
+        self.dlab("test exactly-once -t calm -t garbage")
+        screen = self.screen("80x24", "w")
+        number = re.search(r"Next: steps? (\d+)", screen)[1]
+        self.assertGreater(int(number), 1)
+        self.assertRegex("".join(screen.splitlines()[2:]), rf"^ *{number}\. ")
+
+    def test_a_failure_is_whole_and_a_pass_is_short(self):
+        terminal = Terminal(self.folder / "socket")
+        self.addCleanup(terminal.close)
+        node = self.work / "exactly-once/exactly-once.py"
+        starter = node.read_text()
+        self.dlab("next exactly-once")
+        terminal.start(self.work, [DLAB], 80, 24)
+        terminal.wait("Next: step")
+        node.write_text((ROOT / "solutions/exactly-once/python/exactly-once.py").read_text())
+        passed = terminal.wait("Press n to move on")
+        self.assertTrue(passed.body.endswith("Press n to move on.") and not passed.has("Next: step"), passed.text)
+        node.write_text(starter)
+        failed = terminal.wait(r"(?s)Next: step.*\n rule .*\n expected .*\n seen ")
+        terminal.command("refresh-client -C 120,50")
+        wide = terminal.wait("tests of the lab")
+        stale, fresh = (re.findall(r"38;5;\d+", "".join(screen.styled).split("✓ loss")[0])[-1]
+                        for screen in (wide, passed))
+        self.assertIn("✓ loss", wide.text)
+        self.assertNotEqual(stale, fresh)
+        self.assertFalse(failed.has("more lines"), failed.text)
 
     def test_folds_open_with_a_key_or_a_search(self):
         folded = "You may design your own messages"

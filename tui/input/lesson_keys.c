@@ -40,18 +40,33 @@ void lesson_key_shell(struct dash *d, const char *arg)
 void lesson_key_run(struct dash *d, const char *arg)
 {
 	(void)arg;
-	study_run_fresh(&d->lesson->study);
+	study_run(&d->lesson->study);
 	lesson_tick(d);
 }
 
-void lesson_key_late_failure(struct dash *d, const char *arg)
+void lesson_key_full_run(struct dash *d, const char *arg)
 {
 	(void)arg;
-	if (d->lesson->study.late.test)
-		study_open_late_failure(&d->lesson->study);
-	else
-		dash_say(d, true, "no test has failed in the background");
+	study_run_full(&d->lesson->study);
 	lesson_tick(d);
+}
+
+void lesson_key_step(struct dash *d, const char *arg)
+{
+	struct lesson *l = d->lesson;
+	struct lesson_steps steps = lesson_next_steps(l);
+	(void)arg;
+	if (!steps.text.n) {
+		dash_say(d, false, "%s", study_open_test(&l->study) ? "The lesson gives no step for this test." :
+			"This part has no step left.");
+		return;
+	}
+	lesson_turn_to(d, steps.in_other_part ? PAGE_WHOLE : PAGE_PART);
+	if (steps.first <= 1 && !steps.in_other_part) /* with the text that introduces the steps */
+		snprintf(l->go_to, sizeof l->go_to, LESSON_STEPS);
+	else
+		lesson_steps_opening(&steps, l->go_to, sizeof l->go_to);
+	dash_say(d, false, "%s", steps.in_other_part ? "v returns to your part." : "g returns to the start of the part.");
 }
 
 void lesson_key_hint(struct dash *d, const char *arg)
@@ -60,6 +75,7 @@ void lesson_key_hint(struct dash *d, const char *arg)
 	struct err e;
 	(void)arg;
 	l->hint.n = 0;
+	l->focus = FOCUS_RESULT;
 	if (hint_reveal(&l->study.w, l->study.lab, study_open_test(&l->study), &l->hint, &e) != 0)
 		dash_say(d, true, "%s", e.text);
 	if (l->page == PAGE_RESULTS)
@@ -102,6 +118,7 @@ void lesson_key_answer(struct dash *d, const char *arg)
 	if (!visible || line + ANSWER_ROOM > d->scroll + l->height)
 		d->scroll = line - (visible ? l->height / 3 : l->height - 2);
 	if (visible) {
+		l->focus = FOCUS_TEXT;
 		l->revealed |= bit;
 		lesson_wrap(d, d->guide_w);
 	}
@@ -122,8 +139,9 @@ void lesson_key_move_on(struct dash *d, const char *arg)
 {
 	struct study *s = &d->lesson->study;
 	bool same_lab = s->next.lab == s->lab;
+	bool may_leave = s->state == STUDY_IDLE || (s->state == STUDY_RUNNING && s->mode == TEST_ALL);
 	(void)arg;
-	if (s->state != STUDY_PASSED && (s->state != STUDY_IDLE || study_open_test(s))) {
+	if (s->state != STUDY_PASSED && (!may_leave || study_open_test(s))) {
 		dash_say(d, true, "%s", s->state == STUDY_RUNNING || s->state == STUDY_DUE ? LESSON_STILL_RUNNING :
 			"this part has not passed yet; ] shows the next part, and H the other labs");
 	} else if (!s->next.lab) {
@@ -134,6 +152,7 @@ void lesson_key_move_on(struct dash *d, const char *arg)
 		else
 			study_go(s, s->next);
 		lesson_tick(d);
+		d->lesson->focus = FOCUS_NEW_PART;
 	}
 }
 

@@ -41,8 +41,7 @@ static void read_lab(struct home_lab *h, struct progress *p, struct arena *arena
 		h->worth += a->points;
 	}
 	h->elective = roadmap_is_elective(h->lab);
-	h->being_checked = road_is_done(h->lab, p) && road_being_checked(h->lab, p);
-	h->done = road_is_done(h->lab, p) && !h->being_checked;
+	h->done = road_is_done(h->lab, p);
 	struct buf unmet = BUF_EMPTY;
 	road_print_unmet(&unmet, h->lab, p);
 	shorten_copy(h->unmet, sizeof h->unmet, buf_as_slice(&unmet));
@@ -94,7 +93,6 @@ void home_choose(struct home *h, int lab)
 		if (!p || progress_find(p, h->lab[h->at].lab->id, t->id, &arena, &row, &ignored) != 1)
 			continue;
 		out->passed = row.passes > 0;
-		out->being_checked = row.being_checked && !out->passed;
 		snprintf(out->verdict, sizeof out->verdict, "%s", row.violated ? "FAIL" : row.last_verdict);
 		shorten_copy(out->rule, sizeof out->rule, slice_of(row.violated ? row.violated : row.last_rule));
 	}

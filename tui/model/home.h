@@ -13,7 +13,7 @@ struct home_test {
 	const struct test *test;
 	char verdict[12]; /* "PASS", "FAIL", "UNKNOWN", "" never tried */
 	char rule[100];
-	bool passed, being_checked;
+	bool passed;
 };
 
 struct home_lab {
@@ -22,7 +22,7 @@ struct home_lab {
 	double earned, worth; /* the same as shown; in a course, in its assignments' points */
 	int tests, passed, tried;
 	bool unsafe; /* a safety violation is not cleared */
-	bool elective, done, being_checked;
+	bool elective, done;
 	char unmet[64]; /* its prerequisites that are not done: "vector, shard" */
 };
 

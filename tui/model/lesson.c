@@ -16,6 +16,7 @@ void lesson_free(struct lesson *l)
 		return;
 	study_close(&l->study);
 	buf_done(&l->hint);
+	buf_done(&l->source);
 	free(l);
 }
 
@@ -86,6 +87,7 @@ static void begin_round(struct dash *d)
 	l->round_ended = false;
 	l->hint.n = 0;
 	l->cited_rule = 0;
+	l->focus = FOCUS_RESULT;
 	if (shows_demo_or_live_run(d))
 		return;
 	if (d->view != VIEW_GUIDE)
@@ -123,11 +125,9 @@ bool lesson_tick(struct dash *d)
 	if (!l)
 		return false;
 	const struct study *s = &l->study;
-	pid_t process = s->process.pid, background = s->background.process.pid;
-	const struct test *late = s->late.test;
+	pid_t process = s->process.pid;
 	bool diagnosed = s->diagnosed, changed = study_tick(&l->study);
-	if ((process && process != s->process.pid) || (background && background != s->background.process.pid) ||
-		late != s->late.test) /* new results are recorded */
+	if (process && process != s->process.pid) /* new results are recorded */
 		home_read(&d->home);
 	l->round_ended &= diagnosed == s->diagnosed; /* the run is opened again, with its source lines */
 	l->covered |= !lesson_is_shown(d) || d->help;
@@ -194,8 +194,20 @@ void lesson_wrap(struct dash *d, int width)
 		lesson_for_terminal(l->study.lab, &view, &source, &e)) != 0)
 		study_print_line(&d->guide, &style, style.red, "%s", e.text);
 	struct slice all = slice_of(buf_cstr(&source)), section = part ? guide_part(all, part->id) : SLICE_NONE;
-	if (l->page != PAGE_SDK)
+	if (l->page != PAGE_SDK) {
 		find_demo(l, section);
+		l->source.n = 0;
+		buf_slice(&l->source, all);
+	}
 	markdown_print(&d->guide, text_of_page(l, &view, all, section), &style, width);
 	buf_done(&source);
+}
+
+struct lesson_steps lesson_next_steps(const struct lesson *l)
+{
+	const struct study *s = &l->study;
+	const struct test *next = study_open_test(s);
+	if (!next || catalogue_part(next) != s->parts[s->part])
+		return (struct lesson_steps){ 0 };
+	return lesson_steps_find(buf_as_slice(&l->source), s->lab, next);
 }

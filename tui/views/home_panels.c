@@ -43,10 +43,8 @@ static void describe_test(struct panel *p, const struct home *h)
 	const struct road *r = &h->next.road;
 	int lab = home_find(h, r->lab->id);
 	p->heading = arena_printf(&p->arena, "Next: %s/%s", r->lab->id, r->test->id);
-	int before = r->before && !r->begun ? home_find(h, r->before->id) : -1;
-	if (before >= 0)
-		p->aside = arena_printf(&p->arena, "%s is %s", r->before->id,
-			h->lab[before].being_checked ? "still being checked" : "done");
+	if (r->before && !r->begun)
+		p->aside = arena_printf(&p->arena, "%s is done", r->before->id);
 	add_text(p, RANK_FIRST, LOOK_BOLD, r->test->title);
 	if (r->assignment && r->assignment->due.at_s)
 		add_text(p, RANK_THIRD, LOOK_PLAIN, arena_printf(&p->arena, "%s is due %s.", r->assignment->name,
@@ -208,9 +206,7 @@ static int draw_fields(const struct panel *p, struct grid *g, struct rect r)
 
 static void draw_test_mark(const struct home_test *t, struct grid *g, int x, int y)
 {
-	if (t->being_checked)
-		grid_put(g, x, y, LOOK_YELLOW, grid_glyph(g, GLYPH_TILDE));
-	else if (t->passed || *t->verdict)
+	if (t->passed || *t->verdict)
 		grid_put(g, x, y, t->passed ? LOOK_GREEN : LOOK_RED, grid_glyph(g, t->passed ? GLYPH_PASS : GLYPH_GONE));
 	else
 		grid_put(g, x, y, LOOK_DIM, '-');
@@ -229,8 +225,7 @@ static void list_tests(const struct home *h, struct grid *g, struct rect r, int 
 		int x = r.x + i / rows * w, y = r.y + i % rows;
 		draw_test_mark(t, g, x, y);
 		overflow_text(g, x + 2, y, id_w, LOOK_PLAIN, t->test->id);
-		const char *remark = !t->passed && *t->rule ? t->rule : t->test->title;
-		overflow_text(g, x + id_w + 3, y, w - id_w - 4, LOOK_DIM, t->being_checked ? "still being checked" : remark);
+		overflow_text(g, x + id_w + 3, y, w - id_w - 4, LOOK_DIM, !t->passed && *t->rule ? t->rule : t->test->title);
 	}
 }
 

@@ -92,8 +92,6 @@ static int draw_name(const struct home *h, int i, struct grid *g, struct rect r)
 {
 	const struct home_lab *lab = &h->lab[i];
 	enum glyph state = lab->unsafe ? GLYPH_GONE : lab->done ? GLYPH_PASS : lab->tried ? GLYPH_DOT : GLYPH_RING;
-	if (lab->being_checked)
-		state = GLYPH_TILDE;
 	int look = i == h->at ? LOOK_BOLD | LOOK_REVERSE : lab_look(h, lab);
 	if (i == h->at) {
 		grid_put(g, r.x - 1, r.y, LOOK_BOLD, grid_glyph(g, GLYPH_CURSOR));
@@ -234,8 +232,6 @@ static void draw_assignments(const struct home *h, const struct course *c, struc
 		int look = s->unsafe ? LOOK_RED : s->passed == s->tests ? LOOK_GREEN : s->passed ? LOOK_YELLOW : LOOK_PLAIN;
 		enum glyph state = s->unsafe ? GLYPH_GONE : s->passed == s->tests ? GLYPH_PASS :
 			s->passed ? GLYPH_DOT : GLYPH_RING;
-		if (lab >= 0 && h->lab[lab].being_checked && s->passed < s->tests)
-			state = GLYPH_TILDE;
 		char line[400];
 		snprintf(line, sizeof line, "%6s/%-5s %s%s%s%s%s", points_text(s->earned).s, points_text(a->points).s,
 			a->due.at_s ? "due " : "", a->due.text, a->due.at_s ? "  " : "", a->challenge ? "[challenge] " : "",
@@ -327,8 +323,8 @@ int home_columns_height(const struct home *h)
 static void draw_legend(struct grid *g, struct rect r)
 {
 	static const struct { enum glyph glyph; const char *meaning; } legend[] = {
-		{ GLYPH_PASS, "done" }, { GLYPH_TILDE, "being checked" }, { GLYPH_DOT, "begun" },
-		{ GLYPH_RING, "not begun" }, { GLYPH_GONE, "violates safety" }, { GLYPH_UP, "Electives are indented" },
+		{ GLYPH_PASS, "done" }, { GLYPH_DOT, "begun" }, { GLYPH_RING, "not begun" },
+		{ GLYPH_GONE, "violates safety" }, { GLYPH_UP, "Electives are indented" },
 	};
 	int x = r.x;
 	for (size_t i = 0; i < ARRAY_LEN(legend); i++) {
@@ -339,7 +335,7 @@ static void draw_legend(struct grid *g, struct rect r)
 
 void home_draw_columns(const struct home *h, struct grid *g, struct rect r)
 {
-	enum { LEGEND_W = 90 };
+	enum { LEGEND_W = 73 };
 	if (course_followed()) {
 		home_draw_table(h, g, r);
 		return;

@@ -1,6 +1,7 @@
-/* view_lesson.c - the lesson screen: the part's text, with its tests beside it or, in a narrow terminal, below it. */
+/* view_lesson.c - the lesson screen: the part's text, the next step below it, and the results beside or below both. */
 #include <stdlib.h>
 
+#include "compare.h"
 #include "course_text.h"
 #include "guide_find.h"
 #include "key.h"
@@ -9,9 +10,10 @@
 #include "overflow.h"
 #include "study_text.h"
 
+#define STEP_KEY "Press w to go there"
 #define RULE_KEY "Press r to read rule %d"
 
-enum { TEXT_W = 80, TEXT_MOST_W = 100, PANEL_LEAST_W = 36, TEXT_MARGINS = 4 };
+enum { TEXT_W = 80, TEXT_MOST_W = 100, PANEL_LEAST_W = 36, TEXT_MARGINS = 4, TEXT_LEAST_H = 2, STEPS_LEAST_H = 4 };
 
 /* --- the header --- */
 
@@ -71,11 +73,11 @@ static void print_background(struct buf *b, const struct dash *d, const struct s
 	int lab = home_find(&d->home, s->lab->id);
 	if (lab >= 0 && *d->home.lab[lab].unmet)
 		study_print_line(b, style, style->yellow, "Prerequisites not done yet: %s.", d->home.lab[lab].unmet);
-	if (!f->lab)
+	if (f->lab != s->lab)
 		return;
 	study_print_line(b, style, style->red, "Latest failure: %s/%s%s", f->lab->id, f->test->id,
 		*f->run ? " (o opens its run)" : "");
-	if (f->lab != s->lab || catalogue_part(f->test) != s->parts[s->part])
+	if (catalogue_part(f->test) != s->parts[s->part])
 		return;
 	study_print_field(b, style, "rule", f->rule);
 	study_print_field(b, style, "expected", f->expected);
@@ -90,12 +92,17 @@ static void print_outcome(struct buf *b, const struct dash *d, const struct styl
 		buf_char(b, '\n');
 	}
 	study_print_status(b, &l->study, style);
-	if (l->cited_rule && *gap) /* the narrow panel has it in its border */
-		study_print_line(b, style, style->dim, RULE_KEY, l->cited_rule);
 	buf_str(b, gap);
 	study_print_details(b, &l->study, style, l->page == PAGE_RESULTS ? DETAIL_FULL : DETAIL_BRIEF);
 	if (l->study.state == STUDY_IDLE)
 		print_background(b, d, style);
+}
+
+static void print_key_hints(struct buf *b, const struct lesson *l, const struct style *style)
+{
+	study_print_mistake(b, &l->study, style);
+	if (l->cited_rule)
+		study_print_line(b, style, style->dim, RULE_KEY ".", l->cited_rule);
 }
 
 static int count_lines(const struct buf *text)
@@ -106,53 +113,157 @@ static int count_lines(const struct buf *text)
 	return lines;
 }
 
+static void draw_lines(struct grid *g, struct rect r, struct buf *text)
+{
+	const char *at = buf_cstr(text);
+	for (int y = 0; y < r.h; y++, at += strcspn(at, "\n") + 1)
+		grid_styled(g, r.x, r.y + y, r.w, LOOK_PLAIN, (struct slice){ at, strcspn(at, "\n") });
+}
+
 static void draw_panel(struct grid *g, struct rect r, struct buf *text)
 {
 	int lines = count_lines(text), shown = lines > r.h ? r.h - 1 : lines;
-	const char *at = buf_cstr(text);
-	for (int y = 0; y < shown; y++, at += strcspn(at, "\n") + 1)
-		grid_styled(g, r.x, r.y + y, r.w, LOOK_PLAIN, (struct slice){ at, strcspn(at, "\n") });
+	draw_lines(g, (struct rect){ r.x, r.y, r.w, shown }, text);
 	if (shown == lines)
 		return;
 	overflow_count(g, r.x, r.y + shown, r.w, lines - shown, "lines: press Tab");
 	grid_spot(g, (struct spot){ .r = { r.x, r.y + shown, r.w, 1 }, .kind = SPOT_KEY, .value = KEYS_TAB });
 }
 
-/* Both return what is left for the text. */
-static struct rect draw_beside(const struct dash *d, struct grid *g, struct rect r)
+/* Each form is shorter than the one before. The list of tests and the key hints give way to the verdict. */
+enum panel_form { FORM_SPACIOUS, FORM_COMPACT, FORM_NO_KEYS, FORM_OUTCOME, FORM_COUNT };
+
+static void print_panel(struct buf *b, const struct dash *d, const struct style *style, enum panel_form form)
 {
-	int left = r.w / 2 < TEXT_W ? TEXT_W : r.w / 2 > TEXT_MOST_W ? TEXT_MOST_W : r.w / 2;
-	struct rect panel = { r.x + left + 2, r.y, r.w - left - 2, r.h };
-	struct style style = grid_style(panel.w, d->ascii);
-	struct buf text = BUF_EMPTY;
-	study_print_progress(&text, &d->lesson->study, &style);
-	buf_char(&text, '\n');
-	study_print_tests(&text, &d->lesson->study, &style, LIST_PART);
-	buf_char(&text, '\n');
-	print_outcome(&text, d, &style, "\n");
-	grid_fill(g, (struct rect){ r.x + left, r.y, 1, r.h }, LOOK_DIM, grid_glyph(g, GLYPH_UP));
-	draw_panel(g, panel, &text);
-	buf_done(&text);
-	return (struct rect){ r.x, r.y, left, r.h };
+	const char *gap = form == FORM_SPACIOUS ? "\n" : "";
+	if (form <= FORM_COMPACT) {
+		study_print_progress(b, &d->lesson->study, style);
+		buf_str(b, gap);
+	}
+	if (form <= FORM_NO_KEYS)
+		study_print_tests(b, &d->lesson->study, style, form == FORM_SPACIOUS ? LIST_PART : LIST_NAMES);
+	buf_str(b, form <= FORM_COMPACT ? "\n" : "");
+	print_outcome(b, d, style, gap);
+	buf_str(b, gap);
+	if (form <= FORM_COMPACT)
+		print_key_hints(b, d->lesson, style);
 }
 
-static struct rect draw_below(const struct dash *d, struct grid *g, struct rect r)
+/* The first form from this one on that fits, or else the last. Owned by the caller. */
+static struct buf fit_panel(const struct dash *d, enum panel_form form, int width, int rows)
 {
-	struct style style = grid_style(r.w - 2, d->ascii);
+	struct style style = grid_style(width, d->ascii);
 	struct buf text = BUF_EMPTY;
-	if (!d->lesson->hint.n)
-		study_print_tests(&text, &d->lesson->study, &style, LIST_NAMES);
-	print_outcome(&text, d, &style, "");
-	int most = r.h * 2 / 5, lines = count_lines(&text) < most ? count_lines(&text) : most;
-	r.h -= lines + 1;
-	grid_fill(g, (struct rect){ r.x, r.y + r.h, r.w, 1 }, LOOK_DIM, grid_glyph(g, GLYPH_DASH));
-	grid_printf(g, r.x + 1, r.y + r.h, r.w - 2, LOOK_BOLD, " %s ", d->lesson->study.file);
-	if (d->lesson->cited_rule)
-		grid_printf(g, r.x + r.w - (int)sizeof RULE_KEY - 3, r.y + r.h, -1, LOOK_PLAIN, " " RULE_KEY " ",
-			d->lesson->cited_rule);
-	draw_panel(g, (struct rect){ r.x + 1, r.y + r.h + 1, r.w - 2, lines }, &text);
+	do {
+		text.n = 0;
+		print_panel(&text, d, &style, form++);
+	} while (form < FORM_COUNT && count_lines(&text) > rows);
+	return text;
+}
+
+static void draw_beside(const struct dash *d, struct grid *g, struct rect r)
+{
+	struct buf text = fit_panel(d, FORM_SPACIOUS, r.w - 2, r.h);
+	grid_fill(g, (struct rect){ r.x, r.y, 1, r.h }, LOOK_DIM, grid_glyph(g, GLYPH_UP));
+	draw_panel(g, (struct rect){ r.x + 2, r.y, r.w - 2, r.h }, &text);
 	buf_done(&text);
-	return r;
+}
+
+/* Takes a pane and its border from the bottom of `r`, and returns its inside. */
+static struct rect take_pane(struct grid *g, struct rect *r, int rows, const char *title, const char *key_hint)
+{
+	r->h -= rows + 1;
+	int y = r->y + r->h, hint_x = r->x + r->w - (int)strlen(key_hint) - 3;
+	grid_fill(g, (struct rect){ r->x, y, r->w, 1 }, LOOK_DIM, grid_glyph(g, GLYPH_DASH));
+	if (grid_printf(g, r->x + 1, y, r->w - 2, LOOK_BOLD, " %s ", title) < hint_x && *key_hint)
+		grid_printf(g, hint_x, y, -1, LOOK_DIM, " %s ", key_hint);
+	return (struct rect){ r->x + 1, y + 1, r->w - 2, rows };
+}
+
+/* Its border has the line to edit and the rule's key. */
+static void draw_below(const struct dash *d, struct grid *g, struct rect *r, int rows)
+{
+	const struct lesson *l = d->lesson;
+	struct buf text = fit_panel(d, FORM_NO_KEYS, r->w - 2, rows);
+	int line = 0;
+	char *file = study_find_mistake(&l->study, &line), *rule = xasprintf(RULE_KEY, l->cited_rule);
+	char *title = file ? xasprintf("%s:%d", file, line) : xstrdup(l->study.file);
+	draw_panel(g, take_pane(g, r, int_min(count_lines(&text), rows), title, l->cited_rule ? rule : ""), &text);
+	free(title);
+	free(rule);
+	free(file);
+	buf_done(&text);
+}
+
+/* --- the next step --- */
+
+/* Prints at most `rows` lines, none of them blank, and marks a cut. */
+static void print_step(struct buf *b, struct slice step, const struct style *style, int rows)
+{
+	struct buf text = BUF_EMPTY;
+	markdown_print(&text, step, style, style->width);
+	for (const char *at = buf_cstr(&text); *at && rows-- > 0;) {
+		struct slice line = { at, strcspn(at, "\n") };
+		at += line.n + strspn(at + line.n, "\n");
+		buf_printf(b, "%.*s%s\n", SLICE_ARG(line), *at && !rows ? "..." : "");
+	}
+	buf_done(&text);
+}
+
+/* The learner may be at any of the steps, so the longest are cut first. */
+static void print_steps(struct buf *b, struct lesson_steps steps, const struct style *style, int rows)
+{
+	for (int each = rows; each > 0 && (!b->n || count_lines(b) > rows); each--) {
+		b->n = 0;
+		struct slice rest = steps.text;
+		for (int number = steps.first; number < steps.last && rest.n; number++)
+			print_step(b, lesson_steps_take(&rest), style, each);
+		print_step(b, rest, style, each);
+	}
+}
+
+static char *title_of_steps(struct lesson_steps steps, const char *test)
+{
+	if (!steps.first)
+		return xasprintf("Next, for \"%s\"", test);
+	if (steps.first == steps.last)
+		return xasprintf("Next: step %d, for \"%s\"", steps.first, test);
+	return xasprintf("Next: steps %d to %d, for \"%s\"", steps.first, steps.last, test);
+}
+
+static void draw_steps(const struct dash *d, struct grid *g, struct rect *r, struct lesson_steps steps, int rows)
+{
+	struct style style = grid_style(r->w - 2 - (int)strlen("..."), d->ascii);
+	struct buf text = BUF_EMPTY;
+	char *title = title_of_steps(steps, study_open_test(&d->lesson->study)->id);
+	print_steps(&text, steps, &style, rows);
+	struct rect pane = take_pane(g, r, int_min(count_lines(&text), rows), title, STEP_KEY);
+	draw_lines(g, pane, &text);
+	grid_spot(g, (struct spot){ .r = pane, .kind = SPOT_KEY, .value = 'w' });
+	free(title);
+	buf_done(&text);
+}
+
+/* --- the screen --- */
+
+/* Leaves the rest of `r` for the text. Code that does not build needs its errors fixed before any step. */
+static void draw_panes(const struct dash *d, struct grid *g, struct rect *r, bool with_results)
+{
+	const struct lesson *l = d->lesson;
+	struct lesson_steps steps = lesson_next_steps(l);
+	bool with_steps = steps.text.n && l->study.state != STUDY_BROKEN;
+	enum lesson_focus focus = l->page == PAGE_PART || l->hint.n ? l->focus : FOCUS_TEXT;
+	const struct { int text_least, steps_least, steps_most; } shares[] = {
+		[FOCUS_RESULT] = { TEXT_LEAST_H, STEPS_LEAST_H, r->h * 2 / 5 },
+		[FOCUS_NEW_PART] = { r->h / 3, r->h / 3, r->h * 2 / 5 },
+		[FOCUS_TEXT] = { r->h / 2, 1, r->h / 8 },
+	}, *share = &shares[focus];
+	int for_steps = with_steps ? share->steps_least + 1 : 0;
+	if (with_results)
+		draw_below(d, g, r, int_max(r->h - share->text_least - for_steps - 1, r->h / 4));
+	int rows = int_min(r->h - share->text_least - 1, share->steps_most);
+	if (with_steps && rows > 0)
+		draw_steps(d, g, r, steps, rows);
 }
 
 static void wrap_results(struct dash *d, int width)
@@ -162,12 +273,11 @@ static void wrap_results(struct dash *d, int width)
 	d->guide_w = width;
 	study_print_line(&d->guide, &style, style.dim, "Tab returns to the lesson.");
 	print_outcome(&d->guide, d, &style, "\n");
+	print_key_hints(&d->guide, d->lesson, &style);
 	buf_char(&d->guide, '\n');
 	study_print_progress(&d->guide, &d->lesson->study, &style);
 	study_print_tests(&d->guide, &d->lesson->study, &style, LIST_LAB);
 }
-
-/* --- the screen --- */
 
 /* At a new width, the reader stays at about the same place. */
 static void wrap_text(struct dash *d, int width)
@@ -185,16 +295,24 @@ void view_lesson(struct dash *d, struct grid *g, struct rect r)
 	if (l->covered)
 		d->scroll = l->scroll[l->page];
 	l->covered = false;
+	if (l->page != PAGE_RESULTS && (d->scroll != l->scroll[l->page] || *l->go_to))
+		l->focus = FOCUS_TEXT;
 	if (r.h > MIN_H) { /* a blank line below the header */
 		r.y++;
 		r.h--;
 	}
-	if (l->page == PAGE_RESULTS)
+	bool is_wide = r.w >= TEXT_W + PANEL_LEAST_W;
+	if (l->page == PAGE_RESULTS) {
 		wrap_results(d, r.w - TEXT_MARGINS);
-	else
-		r = r.w >= TEXT_W + PANEL_LEAST_W ? draw_beside(d, g, r) : draw_below(d, g, r);
+	} else if (is_wide) {
+		int left = int_min(int_max(r.w / 2, TEXT_W), TEXT_MOST_W);
+		draw_beside(d, g, (struct rect){ r.x + left, r.y, r.w - left, r.h });
+		r.w = left;
+	}
 	if (d->guide_w != r.w - TEXT_MARGINS)
 		wrap_text(d, r.w - TEXT_MARGINS);
+	if (l->page != PAGE_RESULTS)
+		draw_panes(d, g, &r, !is_wide);
 	if (*l->go_to)
 		guide_go_to(d, l->go_to);
 	*l->go_to = '\0';

@@ -9,19 +9,17 @@
 
 #define TEST_EVENTS_VARIABLE "DLAB_TEST_EVENTS_FD"
 
-/* Which seeds run (seed_memory.h). */
+enum { QUICK_STORMS = 50 };
+
 enum test_mode {
 	TEST_ALL = 'a',
-	TEST_FRESH = 'f',     /* the directed tests and the first storms */
-	TEST_QUICK = 'q',     /* the same, unless they are remembered */
-	TEST_REST = 'r',      /* the remaining storms of a test that is being checked */
-	TEST_REST_IDLE = 'i', /* likewise, at idle priority; a run that this may have failed only sets the exit status */
+	TEST_QUICK = 'q',    /* a randomized fault test runs only QUICK_STORMS seeds, which earn its points */
+	TEST_FINISHED = 'f', /* likewise, in a finished lab: a safety violation takes no points away */
 };
 
 enum test_event_kind {
 	TEST_EVENT_RUNNING = 'r',
 	TEST_EVENT_PASSED = 'p',
-	TEST_EVENT_REMEMBERED = 'm', /* it passed before, with the same node */
 	TEST_EVENT_FAILED = 'f', /* sent once its verdict is in the output; with -x, also before the reruns */
 	TEST_EVENT_NO_VERDICT = 'n', /* likewise */
 };

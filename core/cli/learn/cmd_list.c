@@ -107,7 +107,7 @@ static json_t *test_json(struct view *v, const struct lab *lab, const struct tes
 	int tried = row_of(v, lab, t, &row);
 	json_object_set_new(j, "passed", json_boolean(row.passes > 0));
 	json_object_set_new(j, "incomplete", json_boolean(row.incomplete));
-	json_object_set_new(j, "being_checked", json_boolean(row.being_checked));
+	json_object_set_new(j, "being_checked", json_false()); /* for programs written against 0.7.0 */
 	json_object_set_new(j, "safety_violation", json_boolean(row.violated));
 	json_object_set_new(j, "attempts", json_integer(row.attempts));
 	json_object_set_new(j, "last_verdict", tried ? json_string(row.last_verdict) : json_null());
@@ -204,8 +204,6 @@ static void print_lab_line(struct view *v, const struct lab *lab, struct err *e)
 	printf(" %3u/%-3u  ", got, all);
 	if (unsafe)
 		printf("%snot passed: safety violation in %s%s\n", v->style.red, unsafe->id, v->style.off);
-	else if (road_being_checked(lab, v->progress))
-		printf("%sstill being checked%s\n", v->style.yellow, v->style.off);
 	else
 		printf("%s\n", lab->title);
 }
@@ -253,9 +251,8 @@ static void print_test_line(struct view *v, const struct lab *lab, const struct 
 	struct progress_row row;
 	int tried = row_of(v, lab, t, &row);
 	bool passed = row.passes > 0;
-	bool failed = tried && !row.being_checked;
-	const char *mark = passed ? s->pass : failed ? s->fail : s->skip;
-	const char *colour = passed ? s->green : failed ? s->red : s->dim;
+	const char *mark = passed ? s->pass : tried ? s->fail : s->skip;
+	const char *colour = passed ? s->green : tried ? s->red : s->dim;
 	int pad = strcmp(mark, "FAILED") == 0 || strcmp(s->fail, "FAILED") == 0 ? 6 - (int)strlen(mark) : 0;
 	printf("  %s%s%s%*s  %-*s %*s  %-10s  %s", colour, mark, s->off, pad, "", wide, t->id, course_followed() ? 5 : 3,
 		points_text(course_test_points(lab, t)).s, test_kind_name(t->kind), t->title);
@@ -263,8 +260,6 @@ static void print_test_line(struct view *v, const struct lab *lab, const struct 
 		printf("\n");
 	else if (row.violated && strcmp(row.last_rule, row.violated) != 0)
 		printf("  %s(seed %llu violated: %s)%s\n", s->red, (unsigned long long)row.violated_seed, row.violated, s->off);
-	else if (row.being_checked)
-		printf("  %s(still being checked)%s\n", s->yellow, s->off);
 	else if (strcmp(row.last_verdict, "PASS") == 0 && row.incomplete)
 		printf("  %s(passed in real time, partly skipped)%s\n", s->yellow, s->off);
 	else if (strcmp(row.last_verdict, "PASS") == 0)

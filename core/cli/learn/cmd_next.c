@@ -50,7 +50,7 @@ static void print_place(const struct lab *lab, struct progress *p, const struct 
 static void print_next(const struct road *r, struct progress *p, const struct style *s)
 {
 	const char *lab = r->lab->id;
-	if (r->before && !r->begun && !road_being_checked(r->before, p))
+	if (r->before && !r->begun)
 		print_folded(s, s->green, xasprintf("%s is done.", r->before->id));
 	print_folded(s, s->bold, xasprintf("Now: test \"%s\" of %s: %s.", r->test->id, lab, r->test->title));
 	if (r->part)
@@ -77,16 +77,6 @@ static void mention_promoted(const struct workspace *w, const struct road *r, st
 		bool lacking = !workspace_has_lab(w, lab) && r->lab->stage >= lab->stage;
 		if (roadmap_is_promoted(lab) && lab != r->lab && (lab == postponed || lacking) && !road_is_done(lab, p))
 			print_folded(s, s->dim, xasprintf("The main path also includes %s. `dlab next %s` starts it.", lab->id, lab->id));
-	}
-}
-
-static void mention_checks(struct progress *p, const struct style *s)
-{
-	for (const struct lab *lab = NULL; (lab = roadmap_after(lab));) {
-		const struct test *t = road_being_checked(lab, p);
-		if (t)
-			print_folded(s, s->yellow, xasprintf("%s/%s is still being checked, and has no points yet. `dlab` and "
-				"`dlab watch` run its remaining seeds.", lab->id, t->id));
 	}
 }
 
@@ -164,8 +154,7 @@ static int show(struct workspace *w, const struct lab *chosen)
 	if (!progress && *e.text)
 		return cmd_world(&e);
 	road_find(&road, w, progress);
-	if (chosen && road.lab != chosen && w->doc && (road.before != chosen || road.begun) &&
-		!road_being_checked(chosen, progress))
+	if (chosen && road.lab != chosen && w->doc && (road.before != chosen || road.begun))
 		print_folded(&style, style.green, xasprintf("%s is done.", chosen->id));
 	if (!w->doc)
 		print_folded(&style, "", xstrdup("First, create a workspace: the folder that holds your code."));
@@ -174,7 +163,6 @@ static int show(struct workspace *w, const struct lab *chosen)
 	else
 		print_folded(&style, style.green, xstrdup(course_followed() ?
 			"You have passed every visible test of the course." : "You have completed every lab in this workspace."));
-	mention_checks(progress, &style);
 	print_commands(w, &road, &style);
 	if (w->doc && road.lab) {
 		char *folder = lab_code_folder(w, road.lab->id);

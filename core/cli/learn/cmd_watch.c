@@ -71,13 +71,12 @@ static void press_next(struct watch *x)
 
 static void press_run(struct watch *x)
 {
-	study_run_fresh(&x->study);
+	study_run(&x->study);
 }
 
-static void press_late(struct watch *x)
+static void press_full_run(struct watch *x)
 {
-	if (x->study.late.test)
-		study_open_late_failure(&x->study);
+	study_run_full(&x->study);
 }
 
 static void press_hint(struct watch *x)
@@ -133,7 +132,7 @@ static const struct key {
 } all_keys[] = {
 	{ 'n', "next", press_next }, { 't', "test", press_run }, { 'h', "hint", press_hint }, { 'g', "lesson", press_lesson },
 	{ 'e', "edit", press_edit }, { 'l', "list", press_list }, { 'o', "open", press_open }, { 'q', "quit", press_quit },
-	{ 'L', NULL, press_late }, /* the failure's announcement names it */
+	{ 'T', NULL, press_full_run }, /* the status of a finished lab names it */
 };
 
 static void read_key(struct watch *x)
@@ -172,6 +171,9 @@ static void draw(const struct watch *x, const char *title)
 	study_print_status(&b, s, &style);
 	if (!x->lists_lab)
 		study_print_details(&b, s, &style, DETAIL_BRIEF);
+	else if (s->state == STUDY_PASSED)
+		study_print_details(&b, s, &style, DETAIL_FULL);
+	study_print_mistake(&b, s, &style);
 	buf_char(&b, '\n');
 	if (x->hint.n && !x->lists_lab) {
 		markdown_print(&b, buf_as_slice(&x->hint), &style, style.width);
@@ -185,20 +187,13 @@ static void draw(const struct watch *x, const char *title)
 	buf_done(&b);
 }
 
-/* Without a terminal, a part that passes leads straight to the next, and a late failure straight back. */
+/* Without a terminal, a part that passes leads straight to the next. */
 static void log_round(struct watch *x)
 {
 	struct study *s = &x->study;
 	if (s->output.n > x->logged)
 		x->logged += fwrite(s->output.s + x->logged, 1, s->output.n - x->logged, stdout);
-	if (study_is_busy(s))
-		return;
-	if (s->late.test) {
-		study_open_late_failure(s);
-		return;
-	}
-	bool is_last = s->state == STUDY_PASSED && !s->next.lab;
-	if (x->logged_end || (is_last && study_wait_ms(s) >= 0))
+	if (study_is_busy(s) || x->logged_end)
 		return;
 	x->logged_end = true;
 	if (*s->notice.text)
@@ -262,7 +257,6 @@ static void watch(struct watch *x)
 	sigprocmask(SIG_BLOCK, &ours, &before);
 	int signal_fd = signalfd(-1, &ours, SFD_CLOEXEC | SFD_NONBLOCK);
 	x->interactive = style_of(stdout).terminal && isatty(STDIN_FILENO) && tcgetattr(STDIN_FILENO, &x->before) == 0;
-	x->study.is_unattended = !x->interactive;
 	read_single_keys(x, true);
 	study_run(&x->study);
 	while (!x->over)
@@ -351,8 +345,8 @@ const struct command cmd_watch = {
 	.summary = "Rerun your part's tests whenever you save a file",
 	.help = "Runs the tests of your current part (see `dlab next`), or of LAB's, then those of the earlier parts, and\n"
 		"50 seeds of the randomized fault test. It stops at the first failure, and repeats that first after a save.\n"
-		"The other seeds run in the background.\n"
-		"Keys: n next part, t test again, h hint, g lesson, e edit, l list all tests, o open the run, q quit.\n"
+		"Those seeds earn the workspace's points. T runs all seeds, as `dlab test` and grading do.\n"
+		"Keys: n next part, t test again, h hint, g lesson, e edit, l all tests and measures, o open the run, q quit.\n"
 		"Without a terminal, it moves to the next part automatically and exits when every test passes.\n"
 		"`dlab` alone does the same in the dashboard, beside the lesson.",
 	.completes = "@labs",

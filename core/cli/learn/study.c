@@ -51,8 +51,7 @@ static void read_results(struct study *s, struct progress *p)
 		struct study_test *t = &s->tests[i];
 		struct progress_row row;
 		bool tried = p && progress_find(p, s->lab->id, t->test->id, &arena, &row, &ignored) == 1;
-		t->being_checked = tried && row.being_checked;
-		t->ever_passed = tried && (row.first_pass_s || row.seeds.first);
+		t->ever_passed = tried && row.first_pass_s;
 		t->last_seed = tried ? row.last_seed : 0;
 		if (!t->fresh)
 			t->result = tried ? stored_result(&row) : RESULT_NONE;
@@ -146,6 +145,14 @@ int study_need_starter(struct study *s, struct err *e)
 	return rc;
 }
 
+bool study_is_finished(const struct study *s, const struct lab *lab)
+{
+	struct progress *p = progress_look(s->w.state, &(struct err){ "" });
+	bool finished = road_is_done(lab, p);
+	progress_close(p);
+	return finished;
+}
+
 bool study_is_current(const struct study *s, const struct study_test *t)
 {
 	for (const char *const *word = s->chosen; word && *word; word++)
@@ -180,16 +187,12 @@ int study_open(struct study *s, struct err *e)
 	progress_close(p);
 	if (road.lab)
 		study_go(s, (struct study_place){ road.lab, road.part });
-	struct study_check last = road.lab ? (struct study_check){ 0 } : study_first_check(s);
-	if (last.test)
-		study_go(s, (struct study_place){ last.lab, catalogue_part(last.test) });
 	return 0;
 }
 
 void study_close(struct study *s)
 {
 	test_process_done(&s->process);
-	test_process_done(&s->background.process);
 	changes_close(s->changes);
 	json_decref(s->writes);
 	buf_done(&s->output);

@@ -1,8 +1,8 @@
 /* study.h - the edit-and-test loop of the dashboard and of `dlab watch`: the current part, and what a save runs.
  *
  * A save starts a round, which stops at its first failure. Its steps, each one `dlab test`, are in enum study_step.
- * A round runs only the first storms (seed_memory.h); the others run between rounds. Only `dlab test` records results.
- * Nothing here draws or reads keys. */
+ * A round runs only the first storms (test_events.h), and nothing runs between rounds.
+ * Only `dlab test` records results. Nothing here draws or reads keys. */
 #ifndef DLAB_STUDY_H
 #define DLAB_STUDY_H
 
@@ -32,8 +32,8 @@ struct study_test {
 	const struct test *test;
 	int part;                 /* its index in `parts`; -1: of an optional part */
 	enum study_result result; /* the latest */
-	bool fresh;               /* that result is from this round */
-	bool ever_passed, being_checked;
+	bool fresh;               /* that result is for the code as last saved */
+	bool ever_passed;
 	uint64_t last_seed;
 	struct violation repeated; /* its latest run of STEP_FAILURES in this round */
 };
@@ -43,24 +43,9 @@ struct study_place {
 	const struct part *part; /* NULL: the tests that are in no part */
 };
 
-struct study_check {
-	const struct lab *lab;
-	const struct test *test; /* NULL: none */
-};
-
-struct study_background {
-	struct study_check check;
-	struct test_process process;
-	bool has_failed;
-	size_t done, runs; /* of its seeds; 0 unless they are running */
-	int skipped;       /* tests that cannot be checked now */
-	int64_t due_ns;    /* when to look for the next test; 0: one is running, or none is left */
-};
-
 struct study {
 	struct workspace w;
 	bool one_lab;               /* set by the caller: never leave this lab */
-	bool is_unattended;         /* set by the caller: a script waits for all storms, so they get the usual priority */
 	const char *const *chosen;  /* set by the caller: the words of -t, which replace the part; or NULL */
 
 	const struct lab *lab;
@@ -78,9 +63,8 @@ struct study {
 	int active_s;
 	const struct study_test *active; /* the test that runs, or that failed; or NULL */
 	size_t done, runs;          /* of its seeds */
-	enum test_mode mode;        /* TEST_QUICK or TEST_FRESH */
+	enum test_mode mode;
 	bool one_seed;              /* the process repeats one run of the active test */
-	bool remembered;            /* a test of this part had passed with the same files, and did not run */
 	bool diagnosed;             /* the verdict has its source lines */
 	char *failed_run;           /* owned; its run file; or NULL */
 	json_t *verdict;            /* owned; read from that file (verdict_text.h), with its "places"; or NULL */
@@ -88,9 +72,6 @@ struct study {
 	size_t step_output;         /* where that of the current step begins */
 	struct test_process process;
 	int status;                 /* the exit status of the last round that ended */
-
-	struct study_background background;
-	struct study_check late;    /* failed in the background, and has not been repeated */
 
 	struct changes *changes;    /* owned; NULL: files cannot be watched, and `notice` says why */
 	json_t *writes;             /* owned; see study_saves.c */
@@ -110,6 +91,7 @@ void study_go(struct study *, struct study_place);
 void study_refresh(struct study *);
 /* Adds the lab's starter if the workspace lacks it. */
 int study_need_starter(struct study *, struct err *);
+bool study_is_finished(const struct study *, const struct lab *);
 bool study_is_current(const struct study *, const struct study_test *);
 /* The test that failed, or else the part's first that does not pass; or NULL. */
 const struct test *study_open_test(const struct study *);
@@ -117,9 +99,9 @@ const struct test *study_open_test(const struct study *);
 /* study_round.c */
 
 void study_run(struct study *);
-/* Also runs the tests that have passed with the same files. */
-void study_run_fresh(struct study *);
-/* Goes to `next`, and runs it. */
+/* A round with all storms. In a finished lab, it goes to the last part, so that every test runs. */
+void study_run_full(struct study *);
+/* Goes to `next`, and runs it. Tests that have just passed do not run again. */
 void study_run_next(struct study *);
 void study_stop(struct study *);
 /* Call it when study_fd is readable or study_wait_ms has passed. True if there is something new to show. */
@@ -130,15 +112,6 @@ bool study_is_busy(const struct study *);
 /* The file and line of the round's first compile error, or the first of its verdict's places (verdict_places.h), which
  * study_edit rotates. The file is owned by the caller; NULL if there is none. */
 char *study_find_mistake(const struct study *, int *line);
-
-/* study_background.c */
-
-struct study_check study_first_check(const struct study *);
-/* Stops its process. The checks continue once no round runs. */
-void study_restart_background(struct study *);
-bool study_tick_background(struct study *);
-/* Goes to the part of `late`, and runs it. */
-void study_open_late_failure(struct study *);
 
 /* study_saves.c */
 

@@ -14,24 +14,27 @@ enum {
 	FIXED_WORDS = 3,
 };
 
-void study_stop(struct study *s)
+static void clear_round(struct study *s)
 {
 	test_process_done(&s->process);
-	study_restart_background(s);
-	for (size_t i = 0; i < s->tests_n; i++) {
-		s->tests[i].fresh = false;
-		s->tests[i].repeated.test = NULL;
-	}
 	free(s->failed_run);
 	s->failed_run = NULL;
 	json_decref(s->verdict);
 	s->verdict = NULL;
 	s->active = NULL;
 	s->output.n = s->step_output = 0;
-	s->saved_here = s->remembered = s->diagnosed = false;
-	s->mode = TEST_QUICK;
+	s->saved_here = s->diagnosed = false;
 	s->state = STUDY_IDLE;
 	s->round++;
+}
+
+void study_stop(struct study *s)
+{
+	clear_round(s);
+	for (size_t i = 0; i < s->tests_n; i++) {
+		s->tests[i].fresh = false;
+		s->tests[i].repeated.test = NULL;
+	}
 }
 
 void study_run(struct study *s)
@@ -42,23 +45,11 @@ void study_run(struct study *s)
 	s->due_ns = clock_ns() + SETTLE_MS * NS_PER_MS;
 }
 
-void study_run_fresh(struct study *s)
-{
-	study_run(s);
-	s->mode = TEST_FRESH;
-}
-
-void study_run_next(struct study *s)
-{
-	study_go(s, s->next);
-	study_run(s);
-}
-
 /* --- what runs next --- */
 
 static bool is_earlier(const struct study *s, const struct study_test *t)
 {
-	return !s->chosen && t->part >= 0 && t->part < s->part && (t->ever_passed || t->test == s->late.test);
+	return !s->chosen && t->part >= 0 && t->part < s->part && (t->ever_passed || s->mode == TEST_ALL);
 }
 
 static bool is_in_step(const struct study *s, const struct study_test *t)
@@ -69,7 +60,8 @@ static bool is_in_step(const struct study *s, const struct study_test *t)
 		return study_is_current(s, t);
 	if (s->step == STEP_EARLIER)
 		return is_earlier(s, t);
-	return study_is_current(s, t) || (is_earlier(s, t) && (s->next.lab != s->lab || t->result == RESULT_FAILED));
+	bool is_due = s->mode == TEST_ALL || s->next.lab != s->lab || t->result == RESULT_FAILED;
+	return study_is_current(s, t) || (is_earlier(s, t) && is_due);
 }
 
 static void end_round(struct study *s, enum study_state state, int status)
@@ -90,13 +82,14 @@ static void start_process(struct study *s, const char *const *words)
 
 static bool start_tests(struct study *s)
 {
-	const char *words[FIXED_WORDS + 2 * STEP_TESTS_MAX + 1] = { s->lab->id, "--brief", "--first-failure" };
+	const char *words[FIXED_WORDS + 2 * STEP_TESTS_MAX + 2] = { s->lab->id, "--brief", "--first-failure" };
 	size_t n = FIXED_WORDS;
-	for (size_t i = 0; i < s->tests_n && n + 2 < ARRAY_LEN(words); i++)
+	for (size_t i = 0; i < s->tests_n && n + 3 < ARRAY_LEN(words); i++)
 		if (is_in_step(s, &s->tests[i])) {
 			words[n++] = "-t";
 			words[n++] = s->tests[i].test->id;
 		}
+	words[n] = s->mode == TEST_ALL ? "--fabric=sim" : NULL; /* as in grading, even for a lab with sockets */
 	if (n > FIXED_WORDS)
 		start_process(s, words);
 	return n > FIXED_WORDS;
@@ -119,8 +112,6 @@ static void repeat(struct study *s, struct study_test *t, struct violation v)
 	s->active = t;
 	s->one_seed = v.seed != 1 || t->test->storms > 1 || (*v.fabric && strcmp(v.fabric, "sim") != 0) ||
 		s->lab->kind == LAB_SOCKETS;
-	if (s->late.test == t->test)
-		s->late = (struct study_check){ 0 };
 	start_process(s, (const char *[]){ s->lab->id, "--brief", "--first-failure", "-t", t->test->id,
 		s->one_seed ? "--seed" : NULL, seed, *v.fabric ? "--fabric" : NULL, v.fabric, NULL });
 	free(seed);
@@ -153,14 +144,36 @@ static void continue_round(struct study *s)
 	end_round(s, STUDY_PASSED, EXIT_PASSED);
 }
 
-static void begin_round(struct study *s)
+static void begin_round(struct study *s, bool full)
 {
+	s->mode = full ? TEST_ALL : study_is_finished(s, s->lab) ? TEST_FINISHED : TEST_QUICK;
 	if (s->changes)
 		*s->notice.text = '\0';
 	s->state = STUDY_RUNNING;
 	s->step = STEP_FAILURES;
 	s->saved_here = false;
 	continue_round(s);
+}
+
+void study_run_full(struct study *s)
+{
+	study_stop(s);
+	if (study_is_finished(s, s->lab))
+		s->part = s->parts_n - 1;
+	begin_round(s, true);
+}
+
+void study_run_next(struct study *s)
+{
+	if (s->state != STUDY_PASSED || s->next.lab != s->lab) {
+		study_go(s, s->next);
+		study_run(s);
+		return;
+	}
+	clear_round(s);
+	for (s->part = 0; s->parts[s->part] != s->next.part;)
+		s->part++;
+	begin_round(s, false);
 }
 
 /* --- results --- */
@@ -196,7 +209,6 @@ static void take_event(struct study *s, struct study_test *t, const struct test_
 		read_verdict(s);
 		end_round(s, STUDY_FAILED, EXIT_FAILED); /* the process goes on, to find its source lines and faults */
 	} else if (event->kind != TEST_EVENT_RUNNING && !s->one_seed) {
-		s->remembered |= event->kind == TEST_EVENT_REMEMBERED && study_is_current(s, t);
 		t->result = RESULT_PASSED;
 		t->fresh = true;
 	}
@@ -230,24 +242,23 @@ bool study_is_busy(const struct study *s)
 
 bool study_tick(struct study *s)
 {
-	bool busy = study_is_busy(s) || s->background.process.pid;
-	bool checked = study_tick_background(s);
+	bool busy = study_is_busy(s);
 	bool reported = test_process_poll(&s->process);
 	bool saved = study_take_saves(s, busy); /* after the poll, so that a node's last write does not count as a save */
 	if (s->state == STUDY_DUE && clock_ns() >= s->due_ns) {
-		begin_round(s);
+		begin_round(s, false);
 		return true;
 	}
 	if (reported)
 		take_results(s);
 	int before_s = s->active_s;
 	s->active_s = s->state == STUDY_RUNNING ? (int)((clock_ns() - s->active_ns) / NS_PER_S) : 0;
-	return reported || checked || saved || s->active_s != before_s;
+	return reported || saved || s->active_s != before_s;
 }
 
 int study_wait_ms(const struct study *s)
 {
-	return study_is_busy(s) || s->background.process.pid || s->background.due_ns ? POLL_MS : -1;
+	return study_is_busy(s) ? POLL_MS : -1;
 }
 
 /* --- the line to fix --- */

@@ -33,7 +33,8 @@ static bool is_save(struct study *s, const char *path, bool busy)
 	return true;
 }
 
-/* A save in another lab moves there. If several labs change together, as in a checkout, the current one stays. */
+/* A save in another unfinished lab moves there, unless the current lab changes with it, as in a checkout. A finished
+ * lab's files count as the current lab's, which may import them. */
 bool study_take_saves(struct study *s, bool busy)
 {
 	const struct lab *other = NULL;
@@ -50,7 +51,7 @@ bool study_take_saves(struct study *s, bool busy)
 			continue;
 		}
 		study_run(s);
-		s->saved_here |= lab == s->lab;
+		s->saved_here |= lab == s->lab || (lab && study_is_finished(s, lab));
 		other = lab ? lab : other;
 	}
 	if (other && !s->saved_here) {

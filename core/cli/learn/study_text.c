@@ -70,7 +70,7 @@ char *study_title(const struct study *x)
 static bool lab_passes(const struct study *x)
 {
 	for (size_t i = 0; i < x->tests_n; i++)
-		if (x->tests[i].part >= 0 && (x->tests[i].result != RESULT_PASSED || x->tests[i].being_checked))
+		if (x->tests[i].part >= 0 && x->tests[i].result != RESULT_PASSED)
 			return false;
 	return x->tests_n > 0;
 }
@@ -119,16 +119,16 @@ void study_print_progress(struct buf *b, const struct study *x, const struct sty
 
 /* --- tests --- */
 
-/* Once a round has begun, a test of the part has no mark until it has run on the saved code. */
+/* Once a round has begun, a test's last result is dimmed until it has run on the saved code. */
 static const char *mark_of(const struct study *x, const struct study_test *t, const struct style *s,
 	const char **colour)
 {
-	bool known = t->result != RESULT_NONE && (t->fresh || x->state == STUDY_IDLE || !study_is_current(x, t));
+	bool known = t->result != RESULT_NONE, stale = !t->fresh && x->state != STUDY_IDLE;
 	if (x->state == STUDY_RUNNING && t == x->active && !t->fresh) {
 		*colour = s->bold;
 		return s->arrow;
 	}
-	*colour = !known ? "" : t->result != RESULT_PASSED ? s->red : t->being_checked ? s->yellow : s->green;
+	*colour = !known ? "" : stale ? s->dim : t->result == RESULT_PASSED ? s->green : s->red;
 	return !known ? s->skip : t->result == RESULT_PASSED ? s->pass : s->fail;
 }
 
@@ -191,23 +191,16 @@ static void print_failed(struct buf *b, const struct study *x, const struct styl
 	else
 		study_print_line(b, s, s->red, "An earlier part broke. The test \"%s\" no longer passes (%s).",
 			t->id, t->title);
-	int line = 0;
-	char *file = study_find_mistake(x, &line);
-	if (!x->diagnosed)
-		study_print_line(b, s, s->dim, "Looking for the cause...");
-	else if (file)
-		study_print_line(b, s, s->dim, "Press e to edit %s:%d.", file, line);
-	free(file);
 }
 
-static void print_broken(struct buf *b, const struct study *x, const struct style *s)
+void study_print_mistake(struct buf *b, const struct study *x, const struct style *s)
 {
 	int line = 0;
 	char *file = study_find_mistake(x, &line);
-	if (file)
-		study_print_line(b, s, s->red, "The tests could not run. Press e to edit %s:%d.", file, line);
-	else
-		study_print_line(b, s, s->red, "The tests could not run.");
+	if (x->state == STUDY_FAILED && !x->diagnosed)
+		study_print_line(b, s, s->dim, "Looking for the cause...");
+	else if (file)
+		study_print_line(b, s, s->dim, "Press e to edit %s:%d.", file, line);
 	free(file);
 }
 
@@ -217,20 +210,15 @@ static void print_passed(struct buf *b, const struct study *x, const struct styl
 	study_print_line(b, s, s->green, "%s %s", s->pass, text);
 	if (x->next.lab)
 		study_print_line(b, s, s->bold, "Press n to move on.");
-	if (x->remembered)
-		study_print_line(b, s, s->dim, "No file has changed since these tests passed. Press t to run them again.");
 	free(text);
 }
 
-static void print_background(struct buf *b, const struct study *x, const struct style *s)
+static void print_full_run(struct buf *b, const struct study *x, const struct style *s)
 {
-	const struct study_background *back = &x->background;
-	if (x->late.test)
-		study_print_line(b, s, s->red, "%s/%s did not pass a later seed. Press L to open it.", x->late.lab->id,
-			x->late.test->id);
-	else if (back->process.pid && back->runs)
-		study_print_line(b, s, s->dim, "Still checking %s/%s: %zu/%zu", back->check.lab->id, back->check.test->id,
-			back->done, back->runs);
+	if (x->state == STUDY_PASSED && x->mode == TEST_ALL)
+		study_print_line(b, s, s->green, "%s The full run passed.", s->pass);
+	else if ((x->state == STUDY_PASSED || x->state == STUDY_IDLE) && !x->chosen && lab_passes(x))
+		study_print_line(b, s, "", "Press T for the full run, with all seeds. Grading uses it.");
 }
 
 void study_print_status(struct buf *b, const struct study *x, const struct style *s)
@@ -244,17 +232,17 @@ void study_print_status(struct buf *b, const struct study *x, const struct style
 	case STUDY_RUNNING: print_running(b, x, s); break;
 	case STUDY_PASSED: print_passed(b, x, s); break;
 	case STUDY_FAILED: print_failed(b, x, s); break;
-	case STUDY_BROKEN: print_broken(b, x, s); break;
+	case STUDY_BROKEN: study_print_line(b, s, s->red, "The tests could not run."); break;
 	}
-	print_background(b, x, s);
+	print_full_run(b, x, s);
 	if (*x->notice.text)
 		study_print_line(b, s, s->yellow, "%s. Press t to run the tests.", x->notice.text);
 }
 
 /* --- the details --- */
 
-/* dlab's own warnings, and the notes below the lines of the part's tests: measures, and what was skipped. */
-static void print_notes(struct buf *b, const struct study *x, const struct style *s, char *report)
+/* dlab's own warnings. In full, also the notes below the part's tests: measures, and what was skipped. */
+static void print_notes(struct buf *b, const struct study *x, const struct style *s, char *report, bool full)
 {
 	const char *test = NULL;
 	int column = 0;
@@ -265,7 +253,7 @@ static void print_notes(struct buf *b, const struct study *x, const struct style
 	while (report) {
 		const char *line = strsep(&report, "\n");
 		size_t indent = strspn(line, " ");
-		if (indent == BLOCK_INDENT && test) {
+		if (full && indent == BLOCK_INDENT && test) {
 			buf_printf(b, "%s%-*.*s%s  ", s->dim, column - 2, column - 2, test, s->off);
 			add_wrapped(b, s, "", line + indent, column, column);
 			test = "";
@@ -303,7 +291,7 @@ void study_print_details(struct buf *b, const struct study *x, const struct styl
 		return;
 	char *output = xasprintf("%.*s", (int)(x->output.n - from), x->output.s + from);
 	if (x->state == STUDY_PASSED)
-		print_notes(b, x, s, output);
+		print_notes(b, x, s, output, detail == DETAIL_FULL);
 	else if (x->state == STUDY_BROKEN || x->state == STUDY_FAILED)
 		print_errors(b, s, output);
 	free(output);

@@ -22,9 +22,11 @@ void study_print_progress(struct buf *, const struct study *, const struct style
 void study_print_tests(struct buf *, const struct study *, const struct style *, enum study_list);
 /* What is happening, or what to do now. */
 void study_print_status(struct buf *, const struct study *, const struct style *);
-/* The verdict, the errors of a build, or the measures of a part that passed. */
+/* The verdict, or the errors of a build. In full, also the measures of a part that passed. */
 enum study_detail { DETAIL_BRIEF, DETAIL_FULL };
 void study_print_details(struct buf *, const struct study *, const struct style *, enum study_detail);
+/* After a failure: the line that `e` opens. */
+void study_print_mistake(struct buf *, const struct study *, const struct style *);
 /* A field of a verdict, such as "expected". The label may be empty. */
 void study_print_field(struct buf *, const struct style *, const char *label, const char *text);
 void study_print_line(struct buf *, const struct style *, const char *colour, const char *fmt, ...) PRINTF_LIKE(4, 5);

@@ -3,32 +3,18 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
-#include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "cmd.h"
 
-enum { CAPTURE_MAX = 64 << 20, IDLE_NICE = 19 };
-
-/* Linux shares the processor between sessions first (see "autogroup" in sched(7)). Any user may undo this. */
-static void set_session_nice(pid_t pid, int nice)
-{
-	char *path = xasprintf("/proc/%d/autogroup", (int)pid);
-	int fd = open(path, O_WRONLY | O_CLOEXEC);
-	if (fd >= 0) {
-		dprintf(fd, "%d", nice);
-		close(fd);
-	}
-	free(path);
-}
+enum { CAPTURE_MAX = 64 << 20 };
 
 /* In its own session, the process cannot use the terminal, and one signal reaches its build too. */
-static void exec_test(const struct test_process *p, const char *const *words, pid_t parent)
+static void exec_test(const struct test_process *p, const char *const *words, enum test_mode mode, pid_t parent)
 {
 	size_t n = 0;
 	while (words[n])
@@ -39,10 +25,7 @@ static void exec_test(const struct test_process *p, const char *const *words, pi
 	memcpy(argv + 2, words, n * sizeof *argv);
 	sigset_t none;
 	sigemptyset(&none);
-	if (setsid() > 0 && p->mode == TEST_REST_IDLE) {
-		set_session_nice(getpid(), IDLE_NICE);
-		setpriority(PRIO_PROCESS, 0, IDLE_NICE);
-	}
+	setsid();
 	signal(SIGINT, SIG_DFL);
 	signal(SIGQUIT, SIG_DFL);
 	signal(SIGTERM, SIG_DFL);
@@ -51,7 +34,7 @@ static void exec_test(const struct test_process *p, const char *const *words, pi
 	dup2(open("/dev/null", O_RDONLY | O_CLOEXEC), STDIN_FILENO);
 	dup2(p->output_fd, STDOUT_FILENO);
 	dup2(p->output_fd, STDERR_FILENO);
-	setenv(TEST_EVENTS_VARIABLE, xasprintf("%c%d", (char)p->mode, dup(p->events_fd)), 1);
+	setenv(TEST_EVENTS_VARIABLE, xasprintf("%c%d", (char)mode, dup(p->events_fd)), 1);
 	if (getppid() == parent)
 		execv("/proc/self/exe", argv);
 	_exit(EXIT_WORLD);
@@ -69,13 +52,12 @@ static void close_captures(struct test_process *p)
 int test_process_start(struct test_process *p, const char *const *words, enum test_mode mode, struct err *e)
 {
 	test_process_done(p);
-	p->mode = mode;
 	p->output_fd = memfd_create("output", MFD_CLOEXEC);
 	p->events_fd = memfd_create("events", MFD_CLOEXEC);
 	pid_t parent = getpid();
 	p->pid = p->output_fd >= 0 && p->events_fd >= 0 && fcntl(p->output_fd, F_SETFL, O_APPEND) == 0 ? fork() : -1;
 	if (p->pid == 0)
-		exec_test(p, words, parent);
+		exec_test(p, words, mode, parent);
 	if (p->pid > 0)
 		return 0;
 	err_errno(e, "cannot start the tests");
@@ -132,8 +114,6 @@ void test_process_stop(struct test_process *p)
 {
 	if (!p->pid)
 		return;
-	if (p->mode == TEST_REST_IDLE) /* on a busy machine, it would be slow to end */
-		set_session_nice(p->pid, 0);
 	kill(p->pid, SIGTERM); /* first, or it could take the end of its workers for a result */
 	kill(-p->pid, SIGTERM);
 	collect(p, 0);

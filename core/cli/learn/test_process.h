@@ -9,7 +9,6 @@
 /* All zeros is a process that was never started. */
 struct test_process {
 	pid_t pid;                /* 0: it is not running */
-	enum test_mode mode;
 	int status;               /* its exit status, once it has ended */
 	int output_fd, events_fd; /* open while it runs */
 	struct buf output;        /* owned; stdout and stderr so far, not sanitized */

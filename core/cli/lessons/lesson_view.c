@@ -60,7 +60,7 @@ static void add_shown_sections(struct buf *out, struct slice text, const struct 
 			in_protocol = slice_is(line, "## " LESSON_PROTOCOL "\n");
 		}
 		if (!fenced && (starts(line, "## ") || starts(line, "### "))) {
-			bool is_steps = in_protocol || slice_is(line, "### One way to build it\n") || slice_is(line, BREAK_IT);
+			bool is_steps = in_protocol || slice_is(line, "### " LESSON_STEPS "\n") || slice_is(line, BREAK_IT);
 			hidden = course_omits_part(lab, part) || (is_steps && (challenge || course_requires_challenge(lab, part)));
 		}
 		if (!hidden)

@@ -14,6 +14,7 @@
 #define LESSON_ANSWER_KEY "[Press a for the answer]"
 #define LESSON_FOLD_CLOSED "[+] " /* before a fold's title */
 #define LESSON_FOLD_OPEN "[-] "
+#define LESSON_STEPS "One way to build it"         /* a heading of level 3 */
 #define LESSON_PROTOCOL "The protocol on one page" /* a heading of level 2 */
 
 struct lesson_view {

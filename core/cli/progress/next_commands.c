@@ -60,6 +60,8 @@ static void add_test_steps(struct next_commands *c, const struct road *r, bool c
 	add(c, "run the tests", xasprintf("dlab test %s -t %s", lab, word));
 	if (next_needs_repeat(r))
 		add(c, "repeat that run", violation_command(&r->violation));
+	else if (r->test->storms > 1 && r->begun)
+		add(c, "pass with fewer seeds", xasprintf("dlab watch %s", lab));
 	if (!challenge)
 		add(c, "get a hint", xasprintf("dlab hint %s %s", lab, r->test->id));
 	free(word);

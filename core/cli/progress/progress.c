@@ -6,7 +6,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "progress_migrate.h"
@@ -45,23 +44,16 @@ static const char CREATE_INCOMPLETE[] =
 static const char ADD_INCOMPLETE[] =
 	"INSERT INTO incomplete VALUES(%Q, %Q, 1) ON CONFLICT(lab, test) DO UPDATE SET n = n + 1";
 
-/* And this one. A row with `first` is of a test that is being checked. */
-static const char CREATE_SEEDS[] =
-	"CREATE TABLE IF NOT EXISTS seeds(lab TEXT NOT NULL, test TEXT NOT NULL, fingerprint INTEGER NOT NULL, "
-	"first INTEGER, n INTEGER, PRIMARY KEY(lab, test)) WITHOUT ROWID";
-static const char END_SEEDS[] = "REPLACE INTO seeds VALUES(%Q, %Q, %lld, NULL, NULL)";
-static const char BEGIN_SEEDS[] =
-	"INSERT INTO tests VALUES(%Q, %Q, 0, 0, 0, 'PASS', '', 1, %lld) ON CONFLICT(lab, test) DO UPDATE SET "
-	"last_verdict = 'PASS', last_rule = '', last_time = excluded.last_time; REPLACE INTO seeds VALUES(%Q, %Q, 0, 1, 0)";
-static const char UPDATE_SEEDS[] =
-	"UPDATE seeds SET fingerprint = %lld, first = %lld, n = %lld WHERE lab = %Q AND test = %Q AND first";
+/* Release 0.7.0 withheld the points of a test that had passed only its first 50 storms, and noted it in `seeds`. */
+static const char AWARD_WITHHELD[] =
+	"UPDATE tests SET attempts = attempts + 1, passes = 1, first_pass = last_time "
+	"WHERE passes = 0 AND last_verdict = 'PASS' AND (lab, test) IN (SELECT lab, test FROM seeds WHERE first)";
 
 /* Each test with its latest violation, if it has one. */
 #define TESTS "tests t LEFT JOIN violations v ON v.rowid = " \
-	"(SELECT max(rowid) FROM violations WHERE lab = t.lab AND test = t.test) " \
-	"LEFT JOIN seeds s ON s.lab = t.lab AND s.test = t.test AND last_verdict = 'PASS'"
+	"(SELECT max(rowid) FROM violations WHERE lab = t.lab AND test = t.test)"
 #define COLUMNS "t.lab, t.test, attempts, CASE WHEN v.rule IS NULL THEN passes ELSE 0 END, first_pass, last_verdict, " \
-	"last_rule, last_seed, last_time, v.rule, v.fabric, v.seed, s.fingerprint, s.first, s.n, " \
+	"last_rule, last_seed, last_time, v.rule, v.fabric, v.seed, " \
 	"passes = (SELECT i.n FROM incomplete i WHERE i.lab = t.lab AND i.test = t.test)"
 
 struct progress {
@@ -143,9 +135,10 @@ static int transaction_end(const struct progress *p, int result, struct err *err
 
 static int migrate(const struct progress *p, const char *dir, struct err *err)
 {
-	int64_t done;
-	if (run_sql(p, CREATE_VIOLATIONS, err) != 0 || run_sql(p, CREATE_SEEDS, err) != 0 ||
-	    run_sql(p, CREATE_INCOMPLETE, err) != 0 ||
+	int64_t done, has_seeds;
+	if (run_sql(p, CREATE_VIOLATIONS, err) != 0 || run_sql(p, CREATE_INCOMPLETE, err) != 0 ||
+	    pragma(p, "SELECT count(*) FROM sqlite_schema WHERE name = 'seeds'", &has_seeds, err) != 0 ||
+	    (has_seeds && run_sql(p, AWARD_WITHHELD, err) != 0) ||
 	    pragma(p, "SELECT count(*) FROM sqlite_schema WHERE name = 'carried'", &done, err) != 0)
 		return -1;
 	char *root = xasprintf("%s/..", dir);
@@ -288,8 +281,6 @@ static int record(const struct progress *p, sqlite3_stmt *q, const struct progre
 	sqlite3_bind_int64(q, 7, (int64_t)r->seed);
 	int result = sqlite3_step(q) == SQLITE_DONE ? 0 : failed(p, err);
 	sqlite3_reset(q);
-	if (result == 0)
-		result = run_printed(p, sqlite3_mprintf(END_SEEDS, r->lab, r->test, (long long)r->fingerprint), err);
 	if (result == 0 && r->passed && r->incomplete)
 		result = run_printed(p, sqlite3_mprintf(ADD_INCOMPLETE, r->lab, r->test), err);
 	return result == 0 ? record_violation(p, r, err) : result;
@@ -309,18 +300,6 @@ int progress_record(struct progress *p, const struct progress_result *results, s
 	}
 	sqlite3_finalize(q);
 	return result;
-}
-
-int progress_note_seeds(struct progress *p, const char *lab, const char *test, struct passed_seeds seeds, bool begins,
-	struct err *err)
-{
-	int result = run_sql(p, "BEGIN IMMEDIATE", err);
-	if (result == 0 && begins)
-		result = run_printed(p, sqlite3_mprintf(BEGIN_SEEDS, lab, test, (long long)time(NULL), lab, test), err);
-	if (result == 0)
-		result = run_printed(p, sqlite3_mprintf(UPDATE_SEEDS, (long long)seeds.fingerprint, (long long)seeds.first,
-			(long long)seeds.n, lab, test), err);
-	return transaction_end(p, result, err);
 }
 
 static const char *column_text(sqlite3_stmt *q, int column, struct arena *a)
@@ -344,10 +323,7 @@ static void read_row(sqlite3_stmt *q, struct arena *a, struct progress_row *row)
 		.violated = sqlite3_column_type(q, 9) == SQLITE_NULL ? NULL : column_text(q, 9, a),
 		.violated_fabric = column_text(q, 10, a),
 		.violated_seed = (uint64_t)sqlite3_column_int64(q, 11),
-		.incomplete = sqlite3_column_int(q, 15),
-		.being_checked = sqlite3_column_int64(q, 13) > 0 && sqlite3_column_type(q, 9) == SQLITE_NULL,
-		.seeds = { (uint64_t)sqlite3_column_int64(q, 12), (uint64_t)sqlite3_column_int64(q, 13),
-			(uint64_t)sqlite3_column_int64(q, 14) },
+		.incomplete = sqlite3_column_int(q, 12),
 	};
 }
 

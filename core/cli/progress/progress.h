@@ -14,12 +14,6 @@
 
 struct progress;
 
-/* Consecutive seeds of a test that one version of a node has passed. After the test's last seed comes 1. */
-struct passed_seeds {
-	uint64_t fingerprint; /* 0: the version is not known */
-	uint64_t first, n;
-};
-
 /* How a test ended. Texts are borrowed for the call. */
 struct progress_result {
 	const char *lab, *test; /* ids */
@@ -34,7 +28,6 @@ struct progress_result {
 	uint64_t first_seed, last_seed; /* the range of seeds that ran */
 	const char *violated;   /* the safety property that a run violated; NULL or "": none */
 	uint64_t violated_seed;
-	uint64_t fingerprint;   /* of a node that passed the test's usual seeds; or 0 */
 };
 
 struct progress_row {
@@ -48,8 +41,6 @@ struct progress_row {
 	const char *violated_fabric;
 	uint64_t violated_seed;
 	bool incomplete;                 /* every pass was incomplete */
-	bool being_checked;              /* its first storms passed, and the others have not all run (seed_memory.h) */
-	struct passed_seeds seeds;       /* unless it is being checked, only the fingerprint: all seeds passed */
 };
 
 /* Makes the folder and the file where they are missing. NULL and an error when that fails. */
@@ -64,9 +55,6 @@ bool progress_predates_promotion(const struct progress *);
 void progress_set_aside(const char *dir);
 /* Adds n results in one transaction, in their order: all or none. */
 int progress_record(struct progress *, const struct progress_result *, size_t n, struct err *);
-/* Stores the seeds of a test that is being checked, or that `begins` to be. Its next recorded result ends that. */
-int progress_note_seeds(struct progress *, const char *lab, const char *test, struct passed_seeds, bool begins,
-	struct err *);
 /* Points of the tests that count as passed, or those earned with dlab 0.1.0 if more; -1 and an error. */
 int progress_lab_points(struct progress *, const struct lab *, struct err *);
 /* The row of one test; 1, or 0 when it was never tried, or -1 and an error. */

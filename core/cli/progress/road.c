@@ -45,7 +45,7 @@ static bool find_among(struct road *r, const struct lab *lab, const struct assig
 			continue;
 		bool tried = p && progress_find(p, lab->id, t->id, &arena, &row, &ignored) == 1;
 		r->begun |= tried;
-		if (r->test || row.passes > 0 || row.being_checked || (r->violation.test && t != r->violation.test))
+		if (r->test || row.passes > 0 || (r->violation.test && t != r->violation.test))
 			continue;
 		r->test = t;
 		r->part = catalogue_part(t);
@@ -72,20 +72,6 @@ bool road_is_done(const struct lab *lab, struct progress *p)
 {
 	struct road road;
 	return !road_find_in(&road, lab, p);
-}
-
-const struct test *road_being_checked(const struct lab *lab, struct progress *p)
-{
-	struct arena arena;
-	const struct test *found = NULL;
-	arena_init(&arena);
-	for (const struct test *t = lab->tests; p && t->id && !found; t++) {
-		struct progress_row row;
-		if (t->storms && progress_find(p, lab->id, t->id, &arena, &row, &(struct err){ "" }) == 1)
-			found = row.being_checked && !row.passes ? t : NULL;
-	}
-	arena_done(&arena);
-	return found;
 }
 
 bool road_print_unmet(struct buf *b, const struct lab *lab, struct progress *p)
@@ -184,8 +170,7 @@ bool road_follow(const struct workspace *w, struct progress *p, const struct lab
 	struct road road;
 	struct err ignored; /* a read-only workspace keeps its place */
 	arena_init(&arena);
-	bool passed = progress_find(p, lab->id, t->id, &arena, &row, &ignored) == 1 &&
-		(row.passes > 0 || row.being_checked);
+	bool passed = progress_find(p, lab->id, t->id, &arena, &row, &ignored) == 1 && row.passes > 0;
 	arena_done(&arena);
 	if (passed || road_is_done(lab, p))
 		return false;

@@ -37,8 +37,6 @@ struct choice road_choice(const struct workspace *, struct progress *);
 /* The part of the road that a lab is on. */
 enum leg road_leg(const struct workspace *, const struct choice *, const struct lab *);
 bool road_is_done(const struct lab *, struct progress *);
-/* The first test that the road has moved past, but whose points wait for its remaining storms; or NULL. */
-const struct test *road_being_checked(const struct lab *, struct progress *);
 /* Adds the lab's direct prerequisites that are not done, as in "vector, shard". False if there are none. */
 bool road_print_unmet(struct buf *, const struct lab *, struct progress *);
 /* The progress may be NULL: nothing was done yet. */

@@ -22,7 +22,6 @@
 #include "report.h"
 #include "road.h"
 #include "scenario_set.h"
-#include "seed_memory.h"
 #include "server_lab.h"
 #include "standing.h"
 #include "start_report.h"
@@ -166,10 +165,8 @@ struct plan {
 	struct lab_report report;
 	struct style style;
 	struct progress *progress;
-	struct seed_memory memory;
-	struct seed_plan *seed_plans;       /* owned; one for each test; NULL without the memory */
+	enum test_mode mode;
 	const struct test_report *recorded; /* the failure that was recorded before its line */
-	bool doubted;                       /* a run at idle priority may have been starved */
 	const struct options *options;
 	bool start_failed, started; /* of some run */
 	bool warned_of_time; /* that virtual time does not suit the node */
@@ -186,10 +183,15 @@ static bool may_search(const struct plan *p)
 	return !exact && skip_is_empty(&o->skip) && p->fabric->deterministic && !o->check_determinism;
 }
 
+static size_t storms_of(const struct plan *p, const struct test *t)
+{
+	return p->mode != TEST_ALL && t->storms > QUICK_STORMS ? QUICK_STORMS : t->storms;
+}
+
 /* A randomized fault test has its own number of runs. */
 static size_t seeds_of(const struct plan *p, const struct test *t)
 {
-	return may_search(p) && t->storms > p->options->seeds ? t->storms : (size_t)p->options->seeds;
+	return may_search(p) && t->storms > p->options->seeds ? storms_of(p, t) : (size_t)p->options->seeds;
 }
 
 /* The seeds that may follow those, if a directed test has not reached its situation (situation.h). */
@@ -222,16 +224,6 @@ static struct test_report *report_of(const struct plan *p, size_t run)
 	return t;
 }
 
-static const struct seed_plan *seed_plan_of(const struct plan *p, const struct test_report *t)
-{
-	return p->seed_plans ? &p->seed_plans[t - p->tests] : NULL;
-}
-
-static size_t remembered_seeds(const struct plan *p, const struct test_report *t)
-{
-	return p->seed_plans ? (size_t)seed_plan_of(p, t)->before.n : 0;
-}
-
 static struct run_spec spec_of(const struct plan *p, const struct test *t, uint64_t seed)
 {
 	const struct options *o = p->options;
@@ -246,8 +238,7 @@ static void make_job(const void *ctx, size_t i, struct job *j)
 	const struct options *o = p->options;
 	const struct test_report *r = report_of(p, i);
 	const struct test *t = r->test;
-	uint64_t seed = p->seed_plans ? seed_plan_seed(seed_plan_of(p, r), t, i - r->first) :
-		(uint64_t)o->seed + i - r->first;
+	uint64_t seed = (uint64_t)o->seed + i - r->first;
 	j->spec = spec_of(p, t, seed);
 	bool is_shown_live = !p->fabric->deterministic && test_events_are_sent();
 	j->spec.store_failed_only = seeds_of(p, t) > 1 && !o->keep_all && !is_shown_live;
@@ -299,7 +290,7 @@ static void count_runs(struct plan *p)
 {
 	for (struct test_report *t = p->tests; t < p->tests + p->tests_n; t++) {
 		t->first = p->runs_n;
-		t->n = p->seed_plans ? seed_plan_of(p, t)->runs : seeds_of(p, t->test);
+		t->n = seeds_of(p, t->test);
 		p->runs_n += t->n + further_seeds_of(p, t->test);
 	}
 }
@@ -339,16 +330,16 @@ static const char *usual_fabric(const struct plan *p)
 	return p->lab->kind == LAB_SOCKETS && !shut_in ? "proc" : "sim";
 }
 
-/* A test counts once it has passed as many runs as `dlab test LAB` gives it. That is one if it has to use real time. */
+/* A test counts once it has passed as many runs as the mode gives it. That is one if it has to use real time. */
 static size_t runs_to_count(const struct plan *p, const struct test *t)
 {
 	bool needs_real_time = p->notice || strcmp(usual_fabric(p), "sim") != 0;
-	return t->storms && !(needs_real_time && !p->fabric->deterministic) ? t->storms : 1;
+	return t->storms && !(needs_real_time && !p->fabric->deterministic) ? storms_of(p, t) : 1;
 }
 
 static bool is_partial(const struct plan *p, const struct test_report *t)
 {
-	return !t->worst && (t->done < t->n || remembered_seeds(p, t) + t->done < runs_to_count(p, t->test));
+	return !t->worst && (t->done < t->n || t->done < runs_to_count(p, t->test));
 }
 
 static void open_progress(struct plan *p, const struct workspace *w)
@@ -366,39 +357,17 @@ static void open_progress(struct plan *p, const struct workspace *w)
 			break;
 }
 
-/* Only a lab's usual runs in the simulation are remembered. Tests that need no run leave the plan. */
-static void open_memory(struct plan *p, enum test_mode mode)
-{
-	const struct options *o = p->options;
-	if (!p->progress || !may_search(p) || o->seed_given || o->seeds_given || o->box || !o->first)
-		return;
-	p->memory = (struct seed_memory){ .progress = p->progress, .lab = p->lab, .argv = p->argv, .cwd = p->cwd,
-		.mode = mode };
-	seed_memory_open(&p->memory);
-	p->seed_plans = xcalloc(p->tests_n, sizeof *p->seed_plans);
-	size_t kept = 0;
-	for (size_t i = 0; i < p->tests_n; i++) {
-		if (!seed_memory_plan(&p->memory, p->tests[i].test, &p->seed_plans[kept]))
-			continue;
-		if (p->seed_plans[kept].runs)
-			p->tests[kept++] = p->tests[i];
-		else
-			test_events_send((struct test_event){ .kind = TEST_EVENT_REMEMBERED, .test = p->tests[i].test->id });
-	}
-	p->tests_n = kept;
-}
-
-static void send_event(const struct plan *p, enum test_event_kind kind, const struct test_report *t)
+static void send_event(enum test_event_kind kind, const struct test_report *t)
 {
 	const struct job *shown = t->worst ? t->worst : t->last;
-	test_events_send((struct test_event){ .kind = kind, .test = t->test->id, .done = remembered_seeds(p, t) + t->done,
-		.runs = remembered_seeds(p, t) + t->n, .file = shown ? shown->store_path : NULL });
+	test_events_send((struct test_event){ .kind = kind, .test = t->test->id, .done = t->done,
+		.runs = t->n, .file = shown ? shown->store_path : NULL });
 }
 
-static void send_failure(const struct plan *p, const struct test_report *t)
+static void send_failure(const struct test_report *t)
 {
 	if (t->worst && t->worst->result.verdict != VERDICT_WORLD)
-		send_event(p, t->worst->result.verdict == VERDICT_FAIL ? TEST_EVENT_FAILED : TEST_EVENT_NO_VERDICT, t);
+		send_event(t->worst->result.verdict == VERDICT_FAIL ? TEST_EVENT_FAILED : TEST_EVENT_NO_VERDICT, t);
 }
 
 static void record_test(struct plan *p, struct test_report *t)
@@ -412,8 +381,9 @@ static void record_test(struct plan *p, struct test_report *t)
 		.rule = last->result.rule, .passed = test_report_passed(t), .seed = last->spec.seed, .time_s = time(NULL),
 		.fabric = p->fabric->name, .first_seed = t->first_seed, .last_seed = t->last_seed, .violated = t->violated,
 		.violated_seed = t->violated_seed, .partial = is_partial(p, t),
-		.incomplete = t->skipped && !p->fabric->deterministic,
-		.fingerprint = test_report_passed(t) ? seed_memory_fingerprint(&p->memory) : 0 };
+		.incomplete = t->skipped && !p->fabric->deterministic };
+	if (p->mode == TEST_FINISHED)
+		r.violated = NULL;
 	struct err e;
 	if (progress_record(p->progress, &r, 1, &e) != 0)
 		warn_not_recorded(&e);
@@ -446,13 +416,13 @@ static void print_ready_lines(struct plan *p)
 	while (p->line < p->tests_n && is_finished(p, &p->tests[p->line])) {
 		record_test(p, &p->tests[p->line]);
 		if (test_report_passed(&p->tests[p->line]))
-			send_event(p, TEST_EVENT_PASSED, &p->tests[p->line]);
+			send_event(TEST_EVENT_PASSED, &p->tests[p->line]);
 		else if (!p->recorded)
-			send_event(p, TEST_EVENT_RUNNING, &p->tests[p->line]);
+			send_event(TEST_EVENT_RUNNING, &p->tests[p->line]);
 		print_test_line(p, &p->tests[p->line++]);
 	}
 	if (p->line < p->tests_n && !p->recorded)
-		send_event(p, TEST_EVENT_RUNNING, &p->tests[p->line]);
+		send_event(TEST_EVENT_RUNNING, &p->tests[p->line]);
 }
 
 static bool is_about_virtual_time(const char *warning)
@@ -482,12 +452,6 @@ static bool is_unread(const struct plan *p)
 	return ferror(stdout) && !has_report_file(p->options);
 }
 
-/* A node that gets too little processor time seems to hang. It violates no property that way. */
-static bool may_have_starved(const struct result *r)
-{
-	return r->verdict == VERDICT_FAIL ? r->kind == FINDING_OTHER || r->kind == FINDING_NODE : r->verdict != VERDICT_PASS;
-}
-
 static bool job_ended(void *ctx, size_t i, struct job *j)
 {
 	struct plan *p = ctx;
@@ -508,18 +472,11 @@ static bool job_ended(void *ctx, size_t i, struct job *j)
 	}
 	p->start_failed |= j->result.start_failed;
 	p->started |= !j->result.start_failed && verdict != VERDICT_WORLD;
-	p->doubted = p->memory.mode == TEST_REST_IDLE && may_have_starved(&j->result);
-	if (p->seed_plans && !t->worst && (verdict == VERDICT_PASS || p->doubted))
-		seed_memory_note(&p->memory, t->test, seed_plan_of(p, t), t->passed + !p->doubted, p->doubted);
-	if (p->doubted) {
-		unlink(j->store_path);
-		return false;
-	}
 	test_report_add(t, j);
 	if (p->options->first_failure && t->worst) { /* the parent shows it at once, and may end this process */
 		record_test(p, t);
 		p->recorded = t;
-		send_failure(p, t);
+		send_failure(t);
 	}
 	t->enough = has_enough(p, t);
 	print_ready_lines(p);
@@ -631,7 +588,7 @@ static void print_last_lines(struct plan *p)
 
 static void print_remarks(const struct plan *p)
 {
-	if (p->memory.mode != TEST_QUICK && p->memory.mode != TEST_FRESH)
+	if (p->mode == TEST_ALL)
 		explain_uncounted(p);
 	if (!report_violation(&p->report) && !p->options->brief)
 		violation_remind(p->progress, p->lab);
@@ -672,7 +629,7 @@ static void print_verdicts(struct plan *p)
 		report_find_faults(stdout, &p->style, &p->report);
 	report_failures(stdout, &p->style, &p->report);
 	for (const struct test_report *t = p->tests; t < p->tests + p->tests_n; t++)
-		send_failure(p, t);
+		send_failure(t);
 	if (wants_faults(p->options) && !p->options->verbose)
 		report_find_faults(stdout, &p->style, &p->report);
 }
@@ -768,7 +725,7 @@ static int run_plan(struct plan *p, struct err *e)
 	if (p->style.terminal)
 		status_line_begin(p->style.width, !p->fabric->deterministic);
 	report_progress(stdout, &p->style, &p->report, &p->tests[0]);
-	send_event(p, TEST_EVENT_RUNNING, &p->tests[0]);
+	send_event(TEST_EVENT_RUNNING, &p->tests[0]);
 	const struct job_list all = { .n = p->runs_n, .ctx = p, .make = make_job, .needed = is_needed,
 		.conditional = is_further, .ended = job_ended, .warn = warn_of_virtual_time };
 	json_t *files = o->box ? NULL : working_folder_snapshot(p->cwd);
@@ -778,8 +735,6 @@ static int run_plan(struct plan *p, struct err *e)
 	json_decref(files);
 	if (rc != 0)
 		return cmd_world(e);
-	if (p->doubted)
-		return EXIT_FAILED;
 	p->report.real_ns = clock_ns() - began;
 	print_rest(p);
 	if (!o->brief)
@@ -800,7 +755,6 @@ static void plan_done(struct plan *p)
 	for (size_t i = 0; i < p->tests_n; i++)
 		test_report_done(&p->tests[i]);
 	free(p->tests);
-	free(p->seed_plans);
 	command_free(p->argv);
 	free(p->cwd);
 	free(p->words);
@@ -910,7 +864,7 @@ static int run(int argc, char **argv)
 		scenario_set_done(&o.scenarios);
 		return rc < 0 ? EXIT_PASSED : rc;
 	}
-	struct plan p = { .options = &o, .style = style_of(stdout) };
+	struct plan p = { .options = &o, .mode = mode, .style = style_of(stdout) };
 	rc = o.scenarios.n ? choose_scenarios(&words, &w, &o.scenarios, &p.lab) :
 		choose_lab(&cmd_test, &words, &w, &p.lab);
 	if (rc == 0 && !words.after && workspace_need_program(&w, p.lab, &e) != 0)
@@ -921,11 +875,9 @@ static int run(int argc, char **argv)
 		rc = choose_tests(&p);
 	if (rc == 0)
 		rc = fall_back_if_needed(&p, &e);
-	if (rc == 0 && !words.after && skip_is_empty(&o.skip) && !o.scenarios.n && !lab_has_servers(p.lab)) {
+	if (rc == 0 && !words.after && skip_is_empty(&o.skip) && !o.scenarios.n && !lab_has_servers(p.lab))
 		open_progress(&p, &w);
-		open_memory(&p, mode);
-	}
-	if (rc == 0 && p.tests_n) {
+	if (rc == 0) {
 		count_runs(&p);
 		p.report = (struct lab_report){ .lab = p.lab, .fabric = p.fabric->name, .seed = (uint64_t)o.seed, .tests = p.tests,
 			.n = p.tests_n, .command_words = p.words, .sim_words = p.sim_words,

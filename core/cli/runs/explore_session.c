@@ -45,8 +45,7 @@ int explore_session_open(struct explore_session *s, const char *state_folder, st
 	int found = s->restarts ? 0 : explore_state_load(state, s->path, e);
 	if (found < 0)
 		return err_wrap(e, "cannot resume from %s (--restart replaces it)", path_from_here(s->path));
-	uint64_t build = hash_bytes(0, build_id(), strlen(build_id()));
-	uint64_t node = node_fingerprint(spec->argv, spec->cwd, FINGERPRINT_CODE);
+	uint64_t build = hash_bytes(0, build_id(), strlen(build_id())), node = node_fingerprint(spec->argv, spec->cwd);
 	if (found && (state->build != build || state->node != node))
 		start_over(s, state->build != build ? "dlab or the lab" : "The node");
 	state->build = build;
