@@ -3,6 +3,7 @@
 #include <ctype.h>
 #include <stdlib.h>
 
+#include "compare.h"
 #include "text.h"
 
 enum { SLIP_COLUMNS = 320 };
@@ -32,18 +33,36 @@ static json_t *note_in(const json_t *all)
 
 /* --- ranking --- */
 
+/* Owned by the caller. */
+static char *whole_text(struct advice a)
+{
+	return xasprintf("%s%s%s%s%s", a.text ? a.text : "", a.text && a.question ? ". " : "", a.question ? a.question : "",
+		a.further ? " " : "", a.further ? a.further : "");
+}
+
+static json_t *safe_string(const char *text, size_t columns)
+{
+	struct buf b = BUF_EMPTY;
+	text_add(&b, slice_of(text ? text : ""), columns, false);
+	json_t *string = text ? json_string(buf_cstr(&b)) : NULL;
+	buf_done(&b);
+	return string;
+}
+
 static json_t *candidate_of(struct advice a)
 {
 	json_t *events = json_array();
-	struct buf text = BUF_EMPTY;
 	for (size_t i = 0; i < ADVICE_EVENTS_MAX; i++)
 		if (a.events[i])
 			json_array_append_new(events, json_integer((json_int_t)a.events[i]));
 	bool lacks_events = a.basis > ADVICE_GUESS && a.basis < ADVICE_FIRST && !json_array_size(events);
-	text_add(&text, slice_of(a.text), a.slip ? SLIP_COLUMNS : SIZE_MAX, false);
-	json_t *candidate = json_pack("{s:s, s:s, s:o, s:s*}", "basis", basis_names[lacks_events ? ADVICE_NOTE : a.basis],
-		"text", buf_cstr(&text), "events", events, "kind", a.slip);
-	buf_done(&text);
+	size_t columns = a.slip ? SLIP_COLUMNS : SIZE_MAX;
+	char *text = whole_text(a);
+	json_t *candidate = json_pack("{s:s, s:o, s:o, s:s*, s:o*, s:o*, s:o*}",
+		"basis", basis_names[lacks_events ? ADVICE_NOTE : a.basis], "text", safe_string(text, columns),
+		"events", events, "kind", a.slip, "fact", safe_string(a.text, columns),
+		"question", safe_string(a.question, columns), "further", safe_string(a.further, columns));
+	free(text);
 	return candidate;
 }
 
@@ -55,7 +74,7 @@ static bool can_be_hint(const json_t *candidate)
 
 void advice_offer(json_t *x, char **hint, struct advice a)
 {
-	if (!a.text)
+	if (!a.text && !a.question)
 		return;
 	if (!json_get(x, "advice"))
 		json_object_set_new(x, "advice", json_array());
@@ -69,7 +88,7 @@ void advice_offer(json_t *x, char **hint, struct advice a)
 	if (is_hint) {
 		enum advice_basis kind = a.basis == ADVICE_GUESS ? ADVICE_GUESS : ADVICE_POINTER;
 		free(*hint);
-		*hint = xstrdup(a.text);
+		*hint = whole_text(a);
 		json_object_set_new(x, "hint_kind", json_string(basis_names[json_array_size(events) ? ADVICE_TRACE : kind]));
 		json_object_set(x, "hint_events", events);
 	}
@@ -99,41 +118,51 @@ const json_t *advice_events(const json_t *x)
 	return choice_of(x) ? json_get(choice_of(x), "events") : json_get(x, "hint_events");
 }
 
-/* The start of the first sentence that ends with a question mark, or else the end of the text. */
-static const char *first_question(const char *text)
+/* The candidate whose question is shown: the choice, or the check's guess after a stall. Or NULL. */
+static const json_t *asker_of(const json_t *x)
 {
-	const char *sentence = text;
-	for (const char *at = text; *at; at++) {
-		if (*at == '?' && (at[1] == ' ' || !at[1]))
-			return sentence;
-		sentence = *at == '.' && at[1] == ' ' ? at + 2 : sentence;
-	}
-	return text + strlen(text);
+	if (advice_basis_of(x) != ADVICE_STALL)
+		return choice_of(x);
+	const json_t *next = json_array_get(json_get(x, "advice"), 1);
+	return basis_in(next, "basis") == ADVICE_GUESS ? next : NULL;
+}
+
+const char *advice_further(const json_t *x)
+{
+	return json_get_string(asker_of(x), "further", "");
+}
+
+const char *advice_all_questions(const json_t *x)
+{
+	return *advice_further(x) ? json_get_string(asker_of(x), "text", "") : "";
 }
 
 void advice_each(const json_t *x, const char *hint, const json_t *events,
 	void (*add)(void *ctx, const char *label, const char *text), void *ctx)
 {
 	enum advice_basis basis = advice_basis_of(x);
-	const char *text = hint ? hint : "", *rest = text;
+	const char *text = hint ? hint : "", *question = json_get_string(asker_of(x), "question", text);
+	const char *rest = strstr(text, question) ? question : text;
 	struct buf b = BUF_EMPTY;
 	if (basis > ADVICE_GUESS && basis < ADVICE_FIRST) {
-		const char *facts = json_get_string(choice_of(x), "text", text), *question = first_question(facts);
+		const json_t *choice = choice_of(x);
+		const char *unsplit = json_get(choice, "question") ? "" : json_get_string(choice, "text", text);
 		size_t n = json_array_size(events);
-		buf_add(&b, facts, (size_t)(question - facts) - (*question && question > facts ? strlen(". ") : 0));
+		buf_str(&b, json_get_string(choice, "fact", unsplit));
 		for (size_t i = 0; b.n && i < n; i++)
 			buf_printf(&b, "%s%lld%s", i ? ", " : n > 1 ? " (events " : " (event ",
 				(long long)json_integer_value(json_array_get(events, i)), i + 1 == n ? ")" : "");
 		if (b.n)
 			add(ctx, "diagnosis", buf_cstr(&b));
-		rest = basis == ADVICE_STALL && basis_in(x, "hint_kind") == ADVICE_GUESS ? text : question;
+		if (basis != ADVICE_STALL || !asker_of(x))
+			rest = json_get_string(choice, "question", "");
 	}
 	const json_t *note = note_in(json_get(x, "advice"));
 	if (note)
 		add(ctx, "note", json_get_string(note, "text", ""));
 	b.n = 0;
 	buf_str(&b, rest);
-	if (rest != text && b.n > 1 && islower((unsigned char)b.s[1]))
+	if (!starts_with(text, rest) && b.n > 1 && islower((unsigned char)b.s[1]))
 		b.s[0] = (char)tolower((unsigned char)b.s[0]);
 	if (b.n)
 		add(ctx, basis >= ADVICE_GUESS && basis < ADVICE_FIRST ? "guess" : "next", buf_cstr(&b));

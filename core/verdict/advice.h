@@ -3,7 +3,8 @@
  * An adviser only offers a candidate, in the run (advisers.c) or after a rerun. The order of the offers decides nothing
  * but ties. An explanation (explanation.h) has these members about it:
  *
- *   "advice"       [{basis, text, events, kind?}]: all candidates, the strongest first. Absent before 0.7.0
+ *   "advice"       [{basis, text, events, kind?}]: all candidates, the strongest first. Absent before 0.7.0.
+ *                  `text` is the whole advice; its parts `fact`, `question` and `further` are absent in 0.7.0
  *   "hint_kind"    "diagnosis", "common cause" or "next step"; like "hint_events", it describes the result's hint,
  *   "hint_events"  which is the strongest candidate that is neither a slip, a stall nor a note
  *   "slip"         {kind, text, events}: the programming mistake that is shown, if any */
@@ -29,7 +30,10 @@ enum { ADVICE_EVENTS_MAX = 10 };
 
 struct advice {
 	enum advice_basis basis;
-	const char *text; /* facts, then any questions; untrusted. NULL: no candidate */
+	/* All three are untrusted, and may be NULL. Without the first two, there is no candidate. */
+	const char *text;     /* a fact, or the next step */
+	const char *question; /* the guess */
+	const char *further;  /* other questions, which the verdict leaves to `dlab hint` */
 	uint64_t events[ADVICE_EVENTS_MAX]; /* 0: none. Without any, a basis from STALL to WARNING counts as a NOTE */
 	const char *slip; /* the kind of programming mistake; or NULL */
 };
@@ -42,6 +46,9 @@ void advice_offer(json_t *explanation, char **hint, struct advice);
 /* The basis of the choice, and its events. */
 enum advice_basis advice_basis_of(const json_t *explanation);
 const json_t *advice_events(const json_t *explanation);
+/* The questions that the guess leaves out, and the whole advice with them. Both are "" if there are none. */
+const char *advice_further(const json_t *explanation);
+const char *advice_all_questions(const json_t *explanation);
 /* Calls `add` for each field that is shown: "diagnosis", "note", then "guess" or "next". Without a hint, the check's
  * guess is left out. A diagnosis ends with the numbers of `events`, which may be NULL. */
 void advice_each(const json_t *explanation, const char *hint, const json_t *events,

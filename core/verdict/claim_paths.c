@@ -217,9 +217,39 @@ static void nominate_query(struct inquiry *q)
 	inquiry_nominate(q, q->response, RANK_EVIDENCE);
 }
 
+/* A silent node has no event that a path could lead to. Its last message to a peer shows where it stopped. */
+static void nominate_last_exchange(struct inquiry *q, int node)
+{
+	lane_set witnesses = q->involved & ~q->silent;
+	const struct event *sent = inquiry_last(q, EVENT_SEND, node, q->until);
+	while (sent && !inquiry_has(q, witnesses ? witnesses : ~lane_bit(node), sent->dst))
+		sent = inquiry_last(q, EVENT_SEND, node, sent->seq - 1);
+	if (!sent)
+		return;
+	const struct event *reply = trace_reply(q->trace, sent);
+	reply = reply ? reply : first_sent(q, inquiry_fate(q, sent));
+	inquiry_nominate(q, sent, RANK_TRIGGER);
+	inquiry_nominate(q, reply && reply->dst == node ? reply : NULL, RANK_TRIGGER);
+}
+
+/* The node that progress waits for is silent, or else the diagnosis begins with a message to it. */
+static void nominate_stuck_node(struct inquiry *q)
+{
+	uint64_t diagnosed = (uint64_t)json_integer_value(json_array_get(q->run->diagnosed, 0));
+	int node = diagnosed ? trace_at(q->trace, diagnosed)->dst : LANE_NONE;
+	if (q->silent) {
+		node = __builtin_ctzll(q->silent);
+		nominate_last_exchange(q, node);
+	}
+	if (lane_is_node(q->lanes, node))
+		inquiry_nominate(q, inquiry_last(q, EVENT_KILL, node, q->until), RANK_TRIGGER);
+}
+
 void nominate_paths(struct inquiry *q)
 {
 	uint8_t *depth = arena_zero(&q->arena, trace_count(q->trace) + 1);
+	if (!q->run->is_safety && !q->run->is_cost && !q->run->is_opaque)
+		nominate_stuck_node(q);
 	if (!q->symptom)
 		return;
 	inquiry_nominate(q, q->origin, RANK_TRAIL);

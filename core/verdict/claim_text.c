@@ -4,6 +4,7 @@
 
 #include "body_text.h"
 #include "canon.h"
+#include "compare.h"
 #include "proto.h"
 
 enum { LONG_WORD = 24, WORD_HEAD = 10, WORD_TAIL = 4, MESSAGE_COLUMNS = 400 };
@@ -24,12 +25,14 @@ static size_t word_length(const char *at)
 	return n;
 }
 
-/* Another word of the text would look the same once both are shortened. */
+/* Another word of the text would look the same once both are shortened. The length of a cut word means nothing. */
 static bool has_twin(const char *text, struct slice word)
 {
 	for (size_t n; *text; text += n ? n : 1) {
 		n = word_length(text);
-		if (n > LONG_WORD && !slice_eq(word, (struct slice){ text, n }) && memcmp(text, word.s, WORD_HEAD) == 0 &&
+		bool are_cut = starts_with(text + n, "...") && starts_with(word.s + word.n, "...");
+		bool differs = memcmp(text, word.s, n < word.n ? n : word.n) != 0 || (n != word.n && !are_cut);
+		if (n > LONG_WORD && differs && memcmp(text, word.s, WORD_HEAD) == 0 &&
 			memcmp(text + n - WORD_TAIL, word.s + word.n - WORD_TAIL, WORD_TAIL) == 0)
 			return true;
 	}

@@ -51,6 +51,7 @@ static void read_finding(struct inquiry *q)
 		cite(q, c->seq, RANK_CLAIM);
 		q->involved |= node_bit(q, c->node);
 		q->suspects |= c->is_wrong ? node_bit(q, c->node) : 0;
+		q->silent |= c->is_wrong && !c->seq ? node_bit(q, c->node) : 0;
 		q->culprit = c->is_wrong && c->seq ? event_or_null(q, c->seq) : q->culprit;
 	}
 	q->culprit = q->culprit ? q->culprit : q->symptom;

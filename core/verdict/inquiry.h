@@ -20,6 +20,7 @@ struct inquiry {
 	uint64_t until;      /* the last event that belongs to the failure */
 	lane_set accused;    /* nodes only */
 	lane_set suspects;   /* the nodes of the wrong claims, or else of the symptom */
+	lane_set silent;     /* the suspects whose wrong claim has no event */
 	lane_set involved;   /* the nodes with a claim, and those that the paths between the claims pass */
 	uint8_t *rank;       /* by seq */
 	uint32_t *fate;      /* by the seq of a SEND: its first arrival up to `until`, or else its loss; 0: in flight */

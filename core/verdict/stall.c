@@ -346,9 +346,9 @@ static void read_event(struct search *s, const struct event *e)
 		extend_stream(s, e);
 	if (e->kind == EVENT_SEND)
 		count_turns(s, e);
-	if (e->kind == EVENT_APPLY)
-		memset(s->counter, 0, sizeof s->counter);
 	bool is_honest = lane_is_node(s->lanes, e->src) && !(s->in->excused & lane_bit(e->src));
+	if (e->kind == EVENT_APPLY || (is_honest && e->kind == EVENT_REPLY && !field_is(e->text, "type", "error")))
+		memset(s->counter, 0, sizeof s->counter);
 	if (e->seq >= s->since && is_honest && (e->kind == EVENT_SEND || e->kind == EVENT_STATE))
 		read_counters(s, e);
 }

@@ -109,6 +109,8 @@ static int base_priority(const struct inquiry *q, const struct event *e)
 		return PRIORITY_EVIDENCE + 6;
 	if (q->symptom && q->run->is_safety && e->seq > q->symptom->seq)
 		return 0;
+	if (q->silent && q->rank[e->seq] < RANK_TRIGGER && e->msg && !involves_suspect(q, e))
+		return 0;
 	int priority = of_rank[q->rank[e->seq]];
 	const struct event *end = e->kind == EVENT_SEND ? inquiry_fate(q, e) : e;
 	return priority + (involves_suspect(q, e) ? 4 : 0) + (end && end->kind == EVENT_DROP);
@@ -205,13 +207,21 @@ static void add_retry(struct inquiry *q, struct buf *b, const struct event *sent
 		buf_printf(b, "  (last sent again at %s)", inquiry_time(q, last));
 }
 
+/* Worth saying of a slow message, and of a claim that the culprit seems to have known but could not. */
+static bool is_in_flight(const struct inquiry *q, const struct event *e, const struct event *end)
+{
+	if (claim_at(q, e) && q->culprit && e->seq < q->culprit->seq && e->src != event_lane(q->culprit))
+		return !end || (end->seq > q->culprit->seq && end->t_ns == q->culprit->t_ns);
+	return !end && e != q->culprit && e->t_ns + SLOW_MS * NS_PER_MS < q->t_ns;
+}
+
 static void add_fate(struct inquiry *q, struct buf *b, const struct event *e)
 {
 	const struct event *sent = sent_of(q, e), *end = e->kind == EVENT_SEND ? inquiry_fate(q, e) : e;
 	if (end && end->kind == EVENT_DROP)
 		buf_printf(b, "  LOST%s", end->why == DROP_CUT ? " (partition)" :
 			end->why == DROP_DEAD ? " (receiver down)" : "");
-	else if (!end && e != q->culprit && e->t_ns + SLOW_MS * NS_PER_MS < q->t_ns)
+	else if (is_in_flight(q, e, end))
 		buf_str(b, "  (still in flight)");
 	else if (end && sent && e != sent && inquiry_fate(q, sent) != e)
 		buf_printf(b, "  (a duplicate%s%s)", inquiry_is_late(q, sent, e) ? "; sent at " : "",

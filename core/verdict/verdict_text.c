@@ -509,6 +509,7 @@ void verdict_print_full(struct buf *b, const struct verdict_layout *layout, cons
 	add_field(&p, "stderr", json_text(verdict, "stderr"), 0, ALL);
 	add_warnings(&p, ALL);
 	add_advice(&p, false);
+	add_field(&p, "also", advice_further(p.explanation), 0, ALL);
 	add_field(&p, "lesson", json_text(verdict, "lesson"), 0, ALL);
 	give_all_rows(&p);
 	print_page(b, &p);

@@ -743,15 +743,15 @@ static const struct call calls[] = {
 static const char *why_no_herd_reply(struct play *p, const struct op *op)
 {
 	(void)p, (void)op;
-	return "does every waiting get ask again? A timer replaces an earlier one of the same name. Does a lease expire if "
-		"its holder never fills the entry?";
+	return "what is this get waiting for? Does every waiting get ask again? A timer replaces an earlier one of the "
+		"same name. Does a lease expire if its holder never fills the entry?";
 }
 
 static const char *why_no_outage_reply(struct play *p, const struct op *op)
 {
 	if (op == state_of(p)->gave_up)
-		return "this test delays the store's reply. Does the web server wait 4 s for it? The SDK's default timeout is "
-			"shorter. Does a get that was told to wait keep asking until then?";
+		return "this test delays the store's reply. What ended this get? Does the web server wait 4 s for it? The "
+			"SDK's default timeout is shorter. Does a get that was told to wait keep asking until then?";
 	return play_text(p, "what does the web server do when a cache server does not answer? A get can use the gutter or "
 		"the store, and a put needs only the store. %s", op->code < 0 ?
 		"Is a get waiting for a lease that never expires?" : "Does it still avoid the store after an earlier timeout?");

@@ -235,8 +235,8 @@ static _Noreturn void fail_stale(struct play *p, const struct access *old, const
 			"majority has stored it, and count only replies to that very message?",
 			say_nodes(p, reached_by(p, missed)));
 	else if (arrival)
-		hint = hint_diagnosis(p, arrival, 0, play_text(p, "the newer value had reached %s. Does it have the higher "
-			"timestamp? Does a read choose its value only after a majority has replied?",
+		hint = hint_diagnosis(p, arrival, 0, play_text(p, "the newer value had reached %s. Which timestamps did the "
+			"read compare? Does a read choose its value only after a majority has replied?",
 			play_node_name(p, read->op->node)));
 	FAIL_OPS(p, OPS(missed->op, read->op), .rule = "linearizability: no stale reads",
 		.source = "Gilbert and Lynch (2002), Theorem 1",
@@ -358,7 +358,8 @@ void cap_need_linearizable(struct play *p)
 	need_fresh_reads(p, all);
 	need_single_effect(p, all);
 	need_order(p, &(struct object){ .take = take_cp, .model = &model, .diagnose = diagnose_cp,
-		.hint = "can a read return a value before a majority has it? Can two writes get the same timestamp?" });
+		.hint = "which copies and timestamps did each read see? Can a read return a value before a majority has it? "
+			"Can two writes get the same timestamp?" });
 }
 
 /* The nodes that the operation's node could reach; none if the network changed shortly before or during it. */
@@ -472,8 +473,9 @@ void cap_need_local_service(struct play *p)
 				.expected = play_text(p, "%s, or a newer one", say_write(p, missed)),
 				.seen = play_text(p, "%s, which is %s", say_read(p, read), say_write(p, old)),
 				.hint = old->op != &initial_write && old->op->node != read->op->node ? COMPARE_TIMESTAMPS :
-					"does a write always get a higher timestamp than the copy it replaces, even in the same "
-					"millisecond? Can an older copy from another node overwrite it?",
+					"which timestamps do the two copies have, and why did the older win? Does a write always get a "
+					"higher timestamp than the copy it replaces, even in the same millisecond? Can an older copy from "
+					"another node overwrite it?",
 				.lesson_rule = RULE_READ_YOUR_WRITES, .subject = subject_of(p, missed),
 				.claims = { claim_access(p, old), claim_access(p, missed),
 					claim_wrong_result(p, read->op, "value") });

@@ -199,16 +199,17 @@ static const char *why_undelivered(struct play *p, int node)
 static const char *why_diverged(struct play *p, int a, int b)
 {
 	if (play_test(p)->part == &leaders)
-		return "does a node resend each of its writes until every other node has saved it"
-			IF_CRASH(", even after a restart") "?" IF_DELAY(" Can an old write that arrives late replace a newer one?");
+		return "what became of this write at the node that lacks it? Does a node resend each of its writes until every "
+			"other node has saved it" IF_CRASH(", even after a restart") "?"
+			IF_DELAY(" Can an old write that arrives late replace a newer one?");
 	if (play_test(p)->part == &conflict)
 		return "do all nodes pick the same winner, in whatever order the writes arrive? Compare versions, and break a "
 			"tie by the node's name";
 	const char *undelivered = why_undelivered(p, a);
 	if (undelivered || (undelivered = why_undelivered(p, b)))
 		return play_text(p, "%s Other writes can depend on one that has been overwritten", undelivered);
-	return "is a write still held back" IF_CRASH(", or was a held write lost in a restart") "? Check the held writes "
-		"again whenever one becomes visible. If none is held, compare the versions of these two values";
+	return "is a write still held back? Check the held writes again whenever one becomes visible. If none is held, "
+		"compare the versions of these two values" IF_CRASH(". Was a held write lost in a restart?");
 }
 
 static void need_convergence(struct play *p)
@@ -446,7 +447,8 @@ static void await_write(struct play *p, int client, int node, const struct op *w
 	await_write_until(p, client, node, write, play_elapsed_ms(p) + VISIBLE_MS, hint);
 }
 
-#define UNDELIVERED "was the write sent to this node? If so, which dependency is it held back for?"
+#define UNDELIVERED "what became of this write at this node: did it arrive, and which dependency is it held back " \
+	"for?"
 
 /* Alice uploads a photo at n1. Bob sees it at n2, and adds it to an album. */
 static const struct op *add_photo_to_album(struct play *p)

@@ -150,8 +150,8 @@ static const char *version_hint(struct play *p)
 	return play_test(p)->clocks.skew_ms ?
 		"compare the versions of the two writes. Do they come from wall clocks, which disagree in this test? A new "
 		"version must exceed every version that its node has seen" :
-		"compare the versions of the two writes. Does a new version exceed every version that its node has seen"
-		IF_CRASH(", even before a restart") "? Does a node keep the higher one, whichever arrives last?";
+		"compare the versions of the two writes. Does a new version exceed every version that its node has seen? Does "
+		"a node keep the higher one, whichever arrives last?";
 }
 
 /* A write between these two that stored a value which its key had been given before; NULL if there is none. */
@@ -209,9 +209,9 @@ static const char *hint_for(struct play *p, const struct access *write, const st
 	if (repeat)
 		return play_text(p, "in between, %s, a value that the key already had. Does such a write still get a version "
 			"that depends on its client's context?", say_access(p, repeat));
-	return "a write became visible before one that it depends on. Does its context name every write that the client "
-		"had read or written, however many? Does the node wait for exactly those writes, not just for a higher "
-		"version of their keys?";
+	return "a write became visible before one that it depends on. Which dependencies did it carry, and how did the "
+		"node check them? Does its context name every write that the client had read or written, however many? Does "
+		"the node wait for exactly those writes, not just for a higher version of their keys?";
 }
 
 static struct finding_claim claim_access(struct play *p, const struct access *a, bool is_wrong)

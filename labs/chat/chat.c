@@ -327,8 +327,8 @@ static const char *why_silent(struct play *p, const struct op *op)
 			"Is it mistaken for a duplicate of another post, or is its reply lost among those of the waiting clients?",
 			play_node_name(p, arrival->dst), say_time(p, arrival->t_ns), play_node_name(p, op->node)));
 	if (last_event(p, EVENT_KILL, op->node, LANE_NONE, op->call_seq))
-		return "this node restarted earlier. Does it reuse message IDs that the other nodes remember from before the crash? "
-			"If not, follow this message in `dlab replay`: is it lost, held back, or mistaken for a duplicate?";
+		return "follow this message in `dlab replay`: is it lost, held back, or mistaken for a duplicate? This node "
+			"restarted earlier. Does it reuse message IDs that the other nodes remember from before the crash?";
 	if (shown_on == op->node)
 		return "this node delivered the message but did not reply. Can it keep track of several waiting clients?";
 	if (shown_on >= 0)

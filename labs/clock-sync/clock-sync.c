@@ -178,8 +178,7 @@ static void need_synchronized(struct play *p, int64_t within_ms)
 		if (op->status != OP_OK && !play_is_partial(p))
 			FAIL_OPS(p, OPS(op), .rule = "a node synchronizes with the time server", .kind = FINDING_LIVENESS,
 				.expected = "an interval, once n1 has been reachable for 1.5 s", .seen = say_answer(p, op),
-				.hint = "does the node poll n1 every 200 ms from init on" IF_LOSS(", even after a request was lost")
-					"? Does n1 answer from its own wall clock?",
+				.hint = "does the node poll n1 every 200 ms from init on? Does n1 answer from its own wall clock?",
 				.lesson_rule = RULE_SYNCHRONIZATION);
 	}
 }

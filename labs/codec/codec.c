@@ -138,8 +138,9 @@ static void from_any_proto(struct request *r)
 	proto_encode(&r->bytes, &r->e->account, r->rng);
 	with_bytes(r, "proto_decode");
 	r->e->is_variant = true;
-	r->e->hint = "fields can come in any order. Does the last value of a field win? Do you collect the changes from "
-		"every occurrence, packed or not? A varint may be longer than necessary";
+	r->e->hint = "fields can come in any order. How does the node decode the field that differs? Does the last value "
+		"of a field win? Do you collect the changes from every occurrence, packed or not? A varint may be longer than "
+		"necessary";
 }
 
 /* Bytes from a writer with version 2 of the schema, or a later one. */

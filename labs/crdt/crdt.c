@@ -149,8 +149,8 @@ static void outlast_retries(struct play *p)
 				.expected = play_text(p, "%d, 3 s after a long partition of %s healed", ELEMENT,
 					play_node_name(p, last)),
 				.seen = crdt_say_value(p, read),
-				.hint = crdt_why_missing(p, add, read, "is an update resent until every node has it, however long that "
-					"takes? Does the merge keep it?"),
+				.hint = crdt_why_missing(p, add, read, "where does this update stop? Is an update resent until every "
+					"node has it, however long that takes? Does the merge keep it?"),
 				.lesson_rule = RULE_CONVERGENCE, .subject = subject_in_request(p, add, "element"),
 				.claims = { CLAIM(add->return_seq, "acknowledged it"), CLAIM_LACKS(read->return_seq, "lacks it") });
 	}
@@ -233,7 +233,8 @@ static void need_large_sums(struct play *p)
 	for (int node = 0; node < play_nodes(p); node++)
 		sum += add_delta(p, node, (decrements && node % 2 ? -10 : 1) * ((INT64_C(1) << 40) + node));
 	need_sum(p, sum, "each node added one large delta",
-		"do deltas, counts and their sum keep all 64 bits? Is an update sent after a long pause in updates?");
+		"where does this update stop, or change its value? Do deltas, counts and their sum keep all 64 bits? Is an "
+		"update sent after a long pause in updates?");
 }
 
 /* The replicas have different states with the same value. The phase's number is the delta. */

@@ -218,7 +218,8 @@ static _Noreturn void fail_missing(struct play *p, const struct op *add, const s
 		.seen = play_text(p, "%s. Without knowing of that add, %s. Then %s", say_update(p, add), say_update(p, remove),
 			crdt_say_value(p, read)),
 		.hint = crdt_why_missing(p, add, read,
-			"does every add get a new tag, even if the element is present? Does a remove affect only known tags?"),
+			"which tags did the add create, and which did the remove cover? Does every add get a new tag, even if the "
+			"element is present? Does a remove affect only known tags?"),
 		.lesson_rule = RULE_ADD_WINS, .subject = subject_in_request(p, add, "element"),
 		.claims = { CLAIM(add->call_seq, "added it"), CLAIM(remove->call_seq, "removed it, unaware"),
 			CLAIM_LACKS(read->return_seq, "lacks it") });
@@ -300,7 +301,7 @@ static _Noreturn void fail_diverged(struct play *p, const struct updates *u, con
 			(long long)u->element, (double)day_settle_ms(p) / 1000),
 		.seen = play_text(p, "%s, but %s. Its last add and remove: %s, and %s", crdt_say_value(p, with),
 			crdt_say_value(p, without), say_update(p, add), say_update(p, remove)),
-		.hint = play_text(p, "either %s lacks an add, or %s lacks a tombstone. Do both reach every node? Is a "
+		.hint = play_text(p, "either %s lacks an add, or %s lacks a tombstone. Do both reach every node, and is a "
 			"tombstone kept forever? A delayed message can still carry the add that it cancels",
 			play_node_name(p, without->node), play_node_name(p, with->node)),
 		.lesson_rule = RULE_CONVERGENCE, .subject = subject_in_request(p, add, "element"),

@@ -51,8 +51,8 @@ static int64_t value_of(struct play *p, const struct crdt_history *h, const stru
 		}
 	FAIL_OPS(p, OPS(op), .rule = "integrity: a read returns only values that clients wrote",
 		.expected = "a written value, or null until the node knows of one", .seen = crdt_say_value(p, op),
-		.hint = "does a new register read as null? Does the reply contain the value rather than its timestamp, "
-			"with its sign and all 64 bits?",
+		.hint = "where does the value in this reply come from? Does a new register read as null? Does the reply "
+			"contain the value rather than its timestamp, with its sign and all 64 bits?",
 		.lesson_rule = RULE_VALIDITY, .subject = SUBJECT("value", say_number(p, value), 0),
 		.claims = { CLAIM_WRONG(op->return_seq, "returned it") });
 }
@@ -113,7 +113,7 @@ void register_judge(struct play *p)
 		if (h.op[i]->status == OP_OK && !is_write(h.op[i]))
 			need_latest(p, &h, values, i);
 	need_same_values(p, false,
-		"did both nodes receive both writes? If their timestamps are equal, what breaks the tie?");
+		"how does each node rank the two writes, and what breaks the tie?");
 }
 
 /* Two isolated nodes write the same value, and the third another one. One of the two then hears from the others in

@@ -35,8 +35,8 @@ const char *crdt_why_missing(struct play *p, const struct op *update, const stru
 {
 	if (crdt_possibly_saw(p, read, update))
 		return otherwise;
-	return hint_diagnosis(p, update->call_seq, read->return_seq, play_text(p, "no chain of messages leads from this "
-		"%s at %s to the reply of %s. Is every update sent? Do its retries stop, or back off for too long?",
+	return hint_diagnosis(p, update->call_seq, read->return_seq, play_text(p, "no chain of messages leads from this %s "
+		"at %s to the reply of %s. Is every update sent, or do its retries stop, or back off for too long?",
 		update->f, play_node_name(p, update->node), play_node_name(p, read->node)));
 }
 

@@ -86,9 +86,12 @@ static const char *why_wrong_position(struct play *p, const struct op *op, bool 
 		return "the wall clocks differ. Is a new word's ID higher than every ID that its node has received, even from "
 			"a node whose clock is ahead?";
 	if (op_is(op, "delete"))
-		return "does the index start at 0 and skip tombstones? Does the reply have the text as it is after the delete?";
-	return play_nodes(p) == 1 ? "does the index start at 0 and skip tombstones? Do newer siblings come first?" :
-		"does the index skip tombstones? Is a new word's ID higher than those of its siblings from all nodes?";
+		return "which word did the node find at this index? Does the index start at 0 and skip tombstones? Does the "
+			"reply have the text as it is after the delete?";
+	return play_nodes(p) == 1 ? "after which word did the node insert, and how does it order the siblings there? Does "
+		"the index start at 0 and skip tombstones? Do newer siblings come first?" :
+		"after which word did the node insert, and how does it order the siblings there? Does the index skip "
+		"tombstones? Is a new word's ID higher than those of its siblings from all nodes?";
 }
 
 static _Noreturn void fail_position(struct play *p, const struct op *op, const char *expected)
@@ -151,8 +154,9 @@ static bool knew_of_delete(const struct text *t, const struct view *v, size_t wo
 static _Noreturn void fail_unapplied_delete(struct play *p, const struct op *gone, const struct op *read, size_t word)
 {
 	const char *from = play_node_name(p, gone->node), *to = play_node_name(p, read->node);
-	const char *hint = crdt_why_missing(p, gone, read, "is a tombstone resent until an acknowledgement covers that "
-		"very update? Does it survive every merge, also where its word is already known?");
+	const char *hint = crdt_why_missing(p, gone, read, "what became of this word's tombstone at that node? Is a "
+		"tombstone resent until an acknowledgement covers that very update? Does it survive every merge, also where "
+		"its word is already known?");
 	FAIL_OPS(p, OPS(gone, read), .rule = "convergence: every node applies every delete", .kind = FINDING_LIVENESS,
 		.expected = play_text(p, "no w%zu, once the replicas have had time to synchronize", word), .hint = hint,
 		.seen = play_text(p, "w%zu was gone from %s at %s, but %s still had it at %s", word, from,
@@ -200,7 +204,8 @@ static _Noreturn void fail_lost(struct text *t, const struct view *v, size_t wor
 		.seen = play_text(p, "%s inserted w%zu at %s, and no delete explains its absence: %s",
 			play_node_name(p, insert->node), word, say_time(p, insert->call_ns), crdt_say_value(p, v->op)),
 		.hint = crdt_why_missing(p, insert, v->op,
-			"does it reach every node, with a unique ID? What becomes of it when the word before it is deleted?"),
+			"what became of this word at the node that lacks it? Does it reach every node, with a unique ID? What "
+			"becomes of it when the word before it is deleted?"),
 		.lesson_rule = crdt_possibly_saw(p, v->op, insert) ? RULE_TEXT_CONTENTS : RULE_CONVERGENCE,
 		.subject = SUBJECT("word", play_text(p, "w%zu", word), insert->call_seq),
 		.claims = { CLAIM(insert->call_seq, "inserted it"), CLAIM_LACKS(v->op->return_seq, "lacks it") });

@@ -63,8 +63,9 @@ static const struct op *finish(struct play *p, const struct op *op)
 	if (crash)
 		FAIL_OPS(p, OPS(op), .rule = "Liveness: a job survives the crash of an executor", .kind = FINDING_LIVENESS,
 			.expected = "a reply within 20 s", .seen = silence,
-			.hint = play_text(p, "does n1 forget a shuffle output that could not be fetched, and run its map task "
-				"again? Does a task that times out move to another executor?%s", note_on_ids(p)),
+			.hint = play_text(p, "which task is this job waiting for? Does n1 forget a shuffle output that could not "
+				"be fetched, and run its map task again? Does a task that times out move to another executor?%s",
+				note_on_ids(p)),
 			.lesson_rule = RULE_LIVENESS, .subject = SUBJECT("request", op->f, op->call_seq),
 			.claims = { CLAIM(crash, "crashed"), CLAIM_WRONG(op->call_seq, "never answered it") });
 	if (is_silent && has_empty_data(rdd_requested(p, op)) && op_is(op, "collect"))

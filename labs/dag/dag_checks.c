@@ -103,14 +103,16 @@ static const char *why_wrong(struct play *p, const struct op *op, const struct r
 	if (!needs_shuffle(r) && count == r->count)
 		return "the number of pairs is right. Check each operation against the lesson's table";
 	if (!needs_shuffle(r))
-		return play_text(p, "n1 returned %zu pairs instead of %zu. Does it wait for all 6 partitions, and take each "
-			"once?%s", count, r->count, includes(r, RDD_FILTER) ? " Does the filter keep the right pairs?" : "");
+		return play_text(p, "n1 returned %zu pairs instead of %zu. Which partitions do they come from? Does it wait "
+			"for all 6 partitions, and take each once?%s",
+			count, r->count, includes(r, RDD_FILTER) ? " Does the filter keep the right pairs?" : "");
 	uint64_t crash = suspect_crash(p, ANY_LANE, 1, op->return_seq);
 	uint64_t timeout = suspect_timeout(p, ~lane_bit(DRIVER), FETCH_MS, op->return_seq);
 	if (crash && count > r->count)
 		return play_text(p, "there are too many pairs. Does a repeated task count once? %s.", hint_cite(p, crash));
 	if (crash)
-		return play_text(p, "%sdoes a lost shuffle output fail the task, or does it look like an empty bucket? %s.%s",
+		return play_text(p, "which inputs did the task of this key read? Also, %sdoes a lost shuffle output fail the "
+			"task, or does it look like an empty bucket? %s.%s",
 			ask_about_skipped_stages(p, op, r, crash), hint_cite(p, crash), ask_about_cache(p, r));
 	if (timeout)
 		return play_text(p, "%s, and it did not arrive within %d ms. Does a task stop when one "

@@ -203,8 +203,8 @@ struct dfs_version *dfs_check_allocate(struct play *p, const struct op *op, int 
 				.seen = play_text(p, "n1 returned block %lld, version %lld at %s, and again at %s%s",
 					(long long)v->block, (long long)v->number, say_time(p, old->allocate->return_ns),
 					say_time(p, op->return_ns), say_restart(p, old->allocate, op)),
-				.hint = "does every allocate advance the counter, for a replacement too"
-					IF_RESTART(", and is the counter saved before the reply") "?",
+				.hint = "where did n1 take this version from? Does every allocate advance the counter, for a "
+					"replacement too?" IF_RESTART(" Is the counter saved before the reply?"),
 				.lesson_rule = RULE_UNIQUE_VERSIONS, .subject = dfs_subject(p, old),
 				.claims = { CLAIM(old->allocate->return_seq, "allocated it"),
 					CLAIM(restart_between(p, old->allocate, op), "crashed"),
@@ -220,8 +220,7 @@ void dfs_check_write(struct play *p, const struct op *op, const struct dfs_versi
 			.expected = play_text(p, "%s store the block before write_ok", say_nodes(p, dfs_pipeline(v))),
 			.seen = play_text(p, "%s, before any acknowledgement from %s could have reached it", say_answer(p, op),
 				say_nodes(p, missing)),
-			.hint = "does each node wait for the rest of the pipeline before it replies"
-				IF_RETRY(", and treat a timeout as a failure") "?"
+			.hint = "does each node wait for the rest of the pipeline before it replies?"
 				IF_DELAY(" Does it wait for a duplicate of the write too, although it has that version?"),
 			.lesson_rule = RULE_ACKNOWLEDGED_WRITES, .subject = dfs_subject(p, v),
 			.claims = { CLAIM_WRONG(op->return_seq, play_text(p, "did not wait for %s",
@@ -287,10 +286,10 @@ static struct dfs_version *check_entry(struct play *p, const struct op *op, int 
 				.seen = play_text(p, "%s%s", say_answer(p, op), say_restart(p, v->commit, op)),
 				.hint = index > 0 && named && json_array_size(json_get(play_answer(p, op), "blocks")) > 10 ?
 					"are the blocks listed in the numeric order of their indexes?" : !entry && index > 10 ?
-					"the list ends early. Can a file have any number of blocks"
-					IF_RESTART(", and are all saved and loaded") "?" :
-					"does only commit change a file, and only at its own path and index"
-					IF_RESTART(", and is the file table saved before commit_ok, with a single save") "?",
+					"the list ends early. Can a file have any number of blocks?" :
+					"what changed this file's entry after its commit? Does only commit change a file, and only at its "
+					"own path and index?"
+					IF_RESTART(" Is the file table saved before commit_ok, with a single save?"),
 				.lesson_rule = restart_between(p, v->commit, op) && !is_elsewhere(p, op, v) ? RULE_DURABLE_METADATA :
 				RULE_ATOMIC_COMMIT,
 				.subject = dfs_subject(p, v),

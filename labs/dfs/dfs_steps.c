@@ -266,7 +266,8 @@ static const char *why_unreadable(struct play *p, const struct dfs_version *v, c
 {
 	if (v->commit->call_ns - v->write->return_ns > NS_PER_S)
 		return "this version waited for its commit, and replaced an old one or began a new block. Does n1 leave a "
-			"version alone that may still be committed, however long that takes" IF_CRASH(", even after a restart") "?";
+			"version alone that may still be committed, however long that takes?"
+			IF_CRASH(" Does it do so even after a restart?");
 	if (read && v->parity)
 		return dfs_live_nodes(p) == dfs_data_nodes(p) ? "can a node decode the block from any two fragments?" :
 			"can a node decode the block from any two fragments, and does it skip a node that is down?";

@@ -282,8 +282,8 @@ static void count_messages(struct play *p, lane_set nodes, int64_t n)
 			"leftover timer start another election?");
 	else
 		need_at_most(p, "election messages", (double)elections, bounded * size * size, "",
-			"does a node start another election for every challenge, although it is already in one? Does a "
-			"leftover timer start one?");
+			"what starts the further elections? Does a node start another election for every challenge, although it is "
+			"already in one? Does a leftover timer start one?");
 }
 
 static void play_script(struct play *p)

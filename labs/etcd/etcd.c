@@ -342,8 +342,8 @@ static const char NEVER_REGISTERED[] = "does the node get a lease at startup, an
 	NOT_REGISTERED_AGAIN[] =
 		"a keep-alive reply without \"TTL\" means that the lease has expired. Does the node then get a "
 		"new lease, and put its key again?",
-	STALE_REGISTRATION[] = "did its lease expire, or did a late put attach the key to an old lease? Does the node "
-		"notice both, and put its key again?",
+	STALE_REGISTRATION[] = "what removed its key, and what did the node do then? Did its lease expire, or did a late "
+		"put attach the key to an old lease? Does the node notice both, and put its key again?",
 	NEVER_REMOVED[] = "is the key attached to a lease, with a TTL of 2 s?";
 
 static void need_stable_registrations(struct play *p, const char *hint)
@@ -371,7 +371,8 @@ static void play_and_check(struct play *p)
 
 static void stay_registered(struct play *p)
 {
-	need_stable_registrations(p, "did its lease expire? Does the node send lease/keepalive several times in each TTL?");
+	need_stable_registrations(p, "did its lease expire, and does the node send lease/keepalive several times in each "
+		"TTL?");
 }
 
 static void discover_in_burst(struct play *p)
@@ -579,8 +580,9 @@ static void miss_many_changes(struct play *p)
 	config_add_many(p);
 	config_await(p);
 	end_outage(p, N2, has_latest_config);
-	need_latest_config(p, "n2 was cut off for a minute, and 132 changes were made. Does a node ever stop retrying its "
-		"watch? Are revisions compared as numbers, and is the number of events or settings limited?");
+	need_latest_config(p, "n2 was cut off for a minute, and 132 changes were made. Where did its watch stop? Does a "
+		"node ever stop retrying its watch? Are revisions compared as numbers, and is the number of events or settings "
+		"limited?");
 	play_kill(p, N3);
 	play_start(p, N3);
 	need_latest_config(p, "n3 restarted. Does it load all settings, however many there are?");
@@ -688,7 +690,7 @@ static _Noreturn void fail_no_leader(struct play *p, int former, const char *hin
 			play_quote(p, slice_of(value)), (long long)etcd_number(p, key, "create_revision"), has_lease ? "a" : "no");
 	if (is_unclaimed)
 		hint = play_text(p, "that key names %s, which is running. Does the node recognize a key with its current lease "
-			"as its own" IF_RETRY(", even if it never got the reply to the transaction that created it") "? Does each "
+			"as its own?" IF_RETRY(" What if it never got the reply to the transaction that created it?") " Does each "
 			"acknowledged keep-alive extend its own deadline? Otherwise: %s", value, hint);
 	struct finding f = { .rule = "a leader is elected",
 		.expected = play_text(p, "a node that can reach etcd leads within %lld ms", (long long)bound_ms(p)),

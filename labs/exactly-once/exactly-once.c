@@ -176,8 +176,8 @@ static struct counter_story story(struct play *p, enum counter_wrong wrong, cons
 #define ASK "check that the front end replies with n1's response to this read. An earlier response may be stale"
 #define KEY "can n1 recognize a duplicate? Does every copy of a request carry the same idempotency key, and " \
 	"does n1 look that key up?"
-#define ON_DISK "n1 crashed and restarted. Does it recover both the counter and the idempotency keys? " \
-	"Does it save both before replying?"
+#define ON_DISK "what did n1 know of this add after its restart? Does it recover both the counter and the " \
+	"idempotency keys? Does it save both before replying?"
 #define BETWEEN "n1 crashed between two file writes. Do the saved counter and keys agree after " \
 	"each write?"
 #define LIFE "a front end crashed and restarted. Does it reuse idempotency keys from before the crash? n1 would " \
@@ -387,7 +387,8 @@ static const char *hint_lost(struct play *p, const struct op *read, const struct
 	if (had_a_life(p, add->node, add->call_seq))
 		return LIFE;
 	const char *overtaken = has_unique_delta(p, add) ? hint_overtaken(p, read, add, "") : NULL;
-	return overtaken ? overtaken : "does n1 mistake this add for a duplicate? Can two different adds have the same key?";
+	return overtaken ? overtaken : "does n1 mistake this add for a duplicate, and can two different adds have the same "
+		"key?";
 }
 
 /* An add that a front said yes to before the read, though nothing of it had come to n1. */
@@ -428,10 +429,11 @@ static const char *hint_several(struct play *p, enum counter_wrong wrong, const 
 	if (retried)
 		return hint_unrecognized(p, read, retried);
 	if (wrong != COUNTER_TWICE && read->result == 0)
-		return "the read shows none of the adds. Is n1's test for a duplicate inverted, so that it skips new keys? "
-			"Or did the front end accept a reply that belongs to another request?";
-	return wrong == COUNTER_TWICE ? KEY : "trace one missing add. Did its front end accept a reply that belongs to "
-		"another request? Can two different adds have the same key?";
+		return "the read shows none of the adds. What did n1 do with them? Is n1's test for a duplicate inverted, so "
+			"that it skips new keys? Or did the front end accept a reply that belongs to another request?";
+	return wrong == COUNTER_TWICE ? KEY : "trace one missing add. What did n1 do with it, and which reply did its "
+		"front end get? Did its front end accept a reply that belongs to another request? Can two different adds have "
+		"the same key?";
 }
 
 static bool follows_large_add(struct play *p, const struct op *read)

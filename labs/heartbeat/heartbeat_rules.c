@@ -273,7 +273,8 @@ static const char *clock_hint(const struct query *q)
 {
 	bool may_matter = q->r->detector != FIXED && q->r->node[q->op->node].jumped;
 	return !may_matter ? "" :
-		"the wall clock of {b} has jumped. Are silences and intervals on the monotonic clock? If so: ";
+		"how did {b} measure this silence? Its wall clock has jumped. Are silences and intervals on the monotonic "
+		"clock? If so: ";
 }
 
 /* A hint that comes first if the node's own pause has ended during this silence, or within the window; or "". */

@@ -50,8 +50,8 @@ void hotstuff_play_missed_blocks(struct play *p)
 	for (int view = 10; view <= 12; view++)
 		extend(c, view, BFT_NIL);
 	bft_need_n3_reply(&c->script, c->script.older,
-		"look at n4's answers to n3. Only the QC for view 4 commits this request; those for "
-		"views 10 and 11 commit nothing. Does the idle n4 answer a new_view with the QC of its latest commit, and "
+		"what did n4 answer to n3, and what did n3 do with that? Only the QC for view 4 commits this request; those "
+		"for views 10 and 11 commit nothing. Does the idle n4 answer a new_view with the QC of its latest commit, and "
 		"supply committed blocks? Does n3 apply a QC below its highest, and repeat a lost fetch?", check_ids);
 }
 

@@ -104,9 +104,9 @@ static const struct wording
 		"2f + 1 valid signatures?", .lesson_rule = RULE_PROOF_OF_VIEW },
 	stalled = { "Robustness: a replica survives malformed messages", "the lab's guide, Messages",
 		"a vote in view {0}, whose valid proposal followed the malformed messages", BFT_NOTHING_SENT,
-		"does your replica ignore a message with a missing or mistyped field, and go on to the next one? Does it "
-		"survive extreme numbers and long strings? Does it verify the certificates in every type of message before it "
-		"changes its view?", .lesson_rule = RULE_MALFORMED },
+		"what did your replica do with the malformed messages? Does your replica ignore a message with a missing or "
+		"mistyped field, and go on to the next one? Does it survive extreme numbers and long strings? Does it verify "
+		"the certificates in every type of message before it changes its view?", .lesson_rule = RULE_MALFORMED },
 	broke_lock = { "Locking: a replica votes only for blocks that respect its lock", HOTSTUFF_PAPER "section 4.3",
 		"no vote in view 10: its parent is the genesis block, and n4 has locked the block of view 1", BFT_SENT,
 		"when a QC certifies a block, does your replica lock that block's parent, "

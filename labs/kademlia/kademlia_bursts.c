@@ -19,8 +19,9 @@ static void need_reply(struct play *p, const struct op *op, int concurrent)
 		FAIL_OPS(p, OPS(op), .rule = "every request gets its result", .kind = FINDING_LIVENESS,
 			.expected = play_text(p, "a result for each of %d concurrent requests", concurrent),
 			.seen = say_answer(p, op),
-			.hint = "does each request have its own state? Is there a limit on the lookups or calls in progress, or on "
-				"the keys that a node stores?", .lesson_rule = RULE_REPLIES);
+			.hint = "what became of this request among the concurrent ones? Does each request have its own state? Is "
+				"there a limit on the lookups or calls in progress, or on the keys that a node stores?",
+				.lesson_rule = RULE_REPLIES);
 	need_keys(p, op);
 }
 

@@ -219,14 +219,15 @@ static const char *why_omitted(struct play *p, const struct op *op, const struct
 	if (node == op->node)
 		return "is the node that runs the lookup a candidate too?";
 	if (t->replied_at[node])
-		return "does a candidate that has replied stay in the result? Does each lookup have its own state?";
+		return "what did the lookup do with this node's reply? Does a candidate that has replied stay in the result? "
+			"Does each lookup have its own state?";
 	if (dead)
 		return play_text(p, "%s had crashed, and did not reply. Does the lookup continue with the next candidate after "
 			"a timeout?%s", say_nodes(p, dead), rank_of(p, op, t, node) > KAD_K ?
 			" Does it keep the candidates beyond the k closest for that?" : "");
 	return t->asked_at[node] ? "does the lookup go on until the k closest candidates have all replied?" :
-		"does every contact in a reply become a candidate? Does the lookup go on until the k closest candidates have "
-		"all replied?";
+		"why did the lookup not query this contact? Does every contact in a reply become a candidate? Does the lookup "
+		"go on until the k closest candidates have all replied?";
 }
 
 static void need_no_closer_candidate(struct play *p, const struct op *op, const struct transcript *t, lane_set result,

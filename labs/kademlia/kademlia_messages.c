@@ -204,8 +204,9 @@ static void need_senders(struct play *p, const struct op *inspect, lane_set cont
 				.seen = play_text(p, "%s did not list %s at %s, although that bucket had only %d contacts",
 					play_node_name(p, inspect->node), play_node_name(p, node), say_time(p, inspect->return_ns),
 					size[kad_bucket_of(o->id[node] ^ self)]), .evidence = { heard },
-				.hint = "does every request and every reply add its sender, even one with the ID 0? Is the bucket "
-					"chosen by the highest bit of the XOR distance, and does it hold k contacts?",
+				.hint = "what did the node do with this contact when it heard from it? Does every request and every "
+					"reply add its sender, even one with the ID 0? Is the bucket chosen by the highest bit of the XOR "
+					"distance, and does it hold k contacts?",
 				.lesson_rule = RULE_FIRST_CONTACTS, .subject = kad_node_subject(p, node),
 				.claims = { CLAIM(heard, "heard from it"), CLAIM_LACKS(inspect->return_seq, "does not list it") });
 	}

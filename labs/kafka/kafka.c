@@ -83,12 +83,13 @@ static void begin(struct play *p)
 		options.hint[KAFKA_INCONSISTENT_OFFSETS] = options.hint[KAFKA_LOST_WRITE] =
 			options.hint[KAFKA_UNSEEN] = divergent;
 	if (!in_part(p, "isr"))
-		options.hint[KAFKA_PHANTOM] = "is each message stored unchanged, under its own key? Can a truncation remove "
-			"entries that the broker has already applied"
+		options.hint[KAFKA_PHANTOM] = "where did this message come from? Is each message stored unchanged, under its "
+			"own key? Can a truncation remove entries that the broker has already applied"
 			IF_DELAY(", for example after a late or repeated reply to a fetch") "?";
 	if (!in_part(p, "isr"))
-		options.hint[KAFKA_LOST_COMMIT] = "can a lower commit overwrite a higher one? Does the broker that answered "
-			"know of every acknowledged commit? A follower may not, and neither may a leader that has been replaced";
+		options.hint[KAFKA_LOST_COMMIT] = "what did the broker that answered do with that commit? Can a lower commit "
+			"overwrite a higher one? Does the broker that answered know of every acknowledged commit? A follower may "
+			"not, and neither may a leader that has been replaced";
 	options.hint[KAFKA_DUPLICATE] = "can a forwarded request or a fetch reply be applied twice?";
 	kafka_begin(p, &options);
 	isr_await_leader(p);
@@ -238,10 +239,10 @@ static const struct send_demand
 	if_healthy = { RULE_AVAILABILITY, "does this broker reach the leader, and does the high watermark advance?" },
 	if_follower_gone = { RULE_RECOVERY, "does the leader remove a silent follower from the ISR, and then advance the "
 		"high watermark?" },
-	if_restarted = { RULE_FAILOVER, "does a restarted leader claim a new epoch? Does a restarted broker find the "
-		"current leader?" },
-	if_leader_gone = { RULE_FAILOVER, "does a follower in the ISR notice the leader's silence and take over? Does the "
-		"other follow it?" };
+	if_restarted = { RULE_FAILOVER, "which broker leads after the restart, and do the others know? Does a restarted "
+		"leader claim a new epoch? Does a restarted broker find the current leader?" },
+	if_leader_gone = { RULE_FAILOVER, "what did each follower do after the leader fell silent? Does a follower in the "
+		"ISR notice the leader's silence and take over? Does the other follow it?" };
 
 /* The generated malformed requests spoil only whole fields, and have both optional fields or neither. */
 static const char *const malformed[] = {
@@ -662,8 +663,9 @@ static void regrow_truncated_log(struct play *p)
 		play_start(p, old);
 		need_send(p, old, NULL, &if_restarted);
 	}
-	kafka_options(p)->hint[KAFKA_DUPLICATE] = "did truncated entries return after a restart? A truncation must remove "
-		"them from every file of the log. If it does: can a forwarded request be appended twice?";
+	kafka_options(p)->hint[KAFKA_DUPLICATE] = "how did this message get into the log twice? Did truncated entries "
+		"return after a restart? A truncation must remove them from every file of the log. Can a forwarded request be "
+		"appended twice?";
 	need_recovery(p);
 	judge(p);
 }

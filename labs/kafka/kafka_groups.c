@@ -166,8 +166,8 @@ static void check_consumes(struct play *p, const struct op *a, const struct op *
 		FAIL_OPS(p, OPS(a, b), .rule = "a group's generation never decreases", .kind = FINDING_SAFETY,
 			.expected = play_text(p, "generation %lld or later", (long long)first),
 			.seen = say_reply(p, b, "gave", second),
-			.hint = "is the group's state replicated like the messages, and kept when its last member leaves? Do "
-				"all brokers apply the same entries, each once?",
+			.hint = "where does this broker get the group's state from? Is the group's state replicated like the "
+				"messages, and kept when its last member leaves? Do all brokers apply the same entries, each once?",
 			.lesson_rule = RULE_GENERATIONS, .subject = group_of(p, a),
 			.claims = { CLAIM(a->return_seq, say_generation(p, "gave", first)),
 				CLAIM_WRONG(b->return_seq, say_generation(p, "gave", second)) });
@@ -267,8 +267,9 @@ static const char *why_redelivered(struct play *p, const struct op *consume, str
 			"higher of the two?");
 	if (first.offset == highest.certainly)
 		return "a committed offset is that of the last processed message. Does consume start after it?";
-	return "does the group keep its offsets, even without members" IF_CRASH(", and through a crash") "? Does every "
-		"broker that answers know of each acknowledged commit?";
+	return "what became of this commit at the broker that answered? Does the group keep its offsets, even without "
+		"members" IF_CRASH(", and through a crash") "? Does every broker that answers know of each acknowledged "
+		"commit?";
 }
 
 static void check_start(struct play *p, const struct op *consume, struct kafka_entry first, const struct kafka_op *ops,
@@ -357,8 +358,8 @@ void need_no_partial_commit(struct play *p, int group)
 			.expected = play_text(p, "key %lld starts at offset %lld again, because the only commit_group "
 				"of g%d got error 12", (long long)first.key, (long long)first.offset, group),
 			.seen = say_answer(p, after),
-			.hint = "does commit_group check all offsets before it stores the first? Does consume itself "
-				"move the group's position?",
+			.hint = "what has moved the group's position? Does commit_group check all offsets before it stores the "
+				"first? Does consume itself move the group's position?",
 			.lesson_rule = RULE_VALIDATION, .subject = SUBJECT("key", play_text(p, "%lld", (long long)first.key), 0),
 			.claims = { CLAIM(before->return_seq, play_text(p, "began at offset %lld", (long long)first.offset)),
 				CLAIM(rejected->return_seq, "rejected the commit"),
@@ -411,8 +412,8 @@ void need_stable_group(struct play *p, int group)
 				.expected = play_text(p, "generation %lld, because both members called again within 1 s",
 					(long long)generation_of(p, before[1])),
 				.seen = say_reply(p, last[1], "gave", generation_of(p, last[1])),
-				.hint = "does every consume renew the member's session, for a whole second? Does the generation change "
-					"only with the members?",
+				.hint = "what changed the group's generation? Does every consume renew the member's session, for a "
+					"whole second? Does the generation change only with the members?",
 				.lesson_rule = RULE_REBALANCING, .subject = group_of(p, last[1]),
 				.claims = { CLAIM(before[1]->return_seq, say_generation(p, "gave", generation_of(p, before[1]))),
 					CLAIM_WRONG(last[1]->return_seq, say_generation(p, "gave", generation_of(p, last[1]))) });
@@ -540,9 +541,9 @@ static struct round play_round(struct play *p, int group, int first_member, int 
 	const struct kafka_entry *e = unread->got.at;
 	note_problem(&r, op, "did not deliver it",
 		play_text(p, "consume returns nothing, but the group has not committed %lld, at offset %lld "
-		"of key %lld", (long long)e->value, (long long)e->offset, (long long)e->key), "is the message still in the "
-		"log? If so, is an offset committed before the message is processed? Only commit_group may move the group's "
-		"position");
+		"of key %lld", (long long)e->value, (long long)e->offset, (long long)e->key), "what moved the group past this "
+			"message? Is an offset committed before the message is processed? Only commit_group may move the group's "
+			"position");
 	r.unread = history_at(play_history(p), unread->index);
 	return r;
 }

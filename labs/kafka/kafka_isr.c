@@ -199,14 +199,15 @@ static void explain_absence(struct play *p, struct isr_metadata m, int broker, s
 	finding_add_evidence(f, request);
 	finding_add_evidence(f, reply);
 	if (!request)
-		f->hint = play_text(p, "%s has sent %s nothing for 2 s. Does it read the metadata again, and repeat a fetch "
-			"that got no reply?", name, leader);
+		f->hint = play_text(p, "%s has sent %s nothing for 2 s. What did it do after its last message, and what should "
+			"send the next? Does it read the metadata again, and repeat a fetch that got no reply?", name, leader);
 	else if (!reply)
 		f->hint = play_text(p, "%s has sent %s nothing for 2 s. Does it know that it leads epoch %lld, and do the "
 			"fetches of %s carry that epoch?", leader, name, (long long)m.epoch, name);
 	else
-		f->hint = play_text(p, "compare the last fetches of %s. If they reach the end of the leader's log: does %s add "
-			"it, and retry a cas that failed? If they stay behind: does %s append the entries?%s", name, leader, name,
+		f->hint = play_text(p, "how far do the last fetches of %s get, and what follows them? If they reach the end of "
+			"the leader's log: does %s add it, and retry a cas that failed? If they stay behind: does %s append the "
+			"entries?%s", name, leader, name,
 			strcmp(play_test(p)->part->id, "isr") == 0 ? "" : " If the logs diverge, does it truncate to the lower of "
 			"the two ends of the epoch, the leader's and its own?");
 }
@@ -371,8 +372,8 @@ static void check_shown(struct play *p, const struct replication *r, const struc
 		"does the leader wait for every broker that lin-kv may list, including one that it is adding or has "
 		"not yet removed?";
 	if (c->shown->node == m->leader && (r->replaced_leaders & lane_bit(m->leader)))
-		hint = play_text(p, "%s has led before. Does it forget its followers' positions in each new epoch? If so: %s",
-			play_node_name(p, c->shown->node), hint);
+		hint = play_text(p, "%s %s has led before. Does it forget its followers' positions in each new epoch?", hint,
+			play_node_name(p, c->shown->node));
 	if (m->isr & ~c->brokers) {
 		need_visible(p, lane_first(m->isr & ~c->brokers));
 		struct finding f = { .rule = "high watermark: clients see only what the whole ISR has", .source = design,

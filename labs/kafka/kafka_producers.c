@@ -32,8 +32,9 @@ static const struct op *finish(struct play *p, const struct op *op, const char *
 			FAIL_OPS(p, OPS(op), .rule = "without faults, a send succeeds", .kind = FINDING_LIVENESS,
 				.expected = play_text(p, "send_ok for %s within 5 s", body),
 				.seen = play_text(p, "%s; %s", say_answer(p, op), isr_describe(p)),
-				.hint = "this phase has hundreds of producers and keys, and one seq beyond 32 bits. Does a table have "
-					"a fixed size? Are names and numbers compared whole?", .lesson_rule = RULE_AVAILABILITY);
+				.hint = "this phase has hundreds of producers and keys, and one seq beyond 32 bits. What did the "
+					"broker do with this request? Does a table have a fixed size? Are names and numbers compared "
+					"whole?", .lesson_rule = RULE_AVAILABILITY);
 		play_for(p, 100);
 		op = attempt(p, op->node + 1, body);
 	}
@@ -97,5 +98,6 @@ void need_many_producers(struct play *p)
 			"whole table rebuilt from the log? Do its entries expire?");
 	for (int i = 0; i < PRODUCERS; i++)
 		need_polled(p, i % play_nodes(p), sends[i], key_of(p, i), play_text(p, "%d", i), "this phase has hundreds of "
-			"producers and keys, and then a restart. Are their names compared whole? Is the whole log loaded?");
+			"producers and keys, and then a restart. What became of this message? Are their names compared whole? Is "
+			"the whole log loaded?");
 }

@@ -338,8 +338,8 @@ static const char *why_waiting(struct play *p, const struct op *lock, const stru
 			play_node_name(p, lane_first(silent))));
 	const char *unreleased = why_unreleased(p, lock);
 	return unreleased ? unreleased : hint_diagnosis(p, request->seq, 0, play_text(p, "%s had a timestamp above its "
-		"request's %lld from every other node. Does each release remove its sender's request? Does the node recheck "
-		"after every message, and avoid waiting for itself?", name, (long long)time));
+		"request's %lld from every other node. What kept it from entering? Does each release remove its sender's "
+		"request? Does the node recheck after every message, and avoid waiting for itself?", name, (long long)time));
 }
 
 static const char *why_silent(struct play *p, const struct op *op)
@@ -363,8 +363,8 @@ static const char *why_silent(struct play *p, const struct op *op)
 		return play_text(p, "%s needs no message from another node. Does its handler reply on every path?", op->f);
 	if (last_event(p, EVENT_SEND, op->node, LANE_NONE, trace_count(play_trace(p)) + 1) < op->call_seq)
 		return "the node sent no message after this request. Does it announce every request to all other nodes?";
-	return "check both entry conditions. Is an old request still in the queue, or is a later message from some node "
-		"missing? Does the node recheck after every message, and avoid waiting for itself?";
+	return "which of the two entry conditions does not hold? Is an old request still in the queue, or is a later "
+		"message from some node missing? Does the node recheck after every message, and avoid waiting for itself?";
 }
 
 static bool has_heard(struct play *p, const struct op *lock, const struct op *rival)

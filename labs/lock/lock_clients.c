@@ -334,7 +334,8 @@ static lane_set drain(struct play *p)
 			released = true;
 			holders |= lane_bit(first.owner);
 		} else if (!released && late) {
-			fail_not_held(p, &first, bound_ms, RULE_NO_ORPHANS, "does the owner know of this znode?"
+			fail_not_held(p, &first, bound_ms, RULE_NO_ORPHANS, "what does the owner know of this znode, and what is "
+				"it waiting for? Does the owner know of this znode?"
 				IF_RETRY(" A delayed or duplicated create can leave an orphan.") " If it knows, was its watch lost?"
 				IF_CRASH(" If it restarted, does its old session expire?"));
 		} else {

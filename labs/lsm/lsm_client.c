@@ -161,6 +161,8 @@ static struct interval interval_since(struct play *p, const struct op *write)
 		else if (op_is(op, "flush") || op_is(op, "compact"))
 			since.interrupted = NULL;
 	}
+	/* A plain crash leaves a finished flush as it was, so nothing shows that it mattered. */
+	since.crashed &= !since.flushed || since.interrupted || play_test(p)->disk;
 	return since;
 }
 
@@ -191,11 +193,11 @@ static const char *hint_for(struct play *p, const struct op *write, struct inter
 		return "do both halves of a split keep the parent's SSTables? "
 			"Was a file deleted that another tablet still uses?";
 	if (since.compacted && op_is(write, "delete"))
-		return "was the tombstone dropped while an older SSTable still held the key? Does the newest entry win in a "
-			"merge" IF_CRASH(", and is a delete logged") "?";
+		return "what did the compaction do with this key's tombstone? Was the tombstone dropped while an older SSTable "
+			"still held the key? Does the newest entry win in a merge" IF_CRASH(", and is a delete logged") "?";
 	if (since.crashed && since.flushed)
-		return "is each SSTable synced before the manifest names it? Does recovery load the manifest, "
-			"and then the log?";
+		return "which file holds this write, and what does recovery do with that file? Is each SSTable synced before "
+			"the manifest names it? Does recovery load the manifest, and then the log?";
 	if (since.crashed && torn_before(p, write))
 		return "an earlier crash interrupted a write to the same log. Does recovery cut off a torn record before it "
 			"appends, even if that record is the first? If so, is the log synced before the reply?";
@@ -204,8 +206,8 @@ static const char *hint_for(struct play *p, const struct op *write, struct inter
 	if (since.crashed)
 		return "is each put and delete appended to the log before the reply, and replayed in order after a restart?";
 	if (since.flushed)
-		return "does the newest entry win, also if it is a tombstone? Search the memtable, then the SSTables, "
-			"newest first";
+		return "which entries for this key does n1 have after the flush, and which does a read find first?"
+			IF_CRASH(" Does recovery load the manifest, and then the log?");
 	return "does the memtable hold the latest put or delete of each key? A scan includes start, and excludes end";
 }
 
@@ -231,8 +233,8 @@ const char *lsm_hint(struct play *p, const char *hint)
 	}
 	if (play_test(p)->disk || (puts < MANY_PUTS && flushes < MANY_FLUSHES && splits < MANY_SPLITS))
 		return hint;
-	return play_text(p, "after %d puts, %d flushes and %d splits, does a file, a list or a reply exceed a fixed size? "
-		"If not: %s", puts, flushes, splits, hint);
+	return play_text(p, "%s Also, after %d puts, %d flushes and %d splits, does a file, a list or a reply exceed a "
+		"fixed size?", hint, puts, flushes, splits);
 }
 
 static bool is_long_with_newline(const struct op *write)
@@ -316,7 +318,7 @@ static _Noreturn void fail_stale(struct play *p, struct wrong_read read, const s
 	if (text && !*text)
 		hint = play_text(p, "can your node tell an empty value from a tombstone? Also, %s", hint);
 	else if (text && !lsm_has_unique_value(write))
-		hint = play_text(p, "can your file format hold this value, and one that the key has had before? Also, %s",
+		hint = play_text(p, "%s Also, can your file format hold this value, and one that the key has had before?",
 			hint);
 	if (is_long_with_newline(odd) && !play_test(p)->disk) {
 		const struct op *large = is_long_with_newline(write) ? write : odd;
@@ -332,7 +334,7 @@ static _Noreturn void fail_stale(struct play *p, struct wrong_read read, const s
 			say_time(p, write->return_ns)),
 		.lesson_rule = rule_of_stale(read.op, write, since), .subject = key_subject(p, write->key, write),
 		.claims = { claim_write_of(p, write), claim_interruption(p, torn, since.interrupted),
-			claim_crash(p, write, read.op),
+			claim_crash(p, since.crashed ? write : NULL, read.op),
 			claim_write_of(p, read.source), claim_rewrite(p, write, read.op), read.claim });
 }
 

@@ -147,8 +147,8 @@ static _Noreturn void fail_page(struct play *p, const struct op *op, int64_t pag
 			"is the page's output merged twice, or added to data left over from an earlier job?" :
 			times ? hint_diagnosis(p, at[0], at[1], "the page was requested more than once, which is allowed. Do "
 				"reducers use the output of only one attempt?") :
-			kill ? "a worker crashed during this job. If it held this page's pairs, does a reducer report them as missing, "
-				"also its own? Which worker had them last, and were they fetched before n1 replied?" :
+			kill ? "which worker had this page's pairs last, and were they fetched before n1 replied? If it crashed, "
+				"does a reducer report them as missing, also its own?" :
 			"trace this page. Which worker held its intermediate pairs, and were they fetched before n1 replied?",
 		.evidence = { at[0], at[1], at[2], kill },
 		.property = "exactly-once processing",
@@ -184,9 +184,9 @@ static void need_no_lost_output(struct play *p, const struct op *op, const json_
 	FAIL_OPS(p, OPS(op), .rule = "Correct output: the result matches a sequential run",
 		.expected = play_text(p, "%zu different words", json_object_size(right)),
 		.seen = play_text(p, "the result has %zu", json_object_size(seen)),
-		.hint = hint_diagnosis(p, read, crash, play_text(p, "%s asked for \"%s\" at %s, and crashed at %s. Does a "
-			"reducer report missing pairs, also its own? Were those pages mapped again, and "
-			"were they fetched before n1 replied?",
+		.hint = hint_diagnosis(p, read, crash, play_text(p, "%s asked for \"%s\" at %s, and crashed at %s. What became "
+			"of that page's pairs? Does a reducer report missing pairs, also its own? Were those pages mapped again, "
+			"and were they fetched before n1 replied?",
 			play_node_name(p, lost->src), key, say_time(p, lost->t_ns),
 			say_time(p, trace_at(play_trace(p), crash)->t_ns))),
 		.evidence = { read, crash },
@@ -258,8 +258,8 @@ static void need_results_merged_once(struct play *p, const struct op *op, const 
 		FAIL_JOB_RESULT(p, op, .rule = "Exactly-once processing: each reduce result is counted once",
 			.expected = play_text(p, "the count %lld for \"%s\"", count, word),
 			.seen = play_text(p, "n1 returned %lld, and every other wrong count is doubled too", 2 * count),
-			.hint = play_text(p, "the right count arrived twice: %s, and %s. Does n1 merge the output of only one attempt "
-				"of a reduce task" IF_CRASH(", even if its worker fails later") "?", hint_cite(p, at[0]),
+			.hint = play_text(p, "the right count arrived twice: %s, and %s. Does n1 merge the output of only one "
+				"attempt of a reduce task?", hint_cite(p, at[0]),
 				hint_cite(p, at[1])),
 			.evidence = { at[0], at[1] },
 			.property = "exactly-once processing", .subject = SUBJECT("word", word, op->call_seq),

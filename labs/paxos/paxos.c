@@ -247,8 +247,9 @@ static void need_decision(struct play *p, const struct op *op)
 	static const struct wording undecided = { "Liveness: a proposer that reaches a majority learns a value",
 		PAXOS_PAPER "2.4", "propose_ok from {a} within {0} s",
 		"no reply. The nodes sent {1} prepare and {2} accept messages, and the highest ballot was {3}",
-		"follow the last ballot of {a}. Does it " IF_LOSS("resend lost messages, ") "retry with a higher ballot after "
-		"a rejection, and reply to every waiting client? Can other work restart or replace its timer?",
+		"why does the last ballot of {a} lead to no reply? Does it " IF_LOSS("resend lost messages, ") "retry with a "
+		"higher ballot after a rejection, and reply to every waiting client? Can other work restart or replace its "
+		"timer?",
 		.lesson_rule = RULE_TERMINATION, .subject = SUBJECT("request", "propose", 'a'),
 		.claims = { CLAIM_WRONG('a', "never answered it") } };
 	play_wait(p, op);
@@ -519,8 +520,9 @@ static const char *why_stale(struct play *p, const struct op *answer, const stru
 	if (kv_is_deposed(p, reply, "accept", "ballot"))
 		return play_text(p, "%s did not know that a higher ballot had replaced it. Does it send reads through the log?",
 			name);
-	return play_text(p, "does %s apply the slots strictly in order, without skipping a gap? Does it apply only chosen "
-		"values? A node's own vote for a slot may have lost", name);
+	return play_text(p, "which values has this node applied, and in which order? Does %s apply the slots strictly in "
+		"order, without skipping a gap? Does it apply only chosen values? A node's own vote for a slot may have "
+		"lost", name);
 }
 
 static int narrower_rule(struct play *p, const char *property, uint64_t since, const struct event *wrong)

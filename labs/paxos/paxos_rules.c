@@ -50,8 +50,9 @@ static const struct wording
 	unsafe_value = { "Safety: a proposer adopts the highest-ballot accepted value (P2c)", PAXOS_PAPER "2.2",
 		"{b} proposes {x} for slot {1}, because {a} reported that it accepted this value in ballot {2}",
 		"{b} sent accept with {y} in ballot {0} at {@b}",
-		"the reported value may already be chosen. Does {b} compare the accepted ballots in all promises, before it "
-		"falls back on a value of its own? Does it forget what it has adopted when it takes a new ballot?",
+		"the reported value may already be chosen. What did {b} do with the vote in that promise? Does {b} compare the "
+		"accepted ballots in all promises, before it falls back on a value of its own? Does it forget what it has "
+		"adopted when it takes a new ballot?",
 		.lesson_rule = RULE_ADOPTION, .subject = SUBJECT("slot", "{1}", 0),
 		.claims = { CLAIM('a', "reported a vote in {2}"), CLAIM_WRONG('b', "proposed another value") } },
 	invented_value = { "Validity: only a proposed value is chosen", PAXOS_PAPER "2.1",
@@ -68,7 +69,8 @@ static const struct wording
 		.claims = { CLAIM('b', "proposed another value"), CLAIM_WRONG('a', "reported a vote in {1}") } },
 	broken_promise = { "Safety: an acceptor accepts nothing below its promised ballot (P1a)", PAXOS_PAPER "2.2",
 		"{a} rejects ballot {0} in slot {1}, because it promised ballot {2} at {@a}", "{a} sent accept_ok at {@b}{x}",
-		"does the accept handler compare the ballot with the promised one? Can the promised ballot ever decrease?",
+		"does the accept handler compare the ballot with the promised one, and can the promised ballot ever "
+		"decrease?",
 		.lesson_rule = RULE_KEPT_PROMISES, .subject = SUBJECT("ballot", "{0}", 0),
 		.claims = { CLAIM('a', "promised {2}"), CLAIM('c', "restarted"), CLAIM_WRONG('b', "accepted {0}") } },
 	lower_promise = { "Promise: an acceptor promises only increasing ballots", PAXOS_PAPER "2.2",
@@ -87,7 +89,8 @@ static const struct wording
 	not_chosen = { "Agreement: clients see only values that a majority has accepted", PAXOS_PAPER "2.3",
 		"accept_ok for {x} in one ballot from {0} of the {1} nodes, before the reply",
 		"{a} replied {y} at {@a}, but {z}",
-		"does {a} wait for a majority, counting each acceptor once per ballot? Does it reply with the chosen value?",
+		"which votes did {a} count, and for which value? Does {a} wait for a majority, counting each acceptor once per "
+		"ballot? Does it reply with the chosen value?",
 		.lesson_rule = RULE_AGREEMENT, .subject = SUBJECT("value", "{w}", 0),
 		.claims = { CLAIM('b', "proposed it"), CLAIM_WRONG('a', "told a client") } };
 

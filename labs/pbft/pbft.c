@@ -39,8 +39,8 @@ static void judge_phases(struct play *p)
 static void await_all_replies(struct play *p)
 {
 	const char *hint = pbft_early_checkpoint_hint(p);
-	ledger_need_all_replies(p, 5000, hint ? hint : "find the last reply of the silent replica. Does it have the commit "
-		"votes for the next sequence number? Does every replica execute and reply, not only the primary or a few?");
+	ledger_need_all_replies(p, 5000, hint ? hint : "find the last reply of the silent replica. What does it lack to "
+		"execute the next sequence number? Does every replica execute and reply, not only the primary or a few?");
 }
 
 /* Whoever wants another primary, or is it, signs that too. A node may pass on the new_view of another. */
@@ -100,8 +100,8 @@ static const char *why_not_caught_up(struct play *p, const struct op *op)
 static const char *why_no_new_view(struct play *p, const struct op *op)
 {
 	return !event_after(p, 0, EVENT_SEND, "new_view") ? pbft_why_stalled(p, op) :
-		"do the backups accept the last new_view? Does a new primary put only verified view_change messages for its own "
-		"view into `changes`?";
+		"why do the backups not accept the last new_view? Does a new primary put only verified view_change messages "
+		"for its own view into `changes`?";
 }
 
 #define PART(word, says, rules) { .id = word, .title = says, .next = ledger_next, .judge = rules, \

@@ -134,8 +134,8 @@ const char *pbft_catch_up_hint(struct play *p)
 		play_quote(p, slice_of(bft_string(p, state, "type"))),
 		!reply ? "has replied to no request since. Does it install a state that matches its certificate, move its "
 			"window, and go on from there?" :
-		"has replied to requests since. Did it restore every client's last msg_id? Does it ignore a state that "
-			"arrives again later?"));
+		"has replied to requests since. What does it lack for this one? Did it restore every client's last msg_id? "
+		"Does it ignore a state that arrives again later?"));
 }
 
 /* --- forging a state of unknown format --- */

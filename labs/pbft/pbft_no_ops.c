@@ -26,8 +26,9 @@ static const struct wording
 	no_vote = { "View change: a replica votes for what a new view carries over", PAPER,
 		"a {x} for the no-op at sequence number {0} in view 1. The new_view has a certificate for number 30, "
 		"and gaps below",
-		NONE_SENT, "does your replica fill every gap with \"null\", and vote for that without a request? Does its "
-		"window include number 30? Does it keep votes that arrive before their pre_prepare?",
+		NONE_SENT, "what did your replica expect at this number after the new_view, and what did it do with the "
+			"pre_prepare? Does it fill every gap with \"null\", and vote for that without a request? Does it keep "
+			"votes that arrive before their pre_prepare?",
 		.lesson_rule = RULE_CARRY_OVER, .subject = SUBJECT("sequence number", "{0}", 0) },
 	no_checkpoint = { "Checkpoints: a replica announces every tenth sequence number", "the lab's guide, part 2",
 		"a checkpoint for sequence number {0}. All numbers up to 30 are committed no-ops", NONE_SENT,

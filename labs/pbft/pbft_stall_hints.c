@@ -52,7 +52,8 @@ static const char *why_no_prepare(struct play *p, struct slot s, const struct ev
 	enum { WINDOW = 30 };
 	return hint_diagnosis(p, order->seq, 0, play_text(p, "%s got the pre_prepare for number %lld, but sent no prepare. "
 		"%s", play_node_name(p, s.node), (long long)s.number,
-		s.number > WINDOW ? "Does its window move with the stable checkpoint? Does it keep a message that is early?" :
+		s.number > WINDOW ? "What did it do with that message? Does its window move with the stable checkpoint? Does "
+			"it keep a message that is early?" :
 		"Does it compute the same digest as the primary, and look again when the request arrives?"));
 }
 
@@ -134,8 +135,9 @@ static const char *why_view_stalls(struct play *p, int64_t view)
 	if (!bft_is_correct(p, primary) || last_event(p, EVENT_PAUSE, primary, primary, trace_count(play_trace(p))))
 		return NULL;
 	if (!start && lane_set_count(asked | lane_bit(primary)) >= bft_quorum(p))
-		return play_text(p, "%s got view_change for its view %lld from %s, but sent no new_view. Does it count its "
-			"own? Does its verification accept a correct message, also one with the initial checkpoint?", name,
+		return play_text(p, "%s got view_change for its view %lld from %s, but sent no new_view. Which of them did it "
+			"count? Does it count its own? Does its verification accept a correct message, also one with the initial "
+			"checkpoint?", name,
 			(long long)view, say_nodes(p, asked));
 	if (start && !order)
 		return hint_diagnosis(p, start->seq, 0, play_text(p, "%s started view %lld, but sent no pre_prepare in it. "
@@ -161,8 +163,9 @@ const char *pbft_why_stalled(struct play *p, const struct op *op)
 		hint = why_view_stalls(p, view);
 	if (hint)
 		return hint;
-	return play_text(p, "the last view_change was for view %lld." IF_LOSS(" Is view_change repeated until "
-		"the view starts?") " Do the replicas request the same view, and go on to the next if it does not start?%s",
+	return play_text(p, "the last view_change was for view %lld. What keeps that view from making progress?"
+		IF_LOSS(" Is view_change repeated until the view starts?") " Do the replicas request the same view, and go on "
+		"to the next if it does not start?%s",
 		(long long)bft_int(change, "view"), !event_after(p, 0, EVENT_SEND, "new_view") ? "" :
 		" Does the new primary order the waiting requests, and can a replica that is behind catch up?");
 }

@@ -29,8 +29,9 @@ static const struct wording
 		.claims = { CLAIM('a', "requested it") } },
 	not_advanced = { "View change: a stalled view change leads to the next view", PAPER,
 		"a view_change for view {0}. Since {@a}, 2f + 1 replicas had requested view {1} or a later one", "n4 {z}",
-		"does your replica also count itself, and those that have requested a later view? Does it start the timer "
-		"again for each view, and then request exactly the next one?",
+		"what starts the timer of a view change, and what happens when it fires? Does your replica also count itself, "
+		"and those that have requested a later view? Does it start the timer again for each view, and then request "
+		"exactly the next one?",
 		.lesson_rule = RULE_STALLED, .subject = SUBJECT("view", "{0}", 0),
 		.claims = { CLAIM('a', "requested view {1}") } },
 	not_doubled = { "View change: the timeout doubles with each stalled view", PAPER,

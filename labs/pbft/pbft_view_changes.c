@@ -15,15 +15,15 @@ static const struct wording
 	too_early = { "View change: a replica leaves a view only after 2f + 1 have requested it", PAPER "4.5.2",
 		"no request for view {0} until 2f + 1 replicas have requested view {1} or later, or f + 1 others view {0}",
 		REQUESTED ", but as far as it knew, only {x} had got that far",
-		"does the timer of a view change start only once 2f + 1 replicas "
+		"what made your replica request this view? Does the timer of a view change start only once 2f + 1 replicas "
 		"have requested that view? When f + 1 request later views, does your replica join the lowest of them?",
 		.lesson_rule = RULE_JOINING, .subject = SUBJECT("view", "{0}", 0),
 		.claims = { CLAIM_WRONG('a', "requested it") } },
 	invalid_stable = { "Certificates: a stable checkpoint needs 2f + 1 valid signatures", PAPER "4.3",
 		"`stable` has 2f + 1 valid signatures for the checkpoint in `number`",
 		REQUESTED ", with no such certificate for its checkpoint {1}",
-		"does a checkpoint become stable only with 2f + 1 verified messages for one number and digest? Does your "
-		"replica verify the certificate that comes with a transferred state?",
+		"what made this checkpoint stable? Does a checkpoint become stable only with 2f + 1 verified messages for one "
+		"number and digest? Does your replica verify the certificate that comes with a transferred state?",
 		.lesson_rule = RULE_VERIFICATION, .subject = SUBJECT("checkpoint", "{1}", 0),
 		.claims = { CLAIM_WRONG('a', "showed no valid proof") } },
 	not_listed = { "View change: a view_change lists the latest prepared certificates", PAPER "4.4",

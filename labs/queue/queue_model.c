@@ -280,8 +280,9 @@ static _Noreturn void fail_undelivered(struct model *m, const struct model_subsc
 		f.rule = "a confirmed message survives a crash, in its place in the queue";
 		const char *also = c->transient ? play_text(p, " It also matched \"%s\", which is not durable.", c->transient) :
 			"";
-		f.hint = play_text(p, "is this message saved before publish_ok, and loaded in order? The broker confirmed it, "
-			"and crashed at %s.%s If it is: %s", say_time(p, trace_at(play_trace(p), crash)->t_ns), also, f.hint);
+		f.hint = play_text(p, "what became of this message? The broker confirmed it, and crashed at %s.%s Is this "
+			"message saved before publish_ok, and loaded in order? If it is: %s",
+			say_time(p, trace_at(play_trace(p), crash)->t_ns), also, f.hint);
 		finding_add_evidence(&f, crash);
 	}
 	f.subject = subject_of(p, c);
@@ -333,7 +334,8 @@ static _Noreturn void fail_redelivery(struct model *m, const struct model_subscr
 	if (!s->is.ack_ms) {
 		f.rule = "at-most-once delivery";
 		f.lesson_rule = RULE_AT_MOST_ONCE;
-		f.hint = "does receive remove the message? Does a subscription get only the subjects that its pattern matches?";
+		f.hint = "how did this message get into this subscription? Does receive remove the message? Does a "
+			"subscription get only the subjects that its pattern matches?";
 	} else if (c->state == MESSAGE_IN_FLIGHT) {
 		f.rule = "one consumer at a time";
 		f.lesson_rule = RULE_ONE_CONSUMER;
@@ -354,13 +356,15 @@ static _Noreturn void fail_unexpected(struct model *m, const struct model_subscr
 		if (!c->deliveries && !c->is_dead_letter)
 			fail_undelivered(m, s, op, c, (struct finding){ .rule = "first deliveries are in FIFO order",
 				.kind = FINDING_SAFETY, .expected = play_text(m->p, "the next new message, %s", say_message(m->p, c)),
-				.hint = "does receive take the oldest message, unchanged? Does a subscription get exactly the subjects "
-					"that its pattern matches, with tokens compared whole?", .lesson_rule = RULE_FIFO });
+				.hint = "why did receive choose this message? Does receive take the oldest message, unchanged? Does a "
+					"subscription get exactly the subjects that its pattern matches, with tokens compared whole?",
+					.lesson_rule = RULE_FIFO });
 	fail(m, s, NULL, op, (struct finding){ .rule = "no phantom messages", .kind = FINDING_SAFETY,
 		.expected = play_text(m->p, "no delivery of %s, which is not waiting in this subscription",
 			play_quote(m->p, value)),
-		.hint = play_text(m->p, "does a new subscription start empty, and get only the subjects that its pattern "
-			"matches, with tokens compared whole? Is each message routed and delivered once, unchanged?%s",
+		.hint = play_text(m->p, "how did this message get into this subscription? Does a new subscription start empty, "
+			"and get only the subjects that its pattern matches, with tokens compared whole? Is each message routed "
+			"and delivered once, unchanged?%s",
 			s->reuses_name ?
 			" An earlier subscription had this name, and was removed or not durable. Has it survived?" : ""),
 		.lesson_rule = queue_routing_rule(s->is.subject), .subject = SUBJECT("message", play_quote(m->p, value), 0) });

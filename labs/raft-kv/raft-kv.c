@@ -119,7 +119,7 @@ static const char *why_stalled(struct play *p, const struct kv_op *o)
 	if (stuck)
 		return play_text(p, "since this request, %s got append_entries and acknowledged none. Compare prev_log_index "
 			"with the end of that follower's snapshot", play_node_name(p, lane_first(stuck)));
-	return "does the leader commit and apply the request? Does the reply go to the right client?";
+	return "does the leader commit and apply the request, and does the reply go to the right client?";
 }
 
 static const char *tell(struct play *p, int node)

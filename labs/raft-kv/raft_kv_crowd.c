@@ -48,8 +48,8 @@ void crowd_check(struct play *p)
 		.concurrent = true,
 		.extra_ms = 2 * CROWD_OUTAGE_MS, .rule = "Exactly-once semantics: a retry gets the original result",
 		.property = PROPERTY_SAME_REPLY, .expected = "as for its first copy",
-	 .hint = "there are over 70 sessions, and this one was idle for a minute. "
-			"Does the table keep every session forever?" });
+	 .hint = "what did this node record in its session table when it applied the first copy? Does the table keep every "
+		"session forever?" });
 	for (size_t i = 0; i < CROWD; i += CROWD / 4)
 		play_wait(p, play_send_body(p, -1, node, slice_of(write_body(p, i)), KV_TRY_MS / 4));
 	kv_bulk_need(p, &(struct kv_bulk){ .nodes = scene_here(p), .n = CROWD, .body = read_body, .value = changed_value,

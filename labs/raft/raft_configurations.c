@@ -43,8 +43,8 @@ static const struct wording
 	wrong_majority = { "Quorum: a leader needs votes from a majority", THESIS,
 		"votes from more than half of {x}, the latest members in the log of {a}, which ends at entry {1}",
 		"{a} became leader of term {0} at {@a} with the votes of {y}",
-		"does {a} use the latest configuration in its log, also " IF_RESTART("after a restart, ") "after it has "
-		"truncated its log, and after it has installed a snapshot?",
+		"does {a} use the latest configuration in its log, also after it has truncated its log, and after it has "
+		"installed a snapshot?",
 		.lesson_rule = RULE_MAJORITIES, .subject = SUBJECT("term", "{0}", 0),
 		.claims = { CLAIM('b', "applied {x}"), CLAIM_WRONG('a', "leads without a majority") } },
 	outsider_stands = { "Membership: only members start elections", THESIS,

@@ -407,8 +407,8 @@ static _Noreturn void fail_leaderless(struct play *p, lane_set set, int64_t sinc
 		uint64_t report = idle_since_step_down(p, idle);
 		const char *name = play_node_name(p, idle);
 		f.hint = hint_diagnosis(p, report, 0, play_text(p, "%s stepped down, and has asked for no vote since, although "
-			"no log is newer. Does a leader start its election timer when it steps down? Does it leave the timer alone "
-			"when it refuses a vote?", name));
+			"no log is newer. What became of its election timer? Does a leader start its election timer when it steps "
+			"down? Does it leave the timer alone when it refuses a vote?", name));
 		f.subject = (struct finding_subject)SUBJECT("node", name, 0);
 		f.claims[0] = (struct finding_claim)CLAIM_WRONG(report, "stepped down, and never stood");
 	}
@@ -666,8 +666,8 @@ static const char *unsent_hint(struct play *p, lane_set late)
 		return NULL;
 	return play_text(p, "leader %s has sent nothing to %s for a second. %s", play_node_name(p, leader),
 		say_nodes(p, late), members_may_differ(p) ?
-		"Does it use the latest configuration, including after " IF_CRASH("a restart or ") "a snapshot?" :
-			"Is it waiting for a reply" IF_LOSS(" that was lost") "?");
+		"Does it use the latest configuration, including after a snapshot?" :
+			"Is it waiting for a reply?");
 }
 
 /* One of them has applied nothing since the leader's snapshot; else as above. */

@@ -29,8 +29,7 @@ static const char *why_no_session_reply(struct play *p, const struct op *op)
 static const char *why_no_async_reply(struct play *p, const struct op *op)
 {
 	(void)p, (void)op;
-	return "can the leader acknowledge a write, and a follower serve a read, from its own log alone"
-		IF_RESTART(", even right after a restart") "?";
+	return "can the leader acknowledge a write, and a follower serve a read, from its own log alone?";
 }
 
 #define WITH_FAILOVERS .next = repl_next_with_failovers, .each = repl_follow_failover, \

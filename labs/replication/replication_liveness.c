@@ -99,8 +99,9 @@ void repl_need_convergence(struct play *p, lane_set unused, int64_t none)
 		.expected = play_text(p, "the same value for key %s on every node, 3 s after the last write and fault",
 			play_quote(p, json_member(read->request, "key"))),
 		.seen = play_text(p, "%s, but %s", repl_say_read(p, at_leader), repl_say_read(p, read)),
-		.hint = "does the leader resend each write until it is acknowledged" IF_CRASH(", even after a restart")
-			"? Does the follower apply writes in the leader's order?",
+		.hint = "what became of this write between the leader and this follower? Does the leader resend each write "
+			"until it is acknowledged" IF_CRASH(", even after a restart") "? Does the follower apply writes in the "
+			"leader's order?",
 		.lesson_rule = RULE_CONVERGENCE, .subject = subject_in_request(p, read, "key"),
 		.claims = { claim_result(p, at_leader, "value"), claim_wrong_result(p, read, "value") });
 }

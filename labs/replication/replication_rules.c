@@ -65,7 +65,8 @@ static const char *why_going_back(struct play *p, bool restarted, uint64_t arriv
 	if (arrival)
 		return hint_diagnosis(p, arrival, 0, "a message with the old value arrived in between. Does the node skip the "
 			"entries that it has? A late message must neither shorten its log nor be appended again");
-	return "does this node apply writes in the leader's order? Can an old or duplicated message shorten its log?";
+	return "what did this node do to its log between the two reads? Does this node apply writes in the leader's order? "
+		"Can an old or duplicated message shorten its log?";
 }
 
 static _Noreturn void fail_going_back(struct play *p, const struct op *earlier, const struct op *read)
@@ -157,7 +158,8 @@ static void need_newest_epoch(struct play *p, const struct op *failover)
 					"an error or no reply to the failover with epoch %lld, because %s already led epoch %lld",
 					(long long)epoch_of(p, failover), play_node_name(p, op->node), (long long)epoch_of(p, op)),
 				.seen = say_acknowledged(p, failover),
-				.hint = "does every node compare a request's epoch with the highest that it has seen"
+				.hint = "how did the others answer this node's old epoch, and which answers did it count? Does every "
+					"node compare a request's epoch with the highest that it has seen"
 					IF_CRASH(", and keep that on disk") "? Does this node count a rejection toward its majority?",
 				.lesson_rule = RULE_OLD_EPOCHS, .subject = subject_in_request(p, failover, "epoch"),
 				.claims = { CLAIM(op->return_seq, play_text(p, "began epoch %lld", (long long)epoch_of(p, op))),

@@ -90,8 +90,7 @@ static void check_async(struct play *p)
 			"cover the write, and did the node wait until it had caught up?",
 		.monotonic_reads_hint = has_tokens ?
 			"follow this client's token from reply to reply. Does it cover everything that the client has read?" :
-			"one node went back to an older value. Does it apply writes in the leader's order"
-			IF_RESTART(", and save them first") "?" });
+			"one node went back to an older value. Does it apply writes in the leader's order?" });
 	need_order(p, &(struct object){ .take = take, .model = &lin_map,
 		.hint = "the leader has every write. Does its read return the latest one for the key?" });
 }

@@ -208,8 +208,9 @@ void repl_need_old_epoch_rejected(struct play *p, int node, const char *more)
 			.expected = play_text(p, "an error or no reply, because the failover to epoch %lld has succeeded",
 				(long long)repl_store(p)->epoch),
 			.seen = play_text(p, "%s, with epoch %lld", say_acknowledged(p, op), (long long)repl_store(p)->epoch - 1),
-			.hint = "does every node compare a request's epoch with the highest that it has seen"
-				IF_CRASH(", and keep that on disk") "? Does this node count a rejection toward its majority?",
+			.hint = "how did the others answer this node's old epoch, and which answers did it count? Does every node "
+				"compare a request's epoch with the highest that it has seen" IF_CRASH(", and keep that on disk")
+				"? Does this node count a rejection toward its majority?",
 			.lesson_rule = RULE_OLD_EPOCHS, .subject = subject_in_request(p, op, "epoch"),
 			.claims = { CLAIM_WRONG(op->return_seq, "accepted this old epoch") });
 }

@@ -239,8 +239,8 @@ static void fail_every_attempt(struct play *p)
 	play_for(p, MARGIN_MS);
 }
 
-static const char budget_hint[] = "does a success reset the count of consecutive failures? Does a first attempt need a "
-	"token?";
+static const char budget_hint[] = "which check refused this call? Does a success reset the count of consecutive "
+	"failures? Does a first attempt need a token?";
 
 /* A success follows each failing call, so that a circuit breaker stays closed. The pauses around it let the breaker's
  * model see that too. Returns the number of retries. */
@@ -357,8 +357,8 @@ static void close_breakers(struct play *p, const char *hint)
 		need_service_restored(p, probe, backend, 3 * MOST_OPEN_MS, hint);
 }
 
-static const char stuck_hint[] = "is a breaker stuck, open or waiting for a probe that has ended? "
-	"Has a failed call kept its slot?";
+static const char stuck_hint[] = "which check refused this call? Is a breaker stuck, open or waiting for a probe that "
+	"has ended? Has a failed call kept its slot?";
 
 static void open_breaker(struct play *p)
 {
@@ -512,12 +512,14 @@ static void play_rate(struct play *p)
 		if (i % 20 == 19)
 			need_success_under(p, RULE_RATE_LIMIT, call_as(p, "modest", N2, PATIENT_MS),
 				"this tenant is within its limit",
-				"does each tenant have its own bucket? Does a refused call count as a failure of the backend?");
+				"which check refused this call? Does each tenant have its own bucket? Does a refused call count as a "
+				"failure of the backend?");
 		play_for(p, GAP_MS);
 	}
 	int most = TENANT_BURST + (int)((play_elapsed_ms(p) - began_ms) * TENANT_RATE / 1000) + 1;
 	need_few_under(p, RULE_RATE_LIMIT, "admitted of 100 calls", admitted, most, rule,
-		"does each call take a token? Does the bucket stop filling at 10 tokens while the tenant is idle?");
+		"how many tokens did the bucket hold at each call? Does each call take a token? Does the bucket stop filling "
+		"at 10 tokens while the tenant is idle?");
 	need_many_under(p, RULE_RATE_LIMIT, "admitted of 100 calls", admitted, TENANT_BURST + TENANT_RATE - 3, rule,
 		"does the bucket refill continuously? Are fractions of a token lost when calls come every 10 ms?");
 }

@@ -25,8 +25,9 @@ static const struct attempt *concurrent_retry(const struct gateway *g, const str
 
 static const char *overdraft_hint(const struct gateway *g, const struct attempt *last)
 {
-	static const char usual[] = "does each retry take a token from the budget, also after a timeout? Is it capped at "
-		"10 tokens? Does only an admitted call add to it, and only once?";
+	static const char usual[] = "how many tokens did the budget hold at each retry? Does each retry take a token from "
+		"the budget, also after a timeout? Is it capped at 10 tokens? Does only an admitted call add to it, and only "
+		"once?";
 	const struct attempt *other = concurrent_retry(g, last);
 	return !other ? usual : play_text(g->p, "two concurrent calls were retried at %s and %s. Does n1 check for a "
 		"token and take it in one step? If so: %s", say_time(g->p, other->sent->t_ns), say_time(g->p, last->sent->t_ns),

@@ -206,14 +206,14 @@ static _Noreturn void fail_request(struct play *p, const struct order *before, e
 		f.seen = play_text(p, "%s. It had received %s for this trip at %s", f.seen, earlier->f,
 			say_time(p, earlier->call_ns));
 	if (is_old)
-		f.hint = play_text(p, "this trip's record is a minute old. Do records expire? If not: %s", f.hint);
+		f.hint = play_text(p, "%s This trip's record is a minute old. Do records expire?", f.hint);
 	if (kill) {
 		f.evidence[0] = kill;
-		f.hint = play_text(p, "%s has restarted. Is every record saved with the counters, in one write and before the "
-			"reply? If so: %s", play_node_name(p, op->node), f.hint);
+		f.hint = play_text(p, "%s %s has restarted. Is every record saved with the counters, in one write and before "
+			"the reply?", f.hint, play_node_name(p, op->node));
 	}
 	if (op->call_seq > earlier->call_seq + MANY_EVENTS)
-		f.hint = play_text(p, "many other trips came in between. Is the number of records limited? If not: %s", f.hint);
+		f.hint = play_text(p, "%s Many other trips came in between. Is the number of records limited?", f.hint);
 	play_fail_ops(p, OPS(earlier, op, shown), f);
 }
 

@@ -171,8 +171,9 @@ static void check_confirm(struct play *p, const struct trip *t, uint64_t confirm
 			.claims = { CLAIM_WRONG('a', "confirmed without {x}") } },
 		both = { "Atomicity: a trip is confirmed or cancelled, never both", tcc_part, "one decision for trip {0}",
 			"n1 sent confirm at {@a}, and cancel at {@b}",
-			IF_CRASH("is the decision saved before it is sent, so that a restart cannot change it? ")
-			"Can the timeout or a late reply still change the decision?",
+			"what changed the decision? "
+			IF_CRASH("Is the decision saved before it is sent, so that a restart cannot change it? ") "Can the timeout "
+			"or a late reply still change the decision?",
 			.lesson_rule = RULE_ONE_DECISION, .subject = SUBJECT("trip", "{0}", 0) };
 	for (int i = 0; i < LEGS; i++) {
 		if (!is_before(t->legs[i].granted, confirm))
@@ -315,7 +316,8 @@ static void read_status(struct play *p, struct trip *t, const struct op *op)
 			.expected = play_text(p, "n1 knows trip %lld, which it accepted at %s", (long long)t->id,
 				say_time(p, t->accepted->return_ns)),
 			.seen = say_answer(p, op),
-			.hint = IF_RESTART("is the trip saved before the reply, and loaded after a restart?"),
+			.hint = "what did n1 do with this trip's record?"
+				IF_RESTART(" Is the trip saved before the reply, and loaded after a restart?"),
 			.lesson_rule = crash > t->accepted->return_seq ? RULE_RECOVERY : RULE_STATUS,
 			.subject = SUBJECT("trip", name_of(p, t), t->accepted->call_seq),
 			.claims = { CLAIM(t->accepted->return_seq, "accepted it"),
@@ -416,8 +418,8 @@ static _Noreturn void fail_pending(struct play *p, const struct trip *t, const s
 	const struct op *request = t->requested ? t->requested : status;
 	kill = kill > request->call_seq ? kill : 0;
 	if (kill)
-		hint = play_text(p, "n1 has restarted. Are the trip and its outbox saved in one write, and does the relay run "
-			"after a restart? If so: %s", hint);
+		hint = play_text(p, "%s n1 has restarted. Are the trip and its outbox saved in one write, and does the relay "
+			"run after a restart?", hint);
 	else if (rule_of_pending(p, t, last, kill) == RULE_TIMEOUT)
 		hint = play_text(p, "does n1 cancel after 1 s without a reply to try_reserve? If so: %s", hint);
 	FAIL_OPS(p, OPS(request, status), .rule = "Liveness: an accepted trip is booked or fails",

@@ -119,8 +119,8 @@ static void need_guarantee(struct play *p, const struct yarn_queue *q)
 			.expected = play_text(p, "%s has %d GB after six heartbeats of each machine", q->name, q->guarantee),
 			.seen = play_text(p, "it has %d GB, while other queues exceed their guarantees", usage),
 			.nodes = lane_bit(0),
-			.hint = "no task finishes in this test. Does the scheduler kill tasks to make room for the waiting queue"
-				IF_RESTART(", also after a restart") "?",
+			.hint = "no task finishes in this test. Does the scheduler kill tasks to make room for the waiting "
+				"queue?" IF_RESTART(" Does it do so also after a restart?"),
 			.lesson_rule = RULE_RECLAIMING, .subject = SUBJECT("queue", q->name, 0),
 			.claims = { CLAIM_WRONG(yarn_of(p)->decided, play_text(p, "left it at %d of %d GB", usage,
 			q->guarantee)) });

@@ -211,8 +211,7 @@ static void check_resources(const struct decision *d, const struct yarn_job *j)
 			.seen = play_text(d->p, "another is launched, although %d run and %d have finished", sum(j->running),
 				sum(j->finished)),
 			.hint = ask_about_queue_victims(d, j,
-				"does the scheduler remember the launches and reports of every machine"
-				IF_CRASH(", also after a restart") "?"),
+				"does the scheduler remember the launches and reports of every machine?"),
 			.lesson_rule = j->name == d->y->repeated ? RULE_IDEMPOTENCE : has_expired_tasks(d, j) ? RULE_EXPIRY :
 			RULE_NO_TASK_TWICE,
 			.claims = { DECIDED(d, "launched a surplus task") });
@@ -272,7 +271,8 @@ static void check_job_order(const struct decision *d, const struct yarn_job *j)
 			.seen = play_text(d->p, "a task goes to %s", j->name),
 			.hint = ask_about_wait(d, other, other->memory > free_memory(d) ?
 				"the older job's task does not fit yet. Is the job skipped for that reason?" :
-				"are the jobs in order of submission? Has the scheduler miscounted the older job's tasks or its wait?"),
+				"why did the scheduler pass over the older job? Are the jobs in order of submission? Has the scheduler "
+				"miscounted the older job's tasks or its wait?"),
 			.lesson_rule = other->memory > free_memory(d) ? RULE_RESERVATION : RULE_FIFO,
 			.claims = { DECIDED(d, play_text(d->p, "passed over %s", other->name)) });
 	if (other)
@@ -325,8 +325,8 @@ static const char *why_idle(const struct decision *d, const struct yarn_job *nex
 	const char *hint = !is_local(next, d->machine) ? play_text(d->p, "this job's delay is over, after %d heartbeats. "
 		"Does it ever accept a remote machine, and keep doing so until its next local launch? Is a task pending "
 		"again if its launch was lost?", next->least_wait) :
-		"does the scheduler fill the machine, even beyond a queue's guarantee? Is a task pending again if it was "
-		"killed, or if its launch was lost?";
+		"why did the scheduler pass over this task? Does the scheduler fill the machine, even beyond a queue's "
+		"guarantee? Is a task pending again if it was killed, or if its launch was lost?";
 	for (const struct yarn_job *j = d->y->jobs; j < d->y->jobs + d->y->job_count; j++)
 		if (pending(j) > 0 && (j->memory > free_memory(d) || exceeds_limit(d, j)))
 			return play_text(d->p,
@@ -508,8 +508,7 @@ static void kill_orphans(const struct decision *d, const json_t *reply)
 		FAIL_DECISION(d, .kind = FINDING_SAFETY, .rule = "an expired machine is emptied before it is used again",
 			.expected = play_text(d->p, "a kill for each of the %d tasks that it reports, and no launch", orphans),
 			.seen = "the machine had expired",
-			.hint = "does the machine stay expired until it reports no running task, even if a reply is lost"
-				IF_CRASH(" or the scheduler restarts") "?",
+			.hint = "does the machine stay expired until it reports no running task, even if a reply is lost?",
 			.lesson_rule = RULE_ORPHANS, .claims = { DECIDED(d, "did not just empty it") });
 }
 

@@ -114,8 +114,8 @@ static const char *why_lost_at_holder(struct play *p, const struct trail *t, con
 	if (kill)
 		return play_text(p, "%s got this key, and has crashed since. Does it save a put or a transfer before it "
 			"acknowledges it, and load it in init?", holder);
-	return play_text(p, "%s got this key last, and the get was routed there. Did it store the key, or delete it too "
-		"early? Does it serve a key only once its transfer is applied"
+	return play_text(p, "%s got this key last, and the get was routed there. What did it do with the key? Did it store "
+		"the key, or delete it too early? Does it serve a key only once its transfer is applied"
 		IF_DELAY(", the one that was sent in this very epoch") "?", holder);
 }
 
@@ -144,8 +144,7 @@ static const char *why_lost(struct play *p, const struct trail *t, const struct 
 		return why_lost_at_holder(p, t, put, kill);
 	if (t->handover)
 		return play_text(p, "%s had sent this key on, but it had not arrived when %s answered. Does a new owner wait "
-			"for its transfer" IF_CRASH(", even after a restart") "?"
-			IF_LOSS(" Does the sender keep the key, and resend it?"), holder, asked);
+			"for its transfer?" IF_LOSS(" Does the sender keep the key, and resend it?"), holder, asked);
 	if (is_left_behind(t, change))
 		return play_text(p, "%s has not sent this key on, but since the %s a get goes to %s. Does a node hand over "
 			"every key whose owner has changed, to whichever node? Does the new owner wait for its transfer"
@@ -154,10 +153,9 @@ static const char *why_lost(struct play *p, const struct trail *t, const struct 
 			" Does n1 finish a change after its restart?" : "");
 	if (t->earlier & lane_bit(t->asked))
 		return play_text(p, "this key had moved on to %s, but the get went to %s, which had it before. Does every node "
-			"keep the newest configuration" IF_CRASH(", even after a restart") ", and refuse keys that it has "
-			"given away?", holder, asked);
-	return play_text(p, "this key went to %s, but the get went to %s. Do all nodes compute the same owner"
-		IF_CRASH(", even after a restart") "?", holder, asked);
+			"keep the newest configuration, and refuse keys that it has given away?", holder, asked);
+	return play_text(p, "this key went to %s, but the get went to %s. Do all nodes compute the same owner?",
+		holder, asked);
 }
 
 static _Noreturn void fail_lost(struct play *p, const struct op *put, const struct op *get)
@@ -174,7 +172,8 @@ static _Noreturn void fail_lost(struct play *p, const struct op *put, const stru
 			play_node_name(p, put->node), say_time(p, put->return_ns)),
 		.seen = play_text(p, "%s%s%s", say_answer(p, get), since, crash),
 		.hint = why_lost(p, &t, put, change, holder_kill), .evidence = { kill },
-		.property = kill ? PROPERTY_CRASH_SAFETY : "linearizability", .subject = subject_in_request(p, put, "key"),
+		.property = holder_kill ? PROPERTY_CRASH_SAFETY : "linearizability",
+		.subject = subject_in_request(p, put, "key"),
 		.claims = { claim_write(p, put, "value"), CLAIM_WRONG(get->return_seq, "said: no such key") } };
 	if (t.arrival)
 		finding_add_claim(&f, (struct finding_claim)CLAIM(t.arrival, "received it"));

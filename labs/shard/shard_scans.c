@@ -144,8 +144,9 @@ static _Noreturn void fail_live_scan(struct play *p, const struct op *scan, cons
 		.expected = "every key that was acknowledged before the scan began, once and in order, and only written keys",
 		.seen = play_text(p, "%s %s: %s", key, what, say_answer(p, scan)),
 		.hint = silent ? silent :
-			"if a range was moving: does a scan retry when a node is in another epoch, or still waits for keys? "
-			"Does it query every overlapping range, and sort the result?",
+			"which nodes did this scan ask, and what did each contribute? If a range was moving, does a scan retry "
+			"when a node is in another epoch, or still waits for keys? Does it query every overlapping range, and sort "
+			"the result?",
 		.lesson_rule = RULE_SCANS_DURING_SPLITS,
 		.subject = SUBJECT("key", *key ? key : "\"\"", put ? put->call_seq : 0),
 		.claims = { CLAIM(put ? put->return_seq : 0, "acknowledged its put"), claim });

@@ -737,8 +737,9 @@ static void play_sigterm(struct play *p)
 		RULE_SHUTDOWN };
 	struct demand runs = {
 		killed.rule, killed.expected,
-		"does your SIGTERM handler stop the server? Is a thread still waiting for a client, in recv() or send()? If a shell "
-		"script starts your server, it must use exec so that the signal reaches the server", RULE_SHUTDOWN };
+		"what does the server do after SIGTERM? Does your SIGTERM handler stop the server? Is a thread still waiting "
+		"for a client, in recv() or send()? If a shell script starts your server, it must use exec so that the signal "
+		"reaches the server", RULE_SHUTDOWN };
 	struct sock *idle = need_connection(p, 0), *busy = need_connection(p, 0);
 	echo(p, idle, "before the signal\n", &killed);
 	play_sock_send(p, busy, SLICE("half a li"));

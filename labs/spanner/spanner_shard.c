@@ -202,7 +202,7 @@ static _Noreturn void fail_reply(struct model *m, const struct op *op, struct de
 	FAIL_OPS(p, OPS(op), .rule = d.rule, .expected = d.expected, .kind = FINDING_SAFETY,
 		.seen = play_text(p, "at %s, n1 %s%s%s", say_time(p, op->return_ns), say_reply(p, op), say_details(p, op),
 			is_oracle ? "" : play_text(p, ", in key %s", play_quote(p, field_value(op->request, "key")))),
-		.hint = crash && (is_lost || !decisive) ? play_text(p, "n1 has restarted: is every change saved before the "
+		.hint = crash && is_lost ? play_text(p, "n1 has restarted: is every change saved before the "
 			"reply, in one write? If so: %s", d.hint) : d.hint,
 		.lesson_rule = is_lost && !is_oracle ? RULE_DURABILITY : d.lesson_rule,
 		.subject = SUBJECT(is_oracle ? "node" : "key",

@@ -230,8 +230,8 @@ void stream_feed(struct stream_job *j, int source, int events)
 		if (refusal && is_due)
 			FAIL_OPS(p, OPS(refusal), .rule = "Liveness: a source regains its credit", .kind = FINDING_LIVENESS,
 				.expected = "the source accepts the event within 3 s", .seen = say_answer(p, refusal),
-				.hint = "does n1 return a credit for every record that it processes, also after alignment? Does a "
-					"source have 8 credits at the start and after a restore, "
+				.hint = "what became of this source's credits? Does n1 return a credit for every record that it "
+					"processes, also after alignment? Does a source have 8 credits at the start and after a restore, "
 					"and spend none on late events and barriers?",
 				.lesson_rule = records_since(j, source, j->resumed.offset[source]) < CREDITS ? RULE_CREDITS :
 				RULE_RETURN_OF_CREDIT);

@@ -231,7 +231,7 @@ static const char *ask_about_tear(const struct stream_job *j, const char *otherw
 static const char *why_published_twice(const struct stream_job *j)
 {
 	const char *hint = ask_about_tear(j,
-		"does the sink remember" IF_CRASH(", on disk,") " which transactions it has committed?");
+		"does the sink remember which transactions it has committed?");
 	const struct op *late = j->late_commit;
 	return !late ? hint : play_text(j->p, "the commit of checkpoint %lld at %s followed that of a later one. Does it "
 		"lower the ID of the last published transaction? If not: %s",
@@ -346,7 +346,8 @@ static const char *why_too_much(const struct comparison *c, bool fired_early)
 		hint = j->restored ? "after a restore, does n1's state reflect only what preceded each channel's barrier?" :
 			"which window does the event's own time fall into? A late event counts nowhere";
 	return !stream_stale_arrival(j) ? hint :
-		play_text(j->p, "does n1 drop the messages of an earlier epoch? If so: %s", hint);
+		play_text(j->p, "which records did n1 count in this row? Also, does n1 drop the messages of an earlier epoch? "
+			"If so: %s", hint);
 }
 
 static bool has_held_event(const struct comparison *c)

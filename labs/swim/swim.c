@@ -131,8 +131,8 @@ static void judge_gossip(struct play *p)
 	if (t.server_messages)
 		need_at_most(p,
 			"average bytes per message", (double)t.server_bytes / (double)t.server_messages, MESSAGE_BYTES, "",
-			"inspect the last messages in `dlab replay`. Do they still piggyback updates that every node received long "
-			"ago? Do they carry the whole table?");
+			"inspect the last messages in `dlab replay`. What makes them so large? Do they still piggyback updates "
+			"that every node received long ago? Do they carry the whole table?");
 }
 
 static void judge_indirect(struct play *p)

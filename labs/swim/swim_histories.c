@@ -391,8 +391,9 @@ static void need_unlisted(struct play *p, int member, const struct op *leave)
 			.expected = play_text(p, "no member lists %s until it joins again", name),
 			.seen = play_text(p, "%s left at %s, and %s lists it at %s", name, say_time(p, leave->return_ns),
 				play_node_name(p, member), say_time(p, list->return_ns)),
-			.hint = play_text(p, "%s had just rejoined, and the gossip about that was delayed. Does a member store "
-				"and gossip a higher incarnation of a node that it already lists as dead? Can an older update win?",
+			.hint = play_text(p, "%s had just rejoined, and the gossip about that was delayed. What did this member do "
+				"with each update about it? Does a member store and gossip a higher incarnation of a node that it "
+				"already lists as dead? Can an older update win?",
 				name),
 			.lesson_rule = RULE_LEAVE, .subject = SUBJECT("node", name, leave->call_seq),
 			.claims = { CLAIM(leave->return_seq, "left"), CLAIM_WRONG(list->return_seq, "still lists it") });

@@ -6,11 +6,13 @@
 static const struct wording
 	no_prevote = { "Prevote: a validator prevotes for a valid proposal", TENDERMINT_PAPER ", line 22",
 		"a prevote for {x} at height 1, round {0}, with \"by\":\"n4\"", BFT_NOTHING_SENT,
-		"does your validator take the author from `by`, and not from `src`? Does it name a request as in \"c1-1\"?",
+		"what did your validator do with this message? Does your validator take the author from `by`, and not from "
+		"`src`? Does it name a request as in \"c1-1\"?",
 		.lesson_rule = RULE_PREVOTE },
 	no_precommit = { "Precommit: a validator precommits after a polka", TENDERMINT_PAPER ", line 36",
 		"a precommit for {x} in round {0}, after prevotes from n1, n2 and n4 itself", BFT_NOTHING_SENT,
-		"does your validator count its own prevote? Does it accept a valid vote after a forged copy?",
+		"which prevotes did your validator count? Does your validator count its own prevote? Does it accept a valid "
+		"vote after a forged copy?",
 		.lesson_rule = RULE_PRECOMMIT },
 	no_reply = { "Decision: 2f + 1 precommits decide a value", TENDERMINT_PAPER ", line 49",
 		"a reply to request {x}, after precommits from n1, n2 and n4 itself", BFT_NOTHING_SENT,
@@ -73,8 +75,9 @@ static const struct wording
 		"compare all 32 digits?", .lesson_rule = RULE_AUTHENTICATION },
 	stalled = { "Robustness: a validator survives malformed messages", "the lab's guide, Messages",
 		"a reply to request {x}, after malformed messages and then valid precommits from n1 and n2", BFT_NOTHING_SENT,
-		"does your validator ignore a message with a missing or mistyped field, and go on to the next one? Does it "
-		"survive extreme numbers and long strings, and keep n1's precommit while n3 sends many useless votes?",
+		"what did your validator do with the malformed messages? Does your validator ignore a message with a missing "
+		"or mistyped field, and go on to the next one? Does it survive extreme numbers and long strings, and keep n1's "
+		"precommit while n3 sends many useless votes?",
 		.lesson_rule = RULE_MALFORMED },
 	followed_one = { "Round synchronization: one validator cannot force a new round", TENDERMINT_PAPER ", line 55",
 		"no prevote in round 1, since only n2 has sent messages for it", BFT_SENT,

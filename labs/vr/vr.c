@@ -124,7 +124,7 @@ static const char *why_stalled(struct play *p, const struct kv_op *o)
 		if (o->tries[i]->status == OP_OK)
 			return "a retry got no result. Does the primary answer an executed request from its client table?";
 	const char *why = why_no_primary(p);
-	return why ? why : "follow one request. Does it reach the primary, and is it prepared? Is a majority enough to "
+	return why ? why : "follow one request. Does it reach the primary, and is it prepared, and is a majority enough to "
 		"commit it?";
 }
 

@@ -27,9 +27,9 @@ static const struct wording
 		.claims = { CLAIM('a', "moved to view {1}"), CLAIM_WRONG('b', "sent {y} in it") } },
 	two_entries = { "Log matching: a view has one request per op-number", VR_PAPER "4.1",
 		"operation {0} of view {1} is {x}, as {a} sent at {@a}", "{b} sent {z} at {@b} with {y} in that position",
-		"does {b} append a request only at its op-number, and replace its whole uncommitted log in a new view? Does it "
-		"apply a view's commit-number only once it has that view's log? A log holds the `request` values of the "
-		"prepare messages, unchanged",
+		"how did this request get to that place in the log of {b}? Does {b} append a request only at its op-number, "
+		"and replace its whole uncommitted log in a new view? Does it apply a view's commit-number only once it has "
+		"that view's log? A log holds the `request` values of the prepare messages, unchanged",
 		.lesson_rule = RULE_LOG_MATCHING, .subject = SUBJECT("operation", "{0}", 0),
 		.claims = { CLAIM('a', "sent it in view {1}"), CLAIM_WRONG('b', "has another request there") } },
 	gap = { "Safety: prepare_ok covers all earlier operations", VR_PAPER "4.1",
@@ -59,8 +59,8 @@ static const struct wording
 	forgotten = { "Durability: a replica reports every operation that it has acknowledged", VR_PAPER "4.2",
 		"a log of at least {1} operations from view {0}, or a log from a later view, since {a} sent {x} at {@a}",
 		"{b} sent {y} at {@b} with {3} operations from view {2}",
-		"does {b} update last_normal whenever its status becomes normal? Can " IF_DELAY("a delayed message or ")
-		"a state transfer shorten its log?",
+		"what changed the log of {b}, or its last_normal? Does {b} update last_normal whenever its status becomes "
+		"normal? Can " IF_DELAY("a delayed message or ") "a state transfer shorten its log?",
 		.lesson_rule = RULE_COMPLETE_LOGS, .subject = SUBJECT("operation", "{1}", 0),
 		.claims = { CLAIM('a', "had it in view {0}"), CLAIM_WRONG('b', "has {3} from view {2}") } },
 	partial_log = { "Safety: last_normal names the view that the log is from", VR_PAPER "4.2",

@@ -103,7 +103,7 @@ static const struct wording
 		.claims = { CLAIM_WRONG('a', "proposed it out of turn") } },
 	two_values = { "Uniqueness: a zxid identifies one transaction", BROADCAST,
 		"zxid {x} always carries {y}, as at {@a}", "{b} sent it with {z} at {@b}",
-		"does {b} begin a new epoch whenever it becomes the leader" IF_RESTART(", even after a restart") "?",
+		"does {b} begin a new epoch whenever it becomes the leader?",
 		.lesson_rule = RULE_CONSECUTIVE, .subject = SUBJECT("zxid", "{0}", 0),
 		.claims = { CLAIM('a', "sent it"), CLAIM_WRONG('b', "sent another value") } },
 	not_synchronized = { "Log matching: a follower acknowledges only its leader's history", SYNCHRONIZATION,
@@ -751,8 +751,9 @@ static void check_delivery(struct zab *z, struct play *p, const struct message *
 		FAIL_AS(p, &not_committed, .at = { m->e->seq, txn ? txn->seq : 0 }, .n = { quorum(z), m->zxid },
 			.lesson_rule = superseded ? RULE_TRUNCATION : commit_rule(p, m->zxid),
 			.text = { zab_say_zxid(p, m->zxid), say_nodes(p, z->voters), say_holders(p, m->zxid) },
-			.hint = superseded ? "a later epoch began without this transaction. Does {a} truncate its history when it "
-				"synchronizes? Does it deliver on a commit or ping only if that is from its current epoch?" : NULL);
+			.hint = superseded ? "a later epoch began without this transaction. Why did {a} deliver it? Does {a} "
+				"truncate its history when it synchronizes? Does it deliver on a commit or ping only if that is from "
+				"its current epoch?" : NULL);
 	if (!contains(p, z->delivered, m->zxid) && !contains(p, m->zxid, z->delivered))
 		FAIL_AS(p, &diverged, .at = { z->delivered_at, m->e->seq },
 			.text = { zab_say_zxid(p, z->delivered), zab_say_zxid(p, m->zxid) },

@@ -13,7 +13,7 @@ from harness import DLAB, ROOT, dlab, tally
 from restrictions import SYSCALLS, without
 
 NODE = ["--", sys.executable, ROOT / "tests/nodes/protocol_mistakes.py"]
-CAUSES = ["newline is missing", "dlab dropped", "--first 0", "unlike Maelstrom"]
+CAUSES = ["newline is missing", "dlab dropped", "--first 0", "such messages on purpose"]
 NEWLINE, DROPPED, FIRST, BEYOND = CAUSES
 
 # Test, node arguments, fabrics, and what the verdict must say. It must not name any other of the CAUSES.
@@ -61,6 +61,7 @@ def verdict(folder, test, modes, fabric, wanted):
     for text in done.stdout, run["seen"] + run["hint"]:
         for phrase in wanted + CAUSES:
             assert (phrase in text) == (phrase in wanted), (phrase, text)
+    assert BEYOND not in wanted or "Maelstrom" not in done.stdout, done.stdout
     assert run["timed_out"] == (modes in ("no-newline", "no-newline-later lockstep")), run
 
 

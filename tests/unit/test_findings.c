@@ -4,6 +4,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "claim_text.h"
 #include "kit.h"
 #include "teller.h"
 
@@ -85,6 +86,48 @@ static void a_hint_asks_only_about_causes_with_signs(void **state)
 		assert_string_equal(w->result.hint, cases[i].expected);
 		teller_free(w);
 	}
+}
+
+static void add_field(void *shown, const char *label, const char *text)
+{
+	buf_printf(shown, "[%s: %s]", label, text);
+}
+
+static void a_verdict_has_a_fact_and_one_question(void **state)
+{
+	static const struct { bool cites; const char *hint, *shown, *further; } cases[] = {
+		{ true, "it stopped. Why? Saved? Sent?", "[diagnosis: it stopped][guess: why?]", "Saved? Sent?" },
+		{ true, "it stopped. Why? See rule 3", "[diagnosis: it stopped][guess: why? See rule 3]", "" },
+		{ true, "it sent \"a?\". Fix that", "[diagnosis: it sent \"a?\". Fix that]", "" },
+		{ true, "why? Saved?", "[guess: why?]", "Saved?" },
+		{ false, "it may stop. Why? Saved?", "[guess: it may stop. Why?]", "Saved?" },
+		{ false, "compare the logs", "[guess: compare the logs]", "" },
+	};
+	(void)state;
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		struct teller *w = teller_new(2);
+		struct buf shown = BUF_EMPTY;
+		const char *cited = hint_diagnosis(&w->play, record_message(w, EVENT_SEND, 1, 0), 0, cases[i].hint);
+		report(w, &(struct finding){ .rule = "rule", .hint = cases[i].cites ? cited : cases[i].hint });
+		advice_each(w->result.explanation, w->result.hint, NULL, add_field, &shown);
+		assert_string_equal(buf_cstr(&shown), cases[i].shown);
+		assert_string_equal(advice_further(w->result.explanation), cases[i].further);
+		assert_string_equal(w->result.hint, cases[i].hint);
+		buf_done(&shown);
+		teller_free(w);
+	}
+}
+
+static void padding_does_not_hide_a_sentence(void **state)
+{
+	struct buf expected = BUF_EMPTY, seen = BUF_EMPTY;
+	(void)state;
+	claim_shorten(&expected, &seen, "rule", "cherry-000000000000000000000000000000... wins",
+		"peach-0000000000000000000000000000000... won");
+	assert_string_equal(buf_cstr(&expected), "cherry-0000000000... wins");
+	assert_string_equal(buf_cstr(&seen), "peach-0000000000... won");
+	buf_done(&expected);
+	buf_done(&seen);
 }
 
 static void a_cited_event_joins_full_evidence(void **state)
@@ -187,6 +230,8 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_hint_asks_only_about_causes_with_signs),
+		cmocka_unit_test(a_verdict_has_a_fact_and_one_question),
+		cmocka_unit_test(padding_does_not_hide_a_sentence),
 		cmocka_unit_test(a_cited_event_joins_full_evidence),
 		cmocka_unit_test(the_evidence_is_a_whole_contradiction),
 		cmocka_unit_test(many_operations_keep_their_replies),

@@ -155,7 +155,7 @@ static void start_at_n0(const struct rerun_case *c, struct run_spec *again)
 
 static void advise_first_zero(struct rerun_case *c, const struct run_spec *again)
 {
-	advise_if_decisive(c, again, "this run passes when the first node is n0, as in Maelstrom. If your node expects "
+	advise_if_decisive(c, again, "this run passes when the first node is n0. If your node expects "
 		"those names, add --first 0");
 }
 

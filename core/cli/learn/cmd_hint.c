@@ -100,8 +100,10 @@ static int show_slip(const struct workspace *w, const json_t *memory, const stru
 	struct style s = style_of(stdout);
 	struct err e = { "" };
 	char *text = text_fold(t->slip, (size_t)s.width);
-	printf("%s%s / %s, diagnosis of the last run%s\n\n%s\n\n", s.bold, t->lab->id, t->test->id, s.off, text);
-	printf("Fix this first. `dlab hint %s %s` continues with the hints.\n", t->lab->id, t->test->id);
+	printf("%s%s / %s, %s the last run%s\n\n%s\n\n", s.bold, t->lab->id, t->test->id,
+		t->is_guess ? "questions about" : "diagnosis of", s.off, text);
+	printf("%s`dlab hint %s %s` continues with the hints.\n", t->is_guess ? "" : "Fix this first. ",
+		t->lab->id, t->test->id);
 	free(text);
 	return hint_memory_write(w, memory, &e) == 0 ? EXIT_PASSED : cmd_world(&e);
 }

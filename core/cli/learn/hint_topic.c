@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "advice.h"
 #include "catalogue.h"
 #include "explanation.h"
 #include "files.h"
@@ -83,7 +84,9 @@ static void read_explanation(const struct workspace *w, struct topic *t)
 	json_t *explanation = text ? json_loads(text, 0, NULL) : NULL;
 	t->lesson_rule = finding_data_of(explanation, NULL).lesson_rule;
 	struct buf slip = BUF_EMPTY;
-	text_add(&slip, slice_of(explanation_slip_text(explanation)), SIZE_MAX, false);
+	const char *mistake = explanation_slip_text(explanation);
+	t->is_guess = !*mistake;
+	text_add(&slip, slice_of(t->is_guess ? advice_all_questions(explanation) : mistake), SIZE_MAX, false);
 	t->slip = slip.n ? xstrdup(buf_cstr(&slip)) : NULL;
 	buf_done(&slip);
 	json_decref(explanation);
@@ -299,7 +302,8 @@ static int reveal_next(json_t *memory, const struct topic *t, struct buf *out, s
 {
 	const struct hints *h = hint_next_section(memory, t);
 	if (hint_take_slip(memory, t)) {
-		buf_printf(out, "**Diagnosis of the last run**%s\n\n%s\n\n", h->n ? " (`h` for more)" : "", t->slip);
+		buf_printf(out, "**%s the last run**%s\n\n%s\n\n", t->is_guess ? "Questions about" : "Diagnosis of",
+			h->n ? " (`h` for more)" : "", t->slip);
 		return 0;
 	}
 	if (!h->n)

@@ -16,6 +16,7 @@ struct topic {
 	char *rule;                /* owned; broken by the last run; or NULL */
 	int lesson_rule;           /* its number in the lesson; 0: unknown */
 	char *slip;                /* owned; the programming mistake that the last run showed; or NULL */
+	bool is_guess;             /* instead, `slip` has all questions of that run's check */
 	struct buf own, shared;    /* the two files */
 	struct hints of_test, of_rule;
 	bool rule_first;

@@ -5,7 +5,7 @@
 
 enum { MISMATCH = 22, KV_VALUES = 5 };
 
-#define STALE_HINT "could this node have replied from a stale copy? Can an update be lost, or applied twice?"
+#define STALE_HINT "which updates had this node applied when it replied?"
 
 const struct call lin_register_calls[] = {
 	{ "write {value:int}", "write_ok {}", "sets the value", NULL },

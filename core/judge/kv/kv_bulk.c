@@ -35,8 +35,7 @@ static const struct op *need_result(struct play *p, const struct kv_bulk *b, siz
 				.expected = play_text(p, "a result for %s within %lld s", play_quote(p, body),
 					(long long)limit_ms / 1000),
 				.seen = play_text(p, "on the last attempt, %s. Final state: %s", say_answer(p, op), kv_tell_nodes(p)),
-				.hint = "the store has many sessions by now. Where does this request stop, and has a table or a "
-					"message reached a limit there?",
+				.hint = "at which node does this request stop?",
 				.property = PROPERTY_PROGRESS, .subject = kv_subject(p, op), .claims = { kv_wrong_claim(p, op) });
 		play_for(p, KV_PAUSE_MS);
 	}

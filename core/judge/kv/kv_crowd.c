@@ -73,8 +73,9 @@ static void need_written(struct play *p, const struct kv_op *write, const struct
 {
 	static const struct wording missing = { "Linearizability: a read returns the last acknowledged write",
 		"the lab's guide", "{0} for key {1}, which was last written at {@a}", "{x}",
-		"this phase has {2} keys, some of them prefixes of others, and {3} concurrent requests. Does a table, a batch "
-		"or a transfer of the log have a fixed size? Are keys compared whole? Does each client get its own result?",
+		"what did this node do with the request? This phase has {2} keys, some of them prefixes of others, and {3} "
+		"concurrent requests. Does a table, a batch or a transfer of the log have a fixed size? Are keys compared "
+		"whole?",
 		.property = PROPERTY_LINEARIZABILITY };
 	if (read->result == write->value)
 		return;
@@ -93,8 +94,8 @@ static _Noreturn void fail_repeated(struct play *p, const struct kv_op *o, const
 	static const struct wording repeated = { "Exactly-once semantics: an operation takes effect once",
 		"the lab's guide",
 		"a retry of {x} (session s{0}) gets the reply that it got at {@a}, and changes nothing", "{y}",
-		"{1} other sessions were used in between, and the leader was cut off. Does every node keep every session's "
-		"last seq and result, however many sessions there are? Are their names compared whole?",
+		"what did this node's session table hold for the retry? {1} other sessions were used in between. Does every "
+		"node keep every session's last seq and result, however many sessions there are?",
 		.property = PROPERTY_EXACTLY_ONCE };
 	FAIL_AS(p, &repeated, .at = { first->return_seq, last->call_seq, last->return_seq }, .n = { o->session, CLIENTS },
 		.text = { kv_name(p, o), seen },

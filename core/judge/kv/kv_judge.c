@@ -393,7 +393,8 @@ static void blame_cas(const struct account *a, const struct old_again *o, struct
 
 static const char *hint_killed(const struct account *a, const char *then)
 {
-	return play_text(a->p, HINT_KILLED "%sAlso: %s", a->kv->restarted ? a->kv->restarted : "", then);
+	return play_text(a->p, "what became of that write at the node that replied? Also, " HINT_KILLED "%sAlso: %s",
+		a->kv->restarted ? a->kv->restarted : "", then);
 }
 
 static void blame(const struct account *a, const struct old_again *o, struct shape *s)
@@ -557,7 +558,8 @@ static _Noreturn void fail_plainly(const struct account *a)
 			"request and its reply",
 		.seen = play_text(a->p, "key %lld: no such order exists for these %zu operations: %s", (long long)a->key,
 			a->core_n, list_text(a)),
-		.hint = has_cas(a) ? cas_hint(a) : IF_RETRY(HINT_READ) };
+		.hint = has_cas(a) ? cas_hint(a) : "what had each node applied when it replied?"
+			IF_RETRY(" Also, " HINT_READ) };
 	s.op[0] = a->core_n ? a->core[last_answered(a)] : NULL;
 	for (size_t i = a->core_n, n = 1; i-- > 0 && n < ARRAY_LEN(s.op);)
 		if (a->core[i] != s.op[0])

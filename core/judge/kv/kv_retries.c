@@ -121,11 +121,12 @@ static bool take_step(struct play *p, int node, int64_t key, const struct plain_
 				s->code ? play_text(p, "error %d", s->code) : reads ?
 				play_text(p, "the value %lld", (long long)s->value) :
 				play_text(p, "%s_ok", s->type), play_quote(p, op->request)),
-			.hint = s->code == ERROR_NO_KEY ? play_text(p, "no client has written key %lld. Does the node take another "
-				"key for it, such as one with the same first digits? Does it treat a missing key as 0, or create it?",
+			.hint = s->code == ERROR_NO_KEY ? play_text(p, "no client has written key %lld. Where did this value come "
+				"from? Does the node take another key for it, such as one with the same first digits? Does it treat a "
+				"missing key as 0, or create it?",
 				(long long)key) :
-				"is 0 a value like any other, and are keys and values compared exactly? Is a request without a session "
-				"executed each time, even if it equals an earlier one?",
+				"what did the node do with this request? Is 0 a value like any other, and are keys and values compared "
+				"exactly? Is a request without a session executed each time, even if it equals an earlier one?",
 			.property = s->code == ERROR_NO_KEY ? PROPERTY_ERROR_CODES : PROPERTY_NO_SESSION,
 			.subject = kv_subject(p, op), .claims = { kv_wrong_claim(p, op) });
 	return true;

@@ -44,8 +44,8 @@ struct kv_steps {
 static const struct wording
 	no_progress = { "Liveness: a connected majority serves requests", NULL,
 		"{x} completes within {0} s, since a majority is up and connected", "{y}. Final state: {z}",
-		"trace one request. Does it reach the leader, get committed and get applied? Does the reply go to the right "
-			"client?",
+		"trace one request. Does it reach the leader, get committed and get applied, and does the reply go to the "
+		"right client?",
 		.property = PROPERTY_PROGRESS },
 	odd_answer = { "Correct replies: results match the stored data", NULL, "{x}", "{b} replied {y}", NULL,
 		.property = PROPERTY_LINEARIZABILITY },

@@ -117,8 +117,8 @@ void bft_need_cost(struct play *p, int most, const char *hint)
 		FAIL(p, .rule = "Quiescence: replicas are silent while no request waits", .source = "the lab's guide",
 			.expected = "no messages from 500 ms after the last reply", .kind = FINDING_COST,
 			.seen = play_text(p, "the replicas sent %llu messages in the next 1.5 s", (unsigned long long)idle),
-			.hint = "does a timer keep running after the last waiting request has been executed? Do two replicas "
-				"keep answering each other?",
+			.hint = "what triggers these messages? Does a timer keep running after the last waiting request has been "
+				"executed? Do two replicas keep answering each other?",
 			.evidence = { last->seq },
 			.property = "quiescence", .subject = SUBJECT("node", play_node_name(p, last->src), 0),
 			.claims = { CLAIM_WRONG(last->seq, "sent while idle") });

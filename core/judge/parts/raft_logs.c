@@ -44,7 +44,7 @@ static const struct wording
 		"leader_commit is at most {1}, "
 		"the last entry that a majority has acknowledged to a leader of the entry's own term",
 		"{a} sent leader_commit {0} at {@a}",
-		"which append_entries_ok replies had {a} received by then? Do they make a majority, and does it count only "
+		"which append_entries_ok replies had {a} received by then, and what did it record for each? Does it count only "
 		"successes from its current term, each up to the last entry of its own request?{x}",
 		.property = "commit rule", .subject = SUBJECT("log index", "{0}", 0),
 		.claims = { CLAIM_WRONG('a', "announced its commit") } },
@@ -245,9 +245,11 @@ static const char *lost_entry_hint(struct play *p, const struct raft_node *n, ui
 	if (restarted && last_index > n->acknowledged.index)
 		return "did {a} restart with entries that it had replaced? When it truncates its log, are they deleted from "
 			"disk too?";
+	if (!compacts && !restarted && last_index >= n->acknowledged.index)
+		return "the log of {a} is long enough, but ends in an older term. What does it do with a conflicting entry?";
 	if (compacts && last_index == n->acknowledged.index)
-		return "if the log of {a} is empty, last_term must come from the snapshot. Does the snapshot keep the term of "
-			"its last entry? Otherwise, is an entry saved when it replaces another?";
+		return "where does {a} take last_term from? If its log is empty, that must come from the snapshot. Does the "
+			"snapshot keep the term of its last entry? Otherwise, is an entry saved when it replaces another?";
 	if (restarted)
 		return play_text(p, "{a} restarted in between. Are entries saved before a follower acknowledges them, also "
 			"those that replace others, and does init load them all?%s", !compacts ? "" :
@@ -255,7 +257,8 @@ static const char *lost_entry_hint(struct play *p, const struct raft_node *n, ui
 	if (handler && event_is(p, trace_at(play_trace(p), handler), "install_snapshot"))
 		return "{a} lost the entry when it installed a snapshot. If its log has the snapshot's last entry, does it "
 			"keep the entries after the snapshot?";
-	return play_text(p, "does {a} truncate its log even when no entry conflicts, as a delayed message may make it?%s",
+	return play_text(p, "what did {a} keep and delete in its log when it handled its last message? Does {a} truncate "
+		"its log even when no entry conflicts?%s",
 		!compacts ? "" : " Does it keep the entries after the snapshot when it compacts its log, and when it installs "
 		"the leader's snapshot?");
 }
@@ -347,9 +350,9 @@ static void need_up_to_date(const struct raft *r, struct play *p, int64_t electi
 	if (play_steps_are_exact(p) || (!field_is(candidate, "role", "follower") &&
 		!may_have_followed(r, p, stood, election) && !may_have_followed(r, p, voted, election)))
 		FAIL_AS(p, &outdated_candidate, .at = { stood, voted }, .n = { election, index, term, own_index, own_term },
-			.hint = is_from_init(p, voted) ? "{b} restarted with this vote, and then granted it. Can a crash between "
-				"two file writes pair a new term with an old vote? "
-				"Does a repeated request skip the comparison of logs?" : NULL);
+			.hint = is_from_init(p, voted) ? "{b} restarted with this vote, and then granted it. What had it saved, "
+				"and what did it check before granting the vote? Can a crash between two file writes pair a new term "
+				"with an old vote? Does a repeated request skip the comparison of logs?" : NULL);
 }
 
 static bool has_leader(const struct raft *r, int64_t term)

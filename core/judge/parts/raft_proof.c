@@ -499,8 +499,9 @@ void raft_proof_elected_with(const struct raft_proof *proof, struct play *p, con
 		.text = { play_text(p, "%s%s", votes_text(p, proof, l), c->set[0] == lanes_all_nodes(play_lanes(p)) ? "" :
 			play_text(p, ". The members are %s", say_nodes(p, c->set[0]))) },
 		.n = { l->term, lane_set_count(voters & c->set[0]), lane_set_count(c->set[0]) },
-		.hint = changed ? "the membership has changed. Does {a} use the latest configuration, even "
-			IF_RESTART("after a restart and ") "from a snapshot?" : NULL };
+		.hint = changed ? "the membership has changed. Where did {a} take its members from? Does {a} use the latest "
+			"configuration, even " IF_RESTART("after a restart and ") "from a snapshot?"
+			: NULL };
 	if (!changed)
 		claim_earlier_votes(proof, p, l, c, voters, &f);
 	claim_votes(proof, p, l, &f);

@@ -89,8 +89,7 @@ static const struct wording
 	log_shorter = { "Durability: applied entries stay in the log or snapshot", PAPER "5.3 and 7",
 		"last_index is at least {0}, since {a} has applied that entry",
 		"{a} applied entry {0} (term {1}) at {@a}, then reported last_index {2}, last_term {3}, commit {4} at {@b}",
-		"the message that {a} handled at {@b} may have been delayed. Does {a} truncate its log even when no entry "
-		"conflicts?",
+		"what did {a} delete from its log at {@b}? Does {a} truncate its log even when no entry conflicts?",
 		.property = "log durability", .subject = SUBJECT("log index", "{0}", 0),
 		.claims = { CLAIM('a', "applied it"), CLAIM_WRONG('b', "ends its log at {2}") } },
 	log_other = { "Durability: applied entries stay in the log or snapshot", PAPER "5.3 and 7",
@@ -103,8 +102,8 @@ static const struct wording
 	log_stale = { "Log order: terms never decrease along the log", PAPER "7, Figure 13",
 		"every entry after index {0} in the log of {a} has term {1} or higher",
 		"{a} applied entry {0} (term {1}) at {@a}, then reported last_index {2}, last_term {3}, commit {4} at {@b}",
-		"did entry {0}, or a snapshot ending there, conflict with the log of {a}? Did {a} discard all entries after the "
-			"conflict?",
+		"did entry {0}, or a snapshot ending there, conflict with the log of {a}, and did {a} discard all entries "
+		"after the conflict?",
 		.property = "log order", .subject = SUBJECT("log index", "{0}", 0),
 		.claims = { CLAIM('a', "applied it with term {1}"), CLAIM_WRONG('b', "has term {3} after it") } },
 	log_apart = { "Log order: a recovered log continues its snapshot", PAPER "7, Figure 13",
@@ -318,8 +317,7 @@ static const char *completeness_hint(struct play *p, const struct raft *r, int l
 		return "compare the run with Figure 8. Did a leader commit entry {1} without replicating an entry from its own "
 			"term (section 5.4.2)?";
 	if (s->last_term > term)
-		return "which nodes acknowledged entry {1}" IF_CRASH(", and had they saved it") "? Did the leader credit each "
-			"reply to the right index?";
+		return "which nodes acknowledged entry {1}? Did the leader credit each reply to the right index?";
 	return "find the nodes that voted for {b}. Check how a voter compares the candidate's log with its own (section "
 		"5.4.1)";
 }

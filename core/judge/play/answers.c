@@ -194,8 +194,8 @@ static bool is_same_misfit(const char *misfit, const char *other)
 static const char *hint_for_misfit(struct play *p, const struct op *op, const struct call *c, const char *misfit)
 {
 	if (suspect_malformed(p, lane_bit(op->node), 1, op->return_seq))
-		return "this node received malformed messages earlier. Did a handler store one? Otherwise, check the code "
-			"that builds this reply";
+		return "where do the fields of this reply come from? This node received malformed messages earlier. Did a "
+			"handler store one?";
 	for (uint64_t seq = op->return_seq; seq > op->call_seq; seq--) {
 		const struct event *e = trace_at(play_trace(p), seq);
 		bool is_input = e->kind == EVENT_RECV && e->dst == op->node;

@@ -434,6 +434,8 @@ static void client_reply(struct play *p, const struct event *e)
 		return; /* its client has asked again, or elsewhere */
 	else if (e->arg >= 1 && e->arg <= c->msg_id)
 		lint_once(p, e->src, LINT_LATE, LATE_REPLY_LINT);
+	else if (p->thrown && number == 0 && e->arg > c->msg_id)
+		return; /* another node may have forwarded a request of play_throw */
 	else if (p->thrown & lane_bit(e->src))
 		return; /* odd replies to odd messages */
 	else

@@ -241,7 +241,8 @@ static void need_funds(struct play *p, const struct lin_op *ops, size_t n)
 					"the paying account's node voted yes. Why did n1 or the other participant refuse?" :
 					now[o->from] == o->value ?
 					"the funds were exactly sufficient. May an account be emptied?" :
-					"had the paying account's node applied all earlier transfers? Does it vote no for another reason?",
+					"why did the paying account's node vote no? Had the paying account's node applied all earlier "
+					"transfers?",
 				.property = "sufficient funds",
 				.subject = SUBJECT("account", play_text(p, "%d", (int)o->from), op->call_seq),
 				.claims = { voted, CLAIM_WRONG(op->return_seq,
@@ -436,7 +437,8 @@ static _Noreturn void fail_half(struct play *p, const struct lin_op *ops, size_t
 			say_answer(p, read), who, later ? ". A later read has the correct total" : ""),
 		.hint = !half && suspect_malformed(p, ANY_LANE, 1, bad->ret) ? ODD :
 			later ? "are both accounts locked against reads and other transfers from the yes vote until the decision?" :
-			play_text(p, "%strace %s on each node. Did all participants act on the same decision, exactly once?%s",
+			play_text(p, "%swhich changes did n1 send for %s, and which did each participant apply? Did all act on the "
+				"same decision, exactly once?%s",
 				suspect, half ? "this transfer" : "the transfers since the last correct total",
 				suspect_crash(p, ANY_LANE, half ? half->call : good, bad->ret) ?
 				" Were the votes and the decision saved before they were sent, each in one write, and are all of them "
@@ -484,8 +486,8 @@ static const char *refusal_hint(struct play *p, const struct lin_op *transfer, u
 			return play_text(p, "n1 got no message from %s during this transfer. Does it take a missing vote for a "
 				"lack of funds? That is error 11", play_node_name(p, nodes[i]));
 	if (loss || suspect_duplicate(p, ANY_LANE, transfer->call, transfer->ret))
-		return "messages were lost or duplicated during this transfer. Does a repeated prepare get the same vote as "
-			"the first, although the account is now locked? Does n1 count only the votes on this transfer?";
+		return "which vote did n1 take for a no, and why was it sent? Does a repeated prepare get the same vote as the "
+			"first, although the account is now locked? Does n1 count only the votes on this transfer?";
 	return "why did a participant vote no? A request for a locked account must wait for the decision";
 }
 
@@ -608,11 +610,11 @@ static void need_bank_order(struct play *p)
 	rule_out_transfers(p);
 	need_order(p, &(struct object){ .take = take, .model = &bank, .rules = rules, .refusal = ERROR_PRECONDITION,
 		.hint = play_test(p)->day.clients == 1 && !play_test(p)->day.garbage ? ALONE :
-			"is a transfer visible on one participant before the other? A request for a locked account must wait for "
-			"the decision, instead of seeing the old balance or failing. Does each acknowledged transfer take effect "
-			"exactly once, and a refused one never?"
+			"what had each participant applied and locked when it answered? Is a transfer visible on one participant "
+			"before the other? A request for a locked account must wait for the decision, instead of seeing the old "
+			"balance or failing. Does each acknowledged transfer take effect exactly once, and a refused one never?"
 			IF_CRASH(" If these requests follow a crash: does every node recover all its open transactions, each with "
-				"its locks and its own ID?") });
+			"its locks and its own ID?") });
 }
 
 void bank_judge(struct play *p)

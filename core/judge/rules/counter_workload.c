@@ -136,7 +136,7 @@ static const char *hint_for(struct play *p, const struct counter_sums *s, int64_
 		return play_text(p, "the value is too high, and fits if %s decrements are left out. Can a merge discard a "
 			"decrement? A maximum works only on counts that never fall", left_out);
 	if (has_decrements(p) && value < s->least)
-		return "the value is too low. Can a merge lose an increment, or count a decrement again? Is the sign right?";
+		return "the value is too low. Can a merge lose an increment, or count a decrement again?";
 	if (value > s->most)
 		return "an add is counted twice. Is the merge idempotent: what happens when the same update arrives again?";
 	return "an add is missing. Does every add reach every node, and can a merge overwrite a newer or concurrent count?";
@@ -202,7 +202,7 @@ static void need_growth(struct play *p)
 				.expected = play_text(p, "no less than before, when %s", say_read(p, before)),
 				.seen = say_read(p, read),
 				.hint =
-				IF_DELAY("messages were delayed or reordered. ") "Can a merge replace a count with an older one?"
+				"how did this node's count go down? Can a merge replace a count with an older one?"
 				IF_RESTART(" Does the node reload its counts after a restart?"),
 				.property = "monotonic counter", .subject = SUBJECT("request", read->f, read->call_seq),
 				.claims = { CLAIM(before->return_seq, play_text(p, "returned %lld", (long long)most[read->node])),

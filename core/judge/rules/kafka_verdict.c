@@ -159,7 +159,8 @@ static const struct {
 	[KAFKA_PHANTOM_COMMIT] = { "committed offsets come from commits", "an offset that a client committed, or none",
 		"does only commit_offsets change a committed offset? Leave out a key that has none" },
 	[KAFKA_LOST_COMMIT] = { "committed offsets never decrease", "the highest committed offset",
-		"can a lower commit overwrite a higher one? Does the node that answered know of every acknowledged commit?" },
+		"what did the node that answered do with that commit? Can a lower commit overwrite a higher one? Does the node "
+		"that answered know of every acknowledged commit?" },
 	[KAFKA_UNSEEN] = { "no lost writes", "the final polls return every acknowledged message",
 		"where was the message stored when it was acknowledged, and how does a poll find it?" },
 };
@@ -323,7 +324,8 @@ static const char *hint_of(struct play *p, const struct kafka_report *r, const s
 	if (r->anomaly == KAFKA_LOST_COMMIT && r->entry.offset == KAFKA_NONE)
 		return "does the node that answered know of every acknowledged commit?";
 	if (r->anomaly == KAFKA_LOST_COMMIT && play_nodes(p) == 1)
-		return "can a lower commit overwrite a higher one?" IF_RESTART(" Is a commit saved before its reply?");
+		return "what did the node do with that commit? Can a lower commit overwrite a higher one?"
+			IF_RESTART(" Is a commit saved before its reply?");
 	return verdicts[r->anomaly].hint;
 }
 

@@ -104,8 +104,9 @@ static _Noreturn void fail_broken(struct play *p, const struct object *o, const 
 		.seen = play_text(p, "%s%s; then %s. The replies are consistent only if the first of these operations never took "
 			"effect", say_op(p, o, one), crash, say_op(p, o, last)),
 		.hint = suspect_informed_crash(p, op->call_seq, then->return_seq) ?
-			"was the first operation durable when it was acknowledged, or did a node undo it during recovery? "
-			"If a node recovered it as still pending, did the second operation wait for it?" :
+			"what became of the first operation at the node that answered the second? Was the first operation durable "
+			"when it was acknowledged, or did a node undo it during recovery? If a node recovered it as still pending, "
+			"did the second operation wait for it?" :
 			"the second reply ignores the first operation. Which node sent that reply, and was its state up to date?",
 		.evidence = { kill },
 		.property = "linearizability", .subject = subject_of(p, o, last),

@@ -360,8 +360,9 @@ static const char *lost_hint(struct play *p, const struct replica_run *run, cons
 			"which value, and what does an acknowledgement clear?", hint_cite(p, forward->seq),
 			play_node_name(p, forward->src));
 	if (traceable && nodes_forward(p, run))
-		return "nodes forwarded other values, but not this one. Was it mistaken for a duplicate, or cleared from the "
-			"pending values? Is the next round still waiting, for example because of a long backoff?";
+		return "nodes forwarded other values, but not this one. What did its receivers do with it? Was it mistaken for "
+			"a duplicate, or cleared from the pending values? Is the next round still waiting, for example because of "
+			"a long backoff?";
 	if (nodes_forward(p, run))
 		return "only some nodes return the value, although nodes do forward values. Where does this one stop?";
 	return "only some nodes return the value. Does a node forward values that it learns from other nodes?";
@@ -435,10 +436,13 @@ static void blame_holder(struct play *p, const struct replica_run *run, const st
 		if (!other)
 			continue;
 		finding_add_claim(f, (struct finding_claim)CLAIM(i ? had : 0, "received it"));
-		finding_add_claim(f, (struct finding_claim)CLAIM_LACKS(other, play_text(p, "never sent it to %s", peer)));
+		const char *omission = play_text(p, "never sent it to %s", peer);
+		finding_add_claim(f, other > had ? (struct finding_claim)CLAIM_LACKS(other, omission) :
+			(struct finding_claim)CLAIM_NEVER(node, omission));
 		if (!i || forwards)
-			f->hint = play_text(p, "%s had this value, and sends other values to %s (%s), but never sent it this one. "
-				"How does it track which peer still needs which value, and what does an acknowledgement clear?%s",
+			f->hint = play_text(p, "%s had this value, and has sent other values to %s (%s), but never this one. What "
+				"keeps it from sending the value there? How does it track which peer still needs which value, and what "
+				"does an acknowledgement clear?%s",
 				play_node_name(p, node), peer, hint_cite(p, other), i ? " Was it mistaken for a duplicate?" : "");
 		return;
 	}
@@ -528,7 +532,8 @@ static void need_there(struct play *p, const struct replica_run *run)
 				read->f, add->f),
 			.seen = play_text(p, "the node sent %s_ok at %s, but the value is missing from a %s that began at %s", add->f,
 				say_time(p, add->return_ns), read->f, say_time(p, read->call_ns)),
-			.hint = "does the node reply before it stores the value? Can it skip, alter or remove a value?",
+			.hint = "what did the node do with this value? Does the node reply before it stores the value? Can it "
+				"skip, alter or remove a value?",
 			.property = "read-your-writes",
 			.subject = subject_of(p, v->value, add->call_seq),
 			.claims = { CLAIM(add->return_seq, "acknowledged it"), CLAIM_LACKS(read->return_seq, "lacks it") });

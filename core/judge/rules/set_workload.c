@@ -67,7 +67,7 @@ static _Noreturn void fail_lost(struct play *p, const struct set_report *r, cons
 		.seen = play_text(p, "%zu of %zu elements are lost. For example, %lld was sent to %s at %s, and %s did not "
 			"have it at %s", r->lost, r->n, (long long)v->value, play_node_name(p, add->node),
 			say_time(p, add->call_ns), play_node_name(p, read->node), say_time(p, read->return_ns)),
-		.hint = "how does an element reach the other nodes" IF_LOSS(", and what happens if that message is lost") "?",
+		.hint = "how does an element reach the other nodes?",
 		.property = "eventual consistency",
 		.subject = SUBJECT("element", play_text(p, "%lld", (long long)v->value), add->call_seq),
 		.claims = { CLAIM(add->call_seq, "was given it"), CLAIM_LACKS(read->return_seq, "lacks it") });

@@ -277,8 +277,8 @@ static const char *hint_for_lost_sibling(struct story *s, const struct op *read,
 	enum { MANY = 8 };
 	size_t n = ((const struct shown *)read->data)->n;
 	if (n >= MANY)
-		return play_text(s->p, "this read has %zu other siblings. Is there a limit on their number? If not, how does a "
-			"node compare versions, and can it detect concurrent writes?", n);
+		return play_text(s->p, "how does a node compare versions, and can it detect concurrent writes? This read has "
+			"%zu other siblings. Is there a limit on their number?", n);
 	return play_text(s->p, "%s a node give each write a new version%s, and can it detect concurrent writes?",
 		got ? "does" : "did this value reach a replica with the other? Does",
 		crashed ? ", keep both through a crash" : "");
@@ -336,8 +336,8 @@ static const char *hint_for_missing(struct story *s, const struct op *read, cons
 		return hint_diagnosis(p, crash, stale, play_text(p, "%s had got the value, and has restarted since. Does it save "
 			"a write before it acknowledges it?", play_node_name(p, holder)));
 	if (stale)
-		return hint_diagnosis(p, stale, 0, play_text(p, "%s had got the value, but responded without it. Did it store "
-			"it? Can an older or equal version replace it?", play_node_name(p, holder)));
+		return hint_diagnosis(p, stale, 0, play_text(p, "%s had got the value, but responded without it. What did it "
+			"do with the value? Can an older or equal version replace it?", play_node_name(p, holder)));
 	return play_text(p, "%s itself had got the value. Does it store it, and include its own copy in reads when it "
 		"compares the versions?", node);
 }
@@ -422,9 +422,10 @@ static _Noreturn void fail_back(struct story *s, const struct op *read, int64_t 
 		.expected = play_text(s->p, "%lld is absent, because it was superseded by %s", (long long)value, say_write(s, by)),
 		.seen = say_read_with(s, read, value),
 		.hint = play_text(s->p, "%s%s", removed && read->final ? HINT_TOMBSTONE : removed ?
-			"did the delete remove the value from w nodes? Do they keep a tombstone, and does the read merge it?" :
-			"the writer had read the old value. Does its context cover that value? Do both put and merge discard the "
-			"versions that it covers?",
+			"what did each replica keep of the delete, and how did the read merge that? Did the delete remove the "
+			"value from w nodes? Do they keep a tombstone, and does the read merge it?" :
+			"the writer had read the old value. Does its context cover that value, and do both put and merge discard "
+			"the versions that it covers?",
 			suspect_informed_crash(s->p, by->call_seq, read->return_seq) ? " A node has crashed since. Does it save every "
 			"change before it acknowledges it, even one that changes only the version vector?" : ""),
 		.property = removed ? "no resurrection" : "overwriting",

@@ -255,14 +255,16 @@ static const char *hint_for_late(struct views_run *r, const struct op *list, int
 			"restarted in every period, and its list of targets refilled after each pass?", play_node_name(r->p, who),
 			say_time(r->p, probe->t_ns)));
 	if (r->talk[whom].dropped && suspects(r, who, whom) && last_event(r->p, EVENT_KILL, whom, LANE_NONE, turn))
-		return play_text(r->p, "after this repeated crash of %s, look at %s. Does every suspicion start a timer, even "
-			"of a member that was last known as dead? Does the right update win when two conflict?", name,
+		return play_text(r->p, "after this repeated crash of %s, look at %s. What did it do with the suspicion? Does "
+			"every suspicion start a timer, even of a member that was last known as dead? Does the right update win "
+			"when two conflict?", name,
 			play_node_name(r->p, who));
 	if (r->talk[whom].dropped)
 		return hint_for_uninformed(r, list, whom);
 	if (turn && trace_at(play_trace(r->p), turn)->kind == EVENT_REPLY)
-		return play_text(r->p, "does %s announce that it is leaving before it goes silent? Does that update outrank "
-			"what the others know of it" IF_RESTART(", even after a restart") ", and does it refrain from refuting it?",
+		return play_text(r->p, "what did the others hear when %s left, and what did they do with it? Does it announce "
+			"that it is leaving before it goes silent? Does that update outrank what the others know of it"
+			IF_RESTART(", even after a restart") ", and does it refrain from refuting it?",
 			name);
 	if (suspects(r, who, whom))
 		return play_text(r->p, "when should %s declare it dead? Is the suspicion timer too long, canceled "
@@ -392,8 +394,9 @@ static const char *hint_for_returned(struct views_run *r, int by, int whom)
 		return play_text(r->p, "is the update that %s has joined gossiped to all members? %s", name,
 			has_left(r, whom) ? "Does it outrank an earlier leave?" : "Do they accept it for an unknown node?");
 	case EVENT_FAULT:
-		return play_text(r->p, "%s is reachable again. Does any node still probe members that it has declared dead, each "
-			"of them, however long ago that was? Does the reply lead to a refutation?", name);
+		return play_text(r->p, "%s is reachable again. What did it and the others send each other since? Does any node "
+			"still probe members that it has declared dead, each of them, however long ago that was? Does the reply "
+			"lead to a refutation?", name);
 	case EVENT_READY:
 		return play_text(r->p, "if the others consider %s dead, does it learn this, and refute it with a higher "
 			"incarnation number?", name);
@@ -412,8 +415,9 @@ static const char *hint_for_link(struct views_run *r, int by, int whom, uint64_t
 	if (by == whom)
 		return "a node must list itself. Check how the membership list is initialized";
 	if (sights_are_cut(r->sights, by, whom))
-		return play_text(r->p, "the link between %s and %s is down. Are indirect probes sent, and is one successful "
-			"reply enough? Does a suspicion begin only after they have all failed?", first, name);
+		return play_text(r->p, "the link between %s and %s is down. What became of the indirect probes? Are indirect "
+			"probes sent, and is one successful reply enough? Does a suspicion begin only after they have all "
+			"failed?", first, name);
 	if (loss) {
 		const struct event *e = trace_at(play_trace(r->p), loss);
 		return play_text(r->p, "%s is alive, but a message was lost. Does %s probe indirectly%s, and does %s have "

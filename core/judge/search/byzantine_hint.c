@@ -37,9 +37,10 @@ struct advice byzantine_advice(struct play *p, uint64_t seq)
 		return (struct advice){ 0 };
 	const char *type = play_quote(p, trace_type_name(play_trace(p), sent->type));
 	return (struct advice){ .basis = is_trigger ? ADVICE_MISTAKE : ADVICE_NOTE, .events = { sent->seq },
-		.text = play_text(p, "%s %s a forged %s from the Byzantine node %s. Does it verify every signature in a %s?",
+		.text = play_text(p, "%s %s a forged %s from the Byzantine node %s",
 			play_node_name(p, sent->dst), is_trigger ? "did this on receiving" : "had earlier received", type,
-			play_node_name(p, sent->src), type) };
+			play_node_name(p, sent->src)),
+		.question = play_text(p, "Does it verify every signature in a %s?", type) };
 }
 
 const char *byzantine_hint(struct play *p, const struct finding *f)
@@ -47,5 +48,7 @@ const char *byzantine_hint(struct play *p, const struct finding *f)
 	struct advice forgery = byzantine_advice(p, f->evidence[0]);
 	if (!forgery.text)
 		return f->hint;
-	return f->hint && *f->hint ? play_text(p, "%s If so, %s", forgery.text, f->hint) : forgery.text;
+	bool has_own = f->hint && *f->hint;
+	return play_text(p, "%s. %s%s%s", forgery.text, forgery.question, has_own ? " If so, " : "",
+		has_own ? f->hint : "");
 }

@@ -1,5 +1,5 @@
 # test: register-ties  a new register reads as 0
-# next: does a new register read as null
+# next: a new register read as null
 # rule: 11
 import pathlib
 import sys

@@ -1,5 +1,5 @@
 # test: meta-files  n1 saves only on a commit, and repeats versions after a restart
-# next: is the counter saved
+# next: Is the counter saved
 # rule: 3
 import pathlib
 import sys

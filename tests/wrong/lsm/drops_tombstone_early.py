@@ -1,5 +1,5 @@
 # test: compaction-merge  every compaction drops tombstones
-# next: was the tombstone dropped
+# next: do with this key's tombstone
 # rule: 16
 import pathlib
 import sys

@@ -1,5 +1,5 @@
 # test: duel-crash  an acceptor discards its promise when it learns the chosen value
-# next: Can the promised ballot ever decrease
+# next: can the promised ballot ever decrease
 # source: https://github.com/scylladb/scylladb/issues/6154  rule 3
 # rule: 2, 3
 import pathlib

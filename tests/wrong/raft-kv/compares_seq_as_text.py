@@ -1,5 +1,5 @@
 # test: map-five  seq is kept as a text, and "10" comes before "9"
-# next: get applied? Does the reply go to the right client
+# next: get applied, and does the reply go to the right client
 # rule: 3
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft-kv/python"))

@@ -1,5 +1,5 @@
 # test: once  keeps the sessions by the sender's name: who asks again through another door is somebody else
-# next: get applied? Does the reply go to the right client
+# next: get applied, and does the reply go to the right client
 # rule: 13
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft-kv/python"))

@@ -1,5 +1,5 @@
 # test: once  carries out seq n + 1 only after seq n; but a request that was refused, and given up, leaves a gap
-# next: get applied? Does the reply go to the right client
+# next: get applied, and does the reply go to the right client
 # rule: 3
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft-kv/python"))

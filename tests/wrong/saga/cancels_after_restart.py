@@ -1,5 +1,5 @@
 # test: tcc-crash  a restarted n1 cancels every unfinished TCC trip, even one that it has confirmed
-# next: is the decision saved
+# next: Is the decision saved
 # rule: 24
 import pathlib
 import sys

@@ -1,5 +1,5 @@
 # test: recover-restart  only queues and jobs survive a restart
-# next: also after a restart
+# next: remember the launches and reports of every machine
 # rule: 20
 import pathlib
 import sys

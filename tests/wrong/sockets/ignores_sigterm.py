@@ -1,5 +1,5 @@
 # test: sigterm
-# next: does your SIGTERM handler stop the server
+# next: do after SIGTERM
 # rule: 14
 """Ignores SIGTERM."""
 import os

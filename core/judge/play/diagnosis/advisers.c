@@ -177,6 +177,7 @@ void advisers_run(struct play *p)
 		s.found = (struct advice){ .basis = a->basis, .slip = a->slip };
 		const char *text = a->find(&s);
 		s.found.text = text;
-		advice_offer(p->result->explanation, &p->result->hint, s.found);
+		if (text)
+			advice_offer(p->result->explanation, &p->result->hint, s.found);
 	}
 }

@@ -70,7 +70,7 @@ static const char *remedy(const struct event *e)
 	case BAD_UNKNOWN_DEST: return "set \"dest\" to a name from node_ids, a service, or the \"src\" of the request";
 	case BAD_WRONG_SRC: return "set \"src\" to the node's own name, even when it forwards a message";
 	case BAD_BAD_DLAB: return "check the message against \"Messages to dlab\" in `dlab guide protocol`";
-	case BAD_NODE_ZERO: return "was the node written for Maelstrom, where names start at n0? Then add --first 0";
+	case BAD_NODE_ZERO: return "take the names from node_ids, or add --first 0 if they must start at n0";
 	default: return "write each message as one JSON object on a line of its own, and print debug output to stderr";
 	}
 }
@@ -164,9 +164,7 @@ static bool is_made_up(struct slice type)
 
 static const char *purpose_hint(struct play *p, const char *advice)
 {
-	return play_text(p, "unlike Maelstrom, this test sends such messages on purpose. %s, and keep running. "
-		"If you use a library that exits on them, such as Maelstrom's Go library, filter its input or "
-		"select other tests with -t (`dlab list %s` shows them)", advice, p->lab->id);
+	return play_text(p, "this test sends such messages on purpose. %s, and keep running", advice);
 }
 
 void diagnose_exit(struct play *p, int node, struct finding *f)

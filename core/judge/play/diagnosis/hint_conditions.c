@@ -3,6 +3,7 @@
 #include <ctype.h>
 #include <stdlib.h>
 
+#include "compare.h"
 #include "kit.h"
 #include "play.h"
 #include "suspects.h"
@@ -135,6 +136,28 @@ static bool is_about_exit(const struct play *p, const struct finding *f)
 	return false;
 }
 
+/* Just past the first question mark that ends a sentence; or NULL. */
+static const char *end_of_question(const char *text)
+{
+	const char *mark = strchr(text, '?');
+	while (mark && mark[1] && mark[1] != ' ')
+		mark = strchr(mark + 1, '?');
+	return mark ? mark + 1 : NULL;
+}
+
+/* The lab kit has one string for a hint. What precedes its first question is a fact only if events prove it. */
+static void divide_hint(struct play *p, struct advice *a)
+{
+	const char *hint = a->text, *start = hint, *end = end_of_question(hint);
+	if (!end)
+		return;
+	for (const char *at = hint; a->basis == ADVICE_TRACE && at < end; at++)
+		start = starts_with(at, ". ") ? at + strlen(". ") : start;
+	a->text = start > hint ? play_text(p, "%.*s", (int)(start - strlen(". ") - hint), hint) : NULL;
+	a->further = p->check_file && end_of_question(end) ? end + 1 : NULL; /* a grader program's hint stays whole */
+	a->question = a->further ? play_text(p, "%.*s", (int)(end - start), start) : start;
+}
+
 struct advice hint_resolve(struct play *p, struct finding *f)
 {
 	struct finding cited = { 0 };
@@ -152,5 +175,7 @@ struct advice hint_resolve(struct play *p, struct finding *f)
 		own.basis = is_fault(trace_at(p->trace, cited.evidence[i])) ? own.basis : ADVICE_TRACE;
 	if (own.basis == ADVICE_TRACE)
 		memcpy(own.events, cited.evidence, sizeof own.events);
+	if (own.text && own.basis != ADVICE_POINTER)
+		divide_hint(p, &own);
 	return own;
 }

@@ -10,7 +10,8 @@
  * For a sign that is specific to a lab, use suspects.h and hint_cite.
  *
  * A hint that cites an event other than a fault, with hint_diagnosis, hint_cite, say_event or say_answer, is shown as a
- * diagnosis up to its first question. The rest, and any other hint, is a guess (advice.h). */
+ * diagnosis up to its first question. The rest, and any other hint, is a guess (advice.h). A verdict asks one
+ * question, and `dlab hint` has the others. An earlier fault proves no cause, so keep conditions out of the first. */
 #ifndef DLAB_HINT_CONDITIONS_H
 #define DLAB_HINT_CONDITIONS_H
 

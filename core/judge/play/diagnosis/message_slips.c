@@ -53,17 +53,25 @@ static struct slice destination_in(struct slice line)
 	return SLICE_NONE;
 }
 
-static const char *explain_destination(const struct slip_search *s, struct slice dest)
+static const char *with_question(struct slip_search *s, const char *fact, const char *question)
+{
+	s->found.question = question;
+	return fact;
+}
+
+static const char *explain_destination(struct slip_search *s, struct slice dest)
 {
 	char name[NAME_BYTES_MAX];
 	size_t n = 0;
 	int64_t index;
 	if (!dest.n)
-		return "is empty. Was it read before init set the names, or from a field that the message lacks?";
+		return with_question(s, "is empty",
+			"Was it read before init set the names, or from a field that the message lacks?");
 	if (slice_int(dest, &index))
-		return "is a number, not a name. Does a loop go over the indices of the list of nodes instead of its items?";
+		return with_question(s, "is a number, not a name",
+			"Does a loop go over the indices of the list of nodes instead of its items?");
 	if (dest.n == 1)
-		return "is one character. Does a loop go over a name instead of a list of names?";
+		return with_question(s, "is one character", "Does a loop go over a name instead of a list of names?");
 	for (size_t i = 0; i < dest.n && n < sizeof name; i++)
 		if (dest.s[i] == '\\')
 			i++;
@@ -73,8 +81,8 @@ static const char *explain_destination(const struct slip_search *s, struct slice
 		return NULL;
 	if (slice_starts_with(dest, "\\\""))
 		return "has quotes as part of the name. A JSON value was printed as JSON: take its text instead";
-	return play_text(s->p, "has other characters around the name %.*s. Was it printed from a list, or split from a "
-		"longer string?", (int)n, name);
+	return with_question(s, play_text(s->p, "has other characters around the name %.*s", (int)n, name),
+		"Was it printed from a list, or split from a longer string?");
 }
 
 const char *slip_unknown_destination(struct slip_search *s)
@@ -178,8 +186,9 @@ const char *slip_shared_loop_variable(struct slip_search *s)
 		if (!lost)
 			continue;
 		s->found.events[0] = e->seq;
-		return play_text(s->p, "%s's %s to %s was lost, but all of its retries went to %s, the last node. Do the "
-			"callbacks share the loop's variable, and so see only its last value? Give each its own copy",
+		s->found.question = "Do the callbacks share the loop's variable, and so see only its last value? Give each "
+			"its own copy";
+		return play_text(s->p, "%s's %s to %s was lost, but all of its retries went to %s, the last node",
 			name_of(s, e->src), slip_type(s, e), name_of(s, lost->dst), name_of(s, e->dst));
 	}
 	return NULL;
@@ -234,11 +243,11 @@ static const char *say_shared_identifier(struct slip_search *s, const struct eve
 		if (!name)
 			continue;
 		s->found.events[0] = e->seq;
-		return play_text(s->p, "%s sent %s with %s=%s, as %s did at %s for a different %s. %s", name_of(s, e->src),
+		s->found.question = old->src != e->src ? "Does it contain the node's name?" :
+			"Is the counter in it increased, and is that the same variable each time?";
+		return play_text(s->p, "%s sent %s with %s=%s, as %s did at %s for a different %s", name_of(s, e->src),
 			slip_type(s, e), name, play_quote(s->p, field_value(e->text, name)), name_of(s, old->src),
-			say_time(s->p, old->t_ns), slip_type(s, call), old->src == e->src ?
-			"Is the counter in it increased, and is that the same variable each time?" :
-			"Does it contain the node's name?");
+			say_time(s->p, old->t_ns), slip_type(s, call));
 	}
 	return NULL;
 }
@@ -341,8 +350,9 @@ static const char *say_repeats(struct slip_search *s, const struct event *e, str
 	if (items < LONG_LIST || repeats < MANY_REPEATS || submissions(s, sample, e->seq) != 1)
 		return NULL;
 	s->found.events[0] = e->seq;
-	return play_text(s->p, "%s's %s has a list of %d items, with %d copies of %s, which was submitted once. Why is a "
-		"known value not recognized?", name_of(s, e->src), slip_type(s, e), items, repeats, play_quote(s->p, sample));
+	s->found.question = "Why is a known value not recognized?";
+	return play_text(s->p, "%s's %s has a list of %d items, with %d copies of %s, which was submitted once",
+		name_of(s, e->src), slip_type(s, e), items, repeats, play_quote(s->p, sample));
 }
 
 const char *slip_growing_list(struct slip_search *s)

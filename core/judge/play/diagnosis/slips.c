@@ -205,9 +205,11 @@ const char *slip_reply_from_timeout(struct slip_search *s)
 			return play_text(s->p, "%s gave up on its %s after only %lld ms, and then replied. Timeouts are in "
 				"milliseconds, not seconds", name_of(s, e->src), slip_type(s, request),
 				(long long)((e->t_ns - call->t_ns + NS_PER_MS - 1) / NS_PER_MS));
-		if (!slice_is(trace_type_name(s->trace, e->type), "error"))
+		if (!slice_is(trace_type_name(s->trace, e->type), "error")) {
+			s->found.question = "Does it check the type?";
 			return play_text(s->p, "%s sent %s when an RPC timed out. The callback also runs then, with an error as "
-				"its message. Does it check the type?", name_of(s, e->src), slip_type(s, e));
+				"its message", name_of(s, e->src), slip_type(s, e));
+		}
 	}
 	return NULL;
 }
@@ -231,9 +233,10 @@ const char *slip_misdirected_reply(struct slip_search *s)
 			if (!(is_timeout || is_answer) || !(slice_is(sent, type) || slice_is(sent, "error")))
 				continue;
 			s->found.events[0] = e->seq <= s->until ? e->seq : 0;
-			return play_text(s->p, "%s sent %s to %s, not to the client. Does the RPC's callback reply to %s "
-				"instead of the client's request?", name_of(s, e->src), slip_type(s, e), name_of(s, e->dst),
+			s->found.question = play_text(s->p, "Does the RPC's callback reply to %s instead of the client's request?",
 				is_timeout ? "the timeout's message" : "its own message");
+			return play_text(s->p, "%s sent %s to %s, not to the client", name_of(s, e->src), slip_type(s, e),
+				name_of(s, e->dst));
 		}
 	}
 	return NULL;

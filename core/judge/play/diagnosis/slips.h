@@ -27,7 +27,7 @@ struct slip_search {
 	struct advice found; /* the candidate. It starts with the row's basis, which the adviser may lower */
 };
 
-/* Each sets the candidate's events and returns its text, in the run's arena; or NULL. */
+/* Each sets the candidate's events and question, and returns its fact, in the run's arena; or NULL. */
 const char *advise_dropped_line(struct slip_search *);
 const char *advise_stale_read(struct slip_search *);
 const char *slip_sdk_warning(struct slip_search *);
