@@ -237,10 +237,10 @@ static void nominate_stuck_node(struct inquiry *q)
 {
 	uint64_t diagnosed = (uint64_t)json_integer_value(json_array_get(q->run->diagnosed, 0));
 	int node = diagnosed ? trace_at(q->trace, diagnosed)->dst : LANE_NONE;
-	if (q->silent) {
-		node = __builtin_ctzll(q->silent);
+	for (int i = q->lanes->nodes; i-- > 0;)
+		node = inquiry_has(q, q->silent, i) ? i : node;
+	if (q->silent)
 		nominate_last_exchange(q, node);
-	}
 	if (lane_is_node(q->lanes, node))
 		inquiry_nominate(q, inquiry_last(q, EVENT_KILL, node, q->until), RANK_TRIGGER);
 }

@@ -9,6 +9,7 @@
 #include "exactly_once_phases.h"
 #include "field.h"
 #include "kit.h"
+#include "suspects.h"
 #include "parts/boundary_crashes.h"
 #include "parts/edge_values.h"
 #include "parts/liveness.h"
@@ -621,6 +622,26 @@ static void play_unapplied_add(struct play *p)
 	need_right_counter(p);
 }
 
+static bool has_lost_a_message(struct play *p, void *add)
+{
+	return suspect_any_loss(p, ((const struct op *)add)->call_seq, UINT64_MAX);
+}
+
+/* The smallest run in which a retry is applied twice. */
+static void play_one_retry(struct play *p)
+{
+	enum { FRONT = 1, LOSS_MS = 200 };
+	play_cut_one_way(p, lane_bit(SERVER), lane_bit(FRONT));
+	struct op *add = play_send_body(p, -1, FRONT, slice_of("{\"type\":\"add\",\"delta\":997}"), ANSWER_MS);
+	add->value = 997;
+	play_until(p, has_lost_a_message, add, LOSS_MS);
+	play_heal(p);
+	play_wait(p, add);
+	need_answer(p, add);
+	need_served(p, SERVER, "{\"type\":\"read\"}", ANSWER_MS);
+	need_counter(p, &counter);
+}
+
 static void play_incarnations(struct play *p)
 {
 	add_in_many_incarnations(p);
@@ -1013,7 +1034,10 @@ static const struct test tests[] = {
 		DAY(.garbage = true, .answered = 100) },
 	{ .id = "loss", .title = "messages are lost, duplicated and reordered", .points = 10, .nodes = 4, .part = &count,
 		.needs = NEEDS_BITE, SLOW, DAY(.clients = 10, .rate = 20, .count = 160, .answered = 90,
-		.weather = "loss * > * 30%; duplicate * > * 20%; reorder * > * 20%") },
+		.weather = "loss * > * 30%; duplicate * > * 20%; reorder * > * 20%"),
+		.phases = PHASES(
+			{ "one-add", "the reply to a single add is lost", .play = play_one_retry },
+			{ "lossy", "ten clients use a network that loses 30% of messages", .play = day_play }) },
 	{ .id = "duplicates", .title = "half of all messages are duplicated", .points = 10, .nodes = 4, .part = &count,
 		.needs = NEEDS_BITE, SLOW, DAY(.clients = 8, .rate = 30, .count = 150, .answered = 100,
 		.weather = "duplicate * > * 50%; reorder * > * 30%") },

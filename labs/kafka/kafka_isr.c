@@ -202,8 +202,9 @@ static void explain_absence(struct play *p, struct isr_metadata m, int broker, s
 		f->hint = play_text(p, "%s has sent %s nothing for 2 s. What did it do after its last message, and what should "
 			"send the next? Does it read the metadata again, and repeat a fetch that got no reply?", name, leader);
 	else if (!reply)
-		f->hint = play_text(p, "%s has sent %s nothing for 2 s. Does it know that it leads epoch %lld, and do the "
-			"fetches of %s carry that epoch?", leader, name, (long long)m.epoch, name);
+		f->hint = play_text(p, "%s has sent %s nothing for 2 s. What did the follower do after that last message, and "
+			"does it still fetch? Does the leader know that it leads epoch %lld, and do the fetches of %s carry that "
+			"epoch?", leader, name, (long long)m.epoch, name);
 	else
 		f->hint = play_text(p, "how far do the last fetches of %s get, and what follows them? If they reach the end of "
 			"the leader's log: does %s add it, and retry a cas that failed? If they stay behind: does %s append the "

@@ -316,6 +316,27 @@ static bool leave_proposal(struct play *p, int acceptor, lane_set others, int64_
 	return ask_acceptor(p, acceptor, ballot, value, REJECT_MS)->status == OP_OK;
 }
 
+struct awaited_promise {
+	uint64_t since;
+	lane_set acceptor;
+};
+
+static bool has_promised(struct play *p, void *arg)
+{
+	const struct awaited_promise *a = arg;
+	return message_since(p, a->since, EVENT_SEND, "prepare_ok", a->acceptor, scene_all(p));
+}
+
+/* Overtakes a ballot while this acceptor's promise is in flight, so the proposer must adopt the same vote again. */
+static void preempt(struct play *p, int acceptor, lane_set up)
+{
+	struct awaited_promise promise = { trace_count(play_trace(p)), lane_bit(acceptor) };
+	if (!play_until(p, has_promised, &promise, DECIDE_MS) || paxos_of(p)->top_ballot > INT32_MAX)
+		return;
+	for (int64_t ballot = (paxos_of(p)->top_ballot / 100 + 1) * 100; up; up &= up - 1)
+		send_to_acceptor(p, lane_first(up), ballot, NULL, REJECT_MS);
+}
+
 /* Three acceptors hold three values. The right one is neither the first nor the last to reach the proposer, and it
  * does not sort first or last. */
 static void play_adopt(struct play *p)
@@ -330,7 +351,9 @@ static void play_adopt(struct play *p)
 	scene_kill(p, down);
 	play_latency(p, lane_bit(near), lane_bit(proposer), 10, 0, DIST_CONSTANT);
 	play_latency(p, lane_bit(far), lane_bit(proposer), 20, 0, DIST_CONSTANT);
-	need_decision(p, propose(p, proposer, DECIDE_MS));
+	const struct op *op = propose(p, proposer, DECIDE_MS);
+	preempt(p, near, up);
+	need_decision(p, op);
 	play_calm(p);
 	propose_in_turn(p);
 }
@@ -759,7 +782,7 @@ static const struct test tests[] = {
 
 	{ .id = "decree-one", .title = "all clients learn the same value", .points = 7, .nodes = 3,
 		PLAY(decree, play_one_proposer) },
-	{ .id = "decree-adopt", .title = "earlier proposers left three values", .points = 10, .nodes = 5,
+	{ .id = "decree-adopt", .title = "three earlier values, and a preempted ballot", .points = 10, .nodes = 5,
 		PLAY(decree, play_adopt) },
 	{ .id = "decree-quorum", .title = "two of four nodes are no majority", .points = 7, .nodes = 4,
 		PLAY(decree, play_quorum) },

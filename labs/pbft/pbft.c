@@ -215,6 +215,8 @@ static const struct lie
 	saboteur[] = { { .of = "pre_prepare", .withhold = true }, { .of = "new_view", .withhold = true },
 		{ .of = "view_change", .set = INVENTED }, { 0 } },
 	odd_order[] = { ODD_ORDER, { 0 } },
+	/* No replica hears of number 3, so the new view has a gap below number 4. */
+	with_gap[] = { { .of = "pre_prepare", .with = "\"number\":4", .withhold = true }, ODD_ORDER, { 0 } },
 	invented[] = { ODD_ORDER, ALSO("view_change", TWO_SIGNED),
 		ALSO("view_change", NONE_PREPARED "," STABLE(10, NO_STATE, SIGS)), { .of = "view_change", .set = INVENTED },
 		{ 0 } };
@@ -336,8 +338,8 @@ static const struct test tests[] = {
 	{ .id = "view-mute", .title = "the primary is silent", .points = 5, FOUR(view), .day.count = 40,
 		BY(N1, mute) },
 	/* n2's new_view is delayed, so that n4 joins the view change first, and shows what it would list. */
-	{ .id = "view-prepared", .title = "only one replica has executed", .points = 5,
-		FROM_N4(odd_order), .day.weather = N4_IS_SLOW "; latency n2 > n4 10ms" },
+	{ .id = "view-prepared", .title = "only one replica has executed, up to a gap", .points = 5,
+		FROM_N4(with_gap), .day.weather = N4_IS_SLOW "; latency n2 > n4 10ms" },
 	{ .id = "view-alone", .title = "only one replica is prepared", .points = 5,
 		FROM_N4(odd_order), .day.weather = N4_IS_SLOW "; latency n2,n3 > n2,n3 3s for 450ms" },
 	{ .id = "view-invented", .title = "forged certificates", .points = 5,

@@ -159,13 +159,19 @@ const char *pbft_why_stalled(struct play *p, const struct op *op)
 	if (!change || change->seq < op->call_seq)
 		return "no correct replica sent view_change while this request waited. Does every waiting request time out, "
 			"also after a view has started?";
-	for (int64_t view = 1; view <= play_nodes(p) && !hint; view++)
+	bool has_votes = false; /* if such a view did not help, the later ones only follow from that */
+	for (int64_t view = 1; view <= play_nodes(p) && !hint && !has_votes; view++) {
+		const struct event *start = last_sent(p, "new_view", view);
 		hint = why_view_stalls(p, view);
+		has_votes = start && start->seq > op->call_seq && last_sent(p, "commit", view);
+	}
 	if (hint)
 		return hint;
-	return play_text(p, "the last view_change was for view %lld. What keeps that view from making progress?"
+	return play_text(p, "the last view_change was for view %lld. %s"
 		IF_LOSS(" Is view_change repeated until the view starts?") " Do the replicas request the same view, and go on "
 		"to the next if it does not start?%s",
-		(long long)bft_int(change, "view"), !event_after(p, 0, EVENT_SEND, "new_view") ? "" :
+		(long long)bft_int(change, "view"), !has_votes ? "What keeps that view from making progress?" :
+		"Which sequence number is the next to execute, and what did the new views assign to it?",
+		!event_after(p, 0, EVENT_SEND, "new_view") ? "" :
 		" Does the new primary order the waiting requests, and can a replica that is behind catch up?");
 }

@@ -1011,7 +1011,9 @@ static const struct test tests[] = {
 		{ "gap", "clients of followers give up, which leaves a gap in seq",
 			.script = "a = leader; b = 1 of all-a; lose b; read; heal; hear; read; go-on" },
 		{ "no-session", "requests have no session, or a seq of the wrong type", .script = "plain; mistyped-seq" },
-		{ "no-change", "updates that changed nothing are retried", .script = "retry-unchanged all" }) },
+		{ "no-change", "updates that changed nothing are retried", .script = "retry-unchanged all" },
+		{ "new-leader", "a former follower gets the retries",
+			.script = "remember; write; for 300; a = leader; kill a; read; repeat; read; start a" }) },
 
 	{ .id = "snap-bounded", .title = "logs are compacted, and followers keep up", .points = 8, .kind = TEST_EFFICIENCY,
 		.nodes = 3, WITH_SESSIONS(snap), .needs = NEEDS_BITE, .config = FOLD, .limit_ms = 5 * LAB_LIMIT_MS,

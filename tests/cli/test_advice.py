@@ -118,6 +118,32 @@ class Advice(Case):
                             env={"DLAB_RERUN": "0"}).unwrapped
         self.assertRegex(said, r" ask number=(\d+) .* decide number=\1 commit=false .* transfer_ok ")
 
+    def wrong_node(self, name):
+        node = ROOT / f"tests/wrong/{name}.py"
+        return self.verdict(f"{node.parent.name}/{node.read_text().split()[2]}", node, options=["--seeds", 1],
+                            seed=recorded_seeds.seed_of(node), env={"DLAB_RERUN": "0"}).unwrapped
+
+    def test_a_silent_node_has_its_last_message_and_progress_is_no_stall(self):
+        said = self.wrong_node("kafka/stops_after_truncation")
+        self.assertRegex(said, r"n\d -> n\d diverged ")
+        self.assertNotIn("stall", [one["basis"] for one in self.failed["explanation"]["advice"]])
+
+    def test_an_acknowledgement_in_flight_says_so(self):
+        self.assertRegex(self.wrong_node("raft/match_is_last_index"), r"\(still in flight\) \[n\d acknowledged")
+
+    def test_further_questions_are_left_to_dlab_hint(self):
+        self.dlab("new", ".", "--lang", "python")
+        said = self.wrong_node("paxos/keeps_best_ballot")
+        further = self.failed["explanation"]["advice"][0]["further"]
+        self.assertNotIn(further, said)
+        self.assertIn(further, self.dlab("hint", "paxos", "decree-adopt").unwrapped)
+        self.assertIn("hint 1 of", self.dlab("hint", "paxos", "decree-adopt"))
+
+    def test_a_reply_to_a_forwarded_request_gets_no_warning(self):
+        self.dlab("test", "pbft", "-t", "view-halves", "-j", 1, "--seed", 1, "--json", "out.json", "--",
+                  sys.executable, ROOT / "tests/right/pbft/forwards_requests.py")
+        self.assertEqual(json.loads((self.work / "out.json").read_text())["tests"][0]["runs"][0].get("notices", []), [])
+
     def test_unused_code_changes_no_verdict(self):
         unused = "".join(f"def unused{i}(items):\n    {code}\n" for i, code in enumerate(UNUSED))
         (self.work / "solutions").symlink_to(ROOT / "solutions")

@@ -51,7 +51,8 @@ static const struct wording
 		.property = PROPERTY_LINEARIZABILITY },
 	two_answers = { "Exactly-once semantics: an operation takes effect once", NULL,
 		"a retry of {x} (session s{0}, seq {1}) gets the same reply as at {@b}: {y}", "{d} replied {z}",
-		"does {d} restore the session table, including the stored replies, after a restart and from a snapshot?",
+		"what did {d} record in its session table for the first copy? Does {d} restore the session table, including "
+		"the stored replies, after a restart and from a snapshot?",
 		.property = PROPERTY_SAME_REPLY },
 	minority_done = { "Quorum: a minority acknowledges no writes", "Raft (extended version), sections 5.3 and 8",
 		"no write_ok from a node that reaches only a minority",
