@@ -20,7 +20,7 @@ import recorded_seeds
 from engine import Engine
 from harness import ROOT, SOAK, dlab, tally
 from lab import Lab
-from submissions import header
+from submissions import Submission, header
 
 FABRICS, LANGUAGES = ("proc", "docker"), ("c", "python", "go")
 WHOLE, PARTIAL, CANNOT_RUN, TOO_SLOW, FAILED = "passed whole", "passed with a skip", "cannot run", "too slow", "failed"
@@ -36,6 +36,8 @@ def outcome_of(run):
 
 def play(lab, command, fabric, words, folder):
     folder.mkdir(parents=True, exist_ok=True)
+    if command[0] == "python3":  # a container sees only this folder
+        command = Submission(lab, "python", command[1]).copy_python(folder)
     job = lab.grade(fabric, command, "--fabric", fabric, "-v", *words, cwd=folder)
     (folder / "output.txt").write_text(job.text)
     (folder / "runs.json").write_text(json.dumps(job.runs))
