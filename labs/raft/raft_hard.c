@@ -399,19 +399,28 @@ static bool leads_anew(struct play *p, void *arg)
 	return n->state_seq && n->role == RAFT_LEADER && n->term > a->term;
 }
 
+/* A partition may follow. On docker it takes some milliseconds, so the winner's first entries must take longer. */
+static bool await_election(struct play *p, struct awaited *a, int64_t limit_ms)
+{
+	enum { DELAY_MS = 20 };
+	if (!play_order_is_exact(p))
+		play_latency(p, lane_bit(a->node), scene_all(p), DELAY_MS, 0, DIST_CONSTANT);
+	return play_until(p, leads_anew, a, limit_ms);
+}
+
 static bool elect(struct play *p, int hub, lane_set spokes, int64_t limit_ms)
 {
 	scene_star(p, hub, spokes);
 	const struct raft_node *n = raft_node(p, hub);
 	struct awaited a = { hub, n->role == RAFT_LEADER && play_is_up(p, hub) ? n->term : -1 };
-	return play_until(p, leads_anew, &a, limit_ms);
+	return await_election(p, &a, limit_ms);
 }
 
 void raft_wins(struct play *p, lane_set set, int64_t n)
 {
 	struct awaited a = { lane_first(set), raft_node(p, lane_first(set))->term };
 	(void)n;
-	play_sometimes(p, play_until(p, leads_anew, &a, STEER_MS), "the only node that can reach a majority is elected");
+	play_sometimes(p, await_election(p, &a, STEER_MS), "the only node that can reach a majority is elected");
 	scene_alone(p, scene_all(p));
 }
 
