@@ -128,6 +128,8 @@ static int sweep_within(struct docker *d, bool dry, int limit_ms, struct docker_
 			break;
 	}
 	*swept = (struct docker_swept){ first[0] - left[0], first[1] - left[1], first[2] - left[2] };
+	if (!left[0] && strstr(e->text, "has active endpoints")) /* Docker can miscount them until it restarts */
+		err_set(e, "it has active endpoints. If no container uses it, restart the Docker engine");
 	const char *kind = left[0] ? "container" : left[1] ? "network" : "volume";
 	return err_wrap(e, "cannot remove a %s left by an earlier run (see `docker %s ls%s --filter label=%s`)", kind, kind,
 		left[0] ? " -a" : "", DOCKER_LABEL_RUN);
