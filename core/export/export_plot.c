@@ -153,7 +153,7 @@ static void add_row(struct figure *f, int node, int h)
 	double unit = (h - 6) / fmax(1, node == PLOT_ALL ? f->w.peak : f->w.node_peak), base = f->y + h;
 	for (int i = 0; i < COLUMNS; i++) {
 		const uint32_t *count = row[i].count;
-		double x = LEFT + i * COLUMN_W, bar = count[PLOT_OK] ? fmax(3, count[PLOT_OK] * unit) : 0;
+		double x = LEFT + i * COLUMN_W, bar = count[PLOT_OK] ? fmin(h - 6, fmax(3, count[PLOT_OK] * unit)) : 0;
 		double lowest = bar < MARK_H ? bar + MARK_H / 2.0 : MARK_H / 2.0, highest = node == PLOT_ALL ? h - 6 : 0;
 		if (count[PLOT_OK])
 			add_rect(f, "bar", x, base - bar, COLUMN_W - 1, bar);
@@ -163,9 +163,6 @@ static void add_row(struct figure *f, int node, int h)
 			if (count[outcome])
 				add_mark(f, outcome, x + COLUMN_W / 2.0, base - fmax(lowest, fmin(highest, count[outcome] * unit)));
 	}
-	for (struct plot_gap gap = { 0 }; plot_next_gap(&f->w, node, (double)COLUMN_W / (CHAR_W - 1), &gap);)
-		add_text(f, "centred gap", LEFT + (gap.first + gap.end) * COLUMN_W / 2.0,
-			node == PLOT_ALL ? f->y + LINE_H : base - MARK_H - 3, gap.label);
 	add_rule(f, base, node == PLOT_ALL ? "0" : "");
 	f->y += h;
 }
@@ -177,6 +174,8 @@ static void add_rate(struct figure *f)
 	begin_panel(f, "Throughput of all nodes: successes (bars), errors and timeouts per second", RATE_H);
 	snprintf(peak, sizeof peak, "%.*f/s", rate < 10, rate);
 	add_rule(f, f->y + 6, peak);
+	for (struct plot_gap gap = { 0 }; plot_next_gap(&f->w, (double)COLUMN_W / (CHAR_W - 1), &gap);)
+		add_text(f, "centred gap", LEFT + (gap.first + gap.end) * COLUMN_W / 2.0, f->y + LINE_H, gap.label);
 	add_row(f, PLOT_ALL, RATE_H);
 	f->y += LINE_H;
 }
@@ -230,7 +229,7 @@ static void add_figure(struct export *x, struct figure *f, unsigned panels)
 		add_nodes(f);
 	add_text(f, "note", LEFT, f->y + LINE_H,
 		"A reply is drawn when it arrived, and a timeout when its request was sent. "
-		"A range of times marks a gap without a success.");
+		"Redirects to the leader are left out, and bursts are clipped.");
 	int height = f->y + 2 * LINE_H;
 	buf_printf(&x->out, "<svg xmlns=\"http://www.w3.org/2000/svg\" class=\"plot\" role=\"img\" width=\"%d\" "
 		"height=\"%d\" viewBox=\"0 0 %d %d\">\n<title>", WIDTH, height, WIDTH, height);

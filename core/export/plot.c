@@ -45,9 +45,10 @@ static void *grown(void *items, size_t n, size_t size)
 /* --- requests --- */
 
 /* The grader's polls and the setup of the nodes are not part of the workload. */
-static bool is_workload(int client, struct slice type)
+static bool is_workload(const struct plot *p, int client, struct slice type)
 {
-	return client >= 0 && client < FIRST_POLLER && !slice_is(type, "init") && !slice_is(type, "topology");
+	bool polls = client >= FIRST_POLLER && client < FIRST_POLLER + p->lanes->nodes;
+	return client >= 0 && client < CLIENTS_MAX && !polls && !slice_is(type, "init") && !slice_is(type, "topology");
 }
 
 /* A client has one request at a time, so an unanswered one before this has timed out. */
@@ -60,13 +61,28 @@ static struct plot_request *add_request(struct plot *p, struct plot_client *c, i
 			p->timeout_ns = t_ns - before->sent_ns;
 	}
 	p->requests = grown(p->requests, p->requests_n, sizeof *p->requests);
-	p->requests[p->requests_n] = (struct plot_request){ t_ns, t_ns, (int16_t)node, PLOT_WAITING, false };
+	p->requests[p->requests_n] = (struct plot_request){ t_ns, t_ns, (int16_t)node, PLOT_WAITING, false, false };
 	c->request = ++p->requests_n;
 	return &p->requests[c->request - 1];
 }
 
-static void set_reply(struct plot_request *r, int64_t t_ns, bool is_error, int64_t code)
+/* A node that says `leader: null` knows of no leader, and that is a failure. */
+static bool is_redirect(struct slice error)
 {
+	static const char *const phrases[] = { "not the leader", "not leader", "not a leader", "not the primary" };
+	if (!error.n || !json_valid(error, NULL))
+		return false;
+	if (json_member(error, "leader").n)
+		return field_value(error, "leader").n > strlen("\"\"");
+	for (size_t i = 0; i < ARRAY_LEN(phrases); i++)
+		if (memmem(error.s, error.n, phrases[i], strlen(phrases[i])))
+			return true;
+	return false;
+}
+
+static void set_reply(struct plot_request *r, int64_t t_ns, bool is_error, int64_t code, struct slice body)
+{
+	r->is_redirect = is_error && code != ERROR_TIMEOUT && code != ERROR_CRASH && is_redirect(body);
 	r->end_ns = t_ns > r->sent_ns ? t_ns : r->sent_ns;
 	r->is_negative = is_error && (code == ERROR_NO_KEY || code == ERROR_KEY_EXISTS || code == ERROR_PRECONDITION);
 	r->outcome = is_error && !r->is_negative ? PLOT_ERROR : PLOT_OK;
@@ -90,7 +106,8 @@ static void see_request(struct plot *p, struct plot_client *c, const struct even
 static void see_reply(struct plot *p, struct plot_client *c, const struct event *e, bool is_error)
 {
 	if (!p->has_history && c->replies_due > 0 && e->request >= c->seq && --c->replies_due == 0)
-		set_reply(&p->requests[c->request - 1], e->t_ns, is_error, is_error ? field_int_or(e->text, "code", 0) : 0);
+		set_reply(&p->requests[c->request - 1], e->t_ns, is_error, is_error ? field_int_or(e->text, "code", 0) : 0,
+			e->text);
 }
 
 static void take_op(void *plot, const struct op *op, struct slice type)
@@ -102,11 +119,11 @@ static void take_op(void *plot, const struct op *op, struct slice type)
 		p->timeout_ns = USUAL_TIMEOUT_S * NS_PER_S;
 		memset(p->client, 0, sizeof p->client);
 	}
-	if (!is_workload(op->client, type) || op->status == OP_SKIPPED || !op->call_seq)
+	if (!is_workload(p, op->client, type) || op->status == OP_SKIPPED || !op->call_seq)
 		return;
 	struct plot_request *r = add_request(p, &p->client[op->client], op->node, op->call_ns);
 	if (op->return_ns != INT64_MAX)
-		set_reply(r, op->return_ns, op->status != OP_OK, op->code);
+		set_reply(r, op->return_ns, op->status != OP_OK, op->code, op->answer);
 	else if (op->status != OP_PENDING)
 		r->outcome = PLOT_TIMEOUT;
 }
@@ -208,9 +225,9 @@ void plot_see(struct plot *p, const struct moment *m, const struct event *e, str
 	if (is_message && of_node) {
 		p->messages_ns = grown(p->messages_ns, p->messages_n, sizeof *p->messages_ns);
 		p->messages_ns[p->messages_n++] = e->t_ns;
-	} else if (is_message && is_workload(sender, type) && lane_is_node(p->lanes, e->dst)) {
+	} else if (is_message && is_workload(p, sender, type) && lane_is_node(p->lanes, e->dst)) {
 		see_request(p, &p->client[sender], e);
-	} else if (e->kind == EVENT_REPLY && is_workload(receiver, type)) {
+	} else if (e->kind == EVENT_REPLY && is_workload(p, receiver, type)) {
 		see_reply(p, &p->client[receiver], e, slice_is(type, "error"));
 	} else if (e->kind == EVENT_FAULT) {
 		see_fault(p, m, e);

@@ -25,6 +25,7 @@ struct plot_request {
 	int16_t node;
 	uint8_t outcome;  /* enum plot_outcome */
 	bool is_negative; /* OK, but with an error code */
+	bool is_redirect; /* an error that only points to the leader; it is not plotted */
 };
 
 struct plot_band {
@@ -65,6 +66,9 @@ int plot_read_history(struct plot *, struct store_run *, struct err *);
 
 struct plot_cell {
 	uint32_t count[PLOT_OUTCOMES]; /* PLOT_WAITING: requests that began before this column, and end after it */
+	int32_t doomed;                /* of the waiting ones: those that time out */
+	uint32_t redirects;
+	double flow;                   /* the successes, evened out between neighbouring columns */
 	int64_t first_ok_ns, last_ok_ns, slowest_ns;
 	bool is_idle;                  /* in PLOT_ALL: part of a long time without any request */
 };
@@ -78,11 +82,12 @@ struct plot_window {
 	int nodes;                      /* with a row: none if the clients send each request to all nodes */
 	struct plot_cell *cells;        /* owned */
 	uint32_t total[PLOT_OUTCOMES], negative;
-	uint32_t peak, node_peak;       /* the most successes in a column: of PLOT_ALL, and of a node */
+	double peak, node_peak;         /* the successes of a full bar, in PLOT_ALL and in a node's row; a burst has more */
+	int spacing;                    /* the usual distance between the columns that have a success */
 	int low, high;                  /* the latency axis, in powers of ten of a millisecond */
 };
 
-/* Columns without a success, in which requests failed or waited. PLOT_ALL also has one for each idle time. */
+/* Columns in which no node had a success: its requests failed or waited, or there were none for a long time. */
 struct plot_gap {
 	int first, end;
 	char label[2 * AXIS_TICK_TEXT]; /* the longest form that fits, or "" */
@@ -92,7 +97,9 @@ void plot_window_init(struct plot_window *);
 void plot_window_done(struct plot_window *);
 /* The cells of a node, or of PLOT_ALL. */
 struct plot_cell *plot_row(const struct plot_window *, int node);
-/* Request i, as of now_ns. Returns the time at which it is plotted, or -1 if that is outside the window. */
+/* Errors, and the requests that time out, in every column of their wait. */
+uint32_t plot_failures(const struct plot_cell *);
+/* Request i, as of now_ns. Returns the time at which it is plotted, or -1 if the window does not have it. */
 int64_t plot_point(const struct plot_window *, size_t i, struct plot_request *);
 /* From 0 to 1, along the time axis and the latency axis. */
 double plot_x(const struct plot_window *, int64_t t_ns);
@@ -106,7 +113,7 @@ int64_t plot_tick(const struct plot_window *, int characters, int n, char label[
 void plot_print_decade(int exponent, char label[AXIS_TICK_TEXT]);
 /* A band's label if it fits in so many characters, or else its nodes or its first word, or nothing. */
 void plot_print_band(struct buf *, const struct plot *, const struct plot_band *, double characters);
-/* Finds a row's next gap. Start with a zeroed one. A column has room for so many characters of its label. */
-bool plot_next_gap(const struct plot_window *, int node, double characters, struct plot_gap *);
+/* Finds the next gap. Start with a zeroed one. A column has room for so many characters of its label. */
+bool plot_next_gap(const struct plot_window *, double characters, struct plot_gap *);
 
 #endif

@@ -5,7 +5,7 @@
 
 #include "plot.h"
 
-enum { DECADES_LEAST = 3, MS_DECADES = 3, GAP_COLUMNS_LEAST = 3, IDLE_PARTS = 7 };
+enum { DECADES_LEAST = 3, MS_DECADES = 3, IDLE_PARTS = 7, STEADY_LEAST = 2 };
 
 static double to_seconds(int64_t ns)
 {
@@ -63,7 +63,7 @@ int64_t plot_point(const struct plot_window *w, size_t i, struct plot_request *r
 	if (r->outcome >= PLOT_TIMEOUT)
 		r->end_ns = r->outcome == PLOT_TIMEOUT ? r->sent_ns + p->timeout_ns : INT64_MAX;
 	int64_t t_ns = r->outcome >= PLOT_TIMEOUT ? r->sent_ns : r->end_ns;
-	return t_ns >= w->from_ns && t_ns <= w->to_ns ? t_ns : -1;
+	return t_ns >= w->from_ns && t_ns <= w->to_ns && !r->is_redirect ? t_ns : -1;
 }
 
 static void count_point(struct plot_cell *c, const struct plot_request *r)
@@ -90,28 +90,100 @@ static void count_request(struct plot_window *w, size_t i)
 	for (size_t k = 0; k < ARRAY_LEN(rows) && rows[k] && r.sent_ns <= w->to_ns; k++) {
 		if (t_ns >= 0)
 			count_point(&rows[k][plot_column(w, t_ns)], &r);
-		if (first < end)
-			rows[k][first].count[PLOT_WAITING]++;
-		if (first < end && end < w->columns)
+		if (r.is_redirect && r.end_ns >= w->from_ns && end < w->columns)
+			rows[k][end].redirects++;
+		if (first >= end)
+			continue;
+		rows[k][first].count[PLOT_WAITING]++;
+		rows[k][first].doomed += r.outcome == PLOT_TIMEOUT;
+		if (end < w->columns) {
 			rows[k][end].count[PLOT_WAITING]--;
+			rows[k][end].doomed -= r.outcome == PLOT_TIMEOUT;
+		}
+	}
+}
+
+static int compare_ints(const void *a, const void *b)
+{
+	return *(const int *)a - *(const int *)b;
+}
+
+/* Sorts the values. 0 if there are none. */
+static int quantile(int *values, int n, double q)
+{
+	qsort(values, (size_t)n, sizeof *values, compare_ints);
+	return n ? values[(int)(q * (n - 1))] : 0;
+}
+
+/* The highest count, unless that is a burst. */
+static double full_bar(const struct plot_window *w, const struct plot_cell *row)
+{
+	int *counts = xcalloc((size_t)w->columns, sizeof *counts), n = 0;
+	for (int i = 0; i < w->columns; i++)
+		if (row[i].count[PLOT_OK])
+			counts[n++] = (int)row[i].count[PLOT_OK];
+	double full = fmin(quantile(counts, n, 1), 2 * quantile(counts, n, 0.85));
+	free(counts);
+	return full;
+}
+
+static int usual_spacing(const struct plot_window *w, const struct plot_cell *row)
+{
+	int *distances = xcalloc((size_t)w->columns, sizeof *distances), n = 0;
+	for (int i = 0, before = -1; i < w->columns; i++) {
+		if (row[i].count[PLOT_OK] && before >= 0)
+			distances[n++] = i - before;
+		before = row[i].count[PLOT_OK] ? i : before;
+	}
+	int spacing = n >= STEADY_LEAST ? quantile(distances, n, 0.5) : 1;
+	free(distances);
+	return spacing;
+}
+
+uint32_t plot_failures(const struct plot_cell *c)
+{
+	return c->count[PLOT_ERROR] + c->count[PLOT_TIMEOUT] + (uint32_t)c->doomed;
+}
+
+/* Steady requests do not fall evenly into columns, and would look like a flickering service. So a column shares its
+ * successes with a short space before it, and is then averaged with its neighbours. */
+static void even_out(const struct plot_window *w, struct plot_cell *row)
+{
+	int spacing = usual_spacing(w, row);
+	const struct plot_cell *all = plot_row(w, PLOT_ALL);
+	for (int i = 0, before = -1; i < w->columns; i++) {
+		int width = before >= 0 && i - before <= 2 * spacing ? i - before : 1;
+		for (int k = 0; k < width && row[i].count[PLOT_OK]; k++)
+			row[i - k].flow = (double)row[i].count[PLOT_OK] / width;
+		if (row[i].count[PLOT_OK])
+			before = i;
+		else if (all[i].is_idle || (plot_failures(&row[i]) && i - before >= spacing))
+			before = -1;
+	}
+	double left = 0;
+	for (int i = 0; i < w->columns; i++) {
+		double own = row[i].flow, right = i + 1 < w->columns ? row[i + 1].flow : 0;
+		row[i].flow = own > 0 ? (left + own + right) / (1 + (left > 0) + (right > 0)) : 0;
+		left = own;
 	}
 }
 
 static void sum_row(struct plot_window *w, int node)
 {
 	struct plot_cell *row = plot_row(w, node);
-	uint32_t *peak = node == PLOT_ALL ? &w->peak : &w->node_peak;
+	double *peak = node == PLOT_ALL ? &w->peak : &w->node_peak;
 	for (int i = 0; i < w->columns; i++) {
 		row[i].count[PLOT_WAITING] += i ? row[i - 1].count[PLOT_WAITING] : 0;
-		*peak = row[i].count[PLOT_OK] > *peak ? row[i].count[PLOT_OK] : *peak;
+		row[i].doomed += i ? row[i - 1].doomed : 0;
 		while (node == PLOT_ALL && (double)row[i].slowest_ns > pow(10, w->high) * (double)NS_PER_MS)
 			w->high++;
 	}
+	*peak = fmax(*peak, full_bar(w, row));
 }
 
 static bool has_requests(const struct plot_cell *c)
 {
-	return c->count[PLOT_OK] || c->count[PLOT_ERROR] || c->count[PLOT_TIMEOUT] || c->count[PLOT_WAITING];
+	return c->count[PLOT_OK] || plot_failures(c) || c->count[PLOT_WAITING] || c->redirects;
 }
 
 /* Without a label, a test's quiet phase would look like an outage. */
@@ -137,7 +209,10 @@ void plot_window_init(struct plot_window *w)
 		count_request(w, i);
 	for (int node = PLOT_ALL; node < w->nodes; node++)
 		sum_row(w, node);
+	w->spacing = usual_spacing(w, plot_row(w, PLOT_ALL));
 	find_idle_times(w);
+	for (int node = PLOT_ALL; node < w->nodes; node++)
+		even_out(w, plot_row(w, node));
 	w->low = w->high < DECADES_LEAST ? w->high - DECADES_LEAST : 0;
 }
 
@@ -166,14 +241,18 @@ static void label_gap(const struct plot_window *w, const struct plot_cell *row, 
 	buf_done(&b);
 }
 
-bool plot_next_gap(const struct plot_window *w, int node, double characters, struct plot_gap *gap)
+bool plot_next_gap(const struct plot_window *w, double characters, struct plot_gap *gap)
 {
-	const struct plot_cell *row = plot_row(w, node), *all = plot_row(w, PLOT_ALL);
+	const struct plot_cell *row = plot_row(w, PLOT_ALL);
 	for (int first = gap->end, end; first < w->columns; first = end > first ? end : end + 1) {
-		int notable = 0;
-		for (end = first; end < w->columns && !row[end].count[PLOT_OK] && all[end].is_idle == all[first].is_idle; end++)
-			notable += has_requests(&row[end]) || row[end].is_idle;
-		if (notable >= GAP_COLUMNS_LEAST) {
+		bool is_idle = row[first].is_idle;
+		int notable = 0, failed = 0;
+		for (end = first; end < w->columns && !row[end].count[PLOT_OK] && row[end].is_idle == is_idle; end++) {
+			notable += has_requests(&row[end]);
+			failed += plot_failures(&row[end]) > 0;
+		}
+		bool interrupts = first > 0 && row[first - 1].count[PLOT_OK] && notable > 2 * w->spacing;
+		if (is_idle || interrupts || failed > w->spacing) {
 			*gap = (struct plot_gap){ .first = first, .end = end };
 			label_gap(w, row, (end - first) * characters, gap);
 			return true;

@@ -21,6 +21,7 @@ const struct typed_verb typed_verbs[] = {
 	FAULT_KINDS(X)
 #undef X
 	{ "lie", "lie", "`lie n1`, `lie n1 TEST` (as in that test), `lie off`" },
+	{ "load", "load", "`load on`, `load off`" },
 	{ 0 },
 };
 
@@ -117,8 +118,8 @@ static int cut_sides(const struct sides *s, struct fault out[RUN_FAULTS_MAX], st
 int run_fault_parse(const struct lanes *l, struct slice line, struct fault out[RUN_FAULTS_MAX], struct err *e)
 {
 	struct slice rest = line, word = line_take_word(&rest);
-	if (slice_is(word, "lie"))
-		return err_set(e, "lie works only in a demo or a live run");
+	if (run_is_live_only(word))
+		return err_set(e, "%.*s works only in a demo or a live run", SLICE_ARG(word));
 	if (named_partition_exists(word))
 		return named_partition_cuts(l, word, rest, out, e);
 	struct sides sides;

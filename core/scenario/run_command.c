@@ -99,6 +99,11 @@ bool run_is_fault(struct slice word)
 	return typed_verb_find(word) && !run_is_send(word);
 }
 
+bool run_is_live_only(struct slice word)
+{
+	return slice_is(word, "lie") || slice_is(word, "load");
+}
+
 bool run_is_disk_fault(struct slice word)
 {
 	return fault_is_of_disks(fault_kind_find(word));
@@ -127,6 +132,10 @@ int run_command_check(const struct lanes *l, struct slice line, bool sockets, st
 	lane_set liars;
 	if (slice_is(word, "lie"))
 		return run_lie_parse(l, rest, &liars, &word, e);
+	if (slice_is(word, "load") && sockets)
+		return err_set(e, "load needs nodes that take JSON requests");
+	if (slice_is(word, "load"))
+		return slice_is(rest, "on") || slice_is(rest, "off") ? 0 : err_set(e, "load takes on or off");
 	if (run_is_fault(word))
 		return run_fault_parse(l, line, faults, e) < 0 ? -1 : 0;
 	if (run_is_send(word))

@@ -28,6 +28,8 @@ json_t *run_request_parse(struct slice, const char *node, struct err *);
 /* "send", or "request" as in the dashboard. */
 bool run_is_send(struct slice first_word);
 bool run_is_fault(struct slice first_word);
+/* "lie" and "load", which count as faults, but which no fabric injects. */
+bool run_is_live_only(struct slice first_word);
 bool run_is_disk_fault(struct slice first_word);
 /* What follows "lie": nodes and perhaps a test's ID, or "off", which names no node. */
 int run_lie_parse(const struct lanes *, struct slice rest, lane_set *who, struct slice *test, struct err *);

@@ -53,7 +53,7 @@ static void add_value(struct buf *b, struct slice value)
 	if (value.n && value.s[0] == '[') {
 		for (; b->n - at < sizeof room && json_item_next(value, &pos, &item);) {
 			buf_str(b, b->n > at ? " " : "");
-			add_value(b, item);
+			add_value(b, slice_is(item, "[]") ? SLICE("none") : item);
 		}
 	} else if (value.n && value.s[0] == '{') {
 		bool request = json_member(value, "type").n > 0;

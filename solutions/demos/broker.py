@@ -1,14 +1,15 @@
 """The node of the poison-message demo: draws each queue, and every delivery that needs an ack.
 The file is not named after its lab, because queue.py would hide Python's own module."""
-from drawing import Picture, after_each_event, item, reference
+from drawing import Picture, after_each_event, announce_logs, item, reference
 
 broker = reference("queue", "broker")
-COLUMNS = 3
+COLUMNS, DELIVERIES = 3, 6
 
 
 class Drawn(broker.Broker):
     def __init__(self, node):
         super().__init__(node)
+        announce_logs(node, "requeued", "gave up")
         self.deliveries = []  # each has the message, its consumer, the attempt and the outcome
         self.dead = {}        # by the ID of a dead letter: how often its original was delivered
         picture = Picture(node, "levels:broker")
@@ -41,19 +42,23 @@ class Drawn(broker.Broker):
                         arrow=f"moved after {self.dead[message['id']]} failed deliveries")
         elif message["deliveries"]:
             keys = dict(mark="focus", detail="ready again")
-        return item(message["msg"], f"{message['msg']} job", message["msg"], row=row, order=message["id"], **keys)
+        text = str(message["msg"])
+        return item(text, f"{text} job", text, row=row, order=message["id"], durable=True, **keys)
 
     def items(self):
         yield item("work", "work queue", empty=True, row="work", rank=0, size=COLUMNS)
         yield item("deliveries", "deliveries to workers", empty=True, row="deliveries", rank=1, size=COLUMNS)
         yield item("failed", "dead-letter queue", empty=True, row="failed", rank=2, size=COLUMNS)
+        names = set()
         for name, subscription in self.subscriptions.items():
-            yield from (self.ready(name, message) for message in subscription["queue"] if "consumer" not in message)
-        for number, each in enumerate(self.deliveries, 1):
-            yield item(f"delivery{number}", f"{each['consumer']}: {each['msg']} job", each["msg"],
+            for ready in (self.ready(name, message) for message in subscription["queue"] if "consumer" not in message):
+                yield ready._replace(at=f"{name}/{ready.text['order']}") if ready.at in names else ready
+                names.add(ready.at)
+        for number, each in list(enumerate(self.deliveries, 1))[-DELIVERIES:]:
+            yield item(f"delivery{number}", f"{each['consumer']}: {each['msg']} job", str(each["msg"]),
                        colour="green" if each["outcome"] == "acked" else None,
                        settled=each["outcome"] == "acked", row="deliveries", order=number,
-                       detail=f"try {each['deliveries']}/{each['limit']}: {each['outcome']}",
+                       detail=f"try {each['deliveries']}/{each['limit'] or 'any'}: {each['outcome']}",
                        mark={"no ack": "gone", "in flight": "focus"}.get(each["outcome"]))
 
 

@@ -1,9 +1,11 @@
 """The node of the cache-lease demo: draws requests, the store's value and the cache's entries over time."""
-from drawing import Picture, after_each_event, item, reference
+from collections import Counter
+
+from drawing import Picture, after_each_event, announce_logs, item, reference
 
 cache = reference("cache")
-PICTURE = "axis:the history of key 1"
-VISIBLE_MS = 700
+PICTURE = "axis:requests, the store and the caches"
+VISIBLE_MS, KEPT = 700, 30
 HOP_MS = 20  # a request's bar includes the round trip of its last message to the cache
 COLOURS = {10: "tan", 20: "orange", 30: "blue"}
 
@@ -14,18 +16,25 @@ class History:
     def __init__(self, node):
         self.node = node
         self.items = {}
+        self.counts = Counter()  # by kind
         picture = Picture(node, PICTURE)
         after_each_event(node, lambda: picture.draw(item(at, **keys) for at, keys in self.items.items()))
 
     def add(self, kind, label, row, **keys):
         """Returns the item's keys, which the caller may change."""
-        prefix = f"{self.node.node_id}.{kind}"
-        at = prefix + str(1 + sum(at.startswith(prefix) for at in self.items))
+        self.counts[kind] += 1
+        at = f"{self.node.node_id}.{kind}{self.counts[kind]}"
+        for old in [name for name, its in self.items.items() if "from_" in its and not its.get("open")][:-KEPT]:
+            del self.items[old]
         self.items[at] = dict(keys, label=label, row=row, from_=self.node.now())
         return self.items[at]
 
     def end(self, keys, after_ms=0, **changes):
         keys.update(changes, open=None, to=self.node.now() + after_ms)
+
+
+def of_key(key):
+    return "" if key == 1 else f" for key {key}"
 
 
 def web_row(name):
@@ -35,6 +44,7 @@ def web_row(name):
 class DrawnCache(cache.CacheServer):
     def __init__(self, node):
         super().__init__(node)
+        announce_logs(node, "refused to cache", "invalidated")
         self.history = History(node)
         self.row = f"{'gutter' if node.node_id == node.node_ids[-1] else 'cache'} {node.node_id}"
         self.bars = {}  # by key: the lease or the value
@@ -46,19 +56,27 @@ class DrawnCache(cache.CacheServer):
         if key in self.bars:
             self.history.end(self.bars.pop(key), **changes)
 
+    def end_bar_after(self, key, lifetime_ms):
+        """The reference notices an expired entry only at the next lookup."""
+        self.node.timer(f"expiry {key}", max(0, self.entries[key].leased_at + lifetime_ms - self.node.now()),
+                        lambda: self.end_bar(key, detail="expired"))
+
     def grant_lease(self, msg, key):
         super().grant_lease(msg, key)
         self.node.log(f"miss on key {key}: granted {msg['src']} the lease")
         self.end_bar(key)
         self.bars[key] = self.add("lease", f"lease for {msg['src']}", open=True, colour="green",
                                   sender=web_row(msg["src"]))
+        self.end_bar_after(key, cache.LEASE_MS)
 
     def on_fill(self, msg):
         key, value = msg["body"]["key"], msg["body"]["value"]
         if self.holds_lease(key, msg["body"]["token"]):
             self.node.log(f"cached key {key} = {value}")
             self.end_bar(key, label="lease")
-            self.bars[key] = self.add("value", f"cached {value}", open=True, colour=COLOURS.get(value))
+            self.bars[key] = self.add("value", f"cached {value}{of_key(key)}", open=True,
+                                      colour=COLOURS.get(value))
+            self.end_bar_after(key, cache.TTL_MS)
         else:
             self.node.log(f"refused to cache key {key} = {value}: the lease of {msg['src']} is no longer valid")
             self.end_bar(key)
@@ -81,10 +99,10 @@ class DrawnCache(cache.CacheServer):
 class DrawnWeb(cache.WebServer):
     def __init__(self, node):
         super().__init__(node)
+        announce_logs(node, "gutter")
         self.history = History(node)
         self.row = web_row(node.node_id)
         self.bars = {}  # by request
-        self.stored = None
         self.history.items[node.node_id] = dict(row=self.row, empty=True, now=True, last=VISIBLE_MS,
                                                 rank=int(node.node_id[1:]))
 
@@ -115,13 +133,12 @@ class DrawnWeb(cache.WebServer):
         super().write_store(put)
 
     def on_written(self, put, reply):
-        """The store draws nothing, so its row shows the writes that it has acknowledged to this server."""
+        """The store draws nothing, so its row shows the latest write that it has acknowledged to any server."""
         self.history.end(self.bars[id(put)], HOP_MS, colour=COLOURS.get(put["body"]["value"]))
         if reply["type"] == "write_ok":
-            if self.stored:
-                self.history.end(self.stored)
-            label = f"value {put['body']['value']}"
-            self.stored = self.history.add("store", label, "store", open=True, colour=COLOURS.get(put["body"]["value"]))
+            key, value = put["body"]["key"], put["body"]["value"]
+            self.node.show(PICTURE, *item(f"store{key}", f"value {value}{of_key(key)}", row="store", open=True,
+                                          from_=self.node.now(), colour=COLOURS.get(value), durable=True))
         super().on_written(put, reply)
 
 

@@ -1,5 +1,5 @@
 """The node of the causal-album demo. Each node draws the writes that it has received, and their dependencies."""
-from drawing import Picture, after_each_event, item, reference
+from drawing import Picture, after_each_event, announce_logs, item, reference
 
 causal = reference("causal")
 
@@ -11,7 +11,8 @@ VISIBLE, HELD = "green", "orange"
 class Drawn(causal.Replica):
     def __init__(self, node):
         super().__init__(node)
-        self.picture = Picture(node, "graph:The writes at each node")
+        announce_logs(node, "holds back")
+        self.picture = Picture(node, "graph:Writes (keys: 1 photo, 2 album, 3 title)")
         after_each_event(node, lambda: self.picture.draw(self.items()))
 
     def make_visible(self, write):
@@ -31,7 +32,7 @@ class Drawn(causal.Replica):
         return winner != write and winner.version // causal.NODE_SLOTS == write.version // causal.NODE_SLOTS
 
     def write_items(self, write):
-        label, layer = f"{KEYS.get(write.key, write.key)} {write.value}", LAYERS.get(write.key)
+        label, layer = f"{KEYS.get(write.key, f'key {write.key} =')} {write.value}", LAYERS.get(write.key)
         held = write in self.held
         deps = [{"at": self.name(dep), "label": "waits for" if held else "depends on",
                  "mark": "focus" if held else None} for dep in write.deps]

@@ -1,5 +1,5 @@
 """The node of the lineage demo. The driver draws the planned partitions, and an executor those that it has computed."""
-from drawing import Picture, after_each_event, item, reference
+from drawing import Picture, after_each_event, announce_logs, item, reference
 
 dag = reference("dag")
 
@@ -24,6 +24,7 @@ def vertex(rdd, partition, suffix, mark=None, colour=None):
 class Driver(dag.Driver):
     def __init__(self, node):
         super().__init__(node)
+        announce_logs(node, "recomputing", "moved partition")
         self.picture = Picture(node, WHAT)
         after_each_event(node, self.redraw)
 

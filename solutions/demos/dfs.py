@@ -1,13 +1,14 @@
 """The nodes of the lost-replica demo: n1 draws what it knows, and each data node what is on its disk."""
-from drawing import Picture, after_each_event, item, reference
+from drawing import Picture, after_each_event, announce_logs, item, reference
 
 dfs = reference("dfs")
-PICTURE = "levels:one block of a file"
+PICTURE = "levels:blocks of a file"
 
 
 class DrawnMetadataServer(dfs.MetadataServer):
     def __init__(self, node):
         super().__init__(node)
+        announce_logs(node, "restoring")
         picture = Picture(node, PICTURE)
         after_each_event(node, lambda: picture.draw(self.items()))
 
@@ -51,8 +52,9 @@ class DrawnDataNode(dfs.DataNode):
         me = self.node.node_id
         yield item(me, empty=True, row="disks", box=me, order=self.node.node_ids.index(me))
         for version in sorted(self.replicas):
+            name = f"v{version[1]}" if version[0] == 1 else f"block {version[0]} v{version[1]}"
             source = self.copied_from.get(version)
-            yield item(f"{me}/v{version[1]}", f"v{version[1]}", version[1], row="disks", box=me,
+            yield item(f"{me}/{name}", name, version[1], row="disks", box=me,
                        mark="focus" if source else None, detail=f"new: from {source}" if source else "replica")
 
 

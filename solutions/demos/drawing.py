@@ -1,5 +1,5 @@
-"""What the demo nodes share. A demo node subclasses a Python reference solution, and only adds drawing. Those in
-core/cli/runs/live_defaults.c also serve `dlab run`, so their pictures must stay true after any fault or request.
+"""What the demo nodes share. A demo node subclasses a Python reference solution, and adds drawing. A lab's first
+demo also gives `dlab run` its node, so the picture must stay true after any fault or request.
 
     from drawing import Picture, after_each_event, item, reference
     swim = reference("swim")

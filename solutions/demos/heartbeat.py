@@ -1,5 +1,5 @@
 """The node of the false-suspicion demo: draws the heartbeats, and what n1 concludes from their arrivals."""
-from drawing import Picture, after_each_event, item, reference
+from drawing import Picture, after_each_event, announce_logs, item, reference
 
 heartbeat = reference("heartbeat")
 OBSERVER = "n1"
@@ -9,6 +9,7 @@ VISIBLE_MS = 1800
 class Drawn(heartbeat.Detector):
     def __init__(self):
         super().__init__()
+        announce_logs(self.node, "suspects")
         self.sent = []
         self.arrivals = {}  # by peer
         self.mistakes = []  # the peer, its last arrival, the end of its timeout, and its next arrival

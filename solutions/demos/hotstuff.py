@@ -1,5 +1,5 @@
 """The node of the three-chain demo. n2 draws its newest blocks, and the quorum certificates that it has seen."""
-from drawing import Picture, after_each_event, item, reference
+from drawing import Picture, after_each_event, announce_logs, item, reference
 
 hotstuff = reference("hotstuff")
 
@@ -10,6 +10,7 @@ COLOURS = {"proposed": "tan", "certified": "blue", "locked": "orange", "committe
 class Drawn(hotstuff.Replica):
     def __init__(self, node):
         super().__init__(node)
+        announce_logs(node, "timed out")
         self.signers = {}  # by block
         self.requests = {hotstuff.NIL: "empty"}  # a block's value -> its label
         self.picture = Picture(node, f"graph:The chain at {OBSERVER}")

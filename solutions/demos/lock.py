@@ -1,9 +1,10 @@
 """The node of the paused-holder demo: draws what each client believes over time, and the writes to the store."""
-from drawing import Picture, after_each_event, item, reference
+from drawing import Picture, after_each_event, announce_logs, item, reference
 
 lock = reference("lock")
 PICTURE = "axis:who believes that it holds the lock"
 STORE = "store n1"
+VISIBLE_MS, KEPT = 15000, 40
 SHORTEST_MS = 100  # of a bar that has ended
 
 
@@ -11,7 +12,7 @@ class DrawnServer(lock.Server):
     def __init__(self, node):
         super().__init__(node)
         self.owners = {}  # of every token so far
-        self.items = [item(STORE, row=STORE, rank=2.5, empty=True, now=True)]
+        self.items = [item(STORE, row=STORE, rank=2.5, empty=True, now=True, last=VISIBLE_MS)]
         picture = Picture(node, PICTURE)
         after_each_event(node, lambda: picture.draw(self.items))
 
@@ -41,6 +42,7 @@ class DrawnClient(lock.Client):
         self.last_event = node.now()
         self.picture = Picture(node, PICTURE)
         super().__init__(node)
+        announce_logs(node, "has expired", "holds the lock")
         after_each_event(node, self.draw)
 
     def begin(self, belief, start):
@@ -69,7 +71,7 @@ class DrawnClient(lock.Client):
         shown = [bar for bar in self.bars if bar.get("open") or bar["to"] - bar["from_"] >= SHORTEST_MS]
         self.picture.draw([item(me, row=me, rank=int(me[1:]), empty=True),
                            *(item(f"{me}.{i}", row=me, tone=None if bar["mark"] else me, **bar)
-                             for i, bar in enumerate(shown, 1))])
+                             for i, bar in list(enumerate(shown, 1))[-KEPT:])])
 
 
 lock.main(DrawnServer, DrawnClient)

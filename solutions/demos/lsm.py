@@ -10,6 +10,7 @@ class Drawn(lsm.Server):
         super().__init__(node)
         self.last_read = None  # the table that answered the latest request, if that was a get, and the key
         self.last_opened = None
+        self.has_few_keys = True  # each key has its own column
         picture = Picture(node, "levels:LSM tree, newest level first")
         after_each_event(node, lambda: picture.draw(self.items()))
 
@@ -26,7 +27,8 @@ class Drawn(lsm.Server):
         return super().read_table(table)
 
     def entry(self, level, key, value, **keys):
-        keys.update(row=level, column=key - 1, order=key)
+        self.has_few_keys &= 1 <= key <= 2 * COLUMNS
+        keys.update(row=level, column=key - 1 if self.has_few_keys else None, order=key)
         if value is None:
             return item(f"{level}/{key}", "TOMBSTONE", **dict(keys, mark="gone", detail=f"key {key} is deleted"))
         return item(f"{level}/{key}", f"{key} = {value}", tone=key, **keys)
@@ -34,11 +36,12 @@ class Drawn(lsm.Server):
     def items(self):
         yield item("memtable", empty=True, row="memtable", rank=0, size=COLUMNS, rows=4, detail="in memory")
         yield from (self.entry("memtable", key, value) for key, value in self.memtable.items())
-        if not self.tablets[0].tables:  # later the SSTables need the room
+        tables = [table for tablet in self.tablets for table in tablet.tables]
+        if self.memtable or not tables:  # an empty log leaves its room to the SSTables
             yield item("log", empty=True, row="log", rank=1, detail="on disk", durable=True)
             yield from (self.entry("log", *record, durable=True) for record in self.read_records("log")[0].items())
         deleted = {key for key, value in self.memtable.items() if value is None}
-        for rank, table in enumerate(self.tablets[0].tables, 2):
+        for rank, table in enumerate(tables, 2):
             level, entries = f"sst{table}", self.read_table(table)
             yield item(level, f"SSTable {table}", empty=True, row=level, rank=rank, detail="on disk", durable=True)
             for key, value in entries.items():

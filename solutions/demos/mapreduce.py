@@ -1,6 +1,7 @@
 """The node of the straggler demo: the coordinator draws each attempt of the latest job in the row of its worker.
 
-With the setting `task_ms`, each task takes that long, so that there is time to disturb a job."""
+With the setting `task_ms`, each task takes that long, so that there is time to disturb a job. A worker that
+has timed out gets no further task of that job, unless all have timed out."""
 from drawing import Picture, after_each_event, announce, announce_logs, item, reference
 
 mapreduce = reference("mapreduce")
@@ -16,6 +17,8 @@ class Drawn(mapreduce.MapReduce):
         self.ended = None
         self.attempts = {}  # by item name
         self.running = {}   # by worker
+        self.silent = set()
+        self.number = node.load("job") or 0  # workers ignore the jobs before their latest
         announce_logs(node, "is late", "did not finish")
         picture = Picture(node, "axis:tasks (m: map, r: reduce, *: run again)")
         after_each_event(node, lambda: picture.draw(self.items()))
@@ -34,7 +37,12 @@ class Drawn(mapreduce.MapReduce):
 
     def give(self, worker, task):
         job, kind, number = task
+        if job != self.drawn_job or self.silent >= set(self.workers):
+            self.silent.clear()
+        if worker in self.silent:
+            return
         if job != self.drawn_job:
+            self.node.save("job", job)
             self.drawn_job, self.began, self.ended, self.attempts = job, self.node.now(), None, {}
         name = f"{kind[0]}{number}"
         attempt = dict(label=name, row=f"worker {worker}", from_=self.node.now(), open=True,
@@ -58,6 +66,7 @@ class Drawn(mapreduce.MapReduce):
         attempt.update(open=None, to=self.node.now())
         if answer["type"] == "error":
             attempt.update(detail="timed out", mark="gone")
+            self.silent.add(worker)
         elif answer.get("lost"):
             attempt.update(detail="input lost", mark="gone")
         elif not self.is_needed(task):

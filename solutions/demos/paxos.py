@@ -1,5 +1,5 @@
 """The node of the paxos-adopt demo: the reference solution, which draws proposers, acceptors, promises and votes."""
-from drawing import Picture, after_each_event, item, reference
+from drawing import Picture, after_each_event, announce_logs, item, reference
 
 paxos = reference("paxos")
 
@@ -11,6 +11,7 @@ def proposer_of(ballot):
 class DrawnDecree(paxos.Decree):
     def __init__(self, node, ballots):
         super().__init__(node, ballots)
+        announce_logs(node, "must propose", "is chosen")
         self.acceptor = ballots.acceptor
         self.last_ballot = 0                # the reference forgets its ballot when a value is chosen
         self.wanted = self.proposed = None  # the client's value, and that of phase 2

@@ -1,5 +1,5 @@
 """The nodes of the control-loop demo: n1 draws the spec and the pods, and n2 the loop of its last pass."""
-from drawing import Picture, after_each_event, item, reference
+from drawing import Picture, after_each_event, announce_logs, item, reference
 
 reconcile = reference("reconcile")
 PICTURE = "graph:control loop"
@@ -43,6 +43,7 @@ class DrawnApiServer(reconcile.ApiServer):
 class DrawnController(reconcile.Controller):
     def __init__(self, node):
         super().__init__(node)
+        announce_logs(node, "creates a pod", "deletes the pod")
         self.source = None  # of the cache's last update
         self.writes = []    # of the last pass
         self.seen = None    # by the last pass: the replicas, and the pods

@@ -1,17 +1,19 @@
 """The node of the circuit-breaker demo: the reference solution, which draws its calls, its breaker and its attempts
 over time. All calls go from n1 to n2."""
-from drawing import Picture, after_each_event, item, reference
+from drawing import Picture, after_each_event, announce_logs, item, reference
 
 resilience = reference("resilience")
 TONES = {"closed": 1, "open": 2, "half-open": 3}  # as in the reference's table
+KEPT = 160  # calls and attempts
 DETAILS = {"closed": "calls pass", "open": "calls fail fast"}
-CALLS, BREAKER, ATTEMPTS = ({"row": row, "rank": rank, "now": True, "min": 0, "max": 3000}
+CALLS, BREAKER, ATTEMPTS = ({"row": row, "rank": rank, "now": True, "min": 0, "max": 3000, "last": 8000}
                             for rank, row in enumerate(("client calls", "n1's breaker", "attempts at n2")))
 
 
 class DrawnGateway(resilience.Gateway):
     def __init__(self, node, breaker):
         super().__init__(node, breaker)
+        announce_logs(node, "the breaker")
         self.items = {}       # the calls and attempts so far
         self.began = {}       # a call -> when it arrived, and when its latest attempt was sent
         self.states = [(0, "closed")]
@@ -21,6 +23,8 @@ class DrawnGateway(resilience.Gateway):
 
     def put(self, at, label, **keys):
         self.items[at] = item(at, label, **keys)
+        if len(self.items) > KEPT:
+            del self.items[next(iter(self.items))]
 
     def attempt(self, call):
         now, attempts, number = self.node.now(), call.attempts, call.msg["body"]["id"]
@@ -64,7 +68,7 @@ class DrawnGateway(resilience.Gateway):
             yield item(f"state-{number}", state.upper(), tone=TONES[state], detail=DETAILS.get(state), from_=start,
                        to=end, open=end is None, **BREAKER)
             if state == "open":
-                yield item(f"trip {number}", f"{resilience.FAILURE_THRESHOLD} timeouts in a row open the breaker",
+                yield item(f"trip {number}", f"{resilience.FAILURE_THRESHOLD} failures in a row open the breaker",
                            from_=start)
 
 

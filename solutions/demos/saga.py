@@ -2,7 +2,7 @@
 to right, and their compensations return below them."""
 from collections import Counter
 
-from drawing import Picture, after_each_event, item, reference
+from drawing import Picture, after_each_event, announce_logs, item, reference
 
 saga = reference("saga")
 PICTURE = "graph:the steps of a trip, and their compensations"
@@ -57,6 +57,7 @@ class DrawnService(saga.Service):
 class DrawnOrchestrator(saga.Orchestrator):
     def __init__(self, node):
         super().__init__(node)
+        announce_logs(node, "is booked", "compensated", "cancelling")
         if not self.trips:
             self.show_plan("buy")
         picture = Picture(node, "levels:the outbox on n1's disk")

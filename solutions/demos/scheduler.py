@@ -1,5 +1,5 @@
 """The node of the preemption demo: draws each machine's tasks to the scale of their memory."""
-from drawing import Picture, after_each_event, item, reference
+from drawing import Picture, after_each_event, announce_logs, item, reference
 
 scheduler = reference("scheduler")
 COLOURS = {"dev": "blue", "prod": "green"}
@@ -12,6 +12,7 @@ def tasks(count, queue):
 class Drawn(scheduler.Scheduler):
     def __init__(self):
         super().__init__()
+        announce_logs(self.node, "is silent", "preempts")
         self.before = None  # the last heartbeat's machine if it killed tasks: its name, its tasks, and the victims
         picture = Picture(self.node, "levels:tasks on each machine; width is memory")
         after_each_event(self.node, lambda: picture.draw([*self.running(), *self.preempted(), *self.waiting()]))

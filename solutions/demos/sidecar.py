@@ -1,7 +1,7 @@
 """The node of the outlier-ejection demo. The sidecar draws each host's health, and its latest attempt there."""
 from collections import Counter
 
-from drawing import Picture, after_each_event, item, reference
+from drawing import Picture, after_each_event, announce_logs, item, reference
 
 sidecar = reference("sidecar")
 
@@ -11,6 +11,7 @@ HEALTHY, FAILING, PROXY, APPLICATION = "green", "orange", "blue", "tan"
 class Drawn(sidecar.Sidecar):
     def __init__(self, node):
         super().__init__(node)
+        announce_logs(node, "ejected")
         self.served = Counter()
         self.latest = {}    # host -> the label and mark of its arrow
         self.answer = None  # to the latest call

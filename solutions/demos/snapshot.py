@@ -10,9 +10,8 @@ class Drawn(snapshot.Branch):
         in_flight = sum(sum(amounts) for amounts in recording.channels.values())
         senders = min(recording.open) if len(recording.open) == 1 else "both"
         channels = f"recording from {senders}" if recording.open else f"in channels {in_flight}"
-        self.node.show("recorded", "state", recording.balance, settled=True)
-        self.node.show("channels", "channels", channels, tone="open" if recording.open else None,
-                       settled=not recording.open)
+        self.node.show("recorded", "state", recording.balance)
+        self.node.show("channels", "channels", channels, tone="open" if recording.open else None)
 
 
 Drawn().node.run()

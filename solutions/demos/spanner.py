@@ -1,5 +1,5 @@
 """The node of the roll-forward demo: the reference solution, which also draws its rows and its transactions."""
-from drawing import Item, Picture, after_each_event, item, reference
+from drawing import Item, Picture, after_each_event, announce_logs, item, reference
 
 spanner = reference("spanner")
 PICTURE = "graph:a transaction on two shards"
@@ -9,12 +9,14 @@ KEYS = (1, 2)
 class DrawnShard(spanner.Shard):
     def __init__(self, node):
         super().__init__(node)
+        announce_logs(node, "rolls the old lock")
         self.primary_of: dict[int, int] = {}  # by key, from its latest lock
         picture = Picture(node, PICTURE)
-        after_each_event(node, lambda: picture.draw(self.vertex(self.row(key)) for key in KEYS if self.stores(key)))
+        after_each_event(node, lambda: picture.draw(self.vertex(self.row(key)) for key in self.keys()))
 
-    def stores(self, key: int) -> bool:
-        return self.node.node_ids[key % len(self.node.node_ids)] == self.node.node_id
+    def keys(self) -> list[int]:
+        names = self.node.node_ids
+        return [key for key in sorted({*KEYS, *self.primary_of}) if names[key % len(names)] == self.node.node_id]
 
     def prewrite(self, row, request):
         self.primary_of[row["key"]] = request["primary"]
@@ -29,7 +31,7 @@ class DrawnShard(spanner.Shard):
                     "to": None if primary == key else {"at": f"key{primary}", "label": "lock points to"}}
         elif row["versions"]:
             keys = {"detail": f"{row['versions'][-1]['value']} COMMITTED", "colour": "green"}
-        return item(f"key{key}", f"key {key}{role}", layer=1, row=key, **keys)
+        return item(f"key{key}", f"key {key}{role}", layer=1, row=key, durable=True, **keys)
 
 
 class DrawnTransaction(spanner.Transaction):

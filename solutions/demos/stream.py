@@ -1,13 +1,15 @@
 """The node of the watermarks demo: draws events, watermarks and windows on the axis of event time."""
-from drawing import Picture, after_each_event, item, reference
+from drawing import Picture, after_each_event, announce_logs, item, reference
 
 stream = reference("stream")
 PICTURE = "axis:events, watermarks and windows"
+SHOWN = 4  # events of each source, and windows of each stage
 
 
 class DrawnSource(stream.Source):
     def __init__(self, node):
         super().__init__(node)
+        announce_logs(node, "dropped the event", "closed window", "saved checkpoint")
         self.events = []
         self.picture = Picture(node, PICTURE)
         after_each_event(node, self.draw)
@@ -27,7 +29,7 @@ class DrawnSource(stream.Source):
             return
         row = {"row": f"source {me}", "rank": int(me[1:]), "tone": me}
         events = [item(f"{me}.{i}", f"value {event['value']}", from_=event["time"], **row)
-                  for i, event in enumerate(self.events)]
+                  for i, event in list(enumerate(self.events))[-SHOWN:]]
         progress = item(me, f"watermark {self.watermark}", from_=0, to=self.watermark or None, **row)
         self.picture.draw([progress, *events])
 
@@ -42,8 +44,9 @@ class DrawnOperator(stream.Operator):
         stages = [(self.open_rows(), "open"), (self.fired, "fired"), (self.output["rows"], "published"),
                   *((rows, "prepared") for _, rows in self.prepared)]
         for rows, stage in stages:
-            for start, key, total in rows:
-                yield item(f"window{start}", f"{stage}: sum {total}", row="n1 windows", from_=start,
+            for start, key, total in rows[-SHOWN:]:
+                of_key = "" if key == 1 else f", key {key}"
+                yield item(f"window{start}{of_key}", f"{stage}: sum {total}{of_key}", row="n1 windows", from_=start,
                            to=start + stream.WINDOW, mark="faint" if stage == "open" else "focus", tone=stream.OPERATOR,
                            detail=f"{start} to {start + stream.WINDOW}", durable=stage in ("prepared", "published"))
 
@@ -58,7 +61,7 @@ class DrawnOperator(stream.Operator):
             return
         inputs = ", ".join(map(str, self.watermarks.values()))
         self.picture.draw([
-            item("windows", row="n1 windows", rank=99, empty=True, unit="event time", min=0, max=30),
+            item("windows", row="n1 windows", rank=99, empty=True, unit="event time", min=0, max=30, last=80),
             item("watermark", f"n1's watermark = min({inputs}) = {self.watermark()}", from_=self.watermark()),
             *self.windows(), *self.held_records()])
 

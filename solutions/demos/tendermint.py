@@ -1,7 +1,7 @@
 """The node of the tendermint-rounds demo. n1 draws each round of its latest height, from the messages that it has."""
 from collections.abc import Iterator
 
-from drawing import Item, Picture, after_each_event, item, reference
+from drawing import Item, Picture, after_each_event, announce_logs, item, reference
 
 tendermint = reference("tendermint")
 
@@ -12,6 +12,7 @@ STEPS = (tendermint.PROPOSE, tendermint.PREVOTE, tendermint.PRECOMMIT)
 class Drawn(tendermint.Validator):
     def __init__(self, node):
         super().__init__(node)
+        announce_logs(node, "moves on")
         self.latest = (0, -1)  # the height and round that began last
         self.heard = {}  # (height, round, step) -> {validator: value}; the log forgets decided heights
         self.requests = {tendermint.NIL: tendermint.NIL}  # value -> its label

@@ -2,7 +2,7 @@
 phases of its latest transfer."""
 from collections.abc import Iterator
 
-from drawing import Item, Picture, after_each_event, item, reference
+from drawing import Item, Picture, after_each_event, announce_logs, item, reference
 
 tpc = reference("three-phase-commit")
 
@@ -14,6 +14,7 @@ class Phases:
         self.node = node
         self.place = {"row": f"{node.node_id} {role}", "rank": node.node_ids.index(node.node_id)}
         self.blocks: dict[int, Item] = {}
+        self.txn = ""  # a node that has missed a transfer still shows the one before
         picture = Picture(node, "levels:vote, precommit, decide")
         after_each_event(node, lambda: picture.draw(self.items()))
 
@@ -27,7 +28,7 @@ class Phases:
         self.enter(3, "COMMITTED" if commit else "ABORTED", detail, colour="green", mark=None if commit else "gone")
 
     def items(self) -> Iterator[Item]:
-        yield item(self.node.node_id, empty=True, size=3, **self.place)
+        yield item(self.node.node_id, empty=True, size=3, detail=self.txn and f"transfer {self.txn}", **self.place)
         yield from self.blocks.values()
 
 
@@ -39,6 +40,7 @@ class DrawnCoordinator(tpc.Coordinator):
     def prepare(self, transfer):
         self.phases.enter(1, "asks for votes", f"transfer of {transfer['amount']}")
         super().prepare(transfer)
+        self.phases.txn = self.txn
 
     def precommit(self, participants):
         self.phases.enter(2, "precommitted", "all voted yes", colour="orange")
@@ -52,14 +54,14 @@ class DrawnCoordinator(tpc.Coordinator):
 class DrawnParticipant(tpc.Participant):
     def __init__(self, node):
         self.phases = Phases(node, "participant")
-        self.drawn = ""  # the transaction in its row
         super().__init__(node)
+        announce_logs(node, "without the coordinator")
 
     def claim_row(self, txn: str) -> bool:
         """A transaction keeps the row until it is decided, so that the row never mixes two."""
-        if txn != self.drawn and self.drawn not in self.prepared:
-            self.drawn, self.phases.blocks = txn, {}
-        return txn == self.drawn
+        if txn != self.phases.txn and self.phases.txn not in self.prepared:
+            self.phases.txn, self.phases.blocks = txn, {}
+        return txn == self.phases.txn
 
     def recover(self, txn):
         if self.claim_row(txn):

@@ -1,7 +1,7 @@
 """The node of the overlays demo. It draws its links in each overlay, and the link on which a broadcast reached it.
 
 The request `zoom overlay=NAME` hides the other overlays, and `paths` arranges the nodes by their hop count."""
-from drawing import Picture, after_each_event, item, reference
+from drawing import Picture, after_each_event, announce, announce_logs, item, reference
 
 topologies = reference("topologies")
 
@@ -12,12 +12,14 @@ HOP_COLOURS = (ORIGIN, REACHED, "blue", "purple")
 class Drawn(topologies.Router):
     def __init__(self):
         super().__init__()
+        announce_logs(self.node, "bypassing")
         self.overlays = topologies.OVERLAYS
         self.arrival = {}  # overlay -> the sender and hop count of the latest value
+        self.values = {}   # overlay -> that value
         self.by_hops = False
         self.node.on("zoom", self.on_zoom)
         self.node.on("paths", self.on_paths)
-        picture = Picture(self.node, "graph:The paths of a broadcast")
+        picture = Picture(self.node, "graph:The paths of a broadcast (node:value)")
         after_each_event(self.node, lambda: picture.draw(map(self.path if self.by_hops else self.vertex,
                                                              self.overlays)))
 
@@ -35,6 +37,8 @@ class Drawn(topologies.Router):
         super().show(packet, sender)
         self.node.log(f"delivered {packet['value']} on the {packet['overlay']} overlay, at hop {packet['hops']}")
         self.arrival[packet["overlay"]] = sender, packet["hops"]
+        self.values[packet["overlay"]] = packet["value"]
+        announce(self.node, f"delivered {packet['value']} on the {packet['overlay']} overlay")
 
     def name(self, overlay, index):
         """Panels are ordered by the names of their vertices."""
@@ -69,7 +73,8 @@ class Drawn(topologies.Router):
         tree, arrows = overlay == "tree", [arrow] if arrow else []
         if tree and len(self.overlays) == 1:  # as arrows, the links can share lines with the paths
             arrows += [link for link, peer in zip(links, peers) if peer < self.me]
-        return item(self.name(overlay, self.me), self.node.node_id, panel=self.title(overlay), detail=detail,
+        label = self.node.node_id + ("" if hops is None else f":{self.values[overlay]}")
+        return item(self.name(overlay, self.me), label, panel=self.title(overlay), detail=detail,
                     layout="tree" if tree else "ring", layer=(self.me + 1).bit_length() if tree else None,
                     colour=colour, links=links, from_=arrows)
 

@@ -3,6 +3,7 @@ from drawing import Picture, after_each_event, item, reference
 
 tracing = reference("tracing")
 DIGITS = 4  # of an ID on the screen
+TRACES = 4  # the dashboard keeps no more pictures
 
 
 class Drawn(tracing.Service):
@@ -29,14 +30,14 @@ class Drawn(tracing.Service):
             at=f"{name}{attempt}", label=f"{what}, trace {parent.trace_id[:DIGITS]}", row=f"{me} {kind}",
             detail=f"span {span.context.span_id[:DIGITS]}, parent {parent.span_id[:DIGITS] or 'none'}", tone=me,
             sender=f"{self.caller} client" if kind == "server" else f"{me} server", from_=span.start_ms, open=True,
-            now=True)
+            now=True, unit="ms")
         return span
 
     def keys_of(self, span):
         return self.traces[span.context.trace_id][1][span.context.span_id]
 
     def end_span(self, span):
-        self.keys_of(span).update(open=None, to=self.node.now())
+        self.keys_of(span).update(open=None, now=None, to=self.node.now())
         super().end_span(span)
 
     def on_outcome(self, job, call, number, span, reply):
@@ -46,7 +47,7 @@ class Drawn(tracing.Service):
         super().on_outcome(job, call, number, span, reply)
 
     def draw(self):
-        for picture, spans in self.traces.values():
+        for picture, spans in list(self.traces.values())[-TRACES:]:
             picture.draw(item(**keys) for keys in spans.values())
 
 

@@ -11,6 +11,7 @@ class DrawnBank(tpc.Bank):
     def __init__(self, node):
         super().__init__(node)
         self.state = "idle"  # in the latest transfer
+        self.shown = 0       # its number; a participant that has missed a transfer still shows the one before
         self.latest = None   # the coordinator's latest Transaction
         self.presumed: list[str] = []  # the participants that asked about a transaction without a record
         self.prepared_ms: dict[int, int] = {}  # by transaction
@@ -40,7 +41,7 @@ class DrawnBank(tpc.Bank):
             self.node.save("drawn", number)
         missed_prepare = text == "aborted" and number > self.newest
         if any(changes.values()) or missed_prepare:
-            self.state, self.changes = text, changes
+            self.state, self.changes, self.shown = text, changes, number
         self.newest = max(self.newest, number)
 
     def promise(self, number, changes):
@@ -63,6 +64,9 @@ class DrawnBank(tpc.Bank):
             self.presumed.append(msg["src"])
         super().ask(msg)
 
+    def transfer(self) -> str:
+        return f" (txn {self.shown // tpc.LIFE}-{self.shown % tpc.LIFE})" if self.shown else ""
+
     def coordinator(self) -> Item:
         t, detail, arrows = self.latest, "no record on disk", []
         if t and t.commit is not None:
@@ -73,14 +77,14 @@ class DrawnBank(tpc.Bank):
         elif t:
             detail = f"got {len(t.votes)} of {len(t.parts)} votes"
         arrows += [{"at": name, "label": "abort"} for name in self.presumed]
-        return item(tpc.COORDINATOR, "n1 coordinator", detail=detail, to=arrows, layer=0)
+        return item(tpc.COORDINATOR, f"n1 coordinator{self.transfer()}", detail=detail, to=arrows, layer=0)
 
     def participant(self) -> Item:
         """While it is in doubt about any transaction, it shows the oldest of those, and no other's outcome."""
         me, account = self.node.node_id, min(self.changes.keys() & self.accounts.keys() or self.accounts)
         if not self.promised:
-            return item(me, f"{me} {self.state}", colour=COLOURS.get(self.state), layer=1, heading="participants",
-                        detail=f"account {account}: {self.accounts[account][0]}")
+            return item(me, f"{me} {self.state}{self.transfer()}", colour=COLOURS.get(self.state), layer=1,
+                        heading="participants", detail=f"account {account}: {self.accounts[account][0]}")
         number = min(self.promised)
         account = min(self.promised[number])
         has_asked = self.node.now() - self.prepared_ms.get(number, 0) >= tpc.ASK_MS

@@ -1,10 +1,10 @@
 """The node of the zab-truncate demo: the reference solution, which also draws its history, and what it truncated."""
 from collections.abc import Iterator
 
-from drawing import Item, Picture, after_each_event, item, reference
+from drawing import Item, Picture, after_each_event, announce_logs, item, reference
 
 zab = reference("zab")
-COLUMNS, ROWS = 2, 4
+COLUMNS, ROWS, SHOWN = 2, 4, 3
 
 
 class RememberingHistory(zab.History):
@@ -19,6 +19,7 @@ class RememberingHistory(zab.History):
 class DrawnVoter(zab.Voter):
     def __init__(self, node, *parts):
         super().__init__(node, *parts)
+        announce_logs(node, "truncated")
         self.rank = node.node_ids.index(node.node_id)
         picture = Picture(node, "levels:histories; a zxid is epoch:counter")
         after_each_event(node, lambda: picture.draw([*self.history_items(), *self.truncated_items()]))
@@ -34,11 +35,11 @@ class DrawnVoter(zab.Voter):
         role = "leader" if self.leadership else "follower" if self.leader else "looking"
         yield item(me, f"{me} {role}", row=me, empty=True, rank=self.rank, size=COLUMNS, rows=ROWS,
                    detail=f"epoch {self.history.current_epoch}")
-        for i, txn in enumerate(self.history.txns):
+        for i, txn in list(enumerate(self.history.txns))[-SHOWN:]:
             replaces = before and i == self.history.length_through(before[2])
             yield self.txn_item(me, txn, "committed" if i < self.delivered else "only proposed",
                                 mark="focus" if replaces else None if i < self.delivered else "faint",
-                                arrow=f"replaced from leader {self.leader}" if replaces else None)
+                                arrow=f"replaced by the leader" if replaces else None)
 
     def truncated_items(self) -> Iterator[Item]:
         if not self.history.before:
@@ -46,7 +47,7 @@ class DrawnVoter(zab.Voter):
         (epoch, txns, after), row = self.history.before, f"{self.node.node_id}-before"
         yield item(row, f"{self.node.node_id} before sync", row=row, empty=True, rank=self.rank - 0.5,
                    detail=f"epoch {epoch}")
-        for txn in txns:
+        for txn in txns[-SHOWN:]:
             kept = txn["zxid"] <= after
             yield self.txn_item(row, txn, "committed" if kept else "TRUNCATED", mark=None if kept else "gone")
 

@@ -176,8 +176,15 @@ WHAT_IFS = [  # a lab, the commands, and what the first screen shows
     ("pbft", "lie n1; all add amount=5; go 1s", r"n1 backup \(Byzantine\)", "n2 primary +no-op as #1 +add 5 as #2",
      "reply of n1 n2 n3 n4 +add 5", r"\A(?![\s\S]*primary in view 0)"),
     ("kafka", "go 1s; crash n2,n3; n1 send key=k msg=a; go 2s", "epoch 1, hidden", "replicas n1, too few"),
-    ("kademlia", "n1 join id=0; n2 join id=900 via=n1; go 50ms; n1 put key=1 value=2; go 50ms",
+    ("kademlia -n 3", "n1 join id=0; n2 join id=900 via=n1; go 50ms; n1 put key=1 value=2; go 50ms",
      "n2, ID 900 +key 1 = 2 +b9: n1", "n3, not joined", "lookup of 1 asked n2"),
+    ("election", "go 1s; partition n1 n2; go 2s", r"n1 follower +│ +n2", "n2 became leader"),
+    ("vr", "crash n1; go 1s", "✗ n1 down", "n2 primary"),
+    ("lock", "n2 enqueue lock=a; n3 enqueue lock=a; go 1s; crash n2; go 3s", r"n2 .*token 4[^»\n]*\n", "token 5.*»"),
+    ("three-phase-commit", "n1 transfer 0; go 1s; isolate n1; n1 transfer 0; go 1s",
+     r"\n transfer (\S+) [\s\S]*\n transfer (?!\1)"),
+    ("mapreduce", "n1 count pages=12; pause n3; go 7s", r"worker n[24] .*m1\*"),
+    ("raft", "go 1s; load; isolate leader; go 8s; heal; go 1s", "s  partition", "s  heal", "stop load"),
 ]
 
 

@@ -151,11 +151,24 @@ class Plot(ShellCase):
         self.assertAlmostEqual(area / sum(point.outcome == "ok" for point in points), 1, delta=0.03)
 
         lost = next(point for point in points if point.outcome == "timeout")
-        successes = [point.seconds for point in points if (point.outcome, point.node) == ("ok", lost.node)]
-        before, after = max(t for t in successes if t < lost.seconds), min(t for t in successes if t > lost.seconds)
-        gap = f"{before:.2f}-{after:.2f} s"
-        self.assertIn(f"no success {gap}", [e.text for e in figure.find(3, "centred gap")])
-        self.assertRegex(self.screen("80x24"), f"{gap}.*\n +{lost.node} .*▲| {lost.node} .*▲.*{gap}")
+        self.assertRegex(self.screen("80x24"), f"{lost.node} .*▆.*▲.*▆")
+
+    def test_load_shows_an_outage_and_no_redirects(self):
+        script = "go 1s; load on; go 3s; partition n1 | n2 | n3; go 3s; heal; go 3s; save load.scenario; "
+        self.shell("dlab run raft -f sim --store run.db", typed=script.replace("; ", "\n"))
+        self.assertEqual(set(legend(self.shell("dlab export run.db --as plot --to 3.9"))), {"ok"})
+        for text in self.screen(), self.shell("dlab export run.db --as plot"):
+            (lost, back), = re.findall(r"no success ([\d.]+)-([\d.]+) s", text)
+            self.assertTrue(3.8 < float(lost) <= 4 and 7 < float(back) < 8.5, text)
+        self.shell("dlab run --from run.db --at 10 --store fork.db")
+        self.assertEqual(operations(self.work / "fork.db"), operations(self.work / "run.db"))
+        self.assertIn("propose_ok", self.shell("dlab demo load.scenario --plain"))
+        self.shell("dlab run echo -n 1 -f sim", 2, typed="load fast\n")
+
+    def test_a_burst_does_not_flatten_the_scale(self):
+        self.shell("dlab run echo -n 1 -f sim --store run.db",
+                   typed="load on\ngo 5s\n" + "n1 echo echo=1\n" * 200 + "go 5s\n")
+        self.assertGreater(self.screen().count("█" * 80), 1)
 
     def test_a_run_in_progress_has_no_history_yet(self):
         run = self.partitioned_run()

@@ -56,12 +56,12 @@ static char **add_words(char **list, char *const *words)
 /* Each run has a file of its own, in the workspace's runs, from where it can be repeated. */
 static struct live *start_run(struct live_control *c, char *const *words, const char *cwd, struct err *e)
 {
-	static char dlab[] = "dlab", run[] = "run", store[] = "--store";
+	static char dlab[] = "dlab", run[] = "run", store[] = "--store", as_demo[] = "--as-demo";
 	char *runs = demo_runs(&c->fallback, e);
 	if (!runs)
 		return NULL;
 	char *path = xasprintf("%s/free.live-%ld-%d.db", runs, (long)getpid(), ++c->stores);
-	char **argv = add_words(add_words(NULL, (char *[]){ dlab, run, store, path, NULL }), words);
+	char **argv = add_words(add_words(NULL, (char *[]){ dlab, run, store, path, as_demo, NULL }), words);
 	struct live *l = live_start(&(struct live_spec){ .argv = argv, .cwd = cwd, .store = path,
 		.sim = is_sim(words) }, e);
 	command_free(argv);
@@ -220,6 +220,7 @@ int control_fork(struct live_control *c, struct err *e)
 static void catch_up(struct live_control *c, int64_t limit_ms)
 {
 	demo_catch_up(c->live, c->dash->source, clock_ns() + limit_ms * NS_PER_MS);
+	survey_go(&c->dash->survey, c->dash->source, limit_ms * NS_PER_MS); /* the next command is checked against it */
 }
 
 static int send_now(struct live_control *c, const char *line, struct err *e)

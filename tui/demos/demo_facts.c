@@ -6,6 +6,7 @@
 #include "canon.h"
 #include "lab_terms.h"
 #include "proto.h"
+#include "live_load.h"
 #include "run_command.h"
 #include "socket_reply.h"
 
@@ -41,7 +42,7 @@ void facts_add_command(struct demo_facts *f, const char *line)
 	struct slice whole = line_trim(slice_of(line)), rest = whole, word = line_take_word(&rest);
 	struct fault faults[RUN_FAULTS_MAX];
 	struct err is_short;
-	if (run_is_fault(word) && !slice_is(word, "lie") && run_fault_parse(f->lanes, whole, faults, &is_short) < 0)
+	if (run_is_fault(word) && !run_is_live_only(word) && run_fault_parse(f->lanes, whole, faults, &is_short) < 0)
 		buf_printf(&f->unseen, "\n%s ...\n", typed_verb_find(word)->means);
 	else
 		buf_printf(&f->unseen, "\n%.*s\n", SLICE_ARG(whole));
@@ -104,8 +105,9 @@ static void add_reply(struct demo_facts *f, struct source *s, const struct event
 static void add_request(struct demo_facts *f, int client, uint64_t seq)
 {
 	f->request[client] = seq;
-	f->is_aside[client] = f->in_aside;
-	if (f->in_aside)
+	bool is_load = client >= lane_client(f->lanes, CLIENTS_MAX - LOAD_CLIENTS_MAX);
+	f->is_aside[client] = f->in_aside || is_load;
+	if (f->is_aside[client])
 		return;
 	f->client = client;
 	f->answered_request = 0;

@@ -61,7 +61,7 @@ static void see_life(void *moment, const struct lanes *lanes, const struct event
 	moment_apply(moment, lanes, e);
 }
 
-/* Heal ends neither a lie nor a hold without a time. */
+/* Heal ends no lie, no load and no hold without a time. */
 static void end_lasting_faults(struct buf *lines, const struct lanes *lanes, const struct branch *b,
 	struct origin *origin)
 {
@@ -69,6 +69,8 @@ static void end_lasting_faults(struct buf *lines, const struct lanes *lanes, con
 		struct fault f[RUN_FAULTS_MAX];
 		struct err not_a_fault;
 		struct slice line = slice_of(b->action[i].line);
+		if (slice_is(line, "load on"))
+			buf_str(lines, "load off\n");
 		if (is_lie(line))
 			buf_printf(lines, "%s\n", origin->lie.n ? buf_cstr(&origin->lie) : "lie off");
 		for (int n = run_fault_parse(lanes, line, f, &not_a_fault); n-- > 0;) {

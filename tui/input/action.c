@@ -752,6 +752,12 @@ static void do_manual(struct dash *d, const char *arg)
 	verb(d, "manual", *arg || !inject_state(d).now->manual ? arg : "off");
 }
 
+static void do_load(struct dash *d, const char *arg)
+{
+	const char *other = d->survey.load_seq ? "off" : "on";
+	verb(d, "load", *arg ? arg : other);
+}
+
 static void do_deliver(struct dash *d, const char *arg)
 {
 	verb(d, "deliver", arg);
@@ -1027,6 +1033,7 @@ const struct action all_actions[] = {
 	{ "corrupt", { 0 }, "", FAULT | ACTION_DISKS, NULL, "flip a bit in a stored file", do_corrupt },
 	{ "lie", { 0 }, "", FAULT | ACTION_LIES, NULL, "make a node Byzantine: n1, or off", do_lie },
 	{ "request", { 0 }, "", FAULT, NULL, "send a client request: n1 add value=3", do_request },
+	{ "load", { 'L' }, "L", FAULT, NULL, "start or stop steady client requests", do_load },
 	{ "fork", { 0 }, "", RUN_VIEWS | ACTION_INJECTS | ACTION_SIM, NULL, "continue live from the selected event",
 	  do_fork },
 	{ "undo", { 'u' }, "u", RUN_VIEWS | ACTION_LIVE | ACTION_SIM, NULL, "take back the last fault or request", do_undo },

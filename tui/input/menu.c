@@ -44,7 +44,7 @@ static const struct entry after_requests[] = {
 	{ 'o', "drop all it sends", "cut @ > *", false },
 	{ 'i', "drop all it receives", "cut * > @", false },
 	{ 'd', "delay its messages", "delay @ 100ms", true },
-	{ 'L', "lose some messages", "loss @ 30%", true },
+	{ '%', "lose some messages", "loss @ 30%", true },
 	{ 't', "set its clock", "skew @ +5s", true },
 	{ 'f', "speed up its clock", "drift @ +10%", true },
 	{ 'P', "cut its power", "powerloss @", false },
@@ -59,7 +59,7 @@ static const struct entry of_link[] = {
 	{ '<', "cut from # to @", "cut # > @", false },
 	{ 'C', "reconnect", "reconnect @ #", false },
 	{ 'd', "delay messages", "delay @ # 100ms", true },
-	{ 'L', "lose some messages", "loss @ # 30%", true },
+	{ '%', "lose some messages", "loss @ # 30%", true },
 	{ 'D', "duplicate messages", "duplicate @ # 100%", true },
 	{ 'o', "reorder messages", "reorder @ # 50%", true },
 	{ 'x', "lose @'s next message", "lose @ > #", false },
@@ -108,19 +108,22 @@ static void add_faults(struct dash *d, const struct run_state *s, const struct e
 	}
 }
 
-static void add_request(struct dash *d, const struct run_state *s, const char *type, const json_t *example, int key)
+/* False if no node serves it. The label names the receiver, unless that is the selected node. */
+static bool add_request(struct dash *d, const struct run_state *s, const char *type, const json_t *example, int key)
 {
 	const struct call *call = s->lab ? call_asked(s->lab, slice_of(type)) : NULL;
-	json_t *fields = json_get(example, "fields");
-	struct menu_item *item = &d->menu.item[d->menu.items++];
+	struct menu_item *item = &d->menu.item[d->menu.items];
 	struct buf line = BUF_EMPTY;
-	buf_printf(&line, "%s %s", json_is_true(json_get(example, "all")) ? "all" : lane_name(s->lanes, d->node), type);
-	request_fields_print(&line, fields);
+	bool is_served = request_example_print(&line, s, example, d->node);
+	int receiver = request_is_served_by(example, d->node) ? 0 : (int)strcspn(buf_cstr(&line), " ");
 	*item = (struct menu_item){ .key = key, .about = call ? call->says : NULL,
-		.edit = json_object_size(fields) > 0 || (call && strchr(call->ask, '{')) };
-	snprintf(item->label, sizeof item->label, "request: %.30s", type);
+		.edit = json_object_size(json_get(example, "fields")) > 0 || (call && strchr(call->ask, '{')) };
+	snprintf(item->label, sizeof item->label, "request%s%.*s: %.30s", receiver ? " to " : "", receiver,
+		buf_cstr(&line), type);
 	shorten_copy(item->command, sizeof item->command, buf_as_slice(&line));
 	buf_done(&line);
+	d->menu.items += is_served;
+	return is_served;
 }
 
 /* A socket server takes lines of text. Offers the demo's first line for each first word, and returns their number. */
@@ -153,8 +156,8 @@ static void add_requests(struct dash *d, const struct run_state *s)
 	const char *type;
 	size_t n = s->sockets && s->demo ? add_lines_of_demo(d, s->demo) : 0;
 	json_object_foreach(examples, type, example)
-		if (n++ < room)
-			add_request(d, s, type, example, n <= 9 ? '0' + (int)n : 0);
+		if (n >= room || add_request(d, s, type, example, n < 9 ? '1' + (int)n : 0))
+			n++;
 	json_decref(examples);
 	if (n == 0 || n > room)
 		add(d, &(struct entry){ 'r', "send a request", s->sockets ? "@ hello" : "request @ ", true });

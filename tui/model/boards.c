@@ -52,7 +52,7 @@ const struct board *boards_at(struct boards *b, struct source *s, uint64_t seq)
 {
 	const struct lanes *lanes = source_lanes(s);
 	const struct board *key = b->end.seq <= seq ? &b->end : snapshot_index_find(&b->keys, seq);
-	if (b->now.seq > seq || (key && key->seq > b->now.seq)) {
+	if (b->now.seq > seq || (key && key->seq >= b->now.seq)) { /* a guess below gives way to the survey */
 		if (key)
 			board_copy(&b->now, key);
 		else

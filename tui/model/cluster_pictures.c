@@ -69,10 +69,11 @@ struct cluster_pictures cluster_pictures(struct dash *d)
 	const struct lab_picture *lab = chart_index_picture(&d->survey.charts, d->source);
 	const struct observer *end = d->survey.charts.end;
 	bool demo = d->narration.title != NULL; /* its captions describe what the nodes show */
+	bool is_reference = strstr(source_meta(d->source, STORE_OPTIONS), "\"reference\":true");
 	if (!demo)
 		add_marked_pictures(&list, end);
 	add(&list, CLUSTER_DRAWING, d->survey.boards.end.drawing.used);
-	if (!demo && lab->before_board)
+	if (!demo && !is_reference && lab->before_board)
 		add_lab_pictures(&list, end);
 	add_own_pictures(&list, d, demo || lab == &default_picture || !lab->report);
 	add(&list, CLUSTER_NETWORK, list.n == 0 && lab == &default_picture && nodes_have_sent(d));

@@ -39,7 +39,7 @@ struct run_state inject_state(struct dash *d)
 	return (struct run_state){ .lanes = source_lanes(s), .lab = lab, .demo = d->demo, .sockets = sockets,
 		.now = d->live && !is_on_sim(d) ? &d->survey.now : dash_moment(d), .event = event_at, .ctx = s,
 		.fabric = source_meta(s, STORE_FABRIC), .disks = *source_meta(s, STORE_DISK),
-		.servers = lab_has_servers(lab) };
+		.servers = lab_has_servers(lab), .options = source_meta(s, STORE_OPTIONS) };
 }
 
 /* A request that the lab does not declare is still sent, because the node may know it. */

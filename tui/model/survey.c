@@ -4,6 +4,7 @@
 
 #include "event_types.h"
 #include "plot.h"
+#include "run_command.h"
 
 enum { BATCH = 512 };
 
@@ -111,6 +112,15 @@ static void note_mark(struct survey *s, const struct event *e)
 	s->marks[s->marks_n++] = (struct mark){ (uint32_t)e->seq, e->kind, (uint8_t)e->arg, e->t_ns };
 }
 
+/* Under load, only the latest is kept, so that they do not push the faults off the screen. */
+static void note_announcement(struct survey *s, const struct event *e)
+{
+	struct places *all = &s->announcements;
+	if (s->load_seq && all->n > 0 && all->seq[all->n - 1] > s->load_seq)
+		all->n--;
+	places_add(all, e->seq);
+}
+
 static void note_place(struct survey *s, struct source *source, const struct event *e)
 {
 	const struct lanes *lanes = source_lanes(source);
@@ -125,7 +135,11 @@ static void note_place(struct survey *s, struct source *source, const struct eve
 	else if (e->kind == EVENT_REPLY && !slice_is(source_type(source, e->type), "init_ok"))
 		note_reply(s, source, e);
 	if (e->kind == EVENT_LOG && e->text.n > 2 && memcmp(e->text.s, ANNOUNCEMENT_MARK, 2) == 0)
-		places_add(&s->announcements, e->seq);
+		note_announcement(s, e);
+	if (slice_is(run_command_of(e), "load on"))
+		s->load_seq = e->seq;
+	else if (slice_is(run_command_of(e), "load off"))
+		s->load_seq = 0;
 	s->lacks_netem |= e->kind == EVENT_NOTE && e->text.n && memmem(e->text.s, e->text.n, "(no netem", 9);
 }
 

@@ -43,6 +43,7 @@ struct survey {
 	struct periods periods;
 	struct places logs;     /* stderr */
 	struct places announcements; /* those of its lines that begin with ANNOUNCEMENT_MARK */
+	uint64_t load_seq;      /* of `load on`; 0: the load is off */
 	struct fault_rows fault_rows;
 	struct places commands; /* tc, nft, docker */
 	struct moment now;      /* after `seen` */

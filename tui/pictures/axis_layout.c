@@ -101,6 +101,19 @@ static void read_label(const struct picture_view *v, struct axis_item *it)
 	it->columns = columns_in(it->label);
 }
 
+/* A crashed node cannot end its open bars either, but it no longer leads, or holds a lock. */
+static void end_at_crash(const struct picture_view *v, struct axis_item *it)
+{
+	if (!it->open || v->times || !v->dash || !item_owner_is_down(v, it->item))
+		return;
+	const struct period_row *row = &v->dash->survey.periods.row[it->item->node];
+	size_t begun = periods_begun(row, v->dash->t_ns);
+	if (begun > 0) {
+		it->open = false;
+		it->to = fmax(it->from, (double)row->period[begun - 1].from_ns / (double)NS_PER_MS);
+	}
+}
+
 static struct extent read_items(struct axis_layout *l, const struct picture_view *v)
 {
 	const struct drawing_picture *p = v->picture;
@@ -111,6 +124,8 @@ static struct extent read_items(struct axis_layout *l, const struct picture_view
 		read_settings(l, &e, item_keys(&p->item[l->items]));
 	}
 	for (struct axis_item *it = l->item; it < l->item + l->items; it++) {
+		if (l->shows_now)
+			end_at_crash(v, it);
 		read_label(v, it);
 		if (it->row >= 0 && drawing_text(item_keys(it->item), "sender", sender))
 			it->sender = find_row(l, sender);

@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "field.h"
 #include "reachability.h"
 #include "shorten.h"
 
@@ -164,12 +165,14 @@ static void add_faults(struct experiment_log *log, struct dash *d)
 
 /* --- leaders --- */
 
-/* A leader that resumes after a pause was not elected again. A role without a term is not an elected one, and
- * neither is that of term or view 0. */
-static bool is_election(const struct period_row *row, size_t i)
+/* A leader that resumes after a pause was not elected again. Neither is a coordinator, or the leader of term 0. */
+static bool is_election(struct dash *d, const struct period_row *row, size_t i)
 {
 	const struct period *p = &row->period[i];
-	return p->kind == PERIOD_LEADER && p->detail > 0 && (i == 0 || p[-1].kind != PERIOD_PAUSED);
+	if (p->kind != PERIOD_LEADER || (i > 0 && p[-1].kind == PERIOD_PAUSED))
+		return false;
+	const struct event *report = p->detail < 0 ? source_at(d->source, p->seq) : NULL;
+	return p->detail > 0 || (report && report->kind == EVENT_STATE && field_is(report->text, "role", "leader"));
 }
 
 static void add_leaders(struct experiment_log *log, struct dash *d, int node, const struct lab_terms *terms)
@@ -177,12 +180,14 @@ static void add_leaders(struct experiment_log *log, struct dash *d, int node, co
 	const struct period_row *row = &d->survey.periods.row[node];
 	for (size_t i = periods_begun(row, d->t_ns); i-- > 0;) {
 		const struct period *p = &row->period[i];
-		if (p->seq > d->at || !is_election(row, i))
+		if (p->seq > d->at || !is_election(d, row, i))
 			continue;
 		struct experiment_line line = { .kind = EXPERIMENT_NOTE, .seq = p->seq,
 			.ms = (uint32_t)(p->from_ns / NS_PER_MS) };
-		snprintf(line.text, sizeof line.text, "%s became %s in %s %d", lane_name(source_lanes(d->source), node),
-			lab_role(terms, "leader"), terms->term, (int)p->detail);
+		int n = snprintf(line.text, sizeof line.text, "%s became %s", lane_name(source_lanes(d->source), node),
+			lab_role(terms, "leader"));
+		if (p->detail > 0)
+			snprintf(line.text + n, sizeof line.text - (size_t)n, " in %s %d", terms->term, (int)p->detail);
 		if (!insert(log, &line))
 			return;
 	}
@@ -247,9 +252,11 @@ static uint32_t find_reply(struct dash *d, const struct board_ask *ask)
 static bool is_interrupted(const struct experiment_log *log, const struct board_ask *ask, uint32_t reply)
 {
 	bool is_long = ask->reply_ms >= ask->call_ms + EXPERIMENT_LONG_WAIT_MS;
-	for (const struct experiment_line *l = log->line; l < log->line + log->lines; l++)
-		if (l->seq > ask->seq && l->seq < reply && (l->kind < EXPERIMENT_ANNOUNCEMENT || is_long))
+	for (const struct experiment_line *l = log->line; l < log->line + log->lines; l++) {
+		bool is_copy = l->ask && l->ask->client == ask->client; /* of a request to all nodes */
+		if (l->seq > ask->seq && l->seq < reply && !is_copy && (l->kind < EXPERIMENT_ANNOUNCEMENT || is_long))
 			return true;
+	}
 	return false;
 }
 

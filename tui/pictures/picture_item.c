@@ -65,7 +65,11 @@ int item_label(const struct picture_view *v, const struct drawing_item *item, ch
 	if (is_paused_node(v, item))
 		sign = paused[v->grid->ascii];
 	bool has_lied = v->byzantine & lane_bit(item->node) && v->picture->kind == PICTURE_LEVELS && is_node(v, item);
-	snprintf(out, ITEM_LABEL_MAX, "%s%s%s", sign[0], item->label, has_lied ? " (Byzantine)" : sign[1]);
+	bool has_led = strstr(item->label, " leader") || strstr(item->label, " primary");
+	if (has_led && is_node(v, item) && item_owner_is_down(v, item))
+		snprintf(out, ITEM_LABEL_MAX, "%s%s down", sign[0], item->at);
+	else
+		snprintf(out, ITEM_LABEL_MAX, "%s%s%s", sign[0], item->label, has_lied ? " (Byzantine)" : sign[1]);
 	return (int)text_columns(slice_of(out));
 }
 

@@ -195,6 +195,8 @@ static void add_view_keys(struct footer *f, struct dash *d)
 		add_key(f, KEYS_TAB, "Tab", "node");
 	if (can_inject && d->live)
 		add_key(f, ':', ":", "command");
+	if (can_inject && d->live && !demo && !inject_state(d).sockets)
+		add_key(f, 'L', "L", d->survey.load_seq ? "stop load" : "load");
 	if (demo && !d->narration.branch)
 		add_key(f, 'A', "A", "auto");
 	if (shows_run && !demo && !d->follow && !d->live_sim && !source_finished(d->source))

@@ -8,15 +8,15 @@
 
 enum {
 	NAME_W = 12, PEAK_W = 14, LEVELS = 8, LOW_WINDOW_H = 22, HIGH_WINDOW_H = 34,
-	FRAME_H = 4, /* the legend, two headings and the time axis */
-	LATENCY_LEAST = 4, LATENCY_MOST = 14, RATE_MOST = 6, LABEL_LEAST = 4
+	FRAME_H = 5, /* the legend, a heading, the gaps' labels, the failures and the time axis */
+	LATENCY_FROM_H = 30, LATENCY_H = 9, RATE_LEAST = 3, RATE_MOST = 10, LABEL_LEAST = 4
 };
 
 static const struct {
 	enum glyph glyph;
 	int look;
-} marks[PLOT_OUTCOMES] = {
-	{ GLYPH_DOT, LOOK_GREEN }, { GLYPH_GONE, LOOK_RED }, { GLYPH_ABOVE, LOOK_YELLOW }, { GLYPH_DASH, LOOK_YELLOW },
+} marks[PLOT_WAITING] = {
+	{ GLYPH_DOT, LOOK_GREEN }, { GLYPH_GONE, LOOK_RED }, { GLYPH_ABOVE, LOOK_RED },
 };
 
 struct canvas {
@@ -54,7 +54,7 @@ static void draw_mark(const struct canvas *c, int x, int y, int outcome)
 /* Any bar is visible, and none touches the row above. */
 static void draw_bar(const struct canvas *c, struct rect r, int look, double fraction)
 {
-	int height = 2 + (int)(fraction * (r.h * LEVELS - 3));
+	int height = 2 + (int)(fmin(1, fraction) * (r.h * LEVELS - 3));
 	for (int y = r.y + r.h - 1; y >= r.y && height > 0; y--, height -= LEVELS) {
 		int level = height < LEVELS ? height : LEVELS;
 		grid_put(c->g, r.x, y, look, !c->g->ascii ? 0x2580 + level : level > LEVELS / 2 ? '#' : 'o');
@@ -66,16 +66,6 @@ static struct rect band_rect(const struct canvas *c, const struct plot_band *b, 
 {
 	int first = plot_column(&c->w, b->from_ns), end = plot_column(&c->w, b->to_ns) + 1;
 	return (struct rect){ c->x + first, y, b->to_ns < c->w.from_ns || b->from_ns > c->w.to_ns ? 0 : end - first, h };
-}
-
-/* A node's row is shaded only by the faults of that node. */
-static void shade(const struct canvas *c, int y, int h, int node)
-{
-	const struct plot_bands *faults = c->w.plot->faults;
-	for (const struct plot_bands *row = faults + PLOT_NETWORK; row < faults + PLOT_FAULTS; row++)
-		for (size_t i = 0; i < row->n; i++)
-			if (node == PLOT_ALL || row->band[i].nodes & lane_bit(node))
-				grid_fill(c->g, band_rect(c, &row->band[i], y, h), LOOK_DIM, grid_glyph(c->g, GLYPH_EMPTY));
 }
 
 /* It covers no other label. */
@@ -114,12 +104,9 @@ static void draw_heading(const struct canvas *c, int y, const char *text)
 
 static void draw_legend(const struct canvas *c, int x, int y)
 {
-	for (int outcome = 0; outcome < PLOT_OUTCOMES; outcome++) {
+	for (int outcome = 0; outcome < PLOT_WAITING; outcome++) {
 		int mark = x + 1;
-		x = grid_printf(c->g, x, y, -1, LOOK_PLAIN, "   %s", plot_outcome_names[outcome]);
-		if (outcome != PLOT_WAITING || c->w.total[outcome])
-			x = grid_printf(c->g, x, y, -1, LOOK_PLAIN, ": %u", c->w.total[outcome]);
-		x = grid_str(c->g, x, y, -1, LOOK_PLAIN, " ");
+		x = grid_printf(c->g, x, y, -1, LOOK_PLAIN, "   %s: %u ", plot_outcome_names[outcome], c->w.total[outcome]);
 		draw_mark(c, mark, y, outcome);
 	}
 }
@@ -132,7 +119,7 @@ static void draw_playhead(const struct canvas *c, int y, int h)
 	int x = c->x + plot_column(&c->w, c->d->t_ns);
 	for (int line = y; line < y + h && line < g->h && c->d->t_ns >= c->w.from_ns && c->d->t_ns <= c->w.to_ns; line++) {
 		const struct cell *cell = &g->cells[line * g->w + x];
-		if (cell->look == LOOK_DIM ? cell->c == grid_glyph(g, GLYPH_EMPTY) : cell->c == ' ' && cell->look == LOOK_PLAIN)
+		if (cell->c == ' ' && cell->look == LOOK_PLAIN)
 			grid_put(g, x, line, LOOK_BOLD, grid_glyph(g, GLYPH_UP));
 	}
 }
@@ -161,7 +148,6 @@ static void draw_latency(const struct canvas *c, int y, int h)
 	const struct plot_window *w = &c->w;
 	char label[AXIS_TICK_TEXT];
 	int base = y + h - 1, steps = h - 2, decades = w->high - w->low;
-	shade(c, y, h, PLOT_ALL);
 	draw_name(c, y, LOOK_DIM, "timeout");
 	for (int i = decades; i >= 0; i--) {
 		plot_print_decade(w->low + i, label);
@@ -178,34 +164,53 @@ static void draw_latency(const struct canvas *c, int y, int h)
 		}
 }
 
-/* A column with successes and failures has its mark in the top row. With one row, it shows what it has more of. */
-static void draw_throughput(const struct canvas *c, int y, int h, int node)
+static void draw_failure(const struct canvas *c, int column, int y, const struct plot_cell *cell)
 {
-	const struct plot_cell *row = plot_row(&c->w, node);
-	double peak = node == PLOT_ALL ? c->w.peak : c->w.node_peak;
-	shade(c, y, h, node);
+	if (plot_failures(cell))
+		draw_mark(c, c->x + column, y, cell->count[PLOT_ERROR] ? PLOT_ERROR : PLOT_TIMEOUT);
+}
+
+/* Returns the successes per second of a full bar. */
+static double draw_throughput(const struct canvas *c, int y, int h, int failures_y)
+{
+	const struct plot_cell *row = plot_row(&c->w, PLOT_ALL);
+	double full = 0;
+	for (int i = 0; i < c->w.columns; i++)
+		full = fmin(c->w.peak, fmax(full, row[i].flow));
 	for (int i = 0; i < c->w.columns; i++) {
-		const uint32_t *count = row[i].count;
-		uint32_t failures = count[PLOT_ERROR] + count[PLOT_TIMEOUT];
-		int failure = count[PLOT_ERROR] > count[PLOT_TIMEOUT] ? PLOT_ERROR : PLOT_TIMEOUT;
-		if (count[PLOT_OK])
-			draw_bar(c, (struct rect){ c->x + i, y, 1, h }, LOOK_GREEN, count[PLOT_OK] / peak);
-		if (failures > (h > 1 ? 0 : count[PLOT_OK]))
-			draw_mark(c, c->x + i, count[PLOT_OK] ? y : y + h - 1, failure);
-		else if (count[PLOT_WAITING] && !count[PLOT_OK])
-			draw_mark(c, c->x + i, y + h - 1, PLOT_WAITING);
+		draw_failure(c, i, failures_y, &row[i]);
+		if (row[i].flow > 0)
+			draw_bar(c, (struct rect){ c->x + i, y, 1, h }, LOOK_GREEN, row[i].flow / full);
+	}
+	return plot_rate(&c->w, full);
+}
+
+/* A label is centred above its gap, and may be wider. One that would touch the label before it is left out. */
+static void draw_gaps(const struct canvas *c, int y)
+{
+	int free_from = 0;
+	for (struct plot_gap gap = { 0 }; plot_next_gap(&c->w, c->w.columns, &gap);) {
+		int n = (int)strlen(gap.label), column = (int)fmax(0, fmin(c->w.columns - n, (gap.first + gap.end - n) / 2.0));
+		bool is_idle = plot_row(&c->w, PLOT_ALL)[gap.first].is_idle;
+		column = column < free_from && free_from <= gap.first ? free_from : column;
+		if (column < free_from || column + n > c->w.columns)
+			continue;
+		grid_str(c->g, c->x + column, y, -1, is_idle ? LOOK_DIM : LOOK_BOLD, gap.label);
+		free_from = column + n + 2;
 	}
 }
 
-static void draw_row(const struct canvas *c, int y, int h, int node)
+/* A column shows what it has more of. */
+static void draw_node(const struct canvas *c, int y, int node)
 {
-	draw_throughput(c, y, h, node);
-	draw_name(c, y + h - 1, LOOK_BOLD, node == PLOT_ALL ? "all nodes" : lane_name(c->w.plot->lanes, node));
-	if (node != PLOT_ALL)
-		grid_spot(c->g, (struct spot){ .r = { c->x - 5, y + h - 1, 4, 1 }, .kind = SPOT_NODE, .value = node });
-	for (struct plot_gap gap = { 0 }; plot_next_gap(&c->w, node, h > 1 ? 1 : 0.8, &gap);)
-		grid_str(c->g, c->x + (gap.first + gap.end - (int)strlen(gap.label)) / 2, h > 1 ? y + h - 2 : y, -1, LOOK_BOLD,
-			gap.label);
+	const struct plot_cell *row = plot_row(&c->w, node);
+	draw_name(c, y, LOOK_BOLD, lane_name(c->w.plot->lanes, node));
+	grid_spot(c->g, (struct spot){ .r = { c->x - 5, y, 4, 1 }, .kind = SPOT_NODE, .value = node });
+	for (int i = 0; i < c->w.columns; i++)
+		if (plot_failures(&row[i]) > row[i].count[PLOT_OK])
+			draw_failure(c, i, y, &row[i]);
+		else if (row[i].flow > 0)
+			draw_bar(c, (struct rect){ c->x + i, y, 1, 1 }, LOOK_GREEN, 0.8);
 }
 
 static void draw_axis(const struct canvas *c, int y)
@@ -222,47 +227,56 @@ static void draw_axis(const struct canvas *c, int y)
 
 struct heights {
 	bool merged;     /* the faults share a row */
-	int latency, rate, node;
+	int latency, rate;
 	int nodes, more; /* the nodes that have a row; 1 if a row counts the others */
 };
 
 /* The nodes' rows come first, since they show who has lost service. */
 static struct heights heights_of(const struct plot_window *w, int h)
 {
-	int kinds = 0, nodes = w->nodes > 1 ? w->nodes : 0, least = LATENCY_LEAST + 1;
+	int kinds = 0, nodes = w->nodes > 1 ? w->nodes : 0;
 	for (int kind = 0; kind < PLOT_FAULTS; kind++)
 		kinds += w->plot->faults[kind].n > 0;
-	struct heights s = { .merged = kinds > 1 && h - FRAME_H - kinds - nodes < least + 2, .nodes = nodes };
-	int room = h - FRAME_H - (s.merged ? 1 : kinds);
-	s.node = room - 2 * nodes >= least + 2 ? 2 : 1;
-	s.more = nodes && room - nodes < least;
+	struct heights s = { .latency = h >= LATENCY_FROM_H ? LATENCY_H : 0, .nodes = nodes };
+	int room = h - FRAME_H - s.latency - (nodes > 0);
+	s.merged = kinds > 1 && room - kinds - nodes < RATE_LEAST;
+	room -= s.merged ? 1 : kinds;
+	s.more = nodes && room - nodes < RATE_LEAST;
 	if (s.more)
-		s.nodes = room - least - 1 > 1 ? room - least - 1 : 1;
-	room -= s.nodes * s.node + s.more;
-	int decades = w->high - w->low, steps = (int)fmin(LATENCY_MOST, room - fmax(1, floor(room / 4.0))) - 2;
-	s.latency = (int)fmax(LATENCY_LEAST, 2 + (steps < decades ? steps : steps - steps % decades));
-	s.rate = (int)fmax(1, fmin(RATE_MOST, room - s.latency));
+		s.nodes = (int)fmax(1, room - RATE_LEAST - 1);
+	s.rate = (int)fmax(1, fmin(RATE_MOST, room - s.nodes - s.more));
 	return s;
+}
+
+/* Returns the next row. */
+static int draw_totals(const struct canvas *c, int y, int bars_h)
+{
+	char scale[AXIS_TICK_TEXT];
+	draw_heading(c, y++, "Successes per second");
+	draw_gaps(c, y++);
+	double full = draw_throughput(c, y, bars_h, y + bars_h);
+	snprintf(scale, sizeof scale, "%.*f", full > 0 && full < 10, full);
+	draw_name(c, y, LOOK_PLAIN, scale);
+	draw_name(c, y + bars_h, LOOK_PLAIN, "failures");
+	return y + bars_h + 1;
 }
 
 void view_plot(struct dash *d, struct grid *g, struct rect r)
 {
 	struct canvas c = canvas_of(d, g, (struct rect){ r.x, r.y, r.w - 1, r.h }, d->from_ns, d->to_ns);
 	struct heights s = heights_of(&c.w, r.h);
-	char heading[96];
-	double peak = plot_rate(&c.w, c.w.peak);
 	draw_legend(&c, r.x, r.y);
 	int y = draw_faults(&c, r.y + 1, s.merged), first = s.more ? d->node / s.nodes * s.nodes : 0;
-	draw_heading(&c, y++, "Latency");
-	draw_latency(&c, y, s.latency);
-	y += s.latency;
-	snprintf(heading, sizeof heading, "Successes per second, up to %.*f", peak > 0 && peak < 10, peak);
-	draw_heading(&c, y++, heading);
-	draw_row(&c, y, s.rate, PLOT_ALL);
-	y += s.rate;
+	if (s.latency) {
+		draw_heading(&c, y, "Latency");
+		draw_latency(&c, y + 1, s.latency - 1);
+	}
+	y = draw_totals(&c, y + s.latency, s.rate);
+	if (s.nodes)
+		draw_heading(&c, y++, "At each node");
 	first = first + s.nodes > c.w.nodes ? c.w.nodes - s.nodes : first;
-	for (int node = first; node < first + s.nodes; node++, y += s.node)
-		draw_row(&c, y, s.node, node);
+	for (int node = first; node < first + s.nodes; node++)
+		draw_node(&c, y++, node);
 	draw_playhead(&c, r.y + 1, y - r.y - 1);
 	draw_axis(&c, y);
 	if (s.more)
@@ -326,8 +340,7 @@ void view_plot_strip(struct dash *d, struct grid *g, struct rect r)
 	draw_legend(&c, r.x + (int)strlen(heading) + 5, r.y);
 	draw_faults(&c, r.y + 1, true);
 	draw_peak(&c, y, "messages/s", draw_bars(&c, y, 1, LOOK_BLUE, messages));
-	draw_throughput(&c, y + 1, tall, PLOT_ALL);
-	draw_peak(&c, y + tall, "replies/s", plot_rate(&c.w, c.w.peak));
+	draw_peak(&c, y + tall, "replies/s", draw_throughput(&c, y + 1, tall, y + tall));
 	draw_peak(&c, y + 2 * tall, "latency ms", draw_bars(&c, y + tall + 1, tall, LOOK_YELLOW, latency_ms));
 	draw_playhead(&c, r.y + 1, r.h - 1);
 	plot_window_done(&c.w);

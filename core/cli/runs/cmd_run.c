@@ -32,7 +32,7 @@
 
 extern const struct command cmd_run;
 
-enum { NODES_DEFAULT = 3, LATENCY_MAX_MS = 600000 };
+enum { LATENCY_MAX_MS = 600000 };
 #define FOREVER_MS INT64_C(300000000000) /* nine years */
 
 struct options {
@@ -40,7 +40,8 @@ struct options {
 	const char *fabric, *image, *store, *from;
 	const char *origin; /* the file that `from` names */
 	double at_s;
-	bool timers, sockets, disk, etcd;
+	bool timers, sockets, disk, etcd, as_demo;
+	struct buf setup; /* owned; commands that come before those of stdin */
 	json_t *config; /* owned; of --set */
 };
 
@@ -72,6 +73,7 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 	if (strcmp(o->name, "at") == 0)
 		return take_seconds(x, value);
 	x->timers |= strcmp(o->name, "timers") == 0;
+	x->as_demo |= strcmp(o->name, "as-demo") == 0;
 	x->disk |= strcmp(o->name, "disk") == 0;
 	x->etcd |= strcmp(o->name, "etcd") == 0;
 	x->sockets |= strcmp(o->name, "sockets") == 0;
@@ -142,7 +144,8 @@ static int play(struct run_spec *spec, const struct options *o, const char *runs
 {
 	struct err e = { "" };
 	struct session s = { .style = style_of(stdout), .terminal = isatty(STDIN_FILENO), .signals = -1, .script = script,
-		.origin = o->origin, .timers = o->timers, .servers = is_server_node(spec->argv) };
+		.setup = buf_as_slice(&o->setup), .origin = o->origin, .timers = o->timers,
+		.servers = is_server_node(spec->argv) };
 	struct result result = { 0 };
 	const struct style plain = style_of(stderr);
 	char *path = o->store ? xstrdup(o->store) : store_name(runs);
@@ -185,8 +188,9 @@ static char **find_argv(const struct workspace *w, const struct cmd_words *words
 }
 
 /* The Python reference needs no build, and starts in dlab's own folder, where a container finds the SDK as well. */
-static char **reference_argv(const struct lab *lab, const char *home, struct err *e)
+static char **reference_argv(const struct live_defaults *usual, const char *home, struct err *e)
 {
+	const struct lab *lab = usual->lab;
 	struct reference r;
 	if (!reference_find(&r, home, lab, language_find("python"))) {
 		err_set(e, "there is no dlab.json here, and the reference solution of %s is not installed: create a workspace with "
@@ -194,9 +198,9 @@ static char **reference_argv(const struct lab *lab, const char *home, struct err
 		return NULL;
 	}
 	char **words = reference_command(&r, home, NULL, e);
-	if (words && live_default_node(lab)) {
+	if (words && usual->node) {
 		free(words[1]);
-		words[1] = xasprintf("%s/solutions/demos/%s", home, live_default_node(lab));
+		words[1] = xasprintf("%s/%s", home, usual->node);
 	}
 	char **argv = command_resolve(words, home, e);
 	if (argv)
@@ -241,7 +245,8 @@ static char *announce_config(const json_t *config)
 	return text;
 }
 
-static int play_new(const struct options *o, const struct workspace *w, const struct cmd_words *words, const char *runs)
+static int play_new(struct options *o, const struct live_defaults *usual, const struct workspace *w,
+	const struct cmd_words *words, const char *runs)
 {
 	struct err e = { "" };
 	const struct fabric_ops *fabric = fabric_find(o->fabric);
@@ -256,17 +261,20 @@ static int play_new(const struct options *o, const struct workspace *w, const st
 	const struct lab *named = words->n ? course_whole_lab(catalogue_lab(words->word[0])) : NULL;
 	bool servers = named && !words->after && lab_has_servers(named);
 	bool reference = named && !words->after && !servers && !w->doc;
-	int usual_nodes = reference && live_default_nodes(named) ? live_default_nodes(named) : NODES_DEFAULT;
-	int nodes = o->nodes ? (int)o->nodes : usual_nodes;
-	if (reference && live_defaults_add(o->config, named, nodes, &e) != 0)
+	int nodes = o->nodes ? (int)o->nodes : usual->nodes;
+	if (reference && live_defaults_add(o->config, usual, nodes, &e) != 0)
 		return cmd_usage(&cmd_run, "--set: %s", e.text);
+	if (reference && o->latency_ms < 0)
+		o->latency_ms = live_default_latency_ms(usual, o->as_demo && !o->nodes);
+	if (reference && o->as_demo && !o->nodes && o->first == 1)
+		live_defaults_print_setup(&o->setup, usual);
 	char *cwd, **command;
 	if (servers) {
 		cwd = xstrdup(registry_folder(named->id));
 		command = server_lab_command(named, &e);
 	} else if (reference) {
 		cwd = dlab_home(&e);
-		command = cwd ? reference_argv(named, cwd, &e) : NULL;
+		command = cwd ? reference_argv(usual, cwd, &e) : NULL;
 	} else {
 		cwd = words->after ? realpath(".", NULL) : xstrdup(w->root);
 		command = cwd ? find_argv(w, words, cwd, &e) : NULL;
@@ -276,7 +284,7 @@ static int play_new(const struct options *o, const struct workspace *w, const st
 		const struct lab *lab = o->sockets || (named && named->kind == LAB_SOCKETS) ? &lab_raw : &lab_lines;
 		struct test test = lab->tests[0];
 		test.nodes = nodes;
-		test.network = network_of(reference && o->latency_ms < 0 ? live_default_latency_ms(named) : o->latency_ms);
+		test.network = network_of(o->latency_ms);
 		test.disk = o->disk ? DISK_FAULTS : 0;
 		test.etcd = o->etcd || (named && named->tests[0].etcd);
 		char *config = announce_config(o->config), *settings = stored_options(named, reference, config);
@@ -411,10 +419,13 @@ static int run_with(struct options *o, int argc, char **argv)
 	if (!o->fabric)
 		o->fabric = lab_has_servers(named) ? "sim" : "proc";
 	char *runs = o->store ? NULL : workspace_runs(&w, &e);
+	struct live_defaults usual;
+	live_defaults_open(&usual, named);
 	if ((!runs && !o->store) || (named && workspace_need_program(&w, named, &e) != 0))
 		rc = cmd_world(&e);
 	else
-		rc = o->from ? play_from(o, &w, &words, runs) : play_new(o, &w, &words, runs);
+		rc = o->from ? play_from(o, &w, &words, runs) : play_new(o, &usual, &w, &words, runs);
+	live_defaults_close(&usual);
 	free(runs);
 	workspace_close(&w);
 	return rc;
@@ -424,13 +435,16 @@ static int run(int argc, char **argv)
 {
 	struct options o = { .first = 1, .latency_ms = -1, .seed = 1, .at_s = -1, .event = -1, .config = json_object() };
 	int rc = run_with(&o, argc, argv);
+	buf_done(&o.setup);
 	json_decref(o.config);
 	return rc;
 }
 
 static const struct cmd_option options[] = {
 	{ .name = "nodes", .letter = 'n', .value = "N",
-	  .help = "number of nodes (default 3, or 4 if a lab's reference solution needs them)" },
+	  .help = "number of nodes (default: as in the lab's demo; 3 with a command after --)" },
+	{ .name = "as-demo",
+	  .help = "without -n: give a reference solution its demo's latency and setup requests, as --watch does" },
 	{ .name = "set", .value = "NAME=VALUE",
 	  .help = "a setting in the nodes' config, such as pre_vote=on for raft or w=3 for quorum; can be repeated" },
 	{ .name = "fabric", .letter = 'f', .value = "NAME", .choices = "proc sim docker",
@@ -441,7 +455,7 @@ static const struct cmd_option options[] = {
 	{ .name = "count-from", .value = "N", .choices = "0 1",
 	  .help = "the first node is n1 (default) or n0" },
 	{ .name = "latency", .value = "MS", .help = "delay of every message between nodes (default: random, 1 ms on "
-		"average)" },
+		"average; some reference solutions have their own)" },
 	{ .name = "seed", .letter = 's', .value = "N",
 	  .help = "random seed (default 1)" },
 	{ .name = "from", .value = "RUN", .choices = "@runs",
@@ -477,6 +491,7 @@ const struct command cmd_run = {
 		"  drift n2 +10%, powerloss n2, corrupt n2, writecrash n2, lie n1,\n"
 		"  crash leader, start all, partition n1 n2, delay 100ms,\n"
 		"  fire n2, deliver n1 > n2, manual, loss 30% (see `dlab guide faults`)\n"
+		"  load on, load off                start or stop steady client requests\n"
 		"  go MS (or go 1.5s, go 200us), step [N] (sim), state, help, quit\n\n"
 		"With LAB, the nodes run your code for that lab. Outside a workspace, they run its reference solution.\n"
 		"On proc, time keeps running. On sim, it advances only during a request, go or step.\n"

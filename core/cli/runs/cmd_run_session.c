@@ -11,6 +11,7 @@
 #include "live_lie.h"
 #include "message_fault.h"
 #include "pending_events.h"
+#include "request_examples.h"
 #include "run_command.h"
 #include "scenario_save.h"
 #include "scenario_syntax.h"
@@ -210,19 +211,12 @@ static const char help[] =
 	"  drift n2 +10%                    make both clocks run fast or slow\n"
 	"  powerloss n2   corrupt n2        with --disk: crash and lose unsynced data; flip a stored bit\n"
 	"  lie n1   lie n1 TEST   lie off   in a lab such as pbft: make n1 Byzantine, as in that test\n"
+	"  load on   load off               start or stop steady client requests\n"
 	"  go MS                            run for MS milliseconds; also go 1.5s, go 200us\n"
 	"  step [N]                         run until the next event, or the next N (sim)\n"
 	"  state                            show the nodes, the active faults and the messages in flight\n"
 	"  save FILE                        save the commands so far as a scenario, which `dlab demo FILE` plays\n"
 	"  quit                             exit (also end of input, or Ctrl-C)";
-
-static void do_help(struct session *s, struct slice rest)
-{
-	(void)s;
-	(void)rest;
-	printf("%s\n", help);
-	fflush(stdout);
-}
 
 static void do_quit(struct session *s, struct slice rest)
 {
@@ -325,7 +319,25 @@ static struct run_state current_state(struct session *s)
 	struct play *p = s->play;
 	return (struct run_state){ .lanes = &p->lanes, .now = current_moment(s), .fabric = p->ops->name,
 		.lab = named_lab(p), .sockets = p->lab->kind == LAB_SOCKETS, .servers = is_server_node(p->cluster.argv),
-		.disks = p->cluster.has_disks, .event = event_at, .ctx = p->trace };
+		.disks = p->cluster.has_disks, .event = event_at, .ctx = p->trace, .options = p->spec->options };
+}
+
+/* The requests are those of the dashboard's menu, for the first node. */
+static void do_help(struct session *s, struct slice rest)
+{
+	struct run_state state = current_state(s);
+	json_t *examples = request_examples(&state), *example;
+	const char *type;
+	(void)rest;
+	printf("%s\n%s", help, json_object_size(examples) ? "Requests to try:\n" : "");
+	fflush(stdout);
+	json_object_foreach(examples, type, example) {
+		struct buf line = BUF_EMPTY;
+		if (request_example_print(&line, &state, example, 0))
+			say(s, "  %s", buf_cstr(&line));
+		buf_done(&line);
+	}
+	json_decref(examples);
 }
 
 /* Each message as `deliver`, `lose` and `redeliver` name it. */
@@ -424,6 +436,12 @@ static void do_fault(struct session *s, struct slice line)
 		expedite_loss(p, *f, first_seq);
 }
 
+static void do_load(struct session *s, struct slice rest)
+{
+	struct run_state state = current_state(s);
+	live_load_set(&s->load, s->play, &state, slice_is(rest, "on"));
+}
+
 /* Into the trace, before it is done. */
 static void remark(struct session *s, struct slice line)
 {
@@ -447,6 +465,8 @@ static void execute(struct session *s, struct slice line)
 	remark(s, line);
 	if (all || lane_is_node(&s->play->lanes, lane))
 		(s->play->lab->kind == LAB_SOCKETS ? request_raw : request)(s, lane, rest, wait);
+	else if (slice_is(word, "load"))
+		do_load(s, rest);
 	else if (!slice_is(word, "lie"))
 		do_fault(s, line);
 	else if (lie_begin(s->play, named_lab(s->play), rest, &e) != 0)
@@ -607,6 +627,17 @@ static void repeat(struct session *s)
 		go_on(s, s->script->until_ns, NULL);
 }
 
+/* As in a script, each request waits for its reply. */
+static void set_up(struct session *s)
+{
+	bool terminal = s->terminal;
+	s->terminal = false;
+	buf_slice(&s->in, s->setup);
+	while (take_line(s))
+		obey(s, buf_as_slice(&s->line));
+	s->terminal = terminal;
+}
+
 void session_play(struct session *s, struct play *p)
 {
 	s->play = p;
@@ -615,6 +646,8 @@ void session_play(struct session *s, struct play *p)
 		p->node[i].may_end = true; /* a node that ends is shown, and the play goes on */
 	if (s->script)
 		repeat(s);
+	if (s->setup.n)
+		set_up(s);
 	if (s->terminal)
 		printf("Type `help` for a list of commands.\n");
 	while (!s->quit) {

@@ -5,6 +5,7 @@
 #ifndef DLAB_CMD_RUN_SESSION_H
 #define DLAB_CMD_RUN_SESSION_H
 
+#include "live_load.h"
 #include "moment.h"
 #include "play.h"
 #include "rows.h"
@@ -44,6 +45,8 @@ struct session {
 	int signals;              /* signalfd of SIGINT and SIGTERM */
 	const struct op *pending[SESSION_PENDING]; /* requests that nobody waits for */
 	size_t pending_n;
+	struct live_load load;
+	struct slice setup;       /* borrowed; lines that are obeyed before those of stdin */
 	const char *origin;       /* borrowed; the run file that this is a fork of, or NULL */
 	const struct session_script *script; /* borrowed; what is repeated first; or NULL */
 };

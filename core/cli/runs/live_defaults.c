@@ -3,58 +3,93 @@
 #include <stdlib.h>
 
 #include "node_settings.h"
+#include "registry.h"
+
+enum { USUAL_NODES = 3 };
 
 /* The settings are those that change what a class sees. The dashboard shows them. */
-static const struct live_default {
+static const struct exception {
 	const char *lab;
-	const char *node;         /* in solutions/demos: the reference with the demo's picture; or NULL */
+	const char *demo;         /* if not the first one */
+	const char *node;         /* if the demo's is wrong on purpose, or suits only its script; "": the reference */
 	const char *settings;
-	int nodes;
-	int latency_ms;           /* constant; 0: the usual random one */
-	const char *size_setting; /* one whose default is the number of nodes, or NULL */
-} defaults[] = {
-	{ "exactly-once", "exactly-once.py", .settings = "" },
-	{ "cap", "cap.py", .settings = "timeout_ms=300" },
-	{ "lamport", "lamport.py", "", .latency_ms = 1 }, /* its lock needs FIFO links */
+	const char *size_setting; /* one whose default is the number of nodes */
+	int latency_ms;           /* constant, even without --as-demo */
+	int setup;                /* so many of the demo's first requests make the cluster ready to serve */
+} exceptions[] = {
 	{ "broadcast", .settings = "hub=off" },
-	{ "shard", "shard_ring.py", .settings = "strategy=ring spare=0" },
-	{ "replication", "replication.py", .settings = "mode=async" },
-	{ "quorum", "quorum.py", "r=2 w=2 sloppy=on overwrite=on", .size_setting = "n" },
-	{ "raft", "raft_paper.py", .settings = "pre_vote=off check_quorum=off no_op=off" },
-	{ "raft-kv", "raft_kv.py", .settings = "" },
-	{ "swim", "swim.py", .settings = "" },
-	{ "two-phase-commit", "two-phase-commit.py", "", .latency_ms = 40 }, /* to crash a node between the phases */
-	{ "mapreduce", "mapreduce.py", .settings = "task_ms=500" },
-	{ "crdt", "crdt.py", .settings = "crdt=or-set" },
-	{ "pbft", "pbft_replica.py", "", .nodes = 4 },
-	{ "tendermint", .settings = "", .nodes = 4 },
-	{ "hotstuff", .settings = "", .nodes = 4 },
-	{ "kafka", "kafka.py", .settings = "" },
-	{ "kademlia", "kademlia_tables.py", .settings = "" },
+	{ "cap", .settings = "timeout_ms=300" },
+	{ "chat", .node = "" },
+	{ "crdt", .settings = "crdt=or-set" },
+	{ "dag", .setup = 3 },
+	{ "dfs", .setup = 3 },
+	{ "generals", .node = "solutions/demos/generals_loyal.py" },
+	{ "kademlia", .node = "solutions/demos/kademlia_tables.py", .setup = 8 },
+	{ "lamport", .latency_ms = 1 }, /* its lock needs FIFO links */
+	{ "mapreduce", .settings = "task_ms=500" },
+	{ "pbft", .node = "solutions/demos/pbft_replica.py" },
+	{ "queue", .setup = 2 },
+	{ "quorum", .settings = "r=2 w=2 sloppy=on overwrite=on", .size_setting = "n" },
+	{ "raft", "raft-election", .settings = "pre_vote=off check_quorum=off no_op=off" },
+	{ "raft-kv", .demo = "stale-read-right" },
+	{ "reconcile", .setup = 1 },
+	{ "replication", .settings = "mode=async" },
+	{ "scheduler", .setup = 4 },
+	{ "shard", .settings = "strategy=ring spare=0" },
+	{ "sidecar", .setup = 1 },
+	{ "two-phase-commit", .latency_ms = 40 }, /* to crash a node between the phases */
 };
 
-static const struct live_default *default_of(const struct lab *lab)
+static const struct exception *exception_of(const struct lab *lab)
 {
-	static const struct live_default none = { "", .settings = "" };
-	for (size_t i = 0; i < ARRAY_LEN(defaults); i++)
-		if (strcmp(defaults[i].lab, lab->id) == 0)
-			return &defaults[i];
+	static const struct exception none;
+	for (size_t i = 0; i < ARRAY_LEN(exceptions); i++)
+		if (strcmp(exceptions[i].lab, lab->id) == 0)
+			return &exceptions[i];
 	return &none;
 }
 
-int live_default_nodes(const struct lab *lab)
+/* A first test often has a single node, which no partition could affect. */
+void live_defaults_open(struct live_defaults *d, const struct lab *lab)
 {
-	return default_of(lab)->nodes;
+	*d = (struct live_defaults){ .lab = lab, .nodes = USUAL_NODES };
+	if (!lab)
+		return;
+	const struct exception *x = exception_of(lab);
+	demo_list_open(&d->demos);
+	d->demo = x->demo ? demo_list_find(&d->demos, x->demo) : demo_list_of_lab(&d->demos, lab->id);
+	if (d->demo)
+		d->nodes = (int)d->demo->nodes;
+	else if (lab->tests[0].nodes > USUAL_NODES)
+		d->nodes = lab->tests[0].nodes;
+	if (x->node)
+		d->node = *x->node ? x->node : NULL;
+	else if (d->demo && !registry_folder(lab->id))
+		d->node = d->demo->node;
 }
 
-int live_default_latency_ms(const struct lab *lab)
+void live_defaults_close(struct live_defaults *d)
 {
-	return default_of(lab)->latency_ms ? default_of(lab)->latency_ms : -1;
+	demo_list_close(&d->demos);
 }
 
-const char *live_default_node(const struct lab *lab)
+int64_t live_default_latency_ms(const struct live_defaults *d, bool as_demo)
 {
-	return default_of(lab)->node;
+	if (exception_of(d->lab)->latency_ms)
+		return exception_of(d->lab)->latency_ms;
+	return as_demo && d->demo ? d->demo->latency_ms : -1;
+}
+
+/* The nodes first get time to hear from each other. */
+void live_defaults_print_setup(struct buf *lines, const struct live_defaults *d)
+{
+	int left = d->demo ? exception_of(d->lab)->setup : 0;
+	buf_str(lines, left ? "go 200ms\n" : "");
+	for (size_t i = 0; left > 0 && i < d->demo->actions_n; i++)
+		if (d->demo->actions[i].kind == ACTION_REQUEST) {
+			buf_printf(lines, "%s\n", d->demo->actions[i].text);
+			left--;
+		}
 }
 
 static bool a_test_sets(const struct lab *lab, const char *name)
@@ -67,9 +102,10 @@ static bool a_test_sets(const struct lab *lab, const char *name)
 	return found;
 }
 
-static int check_settings(json_t *config, const json_t *usual, const struct lab *lab, struct err *e)
+static int check_settings(json_t *config, const json_t *usual, const struct lab *lab, const char *settings,
+	struct err *e)
 {
-	const char *name, *settings = default_of(lab)->settings;
+	const char *name;
 	json_t *value;
 	json_object_foreach(config, name, value) {
 		const json_t *like = json_object_get(usual, name);
@@ -84,14 +120,16 @@ static int check_settings(json_t *config, const json_t *usual, const struct lab 
 	return 0;
 }
 
-int live_defaults_add(json_t *config, const struct lab *lab, int nodes, struct err *e)
+int live_defaults_add(json_t *config, const struct live_defaults *d, int nodes, struct err *e)
 {
+	const struct exception *x = exception_of(d->lab);
+	const char *of_demo = d->demo && d->demo->set ? d->demo->set : "", *settings = x->settings ? x->settings : of_demo;
 	json_t *all = json_object();
-	if (default_of(lab)->size_setting)
-		json_object_set_new(all, default_of(lab)->size_setting, json_integer(nodes));
-	int rc = node_settings_parse(all, slice_of(default_of(lab)->settings), e);
+	if (x->size_setting)
+		json_object_set_new(all, x->size_setting, json_integer(nodes));
+	int rc = node_settings_parse(all, slice_of(settings), e);
 	if (rc == 0)
-		rc = check_settings(config, all, lab, e);
+		rc = check_settings(config, all, d->lab, settings, e);
 	json_object_update(all, config);
 	json_object_clear(config); /* for the order of the table */
 	json_object_update(config, all);

@@ -1,17 +1,26 @@
-/* live_defaults.h - how `dlab run` starts a lab's reference solution: as the lesson's first parts and demos have it. */
+/* live_defaults.h - how `dlab run LAB` starts a cluster: as the lab's first demo does, with a table of exceptions. */
 #ifndef DLAB_LIVE_DEFAULTS_H
 #define DLAB_LIVE_DEFAULTS_H
 
 #include "json.h"
 #include "lab.h"
+#include "scenario_files.h"
 
-/* The cluster's size; 0 if the lab needs no particular one. */
-int live_default_nodes(const struct lab *);
-/* -1: the usual one. */
-int live_default_latency_ms(const struct lab *);
-/* A file in solutions/demos that extends the reference with its demo's picture; NULL: the reference itself. */
-const char *live_default_node(const struct lab *);
+struct live_defaults {
+	const struct lab *lab;       /* borrowed; or NULL */
+	struct demo_list demos;      /* owned */
+	const struct scenario *demo; /* one of them, or NULL */
+	int nodes;
+	const char *node;            /* in dlab's folder: the reference with a picture; NULL: the reference itself */
+};
+
+void live_defaults_open(struct live_defaults *, const struct lab *);
+void live_defaults_close(struct live_defaults *);
+/* The rest is for the reference solution. -1: the usual random latency. */
+int64_t live_default_latency_ms(const struct live_defaults *, bool as_demo);
 /* Adds the lab's settings that `config` lacks. Fails if it has one that the reference would not understand. */
-int live_defaults_add(json_t *config, const struct lab *, int nodes, struct err *);
+int live_defaults_add(json_t *config, const struct live_defaults *, int nodes, struct err *);
+/* Appends the commands that make the cluster ready to serve, such as the joins of kademlia. */
+void live_defaults_print_setup(struct buf *, const struct live_defaults *);
 
 #endif

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "calls.h"
+#include "lab_requests.h"
 #include "run_command.h"
 #include "scenario_files.h"
 #include "scenario_variables.h"
@@ -14,6 +15,8 @@ struct collector {
 	const struct run_state *run;
 	json_t *examples;
 	json_t *used; /* for each field name, a list of its values */
+	json_t *latest; /* for each field name, its value in the run's latest request or reply */
+	size_t skipped; /* so many unused values are passed over, if the run is too long to be searched whole */
 };
 
 json_t *member_get(const json_t *object, struct slice name)
@@ -95,6 +98,8 @@ static void add_request(struct collector *c, json_t *body, bool to_all, bool rep
 		json_object_set_new(c->examples, type, json_pack("{sOsb}", "fields", fields, "all", to_all));
 	else if (usable && replace)
 		json_object_set(known, "fields", fields);
+	if (usable && replace)
+		json_object_set_new(json_get(c->examples, type), "sent", json_true());
 	json_decref(fields);
 }
 
@@ -136,13 +141,31 @@ static void add_demos_of_lab(struct collector *c)
 	demo_list_close(&list);
 }
 
+/* The grader's polls and the load have the last lanes. */
+static bool is_users(const struct lanes *lanes, const struct event *e)
+{
+	int client = e->kind == EVENT_CALL ? e->src : e->dst;
+	return (e->kind == EVENT_CALL || e->kind == EVENT_REPLY) && client < lane_client(lanes, CLIENTS_MAX - NODES_MAX);
+}
+
 static void add_run(struct collector *c)
 {
 	json_t *recent[RECENT_REQUESTS];
 	int n = 0;
-	uint64_t seq = 0;
-	for (const struct event *e; n < RECENT_REQUESTS && (e = run_state_previous(c->run, EVENT_CALL, &seq));)
-		recent[n++] = json_loadb(e->text.s, e->text.n, 0, NULL);
+	uint64_t last = c->run->now->seq, seq = last;
+	for (; seq > 0 && last - seq < RUN_STATE_LOOK_BACK && n < RECENT_REQUESTS; seq--) {
+		const struct event *e = c->run->event(c->run->ctx, seq);
+		if (!e || !is_users(c->run->lanes, e))
+			continue;
+		json_t *body = json_loadb(e->text.s, e->text.n, 0, NULL);
+		json_object_update_missing(c->latest, body);
+		json_object_update_missing(c->latest, json_get(body, "object"));
+		if (e->kind == EVENT_CALL)
+			recent[n++] = body;
+		else
+			json_decref(body);
+	}
+	c->skipped = seq ? (size_t)(c->run->now->t_ns / NS_PER_S) : 0;
 	while (n-- > 0) {
 		const char *type = json_get_string(recent[n], "type", "");
 		if (!c->run->lab || is_declared(c->run->lab, recent[n]) || json_get(c->examples, type))
@@ -204,39 +227,132 @@ static bool contains(const json_t *list, const json_t *value)
 	return false;
 }
 
-static json_t *unused_value(const json_t *used, const char *name, const json_t *like)
+static json_t *unused_value(const struct collector *c, const char *name, const json_t *like)
 {
 	static const char *const words[] = { "fig", "kiwi", "lime", "mango", "pear", "plum" };
-	for (size_t i = 0;; i++) {
+	for (size_t i = c->skipped;; i++) {
 		bool word = i < ARRAY_LEN(words) && strcmp(name, "session") != 0;
 		json_t *value = json_is_integer(like) ? json_integer(json_integer_value(like) % 1000000 + (json_int_t)i) :
 			word ? json_string(words[i]) : json_sprintf("%c%zu", name[0], i + 1);
-		if (!contains(used, value))
+		if (!contains(json_get(c->used, name), value))
 			return value;
 		json_decref(value);
 	}
 }
 
-/* An ID that is a request's only field refers to an earlier request, as in `status trip=1`. */
-static void renew_values(const struct collector *c, json_t *fields)
+bool request_field_is_id(const char *name)
 {
-	const char *name;
-	json_t *value;
-	json_object_foreach(fields, name, value) {
-		bool renew = is_one_of(slice_of(name), "value command message msg text session") ||
-			(is_one_of(slice_of(name), "id trip") && json_object_size(fields) > 1);
-		if (renew && (json_is_integer(value) || json_is_string(value)))
-			json_object_set_new(fields, name, unused_value(json_get(c->used, name), name, value));
-		else if (strcmp(name, "seq") == 0 && json_get(fields, "session"))
-			json_object_set_new(fields, name, json_integer(1));
+	return is_one_of(slice_of(name), "id trip");
+}
+
+/* The steps of a transaction are [operation, key, value]. */
+static void renew_transaction(json_t *steps)
+{
+	for (size_t i = 0; i < json_array_size(steps); i++) {
+		json_t *value = json_array_get(json_array_get(steps, i), 2);
+		if (json_is_integer(value))
+			json_integer_set(value, json_integer_value(value) % 1000000 + 1);
 	}
 }
 
-json_t *request_examples(const struct run_state *run)
+/* An ID that is a request's only field refers to an earlier request, as in `status trip=1`. */
+static void renew_values(const struct collector *c, json_t *example)
+{
+	const char *name;
+	json_t *value, *fields = json_get(example, "fields"), *sources = json_object();
+	json_object_set_new(example, "sources", sources);
+	if (json_get(example, "sent"))
+		renew_transaction(json_get(fields, "txn"));
+	json_object_foreach(fields, name, value) {
+		bool renew = is_one_of(slice_of(name), "value command message msg text session") ||
+			(request_field_is_id(name) && json_object_size(fields) > 1);
+		if (renew && (json_is_integer(value) || json_is_string(value))) {
+			json_object_set_new(fields, name, unused_value(c, name, value));
+			json_object_set_new(sources, name, json_string("+"));
+		} else if (strcmp(name, "seq") == 0 && json_get(fields, "session")) {
+			json_object_set_new(fields, name, json_integer(1));
+		}
+	}
+}
+
+/* --- the lab's corrections --- */
+
+/* Removes the text up to the separator. */
+static struct slice take_until(struct slice *rest, char separator)
+{
+	const char *end = memchr(rest->s, separator, rest->n);
+	struct slice taken = { rest->s, end ? (size_t)(end - rest->s) : rest->n };
+	size_t used = taken.n + (end != NULL);
+	*rest = (struct slice){ rest->s + used, rest->n - used };
+	return taken;
+}
+
+static void set_nodes(json_t *example, struct slice nodes)
+{
+	if (nodes.s[0] == '$') {
+		struct slice name = { nodes.s + 1, nodes.n - 1 };
+		json_t *list = member_get(json_get(example, "fields"), name);
+		nodes = slice_of(json_is_string(json_array_get(list, 0)) ? json_string_value(json_array_get(list, 0)) : "any");
+	}
+	json_object_set_new(example, "all", json_boolean(slice_is(nodes, "all")));
+	if (nodes.s[0] != 'n')
+		return;
+	char *end;
+	long first = strtol(nodes.s + 1, &end, 10), last = first; /* 0 for "none" */
+	if (*end == '-')
+		last = end[1] == 'n' ? strtol(end + 2, NULL, 10) : NODES_MAX;
+	json_object_set_new(example, "first", json_integer(first - 1));
+	json_object_set_new(example, "last", json_integer(last - 1));
+}
+
+/* A constant replaces no value that the user has sent. */
+static void set_field(const struct collector *c, json_t *example, const char *name, json_t *value)
+{
+	json_t *fields = json_get(example, "fields");
+	const char *source = json_is_string(value) ? json_string_value(value) : "";
+	if (*source == '+' || *source == '$')
+		json_object_set(json_get(example, "sources"), name, value);
+	if (*source == '+')
+		json_object_set_new(fields, name, unused_value(c, name, json_get(fields, name)));
+	else if (*source == '$' && json_get(c->latest, source + 1))
+		json_object_set(fields, name, json_get(c->latest, source + 1));
+	else if (json_is_null(value))
+		json_object_del(fields, name);
+	else if (*source != '$' && !json_get(example, "sent"))
+		json_object_set(fields, name, value);
+}
+
+/* Applies one entry to the examples of its types. With `copies`, it leaves those alone, and appends changed copies. */
+static void apply_entry(const struct collector *c, struct slice entry, json_t *copies)
+{
+	struct slice nodes = line_take_word(&entry);
+	json_t *changes = run_request_parse(entry, "", &(struct err){ "" }), *value;
+	const char *name;
+	json_object_del(changes, "type");
+	for (struct slice types = line_take_word(&entry); types.n;) {
+		json_t *example = member_get(c->examples, take_until(&types, ','));
+		if (!example)
+			continue;
+		if (copies) {
+			example = json_deep_copy(example);
+			json_object_del(example, "sent");
+			json_array_append_new(copies, example);
+		}
+		json_object_foreach(changes, name, value)
+			set_field(c, example, name, value);
+		set_nodes(example, nodes);
+	}
+	json_decref(changes);
+}
+
+/* --- all examples --- */
+
+/* Also appends the load's requests to `load`, unless that is NULL. */
+static json_t *collect(const struct run_state *run, json_t *load)
 {
 	if (run->sockets)
 		return json_object();
-	struct collector c = { .run = run, .examples = json_object(), .used = json_object() };
+	struct collector c = { .run = run, .examples = json_object(), .used = json_object(), .latest = json_object() };
 	if (run->demo)
 		add_demo(&c, run->demo);
 	if (run->lab)
@@ -246,8 +362,44 @@ json_t *request_examples(const struct run_state *run)
 		add_declared(&c, call);
 	const char *type;
 	json_t *example;
-	json_object_foreach(c.examples, type, example)
-		renew_values(&c, json_get(example, "fields"));
+	json_object_foreach(c.examples, type, example) {
+		json_object_set_new(example, "type", json_string(type));
+		renew_values(&c, example);
+	}
+	for (struct slice rest = slice_of(lab_requests_of(run).menu); rest.n;)
+		apply_entry(&c, take_until(&rest, ';'), NULL);
+	for (struct slice rest = slice_of(lab_requests_of(run).load); load && rest.n;)
+		apply_entry(&c, take_until(&rest, ';'), load);
+	json_decref(c.latest);
 	json_decref(c.used);
 	return c.examples;
+}
+
+json_t *request_examples(const struct run_state *run)
+{
+	return collect(run, NULL);
+}
+
+json_t *request_examples_for_load(const struct run_state *run)
+{
+	json_t *load = json_array(), *examples = collect(run, load);
+	if (json_array_size(load) == 0 && json_object_size(examples) > 0)
+		json_array_append(load, json_object_iter_value(json_object_iter(examples)));
+	json_decref(examples);
+	return load;
+}
+
+bool request_is_served_by(const json_t *example, int node)
+{
+	return node >= json_get_int(example, "first", 0) && node <= json_get_int(example, "last", NODES_MAX);
+}
+
+bool request_example_print(struct buf *b, const struct run_state *run, const json_t *example, int node)
+{
+	for (int i = 0; i < run->lanes->nodes && !request_is_served_by(example, node); i++)
+		node = i;
+	buf_printf(b, "%s %s", json_is_true(json_get(example, "all")) ? "all" : lane_name(run->lanes, node),
+		json_get_string(example, "type", ""));
+	request_fields_print(b, json_get(example, "fields"));
+	return request_is_served_by(example, node);
 }

@@ -14,6 +14,7 @@ struct run_state {
 	const struct lab *lab;           /* or NULL */
 	const struct scenario *demo;     /* the one that is playing, or NULL */
 	const char *fabric;              /* its name */
+	const char *options;             /* its STORE_OPTIONS, or NULL */
 	bool sockets, disks;
 	bool servers;                    /* the nodes take JSON requests, and use sockets among themselves */
 	const struct event *(*event)(void *ctx, uint64_t seq); /* NULL if it cannot be read */

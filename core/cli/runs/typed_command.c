@@ -67,6 +67,20 @@ static enum typed_result translate_lie(const struct run_state *s, struct slice l
 
 /* --- requests --- */
 
+static enum typed_result translate_load(const struct run_state *s, struct slice line, struct buf *out, struct err *why)
+{
+	if (run_command_check(s->lanes, line, s->sockets, why) != 0)
+		return TYPED_INVALID;
+	line_take_word(&line);
+	buf_printf(out, "load %.*s", SLICE_ARG(line));
+	json_t *requests = request_examples_for_load(s);
+	bool is_possible = json_array_size(requests) > 0 || slice_is(line, "off");
+	json_decref(requests);
+	if (!is_possible)
+		err_set(why, "there is no request to repeat: send one first, or start `dlab run` with a lab");
+	return is_possible ? TYPED_OK : TYPED_INVALID;
+}
+
 /* Removes "name=" from the front, and returns the name; empty if there is none. */
 static struct slice take_field_name(struct slice *rest)
 {
@@ -198,5 +212,7 @@ enum typed_result typed_command_translate(const struct run_state *s, struct slic
 	const struct typed_verb *verb = run_is_send(word) ? NULL : typed_verb_find(word);
 	if (slice_is(word, "lie"))
 		return translate_lie(s, line, out, why);
+	if (slice_is(word, "load"))
+		return translate_load(s, line, out, why);
 	return verb ? translate_fault(s, verb, line_trim(line), out, why) : translate_request(s, line_trim(line), out, why);
 }

@@ -534,6 +534,7 @@ static int load_op(struct loading *l, sqlite3_stmt *q, uint64_t n)
 	if (check_op(l, q))
 		return -1;
 	if (l->visit) {
+		op.answer = column_slice(q, O_ANSWER);
 		l->visit(l->ctx, &op, f);
 		return 0;
 	}

@@ -1,0 +1,124 @@
+#include "live_load.h"
+
+#include "field.h"
+#include "lab_requests.h"
+#include "request_examples.h"
+#include "run_command.h"
+
+enum {
+	PERIOD_MS = 100,  /* of each client, unless it is still waiting */
+	TIMEOUT_MS = 1000,
+	FIRST_ID = 100000 /* above those that a person types */
+};
+
+static bool is_for(const json_t *request, int node)
+{
+	return json_is_true(json_get(request, "all")) ? node == ALL_NODES : request_is_served_by(request, node);
+}
+
+static bool has_request_for(const struct live_load *load, int node)
+{
+	for (size_t i = 0; i < json_array_size(load->requests); i++)
+		if (is_for(json_array_get(load->requests, i), node))
+			return true;
+	return false;
+}
+
+static const json_t *next_request(const struct live_load *load, struct load_client *c)
+{
+	for (;;) {
+		const json_t *request = json_array_get(load->requests, c->next++ % json_array_size(load->requests));
+		if (is_for(request, c->node))
+			return request;
+	}
+}
+
+/* NULL if the field keeps its value. */
+static json_t *next_value(const struct live_load *load, const struct load_client *c, const json_t *request,
+	const char *name)
+{
+	const char *source = json_get_string(json_get(request, "sources"), name, "");
+	if (strcmp(name, "session") == 0)
+		return json_sprintf("load%d", (int)(c - load->client));
+	if (strcmp(name, "seq") == 0)
+		return json_integer(c->sent);
+	if (*source == '$' && c->last && c->last->answer.n) {
+		struct slice value = field_value(c->last->answer, source + 1);
+		return json_loadb(value.s, value.n, JSON_DECODE_ANY, NULL);
+	}
+	if (*source != '+')
+		return NULL;
+	const json_t *first = json_get(json_get(request, "fields"), name);
+	if (json_is_string(first))
+		return json_sprintf("v%lld", (long long)load->sent);
+	return json_integer(load->sent + (request_field_is_id(name) ? FIRST_ID : json_integer_value(first)));
+}
+
+static void send_next(struct live_load *load, struct play *p, struct load_client *c)
+{
+	const json_t *request = next_request(load, c);
+	json_t *body = json_pack("{sO}", "type", json_get(request, "type")), *value;
+	struct buf text = BUF_EMPTY;
+	const char *name;
+	load->sent++;
+	c->sent++;
+	json_object_foreach(json_get(request, "fields"), name, value) {
+		json_t *next = next_value(load, c, request, name);
+		json_object_set_new(body, name, next ? next : json_incref(value));
+	}
+	json_print(&text, body);
+	struct slice kept = arena_copy(play_arena(p), buf_as_slice(&text));
+	buf_done(&text);
+	json_decref(body);
+	c->last = play_send_body(p, CLIENTS_MAX - 1 - (int)(c - load->client), c->node, kept, load->timeout_ms);
+}
+
+/* Clients avoid a crashed node, unless no other one is left. */
+static bool should_send(const struct live_load *load, const struct play *p, int index)
+{
+	int node = load->client[index].node;
+	if (p->client[CLIENTS_MAX - 1 - index].op)
+		return false;
+	if (node == ALL_NODES) {
+		for (int i = 0; i < play_nodes(p); i++)
+			if (play_is_up(p, i))
+				return true;
+		return false;
+	}
+	for (int i = 0; i < load->clients && !p->node[node].ready; i++)
+		if (load->client[i].node != ALL_NODES && play_is_up(p, load->client[i].node))
+			return false;
+	return true;
+}
+
+static void take_turn(struct play *p, void *arg)
+{
+	struct live_load *load = arg;
+	load->has_timer = load->is_on;
+	if (!load->is_on)
+		return;
+	load->turn = (load->turn + 1) % load->clients;
+	if (should_send(load, p, load->turn))
+		send_next(load, p, &load->client[load->turn]);
+	play_agenda_add(p, play_now(p) + PERIOD_MS * NS_PER_MS / load->clients, take_turn, load);
+}
+
+void live_load_set(struct live_load *load, struct play *p, const struct run_state *run, bool on)
+{
+	struct buf text = BUF_EMPTY;
+	json_t *requests = request_examples_for_load(run);
+	json_print(&text, requests);
+	json_decref(requests);
+	load->requests = play_json(p, buf_as_slice(&text));
+	buf_done(&text);
+	load->timeout_ms = lab_requests_of(run).is_slow ? RUN_REQUEST_MS : TIMEOUT_MS;
+	load->clients = 0;
+	if (has_request_for(load, ALL_NODES))
+		load->client[load->clients++].node = ALL_NODES;
+	for (int node = 0; node < play_nodes(p) && load->clients < LOAD_CLIENTS_MAX; node++)
+		if (has_request_for(load, node))
+			load->client[load->clients++].node = node;
+	load->is_on = on && load->clients > 0;
+	if (!load->has_timer)
+		take_turn(p, load);
+}

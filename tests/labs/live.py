@@ -1,0 +1,114 @@
+#!/usr/bin/env python3
+"""Every lab works live: `live.py [-v] [LAB...]`.
+
+A default cluster must serve each request of its menu, both before and after a partition and a crash. Under load, it
+must have a quiet plot. `help` lists the requests of the dashboard's menu.
+"""
+import contextlib
+import pathlib
+import re
+import subprocess
+import sys
+import tempfile
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
+from harness import DLAB, dlab, tally  # noqa: E402
+from tiers import lab_ids  # noqa: E402
+
+# These take a node away, so they are sent only after the faults.
+FINAL = {"raft": "reconfigure", "swim": "leave"}
+# What the protocol is meant to refuse, by lab and request: a part of the error.
+REFUSALS = {("paxos", "read"): "no such key"}
+# n1 never crashes in `dag`, and `tendermint` tolerates only one validator that has lost its memory.
+SPARES_FIRST_NODE = "dag", "tendermint"
+# What the lesson expects of an operator after a crash.
+REPAIRS = {"snapshot": ["all restore id=2 epoch=9"], "kademlia": ["n1 join id=0 via=n3", "n8 join id=14 via=n3"]}
+
+
+class Cluster:
+    def __init__(self, process):
+        self.process = process
+        self.nodes = re.findall(r"^  (n\d+) +up", self.type("go 1500ms", "state"), re.M)
+
+    def type(self, *commands):
+        """The complaint about an unknown command marks the end of the output."""
+        print(*commands, "end-of-output", sep="\n", file=self.process.stdin, flush=True)
+        lines = []
+        while "end-of-output" not in (line := self.process.stdout.readline()):
+            assert line and not re.search(r"^dlab run:|log: \w+Error", line), "".join(lines[-9:]) + line
+            lines.append(line)
+        return "".join(lines)
+
+    def menu(self):
+        lines = self.type("help").partition("Requests to try:\n")[2].splitlines()
+        return {line.split()[1]: line.strip() for line in lines}
+
+    def ask(self, line):
+        """Returns the reply. Like a user, it tries the next node if this one is not the leader."""
+        node, request = line.split(" ", 1)
+        text = self.type(line)
+        replies = re.findall(r"> c\d+ +(.*)", text)
+        reply = replies[-1] if replies and "no answer from" not in text else "error: no reply"
+        if re.search("not the (leader|primary)", reply) and node != self.nodes[-1]:
+            return self.ask(f"{self.nodes[self.nodes.index(node) + 1]} {request}")
+        self.type("go 400ms")
+        if "-v" in sys.argv:
+            print(f"    {line[:110]} -> {reply[:70]}")
+        return reply
+
+    def partition_and_crash(self, lab):
+        first, last = self.nodes[0], self.nodes[-1]
+        if first != last:
+            self.type(f"partition {first}", "go 1500ms", "heal", "go 1s", f"crash {last}", "go 1s", f"restart {last}")
+        if lab not in SPARES_FIRST_NODE:
+            self.type("go 1s", f"crash {first}", "go 1s", f"restart {first}")
+        self.type("go 1s", *REPAIRS.get(lab, []), "go 2s")
+
+
+@contextlib.contextmanager
+def start(lab, folder):
+    command = ["timeout", "300", DLAB, "run", lab, "--as-demo", "--fabric", "sim", "--store", "run.db"]
+    with subprocess.Popen(command, cwd=folder, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                          encoding="utf-8") as process:
+        yield Cluster(process)
+        process.communicate()
+
+
+def failed_requests(lab, cluster, omitted=None):
+    if lab == "sockets":
+        return [] if cluster.type("n1 hello").count("hello") > 1 else ["n1 hello"]
+    failed, kinds = [], [kind for kind in cluster.menu() if kind != omitted]
+    assert kinds
+    for kind in kinds:
+        line = cluster.menu()[kind]
+        reply = cluster.ask(line)
+        if (lab, kind) == ("stream", "checkpoint"):  # it needs the barriers of both sources
+            cluster.ask(line.replace("n2", "n3"))
+        if not reply.startswith(f"{kind}_ok") and REFUSALS.get((lab, kind), "\n") not in reply:
+            failed.append(f"{line}: {reply}")
+    return failed
+
+
+def the_menu_works(lab, folder):
+    with start(lab, folder) as cluster:
+        before = failed_requests(lab, cluster, FINAL.get(lab))
+        cluster.partition_and_crash(lab)
+        after = failed_requests(lab, cluster)
+    assert not before and not after, f"before the faults: {before}\nafter them: {after}"
+
+
+def the_load_succeeds(lab, folder):
+    with start(lab, folder) as cluster:
+        cluster.type("load on", "go 3s", "load off", "go 1500ms")
+        assert not re.search(r"c\d+ +> n", cluster.type("go 300ms")), "the load goes on"
+    plot = dlab("open run.db --view timeline --keys v --size 100x28 --still -", cwd=folder)
+    counts = re.search(r"ok: (\d+) .* error: 0 .* timeout: 0", plot)
+    assert counts and int(counts[1]) >= 3 and "no success" not in plot, plot
+
+
+if __name__ == "__main__":
+    for name in [word for word in sys.argv[1:] if word != "-v"] or lab_ids():
+        for check in [the_menu_works] + [the_load_succeeds] * (name != "sockets"):
+            with tempfile.TemporaryDirectory() as scratch:
+                tally.attempt(f"{name}: {check.__name__}", check, name, scratch)
+    tally.finish()
