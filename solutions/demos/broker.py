@@ -43,7 +43,8 @@ class Drawn(broker.Broker):
         elif message["deliveries"]:
             keys = dict(mark="focus", detail="ready again")
         text = str(message["msg"])
-        return item(text, f"{text} job", text, row=row, order=message["id"], durable=True, **keys)
+        return item(text, f"{text} job", text, row=row, order=message["id"],
+                    durable=self.subscriptions[row].get("durable"), **keys)
 
     def items(self):
         yield item("work", "work queue", empty=True, row="work", rank=0, size=COLUMNS)

@@ -64,7 +64,7 @@ class DrawnBank(tpc.Bank):
             self.presumed.append(msg["src"])
         super().ask(msg)
 
-    def transfer(self) -> str:
+    def txn_suffix(self) -> str:
         return f" (txn {self.shown // tpc.LIFE}-{self.shown % tpc.LIFE})" if self.shown else ""
 
     def coordinator(self) -> Item:
@@ -77,13 +77,13 @@ class DrawnBank(tpc.Bank):
         elif t:
             detail = f"got {len(t.votes)} of {len(t.parts)} votes"
         arrows += [{"at": name, "label": "abort"} for name in self.presumed]
-        return item(tpc.COORDINATOR, f"n1 coordinator{self.transfer()}", detail=detail, to=arrows, layer=0)
+        return item(tpc.COORDINATOR, f"n1 coordinator{self.txn_suffix()}", detail=detail, to=arrows, layer=0)
 
     def participant(self) -> Item:
         """While it is in doubt about any transaction, it shows the oldest of those, and no other's outcome."""
         me, account = self.node.node_id, min(self.changes.keys() & self.accounts.keys() or self.accounts)
         if not self.promised:
-            return item(me, f"{me} {self.state}{self.transfer()}", colour=COLOURS.get(self.state), layer=1,
+            return item(me, f"{me} {self.state}{self.txn_suffix()}", colour=COLOURS.get(self.state), layer=1,
                         heading="participants", detail=f"account {account}: {self.accounts[account][0]}")
         number = min(self.promised)
         account = min(self.promised[number])

@@ -56,7 +56,7 @@ static const struct row {
 		.load = "n1 transfer to=n2 amount=1; n2- transfer to=n1 amount=1" },
 	{ "spanner", "n1 timestamp; n2 read,prewrite,commit,rollback", .load = "any txn txn=[[\"r\",1,null]]" },
 	{ "stream", "n2- event time=+; n2- checkpoint; n1 results; n1 has_checkpoint,commit id=$id; "
-		"all restore id=$id epoch=+", .load = "n2- event time=+" },
+		"any restore id=$id epoch=+", .load = "n2- event time=+" },
 	{ "tendermint", .menu = "all read" },
 	{ "three-phase-commit", BANK, .load = TRANSFERS },
 	{ "tracing", "any spans trace_id=$trace_id", .load = "n1 work" },
