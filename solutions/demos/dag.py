@@ -24,7 +24,7 @@ def vertex(rdd, partition, suffix, mark=None, colour=None):
 class Driver(dag.Driver):
     def __init__(self, node):
         super().__init__(node)
-        announce_logs(node, "recomputing", "moved partition")
+        announce_logs(node, "moved partition")
         self.picture = Picture(node, WHAT)
         after_each_event(node, self.redraw)
 

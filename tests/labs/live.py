@@ -22,8 +22,7 @@ REFUSALS = {("paxos", "read"): "no such key"}
 # n1 never crashes in `dag`, and `tendermint` tolerates only one validator that has lost its memory.
 SPARES_FIRST_NODE = "dag", "tendermint"
 # What the lesson expects of an operator after a crash.
-REPAIRS = {"queue": ["n1 subscribe name=work subject=jobs"], "snapshot": ["all restore id=2 epoch=9"],
-           "kademlia": ["n1 join id=0 via=n3", "n8 join id=14 via=n3"]}
+REPAIRS = {"snapshot": ["all restore id=2 epoch=9"], "kademlia": ["n1 join id=0 via=n3", "n8 join id=14 via=n3"]}
 
 
 class Cluster:

@@ -2,8 +2,8 @@
 
 #include <stdlib.h>
 
+#include "catalogue.h"
 #include "node_settings.h"
-#include "registry.h"
 
 enum { USUAL_NODES = 3 };
 
@@ -96,7 +96,7 @@ static bool a_test_sets(const struct lab *lab, const char *name)
 {
 	char *key = xasprintf("\"%s\":", name);
 	bool found = false;
-	for (const struct test *t = lab->tests; t->id && !found; t++)
+	for (const struct test *t = NULL; !found && (t = catalogue_next_test(lab, t));)
 		found = t->config && strstr(t->config, key);
 	free(key);
 	return found;
