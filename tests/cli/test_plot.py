@@ -148,7 +148,8 @@ class Plot(ShellCase):
         peak = float(figure.find(2, "name")[0].text.removesuffix("/s"))
         full = float(figure.find(2, "name")[1].get("y")) - float(figure.find(2, "name")[0].get("y"))
         area = sum(h / full * peak * (w + 1) / figure.scale for _, _, w, h in figure.boxes(2, "bar"))
-        self.assertAlmostEqual(area / sum(point.outcome == "ok" for point in points), 1, delta=0.03)
+        columns = collections.Counter((figure.x(p.seconds) - figure.left) // 9 for p in points if p.outcome == "ok")
+        self.assertAlmostEqual(area / sum(min(n, peak * 9 / figure.scale) for n in columns.values()), 1, delta=0.03)
 
         lost = next(point for point in points if point.outcome == "timeout")
         self.assertRegex(self.screen("80x24"), f"{lost.node} .*▆.*▲.*▆")
@@ -160,7 +161,7 @@ class Plot(ShellCase):
         for text in self.screen(), self.shell("dlab export run.db --as plot"):
             (lost, back), = re.findall(r"no success ([\d.]+)-([\d.]+) s", text)
             self.assertTrue(3.8 < float(lost) <= 4 and 7 < float(back) < 8.5, text)
-        self.shell("dlab run --from run.db --at 10 --store fork.db")
+        self.shell(f"dlab run --from run.db --at 10 --store fork.db -- python3 {ROOT}/solutions/demos/raft_paper.py")
         self.assertEqual(operations(self.work / "fork.db"), operations(self.work / "run.db"))
         self.assertIn("propose_ok", self.shell("dlab demo load.scenario --plain"))
         self.shell("dlab run echo -n 1 -f sim", 2, typed="load fast\n")
