@@ -28,6 +28,7 @@ static const struct mit_word {
 	{ "report apply with \"snapshot\":true", "start from the persister's snapshot", MIT_SHOWN },
 	{ "vote=null", "(no vote seen)", MIT_SHOWN }, /* the shim sees granted votes, not votedFor */
 	{ "did not answer the propose request sent", "did not apply the command that Start got", MIT_SHOWN },
+	{ "report its snapshot first", "find its snapshot in the persister", MIT_SHOWN },
 	{ "answered init", "returned from Make", MIT_SHOWN },
 	{ "init handler", "Make", MIT_SHOWN },
 	{ "init_ok", "return from Make", MIT_SHOWN },

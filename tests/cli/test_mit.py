@@ -195,10 +195,10 @@ class Checkout(Case):
     def test_figure_8_is_caught_and_shown_in_the_course_s_words(self):
         self.edit(" && rf.termAt(index) == rf.Term", "")
         verdict = self.says("test raft -j 1 -t persist-figure-8 -v --no-shrink", status=1)
-        self.assertRegex(verdict, r"State Machine Safety.*\(peer \d\).*applyCh")
+        self.assertRegex(verdict, r"Leader Completeness.*\(peer \d\).*applyCh.*Figure 8")
         self.assertNotRegex(verdict, "append_entries|wire_gob|dlab debug")
         self.assertNotIn("wire_gob", self.says("replay --type append_entries", env={"COLUMNS": "400"}))
-        self.assertIn("cannot run in the debugger", self.says("debug", status=3))
+        self.assertIn("cannot run in the debugger", self.says("debug", status=2))
         for keys in ("6", "6?"):
             self.dlab("open", "--still", "screen.txt", "--size", "160x90", "--keys", keys)
             self.assertIn("shrink", (self.work / "screen.txt").read_text())

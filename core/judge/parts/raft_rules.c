@@ -313,6 +313,9 @@ static const char *completeness_hint(struct play *p, const struct raft *r, int l
 			"log with its own (section 5.4.1)", play_node_name(p, voter)));
 	if (n->longest >= most->index && s->last_index < n->longest && restart_after(n, n->longest_seq))
 		return "the log of {b} was longer before it crashed. Does it save every entry, and load them all in init?";
+	if (n->last_index < 0 && s->last_term <= term && raft_proof_accepted(&r->proof, p, leader, term) >= most->index)
+		return "{b} had acknowledged entry {1}. Did a delayed append_entries truncate its log without a conflict"
+			IF_CRASH(", or was the entry not saved") "?";
 	if (s->last_term > term && term < most->term)
 		return "compare the run with Figure 8. Did a leader commit entry {1} without replicating an entry from its own "
 			"term (section 5.4.2)?";
@@ -359,6 +362,34 @@ static void need_complete(struct play *p, const struct raft *r, int node, const 
 		.hint = completeness_hint(p, r, node, s, most) };
 	claim_lost_copy(p, r, node, s, most->index, &f);
 	play_fail_as(p, &incomplete, &f);
+}
+
+/* The sender's request for votes, if this is its first append_entries since; or NULL. */
+static const struct event *candidacy_before(struct play *p, const struct event *append)
+{
+	for (uint64_t seq = append->seq - 1; seq; seq--) {
+		const struct event *e = trace_at(play_trace(p), seq);
+		bool is_own = e->kind == EVENT_SEND && e->src == append->src;
+		if (is_own && (e->type == append->type || event_is(p, e, "request_vote")))
+			return e->type == append->type ? NULL : e;
+	}
+	return NULL;
+}
+
+/* With MIT's interface, reports lack the log. Its end is known if a new leader's first append_entries agrees with its
+ * request for votes. The term of a no-op is only the shim's guess. */
+static void need_complete_by_messages(struct play *p, const struct raft *r, const struct event *e)
+{
+	if (r->reports != RAFT_ELECTION || r->proof.foreign || !r->reach || !event_is(p, e, "append_entries"))
+		return;
+	const struct event *asked = candidacy_before(p, e);
+	struct report s = { .term = report_number(e->text, "term"), .last_index = report_number(e->text, "prev_log_index"),
+		.last_term = report_number(e->text, "prev_log_term") };
+	if (asked && report_number(asked->text, "term") == s.term &&
+		report_number(asked->text, "last_log_index") == s.last_index &&
+		report_number(asked->text, "last_log_term") == s.last_term &&
+		r->log.entry[raft_committed_by(r, s.term - 1)].command.s)
+		need_complete(p, r, e->src, e, &s);
 }
 
 static void add_leader(struct play *p, struct raft *r, int node, const struct event *e, int64_t term)
@@ -775,6 +806,8 @@ void raft_watch(struct raft *r, struct play *p, const struct event *e)
 	case EVENT_RECV:
 		if (lane_is_node(l, e->src) && lane_is_node(l, e->dst))
 			take_message(p, r, e);
+		if (e->kind == EVENT_SEND && lane_is_node(l, e->src))
+			need_complete_by_messages(p, r, e);
 		break;
 	default: break;
 	}
