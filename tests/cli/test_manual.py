@@ -153,6 +153,12 @@ class Index(unittest.TestCase):
         without = [page.stem for page in MANUAL.glob("*.md") if "\n```\n$ " not in page.read_text()[:1000]]
         self.assertCountEqual(without, REFERENCE_PAGES)
 
+    def test_whatever_a_page_cites_is_installed(self):
+        """Of the documents, only those in stages/ are."""
+        for page in MANUAL.glob("*.md"):
+            cited = re.findall(r"\]\(\.\./\.\./.*?\)|`(?:core|labs|tests|tui)/[\w/-]+\.md`", page.read_text())
+            self.assertEqual(cited, [], page.name)
+
     def test_each_user_has_a_first_page(self):
         for text in (self.readme, printed("guide"), printed("help")):
             starts = re.findall(r"start with (?:\[|`dlab guide )(\w+)", text)
