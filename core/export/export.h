@@ -99,6 +99,8 @@ void export_add_text(struct buf *, const char *);
 void export_add_script_json(struct buf *, struct slice json);
 /* What every page here begins with, up to the title's text. A script runs only if it bears the key; NULL: none does. */
 void export_html_head(struct buf *, const char *script_key);
+/* Replaces the commands at the end of an exported page, for a reader who lacks the run file. */
+void export_html_set_commands(struct buf *page, const char *repeat, const char *replay);
 extern const char export_html_css[];  /* how it looks */
 extern const char export_table_css[]; /* and its tables */
 

@@ -262,6 +262,9 @@ static void add_logs(struct export *x, struct err *err)
 
 /* --- once more --- */
 
+#define COMMANDS_HEADING "<h2>Reproduce it</h2>\n"
+#define PAGE_END "</body>\n</html>\n"
+
 static void add_command(struct export *x, const char *what, const struct buf *command)
 {
 	buf_printf(&x->out, "<p class=\"about\">%s</p>\n<pre>", what);
@@ -272,7 +275,7 @@ static void add_command(struct export *x, const char *what, const struct buf *co
 static void add_repeat(struct export *x)
 {
 	struct buf b = BUF_EMPTY;
-	buf_str(&x->out, "<h2>Reproduce it</h2>\n");
+	buf_str(&x->out, COMMANDS_HEADING);
 	buf_str(&b, "dlab replay ");
 	command_print_word(&b, x->ask->path);
 	buf_str(&b, store_evidence(x->run, (uint64_t[1]){ 0 }, 1) ? " --evidence" : "");
@@ -281,6 +284,19 @@ static void add_repeat(struct export *x)
 	if (repeat_command_print(&b, x->run, NULL))
 		add_command(x, "Run the same test again:", &b);
 	buf_done(&b);
+}
+
+void export_html_set_commands(struct buf *page, const char *repeat, const char *replay)
+{
+	const char *section = strstr(buf_cstr(page), COMMANDS_HEADING);
+	if (!section)
+		return;
+	page->n = (size_t)(section - page->s);
+	buf_str(page, COMMANDS_HEADING "<p class=\"about\">Run the same test again, and print its log:</p>\n<pre>");
+	export_add_text(page, repeat);
+	buf_char(page, '\n');
+	export_add_text(page, replay);
+	buf_str(page, "</pre>\n" PAGE_END);
 }
 
 static int write_html(struct export *x, struct err *err)
@@ -295,7 +311,7 @@ static int write_html(struct export *x, struct err *err)
 		add_diagram(x, &s);
 		add_logs(x, err);
 		add_repeat(x);
-		buf_str(&x->out, "</body>\n</html>\n");
+		buf_str(&x->out, PAGE_END);
 	}
 	scene_done(&s);
 	return err->text[0] ? -1 : 0;

@@ -88,6 +88,26 @@ static bool is_other_folder(const char *folder)
 	return other;
 }
 
+/* Such a node needs no command after --. With one, dlab would not build it, and an edit would have no effect. */
+static bool is_node_of_workspace(struct store_run *r, const struct repeat_changes *c)
+{
+	struct err ignored;
+	struct workspace w;
+	const char *lab = store_meta_get(r, STORE_LAB).s;
+	if (!lab || !c->argv || !c->cwd || runfile_is_maelstrom(r) || workspace_open(&w, &ignored) != 0)
+		return false;
+	char **words = strcmp(w.root, c->cwd) == 0 ? workspace_command(&w, lab, &ignored) : NULL;
+	char **own = words ? command_resolve(words, w.root, &ignored) : NULL;
+	size_t i = 0;
+	while (own && own[i] && c->argv[i] && strcmp(own[i], c->argv[i]) == 0)
+		i++;
+	bool is_same = own && !own[i] && !c->argv[i];
+	command_free(own);
+	command_free(words);
+	workspace_close(&w);
+	return is_same;
+}
+
 static bool print_test(struct buf *b, struct store_run *r, const struct repeat_changes *c)
 {
 	if (runfile_is_maelstrom(r))
@@ -113,7 +133,7 @@ bool repeat_command_print(struct buf *b, struct store_run *r, const struct repea
 	char **stored = runfile_command(r);
 	c.argv = c.argv ? c.argv : stored;
 	c.cwd = c.cwd ? c.cwd : store_meta_get(r, STORE_CWD).s;
-	if (is_server_node(c.argv)) { /* the lab supplies both */
+	if (is_server_node(c.argv) || is_node_of_workspace(r, &c)) { /* the lab or the workspace supplies both */
 		c.argv = NULL;
 		c.cwd = NULL;
 	}

@@ -152,7 +152,8 @@ static void add_settings(struct buf *out, const struct recording *r, const char 
 	add_command(out, r, path);
 	if (r->test_run) {
 		const char *slash = strrchr(path, '/');
-		buf_printf(out, "from: %s.db\nat: %lldns\n", slash ? slash + 1 : path, (long long)r->forked_ns);
+		long long at_ns = r->forked_ns + r->test_has_ended; /* a fork at its last instant would cut the test short */
+		buf_printf(out, "from: %s.db\nat: %lldns\n", slash ? slash + 1 : path, at_ns);
 	}
 	if (r->config.n && !r->test_run) {
 		buf_str(out, "set: ");

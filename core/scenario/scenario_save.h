@@ -17,6 +17,7 @@ struct recording {
 	struct slice config; /* the nodes' */
 	const char *test_run; /* for a fork of a test: a run file that repeats it up to forked_ns; otherwise NULL */
 	int64_t forked_ns;
+	bool test_has_ended; /* by itself, at that time */
 	const char *lab;    /* or NULL */
 	const struct demo_script *script; /* its captions; NULL: the commands are the captions */
 

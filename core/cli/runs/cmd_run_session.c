@@ -391,9 +391,11 @@ static void do_save(struct session *s, struct slice path)
 {
 	const struct play *p = s->play;
 	struct err e = { "" };
+	bool test_has_ended = s->began_ns < p->spec->take_over_ns;
 	struct recording r = { .config = p->cluster.config, .lanes = &p->lanes, .argv = p->spec->argv, .cwd = p->spec->cwd,
 		.seed = p->spec->seed, .latency_ns = p->test->network.mean_ns, .sockets = p->lab->kind == LAB_SOCKETS,
-		.test_run = p->spec->take_over ? s->origin : NULL, .forked_ns = p->spec->take_over_ns,
+		.test_run = p->spec->take_over ? s->origin : NULL, .test_has_ended = test_has_ended,
+		.forked_ns = test_has_ended ? s->began_ns : p->spec->take_over_ns,
 		.disk = p->cluster.has_disks, .lab = named_lab(p) ? named_lab(p)->id : NULL };
 	for (uint64_t q = 1; q <= trace_count(p->trace); q++)
 		recording_add(&r, trace_at(p->trace, q));
@@ -641,6 +643,7 @@ static void set_up(struct session *s)
 void session_play(struct session *s, struct play *p)
 {
 	s->play = p;
+	s->began_ns = play_now(p);
 	p->unjudged = true;
 	for (int i = 0; i < NODES_MAX; i++)
 		p->node[i].may_end = true; /* a node that ends is shown, and the play goes on */

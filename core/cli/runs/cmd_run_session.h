@@ -48,6 +48,7 @@ struct session {
 	struct live_load load;
 	struct slice setup;       /* borrowed; lines that are obeyed before those of stdin */
 	const char *origin;       /* borrowed; the run file that this is a fork of, or NULL */
+	int64_t began_ns;         /* when it took over */
 	const struct session_script *script; /* borrowed; what is repeated first; or NULL */
 };
 

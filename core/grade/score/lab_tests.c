@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "assignments.h"
+#include "export.h"
 #include "files.h"
 #include "finding_data.h"
 #include "lab_build.h"
@@ -253,18 +254,6 @@ static json_t *run_seeds(struct test_runner *r, const struct test *t, int64_t fi
 	}
 }
 
-static void export_replay(const struct test_runner *r, const struct test *t, const char *run_file)
-{
-	const char *page = arena_printf(&r->in->arena, "%s/%s/%s/%s-%s.html", r->job->grading->folder,
-		may_quote(r, t) ? "students" : HIDDEN_FOLDER, r->job->who, r->job->lab->id, t->id);
-	struct err ignored;
-	unlink(page);
-	if (*run_file && folder_make(path_parent(&r->in->arena, page), &ignored) == 0)
-		run_dlab(r, (const char *[]){ "dlab", "export", run_file, "--as", "html", "-o", page, NULL }, &ignored);
-	if (may_quote(r, t))
-		private_paths_remove_in_file(page, r->job->grading->folder, r->job->who);
-}
-
 /* Takes the document. */
 static const char *print_details(const struct test_runner *r, json_t *details)
 {
@@ -286,6 +275,48 @@ static const char *scenario_to_repeat(const struct test_runner *r, const struct 
 		arena_printf(&r->in->arena, "%s" SCENARIO_EXTENSION, t->id);
 }
 
+/* For the student's own workspace. */
+static const char *command_to_repeat(const struct test_runner *r, const struct test *t, const json_t *run)
+{
+	struct file_list words = test_command(r, t, json_get_int(run, "seed", 0), scenario_to_repeat(r, t));
+	struct buf text = BUF_EMPTY;
+	for (size_t i = 0; i < words.n; i++) {
+		buf_str(&text, i ? " " : "");
+		command_print_word(&text, words.path[i]);
+	}
+	const char *command = arena_copy(&r->in->arena, buf_as_slice(&text)).s;
+	buf_done(&text);
+	return command;
+}
+
+/* The exported page names the grader's working copy and run file, which its reader does not have. */
+static void replace_commands(const struct test_runner *r, const struct test *t, const json_t *run, const char *page)
+{
+	enum { PAGE_MAX = 1 << 30 };
+	struct buf html = BUF_EMPTY;
+	struct err ignored;
+	if (file_read(page, PAGE_MAX, &html, &ignored) == 0) {
+		export_html_set_commands(&html, command_to_repeat(r, t, run),
+			arena_printf(&r->in->arena, "dlab replay %s/%s", r->in->lab, t->id));
+		file_replace(page, buf_as_slice(&html), &ignored);
+	}
+	buf_done(&html);
+}
+
+static void export_replay(const struct test_runner *r, const struct test *t, const json_t *run)
+{
+	const char *run_file = json_get_string(run, "file", "");
+	const char *page = arena_printf(&r->in->arena, "%s/%s/%s/%s-%s.html", r->job->grading->folder,
+		may_quote(r, t) ? "students" : HIDDEN_FOLDER, r->job->who, r->job->lab->id, t->id);
+	struct err ignored;
+	unlink(page);
+	if (*run_file && folder_make(path_parent(&r->in->arena, page), &ignored) == 0)
+		run_dlab(r, (const char *[]){ "dlab", "export", run_file, "--as", "html", "-o", page, NULL }, &ignored);
+	replace_commands(r, t, run, page);
+	if (may_quote(r, t))
+		private_paths_remove_in_file(page, r->job->grading->folder, r->job->who);
+}
+
 /* The text is stored, because another release may number the rules differently. Owned; NULL without a rule. */
 static json_t *cited_rule(const struct test_runner *r, const json_t *run)
 {
@@ -303,17 +334,12 @@ static const char *details_of(const struct test_runner *r, const struct test *t,
 {
 	static const char *const keys[] = { "source", "expected", "events_that_matter", "stderr", "kind", "faults",
 		"variant", "phase", "explanation" };
-	struct file_list words = test_command(r, t, json_get_int(run, "seed", 0),
-		scenario_to_repeat(r, t));
 	struct buf text = BUF_EMPTY;
 	json_t *details = json_object(), *notices = json_get(run, "notices");
 	for (size_t i = 0; i < ARRAY_LEN(keys); i++)
 		json_object_set(details, keys[i], json_get(run, keys[i]));
 	json_object_set_new(details, "lesson", cited_rule(r, cited));
-	for (size_t i = 0; i < words.n; i++)
-		buf_printf(&text, "%s%s", i ? " " : "", words.path[i]);
-	json_object_set_new(details, "command", json_string(buf_cstr(&text)));
-	text.n = 0;
+	json_object_set_new(details, "command", json_string(command_to_repeat(r, t, run)));
 	for (size_t i = 0; i < json_array_size(notices); i++)
 		buf_printf(&text, "%s%s", i ? "\n" : "", json_string_value(json_array_get(notices, i)));
 	if (is_hidden(r->job, t))
@@ -370,7 +396,7 @@ static int describe_failure(const struct test_runner *r, const struct test *t, c
 	x->details = details_of(r, t, run, run);
 	if (r->may_know_hidden && !is_hidden(r->job, t))
 		withhold_output(r, t, run, x);
-	export_replay(r, t, json_get_string(run, "file", ""));
+	export_replay(r, t, run);
 	if (json_is_true(json_get(run, "timed_out")))
 		return flag(r->job, arena_printf(&r->in->arena, "a %s timed out; if the machine was overloaded, grade again "
 			"with --regrade", kind_of(r->job, t)), e);
