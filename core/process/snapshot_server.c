@@ -257,6 +257,8 @@ pid_t snapshot_servers_start(struct snapshot_servers *all, const struct snapshot
 	if (s && pid < 0)
 		snapshot_server_stop(s); /* it may still hold the request, and so the node's pipes */
 	if (pid < 0 && !all->failure)
-		all->failure = "dlab cannot take a snapshot of this interpreter and program";
+		all->failure = strstr(all->argv[0], "/shims/") ?
+			"the command is a version manager's shim; put the real interpreter first in PATH" :
+			"dlab cannot take a snapshot of this interpreter and program";
 	return pid;
 }
