@@ -69,6 +69,7 @@ CASES = {
     "outside_scenario": ("outside", f"test --scenario 'six ids.scenario' {NODE}", "test again debug"),
     "outside_explored": ("outside", "explore broadcast --depth 1 --no-storms --first 0 -j 1 -- python3 -S gossip.py",
                          "explore again"),
+    "outside_storm": ("outside", "test broadcast -t storm --seeds 20 -x -j 1 -- python3 -S gossip.py", "test shrink"),
     "maelstrom": ("outside", "maelstrom test -w unique-ids --bin 'my node.py' --node-count 1 --time-limit 1 --rate 10 "
                   "--latency 3 --seed 7 --test-count 3 -- 'an argument'", "maelstrom again debug"),
     "student": ("student", GRADE, "test again debug"),
@@ -76,6 +77,7 @@ CASES = {
     "student_of_one_file": ("student_of_one_file", f"{GRADE} --box none", "test again"),
     "mit": ("mit", "test raft -t elect-many -j 1 --seed 2", "test guide again"),
 }
+SLOW = "outside_explored", "outside_storm", "student_of_one_file"
 
 
 def seen(report):
@@ -138,6 +140,8 @@ class Shell(ShellCase):
         kind = "again" if " --again " in command else re.search(r"^(?:.*(?:&&|\|) )?(?:dlab )?(\w+)", command)[1]
         self.kinds.add(kind)
         if kind in ("test", "maelstrom", "explore"):
+            if (self.root / "src/go.mod").exists():
+                self.assertNotIn(" -- ", command, "this would not build the checkout")
             for product in self.products:  # as after an edit, the node must be built again
                 product.unlink(missing_ok=True)
             output = self.shell(command, status=1, cwd=cwd)
@@ -268,6 +272,8 @@ class Pasted(Shell):
     def check_case(self, name):
         """A variant, whose name has an underscore, gets all recipes only with DLAB_SOAK=1."""
         (place, words, kinds), is_main = CASES[name], "_" not in name
+        if name in SLOW and not SOAK:
+            self.skipTest("only with DLAB_SOAK=1")
         getattr(self, place)()
         run = self.paste_from_pages(words) if words.startswith("grade") else self.paste_from_verdict(words)
         self.assertLessEqual({"replay", *kinds.split()}, self.kinds)
