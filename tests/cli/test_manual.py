@@ -47,8 +47,8 @@ FORMER_PAGES = {"commands": "Exit status", "container": "--build-arg", "debugger
                 "graders": "dlab_grader", "isolation": "G-single", "network": "one-way cut", "site": "dlab site",
                 "platforms": "Windows-1252", "syllabus": "14 weeks"}
 
-REFERENCE_PAGES = ["fast-starts", "fault-models", "glossary", "limits", "performance", "protocol", "real-servers",
-                   "sdk", "systems"]
+REFERENCE_PAGES = ["fast-starts", "fault-models", "glossary", "limits", "performance", "protocol", "sdk", "systems"]
+NEED_OTHER_SOFTWARE = ["mit", "real-servers"]  # so check-tutorial.py cannot run their first commands
 
 # A figure in the README, its page, and its first match there.
 HEADLINES = [
@@ -151,7 +151,7 @@ class Index(unittest.TestCase):
     def test_each_task_page_begins_with_a_command_and_its_output(self):
         """tests/labs/check-tutorial.py runs them."""
         without = [page.stem for page in MANUAL.glob("*.md") if "\n```\n$ " not in page.read_text()[:1000]]
-        self.assertCountEqual(without, REFERENCE_PAGES)
+        self.assertCountEqual(without, REFERENCE_PAGES + NEED_OTHER_SOFTWARE)
 
     def test_whatever_a_page_cites_is_installed(self):
         """Of the documents, only those in stages/ are."""
