@@ -276,15 +276,15 @@ static const struct test tests[] = {
 		.limit_ms = 600000,
 		.phases = PHASES(
 			{ "crashes", "nodes restart separately and together, n1 over ten times", .play = day_play },
+			{ "mid-save", "n1 crashes in the middle of a save",
+				.play = play_interrupted_saves, .needs = NEEDS_WRITE_CRASH },
 			{ "round-numbers", "n1 restarts after round numbers of IDs, such as 100",
 				.play = play_block_ends, .needs = EXACT_TIME },
 			{ "many-ids", "n1 issues 66,000 IDs, and restarts", .play = play_many_ids, .needs = EXACT_TIME },
 			{ "random", "n1 issues 198,000 more, if they look random",
 				.play = play_random_ids, .needs = EXACT_TIME },
 			{ "many-restarts", "n1 restarts until it has had 260 incarnations",
-				.play = play_many_restarts, .needs = EXACT_TIME },
-			{ "mid-save", "n1 crashes in the middle of a save",
-				.play = play_interrupted_saves, .needs = NEEDS_WRITE_CRASH }) },
+				.play = play_many_restarts, .needs = EXACT_TIME }) },
 	/* Who takes a life's number from the clock passes above, and fails here. */
 	{ .id = "clock-back", .title = "the clock jumps back at each restart", .points = 10, LIVES(clock, 300, KILLS),
 		.rough_clock = true,

@@ -1,22 +1,24 @@
-"""Against release 0.6.0: the time from command to finished verdict over the main path's wrong nodes, that of the
-simulator's steps, and that of a full pass of raft and pbft. It takes every 20th wrong node, or all with BENCH_FULL=1.
-BENCH_BASELINE names a built tree of that release; without it, one is built."""
+"""Against release 0.7.0: the processor time from command to finished verdict over the main path's wrong nodes, and the
+time of the simulator's steps and of a full pass of raft and pbft. It takes the slowest wrong nodes and every 20th, or
+all with BENCH_FULL=1. BENCH_BASELINE names a built tree of that release; without it, one is built."""
 import json
 import os
 import re
 import statistics
 import subprocess
 import sys
-import time
 from pathlib import Path
 
-from timing import DLAB, ROOT, TINY, c_node, chosen_labs, on_two_cores, time_test
+from timing import DLAB, ROOT, TINY, c_node, chosen_labs, cpu_seconds, on_two_cores, time_test
 
 sys.path.insert(0, str(ROOT / "tests/labs"))
 import recorded_seeds
 
-BASELINE = "1f8711c4"
-VERDICT_GOAL, STEP_GOAL, FULL_PASS_GOAL = 1.05, 1.05, 1.05
+BASELINE = "6ac07510"
+MEDIAN_GOAL, SLOWEST_GOAL, STEP_GOAL, FULL_PASS_GOAL = 1, 0.3, 1.05, 1.05
+# They fail only after tens of thousands of requests, so no sample may miss them.
+SLOWEST = [Path(f"tests/wrong/unique-ids/{name}.py")
+           for name in ("eight_bit_incarnation", "rewrites_in_place", "random_32_bits", "sixteen_bit_sequence")]
 SLICES, STEPS = (2, 50) if TINY else (20, 15000)
 ROUNDS = 1 if TINY else 3
 
@@ -54,29 +56,24 @@ def seconds_to_verdict(tree, path, folder):
     node = tree / path
     test = re.match(r"# test: ([\w-]+)", node.read_text())[1]
     env = {name: value for name, value in os.environ.items() if not name.startswith(("PYTHON", "DLAB"))}
-    began = time.monotonic()
+    began = cpu_seconds()
     done = subprocess.run([program(tree), "test", path.parent.name, "-t", test, "--fabric", "sim", "--seed",
                            str(recorded_seeds.seed_of(node)), "--", sys.executable, node], cwd=folder, env=env,
                           capture_output=True, text=True, preexec_fn=on_two_cores)
     if done.returncode != 1:
         sys.exit(f"bench: {node} did not fail\n{done.stdout}{done.stderr}")
-    return time.monotonic() - began
-
-
-def fastest_verdicts(baseline, path, folder):
-    """The trees take turns, and the fastest round of each counts."""
-    rounds = [[seconds_to_verdict(tree, path, folder) for tree in (baseline, ROOT)] for _ in range(ROUNDS)]
-    return map(min, zip(*rounds))
+    return cpu_seconds() - began
 
 
 def verdicts(report, baseline, folder):
-    paths = wrong_nodes(baseline)
-    before, now = zip(*(fastest_verdicts(baseline, path, folder) for path in paths))
-    old, new = statistics.median(before), statistics.median(now)
-    report.at_most(f"verdict, median of {len(paths)} wrong nodes", new / old, VERDICT_GOAL,
+    sample = wrong_nodes(baseline)
+    paths = sample + [path for path in SLOWEST if path not in sample and not TINY]
+    before, now = zip(*([seconds_to_verdict(tree, path, folder) for tree in (baseline, ROOT)] for path in paths))
+    old, new = statistics.median(before[:len(sample)]), statistics.median(now[:len(sample)])
+    report.at_most(f"verdict, median of {len(sample)} wrong nodes", new / old, MEDIAN_GOAL,
                    f"{new:.2f} s, was {old:.2f} s: {new / old:.2f} times")
     old, new = max(before), max(now)
-    report.at_most(f"verdict, slowest ({paths[now.index(new)].stem})", new / old, VERDICT_GOAL,
+    report.at_most(f"verdict, slowest ({paths[now.index(new)].stem})", new / old, SLOWEST_GOAL,
                    f"{new:.2f} s, was {old:.2f} s: {new / old:.2f} times")
 
 

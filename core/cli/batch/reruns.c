@@ -20,6 +20,7 @@
 #include "writes.h"
 
 enum { SIM_SEEDS = 5, REAL_TIME_SEEDS = 3, STACKS_SLOWER = 4, SEARCH_SLOWER = 10, SPARE_S = 10 };
+enum { STACKS_EVENTS_MAX = 100000 }; /* for a safety violation; a flood or a hang is found by its line */
 enum { SANITIZED_SLOWER = 10, SANITIZED_REAL_TIME_S = 5, LATER_DAYS = 3650 };
 /* A rerun may go without an event for longer than a node's step may take, and than the failed run's checks took. */
 enum { STALL_CPU_S = 15, STALL_REAL_S = 300, STALL_SLOWER = 10 };
@@ -207,10 +208,13 @@ static void warn_of_race(struct rerun_case *c, const struct run_spec *again)
 
 /* --- with call stacks (source_lines.h) --- */
 
+/* Every node starts cold, and every message costs a stack, so this rerun is slower than the run. */
 static bool can_collect_stacks(struct rerun_case *c)
 {
+	const struct result *r = c->result;
 	return has_failed(c) && c->run_file && c->spec->fabric->deterministic && c->spec->lab->kind == LAB_LINES &&
-		!is_server_node(c->spec->argv) && failures_are_rerun();
+		!is_server_node(c->spec->argv) && failures_are_rerun() &&
+		(r->kind != FINDING_SAFETY || r->events_n <= STACKS_EVENTS_MAX);
 }
 
 static void allow_time_for_stacks(const struct rerun_case *c, struct run_spec *again)
@@ -225,7 +229,7 @@ static void add_source_lines(struct rerun_case *c, const struct run_spec *again)
 
 static void add_logged_crash(struct rerun_case *c)
 {
-	if (has_failed(c) && c->run_file)
+	if (has_failed(c) && c->run_file && c->result->kind != FINDING_SAFETY)
 		source_lines_add(c->spec, false, c->result, c->run_file);
 }
 
