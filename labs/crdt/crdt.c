@@ -206,8 +206,24 @@ static int64_t read_sum(struct play *p)
 
 static int64_t add_delta(struct play *p, int node, int64_t delta)
 {
-	crdt_wait(p, play_send(p, node, "{\"type\":\"add\",\"delta\":%lld}", (long long)delta));
+	struct op *add = play_send(p, node, "{\"type\":\"add\",\"delta\":%lld}", (long long)delta);
+	add->value = delta;
+	crdt_wait(p, add);
 	return delta;
+}
+
+/* n2 has only the first of n1's two adds when it sends its own. judge_counter checks the read. */
+static void merge_old_count(struct play *p)
+{
+	enum { GOSSIP_MS = 500 };
+	add_delta(p, 0, 3);
+	play_for(p, GOSSIP_MS);
+	play_cut_one_way(p, lane_bit(0), lane_bit(1) | lane_bit(2));
+	add_delta(p, 0, 4);
+	add_delta(p, 1, 10);
+	play_for(p, GOSSIP_MS);
+	read_sum(p);
+	play_heal(p);
 }
 
 static void need_sum(struct play *p, int64_t sum, const char *after, const char *hint)
@@ -319,6 +335,8 @@ static const struct test tests[] = {
 			.slot = AFTER_JUDGE }) },
 	{ .id = "counter-grow", .title = "a G-Counter on a bad network", .points = 10, G_COUNTER, .nodes = 3,
 		.needs = MAY_MISS, .day = { LOAD, .weather = BAD_NETWORK OVERTAKING }, .phases = PHASES(
+		{ "old-count", "n1 adds 3 and 4; n2 misses 4, and adds 10", .play = merge_old_count,
+			.slot = AFTER_BEGIN },
 		{ "network", "messages are lost, duplicated and reordered", .play = day_play },
 		{ "large", "each node adds a delta of more than 32 bits", .play = need_large_sums, .slot = AFTER_JUDGE },
 		{ "equal-sums", "isolated nodes each add the same delta", .play = add_equal_deltas, .n = 7,

@@ -627,14 +627,20 @@ static bool has_lost_a_message(struct play *p, void *add)
 	return suspect_any_loss(p, ((const struct op *)add)->call_seq, UINT64_MAX);
 }
 
-/* The smallest run in which a retry is applied twice. */
+/* The smallest run in which a retry is applied twice. The phase's number delays the retry by so many ms. */
 static void play_one_retry(struct play *p)
 {
 	enum { FRONT = 1, LOSS_MS = 200 };
+	int64_t delay_ms = play_phase_number(p);
 	play_cut_one_way(p, lane_bit(SERVER), lane_bit(FRONT));
 	struct op *add = play_send_body(p, -1, FRONT, slice_of("{\"type\":\"add\",\"delta\":997}"), ANSWER_MS);
 	add->value = 997;
 	play_until(p, has_lost_a_message, add, LOSS_MS);
+	if (delay_ms) {
+		play_cut_one_way(p, lane_bit(FRONT), lane_bit(SERVER));
+		play_for(p, delay_ms);
+		add_at(p, SERVER, 1); /* a node may expire keys only when it gets an add */
+	}
 	play_heal(p);
 	play_wait(p, add);
 	need_answer(p, add);
@@ -1045,6 +1051,8 @@ static const struct test tests[] = {
 		.needs = NEEDS_BITE, DAY(.clients = 12, .rate = 6, .ms = 9000, .answered = 100,
 		.weather = "500ms cut n1 > nodes for 8s"),
 		.phases = PHASES(
+			{ "one-add", "one add is retried 7 s late",
+				.play = play_one_retry, .n = 7000 },
 			{ "silence", "all messages from n1 are lost for 8 s", .play = day_play },
 			{ "overtaken", "270 adds overtake the retry of one add, twice",
 				.play = play_overtaking, .needs = EXACT_TIME },

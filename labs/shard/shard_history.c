@@ -152,8 +152,9 @@ static const char *why_lost(struct play *p, const struct trail *t, const struct 
 			suspect_crash(p, lane_bit(0), put->call_seq, change->call_seq) ?
 			" Does n1 finish a change after its restart?" : "");
 	if (t->earlier & lane_bit(t->asked))
-		return play_text(p, "this key had moved on to %s, but the get went to %s, which had it before. Does every node "
-			"keep the newest configuration, and refuse keys that it has given away?", holder, asked);
+		return play_text(p, "this key had moved on to %s, but the get went to %s, which had it before. What did it "
+			"know about the owner? Does every node keep the newest configuration, and refuse keys that it has given "
+			"away?", holder, asked);
 	return play_text(p, "this key went to %s, but the get went to %s. Do all nodes compute the same owner?",
 		holder, asked);
 }

@@ -114,6 +114,17 @@ static void look_only(struct play *p)
 	bank_judge(p);
 }
 
+/* A wrong total then has one transfer to blame. Accounts 0 and 3 share a node, and all balances end as they began. */
+static void transfer_and_read(struct play *p)
+{
+	static const struct { int from, to, amount; } steps[] = { { 0, 1, 20000 }, { 0, 3, 50 }, { 3, 0, 50 } };
+	for (size_t i = 0; i < ARRAY_LEN(steps); i++) {
+		play_wait(p, play_send(p, 0, "{\"type\":\"transfer\",\"from\":%d,\"to\":%d,\"amount\":%d}", steps[i].from,
+			steps[i].to, steps[i].amount));
+		look_at(p, play_ask(p, 0, "{\"type\":\"read\"}"));
+	}
+}
+
 static void need_vote(struct play *p, const struct op *transfer, const char *field)
 {
 	int64_t account = json_get_int(play_json(p, transfer->request), field, -1);
@@ -182,7 +193,9 @@ enum { RESTART_N1 = 0x1, RESTART_PARTICIPANTS = 0xe }; /* for repeat_old_message
 static const struct test tests[] = {
 	{ .id = "calm-read", .title = "n1 collects the balances", .points = 2, BANK(calm), .play = look_only },
 	{ .id = "calm-one", .title = "one client makes transfers", .points = 8, BANK(calm),
-		.day = { .clients = 1, .count = 60, .answered = 100 } },
+		.day = { .clients = 1, .count = 60, .answered = 100 }, .phases = PHASES(
+		{ "single", "a read follows each of three transfers", .play = transfer_and_read, .slot = AFTER_BEGIN },
+		{ "random", "the client sends 60 random requests", .play = day_play }) },
 	{ .id = "calm-cost", .title = "eight messages per transfer", .points = 5, BANK(calm), .kind = TEST_EFFICIENCY,
 		.day = { .clients = 1, .count = 30, .asks = transfers, .answered = 100, .per_request = 8 } },
 	{ .id = "calm-garbage", .title = "malformed requests are harmless", .points = 5, BANK(calm),

@@ -23,7 +23,8 @@ static const struct wording
 	two_requests = { "Agreement: correct replicas execute the same request at each sequence number", PAPER "section 4.2",
 		"only one request is executed at sequence number {0}",
 		"at sequence number {0}, {a} executed {x} ({@a}), but {b} executed {y} ({@b})",
-		"trace sequence number {0} on both replicas. Did each have 2f + 1 matching votes?{z}",
+		"trace sequence number {0} on both replicas. In which view did each get its request there, and with which "
+		"votes? Did each have 2f + 1 matching votes?{z}",
 		.property = "agreement", .subject = SUBJECT("sequence number", "{0}", 0),
 		.claims = { CLAIM('a', "executed {x}") } },
 	two_numbers = { "Exactly-once semantics: a request is executed once", PAPER "section 4.1",

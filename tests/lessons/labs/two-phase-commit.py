@@ -12,7 +12,7 @@ APPLIES_IF_FUNDED = ("        changes = self.promised.pop(number, {})\n",
 NO_LATEST_ID = (" or self.accounts[account][1] >= number", "")
 
 BREAKS = [
-    Break("calm", edit(NO_VOTES, DECISION_HAS_CHANGES, APPLIES_IF_FUNDED), "calm-one", fails="too high"),
+    Break("calm", edit(NO_VOTES, DECISION_HAS_CHANGES, APPLIES_IF_FUNDED), "calm-one", fails="20000 out of 10000"),
     Break("votes", edit(NO_LATEST_ID), "votes-loss", fails="Atomicity"),
     Break("participant", wrong("forgets_promise"), "participant", fails="it had just received prepare"),
     Break("coordinator", wrong("commits_alone"), "coordinator-gone", fails="too high"),

@@ -1,5 +1,5 @@
 # test: lost-answers
-# next: as long as a front end may retry
+# next: expire the key too early
 # rule: 15
 """n1 forgets a key after two seconds, while its front is still trying."""
 import os, sys
