@@ -82,7 +82,7 @@ def checks():
 
 def refused(node, folder):
     status, text = run([*HUB, *command(node)], folder)
-    ok = status == 1 and re.search("Then add --first 0", text)
+    ok = status == 1 and re.search("add --first 0", text)
     return (0 if ok else 1), text
 
 
