@@ -159,7 +159,7 @@ class Checkout(Case):
 
     def test_parts_have_the_course_s_names(self):
         for theirs, ours in {"3A": "elect", "2B": "log", "3c": "persist", "3D": "snap"}.items():
-            self.assertEqual(self.dlab(f"guide raft {theirs}"), self.dlab(f"guide raft {ours}"))
+            self.assertEqual(self.dlab(f"guide {theirs}"), self.dlab(f"guide raft {ours}"))
         self.edit("go rf.tick()", "")
         self.assertEqual(next(iter(self.results("-x -t 3B", status=1)[1])), "log-agree")
 

@@ -1011,7 +1011,7 @@ const struct action all_actions[] = {
 	{ "heal", { '0' }, "0", FAULT, NULL, "remove all network faults", do_heal },
 	{ "shell", { '!' }, "!", RUN_VIEWS | ACTION_LIVE | ACTION_DOCKER, "shell", "a shell in the selected node's network",
 	  do_node_shell },
-	{ "fire", { 'T' }, "T", FAULT | ACTION_SIM, NULL, "fire the selected node's next timer now", do_fire },
+	{ "fire", { 'T' }, "T", FAULT | ACTION_SIM | ACTION_NO_MIT, NULL, "fire the selected node's next timer now", do_fire },
 	{ "in-flight", { 'w' }, "w", RUN_VIEWS | ACTION_INJECTS | ACTION_SIM, NULL,
 	  "deliver, drop or duplicate a message in flight", do_in_flight },
 	{ "deliver", { 'd' }, "d", FAULT | ACTION_NO_DOCKER, NULL, "deliver all messages in flight now", do_deliver },
@@ -1095,7 +1095,7 @@ bool action_is_offered(struct dash *d, const struct action *a)
 		lacks |= cluster_lacks(d);
 	if (!d->live)
 		lacks |= ACTION_LIVE;
-	if (mit_course_is_followed())
+	if (mit_course_is_followed() && !d->narration.say)
 		lacks |= ACTION_NO_MIT;
 	bool lacks_run = !d->source && (!(screens_of(a) & ~RUN_VIEWS) || (a->key[0] >= '1' && a->key[0] <= '8'));
 	return action_is_here(d, a) && !(a->views & lacks) && !lacks_run;

@@ -258,7 +258,8 @@ static int rewrite_lab(struct line *l)
 {
 	if (has_option(l, "search")) /* its words are text */
 		return 0;
-	if (l->operand && !takes(l->command, "@pages"))
+	bool is_mit_part = mit_course_is_followed() && word_in(l->word[l->operand], "elect log persist snap");
+	if (l->operand && (is_mit_part || !takes(l->command, "@pages")))
 		qualify_test(l);
 	if (l->operand && split_operand(l) != 0)
 		return EXIT_USAGE;

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "course_view.h"
+#include "mit_words.h"
 #include "text.h"
 #include "verdict_text.h"
 #include "wrap.h"
@@ -49,7 +50,10 @@ void study_print_line(struct buf *b, const struct style *s, const char *colour, 
 void study_print_field(struct buf *b, const struct style *s, const char *label, const char *text)
 {
 	struct verdict_layout layout = verdict_layout_pane(s);
-	verdict_add_field(b, &layout, label, text, INT_MAX);
+	struct buf shown = BUF_EMPTY;
+	mit_words_add(&shown, text ? text : "", strcmp(label, "seen") == 0);
+	verdict_add_field(b, &layout, label, buf_cstr(&shown), INT_MAX);
+	buf_done(&shown);
 }
 
 /* --- the place --- */

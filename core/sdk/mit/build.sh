@@ -21,7 +21,7 @@ is_edited() {
 	[ -f "$first" ] || cksum <"$1" >"$first"
 	added=$(git log -1 --diff-filter=A --format=%H -- "$1" 2>/dev/null) || added=
 	if [ -n "$added" ]; then
-		! git diff --quiet "$added" -- "$1"
+		[ -n "$(git diff --name-only "$added" -- "$1")" ]
 	else
 		[ "$(cksum <"$1")" != "$(cat "$first")" ]
 	fi
