@@ -34,6 +34,11 @@ class Words(SearchCase):
     def test_a_heading_ranks_first(self):
         self.assertEqual(self.found("quokka"), ["guide c", "guide a", "guide b"])
 
+    def test_a_long_section_is_ranked_by_its_opening_and_listed_once(self):
+        self.write("manual/d.md", "# Four\n\n" + "filler " * 100 + "bilby\n")
+        self.write("manual/e.md", "# Five\n\nbilby" + " filler" * 1000)
+        self.assertEqual(self.found("bilby"), ["guide e", "guide d"])
+
     def test_sections_with_only_some_words_are_listed_with_status_1(self):
         self.assertEqual(self.found("burrow platypus", status=1), ["guide b"])
 

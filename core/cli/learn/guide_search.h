@@ -9,7 +9,7 @@
 #include "style.h"
 
 /* Appends the best sections, each with the command that shows it, its headings and an excerpt. Some may lack a word.
- * Returns how many sections have all the words, or -1 and an error. */
+ * Returns 1 if a section has all the words, 0 if none has, or -1 and an error. */
 int guide_search(const char *query, const struct style *, struct buf *, struct err *);
 
 #endif

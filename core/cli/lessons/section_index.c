@@ -3,6 +3,8 @@
 #include <sqlite3.h>
 #include <stdlib.h>
 
+enum { OPENING_BYTES = 400, LONG_SECTION_BYTES = 800 };
+
 struct section_index {
 	sqlite3 *db;      /* owned */
 	struct err error; /* the first one; empty if there is none */
@@ -24,17 +26,19 @@ static const char find_substring[] =
 
 /* A bonus counts half. The second factor favours the sections that have all the words. */
 static const char best_sections[] =
-	"WITH best AS (SELECT section, max(excerpt) AS excerpt,"
+	"WITH scored AS (SELECT section, command, parents, heading, max(excerpt) AS excerpt,"
 	" sum(score * (1 + is_word)) * (1 + sum(is_word)) * weight AS total"
-	" FROM hits JOIN sections ON sections.rowid = section GROUP BY section ORDER BY total DESC, section LIMIT 20)"
+	" FROM hits JOIN sections ON sections.rowid = section GROUP BY section),"
+	"best AS (SELECT *, max(total) FROM scored GROUP BY command, parents, heading"
+	" ORDER BY total DESC, section LIMIT 20)"
 	"SELECT command, parents, heading,"
 	" coalesce(excerpt, (SELECT snippet(sections, 3, '', '', '...', 20) FROM sections(?1) WHERE rowid = section), '')"
-	" FROM best JOIN sections AS s ON s.rowid = section ORDER BY total DESC, section";
+	" FROM best ORDER BY total DESC, section";
 
-static const char count_complete[] =
-	"SELECT count(*) FROM (SELECT 1 FROM hits GROUP BY section HAVING sum(is_word) = ?2)";
+static const char any_complete[] = "SELECT EXISTS (SELECT 1 FROM hits GROUP BY section HAVING sum(is_word) = ?2)";
 
-static const char stop_words[] = " a an and are can do does for get how i in is it me my of on the to what with ";
+static const char stop_words[] =
+	" a an and are can do does for get how i in is it me my not of on or the to what when where which why with ";
 
 static int check(struct section_index *x, int rc)
 {
@@ -70,13 +74,24 @@ struct section_index *section_index_open(void)
 	return x;
 }
 
-void section_index_add(struct section_index *x, const struct indexed_section *s)
+static void add_row(struct section_index *x, const struct indexed_section *s, size_t bytes)
 {
 	sqlite3_stmt *row = prepare(x, "INSERT INTO sections VALUES (?1, ?3, ?4, ?5, ?2)", s->command, s->weight);
 	sqlite3_bind_text(row, 3, s->parents, -1, SQLITE_STATIC);
 	sqlite3_bind_text(row, 4, s->heading, -1, SQLITE_STATIC);
-	sqlite3_bind_text(row, 5, s->text, -1, SQLITE_STATIC);
+	sqlite3_bind_text(row, 5, s->text, (int)bytes, SQLITE_STATIC);
 	insert(x, row);
+}
+
+/* BM25 penalizes length, although a long section's opening says what it is about. So the opening gets a row too, and
+ * the better row counts. */
+void section_index_add(struct section_index *x, const struct indexed_section *s)
+{
+	size_t bytes = strlen(s->text);
+	const char *opening_end = bytes > LONG_SECTION_BYTES ? strchr(s->text + OPENING_BYTES, ' ') : NULL;
+	add_row(x, s, bytes);
+	if (opening_end)
+		add_row(x, s, (size_t)(opening_end - s->text));
 }
 
 static bool is_stop_word(const char *word)
@@ -141,7 +156,7 @@ int section_index_search(struct section_index *x, const char *query,
 	sqlite3_finalize(row);
 	sqlite3_free(sqlite3_str_finish(any));
 
-	row = prepare(x, count_complete, NULL, words);
+	row = prepare(x, any_complete, NULL, words);
 	int complete = check(x, sqlite3_step(row)) == SQLITE_ROW ? sqlite3_column_int(row, 0) : 0;
 	sqlite3_finalize(row);
 	return x->error.text[0] ? err_set(e, "%s", x->error.text) : complete;

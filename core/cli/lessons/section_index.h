@@ -19,7 +19,7 @@ struct section_index;
 struct section_index *section_index_open(void);
 void section_index_add(struct section_index *, const struct indexed_section *);
 /* Calls `found` for the best sections, best first. The query is words between spaces, and has no operators. Returns
- * how many sections have all its words, or -1 and an error. An index answers one query. */
+ * 1 if a section has all its words, 0 if none has, or -1 and an error. One query per index. */
 int section_index_search(struct section_index *, const char *query,
 	void (*found)(void *ctx, const struct indexed_section *), void *ctx, struct err *);
 void section_index_close(struct section_index *);
