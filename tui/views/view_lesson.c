@@ -205,7 +205,7 @@ static void print_step(struct buf *b, struct slice step, const struct style *sty
 	for (const char *at = buf_cstr(&text); *at && rows-- > 0;) {
 		struct slice line = { at, strcspn(at, "\n") };
 		at += line.n + strspn(at + line.n, "\n");
-		buf_printf(b, "%.*s%s\n", SLICE_ARG(line), *at && !rows ? "..." : "");
+		buf_printf(b, "%.*s%s\n", SLICE_ARG(line), *at && !rows ? " ..." : "");
 	}
 	buf_done(&text);
 }
@@ -228,12 +228,13 @@ static char *title_of_steps(struct lesson_steps steps, const char *test)
 		return xasprintf("Next, for \"%s\"", test);
 	if (steps.first == steps.last)
 		return xasprintf("Next: step %d, for \"%s\"", steps.first, test);
-	return xasprintf("Next: steps %d to %d, for \"%s\"", steps.first, steps.last, test);
+	const char *joint = steps.last == steps.first + 1 ? "and" : "to";
+	return xasprintf("Next: steps %d %s %d, for \"%s\"", steps.first, joint, steps.last, test);
 }
 
 static void draw_steps(const struct dash *d, struct grid *g, struct rect *r, struct lesson_steps steps, int rows)
 {
-	struct style style = grid_style(r->w - 2 - (int)strlen("..."), d->ascii);
+	struct style style = grid_style(r->w - 2 - (int)strlen(" ..."), d->ascii);
 	struct buf text = BUF_EMPTY;
 	char *title = title_of_steps(steps, study_open_test(&d->lesson->study)->id);
 	print_steps(&text, steps, &style, rows);
