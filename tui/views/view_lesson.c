@@ -100,7 +100,8 @@ static void print_outcome(struct buf *b, const struct dash *d, const struct styl
 
 static void print_key_hints(struct buf *b, const struct lesson *l, const struct style *style)
 {
-	study_print_mistake(b, &l->study, style);
+	if (l->study.state == STUDY_FAILED)
+		study_print_mistake(b, &l->study, style);
 	if (l->cited_rule)
 		study_print_line(b, style, style->dim, RULE_KEY ".", l->cited_rule);
 }

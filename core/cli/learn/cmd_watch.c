@@ -173,7 +173,8 @@ static void draw(const struct watch *x, const char *title)
 		study_print_details(&b, s, &style, DETAIL_BRIEF);
 	else if (s->state == STUDY_PASSED)
 		study_print_details(&b, s, &style, DETAIL_FULL);
-	study_print_mistake(&b, s, &style);
+	if (s->state == STUDY_FAILED)
+		study_print_mistake(&b, s, &style);
 	buf_char(&b, '\n');
 	if (x->hint.n && !x->lists_lab) {
 		markdown_print(&b, buf_as_slice(&x->hint), &style, style.width);

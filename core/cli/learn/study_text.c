@@ -236,7 +236,10 @@ void study_print_status(struct buf *b, const struct study *x, const struct style
 	case STUDY_RUNNING: print_running(b, x, s); break;
 	case STUDY_PASSED: print_passed(b, x, s); break;
 	case STUDY_FAILED: print_failed(b, x, s); break;
-	case STUDY_BROKEN: study_print_line(b, s, s->red, "The tests could not run."); break;
+	case STUDY_BROKEN:
+		study_print_line(b, s, s->red, "The tests could not run.");
+		study_print_mistake(b, x, s); /* a compiler's warnings can push its first error off the screen */
+		break;
 	}
 	print_full_run(b, x, s);
 	if (*x->notice.text)
