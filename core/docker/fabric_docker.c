@@ -707,7 +707,7 @@ static void order_cuts(struct fabric *f, int node, lane_set senders)
 
 static bool is_link_rule(int kind)
 {
-	return fault_is_of_links(kind) && kind != FAULT_RESET;
+	return fault_is_of_links(kind) && kind != FAULT_RESET && kind != FAULT_REDELIVER;
 }
 
 bool docker_fabric_defer(struct fabric *f, const struct event *fault)
@@ -1394,6 +1394,9 @@ static int docker_fabric_fault(struct fabric *f, const struct fault *fault, stru
 	case FAULT_PAUSE:
 	case FAULT_RESUME:
 		return pause_nodes(f, fault->from, fault->kind == FAULT_PAUSE, e);
+	case FAULT_REDELIVER: /* the copy goes straight to the agent, as a client's request does */
+		router_link_fault(&f->router, f->now, fault);
+		return 0;
 	default:
 		assert(fault->kind == FAULT_RESET);
 		return abort_connections(f, fault->from, fault->to, e);
@@ -1479,5 +1482,5 @@ const struct fabric_ops fabric_docker = {
 	.pid = docker_fabric_pid,
 	.signal = docker_fabric_signal,
 	.dial = docker_fabric_dial,
-	.can = FAULT_BITS_COMMON | FAULT_BIT(FAULT_RESET),
+	.can = FAULT_BITS_COMMON | FAULT_BIT(FAULT_RESET) | FAULT_BIT(FAULT_REDELIVER),
 };

@@ -456,7 +456,7 @@ static void peer_line(struct router *r, int64_t now, int node, int dst, const st
 		.body = arena_copy(r->cluster->arena, e->body), .type = type_of(r, e->type) };
 	*router_push(r) = (struct event){ .t_ns = now, .kind = EVENT_SEND, .src = item.src, .dst = item.dst, .msg = item.msg,
 		.arg = e->in_reply_to, .text = item.body, .type = item.type, .why = how ? how->alteration : 0 };
-	if (!r->remote && !lane_is_client(r->cluster->lanes, dst))
+	if (!lane_is_client(r->cluster->lanes, dst))
 		single_faults_sent(&r->single, &item);
 	if (how && how->fate != DELIVERY_SENT) {
 		drop(r, now, &item, how->fate == DELIVERY_CUT ? DROP_CUT : DROP_WITHHELD);
@@ -574,8 +574,7 @@ uint64_t router_post(struct router *r, int64_t now, const struct parcel *p)
 	struct link_item item = { .kind = ITEM_MESSAGE, .msg = ++r->messages, .src = (int16_t)p->src, .dst = (int16_t)p->node,
 		.body = p->body, .type = p->type };
 	if (lane_is_service(r->cluster->lanes, p->src)) {
-		if (!r->remote)
-			single_faults_sent(&r->single, &item);
+		single_faults_sent(&r->single, &item);
 		send_item(r, now, &item, p->in_reply_to);
 	} else {
 		item.due_ns = now + p->delay_ns;

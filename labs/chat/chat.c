@@ -485,7 +485,7 @@ static const struct test_phase storm_phases[] = {
 	{ "long", "one node is isolated for a minute",
 		.play = isolate_for_long, .slot = BEFORE_JUDGE, .when = ends_with_long_partition, .needs = EXACT_TIME },
 	{ "old-messages", "the oldest messages arrive again",
-		.play = redeliver_oldest, .slot = BEFORE_JUDGE, .when = ends_with_old_messages, .needs = EXACT_ORDER },
+		.play = redeliver_oldest, .slot = BEFORE_JUDGE, .when = ends_with_old_messages },
 	{ "post-again", "each node gets one more post", .play = post_after_storm, .slot = BEFORE_JUDGE },
 	{ 0 },
 };
@@ -535,7 +535,7 @@ static const struct test tests[] = {
 			{ "down", "a follower is down for 7 s", .play = day_play },
 			{ "long-history", "a follower stays down until there are about 280 posts",
 				.play = play_long_history, .needs = EXACT_TIME },
-			{ "old-messages", "the oldest messages arrive again", .play = play_old_messages, .needs = EXACT_TIME }) },
+			{ "old-messages", "the oldest messages arrive again", .play = play_old_messages }) },
 	{ STORMS, .points = 5, STORM_ROW(4, 60), .swarm = { .min_nodes = 3, .max_nodes = 5, .variants = variants } },
 	{ 0 },
 };

@@ -1080,7 +1080,7 @@ static const struct test tests[] = {
 			{ "under-load", "n1 crashes five times, twice after lost replies", .play = day_play },
 			{ "twice", "n1 restarts twice in a row", .play = restart_twice },
 			{ "pending", "n1 restarts with 70 replies outstanding",
-				.play = play_pending_restart, .needs = EXACT_TIME },
+				.play = play_pending_restart },
 			{ "mid-save", "n1 crashes in the middle of a save", .play = play_interrupted_saves,
 				.needs = NEEDS_WRITE_CRASH },
 			{ "extremes", "n1 restarts after very large adds", .play = restart_after_extremes }) },

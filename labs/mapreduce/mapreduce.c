@@ -755,7 +755,7 @@ static const struct test tests[] = {
 		.phases = PHASES(
 			{ "replies", "one worker's messages are late, and some come twice", .play = day_play },
 			{ "stale-tasks", "restarted workers get tasks of the previous job",
-				.play = deliver_stale_tasks, .needs = EXACT_TIME }) },
+				.play = deliver_stale_tasks }) },
 	{ .id = "combine", .title =
 		"traffic is smaller than the input", .points = 5, .kind = TEST_EFFICIENCY, EACH(5, combine),
 		.day = { ASK(COUNT(12)), .count = 1, .weather = DISK } },

@@ -318,7 +318,7 @@ static const struct test tests[] = {
 		{ "requests", "one client sends 30 requests in turn", .play = day_play },
 		{ "replies", "the remaining replicas reply too", .play = await_all_replies, .slot = AFTER_JUDGE },
 		{ "late-request", "two reads reach some backups 50 ms late",
-			.play = pbft_need_late_requests, .needs = EXACT_TIME, .slot = AFTER_JUDGE }) },
+			.play = pbft_need_late_requests, .slot = AFTER_JUDGE }) },
 	{ .id = "phases-many", .title = "ten concurrent clients, one slow link", .points = 5, FOUR(phases),
 		.day.clients = 10, .day.count = 100, .day.weather = "latency n1 > n3 20ms" },
 	{ .id = "phases-read", .title = "reads while two replicas lag", .points = 5, FOUR(phases), .day.clients = 1,
@@ -355,7 +355,7 @@ static const struct test tests[] = {
 		.day.answer_ms = 15000, .day.weather = "500ms cut halves for 6s", .phases = PHASES(
 		{ "partition", "the replicas are split two and two for 6 s", .play = day_play },
 		{ "ignored", "the primary serves all requests but one",
-			.play = pbft_need_ignored_request_noticed, .needs = EXACT_TIME, .slot = AFTER_JUDGE }) },
+			.play = pbft_need_ignored_request_noticed, .slot = AFTER_JUDGE }) },
 
 	{ .id = "traitor-two-faced", .title = "the primary equivocates", .points = 4, FOUR(traitor),
 		.day.count = 60, BY(N1, hasty) },

@@ -130,7 +130,7 @@ static const struct test tests[] = {
 		.nodes = 5, ELECT_BITE, .phases = PHASES(
 		{ "deaf", "an old leader can send, but not receive",
 			.script = "a = leader; one-leader; alone a; b = leader; heal; deaf a; for 200; alone b; deaf a; leader" },
-		{ "duplicates", "copies of an old leader's heartbeat keep arriving", .needs = EXACT_TIME,
+		{ "duplicates", "copies of an old leader's heartbeat keep arriving",
 			.script = "heal; for 500; one-leader", .play = raft_repeat_stale_heartbeats }) },
 
 	{ .id = "log-agree", .title = "every node applies every command", .points = 2, .kind = TEST_LIVENESS, .nodes = 3,
@@ -361,7 +361,7 @@ static const struct test tests[] = {
 			.script = "torn-snapshots 8" },
 		{ "overlap", "the one node that two majorities share has a fault", .needs = NEEDS_WRITE_CRASH,
 			.script = "pivot 6" },
-		{ "old-messages", "a restarted follower gets entries that it has compacted", .needs = EXACT_TIME,
+		{ "old-messages", "a restarted follower gets entries that it has compacted",
 			.script = "old-messages 6; old-messages 7" }) },
 
 	{ .id = "member-add", .title = "the cluster grows from three to five", .points = 2, .kind = TEST_LIVENESS,

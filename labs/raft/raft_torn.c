@@ -161,7 +161,7 @@ void raft_crash_rejections(struct play *p, lane_set set, int64_t times)
 
 /* --- a crash in a vote --- */
 
-enum { STEP_MS = 2 };
+enum { STEP_MS = 2, REAL_STEP_MS = 50 };
 
 static int voter_of(struct play *p, int leader)
 {
@@ -306,7 +306,7 @@ void raft_old_messages(struct play *p, lane_set set, int64_t commands)
 	scene_restart(p, lane_bit(node));
 	for (int i = 0; 3 * i < old.n; i++)
 		redeliver(p, old.send[i]);
-	play_for(p, STEP_MS);
+	play_for(p, play_time_is_exact(p) ? STEP_MS : REAL_STEP_MS);
 	play_sometimes(p, old.n > 0 && raft_applied(p, node)->snapshot > first,
 		"a restarted follower gets entries that its snapshot covers");
 	scene_alone(p, lane_bit(leader));

@@ -5,11 +5,12 @@
 #include "message_fault.h"
 #include "phase.h"
 #include "scene.h"
+#include "step_timing.h"
 #include "two_phase_rules.h"
 
 enum {
 	COORDINATOR = 0, PAYER = 1, PAYEE = 2, /* the nodes of accounts 0 and 1 */
-	LINK_MS = 10, SHORT_DELAY_MS = 40, IDLE_MS = 100, REPEATED_MOST = 24, OVERDRAFT = 70000, RESOLVE_MS = 3000
+	SHORT_DELAY_MS = 40, IDLE_MS = 100, REPEATED_MOST = 24, OVERDRAFT = 70000, RESOLVE_MS = 3000
 };
 
 /* A part of the trace. */
@@ -42,7 +43,7 @@ static void read_all(struct play *p)
 
 static void slow_links(struct play *p)
 {
-	play_latency(p, scene_all(p), scene_all(p), LINK_MS, 0, DIST_CONSTANT);
+	play_latency(p, scene_all(p), scene_all(p), link_ms(p), 0, DIST_CONSTANT);
 }
 
 /* --- duplicates --- */
@@ -77,10 +78,10 @@ static void repeat_during(struct play *p, lane_set restarted, int phase)
 	if (phase == 1)
 		play_fault(p, lose);
 	const struct op *op = send_transfer(p, 0, 1, phase == 1 ? OVERDRAFT : new_amount(p));
-	play_for(p, LINK_MS + LINK_MS / 2);
+	play_for(p, link_ms(p) + link_ms(p) / 2);
 	if (phase == 2) {
 		play_fault(p, lose);
-		play_for(p, LINK_MS);
+		play_for(p, link_ms(p));
 	}
 	redeliver(p, old);
 	finish(p, op);
@@ -91,7 +92,7 @@ static void repeat_during(struct play *p, lane_set restarted, int phase)
 static void repeat_after_orphan(struct play *p)
 {
 	send_transfer(p, 0, 1, new_amount(p));
-	play_for(p, LINK_MS + LINK_MS / 2);
+	play_for(p, link_ms(p) + link_ms(p) / 2);
 	play_kill(p, COORDINATOR);
 	play_start(p, COORDINATOR);
 	struct span old = finished_transfer(p, 0);
@@ -153,7 +154,7 @@ static void crash_and_idle(struct play *p, lane_set crashed, int step)
 {
 	slow_links(p);
 	send_transfer(p, 0, 1, new_amount(p));
-	play_for(p, step * LINK_MS + LINK_MS / 2);
+	play_for(p, step * link_ms(p) + link_ms(p) / 2);
 	play_cut_off(p, lane_bit(PAYER));
 	scene_restart(p, crashed);
 	play_for(p, IDLE_MS);
@@ -189,7 +190,7 @@ static void keep_transferring(struct play *p, void *arg)
 		return;
 	if (!load->latest || load->latest->status != OP_PENDING)
 		load->latest = send_transfer(p, 3, 4, 1);
-	play_at(p, 2 * LINK_MS, keep_transferring, load);
+	play_at(p, 2 * link_ms(p), keep_transferring, load);
 }
 
 /* Either n1 crashes before it decides, or its decision to the payer is lost. */
@@ -199,13 +200,13 @@ static void resolve_under_load(struct play *p, bool crashes, const char *hint)
 	play_for(p, IDLE_MS); /* the previous transaction may still hold its accounts */
 	slow_links(p);
 	const struct op *orphan = send_transfer(p, 0, 1, new_amount(p));
-	play_for(p, LINK_MS + LINK_MS / 2);
+	play_for(p, link_ms(p) + link_ms(p) / 2);
 	if (crashes) {
 		play_kill(p, COORDINATOR);
 		play_start(p, COORDINATOR);
 	} else {
 		play_cut_one_way(p, lane_bit(COORDINATOR), lane_bit(PAYER));
-		play_for(p, 2 * LINK_MS);
+		play_for(p, 2 * link_ms(p));
 		play_heal(p);
 		slow_links(p);
 	}
@@ -301,11 +302,11 @@ static void stall(struct play *p, int step, int64_t ms, bool shuffled)
 	enum { PROBES = 4 };
 	const struct op *probes[PROBES], *op = send_transfer(p, 0, 1, new_amount(p));
 	lane_set coordinator = lane_bit(COORDINATOR), participant = lane_bit(shuffled ? PAYEE : PAYER);
-	play_for(p, step * LINK_MS + LINK_MS / 2);
+	play_for(p, step * link_ms(p) + link_ms(p) / 2);
 	play_fault(p, (struct fault){ .kind = FAULT_LATE, .from = step % 2 ? participant : coordinator,
 		.to = step % 2 ? coordinator : participant, .mean_ns = ms * NS_PER_MS, .shuffled = shuffled });
 	for (int i = 0; i < PROBES; i++) {
-		play_for(p, LINK_MS);
+		play_for(p, link_ms(p));
 		probes[i] = play_send(p, PAYER + i % 2, "{\"type\":\"balance\",\"account\":%d}", i % 2);
 	}
 	play_for(p, ms);

@@ -4,11 +4,12 @@
 #include "claims.h"
 #include "field.h"
 #include "scene.h"
+#include "step_timing.h"
 #include "two_phase_rules.h"
 
 enum {
 	COORDINATOR = 0, N3 = 2, PARTICIPANTS = 3, ACCOUNTS = 6, TRANSFERS = ACCOUNTS / 2, OVERDRAFT = 70000,
-	LINK_MS = 10, STEPS = 6, HOLD_MS = 90, IDLE_MS = 100,
+	STEPS = 6, HOLD_MS = 90, IDLE_MS = 100,
 	VOTE_TIMEOUT_MS = 1200, RESOLVE_MS = 3000, OUTAGE_MS = 60000
 };
 
@@ -57,19 +58,19 @@ static void run_step(struct play *p, const struct schedule *s, int step)
 	for (size_t i = 0; i < TRANSFERS; i++)
 		if (s->start_step[i] == step)
 			send_transfer(p, s->accounts[2 * i], s->accounts[2 * i + 1], s->is_overdraft[i]);
-	play_for(p, LINK_MS / 2);
+	play_for(p, link_ms(p) / 2);
 	if (s->fault_step == step)
 		break_link(p, s);
 	if (step % 2)
 		ask_balances(p, s->victim);
-	play_for(p, LINK_MS / 2);
+	play_for(p, link_ms(p) / 2);
 }
 
 static void run_schedule(struct play *p, const struct schedule *s)
 {
 	play_for(p, IDLE_MS); /* the previous transaction may still hold its accounts */
 	int64_t began_ms = play_elapsed_ms(p);
-	play_latency(p, scene_all(p), scene_all(p), LINK_MS, 0, DIST_CONSTANT);
+	play_latency(p, scene_all(p), scene_all(p), link_ms(p), 0, DIST_CONSTANT);
 	for (int step = 0; step < STEPS; step++)
 		run_step(p, s, step);
 	play_for(p, s->wait_ms);
@@ -77,7 +78,7 @@ static void run_schedule(struct play *p, const struct schedule *s)
 		scene_restart(p, s->crashed);
 		if (s->sends_at_restart)
 			send_transfer(p, s->accounts[i], s->accounts[i + 2], false);
-		play_for(p, LINK_MS + LINK_MS / 2);
+		play_for(p, link_ms(p) + link_ms(p) / 2);
 	}
 	if (s->fault == HOLD_ONE_REQUEST)
 		play_for(p, HOLD_MS);
@@ -95,11 +96,11 @@ void crash_before_first_commit(struct play *p)
 	play_kill(p, COORDINATOR);
 	play_start(p, COORDINATOR);
 	play_for(p, IDLE_MS);
-	play_latency(p, scene_all(p), scene_all(p), LINK_MS, 0, DIST_CONSTANT);
+	play_latency(p, scene_all(p), scene_all(p), link_ms(p), 0, DIST_CONSTANT);
 	const struct op *old = send_transfer(p, 0, 1, false);
-	play_for(p, LINK_MS + LINK_MS / 2);
+	play_for(p, link_ms(p) + link_ms(p) / 2);
 	play_kill(p, COORDINATOR);
-	play_for(p, LINK_MS);
+	play_for(p, link_ms(p));
 	play_start(p, COORDINATOR);
 	const struct op *op = send_transfer(p, 0, 1, false);
 	play_wait(p, op);
@@ -127,19 +128,19 @@ static void save_between_restarts(struct play *p, int node)
 	enum { PAYEE = 2 };
 	play_for(p, IDLE_MS);
 	int64_t began_ms = play_elapsed_ms(p), total = bank_need_balance(p, 0) + bank_need_balance(p, 1);
-	play_latency(p, scene_all(p), scene_all(p), LINK_MS, 0, DIST_CONSTANT);
+	play_latency(p, scene_all(p), scene_all(p), link_ms(p), 0, DIST_CONSTANT);
 	const struct op *first = send_transfer(p, 0, 1, false);
-	play_for(p, LINK_MS + LINK_MS / 2);
+	play_for(p, link_ms(p) + link_ms(p) / 2);
 	play_cut_one_way(p, lane_bit(COORDINATOR), lane_bit(PAYEE));
-	play_for(p, 2 * LINK_MS);
+	play_for(p, 2 * link_ms(p));
 	play_kill(p, node);
 	play_start(p, node);
 	if (node == PAYEE) {
 		play_heal(p);
-		play_latency(p, scene_all(p), scene_all(p), LINK_MS, 0, DIST_CONSTANT);
+		play_latency(p, scene_all(p), scene_all(p), link_ms(p), 0, DIST_CONSTANT);
 	}
 	const struct op *second = send_transfer(p, node == PAYEE ? 4 : 3, 2, false);
-	play_for(p, (node == PAYEE ? 1 : 5) * LINK_MS + LINK_MS / 2);
+	play_for(p, (node == PAYEE ? 1 : 5) * link_ms(p) + link_ms(p) / 2);
 	play_kill(p, node);
 	play_start(p, node);
 	play_heal(p);
@@ -171,11 +172,11 @@ static void crash_during_local_transfer(struct play *p, int node)
 	enum { FROM = 1, TO = 4, PARTICIPANT = 2 };
 	play_for(p, IDLE_MS);
 	int64_t began_ms = play_elapsed_ms(p), before = bank_need_balance(p, TO);
-	play_latency(p, scene_all(p), scene_all(p), LINK_MS, 0, DIST_CONSTANT);
+	play_latency(p, scene_all(p), scene_all(p), link_ms(p), 0, DIST_CONSTANT);
 	const struct op *op = send_transfer(p, FROM, TO, false);
-	play_for(p, LINK_MS + LINK_MS / 2);
+	play_for(p, link_ms(p) + link_ms(p) / 2);
 	play_cut_one_way(p, lane_bit(COORDINATOR), lane_bit(PARTICIPANT));
-	play_for(p, 2 * LINK_MS);
+	play_for(p, 2 * link_ms(p));
 	play_kill(p, node);
 	play_start(p, node);
 	play_heal(p);
@@ -253,12 +254,12 @@ void read_recovered_accounts(struct play *p)
 	for (int i = 0; i < 2; i++)
 		old[i] = bank_need_balance(p, accounts[i]);
 	int payer = old[1] > old[0];
-	play_latency(p, scene_all(p), scene_all(p), LINK_MS, 0, DIST_CONSTANT);
+	play_latency(p, scene_all(p), scene_all(p), link_ms(p), 0, DIST_CONSTANT);
 	const struct op *transfer = play_send(p, COORDINATOR, "{\"type\":\"transfer\",\"from\":%d,\"to\":%d,\"amount\":1}",
 		accounts[payer], accounts[!payer]);
-	play_for(p, LINK_MS + LINK_MS / 2);
+	play_for(p, link_ms(p) + link_ms(p) / 2);
 	play_cut_one_way(p, lane_bit(COORDINATOR), lane_bit(N3));
-	play_for(p, 2 * LINK_MS);
+	play_for(p, 2 * link_ms(p));
 	scene_restart(p, lane_bit(N3));
 	for (int i = 0; i < 2; i++)
 		reads[i] = play_send(p, N3, "{\"type\":\"balance\",\"account\":%d}", accounts[i]);
@@ -303,13 +304,13 @@ void overlap_randomly(struct play *p)
 void outlast_doubt(struct play *p)
 {
 	enum { PAYEE = 2 };
-	play_latency(p, scene_all(p), scene_all(p), LINK_MS, 0, DIST_CONSTANT);
+	play_latency(p, scene_all(p), scene_all(p), link_ms(p), 0, DIST_CONSTANT);
 	send_transfer(p, 0, 1, false);
-	play_for(p, LINK_MS);
+	play_for(p, link_ms(p));
 	send_transfer(p, 2, 3, false);
-	play_for(p, LINK_MS / 2);
+	play_for(p, link_ms(p) / 2);
 	play_cut_off(p, lane_bit(PAYEE));
-	play_for(p, LINK_MS);
+	play_for(p, link_ms(p));
 	play_kill(p, COORDINATOR);
 	play_for(p, OUTAGE_MS);
 	play_heal(p);

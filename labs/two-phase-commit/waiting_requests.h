@@ -4,7 +4,7 @@
 
 #include "lab.h"
 
-/* A phase that needs EXACT_TIME. Two streams of transfers overlap, so that the accounts are never all unlocked. */
+/* Two streams of transfers overlap, so that the accounts are never all unlocked. */
 void read_among_transfers(struct play *);
 
 /* After a workload with crashes: the transfers without a reply do not outnumber the requests with one. */

@@ -23,6 +23,7 @@ from lab import Lab
 from submissions import Submission, header
 
 FABRICS, LANGUAGES = ("proc", "docker"), ("c", "python", "go")
+WRONG_TRIES = 5  # a random workload can miss a mistake, and no seed repeats a run
 WHOLE, PARTIAL, CANNOT_RUN, TOO_SLOW, FAILED = "passed whole", "passed with a skip", "cannot run", "too slow", "failed"
 
 
@@ -64,9 +65,12 @@ def check_reference(node, fabric, options):
 
 def check_wrong(node, fabric, options):
     lab, path = node
-    job = play(lab, ["python3", path], fabric, ["-t", header(path, "test"), "--seed", recorded_seeds.seed_of(path)],
-               options.results / f"{lab.id}.{path.stem}.{fabric}")
-    name, run = f"{lab.id}/{path.name} on {fabric}", job.runs[-1]
+    for seed in range(recorded_seeds.seed_of(path), recorded_seeds.seed_of(path) + WRONG_TRIES):
+        job = play(lab, ["python3", path], fabric, ["-t", header(path, "test"), "--seed", seed],
+                   options.results / f"{lab.id}.{path.stem}.{fabric}")
+        name, run = f"{lab.id}/{path.name} on {fabric}, seed {seed}", job.runs[-1]
+        if outcome_of(run) != WHOLE:
+            break
     skipped = "; ".join(one["what"] for one in run.get("skipped", []))
     if run["verdict"] == "unknown":
         tally.skip(name, run["seen"])

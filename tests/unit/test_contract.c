@@ -896,19 +896,19 @@ static void test_one_message_is_held_and_redelivered(void **state)
 	struct fault f = { .kind = FAULT_HOLD, .from = 1, .to = 2, .type = "vote" };
 	struct err e = { "" };
 	start_all(w);
-	if (!(w->ops->can & FAULT_BITS_ONE_MESSAGE)) {
+	if (w->ops->can & FAULT_BIT(FAULT_HOLD)) {
+		fault(w, f);
+		tell(w, 0, "[\"send\",\"n2\",{\"type\":\"vote\"}]");
+		tell(w, 0, "[\"send\",\"n2\",{\"type\":\"ping\"}]");
+		expect_ever(w, (struct want){ EVENT_RECV, 0, 1, "ping" }, LONG);
+		assert_int_equal(count(w, (struct want){ EVENT_RECV, 0, 1, "vote" }), 0);
+		f.kind = FAULT_RELEASE;
+		fault(w, f);
+	} else {
 		assert_int_equal(w->ops->fault(w->f, &f, &e), -1);
 		assert_non_null(strstr(e.text, "needs --fabric sim or proc"));
-		close_world(w);
-		return;
+		tell(w, 0, "[\"send\",\"n2\",{\"type\":\"vote\"}]");
 	}
-	fault(w, f);
-	tell(w, 0, "[\"send\",\"n2\",{\"type\":\"vote\"}]");
-	tell(w, 0, "[\"send\",\"n2\",{\"type\":\"ping\"}]");
-	expect_ever(w, (struct want){ EVENT_RECV, 0, 1, "ping" }, LONG);
-	assert_int_equal(count(w, (struct want){ EVENT_RECV, 0, 1, "vote" }), 0);
-	f.kind = FAULT_RELEASE;
-	fault(w, f);
 	assert_int_equal(expect(w, (struct want){ EVENT_RECV, 0, 1, "vote" }, LONG)->why, 0);
 	f.kind = FAULT_REDELIVER;
 	fault(w, f);
