@@ -61,7 +61,7 @@ static struct plot_request *add_request(struct plot *p, struct plot_client *c, i
 			p->timeout_ns = t_ns - before->sent_ns;
 	}
 	p->requests = grown(p->requests, p->requests_n, sizeof *p->requests);
-	p->requests[p->requests_n] = (struct plot_request){ t_ns, t_ns, (int16_t)node, PLOT_WAITING, false, false };
+	p->requests[p->requests_n] = (struct plot_request){ t_ns, t_ns, (int16_t)node, .outcome = PLOT_WAITING };
 	c->request = ++p->requests_n;
 	return &p->requests[c->request - 1];
 }
@@ -70,8 +70,6 @@ static struct plot_request *add_request(struct plot *p, struct plot_client *c, i
 static bool is_redirect(struct slice error)
 {
 	static const char *const phrases[] = { "not the leader", "not leader", "not a leader", "not the primary" };
-	if (!error.n || !json_valid(error, NULL))
-		return false;
 	if (json_member(error, "leader").n)
 		return field_value(error, "leader").n > strlen("\"\"");
 	for (size_t i = 0; i < ARRAY_LEN(phrases); i++)
@@ -82,7 +80,9 @@ static bool is_redirect(struct slice error)
 
 static void set_reply(struct plot_request *r, int64_t t_ns, bool is_error, int64_t code, struct slice body)
 {
-	r->is_redirect = is_error && code != ERROR_TIMEOUT && code != ERROR_CRASH && is_redirect(body);
+	bool is_refusal = is_error && code != ERROR_TIMEOUT && code != ERROR_CRASH && body.n && json_valid(body, NULL);
+	r->is_redirect = is_refusal && is_redirect(body);
+	r->lacks_leader = is_refusal && slice_is(json_member(body, "leader"), "null");
 	r->end_ns = t_ns > r->sent_ns ? t_ns : r->sent_ns;
 	r->is_negative = is_error && (code == ERROR_NO_KEY || code == ERROR_KEY_EXISTS || code == ERROR_PRECONDITION);
 	r->outcome = is_error && !r->is_negative ? PLOT_ERROR : PLOT_OK;

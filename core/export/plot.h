@@ -26,6 +26,7 @@ struct plot_request {
 	uint8_t outcome;  /* enum plot_outcome */
 	bool is_negative; /* OK, but with an error code */
 	bool is_redirect; /* an error that only points to the leader; it is not plotted */
+	bool lacks_leader; /* an error with `leader: null` */
 };
 
 struct plot_band {
@@ -83,6 +84,7 @@ struct plot_window {
 	struct plot_cell *cells;        /* owned */
 	uint32_t total[PLOT_OUTCOMES], negative;
 	double peak, node_peak;         /* the successes of a full bar, in PLOT_ALL and in a node's row; a burst has more */
+	int64_t ready_ns;               /* of the first success, if no fault came before it; or 0 */
 	int spacing;                    /* the usual distance between the columns that have a success */
 	int low, high;                  /* the latency axis, in powers of ten of a millisecond */
 };

@@ -58,6 +58,7 @@ int64_t plot_point(const struct plot_window *w, size_t i, struct plot_request *r
 {
 	const struct plot *p = w->plot;
 	*r = p->requests[i];
+	r->is_redirect |= r->lacks_leader && r->end_ns < w->ready_ns; /* the first election is no outage */
 	if (r->outcome == PLOT_WAITING && !p->has_history && w->now_ns - r->sent_ns >= p->timeout_ns)
 		r->outcome = PLOT_TIMEOUT;
 	if (r->outcome >= PLOT_TIMEOUT)
@@ -198,6 +199,18 @@ static void find_idle_times(struct plot_window *w)
 	}
 }
 
+static int64_t ready_ns(const struct plot *p)
+{
+	int64_t first_ns = INT64_MAX;
+	for (size_t i = 0; i < p->requests_n; i++)
+		if (p->requests[i].outcome == PLOT_OK && p->requests[i].end_ns < first_ns)
+			first_ns = p->requests[i].end_ns;
+	for (int kind = 0; kind < PLOT_FAULTS; kind++)
+		if (p->faults[kind].n && p->faults[kind].band[0].from_ns < first_ns)
+			return 0;
+	return first_ns == INT64_MAX ? 0 : first_ns;
+}
+
 void plot_window_init(struct plot_window *w)
 {
 	const struct plot *p = w->plot;
@@ -205,6 +218,7 @@ void plot_window_init(struct plot_window *w)
 	w->nodes = p->copies > p->calls ? 0 : p->lanes->nodes;
 	w->cells = xcalloc((size_t)(w->nodes + 1) * (size_t)w->columns, sizeof *w->cells);
 	w->high = 2;
+	w->ready_ns = ready_ns(p);
 	for (size_t i = 0; i < p->requests_n; i++)
 		count_request(w, i);
 	for (int node = PLOT_ALL; node < w->nodes; node++)

@@ -155,7 +155,7 @@ class Plot(ShellCase):
         self.assertRegex(self.screen("80x24"), f"{lost.node} .*▆.*▲.*▆")
 
     def test_load_shows_an_outage_and_no_redirects(self):
-        script = "go 1s; load on; go 3s; partition n1 | n2 | n3; go 3s; heal; go 3s; save load.scenario; "
+        script = "load on; go 4s; partition n1 | n2 | n3; go 3s; heal; go 3s; save load.scenario; "
         self.shell("dlab run raft -f sim --store run.db", typed=script.replace("; ", "\n"))
         self.assertEqual(set(legend(self.shell("dlab export run.db --as plot --to 3.9"))), {"ok"})
         for text in self.screen(), self.shell("dlab export run.db --as plot"):
