@@ -144,7 +144,8 @@ class Histories(unittest.TestCase):
         self.check(adds + read(1, "[2 1]"), "✓✓")
         self.check(adds + read(1, "#{1}") + read(1, "#{1 2}"), "✗✓", says="stale read")
         self.check(adds + read(1, "#{1}"), "✗✗", says="1 element lost; the final read lacks 2")
-        self.check(adds + read(1, "#{1 2 3}"), "✗✗", says="no client had added 3")
+        self.check(adds + read(1, "#{1 2 3}"), "✗✗", says="adds 3 (failed)")
+        self.check(adds + read(1, "#{1 2 9}"), "✗✗", says="no client had added 9")
 
     def test_bank(self):
         start = read(0, "{0 5, 1 5}") + op(0, "transfer", "{:from 0 :to 1 :amount 6}")

@@ -2,7 +2,7 @@
 #include "history_models.h"
 #include "order_cause.h"
 
-enum { CAUSE_BUDGET = 1000000 }; /* a hard history keeps its plain witness */
+enum { CAUSE_BUDGET = 200000 }; /* a hard or long history keeps its plain witness */
 
 static const char rejected_says[] = "a rejected operation has no effect, yet the second sees its value:";
 
@@ -61,15 +61,28 @@ static const char *describe(struct arena *a, const struct history_file *h, const
 		h->op[c->first.index].ret_line, update, last);
 }
 
+/* The history up to this event fails already. */
+static uint64_t end_of_witness(const struct history_file *h, const struct consistency_report *r)
+{
+	uint64_t end = 0;
+	for (size_t i = 0; i < r->n; i++)
+		end = h->op[r->op[i]].ret > end ? h->op[r->op[i]].ret : end;
+	return end;
+}
+
 static void search_cause(struct arena *a, const struct ops_file *f, int64_t key, struct consistency_report *r)
 {
 	struct order_search s = { a, f->object->model, LIN_REAL_TIME, CAUSE_BUDGET };
-	struct lin_history counted = { arena_alloc(a, f->n * sizeof *f->op), 0 };
-	struct lin_history rejected = { arena_alloc(a, f->n * sizeof *f->op), 0 };
-	for (const struct lin_op *op = f->op; op < f->op + f->n; op++) {
+	struct lin_history counted = { arena_alloc(a, ORDER_LONG_HISTORY * sizeof *f->op), 0 };
+	struct lin_history rejected = { arena_alloc(a, ORDER_LONG_HISTORY * sizeof *f->op), 0 };
+	uint64_t end = end_of_witness(&f->history, r);
+	for (const struct lin_op *op = f->op; op < f->op + f->n && op->call < end; op++) {
 		struct lin_history *to = f->history.op[op->index].outcome == OUTCOME_FAIL ? &rejected : &counted;
-		if (op->key == key)
-			to->op[to->n++] = *op;
+		if (op->key != key)
+			continue;
+		if (to->n == ORDER_LONG_HISTORY)
+			return;
+		to->op[to->n++] = *op;
 	}
 	if (order_find_violation(&s, &counted) != LIN_FAIL)
 		return;

@@ -1,11 +1,12 @@
 #include "order_cause.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 #include "compare.h"
 #include "ddmin.h"
 
-enum { LONG_HISTORY = 400 /* operations */, REJECTED_TRIED = 20, READ_SETS_TRIED = 200 };
+enum { REJECTED_TRIED = 20, READ_SETS_TRIED = 200 };
 
 /* --- the first contradiction ---
  *
@@ -162,13 +163,12 @@ static void find_core(struct order_search *o, const struct lin_history *h, struc
 }
 
 /* The acknowledged updates that might explain the failure by being lost or late. A history's core contradicts itself
- * whatever the other operations did, so only its members can. Finding it pays off for a long history, but takes
- * many searches that the budget cannot count. */
+ * whatever the other operations did, so only its members can. Finding it pays off for a long history. */
 static const bool *find_suspects(struct order_search *o, const struct lin_history *h,
 	const struct lin_op *last, struct lin_report *r)
 {
 	bool *suspect = arena_zero(o->arena, h->n + 1);
-	if (h->n > LONG_HISTORY && !is_limited(o))
+	if (h->n > ORDER_LONG_HISTORY)
 		find_core(o, h, r);
 	for (size_t k = 0; k < (r->core_n ? r->core_n : h->n); k++) {
 		size_t i = r->core_n ? r->core[k] : k;
@@ -231,6 +231,7 @@ static bool fits_late_update(struct order_search *o, const struct lin_history *h
 struct order_cause order_find_cause(struct order_search *o, const struct lin_history *h,
 	const struct lin_history *rejected)
 {
+	assert(h->op && h->n > 0);
 	const struct lin_op *last = last_completed(h);
 	struct order_cause c = { .last = *last };
 	const bool *suspect = find_suspects(o, h, last, &c.report);
