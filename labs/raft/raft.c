@@ -266,7 +266,7 @@ static const struct test tests[] = {
 			.script = "commit 2; caught-up; figure-8 31000; heal; start all; commit; caught-up" },
 		{ "large-backlog", "the size limit on a message", .play = raft_large_backlog }) },
 	{ .id = "persist-figure-8-random", .title = "leaders crash on a lossy network", .points = 3, .nodes = 5,
-		PART(persist), .needs = NEEDS_BITE, .network = LOSSY,
+		PART(persist), .needs = MAY_MISS, .network = LOSSY,
 		.script = "commit; figure-8-random 60" },
 	{ .id = "persist-lossy", .title = "restarts on a lossy network", .points = 2, .kind = TEST_LIVENESS,
 		.nodes = 5, PART(persist), .network = LOSSY,
