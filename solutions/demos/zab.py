@@ -39,7 +39,7 @@ class DrawnVoter(zab.Voter):
             replaces = before and i == self.history.length_through(before[2])
             yield self.txn_item(me, txn, "committed" if i < self.delivered else "only proposed",
                                 mark="focus" if replaces else None if i < self.delivered else "faint",
-                                arrow=f"replaced by the leader" if replaces else None)
+                                arrow="replaced by the leader" if replaces else None)
 
     def truncated_items(self) -> Iterator[Item]:
         if not self.history.before:
