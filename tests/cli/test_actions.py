@@ -297,7 +297,7 @@ EXPECTATIONS = {
     "drift": fault("drift n1 +10%", arg="n1 +10%"),
     "powerloss": Expect("✗ down", arg="n1"),
     "corrupt": Expect("corrupt n1\n", arg="n1"),
-    "load": fault("load on", live=True),
+    "load": fault("load on", live=True, first=(":request n1 echo echo=1\r",)),
     "lie": Expect("lie n1 traitor", arg="n1"),
     "request": fault("send n1 propose command=fig", arg="n1 propose command=fig", live=True),
     "fork": Expect("Fork the run at"),
