@@ -91,14 +91,14 @@ class Checkout(Case):
         tests = "" if SOAK else "-t elect-again -t log-rejoin -t persist-figure-8 -t snap-install"
         output, _ = self.results(tests, cwd="src/raft")
         self.assertIn("no DlabState (see `dlab guide mit`): the commit index and the log", output.unwrapped)
-        self.assertNotIn("edited", output)
+        self.assertNotIn("differs", output)
         self.assertEqual(run(*git, "status", "--porcelain"), "")
         self.assertEqual(run(*git, "status", "--porcelain", "--ignored"), "!! .dlab/\n")
 
         self.edit("return false", "return true", self.module / "labrpc/labrpc.go")
         run(*git, "commit", "-am", "edit")
         shutil.rmtree(self.work / ".dlab")
-        self.assertIn("labrpc/labrpc.go has been edited", self.says("test raft -j 1 -t elect-one"))
+        self.assertIn("labrpc/labrpc.go differs", self.says("test raft -j 1 -t elect-one"))
 
     def test_the_layout_of_2025_with_its_full_state(self):
         self.use_layout_of_2025()
@@ -122,7 +122,7 @@ class Checkout(Case):
         self.dlab("test raft1 -j 1 -t elect-one")
         (self.package / "keys.go").write_text("package raft\ncons first = 0\n")
         self.edit("return nil", "return []byte{}", self.module / "tester1/persister.go")
-        self.assertRegex(self.says("test raft", status=1), r"tester1/persister.go has been edited.*keys\.go:2")
+        self.assertRegex(self.says("test raft", status=1), r"tester1/persister.go differs.*keys\.go:2")
 
     def test_a_program_s_own_seed_holds(self):
         self.edit("func Make(", "func init() { rand.Seed(42) }\nfunc Make(")

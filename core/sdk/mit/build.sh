@@ -54,7 +54,8 @@ else
 fi
 [ -d $raft ] || fail "$PWD has no folder raft or raft1. dlab supports the course's layouts of 2021 to 2026"
 for file in labrpc/labrpc.go $persister/persister.go; do
-	! is_edited "$file" || echo "dlab: $file has been edited, but dlab replaces it with its own" >&2
+	! is_edited "$file" ||
+		echo "dlab: $file differs from its first version. dlab replaces it, so any edits there have no effect" >&2
 done
 go build -ldflags=-w -o $out/unused $out/unused.go
 $out/unused $raft/*.go >$out/omitted
