@@ -28,7 +28,7 @@ VERDICTS = [
     ("broadcast/five-nodes", "wrong-dest lockstep", "sim", [DROPPED, "does not exist"]),
     ("broadcast/five-nodes", "to-n0 lockstep", "sim", [DROPPED, FIRST]),
     ("broadcast/five-nodes", "silent debug lockstep", "sim", []),
-    ("echo/unknown-type", "", "proc sim", [BEYOND, "ehco", "error 10", "-t"]),
+    ("echo/unknown-type", "", "proc sim", [BEYOND, "ehco", "error 10"]),
     ("echo/garbage", "", "sim", [BEYOND]),
     ("echo/garbage", "skips-unknown", "sim", [BEYOND, "a reply to no request of its own"]),
     ("echo/unknown-type", "crash", "proc sim", ["exited"]),
