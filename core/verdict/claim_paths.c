@@ -222,7 +222,7 @@ static void nominate_last_exchange(struct inquiry *q, int node)
 {
 	lane_set witnesses = q->involved & ~q->silent;
 	const struct event *sent = inquiry_last(q, EVENT_SEND, node, q->until);
-	while (sent && !inquiry_has(q, witnesses ? witnesses : ~lane_bit(node), sent->dst))
+	while (sent && !inquiry_has(q, witnesses ? witnesses : ~q->silent, sent->dst))
 		sent = inquiry_last(q, EVENT_SEND, node, sent->seq - 1);
 	if (!sent)
 		return;
