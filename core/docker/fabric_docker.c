@@ -1263,6 +1263,7 @@ static int kill_nodes(struct fabric *f, lane_set wanted, struct err *e)
 		return nodes ? -1 : 0;
 	for (int i = 0; i < nodes_of(f); i++)
 		if (nodes & lane_bit(i)) {
+			say_to(&f->node[i], "signal %d\n", SIGSTOP); /* the engine needs longer than many steps of a node */
 			log_verb(f, i, "kill");
 			f->node[i].killed = f->node[i].killing = true;
 			docker_send(f->pods.docker, &f->node[i].kill, "POST", NULL, "/containers/%s/kill", f->pods.pod[i].name);
