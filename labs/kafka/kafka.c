@@ -925,7 +925,8 @@ static const struct test tests[] = {
 			{ "late-reply", "a paused follower rejoins, and lin-kv replies late", .play = pause_follower },
 			{ "late-removal", "the cas that removes a follower is 7 s late", .play = delay_removal },
 			{ "late-join", "a follower stalls, and the cas that adds it is 7 s late", .play = delay_join },
-		{ "two-joins", "both followers rejoin, and one stalls during the cas", .play = delay_joins }) },
+		{ "two-joins", "both followers rejoin, and one stalls during the cas", .play = delay_joins,
+			.needs = EXACT_TIME }) },
 	{ .id = "isr-watermark", .title = "both followers crash", .points = 10, SCRIPTED(isr, lose_followers) },
 	{ .id = "epoch-failover", .title = "the leader crashes or freezes", .points = 8, IN(epoch),
 		.phases = PHASES(

@@ -4,7 +4,9 @@
 #include "raft.h"
 
 #include "hint_conditions.h"
+#include "kit.h"
 #include "need_field.h"
+#include "phase.h"
 #include "query.h"
 #include "wording.h"
 
@@ -696,9 +698,11 @@ static bool is_outsider(const struct raft *r, const struct lanes *l, int lane)
 /* --- without lockstep: the same checks, when an event's reports are due --- */
 
 /* On sim it is below the lesson's shortest election timeout, so that the next election's report is no substitute. */
+enum { REPORT_DELAY_MS = 120, REAL_REPORT_DELAY_MS = 1000 };
+
 int64_t raft_report_delay_ms(const struct play *p)
 {
-	return play_steps_are_exact(p) ? 0 : play_time_is_exact(p) ? 120 : 1000;
+	return play_steps_are_exact(p) ? 0 : play_time_is_exact(p) ? REPORT_DELAY_MS : REAL_REPORT_DELAY_MS;
 }
 
 void raft_await_reports(struct play *p)
@@ -721,6 +725,20 @@ static void judge_election(struct play *p, const struct raft *r, const struct ev
 	raft_proof_elected_with(&r->proof, p, l, may_not_report);
 }
 
+/* In real time, a later report can stand in for a missing one. */
+static void note_late_term(struct play *p, const struct raft *r, const struct event *sent)
+{
+	const struct trace *t = play_trace(p);
+	if (r->reports == RAFT_ANY || r->node[sent->src].term_seq < sent->seq || !event_is(p, sent, "append_entries_ok"))
+		return;
+	uint64_t due = sent->seq;
+	while (due < trace_count(t) && trace_at(t, due)->t_ns <= sent->t_ns + REPORT_DELAY_MS * NS_PER_MS)
+		due++;
+	uint64_t report = last_event(p, EVENT_STATE, sent->src, LANE_NONE, due);
+	if (report && report_number(trace_at(t, report)->text, "term") < report_number(sent->text, "term"))
+		play_supports(p, EXACT_TIME, "the check that a new term is reported promptly");
+}
+
 static void judge_send(struct play *p, const struct raft *r, const struct event *e, bool has_run)
 {
 	const struct raft_vote *v = event_is(p, e, "request_vote_ok") ? r->proof.votes : NULL;
@@ -731,6 +749,7 @@ static void judge_send(struct play *p, const struct raft *r, const struct event 
 	if (has_run) {
 		need_role(p, r, e);
 		need_term_reported(p, r, e);
+		note_late_term(p, r, e);
 	}
 }
 
