@@ -1,4 +1,4 @@
-/* server_node.h - a node that hosts unmodified servers and their client (stages/manual/own-lab.md).
+/* server_node.h - a node that hosts unmodified servers and their client (stages/manual/real-servers.md).
  *
  * Its process is SERVER_NODE, which speaks JSON lines to dlab like any node. Unlike other nodes, it also has an IP
  * address on the faulty network. Its command describes it fully, so a run file can repeat it without the lab:

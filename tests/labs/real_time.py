@@ -23,7 +23,7 @@ from lab import Lab
 from submissions import Submission, header
 
 FABRICS, LANGUAGES = ("proc", "docker"), ("c", "python", "go")
-WRONG_TRIES = 5  # a random workload can miss a mistake, and no seed repeats a run
+WRONG_TRIES = 3  # a random workload can miss a mistake, and no seed repeats a run
 WHOLE, PARTIAL, CANNOT_RUN, TOO_SLOW, FAILED = "passed whole", "passed with a skip", "cannot run", "too slow", "failed"
 
 

@@ -1,4 +1,4 @@
-"""What the client of a real server can import. See `dlab guide own-lab`."""
+"""What the client of a real server can import. See `dlab guide real-servers`."""
 from __future__ import annotations
 
 import io
