@@ -91,6 +91,23 @@ class LessonScreen(WorkspaceTest):
         self.assertNotEqual(stale, fresh)
         self.assertFalse(failed.has("more lines"), failed.text)
 
+    def test_a_cut_step_does_not_read_as_code(self):
+        screens = "".join(self.screen("80x24", f":lesson {lab}\n]") for lab in ("unique-ids", "broadcast", "raft"))
+        self.assertRegex(screens, r"\n +\[This step continues")
+        self.assertNotRegex(screens, r"\n {8}.* \.\.\.\n")
+
+    def test_a_node_that_does_not_start_has_no_next_step(self):
+        for lab in "echo", "sockets", "unique-ids":
+            terminal = Terminal(self.folder / f"{lab}.socket")
+            self.addCleanup(terminal.close)
+            self.dlab(f"next {lab}")
+            terminal.start(self.work, [DLAB], 80, 24)
+            terminal.wait("Next: step")
+            terminal.press("t")
+            terminal.wait(r"(?s)Next: step.*\n rule ")
+            (self.work / lab / f"{lab}.py").write_text("def broken()\n")
+            terminal.wait(lambda screen: screen.has("SyntaxError") and not screen.has("Next: step"), "only the error")
+
     def test_folds_open_with_a_key_or_a_search(self):
         folded = "You may design your own messages"
         self.dlab("next raft")

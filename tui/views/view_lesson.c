@@ -198,15 +198,21 @@ static void draw_below(const struct dash *d, struct grid *g, struct rect *r, int
 
 /* --- the next step --- */
 
-/* Prints at most `rows` lines, none of them blank, and marks a cut. */
+/* Prints at most `rows` lines, none of them blank. A cut is marked on a line of its own, since dots after code would
+ * read as code. A step's first line is prose, so dots can mark the cut if there is only one row. */
 static void print_step(struct buf *b, struct slice step, const struct style *style, int rows)
 {
 	struct buf text = BUF_EMPTY;
 	markdown_print(&text, step, style, style->width);
-	for (const char *at = buf_cstr(&text); *at && rows-- > 0;) {
+	const char *at = buf_cstr(&text);
+	for (int row = 1; *at && row <= rows; row++) {
 		struct slice line = { at, strcspn(at, "\n") };
 		at += line.n + strspn(at + line.n, "\n");
-		buf_printf(b, "%.*s%s\n", SLICE_ARG(line), *at && !rows ? " ..." : "");
+		bool is_cut = *at && row == rows;
+		if (is_cut && rows > 1)
+			buf_printf(b, "   %s[This step continues: press w]%s\n", style->yellow, style->off);
+		else
+			buf_printf(b, "%.*s%s\n", SLICE_ARG(line), is_cut ? " ..." : "");
 	}
 	buf_done(&text);
 }
@@ -248,12 +254,24 @@ static void draw_steps(const struct dash *d, struct grid *g, struct rect *r, str
 
 /* --- the screen --- */
 
-/* Leaves the rest of `r` for the text. Code that does not build needs its errors fixed before any step. */
+/* Code that does not build or start must be fixed before any step. Where starting is one of the lesson's rules, the
+ * steps still apply, unless the verdict points to an error in the code. */
+static bool needs_repair(const struct lesson *l)
+{
+	if (l->study.state != STUDY_FAILED)
+		return l->study.state == STUDY_BROKEN;
+	const char *rule = json_get_string(l->study.verdict, "rule", "");
+	bool has_place = json_array_size(json_get(l->study.verdict, "places")) > 0;
+	bool start_failed = !strcmp(rule, "a node answers init") || !strcmp(rule, "a node accepts connections");
+	return start_failed && (has_place || !l->cited_rule);
+}
+
+/* Leaves the rest of `r` for the text. */
 static void draw_panes(const struct dash *d, struct grid *g, struct rect *r, bool with_results)
 {
 	const struct lesson *l = d->lesson;
 	struct lesson_steps steps = lesson_next_steps(l);
-	bool with_steps = steps.text.n && l->study.state != STUDY_BROKEN;
+	bool with_steps = steps.text.n && !needs_repair(l);
 	enum lesson_focus focus = l->page == PAGE_PART || l->hint.n ? l->focus : FOCUS_TEXT;
 	const struct { int text_least, steps_least, steps_most; } shares[] = {
 		[FOCUS_RESULT] = { TEXT_LEAST_H, STEPS_LEAST_H, r->h * 2 / 5 },
