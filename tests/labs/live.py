@@ -106,9 +106,14 @@ def the_load_succeeds(lab, folder):
     assert counts and int(counts[1]) >= 3 and "no success" not in plot, plot
 
 
+def a_script_has_three_nodes(lab, folder):
+    state = dlab("run", lab, "--fabric", "sim", typed="state\n", cwd=folder)
+    assert re.search(r"^  n3 +up", state, re.M), state
+
+
 if __name__ == "__main__":
     for name in [word for word in sys.argv[1:] if word != "-v"] or lab_ids():
-        for check in [the_menu_works] + [the_load_succeeds] * (name != "sockets"):
+        for check in [a_script_has_three_nodes, the_menu_works] + [the_load_succeeds] * (name != "sockets"):
             with tempfile.TemporaryDirectory() as scratch:
                 tally.attempt(f"{name}: {check.__name__}", check, name, scratch)
     tally.finish()

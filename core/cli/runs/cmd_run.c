@@ -420,7 +420,7 @@ static int run_with(struct options *o, int argc, char **argv)
 		o->fabric = lab_has_servers(named) ? "sim" : "proc";
 	char *runs = o->store ? NULL : workspace_runs(&w, &e);
 	struct live_defaults usual;
-	live_defaults_open(&usual, named);
+	live_defaults_open(&usual, named, o->as_demo);
 	if ((!runs && !o->store) || (named && workspace_need_program(&w, named, &e) != 0))
 		rc = cmd_world(&e);
 	else
@@ -442,9 +442,10 @@ static int run(int argc, char **argv)
 
 static const struct cmd_option options[] = {
 	{ .name = "nodes", .letter = 'n', .value = "N",
-	  .help = "number of nodes (default: as in the lab's demo; 3 with a command after --)" },
+	  .help = "number of nodes (default: as in the lab's demo, but at least 3; 3 with a command after --)" },
 	{ .name = "as-demo",
-	  .help = "without -n: give a reference solution its demo's latency and setup requests, as --watch does" },
+	  .help = "without -n: use the demo's exact size, and for a reference solution its latency and setup requests, "
+		"as --watch does" },
 	{ .name = "set", .value = "NAME=VALUE",
 	  .help = "a setting in the nodes' config, such as pre_vote=on for raft or w=3 for quorum; can be repeated" },
 	{ .name = "fabric", .letter = 'f', .value = "NAME", .choices = "proc sim docker",

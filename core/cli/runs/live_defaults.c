@@ -50,7 +50,7 @@ static const struct exception *exception_of(const struct lab *lab)
 }
 
 /* A first test often has a single node, which no partition could affect. */
-void live_defaults_open(struct live_defaults *d, const struct lab *lab)
+void live_defaults_open(struct live_defaults *d, const struct lab *lab, bool as_demo)
 {
 	*d = (struct live_defaults){ .lab = lab, .nodes = USUAL_NODES };
 	if (!lab)
@@ -58,10 +58,9 @@ void live_defaults_open(struct live_defaults *d, const struct lab *lab)
 	const struct exception *x = exception_of(lab);
 	demo_list_open(&d->demos);
 	d->demo = x->demo ? demo_list_find(&d->demos, x->demo) : demo_list_of_lab(&d->demos, lab->id);
-	if (d->demo)
-		d->nodes = (int)d->demo->nodes;
-	else if (lab->tests[0].nodes > USUAL_NODES)
-		d->nodes = lab->tests[0].nodes;
+	int nodes = d->demo ? (int)d->demo->nodes : lab->tests[0].nodes;
+	if (nodes > USUAL_NODES || (d->demo && as_demo))
+		d->nodes = nodes;
 	if (x->node)
 		d->node = *x->node ? x->node : NULL;
 	else if (d->demo && !registry_folder(lab->id))

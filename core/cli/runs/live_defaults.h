@@ -14,7 +14,8 @@ struct live_defaults {
 	const char *node;            /* in dlab's folder: the reference with a picture; NULL: the reference itself */
 };
 
-void live_defaults_open(struct live_defaults *, const struct lab *);
+/* Only `as_demo` allows fewer than three nodes, because scripts rely on n1 to n3. */
+void live_defaults_open(struct live_defaults *, const struct lab *, bool as_demo);
 void live_defaults_close(struct live_defaults *);
 /* The rest is for the reference solution. -1: the usual random latency. */
 int64_t live_default_latency_ms(const struct live_defaults *, bool as_demo);
