@@ -640,10 +640,21 @@ static void set_up(struct session *s)
 	s->terminal = terminal;
 }
 
+/* The test has ended before the time of the fork, so the run file gets the actual time. It is one nanosecond later,
+ * because a fork at the test's last instant would cut the test short. */
+static void store_end_of_test(struct play *p)
+{
+	char *forked = xasprintf("%lld", (long long)play_now(p) + 1);
+	store_describe(p->store, &(struct store_pair){ STORE_FORKED, slice_of(forked) }, 1);
+	free(forked);
+}
+
 void session_play(struct session *s, struct play *p)
 {
 	s->play = p;
 	s->began_ns = play_now(p);
+	if (p->store && s->began_ns < p->spec->take_over_ns)
+		store_end_of_test(p);
 	p->unjudged = true;
 	for (int i = 0; i < NODES_MAX; i++)
 		p->node[i].may_end = true; /* a node that ends is shown, and the play goes on */
