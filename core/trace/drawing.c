@@ -232,7 +232,7 @@ void drawing_forget_node(struct drawing *d, int node)
 	for (int k = d->pictures - 1; k >= 0; k--) {
 		struct drawing_picture *p = &d->picture[k];
 		for (int i = p->items - 1; i >= 0; i--)
-			if (p->item[i].node == node)
+			if (p->item[i].node == node && !drawing_flag(slice_of(p->item[i].keys), "history"))
 				remove_item(p, i);
 		if (p->items == 0)
 			remove_picture(d, k);

@@ -35,11 +35,19 @@ class Driver(dag.Driver):
 
 
 class Executor(dag.Executor):
+    def __init__(self, node):
+        super().__init__(node)
+        self.computed = node.load("computed") or []  # the names of partitions, for the picture only
+
     def compute(self, task, id):
         me, executors = self.node.node_id, self.node.node_ids[1:]
+        is_new = name(id, task.partition) not in self.computed
+        if is_new:
+            self.computed.append(name(id, task.partition))
+            self.node.save("computed", self.computed)
         if (id, task.partition) in self.cache:
             style = f" cached, {me}", None, CACHE_HIT
-        elif executors[task.partition % len(executors)] == me:
+        elif is_new and executors[task.partition % len(executors)] == me:
             style = f" on {me}", None, COMPUTED
         else:
             style = f" again, {me}", "focus", RECOMPUTED

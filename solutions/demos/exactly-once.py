@@ -2,6 +2,7 @@
 import sys
 from collections import Counter
 from collections.abc import Iterator
+from functools import cached_property
 
 from drawing import SOLUTIONS, Item, Picture, after_each_event, announce, before_each_reply, item, reference
 
@@ -33,7 +34,6 @@ class DrawnNode(dlab.Node):
     def run(self):
         self.script = sys.modules["reference_exactly_once"]
         self.tries: list[dict] = []  # at a front end
-        self.arrivals: dict[str, list[dict]] = {}  # at n1, by front end
         self.copies: Counter[str] = Counter()  # that were sent or have arrived, by key
         self.excess = 0  # what n1 has added more than once
         self.read_value = None  # what a front end's latest read returned, until its next try
@@ -42,6 +42,11 @@ class DrawnNode(dlab.Node):
         picture = Picture(self, "graph:" + self.title)
         after_each_event(self, lambda: picture.draw(self.server() if self.node_id == "n1" else self.front_end()))
         super().run()
+
+    @cached_property
+    def arrivals(self) -> dict[str, list[dict]]:
+        """At n1, by front end. They are saved, so that a try still has its arrow after n1 restarts."""
+        return self.load("arrivals") or {}
 
     def rpc(self, dest, body, on_answer, timeout_ms=1000):
         attempt = {**body, "outcome": "waiting"}
@@ -76,6 +81,7 @@ class DrawnNode(dlab.Node):
         outcome = "new key: apply" if applied else "known key: skip" if was_known else "expired: ignore"
         add_copy(arrivals, {**body, "name": f"{name}.{self.copies[key]}" if is_duplicate else name, "try": name,
                             "applied": applied, "outcome": outcome, "number": self.copies[key]})
+        self.save("arrivals", self.arrivals)
         announce(self, f"applies {key}: the counter is {self.script.value}" if applied else
                  f"gets {'a duplicate' if was_known else 'an expired copy'} of {key}, and does not apply it")
 
@@ -88,7 +94,7 @@ class DrawnNode(dlab.Node):
                        mark="gone" if is_lost else None, guess="reply lost" if is_lost else None)
         if self.read_value is not None:
             yield item("read", f"the client reads {self.read_value}", detail=f"at {self.node_id}", layer=2,
-                       colour="tan")
+                       row=1, colour="tan")
 
     def arrival(self, copy: dict) -> Item:
         return item("arrival" + copy["name"], copy["outcome"], detail="key " + copy["key"],
@@ -101,7 +107,7 @@ class DrawnNode(dlab.Node):
     def server(self) -> Iterator[Item]:
         for arrivals in self.arrivals.values():
             yield from map(self.arrival, arrivals)
-        yield item("counter", f"counter = {self.script.value}", layer=2, heading="n1's state", mark="focus",
+        yield item("counter", f"counter = {self.script.value}", layer=2, row=0, heading="n1's state", mark="focus",
                    detail=f"should be {self.script.value - self.excess}" if self.excess else None,
                    colour="red" if self.excess else "green")
 

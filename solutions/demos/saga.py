@@ -18,7 +18,7 @@ def show_request(node, service: str, request: str, detail: str, **keys) -> None:
     sources = {"buy": [f"{before}/do"], "refund": [f"{after}/undo"]}.get(request)
     node.show(PICTURE, *item(f"{service}/{'undo' if undoes else 'do'}", f"{VERBS[request]} {saga.PARTS[step]}",
                              detail=detail, layer=step, row=int(undoes), from_=sources,
-                             heading=f"{service}: {saga.PARTS[step]}s", **keys))
+                             heading=f"{service}: {saga.PARTS[step]}s", history=True, **keys))
 
 
 class DrawnService(saga.Service):
@@ -39,7 +39,7 @@ class DrawnService(saga.Service):
         if now == "refused" and body["type"] == "buy":
             me = self.node.node_id
             self.node.show(PICTURE, *item(f"{me}/undo", "step failed", detail="nothing sold", colour="tan", row=1,
-                                          layer=saga.SERVICES.index(me), from_=f"{me}/do"))
+                                          layer=saga.SERVICES.index(me), from_=f"{me}/do", history=True))
 
     def on_undo(self, msg):
         if not saga.is_valid(self.node, msg, []):
@@ -65,7 +65,7 @@ class DrawnOrchestrator(saga.Orchestrator):
 
     def show_plan(self, request: str) -> None:
         for service in saga.SERVICES:
-            show_request(self.node, service, request, "planned", mark="faint", durable=True)
+            show_request(self.node, service, request, "planned", mark="faint")
             self.node.show(PICTURE, f"{service}/undo")
 
     def on_book(self, msg):
@@ -75,7 +75,7 @@ class DrawnOrchestrator(saga.Orchestrator):
     def post(self, trip, step, kind):
         super().post(trip, step, kind)
         if kind in VERBS:
-            show_request(self.node, saga.SERVICES[step], kind, "in flight", mark="faint", durable=True)
+            show_request(self.node, saga.SERVICES[step], kind, "in flight", mark="faint")
 
     def items(self):
         trip = list(self.trips.values())[-1] if self.trips else None

@@ -21,8 +21,9 @@ class Drawn(sidecar.Sidecar):
     def on_result(self, call, host, is_retry, reply):
         id, succeeded = call["body"]["id"], reply["type"] == "work_ok"
         self.served[host.name] += succeeded
-        label = f"{'retry' if is_retry else 'call'} {id} {'ok' if succeeded else 'failed'}"
-        self.latest[host.name] = {"label": label, "mark": "focus" if succeeded else "gone"}
+        outcome = "ok" if succeeded else "timed out" if reply.get("text") == "timeout" else "failed"
+        label = f"{'retry' if is_retry else 'call'} {id} {outcome}"
+        self.latest[host.name] = {"label": label, "mark": "focus" if succeeded else None}  # "gone" would mean lost
         if succeeded:
             self.answer = f"call {id} ok"
         super().on_result(call, host, is_retry, reply)

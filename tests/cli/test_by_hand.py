@@ -179,7 +179,17 @@ WHAT_IFS = [  # a lab, the commands, and what the first screen shows
     ("kademlia -n 3", "n1 join id=0; n2 join id=900 via=n1; go 50ms; n1 put key=1 value=2; go 50ms",
      "n2, ID 900 +key 1 = 2 +b9: n1", "n3, not joined", "lookup of 1 asked n2"),
     ("election", "go 1s; partition n1 n2; go 2s", r"n1 follower +│ +n2", "n2 became leader"),
-    ("vr", "crash n1; go 1s", "✗ n1 down", "n2 primary"),
+    ("vr -n 5", "crash n1 n2; go 3s", "✗ n1 down", "✗ n2 down", "n3 primary"),
+    ("topologies", "crash n3 n6; n1 broadcast overlay=ring value=1; go 3s",
+     r"s  n1 n2 n7: delivered[\s\S]*bypassing[\s\S]*s  n4 n5: delivered"),
+    ("saga", "n1 book trip=1 flight=20 hotel=20 car=5000; go 130ms; crash n2; go 1s; restart n2; go 2s",
+     "20 seats sold", "20 free again +20 free again"),
+    ("dag", "n1 collect rdd=3; go 1s; crash n3; n1 collect rdd=3; go 3s", "page 0 on n2.*sums 0 again", "page 1 again"),
+    ("sidecar", "delay n2,n3,n4 > n1 2s; n1 call id=1 key=a idempotent=true; go 4s", "call 1 timed out ─*▶",
+     r"1\.2\d+ s  reply of n1 .*✗"),
+    ("quorum -n 3", "isolate n1; n1 put key=cart value=1; go 2s", r"0\.8\d+ s  reply of n1 .*✗ write quorum"),
+    ("exactly-once", "cut n1 > n2; n2 add delta=5; go 125ms; crash n1; restart n1; heal; go 2s",
+     "try 1.*▶ +new key: apply", "known key: skip"),
     ("lock", "n2 enqueue lock=a; n3 enqueue lock=a; go 1s; crash n2; go 3s", r"n2 .*token 4[^»\n]*\n", "token 5.*»"),
     ("three-phase-commit", "n1 transfer 0; go 1s; isolate n1; n1 transfer 0; go 1s",
      r"\n transfer (\S+) [\s\S]*\n transfer (?!\1)"),
@@ -245,6 +255,19 @@ def a_failure_is_driven(folder):
     assert re.search(r"0\.0\d\d n1 +log: won term 1", text), text
 
 
+def a_finished_test_is_continued_and_saved(folder):
+    dlab("test", "echo", "-t", "one", "--seed", "1", "--", sys.executable, ROOT / "solutions/echo/python/echo.py",
+         cwd=folder, env=ENV)
+    with dashboard(folder, "run", "--from", "echo", "--watch") as terminal:
+        terminal.wait("LIVE")
+        terminal.press(":go 2s\r", ":n1 echo echo=later\r", ":go 1s\r", "1")
+        sent = terminal.wait(r"✓ .*later").text
+        save(terminal)
+    time = re.search(r"(\d+\.\d+) s +client ▸ n1 +echo later", sent)[1]
+    text = dlab("demo what-if.scenario --plain", cwd=folder, env=ENV)
+    assert re.search(rf"{time} .*later", text), text
+
+
 def main():
     for test in (live_raft_is_the_papers, live_broadcast_needs_no_hub, live_puts_overwrite, manual_mode_waits,
                  one_message_is_chosen, useless_steps_are_explained, a_node_on_two_sides_is_a_bridge,
@@ -252,7 +275,7 @@ def main():
                  the_experiment_is_told_in_order, a_refused_vote_is_shown, gossip_shows_its_delay,
                  random_loss_is_counted, a_quorum_is_strict_or_sloppy, the_timeout_of_cap_is_a_setting,
                  the_first_screen_answers, a_dropped_message_leaves_the_list, a_saved_run_keeps_its_lab,
-                 only_keys_that_work_are_offered):
+                 only_keys_that_work_are_offered, a_finished_test_is_continued_and_saved):
         if not sys.argv[1:] or test.__name__ in sys.argv[1:]:
             with tempfile.TemporaryDirectory(prefix="by-hand-") as folder:
                 tally.attempt(test.__name__.replace("_", " "), test, Path(folder))

@@ -8,14 +8,9 @@
 
 enum { LOOK_BACK = 1024, ANNOUNCEMENTS_BACK = 256 }; /* events, in the search for a reply; announcements */
 
-static void remove_line(struct experiment_log *log, struct experiment_line *line)
-{
-	memmove(line, line + 1, (size_t)(log->line + --log->lines - line) * sizeof *line);
-}
-
 static void drop_oldest(struct experiment_log *log)
 {
-	remove_line(log, log->line);
+	memmove(log->line, log->line + 1, (size_t)--log->lines * sizeof *log->line);
 	log->has_earlier = true;
 }
 
@@ -195,18 +190,24 @@ static void add_leaders(struct experiment_log *log, struct dash *d, int node, co
 
 /* --- announcements --- */
 
-/* The line that has this text, if no fault or request lies between the event and it. */
+/* An earlier line that can also stand for this one, with no fault, election or request between them. A further node
+ * joins a line only if that neither misstates its time nor puts it before a possible cause. */
 static struct experiment_line *find_repetition(struct experiment_log *log, const struct board *b,
-	const struct experiment_line *earlier)
+	const struct experiment_line *line)
 {
-	uint32_t next_request = UINT32_MAX;
-	for (int i = b->asks - 1; i >= 0 && b->ask[i].seq > earlier->seq; i--)
-		next_request = b->ask[i].seq;
-	for (struct experiment_line *l = log->line; l < log->line + log->lines && l->seq < next_request; l++) {
-		if (l->seq > earlier->seq && l->kind != EXPERIMENT_ANNOUNCEMENT)
+	uint32_t last_request = 0;
+	for (int i = 0; i < b->asks && b->ask[i].seq < line->seq; i++)
+		last_request = b->ask[i].seq;
+	uint32_t tolerance_ms = EXPERIMENT_LONG_WAIT_MS;
+	for (int i = log->lines - 1; i >= 0 && log->line[i].seq > last_request; i--) {
+		struct experiment_line *l = &log->line[i];
+		if (l->seq > line->seq)
+			continue;
+		if (l->kind != EXPERIMENT_ANNOUNCEMENT)
 			break;
-		if (l->seq > earlier->seq && strcmp(l->text, earlier->text) == 0)
+		if (strcmp(l->text, line->text) == 0 && (l->nodes & line->nodes || line->ms <= l->ms + tolerance_ms))
 			return l;
+		tolerance_ms = 0;
 	}
 	return NULL;
 }
@@ -216,21 +217,20 @@ static void add_announcements(struct experiment_log *log, struct dash *d, const 
 	const size_t mark = strlen(ANNOUNCEMENT_MARK);
 	int64_t last = places_find(&d->survey.announcements, d->at);
 	log->has_earlier |= last >= ANNOUNCEMENTS_BACK;
-	for (int64_t i = last; i >= 0 && last - i < ANNOUNCEMENTS_BACK; i--) {
+	for (int64_t i = last < ANNOUNCEMENTS_BACK ? 0 : last + 1 - ANNOUNCEMENTS_BACK; i <= last; i++) {
 		const struct event *e = source_at(d->source, d->survey.announcements.seq[i]);
 		if (!e || e->text.n < mark || !lane_is_node(source_lanes(d->source), e->src))
 			continue;
 		struct experiment_line line = { .kind = EXPERIMENT_ANNOUNCEMENT, .seq = (uint32_t)e->seq,
 			.ms = (uint32_t)(e->t_ns / NS_PER_MS), .nodes = lane_bit(e->src), .times = 1 };
 		shorten_copy(line.text, sizeof line.text, (struct slice){ e->text.s + mark, e->text.n - mark });
-		struct experiment_line *later = find_repetition(log, b, &line);
-		if (later) {
-			line.nodes |= later->nodes;
-			line.times += later->times;
-			remove_line(log, later);
+		struct experiment_line *earlier = find_repetition(log, b, &line);
+		if (earlier) {
+			earlier->nodes |= line.nodes;
+			earlier->times++;
+		} else {
+			insert(log, &line);
 		}
-		if (!insert(log, &line))
-			return;
 	}
 }
 
@@ -286,7 +286,8 @@ static void add_requests(struct experiment_log *log, struct dash *d, const struc
 	for (int i = b->asks - 1; i >= 0; i--) {
 		const struct board_ask *ask = &b->ask[i];
 		uint32_t reply = ask->answered ? find_reply(d, ask) : 0;
-		bool is_split = is_interrupted(log, ask, reply);
+		bool is_late_error = ask->answered && ask->refused && ask->reply_ms >= ask->call_ms + EXPERIMENT_LONG_WAIT_MS;
+		bool is_split = is_late_error || is_interrupted(log, ask, reply);
 		add_request(log, (struct experiment_line){ .kind = is_split ? EXPERIMENT_REQUEST : EXPERIMENT_EXCHANGE,
 			.seq = ask->seq, .ms = ask->call_ms, .ask = ask });
 		if (is_split)
@@ -301,9 +302,9 @@ void experiment_log_read(struct experiment_log *log, struct dash *d, const struc
 	log->lines = 0;
 	log->has_earlier = b->asks_dropped > 0;
 	add_faults(log, d);
-	add_announcements(log, d, b);
 	for (int node = 0; node < b->nodes; node++)
 		add_leaders(log, d, node, terms);
+	add_announcements(log, d, b);
 	add_requests(log, d, b);
 	/* The board keeps only the newest requests, and the log must have no gaps. */
 	while (b->asks_dropped && log->lines > 0 && log->line[0].seq < b->ask[0].seq)

@@ -1,8 +1,8 @@
 /* experiment_log.h - what has happened in a live run, in order: faults and their ends, new leaders, requests, and
  * what the nodes announce (survey.h).
  *
- * A reply shares the line of its request, unless something happened in between. Nodes share a line if they announce
- * the same, or get the same request and give the same reply. */
+ * A reply shares the line of its request, unless something happened in between or it is a late error. Nodes share a
+ * line if they announce the same at about the same time, or get the same request and give the same reply. */
 #ifndef DLAB_EXPERIMENT_LOG_H
 #define DLAB_EXPERIMENT_LOG_H
 

@@ -7,7 +7,8 @@
 
 bool item_owner_is_down(const struct picture_view *v, const struct drawing_item *item)
 {
-	return v->moment->node[item->node].life == LIFE_DOWN && !drawing_flag(item_keys(item), "durable");
+	bool outlasts_crash = drawing_flag(item_keys(item), "durable") || drawing_flag(item_keys(item), "history");
+	return v->moment->node[item->node].life == LIFE_DOWN && !outlasts_crash;
 }
 
 /* A vertex or a row that is named after its owner stands for that node. */
@@ -53,6 +54,19 @@ int item_look(const struct picture_view *v, const struct drawing_item *item)
 	return colour | (item->mark == ITEM_FOCUS || item_is_recent(v, item) ? LOOK_STRONG : 0);
 }
 
+/* A leader in any picture, or a row whose heading is its owner's name and plain words, as in "n2 backup". */
+static bool names_role(const struct picture_view *v, const struct drawing_item *item)
+{
+	if (is_node(v, item) && (strstr(item->label, " leader") || strstr(item->label, " primary")))
+		return true;
+	const char *name = lane_name(v->lanes, item->node);
+	bool is_heading = v->picture->kind == PICTURE_LEVELS && drawing_flag(item_keys(item), "empty");
+	if (!is_heading || strncmp(item->label, name, strlen(name)) != 0)
+		return false;
+	const char *rest = item->label + strlen(name);
+	return *rest == ' ' && !rest[strspn(rest, "abcdefghijklmnopqrstuvwxyz _-")];
+}
+
 int item_label(const struct picture_view *v, const struct drawing_item *item, char out[ITEM_LABEL_MAX])
 {
 	static const char *const signs[2][4][2] = {
@@ -65,9 +79,8 @@ int item_label(const struct picture_view *v, const struct drawing_item *item, ch
 	if (is_paused_node(v, item))
 		sign = paused[v->grid->ascii];
 	bool has_lied = v->byzantine & lane_bit(item->node) && v->picture->kind == PICTURE_LEVELS && is_node(v, item);
-	bool has_led = strstr(item->label, " leader") || strstr(item->label, " primary");
-	if (has_led && is_node(v, item) && item_owner_is_down(v, item))
-		snprintf(out, ITEM_LABEL_MAX, "%s%s down", sign[0], item->at);
+	if (item_owner_is_down(v, item) && names_role(v, item))
+		snprintf(out, ITEM_LABEL_MAX, "%s%s down", sign[0], lane_name(v->lanes, item->node));
 	else
 		snprintf(out, ITEM_LABEL_MAX, "%s%s%s", sign[0], item->label, has_lied ? " (Byzantine)" : sign[1]);
 	return (int)text_columns(slice_of(out));

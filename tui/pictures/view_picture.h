@@ -58,7 +58,7 @@ static inline struct slice item_keys(const struct drawing_item *item)
 	return slice_of(item->keys);
 }
 
-/* False for an item with the key "durable", which outlasts a crash. */
+/* False for an item with the key "durable" or "history", which outlasts a crash. */
 bool item_owner_is_down(const struct picture_view *, const struct drawing_item *);
 bool item_is_recent(const struct picture_view *, const struct drawing_item *);
 /* The look of its text and lines: its tone; red if gone; dim if faint, or if its owner is down; strong if in focus or

@@ -461,6 +461,7 @@ static int draw_names(const struct painter *a, int x, int y, lane_set nodes)
 	return x;
 }
 
+/* A line with the request's time says how much later the reply came, even if that shortens the reply. */
 static void draw_ask(const struct painter *a, int x, int y, int asked_w, const struct experiment_line *line)
 {
 	const struct board_ask *ask = line->ask;
@@ -479,14 +480,16 @@ static void draw_ask(const struct painter *a, int x, int y, int asked_w, const s
 		return;
 	}
 	bool improvised = dash_is_improvised(a->d), waits = !ask->answered || ask->reply_ms > a->now_ms;
+	bool was_slow = !waits && improvised && ask->reply_ms >= ask->call_ms + LONG_WAIT_MS;
+	int reserved = was_slow && kind == EXPERIMENT_EXCHANGE && end - x > WAITED_W ? WAITED_W : 0;
 	if (waits && improvised && a->now_ms >= ask->call_ms + LONG_WAIT_MS)
 		grid_printf(a->g, x, y, end - x, LOOK_YELLOW, "%s no reply after %.1f s", ascii ? "?" : "\u2026",
 			(a->now_ms - ask->call_ms) / 1000.0);
 	else if (waits)
 		grid_printf(a->g, x, y, end - x, LOOK_YELLOW, "%s no reply", ascii ? "?" : "\xe2\x80\xa6");
 	else
-		x = draw_reply(a, x, y, end - x, ask);
-	if (!waits && improvised && ask->reply_ms >= ask->call_ms + LONG_WAIT_MS && end - x >= WAITED_W)
+		x = draw_reply(a, x, y, end - x - reserved, ask);
+	if (was_slow && end - x >= WAITED_W)
 		grid_printf(a->g, x, y, end - x, LOOK_YELLOW, "  after %.1f s", (ask->reply_ms - ask->call_ms) / 1000.0);
 }
 
