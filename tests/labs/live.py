@@ -109,6 +109,8 @@ def the_load_succeeds(lab, folder):
 def a_script_has_three_nodes(lab, folder):
     state = dlab("run", lab, "--fabric", "sim", typed="state\n", cwd=folder)
     assert re.search(r"^  n3 +up", state, re.M), state
+    needs_more = lab in ("cache", "dfs", "hotstuff", "pbft", "saga", "shard-kv", "tendermint")
+    assert bool(re.search(r"^  n4 +up", state, re.M)) == needs_more, state
 
 
 if __name__ == "__main__":

@@ -406,6 +406,7 @@ static const struct story stories_by_the_clock[] = {
 	/* n1 has asked twice, and leads by the first answer; for which request that was, nobody can tell. */
 	{ NULL, BEGIN "state n1 c 1 n1 0 0 0;" ASKS("n1", ",\"msg_id\":7") "msg n3 n2; state n2 f 1 n1 0 0 0;"
 		"msg n2 n1 {\"type\":\"request_vote_ok\",\"term\":1,\"vote_granted\":true,\"in_reply_to\":7};"
+		"msg n1 n3 {\"type\":\"request_vote\",\"term\":1};"
 		VOTE("n3", "1", "n1") ASKS("n1", ",\"msg_id\":8") "state n1 l 1 n1 0 0 0;"
 		"msg n2 n1 {\"type\":\"request_vote_ok\",\"term\":1,\"vote_granted\":true,\"in_reply_to\":8}; rest; next n1" },
 	{ "Reporting: every", BEGIN ASKS("n1", ",\"msg_id\":8")

@@ -442,7 +442,8 @@ static int run(int argc, char **argv)
 
 static const struct cmd_option options[] = {
 	{ .name = "nodes", .letter = 'n', .value = "N",
-	  .help = "number of nodes (default: as in the lab's demo, but at least 3; 3 with a command after --)" },
+	  .help = "number of nodes (default: as in the lab's demo, but at least 3; 3 with a command after --, "
+		"and with piped input unless the lab needs more)" },
 	{ .name = "as-demo",
 	  .help = "without -n: use the demo's exact size, and for a reference solution its latency and setup requests, "
 		"as --watch does" },

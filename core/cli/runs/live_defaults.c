@@ -1,6 +1,7 @@
 #include "live_defaults.h"
 
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "catalogue.h"
 #include "node_settings.h"
@@ -16,27 +17,33 @@ static const struct exception {
 	const char *size_setting; /* one whose default is the number of nodes */
 	int latency_ms;           /* constant, even without --as-demo */
 	int setup;                /* so many of the demo's first requests make the cluster ready to serve */
+	bool needs_size;          /* three nodes cannot serve */
 } exceptions[] = {
 	{ "broadcast", .settings = "hub=off" },
+	{ "cache", .needs_size = true },
 	{ "cap", .settings = "timeout_ms=300" },
 	{ "chat", .node = "" },
 	{ "crdt", .settings = "crdt=or-set" },
 	{ "dag", .setup = 3 },
-	{ "dfs", .setup = 3 },
+	{ "dfs", .setup = 3, .needs_size = true },
 	{ "generals", .node = "solutions/demos/generals_loyal.py" },
+	{ "hotstuff", .needs_size = true },
 	{ "kademlia", .node = "solutions/demos/kademlia_tables.py", .setup = 8 },
 	{ "lamport", .latency_ms = 1 }, /* its lock needs FIFO links */
 	{ "mapreduce", .settings = "task_ms=500" },
-	{ "pbft", .node = "solutions/demos/pbft_replica.py" },
+	{ "pbft", .node = "solutions/demos/pbft_replica.py", .needs_size = true },
 	{ "queue", .setup = 2 },
 	{ "quorum", .settings = "r=2 w=2 sloppy=on overwrite=on", .size_setting = "n" },
 	{ "raft", "raft-election", .settings = "pre_vote=off check_quorum=off no_op=off" },
 	{ "raft-kv", .demo = "stale-read-right" },
 	{ "reconcile", .setup = 1 },
 	{ "replication", .settings = "mode=async" },
+	{ "saga", .needs_size = true },
 	{ "scheduler", .setup = 4 },
 	{ "shard", .settings = "strategy=ring spare=0" },
+	{ "shard-kv", .needs_size = true },
 	{ "sidecar", .setup = 1 },
+	{ "tendermint", .needs_size = true },
 	{ "two-phase-commit", .latency_ms = 40 }, /* to crash a node between the phases */
 };
 
@@ -59,7 +66,8 @@ void live_defaults_open(struct live_defaults *d, const struct lab *lab, bool as_
 	demo_list_open(&d->demos);
 	d->demo = x->demo ? demo_list_find(&d->demos, x->demo) : demo_list_of_lab(&d->demos, lab->id);
 	int nodes = d->demo ? (int)d->demo->nodes : lab->tests[0].nodes;
-	if (nodes > USUAL_NODES || (d->demo && as_demo))
+	bool is_script = !as_demo && !isatty(STDIN_FILENO); /* its partitions may name three nodes as all */
+	if (x->needs_size || (nodes > USUAL_NODES && !is_script) || (d->demo && as_demo))
 		d->nodes = nodes;
 	if (x->node)
 		d->node = *x->node ? x->node : NULL;
