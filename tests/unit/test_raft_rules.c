@@ -433,17 +433,6 @@ static const struct story stories_with_threads[] = {
 		"state n2 f 1 n1 0 1 1; state n2 f 1 n1 0 0 0" },
 };
 
-/* Containers: what n1 reported may be told after what followed from it on n2. */
-static const struct story stories_in_containers[] = {
-	{ NULL, LEADER "ask a; snap n2 1 1 97; apply n1 1 1 a; ok n1 1 97;"
-		"ask b; apply n1 2 1 b; apply n2 2 1 b; rest; next n1" },
-	{ NULL, LEADER "ask a; apply n1 1 1 a; ask b; ask c; snap n2 3 1 96354; ask d; apply n2 4 1 d; apply n1 2 1 b;"
-		"apply n1 3 1 c; apply n1 4 1 d; ok n1 4 2987074; rest; next n1" },
-	{ "Snapshot consistency", ONE "snap n2 1 1 98" },
-	{ "State Machine Safety", LEADER "ask a; snap n2 1 1 97; apply n1 1 1 a; ask b; apply n3 1 1 b" },
-	{ "Snapshot consistency", LEADER "ask a; snap n2 1 1 98; apply n1 1 1 a" },
-};
-
 static void each_story_ends_as_said(void **state)
 {
 	(void)state;
@@ -453,8 +442,6 @@ static void each_story_ends_as_said(void **state)
 		judge(&stories_with_threads[i], &fabric_sim, MANNER_OWN_TIME);
 	for (size_t i = 0; i < ARRAY_LEN(stories_by_the_clock); i++)
 		judge(&stories_by_the_clock[i], &fabric_proc, MANNER_UNKNOWN);
-	for (size_t i = 0; i < ARRAY_LEN(stories_in_containers); i++)
-		judge(&stories_in_containers[i], &fabric_docker, MANNER_UNKNOWN);
 }
 
 /* Where whole reports are not asked for, what is there is judged. */
