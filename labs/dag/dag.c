@@ -172,7 +172,7 @@ static void play_pipeline(struct play *p)
 	const struct rdd *r = mapped_pages(p);
 	for (int i = 0; i < LONG_CHAIN; i++)
 		r = rdd_derive(p, i == LONG_CHAIN / 2 ? RDD_FILTER : i % 2 ? RDD_MAP : RDD_MAP_VALUES, r);
-	double added_ms = duration_ms(collect(p, r)) - short_ms;
+	double long_ms = duration_ms(collect(p, r)), added_ms = long_ms > short_ms ? long_ms - short_ms : 0;
 	need_at_most(p, "time added by 12 narrow operations", added_ms,
 		play_timed_limit(p, added_ms, 10 * HOP_MS, "the limit on a job's duration"), "ms",
 		"does one task run the whole chain for its partition?");
