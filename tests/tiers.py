@@ -96,7 +96,7 @@ def slower():
     yield script("forms/test_forbidden.py")
     yield script("labs/disguises.py", "--ci", name="labs, a sample in disguise")
     elsewhere = [f"cli/{name}" for name in (*MAIN_PATHS, *SOAK_ONLY)]
-    yield from (script(path) for path in scripts_in("cli") if path not in elsewhere)
+    yield from (script(path, minutes=20) for path in scripts_in("cli") if path not in elsewhere)
     for suite in unit_tests(SANITIZED_BUILD):
         yield suite._replace(name=f"{suite.name}, sanitizers", env={**suite.env, **SANITIZED}, needs=("sanitized",),
                              group="sanitizers")

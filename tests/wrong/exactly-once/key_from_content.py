@@ -1,5 +1,5 @@
 # test: calm  the key is made of who asks and how much
-# next: Can two different adds have the same key
+# next: can two different adds have the same key
 # rule: 1
 import pathlib
 

@@ -1,6 +1,6 @@
 # test: once  a session that was quiet for 100 ms is forgotten, and each node looks at its own clock
-# next: skip any seq that is not new
-# rule: 13
+# next: record in its session table
+# rule: 13, 14
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft-kv/python"))
 raft_kv = __import__("raft-kv")
