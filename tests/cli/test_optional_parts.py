@@ -43,7 +43,7 @@ class OptionalParts(Case):
 
         run = next((self.folder / ".dlab/runs").glob("*machines-expire*"))
         self.assertEqual(self.dlab("shrink", run).returncode, 0)
-        self.assertIn("m1 is silent", self.dlab("hint", "scheduler", "machines-expire").stdout)
+        self.assertIn("m1 is silent", self.dlab("hint scheduler machines-expire --level 1").stdout)
 
     def test_compare_uses_it_only_by_name(self):
         solution = ROOT / "solutions/scheduler/python/scheduler.py"
