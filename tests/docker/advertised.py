@@ -14,12 +14,11 @@ import subprocess
 from pathlib import Path
 from unittest import SkipTest
 
-from harness import BUILD, ROOT, SOAK, dlab, run, run_functions
+from harness import BUILD, ROOT, dlab, run, run_functions
 from live_demo import Screen, see
 from trace_truth import untruths_below
 
 PCAP_MAGIC = 0xa1b2c3d4
-RAFT_SAMPLE = "-t elect-many -t log-again -t persist-all"
 MANUAL = (ROOT / "stages/manual/docker.md").read_text().partition("## Looking inside")[2].partition("\n## ")[0]
 
 
@@ -60,10 +59,9 @@ def make_try():
 
 
 def readme_test():
-    """The whole lab takes minutes, so only `make soak` runs all of its tests."""
     dlab("new lab --lang python --main-path")
     shutil.copy(ROOT / "solutions/raft/python/raft.py", "lab/raft/raft.py")
-    dlab(f"{README_TEST} {'' if SOAK else RAFT_SAMPLE}", cwd="lab", env={"PYTHONPATH": f"{os.getcwd()}/lab"})
+    dlab(README_TEST, cwd="lab", env={"PYTHONPATH": f"{os.getcwd()}/lab"})
     assert not untruths_below("."), untruths_below(".")
 
 
