@@ -59,9 +59,10 @@ static bool names_role(const struct picture_view *v, const struct drawing_item *
 {
 	if (is_node(v, item) && (strstr(item->label, " leader") || strstr(item->label, " primary")))
 		return true;
+	if (!v->lanes || v->picture->kind != PICTURE_LEVELS || !drawing_flag(item_keys(item), "empty"))
+		return false;
 	const char *name = lane_name(v->lanes, item->node);
-	bool is_heading = v->picture->kind == PICTURE_LEVELS && drawing_flag(item_keys(item), "empty");
-	if (!is_heading || strncmp(item->label, name, strlen(name)) != 0)
+	if (strncmp(item->label, name, strlen(name)) != 0)
 		return false;
 	const char *rest = item->label + strlen(name);
 	return *rest == ' ' && !rest[strspn(rest, "abcdefghijklmnopqrstuvwxyz _-")];
