@@ -204,7 +204,7 @@ bool play_time_is_exact(const struct play *);
 /* True where a node does all that a message asks for before it is given the next one: on sim, when it says done. Else
  * nobody can tell what it did because of which message, nor when it has finished. */
 bool play_steps_are_exact(const struct play *);
-/* True where dlab delivers each message, and so can hold, lose or repeat it. Every trace is in causal order. */
+/* True where dlab delivers each message, and so can hold or lose one. Every trace is in causal order. */
 bool play_order_is_exact(const struct play *);
 /* A page of the text that lin-kv holds; in the run's arena. */
 struct slice play_page(struct play *, int64_t page);
