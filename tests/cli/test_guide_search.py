@@ -49,6 +49,10 @@ class Words(SearchCase):
     def test_the_target_of_a_link_is_no_text(self):
         self.assertEqual(self.found("numbat", status=1), [])
 
+    def test_code_keeps_its_punctuation(self):
+        self.write("manual/d.md", "# Four\n\nA **bilby** types `*` or `a[0](x) | b`.\n")
+        self.assertIn("A bilby types * or a[0](x) | b.", self.dlab("guide --search bilby"))
+
     def test_options_and_keys_of_commands(self):
         self.assertEqual(self.found("--check-determinism")[0], "help test")
         self.assertIn("help open", self.found("keys timeline"))

@@ -38,17 +38,20 @@ struct result_list {
 static char *plain_line(struct slice text)
 {
 	struct buf b = BUF_EMPTY;
+	bool in_code = false;
 	for (size_t i = 0; i < text.n; i++) {
 		struct slice rest = { text.s + i, text.n - i };
 		char c = text.s[i];
 		const char *end = NULL;
-		if (c == ']' && slice_starts_with(rest, "]("))
+		if (c == '`')
+			in_code = !in_code;
+		else if (c == ']' && !in_code && slice_starts_with(rest, "]("))
 			end = memchr(rest.s, ')', rest.n);
 		else if (c == '|' && slice_starts_with(rest, "|---"))
 			end = memchr(rest.s, '\n', rest.n);
 		if (end)
 			i += (size_t)(end - rest.s);
-		else if (!strchr(" \t\n|*`#[]", c))
+		else if (!strchr(in_code ? " \t\n`" : " \t\n|*`#[]", c))
 			buf_char(&b, c);
 		else if (!strchr("*`", c) && b.n && b.s[b.n - 1] != ' ')
 			buf_char(&b, ' ');
