@@ -378,7 +378,6 @@ expect 0 'solutions/one-thing/python/one-thing.py' env DLAB_HOME="$PWD/tree" "$d
 holds 'the stage has its folder' test -d tree/stages/03-partition-replication/one-thing
 holds 'with a demo and scenario limits' ls tree/stages/03-*/one-thing/{one-thing.scenario,scenario-limits.json}
 holds 'the lab comes last in its stage' bash -c 'grep -H . tree/stages/03-*/*/position | sort -t: -k2n | tail -n 1 | grep -q one-thing'
-expect 2 'name of a stage or a manual page' env DLAB_HOME="$PWD/tree" "$dlab" new-lab protocol --stage 3
 holds 'no mark of the template is left' no_match -rE "@[A-Z_]+@" tree/labs/one-thing/one-thing.c tree/stages/03-*/one-thing tree/solutions tree/tests
 expect 2 'one-thing.c already exists' env DLAB_HOME="$PWD/tree" "$dlab" new-lab one-thing --stage 3
 holds 'the judge compiles without a warning' cc -std=c11 -D_GNU_SOURCE -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Werror \

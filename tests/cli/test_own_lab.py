@@ -51,6 +51,10 @@ class Example(LabCase):
         self.dlab("guide", "shop", cwd="other", status=2)
         self.assertIn("already exists", self.dlab("new-lab", "shop", status=2))
 
+    def test_a_new_page_of_the_manual_takes_no_id_away(self):
+        self.assertIn("Warning", self.dlab("new-lab", "testing"))
+        self.assertIn("dlab test testing", self.dlab("guide", "testing"))
+
     def test_it_is_short(self):
         files = [self.work / "labs/shop" / name for name in ("lab.txt", "grader.py")]
         self.assertLess(sum(len(file.read_text().splitlines()) for file in files), 150)

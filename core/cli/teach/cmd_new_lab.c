@@ -205,13 +205,13 @@ static int run(int argc, char **argv)
 		return cmd_usage(&cmd_new_lab, "the name %s is reserved; choose another id", words.word[0]);
 	if (o.stage && strcmp(words.word[0], "parts") == 0)
 		return cmd_usage(&cmd_new_lab, "labs/parts holds the code that labs share; choose another id");
-	if (names_topic_or_stage(words.word[0]))
-		return cmd_usage(&cmd_new_lab, "%s is the name of a stage or a manual page; choose another id", words.word[0]);
 	char *home = dlab_home(&e);
 	if (!home)
 		return cmd_world(&e);
 	rc = o.stage ? make_at(home, words.word[0], &o) : make_folder_lab(home, words.word[0], o.title);
 	free(home);
+	if (rc == EXIT_PASSED && names_topic_or_stage(words.word[0]))
+		fprintf(stderr, "Warning: this lab hides the page that `dlab guide %s` showed.\n", words.word[0]);
 	return rc;
 }
 
