@@ -122,7 +122,7 @@ class Isolation(unittest.TestCase):
             self.assertIn(reason, " ".join(maelstrom(name).split()))
 
 
-@unittest.skipIf(b"__asan_init" in DLAB.read_bytes(), "a sanitizer needs unlimited address space")
+@unittest.skipIf(b"__asan_report_load" in DLAB.read_bytes(), "a sanitizer needs unlimited address space")
 class Memory(unittest.TestCase):
     def check(self, write, *arguments, tail=""):
         with tempfile.NamedTemporaryFile("w") as history:
