@@ -134,7 +134,8 @@ def sweeps():
         for lab in lab_ids():
             yield script(path, name=f"sweep {path} {lab}", minutes=240, alone=True, labs=(lab,),
                          by_name=lab not in SOAK_LABS)
-    yield script("labs/old_solutions.py", "--storms", "5", name="old solutions", minutes=120, alone=True)
+    yield script("labs/old_solutions.py", "-k", "python", "-k", "c", "-k", "go", "--storms", "5",
+                 name="old references", minutes=120, alone=True)
     yield script("labs/old_solutions.py", "-k", "walk", "--storms", "100", name="old walks", minutes=120, alone=True)
     yield script("labs/real_time.py", "-f", "docker", "--wrong", "60", name="sweep wrong nodes on docker", minutes=60,
                  alone=True, by_name=True)
