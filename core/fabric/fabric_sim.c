@@ -190,7 +190,8 @@ struct step {
 	int64_t lines, bytes;
 	int64_t deadline; /* real time, ns */
 	int64_t limit_ns;
-	bool starved;     /* a busy machine did not let the node start */
+	struct proc_times before; /* the node's, when the deadline was set */
+	bool starved;     /* a busy machine did not let the node run */
 	bool done;
 	bool loud;        /* it writes to stderr so much that both pipes must be watched */
 };
@@ -253,9 +254,11 @@ static bool too_late(struct fabric *f, int node, struct step *s)
 	bool silent_after_init = f->init_pending[node] && f->router.node[node].phase == NODE_READY;
 	if (silent_after_init && s->deadline > now + NO_DONE_NS)
 		s->deadline = now + NO_DONE_NS;
-	if (now <= s->deadline || !f->init_pending[node] || silent_after_init)
+	if (now <= s->deadline || silent_after_init)
 		return now > s->deadline;
-	enum slow_start start = sim_slow_start(f, node, now - s->deadline + s->limit_ns, s->limit_ns);
+	int64_t elapsed_ns = now - s->deadline + s->limit_ns;
+	enum slow_start start = f->init_pending[node] ? sim_slow_start(f, node, elapsed_ns, s->limit_ns) :
+		slow_handler_check(f->child[node].pid, s->before, elapsed_ns, s->limit_ns);
 	s->starved = start == SLOW_START_STARVED;
 	return start != SLOW_START_WAIT;
 }
@@ -347,6 +350,7 @@ void sim_read_step(struct fabric *f, int node)
 			continue;
 		if (!s.deadline) { /* counted from the first tick on: most steps need no clock */
 			s.limit_ns = limit;
+			s.before = proc_tree_times(c->pid);
 			s.deadline = clock_ns() + limit - f->start_waited_ns;
 		}
 		if (look_up(f, node, &s))

@@ -1,7 +1,5 @@
 #include "slow_start.h"
 
-#include "proc_tree.h"
-
 enum slow_start slow_start_decide(struct start_times t)
 {
 	if (t.elapsed_ns <= t.limit_ns)
@@ -29,4 +27,11 @@ enum slow_start slow_start_check(const pid_t *cluster, int n, int node, int64_t 
 		}
 	}
 	return slow_start_decide(t);
+}
+
+enum slow_start slow_handler_check(pid_t pid, struct proc_times before, int64_t elapsed_ns, int64_t limit_ns)
+{
+	struct proc_times now = proc_tree_times(pid);
+	return slow_start_decide((struct start_times){ .elapsed_ns = elapsed_ns, .limit_ns = limit_ns,
+		.waited_ns = now.waited_ns - before.waited_ns, .cpu_ns = now.cpu_ns - before.cpu_ns });
 }

@@ -1,4 +1,4 @@
-/* slow_start.h - tells a node that hangs at its start from one that a busy machine does not let run.
+/* slow_start.h - tells a node that hangs, at its start or in a handler, from one that a busy machine holds up.
  *
  * Time that the node spent waiting for a processor does not count against its limit. A node that sleeps does not wait
  * for one, and a node that spins soon has had enough processor time, so both still fail. */
@@ -8,6 +8,7 @@
 #include <sys/types.h>
 
 #include "base.h"
+#include "proc_tree.h"
 
 enum { SLOW_START_EXTRA_S = 40 };
 
@@ -19,6 +20,8 @@ enum slow_start {
 
 /* Of node `node` among the `n` processes of a cluster (0 for a node that is down), which has not started yet. */
 enum slow_start slow_start_check(const pid_t *cluster, int n, int node, int64_t elapsed_ns, int64_t limit_ns);
+/* Of a handler in lockstep. `before` has the node's times from when `elapsed_ns` began to count. */
+enum slow_start slow_handler_check(pid_t, struct proc_times before, int64_t elapsed_ns, int64_t limit_ns);
 
 /* The decision, from what was measured. */
 struct start_times {

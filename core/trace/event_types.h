@@ -26,7 +26,7 @@ enum note_type {
 	X(OTHER, "") \
 	X(KILLED, "was killed by the lab") \
 	X(POWER_LOSS, "lost power") \
-	X(STARVED, "got too little processor time to start") \
+	X(STARVED, "got too little processor time") \
 	X(NO_INIT, "did not answer init and was terminated") \
 	X(NO_VIRTUAL_INIT, "did not answer init in virtual time and was terminated") \
 	X(NO_DONE, "did not return from a handler in time and was terminated") \

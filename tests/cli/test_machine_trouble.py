@@ -97,6 +97,11 @@ class MachineTrouble(Case):
     def test_a_crash_under_load_fails(self):
         self.assertEqual(self.result_under_load(STARVE + "os._exit(1)")["verdict"], "failed")
 
+    def test_a_handler_that_waits_for_a_processor_gets_more_time(self):
+        self.keep_the_core_busy(3)
+        self.start("", "while time.time() < end: pass", "end = time.time() + 12", preexec_fn=on_one_core)
+        self.assertEqual(self.result()["verdict"], "passed")
+
     def test_a_suspended_run_is_repeated(self):
         self.start("--fabric proc", "if run == 1: wait_for_the_test(); reply['echo'] = 'late'")
         self.suspend(1)
