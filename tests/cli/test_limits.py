@@ -23,7 +23,7 @@ ROWS = {
     "messages from a node to nodes and services": ["SENDS_A_SECOND", "LINES_PER_STEP"],
     "messages between nodes in a workload": ["STORM"],
     "output in reply to one input, on `sim`": ["LINES_PER_STEP", "BYTES_PER_STEP"],
-    "extra time for a node to start on a busy machine": ["SLOW_START_EXTRA_S"],
+    "extra time for a start, or a handler on `sim`, on a busy machine": ["SLOW_START_EXTRA_S"],
     "real time for one run": ["LAB_LIMIT_MS"],
     "events in a run": ["EVENTS_LIMIT"],
     "memory for a run's trace": ["MEMORY_LIMIT_MB"],
