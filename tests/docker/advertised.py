@@ -4,6 +4,7 @@
 run.py calls it, and netem.py calls it with `looking_inside`. With SCREENS=1 it prints the screens that it checks.
 """
 import contextlib
+import itertools
 import os
 import re
 import shlex
@@ -19,6 +20,7 @@ from live_demo import Screen, see
 from trace_truth import untruths_below
 
 PCAP_MAGIC = 0xa1b2c3d4
+COMMAND_NUMBERS = itertools.count()
 MANUAL = (ROOT / "stages/manual/docker.md").read_text().partition("## Looking inside")[2].partition("\n## ")[0]
 
 
@@ -66,8 +68,10 @@ def readme_test():
 
 
 def type_in_shell(screen, command, *patterns):
-    screen.press("C-l", f"{command}; echo status $?", "Enter")
-    return see(screen, command, r"status \d+\nn1#", *patterns)
+    """The number tells this command's end from the previous one's, which may still be on the screen."""
+    number = next(COMMAND_NUMBERS)
+    screen.press("C-l", f"{command}; echo status $? of {number}", "Enter")
+    return see(screen, command, rf"status \d+ of {number}\nn1#", *patterns)
 
 
 def capture(screen, agent):

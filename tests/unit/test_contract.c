@@ -907,7 +907,7 @@ static void test_one_message_is_held_and_redelivered(void **state)
 	} else {
 		assert_int_equal(w->ops->fault(w->f, &f, &e), -1);
 		assert_non_null(strstr(e.text, "needs --fabric sim or proc"));
-		tell(w, 0, "[\"send\",\"n2\",{\"type\":\"vote\"}]");
+		post_do(w, 0, "[\"send\",\"n2\",{\"type\":\"vote\"}]"); /* tell could skip the receipt on its way to do_ok */
 	}
 	assert_int_equal(expect(w, (struct want){ EVENT_RECV, 0, 1, "vote" }, LONG)->why, 0);
 	f.kind = FAULT_REDELIVER;
