@@ -56,7 +56,7 @@ def solve(workspace: pathlib.Path, language: str, lab: str = "echo") -> str:
 
 
 def course_commands() -> list:
-    block = re.search(r"To start the course:\n\n((?:    .*\n)+)", (ROOT / "README.md").read_text())
+    block = re.search(r"To learn:\n\n((?:    .*\n)+)", (ROOT / "README.md").read_text())
     return [line.strip() for line in block[1].splitlines()]
 
 
