@@ -24,7 +24,7 @@ class Suite(NamedTuple):
     command: list
     minutes: int = 10
     env: dict = {}
-    alone: bool = False    # it measures the wall clock, or uses every core; the others run side by side
+    alone: bool = False    # it measures the wall clock, or uses Docker or every core; the others run side by side
     needs: tuple = ()      # make targets, besides `programs`
     labs: tuple = ()       # the labs that it checks, which follow the command as arguments
     group: str = ""        # the suites of a group need a long build, so they belong to one share
@@ -151,8 +151,8 @@ def sweeps():
 
 def soak():
     """`make soak`: the other tiers' scripts again, with DLAB_SOAK=1 in the environment, and everything else."""
-    for folder in ("faults", "debug", "package"):
-        yield from map(script, scripts_in(folder))
+    yield from (script(path, minutes=30) for folder in ("faults", "debug") for path in scripts_in(folder))
+    yield from (script(path, minutes=60, alone=True, needs=("deps-docker",)) for path in scripts_in("package"))
     yield from (script(f"cli/{name}", minutes=60) for name in SOAK_ONLY)
     yield from (suite._replace(minutes=6 * suite.minutes) for suite in (*quick(), *slower())
                 if not suite.name.startswith(("labs, ", "cli/test_case_studies.py")))

@@ -1,16 +1,16 @@
 #!/usr/bin/env python3
-"""The Debian package, built from a clone of HEAD, runs a lab, a demo and a grading. apt installs it in a bare Debian
-container, which has neither the checkout nor a compiler, and an ordinary user runs it."""
-import os
+"""The Debian package runs a lab, a demo and a grading. apt installs it in a bare Debian container, which has
+neither the checkout nor a compiler, and an ordinary user runs it."""
 import re
+import shutil
 import sys
 import tempfile
 import unittest
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "docker"))
-from engine import BASE, Engine  # noqa: E402
-from harness import ROOT, main, run  # noqa: E402
+from engine import BASE, VERSION, Engine  # noqa: E402
+from harness import BUILD, ROOT, main, run  # noqa: E402
 from lab import BOXES, why_not  # noqa: E402
 
 IMAGE = "dlab-test-installed:1"
@@ -23,13 +23,10 @@ WORKDIR /home/learner
 SOLUTION = "/usr/share/dlab/solutions/echo/python/echo.py"
 
 
-def build_image(folder):
-    clone, context = folder / "clone", folder / "context"
-    run("git", "clone", "-q", ROOT, clone)
-    run("make", "-s", f"-j{len(os.sched_getaffinity(0))}", "deb", "BUILD=build", cwd=clone, env={"MAKEFLAGS": ""})
-    [package] = clone.glob("build/dlab_*.deb")
-    context.mkdir()
-    package.rename(context / "dlab.deb")
+def build_image(context):
+    run("make", "-s", "-C", ROOT, "deb", env={"MAKEFLAGS": ""})
+    architecture = run("dpkg", "--print-architecture").stdout.strip()
+    shutil.copy(BUILD / f"dlab_{VERSION}_{architecture}.deb", context / "dlab.deb")
     (context / "Dockerfile").write_text(DOCKERFILE)
     run("docker", "build", "--force-rm", "--network", "host", "-t", IMAGE, context)
 
@@ -44,7 +41,7 @@ class Installed(unittest.TestCase):
     def setUpClass(cls):
         engine = Engine()
         cls.addClassCleanup(engine.stop)
-        missing = engine.missing or why_not() or (not (ROOT / ".git").exists() and "this is not a git checkout")
+        missing = engine.missing or why_not()
         if missing:
             raise unittest.SkipTest(missing)
         with tempfile.TemporaryDirectory() as folder:
