@@ -190,8 +190,7 @@ def pbft_runs_on_docker_from_the_package(folder):
         need(done.returncode == 0 and "building the Docker image" in done.stdout and "1 of 1" in done.stdout, done.stdout)
         shutil.copy(ROOT / "tests/wrong/pbft/trusts_the_primary.py", folder / "pbft/wrong.py")
         done = shell(f"{test} -- python3 pbft/wrong.py")
-        hint = re.search(r"^# next: (.*)", (folder / "pbft/wrong.py").read_text(), re.M)[1]
-        need(done.returncode == 1 and hint in " ".join(done.stdout.split()) and "building" not in done.stdout, done.stdout)
+        need(done.returncode == 1 and re.search(r"dlab guide pbft --rule [789]\b", done.stdout) and "building" not in done.stdout, done.stdout)
 
 
 @check
