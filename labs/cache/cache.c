@@ -445,14 +445,12 @@ static void invalidate_slowly(struct play *p)
 /* Pairs of gets keep missing on new keys. One of each pair waits, and the later ones must not postpone its retry. */
 static void miss_continuously(struct play *p)
 {
-	enum { EVERY_MS = 35, PAIRS = 5000 / EVERY_MS + 2, IN_FLIGHT = CLIENTS_MAX - 2 };
+	enum { EVERY_MS = 35, PAIRS = 5000 / EVERY_MS + 2 };
 	const struct op *gets[2 * PAIRS];
 	play_latency(p, scene_all(p), scene_all(p), 1, 0, DIST_CONSTANT);
-	for (int i = 0; i < 2 * PAIRS; i++) {
-		int pending = 0;
-		for (int k = i; k-- > 0;) /* each pending get takes a client */
-			if (gets[k]->status == OP_PENDING && ++pending == IN_FLIGHT)
-				demand(p, gets[k]);
+	for (int i = 0, oldest = 0; i < 2 * PAIRS; i++) {
+		while (oldest < i && play_free_clients(p) <= 2)
+			demand(p, gets[oldest++]);
 		gets[i] = send_request(p, N1, GET, KEYS + i / 2);
 		play_for(p, i % 2 ? EVERY_MS : 0);
 	}

@@ -12,6 +12,7 @@
 
 enum {
 	TRY_MS = 2000, PAUSE_MS = 20, AT_ONCE_MAX = 100, MANY_TERMS = 5,
+	SPARE_CLIENTS = 50, /* a batch leaves these for the proposals of the script's next step */
 	ASLEEP_MS = 2000 /* no election for so long: three time-outs of the slowest */
 };
 
@@ -581,8 +582,9 @@ static int try_commits(struct play *p, struct batch *b, int n, int pad)
 	int done = 0;
 	b->n = 0;
 	b->leader = raft_need_leader(p);
-	while (b->n < n && b->n < AT_ONCE_MAX)
+	do /* earlier batches may still be pending at deposed leaders */
 		b->op[b->n++] = play_send_body(p, -1, b->leader, raft_propose_body(p, pad), TRY_MS);
+	while (b->n < n && b->n < AT_ONCE_MAX && play_free_clients(p) > SPARE_CLIENTS);
 	play_until(p, batch_is_over, b, TRY_MS);
 	for (int i = 0; i < b->n; i++) {
 		int64_t at = b->op[i]->status == OP_OK ? json_get_int(play_answer(p, b->op[i]), "index", 0) : 0;

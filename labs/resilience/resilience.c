@@ -337,8 +337,10 @@ static void succeed_late(struct play *p)
 static void call_both(struct play *p, int64_t ms)
 {
 	enum { GAP_MS = 40 };
-	size_t mark = proxy_mark(p);
+	size_t mark = proxy_mark(p), oldest = mark;
 	for (int64_t left_ms = ms; left_ms > 0; left_ms -= GAP_MS) {
+		while (oldest < proxy_mark(p) && play_free_clients(p) < 2)
+			need_reply(p, history_at(play_history(p), oldest++));
 		call(p, N2, PATIENT_MS);
 		call(p, N3, PATIENT_MS);
 		play_for(p, GAP_MS);

@@ -123,11 +123,29 @@ static void a_long_test_gets_its_limit_in_real_time(void **state)
 	with_silent_fabric(outlast_two_minutes);
 }
 
+static void use_all_clients(struct play *p)
+{
+	for (int left = CLIENTS_MAX; left > 0; left--) {
+		assert_int_equal(play_free_clients(p), left);
+		play_send(p, 0, "{\"type\":\"y\"}");
+	}
+	if (setjmp(p->stop) == 0)
+		play_send(p, 0, "{\"type\":\"y\"}");
+	assert_int_equal(p->result->verdict, VERDICT_UNKNOWN);
+	assert_int_equal(history_count(p->history), CLIENTS_MAX);
+}
+
+static void too_many_requests_have_no_verdict(void **state)
+{
+	(void)state;
+	with_silent_fabric(use_all_clients);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_stop_is_for_all), cmocka_unit_test(a_client_finishes_its_earlier_request),
-		cmocka_unit_test(a_long_test_gets_its_limit_in_real_time),
+		cmocka_unit_test(a_long_test_gets_its_limit_in_real_time), cmocka_unit_test(too_many_requests_have_no_verdict),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -234,6 +234,8 @@ struct op *play_send(struct play *, int node, const char *fmt, ...) PRINTF_LIKE(
 /* As play_send, with a body that is in the run's arena (or static), from a given client (-1: one that is free). The
  * node may be ALL_NODES. */
 struct op *play_send_body(struct play *, int client, int node, struct slice body, int64_t timeout_ms);
+/* How many more requests can be pending. Sending one when no client is free ends the run without a verdict. */
+int play_free_clients(const struct play *);
 /* Sends a body, static or in the run's arena, and expects nothing: for garbage. It is no operation and gets no
  * msg_id. */
 void play_throw(struct play *, int node, struct slice body);

@@ -984,22 +984,36 @@ void play_call(struct play *p, struct op *op, int client, struct slice body, int
 	set_deadline(p, c, op->call_ns + timeout_ms * NS_PER_MS);
 }
 
+static bool is_free(const struct client *c)
+{
+	return !c->op && !c->reserved;
+}
+
+int play_free_clients(const struct play *p)
+{
+	int n = 0;
+	for (int i = 0; i < CLIENTS_MAX; i++)
+		n += is_free(&p->client[i]);
+	return n;
+}
+
 static int free_client(struct play *p)
 {
-	int i = 0;
-	while (p->client[i].op || p->client[i].reserved) {
-		i++;
-		assert(i < CLIENTS_MAX); /* a judge that asks more at a time is wrong */
-	}
-	return i;
+	for (int i = 0; i < CLIENTS_MAX; i++)
+		if (is_free(&p->client[i]))
+			return i;
+	play_too_slow(p, play_text(p, "all %d clients are waiting for replies, so the test cannot send its next request",
+		CLIENTS_MAX));
 }
 
 struct op *play_send_body(struct play *p, int client, int node, struct slice body, int64_t timeout_ms)
 {
+	if (client < 0)
+		client = free_client(p);
 	struct op *op = history_add(p->history);
 	op->node = node == ALL_NODES ? 0 : node;
 	op->alike = node == ALL_NODES ? voices_needed(p) : 0;
-	play_call(p, op, client >= 0 ? client : free_client(p), body, timeout_ms);
+	play_call(p, op, client, body, timeout_ms);
 	return op;
 }
 
