@@ -70,9 +70,8 @@ LIBRARIES = [
         Failure("snap-install/conflict", "Log order: terms never decrease along the log",
                 "installSnapshot keeps the end of the log, even if it conflicts with the snapshot.",
                 bug="conflicting-log"),
-        Failure("snap-install-crash", "Liveness: every connected member applies every committed entry",
-                "With such a log, appendEntries does not find the snapshot's last entry and rejects what follows it. "
-                "The leader sends the same snapshot forever.", bug="conflicting-log"),
+        Failure("snap-install-crash/torn-write", "Log order: a recovered log continues its snapshot",
+                "After a restart, the node loads such a log beside its snapshot.", bug="conflicting-log"),
         Failure("snap-install-lossy", "Apply order: entries are applied in order",
                 "installSnapshot accepts a delayed snapshot that is older than the state machine.",
                 words="installed a snapshot", bug="stale-snapshot"),
