@@ -311,7 +311,7 @@ bool faults_are_void(const struct lanes *l, const struct fault *f, int n, struct
 
 int fault_command_check_effect(const struct roles *r, struct slice line, struct err *e)
 {
-	struct fault f[RUN_FAULTS_MAX];
+	struct fault f[RUN_FAULTS_MAX] = { 0 };
 	struct err unreadable;
 	int n = fault_command_parse(r, line, f, &unreadable);
 	if (n > 0 && fault_command_has_role(r, line))

@@ -228,7 +228,7 @@ static uint64_t refusal_of(struct play *p, const struct op *request)
 {
 	const struct trace *t = play_trace(p);
 	const struct event *reply = request->call_seq ? trace_reply(t, trace_at(t, request->call_seq)) : NULL;
-	int64_t code = event_is(p, reply, "error") ? field_int_or(reply->text, "code", -1) : -1;
+	int64_t code = reply && event_is(p, reply, "error") ? field_int_or(reply->text, "code", -1) : -1;
 	return code == ERROR_UNAVAILABLE || code == ERROR_ABORT ? reply->seq : 0;
 }
 

@@ -77,9 +77,11 @@ static const char *describe_difference(struct play *p, const struct op *before, 
 	if (before->status != after->status || (before->status == OP_FAILED && before->code != after->code))
 		return play_text(p, "%s instead of %s", describe_status(p, after), describe_status(p, before));
 	const struct call *call = before->status == OP_OK ? call_asked(play_lab(p), slice_of(before->f)) : NULL;
+	if (!call)
+		return NULL;
 	const json_t *old = play_json(p, before->answer), *new = play_json(p, after->answer);
 	struct call_key key;
-	for (const char *at = call ? call->answer : ""; call_key_next(&at, &key);) {
+	for (const char *at = call->answer; call_key_next(&at, &key);) {
 		const char *name = play_text(p, "%.*s", SLICE_ARG(key.name));
 		if (strstr(call->ask, play_text(p, " %s?:any", name)))
 			continue; /* a session token, which may change with every reply */

@@ -127,12 +127,12 @@ static bool has_exported_work(const struct push_plan *p, const struct student_re
 
 static void add_targets(struct push_plan *p)
 {
-	const struct student_result *first = p->results->student, *end = first + p->results->n;
-	for (const struct student_result *row = first; row < end; row++)
-		if (has_exported_work(p, row))
-			add_people(p, row);
-	for (const struct student_result *row = first; canvas_has_groups(&p->assignment) && row < end; row++)
-		add_authors(p, row);
+	const struct class_results *r = p->results;
+	for (size_t i = 0; i < r->n; i++)
+		if (has_exported_work(p, &r->student[i]))
+			add_people(p, &r->student[i]);
+	for (size_t i = 0; canvas_has_groups(&p->assignment) && i < r->n; i++)
+		add_authors(p, &r->student[i]);
 	if (canvas_grades_groups_together(&p->assignment))
 		add_newcomers(p);
 }
