@@ -8,6 +8,7 @@
 #include "parts/pictures.h"
 #include "phase.h"
 #include "query.h"
+#include "real_budget.h"
 #include "stored_data.h"
 
 /* The lesson's rules. */
@@ -63,10 +64,9 @@ static void overflow_sequence(struct play *p)
 	enum { IDS = 66000, REAL_MS = 30000 };
 	int64_t end_ms = play_elapsed_ms(p) + LAB_LIMIT_MS / 2, real_end_ns = clock_ns() + REAL_MS * NS_PER_MS;
 	for (int i = 0; i < IDS && play_elapsed_ms(p) < end_ms; i++) {
-		if (!play_steps_are_exact(p) && clock_ns() > real_end_ns) {
-			play_skip(p, "uniqueness among 66,000 IDs (rule 1)", "so many IDs of this node would take too long");
+		if (!play_steps_are_exact(p) && play_out_of_real_time(p, real_end_ns, "uniqueness among 66,000 IDs (rule 1)",
+			"so many IDs of this node would take too long"))
 			return;
-		}
 		need_served(p, 0, GENERATE, REPLY_MS);
 		if (i % IDS_PER_MS == 0)
 			play_for(p, 1);
@@ -159,17 +159,22 @@ static void play_random_ids(struct play *p)
 static void play_many_restarts(struct play *p)
 {
 	enum { INCARNATIONS = 260, REAL_SLACK_MS = 2000, REAL_MS_EACH = 80, VIRTUAL_MS = 60000 };
+	const char *what = "uniqueness over 260 incarnations (rule 5)";
+	const char *why = "so many restarts of this node would take too long";
 	int64_t real_end_ns = clock_ns() + REAL_SLACK_MS * NS_PER_MS;
 	int64_t end_ms = play_elapsed_ms(p) + VIRTUAL_MS;
 	int incarnations = 0;
 	FOR_EVENTS(e, p, 0, EVENT_START, NULL)
 		incarnations += e->src == 0;
-	for (; incarnations < INCARNATIONS && clock_ns() < real_end_ns && play_elapsed_ms(p) < end_ms; incarnations++) {
+	for (; incarnations < INCARNATIONS && play_elapsed_ms(p) < end_ms; incarnations++) {
+		if (play_out_of_real_time(p, real_end_ns, what, why))
+			break;
+		int64_t began_ns = clock_ns();
 		restart_and_generate(p, 1);
-		real_end_ns += REAL_MS_EACH * NS_PER_MS;
+		real_end_ns += REAL_MS_EACH * NS_PER_MS + play_excuse_start(p, 0, began_ns);
 	}
 	if (incarnations < INCARNATIONS)
-		play_skip(p, "uniqueness over 260 incarnations (rule 5)", "so many restarts of this node would take too long");
+		play_skip(p, what, why);
 	judge(p);
 }
 

@@ -12,7 +12,8 @@ sys.path.insert(1, str(Path(__file__).resolve().parents[1]))
 from harness import DLAB, Case, main, soak_only
 
 WAIT_S = 120
-# An echo node. It counts its runs in the file `runs`, and executes argv[1] before a reply and argv[2] before init.
+# By default an echo node. It counts its runs in the file `runs`.
+# It executes argv[1] before a reply and argv[2] before init.
 NODE = """import json, os, signal, sys, time
 with open("runs", "a+") as file:
     file.write("x")
@@ -28,7 +29,7 @@ for line in sys.stdin:
     message = json.loads(line)
     body = message["body"]
     reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"], "echo": body.get("echo")}
-    if body["type"] == "echo":
+    if body["type"] != "init":
         exec(sys.argv[1])
     print(json.dumps({"src": message["dest"], "dest": message["src"], "body": reply}), flush=True)
     if "DLAB_LOCKSTEP" in os.environ:
@@ -37,6 +38,13 @@ for line in sys.stdin:
 # With the lowest priority, a little work takes long beside a busy loop.
 STARVE = "os.nice(19); end = time.time() + 1.5\nwhile time.time() < end: pass\ntime.sleep(0.3)\n"
 REFUSE = "reply.update(type='error', code=11)"
+# For unique-ids. A write for each ID spares the node the phases with many IDs.
+COUNT_STARTS = """
+data, count = os.environ["DLAB_DATA_DIR"], 0
+incarnation = len(os.listdir(data))
+log = open(f"{data}/{incarnation}", "w")
+"""
+GENERATE = "count += 1; print(file=log, flush=True); reply['id'] = [message['dest'], incarnation, count]"
 
 
 def on_one_core():
@@ -165,6 +173,20 @@ class MachineTrouble(Case):
         result = self.result()
         self.assertEqual(result["verdict"], "unknown")
         self.assertRegex(result["seen"], "cannot be compared.*of real time")
+
+    def test_a_shortened_phase_is_not_nondeterminism(self):
+        slow_starts = "time.sleep(3 * (70 <= run < 73 or run > 160))"  # the second run gets further
+        self.start("--check-determinism", GENERATE, COUNT_STARTS + slow_starts, test="unique-ids -t restart")
+        result = self.result()
+        self.assertEqual(result["verdict"], "passed", result)
+        self.assertIn("260 incarnations", str(result["skipped"]))
+
+    @soak_only
+    def test_load_does_not_shorten_a_phase(self):
+        self.keep_the_core_busy(4)
+        self.start("--seed 1 --diagnose never", GENERATE, COUNT_STARTS + "incarnation %= 256",
+                   test="unique-ids -t restart", preexec_fn=on_one_core)
+        self.assertEqual(self.result().get("phase", {}).get("id"), "many-restarts")
 
 
 if __name__ == "__main__":

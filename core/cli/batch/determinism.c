@@ -146,6 +146,11 @@ static bool was_cut_off(const struct result *r)
 	return r->verdict == VERDICT_UNKNOWN && r->timed_out;
 }
 
+static bool seed_determines(const struct result *r, uint64_t seq)
+{
+	return !was_cut_off(r) && (!r->unseeded_seq || seq < r->unseeded_seq);
+}
+
 static void say_not_compared(struct result *r, const struct result *cut_off)
 {
 	r->verdict = VERDICT_UNKNOWN;
@@ -181,7 +186,8 @@ int determinism_run(const struct run_spec *spec, struct result *r, struct err *e
 	else
 		*r = (struct result){ .verdict = VERDICT_WORLD };
 	struct difference d;
-	bool differ = rc == 0 && !was_cut_off(&other) && !was_cut_off(r) && trace_lines_differ(&first, &second, &d);
+	bool differ = rc == 0 && trace_lines_differ(&first, &second, &d) && seed_determines(&other, d.seq) &&
+		seed_determines(r, d.seq);
 	if (differ || (rc == 0 && was_cut_off(&other) && r->verdict == VERDICT_PASS)) {
 		if (differ)
 			say_difference(r, &d);

@@ -108,6 +108,7 @@ struct result {
 	int64_t *parts_ns;      /* owned; when each of them happened */
 	size_t parts_n;         /* 0 when the run was in a worker process */
 	uint64_t hash;          /* of the trace */
+	uint64_t unseeded_seq;  /* from this event on, the run depends on the machine's speed (real_budget.h); or 0 */
 	int64_t virtual_ns, real_ns;
 	int64_t cpu_ns;         /* of the processor: what the run took, its nodes included */
 	size_t memory;          /* of the trace, bytes */
