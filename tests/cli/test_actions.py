@@ -199,7 +199,7 @@ def resumed(t):
     return t.terminal.wait(r"\? keys") and t.terminal.settle().body == t.before.body
 
 
-ROADMAP, QUIT, ASKS = "Next: ", Expect("status=0"), Expect("Quitting stops the live run")
+ROADMAP, QUIT, ASKS = "9 overlay networks", Expect("status=0"), Expect("Quitting stops the live run")
 NEXT_STEP = Expect(" 2 of 7 ")
 SECOND_STEP = (">>>>>", "NPage", until(" 2 of 7 [^$]*Press PgDn"))
 BRANCH = ("K", until("BRANCH"))
@@ -269,8 +269,8 @@ EXPECTATIONS = {
     **{name.lower(): view(name) for name in VIEWS},
     "home": Expect(ROADMAP, home=Expect(lambda t: t.after.body == t.before.body)),
 
-    "pane": Expect(lambda t: "▶n2" in t.after.footer),
-    "previous-node": Expect(lambda t: "▶n3" in t.after.footer),
+    "pane": Expect(lambda t: "▶n2" in t.after.footer, Score=Expect("▶n2")),
+    "previous-node": Expect(lambda t: "▶n3" in t.after.footer, Score=Expect("▶n3")),
     "menu": Expect("─ Node n1"),
     "kill": fault("kill n1", live=True),
     "start": Expect("n1 is already running", live=Expect(lambda t: t.after.status == "start n1", first=["K"])),

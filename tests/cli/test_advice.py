@@ -155,7 +155,9 @@ class Advice(Case):
             for extra in "", unused:
                 copy.write_text(path.read_text() + extra)
                 said = self.dlab("test", path.parent.name, "-t", path.read_text().split()[2], "-j", 1, "--seeds", 1,
-                                 "--seed", recorded_seeds.seed_of(path), "--", sys.executable, copy, status=None)
+                                 "--seed", recorded_seeds.seed_of(path), "--fabric", "sim", "--", sys.executable, copy,
+                                 status=None)
+                said = re.sub(r"/dlab-\w{6}/", "/", said)  # a node's exception may name its temporary data folder
                 verdicts.append(re.findall(r"(?ms)^    rule .*^    look ", said))
             self.assertEqual(*verdicts, path)
             self.assertTrue(verdicts[0] or path in nodes, path)
