@@ -466,7 +466,7 @@ static void explain_count(struct play *p, const struct event *action, enum kind 
 	const struct event *last = action->cause ? trace_at(play_trace(p), action->cause) : NULL;
 	bool is_reply = event_is(p, last, reply == PREPARE_OK ? "prepare_ok" : "accept_ok") && play_steps_are_exact(p);
 	int64_t replied = is_reply ? number(trace_body(play_trace(p), last), "ballot") : ballot;
-	if (replied != ballot) {
+	if (last && replied != ballot) {
 		f->hint = hint_diagnosis(p, last->seq, 0, play_text(p, "{a} did so on a reply for ballot %lld. Does it count "
 			"each acceptor once per ballot, and only for the current ballot?", (long long)replied));
 	} else if (leaves_itself_out(p, action->src, request)) {
