@@ -136,9 +136,39 @@ static void test_jumps(void **state)
 	source_close(plain);
 }
 
+static void test_lanes_outlive_a_live_run(void **state)
+{
+	struct arena arena;
+	struct lanes lanes;
+	struct err err;
+	(void)state;
+	arena_init(&arena);
+	lanes_init(&lanes, NODES, 1);
+	struct trace *trace = trace_new(&arena, &lanes);
+	struct store *store = store_create("live.db", trace, &err);
+	assert_non_null(store);
+	struct source *s = source_open("live.db", &err);
+	assert_non_null(s);
+	assert_false(source_finished(s));
+	const struct lanes *kept = source_lanes(s);
+	assert_int_equal(store_finish(store, &(struct store_meta){ 0 }, &err), 0);
+	source_refresh(s);
+	assert_true(source_finished(s));
+	assert_ptr_equal(source_lanes(s), kept);
+	assert_int_equal(kept->nodes, NODES);
+	source_close(s);
+	trace_free(trace);
+	arena_done(&arena);
+	unlink("live.db");
+	unlink("live.db-wal");
+	unlink("live.db-shm");
+}
+
 int main(void)
 {
-	const struct CMUnitTest tests[] = { cmocka_unit_test(test_selection), cmocka_unit_test(test_jumps) };
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_selection), cmocka_unit_test(test_jumps), cmocka_unit_test(test_lanes_outlive_a_live_run),
+	};
 	char folder[] = "/tmp/dlab-source-XXXXXX";
 	if (!mkdtemp(folder) || chdir(folder) != 0) {
 		perror(folder);

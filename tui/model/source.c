@@ -21,6 +21,7 @@ struct page {
 struct source {
 	char *path;             /* owned */
 	struct store_run *run;  /* owned */
+	struct lanes lanes;     /* a copy, because readers keep the pointer and `run` is replaced when a live run ends */
 	uint64_t count, clock;
 	uint64_t hidden;        /* events after `count`, which readers do not see yet */
 	int64_t reached_ns;
@@ -58,6 +59,7 @@ struct source *source_open(const char *path, struct err *e)
 		return NULL;
 	struct source *s = xcalloc(1, sizeof *s);
 	s->run = run;
+	s->lanes = *store_lanes(run);
 	s->path = xstrdup(path);
 	read_state(s);
 	s->reached_ns = store_reached_ns(run);
@@ -101,6 +103,7 @@ static void reopen(struct source *s)
 		return;
 	store_close(s->run);
 	s->run = again;
+	s->lanes = *store_lanes(again);
 	s->metas = 0;
 	memset(s->type, 0, sizeof s->type);
 	forget_pages(s);
@@ -139,7 +142,7 @@ struct store_run *source_run(struct source *s)
 
 const struct lanes *source_lanes(const struct source *s)
 {
-	return store_lanes(s->run);
+	return &s->lanes;
 }
 
 uint64_t source_count(const struct source *s)

@@ -25,8 +25,8 @@ void source_close(struct source *);
 bool source_refresh(struct source *);
 
 const char *source_path(const struct source *); /* borrowed until source_close */
-struct store_run *source_run(struct source *);  /* likewise */
-const struct lanes *source_lanes(const struct source *);
+const struct lanes *source_lanes(const struct source *); /* likewise */
+struct store_run *source_run(struct source *);  /* borrowed until source_refresh */
 uint64_t source_count(const struct source *);
 bool source_finished(const struct source *); /* it has ended, or was cut off */
 bool source_cut_off(const struct source *);  /* the harness was killed: there is no verdict, and no more will come */
