@@ -103,7 +103,8 @@ def present(screen, script, rng, what_if=None):
         within_step = number < len(steps) and rng.random() < 0.2
         if number in branch_at and not within_step:
             what_if.explore(step["begin"], ACTIONS)
-            screen.wait(re.escape("\n".join(shown.split("\n")[-8:-3])))
+            *caption, frame = shown.split("\n")[-8:-3]  # beside a message, the faults are in the frame
+            screen.wait(re.escape("\n".join(caption)) + "\n└─.*" + re.escape(frame.lstrip("└─")))
         if number == len(steps) and step["begin"] == script["end"]:
             break
         time.sleep(rng.random() / 20)
