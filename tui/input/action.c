@@ -1082,8 +1082,9 @@ static unsigned cluster_lacks(struct dash *d)
 	struct run_state s = inject_state(d);
 	struct err ignored;
 	bool is_docker = strcmp(s.fabric, "docker") == 0;
-	return (strcmp(s.fabric, "sim") != 0 ? ACTION_SIM : 0) | (is_docker ? ACTION_NO_DOCKER : ACTION_DOCKER) |
+	int lacks = (strcmp(s.fabric, "sim") != 0 ? ACTION_SIM : 0) | (is_docker ? ACTION_NO_DOCKER : ACTION_DOCKER) |
 		(s.disks ? 0 : ACTION_DISKS) | (is_docker || !lie_find_test(s.lab, SLICE_NONE, &ignored) ? ACTION_LIES : 0);
+	return (unsigned)lacks;
 }
 
 bool action_is_offered(struct dash *d, const struct action *a)

@@ -127,6 +127,7 @@ static void add_faults(struct experiment_log *log, struct dash *d)
 		if (!stored || stored->kind == EVENT_VERDICT)
 			continue;
 		struct event e = *stored;
+		const char *verb = node_verb(&e);
 		struct buf text = BUF_EMPTY;
 		if (row->text && is_by_hand(&e, row->text)) {
 			log->has_earlier |= kinds_by_hand >> e.arg & 1;
@@ -136,12 +137,12 @@ static void add_faults(struct experiment_log *log, struct dash *d)
 		}
 		if (row->text) {
 			print_fault(&text, d, &e, row->text);
-		} else if (node_verb(&e) && lane_is_node(lanes, e.src)) {
+		} else if (verb && lane_is_node(lanes, e.src)) {
 			lane_set nodes = take_nodes(d, &i, &e);
 			reachability_print_names(&text, lanes, nodes);
 			if (e.kind == EVENT_PAUSE) /* "n2 paused" would read as its present state */
 				buf_str(&text, lane_set_count(nodes) > 1 ? " were" : " was");
-			buf_printf(&text, " %s", node_verb(&e));
+			buf_printf(&text, " %s", verb);
 		} else {
 			buf_slice(&text, e.text);
 		}
