@@ -17,7 +17,7 @@ from harness import DLAB, SOAK, main
 from term_fixtures import DUE, UNREADABLE, TermTest, built_by, course, export
 
 NUMBERS = {student: f"no-{70 + i}" for i, student in enumerate(["a1", "a2", "a3", "b", "c"])}
-SEEDS = os.environ.get("TERM_SEEDS", "").split() or range(1, 31 if SOAK else 2)
+SEEDS = os.environ.get("TERM_SEEDS", "").split() or (range(1, 31) if SOAK else (1, 3, 20))
 CUTOFF_HOURS, KILLED = 120, -9
 Attempt = collections.namedtuple("Attempt", "folder assignment team hours points")  # points: None if unreadable
 
@@ -80,7 +80,7 @@ class Model:
         return True, points, slip_days - spent * bool(points)
 
     def scores(self):
-        scores, facts, self.counted = {}, self.facts(), {}
+        scores, facts, self.counted, self.spends_slip_days = {}, self.facts(), {}, {}
         for student in self.students:
             left = self.slip_days
             for assignment in DUE:
@@ -89,10 +89,27 @@ class Model:
                 unreadable = any(kind == "unreadable" and student in a.team and a.assignment == assignment
                                  for kind, a, *_ in facts)
                 if choices or (adjustment and not unreadable):
-                    _, points, left, _, self.counted[student, assignment] = max(
+                    _, points, remaining, _, self.counted[student, assignment] = max(
                         choices or [(0, 0, left, 0, None)], key=lambda c: c[:4] if self.best else (c[0], c[3]))
+                    self.spends_slip_days[student, assignment], left = remaining < left, remaining
                     scores[student, assignment] = f"{round(max(0, points + adjustment), 2):g}"
         return scores
+
+    def first_run(self, attempt):
+        return next(run for run in self.counting() if run.attempt() == attempt)
+
+    def slip_day_doubts(self, assignment):
+        """An earlier assignment of which the gradebook knows nothing may have used up the slip days."""
+        self.scores()
+        facts, doubts = self.facts(), collections.defaultdict(set)
+        known = {a.assignment for kind, a, *_ in facts
+                 if kind in ("graded", "unreadable") and set(a.team) & set(self.students)}
+        known |= {key[2] for key in facts if key[0] in ("points", "waived") and key[1] in self.students}
+        unknown = [name for name in DUE if DUE[name] < DUE[assignment] and name not in known]
+        for student in self.students:
+            if unknown and self.spends_slip_days.get((student, assignment)):
+                doubts[self.first_run(self.counted[student, assignment]), unknown[0]].add(student)
+        return {doubt: students for doubt, students in doubts.items() if ("confirmed", doubt) not in facts}
 
     def build_doubts(self, assignment, build):
         """Maps each doubt to its students. It is about an attempt as first graded, and about that attempt's build."""
@@ -101,13 +118,13 @@ class Model:
         counted = {student: a for (student, name), a in self.counted.items() if a and name == assignment}
         builds = {facts["build", a] for a in counted.values()}
         for student, a in counted.items():
-            doubt = next(run for run in self.counting() if run.attempt() == a), facts["build", a]
+            doubt = self.first_run(a), facts["build", a]
             if len(builds) > 1 and facts["build", a] != build and ("confirmed", doubt) not in facts:
                 doubts[doubt].add(student)
         return doubts
 
     def doubts(self, assignment, build):
-        doubts, runs = self.build_doubts(assignment, build), self.counting()
+        doubts, runs = {**self.build_doubts(assignment, build), **self.slip_day_doubts(assignment)}, self.counting()
         for i, run in enumerate(runs):
             a = run.unfinished
             if a and a.assignment == assignment and ("confirmed", run) not in self.facts() and not any(
@@ -310,6 +327,10 @@ class RandomTerms(TermTest):
     def check_export(self, said, scores):
         name = self.table("canvas.csv")[0][-1]
         held = set().union(*self.model.doubts(name, self.program).values()) & set(self.model.students)
+        teams = [set(re.findall(r"(\w+)[.\w]*@", row["email"])) for row in self.rows("grades.csv")]
+        for teammate in {student for team in teams if team & held for student in team - held}:
+            self.assertRegex(said, rf"their teammate [^(]*\({teammate}[.@]")
+            held.add(teammate)
         exported = {re.match(r"\w+", row[3])[0] for row in self.table("canvas.csv")[2:]}
         self.assertEqual(exported, {student for student, of in scores if of == name} - held, said)
         self.assertEqual("Held back" in said, bool(held), said)

@@ -89,25 +89,50 @@ static int compare_name_to_row(const void *name, const void *row)
 	return strcmp(name, ((const struct student_result *)row)->who);
 }
 
-static void hold_student(struct checker *c, size_t student)
+static struct student_result *row_of(const struct class_results *r, size_t student)
 {
-	struct class_results *r = c->results;
 	const char *name = student == PERSON_NONE ? NULL : r->row_name[student];
-	struct student_result *row = name ? bsearch(name, r->student, r->n, sizeof *row, compare_name_to_row) : NULL;
-	if (row)
-		row->held = "some of their work is still to be graded or merged";
+	return name ? bsearch(name, r->student, r->n, sizeof *r->student, compare_name_to_row) : NULL;
 }
 
-static void hold_submitters(struct checker *c, const struct pending_entry *entry, size_t lab)
+/* Returns their number. A student can appear twice. */
+static size_t find_submitters(struct checker *c, const struct pending_entry *entry, size_t lab, size_t **students)
 {
 	const struct attempt *earlier = semester_last_attempt(c->term, lab, entry->who);
-	for (size_t i = 0; earlier && i < earlier->members_n; i++)
-		hold_student(c, earlier->member[i]);
+	size_t n = 0, earlier_n = earlier ? earlier->members_n : 0;
+	*students = arena_alloc(c->arena, (earlier_n + json_array_size(entry->people)) * sizeof **students);
+	for (; n < earlier_n; n++)
+		(*students)[n] = earlier->member[n];
 	for (size_t i = 0; i < json_array_size(entry->people); i++) {
 		json_t *person = json_copy(json_array_get(entry->people, i));
 		person_set(person, "scope", entry->lab);
-		hold_student(c, person_index_find(&c->term->index, person));
+		(*students)[n++] = person_index_find(&c->term->index, person);
 		json_decref(person);
+	}
+	return n;
+}
+
+static bool is_among(size_t student, const size_t *students, size_t n)
+{
+	for (size_t i = 0; i < n; i++)
+		if (students[i] == student)
+			return true;
+	return false;
+}
+
+/* A team's row is held as a whole, so the finding also names its members who have no part in the entry. */
+static void hold_submitters(struct checker *c, struct export_finding *f, const struct pending_entry *entry, size_t lab)
+{
+	size_t *submitters, n = find_submitters(c, entry, lab, &submitters);
+	for (size_t i = 0; i < n; i++) {
+		struct student_result *row = row_of(c->results, submitters[i]);
+		if (!row)
+			continue;
+		for (size_t k = 0; k < row->members_n && !row->held; k++)
+			if (!is_among(row->member[k], submitters, n))
+				file_list_add(c->arena, &f->students, arena_printf(c->arena, "their teammate %s",
+					semester_student_label(c->term, &c->term->student[row->member[k]])));
+		row->held = "some of their work is still to be graded or merged";
 	}
 }
 
@@ -137,7 +162,7 @@ static void check_pending_group(struct checker *c, const struct pending_entry *g
 			continue;
 		file_list_add(c->arena, &f.students, entry->who);
 		if (exported)
-			hold_submitters(c, entry, lab);
+			hold_submitters(c, &f, entry, lab);
 	}
 	if (!f.students.n)
 		return;
