@@ -2,11 +2,13 @@
 """Runs the solutions that the last two releases showed, from git, with their own SDK copy and with today's.
 
 They are each lab's references and its finished walk. One may fail only for a bug that the upgrade page lists.
+A solution that is the same in both releases runs with today's SDK only once.
 """
 import argparse
 import concurrent.futures
 import json
 import os
+import re
 import shutil
 import sys
 import tempfile
@@ -29,6 +31,14 @@ def check_out(commit, tree, has_own_sdk):
     shutil.unpack_archive(tree / "source.tar", tree)
     if not has_own_sdk:
         shutil.copytree(ROOT / "core/sdk", tree / "core/sdk", dirs_exist_ok=True)
+
+
+def is_same_in_last_release(commit, source):
+    """Also compares the other labs' folders that it uses."""
+    text = "".join(path.read_text() for path in source.iterdir() if path.is_file())
+    labs = {source.parent.name, *re.findall(rf"\.\./([\w-]+)/{source.name}\b", text)}
+    folders = [f"solutions/{lab}/{source.name}" for lab in labs]
+    return not run("git", "-C", ROOT, "diff", "--quiet", commit, RELEASES[-1], "--", *folders, status=None).returncode
 
 
 def build(source, tree):
@@ -84,8 +94,11 @@ def main():
             for sdk in "own", "current":
                 tree = Path(folder, f"{commit}-{sdk}-sdk")
                 check_out(commit, tree, sdk == "own")
-                nodes = [(commit, tree, labs[name], kind) for name in options.labs or labs
-                         for kind in options.kind or KINDS if (tree / "solutions" / name / kind).is_dir()]
+                sources = [source for name in options.labs or labs for kind in options.kind or KINDS
+                           if (source := tree / "solutions" / name / kind).is_dir()]
+                if sdk == "current" and commit != RELEASES[-1]:
+                    sources = [source for source in sources if not is_same_in_last_release(commit, source)]
+                nodes = [(commit, tree, labs[source.parent.name], source.name) for source in sources]
                 list(pool.map(lambda node: check(*node, options.storms), nodes))
     tally.finish()
 
