@@ -260,16 +260,29 @@ struct random_step {
 	size_t names_n; /* so many of the names are used */
 	uint64_t prefix[1 + OPERATIONS_MAX * CALLS_PER_OPERATION]; /* the folder's hash after each system call */
 	size_t n;
+	unsigned placeholders; /* of this step, with a bit for each name */
 };
 
-/* An empty "tmp" counts as absent, because it may be a placeholder. */
-static uint64_t folder_hash(const struct bench *b)
+static unsigned existing_names(const struct bench *b)
 {
+	unsigned set = 0;
+	for (size_t i = 0; i < ARRAY_LEN(names); i++) {
+		char *path = xasprintf("%s/%s", b->folder, names[i]);
+		set |= (unsigned)file_exists(path) << i;
+		free(path);
+	}
+	return set;
+}
+
+/* A placeholder counts as absent while it is empty. */
+static uint64_t folder_hash(const struct random_step *s)
+{
+	const struct bench *b = s->bench;
 	uint64_t hash = 0;
 	for (size_t i = 0; i < ARRAY_LEN(names); i++) {
 		struct buf text = BUF_EMPTY;
 		char *path = xasprintf("%s/%s", b->folder, names[i]);
-		if (file_read(path, BUFSIZ, &text, &(struct err){ "" }) == 0 && (text.n || strcmp(names[i], "tmp") != 0))
+		if (file_read(path, BUFSIZ, &text, &(struct err){ "" }) == 0 && (text.n || !(s->placeholders >> i & 1)))
 			hash = hash_bytes(hash_bytes(hash, &i, sizeof i), buf_cstr(&text), text.n + 1);
 		buf_done(&text);
 		free(path);
@@ -279,7 +292,7 @@ static uint64_t folder_hash(const struct bench *b)
 
 static void note_prefix(struct random_step *s)
 {
-	s->prefix[s->n++] = folder_hash(s->bench);
+	s->prefix[s->n++] = folder_hash(s);
 }
 
 static char *random_path(struct random_step *s)
@@ -334,7 +347,10 @@ static void play_random_step(struct random_step *s, unsigned crashes[2])
 {
 	struct writes *w = s->bench->writes;
 	struct buf said = BUF_EMPTY;
+	writes_start(w);
+	unsigned before = existing_names(s->bench);
 	writes_step(w);
+	s->placeholders = existing_names(s->bench) & ~before;
 	s->n = 0;
 	note_prefix(s);
 	for (int64_t left = rng_between(&s->rng, 1, OPERATIONS_MAX); left > 0; left--)
@@ -343,7 +359,7 @@ static void play_random_step(struct random_step *s, unsigned crashes[2])
 		return;
 	crashes[writes_tear(w, &said)]++;
 	writes_start(w);
-	uint64_t hash = folder_hash(s->bench);
+	uint64_t hash = folder_hash(s);
 	while (s->n > 0 && s->prefix[s->n - 1] != hash)
 		s->n--;
 	if (s->n == 0)
