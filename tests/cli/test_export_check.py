@@ -57,6 +57,23 @@ class Interruptions(CheckTest):
         self.assertIn("No score changed", self.follow(said, "To discard it"))
         self.assertEqual(self.exported(), {"sa": "10", "sb": "10", "sc": "10"})
 
+    def test_a_run_can_be_continued_after_other_commands(self):
+        """The run stops at b1, and has not reached c1. Their namesakes are graded in the meantime."""
+        stops = built_by(f"cd '{self.folder}'; [ ! -f stop ] || kill -9 -$(cat pid)")
+        self.put({**course(), "first": export("one", ("a", -1, GOOD)), "stop": "",
+                  "second": export("one", ("b1", -1, stops), ("c1", -1, GOOD), first=2),
+                  "third": export("one", ("b2", -1, GOOD), ("c2", -1, GOOD), first=4)})
+        self.dlab("first", *ONE)
+        self.dlab("second", *ONE, status=-signal.SIGKILL)
+        (self.folder / "stop").unlink()
+        self.dlab("--merge", "grades", *ONE, "--out", "merged", status=3)
+        self.dlab("--undo", "1", status=3)
+        for folder in "merged", "grades":
+            with self.subTest(folder):
+                self.follow(self.dlab("third", *ONE, "--out", folder, status=3), "To continue it")
+                self.assertIn("continued by run", self.dlab("--runs", "--out", folder))
+        self.assertEqual(self.exported(), {f"{login}@example.org": "10" for login in ("b1", "b2", "c1", "c2")})
+
     def test_a_failed_export_leaves_no_outdated_table(self):
         self.put({**course(), "class/sa": GOOD, "points.csv": "student,points,reason\nsa,-1,style\n"})
         self.dlab("class", *ONE)

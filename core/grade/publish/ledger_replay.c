@@ -18,6 +18,10 @@ static const char ENTER[] =
 	"INSERT OR REPLACE INTO submissions SELECT who, json_extract(original, '$.identity') FROM ledger WHERE run = ?1 "
 	"ORDER BY position";
 
+/* The run that continues an interrupted one finds its entries and cached results by the submissions' names. */
+static const char RESERVE_NAMES[] =
+	"INSERT OR IGNORE INTO submissions SELECT who, json_extract(original, '$.identity') FROM ledger WHERE run = ?1";
+
 void ledger_replay_record(json_t *inputs, const struct semester_inputs *in, json_t *labs)
 {
 	json_object_set(inputs, "labs", labs);
@@ -88,6 +92,9 @@ int ledger_replay(const struct semester *like, const json_t *runs, struct err *e
 	for (size_t i = 0; rc == 0 && (run = json_array_get(runs, i)); i++)
 		if (grade_run_counts(run))
 			rc = repeat_run(like, run, e);
+	for (size_t i = 0; rc == 0 && (run = json_array_get(runs, i)); i++)
+		if (grade_run_is_interrupted(run))
+			rc = gradebook_run(like->ledger.book, RESERVE_NAMES, SQL_TEXTS(json_text(run, "id")), e);
 	return rc;
 }
 
@@ -102,12 +109,10 @@ int ledger_replay_all(const struct semester *like, struct err *e)
 #define TESTING "(SELECT id FROM runs WHERE state = '" RUN_TESTING "')"
 
 /* The replays of a half-tested submission are only beside its page, which is now written again. So its failed tests
- * have to be repeated. Its name stays taken, so that the cache is found again, and its page is listed for removal. */
+ * have to be repeated. Its page is listed for removal. */
 static const char SET_ASIDE[] =
 	"DELETE FROM grades WHERE verdict != 'passed' AND (who, lab) IN (SELECT who, lab FROM ledger WHERE run IN " TESTING
 	" AND shard IS NULL AND problem = '" GRADING_UNFINISHED "');"
-	"INSERT OR IGNORE INTO submissions SELECT who, json_extract(original, '$.identity') FROM ledger WHERE run IN "
-	"(SELECT id FROM runs WHERE state NOT NULL) AND (who, lab) IN (SELECT who, lab FROM attempts);"
 	"INSERT OR REPLACE INTO facts SELECT '" FACT_LOCAL "', 'pages', json_patch(coalesce((SELECT value FROM facts WHERE "
 	"kind = '" FACT_LOCAL "' AND key = 'pages'), '{}'), json_group_object(who, 1)), julianday('now'), '' FROM "
 	"(SELECT DISTINCT who FROM ledger WHERE run IN " TESTING ");"

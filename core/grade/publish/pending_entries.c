@@ -42,11 +42,6 @@ static int add_entries(struct semester *t, struct pending_entries *all, const js
 	return rows ? 0 : -1;
 }
 
-static bool is_interrupted(const json_t *run)
-{
-	return json_get(run, "state") && !json_get(run, "undone_by");
-}
-
 static int add_interrupted_runs(struct semester *t, struct pending_entries *all, struct err *e)
 {
 	const json_t *any = semester_own(t,
@@ -55,7 +50,7 @@ static int add_interrupted_runs(struct semester *t, struct pending_entries *all,
 		return any ? 0 : -1;
 	const json_t *runs = semester_own(t, grade_runs(&t->ledger, e)), *run;
 	for (size_t i = 0; (run = json_array_get(runs, i)); i++)
-		if (is_interrupted(run) && add_entries(t, all, run, e) != 0)
+		if (grade_run_is_interrupted(run) && add_entries(t, all, run, e) != 0)
 			return -1;
 	return runs ? 0 : -1;
 }
@@ -68,7 +63,7 @@ int pending_entries_find(struct semester *t, struct pending_entries *all, struct
 
 int64_t pending_entries_continued_by(const struct ledger *l, const json_t *run)
 {
-	if (!is_interrupted(run))
+	if (!grade_run_is_interrupted(run))
 		return 0;
 	json_t *rows = gradebook_select(l->book, CONTINUED_BY, SQL_TEXTS(json_get_string(run, "id", "")),
 		&(struct err){ "" });

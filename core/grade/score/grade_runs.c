@@ -39,6 +39,11 @@ int grade_run_set_testing(const struct ledger *l, bool testing, struct err *e)
 		SQL_TEXTS(l->run, testing ? RUN_TESTING : NULL), e);
 }
 
+bool grade_run_is_interrupted(const json_t *run)
+{
+	return json_get(run, "state") && !json_get(run, "undone_by");
+}
+
 bool grade_run_counts(const json_t *run)
 {
 	return !json_get(run, "undone_by") && !json_get(run, "state");

@@ -33,6 +33,8 @@ int grade_run_give_number(const struct ledger *, struct err *);
 int grade_run_set_testing(const struct ledger *, bool testing, struct err *);
 /* For an element of grade_runs: it is neither undone nor unfinished. */
 bool grade_run_counts(const json_t *run);
+/* It is unfinished, and has not been discarded. */
+bool grade_run_is_interrupted(const json_t *run);
 /* Numbers the runs that came from a migration or a merge, and have the number 0 so far. */
 int grade_runs_number_new(const struct ledger *, struct err *);
 /* Of the current run; 0 if it has none. */
