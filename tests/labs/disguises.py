@@ -28,7 +28,8 @@ SETTINGS = {"DLAB_RERUN": "0", "DLAB_CONFIRM": "0", "DLAB_NO_SHRINK": "1"}
 # For CI: a wrong node for each kind of check that needs care without lockstep, and right nodes on such tests.
 SAMPLE_WRONG = ("raft/restart_reports_nothing", "raft/acknowledges_its_whole_log", "raft/votes_in_secret",
                 "raft/conflict_cuts_to_commit", "two-phase-commit/saves_epoch_late")
-SAMPLE_RIGHT = {"raft/python": ("persist-replaced", "member-remove"), "two-phase-commit/python": ("votes-many",)}
+SAMPLE_RIGHT = {"raft/python": ("persist-replaced", "member-remove"),
+                "two-phase-commit/python": ("votes-many", "calm-cost")}
 
 
 def copy_sources(folder, disguise):

@@ -122,7 +122,7 @@ static const char *say_commonest_type(struct play *p)
 static _Noreturn void fail_costs(struct play *p, const char *broken, const char *expected, const char *seen)
 {
 	struct repeats r = find_repeats(p, play_now(p), BY_ANYBODY);
-	FAIL(p, .rule = broken, .expected = expected,
+	FAIL(p, .rule = broken, .kind = broken == rule ? FINDING_COST : FINDING_OTHER, .expected = expected,
 		.seen = play_text(p, "%s%s%s", seen, say_repeats(p, &r), broken == rule ? say_commonest_type(p) : ""),
 		.hint = 4 * r.n > 3 * (p->costs->messages - r.answers) ?
 			"which nodes need this update, and which already have it? How could the sender know?" :
