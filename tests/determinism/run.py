@@ -18,7 +18,7 @@ from harness import ROOT, SOAK, dlab, tally
 
 LABS = [("echo", "three-nodes"), ("exactly-once", "crash"), ("broadcast", "loss")]
 LABS += [("unique-ids", "restart")] if SOAK else []  # restarts again, with over 66,000 requests in each run
-LIMIT_S = 900
+LIMIT_S = 3600 if SOAK else 900
 
 NODE = """
 import json, os, random, sys, threading, time
