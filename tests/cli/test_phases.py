@@ -41,7 +41,6 @@ class Phases(WorkspaceTest):
         said = self.says(f"test cap -t {test} -f proc -v --json out.json --junit out.xml -- python3 {node}")
         for text in said, (self.work / "out.xml").read_text():
             self.assertRegex(text, "Not checked, because this fabric runs in real time: .*phase bursts")
-        self.assertIn("skipped in 1 passing test", said)
         self.assertIn("bursts", [one.get("phase") for one in self.result()["skipped"]])
 
     def test_a_pass_in_real_time_is_marked_until_the_rest_is_checked(self):
@@ -52,6 +51,7 @@ class Phases(WorkspaceTest):
         name = self.labs()["vector"]["tests"][0]["id"]
         said = self.says(f"test vector -t {name} -f proc")
         self.assertNotIn("Not checked", said)
+        self.assertIn("skipped in 1 passing test", said)
         self.assertEqual(listed(), (True, True))
         self.assertIn("partly skipped", self.says("list vector"))
         with contextlib.closing(sqlite3.connect(self.work / ".dlab/progress.db")) as db, db:
@@ -71,6 +71,12 @@ class Phases(WorkspaceTest):
     def test_a_node_that_refuses_an_existing_temporary_file_passes(self):
         node = ROOT / "tests/right/exactly-once/exclusive_temporary.py"
         self.assertRegex(self.says(f"test exactly-once -t crash-steps -- python3 {node}"), "Not checked, .* two saves")
+
+    def test_a_check_that_many_tests_skip_is_named_once(self):
+        node = f"env -u DLAB_LOCKSTEP python3 {ROOT}/solutions/lamport/python/lamport.py"
+        said = self.says(f"test lamport -t count -- {node}")
+        self.assertEqual(said.count("Not checked"), 1, said)
+        self.assertRegex(said, r"does not run in lockstep: .*\(in (count-|\d+ tests)")
 
     def test_every_phase_has_its_own_id(self):
         for lab in self.labs().values():
@@ -92,6 +98,7 @@ class Grading(GradingTest):
         self.grade("class", labs="lamport")
         for name in "index.html", "results.json":
             self.assertIn("Not checked, because the node does not run in lockstep", self.output(f"students/ada/{name}"))
+        self.assertEqual(self.output("students/ada/index.html").count("does not run in lockstep"), 1)
 
 
 class SolutionOfOnePart(WorkspaceTest):

@@ -209,11 +209,9 @@ static void print_title(FILE *f, const struct style *s, const char *title, int u
 	buf_done(&b);
 }
 
-static void print_situations(FILE *f, const struct style *s, const struct lab_report *l, const struct test_report *t)
+static void print_situations(FILE *f, const struct style *s, const struct test_report *t)
 {
-	bool has_summary = report_is_real_time(l) && !l->verbose && !l->own_command; /* report_skips */
-	const json_t *skipped = has_summary ? NULL : t->skipped;
-	char *missed = t->done && !t->worst ? unchecked_text(&t->situations, t->done, skipped) : NULL;
+	char *missed = t->done && !t->worst ? situations_missed_text(&t->situations, t->done) : NULL;
 	char *lines = missed ? text_fold(missed, s->terminal ? (size_t)s->width - BLOCK_INDENT : SIZE_MAX) : NULL;
 	for (char *rest = lines; rest;)
 		fprintf(f, "      %s%s%s\n", s->yellow, strsep(&rest, "\n"), s->off);
@@ -248,7 +246,7 @@ void report_test_line(FILE *f, const struct style *s, const struct lab_report *l
 	if (t->done)
 		fprintf(f, "  %s%.2f s%s", s->dim, seconds(t->real_ns), s->off);
 	fputc('\n', f);
-	print_situations(f, s, l, t);
+	print_situations(f, s, t);
 	char *lesson = l->verbose || l->own_command ? NULL : lesson_on_one_line(l->lab);
 	if (t->done)
 		print_measures(f, s, shown_run(t), t->done > 1, lesson);

@@ -94,7 +94,9 @@ void report_repeat(struct buf *, const struct lab_report *, const struct job *);
 void report_early_warning(FILE *, const struct style *, const struct lab_report *, const struct test_report *,
 	const char *text);
 bool report_is_real_time(const struct lab_report *);
-/* What was skipped, which tools injected the faults, and the command that checks the rest. */
+/* After the tests' lines: each check or phase that any of them skipped, once, with its reason. */
+void report_not_checked(FILE *, const struct style *, const struct lab_report *);
+/* After the score: the tests that cannot run, the tools that injected faults, and the command that checks the rest. */
 void report_skips(FILE *, const struct style *, const struct lab_report *);
 void report_lab_tail(FILE *, const struct style *, const struct lab_report *);
 json_t *report_json(const struct lab_report *);

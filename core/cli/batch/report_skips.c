@@ -3,10 +3,11 @@
 
 #include <stdlib.h>
 
+#include "mit_words.h"
 #include "phase_log.h"
 #include "text.h"
 
-enum { NAMED_TESTS_MAX = 3 }; /* with more, the command runs the whole lab */
+enum { NAMED_TESTS_MAX = 3 }; /* more are only counted, and the command then runs the whole lab */
 
 bool test_report_cannot_run(const struct test_report *t)
 {
@@ -55,6 +56,12 @@ static void add_count(struct buf *b, size_t n, const char *noun)
 	buf_printf(b, "%zu %s%s", n, noun, n == 1 ? "" : "s");
 }
 
+/* In real time, nearly every test skips something, so the list would be longer than the results. */
+static bool only_counts_skips(const struct lab_report *l)
+{
+	return report_is_real_time(l) && !l->verbose && !l->own_command;
+}
+
 /* Returns the number of tests. A check that several tests skipped counts once. */
 static size_t add_incomplete_tests(struct buf *b, const struct lab_report *l)
 {
@@ -69,8 +76,8 @@ static size_t add_incomplete_tests(struct buf *b, const struct lab_report *l)
 		phases += json_get(json_array_get(all, i), "phase") != NULL;
 	size_t checks = json_array_size(all) - phases;
 	json_decref(all);
-	if (!tests)
-		return 0;
+	if (!tests || !only_counts_skips(l))
+		return tests;
 	if (phases)
 		add_count(b, phases, "phase");
 	buf_str(b, phases && checks ? " and " : "");
@@ -78,7 +85,7 @@ static size_t add_incomplete_tests(struct buf *b, const struct lab_report *l)
 		add_count(b, checks, "check");
 	buf_printf(b, " %s skipped in ", phases + checks == 1 ? "was" : "were");
 	add_count(b, tests, "passing test");
-	buf_str(b, report_is_real_time(l) && !l->verbose ? "; -v names each.\n" : ".\n");
+	buf_str(b, "; -v names each.\n");
 	return tests;
 }
 
@@ -100,6 +107,48 @@ static void print_folded(FILE *f, const struct style *s, const char *colour, str
 		fprintf(f, "%s%s%s", colour, lines, s->off);
 	free(lines);
 	buf_done(text);
+}
+
+static bool has_skipped(const struct test_report *t, const json_t *entry)
+{
+	for (size_t i = 0; i < json_array_size(t->skipped); i++)
+		if (json_equal(json_array_get(t->skipped, i), entry))
+			return true;
+	return false;
+}
+
+/* Replaces the entry with one that says which tests skipped it. */
+static void name_tests(json_t *all, size_t i, const struct lab_report *l)
+{
+	const json_t *entry = json_array_get(all, i);
+	struct buf tests = BUF_EMPTY;
+	size_t count = 0;
+	for (const struct test_report *t = l->tests; t < l->tests + l->n; t++)
+		if (has_skipped(t, entry))
+			buf_printf(&tests, "%s%s", count++ ? ", " : "", t->test->id);
+	if (count > NAMED_TESTS_MAX) {
+		tests.n = 0;
+		add_count(&tests, count, "test");
+	}
+	json_array_set_new(all, i, json_pack("{s:s+++, s:s}", "what", json_get_string(entry, "what", ""), " (in ",
+		buf_cstr(&tests), ")", "why", json_get_string(entry, "why", "")));
+	buf_done(&tests);
+}
+
+void report_not_checked(FILE *f, const struct style *s, const struct lab_report *l)
+{
+	json_t *all = NULL;
+	for (size_t i = 0; i < l->n && !only_counts_skips(l); i++)
+		skipped_merge(&all, l->tests[i].skipped);
+	for (size_t i = 0; i < json_array_size(all) && l->n > 1; i++)
+		name_tests(all, i, l);
+	struct buf sentences = BUF_EMPTY, text = BUF_EMPTY;
+	skipped_print(&sentences, all);
+	mit_words_add(&text, buf_cstr(&sentences), false);
+	buf_str(&text, all ? "\n" : "");
+	print_folded(f, s, s->yellow, &text);
+	buf_done(&sentences);
+	json_decref(all);
 }
 
 void report_skips(FILE *f, const struct style *s, const struct lab_report *l)

@@ -229,6 +229,7 @@ static bool single_job_ended(void *ctx, size_t i, struct job *j)
 	add_to_report(x, j);
 	report_lab_head(x->out, &x->style, &x->report);
 	report_test_line(x->out, &x->style, &x->report, &x->result);
+	report_not_checked(x->out, &x->style, &x->report);
 	if (fault) {
 		json_object_set_new(json_array_get(x->result.runs, 0), "not_injected", json_string(fault));
 		fprintf(x->out, "%sThe fault %s was not injected.%s\nThis run has no such message or step, or the lab's fault "

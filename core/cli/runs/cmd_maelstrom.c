@@ -153,6 +153,7 @@ static void print_verdict(FILE *f, const struct style *style, const struct sessi
 {
 	const struct test_report *t = &s->runs_report;
 	report_test_line(f, style, &s->report, t);
+	report_not_checked(f, style, &s->report);
 	report_failures(f, style, &s->report);
 	for (int i = 0; !t->worst && i < t->last->result.notices_n; i++)
 		if (f != stdout || !strstr(t->last->result.notices[i], WARNING_VIRTUAL_TIME)) /* else see warn_early */

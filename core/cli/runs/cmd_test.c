@@ -627,6 +627,7 @@ static void print_last_lines(struct plan *p)
 		fold_passed_tests(p);
 	if (!p->options->brief)
 		report_folded(stdout, &p->style, &p->report, false);
+	report_not_checked(stdout, &p->style, &p->report);
 }
 
 static void print_remarks(const struct plan *p)

@@ -223,17 +223,29 @@ static bool passed_in_real_time(const struct student_report *r)
 	return found;
 }
 
+static void group_unreached(json_t *tests_by_sentence, const struct grade *g)
+{
+	char *text = unreached_text(g);
+	for (char *rest = *text ? text : NULL; rest;) {
+		const char *sentence = strsep(&rest, "\n"), *others = json_get_string(tests_by_sentence, sentence, "");
+		json_object_set_new(tests_by_sentence, sentence,
+			json_sprintf("%s%s%s/%s", others, *others ? ", " : "", g->lab, g->test));
+	}
+	free(text);
+}
+
 static void add_unreached(struct buf *b, const struct student_report *r)
 {
 	if (passed_in_real_time(r))
 		buf_str(b, "<p>These tests ran in real time, where a pass proves less than in the simulator: there are fewer "
 			"runs and checks, and a bug that depends on exact timing may not show.</p>\n");
-	for (const struct grade *g = r->grades; g < r->grades + r->n; g++) {
-		char *text = unreached_text(g);
-		if (*text)
-			grade_html(b, "<p><strong>%s/%s:</strong> %s</p>\n", g->lab, g->test, text);
-		free(text);
-	}
+	json_t *tests_by_sentence = json_object(), *tests;
+	for (const struct grade *g = r->grades; g < r->grades + r->n; g++)
+		group_unreached(tests_by_sentence, g);
+	const char *sentence;
+	json_object_foreach(tests_by_sentence, sentence, tests)
+		grade_html(b, "<p><strong>%s:</strong> %s</p>\n", json_string_value(tests), sentence);
+	json_decref(tests_by_sentence);
 }
 
 /* A replay has its own script, so it is embedded as a file to save, not as a part of the page. */
