@@ -61,10 +61,10 @@ static _Noreturn void fail_message(struct play *p, const struct wording *as, con
 	f.n[0] = bft_int(e, "view");
 	f.text[0] = bft_string(p, e, "type");
 	f.claims[0] = bft_claim_trigger(p, e);
-	play_fail_as(p, as, &f);
+	(play_fail_as)(p, as, &f);
 }
 
-#define FAIL_MESSAGE(p, as, e, ...) fail_message((p), (as), (e), (struct facts){ __VA_ARGS__ })
+#define FAIL_MESSAGE(p, as, e, ...) fail_message(CHECK_HERE(p), (as), (e), (struct facts){ __VA_ARGS__ })
 
 /* The first message that brought the sender of `e` an invalid QC for this view; NULL if it has formed the QC itself. */
 static const struct event *source_of_invalid_qc(struct play *p, const struct event *e, int64_t view)

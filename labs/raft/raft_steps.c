@@ -131,9 +131,9 @@ static _Noreturn void fail_all(struct play *p, lane_set set, const struct wordin
 		claim_roles(p, set, &f);
 	f.text[0] = say_nodes(p, set);
 	f.text[1] = raft_stories(p, set);
-	play_fail_as(p, w, &f);
+	(play_fail_as)(p, w, &f);
 }
-#define FAIL_ALL(p, set, w, ...) fail_all((p), (set), (w), (struct facts){ __VA_ARGS__ })
+#define FAIL_ALL(p, set, w, ...) fail_all(CHECK_HERE(p), (set), (w), (struct facts){ __VA_ARGS__ })
 
 /* --- leaders --- */
 
@@ -416,7 +416,7 @@ static _Noreturn void fail_leaderless(struct play *p, lane_set set, int64_t sinc
 		f.subject = (struct finding_subject)SUBJECT("node", name, 0);
 		f.claims[0] = (struct finding_claim)CLAIM_WRONG(report, "stepped down, and never stood");
 	}
-	fail_all(p, set, &leaderless, f);
+	fail_all(CHECK_HERE(p), set, &leaderless, f);
 }
 
 /* A network that loses messages takes longer. */
@@ -739,7 +739,7 @@ static _Noreturn void fail_unapplied(struct play *p, const struct goal *g, int64
 		f.claims[i++] = (struct finding_claim){ .seq = n->seq, .node = lane_first(late), .is_wrong = true,
 			.says = n->index ? play_text(p, "stopped at entry %lld", (long long)n->index) : "applied nothing" };
 	}
-	fail_all(p, g->set, &unapplied, f);
+	fail_all(CHECK_HERE(p), g->set, &unapplied, f);
 }
 
 /* A new leader may know what is committed only by an entry of its own term (5.4.2): so one more is sent. A leader that

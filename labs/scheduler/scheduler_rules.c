@@ -135,11 +135,11 @@ static _Noreturn void fail_decision(const struct decision *d, struct finding f)
 			d->y->repeated);
 	if (d->y->has_similar_names)
 		f.hint = play_text(d->p, "%s (In this run, some names are numbers, or begin with another name.)", f.hint);
-	play_fail_ops(d->p, OPS(d->op), f);
+	(play_fail_ops)(d->p, OPS(d->op), f);
 }
 
 #define DECIDED(d, says) CLAIM_WRONG((d)->op->return_seq, says)
-#define FAIL_DECISION(d, ...) fail_decision((d), (struct finding){ __VA_ARGS__ })
+#define FAIL_DECISION(d, ...) (CHECK_HERE((d)->p), fail_decision((d), (struct finding){ __VA_ARGS__ }))
 
 static struct yarn_job *named_job(const struct decision *d, const json_t *name)
 {

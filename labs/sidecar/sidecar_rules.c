@@ -81,10 +81,11 @@ static _Noreturn void fail_as(struct play *p, const struct wording *as, const st
 	f.text[3] = others ? play_node_name(p, lane_first(others)) : NULL;
 	f.nodes = lane_bit(a->host);
 	f.subject = proxy_subject(p, a->op);
-	play_fail_as(p, as, &f);
+	(play_fail_as)(p, as, &f);
 }
 
-#define FAIL_ATTEMPT(p, as, a, others, ...) fail_as((p), (as), (a), (others), (struct facts){ __VA_ARGS__ })
+#define FAIL_ATTEMPT(p, as, a, others, ...) \
+	fail_as(CHECK_HERE(p), (as), (a), (others), (struct facts){ __VA_ARGS__ })
 
 /* The hosts besides the attempt's that are certainly in use from its call's arrival until the event. */
 static lane_set others_in_use(const struct attempts *as, const struct attempt *a, const struct event *e)

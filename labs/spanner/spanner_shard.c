@@ -199,7 +199,7 @@ static _Noreturn void fail_reply(struct model *m, const struct op *op, struct de
 	const struct op *decisive = find_decisive(p, op, d.decisive);
 	uint64_t crash = m->has_crashed ? last_event(p, EVENT_KILL, ORACLE, LANE_NONE, op->return_seq) : 0;
 	bool is_lost = decisive && crash > decisive->call_seq, is_oracle = op_is(op, "timestamp");
-	FAIL_OPS(p, OPS(op), .rule = d.rule, .expected = d.expected, .kind = FINDING_SAFETY,
+	(play_fail_ops)(p, OPS(op), (struct finding){ .rule = d.rule, .expected = d.expected, .kind = FINDING_SAFETY,
 		.seen = play_text(p, "at %s, n1 %s%s%s", say_time(p, op->return_ns), say_reply(p, op), say_details(p, op),
 			is_oracle ? "" : play_text(p, ", in key %s", play_quote(p, field_value(op->request, "key")))),
 		.hint = crash && is_lost ? play_text(p, "n1 has restarted: is every change saved before the "
@@ -208,9 +208,9 @@ static _Noreturn void fail_reply(struct model *m, const struct op *op, struct de
 		.subject = SUBJECT(is_oracle ? "node" : "key",
 			is_oracle ? "n1" : play_quote(p, field_value(op->request, "key")), 0),
 		.claims = { CLAIM(decisive ? decisive->return_seq : 0, decisive ? say_reply(p, decisive) : ""),
-			CLAIM(is_lost ? crash : 0, "crashed"), CLAIM_WRONG(op->return_seq, say_reply(p, op)) });
+			CLAIM(is_lost ? crash : 0, "crashed"), CLAIM_WRONG(op->return_seq, say_reply(p, op)) } });
 }
-#define FAIL_REPLY(m, op, ...) fail_reply((m), (op), (struct demand_on_reply){ __VA_ARGS__ })
+#define FAIL_REPLY(m, op, ...) (CHECK_HERE((m)->play), fail_reply((m), (op), (struct demand_on_reply){ __VA_ARGS__ }))
 
 /* The key's lock or its newest version, up to a timestamp; or NULL. */
 static const struct write *newest(const struct model *m, int64_t key, unsigned state, int64_t ts)

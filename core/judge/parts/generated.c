@@ -143,5 +143,5 @@ _Noreturn void generated_fail_as(struct play *p, const struct generated *g, cons
 			s->client ? "" : play_text(p, " from %s", play_node_name(p, s->from)), s->what);
 		f.at[ARRAY_LEN(f.at) - 1] = s->seq;
 	}
-	play_fail_as(p, &told, &f);
+	(play_fail_as)(p, &told, &f);
 }
