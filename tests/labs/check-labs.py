@@ -12,6 +12,8 @@
   if only sim can catch it, `# skipped on proc: WORDS` quotes the check that a real-time run must report as skipped;
   every event, fault and time that such a verdict cites is in its run file, and it fits one screen (citations.py);
   each check names a rule; such a verdict cites the rule of `# rule:`, and its claims agree with the run (findings.py);
+  every row of tests/wrong/LAB/rows fails its test too, with a verdict that is as well-founded (rows.py);
+  each place that fails a run is where a wrong solution or row fails, as tests/wrong/LAB/places records (places.py);
   each rule of the lesson has a check and a wrong node, or says that it is not tested (rule_table.py);
   with --ci, the first of each lab gets -v and the search for its faults, and dlab still ends (always_ends.py);
   the first screen of the failure marks only those claims (first_screen.py);
@@ -20,13 +22,16 @@
   links, commands and names in all texts lead to what there is, and 80 columns cut nothing (texts.py).
 
 By default it checks all of that, with every storm and as many further seeds as fit into a share of processor time. --quick,
---ci, --short and --sample check less (DEPTHS, below). The last three give a wrong solution only its recorded seed; --record
-searches for those seeds again (recorded_seeds.py). --verdicts prints what each wrong solution is told, to be read.
+--ci, --short and --sample check less (DEPTHS, below). The last three give a wrong solution only its recorded seed.
+--cheapest runs one wrong solution or row for each place. --record finds the seeds and the cheapest nodes again.
+--verdicts prints what each wrong solution is told, to be read.
 
-usage: check-labs.py [--sample | --short | --ci | --quick | --wrong | --record] [--verdicts] [--times N] [LAB...]
+usage: check-labs.py [--sample | --short | --ci | --quick | --wrong | --cheapest | --record] [--verdicts] [--times N]
+                     [LAB...] [--only NODE...]
 It ends with a line `N passed, N failed`.
 """
 import argparse
+import collections
 import concurrent.futures
 import json
 import os
@@ -47,7 +52,9 @@ import findings
 import first_screen
 import harness
 import messages
+import places
 import recorded_seeds
+import rows
 import rule_table
 import storm_coverage
 import texts
@@ -74,8 +81,10 @@ class Depth(NamedTuple):
     all_storms: tuple = ()    # references that also get a plain `dlab test`, with all its storms
     starters: int = 0         # in so many languages, which the labs take in turns
     all_wrong: bool = False   # otherwise only the first wrong solution
+    cheapest: bool = False    # of those, only the ones in the record of places
+    texts: bool = True        # the lesson, the hints and the other pages
     recorded: bool = False    # wrong solutions play their recorded seed, and no other
-    rerun_one_in: int = 1     # of the wrong solutions; dlab repeats only their failures, which adds source lines
+    rerun_one_in: int = 1     # of the wrong solutions; dlab repeats only their failures, which adds source lines; 0: none
     search: bool = False      # the first wrong solution also gets -v and the search for its faults
     briefly: tuple = ()       # references, or "right" solutions, that play seed 1 of each test and FEW_STORMS
     real_time: bool = False   # wrong solutions of a lab whose own fabric is proc run there too
@@ -90,7 +99,8 @@ DEPTHS = {
                 rerun_one_in=12, search=True, optimization="-O1"),
     "quick": Depth(LANGUAGES, starters=len(STARTERS), all_wrong=True, real_time=True),
     "wrong": Depth(all_wrong=True, recorded=True, rerun_one_in=12),
-    "record": Depth(all_wrong=True),
+    "cheapest": Depth(all_wrong=True, cheapest=True, texts=False, recorded=True, rerun_one_in=0),
+    "record": Depth(all_wrong=True, texts=False, rerun_one_in=0),
     "whole": Depth(LANGUAGES, all_storms=LANGUAGES, starters=len(STARTERS), all_wrong=True, real_time=True, whole=True),
 }
 
@@ -113,6 +123,7 @@ class Tally(harness.Tally):
         super().__init__()
         self.citations = []  # of each wrong solution: what kind of rule its verdict cites
         self.failing_seeds = {}  # of each wrong solution, on sim
+        self.failures = collections.defaultdict(dict)  # by lab and node: its places.Failure on sim, or False
         self.cores, self.nice = sorted(os.sched_getaffinity(0)) * CHECKS_PER_CORE, nice
         self.computing = concurrent.futures.ThreadPoolExecutor(len(self.cores), initializer=self.take_core)
         self.waiting = started_pool(6)
@@ -138,7 +149,7 @@ class Tally(harness.Tally):
         try:
             check(self, lab, *arguments)
         except Exception:
-            self.say(False, f"{lab.id}: {check.__name__} broke off", traceback.format_exc())
+            self.say(False, f"{lab.id if lab else 'all labs'}: {check.__name__} broke off", traceback.format_exc())
 
     def wait(self):
         while self.futures:  # a check may have added another when it ends
@@ -257,15 +268,14 @@ def first_suspect(run):
 def tell_verdict(path, run):
     words = [f"{key:>9}: {run.get(key)}" for key in ("rule", "expected", "seen")]
     words += [f"{one['basis']:>9}: {one['text']}" for one in run["explanation"].get("advice", [])]
-    return "\n".join([f"{path.name}: {path.read_text().splitlines()[0]}", *(textwrap.fill(w, 120, subsequent_indent=" " * 11)
-                                                                             for w in words)])
+    mistake = "; ".join(path.changes) if is_row(path) else path.read_text().splitlines()[0]
+    return "\n".join([f"{path.name}: {mistake}", f"    check: {places.name_of(run)}",
+                      *(textwrap.fill(w, 120, subsequent_indent=" " * 11) for w in words)])
 
 
-def check_suspect(tally, lab, path, run, options):
+def check_suspect(tally, lab, path, run):
     """Only the first seed's verdict counts: it is what a learner reads."""
     words = re.search(r"^\W+next: *(.*)", path.read_text(), re.M)
-    if options.verdicts:
-        print(tell_verdict(path, run), flush=True)
     if not words:
         tally.say(False, f"{lab.id}: {path.name}: its second line names what the verdict leads to: `next: ...`")
         return
@@ -282,8 +292,11 @@ def must_name_rules(lab, options):
 
 def check_finding(tally, lab, path, run, folder, with_screen):
     file = pathlib.Path(folder, run["file"])
-    problems = findings.problems_of_verdict(lab.id, path, run, file)
-    tally.citations.append(findings.kind_of_citation(lab.id, path, run))
+    if is_row(path):  # it states no rule
+        problems = [*findings.claim_problems(run, file), *([] if findings.cited_rule(run) else ["it cites no rule"])]
+    else:
+        problems = findings.problems_of_verdict(lab.id, path, run, file)
+        tally.citations.append(findings.kind_of_citation(lab.id, path, run))
     tally.say(not problems, f"{lab.id}: {path.name}: the verdict cites its rule, and its claims are in the run",
               "\n".join([*problems, findings.describe(run)]))
     if with_screen:
@@ -291,20 +304,34 @@ def check_finding(tally, lab, path, run, folder, with_screen):
         tally.say(not problems, f"{lab.id}: {path.name}: the first screen marks the claims", "\n".join(problems))
 
 
+def is_row(node):
+    return isinstance(node, rows.Row)
+
+
+def check_place(tally, lab, node, run):
+    """Another check may catch the node when its own no longer does."""
+    found = places.name_of(run)
+    for place in (place for place, name in places.recorded(lab.id).items() if name == node.name):
+        tally.say(found == place, f"{lab.id}: {node.name} fails at {place}",
+                  f"It now {f'fails at {found}' if run else 'passes'}. Repair the check at {place} if it no longer "
+                  f"works. If you changed the checks or the runs on purpose, run `{places.how_to_record(lab.id)}`.")
+
+
 def check_wrong(tally, lab, path, fabric, options, rerun=True, searches=False):
-    test = first_line(path, "test")
+    """Of a wrong solution's path, or a row."""
+    test, header = (path.test, "") if is_row(path) else (first_line(path, "test"), path.read_text())
     what = f"{lab.id}: {path.name} fails {test} on {fabric}"
     if test not in [t["id"] for t in lab.tests]:
         tally.say(False, f"{what}: its first line names no test of the lab")
         return
-    command, error = lab.build(LANGUAGE[path.suffix], path)
+    command, error = (path.command, "") if is_row(path) else lab.build(LANGUAGE[path.suffix], path)
     is_storm = fabric == "sim" and test.endswith("storm")
     first, seeds, advice = 1, WRONG_STORMS if is_storm else WRONG_SEEDS[fabric], ""
     if is_storm:
         seeds = max(seeds, recorded_seeds.seed_of(path))
     if options.depth.recorded:
         first, seeds = recorded_seeds.seed_of(path), 1
-        advice = f"\n    If a change has moved the seeds, run: tests/labs/check-labs.py --record {lab.id}"
+        advice = f"\n    If a change has moved the seeds, run: {places.how_to_record(lab.id)}"
     env = {**os.environ, "COLUMNS": str(citations.SCREEN_COLUMNS), "DLAB_RERUN": str(int(rerun))}
     env["DLAB_NO_SHRINK"] = "0" if searches else "1"
     with tempfile.TemporaryDirectory() as folder:  # wrong solutions of one test would overwrite each other's run files
@@ -312,7 +339,7 @@ def check_wrong(tally, lab, path, fabric, options, rerun=True, searches=False):
                         *(["-v"] if searches else []), cwd=folder, env=env)
         if searches:
             tally.say(always_ends.has_ended(job), f"{lab.id}: {path.name} ends with -v and --json", job.text[-3000:])
-        failed = not error and job.status == 1 and helpful(first_failure(job), "# does not start" not in path.read_text())
+        failed = not error and job.status == 1 and helpful(first_failure(job), "# does not start" not in header)
         if failed:
             untrue = list(citations.problems(first_failure(job), pathlib.Path(folder, first_failure(job)["file"])))
             tally.say(not untrue, f"{lab.id}: {path.name}: what the verdict cites is in the run", "\n".join(untrue))
@@ -321,15 +348,22 @@ def check_wrong(tally, lab, path, fabric, options, rerun=True, searches=False):
             tally.say(not unfit, f"{lab.id}: {path.name}: the verdict fits one screen", "\n".join([*unfit, job.text]))
         if failed and fabric == "sim" and must_name_rules(lab, options):
             check_finding(tally, lab, path, first_failure(job), folder, rerun)
-    if fabric == "proc" and (skip := re.search(r"^\W+skipped on proc: *(.+)", path.read_text(), re.M)):
+    if fabric == "proc" and (skip := re.search(r"^\W+skipped on proc: *(.+)", header, re.M)):
         admitted = any(one["what"] == skip[1] for run in job.runs for one in run.get("skipped", []))
         tally.say(admitted, f"{lab.id}: {path.name}: on proc, the report says that it skipped {skip[1]}", job.text[-3000:])
         return
     tally.say(failed, what, error or job.text[-3000:] + advice)
+    run = first_failure(job)
+    if options.depth.cheapest:
+        check_place(tally, lab, path, run)
+    if fabric == "sim":
+        tally.failures[lab.id][path.name] = failed and places.Failure(places.name_of(run), job.cpu / len(job.runs))
     if failed and fabric == "sim":
-        tally.failing_seeds[path] = first_failure(job)["seed"]
-    if failed:
-        check_suspect(tally, lab, path, first_failure(job), options)
+        tally.failing_seeds[path] = run["seed"]
+    if failed and options.verdicts:
+        print(tell_verdict(path, run), flush=True)
+    if failed and not is_row(path):
+        check_suspect(tally, lab, path, run)
 
 
 def wrong_solutions(tally, lab):
@@ -340,6 +374,25 @@ def wrong_solutions(tally, lab):
     place = {test["id"]: number for number, test in enumerate(lab.tests)}  # earlier tests are usually cheaper
     paths.sort(key=lambda path: place.get(first_line(path, "test"), -1))
     return spread(paths, lambda path: first_line(path, "test"))
+
+
+def wrong_nodes(tally, lab, options):
+    """The wrong solutions and rows that these options run."""
+    nodes = [*wrong_solutions(tally, lab), *rows.read(ROOT / "tests/wrong" / lab.id)]
+    if options.only:
+        nodes = [node for node in nodes if node.name.removesuffix(".py") in options.only]
+        tally.say(len(nodes) == len(options.only), f"{lab.id}: --only names its wrong solutions and rows")
+    if options.depth.cheapest:
+        nodes = [node for node in nodes if node.name in places.recorded(lab.id).values()]
+    return nodes if options.depth.all_wrong else nodes[:1]
+
+
+def check_places(tally, lab):
+    owner = lab.id if lab else places.SHARED
+    if lab and lab.id not in rule_table.built_in_labs():
+        return
+    problems = list(places.problems(owner))
+    tally.say(not problems, f"{owner}: each check is where a wrong node fails", "\n".join(problems))
 
 
 # --- texts ---
@@ -393,8 +446,9 @@ def tell_time(lab):
 
 def check_lab(tally, lab, number, workspaces, options):
     depth = options.depth
-    tally.later(False, check_texts, lab)
-    if must_name_rules(lab, options):
+    if depth.texts:
+        tally.later(False, check_texts, lab)
+    if depth.texts and must_name_rules(lab, options):
         tally.later(False, check_rules, lab)
     for language in depth.languages:
         tally.later(False, check_solution, lab, language, options)
@@ -405,9 +459,10 @@ def check_lab(tally, lab, number, workspaces, options):
     for turn in range(depth.starters):
         language = STARTERS[(number + turn) % len(STARTERS)]
         tally.later(lab.waits, check_starter, lab, language, workspaces / language)
-    for place, path in enumerate(wrong_solutions(tally, lab)[:None if depth.all_wrong else 1], 1):
-        tally.later(False, check_wrong, lab, path, "sim", options, place % depth.rerun_one_in == 0)
-        if depth.search and place == 1:
+    for turn, path in enumerate(wrong_nodes(tally, lab, options), 1):
+        rerun = depth.rerun_one_in > 0 and turn % depth.rerun_one_in == 0
+        tally.later(False, check_wrong, lab, path, "sim", options, rerun)
+        if depth.search and turn == 1:
             tally.later(False, check_wrong, lab, path, "sim", options, False, True)
         if lab.waits and depth.real_time:
             tally.later(True, check_wrong, lab, path, "proc", options)
@@ -423,17 +478,22 @@ def read_options():
                        ("ci", "the C reference with all storms, every other correct node with a few, and every wrong one"),
                        ("quick", "seed 1, and nothing by the wall clock that need not be"),
                        ("wrong", "the texts, and every wrong solution with its recorded seed"),
-                       ("record", "find and record a seed with which each wrong solution fails")):
+                       ("cheapest", "for each place that fails a run, the recorded wrong solution or row"),
+                       ("record", "record each wrong solution's failing seed, and the cheapest for each place")):
         depths.add_argument(f"--{name}", dest="depth", action="store_const", const=DEPTHS[name], help=text)
     parser.add_argument("--verdicts", action="store_true", help="print what each wrong solution is told")
     parser.add_argument("--times", type=int, default=1, help="so many times the seeds")
+    parser.add_argument("--only", nargs="+", metavar="NODE", type=lambda name: name.removesuffix(".py"),
+                        help="of one lab's wrong solutions and rows, only these")
     parser.add_argument("labs", nargs="*")
     parser.set_defaults(depth=DEPTHS["whole"])
     options = parser.parse_args()
-    rows = json.loads(Job([DLAB, "list", "--json"]).text)["labs"]
-    if set(options.labs) - {row["id"] for row in rows}:
-        parser.error(f"the labs are {', '.join(row['id'] for row in rows)}")
-    return options, [Lab(row, options.depth.optimization) for row in rows if not options.labs or row["id"] in options.labs]
+    labs = [Lab(row, options.depth.optimization) for row in json.loads(Job([DLAB, "list", "--json"]).text)["labs"]]
+    if set(options.labs) - {lab.id for lab in labs}:
+        parser.error(f"the labs are {', '.join(lab.id for lab in labs)}")
+    if options.only and len(options.labs) != 1:
+        parser.error("name one lab before --only")
+    return options, [lab for lab in labs if not options.labs or lab.id in options.labs]
 
 
 def main():
@@ -448,7 +508,7 @@ def main():
         for language in STARTERS if options.depth.starters else []:
             job = Job([DLAB, "new", folder / language, "--lang", language], cwd=folder)
             tally.say(job.status == 0, f"dlab new --lang {language}", job.text)
-        if not options.labs:
+        if options.depth.texts and not options.labs:
             tally.later(False, check_pages, None)
         for lab in labs:
             check_lab(tally, lab, lab_ids().index(lab.id), folder, options)
@@ -457,6 +517,11 @@ def main():
         shutil.rmtree(folder)
     if options.depth is DEPTHS["record"]:
         recorded_seeds.record(tally.failing_seeds)
+        for lab in labs:
+            places.record(lab.id, tally.failures[lab.id])
+    if options.depth in (DEPTHS["cheapest"], DEPTHS["record"]):
+        for lab in labs if options.labs else [*labs, None]:
+            tally.run_check(check_places, lab)
     print(f"  rules  {findings.summary(tally.citations)}")
     for lab in labs:
         tell_time(lab)

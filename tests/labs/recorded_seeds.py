@@ -1,4 +1,5 @@
-"""The seed with which a wrong node fails its test. It is 1, unless tests/wrong/LAB/seeds has a line `FILE SEED`."""
+"""The seed with which a wrong node or row fails its test. It is 1, unless tests/wrong/LAB/seeds has `NAME SEED`."""
+import rows
 
 
 def read(folder):
@@ -12,11 +13,11 @@ def seed_of(node):
 
 
 def record(failing_seeds):
-    """Takes the seed of each node's path. A node that is not among them keeps its line, if it still exists."""
+    """Takes the seed of each node's path, or row. A node that is not among them keeps its line, if it still exists."""
     for folder in {node.parent for node in failing_seeds}:
         seeds = read(folder) | {node.name: seed for node, seed in failing_seeds.items() if node.parent == folder}
-        text = "".join(f"{name} {seed}\n" for name, seed in sorted(seeds.items())
-                       if seed != 1 and (folder / name).exists())
+        names = rows.names_in(folder)
+        text = "".join(f"{name} {seed}\n" for name, seed in sorted(seeds.items()) if seed != 1 and name in names)
         if text:
             (folder / "seeds").write_text(text)
         else:
