@@ -11,7 +11,7 @@
  * packets are captured instead (packet_capture.h).
  *
  * The link faults of one instant form one change, which is applied before anything else happens (apply_change). */
-#include "fabric_docker.h"
+#include "fabric.h"
 
 #include <arpa/inet.h>
 #include <errno.h>
@@ -685,7 +685,7 @@ static bool is_link_rule(int kind)
 	return fault_is_of_links(kind) && kind != FAULT_RESET && kind != FAULT_REDELIVER;
 }
 
-bool docker_fabric_defer(struct fabric *f, const struct event *fault)
+static bool docker_fabric_defer(struct fabric *f, const struct event *fault)
 {
 	if (!is_link_rule((int)fault->arg))
 		return false;
@@ -886,7 +886,7 @@ static void free_fabric(struct fabric *f, bool keep_pods)
 	free(f);
 }
 
-void docker_fabric_print_tools(struct buf *b, const struct fabric *f)
+static void docker_fabric_print_tools(struct buf *b, const struct fabric *f)
 {
 	shaping_print_status(b, &f->shaping);
 }
@@ -1153,18 +1153,18 @@ static int64_t docker_fabric_now(const struct fabric *f)
 	return f->now;
 }
 
-int64_t docker_fabric_trace_ns(const struct fabric *f)
+static int64_t docker_fabric_trace_ns(const struct fabric *f)
 {
 	const struct event_queue *q = &f->router.queue;
 	return q->n ? q->ring[q->head & (q->cap - 1)].t_ns : f->now;
 }
 
-int64_t docker_fabric_uptime_ns(const struct fabric *f, int node)
+static int64_t docker_fabric_uptime_ns(const struct fabric *f, int node)
 {
 	return f->node[node].up ? f->now - f->router.node[node].init_sent_ns : 0;
 }
 
-int64_t docker_fabric_stored_bytes(struct fabric *f, int node)
+static int64_t docker_fabric_stored_bytes(struct fabric *f, int node)
 {
 	say_to(&f->node[node], "measure\n");
 	ask_sync(f, node);
@@ -1510,5 +1510,11 @@ const struct fabric_ops fabric_docker = {
 	.signal = docker_fabric_signal,
 	.dial = docker_fabric_dial,
 	.samples_traffic = docker_fabric_samples_traffic,
+	.defer_fault = docker_fabric_defer,
+	.trace_ns = docker_fabric_trace_ns,
+	.uptime_ns = docker_fabric_uptime_ns,
+	.stored_bytes = docker_fabric_stored_bytes,
+	.print_tools = docker_fabric_print_tools,
 	.can = FAULT_BITS_COMMON | FAULT_BIT(FAULT_RESET) | FAULT_BIT(FAULT_REDELIVER),
+	.in_containers = true,
 };

@@ -137,8 +137,21 @@ struct fabric_ops {
 	/* Whether the messages between nodes are captured packets. Those are a sample that depends on the machine, so no
 	 * check may count them. NULL where they never are. */
 	bool (*samples_traffic)(const struct fabric *);
+	/* Offers the event of a fault that is about to be injected. True if next() will return that event, once the fault
+	 * holds. NULL where faults take effect immediately. */
+	bool (*defer_fault)(struct fabric *, const struct event *);
+	/* The time for an event of the grader. After a deferred fault, now() is ahead of events that next() has yet to
+	 * return. NULL where it never is. */
+	int64_t (*trace_ns)(const struct fabric *);
+	/* How long the node's process has run; 0 while it is still being started. NULL where start() waits for that. */
+	int64_t (*uptime_ns)(const struct fabric *, int node);
+	/* The bytes in the node's data folder; -1 if they cannot be read. NULL where the folder is in cluster.data_root. */
+	int64_t (*stored_bytes)(struct fabric *, int node);
+	/* Appends which tool injects each kind of network fault. NULL where dlab injects them all. */
+	void (*print_tools)(struct buf *, const struct fabric *);
 	unsigned can;        /* FAULT_BITs */
 	bool deterministic;  /* same seed, same trace */
+	bool in_containers;  /* nodes run in cluster.image, so this machine's programs and folders do not apply */
 };
 
 extern const struct fabric_ops fabric_sim, fabric_proc, fabric_docker;

@@ -8,7 +8,6 @@
 #include <time.h>
 
 #include "byzantine_mark.h"
-#include "explain.h"
 #include "interceptor.h"
 #include "legacy_init.h"
 #include "log_text.h"
@@ -86,9 +85,10 @@ void router_bad(struct router *r, int64_t now, int node, enum bad why, struct sl
 		.src = (int16_t)node, .dst = (int16_t)node, .text = arena_copy(r->cluster->arena, text) };
 }
 
-static void lint(struct router *r, int64_t now, int node, const char *text)
+void router_lint(struct router *r, int64_t now, int node, enum warning_kind kind, const char *text)
 {
-	router_say(r, now, EVENT_LINT, node, 0, slice_of(text));
+	*router_push(r) = (struct event){ .t_ns = now, .kind = EVENT_LINT, .why = kind, .src = (int16_t)node,
+		.dst = (int16_t)node, .text = arena_copy(r->cluster->arena, slice_of(text)) };
 }
 
 static struct slice lane_slice(const struct router *r, int lane)
@@ -136,7 +136,7 @@ static void log_line(struct router *r, int64_t now, int node, struct slice line)
 		n->log_bytes += line.n + 1;
 		n->logs = n->log_bytes > LOG_BYTES_MAX ? LOG_LINES_MAX + 1 : n->logs + 1;
 		if (n->logs > LOG_LINES_MAX)
-			lint(r, now, node, LOG_LIMIT_LINT);
+			router_lint(r, now, node, WARNING_LOG_LIMIT, "exceeded the log limit; the rest of its stderr is discarded");
 	}
 	if (n->logs > LOG_LINES_MAX)
 		keep_in_tail(&n->log_tail, line);
@@ -383,7 +383,8 @@ static bool set_timer(struct router *r, int64_t now, int node, const struct enve
 	router_say(r, now, EVENT_ARM, node, after, e->name);
 	if (e->name.n > NAME_MAX_BYTES && !n->long_timer_seen) {
 		n->long_timer_seen = true;
-		lint(r, now, node, arena_printf(r->cluster->arena, "set a timer whose name exceeds the limit of %d bytes; "
+		router_lint(r, now, node, WARNING_OTHER, arena_printf(r->cluster->arena,
+			"set a timer whose name exceeds the limit of %d bytes; "
 			"such names are truncated", NAME_MAX_BYTES));
 	}
 	return true;
@@ -536,7 +537,7 @@ bool router_line(struct router *r, int64_t now, int node, struct slice line)
 	}
 	if (!e.src.s && !n->no_src_seen) {
 		n->no_src_seen = true;
-		lint(r, now, node, WARNING_NO_SRC);
+		router_lint(r, now, node, WARNING_NO_SRC, "omitted \"src\"; dlab filled it in");
 	}
 	if (r->cluster->interceptor && lane_is_node(r->cluster->lanes, dst))
 		intercepted_line(r, now, node, dst, &e);

@@ -71,6 +71,7 @@ struct event *router_push(struct router *);
 bool router_next(struct router *, struct event *);
 /* An event of one node with a text, which is copied into the arena. */
 void router_say(struct router *, int64_t now, int kind, int node, int64_t arg, struct slice text);
+void router_lint(struct router *, int64_t now, int node, enum warning_kind, const char *text);
 void router_bad(struct router *, int64_t now, int node, enum bad why, struct slice text);
 
 /* What the node's next life draws its chance from. */

@@ -14,7 +14,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "explain.h"
 #include "guard.h"
 #include "proc_tree.h"
 #include "server_node.h"
@@ -207,9 +206,9 @@ static void tell_doubt(struct fabric *f, int node)
 		return;
 	char text[300];
 	f->own[node].doubted = true;
-	snprintf(text, sizeof text, "%s, " WARNING_VIRTUAL_TIME "; --fabric %s uses real time", doubt,
+	snprintf(text, sizeof text, "%s, so this run may not be reproducible; --fabric %s uses real time", doubt,
 		is_server_node(f->cluster.argv) ? "docker" : "proc");
-	router_say(&f->router, f->now, EVENT_LINT, node, 0, slice_of(text));
+	router_lint(&f->router, f->now, node, WARNING_VIRTUAL_TIME, text);
 }
 
 static void has_ended(struct fabric *f, int node)

@@ -18,9 +18,3 @@ bool start_report_is_unconfirmed(const json_t *report)
 {
 	return json_is_true(json_get(report, "unconfirmed"));
 }
-
-char *start_report_warning(uint64_t seed)
-{
-	return xasprintf("seed %llu failed, and then passed when dlab repeated it in new processes. The pass counts, but "
-		"the node may have a bug that appears at random: try --check-determinism", (unsigned long long)seed);
-}

@@ -15,7 +15,5 @@ json_t *start_report(const struct launcher *);
 /* The reason, if the run fell back to cold starts; borrowed. Otherwise NULL. This and the next accept NULL. */
 const char *start_report_fallback(const json_t *);
 bool start_report_is_unconfirmed(const json_t *);
-/* The warning about an unconfirmed failure. Owned by the caller. */
-char *start_report_warning(uint64_t seed);
 
 #endif

@@ -1,4 +1,4 @@
-/* event_types.h - what a NOTE is about, and why an EXIT happened.
+/* event_types.h - what a NOTE or a LINT is about, and why an EXIT happened.
  *
  * The text of an event is for people and may be reworded, so programs read these numbers instead. Run files hold them:
  * add new ones at the end. */
@@ -21,6 +21,28 @@ enum note_type {
 	NOTE_OVERWRITTEN, /* the lab changed bytes in its files */
 	/* Not about one node. */
 	NOTE_TRAFFIC_UNRECORDED, /* the trace lacks some or all socket traffic between the nodes; views keep saying so */
+};
+
+/* The `why` of a LINT, and the kind of a result's warning, with its name in JSON. It decides where it is shown. */
+#define WARNING_KINDS(X) \
+	X(OTHER, "other") \
+	X(EXTRA_REPLY, "extra-reply")       /* a late or duplicate reply */ \
+	X(STRAY_REPLY, "stray-reply")       /* a reply to no request */ \
+	X(REPLY_TYPE, "reply-type") \
+	X(INIT_REPLY, "init-reply") \
+	X(UNEXPECTED_KEY, "unexpected-key") \
+	X(NO_SRC, "no-src") \
+	X(LOG_LIMIT, "log-limit") \
+	X(SLEPT, "slept") \
+	X(VIRTUAL_TIME, "virtual-time")     /* the node does something that virtual time cannot reproduce */ \
+	X(UNUSED_LINKS, "unused-links")     /* the faults hit little or no traffic */ \
+	X(WEAKNESS, "weakness")             /* a lab's own warning (warning.h) */
+
+enum warning_kind {
+#define X(name, text) WARNING_##name,
+	WARNING_KINDS(X)
+#undef X
+	WARNING_KIND_COUNT
 };
 
 /* The `why` of an EXIT, with the text that follows the node's name. Where that is empty, the fabric writes one. */

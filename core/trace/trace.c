@@ -169,7 +169,8 @@ static void stamp(struct trace *t, struct event *e)
 static void fingerprint(struct trace *t, const struct event *e)
 {
 	int64_t arg = e->kind == EVENT_NOTE && e->arg >= NOTE_SHELL_COMMAND ? NOTE_PLAIN : e->arg;
-	bool is_type = e->kind == EVENT_NOTE || e->kind == EVENT_EXIT || event_is_scripting(e) || event_is_probe(e);
+	bool is_type = e->kind == EVENT_NOTE || e->kind == EVENT_LINT || e->kind == EVENT_EXIT ||
+		event_is_scripting(e) || event_is_probe(e);
 	uint64_t why = is_type ? 0 : event_why_without_origin(e);
 	uint64_t fields[6] = { (uint64_t)e->t_ns, e->msg, e->cause, (uint64_t)arg,
 		((uint64_t)e->kind << 40) | (why << 32) | ((uint64_t)(uint16_t)e->src << 16) | (uint16_t)e->dst,

@@ -49,7 +49,7 @@ static char *notice_text(const struct trace *t, const struct notice *n)
 	return b.s;
 }
 
-int explain_notices(const struct trace *t, char **out, int max)
+int explain_notices(const struct trace *t, struct warning *out, int max)
 {
 	struct notice all[16];
 	int n = 0;
@@ -58,7 +58,9 @@ int explain_notices(const struct trace *t, char **out, int max)
 		if (e->kind == EVENT_BAD || e->kind == EVENT_LINT)
 			count_notice(all, &n, max < 16 ? max : 16, e);
 	}
-	for (int i = 0; i < n; i++)
-		out[i] = notice_text(t, &all[i]);
+	for (int i = 0; i < n; i++) {
+		const struct event *e = all[i].first;
+		out[i] = (struct warning){ e->kind == EVENT_LINT ? e->why : WARNING_OTHER, e->src, notice_text(t, &all[i]) };
+	}
 	return n;
 }

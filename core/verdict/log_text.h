@@ -8,8 +8,6 @@
 #define LOG_NO_HANDLER "dlab: no handler for "
 #define LOG_WARNING "dlab: warning: "
 
-#define LOG_LIMIT_LINT "exceeded the log limit; the rest of its stderr is discarded"
-
 /* The event is a log line with that prefix. `rest` is what follows. */
 bool log_report(const struct event *, const char *prefix, struct slice *rest);
 /* That input, unless it is part of a node's start, when a warning may be about code that never runs; then 0. */

@@ -54,9 +54,43 @@ static const char *const kind_names[] = {
 	[FINDING_NODE] = "node",
 };
 
+static const char *const warning_names[] = {
+#define X(name, text) [WARNING_##name] = (text),
+	WARNING_KINDS(X)
+#undef X
+};
+
+/* "notices" has the texts, and "notice_kinds" has what each of them is about. */
+static void put_warnings(json_t *o, const struct result *r)
+{
+	json_t *texts = json_array(), *kinds = json_array();
+	for (const struct warning *w = r->notices; w < r->notices + r->notices_n; w++) {
+		json_t *box = json_object();
+		put_text(box, "text", w->text);
+		if (json_array_append(texts, json_object_get(box, "text")) == 0)
+			json_array_append_new(kinds, json_pack("{s:s, s:i}", "kind", warning_names[w->kind], "lane", w->node));
+		json_decref(box);
+	}
+	json_object_set_new(o, "notices", texts);
+	json_object_set_new(o, "notice_kinds", kinds);
+}
+
+static void get_warnings(struct result *r, const json_t *o)
+{
+	const json_t *texts = json_get(o, "notices");
+	for (size_t i = 0; i < json_array_size(texts); i++) {
+		const json_t *about = json_array_get(json_get(o, "notice_kinds"), i);
+		enum warning_kind kind = WARNING_KIND_COUNT - 1;
+		while (kind != WARNING_OTHER && strcmp(warning_names[kind], json_get_string(about, "kind", "")) != 0)
+			kind--;
+		result_warn(r, kind, (int)json_get_int(about, "lane", LANE_NONE), "%s",
+			json_string_value(json_array_get(texts, i)));
+	}
+}
+
 json_t *result_to_json(const struct result *r)
 {
-	json_t *o = json_object(), *evidence = json_array(), *notices = json_array();
+	json_t *o = json_object(), *evidence = json_array();
 	json_object_set_new(o, "verdict", json_string(verdict_name(r->verdict)));
 	put_text(o, "rule", r->rule);
 	put_text(o, "kind", r->verdict == VERDICT_FAIL ? kind_names[r->kind] : NULL);
@@ -70,13 +104,7 @@ json_t *result_to_json(const struct result *r)
 	for (int i = 0; i < EVIDENCE_MAX && r->evidence[i]; i++)
 		json_array_append_new(evidence, json_integer((json_int_t)r->evidence[i]));
 	json_object_set_new(o, "evidence", evidence);
-	for (int i = 0; i < r->notices_n; i++) {
-		json_t *box = json_object();
-		put_text(box, "text", r->notices[i]);
-		json_array_append(notices, json_object_get(box, "text"));
-		json_decref(box);
-	}
-	json_object_set_new(o, "notices", notices);
+	put_warnings(o, r);
 	json_object_set_new(o, "measures", measures_to_json(r));
 	if (r->situations.n)
 		json_object_set_new(o, "situations", situations_to_json(&r->situations));
@@ -149,11 +177,10 @@ void result_from_json(struct result *r, const json_t *o)
 	r->hint = get_text(o, "hint");
 	r->events = get_text(o, "events_that_matter");
 	r->stderr_tail = get_text(o, "stderr");
-	const json_t *evidence = json_get(o, "evidence"), *notices = json_get(o, "notices");
+	const json_t *evidence = json_get(o, "evidence");
 	for (size_t i = 0; i < json_array_size(evidence) && i < EVIDENCE_MAX; i++)
 		r->evidence[i] = (uint64_t)json_integer_value(json_array_get(evidence, i));
-	for (size_t i = 0; i < json_array_size(notices) && i < NOTICES_MAX; i++)
-		r->notices[r->notices_n++] = xstrdup(json_string_value(json_array_get(notices, i)));
+	get_warnings(r, o);
 	measures_from_json(r, json_get(o, "measures"));
 	situations_merge_json(&r->situations, json_get(o, "situations"));
 	r->explanation = json_incref(json_get(o, "explanation"));
@@ -356,7 +383,7 @@ int jobs_run_one(struct run_spec *spec, struct result *r, struct err *e,
 
 /* --- workers --- */
 
-enum { WARNING_MARK = '!' };
+enum { EARLY_WARNING_MARK = '!' };
 
 struct worker_process {
 	pid_t pid;
@@ -384,12 +411,12 @@ static bool send_result(int to, const struct job *j)
 /* A line of its own, before the job's result. */
 static void send_warning(void *to, const char *text)
 {
-	dprintf(*(const int *)to, "%c%.*s\n", WARNING_MARK, (int)strcspn(text, "\n"), text);
+	dprintf(*(const int *)to, "%c%.*s\n", EARLY_WARNING_MARK, (int)strcspn(text, "\n"), text);
 }
 
 static void take_warning(struct line_buf *b, const struct job_list *l)
 {
-	char *end = b->s[0] == WARNING_MARK ? memchr(b->s, '\n', b->n) : NULL;
+	char *end = b->s[0] == EARLY_WARNING_MARK ? memchr(b->s, '\n', b->n) : NULL;
 	if (!end)
 		return;
 	*end++ = '\0';

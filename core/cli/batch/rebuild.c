@@ -27,7 +27,7 @@ static bool runs_entry(const struct run_spec *spec, const json_t *entry)
 
 json_t *rebuild_entry(const struct run_spec *spec)
 {
-	if (!spec->cwd || spec->fabric == &fabric_docker)
+	if (!spec->cwd || spec->fabric->in_containers)
 		return NULL;
 	char *path = xasprintf("%s/dlab.json", spec->cwd);
 	json_t *doc = workspace_read(path, &(struct err){ "" }), *entry = json_get(json_get(doc, "labs"), spec->lab->id);

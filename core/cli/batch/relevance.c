@@ -1,12 +1,12 @@
 #include "relevance.h"
 
 #include <ctype.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "advice.h"
 #include "body_text.h"
 #include "catalogue.h"
-#include "explain.h"
 #include "explanation.h"
 #include "files.h"
 #include "workspace.h"
@@ -44,26 +44,28 @@ bool measure_is_relevant(const struct measure *m, const char *lesson)
 	return m->bound[0] || !lesson || strcasestr(lesson, m->what);
 }
 
-/* A warning about a node begins with its name. */
-static bool is_about_other_node(const struct result *r, const char *warning)
+static bool is_about_other_node(const struct result *r, const struct warning *w)
 {
-	struct slice name = { warning, strcspn(warning, " ") };
-	return name.n > 1 && *warning == 'n' && isdigit((unsigned char)warning[1]) && r->nodes[0] &&
-		!body_find(slice_of(r->nodes), name);
+	char name[16];
+	snprintf(name, sizeof name, "n%d", w->node + 1);
+	return w->node != LANE_NONE && r->nodes[0] && !body_find(slice_of(r->nodes), slice_of(name));
 }
 
 /* Under faults, correct nodes also reply late or twice, and need not use the faulty links. */
-bool warning_is_relevant(const struct result *r, const char *warning)
+bool warning_is_relevant(const struct result *r, const struct warning *w)
 {
-	bool is_extra_reply = strstr(warning, WARNING_NOT_SCORED);
 	if (r->verdict == VERDICT_PASS)
-		return !is_extra_reply && !strstr(warning, WARNING_UNUSED_LINKS);
-	if (strstr(warning, WARNING_SLEPT)) /* unless the diagnosis says it */
-		return strcmp(warning, explanation_slip_text(r->explanation)) != 0;
-	if (is_extra_reply)
-		return r->kind != FINDING_SAFETY && r->kind != FINDING_COST && !is_about_other_node(r, warning) &&
+		return w->kind != WARNING_EXTRA_REPLY && w->kind != WARNING_UNUSED_LINKS;
+	switch (w->kind) {
+	case WARNING_SLEPT: /* unless the diagnosis says it */
+		return strcmp(w->text, explanation_slip_text(r->explanation)) != 0;
+	case WARNING_EXTRA_REPLY:
+		return r->kind != FINDING_SAFETY && r->kind != FINDING_COST && !is_about_other_node(r, w) &&
 			advice_basis_of(r->explanation) <= ADVICE_GUESS;
-	if (strstr(warning, WARNING_UNEXPECTED_KEY) || strstr(warning, WARNING_NO_SRC))
+	case WARNING_UNEXPECTED_KEY:
+	case WARNING_NO_SRC:
 		return r->kind == FINDING_OTHER || r->kind == FINDING_NODE;
-	return true;
+	default:
+		return true;
+	}
 }

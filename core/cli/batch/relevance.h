@@ -9,6 +9,6 @@ char *lesson_on_one_line(const struct lab *);
 /* It has a limit, or the lesson names it. Without a lesson, every measure is relevant. */
 bool measure_is_relevant(const struct measure *, const char *lesson);
 /* Of a pass: it is about a mistake of the node. Of a failure: it may explain that failure. */
-bool warning_is_relevant(const struct result *, const char *warning);
+bool warning_is_relevant(const struct result *, const struct warning *);
 
 #endif

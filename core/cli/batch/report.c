@@ -13,7 +13,6 @@
 #include "out_of_memory.h"
 #include "start_report.h"
 #include "text.h"
-#include "warning.h"
 
 enum {
 	BLOCK_INDENT = 6, BAR_WIDTH = 20, TITLE_WIDTH = 44, TITLE_LEAST = 20,
@@ -70,7 +69,7 @@ static void note_seed(struct test_report *t, const struct job *j)
 
 static bool has_warning(const struct job *j)
 {
-	return start_report_is_unconfirmed(j->result.starts) || result_has_lab_warning(&j->result);
+	return start_report_is_unconfirmed(j->result.starts) || result_find_warning(&j->result, WARNING_WEAKNESS) >= 0;
 }
 
 /* A passing test shows one run: the last with a warning about its seed, or else the last. */

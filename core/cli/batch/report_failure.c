@@ -161,7 +161,7 @@ static json_t *verdict_of(const struct result *r, bool verbose)
 {
 	json_t *verdict = result_to_json(r), *notices = json_get(verdict, "notices");
 	for (int i = r->notices_n; !verbose && i-- > 0;)
-		if (!warning_is_relevant(r, r->notices[i]))
+		if (!warning_is_relevant(r, &r->notices[i]))
 			json_array_remove(notices, (size_t)i);
 	return verdict;
 }
@@ -353,6 +353,7 @@ static void update_listed_run(const struct test_report *t)
 		json_object_set(run, "hint", json_get(updated, "hint"));
 		json_object_set(run, "events_that_matter", json_get(updated, "events_that_matter"));
 		json_object_set(run, "notices", json_get(updated, "notices"));
+		json_object_set(run, "notice_kinds", json_get(updated, "notice_kinds"));
 	}
 	json_decref(updated);
 }

@@ -200,8 +200,9 @@ static void never_switch_threads(const struct rerun_case *c, struct run_spec *ag
 static void warn_of_race(struct rerun_case *c, const struct run_spec *again)
 {
 	struct result *r = c->result;
-	if (ends_in(again, VERDICT_PASS) && r->notices_n < NOTICES_MAX)
-		r->notices[r->notices_n++] = xasprintf("the node passes with a different thread schedule, so the bug depends "
+	if (ends_in(again, VERDICT_PASS))
+		result_warn(r, WARNING_OTHER, LANE_NONE,
+			"the node passes with a different thread schedule, so the bug depends "
 			"on timing. If it is a race, `dlab shrink %s/%s` identifies the two threads",
 			again->lab->id, again->test->id);
 }
@@ -241,7 +242,7 @@ static bool can_sanitize(struct rerun_case *c)
 	const struct result *r = c->result;
 	bool is_quick = c->spec->fabric->deterministic ||
 		(!r->timed_out && (result_is_crash(r) || r->real_ns <= SANITIZED_REAL_TIME_S * NS_PER_S));
-	if (!has_failed(c) || !is_quick || !failures_are_rerun() || c->spec->fabric == &fabric_docker)
+	if (!has_failed(c) || !is_quick || !failures_are_rerun() || c->spec->fabric->in_containers)
 		return false;
 	enum program_kind kind = program_kind_of(c->spec->argv[0], c->spec->cwd);
 	return kind == BINARY_C || kind == BINARY_C_WITH_UBSAN;
@@ -353,8 +354,8 @@ static void take_additions(struct rerun_case *c, const json_t *doc)
 	swap_texts(&r->seen, &added.seen);
 	swap_texts(&r->hint, &added.hint);
 	swap_texts(&r->events, &added.events);
-	for (; r->notices_n < added.notices_n; r->notices_n++)
-		r->notices[r->notices_n] = xstrdup(added.notices[r->notices_n]);
+	for (int i = r->notices_n; i < added.notices_n; i++)
+		result_warn(r, added.notices[i].kind, added.notices[i].node, "%s", added.notices[i].text);
 	json_object_clear(r->explanation);
 	json_object_update(r->explanation, added.explanation);
 	result_done(&added);

@@ -255,10 +255,11 @@ static void add_from(const struct trace *t, const struct run_spec *spec, bool re
 	if (differs)
 		json_object_set_new(r->explanation, "differs_at", json_integer((json_int_t)differs));
 	if (differs && r->notices_n < NOTICES_MAX) {
-		r->notices[r->notices_n++] = xasprintf("the node is not deterministic: a repeat of this run differed at event "
+		result_warn(r, WARNING_OTHER, LANE_NONE,
+			"the node is not deterministic: a repeat of this run differed at event "
 			"%llu. Does it iterate over a hash table, or take time or random numbers from outside the SDK? "
 			"-v shows the event", (unsigned long long)differs);
-		json_object_set_new(r->explanation, "warning", json_string(r->notices[r->notices_n - 1]));
+		json_object_set_new(r->explanation, "warning", json_string(r->notices[r->notices_n - 1].text));
 	}
 	if (exit && seq_of(last_row(raw.events)) != exit->seq)
 		add_logged_trace(&raw, t, exit, spec->fabric->deterministic);

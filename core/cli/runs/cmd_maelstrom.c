@@ -156,8 +156,8 @@ static void print_verdict(FILE *f, const struct style *style, const struct sessi
 	report_not_checked(f, style, &s->report);
 	report_failures(f, style, &s->report);
 	for (int i = 0; !t->worst && i < t->last->result.notices_n; i++)
-		if (f != stdout || !strstr(t->last->result.notices[i], WARNING_VIRTUAL_TIME)) /* else see warn_early */
-			report_warning(f, style, NULL, t->last->result.notices[i]);
+		if (f != stdout || t->last->result.notices[i].kind != WARNING_VIRTUAL_TIME) /* else see warn_early */
+			report_warning(f, style, NULL, t->last->result.notices[i].text);
 	if (!t->worst && s->spec.may_be_empty)
 		fputs("  With --rate 0 no request is sent, so this shows only that the nodes start and keep running.\n", f);
 	fprintf(f, "\n%s%s%s\n", style->bold, t->worst ? "The test did not pass." : "The test passed.", style->off);

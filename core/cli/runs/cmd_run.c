@@ -280,7 +280,7 @@ static int play_new(struct options *o, const struct live_defaults *usual, const 
 	const struct fabric_ops *fabric = fabric_find(o->fabric);
 	if (!fabric)
 		return cmd_usage(&cmd_run, "there is no fabric \"%s\": use proc, sim or docker", o->fabric);
-	if (o->image && fabric != &fabric_docker)
+	if (o->image && !fabric->in_containers)
 		return cmd_usage(&cmd_run, "--image requires --fabric docker");
 	if (o->disk && fabric_check_disks(fabric, &e) != 0)
 		return cmd_usage(&cmd_run, "%s", e.text);

@@ -460,11 +460,6 @@ static void print_ready_lines(struct plan *p)
 		send_event(TEST_EVENT_RUNNING, &p->tests[p->line]);
 }
 
-static bool is_about_virtual_time(const char *warning)
-{
-	return strstr(warning, WARNING_VIRTUAL_TIME);
-}
-
 static void warn_of_virtual_time(void *ctx, const char *text)
 {
 	struct plan *p = ctx;
@@ -573,11 +568,11 @@ static void print_passing_notices(const struct plan *p)
 			continue;
 		const struct result *r = &t->last->result;
 		for (int k = 0; k < r->notices_n; k++) {
-			const char *text = r->notices[k];
-			bool is_new = !json_get(printed, text);
-			if (p->options->verbose || (is_new && warning_is_relevant(r, text) && !is_about_virtual_time(text)))
-				report_warning(stdout, &p->style, t->test->id, text);
-			json_object_set_new_nocheck(printed, text, json_true());
+			const struct warning *w = &r->notices[k];
+			bool was_printed = json_get(printed, w->text) || w->kind == WARNING_VIRTUAL_TIME;
+			if (p->options->verbose || (!was_printed && warning_is_relevant(r, w)))
+				report_warning(stdout, &p->style, t->test->id, w->text);
+			json_object_set_new_nocheck(printed, w->text, json_true());
 		}
 	}
 	json_decref(printed);
@@ -825,7 +820,7 @@ static void warn_of_other_tools(const struct plan *p, const struct workspace *w,
 static int prepare_box(struct plan *p, const struct workspace *w, char *const *after, struct err *e)
 {
 	struct err why = { "" };
-	if (p->fabric == &fabric_docker)
+	if (p->fabric->in_containers)
 		return cmd_usage(&cmd_test, "--box does not apply on docker, where each node already runs in a container");
 	int rc = box_check(e);
 	if (rc == BOX_SHORTAGE)
@@ -873,13 +868,13 @@ static int prepare(struct plan *p, const struct workspace *w, char **after, stru
 	p->fabric = fabric_find(fabric);
 	if (!p->fabric)
 		return cmd_usage(&cmd_test, "there is no fabric \"%s\": use sim, proc or docker", fabric);
-	if (o->image && p->fabric != &fabric_docker)
+	if (o->image && !p->fabric->in_containers)
 		return cmd_usage(&cmd_test, "--image requires --fabric docker");
 	if (o->check_determinism && !p->fabric->deterministic)
 		return cmd_usage(&cmd_test, "--check-determinism requires --fabric sim: real-time runs are not deterministic");
 	if (!skip_is_empty(&o->skip) && (o->words_n != 1 || !p->fabric->deterministic))
 		return cmd_usage(&cmd_test, "--skip requires exactly one --test and --fabric sim");
-	const struct node_request node = { .lab = p->lab, .after = after, .in_container = p->fabric == &fabric_docker,
+	const struct node_request node = { .lab = p->lab, .after = after, .in_container = p->fabric->in_containers,
 		.build = o->box && !p->strangers ? box_build : command_run };
 	rc = prepare_node(&cmd_test, w, &node, &p->argv, &p->cwd);
 	if (rc != 0)

@@ -46,7 +46,7 @@ static bool may_come_from_delay(const struct play *p)
 {
 	const struct result *r = p->result;
 	if (r->start_failed)
-		return r->timed_out && p->ops == &fabric_docker;
+		return r->timed_out && p->ops->in_containers;
 	if (r->timed_out)
 		return true;
 	if (r->verdict == VERDICT_UNKNOWN)
@@ -110,8 +110,9 @@ static bool excuse_delay(struct play *p, struct run_repeats *repeats)
 
 void run_repeats_report(const struct run_repeats *repeats, struct result *r)
 {
-	if (repeats->same_failures > 0 && r->verdict == VERDICT_PASS && r->notices_n < NOTICES_MAX)
-		r->notices[r->notices_n++] = xasprintf("an attempt that ended with \"%s\" was repeated, because %s",
+	if (repeats->same_failures > 0 && r->verdict == VERDICT_PASS)
+		result_warn(r, WARNING_OTHER, LANE_NONE,
+			"an attempt that ended with \"%s\" was repeated, because %s",
 			repeats->rule, repeats->delay.text);
 }
 

@@ -1,6 +1,5 @@
 #include "needs.h"
 
-#include "fabric_docker.h"
 #include "kit.h"
 #include "machine_faults.h"
 #include "play.h"
@@ -15,7 +14,7 @@ unsigned needs_missing_on(const struct fabric_ops *fabric)
 		missing |= NEEDS_TRACING;
 	if (!(fabric->can & FAULT_BIT(FAULT_HOLD)))
 		missing |= EXACT_ORDER;
-	if (fabric == &fabric_docker)
+	if (fabric->in_containers)
 		missing |= NEEDS_DATA_FOLDERS;
 	return missing;
 }
@@ -64,7 +63,7 @@ void needs_check_test(struct play *p)
 		play_cannot_run(p, play_text(p, "disk faults need the simulator's disk model, but %s", why));
 	if (why)
 		play_cannot_run(p, why);
-	if (p->test->rough_clock && p->ops == &fabric_docker)
+	if (p->test->rough_clock && p->ops->in_containers)
 		play_skip(p, "a coarse clock that repeats after a restart", "containers use the machine's clock");
 }
 
@@ -79,10 +78,10 @@ void needs_check_phases(struct play *p)
 
 void needs_log_fault_tools(struct play *p)
 {
-	if (p->ops != &fabric_docker)
+	if (!p->ops->print_tools)
 		return;
 	struct buf tools = BUF_EMPTY;
-	docker_fabric_print_tools(&tools, p->fabric);
+	p->ops->print_tools(&tools, p->fabric);
 	if (!p->result->phase_log)
 		p->result->phase_log = json_object();
 	json_object_set_new(p->result->phase_log, "fault_tools", json_string(buf_cstr(&tools)));

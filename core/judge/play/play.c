@@ -4,7 +4,6 @@
 #include "claims.h"
 #include "event_types.h"
 #include "explain.h"
-#include "fabric_docker.h"
 #include "field.h"
 #include "files.h"
 
@@ -35,7 +34,6 @@
 #include "diagnosis.h"
 #include "early_warning.h"
 #include "hint_conditions.h"
-#include "late_replies.h"
 #include "log_text.h"
 #include "node_exit.h"
 #include "stack_probe.h"
@@ -213,16 +211,10 @@ uint64_t play_record(struct play *p, struct event *e)
 {
 	if (play_is_live(p))
 		return trace_count(p->trace);
-	e->t_ns = p->ops == &fabric_docker ? docker_fabric_trace_ns(p->fabric) : play_now(p);
+	e->t_ns = p->ops->trace_ns ? p->ops->trace_ns(p->fabric) : play_now(p);
 	uint64_t seq = trace_append(p->trace, e);
 	notify(p, trace_at(p->trace, seq));
 	return seq;
-}
-
-static void trace_text(struct play *p, int kind, int node, const char *text)
-{
-	struct event e = { .kind = (uint8_t)kind, .src = (int16_t)node, .dst = (int16_t)node, .text = slice_of(text) };
-	play_record(p, &e);
 }
 
 void play_note(struct play *p, const char *fmt, ...)
@@ -231,7 +223,7 @@ void play_note(struct play *p, const char *fmt, ...)
 	va_start(ap, fmt);
 	const char *s = arena_vprintf(&p->arena, fmt, ap);
 	va_end(ap);
-	trace_text(p, EVENT_NOTE, LANE_NONE, s);
+	play_record(p, &(struct event){ .kind = EVENT_NOTE, .src = LANE_NONE, .dst = LANE_NONE, .text = slice_of(s) });
 }
 
 /* --- judging --- */
@@ -332,15 +324,14 @@ void play_measure(struct play *p, const char *what, double value, const char *un
 
 /* --- what comes from the fabric --- */
 
-enum lint_kind { LINT_LATE, LINT_NOTHING, LINT_SHAPE, LINT_TYPE, LINT_INIT };
-
-static void lint_once(struct play *p, int node, unsigned kind, const char *text)
+static void lint_once(struct play *p, int node, enum warning_kind kind, const char *text)
 {
 	if (p->lint_kinds[kind]++ >= 3)
 		return;
-	if (kind == LINT_SHAPE) /* a private field must not change a storm's faults */
+	if (kind == WARNING_UNEXPECTED_KEY) /* a private field must not change a storm's faults */
 		trace_next_is_print(p->trace);
-	trace_text(p, EVENT_LINT, node, text);
+	play_record(p, &(struct event){ .kind = EVENT_LINT, .why = kind, .src = (int16_t)node, .dst = (int16_t)node,
+		.text = slice_of(text) });
 }
 
 static bool belongs(const char *answer, struct slice name)
@@ -369,9 +360,9 @@ static void look_at_keys(struct play *p, const struct event *e, struct slice typ
 	const struct call *call = call_answered(p->lab, type);
 	struct slice key, value;
 	size_t pos = 0;
-	while (call && p->lint_kinds[LINT_SHAPE] < 3 && json_member_next(e->text, &pos, &key, &value))
+	while (call && p->lint_kinds[WARNING_UNEXPECTED_KEY] < 3 && json_member_next(e->text, &pos, &key, &value))
 		if (!memchr(key.s, '\\', key.n) && !belongs(call->answer, key) && !is_unset(value))
-			lint_once(p, e->src, LINT_SHAPE, play_text(p, "sent %.*s " WARNING_UNEXPECTED_KEY ": \"%.*s\"",
+			lint_once(p, e->src, WARNING_UNEXPECTED_KEY, play_text(p, "sent %.*s with an unexpected key: \"%.*s\"",
 				SLICE_ARG(type), SLICE_ARG(key)));
 }
 
@@ -406,7 +397,7 @@ static void answer_op(struct play *p, struct op *op, const struct event *e)
 		look_at_keys(p, e, type);
 		end_op(p, op, OP_OK, 0);
 	} else {
-		lint_once(p, e->src, LINT_TYPE, play_text(p, "answered %s with type \"%.*s\" instead of \"%s_ok\"", op->f,
+		lint_once(p, e->src, WARNING_REPLY_TYPE, play_text(p, "answered %s with type \"%.*s\" instead of \"%s_ok\"", op->f,
 			SLICE_ARG(type), op->f));
 		end_op(p, op, OP_MAYBE, ERROR_CRASH);
 	}
@@ -428,7 +419,7 @@ static void init_reply(struct play *p, const struct event *e)
 			play_quote(p, number));
 	if (!p->node[e->src].init_remark)
 		p->node[e->src].init_remark = text;
-	lint_once(p, e->src, LINT_INIT, text);
+	lint_once(p, e->src, WARNING_INIT_REPLY, text);
 }
 
 static const char *reply_to_nothing(struct play *p, const struct event *e)
@@ -459,13 +450,13 @@ static void client_reply(struct play *p, const struct event *e)
 	else if (e->arg >= 1 && e->arg <= c->msg_id && p->storm)
 		return; /* its client has asked again, or elsewhere */
 	else if (e->arg >= 1 && e->arg <= c->msg_id)
-		lint_once(p, e->src, LINT_LATE, LATE_REPLY_LINT);
+		lint_once(p, e->src, WARNING_EXTRA_REPLY, "sent a late or duplicate reply; this does not affect your score");
 	else if (p->thrown && number == 0 && e->arg > c->msg_id)
 		return; /* another node may have forwarded a request of play_throw */
 	else if (p->thrown & lane_bit(e->src))
 		return; /* odd replies to odd messages */
 	else
-		lint_once(p, e->src, LINT_NOTHING, reply_to_nothing(p, e));
+		lint_once(p, e->src, WARNING_STRAY_REPLY, reply_to_nothing(p, e));
 }
 
 /* Type and in_reply_to of a body that the harness wrote. Requests of judges nearly always begin with their type, and
@@ -723,7 +714,7 @@ static void handle(struct play *p, const struct event *given)
 	}
 	if (taken.kind == EVENT_PAUSE && p->scripted & lane_bit(taken.src))
 		taken.why = WHY_GRADER;
-	if (taken.kind == EVENT_LINT && slice_is(taken.text, LOG_LIMIT_LINT))
+	if (taken.kind == EVENT_LINT && taken.why == WARNING_LOG_LIMIT)
 		trace_next_is_print(p->trace);
 	play_record_origin(p, &taken);
 	const struct event *e = trace_at(p->trace, trace_append(p->trace, &taken));
@@ -744,7 +735,7 @@ static void handle(struct play *p, const struct event *given)
 			send_limit_count(p, e);
 		break;
 	case EVENT_LINT:
-		if (e->text.n && memmem(e->text.s, e->text.n, WARNING_VIRTUAL_TIME, strlen(WARNING_VIRTUAL_TIME)))
+		if (e->why == WARNING_VIRTUAL_TIME)
 			early_warning("%s %.*s", lane_name(&p->lanes, e->src), SLICE_ARG(e->text));
 		break;
 	case EVENT_TIMER: check_timer_loop(p, e); break;
@@ -877,7 +868,7 @@ bool play_advance(struct play *p, int64_t until_ns, bool is_at_fork)
 	if (p->agenda_n && p->agenda[0].t_ns <= now) {
 		struct agenda_item item = agenda_pop(p);
 		item.fn(p, item.arg);
-		if (p->ops == &fabric_docker && play_now(p) > now)
+		if (p->ops->defer_fault && play_now(p) > now)
 			catch_up(p);
 		look_at_limits(p);
 		return true;
@@ -1159,8 +1150,8 @@ int play_dial(struct play *p, int node, struct dialled *d)
 
 int64_t play_storage_bytes(const struct play *p, int node)
 {
-	if (p->ops == &fabric_docker)
-		return docker_fabric_stored_bytes(p->fabric, node);
+	if (p->ops->stored_bytes)
+		return p->ops->stored_bytes(p->fabric, node);
 	if (!p->cluster.data_root)
 		return -1;
 	char *folder = xasprintf("%s/%s", p->cluster.data_root, play_node_name(p, node));

@@ -147,7 +147,7 @@ struct play {
 	struct store *store;     /* the run's file, NULL: none */
 	char *part_path;         /* owned; where it is written until the run has ended */
 	int store_lock;          /* of a file that is written in its place; -1: none */
-	unsigned lint_kinds[16]; /* per kind of lint: how often */
+	unsigned lint_kinds[WARNING_KIND_COUNT]; /* per kind of lint: how often */
 	const char *check_file;  /* static; with the line, the place of the check that is failing; or NULL */
 	int check_line;
 };

@@ -73,7 +73,7 @@ void result_done(struct result *r)
 	json_decref(r->starts);
 	json_decref(r->profile);
 	for (int i = 0; i < r->notices_n; i++)
-		free(r->notices[i]);
+		free(r->notices[i].text);
 	*r = (struct result){ 0 };
 }
 
@@ -413,8 +413,8 @@ static void faults_had_effect(struct play *p)
 	if (p->test->needs & NEEDS_BITE)
 		play_unknown(p, play_text(p, "%s: the nodes sent too little over the faulty links for the test to be conclusive",
 			missed));
-	struct event e = { .kind = EVENT_LINT, .src = LANE_NONE, .dst = LANE_NONE,
-		.text = slice_of(play_text(p, "%s: the nodes sent little or nothing " WARNING_UNUSED_LINKS, missed)) };
+	struct event e = { .kind = EVENT_LINT, .why = WARNING_UNUSED_LINKS, .src = LANE_NONE, .dst = LANE_NONE,
+		.text = slice_of(play_text(p, "%s: the nodes sent little or nothing over the faulty links", missed)) };
 	play_record(p, &e);
 }
 
@@ -570,8 +570,10 @@ static int accept_verdict(struct play *p, struct err *e)
 	if (p->spec->must_repeat && p->spec->must_repeat(p->spec, r))
 		return RUN_AGAIN;
 	r->starts = start_report(p->spec->launcher);
-	if (start_report_is_unconfirmed(r->starts) && r->notices_n < NOTICES_MAX)
-		r->notices[r->notices_n++] = start_report_warning(p->spec->seed);
+	if (start_report_is_unconfirmed(r->starts))
+		result_warn(r, WARNING_OTHER, LANE_NONE, "seed %llu failed, and then passed when dlab repeated it in new "
+			"processes. The pass counts, but the node may have a bug that appears at random: try --check-determinism",
+			(unsigned long long)p->spec->seed);
 	if (r->verdict != VERDICT_WORLD)
 		return 0;
 	*e = p->err;
@@ -587,7 +589,7 @@ static int run_open(struct play *p, struct run_repeats *repeats, keep_fn keep, v
 	launcher_begin_run(p->spec->launcher, cold_reason(p->spec), p->spec->is_trial, p->spec->test->storms > 0);
 	profile_begin();
 	p->fabric = p->ops->open(&p->cluster, e);
-	if (p->ops == &fabric_docker) /* it may have built an image, which must not count against the run's time limit */
+	if (p->ops->in_containers) /* it may have built an image, which must not count against the run's time limit */
 		p->real_began_ns = clock_ns();
 	if (!p->fabric) {
 		store_abandon(p->store);

@@ -2,6 +2,7 @@
 #ifndef DLAB_RUN_H
 #define DLAB_RUN_H
 
+#include "explain.h"
 #include "fabric.h"
 #include "lab.h"
 #include "situation.h"
@@ -95,7 +96,7 @@ struct result {
 	uint64_t evidence[EVIDENCE_MAX];
 	char *events;           /* owned; the explanation's story as text; NULL: none */
 	char *stderr_tail;      /* owned; last lines of a node that ended; NULL: none */
-	char *notices[NOTICES_MAX]; /* owned; lints and bad lines, summed up */
+	struct warning notices[NOTICES_MAX]; /* lints and bad lines, summed up */
 	int notices_n;
 	struct measure measures[MEASURES_MAX];
 	int measures_n;
@@ -120,6 +121,10 @@ struct result {
 /* Runs it. 0 when there is a verdict; -1 when the world failed (the verdict is WORLD). The result is filled in
  * both cases and is to be freed with result_done. */
 int run_test(const struct run_spec *, struct result *, struct err *);
+/* Adds a warning about that lane, or about LANE_NONE. Those beyond NOTICES_MAX are dropped. */
+void result_warn(struct result *, enum warning_kind, int node, const char *fmt, ...) PRINTF_LIKE(4, 5);
+/* The place of the first such warning, or -1. */
+int result_find_warning(const struct result *, enum warning_kind);
 void result_done(struct result *);
 const char *verdict_name(enum verdict); /* static: "passed", "failed", "unknown", "error" */
 

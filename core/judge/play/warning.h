@@ -4,10 +4,7 @@
 
 #include "lab.h"
 
-struct result;
-
 /* The text is copied, after the seed. */
 void play_warn(struct play *, const char *text);
-bool result_has_lab_warning(const struct result *);
 
 #endif

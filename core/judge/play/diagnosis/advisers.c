@@ -16,7 +16,7 @@ static const char *advise_pdb(struct slip_search *s)
 	bool in_pdb = r->timed_out && r->stderr_tail &&
 		(strstr(r->stderr_tail, "()\n-> ") || strstr(r->stderr_tail, "bdb.BdbQuit"));
 	for (int i = 0; i < r->notices_n; i++)
-		in_pdb |= strstr(r->notices[i], "(Pdb)") != NULL;
+		in_pdb |= strstr(r->notices[i].text, "(Pdb)") != NULL;
 	return in_pdb ? "the node stopped in pdb, but a test has no terminal. Run `dlab debug` to stop at your "
 		"breakpoint()" : NULL;
 }

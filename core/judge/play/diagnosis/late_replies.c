@@ -67,25 +67,21 @@ static const char *say_repeated(struct play *p, const struct extra_replies *r)
 
 static void add_notice(struct play *p, const struct extra_replies *r, const char *text, const char *plural)
 {
-	struct result *result = p->result;
-	if (result->notices_n < NOTICES_MAX)
-		result->notices[result->notices_n++] = xasprintf("%s %s%s. This " WARNING_NOT_SCORED,
-			play_node_name(p, r->first->src), text,
-			r->count > 1 ? play_text(p, " (the first of %zu %s)", r->count, plural) : "");
+	result_warn(p->result, WARNING_EXTRA_REPLY, r->first->src, "%s %s%s. This does not affect your score",
+		play_node_name(p, r->first->src), text,
+		r->count > 1 ? play_text(p, " (the first of %zu %s)", r->count, plural) : "");
 }
 
 void late_replies_explain(struct play *p)
 {
 	struct result *r = p->result;
 	struct extra_replies late = { 0 }, repeated = { 0 };
-	int at = 0;
-	while (at < r->notices_n && !strstr(r->notices[at], LATE_REPLY_LINT))
-		at++;
-	if (at < r->notices_n)
+	int at = result_find_warning(r, WARNING_EXTRA_REPLY);
+	if (at >= 0)
 		collect(p, &late, &repeated);
 	if (!late.count && !repeated.count)
 		return;
-	free(r->notices[at]);
+	free(r->notices[at].text);
 	memmove(r->notices + at, r->notices + at + 1, (size_t)(--r->notices_n - at) * sizeof *r->notices);
 	if (late.count)
 		add_notice(p, &late, say_late(p, &late), "late replies");

@@ -58,7 +58,7 @@ struct finding hang_finding(struct play *p, const struct event *exit)
 const char *image_library_hint(const struct play *p)
 {
 	const char *log = p->result->stderr_tail;
-	if (!log || strcmp(p->ops->name, "docker") != 0)
+	if (!log || !p->ops->in_containers)
 		return NULL;
 	if (strstr(log, "ModuleNotFoundError") || strstr(log, "ImportError") || strstr(log, " in the container: "))
 		return "the node ran in a Docker image, which lacks this machine's programs and installed packages. Activate "

@@ -2,7 +2,6 @@
 
 #include "body_text.h"
 #include "compare.h"
-#include "explain.h"
 #include "field.h"
 #include "kit.h"
 #include "log_text.h"
@@ -254,7 +253,7 @@ static const char *say_sleep(struct play *p, uint64_t *handler)
 		if (e->kind == input->kind && e->t_ns == input->t_ns && e->dst == input->dst && e->msg == input->msg &&
 			slice_eq(e->text, input->text)) {
 			*handler = seq;
-			return play_text(p, "%s " WARNING_SLEPT " in its handler for %s. That takes real time, but no simulated "
+			return play_text(p, "%s slept or blocked in its handler for %s. That takes real time, but no simulated "
 				"time, so nothing happens meanwhile. Wait with a timer", play_node_name(p, e->dst),
 				e->kind == EVENT_TIMER && slice_is(e->text, RPC_TIMER) ? "an RPC's timeout" : handler_name(p, e));
 		}
@@ -265,8 +264,8 @@ static const char *say_sleep(struct play *p, uint64_t *handler)
 void slip_warn_of_sleep(struct play *p)
 {
 	const char *text = say_sleep(p, &(uint64_t){ 0 });
-	if (text && p->result->notices_n < NOTICES_MAX)
-		p->result->notices[p->result->notices_n++] = xstrdup(text);
+	if (text)
+		result_warn(p->result, WARNING_SLEPT, LANE_NONE, "%s", text);
 }
 
 const char *slip_sleep(struct slip_search *s)

@@ -46,8 +46,9 @@ void unanswered_requests_warn(struct play *p)
 {
 	struct result *r = p->result;
 	const struct event *request = r->verdict == VERDICT_PASS ? first_ignored_request(p) : NULL;
-	if (request && r->notices_n < NOTICES_MAX)
-		r->notices[r->notices_n++] = xasprintf("no node ever answered a \"%s\" request from another node. A sender "
+	if (request)
+		result_warn(r, WARNING_OTHER, LANE_NONE,
+			"no node ever answered a \"%s\" request from another node. A sender "
 			"that waits for the reply times out, and may retry forever. Reply in the handler, or use send instead "
 			"of rpc if you need no reply", play_quote(p, trace_type_name(p->trace, request->type)));
 }

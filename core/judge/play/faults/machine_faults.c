@@ -146,8 +146,9 @@ void damage_notice(struct play *p)
 	struct result *r = p->result;
 	int count = 0;
 	const struct event *e = p->cluster.has_disks && r->verdict == VERDICT_FAIL ? likeliest_damage(p, &count) : NULL;
-	if (e && r->notices_n < NOTICES_MAX)
-		r->notices[r->notices_n++] = xasprintf("after a disk fault at %s, %s %.*s%s", say_time(p, e->t_ns),
+	if (e)
+		result_warn(r, WARNING_OTHER, LANE_NONE,
+			"after a disk fault at %s, %s %.*s%s", say_time(p, e->t_ns),
 			play_node_name(p, e->src), SLICE_ARG(e->text),
 			count > 1 ? play_text(p, " (one of %d such faults)", count) : "");
 }

@@ -3,7 +3,6 @@
 
 #include "claims.h"
 #include "crash_point.h"
-#include "fabric_docker.h"
 #include "fault_support.h"
 #include "machine_faults.h"
 #include "machine_trouble.h"
@@ -26,7 +25,7 @@ static void trace_fault(struct play *p, const struct fault *f)
 	struct event e = { .kind = EVENT_FAULT, .src = LANE_NONE, .dst = LANE_NONE, .arg = f->kind,
 		.why = p->is_probing ? WHY_GRADER : 0, .text = arena_copy(&p->arena, buf_as_slice(&b)) };
 	buf_done(&b);
-	if (p->ops != &fabric_docker || !docker_fabric_defer(p->fabric, &e))
+	if (!p->ops->defer_fault || !p->ops->defer_fault(p->fabric, &e))
 		play_record(p, &e);
 }
 
@@ -208,8 +207,8 @@ static bool keeps_waiting(struct play *p, int64_t elapsed_ns)
 {
 	pid_t pids[NODES_MAX];
 	int node = first_unready(p);
-	if (p->ops == &fabric_docker)
-		return docker_fabric_uptime_ns(p->fabric, node) < p->cluster.init_limit_ns + START_GRACE_MS * NS_PER_MS;
+	if (p->ops->uptime_ns)
+		return p->ops->uptime_ns(p->fabric, node) < p->cluster.init_limit_ns + START_GRACE_MS * NS_PER_MS;
 	if (p->ops != &fabric_proc)
 		return false;
 	for (int i = 0; i < p->lanes.nodes; i++)

@@ -131,7 +131,7 @@ static int inject(struct play *p, struct slice line, struct err *e)
 	uint64_t first_seq = trace_count(p->trace) + 1;
 	for (int i = 0; i < n; i++)
 		play_fault_quietly(p, &f[i]);
-	play_pump(p, play_now(p) + (p->ops == &fabric_docker)); /* there, links change when time passes */
+	play_pump(p, play_now(p) + (p->ops->defer_fault != NULL)); /* a deferred fault holds once time passes */
 	if (n > 0 && f->kind == FAULT_LOSE && f->number && p->ops->deterministic)
 		expedite_loss(p, *f, first_seq);
 	return n < 0 ? -1 : 0;
