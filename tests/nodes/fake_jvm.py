@@ -1,4 +1,4 @@
-"""A node for echo and unique-ids that is also its own host (core/process/runtime_pool.h).
+"""A node for echo and unique-ids that is also its own host (runtime_pool.h).
 The last argument selects the host's flaw."""
 import json
 import os

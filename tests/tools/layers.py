@@ -55,7 +55,7 @@ def labs_may(name, room):
 
 
 def tui_may(name, room):
-    return room not in ("process", "sandbox", "services", "fabric", "docker")
+    return (room or "").partition("/")[0] not in ("process", "sandbox", "services", "fabric", "docker")
 
 
 def long_lines():

@@ -5,6 +5,7 @@
 #include "forms.h"
 #include "grade_runs.h"
 #include "identity.h"
+#include "regrades.h"
 #include "rubric.h"
 #include "semester_attempts.h"
 #include "semester_scores.h"

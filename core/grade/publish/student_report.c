@@ -14,6 +14,7 @@
 #include "lab_folder.h"
 #include "lab_tests.h"
 #include "phase_log.h"
+#include "regrades.h"
 #include "rubric.h"
 #include "score_summary.h"
 #include "storm_count.h"

@@ -7,6 +7,7 @@
 #include "file_list.h"
 #include "identity.h"
 #include "registry.h"
+#include "regrades.h"
 #include "rubric.h"
 #include "semester_attempts.h"
 #include "semester_names.h"

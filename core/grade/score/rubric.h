@@ -39,13 +39,6 @@ int64_t rubric_storms(const json_t *, const char *lab);
 /* The share of its points that a submission keeps. The rubric may be NULL. */
 double rubric_late_factor(const json_t *, const char *who, double *days_late);
 double rubric_late_share(const json_t *, double days_late);
-
-/* A regrade is an adjustment (adjustments.h) whose item is a test, named as in the reports: "raft/storm". Its one row
- * is {"reason": TEXT, "regrade": "dropped" or "full"}, with "everyone": true if it is for the whole class. */
-bool item_is_test(const char *item);
-bool regrade_drops(const json_t *row);
-/* Appends "dropped for everyone". */
-void regrade_print(struct buf *, const json_t *row);
 /* Changes the points of these grades. `regrades` maps items to their rows, or is NULL. They come before the cap. */
 void rubric_apply(const json_t *, const json_t *regrades, struct grade *, int n);
 

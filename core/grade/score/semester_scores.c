@@ -5,6 +5,7 @@
 #include "adjustments.h"
 #include "identity.h"
 #include "lateness.h"
+#include "regrades.h"
 #include "rubric.h"
 #include "semester_attempts.h"
 #include "unreliable_results.h"

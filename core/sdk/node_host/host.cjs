@@ -1,4 +1,4 @@
-// Runs one incarnation of a JavaScript node after another in one Node.js. core/process/runtime_pool.h has the protocol.
+// Runs one incarnation of a JavaScript node after another in one Node.js. dlab's runtime_pool.h has the protocol.
 // usage: node --experimental-vm-modules host.cjs SCRIPT [ARGUMENTS]
 //
 // All incarnations share one realm, because `instanceof` would fail on what Node.js returns to another. Each gets new
