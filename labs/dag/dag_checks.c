@@ -228,7 +228,7 @@ static void need_stages(struct play *p, const struct op *op, const struct rdd *r
 	}
 	if (json_array_size(stages) != count)
 		FAIL_OPS(p, OPS(op), .rule = rule, .seen = say_answer(p, op),
-			.expected = play_text(p, "only %zu stages", count),
+			.expected = play_text(p, "only %zu stage%s", count, count == 1 ? "" : "s"),
 			.hint = "is a stage listed once even if two others need it? List only what this RDD depends on",
 			.lesson_rule = RULE_STAGE_BOUNDARIES, .subject = rdd_subject(p, r, op),
 			.claims = { CLAIM_WRONG(op->return_seq, play_text(p, "gave it %zu stages", json_array_size(stages))) });
