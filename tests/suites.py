@@ -24,6 +24,7 @@ from tiers import BUILD, ROOT, TIERS, choose, take_share
 
 PRINTING = threading.Lock()
 NOTES = re.compile(r"^.*\bskipped\b:? .*$|^\[  SKIPPED \] \D.*$|^ *time .*$", re.M)
+NOTES_MAX = 60
 PLAIN = re.compile(r"^(\d+) passed, (\d+) failed(?:, (\d+) skipped)?$", re.M)
 CMOCKA = re.compile(r"^\[  (PASSED|FAILED|SKIPPED) +\] (\d+) test\(s\)", re.M)
 
@@ -71,9 +72,11 @@ def tell(suite, result, job):
         if job.status == 0:
             print("    A suite must count at least one check, and end with `N passed, 0 failed`.", flush=True)
     else:
-        for line in dict.fromkeys(NOTES.findall(job.text)):
-            if not PLAIN.match(line):
-                print(f"           {line.strip()}", flush=True)
+        notes = [line.strip() for line in dict.fromkeys(NOTES.findall(job.text)) if not PLAIN.match(line)]
+        if len(notes) > NOTES_MAX:
+            notes[NOTES_MAX:] = [f"and {len(notes) - NOTES_MAX} more"]
+        for line in notes:
+            print(f"           {line}", flush=True)
 
 
 def run_all(suites, progress=None):

@@ -1,6 +1,7 @@
 """Which suites there are, and which tier runs each. tests/README.md has the same as a table."""
 import os
 import pathlib
+import re
 from typing import NamedTuple
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
@@ -132,7 +133,7 @@ def memory_checks():
 def sweeps():
     """Each would take hours, so only a sample runs unless it is named."""
     for path in ("labs/check-labs.py", "labs/grading_ways.py", "labs/always_ends.py", "labs/walks.py",
-                 "labs/real_time.py", "labs/old_solutions.py"):
+                 "labs/real_time.py", "labs/old_solutions.py", "mutants/mutants.py"):
         for lab in lab_ids():
             yield script(path, name=f"sweep {path} {lab}", minutes=240, alone=True, labs=(lab,),
                          by_name=lab not in SOAK_LABS)
@@ -154,13 +155,24 @@ def sweeps():
     yield script("arm64/run.py", name="sweep arm64", minutes=13 * 60, alone=True, by_name=True)
 
 
+def has_long_form(suite):
+    """Whether it does more with DLAB_SOAK=1. The unit tests do so with sanitizers, and the labs in their sweeps."""
+    program = pathlib.Path(suite.command[0])
+    if suite.group == "sanitizers":
+        sources = (TESTS / "unit").glob(f"{program.name}.c")
+    elif program.name in ("bash", "python3"):
+        sources = [] if suite.name.startswith(("labs, ", "cli/test_case_studies.py")) else [suite.command[1]]
+    else:
+        return suite.group in ("strict", "netem")
+    return any(re.search(r"SOAK|soak_only", source.read_text()) for source in sources)
+
+
 def soak():
-    """`make soak`: the other tiers' scripts again, with DLAB_SOAK=1 in the environment, and everything else."""
+    """`make soak`: the long forms of the other tiers' suites, and everything else."""
     yield from (script(path, minutes=30) for folder in ("faults", "debug") for path in scripts_in(folder))
     yield from (script(path, minutes=60, alone=True, needs=("deps-docker",)) for path in scripts_in("package"))
     yield from (script(f"cli/{name}", minutes=60) for name in SOAK_ONLY)
-    yield from (suite._replace(minutes=6 * suite.minutes) for suite in (*quick(), *slower())
-                if not suite.name.startswith(("labs, ", "cli/test_case_studies.py")))
+    yield from (suite._replace(minutes=6 * suite.minutes) for suite in (*quick(), *slower()) if has_long_form(suite))
     yield from memory_checks()
     yield script("determinism/compilers.py", minutes=60)
     yield script("labs/real_libraries.py", name="real libraries", minutes=60)

@@ -38,8 +38,8 @@ def work(chosen):
 
 
 class Tiers(unittest.TestCase):
-    def test_soak_runs_every_script(self):
-        run = {word for suite in tiers.soak() for word in suite.command}
+    def test_every_script_is_in_a_tier(self):
+        run = {word for tier in tiers.TIERS.values() for suite in tier() for word in suite.command}
         folders = {path.name for path in tiers.TESTS.iterdir() if path.is_dir()}
         folders -= {"docker", "tools", "nodes"}  # make runs the first two, and nodes are not tests
         scripts = {tiers.TESTS / path for folder in folders for path in tiers.scripts_in(folder)}
@@ -47,8 +47,27 @@ class Tiers(unittest.TestCase):
         self.assertEqual(scripts - run, set())
 
     def test_names_are_unique(self):
-        names = [suite.name for suite in tiers.soak()]
-        self.assertEqual(len(names), len(set(names)))
+        for suites_of_a_run in tiers.soak(), (*tiers.quick(), *tiers.slower()):
+            names = [suite.name for suite in suites_of_a_run]
+            self.assertEqual(len(names), len(set(names)))
+
+    def test_soak_repeats_only_the_suites_with_a_long_form(self):
+        names = {suite.name for suite in tiers.soak()}
+        self.assertLessEqual({"cli/polling.sh", "test_check_linear, sanitizers", "strict", "netem"}, names)
+        self.assertFalse({"cli/run.sh", "test_link", "test_link, sanitizers", "layers"} & names)
+
+    def test_the_search_skips_what_it_had_no_time_for_and_goes_on_there(self):
+        with tempfile.TemporaryDirectory() as folder:
+            def search(*words):
+                return run("python3", tiers.TESTS / "labs/soak.py", "--state", folder, "--nodes", "/c", "--storms", "0",
+                           "--seeds", "10", *words, "echo", "unique-ids").stdout
+            output = search("--minutes", "0")
+            self.assertRegex(output, r"skipped echo/c: the time limit left 10 seeds")
+            self.assertRegex(output, r"(?m)^0 passed, 0 failed, \d+ skipped$")
+            turn = pathlib.Path(folder, "soak-turn")
+            turn.write_text("unique-ids/c seeds")
+            search("--minutes", "0")
+            self.assertEqual(turn.read_text(), "unique-ids/c seeds")
 
     def test_a_name_is_a_lab_or_part_of_a_name(self):
         def chosen(*names):

@@ -65,6 +65,7 @@ def main():
     for name, node in nodes.items():
         if name not in progress.done:
             if time.monotonic() > end:
+                tally.skip(name, "the time limit left it for the next run")
                 continue
             job = grade(*node)
             if not has_ended(job):

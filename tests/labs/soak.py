@@ -1,14 +1,16 @@
 #!/usr/bin/env python3
 """The long search for a right node that fails: thousands of storms, and many seeds of every other test, for each solution and
-for each node that is right in another way (tests/right). The C references come first: 10,000 storms on the main path, and 1,000
-in an elective. Other nodes get 1,000. The first seed is random, as in grading.
+for each node that is right in another way (tests/right). A C reference of the main path gets 10,000 storms, and every
+other node 1,000. The first seed is random, as in grading.
 
-It takes hours, and goes on where it was stopped: what has passed on the same sources is counted in build/soak.json. After a
-complete search, the next one draws a new first seed.
+The nodes take turns, a few seeds at a time. The whole search takes many hours, so whatever a time limit leaves undone is
+reported as skipped, and the next search begins with the node whose turn it was (build/soak-turn). What has passed on the
+same sources is counted in build/soak.json. After a complete search, the next one draws a new first seed.
 
 usage: soak.py [--storms N] [--seeds N] [--minutes M] [--nodes PART] [LAB...]      ends with a line `N passed, N failed`
 """
 import argparse
+import collections
 import json
 import os
 import pathlib
@@ -20,10 +22,9 @@ import time
 sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
 from harness import tally
 from job import Job
-from lab import DLAB, ROOT, Lab
+from lab import BUILD, DLAB, ROOT, Lab
 from soak_progress import Progress
 
-COUNTED = ROOT / "build" / "soak.json"
 PIECES = {"storms": 200, "seeds": 10}  # of one node at a time, so that all get their turn
 MAIN_PATH_STORMS, OTHER_STORMS = 10000, 1000
 LANGUAGE = {".c": "c", ".py": "python"}
@@ -42,10 +43,9 @@ def nodes_of(lab):
 
 
 class Search:
-    def __init__(self, lab, name, command, part, options):
-        self.lab, self.name, self.command = lab, name, command
-        self.is_reference = name == f"{lab.id}/c"
-        storms = MAIN_PATH_STORMS if self.is_reference and not lab.is_elective else OTHER_STORMS
+    def __init__(self, lab, name, language, source, part, options):
+        self.lab, self.name, self.language, self.source = lab, name, language, source
+        storms = MAIN_PATH_STORMS if name == f"{lab.id}/c" and not lab.is_elective else OTHER_STORMS
         self.goal = {"storms": storms if options.storms is None else options.storms, "seeds": options.seeds}
         tests = lab.tests_of(part)
         self.tests = {"storms": [t for t in tests if t == "storm"], "seeds": [t for t in tests if t != "storm"]}
@@ -59,7 +59,8 @@ class Search:
     def play(self, what, first):
         """The next piece: the job, which says what failed."""
         words = [word for test in self.tests[what] for word in ("-t", test)]
-        return self.lab.grade(what, self.command, *words, "--jobs", str(len(os.sched_getaffinity(0))), "--seed", str(first),
+        command, _ = self.lab.build(self.language, self.source)
+        return self.lab.grade(what, command, *words, "--jobs", str(len(os.sched_getaffinity(0))), "--seed", str(first),
                               "--seeds", str(PIECES[what]))
 
 
@@ -70,7 +71,7 @@ def searches(options):
             continue
         for name, language, source, part in nodes_of(lab):
             if options.nodes in name:
-                yield Search(lab, name, lab.build(language, source)[0], part, options)
+                yield Search(lab, name, language, source, part, options)
 
 
 def first_seed(nodes, progress):
@@ -81,21 +82,39 @@ def first_seed(nodes, progress):
     return progress.done["first seed"]
 
 
-def search(open_ones, what, first, end, progress):
-    """One piece of each in turn, until all have reached their goal or the time is over. Yields the names of those that failed."""
-    open_ones = list(open_ones)
-    while open_ones and time.monotonic() < end:
-        one = open_ones.pop(0)
-        if not one.has_more(what, progress):
+def search(nodes, first, end, progress, turn_file):
+    """Until all have reached their goal or the time is over. Returns the output of each node that failed, by its name."""
+    turns = collections.deque((one, what) for what in PIECES for one in nodes)
+    names = [f"{one.name} {what}" for one, what in turns]
+    waiting = turn_file.read_text() if turn_file.exists() else ""
+    turns.rotate(-names.index(waiting) if waiting in names else 0)
+    failed = {}
+    while turns:
+        one, what = turns.popleft()
+        if one.name in failed or not one.has_more(what, progress):
             continue
+        turn_file.write_text(f"{one.name} {what}")
+        if time.monotonic() >= end:
+            break
         count = one.count(progress)
         job = one.play(what, first + count[what])
         if job.status:
-            print(f"  FAILED {one.name}\n{job.text[-3000:]}", flush=True)
-            yield one.name
+            failed[one.name] = job.text[-3000:]
+            print(f"  {one.name} has failed; the search goes on with the others", flush=True)
         else:
             progress.save(one.name, {**count, what: count[what] + PIECES[what]})
-            open_ones.append(one)
+            turns.append((one, what))
+    return failed
+
+
+def report(node, progress, failure):
+    count = node.count(progress)
+    if failure is not None or any(count.values()):
+        tally.check(f"{node.name:<40} {count['storms']:>6} storms {count['seeds']:>6} seeds of each other test",
+                    failure is None, failure)
+    left = [f"{node.goal[what] - count[what]} {what}" for what in PIECES if node.has_more(what, progress)]
+    if left and failure is None:
+        tally.skip(node.name, f"the time limit left {' and '.join(left)} for the next search")
 
 
 def main():
@@ -104,21 +123,18 @@ def main():
     parser.add_argument("--seeds", type=int, default=1000)
     parser.add_argument("--minutes", type=float, default=float("inf"), help="stop after so long")
     parser.add_argument("--nodes", default="", help="only those whose names have this in them")
+    parser.add_argument("--state", type=pathlib.Path, default=BUILD, help="the folder that keeps the progress")
     parser.add_argument("labs", nargs="*")
     options = parser.parse_args()
     os.environ["GOFLAGS"], os.environ["GOPROXY"] = "-mod=mod", "off"
     end = time.monotonic() + 60 * options.minutes
-    progress = Progress(COUNTED, ROOT)
+    progress = Progress(options.state / "soak.json", ROOT)
     nodes = list(searches(options))
     first = first_seed(nodes, progress)
     print(f"  first seed {first}", flush=True)
-    rounds = [([one for one in nodes if one.is_reference], "storms"), ([one for one in nodes if not one.is_reference], "storms"),
-              (nodes, "seeds")]
-    failed = {name for group, what in rounds for name in search(group, what, first, end, progress)}
+    failed = search(nodes, first, end, progress, options.state / "soak-turn")
     for node in nodes:
-        count = node.count(progress)
-        tally.check(f"{node.name:<40} {count['storms']:>6} storms {count['seeds']:>6} seeds of each other test",
-                    node.name not in failed)
+        report(node, progress, failed.get(node.name))
     tally.finish()
 
 
