@@ -37,6 +37,7 @@ import json
 import os
 import pathlib
 import re
+import shlex
 import shutil
 import sys
 import tempfile
@@ -387,6 +388,21 @@ def wrong_nodes(tally, lab, options):
     return nodes if options.depth.all_wrong else nodes[:1]
 
 
+def check_command(tally, _, place, command):
+    """A line of tests/wrong/commands."""
+    words = shlex.split(command.replace("$NODE", shlex.quote(str(rows.NODE))))
+    env = {**os.environ, "DLAB_LABS": str(ROOT / "tests/labs/workloads"), "DLAB_RERUN": "0"}
+    with tempfile.TemporaryDirectory() as folder:
+        report, end = pathlib.Path(folder, "report.json"), words.index("--")
+        job = Job([DLAB, *words[:end], "--json", report, *words[end:]], cwd=folder, env=env)
+        tests = json.loads(report.read_text())["tests"] if report.exists() else []
+    job.runs = [run for test in tests for run in test["runs"]]
+    found = places.name_of(first_failure(job))
+    tally.say(found == place, f"a command fails at {place}",
+              f"Repair that check, or its line in tests/wrong/commands. `dlab {command}` "
+              f"{f'fails at {found}' if found else 'fails at no check'}:\n{job.text[-3000:]}")
+
+
 def check_places(tally, lab):
     owner = lab.id if lab else places.SHARED
     if lab and lab.id not in rule_table.built_in_labs():
@@ -510,6 +526,8 @@ def main():
             tally.say(job.status == 0, f"dlab new --lang {language}", job.text)
         if options.depth.texts and not options.labs:
             tally.later(False, check_pages, None)
+        for line in places.commands().items() if options.depth.cheapest and not options.labs else []:
+            tally.later(False, check_command, None, *line)
         for lab in labs:
             check_lab(tally, lab, lab_ids().index(lab.id), folder, options)
         tally.wait()

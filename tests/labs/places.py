@@ -4,7 +4,8 @@
 A place is a call of FAIL, play_fail or one of their variants. Its name is `FILE:FUNCTION`, with `#2` for the second
 call in that function, so it survives most edits. tests/wrong/LAB/places has the cheapest wrong node or row for each
 place that the lab's nodes reach; `check-labs.py --record LAB` writes it, and `check-labs.py --cheapest` verifies it.
-tests/wrong/excused lists the places that no test can reach, each with its reason.
+tests/wrong/commands has a dlab command for each place that only other commands or lab folders reach.
+tests/wrong/excused lists the places that no test reaches, each with its reason.
 
 usage: places.py [--all] [LAB | core/judge]...
 """
@@ -83,6 +84,10 @@ def recorded(lab_id):
     return read_pairs(WRONG / lab_id / "places")
 
 
+def commands():
+    return read_pairs(WRONG / "commands")
+
+
 def excuses():
     return read_pairs(WRONG / "excused")
 
@@ -107,9 +112,10 @@ def record(lab_id, failures):
 
 
 def reached(owner):
-    """The first recorded node of each place that a node of this lab reaches; for SHARED, a node of any lab."""
+    """What reaches each place: a node of this lab, or for SHARED of any lab, or else a command."""
     labs = reversed(lab_ids()) if owner == SHARED else [owner]
-    return {place: f"{lab_id}/{node}" for lab_id in labs for place, node in recorded(lab_id).items()}
+    nodes = {place: f"{lab_id}/{node}" for lab_id in labs for place, node in recorded(lab_id).items()}
+    return dict.fromkeys(commands(), "a command") | nodes
 
 
 def missing(owner):
@@ -131,7 +137,7 @@ def problems(owner):
                f"`{how_to_record('LAB' if owner == SHARED else owner)}`. If you only moved the check, just run that.")
     for name in sorted({place.name for place in of(owner)} & excuses().keys() & reached(owner).keys()):
         yield f"{reached(owner)[name]} fails at {name}, so remove its line from tests/wrong/excused"
-    yield from problems_of_excuses() if owner == SHARED else problems_of_record(owner)
+    yield from problems_of_lists() if owner == SHARED else problems_of_record(owner)
 
 
 def problems_of_record(lab_id):
@@ -144,10 +150,12 @@ def problems_of_record(lab_id):
             yield f"{node}, which failed at {place}, is gone. Run `{how_to_record(lab_id)}`"
 
 
-def problems_of_excuses():
+def problems_of_lists():
     names = collections.Counter(place.name for owner in (*lab_ids(), SHARED) for place in of(owner))
     yield from (f"two places have the name {name}; rename a file or function" for name, n in names.items() if n > 1)
-    yield from (f"tests/wrong/excused has {name}, which is no place" for name in excuses() if name not in names)
+    for file, listed in ("excused", excuses()), ("commands", commands()):
+        yield from (f"tests/wrong/{file} has {name}, which is gone. Rename or remove its line"
+                    for name in listed if name not in names)
     if 100 * len(excuses()) > EXCUSED_PERCENT * len(names):
         yield f"{len(excuses())} of {len(names)} places are excused, which is more than {EXCUSED_PERCENT}%"
 
