@@ -10,7 +10,9 @@
 #include "arguments.h"
 #include "cmd.h"
 #include "file_list.h"
+#include "hint_conditions.h"
 #include "lab_search.h"
+#include "later_terms.h"
 #include "out_of_memory.h"
 #include "partial_runs.h"
 #include "seal.h"
@@ -126,6 +128,7 @@ int main(int argc, char **argv)
 	setlocale(LC_CTYPE, "");
 	signal(SIGPIPE, SIG_IGN); /* a node that is gone is an error of write, not our end */
 	signal(SIGXFSZ, SIG_IGN); /* so is a file that may not grow */
+	hint_set_cause_filter(later_terms_filter);
 	if (argc < 2)
 		return alone();
 	if (word_in(argv[1], "version --version -V"))

@@ -481,6 +481,7 @@ static void make_short_page(struct page *p, const struct verdict_layout *layout,
 	add_conclusions(p);
 	add_warnings(p, 3);
 	add_advice(p, false);
+	add_field(p, "hint", json_text(verdict, "hint_command"), PRIORITY_ALWAYS, ALL);
 	add_field(p, "lesson", json_text(verdict, "lesson"), PRIORITY_ALWAYS, ALL);
 	fit(p, rows);
 	cite_shown_events(p);
@@ -529,6 +530,7 @@ void verdict_print_full(struct buf *b, const struct verdict_layout *layout, cons
 	add_warnings(&p, ALL);
 	add_advice(&p, false);
 	add_field(&p, "also", advice_further(p.explanation), 0, ALL);
+	add_field(&p, "hint", json_text(verdict, "hint_command"), 0, ALL);
 	add_field(&p, "lesson", json_text(verdict, "lesson"), 0, ALL);
 	give_all_rows(&p);
 	print_page(b, &p);

@@ -109,7 +109,8 @@ static const char *safety_hint(struct play *p, int node, int winner, int higher)
 	return play_text(p, election_uses_ring(p) ?
 		"did this candidate's token pass %s, and what did it do with a lower ID? Which node does the coordinator "
 		"message name, and is that the one that its receiver follows?" :
-		"did the winner ask %s and wait for its answer? Does every node answer, even during its own election?", rival);
+		UNLESS_SENT("did the winner ask %s? ") "Does every node answer, even during its own election? Does the winner "
+		"wait for the answers?", rival);
 }
 
 static void need_highest(struct play *p, int winner, const char *claim, int node, uint64_t evidence)

@@ -136,8 +136,22 @@ class Advice(Case):
         said = self.wrong_node("paxos/keeps_best_ballot")
         further = self.failed["explanation"]["advice"][0]["further"]
         self.assertNotIn(further, said)
-        self.assertIn(further, self.dlab("hint", "paxos", "decree-adopt").unwrapped)
-        self.assertIn("hint 1 of", self.dlab("hint", "paxos", "decree-adopt"))
+        first = self.dlab("hint", "paxos", "decree-adopt").unwrapped
+        self.assertRegex(first, f"common causes .* not findings .* - {re.escape(further.split('?')[0])}.* hint 1 of")
+        self.assertNotIn("common causes", self.dlab("hint", "paxos", "decree-adopt"))
+        self.assertIn("common causes", self.dlab("hint", "paxos", "decree-adopt", "--rule"))
+
+    def test_a_stall_leaves_the_common_cause_to_dlab_hint(self):
+        said = self.wrong_node("exactly-once/no_retry")
+        self.assertIn(" diagnosis ", said)
+        self.assertNotRegex(said, " (guess|question) ")
+        self.assertEqual(self.failed["explanation"]["hint_kind"], "common cause")
+        self.assertIn("How often does it retry", self.dlab("hint", "exactly-once", "loss").unwrapped)
+
+    def test_every_view_labels_a_common_cause(self):
+        said = self.wrong_node("exactly-once/forgets_too_early")
+        for view in said, self.dlab("replay", status=(0, 1)).unwrapped, self.dlab("export", "--as", "html"):
+            self.assertIn("a common cause, not a finding: did n1 expire the key too early?", view)
 
     def test_a_reply_to_a_forwarded_request_gets_no_warning(self):
         self.dlab("test", "pbft", "-t", "view-halves", "-j", 1, "--seed", 1, "--json", "out.json", "--",

@@ -27,7 +27,7 @@ class Hints(GradingTest):
         self.put({"node.py": NODE, "dlab.json": json.dumps({"labs": labs})})
 
     def titles(self, test, count):
-        return [self.dlab(f"hint unique-ids {test}").splitlines()[0].partition(", hint ")[2] for _ in range(count)]
+        return [re.search(r", hint (.*)", self.dlab(f"hint unique-ids {test}"))[1] for _ in range(count)]
 
     def test_a_storm_begins_with_the_rule(self):
         self.assertIn("--rule needs a failed run", self.dlab("hint unique-ids storm --rule", status=2))
@@ -46,8 +46,9 @@ class Hints(GradingTest):
         self.put({".dlab/hints.json": '{"unique-ids": {"one-node": 2}}'})
         self.dlab("test unique-ids -t one-node", status=1)
         self.assertEqual(self.titles("one-node", 2), ["3 of 3", f"1 of 3 {ON_RULE}"])
-        self.assertEqual(json.loads((self.folder / ".dlab/hints.json").read_text()),
-                         {"_format": 1, "unique-ids": {"one-node": 3, "rule: uniqueness": 1}})
+        memory = json.loads((self.folder / ".dlab/hints.json").read_text())
+        del memory["unique-ids"]["slip: one-node"]  # the common causes have been shown
+        self.assertEqual(memory, {"_format": 1, "unique-ids": {"one-node": 3, "rule: uniqueness": 1}})
 
     def test_another_failure_gets_other_hints(self):
         self.put({"exit": ""})

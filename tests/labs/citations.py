@@ -119,7 +119,7 @@ def screen_problems(run, output):
     yield from (f"too wide: {line}" for line in lines
                 if len(line) > SCREEN_COLUMNS and not re.match(r" +(look|simplify|repeat|again) ", line))
     yield from (f"no {label}" for label in ("rule", "expected", "seen") if f"\n    {label} " not in found[0])
-    guess = re.search(r"^    guess .*\n(?: {14}.*\n)*", found[0], re.M)
+    guess = re.search(r"^    (?:guess|question) .*\n(?: {14}.*\n)*", found[0], re.M)
     if guess and "check" in run["explanation"] and len(re.findall(r"\?\s", guess[0])) > 1:
         yield "the guess asks more than one question"
     story = {line["seq"]: f"{line['t_ns'] / 1e9:.3f}" for line in run["explanation"]["story"]}

@@ -3,9 +3,14 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdlib.h>
 
 #include "claim_text.h"
+#include "claims.h"
 #include "kit.h"
+#include "later_terms.h"
+#include "phase.h"
+#include "registry.h"
 #include "teller.h"
 
 #include <cmocka.h>
@@ -96,12 +101,15 @@ static void add_field(void *shown, const char *label, const char *text)
 static void a_verdict_has_a_fact_and_one_question(void **state)
 {
 	static const struct { bool cites; const char *hint, *shown, *further; } cases[] = {
-		{ true, "it stopped. Why? Saved? Sent?", "[diagnosis: it stopped][guess: why?]", "Saved? Sent?" },
-		{ true, "it stopped. Why? See rule 3", "[diagnosis: it stopped][guess: why? See rule 3]", "" },
+		{ true, "it stopped. Why? Saved? Sent?", "[diagnosis: it stopped][question: why?]", "Saved? Sent?" },
+		{ true, "it stopped. Why? See rule 3", "[diagnosis: it stopped][question: why? See rule 3]", "" },
 		{ true, "it sent \"a?\". Fix that", "[diagnosis: it sent \"a?\". Fix that]", "" },
-		{ true, "why? Saved?", "[guess: why?]", "Saved?" },
-		{ false, "it may stop. Why? Saved?", "[guess: it may stop. Why?]", "Saved?" },
-		{ false, "compare the logs", "[guess: compare the logs]", "" },
+		{ true, "why? Saved?", "[question: why?]", "Saved?" },
+		{ false, "it may stop. Why so? Saved?", "[question: it may stop. Why so?]", "Saved?" },
+		{ false, "is it saved? Sent?", "[guess: a common cause, not a finding: is it saved?]", "Sent?" },
+		{ false, "it restarted. Is it saved?", "[guess: it restarted. A common cause, not a finding: is it saved?]",
+			"" },
+		{ false, "compare the logs", "[guess: compare the logs (a common cause, not a finding)]", "" },
 	};
 	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
@@ -116,6 +124,85 @@ static void a_verdict_has_a_fact_and_one_question(void **state)
 		buf_done(&shown);
 		teller_free(w);
 	}
+}
+
+static void assert_advice(const struct teller *w, const char *expected)
+{
+	struct buf shown = BUF_EMPTY;
+	advice_each(w->result.explanation, w->result.hint, NULL, add_field, &shown);
+	assert_string_equal(buf_cstr(&shown), expected);
+	assert_string_equal(advice_causes(w->result.explanation), "is it saved?");
+	assert_int_equal(advice_omits_causes(w->result.explanation), !strstr(expected, "guess"));
+	buf_done(&shown);
+}
+
+static void a_diagnosis_replaces_the_common_cause(void **state)
+{
+	struct teller *w = teller_new(2);
+	(void)state;
+	report(w, &(struct finding){ .rule = "rule", .hint = "is it saved?" });
+	advice_offer(w->result.explanation, &w->result.hint,
+		(struct advice){ .basis = ADVICE_STALL, .text = "n1 waits", .events = { 1 } });
+	assert_advice(w, "[diagnosis: n1 waits]");
+	teller_free(w);
+}
+
+static void a_skipped_rule_withholds_the_common_cause(void **state)
+{
+	struct teller *w = teller_new(2);
+	(void)state;
+	report(w, &(struct finding){ .rule = "rule", .hint = "is it saved?" });
+	play_skip(&w->play, "the full length of a long outage", "real time");
+	hint_withhold_if_unchecked(&w->play);
+	assert_advice(w, "[guess: a common cause, not a finding: is it saved?]");
+	play_skip(&w->play, "the check of the logs (rule 3)", "a field is missing");
+	hint_withhold_if_unchecked(&w->play);
+	assert_advice(w, "");
+	teller_free(w);
+}
+
+static void a_question_that_the_events_answer_is_left_out(void **state)
+{
+	static const struct { int kind; bool is_claimed; const char *expected; } cases[] = {
+		{ EVENT_RECV, false, "sent? Arrived? Stored?" },
+		{ EVENT_RECV, true, "arrived? Stored?" },
+		{ EVENT_DROP, false, "sent? Stored?" },
+	};
+	(void)state;
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		struct teller *w = teller_new(2);
+		record_message(w, EVENT_SEND, 0, 1);
+		uint64_t end = record(w, (struct event){ .kind = (uint8_t)cases[i].kind, .dst = 1, .msg = w->messages });
+		uint64_t wrong = record(w, (struct event){ .kind = EVENT_STATE, .src = 1, .dst = 1 });
+		report(w, &(struct finding){ .rule = "rule", .hint = UNLESS_SENT("sent? ") IF_CONNECTED("Arrived? ") "Stored?",
+			.claims = { CLAIM(cases[i].is_claimed ? end : 0, "got it"), CLAIM_WRONG(wrong, "lacks it") } });
+		assert_string_equal(w->result.hint, cases[i].expected);
+		teller_free(w);
+	}
+}
+
+static void causes_are_listed_with_their_sentences(void **state)
+{
+	const char *rest = "it restarted. Saved? Or sent? Is \"a?\" kept? See rule 3";
+	(void)state;
+	assert_true(slice_is(advice_take_cause(&rest), "it restarted. Saved? Or sent?"));
+	assert_true(slice_is(advice_take_cause(&rest), "Is \"a?\" kept? See rule 3"));
+	assert_int_equal(advice_take_cause(&rest).n, 0);
+}
+
+static void a_later_parts_terms_are_left_out(void **state)
+{
+	static const char causes[] = "is the merge idempotent? Does a remove leave a tombstone?";
+	const struct lab *lab = registry_find("crdt");
+	struct buf first = BUF_EMPTY, later = BUF_EMPTY;
+	(void)state;
+	setenv("DLAB_HOME", DLAB_TESTS "/..", 1);
+	later_terms_filter(lab, &(struct test){ .part = &(struct part){ .id = "gset" } }, causes, &first);
+	later_terms_filter(lab, &(struct test){ .part = &(struct part){ .id = "text" } }, causes, &later);
+	assert_string_equal(buf_cstr(&first), "is the merge idempotent?");
+	assert_string_equal(buf_cstr(&later), causes);
+	buf_done(&first);
+	buf_done(&later);
 }
 
 static void padding_does_not_hide_a_sentence(void **state)
@@ -231,6 +318,11 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_hint_asks_only_about_causes_with_signs),
 		cmocka_unit_test(a_verdict_has_a_fact_and_one_question),
+		cmocka_unit_test(a_diagnosis_replaces_the_common_cause),
+		cmocka_unit_test(a_skipped_rule_withholds_the_common_cause),
+		cmocka_unit_test(a_question_that_the_events_answer_is_left_out),
+		cmocka_unit_test(causes_are_listed_with_their_sentences),
+		cmocka_unit_test(a_later_parts_terms_are_left_out),
 		cmocka_unit_test(padding_does_not_hide_a_sentence),
 		cmocka_unit_test(a_cited_event_joins_full_evidence),
 		cmocka_unit_test(the_evidence_is_a_whole_contradiction),

@@ -1,6 +1,7 @@
 /* view_score.c - this run's verdict and its evidence; the tests of its lab with what they are worth. */
 #include <stdio.h>
 
+#include "advice.h"
 #include "dash.h"
 #include "overflow.h"
 #include "phase_log.h"
@@ -68,6 +69,26 @@ static int evidence_lines(struct dash *d, struct grid *g, struct rect r, int y)
 	return y;
 }
 
+struct field_cursor {
+	struct grid *grid;
+	struct rect rect;
+	int y;
+};
+
+static void draw_advice(void *cursor, const char *label, const char *text)
+{
+	struct field_cursor *c = cursor;
+	c->y = field(c->grid, c->rect, c->y, label, text, LOOK_PLAIN);
+}
+
+static int advice_lines(struct source *s, struct grid *g, struct rect r, int y)
+{
+	const json_t *explanation = json_get(source_verdict(s), "explanation");
+	struct field_cursor cursor = { g, r, y };
+	advice_each(explanation, source_meta(s, STORE_HINT), advice_events(explanation), draw_advice, &cursor);
+	return cursor.y;
+}
+
 static int skipped_lines(struct source *s, struct grid *g, struct rect r, int y)
 {
 	struct buf text = BUF_EMPTY;
@@ -97,7 +118,7 @@ static int draw_verdict(struct dash *d, struct grid *g, struct rect r, int y)
 	y = field(g, r, y, "source", source_meta(s, STORE_SOURCE), LOOK_DIM);
 	y = field(g, r, y, "expected", source_meta(s, STORE_EXPECTED), LOOK_PLAIN);
 	y = field(g, r, y, "seen", source_meta(s, STORE_SEEN), LOOK_PLAIN);
-	y = field(g, r, y, "next", source_meta(s, STORE_HINT), LOOK_PLAIN);
+	y = advice_lines(s, g, r, y);
 	y = skipped_lines(s, g, r, y);
 	if (source_evidence(s, &evidence) > 0) {
 		grid_str(g, r.x, ++y, r.w, LOOK_DIM, "evidence (Enter shows the selected event in Flow)");

@@ -1,4 +1,5 @@
 /* cmd_hint.c - `dlab hint`: help with one test and with the rule that its last run broke, a little more each time. */
+#include <limits.h>
 #include <stdlib.h>
 
 #include "catalogue.h"
@@ -9,6 +10,7 @@
 #include "progress.h"
 #include "store.h"
 #include "text.h"
+#include "verdict_layout.h"
 #include "workspace.h"
 
 extern const struct command cmd_hint;
@@ -100,12 +102,29 @@ static int show_slip(const struct workspace *w, const json_t *memory, const stru
 	struct style s = style_of(stdout);
 	struct err e = { "" };
 	char *text = text_fold(t->slip, (size_t)s.width);
-	printf("%s%s / %s, %s the last run%s\n\n%s\n\n", s.bold, t->lab->id, t->test->id,
-		t->is_guess ? "questions about" : "diagnosis of", s.off, text);
-	printf("%s`dlab hint %s %s` continues with the hints.\n", t->is_guess ? "" : "Fix this first. ",
-		t->lab->id, t->test->id);
+	printf("%s%s / %s, diagnosis of the last run%s\n\n%s\n\n", s.bold, t->lab->id, t->test->id, s.off, text);
+	printf("Fix this first. `dlab hint %s %s` continues with the hints.\n", t->lab->id, t->test->id);
 	free(text);
 	return hint_memory_write(w, memory, &e) == 0 ? EXIT_PASSED : cmd_world(&e);
+}
+
+static void print_causes(const struct topic *t)
+{
+	struct style s = style_of(stdout);
+	struct verdict_layout layout = verdict_layout_pane(&s);
+	struct buf text = BUF_EMPTY, cause = BUF_EMPTY;
+	buf_printf(&text, "%s%s / %s, common causes%s\n", s.bold, t->lab->id, t->test->id, s.off);
+	text_add(&text, slice_of(t->rule), SIZE_MAX, false);
+	buf_str(&text, "\n\n" HINT_CAUSES_CAUTION "\n");
+	for (const char *rest = t->causes;; cause.n = 0) {
+		buf_char(&cause, ' ');
+		if (!hint_next_cause(&rest, &cause))
+			break;
+		verdict_add_event(&text, &layout, (struct verdict_event){ .head = "-", .text = buf_cstr(&cause) }, INT_MAX);
+	}
+	printf("%s\n", buf_cstr(&text));
+	buf_done(&cause);
+	buf_done(&text);
 }
 
 static int check_request(const struct topic *t, const struct hints *h, const struct options *o)
@@ -128,11 +147,16 @@ static int show(const struct workspace *w, const struct topic *t, const struct o
 	json_t *memory = hint_memory_read(w);
 	const struct hints *h = o->only_rule ? &t->of_rule : o->level ? &t->of_test : hint_next_section(memory, t);
 	struct err e = { "" };
-	bool has_slip = !o->only_rule && !o->level && !o->phase && hint_take_slip(memory, t);
-	int rc = has_slip ? 0 : check_request(t, h, o);
+	bool is_about_run = !o->level && !o->phase;
+	bool is_new = is_about_run && !o->only_rule && hint_take_advice(memory, t);
+	bool has_slip = is_new && t->slip;
+	bool has_causes = is_about_run && t->causes && (is_new || o->only_rule || !h->n);
+	int rc = has_slip || has_causes ? 0 : check_request(t, h, o);
 	if (rc == 0 && hint_memory_check(w, memory, &e) != 0)
 		rc = cmd_world(&e);
-	if (rc == 0)
+	if (rc == 0 && has_causes)
+		print_causes(t);
+	if (rc == 0 && (has_slip || h->n))
 		rc = has_slip ? show_slip(w, memory, t) : show_level(w, memory, t, h, o->level);
 	json_decref(memory);
 	return rc;
@@ -219,7 +243,7 @@ static int run(int argc, char **argv)
 static const struct cmd_option options[] = {
 	{ .name = "level", .letter = 'l', .value = "N",
 	  .help = "show the test's hint N (1 gives away the least) instead of the next one" },
-	{ .name = "rule", .help = "show only hints on the rule that the test's last run broke" },
+	{ .name = "rule", .help = "show only the common causes and hints for the rule that the last run broke" },
 	{ 0 },
 };
 
@@ -228,7 +252,7 @@ const struct command cmd_hint = {
 	.arguments = "[LAB] [TEST[/PHASE]] [--level N] [--rule]",
 	.summary = "Show the next hint for a test",
 	.help = "Each test has a few hints, from a guiding question to an outline of the solution.\n"
-		"After a failure, there may also be hints on the rule that the run broke.\n"
+		"After a failure, the first call also lists the common causes for the rule that the run broke.\n"
 		"Every call shows the next one and says how many are left.\n"
 		"TEST defaults to the first test that you have not passed, and PHASE to the one in which it failed.",
 	.completes = "@labs @tests",

@@ -1,5 +1,6 @@
 #include "hint_topic.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 
 #include "advice.h"
@@ -77,6 +78,16 @@ static char *broken_rule(const struct workspace *w, const struct topic *t)
 	return copy;
 }
 
+/* Owned by the caller; NULL if the text is empty. */
+static char *printable(const char *text)
+{
+	struct buf b = BUF_EMPTY;
+	text_add(&b, slice_of(text), SIZE_MAX, false);
+	char *copy = b.n ? xstrdup(buf_cstr(&b)) : NULL;
+	buf_done(&b);
+	return copy;
+}
+
 /* From the test's latest run file, if that run broke the same rule. */
 static void read_explanation(const struct workspace *w, struct topic *t)
 {
@@ -84,12 +95,8 @@ static void read_explanation(const struct workspace *w, struct topic *t)
 	char *text = t->rule && rule && strcmp(rule, t->rule) == 0 ? failed_run_field(w, name, STORE_EXPLANATION) : NULL;
 	json_t *explanation = text ? json_loads(text, 0, NULL) : NULL;
 	t->lesson_rule = finding_data_of(explanation, NULL).lesson_rule;
-	struct buf slip = BUF_EMPTY;
-	const char *mistake = explanation_slip_text(explanation);
-	t->is_guess = !*mistake;
-	text_add(&slip, slice_of(t->is_guess ? advice_all_questions(explanation) : mistake), SIZE_MAX, false);
-	t->slip = slip.n ? xstrdup(buf_cstr(&slip)) : NULL;
-	buf_done(&slip);
+	t->slip = printable(explanation_slip_text(explanation));
+	t->causes = t->slip ? NULL : printable(advice_causes(explanation));
 	json_decref(explanation);
 	free(text);
 	free(rule);
@@ -261,16 +268,29 @@ int hint_take_level(json_t *memory, const struct topic *t, const struct hints *h
 	return level;
 }
 
-bool hint_take_slip(json_t *memory, const struct topic *t)
+bool hint_take_advice(json_t *memory, const struct topic *t)
 {
-	if (!t->slip)
+	const char *advice = t->slip ? t->slip : t->causes;
+	if (!advice)
 		return false;
 	char *key = xasprintf("slip: %s", t->test->id);
-	int64_t fingerprint = (int64_t)(hash_bytes(0, t->slip, strlen(t->slip)) >> 33) + 1;
+	int64_t fingerprint = (int64_t)(hash_bytes(0, advice, strlen(advice)) >> 33) + 1;
 	bool is_new = memory_get(memory, t->lab->id, key) != fingerprint;
 	memory_set(memory, t->lab->id, key, fingerprint);
 	free(key);
 	return is_new;
+}
+
+bool hint_next_cause(const char **causes, struct buf *out)
+{
+	struct slice text = advice_take_cause(causes);
+	char *cause = xasprintf("%.*s", SLICE_ARG(text));
+	bool found = *cause;
+	if (found && strcspn(cause, " ") == strspn(cause, "abcdefghijklmnopqrstuvwxyz,")) /* a word, and not "n1" */
+		*cause = (char)toupper((unsigned char)*cause);
+	mit_words_add(out, cause, false);
+	free(cause);
+	return found;
 }
 
 int hint_memory_check(const struct workspace *w, const json_t *memory, struct err *e)
@@ -300,20 +320,33 @@ void hint_topic_done(struct topic *t)
 	free(t->name);
 	free(t->rule);
 	free(t->slip);
+	free(t->causes);
 	buf_done(&t->own);
 	buf_done(&t->shared);
+}
+
+static void reveal_causes(const struct topic *t, struct buf *out)
+{
+	struct buf cause = BUF_EMPTY;
+	buf_str(out, "**Common causes**\n\n" HINT_CAUSES_CAUTION "\n\n");
+	for (const char *rest = t->causes; hint_next_cause(&rest, &cause); cause.n = 0)
+		buf_printf(out, "- %s\n", buf_cstr(&cause));
+	buf_char(out, '\n');
+	buf_done(&cause);
 }
 
 static int reveal_next(json_t *memory, const struct topic *t, struct buf *out, struct err *e)
 {
 	const struct hints *h = hint_next_section(memory, t);
-	if (hint_take_slip(memory, t)) {
-		buf_printf(out, "**%s the last run**%s\n\n%s\n\n", t->is_guess ? "Questions about" : "Diagnosis of",
-			h->n ? " (`h` for more)" : "", t->slip);
+	bool is_new = hint_take_advice(memory, t);
+	if (is_new && t->slip) {
+		buf_printf(out, "**Diagnosis of the last run**%s\n\n%s\n\n", h->n ? " (`h` for more)" : "", t->slip);
 		return 0;
 	}
+	if (t->causes && (is_new || !h->n))
+		reveal_causes(t, out);
 	if (!h->n)
-		return err_set(e, "there is no hint for %s / %s", t->lab->id, t->test->id);
+		return t->causes ? 0 : err_set(e, "there is no hint for %s / %s", t->lab->id, t->test->id);
 	int newest = hint_take_level(memory, t, h, 0);
 	bool more = newest < h->n || hint_has_unseen(memory, t, hint_other_section(t, h));
 	for (int level = newest; level > 0; level--) {

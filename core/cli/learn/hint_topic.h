@@ -9,6 +9,8 @@
 #include "lab.h"
 #include "workspace.h"
 
+#define HINT_CAUSES_CAUTION "These questions often lead to the bug. They are not findings about your code."
+
 /* The hints that apply to a test. */
 struct topic {
 	const struct lab *lab;
@@ -16,7 +18,7 @@ struct topic {
 	char *rule;                /* owned; broken by the last run; or NULL */
 	int lesson_rule;           /* its number in the lesson; 0: unknown */
 	char *slip;                /* owned; the programming mistake that the last run showed; or NULL */
-	bool is_guess;             /* instead, `slip` has all questions of that run's check */
+	char *causes;              /* owned; otherwise, the common causes that its check asks about (advice.h); or NULL */
 	struct buf own, shared;    /* the two files */
 	struct hints of_test, of_rule;
 	bool rule_first;
@@ -33,8 +35,10 @@ int hint_memory_check(const struct workspace *w, const json_t *memory, struct er
 const struct hints *hint_next_section(const json_t *memory, const struct topic *t);
 /* Returns the level that was asked for, or the one after the last that was seen, and notes it as seen. */
 int hint_take_level(json_t *memory, const struct topic *t, const struct hints *h, int64_t asked);
-/* True the first time that it is asked about this slip, which then counts as seen. It comes before any hint. */
-bool hint_take_slip(json_t *memory, const struct topic *t);
+/* True the first time that it is asked about this slip or these causes, which then count as seen. */
+bool hint_take_advice(json_t *memory, const struct topic *t);
+/* Appends the next of these causes in the workspace's words, and goes on behind it. False at the end. */
+bool hint_next_cause(const char **causes, struct buf *);
 bool hint_has_unseen(const json_t *memory, const struct topic *t, const struct hints *h);
 const struct hints *hint_other_section(const struct topic *t, const struct hints *h);
 /* A field of the latest run file of "LAB" or "LAB/TEST", if that run failed. Owned; or NULL. */

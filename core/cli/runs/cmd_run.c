@@ -139,7 +139,7 @@ static int tell_end(const struct result *r, struct session *s, const char *path)
 	report_field(stderr, &plain, "expected", r->expected);
 	report_field(stderr, &plain, "seen", r->seen);
 	report_field(stderr, &plain, "stderr", r->stderr_tail);
-	report_field(stderr, &plain, "next", r->hint);
+	report_hint(stderr, &plain, r->explanation, r->hint);
 	return EXIT_FAILED;
 }
 

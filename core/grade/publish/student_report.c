@@ -25,13 +25,13 @@ static void add_subject(void *facts, const char *about, const char *text)
 }
 
 struct advice_texts {
-	struct buf diagnosis, note, guess, next;
+	struct buf diagnosis, note, hint;
 };
 
 static void add_advice(void *ctx, const char *label, const char *text)
 {
 	struct advice_texts *a = ctx;
-	struct buf *other = strcmp(label, "note") == 0 ? &a->note : strcmp(label, "guess") == 0 ? &a->guess : &a->next;
+	struct buf *other = strcmp(label, "note") == 0 ? &a->note : &a->hint;
 	buf_str(strcmp(label, "diagnosis") == 0 ? &a->diagnosis : other, text);
 }
 
@@ -60,7 +60,7 @@ static void add_verdict(struct buf *b, const struct grade *g,
 	struct buf facts = BUF_EMPTY, claims = BUF_EMPTY, code = BUF_EMPTY;
 	code_findings_each(json_get(details, "explanation"), add_subject, &code);
 	claim_table_print(&claims, json_get(details, "explanation"), CLAIM_COLUMNS);
-	struct advice_texts a = { BUF_EMPTY, BUF_EMPTY, BUF_EMPTY, BUF_EMPTY };
+	struct advice_texts a = { BUF_EMPTY, BUF_EMPTY, BUF_EMPTY };
 	advice_each(json_get(details, "explanation"), g->next, advice_events(json_get(details, "explanation")), add_advice,
 		&a);
 	explanation_each_subject(json_get(details, "explanation"), add_subject, &facts);
@@ -82,8 +82,7 @@ static void add_verdict(struct buf *b, const struct grade *g,
 		{ "Warnings", json_get_string(details, "warnings", ""), false },
 		{ "Diagnosis", buf_cstr(&a.diagnosis), false },
 		{ "Note", buf_cstr(&a.note), false },
-		{ "Hint (a common cause, not a finding)", buf_cstr(&a.guess), false },
-		{ "Hint", buf_cstr(&a.next), false },
+		{ "Hint", buf_cstr(&a.hint), false },
 		{ "To repeat it", json_get_string(details, "command", ""), true },
 	};
 	for (size_t i = 0; i < ARRAY_LEN(parts); i++)
@@ -92,8 +91,7 @@ static void add_verdict(struct buf *b, const struct grade *g,
 	buf_done(&facts);
 	buf_done(&a.diagnosis);
 	buf_done(&a.note);
-	buf_done(&a.guess);
-	buf_done(&a.next);
+	buf_done(&a.hint);
 	buf_done(&claims);
 	buf_done(&code);
 	json_decref(details);

@@ -353,8 +353,9 @@ static const char *lost_hint(struct play *p, const struct replica_run *run, cons
 		return "the network drops messages without telling the sender. How does the sender detect a loss, and does it "
 			"retransmit?";
 	if (v->lost_on == (all & ~lane_bit(add->node)))
-		return "only the node that accepted this value returns it. Does that node send it to the others?"
-			IF_LOSS(" Does it retransmit soon enough after a loss?");
+		return "only the node that accepted this value returns it." UNLESS_SENT(" Does that node send it to the others?")
+			" Does a receiver store the values in a message, and does the sender include them all?"
+			IF_LOSS(" Does the sender retransmit soon enough after a loss?");
 	const struct event *forward = traceable ? first_forward(p, add, v->value) : NULL;
 	if (forward)
 		return play_text(p, "the value was forwarded (%s), but not to every node. How does %s track which peer still needs "

@@ -241,8 +241,9 @@ static const char *hint_for_uninformed(struct views_run *r, const struct op *lis
 				"It may concern only the suspicion. Are updates forwarded often enough" :
 				"Does it apply the updates in requests and replies"));
 	}
-	return play_text(r->p, "since then, no message to %s has named %s. Are updates piggybacked and forwarded often "
-		"enough?", owner, name);
+	return play_text(r->p, IF_CONNECTED("since then, no message to %s has named %s. Are updates piggybacked and "
+		"forwarded often enough? ") "Does %s detect the failure by itself, with a timer for each member?", owner, name,
+		owner);
 }
 
 static const char *hint_for_late(struct views_run *r, const struct op *list, int whom)

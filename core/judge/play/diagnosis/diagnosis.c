@@ -248,6 +248,7 @@ void explain_failure(struct play *p)
 	struct result *r = p->result;
 	uint64_t evidence[3 * EVIDENCE_MAX];
 	advisers_run(p);
+	hint_withhold_if_unchecked(p);
 	gather_evidence_of_run(p, evidence);
 	struct failed_run run = { .trace = p->trace, .history = p->history, .network = &p->cluster.network,
 		.evidence = evidence, .evidence_n = ARRAY_LEN(evidence), .t_ns = r->t_ns,

@@ -5,6 +5,7 @@
 
 #include "compare.h"
 #include "kit.h"
+#include "past.h"
 #include "play.h"
 #include "suspects.h"
 
@@ -53,6 +54,49 @@ static uint64_t failure_seq(const struct play *p, const struct finding *f)
 	return seq;
 }
 
+static const struct finding_claim *first_wrong_claim(struct play *p, const struct finding *f)
+{
+	for (const struct finding_claim *c = f->claims; c < f->claims + FINDING_CLAIMS_MAX; c++)
+		if (c->is_wrong && c->seq - 1 < trace_count(p->trace))
+			return c;
+	return NULL;
+}
+
+/* The verdict's events are the claims, and the chains of messages that lead from them to the wrong one. */
+static bool shows_message(struct play *p, const struct finding *f)
+{
+	const struct finding_claim *wrong = first_wrong_claim(p, f);
+	for (const struct finding_claim *c = f->claims; c < f->claims + FINDING_CLAIMS_MAX; c++) {
+		if (c == wrong || c->seq - 1 >= trace_count(p->trace))
+			continue;
+		const struct event *e = trace_at(p->trace, c->seq);
+		if (lane_is_node(&p->lanes, e->src) && lane_is_node(&p->lanes, e->dst) && e->src != e->dst)
+			return true;
+		if (wrong && heard_at(p, c->seq, wrong->seq, PAST_POSSIBLE))
+			return true;
+	}
+	return false;
+}
+
+/* Since the subject appeared, other nodes have sent messages to the node at fault, and none has arrived. */
+static bool is_cut_off(struct play *p, const struct finding *f, uint64_t until)
+{
+	const struct finding_claim *wrong = first_wrong_claim(p, f);
+	int node = wrong ? trace_at(p->trace, wrong->seq)->src : -1;
+	if (!lane_is_node(&p->lanes, node))
+		return false;
+	bool has_loss = false;
+	for (uint64_t seq = until; seq > f->subject.origin; seq--) {
+		const struct event *e = trace_at(p->trace, seq);
+		if (e->dst != node || e->src == node || !lane_is_node(&p->lanes, e->src))
+			continue;
+		if (e->kind == EVENT_RECV)
+			return false;
+		has_loss |= e->kind == EVENT_DROP;
+	}
+	return has_loss;
+}
+
 static bool has_sign(struct play *p, const struct finding *f, char sign)
 {
 	uint64_t until = failure_seq(p, f);
@@ -63,6 +107,8 @@ static bool has_sign(struct play *p, const struct finding *f, char sign)
 	case 'd': return suspect_delay(p, until);
 	case 't': return suspect_crash(p, ANY_LANE, 1, until) || suspect_any_loss(p, 1, until) || suspect_delay(p, until);
 	case 'm': return suspect_malformed(p, ANY_LANE, 1, until);
+	case 's': return !shows_message(p, f);
+	case 'n': return !is_cut_off(p, f, until);
 	default: return true;
 	}
 }
@@ -102,9 +148,8 @@ static void lower_first_word(struct buf *b)
 static uint64_t starting_point(struct play *p, const struct finding *f)
 {
 	uint64_t until = failure_seq(p, f), seq = 0;
-	for (size_t i = 0; i < FINDING_CLAIMS_MAX; i++)
-		if (f->claims[i].is_wrong && f->claims[i].seq - 1 < trace_count(play_trace(p)))
-			return f->claims[i].seq;
+	if (first_wrong_claim(p, f))
+		return first_wrong_claim(p, f)->seq;
 	for (size_t i = 0; i < ARRAY_LEN(f->evidence); i++)
 		if (f->evidence[i] > seq && f->evidence[i] <= until)
 			seq = f->evidence[i];
@@ -136,26 +181,50 @@ static bool is_about_exit(const struct play *p, const struct finding *f)
 	return false;
 }
 
-/* Just past the first question mark that ends a sentence; or NULL. */
-static const char *end_of_question(const char *text)
-{
-	const char *mark = strchr(text, '?');
-	while (mark && mark[1] && mark[1] != ' ')
-		mark = strchr(mark + 1, '?');
-	return mark ? mark + 1 : NULL;
-}
-
-/* The lab kit has one string for a hint. What precedes its first question is a fact only if events prove it. */
+/* The lab kit has one string for a hint. This divides it into a fact, the verdict's question and further questions. */
 static void divide_hint(struct play *p, struct advice *a)
 {
-	const char *hint = a->text, *start = hint, *end = end_of_question(hint);
-	if (!end)
+	const char *hint = a->text;
+	struct advice_question first = advice_first_question(hint);
+	if (!first.end)
 		return;
-	for (const char *at = hint; a->basis == ADVICE_TRACE && at < end; at++)
-		start = starts_with(at, ". ") ? at + strlen(". ") : start;
-	a->text = start > hint ? play_text(p, "%.*s", (int)(start - strlen(". ") - hint), hint) : NULL;
-	a->further = p->check_file && end_of_question(end) ? end + 1 : NULL; /* a grader program's hint stays whole */
-	a->question = a->further ? play_text(p, "%.*s", (int)(end - start), start) : start;
+
+	/* What precedes the question is shown as a fact only if events prove it. */
+	bool has_fact = a->basis == ADVICE_TRACE && first.start > hint;
+	const char *question = has_fact ? first.start : hint;
+	a->text = has_fact ? play_text(p, "%.*s", (int)(first.start - strlen(". ") - hint), hint) : NULL;
+
+	/* A grader program's hint stays whole. */
+	bool has_further = p->check_file && advice_first_question(first.end).end;
+	a->question = has_further ? play_text(p, "%.*s", (int)(first.end - question), question) : question;
+	a->further = has_further ? first.end + strlen(" ") : NULL;
+}
+
+static cause_filter *filter_for_part;
+
+void hint_set_cause_filter(cause_filter *filter)
+{
+	filter_for_part = filter;
+}
+
+static void keep_causes_of_part(struct play *p, const struct finding *f, struct advice *a)
+{
+	struct buf kept = BUF_EMPTY;
+	filter_for_part(p->lab, p->test, a->text, &kept);
+	if (!starts_with(a->text, buf_cstr(&kept)))
+		lower_first_word(&kept);
+	a->text = kept.n ? play_text(p, "%s", buf_cstr(&kept)) : hint_without_cause(p, f);
+	a->basis = kept.n ? ADVICE_GUESS : ADVICE_POINTER;
+	buf_done(&kept);
+}
+
+/* A common cause is what remains when the other checks have held. A skipped check may have hidden the real cause. */
+void hint_withhold_if_unchecked(struct play *p)
+{
+	const json_t *skipped = json_get(p->result->phase_log, "skipped");
+	for (size_t i = 0; i < json_array_size(skipped); i++)
+		if (strstr(json_text(json_array_get(skipped, i), "what"), "(rule "))
+			advice_withhold_guess(p->result->explanation);
 }
 
 struct advice hint_resolve(struct play *p, struct finding *f)
@@ -175,6 +244,8 @@ struct advice hint_resolve(struct play *p, struct finding *f)
 		own.basis = is_fault(trace_at(p->trace, cited.evidence[i])) ? own.basis : ADVICE_TRACE;
 	if (own.basis == ADVICE_TRACE)
 		memcpy(own.events, cited.evidence, sizeof own.events);
+	if (own.basis == ADVICE_GUESS && filter_for_part && p->check_file)
+		keep_causes_of_part(p, f, &own);
 	if (own.text && own.basis != ADVICE_POINTER)
 		divide_hint(p, &own);
 	return own;
