@@ -57,34 +57,17 @@ static void crash_some(struct play *p, lane_set nodes, int64_t count)
 		kad_crash(p, play_one(p, kad_overlay(p)->members));
 }
 
-/* The node restarts some time before its `join`, while other tables still list it. It may serve them only if it has
- * saved its ID. */
-static void restart_without_id(struct play *p, int node)
-{
-	enum { WITHOUT_ID_MS = 300 };
-	const struct trace *t = play_trace(p);
-	uint64_t restart = trace_count(t);
-	play_start(p, node);
-	play_for(p, WITHOUT_ID_MS);
-	for (const struct event *e = NULL;
-		(e = message_since(p, e ? e->seq : restart, EVENT_SEND, "find_node_ok", lane_bit(node), scene_all(p)));)
-		if (field_int_or(e->text, "id", -1) != kad_overlay(p)->id[node])
-			FAIL(p, .rule = "a restarted node serves no other node until it has its ID", .nodes = lane_bit(node),
-				.expected = play_text(p, "an error or no reply from %s, which has had no join since its restart",
-					kad_say_node(p, node)),
-				.seen = play_text(p, "%s: %s", say_event(p, e->seq), play_quote(p, trace_body(t, e))),
-				.hint = "what does the node reply before it has an ID? The receiver records the `id` of this reply",
-				.t_ns = e->t_ns, .evidence = { last_event(p, EVENT_START, node, node, e->seq), e->seq },
-				.lesson_rule = RULE_NO_SERVICE_WITHOUT_ID, .subject = kad_node_subject(p, node),
-				.claims = { CLAIM_WRONG(e->seq, "replied without its ID") });
-}
-
+/* A node may restart some time before its `join`, while other tables still list it. It may serve them only if it has
+ * saved its ID, which kad_watch checks. */
 static void join_one(struct play *p)
 {
+	enum { WITHOUT_ID_MS = 300 };
 	const struct overlay *o = kad_overlay(p);
 	int node = play_one(p, scene_all(p) & ~o->members);
-	if (!play_is_up(p, node) && swarm_option(p, "a restart long before the join"))
-		restart_without_id(p, node);
+	if (!play_is_up(p, node) && swarm_option(p, "a restart long before the join")) {
+		play_start(p, node);
+		play_for(p, WITHOUT_ID_MS);
+	}
 	join_via(p, node, o->members);
 }
 

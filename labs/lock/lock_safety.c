@@ -63,10 +63,6 @@ struct znode_list lock_znodes(struct play *p, const struct op *op)
 {
 	const json_t *all = json_get(play_answer(p, op), "znodes");
 	struct znode_list list = { .n = json_array_size(all) };
-	if (all && !json_is_array(all) && !json_is_null(all))
-		FAIL_OPS(p, OPS(op), .rule = "znodes_ok has the required fields", .expected = "\"znodes\" is a list",
-			.seen = say_answer(p, op), .hint = "return one list for all locks, with an entry for each znode",
-			.property = PROPERTY_PROTOCOL);
 	list.at = arena_zero(play_arena(p), (list.n + 1) * sizeof *list.at);
 	for (size_t i = 0; i < list.n; i++) {
 		const json_t *entry = json_array_get(all, i);

@@ -218,10 +218,11 @@ static void need_no_others(struct play *p, const struct op *op, const json_t *se
 		if (slice_int(slice_of(json_object_iter_key(at)), &page) && page >= n)
 			FAIL_JOB_RESULT(p, op, .rule = "Correct output: only the requested pages are counted",
 				.expected = play_text(p, "no page after page %lld", (long long)n - 1),
-				.seen = play_text(p, "the result has the word %lld, which ends that page", (long long)page),
+				.seen = play_text(p, "the result has the word \"%lld\", which occurs only in page %lld", (long long)page,
+					(long long)page),
 				.lesson_rule = was_requested(p, op, page) ? RULE_JOB_ISOLATION : rule_of_output,
 				.subject = SUBJECT("page", play_text(p, "%lld", (long long)page), 0),
-				.claims = { CLAIM(op->call_seq, play_text(p, "was asked for %lld pages", (long long)n)),
+				.claims = { CLAIM(op->call_seq, play_text(p, "was asked for %lld page%s", (long long)n, n == 1 ? "" : "s")),
 					CLAIM_WRONG(op->return_seq, "included it") },
 				.hint = was_requested(p, op, page) ? "another job had that page. Is its data left over, or taken for "
 				"this job's?" : "check the range of pages that this job reads");

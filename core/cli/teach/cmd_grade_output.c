@@ -82,15 +82,16 @@ static bool earned_nothing(const struct grade *g, int n, struct slice lab)
 /* The lateness was computed before the tests ran, but work that earns nothing spends no slip days. */
 static void show_lateness(const json_t *rubric, const char *who, const struct grade *g, int n)
 {
-	struct buf lines = BUF_EMPTY;
-	char *save;
-	assignments_print_lateness(&lines, rubric, who);
-	for (char *line = lines.n ? strtok_r(lines.s, "\n", &save) : NULL; line; line = strtok_r(NULL, "\n", &save)) {
-		if (strstr(line, " slip day") && earned_nothing(g, n, (struct slice){ line, strcspn(line, ":") }))
-			line[strcspn(line, ",")] = '\0';
-		show(stdout, "      ", line, "\n");
+	const char *name;
+	json_t *late;
+	json_object_foreach(json_get(json_get(rubric, "lateness"), who), name, late) {
+		const char *summary = json_get_string(late, "summary", "");
+		bool spends_nothing = json_get_int(late, "slip_days", 0) > 0 && earned_nothing(g, n, slice_of(name));
+		char *line = xasprintf("%s: %.*s", name, (int)strcspn(summary, spends_nothing ? "," : ""), summary);
+		if (*summary)
+			show(stdout, "      ", line, "\n");
+		free(line);
 	}
-	buf_done(&lines);
 }
 
 void grade_show_submission(struct grade_progress *p, const char *who)

@@ -36,12 +36,3 @@ struct lateness assignment_lateness(const json_t *rubric, const char *who, const
 	return (struct lateness){ .kept = late ? json_number_value(json_get(late, "kept")) : 1,
 		.summary = json_get_string(late, "summary", ""), .calculation = json_get_string(late, "calculation", "") };
 }
-
-void assignments_print_lateness(struct buf *b, const json_t *rubric, const char *who)
-{
-	const char *name;
-	json_t *all = json_get(json_get(rubric, "lateness"), who), *late;
-	json_object_foreach(all, name, late)
-		if (*json_get_string(late, "summary", ""))
-			buf_printf(b, "%s: %s\n", name, json_get_string(late, "summary", ""));
-}

@@ -30,7 +30,5 @@ struct lateness {
 };
 
 struct lateness assignment_lateness(const json_t *rubric, const char *who, const char *name);
-/* Appends a line for each assignment that has a summary. */
-void assignments_print_lateness(struct buf *, const json_t *rubric, const char *who);
 
 #endif
