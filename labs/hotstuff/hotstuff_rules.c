@@ -199,19 +199,22 @@ static int64_t position_in_chain(const struct tree *t, const struct tree_block *
 	return b ? position : 0;
 }
 
-/* Fails if an invalid QC that the node has received would have committed the value. */
+/* Fails if an invalid QC that the node has received would have committed the value. The node acted on the latest. */
 static void blame_forgery(struct play *p, const struct tree *t, const struct event *e, const char *value)
 {
-	for (const struct tree_block *b = t->blocks; b < t->blocks + t->n; b++) {
-		if (!b->forgery || !position_in_chain(t, chain_start(t, b), value))
-			continue;
-		const struct hotstuff_content *c = b->forgery->content;
-		FAIL_AFTER(p, t->history, &no_chain, .at = { e->seq, b->forgery->seq }, .text = { value },
-			.hint = play_text(p, "only an invalid QC for view %lld completes that chain. Does your replica verify the "
-				"QC inside a %s before it uses it?", (long long)b->header.view,
-				c->proposed.value ? "proposal" : "new_view"),
-			.lesson_rule = c->proposed.value ? RULE_VALID_PROPOSALS : RULE_TAKING_OVER);
-	}
+	const struct tree_block *latest = NULL;
+	for (const struct tree_block *b = t->blocks; b < t->blocks + t->n; b++)
+		if (b->forgery && position_in_chain(t, chain_start(t, b), value) &&
+			(!latest || b->forgery->seq > latest->forgery->seq))
+			latest = b;
+	if (!latest)
+		return;
+	const struct hotstuff_content *content = latest->forgery->content;
+	bool in_proposal = content->proposed.value;
+	FAIL_AFTER(p, t->history, &no_chain, .at = { e->seq, latest->forgery->seq }, .text = { value },
+		.hint = play_text(p, "an invalid QC for view %lld would complete that chain. Does your replica verify the QC "
+			"inside a %s before it uses it?", (long long)latest->header.view, in_proposal ? "proposal" : "new_view"),
+		.lesson_rule = in_proposal ? RULE_VALID_PROPOSALS : RULE_TAKING_OVER);
 }
 
 /* In a history, blocks arrive in any order, so a three-chain may be completed by an ancestor. */
