@@ -14,7 +14,7 @@
   each check names a rule; such a verdict cites the rule of `# rule:`, and its claims agree with the run (findings.py);
   every row of tests/wrong/LAB/rows fails its test too, with a verdict that is as well-founded (rows.py);
   each place that fails a run is where a wrong solution or row fails, as tests/wrong/LAB/places records (places.py);
-  each rule of the lesson has a check and a wrong node, or says that it is not tested (rule_table.py);
+  each rule of the lesson has a check and a wrong node, or says that it is not tested (lesson_rules.py);
   with --ci, the first of each lab gets -v and the search for its faults, and dlab still ends (always_ends.py);
   the first screen of the failure marks only those claims (first_screen.py);
   what is right in another way than the solutions (tests/right/LAB) passes: all, or the part or test of `# part: NAME`;
@@ -52,11 +52,11 @@ import citations
 import findings
 import first_screen
 import harness
+import lesson_rules
 import messages
 import places
 import recorded_seeds
 import rows
-import rule_table
 import storm_coverage
 import texts
 from harness import SOAK
@@ -405,7 +405,7 @@ def check_command(tally, _, place, command):
 
 def check_places(tally, lab):
     owner = lab.id if lab else places.SHARED
-    if lab and lab.id not in rule_table.built_in_labs():
+    if lab and lab.id not in lesson_rules.built_in_labs():
         return
     problems = list(places.problems(owner))
     tally.say(not problems, f"{owner}: each check is where a wrong node fails", "\n".join(problems))
@@ -435,9 +435,9 @@ def check_texts(tally, lab):
 def check_rules(tally, lab):
     problems = list(findings.problems_of_grader(lab) if lab else findings.problems_of_shared_checks())
     tally.say(not problems, f"{lab.id if lab else 'core/judge'}: each check names its rule", "\n".join(problems))
-    if lab and lab.id not in rule_table.built_in_labs():
+    if lab and lab.id not in lesson_rules.built_in_labs():
         return
-    gaps = rule_table.gaps(lab.id) if lab else list(rule_table.problems_of_main_path())
+    gaps = list(lesson_rules.gaps(lab.id) if lab else lesson_rules.problems_of_main_path())
     tally.say(not gaps, f"{lab.id if lab else 'main path'}: each rule has a check and a wrong node", "\n".join(gaps))
 
 
