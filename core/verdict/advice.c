@@ -205,7 +205,8 @@ const char *advice_causes(const json_t *x)
 {
 	if (advice_basis_of(x) <= ADVICE_STALL)
 		return json_text(find_candidate(x, ADVICE_GUESS), "text");
-	return json_get(choice_of(x), "further") ? json_text(choice_of(x), "text") : "";
+	const char *questions = advice_first_question(json_text(choice_of(x), "text")).start; /* without the diagnosis */
+	return questions && json_get(choice_of(x), "further") ? questions : "";
 }
 
 const char *advice_further(const json_t *x)

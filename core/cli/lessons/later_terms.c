@@ -41,12 +41,15 @@ static struct slice parts_up_to(struct slice lesson, const char *part)
 	return lesson;
 }
 
-static bool uses_later_term(struct slice cause, struct slice key_terms, struct slice taught)
+/* Only the question counts. The sentences around it may quote the run, or give advice that applies to any part. */
+static bool asks_about_later_term(struct slice cause, struct slice key_terms, struct slice taught)
 {
+	struct advice_question first = advice_first_question(cause.s);
+	struct slice question = { first.start, first.end ? (size_t)(first.end - first.start) : 0 };
 	bool fenced = false;
 	while (key_terms.n) {
 		struct slice term = term_defined_by(guide_take_line(&key_terms, &fenced));
-		if (term.n && mentions_term(cause, term) && !mentions_term(taught, term))
+		if (term.n && mentions_term(question, term) && !mentions_term(taught, term))
 			return true;
 	}
 	return false;
@@ -64,7 +67,7 @@ void later_terms_filter(const struct lab *lab, const struct test *test, const ch
 	struct slice key_terms = guide_section(buf_as_slice(&lesson), "Key terms");
 	struct slice taught = parts_up_to(buf_as_slice(&lesson), test->part->id);
 	for (struct slice cause; (cause = advice_take_cause(&causes)).n;)
-		if (!uses_later_term(cause, key_terms, taught))
+		if (!asks_about_later_term(cause, key_terms, taught))
 			buf_printf(out, "%s%.*s", out->n ? " " : "", SLICE_ARG(cause));
 	buf_done(&lesson);
 }
