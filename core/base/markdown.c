@@ -41,6 +41,8 @@ struct markdown {
 	bool in_code_block, in_table;
 	struct buf url;            /* owned; of the link at hand */
 	size_t link_begin;
+	struct buf footnotes;      /* owned; the addresses of the block at hand, as inline text */
+	int links;                 /* how many have a footnote so far */
 	struct row *rows;          /* owned; of the table at hand */
 	size_t rows_n;
 	int columns, column;
@@ -216,6 +218,8 @@ static void flush_text(struct markdown *m)
 	size_t at = 0;
 	int look = 0;
 	struct slice line;
+	buf_slice(&m->text, buf_as_slice(&m->footnotes));
+	m->footnotes.n = 0;
 	while (next_line(m, buf_as_slice(&m->text), &at, room(m), &line)) {
 		begin_block(m);
 		print_prefix(m);
@@ -464,6 +468,7 @@ static void end_table(struct markdown *m)
 {
 	begin_block(m);
 	print_table(m);
+	flush_text(m);
 	for (size_t r = 0; r < m->rows_n; r++)
 		for (int c = 0; c < COLUMNS_MAX; c++)
 			buf_done(&m->rows[r].cell[c]);
@@ -580,15 +585,18 @@ static void begin_link(struct markdown *m, const MD_SPAN_A_DETAIL *a)
 	m->link_begin = m->text.n;
 }
 
-/* The address follows when it is one of the web and the text does not show it already. */
+/* A web address would interrupt its sentence, so it gets a numbered line of its own below the block. */
 static void end_link(struct markdown *m)
 {
 	struct slice shown = { m->text.s + m->link_begin, m->text.n - m->link_begin };
 	if (!strstr(buf_cstr(&m->url), "://") || slice_eq(shown, buf_as_slice(&m->url)))
 		return;
-	add_clean(m, " (", 2);
+	buf_printf(&m->text, "%c[%d]", GLUE, ++m->links);
+	size_t end = m->text.n;
+	buf_printf(&m->text, "%c[%d]%c", HARD_BREAK, m->links, GLUE);
 	add_clean(m, m->url.s, m->url.n);
-	add_clean(m, ")", 1);
+	buf_add(&m->footnotes, m->text.s + end, m->text.n - end);
+	m->text.n = end;
 }
 
 static int enter_span(MD_SPANTYPE type, void *detail, void *ctx)
@@ -694,4 +702,5 @@ void markdown_print(struct buf *out, struct slice source, const struct style *st
 	buf_done(&own);
 	buf_done(&m.text);
 	buf_done(&m.url);
+	buf_done(&m.footnotes);
 }

@@ -177,6 +177,11 @@ class Index(unittest.TestCase):
         self.assertIn("the gradebook for the whole term", text)
         self.assertEqual(printed("guide", "course", "--raw"), (MANUAL / "course.md").read_text())
 
+    def test_a_web_address_follows_its_paragraph(self):
+        text = one_line(printed("guide", "exactly-once"))
+        self.assertRegex(text, r"idempotency key \[(\d+)\] with a request\. [^[]*\[\1\] https://docs\.stripe\.com/")
+        self.assertNotIn("(http", text)
+
     def test_help_and_guide_know_each_others_names(self):
         for word in ("docker", "debugger", "raft", "consensus"):
             self.assertIn(f"run `dlab guide {word}`", run_dlab(["help", word], {}, {}))
