@@ -223,7 +223,7 @@ static _Noreturn void fail_stale(struct play *p, const struct access *old, const
 	const char *hint = play_text(p, "%s may have taken part in both the write and the read. Was the new copy stored "
 		"there? If so, compare the timestamps of the two writes", say_nodes(p, writers & readers));
 	if (!(writers & readers))
-		hint = play_text(p, "only %s can have taken part in the write, and only %s in the read. A local copy is not "
+		hint = play_text(p, "only %s could have taken part in the write, and only %s in the read. A local copy is not "
 			"enough: both need the primary, or more than half of the nodes", say_nodes(p, writers),
 			say_nodes(p, readers));
 	else if (blind)

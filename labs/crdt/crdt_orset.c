@@ -178,7 +178,7 @@ static void need_live_add(struct play *p, const struct updates *u, const struct 
 	FAIL_OPS(p, OPS(add, remove, read), .rule = "observed remove: a remove cancels the adds that its node has seen",
 		.expected = play_text(p, "no %lld, because every add of it was removed", (long long)element),
 		.seen = play_text(p, "%s. %s, %s, but then %s", say_update(p, add),
-			add->node == remove->node ? "Knowing that" : "When that add should have arrived",
+			add->node == remove->node ? "Later" : "Long enough after that add",
 			op_is(remove, "read") ? crdt_say_value(p, remove) : say_update(p, remove), crdt_say_value(p, read)),
 		.kind = FINDING_SAFETY,
 		.hint = why_back(p, remove, read, absent, stale),
@@ -228,7 +228,7 @@ static _Noreturn void fail_missing(struct play *p, const struct op *add, const s
 			"which tags did the add create, and which did the remove cover? Does every add get a new tag, even if the "
 			"element is present? Does a remove affect only known tags?"),
 		.lesson_rule = RULE_ADD_WINS, .subject = subject_in_request(p, add, "element"),
-		.claims = { CLAIM(add->call_seq, "added it"), CLAIM(remove->call_seq, "removed it, unaware"),
+		.claims = { CLAIM(add->call_seq, "added it"), CLAIM(remove->call_seq, "removed it concurrently"),
 			CLAIM_LACKS(read->return_seq, "lacks it") });
 }
 

@@ -801,7 +801,7 @@ static void send_equal_messages(struct play *p)
 			.hint = "do you recognize a retry by its producer and seq, or by its contents?",
 			.lesson_rule = RULE_EQUAL_MESSAGES, .subject = SUBJECT("message", "yes", op[0]->call_seq),
 			.claims = { CLAIM(op[0]->return_seq, "gave seq 1 an offset"),
-				CLAIM_WRONG(op[1]->return_seq, "gave seq 1000 the same") });
+				CLAIM_WRONG(op[1]->return_seq, "gave seq 1000 the same offset") });
 }
 
 static void retry(struct play *p)

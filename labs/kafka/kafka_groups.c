@@ -294,7 +294,7 @@ static void check_start(struct play *p, const struct op *consume, struct kafka_e
 				.rule = "at-least-once processing", .seen = seen,
 				.expected = play_text(p, "offset %lld, which no member of this group has committed",
 					(long long)e->offset),
-				.hint = "what has moved the group's position? Only a successful commit_group of this very group may: "
+				.hint = "what has moved the group's position? Only a successful commit_group of this same group may: "
 					"not a consume, a refused commit, a commit_offsets or another group",
 				.lesson_rule = RULE_AT_LEAST_ONCE,
 				.subject = SUBJECT("message", play_text(p, "%lld", (long long)e->value), op->call),
@@ -466,7 +466,7 @@ void need_large_group(struct play *p, int group)
 			.hint = "can a group have any number of members, even more than keys? Are their names compared whole?",
 			.lesson_rule = RULE_REBALANCING,
 			.subject = group_of(p, op),
-			.claims = { CLAIM_WRONG(op->return_seq ? op->return_seq : op->call_seq, "has not settled it") });
+			.claims = { CLAIM_WRONG(op->return_seq ? op->return_seq : op->call_seq, "has not finished the rebalance") });
 	}
 }
 

@@ -242,7 +242,7 @@ static void need_request(struct play *p, const struct op *op)
 		.hint = "\"asked\" must be the timestamp that your node sent in its request messages. Which value does it return?",
 		.lesson_rule = RULE_ANNOUNCED_REQUESTS,
 		.subject = SUBJECT("timestamp", play_text(p, "%lld", (long long)asked(p, op)), op->call_seq),
-		.claims = { CLAIM_WRONG(op->return_seq, "returned it, unannounced") });
+		.claims = { CLAIM_WRONG(op->return_seq, "returned a time it never sent") });
 }
 
 #define HINT_TIE "both requests have the same timestamp. Does every node break the tie by node name?"
@@ -260,8 +260,8 @@ static void need_queue(struct play *p, const struct op *a, const struct op *b)
 		.seen = play_text(p, "%s; then %s", say_event(p, a->return_seq), say_event(p, b->return_seq)),
 		.hint = x == y ? HINT_TIE : "does a node order requests by timestamp, and wait for every earlier one?",
 		.lesson_rule = RULE_FAIRNESS, .subject = SUBJECT("request", "lock", 0),
-		.claims = { CLAIM_WRONG(a->return_seq, play_text(p, "entered, asked at %lld", (long long)x)),
-			CLAIM(b->return_seq, play_text(p, "entered, asked at %lld", (long long)y)) });
+		.claims = { CLAIM_WRONG(a->return_seq, play_text(p, "got the lock for time %lld", (long long)x)),
+			CLAIM(b->return_seq, play_text(p, "got the lock for time %lld", (long long)y)) });
 }
 
 /* The next message by which a node tells another one that it wants the resource; NULL: none. */
@@ -435,10 +435,10 @@ static void need_later_waits(struct play *p, const struct hold *hold, size_t n)
 			play_text(p, "%s had the later request, and had heard a later timestamp from %s. Which requests were in its "
 			"queue? Only a release may remove a request", name, rival),
 		.property = "mutual exclusion", .subject = SUBJECT("holder", name, later->call_seq),
-		.claims = { CLAIM(earlier->return_seq, play_text(p, "entered, asked at %lld", (long long)asked(p, earlier))),
+		.claims = { CLAIM(earlier->return_seq, play_text(p, "got the lock for time %lld", (long long)asked(p, earlier))),
 			CLAIM(last_event(p, EVENT_RECV, earlier->node, later->node, later->return_seq),
 				play_text(p, "last heard from %s", rival)),
-			CLAIM_WRONG(later->return_seq, play_text(p, "entered, asked at %lld", (long long)asked(p, later))) });
+			CLAIM_WRONG(later->return_seq, play_text(p, "got the lock for time %lld", (long long)asked(p, later))) });
 }
 
 static void need_lock_rules(struct play *p, const struct hold *hold, size_t n)

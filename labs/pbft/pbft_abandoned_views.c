@@ -21,7 +21,7 @@ static const struct wording
 		"a prepare for the waiting request at sequence number 1 in view {0}, whose new_view carries nothing over",
 		"n4 sent none within 4 s of the pre_prepare at {@a}. View 1 had carried over a no-op at that number, and in "
 		"view 3 n4 had proposed the request itself. Neither was prepared",
-		"on entering a view, does your replica discard the assignments of earlier views, and vote afresh?",
+		"on entering a view, does your replica discard the assignments of earlier views, and vote again?",
 		.lesson_rule = RULE_NO_REASSIGNMENT, .subject = SUBJECT("view", "{0}", 0),
 		.claims = { CLAIM('a', "sent pre_prepare 1") } };
 

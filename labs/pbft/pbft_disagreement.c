@@ -50,7 +50,7 @@ static bool omits_certificate(struct play *p, const struct event *change, int64_
 
 static struct ledger_cause too_few(struct play *p, int rule, const struct event *e, const char *did, int votes)
 {
-	const char *says = play_text(p, "%s on %d vote%s", did, votes, votes == 1 ? "" : "s");
+	const char *says = play_text(p, "%s with %d vote%s", did, votes, votes == 1 ? "" : "s");
 	return (struct ledger_cause){ rule, CLAIM_WRONG(e->seq, says) };
 }
 

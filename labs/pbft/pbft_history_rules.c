@@ -26,7 +26,7 @@ static const struct wording
 	two_votes = { "No equivocation: one prepare per view and sequence number", PAPER "section 4.2",
 		"a replica sends {x} for only one digest at each view and sequence number", SAID ", after another at {@b}",
 		"does your replica ignore a second pre_prepare for the same view and sequence number?",
-		.lesson_rule = RULE_PREPARE, ABOUT_VOTE, .claims = { CLAIM('b', "voted for another") } },
+		.lesson_rule = RULE_PREPARE, ABOUT_VOTE, .claims = { CLAIM('b', "voted for another digest") } },
 	no_view = { "View change: a new view needs 2f + 1 view_change messages", PAPER "section 4.4",
 		"no vote in view {0} without a valid new_view for it", SAID ", but {z}",
 		"does your replica wait for a new_view with 2f + 1 view_change messages, and check the view, signature and "

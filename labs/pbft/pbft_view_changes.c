@@ -13,8 +13,9 @@
 
 static const struct wording
 	too_early = { "View change: a replica leaves a view only after 2f + 1 have requested it", PAPER "4.5.2",
-		"no request for view {0} until 2f + 1 replicas have requested view {1} or later, or f + 1 others view {0}",
-		REQUESTED ", but as far as it knew, only {x} had got that far",
+		"no request for view {0} until 2f + 1 replicas have requested view {1} or later, or f + 1 others have "
+		"requested view {0}",
+		REQUESTED ", but as far as it knew, only {x} had requested either",
 		"what made your replica request this view? Does the timer of a view change start only once 2f + 1 replicas "
 		"have requested that view? When f + 1 request later views, does your replica join the lowest of them?",
 		.lesson_rule = RULE_JOINING, .subject = SUBJECT("view", "{0}", 0),

@@ -386,7 +386,8 @@ static const struct wording
 		"the requests with sequence numbers {0} and {1} have the same digest",
 		"both requests add 5. Does the digest include the client ID and the msg_id?",
 		.lesson_rule = RULE_DIGESTS, .subject = SUBJECT("digest", "{x}", 0),
-		.claims = { CLAIM('a', "gave it to number {0}"), CLAIM_WRONG('b', "gave it to number {1}") } };
+		.claims = { CLAIM('a', "used it for sequence number {0}"),
+			CLAIM_WRONG('b', "used it for sequence number {1}") } };
 
 struct order {
 	int64_t number;

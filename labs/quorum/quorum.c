@@ -209,7 +209,7 @@ static void need_quorums(struct play *p)
 				.rule = is_put ? "write quorum: an acknowledged write is stored on w distinct nodes" :
 					"read quorum: a get has responses from r distinct nodes",
 				.expected = play_text(p, "%lld nodes respond before %s_ok", (long long)(is_put ? w : r), op->f),
-				.seen = play_text(p, "%s, when only %s can have responded", say_answer(p, op), say_nodes(p, quorum)),
+				.seen = play_text(p, "%s, when only %s could have responded", say_answer(p, op), say_nodes(p, quorum)),
 				.hint = is_sloppy ?
 					"does the coordinator wait for w acknowledgements? If so, " HINT_FALLBACK_TWICE :
 					"which responses does the coordinator count? Each node counts once, and neither a timeout nor a reply to "

@@ -445,7 +445,7 @@ static void need_removed(struct play *p, lane_set members, const struct event *c
 		const struct op *list = read_list(p, lane_first(members));
 		if (is_listed(p, list, "alive", crash->src))
 			FAIL_OPS(p, OPS(list), .rule = rule, .evidence = { crash->seq }, .hint = hint,
-				.expected = play_text(p, "no member lists %s from %.1f s after its crash on", name,
+				.expected = play_text(p, "no member still lists %s %.1f s after its crash", name,
 					(double)swim_detection_ms(p) / 1000),
 				.seen = play_text(p, "%s crashed at %s, and %s lists it at %s", name, say_time(p, crash->t_ns),
 					play_node_name(p, list->node), say_time(p, list->return_ns)),

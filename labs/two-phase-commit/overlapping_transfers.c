@@ -118,7 +118,7 @@ void crash_before_first_commit(struct play *p)
 			.lesson_rule = RULE_AGREEMENT, .subject = SUBJECT("transfer", play_text(p, "of %lld", (long long)moved),
 				old->call_seq),
 			.claims = { CLAIM(old->call_seq, "got it, and crashed"),
-				CLAIM_WRONG(op->return_seq, "committed it for another") });
+				CLAIM_WRONG(op->return_seq, "committed it instead of a new one") });
 }
 
 /* n3 misses the commit of a transfer. Then n1 or n3 restarts, saves its state for another transfer, and restarts again.
@@ -162,7 +162,7 @@ static void save_between_restarts(struct play *p, int node)
 			.subject = SUBJECT("transfer", play_text(p, "of %lld", (long long)lost), first->call_seq),
 			.claims = { CLAIM(first->status == OP_OK ? first->return_seq : 0, "acknowledged it"),
 				CLAIM(last_event(p, EVENT_KILL, node, LANE_NONE, last->call_seq), "crashed again"),
-				CLAIM_WRONG(last->return_seq, "lacks its amount") });
+				CLAIM_WRONG(last->return_seq, "lost the amount") });
 	bank_need_read(p);
 }
 

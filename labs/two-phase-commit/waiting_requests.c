@@ -49,7 +49,7 @@ static void need_not_starved(struct play *p, const struct op *op)
 			.lesson_rule = RULE_REPLIES, .subject = SUBJECT("request", op->f, op->call_seq),
 			.claims = { CLAIM_WRONG(op->call_seq, "left it waiting"),
 				CLAIM(first->return_seq, "served a later transfer"),
-				CLAIM(last != first ? last->return_seq : 0, "served another") });
+				CLAIM(last != first ? last->return_seq : 0, "served another later one") });
 	need_answer(p, op);
 	need_keys(p, op);
 }
@@ -87,7 +87,7 @@ void need_service_between_crashes(struct play *p)
 	}
 	if (last && unanswered > replies && suspect_crash(p, ANY_LANE, 1, last->call_seq))
 		FAIL_OPS(p, OPS(last), .rule = "Liveness: the bank serves requests between crashes", .kind = FINDING_LIVENESS,
-			.expected = "at least as many replies as transfers without one",
+			.expected = "no more unanswered transfers than answered requests",
 			.seen = play_text(p, "%zu requests got a reply, and %zu transfers got none. Most recently, %s", replies,
 				unanswered, say_answer(p, last)),
 			.hint = "these clients wait only 1 s. What does a request wait for while all nodes are up?",

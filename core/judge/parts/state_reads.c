@@ -153,7 +153,7 @@ void need_same_state(struct play *p, const struct op *before, const struct op *a
 		.claims = { CLAIM(before->return_seq, "returned the old state"),
 			CLAIM(rejected ? rejected->return_seq : 0, "rejected a request"),
 			CLAIM(sent ? sent->seq : 0, "also sent this"),
-			CLAIM_WRONG(after->return_seq, "returned another state") });
+			CLAIM_WRONG(after->return_seq, "returned a changed state") });
 }
 
 void need_state_unchanged(struct play *p, const struct state_reads *before)

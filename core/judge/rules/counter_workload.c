@@ -133,7 +133,7 @@ static bool fits_increments(struct play *p, const struct op *read, struct counte
 static const char *hint_for(struct play *p, const struct counter_sums *s, int64_t value, const char *left_out)
 {
 	if (left_out)
-		return play_text(p, "the value is too high, and fits if %s decrements are left out. Can a merge discard a "
+		return play_text(p, "the value is too high, as if %s decrements were left out. Can a merge discard a "
 			"decrement? A maximum works only on counts that never fall", left_out);
 	if (has_decrements(p) && value < s->least)
 		return "the value is too low. Can a merge lose an increment, or count a decrement again?";

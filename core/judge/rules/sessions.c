@@ -99,7 +99,7 @@ static _Noreturn void fail_session(const struct checker *c, const struct access 
 		hint = hint_diagnosis(p, same->return_seq, earlier->op->return_seq, play_text(p, "the token did not advance: "
 			"the write returned %s, which %s had already issued before it. Does the token cover the write?",
 			play_quote(p, field_value(same->answer, "token")), play_node_name(p, same->node)));
-		first.says = play_text(p, "%s, old token", first.says);
+		first.says = play_text(p, "%s with an old token", first.says);
 		first.is_wrong = true;
 	}
 	FAIL_OPS(p, OPS(earlier->op, read->op),

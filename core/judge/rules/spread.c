@@ -55,8 +55,8 @@ void need_spread(struct play *p, unsigned most, const char *what)
 	play_measure(p, play_text(p, "%s by one node", what), percent, "%", bound ? play_text(p, "<= %u %%", most) : NULL);
 	if (bound && percent > most)
 		FAIL(p, .rule = "Load balancing: work is spread over the workers", .kind = FINDING_COST,
-			.expected = play_text(p, "no node accounts for more than %u %% of the %zu %s", most, w.all, what),
-			.seen = play_text(p, "%s accounts for %zu", play_node_name(p, node), w.done[node]),
+			.expected = play_text(p, "at most %u %% of the %zu %s by any one node", most, w.all, what),
+			.seen = play_text(p, "%zu %s by %s", w.done[node], what, play_node_name(p, node)),
 			.hint = "does the coordinator assign tasks to every idle worker, or always to the same one?",
 			.nodes = lane_bit(node),
 			.property = "load balancing", .subject = SUBJECT("node", play_node_name(p, node), 0),

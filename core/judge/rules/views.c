@@ -154,7 +154,7 @@ static const char *say_first(struct views_run *r, int whom, const struct op *op)
 	if (!first || first >= op->return_seq)
 		return "";
 	const struct event *e = trace_at(play_trace(r->p), first);
-	return play_text(r->p, "; %s was the first seen to omit it, at %s", play_node_name(r->p, e->src),
+	return play_text(r->p, "; %s had already removed it at %s", play_node_name(r->p, e->src),
 		say_time(r->p, e->t_ns));
 }
 
@@ -301,7 +301,7 @@ static _Noreturn void fail_late(struct views_run *r, const struct op *op, int wh
 			name, (double)bound_ms / 1000),
 		.seen = play_text(p, "%s; %s still lists %s at %s%s%s", say_turns(r, op->node, whom),
 			play_node_name(p, op->node), name, say_time(p, op->return_ns), suspects(r, op->node, whom) ? ", as suspected" : "",
-			*first ? first : "; no list that the grader checked has omitted it"),
+			*first ? first : "; no node was seen to remove it"),
 		.hint = hint_for_late(r, op, whom), .nodes = lane_bit(whom),
 		.property = late_property(r, op, whom), .subject = subject_of(r, whom),
 		.claims = { claim_turn(r, whom), CLAIM(*first ? r->talk[whom].dropped : 0, "removed it"),
@@ -587,7 +587,7 @@ void need_consistent_list(struct play *p, const struct views *v, const struct op
 				"neither",
 			.property = "suspected is not dead",
 			.subject = SUBJECT("node", play_node_name(p, lane_first(doubted & ~alive)), since),
-			.claims = { CLAIM_WRONG(op->return_seq, "suspects it, but not as alive") });
+			.claims = { CLAIM_WRONG(op->return_seq, "suspects it, but omits it from alive") });
 }
 
 /* By the machine's clock, a machine that is busy elsewhere looks like a dead node. */
