@@ -127,8 +127,8 @@ static void begin_serializable(struct play *p)
 
 static void each(struct play *p, const struct op *op)
 {
+	need_requested_abort(p, op); /* first, because txn_each expects no "abort" in a txn_ok */
 	txn_each(p, op);
-	need_requested_abort(p, op);
 	need_own_writes(p, op);
 }
 
