@@ -101,7 +101,7 @@ DEPTHS = {
     "quick": Depth(LANGUAGES, starters=len(STARTERS), all_wrong=True, real_time=True),
     "wrong": Depth(all_wrong=True, recorded=True, rerun_one_in=12),
     "cheapest": Depth(all_wrong=True, cheapest=True, texts=False, recorded=True, rerun_one_in=0),
-    "record": Depth(all_wrong=True, texts=False, rerun_one_in=0),
+    "record": Depth(all_wrong=True, texts=False),
     "whole": Depth(LANGUAGES, all_storms=LANGUAGES, starters=len(STARTERS), all_wrong=True, real_time=True, whole=True),
 }
 
@@ -123,8 +123,8 @@ class Tally(harness.Tally):
     def __init__(self, nice):
         super().__init__()
         self.citations = []  # of each wrong solution: what kind of rule its verdict cites
-        self.failing_seeds = {}  # of each wrong solution, on sim
-        self.failures = collections.defaultdict(dict)  # by lab and node: its places.Failure on sim, or False
+        self.failing_seeds = {}  # of each wrong solution that --record has run
+        self.failures = collections.defaultdict(dict)  # by lab and node: its places.Failure, or None
         self.cores, self.nice = sorted(os.sched_getaffinity(0)) * CHECKS_PER_CORE, nice
         self.computing = concurrent.futures.ThreadPoolExecutor(len(self.cores), initializer=self.take_core)
         self.waiting = started_pool(6)
@@ -309,27 +309,60 @@ def is_row(node):
     return isinstance(node, rows.Row)
 
 
+def test_of(node):
+    return node.test if is_row(node) else first_line(node, "test")
+
+
+def command_of(lab, node):
+    """And what the compiler said."""
+    return (node.command, "") if is_row(node) else lab.build(LANGUAGE[node.suffix], node)
+
+
+def seeds_to_search(node, fabric):
+    if fabric == "sim" and test_of(node).endswith("storm"):
+        return max(WRONG_STORMS, recorded_seeds.seed_of(node))
+    return WRONG_SEEDS[fabric]
+
+
 def check_place(tally, lab, node, run):
     """Another check may catch the node when its own no longer does."""
-    found = places.name_of(run)
-    for place in (place for place, name in places.recorded(lab.id).items() if name == node.name):
+    found, place = places.name_of(run), places.recorded_for(lab.id, node.name)
+    if place:
         tally.say(found == place, f"{lab.id}: {node.name} fails at {place}",
                   f"It now {f'fails at {found}' if run else 'passes'}. Repair the check at {place} if it no longer "
                   f"works. If you changed the checks or the runs on purpose, run `{places.how_to_record(lab.id)}`.")
 
 
+def record_wrong(tally, lab, node, options):
+    """Keeps the recorded seed if it still works. Otherwise takes the first seed that fails at the node's recorded place,
+    or else the first that fails at all."""
+    command, error = command_of(lab, node)
+    place, failures = places.recorded_for(lab.id, node.name), []
+    for first, seeds in (recorded_seeds.seed_of(node), 1), (1, seeds_to_search(node, "sim")):
+        with tempfile.TemporaryDirectory() as folder:
+            job = lab.grade("wrong", command, "-t", test_of(node), "--seed", first, "--seeds", seeds,
+                            *([] if place else ["-x"]), cwd=folder, env={**os.environ, "DLAB_RERUN": "0"})
+        failures += [(run, job.cpu / len(job.runs)) for run in job.runs if run["verdict"] == "failed"]
+        if fitting := [(run, cpu) for run, cpu in failures if place in (None, places.name_of(run))]:
+            break
+    tally.say(failures, f"{lab.id}: {node.name} fails {test_of(node)} on sim", error or job.text[-3000:])
+    tally.failures[lab.id][node.name] = None
+    for run, cpu in (fitting or failures)[:1]:
+        tally.failures[lab.id][node.name] = places.Failure(places.name_of(run), cpu)
+        tally.failing_seeds[node] = run["seed"]
+        if options.verdicts:
+            print(tell_verdict(node, run), flush=True)
+
+
 def check_wrong(tally, lab, path, fabric, options, rerun=True, searches=False):
     """Of a wrong solution's path, or a row."""
-    test, header = (path.test, "") if is_row(path) else (first_line(path, "test"), path.read_text())
+    test, header = test_of(path), "" if is_row(path) else path.read_text()
     what = f"{lab.id}: {path.name} fails {test} on {fabric}"
     if test not in [t["id"] for t in lab.tests]:
         tally.say(False, f"{what}: its first line names no test of the lab")
         return
-    command, error = (path.command, "") if is_row(path) else lab.build(LANGUAGE[path.suffix], path)
-    is_storm = fabric == "sim" and test.endswith("storm")
-    first, seeds, advice = 1, WRONG_STORMS if is_storm else WRONG_SEEDS[fabric], ""
-    if is_storm:
-        seeds = max(seeds, recorded_seeds.seed_of(path))
+    command, error = command_of(lab, path)
+    first, seeds, advice = 1, seeds_to_search(path, fabric), ""
     if options.depth.recorded:
         first, seeds = recorded_seeds.seed_of(path), 1
         advice = f"\n    If a change has moved the seeds, run: {places.how_to_record(lab.id)}"
@@ -357,10 +390,6 @@ def check_wrong(tally, lab, path, fabric, options, rerun=True, searches=False):
     run = first_failure(job)
     if options.depth.cheapest:
         check_place(tally, lab, path, run)
-    if fabric == "sim":
-        tally.failures[lab.id][path.name] = failed and places.Failure(places.name_of(run), job.cpu / len(job.runs))
-    if failed and fabric == "sim":
-        tally.failing_seeds[path] = run["seed"]
     if failed and options.verdicts:
         print(tell_verdict(path, run), flush=True)
     if failed and not is_row(path):
@@ -476,6 +505,9 @@ def check_lab(tally, lab, number, workspaces, options):
         language = STARTERS[(number + turn) % len(STARTERS)]
         tally.later(lab.waits, check_starter, lab, language, workspaces / language)
     for turn, path in enumerate(wrong_nodes(tally, lab, options), 1):
+        if depth is DEPTHS["record"]:
+            tally.later(False, record_wrong, lab, path, options)
+            continue
         rerun = depth.rerun_one_in > 0 and turn % depth.rerun_one_in == 0
         tally.later(False, check_wrong, lab, path, "sim", options, rerun)
         if depth.search and turn == 1:
@@ -540,7 +572,8 @@ def main():
     if options.depth in (DEPTHS["cheapest"], DEPTHS["record"]):
         for lab in labs if options.labs else [*labs, None]:
             tally.run_check(check_places, lab)
-    print(f"  rules  {findings.summary(tally.citations)}")
+    if tally.citations:
+        print(f"  rules  {findings.summary(tally.citations)}")
     for lab in labs:
         tell_time(lab)
     tally.finish()

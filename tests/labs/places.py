@@ -84,6 +84,11 @@ def recorded(lab_id):
     return read_pairs(WRONG / lab_id / "places")
 
 
+def recorded_for(lab_id, node):
+    """The place that this wrong node or row is recorded to reach, or None."""
+    return next((place for place, name in recorded(lab_id).items() if name == node), None)
+
+
 def commands():
     return read_pairs(WRONG / "commands")
 
@@ -93,7 +98,7 @@ def excuses():
 
 
 def choose(before, failures):
-    """`failures` maps the nodes that ran to their Failure, or to False. CPU times are noisy, so a recorded node keeps
+    """`failures` maps the nodes that ran to their Failure, or to None. CPU times are noisy, so a recorded node keeps
     its place unless another is much cheaper."""
     chosen = {place: node for place, node in before.items() if node not in failures}
     candidates = collections.defaultdict(list)

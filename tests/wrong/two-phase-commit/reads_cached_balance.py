@@ -1,5 +1,5 @@
 # test: votes-loss  when a request for a balance times out, a read uses the balance that n1 saw last
-# next: when a request for a balance times out
+# next: -
 # rule: 10
 import pathlib
 import sys
