@@ -43,6 +43,9 @@ func (e *ClientEnd) Call(method string, args interface{}, reply interface{}) boo
 	if !isKnown {
 		panic("Raft has no RPC handler " + method)
 	}
+	if kind == "request_vote" && handlers["pre_vote"].method.Name == method && isPreVote(args) {
+		kind = "pre_vote"
+	}
 	body, c := encode(kind, args), e.openCall()
 	body["msg_id"] = c.id
 	defer checkLockInCall(method, reportRequest(body))

@@ -22,6 +22,7 @@ var (
 		last         object         // the last state report
 		votes        map[int]string // by term
 		heardTerm    int            // the highest in another node's message
+		askedTerm    int            // the highest in which it asked for votes
 		followedTerm int            // the last in which it accepted a leader's entries
 	}
 	hasVotes  bool // showsVotes
@@ -50,9 +51,10 @@ func sample() object {
 // The caller holds the lock.
 func addWhatMessagesShow(state object) {
 	term := state["term"].(int)
-	if state["role"] == "leader" {
+	isLeader := state["role"] == "leader"
+	if isLeader && (seen.askedTerm == term || len(nodes) == 1) {
 		seen.votes[term] = self
-	} else if seen.votes[term] == self && seen.followedTerm != term {
+	} else if !isLeader && seen.votes[term] == self && seen.followedTerm != term {
 		state["role"] = "candidate"
 	}
 	if hasVotes {
@@ -122,8 +124,11 @@ func noteTerm(body object) {
 // The channel is closed once the report is made.
 func reportRequest(request object) chan struct{} {
 	seen.Lock()
-	if term, _ := request["term"].(int); request["type"] == "request_vote" && term > seen.heardTerm {
-		seen.votes[term] = self
+	if term, _ := request["term"].(int); request["type"] == "request_vote" && term > seen.askedTerm {
+		seen.askedTerm = term
+		if term > seen.heardTerm {
+			seen.votes[term] = self
+		}
 	}
 	seen.Unlock()
 	reported, ticker := make(chan struct{}), time.NewTicker(time.Millisecond)

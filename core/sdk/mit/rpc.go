@@ -13,7 +13,7 @@ const compressFrom = 2000 // bytes
 
 type handler struct {
 	method reflect.Method
-	kind   string // the type of its requests
+	rank   int // messageKind
 }
 
 var (
@@ -30,13 +30,29 @@ func findHandlers(raftType reflect.Type) {
 	for i := 0; i < raftType.NumMethod(); i++ {
 		method := raftType.Method(i)
 		if t := method.Type; t.NumIn() == 3 && t.NumOut() == 0 && t.In(2).Kind() == reflect.Ptr {
-			kind := messageKind(method)
-			if _, isTaken := handlers[kind]; isTaken {
-				kind = method.Name
+			kind, rank := messageKind(method)
+			handlers[method.Name], kinds[method.Name] = handler{method, rank}, method.Name
+			if other, isTaken := handlers[kind]; !isTaken || rank < other.rank {
+				handlers[kind] = handler{method, rank}
 			}
-			handlers[kind], kinds[method.Name] = handler{method, kind}, kind
 		}
 	}
+	for _, rpc := range rpcKinds {
+		if h, exists := handlers[rpc.kind]; exists {
+			kinds[h.method.Name] = rpc.kind
+		}
+	}
+	if _, exists := handlers["pre_vote"]; !exists {
+		handlers["pre_vote"] = handlers["request_vote"] // for requests with a flag (isPreVote)
+	}
+}
+
+func newArgs(h handler) reflect.Value {
+	t := h.method.Type.In(1)
+	if t.Kind() == reflect.Ptr {
+		t = t.Elem()
+	}
+	return reflect.New(t)
 }
 
 func encode(kind string, value interface{}) object {
@@ -96,7 +112,7 @@ func (h handler) serve(m *message) {
 	}
 	request := decode(m, args.Interface())
 	watch(h.method.Name, func() { h.method.Func.Call([]reflect.Value{reflect.ValueOf(raft), args.Elem(), reply}) })
-	body := encode(h.kind+"_ok", reply.Interface())
+	body := encode(m.kind()+"_ok", reply.Interface())
 	if reportReply(m.Src, request, body) {
 		m.reply(body, callers{h.method.Func.Pointer() + 1}) // the handler's first line
 	}

@@ -2,7 +2,7 @@
 //
 // It compiles as part of the student's module, so it uses only the language of Go 1.15.
 // This file has dlab's protocol. calls.go, rpc.go, persister.go and service.go stand in for the course's network,
-// persister and tester. fields.go and reports.go tell the grader what the RPCs and the public interface show.
+// persister and tester. names.go, fields.go and reports.go tell the grader what the RPCs and the public interface show.
 // watchdog.go and encoding_checks.go warn of mistakes that the trace would not show.
 package labrpc
 
