@@ -24,6 +24,7 @@ static const struct mit_word {
 	{ "propose", "Start", MIT_SHOWN },
 	{ "error 11 (temporarily-unavailable)", "isLeader=false", MIT_SHOWN },
 	{ "error 11", "isLeader=false", MIT_SHOWN },
+	{ "its state report", "GetState", MIT_SHOWN },
 	{ "reports apply", "sends on applyCh", MIT_SHOWN },
 	{ "report apply with \"snapshot\":true", "start from the persister's snapshot", MIT_SHOWN },
 	{ "vote=null", "(no vote seen)", MIT_SHOWN }, /* the shim sees granted votes, not votedFor */

@@ -5,6 +5,7 @@
 #include "need_field.h"
 #include "kit.h"
 #include "mit_course.h"
+#include "parts/raft_diagnoses.h"
 #include "parts/write_crash.h"
 #include "query.h"
 #include "situation.h"
@@ -157,11 +158,13 @@ static bool has_leader(struct play *p, void *set)
 	return raft_leader_of(p, *(lane_set *)set) >= 0;
 }
 
-/* Somebody had the votes of more than half of the members, in a term that nobody led; NULL: nobody had. */
-static const char *unclaimed_hint(struct play *p, lane_set set)
+/* Somebody had the votes of more than half of the members, in a term from `since` on that nobody led; NULL: nobody had. */
+static const char *unclaimed_hint(struct play *p, lane_set set, int64_t since)
 {
 	const struct raft_world *w = raft_world(p);
 	for (const struct raft_vote *own = w->raft.proof.votes; own; own = own->next) {
+		if (own->term < since)
+			continue;
 		lane_set voters = 0;
 		const struct raft_leader *l = w->raft.leader;
 		for (int i = 0; i < play_nodes(p) && own->voter == own->candidate; i++)
@@ -183,13 +186,13 @@ static bool members_may_differ(struct play *p)
 	return raft_world(p)->raft.proof.config.n > 1;
 }
 
-/* Every term begins with a candidate. */
+/* Every term begins with a candidate, but MIT's shim can miss one. */
 static bool term_rose_by_itself(struct play *p, int64_t term)
 {
 	unsigned candidacies = 0;
 	for (int i = 0; i < play_nodes(p); i++)
 		candidacies += raft_node(p, i)->candidacies;
-	return term > candidacies;
+	return term > candidacies && (!raft_world(p)->raft.hides_logs || event_after(p, 0, EVENT_SEND, "pre_vote"));
 }
 
 /* Somebody speaks as a leader, and is none: who hears that does not stand. NULL: nobody does. */
@@ -316,9 +319,26 @@ static bool may_be_outrun_unseen(struct play *p, lane_set set, int64_t since)
 	return w->commands && w->raft.reports != RAFT_WHOLE && highest_term(p, set) >= since + MANY_TERMS;
 }
 
+/* Where logs are hidden, the newest is that of a node that has refused all candidates of many terms; or -1. */
+static int refusing_node(struct play *p, lane_set set, int64_t since)
+{
+	const struct raft *r = &raft_world(p)->raft;
+	for (const struct raft_vote *v = r->proof.votes; v; v = v->next)
+		set &= v->term > since ? ~lane_bit(v->voter) : set;
+	for (; set && r->hides_logs && r->reports != RAFT_ANY; set &= set - 1)
+		if (r->node[lane_first(set)].term >= since + MANY_TERMS)
+			return lane_first(set);
+	return -1;
+}
+
 /* Nodes with older logs keep standing, and the one with the newest never does. NULL: that is not so. */
 static const char *outrun_hint(struct play *p, lane_set set, int64_t since)
 {
+	int refuser = refusing_node(p, set, since);
+	if (refuser >= 0)
+		return hint_diagnosis(p, raft_node(p, refuser)->term_seq, 0, play_text(p, "%s has neither voted nor asked for "
+			"votes since term %lld, while others kept starting elections. Does it restart its election timer when it "
+			"refuses a vote, or whenever it sees a higher term?", play_node_name(p, refuser), (long long)since));
 	int node = outrun_node(p, set, since);
 	return node < 0 || raft_node(p, node)->last_candidate > since ? NULL : play_text(p, "%s has the newest log, but did "
 		"not stand. Does it restart its election timer when it refuses a vote?", play_node_name(p, node));
@@ -341,15 +361,16 @@ static uint64_t idle_since_step_down(struct play *p, int node)
 }
 
 /* A deposed leader of the set that has the newest log and does not stand; or -1. */
-static int idle_deposed_leader(struct play *p, lane_set set)
+static int idle_deposed_leader(struct play *p, lane_set set, int64_t since)
 {
-	int newest = set ? newest_log(p, set) : -1;
+	int newest = raft_world(p)->raft.hides_logs || !set ? refusing_node(p, set, since) : newest_log(p, set);
 	return newest >= 0 && idle_since_step_down(p, newest) ? newest : -1;
 }
 
 static const char *leaderless_hint(struct play *p, lane_set set, int64_t since)
 {
-	const char *unclaimed = unclaimed_hint(p, set), *pretender = pretender_hint(p, set), *asleep = asleep_hint(p, set);
+	const char *unclaimed = unclaimed_hint(p, set, since), *pretender = pretender_hint(p, set);
+	const char *asleep = asleep_hint(p, set);
 	const char *old_vote = old_vote_hint(p, set), *silent_voter = silent_voter_hint(p, set);
 	const char *outrun = outrun_hint(p, set, since);
 	lane_set folded = raft_world(p)->folded & set, leaving = raft_world(p)->leaving;
@@ -406,7 +427,7 @@ static _Noreturn void fail_leaderless(struct play *p, lane_set set, int64_t sinc
 {
 	struct facts f = { .n = { limit_ms / 1000 }, .hint = leaderless_hint(p, set, since),
 		.lesson_rule = leaderless_rule(p) };
-	int idle = members_may_differ(p) || pretender_hint(p, set) ? -1 : idle_deposed_leader(p, set);
+	int idle = members_may_differ(p) || pretender_hint(p, set) ? -1 : idle_deposed_leader(p, set, since);
 	if (idle >= 0) {
 		uint64_t report = idle_since_step_down(p, idle);
 		const char *name = play_node_name(p, idle);
@@ -702,22 +723,38 @@ static void explain_last_exchange(struct play *p, int node, int64_t index, struc
 {
 	const struct trace *t = play_trace(p);
 	const struct event *reply = last_message(p, node, raft_applied(p, node)->seq, EVENT_SEND, "append_entries_ok");
-	const struct event *request = reply && reply->cause && play_steps_are_exact(p) ? trace_at(t, reply->cause) : NULL;
-	if (!event_is(p, request, "append_entries") || f->hint || reply->t_ns < play_now(p) - NS_PER_S)
+	const struct event *request = reply ? raft_request_of(p, reply, "append_entries") : NULL;
+	if (!request || f->hint || reply->t_ns < play_now(p) - NS_PER_S)
 		return;
 	const json_t *body = play_json(p, trace_body(t, request));
 	const char *name = play_node_name(p, node), *leader = play_node_name(p, request->src), *question;
 	long long prev = json_get_int(body, "prev_log_index", -1), commit = json_get_int(body, "leader_commit", -1);
-	if (!field_is_true(reply->text, "success"))
+	long long last = prev + (long long)json_array_size(json_get(body, "entries"));
+	bool success;
+	if (raft_world(p)->raft.proof.may_count_from_zero || prev < 0 || commit < 0 ||
+		field_bool(reply->text, "success", &success) != FIELD_READ)
+		return;
+	f->hint = success ? NULL : raft_retraction_hint(p, request);
+	if (f->hint)
+		return;
+	if (!success && prev <= raft_applied(p, node)->index)
+		question = play_text(p, "%s still rejects append_entries with prev_log_index %lld, although it has applied "
+			"that far. Do both nodes know the term of that entry%s, and does the reply let %s move on?", name, prev,
+			raft_world(p)->raft.folds ? " when it is in a snapshot" : "", leader);
+	else if (!success)
 		question = play_text(p, "%s still rejects append_entries with prev_log_index %lld. Does %s lower next_index "
-			"after every rejection, also that of a heartbeat?", name, prev, leader);
+			"after every rejection, also that of a heartbeat%s?", name, prev, leader,
+			raft_world(p)->raft.folds ? ", and send its snapshot when it has no earlier entries" : "");
 	else if (commit < index)
 		question = play_text(p, "the last append_entries of %s does not say that entry {1} is committed. Does every "
 			"heartbeat carry the current commit index?", leader);
 	else if (prev >= index)
 		question = play_text(p, "%s accepted an append_entries with leader_commit %lld. Does it check the log, raise "
 			"its commit index and apply entries also when the message has none?", name, commit);
-	else if (!json_array_size(json_get(body, "entries")))
+	else if (last >= index)
+		question = play_text(p, "%s accepted entries up to index %lld with leader_commit %lld. Does it raise its commit "
+			"index as far as the last of those entries, and then apply them?", name, last, commit);
+	else if (last == prev)
 		question = play_text(p, "the heartbeats of %s stop at entry %lld, and %s accepts them. When does the leader "
 			"send the later entries again?", leader, prev, name);
 	else
@@ -964,19 +1001,23 @@ static void quiet_phase(struct play *p, struct raft_world *w)
 }
 
 /* The shim for MIT's lab leaves out of its reports what it cannot see, and does so from the first one on. */
-static enum raft_reports reports_asked(struct play *p)
+static void begin_rules(struct raft *r, struct play *p, lane_set members)
 {
 	const struct event *first = mit_course_is_followed() ? event_after(p, 0, EVENT_STATE, NULL) : NULL;
 	bool only_elects = play_test(p)->needs & ASKS_NOTHING;
-	if (!first || json_member(first->text, "commit").s)
-		return only_elects ? RAFT_ELECTION : RAFT_WHOLE;
+	if (!first || json_member(first->text, "commit").s) {
+		raft_begin(r, p, only_elects ? RAFT_ELECTION : RAFT_WHOLE, members);
+		return;
+	}
 	bool has_votes = json_member(first->text, "vote").s;
 	static const char why[] = "there is no DlabState (see `dlab guide mit`)";
 	if (!has_votes)
 		play_skip(p, "each node's vote", why);
 	if (!only_elects)
 		play_skip(p, "the commit index and the log of each node, until it applies an entry", why);
-	return has_votes ? RAFT_ELECTION : RAFT_ANY;
+	raft_begin(r, p, has_votes ? RAFT_ELECTION : RAFT_ANY, members);
+	r->hides_logs = r->proof.allows_commit_by_all = true;
+	r->proof.has_no_pre_votes = has_votes;
 }
 
 static struct raft_world *world_begin(struct play *p)
@@ -987,7 +1028,7 @@ static struct raft_world *world_begin(struct play *p)
 	lane_set members = raft_names(p, json_get(config, "members"));
 	w->members = members ? members : scene_all(p);
 	w->lossy = t->network.loss_million > 0;
-	raft_begin(&w->raft, p, reports_asked(p), w->members);
+	begin_rules(&w->raft, p, w->members);
 	w->raft.folds = json_get_int(config, "snapshot_entries", 0) > 0;
 	/* The election restriction is a late step of part 2, and the tests of the earlier steps must pass without it. */
 	w->raft.allows_any_vote = (t->needs & ASKS_NOTHING) ||
@@ -1005,8 +1046,6 @@ void raft_play(struct play *p)
 	raft_await_reports(p);
 	raft_end(&w->raft, p);
 	raft_need_configurations(p);
-	if (w->commands && w->raft.reports == RAFT_ELECTION && w->raft.proof.foreign) /* only with MIT's interface */
-		play_skip(p, "which copies a leader counts", "the RPCs and their fields lack the paper's names");
 }
 
 /* --- the first test: somebody stands --- */

@@ -39,6 +39,91 @@ SLIPS = {
         {"new(Reply)": "&Reply{Success: true}"}, "log-rejoin", "success=false, but the caller saw true"),
 }
 
+# Changes that leave the Raft correct.
+OTHER_NAMES = {
+    "Success": "OK", "PrevLog": "LeaderPrevLog", "AppendEntries": "Replicate", "Retry": "RetryIndex",
+    "LastLogIndex, LastLogTerm int }": "LastLogIndex, LastLogTerm, From int }",
+    "rf.termAt(rf.last())}, 1": "rf.termAt(rf.last()), rf.me}, 1",
+    "VoteGranted bool": "VoteGranted int", "args.CandidateId, true": "args.CandidateId, 1",
+    "if reply.VoteGranted": "if reply.VoteGranted == 1",
+}
+OLD_TERM_IN_VOTES = {
+    "\treply.Term = rf.Term\n}\n\nfunc (rf *Raft) lead": "}\n\nfunc (rf *Raft) lead",
+    "\tlastTerm := ": "\treply.Term = rf.Term\n\tlastTerm := ",
+    "rf.isCurrent(*replyTerm) && rf.Term == term": "rf.isCurrent(*replyTerm); rf.Term == term",
+}
+HEARTBEATS_WITHOUT_INDEX = {
+    "func (rf *Raft) sendEntries(peer int) {": """func (rf *Raft) sendEntries(peer int) {
+        beat := new(Reply)
+        rf.call(peer, "AppendEntries", &AppendEntriesArgs{Term: rf.Term, PrevLogIndex: -1}, beat, &beat.Term, func() {})
+    """,
+    "\tif !rf.follow(args.Term, reply) || ": """if args.PrevLogIndex == -1 {
+        reply.Success = rf.follow(args.Term, reply)
+        return
+    }
+    if !rf.follow(args.Term, reply) || """,
+}
+PRE_VOTE_FLAG = {
+    "LastLogIndex, LastLogTerm int }": "LastLogIndex, LastLogTerm int; PreVote bool }",
+    "rf.termAt(rf.last())}, 1": """rf.termAt(rf.last()), false}, 1
+        poll := new(RequestVoteReply)
+        rf.call((rf.me+1)%len(rf.peers), "RequestVote", &RequestVoteArgs{Term: rf.Term, PreVote: true}, poll,
+            &poll.Term, func() {})""",
+    "\tlastTerm := ": "if args.PreVote { reply.VoteGranted = true; return }\nlastTerm := ",
+}
+
+# Correct too, but some checks cannot read these messages: the edits and the reason.
+UNREADABLE = {
+    "indexes from 0": (
+        {"{rf.Term, prev, ": "{rf.Term, prev - 1, ",
+         "\tif !rf.follow(args.Term, reply) || ": "args.PrevLogIndex++\nif !rf.follow(args.Term, reply) || "},
+        "has entries after `prevLogIndex` -1"),
+    "a result that may mean something else": (
+        {"Success     bool": "OK, Conflict bool", "Success": "OK",
+         "reply.Retry = rf.commit + 1": "reply.Retry, reply.OK, reply.Conflict = rf.commit+1, true, true",
+         "if !reply.OK {\n\t\t\trf.next": "if !reply.OK || reply.Conflict {\n\t\t\trf.next"},
+        "lacks true or false in the field `success`"),
+}
+
+SECOND_VOTE = {" && (rf.Vote == -1 || rf.Vote == args.CandidateId)": ""}
+EARLY_COMMIT = {"sorted[(len(sorted)-1)/2]": "sorted[len(sorted)-1]"}
+TRUNCATION = {"\tindex := args.PrevLogIndex\n": """index := args.PrevLogIndex
+    if index >= rf.Base { rf.Log = rf.Log[:index+1-rf.Base] }
+"""}
+
+# Mistakes that the messages show: the edits, the test and the advice.
+MISTAKES = {
+    "a truncation without a conflict": (
+        {**TRUNCATION, **HEARTBEATS_WITHOUT_INDEX}, "persist-partitioned",
+        r"had entry \d+, then got an AppendEntries that ends at index.*truncate its log"),
+    "entries that are not saved": (
+        {"\t}\n\trf.persist()\n\tif args.LeaderCommit": "\t}\n\tif args.LeaderCommit"}, "persist-partitioned",
+        r"had entry \d+, then restarted.*persist its log"),
+    "votes by length": (
+        {"args.LastLogTerm > lastTerm || args.LastLogTerm == lastTerm &&": "lastTerm >= 0 &&"}, "log-behind",
+        r"had entry \d+, yet voted for n\d.*terms of the last entries first"),
+    "no check of the term": (
+        {"|| !rf.has(args.PrevLogIndex, args.PrevLogTerm)": "|| args.PrevLogIndex > rf.last()"}, "log-rejoin",
+        "but its leader has one of term.*compare prevLogTerm"),
+    "a commit before the check": (
+        {"\tif !rf.follow(args.Term, reply) || ": """if args.Term >= rf.Term && args.LeaderCommit <= rf.last() {
+            rf.commitUpTo(args.LeaderCommit)
+        }
+        if !rf.follow(args.Term, reply) || """}, "log-behind", "but its leader has one of term.*commit index"),
+    "a leader that does not step down": (
+        {'= term, -1, "follower"': "= term, -1, rf.role"}, "elect-again",
+        "led an earlier term.*never asked for votes.*step down.*GetState"),
+    "a timer that every request for votes restarts": (
+        {"\tlastTerm := ": "rf.deadline = time.Now().Add(time.Second)\nlastTerm := "}, "log-behind",
+        "neither voted nor asked for votes.*restart its election timer"),
+    "a snapshot that is never applied": (
+        {"\t\tapplyCh <- message": "if message.CommandValid { applyCh <- message }"}, "snap-install",
+        "received an InstallSnapshot, and then applied entry.*a single thread"),
+    "heartbeats without the commit index": (
+        {"\tif args.LeaderCommit < index {": "if len(args.Entries) == 0 { index = 0 }\nif args.LeaderCommit < index {"},
+        "log-agree", "accepted an AppendEntries with leaderCommit.*when the message has none"),
+}
+
 REFUSALS = {
     "test kvraft": "kvraft is not supported", "guide kvraft1": "kvraft1 is not supported",
     "run shardkv": "shardkv is not supported", "test echo": "builds only raft", "next echo": "builds only raft",
@@ -62,6 +147,12 @@ class Checkout(Case):
         path = path or self.package / "raft.go"
         self.assertIn(old, path.read_text())
         path.write_text(path.read_text().replace(old, new))
+
+    def use_variant(self, *edits):
+        shutil.copy(ROOT / "tests/nodes/mit/raft/raft.go", self.package)
+        for some in edits:
+            for old, new in some.items():
+                self.edit(old, new)
 
     def use_layout_of_2025(self):
         self.package = self.package.rename(self.module / "raft1")
@@ -90,7 +181,7 @@ class Checkout(Case):
             run(*git, *words)
         tests = "" if SOAK else "-t elect-again -t log-rejoin -t persist-figure-8 -t snap-install"
         output, _ = self.results(tests, cwd="src/raft")
-        self.assertIn("no DlabState (see `dlab guide mit`): the commit index and the log", output.unwrapped)
+        self.assertEqual(output.unwrapped.count("no DlabState (see `dlab guide mit`): the commit index and the log"), 1)
         self.assertNotIn("differs", output)
         self.assertEqual(run(*git, "status", "--porcelain"), "")
         self.assertEqual(run(*git, "status", "--porcelain", "--ignored"), "!! .dlab/\n")
@@ -146,16 +237,38 @@ class Checkout(Case):
         self.dlab("test raft -j 1 -t persist-lossy -t log-rejoin-follower")
 
     def test_the_shim_names_what_the_trace_cannot_show(self):
-        source = self.package / "raft.go"
-        correct = source.read_text()
         for name, (edits, test, diagnosis) in SLIPS.items():
             with self.subTest(name):
-                source.write_text(correct)
-                for old, new in edits.items():
-                    self.edit(old, new)
-                line = source.read_text().partition(MARK)[0].count("\n") + 1
+                self.use_variant(edits)
+                line = (self.package / "raft.go").read_text().partition(MARK)[0].count("\n") + 1
                 self.assertRegex(self.says(f"test raft -j 1 -t {test} --brief", status=1),
                                  f"diagnosis .*({diagnosis.replace('LINE', str(line))})")
+
+    def test_messages_show_the_mistake_without_lockstep(self):
+        for name, (edits, test, advice) in MISTAKES.items():
+            with self.subTest(name):
+                self.use_variant(edits)
+                self.assertRegex(self.says(f"test raft -j 1 -t {test} --brief", status=1), f"diagnosis .*{advice}")
+
+    def test_other_names_and_types_lose_no_check(self):
+        for variant in [HEARTBEATS_WITHOUT_INDEX, OLD_TERM_IN_VOTES, OTHER_NAMES], [PRE_VOTE_FLAG]:
+            self.use_variant(*variant)
+            _, tests = self.results("" if SOAK else "-t elect-many -t log-rejoin")
+            self.assertEqual([skip for test in tests.values() for skip in test["skipped"]
+                              if not skip["what"].startswith("the commit index and the log")], [])
+            self.use_variant(SECOND_VOTE, EARLY_COMMIT, *variant)
+            _, tests = self.results("-t elect-many -t log-no-quorum --diagnose never", status=1)
+            self.assertIn("one vote per term", tests["elect-many"]["runs"][0]["rule"])
+            self.assertIn("Commit rule", tests["log-no-quorum"]["runs"][0]["rule"])
+
+    def test_an_unreadable_message_weakens_only_its_own_checks(self):
+        for name, (edits, reason) in UNREADABLE.items():
+            with self.subTest(name):
+                self.use_variant(edits)
+                self.assertIn(reason, self.says("test raft -j 1 -t log-rejoin"))
+                self.use_variant(edits, {"sorted[(len(sorted)-1)/2]": "sorted[len(sorted)-2]"})
+                self.assertRegex(self.says("test raft -j 1 -t log-concurrent --brief", status=1),
+                                 f"{reason}.*a majority had acknowledged the log only")
 
     def test_parts_have_the_course_s_names(self):
         for theirs, ours in {"3A": "elect", "2B": "log", "3c": "persist", "3D": "snap"}.items():
@@ -187,7 +300,7 @@ class Checkout(Case):
         self.assertIn("raft/member-add", self.says("test raft -t member-add -- true", status=1))
 
     def test_a_second_vote_is_caught_with_a_line_of_the_code(self):
-        self.edit(" && (rf.Vote == -1 || rf.Vote == args.CandidateId)", "")
+        self.use_variant(SECOND_VOTE)
         verdict = self.says("test raft -j 1 -t elect-many", status=1)
         self.assertIn("one vote per term", verdict)
         self.assertRegex(verdict, r"raft\.go:\d+")
@@ -195,7 +308,7 @@ class Checkout(Case):
     def test_figure_8_is_caught_and_shown_in_the_course_s_words(self):
         self.edit(" && rf.termAt(index) == rf.Term", "")
         verdict = self.says("test raft -j 1 -t persist-figure-8 -v --no-shrink", status=1)
-        self.assertRegex(verdict, r"Leader Completeness.*\(peer \d\).*applyCh.*Figure 8")
+        self.assertRegex(verdict, r"current term.*\(peer \d\).*applyCh.*Figure 8")
         self.assertNotRegex(verdict, "append_entries|wire_gob|dlab debug")
         self.assertNotIn("wire_gob", self.says("replay --type append_entries", env={"COLUMNS": "400"}))
         self.assertIn("cannot run in the debugger", self.says("debug", status=2))
@@ -209,8 +322,8 @@ class Checkout(Case):
         self.edit('rf.Term+1, rf.me, "candidate"', 'rf.Term+1, rf.me, "candidate"\nrf.commit = rf.Base')
         self.assertRegex(self.says("test raft -j 1 -t log-leader", status=1), "Monotonic commit|Commit rule")
 
-    def test_a_pre_vote_flag_leaves_votes_unchecked(self):
-        self.edit("LastLogIndex, LastLogTerm int }", "LastLogIndex, LastLogTerm int; PreVote bool }")
+    def test_a_flag_that_may_mark_a_pre_vote_leaves_votes_unchecked(self):
+        self.edit("LastLogIndex, LastLogTerm int }", "LastLogIndex, LastLogTerm int; Trial bool }")
         self.edit("rf.termAt(rf.last())}, 1", "rf.termAt(rf.last()), false}, 1")
         self.assertIn("each node's vote", self.says("test raft -j 1 -t log-leader"))
 

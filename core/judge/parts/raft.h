@@ -117,9 +117,13 @@ struct raft_proof {
 	int64_t confirmed;           /* the last index that a majority has confirmed to a leader, with one of its own term */
 	struct { int64_t index, term; int leader; } counted; /* likewise, with older ones only */
 	int64_t leader_term;         /* the highest in any append_entries */
-	bool spoken, foreign;        /* the paper's words were used; other messages may have carried entries */
+	bool spoken, foreign;        /* the paper's words were used; some message did not show exactly what was stored */
+	bool may_count_from_zero;    /* the indexes in messages may be one lower than those in reports */
 	/* The first reason why a message could not be read for the checks on elections, or on logs; or NULL. */
 	const char *unread_for_elections, *unread_for_logs;
+	const char *unseen_copies;   /* likewise, why not even an upper bound on a follower's entries is known */
+	bool allows_commit_by_all;   /* an entry of an earlier term is committed once every node has it (section 5.4.2) */
+	bool has_no_pre_votes;       /* every request_vote asks for a real vote; MIT's shim knows that from the types */
 	const char *other_type;      /* likewise, for the first one of an unknown type that was not empty */
 	bool has_granted;            /* a message has certainly granted a vote */
 	bool has_unclear_vote;       /* without lockstep, one may have granted a vote or a pre-vote */
@@ -140,6 +144,7 @@ struct raft {
 	enum raft_reports reports;
 	lane_set outsiders;          /* nodes of other Raft groups, whose events are ignored */
 	bool folds;                  /* the lab may say that its test wants snapshots: then hints suspect them */
+	bool hides_logs;             /* the reports come from MIT's shim, which sees neither logs nor commit indexes */
 	bool allows_any_vote;        /* a vote for an outdated log counts as a violation only if that candidate wins */
 	struct raft_proof proof;
 	struct raft_node node[NODES_MAX];
@@ -193,7 +198,9 @@ void raft_logs_reported_vote(const struct raft *, struct play *, const struct ev
 /* --- raft_reports.c --- */
 /* An entry that no node had applied before. */
 void raft_reports_applied(const struct raft *, struct play *, const struct event *, int64_t index);
-/* Reports the checks that this fabric or these messages did not allow. */
+/* Reports the checks on logs that these messages did not allow. */
+void raft_reports_skipped_for_logs(const struct raft *, struct play *);
+/* At the end of a run: those, and the checks on elections. */
 void raft_reports_skipped(const struct raft *, struct play *);
 
 /* --- raft_proof.c --- */

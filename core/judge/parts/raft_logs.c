@@ -397,7 +397,7 @@ static const char *reelection_hint(struct play *p, const struct event *append)
 static void need_committed(const struct raft_proof *proof, struct play *p, const struct event *e)
 {
 	int64_t commit = report_number(e->text, "leader_commit");
-	if (!proof->spoken || proof->foreign || commit <= proof->confirmed)
+	if (!proof->spoken || proof->unseen_copies || commit <= proof->confirmed)
 		return;
 	struct facts f = { .at = { e->seq }, .n = { commit, proof->confirmed }, .text = { reelection_hint(p, e) },
 		.hint = commit > proof->counted.index ? NULL : "a majority has entry {0}, but it is from an earlier term. "
@@ -450,6 +450,22 @@ static void take_append(struct raft *r, struct play *p, const struct event *e)
 	need_same_entries(r, p, e);
 }
 
+/* Where no report shows a leader's log, its messages do: its own entries follow all those of earlier terms. */
+static void note_older_entries(struct raft_proof *proof, const struct event *e)
+{
+	struct slice entries = entries_of(e->text), entry;
+	int64_t term = report_number(e->text, "term"), index = report_number(e->text, "prev_log_index");
+	int64_t entry_term = report_number(e->text, "prev_log_term");
+	for (size_t pos = 0; index >= 0 && entry_term < term; index++) {
+		bool is_further = proof->own[e->src].term < term || proof->own[e->src].index <= index;
+		if (entry_term > 0 && is_further && proof->own[e->src].term <= term)
+			raft_proof_log(proof, e->src, term, index, entry_term);
+		if (!json_item_next(entries, &pos, &entry))
+			break;
+		entry_term = term_of(entry);
+	}
+}
+
 void raft_logs_message(struct raft *r, struct play *p, const struct event *e)
 {
 	if (e->kind == EVENT_RECV)
@@ -458,4 +474,6 @@ void raft_logs_message(struct raft *r, struct play *p, const struct event *e)
 		take_acknowledgement(r, &r->node[e->src], p, e);
 	else if (r->reports == RAFT_ANY && event_is(p, e, "append_entries"))
 		take_append(r, p, e);
+	if (r->hides_logs && e->kind == EVENT_SEND && event_is(p, e, "append_entries"))
+		note_older_entries(&r->proof, e);
 }

@@ -13,6 +13,7 @@
 #include "need_field.h"
 #include "past.h"
 #include "hint_conditions.h"
+#include "raft_diagnoses.h"
 #include "scene.h"
 #include "situation.h"
 #include "wording.h"
@@ -45,18 +46,46 @@ static const char *type_name(struct play *p, const struct event *e)
 	return play_quote(p, trace_type_name(play_trace(p), e->type));
 }
 
+static const char *say_unread(struct play *p, const struct event *e, const char *key, const char *type)
+{
+	int64_t number;
+	if (field_int(trace_body(play_trace(p), e), key, &number) == FIELD_READ)
+		return play_text(p, "`%s` has %lld in the field `%s`", type_name(p, e), (long long)number, key);
+	return play_text(p, "`%s` lacks %s in the field `%s`", type_name(p, e), type, key);
+}
+
 static void note_unread(struct play *p, const char **reason, const struct event *e, const char *key, const char *type)
 {
 	if (!*reason)
-		*reason = play_text(p, "`%s` lacks %s in the field `%s`", type_name(p, e), type, key);
+		*reason = say_unread(p, e, key, type);
 }
 
-/* From now on, the messages do not show which entries a follower has. */
-static void stop_counting(struct raft_proof *proof, struct play *p, const struct event *e, const char *key,
-	const char *type)
+/* From now on, the messages give only an upper bound on the entries that a follower has. */
+static void note_inexact(struct raft_proof *proof, const char *why)
 {
 	proof->foreign = true;
-	note_unread(p, &proof->unread_for_logs, e, key, type);
+	proof->unread_for_logs = proof->unread_for_logs ? proof->unread_for_logs : why;
+}
+
+/* From now on, they do not even give that. */
+static void stop_counting(struct raft_proof *proof, const char *why)
+{
+	note_inexact(proof, why);
+	proof->unseen_copies = why;
+}
+
+/* Entries need a list, an object, or a string that is more than a node's name. */
+static bool has_room_for_entries(struct play *p, const struct event *e)
+{
+	const char *key;
+	json_t *value, *body = (json_t *)(uintptr_t)play_json(p, trace_body(play_trace(p), e));
+	json_object_foreach(body, key, value) {
+		bool is_text = json_string_length(value) && strcmp(key, "type") != 0 && !field_is_message_id(slice_of(key)) &&
+			lane_find(play_lanes(p), slice_of(json_string_value(value))) < 0;
+		if (is_text || json_array_size(value) || json_object_size(value))
+			return true;
+	}
+	return false;
 }
 
 /* --- members --- */
@@ -243,7 +272,7 @@ static bool asks_for_vote(const struct raft_proof *proof, struct play *p, const 
 {
 	if (report_number(request->text, "term") != term)
 		return false;
-	enum own_fields fields = own_fields_of(request->text);
+	enum own_fields fields = proof->has_no_pre_votes ? OWN_FIELDS_NONE : own_fields_of(request->text);
 	uint64_t stood = raft_proof_voted(proof, term, request->src, request->src);
 	if (fields == OWN_FIELDS_NONE || (fields == OWN_FIELDS_ZERO && stood && stood < request->seq &&
 		!marks_elections(p, trace_at(play_trace(p), stood), term)))
@@ -298,11 +327,12 @@ const struct event *raft_request_of(const struct play *p, const struct event *re
 	return event_is(p, request, type) && request->src == reply->dst && request->dst == reply->src ? request : NULL;
 }
 
-/* Counts when the request asks for a vote in the answer's term. */
+/* Counts when the request asks for a vote in the answer's term. Where no pre-vote can have a lower term in its
+ * answer, the request's term is enough: many handlers fill in the reply's term before they adopt the new one. */
 static void take_vote_ok(struct raft_proof *proof, struct play *p, const struct event *e, struct raft_vote **given)
 {
 	const struct event *asked = raft_request_of(p, e, "request_vote");
-	int64_t term = report_number(e->text, "term");
+	int64_t term = report_number(asked && proof->has_no_pre_votes ? asked->text : e->text, "term");
 	bool is_granted = false;
 	if (field_bool(e->text, "vote_granted", &is_granted) != FIELD_READ)
 		note_unread(p, &proof->unread_for_elections, e, "vote_granted", "true or false");
@@ -349,11 +379,11 @@ static bool vote_arrived(struct play *p, const struct raft_vote *v, const struct
 static const struct wording
 	no_majority = { "Quorum: a leader needs votes from a majority", PAPER "5.2",
 		"{a} receives votes from more than half of all members before it becomes leader of term {0}",
-		"{a} became leader at {@a} with {1} of {2} votes: {x}",
+		"{a} became leader at {@a} with {y}{1} of {2} votes: {x}",
 		"check the replies that {a} had received by {@a}. Does it count only granted votes from the current term, once "
 		"per voter?",
 		.property = "election safety", .subject = SUBJECT("term", "{0}", 0),
-		.claims = { CLAIM_WRONG('a', "leads with {1} of {2} votes") } },
+		.claims = { CLAIM_WRONG('a', "leads with {y}{1} of {2} votes") } },
 	two_votes = { "Election Safety: one vote per term", PAPER "5.2",
 		"after voting for {x} in term {0}, {a} votes for no other candidate in that term",
 		"{a} reported a vote for {x} at {@a}, then granted its vote to {y} in the same term at {@b}",
@@ -486,7 +516,7 @@ void raft_proof_elected(const struct raft_proof *proof, struct play *p, const st
 void raft_proof_elected_with(const struct raft_proof *proof, struct play *p, const struct raft_leader *l,
 	lane_set may_not_report)
 {
-	lane_set voters = raft_proof_voters(proof, p, l);
+	lane_set reported = raft_proof_voters(proof, p, l), voters = reported;
 	for (int i = 0; i < play_nodes(p); i++)
 		if ((may_not_report & lane_bit(i)) && !vote_find(proof, l->term, i, LANE_NONE) &&
 			may_have_voted(proof, p, l, i))
@@ -497,11 +527,12 @@ void raft_proof_elected_with(const struct raft_proof *proof, struct play *p, con
 		return;
 	struct facts f = { .at = { l->seq }, .property = changed ? "majorities" : "election safety",
 		.text = { play_text(p, "%s%s", votes_text(p, proof, l), c->set[0] == lanes_all_nodes(play_lanes(p)) ? "" :
-			play_text(p, ". The members are %s", say_nodes(p, c->set[0]))) },
+			play_text(p, ". The members are %s", say_nodes(p, c->set[0]))),
+			voters == reported ? "" : "at most " },
 		.n = { l->term, lane_set_count(voters & c->set[0]), lane_set_count(c->set[0]) },
 		.hint = changed ? "the membership has changed. Where did {a} take its members from? Does {a} use the latest "
 			"configuration, even " IF_RESTART("after a restart and ") "from a snapshot?"
-			: NULL };
+			: raft_unelected_hint(p, l) };
 	if (!changed)
 		claim_earlier_votes(proof, p, l, c, voters, &f);
 	claim_votes(proof, p, l, &f);
@@ -541,34 +572,59 @@ int64_t raft_proof_accepted(const struct raft_proof *proof, const struct play *p
 	return 0;
 }
 
-/* What an append_entries brings. Who counts from 0, or gives something else than the paper, does not use its words. */
-static void take_append(struct raft_proof *proof, struct play *p, const struct event *e)
+/* The last index that an append_entries can confirm; -1 if that is unknown. A heartbeat without a position confirms
+ * nothing. Entries that follow index -1 may belong to a log that counts from 0. */
+static int64_t reach_of(struct raft_proof *proof, struct play *p, const struct event *e)
 {
 	struct slice body = trace_body(play_trace(p), e), entries = json_member(body, "entries"), entry;
-	int64_t term = report_number(body, "term"), before = report_number(body, "prev_log_index"), n = 0;
+	int64_t before = report_number(body, "prev_log_index"), n = 0;
 	bool is_list = entries.n && entries.s[0] == '[';
-	if (term < 0)
-		note_unread(p, &proof->unread_for_elections, e, "term", "an integer");
-	if (term < 0 || before < 0) {
-		stop_counting(proof, p, e, term < 0 ? "term" : "prev_log_index", "an integer");
-		return;
-	}
-	if (!is_list && !slice_is(entries, "null")) { /* null is Go's empty list */
-		stop_counting(proof, p, e, "entries", "a list");
-		return;
+	if (!is_list && !slice_is(entries, "null") && has_room_for_entries(p, e)) { /* null is Go's empty list */
+		stop_counting(proof, say_unread(p, e, "entries", "a list"));
+		return -1;
 	}
 	for (size_t pos = 0; is_list && json_item_next(entries, &pos, &entry);)
 		n++;
+	if (before >= 0)
+		return before + n + proof->may_count_from_zero;
+	if (n == 0)
+		return 0;
+	if (field_int_or(body, "prev_log_index", 0) != -1) {
+		stop_counting(proof, say_unread(p, e, "prev_log_index", "an integer"));
+		return -1;
+	}
+	proof->may_count_from_zero = true;
+	note_inexact(proof, "`append_entries` has entries after `prev_log_index` -1, so its indexes may count from 0");
+	return n;
+}
+
+static void take_append(struct raft_proof *proof, struct play *p, const struct event *e)
+{
+	int64_t term = report_number(trace_body(play_trace(p), e), "term");
+	if (term < 0)
+		note_unread(p, &proof->unread_for_elections, e, "term", "an integer");
+	if (term < 0 && !proof->unseen_copies)
+		stop_counting(proof, say_unread(p, e, "term", "an integer"));
+	int64_t reach = proof->unseen_copies ? -1 : reach_of(proof, p, e);
+	if (reach < 0)
+		return;
 	struct raft_copy *c = copy_of(proof, p, e->src, e->dst);
 	if (term > c->term)
 		*c = (struct raft_copy){ .term = term };
 	if (term != c->term)
 		return;
-	c->carried = before + n > c->carried ? before + n : c->carried;
+	c->carried = reach > c->carried ? reach : c->carried;
 	c->unanswered++;
 	c->msg = e->msg;
 	proof->leader_term = term > proof->leader_term ? term : proof->leader_term;
-	c->reach = before + n;
+	c->reach = reach;
+}
+
+/* A reply that cannot be read may be an acknowledgement. */
+static bool is_rejection(struct slice reply)
+{
+	bool success;
+	return field_bool(reply, "success", &success) == FIELD_READ && !success;
 }
 
 /* A follower says yes: to what it was given last, or, when that is not sure, to all that came. */
@@ -578,12 +634,13 @@ static void send_append_ok(struct raft_proof *proof, struct play *p, const struc
 	const struct event *told = e->cause ? trace_at(t, e->cause) : NULL;
 	struct raft_copy *c = copy_of(proof, p, e->dst, e->src);
 	c->unanswered -= c->unanswered > 0;
-	if (!field_is_true(trace_body(t, e), "success"))
+	if (is_rejection(e->text))
 		return;
-	bool sure = told && told->msg && told->msg == c->msg && trace_answers(t, e, trace_message(t, c->msg));
+	bool is_read = field_is_true(e->text, "success");
+	bool sure = is_read && told && told->msg && told->msg == c->msg && trace_answers(t, e, trace_message(t, c->msg));
 	int64_t index = sure ? c->reach : c->carried;
 	if (index > c->accepted)
-		c->accepted_seq = told && told->msg == c->msg && index == c->reach ? e->seq : 0;
+		c->accepted_seq = is_read && told && told->msg == c->msg && index == c->reach ? e->seq : 0;
 	c->accepted = index > c->accepted ? index : c->accepted;
 }
 
@@ -612,9 +669,12 @@ static void count_copies(struct raft_proof *proof, struct play *p, int leader, c
 	int64_t own = proof->own[leader].term == c->term ? proof->own[leader].index : 0;
 	for (int i = 0; i < play_nodes(p) && c->confirmed > proof->confirmed; i++) {
 		int64_t index = copy_of(proof, p, leader, i)->confirmed;
-		if (index <= proof->confirmed || !is_majority(&proof->config, holders(proof, p, leader, c->term, index)))
+		if (index <= proof->confirmed)
 			continue;
-		if (index >= own) {
+		lane_set have = holders(proof, p, leader, c->term, index);
+		if (!is_majority(&proof->config, have))
+			continue;
+		if (index >= own || (proof->allows_commit_by_all && have == lanes_all_nodes(play_lanes(p)))) {
 			proof->confirmed = index;
 		} else if (index > proof->counted.index) {
 			proof->counted.index = index;
@@ -627,13 +687,13 @@ static void count_copies(struct raft_proof *proof, struct play *p, int leader, c
 /* The leader has an answer. What counts is the most that it can mean. */
 static void hear_append_ok(struct raft_proof *proof, struct play *p, const struct event *e)
 {
-	bool success = false;
-	if (field_bool(trace_body(play_trace(p), e), "success", &success) != FIELD_READ) {
-		stop_counting(proof, p, e, "success", "true or false");
+	struct slice body = trace_body(play_trace(p), e);
+	if (is_rejection(body))
+		return;
+	if (!field_is_true(body, "success") && !(proof->foreign && proof->unread_for_elections)) {
+		note_inexact(proof, say_unread(p, e, "success", "true or false"));
 		note_unread(p, &proof->unread_for_elections, e, "success", "true or false");
 	}
-	if (!success)
-		return;
 	struct raft_copy *c = copy_of(proof, p, e->dst, e->src);
 	c->confirmed = c->accepted;
 	proof->spoken = true;
@@ -662,12 +722,13 @@ static const char *void_answer_hint(struct play *p, const struct event *applied,
 		const struct event *e = trace_at(t, seq);
 		if (e->kind != EVENT_RECV || e->dst != applied->src || !slice_is(trace_type_name(t, e->type), "append_entries_ok"))
 			continue;
-		int64_t of = report_number(trace_body(t, e), "term");
-		if (of >= 0 && of < term)
+		const struct event *request = trace_request(t, trace_message(t, e->msg)); /* a reply's own term may be unset */
+		int64_t of = report_number(request ? request->text : trace_body(t, e), "term");
+		if (of >= 0 && of < term && !is_rejection(trace_body(t, e)))
 			return hint_diagnosis(p, seq, applied->seq, play_text(p,
 				"{a} received a stale append_entries_ok from term %lld at %s. Does it ignore "
 				"replies to requests from earlier terms?", (long long)of, say_time(p, e->t_ns)));
-		if (seq == applied->cause && !field_is_true(trace_body(t, e), "success"))
+		if (seq == applied->cause && is_rejection(trace_body(t, e)))
 			return hint_diagnosis(p, seq, applied->seq, "{a} applied the entry on receiving a rejection (success: "
 				"false). A rejection may lower next_index, but must not change match_index");
 	}
@@ -712,7 +773,7 @@ void raft_proof_applied(const struct raft_proof *proof, struct play *p, const st
 	bool alone = false; /* a leader without followers has its majority at once */
 	for (int i = 0; i < play_nodes(p); i++)
 		alone |= is_majority(&proof->config, lane_bit(i));
-	if (!proof->spoken || proof->foreign || alone || index <= proof->confirmed)
+	if (!proof->spoken || proof->unseen_copies || alone || index <= proof->confirmed)
 		return;
 	const char *by_itself = has_heard_nobody(p, e->src, e->seq) ?
 		"{a} had received nothing from a node since it started. Why did it treat entry {0} as committed? A saved entry "
@@ -743,20 +804,6 @@ static bool carries_entries(struct play *p, const struct event *e)
 	return false;
 }
 
-/* Entries need a list, an object, or a string that is more than a node's name. */
-static bool has_room_for_entries(struct play *p, const struct event *e)
-{
-	const char *key;
-	json_t *value, *body = (json_t *)(uintptr_t)play_json(p, trace_body(play_trace(p), e));
-	json_object_foreach(body, key, value) {
-		bool is_text = json_string_length(value) && strcmp(key, "type") != 0 && !field_is_message_id(slice_of(key)) &&
-			lane_find(play_lanes(p), slice_of(json_string_value(value))) < 0;
-		if (is_text || json_array_size(value) || json_object_size(value))
-			return true;
-	}
-	return false;
-}
-
 /* A message of the learner's own has arrived. A client's request or its reply carries no entries, and nor does a
  * message to the leader. But any may pass on its sender's acknowledgements, or stand for those that it has not sent. */
 static void take_other(struct raft_proof *proof, struct play *p, const struct event *e)
@@ -768,11 +815,9 @@ static void take_other(struct raft_proof *proof, struct play *p, const struct ev
 	if (!proof->other_type)
 		proof->other_type = play_text(p, "`%s` %s", type_name(p, e), unknown);
 	bool is_to_leader = proof->leader_term && copy_of(proof, p, e->dst, e->src)->term == proof->leader_term;
-	if (!proof->foreign && !is_to_leader && has_room_for_entries(p, e)) {
-		proof->foreign = true;
-		proof->unread_for_logs = play_text(p, "`%s` %s", type_name(p, e), unknown);
-	}
-	for (int leader = 0; leader < play_nodes(p) && !proof->foreign; leader++) {
+	if (!proof->unseen_copies && !is_to_leader && has_room_for_entries(p, e))
+		stop_counting(proof, play_text(p, "`%s` %s", type_name(p, e), unknown));
+	for (int leader = 0; leader < play_nodes(p) && !proof->unseen_copies; leader++) {
 		struct raft_copy *c = copy_of(proof, p, leader, e->src);
 		c->confirmed = c->accepted = c->unanswered ? c->carried : c->accepted;
 		count_copies(proof, p, leader, c);
@@ -792,8 +837,6 @@ void raft_proof_message(struct raft_proof *proof, struct play *p, const struct e
 		hear_append_ok(proof, p, e);
 	else if (e->kind == EVENT_RECV && word == WORD_OTHER)
 		take_other(proof, p, e);
-	else if (e->kind == EVENT_RECV && word == WORD_SNAPSHOT && !proof->foreign && carries_entries(p, e)) {
-		proof->foreign = true;
-		proof->unread_for_logs = "`install_snapshot` also has log entries";
-	}
+	else if (e->kind == EVENT_RECV && word == WORD_SNAPSHOT && !proof->unseen_copies && carries_entries(p, e))
+		stop_counting(proof, "`install_snapshot` also has log entries");
 }

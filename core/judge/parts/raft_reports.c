@@ -58,24 +58,42 @@ void raft_reports_applied(const struct raft *r, struct play *p, const struct eve
 		FAIL_AS(p, &minority, .at = { e->seq }, .n = { index, entry->term }, .text = { say_nodes(p, holders) });
 }
 
+static const char unmatched[] = "without lockstep, the requests of this node's replies are not certain";
+
+static const char *why_copies_are_unread(const struct raft_proof *proof)
+{
+	if (proof->foreign)
+		return proof->unseen_copies ? proof->unseen_copies : proof->unread_for_logs;
+	return proof->spoken ? NULL : proof->other_type;
+}
+
+void raft_reports_skipped_for_logs(const struct raft *r, struct play *p)
+{
+	const struct raft_proof *proof = &r->proof;
+	const char *for_counts = why_copies_are_unread(proof);
+	bool is_unmatched = proof->spoken && !proof->has_matched;
+	bool has_bound = proof->foreign && !proof->unseen_copies;
+	if (r->reports == RAFT_ELECTION && !r->hides_logs)
+		return;
+	if (for_counts)
+		play_skip(p, with_rule(p, has_bound ? "part of the check of which copies a leader counts" :
+			"the check of which copies a leader counts", "commit rule"), for_counts);
+	if (!r->hides_logs && (for_counts || is_unmatched))
+		play_skip(p, with_rule(p, RAFT_KEPT_ENTRIES, "log durability"), for_counts ? for_counts : unmatched);
+}
+
 void raft_reports_skipped(const struct raft *r, struct play *p)
 {
 	const struct raft_proof *proof = &r->proof;
-	const char *for_counts = proof->foreign ? proof->unread_for_logs : proof->spoken ? NULL : proof->other_type;
 	const char *for_votes = proof->unread_for_elections;
-	static const char unclear[] = "without lockstep, the requests of this node's replies are not certain";
 	if (!for_votes && !proof->has_granted)
-		for_votes = proof->has_unclear_vote ? unclear : proof->other_type;
-	bool is_unmatched = proof->spoken && !proof->has_matched;
-	const char *for_logs = for_counts ? for_counts : is_unmatched ? unclear : NULL;
-	const char *for_candidates = play_steps_are_exact(p) ? NULL : for_votes ? for_votes : for_counts;
+		for_votes = !proof->has_unclear_vote ? proof->other_type :
+			"without lockstep, a granted vote cannot be matched to its election";
 	if (for_votes)
 		play_skip(p, with_rule(p, "the comparison of messages with reported roles and votes", "reporting"), for_votes);
-	if (r->reports != RAFT_ELECTION && for_counts)
-		play_skip(p, with_rule(p, "the check of which copies a leader counts", "commit rule"), for_counts);
-	if (r->reports != RAFT_ELECTION && for_logs)
-		play_skip(p, with_rule(p, RAFT_KEPT_ENTRIES, "log durability"), for_logs);
-	if (for_candidates && !r->allows_any_vote)
+	raft_reports_skipped_for_logs(r, p);
+	const char *for_candidates = for_votes ? for_votes : why_copies_are_unread(proof);
+	if (for_candidates && !play_steps_are_exact(p) && !r->allows_any_vote && !r->hides_logs)
 		play_skip(p, with_rule(p, "the check that no node votes for an outdated log", "leader completeness"),
 			for_candidates);
 }

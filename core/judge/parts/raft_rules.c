@@ -8,6 +8,7 @@
 #include "need_field.h"
 #include "phase.h"
 #include "query.h"
+#include "raft_diagnoses.h"
 #include "wording.h"
 
 static const char after_kill[] = ", after a crash and restart";
@@ -182,7 +183,9 @@ static uint64_t restart_after(const struct raft_node *n, uint64_t seq)
 static struct finding_claim claim_trigger(struct play *p, const struct event *report)
 {
 	const struct trace *t = play_trace(p);
-	const struct event *e = report->cause && play_steps_are_exact(p) ? trace_at(t, report->cause) : NULL;
+	const struct event *e = report->cause && play_time_is_exact(p) ? trace_at(t, report->cause) : NULL;
+	if (e && !play_steps_are_exact(p) && report->t_ns - e->t_ns > NS_PER_MS) /* a thread may have woken since */
+		e = NULL;
 	if (e && e->kind == EVENT_TIMER)
 		return (struct finding_claim)CLAIM(e->seq, "handled a timer");
 	if (!e || e->kind != EVENT_RECV || e->dst != report->src)
@@ -292,6 +295,9 @@ static const char *completeness_hint(struct play *p, const struct raft *r, int l
 	int64_t term = r->log.entry[most->index].term;
 	int forgot = forgetful_node(p, r, most->index), voter = careless_voter(p, r, leader, s, most->index);
 	int folded = overfolded_node(p, r, most->index);
+	const char *by_messages = r->hides_logs ? raft_lost_copy_hint(p, most->index, term, s->term) : NULL;
+	if (by_messages)
+		return by_messages;
 	if (folded >= 0)
 		return play_text(p, "%s acknowledged entry {1}, but its last report ends at its last applied entry. Does it keep "
 			"the entries after the snapshot when it %s?", play_node_name(p, folded),
@@ -315,9 +321,6 @@ static const char *completeness_hint(struct play *p, const struct raft *r, int l
 			"log with its own (section 5.4.1)", play_node_name(p, voter)));
 	if (n->longest >= most->index && s->last_index < n->longest && restart_after(n, n->longest_seq))
 		return "the log of {b} was longer before it crashed. Does it save every entry, and load them all in init?";
-	if (n->last_index < 0 && s->last_term <= term && raft_proof_accepted(&r->proof, p, leader, term) >= most->index)
-		return "{b} had acknowledged entry {1}. Did a delayed append_entries truncate its log without a conflict"
-			IF_CRASH(", or was the entry not saved") "?";
 	if (s->last_term > term && term < most->term)
 		return "compare the run with Figure 8. Did a leader commit entry {1} without replicating an entry from its own "
 			"term (section 5.4.2)?";
@@ -366,14 +369,16 @@ static void need_complete(struct play *p, const struct raft *r, int node, const 
 	play_fail_as(p, &incomplete, &f);
 }
 
-/* The sender's request for votes, if this is its first append_entries since; or NULL. */
+/* The sender's request for votes, if this is its first append_entries with a position since; or NULL. */
 static const struct event *candidacy_before(struct play *p, const struct event *append)
 {
 	for (uint64_t seq = append->seq - 1; seq; seq--) {
 		const struct event *e = trace_at(play_trace(p), seq);
 		bool is_own = e->kind == EVENT_SEND && e->src == append->src;
-		if (is_own && (e->type == append->type || event_is(p, e, "request_vote")))
-			return e->type == append->type ? NULL : e;
+		if (is_own && e->type == append->type && report_number(e->text, "prev_log_index") >= 0)
+			return NULL;
+		if (is_own && event_is(p, e, "request_vote"))
+			return e;
 	}
 	return NULL;
 }
@@ -382,7 +387,8 @@ static const struct event *candidacy_before(struct play *p, const struct event *
  * request for votes. The term of a no-op is only the shim's guess. */
 static void need_complete_by_messages(struct play *p, const struct raft *r, const struct event *e)
 {
-	if (r->reports != RAFT_ELECTION || r->proof.foreign || !r->reach || !event_is(p, e, "append_entries"))
+	if (!r->hides_logs || r->proof.unseen_copies || r->proof.may_count_from_zero || !r->reach ||
+		!event_is(p, e, "append_entries") || report_number(e->text, "prev_log_index") < 0)
 		return;
 	const struct event *asked = candidacy_before(p, e);
 	struct report s = { .term = report_number(e->text, "term"), .last_index = report_number(e->text, "prev_log_index"),
@@ -401,8 +407,11 @@ static void add_leader(struct play *p, struct raft *r, int node, const struct ev
 	if (play_steps_are_exact(p)) /* all voters' handlers are over */
 		raft_proof_elected(&r->proof, p, l, r->reports);
 	for (const struct raft_leader *other = r->leader; other; other = other->next)
-		if (other->term == term && other->node != node)
-			FAIL_AS(p, &two_leaders, .at = { other->seq, e->seq }, .n = { term });
+		if (other->term == term && other->node != node) {
+			const char *hint = raft_unelected_hint(p, l);
+			FAIL_AS(p, &two_leaders, .at = { other->seq, e->seq }, .n = { term },
+				.hint = hint ? hint : raft_unelected_hint(p, other));
+		}
 	r->leader = l;
 	r->leaders++;
 }
@@ -673,7 +682,10 @@ static void take_message(struct play *p, struct raft *r, const struct event *e)
 		if (sent)
 			need_term_reported(p, r, sent);
 	}
+	bool was_foreign = r->proof.foreign;
 	raft_proof_message(&r->proof, p, e, &sender->given);
+	if (r->proof.foreign && !was_foreign) /* now, so that a failure has it too */
+		raft_reports_skipped_for_logs(r, p);
 	raft_logs_message(r, p, e);
 	sender->is_unsettled |= sender->given != NULL;
 	if (!play_steps_are_exact(p)) /* judge_send takes each vote alone */
@@ -841,6 +853,7 @@ static void begin(struct raft *r, struct play *p, enum raft_reports asked, lane_
 	for (int i = 0; i < NODES_MAX; i++)
 		r->node[i].vote = LANE_NONE;
 	applied_begin(&r->log, p);
+	r->log.explain_conflict = raft_conflict_hint;
 	for (uint64_t seq = 1; seq <= trace_count(play_trace(p)); seq++)
 		raft_watch(r, p, trace_at(play_trace(p), seq));
 }

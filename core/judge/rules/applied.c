@@ -5,6 +5,7 @@
 #include "field.h"
 #include "hint_conditions.h"
 #include "kit.h"
+#include "query.h"
 #include "suspects.h"
 #include "wording.h"
 
@@ -242,6 +243,39 @@ void applied_watch(struct applied *a, struct play *p, const struct event *e)
 
 /* --- what nodes apply --- */
 
+/* The last install_snapshot that the node has received since its previous report; or 0. */
+static uint64_t unreported_snapshot(struct play *p, const struct applied_node *n, int node)
+{
+	uint64_t last = 0;
+	FOR_EVENTS(e, p, last_event(p, EVENT_START, node, LANE_NONE, trace_count(play_trace(p))), EVENT_RECV,
+		"install_snapshot")
+		last = e->dst == node && e->seq > n->seq ? e->seq : last;
+	return last;
+}
+
+static const char *disorder_hint(struct play *p, const struct applied_node *n, const struct event *e,
+	const struct report *r)
+{
+	bool skips = r->index > n->index + 1;
+	const char *race = play_steps_are_exact(p) ? "" : ", and does a single thread deliver both snapshots and entries";
+	uint64_t snapshot = skips ? unreported_snapshot(p, n, e->src) : 0;
+	if (r->snapshot)
+		return play_text(p, "does {b} ignore a snapshot that is older than its applied state%s?", race);
+	if (snapshot)
+		return hint_diagnosis(p, snapshot, e->seq, play_text(p, "{b} received an install_snapshot, and then applied "
+			"entry {0} without having applied a snapshot. Does it apply the snapshot before later entries%s?", race));
+	if (!skips && n->snapshot == n->index)
+		return hint_diagnosis(p, n->seq, e->seq, play_text(p, "{b} applied entry {0} right after a snapshot that "
+			"covers it. Does it move its last applied index to the end of a snapshot%s?", race));
+	if (!skips)
+		return "check how {b} tracks its last applied index. What moved that index backward?";
+	if (!n->index && suspect_crash(p, lane_bit(e->src), 1, e->seq))
+		return "after a restart, {b} must either apply from entry 1 or report its snapshot first";
+	return play_steps_are_exact(p) ?
+		"why did {b} skip entries? Only a snapshot may advance the applied index by more than one" :
+		"does {b} skip an index, or can two of its threads apply entries concurrently?";
+}
+
 static void need_next(struct play *p, const struct applied_node *n, const struct event *e, const struct report *r)
 {
 	int64_t next = n->index + 1;
@@ -257,12 +291,7 @@ static void need_next(struct play *p, const struct applied_node *n, const struct
 			play_text(p, "%s applies entry %lld next", name, (long long)next), before,
 			r->snapshot ? "installed a snapshot ending at" : "applied",
 			r->snapshot ? "went back to it" : r->index > next ? "skipped to it" : "applied it again" },
-		.hint = r->snapshot ? "does {b} ignore a snapshot that is older than its applied state?" :
-			r->index > next && !n->index && suspect_crash(p, lane_bit(e->src), 1, e->seq) ?
-				"after a restart, {b} must either apply from entry 1 or report its snapshot first" :
-			r->index > next ?
-				"why did {b} skip entries? Only a snapshot may advance the applied index by more than one" :
-			"check how {b} tracks its last applied index. What moved that index backward?",
+		.hint = disorder_hint(p, n, e, r),
 		.property = r->snapshot ? "snapshot durability" : "apply order");
 }
 
@@ -329,6 +358,11 @@ static void take_told(struct applied *a, struct play *p, const struct event *e, 
 	*entry = (struct applied_entry){ r->term, digest >= 0 ? digest : entry->digest, r->command, e->seq, false };
 }
 
+static const char *conflict_hint(const struct applied *a, struct play *p, uint64_t first, const struct event *second)
+{
+	return a->explain_conflict ? a->explain_conflict(p, trace_at(play_trace(p), first), second) : NULL;
+}
+
 /* Indexes come without a gap, so the next one is the only one that can be new. */
 static void take_entry(struct applied *a, struct play *p, const struct event *e, const struct report *r)
 {
@@ -338,12 +372,13 @@ static void take_entry(struct applied *a, struct play *p, const struct event *e,
 		return;
 	}
 	if (before->seq && !before->untold && before->term > r->term)
-		FAIL_AS(p, &terms_fall, .at = { before->seq, e->seq }, .n = { r->index - 1, r->index, before->term, r->term });
+		FAIL_AS(p, &terms_fall, .at = { before->seq, e->seq }, .n = { r->index - 1, r->index, before->term, r->term },
+			.hint = conflict_hint(a, p, before->seq, e));
 	if (r->index <= a->entries) {
 		bool same = !known->command.s == !r->command.s && slice_eq(known->command, r->command);
 		if (!same || known->term != r->term)
 			FAIL_AS(p, same ? &two_terms : &two_commands, .at = { known->seq, e->seq },
-				.n = { r->index, known->term, r->term },
+				.n = { r->index, known->term, r->term }, .hint = same ? NULL : conflict_hint(a, p, known->seq, e),
 				.text = { entry_text(p, known->term, known->command), entry_text(p, r->term, r->command),
 					short_command(p, known->command), short_command(p, r->command) });
 		return;

@@ -36,6 +36,8 @@ struct applied {
 	struct applied_node node[NODES_MAX];
 	bool may_lack_reports;       /* a node may have crashed inside a handler, after a save and before its reports */
 	bool has_foretold;           /* some entries were first known from a snapshot */
+	/* Optional: a hint for two reports that contradict each other, or NULL. */
+	const char *(*explain_conflict)(struct play *, const struct event *first, const struct event *second);
 };
 
 void applied_begin(struct applied *, struct play *);

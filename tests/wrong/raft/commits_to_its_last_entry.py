@@ -1,5 +1,5 @@
 # test: log-backup  commits as far as leader_commit says, whether that message has shown its entries or not
-# next: check prev_log_index and prev_log_term
+# next: limit its commit index to the last entry that the message verified
 # rule: 11, 13
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))

@@ -1,5 +1,5 @@
 # test: log-rejoin  a follower caps leader_commit at its own last entry, not at the last verified one
-# next: commit only as far as that append_entries had verified
+# next: limit its commit index to the last entry that the message verified
 # source: https://github.com/eBay/NuRaft/pull/57  rule 11
 # rule: 11, 13
 import pathlib

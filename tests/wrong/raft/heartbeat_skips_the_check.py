@@ -1,5 +1,5 @@
 # test: log-backup  answers success to every heartbeat, without a look at prev_log_index
-# next: check prev_log_index and prev_log_term
+# next: compare prev_log_term with its own entry
 # rule: 11, 13
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))

@@ -1,5 +1,5 @@
 # test: snap-install-lossy  entries of an old message that begins before the snapshot are put behind it
-# next: check prev_log_index and prev_log_term
+# next: stored and applied at its own index
 # rule: 11, 18
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))

@@ -1,5 +1,5 @@
 # test: persist-replaced  a follower that truncates its log saves it only from its old end on
-# next: -
+# next: does a follower save them all
 # rule: 27
 import pathlib
 import sys
