@@ -158,7 +158,7 @@ static bool has_leader(struct play *p, void *set)
 	return raft_leader_of(p, *(lane_set *)set) >= 0;
 }
 
-/* Somebody had the votes of more than half of the members, in a term from `since` on that nobody led; NULL: nobody had. */
+/* A node had the votes of a majority in a term from `since` on, and no node led that term; or NULL. */
 static const char *unclaimed_hint(struct play *p, lane_set set, int64_t since)
 {
 	const struct raft_world *w = raft_world(p);

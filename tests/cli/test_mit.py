@@ -46,6 +46,7 @@ OTHER_NAMES = {
     "rf.termAt(rf.last())}, 1": "rf.termAt(rf.last()), rf.me}, 1",
     "VoteGranted bool": "VoteGranted int", "args.CandidateId, true": "args.CandidateId, 1",
     "if reply.VoteGranted": "if reply.VoteGranted == 1",
+    "func Make(": "func (*Raft) DoRequestVote(int, *RequestVoteArgs) {}\nfunc Make(",
 }
 OLD_TERM_IN_VOTES = {
     "\treply.Term = rf.Term\n}\n\nfunc (rf *Raft) lead": "}\n\nfunc (rf *Raft) lead",
@@ -113,6 +114,11 @@ MISTAKES = {
     "a leader that does not step down": (
         {'= term, -1, "follower"': "= term, -1, rf.role"}, "elect-again",
         "led an earlier term.*never asked for votes.*step down.*GetState"),
+    "a vote that leaves the term alone": (
+        {"if rf.isCurrent(args.Term) && isUpToDate && (rf.Vote == -1 || rf.Vote == args.CandidateId)":
+         "if args.Term > rf.Term && isUpToDate",
+         "rf.isCurrent(*replyTerm) && rf.Term": "rf.isCurrent(*replyTerm); rf.Term"},
+        "elect-again", "in which it had already voted.*adopt the candidate's term"),
     "a timer that every request for votes restarts": (
         {"\tlastTerm := ": "rf.deadline = time.Now().Add(time.Second)\nlastTerm := "}, "log-behind",
         "neither voted nor asked for votes.*restart its election timer"),

@@ -220,7 +220,10 @@ static void take_vote(struct play *p, struct raft *r, struct raft_node *n, const
 			.text = { play_node_name(p, n->vote), play_node_name(p, vote), restart ? after_kill : "" },
 			.hint = restart && n->torn_seq > n->vote_seq ? "{a} crashed between two file writes while starting a new "
 				"term. Save the term and the vote together, in one write" :
-				restart ? "does {a} save its vote before replying, and load it in init?" : NULL,
+				restart ? "does {a} save its vote before replying, and load it in init?" :
+				vote != e->src ? NULL : hint_diagnosis(p, n->vote_seq, e->seq, "{a} stood in a term in which it had "
+					"already voted. Does it adopt the candidate's term when it votes, and raise its term when "
+					"it stands?"),
 			.property = restart ? "persistent term and vote" : "one vote per term");
 	if (vote == LANE_NONE && n->vote >= 0 && !restart && r->reports != RAFT_ANY)
 		FAIL_AS(p, &lost_vote, .at = { n->vote_seq, e->seq }, .n = { n->term }, .text = { play_node_name(p, n->vote) },

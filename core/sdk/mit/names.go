@@ -17,6 +17,7 @@ type paperField struct {
 
 const (
 	owner       = "(leader|candidate|follower|peer|server|reply|resp|response)?"
+	grantName   = "(is)?(vote)?grant(ed)?(vote)?"
 	successName = "(is)?(append)?(succ?|success(ful)?|succeed(ed)?)"
 	// These say that a request succeeded only if nothing else in the reply can say so.
 	vagueResult = "(is)?(ok|accept(ed)?|agreed?|ack(ed)?|result|appended|match(ed)?)"
@@ -31,7 +32,7 @@ var (
 			{"last_log_index", isNumber, []string{".*last(log|entry)?(index|idx)"}},
 			{"last_log_term", isNumber, []string{".*last(log|entry)?term"}}},
 		"request_vote_ok": {termField,
-			{"vote_granted", isFlag, []string{"(is)?(vote)?grant(ed)?(vote)?", "(is)?voted?(for)?", successName, vagueResult}}},
+			{"vote_granted", isFlag, []string{grantName, "(is)?voted?(for)?", successName, vagueResult}}},
 		"append_entries": {termField, entriesField,
 			{"prev_log_index", isNumber, []string{"(leader)?pre(v|vious)?(log|entry)?(index|idx)"}},
 			{"prev_log_term", isNumber, []string{"(leader)?pre(v|vious)?(log|entry)?term"}},
@@ -145,19 +146,24 @@ var rpcKinds = []struct{ kind, name, field string }{
 	{"install_snapshot", "installsnapshot", ""},
 }
 
-// Of several handlers of one kind, the one with the lowest rank gets the paper's name.
+// Of several handlers of one kind, the one with the lowest rank gets the paper's name. A longer name, such as
+// AppendEntriesLocked, is more likely a helper's.
 func messageKind(method reflect.Method) (kind string, rank int) {
+	const maxNameLength = 1000
 	args := method.Type.In(1)
+	if args.Kind() != reflect.Ptr && args.Kind() != reflect.Struct {
+		return method.Name, 0 // a helper that takes a peer's number
+	}
 	for rank, name := range []string{method.Name, args.String()} {
 		for _, rpc := range rpcKinds {
 			if strings.Contains(strings.ToLower(name), rpc.name) {
-				return rpc.kind, rank
+				return rpc.kind, rank*maxNameLength + len(method.Name)
 			}
 		}
 	}
 	for _, rpc := range rpcKinds {
 		if hasField(rpc.kind, args, rpc.field) {
-			return rpc.kind, 2
+			return rpc.kind, 2*maxNameLength + len(method.Name)
 		}
 	}
 	return method.Name, 0
