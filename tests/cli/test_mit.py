@@ -118,7 +118,7 @@ MISTAKES = {
         {"if rf.isCurrent(args.Term) && isUpToDate && (rf.Vote == -1 || rf.Vote == args.CandidateId)":
          "if args.Term > rf.Term && isUpToDate",
          "rf.isCurrent(*replyTerm) && rf.Term": "rf.isCurrent(*replyTerm); rf.Term"},
-        "elect-again", "in which it had already voted.*adopt the candidate's term"),
+        "elect-again", "GetState stayed in an earlier term.*adopt the candidate's term"),
     "a timer that every request for votes restarts": (
         {"\tlastTerm := ": "rf.deadline = time.Now().Add(time.Second)\nlastTerm := "}, "log-behind",
         "neither voted nor asked for votes.*restart its election timer"),
@@ -336,7 +336,7 @@ class Checkout(Case):
     def test_heartbeats_of_a_sleeping_thread_are_no_loop(self):
         self.edit("rf.next[peer] = reply.Retry", "")
         verdict = self.says("test raft -j 1 -t log-rejoin-follower", status=1)
-        self.assertIn("refused it each time", verdict)
+        self.assertIn("still rejects AppendEntries", verdict)
         self.assertNotIn("in a loop", verdict)
 
     def test_a_panic_names_its_line(self):

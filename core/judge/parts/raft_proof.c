@@ -542,6 +542,9 @@ void raft_proof_elected_with(const struct raft_proof *proof, struct play *p, con
 void raft_proof_given(const struct raft_proof *proof, struct play *p, const struct raft_vote *given,
 	enum raft_reports reports)
 {
+	/* MIT's shim reports each vote itself, once the node is in that term. */
+	static const char stays_behind[] = "{a} voted in term {0}, but its state report stayed in an earlier term. "
+		"Does it adopt the candidate's term before it votes?";
 	for (; given; given = given->untold) {
 		const struct raft_vote *other = given->seq ? NULL : vote_find(proof, given->term, given->voter, LANE_NONE);
 		const char *name = play_node_name(p, given->candidate);
@@ -553,7 +556,8 @@ void raft_proof_given(const struct raft_proof *proof, struct play *p, const stru
 				.property = restart ? "persistent term and vote" : "one vote per term");
 		}
 		if (!given->seq && reports != RAFT_ANY)
-			FAIL_AS(p, &untold_vote, .at = { given->granted }, .n = { given->term }, .text = { name });
+			FAIL_AS(p, &untold_vote, .at = { given->granted }, .n = { given->term }, .text = { name },
+				.hint = proof->has_no_pre_votes ? hint_diagnosis(p, given->granted, 0, stays_behind) : NULL);
 	}
 }
 
