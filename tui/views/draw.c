@@ -250,6 +250,8 @@ static void draw_status(struct dash *d, struct grid *g, int lines)
 	buf_done(&conditions);
 }
 
+enum { LESSON_MIN_H = 10 }; /* a lesson scrolls, so it can be read in an editor's terminal panel */
+
 static void too_small(struct grid *g)
 {
 	grid_printf(g, 0, 0, -1, LOOK_PLAIN, "dlab needs %dx%d characters,", MIN_W, MIN_H);
@@ -328,7 +330,7 @@ void dash_draw(struct dash *d, struct grid *g)
 	grid_clear(g);
 	if (d->blank)
 		return;
-	if (g->w < MIN_W || g->h < MIN_H) {
+	if (g->w < MIN_W || g->h < (lesson_is_shown(d) ? LESSON_MIN_H : MIN_H)) {
 		too_small(g);
 		return;
 	}
