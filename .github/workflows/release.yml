@@ -1,6 +1,6 @@
-# Publishes a release when a tag such as v0.3.0 is pushed: the course container on ghcr.io, and the archives and Debian
-# packages on the release's page, each for amd64 and arm64, with and without the solutions. The release stays a draft
-# until then. Nothing is built unless the tests pass.
+# Publishes a release when a tag such as v0.3.0 is pushed: the course container's images on ghcr.io, and the archives
+# and Debian packages on the release's page, each for amd64 and arm64, with and without the solutions. The release stays
+# a draft until then. Nothing is built unless the tests pass.
 name: release
 on:
   push:
@@ -37,10 +37,20 @@ jobs:
       - name: Create the draft
         env:
           GH_TOKEN: ${{ github.token }}
+          IMAGE: ${{ steps.names.outputs.image }}
+          VERSION: ${{ steps.names.outputs.version }}
         run: |
-          changelog="$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/.github/CHANGELOG.md"
+          files="$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME"
+          cat > "$RUNNER_TEMP/notes.md" << END
+          The [changelog]($files/.github/CHANGELOG.md) lists what is new.
+
+          - **Linux and WSL:** download an archive below, and [unpack it]($files/stages/manual/install.md#from-an-archive).
+          - **macOS:** start Docker, and run this in an empty folder:
+            \`docker run -it --rm -v "\$PWD:/lab" $IMAGE:$VERSION-python\`
+          - **In a browser:** [create a codespace](https://codespaces.new/$GITHUB_REPOSITORY).
+          END
           gh release view "$GITHUB_REF_NAME" > /dev/null 2>&1 ||
-            gh release create "$GITHUB_REF_NAME" --draft --verify-tag --notes "See the [changelog]($changelog)."
+            gh release create "$GITHUB_REF_NAME" --draft --verify-tag --notes-file "$RUNNER_TEMP/notes.md"
 
   # Each architecture builds on its own hardware, because the build runs dlab to record the demos.
   build:
@@ -51,8 +61,10 @@ jobs:
           - {architecture: amd64, runner: ubuntu-24.04}
           - {architecture: arm64, runner: ubuntu-24.04-arm}
     runs-on: ${{ matrix.runner }}
-    timeout-minutes: 60
+    timeout-minutes: 90
     permissions: {contents: write, packages: write}
+    outputs:
+      tags: ${{ steps.upload.outputs.tags }} # without the architecture, so both jobs give the same list
     env:
       IMAGE: ${{ needs.draft.outputs.image }}
       VERSION: ${{ needs.draft.outputs.version }}
@@ -65,12 +77,14 @@ jobs:
           docker/lab/build-release "$IMAGE" build/release \
             --label "org.opencontainers.image.source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
       - name: Upload them
+        id: upload
         env:
           GH_TOKEN: ${{ github.token }}
         run: |
           docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<< "$GH_TOKEN"
-          docker push "$IMAGE:$VERSION-$ARCHITECTURE"
-          docker push "$IMAGE:$VERSION-no-solutions-$ARCHITECTURE"
+          docker push --all-tags "$IMAGE"
+          tags=$(docker images --format '{{.Tag}}' "$IMAGE" | sed "s/-$ARCHITECTURE\$//" | xargs)
+          echo "tags=$tags" >> "$GITHUB_OUTPUT"
           gh release upload "$GITHUB_REF_NAME" build/release/*.deb --clobber
 
   archives:
@@ -106,14 +120,16 @@ jobs:
     env:
       IMAGE: ${{ needs.draft.outputs.image }}
       VERSION: ${{ needs.draft.outputs.version }}
+      TAGS: ${{ needs.build.outputs.tags }}
       GH_TOKEN: ${{ github.token }}
     steps:
       - name: Give both architectures one name
         run: |
           docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<< "$GH_TOKEN"
-          docker buildx imagetools create -t "$IMAGE:$VERSION" -t "$IMAGE:latest" \
-            "$IMAGE:$VERSION"-{amd64,arm64}
-          docker buildx imagetools create -t "$IMAGE:$VERSION-no-solutions" -t "$IMAGE:no-solutions" \
-            "$IMAGE:$VERSION-no-solutions"-{amd64,arm64}
+          for tag in ${TAGS:?}; do
+            newest=${tag#"$VERSION"-}
+            [ "$tag" != "$VERSION" ] || newest=latest
+            docker buildx imagetools create -t "$IMAGE:$tag" -t "$IMAGE:$newest" "$IMAGE:$tag"-{amd64,arm64}
+          done
       - name: Publish the release
         run: gh release edit "$GITHUB_REF_NAME" --draft=false

@@ -1,5 +1,5 @@
 # The course container: dlab, with the compilers and debuggers of its six languages, for amd64 and arm64.
-# docker/lab/run builds and starts it. stages/manual/install.md lists the build arguments.
+# docker/lab/run pulls or builds it, and starts it. stages/manual/install.md lists the build arguments.
 #
 # The layers go from what changes rarely to what changes often. Images with and without the solutions share the
 # languages and the compiled program.
@@ -27,16 +27,20 @@ COPY tests/tools/install.sh tests/tools/
 RUN [ -n "${DEB}" ] || { apt-get update -qq && \
 	apt-get install -y -qq --no-install-recommends make python3 >/dev/null && tests/tools/install.sh deb; }
 COPY --from=sources /sources/ ./
-RUN [ -n "${DEB}" ] || make -s -j "$(nproc)" optimized
+# Releases optimize every file. Other builds optimize what `make` does, because someone is waiting for them.
+ARG OPTIMIZE=no
+RUN [ -n "${DEB}" ] || make -s -j "$(nproc)" optimized OPTIMIZE="${OPTIMIZE}"
 COPY . .
 ARG SOLUTIONS=yes
-RUN { [ -n "${DEB}" ] || make -s -j "$(nproc)" deb SOLUTIONS="${SOLUTIONS}"; } && cp ${DEB:-build/dlab_*.deb} /dlab.deb
+RUN { [ -n "${DEB}" ] || make -s -j "$(nproc)" deb OPTIMIZE="${OPTIMIZE}" SOLUTIONS="${SOLUTIONS}"; } && \
+	cp ${DEB:-build/dlab_*.deb} /dlab.deb
 
 FROM languages
 COPY --from=package /dlab.deb /tmp/
-RUN apt-get update -qq && apt-get install -y -qq --no-install-recommends /tmp/dlab.deb >/dev/null && \
+RUN apt-get update -qq && apt-get install -y -qq --no-install-recommends /tmp/dlab.deb ca-certificates >/dev/null && \
 	rm -rf /tmp/dlab.deb /var/lib/apt/lists/* /var/cache/apt/*
 COPY docker/lab/enter /usr/local/bin/enter
+COPY docker/lab/nanorc /etc/nanorc
 ENV LANG=C.UTF-8 TERM=xterm-256color
 WORKDIR /lab
 # With --pid host, tini is not process 1, and -s lets it reap orphans all the same.

@@ -5,12 +5,14 @@ debuggers, the host's engine, and the images and packages of a release. usage: c
 Only the checks of a release compile dlab in a container. The others install this tree's package (lab.py).
 Everything runs on this machine's architecture; for the other one, apt only resolves the packages.
 """
+import contextlib
 import os
 import pathlib
 import re
 import shutil
 import sys
-from typing import Callable
+import unittest
+from typing import Callable, Iterator
 
 from engine import BASE, VERSION, call, choose, docker, left, need
 from harness import ROOT
@@ -114,6 +116,21 @@ def the_tools_of_each_language(folder: pathlib.Path) -> None:
 
 
 @check
+def the_editor_indents_like_the_starters(folder: pathlib.Path) -> None:
+    """Enter keeps the indentation, and Tab adds a level."""
+    levels = {"a.py": "    ", "a.java": "    ", "a.rs": "    ", "a.js": "  ", "a.c": "\t", "a.go": "\t", "Makefile": "\t"}
+    with Terminal(launcher(folder, "."), folder, os.environ) as terminal:
+        for name in levels:
+            terminal.expect(PROMPT)
+            terminal.type(f"editor {name}\n")
+            terminal.expect("Write Out")
+            terminal.type("a\r\tb\r\tc\x13\x18")  # Ctrl-S saves and Ctrl-X quits
+        terminal.expect(PROMPT)
+    for name, level in levels.items():
+        need((folder / name).read_text() == f"a\n{level}b\n{level}{level}c\n", name, repr((folder / name).read_text()))
+
+
+@check
 def the_javascript_sdk_on_debians_node(_: pathlib.Path) -> None:
     """It is the oldest version that the SDK supports, and the host may have a newer one."""
     done = docker("run", "--rm", "--init", "--network", "none", *BOXES, "-v", f"{ROOT}:/src:ro", "--entrypoint",
@@ -180,9 +197,41 @@ def the_engine_has_no_image_for_a_runtime(folder: pathlib.Path) -> None:
 def bad_arguments(folder: pathlib.Path) -> None:
     for words, message in ((["--lang"], "needs a value"), (["--long"], "no option"), (["a", "b"], "only one folder"),
                            (["a:b"], "colon"), (["--no-solutions"], "cannot be combined"),
-                           (["--lang", "c", "--", "list"], "cannot be combined"), (["--lang", "cobol", "a"], "cobol")):
+                           (["--lang", "cobol", "a"], "cobol")):
         need(message in run(folder, *words, status=2), words)
     need("is not a workspace" in run(folder, "."))
+
+
+@contextlib.contextmanager
+def registry(folder: pathlib.Path) -> Iterator[str]:
+    """Yields its address, on loopback."""
+    if not shutil.which("docker-registry"):
+        raise unittest.SkipTest("docker-registry is not installed")
+    (folder / "registry.yml").write_text(f"version: 0.1\nstorage: {{filesystem: {{rootdirectory: {folder}/layers}}}}\n"
+                                         "http: {addr: '127.0.0.1:0'}\n")
+    with Terminal(["docker-registry", "serve", "registry.yml"], folder, os.environ) as server:
+        yield server.expect(r"listening on (127\.0\.0\.1:\d+)\D")[1]
+
+
+@check
+def the_published_image_is_pulled(folder: pathlib.Path) -> None:
+    """The clone has a version of its own, so that no local image has the name."""
+    clone, local = folder / "clone", "dlab:0.0.0-python"
+    shutil.copytree(ROOT / "docker/lab", clone / "docker/lab")
+    (clone / "Makefile").write_text("VERSION := 0.0.0\n")
+    call("git", "init", "-q", clone)
+    call("git", "-C", clone, "remote", "add", "origin", "git@github.com:Owner/dlab.git")
+    with registry(folder) as address:
+        published = f"{address}/owner/dlab:0.0.0-python"
+        docker("tag", IMAGE, published)
+        pushed = docker("push", "-q", published, limit=RUN_LIMIT_S)
+        docker("rmi", published)
+        need(pushed.returncode == 0, pushed.stdout)
+        first, second = (call(clone / "docker/lab/run", folder / "lab", said="dlab next\n", limit=RUN_LIMIT_S,
+                              env={**os.environ, "DLAB_REGISTRY": address}) for _ in range(2))
+        docker("rmi", published, local)
+    need(f"Downloading the image {published}" in first.stdout and "Created a workspace" in first.stdout, first.stdout)
+    need(second.returncode == 0 and "Downloading" not in second.stdout and "echo" in second.stdout, second.stdout)
 
 
 @check
@@ -208,11 +257,12 @@ def a_release_is_built_from_source(folder: pathlib.Path) -> None:
 
 
 @check
-def a_release_is_what_the_launcher_builds(folder: pathlib.Path) -> None:
-    """From the layers of the check above."""
+def the_launcher_builds_one_language(folder: pathlib.Path) -> None:
+    """With the packages that the check above installed, but less optimized."""
     words = ["--no-solutions", "--build", folder, "--", "solution", "echo", "--anyway"]
     done = call(ROOT / "docker/lab/run", *words, limit=RELEASE_LIMIT_S)
-    need(f"Building the image dlab:{VERSION}-no-solutions" in done.stdout and done.returncode != 0, done.stdout[-3000:])
+    need(f"Building the image dlab:{VERSION}-python-no-solutions" in done.stdout, done.stdout[-3000:])
+    need(done.returncode != 0, done.stdout[-3000:])
     done = call(ROOT / "docker/lab/run", "--no-solutions", folder, "--", "demo", "split-brain", "--plain", limit=120)
     need(done.returncode == 0 and "Building" not in done.stdout, done.stdout[-3000:])
 

@@ -212,7 +212,8 @@ def build_image(all_languages=False):
         return made.stdout
     with tempfile.TemporaryDirectory(prefix="dlab-lab-") as context:
         shutil.copy(next(BUILD.glob(f"dlab_{VERSION}_*.deb")), f"{context}/dlab.deb")
-        for name in ("tests/tools/install.sh", "docker/lab/Dockerfile", "docker/lab/enter", "docker/lab/install-languages"):
+        for name in ("tests/tools/install.sh", "docker/lab/Dockerfile", "docker/lab/enter", "docker/lab/install-languages",
+                     "docker/lab/nanorc"):
             pathlib.Path(context, name).parent.mkdir(parents=True, exist_ok=True)
             shutil.copy(ROOT / name, f"{context}/{name}")
         made = docker("build", "-q", "--network", "host", "-t", IMAGE, "--build-arg", "DEB=dlab.deb", "-f", f"{context}/docker/lab/Dockerfile",
