@@ -1,0 +1,181 @@
+#!/usr/bin/env python3
+"""docker/lab/run against a stand-in for docker, and the dev container's settings. tests/docker/course.py has an engine.
+
+The script runs under the first `sh` on PATH, so another shell can be put there.
+"""
+import json
+import os
+import re
+import shutil
+import subprocess
+
+from harness import DLAB, ROOT, Case, main
+from tmux_terminal import Terminal
+
+VERSION = re.search(r"^VERSION := (\S+)", (ROOT / "Makefile").read_text(), re.M)[1]
+# Each line of the file `images` is an image that is here or can be pulled.
+DOCKER = """#!/bin/sh
+echo "$*" >>"$HOME/calls"
+case $1 in
+image) grep -qxF "$3" "$HOME/images" ;;
+pull) [ -z "${INTERRUPT:-}" ] || kill -INT $PPID; grep -qxF "$2" "$HOME/images" ;;
+esac
+"""
+TOOLCHAINS = {"python": "python", "python-threads": "python", "c": "c", "go": "go", "goroutines": "go",
+              "javascript": "javascript", "javascript-commonjs": "javascript", "java": "java", "java-flat": "java",
+              "rust": "rust", "rust-make": "rust"}
+ON_GITHUB = ("https://github.com/Owner/My.Lab", "https://github.com/Owner/My.Lab.git", "http://github.com/owner/my.lab",
+             "https://www.github.com/owner/my.lab.git/", "https://user:secret@github.com/owner/my.lab/",
+             "git@github.com:Owner/My.Lab.git", "git@github.com:/owner/my.lab", "github.com:owner/my.lab",
+             "org-42@github.com:owner/my.lab.git", "git@github.com-work:owner/my.lab.git",
+             "ssh://git@github.com/owner/my.lab.git", "ssh://git@ssh.github.com:443/owner/my.lab.git",
+             "git://github.com/owner/my.lab.git", "git+ssh://git@GitHub.com/owner/my.lab", "gh:owner/my.lab")
+ELSEWHERE = ("https://gitlab.example/owner/my.lab", "https://github.com.example/owner/my.lab", "/srv/owner/my.lab",
+             "git@github.com-a.example:owner/my.lab", "https://mirror.example/github.com/owner/my.lab",
+             "https://github.com/owner", "../my.lab")
+PUBLISHED = f"ghcr.io/owner/my.lab:{VERSION}-python"
+
+
+def git(folder, *words):
+    return subprocess.check_output(["git", "-C", folder, *words], text=True)
+
+
+def write_program(path, text):
+    path.parent.mkdir(exist_ok=True)
+    path.write_text(text)
+    path.chmod(0o755)
+
+
+class Launcher(Case):
+    def setUp(self):
+        super().setUp()
+        self.clone = self.folder / "my clone"
+        shutil.copytree(ROOT / "docker/lab", self.clone / "docker/lab")
+        shutil.copy(ROOT / "Makefile", self.clone)
+        git(self.clone, "init", "-q")
+        git(self.clone, "config", "url.https://github.com/.insteadOf", "gh:")
+        write_program(self.folder / "bin/docker", DOCKER)
+
+    def launch(self, *words, images=(), status=0, **variables):
+        """Returns the calls of docker that get or start an image."""
+        (self.folder / "images").write_text("".join(f"{image}\n" for image in images))
+        (self.folder / "calls").write_text("")
+        env = {"HOME": self.folder, "PATH": f"{self.folder}/bin:{os.environ['PATH']}", **variables}
+        done = subprocess.run(["sh", self.clone / "docker/lab/run", *words], cwd=self.folder, env=env, text=True,
+                              stdin=subprocess.DEVNULL, capture_output=True, timeout=60)
+        self.assertEqual(done.returncode, status, done.stderr)
+        self.errors = done.stderr
+        calls = (line.partition(" ") for line in (self.folder / "calls").read_text().splitlines())
+        return {command: rest for command, _, rest in calls if command not in ("version", "image")}
+
+    def built_for(self, *words):
+        calls = self.launch(*words)
+        language = re.search(r"LANGUAGES=(\w+)", calls["build"])
+        image = f"dlab:{VERSION}-{language[1]}" if language else f"dlab:{VERSION}"
+        self.assertIn(f"-t {image} ", calls["build"])
+        self.assertIn(image, calls["run"].split())
+        return language[1] if language else "all"
+
+    def test_the_address_comes_from_any_form_of_the_origin(self):
+        for origin in ON_GITHUB:
+            with self.subTest(origin):
+                git(self.clone, "config", "remote.origin.url", origin)
+                calls = self.launch("lab", images=[PUBLISHED])
+                self.assertEqual(list(calls), ["pull", "tag", "run"])
+                self.assertEqual(calls["tag"], f"{PUBLISHED} dlab:{VERSION}-python")
+                self.assertNotIn("secret", self.errors)
+
+    def test_another_host_has_no_published_image(self):
+        for origin in ELSEWHERE:
+            with self.subTest(origin):
+                git(self.clone, "config", "remote.origin.url", origin)
+                self.assertEqual(list(self.launch("lab", images=[PUBLISHED])), ["build", "run"])
+
+    def test_a_download_inside_another_repository_has_no_origin(self):
+        git(self.clone, "config", "remote.origin.url", ON_GITHUB[0])
+        (self.clone / ".git").rename(self.folder / ".git")
+        self.assertEqual(list(self.launch("lab", images=[PUBLISHED])), ["build", "run"])
+
+    def test_a_fork_uses_the_image_of_upstream_or_builds(self):
+        git(self.clone, "config", "remote.origin.url", "https://github.com/learner/my.lab")
+        self.assertEqual(list(self.launch("lab", images=[PUBLISHED])), ["pull", "build", "run"])
+        git(self.clone, "config", "remote.upstream.url", ON_GITHUB[0])
+        self.assertEqual(list(self.launch("lab", images=[PUBLISHED])), ["pull", "tag", "run"])
+
+    def test_an_interrupted_download_starts_no_build(self):
+        git(self.clone, "config", "remote.origin.url", ON_GITHUB[0])
+        self.assertEqual(list(self.launch("lab", status=130, INTERRUPT="yes")), ["pull"])
+
+    def test_a_local_image_is_used_unless_a_build_is_asked_for(self):
+        git(self.clone, "config", "remote.origin.url", ON_GITHUB[0])
+        for image in (f"dlab:{VERSION}-python", f"dlab:{VERSION}"):
+            self.assertEqual(self.launch("lab", images=[image]),
+                             {"run": f"--rm -i --security-opt label=disable -v {self.folder}/lab:/lab {image}"})
+            self.assertEqual(list(self.launch("--build", "lab", images=[image, PUBLISHED])), ["build", "run"])
+
+    def test_no_solutions_never_uses_an_image_that_has_them(self):
+        git(self.clone, "config", "remote.origin.url", ON_GITHUB[0])
+        calls = self.launch("--no-solutions", "lab", images=[f"dlab:{VERSION}", f"dlab:{VERSION}-python", PUBLISHED])
+        self.assertEqual(calls["pull"], f"{PUBLISHED}-no-solutions")
+        self.assertIn(f"SOLUTIONS=no -t dlab:{VERSION}-python-no-solutions ", calls["build"])
+
+    def test_each_language_gets_its_own_tools_at_first_and_later(self):
+        table = (ROOT / "core/base/language_table.c").read_text()
+        self.assertCountEqual(re.findall(r'\{ \.name = "(.*?)"', table), TOOLCHAINS)
+        for language, toolchain in TOOLCHAINS.items():
+            with self.subTest(language):
+                self.assertEqual(self.built_for("--lang", language, language), toolchain)
+                self.dlab("new", language, "--lang", language)
+                self.assertEqual(self.built_for(language), toolchain)
+                self.assertEqual(self.built_for("--lang", "python", language), toolchain)
+
+    def test_a_workspace_gets_every_language_that_it_uses(self):
+        self.dlab("new", "lab")
+        for name in (".dlab/a.c", "node_modules/a.c", "target/a.c", "echo/main.go"):
+            (self.folder / "lab" / name).parent.mkdir(exist_ok=True)
+            (self.folder / "lab" / name).touch()
+        self.assertEqual(self.built_for("lab"), "go")
+        self.assertEqual(self.built_for("--lang", "rust", "lab"), "all")
+
+    def test_unknown_programs_get_all_languages_unless_one_is_named(self):
+        self.assertEqual(self.built_for("empty", "--", "grade", "class.zip"), "all")
+        self.assertEqual(self.built_for("bin"), "all")
+        self.assertEqual(self.built_for("--lang", "go", "bin", "--", "grade", "class.zip"), "go")
+
+    def test_only_a_new_workspace_is_told_the_language(self):
+        for words, ending in ((["go"], "-go --lang go"), (["go", "--", "list"], "-go list"), (["all"], "")):
+            self.assertTrue(self.launch("lab", "--lang", *words)["run"].endswith(f"dlab:{VERSION}{ending}"), words)
+
+    def test_an_unknown_language_downloads_nothing(self):
+        self.assertEqual(self.launch("--lang", "cobol", "lab", status=2), {})
+        self.assertIn('no language "cobol"', self.errors)
+
+
+class DevContainer(Case):
+    def test_the_first_terminal_opens_the_lesson_and_the_editor_and_git_sees_the_code(self):
+        config = json.loads(re.sub(r"(?m)^\s*//.*", "", (ROOT / ".devcontainer/devcontainer.json").read_text()))
+        settings = config["customizations"]["vscode"]["settings"]
+        git(self.folder, "init", "-q")
+        shutil.copy(ROOT / ".gitignore", self.folder)
+        write_program(self.folder / "bin/code", f'#!/bin/sh\necho "$*" >{self.folder}/opened\n')
+        path = f"{self.folder}/bin:{os.path.dirname(DLAB)}:{os.environ['PATH']}"
+        for _ in "created", "rebuilt":
+            subprocess.run(config["onCreateCommand"], shell=True, cwd=self.folder, env={**os.environ, "PATH": path},
+                           stdout=subprocess.DEVNULL, check=True)
+        unsaved = git(self.folder, "ls-files", "--others", "--exclude-standard").splitlines()
+        self.assertLessEqual(set(config["customizations"]["codespaces"]["openFiles"]), set(unsaved))
+
+        terminal = Terminal(self.folder / "socket")
+        self.addCleanup(terminal.close)
+        variables = [f"{name}={value}" for name, value in settings["terminal.integrated.env.linux"].items()]
+        start = settings["terminal.integrated.cwd"].replace("${workspaceFolder}", str(self.folder))
+        # VS Code gives its terminal panel a third of the window's height.
+        terminal.start(start, ["env", f"PATH={path}", *variables, "dlab"], 120, 10)
+        terminal.wait("(?s)echo, part answer.*e edit")
+        terminal.press("e")
+        opened = self.folder / "opened"
+        terminal.wait(lambda _: opened.exists() and "echo/echo.py" in opened.read_text(), "a call of the editor")
+
+
+if __name__ == "__main__":
+    main()
