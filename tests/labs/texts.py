@@ -115,6 +115,8 @@ def wrong_link(path, link):
         parts = urllib.parse.urlsplit(link)
         good = parts.scheme in ("http", "https") and re.fullmatch(r"[\w-]+(\.[\w-]+)+(:\d+)?", parts.netloc)
         return None if good and link.count("(") == link.count(")") else "is no address"
+    if (path, link) == (ROOT / "README.md", "../../releases/latest"):  # on GitHub, that of whichever fork shows it
+        return None
     file, _, anchor = link.partition("#")
     target = path.parent / file if file else path
     if not target.exists():
