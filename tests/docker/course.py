@@ -126,6 +126,8 @@ def the_editor_indents_like_the_starters(folder: pathlib.Path) -> None:
             terminal.expect("Write Out")
             terminal.type("a\r\tb\r\tc\x13\x18")  # Ctrl-S saves and Ctrl-X quits
         terminal.expect(PROMPT)
+        terminal.type("exit\n")
+        terminal.wait()
     for name, level in levels.items():
         need((folder / name).read_text() == f"a\n{level}b\n{level}{level}c\n", name, repr((folder / name).read_text()))
 
