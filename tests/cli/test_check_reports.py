@@ -129,6 +129,24 @@ class Reports(unittest.TestCase):
                                (["4", "1", "6"], op(0, "add", 2, outcome="info") + read(1, 2) + read(2, 0))]:
             self.assertEqual(re.findall(r"\d+", self.report(history)["detail"][0]), lines)
 
+    def test_a_witness_has_the_operation_that_explains_it(self):
+        filler = "".join(op(5, "write", 9) + read(5, 9) for _ in range(40))
+        for options, history, line in [
+                ("-c linearizable -m counter", op(0, "add", 1) + op(0, "add", 2) + read(1, 1), 3),
+                ("-c linearizable -m counter", op(0, "add", 2, outcome="info") + read(1, 2) + read(2, 0), 1),
+                ("-c linearizable", op(0, "write", 2, outcome="info") + read(1, 2) + read(2, "nil") + filler, 1),
+                ("-c linearizable", read(1, 4) + op(0, "write", 4), 3),
+                ("-c linearizable -m kv", op(0, "write", "[:y 4]") + read(1, "[:x 4]"), 1),
+                ("-c linearizable -m queue", op(0, "enqueue", 4) + read(1, 4, "dequeue") + read(2, 4, "dequeue"), 1),
+                ("-c eventual", op(0, "write", 1) + op(0, "write", 2) + read(0, "nil") + read(2, "nil"), 3),
+                ("-c eventual -m counter", op(0, "add", 1) + op(0, "add", 4) + op(1, "read", "nil :final? true", 1), 3),
+                ("-c eventual -m set", op(0, "add", 4, outcome="info") + read(1, "[4]") + read(2, "[]"), 1),
+                ("-c constant-total -m bank", read(0, "[5 5]") + op(1, "transfer", "{:from 0 :to 1 :amount 2}") +
+                 op(1, "transfer", "{:from 0 :to 1 :amount 1}") + read(0, "[2 6]"), 3)]:
+            report = self.report(history, *options.split())
+            self.assertEqual(report["verdict"], "failed", history)
+            self.assertIn(line, [cited["invocation"]["line"] for cited in report["witness"]], (options, report))
+
     def test_final_counter_reads_allow_unknown_adds(self):
         adds = op(0, "add", 2) + op(0, "add", 10, outcome="info")
         for last, verdict in ((2, "passed"), (12, "passed"), (7, "failed")):

@@ -87,7 +87,7 @@ class Histories(unittest.TestCase):
     def test_convergence(self):
         writes = op(0, "write", 1) + op(0, "write", 2)
         self.check(writes + read(1, 2) + read(2, 1), "✗✓✓✓?", says="had not converged")
-        self.check(writes + read(1, 2) + read(0, 1), "✗✗✗✗✗", says="final reads differ")
+        self.check(writes + read(1, 2) + read(0, 1), "✗✗✗✗✗", says="final reads below differ")
         self.check(op(0, "add", 2) + read(0, 4) + read(1, 4), "✗", "-c", "eventual")
 
     def test_equal_values(self):

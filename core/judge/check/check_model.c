@@ -55,7 +55,7 @@ static void show_holder(struct buf *b, struct lin_state s)
 
 static void show_outcome(struct buf *b, const struct lin_op *op)
 {
-	buf_str(b, lin_is_maybe(op) ? " (no reply)" : op->result ? " ok" : " refused");
+	buf_str(b, lin_is_maybe(op) ? " (outcome unknown)" : op->result ? " ok" : " refused");
 }
 
 static void show_op(struct buf *b, const struct lin_op *op)
@@ -66,7 +66,7 @@ static void show_op(struct buf *b, const struct lin_op *op)
 	switch (op->f) {
 	case LIN_READ:
 	case LIN_DEQUEUE:
-		buf_str(b, lin_is_maybe(op) ? " (no reply)" : " -> ");
+		buf_str(b, lin_is_maybe(op) ? " (outcome unknown)" : " -> ");
 		if (!lin_is_maybe(op) && op->list)
 			show_words(b, op->list, op->list_n);
 		else if (!lin_is_maybe(op))
@@ -86,7 +86,7 @@ static void show_op(struct buf *b, const struct lin_op *op)
 	default:
 		buf_char(b, ' ');
 		show_value(b, op->value);
-		buf_str(b, lin_is_maybe(op) ? " (no reply)" : "");
+		buf_str(b, lin_is_maybe(op) ? " (outcome unknown)" : "");
 	}
 }
 

@@ -77,12 +77,12 @@ static struct consistency_report check_key(struct arena *a, const struct consist
 			continue;
 		if (!last && !possible_result(c, op))
 			return consistency_violation(a, "wrong-final-read",
-				"this final read does not reflect the updates:", op, NULL);
+				"the final read below does not reflect the updates:", op, NULL);
 		if (last && !same_result(op, last) && late_update_explains(c, op, last))
 			return consistency_verdict(a, LIN_UNKNOWN,
 				"undecided: an update with an unknown outcome may fall between these reads:", op, last);
 		if (last && !same_result(op, last))
-			return consistency_violation(a, "divergence", "these final reads differ although writes have stopped:",
+			return consistency_violation(a, "divergence", "the final reads below differ although writes have stopped:",
 				op, last);
 		reads->compared += last != NULL;
 		last = op;

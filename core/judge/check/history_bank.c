@@ -48,6 +48,25 @@ int bank_history_prepare(struct arena *a, struct ops_file *f, struct err *e)
 	return 0;
 }
 
+/* The last transfer before the read's end whose amount is the difference of two totals; or NULL. */
+static const struct lin_op *transfer_of(const struct ops_file *f, const struct lin_op *read, int64_t a, int64_t b)
+{
+	const struct edn_table *t = &f->history.values;
+	const struct lin_op *found = NULL;
+	uint64_t difference = a > b ? (uint64_t)a - (uint64_t)b : (uint64_t)b - (uint64_t)a;
+	for (const struct lin_op *op = f->op; op < f->op + f->n && op->call < read->ret; op++) {
+		if (op->f == LIN_READ || op->key != read->key || edn_kind(t, op->value) != EDN_MAP)
+			continue;
+		struct edn_items fields = edn_items(t, op->value);
+		int64_t amount;
+		for (size_t i = 0; i + 1 < fields.n; i += 2)
+			if (slice_is(edn_text(t, fields.at[i]), "amount") && edn_int64(t, fields.at[i + 1], &amount) &&
+				(uint64_t)amount == difference)
+				found = op;
+	}
+	return found;
+}
+
 static struct consistency_report check_total(struct arena *a, const struct ops_file *f, const struct lin_op *first,
 	const struct lin_op *read)
 {
@@ -58,8 +77,14 @@ static struct consistency_report check_total(struct arena *a, const struct ops_f
 		return consistency_violation(a, "nil-balance", "this read has a nil balance:", read, NULL);
 	if (b.total == expected)
 		return (struct consistency_report){ .verdict = LIN_PASS };
-	return consistency_violation(a, "wrong-total", arena_printf(a, "the last read below adds up to %lld, not %lld:",
-		(long long)b.total, (long long)expected), given ? NULL : first, read);
+	const struct lin_op *transfer = transfer_of(f, read, b.total, expected);
+	struct consistency_report r = consistency_violation(a, "wrong-total", arena_printf(a,
+		"the last read below adds up to %lld, not %lld:", (long long)b.total, (long long)expected),
+		given ? NULL : first, transfer);
+	consistency_cite(a, &r, read->index);
+	r.cause = transfer ? arena_printf(a, "the difference equals the amount of the transfer of line %u",
+		f->history.op[transfer->index].call_line) : NULL;
+	return r;
 }
 
 void bank_history_judge(struct arena *a, const struct ops_file *f, int level, struct consistency_report *r)

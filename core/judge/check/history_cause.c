@@ -5,9 +5,15 @@
 enum { CAUSE_BUDGET = 200000 }; /* a hard or long history keeps its plain witness */
 
 static const char rejected_says[] = "a rejected operation has no effect, yet the second sees its value:";
+static const char later_says[] = "the second operation sees a value that the first only writes later:";
+static const char other_key_says[] = "the second operation sees a value that the first writes to another key:";
 
+/* The failing reply stays last. */
 static void cite_first(struct arena *a, struct consistency_report *r, size_t index)
 {
+	for (size_t i = 0; i < r->n; i++)
+		if (r->op[i] == index)
+			return;
 	size_t *op = arena_alloc(a, (r->n + 1) * sizeof *op); /* another level may share the old list */
 	op[0] = index;
 	memcpy(op + 1, r->op, r->n * sizeof *op);
@@ -87,22 +93,51 @@ static void search_cause(struct arena *a, const struct ops_file *f, int64_t key,
 	if (order_find_violation(&s, &counted) != LIN_FAIL)
 		return;
 	struct order_cause cause = order_find_cause(&s, &counted, &rejected);
-	if (cause.kind == ORDER_REJECTED)
+	if (cause.kind == ORDER_VANISHED)
+		cite_first(a, r, cause.first.index);
+	if (cause.kind != ORDER_UNEXPLAINED)
 		cite_first(a, r, cause.update.index);
 	bool is_said = cause.kind == ORDER_LOST && strcmp(r->anomaly, "stale-read") == 0;
 	if (cause.kind != ORDER_UNEXPLAINED && !is_said)
 		r->cause = describe(a, &f->history, &cause);
 }
 
-static void explain(struct arena *a, const struct ops_file *f, int level, struct consistency_report *r)
+/* Adds the update that wrote the value that the reply shows, and the one that it should have shown. */
+static void cite_context(struct arena *a, const struct ops_file *f, const struct lin_op *reply,
+	struct consistency_report *r)
 {
-	const struct lin_op *reply = f->op;
+	struct order_context c = order_find_context(f->object->model, &(struct lin_history){ f->op, f->n }, reply);
+	if (strcmp(r->anomaly, "unwritten-value") == 0) {
+		if (c.source)
+			*r = consistency_violation(a, r->anomaly, c.source->key == reply->key ? later_says : other_key_says,
+				c.source, reply);
+		return;
+	}
+	if (c.newer && f->object->model != &lin_counter) /* any add may be the one that a sum lacks */
+		cite_first(a, r, c.newer->index);
+	if (c.source && c.source->key == reply->key && c.source->call < reply->ret)
+		cite_first(a, r, c.source->index);
+}
+
+static bool is_one_of(const char *anomaly, const char *a, const char *b)
+{
+	return strcmp(anomaly, a) == 0 || strcmp(anomaly, b) == 0;
+}
+
+/* `all` also has the failed operations. */
+static void explain(struct arena *a, const struct ops_file *f, const struct ops_file *all, int level,
+	struct consistency_report *r)
+{
+	const struct lin_op *reply = all->op;
 	while (reply->index != r->op[r->n - 1])
 		reply++;
-	if (strcmp(r->anomaly, "unwritten-value") == 0 || strcmp(r->anomaly, "unexpected-element") == 0)
-		trace_value(a, f, reply, r);
+	if (is_one_of(r->anomaly, "unwritten-value", "unexpected-element"))
+		trace_value(a, all, reply, r);
 	else if (f->object->model && level == CONSISTENCY_LINEARIZABLE)
-		search_cause(a, f, reply->key, r);
+		search_cause(a, all, reply->key, r);
+	bool is_chain = is_one_of(r->anomaly, "stale-read", "causal-cycle"); /* it has its updates, in their order */
+	if (f->object->model && !is_chain && !r->cause && r->says != rejected_says)
+		cite_context(a, f, reply, r);
 }
 
 void ops_judge(struct arena *a, const struct ops_file *f, int level, struct consistency_report *reports)
@@ -114,6 +149,6 @@ void ops_judge(struct arena *a, const struct ops_file *f, int level, struct cons
 			continue;
 		if (!all.op && !ops_include_failed(a, f, &all))
 			return;
-		explain(a, &all, i, &reports[i]);
+		explain(a, f, &all, i, &reports[i]);
 	}
 }

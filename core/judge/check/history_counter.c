@@ -33,6 +33,23 @@ static bool find_final_sums(struct arena *a, const struct ops_file *f, struct co
 	return true;
 }
 
+/* The add that a read lacks or counts twice, if only one has that size. */
+static const struct lin_op *only_add_of(const struct ops_file *f, int64_t sum, int64_t read)
+{
+	const struct lin_op *found = NULL;
+	int64_t lacking, excess;
+	if (__builtin_sub_overflow(sum, read, &lacking) || __builtin_sub_overflow(read, sum, &excess))
+		return NULL;
+	for (const struct lin_op *op = f->op; op < f->op + f->n; op++) {
+		if (op->f == LIN_READ || (op->value != lacking && op->value != excess))
+			continue;
+		if (found)
+			return NULL;
+		found = op;
+	}
+	return found;
+}
+
 static struct consistency_report check_final_reads(struct arena *a, const struct ops_file *f,
 	const struct counter_sums *sums)
 {
@@ -40,11 +57,15 @@ static struct consistency_report check_final_reads(struct arena *a, const struct
 	for (const struct lin_op *op = f->op; op < f->op + f->n; op++) {
 		if (!is_final_read(f, op) || counter_sums_contain(sums, op->result))
 			continue;
-		return consistency_violation(a, "wrong-final-read", sums->least == sums->most ?
-			arena_printf(a, "this final read is not %lld, the sum of the adds:", least) :
-			arena_printf(a, "this final read is none of the possible sums, from %lld to %lld:", least,
+		const struct lin_op *add = sums->least == sums->most ? only_add_of(f, sums->least, op->result) : NULL;
+		struct consistency_report r = consistency_violation(a, "wrong-final-read", sums->least == sums->most ?
+			arena_printf(a, "the final read below is not %lld, the sum of the adds:", least) :
+			arena_printf(a, "the final read below is none of the possible sums, from %lld to %lld:", least,
 				initial + sums->most),
-			op, NULL);
+			add, op);
+		r.cause = add ? arena_printf(a, "the difference equals the add of line %u",
+			f->history.op[add->index].call_line) : NULL;
+		return r;
 	}
 	return (struct consistency_report){ .verdict = LIN_PASS };
 }

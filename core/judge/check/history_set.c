@@ -66,6 +66,16 @@ static struct consistency_report violation(struct arena *a, const struct set *s,
 		first, second);
 }
 
+/* The element's add, the read that saw it earlier if there is one, and the operation that came too late to lack it. */
+static struct consistency_report absence(struct arena *a, const struct set *s, const char *anomaly, const char *what,
+	const struct element *e, const struct lin_op *late)
+{
+	bool is_read = e->proof->f == LIN_READ;
+	struct consistency_report r = violation(a, s, anomaly, what, e->add->value, is_read ? e->add : NULL, e->proof);
+	consistency_cite(a, &r, late->index);
+	return r;
+}
+
 static void collect_adds(struct set *s, const struct consistency_case *c)
 {
 	for (const struct lin_op *op = c->op; op < c->op + c->n; op++) {
@@ -109,8 +119,8 @@ static struct consistency_report check_lost(struct arena *a, const struct set *s
 			first = e;
 	if (!first)
 		return pass;
-	return violation(a, s, "lost-element", arena_printf(a, "%zu element%s lost; the final read lacks", lost,
-		lost == 1 ? "" : "s"), first->add->value, first->proof, last);
+	return absence(a, s, "lost-element", arena_printf(a, "%zu element%s lost; the final read lacks", lost,
+		lost == 1 ? "" : "s"), first, last);
 }
 
 static struct consistency_report rank_elements(struct arena *a, struct set *s)
@@ -151,14 +161,12 @@ static struct consistency_report check_real_time(struct arena *a, struct set *s)
 			if (!absent || s->element[present - 1].proof->ret < absent->proof->ret)
 				absent = &s->element[present - 1];
 		if (absent && absent->proof->ret < r->op->call)
-			return violation(a, s, "stale-read", "stale read: the last read below lacks", absent->add->value,
-				absent->proof, r->op);
+			return absence(a, s, "stale-read", "stale read: the last read below lacks", absent, r->op);
 		for (size_t k = 0; absent && k < present; k++) {
 			if (absent->proof->ret > s->element[k].add->call)
 				continue;
-			struct consistency_report found = violation(a, s, "reordered-adds",
-				"the last read below sees the later add, but lacks", absent->add->value, absent->proof,
-				s->element[k].add);
+			struct consistency_report found = absence(a, s, "reordered-adds",
+				"the last read below sees the later add, but lacks", absent, s->element[k].add);
 			consistency_cite(a, &found, r->op->index);
 			return found;
 		}

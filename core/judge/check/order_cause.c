@@ -306,3 +306,38 @@ bool order_find_core(struct order_search *o, const struct lin_history *h, size_t
 	find_core(o, h, r);
 	return r->core_n > most && reduce_to_reads(o, h, most, r);
 }
+
+/* --- the updates behind a reply --- */
+
+/* In other models, a result is not the value of one update. */
+static const struct lin_op *find_source(const struct lin_model *m, const struct lin_history *h,
+	const struct lin_op *reply)
+{
+	const struct lin_op *source = NULL, *stray = NULL;
+	bool has_values = m == &lin_register || m == &lin_cas_register || m == &lin_map || m == &lin_queue;
+	bool shows_value = reply->f == LIN_READ || reply->f == LIN_DEQUEUE || (reply->f == LIN_CAS && reply->result);
+	int64_t value = reply->f == LIN_CAS ? reply->from : reply->result;
+	if (!has_values || !shows_value || lin_is_maybe(reply) || value == LIN_NIL)
+		return NULL;
+	for (const struct lin_op *op = h->op; op < h->op + h->n; op++) {
+		if (op->index == reply->index || op->value != value || op->f == LIN_DEQUEUE || m->pure(op))
+			continue;
+		if (op->key == reply->key && op->call < reply->ret)
+			source = op;
+		else if (op->call < reply->ret || !stray)
+			stray = op;
+	}
+	return source ? source : stray;
+}
+
+struct order_context order_find_context(const struct lin_model *m, const struct lin_history *h,
+	const struct lin_op *reply)
+{
+	struct order_context c = { find_source(m, h, reply), NULL };
+	for (const struct lin_op *op = h->op; op < h->op + h->n; op++)
+		if (op->key == reply->key && op->ret < reply->call && !m->pure(op) && (!c.newer || op->call > c.newer->call))
+			c.newer = op;
+	if (c.newer && c.source && (c.newer == c.source || c.newer->ret < c.source->call))
+		c.newer = NULL;
+	return c;
+}

@@ -47,4 +47,13 @@ struct order_cause order_find_cause(struct order_search *, const struct lin_hist
  * those reads instead, and the result is true. */
 bool order_find_core(struct order_search *, const struct lin_history *, size_t most, struct lin_report *);
 
+/* The updates that a wrong reply is best read with; each may be NULL. `source` wrote the value that it shows: to its
+ * key before it completed, or else at any time and to any key. `newer` is the last update of its key that was
+ * acknowledged before it began, unless that is the source, or older. */
+struct order_context {
+	const struct lin_op *source, *newer;
+};
+struct order_context order_find_context(const struct lin_model *, const struct lin_history *,
+	const struct lin_op *reply);
+
 #endif

@@ -72,7 +72,7 @@ static struct finding_claim claim_of(struct play *p, const struct object *o, con
 		shown.ret = op->return_seq;
 	(o->key ? o->model->part : o->model)->show_op(&b, &shown);
 	struct finding_claim claim = { .seq = op->return_seq ? op->return_seq : op->call_seq, .is_wrong = is_wrong,
-		.says = play_text(p, "served %s", buf_cstr(&b)) };
+		.says = play_text(p, "%s %s", lin_is_maybe(&shown) ? "received" : "served", buf_cstr(&b)) };
 	buf_done(&b);
 	return claim;
 }
@@ -180,8 +180,15 @@ static size_t choose_shown(const struct lin_history *story, const struct lin_rep
 	return n;
 }
 
+static void cite_update(struct play *p, const struct lin_op *update, struct finding *f)
+{
+	const struct op *op = update ? history_at(play_history(p), update->index) : NULL;
+	if (op)
+		finding_add_evidence(f, op->status == OP_OK ? op->return_seq : op->call_seq);
+}
+
 static _Noreturn void fail_core(struct play *p, const struct object *o, const struct lin_history *story,
-	struct lin_report r, const struct lin_op *last, bool only_reads)
+	struct lin_report r, const struct lin_op *last, bool only_reads, struct order_context context)
 {
 	const struct op *ops[CORE_SHOWN];
 	size_t shown[CORE_SHOWN], n = choose_shown(story, &r, shown);
@@ -205,11 +212,13 @@ static _Noreturn void fail_core(struct play *p, const struct object *o, const st
 		wrong = ops[i]->return_seq > ops[wrong]->return_seq ? i : wrong;
 	for (size_t i = 0; i < n; i++)
 		finding_add_claim(&f, claim_of(p, o, &story->op[r.core[shown[i]]], i == wrong));
+	cite_update(p, context.source, &f);
+	cite_update(p, only_reads ? context.newer : NULL, &f);
 	play_fail_ops(p, ops, n, f);
 }
 
 static _Noreturn void fail_order(struct play *p, const struct object *o, struct order_search *s,
-	const struct lin_history *story)
+	const struct lin_history *story, const struct lin_history *all)
 {
 	struct lin_history rejected = rejected_ops(p, o);
 	struct order_cause c = order_find_cause(s, story, &rejected);
@@ -220,7 +229,10 @@ static _Noreturn void fail_order(struct play *p, const struct object *o, struct 
 	if (c.kind == ORDER_REJECTED)
 		fail_refused(p, o, &c.update, &c.last);
 	bool only_reads = order_find_core(s, story, CORE_SHOWN, &c.report);
-	fail_core(p, o, story, c.report, &c.last, only_reads);
+	struct lin_history earlier = *all; /* a verdict cites nothing after its failure */
+	while (earlier.n && earlier.op[earlier.n - 1].call > c.last.ret)
+		earlier.n--;
+	fail_core(p, o, story, c.report, &c.last, only_reads, order_find_context(o->model, &earlier, &c.last));
 }
 
 /* With few answers nobody can tell what has happened. */
@@ -245,10 +257,11 @@ void need_order(struct play *p, const struct object *o)
 	if (!o->allows_timeouts && !play_test(p)->storms) /* a storm may well leave most requests unanswered */
 		need_most_answers(p, &all);
 	struct order_search search = { play_arena(p), o->model, o->order, ORDER_UNLIMITED };
-	int verdict = order_find_violation(&search, &all);
+	struct lin_history story = all;
+	int verdict = order_find_violation(&search, &story);
 	if (verdict == LIN_FAIL)
-		fail_order(p, o, &search, &all);
+		fail_order(p, o, &search, &story, &all);
 	if (verdict == LIN_UNKNOWN)
 		play_unknown(p, play_text(p, "the checker could not decide whether %zu operations are linearizable within %d steps",
-			all.n, ORDER_STATES));
+			story.n, ORDER_STATES));
 }
