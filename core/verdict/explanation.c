@@ -18,7 +18,7 @@ static void explain_traffic(struct inquiry *q)
 {
 	const struct finding_data *f = q->run->finding;
 	if (!q->symptom || (f && (f->lesson_rule || f->property) && !f->subject.kind && !q->claims_n) || ends_in_flood(q))
-		traffic_table(q, q->run->cost_since_ns);
+		traffic_table(q);
 }
 
 static void explain_messages(struct inquiry *q)
@@ -26,7 +26,7 @@ static void explain_messages(struct inquiry *q)
 	const struct failed_run *run = q->run;
 	explain_subject(q);
 	if (run->is_cost)
-		traffic_table(q, run->cost_since_ns);
+		traffic_table(q);
 	else if (!run->is_safety && !json_array_size(q->facts))
 		explain_traffic(q);
 }
@@ -43,11 +43,17 @@ json_t *explanation_make(const struct failed_run *run)
 	if (!run->is_opaque)
 		explain_messages(&q);
 	explain_state(&q);
+	if (run->needs_no_crash)
+		inquiry_fact(&q, "faults", "the same rule is also broken in a rerun without crashes");
 	json_t *story = story_make(&q), *prints = story_summarize(&q, story);
 	json_t *explanation = json_pack("{s:O, s:o, s:o, s:O}", "facts", q.facts, "story", story, "prints", prints,
 		"conclusions", q.conclusions);
 	if (run->finding)
 		json_object_set_new(explanation, "finding", finding_data_to_json(run->finding, q.lanes));
+	if (q.shows_crash)
+		json_object_set_new(explanation, "shows_crash", json_true());
+	if (run->needs_no_crash)
+		json_object_set_new(explanation, "needs_no_crash", json_true());
 	for (size_t i = 0; i < run->evidence_n; i++) {
 		uint64_t seq = run->evidence[i];
 		const struct event *e = seq - 1 < trace_count(q.trace) ? trace_at(q.trace, seq) : NULL;

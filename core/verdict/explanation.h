@@ -6,7 +6,8 @@
  *   "finding"     the rule, the subject and the claims (finding_data.h)
  *   "facts"       [{about, text}]; `about` is "value", "traffic" or "state"; a run file may also have the results of
  *                 reruns, "faults" or "rerun", and before 0.7.0 "request"
- *   "story"       [{seq, t_ns, text, evidence}]: the events that matter, in order, at most STORY_LINES. A line also has
+ *   "story"       [{seq, t_ns, text, evidence}]: the events that matter, in order, at most STORY_LINES. Only those that
+ *                 the check or the diagnosis cites are `evidence`; the others are context. A line also has
  *                 a `priority` and a `short` text for the short verdict, the `handler` (the seq of a node's input)
  *                 and that input's `node`, which `crashes` if it does so in this run. A message's arrival or loss has
  *                 `sent`: {seq}. The event of a claim has its words in `claim`, and `wrong`
@@ -15,6 +16,8 @@
  *   "conclusions" [{about, text, priority}]: what the short verdict has in place of the facts
  *   "check"       {file, line} of the check in dlab's source; absent for a grader program
  *   "crash"       true if the evidence has a node that ended by itself
+ *   "shows_crash" true if the short verdict may show a crash that the test injected
+ *   "needs_no_crash" true if the rule is broken without crashes too, so the verdict blames none (needed_faults.h)
  *   "differs_at"  the event at which a rerun differed, if the node is not deterministic
  *
  * advice.h has the members about the advice. */
@@ -45,6 +48,13 @@ struct saved_file {
 	struct slice text;
 };
 
+/* The messages that a cost counts. By default, all that nodes send to each other and to services. */
+struct counted_messages {
+	int64_t since_ns;
+	lane_set from, to; /* nodes and services; 0: the default */
+	const char *type;  /* NULL: any */
+};
+
 /* Everything is borrowed for the call. */
 struct failed_run {
 	const struct trace *trace;
@@ -56,8 +66,9 @@ struct failed_run {
 	const json_t *diagnosed;            /* advice_events; or NULL */
 	lane_set nodes;                     /* the accused */
 	int64_t t_ns;                       /* of the violation */
-	int64_t cost_since_ns;              /* when the grader began to count messages */
+	struct counted_messages counted;
 	bool is_safety, is_cost;
+	bool needs_no_crash;
 	bool has_causes;                    /* each message is known to come from one handler: the nodes ran in lockstep */
 	bool is_opaque;                     /* real servers: the trace has at most the first bytes of their packets */
 	const struct saved_file *files;     /* at the end of the run */

@@ -54,6 +54,11 @@ static void read_finding(struct inquiry *q)
 		q->silent |= c->is_wrong && !c->seq ? node_bit(q, c->node) : 0;
 		q->culprit = c->is_wrong && c->seq ? event_or_null(q, c->seq) : q->culprit;
 	}
+	for (size_t i = 0; i < q->claims_n && !q->first_step; i++) {
+		const struct event *e = event_or_null(q, q->claims[i].seq);
+		bool is_step = e && (e->msg || event_is_report(e->kind));
+		q->first_step = is_step && inquiry_has(q, q->suspects, q->claims[i].node) ? e : NULL;
+	}
 	q->culprit = q->culprit ? q->culprit : q->symptom;
 }
 
@@ -171,6 +176,14 @@ bool inquiry_is_evidence(const struct inquiry *q, uint64_t seq)
 			return true;
 	for (size_t i = 0; seq && q->run->finding && i < FINDING_CLAIMS_MAX; i++)
 		if (q->run->finding->claims[i].seq == seq)
+			return true;
+	return false;
+}
+
+bool inquiry_is_diagnosed(const struct inquiry *q, const struct event *e)
+{
+	for (size_t i = 0; i < json_array_size(q->run->diagnosed); i++)
+		if (json_integer_value(json_array_get(q->run->diagnosed, i)) == (json_int_t)e->seq)
 			return true;
 	return false;
 }

@@ -33,8 +33,10 @@ struct inquiry {
 	const struct event *first;   /* the origin or the first evidence, whichever is earlier */
 	const struct event *symptom; /* the last evidence up to the failure */
 	const struct event *culprit; /* the event of the last wrong claim, or else the symptom */
+	const struct event *first_step; /* a suspect's first claim */
 	const struct event *arrival; /* of a missing value at the node that lacks it */
 	const struct event *query, *response; /* with which a waiting node asked about the subject */
+	bool shows_crash;
 	json_t *facts, *conclusions; /* owned */
 };
 
@@ -46,6 +48,8 @@ void inquiry_conclude(struct inquiry *, const char *about, int priority, const c
 /* The event may be NULL. */
 void inquiry_nominate(struct inquiry *, const struct event *, enum rank);
 bool inquiry_is_evidence(const struct inquiry *, uint64_t seq);
+/* The advice cites it. */
+bool inquiry_is_diagnosed(const struct inquiry *, const struct event *);
 /* It is the event of a wrong claim. */
 bool inquiry_is_wrong(const struct inquiry *, const struct event *);
 /* The lane is a node, and in the set. */
@@ -73,8 +77,8 @@ const char *inquiry_take(struct inquiry *, struct buf *);
 /* The parts. */
 void explain_subject(struct inquiry *);
 void explain_state(struct inquiry *);
-/* The table of the messages from a time on. */
-void traffic_table(struct inquiry *, int64_t since_ns);
+/* The table of the counted messages. */
+void traffic_table(struct inquiry *);
 void nominate_paths(struct inquiry *);
 json_t *story_make(struct inquiry *);
 /* Completes the story's lines, and returns "prints", which the caller owns. */

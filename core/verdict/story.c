@@ -2,6 +2,7 @@
  * that hit those. A message has one line. */
 #include <stdlib.h>
 
+#include "body_text.h"
 #include "byzantine_mark.h"
 #include "event_types.h"
 #include "fault_summary.h"
@@ -15,15 +16,10 @@ enum {
 	BEFORE_MS = 1000   /* a fault this long before the first cited event may still have caused it */
 };
 
-struct line {
-	const struct event *e;
-	bool is_evidence;
-};
-
 struct story {
 	struct inquiry *q;
 	struct fault_summary faults;
-	struct line line[STORY_LINES];
+	const struct event *line[STORY_LINES];
 	size_t n;
 };
 
@@ -99,7 +95,15 @@ static const struct event *partition_of(const struct story *s, const struct even
 	return NULL;
 }
 
-/* The partitions that dropped a nominated message, and the last one that dropped a message of a suspect. */
+/* A suspect's lost message. If the subject is a value that can be followed, only the loss of that value counts. */
+static bool may_have_hurt(const struct inquiry *q, const struct event *drop)
+{
+	if (q->arrival || (q->focus_travels && !body_has(trace_body(q->trace, drop), q->focus)))
+		return false;
+	return inquiry_has(q, q->suspects, drop->src) || inquiry_has(q, q->suspects, drop->dst);
+}
+
+/* The partitions that dropped a nominated message, and the last one that may have hurt a suspect. */
 static void nominate_partitions(struct story *s, int64_t since_ns)
 {
 	struct inquiry *q = s->q;
@@ -111,8 +115,7 @@ static void nominate_partitions(struct story *s, int64_t since_ns)
 		enum rank rank = q->rank[seq] >= RANK_EVIDENCE ? RANK_TRIGGER : RANK_TRAIL;
 		if (q->rank[seq] >= RANK_TRAIL)
 			inquiry_nominate(q, partition_of(s, end), rank);
-		if (!has_suspect && e->t_ns >= since_ns &&
-			(inquiry_has(q, q->suspects, e->src) || inquiry_has(q, q->suspects, e->dst))) {
+		if (!has_suspect && e->t_ns >= since_ns && may_have_hurt(q, end)) {
 			inquiry_nominate(q, partition_of(s, end), RANK_CAUSE);
 			has_suspect = true;
 		}
@@ -158,17 +161,18 @@ static bool is_shown(const struct story *s, const struct event *e)
 	if (e->kind == EVENT_KILL && !fault_text(s, e)) /* it is in the line of a simultaneous crash */
 		return true;
 	int same_type = 0;
-	for (const struct line *l = s->line; l < s->line + s->n; l++) {
-		if (s->q->fate[e->seq] == l->e->seq || s->q->fate[l->e->seq] == e->seq)
+	for (size_t i = 0; i < s->n; i++) {
+		const struct event *shown = s->line[i];
+		if (s->q->fate[e->seq] == shown->seq || s->q->fate[shown->seq] == e->seq)
 			return true;
-		same_type += e->msg && l->e->type == e->type && s->q->rank[l->e->seq] == s->q->rank[e->seq];
+		same_type += e->msg && shown->type == e->type && s->q->rank[shown->seq] == s->q->rank[e->seq];
 	}
 	return same_type >= SAME_TYPE_MAX;
 }
 
 static int by_seq(const void *a, const void *b)
 {
-	uint64_t x = ((const struct line *)a)->e->seq, y = ((const struct line *)b)->e->seq;
+	uint64_t x = (*(const struct event *const *)a)->seq, y = (*(const struct event *const *)b)->seq;
 	return (x > y) - (x < y);
 }
 
@@ -177,8 +181,8 @@ static void choose(struct story *s)
 	for (int rank = RANK_CLAIM; rank > RANK_NONE; rank--)
 		for (uint64_t seq = s->q->until; seq && s->n < STORY_LINES; seq--)
 			if (s->q->rank[seq] == rank && (rank >= RANK_EVIDENCE || !is_shown(s, trace_at(s->q->trace, seq))))
-				s->line[s->n++] = (struct line){ trace_at(s->q->trace, seq), rank >= RANK_EVIDENCE };
-	qsort(s->line, s->n, sizeof *s->line, by_seq);
+				s->line[s->n++] = trace_at(s->q->trace, seq);
+	qsort((void *)s->line, s->n, sizeof(struct event *), by_seq);
 }
 
 /* --- wording --- */
@@ -240,17 +244,17 @@ static void add_other(struct inquiry *q, struct buf *b, const struct event *e)
 		buf_str(b, " cancelled");
 }
 
-static json_t *line_json(struct story *s, const struct line *l)
+static json_t *line_json(struct story *s, const struct event *e)
 {
 	struct buf b = BUF_EMPTY;
-	if (fault_text(s, l->e))
-		text_add(&b, slice_of(fault_text(s, l->e)), 2 * (size_t)COLUMNS, false);
-	else if (l->e->msg)
-		add_message(s->q, &b, l->e);
+	if (fault_text(s, e))
+		text_add(&b, slice_of(fault_text(s, e)), 2 * (size_t)COLUMNS, false);
+	else if (e->msg)
+		add_message(s->q, &b, e);
 	else
-		add_other(s->q, &b, l->e);
-	return json_pack("{s:I, s:I, s:s, s:b}", "seq", (json_int_t)l->e->seq, "t_ns", (json_int_t)l->e->t_ns,
-		"text", inquiry_take(s->q, &b), "evidence", l->is_evidence);
+		add_other(s->q, &b, e);
+	return json_pack("{s:I, s:I, s:s, s:b}", "seq", (json_int_t)e->seq, "t_ns", (json_int_t)e->t_ns,
+		"text", inquiry_take(s->q, &b), "evidence", inquiry_is_evidence(s->q, e->seq) || inquiry_is_diagnosed(s->q, e));
 }
 
 json_t *story_make(struct inquiry *q)
@@ -265,7 +269,7 @@ json_t *story_make(struct inquiry *q)
 		nominate_operations(q, since_ns);
 	choose(&s);
 	for (size_t i = 0; i < s.n; i++)
-		json_array_append_new(lines, line_json(&s, &s.line[i]));
+		json_array_append_new(lines, line_json(&s, s.line[i]));
 	fault_summary_done(&s.faults);
 	return lines;
 }

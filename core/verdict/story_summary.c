@@ -72,14 +72,6 @@ static bool covers(const struct inquiry *q, const struct event *e, const struct 
 
 /* --- priorities --- */
 
-static bool is_diagnosed(const struct inquiry *q, const struct event *e)
-{
-	for (size_t i = 0; i < json_array_size(q->run->diagnosed); i++)
-		if (json_integer_value(json_array_get(q->run->diagnosed, i)) == (json_int_t)e->seq)
-			return true;
-	return false;
-}
-
 static bool involves_suspect(const struct inquiry *q, const struct event *e)
 {
 	return inquiry_has(q, q->suspects, e->src) || inquiry_has(q, q->suspects, e->dst);
@@ -99,7 +91,7 @@ static int base_priority(const struct inquiry *q, const struct event *e)
 		[RANK_TRAIL] = 62, [RANK_TRIGGER] = 72, [RANK_EVIDENCE] = PRIORITY_EVIDENCE };
 	if (e == q->culprit)
 		return PRIORITY_SYMPTOM;
-	if (is_diagnosed(q, e) || inquiry_is_wrong(q, e))
+	if (inquiry_is_diagnosed(q, e) || inquiry_is_wrong(q, e) || e == q->first_step)
 		return PRIORITY_DIAGNOSED;
 	if (claim_at(q, e))
 		return PRIORITY_CLAIM;
@@ -107,6 +99,10 @@ static int base_priority(const struct inquiry *q, const struct event *e)
 		return PRIORITY_EVIDENCE + 8;
 	if (q->culprit && e == inquiry_cause(q, q->culprit))
 		return PRIORITY_EVIDENCE + 6;
+	if (q->first_step && e == inquiry_cause(q, q->first_step) && e->kind == EVENT_RECV)
+		return PRIORITY_EVIDENCE + 5;
+	if (q->run->needs_no_crash && (e->kind == EVENT_KILL || (e->kind == EVENT_FAULT && e->arg == FAULT_WRITECRASH)))
+		return 0;
 	if (q->symptom && q->run->is_safety && e->seq > q->symptom->seq)
 		return 0;
 	if (q->silent && q->rank[e->seq] < RANK_TRIGGER && e->msg && !involves_suspect(q, e))
@@ -168,7 +164,8 @@ static void weigh(struct summary *s)
 				s->priority[i] = 0;
 			else if (!is_claim && request_of(s->q, s->e[best]) == s->e[i])
 				s->priority[i] = s->priority[i] < PRIORITY_CONTEXT + 20 ? s->priority[i] : PRIORITY_CONTEXT + 20;
-			else if ((is_claim || s->priority[i] < PRIORITY_DIAGNOSED) && is_similar(s->q, s->e[best], s->e[i]))
+			else if ((is_claim || s->priority[i] < PRIORITY_DIAGNOSED) && s->e[i] != s->q->first_step &&
+				is_similar(s->q, s->e[best], s->e[i]))
 				s->priority[i] = demoted(s->priority[i], is_claim);
 		}
 	}
@@ -387,6 +384,7 @@ json_t *story_summarize(struct inquiry *q, json_t *story)
 		const struct event *handler = handler_of(q, s.e[i]), *sent = sent_of(q, s.e[i]);
 		const char *text = short_text(q, s.e[i], json_get_string(line, "text", ""));
 		json_object_set_new(line, "priority", json_integer(s.priority[i]));
+		q->shows_crash |= s.e[i]->kind == EVENT_KILL && s.priority[i] >= PRIORITY_CONTEXT;
 		add_claims(q, line, s.e[i]);
 		if (text)
 			json_object_set_new(line, "short", json_string(text));

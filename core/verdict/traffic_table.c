@@ -14,7 +14,7 @@ struct row {
 	const struct event *largest, *trigger;
 	uint64_t messages, bytes, lost, repeats;
 	double weight; /* its share of the messages or of the bytes, whichever is larger */
-	unsigned by_sender[NODES_MAX];
+	unsigned by_sender[LANES_MAX];
 };
 
 struct table {
@@ -97,7 +97,7 @@ static const char *senders_text(struct inquiry *q, const struct row *r)
 {
 	struct buf b = BUF_EMPTY;
 	int senders = 0, busiest = 0;
-	for (int node = 0; node < q->lanes->nodes; node++) {
+	for (int node = 0; node < lane_client(q->lanes, 0); node++) {
 		busiest = r->by_sender[node] > r->by_sender[busiest] ? node : busiest;
 		if (r->by_sender[node])
 			buf_printf(&b, "%s%s", senders++ ? "," : "", inquiry_name(q, node));
@@ -124,6 +124,14 @@ static void tell_rows(struct inquiry *q, const struct table *t)
 	}
 }
 
+static const char *who_sent(struct inquiry *q)
+{
+	struct buf b = BUF_EMPTY;
+	lane_set_print(&b, q->lanes, q->run->counted.to);
+	const char *receivers = inquiry_take(q, &b);
+	return q->run->counted.to ? arena_printf(&q->arena, "%s was sent", receivers) : "nodes sent";
+}
+
 static void conclude(struct inquiry *q, const struct table *t, int64_t since_ns)
 {
 	struct buf b = BUF_EMPTY;
@@ -138,18 +146,28 @@ static void conclude(struct inquiry *q, const struct table *t, int64_t since_ns)
 			buf_printf(&b, ", %llu equal to an earlier one", (unsigned long long)r->repeats);
 	}
 	int priority = json_array_size(q->conclusions) ? PRIORITY_STATE : PRIORITY_CONCLUSION;
-	inquiry_conclude(q, "traffic", priority, "since %.3f s, nodes sent %s%s", (double)since_ns / (double)NS_PER_S,
-		inquiry_take(q, &b), r < t->row + t->n ? "; and others" : "");
+	inquiry_conclude(q, "traffic", priority, "since %.3f s, %s %s%s", (double)since_ns / (double)NS_PER_S,
+		who_sent(q), inquiry_take(q, &b), r < t->row + t->n ? "; and others" : "");
 }
 
-void traffic_table(struct inquiry *q, int64_t since_ns)
+static bool is_counted(const struct inquiry *q, const struct event *e)
 {
+	const struct counted_messages *c = &q->run->counted;
+	if (e->kind != EVENT_SEND || e->t_ns < c->since_ns || lane_is_client(q->lanes, e->src) ||
+		lane_is_client(q->lanes, e->dst))
+		return false;
+	return (c->from ? c->from : lanes_all_nodes(q->lanes)) & lane_bit(e->src) && (!c->to || c->to & lane_bit(e->dst)) &&
+		(!c->type || slice_is(trace_type_name(q->trace, e->type), c->type));
+}
+
+void traffic_table(struct inquiry *q)
+{
+	int64_t since_ns = q->run->counted.since_ns;
 	struct table t = { .row = arena_zero(&q->arena, ROWS_MAX * sizeof *t.row), .sent_cap = 2 * q->until + 1 };
 	t.sent = arena_zero(&q->arena, t.sent_cap * sizeof *t.sent);
 	for (uint64_t seq = 1; seq <= q->until; seq++) {
 		const struct event *e = trace_at(q->trace, seq);
-		if (e->kind == EVENT_SEND && e->t_ns >= since_ns && lane_is_node(q->lanes, e->src) &&
-			!lane_is_client(q->lanes, e->dst))
+		if (is_counted(q, e))
 			count(q, &t, e);
 	}
 	if (!t.messages)
@@ -159,9 +177,10 @@ void traffic_table(struct inquiry *q, int64_t since_ns)
 		r->weight = q->run->is_cost && of_bytes > of_messages ? of_bytes : of_messages;
 	}
 	qsort(t.row, t.n, sizeof *t.row, heaviest_first);
-	inquiry_fact(q, "traffic", "from %.3f s to the failure, the nodes sent %llu message%s (%llu bytes)%s:",
-		(double)since_ns / (double)NS_PER_S, (unsigned long long)t.messages, t.messages == 1 ? "" : "s",
-		(unsigned long long)t.bytes, t.n > ROWS_SHOWN ? ", including" : "");
+	inquiry_fact(q, "traffic", "from %.3f s to the failure, %s %llu %s%s (%llu bytes)%s:",
+		(double)since_ns / (double)NS_PER_S, who_sent(q), (unsigned long long)t.messages,
+		q->run->counted.type ? "counted message" : "message", t.messages == 1 ? "" : "s", (unsigned long long)t.bytes,
+		t.n > ROWS_SHOWN ? ", including" : "");
 	tell_rows(q, &t);
 	if ((!since_ns || since_ns < q->t_ns) && (q->run->is_cost || !json_array_size(q->run->diagnosed)))
 		conclude(q, &t, since_ns);

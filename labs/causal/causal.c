@@ -18,6 +18,7 @@
 #include "phase.h"
 #include "query.h"
 #include "scene.h"
+#include "suspects.h"
 #include "swarm.h"
 
 enum {
@@ -226,16 +227,17 @@ static void need_convergence(struct play *p)
 		if (!read)
 			continue;
 		check_safety(p);
-		bool has_crashed = last_event(p, EVENT_KILL, LANE_NONE, LANE_NONE, read->call_seq) != 0;
+		uint64_t crash = blamed_crash(p, ANY_LANE, 1, read->call_seq);
 		FAIL_OPS(p, OPS(at_first, read), .kind = FINDING_LIVENESS,
 			.rule = "convergence: all nodes reach the same values",
 			.expected = play_text(p, "the same value for key %lld on every node, 3 s after the last write and fault",
 				(long long)read->key),
 			.seen = play_text(p, "%s, but %s", say_read(p, at_first), say_read(p, read)),
 			.hint = why_diverged(p, at_first->node, read->node),
-			.property = has_crashed ? "convergence after a crash" : "convergence",
+			.property = crash ? "convergence after a crash" : "convergence",
 			.subject = subject_in_request(p, read, "key"),
-			.claims = { claim_result(p, at_first, "value"), claim_wrong_result(p, read, "value") });
+			.claims = { CLAIM(crash, "crashed"), claim_result(p, at_first, "value"),
+				claim_wrong_result(p, read, "value") });
 	}
 }
 

@@ -9,6 +9,7 @@
 #include "op_claims.h"
 #include "query.h"
 #include "sessions.h"
+#include "suspects.h"
 
 enum { LINKS_SHOWN = 6 };
 #define PAPER "Lloyd et al.: Don't Settle for Eventual (2011), section 3"
@@ -246,7 +247,7 @@ static _Noreturn void fail_dependency(struct play *p, const struct access *write
 
 static _Noreturn void fail_lost_write(struct play *p, const struct access *write, const struct access *read)
 {
-	bool restarted = restarted_between(p, write->op->node, write->op->call_seq, read->op->return_seq);
+	bool restarted = blamed_restart(p, write->op->node, write->op->call_seq, read->op->return_seq);
 	FAIL_OPS(p, OPS(write->op, read->op), .rule = "no lost updates: a write wins over those that it depends on",
 		.source = PAPER, .expected = say_expected(p, write, read),
 		.seen = play_text(p, "%s, but the nodes converged on %s", say_access(p, write),

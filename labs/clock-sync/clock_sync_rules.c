@@ -9,6 +9,7 @@
 #include "phase.h"
 #include "query.h"
 #include "stored_data.h"
+#include "suspects.h"
 
 #define SIM_EPOCH_MS INT64_C(1767225600000) /* stages/manual/protocol.md */
 #define READING_MAX (INT64_C(1) << 60)      /* differences of readings must not overflow */
@@ -59,7 +60,7 @@ static const struct op *next_ok(struct play *p, size_t *i)
 
 static bool restarted_between(struct play *p, const struct op *a, const struct op *b)
 {
-	return last_event(p, EVENT_START, a->node, a->node, b->return_seq) > a->call_seq;
+	return blamed_restart(p, a->node, a->call_seq, b->return_seq);
 }
 
 static bool precedes_on_node(const struct op *a, const struct op *b)

@@ -9,6 +9,7 @@
 #include "phase.h"
 #include "query.h"
 #include "scene.h"
+#include "suspects.h"
 #include "swarm.h"
 #include "validation.h"
 
@@ -60,7 +61,7 @@ static const struct op *finish(struct play *p, const struct op *op)
 	play_wait(p, op);
 	bool is_silent = op->status != OP_OK && !op->answer.n;
 	const char *silence = is_silent ? play_text(p, "n1 did not answer %s", play_quote(p, op->request)) : NULL;
-	uint64_t crash = is_silent ? last_event(p, EVENT_KILL, LANE_NONE, LANE_NONE, trace_count(play_trace(p))) : 0;
+	uint64_t crash = is_silent ? blamed_crash(p, ANY_LANE, 1, UINT64_MAX) : 0;
 	if (crash)
 		FAIL_OPS(p, OPS(op), .rule = "Liveness: a job survives the crash of an executor", .kind = FINDING_LIVENESS,
 			.expected = "a reply within 20 s", .seen = silence,

@@ -106,7 +106,7 @@ static const char *why_wrong(struct play *p, const struct op *op, const struct r
 		return play_text(p, "n1 returned %zu pairs instead of %zu. Which partitions do they come from? Does it wait "
 			"for all 6 partitions, and take each once?%s",
 			count, r->count, includes(r, RDD_FILTER) ? " Does the filter keep the right pairs?" : "");
-	uint64_t crash = suspect_crash(p, ANY_LANE, 1, op->return_seq);
+	uint64_t crash = blamed_crash(p, ANY_LANE, 1, op->return_seq);
 	uint64_t timeout = suspect_timeout(p, ~lane_bit(DRIVER), FETCH_MS, op->return_seq);
 	if (crash && count > r->count)
 		return play_text(p, "there are too many pairs. Does a repeated task count once? %s.", hint_cite(p, crash));
@@ -157,9 +157,10 @@ static void need_pairs(struct play *p, const struct op *op, const struct rdd *r)
 		.expected = play_text(p, "%s has %s", say_rdd(p, r), say_values(p, r->pairs, r->count, key)),
 		.seen = play_text(p, "n1 returned %s", say_values(p, seen, count, key)),
 		.hint = play_text(p, "%s%s%s", lost ? lost : "", why_wrong(p, op, r, count), note_on_ids(p)),
-		.lesson_rule = suspect_any_fault(p, 1, op->return_seq) ? RULE_CORRECT_RECOVERY : RULE_CORRECT_OUTPUT,
+		.lesson_rule = if_blamed(p, suspect_any_fault(p, 1, op->return_seq)) ? RULE_CORRECT_RECOVERY :
+			RULE_CORRECT_OUTPUT,
 		.subject = SUBJECT("key", play_text(p, "%lld", (long long)key), op->call_seq),
-		.claims = { CLAIM(suspect_crash(p, ANY_LANE, 1, op->return_seq), "crashed"),
+		.claims = { CLAIM(blamed_crash(p, ANY_LANE, 1, op->return_seq), "crashed"),
 			CLAIM_WRONG(op->return_seq, count < r->count ? play_text(p, "left out %zu of %zu pairs", r->count - count,
 				r->count) : "returned wrong pairs") });
 }

@@ -4,6 +4,7 @@
 #include "field.h"
 #include "kit.h"
 #include "scene.h"
+#include "suspects.h"
 #include "swarm.h"
 
 enum { STORM_BLOCKS = 3 /* in a file */, STREAM_DATA = 7000, SLOW_COMMIT_MS = 300 };
@@ -149,8 +150,7 @@ const char *dfs_read_body(struct play *p, const struct dfs_version *v, lane_set 
 /* The last crash of n1 between two replies; or 0. */
 static uint64_t restart_between(struct play *p, const struct op *first, const struct op *second)
 {
-	uint64_t crash = last_event(p, EVENT_KILL, 0, LANE_NONE, second->return_seq);
-	return crash > first->return_seq ? crash : 0;
+	return blamed_crash(p, lane_bit(0), first->return_seq, second->return_seq);
 }
 
 static const char *say_restart(struct play *p, const struct op *first, const struct op *second)

@@ -282,7 +282,8 @@ static void count_messages(struct play *p, lane_set nodes, int64_t n)
 			"each token needs at most one lap. Which node takes the coordinator message off the ring? Does a "
 			"leftover timer start another election?");
 	else
-		need_at_most(p, "election messages", (double)elections, bounded * size * size, "",
+		need_few_messages(p, (struct counted_messages){ .since_ns = request->call_ns, .type = "election" },
+			"election messages", (double)elections, bounded * size * size,
 			"what starts the further elections? Does a node start another election for every challenge, although it is "
 			"already in one? Does a leftover timer start one?");
 }

@@ -147,8 +147,8 @@ static bool has_unique_delta(struct play *p, const struct op *add)
 static struct counter_story story(struct play *p, enum counter_wrong wrong, const struct op *read, const struct op *add)
 {
 	struct way w = way_of(p, add, read->return_seq);
-	uint64_t crash = last_event(p, EVENT_KILL, SERVER, LANE_NONE, read->return_seq);
-	struct counter_story s = { .score = 2, .claims = { CLAIM(crash > add->call_seq ? crash : 0, "crashed") } };
+	uint64_t crash = blamed_crash(p, lane_bit(SERVER), add->call_seq, read->return_seq);
+	struct counter_story s = { .score = 2, .claims = { CLAIM(crash, "crashed") } };
 	if (has_unique_delta(p, add)) {
 		s.claims[1] = (struct finding_claim)CLAIM(w.evidence[0], "received it");
 		s.claims[2] = (struct finding_claim)CLAIM(w.arrived > 1 ? w.last : 0, "received it again");

@@ -1,6 +1,7 @@
 /* kademlia_values.c - checks where values are stored, and that they can be read. */
 #include "kademlia_overlay.h"
 #include "scene.h"
+#include "suspects.h"
 #include "validation.h"
 
 enum { NO_SUCH_KEY = 20, VALUES = 1000000 };
@@ -89,14 +90,14 @@ void kad_find_holders(struct play *p, lane_set holders[KAD_MAX_KEYS])
 		if (holders[i])
 			continue;
 		const struct op *put = first_put(p, o->key[i]);
-		uint64_t crash = last_event(p, EVENT_KILL, LANE_NONE, LANE_NONE, trace_count(play_trace(p)) + 1);
+		uint64_t crash = blamed_crash(p, ANY_LANE, put->call_seq, UINT64_MAX);
 		FAIL_OPS(p, OPS(put), .rule = "durability: an acknowledged value survives churn",
 			.source = "Kademlia, section 2.5",
 			.expected = play_text(p, "a live node stores key %d, which was put at %s", o->key[i],
 				say_time(p, put->call_ns)),
 			.seen = play_text(p, "no live node lists it in inspect_ok%s%s", crash ? "; the last crash: " : "",
 				crash ? say_event(p, crash) : ""),
-			.hint = crash > put->call_seq ? "after a holder crashes, which node restores the k copies? Every holder "
+			.hint = crash ? "after a holder crashes, which node restores the k copies? Every holder "
 				"must republish its keys to the nodes that are closest now" : o->bulk_keys ? play_text(p, "%d keys "
 				"have the same few holders. Is there a limit on the keys that a node stores or lists?", o->bulk_keys) :
 				"does put store the value before it replies, and does inspect list `keys`? "
@@ -105,7 +106,7 @@ void kad_find_holders(struct play *p, lane_set holders[KAD_MAX_KEYS])
 			.lesson_rule = RULE_DURABILITY,
 			.subject = kad_key_subject(p, o->key[i]),
 			.claims = { CLAIM_WRONG(put->return_seq, "acknowledged it"),
-				CLAIM(crash > put->call_seq ? crash : 0, "crashed") });
+				CLAIM(crash, "crashed") });
 	}
 }
 

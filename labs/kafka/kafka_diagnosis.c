@@ -54,7 +54,7 @@ static struct isr_metadata takeover_without(struct play *p, struct message m, in
 
 static const char *ask_about_truncation(struct play *p, int broker, uint64_t takeover, uint64_t until)
 {
-	uint64_t crash = suspect_crash(p, lane_bit(broker), takeover, until);
+	uint64_t crash = blamed_crash(p, lane_bit(broker), takeover, until);
 	int later_leaders = 0;
 	for (uint64_t at = takeover; (at = isr_next_leader(p, at, until).written);)
 		later_leaders++;
@@ -103,7 +103,7 @@ static bool explain_lost_entry(struct play *p, const struct op *send, uint64_t u
 {
 	int leader = isr_metadata_at(p, until).leader;
 	uint64_t arrival = arrival_at(p, (struct message){ send, send->return_seq }, leader);
-	uint64_t crash = arrival ? suspect_crash(p, lane_bit(leader), arrival, until) : 0;
+	uint64_t crash = arrival ? blamed_crash(p, lane_bit(leader), arrival, until) : 0;
 	if (!crash)
 		return false;
 	const char *question = suspect_torn_save(p, lane_bit(leader), arrival, until) ?

@@ -2,6 +2,7 @@
 #include "live_check.h"
 #include "lock_safety.h"
 #include "query.h"
+#include "suspects.h"
 
 #include <stdlib.h>
 
@@ -120,7 +121,7 @@ static _Noreturn void fail_token(struct checker *c, const struct record *old, co
 	const struct op *op)
 {
 	struct play *p = c->play;
-	uint64_t kill = last_event(p, EVENT_KILL, LOCK_SERVER, LANE_NONE, op->return_seq);
+	uint64_t kill = blamed_crash(p, lane_bit(LOCK_SERVER), 1, op->return_seq);
 	bool restarted = kill > old->seen->call_seq;
 	FAIL_OPS(p, OPS(old->seen, op), .rule = "fencing tokens increase", .kind = FINDING_SAFETY,
 		.expected = "each new znode has a greater token than every earlier znode of its lock",
@@ -217,21 +218,20 @@ static bool may_be_recreated(struct checker *c, const struct record *r, const st
 static _Noreturn void fail_returned(struct checker *c, const struct record *r, const struct op *op)
 {
 	struct play *p = c->play;
-	uint64_t kill = last_event(p, EVENT_KILL, LOCK_SERVER, LANE_NONE, op->return_seq);
-	bool restarted = kill > r->deleted->call_seq;
+	uint64_t kill = blamed_crash(p, lane_bit(LOCK_SERVER), r->deleted->call_seq, op->return_seq);
 	FAIL_OPS(p, OPS(r->deleted, op), .rule = "a deleted znode never returns", .kind = FINDING_SAFETY,
 		.expected = "once n1 has stopped listing a znode, it never lists it again",
 		.seen = play_text(p, "%s was gone at %s, but n1 listed it at %s, without a new enqueue",
 			say_znode(p, &r->znode),
 			say_time(p, r->deleted->return_ns), say_time(p, op->return_ns)),
-		.hint = !restarted ? "what did n1 receive in between? Can a late copy of a create be executed again?" :
+		.hint = !kill ? "what did n1 receive in between? Can a late copy of a create be executed again?" :
 			r->released ? "the znode was released, and then the server restarted. Does it save every change before it "
 				"replies, including a deletion?" :
 			"no release of this znode was acknowledged, so its session may have expired. Then the server restarted. "
 				"Does it save every change, including a deletion that a timer causes?",
-		.evidence = { restarted ? kill : 0 },
-		.lesson_rule = restarted ? RULE_DURABILITY : RULE_INCREASING_TOKENS, .subject = lock_subject(p, &r->znode),
-		.claims = { CLAIM(r->deleted->return_seq, "has deleted it"), CLAIM(restarted ? kill : 0, "crashed"),
+		.evidence = { kill },
+		.lesson_rule = kill ? RULE_DURABILITY : RULE_INCREASING_TOKENS, .subject = lock_subject(p, &r->znode),
+		.claims = { CLAIM(r->deleted->return_seq, "has deleted it"), CLAIM(kill, "crashed"),
 			CLAIM_WRONG(op->return_seq, "lists it again") });
 }
 
@@ -421,22 +421,21 @@ static void check_write(struct checker *c, const struct op *op)
 		if (r->znode.lock != op->key)
 			continue;
 		if (op->status == OP_OK && r->znode.token > op->value && precedes(r->written, op)) {
-			bool restarted = last_event(p, EVENT_KILL, LOCK_SERVER, LANE_NONE, op->call_seq) > r->written->call_seq;
+			uint64_t kill = blamed_crash(p, lane_bit(LOCK_SERVER), r->written->call_seq, op->call_seq);
 			FAIL_OPS(p, OPS(r->written, op), .rule = "a stale token is fenced off", .kind = FINDING_SAFETY,
 				.source = "Burrows, The Chubby lock service, section 2.4",
 				.expected = "error 22 for a token below one that has already written",
 				.seen = play_text(p, "a write with token %lld was accepted at %s, after one with %s at %s",
 					(long long)op->value, say_time(p, op->return_ns), say_znode(p, &r->znode),
 					say_time(p, r->written->return_ns)),
-				.hint = restarted ? "the server restarted in between. Does it save the highest token before it "
+				.hint = kill ? "the server restarted in between. Does it save the highest token before it "
 					"replies, and restore it? Can anything else lower or remove that of a lock?" :
 					"what does the store remember of earlier writes, and what does it compare the token with?",
-				.lesson_rule = restarted ? RULE_DURABILITY : RULE_FENCING,
+				.lesson_rule = kill ? RULE_DURABILITY : RULE_FENCING,
 				.subject = SUBJECT("lock", name_of(p, r->znode.lock), 0),
 				.claims = { CLAIM(r->written->return_seq,
 					play_text(p, "accepted token %lld", (long long)r->znode.token)),
-					 CLAIM(restarted ? last_event(p, EVENT_KILL, LOCK_SERVER, LANE_NONE, op->call_seq) : 0,
-					"crashed"), 
+					CLAIM(kill, "crashed"),
 					CLAIM_WRONG(op->return_seq, play_text(p, "accepted token %lld", (long long)op->value)) });
 		}
 		const struct op **first = op->status == OP_OK ? &r->written : &r->refused;

@@ -3,6 +3,7 @@
 #include "field.h"
 #include "live_check.h"
 #include "query.h"
+#include "suspects.h"
 
 /* The `data` of a put or a delete. */
 struct write {
@@ -149,8 +150,7 @@ struct interval {
 
 static struct interval interval_since(struct play *p, const struct op *write)
 {
-	struct interval since = { .crashed = last_event(p, EVENT_KILL, LANE_NONE, LANE_NONE,
-		trace_count(play_trace(p))) > write->call_seq };
+	struct interval since = { .crashed = blamed_crash(p, ANY_LANE, write->call_seq, UINT64_MAX) };
 	FOR_OPS(op, p, NULL) {
 		if (op->call_ns < write->call_ns || op->call_seq < write->call_seq)
 			continue;
@@ -277,8 +277,8 @@ static struct finding_claim claim_write_of(struct play *p, const struct op *writ
 /* The last crash between the two requests; no claim if there is none. */
 static struct finding_claim claim_crash(struct play *p, const struct op *before, const struct op *read)
 {
-	uint64_t crash = last_event(p, EVENT_KILL, LANE_NONE, LANE_NONE, read->return_seq);
-	return (struct finding_claim)CLAIM(before && crash > before->call_seq ? crash : 0, "crashed");
+	uint64_t crash = before ? blamed_crash(p, ANY_LANE, before->call_seq, read->return_seq) : 0;
+	return (struct finding_claim)CLAIM(crash, "crashed");
 }
 
 /* A read that returned the wrong value for one key. */

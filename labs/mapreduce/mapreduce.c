@@ -7,6 +7,7 @@
 #include "canon.h"
 #include "claims.h"
 #include "concurrent_job.h"
+#include "costs.h"
 #include "eventual_reply.h"
 #include "kit.h"
 #include "live_check.h"
@@ -178,7 +179,7 @@ static void need_no_lost_output(struct play *p, const struct op *op, const json_
 	for (uint64_t seq = op->call_seq; seq < op->return_seq && !crash; seq++) {
 		const struct event *e = trace_at(play_trace(p), seq);
 		if (e->kind == EVENT_SEND && lane_is_service(play_lanes(p), e->dst))
-			crash = suspect_crash(p, lane_bit(e->src), read = seq, op->return_seq);
+			crash = blamed_crash(p, lane_bit(e->src), read = seq, op->return_seq);
 	}
 	if (!crash)
 		return;
@@ -417,9 +418,11 @@ static void run_job_after_storm(struct play *p)
 static const lane_set everybody = ~(lane_set)0;
 
 /* In real time, a timeout can repeat a task without any fault. */
-static void need_traffic(struct play *p, const char *what, double value, double limit, const char *hint)
+static void need_traffic(struct play *p, const char *what, struct counted_messages counted, double unit, double limit,
+	const char *hint)
 {
-	need_at_most(p, what, value, play_timed_limit(p, value, limit, "the limit on traffic"), "", hint);
+	double value = (double)measure_bytes(p, counted.from, counted.to ? counted.to : everybody) / unit;
+	need_few_messages(p, counted, what, value, play_timed_limit(p, value, limit, "the limit on traffic"), hint);
 }
 
 static void judge_many(struct play *p)
@@ -432,7 +435,7 @@ static void judge_many(struct play *p)
 		return;
 	need_spread(p, 50, "pages read");
 	need_traffic(p, "bytes sent to n1 per byte of output",
-		(double)measure_bytes(p, everybody, lane_bit(0)) / answers, 1.5,
+		(struct counted_messages){ .from = everybody, .to = lane_bit(0) }, answers, 1.5,
 		"n1 should receive each word only once. Do the workers run reduce, or do they send their intermediate pairs to "
 		"n1?");
 }
@@ -445,7 +448,7 @@ static void judge_combine(struct play *p)
 		text += (double)pages_of(p, history_at(play_history(p), i)) * (double)play_page(p, 0).n;
 	if (day_is_whole(p))
 		need_traffic(p, "bytes sent by nodes per byte of input",
-			(double)measure_bytes(p, lanes_all_nodes(play_lanes(p)), everybody) / text, 1,
+			(struct counted_messages){ .from = lanes_all_nodes(play_lanes(p)) }, text, 1,
 			"inspect a shuffle message in `dlab replay`. If it repeats a word, combine the values before sending");
 }
 

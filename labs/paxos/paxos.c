@@ -579,11 +579,12 @@ static const char *why_stalled(struct play *p, const struct kv_op *o)
 static void benchmark_commits(struct play *p, lane_set node, int64_t n)
 {
 	uint64_t before = paxos_of(p)->prepares;
+	struct counted_messages counted = { .since_ns = play_now(p), .type = "prepare" };
 	(void)n;
-	play_cost_begins(p);
 	kv_benchmark_commits(p, lane_first(node));
-	need_at_most(p, "prepare messages per commit", (double)(paxos_of(p)->prepares - before) / KV_BENCHMARK_WRITES,
-		1, "", "does the leader run phase 1 once for all slots, and keep its ballot for later commands?");
+	need_few_messages(p, counted, "prepare messages per commit",
+		(double)(paxos_of(p)->prepares - before) / KV_BENCHMARK_WRITES, 1,
+		"does the leader run phase 1 once for all slots, and keep its ballot for later commands?");
 }
 
 /* The accepts for one write are lost, and those for the next one arrive. Neither client retries. */

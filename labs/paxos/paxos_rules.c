@@ -12,6 +12,7 @@
 #include "phase.h"
 #include "scene.h"
 #include "query.h"
+#include "suspects.h"
 #include "wording.h"
 
 static const struct wording
@@ -544,18 +545,16 @@ static void check_accept(struct paxos *x, struct play *p, const struct message *
 
 /* --- the acceptor's rules --- */
 
-/* ", after restarting at 0.120 s", if the sender has restarted since an earlier event. Otherwise "". */
-static const char *say_restart(const struct paxos *x, struct play *p, const struct message *m, uint64_t since)
+static uint64_t restart_since(struct play *p, const struct message *m, uint64_t since)
 {
-	uint64_t started = x->started[m->e->src];
-	if (started < since)
-		return "";
-	return play_text(p, ", after restarting at %s", say_time(p, trace_at(play_trace(p), started)->t_ns));
+	return blamed_restart(p, m->e->src, since, m->e->seq);
 }
 
-static uint64_t restart_since(const struct paxos *x, const struct message *m, uint64_t since)
+/* ", after restarting at 0.120 s", if the sender has restarted since an earlier event. Otherwise "". */
+static const char *say_restart(struct play *p, const struct message *m, uint64_t since)
 {
-	return x->started[m->e->src] > since ? x->started[m->e->src] : 0;
+	uint64_t started = restart_since(p, m, since);
+	return started ? play_text(p, ", after restarting at %s", say_time(p, trace_at(play_trace(p), started)->t_ns)) : "";
 }
 
 /* Whether the request that a reply answers may have arrived before an earlier event. A node with threads may then have
@@ -580,8 +579,8 @@ static void check_no_higher_vote(struct paxos *x, struct play *p, const struct m
 		uint64_t acked = q->acked[m->e->src];
 		if (q->slot != m->slot || q->ballot <= m->ballot || !acked || may_be_earlier(p, m, acked))
 			continue;
-		const char *restart = say_restart(x, p, m, acked);
-		FAIL_AS(p, &broken_promise, .at = { acked, m->e->seq, restart_since(x, m, acked) },
+		const char *restart = say_restart(p, m, acked);
+		FAIL_AS(p, &broken_promise, .at = { acked, m->e->seq, restart_since(p, m, acked) },
 			.n = { m->ballot, m->slot, q->ballot },
 			.text = { restart },
 			.hint = *restart ? NOT_SAVED : "does the accept handler raise the promised ballot, even if it has seen no "
@@ -603,8 +602,8 @@ static void check_accept_ok(struct paxos *x, struct play *p, const struct messag
 		if (!r->checked || r->sent->src != m->e->src || r->ballot <= m->ballot || !covers(r, m->slot) ||
 			reported_ballot(r, m->slot) == m->ballot)
 			continue;
-		const char *restart = say_restart(x, p, m, r->sent->seq);
-		FAIL_AS(p, &broken_promise, .at = { r->sent->seq, m->e->seq, restart_since(x, m, r->sent->seq) },
+		const char *restart = say_restart(p, m, r->sent->seq);
+		FAIL_AS(p, &broken_promise, .at = { r->sent->seq, m->e->seq, restart_since(p, m, r->sent->seq) },
 			.n = { m->ballot, m->slot, r->ballot },
 			.text = { restart }, .hint = *restart ? NOT_SAVED : NULL,
 			.lesson_rule = *restart ? RULE_DURABILITY : RULE_KEPT_PROMISES);
@@ -613,13 +612,13 @@ static void check_accept_ok(struct paxos *x, struct play *p, const struct messag
 }
 
 /* The acceptor promised a higher ballot in an earlier reply. */
-static void check_lower_promise(struct paxos *x, struct play *p, const struct message *m, uint64_t since,
+static void check_lower_promise(struct play *p, const struct message *m, uint64_t since,
 	int64_t ballot)
 {
 	if (may_be_earlier(p, m, since))
 		return;
-	const char *restart = say_restart(x, p, m, since);
-	FAIL_AS(p, &lower_promise, .at = { since, m->e->seq, restart_since(x, m, since) }, .n = { m->ballot, ballot },
+	const char *restart = say_restart(p, m, since);
+	FAIL_AS(p, &lower_promise, .at = { since, m->e->seq, restart_since(p, m, since) }, .n = { m->ballot, ballot },
 		.text = { event_is(p, trace_at(play_trace(p), since), "prepare_ok") ? "prepare_ok" : "accept_ok", restart },
 		.hint = *restart ? NOT_SAVED : NULL,
 		.lesson_rule = *restart ? RULE_DURABILITY : RULE_INCREASING_PROMISES);
@@ -639,27 +638,27 @@ static void check_promise_increases(struct paxos *x, struct play *p, const struc
 		higher = r->ballot > m->ballot ? r : higher;
 	}
 	if (higher)
-		check_lower_promise(x, p, m, higher->sent->seq, higher->ballot);
+		check_lower_promise(p, m, higher->sent->seq, higher->ballot);
 	for (size_t i = 0; i < PAXOS_BUCKETS; i++)
 		for (const struct paxos_proposal *q = x->proposals[i]; q; q = q->next)
 			if (q->ballot > m->ballot && q->acked[m->e->src] && covers(promise, q->slot))
-				check_lower_promise(x, p, m, q->acked[m->e->src], q->ballot);
+				check_lower_promise(p, m, q->acked[m->e->src], q->ballot);
 }
 
-static void check_vote_is_reported(struct paxos *x, struct play *p, const struct message *m,
+static void check_vote_is_reported(struct play *p, const struct message *m,
 	const struct paxos_promise *promise, const struct paxos_proposal *q)
 {
 	uint64_t acked = q->acked[m->e->src];
 	if (!acked || q->ballot >= m->ballot || !covers(promise, q->slot) || reported_ballot(promise, q->slot) >= q->ballot)
 		return;
 	const struct vote *v = reported(promise, q->slot);
-	const char *restart = say_restart(x, p, m, acked);
+	const char *restart = say_restart(p, m, acked);
 	const char *not_saved = v && same_value(v->value, q->value) ? BALLOT_NOT_SAVED :
 		NOT_SAVED " If it does: does prepare_ok list every slot that the prepare covers, "
 		"even those that {a} has applied?";
 	bool is_cut_short = !v && promise->votes_n > 0; /* the acceptor has kept its votes for other slots */
 	int rule = is_cut_short ? RULE_SLOTS : RULE_REPORTED_VOTES;
-	FAIL_AS(p, &hidden_vote, .at = { acked, m->e->seq, *restart ? x->started[m->e->src] : 0 },
+	FAIL_AS(p, &hidden_vote, .at = { acked, m->e->seq, restart_since(p, m, acked) },
 		.n = { m->ballot, q->slot, q->ballot },
 		.text = { play_quote(p, q->value), v ? play_quote(p, v->text) : "nothing", restart },
 		.hint = *restart ? not_saved : v ? NULL : "does prepare_ok list every slot that the prepare covers?",
@@ -677,12 +676,11 @@ static void check_prepare_ok(struct paxos *x, struct play *p, const struct messa
 		if (!q || !same_value(q->value, v->value))
 			FAIL_AS(p, &unknown_proposal, .at = { m->e->seq, q && is_node(p, trace_at(play_trace(p), q->seq)->src) ?
 				q->seq : 0 }, .n = { v->slot, v->ballot }, .text = { play_quote(p, v->text) },
-				.lesson_rule = q && last_event(p, EVENT_KILL, m->e->src, LANE_NONE, m->e->seq) > q->seq ?
-					RULE_DURABILITY : RULE_REPORTED_VOTES);
+				.lesson_rule = q && restart_since(p, m, q->seq) ? RULE_DURABILITY : RULE_REPORTED_VOTES);
 	}
 	for (size_t i = 0; i < PAXOS_BUCKETS; i++)
 		for (const struct paxos_proposal *q = x->proposals[i]; q; q = q->next)
-			check_vote_is_reported(x, p, m, promise, q);
+			check_vote_is_reported(p, m, promise, q);
 }
 
 /* --- the learner's rule --- */

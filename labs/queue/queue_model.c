@@ -2,6 +2,7 @@
 
 #include "canon.h"
 #include "query.h"
+#include "suspects.h"
 #include "weather.h"
 
 enum { CLOCK_ERROR_MS = 20, REQUEST_MS = 50 };
@@ -119,7 +120,7 @@ static _Noreturn void fail(struct model *m, const struct model_subscription *s, 
 	cause = cause ? cause : s->changed ? s->changed : op;
 	if (!f.subject.kind)
 		f.subject = (struct finding_subject)SUBJECT("subscription", s->is.name, 0);
-	uint64_t first_crash = next_crash(p, cause->call_seq);
+	uint64_t first_crash = if_blamed(p, next_crash(p, cause->call_seq));
 	if (first_crash && first_crash < op->return_seq) {
 		f.lesson_rule = queue_rule_after_crash(f.lesson_rule);
 		finding_add_claim(&f, (struct finding_claim)CLAIM(first_crash, "crashed"));
@@ -129,7 +130,7 @@ static _Noreturn void fail(struct model *m, const struct model_subscription *s, 
 	if (s->repeated && s->repeated != cause)
 		finding_add_claim(&f, (struct finding_claim)CLAIM(s->repeated->return_seq, "took a second subscribe"));
 	finding_add_claim(&f, queue_claim(p, op, true));
-	uint64_t crash = last_event(p, EVENT_KILL, 0, LANE_NONE, op->return_seq);
+	uint64_t crash = blamed_crash(p, lane_bit(0), 1, op->return_seq);
 	f.seen = play_text(p, "%s%s%s", say_answer(p, op), s->is.subject ? "; " : "",
 		s->is.subject ? say_subscription(p, s) : "");
 	if (m->remark)

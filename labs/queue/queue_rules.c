@@ -6,6 +6,7 @@
 #include "field.h"
 #include "query.h"
 #include "queue.h"
+#include "suspects.h"
 
 enum { SLACK_MS = 200, REAL_TIME_SLACK_MS = 1000, CLOCK_ERROR_MS = 20 };
 
@@ -223,7 +224,7 @@ static const char *say_crashes(const struct rules *r, const struct op *cause, co
 static _Noreturn void report(const struct rules *r, const struct op *cause, const struct op *receive, struct finding f,
 	const char *if_crashed)
 {
-	bool crashed = if_crashed && crash_between(r, cause->call_seq, receive->return_seq);
+	bool crashed = if_crashed && if_blamed(r->p, crash_between(r, cause->call_seq, receive->return_seq));
 	const char *crashes = crashed ? say_crashes(r, cause, receive, &f) : "";
 	f.seen = play_text(r->p, "%s%s", f.seen ? f.seen : say_receive(r->p, receive), crashes);
 	f.hint = crashed ? if_crashed : f.hint;

@@ -30,6 +30,7 @@
 #include "query.h"
 #include "raft_kv_crowd.h"
 #include "situation.h"
+#include "suspects.h"
 #include "swarm.h"
 #include "wording.h"
 
@@ -301,7 +302,7 @@ static int narrower_rule(struct play *p, const char *property, uint64_t since, c
 		return kv_is_deposed(p, wrong, "append_entries", "term") ? 0 : RULE_SNAPSHOTS;
 	if (!is_about_state || !play_test(p)->config)
 		return 0;
-	bool has_restarted = last_event(p, EVENT_START, wrong->src, LANE_NONE, wrong->seq) > since;
+	bool has_restarted = blamed_restart(p, wrong->src, since, wrong->seq);
 	bool has_compacted = kv_of(p)->n > SNAPSHOT_ENTRIES && play_test(p)->part;
 	return snapshot || (has_restarted && has_compacted) ? RULE_SNAPSHOTS : 0;
 }

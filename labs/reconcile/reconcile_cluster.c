@@ -1,5 +1,6 @@
 #include "reconcile_cluster.h"
 
+#include "costs.h"
 #include "kit.h"
 #include "phase.h"
 #include "query.h"
@@ -363,7 +364,8 @@ void need_reconciled(struct play *p, const char *hint)
 void need_stable(struct play *p, const char *hint)
 {
 	need_quiet(p, STABLE_MS, hint);
-	need_at_most(p, "lists in an idle second", lists_since(p, play_now(p) - NS_PER_S), 1, "",
+	struct counted_messages lists = { play_now(p) - NS_PER_S, .from = lane_bit(CONTROLLER), .type = "list" };
+	need_few_messages(p, lists, "lists in an idle second", lists_since(p, lists.since_ns), 1,
 		"does the controller keep its cache up to date with watch?"
 		IF_RETRY(" Does it return to watching after a list?"));
 }

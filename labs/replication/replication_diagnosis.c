@@ -11,7 +11,7 @@ const char *repl_why_unfenced(struct play *p, const struct op *failover, const s
 {
 	lane_set asked = possible_copies(p, request);
 	lane_set fenced = asked & possible_copies(p, failover) & ~lane_bit(request->node);
-	uint64_t crash = suspect_crash(p, fenced, failover->call_seq, request->return_seq);
+	uint64_t crash = blamed_crash(p, fenced, failover->call_seq, request->return_seq);
 	if (!repl_is_write(request) && 2 * lane_set_count(asked) <= play_nodes(p))
 		return hint_diagnosis(p, request->call_seq, request->return_seq, play_text(p, "no majority had answered a "
 			"message that %s sent after this read arrived. Does a leader confirm that it still leads, for each read?",

@@ -72,18 +72,17 @@ static const char *why_going_back(struct play *p, bool restarted, uint64_t arriv
 
 static _Noreturn void fail_going_back(struct play *p, const struct op *earlier, const struct op *read)
 {
-	uint64_t kill = last_event(p, EVENT_KILL, read->node, LANE_NONE, read->return_seq);
+	uint64_t kill = blamed_crash(p, lane_bit(read->node), earlier->return_seq, read->return_seq);
 	uint64_t arrival = old_arrival(p, earlier, read);
-	bool restarted = kill > earlier->return_seq;
 	FAIL_OPS(p, OPS(earlier, read), .rule = "monotonic reads: a node never goes back to an older value",
 		.expected = play_text(p, "%s or a newer value for key %s", play_quote(p, json_member(earlier->answer, "value")),
 			play_quote(p, json_member(read->request, "key"))),
-		.seen = play_text(p, "%s; %s, %s", repl_say_read(p, earlier), restarted ? "after a restart" : "later",
+		.seen = play_text(p, "%s; %s, %s", repl_say_read(p, earlier), kill ? "after a restart" : "later",
 			repl_say_read(p, read)),
-		.hint = why_going_back(p, restarted && !arrival, arrival), .evidence = { restarted ? kill : 0 },
-		.lesson_rule = restarted ? RULE_DURABILITY : RULE_NO_GOING_BACK,
+		.hint = why_going_back(p, kill && !arrival, arrival), .evidence = { kill },
+		.lesson_rule = kill ? RULE_DURABILITY : RULE_NO_GOING_BACK,
 		.subject = subject_in_request(p, read, "key"),
-		.claims = { claim_result(p, earlier, "value"), CLAIM(restarted ? kill : 0, "crashed"),
+		.claims = { claim_result(p, earlier, "value"), CLAIM(kill, "crashed"),
 			CLAIM(arrival, "got the old value again"), claim_wrong_result(p, read, "value") });
 }
 

@@ -2,6 +2,7 @@
 #include "live_check.h"
 #include "need_field.h"
 #include "saga.h"
+#include "suspects.h"
 #include "wording.h"
 
 enum { TRIPS_MAX = 1000, RECENT = 6, POLL_MS = 20, DRAIN_MS = 100 };
@@ -322,7 +323,7 @@ static void read_status(struct play *p, struct trip *t, const struct op *op)
 {
 	enum trip_state state = state_in(p, op);
 	uint64_t crash = state == TRIP_UNKNOWN && t->accepted ?
-		last_event(p, EVENT_KILL, ORCHESTRATOR, LANE_NONE, op->return_seq) : 0;
+		blamed_crash(p, lane_bit(ORCHESTRATOR), t->accepted->return_seq, op->return_seq) : 0;
 	if (state != TRIP_UNKNOWN && !(t->requested && t->requested->call_seq < op->return_seq))
 		FAIL_OPS(p, OPS(op), .rule = "Validity: a trip exists only if a client requested it", .seen = say_answer(p, op),
 			.expected = play_text(p, "the state unknown for trip %lld", (long long)t->id),
@@ -336,10 +337,10 @@ static void read_status(struct play *p, struct trip *t, const struct op *op)
 			.seen = say_answer(p, op),
 			.hint = "what did n1 do with this trip's record?"
 				IF_RESTART(" Is the trip saved before the reply, and loaded after a restart?"),
-			.lesson_rule = crash > t->accepted->return_seq ? RULE_RECOVERY : RULE_STATUS,
+			.lesson_rule = crash ? RULE_RECOVERY : RULE_STATUS,
 			.subject = SUBJECT("trip", name_of(p, t), t->accepted->call_seq),
 			.claims = { CLAIM(t->accepted->return_seq, "accepted it"),
-				CLAIM(crash > t->accepted->return_seq ? crash : 0, "crashed"),
+				CLAIM(crash, "crashed"),
 				CLAIM_WRONG(op->return_seq, "does not know it") });
 	if (t->finished && state != t->outcome && (state >= TRIP_BOOKED || t->finished->return_seq < op->call_seq))
 		FAIL_OPS(p, OPS(t->finished, op), .rule = "Durability: the outcome of a trip is final",
@@ -489,10 +490,10 @@ static const char *why_pending(struct play *p, uint64_t last)
 static _Noreturn void fail_pending(struct play *p, const struct trip *t, const struct op *status, int64_t limit_ms)
 {
 	need_trip_rules(p);
-	uint64_t last = last_request(p, t), kill = last_event(p, EVENT_KILL, ORCHESTRATOR, LANE_NONE, status->call_seq);
+	uint64_t last = last_request(p, t);
 	const char *hint = why_pending(p, last);
 	const struct op *request = t->requested ? t->requested : status;
-	kill = kill > request->call_seq ? kill : 0;
+	uint64_t kill = blamed_crash(p, lane_bit(ORCHESTRATOR), request->call_seq, status->call_seq);
 	if (kill)
 		hint = play_text(p, "%s n1 has restarted. Are the trip and its outbox saved in one write, and does the relay "
 			"run after a restart?", hint);

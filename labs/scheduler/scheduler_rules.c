@@ -2,6 +2,7 @@
 
 #include "kit.h"
 #include "query.h"
+#include "suspects.h"
 
 /* A heartbeat whose reply is being checked. */
 struct decision {
@@ -114,8 +115,8 @@ static const struct yarn_job *queue_ahead(const struct decision *d, const struct
 /* A wrong first decision after a restart breaks the rule on what survives. In a storm, that may be a coincidence. */
 static void add_restart(const struct decision *d, struct finding *f)
 {
-	uint64_t restart = last_event(d->p, EVENT_KILL, LANE_NONE, LANE_NONE, d->op->call_seq);
-	if (restart <= d->y->decided)
+	uint64_t restart = blamed_crash(d->p, ANY_LANE, d->y->decided + 1, d->op->call_seq);
+	if (!restart)
 		return;
 	if (!play_test(d->p)->storms) /* only the tests with expiry have a config */
 		f->lesson_rule = play_test(d->p)->config ? RULE_EXPIRY_RESTART : RULE_WORK_PRESERVING_RESTART;

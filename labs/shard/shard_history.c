@@ -171,7 +171,7 @@ static _Noreturn void fail_lost(struct play *p, const struct op *put, const stru
 	const struct op *change = change_since(p, put, get);
 	struct trail t = follow_key(p, put, get);
 	uint64_t got = t.arrival ? t.arrival : put->call_seq, kill = 0;
-	uint64_t holder_kill = suspect_crash(p, lane_bit(t.holder), got, get->return_seq);
+	uint64_t holder_kill = blamed_crash(p, lane_bit(t.holder), got, get->return_seq);
 	const char *crash = say_crash(p, holder_kill ? holder_kill : put->call_seq, get->return_seq, &kill);
 	const char *since = change ? play_text(p, "; \"%s %s\" was requested at %s", change->f,
 		json_get_string(play_json(p, change->request), "node", "?"), say_time(p, change->call_ns)) : "";

@@ -6,6 +6,7 @@
 #include "phase.h"
 #include "query.h"
 #include "stored_data.h"
+#include "suspects.h"
 #include "weather.h"
 
 enum { ORACLE = 0, KEYS = 2, RECENT = 4, ROLLBACKS = 140, VERSIONS = 140, CRASH_EVERY = 15 };
@@ -197,18 +198,19 @@ static _Noreturn void fail_reply(struct model *m, const struct op *op, struct de
 {
 	struct play *p = m->play;
 	const struct op *decisive = find_decisive(p, op, d.decisive);
-	uint64_t crash = m->has_crashed ? last_event(p, EVENT_KILL, ORACLE, LANE_NONE, op->return_seq) : 0;
-	bool is_lost = decisive && crash > decisive->call_seq, is_oracle = op_is(op, "timestamp");
+	uint64_t crash = m->has_crashed && decisive ?
+		blamed_crash(p, lane_bit(ORACLE), decisive->call_seq, op->return_seq) : 0;
+	bool is_oracle = op_is(op, "timestamp");
 	(play_fail_ops)(p, OPS(op), (struct finding){ .rule = d.rule, .expected = d.expected, .kind = FINDING_SAFETY,
 		.seen = play_text(p, "at %s, n1 %s%s%s", say_time(p, op->return_ns), say_reply(p, op), say_details(p, op),
 			is_oracle ? "" : play_text(p, ", in key %s", play_quote(p, field_value(op->request, "key")))),
-		.hint = crash && is_lost ? play_text(p, "n1 has restarted: is every change saved before the "
+		.hint = crash ? play_text(p, "n1 has restarted: is every change saved before the "
 			"reply, in one write? If so: %s", d.hint) : d.hint,
-		.lesson_rule = is_lost && !is_oracle ? RULE_DURABILITY : d.lesson_rule,
+		.lesson_rule = crash && !is_oracle ? RULE_DURABILITY : d.lesson_rule,
 		.subject = SUBJECT(is_oracle ? "node" : "key",
 			is_oracle ? "n1" : play_quote(p, field_value(op->request, "key")), 0),
 		.claims = { CLAIM(decisive ? decisive->return_seq : 0, decisive ? say_reply(p, decisive) : ""),
-			CLAIM(is_lost ? crash : 0, "crashed"), CLAIM_WRONG(op->return_seq, say_reply(p, op)) } });
+			CLAIM(crash, "crashed"), CLAIM_WRONG(op->return_seq, say_reply(p, op)) } });
 }
 #define FAIL_REPLY(m, op, ...) (CHECK_HERE((m)->play), fail_reply((m), (op), (struct demand_on_reply){ __VA_ARGS__ }))
 

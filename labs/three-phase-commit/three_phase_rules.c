@@ -7,6 +7,7 @@
 #include "phase.h"
 #include "query.h"
 #include "scene.h"
+#include "suspects.h"
 #include "wording.h"
 
 #define BOOK "Bernstein, Hadzilacos and Goodman: Concurrency Control and Recovery in Database Systems, section "
@@ -180,7 +181,7 @@ static void check_agreement(struct three_phase *x, struct play *p, const struct 
 {
 	if (is_commit(e) == is_commit(t->decision) || !(t->participants & ~t->decided))
 		return;
-	bool restarted = t->crashed & lane_bit(e->src);
+	bool restarted = (t->crashed & lane_bit(e->src)) && blamed_crash(p, lane_bit(e->src), 1, e->seq);
 	bool guessed = restarted && e->src != t->prepare->src && (x->down & lane_bit(t->decision->src)) &&
 		last_event(p, EVENT_RECV, LANE_NONE, e->src, e->seq) < last_event(p, EVENT_KILL, e->src, LANE_NONE, e->seq);
 	excuse_if_late(x, p);

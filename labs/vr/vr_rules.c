@@ -5,6 +5,7 @@
 #include "claims.h"
 #include "hint_conditions.h"
 #include "kv.h"
+#include "suspects.h"
 #include "vr_messages.h"
 #include "wording.h"
 
@@ -354,8 +355,8 @@ static void check_nothing_forgotten(struct vr *x, struct play *p, const struct v
 			.n = { vouched->view, vouched->op, log_view(m), m->op }, .text = { vouched->type, m->type },
 			.hint = m->kind != VR_RECOVERY_RESPONSE ? NULL : "does the primary's response have its whole log, "
 				"including the operations that have not committed yet?",
-			.lesson_rule = vouched->e->seq < x->replicas[m->e->src].restart || m->kind == VR_RECOVERY_RESPONSE ?
-				RULE_NOTHING_FORGOTTEN : RULE_COMPLETE_LOGS);
+			.lesson_rule = vouched->e->seq < if_blamed(p, x->replicas[m->e->src].restart) ||
+				m->kind == VR_RECOVERY_RESPONSE ? RULE_NOTHING_FORGOTTEN : RULE_COMPLETE_LOGS);
 }
 
 static void check_offer(struct vr *x, struct play *p, const struct vr_message *m)

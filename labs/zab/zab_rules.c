@@ -9,6 +9,7 @@
 #include "kv.h"
 #include "phase.h"
 #include "query.h"
+#include "suspects.h"
 #include "wording.h"
 
 #define DISCOVERY ZAB_PAPER "phase 1 (discovery)"
@@ -459,8 +460,8 @@ static const char *say_position(struct play *p, struct zab_position at)
 /* ", after restarting at 0.120 s", if the sender has restarted since an earlier event. Otherwise "". */
 static const char *say_restart(struct play *p, const struct message *m, uint64_t since)
 {
-	uint64_t started = zab_of(p)->node[m->e->src].started_at;
-	if (started < since)
+	uint64_t started = if_blamed(p, zab_of(p)->node[m->e->src].started_at);
+	if (!started || started < since)
 		return "";
 	return play_text(p, ", after restarting at %s", say_time(p, trace_at(play_trace(p), started)->t_ns));
 }

@@ -6,7 +6,7 @@ import re
 import sqlite3
 
 Event = collections.namedtuple("Event", "seq time kind src dst type text")
-STORY_LINES = 22
+STORY_LINES, SHOWN_PRIORITY = 22, 20
 SCREEN_ROWS, SCREEN_COLUMNS = 22, 80
 TIME = r"(?P<time>\d+\.\d{3}) s"
 SRC, DST, TYPE = r"\b(?P<src>n\d+)", r"\b(?P<dst>n\d+)", r"(?P<type>[a-z_]+)"
@@ -97,6 +97,25 @@ def false_story(run, events):
             yield f"{line} is not {event}"
 
 
+def marks_without_reason(run):
+    """Only the check and the advice know what concerns the subject. All other events are context."""
+    explanation = run["explanation"]
+    cited = {*run["evidence"], *explanation["hint_events"],
+             *(claim["seq"] for claim in explanation.get("finding", {}).get("claims", [])),
+             *(seq for one in explanation.get("advice", []) for seq in one.get("events", []))}
+    sentences = f"{run.get('expected')} {run.get('seen')}"
+    for line in explanation["story"]:
+        if line["evidence"] and line["seq"] not in cited and f"{line['t_ns'] / 1e9:.3f} s" not in sentences:
+            yield f"nothing cites this evidence: {line['text']}"
+
+
+def needless_crashes(run, events):
+    explanation = run["explanation"]
+    for line in explanation["story"] if explanation.get("needs_no_crash") else []:
+        if events.numbered(line["seq"]).kind == "kill" and line["priority"] >= SHOWN_PRIORITY:
+            yield f"the failure needs no crash, but the verdict shows: {line['text']}"
+
+
 def refuted_advice(run, events):
     """A common cause may ask about anything, but it must not state a fault that the run did not have."""
     hint = run.get("hint", "")
@@ -141,6 +160,9 @@ def untruths(run, events, faults):
     if (explanation["hint_kind"] == "diagnosis") != bool(explanation["hint_events"]):
         yield "a diagnosis, and only a diagnosis, cites events"
     yield from false_story(run, events)
+    yield from marks_without_reason(run)
+    yield from needless_crashes(run, events)
+    yield from (f"the run failed, but a warning says: {text}" for text in run["notices"] if "affect your score" in text)
     lines = [one["text"] for one in explanation["facts"] + explanation["story"] + explanation["conclusions"]]
     lines += [line["short"] for line in explanation["story"] if "short" in line]
     yield from refuted_advice(run, events)

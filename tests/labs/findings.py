@@ -37,6 +37,7 @@ COMMENT_OR_LITERAL = re.compile(rf"/\*.*?\*/|//[^\n]*|{STRING}|'(?:[^'\\\n]|\\.)
 NAMES_RULE = re.compile(r"[.>](lesson_rule|property) *=")
 PROPERTY_VALUE = re.compile(rf"(?:\bproperty *= *|#define PROPERTY_\w+ +)((?:{STRING}|[^,;}}\"\n])*)")
 GENERAL = re.compile(r"liveness|availab|progress|terminat|convergence|eventual|safety", re.I)
+SILENCE = re.compile(r"((not|never) (answer|repl)|unanswered)(?!.* in time)")
 STATED, CONSEQUENCE, GENERAL_PROPERTY = "the stated rule", "its stated consequence", "a general property"
 
 
@@ -205,6 +206,24 @@ def node_of(event):
     return event.dst if event.kind in ("recv", "call") or is_request else event.src
 
 
+def body_of(db, seq):
+    text, = db.execute("SELECT text FROM readable WHERE seq = ?", [seq]).fetchone()
+    with contextlib.suppress(TypeError, ValueError):
+        return body if isinstance(body := json.loads(text), dict) else {}
+    return {}
+
+
+def has_reply(db, call):
+    request = body_of(db, call.seq).get("msg_id")
+    replies = db.execute("SELECT seq FROM readable WHERE kind = 'reply' AND dst = ? AND seq > ?", [call.src, call.seq])
+    return request is not None and any(body_of(db, seq).get("in_reply_to") == request for seq, in replies.fetchall())
+
+
+def is_about_other_key(body, subject):
+    key = body.get("key")
+    return subject["kind"] == "key" and isinstance(key, int) and str(key) != subject["name"]
+
+
 def claim_problems(run, file):
     finding = finding_of(run)
     subject, claims = finding.get("subject"), finding.get("claims", [])
@@ -220,6 +239,10 @@ def claim_problems(run, file):
                 yield f"{said} is not about the node of its event, {event}"
             elif not claim["says"].strip() or re.search(r"\{@?\w\}", claim["says"]):
                 yield f"{said} is empty, or has a gap"
+            elif claim["wrong"] and subject and is_about_other_key(body_of(db, event.seq), subject):
+                yield f"{said} is marked, but its event is not about key {subject['name']}: {event}"
+            elif event.kind == "call" and SILENCE.search(claim["says"]) and has_reply(db, event):
+                yield f"{said} cites a request whose reply came late: {event}"
             elif claim["lacks"] and subject:
                 text, = db.execute("SELECT text FROM readable WHERE seq = ?", [claim["seq"]]).fetchone()
                 if lists_value(text, subject["name"]):

@@ -2,11 +2,14 @@
 
 #include <stdlib.h>
 
+#include "advice.h"
 #include "determinism.h"
 #include "fault_summary.h"
+#include "finding_data.h"
 #include "phase.h"
 #include "server_node.h"
 #include "shrink.h"
+#include "store_amend.h"
 
 enum {
 	RERUNS_MAX = 40, EVENTS_BUDGET = 120000, /* of all reruns together */
@@ -64,7 +67,7 @@ static size_t count_faults(const struct result *r)
 
 struct rerun_job {
 	struct run_spec spec;
-	struct fault_summary *summary;
+	struct fault_summary *summary; /* or NULL */
 	int64_t until_ns; /* later faults are not listed */
 	struct result result;
 	const struct result *original; /* to compare with; or NULL */
@@ -81,7 +84,8 @@ static void summarize(void *ctx, const struct trace *t, const struct history *h)
 	(void)h;
 	if (r->original && trace_hash(t) != r->original->hash)
 		*r->difference = difference_from_file(r->run_file, t);
-	fault_summary_read(r->summary, t, is_set ? n : &LAB_NETWORK, r->until_ns);
+	if (r->summary)
+		fault_summary_read(r->summary, t, is_set ? n : &LAB_NETWORK, r->until_ns);
 }
 
 static void make_rerun(const void *ctx, size_t i, struct job *j)
@@ -163,8 +167,8 @@ static bool confirm(struct rerun_job *whole, const struct shrink *s)
 /* `r` holds the repeated failure. False if there is no reliable answer. */
 static bool search(struct needed_faults *f, struct rerun_job *r, const struct result *failed)
 {
-	struct shrink s = { .spec = r->spec, .rule = failed->rule, .failure = failed, .workers = 1, .faults_only = true,
-		.budget = budget_for(failed) };
+	struct shrink s = { .spec = r->spec, .rule = r->result.rule, .failure = &r->result, .workers = 1,
+		.faults_only = true, .budget = budget_for(failed) };
 	struct err ignored;
 	uint32_t *faults;
 	size_t earlier = faults_of(&r->result, failed->t_ns, &faults);
@@ -186,6 +190,17 @@ bool needed_faults_can_search(const struct run_spec *spec, const struct result *
 	return spec->fabric->deterministic && !is_server_node(spec->argv) && !has_hung(failed) && budget_for(failed);
 }
 
+static bool is_script(const struct run_spec *spec)
+{
+	return test_is_scripted(spec->test) && !spec->test->storms;
+}
+
+/* A script may wait for the effect of its own fault, and then even a correct node fails without that fault. */
+static bool is_conclusive(const struct run_spec *spec, const struct result *failed)
+{
+	return !is_script(spec) || failed->kind == FINDING_SAFETY;
+}
+
 static bool find(struct needed_faults *f, const struct run_spec *spec, const struct result *first, const char *run_file,
 	char **difference)
 {
@@ -198,12 +213,92 @@ static bool find(struct needed_faults *f, const struct run_spec *spec, const str
 		*difference = NULL;
 	}
 	result_done(&r.result);
-	/* A script may wait for the effect of its own fault, and then even a correct node fails without that fault. */
-	bool is_script = test_is_scripted(spec->test) && !spec->test->storms;
-	bool is_conclusive = !is_script || first->kind == FINDING_SAFETY;
-	found &= !is_script || first->kind != FINDING_COST; /* its faults only set up what is measured */
-	f->bare_ns = is_conclusive ? f->bare_ns : 0;
-	return found && (f->kept || is_conclusive);
+	found &= !is_script(spec) || first->kind != FINDING_COST; /* its faults only set up what is measured */
+	f->bare_ns = is_conclusive(spec, first) ? f->bare_ns : 0;
+	return found && (f->kept || is_conclusive(spec, first));
+}
+
+/* --- without crashes --- */
+
+static void swap_texts(char **a, char **b)
+{
+	char *text = *a;
+	*a = *b;
+	*b = text;
+}
+
+void result_take_words(struct result *r, struct result *from)
+{
+	memcpy(r->rule, from->rule, sizeof r->rule);
+	memcpy(r->source, from->source, sizeof r->source);
+	memcpy(r->nodes, from->nodes, sizeof r->nodes);
+	memcpy(r->evidence, from->evidence, sizeof r->evidence);
+	swap_texts(&r->expected, &from->expected);
+	swap_texts(&r->seen, &from->seen);
+	swap_texts(&r->hint, &from->hint);
+	swap_texts(&r->events, &from->events);
+	json_object_clear(r->explanation);
+	json_object_update(r->explanation, from->explanation);
+}
+
+static bool differ_only_in_numbers(const char *a, const char *b)
+{
+	for (;; a++, b++) {
+		a += strspn(a, "0123456789");
+		b += strspn(b, "0123456789");
+		if (*a != *b || !*a)
+			return *a == *b;
+	}
+}
+
+/* A node may break one rule in two ways, of which only one needs a crash. A diagnosis that ignores the crash would then
+ * be false, so it counts only if the run without crashes gets the same. */
+static bool is_same_mistake(const struct result *unblamed, const struct result *bare)
+{
+	const json_t *a = unblamed->explanation, *b = bare->explanation;
+	if (json_get(a, "shows_crash") || json_get(b, "shows_crash")) /* a script or a check may be about its crash */
+		return false;
+	if (strcmp(unblamed->rule, bare->rule) != 0 || !json_equal(json_get(a, "check"), json_get(b, "check")) ||
+		finding_data_of(a, NULL).lesson_rule != finding_data_of(b, NULL).lesson_rule)
+		return false;
+	return !json_array_size(advice_events(a)) ||
+		(unblamed->hint && bare->hint && differ_only_in_numbers(unblamed->hint, bare->hint));
+}
+
+/* The trace ends with the rule, so its hash can only be compared if that is unchanged. */
+static bool is_same_run(const struct result *a, const struct result *b)
+{
+	return a->verdict == b->verdict && a->t_ns == b->t_ns && a->events_n == b->events_n &&
+		(a->hash == b->hash || strcmp(a->rule, b->rule) != 0);
+}
+
+static void store_words(const char *run_file, const struct result *r)
+{
+	struct buf explanation = BUF_EMPTY;
+	json_print(&explanation, r->explanation);
+	const struct store_pair pairs[] = { { STORE_RULE, slice_of(r->rule) }, { STORE_SOURCE, slice_of(r->source) },
+		{ STORE_EXPECTED, slice_of(r->expected) }, { STORE_SEEN, slice_of(r->seen) }, { STORE_HINT, slice_of(r->hint) },
+		{ STORE_EXPLANATION, buf_as_slice(&explanation) } };
+	store_amend_verdict(run_file, &(struct store_meta){ .pairs = pairs, .pairs_n = ARRAY_LEN(pairs),
+		.evidence = r->evidence, .evidence_n = EVIDENCE_MAX }, &(struct err){ "" });
+	buf_done(&explanation);
+}
+
+void needed_faults_drop_crashes(const struct run_spec *spec, struct result *failed, const char *run_file)
+{
+	struct rerun_job bare = { .spec = *spec }, unblamed = { .spec = *spec };
+	bare.spec.crashes = CRASHES_LEFT_OUT;
+	unblamed.spec.crashes = CRASHES_NOT_BLAMED;
+	bool fails_without = is_conclusive(spec, failed) && rerun(&bare) && bare.result.verdict == VERDICT_FAIL &&
+		!shrink_is_later(bare.result.t_ns, failed->t_ns); /* a later failure may be a second bug */
+	if (fails_without && rerun(&unblamed) && is_same_run(&unblamed.result, failed) &&
+		is_same_mistake(&unblamed.result, &bare.result)) {
+		result_take_words(failed, &unblamed.result);
+		if (run_file)
+			store_words(run_file, failed);
+	}
+	result_done(&bare.result);
+	result_done(&unblamed.result);
 }
 
 /* --- the answer --- */

@@ -18,4 +18,12 @@ bool needed_faults_can_search(const struct run_spec *, const struct result *fail
 json_t *needed_faults_find(const struct run_spec *, const struct result *failed, const char *run_file,
 	char **difference);
 
+/* If a rerun without crashes breaks the same rule no later, the failed run is judged again without blaming a crash
+ * (blamed_crash in suspects.h). That verdict's words replace those in the result and in the run file, which may be
+ * NULL. It is still the same run, with the same outcome. */
+void needed_faults_drop_crashes(const struct run_spec *, struct result *failed, const char *run_file);
+/* Takes the rule, the sentences and the evidence of a rerun. A report shares the explanation, so that stays the same
+ * object. */
+void result_take_words(struct result *, struct result *from);
+
 #endif

@@ -343,17 +343,16 @@ static struct rerun_case case_of(struct job *j)
 /* A listed run shares its result's explanation, but has copies of the rest. */
 static void update_listed_run(const struct test_report *t)
 {
+	static const char *const keys[] = { "rule", "source", "expected", "seen", "hint", "nodes", "evidence",
+		"events_that_matter", "notices", "notice_kinds" };
 	const struct result *r = &t->worst->result;
 	json_t *updated = result_to_json(r);
 	for (size_t i = 0; r->explanation && i < json_array_size(t->runs); i++) {
 		json_t *run = json_array_get(t->runs, i);
 		if (json_get(run, "explanation") != r->explanation)
 			continue;
-		json_object_set(run, "seen", json_get(updated, "seen"));
-		json_object_set(run, "hint", json_get(updated, "hint"));
-		json_object_set(run, "events_that_matter", json_get(updated, "events_that_matter"));
-		json_object_set(run, "notices", json_get(updated, "notices"));
-		json_object_set(run, "notice_kinds", json_get(updated, "notice_kinds"));
+		for (size_t k = 0; k < ARRAY_LEN(keys); k++)
+			json_object_set(run, keys[k], json_get(updated, keys[k]));
 	}
 	json_decref(updated);
 }

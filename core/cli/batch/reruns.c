@@ -297,6 +297,21 @@ static void add_needed_faults(struct rerun_case *c, const struct run_spec *again
 	c->faults = needed_faults_find(again, c->result, c->run_file, &c->difference);
 }
 
+/* --- without crashes (needed_faults.h) --- */
+
+/* Advice from an earlier rerun would be lost. */
+static bool shows_crash(struct rerun_case *c)
+{
+	return can_search_faults(c) && failures_are_rerun() && !c->spec->schedule &&
+		json_is_true(json_get(c->result->explanation, "shows_crash")) &&
+		advice_basis_of(c->result->explanation) != ADVICE_FIRST;
+}
+
+static void drop_needless_crashes(struct rerun_case *c, const struct run_spec *again)
+{
+	needed_faults_drop_crashes(again, c->result, c->run_file);
+}
+
 /* --- the table --- */
 
 static const struct rerun_kind kinds[] = {
@@ -308,6 +323,8 @@ static const struct rerun_kind kinds[] = {
 		.seeks = "the effect of the date" },
 	{ RERUN_COMPARE, .applies = switched_threads, .change = never_switch_threads, .add = warn_of_race,
 		.seeks = "a race condition" },
+	{ RERUN_REPORT, .applies = shows_crash, .change = allow_time_for_search, .add = drop_needless_crashes,
+		.seeks = "the effect of its crashes" },
 	{ RERUN_REPORT, .applies = can_collect_stacks, .change = allow_time_for_stacks, .add = add_source_lines,
 		.otherwise = add_logged_crash, .seeks = "source lines" },
 	{ RERUN_REPORT, .applies = can_sanitize, .change = prepare_sanitizers, .add = add_memory_errors,
@@ -339,25 +356,14 @@ static void add_and_answer(void *ctx, struct buf *answer)
 	json_decref(doc);
 }
 
-static void swap_texts(char **a, char **b)
-{
-	char *text = *a;
-	*a = *b;
-	*b = text;
-}
-
-/* Takes all that a rerun may change. A report shares the explanation, so that stays the same object. */
+/* Takes all that a rerun may change. */
 static void take_additions(struct rerun_case *c, const json_t *doc)
 {
 	struct result added, *r = c->result;
 	result_from_json(&added, doc);
-	swap_texts(&r->seen, &added.seen);
-	swap_texts(&r->hint, &added.hint);
-	swap_texts(&r->events, &added.events);
+	result_take_words(r, &added);
 	for (int i = r->notices_n; i < added.notices_n; i++)
 		result_warn(r, added.notices[i].kind, added.notices[i].node, "%s", added.notices[i].text);
-	json_object_clear(r->explanation);
-	json_object_update(r->explanation, added.explanation);
 	result_done(&added);
 	const char *difference = json_get_string(doc, "difference", NULL);
 	c->difference = difference ? xstrdup(difference) : NULL;

@@ -66,10 +66,20 @@ static bool has_fault_between(const struct result *r, int64_t after_ns, int64_t 
 	return false;
 }
 
+static int64_t shift_ns(int64_t t_ns)
+{
+	return t_ns / 100 * SHIFT_PERCENT + SHIFT_MS * NS_PER_MS;
+}
+
+bool shrink_is_later(int64_t rerun_ns, int64_t original_ns)
+{
+	return rerun_ns > original_ns + shift_ns(original_ns);
+}
+
 static bool is_on_time(const struct shrink *s, const struct result *rerun)
 {
-	int64_t t_ns = s->failure->t_ns, shift_ns = t_ns / 100 * SHIFT_PERCENT + SHIFT_MS * NS_PER_MS;
-	return rerun->t_ns <= t_ns + shift_ns && (!s->faults_only || rerun->t_ns >= t_ns - shift_ns);
+	int64_t t_ns = s->failure->t_ns;
+	return !shrink_is_later(rerun->t_ns, t_ns) && (!s->faults_only || rerun->t_ns >= t_ns - shift_ns(t_ns));
 }
 
 bool shrink_reproduces(const struct shrink *s, const struct result *rerun)

@@ -42,6 +42,8 @@ int shrink_run(struct shrink *, const uint32_t *parts, size_t n, struct err *);
  * With faults_only, the two must have a node in common, and the rerun may have no fault between the original
  * failure and its own. */
 bool shrink_reproduces(const struct shrink *, const struct result *rerun);
+/* Whether a rerun fails so much later than the original that it is another failure. */
+bool shrink_is_later(int64_t rerun_ns, int64_t original_ns);
 /* What a run leaves out when only these ordinals stay in. The caller owns the set. */
 void shrink_skip(const struct shrink *, const uint32_t *kept, size_t n, struct skip_set *);
 void shrink_done(struct shrink *);

@@ -17,6 +17,7 @@
 #include "store_origin.h"
 #include "text.h"
 #include "turns.h"
+#include "verdict_text.h"
 #include "workspace.h"
 
 extern const struct command cmd_shrink;
@@ -123,6 +124,10 @@ static int check_foreign(struct shrinking *s, struct store_run *r)
 static int run_first(struct shrinking *s, struct store_run *r)
 {
 	struct err e = { "" };
+	json_t *verdict = verdict_of_run_file(r);
+	if (json_is_true(json_get(json_get(verdict, "explanation"), "needs_no_crash")))
+		s->rerun.spec.crashes = CRASHES_NOT_BLAMED; /* the stored rule is that run's */
+	json_decref(verdict);
 	if (jobs_run_one(&s->rerun.spec, &s->first, &e, NULL, NULL) != 0)
 		return cmd_world(&e);
 	if (!store_is_from_this_build(r))

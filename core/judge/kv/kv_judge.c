@@ -7,6 +7,7 @@
 #include "kv_findings.h"
 #include "live_check.h"
 #include "query.h"
+#include "suspects.h"
 
 #define LINEARIZABLE "Herlihy and Wing: Linearizability (1990)"
 
@@ -180,8 +181,7 @@ static void add_claims(const struct account *a, const struct shape *s, struct fi
 	if (s->repeated && s->repeated->tries[0] != outcome_of(s->repeated))
 		finding_add_claim(f, (struct finding_claim)CLAIM(kv_call(s->repeated), "got the first copy"));
 	if (last && (s->blames_crash || strcmp(f->property, PROPERTY_DURABLE_WRITES) == 0))
-		finding_add_claim(f, (struct finding_claim)CLAIM(last_event(a->p, EVENT_KILL, LANE_NONE, LANE_NONE,
-			returned(last)), "crashed"));
+		finding_add_claim(f, (struct finding_claim)CLAIM(blamed_crash(a->p, ANY_LANE, 1, returned(last)), "crashed"));
 	f->subject = (struct finding_subject)SUBJECT("key", subject_name(a->p, slice_of(live_say(a->p, a->key))), since);
 	f->lesson_rule = kv_narrower_rule(a->p, f->property, since, last ? returned(last) : 0);
 }
@@ -327,14 +327,6 @@ static bool shown_after(const struct account *a, int64_t value, const struct kv_
 	return false;
 }
 
-static bool was_killed_between(const struct account *a, uint64_t from, uint64_t to)
-{
-	for (uint64_t seq = from; seq <= to && seq <= trace_count(play_trace(a->p)); seq++)
-		if (trace_at(play_trace(a->p), seq)->kind == EVENT_KILL)
-			return true;
-	return false;
-}
-
 /* The value stood there before x: it was left by an operation that ended before, or it came, over compare-and-sets,
  * from a value that was. */
 static const struct kv_op *older_than(const struct account *a, int64_t value, const struct kv_op *x)
@@ -401,7 +393,8 @@ static const char *hint_killed(const struct account *a, const char *then)
 
 static void blame(const struct account *a, const struct old_again *o, struct shape *s)
 {
-	bool killed = was_killed_between(a, kv_call(o->x), returned(o->r)), kept = shown_after(a, o->put, o->r);
+	uint64_t crash = suspect_crash(a->p, ANY_LANE, kv_call(o->x), returned(o->r));
+	bool killed = if_blamed(a->p, crash), kept = shown_after(a, o->put, o->r);
 	bool lost = o->x->f != LIN_READ && !o->x->no_key && !ever_shown(a, o->x, o->put);
 	const char *why_old = a->kv->why_old && o->x->answered ?
 		a->kv->why_old(a->p, o->r->answered, o->x->answered, !kept && !was_read_after(a, o->put, returned(o->r))) : NULL;
@@ -421,7 +414,7 @@ static void blame(const struct account *a, const struct old_again *o, struct sha
 			s->op[3] = writer_of(a, a->key, o->put);
 		return;
 	}
-	bool calm = is_calm(a, o, killed);
+	bool calm = is_calm(a, o, crash);
 	if (calm && compared_early(o)) {
 		blame_cas(a, o, s);
 		return;

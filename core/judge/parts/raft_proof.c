@@ -16,6 +16,7 @@
 #include "raft_diagnoses.h"
 #include "scene.h"
 #include "situation.h"
+#include "suspects.h"
 #include "wording.h"
 
 enum word { WORD_NEW, WORD_OTHER, WORD_NEUTRAL, WORD_VOTE, WORD_VOTE_OK, WORD_APPEND, WORD_APPEND_OK,
@@ -550,7 +551,7 @@ void raft_proof_given(const struct raft_proof *proof, struct play *p, const stru
 		const char *name = play_node_name(p, given->candidate);
 		if (other) {
 			uint64_t start = last_event(p, EVENT_START, given->voter, LANE_NONE, given->granted);
-			uint64_t restart = start > other->seq ? start : 0;
+			uint64_t restart = start > other->seq ? if_blamed(p, start) : 0;
 			FAIL_AS(p, &two_votes, .at = { other->seq, given->granted, restart }, .n = { given->term },
 				.text = { play_node_name(p, other->candidate), name },
 				.property = restart ? "persistent term and vote" : "one vote per term");

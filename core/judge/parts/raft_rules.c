@@ -9,6 +9,7 @@
 #include "phase.h"
 #include "query.h"
 #include "raft_diagnoses.h"
+#include "suspects.h"
 #include "wording.h"
 
 static const char after_kill[] = ", after a crash and restart";
@@ -197,7 +198,7 @@ static struct finding_claim claim_trigger(struct play *p, const struct event *re
 
 static void take_term(struct play *p, struct raft *r, struct raft_node *n, const struct event *e, int64_t term)
 {
-	uint64_t restart = restart_after(n, n->term_seq);
+	uint64_t restart = if_blamed(p, restart_after(n, n->term_seq));
 	if (n->term_seq && term < n->term)
 		FAIL_AS(p, &term_back, .at = { n->term_seq, e->seq, restart }, .n = { n->term, term },
 			.text = { restart ? after_kill : "" }, .claims = { claim_trigger(p, e) },
@@ -214,7 +215,7 @@ static void take_term(struct play *p, struct raft *r, struct raft_node *n, const
 /* null after a restart: what counts is whether another vote follows. */
 static void take_vote(struct play *p, struct raft *r, struct raft_node *n, const struct event *e, int vote)
 {
-	uint64_t restart = restart_after(n, n->vote_seq);
+	uint64_t restart = if_blamed(p, restart_after(n, n->vote_seq));
 	if (vote >= 0 && n->vote >= 0 && n->vote != vote)
 		FAIL_AS(p, &other_vote, .at = { n->vote_seq, e->seq, restart, n->torn_seq }, .n = { n->term },
 			.text = { play_node_name(p, n->vote), play_node_name(p, vote), restart ? after_kill : "" },
@@ -225,7 +226,7 @@ static void take_vote(struct play *p, struct raft *r, struct raft_node *n, const
 					"already voted. Does it adopt the candidate's term when it votes, and raise its term when "
 					"it stands?"),
 			.property = restart ? "persistent term and vote" : "one vote per term");
-	if (vote == LANE_NONE && n->vote >= 0 && !restart && r->reports != RAFT_ANY)
+	if (vote == LANE_NONE && n->vote >= 0 && !restart_after(n, n->vote_seq) && r->reports != RAFT_ANY)
 		FAIL_AS(p, &lost_vote, .at = { n->vote_seq, e->seq }, .n = { n->term }, .text = { play_node_name(p, n->vote) },
 			.claims = { claim_trigger(p, e) });
 	if (vote < 0 || n->vote >= 0)

@@ -127,7 +127,7 @@ static _Noreturn void fail_costs(struct play *p, const char *broken, const char 
 		.hint = 4 * r.n > 3 * (p->costs->messages - r.answers) ?
 			"which nodes need this update, and which already have it? How could the sender know?" :
 			"what is the minimum number of messages per request, and which of yours could be batched?",
-		.nodes = lanes_all_nodes(&p->lanes), .evidence = { r.first, r.most > 1 ? r.last : 0 },
+		.nodes = lanes_all_nodes(&p->lanes), .evidence = { r.n ? r.first : 0, r.n ? r.last : 0 },
 		.property = broken == rule ? "message budget" : PROPERTY_PROTOCOL);
 }
 
@@ -165,7 +165,16 @@ void costs_watch(struct play *p, const struct event *e)
 
 void play_cost_begins(struct play *p)
 {
-	p->cost_since_ns = play_now(p);
+	p->counted.since_ns = play_now(p);
+}
+
+void need_few_messages(struct play *p, struct counted_messages counted, const char *what, double value, double most,
+	const char *hint)
+{
+	struct counted_messages before = p->counted;
+	p->counted = counted;
+	need_at_most(p, what, value, most, "", hint);
+	p->counted = before;
 }
 
 void costs_begin(struct play *p)

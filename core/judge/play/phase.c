@@ -115,7 +115,7 @@ static bool run_phase(struct play *p, const struct test_phase *phase)
 	log_beginning(p, phase);
 	status_line_activity("phase %s: %s", phase->id, phase->title);
 	if (phase->slot == IN_SEQUENCE)
-		p->cost_since_ns = play_now(p);
+		p->counted.since_ns = play_now(p);
 	if (phase->script)
 		scene_continue(p, phase->script, p->phase_words);
 	if (phase->play)

@@ -20,6 +20,7 @@
 #include "day.h"
 #include "finding_kind.h"
 #include "kit.h"
+#include "late_replies.h"
 #include "live_check.h"
 #include "machine_trouble.h"
 #include "missing_node.h"
@@ -247,7 +248,10 @@ static void set_verdict(struct play *p, enum verdict v, const struct finding *f)
 	lane_set_print(&b, &p->lanes, f->nodes);
 	snprintf(r->nodes, sizeof r->nodes, "%s", buf_cstr(&b));
 	buf_done(&b);
-	memcpy(r->evidence, f->evidence, sizeof r->evidence);
+	memset(r->evidence, 0, sizeof r->evidence);
+	for (size_t i = 0, n = 0; i < EVIDENCE_MAX; i++) /* reports stop at a gap */
+		if (f->evidence[i])
+			r->evidence[n++] = f->evidence[i];
 	phases_locate(p, f);
 }
 
@@ -261,6 +265,7 @@ struct play *play_check_at(struct play *p, const char *file, int line)
 void play_record_failure(struct play *p, const struct finding *given)
 {
 	struct finding f = *given;
+	late_reply_add_to(p, &f);
 	struct advice own = hint_resolve(p, &f);
 	if (!play_is_live(p))
 		record_unfinished_lines(p);
@@ -450,7 +455,7 @@ static void client_reply(struct play *p, const struct event *e)
 	else if (e->arg >= 1 && e->arg <= c->msg_id && p->storm)
 		return; /* its client has asked again, or elsewhere */
 	else if (e->arg >= 1 && e->arg <= c->msg_id)
-		lint_once(p, e->src, WARNING_EXTRA_REPLY, "sent a late or duplicate reply; this does not affect your score");
+		lint_once(p, e->src, WARNING_EXTRA_REPLY, "sent a late or duplicate reply");
 	else if (p->thrown && number == 0 && e->arg > c->msg_id)
 		return; /* another node may have forwarded a request of play_throw */
 	else if (p->thrown & lane_bit(e->src))

@@ -10,6 +10,7 @@
 
 #include <setjmp.h>
 
+#include "explanation.h"
 #include "fabric.h"
 #include "lab.h"
 #include "proto.h"
@@ -135,7 +136,8 @@ struct play {
 	struct citation *citations; /* in the run's arena; the newest first (hint_conditions.c) */
 	lane_set scripted;       /* nodes that the grader plays (inject.h) */
 	bool is_probing;         /* the faults that it injects now are a probe */
-	int64_t cost_since_ns;   /* play_cost_begins */
+	struct counted_messages counted; /* play_cost_begins and need_few_messages */
+	const struct event *late_reply; /* that the failure reports; or NULL */
 	struct failure *failure; /* in the run's arena; NULL until the test fails */
 	struct kv *kv;           /* likewise (kv_client.c) */
 	struct partition cuts;   /* of the scene, and who is not in reach of the others by them; a heal ends both */

@@ -10,6 +10,9 @@
 
 enum verdict { VERDICT_PASS, VERDICT_FAIL, VERDICT_UNKNOWN, VERDICT_WORLD /* no verdict: the world failed */ };
 
+/* Two reruns test whether a failure needs its crashes (needed_faults.h). */
+enum crash_mode { CRASHES_BLAMED, CRASHES_LEFT_OUT, CRASHES_NOT_BLAMED };
+
 struct result;
 
 struct run_spec {
@@ -41,6 +44,7 @@ struct run_spec {
 	bool store_failed_only; /* the file is written only when the test did not pass */
 	bool store_live;        /* somebody looks on: the file is at its place from the start, and events come soon */
 	struct skip_set skip;   /* borrowed: what this run leaves out */
+	enum crash_mode crashes;
 	const char *schedule;   /* borrowed; the workload and faults of `dlab explore` (fault_schedule.h); or NULL */
 	bool lists_faults;      /* with a schedule: the result lists the faults that can follow its last one */
 	int64_t real_limit_ns;  /* 0: 120 s, or the limit of a longer test in real time */

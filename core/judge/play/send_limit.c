@@ -92,7 +92,7 @@ void send_limit_count(struct play *p, const struct event *e)
 	most += (unsigned)n->extra_sends;
 	if (n->sends <= most)
 		return;
-	p->cost_since_ns = second * NS_PER_S;
+	p->counted.since_ns = second * NS_PER_S;
 	uint64_t cause = e->seq;
 	while (--cause > 0 && (trace_at(p->trace, cause)->kind != EVENT_RECV || trace_at(p->trace, cause)->dst != e->src))
 		;

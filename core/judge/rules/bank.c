@@ -441,7 +441,7 @@ static _Noreturn void fail_half(struct play *p, const struct lin_op *ops, size_t
 			play_text(p, "%swhich changes did n1 send for %s, and which did each participant apply? Did all act on the "
 				"same decision, exactly once?%s",
 				suspect, half ? "this transfer" : "the transfers since the last correct total",
-				suspect_crash(p, ANY_LANE, half ? half->call : good, bad->ret) ?
+				blamed_crash(p, ANY_LANE, half ? half->call : good, bad->ret) ?
 				" Were the votes and the decision saved before they were sent, each in one write, and are all of them "
 				"recovered unchanged?" : ""),
 		.property = invalid ? "input validation" : property,
@@ -670,10 +670,10 @@ const char *bank_second_coordinator(struct play *p)
 const char *bank_lock_hint(struct play *p, const struct op *op)
 {
 	return play_text(p, "is an account still locked, or marked as busy on n1?%s%s",
-		suspect_crash(p, lane_bit(0), 1, op->call_seq) ?
+		blamed_crash(p, lane_bit(0), 1, op->call_seq) ?
 		" n1 has restarted. Does it finish its old transactions, and give the new ones higher IDs, even if it crashed "
 		"before its first commit? Does a participant in doubt keep asking n1?" : "",
-		suspect_crash(p, ~lane_bit(0), 1, op->call_seq) ?
+		blamed_crash(p, ~lane_bit(0), 1, op->call_seq) ?
 		" Does a restarted participant ask for the decision, and does n1 work with it again?" : "");
 }
 

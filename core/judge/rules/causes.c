@@ -20,6 +20,7 @@
 #include "need_field.h"
 #include "phase.h"
 #include "query.h"
+#include "suspects.h"
 
 #define PROPERTY_CLOCK_RESTART "clock survives a restart"
 #define PROPERTY_CLOCK_TICK "every event advances the clock"
@@ -335,8 +336,8 @@ static _Noreturn void fail_stamp(struct play *p, const struct stamps *s, const s
 	int entry)
 {
 	int node = trace_at(play_trace(p), b->seq)->src;
-	uint64_t heard = heard_between(p, s->rule, a->seq, b), restart = last_event(p, EVENT_START, node, node, b->seq);
-	restart = restart > (heard ? heard : a->seq) ? restart : 0;
+	uint64_t heard = heard_between(p, s->rule, a->seq, b);
+	uint64_t restart = blamed_restart(p, node, heard ? heard : a->seq, b->seq);
 	bool own = event_lane(trace_at(play_trace(p), a->seq)) == node;
 	uint64_t older = restart || !heard || !is_written(p, s->rule, heard) ? 0 : older_receipt(p, s, heard, b, entry);
 	uint64_t way[] = { older && !own ? 0 : a->seq, own && restart ? 0 : heard, older, restart, b->seq };

@@ -554,7 +554,7 @@ static void need_as_often(struct play *p, const struct room *r, const struct tol
 static const char *hint_for_missing(struct play *p, const struct op *given, const struct told *t)
 {
 	lane_set node = lane_bit(t->read->node);
-	uint64_t crash = suspect_crash(p, node, given->call_seq, t->read->return_seq);
+	uint64_t crash = blamed_crash(p, node, given->call_seq, t->read->return_seq);
 	if (crash)
 		return play_text(p, "%s. How does it recover its messages, and those that it missed while it was down?",
 			say_event(p, crash));

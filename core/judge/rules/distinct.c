@@ -7,6 +7,7 @@
 #include "kit.h"
 #include "query.h"
 #include "stored_data.h"
+#include "suspects.h"
 
 struct given {
 	struct slice value; /* canonical, in the run's arena */
@@ -157,8 +158,7 @@ static _Noreturn void fail_twice(struct play *p, const char *key, const struct g
 {
 	const struct op *x = a[0].op, *y = a[1].op;
 	const char *first = play_node_name(p, x->node), *second = play_node_name(p, y->node);
-	uint64_t restart = x->node == y->node ? last_event(p, EVENT_START, x->node, LANE_NONE, y->return_seq) : 0;
-	restart = restart > x->return_seq ? restart : 0;
+	uint64_t restart = x->node == y->node ? blamed_restart(p, x->node, x->return_seq, y->return_seq) : 0;
 	const char *hint = hint_for(p, key, x, y, restart);
 	if (x->node == y->node && !restart && may_be_rounded(p, json_member(y->answer, key)))
 		hint = play_text(p, "this number exceeds 2^53, where a double rounds neighbouring integers to the same value. Does "

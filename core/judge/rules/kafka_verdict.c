@@ -216,7 +216,7 @@ static const char *property_of_duplicate(struct play *p, const struct kafka_repo
 /* A node crashed after the acknowledgement of a message, and another message then had its offset. */
 static bool is_replaced_after_crash(struct play *p, const struct kafka_report *r)
 {
-	return r->other && r->other->f == KAFKA_SEND && suspect_crash(p, ANY_LANE, r->other->ret, r->op->call);
+	return r->other && r->other->f == KAFKA_SEND && blamed_crash(p, ANY_LANE, r->other->ret, r->op->call);
 }
 
 /* The most specific property that the anomaly violates. */
@@ -239,7 +239,7 @@ static const char *property_of(struct play *p, const struct kafka_report *r)
 	else if (r->anomaly == KAFKA_NONMONOTONIC_POLL || r->anomaly == KAFKA_POLL_SKIP)
 		property = "ordered polls";
 	else if (r->anomaly == KAFKA_LOST_WRITE || r->anomaly == KAFKA_UNSEEN)
-		property = suspect_crash(p, ANY_LANE, r->op->ret, UINT64_MAX) ? "durability" : "no lost writes";
+		property = blamed_crash(p, ANY_LANE, r->op->ret, UINT64_MAX) ? "durability" : "no lost writes";
 	return property;
 }
 

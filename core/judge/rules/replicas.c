@@ -206,7 +206,7 @@ static void need_growth(struct play *p, const struct replica_run *run)
 		return;
 	const struct op *read = run->read[r->gone.read], *earlier = run->read[r->gone.earlier];
 	const char *name = play_node_name(p, read->node);
-	uint64_t crash = suspect_crash(p, lane_bit(read->node), earlier->return_seq, read->return_seq);
+	uint64_t crash = blamed_crash(p, lane_bit(read->node), earlier->return_seq, read->return_seq);
 	FAIL_OPS(p, OPS(earlier, read), .rule = "monotonic reads: a value never disappears from a node",
 		.expected = play_text(p, "%lld appears in every %s on %s after %s", (long long)r->gone.value, read->f, name,
 			say_time(p, earlier->return_ns)),
@@ -422,6 +422,22 @@ static uint64_t sent_another(struct play *p, const struct replica_run *run, cons
 	return after ? after : before;
 }
 
+/* The first message after `since` of the same type and link that carries a client's value, or else `seq` itself. */
+static uint64_t first_like(struct play *p, const struct replica_run *run, uint64_t seq, uint64_t since)
+{
+	const struct event *model = trace_at(play_trace(p), seq);
+	for (uint64_t at = since; at < seq; at++) {
+		const struct event *e = trace_at(play_trace(p), at);
+		if (e->kind != EVENT_SEND || e->src != model->src || e->dst != model->dst || e->type != model->type)
+			continue;
+		for (size_t i = 0; i < run->report.n; i++)
+			if (run->report.values[i].value >= SMALLEST_TRACEABLE &&
+				next_carrying(p, EVENT_SEND, run->report.values[i].value, at, at, ANY_LANE, ANY_LANE))
+				return at;
+	}
+	return seq;
+}
+
 /* No message to `to` had the value. Blames a node that had it, stayed up, and sends other values there. */
 static void blame_holder(struct play *p, const struct replica_run *run, const struct set_value *v, int to,
 	struct finding *f)
@@ -437,10 +453,10 @@ static void blame_holder(struct play *p, const struct replica_run *run, const st
 		uint64_t other = sent_another(p, run, v, node, to, !i || !forwards, had);
 		if (!other)
 			continue;
+		other = first_like(p, run, other, had);
 		finding_add_claim(f, (struct finding_claim)CLAIM(i ? had : 0, "received it"));
-		const char *omission = play_text(p, "never sent it to %s", peer);
-		finding_add_claim(f, other > had ? (struct finding_claim)CLAIM_LACKS(other, omission) :
-			(struct finding_claim)CLAIM_NEVER(node, omission));
+		finding_add_claim(f, other > had ? (struct finding_claim)CLAIM_LACKS(other, "left it out") :
+			(struct finding_claim)CLAIM_NEVER(node, play_text(p, "never sent it to %s", peer)));
 		if (!i || forwards)
 			f->hint = play_text(p, "%s had this value, and has sent other values to %s (%s), but never this one. What "
 				"keeps it from sending the value there? How does it track which peer still needs which value, and what "
@@ -477,7 +493,7 @@ static _Noreturn void fail_lost(struct play *p, const struct replica_run *run, c
 		way = play_text(p, "; no message sent to %s contains %lld", to, (long long)v->value);
 	uint64_t had = node == add->node ? add->call_seq :
 		traceable ? next_carrier(p, EVENT_RECV, add->call_seq, v->value, lane_bit(node)) : 0;
-	uint64_t crash = had ? suspect_crash(p, lane_bit(node), had, last->return_seq) : 0;
+	uint64_t crash = had ? blamed_crash(p, lane_bit(node), had, last->return_seq) : 0;
 	if (crash)
 		hint = play_text(p, "%s, after it had received this value. How does it get the value back?", say_event(p, crash));
 	else if (had && had < last->call_seq && node != add->node)

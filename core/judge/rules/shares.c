@@ -137,7 +137,7 @@ static _Noreturn void fail_missing(struct play *p, const struct shares *s, const
 	const struct op *write = last_write(p, first), *change = change_after(p, write);
 	uint64_t arrival = last_arrival(p, first, scene_all(p));
 	int holder = arrival ? trace_at(play_trace(p), arrival)->dst : write ? write->node : 0;
-	uint64_t crash = suspect_crash(p, lane_bit(holder), write ? write->call_seq : 1, s->list[holder]->return_seq);
+	uint64_t crash = blamed_crash(p, lane_bit(holder), write ? write->call_seq : 1, s->list[holder]->return_seq);
 	const char *property = change ? PROPERTY_COMPLETED_CHANGES : PROPERTY_SINGLE_OWNERSHIP;
 	FAIL_OPS(p, OPS(write ? write : s->list[holder], s->list[holder]),
 		.rule = "single ownership: each key is stored on exactly one node",
@@ -162,7 +162,7 @@ static _Noreturn void fail_twice(struct play *p, const struct shares *s, const s
 	const struct op *write = last_write(p, a->key);
 	lane_set both = lane_bit(a->node) | lane_bit(b->node);
 	uint64_t arrival = last_arrival(p, a->key, both);
-	uint64_t crash = arrival ? suspect_crash(p, both, write ? write->call_seq : 1, s->list[b->node]->return_seq) : 0;
+	uint64_t crash = arrival ? blamed_crash(p, both, write ? write->call_seq : 1, s->list[b->node]->return_seq) : 0;
 	FAIL_OPS(p, OPS(s->list[a->node], s->list[b->node]),
 		.rule = "single ownership: each key is stored on exactly one node",
 		.expected = "no key is listed twice",
@@ -195,7 +195,7 @@ static const char *hint_for_outsider(struct play *p, const struct shares *s, con
 	if (!leave)
 		return play_text(p, "%s has not joined yet. Check how you handle `spare`", name);
 	const struct op *write = last_write(p, a->key);
-	uint64_t end = s->list[a->node]->return_seq, crash = suspect_crash(p, lane_bit(a->node), leave->call_seq, end);
+	uint64_t end = s->list[a->node]->return_seq, crash = blamed_crash(p, lane_bit(a->node), leave->call_seq, end);
 	if (write && write->call_seq > leave->return_seq)
 		return hint_diagnosis(p, leave->return_seq, write->call_seq, play_text(p, "this key was written after %s had "
 			"left. Does every node compute owners from the current member list alone?", name));

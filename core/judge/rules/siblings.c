@@ -236,7 +236,7 @@ static bool has_heard(const struct siblings *v, const struct op *read, const str
 
 static const char *hint_for_stopped(struct play *p, const struct op *write, const struct op *read)
 {
-	uint64_t crash = suspect_crash(p, lane_bit(write->node) | lane_bit(read->node), write->call_seq, read->return_seq);
+	uint64_t crash = blamed_crash(p, lane_bit(write->node) | lane_bit(read->node), write->call_seq, read->return_seq);
 	return play_text(p, "trace this write from replica to replica. Where does it stop%s?%s",
 		suspect_loss(p, ANY_LANE, write->call_seq, read->return_seq) ? ", and is it retransmitted after a loss" : "",
 		crash ? play_text(p, " Does it survive a restart? %s", say_event(p, crash)) : "");

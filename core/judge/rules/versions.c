@@ -147,7 +147,7 @@ static uint64_t crash_of_all_copies(struct story *s, const struct op *write, con
 {
 	uint64_t last = 0;
 	for (lane_set rest = possible_copies(s->p, write); rest; rest &= rest - 1) {
-		uint64_t crash = suspect_crash(s->p, lane_bit(lane_first(rest)), write->call_seq, read->return_seq);
+		uint64_t crash = blamed_crash(s->p, lane_bit(lane_first(rest)), write->call_seq, read->return_seq);
 		if (!crash)
 			return 0;
 		last = crash > last ? crash : last;
@@ -327,7 +327,7 @@ static const char *hint_for_missing(struct story *s, const struct op *read, cons
 {
 	struct play *p = s->p;
 	const char *node = play_node_name(p, read->node);
-	uint64_t own_crash = suspect_crash(p, lane_bit(read->node), write->call_seq, read->return_seq);
+	uint64_t own_crash = blamed_crash(p, lane_bit(read->node), write->call_seq, read->return_seq);
 	if (read->final && own_crash && was_known(p, write->call_seq, own_crash, PAST_POSSIBLE))
 		return play_text(p, "%s. Had it saved the write? Or, " HINT_MISSED, say_event(p, own_crash));
 	if (read->final)
@@ -341,7 +341,7 @@ static const char *hint_for_missing(struct story *s, const struct op *read, cons
 	int holder = stale ? trace_at(play_trace(p), stale)->src : read->node;
 	if (!(holders(p, write, read->call_seq) & lane_bit(holder)))
 		return hint_for_disjoint(p, read, write);
-	uint64_t crash = suspect_crash(p, lane_bit(holder), write->call_seq, read->return_seq);
+	uint64_t crash = blamed_crash(p, lane_bit(holder), write->call_seq, read->return_seq);
 	if (crash)
 		return hint_diagnosis(p, crash, stale, play_text(p, "%s had got the value, and has restarted since. Does it save "
 			"a write before it acknowledges it?", play_node_name(p, holder)));

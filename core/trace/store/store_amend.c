@@ -11,24 +11,32 @@ static bool run_and_free(sqlite3 *db, char *sql)
 	return done;
 }
 
-static bool amend(sqlite3 *db, const struct store_pair *pairs, size_t n, uint64_t evidence)
+static bool amend(sqlite3 *db, const struct store_meta *m)
 {
 	sqlite3_busy_timeout(db, STORE_BUSY_MS);
 	bool ok = sqlite3_exec(db, "BEGIN IMMEDIATE", NULL, NULL, NULL) == SQLITE_OK;
-	if (ok && evidence != STORE_SAME_EVIDENCE)
-		ok = run_and_free(db, sqlite3_mprintf("DELETE FROM evidence; "
-			"INSERT INTO evidence SELECT 0, seq FROM events WHERE seq = %llu", (unsigned long long)evidence));
-	for (size_t i = 0; i < n && ok; i++)
-		ok = run_and_free(db, sqlite3_mprintf("INSERT OR REPLACE INTO meta VALUES(%Q, '%.*q')", pairs[i].key,
-			(int)pairs[i].value.n, pairs[i].value.s ? pairs[i].value.s : ""));
+	if (ok && m->evidence)
+		ok = sqlite3_exec(db, "DELETE FROM evidence", NULL, NULL, NULL) == SQLITE_OK;
+	for (size_t i = 0; m->evidence && i < m->evidence_n && ok; i++)
+		ok = run_and_free(db, sqlite3_mprintf("INSERT INTO evidence SELECT %d, seq FROM events WHERE seq = %llu",
+			(int)i, (unsigned long long)m->evidence[i]));
+	for (const struct store_pair *pair = m->pairs; pair < m->pairs + m->pairs_n && ok; pair++)
+		ok = run_and_free(db, sqlite3_mprintf("INSERT OR REPLACE INTO meta VALUES(%Q, '%.*q')", pair->key,
+			(int)pair->value.n, pair->value.s ? pair->value.s : ""));
 	return ok && sqlite3_exec(db, "COMMIT", NULL, NULL, NULL) == SQLITE_OK;
 }
 
 int store_amend(const char *path, const struct store_pair *pairs, size_t n, uint64_t evidence, struct err *e)
 {
+	return store_amend_verdict(path, &(struct store_meta){ .pairs = pairs, .pairs_n = n,
+		.evidence = evidence == STORE_SAME_EVIDENCE ? NULL : &evidence, .evidence_n = 1 }, e);
+}
+
+int store_amend_verdict(const char *path, const struct store_meta *m, struct err *e)
+{
 	char *plain = store_plain_path(path);
 	sqlite3 *db = NULL;
-	bool ok = sqlite3_open_v2(plain, &db, SQLITE_OPEN_READWRITE, NULL) == SQLITE_OK && amend(db, pairs, n, evidence);
+	bool ok = sqlite3_open_v2(plain, &db, SQLITE_OPEN_READWRITE, NULL) == SQLITE_OK && amend(db, m);
 	int rc = ok ? 0 : err_set(e, "cannot update %s: %s", path, sqlite3_errmsg(db));
 	sqlite3_close(db);
 	free(plain);

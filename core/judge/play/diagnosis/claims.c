@@ -3,6 +3,7 @@
 #include "field.h"
 #include "kit.h"
 #include "play.h"
+#include "suspects.h"
 
 const char *subject_name(struct play *p, struct slice value)
 {
@@ -30,7 +31,7 @@ static bool follows_restart(struct play *p, const struct finding_data *data)
 	bool is_request = data->subject.kind && strcmp(data->subject.kind, "request") == 0;
 	uint64_t since = is_request ? 0 : data->subject.origin;
 	for (const struct finding_claim *c = data->claims; c < data->claims + finding_claim_count(data); c++)
-		if (c->is_wrong && c->seq && last_event(p, EVENT_KILL, c->node, LANE_NONE, c->seq) > since)
+		if (c->is_wrong && lane_is_node(&p->lanes, c->node) && blamed_crash(p, lane_bit(c->node), since, c->seq))
 			return true;
 	return false;
 }

@@ -253,10 +253,10 @@ void explain_failure(struct play *p)
 	struct failed_run run = { .trace = p->trace, .history = p->history, .network = &p->cluster.network,
 		.evidence = evidence, .evidence_n = ARRAY_LEN(evidence), .t_ns = r->t_ns,
 		.nodes = p->failure ? p->failure->accused : 0, .finding = p->failure ? &p->failure->data : NULL,
-		.diagnosed = advice_events(r->explanation),
-		.cost_since_ns = p->cost_since_ns < r->t_ns ? p->cost_since_ns : 0, .is_safety = r->kind == FINDING_SAFETY,
+		.diagnosed = advice_events(r->explanation), .counted = p->counted, .is_safety = r->kind == FINDING_SAFETY,
 		.is_cost = r->kind == FINDING_COST, .has_causes = play_steps_are_exact(p),
-		.is_opaque = is_server_node(p->cluster.argv) };
+		.is_opaque = is_server_node(p->cluster.argv), .needs_no_crash = p->spec->crashes == CRASHES_NOT_BLAMED };
+	run.counted.since_ns = p->counted.since_ns < r->t_ns ? p->counted.since_ns : 0;
 	run.files_n = play_saved_files(p, &run.files);
 	json_t *made = explanation_make(&run);
 	json_object_update(r->explanation, made);

@@ -101,8 +101,8 @@ static bool has_sign(struct play *p, const struct finding *f, char sign)
 {
 	uint64_t until = failure_seq(p, f);
 	switch (sign) {
-	case 'c': return suspect_crash(p, ANY_LANE, 1, until);
-	case 'r': return suspect_crash(p, f->nodes ? f->nodes : ANY_LANE, 1, until);
+	case 'c': return blamed_crash(p, ANY_LANE, 1, until);
+	case 'r': return blamed_crash(p, f->nodes ? f->nodes : ANY_LANE, 1, until);
 	case 'l': return suspect_any_loss(p, 1, until);
 	case 'd': return suspect_delay(p, until);
 	case 't': return suspect_crash(p, ANY_LANE, 1, until) || suspect_any_loss(p, 1, until) || suspect_delay(p, until);

@@ -2,8 +2,66 @@
 
 #include <stdlib.h>
 
+#include "claims.h"
+#include "finding_kind.h"
+#include "hint_conditions.h"
 #include "kit.h"
 #include "query.h"
+
+/* --- in a verdict --- */
+
+const struct event *late_reply_to(const struct play *p, const struct op *op)
+{
+	if (!op || op->return_seq || !op->call_seq || op->alike)
+		return NULL;
+	const struct event *reply = trace_reply(p->trace, trace_at(p->trace, op->call_seq));
+	return reply && reply->kind == EVENT_REPLY ? reply : NULL;
+}
+
+static const struct op *op_called_at(struct play *p, uint64_t seq)
+{
+	FOR_OPS(op, p, NULL)
+		if (op->call_seq == seq)
+			return op;
+	return NULL;
+}
+
+/* The request of a wrong claim, or else one that `seen` describes. */
+static const struct op *accused_request(struct play *p, const struct finding *f)
+{
+	struct finding described = { 0 };
+	for (const struct finding_claim *c = f->claims; c < f->claims + FINDING_CLAIMS_MAX; c++)
+		if (c->is_wrong && late_reply_to(p, op_called_at(p, c->seq)))
+			return op_called_at(p, c->seq);
+	citations_add_to(p, f->seen, &described);
+	for (size_t i = 0; i < ARRAY_LEN(described.evidence); i++)
+		if (late_reply_to(p, op_called_at(p, described.evidence[i])))
+			return op_called_at(p, described.evidence[i]);
+	return NULL;
+}
+
+void late_reply_add_to(struct play *p, struct finding *f)
+{
+	const struct op *op = finding_kind_of(f) == FINDING_SAFETY || !f->seen ? NULL : accused_request(p, f);
+	const struct event *reply = late_reply_to(p, op);
+	if (!reply)
+		return;
+	int64_t late_ns = reply->t_ns - op->call_ns - op->timeout_ms * NS_PER_MS;
+	f->seen = play_text(p, "%s; the reply came at %s, %s", f->seen, say_time(p, reply->t_ns), late_ns >= NS_PER_MS ?
+		play_text(p, "%s after the client's deadline", say_time(p, late_ns)) : "when the client had given up");
+	const char *says = play_text(p, "replied after %s", say_time(p, reply->t_ns - op->call_ns));
+	bool is_wrong = false;
+	for (struct finding_claim *c = f->claims; c < f->claims + FINDING_CLAIMS_MAX; c++)
+		if (c->seq == op->call_seq) {
+			is_wrong |= c->is_wrong;
+			*c = (struct finding_claim)CLAIM(op->call_seq, "was asked");
+		}
+	finding_add_claim(f, (struct finding_claim){ .seq = reply->seq, .says = says, .is_wrong = is_wrong });
+	finding_add_evidence(f, reply->seq);
+	p->late_reply = reply;
+}
+
+/* --- in warnings --- */
 
 struct extra_replies {
 	const struct event *first;
@@ -67,9 +125,10 @@ static const char *say_repeated(struct play *p, const struct extra_replies *r)
 
 static void add_notice(struct play *p, const struct extra_replies *r, const char *text, const char *plural)
 {
-	result_warn(p->result, WARNING_EXTRA_REPLY, r->first->src, "%s %s%s. This does not affect your score",
+	result_warn(p->result, WARNING_EXTRA_REPLY, r->first->src, "%s %s%s%s",
 		play_node_name(p, r->first->src), text,
-		r->count > 1 ? play_text(p, " (the first of %zu %s)", r->count, plural) : "");
+		r->count > 1 ? play_text(p, " (the first of %zu %s)", r->count, plural) : "",
+		p->result->verdict == VERDICT_PASS ? ". This does not affect your score" : "");
 }
 
 void late_replies_explain(struct play *p)
@@ -83,7 +142,9 @@ void late_replies_explain(struct play *p)
 		return;
 	free(r->notices[at].text);
 	memmove(r->notices + at, r->notices + at + 1, (size_t)(--r->notices_n - at) * sizeof *r->notices);
-	if (late.count)
+	if (p->late_reply && late.count > 1) /* the verdict describes one */
+		result_warn(r, WARNING_EXTRA_REPLY, LANE_NONE, "%zu replies came after the client's deadline", late.count);
+	else if (!p->late_reply && late.count)
 		add_notice(p, &late, say_late(p, &late), "late replies");
 	if (repeated.count)
 		add_notice(p, &repeated, say_repeated(p, &repeated), "duplicate replies");

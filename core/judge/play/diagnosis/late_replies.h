@@ -1,4 +1,4 @@
-/* late_replies.h - the warnings about replies that no client was waiting for any more. */
+/* late_replies.h - replies that no client was waiting for any more, in a verdict and in warnings. */
 #ifndef DLAB_LATE_REPLIES_H
 #define DLAB_LATE_REPLIES_H
 
@@ -7,5 +7,10 @@
 /* Replaces the result's WARNING_EXTRA_REPLY with one warning for replies after the client's deadline, and one for
  * second replies. Each describes its first case. */
 void late_replies_explain(struct play *);
+
+/* The first reply to an operation that ended without one; or NULL. */
+const struct event *late_reply_to(const struct play *, const struct op *);
+/* If the finding is about a request without a reply, and that reply came late, this makes the finding say so. */
+void late_reply_add_to(struct play *, struct finding *);
 
 #endif

@@ -1,6 +1,7 @@
 #include "op_claims.h"
 
 #include "field.h"
+#include "late_replies.h"
 
 enum { VALUE_MAX = 20 }; /* bytes of a value that fit into a claim */
 
@@ -46,7 +47,7 @@ struct finding_claim claim_result(struct play *p, const struct op *op, const cha
 	if (!op)
 		return (struct finding_claim)CLAIM(0, "");
 	if (!op->return_seq)
-		return (struct finding_claim)CLAIM(op->call_seq, "did not reply");
+		return (struct finding_claim)CLAIM(op->call_seq, late_reply_to(p, op) ? "replied too late" : "did not reply");
 	if (op->status != OP_OK && !field_is(op->answer, "type", "error"))
 		return (struct finding_claim)CLAIM(op->return_seq, "replied with another type");
 	if (op->status != OP_OK)

@@ -26,6 +26,12 @@ static bool is_crash(const struct play *p, const struct event *e)
 	return e->kind == EVENT_KILL;
 }
 
+static bool is_start(const struct play *p, const struct event *e)
+{
+	(void)p;
+	return e->kind == EVENT_START;
+}
+
 static bool is_loss(const struct play *p, const struct event *e)
 {
 	return e->kind == EVENT_DROP && e->why != DROP_END && lane_is_node(&p->lanes, e->src);
@@ -48,6 +54,21 @@ uint64_t suspect_crash(const struct play *p, lane_set nodes, uint64_t from, uint
 	return find_last(p, is_crash, nodes, from, until);
 }
 
+uint64_t if_blamed(const struct play *p, uint64_t seq)
+{
+	return p->spec->crashes == CRASHES_NOT_BLAMED ? 0 : seq;
+}
+
+uint64_t blamed_crash(const struct play *p, lane_set nodes, uint64_t from, uint64_t until)
+{
+	return if_blamed(p, suspect_crash(p, nodes, from, until));
+}
+
+uint64_t blamed_restart(const struct play *p, int node, uint64_t from, uint64_t until)
+{
+	return if_blamed(p, find_last(p, is_start, lane_bit(node), from + 1, until));
+}
+
 uint64_t suspect_torn_save(const struct play *p, lane_set nodes, uint64_t from, uint64_t until)
 {
 	for (uint64_t kill; (kill = suspect_crash(p, nodes, from, until)); until = kill - 1) {
@@ -67,7 +88,7 @@ uint64_t suspect_torn_save(const struct play *p, lane_set nodes, uint64_t from, 
 
 uint64_t suspect_informed_crash(struct play *p, uint64_t from, uint64_t until)
 {
-	uint64_t crash = suspect_crash(p, ANY_LANE, from, until);
+	uint64_t crash = blamed_crash(p, ANY_LANE, from, until);
 	while (crash && !was_known(p, from, crash, PAST_POSSIBLE))
 		crash = suspect_crash(p, ANY_LANE, from, crash - 1);
 	return crash;

@@ -10,6 +10,14 @@
 
 /* One of the nodes crashed. */
 uint64_t suspect_crash(const struct play *, lane_set nodes, uint64_t from, uint64_t until);
+/* The same, for a verdict that blames the crash: in its rule, its claims or its sentences. It is 0 if a rerun has shown
+ * that the rule is broken without crashes too (needed_faults.h). So 0 does not mean that the nodes stayed up, and
+ * whether a run passes must not depend on it. Cite the crash as a claim, because that triggers the rerun. */
+uint64_t blamed_crash(const struct play *, lane_set nodes, uint64_t from, uint64_t until);
+/* Likewise, the node's last start after `from`. */
+uint64_t blamed_restart(const struct play *, int node, uint64_t from, uint64_t until);
+/* Likewise, a crash or restart that the check has found itself. */
+uint64_t if_blamed(const struct play *, uint64_t seq);
 /* One of the nodes crashed inside a handler: between two saves, or right after a file write. */
 uint64_t suspect_torn_save(const struct play *, lane_set nodes, uint64_t from, uint64_t until);
 /* A node crashed that may have known of the event at `from`. */

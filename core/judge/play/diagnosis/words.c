@@ -2,6 +2,8 @@
 #include "claims.h"
 #include "field.h"
 #include "kit.h"
+#include "late_replies.h"
+#include "suspects.h"
 
 enum { JUST_MS = 100 };
 
@@ -68,7 +70,7 @@ static struct finding_claim claim_of_op(struct play *p, const struct op *op, boo
 {
 	if (!op->return_seq)
 		return (struct finding_claim){ .seq = op->call_seq, .node = LANE_NONE, .is_wrong = is_wrong,
-			.says = play_text(p, "did not answer %s", op->f) };
+			.says = play_text(p, "did not answer %s%s", op->f, late_reply_to(p, op) ? " in time" : "") };
 	const char *says = !field_is(op->answer, "type", "error") ? play_text(p, "answered %s", op->f) :
 		play_text(p, "answered %s with error %d", op->f, op->code);
 	return (struct finding_claim){ .seq = op->return_seq, .says = says, .node = LANE_NONE, .is_wrong = is_wrong };
@@ -153,7 +155,8 @@ static const char *answer_sentence(struct play *p, const struct op *op)
 	const char *name = play_node_name(p, op->node);
 	if (op->answer.n)
 		return play_text(p, "%s answered %s at %s", name, play_quote(p, op->answer), say_time(p, op->return_ns));
-	return play_text(p, "%s did not answer the %s request sent at %s", name, op->f, say_time(p, op->call_ns));
+	return play_text(p, "%s did not answer the %s request sent at %s%s", name, op->f, say_time(p, op->call_ns),
+		late_reply_to(p, op) ? " in time" : "");
 }
 
 const char *say_answer(struct play *p, const struct op *op)
@@ -222,7 +225,7 @@ const char *say_crash(struct play *p, uint64_t from, uint64_t until, uint64_t *k
 	const struct trace *t = play_trace(p);
 	while (from <= until && trace_at(t, from)->kind != EVENT_KILL)
 		from++;
-	if (from > until)
+	if (from > until || !if_blamed(p, from))
 		return "";
 	struct buf b = BUF_EMPTY;
 	uint64_t again = killed_again(p, from, until);

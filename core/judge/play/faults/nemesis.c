@@ -54,23 +54,25 @@ void play_fault_quietly(struct play *p, const struct fault *f)
 }
 
 /* Gives the next fault its number; true when it is left out. */
-static bool fault_is_skipped(struct play *p)
+static bool fault_is_skipped(struct play *p, int kind)
 {
 	uint32_t ordinal;
-	return play_skips(p, p->nemesis_acts ? STREAM_NEMESIS : STREAM_PLAY, &ordinal);
+	bool is_crash = kind == FAULT_KILL || kind == FAULT_POWERLOSS || kind == FAULT_WRITECRASH;
+	return play_skips(p, p->nemesis_acts ? STREAM_NEMESIS : STREAM_PLAY, &ordinal) ||
+		(is_crash && p->spec->crashes == CRASHES_LEFT_OUT);
 }
 
 /* What would follow from this one is not to be demanded. */
-static bool is_left_out(struct play *p)
+static bool is_left_out(struct play *p, int kind)
 {
-	bool skipped = fault_is_skipped(p);
+	bool skipped = fault_is_skipped(p, kind);
 	p->partial |= skipped && !p->nemesis_acts;
 	return skipped;
 }
 
 void play_fault(struct play *p, struct fault f)
 {
-	if (!fault_is_skipped(p))
+	if (!fault_is_skipped(p, f.kind))
 		play_fault_quietly(p, &f);
 }
 
@@ -83,7 +85,7 @@ static lane_set all_links(const struct play *p)
 /* A partition is left out by shrink as a whole. */
 bool play_partition(struct play *p, const struct partition *part)
 {
-	if (is_left_out(p))
+	if (is_left_out(p, FAULT_CUT))
 		return false;
 	lane_set nodes = lanes_all_nodes(&p->lanes);
 	play_fault_quietly(p, &(struct fault){ .kind = FAULT_UNCUT, .from = nodes, .to = nodes });
@@ -157,7 +159,7 @@ static lane_set to_strike(const struct play *p, const struct fault *f)
 
 void play_strike(struct play *p, const struct fault *f, bool shrinkable)
 {
-	if (shrinkable && fault_is_skipped(p))
+	if (shrinkable && fault_is_skipped(p, f->kind))
 		return;
 	if (!fault_has(f->kind, FAULT_PROCESS)) {
 		if (f->from || fault_is_of_links(f->kind))
@@ -173,14 +175,14 @@ void play_strike(struct play *p, const struct fault *f, bool shrinkable)
 
 void play_kill(struct play *p, int node)
 {
-	if (!is_left_out(p) && p->node[node].up)
+	if (!is_left_out(p, FAULT_KILL) && p->node[node].up)
 		node_fault(p, FAULT_KILL, node);
 	play_pump(p, play_now(p));
 }
 
 void play_power_loss(struct play *p, int node)
 {
-	if (!is_left_out(p))
+	if (!is_left_out(p, FAULT_POWERLOSS))
 		node_fault(p, FAULT_POWERLOSS, node);
 	play_pump(p, play_now(p));
 }
@@ -253,7 +255,7 @@ void play_start(struct play *p, int node)
 
 void play_pause(struct play *p, int node)
 {
-	if (!is_left_out(p) && p->node[node].up)
+	if (!is_left_out(p, FAULT_PAUSE) && p->node[node].up)
 		node_fault(p, FAULT_PAUSE, node);
 	play_pump(p, play_now(p));
 }
@@ -383,9 +385,10 @@ static void hurt_node(struct play *p, struct nemesis_run *n, unsigned kind)
 {
 	int victim = choose_victim(p, n), role = kind == NEMESIS_KILL_ROLE ? role_victim(p, n) : -1;
 	victim = role >= 0 ? role : victim;
-	if (fault_is_skipped(p) || victim < 0)
+	int fault = kind == NEMESIS_PAUSE ? FAULT_PAUSE : FAULT_KILL;
+	if (fault_is_skipped(p, fault) || victim < 0)
 		return;
-	node_fault(p, kind == NEMESIS_PAUSE ? FAULT_PAUSE : FAULT_KILL, victim);
+	node_fault(p, fault, victim);
 	*(kind == NEMESIS_PAUSE ? &n->paused : &n->killed) |= lane_bit(victim);
 }
 

@@ -1,0 +1,88 @@
+#!/usr/bin/env python3
+"""Each sentence and label of a verdict is true of its event. The nodes here have programming slips."""
+import json
+import sys
+
+from harness import ROOT, Case, main
+
+sys.path.insert(0, str(ROOT / "tests/labs"))
+import citations
+import findings
+
+SDK_PATH = f"import sys\nsys.path.insert(0, {str(ROOT / 'core/sdk/python')!r})\n"
+# Any reference, but the third reply of one type waits for a timer whose delay has a digit too many.
+SLOW_REPLY = SDK_PATH + """import dlab, runpy
+reply, count = dlab.Node.reply, [0]
+
+def slow_reply(node, msg, body):
+    is_chosen = body["type"] == %r
+    count[0] += is_chosen
+    if is_chosen and count[0] == 3:
+        node.timer("slow", 5300, lambda: reply(node, msg, body))
+    else:
+        reply(node, msg, body)
+
+dlab.Node.reply = slow_reply
+runpy.run_path(%r, run_name="__main__")
+"""
+# A counter that is loaded from the file LOADED, and wraps around after LIMIT.
+SAVED_IDS = SDK_PATH + """import dlab
+node, count = dlab.Node(), []
+
+@node.on("generate")
+def generate(msg):
+    count[:] = [(count[0] if count else node.load("LOADED") or 0) % LIMIT + 1]
+    node.save("count", count[0])
+    node.reply(msg, dict(type="generate_ok", id=f"{node.node_id}-{count[0]}"))
+
+node.run()
+"""
+RESTART = "scenario: 1\nlab: unique-ids\nnodes: 1\npoints: 10\nrate: 100\ngo 100\nkill n1\nstart n1\ngo 1000\n"
+
+
+class Evidence(Case):
+    def verdict(self, *words, node):
+        """The verdict on one line, and its run."""
+        (self.folder / "node.py").write_text(node)
+        text = self.dlab("test", *words, "--seed", "1", "--seeds", "1", "--json", "out.json", "--no-shrink",
+                         "--", sys.executable, "node.py", status=1)
+        run = json.loads((self.folder / "out.json").read_text())["tests"][0]["runs"][0]
+        file = self.folder / run["file"]
+        self.assertEqual([*citations.problems(run, file), *findings.claim_problems(run, file)], [], text)
+        return " ".join(text.split()), run
+
+    def with_restart(self, loaded, limit):
+        (self.folder / "own.scenario").write_text(RESTART)
+        return self.verdict("--scenario", "own.scenario",
+                            node=SAVED_IDS.replace("LOADED", loaded).replace("LIMIT", str(limit)))
+
+    def test_a_late_reply_is_reported_as_late(self):
+        for lab, test, reply in ("swim", "ping-crash", "members_ok"), ("cache", "outage-gutter", "get_ok"):
+            reference = ROOT / f"solutions/{lab}/python/{lab}.py"
+            text, _ = self.verdict(lab, "-t", test, node=SLOW_REPLY % (reply, str(reference)))
+            self.assertRegex(text, r"in time; the reply came at \S+ s, 0\.\d+ s after the client's deadline")
+            self.assertRegex(text, r"> \d+ \S+ s n\d -> c\d+ \w+_ok .*\[n\d replied after 5\.\d+ s\]")
+
+    def test_a_crash_that_the_failure_needs_is_blamed(self):
+        for limit in 1000, 60:  # the second bug breaks the rule without a crash, but only later
+            text, _ = self.with_restart("cuont", limit)
+            self.assertIn("n1 crashed", text)
+            self.assertIn("after a restart", text)
+
+    def test_a_crash_that_only_came_in_between_is_left_out(self):
+        text, run = self.with_restart("count", 30)
+        self.assertNotRegex(text, "crashed|after a restart")
+        self.assertNotIn("after a restart", self.says(f"replay {run['file']} --story"))
+        self.dlab("shrink", run["file"])
+
+    def test_a_cost_shows_the_messages_that_it_counts(self):
+        reference = (ROOT / "solutions/mapreduce/python/mapreduce.py").read_text()
+        node = reference.replace("[[] for _ in range(shares)]", "[[]] * shares")
+        text, run = self.verdict("mapreduce", "-t", "many-count", node=SDK_PATH + node)
+        self.assertRegex(text, r"traffic since \S+ s, n1 was sent \d+ reduce_ok")
+        shown = [line["text"] for line in run["explanation"]["story"] if line["priority"] >= citations.SHOWN_PRIORITY]
+        self.assertEqual({line.split()[2] for line in shown}, {"n1"})
+
+
+if __name__ == "__main__":
+    main()
