@@ -191,7 +191,7 @@ class Explanations(WorkspaceTest):
     def test_too_many_messages(self):
         said = self.fail_with("five-nodes", SEND_ONCE, 'spread(msg["body"])')
         self.assertRegex(said, r"type <- trigger; senders \d{4,} \d+ \d+ 0 tell <- tell; 5 nodes")
-        self.assertIn(" question ", said)
+        self.assertIn(" in a loop, ", said)
 
     def test_the_whole_verdict_has_the_faults_and_shrink_takes_its_run(self):
         said = self.fail_with("storm -n 12", SEND_ONCE, "values.add(value)", prefix=("env", "DLAB_NO_SHRINK=0"))
