@@ -10,7 +10,9 @@ import os
 import pathlib
 import re
 import shutil
+import subprocess
 import sys
+import threading
 import unittest
 from typing import Callable, Iterator
 
@@ -118,7 +120,8 @@ def the_tools_of_each_language(folder: pathlib.Path) -> None:
 @check
 def the_editor_indents_like_the_starters(folder: pathlib.Path) -> None:
     """Enter keeps the indentation, and Tab adds a level."""
-    levels = {"a.py": "    ", "a.java": "    ", "a.rs": "    ", "a.js": "  ", "a.c": "\t", "a.go": "\t", "Makefile": "\t"}
+    levels = {"a.py": "    ", "a.java": "    ", "a.rs": "    ", "a.js": "  ",
+              "a.c": "\t", "a.go": "\t", "Makefile": "\t"}
     with Terminal(launcher(folder, "."), folder, os.environ) as terminal:
         for name in levels:
             terminal.expect(PROMPT)
@@ -211,8 +214,14 @@ def registry(folder: pathlib.Path) -> Iterator[str]:
         raise unittest.SkipTest("docker-registry is not installed")
     (folder / "registry.yml").write_text(f"version: 0.1\nstorage: {{filesystem: {{rootdirectory: {folder}/layers}}}}\n"
                                          "http: {addr: '127.0.0.1:0'}\n")
-    with Terminal(["docker-registry", "serve", "registry.yml"], folder, os.environ) as server:
-        yield server.expect(r"listening on (127\.0\.0\.1:\d+)\D")[1]
+    with subprocess.Popen(["docker-registry", "serve", folder / "registry.yml"], stdout=subprocess.DEVNULL,
+                          stderr=subprocess.PIPE, text=True) as server:
+        try:
+            started = next(line for line in server.stderr if "listening on" in line)
+            threading.Thread(target=server.stderr.read, daemon=True).start()  # a full pipe would block it
+            yield re.search(r"127\.0\.0\.1:\d+", started)[0]
+        finally:
+            server.terminate()
 
 
 @check
