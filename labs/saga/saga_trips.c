@@ -229,17 +229,26 @@ static void check_service(struct play *p, const struct trip *t, int i)
 			.claims = { CLAIM('a', "acknowledged {y}"), CLAIM_WRONG('b', "granted it") } },
 		refused = { "Validity: a service refuses only for lack of units", NULL,
 			"{a} grants the {1} units of trip {0}, because at least {2} were free", "it refused at {@a}",
-			"does n1 send this service its own number of units? Has the service lost units in an earlier request?",
+			"has the service lost units in an earlier request?",
 			.lesson_rule = RULE_SALE, .subject = SUBJECT("trip", "{0}", 0),
-			.claims = { CLAIM_WRONG('a', "refused {1} units") } };
+			.claims = { CLAIM_WRONG('a', "refused {1} units") } },
+		other_units = { "Validity: a service is asked for its own part of the trip", NULL,
+			"n1 asks {a} for the {1} units of trip {0}", "n1 asked for {3} at {@b}, and {a} refused",
+			"does n1 send each service its own number of units?",
+			.lesson_rule = RULE_MESSAGES, .subject = SUBJECT("trip", "{0}", 0),
+			.claims = { CLAIM_WRONG('b', "asked for {3} units"), CLAIM('a', "refused them") } };
 	const struct leg *leg = &t->legs[i];
 	if (leg->granted && is_before(leg->undone, leg->arrived))
 		FAIL_AS(p, &late, .at = { leg->undone, leg->granted }, .n = { t->id },
 			.text = { names[t->method].forward, names[t->method].undo },
 			.lesson_rule = t->method == TCC ? RULE_HOLDS : RULE_TOMBSTONES);
 	if (leg->refused && !is_before(leg->undo, leg->refused) && !trips_of(p)->has_other_buyers &&
-		leg->units <= CAPACITY - most_taken(p, t, i))
-		FAIL_AS(p, &refused, .at = { leg->refused }, .n = { t->id, leg->units, CAPACITY - most_taken(p, t, i) });
+		leg->units <= CAPACITY - most_taken(p, t, i)) {
+		int64_t asked = leg->asked ? field_int_or(trace_at(play_trace(p), leg->asked)->text, "units", leg->units) :
+			leg->units;
+		FAIL_AS(p, asked == leg->units ? &refused : &other_units, .at = { leg->refused, leg->asked },
+			.n = { t->id, leg->units, CAPACITY - most_taken(p, t, i), asked });
+	}
 }
 
 /* --- what `status` says --- */
