@@ -355,16 +355,20 @@ void tendermint_play_unlock(struct play *p)
 	bft_forbid(s, IN_ROUND("prevote", 5, s->newer), &older_polka);
 }
 
+static void check_proposal(struct bft_script *s, const struct event *e, const char *value, int valid_round)
+{
+	if (strcmp(bft_string(s->play, e, "value"), value) != 0 || bft_int(e, "valid_round") != valid_round)
+		FAIL_AS(s->play, &stale_valid_value, .at = { e->seq }, .n = { bft_int(e, "round"), valid_round },
+			.text = { play_quote(s->play, e->text), value,
+				play_text(s->play, "%s from %lld", play_quote(s->play, slice_of(bft_string(s->play, e, "value"))),
+				(long long)bft_int(e, "valid_round")) });
+}
+
 /* n1 and n2 take n4 to a round in which it proposes. */
 static void need_proposal(struct bft_script *s, int height, int round, const char *value, int valid_round)
 {
 	vote_at(s, 2, "precommit", height, round, BFT_NIL);
-	const struct event *e = bft_expect(s, IN_ROUND("proposal", round, NULL), &no_turn);
-	if (strcmp(bft_string(s->play, e, "value"), value) != 0 || bft_int(e, "valid_round") != valid_round)
-		FAIL_AS(s->play, &stale_valid_value, .at = { e->seq }, .n = { round, valid_round },
-			.text = { play_quote(s->play, e->text), value,
-				play_text(s->play, "%s from %lld", play_quote(s->play, slice_of(bft_string(s->play, e, "value"))),
-				(long long)bft_int(e, "valid_round")) });
+	check_proposal(s, bft_expect(s, IN_ROUND("proposal", round, NULL), &no_turn), value, valid_round);
 }
 
 static void replace_valid_value(struct bft_script *s)
@@ -393,10 +397,6 @@ void tendermint_play_valid_value(struct play *p)
 	struct bft_script *s = locked_in_round_0(p);
 	tendermint_vote(s, N1, "prevote", 3, BFT_NIL);
 	tendermint_vote(s, N2, "prevote", 3, BFT_NIL);
-	const struct event *e = bft_expect(s, IN_ROUND("proposal", 3, s->newer), &no_valid_value);
-	if (bft_int(e, "valid_round") != 0)
-		FAIL_AS(p, &no_valid_value, .at = { e->seq }, .text = { s->newer }, .subject = SUBJECT("round", "3", 0),
-			.claims = { CLAIM_WRONG(e->seq, play_text(p, "gave valid_round %lld",
-				(long long)bft_int(e, "valid_round"))) });
+	check_proposal(s, bft_expect(s, IN_ROUND("proposal", 3, s->newer), &no_valid_value), s->newer, 0);
 	replace_valid_value(s);
 }
