@@ -46,7 +46,7 @@ static const struct wording
 		"n4 received 2f + 1 checkpoints for 20, then for 10, and too few valid, matching ones for 30. Does the "
 		"stable checkpoint only move forward, on verified messages from distinct replicas with one digest?",
 		.lesson_rule = RULE_BOUNDED_LOG, .subject = SUBJECT("checkpoint", "20", 0),
-		.claims = { CLAIM_WRONG('a', "showed checkpoint {0}") } },
+		.claims = { CLAIM_WRONG('a', "showed {y}checkpoint {0}") } },
 	not_listed = { "View change: a view_change lists the latest prepared certificates", PAPER,
 		"a valid certificate from view 1 for each sequence number from 21 to 30",
 		"n4's view_change at {@a} has none for {0}",
@@ -258,7 +258,9 @@ static void check_view_change(struct play *p, const struct event *e)
 	bool is_proven = pbft_is_certificate(p, "checkpoint", json_get(body, "stable"));
 	if (bft_int(e, "number") != STABLE || !is_proven)
 		FAIL_AS(p, &wrong_stable, .at = { e->seq }, .n = { bft_int(e, "number") },
-			.text = { is_proven ? "" : ", without a valid certificate" });
+			.text = { is_proven ? "" : ", without a valid certificate", is_proven ? "" : "no proof of " },
+			.hint = bft_int(e, "number") != STABLE ? NULL :
+				"does `stable` have the checkpoint's number and digest, and the 2f + 1 signatures that made it stable?");
 	for (int number = STABLE + 1; number <= WINDOW; number++)
 		if (!is_listed(p, json_get(body, "prepared"), number))
 			FAIL_AS(p, &not_listed, .at = { e->seq }, .n = { number });

@@ -77,7 +77,7 @@ static const struct wording
 		.claims = { CLAIM_WRONG('a', "applied it in a minority") } },
 	no_refusal = { "Error codes: a follower rejects proposals with error 11", "the lab's guide, Errors",
 		"error 11 (temporarily-unavailable) from a follower, or propose_ok if it forwards the command to the leader",
-		"{b} replied {x}", "the request was valid. Which error code does {b} return when it is not the leader?",
+		"{b} {x}", "the request was valid. Which error code does {b} return when it is not the leader?",
 		.lesson_rule = RULE_DEFINITE_ERRORS, .subject = SUBJECT("request", "propose", 'a'),
 		.claims = { CLAIM_WRONG('b', "gave no error 11") } };
 
@@ -830,11 +830,11 @@ static void need_refusal(struct play *p, lane_set set, int64_t timeout_ms)
 		play_until(p, has_more_entries, &entries, COMMIT_MS);
 	bool forwarded = log->entries > entries; /* then the follower may not know the outcome */
 	if (!op->answer.n && !forwarded && play_supports(p, EXACT_TIME, "the check that a follower replies"))
-		FAIL_AS(p, &no_refusal, .at = { op->call_seq, op->call_seq }, .text = { "nothing" });
+		FAIL_AS(p, &no_refusal, .at = { op->call_seq, op->call_seq }, .text = { "did not reply" });
 	bool is_impossible = op->status == OP_FAILED && op->code != ERROR_ABORT;
 	if (is_other_error && (is_impossible || (!forwarded && play_time_is_exact(p))))
 		FAIL_AS(p, &no_refusal, .at = { op->call_seq, op->return_seq },
-			.text = { play_text(p, "with error %lld", (long long)op->code) });
+			.text = { play_text(p, "replied with error %lld", (long long)op->code) });
 }
 
 /* --- snapshots --- */
