@@ -148,7 +148,9 @@ static struct yarn_job *named_job(const struct decision *d, const json_t *name)
 		if (strcmp(d->y->jobs[i].name, json_string_value(name)) == 0)
 			return &d->y->jobs[i];
 	FAIL_DECISION(d, .rule = "a reply names submitted jobs", .expected = "a job's name for each task",
-		.seen = "the reply names an unknown job", .hint = "launch and kill are lists of job names, one for each task",
+		.seen = json_is_string(name) ? play_text(d->p, "a task belongs to the unknown job \"%s\"",
+			play_quote(d->p, slice_of(json_string_value(name)))) : "a job's name is not a string",
+		.hint = "launch and kill are lists of job names, one for each task",
 		.lesson_rule = RULE_NO_TASK_TWICE, .claims = { DECIDED(d, "named an unknown job") });
 }
 

@@ -134,7 +134,9 @@ static struct shard_config read_config(struct play *p, const struct op *reply)
 			.source = GUIDE,
 			.expected = play_text(p, "`groups` lists distinct groups from 1 to %d, and `shards` has one of them for "
 				"each of the %d shards", shard_world(p)->groups - 1, SHARD_COUNT),
-			.seen = say_answer(p, reply), .hint = "does a group that leaves give up all of its shards?",
+			.seen = say_answer(p, reply),
+			.hint = json_array_size(owners) != SHARD_COUNT ? "is `shards` a list with one entry for each shard?" :
+				"does a group that leaves give up all of its shards?",
 			.lesson_rule = RULE_IMMUTABLE);
 	return c;
 }
@@ -157,7 +159,7 @@ static void take_config(struct play *p, const struct admin_op *o)
 			.hint = w->changes ? "does a later change modify the lists of configuration 0 instead of copies?" :
 				"how does your node create configuration 0?",
 			.lesson_rule = RULE_QUERIES, .subject = config_subject(p, 0),
-			.claims = { CLAIM_WRONG(o->reply->return_seq, "returned other owners") });
+			.claims = { CLAIM_WRONG(o->reply->return_seq, "returned a different one") });
 	if (known->reply && !are_equal(known, &got))
 		FAIL_OPS(p, OPS(known->reply, o->reply), .rule = "agreement: a configuration never changes", .source = GUIDE,
 			.expected = play_text(p, "configuration %lld is the same in every reply", (long long)o->number),

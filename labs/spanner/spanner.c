@@ -351,7 +351,8 @@ static struct planted plant_locks(struct play *p, int shard)
 	if (!shard_prewrite(p, t.primary, PLANTED, t.start_ts, t.primary) ||
 		!shard_prewrite(p, t.secondary, PLANTED, t.start_ts, t.primary))
 		FAIL(p, .rule = "A prewrite is granted exactly if it has no conflict", .expected = "a grant for an unused key",
-			.seen = "a refusal", .hint = "pass mvcc-locks first",
+			.seen = say_answer(p, history_at(play_history(p), history_count(play_history(p)) - 1)),
+			.hint = "pass mvcc-locks first",
 			.lesson_rule = RULE_PREWRITE, .subject = SUBJECT("key",
 				play_text(p, "%lld or %lld", (long long)t.primary, (long long)t.secondary), 0),
 			.claims = { CLAIM_WRONG(last_reply(p), "refused its prewrite") });
@@ -380,7 +381,7 @@ static void abort_on_conflict(struct play *p, bool first_is_taken)
 			.lesson_rule = RULE_ABORT, .subject = key_subject(p, taken, writer),
 			.claims = { CLAIM(writer->call_seq, "was to append to it"),
 				writer->answer.n ? (struct finding_claim)CLAIM_WRONG(writer->return_seq,
-					"did not abort") : (struct finding_claim)CLAIM_NEVER(N1, "did not reply") });
+					"sent no error 30") : (struct finding_claim)CLAIM_NEVER(N1, "did not reply") });
 	need_unlocked(p, writer, other,
 		"does the coordinator roll back all written keys, including those whose prewrite has no reply yet?");
 	need_commit(p, txn_send(p, N1, (const struct txn_micro[]){ { .f = TXN_READ, .key = taken },

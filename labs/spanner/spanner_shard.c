@@ -170,7 +170,7 @@ static const char *say_details(struct play *p, const struct op *op)
 	if (op_is(op, "read") && shard_shows_lock(play_answer(p, op)))
 		return play_text(p, " (lock %lld, primary %lld)", (long long)field_int_or(op->answer, "lock", 0),
 			(long long)field_int_or(op->answer, "primary", -1));
-	return op_is(op, "rollback") && commit_ts ? play_text(p, " (commit_ts %lld)", commit_ts) : "";
+	return op_is(op, "rollback") ? play_text(p, " (commit_ts %lld)", commit_ts) : "";
 }
 
 /* What a reply should have been, and why. */

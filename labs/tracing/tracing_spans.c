@@ -13,7 +13,7 @@ static const struct wording
 		.claims = { CLAIM_WRONG('a', "reported a malformed span") } },
 	repeated = { "Uniqueness: the spans of a trace have different IDs", GUIDE, "one span with the ID {x}",
 		"{a} reported it for {y}, and {b} for {z}",
-		"does a server span get its own ID? The received ID is its parent",
+		"is each span listed once? Does a server span get its own ID? The received ID is its parent",
 		.lesson_rule = RULE_SPAN_FORMAT, .subject = SUBJECT("span", "{x}", 0),
 		.claims = { CLAIM('a', "reported it for {y}"), CLAIM_WRONG('b', "reported it for {z}") } },
 	unsampled = { "Consistent sampling: an unsampled trace has no spans", "the lab's guide, part 4",
