@@ -102,7 +102,11 @@ MISTAKES = {
         r"had entry \d+, then restarted.*persist its log"),
     "votes by length": (
         {"args.LastLogTerm > lastTerm || args.LastLogTerm == lastTerm &&": "lastTerm >= 0 &&"}, "log-behind",
-        r"had entry \d+, yet voted for n\d.*terms of the last entries first"),
+        r"had entry \d+, yet voted for n\d.*first the terms"),
+    "votes by the commit index": (
+        {"rf.me, rf.last(), rf.termAt(rf.last())}": "rf.me, rf.commit, rf.termAt(rf.commit)}",
+         "lastTerm := rf.termAt(rf.last())": "lastTerm := rf.termAt(rf.commit)", ">= rf.last()": ">= rf.commit"},
+        "log-late", r"had entry \d+.* voted for .*the last entry of its own log"),
     "no check of the term": (
         {"|| !rf.has(args.PrevLogIndex, args.PrevLogTerm)": "|| args.PrevLogIndex > rf.last()"}, "log-rejoin",
         "but its leader has one of term.*compare prevLogTerm"),

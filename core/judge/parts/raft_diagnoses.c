@@ -40,7 +40,7 @@ const char *raft_unelected_hint(struct play *p, const struct raft_leader *l)
 enum append_outcome { APPEND_OPEN, APPEND_ACCEPTED, APPEND_REJECTED };
 
 struct append {
-	const struct event *arrival;
+	const struct event *arrival; /* or its SEND, where the outcome is not asked for */
 	struct slice body;
 	int64_t term, prev, last; /* last: the index of its last entry, or `prev`; both are -1 if it has no position */
 };
@@ -69,17 +69,23 @@ static int64_t append_term_at(const struct append *a, int64_t index)
 	return slice_starts_with(entry, "{") ? report_number(entry, "term") : -1;
 }
 
+static enum append_outcome outcome_in(const struct event *reply)
+{
+	bool success;
+	if (field_bool(reply->text, "success", &success) != FIELD_READ)
+		return APPEND_OPEN;
+	return success ? APPEND_ACCEPTED : APPEND_REJECTED;
+}
+
 static enum append_outcome append_outcome(struct play *p, const struct append *a)
 {
 	enum { REPLY_MS = 200 };
 	const struct event *request = trace_message(play_trace(p), a->arrival->msg);
 	FOR_EVENTS(e, p, a->arrival->seq, EVENT_SEND, "append_entries_ok") {
-		bool success;
 		if (e->t_ns > a->arrival->t_ns + REPLY_MS * NS_PER_MS)
 			break;
-		if (e->src == a->arrival->dst && raft_request_of(p, e, "append_entries") == request &&
-			field_bool(e->text, "success", &success) == FIELD_READ)
-			return success ? APPEND_ACCEPTED : APPEND_REJECTED;
+		if (e->src == a->arrival->dst && raft_request_of(p, e, "append_entries") == request)
+			return outcome_in(e);
 	}
 	return APPEND_OPEN;
 }
@@ -100,14 +106,12 @@ struct copy_history {
 	uint64_t snapshot, restart;
 };
 
-/* A node may crash after it has truncated its log and before it replies. */
-static void take_append_of_copy(struct play *p, const struct lost_copy *c, struct copy_history *h,
-	const struct append *a)
+static void take_append_of_copy(const struct lost_copy *c, struct copy_history *h, const struct append *a,
+	enum append_outcome outcome)
 {
 	bool carries = a->prev < c->index && append_term_at(a, c->index) == c->term;
 	if (a->prev < 0 || !(carries || h->had))
 		return;
-	enum append_outcome outcome = append_outcome(p, a);
 	if (outcome == APPEND_ACCEPTED && a->last >= c->index) {
 		bool is_replaced = !carries && a->prev < c->index;
 		*h = (struct copy_history){ .had = is_replaced ? 0 : a->arrival->seq };
@@ -116,15 +120,23 @@ static void take_append_of_copy(struct play *p, const struct lost_copy *c, struc
 	}
 }
 
+/* Threads may handle two messages in either order, so a message counts when it is answered. One without an answer
+ * counts when it arrives, because a node may truncate its log and then crash. */
 static struct copy_history copy_history_of(struct play *p, const struct lost_copy *c, uint64_t until)
 {
 	struct copy_history h = { 0 };
 	for (uint64_t seq = 1; seq < until; seq++) {
 		const struct event *e = trace_at(play_trace(p), seq);
 		bool arrives = e->kind == EVENT_RECV && e->dst == c->node;
-		if (arrives && event_is(p, e, "append_entries")) {
+		bool answers = e->kind == EVENT_SEND && e->src == c->node && event_is(p, e, "append_entries_ok");
+		const struct event *request = answers ? raft_request_of(p, e, "append_entries") : NULL;
+		if (request) {
+			struct append a = append_read(p, request);
+			take_append_of_copy(c, &h, &a, outcome_in(e));
+		} else if (arrives && event_is(p, e, "append_entries")) {
 			struct append a = append_read(p, e);
-			take_append_of_copy(p, c, &h, &a);
+			if (append_outcome(p, &a) == APPEND_OPEN)
+				take_append_of_copy(c, &h, &a, APPEND_OPEN);
 		} else if (arrives && event_is(p, e, "install_snapshot")) {
 			h.snapshot = seq;
 		} else if (e->kind == EVENT_APPLY && e->src == c->node && report_number(e->text, "index") == c->index) {
@@ -171,35 +183,53 @@ static const struct event *request_of_winner(struct play *p, int64_t election)
 	return NULL;
 }
 
+/* The log that a request_vote describes is older than one that has this entry. */
+static bool is_outdated(const struct event *asked, int64_t index, int64_t term)
+{
+	int64_t last_index = asked ? report_number(asked->text, "last_log_index") : -1;
+	int64_t last_term = asked ? report_number(asked->text, "last_log_term") : -1;
+	return last_index >= 0 && last_term >= 0 && (last_term < term || (last_term == term && last_index < index));
+}
+
+/* The sender of this request_vote, which may be NULL, had the entry before. */
+static const char *outdated_request_hint(struct play *p, const struct event *asked, int64_t index, int64_t term)
+{
+	if (!is_outdated(asked, index, term))
+		return NULL;
+	const struct lost_copy copy = { asked->src, index, term, report_number(asked->text, "last_log_index") };
+	struct copy_history h = copy_history_of(p, &copy, asked->seq);
+	const char *sign = play_text(p, "asked for votes with last_log_index %lld", (long long)copy.log_end);
+	const char *lost = say_how_lost(p, &copy, &h, sign);
+	return lost ? lost : hint_diagnosis(p, h.had, asked->seq, play_text(p, "%s had entry %lld (term %lld), but later "
+		"%s and last_log_term %lld. Do these describe the last entry of its log, committed or not, and does that log "
+		"still hold what it has acknowledged?", play_node_name(p, asked->src), (long long)index, (long long)term, sign,
+		(long long)report_number(asked->text, "last_log_term")));
+}
+
 static const char *careless_vote_hint(struct play *p, const struct event *vote, int64_t index, int64_t term)
 {
+	const char *lost = outdated_request_hint(p, last_sent(p, vote->src, "request_vote", vote->seq), index, term);
+	if (lost)
+		return lost;
 	const struct lost_copy copy = { vote->src, index, term, -1 };
 	struct copy_history h = copy_history_of(p, &copy, vote->seq);
 	const char *sign = play_text(p, "voted for %s, which lacked it", play_node_name(p, vote->dst));
-	const char *lost = say_how_lost(p, &copy, &h, sign);
+	lost = say_how_lost(p, &copy, &h, sign);
 	if (lost)
 		return play_text(p, "%s Does it compare the candidate's log with its own (section 5.4.1)?", lost);
-	return hint_diagnosis(p, h.had, vote->seq, play_text(p, "%s had entry %lld, yet %s. Does it compare the terms of "
-		"the last entries first, and then the lengths of the logs (section 5.4.1)?", play_node_name(p, vote->src),
+	return hint_diagnosis(p, h.had, vote->seq, play_text(p, "%s had entry %lld, yet %s. Does it take the last entry of "
+		"its own log, and compare first the terms and then the indexes (section 5.4.1)?", play_node_name(p, vote->src),
 		(long long)index, sign));
 }
 
 const char *raft_lost_copy_hint(struct play *p, int64_t index, int64_t term, int64_t election)
 {
 	const struct event *asked = request_of_winner(p, election);
-	int64_t last_index = asked ? report_number(asked->text, "last_log_index") : -1;
-	int64_t last_term = asked ? report_number(asked->text, "last_log_term") : -1;
-	if (last_index < 0 || last_term < 0 || last_term > term || (last_term == term && last_index >= index))
+	if (!is_outdated(asked, index, term))
 		return NULL; /* then the votes were right */
-	const struct lost_copy copy = { asked->src, index, term, last_index };
-	struct copy_history own = copy_history_of(p, &copy, asked->seq);
-	if (own.had) {
-		const char *sign = play_text(p, "asked for votes with last_log_index %lld", (long long)last_index);
-		const char *lost = say_how_lost(p, &copy, &own, sign);
-		return lost ? lost : hint_diagnosis(p, own.had, asked->seq, play_text(p, "%s had entry %lld, but later %s. "
-			"Which code has shortened its log, or where does that index come from?", play_node_name(p, asked->src),
-			(long long)index, sign));
-	}
+	const char *own = outdated_request_hint(p, asked, index, term);
+	if (own)
+		return own;
 	FOR_EVENTS(e, p, 0, EVENT_SEND, "request_vote_ok") {
 		const struct event *request = e->dst == asked->src ? raft_request_of(p, e, "request_vote") : NULL;
 		bool is_vote = request && report_number(request->text, "term") == election &&
