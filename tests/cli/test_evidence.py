@@ -1,6 +1,8 @@
 #!/usr/bin/env python3
 """Each sentence and label of a verdict is true of its event. The nodes here have programming slips."""
+import contextlib
 import json
+import sqlite3
 import sys
 
 from harness import ROOT, Case, main
@@ -35,6 +37,37 @@ def generate(msg):
     node.save("count", count[0])
     node.reply(msg, dict(type="generate_ok", id=f"{node.node_id}-{count[0]}"))
 
+node.run()
+"""
+# A star around n1. After a timeout, the batch replaces the values that were queued meanwhile.
+BATCHES = SDK_PATH + """import dlab
+node, values, pending = dlab.Node(), set(), {}
+node.on("topology")(lambda msg: node.reply(msg, dict(type="topology_ok")))
+node.on("read")(lambda msg: node.reply(msg, dict(type="read_ok", messages=sorted(values))))
+
+def flush(peer):
+    batch, pending[peer] = pending[peer], []
+    def answered(msg):
+        if msg["body"]["type"] == "error":
+            pending[peer] = batch
+        flush(peer)
+    if batch:
+        node.rpc(peer, dict(type="gossip", values=batch), answered, 500)
+    else:
+        del pending[peer]
+
+def learn(msg, told):
+    new = [value for value in told if value not in values]
+    values.update(new)
+    node.reply(msg, dict(type=msg["body"]["type"] + "_ok"))
+    for peer in node.node_ids[1:] if node.node_id == "n1" else ["n1"]:
+        is_idle = peer not in pending
+        pending.setdefault(peer, []).extend(new)
+        if is_idle:
+            flush(peer)
+
+node.on("broadcast")(lambda msg: learn(msg, [msg["body"]["message"]]))
+node.on("gossip")(lambda msg: learn(msg, msg["body"]["values"]))
 node.run()
 """
 RESTART = "scenario: 1\nlab: unique-ids\nnodes: 1\npoints: 10\nrate: 100\ngo 100\nkill n1\nstart n1\ngo 1000\n"
@@ -74,6 +107,18 @@ class Evidence(Case):
         self.assertNotRegex(text, "crashed|after a restart")
         self.assertNotIn("after a restart", self.says(f"replay {run['file']} --story"))
         self.dlab("shrink", run["file"])
+
+    def test_the_marked_message_is_the_first_that_lacks_the_value(self):
+        text, run = self.verdict("broadcast", "-t", "partition", node=BATCHES)
+        claims = run["explanation"]["finding"]["claims"]
+        had, left_out = next(pair for pair in zip(claims, claims[1:]) if pair[1]["says"] == "left it out")
+        with contextlib.closing(sqlite3.connect(self.folder / run["file"])) as db:
+            events = citations.Events(db)
+            marked = events.numbered(left_out["seq"])
+            earlier = events.select("r.kind = 'send' AND r.type = 'gossip' AND r.src = ? AND r.dst = ? AND "
+                                    "r.seq > ? AND r.seq < ?", marked.src, marked.dst, had["seq"], marked.seq)
+        self.assertEqual(earlier, [], text)
+        self.assertRegex(text, rf"> {marked.seq} .* \(on RPC timeout\) \[{marked.src} left it out\]")
 
     def test_a_cost_shows_the_messages_that_it_counts(self):
         reference = (ROOT / "solutions/mapreduce/python/mapreduce.py").read_text()

@@ -470,9 +470,11 @@ static void blame_holder(struct play *p, const struct replica_run *run, const st
 static void blame_sender(struct play *p, const struct event *drop, int64_t value, struct finding *f)
 {
 	const struct event *last = sent_again(p, drop, value, lane_bit(drop->dst));
+	const char *never = !sent_again(p, drop, value, ANY_LANE) ? "never resent it" :
+		play_text(p, "never resent it to %s", play_node_name(p, drop->dst));
 	if (!suspect_crash(p, lane_bit(drop->src), drop->seq, trace_count(play_trace(p))))
 		finding_add_claim(f, (struct finding_claim)CLAIM_WRONG(last ? last->seq : drop->seq,
-			last ? "last resent it" : "never resent it"));
+			last ? "last resent it" : never));
 }
 
 static _Noreturn void fail_lost(struct play *p, const struct replica_run *run, const struct set_value *v)
