@@ -260,7 +260,7 @@ static void check_view_change(struct play *p, const struct event *e)
 		FAIL_AS(p, &wrong_stable, .at = { e->seq }, .n = { bft_int(e, "number") },
 			.text = { is_proven ? "" : ", without a valid certificate", is_proven ? "" : "no proof of " },
 			.hint = bft_int(e, "number") != STABLE ? NULL :
-				"does `stable` have the checkpoint's number and digest, and the 2f + 1 signatures that made it stable?");
+				"does `stable` have the number, the digest and the 2f + 1 signatures of that checkpoint?");
 	for (int number = STABLE + 1; number <= WINDOW; number++)
 		if (!is_listed(p, json_get(body, "prepared"), number))
 			FAIL_AS(p, &not_listed, .at = { e->seq }, .n = { number });
