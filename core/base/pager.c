@@ -76,14 +76,19 @@ static bool page(const char *command, struct slice text)
 	return !(WIFEXITED(status) && WEXITSTATUS(status) == 127);
 }
 
-void pager_show(struct slice text, const struct style *style)
+void pager_show_start(struct slice text, size_t length, const struct style *style)
 {
 	const char *pager = getenv("PAGER");
 	if (!pager)
-		pager = "if command -v less >/dev/null; then exec less; else exec cat; fi";
+		pager = "if command -v less >/dev/null; then exec less; else exit 127; fi";
 	fflush(stdout);
 	if (style->terminal && *pager && is_long(text) && page(pager, text))
 		return;
-	if (text.n > 0)
-		fwrite(text.s, 1, text.n, stdout);
+	if (length > 0)
+		fwrite(text.s, 1, length, stdout);
+}
+
+void pager_show(struct slice text, const struct style *style)
+{
+	pager_show_start(text, text.n, style);
 }

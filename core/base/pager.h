@@ -8,5 +8,7 @@
 
 /* Shows the text on stdout. A pager that cannot be started is no error: the text is printed then. */
 void pager_show(struct slice text, const struct style *);
+/* Likewise, but where no pager is used, only the first `length` bytes are printed. */
+void pager_show_start(struct slice text, size_t length, const struct style *);
 
 #endif

@@ -1,9 +1,9 @@
 /* stack_probe.h - what a rerun on sim does differently in order to collect call stacks.
  *
  * With DLAB_STACKS in its environment, an SDK writes {"type": "stack", "text": ...} to "dlab" before each message, and
- * the same with "saved": NAME for each file. The text is a stack trace (stack_trace.h). These become LOG events that go
- * to the watcher and not into the trace, where they would count towards its limits. A node that crashes or hangs
- * writes its runtime's own stack trace instead. */
+ * the same with "saved": NAME for each file, and with "handler": true before it calls a handler. The text is a stack
+ * trace (stack_trace.h). These become LOG events that go to the watcher and not into the trace, where they would count
+ * towards its limits. A node that crashes or hangs writes its runtime's own stack trace instead. */
 #ifndef DLAB_STACK_PROBE_H
 #define DLAB_STACK_PROBE_H
 

@@ -1,6 +1,9 @@
 #include "call_stacks.h"
 
+#include <ctype.h>
 #include <limits.h>
+
+#include "compare.h"
 
 const json_t *call_stacks_of(const json_t *explanation)
 {
@@ -36,7 +39,8 @@ static struct call_stack stack_of_row(const json_t *table, const json_t *row)
 		const char *file = json_get_string(frame, "file", "");
 		int64_t line = json_get_int(frame, "line", 0);
 		if (*file && line > 0 && line <= INT_MAX)
-			stack.frame[stack.n++] = (struct stack_frame){ file, json_get_string(frame, "function", ""), (int)line };
+			stack.frame[stack.n++] = (struct stack_frame){ file, json_get_string(frame, "function", ""), (int)line,
+				json_get(frame, "calls") };
 		if (stack.site == stack.n - 1 && i + 1 < json_array_size(frames) && json_is_true(json_get(frame, "is_helper")))
 			stack.site++;
 	}
@@ -47,6 +51,26 @@ static struct call_stack stack_of_row(const json_t *table, const json_t *row)
 struct call_stack call_stack_at(const json_t *table, uint64_t seq)
 {
 	return stack_of_row(table, find_row(json_get(table, "events"), seq, 0));
+}
+
+struct call_stack call_stack_of_handler(const json_t *table, uint64_t step)
+{
+	return stack_of_row(table, find_row(json_get(table, "handlers"), step, 0));
+}
+
+struct slice stack_frame_name(const struct stack_frame *frame)
+{
+	const char *name = frame->function;
+	for (const char *at = name; *at; at++)
+		name = strchr(".: ", *at) ? at + 1 : name;
+	bool is_go_closure = starts_with(name, "func") && isdigit((unsigned char)name[strlen("func")]);
+	bool is_anonymous = is_go_closure || isdigit((unsigned char)*name) || strpbrk(name, "<>{}[]$?");
+	return is_anonymous ? SLICE("") : slice_of(name);
+}
+
+const char *stack_frame_file(const struct stack_frame *frame)
+{
+	return strrchr(frame->file, '/') ? strrchr(frame->file, '/') + 1 : frame->file;
 }
 
 bool call_stacks_write(const json_t *table, uint64_t handler, size_t index, struct file_write *write)

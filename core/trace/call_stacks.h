@@ -1,13 +1,15 @@
-/* call_stacks.h - where the learner's code made each send, reply and file write of a failed run, and where a node
- * crashed or hung. A rerun collects them, so they are no part of the trace.
+/* call_stacks.h - where the learner's code handled each input of a failed run, made each message, report and file
+ * write, and crashed or hung. A rerun collects them, so they are no part of the trace.
  *
  * A table is a JSON object. A run file has the whole table under the key STORE_CALL_STACKS. An explanation has, under
  * the same key, the part for the events that it cites.
  *
  *   "stacks"  [[{file, line, function}]]: the learner's frames, innermost first; relative paths start at STORE_CWD.
- *             A frame has `is_helper` if messages of several types pass through it, so that it identifies none
+ *             A frame has `is_helper` if messages of several types pass through it, so that it identifies none.
+ *             Its `calls` are the definitions of functions that send nothing, and that the lines next to it call
  *   "exit"    the seq of the crash or hang that failed the run, if any
- *   "events"  [[seq, stack]]: SEND, REPLY and EXIT events in order, each with an index into "stacks"
+ *   "events"  [[seq, stack]]: SEND, REPLY, STATE, APPLY and EXIT events in order, each with an index into "stacks"
+ *   "handlers" [[step, stack]]: the function that handled each input, as one frame; absent before 0.9.0
  *   "writes"  [[handler, stack, name]]: the files that were saved, in order; `handler` is the seq of the arrival,
  *             request or timer that the node was handling
  *
@@ -25,6 +27,7 @@ enum { STACK_FRAMES_MAX = 16 };
 struct stack_frame {
 	const char *file, *function; /* never NULL; the function may be "" */
 	int line;
+	const json_t *calls; /* or NULL */
 };
 
 struct call_stack {
@@ -41,6 +44,12 @@ struct file_write {
 /* The table inside an explanation; or NULL. */
 const json_t *call_stacks_of(const json_t *explanation);
 struct call_stack call_stack_at(const json_t *table, uint64_t seq);
+/* `step` is the seq of a node's input. */
+struct call_stack call_stack_of_handler(const json_t *table, uint64_t step);
+/* Without its class or package. Empty if the function is anonymous. */
+struct slice stack_frame_name(const struct stack_frame *);
+/* Without its folder. */
+const char *stack_frame_file(const struct stack_frame *);
 /* The index'th file that a handler saved. False if there is none. */
 bool call_stacks_write(const json_t *table, uint64_t handler, size_t index, struct file_write *);
 

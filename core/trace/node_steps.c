@@ -122,12 +122,9 @@ static bool is_injected(const struct trace *t, const struct event *e)
 	return seq > 1 && trace_at(t, seq - 1)->kind == EVENT_KILL;
 }
 
-uint64_t step_last_cited(const struct trace *t, const uint64_t *evidence, size_t n, int node)
+uint64_t step_behind(const struct trace *t, uint64_t seq, int lane)
 {
-	uint64_t last = 0;
-	for (size_t i = 0; i < n; i++)
-		if (evidence[i] > last && evidence[i] <= trace_count(t) && !is_injected(t, trace_at(t, evidence[i])) &&
-			step_involving(t, evidence[i], node))
-			last = evidence[i];
-	return last;
+	const struct event *e = trace_at(t, seq);
+	bool is_of_lab = is_injected(t, e) || e->kind == EVENT_FAULT || e->kind == EVENT_NOTE;
+	return lane_is_node(trace_lanes(t), lane) && !is_of_lab ? step_involving(t, seq, lane) : 0;
 }

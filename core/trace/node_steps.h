@@ -23,8 +23,8 @@ bool steps_are_lockstep(const struct trace *);
 /* The step that handles or produces an event. With a `node` that the event does not involve, that node's last step
  * before it. `node` may be LANE_NONE. 0 if there is none. */
 uint64_t step_of_event(const struct trace *, uint64_t seq, int node);
-/* The last of the cited events that is part of a step of `node`, or of any node for LANE_NONE. 0 if there is none. */
-uint64_t step_last_cited(const struct trace *, const uint64_t *evidence, size_t n, int node);
+/* The step in which the lane handled or produced an event. 0 if it is no node, or if the lab caused the event. */
+uint64_t step_behind(const struct trace *, uint64_t seq, int lane);
 /* The last step of `node`, or of any node, up to an event. 0 if there is none. */
 uint64_t step_before(const struct trace *, uint64_t seq, int node);
 

@@ -66,7 +66,7 @@ json_t *explanation_make(const struct failed_run *run)
 
 void explanation_each_subject(const json_t *x, void (*add)(void *ctx, const char *about, const char *text), void *ctx)
 {
-	static const char *const subjects[] = { "value", "request", "traffic", "state", "faults", "rerun" };
+	static const char *const subjects[] = { "value", "request", "traffic", "state", "code", "faults", "rerun" };
 	const json_t *facts = json_get(x, "facts");
 	for (size_t k = 0; k < ARRAY_LEN(subjects); k++) {
 		struct buf text = BUF_EMPTY;
@@ -79,7 +79,7 @@ void explanation_each_subject(const json_t *x, void (*add)(void *ctx, const char
 	}
 }
 
-static bool is_marked(const json_t *x, const json_t *line)
+bool explanation_marks(const json_t *x, const json_t *line)
 {
 	const json_t *claims = json_get(json_get(x, "finding"), "claims");
 	bool marks_evidence = !json_get(line, "wrong"); /* which only the line of a claim has */
@@ -93,14 +93,13 @@ void explanation_print_head(struct buf *b, const json_t *x, const json_t *line)
 	const json_t *story = json_get(x, "story"), *last = json_array_get(story, json_array_size(story) - 1);
 	int seq_width = snprintf(NULL, 0, "%lld", (long long)json_get_int(last, "seq", 0));
 	int time_width = snprintf(NULL, 0, "%.3f", (double)json_get_int(last, "t_ns", 0) / (double)NS_PER_S);
-	buf_printf(b, "%c %*lld  %*.3f s  ", is_marked(x, line) ? '>' : ' ', seq_width,
+	buf_printf(b, "%c %*lld  %*.3f s  ", explanation_marks(x, line) ? '>' : ' ', seq_width,
 		(long long)json_get_int(line, "seq", 0), time_width, (double)json_get_int(line, "t_ns", 0) / (double)NS_PER_S);
 }
 
 static void add_frame(struct buf *b, const struct stack_frame *frame)
 {
-	const char *slash = strrchr(frame->file, '/');
-	buf_printf(b, "%s:%d", slash ? slash + 1 : frame->file, frame->line);
+	buf_printf(b, "%s:%d", stack_frame_file(frame), frame->line);
 }
 
 static bool add_place(struct buf *b, struct call_stack stack)
@@ -112,8 +111,11 @@ static bool add_place(struct buf *b, struct call_stack stack)
 
 bool explanation_print_place(struct buf *b, const json_t *x, const json_t *line)
 {
-	int64_t seq = json_get_int(json_get(line, "sent"), "seq", json_get_int(line, "seq", 0));
-	return add_place(b, call_stack_at(call_stacks_of(x), (uint64_t)seq));
+	int64_t seq = json_get_int(line, "seq", 0), sent = json_get_int(json_get(line, "sent"), "seq", seq);
+	struct call_stack sender = call_stack_at(call_stacks_of(x), (uint64_t)sent);
+	struct call_stack handler = call_stack_of_handler(call_stacks_of(x), (uint64_t)seq);
+	bool is_about_receiver = handler.n && (json_get(line, "claim") || !sender.n);
+	return add_place(b, is_about_receiver ? handler : sender);
 }
 
 void explanation_print_writes(struct buf *b, const json_t *x, const json_t *line)

@@ -4,8 +4,8 @@
  * in a run file (STORE_EXPLANATION) and in `dlab test --json`:
  *
  *   "finding"     the rule, the subject and the claims (finding_data.h)
- *   "facts"       [{about, text}]; `about` is "value", "traffic" or "state"; a run file may also have the results of
- *                 reruns, "faults" or "rerun", and before 0.7.0 "request"
+ *   "facts"       [{about, text}]; `about` is "value", "traffic", "state" or "code"; a run file may also have the
+ *                 results of reruns, "faults" or "rerun", and before 0.7.0 "request"
  *   "story"       [{seq, t_ns, text, evidence}]: the events that matter, in order, at most STORY_LINES. Only those that
  *                 the check or the diagnosis cites are `evidence`; the others are context. A line also has
  *                 a `priority` and a `short` text for the short verdict, the `handler` (the seq of a node's input)
@@ -87,6 +87,7 @@ void explanation_print_story(struct buf *, const json_t *);
 /* The parts of a story's line: "> 70   0.262 s  ", where ">" marks the wrong claims, or else the evidence;
  * "raft.py:21", if it is known; and the files that its handler saved. */
 void explanation_print_head(struct buf *, const json_t *, const json_t *line);
+bool explanation_marks(const json_t *, const json_t *line);
 bool explanation_print_place(struct buf *, const json_t *, const json_t *line);
 void explanation_print_writes(struct buf *, const json_t *, const json_t *line);
 /* The callers of the line at which a node crashed or hung; nothing if it has none. */

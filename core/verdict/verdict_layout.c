@@ -8,7 +8,7 @@
 #include "wrap.h"
 
 enum {
-	INDENT = 4, LABEL_COLUMNS = 10, PLACE_COLUMNS_MAX = 30, GAP = 2,
+	INDENT = 4, LABEL_COLUMNS = 10, PLACE_COLUMNS_MAX = 48, GAP = 2,
 	NARROW_COLUMNS = 56, NARROW_INDENT = 2, /* a narrow pane has no room for a column of labels */
 	COLUMNS_MIN = 20, COLUMNS_MAX = 1000
 };
@@ -184,6 +184,9 @@ int verdict_add_event(struct buf *b, const struct verdict_layout *l, struct verd
 	add_lines(&p, e.text);
 	if (has_claim)
 		add_claim(&p, *e.head == '>' ? l->style->red : l->style->bold, l->style->off, e.claim);
+	const char *number = e.place && e.file_is_known ? strrchr(e.place, ':') : NULL;
+	if (number && p.used + GAP + columns_in(e.place) > p.columns && p.used + GAP + columns_in(number) <= p.columns)
+		e.place = number;
 	if (e.place)
 		add_place(&p, l->style, e.place);
 	return finish(b, &p);

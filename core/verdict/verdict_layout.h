@@ -31,6 +31,7 @@ struct verdict_event {
 	const char *text;
 	const char *place; /* in the learner's source, at the right margin; or NULL */
 	const char *claim; /* what the event shows, in brackets after the text; or NULL. It may take one more row */
+	bool file_is_known; /* the place may lose its file, if that saves a row */
 };
 
 int verdict_add_event(struct buf *, const struct verdict_layout *, struct verdict_event, int rows_max);

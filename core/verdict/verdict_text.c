@@ -17,6 +17,7 @@ enum {
 	BLOCKS_MAX = 4 * STORY_LINES + 32,
 	ALL = INT_MAX,
 	EVENT_ROWS = 3, EVENTS_RESERVE = 6, /* long prose is cut to leave this many rows */
+	SPARE_ROWS = 4, /* in a report, whose command `look` has more context */
 	PRINTS_FIRST = 3, STDERR_ROWS = 8, STACK_ROWS = 3,
 	SHORT_SOURCE = 30 /* such as another checker's name for the anomaly */
 };
@@ -26,6 +27,7 @@ struct block {
 	const char *text;
 	const char *head, *place, *claim;
 	int64_t seq;          /* of an event */
+	bool file_is_known;   /* of its place: the failing event is in the same one */
 	const json_t *prints; /* instead of the text: a handler's output, of which the middle can be left out */
 	int priority;
 	int rows_max;         /* what it gets if there is room */
@@ -110,7 +112,8 @@ static int print_block(struct buf *b, const struct page *p, const struct block *
 		return print_prints(b, p, k, rows);
 	if (k->label)
 		return verdict_add_field(b, p->layout, k->label, k->text, rows);
-	return verdict_add_event(b, p->layout, (struct verdict_event){ k->head, k->text, k->place, k->claim }, rows);
+	return verdict_add_event(b, p->layout,
+		(struct verdict_event){ k->head, k->text, k->place, k->claim, k->file_is_known }, rows);
 }
 
 static void print_page(struct buf *b, struct page *p)
@@ -313,6 +316,17 @@ static void add_callers(struct page *p)
 	add_field(p, "stack", take(p, &callers), PRIORITY_FAILING_PRINTS + 1, STACK_ROWS);
 }
 
+/* The event that broke the rule is always shown, so the others can refer to its file. */
+static void mark_known_files(struct page *p)
+{
+	const struct block *symptom = NULL;
+	for (const struct block *k = p->block; k < p->block + p->n; k++)
+		symptom = k->place && k->priority == PRIORITY_SYMPTOM ? k : symptom;
+	for (struct block *k = p->block; symptom && k < p->block + p->n; k++)
+		k->file_is_known = k != symptom && k->place &&
+			strncmp(k->place, symptom->place, strcspn(symptom->place, ":") + 1) == 0;
+}
+
 static void add_events(struct page *p, bool is_full)
 {
 	const json_t *story = json_get(p->explanation, "story");
@@ -333,6 +347,7 @@ static void add_events(struct page *p, bool is_full)
 		if (owner >= 0 && speaks_for_handler(story, i))
 			add_handler(p, line, owner, is_full);
 	}
+	mark_known_files(p);
 	add_claims_without_event(p);
 	add_callers(p);
 }
@@ -395,7 +410,8 @@ static int fit_priorities(struct page *p, int highest, int lowest, int rows)
 		for (struct block *k = p->block + p->n; k-- > p->block;) {
 			if (k->priority != priority || (k->owner >= 0 && !p->block[k->owner].rows))
 				continue;
-			int most = priority >= PRIORITY_FAILING_PRINTS && rows < k->rows_max ? rows : k->rows_max;
+			bool can_be_cut = priority >= PRIORITY_FAILING_PRINTS || (k->label && strcmp(k->label, "code") == 0);
+			int most = can_be_cut && rows < k->rows_max ? rows : k->rows_max;
 			int need = most > 0 ? print_block(NULL, p, k, most) : 0;
 			if (need && need <= rows) {
 				k->rows = most;
@@ -416,12 +432,13 @@ static int extend_failing_prints(struct page *p, int rows_max, int rows)
 	return rows;
 }
 
-/* More of what the learner printed is worth more than mere context. */
-static void fit(struct page *p, int rows)
+/* More of what the learner printed is worth more than mere context. Remote context does not get the `spare` rows. */
+static void fit(struct page *p, int rows, int spare)
 {
 	rows = fit_priorities(p, PRIORITY_SYMPTOM, PRIORITY_WARNING, fit_prose(p, rows));
 	rows = extend_failing_prints(p, STDERR_ROWS, rows);
-	rows = fit_priorities(p, PRIORITY_WARNING - 1, PRIORITY_CONTEXT, rows);
+	rows = fit_priorities(p, PRIORITY_WARNING - 1, PRIORITY_STATE + 1, rows);
+	rows = fit_priorities(p, PRIORITY_STATE, PRIORITY_CONTEXT, rows - spare) + spare;
 	extend_failing_prints(p, ALL, rows);
 }
 
@@ -471,7 +488,8 @@ void verdict_print_brief(struct buf *b, const struct verdict_layout *layout, con
 	print_page(b, &p);
 }
 
-static void make_short_page(struct page *p, const struct verdict_layout *layout, const json_t *verdict, int rows)
+static void make_short_page(struct page *p, const struct verdict_layout *layout, const json_t *verdict, int rows,
+	int spare)
 {
 	page_init(p, layout, verdict);
 	add_claim(p, false);
@@ -483,14 +501,14 @@ static void make_short_page(struct page *p, const struct verdict_layout *layout,
 	add_advice(p, false);
 	add_field(p, "hint", json_text(verdict, "hint_command"), PRIORITY_ALWAYS, ALL);
 	add_field(p, "lesson", json_text(verdict, "lesson"), PRIORITY_ALWAYS, ALL);
-	fit(p, rows);
+	fit(p, rows, spare);
 	cite_shown_events(p);
 }
 
 void verdict_print_short(struct buf *b, const struct verdict_layout *layout, const json_t *verdict, int rows)
 {
 	struct page p;
-	make_short_page(&p, layout, verdict, rows);
+	make_short_page(&p, layout, verdict, rows, SPARE_ROWS);
 	print_page(b, &p);
 }
 
@@ -498,7 +516,7 @@ json_t *verdict_short_blocks(const struct verdict_layout *layout, const json_t *
 {
 	struct page p;
 	json_t *blocks = json_array();
-	make_short_page(&p, layout, verdict, rows);
+	make_short_page(&p, layout, verdict, rows, 0);
 	for (const struct block *k = p.block; k < p.block + p.n; k++) {
 		struct buf text = BUF_EMPTY;
 		if (k->rows && print_block(&text, &p, k, k->rows))

@@ -172,11 +172,11 @@ ok "as far as it goes" has 'up to the end of the file'
 
 # --- printed commands can be pasted ---
 odd="$work/it's a \$run"
-names_odd() { # COMMAND FILE: as a shell splits the last word of the printed command, it is FILE in $odd
-	local words expected="$odd/$2"
+names_odd() { # COMMAND FILE [OPTIONS]: as a shell splits the printed command, its argument is FILE in $odd
+	local words expected="$odd/$2" options=${3:-}
 	words=$(grep -F -- "$1 " out | head -n 1)
 	words=${words#*"$1 "}
-	eval "set -- ${words%\`*}" && [ $# = 1 ] && [ "$1" = "$expected" ]
+	eval "set -- ${words%\`*}" && [ "$*" = "$expected$options" ] && [ "$1" = "$expected" ]
 }
 mkdir "$odd"
 cp .dlab/runs/tally.faults.sim.1.small.db "$odd/a.db"
@@ -185,7 +185,7 @@ d 0 replay ".dlab/runs/it's.db"
 ok "quoted: replay" grep -qF "dlab replay --again '.dlab/runs/it'\\''s.db'" out
 rm ".dlab/runs/it's.db"
 d 0 shrink "$odd/a.db" -- "$python" "$node" once
-ok "quoted: shrink" names_odd 'look      dlab replay' a.small.db
+ok "quoted: shrink" names_odd 'look      dlab replay' a.small.db " --steps"
 d 0 run -n 1 --fabric sim --store "$odd/b.db" -- "$python" "$node" retry
 ok "quoted: run" names_odd 'dlab replay' b.db
 cp "$odd/a.db" "a b.db"

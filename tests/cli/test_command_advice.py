@@ -30,7 +30,7 @@ class RepeatLine(WorkspaceTest):
         for seeds in "", "--seeds 2":
             shutil.rmtree(self.work / ".dlab", ignore_errors=True)
             output = self.dlab(f"test echo -t one --check-determinism -j 1 {seeds}", status=1)
-            log = self.dlab(re.search(r"look +dlab (.*)", output)[1])
+            log = self.dlab(re.search(r"look +dlab (.*)", output)[1].removesuffix(" --steps"))
             self.assertRegex(log, r"failed.*\n +rule +same seed, same run")
             for view in output, log:
                 self.assertIn("same seed, same run", self.dlab(self.repeat_line(view), status=1))

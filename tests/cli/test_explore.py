@@ -13,7 +13,7 @@ class Finding(ExploreTest):
     def test_one_fault_and_the_printed_commands(self):
         self.write_node(ONE_CRASH)
         verdict = self.dlab(f"explore {IDS} {COMMAND}", status=1)
-        repeat, look = self.printed("repeat", verdict), self.printed("look", verdict)
+        repeat, look = self.printed("repeat", verdict), self.printed("look", verdict).removesuffix(" --steps")
         rule = re.search("rule .*", verdict)[0]
         self.assertRegex(repeat, r"^explore unique-ids --schedule '?storm,(crash|restart):[^, ]+ --seed 1 ")
         self.assertRegex(verdict, "depth 1  incomplete")

@@ -32,7 +32,7 @@ def checks(folder):
     again = dlab(*field(failed, "repeat").split()[1:], cwd=folder, status=None)
     yield "the seed repeats the failure", field(again, "seen") == field(failed, "seen")
 
-    replay = dlab(*field(failed, "look").split()[1:], "--width", "200", cwd=folder, status=None)
+    replay = dlab(*field(failed, "look").split()[1:-1], "--width", "200", cwd=folder, status=None)
     yield "the replay says whom the grader plays", "the grader plays n1, n2" in replay
     yield "the replay describes the messages", "proposal for c2-1 in view 1, with a QC for nil in view 0" in replay
 

@@ -80,6 +80,9 @@ def check_wrong_reply(failure, language):
         assert lines(table, "events", failure.last("reply")) == [[(file, line_of(language, "REPLY")), asked]], table
         assert lines(table, "writes", failure.last("call")) == [[(file, line_of(language, "SAVE")), asked]], table
         assert table["writes"][0][2] == "last", table
+    [[(_, handler)]] = lines(failure.table, "handlers", failure.last("call"))
+    definition = (NODES / f"{language}.in").read_text().splitlines()[handler - 1]
+    assert "answer(" in definition or "on_echo(struct" in definition, failure.table
 
 
 def prints(language, fabric, mode):

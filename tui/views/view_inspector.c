@@ -152,7 +152,8 @@ static void add_stack(struct dash *d, struct lines *l, const struct event *e)
 {
 	struct call_stack stack = event_stack(d->source, e);
 	if (stack.n)
-		add_printf(l, LOOK_DIM, "%s at (e opens the editor)", e->kind == EVENT_EXIT ? "stopped" : "sent");
+		add_printf(l, LOOK_DIM, "%s at (e opens the editor)",
+			e->kind == EVENT_EXIT ? "stopped" : e->msg ? "sent" : "reported");
 	for (const struct stack_frame *f = stack.frame; f < stack.frame + stack.n; f++)
 		add_printf(l, LOOK_PLAIN, "%s:%d  %s", f->file, f->line, f->function);
 }

@@ -107,7 +107,7 @@ void report_server_log(FILE *f, const struct style *s, const struct result *r, c
 
 /* LAB/TEST names a test's latest run, which make_latest makes this one. A log is read later, so it gets the file. */
 static void add_run_command(struct buf *b, const struct verdict_layout *layout, const struct lab_report *l,
-	const struct job *j, const char *label, const char *name)
+	const struct job *j, const char *label, const char *name, const char *options)
 {
 	struct buf command = BUF_EMPTY;
 	buf_printf(&command, "dlab %s ", name);
@@ -115,6 +115,7 @@ static void add_run_command(struct buf *b, const struct verdict_layout *layout, 
 		buf_printf(&command, "%s/%s", l->lab->id, j->spec.test->id);
 	else
 		command_print_word(&command, path_from_here(j->store_path));
+	buf_str(&command, options);
 	verdict_add_command(b, layout, label, buf_cstr(&command));
 	buf_done(&command);
 }
@@ -127,12 +128,22 @@ static bool is_worth_shrinking(const struct job *j)
 		skip_is_empty(&j->spec.skip) && r->ordinals > SHRINK_ITEMS_MIN && r->kind != FINDING_COST && !r->timed_out;
 }
 
-static void add_look(struct buf *b, const struct verdict_layout *layout, const struct lab_report *l,
-	const struct job *j)
+static bool can_debug(const struct job *j)
 {
-	add_run_command(b, layout, l, j, "look", layout->style->terminal && !l->verbose ? "open" : "replay");
+	struct store_run *run = j->store_path ? store_open(j->store_path, &(struct err){ "" }) : NULL;
+	bool can = run && debugger_can_replay(j->store_path, run);
+	store_close(run);
+	return can;
+}
+
+static void add_look(struct buf *b, const struct verdict_layout *layout, const struct lab_report *l,
+	const struct job *j, bool has_debugger)
+{
+	add_run_command(b, layout, l, j, "look", "replay", " --steps");
+	if (has_debugger)
+		add_run_command(b, layout, l, j, "debug", "debug", "");
 	if (is_worth_shrinking(j))
-		add_run_command(b, layout, l, j, "simplify", "shrink");
+		add_run_command(b, layout, l, j, "simplify", "shrink", "");
 }
 
 static void add_repeat(struct buf *b, const struct verdict_layout *layout, const struct lab_report *l,
@@ -255,13 +266,8 @@ static void print_full(FILE *f, const struct style *s, const struct lab_report *
 		(double)j->result.t_ns / (double)NS_PER_S, (unsigned long long)j->spec.seed));
 	verdict_print_full(&b, &layout, verdict);
 	json_decref(verdict);
-	if (j->store_path) {
-		add_look(&b, &layout, l, j);
-		flush(f, &b);
-		struct store_run *run = store_open(j->store_path, &(struct err){ "" });
-		report_debug(f, s, j->store_path, run);
-		store_close(run);
-	}
+	if (j->store_path)
+		add_look(&b, &layout, l, j, can_debug(j));
 	add_repeat(&b, &layout, l, j);
 	flush(f, &b);
 }
@@ -276,11 +282,12 @@ static void print_brief(FILE *f, const struct style *s, const struct result *r)
 	flush(f, &b);
 }
 
-static void add_commands(struct buf *b, const struct style *s, const struct lab_report *l, const struct job *j)
+static void add_commands(struct buf *b, const struct style *s, const struct lab_report *l, const struct job *j,
+	bool has_debugger)
 {
 	struct verdict_layout layout = verdict_layout_of(s);
 	if (j->store_path)
-		add_look(b, &layout, l, j);
+		add_look(b, &layout, l, j, has_debugger);
 	add_repeat(b, &layout, l, j);
 }
 
@@ -290,10 +297,11 @@ static void print_short(FILE *f, const struct style *s, const struct lab_report 
 	struct style plain = *s;
 	struct buf b = BUF_EMPTY;
 	plain.dim = plain.off = "";
-	add_commands(&b, &plain, l, j);
+	bool has_debugger = can_debug(j);
+	add_commands(&b, &plain, l, j, has_debugger);
 	print_fitted(f, s, verdict_with_lesson(l, j), 1 + rows_taken(&layout, buf_cstr(&b)));
 	b.n = 0;
-	add_commands(&b, s, l, j);
+	add_commands(&b, s, l, j, has_debugger);
 	flush(f, &b);
 }
 

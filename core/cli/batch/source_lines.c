@@ -6,7 +6,9 @@
 #include "address_lines.h"
 #include "advice.h"
 #include "call_stacks.h"
+#include "cited_steps.h"
 #include "explanation.h"
+#include "handler_lines.h"
 #include "node_exit.h"
 #include "node_steps.h"
 #include "sanitizer_rerun.h"
@@ -15,7 +17,7 @@
 #include "stack_trace.h"
 #include "store_amend.h"
 
-enum { STACKS_COMPARED = 256, OWN_LINES_MAX = 12 };
+enum { STACKS_COMPARED = 512, OWN_LINES_MAX = 12, AFTER_REQUEST_MS = 1000 };
 
 static uint64_t seq_of(const json_t *row)
 {
@@ -51,10 +53,12 @@ static bool *find_cited(const struct trace *t, const struct result *r)
 	return cited;
 }
 
+/* An unanswered request fails at the time of its call, but what its node did next may be the cause. */
 static uint64_t last_needed(const struct trace *t, const struct result *r, const bool *cited)
 {
 	uint64_t seq = trace_count(t);
-	while (seq > 0 && !cited[seq] && trace_at(t, seq)->t_ns > r->t_ns)
+	int64_t until_ns = r->t_ns + (r->kind == FINDING_LIVENESS ? AFTER_REQUEST_MS * NS_PER_MS : 0);
+	while (seq > 0 && !cited[seq] && trace_at(t, seq)->t_ns > until_ns)
 		seq--;
 	return seq;
 }
@@ -111,8 +115,9 @@ static json_t *make_table(const struct raw_stacks *raw, const json_t *stacks, co
 	size_t *place = xcalloc(json_array_size(stacks) + 1, sizeof *place);
 	json_t *events = copy_rows(raw->events, stacks, cited, used, place);
 	json_t *writes = copy_rows(raw->writes, stacks, cited, used, place);
+	json_t *handlers = copy_rows(raw->handlers, stacks, cited, used, place);
 	free(place);
-	return json_pack("{s:o, s:o, s:o}", "stacks", used, "events", events, "writes", writes);
+	return json_pack("{s:o, s:o, s:o, s:o}", "stacks", used, "events", events, "writes", writes, "handlers", handlers);
 }
 
 static json_t *read_stacks(const struct run_spec *spec, json_t *texts)
@@ -146,8 +151,11 @@ static size_t *find_uses(const struct trace *t, const struct raw_stacks *raw, si
 	for (size_t i = 0; i < json_array_size(raw->events); i++) {
 		const json_t *row = json_array_get(raw->events, i);
 		const struct event *e = trace_at(t, seq_of(row));
+		size_t stack = (size_t)json_integer_value(json_array_get(row, 1));
 		if (e->msg && !slice_is(trace_type_name(t, e->type), "error")) /* any line that replies may refuse */
-			use[json_integer_value(json_array_get(row, 1))] = e->type;
+			use[stack] = e->type;
+		else if (e->kind == EVENT_STATE)
+			use[stack] = TYPES_MAX + stack;
 	}
 	for (size_t i = 0; i < json_array_size(raw->writes); i++) {
 		size_t stack = (size_t)json_integer_value(json_array_get(json_array_get(raw->writes, i), 1));
@@ -247,7 +255,7 @@ static void print_story_again(struct result *r)
 static void add_from(const struct trace *t, const struct run_spec *spec, bool repeats, struct result *r,
 	const char *run_file)
 {
-	struct raw_stacks raw = { json_array(), json_array(), json_array(), NULL, 0 };
+	struct raw_stacks raw = { json_array(), json_array(), json_array(), json_array(), NULL, 0 };
 	const struct event *exit = failed_exit(t, r);
 	bool *cited = find_cited(t, r);
 	uint64_t last = exit ? exit->seq : last_needed(t, r, cited);
@@ -269,13 +277,16 @@ static void add_from(const struct trace *t, const struct run_spec *spec, bool re
 		.events = { raw.handler }, .slip = SLIP_OF_SDK });
 	advice_offer(r->explanation, &r->hint, (struct advice){ .basis = ADVICE_NOTE, .text = trap, .slip = "source" });
 	mark_helpers(t, &raw, stacks);
+	handler_lines_resolve(raw.handlers, stacks, t, spec->cwd);
 	json_t *table = make_table(&raw, stacks, NULL);
 	if (exit && r->seen)
 		name_the_line(r, exit,
 			json_array_get(stacks, (size_t)json_integer_value(json_array_get(last_row(raw.events), 1))));
 	if (json_array_size(json_get(table, "stacks"))) {
 		json_object_set_new(r->explanation, STORE_CALL_STACKS, make_table(&raw, stacks, cited));
-		if (exit) {
+		if (!exit) {
+			cited_steps_add_code(r->explanation, table, t);
+		} else {
 			json_object_set_new(json_get(r->explanation, STORE_CALL_STACKS), "exit",
 				json_integer((json_int_t)exit->seq));
 			separate_own_lines(spec, t, exit, r->explanation);
@@ -284,7 +295,7 @@ static void add_from(const struct trace *t, const struct run_spec *spec, bool re
 	}
 	if (raw.warning || differs || json_array_size(json_get(table, "stacks")))
 		store(run_file, r, table);
-	json_t *owned[] = { raw.texts, raw.events, raw.writes, stacks, table };
+	json_t *owned[] = { raw.texts, raw.events, raw.handlers, raw.writes, stacks, table };
 	for (size_t i = 0; i < ARRAY_LEN(owned); i++)
 		json_decref(owned[i]);
 	free(raw.warning);

@@ -130,7 +130,7 @@ static int find_line(const struct source_trap *x, const char *file, const json_t
 	return found;
 }
 
-static void read_source(struct buf *code, const char *cwd, const char *file)
+void source_file_read(struct buf *code, const char *cwd, const char *file)
 {
 	char *path = file[0] == '/' ? xstrdup(file) : xasprintf("%s/%s", cwd ? cwd : ".", file);
 	struct stat status;
@@ -145,7 +145,7 @@ static char *search_file(const struct run_spec *spec, bool has_waited, const cha
 	struct buf code = BUF_EMPTY;
 	char *slip = NULL;
 	const char *suffix = strrchr(file, '.'), *slash = strrchr(file, '/');
-	read_source(&code, spec->cwd, file);
+	source_file_read(&code, spec->cwd, file);
 	for (const struct source_trap *x = source_traps; suffix && !slip && x->suffix; x++) {
 		bool applies = strcmp(suffix, x->suffix) == 0 && (has_waited || !x->needs_wait);
 		int line = applies ? find_line(x, buf_cstr(&code), lines) : 0;

@@ -9,5 +9,7 @@
 
 /* The stacks are those of stack_trace.h. Returns the first slip with its line, which the caller owns; or NULL. */
 char *source_slip_find(const struct run_spec *, const struct result *, const json_t *stacks);
+/* Appends a file that a stack names. Nothing if it is too large, or no regular file. */
+void source_file_read(struct buf *, const char *cwd, const char *file);
 
 #endif

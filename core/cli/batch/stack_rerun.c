@@ -2,6 +2,7 @@
 
 #include <signal.h>
 
+#include "fault.h"
 #include "jobs.h"
 #include "log_text.h"
 #include "node_steps.h"
@@ -26,10 +27,11 @@ struct collector {
 	bool output_differs;    /* it diverged at something that a node wrote */
 	struct {
 		uint64_t handler;   /* in the recording */
+		int handlers_told;  /* in that step */
 		struct slice call;  /* the body of the "stack" message that precedes its next message; or empty */
 		struct slice dump;
 	} node[NODES_MAX];
-	json_t *index_of;       /* owned; from a "stack" message to [index of its text, name of its file] */
+	json_t *index_of;       /* owned; from a "stack" message to [index of its text, its file or true for a handler] */
 	struct raw_stacks *out;
 };
 
@@ -51,10 +53,21 @@ static const json_t *intern(struct collector *c, struct slice body)
 		struct slice text = slice_of(json_get_string(doc, "text", ""));
 		text.n = text.n < TEXT_BYTES ? text.n : TEXT_BYTES;
 		bool has_name = json_is_string(name) && json_string_length(name) <= NAME_BYTES;
-		json_object_set_new(c->index_of, key, json_pack("[I, O*]", add_text(c, text), has_name ? name : NULL));
+		json_t *use = has_name ? name : json_is_true(json_get(doc, "handler")) ? json_true() : NULL;
+		json_object_set_new(c->index_of, key, json_pack("[I, O*]", add_text(c, text), use));
 		json_decref(doc);
 	}
 	return json_object_get(c->index_of, key);
+}
+
+/* The timer for RPCs first runs a function of the SDK, and then the callback that matters. */
+static void take_handler(struct collector *c, const struct event *e, json_t *text)
+{
+	uint64_t step = c->node[e->src].handler;
+	const struct event *input = step ? trace_at(c->recorded, step) : NULL;
+	int skipped = input && input->kind == EVENT_TIMER && slice_is(input->text, SDK_RPC_TIMER);
+	if (c->node[e->src].handlers_told++ == skipped && input && input->t_ns == e->t_ns)
+		json_array_append_new(c->out->handlers, json_pack("[I, O]", (json_int_t)step, text));
 }
 
 static void take_stack(struct collector *c, const struct event *e)
@@ -67,6 +80,8 @@ static void take_stack(struct collector *c, const struct event *e)
 	const json_t *known = intern(c, e->text);
 	if (json_array_size(known) == 1)
 		c->node[e->src].call = e->text;
+	else if (json_is_true(json_array_get(known, 1)))
+		take_handler(c, e, json_array_get(known, 0));
 	else if (known && json_array_size(c->out->writes) < EVENTS_KEPT)
 		json_array_append_new(c->out->writes, json_pack("[I, O, O]", (json_int_t)handler, json_array_get(known, 0),
 			json_array_get(known, 1)));
@@ -91,9 +106,11 @@ static void take_event(struct collector *c, const struct trace *t, const struct 
 	int lane = event_lane(e);
 	if (!lane_is_node(trace_lanes(t), lane))
 		return;
-	if (e->kind == EVENT_RECV || e->kind == EVENT_CALL || e->kind == EVENT_TIMER || e->kind == EVENT_START)
+	if (e->kind == EVENT_RECV || e->kind == EVENT_CALL || e->kind == EVENT_TIMER || e->kind == EVENT_START) {
 		c->node[lane].handler = c->matched;
-	if ((e->kind == EVENT_SEND || e->kind == EVENT_REPLY) && c->node[lane].call.n)
+		c->node[lane].handlers_told = 0;
+	}
+	if (step_writer(trace_lanes(t), e) != LANE_NONE && c->node[lane].call.n)
 		add_event(c, json_integer_value(json_array_get(intern(c, c->node[lane].call), 0)));
 	if (c->exit && c->matched == c->exit->seq)
 		take_exit(c, t, e);
@@ -236,6 +253,7 @@ uint64_t stack_rerun(const struct run_spec *spec, const struct trace *recorded, 
 	jobs_run(&(struct job_list){ .n = 1, .ctx = &c, .make = make_job, .ended = job_ended }, 1, &(struct err){ "" });
 	if (c.has_diverged || c.matched != last) {
 		json_array_clear(out->events);
+		json_array_clear(out->handlers);
 		json_array_clear(out->writes);
 	}
 	json_decref(c.index_of);

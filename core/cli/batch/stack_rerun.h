@@ -9,7 +9,7 @@
 
 /* The rows are those of call_stacks.h, with indexes into `texts`. All members are owned. */
 struct raw_stacks {
-	json_t *texts, *events, *writes;
+	json_t *texts, *events, *handlers, *writes;
 	char *warning;    /* the first of an SDK, which some give only in this rerun; or NULL */
 	uint64_t handler; /* that caused it (log_handler) */
 };

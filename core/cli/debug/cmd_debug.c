@@ -10,6 +10,7 @@
 #include "node_steps.h"
 #include "runfile.h"
 #include "scratch.h"
+#include "step_list.h"
 #include "store_origin.h"
 
 extern const struct command cmd_debug;
@@ -28,6 +29,8 @@ struct session {
 	struct store_run *file;
 	struct store_loaded run;
 	struct rerun rerun;
+	struct style style;
+	struct step_list *steps; /* owned */
 	uint64_t step;
 	struct buf reason; /* why that step was chosen, if the user did not name it */
 };
@@ -66,24 +69,36 @@ static int choose_event(struct session *s, int node, struct err *e)
 	return 0;
 }
 
+/* Releases before 0.4.0 stored only the evidence. */
+static uint64_t first_evidence_step(const struct session *s, int node)
+{
+	uint64_t evidence[EVIDENCE_MAX], first = 0;
+	size_t n = store_evidence(s->file, evidence, EVIDENCE_MAX);
+	for (size_t i = 0; i < n && !first; i++)
+		if (evidence[i] - 1 < trace_count(s->run.trace))
+			first = step_behind(s->run.trace, evidence[i],
+				node == LANE_NONE ? event_lane(trace_at(s->run.trace, evidence[i])) : node);
+	return first;
+}
+
 static int choose_verdict(struct session *s, int node, struct err *e)
 {
 	const struct trace *t = s->run.trace;
-	uint64_t evidence[EVIDENCE_MAX];
-	size_t n = store_evidence(s->file, evidence, EVIDENCE_MAX);
-	uint64_t cited = step_last_cited(t, evidence, n, node);
-	s->step = cited ? step_of_event(t, cited, node) : step_before(t, trace_count(t), node);
+	uint64_t cited = step_list_first_cited(s->steps, node);
+	cited = cited ? cited : first_evidence_step(s, node);
+	s->step = cited ? cited : step_before(t, trace_count(t), node);
 	if (!s->step)
 		return err_set(e, "%s had no input in this run", node == LANE_NONE ? "the nodes" : s->options->node);
-	if (!cited) {
+	const char *name = lane_name(&s->run.lanes, trace_at(t, s->step)->dst);
+	uint64_t failing = node == LANE_NONE ? step_list_failing(s->steps) : 0;
+	if (failing)
+		buf_printf(&s->reason, "This is the first step of %s that the verdict cites. For the one that broke the\n"
+			"rule, add --at %llu.\n", name, (unsigned long long)failing);
+	else if (cited)
+		buf_printf(&s->reason, "The verdict cites this step of %s. For another, add --at EVENT.\n", name);
+	else
 		buf_printf(&s->reason, "No verdict cites an event of %s, so this stops at the last input. Choose another with "
 			"--at.\n", node == LANE_NONE ? "a node" : s->options->node);
-		return 0;
-	}
-	buf_printf(&s->reason, "The verdict cites event%s", n > 1 ? "s" : "");
-	for (size_t i = 0; i < n; i++)
-		buf_printf(&s->reason, "%s %llu", i ? "," : "", (unsigned long long)evidence[i]);
-	buf_printf(&s->reason, ". This stops in the handler behind event %llu.\n", (unsigned long long)cited);
 	return 0;
 }
 
@@ -108,6 +123,7 @@ static void print_plan(struct session *s)
 		inputs += step_receiver(&s->run.lanes, e) == node;
 		starts += e->kind == EVENT_START && e->src == node;
 	}
+	step_list_print(&s->reason, s->steps, s->step, true);
 	printf("%sReplaying %s: %llu earlier input%s", buf_cstr(&s->reason), lane_name(&s->run.lanes, node), inputs,
 		inputs == 1 ? "" : "s");
 	if (starts > 1)
@@ -131,7 +147,6 @@ static const char *build_parent(void)
 static int replay(struct session *s, const struct debug_spec *spec)
 {
 	struct err e = { "" };
-	struct style style = style_of(stdout);
 	struct buf command = BUF_EMPTY;
 	struct debug_node node;
 	buf_str(&command, "dlab debug ");
@@ -140,7 +155,7 @@ static int replay(struct session *s, const struct debug_spec *spec)
 		buf_str(&command, " --wait");
 	char *origin = store_foreign_origin(s->file);
 	const struct replay_spec what = { .trace = s->run.trace, .seed = s->rerun.spec.seed, .target = s->step,
-		.argv = s->rerun.argv, .command = buf_cstr(&command), .origin = origin, .style = &style,
+		.argv = s->rerun.argv, .command = buf_cstr(&command), .origin = origin, .style = &s->style,
 		.has_disks = store_meta_get(s->file, STORE_DISK).n > 0 };
 	print_plan(s);
 	int rc = debug_node_open(&node, spec, &e) == 0 ? debug_replay(&what, &node, &e) : -1;
@@ -195,13 +210,16 @@ static int prepare(struct session *s, struct err *e)
 static int open_run(const struct options *o, const struct workspace *w, const char *path)
 {
 	struct err e = { "" };
-	struct session s = { .options = o, .workspace = w, .path = path, .file = store_open(path, &e) };
+	struct session s = { .options = o, .workspace = w, .path = path, .style = style_of(stdout),
+		.file = store_open(path, &e) };
 	if (!s.file || store_load(s.file, &s.run, &e) != 0) {
 		store_close(s.file);
 		return cmd_world(&e);
 	}
+	s.steps = step_list_new(s.file, s.run.trace, verdict_layout_pane(&s.style));
 	int rc = prepare(&s, &e) == 0 ? debug(&s) : cmd_usage(&cmd_debug, "%s", e.text);
 	rerun_close(&s.rerun);
+	step_list_free(s.steps);
 	buf_done(&s.reason);
 	store_loaded_done(&s.run);
 	store_close(s.file);
@@ -232,7 +250,7 @@ static int run(int argc, char **argv)
 static const struct cmd_option options[] = {
 	{ .name = "node", .value = "NAME", .help = "the node to debug (default: the node of the event)" },
 	{ .name = "at", .value = "EVENT",
-	  .help = "the event's number, as `dlab replay` shows it (default: the last one that the verdict cites)" },
+	  .help = "the event's number, as `dlab replay` shows it (default: the accused node's first cited step)" },
 	{ .name = "wait", .help = "start no debugger: wait before the event, so that an editor can attach" },
 	{ 0 },
 };

@@ -3,19 +3,26 @@
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/ioctl.h>
+#include <unistd.h>
 
 #include "byzantine_mark.h"
 #include "cmd.h"
 #include "code_findings.h"
+#include "debugger_choice.h"
 #include "determinism.h"
 #include "explanation.h"
+#include "files.h"
 #include "jobs.h"
 #include "live_report.h"
+#include "node_steps.h"
 #include "packet_message.h"
+#include "pager.h"
 #include "repeat_command.h"
 #include "report.h"
 #include "rows.h"
 #include "runfile.h"
+#include "step_list.h"
 #include "store_origin.h"
 #include "text.h"
 #include "verdict_layout.h"
@@ -25,6 +32,8 @@
 extern const struct command cmd_replay;
 
 enum { WORDS_MAX = 32, ROWS_AROUND = 20, ROWS_EVIDENCE = 40, WIDTH_MIN = 40, WIDTH_MAX = 1000, EVENTS_MAX = 1 << 30 };
+enum { STEPS_AROUND = 6, STEPS_PIPE_COLUMNS = 100 };
+enum { ROWS_BESIDE_STEPS = 6 }; /* two each of headings, commands and prompts */
 
 struct words {
 	const char *word[WORDS_MAX]; /* borrowed from argv */
@@ -35,13 +44,14 @@ struct options {
 	double from_s, to_s;
 	struct words nodes, types, not_types;
 	int64_t around, rows, width;
-	bool evidence, all, raw, json, again, story;
+	bool evidence, all, raw, json, again, story, steps;
 };
 
 struct replay {
 	const struct options *o;
 	const struct workspace *workspace;
 	const char *path;
+	const char *name; /* as the user gave it; or NULL */
 	struct style style;
 	struct store_run *file;    /* owned */
 	struct store_loaded run;   /* owned */
@@ -95,6 +105,7 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 		return cmd_number(&cmd_replay, o->name, value, WIDTH_MIN, WIDTH_MAX, &x->width);
 	x->evidence |= strcmp(o->name, "evidence") == 0;
 	x->story |= strcmp(o->name, "story") == 0;
+	x->steps |= strcmp(o->name, "steps") == 0;
 	x->all |= strcmp(o->name, "all") == 0;
 	x->raw |= strcmp(o->name, "raw") == 0;
 	x->json |= strcmp(o->name, "json") == 0;
@@ -164,10 +175,10 @@ static void choose_wanted(struct replay *r)
 }
 
 /* The last `rows` that would be shown up to a place, and as many after it. */
-static void choose_around(struct replay *r)
+static void choose_around(struct replay *r, int64_t usual_rows)
 {
 	uint64_t count = trace_count(r->run.trace), middle = (uint64_t)r->o->around;
-	int64_t rows = r->o->rows ? r->o->rows : ROWS_AROUND, left = rows;
+	int64_t rows = r->o->rows ? r->o->rows : usual_rows, left = rows;
 	uint64_t from = middle > count ? count : middle;
 	r->shown[from] |= SHOWN;
 	uint64_t first = from, last = from;
@@ -527,7 +538,7 @@ static int show(struct replay *r)
 	else
 		choose_marks(r);
 	if (o->around && count)
-		choose_around(r);
+		choose_around(r, ROWS_AROUND);
 	bool bare = o->raw || o->json;
 	if (!bare) {
 		print_head(r);
@@ -581,6 +592,94 @@ static int show_story(struct replay *r)
 	}
 	buf_done(&line);
 	return EXIT_PASSED;
+}
+
+/* --- the nodes' steps --- */
+
+static int screen_rows(const struct replay *r)
+{
+	struct winsize size;
+	if (r->o->rows)
+		return (int)r->o->rows;
+	return r->style.terminal && ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_row ? size.ws_row : ROWS_EVIDENCE;
+}
+
+static void add_step_command(struct buf *b, const struct replay *r, const char *label, const char *name,
+	const char *options)
+{
+	struct verdict_layout layout = verdict_layout_of(&r->style);
+	struct buf command = BUF_EMPTY;
+	buf_printf(&command, "dlab %s ", name);
+	command_print_word(&command, r->name ? r->name : path_from_here(r->path));
+	buf_str(&command, options);
+	verdict_add_command(b, &layout, label, buf_cstr(&command));
+	buf_done(&command);
+}
+
+static void add_step_summary(struct replay *r, const struct step_list *steps)
+{
+	const struct style *s = &r->style;
+	uint64_t first = step_list_first_cited(steps, LANE_NONE);
+	struct buf commands = BUF_EMPTY;
+	if (debugger_can_replay(r->path, r->file))
+		add_step_command(&commands, r, "debug", "debug", "");
+	if (s->terminal)
+		add_step_command(&commands, r, "dashboard", "open", "");
+	else if (first)
+		add_step_command(&commands, r, "more", "replay", arena_printf(&r->run.arena, " --steps --around %llu --node %s",
+			(unsigned long long)first, lane_name(&r->run.lanes, trace_at(r->run.trace, first)->dst)));
+	buf_printf(&r->out, "%sfailed%s  %s/%s: selected steps (<- input, -> output)\n", s->red, s->off, meta(r, STORE_LAB),
+		meta(r, STORE_TEST));
+	struct verdict_layout layout = verdict_layout_pane(s);
+	verdict_add_field(&r->out, &layout, "rule", meta(r, STORE_RULE), 1);
+	step_list_print_summary(&r->out, steps, screen_rows(r) - ROWS_BESIDE_STEPS);
+	buf_str(&r->out, buf_cstr(&commands));
+	buf_done(&commands);
+}
+
+static void add_wanted_steps(struct replay *r, const struct step_list *steps)
+{
+	uint64_t count = trace_count(r->run.trace);
+	r->shown = xcalloc(count + 2, 1);
+	for (uint64_t seq = 1; seq <= count; seq++) {
+		const struct event *e = trace_at(r->run.trace, seq);
+		bool is_of_other_node = r->o->nodes.n && e->msg && e->dst >= 0 && !r->lane[e->dst];
+		r->shown[seq] = step_list_has(steps, seq) && passes_filters(r, e) && !is_of_other_node ? SHOWN : 0;
+	}
+	if (r->o->around && count)
+		choose_around(r, STEPS_AROUND);
+	for (uint64_t seq = 1; seq <= count; seq++)
+		if ((r->shown[seq] & SHOWN) && step_list_has(steps, seq))
+			step_list_print(&r->out, steps, seq, false);
+}
+
+/* A failure gets one screen. On a terminal, all steps follow in the pager. */
+static int show_steps(struct replay *r)
+{
+	const struct options *o = r->o;
+	if (find_lanes(r) != 0)
+		return EXIT_USAGE;
+	r->style.width = r->style.terminal || getenv("COLUMNS") ? terminal_width(o, &r->style) : STEPS_PIPE_COLUMNS;
+	struct step_list *steps = step_list_new(r->file, r->run.trace, verdict_layout_pane(&r->style));
+	bool has_filter = o->all || o->around || o->nodes.n || o->types.n || o->not_types.n || o->from_s > 0 ||
+		isfinite(o->to_s);
+	bool has_summary = !has_filter && strcmp(meta(r, STORE_VERDICT), "failed") == 0;
+	if (has_summary)
+		add_step_summary(r, steps);
+	size_t summary = r->out.n;
+	if (has_summary)
+		buf_printf(&r->out, "%sAll steps follow: Space shows more, / searches, q quits.%s\n", r->style.dim, r->style.off);
+	if (!has_summary || r->style.terminal)
+		add_wanted_steps(r, steps);
+	pager_show_start(buf_as_slice(&r->out), has_summary ? summary : r->out.n, &r->style);
+	step_list_free(steps);
+	return EXIT_PASSED;
+}
+
+/* Servers have packets, and no steps. */
+static bool has_steps(const struct replay *r)
+{
+	return !store_has_packets(r->file) && step_before(r->run.trace, trace_count(r->run.trace), LANE_NONE);
 }
 
 /* --- once more --- */
@@ -683,13 +782,13 @@ static void replay_done(struct replay *r)
 	buf_done(&r->out);
 }
 
-static int replay(const struct options *o, const struct workspace *w, const char *run, char **after)
+static int replay(struct options *o, const struct workspace *w, const char *run, char **after)
 {
 	struct err e = { "" };
 	char *path = runfile_find(w, run, &e);
 	if (!path)
 		return cmd_usage(&cmd_replay, "%s", e.text);
-	struct replay r = { .o = o, .workspace = w, .path = path, .style = style_of(stdout),
+	struct replay r = { .o = o, .workspace = w, .path = path, .name = run, .style = style_of(stdout),
 		.file = store_open(path, &e) };
 	int rc;
 	if (!r.file || store_load(r.file, &r.run, &e) != 0) {
@@ -702,7 +801,12 @@ static int replay(const struct options *o, const struct workspace *w, const char
 			setenv("COLUMNS", arena_printf(&r.run.arena, "%d", r.style.width), 1);
 		}
 		r.explanation = json_loadb(explanation.s, explanation.n, 0, NULL);
-		rc = o->again ? again(&r, w, after) : o->story ? show_story(&r) : show(&r);
+		o->steps &= !o->evidence && !o->raw && !o->json;
+		o->evidence |= o->steps && !has_steps(&r);
+		if (o->again)
+			rc = again(&r, w, after);
+		else
+			rc = o->story ? show_story(&r) : o->steps && !o->evidence ? show_steps(&r) : show(&r);
 		replay_done(&r);
 	}
 	free(path);
@@ -741,7 +845,9 @@ static const struct cmd_option options[] = {
 	{ .name = "not-type", .value = "TYPE", .help = "hide this message type or event kind; can be repeated" },
 	{ .name = "around", .value = "SEQ", .help = "only the rows around event SEQ" },
 	{ .name = "rows", .value = "N", .help = "number of rows on each side of --around (default 20), or in total for "
-		"--evidence (default 40)" },
+		"--evidence or --steps (default 40)" },
+	{ .name = "steps", .help = "each node's inputs, with the function that handled them and its outputs. For a failure, "
+		"the screen that matters comes first" },
 	{ .name = "story", .help = "one screen of the events that matter for a failure" },
 	{ .name = "evidence", .help = "only the events that the verdict cites, and their causes" },
 	{ .name = "all", .help = "show every event, including sends, timer settings, unchanged states, show reports "

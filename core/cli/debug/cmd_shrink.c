@@ -307,6 +307,7 @@ static void print_repeat(struct shrinking *s)
 	struct buf b = BUF_EMPTY;
 	buf_str(&b, "dlab replay ");
 	command_print_word(&b, s->small_path);
+	buf_str(&b, " --steps");
 	report_command(stdout, &s->style, "look", buf_cstr(&b));
 	b.n = 0;
 	struct store_run *small = store_open(s->small_path, &ignored);

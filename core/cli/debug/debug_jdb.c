@@ -290,8 +290,6 @@ _Noreturn void jdb_drive(const struct debug_spec *spec)
 	send_line(&d, "step"); /* from inside the SDK's read, to the next line outside the excluded classes */
 	await_prompt(&d, "> ");
 	d.answer.n = 0;
-	puts("Type `help` for commands, `event` for the current event, `continue` to replay on, `quit` to leave.");
-	fflush(stdout);
 	note(&d, NOTE_ARMED);
 	for (;;) {
 		bool can_read = wait_for_input(&d);

@@ -339,11 +339,22 @@ static void wait_for_enter(struct debug_node *d)
 	}
 }
 
+static void print_commands(enum debugger debugger)
+{
+	static const char *const variables[] = { [DEBUGGER_PDB] = "`p NAME`", [DEBUGGER_GDB] = "`p NAME` or `info locals`",
+		[DEBUGGER_DELVE] = "`p NAME` or `locals`", [DEBUGGER_JDB] = "`dump NAME` or `locals`",
+		[DEBUGGER_INSPECTOR] = "`p NAME` or `locals`" };
+	printf("Type `list` for the code, and %s for values.\n"
+		"`next` runs a line, `step` enters a call, `continue` replays on, `quit` leaves.\n", variables[debugger]);
+}
+
 int debug_node_attach(struct debug_node *d, struct err *e)
 {
 	wait_until_idle(d);
 	if (is_over(d))
 		return 0;
+	if (!d->spec.external)
+		print_commands(d->spec.debugger);
 	fflush(stdout);
 	d->log_tail.n = 0;
 	d->attached = true;

@@ -810,21 +810,27 @@ void dlab_put_string(struct dlab_text *t, const char *key, const char *s)
 #ifdef __GLIBC__
 extern const unsigned char __ehdr_start[] __attribute__((weak)); /* the program's ELF header */
 
+static uintptr_t dlab_file_address(uintptr_t address)
+{
+	return __ehdr_start && __ehdr_start[16] == 3 /* ET_DYN */ ? address - (uintptr_t)__ehdr_start : address;
+}
+
 /* One address in the program's file on each line. A return address is one past its call, but not the address at which
  * a signal arrived: that follows the frames of the signal's handler. */
 __attribute__((noinline)) static void dlab_stack(char *text, bool in_signal)
 {
 	void *frames[DLAB_FRAMES];
 	int n = backtrace(frames, DLAB_FRAMES);
-	uintptr_t base = __ehdr_start && __ehdr_start[16] == 3 /* ET_DYN */ ? (uintptr_t)__ehdr_start : 0;
 	*text = '\0';
 	for (int i = 1; i < n; i++) {
-		uintptr_t address = (uintptr_t)frames[i] - base - !(in_signal && i == 3);
+		uintptr_t address = dlab_file_address((uintptr_t)frames[i]) - !(in_signal && i == 3);
 		if (address <= UINT32_MAX) /* or it is in a shared library */
 			text += snprintf(text, 20, "0x%lx\n", (unsigned long)address);
 	}
 }
 #else
+#define dlab_file_address(address) 0
+
 static void dlab_stack(char *text, bool in_signal)
 {
 	(void)in_signal;
@@ -874,6 +880,19 @@ static void dlab_tell_stack(struct dlab *d, const char *saved)
 	if (saved)
 		dlab_put_string(body, "saved", saved);
 	dlab_send(d, "dlab", body);
+}
+
+static void dlab_call_handler(struct dlab *d, dlab_handler *handler, const struct dlab_msg *m, void *arg)
+{
+	if (d->wants_stacks && d->lockstep) {
+		char text[20];
+		struct dlab_text *body = dlab_body(d, "stack");
+		snprintf(text, sizeof text, "0x%lx", (unsigned long)dlab_file_address((uintptr_t)handler));
+		dlab_put_string(body, "text", text);
+		dlab_put_bool(body, "handler", true);
+		dlab_send(d, "dlab", body);
+	}
+	handler(d, m, arg);
 }
 
 /* --- messages --- */
@@ -983,7 +1002,7 @@ static void dlab_expire(struct dlab *d, const struct dlab_msg *m, void *arg)
 		dlab_put_string(body, "text", "timeout");
 		struct dlab_json text = dlab_as_json(body);
 		struct dlab_msg late = { dlab_lend(d, call.dest, strlen(call.dest) + 1), d->id, "error", text, -1, call.id };
-		call.handler(d, dlab_lend(d, &late, sizeof late), call.arg);
+		dlab_call_handler(d, call.handler, dlab_lend(d, &late, sizeof late), call.arg);
 		free(call.dest);
 	}
 	if (d->calls.n)
@@ -1085,7 +1104,7 @@ static void dlab_fire(struct dlab *d, const char *name)
 	if (!t || t->due > d->now)
 		return; /* it was stopped or set anew while this line was under way */
 	struct dlab_timer ringing = dlab_take_timer(d, t);
-	ringing.handler(d, NULL, ringing.arg);
+	dlab_call_handler(d, ringing.handler, NULL, ringing.arg);
 }
 
 static uint64_t dlab_chance(struct dlab *d)
@@ -1147,6 +1166,8 @@ static __attribute__((constructor(101))) void dlab_seed_libc(void)
 
 void dlab_state(struct dlab *d, struct dlab_text *report)
 {
+	if (d->wants_stacks && d->lockstep)
+		dlab_tell_stack(d, NULL);
 	if (d->harness)
 		dlab_send(d, "dlab", report);
 }
@@ -1499,7 +1520,7 @@ static void dlab_init(struct dlab *d, const struct dlab_msg *m)
 	dlab_reply(d, m, dlab_body(d, "init_ok"));
 	const struct dlab_on *on = dlab_find_on(d, "init");
 	if (on)
-		on->handler(d, m, on->arg);
+		dlab_call_handler(d, on->handler, m, on->arg);
 }
 
 /* Ignoring a type of message may be intended, so this is only logged, once for each type. */
@@ -1525,14 +1546,14 @@ static void dlab_request_or_answer(struct dlab *d, const struct dlab_msg *m, boo
 		if (d->calls.at[i].id == m->in_reply_to) {
 			struct dlab_call call = dlab_take_call(d, i);
 			free(call.dest);
-			call.handler(d, m, call.arg);
+			dlab_call_handler(d, call.handler, m, call.arg);
 			return;
 		}
 	const struct dlab_on *on = dlab_find_on(d, m->type);
 	if (!on && !is_answer)
 		dlab_report_unhandled(d, m);
 	if (on) {
-		on->handler(d, m, on->arg);
+		dlab_call_handler(d, on->handler, m, on->arg);
 	} else if (!is_answer && m->msg_id >= 0) {
 		struct dlab_text *text = dlab_array(d); /* for its quoting alone */
 		dlab_add(text, "this node has no handler for the type ", 38);
@@ -1738,5 +1759,7 @@ int dlab_run(struct dlab *d)
 #define dlab_reply(...) __extension__({ dlab_reply(__VA_ARGS__); DLAB_KEEP_LINE; })
 #define dlab_reply_error(...) __extension__({ dlab_reply_error(__VA_ARGS__); DLAB_KEEP_LINE; })
 #define dlab_rpc(...) __extension__({ dlab_rpc(__VA_ARGS__); DLAB_KEEP_LINE; })
+#define dlab_state(...) __extension__({ dlab_state(__VA_ARGS__); DLAB_KEEP_LINE; })
+#define dlab_apply(...) __extension__({ dlab_apply(__VA_ARGS__); DLAB_KEEP_LINE; })
 #define dlab_save(...) __extension__({ bool dlab_saved = dlab_save(__VA_ARGS__); DLAB_KEEP_LINE; dlab_saved; })
 #endif

@@ -31,7 +31,6 @@ def command_event(args):
 def main():
     addresses = {address: None for address in entry_points() + return_point()}
     breakpoints = [create_breakpoint({"Addr": address}).Breakpoint.ID for address in addresses]
-    print("Type `event` for the current event, `continue` to replay on, `quit` to leave.")
     note("a")
     state = raw_command("continue").State
     note("s")

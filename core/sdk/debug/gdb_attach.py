@@ -86,7 +86,6 @@ def main() -> None:
     except gdb.error as error:
         gdb.write(f"{error}\n")
         gdb.execute("quit 1")
-    gdb.write("Type `help` for commands, `event` for the current event, `continue` to replay on, `quit` to leave.\n")
     note("a")
     gdb.execute("continue")
     note("s")

@@ -14,7 +14,6 @@ const POLL_MS = 20;
 const LINES_AROUND = 5;
 const FOLDER = process.env.DLAB_INSPECTOR_DIR;
 const LIBRARY = "^node:|^$|/dlab\\.js$|/node_modules/|/inspector_launcher\\.cjs$";
-const WELCOME = "Type `help` for commands, `event` for the current event, `continue` to replay on, `quit` to leave.";
 const HELP = `p EXPRESSION         prints a value
 locals               prints the variables of the current function
 next, step, finish   runs one line, over or into calls; runs to the end of the function
@@ -40,7 +39,6 @@ let selected = 0;
 /** @type {"" | "event" | "interrupt" | "step"} why the node is to stop at the next line of the learner's code */
 let wanted = "";
 let hasReachedEvent = false;
-let hasWelcomed = false;
 let isPaused = false;
 
 /**
@@ -210,8 +208,6 @@ function explainStop(hasCrashed, thrown) {
   if (hasCrashed || wanted === "" || wanted === "interrupt") say(currentEvent());
   if (hasCrashed) say("The node is about to crash. You can still inspect its variables.");
   else if (!wanted && !hasReachedEvent) say("This is before the chosen event. Type `skip` to run on until then.");
-  if (!hasWelcomed) say(WELCOME);
-  hasWelcomed = true;
 }
 
 /** @param {any} pause */

@@ -22,7 +22,6 @@ FOLDER = os.environ["DLAB_DEBUG_DIR"]
 LIBRARY = os.path.dirname(os.__file__) + os.sep
 LAUNCHER = __file__  # Python deletes that name when the main thread ends, and other threads may still stop
 SDK_FILES = ("dlab.py", "dlab_validate.py")
-HELP = "Type `help` for commands, `event` for the current event, `continue` to replay on, `quit` to leave."
 
 terminal = open(TERMINAL_OUT_FD, "w", buffering=1, errors="backslashreplace", closefd=False)
 keyboard = open(TERMINAL_IN_FD, closefd=False)
@@ -101,7 +100,6 @@ def watch_running_threads() -> None:
 
 
 class Debugger(pdb.Pdb):
-    has_helped = False
     skips_breakpoints = os.environ.get("PYTHONBREAKPOINT") == "0"
 
     def __init__(self) -> None:
@@ -132,9 +130,6 @@ class Debugger(pdb.Pdb):
     def prompt_user(self, frame: Any, traceback: Any) -> None:
         note("s")
         os.dup2(TERMINAL_OUT_FD, 2)  # the node's log, in order with pdb's output
-        if not self.has_helped:
-            self.message(HELP)
-        Debugger.has_helped = True
         # Other threads keep running, and need descriptors 0 and 1 for messages.
         self.use_rawinput = threading.active_count() == 1
         self.stdin = keyboard

@@ -97,7 +97,7 @@ class Node {
    */
   on(type, handler) {
     if (handler !== null) checkCallback("on(type, handler)", handler);
-    this.#handlers.set(type, this.#wantsStacks && handler ? watchThis(handler) : handler);
+    this.#handlers.set(type, this.#wantsStacks && handler ? this.#located(watchThis(handler)) : handler);
   }
 
   /**
@@ -163,7 +163,7 @@ class Node {
     const due = this.now() + Math.max(1, Math.trunc(timeoutMs));
     this.send(dest, { ...body, msg_id: id });
     this.#watchDeadline(due);
-    return new Promise((handler) => this.#pending.set(id, { due, dest, handler }));
+    return new Promise((handler) => this.#pending.set(id, { due, dest, handler: this.#located(handler) }));
   }
 
   // --- time and randomness ---
@@ -190,7 +190,8 @@ class Node {
     checkDelay("timer(name, ms, callback)", afterMs);
     const delay = Math.max(0, Math.trunc(afterMs));
     this.#timers.delete(name);
-    this.#timers.set(name, { due: this.now() + delay, handler: this.#wantsStacks ? watchThis(handler) : handler });
+    if (this.#wantsStacks) handler = this.#located(watchThis(handler));
+    this.#timers.set(name, { due: this.now() + delay, handler });
     this.#tell({ type: "timer", name, after_ms: delay });
   }
 
@@ -232,7 +233,7 @@ class Node {
    * @param {Body} report
    */
   state(report) {
-    this.#tell({ ...report, type: "state" });
+    this.#report({ ...report, type: "state" });
   }
 
   /**
@@ -240,7 +241,7 @@ class Node {
    * @param {Body} report
    */
   apply(report) {
-    this.#tell({ ...report, type: "apply" });
+    this.#report({ ...report, type: "apply" });
   }
 
   /**
@@ -417,12 +418,29 @@ class Node {
     if (this.#underDlab) this.send("dlab", body);
   }
 
+  /** @param {Body} body */
+  #report(body) {
+    if (this.#wantsStacks && this.#lockstep) this.#tellStack();
+    this.#tell(body);
+  }
+
   /** @param {string} [saved] */
   #tellStack(saved) {
     const settings = /** @type {any} */ (Error), limit = settings.stackTraceLimit;
     settings.stackTraceLimit = 32;
     this.#tell({ type: "stack", text: new Error().stack, saved });
     settings.stackTraceLimit = limit;
+  }
+
+  /** @type {(handler: any) => any} While dlab collects stacks, it first reports where the program passed it. */
+  #located(handler) {
+    if (!this.#wantsStacks || !this.#lockstep) return handler;
+    const node = this, place = new Error();
+    /** @this {unknown} */
+    return function (/** @type {unknown[]} */ ...args) {
+      node.#tell({ type: "stack", text: place.stack, handler: true });
+      return handler.apply(this, args);
+    };
   }
 
   /** Lets every async handler run until it ends, or waits for a message or a timer. */

@@ -1,0 +1,30 @@
+/* cited_steps.h - the steps (node_steps.h) behind the events that a verdict cites, and the functions that they ran.
+ *
+ * A message stands for two steps: the one that sent it, and the one that handled it. The accused node is that of the
+ * first wrong claim, or else of the event that broke the rule. */
+#ifndef DLAB_CITED_STEPS_H
+#define DLAB_CITED_STEPS_H
+
+#include "explanation.h"
+
+enum { CITED_STEPS_MAX = 2 * STORY_LINES };
+
+struct cited_step {
+	uint64_t step;
+	uint64_t event; /* as the verdict numbers it */
+	int node;
+	int priority;
+};
+
+struct cited_steps {
+	/* The accused node's first one, or the one in which it crashed. The others follow by their priority. */
+	struct cited_step at[CITED_STEPS_MAX];
+	size_t n;
+};
+
+/* The explanation may be NULL or malformed. A line of its story with the member "is_left_out" cannot be the first. */
+struct cited_steps cited_steps_of(const json_t *explanation, const struct trace *);
+/* Adds the field "code" to an explanation: the functions that its events' own lines do not show. */
+void cited_steps_add_code(json_t *explanation, const json_t *call_stacks, const struct trace *);
+
+#endif
