@@ -117,6 +117,14 @@ class Installed(SearchCase):
                                ("Sentinel", "guide redis-sentinel"), ("Amdahl", "guide glossary")):
             self.assertIn(command, self.found(query)[:3], query)
 
+    def test_a_beginners_question_finds_its_page(self):
+        self.env = {}
+        for question, page in (("start my first lab", "workspace"), ("know which file to edit", "workspace"),
+                               ("check my score", "workspace"), ("submit my work", "workspace"),
+                               ("run just one test", "testing"), ("set a breakpoint", "debugging"),
+                               ("send a request by hand", "live"), ("make the tests faster", "troubleshooting")):
+            self.assertIn(f"guide {page}", self.found(f"how do I {question}", status=(0, 1))[:3], question)
+
 
 if __name__ == "__main__":
     main()
