@@ -69,8 +69,11 @@ class Browser:
         self.events.clear()
 
     def open(self, path):
+        self.visit(f"file://{path}")
+
+    def visit(self, url):
         self.forget()
-        if "loaderId" not in self.page("Page.navigate", url=f"file://{path}"):
+        if "loaderId" not in self.page("Page.navigate", url=url):
             self.page("Page.reload")  # only the fragment has changed, so nothing would be loaded
         self.wait("Page.loadEventFired")
 

@@ -2,17 +2,21 @@
 """`dlab site`: its links and contents, and its search, answers, language switch and demos in a real browser.
 
 Without DLAB_SOAK, the site is made from a copy of stages/ that has only three demos, besides those of the
-case studies. SHOTS=FOLDER saves screenshots."""
+case studies. SHOTS=FOLDER saves screenshots. `SITE=FOLDER test_site.py Contents` checks an existing site."""
 import base64
 import html
+import json
 import os
 import pathlib
 import re
 import shutil
 import sys
 import tempfile
+import threading
 import unittest
 from html.parser import HTMLParser
+from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
+from urllib.parse import urljoin
 
 sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
 from harness import ROOT, SOAK, dlab, main
@@ -20,6 +24,9 @@ from browser import Browser, installed
 
 LAPTOP, PHONE = (1366, 760), (360, 720)
 DEMOS = ("paxos-adopt", "three-chain", "split-brain")
+SUB_PATH = "/a-fork/"
+ICON = "/favicon.ico"  # a browser asks every server for it
+PRIVATE = ("solutions/**/*", "stages/**/solution/**/*", "stages/**/hints.md")
 HOSTILE = """# <img src=x onerror=window.ran=1>
 
 </script><script>window.ran = 1</script> hostile-word `<b>` [a](javascript:alert(1))
@@ -35,6 +42,9 @@ UNTIL = """new Promise((done, fail) => {
 
 def setUpModule():
     global folder, home, site
+    if os.environ.get("SITE"):
+        home, site = ROOT, pathlib.Path(os.environ["SITE"]).resolve()
+        return
     scratch = tempfile.TemporaryDirectory()
     unittest.addModuleCleanup(scratch.cleanup)
     folder = pathlib.Path(scratch.name)
@@ -69,7 +79,25 @@ class Page(HTMLParser):
                 self.links.append(value)
 
 
-class Files(unittest.TestCase):
+def long_lines(text):
+    return {line for line in map(str.strip, text.splitlines()) if len(line) > 30}
+
+
+def leaked_files(texts):
+    """The solutions and hints that appear in the texts, verbatim, as HTML or as JSON. Lessons may quote a few lines."""
+    published = set()
+    for text in texts:
+        published |= long_lines(text) | long_lines(html.unescape(re.sub("<[^>]*>", "\n", text)))
+        published |= long_lines(re.sub(r"\\[nt]", "\n", text).replace('\\"', '"'))
+    private = {path: long_lines(path.read_text(errors="replace"))
+               for pattern in PRIVATE for path in ROOT.glob(pattern) if path.is_file()}
+    return [str(path.relative_to(ROOT)) for path, lines in private.items()
+            if len(lines & published) > max(3, len(lines) // 5)]
+
+
+class Contents(unittest.TestCase):
+    """The pages workflow runs these tests on the site that it is about to publish."""
+
     def test_no_link_is_broken(self):
         pages = {path.name: Page(path) for path in site.glob("*.html") if path.name != "manual-hostile.html"}
         links = [(name, link) for name, page in pages.items() for link in page.links if not link.startswith("http")]
@@ -94,13 +122,23 @@ class Files(unittest.TestCase):
             self.assertEqual(page.count("<img"), source.count("!["), lesson)
             self.assertIn(f"lab-{lesson.parent.name}.html", (site / "index.html").read_text())
 
+    def test_every_demo_has_its_recording(self):
+        demos = [f"demo-{path.stem}.html" for path in home.glob("stages/*/*/*.scenario")]
+        self.assertGreaterEqual(len(demos), len(DEMOS))
+        self.assertEqual(set(demos) - set(Page(site / "demos.html").links), set())
+        self.assertEqual([name for name in demos if "<svg" not in (site / name).read_text()], [])
+
     def test_it_has_no_solution_or_hint(self):
         self.assertLessEqual({path.suffix for path in site.iterdir()}, {".html", ".svg", ".css", ".js", ""})
-        published = {line.strip() for path in site.glob("*.html")
-                     for line in html.unescape(re.sub("<[^>]*>", "\n", path.read_text())).splitlines()}
-        for path in (*ROOT.glob("solutions/*/*/*.*"), *ROOT.glob("stages/*/*/hints.md")):
-            lines = {line.strip() for line in path.read_text(errors="replace").splitlines() if len(line.strip()) > 30}
-            self.assertLessEqual(len(lines & published), max(3, len(lines) // 5), path)
+        self.assertEqual(leaked_files(path.read_text() for path in site.iterdir()), [])
+
+
+class Files(unittest.TestCase):
+    def test_a_leak_would_be_found(self):
+        leaks = {"solutions/raft/python/raft.py": str, "solutions/demos/saga.py": json.dumps,
+                 "solutions/broadcast/go/main.go": lambda code: f"<pre>{html.escape(code)}</pre>"}
+        found = leaked_files(encode((ROOT / name).read_text()) for name, encode in leaks.items())
+        self.assertLessEqual(set(leaks), set(found))
 
     def test_the_manual_has_the_groups_of_dlab_guide(self):
         page = (site / "manual.html").read_text().partition("</ul>")[2]
@@ -154,17 +192,19 @@ class InBrowser(unittest.TestCase):
     def setUpClass(cls):
         cls.browser = Browser()
         cls.addClassCleanup(cls.browser.close)
+        cls.base = site.as_uri() + "/"
 
     def open(self, name, size=LAPTOP):
         self.browser.page("Emulation.setDeviceMetricsOverride", width=size[0], height=size[1], deviceScaleFactor=1,
                           mobile=False)
-        self.browser.open(site / name)
+        self.browser.visit(self.base + name)
 
     def tearDown(self):
         events = self.browser.events
         self.assertEqual([e for e in events if e["method"] in ("Runtime.exceptionThrown", "Log.entryAdded")], [])
         requests = [e["params"]["request"]["url"] for e in events if e["method"] == "Network.requestWillBeSent"]
-        self.assertEqual([url for url in requests if not url.startswith(("file:", "data:"))], [])
+        expected = self.base, "data:", urljoin(self.base, ICON)
+        self.assertEqual([url for url in requests if not url.startswith(expected)], [])
 
     def text(self):
         return self.browser.run("document.querySelector('main').innerText")
@@ -310,6 +350,43 @@ class InBrowser(unittest.TestCase):
             self.assertIsNone(self.browser.run("window.ran"))
         self.assertEqual(self.browser.run("Array.from(document.querySelectorAll('main a'), a => a.textContent)"), ["e"])
         self.assertIsNone(self.browser.run("document.querySelector('[onmouseover]')"))
+
+
+class PagesHandler(SimpleHTTPRequestHandler):
+    """Serves the site as GitHub Pages does: below the repository's name, and without hidden files."""
+
+    def do_GET(self):
+        if self.path == ICON:
+            self.send_response(204)
+            self.end_headers()
+        elif self.path.startswith(SUB_PATH) and "/." not in self.path:
+            self.directory, self.path = str(site), "/" + self.path.removeprefix(SUB_PATH)
+            super().do_GET()
+        else:
+            self.send_error(404)
+
+    def log_message(self, *_):
+        pass
+
+
+class FromSubPath(InBrowser):
+    """The same tests over HTTP."""
+
+    @classmethod
+    def setUpClass(cls):
+        server = ThreadingHTTPServer(("127.0.0.1", 0), PagesHandler)
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        cls.addClassCleanup(server.server_close)
+        cls.addClassCleanup(server.shutdown)
+        super().setUpClass()
+        cls.base = f"http://127.0.0.1:{server.server_port}{SUB_PATH}"
+
+    def test_the_address_leads_to_a_demo_and_its_lesson(self):
+        self.open("")
+        self.assertIn("A course in distributed systems", self.text())
+        for name in "demos.html", "demo-split-brain.html", "lab-raft.html":
+            self.navigate(self.browser.click, f'a[href="{name}"]')
+            self.assertEqual(self.browser.run("location.href"), self.base + name)
 
 
 if __name__ == "__main__":
