@@ -820,8 +820,6 @@ static void warn_of_other_tools(const struct plan *p, const struct workspace *w,
 static int prepare_box(struct plan *p, const struct workspace *w, char *const *after, struct err *e)
 {
 	struct err why = { "" };
-	if (p->fabric->in_containers)
-		return cmd_usage(&cmd_test, "--box does not apply on docker, where each node already runs in a container");
 	int rc = box_check(e);
 	if (rc == BOX_SHORTAGE)
 		return cmd_world(e);
