@@ -72,6 +72,7 @@ def quick():
     """`make test`. It needs a C compiler and Python, and no other language."""
     yield script("labs/check-labs.py", "--sample", name="labs, a sample")
     yield script("labs/check-labs.py", "--short", name="labs, by name", minutes=60, labs=lab_ids(), by_name=True)
+    yield script("labs/check-labs.py", "--cheapest", name="labs, the cheapest wrong nodes", minutes=45, by_name=True)
     yield from (script(f"cli/{name}") for name in MAIN_PATHS)
     yield from unit_tests(BUILD)
     yield script("tools/layers.py", name="layers")

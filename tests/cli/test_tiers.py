@@ -106,7 +106,8 @@ class Tiers(unittest.TestCase):
                 return " ".join(re.findall(r"^made (.*)", output, re.M))
             self.assertEqual(targets("2/3"), "test-all SHARE=2/3")
             for words in [], ["1/3"]:
-                self.assertRegex(targets(*words), r"^test .* test-docker test-all SHARE=\d+/\d+ -k run-lint$")
+                self.assertRegex(targets(*words),
+                                 r"^test .* test ONLY=cheapest test-docker test-all SHARE=\d+/\d+ -k run-lint$")
             for share in "0/3", "4/3", "3", "":
                 self.assertEqual(targets(share, status=2), "")
                 run("python3", tiers.TESTS / "suites.py", "--list", "--share", share, status=2)

@@ -419,7 +419,7 @@ def wrong_nodes(tally, lab, options):
 
 def check_command(tally, _, place, command):
     """A line of tests/wrong/commands."""
-    words = shlex.split(command.replace("$NODE", shlex.quote(str(rows.NODE))))
+    words = [word.replace("$NODE", str(rows.NODE)).replace("$ROOT", str(ROOT)) for word in shlex.split(command)]
     env = {**os.environ, "DLAB_LABS": str(ROOT / "tests/labs/workloads"), "DLAB_RERUN": "0"}
     with tempfile.TemporaryDirectory() as folder:
         report, end = pathlib.Path(folder, "report.json"), words.index("--")
