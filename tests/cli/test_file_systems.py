@@ -2,13 +2,12 @@
 """Runs and gradebooks in folders that are not on a local disk."""
 import csv
 import fcntl
-import os
 import shutil
 import subprocess
-import time
 import zipfile
 
 from harness import DLAB, ROOT, Case, main, run
+from mount_fixtures import MountedCase
 
 ECHO = ROOT / "solutions/echo/python/echo.py"
 GRADE = "grade class --labs echo --seeds 1 --storms 1 -j 1 --out term"
@@ -61,29 +60,7 @@ class OddFolders(Case):
         self.assertEqual(second.returncode, 3)
 
 
-class SharedFolder(Case):
-    """A real mount, without shared memory maps or links, in which names ignore case."""
-
-    def setUp(self):
-        super().setUp()
-        disk, self.work = self.folder / "disk", self.folder / "mount"
-        disk.mkdir()
-        self.work.mkdir()
-        server = subprocess.Popen([ROOT / "tests/nodes/shared_folder.py", disk, self.work], stderr=subprocess.DEVNULL)
-        self.addCleanup(self.unmount, server, self.work)
-        deadline = time.monotonic() + 60
-        while not os.path.ismount(self.work) and server.poll() is None and time.monotonic() < deadline:
-            time.sleep(0.02)
-        if not os.path.ismount(self.work):
-            self.skipTest("needs python3-fusepy, and the right to mount with FUSE")
-
-    @staticmethod
-    def unmount(server, folder):
-        if os.path.ismount(folder):
-            run("fusermount", "-u", "-z", folder)
-        server.kill()
-        server.wait()
-
+class SharedFolder(MountedCase):
     def test_a_learner_earns_points_and_opens_a_run(self):
         self.dlab("new w --main-path --lang python")
         self.dlab("test echo -t one -j 1", cwd="w", status=1)

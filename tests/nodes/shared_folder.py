@@ -1,8 +1,9 @@
 #!/usr/bin/python3
 """Mounts a folder with FUSE, as a virtual machine's shared folder behaves: names ignore case, and files cannot be
-mapped into shared memory. It stays in the foreground until it is unmounted.
+mapped into shared memory. Writes to FOLDER cause no file-change events in the mount. With STEP, timestamps are rounded
+down to that many seconds. It stays in the foreground until it is unmounted.
 
-usage: shared_folder.py FOLDER MOUNT_POINT
+usage: shared_folder.py FOLDER MOUNT_POINT [STEP]
 """
 import os
 import sys
@@ -13,8 +14,8 @@ STAT_KEYS = ("st_atime", "st_ctime", "st_gid", "st_ino", "st_mode", "st_mtime", 
 
 
 class SharedFolder(Operations):
-    def __init__(self, root):
-        self.root = root
+    def __init__(self, root, step):
+        self.root, self.step = root, step
 
     def real(self, path):
         found = self.root
@@ -25,7 +26,10 @@ class SharedFolder(Operations):
 
     def getattr(self, path, fh=None):
         status = os.lstat(self.real(path))
-        return {key: getattr(status, key) for key in STAT_KEYS}
+        attributes = {key: getattr(status, key) for key in STAT_KEYS}
+        for key in ("st_ctime", "st_mtime") if self.step else ():
+            attributes[key] -= attributes[key] % self.step
+        return attributes
 
     def readdir(self, path, fh):
         return [".", "..", *os.listdir(self.real(path))]
@@ -72,5 +76,6 @@ class SharedFolder(Operations):
 
 
 if __name__ == "__main__":
-    FUSE(SharedFolder(sys.argv[1]), sys.argv[2], foreground=True, nothreads=True, direct_io=True, use_ino=True,
+    folder = SharedFolder(sys.argv[1], int(sys.argv[3]) if sys.argv[3:] else 0)
+    FUSE(folder, sys.argv[2], foreground=True, nothreads=True, direct_io=True, use_ino=True,
          attr_timeout=0, entry_timeout=0)

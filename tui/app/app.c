@@ -307,8 +307,9 @@ static int wait_ms(const struct app *a)
 		int64_t left = FRAME_MS - (clock_ns() - last) / NS_PER_MS;
 		return left > 0 ? (int)left : 0;
 	}
-	bool testing = a->watch.process.pid || (d->lesson && study_wait_ms(&d->lesson->study) >= 0);
-	return testing || (d->source && !source_finished(d->source)) ? WAITING_MS : -1;
+	if (a->watch.process.pid || (d->source && !source_finished(d->source)))
+		return WAITING_MS;
+	return d->lesson ? study_wait_ms(&d->lesson->study) : -1;
 }
 
 static void tick(struct app *a)
@@ -326,8 +327,7 @@ static void loop(struct app *a)
 	a->ticked_ns = clock_ns();
 	a->dirty = true;
 	while (!a->dash.quit) {
-		struct pollfd fds[] = { { .fd = STDIN_FILENO, .events = POLLIN }, { .fd = a->signals, .events = POLLIN },
-			{ .fd = a->dash.lesson ? study_fd(&a->dash.lesson->study) : -1, .events = POLLIN } };
+		struct pollfd fds[] = { { .fd = STDIN_FILENO, .events = POLLIN }, { .fd = a->signals, .events = POLLIN } };
 		int wait = wait_ms(a);
 		a->was_idle = wait < 0 || wait >= WAITING_MS;
 		if (poll(fds, ARRAY_LEN(fds), wait) < 0 && errno != EINTR)

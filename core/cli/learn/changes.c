@@ -1,27 +1,37 @@
 #include "changes.h"
 
 #include <dirent.h>
-#include <errno.h>
+#include <fcntl.h>
 #include <stdlib.h>
-#include <sys/inotify.h>
-#include <unistd.h>
+#include <sys/stat.h>
+#include <time.h>
 
+#include "compare.h"
 #include "files.h"
 
-enum { EVENTS = IN_CLOSE_WRITE | IN_MOVED_TO | IN_CREATE | IN_ONLYDIR | IN_DONT_FOLLOW, DEPTH_MAX = 12 };
-
-struct folder {
-	int watch;  /* its number for inotify */
-	char *path; /* owned; from root; "" is root */
+enum {
+	DEPTH_MAX = 12,
+	READ_BYTES_MAX = 1 << 20,
+	FOCUS_PAUSE_MS = 150,
+	TREE_PAUSE_MS = 700,
+	/* In a large or slow folder, the pause after a scan grows to these multiples of its cost. */
+	PAUSE_PER_CPU_TIME = 300,
+	PAUSE_PER_WALL_TIME = 5,
+	SLOW_PAUSE_MAX_MS = 5000, /* the scan may have been slow only because dlab was suspended */
 };
 
 struct changes {
-	int fd;
-	char *root;             /* owned */
-	struct folder *folders; /* owned */
-	size_t folders_n;
-	_Alignas(struct inotify_event) char buf[4096]; /* what was read */
-	size_t at, n;
+	char *root;       /* owned */
+	json_t *stamps;   /* owned; by path, a hash of the file's size and modification time */
+	json_t *contents; /* owned; by path, a hash of its contents, if it has ever changed or been in focus */
+	int64_t focus_due_ns, tree_due_ns;
+};
+
+struct scan {
+	struct changes *changes;
+	const char *focus; /* or NULL */
+	json_t *stamps;    /* of the files that this scan has found */
+	json_t *changed;   /* NULL in the first scan */
 };
 
 static bool ends_in(const char *name, const char *end)
@@ -33,7 +43,7 @@ static bool ends_in(const char *name, const char *end)
 /* These are not part of a node's source. */
 static bool is_left_out(const char *name, bool folder)
 {
-	static const char *const folders[] = { "bin", "build", "target", "node_modules", "__pycache__" };
+	static const char *const folders[] = { "bin", "build", "target", "node_modules", "__pycache__", "venv" };
 	static const char *const ends[] = { "~", ".o", ".pyc", ".tmp", ".swp", "#", ".md", "dlab-screen.txt" };
 	for (size_t i = 0; i < ARRAY_LEN(folders); i++)
 		if (folder && strcmp(name, folders[i]) == 0)
@@ -49,101 +59,120 @@ static char *join(const char *folder, const char *name)
 	return xasprintf("%s%s%s", folder, *folder ? "/" : "", name);
 }
 
-static void add_folder(struct changes *c, const char *path, int depth);
-
-static void add_folders_in(struct changes *c, const char *full, const char *path, int depth)
+/* Two saves can have the same size and timestamp, because some file systems count in steps of one or two seconds. */
+static bool has_new_contents(struct changes *c, const char *path)
 {
-	DIR *d = opendir(full);
-	for (struct dirent *x = d ? readdir(d) : NULL; x; x = readdir(d)) {
-		char *inner = join(path, x->d_name), *inner_full = join(full, x->d_name);
-		if (!is_left_out(x->d_name, true) && file_is_folder(inner_full))
-			add_folder(c, inner, depth + 1);
-		free(inner);
-		free(inner_full);
-	}
-	if (d)
-		closedir(d);
-}
-
-/* One that is gone by now, or that may not be read, is none. */
-static void add_folder(struct changes *c, const char *path, int depth)
-{
-	char *full = *path ? join(c->root, path) : xstrdup(c->root);
-	int watch = inotify_add_watch(c->fd, full, EVENTS);
-	if (watch >= 0) {
-		c->folders = xrealloc(c->folders, (c->folders_n + 1) * sizeof *c->folders);
-		c->folders[c->folders_n++] = (struct folder){ watch, xstrdup(path) };
-		if (depth < DEPTH_MAX)
-			add_folders_in(c, full, path, depth);
+	struct buf text = BUF_EMPTY;
+	char *full = join(c->root, path);
+	bool is_new = false;
+	if (file_read(full, READ_BYTES_MAX, &text, &(struct err){ "" }) == 0) {
+		json_int_t hash = (json_int_t)hash_bytes(0, buf_cstr(&text), text.n);
+		const json_t *before = json_object_get(c->contents, path);
+		is_new = before && json_integer_value(before) != hash;
+		json_object_set_new_nocheck(c->contents, path, json_integer(hash));
 	}
 	free(full);
+	buf_done(&text);
+	return is_new;
 }
 
-struct changes *changes_open(const char *root, struct err *e)
+static void compare_file(struct scan *s, const char *path, const struct stat *st)
+{
+	const int64_t facts[] = { st->st_size, st->st_mtim.tv_sec, st->st_mtim.tv_nsec };
+	json_t *stamp = json_integer((json_int_t)hash_bytes(0, facts, sizeof facts));
+	bool changed = s->changed && !json_equal(stamp, json_object_get(s->changes->stamps, path));
+	bool in_focus = s->focus && path_is_within(path, s->focus);
+	json_object_set_new_nocheck(s->stamps, path, stamp);
+	if (st->st_size <= READ_BYTES_MAX && (changed || in_focus || json_object_get(s->changes->contents, path)))
+		changed |= has_new_contents(s->changes, path);
+	if (changed)
+		json_object_set_new_nocheck(s->changed, path, json_true());
+}
+
+/* A link to a folder is not followed. */
+static bool is_subfolder(DIR *dir, const struct dirent *entry)
+{
+	struct stat st;
+	if (entry->d_type != DT_UNKNOWN)
+		return entry->d_type == DT_DIR;
+	return fstatat(dirfd(dir), entry->d_name, &st, AT_SYMLINK_NOFOLLOW) == 0 && S_ISDIR(st.st_mode);
+}
+
+/* Descends at most `depth` levels. A folder that is gone or unreadable counts as empty. */
+static void scan_files(struct scan *s, const char *folder, int depth)
+{
+	char *full = join(s->changes->root, folder);
+	DIR *dir = opendir(full);
+	free(full);
+	if (!dir)
+		return;
+	for (const struct dirent *entry; (entry = readdir(dir));) {
+		bool is_folder = is_subfolder(dir, entry);
+		if ((is_folder && depth == 0) || is_left_out(entry->d_name, is_folder))
+			continue;
+		struct stat st;
+		char *path = join(folder, entry->d_name);
+		if (is_folder)
+			scan_files(s, path, depth - 1);
+		else if (fstatat(dirfd(dir), entry->d_name, &st, 0) == 0 && S_ISREG(st.st_mode))
+			compare_file(s, path, &st);
+		free(path);
+	}
+	closedir(dir);
+}
+
+static int64_t thread_cpu_ns(void)
+{
+	struct timespec t = { 0 };
+	clock_gettime(CLOCK_THREAD_CPUTIME_ID, &t);
+	return t.tv_sec * NS_PER_S + t.tv_nsec;
+}
+
+/* Returns the time at which the next such scan is due. */
+static int64_t scan_folder_paced(struct scan *s, const char *folder, int least_pause_ms)
+{
+	int64_t began_ns = clock_ns(), cpu_ns = thread_cpu_ns();
+	scan_files(s, folder, DEPTH_MAX);
+	int for_cpu_ms = (int)(PAUSE_PER_CPU_TIME * (thread_cpu_ns() - cpu_ns) / NS_PER_MS);
+	int for_wall_ms = (int)(PAUSE_PER_WALL_TIME * (clock_ns() - began_ns) / NS_PER_MS);
+	int pause_ms = int_max(least_pause_ms, int_max(for_cpu_ms, int_min(for_wall_ms, SLOW_PAUSE_MAX_MS)));
+	return clock_ns() + pause_ms * NS_PER_MS;
+}
+
+/* Deleted files are forgotten, so a file counts as changed when it comes back. */
+static void scan_tree(struct changes *c, const char *focus, json_t *changed)
+{
+	struct scan s = { c, focus, json_object(), changed };
+	c->tree_due_ns = scan_folder_paced(&s, "", TREE_PAUSE_MS);
+	json_decref(c->stamps);
+	c->stamps = s.stamps;
+}
+
+struct changes *changes_open(const char *root)
 {
 	struct changes *c = xcalloc(1, sizeof *c);
 	c->root = xstrdup(root);
-	c->fd = inotify_init1(IN_NONBLOCK | IN_CLOEXEC);
-	if (c->fd >= 0)
-		add_folder(c, "", 0);
-	if (c->folders_n > 0)
-		return c;
-	err_errno(e, "cannot watch the files in %s", root);
-	changes_close(c);
-	return NULL;
+	c->contents = json_object();
+	scan_tree(c, NULL, NULL);
+	return c;
 }
 
 void changes_close(struct changes *c)
 {
 	if (!c)
 		return;
-	if (c->fd >= 0)
-		close(c->fd);
-	for (size_t i = 0; i < c->folders_n; i++)
-		free(c->folders[i].path);
-	free(c->folders);
+	json_decref(c->stamps);
+	json_decref(c->contents);
 	free(c->root);
 	free(c);
 }
 
-int changes_fd(const struct changes *c)
+json_t *changes_poll(struct changes *c, const char *focus, bool everywhere)
 {
-	return c->fd;
-}
-
-/* The file that an event is about; NULL: none that counts. */
-static char *file_of(struct changes *c, const struct inotify_event *event)
-{
-	const char *folder = NULL;
-	for (size_t i = 0; i < c->folders_n && !folder; i++)
-		if (c->folders[i].watch == event->wd)
-			folder = c->folders[i].path;
-	bool is_folder = event->mask & IN_ISDIR;
-	if (!folder || event->len == 0 || is_left_out(event->name, is_folder))
-		return NULL;
-	char *path = join(folder, event->name);
-	if (!is_folder && event->mask & (IN_CLOSE_WRITE | IN_MOVED_TO))
-		return path;
-	if (is_folder)
-		add_folder(c, path, 0);
-	free(path);
-	return NULL;
-}
-
-char *changes_next(struct changes *c)
-{
-	char *path = NULL;
-	while (!path) {
-		if (c->at == c->n) {
-			ssize_t n = read(c->fd, c->buf, sizeof c->buf);
-			if (n <= 0)
-				return NULL;
-			c->n = (size_t)n;
-			c->at = 0;
-		}
-		const struct inotify_event *event = (const void *)(c->buf + c->at);
-		c->at += sizeof *event + event->len;
-		path = file_of(c, event);
-	}
-	return path;
+	struct scan s = { c, focus, c->stamps, json_object() };
+	if (everywhere || clock_ns() >= c->tree_due_ns)
+		scan_tree(c, focus, s.changed);
+	else if (clock_ns() >= c->focus_due_ns)
+		c->focus_due_ns = scan_folder_paced(&s, focus, FOCUS_PAUSE_MS);
+	return s.changed;
 }

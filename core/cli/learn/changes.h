@@ -1,19 +1,20 @@
-/* changes.h - which files of a folder, and of the folders in it, are saved (inotify).
+/* changes.h - which files of a folder, and of the folders in it, are saved. It compares the files periodically,
+ * because the shared folders of containers and virtual machines often send no file-change events.
  *
  * An editor writes a file, or writes another one and renames it: both count. What is hidden, what editors leave beside
  * a file, and what a build makes (bin/, target/, *.o) does not. */
 #ifndef DLAB_CHANGES_H
 #define DLAB_CHANGES_H
 
-#include "base.h"
+#include "json.h"
 
 struct changes;
 
-struct changes *changes_open(const char *root, struct err *);
+struct changes *changes_open(const char *root);
 void changes_close(struct changes *);
-/* To be polled for input. */
-int changes_fd(const struct changes *);
-/* The next file that was saved, as a path from root; never waits. Owned by the caller; NULL: no more by now. */
-char *changes_next(struct changes *);
+/* An object whose keys are the files that have changed, as paths from the root. Owned by the caller.
+ * Call it several times a second. It looks in the subfolder `focus` nearly every time, and elsewhere about once a
+ * second or when `everywhere` is set. */
+json_t *changes_poll(struct changes *, const char *focus, bool everywhere);
 
 #endif

@@ -241,7 +241,7 @@ static void turn(struct watch *x, int signal_fd)
 {
 	struct signalfd_siginfo info;
 	struct pollfd fds[] = { { .fd = signal_fd, .events = POLLIN },
-		{ .fd = x->interactive ? STDIN_FILENO : -1, .events = POLLIN }, { .fd = study_fd(&x->study), .events = POLLIN } };
+		{ .fd = x->interactive ? STDIN_FILENO : -1, .events = POLLIN } };
 	poll(fds, ARRAY_LEN(fds), study_wait_ms(&x->study));
 	while (read(signal_fd, &info, sizeof info) == (ssize_t)sizeof info)
 		x->over |= info.ssi_signo != SIGWINCH;
@@ -292,8 +292,6 @@ static int begin(struct watch *x, const struct lab *named)
 	struct err e;
 	if (study_open(s, &e) != 0)
 		return cmd_usage(&cmd_watch, "%s", e.text);
-	if (!s->changes)
-		return cmd_world(&s->notice);
 	s->one_lab = named || x->chosen_n;
 	s->chosen = x->chosen_n ? x->chosen : NULL;
 	if (named)

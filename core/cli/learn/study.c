@@ -181,7 +181,7 @@ int study_open(struct study *s, struct err *e)
 	s->w = w;
 	if (!w.doc)
 		return err_set(e, "not in a workspace: create one with `dlab new DIR`, and enter it");
-	s->changes = changes_open(w.root, &s->notice);
+	s->changes = changes_open(w.root);
 	struct progress *p = progress_look(w.state, e);
 	road_find(&road, &w, p);
 	progress_close(p);

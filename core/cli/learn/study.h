@@ -75,7 +75,8 @@ struct study {
 	struct test_process process;
 	int status;                 /* the exit status of the last round that ended */
 
-	struct changes *changes;    /* owned; NULL: files cannot be watched, and `notice` says why */
+	struct changes *changes;    /* owned */
+	bool unseen_writes;         /* a process has run since all files were last compared */
 	json_t *writes;             /* owned; see study_saves.c */
 	bool saved_here;            /* the due round is for a file of this lab */
 	struct err notice;          /* a warning to show, or "" */
@@ -106,9 +107,9 @@ void study_run_full(struct study *);
 /* Goes to `next`, and runs it. Tests that have just passed do not run again. */
 void study_run_next(struct study *);
 void study_stop(struct study *);
-/* Call it when study_fd is readable or study_wait_ms has passed. True if there is something new to show. */
+/* Call it when study_wait_ms has passed. True if there is something new to show. */
 bool study_tick(struct study *);
-int study_wait_ms(const struct study *); /* -1: no limit */
+int study_wait_ms(const struct study *);
 /* Whether a round is due, or its process is running. */
 bool study_is_busy(const struct study *);
 /* The file and line of the round's first compile error, or the first of its verdict's places (verdict_places.h), which
@@ -117,8 +118,8 @@ char *study_find_mistake(const struct study *, int *line);
 
 /* study_saves.c */
 
-int study_fd(const struct study *);
-/* Handles the files that were written. With `busy`, a build or a node may have written them. True if there were any. */
-bool study_take_saves(struct study *, bool busy);
+/* Handles the files that were written. With `busy`, a build or a node may have written them. True if there were any.
+ * For `everywhere`, see changes_poll. */
+bool study_take_saves(struct study *, bool busy, bool everywhere);
 
 #endif

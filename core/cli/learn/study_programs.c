@@ -36,7 +36,7 @@ static int run_program(struct study *s, const char *folder, const char *program,
 	if (pid == 0)
 		exec_program(folder, program, argv);
 	while (pid > 0 && waitpid(pid, &status, WNOHANG) == 0) {
-		poll(&(struct pollfd){ .fd = s ? study_fd(s) : -1, .events = POLLIN }, 1, POLL_MS);
+		poll(NULL, 0, POLL_MS);
 		if (s)
 			study_tick(s);
 	}

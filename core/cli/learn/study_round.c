@@ -11,6 +11,7 @@
 enum {
 	SETTLE_MS = 100, /* an editor may write several files */
 	POLL_MS = 100,
+	IDLE_POLL_MS = 200,
 	STEP_TESTS_MAX = 64, /* what `dlab test` accepts; a round with more takes several processes */
 	FIXED_WORDS = 3,
 };
@@ -79,6 +80,7 @@ static void start_process(struct study *s, const char *const *words)
 	s->step_output = s->output.n;
 	s->active_ns = clock_ns();
 	s->active_s = 0;
+	s->unseen_writes = true;
 	if (test_process_start(&s->process, words, s->mode, &s->notice) != 0)
 		end_round(s, STUDY_BROKEN, EXIT_WORLD);
 }
@@ -152,8 +154,7 @@ static void continue_round(struct study *s)
 static void begin_round(struct study *s, bool full)
 {
 	s->mode = full ? TEST_ALL : study_is_finished(s, s->lab) ? TEST_FINISHED : TEST_QUICK;
-	if (s->changes)
-		*s->notice.text = '\0';
+	*s->notice.text = '\0';
 	s->state = STUDY_RUNNING;
 	s->step = STEP_FAILURES;
 	s->saved_here = false;
@@ -162,6 +163,7 @@ static void begin_round(struct study *s, bool full)
 
 void study_run_full(struct study *s)
 {
+	study_take_saves(s, s->unseen_writes, true); /* or a save that came just before would interrupt this round */
 	study_stop(s);
 	if (study_is_finished(s, s->lab))
 		s->part = s->parts_n - 1;
@@ -261,12 +263,21 @@ bool study_is_busy(const struct study *s)
 	return s->process.pid || s->state == STUDY_DUE;
 }
 
+static bool round_is_due(const struct study *s)
+{
+	return s->state == STUDY_DUE && clock_ns() >= s->due_ns;
+}
+
+/* All files are compared before a round, in case one is still being written. They are also compared after each
+ * process, so that a node's last write does not count as a save. */
 bool study_tick(struct study *s)
 {
-	bool busy = study_is_busy(s);
+	bool busy = study_is_busy(s) || s->unseen_writes, was_due = round_is_due(s);
 	bool reported = test_process_poll(&s->process);
-	bool saved = study_take_saves(s, busy); /* after the poll, so that a node's last write does not count as a save */
-	if (s->state == STUDY_DUE && clock_ns() >= s->due_ns) {
+	bool has_ended = s->unseen_writes && !s->process.pid;
+	bool saved = study_take_saves(s, busy, was_due || has_ended);
+	s->unseen_writes &= !has_ended;
+	if (was_due && round_is_due(s)) {
 		begin_round(s, false);
 		return true;
 	}
@@ -279,7 +290,7 @@ bool study_tick(struct study *s)
 
 int study_wait_ms(const struct study *s)
 {
-	return study_is_busy(s) ? POLL_MS : -1;
+	return study_is_busy(s) ? POLL_MS : IDLE_POLL_MS;
 }
 
 /* --- the line to fix --- */

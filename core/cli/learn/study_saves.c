@@ -1,7 +1,7 @@
 /* study_saves.c - tells a learner's saves from the files that a build or a node writes, which must not restart the
  * tests forever.
  *
- * inotify does not name the writer. The lab's main file is the learner's, as is any file that was once written while
+ * The writer of a file is unknown. The lab's main file is the learner's, as is any file that was once written while
  * nothing ran. Another source file may be generated, so it interrupts only a few rounds. `writes` maps a path to true
  * if it is the learner's, or else to the number of rounds that it has interrupted. */
 #include <stdlib.h>
@@ -10,13 +10,29 @@
 #include "compare.h"
 #include "course_view.h"
 #include "lab_files.h"
+#include "stale_build.h"
 #include "study.h"
+#include "working_folder.h"
 
 enum { INTERRUPTIONS_MAX = 3 };
 
-int study_fd(const struct study *s)
+/* Logs are left out while nothing runs. So is output that a program is still writing, as in `dlab watch | tee out`. */
+static json_t *written_files(struct study *s, bool busy, bool everywhere)
 {
-	return s->changes ? changes_fd(s->changes) : -1;
+	const char *path, *slash = strrchr(s->file, '/');
+	char *focus = xasprintf("%.*s", slash ? (int)(slash - s->file) : 0, s->file);
+	json_t *changed = changes_poll(s->changes, focus, everywhere), *value;
+	json_t *written = json_object(), *data = json_object();
+	json_object_foreach(changed, path, value) {
+		if (busy || !slice_ends_with(slice_of(path), ".log"))
+			json_object_set_nocheck(is_source_file(path) ? written : data, path, value);
+	}
+	working_folder_drop_open_files(data, s->w.root);
+	json_object_update(written, data);
+	json_decref(data);
+	json_decref(changed);
+	free(focus);
+	return written;
 }
 
 static bool is_save(struct study *s, const char *path, bool busy)
@@ -29,21 +45,23 @@ static bool is_save(struct study *s, const char *path, bool busy)
 	json_int_t interruptions = json_integer_value(known);
 	if (!is_source_file(path) || interruptions >= INTERRUPTIONS_MAX)
 		return false;
-	json_object_set_new_nocheck(s->writes, path, json_integer(interruptions + (s->process.pid != 0)));
+	json_object_set_new_nocheck(s->writes, path, json_integer(interruptions + (s->state != STUDY_DUE)));
 	return true;
 }
 
 /* A save in another unfinished lab moves there, unless the current lab changes with it, as in a checkout. A finished
  * lab's files count as the current lab's, which may import them. */
-bool study_take_saves(struct study *s, bool busy)
+bool study_take_saves(struct study *s, bool busy, bool everywhere)
 {
+	if (!s->lab)
+		return false;
 	const struct lab *other = NULL;
+	const char *path;
 	bool any = false;
-	for (char *path; s->changes && (path = changes_next(s->changes)); free(path)) {
-		const struct lab *lab = s->lab && strcmp(path, s->file) == 0 ? s->lab : lab_of_file(&s->w, path);
-		if (!s->lab || (lab && lab != s->lab && (s->one_lab || course_omits(lab))))
-			continue;
-		if (!busy && slice_ends_with(slice_of(path), ".log"))
+	json_t *written = written_files(s, busy, everywhere), *value;
+	json_object_foreach(written, path, value) {
+		const struct lab *lab = strcmp(path, s->file) == 0 ? s->lab : lab_of_file(&s->w, path);
+		if (lab && lab != s->lab && (s->one_lab || course_omits(lab)))
 			continue;
 		any = true;
 		if (!is_save(s, path, busy)) {
@@ -51,9 +69,11 @@ bool study_take_saves(struct study *s, bool busy)
 			continue;
 		}
 		study_run(s);
+		stale_build_invalidate(&s->w, (lab ? lab : s->lab)->id, path);
 		s->saved_here |= lab == s->lab || (lab && study_is_finished(s, lab));
 		other = lab ? lab : other;
 	}
+	json_decref(written);
 	if (other && !s->saved_here) {
 		study_go_to_lab(s, other);
 		study_run(s);

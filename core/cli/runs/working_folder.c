@@ -92,11 +92,16 @@ static void drop_open_files(json_t *written, const char *root, const char *descr
 	globfree(&links);
 }
 
+void working_folder_drop_open_files(json_t *written, const char *root)
+{
+	drop_open_files(written, root, "/proc/self/fd/*"); /* the usual case, and faster */
+	drop_open_files(written, root, "/proc/[0-9]*/fd/*");
+}
+
 char *working_folder_warning(const char *root, const json_t *before)
 {
 	json_t *after = working_folder_snapshot(root), *written = written_between(before, after);
-	drop_open_files(written, root, "/proc/self/fd/*"); /* the usual case, and faster */
-	drop_open_files(written, root, "/proc/[0-9]*/fd/*");
+	working_folder_drop_open_files(written, root);
 	size_t n = json_object_size(written);
 	struct buf b = BUF_EMPTY;
 	if (n) {

@@ -12,5 +12,7 @@
 json_t *working_folder_snapshot(const char *root);
 /* A warning that names what was written since the snapshot, owned by the caller. NULL if there is nothing. */
 char *working_folder_warning(const char *root, const json_t *before);
+/* The keys of `written` are paths from the root. Removes the files that some process has open, such as its output. */
+void working_folder_drop_open_files(json_t *written, const char *root);
 
 #endif
