@@ -1,4 +1,5 @@
-# Runs all shares of the second tier (tests/README.md) on each pull request, on what reaches main, and for a release.
+# Runs all shares of the second tier (tests/README.md), and a short check on arm64, on each pull request, on what
+# reaches main, and for a release.
 name: test
 on:
   pull_request:
@@ -32,3 +33,18 @@ jobs:
           persist-credentials: false
       - run: git config --system --add safe.directory '*'
       - run: .ci/run ${{ matrix.share }}/${{ strategy.job-total }}
+
+  # On Apple silicon, dlab runs in an arm64 Debian container without extra privileges, so this job does the same.
+  arm64:
+    runs-on: ubuntu-24.04-arm
+    timeout-minutes: 30
+    container:
+      image: debian:12
+      options: --init
+    steps:
+      - name: Install Git, make and Go
+        run: apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates git make golang-go
+      - uses: actions/checkout@v7
+        with: {persist-credentials: false}
+      - run: make deps-test && make -j"$(nproc)"
+      - run: python3 tests/arm64/first_steps.py
