@@ -53,9 +53,13 @@ static int first_missing(struct play *p, const struct op *read, const struct bac
 	return first;
 }
 
-static const char *hint_for_missing(struct play *p, const struct backlog *plan)
+static const char *hint_for_missing(struct play *p, const struct backlog *plan, const struct op *broadcast,
+	const struct op *read)
 {
 	const char *target = play_test(p)->config;
+	if (next_carrying(p, EVENT_RECV, broadcast->value, broadcast->call_seq, read->call_seq,
+		lanes_all_nodes(play_lanes(p)), lane_bit(read->node)))
+		return "does a node store every new value of each message that it receives?";
 	if (target)
 		return play_text(p, "does your strategy for %s retransmit each value until it is acknowledged?", target);
 	if (plan->silence_ms)
@@ -108,7 +112,7 @@ static _Noreturn void fail_missing(struct play *p, const struct op *broadcast, c
 	const struct backlog_run *run)
 {
 	const struct event *arrival = dead_end(p, broadcast, read->node, run->healed_seq);
-	const char *hint = !arrival ? hint_for_missing(p, &run->plan) :
+	const char *hint = !arrival ? hint_for_missing(p, &run->plan, broadcast, read) :
 		play_text(p, "%s received this value after the partition (%s), but no message to %s contains it. Is it queued "
 			"for that node, and does an acknowledgement clear only the values that its message carried?",
 			play_node_name(p, arrival->dst), hint_cite(p, arrival->seq), play_node_name(p, read->node));

@@ -154,7 +154,7 @@ static struct counter_story story(struct play *p, enum counter_wrong wrong, cons
 		s.claims[2] = (struct finding_claim)CLAIM(w.arrived > 1 ? w.last : 0, "received it again");
 	}
 	memcpy(s.evidence, w.evidence, sizeof s.evidence);
-	if (w.arrived > 1)
+	if (w.arrived > 1 && has_unique_delta(p, add))
 		s.more = play_text(p, "n1 received %d messages from %s containing %lld, between %s and %s", w.arrived,
 			play_node_name(p, add->node), (long long)add->value, say_time(p, w.first_ns), say_time(p, w.last_ns));
 	uint64_t torn = weather_torn(p, SERVER, add->call_seq, read->return_seq);

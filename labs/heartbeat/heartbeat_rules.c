@@ -304,7 +304,7 @@ static const char *window_hint(const struct query *q)
 		list = play_text(p, "%s %.0f", list, l->arrivals.intervals[i]);
 		has_zero |= l->arrivals.intervals[i] < 1;
 	}
-	return play_text(p, "after %d heartbeats from %s, the window of {b} should %s%s%s%s%s. If it does: ",
+	return play_text(p, "after %d heartbeats from %s, the window of {b} should %s%s%s%s%s. If the window is right, ",
 		l->heartbeats, peer, n ? play_text(p, "hold %d intervals, in ms:%s", n, list) : "be empty",
 		l->heartbeats <= WINDOW ? ". The time from init to the first heartbeat is not an interval" : "",
 		has_zero ? ". Heartbeats in the same millisecond add an interval of 0" : "",

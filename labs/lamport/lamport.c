@@ -235,6 +235,11 @@ static void need_request(struct play *p, const struct op *op)
 {
 	if (next_carrying(p, EVENT_SEND, asked(p, op), op->call_seq, op->return_seq, lane_bit(op->node), ~(lane_set)0))
 		return;
+	uint64_t sent = 0;
+	for (uint64_t seq = op->call_seq; seq < op->return_seq && !sent; seq++) {
+		const struct event *e = trace_at(play_trace(p), seq);
+		sent = e->kind == EVENT_SEND && e->src == op->node && lane_is_node(play_lanes(p), e->dst) ? seq : 0;
+	}
 	FAIL_OPS(p, OPS(op), .rule = "lock protocol: a node announces its request with a timestamp",
 		.expected = play_text(p, "a message from %s with timestamp %lld", play_node_name(p, op->node),
 			(long long)asked(p, op)),
@@ -242,7 +247,7 @@ static void need_request(struct play *p, const struct op *op)
 		.hint = "\"asked\" must be the timestamp that your node sent in its request messages. Which value does it return?",
 		.lesson_rule = RULE_ANNOUNCED_REQUESTS,
 		.subject = SUBJECT("timestamp", play_text(p, "%lld", (long long)asked(p, op)), op->call_seq),
-		.claims = { CLAIM_WRONG(op->return_seq, "returned a time it never sent") });
+		.claims = { CLAIM(sent, "sent this instead"), CLAIM_WRONG(op->return_seq, "returned a time it never sent") });
 }
 
 #define HINT_TIE "both requests have the same timestamp. Does every node break the tie by node name?"

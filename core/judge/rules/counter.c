@@ -172,6 +172,17 @@ static void blame(struct play *p, const struct counter *c, enum counter_wrong wr
 		finding_add_claim(f, culprit);
 }
 
+/* A sum cannot tell two adds of the same amount apart. */
+static const char *twin_text(struct play *p, const struct counter *c, const struct op *read, const struct op *add)
+{
+	for (size_t i = 0; i < history_count(play_history(p)); i++) {
+		const struct op *other = history_at(play_history(p), i);
+		if (other != add && other->value == add->value && share_of(c, other, read) == share_of(c, add, read))
+			return ", or another add of that amount,";
+	}
+	return "";
+}
+
 static _Noreturn void fail_guess(struct play *p, const struct counter *c, const struct op *read, const struct sums *s,
 	const struct guess *g)
 {
@@ -180,7 +191,8 @@ static _Noreturn void fail_guess(struct play *p, const struct counter *c, const 
 	static const char *const counted[] = { [COUNTER_LOST] = "left it out", [COUNTER_TWICE] = "counted it twice",
 		[COUNTER_REFUSED] = "counted it" };
 	struct finding f = { .rule = rules[g->wrong], .expected = sum_text(p, s),
-		.seen = play_text(p, "%s, as if %s %s%s%s", read_text(p, read), add_text(p, g->add), as_if[g->wrong],
+		.seen = play_text(p, "%s, as if %s%s %s%s%s", read_text(p, read), add_text(p, g->add),
+			twin_text(p, c, read, g->add), as_if[g->wrong],
 			g->story.more ? ". " : "", g->story.more ? g->story.more : ""),
 		.hint = c->hint(p, g->wrong, read, g->add), .t_ns = read->return_ns,
 		.property = properties[g->wrong], .lesson_rule = rule_of(p, c, g->wrong, read, g->add),

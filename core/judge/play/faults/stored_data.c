@@ -186,7 +186,8 @@ bool play_watch_saves(struct play *p, lane_set nodes)
 	if (!play_time_is_exact(p) || p->cluster.has_disks || !play_watch_writes(p, nodes))
 		return false;
 	if (!writes_has_placeholders())
-		play_skip(p, "a crash between two saves of one file", "dlab could not observe the node's temporary files");
+		play_skip(p, "a crash between two saves of one file",
+			"dlab had to repeat the run without watching the node's temporary files");
 	for (int node = 0; writes_has_placeholders() && node < play_nodes(p); node++)
 		if (nodes & lane_bit(node))
 			writes_watch_saves(play_text(p, "%s/%s", p->cluster.data_root, play_node_name(p, node)));
