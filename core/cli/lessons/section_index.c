@@ -38,7 +38,8 @@ static const char best_sections[] =
 static const char any_complete[] = "SELECT EXISTS (SELECT 1 FROM hits GROUP BY section HAVING sum(is_word) = ?2)";
 
 static const char stop_words[] =
-	" a an and are can do does for get how i in is it me my not of on or the to what when where which why with ";
+	" a am an and are at be can could did do does for get has have how i if in into is it its me my not of on or"
+	" should so that the there this to want was what when where which why will with would ";
 
 static int check(struct section_index *x, int rc)
 {
@@ -137,6 +138,8 @@ static int add_words(struct section_index *x, const char *query, sqlite3_str *an
 	free(copy);
 	if (words == 0)
 		add_word(x, query, NULL, any);
+	if (words > 1) /* a term such as "virtual node" means more than its words */
+		add_hits(x, false, "\"%w\"", query, NULL);
 	return words ? words : 1;
 }
 
