@@ -107,6 +107,7 @@ def slower():
     for folder in ("sdk", "determinism", "page", "otlp", "lint"):
         yield from map(script, scripts_in(folder))
     yield script("compat/test_first_labs.py")
+    yield script("arm64/first_steps.py")
     yield script("sdk/run.py", "--more")
     yield script("debug/run.py", "FromTheVerdict.test_python", "Python.test_a_node_that_now_exits_early",
                  "Python.test_a_launcher", name="pdb")

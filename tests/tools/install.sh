@@ -78,6 +78,7 @@ case $1 in docker)
 	want tmux command -v tmux
 	want libcmocka-dev library cmocka
 	want docker.io command -v docker
+	[ -z "${DLAB_SOAK:-}" ] || want docker-registry command -v docker-registry
 	# An engine that somebody else runs will do; without one, root starts its own.
 	[ "$(id -u)" != 0 ] || docker info 2>/dev/null | grep -q 'Server Version' || want docker.io command -v dockerd
 	[ "$(id -u)" != 0 ] || want debootstrap command -v debootstrap
@@ -138,7 +139,7 @@ for package in $need; do
 	case $package in
 	etcd-server) services="$services etcd" ;;
 	postgresql | postgresql-[0-9]*) services="$services postgresql" ;;
-	*-server) services="$services $package" ;;
+	*-server | docker-registry) services="$services $package" ;;
 	esac
 done
 for service in $services; do
