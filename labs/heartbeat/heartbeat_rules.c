@@ -94,7 +94,7 @@ static const struct {
 		"The time from init to the first heartbeat is not an interval" },
 	[SKIPS_ZERO] = { RULE_INTERVALS, "that leaves out intervals of 0 ms",
 		"Heartbeats in the same millisecond add an interval of 0" },
-	[NO_WINDOW] = { RULE_WINDOW, "that keeps all intervals", "Does it keep only the last 20 of each peer?" },
+	[NO_WINDOW] = { RULE_WINDOW, "that never drops old intervals", "Does it keep only the last 20 of each peer?" },
 	[NO_CAUTION] = { RULE_CAUTIOUS_START, "that trusts its first few intervals",
 		"Are mean and deviation both 100 ms until there are five?" },
 	[NO_MINIMUM] = { RULE_MINIMUM_DEVIATION, "without a minimum deviation", "Is the deviation at least 20 ms?" },

@@ -149,7 +149,9 @@ static char *search_file(const struct run_spec *spec, bool has_waited, const cha
 	for (const struct source_trap *x = source_traps; suffix && !slip && x->suffix; x++) {
 		bool applies = strcmp(suffix, x->suffix) == 0 && (has_waited || !x->needs_wait);
 		int line = applies ? find_line(x, buf_cstr(&code), lines) : 0;
-		slip = line ? xasprintf("%s:%d: %s", slash ? slash + 1 : file, line, x->advice) : NULL;
+		if (line)
+			slip = xasprintf("%s:%d: %s (this may be unrelated to the failure)", slash ? slash + 1 : file, line,
+				x->advice);
 	}
 	buf_done(&code);
 	return slip;

@@ -1,5 +1,5 @@
 # test: loss
-# next: How does the sender detect a loss
+# next: Does the sender keep this value
 # rule: 7
 """Tells each value once to the node it must reach and asks for no answer: what is lost stays lost."""
 from base.broadcaster import Flood

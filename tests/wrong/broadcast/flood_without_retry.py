@@ -1,5 +1,5 @@
 # test: partition
-# next: How does the sender detect a loss
+# next: Does the sender keep this value
 # rule: 7
 """Floods well, and sends nothing again: what was said during a cut is never heard on the other side."""
 from base.broadcaster import Flood
