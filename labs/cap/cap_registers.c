@@ -244,7 +244,7 @@ static _Noreturn void fail_stale(struct play *p, const struct access *old, const
 		.seen = play_text(p, "%s, although %s had replaced %s", say_read(p, read), say_write(p, missed),
 			say_write(p, old)),
 		.hint = hint, .lesson_rule = RULE_LINEARIZABILITY, .subject = subject_of(p, missed),
-		.claims = { claim_access(p, old), CLAIM_WRONG(blind, "sent it without a query"), claim_access(p, missed),
+		.claims = { claim_access(p, old), CLAIM_WRONG(blind, "sent it without reading first"), claim_access(p, missed),
 			CLAIM(blind ? 0 : arrival, "received it"), claim_wrong_result(p, read->op, "value") });
 }
 
@@ -449,7 +449,7 @@ static void need_source(struct play *p, const struct accesses *all, const struct
 		.hint = hint,
 		.lesson_rule = RULE_VALIDITY,
 		.subject = SUBJECT("value", say_number(p, read->value), source ? source->op->call_seq : 0),
-		.claims = { CLAIM(source ? source->op->call_seq : 0, "got its write"),
+		.claims = { CLAIM(source ? source->op->call_seq : 0, "was asked to write it"),
 			CLAIM(other ? other->call_seq : 0, "got it in a cp_write"),
 			CLAIM_WRONG(read->op->return_seq, "returned it") });
 }

@@ -946,7 +946,7 @@ static void need_true_report(struct play *p, const char *file, struct slice text
 			.hint = "does the report count the same table that n1 saves?",
 			.nodes = lane_bit(SERVER), .evidence = { report },
 			.lesson_rule = RULE_BOUNDED_TABLE, .subject = SUBJECT("field", "table", 0),
-			.claims = { CLAIM_WRONG(report, play_text(p, "reported %lld of %lld", reported, stored)) });
+			.claims = { CLAIM_WRONG(report, play_text(p, "reported %lld of %lld keys", reported, stored)) });
 }
 
 static void judge_table(struct play *p)

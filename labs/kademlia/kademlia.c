@@ -707,7 +707,7 @@ static const struct test tests[] = {
 		{ "grow", "a value is put among two nodes, and six more join",
 			.script = "join all 2; put 1; get; join all 6; repair" },
 		{ "closer", "four nodes join next to its key", .script = "join_near_key; get" },
-		{ "bulk", "they get 70 more keys", .script = "put_bulk 70", .needs = EXACT_TIME },
+		{ "bulk", "the new nodes get 70 more keys", .script = "put_bulk 70", .needs = EXACT_TIME },
 		{ "crash", "two holders crash", .script = "crash_holders 2; repair" }) },
 	{ STORMS, .points = 10, CHURN(10), .day = { .clients = 6, .rate = 30 },
 		.swarm = { .min_nodes = 8, .max_nodes = 14, .without = SWARM_ALL & ~SWARM_CRASH, .explored = explored },

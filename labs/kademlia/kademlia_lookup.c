@@ -135,7 +135,7 @@ static void need_replies(struct play *p, const struct op *op, const struct trans
 			"even if later replies name it again?",
 		.lesson_rule = RULE_LIVE_RESULT, .subject = kad_node_subject(p, node),
 		.claims = { CLAIM(t->told_at[node], "learned of it"), CLAIM(t->asked_at[node], "queried it"),
-			CLAIM_WRONG(op->return_seq, "returned it unanswered") });
+			CLAIM_WRONG(op->return_seq, "returned it without its reply") });
 }
 
 /* False if a node crashed or joined meanwhile, or another lookup of this target may be mixed into the transcript. */
@@ -289,7 +289,7 @@ void kad_need_lookups(struct play *p, int count)
 			.expected = play_text(p, "at least %d%% of lookups return the closest live node", ACCURATE_PERCENT),
 			.seen = play_text(p, "%d of %d did. For example, %s, and missed %s", accurate, count, say_answer(p, miss),
 				kad_say_node(p, missed_node)),
-			.hint = "which nodes have the missed one in their tables? A node that joins must look up its own ID, and "
+			.hint = "which nodes have the missed node in their tables? A node that joins must look up its own ID, and "
 				"then refresh its farther buckets",
 			.lesson_rule = RULE_ACCURACY, .subject = kad_node_subject(p, missed_node),
 			.claims = { CLAIM_LACKS(miss->return_seq, "missed it") });

@@ -121,7 +121,7 @@ static void check_reply(struct play *p, const struct event *reply)
 			"the receiver records this `id`. Is it the node's own? What does the node reply before it has an ID?");
 	/* This only wastes an entry, so it should not cost every test. */
 	if ((named & lane_bit(reply->dst)) && kad_overlay(p)->forbids_naming_asker)
-		fail_reply(p, reply, RULE_CLOSEST_CONTACTS, reply->dst, "named it to itself",
+		fail_reply(p, reply, RULE_CLOSEST_CONTACTS, reply->dst, "listed the node that asked",
 			"find_node_ok leaves out the node that asks",
 			play_text(p, "contacts other than %s", play_node_name(p, reply->dst)),
 			"the node that asks would take the place of a useful contact. "
@@ -164,7 +164,7 @@ static void need_introduction(struct play *p, const struct event *e)
 			.seen = say_event(p, e->seq), .nodes = lane_bit(e->src), .evidence = { e->seq },
 			.hint = "does the node take names from node_ids? A real network has no such list",
 			.lesson_rule = RULE_OVERLAY_ROUTING, .subject = kad_node_subject(p, e->dst),
-			.claims = { CLAIM_WRONG(e->seq, "never learned of it") });
+			.claims = { CLAIM_WRONG(e->seq, "contacted an unknown node") });
 }
 
 void kad_watch(struct play *p, const struct event *e)

@@ -111,7 +111,7 @@ static bool explain_lost_entry(struct play *p, const struct op *send, uint64_t u
 		"Does it save an entry before it reports it, and does a restart keep all of its log?";
 	f->hint = hint_diagnosis(p, arrival, crash, play_text(p, "the leader %s had received %lld, and has restarted "
 		"since. %s", play_node_name(p, leader), (long long)send->value, question));
-	finding_add_claim(f, (struct finding_claim)CLAIM(crash, play_text(p, "crashed after %lld",
+	finding_add_claim(f, (struct finding_claim)CLAIM(crash, play_text(p, "got %lld, then crashed",
 		(long long)send->value)));
 	return true;
 }

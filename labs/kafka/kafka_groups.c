@@ -276,7 +276,7 @@ static void check_start(struct play *p, const struct op *consume, struct kafka_e
 	size_t n)
 {
 	struct committed c = committed_before(p, consume, first.key);
-	const char *seen = play_text(p, "%s started m%lld of g%lld at offset %lld of key %lld at %s",
+	const char *seen = play_text(p, "%s gave m%lld of g%lld messages from offset %lld of key %lld at %s",
 		play_node_name(p, consume->node), (long long)consume->value, (long long)consume->key, (long long)first.offset,
 		(long long)first.key, say_time(p, consume->return_ns));
 	if (c.by && first.offset <= c.certainly)
@@ -374,7 +374,7 @@ void need_lower_commit_ignored(struct play *p, int group)
 	while (i + 1 < got.n && got.at[i].key != got.at[i + 1].key)
 		i++;
 	if (i + 1 >= got.n) {
-		play_skip(p, NULL, "a new member's first consume returned no two messages of one key");
+		play_skip(p, NULL, "a new member's first consume returned at most one message per key");
 		return;
 	}
 	struct buf body = BUF_EMPTY;
@@ -524,12 +524,12 @@ static struct round play_round(struct play *p, int group, int first_member, int 
 			note_problem(&r, op, "changed the generation",
 				play_text(p, "consecutive replies have the generations %lld and %lld",
 				(long long)generation_of(p, first), (long long)generation_of(p, op)),
-				"does it change only when a member joins or leaves?");
+				"does the generation change only when a member joins or leaves?");
 		else if (share < keys / members || share > (keys + members - 1) / members)
 			note_problem(&r, op, "gave an uneven share", play_text(p, "m%d has %d of %d keys", first_member + i, share,
 				keys), sessions);
 		else if (committed)
-			note_problem(&r, committed, "still got a commit", say_answer(p, committed),
+			note_problem(&r, committed, "was still delivering messages", say_answer(p, committed),
 				"does commit_group store the offsets?");
 	}
 	if (__builtin_popcountll(covered) < keys)

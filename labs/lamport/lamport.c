@@ -351,8 +351,8 @@ static const char *why_waiting(struct play *p, const struct op *lock, const stru
 			"later one from %s. Does that node acknowledge the request, with a new timestamp?", name, (long long)time,
 			play_node_name(p, lane_first(silent))));
 	const char *unreleased = why_unreleased(p, lock);
-	return unreleased ? unreleased : hint_diagnosis(p, request->seq, 0, play_text(p, "%s had a timestamp above its "
-		"request's %lld from every other node. What kept it from entering? Does each release remove its sender's "
+	return unreleased ? unreleased : hint_diagnosis(p, request->seq, 0, play_text(p, "%s asked with timestamp %lld, "
+		"and got a later one from every other node. What kept it from entering? Does each release remove its sender's "
 		"request? Does the node recheck after every message, and avoid waiting for itself?", name, (long long)time));
 }
 

@@ -152,15 +152,15 @@ static _Noreturn void fail_page(struct play *p, const struct op *op, int64_t pag
 			times ? hint_diagnosis(p, at[0], at[1], "the page was requested more than once, which is allowed. Do "
 				"reducers use the output of only one attempt?") :
 			kill ? "which worker had this page's pairs last, and were they fetched before n1 replied? If it crashed, "
-				"does a reducer report them as missing, also its own?" :
+				"does a reducer report them as missing, even its own?" :
 			"trace this page. Which worker held its intermediate pairs, and were they fetched before n1 replied?",
 		.evidence = { at[0], at[1], at[2], kill },
 		.property = "exactly-once processing",
 		.subject = SUBJECT("page", play_text(p, "%lld", (long long)page), op->call_seq),
 		.claims = { CLAIM(at[0], is_early ? "asked for it" : "read it"), CLAIM(at[1], "read it"),
 			CLAIM(at[2], "read it"), CLAIM(kill, "crashed"),
-			CLAIM_WRONG(op->return_seq, times ? play_text(p, "returned it %lld times", (long long)times) :
-			is_early ? "replied before it was mapped" : "returned no count of it") });
+			CLAIM_WRONG(op->return_seq, times ? play_text(p, "counted it %lld times", (long long)times) :
+			is_early ? "replied before it was mapped" : "did not count it") });
 }
 
 static const char *key_read_by(struct play *p, const struct event *read)
@@ -189,7 +189,7 @@ static void need_no_lost_output(struct play *p, const struct op *op, const json_
 		.expected = play_text(p, "%zu different words", json_object_size(right)),
 		.seen = play_text(p, "the result has %zu", json_object_size(seen)),
 		.hint = hint_diagnosis(p, read, crash, play_text(p, "%s asked for \"%s\" at %s, and crashed at %s. What became "
-			"of that page's pairs? Does a reducer report missing pairs, also its own? Were those pages mapped again, "
+			"of that page's pairs? Does a reducer report missing pairs, even its own? Were those pages mapped again, "
 			"and were they fetched before n1 replied?",
 			play_node_name(p, lost->src), key, say_time(p, lost->t_ns),
 			say_time(p, trace_at(play_trace(p), crash)->t_ns))),
@@ -508,7 +508,7 @@ static void need_help(struct play *p, const struct op *op)
 				key_read_by(p, a), say_time(p, a->t_ns), play_node_name(p, b->src), say_time(p, b->t_ns)),
 			.hint = is_first ?
 				"does n1 wait for the task to time out? It should start a backup task earlier when a worker is idle" :
-				"this is not the first job. Which timer, count or time limit is left over from it?",
+				"an earlier job has run. Which timer, count or time limit is left over from that job?",
 			.evidence = { a->seq, b->seq },
 			.lesson_rule = RULE_SPECULATION, .subject = SUBJECT("key", key_read_by(p, a), a->seq),
 			.claims = { CLAIM(a->seq, "began to read it"),

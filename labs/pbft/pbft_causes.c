@@ -20,8 +20,8 @@ static const struct wording other_number = {
 	"did your replica make that checkpoint stable, and discard votes that it still needed? A checkpoint is stable "
 	"only once the replica has executed that far, or has received its state",
 	.lesson_rule = RULE_AGREEMENT, .subject = SUBJECT("checkpoint", "{2}", 0),
-	.claims = { CLAIM('c', "got its last vote"), CLAIM('b', "executed it as {0}"),
-		CLAIM_WRONG('a', "executed it as {1}") } };
+	.claims = { CLAIM('c', "got 2f + 1 votes for it"), CLAIM('b', "replied with number {0}"),
+		CLAIM_WRONG('a', "replied with number {1}") } };
 
 static bool is_result(struct play *p, const struct event *e)
 {

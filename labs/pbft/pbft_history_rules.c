@@ -255,7 +255,7 @@ static bool check_view(const struct log *l, const struct message *vote)
 		fail_vote(l, &not_carried, vote, valid, say_digest(l, assigned(valid->carried, vote->number)));
 	const struct step *step = invalid ? generated_step_at(l->g, invalid->event) : NULL;
 	fail_vote(l, &no_view, vote, invalid, step ? play_text(l->p, "had only an invalid one: %s", step->what) :
-		invalid ? "its own was invalid" : "had received none");
+		invalid ? "its own new_view was invalid" : "had received none");
 }
 
 static bool echoes_commits(const struct log *l, const struct message *vote)

@@ -32,7 +32,7 @@ static _Noreturn void fail_no_reply(struct play *p, lane_set late, lane_set miss
 		if (e->seq > arrived || !(late & missing & ~voted & ~idle & lane_bit(e->dst)))
 			continue;
 		idle |= lane_bit(e->dst);
-		f.claims[n++] = (struct finding_claim)CLAIM_WRONG(e->seq, "got it early, and never voted");
+		f.claims[n++] = (struct finding_claim)CLAIM_WRONG(e->seq, "never voted for an early pre_prepare");
 	}
 	for (int node = 0; !idle && node < play_nodes(p) && n < FINDING_CLAIMS_MAX; node++)
 		if (missing & lane_bit(node))

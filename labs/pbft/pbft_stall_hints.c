@@ -80,8 +80,8 @@ static const char *why_replica_waits(struct play *p, struct slot s)
 			say_early(&prepares, order.first, " Does it keep a vote that precedes the pre_prepare?")));
 	if (commits.own && commits.last && lane_set_count(commits.senders | self) >= bft_quorum(p))
 		return hint_diagnosis(p, commits.own->seq, commits.last->seq, play_text(p, "%s had its own commit and those of "
-			"%s for number %lld, but did not reply. Does it count its own, require %d, and go on to the next number "
-			"after each execution?%s", name, say_nodes(p, commits.senders), (long long)s.number, bft_quorum(p),
+			"%s for number %lld, but did not reply. Does it count its own commit, require %d, and go on to the next "
+			"number after each execution?%s", name, say_nodes(p, commits.senders), (long long)s.number, bft_quorum(p),
 			say_early(&commits, commits.own, " Does it keep a commit that precedes its own?")));
 	return NULL;
 }

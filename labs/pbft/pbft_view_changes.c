@@ -40,7 +40,7 @@ static const struct wording
 		"does your replica start above the highest stable checkpoint, take the certificate with the highest view for "
 		"each number, fill gaps with \"null\", and reject a pre_prepare that differs?",
 		.lesson_rule = RULE_CARRY_OVER, .subject = SUBJECT("sequence number", "{1}", 0),
-		.claims = { CLAIM('b', "carried over a digest"), CLAIM_WRONG('a', "prepared another") } },
+		.claims = { CLAIM('b', "carried over a digest"), CLAIM_WRONG('a', "prepared another digest") } },
 	signed_again = { "View change: a new_view has the signature of its primary", "the lab's guide, part 3",
 		"the signature of {x}, the primary of view {0}, in every copy of its new_view",
 		"{a} sent a new_view for view {0} with another signature at {@a}",

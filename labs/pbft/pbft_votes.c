@@ -82,7 +82,7 @@ static const struct wording
 		SAID ", after requesting a later view at {@b}",
 		"why did {a} stay in the older view, or return to it? Its view_change must list everything it has prepared, so "
 		"it cannot vote there afterward", .lesson_rule = RULE_LEAVING, .subject = SUBJECT("view", "{0}", 0),
-		.claims = { CLAIM('b', "requested a later one"), CLAIM_WRONG('a', "sent {x} in it") } },
+		.claims = { CLAIM('b', "requested a later view"), CLAIM_WRONG('a', "sent {x} in it") } },
 	follows_one = { "View change: one replica cannot depose the primary", GUIDE,
 	"a replica joins a view change only on its own timeout or at the request of f + 1 replicas",
 		"{a} requested view {0} at {@a}, which only the Byzantine replica had requested",

@@ -45,7 +45,7 @@ void quorum_need_repeated_value_kept(struct play *p)
 			FAIL_OPS(p, OPS(again, replace, read), .kind = FINDING_SAFETY,
 				.rule = "no lost updates: concurrent writes stay as siblings",
 				.expected = play_text(p,
-					"%d and %d, because %d was put again after the get whose context the put of %d had",
+					"%d and %d, because %d was put again after the get that gave the put of %d its context",
 					REPEATED, REPLACEMENT, REPEATED, REPLACEMENT),
 				.seen = quorum_say_read(p, read),
 				.hint = "does a put get its own dot even if the key already has that value? Does a context cover dots, "

@@ -504,7 +504,7 @@ static void need_no_effect(struct play *p, const struct op *rejected, int key, i
 	if (read->status == OP_OK)
 		FAIL_OPS(p, OPS(rejected, read), .rule = "Input validation: a rejected request has no effect",
 			.expected = play_text(p, "error 20, since every write of key %d got error 12", key),
-			.seen = play_text(p, "%s found a value for it", play_node_name(p, read->node)),
+			.seen = play_text(p, "%s found a value for that key", play_node_name(p, read->node)),
 			.hint = "does the handler return after the error, before it logs or executes the request?",
 			.lesson_rule = rule, .subject = kv_subject(p, read),
 			.claims = { CLAIM(rejected->return_seq, "rejected the write"), kv_wrong_claim(p, read) });
@@ -1029,7 +1029,7 @@ static const struct test tests[] = {
 		{ "size", "the data folders are measured without faults",
 			.script = "2 x (load 25); 4 x (load 25; weigh); weigh-anew; load 75; 4 x (load 25; weigh); bounded; "
 				"weigh-anew" },
-		{ "catch-up", "they are measured after a catch-up and a restart",
+		{ "catch-up", "data folders are measured after a catch-up and a restart",
 			.script = "a = leader; b = 1 of all-a; alone b; load here 100; heal; rate 20; load 20; rate 0; "
 				"a = leader; kill a-b; load 25; start all; 4 x (load 25; weigh); restart all; load 25; weigh; "
 				"bounded" },

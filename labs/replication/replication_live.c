@@ -36,7 +36,7 @@ static void take_request(struct play *p, struct op *op)
 	else if (repl_is_write(op))
 		s->writes++;
 	else if (op_is(op, "failover") && is_chain(p))
-		live_exclude(p, op, "the chain was reconfigured, and the checker follows only its own operator");
+		live_exclude(p, op, "the chain was reconfigured, and the checker follows only a test's own changes");
 	else if (op_is(op, "failover"))
 		s->epoch = field_int_or(op->request, "epoch", 0);
 }

@@ -179,12 +179,12 @@ void need_fenced_failovers(struct play *p)
 			FAIL_OPS(p, OPS(op), .rule = "fencing: a new leader first fences a majority",
 				.expected = play_text(p, "failover_ok only after a majority of the %d nodes has accepted epoch %lld",
 					play_nodes(p), (long long)epoch_of(p, op)),
-				.seen = play_text(p, "%s, when it could know that only of %s", say_acknowledged(p, op),
+				.seen = play_text(p, "%s, when only %s could have confirmed the epoch", say_acknowledged(p, op),
 					say_nodes(p, fenced)),
 				.hint = "which replies does the new leader count? Each node counts once, and only in this failover."
 					IF_DELAY(" Did it count a duplicate, or a delayed reply from an earlier epoch?"),
 				.lesson_rule = RULE_FENCING, .subject = subject_in_request(p, op, "epoch"),
 					.claims = { CLAIM_WRONG(op->return_seq,
-					play_text(p, "began it with %d of %d", lane_set_count(fenced), play_nodes(p))) });
+					play_text(p, "began it with %d of %d nodes", lane_set_count(fenced), play_nodes(p))) });
 	}
 }

@@ -70,7 +70,7 @@ static void need_copies(struct play *p, int least, lane_set required, struct fin
 		lane_set copies = possible_copies(p, op);
 		if (lane_set_count(copies) >= least && !(required & ~copies))
 			continue;
-		finding.seen = play_text(p, "%s, when it could know of a copy only on %s", say_answer(p, op),
+		finding.seen = play_text(p, "%s, when only %s could have confirmed a copy", say_answer(p, op),
 			say_nodes(p, copies));
 		finding.subject = subject_in_request(p, op, "value");
 		finding_add_claim(&finding, (struct finding_claim)CLAIM_WRONG(op->return_seq, "acknowledged it"));

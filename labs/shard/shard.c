@@ -161,7 +161,7 @@ static const struct test tests[] = {
 			.weather = "200ms kill n2 for 300ms; 1100ms kill n5 for 300ms; 2s kill n3 for 300ms; "
 				"2900ms kill n5 for 300ms" },
 		.phases = PHASES(
-		{ "first-save", "n5 crashes at each file write of a join, at first empty", .play = shard_crash_in_first_join,
+		{ "first-save", "n5 starts empty, and crashes at each write of its join", .play = shard_crash_in_first_join,
 			.slot = AFTER_BEGIN, .needs = NEEDS_WRITE_CRASH },
 		{ "resend", "senders crash before their transfers are acknowledged", .play = shard_hand_over_twice,
 			.slot = AFTER_BEGIN },

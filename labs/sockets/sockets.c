@@ -588,8 +588,8 @@ static void leak_batch(struct play *p, int batch, const struct demand *leaks)
 	for (size_t i = 0; i < c.n; i++)
 		leave(p, c.socks[i], way);
 	if (way == LEAVE_HALF_CLOSE && !play_sock_wait(p, crowd_has_ended, &c, ANSWER_MS))
-		sock_fail_node(p, 0, d, play_text(p, "the server still had the connection open %d ms after the client's half-close",
-			ANSWER_MS));
+		sock_fail_node(p, 0, d, play_text(p, "the connection was still open %d s after the client's half-close",
+			ANSWER_MS / 1000));
 	play_sock_close_many(p, c.socks, c.n);
 }
 
@@ -751,7 +751,8 @@ static void play_sigterm(struct play *p)
 	play_signal(p, 0, SIGTERM);
 	struct ending e = { p, 0 };
 	if (!play_sock_wait(p, node_has_ended, &e, ANSWER_MS))
-		sock_fail_node(p, 0, &runs, play_text(p, "%s is still running %d ms after SIGTERM", play_node_name(p, 0), ANSWER_MS));
+		sock_fail_node(p, 0, &runs, play_text(p, "%s is still running %d s after SIGTERM", play_node_name(p, 0),
+			ANSWER_MS / 1000));
 	if (e.status != 0)
 		sock_fail_node(p, 0, &killed, play_text(p, "%s got SIGTERM", play_node_name(p, 0)));
 	play_sock_close(p, idle);

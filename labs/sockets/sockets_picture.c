@@ -86,7 +86,7 @@ static void step(const struct observation *o)
 	if (sent)
 		draw_framing(o, name, text);
 	else if (half_close || eof || slice_ends_with(text, " the connection"))
-		picture_end_bar(o, (uint64_t)o->event->arg, half_close ? "end of file ends it" : "");
+		picture_end_bar(o, (uint64_t)o->event->arg, half_close ? "ends at end of file" : "");
 }
 
 const struct lab_picture sockets_picture = {

@@ -407,7 +407,7 @@ static const struct test tests[] = {
 			"reorder nodes > nodes 30%; 1s cut oddly for 500ms",
 		.phases = PHASES(
 			{ "unreliable", "a partition, and lost, duplicated and reordered messages", .play = day_play },
-			{ "all-isolated", "each replica accepts a write in isolation, and one 256",
+			{ "all-isolated", "each isolated replica gets a write; one gets 256 writes",
 				.play = play_many_writes },
 			{ "missed-write", "one replica misses a write on which the others agree",
 				.play = play_missed_write }) },

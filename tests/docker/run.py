@@ -255,7 +255,7 @@ def wrong_servers_fail():
     wrong("sockets", "dies_of_sigpipe", "reset", "the server survives a connection reset")
     wrong("sockets", "leaks_in_a_child", "no-leaks", "the server has [0-9]+ open files")
     wrong("sockets", "no_reuseaddr", "restart", "the server can restart on the same port")
-    wrong("sockets", "ignores_sigterm", "sigterm", "still running 5000 ms after SIGTERM")
+    wrong("sockets", "ignores_sigterm", "sigterm", "still running 5 s after SIGTERM")
     wrong("sockets", "sigterm_status_1", "sigterm", "the server exits cleanly on SIGTERM")
 
 

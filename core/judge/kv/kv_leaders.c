@@ -120,7 +120,7 @@ static void need_still_there(struct play *p, const struct kv_op *write, const st
 	if (read->result == write->value && later->result != write->value)
 		FAIL_AS(p, &vanished, .at = { kv_call(write), read->answered->return_seq, later->answered->return_seq },
 			.n = { write->value, write->key },
-			.text = { play_text(p, "Under a later one, %s", say_answer(p, later->answered)) },
+			.text = { play_text(p, "Under a later leader, %s", say_answer(p, later->answered)) },
 			.subject = kv_subject(p, write->tries[0]),
 			.claims = { CLAIM(kv_call(write), "got it while isolated"), kv_wrong_claim(p, read->answered),
 				kv_claim(p, later->answered) });

@@ -122,8 +122,8 @@ static bool take_step(struct play *p, int node, int64_t key, const struct plain_
 				play_text(p, "the value %lld", (long long)s->value) :
 				play_text(p, "%s_ok", s->type), play_quote(p, op->request)),
 			.hint = s->code == ERROR_NO_KEY ? play_text(p, "no client has written key %lld. Where did this value come "
-				"from? Does the node take another key for it, such as one with the same first digits? Does it treat a "
-				"missing key as 0, or create it?",
+				"from? Does the node confuse it with another key, such as one with the same first digits? Does it "
+				"treat a missing key as 0, or create it?",
 				(long long)key) :
 				"what did the node do with this request? Is 0 a value like any other, and are keys and values compared "
 				"exactly? Is a request without a session executed each time, even if it equals an earlier one?",

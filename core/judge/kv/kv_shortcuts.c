@@ -212,9 +212,9 @@ void kv_need_applied_once(struct play *p, lane_set group, const struct op *last)
 				APPLIED_ONCE,
 				APPLIED_ONCE, APPLIED_TWICE, APPLIED_ONCE),
 			.seen = play_text(p, "%s, as if the first cas had been applied again", say_answer(p, read)),
-			.hint = "these requests have no session, so nothing hides a second application. A node has just caught up. "
-				"Does a snapshot hold the state at exactly its last index, when it is saved and when it is sent? Does "
-				"a node that installs it continue with the next entry?",
+			.hint = "these requests have no session, so applying one twice changes the result. A node has just caught "
+				"up. Does a snapshot hold the state at exactly its last index, when it is saved and when it is sent? "
+				"Does a node that installs it continue with the next entry?",
 			.property = PROPERTY_LINEARIZABILITY,
 			.lesson_rule = kv_narrower_rule(p, PROPERTY_LINEARIZABILITY, last->call_seq, read->return_seq),
 			.subject = kv_subject(p, last), .claims = { kv_claim(p, last), kv_wrong_claim(p, read) });

@@ -84,8 +84,8 @@ void bft_play_backlog(struct play *p)
 		play_for(p, LEAST_MS - play_elapsed_ms(p));
 	play_heal(p);
 	ledger_need_all_replies(p, 2 * play_elapsed_ms(p), "n4 was cut off for more than a minute, and missed 270 "
-		"requests. Where does its catching up stop? Does it keep them all, and keep asking until it has caught up? Can "
-		"the others still supply the oldest decisions, and each further batch?");
+		"requests. Where does its catching up stop? Does it keep every request, and keep asking until it has caught "
+		"up? Can the others still supply the oldest decisions, and each further batch?");
 	play_test(p)->part->judge(p);
 }
 

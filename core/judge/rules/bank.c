@@ -247,7 +247,7 @@ static void need_funds(struct play *p, const struct lin_op *ops, size_t n)
 				.property = "sufficient funds",
 				.subject = SUBJECT("account", play_text(p, "%d", (int)o->from), op->call_seq),
 				.claims = { voted, CLAIM_WRONG(op->return_seq,
-					play_text(p, "refused %lld of %lld", (long long)o->value, (long long)now[o->from])) });
+					play_text(p, "refused to take %lld out of %lld", (long long)o->value, (long long)now[o->from])) });
 		return;
 	}
 }
@@ -278,7 +278,7 @@ static void explain_by_lost_request(struct play *p, const struct lin_op *half, c
 				.hint = "what does n1 do when a request for a balance times out? It must ask again or fail the read, and "
 					"not use an earlier value",
 				.property = "isolation", .subject = SUBJECT("account", play_text(p, "%d", account), of->call_seq),
-				.claims = { CLAIM(of->return_seq, "committed the transfer"), CLAIM(seq, "asked for it in vain"),
+				.claims = { CLAIM(of->return_seq, "committed the transfer"), CLAIM(seq, "sent a request that was lost"),
 					CLAIM_WRONG(read->return_seq, say_total(p, bad)) });
 	}
 }
@@ -420,7 +420,7 @@ static _Noreturn void fail_half(struct play *p, const struct lin_op *ops, size_t
 	const char *crash = say_crash(p, half ? half->call : good, bad->ret, &kill);
 	const char *who = !half ? crash : play_text(p,
 		". The difference matches %sthe transfer from account %d to account %d at %s%s%s",
-		matches > 1 ? "the amount of several, such as " : "",
+		matches > 1 ? "several transfers, such as " : "",
 		(int)half->from, (int)half->key, say_time(p, of->call_ns), of->status == OP_FAILED ? ", which n1 had refused" :
 			"",
 		crash);
@@ -510,7 +510,7 @@ static void need_refusals_justified(struct play *p, const struct lin_op *ops, si
 			.hint = refusal_hint(p, o, loss), .evidence = { loss }, .property = "sufficient funds",
 			.subject = SUBJECT("account", play_text(p, "%d", (int)o->from), op->call_seq),
 			.claims = { CLAIM_WRONG(op->return_seq,
-				play_text(p, "refused %lld of %lld", (long long)o->value, least)) });
+				play_text(p, "refused to take %lld out of %lld", (long long)o->value, least)) });
 	}
 }
 

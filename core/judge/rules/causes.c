@@ -217,8 +217,8 @@ static const char *hint_for_restart(struct play *p, const struct stamps *s, cons
 	} else if (b->entry[own] == 1) {
 		fact = "after the restart, the node counted from 1 again";
 	} else if (issued) {
-		fact = "the restarted node went back behind a timestamp that it had issued";
-		ask = "with the new value, before that leaves the node";
+		fact = "the restarted node fell below a timestamp that it had issued";
+		ask = "and do so before it sends the new value";
 	}
 	return hint_diagnosis(p, crash ? crash : restart, 0,
 		play_text(p, "%s. Does it save every change to its clock, %s?", fact, ask));
@@ -230,7 +230,7 @@ static const char *hint_for_receipt(struct play *p, const struct stamps *s, cons
 {
 	const struct event *receipt = trace_at(play_trace(p), heard);
 	const int64_t *told = read_stamp(p, s->rule, heard);
-	const char *fact = "the node has not got past a timestamp that it received";
+	const char *fact = "the node's clock is not above a timestamp that it received";
 	bool was_ahead = told[entry] < a->entry[entry], fell_back = false;
 	for (int i = 0; i < s->width; i++)
 		fell_back |= b->entry[i] < a->entry[i];
@@ -712,5 +712,5 @@ void need_way(struct play *p, uint64_t given, uint64_t shown, const char *what)
 		.nodes = lane_bit(x->dst) | lane_bit(y->src), .t_ns = y->t_ns ? y->t_ns : 1, .evidence = { given, shown },
 		.property = "no shared state",
 		.subject = SUBJECT("node", to, 0),
-		.claims = { CLAIM(given, "received the value"), CLAIM_WRONG(shown, "returned it unheard") });
+		.claims = { CLAIM(given, "received the value"), CLAIM_WRONG(shown, "knew the value without a message") });
 }

@@ -140,7 +140,7 @@ static _Noreturn void fail_invented(struct play *p, const struct room *r, const 
 			say_time(p, read->return_ns), say_nearest(p, r, read, value)),
 		.hint = hint_for_invented(p, "that stores, sends or retransmits a message", read),
 		.property = "integrity", .subject = SUBJECT("message", subject_name(p, value), 0),
-		.claims = { CLAIM_WRONG(read->return_seq, "delivered it unsent") });
+		.claims = { CLAIM_WRONG(read->return_seq, "invented it") });
 }
 
 /* Its place in `given`; -1: no client had given it by then. Of what was given several times, a list shows the first one

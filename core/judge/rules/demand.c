@@ -116,7 +116,7 @@ const char *say_stopped(struct play *p, const struct sock *s, int64_t idle_ms)
 			return "the node reset the connection";
 		return play_text(p, "the connection failed (%s)", strerror(sock_error(s)));
 	default:
-		return play_text(p, "nothing%s arrived within %d ms", sock_got(s).n > 0 ? " more" : "", (int)idle_ms);
+		return play_text(p, "nothing%s arrived within %g s", sock_got(s).n > 0 ? " more" : "", (double)idle_ms / 1000);
 	}
 }
 
@@ -225,8 +225,8 @@ void need_end(struct play *p, struct sock *s, struct slice want, int64_t idle_ms
 		sock_fail(p, s, &(struct demand){ d->rule, d->expected,
 			"read() returns 0 at end of file, and again on every later call. Does the node notice that, and close the "
 			"connection once its output is sent?", d->lesson_rule, d->property },
-			play_text(p, "%s received all expected data, but the node did not close the connection within %d ms",
-				sock_name(s), (int)idle_ms));
+			play_text(p, "%s received all expected data, but the node did not close the connection within %g s",
+				sock_name(s), (double)idle_ms / 1000));
 	if (seen)
 		sock_fail(p, s, d, seen);
 	sock_take(s, want.n);

@@ -123,7 +123,7 @@ static const char *hint_for_restart(struct play *p, const struct op *a, const st
 		return play_text(p, "a crash erases the node's memory. After %zu values, the restart set it back by %zu. Is "
 			"every value, or its whole block, saved before it is used?", first + later, later + 1);
 	const char *cause = play_test(p)->rough_clock ? "The clock may have stalled or jumped backwards" :
-		first != second ? "Can one part of the value run into another?" :
+		first != second ? "Are the parts of the value kept separate?" :
 		restarts > 1 ? "Can that part wrap around?" : "Is every change of that part saved before it is used?";
 	return play_text(p, "this was value %zu of one incarnation, and value %zu of %s: " AFTER_KILL " %s", first, second,
 		restarts > 1 ? play_text(p, "another, %d restarts later", restarts) : "the next", cause);
@@ -133,14 +133,14 @@ static const char *hint_for(struct play *p, const char *key, const struct op *a,
 {
 	bool in_sequence = next_repeats_too(p, key, a, b);
 	if (!in_sequence && are_unordered(p, key, b))
-		return "this node's values go up and down, and only single ones repeat. Are they random? Short random numbers "
+		return "this node's values go up and down, and only a few repeat. Are they random? Short random numbers "
 			"collide, because any pair of them can";
 	if (restart)
 		return hint_for_restart(p, a, b);
 	if (a->node != b->node)
-		return play_text(p, "two nodes computed the same value, as their values number %zu and %zu. Does it include "
-			"something that is unique to each node%s?", place_in_incarnation(p, a), place_in_incarnation(p, b),
-			in_sequence ? "" : ", which no other part can cancel out or run into");
+		return play_text(p, "two nodes computed the same value, at positions %zu and %zu of their output. Does "
+			"it include something unique to each node%s?", place_in_incarnation(p, a), place_in_incarnation(p, b),
+			in_sequence ? "" : ", which no other part can cancel out or overlap");
 	if (a->return_ns == b->return_ns)
 		return "both values were generated at the same instant, so a clock cannot distinguish them. What else changes "
 			"between two requests?";

@@ -140,8 +140,8 @@ static _Noreturn void fail_refused(struct play *p, const struct object *o, const
 		.seen = play_text(p, "%s, with error %d; then %s. The replies are consistent only if the rejected operation took "
 			"effect", say_op(p, o, &answered), (int)op->code, say_op(p, o, last)),
 		.hint = play_text(p, "which nodes had already received this request when it was rejected, and did one of them "
-			"apply it later?%s", !sent ? "" : play_text(p, " Its value was already out (%s), so the outcome was unknown, "
-			"which takes an indefinite error", hint_cite(p, sent))),
+			"apply it later?%s", !sent ? "" : play_text(p, " Its value was already sent (%s), so the outcome was "
+			"unknown, which needs an indefinite error", hint_cite(p, sent))),
 		.property = "definite failure", .subject = subject,
 		.claims = { CLAIM(sent, "sent its value on"), CLAIM_WRONG(op->return_seq, play_text(p, "rejected %s", op->f)),
 			claim_of(p, o, last, false) });

@@ -119,7 +119,7 @@ static void need_written(struct play *p, const struct siblings *v, size_t read)
 				.seen = play_text(p, "%s, but no client had written %lld", say_read(p, v, read), (long long)value),
 				.hint = hint_for_invented(p, "where the replica stores a value", op),
 				.property = "integrity", .subject = SUBJECT("value", play_text(p, "%lld", (long long)value), 0),
-				.claims = { CLAIM_WRONG(op->return_seq, "returned it unwritten") });
+				.claims = { CLAIM_WRONG(op->return_seq, "invented it") });
 		need_way(p, write->call_seq, op->return_seq, play_text(p, "the value %lld", (long long)value));
 		for (int k = 0; k < i; k++)
 			if (v->shown[read][k] == value)

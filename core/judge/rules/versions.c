@@ -116,7 +116,7 @@ static const struct op *missing(struct story *s, const struct op *read, const st
 /* --- words --- */
 
 #define HINT_TOMBSTONE "this replica's own copy still has the value. Do the others keep a tombstone, and does read " \
-	"repair send it to a replica that lacks no value?"
+	"repair send it even if the replica misses no value?"
 #define HINT_MISSED "if this replica missed the write, should hinted handoff, read repair or anti-entropy have " \
 	"delivered it? If it received the write, what did its merge keep?"
 
@@ -290,7 +290,7 @@ static const char *hint_for_lost_sibling(struct story *s, const struct op *read,
 		return play_text(s->p, "how does a node compare versions, and can it detect concurrent writes? This read has "
 			"%zu other siblings. Is there a limit on their number?", n);
 	return play_text(s->p, "%s a node give each write a new version%s, and can it detect concurrent writes?",
-		got ? "does" : "did this value reach a replica with the other? Does",
+		got ? "does" : "did any replica receive both values? Does",
 		crashed ? ", keep both through a crash" : "");
 }
 

@@ -1,5 +1,5 @@
 # test: slow-disk  the count of backup tasks is never reset
-# next: left over from it
+# next: left over from that job
 # rule: 16
 import pathlib
 import sys

@@ -1,5 +1,5 @@
 # test: slow-late  a reducer reports the lost map output of other workers, but takes its own as empty
-# next: also its own
+# next: even its own
 # rule: 13, 17
 import pathlib
 import sys

@@ -1,5 +1,5 @@
 # test: no-leaks  does not close a connection whose output was all sent before end of file
-# next: still had the connection open
+# next: the connection was still open
 # rule: 11, 9
 import pathlib
 

@@ -1,5 +1,5 @@
 # test: three-nodes
-# next: something that is unique to each node
+# next: something unique to each node
 # rule: 1
 """A counter: each node counts from 1."""
 import os, sys

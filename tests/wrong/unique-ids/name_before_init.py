@@ -1,5 +1,5 @@
 # test: three-nodes  reads its name when the program begins: then it is still empty
-# next: something that is unique to each node
+# next: something unique to each node
 # rule: 1
 import pathlib
 

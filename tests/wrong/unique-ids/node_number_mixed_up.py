@@ -1,5 +1,5 @@
 # test: three-nodes
-# next: something that is unique to each node
+# next: something unique to each node
 # rule: 1
 """Glues the node's place to a count without a mark between: place 0, count 11 and place 1, count 1 are the same."""
 import os, sys
