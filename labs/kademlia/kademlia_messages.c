@@ -201,7 +201,8 @@ static void need_senders(struct play *p, const struct op *inspect, lane_set cont
 				.source = "Kademlia, section 2.2",
 				.expected = play_text(p, "%s is in bucket %d of %s, since %s", kad_say_node(p, node),
 					kad_bucket_of(o->id[node] ^ self), kad_say_node(p, inspect->node), say_event(p, heard)),
-				.seen = play_text(p, "%s did not list %s at %s, although that bucket had room: it held %d of %d contacts",
+				.seen = play_text(p,
+					"%s did not list %s at %s, although that bucket had room: it held %d of %d contacts",
 					play_node_name(p, inspect->node), play_node_name(p, node), say_time(p, inspect->return_ns),
 					size[kad_bucket_of(o->id[node] ^ self)], KAD_K), .evidence = { heard },
 				.hint = "what did the node do with this contact when it heard from it? Does every request and every "

@@ -466,7 +466,8 @@ void need_large_group(struct play *p, int group)
 			.hint = "can a group have any number of members, even more than keys? Are their names compared whole?",
 			.lesson_rule = RULE_REBALANCING,
 			.subject = group_of(p, op),
-			.claims = { CLAIM_WRONG(op->return_seq ? op->return_seq : op->call_seq, "has not finished the rebalance") });
+			.claims = { CLAIM_WRONG(op->return_seq ? op->return_seq : op->call_seq,
+				"has not finished the rebalance") });
 	}
 }
 
