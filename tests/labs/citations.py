@@ -136,7 +136,7 @@ def screen_problems(run, output):
     if (rows := sum(max(1, -(-len(line) // SCREEN_COLUMNS)) for line in lines)) > SCREEN_ROWS:
         yield f"the verdict has {rows} rows"
     yield from (f"too wide: {line}" for line in lines
-                if len(line) > SCREEN_COLUMNS and not re.match(r" +(look|simplify|repeat|again) ", line))
+                if len(line) > SCREEN_COLUMNS and not re.match(r" +(look|debug|simplify|repeat|again) ", line))
     yield from (f"no {label}" for label in ("rule", "expected", "seen") if f"\n    {label} " not in found[0])
     guess = re.search(r"^    (?:guess|question) .*\n(?: {14}.*\n)*", found[0], re.M)
     if guess and "check" in run["explanation"] and len(re.findall(r"\?\s", guess[0])) > 1:

@@ -6,7 +6,8 @@
 
 #include "lab.h"
 
-/* Appends those of the causes (advice.h) that ask about no term from after the test's part. Without a lesson, that is all. */
+/* Appends those of the causes (advice.h) that ask about no term from after the test's part.
+ * Without a lesson, it appends them all. */
 void later_terms_filter(const struct lab *, const struct test *, const char *causes, struct buf *);
 
 #endif
