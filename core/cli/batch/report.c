@@ -6,6 +6,7 @@
 #include "relevance.h"
 #include "status_line.h"
 
+#include <math.h>
 #include <stdlib.h>
 
 #include "catalogue.h"
@@ -173,6 +174,8 @@ static void print_measures(FILE *f, const struct style *s, const struct job *j, 
 		for (int k = i; k < r->measures_n; k++)
 			if (is_same_measure(m, &r->measures[k])) {
 				double value = r->measures[k].value;
+				if (strcmp(m->unit, "s") == 0 && value >= 0.01) /* to the millisecond, like the times of events */
+					value = round(value * 1000) / 1000;
 				fprintf(f, "%s %.*g", k > i ? ", then" : "", measure_digits(value), value);
 				printed[k] = true;
 			}

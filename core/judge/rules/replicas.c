@@ -177,7 +177,7 @@ static void need_given(struct play *p, const struct replica_run *run, const stru
 			say_time(p, add->call_ns)) : play_text(p, "%s, which no client submitted", shows),
 		.hint = hint_for_phantom(p, values, r->phantom.value, read),
 		.property = "integrity", .subject = subject_of(p, r->phantom.value, 0),
-		.claims = { CLAIM_WRONG(read->return_seq, "returned it unsent") });
+		.claims = { CLAIM_WRONG(read->return_seq, "returned a value no client sent") });
 }
 
 static void need_once(struct play *p, const struct replica_run *run)

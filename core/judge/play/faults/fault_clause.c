@@ -46,7 +46,7 @@ static int take_trigger(struct fault_clause *c, struct slice *text, struct err *
 	c->count = (int)count;
 	if (count < 1 || count > COUNT_MAX || !c->type.n || tail.n)
 		return err_set(e, "a clause can end with `after COUNT TYPE` or `at every step of TYPE`, as in "
-			"`kill n1 for 1s after 5 read`");
+			"`kill n1 for 1s after 5 read_ok`");
 	return 0;
 }
 
