@@ -203,6 +203,7 @@ static void judge(const struct story *s, const struct fabric_ops *ops, enum mann
 	lanes_init(&w->play.lanes, 5, 1);
 	arena_init(&w->play.arena);
 	w->play.trace = trace_new(&w->play.arena, &w->play.lanes);
+	w->play.history = history_new(&w->play.arena);
 	bool broken = breaks(w, s->steps);
 	if (broken != (s->rule != NULL) || (broken && strncmp(w->result.rule, s->rule, strlen(s->rule)) != 0))
 		fail_msg("%s\n  expected: %s\n  broken: %s, %s", s->steps, s->rule ? s->rule : "no rule", w->result.rule,
@@ -215,6 +216,7 @@ static void judge(const struct story *s, const struct fabric_ops *ops, enum mann
 	play_forget_json(&w->play);
 	past_free(&w->play);
 	trace_free(w->play.trace);
+	history_free(w->play.history);
 	arena_done(&w->play.arena);
 	free(w);
 }
@@ -458,6 +460,7 @@ static void partial_reports_are_judged_by_what_they_have(void **state)
 	lanes_init(&w->play.lanes, 3, 1);
 	arena_init(&w->play.arena);
 	w->play.trace = trace_new(&w->play.arena, &w->play.lanes);
+	w->play.history = history_new(&w->play.arena);
 	if (!setjmp(w->play.stop)) {
 		raft_begin(&w->rules, &w->play, RAFT_ANY, lanes_all_nodes(&w->play.lanes));
 		happen(w, EVENT_STATE, 0, 0, 0, "state", "{\"type\":\"state\",\"role\":\"leader\",\"term\":3}");
@@ -471,6 +474,7 @@ static void partial_reports_are_judged_by_what_they_have(void **state)
 	play_forget_json(&w->play);
 	past_free(&w->play);
 	trace_free(w->play.trace);
+	history_free(w->play.history);
 	arena_done(&w->play.arena);
 	free(w);
 }

@@ -12,7 +12,7 @@
 
 const struct event *late_reply_to(const struct play *p, const struct op *op)
 {
-	if (!op || op->return_seq || !op->call_seq || op->alike)
+	if (!op || op->return_seq || !op->call_seq || op->call_seq > trace_count(p->trace) || op->alike)
 		return NULL;
 	const struct event *reply = trace_reply(p->trace, trace_at(p->trace, op->call_seq));
 	return reply && reply->kind == EVENT_REPLY ? reply : NULL;
