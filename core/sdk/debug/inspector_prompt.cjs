@@ -19,7 +19,7 @@ locals               prints the variables of the current function
 next, step, finish   runs one line, over or into calls; runs to the end of the function
 break [FILE:]LINE    sets a breakpoint
 clear                removes all breakpoints
-list                 shows the code around the current line
+list [LINE[,LAST]]   shows the code around a line (by default, the current one), or a range
 where, up, down      shows the stack; selects the caller or the callee
 event                prints the event that the node is handling
 continue             replays on, up to a breakpoint
@@ -88,18 +88,28 @@ function placeOf(frame) {
   return `${path.relative(".", fileOf(frame))}:${frame.location.lineNumber + 1} in ${name}`;
 }
 
-/** @param {number} around */
-async function list(around) {
+/** @type {(first: number, last: number) => Promise<void>} Lines count from 1. */
+async function showLines(first, last) {
   const { scriptId, lineNumber } = frames[selected].location;
   const lines = (await post("Debugger.getScriptSource", { scriptId })).scriptSource.split("\n");
-  for (let i = Math.max(0, lineNumber - around); i <= lineNumber + around && i < lines.length; i++) {
+  if (first > lines.length) say("The file ends before that line.");
+  for (let i = Math.max(0, first - 1); i < last && i < lines.length; i++) {
     say(`${i === lineNumber ? "->" : "  "} ${String(i + 1).padStart(4)}  ${lines[i]}`);
   }
 }
 
+const currentLine = () => frames[selected].location.lineNumber + 1;
+
+/** @param {string} range */
+function list(range) {
+  const [, first, last] = (/^(\d+)(?:\s*,\s*(\d+))?$/.exec(range || `${currentLine()}`) ?? []).map(Number);
+  if (!first || last < first) return say("Expected `list`, `list LINE` or `list FIRST,LAST`.");
+  return last ? showLines(first, last) : showLines(first - LINES_AROUND, first + LINES_AROUND);
+}
+
 async function showFrame() {
   say(`> ${placeOf(frames[selected])}`);
-  await list(0);
+  await showLines(currentLine(), currentLine());
 }
 
 /** @param {any} remote the inspector's handle of a value */
@@ -173,7 +183,7 @@ const COMMANDS = {
   locals: printLocals,
   break: setBreakpoint,
   clear: clearBreakpoints,
-  list: () => list(LINES_AROUND),
+  list,
   where: () => frames.forEach((frame, i) => say(`${i === selected ? ">" : " "} ${placeOf(frame)}`)),
   up: () => select(selected + 1),
   down: () => select(selected - 1),
