@@ -40,7 +40,7 @@ static struct call_stack stack_of_row(const json_t *table, const json_t *row)
 		int64_t line = json_get_int(frame, "line", 0);
 		if (*file && line > 0 && line <= INT_MAX)
 			stack.frame[stack.n++] = (struct stack_frame){ file, json_get_string(frame, "function", ""), (int)line,
-				json_get(frame, "calls") };
+				json_get(frame, "owner") };
 		if (stack.site == stack.n - 1 && i + 1 < json_array_size(frames) && json_is_true(json_get(frame, "is_helper")))
 			stack.site++;
 	}

@@ -6,7 +6,8 @@
  *
  *   "stacks"  [[{file, line, function}]]: the learner's frames, innermost first; relative paths start at STORE_CWD.
  *             A frame has `is_helper` if messages of several types pass through it, so that it identifies none.
- *             Its `calls` are the definitions of functions that send nothing, and that the lines next to it call
+ *             Until it is stored, it may have an `owner`: the `name` of the function or handler around its line, and
+ *             its `calls`, which are frames with a `distance` for the definitions of functions that no stack shows
  *   "exit"    the seq of the crash or hang that failed the run, if any
  *   "events"  [[seq, stack]]: SEND, REPLY, STATE, APPLY and EXIT events in order, each with an index into "stacks"
  *   "handlers" [[step, stack]]: the function that handled each input, as one frame; absent before 0.9.0
@@ -27,7 +28,7 @@ enum { STACK_FRAMES_MAX = 16 };
 struct stack_frame {
 	const char *file, *function; /* never NULL; the function may be "" */
 	int line;
-	const json_t *calls; /* or NULL */
+	const json_t *owner; /* or NULL */
 };
 
 struct call_stack {

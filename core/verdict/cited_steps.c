@@ -2,14 +2,17 @@
 
 #include <stdlib.h>
 
+#include "advice.h"
 #include "call_stacks.h"
 #include "node_steps.h"
 #include "text.h"
 
 enum {
 	OTHER_NODE_PENALTY = 15, /* of a step's priority, if its node is not the accused */
-	CALLERS_MAX = 5, INLINE_HANDLER_LINES = 12, OTHER_STEPS_MAX = 200, FUNCTION_COLUMNS = 40,
-	CODE_ROW_COLUMNS = 62 /* of a field, less what wrapping wastes */
+	DISTANCE_PENALTY = 8,    /* of a function's priority, for each unit of its distance from a stack */
+	HELPER_DISTANCE = 6,     /* of a function that many kinds of output pass through */
+	OTHER_STEPS_MAX = 200, STEP_EVENTS_MAX = 64, FUNCTIONS_MAX = 128, FUNCTION_COLUMNS = 40,
+	CODE_ROW_COLUMNS = 66, CODE_COLUMNS = 124 /* two rows of a field, less what wrapping wastes */
 };
 
 /* --- the steps --- */
@@ -56,12 +59,28 @@ static int by_step_priority(const void *a, const void *b)
 	return x->priority != y->priority ? y->priority - x->priority : (x->step < y->step) - (x->step > y->step);
 }
 
+/* The diagnosis may cite an input of the accused node, or a message between two others. If not, the step is 0. */
+static struct cited_step diagnosed_step(const json_t *explanation, const struct trace *t, int accused)
+{
+	const json_t *events = advice_basis_of(explanation) > ADVICE_STALL ? advice_events(explanation) : NULL;
+	for (size_t i = 0; i < json_array_size(events); i++) {
+		uint64_t seq = (uint64_t)json_integer_value(json_array_get(events, i));
+		int node = seq - 1 < trace_count(t) ? step_receiver(trace_lanes(t), trace_at(t, seq)) : LANE_NONE;
+		if (node == LANE_NONE)
+			continue;
+		if (node == accused || (trace_at(t, seq)->kind == EVENT_RECV && trace_at(t, seq)->src != accused))
+			return (struct cited_step){ seq, seq, node, PRIORITY_ALWAYS };
+	}
+	return (struct cited_step){ .step = 0 };
+}
+
 struct cited_steps cited_steps_of(const json_t *explanation, const struct trace *t)
 {
 	struct cited_steps c = { .n = 0 };
 	const json_t *story = json_get(explanation, "story");
 	int accused = accused_node(explanation, t);
-	bool has_first = false;
+	add_cited_step(&c, diagnosed_step(explanation, t, accused));
+	bool has_first = c.n;
 	for (size_t i = 0; i < json_array_size(story) && i < STORY_LINES; i++) {
 		const struct event *e = event_of_line(json_array_get(story, i), t);
 		int priority = priority_of_line(json_array_get(story, i));
@@ -87,41 +106,48 @@ struct cited_steps cited_steps_of(const json_t *explanation, const struct trace 
 struct function_list {
 	const struct trace *trace;
 	const json_t *table;
-	json_t *known;    /* owned; its keys are the names so far */
-	const char *file; /* of the last function in the text */
-	struct buf text;
-	size_t columns;   /* that the text may take */
-	bool is_muted;    /* a function becomes known, but is not listed */
+	struct listed_function {
+		const char *name, *file;
+		int line, priority, order;
+	} at[FUNCTIONS_MAX];
+	int n;
 };
 
-/* The list reads "raft.py: on_vote:238, tick timer:45". An anonymous function is named after its input. */
-static void list_function(struct function_list *l, uint64_t step, const struct stack_frame *frame, bool is_anonymous)
+enum { PRIORITY_ON_SCREEN = 2 * PRIORITY_ALWAYS }; /* an event shows its line, so the list leaves it out */
+
+static void list_function(struct function_list *l, const char *name, const char *file, int line, int priority)
 {
-	const struct event *input = trace_at(l->trace, step);
-	struct buf entry = BUF_EMPTY;
-	struct slice input_name = input->msg ? trace_type_name(l->trace, input->type) : input->text;
-	text_add(&entry, is_anonymous ? input_name : stack_frame_name(frame), FUNCTION_COLUMNS, false);
-	buf_str(&entry, !is_anonymous ? "" : input->msg ? " handler" : " timer");
-	bool is_new = !json_object_get(l->known, buf_cstr(&entry));
-	json_object_set_new(l->known, buf_cstr(&entry), json_true());
-	size_t before = l->text.n;
-	if (strcmp(l->file, frame->file) == 0)
-		buf_str(&l->text, ", ");
-	else
-		buf_printf(&l->text, "%s%s: ", before ? "; " : "", stack_frame_file(frame));
-	buf_printf(&l->text, "%s:%d", buf_cstr(&entry), frame->line);
-	if (is_new && !l->is_muted && l->text.n <= l->columns)
-		l->file = frame->file;
-	else
-		l->text.n = before;
-	buf_done(&entry);
+	int i = 0;
+	while (i < l->n && (strcmp(l->at[i].name, name) != 0 || strcmp(l->at[i].file, file) != 0))
+		i++;
+	if (!*name || i == FUNCTIONS_MAX || (i < l->n && l->at[i].priority >= priority))
+		return;
+	l->at[i] = (struct listed_function){ name, file, line, priority, i };
+	l->n += i == l->n;
 }
 
-static void list_handler(struct function_list *l, uint64_t step)
+static const char *owner_name(const struct stack_frame *frame)
 {
-	struct call_stack handler = call_stack_of_handler(l->table, step);
-	if (handler.n)
-		list_function(l, step, &handler.frame[0], !stack_frame_name(&handler.frame[0]).n);
+	return json_text(frame->owner, "name");
+}
+
+/* From the innermost frame up to the handler. A dispatcher above that tells nothing. */
+static void list_stack(struct function_list *l, struct call_stack stack, const char *handler, int priority)
+{
+	for (int i = 0; i < stack.n; i++) {
+		const struct stack_frame *frame = &stack.frame[i];
+		const json_t *calls = json_get(frame->owner, "calls");
+		int own = priority - DISTANCE_PENALTY * (i < stack.site ? HELPER_DISTANCE : i - stack.site);
+		list_function(l, owner_name(frame), frame->file, frame->line, own);
+		for (size_t k = 0; k < json_array_size(calls); k++) {
+			const json_t *called = json_array_get(calls, k);
+			int penalty = DISTANCE_PENALTY * ((int)json_get_int(called, "distance", 1) - 1);
+			list_function(l, json_text(called, "function"), json_text(called, "file"),
+				(int)json_get_int(called, "line", 0), own - penalty);
+		}
+		if (*handler && strcmp(owner_name(frame), handler) == 0)
+			return;
+	}
 }
 
 /* Empty if the step received the event. */
@@ -131,52 +157,40 @@ static struct call_stack stack_of_output(const struct function_list *l, const st
 	return call_stack_at(l->table, e->seq != s->step && e->src == s->node ? (sent ? sent : e)->seq : 0);
 }
 
-/* From the line that sent the event up to the handler. A dispatcher above that tells nothing. */
-static void list_step(struct function_list *l, const struct cited_step *s, int callers)
+/* The code behind the cited event comes before that of the step's saves and other outputs. */
+static void list_step(struct function_list *l, const struct cited_step *s)
 {
-	struct call_stack stack = stack_of_output(l, s), handler = call_stack_of_handler(l->table, s->step);
-	const struct stack_frame *start = &handler.frame[0];
-	struct slice handler_name = handler.n ? stack_frame_name(start) : SLICE("");
-	for (int i = stack.site; i < stack.n && i <= stack.site + callers; i++) {
-		const struct stack_frame *frame = &stack.frame[i];
-		struct slice name = stack_frame_name(frame);
-		bool is_inline = handler.n && !handler_name.n && strcmp(frame->file, start->file) == 0 &&
-			frame->line >= start->line && frame->line < start->line + INLINE_HANDLER_LINES;
-		bool is_handler = is_inline || (name.n ? slice_eq(name, handler_name) : !handler.n && i == stack.n - 1);
-		if (is_handler || name.n)
-			list_function(l, s->step, frame, is_inline || !name.n);
-		if (is_handler)
+	struct call_stack handler = call_stack_of_handler(l->table, s->step), output = stack_of_output(l, s);
+	const char *name = handler.n ? owner_name(&handler.frame[0]) : "";
+	int lower = s->priority - (output.n ? 2 * DISTANCE_PENALTY : 0);
+	list_stack(l, output, name, s->priority);
+	list_stack(l, handler, name, lower);
+	struct file_write write;
+	for (size_t i = 0; i < STEP_EVENTS_MAX && call_stacks_write(l->table, s->step, i, &write); i++)
+		list_stack(l, write.stack, name, lower);
+	for (uint64_t seq = s->step + 1; handler.n && seq <= s->step + STEP_EVENTS_MAX; seq++)
+		if (seq <= trace_count(l->trace) && trace_at(l->trace, seq)->cause == s->step)
+			list_stack(l, call_stack_at(l->table, seq), name, lower - DISTANCE_PENALTY);
+}
+
+/* The short verdict always has room for the claims and the symptom, and shows their lines. */
+static void skip_shown_line(struct function_list *l, const json_t *line, const struct event *e)
+{
+	const struct event *sent = trace_message(l->trace, e->msg);
+	struct call_stack stack = call_stack_of_handler(l->table, json_get(line, "claim") ? e->seq : 0);
+	stack = stack.n ? stack : call_stack_at(l->table, (sent ? sent : e)->seq);
+	if (stack.n && (json_get(line, "claim") || priority_of_line(line) == PRIORITY_SYMPTOM))
+		list_function(l, owner_name(&stack.frame[stack.site]), stack.frame[stack.site].file, 0, PRIORITY_ON_SCREEN);
+}
+
+/* A crash stands for the step in which the node recovered. */
+static void list_recovery(struct function_list *l, const struct event *crash, int priority)
+{
+	for (uint64_t seq = crash->seq; seq <= trace_count(l->trace); seq++)
+		if (step_receiver(trace_lanes(l->trace), trace_at(l->trace, seq)) == event_lane(crash)) {
+			list_step(l, &(struct cited_step){ seq, seq, event_lane(crash), priority });
 			return;
-	}
-	if (callers || !stack.n)
-		list_handler(l, s->step);
-}
-
-static void list_calls(struct function_list *l, const struct cited_step *s)
-{
-	struct call_stack stack = stack_of_output(l, s);
-	stack = stack.n ? stack : call_stack_of_handler(l->table, s->step);
-	for (int i = stack.site; i < stack.n && i <= stack.site + 1; i++)
-		for (size_t k = 0; k < json_array_size(stack.frame[i].calls); k++) {
-			const json_t *called = json_array_get(stack.frame[i].calls, k);
-			struct stack_frame frame = { .file = json_text(called, "file"), .function = json_text(called, "function"),
-				.line = (int)json_get_int(called, "line", 0) };
-			list_function(l, s->step, &frame, false);
 		}
-}
-
-/* The short verdict always has room for the claims, and shows their lines. */
-static void skip_shown_lines(struct function_list *l, const json_t *story, const struct cited_steps *c)
-{
-	l->is_muted = true;
-	for (const struct cited_step *s = c->at; s < c->at + c->n; s++)
-		for (size_t i = 0; i < json_array_size(story); i++) {
-			const json_t *line = json_array_get(story, i);
-			bool is_claim = json_get_int(line, "seq", 0) == (int64_t)s->event && json_get(line, "claim");
-			if (is_claim && event_lane(trace_at(l->trace, s->event)) == s->node)
-				list_step(l, s, 0);
-		}
-	l->is_muted = false;
 }
 
 /* The latest first, without those of the run's setup. A handler that sends nothing appears in no other way. */
@@ -187,35 +201,67 @@ static void list_other_handlers(struct function_list *l, int node)
 		const json_t *step = json_array_get(json_array_get(rows, i), 0);
 		const struct event *input = trace_at(l->trace, (uint64_t)json_integer_value(step));
 		if (input->dst == node && input->t_ns > 0) {
-			list_handler(l, input->seq);
+			list_stack(l, call_stack_of_handler(l->table, input->seq), "", PRIORITY_STATE);
 			left--;
 		}
+	}
+}
+
+static int by_function_priority(const void *a, const void *b)
+{
+	const struct listed_function *x = a, *y = b;
+	return x->priority != y->priority ? y->priority - x->priority : x->order - y->order;
+}
+
+/* The list reads "raft.py: on_vote:238, tick timer:45". Only a function close to the evidence is worth a second row. */
+static void print_functions(struct buf *b, const struct function_list *l)
+{
+	const char *file = "";
+	for (const struct listed_function *f = l->at; f < l->at + l->n; f++) {
+		size_t before = b->n;
+		if (strcmp(file, f->file) == 0)
+			buf_str(b, ", ");
+		else
+			buf_printf(b, "%s%s: ", before ? "; " : "", stack_frame_file(&(struct stack_frame){ .file = f->file }));
+		text_add(b, slice_of(f->name), FUNCTION_COLUMNS, false);
+		buf_printf(b, ":%d", f->line);
+		bool has_second_row = before > CODE_ROW_COLUMNS || f->priority >= PRIORITY_EVIDENCE;
+		if (f->priority != PRIORITY_ON_SCREEN && b->n <= (has_second_row ? CODE_COLUMNS : CODE_ROW_COLUMNS))
+			file = f->file;
+		else
+			b->n = before;
 	}
 }
 
 void cited_steps_add_code(json_t *explanation, const json_t *call_stacks, const struct trace *t)
 {
 	struct cited_steps c = cited_steps_of(explanation, t);
-	struct function_list l = { .trace = t, .table = call_stacks, .known = json_object(), .file = "",
-		.columns = 2 * (size_t)CODE_ROW_COLUMNS };
-	skip_shown_lines(&l, json_get(explanation, "story"), &c);
-	size_t main_steps = 0;
-	for (; main_steps < c.n && c.at[main_steps].priority >= PRIORITY_DIAGNOSED - 1; main_steps++)
-		list_step(&l, &c.at[main_steps], CALLERS_MAX);
-	for (size_t i = main_steps; i-- > 0;)
-		list_calls(&l, &c.at[i]);
-	for (size_t i = main_steps; i < c.n; i++)
-		list_step(&l, &c.at[i], CALLERS_MAX);
-	if (l.text.n <= CODE_ROW_COLUMNS) /* the rest is not worth a row of its own */
-		l.columns = CODE_ROW_COLUMNS;
-	if (l.text.n)
+	struct function_list l = { .trace = t, .table = call_stacks };
+	const json_t *story = json_get(explanation, "story");
+	for (size_t i = 0; i < json_array_size(story); i++) {
+		const json_t *line = json_array_get(story, i);
+		const struct event *e = event_of_line(line, t);
+		if (e && e->kind == EVENT_KILL && priority_of_line(line) >= PRIORITY_CONTEXT)
+			list_recovery(&l, e, priority_of_line(line));
+		for (size_t k = 0; e && k < c.n; k++)
+			if (c.at[k].event == e->seq && c.at[k].node == event_lane(e))
+				skip_shown_line(&l, line, e);
+	}
+	for (size_t i = 0; i < c.n; i++)
+		list_step(&l, &c.at[i]);
+	bool has_entry = false;
+	for (int i = 0; i < l.n; i++)
+		has_entry |= l.at[i].priority != PRIORITY_ON_SCREEN;
+	if (has_entry && c.n) /* or they would cost a row */
 		list_other_handlers(&l, c.at[0].node);
-	if (l.text.n) {
-		json_t *fact = json_pack("{s:s, s:s}", "about", "code", "text", buf_cstr(&l.text));
+	qsort(l.at, (size_t)l.n, sizeof *l.at, by_function_priority);
+	struct buf text = BUF_EMPTY;
+	print_functions(&text, &l);
+	if (text.n) {
+		json_t *fact = json_pack("{s:s, s:s}", "about", "code", "text", buf_cstr(&text));
 		json_array_append_new(json_get(explanation, "facts"), json_deep_copy(fact));
 		json_object_set_new(fact, "priority", json_integer(PRIORITY_CLAIM - 1));
 		json_array_append_new(json_get(explanation, "conclusions"), fact);
 	}
-	buf_done(&l.text);
-	json_decref(l.known);
+	buf_done(&text);
 }

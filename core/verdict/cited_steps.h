@@ -7,7 +7,7 @@
 
 #include "explanation.h"
 
-enum { CITED_STEPS_MAX = 2 * STORY_LINES };
+enum { CITED_STEPS_MAX = 2 * STORY_LINES + 1 };
 
 struct cited_step {
 	uint64_t step;
@@ -17,7 +17,7 @@ struct cited_step {
 };
 
 struct cited_steps {
-	/* The accused node's first one, or the one in which it crashed. The others follow by their priority. */
+	/* By priority. The first is the one that crashed, or else the diagnosed one, or else the accused node's first. */
 	struct cited_step at[CITED_STEPS_MAX];
 	size_t n;
 };

@@ -126,7 +126,8 @@ void explanation_print_writes(struct buf *b, const json_t *x, const json_t *line
 		if (!i)
 			buf_printf(b, "in that step, %s saved ", json_get_string(line, "node", "the node"));
 		buf_printf(b, "%s%s%s", i ? ", then " : "", write.name, write.stack.n ? " at " : "");
-		add_place(b, write.stack);
+		if (write.stack.n)
+			add_frame(b, &write.stack.frame[0]);
 	}
 }
 

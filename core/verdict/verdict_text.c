@@ -18,7 +18,7 @@ enum {
 	ALL = INT_MAX,
 	EVENT_ROWS = 3, EVENTS_RESERVE = 6, /* long prose is cut to leave this many rows */
 	SPARE_ROWS = 4, /* in a report, whose command `look` has more context */
-	PRINTS_FIRST = 3, STDERR_ROWS = 8, STACK_ROWS = 3,
+	PRINTS_FIRST = 3, STDERR_ROWS = 8, STACK_ROWS = 3, CODE_BYTES_MAX = 400,
 	SHORT_SOURCE = 30 /* such as another checker's name for the anomaly */
 };
 
@@ -106,10 +106,29 @@ static int print_prints(struct buf *b, const struct page *p, const struct block 
 	return used;
 }
 
+static bool is_code(const struct block *k)
+{
+	return k->label && strcmp(k->label, "code") == 0;
+}
+
+/* A list that is too long loses its last entries. */
+static int print_code(struct buf *b, const struct page *p, const struct block *k, int rows)
+{
+	char *text = xasprintf("%.*s", CODE_BYTES_MAX, k->text);
+	for (size_t n = strlen(text); n-- > 0;)
+		if (strchr(",;", text[n]) && verdict_add_field(NULL, p->layout, k->label, text, ALL) > rows)
+			text[n] = '\0';
+	int used = verdict_add_field(b, p->layout, k->label, text, rows);
+	free(text);
+	return used;
+}
+
 static int print_block(struct buf *b, const struct page *p, const struct block *k, int rows)
 {
 	if (k->prints)
 		return print_prints(b, p, k, rows);
+	if (is_code(k))
+		return print_code(b, p, k, rows);
 	if (k->label)
 		return verdict_add_field(b, p->layout, k->label, k->text, rows);
 	return verdict_add_event(b, p->layout,
@@ -410,7 +429,7 @@ static int fit_priorities(struct page *p, int highest, int lowest, int rows)
 		for (struct block *k = p->block + p->n; k-- > p->block;) {
 			if (k->priority != priority || (k->owner >= 0 && !p->block[k->owner].rows))
 				continue;
-			bool can_be_cut = priority >= PRIORITY_FAILING_PRINTS || (k->label && strcmp(k->label, "code") == 0);
+			bool can_be_cut = priority >= PRIORITY_FAILING_PRINTS || is_code(k);
 			int most = can_be_cut && rows < k->rows_max ? rows : k->rows_max;
 			int need = most > 0 ? print_block(NULL, p, k, most) : 0;
 			if (need && need <= rows) {

@@ -46,6 +46,22 @@ HANDLERS = {
 for kind in HANDLERS:
     node.on(kind, lambda msg: HANDLERS[msg["body"]["type"]](msg))
 """,
+    "wrapper": """def handle(kind, function):
+    def checked(msg):
+        function(msg)
+    node.on(kind, checked)
+handle("topology", ok)
+handle("broadcast", ok)
+handle("read", lambda msg: None)  # HERE
+""",
+    "queue": """def enqueue(work):
+    work()
+def list_values(msg):  # HERE
+    pass
+node.on("topology", ok)
+node.on("broadcast", lambda msg: enqueue(lambda: ok(msg)))
+node.on("read", lambda msg: enqueue(lambda: list_values(msg)))
+""",
     "getattr": """class Server:
     def dispatch(self, msg):
         getattr(self, "on_" + msg["body"]["type"], ok)(msg)
@@ -75,9 +91,14 @@ import "dlab"
 type server struct{}
 func (s *server) ignore(m dlab.Message) { // HERE
 }
+func handle(n *dlab.Node, kind string, f func(dlab.Message)) {
+	n.On(kind, func(m dlab.Message) { f(m) })
+}
 func main() {
 	n, s := dlab.New(), &server{}
-	n.On("echo", s.ignore)
+	handle(n, "init", func(m dlab.Message) {
+	})
+	handle(n, "echo", s.ignore)
 	n.Run()
 }
 """),
@@ -129,6 +150,55 @@ node.on("topology", ok)
 node.on("read", lambda msg: node.reply(msg, {"type": "read_ok", "messages": sorted(values)}))
 node.run()
 """
+# It saves a stale counter, so its IDs repeat after a restart.
+FORGETFUL = HEAD + """state = {}
+def persist():
+    node.save("count", 0)
+def restore():
+    state["count"] = node.load("count") or 0
+@node.on("init")
+def on_init(msg):
+    restore()
+    persist()
+@node.on("generate")
+def on_generate(msg):
+    state["count"] += 1
+    persist()
+    node.reply(msg, {"type": "generate_ok", "id": f"{node.node_id}-{state['count']}"})
+node.run()
+"""
+# It answers `read` with nothing, after it has asked itself.
+CONTINUED = HEAD + SETUP + """def answer(msg):
+    node.reply(msg, {"type": "read_ok", "messages": []})
+def ask(msg, done):
+    node.rpc(node.node_id, {"type": "fetch"}, lambda reply: done(msg), 1000)
+for kind in "topology", "broadcast", "fetch":
+    node.on(kind, ok)
+@node.on("read")
+def on_read(msg):
+    ask(msg, answer)
+node.run()
+"""
+# A follower applies a late message. The verdict's first step of that follower is a correct read.
+REORDERED = HEAD + SETUP + """table = {}
+@node.on("write")
+def on_write(msg):
+    if node.node_id != "n1":
+        return node.reply_error(msg, 11, "not the leader")
+    on_copy(msg)
+    for peer in node.node_ids[1:]:
+        node.send(peer, {"type": "copy", "key": msg["body"]["key"], "value": msg["body"]["value"]})
+    ok(msg)
+@node.on("copy")
+def on_copy(msg):
+    table[msg["body"]["key"]] = msg["body"]["value"]
+node.on("read", lambda msg: node.reply(msg, {"type": "read_ok", "value": table.get(msg["body"]["key"])}))
+node.run()
+"""
+
+
+def code_of(verdict):
+    return re.search(r"^    code +(.*(\n {14}.*)*)", verdict, re.M)[1]
 
 
 def line_with(text, part):
@@ -136,9 +206,9 @@ def line_with(text, part):
 
 
 class Steps(WorkspaceTest):
-    def fail_with(self, text, test):
+    def fail_with(self, text, test, **options):
         (self.work / "broadcast/broadcast.py").write_text(text)
-        return self.dlab(f"test broadcast -t {test} -j 1", status=1)
+        return self.dlab(f"test broadcast -t {test} -j 1", status=1, **options)
 
     def follow(self, label, output, **options):
         return self.dlab(re.search(rf"^    {label} +dlab (.*)", output, re.M)[1], **options)
@@ -172,6 +242,35 @@ class Steps(WorkspaceTest):
         self.assertEqual(set(re.findall(r"(n\d) <- ", self.follow("more", look))), {node})
         session = self.follow("debug", verdict, typed="quit\n")
         self.assertRegex(session, rf"(?s){node} <- n\d  gossip .*Type `list`.*on_gossip\(\)\n-> merge")
+
+    def test_code_follows_calls_but_not_those_of_the_sdk(self):
+        text = DEAF.replace("def merge(value):", "def merge(value):\n    keep(value)\ndef keep(value):")
+        text = text.replace("def tell(", "def send(msg):\n    pass\ndef add(msg):\n    pass\ndef tell(")
+        code = code_of(self.fail_with(text, "five-nodes"))
+        self.assertIn(f"keep:{line_with(text, 'def keep')}", code)
+        self.assertNotRegex(code, "send:|add:")
+
+    def test_a_continuation_is_named_after_the_function_around_it(self):
+        code = code_of(self.fail_with(CONTINUED, "one-node"))
+        self.assertIn(f"ask:{line_with(CONTINUED, 'node.rpc')}", code)
+        self.assertNotIn("handler", code)
+
+    def test_a_crash_shows_the_line_that_saved_and_the_code_that_recovered(self):
+        (self.work / "unique-ids/unique-ids.py").write_text(FORGETFUL)
+        verdict = self.dlab("test unique-ids -t restart -j 1 -v", status=1)
+        self.assertIn(f"saved count at unique-ids.py:{line_with(FORGETFUL, 'node.save')}\n", verdict)
+        self.assertIn(f"restore:{line_with(FORGETFUL, 'def restore')}", code_of(verdict))
+
+    def test_code_that_does_not_fit_loses_whole_names(self):
+        text = re.sub(r"(merge|tell|on_broadcast)\(", r"\1_with_a_long_name(", DEAF)
+        verdict = self.fail_with(text, "five-nodes", env={"COLUMNS": "50"})
+        self.assertRegex(verdict, r"code +broadcast.py:\s+(\w+:\d+,\s+)?\w+:\d+\n")
+
+    def test_debug_stops_at_the_diagnosed_input(self):
+        (self.work / "replication/replication.py").write_text(REORDERED)
+        verdict = self.dlab("test replication -t async-copy -j 1", status=1)
+        event = re.search(r"diagnosis .*\(event (\d+)\)", verdict)[1]
+        self.assertRegex(self.follow("debug", verdict, typed="quit\n"), rf"(?s)Event {event}, .*on_copy\(\)")
 
     def test_an_old_sdk_copy_has_steps_without_handlers(self):
         with tarfile.open(ROOT / "tests/compat/releases/0.2.0.tar.xz") as release:

@@ -28,8 +28,7 @@ size_t handler_actions(struct source *s, const struct event *e, struct handler_a
 	struct file_write write;
 	for (size_t i = 0; call_stacks_write(table, handler, i, &write); i++)
 		if (write.stack.n)
-			add_action(out, max, &n,
-				(struct handler_action){ .file = write.name, .place = write.stack.frame[write.stack.site] });
+			add_action(out, max, &n, (struct handler_action){ .file = write.name, .place = write.stack.frame[0] });
 	for (uint64_t seq = handler + 1; seq <= handler + LOOK_AHEAD; seq++) {
 		const struct event *later = source_at(s, seq);
 		if (!later || later->cause != handler || (later->kind != EVENT_SEND && later->kind != EVENT_REPLY))

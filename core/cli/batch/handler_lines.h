@@ -10,7 +10,9 @@
 #include "trace.h"
 
 /* `rows` are the "handlers" of call_stacks.h. Each gets a stack of one frame, which is appended to `stacks`.
- * All frames get their `calls`. */
+ * All frames get their `owner`. */
 void handler_lines_resolve(json_t *rows, json_t *stacks, const struct trace *, const char *cwd);
+/* Owners are large, so they are not stored. */
+void handler_lines_drop_owners(json_t *stacks);
 
 #endif

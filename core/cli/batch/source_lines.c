@@ -277,6 +277,8 @@ static void add_from(const struct trace *t, const struct run_spec *spec, bool re
 		.events = { raw.handler }, .slip = SLIP_OF_SDK });
 	advice_offer(r->explanation, &r->hint, (struct advice){ .basis = ADVICE_NOTE, .text = trap, .slip = "source" });
 	mark_helpers(t, &raw, stacks);
+	if (!steps_are_lockstep(t)) /* a thread may save or send long after the node's last input */
+		json_array_clear(raw.writes);
 	handler_lines_resolve(raw.handlers, stacks, t, spec->cwd);
 	json_t *table = make_table(&raw, stacks, NULL);
 	if (exit && r->seen)
@@ -293,6 +295,7 @@ static void add_from(const struct trace *t, const struct run_spec *spec, bool re
 		}
 		print_story_again(r);
 	}
+	handler_lines_drop_owners(stacks);
 	if (raw.warning || differs || json_array_size(json_get(table, "stacks")))
 		store(run_file, r, table);
 	json_t *owned[] = { raw.texts, raw.events, raw.handlers, raw.writes, stacks, table };

@@ -91,9 +91,10 @@ static int choose_verdict(struct session *s, int node, struct err *e)
 		return err_set(e, "%s had no input in this run", node == LANE_NONE ? "the nodes" : s->options->node);
 	const char *name = lane_name(&s->run.lanes, trace_at(t, s->step)->dst);
 	uint64_t failing = node == LANE_NONE ? step_list_failing(s->steps) : 0;
-	if (failing)
-		buf_printf(&s->reason, "This is the first step of %s that the verdict cites. For the one that broke the\n"
-			"rule, add --at %llu.\n", name, (unsigned long long)failing);
+	if (failing && failing != cited)
+		buf_printf(&s->reason, "This step of %s is part of the evidence (event %llu). For the one that broke\n"
+			"the rule, add --at %llu.\n", name, (unsigned long long)step_list_cited_event(s->steps, s->step),
+			(unsigned long long)failing);
 	else if (cited)
 		buf_printf(&s->reason, "The verdict cites this step of %s. For another, add --at EVENT.\n", name);
 	else
@@ -250,7 +251,7 @@ static int run(int argc, char **argv)
 static const struct cmd_option options[] = {
 	{ .name = "node", .value = "NAME", .help = "the node to debug (default: the node of the event)" },
 	{ .name = "at", .value = "EVENT",
-	  .help = "the event's number, as `dlab replay` shows it (default: the accused node's first cited step)" },
+	  .help = "the event's number, as `dlab replay` shows it (default: the diagnosed or first cited step)" },
 	{ .name = "wait", .help = "start no debugger: wait before the event, so that an editor can attach" },
 	{ 0 },
 };

@@ -6,6 +6,7 @@
 #include "body_text.h"
 #include "call_stacks.h"
 #include "cited_steps.h"
+#include "debug_replay.h"
 #include "node_steps.h"
 #include "rows.h"
 #include "verdict_text.h"
@@ -118,6 +119,9 @@ void step_list_free(struct step_list *l)
 
 uint64_t step_list_first_cited(const struct step_list *l, int node)
 {
+	for (size_t i = 0; node == LANE_NONE && i < l->cited.n; i++)
+		if (debug_replay_check(l->trace, l->cited.at[i].step, &(struct err){ "" }) == 0)
+			return l->cited.at[i].step;
 	const struct cited_step *first = NULL;
 	for (const struct cited_step *s = l->cited.at; s < l->cited.at + l->cited.n; s++) {
 		if (s == l->cited.at && (node == LANE_NONE || node == s->node))
@@ -125,6 +129,14 @@ uint64_t step_list_first_cited(const struct step_list *l, int node)
 		first = s->node == node && (!first || s->event < first->event) ? s : first;
 	}
 	return first ? first->step : 0;
+}
+
+uint64_t step_list_cited_event(const struct step_list *l, uint64_t step)
+{
+	for (const struct cited_step *s = l->cited.at; s < l->cited.at + l->cited.n; s++)
+		if (s->step == step)
+			return s->event;
+	return step;
 }
 
 uint64_t step_list_failing(const struct step_list *l)
