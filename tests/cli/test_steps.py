@@ -77,13 +77,13 @@ OTHER_LANGUAGES = {
 #include "dlab.h"
 static void ignore(struct dlab *d, const struct dlab_msg *m, void *arg) // HERE
 {
-	dlab_log(d, "%s %p", m->type, arg);
+    dlab_log(d, "%s %p", m->type, arg);
 }
 int main(void)
 {
-	struct dlab *d = dlab_new();
-	dlab_on(d, "echo", ignore, NULL);
-	return dlab_run(d);
+    struct dlab *d = dlab_new();
+    dlab_on(d, "echo", ignore, NULL);
+    return dlab_run(d);
 }
 """),
     "go": ("echo/main.go", "go", """package main
@@ -92,14 +92,14 @@ type server struct{}
 func (s *server) ignore(m dlab.Message) { // HERE
 }
 func handle(n *dlab.Node, kind string, f func(dlab.Message)) {
-	n.On(kind, func(m dlab.Message) { f(m) })
+    n.On(kind, func(m dlab.Message) { f(m) })
 }
 func main() {
-	n, s := dlab.New(), &server{}
-	handle(n, "init", func(m dlab.Message) {
-	})
-	handle(n, "echo", s.ignore)
-	n.Run()
+    n, s := dlab.New(), &server{}
+    handle(n, "init", func(m dlab.Message) {
+    })
+    handle(n, "echo", s.ignore)
+    n.Run()
 }
 """),
     "javascript": ("echo/echo.js", "node", """import * as dlab from "../dlab.js";

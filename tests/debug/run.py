@@ -73,6 +73,11 @@ class DebugCase(Case):
     def terminal(self, words):
         return Terminal(["dlab", *shlex.split(words)], self.work, self.env)
 
+    def debug_marked_event(self, verdict):
+        """The verdict's command, but for the event that broke the rule instead of the first one that it cites."""
+        command = re.search(r"^ +debug +dlab (.*)$", verdict, re.M)[1]
+        return self.terminal(command + " --at " + re.findall(r"> +(\d+) +[\d.]+ s ", verdict)[-1])
+
     def ask(self, terminal, prompt, command, answer):
         terminal.expect(prompt)
         terminal.type(command + "\r")
@@ -92,7 +97,7 @@ class FromTheVerdict(DebugCase):
         verdict = self.dlab("test unique-ids -t restart --seed 1 -j 1 -v", status=1)
         node, number = re.search(r'(n\d) returned "n\d-(\d+)" .* after a restart', verdict).groups()
         before = snapshot(self.work)
-        with self.terminal(re.search(r"^ +debug +dlab (.*)$", verdict, re.M)[1]) as t:
+        with self.debug_marked_event(verdict) as t:
             t.expect(rf"Replaying {node}: \d+ earlier inputs, \d+ restart")
             t.expect(place)
             # The node has read these from its disk: one that started empty would have 0.
@@ -280,7 +285,7 @@ class JavaScript(DebugCase):
     def test_from_the_verdict(self):
         verdict = self.dlab("test unique-ids -t restart --seed 1 -j 1 -v", status=1)
         number = re.search(r'returned "n\d-(\d+)" .* after a restart', verdict)[1]
-        with self.terminal(re.search(r"^ +debug +dlab (.*)$", verdict, re.M)[1]) as t:
+        with self.debug_marked_event(verdict) as t:
             t.expect(r"unique-ids.js:\d+ in onGenerate\n-> +\d+ +count \+= 1;")
             self.ask(t, NODE, "p [count + 1, restored > 0]", rf"\[ {number}, true \]")
             self.ask(t, NODE, "event", r'Event \d+, n\d at .*"type":"generate"')

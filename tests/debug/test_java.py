@@ -49,7 +49,7 @@ class Java(DebugCase):
         verdict = self.dlab("test unique-ids -t restart --seed 1 -j 1 -v", status=1)
         node, number = re.search(r'(n\d) returned "n\d-(\d+)" .* after a restart', verdict).groups()
         before = snapshot(self.work)
-        with self.terminal(re.search(r"^ +debug +dlab (.*)$", verdict, re.M)[1]) as t:
+        with self.debug_marked_event(verdict) as t:
             t.expect(r"Main.onGenerate\(\), line=6 .*\n6 +count\+\+;")
             self.ask(t, JDB, "p count", rf"count = {int(number) - 1}\n")
             self.ask(t, JDB, "event", rf'Event \d+, {node} at .*"type":"generate"')

@@ -58,9 +58,9 @@ static void link_outputs(struct step_list *l)
 	struct slice state[NODES_MAX] = { { 0 } };
 	for (uint64_t seq = 1; seq <= trace_count(l->trace); seq++) {
 		const struct event *e = trace_at(l->trace, seq), *sent = trace_message(l->trace, e->msg);
-		struct step_link *of_send = sent ? &l->link[sent->seq] : NULL;
+		struct step_link *of_send = &l->link[sent ? sent->seq : 0];
 		bool is_end = e->kind == EVENT_RECV || (e->kind == EVENT_DROP && e->why != DROP_END);
-		if (of_send && is_end && (!of_send->fate || trace_at(l->trace, of_send->fate)->kind == EVENT_DROP))
+		if (sent && is_end && (!of_send->fate || trace_at(l->trace, of_send->fate)->kind == EVENT_DROP))
 			of_send->fate = (uint32_t)seq;
 		if (is_step(l, seq))
 			last[e->dst] = seq;
