@@ -29,7 +29,7 @@ func checkCapitals(value reflect.Value) {
 		for i := 0; i < value.NumField(); i++ {
 			if field := value.Field(i); field.CanInterface() {
 				checkCapitals(field)
-			} else if !field.IsZero() {
+			} else if !field.IsZero() && !isLocal(field.Type()) {
 				warn("%s.%s is lost in an RPC: only fields that begin with a capital letter are sent",
 					value.Type().Name(), value.Type().Field(i).Name)
 			}

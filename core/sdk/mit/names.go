@@ -67,11 +67,19 @@ func isPlainNumber(f reflect.StructField) bool {
 	return isNumber(f) && matches("from|to|me|.*(term|index|idx|len|length|commit|id|peer|server|seq|time)", f.Name)
 }
 
+// gob leaves out channels and functions, so such a field is not part of the message.
+func isLocal(t reflect.Type) bool {
+	for t.Kind() == reflect.Ptr {
+		t = t.Elem()
+	}
+	return t.Kind() == reflect.Chan || t.Kind() == reflect.Func
+}
+
 // Includes the fields of embedded structs, such as a header that all RPCs share.
 func exportedFields(t reflect.Type) (fields []reflect.StructField) {
 	for i := 0; t.Kind() == reflect.Struct && i < t.NumField(); i++ {
 		field := t.Field(i)
-		if field.PkgPath != "" {
+		if field.PkgPath != "" || isLocal(field.Type) {
 			continue
 		}
 		if !field.Anonymous || field.Type.Kind() != reflect.Struct {
