@@ -14,14 +14,24 @@ overlay() {
 	printf '"%s": "%s",\n' "$1" "${2:+$out/$2}"
 }
 
-# is_edited FILE: since its first commit, or since dlab first saw it.
+# course_commit FILE: the commit that added it. If its author is at MIT, the checkout has the course's history, and
+# that author's latest commit also covers the course's updates.
+course_commit() {
+	added=$(git log -1 --diff-filter=A --format='%H <%aE>' -- "$1" 2>/dev/null) || added=
+	case $added in
+	*[@.]mit.edu\>) git log -1 --fixed-strings --author="${added#* }" --format=%H ;;
+	*) echo "${added%% *}" ;;
+	esac
+}
+
+# is_edited FILE: since the course's commit, or since dlab first saw it.
 is_edited() {
 	[ -f "$1" ] || return 1
 	first=$out/first-${1##*/}.sum
 	[ -f "$first" ] || cksum <"$1" >"$first"
-	added=$(git log -1 --diff-filter=A --format=%H -- "$1" 2>/dev/null) || added=
-	if [ -n "$added" ]; then
-		[ -n "$(git diff --name-only "$added" -- "$1")" ]
+	commit=$(course_commit "$1")
+	if [ -n "$commit" ]; then
+		git diff --no-color --no-ext-diff --ignore-space-at-eol "$commit" -- "$1" | grep -q '^@@'
 	else
 		[ "$(cksum <"$1")" != "$(cat "$first")" ]
 	fi
