@@ -54,13 +54,9 @@ void raft_repeat_stale_heartbeats(struct play *p)
 	for (lane_set rest = raft_company(p); rest; rest &= rest - 1)
 		if (raft_node(p, lane_first(rest))->term > term)
 			r->receivers |= lane_bit(lane_first(rest));
-	if (play_sometimes(p, r->receivers && r->heartbeats.n > 0, "copies of a stale heartbeat arrive during an election"))
-		raft_world(p)->at_stake.hint = play_text(p, "copies of a heartbeat that %s sent in term %lld kept arriving. "
-			"Does a message from an earlier term leave the election timer alone?", play_node_name(p, old),
-			(long long)term);
+	play_sometimes(p, r->receivers && r->heartbeats.n > 0, "copies of a stale heartbeat arrive during an election");
 	repeat(p, r);
 	raft_need_leader(p);
 	r->receivers = 0;
-	raft_world(p)->at_stake.hint = NULL;
 	play_resume(p, old);
 }

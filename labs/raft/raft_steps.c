@@ -12,7 +12,7 @@
 #include "wording.h"
 
 enum {
-	TRY_MS = 2000, PAUSE_MS = 20, AT_ONCE_MAX = 100, MANY_TERMS = 5,
+	TRY_MS = 2000, PAUSE_MS = 20, AT_ONCE_MAX = 100, MANY_TERMS = 5, OFTEN = 5,
 	SPARE_CLIENTS = 50, /* a batch leaves these for the proposals of the script's next step */
 	ASLEEP_MS = 2000 /* no election for so long: three time-outs of the slowest */
 };
@@ -59,7 +59,7 @@ static const struct wording
 	minority_leads = { "Quorum: a minority elects no leader", PAPER "5.2",
 		"no new leader while no majority is connected",
 		"{a} reported being leader of term {0} at {@a}",
-		"which votes did {a} count? It needs more than half of all members, including unreachable ones",
+		"does {a} count only granted votes from the current term, and wait for more than half of all members?",
 		.lesson_rule = RULE_ELECTION_SAFETY, .subject = SUBJECT("term", "{0}", 0),
 		.claims = { CLAIM_WRONG('a', "leads in a minority") } },
 	disturbed = { "Leader stability: a healthy leader is not replaced", PAPER "5.2",
@@ -218,11 +218,43 @@ static const char *asleep_hint(struct play *p, lane_set set)
 	for (uint64_t seq = trace_count(t); seq > 0; seq--) {
 		const struct event *e = trace_at(t, seq);
 		if (e->kind == EVENT_SEND && lane_is_node(play_lanes(p), e->src) && (set & lane_bit(e->src)) &&
-			slice_is(trace_type_name(t, e->type), "request_vote"))
-			return e->t_ns > play_now(p) - ASLEEP_MS * NS_PER_MS ? NULL : play_text(p, "no node has requested votes "
-				"since %s. Is the election timer always running on followers and candidates?", say_time(p, e->t_ns));
+			(event_is(p, e, "request_vote") || event_is(p, e, "pre_vote")))
+			return e->t_ns > play_now(p) - ASLEEP_MS * NS_PER_MS ? NULL : play_text(p, "%s requested no votes after "
+				"%s. Is the election timer always running on followers and candidates?", say_nodes(p, set),
+				say_time(p, e->t_ns));
 	}
 	return NULL;
+}
+
+/* The last message from the leader of an earlier term, if such messages kept reaching a follower whose term has long
+ * been the same; or NULL. It goes by the sender's reports, so the messages may have any names. */
+static const struct event *last_stale_heartbeat(struct play *p, int node)
+{
+	const struct raft_node *n = raft_node(p, node);
+	const struct event *last = NULL;
+	int64_t since_ns = play_now(p) - ASLEEP_MS * NS_PER_MS;
+	int count = 0;
+	if (n->role != RAFT_FOLLOWER || !n->term_seq || trace_at(play_trace(p), n->term_seq)->t_ns > since_ns)
+		return NULL;
+	FOR_EVENTS(e, p, n->term_seq, EVENT_RECV, NULL)
+		if (e->dst == node && e->t_ns > since_ns && lane_is_node(play_lanes(p), e->src) &&
+			raft_node(p, e->src)->role == RAFT_LEADER && raft_node(p, e->src)->term < n->term) {
+			last = e;
+			count++;
+		}
+	return count >= OFTEN ? last : NULL;
+}
+
+/* NULL unless that happened to every node of the set, since any other node could have started an election. */
+static const char *stale_heartbeat_hint(struct play *p, lane_set set)
+{
+	const struct event *last = NULL;
+	for (lane_set rest = set; rest; rest &= rest - 1)
+		if (!(last = last_stale_heartbeat(p, lane_first(rest))))
+			return NULL;
+	return !last ? NULL : hint_diagnosis(p, last->seq, 0, play_text(p, "%s started no new term while messages kept "
+		"arriving from %s, the old leader of term %lld. Does a message from an earlier term leave the election timer "
+		"alone?", say_nodes(p, set), play_node_name(p, last->src), (long long)raft_node(p, last->src)->term));
 }
 
 /* A follower reported a vote for itself in a term in which it had not stood. NULL: none did. */
@@ -258,7 +290,6 @@ static int unanswered_requests(struct play *p, int voter, int candidate)
 /* A node keeps ignoring the vote requests of one in an earlier term. NULL: none does. */
 static const char *silent_voter_hint(struct play *p, lane_set set)
 {
-	enum { OFTEN = 5 };
 	for (lane_set voters = set; voters; voters &= voters - 1)
 		for (lane_set candidates = set; candidates; candidates &= candidates - 1) {
 			int voter = lane_first(voters), candidate = lane_first(candidates);
@@ -370,7 +401,7 @@ static int idle_deposed_leader(struct play *p, lane_set set, int64_t since)
 static const char *leaderless_hint(struct play *p, lane_set set, int64_t since)
 {
 	const char *unclaimed = unclaimed_hint(p, set, since), *pretender = pretender_hint(p, set);
-	const char *asleep = asleep_hint(p, set);
+	const char *asleep = asleep_hint(p, set), *stale = stale_heartbeat_hint(p, set), *names = say_nodes(p, set);
 	const char *old_vote = old_vote_hint(p, set), *silent_voter = silent_voter_hint(p, set);
 	const char *outrun = outrun_hint(p, set, since);
 	lane_set folded = raft_world(p)->folded & set, leaving = raft_world(p)->leaving;
@@ -388,6 +419,7 @@ static const char *leaderless_hint(struct play *p, lane_set set, int64_t since)
 		"report() after each change" :
 		pretender ? pretender :
 		old_vote ? old_vote :
+		stale ? stale :
 		raft_world(p)->at_stake.hint ? raft_world(p)->at_stake.hint :
 		leaving ? play_text(p, "%s was asked to remove itself while it was cut off, so its log is the longer one. Does it "
 			"still start elections while its removal is uncommitted?", say_nodes(p, leaving)) :
@@ -405,11 +437,11 @@ static const char *leaderless_hint(struct play *p, lane_set set, int64_t since)
 		term_rose_by_itself(p, term) ? play_text(p, "the term rose to %lld, although some terms had no candidate. Do "
 			"nodes adopt the term of a pre-vote request? That term has not started yet", (long long)term) :
 		silent_voter ? silent_voter :
-		!candidacies ? "no node reported a candidacy. Check which messages reset the election timer, and what happens "
-			"when it fires" :
+		!candidacies ? play_text(p, "%s reported no candidacy. Check which messages reset the election timer, and what "
+			"happens when it fires", names) :
 		asleep ? asleep :
-		!victories ? "elections start, but no node reports winning. Check the replies to request_vote, and whether each "
-			"election timeout is chosen at random" :
+		!victories ? play_text(p, "elections start, but %s never reported winning. Check the replies to request_vote, "
+			"and whether each election timeout is chosen at random", names) :
 		"follow the last vote requests. Are they sent, granted and counted? Does a node always adopt a higher term?";
 }
 
@@ -523,7 +555,10 @@ static void need_no_leader(struct play *p, lane_set set, int64_t ms)
 	if (play_is_partial(p) || !play_until(p, has_new_leader, &before, ms))
 		return;
 	const struct raft_leader *l = raft_world(p)->raft.leader;
-	FAIL_AS(p, &minority_leads, .at = { l->seq, raft_node(p, l->node)->term_seq }, .n = { l->term },
+	uint64_t term_seq = raft_node(p, l->node)->term_seq;
+	if (!play_steps_are_exact(p))
+		raft_await_reports(p); /* the check of this election goes first, because its verdict shows the votes */
+	FAIL_AS(p, &minority_leads, .at = { l->seq, term_seq }, .n = { l->term },
 		.lesson_rule = members_may_differ(p) ? RULE_MAJORITIES : RULE_ELECTION_SAFETY);
 }
 

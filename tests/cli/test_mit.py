@@ -72,6 +72,11 @@ PRE_VOTE_FLAG = {
             &poll.Term, func() {})""",
     "\tlastTerm := ": "if args.PreVote { reply.VoteGranted = true; return }\nlastTerm := ",
 }
+LOCAL_FIELDS = {
+    "PreVote bool }": "PreVote bool; Done chan bool; Cancel *func(); wake chan bool }",
+    "rf.termAt(rf.last()), false}": "rf.termAt(rf.last()), false, make(chan bool), new(func()), make(chan bool)}",
+    "VoteGranted bool": "VoteGranted bool; Then func()", "VoteGranted": "OK",
+}
 
 # Correct too, but some checks cannot read these messages: the edits and the reason.
 UNREADABLE = {
@@ -103,9 +108,9 @@ MISTAKES = {
     "votes by length": (
         {"args.LastLogTerm > lastTerm || args.LastLogTerm == lastTerm &&": "lastTerm >= 0 &&"}, "log-behind",
         r"had entry \d+, yet voted for n\d.*first the terms"),
-    "votes by the commit index": (
-        {"rf.me, rf.last(), rf.termAt(rf.last())}": "rf.me, rf.commit, rf.termAt(rf.commit)}",
-         "lastTerm := rf.termAt(rf.last())": "lastTerm := rf.termAt(rf.commit)", ">= rf.last()": ">= rf.commit"},
+    "votes by the start of the log": (
+        {"rf.me, rf.last(), rf.termAt(rf.last())}": "rf.me, rf.Base, rf.termAt(rf.Base)}",
+         "lastTerm := rf.termAt(rf.last())": "lastTerm := rf.termAt(rf.Base)", ">= rf.last()": ">= rf.Base"},
         "log-late", r"had entry \d+.* voted for .*the last entry of its own log"),
     "no check of the term": (
         {"|| !rf.has(args.PrevLogIndex, args.PrevLogTerm)": "|| args.PrevLogIndex > rf.last()"}, "log-rejoin",
@@ -126,6 +131,12 @@ MISTAKES = {
     "a timer that every request for votes restarts": (
         {"\tlastTerm := ": "rf.deadline = time.Now().Add(time.Second)\nlastTerm := "}, "log-behind",
         "neither voted nor asked for votes.*restart its election timer"),
+    "a timer that stale heartbeats restart": (
+        {"\tisLeader := ": "rf.postponeElection()\nisLeader := "}, "elect-stale-leader",
+        r"kept arriving from n\d.*the old leader of term.*leave the election timer alone"),
+    "a victory before the requests": (
+        {"rf.termAt(rf.last())}, 1": "rf.termAt(rf.last())}, 1\nif rf.next != nil { rf.lead() }"}, "elect-many",
+        "before it had asked for votes in that term.*left over"),
     "a snapshot that is never applied": (
         {"\t\tapplyCh <- message": "if message.CommandValid { applyCh <- message }"}, "snap-install",
         "received an InstallSnapshot, and then applied entry.*a single thread"),
@@ -201,6 +212,24 @@ class Checkout(Case):
         shutil.rmtree(self.work / ".dlab")
         self.assertIn("labrpc/labrpc.go differs", self.says("test raft -j 1 -t elect-one"))
 
+    def test_the_course_s_updates_and_line_endings_are_not_edits(self):
+        def commit(author):
+            git = ["git", "-C", self.work, "-c", "user.name=a", "-c", f"user.email={author}"]
+            for words in (["init"], ["add", "."], ["commit", "--allow-empty", "-m", "update"]):
+                run(*git, *words)
+
+        network = self.module / "labrpc/labrpc.go"
+        commit("teacher@csail.mit.edu")
+        self.edit("return false", "return true", network)
+        commit("assistant@example.org")
+        commit("teacher@csail.mit.edu")
+        network.write_bytes(network.read_bytes().replace(b"\n", b"\r\n"))
+        self.edit("return nil", "return []byte{}", self.package / "persister.go")
+        commit("student@mit.edu")
+        output = self.says("test raft -j 1 -t elect-one")
+        self.assertNotIn("labrpc.go differs", output)
+        self.assertIn("persister.go differs", output)
+
     def test_the_layout_of_2025_with_its_full_state(self):
         self.use_layout_of_2025()
         (self.package / "dlab.go").write_text(FULL_STATE)
@@ -260,14 +289,30 @@ class Checkout(Case):
                 self.use_variant(edits)
                 self.assertRegex(self.says(f"test raft -j 1 -t {test} --brief", status=1), f"diagnosis .*{advice}")
 
+    def test_a_term_that_is_not_adopted_is_not_blamed_on_the_role(self):
+        self.edit("isLeader := rf.isCurrent(term)", "isLeader := term >= rf.Term")
+        self.assertIn("adopts its leader's term", self.says("test raft -j 1 -t elect -x --brief", status=1))
+
+    def test_a_leader_in_a_minority_is_shown_with_its_votes(self):
+        self.use_variant(OLD_TERM_IN_VOTES, {
+            "me, commit  int": "me, commit, votes int", "votes++": "rf.votes++", "2*votes": "2*(votes+rf.votes)"})
+        verdict = self.says("test raft -j 1 -t elect-no-quorum", status=1)
+        self.assertRegex(verdict, r"leader of term (\d+) .*with 2 of 5 votes.*replied yes for term \1\]")
+
+    def test_nodes_that_stop_asking_for_votes_are_named(self):
+        self.edit("time.Now().After(rf.deadline)", "time.Now().After(rf.deadline) && rf.Term < 2")
+        self.assertRegex(self.says("test raft -j 1 -t elect-again --brief", status=1),
+                         r"n\d requested no votes after")
+
     def test_other_names_and_types_lose_no_check(self):
-        for variant in [HEARTBEATS_WITHOUT_INDEX, OLD_TERM_IN_VOTES, OTHER_NAMES], [PRE_VOTE_FLAG]:
+        for variant in [HEARTBEATS_WITHOUT_INDEX, OLD_TERM_IN_VOTES, OTHER_NAMES], [PRE_VOTE_FLAG, LOCAL_FIELDS]:
             self.use_variant(*variant)
             _, tests = self.results("" if SOAK else "-t elect-many -t log-rejoin")
             self.assertEqual([skip for test in tests.values() for skip in test["skipped"]
                               if not skip["what"].startswith("the commit index and the log")], [])
             self.use_variant(SECOND_VOTE, EARLY_COMMIT, *variant)
-            _, tests = self.results("-t elect-many -t log-no-quorum --diagnose never", status=1)
+            output, tests = self.results("-t elect-many -t log-no-quorum --diagnose never", status=1)
+            self.assertNotIn("is lost in an RPC", output.unwrapped)
             self.assertIn("one vote per term", tests["elect-many"]["runs"][0]["rule"])
             self.assertIn("Commit rule", tests["log-no-quorum"]["runs"][0]["rule"])
 

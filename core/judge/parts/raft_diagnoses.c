@@ -26,6 +26,11 @@ const char *raft_unelected_hint(struct play *p, const struct raft_leader *l)
 	if (stood < 0 || stood >= l->term || !report)
 		return NULL;
 	const char *name = play_node_name(p, l->node);
+	FOR_EVENTS(e, p, l->seq, EVENT_SEND, "request_vote")
+		if (e->src == l->node && report_number(e->text, "term") == l->term)
+			return hint_diagnosis(p, l->seq, 0, play_text(p, "%s claimed to be leader of term %lld before it had "
+				"asked for votes in that term. Does it begin each election as a candidate, with no votes left over "
+				"from an earlier one?", name, (long long)l->term));
 	if (field_is(trace_at(play_trace(p), report)->text, "role", "leader"))
 		return hint_diagnosis(p, report, l->seq, play_text(p, "%s led an earlier term, and still claimed to be leader "
 			"after it moved to term %lld, in which it never asked for votes. Does it step down wherever it adopts a "

@@ -328,12 +328,19 @@ const struct event *raft_request_of(const struct play *p, const struct event *re
 	return event_is(p, request, type) && request->src == reply->dst && request->dst == reply->src ? request : NULL;
 }
 
-/* Counts when the request asks for a vote in the answer's term. Where no pre-vote can have a lower term in its
- * answer, the request's term is enough: many handlers fill in the reply's term before they adopt the new one. */
+/* The term that a request_vote_ok is about. Many handlers fill in the reply's term before they adopt the new one, so
+ * the request's term is used wherever the request cannot be a pre-vote. */
+static int64_t term_of_vote(const struct raft_proof *proof, const struct play *p, const struct event *reply)
+{
+	const struct event *asked = proof->has_no_pre_votes ? raft_request_of(p, reply, "request_vote") : NULL;
+	return report_number(asked ? asked->text : reply->text, "term");
+}
+
+/* Counts when the request asks for a vote in that term. */
 static void take_vote_ok(struct raft_proof *proof, struct play *p, const struct event *e, struct raft_vote **given)
 {
 	const struct event *asked = raft_request_of(p, e, "request_vote");
-	int64_t term = report_number(asked && proof->has_no_pre_votes ? asked->text : e->text, "term");
+	int64_t term = term_of_vote(proof, p, e);
 	bool is_granted = false;
 	if (field_bool(e->text, "vote_granted", &is_granted) != FIELD_READ)
 		note_unread(p, &proof->unread_for_elections, e, "vote_granted", "true or false");
@@ -414,13 +421,22 @@ static const struct wording
 		.property = "commit rule", .subject = SUBJECT("log index", "{0}", 0),
 		.claims = { CLAIM_WRONG('a', "applied it") } };
 
-/* "n1 voted for itself, n2 voted for n1 (not yet received by n1); no other vote was reported" */
+/* A node's reported vote in the leader's term. Without lockstep an election is judged after a delay, so this leaves
+ * out a vote that was reported during that delay and cannot have counted. */
+static const struct raft_vote *vote_at_election(const struct raft_proof *proof, struct play *p,
+	const struct raft_leader *l, int voter)
+{
+	const struct raft_vote *v = vote_find(proof, l->term, voter, LANE_NONE);
+	return v && (v->seq <= l->seq || (v->candidate == l->node && vote_arrived(p, v, l))) ? v : NULL;
+}
+
+/* "n1 voted for itself, n2 voted for n1 (not yet received by n1); no other vote had been reported" */
 static const char *votes_text(struct play *p, const struct raft_proof *proof, const struct raft_leader *l)
 {
 	const char *text = "", *leader = play_node_name(p, l->node);
 	int voters = 0;
 	for (int i = 0; i < play_nodes(p); i++) {
-		const struct raft_vote *v = vote_find(proof, l->term, i, LANE_NONE);
+		const struct raft_vote *v = vote_at_election(proof, p, l, i);
 		if (!v)
 			continue;
 		bool unheard = v->candidate == l->node && !vote_arrived(p, v, l);
@@ -429,8 +445,8 @@ static const char *votes_text(struct play *p, const struct raft_proof *proof, co
 			unheard ? play_text(p, " (not yet received by %s)", leader) : "");
 	}
 	if (!voters)
-		return "no vote was reported";
-	return voters < play_nodes(p) ? play_text(p, "%s; no other vote was reported", text) : text;
+		return "no vote had been reported";
+	return voters < play_nodes(p) ? play_text(p, "%s; no other vote had been reported", text) : text;
 }
 
 /* Where votes need not be reported, a node may have voted unless it has received nothing since the election began. */
@@ -469,12 +485,12 @@ static void claim_votes(const struct raft_proof *proof, struct play *p, const st
 	while (n < FINDING_CLAIMS_MAX && f->claims[n].says)
 		n++;
 	bool is_plain = n > 0 && reply && field_is_true(reply->text, "vote_granted"); /* another claim shows this vote */
-	if (!is_plain && n < FINDING_CLAIMS_MAX && event_is(p, reply, "request_vote_ok") &&
-		report_number(reply->text, "term") >= 0)
-		f->claims[n++] = (struct finding_claim)CLAIM(reply->seq, play_text(p, "replied %s in term %lld",
-			field_is_true(reply->text, "vote_granted") ? "yes" : "no", (long long)report_number(reply->text, "term")));
+	int64_t term = event_is(p, reply, "request_vote_ok") ? term_of_vote(proof, p, reply) : -1;
+	if (reply && !is_plain && n < FINDING_CLAIMS_MAX && term >= 0)
+		f->claims[n++] = (struct finding_claim)CLAIM(reply->seq, play_text(p, "replied %s for term %lld",
+			field_is_true(reply->text, "vote_granted") ? "yes" : "no", (long long)term));
 	for (int i = 0; i < play_nodes(p) && n < FINDING_CLAIMS_MAX; i++) {
-		const struct raft_vote *v = vote_find(proof, l->term, i, LANE_NONE);
+		const struct raft_vote *v = vote_at_election(proof, p, l, i);
 		if (v)
 			f->claims[n++] = (struct finding_claim)CLAIM(v->seq, play_text(p, "voted for %s",
 				v->candidate == i ? "itself" : play_node_name(p, v->candidate)));
@@ -496,12 +512,12 @@ static void claim_earlier_votes(const struct raft_proof *proof, struct play *p, 
 			!lane_is_node(play_lanes(p), e->src) || (voters & lane_bit(e->src)))
 			continue;
 		const struct event *sent = trace_message(t, e->msg);
-		int64_t term = report_number(sent->text, "term");
+		int64_t term = term_of_vote(proof, p, sent);
 		const struct raft_vote *v = term >= 0 && term < l->term ? vote_find(proof, term, e->src, l->node) : NULL;
 		if (!v || !field_is_true(sent->text, "vote_granted")) /* a pre-vote is never reported */
 			continue;
 		voters |= lane_bit(e->src);
-		earlier[found++] = (struct finding_claim)CLAIM(sent->seq, play_text(p, "replied yes in term %lld",
+		earlier[found++] = (struct finding_claim)CLAIM(sent->seq, play_text(p, "replied yes for term %lld",
 			(long long)term));
 	}
 	for (size_t i = 0; i < found && is_majority(c, voters) && n < FINDING_CLAIMS_MAX; i++)

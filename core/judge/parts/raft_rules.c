@@ -653,6 +653,9 @@ static void need_role(struct play *p, const struct raft *r, const struct event *
 		slice_is(type, "append_entries_ok") && field_is_true(sent->text, "success");
 	if (!(appends || accepts) || field_int(sent->text, "term", &term) != FIELD_READ || term != n->term)
 		return;
+	const struct event *request = accepts ? raft_request_of(p, sent, "append_entries") : NULL;
+	if (request && field_int_or(request->text, "term", term) != term)
+		return; /* not the leader of its term; need_term_adopted checks that it adopts a higher one */
 	if (accepts)
 		FAIL_AS(p, &still_candidate, .at = { n->state_seq, sent->seq }, .n = { term });
 	if (!led(r, e->src, term))

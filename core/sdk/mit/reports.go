@@ -23,7 +23,7 @@ var (
 		votes        map[int]string // by term
 		heardTerm    int            // the highest in another node's message
 		askedTerm    int            // the highest in which it asked for votes
-		followedTerm int            // the last in which it accepted a leader's entries
+		followedTerm int            // the highest of a leader whose entries it accepted
 	}
 	hasVotes  bool // showsVotes
 	isStarted = make(chan struct{})
@@ -54,7 +54,7 @@ func addWhatMessagesShow(state object) {
 	isLeader := state["role"] == "leader"
 	if isLeader && (seen.askedTerm == term || len(nodes) == 1) {
 		seen.votes[term] = self
-	} else if !isLeader && seen.votes[term] == self && seen.followedTerm != term {
+	} else if !isLeader && seen.votes[term] == self && seen.followedTerm < term {
 		state["role"] = "candidate"
 	}
 	if hasVotes {
@@ -155,7 +155,7 @@ func reportReply(caller string, request, reply object) bool {
 	if isVote && hasVotes {
 		seen.votes[term] = caller
 	}
-	if request["type"] == "append_entries" && reply["success"] == true {
+	if request["type"] == "append_entries" && reply["success"] == true && term > seen.followedTerm {
 		seen.followedTerm = term
 	}
 	seen.Unlock()
