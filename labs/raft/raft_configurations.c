@@ -33,7 +33,7 @@ static const struct wording
 		"does {a} check that the previous one is committed at the moment when it appends a change, even if it has "
 		"accepted the request earlier?",
 		.lesson_rule = RULE_ONE_CHANGE, .subject = SUBJECT("log index", "{1}", 0),
-		.claims = { CLAIM('a', "sent a change at {0}"), CLAIM_WRONG('b', "sent another at commit {2}") } },
+		.claims = { CLAIM('a', "sent a change at {0}"), CLAIM_WRONG('b', "sent another change at commit {2}") } },
 	uncommitted_snapshot = { "Snapshot consistency: a snapshot has a committed configuration", THESIS,
 		"a snapshot up to entry {0} has the members as of that entry, {x}", "{a} sent one with the members {y} at {@a}",
 		"does {a} use the members as of that entry, not the latest in its log, both when it takes a snapshot and when "
@@ -52,14 +52,14 @@ static const struct wording
 		"it became a candidate in term {0} at {@a}",
 		"when its election timer fires, does {a} check that it is a member?",
 		.lesson_rule = RULE_ONLY_MEMBERS, .subject = SUBJECT("term", "{0}", 0),
-		.claims = { CLAIM_WRONG('a', "stood as a non-member") } },
+		.claims = { CLAIM_WRONG('a', "sought votes as a non-member") } },
 	removed_stands = { "Removed nodes: a node that knows of its removal starts no election", THESIS,
 		"{a} starts no election, since it has applied its removal, and no client has asked to add it. The members "
 		"are {x}",
 		"it became a candidate in term {0} at {@a}",
 		"when its election timer fires, does {a} check that it is a member, or that its removal is uncommitted?",
 		.lesson_rule = RULE_REMOVED_NODES, .subject = SUBJECT("term", "{0}", 0),
-		.claims = { CLAIM_WRONG('a', "stood after its removal") } };
+		.claims = { CLAIM_WRONG('a', "sought votes after its removal") } };
 
 struct configuration {
 	int64_t index;

@@ -25,7 +25,7 @@ static const struct wording
 		"it became a candidate in term {0}",
 		"when its election timer fires, does {a} check that it is a member?",
 		.lesson_rule = RULE_ONLY_MEMBERS, .subject = SUBJECT("node", "{a}", 0),
-		.claims = { CLAIM_WRONG('a', "stood as a non-member") } },
+		.claims = { CLAIM_WRONG('a', "sought votes as a non-member") } },
 	stays = { "Membership: a removed leader steps down", "Ongaro's thesis (2014), section 4.2.2",
 		"{a} steps down once its own removal is committed",
 		"it still reports being leader of term {1}, {0} s after reconfigure_ok",

@@ -372,7 +372,8 @@ static const char *outrun_hint(struct play *p, lane_set set, int64_t since)
 			"refuses a vote, or whenever it sees a higher term?", play_node_name(p, refuser), (long long)since));
 	int node = outrun_node(p, set, since);
 	return node < 0 || raft_node(p, node)->last_candidate > since ? NULL : play_text(p, "%s has the newest log, but did "
-		"not stand. Does it restart its election timer when it refuses a vote?", play_node_name(p, node));
+		"not start an election. Does it restart its election timer when it refuses a vote?",
+		play_node_name(p, node));
 }
 
 /* The report in which the node stopped leading, if it has neither stood, voted nor followed a leader since; or 0. */
@@ -467,7 +468,7 @@ static _Noreturn void fail_leaderless(struct play *p, lane_set set, int64_t sinc
 			"no log is newer. What became of its election timer? Does a leader start its election timer when it steps "
 			"down? Does it leave the timer alone when it refuses a vote?", name));
 		f.subject = (struct finding_subject)SUBJECT("node", name, 0);
-		f.claims[0] = (struct finding_claim)CLAIM_WRONG(report, "stepped down, and never stood");
+		f.claims[0] = (struct finding_claim)CLAIM_WRONG(report, "stepped down, but started no election");
 	}
 	fail_all(CHECK_HERE(p), set, &leaderless, f);
 }

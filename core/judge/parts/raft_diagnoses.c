@@ -355,8 +355,8 @@ static const char *misplaced_entry_hint(struct play *p, const struct event *firs
 	const struct event *empty = is_empty_slot(p, first) ? first : is_empty_slot(p, second) ? second : NULL;
 	if (empty)
 		return hint_diagnosis(p, empty->seq, 0, play_text(p, "%s applied an entry without a command, which no other "
-			"node has done. Did it read a placeholder or an unused slot? Check the indexes and lengths wherever its log "
-			"is cut or copied", play_node_name(p, empty->src)));
+			"node has done. Did it read a placeholder or an unused slot? Check the indexes and lengths wherever its "
+			"log is cut or copied", play_node_name(p, empty->src)));
 	if (report_number(first->text, "term") != report_number(second->text, "term") ||
 		!report_text(p, first->text, "command").s || !report_text(p, second->text, "command").s)
 		return NULL;

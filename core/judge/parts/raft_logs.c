@@ -28,12 +28,14 @@ static const struct wording
 	outdated_candidate = { "Leader Completeness: no vote for an outdated log", PAPER "5.4.1",
 		"{b} refuses its vote, because its log ends with a later term than that of {a}, "
 		"or with the same term and is longer",
-		"{a} stood in term {0} with a log ending at index {1} (term {2}). {b} voted for it at {@b}, with a log ending "
+		"{a} sought votes in term {0} with a log ending at index {1} (term {2}). "
+		"{b} voted for it at {@b}, with a log ending "
 		"at index {3} (term {4})",
 		"check how a voter compares the candidate's log with its own (section 5.4.1): first the last terms, then the "
 		"lengths. Does the candidate send the index and term of its last entry?",
 		.property = "leader completeness", .subject = SUBJECT("term", "{0}", 0),
-		.claims = { CLAIM('a', "stood with log {1} (term {2})"), CLAIM_WRONG('b', "voted with log {3} (term {4})") } },
+		.claims = { CLAIM('a', "has last entry {1} (term {2})"),
+			CLAIM_WRONG('b', "voted despite entry {3} (term {4})") } },
 	old_term = { "Terms: a node adopts its leader's term", PAPER "5.1, and Figure 2",
 		"{a} is in term {0} once it has answered an append_entries of that term",
 		"{a} answered one at {@a}. At {@b} it answered another, and was still in term {1}",

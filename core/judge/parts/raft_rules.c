@@ -22,7 +22,7 @@ static const struct wording
 		"{a} applied entry {0} at {@a} without having reported its state since it started",
 		"check that {a} sends a state report in its init handler",
 		.property = "reporting", .subject = SUBJECT("node", "{a}", 0),
-		.claims = { CLAIM_WRONG('b', "applied before any state") } },
+		.claims = { CLAIM_WRONG('b', "applied before its first report") } },
 	silent_restart = { "Recovery: a restarted node reports its state in init", "the lab's guide, Reports",
 		"{a} reports its state in the init handler, after it has loaded its files",
 		"{a} restarted at {@a}, and had reported nothing {x} at {@b}",
@@ -34,7 +34,7 @@ static const struct wording
 		"{a} sent append_entries_ok with term {0} at {@b}, but its last report ({@a}) has term {1}",
 		"does {a} report a higher term even when it is a follower already?",
 		.property = "reporting", .subject = SUBJECT("term", "{0}", 0),
-		.claims = { CLAIM('a', "reported term {1}"), CLAIM_WRONG('b', "is in it without a report") } },
+		.claims = { CLAIM('a', "reported term {1}"), CLAIM_WRONG('b', "entered it without a report") } },
 	no_leader = { "Reporting: reports are complete", "the lab's guide, Reports",
 		"a node reports being leader of term {1} before entries from that term are applied",
 		"{a} applied entry {0} (term {1}) at {@a}, but no node has reported being leader of that term",
@@ -222,7 +222,8 @@ static void take_vote(struct play *p, struct raft *r, struct raft_node *n, const
 			.hint = restart && n->torn_seq > n->vote_seq ? "{a} crashed between two file writes while starting a new "
 				"term. Save the term and the vote together, in one write" :
 				restart ? "does {a} save its vote before replying, and load it in init?" :
-				vote != e->src ? NULL : hint_diagnosis(p, n->vote_seq, e->seq, "{a} stood in a term in which it had "
+				vote != e->src ? NULL : hint_diagnosis(p, n->vote_seq, e->seq,
+					"{a} became a candidate in a term in which it had "
 					"already voted. Does it adopt the candidate's term when it votes, and raise its term when "
 					"it stands?"),
 			.property = restart ? "persistent term and vote" : "one vote per term");
