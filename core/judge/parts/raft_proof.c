@@ -485,8 +485,8 @@ static void claim_votes(const struct raft_proof *proof, struct play *p, const st
 	while (n < FINDING_CLAIMS_MAX && f->claims[n].says)
 		n++;
 	bool is_plain = n > 0 && reply && field_is_true(reply->text, "vote_granted"); /* another claim shows this vote */
-	int64_t term = event_is(p, reply, "request_vote_ok") ? term_of_vote(proof, p, reply) : -1;
-	if (reply && !is_plain && n < FINDING_CLAIMS_MAX && term >= 0)
+	int64_t term = reply && event_is(p, reply, "request_vote_ok") ? term_of_vote(proof, p, reply) : -1;
+	if (!is_plain && n < FINDING_CLAIMS_MAX && term >= 0)
 		f->claims[n++] = (struct finding_claim)CLAIM(reply->seq, play_text(p, "replied %s for term %lld",
 			field_is_true(reply->text, "vote_granted") ? "yes" : "no", (long long)term));
 	for (int i = 0; i < play_nodes(p) && n < FINDING_CLAIMS_MAX; i++) {

@@ -1,7 +1,8 @@
 # test: elect-stale-leader  any append_entries starts the election time-out anew, also one of an old term
 # next: leave the election timer alone
 # rule: 7
-import pathlib, sys
+import pathlib
+import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft
 
