@@ -325,7 +325,9 @@ const struct event *raft_request_of(const struct play *p, const struct event *re
 	} else if (!request) {
 		request = only_open_request(p, reply, type);
 	}
-	return event_is(p, request, type) && request->src == reply->dst && request->dst == reply->src ? request : NULL;
+	if (!request || !event_is(p, request, type))
+		return NULL;
+	return request->src == reply->dst && request->dst == reply->src ? request : NULL;
 }
 
 /* The term that a request_vote_ok is about. Many handlers fill in the reply's term before they adopt the new one, so
