@@ -91,8 +91,10 @@ static int base_priority(const struct inquiry *q, const struct event *e)
 		[RANK_TRAIL] = 62, [RANK_TRIGGER] = 72, [RANK_EVIDENCE] = PRIORITY_EVIDENCE };
 	if (e == q->culprit)
 		return PRIORITY_SYMPTOM;
-	if (inquiry_is_diagnosed(q, e) || inquiry_is_wrong(q, e) || e == q->first_step)
+	if (inquiry_is_diagnosed(q, e) || inquiry_is_wrong(q, e))
 		return PRIORITY_DIAGNOSED;
+	if (e == q->first_step)
+		return PRIORITY_CLAIM + 1;
 	if (claim_at(q, e))
 		return PRIORITY_CLAIM;
 	if (e == q->arrival || e == q->query || e == q->response)
