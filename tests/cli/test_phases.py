@@ -19,7 +19,7 @@ class Phases(WorkspaceTest):
         return json.loads((self.work / "out.json").read_text())["tests"][0]
 
     def test_a_failure_names_its_phase(self):
-        label = "all-isolated: each replica"
+        label = "all-isolated: each isolated replica"
         self.assertIn(f"phase {label}", self.says(f"test vector -t use-five -v --json out.json {WRONG}", 1))
         run = self.result()["runs"][0]
         self.assertEqual(run["phase"]["id"], "all-isolated")

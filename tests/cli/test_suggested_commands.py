@@ -159,8 +159,12 @@ class Shell(ShellCase):
             self.assertNotIn("diverges", output)
         elif kind == "guide" and "--rule" in command:
             self.assertRegex(output, rf"(?m)^ *{command.split()[-1]}\. \w")
+        elif around := re.search(r"--steps --around (\d+)", command):
+            self.assertRegex(output, rf"(?m)^[ >*]*{around[1]} ")
         elif kind == "replay" and not re.search("--raw|--json", command):
             self.assertRegex(output, f"failed +{failure['lab']}/{failure['test']}")
+            if command.endswith(" --steps"):  # the plain log suggests other commands
+                output += f"\n{command.removesuffix(' --steps')}\n"
         elif written := re.search(r"(?:-o|--still|save) (\w\S*)", command):
             output = (cwd / written[1]).read_text()
             self.assertTrue(output)
