@@ -237,6 +237,20 @@ static void test_refusals(void **state)
 	progress_close(NULL);
 }
 
+static void a_look_reads_the_file_only_once(void **state)
+{
+	(void)state;
+	struct progress *p = open_progress("look");
+	record(p, "echo", "many", true, 1, 100);
+	struct progress *look = progress_look("look", &(struct err){ "" });
+	assert_non_null(look);
+	record(p, "echo", "slow", true, 1, 200);
+	assert_int_equal(points(look), 50);
+	assert_int_equal(points(p), 70);
+	progress_close(look);
+	progress_close(p);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -245,6 +259,7 @@ int main(void)
 		cmocka_unit_test(test_many_at_once),
 		cmocka_unit_test(test_concurrent_writers),
 		cmocka_unit_test(test_refusals),
+		cmocka_unit_test(a_look_reads_the_file_only_once),
 	};
 	char folder[] = "/tmp/dlab-test-progress-XXXXXX";
 	struct err ignored;

@@ -192,13 +192,19 @@ struct progress *progress_open(const char *dir, struct err *err)
 	return NULL;
 }
 
+/* Returns a read-only copy. Each query of the file itself would lock it and look for its journal, and in a shared
+ * folder the roadmap's thousands of queries would take many seconds. */
 struct progress *progress_look(const char *dir, struct err *err)
 {
 	char *file = xasprintf("%s/progress.db", dir);
 	bool there = access(file, F_OK) == 0;
 	free(file);
 	err->text[0] = '\0';
-	return there ? progress_open(dir, err) : NULL;
+	struct progress *p = there ? progress_open(dir, err) : NULL;
+	if (!p || (copy_to_memory(p, err) == 0 && run_sql(p, "PRAGMA trusted_schema=0; PRAGMA query_only=1", err) == 0))
+		return p;
+	progress_close(p);
+	return NULL;
 }
 
 /* SQLite finds out only when it reads. */
