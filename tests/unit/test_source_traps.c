@@ -107,7 +107,8 @@ static void each_trap_finds_its_mistake_and_not_the_correction(void **state)
 		const struct source_trap *trap = &source_traps[i];
 		const struct example *example = &examples[i];
 		assert_string_equal(trap->suffix, example->suffix);
-		char *expected = xasprintf("node%s:%d: %s", trap->suffix, count_lines(example->wrong), trap->advice);
+		char *expected = xasprintf("node%s:%d: %s (this may be unrelated to the failure)", trap->suffix,
+			count_lines(example->wrong), trap->advice);
 		char *of_wrong = slip_in(trap, example->wrong, count_lines(example->wrong));
 		char *of_right = slip_in(trap, example->right, count_lines(example->right));
 		char *unused = xasprintf("used() {\n\tsend()\n}\n%s", example->wrong), *of_unused = slip_in(trap, unused, 2);
