@@ -173,14 +173,14 @@ static void blame(struct play *p, const struct counter *c, enum counter_wrong wr
 }
 
 /* A sum cannot tell two adds of the same amount apart. */
-static const char *twin_text(struct play *p, const struct counter *c, const struct op *read, const struct op *add)
+static bool has_twin(struct play *p, const struct counter *c, const struct op *read, const struct op *add)
 {
 	for (size_t i = 0; i < history_count(play_history(p)); i++) {
 		const struct op *other = history_at(play_history(p), i);
 		if (other != add && other->value == add->value && share_of(c, other, read) == share_of(c, add, read))
-			return ", or another add of that amount,";
+			return true;
 	}
-	return "";
+	return false;
 }
 
 static _Noreturn void fail_guess(struct play *p, const struct counter *c, const struct op *read, const struct sums *s,
@@ -190,15 +190,19 @@ static _Noreturn void fail_guess(struct play *p, const struct counter *c, const 
 		[COUNTER_REFUSED] = "had been applied despite its definite error" };
 	static const char *const counted[] = { [COUNTER_LOST] = "left it out", [COUNTER_TWICE] = "counted it twice",
 		[COUNTER_REFUSED] = "counted it" };
+	bool is_known = !has_twin(p, c, read, g->add);
+	const char *add = is_known ? add_text(p, g->add) :
+		play_text(p, "one of the adds of %lld", (long long)g->add->value);
 	struct finding f = { .rule = rules[g->wrong], .expected = sum_text(p, s),
-		.seen = play_text(p, "%s, as if %s%s %s%s%s", read_text(p, read), add_text(p, g->add),
-			twin_text(p, c, read, g->add), as_if[g->wrong],
+		.seen = play_text(p, "%s, as if %s %s%s%s", read_text(p, read), add, as_if[g->wrong],
 			g->story.more ? ". " : "", g->story.more ? g->story.more : ""),
 		.hint = c->hint(p, g->wrong, read, g->add), .t_ns = read->return_ns,
 		.property = properties[g->wrong], .lesson_rule = rule_of(p, c, g->wrong, read, g->add),
 		.subject = SUBJECT("add of", play_text(p, "%lld", (long long)g->add->value), g->add->call_seq),
 		.claims = { claim_of_add(g->add), CLAIM_WRONG(read->return_seq, counted[g->wrong]) } };
 	memcpy(f.evidence, g->story.evidence, sizeof g->story.evidence);
+	if (!is_known)
+		f.claims[0].says = "handled one such add";
 	for (size_t i = 0; i < ARRAY_LEN(g->story.claims); i++)
 		if (g->story.claims[i].seq)
 			finding_add_claim(&f, g->story.claims[i]);
