@@ -1,5 +1,5 @@
 """How a report, an undo and a merge scale in a term of three assignments: 3,000 students against 300, and against
-release 0.6.0. BENCH_AGAINST names that release's build/dlab; without it, one is built. BENCH_STUDENTS replaces 3,000.
+the last release. BENCH_BASELINE is as for part_verdicts. BENCH_STUDENTS replaces 3,000.
 
 One student is really graded. The others get copies of those ledger entries, with their own identities, times and code
 fingerprints. Each measured run computes all scores, compares the code, and writes all tables and pages."""
@@ -16,11 +16,13 @@ import sys
 import time
 from pathlib import Path
 
+from part_verdicts import BASELINE, baseline_tree, has_baseline, program
+from timing import TINY
+
 sys.path.append(str(Path(__file__).resolve().parents[1] / "cli"))
-from class_fixtures import DLAB, ROOT, write  # noqa: E402
+from class_fixtures import DLAB, write  # noqa: E402
 from term_fixtures import DUE, GOOD, POLICY, course, export  # noqa: E402
 
-BASELINE, TINY = "1f8711c4", bool(os.environ.get("BENCH_TINY"))
 LINEAR_GOAL, BASELINE_GOAL = 12, 1.05  # both allow for noise
 STUDENTS = int(os.environ.get("BENCH_STUDENTS", 3000))
 SMALL, LARGE, ROUNDS = (3, 30, 1) if TINY else (STUDENTS // 10, STUDENTS, 3)
@@ -81,15 +83,7 @@ def measure(dlab, top):
 
 def baseline_program(folder):
     """None if the commit is not in the git history."""
-    if "BENCH_AGAINST" in os.environ or TINY:
-        return Path(os.environ.get("BENCH_AGAINST", DLAB)).resolve()
-    archive = subprocess.run(["git", "archive", BASELINE], cwd=ROOT, capture_output=True)
-    if archive.returncode:
-        return None
-    (folder / BASELINE).mkdir()
-    subprocess.run(["tar", "-x"], cwd=folder / BASELINE, input=archive.stdout, check=True)
-    subprocess.run(["make", "-j2", "BUILD=build"], cwd=folder / BASELINE, check=True, stdout=subprocess.DEVNULL)
-    return folder / BASELINE / "build/dlab"
+    return program(baseline_tree(folder)) if has_baseline() else None
 
 
 def run(report, folder):

@@ -1,9 +1,9 @@
-"""Against release 0.7.0: the time of each lab's full pass on sim, with its C reference. BENCH_BASELINE names a built
+"""Against the last release: the time of each lab's full pass on sim, with its C reference. BENCH_BASELINE names a built
 tree of that release. A lab that misses the goal is measured twice more, and the fastest round of each tree counts."""
 from part_verdicts import BASELINE, baseline_tree, has_baseline, program
 from timing import DLAB, ROOT, TINY, c_node, chosen_labs, time_test
 
-GOAL, ROUNDS_MAX = 1.2, 3
+GOAL, ROUNDS_MAX = 1.1, 3
 
 
 def compare(baseline, lab, folder):

@@ -1,4 +1,4 @@
-"""Against release 0.7.0: the processor time from command to finished verdict over the main path's wrong nodes, and the
+"""Against the last release: the CPU time from command to finished verdict over the main path's wrong nodes, and the
 time of the simulator's steps and of a full pass of raft and pbft. It takes the slowest wrong nodes and every 20th, or
 all with BENCH_FULL=1. BENCH_BASELINE names a built tree of that release; without it, one is built."""
 import json
@@ -14,8 +14,8 @@ from timing import DLAB, ROOT, TINY, c_node, chosen_labs, cpu_seconds, on_two_co
 sys.path.insert(0, str(ROOT / "tests/labs"))
 import recorded_seeds
 
-BASELINE = "6ac07510"
-MEDIAN_GOAL, SLOWEST_GOAL, STEP_GOAL, FULL_PASS_GOAL = 1, 0.3, 1.05, 1.05
+BASELINE = "ac90fe6e"
+MEDIAN_GOAL, SLOWEST_GOAL, STEP_GOAL, FULL_PASS_GOAL = 1, 1.05, 1.05, 1.05
 # They fail only after tens of thousands of requests, so no sample may miss them.
 SLOWEST = [Path(f"tests/wrong/unique-ids/{name}.py")
            for name in ("eight_bit_incarnation", "rewrites_in_place", "random_32_bits", "sixteen_bit_sequence")]
