@@ -13,6 +13,7 @@
 #include "parts/state_reads.h"
 #include "phase.h"
 #include "query.h"
+#include "suspects.h"
 #include "swarm.h"
 #include "validation.h"
 
@@ -294,15 +295,8 @@ static int who_shows(struct play *p, const struct op *say)
 /* The last time that another node received the text from there; NULL: never. */
 static const struct event *last_arrival(struct play *p, const struct op *say)
 {
-	const struct trace *t = play_trace(p);
-	struct slice text = json_member(say->request, "text");
-	for (uint64_t seq = trace_count(t); seq > say->call_seq; seq--) {
-		const struct event *e = trace_at(t, seq);
-		struct slice body = e->kind == EVENT_RECV && e->src == say->node ? trace_body(t, e) : SLICE_NONE;
-		if (body.n && text.n && text_holds_value(body, text))
-			return e;
-	}
-	return NULL;
+	return last_arrival_of(p, json_member(say->request, "text"), lane_bit(say->node), ANY_LANE, say->call_seq,
+		trace_count(play_trace(p)));
 }
 
 /* A later post on the same node was acknowledged, and this text was posted only once. */

@@ -87,6 +87,23 @@ bool text_holds_value(struct slice text, struct slice value)
 	return any_leaf(text, is_value, &value);
 }
 
+static bool is_between(const struct lanes *l, const struct event *e, lane_set src, lane_set dst)
+{
+	return lane_is_node(l, e->src) && lane_is_node(l, e->dst) && (src & lane_bit(e->src)) && (dst & lane_bit(e->dst));
+}
+
+const struct event *last_arrival_of(struct play *p, struct slice value, lane_set src, lane_set dst, uint64_t from,
+	uint64_t until)
+{
+	const struct trace *t = play_trace(p);
+	for (uint64_t seq = until; value.n && seq > 0 && seq >= from; seq--) {
+		const struct event *e = trace_at(t, seq);
+		if (e->kind == EVENT_RECV && is_between(play_lanes(p), e, src, dst) && text_holds_value(trace_body(t, e), value))
+			return e;
+	}
+	return NULL;
+}
+
 const struct event *next_carrying(struct play *p, int kind, int64_t number, uint64_t from, uint64_t until, lane_set src,
 	lane_set dst)
 {
@@ -94,8 +111,7 @@ const struct event *next_carrying(struct play *p, int kind, int64_t number, uint
 	const struct lanes *l = play_lanes(p);
 	for (uint64_t seq = from; seq <= until; seq++) {
 		const struct event *e = trace_at(t, seq);
-		if (e->kind == kind && lane_is_node(l, e->src) && lane_is_node(l, e->dst) && (src & lane_bit(e->src)) &&
-			(dst & lane_bit(e->dst)) && text_holds_number(trace_body(t, e), number))
+		if (e->kind == kind && is_between(l, e, src, dst) && text_holds_number(trace_body(t, e), number))
 			return e;
 	}
 	return NULL;

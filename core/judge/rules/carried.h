@@ -14,5 +14,8 @@ bool text_holds_value(struct slice text, struct slice value);
  * `until`; NULL: none. */
 const struct event *next_carrying(struct play *, int kind, int64_t number, uint64_t from, uint64_t until, lane_set src,
 	lane_set dst);
+/* The last RECV from `from` to `until` of a message between nodes that holds this JSON value; or NULL. */
+const struct event *last_arrival_of(struct play *, struct slice value, lane_set src, lane_set dst, uint64_t from,
+	uint64_t until);
 
 #endif

@@ -254,14 +254,7 @@ static const struct told *shown_by(const struct room *r, int value)
 /* Before its reply, another node received a message from this one that contains the value. */
 static bool was_passed_on(struct play *p, const struct given *g)
 {
-	const struct trace *t = play_trace(p);
-	for (uint64_t seq = g->op->call_seq; seq < g->op->return_seq; seq++) {
-		const struct event *e = trace_at(t, seq);
-		struct slice body = e->kind == EVENT_RECV && e->src == g->op->node ? trace_body(t, e) : SLICE_NONE;
-		if (text_holds_value(body, g->value))
-			return true;
-	}
-	return false;
+	return last_arrival_of(p, g->value, lane_bit(g->op->node), ANY_LANE, g->op->call_seq, g->op->return_seq) != NULL;
 }
 
 /* A restarted node has acknowledged a value that no node ever shows. NULL: it is not so. */
@@ -551,13 +544,17 @@ static void need_as_often(struct play *p, const struct room *r, const struct tol
 				CLAIM_WRONG(t->read->return_seq, play_text(p, "has %zu of %zu copies", shown, given)) });
 }
 
-static const char *hint_for_missing(struct play *p, const struct op *given, const struct told *t)
+static const char *hint_for_missing(struct play *p, const struct given *g, const struct told *t)
 {
+	const struct op *given = g->op;
 	lane_set node = lane_bit(t->read->node);
 	uint64_t crash = blamed_crash(p, node, given->call_seq, t->read->return_seq);
 	if (crash)
 		return play_text(p, "%s. How does it recover its messages, and those that it missed while it was down?",
 			say_event(p, crash));
+	if (last_arrival_of(p, g->value, ANY_LANE, node, given->call_seq, t->read->call_seq))
+		return play_text(p, "what keeps %s from delivering it? Is it mistaken for a duplicate, left in the hold-back "
+			"queue, or waiting for a message that never arrives?", node_of(p, t));
 	if (suspect_loss(p, ANY_LANE, given->call_seq, t->read->return_seq))
 		return play_text(p, "how does %s detect a missing message and get it retransmitted?", node_of(p, t));
 	return play_text(p, "no message was lost after it was posted. Was it sent to %s, and what keeps %s from "
@@ -584,7 +581,7 @@ static void need_all_in_the_end(struct play *p, const struct room *r, const stru
 			.expected = play_text(p, "%s is on every node after all faults have ended", say_value(p, r, (int)i)),
 			.seen = play_text(p, "it was posted on %s at %s, and %s. In the final read at %s, it is missing from %s",
 				play_node_name(p, op->node), say_time(p, op->call_ns), known, say_time(p, t->read->return_ns), node_of(p, t)),
-			.hint = reused ? reused : hint_for_missing(p, op, t), .kind = FINDING_LIVENESS,
+			.hint = reused ? reused : hint_for_missing(p, &r->given[i], t), .kind = FINDING_LIVENESS,
 			.property = "reliable delivery", .subject = subject_of(p, r, (int)i),
 			.claims = { CLAIM(op->status == OP_OK ? op->return_seq : 0, "acknowledged it"),
 				CLAIM(shown ? shown->read->return_seq : 0, "delivered it"),
