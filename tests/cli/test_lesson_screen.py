@@ -84,6 +84,16 @@ class LessonScreen(WorkspaceTest):
         self.dlab("next --challenge")
         self.assertNotIn("Step 1", self.screen("80x24", "w"))
 
+    def test_leaving_challenge_mode_after_a_failure_names_only_real_steps(self):
+        self.dlab("next --challenge")
+        terminal = self.open_terminal("raft")
+        terminal.press("t")
+        terminal.wait("did not pass")
+        self.dlab("next --guided")
+        terminal.press("Tab", "BTab")
+        terminal.wait("Step 1 of")
+        self.assertNotRegex(terminal.settle().text, r"Press w for steps? (-|\d{3})")
+
     def test_w_goes_to_the_step_of_the_next_test(self):
         shutil.copy(ROOT / "solutions/exactly-once/python/exactly-once.py", self.work / "exactly-once")
         self.dlab("test exactly-once -t calm -t garbage")
@@ -195,6 +205,14 @@ class LessonScreen(WorkspaceTest):
         self.assertIn("on disk", self.screen("80x24", "p"))
         self.dlab("next --challenge")
         self.assertIn("Challenge mode has no page", self.screen("80x24", "p"))
+
+    def test_a_demo_that_replaces_the_own_cluster_has_no_experiment(self):
+        terminal = self.open_terminal("raft")
+        terminal.press("c")
+        terminal.wait("These nodes run .*Time is paused")
+        terminal.press("H", "x")
+        terminal.wait("PgDn")
+        self.assertNotIn("Press x for action", terminal.settle().text)
 
     def test_tests_without_a_part_are_not_counted_as_one(self):
         self.dlab("next stream")

@@ -11,7 +11,7 @@ enum { LONG_ACTION_S = 8 }; /* on the screen, apart from its new messages */
 bool own_cluster_is_shown(const struct dash *d)
 {
 	return d->lesson && d->lesson->cluster.state != OWN_CLUSTER_OFF && d->live && d->source &&
-		d->view != VIEW_GUIDE && d->view != VIEW_HOME;
+		!d->demo && d->view != VIEW_GUIDE && d->view != VIEW_HOME;
 }
 
 const struct experiment_action *own_cluster_next_action(const struct dash *d)
