@@ -154,7 +154,7 @@ static void build_roadmap(struct site *s)
 	add_front_demo(s, &b);
 	buf_printf(&b, "<p><a href=\"manual-install.html\">Install "
 		"dlab</a> or use its <a href=\"manual-install.html#the-course-container\">container</a>, and then begin:</p>\n"
-		"<pre><code>dlab new my-labs --lang python%s\ncd my-labs\ndlab next</code></pre>\n"
+		"<pre><code>dlab new my-labs --lang python%s\ncd my-labs\ndlab</code></pre>\n"
 		"<p>The labs that are not electives form the main path.</p>\n", s->challenge ? " --challenge" : "");
 	const struct site_page *end = s->pages + s->pages_n;
 	for (const struct site_page *p = s->pages; p < end; p++) {
@@ -192,7 +192,7 @@ static void build_course_roadmap(struct site *s, const struct course *c)
 	buf_str(&b, "<main class=\"wide\">\n<h1>");
 	export_add_text(&b, c->title);
 	buf_printf(&b, "</h1>\n<p>Install the course's package, and then begin:</p>\n"
-		"<pre><code>dlab new my-labs --lang python%s\ncd my-labs\ndlab next</code></pre>\n"
+		"<pre><code>dlab new my-labs --lang python%s\ncd my-labs\ndlab</code></pre>\n"
 		"<p>If you got the course as a folder, add <code>--course FOLDER</code> to the first command.</p>\n"
 		"<h2>Assignments</h2>\n<ul class=\"cards\">\n", s->challenge ? " --challenge" : "");
 	for (size_t i = 0; i < c->n; i++)

@@ -138,7 +138,7 @@ static int add_words(struct section_index *x, const char *query, sqlite3_str *an
 	free(copy);
 	if (words == 0)
 		add_word(x, query, NULL, any);
-	if (words > 1) /* a term such as "virtual node" means more than its words */
+	if (words > 1 || strchr(query, ' ')) /* "virtual node" or "not linearizable" means more than its words */
 		add_hits(x, false, "\"%w\"", query, NULL);
 	return words ? words : 1;
 }

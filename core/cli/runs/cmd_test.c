@@ -587,7 +587,7 @@ static void print_start_fallback(const struct plan *p)
 		if (t->last && (p->options->verbose || t->done >= MANY_RUNS))
 			reason = start_report_fallback(t->last->result.starts);
 	if (reason)
-		printf("  %snote%s: nodes started slowly, because %s (see `dlab guide performance`)\n", p->style.dim,
+		printf("  %snote%s: nodes started slowly, because %s (see `dlab guide fast-starts`)\n", p->style.dim,
 			p->style.off, reason);
 }
 
