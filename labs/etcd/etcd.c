@@ -319,8 +319,8 @@ static void need_registration(struct play *p, int node, bool exists, const char 
 		if (!may_retry(p, since_ms))
 			fail_liveness(p,
 				(struct finding){ .rule = exists ? "a live node is registered" : "a silent node is removed",
-				.expected = play_text(p, "%s %s within %lld ms", worker_key(p, node), exists ? "exists" : "is deleted",
-					(long long)bound_ms(p)),
+				.expected = play_text(p, "%s %s within %s", worker_key(p, node), exists ? "exists" : "is deleted",
+					say_duration_ms(p, bound_ms(p))),
 				.seen = exists ? "etcd has no such key" : "the key is still there", .hint = hint,
 				.nodes = lane_bit(node),
 				.evidence = { last_event(p, EVENT_RECV, etcd_lane(p), node, trace_count(play_trace(p)) + 1) },
@@ -474,7 +474,7 @@ static void isolate_worker(struct play *p)
 static _Noreturn void fail_stale(struct play *p, const struct op *op, int64_t ms, const char *hint)
 {
 	fail_liveness(p, (struct finding){ .rule = "every cache gets every change",
-		.expected = play_text(p, "%s within %lld ms", config_latest(p), (long long)ms), .seen = say_answer(p, op),
+		.expected = play_text(p, "%s within %s", config_latest(p), say_duration_ms(p, ms)), .seen = say_answer(p, op),
 		.hint = hint, .nodes = lane_bit(op->node), .evidence = { op->return_seq },
 		.lesson_rule = ms < PROGRESS_MS ? RULE_PROMPT_UPDATES : RULE_CONVERGENCE,
 		.subject = SUBJECT("request", "config", op->call_seq),
@@ -693,7 +693,7 @@ static _Noreturn void fail_no_leader(struct play *p, int former, const char *hin
 			"as its own?" IF_RETRY(" What if it never got the reply to the transaction that created it?") " Does each "
 			"acknowledged keep-alive extend its own deadline? Otherwise: %s", value, hint);
 	struct finding f = { .rule = "a leader is elected",
-		.expected = play_text(p, "a node that can reach etcd leads within %lld ms", (long long)bound_ms(p)),
+		.expected = play_text(p, "a node that can reach etcd leads within %s", say_duration_ms(p, bound_ms(p))),
 		.seen = play_text(p, "each of them answers leader with token 0, and %s", state), .hint = hint,
 		.nodes = is_unclaimed ? lane_bit(owner) : lanes_all_nodes(play_lanes(p)), .lesson_rule = RULE_ELECTION };
 	if (is_unclaimed) {

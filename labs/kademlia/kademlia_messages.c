@@ -78,7 +78,7 @@ static const char *omission_hint(struct play *p, int node, int omitted)
 	uint64_t ping = failed_ping(p, node);
 	if (!ping)
 		return play_text(p, "%s Can a live contact drop out of the table?", usual);
-	return play_text(p, "since then, %s, which was down. Has that timeout evicted the live %s? It may remove only the "
+	return play_text(p, "%s, and got no reply. Has that timeout evicted the live %s? It may remove only the "
 		"pinged node, even if the bucket has changed meanwhile. Otherwise: %s", say_event(p, ping),
 		play_node_name(p, omitted), usual);
 }

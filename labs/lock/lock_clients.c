@@ -249,7 +249,7 @@ void need_znode_deleted(struct play *p, const struct znode *z, int64_t ms, int r
 		if (play_elapsed_ms(p) >= deadline_ms) {
 			struct finding f = { .rule = "a znode is deleted on release or expiry",
 				.expected = play_text(p, "%s is gone %s", say_znode(p, z),
-					ms ? play_text(p, "within %lld ms", (long long)ms) : "after release_ok"),
+					ms ? play_text(p, "within %s", say_duration_ms(p, ms)) : "after release_ok"),
 				.seen = play_text(p, "n1 still listed it at %s", say_time(p, list->return_ns)),
 				.hint = hint, .nodes = lane_bit(z->owner) | lane_bit(LOCK_SERVER),
 				.evidence = { list->return_seq },
@@ -288,7 +288,7 @@ static _Noreturn void fail_not_held(struct play *p, const struct znode *z, int64
 			(long long)told, hint);
 	uint64_t denial = last_event(p, EVENT_REPLY, z->owner, LANE_NONE, trace_count(play_trace(p)) + 1);
 	lock_fail_liveness(p, (struct finding){ .rule = "the first znode gets the lock",
-		.expected = play_text(p, "its owner holds the lock within %lld ms", (long long)ms),
+		.expected = play_text(p, "its owner holds the lock within %s", say_duration_ms(p, ms)),
 		.seen = play_text(p, "%s should be first, but %s does not report it as held%s", say_znode(p, z),
 			play_node_name(p, z->owner), !last ? "" : play_text(p, ". Its last acknowledged request for this lock was "
 				"the %s at %s", last->f, say_time(p, last->call_ns))),

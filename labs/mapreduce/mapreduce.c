@@ -512,7 +512,7 @@ static void need_help(struct play *p, const struct op *op)
 			.evidence = { a->seq, b->seq },
 			.lesson_rule = RULE_SPECULATION, .subject = SUBJECT("key", key_read_by(p, a), a->seq),
 			.claims = { CLAIM(a->seq, "began to read it"),
-				CLAIM_WRONG(b->seq, play_text(p, "began %lld ms later", (long long)ms)) });
+				CLAIM_WRONG(b->seq, play_text(p, "began %s later", say_duration_ms(p, ms))) });
 }
 
 static void need_first_backup(struct play *p)

@@ -309,8 +309,8 @@ void need_service_restored(struct play *p, const struct op *(*send)(struct play 
 	if (op->status != OP_OK)
 		fail_reply(p, op, (struct finding){ .kind = FINDING_LIVENESS, .property = "recovery",
 			.rule = "availability: a request that can be served succeeds", .seen = say_answer(p, op), .hint = hint,
-			.expected = play_text(p, "call_ok, because all backends have been healthy for %lld ms",
-			(long long)limit_ms) });
+			.expected = play_text(p, "call_ok, because all backends have been healthy for %s",
+			say_duration_ms(p, limit_ms)) });
 }
 
 /* --- findings --- */

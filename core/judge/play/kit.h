@@ -197,6 +197,8 @@ _Noreturn void play_fail_ops(struct play *, const struct op *const *, size_t n, 
 void finding_add_evidence(struct finding *, uint64_t seq);
 /* "1.640 s" */
 const char *say_time(struct play *, int64_t t_ns);
+/* "250 ms", "1.5 s" */
+const char *say_duration_ms(struct play *, int64_t ms);
 /* "n2 sent ack to n1 at 0.120 s" */
 const char *say_event(struct play *, uint64_t seq);
 /* "n2 answered {...} at 0.120 s", "n2 did not answer transfer within 5.0 s" */

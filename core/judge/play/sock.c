@@ -10,6 +10,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "kit.h"
 #include "net.h"
 #include "play.h"
 
@@ -598,7 +599,7 @@ static void tell_received(struct play *p, struct sock *s, int64_t idle_ms)
 	else if (s->state == SOCK_BROKEN)
 		buf_printf(&b, "%slost the connection: %s", sep, strerror(s->error));
 	else if (got.n == 0)
-		buf_printf(&b, "received nothing for %d ms", (int)idle_ms);
+		buf_printf(&b, "received nothing for %s", say_duration_ms(p, idle_ms));
 	tell(p, s, "%s", keep(p, &b));
 }
 

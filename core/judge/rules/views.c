@@ -236,14 +236,15 @@ static const char *hint_for_uninformed(struct views_run *r, const struct op *lis
 		const struct event *e = trace_at(t, seq);
 		if (e->kind == EVENT_RECV && e->dst == list->node && lane_is_node(play_lanes(r->p), e->src) &&
 			mentions(trace_body(t, e), name))
-			return hint_diagnosis(r->p, seq, 0, play_text(r->p, "since then, %s has received a message that names %s. "
-				"%s, and does the right one win when two conflict?", owner, name, suspects(r, list->node, whom) ?
+			return hint_diagnosis(r->p, seq, 0, play_text(r->p, "after the first node removed %s, %s received a message "
+				"that names it. %s, and does the right one win when two conflict?", name, owner,
+				suspects(r, list->node, whom) ?
 				"It may concern only the suspicion. Are updates forwarded often enough" :
 				"Does it apply the updates in requests and replies"));
 	}
-	return play_text(r->p, IF_CONNECTED("since then, no message to %s has named %s. Are updates piggybacked and "
-		"forwarded often enough? ") "Does %s detect the failure by itself, with a timer for each member?", owner, name,
-		owner);
+	return play_text(r->p, IF_CONNECTED("after the first node removed %s, no message to %s named it. Are updates "
+		"piggybacked and forwarded often enough? ") "Does %s detect the failure by itself, with a timer for each member?",
+		name, owner, owner);
 }
 
 static const char *hint_for_late(struct views_run *r, const struct op *list, int whom)

@@ -111,9 +111,9 @@ static void collect(struct play *p, struct extra_replies *late, struct extra_rep
 
 static const char *say_late(struct play *p, const struct extra_replies *r)
 {
-	return play_text(p, "answered %s at %s, after the client's deadline: %s sent it at %s and waited for %lld ms",
+	return play_text(p, "answered %s at %s, after the client's deadline: %s sent it at %s and waited for %s",
 		r->op->f, say_time(p, r->first->t_ns), lane_name(&p->lanes, r->first->dst), say_time(p, r->op->call_ns),
-		(long long)r->op->timeout_ms);
+		say_duration_ms(p, r->op->timeout_ms));
 }
 
 static const char *say_repeated(struct play *p, const struct extra_replies *r)

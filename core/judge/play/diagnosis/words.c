@@ -122,6 +122,11 @@ const char *say_time(struct play *p, int64_t t_ns)
 	return play_text(p, "%.3f s", seconds(t_ns));
 }
 
+const char *say_duration_ms(struct play *p, int64_t ms)
+{
+	return ms < 1000 ? play_text(p, "%lld ms", (long long)ms) : play_text(p, "%.10g s", (double)ms / 1000);
+}
+
 static const char *event_sentence(struct play *p, uint64_t seq)
 {
 	const struct trace *t = play_trace(p);
