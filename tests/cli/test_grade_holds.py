@@ -105,6 +105,13 @@ class KnownFacts(HoldTest):
                 self.assertEqual(re.findall(r'Held back: Pupil (\w) \("[^"]*"\)\.', said), [held] if held else [])
                 self.assertIn(f'Warning: course/course.txt:10: "{name}" matches no submission', said)
 
+    def test_a_misspelled_extension_is_held_although_canvas_lacks_the_name(self):
+        canvas = self.open([101, 102])
+        self.hand_in(101, 102, hours=30)
+        self.put(course(one="extension: Studnet 101 +2 days"))
+        said = self.download("--times", canvas.url, "--push", canvas.url, work=GOOD, status=3)
+        self.assertEqual((codes(said), canvas.scores), ({"unmatched-extension"}, {102: 8}))
+
     def test_canvas_says_whose_extension_it_is(self):
         canvas = self.open([101, 102, 103])
         self.hand_in(101, 102, hours=30)

@@ -33,6 +33,7 @@ static json_t *find_unmatched(json_t *list, const char *name)
 		const char *login = person_get(person, "login");
 		if (person_has_mailbox(person, name))
 			return json_copy(person);
+		is_nobody &= !name_resembles_person(name, person);
 		is_nobody &= strchr(name, '@') ? json_get(person, "email") || strchr(login, '@') : *login != '\0';
 	}
 	return is_nobody ? json_object() : NULL;

@@ -212,18 +212,24 @@ static bool is_typing_error(const char *typed, const char *right)
 	return other_domain || swapped || (*a && strcasecmp(a + 1, b) == 0) || (*b && strcasecmp(a, b + 1) == 0);
 }
 
+bool name_resembles_person(const char *name, const json_t *person)
+{
+	const char *own = json_get_string(person, "name", person_get(person, "folder"));
+	const char *email = person_get(person, "email");
+	char *mailbox = xasprintf("%.*s", (int)strcspn(email, "@"), email);
+	const char *const spellings[] = { own, email, person_login(person), mailbox };
+	bool resembles = name_is_within(name, own) || (is_full_name(own) && name_is_within(own, name));
+	for (size_t i = 0; i < ARRAY_LEN(spellings); i++)
+		resembles |= is_typing_error(name, spellings[i]);
+	free(mailbox);
+	return resembles;
+}
+
 bool semester_name_could_mean(struct semester *t, const char *name, const struct student *s)
 {
-	const char *own = json_get_string(s->person, "name", person_get(s->person, "folder"));
 	json_t *names = semester_own(t, json_object());
 	json_object_set_new_nocheck(names, name, json_true());
 	json_t *alone = semester_own(t, json_pack("{s:{s:O}}", "/", "people", s->records));
 	bool matches = json_is_string(json_get(semester_own(t, identities_find(alone, names)), name));
-	const char *email = person_get(s->person, "email");
-	const char *const spellings[] = { own, email, person_login(s->person),
-		arena_printf(&t->arena, "%.*s", (int)strcspn(email, "@"), email) };
-	for (size_t i = 0; i < ARRAY_LEN(spellings); i++)
-		matches |= is_typing_error(name, spellings[i]);
-	return matches || lacks_id_like(s->person, name) || name_is_within(name, own) ||
-		(is_full_name(own) && name_is_within(own, name));
+	return matches || lacks_id_like(s->person, name) || name_resembles_person(name, s->person);
 }
