@@ -3,7 +3,7 @@ import datetime
 import re
 import subprocess
 
-from class_fixtures import correct
+from class_fixtures import correct, zipped
 from harness import ROOT, dlab, main
 from term_fixtures import BROKEN, DUE, ECHO, GOOD, POLICY, TermTest, course, export, recorded
 from test_platform_facts import ONE, CanvasTest, after_due
@@ -124,6 +124,14 @@ class KnownFacts(HoldTest):
         self.assertEqual(self.imported(), canvas.scores)
         self.dlab("--remove", "101", "--yes")
         self.assertEqual(self.query("grades", "SELECT key FROM facts WHERE value LIKE '%s101%'"), [])
+
+    def test_an_extension_could_be_for_anonymous_work(self):
+        canvas = self.open([101, 102])
+        canvas.history = {101: [(after_due(30), 1)], 102: [(after_due(-1), 2)]}
+        self.put({**course(one="extension: s101 +2 days"),
+                  "class": {f"anon_x{user * 7:x}_{user - 100}_lab.zip": zipped(GOOD) for user in (101, 102)}})
+        said = self.dlab("class", *ONE, "--times", canvas.url, "--push", canvas.url, status=3)
+        self.assertEqual((codes(said), canvas.scores), ({"unmatched-extension"}, {102: 10}))
 
     def test_a_late_mark_that_costs_nothing(self):
         self.put(course(POLICY + "grace: 2 hours\n"))

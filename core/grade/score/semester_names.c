@@ -141,11 +141,22 @@ static void settle_ambiguity(struct semester *t, size_t lab, json_t *found, cons
 			"instead", name, semester_student_label(t, semester_found_student(t, meant, 0)));
 }
 
-static json_t *listed_student(const json_t *person, size_t position)
+/* Some work, such as an anonymous submission, has no ID to compare with Canvas's class list. */
+static bool may_be_in_gradebook(const struct semester *t, const json_t *listed)
+{
+	for (const struct student *s = t->student; s < t->student + t->students_n; s++)
+		if (!people_have_other_ids(listed, s->person) && !(*person_login(listed) && *person_login(s->person)))
+			return true;
+	return false;
+}
+
+static json_t *listed_student(const struct semester *t, const json_t *person, size_t position)
 {
 	if (position != PERSON_NONE)
 		return json_pack("[I]", (json_int_t)position);
-	return json_get(person, "canvas_id") ? json_false() : json_true();
+	if (!json_get(person, "canvas_id"))
+		return json_true();
+	return may_be_in_gradebook(t, person) ? json_array() : json_false();
 }
 
 json_t *semester_find_students_again(struct semester *t, size_t lab, json_t *names, struct err *e)
@@ -160,7 +171,7 @@ json_t *semester_find_students_again(struct semester *t, size_t lab, json_t *nam
 		if (json_is_null(json_get(found, name)))
 			settle_ambiguity(t, lab, found, name, earlier, json_get(submissions, name));
 		else if (!json_array_size(json_get(found, name)) && json_get(json_get(before, name), NAME_FROM_CANVAS))
-			json_object_set_new_nocheck(found, name, listed_student(json_get(before, name), earlier));
+			json_object_set_new_nocheck(found, name, listed_student(t, json_get(before, name), earlier));
 		const struct student *s = semester_found_student(t, json_get(found, name), 0);
 		if (rc == 0 && !t->replaying && json_array_size(json_get(found, name)) == 1 &&
 		    (size_t)(s - t->student) != earlier && strcmp(name, student_id(s)) != 0)
