@@ -155,6 +155,14 @@ class KnownFacts(HoldTest):
         self.push()
         self.assertEqual(canvas.scores, {101: 10, 102: 10})
 
+    def test_a_slip_day_lets_a_later_attempt_beat_a_zero(self):
+        self.put(course("late: 100% per day\nslip days: 2\nattempt: best\n"))
+        self.open([101, 102])
+        self.hand_in(101, 102)
+        self.download()
+        self.hand_in(101, hours=5)
+        self.assertIn("Held back: s101_101.", self.push(status=3))
+
     def test_nothing_is_asked_about_a_student_who_has_left_or_is_excused(self):
         canvas = self.open([101, 102, 103])
         self.hand_in(101, 102, 103)

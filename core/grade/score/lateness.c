@@ -227,6 +227,7 @@ json_t *lateness_by_canvas(struct semester *t, const struct student_lab *s, stru
 json_t *lateness_at(struct semester *t, const struct student_lab *s, int64_t at_s)
 {
 	struct attempt a = *s->counted;
+	a.possible = 0; /* its points are unknown, so it may spend slip days */
 	a.submitted = (struct submission_time){ TIME_EXACT, at_s, "" };
 	return lateness_of(t, s, &a);
 }

@@ -32,7 +32,7 @@ const char *lateness_canvas_due(const struct student_lab *);
 /* lateness_of an attempt, if --times had just read this from Canvas (canvas_times_of). A time from another
  * source stays. */
 json_t *lateness_by_canvas(struct semester *, const struct student_lab *, struct attempt, json_t *times);
-/* lateness_of the counted attempt, if it had been made at this time. */
+/* lateness_of untested work that the counted attempt's team submits at this time. */
 json_t *lateness_at(struct semester *, const struct student_lab *, int64_t at_s);
 /* Any of the student's attempts loses points or slip days, so an extension could change the score. */
 bool lateness_has_cost(struct semester *, const struct student_lab *);
