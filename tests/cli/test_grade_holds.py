@@ -186,6 +186,16 @@ class KnownFacts(HoldTest):
         self.assertIn('cannot find the assignment or the login "s1O3"',
                       self.dlab("more", *ONE, "--push", canvas.url, status=3))
 
+    def test_a_lowered_score_does_not_settle_another_lab(self):
+        self.put(course(""))
+        self.open([101, 102])
+        self.hand_in(101, hours=5)
+        self.hand_in(102)
+        self.download(work=GOOD)
+        self.dlab("class.zip", "--labs", "two", "--yes")
+        self.put({"roster.csv": canvas_gradebook("one (7)", "9.00", "10.00")})
+        self.assertIn("Held back: s101_101 (9", self.dlab("--labs", "one,two", "--roster", "roster.csv", status=3))
+
     def test_canvass_policies_in_its_export(self):
         self.put(course(""))
         self.open([101, 102, 103])

@@ -388,6 +388,8 @@ static bool lowered_in_canvas(const struct score_case *c, struct doubt *d)
 	const json_t *former = c->title ? c->former_totals : c->former_scores;
 	double theirs = csv_decimal(canvas_cell(c));
 	double ours = grade_round(c->title ? assignment_total(c->results, c->row->points) : c->in->points);
+	if (!c->title && c->results->assigned_n > 1) /* leaving the row out would drop the other labs' scores */
+		return false;
 	d->problem = "Canvas has lowered the scores of some late work, probably by its late policy, and keeps them";
 	return is_late_in_canvas(c) && theirs > 0 && theirs < ours && !export_predates_work(c) &&
 		former_scores_count(c->term, former, c->student) == 1 &&
