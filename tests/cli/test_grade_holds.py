@@ -230,6 +230,15 @@ class Confirmations(HoldTest):
         self.assertIn("Held back: s101_101, s102_102.", self.push(status=3))
         self.push("--confirm", "deducted-twice")
 
+    def test_one_member_of_a_team(self):
+        canvas = self.open([101, 102])
+        self.put({"class": export("one", ("sa sb", -1, GOOD), numbers={"sa": 2027101, "sb": 2027102})})
+        canvas.set_score(101, 3)
+        canvas.set_score(102, 4)
+        self.dlab("class", *ONE, "--push", canvas.url, status=3)
+        self.push("--confirm", "entered-in-canvas:2027101", status=(0, 3))
+        self.assertEqual((self.status, canvas.scores), (3, {101: 10, 102: 4}))
+
     def test_those_of_release_8_carry_over(self):
         self.put(recorded("ac90fe6e-confirmed"))
         self.dlab("--course", "course", "--labs", "two")

@@ -13,11 +13,18 @@ int confirmations_load(struct confirmations *c, struct err *e)
 	return c->stored ? 0 : -1;
 }
 
-static bool names_row(struct semester *t, const char *name, const struct student_result *row)
+/* A team shares its other holds, but each member has their own score on the platform. */
+static bool is_personal(const struct hold *h)
 {
+	return word_in(h->code, "entered-in-canvas entered-in-moodle");
+}
+
+static bool names_hold(struct semester *t, const char *name, const struct hold *h)
+{
+	const struct student_result *row = h->row;
 	const struct student *named = semester_found_student(t, semester_need_students(t, name, &(struct err){ "" }), 0);
 	for (size_t i = 0; i < row->members_n; i++)
-		if (named == &t->student[row->member[i]])
+		if (named == &t->student[row->member[i]] && (!is_personal(h) || h->person == identity_person(row->identity, i)))
 			return true;
 	return strcmp(name, row->who) == 0;
 }
@@ -25,6 +32,11 @@ static bool names_row(struct semester *t, const char *name, const struct student
 /* Some keys are the same for the whole class, so a confirmation for one student also has their first attempt. */
 static const char *key_for_row(struct semester *t, const struct hold *h)
 {
+	for (size_t i = 0; is_personal(h) && h->row && i < h->row->members_n; i++)
+		if (h->person == identity_person(h->row->identity, i)) {
+			const char *id = student_id(&t->student[h->row->member[i]]);
+			return arena_printf(&t->arena, "%s for %016llx", h->key, (unsigned long long)hash_bytes(0, id, strlen(id)));
+		}
 	for (size_t lab = 0; h->row && lab < t->labs_n; lab++)
 		if (t->lab[lab].named && h->row->student->lab[lab].attempts_n)
 			return arena_printf(&t->arena, "%s for %s", h->key, attempt_id(h->row->student->lab[lab].attempt[0]));
@@ -38,7 +50,7 @@ static const char *key_to_confirm(struct confirmations *c, const struct hold *h)
 	for (const char *const *word = c->codes; *word; word++) {
 		const struct slice code = { *word, strcspn(*word, ":") };
 		const char *student = (*word)[code.n] ? *word + code.n + 1 : NULL;
-		if (!slice_is(code, h->code) || (student && !(h->row && names_row(c->term, student, h->row))))
+		if (!slice_is(code, h->code) || (student && !(h->row && names_hold(c->term, student, h))))
 			continue;
 		json_object_set_new_nocheck(c->used, *word, json_true());
 		if (key != h->key)
@@ -60,11 +72,11 @@ bool confirmations_cover(struct confirmations *c, struct hold h)
 }
 
 bool confirmations_cover_doubt(struct confirmations *c, struct doubt_subject about, const char *code,
-	const struct doubt *d, const struct student_result *row)
+	const struct doubt *d, const struct student_result *row, const json_t *person)
 {
 	struct arena *a = &c->term->arena;
 	return confirmation_has_former_key(a, c->stored, about, code, d) ||
-		confirmations_cover(c, (struct hold){ code, confirmation_key(a, about, code, d), row, CONFIRM_ALL });
+		confirmations_cover(c, (struct hold){ code, confirmation_key(a, about, code, d), row, CONFIRM_ALL, person });
 }
 
 int confirmations_store(struct confirmations *c, struct err *e)

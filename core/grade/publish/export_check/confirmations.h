@@ -13,6 +13,7 @@ struct hold {
 	const char *code, *key;           /* the key has only ids, which say nothing about the student */
 	const struct student_result *row; /* or NULL */
 	enum export_confirmation needed;
+	const json_t *person;             /* the member of the row that it is about; or NULL */
 };
 
 struct confirmations {
@@ -30,7 +31,7 @@ int confirmations_load(struct confirmations *, struct err *);
 /* Whether an earlier run or this one confirms the hold. */
 bool confirmations_cover(struct confirmations *, struct hold);
 bool confirmations_cover_doubt(struct confirmations *, struct doubt_subject, const char *code, const struct doubt *,
-	const struct student_result *);
+	const struct student_result *, const json_t *person);
 /* Stores what this run has confirmed, and warns of codes that matched nothing. */
 int confirmations_store(struct confirmations *, struct err *);
 

@@ -155,7 +155,8 @@ static void check_pending_group(struct checker *c, const struct pending_entry *g
 	for (const struct pending_entry *entry = group; entry < group + n; entry++) {
 		const char *key = arena_printf(c->arena, "%s pending %s", entry->lab, entry->id);
 		size_t *submitters, known = exported ? find_submitters(c, entry, lab, &submitters) : 0;
-		const struct hold hold = { "unfinished", key, known ? row_of(c->results, submitters[0]) : NULL, CONFIRM_ALL };
+		const struct hold hold = { "unfinished", key, known ? row_of(c->results, submitters[0]) : NULL,
+			.needed = CONFIRM_ALL };
 		if (f.fails ? is_confirmed(c, hold) : json_get(c->confirmations.stored, key) != NULL)
 			continue;
 		file_list_add(c->arena, &f.students, entry->who);
@@ -229,7 +230,7 @@ static void check_builds(struct checker *c, size_t lab)
 	const char *standard = standard_build(c->term, lab), *name = c->term->lab[lab].name, *other = NULL;
 	for (struct student_result *row = r->student; row < r->student + r->n; row++) {
 		const char *key = build_doubt(c->term, &row->student->lab[lab], standard);
-		if (!key || row->exempt || is_confirmed(c, (struct hold){ "other-build", key, row, CONFIRM_ALL }))
+		if (!key || row->exempt || is_confirmed(c, (struct hold){ "other-build", key, row, CONFIRM_ALL, NULL }))
 			continue;
 		const char *build = build_of(row->student->lab[lab].counted);
 		other = !other || strcmp(other, build) == 0 ? build : "other builds";
@@ -297,7 +298,7 @@ static void check_starters(struct checker *c, size_t lab)
 		if (!a || row->exempt || n < 2 || 2 * n <= json_get_int(sizes, run, 0))
 			continue;
 		const char *key = arena_printf(c->arena, "%s starter %s", name, attempt_id(a));
-		if (is_confirmed(c, (struct hold){ "starters", key, row, a->current ? CONFIRM_DOWNLOAD : CONFIRM_ALL }))
+		if (is_confirmed(c, (struct hold){ "starters", key, row, a->current ? CONFIRM_DOWNLOAD : CONFIRM_ALL, NULL }))
 			continue;
 		hold_row(c, &f, row, "their download has mostly unchanged starters");
 		for (size_t i = 0; (entry = json_array_get(a->entries, i)); i++)
@@ -368,7 +369,7 @@ static void check_missing_work(struct checker *c, size_t lab)
 		if (!s->scored || row->incomplete || row->exempt || row->assigned_n >= r->assigned_n)
 			continue;
 		const char *key = arena_printf(c->arena, "%s omitted %s", name, s->counted ? attempt_id(s->counted) : "");
-		if (!is_confirmed(c, (struct hold){ "missing-work", key, row, CONFIRM_ALL }))
+		if (!is_confirmed(c, (struct hold){ "missing-work", key, row, CONFIRM_ALL, NULL }))
 			file_list_add(c->arena, &f.students, row->who);
 	}
 	if (!f.students.n)
@@ -427,12 +428,14 @@ static const char *hold_member(struct checker *c, const struct student_result *r
 
 /* --- what the gradebook lacks --- */
 
-static bool is_score_confirmed(struct checker *c, const struct score_case *s, const char *code, const struct doubt *d)
+static bool is_score_confirmed(struct checker *c, const struct score_case *s, size_t member, const char *code,
+	const struct doubt *d)
 {
 	const char *subject = arena_printf(c->arena, "%s %s", c->term->lab[s->lab].name,
 		s->in->counted ? attempt_id(s->in->counted) : student_id(s->student));
 	const struct doubt_subject about = { "score", subject };
-	return code && confirmations_cover_doubt(&c->confirmations, about, code, d, s->row);
+	return code && confirmations_cover_doubt(&c->confirmations, about, code, d, s->row,
+		identity_person(s->row->identity, member));
 }
 
 static void check_score_rule(struct checker *c, const struct score_rule *rule, struct score_case s)
@@ -445,7 +448,7 @@ static void check_score_rule(struct checker *c, const struct score_rule *rule, s
 			s.row = row;
 			s.student = &c->term->student[row->member[i]];
 			s.in = &s.student->lab[s.lab];
-			if (!score_rule_finds(rule, &s, &d) || is_score_confirmed(c, &s, rule->advice.code, &d))
+			if (!score_rule_finds(rule, &s, &d) || is_score_confirmed(c, &s, i, rule->advice.code, &d))
 				continue;
 			if (rule->kind != RULE_RECIPIENT)
 				row->held = d.problem;
@@ -517,7 +520,7 @@ static void check_push_rule(struct checker *c, const struct push_rule *rule)
 		struct doubt d = { 0 };
 		if (!sees_target(c, rule, t) || !rule->finds(p, t, &d))
 			continue;
-		if (code && confirmations_cover_doubt(&c->confirmations, about, code, &d, t->row))
+		if (code && confirmations_cover_doubt(&c->confirmations, about, code, &d, t->row, t->person))
 			continue;
 		hold_target(c, t, rule, &d, code ? confirmation_key(c->arena, about, code, &d) : NULL);
 		f.problem = arena_printf(c->arena, "%s: %s", labs + strlen("--labs "), d.problem);
@@ -560,11 +563,11 @@ static const char *code_of(const json_t *hold)
 	return json_get_string(hold, "code", "canvas");
 }
 
-static bool still_holds(struct checker *c, const json_t *hold, const struct student_result *row)
+static bool still_holds(struct checker *c, const json_t *hold, const struct student_result *row, const json_t *person)
 {
 	const char *score = arena_printf(c->arena, "%.9g", grade_round(assignment_total(c->results, row->points)));
 	const char *basis = basis_of(c, row);
-	const struct hold stored = { code_of(hold), json_get_string(hold, "key", NULL), row, CONFIRM_ALL };
+	const struct hold stored = { code_of(hold), json_get_string(hold, "key", NULL), row, CONFIRM_ALL, person };
 	return strcmp(json_get_string(hold, "while", basis), basis) == 0 && strcmp(json_text(hold, "until"), score) != 0 &&
 		!(stored.key && is_confirmed(c, stored));
 }
@@ -594,7 +597,7 @@ static void apply_stored_holds(struct checker *c)
 			const json_t *hold;
 			for (size_t k = 0; key && (hold = json_array_get(json_get(c->local, key), k)); k++)
 				if (json_is_true(json_get(hold, "expected")) == c->finds_exempt && !row->exempt &&
-				    still_holds(c, hold, row))
+				    still_holds(c, hold, row, identity_person(row->identity, i)))
 					report_stored_hold(c, hold, hold_member(c, row, i));
 		}
 }
