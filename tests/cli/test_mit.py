@@ -304,6 +304,14 @@ class Checkout(Case):
         self.assertRegex(self.says("test raft -j 1 -t elect-again --brief", status=1),
                          r"n\d requested no votes after")
 
+    def test_a_pre_vote_that_a_helper_answers_is_no_vote(self):
+        self.use_variant(PRE_VOTE_FLAG, {
+            "reply.VoteGranted = true; return": "rf.HandlePreVote(args, reply); return",
+            "func Make(": "func (*Raft) HandlePreVote(_ *RequestVoteArgs, r *RequestVoteReply) "
+                          "{ r.VoteGranted = true }\nfunc Make("})
+        _, tests = self.results("-t elect-many --diagnose never")
+        self.assertEqual(tests["elect-many"]["runs"][0]["verdict"], "passed")
+
     def test_other_names_and_types_lose_no_check(self):
         for variant in [HEARTBEATS_WITHOUT_INDEX, OLD_TERM_IN_VOTES, OTHER_NAMES], [PRE_VOTE_FLAG, LOCAL_FIELDS]:
             self.use_variant(*variant)

@@ -199,8 +199,9 @@ func showsVotes() bool {
 		return false
 	}
 	args, reply := h.method.Type.In(1), h.method.Type.In(2)
+	readsFlag := handlers["pre_vote"].method.Name == h.method.Name // otherwise, Call ignores the flag
 	for _, field := range layoutOf("", args) {
-		if !isPlainNumber(field) && !isPreVoteFlag(field) && !matches("candidate", field.Name) {
+		if !isPlainNumber(field) && !(readsFlag && isPreVoteFlag(field)) && !matches("candidate", field.Name) {
 			return false
 		}
 	}
