@@ -595,6 +595,22 @@ int64_t raft_proof_accepted(const struct raft_proof *proof, const struct play *p
 	return 0;
 }
 
+/* Without a list of entries, any such field may stand for one: a no-op needs only its term. */
+static bool append_has_own_field(struct slice body)
+{
+	static const char *const keys[] = { "type", "term", "leader_id", "prev_log_index", "prev_log_term",
+		"leader_commit" };
+	struct slice key, value;
+	for (size_t pos = 0; json_member_next(body, &pos, &key, &value);) {
+		bool is_known = field_is_message_id(key);
+		for (size_t i = 0; i < ARRAY_LEN(keys); i++)
+			is_known |= slice_is(key, keys[i]);
+		if (!is_known)
+			return true;
+	}
+	return false;
+}
+
 /* The last index that an append_entries can confirm; -1 if that is unknown. A heartbeat without a position confirms
  * nothing. Entries that follow index -1 may belong to a log that counts from 0. */
 static int64_t reach_of(struct raft_proof *proof, struct play *p, const struct event *e)
@@ -602,7 +618,7 @@ static int64_t reach_of(struct raft_proof *proof, struct play *p, const struct e
 	struct slice body = trace_body(play_trace(p), e), entries = json_member(body, "entries"), entry;
 	int64_t before = report_number(body, "prev_log_index"), n = 0;
 	bool is_list = entries.n && entries.s[0] == '[';
-	if (!is_list && !slice_is(entries, "null") && has_room_for_entries(p, e)) { /* null is Go's empty list */
+	if (!is_list && !slice_is(entries, "null") && append_has_own_field(body)) { /* null is Go's empty list */
 		stop_counting(proof, say_unread(p, e, "entries", "a list"));
 		return -1;
 	}
