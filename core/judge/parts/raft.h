@@ -136,7 +136,7 @@ struct raft_sent {
 	struct raft_sent_entry { int64_t term, leader_term; uint64_t seq; bool is_committed; } *at; /* from index 1 */
 	size_t n, cap;
 	int64_t commit; /* the highest leader_commit */
-	bool has_begun; /* some node has sent an append_entries */
+	bool has_begun; /* some node has sent an append_entries with a position */
 };
 
 /* All lists are in the run's arena. */

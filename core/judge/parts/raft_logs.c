@@ -445,6 +445,8 @@ static void take_initial_entries(struct raft *r, const struct event *e)
 
 static void take_append(struct raft *r, struct play *p, const struct event *e)
 {
+	if (!r->sent.has_begun && (!field_value(e->text, "prev_log_index").s || !field_value(e->text, "leader_commit").s))
+		return; /* a bare heartbeat does not show the initial entries */
 	if (!r->sent.has_begun)
 		take_initial_entries(r, e);
 	r->sent.has_begun = true;
