@@ -20,12 +20,17 @@ static const struct op *previous_send(struct play *p, const struct op *send)
 	return NULL;
 }
 
-/* Rule 26. Returns whether the send is a retry. */
+/* Rule 26. Returns whether the send is a retry of one that may have had an effect. */
 static bool take_numbered_send(struct play *p, const struct op *send)
 {
 	const struct op *previous = field_value(send->request, "producer").s ? previous_send(p, send) : NULL;
-	if (previous && fields_same(previous->request, send->request, "key msg seq"))
-		return true;
+	if (previous && fields_same(previous->request, send->request, "key msg seq")) {
+		FOR_OPS(op, p, "send")
+			if (op != send && (op->status == OP_OK || op->status == OP_MAYBE) &&
+				fields_same(op->request, send->request, "producer key msg seq"))
+				return true;
+		return false;
+	}
 	int64_t least = previous ? field_int_or(previous->request, "seq", 0) + 1 : 1;
 	bool is_in_flight = previous && !previous->answer.n &&
 		send->call_ns < previous->call_ns + previous->timeout_ms * NS_PER_MS;

@@ -18,6 +18,14 @@ node = dlab.Node()
 node.on("ap_read", lambda msg: node.reply(msg, {{"type": "ap_read_ok", "value": 7}}))
 node.run()
 """
+ONLY_N1_APPENDS = f"""import sys
+sys.path.insert(0, "{ROOT}/core/sdk/python")
+import dlab
+node = dlab.Node()
+node.on("send", lambda msg: node.reply_error(msg, 11, "not the leader") if node.node_id != "n1" else
+        node.reply(msg, dict(type="send_ok", offset=msg["body"]["seq"] - 1)))
+node.run()
+"""
 PUZZLES = sorted(ROOT.glob("stages/*/*/puzzle-*.scenario"))
 
 
@@ -68,6 +76,13 @@ class Prompt(LiveTest):
         said = self.live("raft", f"python3 {ROOT}/solutions/raft/python/raft.py", typed)
         self.assertEqual(said.count("propose_ok"), 2)
         self.assertIn("Checking election safety", said)
+
+    def test_a_message_can_be_sent_again_after_a_refusal_and_a_retry(self):
+        send = "send key=k msg=a producer=p"
+        typed = f"n2 {send} seq=1\ngo 2s\nn1 {send} seq=1\nn1 {send} seq=2\n"
+        (self.work / "node.py").write_text(ONLY_N1_APPENDS)
+        said = self.live("kafka", "python3 node.py", typed)
+        self.assertIn("two requests have the message", said)
 
     def test_a_request_of_unknown_effect_stops_its_check(self):
         node = f"python3 {ROOT}/tests/wrong/cap/trusts_value.py"
