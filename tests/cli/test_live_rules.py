@@ -92,6 +92,11 @@ class Prompt(LiveTest):
         self.assertNotIn("Rule broken", said)
         self.assertNotIn("Stopped", self.live("cap", CORRECT_CAP, "n1 ap_write value=true\nn1 no_such_type\nstate\n"))
 
+    def test_a_large_pending_add_does_not_exhaust_the_memory(self):
+        typed = "cut n2 > n1\nsend n2 add delta=1000000000\n" + "n1 read\n" * 3
+        said = self.live("exactly-once", f"python3 {ROOT}/solutions/exactly-once/python/exactly-once.py", typed)
+        self.assertIn("too large to try all their sums", said)
+
     def test_a_rule_of_a_later_part_is_called_that(self):
         self.dlab("new . --main-path")
         next(self.work.glob("**/cap.py")).write_text(INVENTS_A_VALUE)

@@ -75,6 +75,12 @@ static void reach_add(uint64_t *reach, size_t words, int64_t delta)
 	}
 }
 
+static void need_few_sums(struct play *p, int64_t sums)
+{
+	if (play_is_live(p) && sums > INT32_MAX)
+		play_unknown(p, "the adds with an unknown outcome are too large to try all their sums");
+}
+
 /* `refused`: as if adds with a definite error were open. */
 static struct sums sums_for(struct play *p, const struct counter *c, const struct op *read, bool refused)
 {
@@ -89,8 +95,7 @@ static struct sums sums_for(struct play *p, const struct counter *c, const struc
 		s.open += share == SHARE_OPEN ? add->value : 0;
 		s.open_n += share == SHARE_OPEN;
 	}
-	if (play_is_live(p) && s.open > INT32_MAX)
-		play_unknown(p, "the adds with an unknown outcome are too large to try all their sums");
+	need_few_sums(p, s.open);
 	size_t words = (size_t)s.open / 64 + 1;
 	s.reach = arena_zero(play_arena(p), words * sizeof *s.reach);
 	s.reach[0] = 1;
@@ -341,8 +346,11 @@ size_t need_counter(struct play *p, const struct counter *c)
 	qsort(reads, n, sizeof *reads, by_return);
 	for (size_t i = 0; i < n; i++)
 		take_value(p, c, reads[i]);
+	int64_t bits = 0; /* the sums of every read stay in the arena */
 	for (size_t i = 0; i < n; i++) {
 		struct sums s = sums_for(p, c, reads[i], false);
+		bits += s.open;
+		need_few_sums(p, bits);
 		if (!reaches(&s, off_by(reads[i], &s)))
 			fail_value(p, c, reads[i], &s);
 		need_no_less(p, c, reads, n, reads[i]);
