@@ -60,7 +60,7 @@ static const struct op *next_ok(struct play *p, size_t *i)
 
 static bool restarted_between(struct play *p, const struct op *a, const struct op *b)
 {
-	return blamed_restart(p, a->node, a->call_seq, b->return_seq);
+	return last_event(p, EVENT_START, a->node, a->node, b->return_seq) > a->call_seq;
 }
 
 static bool precedes_on_node(const struct op *a, const struct op *b)
@@ -335,7 +335,7 @@ static const char *hint_for_order(struct play *p, const struct op *a, const stru
 	const char *interrupted = hint_for_interrupted_save(p, a->node, a->return_seq, b->return_seq);
 	if (interrupted)
 		return interrupted;
-	if (restarted_between(p, a, b))
+	if (blamed_restart(p, a->node, a->call_seq, b->return_seq))
 		return hint_diagnosis(p, last_event(p, EVENT_START, a->node, a->node, b->return_seq), 0,
 			"the node restarted in between. Does it save each timestamp before it replies, and load it in init?");
 	return data(b)->issued.physical < data(a)->issued.physical ?
@@ -365,7 +365,8 @@ static void need_causality(struct play *p, const struct op *b)
 				.expected = "each timestamp of a node is greater than all its earlier ones",
 				.seen = play_text(p, "%s. Then %s", say_issued(p, a), say_issued(p, b)),
 				.hint = hint_for_order(p, a, b),
-				.lesson_rule = restarted_between(p, a, b) ? RULE_DURABILITY : RULE_LOCAL_ORDER,
+				.lesson_rule = blamed_restart(p, a->node, a->call_seq, b->return_seq) ?
+					RULE_DURABILITY : RULE_LOCAL_ORDER,
 				.subject = SUBJECT("clock of", play_node_name(p, b->node), 0),
 				.claims = { claim_issued(p, a, false), claim_issued(p, b, true) });
 	}
