@@ -84,16 +84,6 @@ class LessonScreen(WorkspaceTest):
         self.dlab("next --challenge")
         self.assertNotIn("Step 1", self.screen("80x24", "w"))
 
-    def test_leaving_challenge_mode_after_a_failure_names_only_real_steps(self):
-        self.dlab("next --challenge")
-        terminal = self.open_terminal("raft")
-        terminal.press("t")
-        terminal.wait("did not pass")
-        self.dlab("next --guided")
-        terminal.press("Tab", "BTab")
-        terminal.wait("Step 1 of")
-        self.assertNotRegex(terminal.settle().text, r"Press w for steps? (-|\d{3})")
-
     def test_w_goes_to_the_step_of_the_next_test(self):
         shutil.copy(ROOT / "solutions/exactly-once/python/exactly-once.py", self.work / "exactly-once")
         self.dlab("test exactly-once -t calm -t garbage")

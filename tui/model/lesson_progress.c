@@ -93,5 +93,5 @@ bool lesson_failure_concerns_step(const struct lesson *l)
 {
 	const struct lesson_check *c = lesson_next_check(l);
 	return c && c->is_named && c->test->test == l->failed && c->test->test->storms <= 1 && !c->test->ever_passed &&
-		l->due >= 0 && !lesson_needs_repair(l);
+		!lesson_needs_repair(l);
 }
