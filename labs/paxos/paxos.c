@@ -865,7 +865,8 @@ const struct lab lab_paxos = {
 	.calls = calls, .watch = watch, .watches_startup = true,
 	.picture = &kv_replicas_picture,
 	.live = LIVE_CHECKS({ "agreement, the rules of acceptors and proposers, linearizability", KV_LIVE_HANDLERS,
-		.restart_part = "acceptor", .begin = begin_store, .watch = watch }),
+		.restart_part = "acceptor", .begin = begin_store, .watch = watch,
+		.broken_assumption = kv_live_duplicated_update }),
 	.rules = LESSON_RULES(
 		RULE(20, PROPERTY_LINEARIZABILITY), RULE(20, PROPERTY_ERROR_CODES), RULE(20, "no shared state"),
 		RULE(29, PROPERTY_FRESH_READS), RULE(30, PROPERTY_DURABLE_WRITES), RULE(22, PROPERTY_MAJORITY_WRITES),

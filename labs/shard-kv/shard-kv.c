@@ -257,7 +257,8 @@ const struct lab lab_shard_kv = {
 	.calls = calls, .watch = watch,
 	.picture = &raft_kv_picture,
 	.live = LIVE_CHECKS({ "linearizability, exactly-once semantics, Raft's safety rules", KV_LIVE_HANDLERS,
-		.restart_part = "config", .applies = has_whole_groups, .begin = begin_groups, .watch = watch }),
+		.restart_part = "config", .applies = has_whole_groups, .begin = begin_groups, .watch = watch,
+		.broken_assumption = kv_live_duplicated_update }),
 	.rules = LESSON_RULES(
 		RULE(13, PROPERTY_LINEARIZABILITY), RULE(13, PROPERTY_ERROR_CODES), RULE(13, "no shared state"),
 		RULE(13, PROPERTY_FRESH_READS), RULE(13, PROPERTY_DURABLE_WRITES), RULE(13, PROPERTY_MAJORITY_WRITES),

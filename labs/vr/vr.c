@@ -669,7 +669,7 @@ static void watch_live(struct play *p, const struct event *e)
 static const char *find_excess_crash(struct play *p)
 {
 	return state_of(p)->has_excess_crash ? "the lesson assumes that at most a minority is down or recovering, and that "
-		"a replica crashes only in a view that a majority has reached" : NULL;
+		"a replica crashes only in a view that a majority has reached" : kv_live_duplicated_update(p);
 }
 
 const struct lab lab_vr = {

@@ -552,7 +552,8 @@ const struct lab lab_zab = {
 	.calls = calls, .watch = zab_watch, .watches_startup = true,
 	.picture = &kv_history_picture,
 	.live = LIVE_CHECKS({ "primary order, the rules of epochs and commits, linearizability", KV_LIVE_HANDLERS,
-		.restart_part = "sync", .begin = begin_store, .watch = zab_watch }),
+		.restart_part = "sync", .begin = begin_store, .watch = zab_watch,
+		.broken_assumption = kv_live_duplicated_update }),
 	.rules = LESSON_RULES(
 		RULE(14, PROPERTY_LINEARIZABILITY), RULE(14, PROPERTY_ERROR_CODES), RULE(14, "no shared state"),
 		RULE(33, PROPERTY_FRESH_READS), RULE(31, PROPERTY_DURABLE_WRITES), RULE(22, PROPERTY_MAJORITY_WRITES),

@@ -71,6 +71,12 @@ class Prompt(LiveTest):
         self.assertGreater(len(received), 10)
         self.assertEqual(len({received[message] - sent[message] for message in received}), 1)
 
+    def test_a_forwarded_update_without_a_session_may_be_executed_twice(self):
+        writes = "".join(f"n{node} write key=1 value={node}\n" for node in (1, 2, 3))
+        copies = "".join(f"redeliver n{node} > * forwarded\ngo 100\nn1 read key=1\n" for node in (1, 2))
+        said = self.live("raft-kv", f"python3 {ROOT}/tests/right/raft-kv/forwards.py", "go 1500\n" + writes + copies)
+        self.assertRegex(said, "A correct node can break it too.*without a session")
+
     def test_a_refused_command_can_be_proposed_again(self):
         typed = "go 1500\n" + "".join(f"n{node} propose command=x\n" for node in (1, 2, 3, 1, 2, 3)) + "go 300\nstate\n"
         said = self.live("raft", f"python3 {ROOT}/solutions/raft/python/raft.py", typed)

@@ -2,10 +2,13 @@
 
 #include <stdlib.h>
 
+#include "carried.h"
+#include "field.h"
 #include "kit.h"
 #include "kv.h"
 #include "kv_retries.h"
 #include "query.h"
+#include "suspects.h"
 
 static struct kv *store_of(struct play *p)
 {
@@ -149,6 +152,25 @@ static void mark_repeated_values(struct play *p, struct kv *kv)
 		else
 			o->repeats_value = previous->repeats_value = true;
 	}
+}
+
+/* A node received a second copy of a message that has the request's key. */
+static bool may_have_been_duplicated(struct play *p, const struct op *op)
+{
+	const struct trace *t = play_trace(p);
+	struct slice key = field_value(op->request, "key");
+	for (uint64_t seq = trace_count(t); key.n && (seq = suspect_duplicate(p, ANY_LANE, op->call_seq, seq)); seq--)
+		if (text_holds_value(trace_body(t, trace_at(t, seq)), key))
+			return true;
+	return false;
+}
+
+const char *kv_live_duplicated_update(struct play *p)
+{
+	FOR_OPS(op, p, NULL)
+		if (!op_is(op, "read") && !field_value(op->request, "session").s && may_have_been_duplicated(p, op))
+			return "an update without a session is executed again if a node forwards it and the network duplicates it";
+	return NULL;
 }
 
 void kv_live_judge(struct play *p)

@@ -15,5 +15,7 @@
 void kv_live_request(struct play *, struct op *);
 void kv_live_ended(struct play *, struct op *);
 void kv_live_judge(struct play *);
+/* For `broken_assumption`: an update without a session may have been forwarded, and then duplicated. */
+const char *kv_live_duplicated_update(struct play *);
 
 #endif
