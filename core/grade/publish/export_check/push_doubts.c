@@ -262,6 +262,33 @@ static bool others_slip_days(struct push_plan *p, const struct push_target *t, s
 	return !t->person && course && course->slip_days && push_target_paid_for_lateness(p, t);
 }
 
+static bool is_unnamed_member(struct push_plan *p, const struct student_result *row, const char *name)
+{
+	const char *id = json_text(json_get(p->names, name), "canvas_id");
+	for (const struct push_target *t = p->target; t < p->target + p->n; t++)
+		if (t->row == row && !t->person && strcmp(id, integer(p, t->user)) == 0)
+			return true;
+	return false;
+}
+
+static bool others_extension(struct push_plan *p, const struct push_target *t, struct doubt *d)
+{
+	struct semester *term = p->results->term;
+	d->problem = "the download names one member of each group, so another member's extension was not applied";
+	d->ends_with_new_basis = true;
+	for (size_t lab = 0; lab < term->labs_n; lab++) {
+		const struct student_lab *s = dated_work(p, t, lab);
+		const struct assignment *a = term->lab[lab].assignment;
+		for (size_t i = 0; s && i < a->extensions_n; i++) {
+			const struct extension *x = &a->extensions[i];
+			if (x->due.last_s > s->extension.last_s && is_unnamed_member(p, t->row, x->who) &&
+			    lateness_has_cost(term, s))
+				d->facts[0] = d->detail = x->who;
+		}
+	}
+	return d->detail;
+}
+
 static bool overwrites_other(struct push_plan *p, const struct push_target *t, struct doubt *d)
 {
 	bool together = t->group && canvas_grades_groups_together(&p->assignment);
@@ -307,6 +334,8 @@ const struct push_rule push_rules[] = {
 	{ unread_policy, .advice = { READ_AGAIN, .confirm = "If Canvas deducts nothing", .code = "unread-policy" } },
 	{ changed_score, .advice = { "To keep Canvas's, enter each as the item `score`", "--adjust FILE",
 	  "To overwrite them", .code = "entered-in-canvas" } },
+	{ others_extension, .advice = { "In course.txt, give it to the ID in the submission's name too.",
+	  .confirm = "To keep the deductions", .code = "group-extension" } },
 	{ others_slip_days, { "To count everyone's, choose " INDIVIDUALLY ", and download again.",
 	  .confirm = "To give them that member's score", .code = "group-slip-days" }, .only_push = true },
 	{ same_student, .advice = { "To make them one student", .arguments = "--join ONE,OTHER" } },

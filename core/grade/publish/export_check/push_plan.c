@@ -277,7 +277,8 @@ int push_plan_read(struct push_plan *p, const char *url, const char *token, cons
 	}
 	const json_t *local = semester_own(r->term, ledger_facts(&r->term->ledger, FACT_LOCAL, e));
 	p->former_scores = local ? former_scores_find(r->term, r->term->labs_n, e) : NULL;
-	if (!p->former_scores)
+	p->names = p->former_scores ? semester_own(r->term, ledger_facts(&r->term->ledger, "name", e)) : NULL;
+	if (!p->names)
 		return -1;
 	find_other_lab(p, local);
 	return p->assignment.is_listed && !*p->error.text && !p->has_other_files ? find_departures(p, local, e) : 0;

@@ -38,6 +38,7 @@ struct push_plan {
 	int deducts;            /* canvas_deducts_for_lateness; only asked if some work is late there */
 	long policy_status;     /* of that request */
 	const json_t *former_scores; /* former_scores.h */
+	const json_t *names;         /* the person that each of the instructor's names means (canvas_names.h) */
 };
 
 /* -1 and an error only if the gradebook cannot be read. push_plan_done is needed in every case. */
