@@ -151,8 +151,17 @@ class KnownFacts(HoldTest):
         self.assertIn("Held back: s102_102.", self.download("--push", canvas.url, work=GOOD, status=3))
         canvas.late_percent = 10
         self.push()
-        self.dlab(*ONE)  # which knows Canvas's policy from the push
         self.assertEqual(self.imported(), {101: 10, 102: 10})
+
+    def test_canvass_policy_may_have_been_turned_off(self):
+        canvas = self.open([101, 102, 103])
+        self.hand_in(101, 102, hours=30)
+        canvas.late_percent = 10
+        self.assertEqual(codes(self.download("--times", canvas.url, work=GOOD, status=3)), {"deducted-twice"})
+        canvas.late_percent = 0
+        self.hand_in(103, hours=30)
+        self.download(work=GOOD, status=3)
+        self.assertNotIn(103, self.imported())
 
     def test_a_later_attempt_that_cannot_count(self):
         canvas = self.open([101, 102])

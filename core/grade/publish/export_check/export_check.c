@@ -462,8 +462,7 @@ static void check_score_rule(struct checker *c, const struct score_rule *rule, s
 static void check_scores(struct checker *c, size_t lab)
 {
 	struct score_case s = { .results = c->results, .term = c->term, .lab = lab, .title = c->check->title,
-		.conflicts = c->check->conflicts, .canvas = c->check->push,
-		.canvas_deducts = json_is_true(json_get(c->local, FACT_CANVAS_DEDUCTS)) };
+		.conflicts = c->check->conflicts, .canvas = c->check->push };
 	if (c->term->course && c->term->course->audience != COURSE_ORIGINAL && c->results->n == 1)
 		return;
 	c->failed |= score_case_prepare(&s, c->error) != 0;

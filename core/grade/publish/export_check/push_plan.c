@@ -272,8 +272,6 @@ int push_plan_read(struct push_plan *p, const char *url, const char *token, cons
 	if (!*p->error.text && has_late_work(p)) {
 		p->deducts = canvas_deducts_for_lateness(&p->assignment);
 		p->policy_status = p->assignment.canvas.status;
-		if (ledger_put_fact(&r->term->ledger, FACT_LOCAL, FACT_CANVAS_DEDUCTS, json_boolean(p->deducts > 0), e) != 0)
-			return -1;
 	}
 	const json_t *local = semester_own(r->term, ledger_facts(&r->term->ledger, FACT_LOCAL, e));
 	p->former_scores = local ? former_scores_find(r->term, r->term->labs_n, e) : NULL;

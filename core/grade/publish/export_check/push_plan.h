@@ -9,9 +9,6 @@
 #include "canvas_assignment.h"
 #include "class_results.h"
 
-/* The key of a local fact: whether Canvas had a late policy when it was last asked. */
-#define FACT_CANVAS_DEDUCTS FACT_PUSHED "with a late policy"
-
 /* One student in Canvas. */
 struct push_target {
 	const struct student_result *row; /* NULL for a member of a group whose own work is not in the gradebook */

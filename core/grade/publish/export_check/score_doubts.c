@@ -90,8 +90,8 @@ static bool unknown_time(const struct score_case *c, struct doubt *d)
 static bool late_in_canvas(const struct score_case *c, struct doubt *d)
 {
 	d->problem = "Canvas marks some work as late, but its download does not say by how much";
-	return is_late_in_canvas(c) && !has_given_time(c) && !c->canvas_deducts &&
-		!(c->canvas && push_plan_shows_on_time(c->canvas, c->row, c->in));
+	return is_late_in_canvas(c) && !has_given_time(c) &&
+		!(c->canvas && (c->canvas->deducts > 0 || push_plan_shows_on_time(c->canvas, c->row, c->in)));
 }
 
 static int64_t graded_s(const json_t *entry)

@@ -14,7 +14,6 @@ struct score_case {
 	const char *title;       /* of the total's column; or NULL */
 	const json_t *conflicts; /* ledger_merge.h; or NULL */
 	struct push_plan *canvas; /* NULL unless this run has read Canvas */
-	bool canvas_deducts;      /* it had a late policy when it was last read */
 
 	/* Set by score_case_prepare. */
 	const json_t *former_scores, *former_totals;
