@@ -5,7 +5,7 @@ import subprocess
 
 from class_fixtures import correct, zipped
 from harness import ROOT, dlab, main
-from term_fixtures import BROKEN, DUE, ECHO, GOOD, POLICY, TermTest, course, export, recorded
+from term_fixtures import BROKEN, DUE, ECHO, GOOD, POLICY, UNREADABLE, TermTest, course, export, recorded
 from test_platform_facts import ONE, CanvasTest, after_due
 
 SLEEPS_WHEN_ALONE = """import itertools, os, sys, time
@@ -214,6 +214,21 @@ class KnownFacts(HoldTest):
         self.dlab("class.zip", "--labs", "two", "--yes")
         self.put({"roster.csv": canvas_gradebook("one (7)", "9.00", "10.00")})
         self.assertIn("Held back: s101_101 (9", self.dlab("--labs", "one,two", "--roster", "roster.csv", status=3))
+
+    def test_a_lowered_score_does_not_settle_a_resubmission(self):
+        self.put({**course(""), "roster.csv": canvas_gradebook("one (7)", "9.00")})
+        self.open([101])
+        self.hand_in(101, hours=5)
+        self.download(work=GOOD)
+        self.hand_in(101, hours=6)
+        self.assertIn("could not be graded", self.download("--roster", "roster.csv", work=UNREADABLE, status=3))
+
+    def test_a_score_that_was_lowered_twice(self):
+        self.put({"times.csv": "student,days\n101,2\n", "roster.csv": canvas_gradebook("one (7)", "6.00")})
+        self.open([101])
+        self.hand_in(101, hours=30)
+        self.download("--times", "times.csv", work=GOOD)
+        self.assertIn("Held back: s101_101 (6.00", self.dlab(*ONE, "--roster", "roster.csv", status=3))
 
     def test_canvass_policies_in_its_export(self):
         self.put(course(""))

@@ -19,7 +19,7 @@ struct student_result {
 	bool fails_run;       /* the run was about that work */
 	bool incomplete;      /* a named lab has work without a score */
 	const char *held;     /* why its score is held back from the platform (export_check.h); or NULL */
-	bool exempt;          /* all its students are excused, have left or keep the platform's score (export_check.h) */
+	bool exempt;          /* all its students are excused or have left (export_check.h) */
 	const char *similar[CLASS_LABS_MAX]; /* by the term's labs: a sentence about code that it shares; or NULL */
 	const char *grader_error; /* if a lab's grader failed, its error in several lines; else NULL */
 	double points[CLASS_LABS_MAX], total, possible;

@@ -22,6 +22,7 @@ struct doubt_advice {
 	const char *confirm;   /* what a confirmation does; NULL if there is none */
 	const char *code;      /* its name for --confirm and in the gradebook, so it must never change */
 	bool is_expected;      /* the student needs no score, so the run does not fail */
+	bool keeps_score;      /* but the platform has one from dlab, so the other rules still apply */
 };
 
 #endif

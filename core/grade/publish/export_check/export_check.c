@@ -467,7 +467,7 @@ static void check_scores(struct checker *c, size_t lab)
 		return;
 	c->failed |= score_case_prepare(&s, c->error) != 0;
 	for (const struct score_rule *rule = score_rules; rule->finds && !c->failed; rule++)
-		if (rule->advice.is_expected == c->finds_exempt)
+		if ((rule->advice.is_expected && !rule->advice.keeps_score) == c->finds_exempt)
 			check_score_rule(c, rule, s);
 }
 

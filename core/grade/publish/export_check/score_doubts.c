@@ -390,6 +390,8 @@ static bool lowered_in_canvas(const struct score_case *c, struct doubt *d)
 	double ours = grade_round(c->title ? assignment_total(c->results, c->row->points) : c->in->points);
 	if (!c->title && c->results->assigned_n > 1) /* leaving the row out would drop the other labs' scores */
 		return false;
+	if (late_has_cost(c->in->late)) /* the student would pay twice */
+		return false;
 	d->problem = "Canvas has lowered the scores of some late work, probably by its late policy, and keeps them";
 	return is_late_in_canvas(c) && theirs > 0 && theirs < ours && !export_predates_work(c) &&
 		former_scores_count(c->term, former, c->student) == 1 &&
@@ -428,7 +430,7 @@ static bool unmatched_in_canvas(const struct score_case *c, struct doubt *d)
 
 const struct score_rule score_rules[] = {
 	{ excused_in_canvas, RULE_RECIPIENT, { .is_expected = true } },
-	{ lowered_in_canvas, RULE_RECIPIENT, { .is_expected = true } },
+	{ lowered_in_canvas, RULE_RECIPIENT, { .is_expected = true, .keeps_score = true } },
 	{ merge_conflict, RULE_SCORE, { .repair = "Settle each conflict before the next run, which exports them." } },
 	{ students_copy, RULE_WORK, { "Grade with your own course folder, and a new --out.", .confirm = KEEP,
 	  .code = "students-copy" } },
