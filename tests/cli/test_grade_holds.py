@@ -174,6 +174,19 @@ class KnownFacts(HoldTest):
         self.push()
         self.assertEqual(canvas.scores, {101: 10, 102: 10})
 
+    def test_a_later_attempt_before_a_due_date_that_was_moved(self):
+        self.open([101, 102], due_at=after_due(168))
+        self.hand_in(101, 102)
+        self.download()
+        self.hand_in(101, hours=160)
+        self.assertIn("Held back: s101_101.", self.push(status=3))
+
+    def test_a_late_mark_for_an_earlier_date_of_their_own(self):
+        canvas = self.open([101, 102])
+        self.hand_in(101, 102)
+        canvas.overrides = {101: after_due(-48)}
+        self.assertIn("Held back: s101_101.", self.download("--push", canvas.url, work=GOOD, status=3))
+
     def test_a_slip_day_lets_a_later_attempt_beat_a_zero(self):
         self.put(course("late: 100% per day\nslip days: 2\nattempt: best\n"))
         self.open([101, 102])

@@ -192,9 +192,12 @@ static bool unread_policy(struct push_plan *p, const struct push_target *t, stru
 	return p->deducts < 0 && is_late_in_both(p, t);
 }
 
-/* When the one attempt that was not graded was made; 0 if there are several, or the student has terms of their own. */
-static int64_t newer_attempt_s(struct push_plan *p, const struct push_target *t)
+/* When the one attempt that was not graded was made; 0 if there are several, or Canvas has other terms for it. */
+static int64_t newer_attempt_s(struct push_plan *p, const struct push_target *t, size_t lab)
 {
+	const struct assignment *a = p->results->term->lab[lab].assignment;
+	if (a && canvas_class_due_s(&p->assignment) > a->due.last_s)
+		return 0;
 	struct timestamp time;
 	bool is_usual = canvas_own_due_s(t->submission) == canvas_class_due_s(&p->assignment) &&
 		!*json_text(t->submission, "late_policy_status") && json_get_int(t->submission, "attempt", 0) == t->attempt + 1;
@@ -217,7 +220,7 @@ static bool newer_attempt(struct push_plan *p, const struct push_target *t, stru
 		for (size_t i = 0; i < s->attempts_n; i++)
 			if (canvas_is_latest(&p->assignment, t->submission, s->attempt[i]->identity))
 				return false;
-		could_count |= term->lab[lab].named && semester_later_work_could_count(term, s, newer_attempt_s(p, t));
+		could_count |= term->lab[lab].named && semester_later_work_could_count(term, s, newer_attempt_s(p, t, lab));
 	}
 	return could_count && t->attempt && t->attempt < latest;
 }

@@ -229,6 +229,9 @@ bool push_plan_shows_on_time(struct push_plan *p, const struct student_result *r
 	for (const struct push_target *t = p->target; term->course && t < p->target + p->n; t++) {
 		if (t->row != row || !t->submission)
 			continue;
+		int64_t due_s = canvas_own_due_s(t->submission);
+		if (due_s && due_s < canvas_class_due_s(&p->assignment))
+			return false;
 		struct attempt a = *s->counted;
 		a.given = semester_own(term, canvas_times_of(&p->assignment, a.identity, t->submission));
 		bool has_time = json_get(a.given, "submitted") || json_get(a.given, "days");
