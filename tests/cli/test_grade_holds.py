@@ -112,6 +112,16 @@ class KnownFacts(HoldTest):
         said = self.download("--times", canvas.url, "--push", canvas.url, work=GOOD, status=3)
         self.assertEqual((codes(said), canvas.scores), ({"unmatched-extension"}, {102: 8}))
 
+    def test_a_token_that_may_not_see_student_numbers(self):
+        canvas = self.open([101, 102])
+        complete = canvas.submission
+        canvas.submission = lambda user, includes=(): {**complete(user, includes), "user": {"login_id": f"s{user}"}}
+        self.hand_in(101, hours=30)
+        self.hand_in(102)
+        self.put(course(one="extension: 2027101 +2 days"))
+        said = self.download("--times", canvas.url, "--push", canvas.url, work=GOOD, status=3)
+        self.assertEqual((codes(said), canvas.scores), ({"unmatched-extension"}, {102: 10}))
+
     def test_canvas_says_whose_extension_it_is(self):
         canvas = self.open([101, 102, 103])
         self.hand_in(101, 102, hours=30)

@@ -26,6 +26,7 @@ static json_t *class_list(const struct canvas_assignment *a)
 static json_t *find_unmatched(json_t *list, const char *name)
 {
 	bool is_nobody = json_object_size(list) > 0;
+	bool may_be_hidden_number = strpbrk(name, "0123456789") && !strpbrk(name, "@ ");
 	const char *id;
 	json_t *identity;
 	json_object_foreach(list, id, identity) {
@@ -33,10 +34,11 @@ static json_t *find_unmatched(json_t *list, const char *name)
 		const char *login = person_get(person, "login");
 		if (person_has_mailbox(person, name))
 			return json_copy(person);
+		may_be_hidden_number &= !json_get(person, "number");
 		is_nobody &= !name_resembles_person(name, person);
 		is_nobody &= strchr(name, '@') ? json_get(person, "email") || strchr(login, '@') : *login != '\0';
 	}
-	return is_nobody ? json_object() : NULL;
+	return is_nobody && !may_be_hidden_number ? json_object() : NULL;
 }
 
 static int store_meanings(const struct ledger *l, json_t *list, json_t *names, struct err *e)
