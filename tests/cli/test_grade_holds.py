@@ -219,6 +219,14 @@ class KnownFacts(HoldTest):
         self.dlab(*ONE)
         self.assertEqual(self.imported(), {101: 2})
 
+    def test_a_token_that_sees_one_section(self):
+        canvas = self.open(range(101, 105))
+        self.hand_in(*range(101, 105))
+        self.download()
+        canvas.history = {101: canvas.history[101]}
+        self.assertNotIn("left the course", self.push(status=3))
+        self.assertEqual(len(self.imported()), 4)
+
     def test_a_login_counts_as_gone_only_if_canvas_has_listed_it(self):
         canvas = self.open([101, 102])
         self.put({"class": {"s101": BROKEN, "s102": BROKEN}, "more/s1O3": BROKEN})
