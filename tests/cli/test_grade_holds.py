@@ -153,6 +153,15 @@ class KnownFacts(HoldTest):
         said = self.dlab("class", *ONE, "--times", canvas.url, "--push", canvas.url, status=3)
         self.assertEqual((codes(said), canvas.scores), ({"unmatched-extension"}, {102: 10}))
 
+    def test_an_extension_is_not_for_another_labs_anonymous_work(self):
+        canvas = self.open([101, 102, 103])
+        self.hand_in(101, 102, hours=30)
+        self.put({**course(one="extension: s103 +5 days"),
+                  "class": {f"anon_x{user * 7:x}_{user - 100}_lab.zip": zipped(BROKEN) for user in (101, 102)}})
+        self.dlab("class", "--course", "course", "--labs", "two")
+        self.download("--times", canvas.url, "--push", canvas.url, work=GOOD)
+        self.assertEqual(canvas.scores, {101: 8, 102: 8})
+
     def test_a_late_mark_that_costs_nothing(self):
         self.put(course(POLICY + "grace: 2 hours\n"))
         canvas = self.open([101, 102])

@@ -142,21 +142,22 @@ static void settle_ambiguity(struct semester *t, size_t lab, json_t *found, cons
 }
 
 /* Some work, such as an anonymous submission, has no ID to compare with Canvas's class list. */
-static bool may_be_in_gradebook(const struct semester *t, const json_t *listed)
+static bool may_be_in_gradebook(const struct semester *t, size_t lab, const json_t *listed)
 {
 	for (const struct student *s = t->student; s < t->student + t->students_n; s++)
-		if (!people_have_other_ids(listed, s->person) && !(*person_login(listed) && *person_login(s->person)))
+		if (s->lab[lab].attempts_n && !people_have_other_ids(listed, s->person) &&
+		    !(*person_login(listed) && *person_login(s->person)))
 			return true;
 	return false;
 }
 
-static json_t *listed_student(const struct semester *t, const json_t *person, size_t position)
+static json_t *listed_student(const struct semester *t, size_t lab, const json_t *person, size_t position)
 {
 	if (position != PERSON_NONE)
 		return json_pack("[I]", (json_int_t)position);
 	if (!json_get(person, "canvas_id"))
 		return json_true();
-	return may_be_in_gradebook(t, person) ? json_array() : json_false();
+	return may_be_in_gradebook(t, lab, person) ? json_array() : json_false();
 }
 
 json_t *semester_find_students_again(struct semester *t, size_t lab, json_t *names, struct err *e)
@@ -171,7 +172,7 @@ json_t *semester_find_students_again(struct semester *t, size_t lab, json_t *nam
 		if (json_is_null(json_get(found, name)))
 			settle_ambiguity(t, lab, found, name, earlier, json_get(submissions, name));
 		else if (!json_array_size(json_get(found, name)) && json_get(json_get(before, name), NAME_FROM_CANVAS))
-			json_object_set_new_nocheck(found, name, listed_student(t, json_get(before, name), earlier));
+			json_object_set_new_nocheck(found, name, listed_student(t, lab, json_get(before, name), earlier));
 		const struct student *s = semester_found_student(t, json_get(found, name), 0);
 		if (rc == 0 && !t->replaying && json_array_size(json_get(found, name)) == 1 &&
 		    (size_t)(s - t->student) != earlier && strcmp(name, student_id(s)) != 0)
