@@ -44,8 +44,6 @@ OTHER_NAMES = {
     "Success": "OK", "PrevLog": "LeaderPrevLog", "AppendEntries": "Replicate", "Retry": "RetryIndex",
     "LastLogIndex, LastLogTerm int }": "LastLogIndex, LastLogTerm, From int }",
     "rf.termAt(rf.last())}, 1": "rf.termAt(rf.last()), rf.me}, 1",
-    "VoteGranted bool": "VoteGranted int", "args.CandidateId, true": "args.CandidateId, 1",
-    "if reply.VoteGranted": "if reply.VoteGranted == 1",
     "func Make(": "func (*Raft) DoRequestVote(int, *RequestVoteArgs) {}\nfunc Make(",
 }
 OLD_TERM_IN_VOTES = {
@@ -76,6 +74,19 @@ LOCAL_FIELDS = {
     "PreVote bool }": "PreVote bool; Done chan bool; Cancel *func(); wake chan bool }",
     "rf.termAt(rf.last()), false}": "rf.termAt(rf.last()), false, make(chan bool), new(func()), make(chan bool)}",
     "VoteGranted bool": "VoteGranted bool; Then func()", "VoteGranted": "OK",
+}
+
+# Correct too, but the types do not show which replies are votes.
+UNCLEAR_VOTES = {
+    "a status code": {
+        "VoteGranted bool": "VoteGranted int", "\tlastTerm := ": "reply.VoteGranted = 1\nlastTerm := ",
+        "args.CandidateId, true": "args.CandidateId, 0", "if reply.VoteGranted": "if reply.VoteGranted == 0"},
+    "the skeleton's handler is unused": {
+        '"RequestVote"': '"HandleRequestVote"', ") RequestVote(": ") HandleRequestVote(",
+        "func Make(": "func (*Raft) RequestVote(*RequestVoteArgs, *RequestVoteReply) {}\nfunc Make("},
+    "a term marks a pre-vote": {
+        **PRE_VOTE_FLAG, "PreVote bool": "NextTerm int", "false}, 1": "0}, 1", "PreVote: true": "NextTerm: rf.Term + 1",
+        "args.PreVote": "args.NextTerm > 0"},
 }
 
 # Correct too, but some checks cannot read these messages: the edits and the reason.
@@ -311,6 +322,12 @@ class Checkout(Case):
                           "{ r.VoteGranted = true }\nfunc Make("})
         _, tests = self.results("-t elect-many --diagnose never")
         self.assertEqual(tests["elect-many"]["runs"][0]["verdict"], "passed")
+
+    def test_unclear_votes_are_not_checked(self):
+        for name, edits in UNCLEAR_VOTES.items():
+            with self.subTest(name):
+                self.use_variant(edits)
+                self.assertIn("each node's vote", self.says("test raft -j 1 -t elect-again"))
 
     def test_other_names_and_types_lose_no_check(self):
         for variant in [HEARTBEATS_WITHOUT_INDEX, OLD_TERM_IN_VOTES, OTHER_NAMES], [PRE_VOTE_FLAG, LOCAL_FIELDS]:

@@ -37,7 +37,7 @@ func describe(kind string, value interface{}) (body object, isComplete bool) {
 		case v.Kind() == reflect.Bool:
 			body[name] = v.Bool()
 		case isInteger(v.Type()):
-			body[name] = describeNumber(name, int(v.Convert(reflect.TypeOf(0)).Int()))
+			body[name] = v.Convert(reflect.TypeOf(0)).Interface()
 		case name == "entries":
 			body[name], isComplete = describeEntries(v), isComplete && v.Len() == 0
 		default:
@@ -60,23 +60,12 @@ func hasHiddenFields(t reflect.Type) bool {
 	return false
 }
 
-func describeNumber(name string, number int) interface{} {
-	if (name == "vote_granted" || name == "success") && (number == 0 || number == 1) {
-		return number == 1
-	}
-	return number
-}
-
 // The reverse, for a complete body. Like gob, it leaves a field alone if the sender's is zero.
 func restore(kind string, body map[string]json.RawMessage, into interface{}) {
 	for name, field := range fieldsOf(kind, reflect.ValueOf(into)) {
-		number, _ := strconv.Atoi(string(body[name]))
-		if string(body[name]) == "true" {
-			number = 1
-		}
-		if number != 0 && field.Kind() == reflect.Bool {
+		if text := string(body[name]); text == "true" {
 			field.SetBool(true)
-		} else if number != 0 {
+		} else if number, _ := strconv.Atoi(text); number != 0 {
 			field.Set(reflect.ValueOf(number).Convert(field.Type()))
 		}
 	}

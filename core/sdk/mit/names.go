@@ -52,10 +52,8 @@ func isInteger(t reflect.Type) bool { return t.Kind() >= reflect.Int && t.Kind()
 
 func isNumber(f reflect.StructField) bool { return isInteger(f.Type) }
 
-// An integer with a type of its own is an enumeration, and one named Vote may hold a peer's number.
-func isFlag(f reflect.StructField) bool {
-	return f.Type.Kind() == reflect.Bool || isNumber(f) && f.Type.PkgPath() == "" && matches(".*(grant|succ).*", f.Name)
-}
+// An integer may be a status code, in which 0 means success, or a peer's number.
+func isFlag(f reflect.StructField) bool { return f.Type.Kind() == reflect.Bool }
 
 // Bytes are entries in an encoding of the student's own.
 func isList(f reflect.StructField) bool {
@@ -198,12 +196,22 @@ func showsVotes() bool {
 	if !exists {
 		return false
 	}
-	args, reply := h.method.Type.In(1), h.method.Type.In(2)
+	for _, other := range handlers {
+		kind, _ := messageKind(other.method)
+		if kind == "request_vote" && other.method.Name != h.method.Name &&
+			hasField("request_vote_ok", other.method.Type.In(2), "vote_granted") {
+			return false // candidates may call either one
+		}
+	}
+	args, reply, terms := h.method.Type.In(1), h.method.Type.In(2), 0
 	readsFlag := handlers["pre_vote"].method.Name == h.method.Name // otherwise, Call ignores the flag
 	for _, field := range layoutOf("", args) {
 		if !isPlainNumber(field) && !(readsFlag && isPreVoteFlag(field)) && !matches("candidate", field.Name) {
 			return false
 		}
+		if matches(".*term", field.Name) {
+			terms++ // a third may be the one that a pre-vote proposes
+		}
 	}
-	return hasField("request_vote", args, "term") && hasField("request_vote_ok", reply, "vote_granted")
+	return terms <= 2 && hasField("request_vote", args, "term") && hasField("request_vote_ok", reply, "vote_granted")
 }
