@@ -445,7 +445,8 @@ static void take_initial_entries(struct raft *r, const struct event *e)
 
 static void take_append(struct raft *r, struct play *p, const struct event *e)
 {
-	if (!r->sent.has_begun && (!field_value(e->text, "prev_log_index").s || !field_value(e->text, "leader_commit").s))
+	bool is_whole = report_number(e->text, "prev_log_index") >= 0 && report_number(e->text, "leader_commit") >= 0;
+	if (!r->sent.has_begun && !is_whole)
 		return; /* a bare heartbeat does not show the initial entries */
 	if (!r->sent.has_begun)
 		take_initial_entries(r, e);
