@@ -677,7 +677,8 @@ static void send_append_ok(struct raft_proof *proof, struct play *p, const struc
 		return;
 	bool is_read = field_is_true(e->text, "success");
 	bool sure = is_read && told && told->msg && told->msg == c->msg && trace_answers(t, e, trace_message(t, c->msg));
-	int64_t index = sure ? c->reach : c->carried;
+	bool may_be_cumulative = c->reach == 0 && c->unanswered; /* a bare heartbeat's reply, after unanswered entries */
+	int64_t index = sure && !may_be_cumulative ? c->reach : c->carried;
 	if (index > c->accepted)
 		c->accepted_seq = is_read && told && told->msg == c->msg && index == c->reach ? e->seq : 0;
 	c->accepted = index > c->accepted ? index : c->accepted;
