@@ -628,7 +628,8 @@ static int64_t reach_of(struct raft_proof *proof, struct play *p, const struct e
 		return before + n + proof->may_count_from_zero;
 	if (n == 0)
 		return 0;
-	if (field_int_or(body, "prev_log_index", 0) != -1) {
+	bool counts_from_one = proof->confirmed > 0 && !proof->may_count_from_zero; /* then -1 may stand for a snapshot */
+	if (field_int_or(body, "prev_log_index", 0) != -1 || counts_from_one) {
 		stop_counting(proof, say_unread(p, e, "prev_log_index", "an integer"));
 		return -1;
 	}
