@@ -81,6 +81,9 @@ UNCLEAR_VOTES = {
     "a status code": {
         "VoteGranted bool": "VoteGranted int", "\tlastTerm := ": "reply.VoteGranted = 1\nlastTerm := ",
         "args.CandidateId, true": "args.CandidateId, 0", "if reply.VoteGranted": "if reply.VoteGranted == 0"},
+    "two flags": {
+        "VoteGranted bool": "Success, Voted bool", "VoteGranted": "Success",
+        "\tlastTerm := ": "reply.Voted = true\nlastTerm := "},
     "the skeleton's handler is unused": {
         '"RequestVote"': '"HandleRequestVote"', ") RequestVote(": ") HandleRequestVote(",
         "func Make(": "func (*Raft) RequestVote(*RequestVoteArgs, *RequestVoteReply) {}\nfunc Make("},

@@ -20,7 +20,8 @@ const (
 	grantName   = "(is)?(vote)?grant(ed)?(vote)?"
 	successName = "(is)?(append)?(succ?|success(ful)?|succeed(ed)?)"
 	// These say that a request succeeded only if nothing else in the reply can say so.
-	vagueResult = "(is)?(ok|accept(ed)?|agreed?|ack(ed)?|result|appended|match(ed)?)"
+	vagueResult = "(is)?(ok|accept(ed)?|agreed?|ack(ed)?|result|match(ed)?)"
+	vagueVote   = "(is)?voted?(for)?|" + successName + "|" + vagueResult
 )
 
 var (
@@ -32,7 +33,7 @@ var (
 			{"last_log_index", isNumber, []string{".*last(log|entry)?(index|idx)"}},
 			{"last_log_term", isNumber, []string{".*last(log|entry)?term"}}},
 		"request_vote_ok": {termField,
-			{"vote_granted", isFlag, []string{grantName, "(is)?voted?(for)?", successName, vagueResult}}},
+			{"vote_granted", isFlag, []string{grantName, vagueVote}}},
 		"append_entries": {termField, entriesField,
 			{"prev_log_index", isNumber, []string{"(leader)?pre(v|vious)?(log|entry)?(index|idx)"}},
 			{"prev_log_term", isNumber, []string{"(leader)?pre(v|vious)?(log|entry)?term"}},
@@ -104,7 +105,8 @@ func (paper paperField) find(fields []reflect.StructField) int {
 				hasRival = hasRival || !isPlainNumber(field)
 			}
 		}
-		if len(found) == 1 && !(pattern == vagueResult && hasRival) {
+		isVague := pattern == vagueResult || pattern == vagueVote
+		if len(found) == 1 && !(isVague && hasRival) {
 			return found[0]
 		}
 		if len(found) > 1 {
@@ -165,6 +167,11 @@ func messageKind(method reflect.Method) (kind string, rank int) {
 			if strings.Contains(strings.ToLower(name), rpc.name) {
 				return rpc.kind, rank*maxNameLength + len(method.Name)
 			}
+		}
+	}
+	for _, field := range layoutOf("", args) {
+		if !isPlainNumber(field) && !isList(field) && !matches("candidate|leader", field.Name) {
+			return method.Name, 0 // one RPC may carry every kind of message, and this field may say which
 		}
 	}
 	for _, rpc := range rpcKinds {
