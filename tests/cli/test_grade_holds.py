@@ -98,7 +98,7 @@ class KnownFacts(HoldTest):
         self.dlab("class", *ONE)
         for name, held in (("s2@example.org", None), ("s11@example.org", None), ("7003", None), ("Other Name", None),
                            ("carol", None), ("alcie@example.org", "A"), ("alice@exmaple.org", "A"), ("alic", "A"),
-                           ("Pupil X S", "S")):
+                           ("Pupil X S", "S"), ("alise@example.org", "A"), ("Pupel A", "A"), ("7010", "A")):
             with self.subTest(name):
                 self.put(course(one=f"extension: {name} +3 days"))
                 said = self.dlab(*ONE, status=3 if held else 0)
@@ -276,7 +276,9 @@ class KnownFacts(HoldTest):
         self.hand_in(101, 102, hours=5)
         self.hand_in(103)
         self.put({"roster.csv": canvas_gradebook("one (7)", "0.00", "0.00", "0.00")})
-        self.assertIn("Held back: s103_103 (0.00 there", self.download("--roster", "roster.csv", work=GOOD, status=3))
+        said = self.download("--roster", "roster.csv", work=GOOD, status=3)
+        self.assertIn("Held back: s103_103 (0.00 there", said)
+        self.assertIn("Warning: Canvas has a 0 for s101_101", said)
         self.assertEqual(self.imported(), {101: 10, 102: 10})
         self.put({"roster.csv": canvas_gradebook("one (7)", "9.00", "0.00", "10.00")})
         said = self.dlab(*ONE, "--roster", "roster.csv", status=3)

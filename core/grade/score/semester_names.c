@@ -209,19 +209,21 @@ static bool lacks_id_like(const json_t *person, const char *name)
 	return !*person_login(person) && !json_get(person, "github");
 }
 
-/* One character is missing or extra, or two are swapped. A different character or number more often means a different
- * person, as with s2 and s3, or s1 and s11. */
+/* One letter is missing, extra or wrong, or two characters are swapped. Another number or initial more often means
+ * another person, as with s2 and s3, or s1 and s11. */
 static bool is_typing_error(const char *typed, const char *right)
 {
 	size_t same = 0;
 	while (typed[same] && tolower((unsigned char)typed[same]) == tolower((unsigned char)right[same]))
 		same++;
 	const char *a = typed + same, *b = right + same;
-	if (!*right || isdigit((unsigned char)*a) || isdigit((unsigned char)*b))
-		return false;
-	bool other_domain = memchr(typed, '@', same);
 	bool swapped = *a && *b && a[0] == b[1] && a[1] == b[0] && strcasecmp(a + 2, b + 2) == 0;
-	return other_domain || swapped || (*a && strcasecmp(a + 1, b) == 0) || (*b && strcasecmp(a, b + 1) == 0);
+	if (!*right || isdigit((unsigned char)*a) || isdigit((unsigned char)*b))
+		return swapped;
+	bool other_domain = memchr(typed, '@', same);
+	bool replaced = *a && *b && same > 1 && isalpha((unsigned char)a[-1]) && strcasecmp(a + 1, b + 1) == 0;
+	return other_domain || swapped || replaced || (*a && strcasecmp(a + 1, b) == 0) ||
+		(*b && strcasecmp(a, b + 1) == 0);
 }
 
 bool name_resembles_person(const char *name, const json_t *person)
@@ -229,7 +231,7 @@ bool name_resembles_person(const char *name, const json_t *person)
 	const char *own = json_get_string(person, "name", person_get(person, "folder"));
 	const char *email = person_get(person, "email");
 	char *mailbox = xasprintf("%.*s", (int)strcspn(email, "@"), email);
-	const char *const spellings[] = { own, email, person_login(person), mailbox };
+	const char *const spellings[] = { own, email, person_login(person), mailbox, person_get(person, "number") };
 	bool resembles = name_is_within(name, own) || (is_full_name(own) && name_is_within(own, name));
 	for (size_t i = 0; i < ARRAY_LEN(spellings); i++)
 		resembles |= is_typing_error(name, spellings[i]);

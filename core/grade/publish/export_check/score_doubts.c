@@ -400,9 +400,13 @@ static bool lowered_in_canvas(const struct score_case *c, struct doubt *d)
 
 static bool entered_in_canvas(const struct score_case *c, struct doubt *d)
 {
-	if (excused_in_canvas(c, d) || lowered_in_canvas(c, d) || was_missing_in_canvas(c) ||
-	    !is_entered(c, canvas_cell(c), c->title, d))
+	if (excused_in_canvas(c, d) || lowered_in_canvas(c, d) || !is_entered(c, canvas_cell(c), c->title, d))
 		return false;
+	if (was_missing_in_canvas(c)) {
+		warning_add(c->term->warnings, "Canvas has a 0 for %s, probably for missing work, which the new score replaces. "
+			"To keep the 0, use --adjust", c->row->who);
+		return false;
+	}
 	d->problem = "someone has entered or changed scores in Canvas";
 	if (is_late_in_canvas(c))
 		d->detail = format(c, "%s; the work is late, so Canvas may have deducted points", d->detail);
