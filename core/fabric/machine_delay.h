@@ -8,9 +8,11 @@
 
 #include "base.h"
 
-/* The rules of a run without a verdict that is the machine's fault. Any other such run is the node's. */
+/* The rules of a run without a verdict that is the machine's fault. */
 #define RULE_MACHINE_TOO_SLOW "the machine was too slow"
 #define RULE_INTERRUPTED "the run was interrupted"
+/* The nodes were seen to compute or sleep until real time ran out. */
+#define RULE_NODES_TOO_SLOW "a run ends within its real-time limit"
 
 enum delay_kind {
 	DELAY_PROCESSOR, /* a node, an agent or dlab was ready to run, but did not */

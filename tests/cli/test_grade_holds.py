@@ -339,12 +339,20 @@ class Output(TermTest):
 
 
 class SlowNodes(TermTest):
-    def test_a_node_that_sleeps_loses_only_that_test(self):
+    def submit(self, node):
         subprocess.run(["cc", "-shared", "-fPIC", "-o", self.folder / "clock.so", ROOT / "tests/cli/fast_clock.c"],
                        check=True)
         self.env.update(LD_PRELOAD=str(self.folder / "clock.so"), DLAB_RERUN="0")
         self.put({"course/course.txt": "course: 1\nassignment: ids\nlab: unique-ids\nparts: one-node three-nodes\n",
-                  "class/sa": {**correct(), "unique-ids/unique-ids.py": SLEEPS_WHEN_ALONE}})
+                  "class/sa": {**correct(), "unique-ids/unique-ids.py": node}})
+
+    def test_a_slow_disk_costs_no_points(self):
+        # Like a node that waits for a disk, this one uses little CPU time and is never found asleep.
+        self.submit(SLEEPS_WHEN_ALONE.replace("time.sleep(0.05)", "for _ in range(25): time.sleep(0.0005)"))
+        self.assertIn("not graded", self.dlab("class", "--course", "course", "--labs", "ids", status=3))
+
+    def test_a_node_that_sleeps_loses_only_that_test(self):
+        self.submit(SLEEPS_WHEN_ALONE)
         self.assertRegex(self.dlab("class", "--course", "course", "--labs", "ids"), "one-node timed out: .*slept")
         self.assertEqual(self.query("grades", "SELECT test FROM grades WHERE points > 0"), [("three-nodes",)])
         self.assertIn("in its handler for generate", self.output("students/sa/index.html"))

@@ -408,16 +408,21 @@ static int describe_failure(const struct test_runner *r, const struct test *t, c
 }
 
 /* Virtual time advances past a spinning thread, so such a node never times out. It shows as a failed run that used much
- * CPU time for very few events. Neither measure grows with the machine's load. A node that only reaches the run's
- * real-time limit is slow, and still gets its other tests. */
+ * CPU time for very few events. Neither measure grows with the machine's load. */
+static bool has_spun(const json_t *run)
+{
+	int64_t usual_ms = SPIN_MIN_MS + SPIN_MS_PER_EVENT * json_get_int(run, "events", 0);
+	return json_get_int(run, "cpu_ns", 0) > usual_ms * NS_PER_MS && json_get_int(run, "virtual_ns", 0) >= NS_PER_S;
+}
+
+/* A node that only reaches the run's real-time limit is slow, and still gets its other tests. */
 static int64_t time_hung(const json_t *run, const char *verdict)
 {
-	if (json_is_true(json_get(run, "timed_out")) && strcmp(verdict, "failed") == 0)
+	if (strcmp(verdict, "failed") != 0)
+		return 0;
+	if (json_is_true(json_get(run, "timed_out")))
 		return TIMEOUT_S * NS_PER_S;
-	int64_t cpu_ns = json_get_int(run, "cpu_ns", 0);
-	bool spun = cpu_ns > (SPIN_MIN_MS + SPIN_MS_PER_EVENT * json_get_int(run, "events", 0)) * NS_PER_MS &&
-		json_get_int(run, "virtual_ns", 0) >= NS_PER_S;
-	return spun && strcmp(verdict, "failed") == 0 ? cpu_ns : 0;
+	return has_spun(run) ? json_get_int(run, "cpu_ns", 0) : 0;
 }
 
 static bool is_unsafe(const json_t *run)
@@ -483,11 +488,15 @@ static bool ran_on_sim(const json_t *report)
 	return strcmp(json_get_string(report, "fabric", ""), "sim") == 0;
 }
 
-/* The last run has no verdict because of a delay or suspension that dlab measured. */
+/* The last run has no verdict because of a measured delay or suspension, or a timeout with an unknown cause. */
 static bool was_machine_slow(const json_t *report)
 {
-	const char *rule = json_text(last_run(report), "rule");
-	return strcmp(rule, RULE_MACHINE_TOO_SLOW) == 0 || strcmp(rule, RULE_INTERRUPTED) == 0;
+	const json_t *run = last_run(report);
+	const char *rule = json_text(run, "rule");
+	if (strcmp(rule, RULE_MACHINE_TOO_SLOW) == 0 || strcmp(rule, RULE_INTERRUPTED) == 0)
+		return true;
+	return strcmp(json_text(run, "verdict"), "unknown") == 0 && json_is_true(json_get(run, "timed_out")) &&
+		strcmp(rule, RULE_NODES_TOO_SLOW) != 0 && ran_on_sim(report) && !has_spun(run);
 }
 
 /* A node that has started before and now times out at startup was probably starved by another submission. In real

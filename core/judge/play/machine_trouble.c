@@ -6,6 +6,7 @@
 #include "kit.h"
 #include "phase_log.h"
 #include "run_time.h"
+#include "sleep_watch.h"
 
 enum { DELAYED_LIMIT_FACTOR = 4 /* of the real-time limit: a run ends then, however busy the machine is */ };
 
@@ -142,14 +143,14 @@ static _Noreturn void end_timed_out(struct play *p, const char *rule, const char
 	play_undecided(p, rule, why);
 }
 
+/* NULL without evidence against the nodes: a slow disk is not measured, and some kernels report no waits at all. */
 static const char *describe_own_time(struct play *p, struct run_time time, int64_t own_ns)
 {
-	if (!time.cpu_ns) /* nothing was measured */
-		return "";
 	if (time.cpu_ns > own_ns / 2)
-		return ", mostly computing. Look for slow handlers, or a flood of messages or timers";
-	return play_text(p, ", but only %lld s of CPU time, so the nodes slept or blocked. Wait with a timer instead",
-		(long long)(time.cpu_ns / NS_PER_S));
+		return "mostly computing. Look for slow handlers, or a flood of messages or timers";
+	if (p->ops == &fabric_sim && sim_sleeping_handler(p->fabric))
+		return "and the nodes slept or blocked. Wait with a timer instead";
+	return NULL;
 }
 
 /* In real time, excuse_delay looks for a delay afterwards. A caller's own limit is only a budget. */
@@ -165,8 +166,11 @@ void play_check_real_time(struct play *p, int64_t limit_ns, const char *setting)
 	if (own_ns <= limit_ns && time.longest_wait_ns > time.cpu_ns)
 		end_timed_out(p, RULE_MACHINE_TOO_SLOW, play_text(p, "%s, because it waited %lld s for a processor. Run the "
 			"test again with fewer programs running", took, (long long)(time.delay_ns / NS_PER_S)));
-	end_timed_out(p, "a run ends within its real-time limit",
-		play_text(p, "%s%s", took, describe_own_time(p, time, own_ns)));
+	const char *cause = is_measured ? describe_own_time(p, time, own_ns) : NULL;
+	if (cause)
+		end_timed_out(p, RULE_NODES_TOO_SLOW, play_text(p, "%s, %s", took, cause));
+	p->result->timed_out = true;
+	play_unknown(p, took);
 }
 
 _Noreturn void play_starved(struct play *p, int node)
