@@ -496,18 +496,15 @@ static bool was_machine_slow(const json_t *report)
 	if (strcmp(rule, RULE_MACHINE_TOO_SLOW) == 0 || strcmp(rule, RULE_INTERRUPTED) == 0)
 		return true;
 	return strcmp(json_text(run, "verdict"), "unknown") == 0 && json_is_true(json_get(run, "timed_out")) &&
-		strcmp(rule, RULE_NODES_TOO_SLOW) != 0 && ran_on_sim(report) && !has_spun(run);
+		strcmp(rule, RULE_NODES_TOO_SLOW) != 0 && !(ran_on_sim(report) && has_spun(run));
 }
 
-/* A node that has started before and now times out at startup was probably starved by another submission. In real
- * time, a delay that is too short to measure can also spoil a test's timing. */
+/* A node that has started before and now times out at startup was probably starved by another submission. */
 static bool deserves_retry(const struct test_runner *r, const json_t *report)
 {
 	const json_t *run = last_run(report);
 	bool started_late = json_is_true(json_get(run, "start_failed")) && json_is_true(json_get(run, "timed_out"));
-	bool missed_timing = !ran_on_sim(report) && strcmp(json_text(run, "verdict"), "unknown") == 0 &&
-		json_is_true(json_get(run, "timed_out"));
-	return !r->retried && ((r->any_passed && started_late) || missed_timing || was_machine_slow(report));
+	return !r->retried && ((r->any_passed && started_late) || was_machine_slow(report));
 }
 
 /* An error if the machine kept the last run from a verdict, and the test counts. */

@@ -76,17 +76,6 @@ static bool is_confirmed(const struct result *r, const struct run_repeats *repea
 	return r->kind == FINDING_SAFETY || repeats->delay.level == DELAY_MILD;
 }
 
-/* A lab that gives up on a run's timing (play_too_slow) cannot know whose fault that is. */
-static void clear_machine(struct play *p)
-{
-	struct result *r = p->result;
-	if (r->verdict != VERDICT_UNKNOWN || !r->timed_out || strcmp(r->rule, RULE_MACHINE_TOO_SLOW) == 0)
-		return;
-	char *seen = xasprintf("%s. dlab measured no delay from other programs, so the nodes were too slow", r->seen);
-	free(r->seen);
-	r->seen = seen;
-}
-
 /* Few safety properties depend on time, as a lease does, so only a severe delay puts a violation in doubt. */
 static bool excuse_delay(struct play *p, struct run_repeats *repeats)
 {
@@ -94,10 +83,8 @@ static bool excuse_delay(struct play *p, struct run_repeats *repeats)
 	if (r->verdict == VERDICT_WORLD || p->spec->probe || !may_come_from_delay(p))
 		return false;
 	struct machine_delay delay = measure_delay(p);
-	if (delay.level < (r->kind == FINDING_SAFETY ? DELAY_SEVERE : DELAY_MILD)) {
-		clear_machine(p);
+	if (delay.level < (r->kind == FINDING_SAFETY ? DELAY_SEVERE : DELAY_MILD))
 		return false;
-	}
 	repeats->same_failures = strcmp(repeats->rule, r->rule) == 0 ? repeats->same_failures + 1 : 1;
 	repeats->delay = delay;
 	memcpy(repeats->rule, r->rule, sizeof r->rule);
