@@ -160,6 +160,14 @@ class LessonScreen(WorkspaceTest):
         self.assertNotIn("Settings", self.dlab("run quorum -f sim -t none", typed=""))
         self.dlab("run quorum -f sim -t no-such-test", typed="", status=2)
 
+    def test_only_a_bundled_demo_adds_the_settings_of_the_part(self):
+        (self.work / "node.py").write_text('import dlab\nnode = dlab.Node()\n'
+                                           f'open("{self.work}/seen", "w").write(str(node.config.get("n")))\nnode.run()\n')
+        (self.work / "mine.scenario").write_text("scenario: 1\nlab: quorum\ncaption: Nothing happens.\ngo 10\n")
+        for demo, setting in ("mine.scenario", "None"), ("quorum", "3"):
+            self.dlab(f"demo {demo} --plain -- python3 node.py", status=(0, 1))
+            self.assertEqual((self.work / "seen").read_text(), setting)
+
     def test_a_demo_says_that_it_needs_its_bundled_node(self):
         said = self.dlab("demo cap --plain -- python3 cap/cap.py", status=1)
         self.assertRegex(said, "dlab demo: cap relies on the drawings of its bundled node")

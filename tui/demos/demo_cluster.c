@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "catalogue.h"
+#include "compare.h"
 #include "demo_nodes.h"
 #include "files.h"
 #include "lab_folder.h"
@@ -113,6 +114,15 @@ static int use_servers(struct demo_cluster *c, const struct scenario *s, struct 
 	return 0;
 }
 
+static bool is_bundled(const struct scenario *s)
+{
+	char *home = dlab_home(&(struct err){ "" }), *stages = home ? xasprintf("%s/stages/", home) : NULL;
+	bool is_there = stages && starts_with(s->path, stages);
+	free(stages);
+	free(home);
+	return is_there;
+}
+
 static int add_node(struct demo_cluster *c, const struct scenario *s, char *const *command, struct err *e)
 {
 	if (command) {
@@ -207,7 +217,8 @@ int demo_cluster_init(struct demo_cluster *c, const struct scenario *s, const ch
 	/* The name of a socket lab implies --sockets. The child starts in another folder, and finds only built-in labs. */
 	if (lab && (lab->kind == LAB_SOCKETS) == s->sockets && !registry_folder(lab->id))
 		add_word(c, xstrdup(lab->id));
-	if (!command || s->command) /* the scenario was written for this node, and has all of its settings */
+	/* A scenario has all the settings of the node that it was written for. A learner's node may need the tests' too. */
+	if (!command || !is_bundled(s))
 		add_word(c, xstrdup("--test=none"));
 	add_word(c, xstrdup("--"));
 	return add_node(c, s, command, e);
