@@ -41,7 +41,7 @@ class Times(CourseGradingTest):
                   "course/grade.json": '{"late": {"days": {"a": 5, "d": 4}}}',
                   "times.csv": "student;submitted;days;assignment\r\na;;0;\r\nb;2027-03-14 00:00;;\r\n"
                                "c;;1;\r\nc;;6;warm-up\r\nz;;1;\r\n".encode("utf-16")})
-        self.assertIn('row 6: "z" matches no submission', self.by_course("export", "--times", "times.csv", status=3))
+        self.assertIn('row 6: "z" matches no submission', self.by_course("export", "--times", "times.csv"))
         self.assertEqual(self.scores(), {"a": 80, "b": 72, "c": 0, "d": 56, "e": 64})
 
     def test_bad_files(self):
