@@ -301,7 +301,9 @@ class Checkout(Case):
         for name, (edits, test, advice) in MISTAKES.items():
             with self.subTest(name):
                 self.use_variant(edits)
-                self.assertRegex(self.says(f"test raft -j 1 -t {test} --brief", status=1), f"diagnosis .*{advice}")
+                # Any change to the shim can give a seed another schedule, in which the mistake does no harm.
+                said = self.says(f"test raft -j 1 -t {test} --seeds 3 -x --brief", status=1)
+                self.assertRegex(said, f"diagnosis .*{advice}")
 
     def test_a_term_that_is_not_adopted_is_not_blamed_on_the_role(self):
         self.edit("isLeader := rf.isCurrent(term)", "isLeader := term >= rf.Term")
