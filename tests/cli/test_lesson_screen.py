@@ -162,7 +162,8 @@ class LessonScreen(WorkspaceTest):
 
     def test_only_a_bundled_demo_adds_the_settings_of_the_part(self):
         (self.work / "node.py").write_text('import dlab\nnode = dlab.Node()\n'
-                                           f'open("{self.work}/seen", "w").write(str(node.config.get("n")))\nnode.run()\n')
+                                           f'open("{self.work}/seen", "w").write(str(node.config.get("n")))\n'
+                                           'node.run()\n')
         (self.work / "mine.scenario").write_text("scenario: 1\nlab: quorum\ncaption: Nothing happens.\ngo 10\n")
         for demo, setting in ("mine.scenario", "None"), ("quorum", "3"):
             self.dlab(f"demo {demo} --plain -- python3 node.py", status=(0, 1))

@@ -75,7 +75,8 @@ class Verdicts(GradingTest):
                                r"\(the first of \d\d+ duplicate replies\)")
         text = self.dlab("test", "vr", "-t", "view-partition", "-v",
                          "--", sys.executable, ROOT / "solutions/vr/python/vr.py")
-        self.assertRegex(text, r"after the client's deadline: c\d+ sent it at \S+ s and waited for (\d{1,3} ms|[\d.]+ s)")
+        self.assertRegex(text,
+                         r"after the client's deadline: c\d+ sent it at \S+ s and waited for (\d{1,3} ms|[\d.]+ s)")
         self.assertNotIn("duplicate", text)
 
     def test_the_search_can_be_turned_off(self):

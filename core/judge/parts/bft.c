@@ -299,7 +299,8 @@ const struct event *bft_expect_after(struct bft_script *s, struct bft_pattern pa
 	int64_t ms = ((e ? e->t_ns : play_now(p)) - since_ns) / NS_PER_MS;
 	if (e && ms + EARLY_MS >= wait.least_ms)
 		return e;
-	struct finding_claim early = CLAIM_WRONG(e ? e->seq : 0, play_text(p, "timed out after %s", say_duration_ms(p, ms)));
+	struct finding_claim early = CLAIM_WRONG(e ? e->seq : 0,
+		play_text(p, "timed out after %s", say_duration_ms(p, ms)));
 	FAIL_AS(p, as, .at = { wait.since, e ? e->seq : 0 }, .nodes = lane_bit(N4),
 		.text = { play_text(p, "%s %s", e ? "it after" : "none within", say_duration_ms(p, ms)) },
 		.subject = subject_of(p, pattern),

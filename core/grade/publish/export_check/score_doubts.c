@@ -403,8 +403,8 @@ static bool entered_in_canvas(const struct score_case *c, struct doubt *d)
 	if (excused_in_canvas(c, d) || lowered_in_canvas(c, d) || !is_entered(c, canvas_cell(c), c->title, d))
 		return false;
 	if (was_missing_in_canvas(c)) {
-		warning_add(c->term->warnings, "Canvas has a 0 for %s, probably for missing work, which the new score replaces. "
-			"To keep the 0, use --adjust", c->row->who);
+		warning_add(c->term->warnings, "Canvas has a 0 for %s, probably for missing work, which the new score "
+			"replaces. To keep the 0, use --adjust", c->row->who);
 		return false;
 	}
 	d->problem = "someone has entered or changed scores in Canvas";
