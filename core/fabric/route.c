@@ -87,7 +87,7 @@ void router_bad(struct router *r, int64_t now, int node, enum bad why, struct sl
 
 void router_lint(struct router *r, int64_t now, int node, enum warning_kind kind, const char *text)
 {
-	*router_push(r) = (struct event){ .t_ns = now, .kind = EVENT_LINT, .why = kind, .src = (int16_t)node,
+	*router_push(r) = (struct event){ .t_ns = now, .kind = EVENT_LINT, .why = (uint8_t)kind, .src = (int16_t)node,
 		.dst = (int16_t)node, .text = arena_copy(r->cluster->arena, slice_of(text)) };
 }
 

@@ -335,8 +335,8 @@ static void lint_once(struct play *p, int node, enum warning_kind kind, const ch
 		return;
 	if (kind == WARNING_UNEXPECTED_KEY) /* a private field must not change a storm's faults */
 		trace_next_is_print(p->trace);
-	play_record(p, &(struct event){ .kind = EVENT_LINT, .why = kind, .src = (int16_t)node, .dst = (int16_t)node,
-		.text = slice_of(text) });
+	play_record(p, &(struct event){ .kind = EVENT_LINT, .why = (uint8_t)kind, .src = (int16_t)node,
+		.dst = (int16_t)node, .text = slice_of(text) });
 }
 
 static bool belongs(const char *answer, struct slice name)
