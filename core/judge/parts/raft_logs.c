@@ -439,7 +439,7 @@ static void need_same_entries(struct raft *r, struct play *p, const struct event
 static void take_initial_entries(struct raft *r, const struct event *e)
 {
 	int64_t prev = report_number(e->text, "prev_log_index"), commit = report_number(e->text, "leader_commit");
-	if (commit > 0 && commit <= prev)
+	if (commit > r->proof.confirmed && commit <= prev) /* earlier messages may have proved more */
 		r->proof.confirmed = commit;
 }
 
