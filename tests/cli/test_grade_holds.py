@@ -112,6 +112,13 @@ class KnownFacts(HoldTest):
         said = self.download("--times", canvas.url, "--push", canvas.url, work=GOOD, status=3)
         self.assertEqual((codes(said), canvas.scores), ({"unmatched-extension"}, {102: 8}))
 
+    def test_an_extension_with_swapped_digits_in_a_canvas_id(self):
+        canvas = self.open([48213, 51907])
+        self.hand_in(48213, 51907, hours=30)
+        self.put(course(one="extension: 48231 +2 days"))
+        said = self.download("--times", canvas.url, "--push", canvas.url, work=GOOD, status=3)
+        self.assertEqual((codes(said), canvas.scores), ({"unmatched-extension"}, {51907: 8}))
+
     def test_a_token_that_may_not_see_student_numbers(self):
         canvas = self.open([101, 102])
         complete = canvas.submission

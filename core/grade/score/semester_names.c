@@ -231,7 +231,8 @@ bool name_resembles_person(const char *name, const json_t *person)
 	const char *own = json_get_string(person, "name", person_get(person, "folder"));
 	const char *email = person_get(person, "email");
 	char *mailbox = xasprintf("%.*s", (int)strcspn(email, "@"), email);
-	const char *const spellings[] = { own, email, person_login(person), mailbox, person_get(person, "number") };
+	const char *const spellings[] = { own, email, person_login(person), mailbox, person_get(person, "number"),
+		person_get(person, "canvas_id") };
 	bool resembles = name_is_within(name, own) || (is_full_name(own) && name_is_within(own, name));
 	for (size_t i = 0; i < ARRAY_LEN(spellings); i++)
 		resembles |= is_typing_error(name, spellings[i]);
