@@ -152,6 +152,13 @@ class KnownFacts(HoldTest):
         self.push()
         self.assertEqual(canvas.scores, {101: 10, 102: 10, 103: 8})
 
+    def test_a_misspelled_extension_for_a_member_whom_the_download_does_not_name(self):
+        canvas = self.open([101, 102, 103], groups={101: 1, 102: 1, 103: 2})
+        self.hand_in(101, 103, hours=30)
+        self.put(course(one="extension: Studnet 102 +2 days"))
+        said = self.download("--times", canvas.url, "--push", canvas.url, work=GOOD, status=3)
+        self.assertEqual((codes(said), canvas.scores), ({"group-extension"}, {103: 8}))
+
     def test_an_extension_could_be_for_anonymous_work(self):
         canvas = self.open([101, 102])
         canvas.history = {101: [(after_due(30), 1)], 102: [(after_due(-1), 2)]}

@@ -7,8 +7,10 @@
 #include "canvas_reply.h"
 #include "canvas_times.h"
 #include "former_scores.h"
+#include "identity.h"
 #include "lateness.h"
 #include "semester_attempts.h"
+#include "semester_names.h"
 #include "semester_scores.h"
 #include "timestamp.h"
 
@@ -265,11 +267,25 @@ static bool others_slip_days(struct push_plan *p, const struct push_target *t, s
 	return !t->person && course && course->slip_days && push_target_paid_for_lateness(p, t);
 }
 
+/* A name that Canvas could not resolve may be misspelled. */
+static bool could_name_target(struct push_plan *p, const struct push_target *t, const char *name)
+{
+	const json_t *meant = json_get(p->names, name), *user = json_get(t->submission, "user");
+	if (meant)
+		return strcmp(json_text(meant, "canvas_id"), integer(p, t->user)) == 0;
+	json_t *person = semester_own(p->results->term, json_object());
+	person_set(person, "canvas_id", integer(p, t->user));
+	person_set(person, "name", json_text(user, "name"));
+	person_set(person, "login", json_text(user, "login_id"));
+	person_set(person, "number", json_text(user, "sis_user_id"));
+	person_set(person, "email", json_text(user, "email"));
+	return name_resembles_person(name, person);
+}
+
 static bool is_unnamed_member(struct push_plan *p, const struct student_result *row, const char *name)
 {
-	const char *id = json_text(json_get(p->names, name), "canvas_id");
 	for (const struct push_target *t = p->target; t < p->target + p->n; t++)
-		if (t->row == row && !t->person && strcmp(id, integer(p, t->user)) == 0)
+		if (t->row == row && !t->person && could_name_target(p, t, name))
 			return true;
 	return false;
 }
