@@ -250,6 +250,15 @@ class KnownFacts(HoldTest):
         self.assertNotIn("left the course", self.push(status=3))
         self.assertEqual(len(self.imported()), 4)
 
+    def test_a_token_that_sees_half_of_the_teams(self):
+        users = range(101, 125)
+        canvas = self.open(users, groups={user: (user - 97) // 4 for user in users})
+        self.hand_in(*users[::4])
+        self.download()
+        canvas.history = {user: canvas.history[user] for user in users[:12]}
+        self.assertNotIn("left the course", self.push(status=3))
+        self.assertEqual(len(self.imported()), 6)
+
     def test_a_login_counts_as_gone_only_if_canvas_has_listed_it(self):
         canvas = self.open([101, 102])
         self.put({"class": {"s101": BROKEN, "s102": BROKEN}, "more/s1O3": BROKEN})

@@ -207,7 +207,7 @@ static const char *listed_key(struct push_plan *p, const struct push_target *t)
  * section. */
 static int find_departures(struct push_plan *p, const json_t *local, struct err *e)
 {
-	size_t left = 0;
+	size_t named = 0, left = 0;
 	bool found_any = json_get(local, address_key(p));
 	for (size_t i = 0; i < p->n; i++)
 		found_any |= p->target[i].submission != NULL;
@@ -216,12 +216,13 @@ static int find_departures(struct push_plan *p, const json_t *local, struct err 
 		const char *key = has_id ? NULL : listed_key(p, t);
 		bool was_listed = has_id || (key && json_get(local, key));
 		t->has_left = found_any && was_listed && !t->submission;
+		named++;
 		left += t->has_left;
 		if (key && !was_listed && t->submission &&
 		    ledger_put_fact(&p->results->term->ledger, FACT_LOCAL, key, json_true(), e) != 0)
 			return -1;
 	}
-	for (size_t i = 0; left > 2 && 4 * left > p->n && i < p->n; i++)
+	for (size_t i = 0; left > 2 && 4 * left > named && i < p->n; i++)
 		p->target[i].has_left = false;
 	return 0;
 }
