@@ -220,6 +220,12 @@ class KnownFacts(HoldTest):
         canvas.overrides = {101: after_due(-48)}
         self.assertIn("Held back: s101_101.", self.download("--push", canvas.url, work=GOOD, status=3))
 
+    def test_a_late_mark_where_only_sections_have_due_dates(self):
+        canvas = self.open([101, 102], due_at=None)
+        self.hand_in(101, 102)
+        canvas.overrides = {101: after_due(-48), 102: after_due(0)}
+        self.assertIn("Held back: s101_101.", self.download("--push", canvas.url, work=GOOD, status=3))
+
     def test_a_slip_day_lets_a_later_attempt_beat_a_zero(self):
         self.put(course("late: 100% per day\nslip days: 2\nattempt: best\n"))
         self.open([101, 102])

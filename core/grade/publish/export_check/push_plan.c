@@ -235,8 +235,8 @@ bool push_plan_shows_on_time(struct push_plan *p, const struct student_result *r
 	for (const struct push_target *t = p->target; term->course && t < p->target + p->n; t++) {
 		if (t->row != row || !t->submission)
 			continue;
-		int64_t due_s = canvas_own_due_s(t->submission);
-		if (due_s && due_s < canvas_class_due_s(&p->assignment))
+		int64_t due_s = canvas_own_due_s(t->submission), class_s = canvas_class_due_s(&p->assignment);
+		if (due_s && due_s < (class_s ? class_s : term->lab[s->counted->lab].assignment->due.at_s))
 			return false;
 		struct attempt a = *s->counted;
 		a.given = semester_own(term, canvas_times_of(&p->assignment, a.identity, t->submission));
