@@ -176,6 +176,32 @@ class KnownFacts(HoldTest):
         self.download("--times", canvas.url, "--push", canvas.url, work=GOOD)
         self.assertEqual(canvas.scores, {101: 8, 102: 8})
 
+    def test_a_total_that_lacks_the_score_of_a_group(self):
+        canvas = self.open([101, 102, 103])
+        self.hand_in(101, 102, 103)
+        self.put({"two.zip": zipped(canvas.download(lambda _: zipped(GOOD)))})
+        self.dlab("two.zip", "--course", "course", "--labs", "two")
+        canvas = self.open([101, 102, 103], groups={101: 1, 102: 1, 103: 2})
+        self.hand_in(101)
+        self.assertRegex(self.download("--push", canvas.url, work=GOOD), "Warning: .*term.csv.* 1 other member")
+
+        canvas = self.open([101, 102, 103], points_possible=20)
+        said = self.push("--assignment", "Labs", labs="one,two", status=3)
+        self.assertEqual((codes(said), canvas.scores), ({"unknown-group"}, {101: 20}))
+        self.push("--assignment", "Labs", "--confirm", "unknown-group:103", labs="one,two", status=3)
+        self.assertEqual(canvas.scores, {101: 20, 103: 10})
+        self.put({"roster.csv": canvas_gradebook("Group", "Team 1", "Team 1", "Team 2")})
+        self.dlab(*ONE, "--roster", "roster.csv")
+        self.push("--assignment", "Labs", labs="one,two")
+        self.assertEqual(canvas.scores, {101: 20, 102: 20, 103: 10})
+
+    def test_canvas_runs_the_words_of_a_group_together(self):
+        canvas = self.open([101, 102], groups={101: 1, 102: 1})
+        self.hand_in(101)
+        self.put({"roster.csv": canvas_gradebook("Group", "Team #1", "Team #1")})
+        self.assertNotIn("other member", self.download("--roster", "roster.csv", "--push", canvas.url, work=GOOD))
+        self.assertEqual(self.term("total"), {"101": "10", "102": "10"})
+
     def test_a_late_mark_that_costs_nothing(self):
         self.put(course(POLICY + "grace: 2 hours\n"))
         canvas = self.open([101, 102])

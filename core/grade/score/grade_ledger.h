@@ -25,6 +25,8 @@
 #define FACT_PUSHED "pushed "
 /* The same, followed by labs and an attempt: why Canvas's facts hold back its score (export_check.h). */
 #define FACT_HELD "held "
+/* The same, followed by a lab: Canvas has group members whom its download does not name. */
+#define FACT_UNNAMED_MEMBERS FACT_HELD "for groups in "
 #define LEDGER_REPLAYS "attempts"
 /* The states of a run that has not finished its tests (grade_runs.h). Any other run has none. */
 #define RUN_TESTING "testing"

@@ -265,6 +265,24 @@ static bool has_late_work(const struct push_plan *p)
 	return false;
 }
 
+/* Canvas's download names one member of each group. The others get this score, but it is not in their totals. */
+static int note_unnamed_members(const struct push_plan *p, struct err *e)
+{
+	struct semester *term = p->results->term;
+	size_t n = 0;
+	for (const struct push_target *t = p->target; t < p->target + p->n; t++)
+		n += t->row && !t->person;
+	for (const struct semester_lab *lab = term->lab; n && lab < term->lab + term->labs_n; lab++) {
+		if (!lab->named || p->results->assigned_n != 1)
+			continue;
+		warning_add(term->warnings, "%s: Canvas's download names one member of each group, so term.csv lacks this "
+			"score for %zu other member%s. Pass a --roster with a Group column", lab->name, n, n == 1 ? "" : "s");
+		const char *key = arena_printf(&term->arena, FACT_UNNAMED_MEMBERS "%s", lab->name);
+		return ledger_put_fact(&term->ledger, FACT_LOCAL, key, json_true(), e);
+	}
+	return 0;
+}
+
 int push_plan_read(struct push_plan *p, const char *url, const char *token, const struct class_results *r,
 	struct err *e)
 {
@@ -285,7 +303,7 @@ int push_plan_read(struct push_plan *p, const char *url, const char *token, cons
 	const json_t *local = semester_own(r->term, ledger_facts(&r->term->ledger, FACT_LOCAL, e));
 	p->former_scores = local ? former_scores_find(r->term, r->term->labs_n, e) : NULL;
 	p->names = p->former_scores ? semester_own(r->term, ledger_facts(&r->term->ledger, "name", e)) : NULL;
-	if (!p->names)
+	if (!p->names || (!p->has_other_files && note_unnamed_members(p, e) != 0))
 		return -1;
 	find_other_lab(p, local);
 	return p->assignment.is_listed && !*p->error.text && !p->has_other_files ? find_departures(p, local, e) : 0;

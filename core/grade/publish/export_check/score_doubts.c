@@ -216,6 +216,14 @@ static bool ambiguous_group(const struct score_case *c, struct doubt *d)
 	return json_is_string(json_get(json_array_get(c->in->counted->people, 0), "unmatched"));
 }
 
+/* A total counts missing work as 0, but this student may be in a group whose work has another member's name. */
+static bool unknown_group(const struct score_case *c, struct doubt *d)
+{
+	d->problem = "Canvas's download names one member of each group, so these totals may lack a group's score";
+	return c->has_unnamed_members && c->row->assigned_n && !c->in->scored && !c->in->attempts_n &&
+		!json_get(c->in->roster_row, "group");
+}
+
 /* Numbers are valid in one assignment, and two groups can have the same name. */
 static bool other_submitter(const struct score_case *c, struct doubt *d)
 {
@@ -439,6 +447,8 @@ const struct score_rule score_rules[] = {
 	{ students_copy, RULE_WORK, { "Grade with your own course folder, and a new --out.", .confirm = KEEP,
 	  .code = "students-copy" } },
 	{ ambiguous_group, RULE_WORK, { .repair = "Rename one of the groups, undo this run, and download again." } },
+	{ unknown_group, RULE_SCORE, { "Pass a roster with a Group column", "--roster FILE", "If they submitted nothing",
+	  .code = "unknown-group" } },
 	{ other_submitter, RULE_WORK, { DOWNLOAD_AGAIN, KEEP, .code = "other-submitter" } },
 	{ newer_work, RULE_SCORE, { DOWNLOAD_AGAIN, KEEP, .code = "later-attempt" } },
 	{ lost_choice, RULE_WORK, { "Choose again, or withdraw the choice", "--adjust FILE", KEEP,
@@ -541,6 +551,10 @@ int score_case_prepare(struct score_case *c, struct err *e)
 		c->has_given_times |= given;
 		c->has_platform_times |= !given;
 	}
+	const json_t *local = semester_own(t, ledger_facts(&t->ledger, FACT_LOCAL, e));
+	if (!local)
+		return -1;
+	c->has_unnamed_members = json_get(local, format(c, FACT_UNNAMED_MEMBERS "%s", lab_of(c)->name));
 	if (lab_of(c)->named && lab_of(c)->roster) {
 		c->spans_worksheets = score_tables_span_worksheets(t);
 		c->former_scores = former_scores_find(t, c->lab, e);

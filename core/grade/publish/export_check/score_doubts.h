@@ -19,7 +19,7 @@ struct score_case {
 	const json_t *former_scores, *former_totals;
 	json_t *stray_extensions, *stray_times; /* as semester_find_students_again maps these names */
 	json_t *runs_after_roster;              /* as keys: the run that stored the lab's roster, and the later ones */
-	bool has_platform_times, has_given_times, spans_worksheets;
+	bool has_platform_times, has_given_times, spans_worksheets, has_unnamed_members;
 
 	const struct student_result *row;
 	const struct student *student;
