@@ -190,17 +190,11 @@ class KnownFacts(HoldTest):
         self.assertEqual((codes(said), canvas.scores), ({"unknown-group"}, {101: 20}))
         self.push("--assignment", "Labs", "--confirm", "unknown-group:103", labs="one,two", status=3)
         self.assertEqual(canvas.scores, {101: 20, 103: 10})
-        self.put({"roster.csv": canvas_gradebook("Group", "Team 1", "Team 1", "Team 2")})
-        self.dlab(*ONE, "--roster", "roster.csv")
-        self.push("--assignment", "Labs", labs="one,two")
-        self.assertEqual(canvas.scores, {101: 20, 102: 20, 103: 10})
-
-    def test_canvas_runs_the_words_of_a_group_together(self):
-        canvas = self.open([101, 102], groups={101: 1, 102: 1})
-        self.hand_in(101)
-        self.put({"roster.csv": canvas_gradebook("Group", "Team #1", "Team #1")})
-        self.assertNotIn("other member", self.download("--roster", "roster.csv", "--push", canvas.url, work=GOOD))
-        self.assertEqual(self.term("total"), {"101": "10", "102": "10"})
+        for prefix, status, total in ("Project ", 3, None), ("team", 0, 20):  # the download has team1_101
+            self.put({"roster.csv": canvas_gradebook("Group", f"{prefix}1", f"{prefix}1", f"{prefix}2")})
+            self.dlab(*ONE, "--roster", "roster.csv")
+            self.push("--assignment", "Labs", labs="one,two", status=status)
+            self.assertEqual(canvas.scores.get(102), total)
 
     def test_a_late_mark_that_costs_nothing(self):
         self.put(course(POLICY + "grace: 2 hours\n"))

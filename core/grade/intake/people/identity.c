@@ -152,9 +152,6 @@ static void index_person(struct key_index *x, const json_t *person, size_t posit
 	char *group = group_name_in_moodle(json_get_string(person, "group", person_get(person, "name")));
 	index_name(x, group, position);
 	free(group);
-	group = group_name_in_canvas(person_get(person, "group"));
-	index_name(x, group, position);
-	free(group);
 }
 
 /* The positions in `names` that have any of the keys, in order; owned. Frees the keys. */
@@ -234,11 +231,6 @@ static int match_group(const struct matching *m, const json_t *person, const cha
 	for (size_t i = 0; *group && i < ARRAY_LEN(fields); i++)
 		match = int_max(match,
 			(int)group_name_match(group, person_get(person, fields[i]), json_get(person, "moodle_id")));
-	if (!match && *group && json_get(person, "canvas_id")) {
-		char *joined = group_name_in_canvas(group);
-		match = group_name_match(joined, person_get(person, "name"), false) ? GROUP_SIMILAR : GROUP_DIFFERS;
-		free(joined);
-	}
 	return match ? BY_NAME + match : match_suffix(m, person_get(person, "folder"), group);
 }
 

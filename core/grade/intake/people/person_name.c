@@ -190,17 +190,6 @@ char *group_name_in_moodle(const char *name)
 	return clean;
 }
 
-/* See sanitize_file_name in Canvas's lib/content_zipper.rb. */
-char *group_name_in_canvas(const char *name)
-{
-	char *clean = xstrdup(name), *end = clean;
-	for (; *name; name++)
-		if (!isascii((unsigned char)*name) || isalnum((unsigned char)*name) || *name == '_')
-			*end++ = *name;
-	*end = '\0';
-	return clean;
-}
-
 /* Windows replaces "?" and "*" when it unpacks an archive. "C++" is not "C". */
 static bool separates_words(char c, bool from_moodle)
 {

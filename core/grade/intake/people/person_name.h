@@ -27,8 +27,6 @@ enum group_match { GROUP_DIFFERS, GROUP_SIMILAR, GROUP_EQUAL };
 
 /* Without the characters that Moodle removes from a file's name; owned. */
 char *group_name_in_moodle(const char *name);
-/* As Canvas spells it in a file's name, with the words run together; owned. */
-char *group_name_in_canvas(const char *name);
 /* Similar names differ in case or accents. Unless Moodle wrote the name, they may also differ in punctuation. */
 enum group_match group_name_match(const char *group, const char *name, bool from_moodle);
 

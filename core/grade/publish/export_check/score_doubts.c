@@ -216,12 +216,21 @@ static bool ambiguous_group(const struct score_case *c, struct doubt *d)
 	return json_is_string(json_get(json_array_get(c->in->counted->people, 0), "unmatched"));
 }
 
+static bool group_has_attempt(const struct score_case *c, const char *group)
+{
+	for (const struct attempt *a = c->term->attempt; a < c->term->attempt + c->term->attempts_n; a++)
+		if (a->lab == c->lab && strcasecmp(person_get(json_array_get(a->people, 0), "group"), group) == 0)
+			return true;
+	return false;
+}
+
 /* A total counts missing work as 0, but this student may be in a group whose work has another member's name. */
 static bool unknown_group(const struct score_case *c, struct doubt *d)
 {
+	const char *group = person_get(c->in->roster_row, "group");
 	d->problem = "Canvas's download names one member of each group, so these totals may lack a group's score";
 	return c->has_unnamed_members && c->row->assigned_n && !c->in->scored && !c->in->attempts_n &&
-		!json_get(c->in->roster_row, "group");
+		(!*group || group_has_attempt(c, group));
 }
 
 /* Numbers are valid in one assignment, and two groups can have the same name. */
@@ -447,8 +456,8 @@ const struct score_rule score_rules[] = {
 	{ students_copy, RULE_WORK, { "Grade with your own course folder, and a new --out.", .confirm = KEEP,
 	  .code = "students-copy" } },
 	{ ambiguous_group, RULE_WORK, { .repair = "Rename one of the groups, undo this run, and download again." } },
-	{ unknown_group, RULE_SCORE, { "Pass a roster with a Group column", "--roster FILE", "If they submitted nothing",
-	  .code = "unknown-group" } },
+	{ unknown_group, RULE_SCORE, { "Give the roster a Group column, spelled as in the download's file names",
+	  "--roster FILE", "If they submitted nothing", .code = "unknown-group" } },
 	{ other_submitter, RULE_WORK, { DOWNLOAD_AGAIN, KEEP, .code = "other-submitter" } },
 	{ newer_work, RULE_SCORE, { DOWNLOAD_AGAIN, KEEP, .code = "later-attempt" } },
 	{ lost_choice, RULE_WORK, { "Choose again, or withdraw the choice", "--adjust FILE", KEEP,
