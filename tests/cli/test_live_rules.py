@@ -57,6 +57,9 @@ class Prompt(LiveTest):
         self.assertIn("Checking linearizability", self.live("cap", CORRECT_CAP, "state\n"))
         self.assertIn("this run names no lab", self.live("", CORRECT_CAP, "state\n"))
 
+    def test_a_request_to_all_nodes_while_all_are_down(self):
+        self.assertIn("all nodes are down", self.live("cap", CORRECT_CAP, "kill all\nall cp_read\n"))
+
     def test_a_fault_outside_the_model_is_named(self):
         typed = "n1 cp_write value=5\nkill n1,n2,n3\nstart n1,n2,n3\ngo 100\nn1 cp_read\n"
         said = self.live("cap", CORRECT_CAP, typed)

@@ -991,7 +991,7 @@ static struct slice with_msg_id(struct play *p, struct slice body, int64_t msg_i
 
 void play_call(struct play *p, struct op *op, int client, struct slice body, int64_t timeout_ms)
 {
-	struct slice type;
+	struct slice type = SLICE_NONE;
 	struct client *c = &p->client[client];
 	assert(!c->op);
 	c->op = op;
@@ -1008,6 +1008,11 @@ void play_call(struct play *p, struct op *op, int client, struct slice body, int
 	for (int i = op->alike ? 0 : op->node; i <= (op->alike ? p->lanes.nodes - 1 : op->node); i++)
 		if (!op->alike || p->node[i].up)
 			post(p, lane_client(&p->lanes, client), i, op->request, &type);
+	if (!type.s) { /* every node is down, so nothing was posted */
+		struct envelope e;
+		read_own_body(&e, op->request, true);
+		type = trace_type_name(p->trace, trace_type(p->trace, e.type));
+	}
 	op->f = type.s;
 	set_deadline(p, c, op->call_ns + timeout_ms * NS_PER_MS);
 }

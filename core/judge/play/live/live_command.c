@@ -62,6 +62,13 @@ static void send_request(struct play *p, int node, const json_t *body, struct li
 		effect->remark = play_text(p, "%s is down; `start %s` starts it", name, name);
 		return;
 	}
+	bool any_is_up = false;
+	for (int i = 0; i < play_nodes(p); i++)
+		any_is_up |= play_is_up(p, i);
+	if (!any_is_up) {
+		effect->remark = "all nodes are down; `start all` starts them";
+		return;
+	}
 	if (client < 0) { /* into the trace, so that a demo shows it too */
 		const char *warning = play_text(p, "not sent: too many pending requests (limit %d)", LIVE_PENDING_MAX);
 		play_record(p, &(struct event){ .kind = EVENT_LINT, .src = LANE_NONE, .dst = LANE_NONE,
