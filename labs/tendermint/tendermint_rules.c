@@ -1,5 +1,6 @@
 /* tendermint_rules.c - checks each vote against the messages sent before it. A message that was sent may have arrived,
  * and a Byzantine validator may have signed anything, so both count in the voter's favor. */
+#include "field.h"
 #include "tendermint.h"
 
 #define VOTED "{a} sent a {x} for {y} at height {0}, round {1}, at {@a}"
@@ -319,6 +320,15 @@ static void check_proposal(struct play *p, const struct tallies *ts, const struc
 		check_oldest(p, ts, e, said);
 }
 
+/* A user can type such a request in a live run. Correct validators differ in whether 1.0 is an integer. */
+static bool may_be_refused(struct play *p, const struct event *e)
+{
+	struct slice amount = field_value(e->text, "amount");
+	int64_t number;
+	return event_is(p, e, "add") &&
+		(!amount.s || strspn(amount.s, "-0123456789") < amount.n || !slice_int(amount, &number));
+}
+
 /* The order is known only with exact steps. It is not demanded among malformed requests or Byzantine validators. */
 static void take_request(struct play *p, struct tallies *ts, const struct event *e)
 {
@@ -329,7 +339,7 @@ static void take_request(struct play *p, struct tallies *ts, const struct event 
 	if (!value)
 		return;
 	ts->arrivals = arena_room(play_arena(p), ts->arrivals, ts->arrivals_n, &ts->arrivals_cap, sizeof *ts->arrivals);
-	ts->arrivals[ts->arrivals_n++] = (struct arrival){ e, value, false };
+	ts->arrivals[ts->arrivals_n++] = (struct arrival){ e, value, may_be_refused(p, e) };
 }
 
 /* --- the trace --- */

@@ -93,6 +93,12 @@ class Prompt(LiveTest):
         said = self.live("kafka", "python3 node.py", typed)
         self.assertIn("two requests have the message", said)
 
+    def test_a_refused_request_does_not_wait_for_a_proposal(self):
+        node = f"python3 {ROOT}/solutions/tendermint/python/tendermint.py"
+        said = self.live("tendermint", node, "all add amount=five\ngo 10\nall add amount=5\n", "--fabric sim -n 4")
+        self.assertIn("add_ok", said)
+        self.assertNotIn("Rule broken", said)
+
     def test_a_request_of_unknown_effect_stops_its_check(self):
         node = f"python3 {ROOT}/tests/wrong/cap/trusts_value.py"
         said = self.live("cap", node, "n1 ap_write value=true\nn1 ap_read\nstate\n")
