@@ -171,11 +171,12 @@ class Dashboard(LiveTest):
             terminal.press("6")
             terminal.wait("Checking linearizability")
             terminal.press("1", ":isolate n3\r", ":n1 cp_write value=5\r", ":go 100\r", ":n3 cp_read\r", ":go 3s\r")
-            self.assertTrue(terminal.wait("linearizability: no stale reads +6 explains").has("n3!"))
+            terminal.wait("linearizability: no stale reads +6 explains")
+            terminal.wait("n3!")
             terminal.press("6")
             terminal.wait("seen +n3 returned 0")
             terminal.press("1", "u")
-            self.assertFalse(terminal.wait("Undone").has("linearizability"))
+            terminal.wait(lambda screen: screen.has("Undone") and not screen.has("linearizability"), "no violation")
 
 
 class Puzzles(LiveTest):
