@@ -190,11 +190,13 @@ class KnownFacts(HoldTest):
         self.assertEqual((codes(said), canvas.scores), ({"unknown-group"}, {101: 20}))
         self.push("--assignment", "Labs", "--confirm", "unknown-group:103", labs="one,two", status=3)
         self.assertEqual(canvas.scores, {101: 20, 103: 10})
-        for prefix, status, total in ("Project ", 3, None), ("team", 0, 20):  # the download has team1_101
+        for prefix in "Project ", "team":  # the first roster does not match team1_101, and the second comes too late
             self.put({"roster.csv": canvas_gradebook("Group", f"{prefix}1", f"{prefix}1", f"{prefix}2")})
             self.dlab(*ONE, "--roster", "roster.csv")
-            self.push("--assignment", "Labs", labs="one,two", status=status)
-            self.assertEqual(canvas.scores.get(102), total)
+            self.assertEqual(codes(self.push("--assignment", "Labs", labs="one,two", status=3)), {"unknown-group"})
+        self.dlab("class.zip", *ONE, "--roster", "roster.csv")
+        self.push("--assignment", "Labs", labs="one,two")
+        self.assertEqual(canvas.scores, {101: 20, 102: 20, 103: 10})
 
     def test_a_late_mark_that_costs_nothing(self):
         self.put(course(POLICY + "grace: 2 hours\n"))

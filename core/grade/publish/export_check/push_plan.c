@@ -276,8 +276,8 @@ static int note_unnamed_members(const struct push_plan *p, struct err *e)
 		if (!lab->named || p->results->assigned_n != 1)
 			continue;
 		warning_add(term->warnings, "%s: Canvas's download names one member of each group, so term.csv lacks this "
-			"score for %zu other member%s. Pass a --roster with a Group column, spelled as in the download's file "
-			"names", lab->name, n, n == 1 ? "" : "s");
+			"score for %zu other member%s. Pass the download with a --roster whose Group column is spelled as in "
+			"its file names", lab->name, n, n == 1 ? "" : "s");
 		const char *key = arena_printf(&term->arena, FACT_UNNAMED_MEMBERS "%s", lab->name);
 		return ledger_put_fact(&term->ledger, FACT_LOCAL, key, json_true(), e);
 	}

@@ -218,9 +218,11 @@ static bool ambiguous_group(const struct score_case *c, struct doubt *d)
 
 static bool group_has_attempt(const struct score_case *c, const char *group)
 {
-	for (const struct attempt *a = c->term->attempt; a < c->term->attempt + c->term->attempts_n; a++)
-		if (a->lab == c->lab && strcasecmp(person_get(json_array_get(a->people, 0), "group"), group) == 0)
+	for (const struct student *s = c->term->student; s < c->term->student + c->term->students_n; s++) {
+		const struct student_lab *other = &s->lab[c->lab];
+		if (other->attempts_n && strcasecmp(person_get(other->roster_row, "group"), group) == 0)
 			return true;
+	}
 	return false;
 }
 
@@ -457,7 +459,7 @@ const struct score_rule score_rules[] = {
 	  .code = "students-copy" } },
 	{ ambiguous_group, RULE_WORK, { .repair = "Rename one of the groups, undo this run, and download again." } },
 	{ unknown_group, RULE_SCORE, { "Give the roster a Group column, spelled as in the download's file names",
-	  "--roster FILE", "If they submitted nothing", .code = "unknown-group" } },
+	  "DOWNLOAD --roster FILE", "If they submitted nothing", .code = "unknown-group" } },
 	{ other_submitter, RULE_WORK, { DOWNLOAD_AGAIN, KEEP, .code = "other-submitter" } },
 	{ newer_work, RULE_SCORE, { DOWNLOAD_AGAIN, KEEP, .code = "later-attempt" } },
 	{ lost_choice, RULE_WORK, { "Choose again, or withdraw the choice", "--adjust FILE", KEEP,
