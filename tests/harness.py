@@ -5,6 +5,7 @@ Importing it gives the process an empty home folder and removes the user's setti
 import collections
 import os
 import shlex
+import signal
 import subprocess
 import sys
 import tempfile
@@ -42,6 +43,8 @@ HOME = tempfile.TemporaryDirectory(prefix="test-home-")
 use_home(HOME.name)
 drop_user_settings()
 prefer_plain_python()
+# A shell's background job ignores Ctrl-C, and the programs under test would inherit that.
+signal.signal(signal.SIGINT, signal.default_int_handler)
 
 
 class Output(str):

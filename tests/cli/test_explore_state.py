@@ -27,8 +27,7 @@ class Resuming(ExploreTest):
 
     def test_after_ctrl_c(self):
         with subprocess.Popen([DLAB, "explore", "unique-ids", "-j", "2", *COMMAND.split()], cwd=self.work, env=ENV,
-                              stdout=subprocess.PIPE, text=True, start_new_session=True,
-                              preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL)) as search:
+                              stdout=subprocess.PIPE, text=True, start_new_session=True) as search:
             deadline = time.monotonic() + 120
             while not self.state_files() and time.monotonic() < deadline:
                 time.sleep(0.05)

@@ -28,7 +28,6 @@ class Interruptions(CheckTest):
                   "second": {"sa": built_by(f"echo >> '{self.folder}/builds'; false"), "sb": stops},
                   "points.csv": "student,points,reason\nsc,-1,style\n"})
         self.dlab("first", *ONE)
-        self.addCleanup(signal.signal, signal.SIGINT, signal.signal(signal.SIGINT, signal.default_int_handler))
         said = self.dlab("second", *ONE, "--adjust", "points.csv", status=-number)
         (self.folder / "stop").unlink()
         return said

@@ -64,8 +64,7 @@ class View(Case):
         for number in (signal.SIGINT, signal.SIGKILL):
             with subprocess.Popen([DLAB, "warp", "--", *PROGRAM, "shared_memory_until_input", NAME], text=True,
                                   stdin=subprocess.PIPE, stdout=subprocess.PIPE, start_new_session=True,
-                                  env={**os.environ, "TMPDIR": str(self.work)},
-                                  preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL)) as warp:
+                                  env={**os.environ, "TMPDIR": str(self.work)}) as warp:
                 self.assertIn("shared posix sysv", warp.stdout.readline())
                 self.assertEqual(len(leftovers()), 3)
                 os.killpg(warp.pid, number)

@@ -20,7 +20,6 @@ def read_until(terminal, pattern):
 
 def main():
     terminal, screen = pty.openpty()
-    signal.signal(signal.SIGINT, signal.default_int_handler)  # a background job would pass on that it ignores it
     with tempfile.TemporaryDirectory() as folder:
         with subprocess.Popen([DLAB, "test", "echo", "--fabric", "proc", "--", "sleep", "60"], cwd=folder,
                               env={**ENV, "TERM": "xterm"}, stdin=subprocess.DEVNULL, stdout=screen) as dlab:
