@@ -55,7 +55,7 @@ try "netem is used" sh -c "dlab doctor | grep -A1 -E 'docker|image|shaping' | te
 PARTITION_PICTURE = r"""
 printf '%s\n' 'n1 broadcast message=1' 'go 3s' 'partition n1 n3' 'go 1s' 'n1 broadcast message=2' 'go 3s' 'kill n1' \
     'go 2s' 'n2 read' 'n3 read' | dlab run --fabric "$1" --store "$1.db" -- "$2" >&2 &&
-    LC_ALL=C dlab open "$1.db" --view cluster --keys G --size 100x28 --still - | tail -n +2
+    LC_ALL=C dlab open "$1.db" --view cluster --keys G --size 100x28 --still - | tail -n +3
 """
 
 # The arrivals in the trace are exactly what the receiver counted, and all other datagrams are lost.
