@@ -81,6 +81,7 @@ struct net_socket {
 	struct net_socket *older;  /* in the same bucket */
 	struct net_socket *next_open; /* see sockets_open */
 	struct net_socket *peer, *listener;
+	struct in6_addr bound_ip;  /* local.ip before a connection chose one */
 	uint64_t sent, expected;   /* seq of the next packet to go, and to be taken */
 	size_t under_way;          /* bytes of it that its peer's program cannot read yet */
 	struct packet *inbox;      /* owned: what has come and found no room, or came too early; by seq */
@@ -117,6 +118,8 @@ int net_bind(struct net *, struct net_socket *, struct net_address);
 int net_listen(struct net *, struct net_socket *);
 /* TCP: EINPROGRESS. What is written until it is made is thrown away: so one can fill the socket, that poll may wait. */
 int net_connect(struct net *, struct net_socket *, struct net_address, int64_t now_ns);
+/* UDP: connect() to AF_UNSPEC. Unlike on Linux, the socket also keeps a port that was drawn for it. */
+void net_disconnect(struct net_socket *);
 /* It was refused, or nobody answered. */
 bool net_has_failed(const struct net_socket *);
 /* `to`: NULL for whom it is connected with. */

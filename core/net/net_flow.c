@@ -88,6 +88,13 @@ int net_connect(struct net *net, struct net_socket *s, struct net_address to, in
 	return s->is_stream ? EINPROGRESS : 0;
 }
 
+void net_disconnect(struct net_socket *s)
+{
+	s->local.ip = s->bound_ip;
+	s->remote = (struct net_address){ 0 };
+	s->state = NET_FRESH;
+}
+
 bool net_has_failed(const struct net_socket *s)
 {
 	return s->state == NET_CONNECTS && s->fd < 0;

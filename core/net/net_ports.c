@@ -142,6 +142,7 @@ int net_bind(struct net *net, struct net_socket *s, struct net_address at)
 		if (is_taken(net, s, at))
 			continue;
 		s->local = at;
+		s->bound_ip = at.ip;
 		enter(net, s);
 		return 0;
 	}

@@ -155,11 +155,23 @@ static struct net_socket *renew(struct vtime *v, struct thread *t, const struct 
 	return socket_of(v, t, fd);
 }
 
+/* getaddrinfo() does this between its attempts to find a source address for each result. */
+static bool is_disconnect(const struct thread *t, const struct net_socket *s)
+{
+	sa_family_t family;
+	return !s->is_stream && (uint32_t)t->arg[2] >= sizeof family &&
+		memory_get(t, t->arg[1], &family, sizeof family) == 0 && family == AF_UNSPEC;
+}
+
 static enum fate do_connect(struct vtime *v, struct thread *t, struct net_socket *s)
 {
 	struct net_address to;
 	if (s->is_netlink || (t->again && s->state == NET_CONNECTED))
 		return call_over(v, t, 0);
+	if (is_disconnect(t, s)) {
+		net_disconnect(s);
+		return call_over(v, t, 0);
+	}
 	if (s->error)
 		return call_over(v, t, -net_take_error(s));
 	if (net_has_failed(s) && !(s = renew(v, t, s)))

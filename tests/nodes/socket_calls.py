@@ -1,7 +1,7 @@
 """What the calls of TCP and UDP do, case by case, each on a line. On sim it must say what it says with the real kernel.
 
 usage: socket_calls.py FILE     writes there; under dlab it then listens, as a node must"""
-import errno, os, select, signal, socket, struct, sys, threading
+import ctypes, errno, os, select, signal, socket, struct, sys, threading
 from socket import MSG_DONTWAIT, MSG_PEEK, MSG_WAITALL, SHUT_RDWR, SHUT_WR, SOCK_DGRAM, SOL_SOCKET
 
 HERE = ("127.0.0.1", 0)
@@ -155,9 +155,25 @@ def datagrams():
     yield b.recv(9), b.send(b"back"), c.recv(9)
 
 
+def disconnects():
+    b, c = bound(SOCK_DGRAM), bound(SOCK_DGRAM)
+    for a in (socket.socket(type=SOCK_DGRAM), bound(SOCK_DGRAM)):
+        a.connect(b.getsockname())
+        yield ctypes.CDLL(None).connect(a.fileno(), struct.pack("H14x", socket.AF_UNSPEC), 16)
+        yield a.getsockname()[0], tried(a.getpeername), tried(a.send, b"x")
+        a.sendto(b"out", c.getsockname())
+        c.sendto(b"back", c.recvfrom(9)[1])
+        yield a.recv(9)
+
+
+def looks_up_both_versions():
+    for flags in (socket.AI_PASSIVE, 0):
+        yield sorted(found[4] for found in socket.getaddrinfo(None, 80, type=socket.SOCK_STREAM, flags=flags))
+
+
 CASES = [names, unconnected, addresses_in_use, time_wait, refused_and_tried_again, connects_without_waiting, half_close,
          reset_by_linger, reset_by_what_is_unread, writes_to_who_has_left, one_call_moves_all, nobody_reads, accept_is_woken,
-         options, datagrams]
+         options, datagrams, disconnects, looks_up_both_versions]
 
 with open(sys.argv[1], "w") as out:
     for case in CASES:
