@@ -78,7 +78,7 @@ def check_screen(text, cluster):
         found += [life] * len(shown)
     faults = re.search(r" (?:partition|partial partition|one-way cut) n.*?(?= ─|$)", lines[-3])  # beside a message
     shown = links_in_status(faults[0] if faults else lines[-2], cluster)
-    if not shown and re.search("PARTITION|network partition|cut off with|isolated|Link to", picture):
+    if not shown and re.search("PARTITION|(?<! a) network partition|cut off with|isolated|Link to", picture):
         assert cluster.blocked, "the picture has a cut, and the trace has none"  # test_true_picture.c checks which
     else:
         assert shown == cluster.blocked, f"the screen and the trace differ in the links {shown ^ cluster.blocked}"

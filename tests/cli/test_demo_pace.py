@@ -46,7 +46,13 @@ class Screen:
                        cwd=folder, env={**ENV, "LC_ALL": "C.UTF-8", "TMUX": ""}, check=True)
 
     def close(self):
+        """Waits for dlab to end, because it writes to its folder until then."""
+        session = subprocess.run([*self.tmux, "display", "-p", "#{pane_pid}"], capture_output=True).stdout.strip()
         subprocess.run([*self.tmux, "kill-server"], check=False)
+        deadline = time.monotonic() + WAIT_S
+        while subprocess.run(["pgrep", "--session", session, "--runstates", "R,S,D"], capture_output=True).stdout:
+            assert time.monotonic() < deadline, "dlab outlives its terminal"
+            time.sleep(self.poll_s)
 
     def press(self, *keys):
         if keys:
