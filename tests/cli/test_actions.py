@@ -332,7 +332,8 @@ EXPECTATIONS = {
     "redraw": Expect(repainted, first=[scribble]),
     "suspend": Expect(resumed),
     "help": Expect("PgDn more"),
-    "back": Expect(ROADMAP, first=["H2"], home=QUIT, guide=Expect(ROADMAP), lesson=Expect(ROADMAP)),
+    "back": Expect(ROADMAP, first=["H2"], home=QUIT, guide=Expect(ROADMAP),
+                   lesson=Expect(ROADMAP, first=["H", ":lesson echo\r"])),
     "quit": Expect("status=0", live=ASKS, demo=ASKS),
     "quit!": Expect("status=0", live=QUIT),
 }
