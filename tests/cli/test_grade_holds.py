@@ -98,7 +98,8 @@ class KnownFacts(HoldTest):
         self.dlab("class", *ONE)
         for name, held in (("s2@example.org", None), ("s11@example.org", None), ("7003", None), ("Other Name", None),
                            ("carol", None), ("alcie@example.org", "A"), ("alice@exmaple.org", "A"), ("alic", "A"),
-                           ("Pupil X S", "S"), ("alise@example.org", "A"), ("Pupel A", "A"), ("7010", "A")):
+                           ("Pupil X S", "S"), ("alise@example.org", "A"), ("Pupel A", "A"), ("7010", "A"),
+                           ("u7001@example.org", "A"), ("u7003@example.org", None), ("a.pupil@example.org", "A")):
             with self.subTest(name):
                 self.put(course(one=f"extension: {name} +3 days"))
                 said = self.dlab(*ONE, status=3 if held else 0)

@@ -198,7 +198,7 @@ static bool lacks_id_like(const json_t *person, const char *name)
 {
 	const char *folder = person_get(person, "folder");
 	if (strchr(name, '@'))
-		return !json_get(person, "email") && !strchr(person_login(person), '@');
+		return !strchr(person_get(person, "email"), '@') && !strchr(person_login(person), '@');
 	if (is_number(name))
 		return !json_get(person, "number") && !is_number(folder) &&
 			strlen(name) != strlen(person_get(person, "canvas_id"));
@@ -226,6 +226,18 @@ static bool is_typing_error(const char *typed, const char *right)
 		(*b && strcasecmp(a, b + 1) == 0);
 }
 
+/* Many students have a second address, made from their name or number: jane.doe@ or s4711@. */
+static bool could_be_alias(const char *address, const char *own_name, const char *number)
+{
+	if (!strchr(address, '@'))
+		return false;
+	char *mailbox = xasprintf("%.*s", (int)strcspn(address, "@"), address);
+	bool could_be = name_is_within(mailbox, own_name) ||
+		(*number && strcmp(mailbox + strcspn(mailbox, "0123456789"), number) == 0);
+	free(mailbox);
+	return could_be;
+}
+
 bool name_resembles_person(const char *name, const json_t *person)
 {
 	const char *own = json_get_string(person, "name", person_get(person, "folder"));
@@ -233,7 +245,8 @@ bool name_resembles_person(const char *name, const json_t *person)
 	char *mailbox = xasprintf("%.*s", (int)strcspn(email, "@"), email);
 	const char *const spellings[] = { own, email, person_login(person), mailbox, person_get(person, "number"),
 		person_get(person, "canvas_id") };
-	bool resembles = name_is_within(name, own) || (is_full_name(own) && name_is_within(own, name));
+	bool resembles = name_is_within(name, own) || (is_full_name(own) && name_is_within(own, name)) ||
+		could_be_alias(name, own, person_get(person, "number"));
 	for (size_t i = 0; i < ARRAY_LEN(spellings); i++)
 		resembles |= is_typing_error(name, spellings[i]);
 	free(mailbox);

@@ -17,7 +17,7 @@ json_t *semester_find_students_again(struct semester *, size_t lab, json_t *name
 /* The student or team that a name on the command line means, in any lab; or only one student. NULL and an error. */
 const json_t *semester_need_students(struct semester *, const char *name, struct err *);
 struct student *semester_need_student(struct semester *, const char *name, struct err *);
-/* The name fits in part, or with a typing error. */
+/* The name fits in part or with a typing error, or could be a second address. */
 bool name_resembles_person(const char *name, const json_t *person);
 /* For a name that fits no single student: it resembles this one, or is a kind of ID that is unknown for them. */
 bool semester_name_could_mean(struct semester *, const char *name, const struct student *);
