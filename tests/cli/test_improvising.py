@@ -51,6 +51,7 @@ def play_to(screen, wanted):
 def a_request_does_not_derail(folder, name, fabric):
     dlab("demo", name, "--plain", cwd=folder, env=ENV, stderr=None)
     scripted = Cluster(*Path(folder, ".dlab/runs").glob("*.db")).commands
+    scripted = [(seq, line) for seq, line in scripted if not line.startswith("fire ")]  # only sim can fire a timer
     steps = len(take_run(folder)[1]["steps"])
     rng = random.Random(f"{name} {KEY_SEED}")
     requests = [line.split(" ", 2)[2] for _, line in scripted if line.startswith("send ") and len(line) < 200]
