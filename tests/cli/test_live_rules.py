@@ -207,6 +207,11 @@ class Puzzles(LiveTest):
             terminal.press("NPage")
             self.assertFalse(terminal.wait("The correct nodes got the same commands").has("6 explains"))
 
+    def test_an_early_key_does_not_stop_the_setup(self):
+        with self.dashboard("demo", "puzzle-reads") as terminal:
+            terminal.wait("1 of 4|Goal:")
+            terminal.wait(lambda screen: screen.has("Goal:") or terminal.press("Left"), "the goal")
+
     def test_the_solution_comes_after_the_hint(self):
         with self.dashboard("demo", "puzzle-ids") as terminal:
             terminal.wait("h gives a hint")

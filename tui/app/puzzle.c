@@ -162,7 +162,7 @@ static void set_up(struct live_control *c)
 		control_return(c, &(struct err){ "" });
 	else if ((size_t)p->run.step == c->puzzle.scenario->goal_step)
 		c->puzzle.stage = PUZZLE_ATTACK;
-	else if (!p->run.hurry)
+	else if (!p->run.hurry || !c->dash->playing) /* an early key may have paused it */
 		presenter_key(p, 1);
 }
 
