@@ -542,6 +542,19 @@ static void test_reached(void **state)
 	sample_done(&s);
 }
 
+/* A run never waits for the writer thread, so a busy machine may not schedule that thread before any of the kills. */
+static void wait_for_first_commit(void)
+{
+	struct err err;
+	struct store_run *r = store_open("killed.db", &err);
+	int64_t limit = clock_ns() + PATIENCE_S * NS_PER_S;
+	if (!r)
+		_exit(1);
+	while (store_events(r) == 0 && clock_ns() < limit)
+		poll(NULL, 0, 1);
+	store_close(r);
+}
+
 /* The child: writes a run, says how far it is, and goes on until it is killed. */
 static _Noreturn void write_until_killed(int say, uint64_t finish_after)
 {
@@ -556,6 +569,8 @@ static _Noreturn void write_until_killed(int say, uint64_t finish_after)
 	for (uint64_t n = 500; n <= finish_after; n += 500) {
 		sample_events(&s, n);
 		store_poke(st);
+		if (n == 100000) /* only the last kills come after this */
+			wait_for_first_commit();
 		if (write(say, "", 1) != 1)
 			_exit(1);
 	}
