@@ -56,6 +56,15 @@ static bool is_any(const char *path)
 	return true;
 }
 
+static bool is_run(const char *path)
+{
+	struct err ignored;
+	struct store_run *r = store_open(path, &ignored);
+	bool opens = r != NULL;
+	store_close(r);
+	return opens;
+}
+
 /* The events of a short run come all at once, at its end. */
 static bool has_events(const char *path)
 {
@@ -112,10 +121,12 @@ static char *newest(const char *folder, const char *run, bool (*fits)(const char
 
 char *runfile_find(const struct workspace *w, const char *run, struct err *e)
 {
-	if (run && is_file(run))
-		return xstrdup(run);
 	char *folder = xasprintf("%s/runs", w->state);
 	char *path = newest(folder, run, is_any);
+	if (run && is_file(run) && (!path || is_run(run))) { /* a learner's program often has its lab's name */
+		free(path);
+		path = xstrdup(run);
+	}
 	if (!path && run && workload_instead_of_lab(run, e))
 		err_wrap(e, "there is no run \"%s\"", run);
 	else if (!path && run)

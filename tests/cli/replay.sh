@@ -27,6 +27,12 @@ ok "the repeat command" has "repeat    dlab test tally -t cut --fabric sim --see
 ./dlab replay > newest; ok "no RUN is the newest" cmp -s newest out
 ./dlab replay tally > newest; ok "LAB is the newest of it" cmp -s newest out
 ./dlab replay .dlab/runs/tally.cut.sim.3.db > newest; ok "a path" cmp -s <(sed '/again/d' newest) <(sed '/again/d' out)
+cp /bin/true tally
+./dlab replay tally > newest; ok "a program with the lab's name does not hide its runs" cmp -s newest out
+cp .dlab/runs/tally.cut.sim.3.db tally
+"$python" -c 'import sqlite3; sqlite3.connect("tally").executescript("UPDATE meta SET value = 77 WHERE key = \"seed\"")'
+./dlab replay tally > newest; ok "a run file with the lab's name does" has 'seed 77' newest
+rm tally
 LC_ALL=C ./dlab replay tally/cut > out
 golden replay-cut-ascii.txt
 ok "ASCII alone" bash -c '! LC_ALL=C grep -qP "[^\x00-\x7f]" replay-cut-ascii.txt'
