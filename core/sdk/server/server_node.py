@@ -125,8 +125,9 @@ class ServerNode:
         status = os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1])
         own_log = "".join(last) if len(options("--server")) > 1 else ""  # the others' lines may have buried it
         how = f"exited with status {status}" if status else "exited, but must stay in the foreground"
+        shown = command if len(command) <= 60 else command[:57] + "..."
         stop(SERVER_CRASHED if status and (self.ready.is_set() or self.is_restart) else NO_VERDICT,
-             f"{own_log}dlab: the server `{command[:60]}` {how}")
+             f"{own_log}dlab: the server `{shown}` {how}")
 
     def watch(self) -> None:
         while not self.ready.is_set() or "status" in self.client:
