@@ -1,5 +1,6 @@
 #include "causal_rules.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 #include "canon.h"
@@ -178,6 +179,7 @@ struct chain {
 static struct chain chain_of(struct play *p, const struct access *write, const struct access *read)
 {
 	struct chain c = { step_towards(read, write), .one_key = true };
+	assert(c.last); /* the read depends on the write */
 	for (const struct access *a = read, *cause; a != write; a = cause) {
 		cause = step_towards(a, write);
 		c.one_key &= cause->op->key == write->op->key;

@@ -321,7 +321,7 @@ static _Noreturn void fail_stale(struct play *p, struct wrong_read read, const s
 	else if (text && !lsm_has_unique_value(write))
 		hint = play_text(p, "%s Also, can your file format hold this value, and one that the key has had before?",
 			hint);
-	if (is_long_with_newline(odd) && !play_test(p)->disk) {
+	if (odd && is_long_with_newline(odd) && !play_test(p)->disk) {
 		const struct op *large = is_long_with_newline(write) ? write : odd;
 		hint = play_text(p, "%s %lld was given 1,500 bytes of quotes and line breaks, which escapes make several times "
 			"as long. Can a record be that long? If so: %s", large->key == write->key ? "key" : "in the same log, key",
