@@ -126,6 +126,9 @@ def main():
         node = slow_node(folder) if NETEM else []
         with contextlib.closing(Screen(folder, "split-brain", "--fabric", "docker", *node)) as screen:
             screen.poll_s = 1 if NETEM else 0.1
+            if node:
+                screen.wait("Press Enter to play the demo anyway")
+                screen.press("Enter")
             present(screen, folder)
 
 

@@ -2,9 +2,9 @@
 """The docker fabric's network faults on a kernel that has netem, in a virtual machine (netem_vm.py).
 
 Everything is skipped, with the reason, if the VM cannot be built. DLAB_SOAK=1 adds the other faults, and lab tests.
-`netem.py demo` plays a live demo instead. `netem.py labs` runs only the lab tests with loss or delay, and the manual's
-"Looking inside". `netem.py capture` checks only the record of socket traffic under loss. `netem.py '*heal*'` runs only
-the matching contract cases.
+`netem.py demo` plays a live demo instead. `netem.py labs` runs only the lab tests with loss or delay, and
+`netem.py manual` only the manual's "Looking inside". `netem.py capture` checks only the record of socket traffic under
+loss. `netem.py '*heal*'` runs only the matching contract cases.
 """
 import os
 import pathlib
@@ -15,10 +15,10 @@ import sysconfig
 import tempfile
 
 from engine import AGENT_IMAGE, Engine, build_agent_image, soak
-from harness import BUILD, ROOT, run, tally
+from harness import BUILD, ROOT, SOAK, run, tally
 from netem_vm import Machine, Unavailable
 
-LIMIT_S = 1800
+LIMIT_S = 3600 if SOAK else 1800
 CASES = ["*latency_is_one_way", "*loss_is_as_asked", *soak("*doubled", "*overtaken", "*rate*", "*cut*", "*heal*")]
 LOSSY_LABS = [("broadcast", "loss"), ("chat", "room-loss"), ("exactly-once", "loss"), ("two-phase-commit", "votes-loss"),
               ("raft", "snap-install-lossy")]
@@ -29,7 +29,9 @@ IS_DEMO = sys.argv[1:] == ["demo"]
 if IS_DEMO:
     CASES, LABS, DEMOS = [], [], ["live_demo.py --netem"]
 elif sys.argv[1:] == ["labs"]:
-    CASES, LABS, DEMOS = [], LOSSY_LABS, [MANUAL]
+    CASES, LABS, DEMOS = [], LOSSY_LABS, []
+elif sys.argv[1:] == ["manual"]:
+    CASES, LABS, DEMOS = [], [], [MANUAL]
 elif sys.argv[1:] == ["capture"]:
     CASES, LABS, DEMOS = [], [], []
 elif sys.argv[1:]:
@@ -44,7 +46,7 @@ PRELUDE = r"""
 try() { # NAME COMMAND...
     name=$1 began=$(date +%s); shift
     if "$@" >said 2>&1; then echo "  ok      $name  $(($(date +%s) - began)) s"
-    else echo "  FAILED  $name"; tail -n 40 said; fi
+    else echo "  FAILED  $name"; tail -n 100 said; fi
 }
 export DLAB_HOME=/src
 mkdir -m 755 /tmp/workspace && cd /tmp/workspace || exit 1
@@ -110,7 +112,7 @@ def script():
 
 def add_demo_tools(machine):
     """This Python, a terminal, and what the scripts in DEMOS read."""
-    for name in ("tmux", "bash", "docker"):
+    for name in ("tmux", "bash", "docker", "pgrep"):
         if not shutil.which(name):
             raise Unavailable(f"not installed: {name}")
         machine.add_program(shutil.which(name), f"/bin/{name}")
