@@ -727,9 +727,9 @@ static int what_read(struct reader *r, struct fault *f, bool *both)
 
 int fault_parse(const struct lanes *l, struct slice text, struct fault out[2], struct err *err)
 {
-	struct reader r = { .lanes = l, .at = text.s, .end = text.s + text.n, .err = err };
 	if (text.n == 0) /* a NULL slice has no end to count to */
-		r.at = r.end = "";
+		text.s = "";
+	struct reader r = { .lanes = l, .at = text.s, .end = text.s + text.n, .err = err };
 	advance(&r);
 	int kind = kind_read(&r);
 	if (kind < 0)
