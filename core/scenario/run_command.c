@@ -16,6 +16,8 @@ struct slice line_trim(struct slice s)
 struct slice line_take_word(struct slice *line)
 {
 	*line = line_trim(*line);
+	if (line->n == 0) /* its pointer may be NULL */
+		return *line;
 	size_t n = 0;
 	while (n < line->n && line->s[n] != ' ' && line->s[n] != '\t')
 		n++;
