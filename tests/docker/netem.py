@@ -135,7 +135,7 @@ def run_in_vm(folder):
         machine.add_program(BUILD / "tests/test_contract", "/bin/test_contract")
     machine.add(ROOT / "tests/nodes")
     machine.add(ROOT / "stages", "/src/stages")
-    for lab, _ in LABS:
+    for lab in {lab for lab, _ in LABS} | ({"raft"} if MANUAL in DEMOS else set()):
         machine.add(BUILD / f"tests/bench/node_{lab}", f"/src/node_{lab}")
     if CAPTURE:
         add_captured_loss(machine)
