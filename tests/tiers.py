@@ -90,6 +90,7 @@ def checks_of_labs():
     yield script("labs/live.py", name="labs, live", minutes=20, labs=labs)
     yield script("labs/live_pictures.py", name="labs, live pictures", minutes=20, labs=labs)
     yield script("labs/live_rules.py", name="labs, live rules", minutes=30, labs=labs)
+    yield script("labs/live_blame.py", name="labs, live blame", minutes=30, labs=labs)
     yield script("labs/walks.py", name="labs, walks", minutes=20,
                  labs=tuple(lab for lab in labs if (ROOT / "solutions" / lab / "walk").is_dir()))
 
@@ -140,7 +141,9 @@ def sweeps():
             yield script(path, name=f"sweep {path} {lab}", minutes=240, alone=True, labs=(lab,),
                          by_name=lab not in SOAK_LABS)
     for lab in lab_ids():
-        yield script("labs/live_rules.py", "--runs", "100", "--all-tests", name=f"sweep labs/live_rules.py {lab}",
+        yield script("labs/live_rules.py", "--all-tests", name=f"sweep labs/live_rules.py {lab}",
+                     minutes=60, labs=(lab,), by_name=lab not in SOAK_LABS)
+        yield script("labs/live_blame.py", "--runs", "100", name=f"sweep labs/live_blame.py {lab}",
                      minutes=60, labs=(lab,), by_name=lab not in SOAK_LABS)
     yield script("labs/old_solutions.py", "-k", "python", "-k", "c", "-k", "go", "--storms", "5",
                  name="old references", minutes=120, alone=True)
