@@ -41,6 +41,8 @@ struct cluster {
 	char *const *argv;        /* the learner's command; argv[0] resolved to an absolute path where it is a file */
 	const char *cwd;          /* where the nodes start */
 	const char *data_root;    /* folder of the run; node n1's data is data_root/n1 */
+	const char *kept_data;    /* of --data: n1's data is kept_data/n1 instead, and outlives the run; or NULL */
+	int64_t earlier_runs;     /* that have used kept_data; unless it is 0, the nodes may start from saved state */
 	struct slice config;      /* JSON object that the nodes are told; empty: none */
 	struct network network;
 	struct traitors traitors; /* whose messages are altered on their way out */
@@ -49,6 +51,7 @@ struct cluster {
 	bool has_twin;            /* the last node is a second copy of another one (fabric_twins.c) */
 	int64_t clock_ns;         /* the nodes' clock is a rough one and begins here (rough_clock.h); 0: the machine's */
 	bool large_lines;         /* sim, proc: a line may have LARGE_LINE_MAX_BYTES */
+	bool large_replies;       /* with large_lines: a line to a client may have LARGE_REPLY_MAX_BYTES */
 	bool has_disks;           /* sim: disk faults are possible, and all nodes run in virtual time (disk.h) */
 	uint64_t seed;
 	enum manner *manner;      /* sim: of this command, as an earlier run has found out; or NULL */
@@ -69,6 +72,8 @@ struct cluster {
 
 static inline size_t cluster_line_max(const struct cluster *c)
 {
+	if (c->large_replies)
+		return LARGE_REPLY_MAX_BYTES;
 	return c->large_lines ? LARGE_LINE_MAX_BYTES : LINE_MAX_BYTES;
 }
 

@@ -14,6 +14,7 @@
 enum {
 	LINE_MAX_BYTES = 60000,   /* a line, without its newline */
 	LARGE_LINE_MAX_BYTES = 1000000, /* where a test allows large messages; it still fits into a pipe */
+	LARGE_REPLY_MAX_BYTES = 8000000, /* to a client of a live run, which reads no pipe */
 	JSON_DEPTH_MAX = 200,     /* nested arrays and objects */
 	NAME_MAX_BYTES = 64,      /* a decoded src, dest, type or timer name; a longer one is "unknown" */
 	LINES_PER_STEP = 20000,   /* lines in answer to one line (sim) */

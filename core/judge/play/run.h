@@ -13,7 +13,9 @@ enum verdict { VERDICT_PASS, VERDICT_FAIL, VERDICT_UNKNOWN, VERDICT_WORLD /* no 
 /* Two reruns test whether a failure needs its crashes (needed_faults.h). */
 enum crash_mode { CRASHES_BLAMED, CRASHES_LEFT_OUT, CRASHES_NOT_BLAMED };
 
+struct data_folder;
 struct result;
+struct text_input;
 
 struct run_spec {
 	const struct lab *lab;
@@ -23,6 +25,8 @@ struct run_spec {
 	bool may_be_empty;      /* the user asked for a run without requests, so an empty history passes */
 	char *const *argv;      /* borrowed; the learner's command, ended by NULL; argv[0] found already */
 	const char *cwd;        /* borrowed; where nodes start */
+	struct data_folder *data;       /* borrowed; of --data (data_folder.h); or NULL */
+	const struct text_input *input; /* borrowed; of --input (text_input.h); or NULL */
 	uint64_t seed;
 	int nodes;              /* 0: the test's own number */
 	int first;              /* number in the first node's name */
