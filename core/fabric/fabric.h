@@ -64,6 +64,8 @@ struct cluster {
 	struct launcher *launcher; /* sim, proc: for this command (launcher.h); NULL: every start is cold */
 	bool strangers;           /* sim, proc: each node as another user (stranger.h) */
 	const char *image;        /* docker: what the nodes run in; NULL: the agents' own image */
+	bool forwards_ports;      /* the nodes are socket servers, and the user's own clients connect to them */
+	int listen_port;          /* where every such server accepts clients; 0: at DLAB_LISTEN, which dlab chooses */
 	int64_t init_limit_ns;    /* 10 s by default */
 	int64_t step_limit_ns;    /* sim: real time to answer one line, 10 s by default */
 	uint16_t (*type_of)(void *, struct slice type); /* interns a body's type */

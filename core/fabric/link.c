@@ -514,7 +514,7 @@ int link_send(struct link *k, int64_t now_ns, const struct link_item *given)
 	if (word_chance(d.loss, p->rule.loss_million))
 		return 0;
 	int copies = word_chance(d.duplicate, p->rule.dup_million) ? 2 : 1;
-	int64_t left_ns = leave_queue(p, now_ns, item.body.n + item.unseen);
+	int64_t left_ns = leave_queue(p, now_ns, item.wire_bytes ? item.wire_bytes : item.body.n);
 	for (int c = 0; c < copies; c++) {
 		int64_t latency = draw_latency(&p->rule, d.copy[c].latency);
 		if (word_chance(d.copy[c].reorder, p->rule.reorder_million))

@@ -32,7 +32,7 @@ struct link_item {
 	uint32_t slot;     /* timers: place in the timer table; messages: passed through */
 	union {
 		uint32_t generation; /* timers: how often this timer was set, from 1 */
-		uint32_t unseen;     /* messages: bytes that it has beside its body */
+		uint32_t wire_bytes; /* packets, whose body only describes them: their size; other messages: 0 */
 	};
 };
 

@@ -16,6 +16,7 @@
 
 enum {
 	FIRST_PORT = 7001,
+	HEADER_BYTES = 52, /* IP, and TCP with timestamps */
 	SUBNET_IP = 10 << 24 | 199 << 16, FIRST_HOST = 10, /* of server nodes, as on docker */
 	/* Linux's times and tries (tcp(7)); they double as in RFC 6298, section 5.5. */
 	SYN_AGAIN_MS = 1000, SYN_RETRIES = 6, AGAIN_MS = 200, RETRIES = 15, AGAIN_MOST_MS = 120000
@@ -166,7 +167,7 @@ static void take_off(struct fabric *f, uint32_t slot)
 		.dst_port = p->target.port, .retransmission = fl->retries, .bytes = p->n, .start = { start, n } };
 	packet_record(&body, &f->carrier->recorder, &summary, f->now);
 	struct link_item item = { .src = (int16_t)p->src, .dst = (int16_t)p->dst, .body = buf_as_slice(&body), .slot = slot,
-		.unseen = (uint32_t)(p->n - n) };
+		.wire_bytes = (uint32_t)p->n + HEADER_BYTES };
 	fl->copies = router_send(&f->router, f->now, item, slice_of(packet_kind_name(p->kind)));
 	buf_done(&body);
 	if (fl->copies == 0)

@@ -5,6 +5,7 @@
 #include "json.h"
 #include "node_steps.h"
 #include "packet_record.h"
+#include "payload_text.h"
 #include "shorten.h"
 
 #define DIGITS "0123456789"

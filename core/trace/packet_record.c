@@ -1,6 +1,6 @@
 #include "packet_record.h"
 
-#include "packet_message.h"
+#include "payload_text.h"
 
 /* A program often writes one message in several pieces. A body follows its headers as late as Nagle's algorithm and a
  * delayed acknowledgement allow (RFC 9293, sections 3.7.4 and 3.8.6.3). */

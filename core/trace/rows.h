@@ -28,6 +28,7 @@ struct rows {
 	uint64_t ended_n;          /* messages it knows of */
 	bool ascii, all;           /* all: hide nothing */
 	bool servers;              /* the nodes use sockets: their packets are shown as messages, unless `all` is set */
+	uint32_t repeats;          /* the next row stands for this many equal events; shown if more than 1 */
 	bool columns;
 	int width, cell;           /* characters: of a row, of a column */
 	int seq_width, time_width;

@@ -59,6 +59,7 @@ struct survey {
 	struct chart_index charts;
 	struct plot *plot;      /* owned */
 	struct traffic_index traffic;
+	struct folds *folds;    /* owned; NULL unless the nodes use sockets */
 };
 
 void survey_init(struct survey *, const struct lanes *);

@@ -39,6 +39,8 @@ struct run_spec {
 	bool is_trial;          /* a step of a search: its failure is not reported, so it is not confirmed */
 	bool strangers;         /* sim, proc: each node as another user (stranger.h) */
 	const char *image;      /* borrowed; docker: what the nodes run in; NULL: dlab's own */
+	bool forwards_ports;    /* as in struct cluster */
+	int listen_port;        /* likewise */
 	int core;               /* processor to stay on, -1 any */
 	enum manner *manner;    /* borrowed; how the command keeps time on sim, from run to run; or NULL */
 	struct turns *turns;    /* borrowed; sim: of nodes that have threads (turns.h); or NULL */
