@@ -156,6 +156,11 @@ struct fabric_ops {
 	int64_t (*stored_bytes)(struct fabric *, int node);
 	/* Appends which tool injects each kind of network fault. NULL where dlab injects them all. */
 	void (*print_tools)(struct buf *, const struct fabric *);
+	/* next() returns 0 early while this descriptor is readable; -1: none. NULL where it cannot be woken. */
+	void (*wake_on)(struct fabric *, int fd);
+	/* Replaces cluster.arena, and copies every text that is still needed, so that the old arena can be freed. Messages
+	 * from before cannot be redelivered. NULL where that is not possible. */
+	void (*move_texts)(struct fabric *, struct arena *);
 	unsigned can;        /* FAULT_BITs */
 	bool deterministic;  /* same seed, same trace */
 	bool in_containers;  /* nodes run in cluster.image, so this machine's programs and folders do not apply */

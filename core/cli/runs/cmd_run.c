@@ -24,6 +24,7 @@
 #include "report.h"
 #include "road.h"
 #include "runfile.h"
+#include "serve_options.h"
 #include "server_lab.h"
 #include "server_node.h"
 #include "store_origin.h"
@@ -43,6 +44,7 @@ struct options {
 	const char *origin; /* the file that `from` names */
 	double at_s;
 	bool timers, sockets, disk, etcd, as_demo;
+	struct serve_options serve;
 	struct buf setup; /* owned; commands that come before those of stdin */
 	json_t *config; /* owned; of --set */
 };
@@ -72,8 +74,11 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 		return cmd_number(&cmd_run, o->name, value, 0, INT64_MAX, &x->seed);
 	if (strcmp(o->name, "event") == 0)
 		return cmd_number(&cmd_run, o->name, value, 0, INT64_MAX, &x->event);
+	if (strcmp(o->name, "port") == 0)
+		return cmd_number(&cmd_run, o->name, value, 0, UINT16_MAX, &x->serve.port);
 	if (strcmp(o->name, "at") == 0)
 		return take_seconds(x, value);
+	x->serve.is_on |= strcmp(o->name, "serve") == 0;
 	x->timers |= strcmp(o->name, "timers") == 0;
 	x->as_demo |= strcmp(o->name, "as-demo") == 0;
 	x->disk |= strcmp(o->name, "disk") == 0;
@@ -471,7 +476,8 @@ static int run_with(struct options *o, int argc, char **argv)
 
 static int run(int argc, char **argv)
 {
-	struct options o = { .first = 1, .latency_ms = -1, .seed = 1, .at_s = -1, .event = -1, .config = json_object() };
+	struct options o = { .first = 1, .latency_ms = -1, .seed = 1, .at_s = -1, .event = -1, .config = json_object(),
+		.serve.port = SERVE_DEFAULT_PORT };
 	int rc = run_with(&o, argc, argv);
 	buf_done(&o.setup);
 	json_decref(o.config);
@@ -512,6 +518,8 @@ static const struct cmd_option options[] = {
 	{ .name = "timers", .help = "also show each timer that fires" },
 	{ .name = "watch", .letter = 'w', .help = "show nodes, links and messages in the dashboard, and inject faults from "
 		"the keyboard" },
+	{ .name = "serve", .help = "accept requests over HTTP on localhost, from curl or your own programs" },
+	{ .name = "port", .value = "N", .help = "with --serve: listen on this port (default 8400; 0: any free port)" },
 	{ .name = "store", .value = "FILE", .choices = "@files",
 	  .help = "write the run to FILE, which other programs can read live (default: in .dlab/runs); not with --watch" },
 	{ 0 },

@@ -115,6 +115,7 @@ struct play {
 	struct monitor *monitor;      /* in the run's arena; NULL: no live checks (monitor.h) */
 	struct test_fork *fork;       /* likewise (test_fork.h) */
 	struct history *fork_history; /* owned; the requests of a fork's user; or NULL */
+	struct full_trace *full_trace; /* NULL while every event is recorded (full_trace.h) */
 	struct bites bites;
 	lane_set thrown;         /* nodes that got garbage */
 	struct workload_run *workloads;
