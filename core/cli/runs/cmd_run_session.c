@@ -117,7 +117,7 @@ static void tell_unanswered(struct session *s)
 		s->pending[i] = s->pending[--s->pending_n];
 	}
 	if (has_reply)
-		monitor_judge(s->play);
+		monitor_judge_if_due(s->play);
 }
 
 /* Lets time go on until `until_ns`, an operation has ended (or NULL), or Ctrl-C. */

@@ -4,6 +4,7 @@
  *
  * A check calls the same functions as the lab's tests. It only observes, so it cannot send a request, inject a fault or
  * let time pass. It has its own play_data and its own history, in which a pending request is OP_MAYBE.
+ * A request ends when its client times out, and ends a second time if its reply arrives after that.
  * A request to all nodes is one request for each, except in a lab whose clients wait for matching replies.
  *
  * FAIL reports a broken rule, and the run goes on. play_unknown stops this check, and its text says why.
@@ -44,12 +45,23 @@ struct live_check {
 	unsigned tolerates;
 	/* Any other broken assumption, as a clause: "R + W is not greater than N"; or NULL. */
 	const char *(*broken_assumption)(struct play *);
+
+	/* The rules that remain if the nodes start with the data of an earlier run (live_has_old_data); NULL: none.
+	 * `watch` is then not called, because it has missed the events of that run. */
+	const char *with_old_data;
 };
 
 #define LIVE_CHECKS(...) (const struct live_check[]){ __VA_ARGS__, { 0 } }
 
 /* A live check is running. A shared checker then leaves out whatever needs a deadline or a final read. */
 bool play_is_live(const struct play *);
+/* The nodes have started with saved state, so a reply may show updates that are not in the history. False in a test. */
+bool live_has_old_data(const struct play *);
+/* For `judge`: an earlier call has passed this request's reply, and no request that began before that reply has ended
+ * since. A checker that examines each reply on its own can skip it. False in a test. */
+bool live_is_judged(const struct play *, const struct op *);
+/* From now on, a correct node may seem to break the rules. The check continues, and a violation stops it with `why`. */
+void live_doubt(struct play *, const char *why);
 /* For `request`, if the checker tells requests apart by what they write, such as "the value 5". Stops the check if an
  * earlier request had the same text, unless that one was definitely refused. */
 void live_need_unique(struct play *, struct op *, const char *what);

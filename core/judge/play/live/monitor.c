@@ -50,6 +50,7 @@ struct monitor {
 	struct check_run *running;
 	jmp_buf back;             /* out of the running check */
 	json_t *outcome;          /* owned; of the check that has just ended: {"stopped"} or {"violation"} */
+	bool has_old_data;
 	bool is_trial;            /* this is a copy of the process, which only finds out */
 	struct assumptions assumptions;
 	lane_set traitors;        /* the run's own, while a check is running */
@@ -61,6 +62,11 @@ struct monitor {
 bool play_is_live(const struct play *p)
 {
 	return p->monitor && p->monitor->running;
+}
+
+bool live_has_old_data(const struct play *p)
+{
+	return play_is_live(p) && p->monitor->has_old_data;
 }
 
 void live_need_unique(struct play *p, struct op *op, const char *what)
@@ -241,7 +247,7 @@ static void catch_up(struct play *p, struct check_run *c)
 {
 	const struct live_check *check = c->check;
 	c->needs_judging |= checked_history_update(&c->history, p, check);
-	while (check->watch && c->watched < trace_count(p->trace))
+	while (check->watch && !p->monitor->has_old_data && c->watched < trace_count(p->trace))
 		check->watch(p, trace_at(p->trace, ++c->watched));
 }
 
@@ -395,6 +401,32 @@ void monitor_begin(struct play *p, const struct lab *lab, enum monitor_mode mode
 		take_outcome(p, c, try_step(p, c, begin_check));
 	}
 	publish(p);
+}
+
+static void stop_check(struct play *p, struct check_run *c, const char *why)
+{
+	if (!c->is_stopped)
+		take_outcome(p, c, json_pack("{s:s}", "stopped", why));
+}
+
+void monitor_allow_old_data(struct play *p)
+{
+	struct monitor *m = p->monitor;
+	m->has_old_data = true;
+	for (struct check_run *c = m->checks; c < m->checks + m->n; c++)
+		if (!c->is_stopped && c->check->with_old_data)
+			json_object_set_new(c->entry, "rules", json_string(c->check->with_old_data));
+		else
+			stop_check(p, c, "the nodes have data from an earlier run, whose requests the checker has not seen");
+	publish(p);
+}
+
+void monitor_stop(struct play *p, const char *why)
+{
+	struct monitor *m = p->monitor;
+	monitor_judge(p);
+	for (struct check_run *c = m->checks; c < m->checks + m->n; c++)
+		stop_check(p, c, why);
 }
 
 void monitor_free(struct monitor *m)

@@ -15,6 +15,10 @@ enum monitor_mode {
 
 /* Once the nodes are ready. The lab may be NULL. */
 void monitor_begin(struct play *, const struct lab *, enum monitor_mode);
+/* Directly after monitor_begin, if a node has started with state that an earlier run saved. */
+void monitor_allow_old_data(struct play *);
+/* Judges the history so far, and then stops every check. `why` is a clause: "the trace is full". */
+void monitor_stop(struct play *, const char *why);
 void monitor_see(struct play *, const struct event *);
 /* Judges the histories that have changed. */
 void monitor_judge(struct play *);
