@@ -1,15 +1,14 @@
 #include "scenario_save.h"
 
-#include <libgen.h>
 #include <stdlib.h>
 
 #include "files.h"
 #include "node_settings.h"
+#include "portable_command.h"
 #include "run_command.h"
 #include "scenario_syntax.h"
 #include "store_amend.h"
 #include "text.h"
-#include "workspace.h"
 
 enum { CAPTION_COLUMNS = 70 };
 
@@ -33,20 +32,50 @@ static bool advance_exactly(struct recording *r, int64_t t_ns)
 	return true;
 }
 
-/* Rounds up, so that a command still follows the reply that it followed in the run. */
+/* Real time is rounded up, so that a command still follows the reply that it followed in the run. A file cannot stop
+ * in the middle of an instant, as `step` can, so it completes that instant. */
 static bool advance_to(struct recording *r, int64_t t_ns)
 {
-	return advance_exactly(r, (t_ns + NS_PER_MS - 1) / NS_PER_MS * NS_PER_MS);
+	if (!r->is_simulated)
+		return advance_exactly(r, (t_ns + NS_PER_MS - 1) / NS_PER_MS * NS_PER_MS);
+	return advance_exactly(r, t_ns + (r->has_stepped && t_ns == r->instant_ns));
 }
 
-/* A millisecond later, its message may have arrived or its timer fired, or a race may end differently. */
-static bool needs_exact_time(const struct recording *r, struct slice command)
+/* `go` stops at the first event of its last instant, and a replay begins when the nodes are ready. */
+static void follow_instant(struct recording *r, const struct event *e)
 {
-	struct fault f[RUN_FAULTS_MAX];
-	struct err not_a_fault;
-	return r->test_run || r->breaks_rule || (run_fault_parse(r->lanes, command, f, &not_a_fault) > 0 &&
-		(f->kind == FAULT_FIRE || f->kind == FAULT_MANUAL || f->kind == FAULT_DELIVER ||
-		(fault_is_of_one_message(f->kind) && f->number)));
+	bool is_startup = e->kind == EVENT_READY && !r->steps.n && !r->test_run;
+	bool is_in_wait = r->played_seq != UINT64_MAX && e->seq <= r->played_seq;
+	if (is_startup && r->is_simulated)
+		r->written_ns = e->t_ns;
+	if (is_startup || (e->t_ns > r->instant_ns && !is_in_wait)) {
+		r->played_seq = e->seq;
+		r->has_stepped = false;
+	}
+	r->instant_ns = e->t_ns;
+	bool is_input = e->kind == EVENT_CALL || e->kind == EVENT_RECV || e->kind == EVENT_TIMER;
+	r->has_stepped |= is_input && e->seq > r->played_seq && (!r->test_run || e->t_ns > r->forked_ns);
+}
+
+/* NULL if the request in this event did not wait. */
+static const struct request_wait *find_wait(struct recording *r, uint64_t seq)
+{
+	while (r->next_wait < r->waits.n && r->waits.wait[r->next_wait].end_seq < seq)
+		r->next_wait++;
+	bool is_found = r->next_wait < r->waits.n && r->waits.wait[r->next_wait].begin_seq < seq;
+	return is_found ? &r->waits.wait[r->next_wait++] : NULL;
+}
+
+static void begin_request(struct recording *r, struct slice word, uint64_t seq)
+{
+	const struct request_wait *wait = find_wait(r, seq);
+	if (wait) {
+		r->written_ns = r->is_simulated ? wait->end_ns : wait->end_ns / NS_PER_MS * NS_PER_MS;
+		r->played_seq = wait->end_seq;
+		r->has_waited = true;
+	} else if (!r->sockets && !run_is_send(word)) {
+		buf_str(&r->steps, "send "); /* the next `go` covers the time until the reply */
+	}
 }
 
 static void add_caption(struct recording *r, struct slice command)
@@ -112,6 +141,7 @@ void recording_add(struct recording *r, const struct event *event)
 	struct slice command = run_command_of(event), rest = command;
 	struct err ignored;
 	add_script_steps(r, event->seq);
+	follow_instant(r, event);
 	if (!command.s || run_command_check(r->lanes, command, r->sockets, &ignored) != 0)
 		return; /* a mistyped command had no effect */
 	struct slice word = line_take_word(&rest);
@@ -121,25 +151,14 @@ void recording_add(struct recording *r, const struct event *event)
 		err_set(&r->problem, "a scenario file cannot hold the command \"%.*s\"; send its text as JSON",
 			QUOTED(command));
 	bool is_first = !r->steps.n;
-	bool is_later = (needs_exact_time(r, command) ? advance_exactly : advance_to)(r, event->t_ns);
+	bool is_later = advance_to(r, event->t_ns);
 	if ((is_first || is_later) && !r->script)
 		add_caption(r, command);
-	if (!r->sockets && !run_is_fault(word) && !run_is_send(word))
-		buf_str(&r->steps, "send "); /* the next `go` covers the time until the reply */
+	r->has_stepped = false;
+	r->played_seq = run_is_fault(word) && !run_is_live_only(word) ? UINT64_MAX : event->seq;
+	if (!run_is_fault(word))
+		begin_request(r, word, event->seq);
 	add_escaped(&r->steps, command);
-}
-
-static void add_command(struct buf *out, const struct recording *r, const char *path)
-{
-	struct buf words = BUF_EMPTY;
-	char *copy = xstrdup(path), *folder = realpath(dirname(copy), NULL);
-	command_print(&words, r->argv);
-	buf_printf(out, "command:%s\n", buf_cstr(&words) + strlen(" --"));
-	if (!folder || strcmp(folder, r->cwd) != 0)
-		buf_printf(out, "folder: %s\n", r->cwd);
-	buf_done(&words);
-	free(folder);
-	free(copy);
 }
 
 static void add_settings(struct buf *out, const struct recording *r, const char *path)
@@ -149,7 +168,8 @@ static void add_settings(struct buf *out, const struct recording *r, const char 
 		buf_printf(out, "title: %s\nspeed: %g\n", r->script->title, r->script->speed);
 	if (r->lab)
 		buf_printf(out, "lab: %s\n", r->lab);
-	add_command(out, r, path);
+	if (!r->servers || !r->lab)
+		portable_command_print(out, r->argv, r->cwd, path);
 	if (r->test_run) {
 		const char *slash = strrchr(path, '/');
 		long long at_ns = r->forked_ns + r->test_has_ended; /* a fork at its last instant would cut the test short */
@@ -163,7 +183,7 @@ static void add_settings(struct buf *out, const struct recording *r, const char 
 	buf_printf(out, "nodes: %d\nseed: %llu\n", r->lanes->nodes, (unsigned long long)r->seed);
 	if (r->latency_ns)
 		buf_printf(out, "latency: %lldms\n", (long long)(r->latency_ns / NS_PER_MS));
-	if (r->lab && !r->test_run && (r->breaks_rule || r->latency_ns || r->config.n))
+	if (r->has_waited || (r->lab && !r->test_run && (r->breaks_rule || r->latency_ns || r->config.n)))
 		buf_str(out, "clients: 0\n"); /* as a test, it must repeat this run, and not add the lab's workload */
 	buf_str(out, r->lanes->first == 0 ? "first: 0\n" : "");
 	buf_str(out, r->disk ? "disk: yes\n" : "");
@@ -197,7 +217,8 @@ int recording_save(struct recording *r, struct slice file, int64_t end_ns, struc
 {
 	char *path = xasprintf("%.*s", SLICE_ARG(file));
 	int rc;
-	advance_to(r, end_ns);
+	if (!advance_to(r, end_ns) && r->has_waited)
+		buf_str(&r->steps, "go 1ns\n"); /* a demo keeps the exact times only up to its last `go` */
 	if (!*path)
 		rc = err_set(e, "name the file, as in `save crash" SCENARIO_EXTENSION "`");
 	else if (*r->problem.text)

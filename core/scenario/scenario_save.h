@@ -6,6 +6,17 @@
 #include "event.h"
 #include "lanes.h"
 
+/* A request after which the run took no command until the reply or the timeout. */
+struct request_wait {
+	uint64_t begin_seq, end_seq; /* the last event before the request, and the last one of the wait */
+	int64_t end_ns;
+};
+
+struct request_waits {
+	struct request_wait *wait; /* in order */
+	size_t n, cap;
+};
+
 /* The caller fills in how the run was started (all borrowed), adds its events in order, and then saves it. */
 struct recording {
 	const struct lanes *lanes;
@@ -14,6 +25,9 @@ struct recording {
 	uint64_t seed;
 	int64_t latency_ns; /* 0: the default network */
 	bool sockets, disk;
+	bool servers;       /* the nodes are the lab's own servers */
+	bool is_simulated;  /* so the file needs exact times */
+	struct request_waits waits; /* other requests are saved with `send` */
 	struct slice config; /* the nodes' */
 	const char *test_run; /* for a fork of a test: a run file that repeats it up to forked_ns; otherwise NULL */
 	int64_t forked_ns;
@@ -24,6 +38,11 @@ struct recording {
 
 	struct buf steps;   /* owned until recording_save */
 	int64_t written_ns; /* the time that the steps cover */
+	int64_t instant_ns; /* of the latest event */
+	uint64_t played_seq; /* the event at which a replay would stop in that instant; UINT64_MAX: after the last one */
+	bool has_stepped;   /* the run has gone beyond that event */
+	size_t next_wait;
+	bool has_waited;
 	size_t captions;    /* of the script, written so far */
 	struct err problem;
 };

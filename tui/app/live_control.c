@@ -353,6 +353,20 @@ int control_undo(struct live_control *c, struct err *e)
 	return rc;
 }
 
+static int save_and_report(struct live_control *c, const struct recording *r, const char *path, struct err *e)
+{
+	struct buf replay = BUF_EMPTY;
+	dash_say(c->dash, false, "Saving %s...", path);
+	c->redraw(c->ctx);
+	int rc = source_save(c->dash->source, r, path, &replay, e);
+	if (replay.n)
+		dash_say(c->dash, false, "saved the scenario %s. %s", path, buf_cstr(&replay));
+	else if (rc == 0)
+		dash_say(c->dash, false, "saved the scenario %s; play it with `dlab demo %s`", path, path);
+	buf_done(&replay);
+	return rc;
+}
+
 /* Captions hold only on sim, where the saved file gives the same run. */
 int control_save(struct live_control *c, const char *path, struct err *e)
 {
@@ -365,7 +379,7 @@ int control_save(struct live_control *c, const char *path, struct err *e)
 		r.script = &script;
 	}
 	source_reveal(c->dash->source, UINT64_MAX);
-	int rc = source_save(c->dash->source, &r, path, e);
+	int rc = save_and_report(c, &r, path, e);
 	script_done(&script);
 	return rc;
 }

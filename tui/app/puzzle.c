@@ -36,7 +36,7 @@ static struct scenario *record_attack(const struct live_control *c, struct err *
 		.question = "", .note = "", .view = "", .messages = "", .cells = "", .timers = "" });
 	char *path = xasprintf("%s" SCENARIO_EXTENSION, source_path(c->dash->source));
 	source_reveal(c->dash->source, UINT64_MAX);
-	int rc = source_save(c->dash->source, &(struct recording){ .lab = puzzle->lab, .script = &script }, path, e);
+	int rc = source_save(c->dash->source, &(struct recording){ .lab = puzzle->lab, .script = &script }, path, NULL, e);
 	struct scenario *attack = rc == 0 ? scenario_load(path, e) : NULL;
 	unlink(path);
 	free(path);

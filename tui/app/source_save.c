@@ -2,6 +2,8 @@
 
 #include "node_settings.h"
 #include "runfile.h"
+#include "save_replay.h"
+#include "server_node.h"
 
 static int save_events(struct source *s, struct recording *r, const char *path, struct err *e)
 {
@@ -14,7 +16,7 @@ static int save_events(struct source *s, struct recording *r, const char *path, 
 
 /* The file will name the run's command, so this applies the same trust rule as repeating the run. */
 static int save_run(struct source *s, struct store_run *run, const struct recording *demo, const char *path,
-	struct err *e)
+	struct buf *replay, struct err *e)
 {
 	struct workspace w;
 	struct rerun start;
@@ -33,19 +35,22 @@ static int save_run(struct source *s, struct store_run *run, const struct record
 		.sockets = slice_is(store_meta_get(run, STORE_TEST), "sockets"), .test_run = is_test ? source_path(s) : NULL,
 		.config = node_settings_of_run(store_meta_get(run, STORE_OPTIONS)),
 		.disk = store_meta_get(run, STORE_DISK).s, .lab = demo->lab, .script = demo->script,
+		.is_simulated = start.spec.fabric->deterministic, .servers = is_server_node(start.argv),
 		.breaks_rule = json_get(source_live_report(s), "violation") != NULL };
 	slice_int(store_meta_get(run, STORE_LATENCY), &r.latency_ns);
 	if (is_test)
 		slice_int(store_meta_get(run, STORE_FORKED), &r.forked_ns);
 	rc = save_events(s, &r, path, e);
+	if (rc == 0 && replay)
+		save_replay(replay, path, &start.spec, json_get(source_live_report(s), "violation"));
 	rerun_close(&start);
 	return rc;
 }
 
-int source_save(struct source *s, const struct recording *demo, const char *path, struct err *e)
+int source_save(struct source *s, const struct recording *demo, const char *path, struct buf *replay, struct err *e)
 {
 	struct store_run *run = store_open(source_path(s), e);
-	int rc = run ? save_run(s, run, demo, path, e) : -1;
+	int rc = run ? save_run(s, run, demo, path, replay, e) : -1;
 	store_close(run);
 	return rc;
 }

@@ -84,6 +84,22 @@ static void say_awaited(struct demo_run *r)
 
 /* --- actions --- */
 
+/* A demo sees a reply only when it next looks. A saved run must continue at the very instant, so `dlab run` waits. */
+static bool waits_in_run(const struct demo_run *r, const struct scenario_action *a)
+{
+	const struct scenario *s = r->demo;
+	const struct scenario_action *end = s->actions + step_of(r)->end;
+	if (a->kind != ACTION_REQUEST || !r->exact || !s->line[SETTING_CLIENTS] || s->clients || s->marks_n)
+		return false;
+	bool has_later_pause = false;
+	while (++a < end) {
+		if (a->kind == ACTION_WAIT || a->kind == ACTION_EXPECT)
+			return false;
+		has_later_pause |= a->kind == ACTION_GO;
+	}
+	return has_later_pause;
+}
+
 /* The demo waits for replies itself, so that the screen keeps moving. A socket request must wait in `dlab run`. */
 static void send_command(struct demo_run *r, const struct scenario_action *a)
 {
@@ -92,7 +108,7 @@ static void send_command(struct demo_run *r, const struct scenario_action *a)
 		facts_forget_replies(&r->facts);
 	r->waited &= a->kind == ACTION_FAULT;
 	r->undisturbed &= a->kind != ACTION_FAULT;
-	buf_str(&line, a->kind == ACTION_REQUEST && !r->demo->sockets ? "send " : "");
+	buf_str(&line, a->kind == ACTION_REQUEST && !r->demo->sockets && !waits_in_run(r, a) ? "send " : "");
 	variables_expand(&line, &r->variables, &r->demo->lanes, a->text);
 	facts_add_command(&r->facts, buf_cstr(&line));
 	r->send(r->ctx, buf_cstr(&line));
@@ -149,6 +165,8 @@ static bool run_actions(struct demo_run *r)
 		const struct scenario_action *a = action_of(r);
 		if (is_command(a))
 			send_command(r, a);
+		if (waits_in_run(r, a))
+			continue;
 		if (a->kind == ACTION_FAULT || a->kind == ACTION_SEND || (a->kind == ACTION_EXPECT && passes(r, a)))
 			continue;
 		begin_waiting(r);

@@ -36,6 +36,7 @@ struct demo_run {
 	bool hurry;           /* a key was pressed while the step played: show its end without delay */
 	bool skip;            /* the key was for skipping the step, which happens if it times out */
 	bool granted;         /* the run has been given time that the demo has not looked at yet */
+	int64_t granted_ns;   /* where that time ends, unless a request waits in the run */
 	struct variables variables;
 	char say[DEMO_TEXT_MAX], notes[DEMO_TEXT_MAX], gate[DEMO_TEXT_MAX];
 	struct demo_script script; /* owned; the steps so far */

@@ -13,6 +13,7 @@ void demo_grant_time(struct demo_run *r, struct live *live)
 		next = go_ends > now ? go_ends : now + 1; /* only a later time shows that the commands have been carried out */
 	live_time_exactly(live, next);
 	r->granted = true;
+	r->granted_ns = next;
 }
 
 bool demo_catch_up(struct live *live, struct source *source, int64_t deadline_ns)
@@ -30,6 +31,8 @@ bool demo_catch_up(struct live *live, struct source *source, int64_t deadline_ns
 
 bool demo_look(struct demo_run *r, struct live *live, struct source *source)
 {
+	if (r->granted && demo_go_ends_ns(r) >= 0 && r->demo->line[SETTING_CLIENTS])
+		r->began_ns += live_granted_ns(live) - r->granted_ns; /* a `go` begins after the requests before it */
 	r->granted = false;
 	return demo_see(r, source, source_count(source), live_granted_ns(live));
 }

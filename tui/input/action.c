@@ -695,8 +695,6 @@ static void do_save(struct dash *d, const char *arg)
 		prompt_open(d, PROMPT_COMMAND, "save what-if.scenario");
 	else if (!d->verbs.save || d->verbs.save(d->verbs.ctx, d, arg, &e) != 0)
 		dash_say(d, true, "%s", *e.text ? e.text : "files cannot be written in this mode");
-	else
-		dash_say(d, false, "saved the scenario %s; play it with `dlab demo %s`", arg, arg);
 }
 
 /* The inspector shows the event's JSON. */

@@ -8,14 +8,13 @@
 
 #include "fault_effect.h"
 #include "live_report.h"
-#include "message_fault.h"
 #include "monitor.h"
-#include "pending_events.h"
 #include "request_examples.h"
 #include "run_command.h"
-#include "scenario_save.h"
+#include "save_replay.h"
 #include "scenario_syntax.h"
 #include "server_node.h"
+#include "session_state.h"
 #include "text.h"
 #include "typed_command.h"
 
@@ -40,6 +39,17 @@ static void say(struct session *s, const char *fmt, ...)
 	printf("%s\n", buf_cstr(&s->out));
 	fflush(stdout);
 	buf_done(&b);
+}
+
+/* Frees them. */
+static void say_lines(struct session *s, struct buf *lines)
+{
+	for (const char *at = buf_cstr(lines); *at;) {
+		size_t n = strcspn(at, "\n");
+		say(s, "%.*s", (int)n, at);
+		at += n + (at[n] == '\n');
+	}
+	buf_done(lines);
 }
 
 static void complain(struct session *s, const char *text)
@@ -205,42 +215,11 @@ static void do_step(struct session *s, struct slice rest)
 	tell_unanswered(s);
 }
 
-/* A fault that has passed by itself. */
-static bool is_over(const struct play *p, const struct moment *now, const struct event *e)
-{
-	struct fault f[2];
-	bool on = false;
-	if (e->arg != FAULT_LATE || event_faults(&p->lanes, e, f) != 1) /* clocks and single messages are shown elsewhere */
-		return !fault_has((int)e->arg, FAULT_LASTS);
-	for (int to = 0; to < p->lanes.nodes + SERVICES; to++)
-		on |= (f[0].to & lane_bit(to)) && (moment_late(now, to) & f[0].from);
-	return !on || e->t_ns + f[0].mean_ns <= now->t_ns;
-}
-
-static bool is_waiting(const struct trace *t, const struct event *e)
-{
-	return message_fault_is_pending(t, e) && !message_fault_target(t, e);
-}
-
-/* The lose and hold faults whose message is not sent yet, in flight, or held. */
-static void say_pending(struct session *s)
-{
-	const struct trace *t = s->play->trace;
-	for (uint64_t seq = 1; seq <= trace_count(t); seq++)
-		if (message_fault_is_pending(t, trace_at(t, seq)))
-			say(s, "  %.*s%s", SLICE_ARG(trace_at(t, seq)->text), is_waiting(t, trace_at(t, seq)) ? " (waiting)" : "");
-}
-
-/* The waiting faults that a heal or a release is about to end. */
 static void say_missed(struct session *s, const struct fault *repair)
 {
-	const struct trace *t = s->play->trace;
-	struct fault f[2];
-	for (uint64_t seq = 1; seq <= trace_count(t); seq++) {
-		const struct event *e = trace_at(t, seq);
-		if (is_waiting(t, e) && event_faults(&s->play->lanes, e, f) == 1 && fault_cancels(repair, f))
-			say(s, "%.*s hit nothing", SLICE_ARG(e->text));
-	}
+	struct buf lines = BUF_EMPTY;
+	session_state_print_missed(&lines, s->play->trace, repair);
+	say_lines(s, &lines);
 }
 
 /* The requests are those of the dashboard's menu, for the first node. */
@@ -261,53 +240,22 @@ static void do_help(struct session *s, struct slice rest)
 	json_decref(examples);
 }
 
-/* Each message as `deliver`, `lose` and `redeliver` name it. */
-static void say_in_flight(struct session *s)
-{
-	struct run_state state = live_state(&s->commands);
-	struct pending_messages list;
-	if (state.sockets || state.servers || !s->play->ops->deterministic)
-		return;
-	if (state.now->manual)
-		say(s, "  manual mode: timers wait for `fire`, and messages for `deliver`");
-	pending_messages_find(&list, &state);
-	if (list.omitted)
-		say(s, "  in flight: %zu earlier messages", list.omitted);
-	for (const struct pending_message *m = list.message; m < list.message + list.n; m++) {
-		struct buf name = BUF_EMPTY;
-		fault_print(&name, state.lanes, &m->name);
-		say(s, "  in flight:%s", strchr(buf_cstr(&name), ' '));
-		buf_done(&name);
-	}
-}
-
 static void do_state(struct session *s, struct slice rest)
 {
-	static const char *const words[] = { [LIFE_DOWN] = "down", [LIFE_UP] = "up", [LIFE_PAUSED] = "paused" };
-	const struct play *p = s->play;
-	uint64_t heal = 0, count = trace_count(p->trace);
-	const struct moment *now = live_state(&s->commands).now;
+	struct buf lines = BUF_EMPTY;
 	(void)rest;
-	say(s, "%.3f s", (double)play_now(p) / (double)NS_PER_S);
-	for (int i = 0; i < play_nodes(p); i++) {
-		const struct node_moment *n = &now->node[i];
-		struct buf b = BUF_EMPTY;
-		if (n->report)
-			rows_print_body(&b, trace_at(p->trace, n->report)->text);
-		moment_print_clock(&b, now, i);
-		say(s, "  %-4s %-7s %.*s", play_node_name(p, i), words[n->life], SLICE_ARG(b));
-		buf_done(&b);
-	}
-	for (uint64_t q = 1; q <= count; q++)
-		if (trace_at(p->trace, q)->kind == EVENT_FAULT && trace_at(p->trace, q)->arg == FAULT_HEAL)
-			heal = q;
-	for (uint64_t q = heal + 1; q <= count; q++)
-		if (trace_at(p->trace, q)->kind == EVENT_FAULT && !is_over(p, now, trace_at(p->trace, q)))
-			say(s, "  %.*s", SLICE_ARG(trace_at(p->trace, q)->text));
-	say_pending(s);
-	say_in_flight(s);
+	session_state_print(&lines, &s->commands);
+	say_lines(s, &lines);
 	monitor_judge(s->play);
 	live_notices_print_checks(&s->notices);
+}
+
+static void say_saved(struct session *s, const char *path)
+{
+	struct buf outcome = BUF_EMPTY;
+	say(s, "saved the scenario %s", path);
+	save_replay(&outcome, path, s->play->spec, json_get(s->notices.report, "violation"));
+	say_lines(s, &outcome);
 }
 
 static void do_save(struct session *s, struct slice path)
@@ -322,11 +270,12 @@ static void do_save(struct session *s, struct slice path)
 		.test_run = p->spec->take_over ? s->origin : NULL, .test_has_ended = test_has_ended,
 		.forked_ns = test_has_ended ? s->began_ns : p->spec->take_over_ns,
 		.disk = p->cluster.has_disks, .lab = lab ? lab->id : NULL,
+		.is_simulated = p->ops->deterministic, .servers = is_server_node(p->spec->argv), .waits = s->waits,
 		.breaks_rule = json_get(s->notices.report, "violation") != NULL };
 	for (uint64_t q = 1; q <= trace_count(p->trace); q++)
 		recording_add(&r, trace_at(p->trace, q));
 	if (recording_save(&r, path, play_now(p), &e) == 0)
-		say(s, "saved the scenario %.*s", SLICE_ARG(path));
+		say_saved(s, arena_copy(&p->arena, path).s);
 	else
 		complain(s, e.text);
 }
@@ -340,6 +289,14 @@ static void await_reply(struct session *s, const struct op *op)
 		play_pump(p, play_now(p)); /* the nodes that were not needed for the answer get the request too */
 }
 
+static void note_wait(struct session *s, uint64_t begin_seq)
+{
+	struct play *p = s->play;
+	struct request_waits *w = &s->waits;
+	w->wait = arena_room(&p->arena, w->wait, w->n, &w->cap, sizeof *w->wait);
+	w->wait[w->n++] = (struct request_wait){ begin_seq, trace_count(p->trace), play_now(p) };
+}
+
 /* A fault or a request in the form that the trace records. */
 static void execute(struct session *s, struct slice line)
 {
@@ -348,10 +305,13 @@ static void execute(struct session *s, struct slice line)
 	struct err e = { "" };
 	if (run_fault_parse(&s->play->lanes, line, f, &e) > 0 && (f->kind == FAULT_HEAL || f->kind == FAULT_RELEASE))
 		say_missed(s, f);
+	uint64_t begin_seq = trace_count(s->play->trace);
 	if (live_execute(&s->commands, line, &effect, &e) != 0)
 		complain(s, e.text);
 	if (effect.remark)
 		say(s, "%s", effect.remark);
+	if (effect.waits && s->play->lab->kind == LAB_SOCKETS)
+		note_wait(s, begin_seq);
 	if (!effect.op)
 		return;
 	if (s->pending_n == LIVE_PENDING_MAX)
@@ -359,6 +319,8 @@ static void execute(struct session *s, struct slice line)
 	s->pending[s->pending_n++] = effect.op;
 	if (effect.waits)
 		await_reply(s, effect.op);
+	if (effect.waits && effect.op->status != OP_PENDING)
+		note_wait(s, begin_seq);
 }
 
 static void translate_and_execute(struct session *s, struct slice typed)
@@ -443,6 +405,9 @@ static bool take_line(struct session *s)
 	n += end != NULL;
 	memmove(s->in.s, s->in.s + n, s->in.n - n);
 	s->in.n -= n;
+	if (s->skips_line)
+		line->n = 0;
+	s->skips_line = false;
 	return true;
 }
 
@@ -563,8 +528,10 @@ void session_play(struct session *s, struct play *p)
 		if (s->in_ended)
 			break;
 		if (s->in.n > LINE_LIMIT) {
-			complain(s, "that line is too long");
-			break;
+			if (!s->skips_line)
+				complain(s, "that line is too long");
+			s->skips_line = true;
+			s->in.n = 0;
 		}
 		if (!p->ops->deterministic)
 			go_on(s, play_now(p) + SLICE_MS * NS_PER_MS, NULL);

@@ -9,6 +9,7 @@
 #include "live_notices.h"
 #include "play.h"
 #include "rows.h"
+#include "scenario_save.h"
 
 /* Of an earlier run: what was typed, and after which event at which time. */
 struct session_line {
@@ -35,6 +36,7 @@ struct session {
 	struct buf in;            /* what was read of stdin and not used yet */
 	struct buf line;          /* the one that is obeyed; here, because the play may be left in its midst */
 	bool in_ended, quit;
+	bool skips_line;          /* the one that is being read is too long */
 	bool terminal;            /* stdin is one */
 	bool timers;              /* show also those that go off */
 	bool servers;             /* the nodes use sockets, as a lab's servers do */
@@ -42,6 +44,7 @@ struct session {
 	int signals;              /* signalfd of SIGINT and SIGTERM */
 	const struct op *pending[LIVE_PENDING_MAX]; /* requests that nobody waits for */
 	size_t pending_n;
+	struct request_waits waits; /* in the run's arena */
 	struct live_commands commands;
 	struct live_notices notices;
 	struct slice setup;       /* borrowed; lines that are obeyed before those of stdin */

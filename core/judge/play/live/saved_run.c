@@ -111,8 +111,11 @@ static void execute(struct live_commands *c, const struct scenario *s, const str
 		play_note(p, "line %d of the scenario is skipped: %s", a->line, e.text);
 	else if (live_execute(c, line, &effect, &e) != 0)
 		play_cannot_run(p, play_text(p, "line %d of the scenario: %s", a->line, e.text));
-	if (effect.op && effect.waits)
-		play_wait(p, effect.op);
+	if (!effect.op || !effect.waits)
+		return;
+	play_wait(p, effect.op);
+	if (effect.op->alike)
+		play_pump(p, play_now(p)); /* as in a live run, the other nodes get the request too */
 }
 
 /* A node that does nothing breaks no safety rule. */
@@ -131,21 +134,26 @@ static void need_some_success(struct play *p)
 		play_warn(p, "none of the scenario's requests succeeded, so this pass shows little");
 }
 
-void saved_run_play(struct play *p, const struct scenario *s)
+void saved_run_play_steps(struct play *p, const struct scenario *s)
 {
 	struct live_commands *c = arena_zero(&p->arena, sizeof *c);
 	c->play = p;
-	monitor_begin(p, live_state(c).lab, MONITOR_FAILS); /* the play's own lab has only this scenario as its test */
-	p->on_finding = excuse_finding;
 	for (const struct scenario_action *a = s->actions; a < s->actions + s->actions_n; a++) {
 		if (a->kind == ACTION_GO || a->kind == ACTION_HOLD)
 			go(p, a->ns);
 		else
 			execute(c, s, a);
-		if (!c->load.is_on)
-			monitor_judge(p);
+		monitor_judge_if_due(p);
 	}
 	play_pump(p, play_now(p));
 	monitor_judge(p);
+}
+
+void saved_run_play(struct play *p, const struct scenario *s)
+{
+	const struct lab *lab = run_state_lab(p->lab->id, p->spec->options); /* the play's own has only this test */
+	monitor_begin(p, lab, MONITOR_FAILS);
+	p->on_finding = excuse_finding;
+	saved_run_play_steps(p, s);
 	need_some_success(p);
 }

@@ -1,0 +1,96 @@
+#include "session_state.h"
+
+#include "link_settings.h"
+#include "message_fault.h"
+#include "pending_events.h"
+#include "reachability.h"
+#include "rows.h"
+
+static void print_node(struct buf *b, const struct play *p, const struct run_state *s, int node)
+{
+	static const char *const words[] = { [LIFE_DOWN] = "down", [LIFE_UP] = "up", [LIFE_PAUSED] = "paused" };
+	struct buf details = BUF_EMPTY;
+	if (s->now->node[node].report)
+		rows_print_body(&details, trace_at(p->trace, s->now->node[node].report)->text);
+	moment_print_clock(&details, s->now, node);
+	if (play_traitors(p) & lane_bit(node))
+		buf_printf(&details, "%sByzantine", details.n ? "  " : "");
+	buf_printf(b, "  %-4s %-7s %s\n", lane_name(s->lanes, node), words[run_state_life(s, node)], buf_cstr(&details));
+	buf_done(&details);
+}
+
+/* The nodes, and the services too if the run uses them. */
+static int peers_of(const struct play *p)
+{
+	for (uint64_t seq = trace_count(p->trace); seq > 0; seq--)
+		if (lane_is_service(&p->lanes, trace_at(p->trace, seq)->dst))
+			return p->lanes.nodes + SERVICES;
+	return p->lanes.nodes;
+}
+
+static void print_links(struct buf *b, const struct run_state *s, int peers)
+{
+	struct buf faults = BUF_EMPTY;
+	reachability_print_cuts(&faults, s->now, s->lanes, peers);
+	link_settings_print(&faults, s->now, s->lanes, peers, "\n  ");
+	if (faults.n)
+		buf_printf(b, "  %s\n", buf_cstr(&faults));
+	buf_done(&faults);
+}
+
+static bool is_waiting(const struct trace *t, const struct event *e)
+{
+	return message_fault_is_pending(t, e) && !message_fault_target(t, e);
+}
+
+/* The lose and hold faults whose message is not sent yet, in flight, or held. */
+static void print_pending(struct buf *b, const struct trace *t)
+{
+	for (uint64_t seq = 1; seq <= trace_count(t); seq++) {
+		const struct event *e = trace_at(t, seq);
+		if (message_fault_is_pending(t, e))
+			buf_printf(b, "  %.*s%s\n", SLICE_ARG(e->text), is_waiting(t, e) ? " (waiting)" : "");
+	}
+}
+
+/* Each message as `deliver`, `lose` and `redeliver` name it. */
+static void print_in_flight(struct buf *b, const struct run_state *s)
+{
+	struct pending_messages list;
+	if (s->now->manual)
+		buf_str(b, "  manual mode: timers wait for `fire`, and messages for `deliver`\n");
+	pending_messages_find(&list, s);
+	if (list.omitted)
+		buf_printf(b, "  in flight: %zu earlier messages\n", list.omitted);
+	for (const struct pending_message *m = list.message; m < list.message + list.n; m++) {
+		struct buf name = BUF_EMPTY;
+		fault_print(&name, s->lanes, &m->name);
+		buf_printf(b, "  in flight:%s\n", strchr(buf_cstr(&name), ' '));
+		buf_done(&name);
+	}
+}
+
+void session_state_print(struct buf *b, struct live_commands *c)
+{
+	const struct play *p = c->play;
+	struct run_state state = live_state(c);
+	buf_printf(b, "%.3f s\n", (double)play_now(p) / (double)NS_PER_S);
+	for (int node = 0; node < play_nodes(p); node++)
+		print_node(b, p, &state, node);
+	if (c->load.is_on)
+		buf_str(b, "  load on\n");
+	print_links(b, &state, peers_of(p));
+	print_pending(b, p->trace);
+	if (!state.sockets && !state.servers && p->ops->deterministic)
+		print_in_flight(b, &state);
+}
+
+void session_state_print_missed(struct buf *b, const struct trace *t, const struct fault *repair)
+{
+	struct fault f[2];
+	for (uint64_t seq = 1; seq <= trace_count(t); seq++) {
+		const struct event *e = trace_at(t, seq);
+		if (is_waiting(t, e) && event_faults(trace_lanes(t), e, f) == 1 && fault_cancels(repair, f))
+			buf_printf(b, "%.*s hit nothing\n", SLICE_ARG(e->text));
+	}
+}
