@@ -53,6 +53,8 @@ struct fabric {
 	int64_t began; /* machine's clock */
 	int64_t now;
 	int64_t reap_at; /* when to look for nodes that ended while a child of theirs holds their stdout */
+	int wake_fd;       /* of wake_on */
+	bool is_woken;
 	bool logs_drained; /* at the end of the run */
 	char *peers;   /* owned; CLUSTER_SOCKETS: "n1=127.0.0.1:4711,..." */
 };
@@ -95,6 +97,11 @@ static int proc_dial(struct fabric *f, int node, struct dialled *d)
 static void proc_set_traitors(struct fabric *f, const struct traitors *t)
 {
 	f->cluster.traitors = *t;
+}
+
+static void proc_wake_on(struct fabric *f, int fd)
+{
+	f->wake_fd = fd;
 }
 
 static pid_t proc_pid(const struct fabric *f, int node)
@@ -140,6 +147,7 @@ static struct fabric *proc_open(const struct cluster *c, struct err *e)
 	}
 	struct fabric *f = xcalloc(1, sizeof *f);
 	f->cluster = *c;
+	f->wake_fd = -1;
 	router_init(&f->router, &f->cluster, false, true);
 	machine_delay_reset();
 	f->began = clock_ns();
@@ -346,18 +354,20 @@ static void handle_poll(struct fabric *f, const struct pollfd *fd, int node)
 
 static int wait_nodes(struct fabric *f, int64_t wake, struct err *e)
 {
-	struct pollfd fds[3 * NODES_MAX];
+	struct pollfd fds[3 * NODES_MAX + 1];
 	int who[3 * NODES_MAX];
 	int n = fill_polls(f, fds, who);
+	fds[n] = (struct pollfd){ .fd = f->wake_fd, .events = POLLIN };
 	int64_t left = wake - real_now(f);
 	if (left < 0)
 		left = 0;
 	struct timespec ts = { left / NS_PER_S, left % NS_PER_S };
 	int64_t due_ns = real_now(f) + left;
-	int got = ppoll(fds, (nfds_t)n, &ts, NULL);
+	int got = ppoll(fds, (nfds_t)n + 1, &ts, NULL);
 	if (got < 0 && errno != EINTR)
 		return err_errno(e, "cannot wait for the nodes");
 	f->now = real_now(f);
+	f->is_woken = fds[n].revents != 0;
 	machine_delay_note(DELAY_PROCESSOR, f->now - due_ns);
 	for (int i = 0; i < n && got > 0; i++) /* first, because an SDK sends a handler's messages when it has returned */
 		if (fds[i].revents && f->node[who[i]].child.pid && fds[i].fd == f->node[who[i]].child.err)
@@ -461,7 +471,7 @@ static int proc_next(struct fabric *f, int64_t until_ns, struct event *event, st
 		int64_t wake = next_wake(f, until_ns);
 		if (wait_nodes(f, wake, e) != 0)
 			return -1;
-		if (f->now >= until_ns && f->router.queue.n == 0 && link_due(f->router.link) > f->now)
+		if ((f->now >= until_ns || f->is_woken) && f->router.queue.n == 0 && link_due(f->router.link) > f->now)
 			return 0;
 	}
 }
@@ -604,5 +614,6 @@ const struct fabric_ops fabric_proc = {
 	.set_traitors = proc_set_traitors,
 	.signal = proc_signal,
 	.dial = proc_dial,
+	.wake_on = proc_wake_on,
 	.can = FAULT_BITS_COMMON | FAULT_BITS_ONE_MESSAGE | FAULT_BIT(FAULT_RESET),
 };

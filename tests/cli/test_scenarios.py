@@ -94,7 +94,7 @@ class Scenarios(Case):
                                                             status=2))
         self.assertIn(refusal, self.dlab("run", "-f", "sim", *solution("echo"), status=2, typed=request))
         self.dlab("demo", self.write("a.scenario", f"{start}n1 echo echo={'x' * 29975}\nexpect reply xxx"))
-        flood = self.write("a.scenario", start + "pause n1\n" + "send n1 echo echo=hi\n" * 101 + "go 1")
+        flood = self.write("a.scenario", start + "pause n1\n" + "send n1 echo echo=hi\n" * 181 + "go 1")
         self.assertIn("too many pending requests", self.dlab("demo", flood))
 
     def test_demos_tests_and_dlab_run_share_times_and_partitions(self):

@@ -43,6 +43,7 @@ want libcurl4-openssl-dev library libcurl
 want libncurses-dev library ncursesw
 want libarchive-dev header archive.h
 want libyaml-dev header yaml.h
+want libmicrohttpd-dev header microhttpd.h
 case $1 in try | test | all | docker | lint) want python3 command -v python3 ;; esac
 case $1 in test | all) want tzdata test -e /usr/share/zoneinfo/America/New_York ;; esac
 case $1 in test | all)

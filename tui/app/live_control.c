@@ -10,6 +10,7 @@
 #include "demo_session.h"
 #include "fault_restore.h"
 #include "injection.h"
+#include "listener.h"
 #include "shorten.h"
 #include "source_save.h"
 #include "workspace.h"
@@ -51,6 +52,23 @@ static char **add_words(char **list, char *const *words)
 		list[n] = NULL;
 	}
 	return list;
+}
+
+static char **find_serve_words(char *const *words)
+{
+	char **found = NULL;
+	for (; *words && strcmp(*words, "--") != 0; words++)
+		if (strcmp(*words, "--serve") == 0)
+			found = add_words(found, (char *[]){ *words, NULL });
+	return found;
+}
+
+static void stop_serving(struct live_control *c)
+{
+	if (c->serve_words)
+		listener_stop_sharing();
+	command_free(c->serve_words);
+	c->serve_words = NULL;
 }
 
 /* Each run has a file of its own, in the workspace's runs, from where it can be repeated. */
@@ -104,6 +122,7 @@ void control_stop(struct live_control *c)
 	stop_run(c, &c->parked, false);
 	stop_run(c, &c->live, in_branch(c)); /* last, so that it is the latest run */
 	branch_done(&c->branch);
+	stop_serving(c);
 	command_free(c->command);
 	free(c->cwd);
 	c->command = NULL;
@@ -120,8 +139,14 @@ void control_done(struct live_control *c)
 int control_start(struct live_control *c, char *const *words, const char *cwd, struct err *e)
 {
 	struct dash *d = c->dash;
+	char **serve_words = find_serve_words(words);
+	if (serve_words) { /* the old run may have the port */
+		control_stop(c);
+		listener_share_with_children();
+		c->serve_words = serve_words;
+	}
 	struct live *l = start_run(c, words, cwd, e);
-	if (l)
+	if (l && !serve_words)
 		control_stop(c);
 	if (!l || dash_open(d, live_path(l), e) != 0) {
 		live_stop(l);
@@ -131,7 +156,7 @@ int control_start(struct live_control *c, char *const *words, const char *cwd, s
 	c->starting_since_ns = clock_ns();
 	d->live = d->follow = true;
 	d->live_sim = is_sim(words);
-	d->playing = !d->live_sim;
+	d->playing = !d->live_sim || serve_words;
 	while (*words && strcmp(*words, "--") != 0)
 		words++;
 	c->command = cwd ? add_words(NULL, words) : NULL;
@@ -179,7 +204,8 @@ static struct live *start_fork(struct live_control *c, struct script_place place
 	char *path = xstrdup(source_path(c->dash->source)), at[48], event[48];
 	snprintf(at, sizeof at, "--at=%.9f", (double)place.t_ns / (double)NS_PER_S);
 	snprintf(event, sizeof event, "--event=%llu", (unsigned long long)place.seq);
-	char **words = add_words(add_words(NULL, (char *[]){ from, path, at, event, NULL }), c->command);
+	char **words = add_words(add_words(NULL, (char *[]){ from, path, at, event, NULL }), c->serve_words);
+	words = add_words(words, c->command);
 	dash_say(c->dash, false, "Replaying the run up to %.3f s...", (double)place.t_ns / (double)NS_PER_S);
 	c->redraw(c->ctx);
 	c->dash->message[0] = '\0';
@@ -400,7 +426,7 @@ static bool report_start(struct live_control *c)
 	bool is_reference = strstr(source_meta(d->source, STORE_OPTIONS), "\"reference\":true");
 	if (line_is_free && !c->starting_since_ns)
 		dash_say(d, false, "%s%s", is_reference ? "The nodes run the lab's reference solution. " : "",
-			d->live_sim && !d->narration.say ? "Virtual time is paused. Space runs it." : "");
+			d->live_sim && !d->narration.say && !c->serve_words ? "Virtual time is paused. Space runs it." : "");
 	else if (line_is_free && ms >= QUIET_START_MS)
 		dash_say(d, false, "Starting the %s: %lld s", containers ? "containers" : "nodes", (long long)ms / 1000);
 	return strcmp(before, d->message) != 0;
@@ -456,6 +482,7 @@ bool control_tick(struct live_control *c, int64_t dt_ns)
 		const char *words = live_words(c->live);
 		dash_say(d, *words, "%s", *words ? words : "the live run has ended");
 		stop_run(c, &c->live, in_branch(c));
+		stop_serving(c);
 		d->live = false;
 	}
 	bool reported = c->live && c->starting_since_ns && report_start(c);

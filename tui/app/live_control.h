@@ -23,6 +23,7 @@ struct live_control {
 	struct branch branch;
 	struct puzzle puzzle;
 	char **command, *cwd;          /* of a demo's nodes, for its forks; or NULL */
+	char **serve_words;            /* the options with which a fork goes on serving; NULL: the run is not served */
 	int64_t starting_since_ns;     /* 0 once the nodes are up */
 	int stores;                    /* run files so far */
 	struct locked_folder fallback; /* for them, in a read-only workspace */

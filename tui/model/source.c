@@ -6,6 +6,7 @@
 #include "live_report.h"
 #include "owner.h"
 #include "rows.h"
+#include "serve_options.h"
 #include "stored_links.h"
 #include "verdict_text.h"
 
@@ -39,6 +40,8 @@ struct source {
 	struct slice type[TYPES_MAX]; /* borrowed from run; without s: not asked yet */
 	struct { const char *key; const char *value; } meta[METAS_MAX]; /* likewise */
 	size_t metas;
+	json_t *serving;        /* owned; or NULL */
+	int64_t serving_read_ns;
 	json_t *call_stacks;    /* owned; NULL: not read yet */
 	struct page page[SOURCE_PAGES];
 	uint16_t hint[HINTS];   /* by a page's number modulo HINTS: its likely index in `page` */
@@ -64,6 +67,24 @@ static bool read_live_report(struct source *s)
 		s->evidence_n++;
 	}
 	return true;
+}
+
+/* True if it has changed. Reads are spaced out, because each one stays in the reader's memory. */
+static bool read_serving(struct source *s)
+{
+	if (clock_ns() - s->serving_read_ns < NS_PER_S / 4)
+		return false;
+	json_t *before = s->serving;
+	s->serving_read_ns = clock_ns();
+	s->serving = json_loads(store_meta_get(s->run, STORE_SERVING).s, 0, NULL);
+	bool has_changed = s->serving && !json_equal(before, s->serving);
+	json_decref(before);
+	return has_changed;
+}
+
+const json_t *source_serving(const struct source *s)
+{
+	return s->serving;
 }
 
 static void read_state(struct source *s)
@@ -112,6 +133,7 @@ void source_close(struct source *s)
 	if (!s)
 		return;
 	forget_pages(s);
+	json_decref(s->serving);
 	json_decref(s->call_stacks);
 	json_decref(s->verdict);
 	json_decref(s->live_report);
@@ -143,6 +165,7 @@ bool source_refresh(struct source *s)
 		return false;
 	s->reached_ns = store_reached_ns(s->run); /* before the events, which then are all there */
 	bool has_new_report = read_live_report(s);
+	has_new_report |= read_serving(s);
 	uint64_t before = s->count, count = store_events(s->run);
 	s->idle = count > before ? 0 : s->idle + 1;
 	if (s->idle % IDLE_LOOK == 1) { /* each look stays in the reader's memory */

@@ -66,6 +66,8 @@ const struct observed_failure *source_failure(const struct source *);
 const json_t *source_verdict(const struct source *);
 /* What a live run's checks have found (live_report.h); NULL for a test. Borrowed until the next refresh. */
 const json_t *source_live_report(const struct source *);
+/* STORE_SERVING (serve_options.h), or NULL. Borrowed until the next refresh. */
+const json_t *source_serving(const struct source *);
 /* Vector clock; false for an event without one. */
 bool source_clock(struct source *, const struct event *, uint32_t *out);
 /* The report at a place (a moment has it), as report_print writes it; false when there is none. */

@@ -12,6 +12,7 @@
 #include "lab_terms.h"
 #include "lesson.h"
 #include "link_faults_text.h"
+#include "serving_text.h"
 #include "node_settings.h"
 #include "overflow.h"
 #include "phase_log.h"
@@ -214,8 +215,9 @@ static void print_conditions(struct buf *b, struct dash *d)
 {
 	if (!d->source || d->view == VIEW_HOME || d->view == VIEW_GUIDE)
 		return;
+	serving_print(b, d);
 	if (*d->filter.text && d->view != VIEW_SCORE && d->view != VIEW_TIMELINE)
-		buf_printf(b, "filter: %s", d->filter.text); /* else one wonders where the rows are */
+		buf_printf(b, "%sfilter: %s", b->n ? "   " : "", d->filter.text); /* else one wonders where the rows are */
 	link_faults_print(b, d);
 }
 

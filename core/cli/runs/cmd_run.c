@@ -24,7 +24,7 @@
 #include "report.h"
 #include "road.h"
 #include "runfile.h"
-#include "serve_options.h"
+#include "served_run.h"
 #include "server_lab.h"
 #include "server_node.h"
 #include "store_origin.h"
@@ -110,10 +110,12 @@ static const struct lab lab_lines = FREE_LAB(LAB_LINES, "play"), lab_raw = FREE_
 static int block_signals(struct session *s, struct err *e)
 {
 	sigset_t set;
+	struct sigaction hangup;
 	sigemptyset(&set);
 	sigaddset(&set, SIGINT);
 	sigaddset(&set, SIGTERM);
-	sigaddset(&set, SIGHUP);
+	if (sigaction(SIGHUP, NULL, &hangup) != 0 || hangup.sa_handler != SIG_IGN) /* nohup ignores it */
+		sigaddset(&set, SIGHUP);
 	sigprocmask(SIG_BLOCK, &set, NULL);
 	s->signals = signalfd(-1, &set, SFD_CLOEXEC | SFD_NONBLOCK);
 	return s->signals >= 0 ? 0 : err_errno(e, "cannot wait for signals");
@@ -148,6 +150,21 @@ static int tell_end(const struct result *r, struct session *s, const char *path)
 	return EXIT_FAILED;
 }
 
+static int run_session(struct session *s, struct run_spec *spec, const struct options *o, struct result *r,
+	struct err *e)
+{
+	struct served_run served;
+	if (!o->serve.is_on)
+		return jobs_run_one(spec, r, e, NULL, NULL);
+	s->served = &served;
+	int rc = served_run_open(&served, &o->serve, spec->lab->kind != LAB_SOCKETS, e);
+	if (rc == 0)
+		rc = jobs_run_one(spec, r, e, NULL, NULL);
+	served_run_close(&served);
+	s->served = NULL;
+	return rc;
+}
+
 static int play(struct run_spec *spec, const struct options *o, const char *runs, const struct session_script *script)
 {
 	struct err e = { "" };
@@ -164,7 +181,7 @@ static int play(struct run_spec *spec, const struct options *o, const char *runs
 	spec->watch = session_show;
 	spec->watch_ctx = &s;
 	spec->on_report = session_report;
-	int rc = block_signals(&s, &e) != 0 || jobs_run_one(spec, &result, &e, NULL, NULL) != 0 ? cmd_world(&e) : 0;
+	int rc = block_signals(&s, &e) != 0 || run_session(&s, spec, o, &result, &e) != 0 ? cmd_world(&e) : 0;
 	if (rc == 0)
 		rc = tell_end(&result, &s, path);
 	report_server_log(stderr, &plain, &result, path);
@@ -552,6 +569,7 @@ const struct command cmd_run = {
 		"With LAB, dlab reports the first safety rule that is broken; `state` lists the rules. Nothing is graded.\n"
 		"The run is stored in .dlab/runs. `save FILE` writes it as a scenario for `dlab demo` or `dlab test`.\n"
 		"--from replays a run up to --at and then gives you control. A test's requests and faults continue.\n"
+		"With --serve, curl and your own programs can send requests too (see `dlab guide serving`).\n"
 		"Exit status: 0 success, 1 a node did not start, 2 a script contained an invalid command.",
 	.completes = "@labs",
 	.options = options,

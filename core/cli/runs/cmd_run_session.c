@@ -13,6 +13,7 @@
 #include "run_command.h"
 #include "save_replay.h"
 #include "scenario_syntax.h"
+#include "served_run.h"
 #include "server_node.h"
 #include "session_state.h"
 #include "text.h"
@@ -70,6 +71,24 @@ static bool is_asked_for(const struct session *s, const struct event *e)
 	return false;
 }
 
+/* Heartbeats would push the address and the clients' requests off the screen. */
+static bool is_hidden_while_serving(const struct session *s, const struct lanes *lanes, const struct event *e)
+{
+	bool is_of_client = lane_is_client(lanes, e->src) || lane_is_client(lanes, e->dst);
+	bool is_internal = event_is_report(e->kind) || (e->msg && !is_of_client);
+	return s->served && s->served->listener >= 0 && is_internal;
+}
+
+static void show_row(struct session *s, const struct event *e)
+{
+	s->out.n = 0;
+	s->rows.width = is_asked_for(s, e) ? WHOLE : s->style.width;
+	rows_print(&s->out, &s->rows, e, false);
+	fwrite(s->out.s, 1, s->out.n, stdout);
+	if (!s->served) /* which flushes after each batch of requests */
+		fflush(stdout);
+}
+
 void session_show(void *ctx, const struct trace *t, const struct event *e)
 {
 	struct session *s = ctx;
@@ -85,12 +104,9 @@ void session_show(void *ctx, const struct trace *t, const struct event *e)
 	bool typed = e->kind == EVENT_NOTE && e->src < 0 && e->text.n > 1 && e->text.s[0] == '>'; /* who typed it knows */
 	bool timer = e->kind == EVENT_TIMER && !s->timers;
 	if (!init && !typed && !timer && !rows_hides(&s->rows, e)) {
-		s->out.n = 0;
-		s->rows.width = is_asked_for(s, e) ? WHOLE : s->style.width;
-		rows_print(&s->out, &s->rows, e, false);
 		s->shown++;
-		fwrite(s->out.s, 1, s->out.n, stdout);
-		fflush(stdout);
+		if (!is_hidden_while_serving(s, trace_lanes(t), e))
+			show_row(s, e);
 	}
 	rows_see(&s->rows, e);
 }
@@ -137,6 +153,8 @@ static void go_on(struct session *s, int64_t until_ns, const struct op *op)
 	while (play_now(p) < until_ns && !(op && op->status != OP_PENDING) && !interrupted(s)) {
 		int64_t slice = play_now(p) + SLICE_MS * NS_PER_MS;
 		play_pump_one(p, slice < until_ns ? slice : until_ns);
+		if (s->served)
+			served_run_step(s->served);
 	}
 	tell_unanswered(s);
 }
@@ -372,10 +390,17 @@ static void tell_reached(struct session *s)
 
 /* --- stdin --- */
 
+/* -1 if there is nothing to read. Reading the terminal would suspend a server that runs in the background. */
+static int input_fd(const struct session *s)
+{
+	pid_t foreground = s->served && s->terminal ? tcgetpgrp(STDIN_FILENO) : -1;
+	return s->in_ended || (foreground > 0 && foreground != getpgrp()) ? -1 : STDIN_FILENO;
+}
+
 /* Waits for input or a signal. A limit of -1 means none. */
 static void read_input(struct session *s, int limit_ms)
 {
-	struct pollfd fds[2] = { { .fd = STDIN_FILENO, .events = POLLIN }, { .fd = s->signals, .events = POLLIN } };
+	struct pollfd fds[2] = { { .fd = input_fd(s), .events = POLLIN }, { .fd = s->signals, .events = POLLIN } };
 	if (poll(fds, 2, limit_ms) <= 0)
 		return;
 	if (fds[1].revents) {
@@ -500,6 +525,19 @@ static void store_end_of_test(struct play *p)
 	free(forked);
 }
 
+/* One turn of a served run's loop. In real time, there may be thousands of turns a second. */
+static void serve_moment(struct session *s)
+{
+	bool is_awaited = s->served->has_dashboard && s->play->ops->deterministic;
+	if (is_awaited || clock_ns() - s->reached_real_ns >= SLICE_MS * NS_PER_MS) {
+		tell_reached(s);
+		s->reached_real_ns = clock_ns();
+	}
+	served_run_advance(s->served, input_fd(s));
+	tell_unanswered(s);
+	read_input(s, 0);
+}
+
 void session_play(struct session *s, struct play *p)
 {
 	s->play = s->commands.play = p;
@@ -519,19 +557,25 @@ void session_play(struct session *s, struct play *p)
 		live_notices_print_checks(&s->notices);
 	if (s->terminal)
 		printf("Type `help` for a list of commands.\n");
+	if (s->served)
+		served_run_begin(s->served, &s->commands);
 	while (!s->quit) {
 		int judge_in_ms = monitor_judge_if_due(p);
 		if (take_line(s)) {
 			obey(s, buf_as_slice(&s->line));
 			continue;
 		}
-		if (s->in_ended)
+		if (s->in_ended && (!s->served || s->served->has_dashboard))
 			break;
 		if (s->in.n > LINE_LIMIT) {
 			if (!s->skips_line)
 				complain(s, "that line is too long");
 			s->skips_line = true;
 			s->in.n = 0;
+		}
+		if (s->served) {
+			serve_moment(s);
+			continue;
 		}
 		if (!p->ops->deterministic)
 			go_on(s, play_now(p) + SLICE_MS * NS_PER_MS, NULL);

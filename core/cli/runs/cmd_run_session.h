@@ -47,6 +47,8 @@ struct session {
 	struct request_waits waits; /* in the run's arena */
 	struct live_commands commands;
 	struct live_notices notices;
+	struct served_run *served; /* borrowed; NULL without --serve */
+	int64_t reached_real_ns;  /* when the run file was last told the run's time */
 	struct slice setup;       /* borrowed; lines that are obeyed before those of stdin */
 	const char *origin;       /* borrowed; the run file that this is a fork of, or NULL */
 	int64_t began_ns;         /* when it took over */

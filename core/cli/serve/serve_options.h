@@ -1,8 +1,12 @@
-/* serve_options.h - what the command line says about serving a cluster. */
+/* serve_options.h - what the command line and the run file say about serving a cluster. */
 #ifndef DLAB_SERVE_OPTIONS_H
 #define DLAB_SERVE_OPTIONS_H
 
 #include "base.h"
+
+/* A key in the run file of a watched run, with a JSON object: "url", "commands" (to try, until two requests have come),
+ * "waiting" (the number of pending requests) and "notice" (a lasting warning). */
+#define STORE_SERVING "serving"
 
 enum { SERVE_DEFAULT_PORT = 8400 };
 

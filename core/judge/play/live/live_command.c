@@ -8,6 +8,7 @@
 #include "server_node.h"
 #include "socket_reply.h"
 #include "test_fork.h"
+#include "text.h"
 
 enum { WHOLE_REPLY_BYTES = 2 * LINE_MAX_BYTES };
 
@@ -54,19 +55,36 @@ static int free_client(const struct play *p)
 	return -1;
 }
 
+static bool has_receiver(const struct play *p, int node)
+{
+	for (int i = 0; i < play_nodes(p); i++)
+		if ((node == i || node == ALL_NODES) && play_is_up(p, i))
+			return true;
+	return false;
+}
+
+static struct op *send_from(struct play *p, int client, int node, struct slice body)
+{
+	struct op *op = live_request(p, client, node, body, RUN_REQUEST_MS);
+	if (node == ALL_NODES)
+		op->alike = play_nodes(p) / 3 + 1; /* the labs' f + 1 is only a third of 3 or 6 nodes */
+	return op;
+}
+
+static struct slice print_body(struct play *p, const json_t *body)
+{
+	p->body.n = 0;
+	json_print(&p->body, body);
+	return arena_copy(p->cluster.arena, buf_as_slice(&p->body));
+}
+
 static void send_request(struct play *p, int node, const json_t *body, struct live_effect *effect)
 {
 	int client = free_client(p);
-	if (node != ALL_NODES && !play_is_up(p, node)) {
+	if (!has_receiver(p, node)) {
 		const char *name = play_node_name(p, node);
-		effect->remark = play_text(p, "%s is down; `start %s` starts it", name, name);
-		return;
-	}
-	bool any_is_up = false;
-	for (int i = 0; i < play_nodes(p); i++)
-		any_is_up |= play_is_up(p, i);
-	if (!any_is_up) {
-		effect->remark = "all nodes are down; `start all` starts them";
+		effect->remark = node == ALL_NODES ? "all nodes are down; `start all` starts them" :
+			play_text(p, "%s is down; `start %s` starts it", name, name);
 		return;
 	}
 	if (client < 0) { /* into the trace, so that a demo shows it too */
@@ -75,14 +93,35 @@ static void send_request(struct play *p, int node, const json_t *body, struct li
 			.text = slice_of(warning) });
 		return;
 	}
-	struct buf text = BUF_EMPTY;
-	json_print(&text, body);
-	struct slice kept = arena_copy(&p->arena, buf_as_slice(&text));
-	buf_done(&text);
-	struct op *op = live_request(p, client, node, kept, RUN_REQUEST_MS);
-	if (node == ALL_NODES)
-		op->alike = play_nodes(p) / 3 + 1; /* the labs' f + 1 is only a third of 3 or 6 nodes */
-	effect->op = op;
+	effect->op = send_from(p, client, node, print_body(p, body));
+}
+
+/* The line has only printable characters, so that a scenario file can hold it. */
+static void record_send(struct play *p, int node, struct slice body)
+{
+	struct buf line = BUF_EMPTY;
+	buf_printf(&line, RUN_COMMAND_MARK "send %s ", node == ALL_NODES ? "all" : play_node_name(p, node));
+	text_add_json(&line, body);
+	struct slice text = arena_copy(&p->arena, buf_as_slice(&line));
+	buf_done(&line);
+	play_record(p, &(struct event){ .kind = EVENT_NOTE, .src = LANE_NONE, .dst = LANE_NONE, .text = text });
+}
+
+const struct op *live_send_outside(struct play *p, int node, const json_t *body, struct err *e)
+{
+	int client = free_client(p);
+	if (!has_receiver(p, node)) {
+		err_set(e, "not sent: %s is down", node == ALL_NODES ? "every node" : play_node_name(p, node));
+		return NULL;
+	}
+	if (client < 0) {
+		err_set(e, "not sent: too many pending requests");
+		return NULL;
+	}
+	struct slice text = print_body(p, body);
+	test_fork_change(p);
+	record_send(p, node, text);
+	return send_from(p, client, node, text);
 }
 
 static int request(struct play *p, int node, struct slice line, struct live_effect *effect, struct err *e)

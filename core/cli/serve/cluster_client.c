@@ -1,0 +1,195 @@
+#include "cluster_client.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <time.h>
+
+#include "request_routing.h"
+#include "run_command.h"
+
+enum { ELECTION_RETRY_MS = 100 };
+_Static_assert((int)PENDING_CALLS_MAX < (int)LIVE_PENDING_MAX, "a request must still be possible at the prompt");
+
+enum call_state { CALL_FREE, CALL_SENT, CALL_RETURNED, CALL_DELAYED };
+
+struct outside_call {
+	enum call_state state;
+	json_t *body;              /* owned */
+	struct request_route route;
+	int node;                  /* of the last request */
+	int64_t retry_ns, deadline_ns;
+	struct call_result result; /* of the last request */
+	struct buf reply;
+	call_ended *ended;
+	void *ctx;
+	int64_t session, seq;      /* kept for the next call in this slot; session 0: none */
+};
+
+struct cluster_client {
+	const struct served_requests *requests;
+	struct play *play;
+	struct outside_call calls[PENDING_CALLS_MAX];
+	int pending;
+	int preferred;             /* the node that has last accepted a request */
+	int64_t sessions;
+	unsigned run_id;           /* nodes remember the sessions of a run that was forked, or whose data was kept */
+};
+
+void call_error_print(struct buf *out, int code, const char *text)
+{
+	buf_printf(out, "{\"type\":\"error\",\"code\":%d,\"text\":", code);
+	buf_json_string(out, slice_of(text));
+	buf_char(out, '}');
+}
+
+/* --- one request --- */
+
+static void PRINTF_LIKE(3, 4) set_own_error(struct outside_call *call, int code, const char *fmt, ...)
+{
+	struct buf text = BUF_EMPTY;
+	va_list ap;
+	va_start(ap, fmt);
+	buf_vprintf(&text, fmt, ap);
+	va_end(ap);
+	call->reply.n = 0;
+	call_error_print(&call->reply, code, buf_cstr(&text));
+	buf_done(&text);
+	call->result.status = proto_error_definite(code) ? OP_FAILED : OP_MAYBE;
+	call->result.code = code;
+	call->result.reply = buf_as_slice(&call->reply);
+}
+
+/* The run is in the middle of an event, so the next request must wait for cluster_client_step. */
+static void on_request_ended(struct play *p, struct op *op, void *arg)
+{
+	struct outside_call *call = arg;
+	p->client[op->client].ended = NULL;
+	call->state = CALL_RETURNED;
+	call->reply.n = 0;
+	buf_slice(&call->reply, op->answer);
+	call->result = (struct call_result){ .status = op->status, .code = op->code, .reply = buf_as_slice(&call->reply),
+		.node = op->alike ? NULL : play_node_name(p, op->node), .call_seq = op->call_seq, .return_seq = op->return_seq };
+	if (!op->answer.n)
+		set_own_error(call, ERROR_TIMEOUT, "no reply from %s within %lld s, so the request may or may not take effect",
+			op->alike ? "enough nodes" : call->result.node, (long long)op->timeout_ms / 1000);
+}
+
+static void finish_call(struct cluster_client *c, struct outside_call *call)
+{
+	bool was_executed = call->result.status == OP_OK ||
+		(call->result.status == OP_FAILED && call->result.code >= ERROR_NO_KEY);
+	if (!was_executed) /* a session's next request must wait for the result of this one */
+		call->session = 0;
+	call->ended(call->ctx, &call->result);
+	json_decref(call->body);
+	buf_done(&call->reply);
+	call->state = CALL_FREE;
+	c->pending--;
+}
+
+static void send_call(struct cluster_client *c, struct outside_call *call, int node)
+{
+	struct err why;
+	const struct op *op = live_send_outside(c->play, node, call->body, &why);
+	if (!op) {
+		set_own_error(call, ERROR_UNAVAILABLE, "%s", why.text);
+		finish_call(c, call);
+		return;
+	}
+	call->state = CALL_SENT;
+	call->node = node;
+	c->play->client[op->client].ended = on_request_ended;
+	c->play->client[op->client].arg = call;
+}
+
+/* --- a whole call --- */
+
+static void follow_up_call(struct cluster_client *c, struct outside_call *call)
+{
+	const struct call_result *result = &call->result;
+	int64_t now = play_now(c->play);
+	bool is_routed = call->route.target == ANY_NODE;
+	bool is_refused = result->status == OP_FAILED && result->code == ERROR_UNAVAILABLE;
+	if (is_routed && !is_refused)
+		c->preferred = call->node + (result->status == OP_MAYBE);
+	if (!is_routed || !is_refused || now >= call->deadline_ns) {
+		finish_call(c, call);
+		return;
+	}
+	int next = request_route_next(&call->route, c->play, call->node, result->reply);
+	if (next != LANE_NONE) {
+		send_call(c, call, next);
+	} else if (call->route.has_leader) {
+		call->state = CALL_DELAYED;
+		call->retry_ns = now + ELECTION_RETRY_MS * NS_PER_MS;
+	} else {
+		finish_call(c, call);
+	}
+}
+
+void cluster_client_step(struct cluster_client *c)
+{
+	for (struct outside_call *call = c->calls; c->pending && call < c->calls + PENDING_CALLS_MAX; call++) {
+		if (call->state == CALL_RETURNED)
+			follow_up_call(c, call);
+		else if (call->state == CALL_DELAYED && play_now(c->play) >= call->retry_ns)
+			send_call(c, call, request_route_first(&call->route, c->play, c->preferred));
+	}
+}
+
+static void add_session(struct cluster_client *c, struct outside_call *call)
+{
+	const struct call *declared = served_call(c->requests, json_text(call->body, "type"));
+	if (!served_has_session(declared) || json_get(call->body, "session") || json_get(call->body, "seq"))
+		return;
+	if (!call->session) {
+		call->session = ++c->sessions;
+		call->seq = 0;
+	}
+	json_object_set_new(call->body, "session", json_sprintf("h%08x-%lld", c->run_id, (long long)call->session));
+	json_object_set_new(call->body, "seq", json_integer(++call->seq));
+}
+
+void cluster_client_call(struct cluster_client *c, int node, json_t *body, call_ended *ended, void *ctx)
+{
+	struct outside_call excess = { .state = CALL_FREE }, *call = c->pending < PENDING_CALLS_MAX ? c->calls : &excess;
+	while (call->state != CALL_FREE)
+		call++;
+	*call = (struct outside_call){ .state = CALL_RETURNED, .body = body, .ended = ended, .ctx = ctx,
+		.route = request_route_of(c->requests, body, node), .session = call->session, .seq = call->seq,
+		.deadline_ns = play_now(c->play) + RUN_REQUEST_MS * NS_PER_MS };
+	c->pending++;
+	if (call == &excess) {
+		set_own_error(call, ERROR_UNAVAILABLE, "not sent: too many pending requests (limit %d)", PENDING_CALLS_MAX);
+		finish_call(c, call);
+		return;
+	}
+	add_session(c, call);
+	send_call(c, call, request_route_first(&call->route, c->play, c->preferred));
+}
+
+int cluster_client_pending(const struct cluster_client *c)
+{
+	return c->pending;
+}
+
+struct cluster_client *cluster_client_new(const struct served_requests *requests)
+{
+	struct cluster_client *c = xcalloc(1, sizeof *c);
+	c->requests = requests;
+	c->play = requests->play;
+	c->run_id = (unsigned)rng_derive((uint64_t)time(NULL), (uint64_t)clock_ns());
+	return c;
+}
+
+void cluster_client_free(struct cluster_client *c)
+{
+	for (struct outside_call *call = c->calls; call < c->calls + PENDING_CALLS_MAX; call++) {
+		call->result.node = NULL;
+		if (call->state == CALL_SENT)
+			set_own_error(call, ERROR_TIMEOUT, "the run has ended, and the request may or may not have taken effect");
+		if (call->state != CALL_FREE)
+			finish_call(c, call);
+	}
+	free(c);
+}

@@ -1,0 +1,40 @@
+/* cluster_client.h - sends outside requests into a live run, as the lab's own client would. It knows nothing of HTTP.
+ *
+ * A call is one request to a given node, or as many as it takes to find a node that accepts it. It is repeated only
+ * after a definite refusal. Each request is recorded like a typed one, so checks, forks and `save` include it.
+ *
+ * A call borrows a client number for each request. That joins no sessions, because the live checks follow the tokens
+ * and contexts inside of requests. A call without a session gets one that no other pending call has. */
+#ifndef DLAB_CLUSTER_CLIENT_H
+#define DLAB_CLUSTER_CLIENT_H
+
+#include "served_requests.h"
+
+enum { PENDING_CALLS_MAX = 160 }; /* the remaining clients are for typed requests */
+
+/* Borrowed for the callback. */
+struct call_result {
+	enum op_status status; /* OP_OK; OP_FAILED: it did not take effect; OP_MAYBE: the outcome is unknown */
+	int code;              /* of an error */
+	struct slice reply;    /* the node's, or else an error from dlab; always a JSON object */
+	const char *node;      /* that was asked last; or NULL */
+	uint64_t call_seq, return_seq; /* the last request and its reply in the trace; 0: none */
+};
+
+typedef void call_ended(void *ctx, const struct call_result *);
+
+struct cluster_client;
+
+/* The requests are borrowed. */
+struct cluster_client *cluster_client_new(const struct served_requests *);
+/* Ends the pending calls. The run may be over already. */
+void cluster_client_free(struct cluster_client *);
+/* `node` is a node, ALL_NODES or ANY_NODE. Takes the body. `ended` is called exactly once, perhaps immediately. */
+void cluster_client_call(struct cluster_client *, int node, json_t *body, call_ended *ended, void *ctx);
+/* Ends or repeats the calls whose request has ended. */
+void cluster_client_step(struct cluster_client *);
+int cluster_client_pending(const struct cluster_client *);
+/* Appends an error in the form that nodes use. */
+void call_error_print(struct buf *, int code, const char *text);
+
+#endif

@@ -1,0 +1,136 @@
+#include "curl_examples.h"
+
+#include <ctype.h>
+
+#include "request_examples.h"
+
+/* It needs no quoting, and a form does not change its type. */
+static bool fits_form(const json_t *value)
+{
+	const char *text = json_string_value(value);
+	if (!text)
+		return json_is_integer(value) || json_is_boolean(value);
+	for (const char *c = text; *c; c++)
+		if (!isalnum((unsigned char)*c) && !strchr("-_./", *c))
+			return false;
+	return !json_valid(slice_of(text), &(size_t){ 0 });
+}
+
+static bool all_fit_form(json_t *fields)
+{
+	const char *name;
+	json_t *value;
+	json_object_foreach(fields, name, value)
+		if (!fits_form(value))
+			return false;
+	return true;
+}
+
+static void print_form_options(struct buf *out, json_t *fields)
+{
+	const char *name;
+	json_t *value;
+	json_object_foreach(fields, name, value) {
+		buf_printf(out, " -d %s=", name);
+		if (json_is_string(value))
+			buf_str(out, json_string_value(value));
+		else
+			json_print(out, value);
+	}
+}
+
+static void print_json_option(struct buf *out, const json_t *fields)
+{
+	struct buf json = BUF_EMPTY;
+	json_print(&json, fields);
+	buf_str(out, " -d '");
+	for (const char *c = buf_cstr(&json); *c; c++)
+		buf_slice(out, *c == '\'' ? SLICE("\\u0027") : (struct slice){ c, 1 });
+	buf_char(out, '\'');
+	buf_done(&json);
+}
+
+/* Without an example, the command lists the requests. */
+static void print_curl(struct buf *out, const json_t *example, const char *host)
+{
+	const char *type = json_text(example, "type");
+	json_t *fields = json_get(example, "fields");
+	bool needs_method = example && json_object_size(fields) == 0 && !served_is_read_only(type);
+	buf_printf(out, "curl %s%s/%s", needs_method ? "-X POST " : "", host, type);
+	if (all_fit_form(fields))
+		print_form_options(out, fields);
+	else
+		print_json_option(out, fields);
+}
+
+static bool has_server(const struct served_requests *s, const json_t *example)
+{
+	for (int node = 0; node < play_nodes(s->play); node++)
+		if (request_is_served_by(example, node))
+			return true;
+	return false;
+}
+
+/* One of its values comes from the reply to another request. */
+static bool needs_earlier_reply(const json_t *example)
+{
+	const char *name;
+	json_t *source;
+	json_object_foreach(json_get(example, "sources"), name, source)
+		if (*json_string_value(source) == '$')
+			return true;
+	return false;
+}
+
+/* The first example that works by itself, and preferably one of the wanted kind; or NULL. */
+static const json_t *choose_example(const struct served_requests *s, bool is_read_only, const json_t *except)
+{
+	const json_t *other = NULL;
+	const char *type;
+	json_t *example;
+	json_object_foreach(s->examples, type, example) {
+		if (example == except || !has_server(s, example) || needs_earlier_reply(example))
+			continue;
+		if (served_is_read_only(type) == is_read_only)
+			return example;
+		other = other ? other : example;
+	}
+	return other;
+}
+
+static void append_curl(json_t *commands, const json_t *example, const char *host)
+{
+	struct buf command = BUF_EMPTY;
+	print_curl(&command, example, host);
+	json_array_append_new(commands, json_string(buf_cstr(&command)));
+	buf_done(&command);
+}
+
+json_t *curl_first_commands(const struct served_requests *s, const char *host)
+{
+	const json_t *first = choose_example(s, false, NULL);
+	json_t *commands = json_array();
+	if (first)
+		append_curl(commands, first, host);
+	append_curl(commands, choose_example(s, true, first), host);
+	return commands;
+}
+
+void curl_print_index(struct buf *out, const struct served_requests *s, const char *host)
+{
+	const char *type;
+	json_t *example;
+	buf_printf(out, "POST /TYPE sends a request to the cluster, and POST /%s/TYPE to one node.\n"
+		"The body is a form or a JSON object. See `dlab guide serving`.\n", play_node_name(s->play, 0));
+	json_object_foreach(s->examples, type, example) {
+		const struct call *call = served_call(s, type);
+		if (!has_server(s, example))
+			continue;
+		buf_printf(out, "\n%s\n", call ? call->ask : type);
+		if (call && call->says)
+			buf_printf(out, "  %s\n", call->says);
+		buf_str(out, "  ");
+		print_curl(out, example, host);
+		buf_char(out, '\n');
+	}
+}

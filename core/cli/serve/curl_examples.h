@@ -1,0 +1,12 @@
+/* curl_examples.h - a served cluster's requests as curl commands. `host` is such as "localhost:8400". */
+#ifndef DLAB_CURL_EXAMPLES_H
+#define DLAB_CURL_EXAMPLES_H
+
+#include "served_requests.h"
+
+/* Two commands that work on a new cluster, in this order; usually a write and a read. The caller owns the list. */
+json_t *curl_first_commands(const struct served_requests *, const char *host);
+/* Appends every request with its description and a command. */
+void curl_print_index(struct buf *, const struct served_requests *, const char *host);
+
+#endif

@@ -1,0 +1,164 @@
+#include "gateway.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <strings.h>
+
+#include "curl_examples.h"
+#include "http_json.h"
+#include "request_body.h"
+#include "run_command.h"
+
+enum { SESSION_BYTES = 100 }; /* room for the fields that the client adds */
+
+/* --- who may ask --- */
+
+/* Any port is accepted, because a tunnel may forward a different one. */
+static bool is_loopback_host(const char *host)
+{
+	static const char *const names[] = { "localhost", "127.0.0.1", "[::1]" };
+	for (size_t i = 0; i < ARRAY_LEN(names); i++) {
+		if (strncasecmp(host, names[i], strlen(names[i])) != 0)
+			continue;
+		const char *port = host + strlen(names[i]);
+		return !*port || (*port == ':' && !port[1 + strspn(port + 1, "0123456789")]);
+	}
+	return false;
+}
+
+/* A browser sends no Origin when a page embeds an image or a script. A link to the index is harmless. */
+static bool is_from_other_site(const struct http_request *r, const char *host)
+{
+	const char *origin = http_header(r, "Origin"), *site = http_header(r, "Sec-Fetch-Site");
+	const char *authority = origin ? strstr(origin, "://") : NULL;
+	if (origin)
+		return !authority || strcasecmp(authority + strlen("://"), host) != 0;
+	return site && strstr(site, "-site") && strcmp(r->path, "/") != 0;
+}
+
+/* Otherwise any web page could use the cluster through the user's browser, directly or by DNS rebinding. */
+static int check_sender(const struct http_request *r, struct err *e)
+{
+	const char *host = http_header(r, "Host");
+	if (!host || !is_loopback_host(host))
+		return err_set(e, "the Host header must be localhost or 127.0.0.1");
+	return is_from_other_site(r, host) ? err_set(e, "requests from a web page of another origin are refused") : 0;
+}
+
+/* --- routes --- */
+
+struct request_path {
+	int node; /* or ALL_NODES or ANY_NODE */
+	const char *type;
+};
+
+static bool is_type_name(const char *name)
+{
+	for (const char *c = name; *c; c++)
+		if (!isalnum((unsigned char)*c) && !strchr("_-.", *c))
+			return false;
+	return isalnum((unsigned char)*name) && strlen(name) + strlen("_ok") <= NAME_MAX_BYTES;
+}
+
+static int parse_request_path(struct request_path *out, const struct lanes *lanes, const char *path, struct err *e)
+{
+	path += *path == '/';
+	const char *slash = strchr(path, '/');
+	*out = (struct request_path){ .node = ANY_NODE, .type = slash ? slash + 1 : path };
+	if (!is_type_name(out->type))
+		return err_set(e, "the path must be /TYPE or /NODE/TYPE; GET / lists the requests");
+	if (!slash)
+		return 0;
+	struct slice name = { path, (size_t)(slash - path) };
+	out->node = slice_is(name, "all") ? ALL_NODES : lane_find(lanes, name);
+	if (slice_is(name, "all") || lane_is_node(lanes, out->node))
+		return 0;
+	return err_set(e, "there is no node %.*s; the nodes are %s to %s", SLICE_ARG(name), lane_name(lanes, 0),
+		lane_name(lanes, lanes->nodes - 1));
+}
+
+static bool is_get(const struct http_request *r)
+{
+	return strcmp(r->method, "GET") == 0 || strcmp(r->method, "HEAD") == 0;
+}
+
+static void serve_index(const struct gateway *g, struct http_request *r)
+{
+	struct buf text = BUF_EMPTY;
+	curl_print_index(&text, &g->requests, http_header(r, "Host"));
+	http_respond(r, HTTP_OK, "text/plain; charset=utf-8", buf_as_slice(&text), NULL);
+	buf_done(&text);
+}
+
+static bool is_too_long(const json_t *body)
+{
+	struct buf text = BUF_EMPTY;
+	json_print(&text, body);
+	size_t bytes = text.n;
+	buf_done(&text);
+	return bytes > RUN_REQUEST_BYTES - SESSION_BYTES;
+}
+
+static void serve_call(struct gateway *g, struct http_request *r, struct request_path path)
+{
+	struct err e;
+	json_t *body = r->is_too_large ? NULL : request_body_read(&g->requests, path.type, r, &e);
+	if (r->is_too_large || is_too_long(body))
+		http_refuse(r, HTTP_TOO_LARGE, "a request may have at most %d bytes of JSON", RUN_REQUEST_BYTES - SESSION_BYTES);
+	else if (!body)
+		http_refuse(r, HTTP_BAD_REQUEST, "%s", e.text);
+	else if (served_requests_admit(&g->requests, path.type, &e) != 0)
+		http_refuse(r, HTTP_FORBIDDEN, "%s", e.text);
+	else
+		cluster_client_call(g->client, path.node, json_incref(body), http_respond_with_result, r);
+	json_decref(body);
+}
+
+static void route_request(void *gateway, struct http_request *r)
+{
+	struct gateway *g = gateway;
+	struct request_path path;
+	struct err e;
+	g->calls++;
+	if (check_sender(r, &e) != 0)
+		http_refuse(r, HTTP_FORBIDDEN, "%s", e.text);
+	else if (is_get(r) && strcmp(r->path, "/") == 0)
+		serve_index(g, r);
+	else if (parse_request_path(&path, &g->requests.play->lanes, r->path, &e) != 0)
+		http_refuse(r, HTTP_NOT_FOUND, "%s", e.text);
+	else if (strcmp(r->method, "POST") == 0 || (is_get(r) && served_is_read_only(path.type)))
+		serve_call(g, r, path);
+	else
+		http_refuse(r, HTTP_WRONG_METHOD, "send %s with POST, as in `curl -X POST`; GET / lists the requests", path.type);
+}
+
+/* --- the gateway --- */
+
+struct gateway *gateway_open(struct live_commands *commands, int listener, struct err *e)
+{
+	struct gateway *g = xcalloc(1, sizeof *g);
+	g->server = http_server_open(listener, route_request, g, e);
+	if (!g->server) {
+		free(g);
+		return NULL;
+	}
+	served_requests_init(&g->requests, commands);
+	g->client = cluster_client_new(&g->requests);
+	return g;
+}
+
+bool gateway_step(struct gateway *g)
+{
+	cluster_client_step(g->client);
+	return http_server_step(g->server);
+}
+
+void gateway_close(struct gateway *g)
+{
+	if (!g)
+		return;
+	cluster_client_free(g->client);
+	http_server_close(g->server);
+	served_requests_done(&g->requests);
+	free(g);
+}

@@ -1,0 +1,74 @@
+#include "listener.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <netinet/in.h>
+#include <stdlib.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#define SOCKET_VARIABLE "DLAB_SERVE_SOCKET"
+
+static int new_socket(void)
+{
+	return socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0);
+}
+
+static int shared_socket(void)
+{
+	const char *number = getenv(SOCKET_VARIABLE);
+	return number ? (int)strtol(number, NULL, 10) : -1;
+}
+
+bool listener_is_inherited(void)
+{
+	return getenv(SOCKET_VARIABLE) != NULL;
+}
+
+void listener_stop_sharing(void)
+{
+	int fd = shared_socket();
+	if (fd < 0)
+		return;
+	shutdown(fd, SHUT_RDWR); /* other children have inherited it too */
+	close(fd);
+	unsetenv(SOCKET_VARIABLE);
+}
+
+void listener_share_with_children(void)
+{
+	char *number = xasprintf("%d", new_socket()); /* the run reports a failure */
+	setenv(SOCKET_VARIABLE, number, 1);
+	free(number);
+}
+
+int listener_port(int listener)
+{
+	struct sockaddr_in address = { 0 };
+	socklen_t size = sizeof address;
+	getsockname(listener, (struct sockaddr *)&address, &size);
+	return ntohs(address.sin_port);
+}
+
+static int bind_and_listen(int fd, const struct serve_options *o, struct err *e)
+{
+	const struct sockaddr_in address = { .sin_family = AF_INET, .sin_port = htons((uint16_t)o->port),
+		.sin_addr.s_addr = htonl(INADDR_LOOPBACK) };
+	setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &(int){ 1 }, sizeof(int));
+	if (bind(fd, (const struct sockaddr *)&address, sizeof address) == 0 && listen(fd, SOMAXCONN) == 0)
+		return 0;
+	if (errno == EADDRINUSE)
+		return err_set(e, "port %d is already in use; choose another one with --port", (int)o->port);
+	return err_set(e, "cannot listen on port %d (%s); choose another one with --port", (int)o->port, strerror(errno));
+}
+
+int listener_open(const struct serve_options *o, struct err *e)
+{
+	int fd = listener_is_inherited() ? shared_socket() : new_socket();
+	if (fd < 0 || fcntl(fd, F_SETFD, FD_CLOEXEC) != 0)
+		return err_errno(e, "cannot create a socket");
+	if (listener_port(fd) != 0 || bind_and_listen(fd, o, e) == 0)
+		return fd;
+	close(fd);
+	return -1;
+}

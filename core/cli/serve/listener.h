@@ -1,0 +1,20 @@
+/* listener.h - the port of a served run.
+ *
+ * With --watch, the run is a child of the dashboard, and each undo or fork replaces that child. The dashboard therefore
+ * keeps the socket, and its runs take turns with it, so the port never changes or refuses a connection. */
+#ifndef DLAB_LISTENER_H
+#define DLAB_LISTENER_H
+
+#include "serve_options.h"
+
+/* In the dashboard, before it starts a served run: creates the socket that its runs will bind. */
+void listener_share_with_children(void);
+/* Frees the port. It does nothing if there is no such socket. */
+void listener_stop_sharing(void);
+/* This process is a run of a dashboard. */
+bool listener_is_inherited(void);
+/* A listening socket that does not block, which the caller owns; or -1 and an error. */
+int listener_open(const struct serve_options *, struct err *);
+int listener_port(int listener);
+
+#endif

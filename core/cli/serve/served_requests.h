@@ -1,0 +1,31 @@
+/* served_requests.h - which requests a served cluster accepts, and what the lab says about each of them. */
+#ifndef DLAB_SERVED_REQUESTS_H
+#define DLAB_SERVED_REQUESTS_H
+
+#include "live_command.h"
+
+enum { UNDECLARED_TYPES_MAX = 200 }; /* the trace has room for a limited number of types */
+
+struct served_requests {
+	struct play *play;     /* borrowed */
+	const struct lab *lab; /* NULL for a command without a lab */
+	json_t *examples;      /* owned; request_examples() at the start, without the fields of a session */
+	json_t *undeclared;    /* owned; the set of other types that clients have sent */
+	bool is_between_nodes[TYPES_MAX];
+	uint64_t scanned;      /* the last event that has entered is_between_nodes */
+};
+
+void served_requests_init(struct served_requests *, struct live_commands *);
+void served_requests_done(struct served_requests *);
+/* Its row in the lab's table, or NULL. */
+const struct call *served_call(const struct served_requests *, const char *type);
+/* A type that the lab does not declare may be the learner's own. It is refused if only dlab or a node would send it. */
+int served_requests_admit(struct served_requests *, const char *type, struct err *);
+/* Sending it changes nothing, to judge by its name. */
+bool served_is_read_only(const char *type);
+/* It has the fields session and seq, which the gateway fills in. The call may be NULL. */
+bool served_has_session(const struct call *);
+/* The declared type of a field, such as "int"; empty if it has none. The call may be NULL. */
+struct slice served_field_type(const struct call *, const char *name);
+
+#endif

@@ -1,0 +1,139 @@
+#include "served_run.h"
+
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "curl_examples.h"
+#include "libmicrohttpd.h"
+#include "listener.h"
+
+enum {
+	IDLE_WAIT_MS = 20,
+	SHORT_WAIT_MS = 1,     /* where nothing can end the wait early */
+	CATCH_UP_MS = 100,     /* a simulation that is slower than real time falls behind instead of blocking clients */
+	EVENTS_PER_STEP = 256, /* likewise for nodes that never stop sending */
+	STATUS_EVERY_MS = 100
+};
+
+int served_run_open(struct served_run *s, const struct serve_options *options, bool is_http, struct err *e)
+{
+	*s = (struct served_run){ .options = *options, .has_dashboard = listener_is_inherited(), .listener = -1,
+		.status = json_object() };
+	if (!is_http)
+		return 0;
+	if (libmicrohttpd_load(e) != 0)
+		return -1;
+	s->listener = listener_open(options, e);
+	return s->listener < 0 ? -1 : 0;
+}
+
+void served_run_close(struct served_run *s)
+{
+	gateway_close(s->gateway);
+	if (s->listener >= 0)
+		close(s->listener);
+	json_decref(s->status);
+	json_decref(s->stored_status);
+}
+
+/* --- the status --- */
+
+static int waiting_clients(const struct served_run *s)
+{
+	return s->gateway ? cluster_client_pending(s->gateway->client) : 0;
+}
+
+static void store_status(struct served_run *s)
+{
+	struct buf text = BUF_EMPTY;
+	if (!s->has_dashboard || clock_ns() < s->store_after_ns)
+		return;
+	s->store_after_ns = clock_ns() + STATUS_EVERY_MS * NS_PER_MS;
+	json_object_set_new(s->status, "waiting", json_integer(waiting_clients(s)));
+	if (s->gateway && s->gateway->calls >= json_array_size(json_get(s->status, "commands")))
+		json_object_del(s->status, "commands");
+	if (json_equal(s->status, s->stored_status))
+		return;
+	json_decref(s->stored_status);
+	s->stored_status = json_deep_copy(s->status);
+	json_print(&text, s->status);
+	store_describe(s->play->store, &(struct store_pair){ STORE_SERVING, buf_as_slice(&text) }, 1);
+	buf_done(&text);
+}
+
+static void announce_gateway(struct served_run *s)
+{
+	char *host = xasprintf("localhost:%d", listener_port(s->listener));
+	json_t *commands = curl_first_commands(&s->gateway->requests, host);
+	json_object_set_new(s->status, "url", json_sprintf("http://%s", host));
+	json_object_set_new(s->status, "commands", commands);
+	printf("Serving on http://%s until you press Ctrl-C. In another terminal, try:\n", host);
+	for (size_t i = 0; i < json_array_size(commands); i++)
+		printf("  %s\n", json_string_value(json_array_get(commands, i)));
+	printf("Messages between nodes are not shown here; use --watch to see them.\n");
+	fflush(stdout);
+	free(host);
+}
+
+void served_run_begin(struct served_run *s, struct live_commands *commands)
+{
+	s->play = commands->play;
+	s->paced_ns = clock_ns();
+	if (s->listener < 0)
+		return;
+	s->gateway = gateway_open(commands, s->listener, &s->play->err);
+	if (!s->gateway)
+		play_stop_world(s->play);
+	announce_gateway(s);
+}
+
+/* --- time --- */
+
+void served_run_step(struct served_run *s)
+{
+	if (!s->play)
+		return;
+	s->is_busy = s->gateway && gateway_step(s->gateway);
+	store_status(s);
+	fflush(stdout);
+}
+
+static int clients_fd(const struct served_run *s)
+{
+	return s->gateway ? http_server_fd(s->gateway->server) : -1;
+}
+
+static void advance_in_real_time(const struct served_run *s)
+{
+	struct play *p = s->play;
+	int wait_ms = p->ops->wake_on ? IDLE_WAIT_MS : SHORT_WAIT_MS;
+	if (p->ops->wake_on)
+		p->ops->wake_on(p->fabric, clients_fd(s));
+	play_pump_one(p, play_now(p) + (s->is_busy && p->ops->wake_on ? 0 : wait_ms * NS_PER_MS));
+	if (p->ops->wake_on)
+		p->ops->wake_on(p->fabric, -1);
+	for (int i = 0; i < EVENTS_PER_STEP && play_pump_one(p, play_now(p)); i++)
+		;
+}
+
+static void advance_on_sim(struct served_run *s, int input)
+{
+	struct pollfd fds[] = { { .fd = input, .events = POLLIN }, { .fd = clients_fd(s), .events = POLLIN } };
+	if (!s->is_busy)
+		poll(fds, ARRAY_LEN(fds), waiting_clients(s) && !s->has_dashboard ? SHORT_WAIT_MS : IDLE_WAIT_MS);
+	int64_t elapsed_ms = (clock_ns() - s->paced_ns) / NS_PER_MS;
+	s->paced_ns += elapsed_ms * NS_PER_MS;
+	if (!s->has_dashboard)
+		play_for(s->play, elapsed_ms < CATCH_UP_MS ? elapsed_ms : CATCH_UP_MS);
+}
+
+void served_run_advance(struct served_run *s, int input)
+{
+	if (s->play->ops->deterministic)
+		advance_on_sim(s, input);
+	else
+		advance_in_real_time(s);
+	served_run_step(s);
+}

@@ -1,0 +1,34 @@
+/* served_run.h - the part of `dlab run` that --serve adds: it lets time pass, and runs the gateway between events.
+ *
+ * On sim, virtual time follows the wall clock, so that nodes also work between requests. Under a dashboard, only the
+ * dashboard lets virtual time pass. The dashboard reads the run's status from the run file (STORE_SERVING). */
+#ifndef DLAB_SERVED_RUN_H
+#define DLAB_SERVED_RUN_H
+
+#include "gateway.h"
+#include "serve_options.h"
+
+struct served_run {
+	struct serve_options options;
+	bool has_dashboard;
+	int listener;            /* owned; -1: the nodes are socket servers */
+	struct play *play;       /* borrowed; NULL until served_run_begin */
+	struct gateway *gateway; /* owned; or NULL */
+	bool is_busy;            /* the gateway has more to do */
+	int64_t paced_ns;        /* sim: the real time that virtual time has caught up with */
+	json_t *status;          /* owned; changes are stored a few times a second */
+	json_t *stored_status;   /* owned */
+	int64_t store_after_ns;  /* in real time */
+};
+
+/* Before the nodes start, so that a port that is in use is reported first. Call served_run_close in any case. */
+int served_run_open(struct served_run *, const struct serve_options *, bool is_http, struct err *);
+/* Once the nodes are ready: starts to answer, and prints how to ask. */
+void served_run_begin(struct served_run *, struct live_commands *);
+/* Passes on requests and replies, without waiting or letting time pass. */
+void served_run_step(struct served_run *);
+/* Lets a moment pass, and then steps. On sim, the moment ends early if `input` is readable; -1: none. */
+void served_run_advance(struct served_run *, int input);
+void served_run_close(struct served_run *);
+
+#endif
