@@ -2,6 +2,7 @@
  * knows exactly which events precede each barrier. */
 #include "stream.h"
 
+#include "no_verdict.h"
 #include "phase.h"
 #include "scene.h"
 #include "stored_data.h"
@@ -175,7 +176,7 @@ static const struct op *offer(struct stream_job *j, int source)
 	struct input *in = &j->inputs[source];
 	int *offset = &j->now.offset[source];
 	if (*offset == EVENTS_MAX)
-		play_unknown(j->p, "the generated input is exhausted");
+		play_inconclusive(j->p, "the generated input is exhausted");
 	if (*offset == in->count)
 		generate(j, in);
 	const struct input_event *e = &in->events[*offset];

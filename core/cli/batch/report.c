@@ -11,6 +11,7 @@
 
 #include "catalogue.h"
 #include "export.h"
+#include "no_verdict.h"
 #include "out_of_memory.h"
 #include "start_report.h"
 #include "text.h"
@@ -68,6 +69,11 @@ static void note_seed(struct test_report *t, const struct job *j)
 	t->violated_seed = seed;
 }
 
+static bool gave_up(const struct job *j)
+{
+	return j && strcmp(j->result.rule, RULE_CHECKER_GAVE_UP) == 0;
+}
+
 static bool has_warning(const struct job *j)
 {
 	return start_report_is_unconfirmed(j->result.starts) || result_find_warning(&j->result, WARNING_WEAKNESS) >= 0;
@@ -77,6 +83,12 @@ static bool has_warning(const struct job *j)
 static bool is_shown_instead(const struct job *j, const struct job *shown)
 {
 	return has_warning(j) != has_warning(shown) ? has_warning(j) : j->spec.seed > shown->spec.seed;
+}
+
+/* The lowest seed is shown, but a run that could not be checked must not hide a failure. */
+static bool is_worse(const struct job *j, const struct job *worst)
+{
+	return gave_up(j) != gave_up(worst) ? gave_up(worst) : j->spec.seed < worst->spec.seed;
 }
 
 void test_report_add(struct test_report *t, struct job *j)
@@ -93,7 +105,7 @@ void test_report_add(struct test_report *t, struct job *j)
 		list_run(t->runs, j);
 	if (passed && (!t->last || is_shown_instead(j, t->last)))
 		keep(&t->last, j);
-	else if (!passed && (!t->worst || j->spec.seed < t->worst->spec.seed))
+	else if (!passed && (!t->worst || is_worse(j, t->worst)))
 		keep(&t->worst, j);
 }
 
@@ -239,6 +251,8 @@ void report_test_line(FILE *f, const struct style *s, const struct lab_report *l
 		fprintf(f, "%snot run%s", s->dim, s->off);
 	else if (test_report_cannot_run(t))
 		fputs("skipped", f);
+	else if (gave_up(t->worst))
+		fputs("no verdict", f);
 	else if (t->n - t->further > 1 || t->shortened)
 		fprintf(f, "%zu of %zu seed%s", t->passed, t->n, t->n == 1 ? "" : "s");
 	else if (catalogue_is_optional(l->lab, t->test->part))
@@ -323,12 +337,13 @@ const struct test_report *report_violation(const struct lab_report *l)
 
 void report_lab_tail(FILE *f, const struct style *s, const struct lab_report *l)
 {
-	size_t passed = 0, skipped = 0;
+	size_t passed = 0, skipped = 0, undecided = 0;
 	double points = 0, all = 0;
 	for (size_t i = 0; i < l->n; i++) {
 		bool ok = test_report_passed(&l->tests[i]);
 		passed += ok;
 		skipped += test_report_cannot_run(&l->tests[i]);
+		undecided += gave_up(l->tests[i].worst);
 		points += ok && !l->tests[i].shortened ? course_test_points(l->lab, l->tests[i].test) : 0;
 		all += course_test_points(l->lab, l->tests[i].test);
 	}
@@ -338,6 +353,8 @@ void report_lab_tail(FILE *f, const struct style *s, const struct lab_report *l)
 		none_failed ? unless_failed : s->red, passed, l->n);
 	if (skipped)
 		fprintf(f, "%zu skipped, ", skipped);
+	if (undecided)
+		fprintf(f, "%zu without a verdict, ", undecided);
 	fprintf(f, "%s of %s points%s  %s%.2f s%s%s\n", points_text(points).s, points_text(all).s, s->off, s->dim,
 		seconds(l->real_ns), none_failed || l->verbose ? "" : "  (-v prints every detail)", s->off);
 	report_skips(f, s, l);

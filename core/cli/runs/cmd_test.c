@@ -16,6 +16,7 @@
 #include "files.h"
 #include "jobs.h"
 #include "maelstrom_usage.h"
+#include "no_verdict.h"
 #include "node_choice.h"
 #include "out_of_memory.h"
 #include "relevance.h"
@@ -402,7 +403,8 @@ static void record_test(struct plan *p, struct test_report *t)
 	const struct job *last = t->worst ? t->worst : t->last;
 	static const char *const names[] = { "PASS", "FAIL", "UNKNOWN" };
 	t->shortened = test_report_passed(t) && is_partial(p, t);
-	if (!p->progress || last->result.verdict == VERDICT_WORLD || t == p->recorded || test_report_cannot_run(t))
+	bool is_unchecked = t->worst && !*t->violated && rule_blames_no_node(t->worst->result.rule, t->worst->result.seen);
+	if (!p->progress || last->result.verdict == VERDICT_WORLD || t == p->recorded || is_unchecked)
 		return;
 	struct progress_result r = { .lab = p->lab->id, .test = t->test->id, .verdict = names[last->result.verdict],
 		.rule = last->result.rule, .passed = test_report_passed(t), .seed = last->spec.seed, .time_s = time(NULL),

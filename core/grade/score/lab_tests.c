@@ -184,14 +184,17 @@ int grader_error_summary(const char *problem)
 	return strncmp(problem, GRADER_ERROR, strlen(GRADER_ERROR)) == 0 ? (int)strcspn(problem, ":,;") : 0;
 }
 
+static const json_t *last_run(const json_t *report)
+{
+	const json_t *runs = json_get(json_array_get(json_get(report, "tests"), 0), "runs");
+	return json_array_get(runs, json_array_size(runs) - 1);
+}
+
 /* Sets the error if the lab's own grader program failed. */
 static bool grader_failed(const struct test_runner *r, const struct test *t, struct err *e)
 {
 	json_t *report = json_read_file(r->job->report, REPORT_MAX, &(struct err){ "" });
-	const json_t *runs = json_get(json_array_get(json_get(report, "tests"), 0), "runs");
-	const char *error = NULL;
-	for (size_t i = 0; i < json_array_size(runs) && !error; i++)
-		error = strstr(json_get_string(json_array_get(runs, i), "error", ""), GRADER_ERROR);
+	const char *error = strstr(json_text(last_run(report), "error"), GRADER_ERROR);
 	if (error) /* students see only the summary, since the rest has paths and may quote a hidden test's history */
 		err_set(e, GRADER_ERROR "%s failed in the %stest %s%s", r->in->lab,
 			is_hidden(r->job, t) ? "hidden " : "", t->id, error + strcspn(error, ":"));
@@ -219,12 +222,6 @@ static json_t *run_seeds_once(const struct test_runner *r, const struct test *t,
 	if (status > STATUS_FAILED)
 		err_set(e, MACHINE_ERROR "the test %s/%s could not be run; see %s", r->job->lab->id, t->id, r->job->log);
 	return status == 0 || status == STATUS_FAILED ? json_read_file(r->job->report, REPORT_MAX, e) : NULL;
-}
-
-static const json_t *last_run(const json_t *report)
-{
-	const json_t *runs = json_get(json_array_get(json_get(report, "tests"), 0), "runs");
-	return json_array_get(runs, json_array_size(runs) - 1);
 }
 
 /* What the node or dlab said about the failure that ended these runs; NULL if all passed. */
@@ -507,7 +504,7 @@ static bool deserves_retry(const struct test_runner *r, const json_t *report)
 	return !r->retried && ((r->any_passed && started_late) || was_machine_slow(report));
 }
 
-/* An error if the machine kept the last run from a verdict, and the test counts. */
+/* An error if the machine or the checker kept the last run from a verdict, and the test counts. */
 static int check_machine(const struct test_runner *r, const struct test *t, const json_t *report, struct err *e)
 {
 	const json_t *run = last_run(report), *rubric = r->job->grading->rubric;
@@ -520,6 +517,8 @@ static int check_machine(const struct test_runner *r, const struct test *t, cons
 	rubric_apply(rubric, NULL, &x, 1);
 	if (!results_are_unreliable(&x, 1, lab, gradebook_build(), json_get(rubric, "regrades")))
 		return 0;
+	if (strcmp(x.rule, TEST_CANNOT_RUN) != 0)
+		return err_set(e, GRADER_ERROR "%s gave no verdict in the %s %s: %s", lab, kind_of(r->job, t), t->id, why);
 	return err_set(e, MACHINE_ERROR "the %s %s/%s cannot run here: %s. Grade %s, or give the test 0 points in the "
 		"rubric", kind_of(r->job, t), lab, t->id, why,
 		r->job->grading->box == BOX_DOCKER ? "without --box docker" : "on another machine");

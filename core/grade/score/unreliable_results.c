@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-#include "phase_log.h"
+#include "no_verdict.h"
 
 static bool contains_any(const char *text, const char *const *phrases)
 {
@@ -41,7 +41,7 @@ static bool may_be_docker_fault(const struct grade *g)
 
 static bool is_unreliable(const struct grade *g, const char *build)
 {
-	if (strcmp(g->rule, TEST_CANNOT_RUN) == 0)
+	if (rule_blames_no_node(g->rule, g->seen))
 		return true;
 	return is_0_7_or_older(build) && (was_stopped_by_machine(g) || judged_skipped_phase(g) || may_be_docker_fault(g));
 }

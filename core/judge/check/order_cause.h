@@ -7,7 +7,7 @@
 
 #include "check_linear.h"
 
-enum { ORDER_STATES = 200000 }; /* of one search. If there is an order, it is found long before */
+enum { ORDER_STATES = 200000 }; /* of one search. A history that needs more goes to hard_history.h */
 enum { ORDER_LONG_HISTORY = 400 }; /* operations. For more, finding the cause takes searches outside the budget */
 #define ORDER_UNLIMITED UINT64_MAX /* as a budget */
 

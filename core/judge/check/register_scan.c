@@ -23,6 +23,24 @@ struct consistency_case register_drop_unobserved(struct arena *a, const struct c
 	return (struct consistency_case){ c->model, kept, n, c->keyed };
 }
 
+static bool is_mentioned(const struct lin_op *ops, size_t n, int64_t value)
+{
+	for (size_t i = 0; i < n; i++)
+		if (ops[i].f == LIN_READ ? ops[i].result == value : ops[i].f == LIN_CAS && ops[i].from == value)
+			return true;
+	return false;
+}
+
+void register_merge_unobserved(struct lin_op *ops, size_t n)
+{
+	const struct lin_op *first = NULL;
+	for (struct lin_op *op = ops; op < ops + n; op++)
+		if (op->ret == LIN_MAYBE && !is_mentioned(ops, n, op->value)) {
+			first = first ? first : op;
+			op->value = first->value;
+		}
+}
+
 struct consistency_case register_complete_observed(struct arena *a, const struct consistency_case *c)
 {
 	struct pair_index values = { .arena = a };

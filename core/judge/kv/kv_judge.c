@@ -3,10 +3,12 @@
 #include "hint_conditions.h"
 #include "kv.h"
 
+#include "hard_history.h"
 #include "kit.h"
 #include "kv_findings.h"
 #include "live_check.h"
 #include "query.h"
+#include "register_scan.h"
 #include "suspects.h"
 
 #define LINEARIZABLE "Herlihy and Wing: Linearizability (1990)"
@@ -611,26 +613,6 @@ static void need_words(struct play *p, const struct kv *kv)
 	}
 }
 
-static bool is_mentioned(const struct lin_op *ops, size_t n, int64_t value)
-{
-	for (size_t i = 0; i < n; i++)
-		if (ops[i].f == LIN_READ ? ops[i].result == value : ops[i].f == LIN_CAS && ops[i].from == value)
-			return true;
-	return false;
-}
-
-/* A write of unknown outcome whose value no read returns and no cas expects is as good as any other such write. Giving
- * them all one value changes no verdict, but lets the search count them, instead of trying each subset. */
-static void merge_unseen_values(struct lin_op *ops, size_t n)
-{
-	const struct lin_op *first = NULL;
-	for (struct lin_op *op = ops; op < ops + n; op++)
-		if (op->ret == LIN_MAYBE && !is_mentioned(ops, n, op->value)) {
-			first = first ? first : op;
-			op->value = first->value;
-		}
-}
-
 void kv_judge(struct play *p)
 {
 	const struct kv *kv = kv_of(p);
@@ -640,13 +622,11 @@ void kv_judge(struct play *p)
 		n += lin_op_of(kv->ops[i], i, &ops[n]);
 		answered += kv->ops[i]->status == OP_OK;
 	}
-	merge_unseen_values(ops, n);
+	register_merge_unobserved(ops, n);
 	struct lin_report r = lin_check(play_arena(p), &lin_map, ops, n, &(struct lin_options){ 0 });
 	play_measure(p, "operations checked", (double)answered, "", NULL);
 	if (r.verdict == LIN_UNKNOWN)
-		play_unknown(p, play_text(p,
-			"the linearizability check of %zu operations on key %s gave up after %llu steps", r.ops,
-			live_say(p, r.key), (unsigned long long)r.states));
+		r = hard_history_decide(p, &lin_map, LIN_REAL_TIME, &(struct lin_history){ ops, n });
 	if (r.verdict == LIN_FAIL)
 		fail_core(p, kv, ops, &r);
 	need_words(p, kv);

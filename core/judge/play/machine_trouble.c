@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "kit.h"
+#include "no_verdict.h"
 #include "phase_log.h"
 #include "run_time.h"
 #include "sleep_watch.h"
@@ -157,7 +158,7 @@ void play_check_real_time(struct play *p, int64_t limit_ns, const char *setting)
 	if (cause)
 		end_timed_out(p, RULE_NODES_TOO_SLOW, play_text(p, "%s, %s", took, cause));
 	p->result->timed_out = true;
-	play_unknown(p, took);
+	play_inconclusive(p, took);
 }
 
 _Noreturn void play_starved(struct play *p, int node)

@@ -1,6 +1,7 @@
 #include "phase.h"
 
 #include "kit.h"
+#include "no_verdict.h"
 #include "phase_log.h"
 #include "play.h"
 #include "scene.h"
@@ -83,7 +84,7 @@ void play_skip(struct play *p, const char *what, const char *why)
 _Noreturn void play_too_slow(struct play *p, const char *why)
 {
 	p->result->timed_out = !play_time_is_exact(p);
-	play_unknown(p, why);
+	play_inconclusive(p, why);
 }
 
 void play_long_outage(struct play *p, int64_t ms, int64_t real_time_ms)

@@ -39,6 +39,7 @@
 #include "node_exit.h"
 #include "stack_probe.h"
 #include "etcd_service.h"
+#include "no_verdict.h"
 #include "pages.h"
 #include "rows.h"
 #include "server_node.h"
@@ -294,7 +295,12 @@ _Noreturn void play_undecided(struct play *p, const char *rule, const char *why)
 
 _Noreturn void play_unknown(struct play *p, const char *why)
 {
-	play_undecided(p, "the checker could not decide", why);
+	play_undecided(p, RULE_CHECKER_GAVE_UP, why);
+}
+
+_Noreturn void play_inconclusive(struct play *p, const char *why)
+{
+	play_undecided(p, RULE_INCONCLUSIVE, why);
 }
 
 _Noreturn void play_cannot_run(struct play *p, const char *why)

@@ -29,6 +29,7 @@
 #include "missing_node.h"
 #include "monitor.h"
 #include "needs.h"
+#include "no_verdict.h"
 #include "node_steps.h"
 #include "phase.h"
 #include "phase_log.h"
@@ -411,8 +412,8 @@ static void faults_had_effect(struct play *p)
 	if (!missed || (p->test->needs & MAY_MISS))
 		return;
 	if (p->test->needs & NEEDS_BITE)
-		play_unknown(p, play_text(p, "%s: the nodes sent too little over the faulty links for the test to be conclusive",
-			missed));
+		play_inconclusive(p, play_text(p,
+			"%s: the nodes sent too little over the faulty links for the test to be conclusive", missed));
 	struct event e = { .kind = EVENT_LINT, .why = WARNING_UNUSED_LINKS, .src = LANE_NONE, .dst = LANE_NONE,
 		.text = slice_of(play_text(p, "%s: the nodes sent little or nothing over the faulty links", missed)) };
 	play_record(p, &e);

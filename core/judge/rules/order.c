@@ -2,6 +2,7 @@
 #include "carried.h"
 #include "claims.h"
 #include "field.h"
+#include "hard_history.h"
 #include "kit.h"
 #include "order_cause.h"
 #include "suspects.h"
@@ -235,6 +236,14 @@ static _Noreturn void fail_order(struct play *p, const struct object *o, struct 
 	fail_core(p, o, story, c.report, &c.last, only_reads, order_find_context(o->model, &earlier, &c.last));
 }
 
+/* The searches for a cause would give up on such a history too, so a failure shows only the contradiction. */
+static void need_hard_order(struct play *p, const struct object *o, const struct lin_history *all)
+{
+	struct lin_report r = hard_history_decide(p, o->model, o->order, all);
+	if (r.verdict == LIN_FAIL)
+		fail_core(p, o, all, r, &all->op[r.core[r.core_n - 1]], false, (struct order_context){ 0 });
+}
+
 /* With few answers nobody can tell what has happened. */
 static void need_most_answers(struct play *p, const struct lin_history *all)
 {
@@ -262,6 +271,5 @@ void need_order(struct play *p, const struct object *o)
 	if (verdict == LIN_FAIL)
 		fail_order(p, o, &search, &story, &all);
 	if (verdict == LIN_UNKNOWN)
-		play_unknown(p, play_text(p, "the checker could not decide whether %zu operations are linearizable within %d steps",
-			story.n, ORDER_STATES));
+		need_hard_order(p, o, &all);
 }

@@ -4,6 +4,7 @@
 #include "canon.h"
 #include "claims.h"
 #include "field.h"
+#include "no_verdict.h"
 
 const struct call g_set_calls[] = {
 	{ "add {element:int}", "add_ok {}", "adds an element to the set", NULL },
@@ -115,6 +116,6 @@ void need_set_full(struct play *p, const struct replicas *fields)
 		if (v->fate == SET_LOST)
 			fail_lost(p, &r, v, history_at(h, checked.add_at[v->add]), history_at(h, checked.read_at[v->absent]));
 	if (r.stable == 0)
-		play_unknown(p, "no element was both added and read, so there is nothing to check");
+		play_inconclusive(p, "no element was both added and read, so there is nothing to check");
 	measure_latency(p, &r);
 }

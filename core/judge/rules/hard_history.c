@@ -1,0 +1,125 @@
+#include "hard_history.h"
+
+#include <stdlib.h>
+
+#include "compare.h"
+#include "live_check.h"
+#include "phase.h"
+#include "register_scan.h"
+#include "registry.h"
+
+static bool has_registers(const struct lin_model *model)
+{
+	return model == &lin_map || model->step == lin_register.step;
+}
+
+static bool is_refused_cas(const struct lin_op *op)
+{
+	return op->f == LIN_CAS && !lin_is_maybe(op) && !op->result;
+}
+
+static struct lin_op *copy_ops(struct arena *a, const struct lin_history *h)
+{
+	return memcpy(arena_alloc(a, (h->n + 1) * sizeof *h->op), h->op, h->n * sizeof *h->op);
+}
+
+static int by_call(const void *a, const void *b)
+{
+	const struct lin_op *x = a, *y = b;
+	return compare_uint64(&x->call, &y->call);
+}
+
+static int64_t swap_with_nil(int64_t initial, int64_t value)
+{
+	if (value == initial)
+		return LIN_NIL;
+	return value == LIN_NIL ? initial : value;
+}
+
+/* The history as `dlab check` would read it: registers start as nil, and a refused cas is left out. */
+static struct consistency_case as_case(struct arena *a, const struct lin_model *model, const struct lin_history *h)
+{
+	struct lin_op *ops = copy_ops(a, h);
+	qsort(ops, h->n, sizeof *ops, by_call);
+	if (!has_registers(model))
+		return (struct consistency_case){ model, ops, h->n, false };
+	int64_t initial = model->part ? LIN_NIL : model->start.w[0];
+	size_t n = 0;
+	for (size_t i = 0; i < h->n; i++) {
+		struct lin_op op = ops[i];
+		if (is_refused_cas(&op) || (op.f == LIN_READ && op.result == LIN_ANY))
+			continue;
+		op.key = model->part ? op.key : 0;
+		op.value = swap_with_nil(initial, op.value);
+		op.from = swap_with_nil(initial, op.from);
+		op.result = op.f == LIN_READ ? swap_with_nil(initial, op.result) : 1;
+		ops[n++] = op;
+	}
+	return (struct consistency_case){ &lin_map, ops, n, true };
+}
+
+static struct lin_report failure_of(struct arena *a, const struct lin_history *h, const struct consistency_report *found)
+{
+	struct lin_report r = { .verdict = LIN_FAIL, .core = arena_alloc(a, (found->n + 1) * sizeof *r.core) };
+	for (size_t i = 0; i < h->n; i++)
+		for (size_t k = 0; k < found->n; k++)
+			if (h->op[i].index == found->op[k]) {
+				r.core[r.core_n++] = i;
+				r.key = h->op[i].key;
+				break;
+			}
+	return r;
+}
+
+/* A test also demands that a cas is refused only if the value differs. */
+static struct lin_report check_refusals(struct play *p, const struct lin_model *model, enum lin_order order,
+	const struct lin_history *h)
+{
+	struct lin_report passed = { .verdict = LIN_PASS };
+	size_t refusals = 0;
+	for (size_t i = 0; i < h->n && has_registers(model); i++)
+		refusals += is_refused_cas(&h->op[i]);
+	if (!refusals)
+		return passed;
+	struct lin_op *ops = copy_ops(play_arena(p), h);
+	register_merge_unobserved(ops, h->n);
+	struct lin_report r = lin_check(play_arena(p), model, ops, h->n, &(struct lin_options){ .order = (int)order });
+	if (r.verdict != LIN_UNKNOWN)
+		return r;
+	play_skip(p, "whether each refused cas found another value", "the search for an order reached its limit");
+	return passed;
+}
+
+static const char *what_to_change(struct play *p)
+{
+	if (play_is_live(p))
+		return "Use fewer clients, or a lower rate";
+	if (strcmp(play_lab(p)->id, "maelstrom") == 0)
+		return "Lower --concurrency, --rate or --time-limit";
+	if (registry_folder(play_lab(p)->id))
+		return "Lower the test's `clients:`, `rate:` or `duration:` in lab.txt";
+	return "Try another --seed";
+}
+
+static _Noreturn void give_up(struct play *p, const struct lin_history *h)
+{
+	size_t unknown = 0;
+	for (size_t i = 0; i < h->n; i++)
+		unknown += lin_is_maybe(&h->op[i]);
+	play_unknown(p, play_text(p, "%zu operations, %zu of them with an unknown outcome, have too many orders to search. %s%s",
+		h->n, unknown, what_to_change(p), unknown ? ", or reject requests with a definite error such as 11" : ""));
+}
+
+struct lin_report hard_history_decide(struct play *p, const struct lin_model *model, enum lin_order order,
+	const struct lin_history *h)
+{
+	int level = order == LIN_REAL_TIME ? CONSISTENCY_LINEARIZABLE : CONSISTENCY_SEQUENTIAL;
+	struct consistency_case c = as_case(play_arena(p), model, h);
+	struct consistency_report reports[CONSISTENCY_LEVELS];
+	consistency_judge(play_arena(p), &c, level, reports);
+	if (reports[level].verdict == LIN_FAIL)
+		return failure_of(play_arena(p), h, &reports[level]);
+	if (reports[level].verdict == LIN_UNKNOWN)
+		give_up(p, h);
+	return check_refusals(p, model, order, h);
+}
