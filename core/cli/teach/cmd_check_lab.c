@@ -179,6 +179,9 @@ static void check_reference_on(struct check *c, char **argv, const struct test *
 		say(c, false, "seed %llu of %s does not repeat: the grader or the reference depends on more than the seed",
 			seed, t->id);
 	}
+	int warning = result_find_warning(&j->result, WARNING_WEAKNESS);
+	if (warning >= 0)
+		printf("  note in the test %s, %s\n", t->id, j->result.notices[warning].text);
 	job_free(j);
 }
 

@@ -20,6 +20,7 @@
 #include "storm_clock.h"
 #include "swarm.h"
 #include "test_row.h"
+#include "unchecked_recovery.h"
 #include "voices.h"
 #include "weather.h"
 
@@ -368,6 +369,7 @@ void day_play_with_faults(struct play *p, void (*start_faults)(struct play *), i
 		play_for(p, day->linger_ms);
 	costs_end(p);
 	weather_end(p);
+	uint64_t workload_end = trace_count(p->trace);
 	if (!d->lost) {
 		play_calm(p);
 		settle(p, d);
@@ -389,6 +391,7 @@ void day_play_with_faults(struct play *p, void (*start_faults)(struct play *), i
 	if (unanswered && !part->last)
 		need_answer(p, unanswered);
 	need_weather(p);
+	warn_of_unchecked_recovery(p, workload_end);
 	need_costs(p);
 }
 

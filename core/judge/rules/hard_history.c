@@ -8,6 +8,8 @@
 #include "register_scan.h"
 #include "registry.h"
 
+enum { MANY_UNKNOWN = 12 };
+
 static bool has_registers(const struct lin_model *model)
 {
 	return model == &lin_map || model->step == lin_register.step;
@@ -16,6 +18,14 @@ static bool has_registers(const struct lin_model *model)
 static bool is_refused_cas(const struct lin_op *op)
 {
 	return op->f == LIN_CAS && !lin_is_maybe(op) && !op->result;
+}
+
+static size_t count_ops(const struct lin_history *h, bool (*matches)(const struct lin_op *))
+{
+	size_t n = 0;
+	for (size_t i = 0; i < h->n; i++)
+		n += matches(&h->op[i]);
+	return n;
 }
 
 static struct lin_op *copy_ops(struct arena *a, const struct lin_history *h)
@@ -58,7 +68,17 @@ static struct consistency_case as_case(struct arena *a, const struct lin_model *
 	return (struct consistency_case){ &lin_map, ops, n, true };
 }
 
-static struct lin_report failure_of(struct arena *a, const struct lin_history *h, const struct consistency_report *found)
+bool hard_history_passes_quickly(struct arena *a, const struct lin_model *model, const struct lin_history *h)
+{
+	if (!has_registers(model) || count_ops(h, lin_is_maybe) < MANY_UNKNOWN || count_ops(h, is_refused_cas))
+		return false;
+	struct consistency_case all = as_case(a, model, h), c = register_drop_unobserved(a, &all);
+	struct lin_options brief = { .states = ORDER_STATES, .verdict_only = true };
+	return lin_check(a, c.model, c.op, c.n, &brief).verdict == LIN_PASS;
+}
+
+static struct lin_report failure_of(struct arena *a, const struct lin_history *h,
+	const struct consistency_report *found)
 {
 	struct lin_report r = { .verdict = LIN_FAIL, .core = arena_alloc(a, (found->n + 1) * sizeof *r.core) };
 	for (size_t i = 0; i < h->n; i++)
@@ -76,10 +96,7 @@ static struct lin_report check_refusals(struct play *p, const struct lin_model *
 	const struct lin_history *h)
 {
 	struct lin_report passed = { .verdict = LIN_PASS };
-	size_t refusals = 0;
-	for (size_t i = 0; i < h->n && has_registers(model); i++)
-		refusals += is_refused_cas(&h->op[i]);
-	if (!refusals)
+	if (!has_registers(model) || !count_ops(h, is_refused_cas))
 		return passed;
 	struct lin_op *ops = copy_ops(play_arena(p), h);
 	register_merge_unobserved(ops, h->n);
@@ -103,11 +120,9 @@ static const char *what_to_change(struct play *p)
 
 static _Noreturn void give_up(struct play *p, const struct lin_history *h)
 {
-	size_t unknown = 0;
-	for (size_t i = 0; i < h->n; i++)
-		unknown += lin_is_maybe(&h->op[i]);
-	play_unknown(p, play_text(p, "%zu operations, %zu of them with an unknown outcome, have too many orders to search. %s%s",
-		h->n, unknown, what_to_change(p), unknown ? ", or reject requests with a definite error such as 11" : ""));
+	size_t unknown = count_ops(h, lin_is_maybe);
+	play_unknown(p, play_text(p, "%zu operations, %zu of them with an unknown outcome, have too many orders to search. "
+		"%s%s", h->n, unknown, what_to_change(p), unknown ? ", or reject requests with a definite error" : ""));
 }
 
 struct lin_report hard_history_decide(struct play *p, const struct lin_model *model, enum lin_order order,

@@ -265,6 +265,8 @@ void need_order(struct play *p, const struct object *o)
 		o->rules(p, all.op, all.n);
 	if (!o->allows_timeouts && !play_test(p)->storms) /* a storm may well leave most requests unanswered */
 		need_most_answers(p, &all);
+	if (o->order == LIN_REAL_TIME && hard_history_passes_quickly(play_arena(p), o->model, &all))
+		return;
 	struct order_search search = { play_arena(p), o->model, o->order, ORDER_UNLIMITED };
 	struct lin_history story = all;
 	int verdict = order_find_violation(&search, &story);
