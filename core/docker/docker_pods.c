@@ -1,5 +1,6 @@
 #include "docker_pods.h"
 
+#include <ftw.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -11,6 +12,7 @@
 #include "docker_sweep.h"
 #include "files.h"
 #include "guard.h"
+#include "node_start.h"
 #include "own_container.h"
 #include "proto.h"
 #include "server_node.h"
@@ -311,6 +313,16 @@ static void folders_find(struct folders *f, const struct pods *p)
 	folders_of_python(f, p);
 }
 
+/* It covers the data folder in the node's volume. */
+static json_t *kept_data_mount(const struct pods *p, int node)
+{
+	char *folder = node_data_dir(p->cluster, node);
+	json_t *mount = read_only_mount(p, folder, "/dlab/data");
+	json_object_set_new(mount, "ReadOnly", json_false());
+	free(folder);
+	return mount;
+}
+
 static json_t *node_mounts(const struct pods *p, int node)
 {
 	struct folders f = { .n = 0 };
@@ -318,6 +330,8 @@ static json_t *node_mounts(const struct pods *p, int node)
 	folders_find(&f, p);
 	for (int i = 0; i < f.n; i++)
 		json_array_append_new(mounts, read_only_mount(p, f.path[i], f.path[i]));
+	if (p->cluster->kept_data)
+		json_array_append_new(mounts, kept_data_mount(p, node));
 	folders_done(&f);
 	return mounts;
 }
@@ -356,7 +370,7 @@ static void add_addresses(json_t *env, const struct pods *p, int node)
 	buf_done(&b);
 }
 
-static json_t *node_environment(const struct pods *p, int node)
+static json_t *container_variables(const struct pods *p, int node)
 {
 	json_t *env = json_array();
 	add_variable(env, "DLAB_NODE", lane_name(p->cluster->lanes, node));
@@ -410,7 +424,7 @@ static json_t *node_body(const struct pods *p, int node)
 	json_object_set_new(host, "Tmpfs", memory_folders(cwd, p->engine.tmpfs_copies_up));
 	json_t *body = json_pack("{s:s, s:[s, s], s:o, s:s, s:s, s:o, s:o, s:o}", "Image",
 		p->image, "Entrypoint", "/dlab/dlab-agent", "node",
-		"Cmd", node_command(p), "User", user, "WorkingDir", cwd ? cwd : "/", "Env", node_environment(p, node),
+		"Cmd", node_command(p), "User", user, "WorkingDir", cwd ? cwd : "/", "Env", container_variables(p, node),
 		"Labels", labels_of(p, node, "node"), "HostConfig", host);
 	free(network);
 	free(cwd);
@@ -457,6 +471,27 @@ static int find_own_container(struct pods *p, struct err *e)
 	for (int i = 0; i < f.n && rc == 0; i++)
 		rc = check_shared(p, f.path[i], e);
 	folders_done(&f);
+	return rc;
+}
+
+static int give_to_nobody(const char *path, const struct stat *st, int kind, struct FTW *place)
+{
+	(void)st, (void)kind, (void)place;
+	return lchown(path, NOBODY, NOBODY);
+}
+
+/* When dlab runs as root, its nodes do not, and they must be able to change what they saved on another fabric. */
+static int prepare_kept_data(const struct pods *p, struct err *e)
+{
+	enum { OPEN_FOLDERS = 16 };
+	int rc = 0;
+	for (int i = 0; p->cluster->kept_data && i < p->cluster->lanes->nodes && rc == 0; i++) {
+		char *folder = node_data_dir(p->cluster, i);
+		rc = check_shared(p, folder, e);
+		if (rc == 0 && node_uid(p) == NOBODY && nftw(folder, give_to_nobody, OPEN_FOLDERS, FTW_PHYS) != 0)
+			rc = err_errno(e, "cannot give %s to the node's user", folder);
+		free(folder);
+	}
 	return rc;
 }
 
@@ -628,7 +663,7 @@ static json_t *make_recipe(const struct pods *p)
 {
 	struct pods unnamed = *p;
 	unnamed.run[0] = unnamed.pod[0].name[0] = '\0';
-	return may_reuse && !p->port ? node_body(&unnamed, 0) : NULL;
+	return may_reuse && !p->port && !p->cluster->kept_data ? node_body(&unnamed, 0) : NULL;
 }
 
 /* An idle agent writes nothing, so a readable stream means that it has exited. */
@@ -699,7 +734,7 @@ int pods_open(struct pods *p, const struct cluster *cluster, struct err *e)
 	p->docker = docker_open(e);
 	bool can_dial = p->docker && (cluster->kind != CLUSTER_SOCKETS || dial_open(&p->dial, cluster->data_root, e) == 0);
 	if (can_dial && check_folders(p, e) == 0 && docker_features(p->docker, &p->engine, e) == 0 &&
-	    find_own_container(p, e) == 0 && prepare_images(p, e) == 0) {
+	    find_own_container(p, e) == 0 && prepare_kept_data(p, e) == 0 && prepare_images(p, e) == 0) {
 		if (cluster->guard)
 			guard_last(cluster->guard, docker_sweep_session);
 		if (make_all(p, e) == 0)

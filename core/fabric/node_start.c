@@ -43,7 +43,8 @@ char *node_peers(const struct lanes *l, const int *port)
 char *node_data_dir(const struct cluster *c, int node)
 {
 	bool is_twin = c->has_twin && node == c->lanes->nodes - 1;
-	char *dir = xasprintf("%s/%s%s", c->data_root, lane_name(c->lanes, node), is_twin ? "-twin" : "");
+	const char *root = c->kept_data ? c->kept_data : c->data_root;
+	char *dir = xasprintf("%s/%s%s", root, lane_name(c->lanes, node), is_twin ? "-twin" : "");
 	mkdir(dir, 0777);
 	return dir;
 }

@@ -83,6 +83,9 @@ void router_bad(struct router *r, int64_t now, int node, enum bad why, struct sl
 		text.n = BAD_TEXT_MAX;
 	*router_push(r) = (struct event){ .t_ns = now, .kind = EVENT_BAD, .why = (uint8_t)why,
 		.src = (int16_t)node, .dst = (int16_t)node, .text = arena_copy(r->cluster->arena, text) };
+	if (why == BAD_TOO_LONG && r->cluster->large_replies)
+		router_say(r, now, EVENT_NOTE, node, NOTE_PLAIN,
+			SLICE("also exceeded the limits of a live run: 1 MB to a node, and 8 MB to a client"));
 }
 
 void router_lint(struct router *r, int64_t now, int node, enum warning_kind kind, const char *text)
@@ -525,6 +528,10 @@ bool router_line(struct router *r, int64_t now, int node, struct slice line)
 		return false;
 	}
 	int dst = lane_find(r->cluster->lanes, e.dest);
+	if (line.n > LARGE_LINE_MAX_BYTES && !lane_is_client(r->cluster->lanes, dst)) {
+		router_bad(r, now, node, BAD_TOO_LONG, line);
+		return false;
+	}
 	if (dst == LANE_DLAB)
 		return dlab_line(r, now, node, &e, line);
 	if (dst == LANE_UNKNOWN || (r->cluster->has_twin && dst == r->cluster->lanes->nodes - 1)) {

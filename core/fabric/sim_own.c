@@ -115,7 +115,8 @@ static void restart(struct fabric *f, int node)
 	char *folder = node_data_dir(&f->cluster, node);
 	child_kill(&f->child[node]);
 	child_done(&f->child[node]);
-	folder_empty(folder);
+	if (!f->cluster.earlier_runs) /* with saved data, this is one more crash */
+		folder_empty(folder);
 	free(folder);
 	sim_set_init_pending(f, node, false);
 	n->incarnation--; /* its chance is that of its first life */

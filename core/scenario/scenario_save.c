@@ -136,12 +136,20 @@ static void add_script_steps(struct recording *r, uint64_t seq)
 	}
 }
 
+static bool tells_of_loaded_state(const struct event *e)
+{
+	const size_t n = strlen(RECORDING_LOADED_MARK);
+	return e->kind == EVENT_NOTE && e->text.n > n && memcmp(e->text.s, RECORDING_LOADED_MARK, n) == 0;
+}
+
 void recording_add(struct recording *r, const struct event *event)
 {
 	struct slice command = run_command_of(event), rest = command;
 	struct err ignored;
 	add_script_steps(r, event->seq);
 	follow_instant(r, event);
+	if (tells_of_loaded_state(event))
+		err_set(&r->problem, "a scenario cannot repeat this run, because it cannot hold the files of --data or --input");
 	if (!command.s || run_command_check(r->lanes, command, r->sockets, &ignored) != 0)
 		return; /* a mistyped command had no effect */
 	struct slice word = line_take_word(&rest);

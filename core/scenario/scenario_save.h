@@ -17,6 +17,9 @@ struct request_waits {
 	size_t n, cap;
 };
 
+/* Begins the note on what a run has taken from --data or --input. */
+#define RECORDING_LOADED_MARK "the run starts with "
+
 /* The caller fills in how the run was started (all borrowed), adds its events in order, and then saves it. */
 struct recording {
 	const struct lanes *lanes;

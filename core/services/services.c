@@ -9,7 +9,10 @@
 #include "field.h"
 #include "pages.h"
 #include "proto.h"
+#include "service_state.h"
+#include "text_input.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 enum { SEQ_WINDOW = 32, REPLICAS = 2, QUOTE_MAX = 100 };
@@ -145,6 +148,7 @@ struct outcome {
 	int error;                   /* 0, or a code of the protocol */
 	bool writes;                 /* the op's value is to take the place of the current one */
 	const struct value *current; /* what the op met, or NULL; borrowed, and gone once the op has written */
+	bool has_changed;            /* the service has a new state */
 };
 
 static void op_done(struct op *op)
@@ -157,7 +161,7 @@ static void op_done(struct op *op)
 /* What the op makes of a value, NULL for none. Changes nothing. */
 static struct outcome op_decide(const struct op *op, const struct value *current)
 {
-	struct outcome o = { 0, op->kind != OP_READ, current };
+	struct outcome o = { .writes = op->kind != OP_READ, .current = current };
 	bool needs = op->kind == OP_READ || (op->kind == OP_CAS && !op->create);
 	if (!current)
 		o.error = needs ? ERROR_NO_KEY : 0;
@@ -253,7 +257,8 @@ static struct outcome seq_apply(struct seq *s, struct slice src, const struct op
 	struct outcome o = op_decide(op, history_at(h, at));
 	if (outcome_changes(o, op)) {
 		o = op_decide(op, history_at(h, s->newest));
-		if (outcome_changes(o, op))
+		o.has_changed = outcome_changes(o, op);
+		if (o.has_changed)
 			seq_append(s, h, op->value);
 		at = s->newest;
 	}
@@ -349,6 +354,7 @@ static struct outcome lww_apply(struct lww *w, struct op *op)
 	uint64_t replica = rng_below(&w->rng, REPLICAS);
 	op->create = false;
 	struct outcome o = op_decide(op, w->key[k].at[replica].value);
+	o.has_changed = o.writes;
 	if (o.writes)
 		lww_write(w, k, replica, op->value);
 	return o;
@@ -362,6 +368,9 @@ struct services {
 	int64_t ts; /* the next one of lin-tso */
 	bool has_pages;
 	uint64_t pages_seed;
+	const struct text_input *input; /* borrowed; or NULL */
+	void (*on_write)(void *ctx, const struct service_write *);
+	void *write_ctx;
 };
 
 struct services *services_new(uint64_t seed)
@@ -385,12 +394,60 @@ void services_free(struct services *s)
 	free(s);
 }
 
+/* --- state that outlives the run --- */
+
+void services_on_write(struct services *s, void (*on_write)(void *, const struct service_write *), void *ctx)
+{
+	s->on_write = on_write;
+	s->write_ctx = ctx;
+}
+
+static void report_write(const struct services *s, int service, struct slice key, struct slice value)
+{
+	if (s->on_write)
+		s->on_write(s->write_ctx, &(struct service_write){ service, key, value });
+}
+
+static void seq_restore(struct seq *s, struct slice key, struct value *value)
+{
+	uint32_t k = names_number(&s->keys, key);
+	s->key = per_name(s->key, &s->key_cap, s->keys.count, sizeof *s->key);
+	struct history_of_key *h = &s->key[k];
+	h->version = per_name(h->version, &h->cap, h->count + 1, sizeof *h->version);
+	h->version[h->count++] = (struct version){ .since = 0, .value = value_ref(value) };
+}
+
+static void lww_restore(struct lww *w, struct slice key, struct value *value)
+{
+	uint32_t k = names_number(&w->keys, key);
+	w->key = per_name(w->key, &w->key_cap, w->keys.count, sizeof *w->key);
+	for (uint64_t replica = 0; replica < REPLICAS; replica++)
+		lww_write(w, k, replica, value);
+}
+
+void services_restore(struct services *s, const struct service_write *write)
+{
+	struct value *value = value_new(write->value);
+	if (write->service == SERVICE_LIN_TSO)
+		slice_int(write->value, &s->ts);
+	else if (write->service == SERVICE_LWW_KV)
+		lww_restore(&s->lww, write->key, value);
+	else
+		seq_restore(write->service == SERVICE_LIN_KV ? &s->lin : &s->seq, write->key, value);
+	value_unref(value);
+}
+
 /* --- pages: each is written when somebody asks for it first --- */
 
 void services_add_pages(struct services *s, uint64_t seed)
 {
 	s->has_pages = true;
 	s->pages_seed = seed;
+}
+
+void services_use_input(struct services *s, const struct text_input *input)
+{
+	s->input = input;
 }
 
 /* The number of a key like "page-7"; -1: it is another one. */
@@ -410,7 +467,10 @@ static void write_page(struct services *s, struct value *key)
 	if (page < 0)
 		return;
 	struct buf text = BUF_EMPTY, json = BUF_EMPTY;
-	page_print(&text, s->pages_seed, page);
+	if (s->input)
+		buf_slice(&text, text_input_page(s->input, page));
+	else
+		page_print(&text, s->pages_seed, page);
 	buf_json_string(&json, buf_as_slice(&text));
 	struct value *value = value_new(buf_as_slice(&json));
 	struct op op = { .kind = OP_CAS, .create = true, .key = key, .value = value, .from = value };
@@ -533,6 +593,9 @@ static void tso_handle(struct services *s, const struct envelope *e, const struc
 		return;
 	}
 	int64_t ts = s->ts++;
+	char next[24];
+	snprintf(next, sizeof next, "%lld", (long long)s->ts);
+	report_write(s, SERVICE_LIN_TSO, SLICE("\"next\""), slice_of(next));
 	if (!r->to)
 		return;
 	reply_open(r, "ts", "_ok");
@@ -565,7 +628,10 @@ static void kv_handle(struct services *s, int service, struct slice src, const s
 		return;
 	}
 	op_read(&op, e->body);
-	reply_outcome(r, &op, kv_apply(s, service, src, &op));
+	struct outcome outcome = kv_apply(s, service, src, &op);
+	if (outcome.has_changed)
+		report_write(s, service, op.key->canon, op.value->text);
+	reply_outcome(r, &op, outcome);
 	op_done(&op);
 }
 

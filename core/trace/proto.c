@@ -673,7 +673,7 @@ int envelope_read_body(struct envelope *e, struct slice body, size_t *at)
 	struct reader r = reader_of(body);
 	e->src = e->dest = SLICE_NONE;
 	body_reset(e);
-	if (read_brace(&r, LARGE_LINE_MAX_BYTES) && read_body(&r, e))
+	if (read_brace(&r, LARGE_REPLY_MAX_BYTES) && read_body(&r, e))
 		read_end(&r);
 	return reader_result(&r, at);
 }

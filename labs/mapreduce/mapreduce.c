@@ -9,6 +9,7 @@
 #include "concurrent_job.h"
 #include "costs.h"
 #include "eventual_reply.h"
+#include "initial_state.h"
 #include "kit.h"
 #include "live_check.h"
 #include "mark.h"
@@ -350,7 +351,7 @@ static void need_empty_jobs_rejected(struct play *p)
 static void need_result(struct play *p, const struct op *op)
 {
 	const json_t *seen = json_get(play_answer(p, op), "words");
-	if (!json_equal(seen, one_machine(p, op)))
+	if (!live_input_pages(p) && !json_equal(seen, one_machine(p, op))) /* a user's text has no page numbers */
 		need_pages(p, op, seen);
 	need_no_lost_output(p, op, seen, one_machine(p, op));
 	need_output(p, op, &(struct output){ .key = "words", .what = "word", .right = one_machine(p, op),
@@ -813,7 +814,7 @@ static const struct property_rule rules[] = {
 static void take_job(struct play *p, struct op *op)
 {
 	enum { MOST_PAGES = 1000 };
-	if (pages_of(p, op) < 1 || pages_of(p, op) > MOST_PAGES)
+	if (pages_of(p, op) < 1 || pages_of(p, op) > MOST_PAGES + live_input_pages(p))
 		live_exclude(p, op, NULL);
 }
 
@@ -823,8 +824,14 @@ static void check_job(struct play *p, const struct op *op)
 		need_result(p, op);
 }
 
-static const char *why_jobs_may_clash(struct play *p)
+static const char *broken_promise(struct play *p)
 {
+	enum { LESSON_PAGES = 12 };
+	if (live_input_pages(p))
+		return "the lesson promises at most 12 pages, each ending with its number, and --input does not";
+	FOR_OPS(op, p, NULL)
+		if (op->status != OP_FAILED && pages_of(p, op) > LESSON_PAGES)
+			return "the lesson promises that a job has at most 12 pages";
 	return live_bypassed_coordinator(p, NULL);
 }
 
@@ -832,6 +839,6 @@ const struct lab lab_mapreduce = {
 	.id = "mapreduce", .title = "fault-tolerant batch processing", .stage = 6, .kind = LAB_LINES, .tests = tests,
 	.optional = optional_tests, .calls = calls, .pages = true,
 	.live = LIVE_CHECKS({ "correct output, exactly-once processing", .restart_part = "crash", .request = take_job,
-		.each = check_job, .broken_assumption = why_jobs_may_clash }),
+		.each = check_job, .broken_assumption = broken_promise }),
 	.picture = &mapreduce_picture, .rules = rules
 };

@@ -6,6 +6,7 @@
 #include "debug_program.h"
 #include "debug_replay.h"
 #include "files.h"
+#include "initial_state.h"
 #include "locked_folder.h"
 #include "node_steps.h"
 #include "runfile.h"
@@ -201,6 +202,9 @@ static int debug(struct session *s)
 
 static int prepare(struct session *s, struct err *e)
 {
+	struct slice earlier_runs = store_meta_get(s->file, STORE_DATA);
+	if (earlier_runs.s && !slice_is(earlier_runs, "0"))
+		return err_set(e, "this run cannot be replayed under a debugger: it started from saved data (--data)");
 	if (steps_check(s->file, e) != 0)
 		return err_wrap(e, "this run cannot be replayed under a debugger");
 	if (choose_step(s, e) != 0 || debug_replay_check(s->run.trace, s->step, e) != 0)

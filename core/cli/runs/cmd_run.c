@@ -23,6 +23,7 @@
 #include "reference.h"
 #include "report.h"
 #include "road.h"
+#include "run_sources.h"
 #include "runfile.h"
 #include "served_run.h"
 #include "server_lab.h"
@@ -45,6 +46,7 @@ struct options {
 	double at_s;
 	bool timers, sockets, disk, etcd, as_demo;
 	struct serve_options serve;
+	struct run_sources *sources; /* borrowed */
 	struct buf setup; /* owned; commands that come before those of stdin */
 	json_t *config; /* owned; of --set */
 };
@@ -76,6 +78,8 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 		return cmd_number(&cmd_run, o->name, value, 0, INT64_MAX, &x->event);
 	if (strcmp(o->name, "port") == 0)
 		return cmd_number(&cmd_run, o->name, value, 0, UINT16_MAX, &x->serve.port);
+	if (strcmp(o->name, "input") == 0)
+		return run_sources_add_input(x->sources, value);
 	if (strcmp(o->name, "at") == 0)
 		return take_seconds(x, value);
 	x->serve.is_on |= strcmp(o->name, "serve") == 0;
@@ -86,7 +90,7 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 	x->sockets |= strcmp(o->name, "sockets") == 0;
 	const struct { const char *name, **to; } words[] = {
 		{ "image", &x->image }, { "store", &x->store }, { "from", &x->from }, { "fabric", &x->fabric },
-		{ "test", &x->test },
+		{ "test", &x->test }, { "data", &x->sources->data_path },
 	};
 	for (size_t i = 0; i < ARRAY_LEN(words); i++)
 		if (strcmp(o->name, words[i].name) == 0)
@@ -351,7 +355,9 @@ static int play_new(struct options *o, const struct live_defaults *usual, const 
 			spec.fabric = &fabric_proc;
 			free(announce_fallback(&e));
 		}
-		rc = play(&spec, o, runs, NULL);
+		rc = run_sources_open(o->sources, named, &spec);
+		if (rc == 0)
+			rc = play(&spec, o, runs, NULL);
 		free(settings);
 		free(config);
 	} else {
@@ -413,7 +419,9 @@ static int play_fork(struct rerun *a, struct store_run *r, const struct options 
 		a->spec.fork_stops_test = typed && !store_meta_get(r, STORE_TEST_CONTINUES).s;
 	}
 	warn_if_foreign(r);
-	int rc = play(&a->spec, o, runs, script.n || typed ? &script : NULL);
+	int rc = run_sources_open_fork(o->sources, r, &a->spec);
+	if (rc == 0)
+		rc = play(&a->spec, o, runs, script.n || typed ? &script : NULL);
 	session_script_done(&script);
 	free(config);
 	return rc;
@@ -495,7 +503,11 @@ static int run(int argc, char **argv)
 {
 	struct options o = { .first = 1, .latency_ms = -1, .seed = 1, .at_s = -1, .event = -1, .config = json_object(),
 		.serve.port = SERVE_DEFAULT_PORT };
+	struct run_sources sources;
+	run_sources_init(&sources, argc, argv);
+	o.sources = &sources;
 	int rc = run_with(&o, argc, argv);
+	run_sources_done(&sources);
 	buf_done(&o.setup);
 	json_decref(o.config);
 	return rc;
@@ -524,6 +536,10 @@ static const struct cmd_option options[] = {
 		"average; some labs have their own)" },
 	{ .name = "seed", .letter = 's', .value = "N",
 	  .help = "random seed (default 1)" },
+	{ .name = "data", .value = "DIR", .choices = "@folders",
+	  .help = "keep what the nodes save in DIR, and start from it in the next run" },
+	{ .name = "input", .value = "FILE...", .choices = "@files",
+	  .help = "mapreduce: use these text files instead of generated words; `pages` then defaults to all of them" },
 	{ .name = "from", .value = "RUN", .choices = "@runs",
 	  .help = "replay this sim run, then continue interactively" },
 	{ .name = "at", .value = "S", .help = "with --from: replay up to second S (default: to the end)" },

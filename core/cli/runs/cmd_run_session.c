@@ -19,9 +19,9 @@
 #include "text.h"
 #include "typed_command.h"
 
-enum { SLICE_MS = 20, STEP_LIMIT_MS = 10000, STEPS_MAX = 1000000, ASK_MS = RUN_REQUEST_MS,
+enum { SLICE_MS = 20, STEP_LIMIT_MS = 10000, STEPS_MAX = 1000000,
        LINE_LIMIT = 2 * LINE_MAX_BYTES,
-       WHOLE = 2 * LINE_MAX_BYTES /* columns: what was asked for is not cut */ };
+       WHOLE = 2 * LARGE_REPLY_MAX_BYTES /* columns: what was asked for is not cut */ };
 
 /* --- showing --- */
 
@@ -138,7 +138,7 @@ static void tell_unanswered(struct session *s)
 		}
 		if (!op->answer.n)
 			say(s, "no answer from %s within %d s", op->alike ? "enough nodes" : play_node_name(s->play, op->node),
-				ASK_MS / 1000);
+				(int)(op->timeout_ms / 1000));
 		has_reply |= op->answer.n > 0;
 		s->pending[i] = s->pending[--s->pending_n];
 	}
@@ -549,6 +549,8 @@ void session_play(struct session *s, struct play *p)
 		p->node[i].may_end = true; /* a node that ends is shown, and the play goes on */
 	if (!p->fork)
 		monitor_begin(p, live_state(&s->commands).lab, MONITOR_REPORTS);
+	if (p->cluster.earlier_runs)
+		monitor_allow_old_data(p);
 	if (s->script)
 		repeat(s);
 	if (s->setup.n)

@@ -46,6 +46,7 @@
 #include "proc_tree.h"
 #include "test_fork.h"
 #include "text.h"
+#include "text_input.h"
 #include "voices.h"
 
 enum { EVENTS_LIMIT = 5000000, MEMORY_LIMIT_MB = 2048, LOOKS_PER_CLOCK = 16,
@@ -73,7 +74,10 @@ bool play_order_is_exact(const struct play *p) { return p->ops->can & FAULT_BIT(
 struct slice play_page(struct play *p, int64_t page)
 {
 	struct buf b = BUF_EMPTY;
-	page_print(&b, p->spec->seed, page);
+	if (p->spec->input)
+		buf_slice(&b, text_input_page(p->spec->input, page));
+	else
+		page_print(&b, p->spec->seed, page);
 	struct slice text = arena_copy(&p->arena, buf_as_slice(&b));
 	buf_done(&b);
 	return text;

@@ -19,6 +19,7 @@
 #include "explored_run.h"
 #include "files.h"
 #include "guard.h"
+#include "initial_state.h"
 #include "kit.h"
 #include "late_replies.h"
 #include "launcher.h"
@@ -350,6 +351,9 @@ static void set_up(struct play *p, const struct run_spec *spec, struct result *r
 		.large_lines = p->test->large_messages, .type_of = intern_type, .type_ctx = p->trace,
 		.clock_ns = p->test->rough_clock ? time(NULL) * NS_PER_S : 0,
 	};
+	if (strcmp(spec->lab->id, "free") == 0 && !p->ops->in_containers) /* a live run */
+		p->cluster.large_lines = p->cluster.large_replies = true;
+	initial_state_configure(p);
 	if (is_server_node(spec->argv)) {
 		p->cluster.init_limit_ns = server_node_init_limit_ns(spec->argv);
 		p->cluster.turns = NULL; /* another thread order elects other leaders, so a pass would be no sign of a race */
@@ -437,6 +441,7 @@ static void start_all(struct play *p)
 {
 	const struct fault later = { .kind = FAULT_SKEW, .from = lanes_all_nodes(&p->lanes),
 		.offset_ns = p->spec->wall_ahead_ns };
+	initial_state_load(p);
 	if (later.offset_ns && p->ops->fault(p->fabric, &later, &p->err) != 0)
 		play_stop_world(p);
 	for (int i = 0; i < p->lanes.nodes; i++)

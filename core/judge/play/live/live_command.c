@@ -2,6 +2,7 @@
 
 #include "call_origin.h"
 #include "fault_support.h"
+#include "initial_state.h"
 #include "live_lie.h"
 #include "message_fault.h"
 #include "run_command.h"
@@ -36,6 +37,7 @@ struct op *live_request(struct play *p, int client, int node, struct slice body,
 {
 	struct history *of_run = p->history;
 	p->history = p->fork_history ? p->fork_history : of_run;
+	live_input_complete(p, &body, &timeout_ms);
 	struct op *op = play_send_body(p, client, node, body, timeout_ms);
 	p->history = of_run;
 	op_set_origin(op, ORIGIN_WORKLOAD);
