@@ -66,7 +66,7 @@ class Contents(unittest.TestCase):
         self.assertEqual({name.split("/")[0] for name in names}, {f"dlab-{VERSION}"})
         licences = " ".join(name for name in names if "/lib/dlab/licenses/" in name)
         for name in ("libcurl", "libmd4c", "libsqlite", "libjansson", "libncurses", "libarchive", "libyaml", "libssl",
-                     "libc6", "ca-certificates", "common-licenses/LGPL-2.1"):
+                     "libmicrohttpd", "libc6", "ca-certificates", "common-licenses/LGPL-2.1"):
             self.assertIn(name, licences)
 
 
@@ -105,7 +105,7 @@ class OnDebian:
                    status=status)
 
     def test_only_glibc_comes_from_the_system(self):
-        listing = self.shell('for name in libarchive.so.13 libyaml-0.so.2; do '
+        listing = self.shell('for name in libarchive.so.13 libmicrohttpd.so.12 libyaml-0.so.2; do '
                              'LD_TRACE_LOADED_OBJECTS=1 LD_PRELOAD=$name dlab; done')
         foreign = {name for name, path in re.findall(r"(\S+)\.so\S* => (.*)", listing) if str(self.top) not in path}
         self.assertEqual(foreign - GLIBC, set(), listing)
@@ -114,6 +114,9 @@ class OnDebian:
     def test_a_lab_fails_until_it_is_solved(self):
         self.assertIn("0 of 1 test", self.shell("dlab new lab; cd lab; dlab test echo -t one", status=1))
         self.assertIn("3 of 3 tests", self.shell('cd lab; cp "$SOLUTION" echo; dlab test echo -t answer --seeds 1'))
+
+    def test_it_serves_a_cluster(self):
+        self.assertIn("echo_ok", self.shell('python3 -c "$1" dlab', (ROOT / "tests/package/serves.py").read_text()))
 
     def test_its_sqlite_can_search(self):
         self.assertIn("dlab guide grading", self.shell("dlab guide --search grade csv"))

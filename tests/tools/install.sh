@@ -44,6 +44,7 @@ want libncurses-dev library ncursesw
 want libarchive-dev header archive.h
 want libyaml-dev header yaml.h
 want libmicrohttpd-dev header microhttpd.h
+want libnghttp2-dev header nghttp2/nghttp2.h
 case $1 in try | test | all | docker | lint) want python3 command -v python3 ;; esac
 case $1 in test | all) want tzdata test -e /usr/share/zoneinfo/America/New_York ;; esac
 case $1 in test | all)
@@ -52,6 +53,8 @@ case $1 in test | all)
 	want tmux command -v tmux
 	;;
 esac
+case $1 in test | all | docker) want curl command -v curl ;; esac
+case $1 in all) want wrk command -v wrk ;; esac
 case $1 in all | deb | docker) want dpkg-dev command -v dpkg-shlibdeps ;; esac
 if [ "$1 $(id -u) $(uname -m)" = "netem 0 x86_64" ]; then
 	want qemu-system-x86 command -v qemu-system-x86_64
