@@ -88,6 +88,7 @@ def checks_of_labs():
     yield script("forms/run.py", name="labs, in other forms", minutes=60, alone=True,
                  labs=tuple(lab for lab in labs if lab != "sockets"))
     yield script("labs/live.py", name="labs, live", minutes=20, labs=labs)
+    yield script("labs/served.py", name="labs, served", minutes=20, labs=labs)
     yield script("labs/live_pictures.py", name="labs, live pictures", minutes=20, labs=labs)
     yield script("labs/live_rules.py", name="labs, live rules", minutes=30, labs=labs)
     yield script("labs/live_blame.py", name="labs, live blame", minutes=30, labs=labs)

@@ -32,6 +32,7 @@
 #include "guard.h"
 #include "hoard.h"
 #include "machine_delay.h"
+#include "move_texts.h"
 #include "packet_capture.h"
 #include "route.h"
 #include "shaping.h"
@@ -1495,6 +1496,12 @@ static bool docker_fabric_samples_traffic(const struct fabric *f)
 	return f->capture != NULL;
 }
 
+static void docker_fabric_move_texts(struct fabric *f, struct arena *arena)
+{
+	f->cluster.arena = arena;
+	router_move_texts(&f->router);
+}
+
 const struct fabric_ops fabric_docker = {
 	.name = "docker",
 	.open = docker_fabric_open,
@@ -1508,6 +1515,7 @@ const struct fabric_ops fabric_docker = {
 	.under_way = docker_fabric_under_way,
 	.pid = docker_fabric_pid,
 	.signal = docker_fabric_signal,
+	.move_texts = docker_fabric_move_texts,
 	.dial = docker_fabric_dial,
 	.samples_traffic = docker_fabric_samples_traffic,
 	.defer_fault = docker_fabric_defer,

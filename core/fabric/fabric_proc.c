@@ -22,6 +22,7 @@
 #include "guard.h"
 #include "held_prints.h"
 #include "machine_delay.h"
+#include "move_texts.h"
 #include "node_start.h"
 #include "server_node.h"
 #include "slow_start.h"
@@ -599,6 +600,12 @@ static void proc_close(struct fabric *f)
 	free(f);
 }
 
+static void proc_move_texts(struct fabric *f, struct arena *arena)
+{
+	f->cluster.arena = arena;
+	router_move_texts(&f->router);
+}
+
 const struct fabric_ops fabric_proc = {
 	.name = "proc",
 	.open = proc_open,
@@ -613,6 +620,7 @@ const struct fabric_ops fabric_proc = {
 	.pid = proc_pid,
 	.set_traitors = proc_set_traitors,
 	.signal = proc_signal,
+	.move_texts = proc_move_texts,
 	.dial = proc_dial,
 	.wake_on = proc_wake_on,
 	.can = FAULT_BITS_COMMON | FAULT_BITS_ONE_MESSAGE | FAULT_BIT(FAULT_RESET),

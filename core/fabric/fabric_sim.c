@@ -26,6 +26,7 @@
 #include "guard.h"
 #include "held_prints.h"
 #include "launcher.h"
+#include "move_texts.h"
 #include "profile.h"
 #include "server_node.h"
 #include "stack_probe.h"
@@ -743,6 +744,12 @@ static void sim_close(struct fabric *f)
 	free(f);
 }
 
+static void sim_move_texts(struct fabric *f, struct arena *arena)
+{
+	f->cluster.arena = arena;
+	router_move_texts(&f->router);
+}
+
 const struct fabric_ops fabric_sim = {
 	.name = "sim",
 	.open = sim_open,
@@ -759,6 +766,7 @@ const struct fabric_ops fabric_sim = {
 	.pid = sim_pid,
 	.set_traitors = sim_set_traitors,
 	.signal = sim_signal,
+	.move_texts = sim_move_texts,
 	.dial = sim_net_dial,
 	.now = sim_now,
 	.close = sim_close,

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "arena.h"
+#include "move_texts.h"
 #include "proto.h"
 
 /* How chance is spent. Every directed pair has a generator of its own, so that traffic on one link does not
@@ -879,4 +880,19 @@ void link_fault(struct link *k, int64_t now_ns, const struct fault *f)
 				if (f->from & lane_bit(src))
 					pair_fault(pair_at(k, src, dst), f);
 	}
+}
+
+void link_items_move_texts(struct link_item *items, size_t n, struct arena *arena)
+{
+	for (size_t i = 0; i < n; i++)
+		if (items[i].kind != ITEM_TIMER && items[i].body.n)
+			items[i].body = arena_copy(arena, items[i].body);
+}
+
+void link_move_texts(struct link *k, struct arena *arena)
+{
+	for (uint32_t place = 0; place < k->count; place++)
+		link_items_move_texts(&k->item[k->heap[place].item], 1, arena);
+	for (int i = 0; i < k->lates; i++)
+		link_items_move_texts(k->late[i].item, k->late[i].n, arena);
 }

@@ -11,6 +11,7 @@
 #include "interceptor.h"
 #include "legacy_init.h"
 #include "log_text.h"
+#include "move_texts.h"
 #include "sdk_version.h"
 #include "show.h"
 #include "stack_probe.h"
@@ -693,4 +694,18 @@ bool router_deliver(struct router *r, int64_t now, const struct link_item *due, 
 		return deliver_to_node(r, now, &item, node, line);
 	router_arrive(r, now, &item); /* at a service: the run answers */
 	return false;
+}
+
+void router_move_texts(struct router *r)
+{
+	struct arena *arena = r->cluster->arena;
+	link_move_texts(r->link, arena);
+	single_faults_move_texts(&r->single, arena);
+	for (int i = 0; i < NODES_MAX; i++)
+		link_items_move_texts(r->node[i].held.items, r->node[i].held.n, arena);
+	for (size_t i = 0; i < r->queue.n; i++) {
+		struct event *e = &r->queue.ring[(r->queue.head + i) & (r->queue.cap - 1)];
+		if (e->text.n)
+			e->text = arena_copy(arena, e->text);
+	}
 }

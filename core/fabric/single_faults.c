@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "message_fault.h"
+#include "move_texts.h"
 
 struct single_rule {
 	struct fault fault;
@@ -217,4 +218,13 @@ enum single_outcome single_faults_arrive(struct single_faults *s, struct link *l
 		return SINGLE_TAKEN;
 	}
 	return SINGLE_PASSES;
+}
+
+void single_faults_move_texts(struct single_faults *s, struct arena *arena)
+{
+	s->sent_n = 0;
+	for (size_t i = 0; i < s->rules; i++) {
+		link_items_move_texts(&s->rule[i].message, 1, arena);
+		link_items_move_texts(s->rule[i].held, s->rule[i].held_n, arena);
+	}
 }

@@ -395,6 +395,10 @@ static int play_fork(struct rerun *a, struct store_run *r, const struct options 
 	struct test test = lab->tests[0];
 	int64_t at_ns = o->at_s < 0 ? INT64_MAX : llround(o->at_s * 1e9), forked_ns = meta_int(r, STORE_FORKED, INT64_MAX);
 	bool free_play = runfile_is_free(r), typed = free_play || store_meta_get(r, STORE_FORKED).s;
+	int64_t full_ns = meta_int(r, STORE_TRACE_FULL, INT64_MAX);
+	if (at_ns > full_ns)
+		return cmd_usage(&cmd_run, "this run's trace was full at %.3f s, so it can be repeated only up to that time",
+			(double)full_ns / (double)NS_PER_S);
 	if (session_script_read(&script, r, typed ? at_ns : -1, o->event, &e) != 0) {
 		session_script_done(&script);
 		return cmd_world(&e);

@@ -7,6 +7,8 @@
 /* A key in the run file of a watched run, with a JSON object: "url", "commands" (to try, until two requests have come),
  * "waiting" (the number of pending requests) and "notice" (a lasting warning). */
 #define STORE_SERVING "serving"
+/* A key in the run file of a served run whose trace is full: the time from which the trace is incomplete. */
+#define STORE_TRACE_FULL "trace_full_ns"
 
 enum { SERVE_DEFAULT_PORT = 8400 };
 

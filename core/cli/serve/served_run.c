@@ -32,6 +32,7 @@ int served_run_open(struct served_run *s, const struct serve_options *options, b
 void served_run_close(struct served_run *s)
 {
 	gateway_close(s->gateway);
+	trace_limit_done(&s->trace_limit);
 	if (s->listener >= 0)
 		close(s->listener);
 	json_decref(s->status);
@@ -81,6 +82,7 @@ void served_run_begin(struct served_run *s, struct live_commands *commands)
 {
 	s->play = commands->play;
 	s->paced_ns = clock_ns();
+	trace_limit_init(&s->trace_limit, commands);
 	if (s->listener < 0)
 		return;
 	s->gateway = gateway_open(commands, s->listener, &s->play->err);
@@ -95,6 +97,7 @@ void served_run_step(struct served_run *s)
 {
 	if (!s->play)
 		return;
+	trace_limit_step(&s->trace_limit, s->status);
 	s->is_busy = s->gateway && gateway_step(s->gateway);
 	store_status(s);
 	fflush(stdout);

@@ -7,6 +7,7 @@
 
 #include "gateway.h"
 #include "serve_options.h"
+#include "trace_limit.h"
 
 struct served_run {
 	struct serve_options options;
@@ -14,6 +15,7 @@ struct served_run {
 	int listener;            /* owned; -1: the nodes are socket servers */
 	struct play *play;       /* borrowed; NULL until served_run_begin */
 	struct gateway *gateway; /* owned; or NULL */
+	struct trace_limit trace_limit;
 	bool is_busy;            /* the gateway has more to do */
 	int64_t paced_ns;        /* sim: the real time that virtual time has caught up with */
 	json_t *status;          /* owned; changes are stored a few times a second */

@@ -115,6 +115,7 @@ static void print_page(void)
 		{ "DLAB_CONFIRM", "If 0, a run that fails after fast starts is not repeated with cold starts." },
 		{ "DLAB_RERUN", "If 0, a failed run is not repeated to confirm it, or to find its source lines or a race." },
 		{ "DLAB_PROFILE", "If 1, the report of dlab test --json says where the time of each run went." },
+		{ "DLAB_TRACE_LIMIT", "The number of events after which dlab run --serve stops recording, to save memory." },
 		{ "DLAB_NO_SHRINK", "If 1, dlab test does not repeat a failed run to find the faults that it depends on." },
 		{ "DLAB_HOME", "The folder that contains stages/ and core/sdk/. By default, it is found relative to the program." },
 		{ "DLAB_THEME", "The dashboard's colours: light, dark, or auto to ask the terminal." },

@@ -19,6 +19,7 @@
 #include "call_origin.h"
 #include "day.h"
 #include "finding_kind.h"
+#include "full_trace.h"
 #include "kit.h"
 #include "late_replies.h"
 #include "live_check.h"
@@ -521,7 +522,7 @@ static void service_request(struct play *p, const struct event *e)
 	struct buf reply = BUF_EMPTY;
 	struct slice from = slice_of(lane_name(&p->lanes, e->src));
 	if (services_handle(p->services, e->dst - lane_service(&p->lanes, 0), from, trace_body(p->trace, e), &reply)) {
-		struct slice body = arena_copy(&p->arena, buf_as_slice(&reply)), type;
+		struct slice body = arena_copy(p->cluster.arena, buf_as_slice(&reply)), type;
 		buf_done(&reply);
 		post(p, e->dst, e->src, body, &type);
 	} else {
@@ -720,9 +721,22 @@ static void check_timer_loop(struct play *p, const struct event *e)
 		.claims = { CLAIM_WRONG(e->seq, "keeps setting it") });
 }
 
+static void handle_unrecorded(struct play *p, const struct event *e)
+{
+	struct op *answered = e->kind == EVENT_REPLY ? full_trace_answered(p, e) : NULL;
+	if (answered)
+		answer_op(p, answered, e);
+	if (e->kind == EVENT_RECV && lane_is_service(&p->lanes, e->dst) && e->text.n)
+		service_request(p, e);
+}
+
 static void handle(struct play *p, const struct event *given)
 {
 	struct event taken = *given;
+	if (p->full_trace && !full_trace_keeps(p, &taken)) {
+		handle_unrecorded(p, &taken);
+		return;
+	}
 	if (p->spec->probe && taken.kind == EVENT_LOG && taken.arg == LOG_OF_CALL) {
 		call_watcher(p, &taken);
 		return;
@@ -979,7 +993,7 @@ static void set_deadline(struct play *p, struct client *c, int64_t deadline_ns)
 }
 
 /* {"type":"echo",...} becomes {"type":"echo",...,"msg_id":7}. */
-static struct slice with_msg_id(struct play *p, struct slice body, int64_t msg_id)
+static struct slice with_msg_id(struct arena *arena, struct slice body, int64_t msg_id)
 {
 	assert(body.n >= 2 && body.s[body.n - 1] == '}');
 	static const char key[] = ",\"msg_id\":";
@@ -991,7 +1005,7 @@ static struct slice with_msg_id(struct play *p, struct slice body, int64_t msg_i
 		tail[--at] = (char)('0' + msg_id % 10);
 	while (msg_id /= 10);
 	size_t n = body.n - 1 + KEY_N + sizeof tail - at;
-	char *s = arena_alloc(&p->arena, n + 1);
+	char *s = arena_alloc(arena, n + 1);
 	memcpy(s, body.s, body.n - 1);
 	memcpy(s + body.n - 1, key, KEY_N);
 	memcpy(s + body.n - 1 + KEY_N, tail + at, sizeof tail - at);
@@ -1009,11 +1023,12 @@ void play_call(struct play *p, struct op *op, int client, struct slice body, int
 	op->client = client;
 	op->status = OP_PENDING;
 	op->return_ns = INT64_MAX;
-	op->request = with_msg_id(p, body, c->awaited);
+	bool is_recorded = !full_trace_has_op(p, op);
+	op->request = with_msg_id(is_recorded ? &p->arena : p->cluster.arena, body, c->awaited);
 	op->call_ns = play_now(p);
 	op->timeout_ms = timeout_ms;
 	op->call_seq = trace_count(p->trace) + 1; /* until the CALL is there: note_call */
-	if (op->alike)
+	if (op->alike && is_recorded)
 		c->voices = voices_begin(p);
 	for (int i = op->alike ? 0 : op->node; i <= (op->alike ? p->lanes.nodes - 1 : op->node); i++)
 		if (!op->alike || p->node[i].up)

@@ -2,6 +2,7 @@
 
 #include "call_origin.h"
 #include "fault_support.h"
+#include "full_trace.h"
 #include "initial_state.h"
 #include "live_lie.h"
 #include "message_fault.h"
@@ -65,11 +66,28 @@ static bool has_receiver(const struct play *p, int node)
 	return false;
 }
 
+/* The labs' f + 1 is only a third of 3 or 6 nodes. */
+static int matching_replies_needed(const struct play *p, int node)
+{
+	return node == ALL_NODES ? play_nodes(p) / 3 + 1 : 0;
+}
+
+static struct op *send_unrecorded(struct play *p, int client, int node, struct slice body)
+{
+	struct op *op = full_trace_new_op(p, client);
+	int64_t timeout_ms = RUN_REQUEST_MS;
+	op->node = node == ALL_NODES ? 0 : node;
+	op->alike = matching_replies_needed(p, node);
+	live_input_complete(p, &body, &timeout_ms);
+	play_call(p, op, client, body, timeout_ms);
+	op->call_seq = 0;
+	return op;
+}
+
 static struct op *send_from(struct play *p, int client, int node, struct slice body)
 {
 	struct op *op = live_request(p, client, node, body, RUN_REQUEST_MS);
-	if (node == ALL_NODES)
-		op->alike = play_nodes(p) / 3 + 1; /* the labs' f + 1 is only a third of 3 or 6 nodes */
+	op->alike = matching_replies_needed(p, node);
 	return op;
 }
 
@@ -121,6 +139,8 @@ const struct op *live_send_outside(struct play *p, int node, const json_t *body,
 		return NULL;
 	}
 	struct slice text = print_body(p, body);
+	if (p->full_trace)
+		return send_unrecorded(p, client, node, text);
 	test_fork_change(p);
 	record_send(p, node, text);
 	return send_from(p, client, node, text);

@@ -1,0 +1,237 @@
+#!/usr/bin/env python3
+"""`dlab run --serve` as its clients and its user see it. labs/served.py tries every lab."""
+import contextlib
+import json
+import re
+import select
+import signal
+import socket
+
+from harness import DLAB, ROOT, main
+from learner_fixtures import LearnerTest
+from serving import WAIT_S, Client, Server, curl, read_reply
+from tmux_terminal import Terminal
+
+PENDING_LIMIT = 160
+OWN_NODE = f"""import sys
+sys.path.insert(0, "{ROOT}/core/sdk/python")
+import dlab
+node = dlab.Node()
+node.on("shout", lambda msg: node.reply(msg, dict(type="shout_ok", text=msg["body"]["text"].upper(), big=2 ** 70)))
+node.on("fail", lambda msg: node.reply_error(msg, msg["body"]["code"], "as requested"))
+node.run()
+"""
+
+
+class ServeTest(LearnerTest):
+    def serve(self, lab, *words, fabric="sim", **options):
+        server = Server(self.folder, lab, "--fabric", fabric, "--store", "run.db", *words, **options)
+        self.addCleanup(server.stop)
+        return server
+
+    def refused(self, reply, status, text):
+        self.assertEqual(reply.status, status, reply)
+        self.assertIn(text, reply.body["text"])
+
+    def hold(self, resource):
+        self.addCleanup(resource.close)
+        return resource
+
+
+class Requests(ServeTest):
+    def test_a_value_survives_the_leader(self):
+        server = self.serve("raft-kv")
+        leader = server.post("/write", key="x", value=5).node
+        follower = "n2" if leader == "n1" else "n1"
+        self.refused(server.post(f"/{follower}/read", key="x"), 503, "not the leader")
+        server.type("crash leader")
+        self.refused(server.post(f"/{leader}/read", key="x"), 503, f"{leader} is down")
+        self.assertEqual(server.request("GET", "/read?key=x")[:2], (200, {"type": "read_ok", "value": 5}))
+        self.assertEqual(server.post("/read", key="y").status, 404)
+        self.assertEqual(server.request("POST", "/cas", "key=x&from=4&to=6").status, 409)
+        self.refused(server.post("/append_entries", term=99), 403, "between nodes")
+
+    def test_a_write_with_an_unknown_outcome_is_not_repeated(self):
+        server = self.serve("raft-kv")
+        server.post("/write", key="x", value=5)
+        server.type("pause leader")
+        reply = server.post("/write", key="x", value=6)
+        self.assertEqual((reply.status, reply.body["outcome"]), (504, "unknown"))
+        self.assertEqual(server.post("/read", key="x").body["value"], 5)
+
+    def test_forms_follow_the_table(self):
+        server = self.serve("lsm")
+        for sent, stored in ("5", "5"), ("a+b%26%C3%A9", "a b&é"), ("100%", "100%"), ("", ""), ("x=y\r\n", "x=y"):
+            self.assertEqual(server.request("POST", "/put", f"key=1&value={sent}").status, 200)
+            self.assertEqual(server.request("GET", "/get?key=1").body["value"], stored)
+        self.assertEqual(server.request("POST", "/get", '\ufeff {"key": 1}\r\n'.encode()).status, 200)
+        for body, text in (("key=x&value=a", "key has the wrong type"), ("key=1", "value is missing"),
+                           ("key", "NAME=VALUE"), ("[1]", "JSON object"), ('{"key": ', "not valid JSON"),
+                           ("key=1&key=2", "twice"), ("key=1&value=%ff", "UTF-8"), ("key=1&value=%00", "UTF-8")):
+            self.refused(server.request("POST", "/put", body), 400, text)
+        self.refused(server.request("GET", "/put?key=1&value=a"), 405, "POST")
+        self.assertIn("put {key:int value:text}", server.request("GET", "/").body)
+
+    def test_the_learners_own_types_and_errors(self):
+        (self.folder / "node.py").write_text(OWN_NODE)
+        server = self.serve("echo", "--", "python3", "node.py", fabric="proc")
+        self.assertEqual(server.post("/shout", text="hi").body, {"type": "shout_ok", "text": "HI", "big": 2 ** 70})
+        statuses = {0: 504, 10: 404, 11: 503, 12: 400, 13: 504, 14: 503, 20: 404, 22: 409, 30: 409, 1000: 409}
+        self.assertEqual({code: server.post("/fail", code=code).status for code in statuses}, statuses)
+
+    def test_an_instructors_lab(self):
+        self.dlab("new-lab tickets")
+        server = self.serve("tickets")
+        self.assertEqual([curl(command).status for command in server.commands], [200, 200], server.output)
+
+    def test_a_stale_read_is_named_and_can_be_saved(self):
+        server = self.serve("raft-kv", "--", "python3", ROOT / "tests/wrong/raft-kv/reads_locally.py")
+        leader = server.post("/write", key="x", value="old").node
+        server.type("isolate leader", "go 2s")
+        for node in {"n1", "n2", "n3"} - {leader}:
+            curl(f"curl localhost:{server.port}/{node}/write -d key=x -d value=new")
+        self.assertIn("old", curl(f"curl localhost:{server.port}/{leader}/read -d key=x").body)
+        server.wait(rf"Rule broken at .*{leader}.*[Ll]inearizab")
+        server.type("save stale.scenario")
+        self.assertRegex(self.dlab("test --scenario stale.scenario -- python3 "
+                                   f"{ROOT}/tests/wrong/raft-kv/reads_locally.py", status=1), "[Ll]inearizab")
+
+    def test_text_stays_text_and_the_run_can_be_repeated(self):
+        server = self.serve("echo")
+        for text in "a\nkill n1", '"}\nquit', "\x1b[2J\x9b\u202e", "$leader # \\", "é😀":
+            self.assertEqual(server.post("/n1/echo", echo=text).body["echo"], text)
+        self.assertIn("saved the scenario", server.type("save a.scenario"))
+        self.assertEqual(server.stop(), 0)
+        self.assertNotRegex(server.output, "[\x1b\x9b\u202e]")
+        self.dlab("demo a.scenario")
+        self.dlab(f"run --from run.db --store fork.db -- python3 {ROOT}/solutions/echo/python/echo.py", typed="go 10\n")
+        events = "SELECT t_ns, src, dst, text FROM events WHERE text LIKE '%echo%'"
+        self.assertEqual(self.sql("run.db", events), self.sql("fork.db", events))
+
+
+class Safety(ServeTest):
+    def test_only_local_clients_reach_a_node(self):
+        server = self.serve("echo")
+        for headers in ({"Host": "other.invalid"}, {"Host": "localhost.other.invalid"}, {"Origin": "null"},
+                        {"Origin": "http://other.invalid"}, {"Origin": "http://127.0.0.1:1"},
+                        {"Sec-Fetch-Site": "cross-site"}):
+            self.assertEqual(server.request("POST", "/echo", "echo=refused", headers).status, 403, headers)
+        own_page = {"Host": "localhost:9000", "Origin": "http://localhost:9000"}
+        self.assertEqual(server.request("POST", "/echo", "echo=accepted", own_page).status, 200)
+        server.wait("accepted")
+        self.assertNotIn("refused", server.output)
+        with open("/proc/net/tcp") as sockets:
+            self.assertIn(f"0100007F:{server.port:04X} 00000000:0000 0A", sockets.read())
+
+    def test_only_client_requests_are_possible(self):
+        server = self.serve("echo")
+        for path, status in (("/init", 403), ("/timer", 403), ("/echo_ok", 403), ("/kill/n1", 404), ("/n9/echo", 404),
+                             ("/lin-kv/read", 404), ("/../run.db", 404), ("/kill%20n1", 404), ("/n1/", 404),
+                             ("/%ff/echo", 404), ("/" + "x" * 100, 404), ("/n1/kill", 404)):
+            self.assertEqual(server.post(path).status, status, path)
+        for fields in {"type": "init"}, {"in_reply_to": 1}, {"deep": json.loads("[" * 300 + "]" * 300)}:
+            self.assertEqual(server.post("/echo", echo=1, **fields).status, 400)
+        self.assertEqual(server.post("/n1/echo", echo=1, src="n2", msg_id=77).status, 200)
+        server.wait(r'c0 +> n1 +echo echo=1 src="n2"')
+
+    def test_size_limit(self):
+        server = self.serve("echo")
+        self.assertEqual(server.post("/echo", echo="x" * 29800).status, 200)
+        for size in 30000, 1000000:
+            self.refused(server.post("/echo", echo="x" * size), 413, "at most 29900 bytes")
+        self.refused(server.request("POST", "/echo", iter([b"x" * 60000] * 3)), 413, "at most")
+        self.refused(server.request("POST", "/echo", headers={"Content-Length": 10 ** 10}), 413, "at most")
+
+    def test_stalled_clients_keep_nobody_out(self):
+        server = self.serve("echo", fabric="proc", prefix=["prlimit", "--nofile=200"])
+        for number in range(300):
+            stalled = self.hold(socket.create_connection(("127.0.0.1", server.port)))
+            stalled.sendall(b"POST /echo HTTP/1.1\r\nHost: localhost\r\nContent-Length: 9\r\n\r\necho"[:number % 70])
+        server.type("kill n1", "start n1")
+        self.assertEqual(server.post("/n2/echo", echo=1).status, 200)
+
+
+class Lifetime(ServeTest):
+    def test_a_port_that_is_in_use(self):
+        port = self.hold(socket.create_server(("127.0.0.1", 0))).getsockname()[1]
+        self.assertIn("with --port", self.dlab(f"run echo --serve --port {port}", status=3))
+
+    def test_it_outlives_its_input_and_answers_before_it_stops(self):
+        for stop in signal.SIGINT, signal.SIGTERM:
+            server = self.serve("echo", fabric="proc")
+            server.type("pause n1")
+            server.process.stdin.close()
+            waiting = self.hold(server.begin("POST", "/n1/echo", "echo=1"))
+            server.begin("POST", "/n1/echo", "echo=abandoned").close()
+            self.assertEqual(server.post("/n2/echo", echo=2).status, 200)
+            server.process.send_signal(stop)
+            self.assertEqual(read_reply(waiting).status, 504)
+            self.assertEqual(server.process.wait(WAIT_S), 0)
+        self.assertIn("Serving on", self.dlab(f"run echo --serve --port {server.port}", typed="quit\n"))
+
+    def test_it_serves_with_a_full_trace(self):
+        server = self.serve("raft-kv", env={"DLAB_TRACE_LIMIT": "2000"})
+        leader = server.post("/write", key="first", value=1).node
+        follower = "n2" if leader == "n1" else "n1"
+        server.type("go 10s", f"pause {follower}")
+        server.wait("The trace is full")
+        for number in range(40):  # enough text for several collections, while the follower's messages wait
+            self.assertEqual(server.post("/write", key="k", value=f"{number}{'x' * 1000}").status, 200)
+        server.type(f"resume {follower}", "go 2s", "crash leader", "go 2s", "start all", "go 2s", "crash leader", "go 2s")
+        self.assertEqual(server.post("/read", key="k").body["value"][:3], "39x")
+        self.assertIn("read_ok value=1", server.type("leader read key=first"))
+        self.assertEqual(server.stop(), 0)
+        self.assertNotIn("Rule broken", server.output)
+        self.assertEqual(self.sql("run.db", "SELECT seq FROM events WHERE text LIKE '%xxxx%'"), [])
+        self.assertIn("incomplete from here on", self.dlab("replay run.db --all"))
+        self.assertIn("trace was full", self.dlab(f"run --from run.db -- python3 {ROOT}/solutions/raft-kv/python/raft-kv.py",
+                                                  status=2))
+
+
+class Dashboard(ServeTest):
+    @contextlib.contextmanager
+    def watch(self, lab, fabric):
+        with contextlib.closing(Terminal(self.folder / "tmux")) as terminal:
+            terminal.start(self.folder, [DLAB, "run", lab, "-f", fabric, "--serve", "--port", "0", "--watch"], 80, 24)
+            screen = terminal.wait(r"Try: curl .*\n Try: curl ")
+            for command in re.findall(r"Try: (.*)", terminal.settle().text):
+                self.assertEqual(curl(command).status, 200)
+            yield terminal, Client(re.search(r"localhost:(\d+)", screen.text)[1])
+            terminal.press("Q", "Enter")
+            terminal.wait("status=0")
+
+    def test_requests_are_drawn_in_real_time(self):
+        with self.watch("echo", "proc") as (terminal, client):
+            client.post("/echo", echo="outside")
+            terminal.press("2")
+            terminal.wait("echo_ok.*outside")
+
+    def test_clients_wait_during_a_pause_up_to_the_limit(self):
+        with self.watch("echo", "sim") as (terminal, client):
+            terminal.press("Space", ":go 1", "Enter")
+            terminal.settle()
+            waiting = [self.hold(client.begin("POST", "/echo", "echo=0"))]
+            terminal.wait("A client is waiting")
+            waiting += [self.hold(client.begin("POST", "/echo", f"echo={n}")) for n in range(1, PENDING_LIMIT)]
+            terminal.wait(f"{PENDING_LIMIT} clients are waiting")
+            self.refused(client.post("/echo", echo="excess"), 503, "too many pending")
+            self.assertEqual(select.select([connection.sock for connection in waiting], [], [], 0)[0], [])
+            terminal.press("Space")
+            self.assertEqual([read_reply(each).body["echo"] for each in waiting], list(range(PENDING_LIMIT)))
+
+    def test_undo_keeps_the_port_and_earlier_writes(self):
+        with self.watch("raft-kv", "sim") as (terminal, client):
+            client.post("/write", key="x", value=7)
+            terminal.press(":crash all", "Enter")
+            terminal.settle()
+            self.refused(client.post("/read", key="x"), 503, "is down")
+            terminal.press(":undo", "Enter")
+            terminal.wait("Undone")
+            waiting = self.hold(client.begin("GET", "/read?key=x"))
+            terminal.wait("A client is waiting")
+            terminal.press("Space")
+            self.assertEqual(read_reply(waiting).body["value"], 7)
+
+
+if __name__ == "__main__":
+    main()
