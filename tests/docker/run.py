@@ -332,6 +332,12 @@ def a_demo_leaves_its_script():
     need(done.returncode == 0, done.stdout[-8000:])
 
 
+@check_timed
+def containers_are_served_over_http():
+    done = call(sys.executable, ROOT / "tests/labs/served.py", "-f", "docker", "raft-kv", "kafka", limit=400)
+    need(done.returncode == 0, done.stdout[-8000:])
+
+
 @check
 def the_benchmark_runs():
     """The other benchmarks run in a suite of their own, which has no engine."""

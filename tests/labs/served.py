@@ -10,7 +10,7 @@ import tempfile
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
-from harness import SOAK, tally  # noqa: E402
+from harness import tally  # noqa: E402
 from serving import Server, curl  # noqa: E402
 from tiers import lab_ids  # noqa: E402
 
@@ -23,9 +23,9 @@ def the_printed_commands_work(lab, fabric, folder, env=None):
             assert reply.status == 200, f"{command}\n{reply}"
         server.type()
         assert "Rule broken" not in server.output, server.output
-        for command in re.findall(r"^  (curl .*)", server.request("GET", "/").body, re.M) if SOAK else ():
-            reply = curl(command)  # it may depend on another request, but it must be well-formed
-            assert reply.status not in (400, 403, 405), f"{command}\n{reply}"
+        for command in re.findall(r"^  (curl .*)", server.request("GET", "/").body, re.M) if fabric == "sim" and not env else ():
+            reply = curl(command)  # a node may refuse it, since it may depend on another request, but dlab must not
+            assert reply.status not in (403, 405) and "the field" not in reply.body, f"{command}\n{reply}"
         assert server.stop() == 0, server.output
 
 

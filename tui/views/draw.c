@@ -242,6 +242,9 @@ static void draw_status(struct dash *d, struct grid *g, int lines)
 	int y = g->h - 2, keys_w = d->narration.keys ? (int)strlen(d->narration.keys) + 3 : 0;
 	bool is_repeated = d->message_is_echo && (d->view == VIEW_CLUSTER || d->narration.say || conditions.n);
 	bool is_in_use = d->prompt != PROMPT_NONE || (*d->message && !is_repeated);
+	const char *last_line = strrchr(buf_cstr(&conditions), '\n');
+	if (is_in_use && last_line) /* or the line before it would end in an ellipsis */
+		conditions.n = (size_t)(last_line - conditions.s);
 	if (conditions.n && lines > is_in_use)
 		grid_wrapped(g, (struct rect){ 1, y + 1 - lines, g->w - 2, lines - is_in_use }, LOOK_YELLOW,
 			buf_as_slice(&conditions));

@@ -326,7 +326,8 @@ static int play_new(struct options *o, const struct live_defaults *usual, const 
 	if (named && o->latency_ms < 0)
 		o->latency_ms = reference ? live_default_latency_ms(usual, o->as_demo && !o->nodes) :
 			live_required_latency_ms(named);
-	if ((reference || (o->test && wants_settings)) && o->as_demo && !o->nodes && o->first == 1)
+	bool wants_setup = o->serve.is_on ? wants_settings : o->as_demo && (reference || (o->test && wants_settings));
+	if (wants_setup && !o->nodes && o->first == 1)
 		live_defaults_print_setup(&o->setup, usual);
 	char *cwd, **command;
 	if (servers) {
@@ -492,7 +493,7 @@ static int run_with(struct options *o, int argc, char **argv)
 		o->fabric = lab_has_servers(named) ? "sim" : "proc";
 	char *runs = o->store ? NULL : workspace_runs(&w, &e);
 	struct live_defaults usual;
-	live_defaults_open(&usual, named, o->as_demo);
+	live_defaults_open(&usual, named, o->as_demo || o->serve.is_on);
 	if ((!runs && !o->store) || (named && workspace_need_program(&w, named, &e) != 0))
 		rc = cmd_world(&e);
 	else

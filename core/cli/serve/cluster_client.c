@@ -109,7 +109,8 @@ static void follow_up_call(struct cluster_client *c, struct outside_call *call)
 	const struct call_result *result = &call->result;
 	int64_t now = play_now(c->play);
 	bool is_routed = call->route.target == ANY_NODE;
-	bool is_refused = result->status == OP_FAILED && result->code == ERROR_UNAVAILABLE;
+	bool is_refused = result->status == OP_FAILED &&
+		(result->code == ERROR_UNAVAILABLE || result->code == call->route.not_leader);
 	if (is_routed && !is_refused)
 		c->preferred = call->node + (result->status == OP_MAYBE);
 	if (!is_routed || !is_refused || now >= call->deadline_ns) {

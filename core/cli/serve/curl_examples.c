@@ -2,6 +2,7 @@
 
 #include <ctype.h>
 
+#include "file_list.h"
 #include "request_examples.h"
 
 /* It needs no quoting, and a form does not change its type. */
@@ -82,20 +83,50 @@ static bool needs_earlier_reply(const json_t *example)
 	return false;
 }
 
-/* The first example that works by itself, and preferably one of the wanted kind; or NULL. */
-static const json_t *choose_example(const struct served_requests *s, bool is_read_only, const json_t *except)
+/* Requests that reconfigure the cluster make a poor start. */
+static bool suits_a_start(const struct served_requests *s, const json_t *example)
 {
-	const json_t *other = NULL;
+	return has_server(s, example) && !needs_earlier_reply(example) &&
+		!word_in(json_text(example, "type"), "join leave reconfigure failover tune");
+}
+
+/* It only reads, and the other request has all of its fields. */
+static bool reads_back(const json_t *read, const json_t *write)
+{
+	const char *name;
+	json_t *value, *fields = json_get(read, "fields");
+	json_object_foreach(fields, name, value)
+		if (!json_get(json_get(write, "fields"), name))
+			return false;
+	return json_object_size(fields) > 0 && served_is_read_only(json_text(read, "type"));
+}
+
+static int merit_as_first(const json_t *example)
+{
+	const char *type = json_text(example, "type");
+	return !served_is_read_only(type) + word_in(type, "write put ap_write");
+}
+
+static int merit_as_second(const json_t *example, const json_t *first)
+{
+	return served_is_read_only(json_text(example, "type")) + reads_back(example, first);
+}
+
+/* The best example to follow `first`, or to begin with if that is NULL. NULL if there is none. */
+static const json_t *choose_example(const struct served_requests *s, const json_t *first)
+{
+	const json_t *best = NULL;
+	int best_merit = -1;
 	const char *type;
 	json_t *example;
 	json_object_foreach(s->examples, type, example) {
-		if (example == except || !has_server(s, example) || needs_earlier_reply(example))
+		int merit = first ? merit_as_second(example, first) : merit_as_first(example);
+		if (example == first || !suits_a_start(s, example) || merit <= best_merit)
 			continue;
-		if (served_is_read_only(type) == is_read_only)
-			return example;
-		other = other ? other : example;
+		best = example;
+		best_merit = merit;
 	}
-	return other;
+	return best;
 }
 
 static void append_curl(json_t *commands, const json_t *example, const char *host)
@@ -108,11 +139,14 @@ static void append_curl(json_t *commands, const json_t *example, const char *hos
 
 json_t *curl_first_commands(const struct served_requests *s, const char *host)
 {
-	const json_t *first = choose_example(s, false, NULL);
-	json_t *commands = json_array();
+	const json_t *first = choose_example(s, NULL);
+	json_t *second = json_deep_copy(choose_example(s, first)), *commands = json_array();
+	if (reads_back(second, first))
+		json_object_update_existing(json_get(second, "fields"), json_get(first, "fields"));
 	if (first)
 		append_curl(commands, first, host);
-	append_curl(commands, choose_example(s, true, first), host);
+	append_curl(commands, second, host);
+	json_decref(second);
 	return commands;
 }
 

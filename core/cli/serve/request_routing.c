@@ -1,9 +1,11 @@
 #include "request_routing.h"
 
+#include <stdlib.h>
+
 #include "field.h"
 #include "request_examples.h"
 
-/* A request that lists its replicas, as a block of a file system does, goes to the first of them. */
+/* A request that lists the replicas of a block goes to the first of them, unless it is for the coordinator, n1. */
 static lane_set servers_of(const struct lanes *lanes, const json_t *example, const json_t *body)
 {
 	const char *replica = json_string_value(json_array_get(json_get(body, "nodes"), 0));
@@ -17,6 +19,15 @@ static lane_set servers_of(const struct lanes *lanes, const json_t *example, con
 	return servers ? servers : lanes_all_nodes(lanes);
 }
 
+/* The errors are a list such as "14: aborted; 11: not the leader". */
+static int not_leader_code(const struct call *call)
+{
+	const char *at = call && call->errors ? strstr(call->errors, "leader") : NULL;
+	while (at && at > call->errors && at[-1] != ';')
+		at--;
+	return at ? (int)strtol(at, NULL, 10) : 0;
+}
+
 struct request_route request_route_of(const struct served_requests *s, const json_t *body, int target)
 {
 	const char *type = json_text(body, "type");
@@ -27,7 +38,7 @@ struct request_route request_route_of(const struct served_requests *s, const jso
 	if (json_is_true(json_get(example, "all")))
 		return (struct request_route){ .target = ALL_NODES };
 	return (struct request_route){ .target = ANY_NODE, .servers = servers_of(&s->play->lanes, example, body),
-		.has_leader = served_has_session(call) || (call && call->errors && strstr(call->errors, "leader")) };
+		.not_leader = not_leader_code(call), .has_leader = served_has_session(call) || not_leader_code(call) };
 }
 
 static lane_set running_nodes(const struct play *p)

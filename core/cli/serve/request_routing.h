@@ -8,6 +8,7 @@ struct request_route {
 	int target;       /* a node, ALL_NODES, or ANY_NODE if there is a choice */
 	lane_set servers; /* the nodes that serve this type */
 	lane_set refused; /* in this round */
+	int not_leader;   /* the error code with which the lab's table has a follower refuse it; 0: none */
 	bool has_leader;  /* if every node refuses, an election may be in progress */
 };
 

@@ -26,6 +26,7 @@
 #include "go_version.h"
 #include "install_advice.h"
 #include "language.h"
+#include "libmicrohttpd.h"
 #include "scratch.h"
 #include "style.h"
 #include "subprocess.h"
@@ -398,6 +399,13 @@ static void check_terminal(struct checkup *c)
 		*c->style.off ? "colours" : no_color && *no_color ? "no colours (NO_COLOR is set)" : "no colours");
 }
 
+static void check_serving(struct checkup *c)
+{
+	bool is_there = libmicrohttpd_load(&(struct err){ "" }) == 0;
+	report(c, is_there ? GOOD : WEAK, "HTTP", is_there ? "`dlab run --serve` can use libmicrohttpd" :
+		"libmicrohttpd not found; only `dlab run --serve` needs it", advice_to_install(PACKAGE_MICROHTTPD));
+}
+
 /* --- folders --- */
 
 static void check_tmp(struct checkup *c)
@@ -469,6 +477,7 @@ static void check_all(struct checkup *c)
 	check_go_module(c);
 	check_language(c);
 	check_etcd(c);
+	check_serving(c);
 	check_docker(c);
 	check_terminal(c);
 	check_tmp(c);
