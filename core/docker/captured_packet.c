@@ -34,7 +34,7 @@ static size_t parse_tcp(struct captured_packet *p, char *segment, size_t n, size
 		return 0;
 	memset(segment + offsetof(struct tcphdr, check), 0, sizeof tcp.check);
 	p->summary = (struct packet_summary){ .kind = tcp_kind(&tcp, length - header), .src_port = ntohs(tcp.source),
-		.dst_port = ntohs(tcp.dest) };
+		.dst_port = ntohs(tcp.dest), .seq = ntohl(tcp.seq), .is_sampled = true, .has_fin = tcp.fin };
 	p->seq = ntohl(tcp.seq);
 	p->end_seq = p->seq + (uint32_t)(length - header) + tcp.syn + tcp.fin;
 	p->ack = ntohl(tcp.ack_seq);

@@ -5,7 +5,8 @@
 
 #include "packet_record.h"
 
-enum { CAPTURED_BYTES_MAX = 20 + 60 + PACKET_TEXT_MAX }; /* with the IP header and the longest TCP header */
+enum { CAPTURED_PAYLOAD_MAX = 2048 };
+enum { CAPTURED_BYTES_MAX = 20 + 60 + CAPTURED_PAYLOAD_MAX }; /* with the IP header and the longest TCP header */
 
 struct captured_packet {
 	struct in_addr source, destination;
@@ -13,7 +14,7 @@ struct captured_packet {
 	uint64_t identity;             /* a hash that is the same at the sender and at the receiver */
 	uint32_t seq, end_seq, ack;
 	bool has_ack;
-	char start[PACKET_TEXT_MAX];   /* of the payload */
+	char start[CAPTURED_PAYLOAD_MAX];
 	size_t start_n;
 };
 

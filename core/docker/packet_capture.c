@@ -65,8 +65,10 @@ struct packet_capture *packet_capture_new(struct router *router, const char (*ad
 
 void packet_capture_free(struct packet_capture *c)
 {
-	if (c)
-		buf_done(&c->early);
+	if (!c)
+		return;
+	buf_done(&c->early);
+	packet_recorder_done(&c->recorder);
 	free(c);
 }
 

@@ -68,6 +68,7 @@ struct link {
 	struct key *heap;        /* owned */
 	struct link_item *item;  /* owned; the pool */
 	uint32_t *place;         /* owned; an item's place in the heap, or the next free item */
+	int64_t *leaves_ns;      /* owned; when a message leaves its pair's queue; 0 for other items */
 	uint32_t count, cap, free;
 	uint64_t order; /* of the next entry */
 	struct timer_table timers[NODES_MAX];
@@ -147,6 +148,7 @@ static void pool_grow(struct link *k)
 	k->heap = xrealloc(k->heap, cap * sizeof *k->heap);
 	k->item = xrealloc(k->item, cap * sizeof *k->item);
 	k->place = xrealloc(k->place, cap * sizeof *k->place);
+	k->leaves_ns = xrealloc(k->leaves_ns, cap * sizeof *k->leaves_ns);
 	for (uint32_t i = k->cap; i < cap; i++)
 		k->place[i] = i + 1 < cap ? i + 1 : NO_ITEM;
 	k->free = k->cap;
@@ -161,6 +163,7 @@ static uint32_t heap_add(struct link *k, const struct link_item *item)
 	uint32_t i = k->free;
 	k->free = k->place[i];
 	k->item[i] = *item;
+	k->leaves_ns[i] = 0;
 	heap_up(k, k->count++, (struct key){ item->due_ns, k->order++, i });
 	return i;
 }
@@ -428,14 +431,46 @@ int64_t link_late_until(const struct link *k, int src, int dst)
 	return until;
 }
 
-static void heal(struct link *k)
+/* When something that would have left the pair's queue at `leaves_ns` leaves it at the new rate. */
+static int64_t leave_at_rate(const struct pair *p, int64_t now_ns, int64_t leaves_ns, int64_t rate_bps)
+{
+	wide ns = rate_bps ? (wide)(leaves_ns - now_ns) * (uint64_t)p->rule.rate_bps / (uint64_t)rate_bps : 0;
+	return now_ns + (ns < (wide)(parked_ns / 2) ? (int64_t)ns : parked_ns / 2);
+}
+
+/* Call it before the pair's rate changes: what is still queued leaves at the new rate. */
+static void reschedule_queue(struct link *k, struct pair *p, int64_t now_ns, int64_t rate_bps)
+{
+	if (p->busy_ns <= now_ns)
+		return;
+	struct key *keys = memcpy(xcalloc(k->count + 1, sizeof *keys), k->heap, k->count * sizeof *keys);
+	p->last_ns = 0;
+	for (struct key *key = keys; key < keys + k->count; key++) {
+		struct link_item *item = &k->item[key->item];
+		int64_t *leaves_ns = &k->leaves_ns[key->item];
+		if (!*leaves_ns || pair_at(k, item->src, item->dst) != p)
+			continue;
+		if (*leaves_ns > now_ns) {
+			int64_t latency_ns = item->due_ns - *leaves_ns;
+			*leaves_ns = leave_at_rate(p, now_ns, *leaves_ns, rate_bps);
+			item->due_ns = key->due_ns = *leaves_ns + latency_ns;
+			heap_set(k, k->place[key->item], *key);
+		}
+		p->last_ns = item->due_ns > p->last_ns ? item->due_ns : p->last_ns;
+	}
+	p->busy_ns = leave_at_rate(p, now_ns, p->busy_ns, rate_bps);
+	p->needs_sorting |= p->rule.in_order;
+	free(keys);
+}
+
+static void heal(struct link *k, int64_t now_ns)
 {
 	while (k->lates)
 		late_end(k, k->lates - 1);
 	memset(k->cut, 0, sizeof k->cut);
 	for (int i = 0; i < k->linked * k->linked; i++) {
+		reschedule_queue(k, &k->pair[i], now_ns, k->network.rate_bps);
 		k->pair[i].rule = k->network;
-		k->pair[i].busy_ns = 0;
 	}
 }
 
@@ -458,7 +493,7 @@ struct link *link_new(const struct lanes *l, const struct network *network, uint
 		for (int dst = 0; dst < k->linked; dst++)
 			rng_seed(&pair_at(k, src, dst)->rng, rng_derive(seed, pair_purpose(src, dst)));
 	rng_seed(&k->late_rng, rng_derive(seed, UINT64_MAX));
-	heal(k);
+	heal(k, 0);
 	arena_init(&k->names);
 	return k;
 }
@@ -477,6 +512,7 @@ void link_free(struct link *k)
 	free(k->heap);
 	free(k->item);
 	free(k->place);
+	free(k->leaves_ns);
 	free(k->pair);
 	arena_done(&k->names);
 	free(k);
@@ -525,7 +561,8 @@ int link_send(struct link *k, int64_t now_ns, const struct link_item *given)
 		if (p->rule.in_order && item.due_ns < p->last_ns)
 			item.due_ns = p->last_ns;
 		p->last_ns = item.due_ns > p->last_ns ? item.due_ns : p->last_ns;
-		heap_add(k, &item);
+		uint32_t added = heap_add(k, &item);
+		k->leaves_ns[added] = left_ns;
 	}
 	return copies;
 }
@@ -799,7 +836,7 @@ struct network link_rule(const struct link *k, int src, int dst)
 	return has_link(k, src, dst) ? pair_at(k, src, dst)->rule : (struct network){ 0 };
 }
 
-static void pair_fault(struct pair *p, const struct fault *f)
+static void pair_fault(struct link *k, struct pair *p, int64_t now_ns, const struct fault *f)
 {
 	struct network *rule = &p->rule;
 	switch (f->kind) {
@@ -818,8 +855,8 @@ static void pair_fault(struct pair *p, const struct fault *f)
 		rule->reorder_million = f->p_million;
 		break;
 	case FAULT_RATE:
+		reschedule_queue(k, p, now_ns, f->rate_bps);
 		rule->rate_bps = f->rate_bps;
-		p->busy_ns = 0;
 		break;
 	default:
 		break;
@@ -861,7 +898,7 @@ void link_fault(struct link *k, int64_t now_ns, const struct fault *f)
 {
 	assert(fault_is_of_links(f->kind) && !fault_is_of_one_message(f->kind));
 	if (f->kind == FAULT_HEAL) {
-		heal(k);
+		heal(k, now_ns);
 		return;
 	}
 	if (f->kind == FAULT_LATE) {
@@ -878,7 +915,7 @@ void link_fault(struct link *k, int64_t now_ns, const struct fault *f)
 		else
 			for (int src = 0; src < k->linked; src++)
 				if (f->from & lane_bit(src))
-					pair_fault(pair_at(k, src, dst), f);
+					pair_fault(k, pair_at(k, src, dst), now_ns, f);
 	}
 }
 

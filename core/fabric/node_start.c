@@ -171,10 +171,11 @@ static char **node_env(const struct router *r, int64_t now, int node, const stru
 		*at++ = xasprintf("PYTHONHASHSEED=%u", is_own ? 1 + (unsigned)(seed % UINT32_MAX) : hash_seed(r, node));
 	} else {
 		*at++ = xasprintf("DLAB_BEGAN_MS=%lld", (long long)began_ms(now));
-		/* A server's stdout is its log, and Python would hold it back until the process exits. */
-		if (c->kind == CLUSTER_SOCKETS && !is_said(env, (int)(at - env), "PYTHONUNBUFFERED="))
-			*at++ = xstrdup("PYTHONUNBUFFERED=1");
 	}
+	/* A server's stdout is its log, and Python would hold it back until the process exits. */
+	bool is_server = c->kind == CLUSTER_SOCKETS || is_server_node(c->argv);
+	if (is_server && !is_said(env, (int)(at - env), "PYTHONUNBUFFERED="))
+		*at++ = xstrdup("PYTHONUNBUFFERED=1");
 	return env;
 }
 

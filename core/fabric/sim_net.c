@@ -83,6 +83,7 @@ void sim_net_close(struct fabric *f)
 		free(f->carrier->flight[i].packet);
 	free(f->carrier->flight);
 	free(f->carrier->peers);
+	packet_recorder_done(&f->carrier->recorder);
 	free(f->carrier);
 	net_free(f->net);
 }
@@ -148,6 +149,8 @@ static void mask_folder_name(const char *folder, char *text, size_t n)
 	const char *name = folder ? strrchr(folder, '/') : NULL, *dash = name ? strchr(name, '-') : NULL;
 	size_t fixed = dash ? (size_t)(dash + 1 - name) : 0;
 	for (size_t at = 0; fixed && at + fixed < n; at++) {
+		if (text[at] != '/')
+			continue;
 		size_t length = strlen(name) < n - at ? strlen(name) : n - at;
 		if (memcmp(text + at, name, length) == 0)
 			memset(text + at + fixed, 'X', length - fixed);
@@ -159,13 +162,13 @@ static void take_off(struct fabric *f, uint32_t slot)
 	struct flight *fl = &f->carrier->flight[slot];
 	const struct packet *p = fl->packet;
 	struct buf body = BUF_EMPTY;
-	char start[PACKET_TEXT_MAX];
-	size_t n = p->n < sizeof start ? p->n : sizeof start;
-	memcpy(start, p->data, n);
-	mask_folder_name(f->cluster.data_root, start, n);
+	char *payload = memcpy(xmalloc(p->n + 1), p->data, p->n);
+	mask_folder_name(f->cluster.data_root, payload, p->n);
 	const struct packet_summary summary = { .kind = p->kind, .src = p->src, .dst = p->dst, .src_port = p->source.port,
-		.dst_port = p->target.port, .retransmission = fl->retries, .bytes = p->n, .start = { start, n } };
+		.dst_port = p->target.port, .retransmission = fl->retries, .seq = (uint32_t)p->seq, .bytes = p->n,
+		.start = { payload, p->n } };
 	packet_record(&body, &f->carrier->recorder, &summary, f->now);
+	free(payload);
 	struct link_item item = { .src = (int16_t)p->src, .dst = (int16_t)p->dst, .body = buf_as_slice(&body), .slot = slot,
 		.wire_bytes = (uint32_t)p->n + HEADER_BYTES };
 	fl->copies = router_send(&f->router, f->now, item, slice_of(packet_kind_name(p->kind)));

@@ -43,6 +43,8 @@ enum packet_kind {
 #undef X
 };
 
+const char *packet_kind_name(enum packet_kind); /* static */
+
 struct packet {
 	struct packet *next;
 	enum packet_kind kind;

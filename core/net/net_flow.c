@@ -339,3 +339,13 @@ void net_move(struct net *net, int64_t now_ns)
 			push(net, s);
 	}
 }
+
+const char *packet_kind_name(enum packet_kind kind)
+{
+	static const char *const names[] = {
+#define X(name, text) text,
+		PACKET_KINDS(X)
+#undef X
+	};
+	return names[kind];
+}

@@ -6,6 +6,7 @@
 #include "byzantine_mark.h"
 #include "event_types.h"
 #include "field.h"
+#include "log_timestamp.h"
 #include "packet_message.h"
 #include "proto.h"
 #include "shorten.h"
@@ -236,7 +237,8 @@ static struct slice body_of(const struct rows *r, const struct event *e)
 
 static bool is_packet(const struct rows *r, const struct event *e)
 {
-	return r->servers && !r->all && rows_is_between_nodes(r->lanes, e);
+	bool is_of_client = e->kind == EVENT_CALL || e->kind == EVENT_REPLY;
+	return r->servers && !r->all && (is_of_client || rows_is_between_nodes(r->lanes, e));
 }
 
 static void add_message(struct buf *b, const struct rows *r, const struct event *e)
@@ -262,7 +264,10 @@ static void add_local(struct buf *b, const struct rows *r, const struct event *e
 	case EVENT_LOG: buf_str(b, "log: "); break;
 	default: break;
 	}
-	buf_slice(b, e->text);
+	if (e->kind == EVENT_LOG && r->servers && !r->all)
+		log_print_without_timestamp(b, e->text);
+	else
+		buf_slice(b, e->text);
 	if (e->kind == EVENT_ARM && e->arg >= 0)
 		buf_printf(b, " to %lld ms", (long long)e->arg);
 }
@@ -294,8 +299,10 @@ static size_t add_fate(struct buf *b, const struct rows *r, const struct event *
 		buf_str(b, "  in flight");
 	if (*mark)
 		buf_printf(b, "  (%s)", mark);
+	if (r->repeats > 1)
+		buf_printf(b, "  %s%u", r->ascii ? "x" : "\u00d7", r->repeats);
 	size_t before = b->n;
-	if (sent && e->kind == EVENT_RECV && sent->t_ns < e->t_ns)
+	if (r->repeats <= 1 && sent && e->kind == EVENT_RECV && sent->t_ns < e->t_ns)
 		buf_printf(b, "  %.1f ms", (double)(e->t_ns - sent->t_ns) / (double)NS_PER_MS);
 	return b->n - before;
 }
@@ -479,6 +486,7 @@ bool rows_hides(const struct rows *r, const struct event *e)
 		return !r->ended || (e->msg < r->ended_n && (r->ended[e->msg / 64] >> (e->msg % 64) & 1));
 	case EVENT_STATE: return !state_is_news(r, e);
 	case EVENT_START: return e->arg == 1;
+	case EVENT_NOTE: return r->servers && event_is_note(e, NOTE_SHELL_COMMAND);
 	case EVENT_ARM:
 	case EVENT_SHOW:  /* the board has it */
 	case EVENT_READY: /* the reply to init says it */

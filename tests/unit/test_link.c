@@ -430,6 +430,31 @@ static void where_order_is_kept_nothing_overtakes(void **state)
 	assert_true(ahead > 100); /* each direction has an order of its own */
 }
 
+static void a_queue_follows_a_new_rate(void **state)
+{
+	(void)state;
+	const struct { struct fault change; int64_t due_ms[3]; } cases[] = {
+		{ { .kind = FAULT_HEAL }, { 15, 17, 17 } },
+		{ { .kind = FAULT_RATE, .from = ALL, .to = ALL, .rate_bps = 2000 }, { 15, 21, 26 } },
+		{ { .kind = FAULT_RATE, .from = ALL, .to = ALL, .rate_bps = 500 }, { 15, 33, 53 } },
+	};
+	for (size_t c = 0; c < ARRAY_LEN(cases); c++) {
+		struct link *k = make(&(struct network){ .mean_ns = 5 * ms, .in_order = true }, 11);
+		struct link_item item = message(1, 0, 1);
+		item.wire_bytes = 10;
+		fault(k, (struct fault){ .kind = FAULT_RATE, .from = ALL, .to = ALL, .rate_bps = 1000 });
+		for (item.msg = 1; item.msg <= 3; item.msg++)
+			link_send(k, 0, &item);
+		link_fault(k, 12 * ms, &cases[c].change);
+		for (int i = 0; i < 3; i++) {
+			assert_true(link_pop(k, never, &item));
+			assert_int_equal(item.msg, i + 1);
+			assert_int_equal(item.due_ns, cases[c].due_ms[i] * ms);
+		}
+		link_free(k);
+	}
+}
+
 static void a_rate_makes_a_queue(void **state)
 {
 	(void)state;
@@ -935,6 +960,7 @@ int main(void)
 		cmocka_unit_test(reordering_really_overtakes),
 		cmocka_unit_test(where_order_is_kept_nothing_overtakes),
 		cmocka_unit_test(a_rate_makes_a_queue),
+		cmocka_unit_test(a_queue_follows_a_new_rate),
 		cmocka_unit_test(same_seed_same_fate),
 		cmocka_unit_test(draws_are_the_same_everywhere),
 		cmocka_unit_test(one_probability_leaves_the_others_alone),

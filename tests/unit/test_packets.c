@@ -7,6 +7,7 @@
 #include <cmocka.h>
 
 #include "event_types.h"
+#include "log_timestamp.h"
 #include "packet_capture.h"
 #include "packet_message.h"
 #include "packet_record.h"
@@ -36,7 +37,9 @@ static void test_labels(void **state)
 	(void)state;
 	const struct { struct slice payload; const char *label, *type; } cases[] = {
 		{ SLICE("POST /replicate HTTP/1.1" HEADERS), "POST /replicate", "POST" },
-		{ SLICE("HTTP/1.0 200 OK" HEADERS "\0\1\2"), "200 OK", "200 OK" },
+		{ SLICE("HTTP/1.0 200 OK" HEADERS "\0\1\2"), "200 OK (3 bytes)", "200 OK" },
+		{ SLICE("-DENIED Z\u00fcrich is busy...\r\n"), "-DENIED Z\u00fcrich is busy...", "-DENIED" },
+		{ SLICE("{\"type\":\"vote\",\"term\":3}"), "vote term=3", "vote" },
 		{ SLICE("*3\r\n$3\r\nSET\r\n$1\r\nx\r\n$1\r\n7\r\n"), "SET x 7", "SET" },
 		{ SLICE("*1\r\n$4\r\nPING\r\n*1\r\n$4\r\nINFO\r\n"), "PING; INFO", "PING" },
 		{ SLICE("+PONG\r\n"), "+PONG", "+PONG" },
@@ -66,10 +69,12 @@ static void test_an_exchange_has_two_messages(void **state)
 		{ 1, PACKET_RST, "", 1, "refuse connection on port 8000" },
 		{ 0, PACKET_SYN, "", 2, NULL },
 		{ 1, PACKET_SYN_ACK, "", 3, NULL },
-		{ 0, PACKET_DATA, "PUT /x HTTP/1.1" HEADERS, 4, "PUT /x" },
-		{ 0, PACKET_DATA, "the body", 44, NULL },
-		{ 1, PACKET_DATA, "HTTP/1.1 200 OK" HEADERS, 45, "200 OK" },
-		{ 1, PACKET_DATA, "HTTP/1.1 404 Not Found" HEADERS, 46, "404 Not Found" },
+		{ 0, PACKET_DATA, "PUT /x HTTP/1.1\r\nContent-Length: 8" HEADERS, 4, NULL },
+		{ 0, PACKET_DATA, "the body", 44, "PUT /x the body" },
+		{ 1, PACKET_DATA, "HTTP/1.1 200 OK" HEADERS, 45, NULL },
+		{ 1, PACKET_FIN, "", 46, "200 OK for /x" },
+		{ 0, PACKET_RST, "", 47, NULL },
+		{ 0, PACKET_SYN, "", 48, NULL },
 		{ 1, PACKET_DATA, "a later event", 900, "a later event" },
 		{ 1, PACKET_DATA, "\n", 900, NULL },
 		{ 1, PACKET_DATA, "another event", 910, "another event" },
@@ -107,6 +112,40 @@ static void test_lost_retransmissions_do_not_flood_the_view(void **state)
 		assert_false(packet_message_is_hidden(&m, &(struct event){ .kind = EVENT_RECV }));
 	}
 	buf_done(&body);
+}
+
+static void test_records_of_old_runs(void **state)
+{
+	(void)state;
+	static const char *const cases[][2] = {
+		{ "PUT /x HTTP/1.1.\\nHost: n2.\\n.\\n...", "PUT /x" }, { "+PONG.\\n", "+PONG" }, { "a..b", "9 bytes" },
+	};
+	struct packet_message m;
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		char *body = xasprintf("{\"type\":\"data\",\"from\":1,\"to\":2,\"bytes\":9,\"text\":\"%s\"}", cases[i][0]);
+		assert_true(packet_message_read(&m, slice_of(body)));
+		assert_string_equal(m.label, cases[i][1]);
+		free(body);
+	}
+}
+
+static void test_log_rows_lose_only_their_timestamp(void **state)
+{
+	(void)state;
+	static const char *const cases[][2] = {
+		{ "2026/01/02 15:04:05.123456 elected", "elected" },
+		{ "[15:04:05] elected", "elected" },
+		{ "INFO 2026-01-02T15:04:05Z elected", "INFO elected" },
+		{ "7:M 02 Jan 2026 15:04:05.123 * Ready", "7:M * Ready" },
+		{ "10.0.0.1 - - [02/Jan/2026 15:04:05] \"GET /\"", "10.0.0.1 - - \"GET /\"" },
+		{ "lease until 2026-01-02 15:04:05 granted", "lease until 2026-01-02 15:04:05 granted" },
+	};
+	struct buf row = BUF_EMPTY;
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++, row.n = 0) {
+		log_print_without_timestamp(&row, slice_of(cases[i][0]));
+		assert_string_equal(buf_cstr(&row), cases[i][1]);
+	}
+	buf_done(&row);
 }
 
 static void test_other_bodies_are_no_packets(void **state)
@@ -286,6 +325,8 @@ int main(void)
 		cmocka_unit_test(test_labels),
 		cmocka_unit_test(test_an_exchange_has_two_messages),
 		cmocka_unit_test(test_lost_retransmissions_do_not_flood_the_view),
+		cmocka_unit_test(test_records_of_old_runs),
+		cmocka_unit_test(test_log_rows_lose_only_their_timestamp),
 		cmocka_unit_test(test_other_bodies_are_no_packets),
 		CAPTURE_TEST(test_reports_match_in_either_order),
 		CAPTURE_TEST(test_a_response_comes_after_its_request),

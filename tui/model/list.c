@@ -3,6 +3,8 @@
 
 #include <stdlib.h>
 
+#include "flow_folds.h"
+
 enum { PEEK = 32 };
 
 /* Where a move starts: at the selected row, or else just beside the playhead. */
@@ -67,7 +69,7 @@ static bool continues(struct dash *d, enum view view, uint64_t from, int by)
 	if (view != VIEW_FLOW)
 		return list_next(d, view, from, by) != 0;
 	for (int i = 0; i < PEEK; i++) {
-		const struct event *e = source_at(d->source, from += (uint64_t)(int64_t)by);
+		const struct event *e = source_at(d->source, from = flow_next_unfolded(d, from, by));
 		if (!e || dash_shows(d, e))
 			return e != NULL;
 	}

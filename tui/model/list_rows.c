@@ -2,6 +2,7 @@
 #include "command_log.h"
 #include "failure_screen.h"
 #include "failure_story.h"
+#include "flow_folds.h"
 #include "list.h"
 #include "rows.h"
 
@@ -21,7 +22,7 @@ static uint64_t next_place(const struct places *p, uint64_t from, int by)
 
 static uint64_t next_event(struct dash *d, uint64_t from, int by)
 {
-	for (const struct event *e; (e = source_at(d->source, from += (uint64_t)(int64_t)by));)
+	for (const struct event *e; (e = source_at(d->source, from = flow_next_unfolded(d, from, by)));)
 		if (dash_has_row(d, e))
 			return from;
 	return 0;
@@ -234,6 +235,6 @@ uint64_t list_selected(struct dash *d, enum view view)
 	if (view != VIEW_FLOW)
 		return list_next(d, view, d->at + 1, -1);
 	const struct event *e = source_at(d->source, d->at);
-	bool has_row = e && ((!d->playing && !d->follow) || dash_has_row(d, e));
+	bool has_row = e && ((!d->playing && !d->follow) || (flow_fold_count(d, e->seq) && dash_has_row(d, e)));
 	return has_row && list_row_passes(d, view, d->at) ? d->at : 0;
 }

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "event_types.h"
+#include "folds.h"
 #include "plot.h"
 #include "run_command.h"
 
@@ -29,6 +30,7 @@ void survey_done(struct survey *s)
 	chart_index_done(&s->charts);
 	fault_rows_done(&s->fault_rows);
 	plot_free(s->plot);
+	folds_free(s->folds);
 	traffic_index_done(&s->traffic);
 	*s = (struct survey){ 0 };
 }
@@ -165,6 +167,10 @@ static void note(struct survey *s, struct source *source, const struct event *e)
 	boards_see(&s->boards, lanes, e);
 	chart_index_add(&s->charts, source, e);
 	traffic_index_add(&s->traffic, source, e);
+	if (!s->folds && source_has_packets(source))
+		s->folds = folds_new();
+	if (s->folds)
+		folds_add(s->folds, e, source_body(source, e));
 	periods_see(&s->periods, &(struct period_inputs){ &s->now, &s->boards.end, &s->traffic.end.pbft }, e);
 	s->clients |= e->kind == EVENT_CALL || e->kind == EVENT_REPLY;
 	s->services |= e->kind == EVENT_SEND && (lane_is_service(lanes, e->src) || lane_is_service(lanes, e->dst));

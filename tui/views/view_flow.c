@@ -1,5 +1,6 @@
 /* view_flow.c - nodes as columns, time downwards, a row per event. */
 #include "diagram.h"
+#include "flow_folds.h"
 #include "network.h"
 #include "overflow.h"
 #include "rows.h"
@@ -131,7 +132,7 @@ static void draw_rows(struct dash *d, struct grid *g, struct rect r, struct list
 	selection_add_names(d, g, (struct rect){ r.x, r.y, r.w, 1 });
 	uint64_t before = w->n ? w->row[0] : 0;
 	for (int i = 0; i < w->n; i++) {
-		for (uint64_t q = before; q < w->row[i]; q++) { /* those without a row change who is up, too */
+		for (uint64_t q = before; q < w->row[i]; q = flow_next_unfolded(d, q, 1)) { /* hidden events count too */
 			const struct event *e = source_at(d->source, q);
 			if (e)
 				rows_see(&rows, e);
@@ -140,6 +141,7 @@ static void draw_rows(struct dash *d, struct grid *g, struct rect r, struct list
 		if (!e)
 			continue;
 		text.n = 0;
+		rows.repeats = flow_fold_count(d, e->seq);
 		rows_print(&text, &rows, e, is_evidence(d, e->seq));
 		text.n -= text.n > 0;
 		grid_styled(g, r.x + 1, r.y + 1 + i, r.w - 1, LOOK_PLAIN, buf_as_slice(&text));

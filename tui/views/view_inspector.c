@@ -60,6 +60,17 @@ static void add_json(struct lines *l, struct slice body)
 	json_decref(doc);
 }
 
+/* More of a packet's message than its arrow has room for. */
+static void add_packet_message(struct dash *d, struct lines *l, const struct event *e)
+{
+	struct packet_message packet;
+	if (!source_packet(d->source, e, &packet))
+		return;
+	json_t *record = json_read(source_body(d->source, e), &(struct err){ "" });
+	add_line(l, LOOK_BOLD, slice_of(json_get_string(record, "message", packet.label)));
+	json_decref(record);
+}
+
 static void add_event(struct dash *d, struct lines *l, int look, const struct event *e)
 {
 	const struct lanes *lanes = source_lanes(d->source);
@@ -190,6 +201,7 @@ void view_inspector(struct dash *d, struct grid *g, struct rect r)
 	add_printf(&l, LOOK_DIM, "%s", event_kind_meaning(e->kind));
 	add_fate(d, &l, e);
 	add_stack(d, &l, e);
+	add_packet_message(d, &l, e);
 	add_json(&l, source_body(d->source, e));
 	add_handler(d, &l, e);
 	add_causes(d, &l, e);

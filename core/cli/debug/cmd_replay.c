@@ -16,6 +16,7 @@
 #include "jobs.h"
 #include "live_report.h"
 #include "node_steps.h"
+#include "folds.h"
 #include "packet_message.h"
 #include "pager.h"
 #include "repeat_command.h"
@@ -56,6 +57,7 @@ struct replay {
 	struct store_run *file;    /* owned */
 	struct store_loaded run;   /* owned */
 	struct rows rows;
+	struct folds *folds;       /* owned; NULL: each repeat has its own row */
 	uint64_t *ended;           /* owned; as rows.ended */
 	uint8_t *shown;            /* owned; by seq: SHOWN, MARKED */
 	bool lane[LANES_MAX];      /* --node */
@@ -162,12 +164,23 @@ static bool wanted(const struct replay *r, const struct event *e)
 	return !hidden && passes_filters(r, e);
 }
 
+/* In an excerpt, the row that stands for a repeat could be missing. */
+static bool folds_repeats(const struct replay *r)
+{
+	const struct options *o = r->o;
+	bool is_excerpt = o->from_s > 0 || o->types.n || o->around || o->evidence;
+	return r->rows.servers && !o->all && !o->raw && !o->json && !is_excerpt;
+}
+
 static void choose_wanted(struct replay *r)
 {
 	struct rows rows = r->rows;
+	r->folds = folds_repeats(r) ? folds_new() : NULL;
 	for (uint64_t s = 1; s <= trace_count(r->run.trace); s++) {
 		const struct event *e = trace_at(r->run.trace, s);
-		if (wanted(r, e))
+		if (r->folds && event_seconds(e) <= r->o->to_s)
+			folds_add(r->folds, e, trace_body(r->run.trace, e));
+		if ((e->kind == EVENT_SEND || folds_count(r->folds, s)) && wanted(r, e))
 			r->shown[s] |= SHOWN;
 		rows_see(&r->rows, e); /* rows_hides looks at what was seen */
 	}
@@ -325,6 +338,7 @@ static void print_events(struct replay *r)
 		if (r->shown[s] & SHOWN) {
 			print_gap(r, last + 1, s);
 			last = s;
+			r->rows.repeats = folds_count(r->folds, s);
 			if (r->o->raw)
 				add_raw(r, e);
 			else if (r->o->json)
@@ -779,6 +793,7 @@ static void replay_done(struct replay *r)
 	json_decref(r->explanation);
 	free(r->ended);
 	free(r->shown);
+	folds_free(r->folds);
 	buf_done(&r->out);
 }
 

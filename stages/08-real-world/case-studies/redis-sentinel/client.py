@@ -51,7 +51,8 @@ def ready() -> bool:
 
 
 def status() -> Body:
+    """The epoch is not a term: a Sentinel learns the new epoch while its own Redis still leads."""
     view = call("SENTINEL master main", SENTINEL)
     return {"role": "leader" if call("ROLE")[0] == "master" else "follower",
-            "term": int(view[view.index("config-epoch") + 1]),
+            "epoch": int(view[view.index("config-epoch") + 1]),
             "data": {"set": set(elements(HOST))}}

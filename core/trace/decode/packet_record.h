@@ -5,6 +5,10 @@
  * `from` and `to` are ports. `text` is the start of the payload, with a dot for each byte that is neither printable
  * ASCII nor a newline. These members appear only where they apply:
  *
+ *   "message":TEXT     the messages that end in this packet (conversation.h), or else its first line
+ *   "name":TEXT        what similar messages share, such as the method of a call
+ *   "binary":true      the payload is neither text nor in a known framing
+ *   "routine":true     no message ends in this packet, or it is a reset after the last reply
  *   "again":N          the N'th retransmission
  *   "spurious":true    a retransmission of something that had already arrived
  *   "frequent":true    a retransmission soon after another one in the same direction
@@ -17,7 +21,7 @@
 
 #include "net.h"
 
-enum { PACKET_TEXT_MAX = 200, PACKET_CONNECTIONS = 1024 };
+enum { PACKET_TEXT_MAX = 200 };
 
 struct packet_summary {
 	enum packet_kind kind;
@@ -25,27 +29,22 @@ struct packet_summary {
 	uint16_t src_port, dst_port;
 	int retransmission; /* 0: the original */
 	bool is_spurious;
+	uint32_t seq;       /* a retransmission has that of its original */
+	bool is_sampled;    /* earlier packets may be missing, and `seq` counts bytes as in TCP */
+	bool has_fin;       /* data that also closes its direction */
 	size_t bytes;       /* of the whole payload */
-	struct slice start; /* borrowed; its first bytes */
+	struct slice start; /* borrowed; as much of it as is known */
 };
 
-/* The latest packet of a connection. */
-struct connection_turn {
-	uint64_t direction; /* its sender and receiver, with their ports */
-	enum packet_kind kind;
-	int64_t continues_until_ns; /* until then, data in that direction belongs to the same message */
-	int64_t frequent_until_ns[2]; /* for retransmissions, by direction */
-};
-
-/* Remembers recent connections. A new one may displace another, whose next packet then begins a message.
- * All zero: none yet. */
+/* Remembers recent connections, in bounded memory. A new one may displace an idle one, which is then read as if its
+ * earlier bytes were missing. All zero: none yet. */
 struct packet_recorder {
-	struct connection_turn turn[PACKET_CONNECTIONS];
+	struct recorder_tables *tables; /* owned */
 };
 
+void packet_recorder_done(struct packet_recorder *);
 /* Identifies the packet's direction of its connection, or the opposite one. */
 uint64_t packet_direction(const struct packet_summary *, bool is_reversed);
-const char *packet_kind_name(enum packet_kind); /* static */
 /* Appends the body. Call it for each packet, in the order of sending. */
 void packet_record(struct buf *body, struct packet_recorder *, const struct packet_summary *, int64_t now_ns);
 

@@ -1,0 +1,151 @@
+#include "conversation.h"
+
+#include <stdlib.h>
+
+#include "framing.h"
+#include "shorten.h"
+
+enum { LENGTH_PREFIX_MAX = 8 };
+
+static const struct framing *const framings[] = {
+	&framing_http2, &framing_http1, &framing_gob, &framing_json, &framing_length_json,
+};
+
+void decoded_add(struct decoded *d, const char *name, const char *title, struct slice fields)
+{
+	struct buf text = BUF_EMPTY;
+	if (d->messages++)
+		buf_printf(&text, "%s; ", d->text);
+	else
+		shorten_copy(d->name, sizeof d->name, slice_of(name));
+	buf_printf(&text, "%s%s", title, *title && fields.n ? " " : "");
+	buf_slice(&text, fields);
+	shorten_copy(d->text, sizeof d->text, slice_of(buf_cstr(&text)));
+	buf_done(&text);
+}
+
+void decoded_set_context(struct decoded *d, const char *text)
+{
+	if (!d->messages)
+		shorten_copy(d->text, sizeof d->text, slice_of(text));
+}
+
+static void side_reset(struct conversation_side *s, bool is_synchronized)
+{
+	buf_done(&s->held);
+	*s = (struct conversation_side){ .is_synchronized = is_synchronized };
+}
+
+void conversation_done(struct conversation *c)
+{
+	if (c->framing && c->framing->done)
+		c->framing->done(c->state);
+	free(c->state);
+	side_reset(&c->side[0], false);
+	side_reset(&c->side[1], false);
+	*c = (struct conversation){ 0 };
+}
+
+static void lose_position(struct conversation *c, struct reading *r)
+{
+	side_reset(&c->side[r->side], false);
+	if (c->framing && c->framing->lose)
+		c->framing->lose(r);
+}
+
+static bool synchronize(struct conversation *c, struct reading *r, struct slice bytes)
+{
+	for (size_t i = 0; !c->framing && i < ARRAY_LEN(framings); i++)
+		if (framings[i]->recognizes(r, bytes)) {
+			c->framing = framings[i];
+			r->state = c->state = xcalloc(1, c->framing->state_size);
+		}
+	c->expects_length_prefix |= c->framing == &framing_length_json;
+	c->side[r->side].is_synchronized = c->framing && c->framing->recognizes(r, bytes);
+	return c->side[r->side].is_synchronized;
+}
+
+static void take_unit(struct conversation *c, struct reading *r, struct unit unit)
+{
+	c->framing->take(r, unit);
+	side_reset(&c->side[r->side], true);
+	if (r->ends_mid_unit)
+		lose_position(c, r);
+	if (r->ends_protocol)
+		conversation_done(c);
+	*r = (struct reading){ .state = c->state, .side = r->side, .out = r->out };
+}
+
+/* Moves bytes, and then missing bytes, into the unit whose size is known. */
+static void fill_unit(struct conversation *c, struct reading *r, struct slice *bytes, size_t *missing)
+{
+	struct conversation_side *s = &c->side[r->side];
+	size_t known = bytes->n < s->lacking ? bytes->n : s->lacking;
+	size_t unknown = *missing < s->lacking - known ? *missing : s->lacking - known;
+	size_t room = s->has_hole ? 0 : UNIT_KEPT_MAX - s->held.n;
+	buf_add(&s->held, bytes->s, known < room ? known : room);
+	s->has_hole |= unknown > 0;
+	s->lacking -= known + unknown;
+	*bytes = payload_skip(*bytes, known);
+	*missing -= unknown;
+	if (s->lacking == 0)
+		take_unit(c, r, (struct unit){ buf_as_slice(&s->held), s->size });
+}
+
+/* Returns false if the bytes do not fit the framing. */
+static bool read_units(struct conversation *c, struct reading *r, struct slice bytes, size_t missing)
+{
+	struct conversation_side *s = &c->side[r->side];
+	while (bytes.n || missing) {
+		if (!s->is_synchronized && !synchronize(c, r, bytes))
+			return false;
+		if (!s->lacking) {
+			r->is_truncated = missing || bytes.n >= UNIT_KEPT_MAX;
+			int64_t size = bytes.n ? c->framing->measure(r, bytes) : UNIT_INVALID;
+			if (size == UNIT_INCOMPLETE && !r->is_truncated) {
+				buf_slice(&s->held, bytes);
+				return true;
+			}
+			if (size <= 0)
+				return false;
+			s->size = s->lacking = (size_t)size;
+		}
+		fill_unit(c, r, &bytes, &missing);
+	}
+	return true;
+}
+
+/* Programs often write a length by itself, and it can be recognized only together with what follows. */
+static void hold_possible_length(struct conversation *c, struct reading *r, struct slice bytes)
+{
+	if (!bytes.n || bytes.n > LENGTH_PREFIX_MAX || payload_is_text(bytes))
+		return;
+	buf_slice(&c->side[r->side].held, bytes);
+	r->out->is_framed = c->expects_length_prefix;
+}
+
+void conversation_read(struct conversation *c, int side, struct slice bytes, size_t missing, struct decoded *out)
+{
+	struct conversation_side *s = &c->side[side];
+	struct reading r = { .state = c->state, .side = side, .out = out };
+	struct buf joined = BUF_EMPTY;
+	if (s->held.n && !s->lacking) {
+		joined = s->held;
+		s->held = BUF_EMPTY;
+		buf_slice(&joined, bytes);
+		if (!s->is_synchronized && !synchronize(c, &r, buf_as_slice(&joined)))
+			joined.n = 0;
+	}
+	out->is_framed = read_units(c, &r, joined.n ? buf_as_slice(&joined) : bytes, missing);
+	if (!out->is_framed)
+		lose_position(c, &r);
+	if (!out->is_framed && !missing)
+		hold_possible_length(c, &r, bytes);
+	buf_done(&joined);
+}
+
+void conversation_close(struct conversation *c, int side, struct decoded *out)
+{
+	if (c->framing && c->framing->close)
+		c->framing->close(&(struct reading){ .state = c->state, .side = side, .out = out });
+}

@@ -1,0 +1,291 @@
+/* framing_http2.c - unencrypted HTTP/2 (RFC 9113), and gRPC on top of it. Each gRPC message is reported with the method
+ * of its stream. Settings, pings, window updates and a successful status are not messages. */
+#include <stdio.h>
+
+#include "body_fields.h"
+#include "hpack.h"
+#include "shorten.h"
+
+#define H2_PREFACE "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
+
+enum h2_type {
+	H2_DATA, H2_HEADERS, H2_PRIORITY, H2_RST_STREAM, H2_SETTINGS, H2_PUSH_PROMISE, H2_PING, H2_GOAWAY, H2_WINDOW_UPDATE,
+	H2_CONTINUATION
+};
+enum { H2_END_STREAM = 1, H2_END_HEADERS = 4, H2_PADDED = 8, H2_HAS_PRIORITY = 0x20 };
+enum { H2_HEADER_BYTES = 9, H2_PRIORITY_BYTES = 5, H2_SETTING_BYTES = 6, GRPC_PREFIX_BYTES = 5, H2_WORD_SIZE = 12 };
+
+struct h2_frame {
+	size_t length;
+	uint8_t type, flags;
+	uint32_t stream;
+};
+
+/* Arrays are indexed by side. */
+struct h2_stream {
+	uint32_t id;
+	uint64_t last_use;
+	int client_side;           /* -1: unknown */
+	bool is_grpc;
+	char method[H2_WORD_SIZE], status[H2_WORD_SIZE], path[2 * CALL_NAME_SIZE];
+	bool has_spoken[2];
+	bool lacks_boundary[2];    /* the next DATA frame may begin inside a gRPC message */
+	size_t message_left[2];    /* of a gRPC message that spans frames */
+};
+
+struct http2 {
+	struct hpack hpack[2];
+	bool expects_continuation[2];
+	struct h2_stream stream[OPEN_CALLS];
+	uint64_t frames;
+};
+
+struct h2_headers {
+	struct h2_stream *stream;
+	int side;
+	int64_t grpc_status;
+	char grpc_message[DECODED_NAME_SIZE];
+};
+
+/* --- frames --- */
+
+static struct h2_frame h2_frame_at(const char *header)
+{
+	return (struct h2_frame){ .length = big_endian_at(header, 3), .type = (uint8_t)header[3],
+		.flags = (uint8_t)header[4], .stream = (uint32_t)big_endian_at(header + 5, 4) };
+}
+
+static bool h2_is_plausible(struct h2_frame f)
+{
+	if (f.type == H2_SETTINGS || f.type == H2_PING || f.type == H2_GOAWAY)
+		return f.stream == 0;
+	return f.type == H2_WINDOW_UPDATE || (f.type < H2_CONTINUATION && f.stream % 2 == 1);
+}
+
+/* A connection begins with the client's preface or the server's settings. Later, a packet must be whole frames. */
+static bool http2_recognizes(const struct reading *r, struct slice s)
+{
+	if (payload_begins(s, H2_PREFACE))
+		return true;
+	if (s.n < H2_HEADER_BYTES)
+		return false;
+	struct h2_frame f = h2_frame_at(s.s);
+	if (!r->state && (f.type != H2_SETTINGS || f.flags || f.length % H2_SETTING_BYTES))
+		return false;
+	for (; s.n >= H2_HEADER_BYTES; s = payload_skip(s, H2_HEADER_BYTES + f.length)) {
+		f = h2_frame_at(s.s);
+		if (!h2_is_plausible(f) || H2_HEADER_BYTES + f.length > s.n)
+			return false;
+	}
+	return s.n == 0;
+}
+
+static int64_t http2_measure(const struct reading *r, struct slice s)
+{
+	(void)r;
+	if (s.n < H2_HEADER_BYTES)
+		return UNIT_INCOMPLETE;
+	if (payload_begins(s, "PRI * "))
+		return (int64_t)strlen(H2_PREFACE);
+	struct h2_frame f = h2_frame_at(s.s);
+	return f.type >= H2_CONTINUATION || h2_is_plausible(f) ? (int64_t)(H2_HEADER_BYTES + f.length) : UNIT_INVALID;
+}
+
+/* Without padding and priority. */
+static struct unit h2_content(struct h2_frame f, struct slice frame)
+{
+	struct slice s = payload_skip(frame, H2_HEADER_BYTES);
+	bool is_padded = f.type != H2_CONTINUATION && (f.flags & H2_PADDED) && s.n;
+	size_t after = is_padded ? (uint8_t)s.s[0] : 0;
+	size_t before = is_padded;
+	if (f.type == H2_HEADERS && (f.flags & H2_HAS_PRIORITY))
+		before += H2_PRIORITY_BYTES;
+	size_t size = f.length > before + after ? f.length - before - after : 0;
+	s = payload_skip(s, before);
+	return (struct unit){ { s.s, s.n < size ? s.n : size }, size };
+}
+
+static struct h2_stream *h2_stream_of(struct http2 *h, uint32_t id)
+{
+	struct h2_stream *s = h->stream;
+	for (int i = 1; i < OPEN_CALLS && s->id != id; i++)
+		if (h->stream[i].id == id || h->stream[i].last_use < s->last_use)
+			s = &h->stream[i];
+	if (s->id != id)
+		*s = (struct h2_stream){ .id = id, .client_side = -1, .lacks_boundary = { true, true } };
+	s->last_use = ++h->frames;
+	return s;
+}
+
+/* --- messages --- */
+
+/* `outcome` replaces the word "reply"; or it is NULL. */
+static void h2_print_title(struct buf *b, const struct h2_stream *s, int side, const char *outcome)
+{
+	const char *slash = strrchr(s->path, '/');
+	bool is_reply = s->client_side == !side;
+	if (!slash)
+		buf_str(b, "HTTP/2");
+	else if (s->is_grpc)
+		buf_str(b, slash + 1);
+	else if (is_reply && s->status[0])
+		buf_printf(b, "%s for %s", s->status, s->path);
+	else
+		buf_printf(b, "%s %s", s->method, s->path);
+	if (outcome)
+		buf_printf(b, " %s", outcome);
+	else if (is_reply && (!slash || s->is_grpc || !s->status[0]))
+		buf_str(b, " reply");
+}
+
+static void h2_report(struct reading *r, struct h2_stream *s, const char *outcome, struct slice fields)
+{
+	struct buf title = BUF_EMPTY;
+	h2_print_title(&title, s, r->side, outcome);
+	decoded_add(r->out, buf_cstr(&title), buf_cstr(&title), fields);
+	s->has_spoken[r->side] = true;
+	buf_done(&title);
+}
+
+static void h2_report_body(struct reading *r, struct h2_stream *s, struct unit body,
+	void (*print)(struct buf *, struct unit))
+{
+	struct buf fields = BUF_EMPTY;
+	print(&fields, body);
+	h2_report(r, s, NULL, buf_as_slice(&fields));
+	buf_done(&fields);
+}
+
+/* A gRPC message follows a flag for compression and a four-byte length. */
+static bool is_one_grpc_message(struct unit data)
+{
+	return data.start.n >= GRPC_PREFIX_BYTES && (uint8_t)data.start.s[0] <= 1 &&
+		GRPC_PREFIX_BYTES + big_endian_at(data.start.s + 1, 4) == data.size;
+}
+
+static void h2_take_grpc_data(struct reading *r, struct h2_stream *s, struct unit data)
+{
+	size_t at = s->message_left[r->side];
+	while (at + GRPC_PREFIX_BYTES <= data.start.n) {
+		bool is_compressed = data.start.s[at];
+		size_t size = big_endian_at(data.start.s + at + 1, 4);
+		struct slice known = is_compressed ? SLICE("") : payload_skip(data.start, at + GRPC_PREFIX_BYTES);
+		h2_report_body(r, s, (struct unit){ { known.s, known.n < size ? known.n : size }, size }, body_print_protobuf);
+		at += GRPC_PREFIX_BYTES + size;
+	}
+	s->lacks_boundary[r->side] = at < data.size;
+	s->message_left[r->side] = at < data.size ? 0 : at - data.size;
+}
+
+static void h2_take_data(struct reading *r, struct h2_stream *s, struct unit data)
+{
+	if ((s->is_grpc && !s->lacks_boundary[r->side]) || is_one_grpc_message(data))
+		h2_take_grpc_data(r, s, data);
+	else if (data.size)
+		h2_report_body(r, s, data, body_print);
+}
+
+static void h2_note_header(void *ctx, struct slice name, struct slice value)
+{
+	struct h2_headers *h = ctx;
+	struct h2_stream *s = h->stream;
+	if (!payload_is_text(value))
+		return;
+	if (slice_is(name, ":path")) {
+		shorten_copy(s->path, sizeof s->path, value);
+	} else if (slice_is(name, ":method")) {
+		shorten_copy(s->method, sizeof s->method, value);
+		s->client_side = h->side;
+	} else if (slice_is(name, ":status")) {
+		shorten_copy(s->status, sizeof s->status, value);
+		s->client_side = !h->side;
+	} else if (slice_is(name, "content-type")) {
+		s->is_grpc = payload_begins(value, "application/grpc");
+	} else if (slice_is(name, "grpc-status")) {
+		slice_int(value, &h->grpc_status);
+	} else if (slice_is(name, "grpc-message")) {
+		shorten_copy(h->grpc_message, sizeof h->grpc_message, value);
+	}
+}
+
+static void h2_take_headers(struct reading *r, struct h2_stream *s, struct h2_frame f, struct unit block)
+{
+	struct http2 *h = r->state;
+	struct hpack *hpack = &h->hpack[r->side];
+	struct h2_headers found = { .stream = s, .side = r->side };
+	bool is_whole = block.start.n == block.size, is_last = f.flags & H2_END_HEADERS;
+	if (f.type == H2_HEADERS || h->expects_continuation[r->side])
+		hpack_read(hpack, block.start, is_whole && is_last, h2_note_header, &found);
+	if (!is_whole)
+		hpack_forget(hpack);
+	h->expects_continuation[r->side] = !is_last && hpack->inflater;
+	s->lacks_boundary[r->side] = false;
+	struct buf text = BUF_EMPTY;
+	if (found.grpc_status) {
+		buf_printf(&text, "status=%lld ", (long long)found.grpc_status);
+		buf_json_string(&text, slice_of(found.grpc_message));
+		h2_report(r, s, "error", buf_as_slice(&text));
+	} else {
+		h2_print_title(&text, s, r->side, NULL);
+		decoded_set_context(r->out, buf_cstr(&text));
+	}
+	buf_done(&text);
+}
+
+static void h2_take_stream_frame(struct reading *r, struct h2_frame f, struct slice bytes)
+{
+	struct h2_stream *s = h2_stream_of(r->state, f.stream);
+	if (f.type == H2_RST_STREAM) {
+		if (s->client_side >= 0 && !s->has_spoken[!s->client_side])
+			h2_report(r, s, "cancelled", SLICE(""));
+		return;
+	}
+	if (f.type == H2_DATA)
+		h2_take_data(r, s, h2_content(f, bytes));
+	else
+		h2_take_headers(r, s, f, h2_content(f, bytes));
+	if (!(f.flags & H2_END_STREAM))
+		return;
+	if (!s->has_spoken[r->side])
+		h2_report(r, s, NULL, SLICE(""));
+	if (s->client_side == !r->side)
+		s->last_use = 0; /* a finished call makes room before a quiet stream does */
+}
+
+static void http2_take(struct reading *r, struct unit u)
+{
+	struct h2_frame f = h2_frame_at(u.start.s); /* the preface reads as a frame of an unknown type */
+	if (f.type == H2_DATA || f.type == H2_HEADERS || f.type == H2_CONTINUATION || f.type == H2_RST_STREAM)
+		h2_take_stream_frame(r, f, u.start);
+	else if (f.type == H2_PUSH_PROMISE)
+		hpack_forget(&((struct http2 *)r->state)->hpack[r->side]);
+	if (!r->out->text[0])
+		decoded_set_context(r->out, "HTTP/2 control frame");
+}
+
+static void http2_lose(struct reading *r)
+{
+	struct http2 *h = r->state;
+	hpack_forget(&h->hpack[r->side]);
+	h->expects_continuation[r->side] = false;
+	for (int i = 0; i < OPEN_CALLS; i++) {
+		h->stream[i].lacks_boundary[r->side] = true;
+		h->stream[i].message_left[r->side] = 0;
+	}
+}
+
+static void http2_done(void *state)
+{
+	struct http2 *h = state;
+	hpack_forget(&h->hpack[0]);
+	hpack_forget(&h->hpack[1]);
+}
+
+const struct framing framing_http2 = {
+	.state_size = sizeof(struct http2),
+	.recognizes = http2_recognizes,
+	.measure = http2_measure,
+	.take = http2_take,
+	.lose = http2_lose,
+	.done = http2_done,
+};

@@ -1,0 +1,124 @@
+/* test_decode.c - calls are named however their bytes are split, and never named from bytes that are missing. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+
+#include <cmocka.h>
+
+#include "framing.h"
+
+#define SETTINGS "\0\0\0\4\0\0\0\0\0"
+/* Each adds its content type and then its path, of seven letters, to HPACK's table. */
+#define NEW_CALL(stream, path) "\0\0\x1c\1\4\0\0\0" stream "\x83\x5f\x10" "application/grpc" "\x44\7" path
+#define LAST_CALL_AGAIN(stream) "\0\0\3\1\4\0\0\0" stream "\x83\xbf\xbe"
+#define MESSAGE(stream) "\0\0\7\0\1\0\0\0" stream "\0\0\0\0\2\x08\2"
+
+static struct conversation talk;
+
+static int forget(void **state)
+{
+	(void)state;
+	conversation_done(&talk);
+	return 0;
+}
+
+static const char *say(int side, struct slice bytes, size_t missing)
+{
+	static struct decoded d;
+	d = (struct decoded){ 0 };
+	conversation_read(&talk, side, bytes, missing, &d);
+	assert_true(talk.side[side].held.n <= UNIT_KEPT_MAX);
+	return d.messages ? d.text : "";
+}
+
+static void test_a_split_message_is_reported_once(void **state)
+{
+	const struct { struct slice opening, message; const char *text; } cases[] = {
+		{ SLICE("GET / HTTP/1.1\r\n\r\n"), SLICE("PUT /x HTTP/1.1\r\ncontent-length: 7\r\n\r\n{\"v\":7}"), "PUT /x v=7" },
+		{ SLICE(SETTINGS), SLICE(NEW_CALL("\1", "/R/Vote") MESSAGE("\1")), "Vote 1=2" },
+		{ SLICE("{\"a\":1}\n"), SLICE("{\"s\":\"}\\\"\",\"Type\":\"vote\"}"), "vote s=\"}\\\"\"" },
+		{ SLICE("\0\0\0\7{\"a\":1}"), SLICE("\0\0\0\x13{\"op\":\"vote\",\"t\":2}"), "vote t=2" },
+		{ SLICE("\7\0{\"a\":1}"), SLICE("\7\0{\"b\":2}"), "b=2" },
+	};
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++)
+		for (size_t at = 0; at < cases[i].message.n; at++, forget(state)) {
+			say(0, cases[i].opening, 0);
+			assert_string_equal(say(0, (struct slice){ cases[i].message.s, at }, 0), "");
+			assert_string_equal(say(0, payload_skip(cases[i].message, at), 0), cases[i].text);
+		}
+}
+
+static void test_the_first_length_may_come_alone(void **state)
+{
+	(void)state;
+	say(0, SLICE("\0\0\0\7"), 0);
+	assert_string_equal(say(0, SLICE("{\"a\":1}\0\0\0\7{\"a\":2}"), 0), "a=1; a=2");
+}
+
+static void test_an_index_is_not_trusted_after_a_gap(void **state)
+{
+	(void)state;
+	say(0, SLICE(SETTINGS NEW_CALL("\1", "/R/Vote") MESSAGE("\1")), 0);
+	assert_string_equal(say(0, SLICE(LAST_CALL_AGAIN("\3") MESSAGE("\3")), 0), "Vote 1=2");
+	say(0, SLICE(""), sizeof NEW_CALL("\5", "/R/Ping") - 1);
+	assert_string_equal(say(0, SLICE(LAST_CALL_AGAIN("\7") MESSAGE("\7")), 0), "HTTP/2 1=2");
+	say(0, SLICE(NEW_CALL("\11", "/R/Read") MESSAGE("\11")), 0);
+	assert_string_equal(say(0, SLICE(LAST_CALL_AGAIN("\13") MESSAGE("\13")), 0), "Read 1=2");
+	assert_string_equal(say(1, SLICE(MESSAGE("\13") MESSAGE("\1")), 0), "Read reply 1=2; Vote reply 1=2");
+}
+
+static void test_a_response_names_only_a_certain_request(void **state)
+{
+	(void)state;
+	const struct slice response = SLICE("HTTP/1.1 204 No Content\r\n\r\n");
+	assert_string_equal(say(0, SLICE("PUT /a HTTP/1.1\r\nContent-Length: 9\r\n\r\nabc"), 6), "PUT /a abc...");
+	assert_string_equal(say(1, response, 0), "204 No Content for /a");
+	say(0, SLICE("GET /b HTTP/1.1\r\n\r\n"), 0);
+	say(1, SLICE(""), response.n);
+	assert_string_equal(say(1, response, 0), "204 No Content");
+	say(0, SLICE("GET /c HTTP/1.1\r\n\r\nGET /d HTTP/1.1\r\n\r\n"), 0);
+	assert_string_equal(say(1, response, 0), "204 No Content");
+}
+
+static void test_an_endless_message_is_not_buffered(void **state)
+{
+	const struct slice starts[] = {
+		SLICE("PUT /x HTTP/1.1\r\nCookie: "), SLICE("PUT /x HTTP/1.1\r\nContent-Length: 999999999\r\n\r\n"),
+		SLICE("{\"a\":\""), SLICE("\0\xff\0\0{\"a\":\""), SLICE(SETTINGS "\xff\xff\xff\0\0\0\0\0\1"),
+	};
+	char filler[1000];
+	memset(filler, 'x', sizeof filler);
+	for (size_t i = 0; i < ARRAY_LEN(starts); i++, forget(state)) {
+		say(0, starts[i], 0);
+		assert_non_null(talk.framing);
+		for (int n = 0; n < 100; n++)
+			say(0, (struct slice){ filler, sizeof filler }, 0);
+	}
+}
+
+static void test_encrypted_bytes_get_no_name(void **state)
+{
+	(void)state;
+	struct rng rng;
+	uint64_t noise[8];
+	rng_seed(&rng, 1);
+	for (int packet = 0; packet < 100000; packet++) {
+		for (size_t i = 0; i < ARRAY_LEN(noise); i++)
+			noise[i] = rng_next(&rng);
+		say(packet % 2, (struct slice){ (char *)noise, 16 + rng_below(&rng, sizeof noise - 16) }, 0);
+		assert_null(talk.framing);
+	}
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test_teardown(test_a_split_message_is_reported_once, forget),
+		cmocka_unit_test_teardown(test_the_first_length_may_come_alone, forget),
+		cmocka_unit_test_teardown(test_an_index_is_not_trusted_after_a_gap, forget),
+		cmocka_unit_test_teardown(test_a_response_names_only_a_certain_request, forget),
+		cmocka_unit_test_teardown(test_an_endless_message_is_not_buffered, forget),
+		cmocka_unit_test_teardown(test_encrypted_bytes_get_no_name, forget),
+	};
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
