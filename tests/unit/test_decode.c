@@ -84,7 +84,8 @@ static void test_an_endless_message_is_not_buffered(void **state)
 {
 	const struct slice starts[] = {
 		SLICE("PUT /x HTTP/1.1\r\nCookie: "), SLICE("PUT /x HTTP/1.1\r\nContent-Length: 999999999\r\n\r\n"),
-		SLICE("{\"a\":\""), SLICE("\0\xff\0\0{\"a\":\""), SLICE(SETTINGS "\xff\xff\xff\0\0\0\0\0\1"),
+		SLICE("{\"a\":\""), SLICE("\0\xff\0\0{\"a\":\""),
+		SLICE("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\xff\xff\xff\0\0\0\0\0\1"),
 	};
 	char filler[1000];
 	memset(filler, 'x', sizeof filler);

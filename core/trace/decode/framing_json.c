@@ -125,6 +125,8 @@ static bool length_fits(const struct length_format *format, struct slice s)
 		return false;
 	uint64_t length = format->read(s.s, format->bytes);
 	size_t n = body_json_extent(body);
+	if (!payload_is_text(payload_start(body, n ? n : DECODED_TEXT_SIZE)))
+		return false;
 	if (n == 0)
 		return length > body.n && length < PREFIXED_SIZE_MAX && !payload_is_text((struct slice){ s.s, format->bytes });
 	return length >= n && length <= n + payload_span(payload_skip(body, n), BODY_SPACES);
