@@ -1,11 +1,10 @@
 #!/usr/bin/env python3
 """The arrows between servers that use real RPC libraries. tests/unit/test_decode.c has split and missing packets."""
-import importlib.util
 import re
 import shutil
 import subprocess
-import sys
 import unittest
+from pathlib import Path
 
 from harness import ROOT, main
 from own_lab_fixtures import LabCase
@@ -37,12 +36,12 @@ class Conversations(LabCase):
             "POST /kv/x value=7", "200 OK for /kv/x stored", "HEAD /kv/x", "200 OK for /kv/x",
             "POST /kv/y chunked", "200 OK for /kv/y stored"])
 
-    @unittest.skipUnless(importlib.util.find_spec("grpc"), "needs python3-grpcio")
+    @unittest.skipUnless(Path("/usr/lib/python3/dist-packages/grpc").exists(), "needs python3-grpcio")
     def test_grpc(self):
         calls = [label for term in (1, 2) for label in (
             f'RequestVote 1={term} 2="n1"', f"RequestVote reply 1={term} 2=1",
             f'AppendEntries 1={term} 3={{1="x" 2=7}}', "AppendEntries reply")]
-        self.assertEqual(self.arrows(sys.executable, NODES / "calls.py", "grpc"),
+        self.assertEqual(self.arrows("/usr/bin/python3", NODES / "calls.py", "grpc"),
                          [*calls, "Absent", 'Absent error status=12 "Method not found!"'])
 
     def test_xml_rpc(self):

@@ -229,6 +229,7 @@ class Recordings(LabCase):
         screen = self.dlab("demo", FOLDER / "redis-sentinel/demo.db", "--record", "-", "--step", "5")
         self.assertRegex(screen, r"n1 .* lost 2\n")
         self.assertNotIn("final", screen)
+        self.assertNotRegex(screen, r"term \d")
 
 
 @soak_only

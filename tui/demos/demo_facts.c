@@ -240,10 +240,20 @@ static bool node_satisfies(const struct demo_facts *f, int node, enum condition_
 	}
 }
 
+/* Among servers that have no terms, such as Redis, any other leader is a new one. */
+static int newest_leader(const struct demo_facts *f, lane_set old)
+{
+	int best = facts_leader(f);
+	for (int n = 0; best >= 0 && f->term[best] <= 0 && n < f->lanes->nodes; n++)
+		if (f->node[n].life != LIFE_DOWN && f->leads[n] && !(old & lane_bit(n)))
+			return n;
+	return best;
+}
+
 static bool has_new_leader(const struct demo_facts *f, const struct variables *v, bool old_one_too)
 {
 	lane_set old = variable_get(v, 'A');
-	int leader = facts_leader(f);
+	int leader = newest_leader(f, old);
 	for (int n = 0; old_one_too && n < f->lanes->nodes; n++)
 		if ((old & lane_bit(n)) && !f->leads[n])
 			return false;
@@ -284,7 +294,7 @@ bool facts_satisfy(const struct demo_facts *f, const struct condition *c, struct
 	if (c->kind == CONDITION_LEADER)
 		variables_bind_leader(v, f->lanes, facts_leader(f));
 	if (c->kind == CONDITION_NEW_LEADER || c->kind == CONDITION_TWO_LEADERS)
-		variables_bind_new_leader(v, f->lanes, facts_leader(f));
+		variables_bind_new_leader(v, f->lanes, newest_leader(f, variable_get(v, 'A')));
 	return true;
 }
 
