@@ -114,8 +114,9 @@ static enum payload_form print_unframed(struct buf *b, const struct packet_summa
 	struct buf label = BUF_EMPTY;
 	if (form != PAYLOAD_BINARY)
 		payload_print_label(&label, payload_skip(start, payload_span(start, "\r\n")));
-	print_text_member(b, "message", buf_as_slice(&label));
-	if (!label.n)
+	if (payload_is_text(buf_as_slice(&label)))
+		print_text_member(b, "message", buf_as_slice(&label));
+	else
 		buf_str(b, ",\"binary\":true");
 	buf_done(&label);
 	return form;

@@ -50,9 +50,16 @@ def ready() -> bool:
     return replicates and len(call("SENTINEL sentinels main", SENTINEL)) == len(HOSTS) - 1
 
 
+def current_role() -> str:
+    """During a failover, a Redis can be a master while its Sentinel sends clients elsewhere."""
+    if call("ROLE")[0] != "master":
+        return "follower"
+    return "leader" if leader() == HOST else "switching"
+
+
 def status() -> Body:
-    """The epoch is not a term: a Sentinel learns the new epoch while its own Redis still leads."""
+    """The epoch is not a term: a Sentinel learns the new epoch while its own Redis is still a master."""
     view = call("SENTINEL master main", SENTINEL)
-    return {"role": "leader" if call("ROLE")[0] == "master" else "follower",
+    return {"role": current_role(),
             "epoch": int(view[view.index("config-epoch") + 1]),
             "data": {"set": set(elements(HOST))}}
