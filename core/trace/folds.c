@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "event_types.h"
 #include "log_timestamp.h"
 #include "packet_message.h"
 
@@ -108,6 +109,7 @@ void folds_add(struct folds *f, const struct event *e, struct slice body)
 	case EVENT_RESUME: f->change_seq = e->seq; break;
 	case EVENT_SOCK:
 	case EVENT_CALL: f->request_seq = e->seq; break;
+	case EVENT_NOTE: f->count[e->seq] = !event_is_note(e, NOTE_SHELL_COMMAND); break;
 	case EVENT_LOG: fold_log_line(f, e); break;
 	case EVENT_SEND: f->count[e->seq] = 0; break; /* its arrival or loss has the row */
 	case EVENT_RECV:

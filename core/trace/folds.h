@@ -13,8 +13,8 @@ struct folds *folds_new(void);
 void folds_free(struct folds *); /* NULL is harmless */
 /* Call it for every event, in order. `body` is the event's text, or that of its message. */
 void folds_add(struct folds *, const struct event *, struct slice body);
-/* How many events this one's row stands for so far. 0 if it is a SEND, is folded into an earlier row, or is a packet that
- * views leave out. 1 if the folds are NULL or have not reached it. */
+/* How many events this one's row stands for so far. 0 if it has no row: a repeat, a SEND, a packet that is only a
+ * detail, or a command such as nft. 1 if the folds are NULL or have not reached it. */
 uint32_t folds_count(const struct folds *, uint64_t seq);
 
 #endif

@@ -80,7 +80,8 @@ static struct slice without_protocol_version(struct slice line)
 /* A line such as "$5" only announces the size of what follows. */
 static bool is_size_line(struct slice line)
 {
-	return line.n && payload_span(line, LETTERS DIGITS) == 0 && 1 + payload_span(payload_skip(line, 1), DIGITS) == line.n;
+	return line.n && payload_span(line, LETTERS DIGITS) == 0 &&
+		1 + payload_span(payload_skip(line, 1), DIGITS) == line.n;
 }
 
 /* If the first line only gives a size, with a sign or in hexadecimal, the lines after it say more. */

@@ -53,7 +53,8 @@ class Conversations(LabCase):
         flow = "open run.db --view flow --size 120x60 --still - --keys "
         for view in self.dlab("replay run.db --width 120"), self.dlab(flow + "G"):
             self.assertRegex(view, r"(?s)log: leading term 1  [×x]20.*heartbeat term=1  [×x]20.*ok  [×x]20"
-                                   r".*heartbeat term=2  [×x]\d\d.*ok  [×x]\d\d.*refuse connection on port \d+  [×x]\d\d")
+                                   r".*heartbeat term=2  [×x]\d\d.*ok  [×x]\d\d"
+                                   r".*refuse connection on port \d+  [×x]\d\d")
             self.assertEqual((view.count("heartbeat term"), view.count("refuse")), (2, 1), view)
         everything = self.dlab("replay run.db --all --width 120")
         self.assertEqual(len(re.findall(r"log: [\d/]+ [\d:]+ leading", everything)), 60)

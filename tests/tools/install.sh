@@ -55,6 +55,7 @@ case $1 in test | all)
 esac
 case $1 in test | all | docker) want curl command -v curl ;; esac
 case $1 in all) want wrk command -v wrk ;; esac
+case $1 in all) want python3-grpcio test -d /usr/lib/python3/dist-packages/grpc ;; esac
 case $1 in all | deb | docker) want dpkg-dev command -v dpkg-shlibdeps ;; esac
 if [ "$1 $(id -u) $(uname -m)" = "netem 0 x86_64" ]; then
 	want qemu-system-x86 command -v qemu-system-x86_64

@@ -34,7 +34,8 @@ static const char *say(int side, struct slice bytes, size_t missing)
 static void test_a_split_message_is_reported_once(void **state)
 {
 	const struct { struct slice opening, message; const char *text; } cases[] = {
-		{ SLICE("GET / HTTP/1.1\r\n\r\n"), SLICE("PUT /x HTTP/1.1\r\ncontent-length: 7\r\n\r\n{\"v\":7}"), "PUT /x v=7" },
+		{ SLICE("GET / HTTP/1.1\r\n\r\n"), SLICE("PUT /x HTTP/1.1\r\ncontent-length: 7\r\n\r\n{\"v\":7}"),
+		  "PUT /x v=7" },
 		{ SLICE(SETTINGS), SLICE(NEW_CALL("\1", "/R/Vote") MESSAGE("\1")), "Vote 1=2" },
 		{ SLICE("{\"a\":1}\n"), SLICE("{\"s\":\"}\\\"\",\"Type\":\"vote\"}"), "vote s=\"}\\\"\"" },
 		{ SLICE("\0\0\0\7{\"a\":1}"), SLICE("\0\0\0\x13{\"op\":\"vote\",\"t\":2}"), "vote t=2" },

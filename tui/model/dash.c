@@ -5,7 +5,6 @@
 
 #include "catalogue.h"
 #include "demo_script.h"
-#include "event_types.h"
 #include "failure_story.h"
 #include "files.h"
 #include "lesson.h"
@@ -178,7 +177,6 @@ bool dash_has_row(struct dash *d, const struct event *e)
 	case EVENT_READY:
 	case EVENT_TIMER: return d->all || filter_asks(&d->filter, e->kind);
 	case EVENT_LOG: return !d->hide_logs || filter_asks(&d->filter, e->kind);
-	case EVENT_NOTE: return d->all || !event_is_note(e, NOTE_SHELL_COMMAND) || filter_asks(&d->filter, e->kind);
 	case EVENT_START: return d->all || e->arg != 1;
 	case EVENT_STATE:
 	case EVENT_RECV: return d->all || !repeats(d, e);
