@@ -127,6 +127,14 @@ int run_lie_parse(const struct lanes *l, struct slice rest, lane_set *who, struc
 		lane_name(l, l->nodes - 1));
 }
 
+bool run_is_load_on(struct slice line)
+{
+	if (!line.n || !slice_is(line_take_word(&line), "load") || !slice_is(line_take_word(&line), "on"))
+		return false;
+	line_take_word(&line);
+	return !line.n;
+}
+
 int run_command_check(const struct lanes *l, struct slice line, bool sockets, struct err *e)
 {
 	struct slice rest = line, word = line_take_word(&rest);
@@ -137,7 +145,7 @@ int run_command_check(const struct lanes *l, struct slice line, bool sockets, st
 	if (slice_is(word, "load") && sockets)
 		return err_set(e, "load needs nodes that take JSON requests");
 	if (slice_is(word, "load"))
-		return slice_is(rest, "on") || slice_is(rest, "off") ? 0 : err_set(e, "load takes on or off");
+		return run_is_load_on(line) || slice_is(rest, "off") ? 0 : err_set(e, "load takes on, on TEST, or off");
 	if (run_is_fault(word))
 		return run_fault_parse(l, line, faults, e) < 0 ? -1 : 0;
 	if (run_is_send(word))

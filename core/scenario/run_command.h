@@ -28,6 +28,10 @@ json_t *run_request_parse(struct slice, const char *node, struct err *);
 /* "send", or "request" as in the dashboard. */
 bool run_is_send(struct slice first_word);
 bool run_is_fault(struct slice first_word);
+/* In place of the test in `load on TEST`. */
+#define RUN_LOAD_EXAMPLES "examples"
+/* `load on`, with or without a test. */
+bool run_is_load_on(struct slice line);
 /* "lie" and "load", which count as faults, but which no fabric injects. */
 bool run_is_live_only(struct slice first_word);
 bool run_is_disk_fault(struct slice first_word);

@@ -272,6 +272,8 @@ static int parse_action(struct parser *p, struct slice line, struct scenario_act
 	bool is_time_limit = slice_is(word, "timeout") && line.n && isdigit((unsigned char)line.s[0]);
 	if (is_time_limit || (a->kind != ACTION_FAULT && (setting_find(word) >= 0 || is_step_key(word))))
 		return err_set(e, "a colon is missing after \"%.*s\"", QUOTED(word));
+	if (slice_is(word, "load") && slice_is(line, "on")) /* at the prompt, it would choose a test */
+		a->text = "load on " RUN_LOAD_EXAMPLES;
 	if (a->kind == ACTION_FAULT && !run_is_live_only(word))
 		return parse_fault(p, a, e);
 	return run_command_check(&p->s->lanes, buf_as_slice(&p->expanded), p->s->sockets, e);

@@ -6,6 +6,7 @@
 #include "claims.h"
 #include "kit.h"
 #include "live_check.h"
+#include "live_setup.h"
 #include "parts/edge_values.h"
 #include "parts/liveness.h"
 #include "parts/pictures.h"
@@ -208,6 +209,8 @@ static const struct test tests[] = {
 
 const struct lab lab_broadcast = {
 	.id = "broadcast", .title = "gossip and efficient broadcast", .stage = 2, .kind = LAB_LINES, .tests = tests,
+	.live_setup = LIVE_SETUP(.first_request = topology, LIVE_WORKLOADS(
+		{ .next = next, .day = { .node = OWN_NODE, .rate = GROWING_READS_RATE } })),
 	.calls = calls,
 	.picture = &broadcast_picture,
 	.live = LIVE_CHECKS({ "integrity, no duplication, monotonic reads", .request = take_live_request,

@@ -7,6 +7,7 @@
 #include "field.h"
 #include "kit.h"
 #include "cache_rules.h"
+#include "live_setup.h"
 #include "model_bounds.h"
 #include "op_claims.h"
 #include "parts/edge_values.h"
@@ -870,6 +871,7 @@ static void judge_live(struct play *p)
 
 const struct lab lab_cache = {
 	.id = "cache", .title = "cache-aside, leases and stampedes", .stage = 3, .kind = LAB_LINES,
+	.live_setup = LIVE_SETUP(.min_nodes = 5, LIVE_WORKLOADS({ .min_nodes = WEB_SERVERS, .next = next_request })),
 	.tests = tests, .calls = calls,
 	.picture = &cache_picture,
 	.live = LIVE_CHECKS({ "durability, validity, freshness or bounded staleness", .restart_part = "outage",

@@ -9,6 +9,7 @@
 #include "kit.h"
 #include "causal_rules.h"
 #include "live_check.h"
+#include "live_setup.h"
 #include "op_claims.h"
 #include "parts/boundary_crashes.h"
 #include "parts/edge_values.h"
@@ -792,6 +793,10 @@ static const struct test tests[] = {
 
 const struct lab lab_causal = {
 	.id = "causal", .title = "multi-leader replication and causal consistency", .stage = 3, .kind = LAB_LINES,
+	.live_setup = LIVE_SETUP(LIVE_WORKLOADS(
+		{ "leaders", .next = next_own_key, .each = keep_context, .day.node = OWN_NODE },
+		{ "roam", .next = next_roaming, .each = keep_context, .day.node = OWN_NODE },
+		{ .next = next_any_key, .each = keep_context, .day.node = OWN_NODE })),
 	.tests = tests, .calls = calls,
 	.picture = &kv_replicas_picture,
 	.live = LIVE_CHECKS({ "validity, causal consistency", .request = causal_live_request, .judge = check_safety }),

@@ -7,6 +7,7 @@
 #include "claims.h"
 #include "kit.h"
 #include "live_check.h"
+#include "live_setup.h"
 #include "message_fault.h"
 #include "parts/liveness.h"
 #include "parts/phases.h"
@@ -537,6 +538,8 @@ static const struct test tests[] = {
 
 const struct lab lab_chat = {
 	.id = "chat", .title = "causal and total order broadcast", .stage = 2, .kind = LAB_LINES, .tests = tests,
+	.live_setup = LIVE_SETUP(LIVE_WORKLOADS(
+		{ .next = next, .day = { .node = OWN_NODE, .rate = GROWING_READS_RATE } })),
 	.calls = calls,
 	.live = LIVE_CHECKS(
 		{ "integrity, no duplication, causal order", .restart_part = "crash", .judge = judge_causal },

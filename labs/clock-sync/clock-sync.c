@@ -6,6 +6,7 @@
 #include "claims.h"
 #include "clock_sync_rules.h"
 #include "kit.h"
+#include "live_setup.h"
 #include "model_bounds.h"
 #include "parts/boundary_crashes.h"
 #include "parts/elective_pictures.h"
@@ -497,6 +498,9 @@ static const char *find_unbounded_skew(struct play *p)
 
 const struct lab lab_clock_sync = {
 	.id = "clock-sync", .title = "clock synchronization and hybrid logical clocks", .stage = 2, .kind = LAB_LINES,
+	.live_setup = LIVE_SETUP(LIVE_WORKLOADS(
+		{ "hlc", .next = next_event, .each = clock_sync_read_reply, .day.node = OWN_NODE },
+		{ .next = next_reading, .day.node = OWN_NODE })),
 	.tests = tests, .calls = calls,
 	.picture = &clock_sync_picture,
 	.live = LIVE_CHECKS(

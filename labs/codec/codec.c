@@ -6,6 +6,7 @@
 #include "codec_checks.h"
 #include "day.h"
 #include "kit.h"
+#include "live_setup.h"
 #include "parts/elective_pictures.h"
 #include "phase.h"
 #include "query.h"
@@ -592,6 +593,7 @@ static const struct test tests[] = {
 
 const struct lab lab_codec = {
 	.id = "codec", .title = "binary formats and schema evolution", .stage = 2, .kind = LAB_LINES, .tests = tests,
+	.live_setup = LIVE_SETUP(LIVE_WORKLOADS({ .next = next_request, .day.node = OWN_NODE })),
 	.calls = calls,
 	.picture = &codec_picture,
 	.rules = LESSON_RULES(

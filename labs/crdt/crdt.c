@@ -5,6 +5,7 @@
 #include "calls.h"
 #include "counter_workload.h"
 #include "crdt.h"
+#include "live_setup.h"
 #include "mark.h"
 #include "op_claims.h"
 #include "parts/edge_values.h"
@@ -387,6 +388,14 @@ static const struct test tests[] = {
 
 const struct lab lab_crdt = {
 	.id = "crdt", .title = "conflict-free replicated data types", .stage = 7, .kind = LAB_LINES, .tests = tests,
+	.live_setup = LIVE_SETUP(LIVE_WORKLOADS(
+		{ .setting = "g-set", .begin = g_set_begin, .next = next_gset,
+			.day = { .node = OWN_NODE, .rate = GROWING_READS_RATE } },
+		{ .setting = "counter", .next = next_counter, .day.node = OWN_NODE },
+		{ .setting = "register", .next = register_next, .day.node = OWN_NODE },
+		{ .setting = "rga", .next = text_next_edit, .each = text_each,
+			.day = { .node = OWN_NODE, .rate = GROWING_READS_RATE } },
+		{ .next = orset_next, .day.node = OWN_NODE })),
 	.calls = calls,
 	.picture = &crdt_picture,
 	.live = crdt_live_checks,

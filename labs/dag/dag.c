@@ -5,6 +5,7 @@
 #include "dag.h"
 #include "eventual_reply.h"
 #include "live_check.h"
+#include "live_setup.h"
 #include "parts/elective_pictures.h"
 #include "phase.h"
 #include "query.h"
@@ -688,8 +689,21 @@ static const struct test tests[] = {
 	{ 0 },
 };
 
+/* The tests build their graph in a script. Defining an RDD again changes nothing, so the load can repeat this list. */
+static const char *const word_count[] = {
+	"{\"type\":\"define\",\"rdd\":101,\"op\":\"read\",\"parents\":[],\"param\":1}",
+	"{\"type\":\"define\",\"rdd\":102,\"op\":\"map\",\"parents\":[101],\"param\":9}",
+	"{\"type\":\"collect\",\"rdd\":102}",
+	"{\"type\":\"define\",\"rdd\":103,\"op\":\"reduce\",\"parents\":[102],\"param\":1}",
+	"{\"type\":\"stages\",\"rdd\":103}",
+	"{\"type\":\"collect\",\"rdd\":103}",
+	NULL,
+};
+
 const struct lab lab_dag = {
 	.id = "dag", .title = "dataflow jobs with recovery by lineage", .stage = 6, .kind = LAB_LINES, .tests = tests,
+	.live_setup = LIVE_SETUP(LIVE_WORKLOADS(
+		{ .day = { .clients = 1, .rate = 10, .answer_ms = 5000, .asks = word_count } })),
 	.calls = calls, .pages = true,
 	.picture = &dag_picture,
 	.live = LIVE_CHECKS({ "correct output, stage boundaries", .restart_part = "lineage", .ended = rdd_live_ended,

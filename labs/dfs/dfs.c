@@ -6,6 +6,7 @@
 #include "dfs_load.h"
 #include "dfs_overlaps.h"
 #include "dfs_steps.h"
+#include "live_setup.h"
 #include "parts/boundary_crashes.h"
 #include "phase.h"
 #include "proto.h"
@@ -844,6 +845,9 @@ static const struct test tests[] = {
 
 const struct lab lab_dfs = {
 	.id = "dfs", .title = "a distributed file system", .stage = 8, .kind = LAB_LINES, .tests = tests, .calls = calls,
+	.live_setup = LIVE_SETUP(.min_nodes = 5, LIVE_WORKLOADS(
+		{ .min_nodes = 1 + DFS_COPIES, .next = dfs_next, .each = dfs_each, .again = dfs_again,
+			.day = { .clients = 4, .rate = 10, .answer_ms = 5000 } })),
 	.rules = LESSON_RULES(RULE(14, "input validation"), RULE(11, "no shared state"),
 	RULE_FOR("write", 10, "availability"),
 	RULE(28, "bytes stored per digit written"), RULE(30, "bytes stored per digit of a repaired block"))

@@ -6,6 +6,7 @@
 #include "field.h"
 #include "kit.h"
 #include "live_check.h"
+#include "live_setup.h"
 #include "parts/liveness.h"
 #include "parts/pictures.h"
 #include "phase.h"
@@ -391,6 +392,7 @@ static const struct test tests[] = {
 
 const struct lab lab_echo = {
 	.id = "echo", .title = "the request-response protocol", .stage = 1, .kind = LAB_LINES, .tests = tests, .calls = calls,
+	.live_setup = LIVE_SETUP(LIVE_WORKLOADS({ .next = next_text, .day.node = OWN_NODE })),
 	.picture = &echo_picture,
 	.live = LIVE_CHECKS({ "integrity of each echo", .each = look }),
 	.rules = LESSON_RULES(

@@ -2,6 +2,7 @@
  * election_rules.h has the fault model and the properties. */
 #include "costs.h"
 #include "election_rules.h"
+#include "live_setup.h"
 #include "model_bounds.h"
 #include "parts/elective_pictures.h"
 #include "phase.h"
@@ -472,6 +473,8 @@ static const char *find_unreliable_link(struct play *p)
 
 const struct lab lab_election = {
 	.id = "election", .title = "leader election", .stage = 2, .kind = LAB_LINES, .tests = tests, .calls = calls,
+	.live_setup = LIVE_SETUP(.needs_fifo = true, LIVE_WORKLOADS(
+		{ .next = next_request, .day = { .node = OWN_NODE, .rate = 10 } })),
 	.watch = election_watch, .watches_startup = true,
 	.picture = &election_picture,
 	.live = LIVE_CHECKS({ "election safety", .restart_part = "detect", .applies = has_exact_timeouts,

@@ -3,6 +3,7 @@
 #include "costs.h"
 #include "etcd_history.h"
 #include "etcd_observer.h"
+#include "live_setup.h"
 #include "parts/elective_pictures.h"
 #include "parts/link_faults.h"
 #include "phase.h"
@@ -1334,6 +1335,7 @@ static const struct test tests[] = {
 
 const struct lab lab_etcd = {
 	.id = "etcd", .title = "coordination with etcd", .stage = 4, .kind = LAB_LINES, .tests = tests, .calls = calls,
+	.live_setup = LIVE_SETUP(LIVE_WORKLOADS({ .next = next, .day.node = OWN_NODE })),
 	.sim_note = "A model of etcd answered. To test against three real members, add --fabric proc.",
 	.picture = &etcd_picture,
 	.rules = LESSON_RULES(

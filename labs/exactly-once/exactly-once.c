@@ -10,6 +10,7 @@
 #include "field.h"
 #include "kit.h"
 #include "live_check.h"
+#include "live_setup.h"
 #include "suspects.h"
 #include "parts/boundary_crashes.h"
 #include "parts/edge_values.h"
@@ -1146,6 +1147,8 @@ static const struct test tests[] = {
 
 const struct lab lab_exactly_once = {
 	.id = "exactly-once", .title = "retries and idempotency", .stage = 1, .kind = LAB_LINES, .tests = tests,
+	.live_setup = LIVE_SETUP(LIVE_WORKLOADS(
+		{ .next = next, .day = { .node = OWN_NODE, .weather = "" /* for distinct deltas */ } })),
 	.calls = calls,
 	.picture = &counter_picture,
 	.live = LIVE_CHECKS({ "exactly-once semantics, monotonic reads, definite errors", .restart_part = "lives",

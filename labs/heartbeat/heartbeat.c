@@ -6,6 +6,7 @@
 #include "kit.h"
 #include "day.h"
 #include "heartbeat_rules.h"
+#include "live_setup.h"
 #include "parts/pictures.h"
 #include "phase.h"
 #include "query.h"
@@ -231,6 +232,9 @@ static const struct test tests[] = {
 
 const struct lab lab_heartbeat = {
 	.id = "heartbeat", .title = "timeouts and accrual failure detection", .stage = 5, .kind = LAB_LINES,
+	.live_setup = LIVE_SETUP(LIVE_WORKLOADS(
+		{ "phi tradeoff", .next = next_either, .again = follow_phi, .day.node = OWN_NODE },
+		{ .next = next_suspects, .day.node = OWN_NODE })),
 	.tests = tests, .calls = calls,
 	.picture = &membership_picture,
 	.rules = LESSON_RULES(

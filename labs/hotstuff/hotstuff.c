@@ -1,6 +1,7 @@
 /* hotstuff.c - the ledger of pbft (ledger.h), ordered by chained HotStuff (Yin and others 2019). Up to f of 3f + 1
  * replicas are Byzantine (lie.h). Replicas may pause and messages may be lost, but no replica restarts. */
 #include "live_check.h"
+#include "live_setup.h"
 #include "parts/bft_catch_up.h"
 #include "hotstuff.h"
 #include "parts/elective_pictures.h"
@@ -198,6 +199,8 @@ static const struct test tests[] = {
 
 const struct lab lab_hotstuff = {
 	.id = "hotstuff", .title = "HotStuff: linear BFT", .stage = 7, .kind = LAB_LINES, .tests = tests,
+	.live_setup = LIVE_SETUP(.min_nodes = 4, LIVE_WORKLOADS(
+		{ .next = ledger_next, .day = { .node = ALL_NODES, .clients = 3, .rate = 10, .answer_ms = 5000 } })),
 	.calls = ledger_calls,
 	.picture = &hotstuff_picture,
 	.live = LIVE_CHECKS(

@@ -1,7 +1,9 @@
 /* kademlia.c - a distributed hash table (Maymounkov and Mazieres, 2002). Nodes crash and join; links are reliable.
  * The grader assigns the IDs, so a node can learn another's only from messages. */
 #include "canon.h"
+#include "field.h"
 #include "kademlia_overlay.h"
+#include "live_setup.h"
 #include "mark.h"
 #include "parts/pictures.h"
 #include "phase.h"
@@ -720,8 +722,48 @@ static const struct test tests[] = {
 	{ 0 },
 };
 
+/* A join may come from the user or from the load. */
+static void follow_members(struct play *p, const struct event *e)
+{
+	struct overlay *o = kad_overlay(p);
+	if (e->kind == EVENT_CALL && event_is(p, e, "join"))
+		o->id[e->dst] = (int)(field_int_or(e->text, "id", 0) & (KAD_IDS - 1));
+	else if (e->kind == EVENT_REPLY && event_is(p, e, "join_ok"))
+		o->members |= lane_bit(e->src);
+	else if (e->kind == EVENT_KILL)
+		o->members &= ~lane_bit(e->src);
+}
+
+static void remember_key(struct play *p, const struct op *op)
+{
+	struct overlay *o = kad_overlay(p);
+	if (op->status == OP_OK && op_is(op, "put") && o->keys_n < KAD_MAX_KEYS)
+		o->key[o->keys_n++] = (int)field_int_or(op->request, "key", 0);
+}
+
+/* The first client lets new and restarted nodes join, one at a time. */
+static void next_or_join(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+{
+	const struct overlay *o = kad_overlay(p);
+	for (int node = 0; node < play_nodes(p) && op->client == 1; node++) {
+		if (!play_is_up(p, node) || (o->members & lane_bit(node)))
+			continue;
+		op->node = node;
+		buf_printf(body, "{\"type\":\"join\",\"id\":%d", o->id[node]);
+		if (o->members)
+			buf_printf(body, ",\"via\":\"%s\"", play_node_name(p, lane_first(o->members)));
+		buf_char(body, '}');
+		return;
+	}
+	if (o->members)
+		next_request(p, op, rng, body, arg);
+}
+
 const struct lab lab_kademlia = {
 	.id = "kademlia", .title = "a distributed hash table", .stage = 9, .kind = LAB_LINES, .tests = tests,
+	.live_setup = LIVE_SETUP(LIVE_WORKLOADS(
+		{ .next = next_or_join, .each = remember_key, .watch = follow_members,
+			.day = { .clients = 4, .rate = 20, .answer_ms = 5000 } })),
 	.calls = calls,
 	.watch = kad_watch, .live = kad_live_checks,
 	.picture = &kademlia_picture,

@@ -2,6 +2,7 @@
  * Kafka's own: in-sync replicas (kafka_isr.c), idempotent producers, consumer groups (kafka_groups.c). */
 #include "day.h"
 #include "kafka.h"
+#include "live_setup.h"
 #include "mark.h"
 #include "parts/boundary_crashes.h"
 #include "parts/late_requests.h"
@@ -1015,8 +1016,18 @@ static const struct property_rule rules[] = {
 	RULE(27, "idempotence"), RULE(28, "delayed copies"), RULE(35, "input validation"), { 0 },
 };
 
+static void begin_load(struct play *p)
+{
+	kafka_begin(p, &(struct kafka_options){ .writes_per_key = -1, .first_value = KAFKA_FIRST_VALUE, .strict = true,
+		.data = arena_zero(play_arena(p), sizeof(struct clients)) });
+}
+
 const struct lab lab_kafka = {
 	.id = "kafka", .title = "a replicated log with in-sync replicas", .stage = 8, .kind = LAB_LINES, .tests = tests,
+	.live_setup = LIVE_SETUP(LIVE_WORKLOADS(
+		{ "log", .begin = begin_load, .next = kafka_next, .each = kafka_each, .again = kafka_again,
+			.day.node = OWN_NODE },
+		{ .begin = begin_load, .next = next, .each = kafka_each, .again = again, .day.node = OWN_NODE })),
 	.calls = calls,
 	.picture = &kafka_picture, .rules = rules, .live = kafka_live_checks
 };

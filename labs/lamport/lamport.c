@@ -8,6 +8,7 @@
 #include "field.h"
 #include "kit.h"
 #include "live_check.h"
+#include "live_setup.h"
 #include "parts/edge_values.h"
 #include "parts/liveness.h"
 #include "parts/logical_clock.h"
@@ -644,6 +645,11 @@ static const struct test tests[] = {
 
 const struct lab lab_lamport = {
 	.id = "lamport", .title = "Lamport clocks", .stage = 2, .kind = LAB_LINES, .tests = tests, .calls = calls,
+	.live_setup = LIVE_SETUP(.needs_fifo = true, LIVE_WORKLOADS(
+		{ "order", .next = next_order, .day.node = OWN_NODE },
+		{ "use", .min_nodes = 2, .next = next_mixed, .again = again_mixed,
+			.day = { .node = OWN_NODE, .answer_ms = INT32_MAX /* a client cannot withdraw its lock request */ } },
+		{ .next = next_event, .day.node = OWN_NODE })),
 	.picture = &lamport_picture,
 	.live = LIVE_CHECKS(
 		{ "the clock condition", "event receive send", .request = clock_live_request, .judge = need_clock_condition },

@@ -2,6 +2,7 @@
  * through sessions. Learners design the messages between nodes; the grader compares the server's znodes with the locks
  * that the nodes report (lock_safety.h). */
 #include "costs.h"
+#include "live_setup.h"
 #include "lock_limits.h"
 #include "lock_saves.h"
 #include "model_bounds.h"
@@ -817,8 +818,23 @@ static const char *find_excess_drift(struct play *p)
 	return live_drifting_clock(p, scene_all(p), DRIFT_PERCENT);
 }
 
+/* The tests poll `held` beside their workload. */
+static void next_or_poll(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+{
+	const struct part *part = play_test(p)->part;
+	if (part != &znode && rng_below(rng, 2)) {
+		op->node = (int)rng_between(rng, 1, play_nodes(p) - 1);
+		buf_str(body, "{\"type\":\"held\"}");
+	} else if (rng_below(rng, 8) == 0) {
+		buf_str(body, "{\"type\":\"znodes\"}");
+	} else {
+		(part == &fence ? lock_next_with_writes : lock_next)(p, op, rng, body, arg);
+	}
+}
+
 const struct lab lab_lock = {
 	.id = "lock", .title = "a lock service with leases", .stage = 4, .kind = LAB_LINES, .tests = tests, .calls = calls,
+	.live_setup = LIVE_SETUP(LIVE_WORKLOADS({ .min_nodes = 2, .next = next_or_poll })),
 	.live = LIVE_CHECKS({ "mutual exclusion, increasing tokens, fencing", .restart_part = "fence",
 		.request = lock_live_request, .ended = lock_live_ended, .judge = need_lock_safety,
 		.assumes = ASSUMES_NO_MANUAL_TIMERS, .broken_assumption = find_excess_drift }),

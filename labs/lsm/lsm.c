@@ -4,6 +4,7 @@
  * can repeat one with a crash inside each of its syncs (crash_point.h). lsm_client.c checks the reads. */
 #include "crash_point.h"
 #include "live_check.h"
+#include "live_setup.h"
 #include "lsm_structure.h"
 #include "parts/boundary_crashes.h"
 #include "parts/elective_pictures.h"
@@ -816,8 +817,22 @@ static const struct test tests[] = {
 	{ 0 },
 };
 
+static void next_of_load(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+{
+	enum { LOAD_KEYS = 32 };
+	int key = (int)rng_below(rng, LOAD_KEYS), dice = (int)rng_below(rng, 10);
+	(void)op, (void)arg;
+	if (dice < 4)
+		buf_printf(body, "{\"type\":\"put\",\"key\":%d,\"value\":\"v%zu\"}", key, history_count(play_history(p)));
+	else if (dice < 9)
+		buf_printf(body, "{\"type\":\"%s\",\"key\":%d}", dice == 4 ? "delete" : "get", key);
+	else
+		buf_printf(body, "{\"type\":\"scan\",\"start\":%d,\"end\":%d}", key, LOAD_KEYS);
+}
+
 const struct lab lab_lsm = {
 	.id = "lsm", .title = "a storage engine that survives power loss", .stage = 8, .kind = LAB_LINES, .tests = tests,
+	.live_setup = LIVE_SETUP(LIVE_WORKLOADS({ .next = next_of_load, .day = { .clients = 1, .answer_ms = 5000 } })),
 	.calls = calls,
 	.picture = &lsm_picture,
 	.live = LIVE_CHECKS({ "reads return the latest write, durability", .request = lsm_live_request,

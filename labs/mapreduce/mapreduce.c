@@ -12,6 +12,7 @@
 #include "initial_state.h"
 #include "kit.h"
 #include "live_check.h"
+#include "live_setup.h"
 #include "mark.h"
 #include "model_bounds.h"
 #include "need_field.h"
@@ -837,6 +838,8 @@ static const char *broken_promise(struct play *p)
 
 const struct lab lab_mapreduce = {
 	.id = "mapreduce", .title = "fault-tolerant batch processing", .stage = 6, .kind = LAB_LINES, .tests = tests,
+	.live_setup = LIVE_SETUP(LIVE_WORKLOADS(
+		{ .next = next_job, .day = { .clients = 2, .rate = 4, .answer_ms = 20000 } })),
 	.optional = optional_tests, .calls = calls, .pages = true,
 	.live = LIVE_CHECKS({ "correct output, exactly-once processing", .restart_part = "crash", .request = take_job,
 		.each = check_job, .broken_assumption = broken_promise }),

@@ -16,6 +16,7 @@
 #include "kv_leader_faults.h"
 #include "kv_shortcuts.h"
 #include "kv_store_words.h"
+#include "kv_workload.h"
 #include "parts/boundary_crashes.h"
 #include "parts/pictures.h"
 #include "paxos_old_votes.h"
@@ -860,8 +861,17 @@ static const struct test tests[] = {
 	{ 0 },
 };
 
+static void next_live_proposal(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+{
+	(void)arg;
+	next_proposal(p, op, rng, body, &(size_t){ history_count(play_history(p)) });
+}
+
 const struct lab lab_paxos = {
 	.id = "paxos", .title = "consensus with Paxos and Multi-Paxos", .stage = 4, .kind = LAB_LINES, .tests = tests,
+	.live_setup = LIVE_SETUP(LIVE_WORKLOADS(
+		{ "acceptor decree duel", .next = next_live_proposal },
+		{ KV_WORKLOAD(kv_retry) })),
 	.calls = calls, .watch = watch, .watches_startup = true,
 	.picture = &kv_replicas_picture,
 	.live = LIVE_CHECKS({ "agreement, the rules of acceptors and proposers, linearizability", KV_LIVE_HANDLERS,

@@ -5,6 +5,7 @@
 #include "claims.h"
 #include "ledger.h"
 #include "live_check.h"
+#include "live_setup.h"
 #include "mark.h"
 #include "need_field.h"
 #include "parts/pictures.h"
@@ -396,6 +397,8 @@ static const struct test tests[] = {
 
 const struct lab lab_pbft = {
 	.id = "pbft", .title = "Byzantine fault tolerance", .stage = 7, .kind = LAB_LINES, .tests = tests,
+	.live_setup = LIVE_SETUP(.min_nodes = 4, LIVE_WORKLOADS(
+		{ .next = ledger_next, .day = { .node = ALL_NODES, .clients = 3, .rate = 10, .answer_ms = 5000 } })),
 	.calls = ledger_calls,
 	.picture = &pbft_picture,
 	.live = LIVE_CHECKS({ LEDGER_LIVE_CHECK, .judge = judge_live }),

@@ -2,8 +2,10 @@
  * message or answer late. A test's script names its subscriptions. The rules are in queue_rules.c. */
 #include "canon.h"
 #include "day.h"
+#include "live_setup.h"
 #include "parts/elective_pictures.h"
 #include "phase.h"
+#include "query.h"
 #include "queue_model.h"
 #include "swarm.h"
 #include "validation.h"
@@ -622,8 +624,26 @@ static const struct test tests[] = {
 	{ 0 },
 };
 
+static void begin_load(struct play *p)
+{
+	*PLAY_STATE(p, struct clients) = (struct clients){ .subscriptions = 1, .fixed = 1, .subjects = plain_subjects,
+		.subjects_n = 1, .subscription = { named(slice_of(in_part(p, "once") ? "jobs" : "tasks")) } };
+}
+
+static void subscribe_or_next(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+{
+	const struct clients *c = play_data(p);
+	struct queue_request subscribe = { .kind = QUEUE_SUBSCRIBE, .subscription = c->subscription[0] };
+	if (history_count(play_history(p)) == 1)
+		op->data = print_request(p, subscribe, body);
+	else
+		next(p, op, rng, body, arg);
+}
+
 const struct lab lab_queue = {
 	.id = "queue", .title = "a message broker with acknowledgements", .stage = 2, .kind = LAB_LINES, .tests = tests,
+	.live_setup = LIVE_SETUP(LIVE_WORKLOADS(
+		{ .begin = begin_load, .next = subscribe_or_next, .again = again, .day.clients = 8 })),
 	.calls = calls,
 	.picture = &queue_picture,
 	.rules = LESSON_RULES(RULE(8, "availability"), RULE(RULE_VALIDATION, "input validation")),

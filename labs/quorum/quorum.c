@@ -8,6 +8,7 @@
 #include "field.h"
 #include "inject.h"
 #include "live_check.h"
+#include "live_setup.h"
 #include "mark.h"
 #include "op_claims.h"
 #include "pair_index.h"
@@ -896,8 +897,24 @@ static const struct test tests[] = {
 
 extern const struct lab_picture quorum_picture;
 
+static void begin_load(struct play *p)
+{
+	begin(p);
+	if (store_of(p)->replicas < 1 || store_of(p)->replicas > play_nodes(p))
+		store_of(p)->replicas = play_nodes(p);
+}
+
+static void next_own_at_replica(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+{
+	op->node %= store_of(p)->replicas;
+	next_own(p, op, rng, body, arg);
+}
+
 const struct lab lab_quorum = {
 	.id = "quorum", .title = "leaderless replication", .stage = 3, .kind = LAB_LINES, .tests = tests,
+	.live_setup = LIVE_SETUP(.size_setting = "n", LIVE_WORKLOADS(
+		{ "enough", .begin = begin_load, .next = next_own_at_replica, .again = then_write, .day.node = OWN_NODE },
+		{ .begin = begin_load, .next = next_swarm, .again = then_write, .day.node = OWN_NODE })),
 	.calls = calls,
 	.picture = &quorum_picture,
 	.live = LIVE_CHECKS(

@@ -21,6 +21,7 @@
 #include "kv_compaction.h"
 #include "kv_leader_faults.h"
 #include "kv_shortcuts.h"
+#include "kv_workload.h"
 #include "parts/boundary_crashes.h"
 #include "parts/pictures.h"
 #include "parts/raft.h"
@@ -1097,6 +1098,9 @@ static const struct test tests[] = {
 
 const struct lab lab_raft_kv = {
 	.id = "raft-kv", .title = "a key-value store on Raft", .stage = 4, .kind = LAB_LINES, .tests = tests, .calls = calls,
+	.live_setup = LIVE_SETUP(LIVE_WORKLOADS(
+		{ "map read", KV_WORKLOAD(kv_retry_refused) },
+		{ KV_WORKLOAD(kv_retry) })),
 	.watch = watch,
 	.picture = &raft_kv_picture,
 	.live = LIVE_CHECKS({ "linearizability, exactly-once semantics, Raft's safety rules", KV_LIVE_HANDLERS,

@@ -4,6 +4,7 @@
  * happens to the cluster, and what must come of it; its words stand in raft_steps.c. */
 #include "field.h"
 #include "live_check.h"
+#include "live_setup.h"
 #include "mit_course.h"
 #include "parts/pictures.h"
 #include "parts/write_crash.h"
@@ -468,8 +469,16 @@ static const struct test tests[] = {
 	{ 0 },
 };
 
+static void next_command(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+{
+	(void)op, (void)rng, (void)arg;
+	play_state(p, sizeof(struct raft_world));
+	buf_slice(body, raft_propose_body(p, 0));
+}
+
 const struct lab lab_raft = {
 	.id = "raft", .title = "consensus on a replicated log", .stage = 4, .kind = LAB_LINES, .tests = tests,
+	.live_setup = LIVE_SETUP(LIVE_WORKLOADS({ .next = next_command, .day.node = OWN_NODE })),
 	.calls = calls, .watch = watch,
 	.picture = &raft_picture,
 	.live = LIVE_CHECKS({ "election safety, leader completeness, the commit rule, state machine safety",

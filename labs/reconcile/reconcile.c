@@ -6,6 +6,7 @@
 #include "field.h"
 #include "kit.h"
 #include "live_check.h"
+#include "live_setup.h"
 #include "parts/edge_values.h"
 #include "parts/elective_pictures.h"
 #include "phase.h"
@@ -707,6 +708,7 @@ static void watch_live(struct play *p, const struct event *e)
 
 const struct lab lab_reconcile = {
 	.id = "reconcile", .title = "Kubernetes-style controllers", .stage = 7, .kind = LAB_LINES,
+	.live_setup = LIVE_SETUP(LIVE_WORKLOADS({ .next = next_change, .day.rate = 10 })),
 	.tests = tests, .calls = calls,
 	.picture = &reconcile_picture,
 	.live = LIVE_CHECKS({ "versions, unique names, no lost update, exact lists and watches, permitted writes",

@@ -7,8 +7,11 @@
 #include "parts/pictures.h"
 #include "replication.h"
 
+#include "field.h"
 #include "kit.h"
+#include "live_setup.h"
 #include "phase.h"
+#include "query.h"
 
 static const struct call calls[] = {
 	{ "write {key:int value:int token?:any}", "write_ok {token?:any}",
@@ -179,8 +182,28 @@ static const struct test tests[] = {
 
 extern const struct lab_picture replication_picture;
 
+/* A failover may come from the user or from the load. */
+static void follow_operator(struct play *p, const struct event *e)
+{
+	struct store *s = repl_store(p);
+	if (e->kind == EVENT_CALL && event_is(p, e, "failover")) {
+		int64_t epoch = field_int_or(e->text, "epoch", 0);
+		s->epoch = epoch > s->epoch && epoch < INT32_MAX ? epoch : s->epoch;
+	} else if (e->kind == EVENT_REPLY && event_is(p, e, "failover_ok") && e->src != s->leader) {
+		s->old_leader = s->leader;
+		s->leader = e->src;
+	}
+}
+
 const struct lab lab_replication = {
 	.id = "replication", .title = "leader-follower and chain replication", .stage = 3, .kind = LAB_LINES,
+	.live_setup = LIVE_SETUP(LIVE_WORKLOADS(
+		{ "failover storm", "\"sync\"", .next = repl_next_with_failovers, .watch = follow_operator },
+		{ .setting = "\"sync\"", .next = repl_next_with_failovers, .watch = follow_operator,
+			.day.answered = 100 /* only at the leader, and without failovers */ },
+		{ "session", .next = repl_next_roaming, .each = repl_keep_token },
+		{ .setting = "chain", .next = repl_next_roaming },
+		{ .next = repl_next_sticky, .watch = follow_operator })),
 	.tests = tests, .calls = calls,
 	.picture = &replication_picture,
 	.live = repl_live_checks,

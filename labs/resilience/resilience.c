@@ -4,6 +4,7 @@
  * n1 is the gateway, and each other node is a different service. In a call's op, `key` is the backend and `value` the
  * timeout. A bound that a stalled machine could break is relaxed, or only reported, in real time. */
 #include "live_check.h"
+#include "live_setup.h"
 #include "phase.h"
 #include "parts/elective_pictures.h"
 #include "resilience.h"
@@ -761,8 +762,17 @@ static void watch_live(struct play *p, const struct event *e)
 		check_route(p, call, e);
 }
 
+/* In a live run, only the user makes a backend slow or faulty. */
+static void next_call(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+{
+	enum { CALL_MS = 1000 };
+	(void)arg;
+	write_call(p, op, body, call_fields(p, random_backend(p, rng), CALL_MS, NULL));
+}
+
 const struct lab lab_resilience = {
 	.id = "resilience", .title = "deadlines, circuit breakers and overload", .stage = 8, .kind = LAB_LINES,
+	.live_setup = LIVE_SETUP(LIVE_WORKLOADS({ .min_nodes = 2, .next = next_call, .day.answer_ms = 5000 })),
 	.tests = tests, .calls = calls, .watch = watch,
 	.picture = &attempts_picture,
 	.live = LIVE_CHECKS({ "validity, routing", "call", .request = read_live_call, .each = need_honest_success,

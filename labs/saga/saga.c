@@ -4,6 +4,7 @@
  * grader can test a service alone (saga_service.c) and follow each trip in the trace (saga_trips.c). */
 #include "day.h"
 #include "live_check.h"
+#include "live_setup.h"
 #include "parts/boundary_crashes.h"
 #include "saga.h"
 #include "scene.h"
@@ -598,6 +599,9 @@ static const struct test tests[] = {
 
 const struct lab lab_saga = {
 	.id = "saga", .title = "transactions with compensation instead of locks", .stage = 5, .kind = LAB_LINES,
+	.live_setup = LIVE_SETUP(.min_nodes = 1 + LEGS, LIVE_WORKLOADS(
+		{ "tcc", .min_nodes = 1 + LEGS, .next = next_mixed },
+		{ .min_nodes = 1 + LEGS, .next = next_saga })),
 	.tests = tests, .calls = calls,
 	.live = LIVE_CHECKS({ "atomicity, saga order and durability of the trips that only n1 has handled",
 		.restart_part = "outbox", .applies = trips_have_services, .request = trips_live_request,

@@ -11,6 +11,7 @@
 #include "kv_live.h"
 #include "kv_retries.h"
 #include "kv_shortcuts.h"
+#include "kv_workload.h"
 #include "phase.h"
 #include "swarm.h"
 
@@ -251,8 +252,23 @@ static const struct test tests[] = {
 	{ 0 },
 };
 
+/* The load does not follow the configuration. It starts at the first data group, and moves on when it is refused. */
+static int route_to_data_node(struct play *p, const struct kv_op *o, int node)
+{
+	(void)p;
+	return o->tries_n && node >= GROUP_SIZE ? node : GROUP_SIZE + node % GROUP_SIZE;
+}
+
+static void begin_load(struct play *p)
+{
+	kv_workload_begin(p);
+	kv_of(p)->route = route_to_data_node;
+}
+
 const struct lab lab_shard_kv = {
 	.id = "shard-kv", .title = "a sharded key-value store on Raft groups", .stage = 4, .kind = LAB_LINES,
+	.live_setup = LIVE_SETUP(.min_nodes = 9, LIVE_WORKLOADS(
+		{ .min_nodes = 2 * GROUP_SIZE, .begin = begin_load, .next = kv_workload_next, .again = kv_retry })),
 	.tests = tests,
 	.calls = calls, .watch = watch,
 	.picture = &raft_kv_picture,

@@ -11,6 +11,7 @@
 #include "shard.h"
 
 #include "kit.h"
+#include "live_setup.h"
 #include "query.h"
 
 /* Many messages about one key while its request waits suggest that the nodes disagree about its owner. */
@@ -214,8 +215,21 @@ static const char *why_keys_may_be_lost(struct play *p)
 	return NULL;
 }
 
+static void begin_load(struct play *p)
+{
+	shard_begin(p);
+	for (int i = 0; i < FEW; i++)
+		shard_new_key(p, shard_table(p), false);
+}
+
 const struct lab lab_shard = {
 	.id = "shard", .title = "partitioning and rebalancing", .stage = 3, .kind = LAB_LINES, .tests = tests, .calls = calls,
+	.live_setup = LIVE_SETUP(LIVE_WORKLOADS(
+		{ "moving", "ring", .min_nodes = 2, .begin = begin_load, .next = shard_next_moving, .day.node = OWN_NODE },
+		{ "directory", "directory", .begin = begin_load, .next = shard_next_placing, .day.node = OWN_NODE },
+		{ "range", "range", .begin = begin_load, .next = shard_next_growing,
+			.day = { .node = OWN_NODE, .rate = GROWING_READS_RATE } },
+		{ .begin = begin_load, .next = shard_next_known, .day.node = OWN_NODE })),
 	.picture = &shard_picture,
 	.live = LIVE_CHECKS({ "linearizability of gets and puts", "get put join leave place", .restart_part = "moving",
 		.request = take_request, .judge = judge_live, .broken_assumption = why_keys_may_be_lost }),

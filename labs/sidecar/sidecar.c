@@ -6,6 +6,7 @@
 
 #include "field.h"
 #include "live_check.h"
+#include "live_setup.h"
 #include "phase.h"
 #include "parts/elective_pictures.h"
 #include "query.h"
@@ -1059,8 +1060,19 @@ static void read_live_call(struct play *p, struct op *op)
 	proxy_live_request(p, op);
 }
 
+/* The load configures a sidecar that has never had an update. Any later update is the user's. */
+static void next_of_load(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+{
+	(void)arg;
+	if (history_count(play_history(p)) == 1 && !event_after(p, 0, EVENT_CALL, "update"))
+		write_first_update(p, body);
+	else
+		write_call(p, op, body, call_fields(p, (int64_t)rng_below(rng, 20), op->client % 2));
+}
+
 const struct lab lab_sidecar = {
 	.id = "sidecar", .title = "a load-balancing service mesh proxy", .stage = 9, .kind = LAB_LINES,
+	.live_setup = LIVE_SETUP(LIVE_WORKLOADS({ .min_nodes = 2, .next = next_of_load, .day.answer_ms = 5000 })),
 	.tests = tests, .calls = calls, .watch = sidecar_watch,
 	.picture = &attempts_picture,
 	.live = LIVE_CHECKS({ "validity, at most once", "call", .request = read_live_call, .each = need_honest_success,

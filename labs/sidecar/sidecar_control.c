@@ -250,3 +250,11 @@ void sidecar_watch(struct play *p, const struct event *e)
 	if (call)
 		check_attempt(p, call, e);
 }
+
+void write_first_update(struct play *p, struct buf *body)
+{
+	struct config c = { .epoch = 1, .policy = ROUND_ROBIN };
+	for (int host = 1; host < play_nodes(p) && host <= HOSTS; host++)
+		c.weights[host] = 1;
+	buf_str(body, config_body(p, &c));
+}

@@ -9,6 +9,7 @@
 struct config all_hosts(const struct play *, enum policy);
 /* Sends an update, and waits for its acknowledgement. */
 void configure_sidecar(struct play *, struct config);
+void write_first_update(struct play *, struct buf *body);
 /* For a part's `next`: a random update, which may be stale. */
 void write_update(struct play *, struct op *, struct rng *, struct buf *body);
 /* The last one that was sent; or NULL. In the run's arena. */

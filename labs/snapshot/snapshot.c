@@ -6,10 +6,12 @@
 #include <stdlib.h>
 
 #include "kit.h"
+#include "live_setup.h"
 #include "model_bounds.h"
 #include "parts/elective_pictures.h"
 #include "parts/state_reads.h"
 #include "phase.h"
+#include "query.h"
 #include "snapshot_bank.h"
 #include "scene.h"
 #include "snapshot_live.h"
@@ -505,8 +507,33 @@ static const struct test tests[] = {
 	{ 0 },
 };
 
+static void next_of_load(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+{
+	unsigned snapshots = play_test(p)->part != tests[0].part;
+	(void)arg;
+	if (!op->before) {
+		branches_next(p, op, rng, body, (unsigned[]){ 20, 5, snapshots, 0, 0 });
+		return;
+	}
+	op->key = op->before->key;
+	op->node = op_is(op->before, "collect") ? op->before->node + 1 : 0;
+	buf_printf(body, "{\"type\":\"collect\",\"id\":%lld}", (long long)op->key);
+}
+
+/* A client that has started a snapshot collects it from each node. */
+static int64_t then_collect(struct play *p, struct op *op, void *arg)
+{
+	enum { MARKERS_MS = 300 };
+	(void)arg;
+	if (op->status == OP_OK && op_is(op, "snapshot"))
+		return MARKERS_MS;
+	return op_is(op, "collect") && op->node + 1 < play_nodes(p) ? 0 : -1;
+}
+
 const struct lab lab_snapshot = {
 	.id = "snapshot", .title = "consistent snapshots of a running system", .stage = 5, .kind = LAB_LINES,
+	.live_setup = LIVE_SETUP(.needs_fifo = true, LIVE_WORKLOADS(
+		{ .min_nodes = 2, .next = next_of_load, .again = then_collect })),
 	.tests = tests, .calls = calls, .watch = branches_watch,
 	.picture = &snapshot_picture,
 	.live = LIVE_CHECKS({ "snapshot consistency, the marker rule", .begin = snapshot_live_begin,

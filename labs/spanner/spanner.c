@@ -6,6 +6,7 @@
  * coordinator would (spanner_shard.c). Histories must satisfy snapshot isolation in real-time order. */
 #include "claims.h"
 #include "field.h"
+#include "live_setup.h"
 #include "message_fault.h"
 #include "model_bounds.h"
 #include "parts/elective_pictures.h"
@@ -1039,6 +1040,8 @@ static const char *find_wrong_clock(struct play *p)
 
 const struct lab lab_spanner = {
 	.id = "spanner", .title = "transactions across shards, with TrueTime", .stage = 8, .kind = LAB_LINES,
+	.live_setup = LIVE_SETUP(LIVE_WORKLOADS(
+		{ .begin = begin, .next = txn_next, .day = { .node = OWN_NODE, .rate = 10, .answer_ms = 5000 } })),
 	.tests = tests, .calls = calls,
 	.picture = &spanner_picture,
 	.live = LIVE_CHECKS({ "snapshot isolation in real-time order", "txn prewrite commit rollback", .begin = begin_live,

@@ -3,6 +3,7 @@
  *
  * Channels are reliable and FIFO, but may be slow. Any node may crash, and then all nodes roll back. The grader reads
  * no message between nodes: it drives the job (stream_job.c) and checks the rows (stream_results.c). */
+#include "live_setup.h"
 #include "stream.h"
 #include "parts/boundary_crashes.h"
 #include "parts/elective_pictures.h"
@@ -631,8 +632,20 @@ static const struct test tests[] = {
 	{ 0 },
 };
 
+static void next_of_load(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+{
+	(void)arg;
+	if (op->node == 0)
+		buf_str(body, "{\"type\":\"results\"}");
+	else
+		buf_printf(body, "{\"type\":\"event\",\"key\":%d,\"time\":%zu,\"value\":1}", (int)rng_below(rng, 3),
+			history_count(play_history(p)));
+}
+
 const struct lab lab_stream = {
 	.id = "stream", .title = "stream processing with exactly-once output", .stage = 6, .kind = LAB_LINES,
+	.live_setup = LIVE_SETUP(.needs_fifo = true, LIVE_WORKLOADS(
+		{ .next = next_of_load, .day = { .node = OWN_NODE, .rate = GROWING_READS_RATE } })),
 	.tests = tests, .calls = calls,
 	.picture = &stream_picture, .rules = LESSON_RULES(RULE(3, "input validation"))
 };

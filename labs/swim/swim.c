@@ -4,6 +4,7 @@
 #include "claims.h"
 #include "kit.h"
 #include "live_check.h"
+#include "live_setup.h"
 #include "need_field.h"
 #include "parts/pictures.h"
 #include "phase.h"
@@ -395,6 +396,8 @@ static void check_list(struct play *p, const struct op *op)
 
 const struct lab lab_swim = {
 	.id = "swim", .title = "failure detection and membership",
+	.live_setup = LIVE_SETUP(LIVE_WORKLOADS(
+		{ .day = { .node = OWN_NODE, .asks = (const char *const[]){ MEMBERS, NULL } } })),
 		.stage = 5, .kind = LAB_LINES, .tests = tests, .calls = calls,
 	.picture = &membership_picture,
 	.live = LIVE_CHECKS({ "valid membership lists, suspected is not dead", "members", .each = check_list }),

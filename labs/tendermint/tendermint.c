@@ -1,6 +1,7 @@
 /* tendermint.c - the ledger of pbft (ledger.h), ordered by Tendermint (Buchman, Kwon and Milosevic 2018). Up to f of
  * 3f + 1 validators are Byzantine (lie.h). Validators may pause and messages may be lost, but no validator restarts. */
 #include "live_check.h"
+#include "live_setup.h"
 #include "parts/bft_catch_up.h"
 #include "field.h"
 #include "parts/elective_pictures.h"
@@ -170,6 +171,8 @@ static const struct test tests[] = {
 
 const struct lab lab_tendermint = {
 	.id = "tendermint", .title = "Tendermint: BFT with locks", .stage = 7, .kind = LAB_LINES, .tests = tests,
+	.live_setup = LIVE_SETUP(.min_nodes = 4, LIVE_WORKLOADS(
+		{ .next = ledger_next, .day = { .node = ALL_NODES, .clients = 3, .rate = 10, .answer_ms = 5000 } })),
 	.calls = ledger_calls,
 	.picture = &tendermint_picture,
 	.live = LIVE_CHECKS(

@@ -5,6 +5,7 @@
  * bank.h checks the clients' view, and three_phase_rules.h the messages. */
 #include "bank.h"
 #include "claims.h"
+#include "live_setup.h"
 #include "model_bounds.h"
 #include "need_field.h"
 #include "parts/bank_crashes.h"
@@ -707,6 +708,8 @@ static const char *find_excuse(struct play *p)
 
 const struct lab lab_three_phase_commit = {
 	.id = "three-phase-commit", .title = "atomic commit that survives its coordinator", .stage = 5, .kind = LAB_LINES,
+	.live_setup = LIVE_SETUP(.min_nodes = 4, LIVE_WORKLOADS(
+		{ .min_nodes = 2, .next = bank_next, .day.answer_ms = 5000 })),
 	.tests = tests, .calls = bank_calls, .watch = watch,
 	.picture = &bank_picture,
 	.live = LIVE_CHECKS(

@@ -1,5 +1,6 @@
 /* topologies.c - routing and broadcast on four overlays: a full mesh, a ring, a binary tree and a gossip graph.
  * topologies_rules.h has the fault model and the properties. */
+#include "live_setup.h"
 #include "need_field.h"
 #include "phase.h"
 #include "parts/elective_pictures.h"
@@ -269,6 +270,7 @@ static const struct test tests[] = {
 
 const struct lab lab_topologies = {
 	.id = "topologies", .title = "mesh, ring, tree and gossip overlays", .stage = 9, .kind = LAB_LINES, .tests = tests,
+	.live_setup = LIVE_SETUP(LIVE_WORKLOADS({ .next = next_request, .day.node = OWN_NODE })),
 	.optional = topologies_join_tests, .calls = calls, .watch = topologies_watch,
 	.picture = &topologies_picture,
 	.rules = LESSON_RULES(RULE(1, PROPERTY_MESSAGE_FORMAT), RULE(2, "availability"), RULE(7, "input validation"),

@@ -4,6 +4,7 @@
 #include "claims.h"
 #include "late_messages.h"
 #include "live_check.h"
+#include "live_setup.h"
 #include "mark.h"
 #include "overlapping_transfers.h"
 #include "parts/bank_crashes.h"
@@ -290,6 +291,8 @@ static const struct test tests[] = {
 
 const struct lab lab_two_phase_commit = {
 	.id = "two-phase-commit", .title = "atomic commit across nodes", .stage = 5, .kind = LAB_LINES, .tests = tests,
+	.live_setup = LIVE_SETUP(.min_nodes = 4, LIVE_WORKLOADS(
+		{ .min_nodes = 2, .next = bank_next, .day.answer_ms = 5000 })),
 	.calls = bank_calls,
 	.picture = &bank_picture,
 	.live = LIVE_CHECKS({ BANK_LIVE_CHECK, .restart_part = "participant",

@@ -6,6 +6,7 @@
 #include "field.h"
 #include "kit.h"
 #include "live_check.h"
+#include "live_setup.h"
 #include "parts/elective_pictures.h"
 #include "parts/txn_rules.h"
 #include "phase.h"
@@ -323,8 +324,17 @@ static const char *find_replicated_lists(struct play *p)
 	.judge = need_isolation
 #define WEAK_LEVEL .assumes = FAULT_BIT(FAULT_KILL), .broken_assumption = find_replicated_lists
 
+/* Only the part `committed` gets "abort", which a node for Maelstrom's workloads does not know. */
+static void begin_load(struct play *p)
+{
+	const char *level = configured_level(p);
+	bool registers = strstr(level, "committed") || strstr(play_test(p)->id, "registers");
+	begin(p, "read-committed", registers, play_test(p)->part == &committed ? 15 : 0, 12);
+}
+
 const struct lab lab_txn = {
 	.id = "txn", .title = "transactions and isolation levels", .stage = 5, .kind = LAB_LINES, .tests = tests,
+	.live_setup = LIVE_SETUP(LIVE_WORKLOADS({ .begin = begin_load, .next = txn_next, .day.node = OWN_NODE })),
 	.calls = calls,
 	.picture = &txn_picture,
 	.live = LIVE_CHECKS(

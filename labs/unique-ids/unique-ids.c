@@ -4,6 +4,7 @@
 #include "kernel_clock.h"
 #include "kit.h"
 #include "live_check.h"
+#include "live_setup.h"
 #include "parts/boundary_crashes.h"
 #include "parts/liveness.h"
 #include "parts/pictures.h"
@@ -307,6 +308,7 @@ static const struct test tests[] = {
 
 const struct lab lab_unique_ids = {
 	.id = "unique-ids", .title = "unique IDs without coordination", .stage = 2, .kind = LAB_LINES, .tests = tests,
+	.live_setup = LIVE_SETUP(LIVE_WORKLOADS({ .next = next, .day.node = OWN_NODE })),
 	.calls = calls,
 	.picture = &ids_picture,
 	.live = LIVE_CHECKS({ "uniqueness", .restart_part = "lives", .judge = judge }),

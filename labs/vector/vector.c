@@ -5,6 +5,7 @@
 #include "field.h"
 #include "kit.h"
 #include "live_check.h"
+#include "live_setup.h"
 #include "op_claims.h"
 #include "parts/edge_values.h"
 #include "parts/liveness.h"
@@ -426,6 +427,11 @@ static const struct test optional[] = {
 
 const struct lab lab_vector = {
 	.id = "vector", .title = "vector clocks and conflicts", .stage = 2, .kind = LAB_LINES, .tests = tests, .calls = calls,
+	.live_setup = LIVE_SETUP(LIVE_WORKLOADS(
+		{ "count", .min_nodes = 2, .next = next_event, .day.node = OWN_NODE },
+		{ "count", .next = next_event },
+		{ "compare", .min_nodes = 2, .next = next_pair, .day.node = OWN_NODE },
+		{ .next = next_write, .day.node = OWN_NODE })),
 	.optional = optional, .picture = &vector_picture,
 	.live = LIVE_CHECKS(
 		{ "the clock condition, exact history", .request = clock_live_request, .judge = need_clock_condition,

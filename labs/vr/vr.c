@@ -13,6 +13,7 @@
 #include "kv_crowd.h"
 #include "kv_shortcuts.h"
 #include "kv_store_words.h"
+#include "kv_workload.h"
 #include "parts/pictures.h"
 #include "phase.h"
 #include "query.h"
@@ -674,6 +675,7 @@ static const char *find_excess_crash(struct play *p)
 
 const struct lab lab_vr = {
 	.id = "vr", .title = "Viewstamped Replication", .stage = 4, .kind = LAB_LINES, .tests = tests, .calls = calls,
+	.live_setup = LIVE_SETUP(LIVE_WORKLOADS({ KV_WORKLOAD(kv_retry) })),
 	.watch = watch, .watches_startup = true,
 	.picture = &kv_history_picture,
 	.live = LIVE_CHECKS({ "log matching, the rules of commits, view changes and recovery, linearizability",

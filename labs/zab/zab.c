@@ -12,6 +12,7 @@
 #include "kv_crowd.h"
 #include "kv_leaders.h"
 #include "kv_shortcuts.h"
+#include "kv_workload.h"
 #include "parts/pictures.h"
 #include "phase.h"
 #include "query.h"
@@ -549,6 +550,7 @@ static const struct test tests[] = {
 
 const struct lab lab_zab = {
 	.id = "zab", .title = "atomic broadcast with ZooKeeper's Zab", .stage = 4, .kind = LAB_LINES, .tests = tests,
+	.live_setup = LIVE_SETUP(LIVE_WORKLOADS({ KV_WORKLOAD(kv_retry) })),
 	.calls = calls, .watch = zab_watch, .watches_startup = true,
 	.picture = &kv_history_picture,
 	.live = LIVE_CHECKS({ "primary order, the rules of epochs and commits, linearizability", KV_LIVE_HANDLERS,

@@ -69,7 +69,7 @@ static void end_lasting_faults(struct buf *lines, const struct lanes *lanes, con
 		struct fault f[RUN_FAULTS_MAX];
 		struct err not_a_fault;
 		struct slice line = slice_of(b->action[i].line);
-		if (slice_is(line, "load on"))
+		if (run_is_load_on(line))
 			buf_str(lines, "load off\n");
 		if (is_lie(line))
 			buf_printf(lines, "%s\n", origin->lie.n ? buf_cstr(&origin->lie) : "lie off");

@@ -138,7 +138,7 @@ static void note_place(struct survey *s, struct source *source, const struct eve
 		note_reply(s, source, e);
 	if (e->kind == EVENT_LOG && e->text.n > 2 && memcmp(e->text.s, ANNOUNCEMENT_MARK, 2) == 0)
 		note_announcement(s, e);
-	if (slice_is(run_command_of(e), "load on"))
+	if (run_is_load_on(run_command_of(e)))
 		s->load_seq = e->seq;
 	else if (slice_is(run_command_of(e), "load off"))
 		s->load_seq = 0;

@@ -18,6 +18,7 @@
 #include "fallback.h"
 #include "jobs.h"
 #include "live_defaults.h"
+#include "live_workloads.h"
 #include "node_choice.h"
 #include "node_settings.h"
 #include "reference.h"
@@ -209,8 +210,6 @@ static char **find_argv(const struct workspace *w, const struct cmd_words *words
 	if (words->after)
 		return command_resolve(words->after, cwd, e);
 	char **stored = words->n ? workspace_command(w, words->word[0], e) : NULL;
-	if (words->n && !stored)
-		workload_instead_of_lab(words->word[0], e);
 	if (!words->n)
 		err_set(e, "give a command, as in `dlab run -- python3 node.py`, or a lab, as in `dlab run echo`");
 	char **argv = stored ? command_resolve(stored, cwd, e) : NULL;
@@ -249,11 +248,13 @@ static struct network network_of(int64_t latency_ms)
 }
 
 /* For lab_terms.h, the dashboard and forks. Owned; NULL if there is nothing to store. */
-static char *stored_options(const struct lab *named, bool reference, const char *config)
+static char *stored_options(const struct lab *named, bool reference, const char *config, const struct test *test)
 {
 	struct buf b = BUF_EMPTY;
 	if (named)
 		buf_printf(&b, ",\"lab\":\"%s\"%s", named->id, reference ? ",\"reference\":true" : "");
+	if (test)
+		buf_printf(&b, ",\"test\":\"%s\"", test->id);
 	if (config)
 		buf_printf(&b, ",\"config\":%s", config);
 	char *text = b.n ? xasprintf("{%s}", buf_cstr(&b) + 1) : NULL;
@@ -276,27 +277,40 @@ static char *announce_config(const json_t *config)
 	return text;
 }
 
+/* NULL if the learner is not working on this lab. */
 static const struct part *current_part(const struct workspace *w, const struct lab *lab)
 {
 	struct road road;
 	struct progress *p = w->doc ? progress_look(w->state, &(struct err){ "" }) : NULL;
 	bool is_open = road_find_in(&road, lab, p);
 	progress_close(p);
-	return is_open ? road.part : catalogue_part(&lab->tests[0]);
+	return is_open ? road.part : NULL;
 }
 
-/* A lesson tells a node to read what its tests give it. */
-static void use_test_settings(struct options *o, const struct workspace *w, const struct lab *lab,
+/* A lesson tells a node to read what its tests give it. Returns the test whose clients suit the node. */
+static const struct test *use_test_settings(struct options *o, const struct workspace *w, const struct lab *lab,
 	const struct live_defaults *usual, int nodes)
 {
-	const struct test *test = live_default_test(lab, o->test, current_part(w, lab), nodes);
+	const struct part *part = current_part(w, lab);
+	const struct test *test = live_default_test(lab, o->test, part ? part : catalogue_part(&lab->tests[0]), nodes);
 	live_defaults_add_of_test(o->config, test);
+	if (!o->test && !part && !registry_folder(lab->id))
+		return live_test_of_whole_lab(lab);
 	if (!o->test || !o->as_demo)
-		return;
+		return test;
 	int64_t of_demo = usual->lab ? live_default_latency_ms(usual, true) : -1;
 	if (o->latency_ms < 0)
 		o->latency_ms = of_demo > 0 ? of_demo : WATCHED_LATENCY_MS;
 	o->disk |= test && test->disk && strcmp(o->fabric, "sim") == 0;
+	return test;
+}
+
+/* Without -n. A script keeps its usual size, because its partitions may name three nodes as all. */
+static int default_size(const struct options *o, const struct lab *lab, const struct test *test, int usual)
+{
+	bool is_script = !o->as_demo && !isatty(STDIN_FILENO);
+	bool follows_test = test && !is_script && (registry_folder(lab->id) || (o->test && !o->as_demo));
+	return live_required_nodes(lab, o->config, follows_test && test->nodes > usual ? test->nodes : usual);
 }
 
 static int play_new(struct options *o, const struct live_defaults *usual, const struct workspace *w,
@@ -319,8 +333,11 @@ static int play_new(struct options *o, const struct live_defaults *usual, const 
 	bool wants_settings = !o->test || strcmp(o->test, "none") != 0;
 	if (o->test && wants_settings && (!named || !cmd_need_tests(&cmd_run, catalogue_lab(named->id), o->test)))
 		return named ? EXIT_USAGE : cmd_usage(&cmd_run, "--test needs a lab");
-	if (named && wants_settings && !servers && (!reference || o->test))
-		use_test_settings(o, w, catalogue_lab(named->id), usual, nodes);
+	const struct test *followed = named && wants_settings ? named->tests : NULL;
+	if (followed && (o->test || (!servers && !reference)))
+		followed = use_test_settings(o, w, catalogue_lab(named->id), usual, nodes);
+	if (!o->nodes && !(reference && o->as_demo && !o->test))
+		nodes = default_size(o, named, followed, nodes);
 	if (reference && live_defaults_add(o->config, usual, nodes, &e) != 0)
 		return cmd_usage(&cmd_run, "--set: %s", e.text);
 	if (named && o->latency_ms < 0)
@@ -348,7 +365,7 @@ static int play_new(struct options *o, const struct live_defaults *usual, const 
 		test.network = network_of(o->latency_ms);
 		test.disk = o->disk ? DISK_FAULTS : 0;
 		test.etcd = o->etcd || (named && named->tests[0].etcd);
-		char *config = announce_config(o->config), *settings = stored_options(named, reference, config);
+		char *config = announce_config(o->config), *settings = stored_options(named, reference, config, followed);
 		test.config = config;
 		struct run_spec spec = { .lab = lab, .test = &test, .fabric = fabric, .argv = command, .cwd = cwd,
 			.image = o->image, .seed = (uint64_t)o->seed, .first = (int)o->first, .options = settings };
@@ -458,6 +475,25 @@ static int play_from(struct options *o, const struct workspace *w, const struct 
 	return rc;
 }
 
+/* A workspace may have a command under any name. With a command after --, an unknown name is only a label. */
+static void resolve_lab_name(struct options *o, const struct workspace *w, struct cmd_words *words)
+{
+	const char *name = words->word[0];
+	bool is_stored = !words->after && json_get(json_get(w->doc, "labs"), name);
+	if (catalogue_lab(name))
+		return;
+	const struct workload_lab *known = is_stored ? NULL : workload_lab_find(name);
+	if (known) {
+		words->word[0] = (char *)(uintptr_t)known->lab;
+		o->test = o->test ? o->test : known->test;
+		printf("%s is a Maelstrom workload, so this is `dlab run %s -t %s`.\n"
+			"That lab's rules may demand more than Maelstrom does.\n", name, known->lab, o->test);
+	} else if (words->after || is_stored) {
+		fprintf(stderr, "dlab run: warning: there is no lab \"%s\", so no rules are checked; `dlab list` shows all "
+			"labs\n", name);
+	}
+}
+
 static int run_with(struct options *o, int argc, char **argv)
 {
 	struct cmd_words words;
@@ -483,6 +519,8 @@ static int run_with(struct options *o, int argc, char **argv)
 		return cmd_usage(&cmd_run, "--event requires --at");
 	if (workspace_open(&w, &e) != 0)
 		return cmd_usage(&cmd_run, "%s", e.text);
+	if (words.n)
+		resolve_lab_name(o, &w, &words);
 	const struct lab *named = words.n && !words.after ? course_whole_lab(catalogue_lab(words.word[0])) : NULL;
 	if (words.n && !words.after && !named && !w.doc) {
 		workspace_close(&w);
@@ -520,15 +558,15 @@ static int run(int argc, char **argv)
 
 static const struct cmd_option options[] = {
 	{ .name = "nodes", .letter = 'n', .value = "N",
-	  .help = "number of nodes (default: as in the lab's demo, but at least 3; 3 with a command after --, "
-		"and with piped input unless the lab needs more)" },
+	  .help = "number of nodes (default: as in the lab's demo, but at least 3; 3 with a command after -- "
+		"or with piped input, unless the lab needs more)" },
 	{ .name = "as-demo",
 	  .help = "without -n: use the demo's exact size, and for a reference solution its latency and setup requests, "
 		"as --watch does" },
 	{ .name = "set", .value = "NAME=VALUE",
 	  .help = "a setting in the nodes' config, such as pre_vote=on for raft or w=3 for quorum; can be repeated" },
 	{ .name = "test", .letter = 't', .value = "TEST", .choices = "@parts @tests",
-	  .help = "give the nodes the settings of this test or part, or none (default for your own node: those of your "
+	  .help = "use the settings, setup and clients of this test or part, or none (default for your own node: your "
 		"current part)" },
 	{ .name = "fabric", .letter = 'f', .value = "NAME", .choices = "proc sim docker",
 	  .help = "proc (real time; default), docker (containers) or sim (virtual time, paused between commands; "

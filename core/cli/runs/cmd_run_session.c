@@ -8,6 +8,7 @@
 
 #include "fault_effect.h"
 #include "live_report.h"
+#include "live_workloads.h"
 #include "monitor.h"
 #include "request_examples.h"
 #include "run_command.h"
@@ -100,6 +101,8 @@ void session_show(void *ctx, const struct trace *t, const struct event *e)
 		rows_head(&s->out, &s->rows);
 		fwrite(s->out.s, 1, s->out.n, stdout);
 	}
+	if (e->kind == EVENT_READY)
+		s->started |= lane_bit(e->src);
 	bool init = e->kind == EVENT_CALL && slice_is(trace_type_name(t, e->type), "init");
 	bool typed = e->kind == EVENT_NOTE && e->src < 0 && e->text.n > 1 && e->text.s[0] == '>'; /* who typed it knows */
 	bool timer = e->kind == EVENT_TIMER && !s->timers;
@@ -188,6 +191,7 @@ static const char help[] =
 	"  powerloss n2   corrupt n2        with --disk: crash and lose unsynced data; flip a stored bit\n"
 	"  lie n1   lie n1 TEST   lie off   in a lab such as pbft: make n1 Byzantine, as in that test\n"
 	"  load on   load off               start or stop steady client requests\n"
+	"  load on TEST                     use the clients of that test or part\n"
 	"  go MS                            run for MS milliseconds; also go 1.5s, go 200us\n"
 	"  step [N]                         run until the next event, or the next N (sim)\n"
 	"  state                            show the nodes, faults, messages in flight and checked rules\n"
@@ -348,6 +352,8 @@ static void translate_and_execute(struct session *s, struct slice typed)
 	struct buf text = BUF_EMPTY;
 	struct err why = { "" };
 	enum typed_result result = typed_command_translate(&state, typed, &text, &why);
+	if (slice_is(buf_as_slice(&text), "load on"))
+		buf_printf(&text, " %s", live_load_default(p, &state));
 	struct slice line = arena_copy(&p->arena, buf_as_slice(&text)), rest = line;
 	buf_done(&text);
 	if (result == TYPED_INVALID) {
@@ -503,6 +509,25 @@ static void repeat(struct session *s)
 	repeat_events(p, s->script->until_seq, s->script->until_ns);
 	if (play_now(p) < s->script->until_ns)
 		go_on(s, s->script->until_ns, NULL);
+	if (s->script->n)
+		s->started = 0;
+}
+
+/* They are recorded as commands, so a saved run and a fork repeat them like any other request. */
+static void send_first_requests(struct session *s)
+{
+	struct play *p = s->play;
+	struct run_state state = live_state(&s->commands);
+	const struct live_setup *setup = live_setup_of(state.lab);
+	lane_set nodes = s->started;
+	s->started = 0;
+	if (!setup->first_request || !live_test_of_run(&state))
+		return;
+	struct slice body = setup->first_request(p);
+	for (int node = 0; node < play_nodes(p); node++)
+		if ((nodes & lane_bit(node)) && play_is_up(p, node))
+			execute(s, slice_of(play_text(p, "send %s %.*s", play_node_name(p, node), SLICE_ARG(body))));
+	play_pump(p, play_now(p));
 }
 
 /* As in a script, each request waits for its reply. */
@@ -562,6 +587,8 @@ void session_play(struct session *s, struct play *p)
 	if (s->served)
 		served_run_begin(s->served, &s->commands);
 	while (!s->quit) {
+		if (s->started)
+			send_first_requests(s);
 		int judge_in_ms = monitor_judge_if_due(p);
 		if (take_line(s)) {
 			obey(s, buf_as_slice(&s->line));

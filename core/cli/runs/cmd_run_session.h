@@ -50,6 +50,7 @@ struct session {
 	struct served_run *served; /* borrowed; NULL without --serve */
 	int64_t reached_real_ns;  /* when the run file was last told the run's time */
 	struct slice setup;       /* borrowed; lines that are obeyed before those of stdin */
+	lane_set started;         /* nodes that still need the lab's first request (live_setup.h) */
 	const char *origin;       /* borrowed; the run file that this is a fork of, or NULL */
 	int64_t began_ns;         /* when it took over */
 	const struct session_script *script; /* borrowed; what is repeated first; or NULL */

@@ -4,49 +4,40 @@
 #include <unistd.h>
 
 #include "catalogue.h"
+#include "live_workloads.h"
 #include "node_settings.h"
 
 enum { USUAL_NODES = 3 };
 
-/* The settings are those that change what a class sees. The dashboard shows them. */
+/* How the reference solution is shown. The settings are those that change what a class sees. */
 static const struct exception {
 	const char *lab;
 	const char *demo;         /* if not the first one */
 	const char *node;         /* if the demo's is wrong on purpose, or suits only its script; "": the reference */
 	const char *settings;
-	const char *size_setting; /* one whose default is the number of nodes */
 	int latency_ms;           /* constant, even without --as-demo */
 	int setup;                /* so many of the demo's first requests make the cluster ready to serve */
-	bool needs_fifo;          /* a random latency would reorder its messages */
-	bool needs_size;          /* three nodes cannot serve */
 } exceptions[] = {
 	{ "broadcast", .settings = "hub=off" },
-	{ "cache", .needs_size = true },
 	{ "cap", .settings = "timeout_ms=300" },
 	{ "chat", .node = "" },
 	{ "crdt", .settings = "crdt=or-set" },
 	{ "dag", .setup = 3 },
-	{ "dfs", .setup = 3, .needs_size = true },
-	{ "election", .needs_fifo = true },
+	{ "dfs", .setup = 3 },
 	{ "generals", .node = "solutions/demos/generals_loyal.py" },
-	{ "hotstuff", .needs_size = true },
 	{ "kademlia", .node = "solutions/demos/kademlia_tables.py", .setup = 8 },
-	{ "lamport", .latency_ms = 1, .needs_fifo = true }, /* for its lock */
+	{ "lamport", .latency_ms = 1 },
 	{ "mapreduce", .settings = "task_ms=500" },
-	{ "pbft", .node = "solutions/demos/pbft_replica.py", .needs_size = true },
+	{ "pbft", .node = "solutions/demos/pbft_replica.py" },
 	{ "queue", .setup = 2 },
-	{ "quorum", .settings = "r=2 w=2 sloppy=on overwrite=on", .size_setting = "n" },
+	{ "quorum", .settings = "r=2 w=2 sloppy=on overwrite=on" },
 	{ "raft", "raft-election", .settings = "pre_vote=off check_quorum=off no_op=off" },
 	{ "raft-kv", .demo = "stale-read-right" },
 	{ "reconcile", .setup = 1 },
 	{ "replication", .settings = "mode=async" },
-	{ "saga", .needs_size = true },
 	{ "scheduler", .setup = 4 },
 	{ "shard", .settings = "strategy=ring spare=0" },
-	{ "shard-kv", .needs_size = true },
 	{ "sidecar", .setup = 1 },
-	{ "snapshot", .needs_fifo = true },
-	{ "tendermint", .needs_size = true },
 	{ "two-phase-commit", .latency_ms = 40 }, /* to crash a node between the phases */
 };
 
@@ -70,7 +61,7 @@ void live_defaults_open(struct live_defaults *d, const struct lab *lab, bool as_
 	d->demo = x->demo ? demo_list_find(&d->demos, x->demo) : demo_list_of_lab(&d->demos, lab->id);
 	int nodes = d->demo ? (int)d->demo->nodes : lab->tests[0].nodes;
 	bool is_script = !as_demo && !isatty(STDIN_FILENO); /* its partitions may name three nodes as all */
-	if (x->needs_size || (nodes > USUAL_NODES && !is_script) || (d->demo && as_demo))
+	if ((nodes > USUAL_NODES && !is_script) || (d->demo && as_demo))
 		d->nodes = nodes;
 	if (x->node)
 		d->node = *x->node ? x->node : NULL;
@@ -110,16 +101,25 @@ void live_defaults_add_of_test(json_t *config, const struct test *test)
 		add_missing(config, usual);
 }
 
+int live_required_nodes(const struct lab *lab, const json_t *config, int nodes)
+{
+	const struct live_setup *setup = live_setup_of(lab);
+	int64_t configured = setup->size_setting ? json_get_int(config, setup->size_setting, 0) : 0;
+	if (configured > nodes && configured <= NODES_MAX)
+		nodes = (int)configured;
+	return nodes > setup->min_nodes ? nodes : setup->min_nodes;
+}
+
 int64_t live_required_latency_ms(const struct lab *lab)
 {
-	return exception_of(lab)->needs_fifo ? 1 : -1;
+	return live_setup_of(lab)->needs_fifo ? 1 : -1;
 }
 
 int64_t live_default_latency_ms(const struct live_defaults *d, bool as_demo)
 {
 	if (exception_of(d->lab)->latency_ms)
 		return exception_of(d->lab)->latency_ms;
-	if (as_demo && d->demo)
+	if (as_demo && d->demo && d->demo->latency_ms >= 0)
 		return d->demo->latency_ms;
 	return live_required_latency_ms(d->lab);
 }
@@ -169,8 +169,9 @@ int live_defaults_add(json_t *config, const struct live_defaults *d, int nodes, 
 	const struct exception *x = exception_of(d->lab);
 	const char *of_demo = d->demo && d->demo->set ? d->demo->set : "", *settings = x->settings ? x->settings : of_demo;
 	json_t *all = json_object();
-	if (x->size_setting)
-		json_object_set_new(all, x->size_setting, json_integer(nodes));
+	const char *size_setting = live_setup_of(d->lab)->size_setting;
+	if (size_setting)
+		json_object_set_new(all, size_setting, json_integer(nodes));
 	int rc = node_settings_parse(all, slice_of(settings), e);
 	if (rc == 0)
 		rc = check_settings(config, all, d->lab, settings, e);

@@ -1,4 +1,5 @@
-/* live_defaults.h - how `dlab run LAB` starts a cluster: as the lab's first demo does, with a table of exceptions. */
+/* live_defaults.h - how `dlab run LAB` starts a cluster. Every node gets what the lab's tests promise it
+ * (live_setup.h). The reference solution is shown as in the lab's first demo, with a table of exceptions. */
 #ifndef DLAB_LIVE_DEFAULTS_H
 #define DLAB_LIVE_DEFAULTS_H
 
@@ -22,6 +23,8 @@ void live_defaults_close(struct live_defaults *);
 const struct test *live_default_test(const struct lab *, const char *word, const struct part *, int nodes);
 /* Adds the test's settings that `config` lacks. */
 void live_defaults_add_of_test(json_t *config, const struct test *);
+/* `nodes`, or more if the lab needs them with these settings. */
+int live_required_nodes(const struct lab *, const json_t *config, int nodes);
 /* A constant latency if the lab's lesson promises FIFO links, and otherwise -1. */
 int64_t live_required_latency_ms(const struct lab *);
 /* The rest is for the reference solution. -1: the usual random latency. */

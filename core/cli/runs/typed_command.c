@@ -8,6 +8,7 @@
 #include "fault_effect.h"
 #include "fault_support.h"
 #include "live_lie.h"
+#include "live_workloads.h"
 #include "request_examples.h"
 #include "run_command.h"
 #include "scenario_syntax.h"
@@ -73,8 +74,14 @@ static enum typed_result translate_load(const struct run_state *s, struct slice 
 		return TYPED_INVALID;
 	line_take_word(&line);
 	buf_printf(out, "load %.*s", SLICE_ARG(line));
+	if (slice_is(line_take_word(&line), "off") || live_test_find(s->lab, line))
+		return TYPED_OK;
+	if (line.n && !slice_is(line, RUN_LOAD_EXAMPLES)) {
+		err_set(why, "%s has no test or part \"%.*s\"", s->lab ? s->lab->id : "a run without a lab", SLICE_ARG(line));
+		return TYPED_INVALID;
+	}
 	json_t *requests = request_examples_for_load(s);
-	bool is_possible = json_array_size(requests) > 0 || slice_is(line, "off");
+	bool is_possible = json_array_size(requests) > 0;
 	json_decref(requests);
 	if (!is_possible)
 		err_set(why, "there is no request to repeat: send one first, or start `dlab run` with a lab");

@@ -2,9 +2,11 @@
 #include "kv.h"
 
 #include "kv_findings.h"
+#include "kv_workload.h"
 #include "live_check.h"
 #include "missing_node.h"
 #include "play.h"
+#include "query.h"
 
 static const char *const names[] = { [LIN_READ] = "read", [LIN_WRITE] = "write", [LIN_CAS] = "cas" };
 
@@ -294,6 +296,40 @@ void kv_repeat(struct play *p, uint64_t draw)
 	for (again.node = 0; again.node < p->lanes.nodes; again.node++)
 		if (p->node[again.node].up && p->ops->post(p->fabric, &again, &p->err) == 0)
 			play_stop_world(p);
+}
+
+/* --- in a live run --- */
+
+/* Its sessions differ from those of the user, of a forked test, and of earlier runs on the same data. */
+void kv_workload_begin(struct play *p)
+{
+	enum { SESSIONS_PER_RUN = 100000 };
+	struct kv *kv = kv_new(p);
+	kv->sessions = SESSIONS_PER_RUN * (1 + (int64_t)p->cluster.earlier_runs);
+	*PLAY_STATE(p, struct kv_load) = (struct kv_load){ .kv = kv, .nodes = lanes_all_nodes(&p->lanes), .keys = KV_KEYS,
+		.reads = 45, .writes = 30 };
+}
+
+void kv_workload_next(struct play *p, struct op *request, struct rng *rng, struct buf *body, void *arg)
+{
+	(void)arg;
+	load_next(p, request, rng, body, play_data(p));
+}
+
+int64_t kv_retry(struct play *p, struct op *request, void *arg)
+{
+	int64_t pause_ms = load_again(p, request, arg);
+	if (pause_ms < 0)
+		load_done(p, request, play_data(p));
+	return pause_ms;
+}
+
+int64_t kv_retry_refused(struct play *p, struct op *request, void *arg)
+{
+	struct kv_op *o = request->data;
+	if (request->status == OP_MAYBE)
+		o->give_up_ns = play_now(p);
+	return kv_retry(p, request, arg);
 }
 
 /* --- one by one --- */

@@ -2,9 +2,13 @@
 
 #include "registry.h"
 
-static const struct { const char *workload, *lab; } workloads[] = {
-	{ "lin-kv", "raft-kv" }, { "g-counter", "crdt" }, { "pn-counter", "crdt" }, { "g-set", "crdt" },
-	{ "txn-list-append", "txn" }, { "txn-rw-register", "txn" },
+static const struct workload_lab workloads[] = {
+	{ "lin-kv", "raft-kv", "map-basic" },
+	{ "g-counter", "crdt", "counter-grow" },
+	{ "pn-counter", "crdt", "counter-pn" },
+	{ "g-set", "crdt", "gset-partition" },
+	{ "txn-list-append", "txn", "serializable-lists" },
+	{ "txn-rw-register", "txn", "uncommitted-replicas" },
 };
 
 static bool is_lab(const char *name)
@@ -15,14 +19,19 @@ static bool is_lab(const char *name)
 	return *lab;
 }
 
-bool workload_instead_of_lab(const char *name, struct err *e)
+const struct workload_lab *workload_lab_find(const char *name)
 {
 	for (size_t i = 0; i < ARRAY_LEN(workloads); i++)
-		if (strcmp(name, workloads[i].workload) == 0 && !is_lab(name)) {
-			err_set(e, "%s is a Maelstrom workload: run `dlab maelstrom test -w %s --bin NODE`. The lab that teaches "
-				"it is %s, and `dlab guide %s` explains what else its tests require", name, name, workloads[i].lab,
-				workloads[i].lab);
-			return true;
-		}
-	return false;
+		if (strcmp(name, workloads[i].workload) == 0 && !is_lab(name))
+			return &workloads[i];
+	return NULL;
+}
+
+bool workload_instead_of_lab(const char *name, struct err *e)
+{
+	const struct workload_lab *found = workload_lab_find(name);
+	if (found)
+		err_set(e, "%s is a Maelstrom workload: run `dlab maelstrom test -w %s --bin NODE`. The lab that teaches "
+			"it is %s, and `dlab guide %s` explains what else its tests require", name, name, found->lab, found->lab);
+	return found != NULL;
 }

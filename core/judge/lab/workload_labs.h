@@ -4,6 +4,13 @@
 
 #include "base.h"
 
+struct workload_lab {
+	const char *workload, *lab;
+	const char *test; /* one with the workload's requests */
+};
+
+/* NULL if `name` is not a workload, or if a lab has that name. */
+const struct workload_lab *workload_lab_find(const char *name);
 /* True if `name` is a workload, and no lab has that name. The error then says which lab teaches it. */
 bool workload_instead_of_lab(const char *name, struct err *);
 

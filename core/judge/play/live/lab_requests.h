@@ -12,7 +12,7 @@
  * value in a request or reply, and null removes the field. */
 struct lab_requests {
 	const char *menu; /* corrections to the examples */
-	const char *load; /* each client repeats those of its node; empty: the first example */
+	const char *load; /* for example_load.h; empty: the first example */
 	bool is_slow;     /* a request of the load may take a second without any fault */
 };
 

@@ -231,6 +231,5 @@ int live_execute(struct live_commands *c, struct slice line, struct live_effect 
 		return lie_begin(p, state.lab, rest, e);
 	if (!slice_is(word, "load"))
 		return inject(p, line, e);
-	live_load_set(&c->load, p, &state, slice_is(rest, "on"));
-	return 0;
+	return live_load_set(&c->load, p, &state, rest, e);
 }

@@ -1,143 +1,315 @@
 #include "live_load.h"
 
-#include "field.h"
-#include "lab_requests.h"
 #include "live_command.h"
-#include "request_examples.h"
+#include "live_workloads.h"
+#include "monitor.h"
 #include "run_command.h"
 
 enum {
-	PERIOD_MS = 100,  /* of each client, unless it is still waiting */
-	TIMEOUT_MS = 1000,
-	FIRST_ID = 100000, /* both above those that a person types, because some checkers need unique ones */
-	FIRST_VALUE = 1000
+	USUAL_RATE = 30, USUAL_TIMEOUT_MS = 1000, CLIENTS_PER_NODE = 2,
+	/* Requests come in small bursts, because evenly spaced ones would never be concurrent on a fast network. */
+	MEAN_BURST = 2, BURST_NS = 2000000,
+	LOAD_STREAM = 0x10ad
 };
 
-static bool is_for(const json_t *request, int node)
+/* The fields of a play that a workload reads or writes. In a fork, the run's own belong to its test. */
+#define WORKLOAD_FIELDS(X) \
+	X(const struct lab *, lab) X(const struct test *, test) X(struct history *, history) X(void *, lab_data) \
+	X(struct kv *, kv) X(struct day_run *, day) X(struct storm *, storm) X(struct swarm *, swarm) X(struct rng, rng) \
+	X(struct follow_up *, follow_up) X(const struct test_phase *, test_phase) X(finding_handler *, on_finding) \
+	X(const struct run_spec *, spec)
+
+struct workload_context {
+#define X(type, name) type name;
+	WORKLOAD_FIELDS(X)
+#undef X
+};
+
+struct load_client {
+	struct lab_load *load;
+	int number;       /* as the workload knows it */
+	struct op *draft; /* the latest request of its operation; NULL: it has none */
+	int64_t pause_ms; /* before the operation's next request; -1: there is none */
+	int64_t resume_ns;
+};
+
+struct lab_load {
+	struct live_workload workload;
+	struct test row;
+	struct run_spec spec;            /* with the cluster's seed, which a saved run keeps */
+	struct workload_context context; /* while the workload is running, this holds the run's own fields */
+	struct load_client client[LOAD_CLIENTS_MAX];
+	struct rng rng;
+	size_t asked;     /* of the day's list */
+	uint64_t watched; /* the last event that `watch` has had */
+	bool is_on, has_timer;
+};
+
+/* --- calling the workload --- */
+
+static void swap_fields(struct play *p, struct workload_context *other)
 {
-	return json_is_true(json_get(request, "all")) ? node == ALL_NODES : request_is_served_by(request, node);
+#define X(type, name) { type own = p->name; p->name = other->name; other->name = own; }
+	WORKLOAD_FIELDS(X)
+#undef X
 }
 
-static bool has_request_for(const struct live_load *load, int node)
+static void ignore_finding(struct play *p, enum verdict verdict, const struct finding *f)
 {
-	for (size_t i = 0; i < json_array_size(load->requests); i++)
-		if (is_for(json_array_get(load->requests, i), node))
+	(void)verdict, (void)f;
+	longjmp(p->stop, 1);
+}
+
+typedef void workload_step(struct play *, struct load_client *);
+
+static bool step_returns(struct play *p, struct load_client *c, workload_step *step)
+{
+	if (setjmp(p->stop) != 0)
+		return false;
+	step(p, c);
+	return true;
+}
+
+/* False if the step was cut short. What would end a test, such as a grader program's crash, ends only the load. */
+static bool call_workload(struct play *p, struct load_client *c, workload_step *step)
+{
+	enum play_phase phase = p->phase;
+	enum verdict verdict = p->result->verdict;
+	jmp_buf stop;
+	memcpy(stop, p->stop, sizeof stop);
+	swap_fields(p, &c->load->context);
+	bool has_returned = step_returns(p, c, step);
+	swap_fields(p, &c->load->context);
+	memcpy(p->stop, stop, sizeof stop);
+	if (p->phase != phase) {
+		p->phase = phase;
+		p->result->verdict = verdict;
+		c->load->is_on = false;
+		c->load->workload = (struct live_workload){ 0 };
+		play_record(p, &(struct event){ .kind = EVENT_LINT, .src = LANE_NONE, .dst = LANE_NONE,
+			.text = slice_of(play_text(p, "the load has stopped: %s", p->err.text)) });
+	}
+	return has_returned;
+}
+
+static void begin_workload(struct play *p, struct load_client *c)
+{
+	c->load->workload.begin(p);
+}
+
+static int target_of(struct play *p, struct load_client *c)
+{
+	int node = c->load->row.day.node;
+	if (node == ALL_NODES)
+		return 0;
+	if (c->draft)
+		return c->draft->node;
+	if (node == ANY_NODE)
+		return (int)rng_below(&c->load->rng, (uint64_t)play_nodes(p));
+	return node == OWN_NODE ? (c->number - 1) % play_nodes(p) : node;
+}
+
+/* Writes the body to p->body. */
+static void draft_request(struct play *p, struct load_client *c)
+{
+	struct lab_load *load = c->load;
+	const struct live_workload *w = &load->workload;
+	while (w->watch && load->watched < trace_count(p->trace))
+		w->watch(p, trace_at(p->trace, ++load->watched));
+	struct op *op = history_add(p->history);
+	op->client = c->number;
+	op->node = target_of(p, c);
+	op->before = c->draft;
+	op->shrinkable = !op->before;
+	op->ordinal = (uint32_t)history_count(p->history);
+	op->call_ns = play_now(p);
+	c->draft = op;
+	if (w->day.asks) {
+		load->asked = w->day.asks[load->asked] ? load->asked : 0;
+		buf_str(&p->body, w->day.asks[load->asked++]);
+	} else if (w->next) {
+		w->next(p, op, &load->rng, &p->body, NULL);
+	}
+}
+
+static void read_outcome(struct play *p, struct load_client *c)
+{
+	const struct live_workload *w = &c->load->workload;
+	if (w->each)
+		w->each(p, c->draft);
+	if (w->again)
+		c->pause_ms = w->again(p, c->draft, NULL);
+}
+
+/* --- the clients --- */
+
+static int lane_number(const struct load_client *c)
+{
+	return CLIENTS_MAX - c->number;
+}
+
+/* Leaves alone what the workload has stored in the draft. */
+static void update_draft(struct op *draft, const struct op *sent)
+{
+	draft->f = sent->f;
+	draft->request = sent->request;
+	draft->timeout_ms = sent->timeout_ms;
+	draft->call_seq = sent->call_seq;
+	draft->status = sent->status;
+	draft->code = sent->code;
+	draft->answer = sent->answer;
+	draft->return_seq = sent->return_seq;
+	draft->return_ns = sent->return_ns;
+}
+
+static void continue_operation(struct play *p, void *client);
+
+static void end_load_request(struct play *p, struct op *sent, void *client)
+{
+	struct load_client *c = client;
+	p->client[sent->client].ended = NULL;
+	if (!c->draft)
+		return;
+	update_draft(c->draft, sent);
+	c->pause_ms = -1;
+	call_workload(p, c, read_outcome);
+	if (c->pause_ms < 0) {
+		c->draft = NULL;
+		return;
+	}
+	c->resume_ns = play_now(p) + c->pause_ms * NS_PER_MS;
+	play_agenda_add(p, c->resume_ns, continue_operation, c);
+}
+
+static void send_load_request(struct play *p, struct load_client *c)
+{
+	const struct day *day = &c->load->row.day;
+	struct client *lane = &p->client[lane_number(c)];
+	p->body.n = 0;
+	if (lane->op || !call_workload(p, c, draft_request) || !p->body.n) {
+		c->draft = NULL;
+		return;
+	}
+	struct slice body = arena_copy(play_arena(p), buf_as_slice(&p->body));
+	int node = day->node == ALL_NODES ? ALL_NODES : c->draft->node;
+	struct op *sent = live_request(p, lane_number(c), node, body, day->answer_ms);
+	op_set_origin(sent, ORIGIN_LOAD);
+	update_draft(c->draft, sent);
+	c->resume_ns = INT64_MAX;
+	lane->ended = end_load_request;
+	lane->arg = c;
+}
+
+/* Even after `load off`, so that a client releases its lock. */
+static void continue_operation(struct play *p, void *client)
+{
+	struct load_client *c = client;
+	if (c->draft && play_now(p) >= c->resume_ns)
+		send_load_request(p, c);
+}
+
+/* A client of a crashed node waits, unless no node is left and the plot must show an outage. */
+static bool awaits_own_node(struct play *p, struct load_client *c)
+{
+	if (c->load->row.day.node != OWN_NODE || p->node[target_of(p, c)].ready)
+		return false;
+	for (int node = 0; node < play_nodes(p); node++)
+		if (play_is_up(p, node))
 			return true;
 	return false;
 }
 
-static const json_t *next_request(const struct live_load *load, struct load_client *c)
+static void begin_operation(struct play *p, void *arg)
 {
-	for (;;) {
-		const json_t *request = json_array_get(load->requests, c->next++ % json_array_size(load->requests));
-		if (is_for(request, c->node))
-			return request;
-	}
+	struct lab_load *load = arg;
+	struct load_client *c = &load->client[rng_below(&load->rng, (uint64_t)load->row.day.clients)];
+	if (load->is_on && !c->draft && !awaits_own_node(p, c))
+		send_load_request(p, c);
 }
 
-/* The steps of a transaction are [operation, key, value]. */
-static json_t *with_unique_writes(const struct live_load *load, const json_t *steps)
+static void begin_burst(struct play *p, void *arg)
 {
-	json_t *copy = json_deep_copy(steps);
-	int64_t n = (int64_t)json_array_size(copy);
-	for (int64_t i = 0; i < n; i++)
-		json_integer_set(json_array_get(json_array_get(copy, (size_t)i), 2), (load->sent + FIRST_VALUE) * n + i);
-	return copy;
-}
-
-/* NULL if the field keeps its value. */
-static json_t *next_value(const struct live_load *load, const struct load_client *c, const json_t *request,
-	const char *name)
-{
-	const char *source = json_get_string(json_get(request, "sources"), name, "");
-	if (strcmp(name, "session") == 0)
-		return json_sprintf("load%d", (int)(c - load->client));
-	if (strcmp(name, "seq") == 0)
-		return json_integer(c->sent);
-	if (strcmp(name, "txn") == 0)
-		return with_unique_writes(load, json_get(json_get(request, "fields"), name));
-	if (*source == '$' && c->last && c->last->answer.n) {
-		struct slice value = field_value(c->last->answer, source + 1);
-		return json_loadb(value.s, value.n, JSON_DECODE_ANY, NULL);
-	}
-	if (*source != '+')
-		return NULL;
-	const json_t *first = json_get(json_get(request, "fields"), name);
-	if (json_is_string(first))
-		return json_sprintf("v%lld", (long long)load->sent);
-	if (request_field_is_id(name))
-		return json_integer(load->sent + FIRST_ID);
-	bool is_value = strcmp(name, "value") == 0 || strcmp(name, "message") == 0 || strcmp(name, "msg") == 0;
-	return json_integer(load->sent + (is_value ? FIRST_VALUE : json_integer_value(first)));
-}
-
-static void send_next(struct live_load *load, struct play *p, struct load_client *c)
-{
-	const json_t *request = next_request(load, c);
-	json_t *body = json_pack("{sO}", "type", json_get(request, "type")), *value;
-	struct buf text = BUF_EMPTY;
-	const char *name;
-	load->sent++;
-	c->sent++;
-	json_object_foreach(json_get(request, "fields"), name, value) {
-		json_t *next = next_value(load, c, request, name);
-		json_object_set_new(body, name, next ? next : json_incref(value));
-	}
-	json_print(&text, body);
-	struct slice kept = arena_copy(play_arena(p), buf_as_slice(&text));
-	buf_done(&text);
-	json_decref(body);
-	struct op *op = live_request(p, CLIENTS_MAX - 1 - (int)(c - load->client), c->node, kept, load->timeout_ms);
-	op_set_origin(op, ORIGIN_LOAD);
-	c->last = op;
-}
-
-/* Clients avoid a crashed node, unless no other one is left. */
-static bool should_send(const struct live_load *load, const struct play *p, int index)
-{
-	int node = load->client[index].node;
-	if (p->client[CLIENTS_MAX - 1 - index].op)
-		return false;
-	if (node == ALL_NODES) {
-		for (int i = 0; i < play_nodes(p); i++)
-			if (play_is_up(p, i))
-				return true;
-		return false;
-	}
-	for (int i = 0; i < load->clients && !p->node[node].ready; i++)
-		if (load->client[i].node != ALL_NODES && play_is_up(p, load->client[i].node))
-			return false;
-	return true;
-}
-
-static void take_turn(struct play *p, void *arg)
-{
-	struct live_load *load = arg;
+	struct lab_load *load = arg;
 	load->has_timer = load->is_on;
 	if (!load->is_on)
 		return;
-	load->turn = (load->turn + 1) % load->clients;
-	if (should_send(load, p, load->turn))
-		send_next(load, p, &load->client[load->turn]);
-	play_agenda_add(p, play_now(p) + PERIOD_MS * NS_PER_MS / load->clients, take_turn, load);
+	for (int64_t n = rng_between(&load->rng, 1, 2 * MEAN_BURST - 1); n > 0; n--)
+		play_agenda_add(p, play_now(p) + rng_between(&load->rng, 0, BURST_NS), begin_operation, load);
+	play_agenda_add(p, play_now(p) + (int64_t)(MEAN_BURST * (double)NS_PER_S / load->row.day.rate), begin_burst, load);
 }
 
-void live_load_set(struct live_load *load, struct play *p, const struct run_state *run, bool on)
+/* --- on and off --- */
+
+static struct lab_load *lab_load_new(struct play *p, const struct lab *lab)
 {
-	struct buf text = BUF_EMPTY;
-	json_t *requests = request_examples_for_load(run);
-	json_print(&text, requests);
-	json_decref(requests);
-	load->requests = play_json(p, buf_as_slice(&text));
-	buf_done(&text);
-	load->timeout_ms = lab_requests_of(run).is_slow ? RUN_REQUEST_MS : TIMEOUT_MS;
-	load->clients = 0;
-	if (has_request_for(load, ALL_NODES))
-		load->client[load->clients++].node = ALL_NODES;
-	for (int node = 0; node < play_nodes(p) && load->clients < LOAD_CLIENTS_MAX; node++)
-		if (has_request_for(load, node))
-			load->client[load->clients++].node = node;
-	load->is_on = on && load->clients > 0;
+	struct lab_load *load = arena_zero(play_arena(p), sizeof *load);
+	load->context = (struct workload_context){ .lab = lab, .test = &load->row, .history = monitor_load_history(p),
+		.on_finding = ignore_finding, .spec = &load->spec };
+	load->spec = *p->spec;
+	load->spec.seed = p->cluster.seed;
+	rng_seed(&load->rng, rng_derive(p->cluster.seed, LOAD_STREAM));
+	rng_seed(&load->context.rng, rng_next(&load->rng));
+	for (int i = 0; i < LOAD_CLIENTS_MAX; i++)
+		load->client[i] = (struct load_client){ .load = load, .number = i + 1 };
+	return load;
+}
+
+static struct day with_defaults(struct day day, int nodes)
+{
+	day.clients = day.clients ? day.clients : CLIENTS_PER_NODE * nodes;
+	day.clients = day.clients < LOAD_CLIENTS_MAX ? day.clients : LOAD_CLIENTS_MAX;
+	day.rate = day.rate > 0 ? day.rate : USUAL_RATE;
+	day.answer_ms = day.answer_ms ? day.answer_ms : USUAL_TIMEOUT_MS;
+	return day;
+}
+
+/* The workload keeps its state where it can, so that it does not use a value or a session twice. */
+static void switch_on(struct lab_load *load, struct play *p, const struct live_workload *w, struct test row)
+{
+	bool is_same = w->next == load->workload.next && w->day.asks == load->workload.day.asks &&
+		row.part == load->row.part;
+	bool shares_state = w->begin == load->workload.begin && (is_same || live_setup_of(load->context.lab)->workloads);
+	for (int i = 0; i < LOAD_CLIENTS_MAX && !is_same; i++)
+		load->client[i].draft = NULL;
+	load->workload = *w;
+	load->row = row;
+	load->row.day = with_defaults(w->day, row.nodes);
+	load->asked = 0;
+	load->is_on = true;
+	if (!shares_state)
+		load->context.lab_data = NULL;
+	if (!shares_state && w->begin)
+		call_workload(p, load->client, begin_workload);
 	if (!load->has_timer)
-		take_turn(p, load);
+		begin_burst(p, load);
+}
+
+int live_load_set(struct live_load *load, struct play *p, const struct run_state *run, struct slice words,
+	struct err *e)
+{
+	bool on = slice_is(line_take_word(&words), "on"), names_test = words.n && !slice_is(words, RUN_LOAD_EXAMPLES);
+	const struct test *test = names_test ? live_test_find(run->lab, words) : NULL;
+	if (names_test && !test)
+		return err_set(e, "the load cannot start, because this run's lab has no test \"%s\"", play_quote(p, words));
+	const char *config = p->test->config ? p->test->config : "{}";
+	struct live_workload w;
+	bool has_workload = test && live_workload_find(&w, run->lab, test, config, play_nodes(p));
+	load->is_on = on;
+	example_load_set(&load->examples, p, run, on && !has_workload);
+	if (has_workload && !load->of_lab)
+		load->of_lab = lab_load_new(p, run->lab);
+	if (has_workload)
+		switch_on(load->of_lab, p, &w,
+			(struct test){ .id = test->id, .part = test->part, .nodes = play_nodes(p), .config = config });
+	else if (load->of_lab)
+		load->of_lab->is_on = false;
+	return 0;
+}
+
+const char *live_load_default(const struct play *p, const struct run_state *run)
+{
+	if (!run->lab)
+		return RUN_LOAD_EXAMPLES;
+	const struct test *test = p->fork ? live_test_find(run->lab, slice_of(p->test->id)) : live_test_of_run(run);
+	return test ? test->id : run->lab->tests[0].id;
 }

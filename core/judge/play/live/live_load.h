@@ -1,28 +1,23 @@
-/* live_load.h - `load on`: steady client requests in a live run.
+/* live_load.h - `load on TEST`: the clients of a lab's test send requests in a live run, until `load off`.
  *
- * Each node that serves the load's requests (request_examples.h) has one client, which asks only that node. So the plot
- * shows which side of a partition still works. The clients have the last lanes, which the pictures ignore. */
+ * The lab's workload (live_setup.h) sees what it would see in a test: clients that are numbered from 1, and a history
+ * with only its own requests. Each of those drafts is sent as an ordinary request of the run, from one of the last
+ * lanes, which the pictures ignore. */
 #ifndef DLAB_LIVE_LOAD_H
 #define DLAB_LIVE_LOAD_H
 
-#include "call_origin.h"
-#include "play.h"
-#include "run_state.h"
+#include "example_load.h"
 
 /* All zero: off. */
 struct live_load {
-	const json_t *requests; /* freed by the run */
-	struct load_client {
-		int node;              /* or ALL_NODES */
-		size_t next;           /* in `requests` */
-		int64_t sent;
-		const struct op *last; /* or NULL */
-	} client[LOAD_CLIENTS_MAX];
-	int clients, turn;
-	int64_t sent, timeout_ms;
-	bool is_on, has_timer;
+	bool is_on;
+	struct lab_load *of_lab; /* in the run's arena; NULL until it is first used */
+	struct example_load examples;
 };
 
-void live_load_set(struct live_load *, struct play *, const struct run_state *, bool on);
+/* Takes the words after `load`. -1 and an error if the lab has no such test. */
+int live_load_set(struct live_load *, struct play *, const struct run_state *, struct slice words, struct err *);
+/* What a typed `load on` stands for: a test's name, or RUN_LOAD_EXAMPLES. */
+const char *live_load_default(const struct play *, const struct run_state *);
 
 #endif

@@ -44,6 +44,7 @@ struct check_run {
 };
 
 struct monitor {
+	struct history *drafts;   /* owned; of the load, or NULL */
 	enum monitor_mode mode;
 	struct check_run *checks; /* in the run's arena */
 	size_t n;
@@ -429,10 +430,18 @@ void monitor_stop(struct play *p, const char *why)
 		stop_check(p, c, why);
 }
 
+struct history *monitor_load_history(struct play *p)
+{
+	if (!p->monitor->drafts)
+		p->monitor->drafts = history_new(&p->arena);
+	return p->monitor->drafts;
+}
+
 void monitor_free(struct monitor *m)
 {
 	if (!m)
 		return;
+	history_free(m->drafts);
 	for (struct check_run *c = m->checks; c < m->checks + m->n; c++) {
 		history_free(c->context.history);
 		checked_history_done(&c->history);

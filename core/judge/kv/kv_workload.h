@@ -1,0 +1,15 @@
+/* kv_workload.h - the clients of kv_client.c as the workload of a live run (live_setup.h). */
+#ifndef DLAB_KV_WORKLOAD_H
+#define DLAB_KV_WORKLOAD_H
+
+#include "live_setup.h"
+
+#define KV_WORKLOAD(retry) .begin = kv_workload_begin, .next = kv_workload_next, .again = (retry)
+
+void kv_workload_begin(struct play *);
+void kv_workload_next(struct play *, struct op *, struct rng *, struct buf *body, void *);
+int64_t kv_retry(struct play *, struct op *, void *);
+/* For a store without sessions: a request that may have taken effect is not sent again. */
+int64_t kv_retry_refused(struct play *, struct op *, void *);
+
+#endif

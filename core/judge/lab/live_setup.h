@@ -1,0 +1,45 @@
+/* live_setup.h - what a live run takes from a lab's tests: the cluster that the lesson promises, and the clients.
+ *
+ *     .live_setup = LIVE_SETUP(.min_nodes = 4, LIVE_WORKLOADS({ .next = bank_next })),
+ *
+ * A lab needs none if its tests are plain days, whose parts have no `begin`. `load on` then uses those parts. */
+#ifndef DLAB_LIVE_SETUP_H
+#define DLAB_LIVE_SETUP_H
+
+#include "lab.h"
+
+/* The clients of `load on TEST`. The functions are those of a part, and have their own play_data and history. They
+ * only choose requests, so they cannot send one, inject a fault, set a timer or let time pass. They must work for
+ * hours, and on a cluster of any size from `min_nodes` on. FAIL only ends the operation: the live checks judge it. */
+struct live_workload {
+	const char *parts;   /* it is for the tests of these parts, separated by spaces; NULL: all */
+	const char *setting; /* and for nodes whose config contains this text; NULL: all */
+	int min_nodes;       /* and for clusters of at least this size */
+	void (*begin)(struct play *);
+	/* If it writes nothing, the client skips its turn. */
+	void (*next)(struct play *, struct op *, struct rng *, struct buf *body, void *);
+	void (*each)(struct play *, const struct op *);
+	int64_t (*again)(struct play *, struct op *, void *);
+	/* Gets all events of the run before `next` is called, so that the clients can follow what the user has changed. */
+	void (*watch)(struct play *, const struct event *);
+	/* dlab reads `node`, `asks`, `clients` (0: two for each node), `rate` (0: 30) and `answer_ms` (0: 1,000). */
+	struct day day;
+};
+
+/* For `day.rate`, if a read returns all that was ever written. A run then grows with the square of its requests. */
+enum { GROWING_READS_RATE = 10 };
+
+struct live_setup {
+	int min_nodes;            /* fewer cannot fill the lesson's roles */
+	const char *size_setting; /* a setting that counts nodes, so the cluster must have that many; or NULL */
+	bool needs_fifo;          /* the links must not reorder messages */
+	/* The body of a request that each node gets first, whenever it starts; or NULL. */
+	struct slice (*first_request)(struct play *);
+	/* The first one that fits is used. If none does, the load repeats example requests. */
+	const struct live_workload *workloads;
+};
+
+#define LIVE_SETUP(...) (&(const struct live_setup){ __VA_ARGS__ })
+#define LIVE_WORKLOADS(...) .workloads = (const struct live_workload[]){ __VA_ARGS__, { 0 } }
+
+#endif

@@ -1,0 +1,143 @@
+#include "example_load.h"
+
+#include "field.h"
+#include "lab_requests.h"
+#include "live_command.h"
+#include "request_examples.h"
+#include "run_command.h"
+
+enum {
+	PERIOD_MS = 100,  /* of each client, unless it is still waiting */
+	TIMEOUT_MS = 1000,
+	FIRST_ID = 100000, /* both above those that a person types, because some checkers need unique ones */
+	FIRST_VALUE = 1000
+};
+
+static bool is_for(const json_t *request, int node)
+{
+	return json_is_true(json_get(request, "all")) ? node == ALL_NODES : request_is_served_by(request, node);
+}
+
+static bool has_request_for(const struct example_load *load, int node)
+{
+	for (size_t i = 0; i < json_array_size(load->requests); i++)
+		if (is_for(json_array_get(load->requests, i), node))
+			return true;
+	return false;
+}
+
+static const json_t *next_request(const struct example_load *load, struct example_client *c)
+{
+	for (;;) {
+		const json_t *request = json_array_get(load->requests, c->next++ % json_array_size(load->requests));
+		if (is_for(request, c->node))
+			return request;
+	}
+}
+
+/* The steps of a transaction are [operation, key, value]. */
+static json_t *with_unique_writes(const struct example_load *load, const json_t *steps)
+{
+	json_t *copy = json_deep_copy(steps);
+	int64_t n = (int64_t)json_array_size(copy);
+	for (int64_t i = 0; i < n; i++)
+		json_integer_set(json_array_get(json_array_get(copy, (size_t)i), 2), (load->sent + FIRST_VALUE) * n + i);
+	return copy;
+}
+
+/* NULL if the field keeps its value. */
+static json_t *next_value(const struct example_load *load, const struct example_client *c, const json_t *request,
+	const char *name)
+{
+	const char *source = json_get_string(json_get(request, "sources"), name, "");
+	if (strcmp(name, "session") == 0)
+		return json_sprintf("load%d", (int)(c - load->client));
+	if (strcmp(name, "seq") == 0)
+		return json_integer(c->sent);
+	if (strcmp(name, "txn") == 0)
+		return with_unique_writes(load, json_get(json_get(request, "fields"), name));
+	if (*source == '$' && c->last && c->last->answer.n) {
+		struct slice value = field_value(c->last->answer, source + 1);
+		return json_loadb(value.s, value.n, JSON_DECODE_ANY, NULL);
+	}
+	if (*source != '+')
+		return NULL;
+	const json_t *first = json_get(json_get(request, "fields"), name);
+	if (json_is_string(first))
+		return json_sprintf("v%lld", (long long)load->sent);
+	if (request_field_is_id(name))
+		return json_integer(load->sent + FIRST_ID);
+	bool is_value = strcmp(name, "value") == 0 || strcmp(name, "message") == 0 || strcmp(name, "msg") == 0;
+	return json_integer(load->sent + (is_value ? FIRST_VALUE : json_integer_value(first)));
+}
+
+static void send_next(struct example_load *load, struct play *p, struct example_client *c)
+{
+	const json_t *request = next_request(load, c);
+	json_t *body = json_pack("{sO}", "type", json_get(request, "type")), *value;
+	struct buf text = BUF_EMPTY;
+	const char *name;
+	load->sent++;
+	c->sent++;
+	json_object_foreach(json_get(request, "fields"), name, value) {
+		json_t *next = next_value(load, c, request, name);
+		json_object_set_new(body, name, next ? next : json_incref(value));
+	}
+	json_print(&text, body);
+	struct slice kept = arena_copy(play_arena(p), buf_as_slice(&text));
+	buf_done(&text);
+	json_decref(body);
+	struct op *op = live_request(p, CLIENTS_MAX - 1 - (int)(c - load->client), c->node, kept, load->timeout_ms);
+	op_set_origin(op, ORIGIN_LOAD);
+	c->last = op;
+}
+
+/* Clients avoid a crashed node, unless no other one is left. */
+static bool should_send(const struct example_load *load, const struct play *p, int index)
+{
+	int node = load->client[index].node;
+	if (p->client[CLIENTS_MAX - 1 - index].op)
+		return false;
+	if (node == ALL_NODES) {
+		for (int i = 0; i < play_nodes(p); i++)
+			if (play_is_up(p, i))
+				return true;
+		return false;
+	}
+	for (int i = 0; i < load->clients && !p->node[node].ready; i++)
+		if (load->client[i].node != ALL_NODES && play_is_up(p, load->client[i].node))
+			return false;
+	return true;
+}
+
+static void take_turn(struct play *p, void *arg)
+{
+	struct example_load *load = arg;
+	load->has_timer = load->is_on;
+	if (!load->is_on)
+		return;
+	load->turn = (load->turn + 1) % load->clients;
+	if (should_send(load, p, load->turn))
+		send_next(load, p, &load->client[load->turn]);
+	play_agenda_add(p, play_now(p) + PERIOD_MS * NS_PER_MS / load->clients, take_turn, load);
+}
+
+void example_load_set(struct example_load *load, struct play *p, const struct run_state *run, bool on)
+{
+	struct buf text = BUF_EMPTY;
+	json_t *requests = request_examples_for_load(run);
+	json_print(&text, requests);
+	json_decref(requests);
+	load->requests = play_json(p, buf_as_slice(&text));
+	buf_done(&text);
+	load->timeout_ms = lab_requests_of(run).is_slow ? RUN_REQUEST_MS : TIMEOUT_MS;
+	load->clients = 0;
+	if (has_request_for(load, ALL_NODES))
+		load->client[load->clients++].node = ALL_NODES;
+	for (int node = 0; node < play_nodes(p) && load->clients < LOAD_CLIENTS_MAX; node++)
+		if (has_request_for(load, node))
+			load->client[load->clients++].node = node;
+	load->is_on = on && load->clients > 0;
+	if (!load->has_timer)
+		take_turn(p, load);
+}

@@ -1,0 +1,19 @@
+/* live_workloads.h - which test a live run follows, and which of the lab's workloads (live_setup.h) belongs to it. */
+#ifndef DLAB_LIVE_WORKLOADS_H
+#define DLAB_LIVE_WORKLOADS_H
+
+#include "live_setup.h"
+#include "run_state.h"
+
+/* Never NULL, even without a lab. */
+const struct live_setup *live_setup_of(const struct lab *);
+/* The test of that name, or the first one of that part; or NULL. The lab may be NULL. */
+const struct test *live_test_find(const struct lab *, struct slice name);
+/* The test `storm`, which has the most kinds of requests, or else the first one. */
+const struct test *live_test_of_whole_lab(const struct lab *);
+/* The test that `dlab run` has set the cluster up for. NULL in a scenario, which lists all of its requests. */
+const struct test *live_test_of_run(const struct run_state *);
+/* False if the lab has none for this test and cluster. */
+bool live_workload_find(struct live_workload *, const struct lab *, const struct test *, const char *config, int nodes);
+
+#endif
