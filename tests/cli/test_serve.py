@@ -105,7 +105,7 @@ class Requests(ServeTest):
         self.assertNotRegex(server.output, "[\x1b\x9b\u202e]")
         self.dlab("demo a.scenario")
         self.dlab(f"run --from run.db --store fork.db -- python3 {ROOT}/solutions/echo/python/echo.py", typed="go 10\n")
-        events = "SELECT t_ns, src, dst, text FROM events WHERE text LIKE '%echo%'"
+        events = "SELECT t, src, dst, text FROM events WHERE text LIKE '%echo%'"
         self.assertEqual(self.sql("run.db", events), self.sql("fork.db", events))
 
 
