@@ -120,6 +120,13 @@ static void add_escape(struct buf *b, int32_t c)
 
 void text_add_json(struct buf *b, struct slice json)
 {
+	size_t plain = 0; /* usually all of it */
+	while (plain < json.n && json.s[plain] >= ' ' && json.s[plain] <= '~')
+		plain++;
+	if (plain > 0) {
+		buf_add(b, json.s, plain);
+		json = (struct slice){ json.s + plain, json.n - plain };
+	}
 	while (json.n > 0) {
 		struct slice before = json;
 		int32_t c = text_next(&json);

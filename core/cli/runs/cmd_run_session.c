@@ -80,6 +80,19 @@ static bool is_hidden_while_serving(const struct session *s, const struct lanes 
 	return s->served && s->served->listener >= 0 && is_internal;
 }
 
+/* Nobody can read the rows of a load test, and a terminal would slow it down. */
+static bool exceeds_row_rate(struct session *s, const struct event *e)
+{
+	enum { ROWS_A_SECOND = 200 };
+	if (!s->served || !s->served->gateway || !e->msg || is_asked_for(s, e))
+		return false;
+	s->rows_in_second = e->t_ns / NS_PER_S == s->second ? s->rows_in_second + 1 : 1;
+	s->second = e->t_ns / NS_PER_S;
+	if (s->rows_in_second == ROWS_A_SECOND + 1)
+		say(s, "(the remaining requests of this second are recorded, but not shown)");
+	return s->rows_in_second > ROWS_A_SECOND;
+}
+
 static void show_row(struct session *s, const struct event *e)
 {
 	s->out.n = 0;
@@ -108,7 +121,7 @@ void session_show(void *ctx, const struct trace *t, const struct event *e)
 	bool timer = e->kind == EVENT_TIMER && !s->timers;
 	if (!init && !typed && !timer && !rows_hides(&s->rows, e)) {
 		s->shown++;
-		if (!is_hidden_while_serving(s, trace_lanes(t), e))
+		if (!is_hidden_while_serving(s, trace_lanes(t), e) && !exceeds_row_rate(s, e))
 			show_row(s, e);
 	}
 	rows_see(&s->rows, e);

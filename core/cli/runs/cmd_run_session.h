@@ -48,6 +48,7 @@ struct session {
 	struct live_commands commands;
 	struct live_notices notices;
 	struct served_run *served; /* borrowed; NULL without --serve */
+	int64_t second, rows_in_second; /* of the run's clock, and the outside requests and replies in it */
 	int64_t reached_real_ns;  /* when the run file was last told the run's time */
 	struct slice setup;       /* borrowed; lines that are obeyed before those of stdin */
 	lane_set started;         /* nodes that still need the lab's first request (live_setup.h) */

@@ -83,6 +83,7 @@ static void finish_call(struct cluster_client *c, struct outside_call *call)
 	call->ended(call->ctx, &call->result);
 	json_decref(call->body);
 	buf_done(&call->reply);
+	call->body = NULL;
 	call->state = CALL_FREE;
 	c->pending--;
 }

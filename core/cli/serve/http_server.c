@@ -9,6 +9,7 @@
 enum {
 	DISCARDED_BYTES = 4 << 20, /* of a body that is too large: many clients read the refusal only after sending it */
 	CLOSING_CONNECTIONS = 32,  /* replaced, but not yet closed */
+	HEADER_BYTES = 16 << 10,   /* the library clears this much memory after each request */
 	FINAL_STEPS = 10
 };
 
@@ -204,6 +205,7 @@ struct http_server *http_server_open(int listener, http_handler *handler, void *
 	s->daemon = mhd.MHD_start_daemon(MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME, 0, NULL, NULL, on_request, s,
 		MHD_OPTION_LISTEN_SOCKET, listener,
 		MHD_OPTION_CONNECTION_LIMIT, s->limit + CLOSING_CONNECTIONS,
+		MHD_OPTION_CONNECTION_MEMORY_LIMIT, (size_t)HEADER_BYTES,
 		MHD_OPTION_CONNECTION_TIMEOUT, (unsigned)HTTP_IDLE_S,
 		MHD_OPTION_NOTIFY_CONNECTION, on_connection, s,
 		MHD_OPTION_URI_LOG_CALLBACK, on_request_line, s,
