@@ -505,10 +505,10 @@ const struct lab lab_clock_sync = {
 	.picture = &clock_sync_picture,
 	.live = LIVE_CHECKS(
 		{ "containment of true time, monotonic readings", "bounds read_time", .request = clock_sync_live_request,
-			.each = clock_sync_live_each, .assumes = ASSUMES_NO_MANUAL_TIMERS,
+			.each = clock_sync_live_each, .assumes = FAULT_BIT(FAULT_FIRE),
 			.broken_assumption = find_wrong_clock },
 		{ "causality of hybrid timestamps", "tick observe", .request = clock_sync_live_request,
-			.each = clock_sync_live_each, .assumes = ASSUMES_NO_MANUAL_TIMERS,
+			.each = clock_sync_live_each, .assumes = FAULT_BIT(FAULT_FIRE),
 			.broken_assumption = find_unbounded_skew }),
 	.rules = LESSON_RULES(
 		RULE(RULE_LOCAL_REPLIES, "availability"),

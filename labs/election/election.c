@@ -464,8 +464,8 @@ static bool has_exact_timeouts(struct play *p)
 static const char *find_unreliable_link(struct play *p)
 {
 	enum { MAX_DELAY_MS = 10 };
-	FOR_EVENTS(e, p, 0, EVENT_FAULT, NULL)
-		if (e->arg == FAULT_CUT) /* the greater cause, which scenario-limits.json excludes */
+	FOR_EVENTS_TO_VIOLATION(e, p, 0, EVENT_DROP)
+		if (e->why == DROP_CUT) /* the greater cause, which scenario-limits.json excludes */
 			return NULL;
 	const char *slow = live_slow_message(p, MAX_DELAY_MS);
 	return slow ? slow : live_overtaken_message(p);

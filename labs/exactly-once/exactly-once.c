@@ -11,6 +11,7 @@
 #include "kit.h"
 #include "live_check.h"
 #include "live_setup.h"
+#include "model_bounds.h"
 #include "suspects.h"
 #include "parts/boundary_crashes.h"
 #include "parts/edge_values.h"
@@ -1024,16 +1025,12 @@ static void judge_live(struct play *p)
 /* Rule 17. A key may expire once no copy of its add can arrive any more. */
 static const char *why_keys_may_expire(struct play *p)
 {
-	const int64_t limit_ns = 3 * NS_PER_S;
-	FOR_EVENTS(e, p, 0, EVENT_RECV, NULL)
-		if (is_between_nodes(p, e) && e->t_ns - trace_message(play_trace(p), e->msg)->t_ns > limit_ns)
+	enum { LIMIT_MS = 3000 };
+	FOR_EVENTS_TO_VIOLATION(e, p, 0, EVENT_RECV)
+		if (is_between_nodes(p, e) && e->t_ns - trace_message(play_trace(p), e->msg)->t_ns > LIMIT_MS * NS_PER_MS)
 			return "the lesson assumes that a message is in flight for at most 3 s";
-	FOR_EVENTS(e, p, 0, EVENT_RESUME, NULL) {
-		uint64_t pause = last_event(p, EVENT_PAUSE, e->src, LANE_NONE, e->seq);
-		if (pause && e->t_ns - trace_at(play_trace(p), pause)->t_ns > limit_ns)
-			return "the lesson assumes that a message waits at most 3 s for a paused node";
-	}
-	return NULL;
+	const char *early = live_early_timer(p, lane_bit(0)); /* at a front end, it only causes a retry */
+	return early ? early : live_late_timer(p, LIMIT_MS);
 }
 
 static const struct call calls[] = {
@@ -1152,7 +1149,7 @@ const struct lab lab_exactly_once = {
 	.calls = calls,
 	.picture = &counter_picture,
 	.live = LIVE_CHECKS({ "exactly-once semantics, monotonic reads, definite errors", .restart_part = "lives",
-		.request = take_request, .judge = judge_live, .assumes = ASSUMES_TIMERS | ASSUMES_CLOCKS,
+		.request = take_request, .judge = judge_live, .assumes = ASSUMES_CLOCKS,
 		.broken_assumption = why_keys_may_expire }),
 	.rules = LESSON_RULES(
 		RULE(RULE_EXACTLY_ONCE, "exactly-once semantics"),

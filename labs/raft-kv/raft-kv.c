@@ -1104,7 +1104,7 @@ const struct lab lab_raft_kv = {
 	.watch = watch,
 	.picture = &raft_kv_picture,
 	.live = LIVE_CHECKS({ "linearizability, exactly-once semantics, Raft's safety rules", KV_LIVE_HANDLERS,
-		.restart_part = "read", .begin = begin, .watch = watch, .broken_assumption = kv_live_duplicated_update }),
+		.restart_part = "read", .begin = begin, .watch = watch, .broken_assumption = kv_live_lease_or_duplicate }),
 	.rules = LESSON_RULES(
 		RULE(1, PROPERTY_LINEARIZABILITY), RULE(2, PROPERTY_ERROR_CODES), RULE(3, PROPERTY_PROGRESS),
 		RAFT_SAFETY_RULES(RULE_REPORTS), RULE(9, PROPERTY_FRESH_READS), RULE(10, PROPERTY_MAJORITY_WRITES),

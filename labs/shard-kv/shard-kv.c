@@ -5,6 +5,7 @@
  *
  * Not prescribed: the messages between groups, whether shards are pushed or pulled, where session tables are kept, and
  * how reads are made linearizable. */
+#include "model_bounds.h"
 #include "parts/pictures.h"
 #include "shard_kv.h"
 
@@ -274,7 +275,7 @@ const struct lab lab_shard_kv = {
 	.picture = &raft_kv_picture,
 	.live = LIVE_CHECKS({ "linearizability, exactly-once semantics, Raft's safety rules", KV_LIVE_HANDLERS,
 		.restart_part = "config", .applies = has_whole_groups, .begin = begin_groups, .watch = watch,
-		.broken_assumption = kv_live_duplicated_update }),
+		.broken_assumption = kv_live_lease_or_duplicate }),
 	.rules = LESSON_RULES(
 		RULE(13, PROPERTY_LINEARIZABILITY), RULE(13, PROPERTY_ERROR_CODES), RULE(13, "no shared state"),
 		RULE(13, PROPERTY_FRESH_READS), RULE(13, PROPERTY_DURABLE_WRITES), RULE(13, PROPERTY_MAJORITY_WRITES),

@@ -1035,7 +1035,8 @@ static const char *find_wrong_clock(struct play *p)
 	if (epsilon_ms(p) < 0)
 		return NULL;
 	const char *why = live_skewed_clock(p, scene_all(p), epsilon_ms(p));
-	return why ? why : live_drifting_clock(p, scene_all(p), 0);
+	why = why ? why : live_drifting_clock(p, scene_all(p), 0);
+	return why ? why : live_early_timer(p, scene_all(p));
 }
 
 const struct lab lab_spanner = {
@@ -1046,7 +1047,7 @@ const struct lab lab_spanner = {
 	.picture = &spanner_picture,
 	.live = LIVE_CHECKS({ "snapshot isolation in real-time order", "txn prewrite commit rollback", .begin = begin_live,
 		.request = read_live_request, .each = check_live_reply, .judge = judge_live,
-		.assumes = ASSUMES_NO_MANUAL_TIMERS, .broken_assumption = find_wrong_clock }),
+		.broken_assumption = find_wrong_clock }),
 	.rules = LESSON_RULES(RULE(9, "reply format"), RULE(10, "isolation level"), RULE(10, "read-your-writes"),
 		RULE_IN("truetime", 27, "isolation level"), RULE(10, "write order"),
 		RULE(10, "no garbage reads"), RULE(11, "convergence"),

@@ -1,4 +1,7 @@
-/* assumptions.h - whether a live run has left its lesson's fault model, so that a correct node can break a rule. */
+/* assumptions.h - whether a live run has left its lesson's fault model, so that a correct node can break a rule.
+ *
+ * A fault counts only if it had an effect, and had it before the violation. A partition that blocked no message
+ * excuses nothing, and neither does the restart of a node that had nothing to forget. */
 #ifndef DLAB_ASSUMPTIONS_H
 #define DLAB_ASSUMPTIONS_H
 
@@ -7,17 +10,17 @@
 
 struct assumptions {
 	struct scenario_limits limits;
-	unsigned faults;        /* FAULT_BIT of each kind so far; a crash counts once the node has restarted */
+	unsigned faults; /* FAULT_BIT of each kind that has been injected, and of the kinds that it amounts to */
 	bool has_restart;
-	bool first_was_stopped; /* the first node has restarted, or was paused */
-	lane_set liars;         /* the nodes that have been Byzantine at any time */
+	lane_set liars;  /* the nodes that have been Byzantine at any time */
 };
 
 /* Once the nodes are ready. */
 void assumptions_begin(struct assumptions *, struct play *, const struct lab *);
 void assumptions_see(struct assumptions *, const struct play *, const struct event *);
 /* The first broken one, as a clause in the run's arena: "the lesson assumes that ..."; or NULL. */
-const char *assumptions_broken(const struct assumptions *, struct play *, const struct live_check *);
+const char *assumptions_broken(const struct assumptions *, struct play *, const struct live_check *,
+	const struct finding *);
 /* Ends a test without a verdict, because its finding may follow from the broken assumption. */
 _Noreturn void assumptions_refuse_verdict(struct play *, const struct finding *, const char *assumption);
 

@@ -143,7 +143,7 @@ static json_t *outcome_of_violation(struct play *p, const struct finding *f)
 {
 	struct monitor *m = p->monitor;
 	const struct live_check *check = m->running->check;
-	const char *assumption = assumptions_broken(&m->assumptions, p, check);
+	const char *assumption = assumptions_broken(&m->assumptions, p, check, f);
 	if (m->mode == MONITOR_FAILS && !m->is_trial)
 		fail_run(p, f, assumption);
 	json_t *violation = live_finding_explain(p, f);
@@ -451,8 +451,8 @@ void monitor_free(struct monitor *m)
 	json_decref(m->withheld);
 }
 
-const char *monitor_broken_assumption(struct play *p)
+const char *monitor_broken_assumption(struct play *p, const struct finding *f)
 {
 	const struct monitor *m = p->monitor;
-	return m->n ? assumptions_broken(&m->assumptions, p, &(struct live_check){ .assumes = ASSUMES_CLOCKS }) : NULL;
+	return m->n ? assumptions_broken(&m->assumptions, p, &(struct live_check){ .assumes = ASSUMES_CLOCKS }, f) : NULL;
 }

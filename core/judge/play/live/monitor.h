@@ -31,7 +31,7 @@ void monitor_take_over(struct play *);
 /* In a fork: says what has become of the test, with its finding or NULL. */
 void monitor_report_test(struct play *, const char *note, const struct finding *);
 /* How the run has left the fault model of the whole lab, as a clause; or NULL. */
-const char *monitor_broken_assumption(struct play *);
+const char *monitor_broken_assumption(struct play *, const struct finding *);
 /* A history for the drafts of the load (live_load.h), which lasts as long as the monitor. */
 struct history *monitor_load_history(struct play *);
 /* The monitor may be NULL. */

@@ -80,7 +80,7 @@ int saved_run_prepare(struct scenario *s, const struct lab *lab, struct test *te
 /* Such as a node's crash after a power loss that the lesson does not have. */
 static void excuse_finding(struct play *p, enum verdict verdict, const struct finding *f)
 {
-	const char *assumption = verdict == VERDICT_FAIL ? monitor_broken_assumption(p) : NULL;
+	const char *assumption = verdict == VERDICT_FAIL ? monitor_broken_assumption(p, f) : NULL;
 	if (assumption)
 		assumptions_refuse_verdict(p, f, assumption);
 }
