@@ -29,6 +29,7 @@
 #include "docker_said.h"
 #include "docker_talk.h"
 #include "docker_wires.h"
+#include "fault_support.h"
 #include "guard.h"
 #include "hoard.h"
 #include "machine_delay.h"
@@ -892,6 +893,19 @@ static void docker_fabric_print_tools(struct buf *b, const struct fabric *f)
 	shaping_print_status(b, &f->shaping);
 }
 
+static int abort_connections(struct fabric *, lane_set from, lane_set to, struct err *);
+
+/* The agents stand in for missing tools only with JSON messages. */
+static void say_unavailable_faults(struct fabric *f)
+{
+	struct buf b = BUF_EMPTY;
+	bool can_reset = abort_connections(f, lane_bit(0), 0, &(struct err){ "" }) == 0;
+	unavailable_faults_print(&b, shaping_agent_kinds(&f->shaping) | (can_reset ? 0 : FAULT_BIT(FAULT_RESET)));
+	router_say(&f->router, f->now, EVENT_NOTE, LANE_NONE, 0, buf_as_slice(&b));
+	f->tool_status = 0;
+	buf_done(&b);
+}
+
 static void say_status(struct fabric *f)
 {
 	struct buf b = BUF_EMPTY;
@@ -957,6 +971,8 @@ static struct fabric *docker_fabric_open(const struct cluster *c, struct err *e)
 	}
 	begin_clock(f);
 	say_status(f);
+	if (f->pods.port)
+		say_unavailable_faults(f);
 	return f;
 }
 
@@ -1340,9 +1356,8 @@ static int start_nodes(struct fabric *f, lane_set nodes, struct err *e)
 static int add_to_change(struct fabric *f, const struct fault *fault, struct err *e)
 {
 	unsigned own = shaping_agent_kinds(&f->shaping);
-	if (f->pods.port && own & FAULT_BIT(fault->kind))
-		return err_set(e, "the \"%s\" fault is unavailable for raw sockets on this kernel (see `dlab doctor`)",
-			fault_kind_name(fault->kind));
+	if (f->pods.port && fault_check_available(own, fault, e) != 0)
+		return -1;
 	link_fault(f->router.link, f->now, fault);
 	for (int i = 0; i < nodes_of(f) && fault->kind == FAULT_LATE; i++)
 		wires_wait(&f->node[i].wires, fault->mean_ns);

@@ -4,6 +4,8 @@
 #include "server_node.h"
 #include "vtime.h"
 
+#define UNAVAILABLE_NOTE "faults that are unavailable for sockets here:"
+
 int fabric_check_disks(const struct fabric_ops *ops, struct err *e)
 {
 	if (!(ops->can & FAULT_BITS_DISK))
@@ -48,4 +50,36 @@ int fault_check_supported(const struct fabric_ops *ops, const struct cluster *c,
 		return err_set(e,
 			"\"silently\" needs --fabric sim or docker: on proc, the kernel closes a dead node's sockets");
 	return fabric_check_fault(ops, c, f->kind, e);
+}
+
+void unavailable_faults_print(struct buf *b, unsigned kinds)
+{
+	buf_str(b, UNAVAILABLE_NOTE);
+	for (int kind = 0; kind < FAULT_KIND_COUNT; kind++)
+		if (kinds & FAULT_BIT(kind))
+			buf_printf(b, " %s", fault_kind_name(kind));
+}
+
+unsigned unavailable_faults_of(const struct event *e)
+{
+	const size_t prefix = strlen(UNAVAILABLE_NOTE);
+	unsigned kinds = 0;
+	if (e->kind != EVENT_NOTE || e->text.n < prefix || memcmp(e->text.s, UNAVAILABLE_NOTE, prefix) != 0)
+		return 0;
+	for (size_t begin = prefix + 1, end = begin; end <= e->text.n; end++)
+		if (end == e->text.n || e->text.s[end] == ' ') {
+			kinds |= FAULT_BIT(fault_kind_find((struct slice){ e->text.s + begin, end - begin }));
+			begin = end + 1;
+		}
+	return kinds & FAULT_BITS_ALL;
+}
+
+/* A silent crash is a cut, and then a reset of the node's own connections. */
+int fault_check_available(unsigned unavailable, const struct fault *f, struct err *e)
+{
+	unsigned needed = f->silent ? FAULT_BIT(FAULT_CUT) | FAULT_BIT(FAULT_RESET) : FAULT_BIT(f->kind);
+	if (!(needed & unavailable))
+		return 0;
+	return err_set(e, "the \"%s%s\" fault is unavailable for raw sockets on this kernel (see `dlab doctor`): use "
+		"--fabric sim", fault_kind_name(f->kind), f->silent ? " silently" : "");
 }

@@ -605,7 +605,7 @@ const struct lab lab_saga = {
 	.tests = tests, .calls = calls,
 	.live = LIVE_CHECKS({ "atomicity, saga order and durability of the trips that only n1 has handled",
 		.restart_part = "outbox", .applies = trips_have_services, .request = trips_live_request,
-		.each = trips_live_each, .watch = trips_live_watch, .assumes = ASSUMES_TIMERS | ASSUMES_CLOCKS }),
+		.each = trips_live_each, .watch = trips_live_watch, .broken_assumption = trips_live_wrong_time }),
 	.rules = LESSON_RULES(RULE(9, "availability"), RULE_IN("service", 2, "availability"), RULE(8, "reply format"),
 		RULE(27, "input validation")),
 };

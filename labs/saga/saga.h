@@ -99,5 +99,7 @@ bool trips_have_services(struct play *);
 void trips_live_request(struct play *, struct op *);
 void trips_live_each(struct play *, const struct op *);
 void trips_live_watch(struct play *, const struct event *);
+/* For `broken_assumption`. Only the rule against giving up early depends on time. */
+const char *trips_live_wrong_time(struct play *);
 
 #endif

@@ -1,11 +1,14 @@
 /* saga_trips.c - checks whole trips: the order of their messages, what `status` says, and the stock at the end. */
 #include "live_check.h"
+#include "model_bounds.h"
 #include "need_field.h"
 #include "saga.h"
 #include "suspects.h"
 #include "wording.h"
 
 enum { TRIPS_MAX = 1000, RECENT = 6, POLL_MS = 20, DRAIN_MS = 100 };
+
+#define NO_HASTY_FAILURE "Validity: a trip fails only after a refusal, a timeout or a restart"
 
 static const char paper[] = "Garcia-Molina and Salem: Sagas (1987), section 1", tcc_part[] = "the lab's guide, part 4";
 static const char *const service_names[LEGS] = { "flight", "hotel", "car" };
@@ -267,7 +270,7 @@ static enum trip_state state_in(struct play *p, const struct op *op)
 /* Without a refusal, n1 may give up only after the timeout or a restart. */
 static void check_reason(struct play *p, const struct trip *t)
 {
-	static const struct wording hasty = { "Validity: a trip fails only after a refusal, a timeout or a restart", NULL,
+	static const struct wording hasty = { NO_HASTY_FAILURE, NULL,
 		"n1 keeps trying to book trip {0} for at least 1 s", "it was requested at {@a}, and n1 had given up by {@b}",
 		"no service had refused. Does n1 resend a request that has no reply, instead of giving up?",
 		.lesson_rule = RULE_VALIDITY, .subject = SUBJECT("trip", "{0}", 'a'),
@@ -612,4 +615,9 @@ void need_balanced_books(struct play *p, int64_t limit_ms)
 	need_trip_rules(p);
 	for (int i = 0; i < LEGS; i++)
 		check_stock(p, i);
+}
+
+const char *trips_live_wrong_time(struct play *p)
+{
+	return strcmp(live_violation()->rule, NO_HASTY_FAILURE) == 0 ? live_wrong_time(p, lane_bit(ORCHESTRATOR)) : NULL;
 }

@@ -5,7 +5,6 @@
  *
  * Not prescribed: the messages between groups, whether shards are pushed or pulled, where session tables are kept, and
  * how reads are made linearizable. */
-#include "model_bounds.h"
 #include "parts/pictures.h"
 #include "shard_kv.h"
 

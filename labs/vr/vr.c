@@ -39,6 +39,7 @@ struct state {
 	const char *crash_after; /* the next replica that sends this type crashes; or NULL */
 	int64_t storm_end_ns;
 	bool has_excess_crash;   /* in a live run: one that the fault model does not allow */
+	bool has_unsafe_restart; /* after such a crash; until then, no replica has forgotten anything */
 };
 
 static struct state *state_of(struct play *p)
@@ -664,13 +665,18 @@ static void watch_live(struct play *p, const struct event *e)
 {
 	struct state *s = state_of(p);
 	s->has_excess_crash |= e->kind == EVENT_KILL && !vr_may_crash(&s->vr, p, e->src);
+	s->has_unsafe_restart |= e->kind == EVENT_START && s->has_excess_crash;
 	vr_watch(&s->vr, p, e);
 }
 
-static const char *find_excess_crash(struct play *p)
+static const char *why_quorums_may_fail(struct play *p)
 {
-	return state_of(p)->has_excess_crash ? "the lesson assumes that at most a minority is down or recovering, and that "
-		"a replica crashes only in a view that a majority has reached" : kv_live_duplicated_update(p);
+	if (play_nodes(p) % 2 == 0)
+		return "the lesson assumes 2f + 1 replicas: in an even group, two quorums of f + 1 need not overlap";
+	if (state_of(p)->has_unsafe_restart)
+		return "the lesson assumes that at most a minority is down or recovering, and that a replica crashes only in a "
+			"view that a majority has reached";
+	return kv_live_duplicated_update(p);
 }
 
 const struct lab lab_vr = {
@@ -680,7 +686,7 @@ const struct lab lab_vr = {
 	.picture = &kv_history_picture,
 	.live = LIVE_CHECKS({ "log matching, the rules of commits, view changes and recovery, linearizability",
 		KV_LIVE_HANDLERS, .restart_part = "recovery", .begin = begin_store, .watch = watch_live,
-		.tolerates = FAULT_BIT(FAULT_KILL), .broken_assumption = find_excess_crash }),
+		.tolerates = FAULT_BIT(FAULT_KILL), .broken_assumption = why_quorums_may_fail }),
 	.rules = LESSON_RULES(
 		RULE(1, PROPERTY_LINEARIZABILITY), RULE(1, PROPERTY_ERROR_CODES), RULE(1, "no shared state"),
 		RULE(1, PROPERTY_FRESH_READS), RULE(1, PROPERTY_DURABLE_WRITES), RULE(10, PROPERTY_MAJORITY_WRITES),

@@ -189,6 +189,8 @@ static int play(struct run_spec *spec, const struct options *o, const char *runs
 	int rc = block_signals(&s, &e) != 0 || run_session(&s, spec, o, &result, &e) != 0 ? cmd_world(&e) : 0;
 	if (rc == 0)
 		rc = tell_end(&result, &s, path);
+	if (s.play && result.verdict != VERDICT_PASS && access(path, F_OK) == 0)
+		fprintf(stderr, "The run up to this point is stored in %s\n", path);
 	report_server_log(stderr, &plain, &result, path);
 	if (s.signals >= 0) {
 		result_done(&result);

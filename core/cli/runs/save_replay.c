@@ -55,7 +55,9 @@ static int replay_as_test(struct replay *r, struct result *result, struct err *e
 static void print_outcome(struct buf *b, const struct replay *r, const struct result *result)
 {
 	const char *rule = r->violation ? json_text(r->violation, "rule") : result->rule;
-	if (result->verdict == VERDICT_UNKNOWN)
+	if (result->verdict == VERDICT_UNKNOWN && result->seen && strstr(result->seen, r->rule))
+		buf_str(b, "A replay broke the rule again. A test gives no verdict, because a correct node could do so too.");
+	else if (result->verdict == VERDICT_UNKNOWN)
 		buf_printf(b, "In a replay, it got no verdict: %s.", result->seen ? result->seen : rule);
 	else if (strcmp(rule, r->rule) == 0)
 		buf_str(b, "A replay broke the rule again.");

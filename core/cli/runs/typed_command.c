@@ -6,7 +6,7 @@
 #include "catalogue.h"
 #include "fabric.h"
 #include "fault_effect.h"
-#include "fault_support.h"
+#include "fault_refusal.h"
 #include "live_lie.h"
 #include "live_workloads.h"
 #include "request_examples.h"
@@ -33,10 +33,7 @@ static enum typed_result translate_fault(const struct run_state *s, const struct
 		err_set(why, "%s. Try %s", e.text, verb->examples);
 		return TYPED_INVALID;
 	}
-	bool use_sockets = s->sockets || s->servers;
-	struct cluster cluster = { .kind = use_sockets ? CLUSTER_SOCKETS : CLUSTER_LINES, .has_disks = s->disks };
-	const struct fabric_ops *fabric = fabric_find(s->fabric);
-	if (fabric && fault_check_supported(fabric, &cluster, &faults[0], why) != 0)
+	if (fault_is_refused(s, &faults[0], why))
 		return TYPED_INVALID;
 	return faults_have_effect(s, faults, n, why) ? TYPED_OK : TYPED_NO_EFFECT;
 }

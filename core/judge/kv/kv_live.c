@@ -7,6 +7,7 @@
 #include "kit.h"
 #include "kv.h"
 #include "kv_retries.h"
+#include "model_bounds.h"
 #include "query.h"
 #include "suspects.h"
 
@@ -182,4 +183,10 @@ void kv_live_judge(struct play *p)
 	mark_repeated_values(p, kv);
 	kv_judge(p);
 	kv_need_same_results(p);
+}
+
+const char *kv_live_lease_or_duplicate(struct play *p)
+{
+	const char *why = live_unsafe_lease(p);
+	return why ? why : kv_live_duplicated_update(p);
 }

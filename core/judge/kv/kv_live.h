@@ -17,5 +17,7 @@ void kv_live_ended(struct play *, struct op *);
 void kv_live_judge(struct play *);
 /* For `broken_assumption`: an update without a session may have been forwarded, and then duplicated. */
 const char *kv_live_duplicated_update(struct play *);
+/* The same, for a lesson that also allows reads under a lease. */
+const char *kv_live_lease_or_duplicate(struct play *);
 
 #endif

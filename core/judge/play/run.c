@@ -333,8 +333,8 @@ static void set_up(struct play *p, const struct run_spec *spec, struct result *r
 	p->history = history_new(&p->arena);
 	p->services = services_new(rng_derive(seed, 2));
 	if (spec->lab->pages)
-		services_add_pages(p->services, spec->seed);
-	rng_seed(&p->rng, rng_derive(spec->seed, 3));
+		services_add_pages(p->services, seed);
+	rng_seed(&p->rng, rng_derive(seed, 3));
 	for (int i = 0; i < NODES_MAX; i++)
 		p->node[i].exit_status = -1;
 	p->client[0].msg_id = INIT_MSG_ID; /* "c0" says init */
@@ -619,7 +619,8 @@ static int run_open(struct play *p, struct run_repeats *repeats, keep_fn keep, v
 	PROFILED(PROFILE_STARTS, p->ops->close(p->fabric));
 	p->result->profile = profile_end();
 	int rc = accept_verdict(p, e);
-	if (rc < 0 && !is_repeated && strcmp(p->result->rule, SERVER_NODE_RULE) == 0) { /* keep the servers' logs */
+	bool is_worth_keeping = p->unjudged || strcmp(p->result->rule, SERVER_NODE_RULE) == 0; /* live, or has logs */
+	if (rc < 0 && !is_repeated && is_worth_keeping) {
 		close_store(p, &(struct err){ "" });
 		return rc;
 	}

@@ -189,15 +189,25 @@ static void expedite_loss(struct play *p, struct fault f, uint64_t fault_seq)
 	play_pump(p, play_now(p));
 }
 
+/* A restart fails if the program is gone, and a reset on proc if dlab may not take the node's sockets. Neither harms
+ * the run, so both are tried here, where an error is not fatal. */
+static int try_fault(struct play *p, const struct fault *f, struct err *e)
+{
+	if (fault_check_supported(p->ops, &p->cluster, f, e) != 0)
+		return -1;
+	bool may_fail = f->kind == FAULT_START || (f->kind == FAULT_RESET && p->ops == &fabric_proc);
+	return may_fail ? p->ops->fault(p->fabric, f, e) : 0;
+}
+
 /* Faults are recorded and never left out, and a node may be down as long as one likes. */
 static int inject(struct play *p, struct slice line, struct err *e)
 {
 	struct fault f[RUN_FAULTS_MAX];
 	int n = run_fault_parse(&p->lanes, line, f, e);
-	if (n > 0 && fault_check_supported(p->ops, &p->cluster, &f[0], e) != 0)
+	if (n > 0 && try_fault(p, &f[0], e) != 0)
 		n = -1;
 	uint64_t first_seq = trace_count(p->trace) + 1;
-	for (int i = 0; i < n; i++)
+	for (int i = 0; i < n && f->kind != FAULT_START; i++) /* the fabric has recorded a start */
 		play_fault_quietly(p, &f[i]);
 	play_pump(p, play_now(p) + (p->ops->defer_fault != NULL)); /* a deferred fault holds once time passes */
 	if (n > 0 && f->kind == FAULT_LOSE && f->number && p->ops->deterministic)

@@ -1,0 +1,32 @@
+#include "fault_refusal.h"
+
+#include "fault_support.h"
+
+/* The fabric's note comes before any node is ready. */
+static unsigned unavailable_kinds(const struct run_state *s)
+{
+	unsigned kinds = 0;
+	const struct event *e;
+	for (uint64_t seq = 1; !kinds && seq <= s->now->seq && (e = s->event(s->ctx, seq)) && e->kind != EVENT_READY; seq++)
+		kinds = unavailable_faults_of(e);
+	return kinds;
+}
+
+static int check_fault(const struct run_state *s, const struct fabric_ops *fabric, const struct fault *f, struct err *e)
+{
+	bool use_sockets = s->sockets || s->servers;
+	struct cluster cluster = { .kind = use_sockets ? CLUSTER_SOCKETS : CLUSTER_LINES, .has_disks = s->disks };
+	bool shapes_traffic = fault_is_of_links(f->kind) && !fault_has(f->kind, FAULT_REPAIR | FAULT_SOCKETS);
+	if (fault_check_supported(fabric, &cluster, f, e) != 0)
+		return -1;
+	if (use_sockets && shapes_traffic && fabric == &fabric_proc)
+		return err_set(e, "\"%s\" needs --fabric sim or docker: on proc, socket traffic does not pass through dlab",
+			fault_kind_name(f->kind));
+	return fabric->in_containers ? fault_check_available(unavailable_kinds(s), f, e) : 0;
+}
+
+bool fault_is_refused(const struct run_state *s, const struct fault *f, struct err *why)
+{
+	const struct fabric_ops *fabric = fabric_find(s->fabric);
+	return fabric && check_fault(s, fabric, f, why) != 0;
+}
