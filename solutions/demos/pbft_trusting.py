@@ -9,5 +9,8 @@ class TrustsThePrimary(DrawnReplica):
             self.decided[number] = digest
             self.execute()
 
+    def be_patient(self) -> None:
+        """It never suspects the primary, so no view change ends the attack."""
+
 
 pbft.main(TrustsThePrimary)

@@ -11,7 +11,7 @@
 #include "scenario_files.h"
 #include "source_save.h"
 
-enum { REPLAY_MOST_S = 10, AFTERMATH_MS = 1000 };
+enum { REPLAY_MOST_S = 10, AFTERMATH_MS = 1000, TURN_MS = 2000 };
 
 void puzzle_done(struct puzzle *z)
 {
@@ -181,6 +181,24 @@ static void hand_over(struct live_control *c)
 	c->dash->message[0] = '\0';
 }
 
+/* The time that a player takes to think must not age messages beyond what the lesson allows. So time stands still in
+ * manual mode, and otherwise stops a while after each command. Space continues it. */
+static void wait_for_player(struct live_control *c)
+{
+	struct dash *d = c->dash;
+	if (!d->playing || !c->branch.n)
+		return;
+	int64_t command_ns = c->branch.action[c->branch.n - 1].place.t_ns;
+	bool is_manual = dash_moment(d)->manual == lanes_all_nodes(source_lanes(d->source));
+	if (c->puzzle.waited_ns == command_ns || (!is_manual && d->t_ns - command_ns < TURN_MS * NS_PER_MS))
+		return;
+	c->puzzle.waited_ns = command_ns;
+	d->playing = false;
+	d->follow = true;
+	if (!is_manual)
+		dash_say(d, false, "Time waits for your next move. Space lets it run.");
+}
+
 static void follow_attack(struct live_control *c)
 {
 	struct puzzle *z = &c->puzzle;
@@ -191,6 +209,8 @@ static void follow_attack(struct live_control *c)
 		return;
 	if (z->stage == PUZZLE_ATTACK && is_solved(d))
 		d->playing = false;
+	if (z->stage == PUZZLE_ATTACK)
+		wait_for_player(c);
 	z->stage = is_solved(d) ? PUZZLE_SOLVED : PUZZLE_ATTACK;
 	(is_solved(d) ? caption_success : caption_attack)(c);
 }

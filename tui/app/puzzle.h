@@ -20,6 +20,7 @@ struct puzzle {
 	const struct scenario *scenario; /* borrowed */
 	struct scenario *replay;         /* owned; or NULL */
 	enum puzzle_stage stage;
+	int64_t waited_ns; /* the time of the last command after which time was stopped */
 	bool shows_hint;
 	char say[DEMO_TEXT_MAX], gate[DEMO_TEXT_MAX];
 };

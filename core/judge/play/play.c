@@ -30,6 +30,7 @@
 #include "phase_log.h"
 #include "pollers.h"
 #include "profile.h"
+#include "scenario_test.h"
 #include "stored_data.h"
 #include "suspects.h"
 #include "swarm.h"
@@ -63,7 +64,6 @@ int play_nodes(const struct play *p) { return p->lanes.nodes; }
 int64_t play_now(const struct play *p) { return p->ops->now(p->fabric); }
 int64_t play_elapsed_ms(const struct play *p) { return (play_now(p) - p->t0_ns) / NS_PER_MS; }
 struct rng *play_rng(struct play *p) { return &p->rng; }
-uint64_t play_seed(const struct play *p) { return p->spec->seed; }
 bool play_time_is_exact(const struct play *p) { return p->ops->deterministic; }
 bool play_steps_are_exact(const struct play *p)
 {
@@ -72,13 +72,20 @@ bool play_steps_are_exact(const struct play *p)
 
 bool play_order_is_exact(const struct play *p) { return p->ops->can & FAULT_BIT(FAULT_HOLD); }
 
+/* Seed 1 repeats a saved run. */
+uint64_t play_seed(const struct play *p)
+{
+	const struct scenario *saved = saved_run_of_test(p->test);
+	return saved ? (uint64_t)saved->seed + p->spec->seed - 1 : p->spec->seed;
+}
+
 struct slice play_page(struct play *p, int64_t page)
 {
 	struct buf b = BUF_EMPTY;
 	if (p->spec->input)
 		buf_slice(&b, text_input_page(p->spec->input, page));
 	else
-		page_print(&b, p->spec->seed, page);
+		page_print(&b, play_seed(p), page);
 	struct slice text = arena_copy(&p->arena, buf_as_slice(&b));
 	buf_done(&b);
 	return text;

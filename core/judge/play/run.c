@@ -325,7 +325,7 @@ static void set_up(struct play *p, const struct run_spec *spec, struct result *r
 	else
 		swarm_draw(p);
 	const struct scenario *saved = saved_run_of_test(p->test);
-	uint64_t seed = saved ? (uint64_t)saved->seed + spec->seed - 1 : spec->seed; /* seed 1 repeats a saved run */
+	uint64_t seed = play_seed(p);
 	lanes_init(&p->lanes, spec->nodes ? spec->nodes : p->test->nodes, saved ? (int)saved->first : spec->first);
 	if (p->test->etcd)
 		lanes_use_etcd(&p->lanes);

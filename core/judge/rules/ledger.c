@@ -224,10 +224,14 @@ static const char *if_view_changed(struct play *p, const struct entry *a, const 
 static _Noreturn void fail_divided(struct play *p, const struct entry *a, const struct entry *b,
 	struct ledger_cause cause)
 {
-	struct finding_claim second = CLAIM(b->seq, play_text(p, "executed %s", say_request(p, b->op)));
+	const char *one = say_request(p, a->op), *other = say_request(p, b->op);
+	if (strcmp(one, other) == 0)
+		other = play_text(p, "%s add %lld", b->op->call_seq > a->op->call_seq ? "a later" : "an earlier",
+			(long long)amount_of(b->op));
+	struct finding_claim second = CLAIM(b->seq, play_text(p, "executed %s", other));
 	second.is_wrong = !cause.claim.says;
 	FAIL_AS(p, &two_requests, .at = { a->seq, b->seq, a->op->call_seq, b->op->call_seq }, .n = { a->number },
-		.text = { say_request(p, a->op), say_request(p, b->op),
+		.text = { one, other,
 			if_view_changed(p, a, b, " If the view changed, was the latest prepared request carried over?") },
 		.lesson_rule = cause.lesson_rule, .claims = { second, cause.claim });
 }
