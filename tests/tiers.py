@@ -144,7 +144,7 @@ def sweeps():
     for lab in lab_ids():
         yield script("labs/live_rules.py", "--all-tests", name=f"sweep labs/live_rules.py {lab}",
                      minutes=60, labs=(lab,), by_name=lab not in SOAK_LABS)
-        yield script("labs/live_blame.py", "--runs", "100", name=f"sweep labs/live_blame.py {lab}",
+        yield script("labs/live_blame.py", "--runs", "100", "--saves", "20", name=f"sweep labs/live_blame.py {lab}",
                      minutes=60, labs=(lab,), by_name=lab not in SOAK_LABS)
     yield script("labs/old_solutions.py", "-k", "python", "-k", "c", "-k", "go", "--storms", "5",
                  name="old references", minutes=120, alone=True)

@@ -1026,9 +1026,11 @@ static void judge_live(struct play *p)
 static const char *why_keys_may_expire(struct play *p)
 {
 	enum { LIMIT_MS = 3000 };
-	FOR_EVENTS_TO_VIOLATION(e, p, 0, EVENT_RECV)
-		if (is_between_nodes(p, e) && e->t_ns - trace_message(play_trace(p), e->msg)->t_ns > LIMIT_MS * NS_PER_MS)
+	FOR_EVENTS_TO_VIOLATION(e, p, 0, EVENT_RECV) {
+		const struct event *sent = trace_message(play_trace(p), e->msg);
+		if (sent && is_between_nodes(p, sent) && e->t_ns - sent->t_ns > LIMIT_MS * NS_PER_MS)
 			return "the lesson assumes that a message is in flight for at most 3 s";
+	}
 	const char *early = live_early_timer(p, lane_bit(0)); /* at a front end, it only causes a retry */
 	return early ? early : live_late_timer(p, LIMIT_MS);
 }

@@ -10,10 +10,18 @@ node = dlab.Node()
 counter = itertools.count(1)
 
 
+def draw(new_id: str) -> None:
+    """The picture has a file of its own, so that it can show what the node has forgotten."""
+    issued = node.load("drawn") or {}
+    issued[new_id] = issued.get(new_id, 0) + 1
+    node.save("drawn", issued)
+    node.show("id", new_id, "issued" if issued[new_id] == 1 else "issued AGAIN", tone=issued[new_id], settled=True)
+
+
 @node.on("generate")
 def generate(msg: dict) -> None:
     new_id = f"{node.node_id}-{next(counter)}"
-    node.show("id", new_id, "issued", settled=True)
+    draw(new_id)
     node.reply(msg, {"type": "generate_ok", "id": new_id})
 
 

@@ -79,13 +79,16 @@ class DrawnBank(tpc.Bank):
         arrows += [{"at": name, "label": "abort"} for name in self.presumed]
         return item(tpc.COORDINATOR, f"n1 coordinator{self.txn_suffix()}", detail=detail, to=arrows, layer=0)
 
+    def in_doubt(self) -> list[int]:
+        return list(self.promised)
+
     def participant(self) -> Item:
         """While it is in doubt about any transaction, it shows the oldest of those, and no other's outcome."""
         me, account = self.node.node_id, min(self.changes.keys() & self.accounts.keys() or self.accounts)
-        if not self.promised:
+        if not self.in_doubt():
             return item(me, f"{me} {self.state}{self.txn_suffix()}", colour=COLOURS.get(self.state), layer=1,
                         heading="participants", detail=f"account {account}: {self.accounts[account][0]}")
-        number = min(self.promised)
+        number = min(self.in_doubt())
         account = min(self.promised[number])
         has_asked = self.node.now() - self.prepared_ms.get(number, 0) >= tpc.ASK_MS
         return item(me, f"{me} {'BLOCKED' if has_asked else 'prepared'}", colour="orange", layer=1,

@@ -276,7 +276,7 @@ static int send_on_sim(struct live_control *c, const char *line, struct err *e)
 	live_time(c->live, live_granted_ns(c->live) + 1);
 	catch_up(c, COMMAND_LIMIT_MS);
 	dash_goto_present(d);
-	d->playing |= in_branch(c);
+	d->playing = (d->playing || in_branch(c)) && !puzzle_holds_time(c);
 	d->follow = !d->playing;
 	return 0;
 }

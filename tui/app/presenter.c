@@ -22,7 +22,7 @@ static void narrate(struct presenter *p)
 	bool new_step = d->narration.step != r->step + 1;
 	demo_show_step(d, &r->script, (size_t)r->step);
 	d->narration.steps = (int)r->demo->steps_n;
-	d->narration.gate = demo_gate(r);
+	d->narration.gate = p->starting && r->demo->goal ? NULL : demo_gate(r); /* a goal invites commands */
 	if (r->phase != DEMO_SAYING || p->starting)
 		d->narration.keys = NULL;
 	if (new_step)

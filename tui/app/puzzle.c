@@ -158,10 +158,10 @@ static void set_up(struct live_control *c)
 	struct presenter *p = c->presenter;
 	if (p->starting || !c->live)
 		return;
-	if (c->dash->narration.branch) /* a key came too early */
-		control_return(c, &(struct err){ "" });
-	else if ((size_t)p->run.step == c->puzzle.scenario->goal_step)
+	if ((size_t)p->run.step == c->puzzle.scenario->goal_step)
 		c->puzzle.stage = PUZZLE_ATTACK;
+	else if (c->dash->narration.branch) /* a key came too early */
+		control_return(c, &(struct err){ "" });
 	else if (!p->run.hurry || !c->dash->playing) /* an early key may have paused it */
 		presenter_key(p, 1);
 }
@@ -181,22 +181,23 @@ static void hand_over(struct live_control *c)
 	c->dash->message[0] = '\0';
 }
 
-/* The time that a player takes to think must not age messages beyond what the lesson allows. So time stands still in
- * manual mode, and otherwise stops a while after each command. Space continues it. */
+bool puzzle_holds_time(const struct live_control *c)
+{
+	return c->puzzle.stage == PUZZLE_ATTACK &&
+		dash_moment(c->dash)->manual == lanes_all_nodes(source_lanes(c->dash->source));
+}
+
+/* The time that a player takes to think must not age messages beyond what the lesson allows. */
 static void wait_for_player(struct live_control *c)
 {
 	struct dash *d = c->dash;
-	if (!d->playing || !c->branch.n)
+	int64_t turn_end_ns = c->branch.n ? c->branch.action[c->branch.n - 1].place.t_ns + TURN_MS * NS_PER_MS : INT64_MAX;
+	if (!d->playing || d->t_ns < turn_end_ns || c->puzzle.turn_end_ns == turn_end_ns)
 		return;
-	int64_t command_ns = c->branch.action[c->branch.n - 1].place.t_ns;
-	bool is_manual = dash_moment(d)->manual == lanes_all_nodes(source_lanes(d->source));
-	if (c->puzzle.waited_ns == command_ns || (!is_manual && d->t_ns - command_ns < TURN_MS * NS_PER_MS))
-		return;
-	c->puzzle.waited_ns = command_ns;
+	c->puzzle.turn_end_ns = turn_end_ns;
 	d->playing = false;
 	d->follow = true;
-	if (!is_manual)
-		dash_say(d, false, "Time waits for your next move. Space lets it run.");
+	dash_say(d, false, "Time waits for your next move. Space lets it run.");
 }
 
 static void follow_attack(struct live_control *c)

@@ -20,11 +20,13 @@ struct puzzle {
 	const struct scenario *scenario; /* borrowed */
 	struct scenario *replay;         /* owned; or NULL */
 	enum puzzle_stage stage;
-	int64_t waited_ns; /* the time of the last command after which time was stopped */
+	int64_t turn_end_ns;             /* where time last stopped to wait for the player */
 	bool shows_hint;
 	char say[DEMO_TEXT_MAX], gate[DEMO_TEXT_MAX];
 };
 
+/* In manual mode, time stands still between the commands of an attack. */
+bool puzzle_holds_time(const struct live_control *);
 /* After presenter_tick. Notices when a puzzle begins or ends, and writes its captions. True if they have changed. */
 bool puzzle_tick(struct live_control *);
 /* The key for a demo's next step (by > 0), its previous step (by < 0) or a hint (0).
