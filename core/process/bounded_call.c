@@ -1,5 +1,6 @@
 #include "bounded_call.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
@@ -24,12 +25,28 @@ void bounded_call_progress(void)
 		atomic_store_explicit(has_progressed, true, memory_order_relaxed);
 }
 
+static void close_files_except(int kept)
+{
+	DIR *files = opendir("/proc/self/fd");
+	if (!files)
+		return;
+	for (const struct dirent *entry; (entry = readdir(files));) {
+		int fd = (int)strtol(entry->d_name, NULL, 10);
+		if (fd > STDERR_FILENO && fd != kept && fd != dirfd(files))
+			close(fd);
+	}
+	closedir(files);
+}
+
+/* The first byte tells the parent that the files are closed. */
 static _Noreturn void answer_and_exit(const struct bounded_call *call, int fd, pid_t parent)
 {
 	struct buf answer = BUF_EMPTY;
 	prctl(PR_SET_PDEATHSIG, SIGKILL);
+	if (call->closes_files)
+		close_files_except(fd);
 	FILE *to = getppid() == parent ? fdopen(fd, "w") : NULL;
-	if (!to)
+	if (!to || write(fd, "", 1) != 1)
 		_exit(EXIT_FAILURE);
 	call->function(call->ctx, &answer);
 	bool is_sent = fwrite(buf_cstr(&answer), 1, answer.n, to) == answer.n && fflush(to) == 0;
@@ -63,25 +80,26 @@ static bool read_some(int fd, struct buf *answer)
 	return n > 0 || (n < 0 && errno == EINTR);
 }
 
-/* False if the process has stalled. Real time is counted in checks, which leaves out the time of a suspension. */
-static bool read_answer(const struct bounded_call *call, pid_t pid, int fd, atomic_bool *progress, struct buf *answer)
+/* Real time is counted in waits, which leaves out the time of a suspension. */
+static bool is_stalled(struct running_call *r, int waited_ms)
 {
-	int64_t progress_cpu_ns = 0, stalled_ns = 0;
-	for (;;) {
-		bool is_over = has_exited(pid);
-		int ready = poll(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1, is_over ? 0 : CHECK_MS);
-		if (ready > 0 ? !read_some(fd, answer) : is_over)
-			return true;
-		if (ready != 0)
-			continue;
-		stalled_ns += CHECK_MS * NS_PER_MS;
-		if (atomic_exchange(progress, false)) {
-			progress_cpu_ns = cpu_ns_of(pid);
-			stalled_ns = 0;
-		} else if (stalled_ns > call->real_limit_ns || cpu_ns_of(pid) - progress_cpu_ns > call->cpu_limit_ns) {
-			return false;
-		}
+	r->stalled_ns += waited_ms * NS_PER_MS;
+	if (atomic_exchange(r->progress, false)) {
+		r->progress_cpu_ns = r->cpu_ns;
+		r->stalled_ns = 0;
 	}
+	return r->stalled_ns > r->call.real_limit_ns || r->cpu_ns - r->progress_cpu_ns > r->call.cpu_limit_ns;
+}
+
+bool bounded_call_wait(struct running_call *r, int ms, struct buf *answer)
+{
+	for (int ready = 1; ready != 0 && !r->has_answered;) {
+		bool is_over = has_exited(r->pid);
+		ready = poll(&(struct pollfd){ .fd = r->fd, .events = POLLIN }, 1, is_over ? 0 : ms);
+		r->has_answered = ready > 0 ? !read_some(r->fd, answer) : is_over;
+	}
+	r->cpu_ns = cpu_ns_of(r->pid);
+	return r->has_answered || is_stalled(r, ms);
 }
 
 static int reap(pid_t pid, bool has_stalled, struct err *e)
@@ -98,32 +116,55 @@ static int reap(pid_t pid, bool has_stalled, struct err *e)
 	return status == 0 ? 0 : err_set(e, "exited with status %d", WEXITSTATUS(status));
 }
 
-static int fork_and_wait(const struct bounded_call *call, atomic_bool *progress, struct buf *answer, struct err *e)
+static int fork_call(struct running_call *r, struct err *e)
 {
 	int fd[2];
 	if (pipe2(fd, O_CLOEXEC) != 0)
 		return err_errno(e, "could not start");
 	fflush(NULL);
-	pid_t parent = getpid(), pid = fork();
-	if (pid == 0) {
-		has_progressed = progress;
+	pid_t parent = getpid();
+	r->fd = fd[0];
+	r->pid = fork();
+	if (r->pid == 0) {
+		has_progressed = r->progress;
 		close(fd[0]);
-		answer_and_exit(call, fd[1], parent);
+		answer_and_exit(&r->call, fd[1], parent);
 	}
-	int rc = pid < 0 ? err_errno(e, "could not start") : 0;
+	int rc = r->pid < 0 ? err_errno(e, "could not start") : 0;
 	close(fd[1]);
-	if (rc == 0)
-		rc = reap(pid, !read_answer(call, pid, fd[0], progress, answer), e);
-	close(fd[0]);
+	while (read(fd[0], &(char){ 0 }, 1) < 0 && errno == EINTR)
+		;
+	if (rc != 0)
+		close(fd[0]);
+	return rc;
+}
+
+int bounded_call_start(struct running_call *r, const struct bounded_call *call, struct err *e)
+{
+	*r = (struct running_call){ .call = *call };
+	r->progress = mmap(NULL, sizeof *r->progress, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	if (r->progress == MAP_FAILED)
+		return err_errno(e, "could not start");
+	int rc = fork_call(r, e);
+	if (rc != 0)
+		munmap(r->progress, sizeof *r->progress);
+	return rc;
+}
+
+int bounded_call_end(struct running_call *r, struct err *e)
+{
+	int rc = reap(r->pid, !r->has_answered, e);
+	close(r->fd);
+	munmap(r->progress, sizeof *r->progress);
 	return rc;
 }
 
 int bounded_call(const struct bounded_call *call, struct buf *answer, struct err *e)
 {
-	atomic_bool *progress = mmap(NULL, sizeof *progress, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-	if (progress == MAP_FAILED)
-		return err_errno(e, "could not start");
-	int rc = fork_and_wait(call, progress, answer, e);
-	munmap(progress, sizeof *progress);
-	return rc;
+	struct running_call r;
+	if (bounded_call_start(&r, call, e) != 0)
+		return -1;
+	while (!bounded_call_wait(&r, CHECK_MS, answer))
+		;
+	return bounded_call_end(&r, e);
 }

@@ -8,7 +8,10 @@ json_t *live_report_of(struct store_run *run)
 
 void live_report_print_stopped(struct buf *b, const json_t *check)
 {
-	buf_printf(b, "Stopped checking %s: %s.", json_text(check, "rules"), json_text(check, "stopped"));
+	if (json_get(check, "stopped"))
+		buf_printf(b, "Stopped checking %s: %s.", json_text(check, "rules"), json_text(check, "stopped"));
+	else if (json_get(check, "gap"))
+		buf_printf(b, "Still checking %s, but %s.", json_text(check, "rules"), json_text(check, "gap"));
 }
 
 static void print_running(struct buf *b, const json_t *report)
@@ -41,7 +44,7 @@ void live_report_print_checks(struct buf *b, const json_t *report)
 	else
 		print_running(b, report);
 	for (size_t i = 0; i < json_array_size(checks); i++)
-		if (json_get(json_array_get(checks, i), "stopped")) {
+		if (json_get(json_array_get(checks, i), "stopped") || json_get(json_array_get(checks, i), "gap")) {
 			live_report_print_stopped(b, json_array_get(checks, i));
 			buf_char(b, '\n');
 		}

@@ -2,7 +2,8 @@
  *
  *   "lab"        whose rules these are; absent if the run names no lab
  *   "has_rules"  true if the lab has live checks
- *   "checks"     [{rules, stopped}], those that apply to the run; `stopped` says why the rules are no longer checked
+ *   "checks"     [{rules, stopped}], those that apply to the run; `stopped` says why the rules are no longer checked,
+ *                and `gap` why some replies were only checked in part
  *   "test"       in a fork of a test: a sentence on what has become of the test
  *   "waits"      true while such a fork is unchanged, so that only the test's own checks speak
  *   "violation"  a verdict (verdict_text.h), with these further members:
@@ -23,7 +24,7 @@
 json_t *live_report_of(struct store_run *);
 /* Which rules are checked, and which are not any more, in lines that each end with a newline. */
 void live_report_print_checks(struct buf *, const json_t *report);
-/* One of those lines, for a check that has stopped; without the newline. */
+/* One of those lines, for a check that has stopped or has a gap; without the newline. */
 void live_report_print_stopped(struct buf *, const json_t *check);
 /* "Rule broken at 1.620 s (n1, n2): agreement: ..." */
 void violation_print_headline(struct buf *, const json_t *violation);

@@ -98,12 +98,6 @@ static void judge(struct play *p)
 	need_state_unchanged(p, before);
 }
 
-static void take_live_request(struct play *p, struct op *op)
-{
-	if (op_is(op, values.add))
-		live_need_unique(p, op, play_text(p, "the value %s", play_quote(p, json_member(op->request, values.value))));
-}
-
 static void judge_live(struct play *p)
 {
 	need_alike(p, &values);
@@ -213,8 +207,7 @@ const struct lab lab_broadcast = {
 		{ .next = next, .day = { .node = OWN_NODE, .rate = GROWING_READS_RATE } })),
 	.calls = calls,
 	.picture = &broadcast_picture,
-	.live = LIVE_CHECKS({ "integrity, no duplication, monotonic reads", .request = take_live_request,
-		.judge = judge_live }),
+	.live = LIVE_CHECKS({ "integrity, no duplication, monotonic reads", .judge = judge_live }),
 	.rules = LESSON_RULES(
 		RULE(RULE_EVENTUAL_CONSISTENCY, "eventual consistency"),
 		RULE_IN("through", RULE_NO_GIVING_UP, "eventual consistency"),

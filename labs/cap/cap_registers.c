@@ -4,6 +4,8 @@
 
 #include "carried.h"
 #include "copies.h"
+#include "field.h"
+#include "live_check.h"
 #include "moment.h"
 #include "op_claims.h"
 #include "query.h"
@@ -37,9 +39,9 @@ static bool uses(const struct op *op, enum cap_register r)
 	return op_counts(op) && (op_is(op, reads_of[r]) || op_is(op, writes_of[r]));
 }
 
-static int64_t value_in(struct play *p, struct slice body)
+static int64_t value_in(struct slice body)
 {
-	return json_get_int(play_json(p, body), "value", 0);
+	return field_int_or(body, "value", 0);
 }
 
 static struct accesses collect(struct play *p, enum cap_register r)
@@ -50,9 +52,9 @@ static struct accesses collect(struct play *p, enum cap_register r)
 	all.writes[0] = (struct access){ &initial_write, 0 };
 	FOR_OPS(op, p, NULL) {
 		if (uses(op, r) && op_is(op, writes_of[r]) && op->status != OP_FAILED)
-			all.writes[all.writes_n++] = (struct access){ op, value_in(p, op->request) };
+			all.writes[all.writes_n++] = (struct access){ op, value_in(op->request) };
 		else if (uses(op, r) && op->status == OP_OK)
-			all.reads[all.reads_n++] = (struct access){ op, value_in(p, op->answer) };
+			all.reads[all.reads_n++] = (struct access){ op, value_in(op->answer) };
 	}
 	return all;
 }
@@ -76,16 +78,19 @@ static const struct access *missed_write(const struct accesses *all, const struc
 	const struct access **old)
 {
 	const struct access *missed = NULL, *end = all->writes + all->writes_n;
-	for (const struct access *w = all->writes; w < end; w++) {
+	for (size_t i = all->writes_n; i-- > 0;) {
+		const struct access *w = &all->writes[i], *newer = w + 1;
 		if (!may_explain(w, read))
 			continue;
-		missed = w + 1;
-		while (missed < end &&
-			!(precedes(w->op, missed->op) && precedes(missed->op, read->op) && hides(all, w->op, missed->op, read->op)))
-			missed++;
-		if (missed == end)
+		while (newer < end &&
+			!(precedes(w->op, newer->op) && precedes(newer->op, read->op) && hides(all, w->op, newer->op, read->op)))
+			newer++;
+		if (newer == end)
 			return NULL;
-		*old = w;
+		if (!missed) {
+			missed = newer;
+			*old = w;
+		}
 	}
 	return missed;
 }
@@ -173,12 +178,12 @@ static bool take_cp(struct play *p, const struct op *op, struct lin_op *out)
 		return false;
 	if (op_is(op, reads_of[CAP_CP])) {
 		out->f = LIN_READ;
-		out->result = op->status == OP_OK ? value_in(p, op->answer) : LIN_ANY;
+		out->result = op->status == OP_OK ? value_in(op->answer) : LIN_ANY;
 		return op->status == OP_OK;
 	}
 	out->f = LIN_WRITE;
-	out->value = value_in(p, op->request);
-	return op->status == OP_OK || was_read(p, out->value);
+	out->value = value_in(op->request);
+	return op->status == OP_OK || play_is_live(p) || was_read(p, out->value);
 }
 
 /* The first arrival of the value at the node, between two events; 0: none. */
@@ -252,6 +257,8 @@ static _Noreturn void fail_stale(struct play *p, const struct access *old, const
 static void need_fresh_reads(struct play *p, const struct accesses *all)
 {
 	for (const struct access *read = all->reads; read < all->reads + all->reads_n; read++) {
+		if (live_is_judged(p, read->op))
+			continue;
 		const struct access *old, *missed = missed_write(all, read, hides_always, &old);
 		if (missed)
 			fail_stale(p, old, missed, read);
@@ -263,7 +270,7 @@ static const struct access *write_behind(struct play *p, const struct op *op)
 {
 	const struct accesses *all = play_data(p);
 	bool is_read = op_is(op, reads_of[CAP_CP]);
-	const struct access read = { op, value_in(p, op->answer) };
+	const struct access read = { op, value_in(op->answer) };
 	for (const struct access *w = all->writes + all->writes_n; --w > all->writes;)
 		if (is_read ? may_explain(w, &read) : w->op == op)
 			return w;
@@ -327,6 +334,8 @@ static const struct access *first_read_of(const struct accesses *all, const stru
 static void need_single_effect(struct play *p, const struct accesses *all)
 {
 	for (const struct access *read = all->reads; read < all->reads + all->reads_n; read++) {
+		if (live_is_judged(p, read->op))
+			continue;
 		const struct access *source = only_source(all, read), *first = first_read_of(all, read);
 		if (!source || precedes(source->op, first->op))
 			continue;
@@ -347,17 +356,26 @@ static void need_single_effect(struct play *p, const struct accesses *all)
 	}
 }
 
-void cap_need_linearizable(struct play *p)
+/* A live check needs these two only to explain a violation. */
+static void need_common_rules(struct play *p, const struct lin_op *ops, size_t n)
 {
-	static const int64_t zero = 0;
+	(void)ops, (void)n;
 	struct accesses *all = arena_alloc(play_arena(p), sizeof *all);
-	struct lin_model model = lin_register;
-	model.start = (struct lin_state){ &zero, 1 };
 	*all = collect(p, CAP_CP);
 	play_set_data(p, all);
 	need_fresh_reads(p, all);
 	need_single_effect(p, all);
+}
+
+void cap_need_linearizable(struct play *p)
+{
+	static const int64_t zero = 0;
+	struct lin_model model = lin_register;
+	model.start = (struct lin_state){ &zero, 1 };
+	if (!play_is_live(p))
+		need_common_rules(p, NULL, 0);
 	need_order(p, &(struct object){ .take = take_cp, .model = &model, .diagnose = diagnose_cp,
+		.rules = play_is_live(p) ? need_common_rules : NULL,
 		.hint = "which copies and timestamps did each read see? Can a read return a value before a majority has it? "
 			"Can two writes get the same timestamp?" });
 }
@@ -419,7 +437,7 @@ static const struct op *cp_write_of(struct play *p, const struct access *read)
 {
 	const struct op *found = NULL;
 	FOR_OPS(op, p, "cp_write")
-		if (op->call_seq < read->op->return_seq && value_in(p, op->request) == read->value)
+		if (op->call_seq < read->op->return_seq && value_in(op->request) == read->value)
 			found = op;
 	return found;
 }
@@ -427,12 +445,13 @@ static const struct op *cp_write_of(struct play *p, const struct access *read)
 static void need_source(struct play *p, const struct accesses *all, const struct access *read)
 {
 	const struct access *source = NULL;
-	for (const struct access *w = all->writes; w < all->writes + all->writes_n; w++) {
+	for (size_t i = all->writes_n; i-- > 0;) {
+		const struct access *w = &all->writes[i];
 		if (!may_explain(w, read))
 			continue;
 		if (w->op == &initial_write || was_known(p, w->op->call_seq, read->op->return_seq, PAST_POSSIBLE))
 			return;
-		source = w;
+		source = source ? source : w;
 	}
 	const struct op *other = source ? NULL : cp_write_of(p, read);
 	const char *hint = "does the register start at 0, and keep a value's sign and all 64 bits?"
@@ -470,6 +489,8 @@ void cap_need_valid_reads(struct play *p)
 {
 	struct accesses all = collect(p, CAP_AP);
 	for (const struct access *read = all.reads; read < all.reads + all.reads_n; read++) {
+		if (live_is_judged(p, read->op))
+			continue;
 		const struct access *old, *missed = missed_write(&all, read, hides_locally, &old);
 		need_source(p, &all, read);
 		if (missed)
@@ -541,9 +562,9 @@ static _Noreturn void fail_diverged(struct play *p, const struct accesses *all, 
 void cap_need_convergence(struct play *p, const struct op *const *reads)
 {
 	struct accesses all = collect(p, CAP_AP);
-	const struct access first = { reads[0], value_in(p, reads[0]->answer) };
+	const struct access first = { reads[0], value_in(reads[0]->answer) };
 	for (int i = 1; i < play_nodes(p); i++) {
-		const struct access other = { reads[i], value_in(p, reads[i]->answer) };
+		const struct access other = { reads[i], value_in(reads[i]->answer) };
 		if (other.value != first.value)
 			fail_diverged(p, &all, &first, &other);
 	}

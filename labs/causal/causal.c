@@ -19,6 +19,7 @@
 #include "phase.h"
 #include "query.h"
 #include "scene.h"
+#include "sessions.h"
 #include "suspects.h"
 #include "swarm.h"
 
@@ -799,7 +800,8 @@ const struct lab lab_causal = {
 		{ .next = next_any_key, .each = keep_context, .day.node = OWN_NODE })),
 	.tests = tests, .calls = calls,
 	.picture = &kv_replicas_picture,
-	.live = LIVE_CHECKS({ "validity, causal consistency", .request = causal_live_request, .judge = check_safety }),
+	.live = LIVE_CHECKS({ "validity, causal consistency", .request = causal_live_request, .ended = sessions_live_ended,
+		.judge = check_safety }),
 	.rules = LESSON_RULES(
 		RULE(RULE_VALIDITY, "validity"),
 		RULE(RULE_VALIDITY, "definite failure"),

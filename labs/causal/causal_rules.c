@@ -70,10 +70,12 @@ static struct accesses collect(struct play *p)
 static const struct access *find_source(struct play *p, struct accesses all, const struct access *read)
 {
 	int64_t value;
-	if (!json_whole(json_get(play_json(p, read->op->answer), "value"), &value))
+	if (session_read_is_ambiguous(p, read->op) ||
+		!json_whole(json_get(play_json(p, read->op->answer), "value"), &value))
 		return NULL;
 	for (struct access *w = all.at; w < read; w++)
-		if (w->is_write && w->op->key == read->op->key && w->op->value == value) {
+		if (w->is_write && w->op->key == read->op->key && w->op->value == value &&
+			(w->op->status != OP_FAILED || !play_is_live(p))) {
 			w->took_effect = true;
 			return w;
 		}
@@ -323,8 +325,6 @@ void causal_live_request(struct play *p, struct op *op)
 {
 	op->key = field_int_or(op->request, "key", 0);
 	op->value = field_int_or(op->request, "value", 0);
-	if (op_is(op, "write"))
-		live_need_unique(p, op, play_text(p, "the value %lld for key %lld", (long long)op->value, (long long)op->key));
 	if (!field_value(op->request, "context").s)
 		return;
 	for (size_t i = history_count(play_history(p)); i-- > 0 && !op->before;) {

@@ -5,6 +5,7 @@
 #include "canon.h"
 #include "carried.h"
 #include "claims.h"
+#include "deliveries_live.h"
 #include "kit.h"
 #include "live_check.h"
 #include "live_setup.h"
@@ -542,8 +543,9 @@ const struct lab lab_chat = {
 		{ .next = next, .day = { .node = OWN_NODE, .rate = GROWING_READS_RATE } })),
 	.calls = calls,
 	.live = LIVE_CHECKS(
-		{ "integrity, no duplication, causal order", .restart_part = "crash", .judge = judge_causal },
-		{ "total order", .restart_part = "crash", .judge = judge_total }),
+		{ "integrity, no duplication, causal order", .restart_part = "crash", .ended = deliveries_live_ended,
+			.judge = judge_causal },
+		{ "total order", .restart_part = "crash", .ended = deliveries_live_ended, .judge = judge_total }),
 	.rules = LESSON_RULES(
 		RULE(RULE_INTEGRITY, "integrity"),
 		RULE_IN("room-garbage", RULE_MALFORMED, "integrity"),

@@ -5,6 +5,7 @@
 #include "calls.h"
 #include "counter_workload.h"
 #include "crdt.h"
+#include "field.h"
 #include "live_setup.h"
 #include "mark.h"
 #include "op_claims.h"
@@ -52,11 +53,12 @@ static void next_gset(struct play *p, struct op *op, struct rng *rng, struct buf
 		buf_printf(body, "{\"type\":\"add\",\"element\":%lld}", (long long)edge_key(p, rng_between(rng, 0, 19)));
 }
 
-static bool has_element(const json_t *list, int64_t element)
+static bool has_element(struct slice list, int64_t element)
 {
-	int64_t item;
-	for (size_t i = 0; i < json_array_size(list); i++)
-		if (json_whole(json_array_get(list, i), &item) && item == element)
+	struct slice item;
+	int64_t number;
+	for (size_t pos = 0; list.n && json_item_next(list, &pos, &item);)
+		if (slice_int(item, &number) && number == element)
 			return true;
 	return false;
 }
@@ -65,13 +67,13 @@ static bool has_element(const json_t *list, int64_t element)
 static void need_own_add(struct play *p, struct crdt_history h, size_t index)
 {
 	const struct op *add = h.op[index];
-	int64_t element = json_get_int(play_json(p, add->request), "element", 0);
+	int64_t element = field_int_or(add->request, "element", 0);
 	for (size_t i = index + 1; i < h.n; i++) {
 		const struct op *read = h.op[i];
 		if (read->status != OP_OK || read->node != add->node || !op_is(read, "read") ||
 			!crdt_certainly_saw(read, add))
 			continue;
-		if (!has_element(crdt_value(p, read), element))
+		if (!live_is_judged(p, read) && !has_element(field_value(read->answer, "value"), element))
 			FAIL_OPS(p, OPS(add, read),
 				.rule = "read-your-writes: a replica returns every element that it acknowledged",
 				.expected = play_text(p, "%lld, whose add %s acknowledged at %s", (long long)element,
@@ -195,7 +197,7 @@ static void play_gset_backlog(struct play *p)
 
 void each_set(struct play *p, const struct op *op)
 {
-	if (op->status == OP_OK && op_is(op, "read") && !call_fits(SLICE("[int]"), crdt_value(p, op)))
+	if (op->status == OP_OK && op_is(op, "read") && call_misfit(p, "read_ok {value:[int]}", op->answer))
 		crdt_fail_format(p, op, "a list of integers");
 }
 

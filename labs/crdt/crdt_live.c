@@ -43,8 +43,7 @@ static void take_counter(struct play *p, struct op *op)
 static void take_register(struct play *p, struct op *op)
 {
 	op->value = field_int_or(op->request, "value", 0);
-	if (is_update(p, op, op_is(op, "write")))
-		live_need_unique(p, op, play_text(p, "the value %lld", (long long)op->value));
+	is_update(p, op, op_is(op, "write"));
 }
 
 /* Numbers an element or a word, from 1. */

@@ -69,10 +69,12 @@ static bool saw_add(const struct updates *u, size_t add, const struct op *op)
 
 static struct crdt_history updates_of(struct play *p, const struct crdt_history *all, const char *type, int64_t element)
 {
-	struct crdt_history some = { .op = arena_alloc(play_arena(p), (all->n + 1) * sizeof(struct op *)) };
-	for (size_t i = 0; i < all->n; i++)
-		if (all->op[i]->key == element && op_is(all->op[i], type))
+	struct crdt_history some = { 0 };
+	for (size_t i = 0, cap = 0; i < all->n; i++)
+		if (all->op[i]->key == element && op_is(all->op[i], type)) {
+			some.op = arena_room(play_arena(p), some.op, some.n, &cap, sizeof(struct op *));
 			some.op[some.n++] = all->op[i];
+		}
 	return some;
 }
 
@@ -250,7 +252,7 @@ static void need_all_removed(struct play *p, const struct updates *u, const stru
 {
 	for (size_t i = 0; i < u->adds.n; i++) {
 		struct shown *shown = shown_of(u, i, read->node);
-		if (!saw_add(u, i, read))
+		if (ended_before(shown->removed, read) || !saw_add(u, i, read))
 			continue;
 		need_removed(p, u, u->adds.op[i], read);
 		shown->removed = shown->removed ? shown->removed : read;

@@ -2,6 +2,7 @@
  * replica has seen, and a replica never returns to a replaced value. */
 #include "crdt.h"
 
+#include "field.h"
 #include "op_claims.h"
 #include "parts/edge_values.h"
 #include "swarm.h"
@@ -37,18 +38,24 @@ static bool is_write(const struct op *op)
 static int64_t value_of(struct play *p, const struct crdt_history *h, const struct op *op)
 {
 	int64_t value = is_write(op) ? op->value : UNWRITTEN;
+	if (!is_write(op) && op->status == OP_OK && live_is_judged(p, op))
+		return field_int_or(op->answer, "value", UNWRITTEN);
 	const json_t *read = op->status == OP_OK && !is_write(op) ? crdt_value(p, op) : NULL;
 	if (!read || json_is_null(read))
 		return value;
 	if (!json_whole(read, &value))
 		crdt_fail_format(p, op, "an integer, or null before the first write");
-	for (size_t i = 0; i < h->n && h->op[i]->call_seq < op->return_seq; i++)
-		if (is_write(h->op[i]) && h->op[i]->value == value) {
-			if (value == 0 && !was_known(p, h->op[i]->call_seq, op->return_seq, PAST_POSSIBLE))
-				continue; /* more likely an initial value than shared state */
-			need_way(p, h->op[i]->call_seq, op->return_seq, play_text(p, "the value %lld", (long long)value));
+	const struct op *unknown = NULL;
+	for (size_t i = h->n; i-- > 0;) {
+		const struct op *write = h->op[i];
+		if (write->value != value || write->call_seq > op->return_seq || !is_write(write))
+			continue;
+		if (crdt_possibly_saw(p, op, write))
 			return value;
-		}
+		unknown = write;
+	}
+	if (unknown && value != 0) /* 0 is more likely an initial value than shared state */
+		need_way(p, unknown->call_seq, op->return_seq, play_text(p, "the value %lld", (long long)value));
 	FAIL_OPS(p, OPS(op), .rule = "integrity: a read returns only values that clients wrote",
 		.expected = "a written value, or null until the node knows of one", .seen = crdt_say_value(p, op),
 		.hint = "where does the value in this reply come from? Does a new register read as null? Does the reply "
@@ -90,14 +97,43 @@ static _Noreturn void fail_replaced(struct play *p, const struct op *old, const 
 		.claims = { claim_step(p, old), claim_step(p, newer), claim_wrong_result(p, read, "value") });
 }
 
+/* Several writes can explain the read, and `newer` need not have replaced them all. */
+static bool has_other_source(struct play *p, const struct crdt_history *h, int64_t value, const struct op *newer,
+	const struct op *read)
+{
+	size_t sources = 0, replaced = 0;
+	for (size_t i = h->n; i-- > 0 && (sources < 2 || sources == replaced);) {
+		const struct op *write = h->op[i];
+		if (write->value != value || !is_write(write) || !crdt_possibly_saw(p, read, write))
+			continue;
+		sources++;
+		replaced += crdt_certainly_saw(newer, write);
+	}
+	return sources > 1 && replaced < sources;
+}
+
+/* A user may write a value several times. A read can then return it unless its node has replaced all those writes. */
+static bool may_be_rewritten(struct play *p, const struct crdt_history *h, const int64_t *values, size_t read)
+{
+	for (size_t newer = read; play_is_live(p) && newer-- > 0;)
+		if (values[newer] != values[read] && crdt_certainly_saw(h->op[read], h->op[newer]))
+			return has_other_source(p, h, values[read], h->op[newer], h->op[read]);
+	return false;
+}
+
 static void need_latest(struct play *p, const struct crdt_history *h, const int64_t *values, size_t read)
 {
-	for (size_t newer = 0; newer < read; newer++) {
+	size_t first = 0;
+	while (values[read] != UNWRITTEN && values[first] != values[read])
+		first++;
+	for (size_t newer = first; newer < read; newer++) {
 		if (values[newer] == values[read] || !crdt_certainly_saw(h->op[read], h->op[newer]))
 			continue;
 		if (values[read] == UNWRITTEN)
 			fail_replaced(p, NULL, h->op[newer], h->op[read]);
-		for (size_t old = newer; old-- > 0;)
+		if (play_is_live(p) && has_other_source(p, h, values[read], h->op[newer], h->op[read]))
+			continue;
+		for (size_t old = newer; old-- > first;)
 			if (values[old] == values[read] && crdt_certainly_saw(h->op[newer], h->op[old]))
 				fail_replaced(p, h->op[old], h->op[newer], h->op[read]);
 	}
@@ -110,7 +146,8 @@ void register_judge(struct play *p)
 	for (size_t i = 0; i < h.n; i++)
 		values[i] = value_of(p, &h, h.op[i]);
 	for (size_t i = 0; i < h.n; i++)
-		if (h.op[i]->status == OP_OK && !is_write(h.op[i]))
+		if (h.op[i]->status == OP_OK && !is_write(h.op[i]) && !live_is_judged(p, h.op[i]) &&
+			!may_be_rewritten(p, &h, values, i))
 			need_latest(p, &h, values, i);
 	need_same_values(p, false,
 		"how does each node rank the two writes, and what breaks the tie?");

@@ -11,7 +11,6 @@
 #include "live_setup.h"
 #include "mark.h"
 #include "op_claims.h"
-#include "pair_index.h"
 #include "parts/edge_values.h"
 #include "parts/pictures.h"
 #include "parts/torn_save.h"
@@ -242,20 +241,6 @@ static int64_t setting_or(struct play *p, const char *name, int64_t otherwise)
 	return otherwise;
 }
 
-static void mark_if_repeated(struct play *p, struct op *put)
-{
-	struct pair_index *written = PLAY_STATE(p, struct pair_index);
-	size_t known = written->n;
-	written->arena = play_arena(p);
-	if (pair_number(written, put->key, put->value) == known)
-		return;
-	for (size_t i = 0; i < history_count(play_history(p)); i++) {
-		struct op *op = history_at(play_history(p), i);
-		if (op_is(op, "put") && op->key == put->key && op->value == put->value)
-			op->extra = VERSION_REPEATED;
-	}
-}
-
 static void take_request(struct play *p, struct op *op)
 {
 	const json_t *request = play_json(p, op->request);
@@ -263,8 +248,6 @@ static void take_request(struct play *p, struct op *op)
 	op->value = json_get_int(request, "value", 0);
 	if (op->node >= setting_or(p, "n", play_nodes(p)))
 		live_exclude(p, op, op_is(op, "put") || op_is(op, "delete") ? "a fallback node did not refuse a write" : NULL);
-	else if (op_is(op, "put"))
-		mark_if_repeated(p, op);
 }
 
 /* A write replaces what the get that returned its context has shown. */
@@ -293,6 +276,8 @@ static void judge_reads(struct play *p)
 {
 	struct versions configured = versions;
 	configured.overwrites = json_is_true(live_setting(p, "overwrite"));
+	if (configured.overwrites && live_has_old_data(p))
+		live_doubt(p, "a value from an earlier run may have a higher version than this run's writes");
 	need_versions(p, &configured, SEES_ALL);
 	if (play_test(p)->config)
 		need_quorums(p);
@@ -920,6 +905,7 @@ const struct lab lab_quorum = {
 	.live = LIVE_CHECKS(
 		{ "integrity", .request = take_request, .judge = judge_values },
 		{ "quorum intersection, no lost updates, overwriting, no resurrection", .restart_part = "siblings",
+			.with_old_data = "quorum intersection, no lost updates",
 			.request = take_context, .judge = judge_reads, .broken_assumption = why_quorums_may_be_disjoint }),
 	.rules = LESSON_RULES(
 		RULE(RULE_QUORUM_INTERSECTION, "quorum intersection"),

@@ -3,6 +3,7 @@
 #include "kit.h"
 #include "query.h"
 #include "replication.h"
+#include "sessions.h"
 
 static bool is_async(struct play *p) { return repl_has_mode(p, "async"); }
 static bool is_sync(struct play *p) { return repl_has_mode(p, "sync"); }
@@ -24,8 +25,8 @@ static void take_async_request(struct play *p, struct op *op)
 			fields_same(earlier->answer, op->request, "token"))
 			op->before = earlier;
 	}
-	if (repl_is_write(op))
-		live_need_unique(p, op, say_write(p, op));
+	op->key = field_int_or(op->request, "key", 0);
+	op->value = field_int_or(op->request, "value", 0);
 }
 
 static void take_request(struct play *p, struct op *op)
@@ -64,7 +65,8 @@ static const char *why_epochs_clash(struct play *p)
 
 const struct live_check repl_live_checks[] = {
 	{ "validity, linearizability at n1, monotonic reads, session guarantees", .part = "async", .applies = is_async,
-		.request = take_async_request, .judge = repl_check_safety, .broken_assumption = why_not_one_leader },
+		.request = take_async_request, .ended = sessions_live_ended,
+		.judge = repl_check_safety, .broken_assumption = why_not_one_leader },
 	{ "linearizability, majority commit, fencing", .part = "failover", .applies = is_sync,
 		.request = take_request, .judge = repl_check_safety, .broken_assumption = why_epochs_clash },
 	{ "linearizability, commit at the tail", .part = "chain", .applies = is_chain,

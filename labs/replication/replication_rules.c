@@ -8,6 +8,7 @@
 #include "query.h"
 #include "replication.h"
 #include "scene.h"
+#include "sessions.h"
 #include "suspects.h"
 
 enum { NOT_THE_LEADER = 11 };
@@ -35,7 +36,7 @@ static const struct op *source_of(const struct history *h, const struct op *read
 	struct slice value = json_member(read->answer, "value");
 	for (size_t i = 0; value.s && i < history_count(h); i++) {
 		const struct op *write = history_at(h, i);
-		if (op_counts(write) && op_is(write, "write") && same_key(write, read) &&
+		if (op_counts(write) && op_is(write, "write") && write->status != OP_FAILED && same_key(write, read) &&
 			json_same(json_member(write->request, "value"), value))
 			return write;
 	}
@@ -92,7 +93,7 @@ void need_no_going_back(struct play *p)
 	const struct op **source = (const struct op **)arena_zero(play_arena(p), (history_count(h) + 1) * sizeof *source);
 	for (size_t i = 0; i < history_count(h); i++) {
 		const struct op *read = history_at(h, i);
-		if (!is_local_read(read))
+		if (!is_local_read(read) || session_read_is_ambiguous(p, read))
 			continue;
 		source[i] = source_of(h, read);
 		if (!source[i] && field_value(read->answer, "value").s)

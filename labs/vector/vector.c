@@ -316,12 +316,6 @@ static void take_pair(struct play *p, struct op *op)
 		live_exclude(p, op, NULL);
 }
 
-static void take_write(struct play *p, struct op *op)
-{
-	if (op_is(op, "write"))
-		live_need_unique(p, op, play_text(p, "the value %lld", (long long)field_int_or(op->request, "value", 0)));
-}
-
 /* The tests send a `receive` only to a node that gets no messages, and never ahead of its own entry. */
 static const char *why_clocks_may_jump(struct play *p)
 {
@@ -437,7 +431,7 @@ const struct lab lab_vector = {
 		{ "the clock condition, exact history", .request = clock_live_request, .judge = need_clock_condition,
 			.tolerates = FAULT_BIT(FAULT_KILL), .broken_assumption = why_clocks_may_jump },
 		{ "comparison", "compare", .request = take_pair, .judge = judge_compare, .tolerates = FAULT_BIT(FAULT_KILL) },
-		{ "integrity, overwriting, no lost updates", "write read", .request = take_write, .judge = judge_use,
+		{ "integrity, overwriting, no lost updates", "write read", .judge = judge_use,
 			.broken_assumption = why_versions_may_jump }),
 	.rules = LESSON_RULES(
 		RULE(RULE_CLOCK_CONDITION, "every event advances the clock"),

@@ -1,6 +1,7 @@
 #include "live_notices.h"
 
 #include <stdio.h>
+#include <unistd.h>
 
 #include "later_part.h"
 #include "lesson_rules.h"
@@ -47,7 +48,7 @@ static void print_stopped_checks(const json_t *before, const json_t *now, const 
 {
 	for (size_t i = 0; i < json_array_size(now); i++) {
 		struct buf text = BUF_EMPTY;
-		if (json_get(json_array_get(now, i), "stopped") && !json_get(json_array_get(before, i), "stopped"))
+		if (!json_equal(json_array_get(now, i), json_array_get(before, i)))
 			live_report_print_stopped(&text, json_array_get(now, i));
 		print_lines(style->yellow, buf_cstr(&text), style->off);
 		buf_done(&text);
@@ -57,6 +58,13 @@ static void print_stopped_checks(const json_t *before, const json_t *now, const 
 static bool has_changed(const json_t *before, const json_t *now, const char *key)
 {
 	return json_get(now, key) && !json_equal(json_get(before, key), json_get(now, key));
+}
+
+/* A terminal gets the list of checks anyway. */
+static void print_unchecked(json_t *report)
+{
+	if (!isatty(STDIN_FILENO))
+		live_notices_print_checks(&(struct live_notices){ report });
 }
 
 void live_notices_update(struct live_notices *n, struct play *p, json_t *report, const struct style *style)
@@ -69,7 +77,11 @@ void live_notices_update(struct live_notices *n, struct play *p, json_t *report,
 	if (has_changed(n->report, report, "violation")) {
 		later_part_add(violation, json_text(report, "lab"), p->spec->argv);
 		print_violation(violation, json_text(report, "lab"), style);
+		if (!json_get(report, "waits"))
+			print_lines("", "The run continues, but no more rules are checked.", "");
 	}
+	if (!n->report && json_get(report, "lab") && !json_array_size(json_get(report, "checks")) && !p->fork)
+		print_unchecked(report);
 	json_decref(n->report);
 	n->report = json_deep_copy(report);
 	json_print(&text, report);

@@ -7,6 +7,8 @@
 #include "kit.h"
 #include "kv_findings.h"
 #include "live_check.h"
+#include "live_registers.h"
+#include "pair_index.h"
 #include "query.h"
 #include "register_scan.h"
 #include "suspects.h"
@@ -586,7 +588,8 @@ static _Noreturn void fail_core(struct play *p, const struct kv *kv, const struc
 		a.core[i] = kv->ops[ops[r->core[i]].index];
 	if (has_repeated_value(&a))
 		fail_plainly(&a);
-	look_for_invented(&a);
+	if (!live_has_old_data(p))
+		look_for_invented(&a);
 	look_for_two_cas(&a);
 	look_for_old(&a);
 	look_for_refused_by_itself(&a);
@@ -604,12 +607,17 @@ static void need_word(struct play *p, const struct kv_op *w, const struct kv_op 
 
 static void need_words(struct play *p, const struct kv *kv)
 {
-	const struct account a = { .p = p, .kv = kv };
+	struct pair_index values = { .arena = play_arena(p) };
+	size_t *writer = arena_alloc(play_arena(p), (kv->n + 1) * sizeof *writer); /* the first one of each value */
+	for (size_t i = kv->n; i-- > 0;)
+		if (kv->ops[i]->f != LIN_READ && kv_call(kv->ops[i]))
+			writer[pair_number(&values, kv->ops[i]->key, kv->ops[i]->value)] = i;
 	for (size_t i = 0; i < kv->n; i++) {
 		int64_t value;
-		const struct kv_op *o = kv->ops[i], *w = found(o, &value) && value != LIN_NIL ? writer_of(&a, o->key, value) : NULL;
-		if (w && !w->repeats_value)
-			need_word(p, w, o);
+		const struct kv_op *o = kv->ops[i];
+		uint32_t number = found(o, &value) && value != LIN_NIL ? pair_find(&values, o->key, value) : PAIR_ABSENT;
+		if (number != PAIR_ABSENT && !kv->ops[writer[number]]->repeats_value && !live_is_judged(p, o->answered))
+			need_word(p, kv->ops[writer[number]], o);
 	}
 }
 
@@ -622,6 +630,11 @@ void kv_judge(struct play *p)
 		n += lin_op_of(kv->ops[i], i, &ops[n]);
 		answered += kv->ops[i]->status == OP_OK;
 	}
+	if (play_is_live(p)) {
+		struct lin_history violation = live_registers_find_violation(p, &lin_map, (struct lin_history){ ops, n });
+		ops = violation.op;
+		n = violation.n;
+	}
 	register_merge_unobserved(ops, n);
 	struct lin_report r = lin_check(play_arena(p), &lin_map, ops, n, &(struct lin_options){ 0 });
 	play_measure(p, "operations checked", (double)answered, "", NULL);
@@ -629,5 +642,6 @@ void kv_judge(struct play *p)
 		r = hard_history_decide(p, &lin_map, LIN_REAL_TIME, &(struct lin_history){ ops, n });
 	if (r.verdict == LIN_FAIL)
 		fail_core(p, kv, ops, &r);
-	need_words(p, kv);
+	if (!live_has_old_data(p))
+		need_words(p, kv);
 }

@@ -25,26 +25,28 @@ static bool compares_exactly(const json_t *value)
 	return text ? !*text || text[strspn(text, "-0123456789")] : json_is_integer(value);
 }
 
-static int64_t take_field(struct play *p, const json_t *request, const char *name)
+static int64_t take_field(struct play *p, struct op *op, const json_t *request, const char *name)
 {
 	const json_t *value = json_get(request, name);
-	if (!compares_exactly(value))
-		play_unknown(p, play_text(p, "the \"%s\" of a request is not a plain number or word, and correct nodes may "
-			"compare it in different ways", name));
+	op->extra |= !compares_exactly(value);
 	return live_number_of(p, value);
 }
 
-static struct kv_op read_operation(struct play *p, const struct op *op)
+/* Sets op->extra if correct nodes may understand the request in different ways. */
+static struct kv_op read_operation(struct play *p, struct op *op)
 {
-	const json_t *request = play_json(p, op->request), *session = json_get(request, "session");
-	struct kv_op o = { .kv = store_of(p), .key = take_field(p, request, "key"), .status = OP_PENDING,
+	json_t *request = field_document(op->request);
+	const json_t *session = json_get(request, "session");
+	struct kv_op o = { .kv = store_of(p), .key = take_field(p, op, request, "key"), .status = OP_PENDING,
 		.seq = json_get_int(request, "seq", 0), .session = session ? live_number_of(p, session) : 0 };
 	o.f = op_is(op, "read") ? LIN_READ : op_is(op, "write") ? LIN_WRITE : LIN_CAS;
 	if (o.f != LIN_READ)
-		o.value = take_field(p, request, o.f == LIN_CAS ? "to" : "value");
+		o.value = take_field(p, op, request, o.f == LIN_CAS ? "to" : "value");
 	if (o.f == LIN_CAS)
-		o.from = take_field(p, request, "from");
+		o.from = take_field(p, op, request, "from");
 	o.is_stale = session ? o.seq < 1 : json_get(request, "seq") != NULL;
+	op->extra |= json_get(request, "create_if_not_exists") != NULL;
+	json_decref(request);
 	return o;
 }
 
@@ -61,6 +63,10 @@ static struct kv_op *find_original(struct kv_op *o)
 {
 	struct kv_op *original = NULL;
 	int64_t superseded = 0; /* the session's previous seq, which a retried read has several times */
+	if (o->session && (!o->kv->sessions || o->session > o->kv->sessions)) { /* new names get higher numbers */
+		o->kv->sessions = o->session;
+		return NULL;
+	}
 	for (size_t i = o->session ? o->kv->n : 0; i-- > 0;) {
 		struct kv_op *earlier = o->kv->ops[i];
 		if (earlier->session != o->session)
@@ -119,7 +125,9 @@ void kv_live_ended(struct play *p, struct op *op)
 	}
 	o->status = OP_OK;
 	o->answered = op;
-	o->result = o->f == LIN_READ ? live_number_of(p, json_get(play_answer(p, op), "value")) : 1;
+	json_t *value = o->f == LIN_READ ? field_document(json_member(op->answer, "value")) : NULL;
+	o->result = o->f == LIN_READ ? live_number_of(p, value) : 1;
+	json_decref(value);
 }
 
 /* --- the judge --- */
@@ -180,6 +188,10 @@ void kv_live_judge(struct play *p)
 	for (size_t i = 0; i < kv->n; i++)
 		if (was_refused(kv->ops[i]))
 			kv->ops[i]->status = OP_FAILED;
+	FOR_OPS(op, p, NULL)
+		if (op->extra && op->data && ((struct kv_op *)op->data)->status != OP_FAILED)
+			live_doubt(p, "a request has a field that is not a plain number or word, which correct nodes may compare "
+				"in different ways");
 	mark_repeated_values(p, kv);
 	kv_judge(p);
 	kv_need_same_results(p);

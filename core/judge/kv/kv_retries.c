@@ -5,6 +5,7 @@
 #include "kit.h"
 #include "kv.h"
 #include "kv_findings.h"
+#include "pair_index.h"
 #include "query.h"
 #include "wording.h"
 
@@ -21,6 +22,7 @@ struct update {
 
 static size_t collect_updates(struct play *p, struct update *all)
 {
+	json_t *latest = json_object(); /* by session: the index of its last update */
 	size_t n = 0;
 	FOR_OPS(op, p, NULL) {
 		struct update *u = &all[n];
@@ -30,17 +32,18 @@ static size_t collect_updates(struct play *p, struct update *all)
 		if (!u->session.n || field_int(op->request, "seq", &u->seq) != FIELD_READ)
 			continue;
 		u->id = trace_request_id(play_trace(p), trace_at(play_trace(p), op->call_seq));
-		struct update *last = u;
-		while (last > all && !slice_eq(last[-1].session, u->session))
-			last--;
-		if (last > all && last[-1].seq > u->seq)
+		const char *session = arena_copy(play_arena(p), u->session).s;
+		int64_t index = json_get_int(latest, session, -1);
+		const struct update *last = index < 0 ? NULL : &all[index];
+		if (last && last->seq > u->seq)
 			continue;
-		if (last > all && last[-1].seq == u->seq)
-			u->original = last[-1].original;
-		else if (last > all)
-			last[-1].original->superseded = op->call_seq;
-		n++;
+		if (last && last->seq == u->seq)
+			u->original = last->original;
+		else if (last)
+			last->original->superseded = op->call_seq;
+		json_object_set_new_nocheck(latest, session, json_integer((json_int_t)n++));
 	}
+	json_decref(latest);
 	return n;
 }
 
@@ -86,15 +89,17 @@ void kv_need_same_results(struct play *p)
 	const struct trace *t = play_trace(p);
 	struct update *all = arena_alloc(play_arena(p), (history_count(play_history(p)) + 1) * sizeof *all);
 	size_t n = collect_updates(p, all), sent = 0;
-	for (uint64_t seq = 1; seq <= trace_count(t); seq++) {
+	struct pair_index requests = { .arena = play_arena(p) }; /* by client and id */
+	size_t *update = arena_alloc(play_arena(p), (n + 1) * sizeof *update);
+	for (uint64_t seq = 1; n && seq <= trace_count(t); seq++) {
 		const struct event *e = trace_at(t, seq);
-		while (sent < n && all[sent].op->call_seq < seq)
-			sent++;
-		for (size_t i = e->kind == EVENT_REPLY && trace_request(t, e) ? sent : 0; i-- > 0;)
-			if (all[i].id == trace_request_id(t, e) && lane_client(play_lanes(p), all[i].op->client) == e->dst) {
-				take_reply(p, all[i].original, e);
-				break;
-			}
+		for (; sent < n && all[sent].op->call_seq < seq; sent++)
+			update[pair_number(&requests, lane_client(play_lanes(p), all[sent].op->client), all[sent].id)] = sent;
+		if (e->kind != EVENT_REPLY || !trace_request(t, e))
+			continue;
+		uint32_t request = pair_find(&requests, e->dst, trace_request_id(t, e));
+		if (request != PAIR_ABSENT)
+			take_reply(p, all[update[request]].original, e);
 	}
 }
 

@@ -121,9 +121,10 @@ static bool is_plain_list(struct slice type, struct slice value)
 {
 	struct slice item;
 	int64_t number;
-	bool is_plain = slice_is(type, "[int]") && value.s[0] == '[';
+	bool has_texts = slice_is(type, "[text]");
+	bool is_plain = (has_texts || slice_is(type, "[int]")) && value.s[0] == '[';
 	for (size_t pos = 0; is_plain && json_item_next(value, &pos, &item);)
-		is_plain = slice_int(item, &number);
+		is_plain = has_texts ? item.s[0] == '"' : slice_int(item, &number);
 	return is_plain;
 }
 

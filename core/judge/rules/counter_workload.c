@@ -3,7 +3,9 @@
 
 #include "claims.h"
 #include "counter_sums.h"
+#include "field.h"
 #include "kit.h"
+#include "live_check.h"
 #include "query.h"
 
 const struct call counter_calls[] = {
@@ -54,7 +56,7 @@ static bool is_read(const struct op *op)
 static int64_t value_of(struct play *p, const struct op *read)
 {
 	int64_t value;
-	if (!json_whole(json_get(play_answer(p, read), "value"), &value))
+	if (field_int(read->answer, "value", &value) != FIELD_READ)
 		FAIL_OPS(p, OPS(read), .rule = "reply format: read_ok contains the counter's value",
 			.expected = "read_ok {value:int}", .seen = say_answer(p, read),
 			.hint = "put an integer in the field \"value\"; a new counter is 0",
@@ -170,14 +172,62 @@ static void need_sum(struct play *p, const struct op *read, struct counter_delta
 
 /* --- all reads --- */
 
+/* The adds of one node, in the order of their requests. */
+struct node_adds {
+	struct running_sum {
+		const struct op *add;
+		int64_t acknowledged; /* the sum up to here */
+	} *at;
+	size_t n, cap;
+};
+
+static void collect_adds(struct play *p, struct node_adds *by_node)
+{
+	FOR_OPS(op, p, NULL) {
+		if (!is_add(op) || op->status != OP_OK)
+			continue;
+		struct node_adds *adds = &by_node[op->node];
+		int64_t before = adds->n ? adds->at[adds->n - 1].acknowledged : 0;
+		adds->at = arena_room(play_arena(p), adds->at, adds->n, &adds->cap, sizeof *adds->at);
+		adds->at[adds->n++] = (struct running_sum){ op, before + op->value };
+	}
+}
+
+/* The usual case, which is much cheaper than all the sums of a long run: the read counts every acknowledged add that
+ * can have reached it, except for some of each node's latest. */
+static bool lacks_only_recent_adds(struct play *p, const struct node_adds *by_node, const struct op *read,
+	struct counter_delta *deltas)
+{
+	enum { RECENT = 16 };
+	int64_t older = 0;
+	size_t n = 0;
+	for (int node = 0; node < play_nodes(p); node++) {
+		const struct running_sum *at = by_node[node].at;
+		uint64_t known = known_until(p, node, read->return_seq, PAST_POSSIBLE);
+		size_t i = by_node[node].n;
+		while (i > 0 && at[i - 1].add->call_seq > known)
+			i--;
+		for (int k = 0; k < RECENT && i > 0; k++, i--)
+			deltas[n++] = (struct counter_delta){ at[i - 1].add->value, must_count(read, at[i - 1].add) };
+		older += i ? at[i - 1].acknowledged : 0;
+	}
+	deltas[n++] = (struct counter_delta){ older, true };
+	struct counter_sums s = counter_sums_of(play_arena(p), deltas, n);
+	return counter_sums_contain(&s, value_of(p, read));
+}
+
 static size_t need_sums(struct play *p, bool final)
 {
 	const struct history *h = play_history(p);
 	struct counter_delta *scratch = arena_alloc(play_arena(p), (history_count(h) + 1) * sizeof *scratch);
+	struct node_adds adds[NODES_MAX] = { { 0 } };
 	size_t reads = 0;
+	if (play_is_live(p))
+		collect_adds(p, adds);
 	FOR_OPS(op, p, NULL)
-		if (is_read(op) && op->final == final) {
-			need_sum(p, op, scratch);
+		if (is_read(op) && op->final == final && !live_is_judged(p, op)) {
+			if (!play_is_live(p) || !lacks_only_recent_adds(p, adds, op, scratch))
+				need_sum(p, op, scratch);
 			reads++;
 		}
 	return reads;

@@ -8,8 +8,10 @@
 #include "canon.h"
 #include "carried.h"
 #include "claims.h"
+#include "deliveries_live.h"
 #include "field.h"
 #include "kit.h"
+#include "live_check.h"
 #include "query.h"
 #include "suspects.h"
 
@@ -19,12 +21,17 @@ struct given {
 	uint64_t life;         /* since when its node lived: what a former life knew may be forgotten */
 	size_t told;           /* the longest list that its node had shown before, in this life: its causes; SIZE_MAX: none */
 	bool again;            /* the same was given several times: nobody can tell which of them a node shows */
+	int first, copy;       /* it is at sorted[first + copy], where `first` is the first of its kind */
+	int told_copies;       /* of its value in the list `told`; -1: not yet counted */
 };
 
 struct told { /* a list that a node has shown */
 	const struct op *read;
 	int *value;            /* places in `given` */
 	int n;
+	struct slice items;    /* the JSON list, up to the end of its last item */
+	size_t previous;       /* the node's previous list; SIZE_MAX: none */
+	size_t longest;        /* of the node's lists in this life, up to this one */
 	size_t before;         /* the last list of this node that came before it was asked for this one; SIZE_MAX: none in
 	                        * this life */
 };
@@ -36,6 +43,16 @@ struct room {
 	struct told *told;     /* in the order of the answers */
 	size_t given_n, told_n;
 	int *place;            /* by value: where it stands in the list that is looked at; -1: it does not */
+	int *count;            /* scratch space, by `first` */
+	const struct event **start; /* every EVENT_START */
+	size_t starts;
+};
+
+/* The last list of a node. The next one usually extends it, and then shares its memory. */
+struct reader {
+	const struct told *last;
+	size_t cap;            /* of last->value */
+	int *copies;           /* in that list, by `first` */
 };
 
 /* --- what clients gave --- */
@@ -62,36 +79,60 @@ static int by_value(const void *a, const void *b, void *given)
 	return order ? order : x - y;
 }
 
+static void take_starts(struct play *p, struct room *r)
+{
+	size_t cap = 0;
+	FOR_EVENTS(e, p, 0, EVENT_START, NULL) {
+		r->start = arena_room(play_arena(p), r->start, r->starts, &cap, sizeof(struct event *));
+		r->start[r->starts++] = e;
+	}
+}
+
+/* The node's last start before an event; or 0. */
+static uint64_t life_at(const struct room *r, int node, uint64_t seq)
+{
+	for (size_t i = r->starts; i-- > 0;)
+		if (r->start[i]->src == node && r->start[i]->seq < seq)
+			return r->start[i]->seq;
+	return 0;
+}
+
 static void take_given(struct play *p, struct room *r)
 {
 	const struct history *h = play_history(p);
 	r->given = arena_alloc(play_arena(p), (history_count(h) + 1) * sizeof *r->given);
 	r->sorted = arena_alloc(play_arena(p), (history_count(h) + 1) * sizeof *r->sorted);
 	r->place = arena_alloc(play_arena(p), (history_count(h) + 1) * sizeof *r->place);
-	uint64_t life[NODES_MAX] = { 0 };
-	const struct event *start = event_after(p, 0, EVENT_START, NULL);
+	r->count = arena_alloc(play_arena(p), (history_count(h) + 1) * sizeof *r->count);
 	for (size_t i = 0; i < history_count(h); i++) {
 		const struct op *op = history_at(h, i);
 		struct slice value = strcmp(op->f, r->words->give) == 0 ? json_member(op->request, r->words->value) : SLICE_NONE;
 		if (!value.s || !op->call_seq || op->status == OP_FAILED)
 			continue;
-		for (; start && start->seq < op->call_seq; start = event_after(p, start->seq, EVENT_START, NULL))
-			life[start->src] = start->seq;
 		r->sorted[r->given_n] = (int)r->given_n;
 		r->given[r->given_n++] = (struct given){ .value = canonical(p, value), .op = op, .told = SIZE_MAX,
-			.life = life[op->node] };
+			.life = life_at(r, op->node, op->call_seq), .told_copies = -1 };
 	}
 	qsort_r(r->sorted, r->given_n, sizeof *r->sorted, by_value, r->given);
 	for (size_t i = 1; i < r->given_n; i++) {
 		struct given *a = &r->given[r->sorted[i - 1]], *b = &r->given[r->sorted[i]];
-		if (compare_text(a->value, b->value) == 0)
-			a->again = b->again = true;
+		b->again = compare_text(a->value, b->value) == 0;
+		a->again |= b->again;
+		b->first = b->again ? a->first : (int)i;
+		b->copy = (int)i - b->first;
 	}
 }
 
 static bool is_same(const struct room *r, int a, int b)
 {
-	return a == b || (r->given[a].again && r->given[b].again && slice_eq(r->given[a].value, r->given[b].value));
+	return r->given[a].first == r->given[b].first;
+}
+
+/* The place in `given` of another copy of a value; -1: it was not given that often. */
+static int copy_of(const struct room *r, int value, int copy)
+{
+	size_t at = (size_t)r->given[value].first + (size_t)copy;
+	return at < r->given_n && is_same(r, value, r->sorted[at]) ? r->sorted[at] : -1;
 }
 
 /* Where it stands in `sorted`, the first of its kind. */
@@ -145,42 +186,61 @@ static _Noreturn void fail_invented(struct play *p, const struct room *r, const 
 
 /* Its place in `given`; -1: no client had given it by then. Of what was given several times, a list shows the first one
  * first. */
-static int find_given(const struct room *r, const struct told *t, const json_t *value)
+static int find_given(struct play *p, const struct room *r, const struct op *read, int *copies, struct slice value)
 {
-	struct buf text = BUF_EMPTY, canon = BUF_EMPTY;
-	json_print(&text, value);
-	json_canon(&canon, buf_as_slice(&text));
-	size_t at = find(r, buf_as_slice(&canon));
-	int found = at < r->given_n && slice_eq(r->given[r->sorted[at]].value, buf_as_slice(&canon)) ? r->sorted[at] : -1;
-	for (int i = 0; found >= 0 && r->given[found].again && i < t->n; i++)
-		if (t->value[i] == found && at + 1 < r->given_n && is_same(r, found, r->sorted[at + 1]) &&
-			r->given[r->sorted[at + 1]].op->call_seq < t->read->return_seq)
-			found = r->sorted[++at];
-	buf_done(&text);
-	buf_done(&canon);
-	return found < 0 || r->given[found].op->call_seq > t->read->return_seq ? -1 : found;
+	value = canonical(p, value);
+	size_t at = find(r, value);
+	if (at == r->given_n || !slice_eq(r->given[r->sorted[at]].value, value))
+		return -1;
+	int next = copy_of(r, r->sorted[at], copies[at]);
+	if (next >= 0 && r->given[next].op->call_seq < read->return_seq)
+		copies[at]++;
+	return copies[at] ? copy_of(r, r->sorted[at], copies[at] - 1) : -1;
 }
 
-/* Lists are long, and there are many: none is kept as a document. */
-static void take_list(struct play *p, struct room *r, const struct op *read)
+/* As dlab would write it. */
+static struct slice reprint(struct play *p, struct slice value)
 {
-	json_t *answer = field_document(read->answer);
-	const json_t *list = json_get(answer, r->words->list), *value;
+	struct buf b = BUF_EMPTY;
+	json_print(&b, play_json(p, value));
+	struct slice text = arena_copy(play_arena(p), buf_as_slice(&b));
+	buf_done(&b);
+	return text;
+}
+
+void deliveries_live_ended(struct play *p, struct op *op)
+{
+	struct slice *found = op->data = arena_alloc(play_arena(p), sizeof *found);
+	*found = json_member(op->answer, "texts");
+}
+
+static bool extends(const struct op *read, struct slice list, const struct told *old)
+{
+	return old && old->n && old->read->return_seq < read->return_seq && list.n > old->items.n &&
+		strchr(",] ", list.s[old->items.n]) && memcmp(list.s, old->items.s, old->items.n) == 0;
+}
+
+/* Lists are long, and there are many, so only what is new in them is parsed. */
+static void take_list(struct play *p, struct room *r, struct reader *reader, const struct op *read)
+{
+	struct slice list = play_is_live(p) ? *(struct slice *)read->data : json_member(read->answer, r->words->list), item;
 	struct told *t = &r->told[r->told_n++];
-	struct buf odd = BUF_EMPTY;
-	size_t i;
-	*t = (struct told){ .read = read, .before = SIZE_MAX,
-		.value = arena_alloc(play_arena(p), (json_array_size(list) + 1) * sizeof *t->value) };
-	json_array_foreach(list, i, value) {
-		t->value[t->n] = find_given(r, t, value);
-		if (t->value[t->n++] < 0 && !odd.n)
-			json_print(&odd, value);
+	if (extends(read, list, reader->last)) {
+		*t = *reader->last;
+	} else {
+		*t = (struct told){ 0 };
+		reader->cap = 0;
+		memset(reader->copies, 0, r->given_n * sizeof *reader->copies);
 	}
-	struct slice invented = arena_copy(play_arena(p), buf_as_slice(&odd));
-	json_decref(answer);
-	buf_done(&odd);
-	if (invented.n)
-		fail_invented(p, r, read, invented);
+	t->read = read;
+	t->items.s = list.s;
+	reader->last = t;
+	while (list.n && json_item_next(list, &t->items.n, &item)) {
+		t->value = arena_room(play_arena(p), t->value, (size_t)t->n, &reader->cap, sizeof *t->value);
+		t->value[t->n] = find_given(p, r, read, reader->copies, item);
+		if (t->value[t->n++] < 0)
+			fail_invented(p, r, read, reprint(p, item));
+	}
 }
 
 static int by_answer(const void *a, const void *b)
@@ -189,30 +249,47 @@ static int by_answer(const void *a, const void *b)
 	return x < y ? -1 : x > y;
 }
 
-static bool was_restarted(struct play *p, int node, uint64_t from, uint64_t until)
+static bool was_restarted(const struct room *r, int node, uint64_t from, uint64_t until)
 {
-	return last_event(p, EVENT_START, node, node, until) > from;
+	return life_at(r, node, until) > from;
+}
+
+/* From one list of a node back to the last one that it had shown before an event, in that life; SIZE_MAX: none. */
+static size_t shown_before(const struct room *r, size_t list, uint64_t seq)
+{
+	while (list != SIZE_MAX && r->told[list].read->return_seq > seq)
+		list = r->told[list].previous;
+	const struct op *read = list == SIZE_MAX ? NULL : r->told[list].read;
+	return read && !was_restarted(r, read->node, read->return_seq, seq) ? list : SIZE_MAX;
+}
+
+static void link_lists(struct room *r)
+{
+	size_t last[NODES_MAX];
+	memset(last, -1, sizeof last);
+	for (size_t i = 0; i < r->told_n; i++) {
+		struct told *t = &r->told[i];
+		t->previous = last[t->read->node];
+		last[t->read->node] = i;
+		t->before = shown_before(r, t->previous, t->read->call_seq);
+		size_t earlier = shown_before(r, t->previous, t->read->return_seq);
+		t->longest = earlier == SIZE_MAX ? i : r->told[earlier].longest;
+		if (t->n > r->told[t->longest].n)
+			t->longest = i;
+	}
 }
 
 static void take_told(struct play *p, struct room *r)
 {
-	const struct history *h = play_history(p);
-	r->told = arena_alloc(play_arena(p), (history_count(h) + 1) * sizeof *r->told);
-	for (size_t i = 0; i < history_count(h); i++) {
-		const struct op *op = history_at(h, i);
-		if (op->status == OP_OK && strcmp(op->f, r->words->read) == 0)
-			take_list(p, r, op);
-	}
+	struct reader readers[NODES_MAX] = { { 0 } };
+	r->told = arena_alloc(play_arena(p), (history_count(play_history(p)) + 1) * sizeof *r->told);
+	for (int node = 0; node < play_nodes(p); node++)
+		readers[node].copies = arena_alloc(play_arena(p), (r->given_n + 1) * sizeof(int));
+	FOR_OPS(op, p, NULL)
+		if (op->status == OP_OK && op_is(op, r->words->read))
+			take_list(p, r, &readers[op->node], op);
 	qsort(r->told, r->told_n, sizeof *r->told, by_answer);
-	for (size_t i = 0; i < r->told_n; i++) {
-		size_t k = i;
-		while (k-- > 0 && (r->told[k].read->node != r->told[i].read->node ||
-			r->told[k].read->return_seq > r->told[i].read->call_seq))
-			;
-		if (k != SIZE_MAX && !was_restarted(p, r->told[i].read->node, r->told[k].read->return_seq,
-			r->told[i].read->call_seq))
-			r->told[i].before = k;
-	}
+	link_lists(r);
 }
 
 /* --- words --- */
@@ -277,7 +354,7 @@ static const char *hint_for_reused_id(struct play *p, const struct room *r, int 
 /* The first place where the two differ, as far as both go; -1: none. */
 static int first_difference(const struct told *a, const struct told *b)
 {
-	for (int i = 0; i < a->n && i < b->n; i++)
+	for (int i = 0; a->value != b->value && i < a->n && i < b->n; i++)
 		if (a->value[i] != b->value[i])
 			return i;
 	return -1;
@@ -377,7 +454,7 @@ static void need_one_order(struct play *p, const struct room *r)
 {
 	const struct told *longest = NULL;
 	for (const struct told *t = r->told; t < r->told + r->told_n; t++) {
-		int i = longest ? first_difference(longest, t) : -1;
+		int i = longest && !live_is_judged(p, t->read) ? first_difference(longest, t) : -1;
 		if (i >= 0)
 			fail_order(p, r, longest, t, i);
 		longest = longest && longest->n >= t->n ? longest : t;
@@ -389,11 +466,14 @@ static void need_one_order(struct play *p, const struct room *r)
 /* Of each value: the longest list that its node had shown before. */
 static void find_causes(struct room *r)
 {
-	for (struct given *g = r->given; g < r->given + r->given_n; g++)
-		for (size_t i = 0; i < r->told_n && r->told[i].read->return_seq < g->op->call_seq; i++)
-			if (r->told[i].read->node == g->op->node && r->told[i].read->return_seq > g->life &&
-				(g->told == SIZE_MAX || r->told[i].n > r->told[g->told].n))
-				g->told = i;
+	size_t last[NODES_MAX], next = 0;
+	memset(last, -1, sizeof last);
+	for (struct given *g = r->given; g < r->given + r->given_n; g++) {
+		for (; next < r->told_n && r->told[next].read->return_seq < g->op->call_seq; next++)
+			last[r->told[next].read->node] = next;
+		size_t list = shown_before(r, last[g->op->node], g->op->call_seq);
+		g->told = list == SIZE_MAX ? SIZE_MAX : r->told[list].longest;
+	}
 }
 
 static _Noreturn void fail_cause(struct play *p, const struct room *r, const struct told *t, int cause, int effect)
@@ -437,8 +517,8 @@ static void need_causes_first(struct play *p, const struct room *r, const struct
 				fail_cause(p, r, t, known->value[k], t->value[i]);
 		for (int k = 0; k < t->value[i]; k++) {
 			const struct op *x = r->given[k].op;
-			if (x->node == y->op->node && x->status == OP_OK && x->return_seq < y->op->call_seq && x->return_seq > y->life &&
-				!r->given[k].again && (r->place[k] < 0 || r->place[k] > i))
+			if ((r->place[k] < 0 || r->place[k] > i) && !r->given[k].again && x->node == y->op->node &&
+				x->status == OP_OK && x->return_seq < y->op->call_seq && x->return_seq > y->life)
 				fail_cause(p, r, t, k, t->value[i]);
 		}
 	}
@@ -446,12 +526,13 @@ static void need_causes_first(struct play *p, const struct room *r, const struct
 
 /* --- nothing is lost --- */
 
+/* The list has no duplicates, so the copies are in their order. */
 static size_t count_copies(const struct room *r, const struct told *t, int value)
 {
-	size_t n = 0;
-	for (int i = 0; i < t->n; i++)
-		n += is_same(r, t->value[i], value);
-	return n;
+	for (int i = t->n; i-- > 0;)
+		if (is_same(r, t->value[i], value))
+			return (size_t)r->given[t->value[i]].copy + 1;
+	return 0;
 }
 
 static bool is_acknowledged_before(const struct op *op, const struct op *read)
@@ -461,13 +542,29 @@ static bool is_acknowledged_before(const struct op *op, const struct op *read)
 
 /* The list needs the copies of a repeated value that its node had shown before it was given this one, and another for
  * each that the node has been given and has acknowledged since. */
-static bool lacks_copy(struct play *p, const struct room *r, const struct told *t, int value)
+static bool lacks_copy(const struct room *r, const struct told *t, int value, int acknowledged)
 {
-	const struct given *g = &r->given[value];
-	size_t due = g->told == SIZE_MAX ? 0 : count_copies(r, &r->told[g->told], value);
-	for (int i = value; i < (int)r->given_n; i++)
-		due += is_acknowledged_before(r->given[i].op, t->read) && is_same(r, i, value);
-	return count_copies(r, t, value) < due && !was_restarted(p, g->op->node, g->op->call_seq, t->read->return_seq);
+	struct given *g = &r->given[value];
+	if (g->told_copies < 0)
+		g->told_copies = g->told == SIZE_MAX ? 0 : (int)count_copies(r, &r->told[g->told], value);
+	int due = copy_of(r, value, g->told_copies + acknowledged - 1);
+	return (due < 0 || r->place[due] < 0) && !was_restarted(r, g->op->node, g->op->call_seq, t->read->return_seq);
+}
+
+/* The first value that the list lacks although its node has acknowledged it; or -1. */
+static int find_unread(const struct room *r, const struct told *t)
+{
+	int unread = -1;
+	memset(r->count, 0, r->given_n * sizeof *r->count);
+	for (int i = (int)r->given_n; i-- > 0;) {
+		const struct given *g = &r->given[i];
+		if ((!g->again && r->place[i] >= 0) || !is_acknowledged_before(g->op, t->read))
+			continue;
+		if ((!g->again || lacks_copy(r, t, i, ++r->count[g->first])) &&
+			!was_restarted(r, g->op->node, g->op->return_seq, t->read->call_seq))
+			unread = i;
+	}
+	return unread;
 }
 
 static const char *hint_for_unread(struct play *p, const struct room *r, int value)
@@ -486,21 +583,19 @@ static const char *hint_for_unread(struct play *p, const struct room *r, int val
 
 static void need_own(struct play *p, const struct room *r, const struct told *t)
 {
-	for (size_t i = 0; i < r->given_n; i++) {
+	int i = find_unread(r, t);
+	if (i >= 0) {
 		const struct op *op = r->given[i].op;
 		bool again = r->given[i].again;
-		if (!is_acknowledged_before(op, t->read) || (again ? !lacks_copy(p, r, t, (int)i) : r->place[i] >= 0) ||
-			was_restarted(p, op->node, op->return_seq, t->read->call_seq))
-			continue;
 		FAIL_OPS(p, OPS(op, t->read),
 			.rule = play_text(p, "read-your-writes: %s_ok means that the node has delivered the message", op->f),
-			.expected = play_text(p, "%s appears in every %s on %s after %s_ok", say_value(p, r, (int)i), t->read->f,
+			.expected = play_text(p, "%s appears in every %s on %s after %s_ok", say_value(p, r, i), t->read->f,
 				node_of(p, t), op->f),
 			.seen = play_text(p, "the node sent %s_ok at %s, but %s is missing from a %s that began at %s", op->f,
 				say_time(p, op->return_ns), again ? "a copy of the message" : "the message",
 				t->read->f, say_time(p, t->read->call_ns)),
-			.hint = hint_for_unread(p, r, (int)i),
-			.property = "read-your-writes", .subject = subject_of(p, r, (int)i),
+			.hint = hint_for_unread(p, r, i),
+			.property = "read-your-writes", .subject = subject_of(p, r, i),
 			.claims = { CLAIM(op->return_seq, "acknowledged it"),
 				CLAIM_WRONG(t->read->return_seq, again ? "lacks a copy" : "lacks it") });
 	}
@@ -602,14 +697,18 @@ static void need_ways(struct play *p, const struct room *r, const struct told *t
 void need_deliveries(struct play *p, const struct deliveries *words)
 {
 	struct room r = { .words = words };
+	take_starts(p, &r);
 	take_given(p, &r);
 	take_told(p, &r);
 	find_causes(&r);
-	for (size_t i = 0; i < r.told_n; i++)
+	size_t judged = 0;
+	while (judged < r.told_n && live_is_judged(p, r.told[judged].read))
+		judged++;
+	for (size_t i = judged; i < r.told_n; i++)
 		need_once(p, &r, &r.told[i]);
 	if (words->telling == TOLD_IN_ONE_ORDER)
 		need_one_order(p, &r);
-	for (const struct told *t = r.told; t < r.told + r.told_n; t++) {
+	for (const struct told *t = r.told + judged; t < r.told + r.told_n; t++) {
 		need_once(p, &r, t); /* which finds the places */
 		need_growth(p, &r, t);
 		if (words->telling != TOLD_ALL)

@@ -4,16 +4,12 @@
 
 #include "compare.h"
 #include "live_check.h"
+#include "live_registers.h"
 #include "phase.h"
 #include "register_scan.h"
 #include "registry.h"
 
 enum { MANY_UNKNOWN = 12 };
-
-static bool has_registers(const struct lin_model *model)
-{
-	return model == &lin_map || model->step == lin_register.step;
-}
 
 static bool is_refused_cas(const struct lin_op *op)
 {
@@ -51,7 +47,7 @@ static struct consistency_case as_case(struct arena *a, const struct lin_model *
 {
 	struct lin_op *ops = copy_ops(a, h);
 	qsort(ops, h->n, sizeof *ops, by_call);
-	if (!has_registers(model))
+	if (!lin_has_registers(model))
 		return (struct consistency_case){ model, ops, h->n, false };
 	int64_t initial = model->part ? LIN_NIL : model->start.w[0];
 	size_t n = 0;
@@ -70,7 +66,7 @@ static struct consistency_case as_case(struct arena *a, const struct lin_model *
 
 bool hard_history_passes_quickly(struct arena *a, const struct lin_model *model, const struct lin_history *h)
 {
-	if (!has_registers(model) || count_ops(h, lin_is_maybe) < MANY_UNKNOWN || count_ops(h, is_refused_cas))
+	if (!lin_has_registers(model) || count_ops(h, lin_is_maybe) < MANY_UNKNOWN || count_ops(h, is_refused_cas))
 		return false;
 	struct consistency_case all = as_case(a, model, h), c = register_drop_unobserved(a, &all);
 	struct lin_options brief = { .states = ORDER_STATES, .verdict_only = true };
@@ -96,7 +92,7 @@ static struct lin_report check_refusals(struct play *p, const struct lin_model *
 	const struct lin_history *h)
 {
 	struct lin_report passed = { .verdict = LIN_PASS };
-	if (!has_registers(model) || !count_ops(h, is_refused_cas))
+	if (!lin_has_registers(model) || !count_ops(h, is_refused_cas))
 		return passed;
 	struct lin_op *ops = copy_ops(play_arena(p), h);
 	register_merge_unobserved(ops, h->n);

@@ -4,6 +4,8 @@
 #include "field.h"
 #include "hard_history.h"
 #include "kit.h"
+#include "live_check.h"
+#include "live_registers.h"
 #include "order_cause.h"
 #include "suspects.h"
 
@@ -261,6 +263,11 @@ void need_order(struct play *p, const struct object *o)
 	for (size_t i = 0; i < history_count(h); i++)
 		all.n += order_op(p, o, history_at(h, i), i, &all.op[all.n]);
 	play_measure(p, "requests checked", (double)all.n, "", NULL);
+	if (play_is_live(p) && o->order == LIN_REAL_TIME && lin_has_registers(o->model)) {
+		all = live_registers_find_violation(p, o->model, all);
+		if (!all.n)
+			return;
+	}
 	if (o->rules)
 		o->rules(p, all.op, all.n);
 	if (!o->allows_timeouts && !play_test(p)->storms) /* a storm may well leave most requests unanswered */

@@ -9,6 +9,7 @@
 #include "compare.h"
 #include "ints.h"
 #include "kit.h"
+#include "live_check.h"
 #include "pair_index.h"
 #include "phase.h"
 #include "play.h"
@@ -115,6 +116,16 @@ static void take_add(struct replica_run *run, struct set_add *adds, size_t *n, c
 	}
 }
 
+/* A set only grows, so a node's last judged read stands for those before it. */
+static void find_last_judged(struct play *p, const struct replicas *r, uint64_t *call_seq)
+{
+	for (size_t i = 0; i < history_count(p->history); i++) {
+		const struct op *op = history_at(p->history, i);
+		if (live_is_judged(p, op) && op->status == OP_OK && strcmp(op->f, r->read) == 0)
+			call_seq[op->node] = op->call_seq;
+	}
+}
+
 static const struct replica_run *judge(struct play *p, const struct replicas *r)
 {
 	struct replica_run *run = run_of(p);
@@ -127,11 +138,13 @@ static const struct replica_run *judge(struct play *p, const struct replicas *r)
 	struct set_read *reads = arena_alloc(&p->arena, n * sizeof *reads);
 	run->add = arena_alloc(&p->arena, n * sizeof *run->add);
 	run->read = arena_alloc(&p->arena, n * sizeof *run->read);
+	uint64_t last_judged[NODES_MAX] = { 0 };
+	find_last_judged(p, r, last_judged);
 	for (size_t i = 0; i + 1 < n; i++) {
 		const struct op *op = history_at(p->history, i);
 		if (strcmp(op->f, r->add) == 0 && op->call_seq) {
 			take_add(run, adds, &adds_n, op, value_of(op, r));
-		} else if (op->status == OP_OK && strcmp(op->f, r->read) == 0) {
+		} else if (op->status == OP_OK && strcmp(op->f, r->read) == 0 && op->return_seq >= last_judged[op->node]) {
 			run->read[run->reads_n] = op;
 			reads[run->reads_n++] = take_read(p, run, op, r);
 		}
@@ -180,10 +193,21 @@ static void need_given(struct play *p, const struct replica_run *run, const stru
 		.claims = { CLAIM_WRONG(read->return_seq, "returned a value no client sent") });
 }
 
-static void need_once(struct play *p, const struct replica_run *run)
+/* A test never broadcasts a value twice. If a user does, a node may take that for two messages. */
+static bool was_broadcast_again(struct play *p, const struct replicas *r, int64_t value, size_t times)
+{
+	size_t sent = 0;
+	for (size_t i = 0; play_is_live(p) && i < history_count(p->history); i++) {
+		const struct op *op = history_at(p->history, i);
+		sent += strcmp(op->f, "broadcast") == 0 && value_of(op, r) == value;
+	}
+	return sent >= times;
+}
+
+static void need_once(struct play *p, const struct replica_run *run, const struct replicas *values)
 {
 	const struct set_report *r = &run->report;
-	if (!r->doubled)
+	if (!r->doubled || was_broadcast_again(p, values, r->twice.value, r->twice.times))
 		return;
 	const struct op *read = run->read[r->twice.read], *add = who_added(run, r->twice.value);
 	FAIL_OPS(p, OPS(read), .rule = play_text(p, "no duplication: a %s returns each value once", read->f),
@@ -564,7 +588,7 @@ void need_alike(struct play *p, const struct replicas *r)
 {
 	const struct replica_run *run = judge(p, r);
 	need_given(p, run, r);
-	need_once(p, run);
+	need_once(p, run, r);
 	need_growth(p, run);
 	need_ways(p, run, r);
 	if (day_is_whole(p))

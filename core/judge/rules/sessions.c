@@ -21,6 +21,25 @@ struct checker {
 	size_t n;
 };
 
+void sessions_live_ended(struct play *p, struct op *op)
+{
+	size_t sources = 0;
+	struct slice value = op_is(op, "read") && op->status == OP_OK ? field_value(op->answer, "value") : SLICE_NONE;
+	if (!slice_int(value, &op->value))
+		return;
+	for (size_t i = history_count(play_history(p)); i-- > 0 && sources < 2;) {
+		const struct op *write = history_at(play_history(p), i);
+		sources += write->value == op->value && write->key == op->key && op_is(write, "write") &&
+			write->status != OP_FAILED;
+	}
+	op->result = sources > 1;
+}
+
+bool session_read_is_ambiguous(const struct play *p, const struct op *op)
+{
+	return play_is_live(p) && op->result;
+}
+
 static void collect(struct checker *c)
 {
 	const struct history *h = play_history(c->p);
@@ -32,6 +51,16 @@ static void collect(struct checker *c)
 	}
 }
 
+/* A user has sent the refused write again. */
+static bool was_repeated(const struct checker *c, const struct op *write, const struct op *read)
+{
+	for (const struct access *w = c->access; play_is_live(c->p) && w < c->access + c->n; w++)
+		if (w->is_write && w->op->status != OP_FAILED && w->op->call_seq < read->return_seq &&
+			fields_same(w->op->request, write->request, "key value"))
+			return true;
+	return false;
+}
+
 /* The write whose value the read returned. */
 static const struct op *find_version(const struct checker *c, const struct access *read)
 {
@@ -41,6 +70,8 @@ static const struct op *find_version(const struct checker *c, const struct acces
 		return NULL;
 	for (const struct access *w = c->access; w < c->access + c->n && w->op->call_seq < read->op->return_seq; w++) {
 		if (!w->is_write || !slice_eq(w->key, read->key) || !json_same(json_member(w->op->request, "value"), value))
+			continue;
+		if (w->op->status == OP_FAILED && was_repeated(c, w->op, read->op))
 			continue;
 		if (w->op->status == OP_FAILED)
 			FAIL_OPS(p, OPS(w->op, read->op), .rule = "definite failure: a rejected operation has no effect",
@@ -129,7 +160,7 @@ static void check_read(const struct checker *c, const struct access *read)
 		bool is_in_session = play_is_live(c->p) ? a->op == previous : a->op->client == read->op->client;
 		previous = a->op == previous ? previous->before : previous;
 		if (!(c->s->guarantees & guarantee) || !is_in_session || !op_is_request(a->op) ||
-			a->op->status != OP_OK || !slice_eq(a->key, read->key))
+			a->op->status != OP_OK || !slice_eq(a->key, read->key) || session_read_is_ambiguous(c->p, a->op))
 			continue;
 		if (is_older(c, read->version, a->version))
 			fail_session(c, a, read);
@@ -156,13 +187,13 @@ void need_sessions(struct play *p, const struct sessions *s)
 	size_t reads = 0, stale = 0;
 	collect(&c);
 	for (struct access *read = c.access; read < c.access + c.n; read++) {
-		if (read->is_write)
+		if (read->is_write || session_read_is_ambiguous(p, read->op))
 			continue;
 		read->version = find_version(&c, read);
-		if (op_is_request(read->op))
+		if (op_is_request(read->op) && !live_is_judged(p, read->op))
 			check_read(&c, read);
 		reads++;
-		stale += is_stale(&c, read);
+		stale += !play_is_live(p) && is_stale(&c, read);
 	}
 	play_measure(p, "reads checked", (double)reads, "", NULL);
 	if (reads)

@@ -3,7 +3,8 @@
  *
  * A session is one client of a workload, or in a live check a chain of requests that op->before links.
  * Writes are {key, value}, and reads are {key} with the reply {value}, which is
- * null or missing for a key without one. Values are integers, and the lab writes each one at most once to a key.
+ * null or missing for a key without one. Values are integers, and a test writes each one at most once to a key. If a
+ * user repeats one, the guarantees are not checked for reads that more than one write can explain.
  *
  * The store orders the writes of a key, but the checker cannot see how. It therefore reports a read only if the value
  * is older in every possible order. */
@@ -29,5 +30,9 @@ struct sessions {
 /* Checks the guarantees, and that every read, in a session or not, returns a value that a client wrote and that
  * messages could have carried to the node. Reports the percentage of stale reads. */
 void need_sessions(struct play *, const struct sessions *);
+/* For `ended`, in a live check of "read" and "write" whose `request` sets op->key and op->value. */
+void sessions_live_ended(struct play *, struct op *);
+/* That has found several writes that can explain the read. */
+bool session_read_is_ambiguous(const struct play *, const struct op *);
 
 #endif

@@ -8,6 +8,8 @@
 #include "claims.h"
 #include "ints.h"
 #include "kit.h"
+#include "live_check.h"
+#include "pair_index.h"
 #include "suspects.h"
 
 struct siblings {
@@ -15,6 +17,7 @@ struct siblings {
 	const struct op **write, **read; /* in the order of their calls; in the run's arena */
 	size_t writes, reads;
 	uint64_t *acknowledged;          /* of each write: the place of its acknowledgement; 0: there is none */
+	struct pair_index repeated;      /* values that a user has written more than once */
 	int64_t **shown;                 /* what each read shows, */
 	int *shown_n;                    /* and how many that are */
 };
@@ -46,6 +49,22 @@ static uint64_t acknowledgement(struct play *p, const struct op *write)
 	return reply && !slice_is(trace_type_name(t, reply->type), "error") ? reply->seq : 0;
 }
 
+static void find_repeated(struct play *p, struct siblings *v)
+{
+	struct pair_index seen = v->repeated = (struct pair_index){ .arena = play_arena(p) };
+	for (size_t i = 0; play_is_live(p) && i < v->writes; i++) {
+		size_t known = seen.n;
+		if (pair_number(&seen, value_of(v, v->write[i]), 0) < known)
+			pair_number(&v->repeated, value_of(v, v->write[i]), 0);
+	}
+}
+
+/* A read with this value does not tell which write its node has seen. */
+static bool is_repeated(const struct siblings *v, int64_t value)
+{
+	return pair_find(&v->repeated, value, 0) != PAIR_ABSENT;
+}
+
 static struct siblings take_all(struct play *p, const struct replicas *words)
 {
 	const struct history *h = play_history(p);
@@ -65,6 +84,7 @@ static struct siblings take_all(struct play *p, const struct replicas *words)
 	v.acknowledged = arena_alloc(a, n * sizeof *v.acknowledged);
 	for (size_t i = 0; i < v.writes; i++)
 		v.acknowledged[i] = acknowledgement(p, v.write[i]);
+	find_repeated(p, &v);
 	return v;
 }
 
@@ -120,6 +140,8 @@ static void need_written(struct play *p, const struct siblings *v, size_t read)
 				.hint = hint_for_invented(p, "where the replica stores a value", op),
 				.property = "integrity", .subject = SUBJECT("value", play_text(p, "%lld", (long long)value), 0),
 				.claims = { CLAIM_WRONG(op->return_seq, "invented it") });
+		if (is_repeated(v, value))
+			continue;
 		need_way(p, write->call_seq, op->return_seq, play_text(p, "the value %lld", (long long)value));
 		for (int k = 0; k < i; k++)
 			if (v->shown[read][k] == value)
@@ -136,6 +158,8 @@ static void need_written(struct play *p, const struct siblings *v, size_t read)
 /* The read by which a node had shown the value before a place; NULL: none. */
 static const struct op *shown_before(const struct siblings *v, int node, int64_t value, uint64_t place)
 {
+	if (is_repeated(v, value))
+		return NULL;
 	for (size_t i = 0; i < v->reads; i++)
 		if (v->read[i]->node == node && v->read[i]->return_seq < place && shows(v, i, value))
 			return v->read[i];
@@ -185,7 +209,8 @@ static void need_replaced(struct play *p, const struct siblings *v, size_t read,
 	for (size_t i = 0; i < v->writes; i++) {
 		const struct op *write = v->write[i], *proof;
 		bool own = write->node == op->node && write->status == OP_OK && write->return_seq < op->call_seq;
-		if (write == old || !(own || shows(v, read, value_of(v, write))) || !(proof = has_seen(v, write, old)))
+		bool is_shown = shows(v, read, value_of(v, write)) && !is_repeated(v, value_of(v, write));
+		if (write == old || !(own || is_shown) || !(proof = has_seen(v, write, old)))
 			continue;
 		const char *seen = proof == old ? say_write(p, v, old) : play_text(p, "%s returned %lld at %s",
 			play_node_name(p, proof->node), (long long)value_of(v, old), say_time(p, proof->return_ns));
@@ -329,13 +354,17 @@ void need_siblings(struct play *p, const struct replicas *words)
 	struct siblings v = take_all(p, words);
 	size_t conflicts = 0, last = SIZE_MAX;
 	for (size_t i = 0; i < v.reads; i++) {
+		if (live_is_judged(p, v.read[i]))
+			continue;
 		need_written(p, &v, i);
 		for (int k = 0; k < v.shown_n[i]; k++)
-			need_replaced(p, &v, i, written(&v, v.shown[i][k]));
+			if (!is_repeated(&v, v.shown[i][k]))
+				need_replaced(p, &v, i, written(&v, v.shown[i][k]));
 		conflicts += v.shown_n[i] > 1;
 	}
 	for (size_t i = 0; i < v.reads; i++) {
-		need_kept(p, &v, i);
+		if (!live_is_judged(p, v.read[i]))
+			need_kept(p, &v, i);
 		if (!v.read[i]->final)
 			continue;
 		if (last != SIZE_MAX) {

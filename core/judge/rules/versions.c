@@ -8,6 +8,7 @@
 #include "field.h"
 #include "live_check.h"
 #include "op_claims.h"
+#include "pair_index.h"
 #include "scene.h"
 #include "suspects.h"
 
@@ -16,23 +17,43 @@ struct shown {
 	size_t n;
 };
 
+/* One value of one key. */
+struct version {
+	const struct op *write;    /* the first put of it */
+	bool is_repeated;          /* a user has put it again, so a read may show it twice, or after it was replaced */
+	uint64_t replaced_seq;     /* the first acknowledgement of a write that replaces it; or UINT64_MAX */
+	const struct op *shown_by; /* the last read that need_known has found it in */
+};
+
 struct story {
 	struct play *p;
 	const struct versions *v;
 	enum sight promised;
 	const struct op **write, **read; /* in the order of their calls */
 	size_t writes, reads;
+	struct pair_index values;        /* numbers the versions, by key and value */
+	struct version *version;
+	uint64_t *excused_seq;           /* by write: replies after this event are known not to need it; or UINT64_MAX */
 };
 
 /* --- who saw what --- */
 
-static struct shown shown_by(struct play *p, const struct op *op, const char *list)
+static struct shown *shown_by(struct play *p, const struct op *op, const char *list)
 {
-	const json_t *all = json_get(play_answer(p, op), list);
-	struct shown s = { arena_alloc(play_arena(p), (json_array_size(all) + 1) * sizeof *s.value), 0 };
-	for (size_t i = 0; i < json_array_size(all); i++)
-		s.n += json_whole(json_array_get(all, i), &s.value[s.n]);
+	struct slice all = json_member(op->answer, list), item;
+	struct shown *s = arena_zero(play_arena(p), sizeof *s);
+	for (size_t pos = 0, cap = 0; all.n && json_item_next(all, &pos, &item);) {
+		s->value = arena_room(play_arena(p), s->value, s->n, &cap, sizeof *s->value);
+		s->n += slice_int(item, &s->value[s->n]);
+	}
 	return s;
+}
+
+/* NULL if no client has written it. */
+static struct version *version_of(const struct story *s, int64_t key, int64_t value)
+{
+	uint32_t number = pair_find(&s->values, key, value);
+	return number == PAIR_ABSENT ? NULL : &s->version[number];
 }
 
 static bool shows(const struct shown *s, int64_t value)
@@ -65,11 +86,6 @@ static bool must_be_seen(const struct op *write, const struct op *read, enum sig
 	return before && (promised == SEES_ALL || read->final || (promised == SEES_OWN && write->client == read->client));
 }
 
-static int64_t value_of(struct story *s, const struct op *write)
-{
-	return strcmp(write->f, s->v->put) == 0 ? write->value : INT64_MIN;
-}
-
 static bool may_overwrite(struct story *s, const struct op *write, const struct op *old)
 {
 	return s->v->overwrites && write != old && strcmp(write->f, s->v->put) == 0 &&
@@ -81,6 +97,9 @@ static bool may_overwrite(struct story *s, const struct op *write, const struct 
 /* Who confirmed before this read that the value is replaced; NULL: nobody. */
 static const struct op *replaced_by(struct story *s, const struct op *read, int64_t value, enum sight promised)
 {
+	const struct version *v = version_of(s, read->key, value);
+	if (!v || v->is_repeated || v->replaced_seq > read->call_seq)
+		return NULL;
 	for (size_t i = 0; i < s->writes; i++)
 		if (must_be_seen(s->write[i], read, promised) && replaces(s->write[i], value))
 			return s->write[i];
@@ -89,25 +108,33 @@ static const struct op *replaced_by(struct story *s, const struct op *read, int6
 
 static const struct op *writer_of(struct story *s, const struct op *read, int64_t value)
 {
-	for (size_t i = 0; i < s->writes; i++)
-		if (value_of(s, s->write[i]) == value && s->write[i]->key == read->key && s->write[i]->call_seq < read->return_seq)
-			return s->write[i];
-	return NULL;
+	const struct version *v = version_of(s, read->key, value);
+	return v && v->write->call_seq < read->return_seq ? v->write : NULL;
 }
 
-/* A write that this read must show, and does not, and that nobody can have replaced; NULL: none. */
-static const struct op *missing(struct story *s, const struct op *read, const struct shown *shown, enum sight promised)
+static bool may_be_replaced(struct story *s, size_t index, const struct op *read)
 {
+	const struct op *write = s->write[index];
+	for (size_t k = 1; k <= s->writes; k++) { /* mostly it is a later write */
+		const struct op *other = s->write[(index + k) % s->writes];
+		if (may_have_happened(other, read) && (replaces(other, write->value) || may_overwrite(s, other, write))) {
+			s->excused_seq[index] = other->call_seq;
+			return true;
+		}
+	}
+	return false;
+}
+
+/* A write that this read must show, and does not, and that nobody can have replaced; NULL: none. After need_known. */
+static const struct op *missing(struct story *s, const struct op *read, enum sight promised)
+{
+	if (promised == SEES_IN_THE_END && !read->final)
+		return NULL;
 	for (size_t i = s->writes; i-- > 0;) {
 		const struct op *write = s->write[i];
-		bool excused = value_of(s, write) == INT64_MIN || !must_be_seen(write, read, promised) ||
-			shows(shown, write->value);
-		for (size_t k = 1; k <= s->writes && !excused; k++) { /* mostly it is a later write */
-			const struct op *other = s->write[(i + k) % s->writes];
-			excused = may_have_happened(other, read) &&
-				(replaces(other, write->value) || may_overwrite(s, other, write));
-		}
-		if (!excused)
+		if (s->excused_seq[i] < read->return_seq || !must_be_seen(write, read, promised))
+			continue;
+		if (version_of(s, write->key, write->value)->shown_by != read && !may_be_replaced(s, i, read))
 			return write;
 	}
 	return NULL;
@@ -464,6 +491,9 @@ static void need_known(struct story *s, const struct op *read, const struct show
 	struct play *p = s->p;
 	for (size_t i = 0; i < shown->n; i++) {
 		const struct op *write = writer_of(s, read, shown->value[i]);
+		struct version *v = version_of(s, read->key, shown->value[i]);
+		if (!write && live_has_old_data(p))
+			continue;
 		if (!write)
 			FAIL_OPS(p, OPS(read), .rule = "integrity: a read returns only values that clients wrote",
 				.expected = "only values that were written to this key",
@@ -472,23 +502,56 @@ static void need_known(struct story *s, const struct op *read, const struct show
 					suspect_malformed(p, ANY_LANE, 1, read->return_seq) ? ", or from a malformed request" : ""),
 				.property = "integrity", .subject = SUBJECT("value", say_number(p, shown->value[i]), 0),
 				.claims = { CLAIM_WRONG(read->return_seq, "returned it") });
-		if (write->extra == VERSION_REPEATED)
+		bool is_duplicate = v->shown_by == read;
+		v->shown_by = read;
+		if (v->is_repeated)
 			continue;
 		if (write->status == OP_FAILED)
 			fail_refused(s, write, read);
-		for (size_t k = 0; k < i; k++)
-			if (shown->value[k] == shown->value[i])
-				FAIL_OPS(p, OPS(write, read), .rule = "no duplication: a read returns each value once",
-					.expected = say_write(s, write),
-					.seen = play_text(p, "%s twice", say_read_with(s, read, write->value)),
-					.hint = "a write can arrive over two paths. How does your merge recognize identical versions?",
-					.property = "integrity", .subject = subject_in_request(p, write, s->v->value),
-					.claims = { CLAIM_WRONG(read->return_seq, "returned it twice") });
-		need_way(p, write->call_seq, read->return_seq, play_text(p, "the value %lld", (long long)shown->value[i]));
+		if (is_duplicate)
+			FAIL_OPS(p, OPS(write, read), .rule = "no duplication: a read returns each value once",
+				.expected = say_write(s, write),
+				.seen = play_text(p, "%s twice", say_read_with(s, read, write->value)),
+				.hint = "a write can arrive over two paths. How does your merge recognize identical versions?",
+				.property = "integrity", .subject = subject_in_request(p, write, s->v->value),
+				.claims = { CLAIM_WRONG(read->return_seq, "returned it twice") });
+		if (!was_known(p, write->call_seq, read->return_seq, PAST_POSSIBLE))
+			need_way(p, write->call_seq, read->return_seq, play_text(p, "the value %lld", (long long)shown->value[i]));
 	}
 }
 
 /* --- the whole --- */
+
+static void note_replaced(struct story *s, const struct op *write)
+{
+	struct op *read = write->before;
+	if (read && !read->data && live_is_judged(s->p, read))
+		read->data = shown_by(s->p, read, s->v->list);
+	const struct shown *seen = read && read->status == OP_OK && write->status == OP_OK ? read->data : NULL;
+	for (size_t i = 0; seen && i < seen->n; i++) {
+		struct version *v = version_of(s, write->key, seen->value[i]);
+		if (v && write->return_seq < v->replaced_seq)
+			v->replaced_seq = write->return_seq;
+	}
+}
+
+static void index_versions(struct story *s)
+{
+	struct arena *a = s->values.arena = play_arena(s->p);
+	s->version = arena_zero(a, (s->writes + 1) * sizeof *s->version);
+	s->excused_seq = arena_zero(a, (s->writes + 1) * sizeof *s->excused_seq);
+	for (size_t i = 0; i < s->writes; i++) {
+		const struct op *write = s->write[i];
+		if (strcmp(write->f, s->v->put) != 0)
+			continue;
+		struct version *v = &s->version[pair_number(&s->values, write->key, write->value)];
+		v->is_repeated = (v->write && play_is_live(s->p)) || live_has_old_data(s->p);
+		v->write = v->write ? v->write : write;
+		v->replaced_seq = s->excused_seq[i] = UINT64_MAX;
+	}
+	for (size_t i = 0; i < s->writes; i++)
+		note_replaced(s, s->write[i]);
+}
 
 static struct story *story_of(struct play *p, const struct versions *v, enum sight promised)
 {
@@ -505,20 +568,19 @@ static struct story *story_of(struct play *p, const struct versions *v, enum sig
 			continue;
 		if (strcmp(op->f, v->put) == 0 || (v->remove && strcmp(op->f, v->remove) == 0)) {
 			s->write[s->writes++] = op;
-		} else if (op->status == OP_OK && (own || strcmp(op->f, v->get) == 0)) {
-			struct shown *shown = arena_alloc(play_arena(p), sizeof *shown);
-			*shown = shown_by(p, op, v->list);
-			op->data = shown;
+		} else if (op->status == OP_OK && (own || strcmp(op->f, v->get) == 0) && !live_is_judged(p, op)) {
+			op->data = shown_by(p, op, v->list);
 			s->read[s->reads++] = op;
 		}
 	}
+	index_versions(s);
 	return s;
 }
 
 static bool is_stale(struct story *s, const struct op *read)
 {
 	const struct shown *shown = read->data;
-	bool stale = missing(s, read, shown, SEES_ALL) != NULL;
+	bool stale = missing(s, read, SEES_ALL) != NULL;
 	for (size_t i = 0; i < shown->n && !stale; i++)
 		stale = replaced_by(s, read, shown->value[i], SEES_ALL) != NULL;
 	return stale;
@@ -534,12 +596,12 @@ void need_versions(struct play *p, const struct versions *v, enum sight promised
 		need_known(s, read, shown);
 		if (!read->final && v->own && strcmp(read->f, v->own) == 0 && (play_test(p)->storms || play_is_live(p)))
 			continue; /* one replica may lag */
-		const struct op *lost = missing(s, read, shown, promised);
+		const struct op *lost = missing(s, read, promised);
 		if (lost)
 			fail_missing(s, read, lost);
 		for (size_t k = 0; k < shown->n; k++) {
 			const struct op *by = replaced_by(s, read, shown->value[k], promised);
-			if (by && writer_of(s, read, shown->value[k])->extra != VERSION_REPEATED)
+			if (by)
 				fail_back(s, read, shown->value[k], by);
 		}
 		reads += !read->final;

@@ -20,9 +20,6 @@ struct versions {
 	bool overwrites;            /* a put may also replace values that its client has not read */
 };
 
-/* The `extra` of puts that have the same key and value. A read may then show it twice, or after it was replaced. */
-enum { VERSION_REPEATED = -1 };
-
 /* What a read must show, from the strongest on. */
 enum sight {
 	SEES_ALL,         /* every write that was confirmed before it began */

@@ -8,11 +8,21 @@
 #include "play.h"
 #include "query.h"
 #include "run_command.h"
+#include "voices.h"
 
-void checked_history_init(struct checked_history *h, const struct play *p)
+/* Its client has given up, but the user still sees a reply that arrives later. */
+struct overdue_request {
+	struct open_request request;
+	struct op op; /* its `original`, which the run no longer updates */
+	int64_t id;
+	struct overdue_request *older;
+};
+
+void checked_history_init(struct checked_history *h, const struct play *p, uint64_t *validated)
 {
 	*h = (struct checked_history){ .source = { { p->history, 0 }, { p->fork_history, 0 } }, .unique = json_object(),
 		.texts = json_array(), .indexes = json_object() };
+	h->validated = validated;
 }
 
 void checked_history_done(struct checked_history *h)
@@ -64,6 +74,10 @@ const char *checked_history_doubt(const struct checked_history *h, struct play *
 	for (size_t i = 0; i < h->open_n; i++)
 		if (!h->open[i].copy && h->open[i].original->status != OP_FAILED)
 			return say_unknown_effect(p, h->open[i]);
+	for (int client = 0; client < CLIENTS_MAX; client++)
+		for (const struct overdue_request *o = h->overdue[client]; o; o = o->older)
+			if (!o->request.copy && o->op.status != OP_FAILED)
+				return say_unknown_effect(p, o->request);
 	return NULL;
 }
 
@@ -161,18 +175,23 @@ static void take_new_parts(struct checked_history *h, struct play *p, const stru
 	}
 }
 
+static void take_reply(struct play *p, struct op *op, const struct event *reply)
+{
+	int64_t code = field_int_or(reply->text, "code", ERROR_CRASH);
+	bool is_error = event_is(p, reply, "error") && code >= 0 && code <= INT16_MAX;
+	bool is_ok = event_is(p, reply, play_text(p, "%s_ok", op->f));
+	op->status = is_ok ? OP_OK : is_error && proto_error_definite(code) ? OP_FAILED : OP_MAYBE;
+	op->code = (int16_t)(is_error ? code : 0);
+	op->answer = reply->text;
+	op->return_seq = reply->seq;
+	op->return_ns = reply->t_ns;
+}
+
 static void follow_part(struct play *p, struct op *part)
 {
 	const struct event *reply = trace_reply(p->trace, trace_at(p->trace, part->call_seq));
 	if (reply && reply->src == part->node) {
-		int64_t code = field_int_or(reply->text, "code", ERROR_CRASH);
-		bool is_error = event_is(p, reply, "error") && code >= 0 && code <= INT16_MAX;
-		bool is_ok = event_is(p, reply, play_text(p, "%s_ok", part->f));
-		part->status = is_ok ? OP_OK : is_error && proto_error_definite(code) ? OP_FAILED : OP_MAYBE;
-		part->code = (int16_t)(is_error ? code : 0);
-		part->answer = reply->text;
-		part->return_seq = reply->seq;
-		part->return_ns = reply->t_ns;
+		take_reply(p, part, reply);
 	} else if (play_now(p) > part->call_ns + part->timeout_ms * NS_PER_MS) {
 		part->status = OP_MAYBE;
 		part->code = -1;
@@ -197,18 +216,80 @@ static void take_new_requests(struct checked_history *h, struct play *p, const s
 		}
 }
 
-static void end_request(struct play *p, const struct live_check *check, struct open_request ended)
+static void add_overdue(struct checked_history *h, struct play *p, struct open_request request)
 {
-	if (!ended.copy && ended.original->status != OP_FAILED)
+	const struct op *op = request.original;
+	struct overdue_request *o = arena_alloc(&p->arena, sizeof *o), **place = &h->overdue[op->client];
+	int64_t id = voices_request_id(p, op);
+	while (*place && (*place)->id > id)
+		place = &(*place)->older;
+	*o = (struct overdue_request){ request, *op, id, *place };
+	o->request.original = &o->op;
+	*place = o;
+}
+
+static void validate(struct checked_history *h, struct play *p, const struct op *op)
+{
+	if (op->status != OP_OK || (play_traitors(p) & lane_bit(op->node)) || *h->validated == op->return_seq)
+		return;
+	need_keys(p, op);
+	*h->validated = op->return_seq;
+}
+
+static void end_request(struct checked_history *h, struct play *p, const struct live_check *check,
+	struct open_request ended)
+{
+	const struct op *op = ended.original;
+	if (!op->answer.n && op->call_seq)
+		add_overdue(h, p, ended);
+	else if (!ended.copy && op->status != OP_FAILED)
 		play_unknown(p, say_unknown_effect(p, ended));
 	if (!ended.copy)
 		return;
-	if (ended.copy->status == OP_OK && !(play_traitors(p) & lane_bit(ended.copy->node)))
-		need_keys(p, ended.copy);
+	if (op->answer.n && op->call_seq < h->judged_before)
+		h->judged_before = op->call_seq;
+	validate(h, p, ended.copy);
 	if (check->ended)
 		check->ended(p, ended.copy);
 	if (check->each)
 		check->each(p, ended.copy);
+}
+
+/* For a request to all nodes: whether enough of them agree, now that this reply has arrived. */
+static bool completes_quorum(struct play *p, struct op *op, const struct event *reply)
+{
+	struct voices *voices = voices_begin(p);
+	for (uint64_t seq = op->call_seq; seq < reply->seq; seq++)
+		if (voices_answers(p, trace_at(p->trace, seq), op))
+			voices_agree(p, voices, op, trace_at(p->trace, seq));
+	return voices_agree(p, voices, op, reply);
+}
+
+static struct overdue_request *find_overdue(struct checked_history *h, struct play *p, const struct event *e)
+{
+	if (e->kind != EVENT_REPLY || !lane_is_client(&p->lanes, e->dst))
+		return NULL;
+	struct overdue_request *o = h->overdue[e->dst - lane_client(&p->lanes, 0)];
+	for (; o && o->id >= e->arg; o = o->older) {
+		if (o->id != e->arg || o->op.answer.n || (o->request.part && o->op.node != e->src))
+			continue;
+		return !o->op.alike || completes_quorum(p, &o->op, e) ? o : NULL;
+	}
+	return NULL;
+}
+
+static void take_late_replies(struct checked_history *h, struct play *p, const struct live_check *check)
+{
+	while (h->matched < trace_count(p->trace)) {
+		const struct event *e = trace_at(p->trace, ++h->matched);
+		struct overdue_request *o = find_overdue(h, p, e);
+		if (!o)
+			continue;
+		take_reply(p, &o->op, e);
+		if (o->request.copy)
+			copy_progress(o->request.copy, &o->op);
+		end_request(h, p, check, o->request);
+	}
 }
 
 bool checked_history_update(struct checked_history *h, struct play *p, const struct live_check *check)
@@ -228,7 +309,8 @@ bool checked_history_update(struct checked_history *h, struct play *p, const str
 		}
 		memmove(h->open + i, h->open + i + 1, (--h->open_n - i) * sizeof *h->open);
 		has_reply |= request.copy && request.copy->answer.n;
-		end_request(p, check, request);
+		end_request(h, p, check, request);
 	}
+	take_late_replies(h, p, check);
 	return has_reply;
 }

@@ -1,7 +1,7 @@
 /* checked_history.h - the history that one live check sees: copies of the run's requests of the check's types.
  *
  * A request that the lab does not define, or a malformed one, may have any effect. It stays out of the history, and
- * stops the check unless the node definitely refuses it.
+ * stops the check if the node replies with anything but a definite refusal. Until then, a violation proves nothing.
  *
  * Except for checked_history_init, the functions are called while the check is running, so the play has its history. */
 #ifndef DLAB_CHECKED_HISTORY_H
@@ -21,13 +21,17 @@ struct checked_history {
 		struct op *part;   /* `original`, if that is one node's part of a request to all */
 	} *open;               /* owned; the pending ones */
 	size_t open_n, open_cap;
+	struct overdue_request *overdue[CLIENTS_MAX]; /* in the run's arena; each client's timeouts, the newest first */
+	uint64_t matched;       /* the last event that was compared with those */
+	uint64_t judged_before; /* for live_is_judged. The monitor advances it, and a reply moves it back to its request */
+	uint64_t *validated;    /* borrowed; the last reply whose format any check has seen */
 	const struct op *to_all[CLIENTS_MAX]; /* each client's last request to all nodes, if that is split */
 	uint64_t scanned;      /* for its parts */
 	json_t *unique;        /* owned; for each text of live_need_unique, the index of its request */
 	json_t *texts, *indexes; /* owned; of live_index_of */
 };
 
-void checked_history_init(struct checked_history *, const struct play *);
+void checked_history_init(struct checked_history *, const struct play *, uint64_t *validated);
 void checked_history_done(struct checked_history *);
 /* Takes in new requests and replies, and gives them to the check. True if a request has got a reply. */
 bool checked_history_update(struct checked_history *, struct play *, const struct live_check *);

@@ -14,8 +14,10 @@
 #include "phase.h"
 
 enum {
-	SHORT_HISTORY = 100, /* so many requests are judged after every reply, whatever that costs */
-	IDLE_PER_JUDGE = 20, /* afterwards, judging takes one part in so many of the real time */
+	SHORT_HISTORY = 100, /* so many requests are judged after every reply, while the run waits */
+	PATIENCE_MS = 100,   /* but only until the checker has used this much CPU time */
+	IDLE_PER_JUDGE = 30, /* afterwards, judging takes one part in so many of the real time */
+	POLL_MS = 10,
 	JUDGE_LIMIT_S = 10
 };
 
@@ -40,6 +42,8 @@ struct check_run {
 	struct checked_history history;
 	uint64_t watched;       /* the last event that `watch` has had */
 	bool is_stopped, needs_judging;
+	const char *doubt;      /* of live_doubt; or NULL */
+	const char *gap;        /* of monitor_note_gap; or NULL */
 	json_t *entry;          /* borrowed from the report */
 };
 
@@ -55,7 +59,15 @@ struct monitor {
 	bool is_trial;            /* this is a copy of the process, which only finds out */
 	struct assumptions assumptions;
 	lane_set traitors;        /* the run's own, while a check is running */
+	struct check_run *judged; /* by `trial`; NULL if that is not running */
+	struct running_call trial;
+	struct buf answer;        /* owned; of the trial */
+	uint64_t judged_before;   /* of its history, as the trial sees it */
+	size_t turn;              /* the check that is judged next */
 	int64_t judge_after_ns;   /* in real time */
+	size_t judge_at_requests; /* instead, with MONITOR_FAILS */
+	bool needs_past;          /* a checker uses past.h */
+	uint64_t validated;       /* the last reply whose format was checked */
 	json_t *report;           /* owned; live_report.h */
 	json_t *withheld;         /* owned; a violation from before monitor_take_over */
 };
@@ -68,6 +80,23 @@ bool play_is_live(const struct play *p)
 bool live_has_old_data(const struct play *p)
 {
 	return play_is_live(p) && p->monitor->has_old_data;
+}
+
+bool live_is_judged(const struct play *p, const struct op *op)
+{
+	if (!play_is_live(p))
+		return false;
+	return op->return_seq && op->return_seq < p->monitor->running->history.judged_before;
+}
+
+void live_doubt(struct play *p, const char *why)
+{
+	p->monitor->running->doubt = why;
+}
+
+void monitor_note_gap(struct play *p, const char *why)
+{
+	p->monitor->running->gap = why;
 }
 
 void live_need_unique(struct play *p, struct op *op, const char *what)
@@ -162,6 +191,7 @@ static void end_check(struct play *p, enum verdict verdict, const struct finding
 {
 	struct monitor *m = p->monitor;
 	const char *why = verdict == VERDICT_FAIL ? checked_history_doubt(&m->running->history, p) : f->seen;
+	why = why ? why : m->running->doubt;
 	if (verdict == VERDICT_FAIL && !why && (p->thrown || p->scripted || p->cluster.interceptor))
 		why = "the test has sent messages in the name of other nodes, or malformed ones";
 	m->outcome = why ? json_pack("{s:o}", "stopped", json_string_nocheck(why)) : outcome_of_violation(p, f);
@@ -202,7 +232,7 @@ static void take_outcome(struct play *p, struct check_run *c, json_t *outcome)
 	json_t *violation = json_get(outcome, "violation");
 	if (!outcome)
 		return;
-	c->is_stopped = true;
+	c->is_stopped |= !json_get(outcome, "gap");
 	if (violation)
 		stop_all(m);
 	else
@@ -212,7 +242,7 @@ static void take_outcome(struct play *p, struct check_run *c, json_t *outcome)
 	else if (violation)
 		json_object_set(m->report, "violation", violation);
 	else if (m->mode == MONITOR_FAILS)
-		play_skip(p, c->check->rules, json_text(outcome, "stopped"));
+		play_skip(p, c->check->rules, json_text(outcome, c->is_stopped ? "stopped" : "gap"));
 	json_decref(outcome);
 	if (m->mode != MONITOR_WAITS)
 		publish(p);
@@ -252,11 +282,21 @@ static void catch_up(struct play *p, struct check_run *c)
 		check->watch(p, trace_at(p->trace, ++c->watched));
 }
 
+static bool is_checking(const struct monitor *m)
+{
+	for (size_t i = 0; i < m->n; i++)
+		if (!m->checks[i].is_stopped)
+			return true;
+	return false;
+}
+
 void monitor_see(struct play *p, const struct event *e)
 {
 	struct monitor *m = p->monitor;
 	bool is_of_client = lane_is_client(&p->lanes, e->src) || lane_is_client(&p->lanes, e->dst);
 	assumptions_see(&m->assumptions, p, e);
+	if (e->kind == EVENT_REPLY && m->needs_past && is_checking(m)) /* or else each copy would start from scratch */
+		known_until(p, lane_service(&p->lanes, 0), e->seq, PAST_POSSIBLE);
 	for (struct check_run *c = m->checks; c < m->checks + m->n; c++) {
 		c->needs_judging |= e->kind == EVENT_REPLY || e->kind == EVENT_APPLY || e->kind == EVENT_SOCK;
 		if (!c->is_stopped && (is_of_client || c->check->watch))
@@ -271,34 +311,79 @@ static void judge(struct play *p, struct check_run *c)
 	c->check->judge(p);
 }
 
-struct trial {
-	struct play *play;
-	struct check_run *check;
-};
-
-static void answer_with_outcome(void *ctx, struct buf *answer)
+static void stop_check(struct play *p, struct check_run *c, const char *why)
 {
-	const struct trial *t = ctx;
-	t->play->monitor->is_trial = true;
-	json_t *outcome = try_step(t->play, t->check, judge);
-	if (outcome)
-		json_print(answer, outcome);
+	if (!c->is_stopped)
+		take_outcome(p, c, json_pack("{s:s}", "stopped", why));
 }
 
-/* Checkers were written to run once, at the end of a test: they keep their memory, and some change their state. */
-static json_t *judge_in_copy(struct play *p, struct check_run *c)
+static void answer_with_outcome(void *play, struct buf *answer)
 {
-	const struct bounded_call call = { .function = answer_with_outcome, .ctx = &(struct trial){ p, c },
+	struct play *p = play;
+	struct check_run *c = p->monitor->judged;
+	p->monitor->is_trial = true;
+	json_t *outcome = try_step(p, c, judge);
+	if (!outcome && c->gap && !json_get(c->entry, "gap"))
+		outcome = json_pack("{s:s}", "gap", c->gap);
+	json_print(answer, json_pack("{s:o*, s:b}", "outcome", outcome, "past", p->past[PAST_POSSIBLE] != NULL));
+}
+
+/* Checkers were written to run once, at the end of a test: they keep their memory, and some change their state. So
+ * they run in a copy of the process. */
+static void start_trial(struct play *p, struct check_run *c)
+{
+	struct monitor *m = p->monitor;
+	const struct bounded_call call = { .function = answer_with_outcome, .ctx = p, .closes_files = true,
 		.cpu_limit_ns = JUDGE_LIMIT_S * NS_PER_S, .real_limit_ns = INT64_MAX };
-	struct buf answer = BUF_EMPTY;
 	struct err e = { "" };
-	json_t *outcome = NULL;
-	if (bounded_call(&call, &answer, &e) != 0)
-		outcome = json_pack("{s:o}", "stopped", json_sprintf("the checker %s", e.text));
-	else if (answer.n && !(outcome = json_read(buf_as_slice(&answer), &e)))
-		outcome = json_pack("{s:s}", "stopped", "the checker's finding cannot be read");
-	buf_done(&answer);
-	return outcome;
+	m->judged = c;
+	m->answer.n = 0;
+	if (bounded_call_start(&m->trial, &call, &e) != 0) {
+		m->judged = NULL;
+		stop_check(p, c, play_text(p, "the checker %s", e.text));
+	}
+	c->needs_judging = false;
+	m->judged_before = c->history.judged_before;
+	c->history.judged_before = trace_count(p->trace) + 1;
+}
+
+static void end_trial(struct play *p)
+{
+	struct monitor *m = p->monitor;
+	struct check_run *c = m->judged;
+	struct err e = { "" };
+	m->judged = NULL;
+	m->judge_after_ns = clock_ns() + m->trial.cpu_ns * IDLE_PER_JUDGE;
+	if (bounded_call_end(&m->trial, &e) != 0)
+		stop_check(p, c, m->trial.has_answered ? play_text(p, "the checker %s", e.text) :
+			"the history has become too long for the checker");
+	if (c->is_stopped)
+		return;
+	json_t *answer = json_read(buf_as_slice(&m->answer), &e), *outcome = json_incref(json_get(answer, "outcome"));
+	if (!answer)
+		stop_check(p, c, "the checker's finding cannot be read");
+	m->needs_past |= json_is_true(json_get(answer, "past"));
+	json_decref(answer);
+	if (m->mode == MONITOR_FAILS && json_get(outcome, "violation")) { /* this process needs the finding */
+		json_decref(outcome);
+		c->history.judged_before = m->judged_before;
+		outcome = try_step(p, c, judge);
+	}
+	take_outcome(p, c, outcome);
+}
+
+/* Waits for the trial, if there is one, until it has used this much CPU time. True if it is over. */
+static bool await_trial(struct play *p, int64_t cpu_ns)
+{
+	struct monitor *m = p->monitor;
+	while (m->judged) {
+		bool is_patient = m->trial.cpu_ns < cpu_ns;
+		if (m->judged->is_stopped || bounded_call_wait(&m->trial, is_patient ? POLL_MS : 0, &m->answer))
+			end_trial(p);
+		else if (!is_patient)
+			return false;
+	}
+	return true;
 }
 
 static bool is_unjudged(const struct check_run *c)
@@ -306,45 +391,70 @@ static bool is_unjudged(const struct check_run *c)
 	return !c->is_stopped && c->check->judge && c->needs_judging;
 }
 
-static void judge_one(struct play *p, struct check_run *c)
+/* Gives each check one turn, but returns early if a trial goes on in the background. */
+static void judge_in_turn(struct play *p, int64_t patience_ns)
 {
-	json_t *outcome = judge_in_copy(p, c);
-	c->needs_judging = false;
-	if (p->monitor->mode == MONITOR_FAILS && json_get(outcome, "violation")) { /* this process needs the finding */
-		json_decref(outcome);
-		outcome = try_step(p, c, judge);
+	struct monitor *m = p->monitor;
+	for (size_t i = 0; i < m->n && m->mode != MONITOR_WAITS && !m->judged; i++) {
+		struct check_run *c = &m->checks[m->turn++ % m->n];
+		if (!c->is_stopped) /* a timeout has no event */
+			take_outcome(p, c, try_step(p, c, catch_up));
+		if (is_unjudged(c))
+			start_trial(p, c);
+		if (patience_ns)
+			await_trial(p, patience_ns);
 	}
-	take_outcome(p, c, outcome);
 }
 
 void monitor_judge(struct play *p)
 {
-	struct monitor *m = p->monitor;
-	for (struct check_run *c = m->checks; c < m->checks + m->n && m->mode != MONITOR_WAITS; c++) {
-		if (!c->is_stopped) /* a timeout has no event */
-			take_outcome(p, c, try_step(p, c, catch_up));
-		if (is_unjudged(c))
-			judge_one(p, c);
-	}
+	await_trial(p, INT64_MAX);
+	p->monitor->turn = 0;
+	judge_in_turn(p, INT64_MAX);
+}
+
+static bool has_work(const struct monitor *m)
+{
+	for (size_t i = 0; i < m->n; i++)
+		if (is_unjudged(&m->checks[i]))
+			return m->mode != MONITOR_WAITS;
+	return false;
+}
+
+static size_t count_requests(const struct monitor *m)
+{
+	size_t requests = 0;
+	for (size_t i = 0; i < m->n; i++)
+		requests += history_count(m->checks[i].context.history);
+	return requests;
+}
+
+static void judge_if_grown(struct play *p)
+{
+	size_t requests = count_requests(p->monitor);
+	if (requests < p->monitor->judge_at_requests)
+		return;
+	monitor_judge(p);
+	p->monitor->judge_at_requests = requests > SHORT_HISTORY ? requests + requests / 4 : 0;
 }
 
 int monitor_judge_if_due(struct play *p)
 {
 	struct monitor *m = p->monitor;
-	size_t requests = 0;
-	bool has_work = false;
-	for (const struct check_run *c = m->checks; c < m->checks + m->n; c++) {
-		has_work |= is_unjudged(c) && m->mode != MONITOR_WAITS;
-		requests += history_count(c->context.history);
-	}
-	int64_t began_ns = clock_ns();
-	if (!has_work)
+	if (m->mode == MONITOR_FAILS) {
+		judge_if_grown(p);
 		return -1;
-	if (requests > SHORT_HISTORY && began_ns < m->judge_after_ns)
-		return (int)((m->judge_after_ns - began_ns) / NS_PER_MS) + 1;
-	monitor_judge(p);
-	m->judge_after_ns = began_ns + (clock_ns() - began_ns) * IDLE_PER_JUDGE;
-	return -1;
+	}
+	if (!await_trial(p, 0))
+		return POLL_MS;
+	if (!has_work(m))
+		return -1;
+	bool is_short = count_requests(m) <= SHORT_HISTORY && m->trial.cpu_ns < PATIENCE_MS * NS_PER_MS;
+	int64_t idle_ns = m->judge_after_ns - clock_ns();
+	if (!is_short && idle_ns > 0)
+		return (int)(idle_ns / NS_PER_MS) + 1;
+	judge_in_turn(p, is_short ? PATIENCE_MS * NS_PER_MS : 0);
+	return m->judged ? POLL_MS : -1;
 }
 
 /* --- beginning and end --- */
@@ -398,16 +508,10 @@ void monitor_begin(struct play *p, const struct lab *lab, enum monitor_mode mode
 		c->row = row_for(p, lab, c->check);
 		c->context = (struct context){ .lab = lab, .test = &c->row, .result = &c->measures,
 			.history = history_new(&p->arena), .on_finding = end_check };
-		checked_history_init(&c->history, p);
+		checked_history_init(&c->history, p, &m->validated);
 		take_outcome(p, c, try_step(p, c, begin_check));
 	}
 	publish(p);
-}
-
-static void stop_check(struct play *p, struct check_run *c, const char *why)
-{
-	if (!c->is_stopped)
-		take_outcome(p, c, json_pack("{s:s}", "stopped", why));
 }
 
 void monitor_allow_old_data(struct play *p)
@@ -442,6 +546,9 @@ void monitor_free(struct monitor *m)
 	if (!m)
 		return;
 	history_free(m->drafts);
+	if (m->judged)
+		bounded_call_end(&m->trial, &(struct err){ "" });
+	buf_done(&m->answer);
 	for (struct check_run *c = m->checks; c < m->checks + m->n; c++) {
 		history_free(c->context.history);
 		checked_history_done(&c->history);

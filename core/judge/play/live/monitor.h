@@ -20,11 +20,14 @@ void monitor_allow_old_data(struct play *);
 /* Judges the history so far, and then stops every check. `why` is a clause: "the trace is full". */
 void monitor_stop(struct play *, const char *why);
 void monitor_see(struct play *, const struct event *);
-/* Judges the histories that have changed. */
+/* Judges the histories that have changed, and waits for the result. */
 void monitor_judge(struct play *);
-/* The same, unless that would take more than a small share of the real time, as it can when steady load has made a
- * history long. Returns the milliseconds after which to call it again, or -1 if nothing is left to judge. */
+/* Cheap enough for every reply. It judges a short history immediately, and a long one in the background, so seldom
+ * that this takes a small share of the real time. Returns the milliseconds after which to call it again, or -1 if
+ * nothing is left to judge. With MONITOR_FAILS, it waits for the result, and does not depend on the real time. */
 int monitor_judge_if_due(struct play *);
+/* For a check's `judge`: some replies could only be checked in part. `why` is a static clause. */
+void monitor_note_gap(struct play *, const char *why);
 
 /* In a fork: the user has changed something, so the live checks speak from now on. */
 void monitor_take_over(struct play *);
