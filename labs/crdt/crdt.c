@@ -153,7 +153,7 @@ static void outlast_retries(struct play *p)
 	play_for(p, CRDT_SYNC_MS);
 	for (int node = 0; node < last; node++) {
 		const struct op *read = crdt_wait(p, play_send(p, node, CRDT_READ));
-		if (!has_element(crdt_value(p, read), ELEMENT))
+		if (!has_element(field_value(read->answer, "value"), ELEMENT))
 			FAIL_OPS(p, OPS(add, read), .rule = "convergence: every node gets every element", .kind = FINDING_LIVENESS,
 				.expected = play_text(p, "%d, 3 s after a long partition of %s healed", ELEMENT,
 					play_node_name(p, last)),
@@ -177,7 +177,7 @@ static void play_gset_backlog(struct play *p)
 	play_for(p, BACKLOG_SYNC_MS);
 	for (int node = 0; node < play_nodes(p); node++) {
 		const struct op *read = crdt_wait(p, play_send(p, node, CRDT_READ));
-		const json_t *set = crdt_value(p, read);
+		struct slice set = field_value(read->answer, "value");
 		for (int i = 0; i < BACKLOG; i++)
 			if (!has_element(set, FIRST + i))
 				FAIL_OPS(p, OPS(adds[i], read), .rule = "convergence: every node gets every element",
@@ -185,8 +185,8 @@ static void play_gset_backlog(struct play *p)
 					.expected = play_text(p,
 						"%d, from add %d of the %d that the last node acknowledged while it was isolated",
 						FIRST + i, i + 1, BACKLOG),
-					.seen = play_text(p, "a set of %zu elements without it: %s", json_array_size(set),
-						crdt_say_value(p, read)),
+					.seen = play_text(p, "a set of %zu elements without it: %s",
+						json_array_size(crdt_value(p, read)), crdt_say_value(p, read)),
 					.hint = crdt_why_missing(p, adds[i], read,
 						"is there a limit on the elements in the set, or on the updates that a node keeps or sends?"),
 					.lesson_rule = RULE_CONVERGENCE, .subject = subject_in_request(p, adds[i], "element"),

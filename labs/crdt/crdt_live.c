@@ -31,13 +31,10 @@ static void take_gset(struct play *p, struct op *op)
 
 static void take_counter(struct play *p, struct op *op)
 {
-	enum { LARGEST = 1000000 }; /* the checker needs a bit for each unit */
-	int64_t least = has_type(p, "pn-counter") ? -LARGEST : 0;
-	op->value = field_int_or(op->request, "delta", INT64_MAX);
-	if (op_is(op, "add") && op->value > LARGEST && op->value != INT64_MAX)
-		live_exclude(p, op, "a delta is too large to try all the sums that a read may return");
-	else
-		is_update(p, op, op_is(op, "add") && op->value >= least && op->value <= LARGEST);
+	int64_t delta = 0;
+	bool is_add = op_is(op, "add") && field_int(op->request, "delta", &delta) == FIELD_READ;
+	if (is_update(p, op, is_add && (delta >= 0 || has_type(p, "pn-counter"))))
+		counter_live_request(p, op);
 }
 
 static void take_register(struct play *p, struct op *op)

@@ -16,7 +16,7 @@ static void assert_fails(void (*function)(void *, struct buf *), int64_t cpu_ms,
 {
 	struct buf answer = BUF_EMPTY;
 	struct err e = { "" };
-	const struct bounded_call call = { function, NULL, cpu_ms * NS_PER_MS, real_ms * NS_PER_MS };
+	const struct bounded_call call = { function, NULL, cpu_ms * NS_PER_MS, real_ms * NS_PER_MS, false };
 	assert_int_equal(bounded_call(&call, &answer, &e), -1);
 	assert_non_null(strstr(e.text, why));
 	buf_done(&answer);
@@ -63,7 +63,7 @@ static void progress_renews_the_limit(void **state)
 	struct buf answer = BUF_EMPTY;
 	int changed = 0;
 	(void)state;
-	const struct bounded_call call = { work_past_the_limit, &changed, SHORT_MS * NS_PER_MS, LONG_MS * NS_PER_MS };
+	const struct bounded_call call = { work_past_the_limit, &changed, SHORT_MS * NS_PER_MS, LONG_MS * NS_PER_MS, true };
 	assert_int_equal(bounded_call(&call, &answer, &(struct err){ "" }), 0);
 	assert_int_equal(answer.n, ANSWER_BYTES);
 	assert_int_equal(changed, 0);

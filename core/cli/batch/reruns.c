@@ -374,7 +374,7 @@ static void add_in_own_process(struct addition a)
 {
 	const struct result *r = a.failure->result;
 	const struct bounded_call call = { add_and_answer, &a, STALL_CPU_S * NS_PER_S + STALL_SLOWER * r->cpu_ns,
-		STALL_REAL_S * NS_PER_S + STALL_SLOWER * r->real_ns };
+		STALL_REAL_S * NS_PER_S + STALL_SLOWER * r->real_ns, .closes_files = false };
 	struct buf answer = BUF_EMPTY;
 	struct err e = { "gave no answer" };
 	pods_reuse_end(); /* two processes cannot share containers or a grader program; the next run starts them again */

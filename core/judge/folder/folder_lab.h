@@ -2,7 +2,7 @@
 #ifndef DLAB_FOLDER_LAB_H
 #define DLAB_FOLDER_LAB_H
 
-#include "lab.h"
+#include "live_check.h"
 
 enum { FOLDER_CALLS_MAX = 32, FOLDER_PARTS_MAX = 16, FOLDER_TESTS_MAX = 64, FOLDER_INCLUDES_MAX = 64 };
 enum { FOLDER_SERVER_LINES_MAX = 16, FOLDER_RULE_MAX = 9999 };
@@ -15,6 +15,7 @@ struct folder_part {
 	const struct named_workload *workload; /* NULL: the grader program draws the requests */
 	const struct named_workload *checker;  /* or NULL */
 	bool grader_checks;
+	bool grader_checks_live;               /* it can judge an unfinished history */
 	const char *isolation;                 /* of a transaction workload; or NULL */
 };
 
@@ -32,6 +33,7 @@ struct folder_lab {
 	struct folder_part parts[FOLDER_PARTS_MAX];
 	struct test tests[FOLDER_TESTS_MAX + 1];
 	struct property_rule rules[FOLDER_PARTS_MAX + 1];
+	struct live_check live[2 * FOLDER_PARTS_MAX + 1];
 	size_t rules_n, includes_n, server_words_n, calls_n, parts_n, tests_n;
 };
 
@@ -45,6 +47,10 @@ static inline const struct folder_lab *folder_lab_of(const struct lab *lab)
 /* Sets the part's functions, once its workload and checkers are known. */
 void folder_part_wire(struct folder_part *);
 const struct folder_part *folder_part_of(const struct play *);
+
+/* --- folder_live.c --- */
+/* Gives the lab its live checks, once its tests are read. */
+void folder_live_wire(struct folder_lab *);
 
 /* --- server_lab.c --- */
 /* Reads `server:`, `client:`, `needs:` and the timeouts. */

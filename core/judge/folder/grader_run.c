@@ -5,6 +5,7 @@
 #include "grader_history.h"
 #include "grader_session.h"
 #include "kit.h"
+#include "lab_folder.h"
 #include "play.h"
 #include "query.h"
 #include "request_table.h"
@@ -43,18 +44,23 @@ static unsigned long long json_seed(uint64_t random)
 	return random >> 11;
 }
 
-void grader_begin(struct play *p)
+static const json_t *send_begin(struct play *p, const char *test_id)
 {
 	const struct test *test = play_test(p);
 	struct buf b = BUF_EMPTY;
 	grader_session_begin(p);
 	buf_printf(&b, "{\"type\":\"begin\",\"protocol\":%d,\"part\":\"%s\",\"test\":\"%s\",\"seed\":%llu,\"config\":%s,"
-		"\"nodes\":[", PROTOCOL, folder_part_of(p)->part.id, test->id,
+		"\"nodes\":[", PROTOCOL, folder_part_of(p)->part.id, test_id,
 		json_seed(rng_derive(play_seed(p), PROTOCOL)), test->config ? test->config : "{}");
 	for (int i = 0; i < play_nodes(p); i++)
 		buf_printf(&b, "%s\"%s\"", i ? "," : "", play_node_name(p, i));
-	buf_char(&b, ']');
-	const json_t *reply = ask(p, "begin", &b);
+	buf_str(&b, play_is_live(p) ? "],\"live\":true" : "]");
+	return ask(p, "begin", &b);
+}
+
+void grader_begin(struct play *p)
+{
+	const json_t *reply = send_begin(p, play_test(p)->id);
 	if (folder_part_of(p)->workload)
 		return;
 	struct grader_clients *clients = arena_zero(play_arena(p), sizeof *clients);
@@ -159,10 +165,19 @@ void grader_check(struct play *p)
 	const json_t *reply = ask(p, "check", &b);
 	const char *verdict = json_get_string(reply, "verdict", "");
 	take_measures(p, json_get(reply, "measures"));
+	if (play_is_live(p) && slice_is(slice_of(json_text(reply, "kind")), "liveness"))
+		return;
 	if (strcmp(verdict, "fail") == 0)
 		grader_fail_run(p, reply);
 	if (strcmp(verdict, "pass") != 0)
 		grader_session_fail(p, "gave %s as its \"verdict\", which must be \"pass\" or \"fail\"",
 			grader_quote(p, json_get(reply, "verdict")));
 	grader_session_audit(p, false);
+}
+
+void grader_check_live(struct play *p, const char *test)
+{
+	send_begin(p, test);
+	grader_check(p);
+	lab_folder_stop_grader();
 }

@@ -10,5 +10,7 @@ void grader_begin(struct play *);
 void grader_next(struct play *, struct op *, struct rng *, struct buf *body, void *);
 int64_t grader_again(struct play *, struct op *, void *);
 void grader_check(struct play *);
+/* For a live check's `judge`: a grader of its own checks the history so far, as that of the test. */
+void grader_check_live(struct play *, const char *test);
 
 #endif

@@ -1,5 +1,7 @@
 #include "grader_session.h"
 
+#include <unistd.h>
+
 #include "grader_process.h"
 #include "lab_folder.h"
 #include "play.h"
@@ -17,6 +19,7 @@ struct exchange {
 static struct {
 	const struct folder_lab *lab;
 	struct grader_process process;
+	pid_t owner;                    /* which has started it. A live check runs in a copy of that process */
 	uint64_t runs;                  /* that this grader has begun */
 	int64_t left_ns;                /* of the present run's allowance */
 	struct exchange *first, **last; /* in the run's arena */
@@ -24,7 +27,8 @@ static struct {
 
 void lab_folder_stop_grader(void)
 {
-	grader_process_stop(&session.process);
+	if (session.owner == getpid())
+		grader_process_stop(&session.process);
 }
 
 _Noreturn void grader_session_fail(struct play *p, const char *fmt, ...)
@@ -36,8 +40,11 @@ _Noreturn void grader_session_fail(struct play *p, const char *fmt, ...)
 	va_end(ap);
 	grader_process_print_errors(&session.process, &text);
 	err_set(&p->err, GRADER_ERROR "%s failed, so this run has no verdict: it %s", p->lab->id, buf_cstr(&text));
+	const char *why = play_text(p, "the grader program %s", buf_cstr(&text));
 	buf_done(&text);
 	lab_folder_stop_grader();
+	if (play_is_live(p))
+		play_unknown(p, why);
 	play_stop_world(p);
 }
 
@@ -52,13 +59,15 @@ static void restart(struct play *p)
 	lab_folder_stop_grader();
 	session.lab = folder_lab_of(p->lab);
 	session.runs = 0;
-	if (grader_process_start(&session.process, session.lab, p->spec->guard, p->spec->marker, &e) != 0)
+	session.owner = getpid();
+	struct guard *guard = play_is_live(p) ? NULL : p->spec->guard; /* the copy has closed its files */
+	if (grader_process_start(&session.process, session.lab, guard, p->spec->marker, &e) != 0)
 		grader_session_fail(p, "%s", e.text);
 }
 
 void grader_session_begin(struct play *p)
 {
-	if (!session.process.child.pid || session.lab != folder_lab_of(p->lab))
+	if (!session.process.child.pid || session.lab != folder_lab_of(p->lab) || play_is_live(p))
 		restart(p);
 	session.runs++;
 	session.process.errors.n = 0;
@@ -100,7 +109,9 @@ void grader_session_audit(struct play *p, bool failed)
 	bool shrinking = p->spec->skip.n > 0; /* it fails hundreds of times, and began with an audited failure */
 	bool due = failed ? !shrinking : session.runs % AUDIT_PERIOD == 2;
 	uint64_t runs = session.runs;
-	if (!due)
+	if (play_is_live(p))
+		lab_folder_stop_grader();
+	if (!due || play_is_live(p))
 		return;
 	restart(p);
 	session.runs = runs;

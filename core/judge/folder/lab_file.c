@@ -198,6 +198,19 @@ static int read_workload(struct folder_lab *f, struct folder_part *part, const s
 	return f->calls_n ? 0 : lab_error(s, s->head, e, "the grader has no requests to draw: add a `request:` above");
 }
 
+static int read_live(struct folder_part *part, const struct lab_section *s, struct err *e)
+{
+	static const char *const flags[] = { "no", "yes", NULL };
+	const struct lab_entry *entry = lab_section_get(s, "live");
+	int is_live = 0;
+	if (entry && !part->grader_checks)
+		return lab_error(s, entry, e, "`live:` is for a part that a grader program checks; a built-in checker always "
+			"checks live runs");
+	int rc = lab_section_choice(s, "live", flags, &is_live, e);
+	part->grader_checks_live = is_live;
+	return rc;
+}
+
 static int read_isolation(struct folder_part *part, const struct lab_section *s, struct err *e)
 {
 	const struct lab_entry *entry = lab_section_get(s, "isolation");
@@ -251,7 +264,7 @@ static int read_part(struct folder_lab *f, const struct lab_section *s, struct e
 			return lab_error(s, s->head, e, "there is already a part %s", part->part.id);
 	if (read_workload(f, part, s, e) != 0 || read_isolation(part, s, e) != 0 || read_last(f, part, s, e) != 0 ||
 		lab_section_duration(s, "settle", SETTLE_MAX_MS, &part->part.settle_ms, e) != 0 ||
-		read_rule(f, &part->part, s, e) != 0)
+		read_rule(f, &part->part, s, e) != 0 || read_live(part, s, e) != 0)
 		return -1;
 	if (!s->next || s->next->kind != SECTION_TEST)
 		return lab_error(s, s->head, e, "the part %s needs a `test:` directly below it", part->part.id);
@@ -310,8 +323,10 @@ struct lab *lab_file_parse(const char *path, struct slice text, struct err *e)
 	f->lab.tests = f->tests;
 	f->lab.rules = f->rules;
 	const struct lab_section *sections = lab_sections_parse(&f->arena, path, text, e);
-	if (sections && read_sections(f, sections, e) == 0)
+	if (sections && read_sections(f, sections, e) == 0) {
+		folder_live_wire(f);
 		return &f->lab;
+	}
 	lab_folder_free(&f->lab);
 	return NULL;
 }

@@ -15,7 +15,7 @@ static const struct {
 	[SECTION_LAB] = { "lab", "name title stage grader grader-timeout include server client needs "
 		"start-timeout run-timeout" },
 	[SECTION_REQUEST] = { "request", "about error" },
-	[SECTION_PART] = { "part", "title workload checker isolation last settle rule " WORKLOAD_KEYS },
+	[SECTION_PART] = { "part", "title workload checker live isolation last settle rule " WORKLOAD_KEYS },
 	[SECTION_TEST] = { "test", "title points storm runs without " WORKLOAD_KEYS },
 };
 

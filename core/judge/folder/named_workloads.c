@@ -2,10 +2,13 @@
 
 #include "canon.h"
 #include "counter_workload.h"
+#include "deliveries_live.h"
+#include "field.h"
 #include "folder_lab.h"
 #include "kafka_clients.h"
 #include "kit.h"
 #include "linearizable_workloads.h"
+#include "query.h"
 #include "set_workload.h"
 #include "txn_workload.h"
 
@@ -62,11 +65,41 @@ static const struct call lock_calls[] = {
 	{ 0 },
 };
 
+#define LOCK_HINT "what did the second node know about the first holder when it replied?"
+
 static void need_exclusion(struct play *p)
 {
 	struct hold *holds;
 	size_t n = clients_holds(p, &holds);
-	need_one_holder(p, holds, n, "the lock", "what did the second node know about the first holder when it replied?");
+	need_one_holder(p, holds, n, "the lock", LOCK_HINT);
+}
+
+/* Pairs an unlock with the lock that its node holds. */
+static void take_lock_request(struct play *p, struct op *op)
+{
+	if (!op_is(op, "unlock"))
+		return;
+	for (size_t i = history_count(play_history(p)); i-- > 0;) {
+		struct op *lock = history_at(play_history(p), i);
+		if (lock->node == op->node && lock->status == OP_OK && !lock->data && op_is(lock, "lock")) {
+			lock->data = op;
+			return;
+		}
+	}
+	live_doubt(p, "a node got an unlock while it did not hold the lock");
+}
+
+static void need_live_exclusion(struct play *p)
+{
+	struct hold *holds = arena_alloc(play_arena(p), (history_count(play_history(p)) + 1) * sizeof *holds);
+	size_t n = 0;
+	FOR_OPS(lock, p, "lock") {
+		const struct op *unlock = lock->data;
+		if (lock->status == OP_OK)
+			holds[n++] = (struct hold){ play_node_name(p, lock->node), lock->return_seq,
+				unlock ? unlock->call_seq : 0, lock };
+	}
+	need_one_holder(p, holds, n, "the lock", LOCK_HINT);
 }
 
 /* --- eventually consistent sets and counters --- */
@@ -85,6 +118,14 @@ static void need_sums(struct play *p)
 {
 	need_local_sums(p);
 	need_final_sum(p);
+}
+
+static void take_increment(struct play *p, struct op *op)
+{
+	if (field_int_or(op->request, "delta", 0) < 0)
+		live_exclude(p, op, "a negative delta was not refused, but this counter only grows");
+	else
+		counter_live_request(p, op);
 }
 
 /* --- ordered broadcast --- */
@@ -150,37 +191,48 @@ static void begin_registers(struct play *p)
 /* --- the table --- */
 
 #define EVENTUALLY .last = READ, .settle_ms = CONVERGENCE_MS
+#define LINEARIZABLE .live = { "linearizability" }
+#define COUNTS(take) .live = { "counter semantics", .request = (take), .judge = need_local_sums }
+#define DELIVERS(order) .live = { "integrity, no duplication" order, .ended = deliveries_live_ended }
 #define TRANSACTIONS(start) .calls = txn_calls, .has_isolation = true, \
+	.live = { "strict serializability", .request = txn_live_request, .each = txn_each }, \
 	.part = { .begin = (start), .next = txn_next, .each = txn_each, .judge = need_isolation }
 
 const struct named_workload named_workloads[] = {
 	{ .name = "echo", .calls = echo_calls, .checks_any_requests = true,
-		.part = { .next = next_echo, .each = need_echo } },
+		.part = { .next = next_echo, .each = need_echo },
+		.live = { "integrity of each echo", .each = need_echo, .with_old_data = "integrity of each echo" } },
 	{ .name = "unique-ids", .calls = id_calls, .checks_any_requests = true,
-		.part = { .next = next_generate, .judge = need_unique_ids } },
+		.part = { .next = next_generate, .judge = need_unique_ids },
+		.live = { "uniqueness", .with_old_data = "uniqueness within this run" } },
 	{ .name = "register", .calls = lin_register_calls, .checks_any_requests = true,
-		.part = { .next = lin_register_next, .judge = need_lin_register } },
+		.part = { .next = lin_register_next, .judge = need_lin_register }, LINEARIZABLE },
 	{ .name = "kv", .calls = lin_kv_calls, .checks_any_requests = true,
-		.part = { .next = lin_kv_next, .judge = need_lin_kv } },
+		.part = { .next = lin_kv_next, .judge = need_lin_kv }, LINEARIZABLE },
 	{ .name = "counter", .calls = counter_calls, .checks_any_requests = true,
-		.part = { .next = g_counter_next, .judge = need_lin_counter } },
+		.part = { .next = g_counter_next, .judge = need_lin_counter },
+		.live = { "linearizability", .request = take_increment } },
 	{ .name = "queue", .calls = lin_queue_calls, .checks_any_requests = true,
-		.part = { .next = lin_queue_next, .judge = need_lin_queue } },
+		.part = { .next = lin_queue_next, .judge = need_lin_queue }, LINEARIZABLE },
 	{ .name = "lock", .calls = lock_calls,
-		.part = { .next = clients_take, .again = clients_give_back, .judge = need_exclusion } },
+		.part = { .next = clients_take, .again = clients_give_back, .judge = need_exclusion },
+		.live = { "mutual exclusion", .request = take_lock_request, .judge = need_live_exclusion } },
 	{ .name = "g-set", .calls = g_set_calls, .part = { .begin = g_set_begin, .next = g_set_next, .poll = READ,
-		.is_whole = set_is_whole, .judge = need_set, EVENTUALLY } },
-	{ .name = "g-counter", .calls = counter_calls, .part = { .next = g_counter_next, .judge = need_sums, EVENTUALLY } },
+		.is_whole = set_is_whole, .judge = need_set, EVENTUALLY },
+		.live = { "integrity, no duplication, monotonic reads" } },
+	{ .name = "g-counter", .calls = counter_calls, .part = { .next = g_counter_next, .judge = need_sums, EVENTUALLY },
+		COUNTS(take_increment) },
 	{ .name = "pn-counter", .calls = counter_calls,
-		.part = { .next = pn_counter_next, .judge = need_sums, EVENTUALLY } },
+		.part = { .next = pn_counter_next, .judge = need_sums, EVENTUALLY }, COUNTS(counter_live_request) },
 	{ .name = "reliable-broadcast", .calls = chat_calls,
-		.part = { .next = next_say, .judge = need_reliable_broadcast, EVENTUALLY } },
+		.part = { .next = next_say, .judge = need_reliable_broadcast, EVENTUALLY }, DELIVERS("") },
 	{ .name = "causal-broadcast", .calls = chat_calls,
-		.part = { .next = next_say, .judge = need_causal_broadcast, EVENTUALLY } },
+		.part = { .next = next_say, .judge = need_causal_broadcast, EVENTUALLY }, DELIVERS(", causal order") },
 	{ .name = "total-order-broadcast", .calls = chat_calls,
-		.part = { .next = next_say, .judge = need_total_order_broadcast, EVENTUALLY } },
+		.part = { .next = next_say, .judge = need_total_order_broadcast, EVENTUALLY }, DELIVERS(", total order") },
 	{ .name = "kafka", .calls = kafka_calls,
-		.part = { .next = kafka_next, .again = kafka_again, .each = kafka_each, .judge = kafka_judge } },
+		.part = { .next = kafka_next, .again = kafka_again, .each = kafka_each, .judge = kafka_judge },
+		.live = { "consistent offsets, ordered polls", .request = kafka_live_request } },
 	{ .name = "txn-list-append", TRANSACTIONS(begin_lists) },
 	{ .name = "txn-rw-register", TRANSACTIONS(begin_registers) },
 	{ 0 },

@@ -2,12 +2,13 @@
 #ifndef DLAB_NAMED_WORKLOADS_H
 #define DLAB_NAMED_WORKLOADS_H
 
-#include "lab.h"
+#include "live_check.h"
 
 struct named_workload {
 	const char *name;
 	const struct call *calls;
 	struct part part;
+	struct live_check live;   /* it has the part's `begin`, and by default its `judge` */
 	bool checks_any_requests; /* its checker assumes nothing about the values, so a grader may draw them */
 	bool has_isolation;       /* it takes `isolation:` */
 };

@@ -9,5 +9,7 @@
 int schedule_append(struct test *, struct arena *, struct slice text, struct err *);
 /* True if a clause can affect nothing, but is accepted because earlier releases did. The error describes the first. */
 bool schedule_has_warning(const struct test *, struct err *);
+/* The kinds of faults (FAULT_BIT) that the test's schedule names. */
+unsigned schedule_fault_kinds(const struct test *);
 
 #endif

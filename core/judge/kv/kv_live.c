@@ -84,11 +84,20 @@ static struct kv_op *find_original(struct kv_op *o)
 	return original;
 }
 
+/* The gateway's sessions have the ID of their run, as in "h0badcafe-1". */
+static bool may_be_old_session(const struct op *op)
+{
+	struct slice name = field_value(op->request, "session");
+	return name.n && !(name.s[1] == 'h' && strspn(name.s + 2, "0123456789abcdef") == 8);
+}
+
 /* A retried read may return the first result or a newer one, so it is a read that began with the first request. */
 void kv_live_request(struct play *p, struct op *op)
 {
 	struct kv_op o = read_operation(p, op), *original = find_original(&o);
 	struct kv *kv = o.kv;
+	if (live_has_old_data(p) && may_be_old_session(op))
+		live_doubt(p, "an earlier run may have used the same session, so a node may take a request for a retry");
 	if (original && (o.f != original->f || o.key != original->key || o.value != original->value ||
 		o.from != original->from))
 		play_unknown(p, play_text(p, "two different requests have session %s and seq %lld, so a node may take the "

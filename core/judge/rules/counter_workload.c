@@ -41,6 +41,14 @@ void g_counter_next(struct play *p, struct op *op, struct rng *rng, struct buf *
 		counter_write_add(op, body, rng_between(rng, 0, 4));
 }
 
+void counter_live_request(struct play *p, struct op *op)
+{
+	enum { LARGEST = 1000000 }; /* the checker needs a bit for each unit */
+	op->value = op_is(op, "add") ? field_int_or(op->request, "delta", 0) : 0;
+	if (op->value > LARGEST || op->value < -LARGEST)
+		live_exclude(p, op, "a delta is too large to try all the sums that a read may return");
+}
+
 /* --- one read --- */
 
 static bool is_add(const struct op *op)

@@ -23,5 +23,7 @@ void need_final_sum(struct play *);
 /* What a replicated counter also guarantees at every other read: it counts the adds that its node had acknowledged, and
  * any subset of those that messages could have brought there. Without negative deltas, it never decreases on a node. */
 void need_local_sums(struct play *);
+/* For a live check's `request`. */
+void counter_live_request(struct play *, struct op *);
 
 #endif

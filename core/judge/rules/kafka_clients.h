@@ -54,5 +54,7 @@ void kafka_print_last_offsets(struct buf *, struct kafka_entries);
 size_t kafka_history(struct play *, struct kafka_op **);
 /* Fails the test on any anomaly in the history so far, except for messages that are merely not polled yet. */
 void need_consistent_logs(struct play *);
+/* For a live check's `request`. */
+void kafka_live_request(struct play *, struct op *);
 
 #endif

@@ -97,6 +97,7 @@ class Grader:
     test: str
     nodes: list[str]
     config: Body
+    is_live_run: bool  # the history is that of a live run so far; only in a part with `live: yes`
     rng: random.Random  # for choices that hold for the whole run
     faults: list[Fault]  # set before check()
     measures: dict[str, float]  # shown with the verdict
@@ -131,6 +132,7 @@ class _Session:
         self.grader = grader = self.kind()
         grader.part, grader.test, grader.nodes = message["part"], message["test"], message["nodes"]
         grader.config, grader.rng, grader.faults, grader.measures = message["config"], self.choices, [], {}
+        grader.is_live_run = message.get("live", False)
         grader.begin()
         return {"follow_up": self.kind.follow_up is not Grader.follow_up}
 

@@ -1,6 +1,7 @@
 #include "monitor.h"
 
 #include <stdlib.h>
+#include <sys/resource.h>
 
 #include "assumptions.h"
 #include "bounded_call.h"
@@ -16,6 +17,7 @@
 enum {
 	SHORT_HISTORY = 100, /* so many requests are judged after every reply, while the run waits */
 	PATIENCE_MS = 100,   /* but only until the checker has used this much CPU time */
+	PATIENCE_REAL = 10,  /* or so many times as much real time, since a grader program is another process */
 	IDLE_PER_JUDGE = 30, /* afterwards, judging takes one part in so many of the real time */
 	POLL_MS = 10,
 	JUDGE_LIMIT_S = 10
@@ -66,6 +68,7 @@ struct monitor {
 	size_t turn;              /* the check that is judged next */
 	int64_t judge_after_ns;   /* in real time */
 	size_t judge_at_requests; /* instead, with MONITOR_FAILS */
+	bool is_slow;             /* a trial has gone on in the background, so the run no longer waits for any */
 	bool needs_past;          /* a checker uses past.h */
 	uint64_t validated;       /* the last reply whose format was checked */
 	json_t *report;           /* owned; live_report.h */
@@ -317,6 +320,14 @@ static void stop_check(struct play *p, struct check_run *c, const char *why)
 		take_outcome(p, c, json_pack("{s:s}", "stopped", why));
 }
 
+static int64_t cpu_ns_of_children(void)
+{
+	struct rusage used;
+	getrusage(RUSAGE_CHILDREN, &used);
+	return (used.ru_utime.tv_sec + used.ru_stime.tv_sec) * NS_PER_S +
+		(used.ru_utime.tv_usec + used.ru_stime.tv_usec) * NS_PER_US;
+}
+
 static void answer_with_outcome(void *play, struct buf *answer)
 {
 	struct play *p = play;
@@ -325,7 +336,8 @@ static void answer_with_outcome(void *play, struct buf *answer)
 	json_t *outcome = try_step(p, c, judge);
 	if (!outcome && c->gap && !json_get(c->entry, "gap"))
 		outcome = json_pack("{s:s}", "gap", c->gap);
-	json_print(answer, json_pack("{s:o*, s:b}", "outcome", outcome, "past", p->past[PAST_POSSIBLE] != NULL));
+	json_print(answer, json_pack("{s:o*, s:b, s:I}", "outcome", outcome, "past", p->past[PAST_POSSIBLE] != NULL,
+		"grader_ns", (json_int_t)cpu_ns_of_children()));
 }
 
 /* Checkers were written to run once, at the end of a test: they keep their memory, and some change their state. So
@@ -353,7 +365,6 @@ static void end_trial(struct play *p)
 	struct check_run *c = m->judged;
 	struct err e = { "" };
 	m->judged = NULL;
-	m->judge_after_ns = clock_ns() + m->trial.cpu_ns * IDLE_PER_JUDGE;
 	if (bounded_call_end(&m->trial, &e) != 0)
 		stop_check(p, c, m->trial.has_answered ? play_text(p, "the checker %s", e.text) :
 			"the history has become too long for the checker");
@@ -362,6 +373,7 @@ static void end_trial(struct play *p)
 	json_t *answer = json_read(buf_as_slice(&m->answer), &e), *outcome = json_incref(json_get(answer, "outcome"));
 	if (!answer)
 		stop_check(p, c, "the checker's finding cannot be read");
+	m->judge_after_ns = clock_ns() + (m->trial.cpu_ns + json_get_int(answer, "grader_ns", 0)) * IDLE_PER_JUDGE;
 	m->needs_past |= json_is_true(json_get(answer, "past"));
 	json_decref(answer);
 	if (m->mode == MONITOR_FAILS && json_get(outcome, "violation")) { /* this process needs the finding */
@@ -372,18 +384,24 @@ static void end_trial(struct play *p)
 	take_outcome(p, c, outcome);
 }
 
+static bool trial_is_within(const struct monitor *m, int64_t cpu_ns)
+{
+	return m->trial.cpu_ns < cpu_ns && m->trial.stalled_ns / PATIENCE_REAL < cpu_ns;
+}
+
 /* Waits for the trial, if there is one, until it has used this much CPU time. True if it is over. */
 static bool await_trial(struct play *p, int64_t cpu_ns)
 {
 	struct monitor *m = p->monitor;
 	while (m->judged) {
-		bool is_patient = m->trial.cpu_ns < cpu_ns;
+		bool is_patient = trial_is_within(m, cpu_ns);
 		if (m->judged->is_stopped || bounded_call_wait(&m->trial, is_patient ? POLL_MS : 0, &m->answer))
 			end_trial(p);
 		else if (!is_patient)
-			return false;
+			break;
 	}
-	return true;
+	m->is_slow |= m->judged != NULL;
+	return !m->judged;
 }
 
 static bool is_unjudged(const struct check_run *c)
@@ -449,7 +467,7 @@ int monitor_judge_if_due(struct play *p)
 		return POLL_MS;
 	if (!has_work(m))
 		return -1;
-	bool is_short = count_requests(m) <= SHORT_HISTORY && m->trial.cpu_ns < PATIENCE_MS * NS_PER_MS;
+	bool is_short = count_requests(m) <= SHORT_HISTORY && !m->is_slow;
 	int64_t idle_ns = m->judge_after_ns - clock_ns();
 	if (!is_short && idle_ns > 0)
 		return (int)(idle_ns / NS_PER_MS) + 1;
