@@ -97,6 +97,8 @@ static const json_t *exchange(struct play *p, const char *type, struct slice lin
 
 const json_t *grader_session_ask(struct play *p, const char *type, struct slice line)
 {
+	if (p->monitor) /* the load of a live run draws requests for as long as the user likes */
+		reset_allowance(p);
 	struct exchange *x = arena_zero(&p->arena, sizeof *x);
 	*x = (struct exchange){ .type = type, .line = line, .reply = exchange(p, type, line) };
 	*session.last = x;
