@@ -1,8 +1,9 @@
-"""Scripts for `dlab run` with the traffic of a class: 20 requests a second, six in ten of them reads, and few values."""
+"""Scripts for `dlab run` with the traffic of a class: 20 requests a second, six in ten of them reads, and few
+values."""
 import random
 from typing import NamedTuple
 
-RATE, KEYS, FAULT_S = 20, 5, 8
+RATE, FAULT_S = 20, 8
 
 
 class Cluster(NamedTuple):
@@ -10,6 +11,7 @@ class Cluster(NamedTuple):
     reads: list
     updates: list
     settings: str = ""
+    keys: int = 5
 
     def options(self):
         return ["--fabric", "sim", "--nodes", "3", "--seed", "1", "--latency", "1",
@@ -20,8 +22,8 @@ READ_KEY, WRITE_KEY = "read key={key}", "write key={key} value={value}"
 CLUSTERS = {
     "cap": Cluster("cap", ["cp_read", "ap_read"], ["cp_write value={value}", "ap_write value={value}"]),
     "chat": Cluster("chat", ["read"], ["say text=hi{value}"]),
-    "quorum": Cluster("quorum", ["get key=k{key}"], ["put key=k{key} value={value}"], "n=3 r=2 w=2 overwrite=true"),
-    "siblings": Cluster("quorum", ["get key=k{key}"], ["put key=k{key} value={value}"], "n=3 r=2 w=2"),
+    # A script cannot pass on a context, so with few keys the nodes would spend all their time on siblings.
+    "quorum": Cluster("quorum", ["get key=k{key}"], ["put key=k{key} value={value}"], "n=3 r=2 w=2", keys=200),
     "raft-kv": Cluster("raft-kv", [READ_KEY], [WRITE_KEY, "cas key={key} from={other} to={value}"]),
     "crdt": Cluster("crdt", ["read"], ["add element={value}"], "crdt=g-set"),
     "or-set": Cluster("crdt", ["read"], ["add element={value}", "remove element={value}"], "crdt=or-set"),
@@ -42,6 +44,7 @@ def traffic(cluster, seconds, faults=(), values=17, seed=1, fault_s=FAULT_S):
         due[start], due[start + RATE * fault_s] = fault, repair
     for i in range(seconds * RATE):
         request = rng.choice(cluster.reads if rng.random() < 0.6 else cluster.updates)
-        request = request.format(key=rng.randrange(KEYS), value=rng.randrange(values), other=rng.randrange(values))
+        request = request.format(key=rng.randrange(cluster.keys), value=rng.randrange(values),
+                                 other=rng.randrange(values))
         lines += [due.get(i, ""), f"send n{rng.randint(1, 3)} {request}", f"go {1000 // RATE}"]
     return "".join(f"{line}\n" for line in lines if line)

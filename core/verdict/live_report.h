@@ -8,6 +8,7 @@
  *   "waits"      true while such a fork is unchanged, so that only the test's own checks speak
  *   "violation"  a verdict (verdict_text.h), with these further members:
  *       "seq", "t_ns"   of the event that has completed it
+ *       "check"         the `rules` of the check that has found it
  *       "accused"       the names of the nodes involved
  *       "evidence"      [seq]
  *       "assumption"    how the run has left the lesson's fault model, if it has

@@ -394,7 +394,7 @@ const struct lab lab_echo = {
 	.id = "echo", .title = "the request-response protocol", .stage = 1, .kind = LAB_LINES, .tests = tests, .calls = calls,
 	.live_setup = LIVE_SETUP(LIVE_WORKLOADS({ .next = next_text, .day.node = OWN_NODE })),
 	.picture = &echo_picture,
-	.live = LIVE_CHECKS({ "integrity of each echo", .each = look }),
+	.live = LIVE_CHECKS({ "integrity of each echo", .each = look, .with_old_data = "integrity of each echo" }),
 	.rules = LESSON_RULES(
 		RULE(RULE_INITIALIZATION, "initialization"),
 		RULE(RULE_COMPLETION, "completion"),

@@ -1104,6 +1104,7 @@ const struct lab lab_raft_kv = {
 	.watch = watch,
 	.picture = &raft_kv_picture,
 	.live = LIVE_CHECKS({ "linearizability, exactly-once semantics, Raft's safety rules", KV_LIVE_HANDLERS,
+		.with_old_data = "linearizability",
 		.restart_part = "read", .begin = begin, .watch = watch, .broken_assumption = kv_live_lease_or_duplicate }),
 	.rules = LESSON_RULES(
 		RULE(1, PROPERTY_LINEARIZABILITY), RULE(2, PROPERTY_ERROR_CODES), RULE(3, PROPERTY_PROGRESS),

@@ -273,6 +273,7 @@ const struct lab lab_shard_kv = {
 	.calls = calls, .watch = watch,
 	.picture = &raft_kv_picture,
 	.live = LIVE_CHECKS({ "linearizability, exactly-once semantics, Raft's safety rules", KV_LIVE_HANDLERS,
+		.with_old_data = "linearizability",
 		.restart_part = "config", .applies = has_whole_groups, .begin = begin_groups, .watch = watch,
 		.broken_assumption = kv_live_lease_or_duplicate }),
 	.rules = LESSON_RULES(

@@ -311,7 +311,8 @@ const struct lab lab_unique_ids = {
 	.live_setup = LIVE_SETUP(LIVE_WORKLOADS({ .next = next, .day.node = OWN_NODE })),
 	.calls = calls,
 	.picture = &ids_picture,
-	.live = LIVE_CHECKS({ "uniqueness", .restart_part = "lives", .judge = judge }),
+	.live = LIVE_CHECKS({ "uniqueness", .restart_part = "lives", .judge = judge,
+		.with_old_data = "uniqueness within this run" }),
 	.rules = LESSON_RULES(
 		RULE(RULE_UNIQUENESS, "uniqueness"),
 		RULE(RULE_UNIQUENESS, "reply format"),

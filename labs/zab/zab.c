@@ -554,6 +554,7 @@ const struct lab lab_zab = {
 	.calls = calls, .watch = zab_watch, .watches_startup = true,
 	.picture = &kv_history_picture,
 	.live = LIVE_CHECKS({ "primary order, the rules of epochs and commits, linearizability", KV_LIVE_HANDLERS,
+		.with_old_data = "linearizability",
 		.restart_part = "sync", .begin = begin_store, .watch = zab_watch,
 		.broken_assumption = kv_live_duplicated_update }),
 	.rules = LESSON_RULES(

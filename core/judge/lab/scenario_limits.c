@@ -72,7 +72,7 @@ static int read_folder(struct scenario_limits *l, const char *folder, const stru
 		l->faults |= storm->swarm.without & kinds[i].kind ? 0 : kinds[i].faults;
 	l->min_nodes = storm->swarm.min_nodes;
 	l->max_nodes = storm->swarm.max_nodes;
-	l->first_stays_up = strncmp(storm->day.weather, "squall", strlen("squall")) == 0;
+	l->first_stays_up = storm->day.weather && strncmp(storm->day.weather, "squall", strlen("squall")) == 0;
 	const char *path = arena_printf(a, "%s/scenario-limits.json", folder);
 	return file_exists(path) ? read_file(l, path, a, e) : 0;
 }

@@ -15,7 +15,10 @@ enum { NEGLIGIBLE_DELAY_MS = 10 };
 
 void assumptions_begin(struct assumptions *a, struct play *p, const struct lab *lab)
 {
-	if (scenario_limits_read(&a->limits, lab, lab->tests, &p->arena, &p->err) != 0)
+	const struct test *storm = lab->tests; /* a lab from lab.txt has its fault model there */
+	while (!storm->storms && storm[1].id)
+		storm++;
+	if (scenario_limits_read(&a->limits, lab, storm, &p->arena, &p->err) != 0)
 		play_stop_world(p);
 	const struct network *links = &p->cluster.network;
 	a->faults = links->dup_million ? FAULT_BIT(FAULT_DUPLICATE) : 0;

@@ -33,8 +33,11 @@ void checked_history_done(struct checked_history *h)
 	json_decref(h->indexes);
 }
 
+/* "*" also lets in types that the lab does not define, so that the check's `request` decides. */
 static bool lists(const char *types, const char *type)
 {
+	if (strcmp(types, "*") == 0)
+		return true;
 	for (struct slice rest = slice_of(types); rest.n;)
 		if (slice_is(line_take_word(&rest), type))
 			return true;

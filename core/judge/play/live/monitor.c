@@ -179,6 +179,7 @@ static json_t *outcome_of_violation(struct play *p, const struct finding *f)
 	if (m->mode == MONITOR_FAILS && !m->is_trial)
 		fail_run(p, f, assumption);
 	json_t *violation = live_finding_explain(p, f);
+	json_object_set_new(violation, "check", json_string(check->rules));
 	if (assumption) { /* the advice would look for a bug that the node may not have */
 		json_object_set_new(violation, "assumption", json_string(assumption));
 		json_object_del(violation, "hint");
