@@ -42,10 +42,11 @@ def running(command, **options):
 
 
 @contextlib.contextmanager
-def served(folder, *words):
+def served(folder, *words, **options):
     """Yields the process and its port. The output is in serve.log."""
     log = folder / "serve.log"
-    with log.open("w") as out, running([DLAB, "run", "--serve", "--port", "0", *words], cwd=folder, stdout=out) as dlab:
+    command = [DLAB, "run", "--serve", "--port", "0", *words]
+    with log.open("w") as out, running(command, cwd=folder, stdout=out, **options) as dlab:
         yield dlab, int(wait_for(lambda: re.search(r"localhost:(\d+) ", log.read_text()))[1])
 
 

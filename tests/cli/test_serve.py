@@ -177,15 +177,16 @@ class Lifetime(ServeTest):
         server.wait("The trace is full")
         for number in range(40):  # enough text for several collections, while the follower's messages wait
             self.assertEqual(server.post("/write", key="k", value=f"{number}{'x' * 1000}").status, 200)
-        server.type(f"resume {follower}", "go 2s", "crash leader", "go 2s", "start all", "go 2s", "crash leader", "go 2s")
+        server.type(f"resume {follower}", "go 2s", "crash leader", "go 2s")
+        server.type("start all", "go 2s", "crash leader", "go 2s")
         self.assertEqual(server.post("/read", key="k").body["value"][:3], "39x")
         self.assertIn("read_ok value=1", server.type("leader read key=first"))
         self.assertEqual(server.stop(), 0)
         self.assertNotIn("Rule broken", server.output)
         self.assertEqual(self.sql("run.db", "SELECT seq FROM events WHERE text LIKE '%xxxx%'"), [])
         self.assertIn("incomplete from here on", self.dlab("replay run.db --all"))
-        self.assertIn("trace was full", self.dlab(f"run --from run.db -- python3 {ROOT}/solutions/raft-kv/python/raft-kv.py",
-                                                  status=2))
+        node = ROOT / "solutions/raft-kv/python/raft-kv.py"
+        self.assertIn("trace was full", self.dlab(f"run --from run.db -- python3 {node}", status=2))
 
 
 class Dashboard(ServeTest):

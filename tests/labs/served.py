@@ -23,7 +23,8 @@ def the_printed_commands_work(lab, fabric, folder, env=None):
             assert reply.status == 200, f"{command}\n{reply}"
         server.type()
         assert "Rule broken" not in server.output, server.output
-        for command in re.findall(r"^  (curl .*)", server.request("GET", "/").body, re.M) if fabric == "sim" and not env else ():
+        index = server.request("GET", "/").body if fabric == "sim" and not env else ""
+        for command in re.findall(r"^  (curl .*)", index, re.M):
             reply = curl(command)  # a node may refuse it, since it may depend on another request, but dlab must not
             assert reply.status not in (403, 405) and "the field" not in reply.body, f"{command}\n{reply}"
         assert server.stop() == 0, server.output

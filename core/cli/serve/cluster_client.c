@@ -68,7 +68,8 @@ static void on_request_ended(struct play *p, struct op *op, void *arg)
 	call->reply.n = 0;
 	buf_slice(&call->reply, op->answer);
 	call->result = (struct call_result){ .status = op->status, .code = op->code, .reply = buf_as_slice(&call->reply),
-		.node = op->alike ? NULL : play_node_name(p, op->node), .call_seq = op->call_seq, .return_seq = op->return_seq };
+		.node = op->alike ? NULL : play_node_name(p, op->node),
+		.call_seq = op->call_seq, .return_seq = op->return_seq };
 	if (!op->answer.n)
 		set_own_error(call, ERROR_TIMEOUT, "no reply from %s within %lld s, so the request may or may not take effect",
 			op->alike ? "enough nodes" : call->result.node, (long long)op->timeout_ms / 1000);

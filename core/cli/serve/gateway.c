@@ -104,7 +104,8 @@ static void serve_call(struct gateway *g, struct http_request *r, struct request
 	struct err e;
 	json_t *body = r->is_too_large ? NULL : request_body_read(&g->requests, path.type, r, &e);
 	if (r->is_too_large || is_too_long(body))
-		http_refuse(r, HTTP_TOO_LARGE, "a request may have at most %d bytes of JSON", RUN_REQUEST_BYTES - SESSION_BYTES);
+		http_refuse(r, HTTP_TOO_LARGE, "a request may have at most %d bytes of JSON",
+			RUN_REQUEST_BYTES - SESSION_BYTES);
 	else if (!body)
 		http_refuse(r, HTTP_BAD_REQUEST, "%s", e.text);
 	else if (served_requests_admit(&g->requests, path.type, &e) != 0)
@@ -129,7 +130,7 @@ static void route_request(void *gateway, struct http_request *r)
 	else if (strcmp(r->method, "POST") == 0 || (is_get(r) && served_is_read_only(path.type)))
 		serve_call(g, r, path);
 	else
-		http_refuse(r, HTTP_WRONG_METHOD, "send %s with POST, as in `curl -X POST`; GET / lists the requests", path.type);
+		http_refuse(r, HTTP_WRONG_METHOD, "%s needs POST, as in `curl -X POST`; GET / lists the requests", path.type);
 }
 
 /* --- the gateway --- */

@@ -70,7 +70,7 @@ static void announce_gateway(struct served_run *s)
 	json_t *commands = curl_first_commands(&s->gateway->requests, host);
 	json_object_set_new(s->status, "url", json_sprintf("http://%s", host));
 	json_object_set_new(s->status, "commands", commands);
-	printf("Serving on http://%s until you press Ctrl-C. In another terminal, try:\n", host);
+	printf("Serving on http://%s (Ctrl-C stops). In another terminal, try:\n", host);
 	for (size_t i = 0; i < json_array_size(commands); i++)
 		printf("  %s\n", json_string_value(json_array_get(commands, i)));
 	printf("Messages between nodes are not shown here; use --watch to see them.\n");

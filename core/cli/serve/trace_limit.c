@@ -22,7 +22,8 @@ void trace_limit_init(struct trace_limit *t, struct live_commands *commands)
 
 static bool is_trace_full(const struct trace_limit *t, const struct play *p)
 {
-	return trace_count(p->trace) >= t->events || trace_memory(p->trace) + p->arena.total >= (size_t)SERVED_TRACE_MB << 20;
+	size_t bytes = trace_memory(p->trace) + p->arena.total;
+	return trace_count(p->trace) >= t->events || bytes >= (size_t)SERVED_TRACE_MB << 20;
 }
 
 static void stop_recording(struct trace_limit *t, struct play *p, json_t *status)

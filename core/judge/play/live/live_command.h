@@ -23,7 +23,7 @@ struct live_effect {
 struct run_state live_state(struct live_commands *);
 /* Records the line, which has the full form (fault_command.h), and carries it out. -1 and an error if it is invalid. */
 int live_execute(struct live_commands *, struct slice line, struct live_effect *, struct err *);
-/* Sends a request from outside to a node or ALL_NODES, and records it as a `send` line. NULL and why it was not sent. */
+/* Sends an outside request to a node or ALL_NODES, and records it as a `send` line. NULL and why it was not sent. */
 const struct op *live_send_outside(struct play *, int node, const json_t *body, struct err *);
 /* A request of the user or of the load. */
 struct op *live_request(struct play *, int client, int node, struct slice body, int64_t timeout_ms);
