@@ -15,7 +15,8 @@ enum {
 	BACKOFF_MS = 50,   /* the first limit of the random wait after a rejection */
 	BACKOFF_MAX_MS = 1000,
 	ELECTION_MS = 300, /* the leader is suspected after one to two times this */
-	CATCH_UP_SLOTS = 100
+	CATCH_UP_SLOTS = 100,
+	SEGMENT_VOTES = 32
 };
 
 #define NO_OP "null"
@@ -34,6 +35,7 @@ struct proposer {
 	struct node *node;
 	int64_t ballot;          /* 0 while idle */
 	int64_t first_slot, free_slot; /* it proposes for first_slot <= slot < free_slot */
+	int64_t first_open;      /* a majority has accepted all its proposals before this slot */
 	uint64_t promisers;
 	int64_t resend_ms;
 	bool prepared;           /* phase 1 is complete */
@@ -58,6 +60,8 @@ struct node {
 	struct slot *slots;
 	int64_t slots_n;
 	int64_t promised;        /* one promise covers all slots */
+	int64_t recent[SEGMENT_VOTES], recent_n; /* the slots of the latest votes */
+	int64_t segments;        /* files with the older votes */
 	int64_t seen;            /* the highest ballot that this node has used, or that a rejection has named */
 	struct proposer decree, leader;
 	struct client *proposing, *waiting; /* the clients of the decree, and of the store */
@@ -191,26 +195,48 @@ static void show_promise(struct node *n)
 
 /* --- the acceptor (2.2): its promise and votes are saved before a reply reveals them --- */
 
+static struct dlab_json vote_json(struct node *n, int64_t slot)
+{
+	struct dlab_text *vote = dlab_object(n->d);
+	dlab_put_int(vote, "slot", slot);
+	dlab_put_int(vote, "ballot", n->slots[slot].accepted_ballot);
+	dlab_put(vote, "value", json(n->slots[slot].accepted));
+	return dlab_as_json(vote);
+}
+
 static struct dlab_json votes(struct node *n, int64_t first, int64_t end)
 {
 	struct dlab_text *list = dlab_array(n->d);
-	for (int64_t slot = first; slot < end && slot < n->slots_n; slot++) {
-		if (!n->slots[slot].accepted)
-			continue;
-		struct dlab_text *vote = dlab_object(n->d);
-		dlab_put_int(vote, "slot", slot);
-		dlab_put_int(vote, "ballot", n->slots[slot].accepted_ballot);
-		dlab_put(vote, "value", json(n->slots[slot].accepted));
-		dlab_put(list, NULL, dlab_as_json(vote));
-	}
+	for (int64_t slot = first; slot < end && slot < n->slots_n; slot++)
+		if (n->slots[slot].accepted)
+			dlab_put(list, NULL, vote_json(n, slot));
 	return dlab_as_json(list);
 }
 
+static struct dlab_json recent_votes(struct node *n)
+{
+	struct dlab_text *list = dlab_array(n->d);
+	for (int64_t i = 0; i < n->recent_n; i++)
+		dlab_put(list, NULL, vote_json(n, n->recent[i]));
+	return dlab_as_json(list);
+}
+
+static const char *segment_name(struct node *n, long long number)
+{
+	return dlab_format(n->d, "segment-%lld", number);
+}
+
+/* Only the recent votes are written again, so a save does not slow down as the log grows. */
 static void save_acceptor(struct node *n)
 {
+	if (n->recent_n == SEGMENT_VOTES) {
+		dlab_save(n->d, segment_name(n, n->segments++), recent_votes(n));
+		n->recent_n = 0;
+	}
 	struct dlab_text *state = dlab_object(n->d);
 	dlab_put_int(state, "promised", n->promised);
-	dlab_put(state, "accepted", votes(n, 0, n->slots_n));
+	dlab_put_int(state, "segments", n->segments);
+	dlab_put(state, "accepted", recent_votes(n));
 	dlab_save(n->d, "acceptor", dlab_as_json(state));
 }
 
@@ -226,9 +252,20 @@ static void promise(struct node *n, int64_t ballot)
 static void record_vote(struct node *n, struct dlab_json vote)
 {
 	struct slot *s = slot_at(n, get_int(vote, "slot"));
+	n->recent[n->recent_n++] = get_int(vote, "slot");
 	s->accepted_ballot = get_int(vote, "ballot");
 	set_text(&s->accepted, dlab_get(vote, "value"));
 	show_slot(n, get_int(vote, "slot"), s->accepted, s->accepted_ballot, false);
+}
+
+static void load_votes(struct node *n, struct dlab_json list)
+{
+	n->recent_n = 0;
+	for (struct dlab_json vote = { 0 }; dlab_next(list, &vote);) {
+		if (n->recent_n == SEGMENT_VOTES)
+			abort(); /* another program has written this file */
+		record_vote(n, vote);
+	}
 }
 
 /* Rejects a ballot below the promise (P1a). An equal ballot is granted, so requests can be resent. */
@@ -317,10 +354,7 @@ static bool is_open(const struct proposer *p, int64_t slot)
 
 static bool has_open_slot(const struct proposer *p)
 {
-	for (int64_t slot = p->free_slot; slot-- > p->first_slot;)
-		if (is_open(p, slot))
-			return true;
-	return false;
+	return is_open(p, p->first_open);
 }
 
 static void resend(struct dlab *d, const struct dlab_msg *m, void *proposer)
@@ -331,7 +365,7 @@ static void resend(struct dlab *d, const struct dlab_msg *m, void *proposer)
 	p->resend_ms = doubled(p->resend_ms);
 	if (preparing)
 		send_prepare(p);
-	for (int64_t slot = p->first_slot; slot < p->free_slot; slot++)
+	for (int64_t slot = p->first_open; slot < p->free_slot; slot++)
 		if (is_open(p, slot))
 			send_accept(p, slot);
 	if (preparing || has_open_slot(p))
@@ -354,7 +388,7 @@ static void start(struct proposer *p, int64_t first_slot)
 {
 	stop(p);
 	p->ballot = next_ballot(p->node);
-	p->first_slot = p->free_slot = first_slot;
+	p->first_slot = p->first_open = p->free_slot = first_slot;
 	send_prepare(p);
 	resend_later(p);
 }
@@ -400,7 +434,10 @@ static void on_accept_ok(struct dlab *d, const struct dlab_msg *m, void *node)
 	s->voters |= UINT64_C(1) << node_index(n, m->src);
 	if (!is_majority(n, s->voters))
 		return;
-	proposer_of(n, m)->resend_ms = RESEND_MS;
+	struct proposer *p = proposer_of(n, m);
+	p->resend_ms = RESEND_MS;
+	while (p->first_open < p->free_slot && !is_open(p, p->first_open))
+		p->first_open++;
 	struct dlab_text *body = dlab_body(d, "chosen");
 	dlab_put_int(body, "slot", slot);
 	dlab_put(body, "values", json(dlab_format(d, "[%s]", s->proposed)));
@@ -523,7 +560,7 @@ static void report_role(struct node *n, const char *role, int64_t ballot)
 
 static bool has_slot(struct node *n, struct dlab_json command)
 {
-	for (int64_t slot = n->leader.first_slot; slot < n->leader.free_slot; slot++)
+	for (int64_t slot = n->next_slot; slot < n->leader.free_slot; slot++)
 		if (same(json(n->slots[slot].proposed), command))
 			return true;
 	return false;
@@ -719,14 +756,15 @@ static void on_chosen(struct dlab *d, const struct dlab_msg *m, void *node)
 static void on_init(struct dlab *d, const struct dlab_msg *m, void *node)
 {
 	struct node *n = node;
-	struct dlab_json saved = dlab_load(d, "acceptor"), accepted = dlab_get(saved, "accepted");
+	struct dlab_json saved = dlab_load(d, "acceptor");
 	(void)m;
 	n->seen = dlab_int(dlab_load(d, "ballot"), 0);
 	n->promised = dlab_int(dlab_get(saved, "promised"), 0);
 	if (n->promised)
 		show_promise(n);
-	for (struct dlab_json vote = { 0 }; dlab_next(accepted, &vote);)
-		record_vote(n, vote);
+	while (n->segments < get_int(saved, "segments"))
+		load_votes(n, dlab_load(d, segment_name(n, n->segments++)));
+	load_votes(n, dlab_get(saved, "accepted"));
 }
 
 int main(void)

@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"fmt"
 	"sort"
 
 	"dlab"
@@ -17,11 +18,35 @@ type vote struct {
 // acceptorState is saved before every reply that depends on it (section 2.5).
 type acceptorState struct {
 	Promised int64          `json:"promised"`
-	Votes    map[int64]vote `json:"votes"` // the last vote in each slot
+	Segments int            `json:"segments"` // the number of files with older votes
+	Recent   []vote         `json:"recent"`
+	Votes    map[int64]vote `json:"-"` // the last vote in each slot
+}
+
+const segmentVotes = 32
+
+func (s *sequence) segmentName(number int) string { return fmt.Sprintf("%s-%d", s.name, number) }
+
+// save writes only the recent votes again, so it does not slow down as the log grows.
+func (s *sequence) save() {
+	if a := &s.acceptor; len(a.Recent) >= segmentVotes {
+		s.Save(s.segmentName(a.Segments), a.Recent)
+		a.Segments, a.Recent = a.Segments+1, nil
+	}
+	s.Save(s.name, s.acceptor)
 }
 
 func (s *sequence) restore() {
 	s.Load(s.name, &s.acceptor)
+	var older []vote
+	for number := 0; number < s.acceptor.Segments; number++ {
+		var segment []vote
+		s.Load(s.segmentName(number), &segment)
+		older = append(older, segment...)
+	}
+	for _, v := range append(older, s.acceptor.Recent...) {
+		s.acceptor.Votes[v.Slot] = v
+	}
 	s.highest = s.acceptor.Promised
 }
 
@@ -37,7 +62,7 @@ func (s *sequence) reject(m dlab.Message, p packet) bool {
 
 func (s *sequence) promise(ballot int64) {
 	s.acceptor.Promised = ballot
-	s.Save(s.name, s.acceptor)
+	s.save()
 	s.observe(ballot)
 }
 
@@ -57,6 +82,7 @@ func (s *sequence) onAccept(m dlab.Message, p packet) {
 	}
 	if s.acceptor.Votes[p.Slot].Ballot != p.Ballot {
 		s.acceptor.Votes[p.Slot] = vote{p.Slot, p.Ballot, p.Value}
+		s.acceptor.Recent = append(s.acceptor.Recent, s.acceptor.Votes[p.Slot])
 		s.promise(p.Ballot)
 	}
 	if s.chosen[p.Slot] == nil {

@@ -15,6 +15,7 @@ from __future__ import annotations
 import json
 import os
 import sys
+from collections import ChainMap
 from typing import Any
 
 here = os.path.dirname(os.path.abspath(__file__))
@@ -30,6 +31,7 @@ BACKOFF_MS = 50     # the first limit of the random wait after a rejection
 BACKOFF_MAX_MS = 1000  # for both
 ELECTION_MS = 300   # the leader is suspected after one to two times this
 CATCH_UP_SLOTS = 100
+SEGMENT_VOTES = 100
 NO_OP = None
 FIELDS = {"read": ["key"], "write": ["key", "value"], "cas": ["key", "from", "to"]}
 
@@ -60,7 +62,11 @@ class Acceptor:
         self.node = node
         saved = node.load("acceptor") or {"promised": 0, "accepted": []}
         self.promised: int = saved["promised"]
-        self.accepted: dict[int, Json] = {vote["slot"]: vote for vote in saved["accepted"]}
+        self.segments: int = saved.get("segments", 0)  # files with the older votes
+        older = [vote for number in range(self.segments) for vote in node.load(f"segment-{number}")]
+        # The last vote in each slot. A ChainMap looks in both dicts, and writes to the first.
+        self.accepted = ChainMap({vote["slot"]: vote for vote in saved["accepted"]},
+                                 {vote["slot"]: vote for vote in older})
         self.show_promise()
         for slot, vote in self.accepted.items():
             show_slot(node, slot, vote["value"], vote["ballot"], False)
@@ -112,7 +118,15 @@ class Acceptor:
                               "slot": msg["body"]["slot"]})
 
     def save(self) -> None:
-        self.node.save("acceptor", {"promised": self.promised, "accepted": list(self.accepted.values())})
+        """Only the recent votes are written again, so a save does not slow down as the log grows."""
+        recent, older = self.accepted.maps
+        if len(recent) >= SEGMENT_VOTES:
+            self.node.save(f"segment-{self.segments}", list(recent.values()))
+            self.segments += 1
+            older.update(recent)
+            recent.clear()
+        self.node.save("acceptor", {"promised": self.promised, "segments": self.segments,
+                                    "accepted": list(recent.values())})
 
     def show_promise(self) -> None:
         if self.promised:

@@ -11,7 +11,7 @@
 #define DLAB_IMPLEMENTATION
 #include "dlab.h"
 
-enum { NODES_MAX = 128, NO_NODE = -1, RETRY_MS = 200, FORWARD_MS = 2000 };
+enum { NODES_MAX = 128, NO_NODE = -1, RETRY_MS = 200, FORWARD_MS = 2000, SEGMENT_ENTRIES = 32 };
 enum { UNAVAILABLE = 11, MALFORMED = 12, UNKNOWN_OUTCOME = 13, STALE_EPOCH = 22 };
 enum mode { ASYNC, SYNC, CHAIN };
 
@@ -25,6 +25,7 @@ struct log {
 	int64_t epoch; /* of the leader whose log this is a prefix of */
 	struct entry *entries;
 	int64_t length;
+	int64_t start; /* the entries before this position are in segment files */
 };
 
 /* A client's request whose reply comes later. */
@@ -43,6 +44,7 @@ struct replica {
 	/* On disk */
 	int64_t epoch; /* the highest that this node has seen */
 	struct log log;
+	int64_t segments;
 	bool is_leader;
 	int predecessor, successor, tail; /* in a chain */
 	/* In memory */
@@ -123,24 +125,45 @@ static struct dlab_json log_json(struct replica *r, int64_t start)
 	return dlab_as_json(entries);
 }
 
+static const char *segment_name(struct replica *r, long long number)
+{
+	return dlab_format(r->d, "segment-%lld", number);
+}
+
+/* Writes only the end of the log. Once that is long, it becomes a segment, which never changes. */
 static void save(struct replica *r)
 {
 	struct dlab_text *state = dlab_object(r->d);
 	dlab_put_int(state, "epoch", r->epoch);
 	dlab_put_int(state, "log_epoch", r->log.epoch);
-	dlab_put(state, "log", log_json(r, 0));
+	dlab_put_int(state, "segments", r->segments);
+	dlab_put_int(state, "start", r->log.start);
+	dlab_put(state, "log", log_json(r, r->log.start));
 	dlab_put_bool(state, "is_leader", r->is_leader);
 	dlab_put_int(state, "predecessor", r->predecessor);
 	dlab_put_int(state, "successor", r->successor);
 	dlab_put_int(state, "tail", r->tail);
-	dlab_save(r->d, "replica", dlab_as_json(state));
+	struct dlab_json file = dlab_as_json(state);
+	dlab_save(r->d, "replica", file);
+	if (r->log.length - r->log.start >= SEGMENT_ENTRIES) {
+		dlab_save(r->d, segment_name(r, r->segments++), file);
+		r->log.start = r->log.length;
+	}
+}
+
+static void load_entries(struct log *log, struct dlab_json file)
+{
+	log->length = log->start = get_int(file, "start");
+	log_merge(log, log->start, dlab_get(file, "log"));
 }
 
 static void load(struct replica *r, struct dlab_json state)
 {
 	r->epoch = get_int(state, "epoch");
 	r->log.epoch = get_int(state, "log_epoch");
-	log_merge(&r->log, 0, dlab_get(state, "log"));
+	while (r->segments < get_int(state, "segments"))
+		load_entries(&r->log, dlab_load(r->d, segment_name(r, r->segments++)));
+	load_entries(&r->log, state);
 	r->is_leader = dlab_bool(dlab_get(state, "is_leader"));
 	r->predecessor = (int)get_int(state, "predecessor");
 	r->successor = (int)get_int(state, "successor");
@@ -316,7 +339,7 @@ static void on_append(struct dlab *d, const struct dlab_msg *m, void *arg)
 	}
 	bool replaces = r->mode != CHAIN && r->log.epoch < r->epoch; /* a new leader starts at 0 */
 	if (replaces)
-		r->log = (struct log){ r->epoch, r->log.entries, 0 };
+		r->log = (struct log){ .epoch = r->epoch, .entries = r->log.entries };
 	log_merge(&r->log, start, dlab_get(m->body, "entries"));
 	if (replaces || r->log.length > old_length)
 		log_changed(r, replaces ? 0 : old_length, old_length);
@@ -404,7 +427,7 @@ static void on_read(struct dlab *d, const struct dlab_msg *m, void *arg)
 static void become_leader(struct replica *r)
 {
 	struct log old = r->log;
-	r->log = (struct log){ r->epoch, r->newest.entries, r->newest.length };
+	r->log = (struct log){ .epoch = r->epoch, .entries = r->newest.entries, .length = r->newest.length };
 	r->newest = (struct log){ 0 };
 	free(old.entries);
 	r->is_leader = true;
@@ -421,7 +444,7 @@ static void count_fenced(struct replica *r, int node, int64_t log_epoch, struct 
 {
 	int fenced = 0;
 	if (log_epoch > r->newest.epoch)
-		r->newest = (struct log){ log_epoch, r->newest.entries, 0 };
+		r->newest = (struct log){ .epoch = log_epoch, .entries = r->newest.entries };
 	if (log_epoch == r->newest.epoch)
 		log_merge(&r->newest, 0, entries);
 	r->fenced[node] = true;

@@ -176,7 +176,7 @@ func (s *syncMode) countFenced(id string, log entries) {
 	}
 	// The empty entry makes the log end in this epoch. Otherwise a majority could store it, and a later leader could
 	// still prefer a log from an epoch in between (Raft, section 5.4.2).
-	s.Entries, s.Leading, s.promotion = p.newest, true, nil
+	s.Entries, s.Start, s.Leading, s.promotion = p.newest, 0, true, nil
 	s.appendEntry(entry{Epoch: s.Epoch})
 	s.openStreams()
 	s.Reply(p.request, dlab.Body{"type": "failover_ok"})

@@ -21,6 +21,7 @@ Entry = list[int]  # [key, value]; an empty entry changes nothing
 
 RETRY_MS = 200
 FORWARD_MS = 2000
+SEGMENT_ENTRIES = 100
 UNAVAILABLE, MALFORMED, UNKNOWN_OUTCOME, STALE_EPOCH = 11, 12, 13, 22
 
 
@@ -34,6 +35,7 @@ class Replica:
         self.epoch = 1      # the highest that this node has seen
         self.log_epoch = 1  # the epoch of the leader whose log this is a prefix of
         self.log: list[Entry] = []
+        self.segments = self.start = 0  # so many files hold the entries before this position
         self.is_leader = False
         # In memory
         self.acked: dict[str, int] = {}  # follower -> the log length that it has acknowledged
@@ -47,13 +49,28 @@ class Replica:
         self.is_leader = self.node.node_id == self.node.node_ids[0]
         saved = self.node.load("replica")
         if saved:
-            self.epoch, self.log_epoch, self.log, self.is_leader = saved
+            self.epoch, self.log_epoch, end, self.is_leader = saved
+            self.load_log(end)
         self.show_role()
         self.show_log(0)
         self.replicate()
 
     def save(self) -> None:
-        self.node.save("replica", [self.epoch, self.log_epoch, self.log, self.is_leader])
+        self.node.save("replica", [self.epoch, self.log_epoch, self.end_of_log(), self.is_leader])
+
+    def end_of_log(self) -> list[Any]:
+        """What a save must write. Once that is long, it moves to a segment file, which never changes."""
+        if len(self.log) - self.start >= SEGMENT_ENTRIES:
+            self.node.save(f"segment-{self.segments}", [self.start, self.log[self.start:]])
+            self.segments, self.start = self.segments + 1, len(self.log)
+        return [self.segments, self.start, self.log[self.start:]]
+
+    def load_log(self, end: list[Any]) -> None:
+        self.segments, self.start, last_entries = end
+        for number in range(self.segments):
+            start, entries = self.node.load(f"segment-{number}")
+            self.log[start:] = entries
+        self.log[self.start:] = last_entries
 
     def others(self) -> list[str]:
         return [name for name in self.node.node_ids if name != self.node.node_id]
@@ -99,7 +116,8 @@ class Replica:
         self.reply_at(position, msg, lambda: self.read_reply(msg, position))
 
     def read_reply(self, msg: Message, position: int) -> Message:
-        values = (entry[1] for entry in reversed(self.log[:position]) if entry[:1] == [msg["body"]["key"]])
+        newest_first = (self.log[i] for i in reversed(range(min(position, len(self.log)))))
+        values = (entry[1] for entry in newest_first if entry[:1] == [msg["body"]["key"]])
         return {"type": "read_ok", "value": next(values, None), "token": position}
 
     def reply_at(self, position: int, msg: Message, make_reply: Callable[[], Message]) -> None:
@@ -138,7 +156,7 @@ class Replica:
     def replace_log(self, entries: list[Entry]) -> None:
         """The old log may end in entries that were never committed. They are discarded."""
         self.node.show_all("log", [(position + 1,) for position in range(len(entries), len(self.log))])
-        self.log, self.log_epoch = [], self.epoch
+        self.log, self.log_epoch, self.start = [], self.epoch, 0
         self.extend_log(entries)
 
     def replicate(self) -> None:
@@ -257,12 +275,13 @@ class Chain(Replica):
         self.chain: list[str] = self.node.node_ids
         saved = self.node.load("chain")
         if saved:
-            self.epoch, self.chain, self.log = saved
+            self.epoch, self.chain, end = saved
+            self.load_log(end)
         self.show_log(0)
         self.join_chain()
 
     def save(self) -> None:
-        self.node.save("chain", [self.epoch, self.chain, self.log])
+        self.node.save("chain", [self.epoch, self.chain, self.end_of_log()])
 
     def join_chain(self) -> None:
         place = self.chain.index(self.node.node_id)

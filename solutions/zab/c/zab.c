@@ -14,6 +14,7 @@ enum {
 	TIMEOUT_MS = 400,
 	FINALIZE_MS = 50, /* how long a quorum of votes waits for a better one */
 	INFORM_TXNS = 100,
+	SEGMENT_TXNS = 32,
 	MAX_NODES = 64,
 	NONE = -1
 };
@@ -82,6 +83,7 @@ struct node {
 	int64_t current_epoch;        /* the last synchronization; f.a */
 	struct txn *txns;
 	size_t length;
+	int64_t segments, after;      /* so many files hold the transactions up to this zxid */
 
 	int promised_to;              /* lets it repeat a lost ack_epoch */
 	bool synchronized;            /* with the present leader */
@@ -243,13 +245,27 @@ static struct dlab_json txns_json(struct node *n, size_t first, size_t end)
 	return dlab_as_json(list);
 }
 
+static const char *segment_name(struct node *n, long long number)
+{
+	return dlab_format(n->d, "segment-%lld", number);
+}
+
+/* Writes only the end of the history. Once that is long, it becomes a segment, which never changes. */
 static void save(struct node *n)
 {
+	size_t start = length_through(n, n->after);
 	struct dlab_text *state = dlab_object(n->d);
 	dlab_put_int(state, "accepted_epoch", n->accepted_epoch);
 	dlab_put_int(state, "current_epoch", n->current_epoch);
-	dlab_put(state, "txns", txns_json(n, 0, n->length));
-	dlab_save(n->d, "history", dlab_as_json(state));
+	dlab_put_int(state, "segments", n->segments);
+	dlab_put_int(state, "after", n->after);
+	dlab_put(state, "txns", txns_json(n, start, n->length));
+	struct dlab_json file = dlab_as_json(state);
+	dlab_save(n->d, "history", file);
+	if (n->length - start >= SEGMENT_TXNS) {
+		dlab_save(n->d, segment_name(n, n->segments++), file);
+		n->after = last_zxid(n);
+	}
 }
 
 static void append(struct node *n, struct dlab_json txn)
@@ -275,14 +291,26 @@ static void promise(struct node *n, int64_t epoch, int leader)
 	show_epoch(n, "accepted", epoch);
 }
 
-/* One save, so that a crash cannot leave the new epoch with the old transactions. */
-static void adopt(struct node *n, int64_t epoch, int64_t after, struct dlab_json txns)
+static void replace_after(struct node *n, int64_t after, struct dlab_json txns)
 {
 	while (last_zxid(n) > after) {
 		dlab_show(n->d, "log", (struct dlab_cell){ .at = (int64_t)n->length });
 		free(n->txns[--n->length].change);
 	}
 	append_missing(n, txns);
+}
+
+static void load_txns(struct node *n, struct dlab_json file)
+{
+	n->after = get_int(file, "after");
+	replace_after(n, n->after, dlab_get(file, "txns"));
+}
+
+/* One save, so that a crash cannot leave the new epoch with the old transactions. */
+static void adopt(struct node *n, int64_t epoch, int64_t after, struct dlab_json txns)
+{
+	replace_after(n, after, txns);
+	n->after = after < n->after ? after : n->after;
 	n->current_epoch = epoch;
 	promise(n, epoch, n->leader);
 	show_epoch(n, "current", epoch);
@@ -893,7 +921,9 @@ static void on_init(struct dlab *d, const struct dlab_msg *m, void *node)
 	n->current_epoch = get_int(saved, "current_epoch");
 	show_epoch(n, "accepted", n->accepted_epoch);
 	show_epoch(n, "current", n->current_epoch);
-	append_missing(n, dlab_get(saved, "txns"));
+	while (n->segments < get_int(saved, "segments"))
+		load_txns(n, dlab_load(d, segment_name(n, n->segments++)));
+	load_txns(n, saved);
 	if (n->observers & bit(n->self)) {
 		report_role(n, "observer");
 		deliver_through(n, last_zxid(n));

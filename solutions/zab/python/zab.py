@@ -31,6 +31,7 @@ TICK_MS = 100      # the period of pings and retransmissions
 TIMEOUT_MS = 400
 FINALIZE_MS = 50   # how long a quorum of votes waits for a better one
 INFORM_TXNS = 100
+SEGMENT_TXNS = 100
 FIELDS = {"read": "key:any", "write": "key:any value:any", "cas": "key:any from:any to:any"}
 
 
@@ -47,10 +48,14 @@ class History:
 
     def __init__(self, node: dlab.Node) -> None:
         self.node = node
-        saved = node.load("history") or {"accepted_epoch": 0, "current_epoch": 0, "txns": []}
+        saved = node.load("history") or {"accepted_epoch": 0, "current_epoch": 0, "segments": 0, "start": 0, "txns": []}
         self.accepted_epoch: int = saved["accepted_epoch"]  # the last promise; f.p in the paper
         self.current_epoch: int = saved["current_epoch"]    # the last synchronization; f.a
-        self.txns: list[Json] = saved["txns"]
+        self.segments: int = saved["segments"]  # files that hold the transactions before `start`
+        self.start: int = saved["start"]
+        self.txns: list[Json] = []
+        for part in [*(node.load(f"segment-{number}") for number in range(self.segments)), saved]:
+            self.txns[part["start"]:] = part["txns"]
         self.show_epochs()
         self.show_from(0)
 
@@ -93,6 +98,7 @@ class History:
         for i in range(length, len(self.txns)):
             self.node.show("log", i + 1)
         del self.txns[length:]
+        self.start = min(self.start, length)
 
     def adopt(self, epoch: int, after: int, txns: list[Json]) -> None:
         """One save, so that a crash cannot leave the new epoch with the old transactions."""
@@ -102,8 +108,13 @@ class History:
         self.show_epochs()
 
     def save(self) -> None:
+        """Writes only the end of the history. Once that is long, it becomes a segment, which never changes."""
+        end = {"start": self.start, "txns": self.txns[self.start:]}
         self.node.save("history", {"accepted_epoch": self.accepted_epoch, "current_epoch": self.current_epoch,
-                                   "txns": self.txns})
+                                   "segments": self.segments, **end})
+        if len(self.txns) - self.start >= SEGMENT_TXNS:
+            self.node.save(f"segment-{self.segments}", end)
+            self.segments, self.start = self.segments + 1, len(self.txns)
 
     def show_epochs(self) -> None:
         for name, epoch in (("accepted", self.accepted_epoch), ("current", self.current_epoch)):

@@ -9,7 +9,7 @@ from replication import Chain, main
 
 class Wrong(Chain):
     def save(self):
-        self.node.save("chain", [self.epoch, self.node.node_ids, self.log])
+        self.node.save("chain", [self.epoch, self.node.node_ids, self.end_of_log()])
 
 
 main(chain=Wrong)
