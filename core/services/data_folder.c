@@ -146,9 +146,11 @@ void data_folder_close(struct data_folder *d)
 
 int data_folder_restore(struct data_folder *d, struct services *services, struct err *e)
 {
+	/* A key can have several spellings, such as 1 and 1.0, and the latest write wins. */
+	static const char query[] = "SELECT service, key, value FROM service_keys ORDER BY rowid";
 	sqlite3_stmt *row;
 	int rc = 0;
-	if (sqlite3_prepare_v2(d->db, "SELECT service, key, value FROM service_keys", -1, &row, NULL) != SQLITE_OK)
+	if (sqlite3_prepare_v2(d->db, query, -1, &row, NULL) != SQLITE_OK)
 		return database_error(d, e);
 	while (rc == 0 && sqlite3_step(row) == SQLITE_ROW) {
 		const struct service_write write = { .service = sqlite3_column_int(row, 0),

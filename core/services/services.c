@@ -427,13 +427,14 @@ static void lww_restore(struct lww *w, struct slice key, struct value *value)
 
 void services_restore(struct services *s, const struct service_write *write)
 {
-	struct value *value = value_new(write->value);
+	struct value *key = value_new(write->key), *value = value_new(write->value);
 	if (write->service == SERVICE_LIN_TSO)
 		slice_int(write->value, &s->ts);
 	else if (write->service == SERVICE_LWW_KV)
-		lww_restore(&s->lww, write->key, value);
+		lww_restore(&s->lww, key->canon, value);
 	else
-		seq_restore(write->service == SERVICE_LIN_KV ? &s->lin : &s->seq, write->key, value);
+		seq_restore(write->service == SERVICE_LIN_KV ? &s->lin : &s->seq, key->canon, value);
+	value_unref(key);
 	value_unref(value);
 }
 
@@ -630,7 +631,7 @@ static void kv_handle(struct services *s, int service, struct slice src, const s
 	op_read(&op, e->body);
 	struct outcome outcome = kv_apply(s, service, src, &op);
 	if (outcome.has_changed)
-		report_write(s, service, op.key->canon, op.value->text);
+		report_write(s, service, op.key->text, op.value->text);
 	reply_outcome(r, &op, outcome);
 	op_done(&op);
 }
