@@ -234,6 +234,7 @@ EXPECTATIONS = {
     "shrink": Expect(r"raft/log-rejoin, seed \d"),
     "details": Expect("relevant events"),
     "protocol": Expect("p returns to your part"),
+    "use-it": Expect("u returns to your part"),
     "sdk": Expect("s returns to your part"),
     "shell": Expect("to return to the lesson"),
     "previous-part": Expect(r"part answer \(1 of", first=["]"]),

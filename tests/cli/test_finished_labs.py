@@ -2,7 +2,7 @@
 """In the edit-and-test loop, 50 storms finish a lab, and only the full run can undo that."""
 import json
 
-from harness import DLAB, main
+from harness import DLAB, ROOT, main
 from learner_fixtures import LearnerTest, WorkspaceTest
 from tmux_terminal import Terminal
 
@@ -65,6 +65,15 @@ class Storms(LearnerTest):
 
     def wait_for_verdict(self):
         self.terminal.wait(lambda screen: screen.has("expected") and not screen.has("Looking for"))
+
+    def test_a_finished_lab_offers_its_use(self):
+        self.dlab("next chat")
+        (self.work / "chat/chat.c").write_text((ROOT / "solutions/chat/c/chat.c").read_text())
+        self.says("watch chat")
+        self.terminal.start(self.work, [DLAB, "watch", "chat"])
+        self.terminal.wait("Press u to use what you built")
+        self.terminal.press("u")
+        self.terminal.wait("dlab run chat --serve")
 
     def test_only_dlab_test_runs_all_storms(self):
         self.assertIn("50 of 50 seeds", self.says("watch echo -t storm"))

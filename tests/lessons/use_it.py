@@ -22,6 +22,7 @@ from soak import nodes_of
 LABS = "shard", "quorum", "raft-kv", "two-phase-commit", "mapreduce", "kafka", "chat"
 STEP = re.compile(r"\b[Tt]ype\s`(?P<typed>[^`]+)`|^\$ (?P<shell>.+)\n(?P<reply>.+)", re.M)
 REPEATABLE = re.compile(r"/(read|get|poll)\b|seq=")
+ACCUSATION = re.compile(r"Rule broken.*\n(?!.*r \+ w = 2)")  # the lesson of quorum invites a stale read
 ATTEMPTS = 100
 
 
@@ -57,7 +58,7 @@ def follow(section, folder, *more_words):
                 else:
                     check_command(server, step["shell"], step["reply"])
             server.type()
-        assert "Rule broken" not in server.output and server.process.returncode == 0, server.output[-3000:]
+        assert not ACCUSATION.search(server.output) and server.process.returncode == 0, server.output[-3000:]
 
 
 def follow_lesson(lab, language, source, fabric):

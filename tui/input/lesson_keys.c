@@ -249,6 +249,12 @@ void lesson_key_protocol(struct dash *d, const char *arg)
 	toggle_page(d, PAGE_PROTOCOL, LESSON_PROTOCOL ". p returns to your part.");
 }
 
+void lesson_key_use_it(struct dash *d, const char *arg)
+{
+	(void)arg;
+	toggle_page(d, PAGE_USE_IT, "! opens a shell for these commands. u returns to your part.");
+}
+
 void lesson_key_sdk(struct dash *d, const char *arg)
 {
 	(void)arg;

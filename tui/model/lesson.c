@@ -278,6 +278,11 @@ static struct slice text_of_part(const struct study *s, struct slice all, struct
 static struct slice text_of_page(const struct lesson *l, const struct lesson_view *view, struct slice all,
 	struct slice section)
 {
+	if (l->page == PAGE_USE_IT) {
+		struct slice use = guide_section(all, LESSON_USE_IT);
+		return use.n ? use : slice_of("This lesson has no project. To reach your nodes with `curl`, see "
+			"`dlab guide serving`.");
+	}
 	if (l->page != PAGE_PROTOCOL)
 		return l->page == PAGE_PART ? text_of_part(&l->study, all, section) : all;
 	struct slice page = guide_section(all, LESSON_PROTOCOL);

@@ -15,7 +15,7 @@
 
 enum lesson_page {
 	PAGE_PART, PAGE_STEP, PAGE_RESULT, /* the tabs */
-	PAGE_DETAILS, PAGE_WHOLE, PAGE_PROTOCOL, PAGE_SDK, PAGE_COUNT
+	PAGE_DETAILS, PAGE_WHOLE, PAGE_PROTOCOL, PAGE_USE_IT, PAGE_SDK, PAGE_COUNT
 };
 enum { LESSON_TABS = PAGE_RESULT + 1, LESSON_FOOTER_MAX = 5 };
 
@@ -125,6 +125,7 @@ void lesson_key_next_tab(struct dash *, const char *arg);
 void lesson_key_previous_tab(struct dash *, const char *arg);
 void lesson_key_whole(struct dash *, const char *arg);
 void lesson_key_protocol(struct dash *, const char *arg);
+void lesson_key_use_it(struct dash *, const char *arg);
 void lesson_key_sdk(struct dash *, const char *arg);
 void lesson_key_rule(struct dash *, const char *arg);
 

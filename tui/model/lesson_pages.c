@@ -1,5 +1,7 @@
 /* lesson_pages.c - the text of the lesson screen's pages that follow the tests: the step, the result, its details. */
 #include "lesson.h"
+#include "guide.h"
+#include "lesson_view.h"
 #include "mark.h"
 #include "markdown.h"
 #include "study_text.h"
@@ -164,6 +166,13 @@ static void print_invitation(struct buf *b, const struct lesson *l, const struct
 		study_print_line(b, s, "", "%s", l->experiment.text);
 }
 
+static void offer_use(struct buf *b, const struct lesson *l, const struct style *s)
+{
+	bool is_settled = l->study.state == STUDY_PASSED || l->study.state == STUDY_IDLE;
+	if (is_settled && study_lab_passes(&l->study) && guide_section(buf_as_slice(&l->source), LESSON_USE_IT).n)
+		study_print_line(b, s, s->bold, "Press u to use what you built.");
+}
+
 void lesson_print_result(struct buf *b, const struct dash *d, const struct style *s, int rows)
 {
 	const struct lesson *l = d->lesson;
@@ -173,6 +182,7 @@ void lesson_print_result(struct buf *b, const struct dash *d, const struct style
 		buf_char(b, '\n');
 	}
 	print_outcome(b, l, s, DETAIL_BRIEF);
+	offer_use(b, l, s);
 	if (state == STUDY_PASSED) {
 		print_invitation(b, l, s);
 	} else if (state == STUDY_FAILED || lesson_has_earlier_failure(l)) {

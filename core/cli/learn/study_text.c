@@ -61,7 +61,7 @@ char *study_title(const struct study *x)
 	return xasprintf("%s, part %s (%d of %d): %s", x->lab->id, part->id, number, parts, part->title);
 }
 
-static bool lab_passes(const struct study *x)
+bool study_lab_passes(const struct study *x)
 {
 	for (size_t i = 0; i < x->tests_n; i++)
 		if (x->tests[i].part >= 0 && x->tests[i].result != RESULT_PASSED)
@@ -79,7 +79,7 @@ char *study_passed_text(const struct study *x)
 		buf_printf(&b, "Part \"%s\" of %s passed. ", part->id, x->lab->id);
 	else
 		buf_printf(&b, "The lab %s passed. ", x->lab->id);
-	if (x->next.lab && lab_passes(x)) /* a course may have hidden tests */
+	if (x->next.lab && study_lab_passes(x)) /* a course may have hidden tests */
 		buf_str(&b, course_followed() ? "All of the lab's visible tests pass. " : "The lab is complete. ");
 	if (x->next.lab && next)
 		buf_printf(&b, "Next: part \"%s\" of %s.", next->id, x->next.lab->id);
@@ -207,7 +207,7 @@ static void print_full_run(struct buf *b, const struct study *x, const struct st
 {
 	if (x->state == STUDY_PASSED && x->mode == TEST_ALL)
 		study_print_line(b, s, s->green, "%s The full run passed.", s->pass);
-	else if ((x->state == STUDY_PASSED || x->state == STUDY_IDLE) && !x->chosen && lab_passes(x))
+	else if ((x->state == STUDY_PASSED || x->state == STUDY_IDLE) && !x->chosen && study_lab_passes(x))
 		study_print_line(b, s, "", "Press T for the full run, with all seeds. Grading uses it.");
 }
 

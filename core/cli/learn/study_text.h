@@ -15,6 +15,7 @@ enum study_list {
 char *study_title(const struct study *);
 /* "Part \"answer\" of echo passed. Next: part \"line\" of echo." Owned by the caller. */
 char *study_passed_text(const struct study *);
+bool study_lab_passes(const struct study *);
 
 /* The file, and how many of the lab's tests pass. */
 void study_print_progress(struct buf *, const struct study *, const struct style *);
