@@ -18,6 +18,7 @@ from soak import nodes_of
 
 LOG_LABS = "raft", "raft-kv", "paxos", "zab", "replication"
 LOG_ENTRIES = 350
+EVENT_EXIT = 2
 NEEDS_A_SURVIVOR = ("vr",)
 
 
@@ -29,7 +30,7 @@ def old_data_accuses_nobody(lab, words, folder):
         path = folder / f"{number}.db"
         violation = report_of(path).get("violation")
         assert not violation, f"run {number + 1}: {violation['rule']}: {violation['seen']}"
-        assert not query(path, "SELECT 1 FROM events WHERE kind = 'exit'"), output[-2000:]
+        assert not query(path, f"SELECT 1 FROM events WHERE kind = {EVENT_EXIT}"), output[-2000:]
         succeeded = query(path, "SELECT 1 FROM operations WHERE status = 'ok'")
         assert succeeded or lab.waits or lab.id in NEEDS_A_SURVIVOR, f"no request succeeded in run {number + 1}"
         if "data of an earlier run" not in output and number:

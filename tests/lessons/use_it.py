@@ -30,14 +30,22 @@ def section_of(page):
     return re.search(r"^## Use it\n(.*?)(?=^## |\Z)", page.read_text(), re.M | re.S)[1]
 
 
-def has_fields(line, expected):
+def read_reply(line):
+    """Correct nodes differ in the order of siblings, and in the offsets of messages."""
     reply = json.loads(line)
-    reply.get("values", []).sort()  # siblings have no order
+    reply.get("values", []).sort()
+    for key, pairs in reply.get("msgs", {}).items():
+        reply["msgs"][key] = [message for _, message in pairs]
+    return reply
+
+
+def has_fields(line, expected):
+    reply = read_reply(line)
     return all(reply.get(name) == value for name, value in expected.items())
 
 
 def check_command(server, command, printed):
-    expected = json.loads(printed.replace(", ...", ""))
+    expected = read_reply(printed.replace(", ...", ""))
     for _ in range(ATTEMPTS if REPEATABLE.search(command) else 1):
         replies = run("sh", "-c", command.replace(":8400", f":{server.port}"), env={"no_proxy": "*"}).stdout
         if replies and all(has_fields(line, expected) for line in replies.splitlines()):
