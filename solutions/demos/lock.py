@@ -10,8 +10,8 @@ SHORTEST_MS = 100  # of a bar that has ended
 
 class DrawnServer(lock.Server):
     def __init__(self, node):
-        super().__init__(node)
         self.owners = {}  # of every token so far
+        super().__init__(node)
         self.items = [item(STORE, row=STORE, rank=2.5, empty=True, now=True, min=0, last=VISIBLE_MS)]
         picture = Picture(node, PICTURE)
         after_each_event(node, lambda: picture.draw(self.items))

@@ -125,7 +125,8 @@ static int unknown_request(json_t *examples, struct slice type, struct err *e)
 	json_object_foreach(examples, name, example)
 		buf_printf(&types, "%s%s", types.n ? ", " : "", name);
 	if (types.n && type.n)
-		err_set(e, "there is no request \"%.*s\"; use one of: %s", QUOTED(type), buf_cstr(&types));
+		err_set(e, "there is no request \"%.*s\"; use one of: %s. A request of your own needs NAME=VALUE fields",
+			QUOTED(type), buf_cstr(&types));
 	else if (types.n)
 		err_set(e, "expected a request; use one of: %s", buf_cstr(&types));
 	buf_done(&types);
