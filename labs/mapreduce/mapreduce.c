@@ -815,7 +815,8 @@ static const struct property_rule rules[] = {
 static void take_job(struct play *p, struct op *op)
 {
 	enum { MOST_PAGES = 1000 };
-	if (pages_of(p, op) < 1 || pages_of(p, op) > MOST_PAGES + live_input_pages(p))
+	bool is_learners_own = !op_is(op, "count") && !op_is(op, "index");
+	if (is_learners_own || pages_of(p, op) < 1 || pages_of(p, op) > MOST_PAGES + live_input_pages(p))
 		live_exclude(p, op, NULL);
 }
 
@@ -842,6 +843,6 @@ const struct lab lab_mapreduce = {
 		{ .next = next_job, .day = { .clients = 2, .rate = 4, .answer_ms = 20000 } })),
 	.optional = optional_tests, .calls = calls, .pages = true,
 	.live = LIVE_CHECKS({ "correct output, exactly-once processing", .restart_part = "crash", .request = take_job,
-		.each = check_job, .broken_assumption = broken_promise }),
+		.requests = "*", .each = check_job, .broken_assumption = broken_promise, .with_old_data = "correct output" }),
 	.picture = &mapreduce_picture, .rules = rules
 };
