@@ -48,7 +48,7 @@ FORMER_PAGES = {"commands": "Exit status", "container": "--build-arg", "debugger
                 "platforms": "Download Submissions", "syllabus": "14 weeks"}
 
 REFERENCE_PAGES = ["fast-starts", "fault-models", "glossary", "limits", "performance", "protocol", "sdk", "systems"]
-NEED_OTHER_SOFTWARE = ["mit"]  # so check-tutorial.py cannot run its first commands
+NEED_OTHER_SOFTWARE = ["serving", "mit"]  # so check-tutorial.py cannot run its first commands
 
 # A figure in the README, its page, and its first match there.
 HEADLINES = [

@@ -51,6 +51,15 @@ class Requests(ServeTest):
         self.assertEqual(server.request("POST", "/cas", "key=x&from=4&to=6").status, 409)
         self.refused(server.post("/append_entries", term=99), 403, "between nodes")
 
+    def test_the_manuals_commands(self):
+        server = self.serve("raft-kv")
+        page = (ROOT / "stages/manual/serving.md").read_text().replace("8400", str(server.port))
+        examples = re.findall(r"^    (curl .*)\n(?:    (\{.*))?", page, re.M)
+        self.assertTrue(examples)
+        for command, shown in examples:
+            reply = curl(command)
+            self.assertEqual((reply.status, reply.body[:len(shown)]), (200, shown), command)
+
     def test_a_write_with_an_unknown_outcome_is_not_repeated(self):
         server = self.serve("raft-kv")
         server.post("/write", key="x", value=5)
