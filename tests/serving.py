@@ -64,12 +64,15 @@ class Server(Client):
         self.reader = threading.Thread(target=self.read, daemon=True)
         self.reader.start()
         try:
-            super().__init__(self.wait(r"Serving on http://localhost:(\d+)")[1])
-            self.wait("^Messages between nodes")
+            self.wait_until_serving()
         except AssertionError:
             self.stop()
             raise
         self.commands = re.findall(r"^  (curl .*)", self.output, re.M)
+
+    def wait_until_serving(self):
+        super().__init__(self.wait(r"Serving on http://localhost:(\d+)")[1])
+        self.wait("^Messages between nodes")
 
     def read(self):
         for line in self.process.stdout:
@@ -115,3 +118,14 @@ class Server(Client):
 
     def __exit__(self, *exception):
         self.stop()
+
+
+class SocketServers(Server):
+    """The same with --sockets. `ports` has each node's port, by its name."""
+
+    def __init__(self, folder, nodes, *words):
+        self.nodes = nodes
+        super().__init__(folder, "--sockets", "-n", nodes, *words)
+
+    def wait_until_serving(self):
+        self.ports = {f"n{k}": int(self.wait(rf"^  n{k} +localhost:(\d+)")[1]) for k in range(1, self.nodes + 1)}

@@ -15,6 +15,7 @@
 #include "node_start.h"
 #include "own_container.h"
 #include "proto.h"
+#include "server_image.h"
 #include "server_node.h"
 #include "status_line.h"
 #include "virtual_env.h"
@@ -307,6 +308,8 @@ static void folders_of_python(struct folders *f, const struct pods *p)
 static void folders_find(struct folders *f, const struct pods *p)
 {
 	const struct cluster *c = p->cluster;
+	if (is_server_image(c))
+		return;
 	folders_add(f, c->cwd);
 	for (char *const *word = c->argv + is_of_path(c->argv[0]); *word; word++)
 		folders_add_file(f, *word);
@@ -343,7 +346,8 @@ static json_t *node_command(const struct pods *p)
 	const char *program = packages ? "python3" : c->argv[0]; /* the image has no `python` */
 	free(packages);
 	json_t *words = json_array();
-	json_array_append_new(words, json_string(is_of_path(program) ? strrchr(program, '/') + 1 : program));
+	bool is_looked_up = !is_server_image(c) && is_of_path(program);
+	json_array_append_new(words, json_string(is_looked_up ? strrchr(program, '/') + 1 : program));
 	for (char *const *word = c->argv + 1; *word; word++)
 		json_array_append_new(words, json_string(*word));
 	return words;
@@ -376,10 +380,12 @@ static json_t *container_variables(const struct pods *p, int node)
 	add_variable(env, "DLAB_NODE", lane_name(p->cluster->lanes, node));
 	add_variable(env, "DLAB_DATA_DIR", "/dlab/data");
 	add_variable(env, GUARD_VARIABLE, p->cluster->marker);
-	add_variable(env, "HOME", "/tmp");
 	add_variable(env, "PYTHONDONTWRITEBYTECODE", "1");
 	if (p->port)
 		add_addresses(env, p, node);
+	if (is_server_image(p->cluster))
+		return env;
+	add_variable(env, "HOME", "/tmp");
 	char *path = python_path(p);
 	if (*path)
 		add_variable(env, "PYTHONPATH", path);
@@ -426,6 +432,8 @@ static json_t *node_body(const struct pods *p, int node)
 		p->image, "Entrypoint", "/dlab/dlab-agent", "node",
 		"Cmd", node_command(p), "User", user, "WorkingDir", cwd ? cwd : "/", "Env", container_variables(p, node),
 		"Labels", labels_of(p, node, "node"), "HostConfig", host);
+	if (is_server_image(p->cluster))
+		server_image_adapt(body, p->cluster);
 	free(network);
 	free(cwd);
 	return body;
@@ -438,7 +446,7 @@ static int check_folders(const struct pods *p, struct err *e)
 	struct stat st;
 	int rc = 0;
 	char *cwd = realpath(p->cluster->cwd, NULL);
-	if (!cwd || is_system(cwd))
+	if (!cwd || (is_system(cwd) && !is_server_image(p->cluster)))
 		rc = err_set(e, "cannot mount the system folder %s into the containers: "
 			"run dlab from a workspace or another folder of your own", cwd ? cwd : p->cluster->cwd);
 	free(cwd);
@@ -466,7 +474,7 @@ static int find_own_container(struct pods *p, struct err *e)
 {
 	struct folders f = { .n = 0 };
 	p->own_container = own_container_inspect(p->docker);
-	int rc = p->cluster->kind == CLUSTER_SOCKETS ? check_shared(p, p->dial.folder, e) : 0;
+	int rc = pods_need_clients(p->cluster) ? check_shared(p, p->dial.folder, e) : 0;
 	folders_find(&f, p);
 	for (int i = 0; i < f.n && rc == 0; i++)
 		rc = check_shared(p, f.path[i], e);
@@ -612,7 +620,7 @@ static void name_run(struct pods *p)
 	snprintf(p->run, sizeof p->run, "dlab-%ld-%06llx", (long)getpid(), (unsigned long long)(id & 0xffffff));
 	p->token = rng_derive(id, 1);
 	if (p->cluster->kind == CLUSTER_SOCKETS)
-		p->port = FIRST_PORT + (int)(p->token % PORTS);
+		p->port = p->cluster->listen_port ? p->cluster->listen_port : FIRST_PORT + (int)(p->token % PORTS);
 	else if (is_server_node(p->cluster->argv))
 		p->port = SERVER_NODE_PORT;
 	for (int i = 0; i < PODS_MAX; i++)
@@ -729,10 +737,10 @@ static int make_all(struct pods *p, struct err *e)
 
 int pods_open(struct pods *p, const struct cluster *cluster, struct err *e)
 {
-	*p = (struct pods){ .cluster = cluster, .count = cluster->lanes->nodes + (cluster->kind == CLUSTER_SOCKETS) };
+	*p = (struct pods){ .cluster = cluster, .count = cluster->lanes->nodes + pods_need_clients(cluster) };
 	name_run(p);
 	p->docker = docker_open(e);
-	bool can_dial = p->docker && (cluster->kind != CLUSTER_SOCKETS || dial_open(&p->dial, cluster->data_root, e) == 0);
+	bool can_dial = p->docker && (!pods_need_clients(cluster) || dial_open(&p->dial, cluster->data_root, e) == 0);
 	if (can_dial && check_folders(p, e) == 0 && docker_features(p->docker, &p->engine, e) == 0 &&
 	    find_own_container(p, e) == 0 && prepare_kept_data(p, e) == 0 && prepare_images(p, e) == 0) {
 		if (cluster->guard)

@@ -45,6 +45,12 @@ struct pods {
 	bool made;                     /* there is something to remove */
 };
 
+/* Whether there is a pod for the clients. */
+static inline bool pods_need_clients(const struct cluster *c)
+{
+	return c->kind == CLUSTER_SOCKETS || c->forwards_ports;
+}
+
 int pods_open(struct pods *, const struct cluster *, struct err *);
 void pods_close(struct pods *);
 /* Between these calls, one cluster's pods may serve the next cluster of this process, if it has the same command,

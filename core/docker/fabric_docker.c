@@ -860,7 +860,7 @@ static int wait_hello(struct fabric *f, struct err *e)
 			if (wait_agents(f, 100 * NS_PER_MS, e) != 0)
 				return -1;
 		}
-	return of_sockets(f) ? dial_accept(&f->pods.dial, f->pods.token, e) : 0;
+	return pods_need_clients(&f->cluster) ? dial_accept(&f->pods.dial, f->pods.token, e) : 0;
 }
 
 static void free_fabric(struct fabric *f, bool keep_pods)
@@ -941,7 +941,7 @@ static void send_config(struct fabric *f, int node)
 
 static struct fabric *docker_fabric_open(const struct cluster *c, struct err *e)
 {
-	if (c->kind == CLUSTER_SOCKETS && c->lanes->nodes == NODES_MAX) {
+	if (pods_need_clients(c) && c->lanes->nodes == NODES_MAX) {
 		err_set(e, "the docker fabric supports at most %d nodes with raw sockets", NODES_MAX - 1);
 		return NULL;
 	}
@@ -1500,7 +1500,8 @@ static void docker_fabric_signal(struct fabric *f, int node, int signal_number)
 
 static int docker_fabric_dial(struct fabric *f, int node, struct dialled *d)
 {
-	d->to = (struct sockaddr_in){ .sin_family = AF_INET, .sin_port = htons((uint16_t)f->pods.port) };
+	int port = f->cluster.listen_port ? f->cluster.listen_port : f->pods.port;
+	d->to = (struct sockaddr_in){ .sin_family = AF_INET, .sin_port = htons((uint16_t)port) };
 	if (inet_pton(AF_INET, f->pods.address[node], &d->to.sin_addr) != 1)
 		return -1;
 	return dial_socket(&f->pods.dial);

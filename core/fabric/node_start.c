@@ -40,6 +40,14 @@ char *node_peers(const struct lanes *l, const int *port)
 	return peers.s;
 }
 
+/* The node's own entry of DLAB_PEERS. */
+static char *listen_variable(const char *peers, int node)
+{
+	for (int i = 0; i <= node; i++)
+		peers = strchr(peers, '=') + 1;
+	return xasprintf("DLAB_LISTEN=%.*s", (int)strcspn(peers, ","), peers);
+}
+
 char *node_data_dir(const struct cluster *c, int node)
 {
 	bool is_twin = c->has_twin && node == c->lanes->nodes - 1;
@@ -146,7 +154,7 @@ static char **node_env(const struct router *r, int64_t now, int node, const stru
 		*at++ = xstrdup("HOME=/tmp");
 	}
 	if (door && door->port > 0) {
-		*at++ = xasprintf("DLAB_LISTEN=127.0.0.1:%d", door->port);
+		*at++ = listen_variable(door->peers, node);
 		*at++ = xasprintf("DLAB_PEERS=%s", door->peers);
 	}
 	if (c->config.n)

@@ -72,23 +72,28 @@ void server_node_print_packages(struct buf *b, char *const *argv)
 		buf_printf(b, " %s", package);
 }
 
-static int64_t option_ms(char *const *argv, const char *name, int64_t otherwise)
+static int64_t option_number(char *const *argv, const char *name, int64_t otherwise)
 {
-	int64_t ms;
+	int64_t n;
 	for (char *const *option = argv + 2; option[0] && option[1]; option += 2)
-		if (strcmp(option[0], name) == 0 && slice_int(slice_of(option[1]), &ms) && ms > 0 && ms <= INT32_MAX)
-			return ms;
+		if (strcmp(option[0], name) == 0 && slice_int(slice_of(option[1]), &n) && n > 0 && n <= INT32_MAX)
+			return n;
 	return otherwise;
 }
 
 int64_t server_node_init_limit_ns(char *const *argv)
 {
-	return (option_ms(argv, "--start-timeout", START_MS) + START_GRACE_MS) * NS_PER_MS;
+	return (option_number(argv, "--start-timeout", START_MS) + START_GRACE_MS) * NS_PER_MS;
 }
 
 int64_t server_node_run_limit_ns(char *const *argv)
 {
-	return is_server_node(argv) ? option_ms(argv, "--run-timeout", 0) * NS_PER_MS : 0;
+	return is_server_node(argv) ? option_number(argv, "--run-timeout", 0) * NS_PER_MS : 0;
+}
+
+int server_node_listen_port(char *const *argv)
+{
+	return (int)option_number(argv, "--listen", 0);
 }
 
 void server_node_explain_exit(struct err *e, const char *node, const char *how, const char *log)

@@ -4,7 +4,7 @@
  * address on the faulty network. Its command describes it fully, so a run file can repeat it without the lab:
  *
  *   python3 SERVER_NODE [--needs PROGRAM=PACKAGE]... [--server COMMAND]... --client FILE
- *       [--start-timeout MS] [--run-timeout MS] */
+ *       [--start-timeout MS] [--run-timeout MS] [--listen PORT] */
 #ifndef DLAB_SERVER_NODE_H
 #define DLAB_SERVER_NODE_H
 
@@ -16,6 +16,7 @@
 
 enum {
 	SERVER_NODE_CRASHED = 70,    /* its exit status if a server fails after the node's first start */
+	SERVED_START_S = 30,         /* for a socket server that is served without a lab */
 	SERVER_NODE_PORT = 7001,     /* in DLAB_LISTEN */
 };
 
@@ -29,6 +30,8 @@ void server_node_print_packages(struct buf *, char *const *argv);
 int64_t server_node_init_limit_ns(char *const *argv);
 /* The real time that one run may take; 0 if the lab sets none, or if this is another kind of node. */
 int64_t server_node_run_limit_ns(char *const *argv);
+/* The port on which the lab's servers accept clients; 0 if the lab does not say. */
+int server_node_listen_port(char *const *argv);
 /* Sets the error of a run that has no verdict. `log` holds the node's last lines, or is NULL. */
 void server_node_explain_exit(struct err *, const char *node, const char *how, const char *log);
 

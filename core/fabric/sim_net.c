@@ -43,14 +43,31 @@ static int clients(const struct fabric *f)
 	return f->cluster.lanes->nodes;
 }
 
+/* Servers that all use the same port need an address each. */
+static bool has_separate_hosts(const struct fabric *f)
+{
+	return f->cluster.kind == CLUSTER_LINES || f->cluster.listen_port;
+}
+
+static struct net_address address_for_clients(const struct fabric *f, int node)
+{
+	struct net_address a = net_loopback((uint16_t)(FIRST_PORT + node));
+	if (has_separate_hosts(f)) {
+		a.ip.s6_addr32[3] = htonl((uint32_t)(SUBNET_IP + FIRST_HOST + node));
+		a.port = (uint16_t)(f->cluster.listen_port ? f->cluster.listen_port : SERVER_NODE_PORT);
+	}
+	return a;
+}
+
 /* Returns DLAB_PEERS, which the caller owns. */
 static char *separate_hosts(struct fabric *f)
 {
 	const struct lanes *l = f->cluster.lanes;
 	struct buf peers = BUF_EMPTY;
+	int port = f->cluster.kind == CLUSTER_SOCKETS ? f->cluster.listen_port : SERVER_NODE_PORT;
 	net_separate_hosts(f->net, SUBNET_IP + FIRST_HOST, l->nodes);
 	for (int i = 0; i < l->nodes; i++)
-		buf_printf(&peers, "%s%s=" SUBNET "%d:%d", i ? "," : "", lane_name(l, i), FIRST_HOST + i, SERVER_NODE_PORT);
+		buf_printf(&peers, "%s%s=" SUBNET "%d:%d", i ? "," : "", lane_name(l, i), FIRST_HOST + i, port);
 	buf_cstr(&peers);
 	return peers.s;
 }
@@ -68,7 +85,7 @@ int sim_net_open(struct fabric *f, struct err *e)
 	for (int i = 0; i < NODES_MAX; i++)
 		port[i] = FIRST_PORT + i;
 	f->carrier = xcalloc(1, sizeof *f->carrier);
-	f->carrier->peers = servers ? separate_hosts(f) : node_peers(f->cluster.lanes, port);
+	f->carrier->peers = has_separate_hosts(f) ? separate_hosts(f) : node_peers(f->cluster.lanes, port);
 	f->manner = MANNER_OWN_TIME;
 	if (f->cluster.manner)
 		*f->cluster.manner = f->manner;
@@ -100,7 +117,7 @@ int sim_net_dial(struct fabric *f, int node, struct dialled *d)
 	if (!d->socket)
 		return -1;
 	fcntl(fd, F_SETFL, O_NONBLOCK);
-	net_connect(f->net, d->socket, net_loopback((uint16_t)(FIRST_PORT + node)), f->now);
+	net_connect(f->net, d->socket, address_for_clients(f, node), f->now);
 	return fd;
 }
 
@@ -245,7 +262,7 @@ void sim_net_move(struct fabric *f)
 	carry(f);
 	for (int i = 0; i < f->cluster.lanes->nodes; i++) {
 		bool is_awaited = f->cluster.kind == CLUSTER_SOCKETS && f->router.node[i].phase == NODE_INIT;
-		if (is_awaited && net_listens(f->net, net_loopback((uint16_t)(FIRST_PORT + i))))
+		if (is_awaited && net_listens(f->net, address_for_clients(f, i)))
 			knock(f, i);
 		if (net_take_stirred(f->net, i) && f->own[i].vtime)
 			own_stir(f, i);

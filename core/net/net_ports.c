@@ -204,6 +204,6 @@ struct net_socket *port_owner(const struct net *net, int host, bool is_stream, s
 
 bool net_listens(const struct net *net, struct net_address at)
 {
-	const struct net_socket *s = port_owner(net, 0, true, at);
+	const struct net_socket *s = port_owner(net, host_at(net, at.ip), true, at);
 	return s && s->fd >= 0;
 }

@@ -6,6 +6,7 @@
 #include "byzantine_mark.h"
 #include "event_types.h"
 #include "field.h"
+#include "json.h"
 #include "log_timestamp.h"
 #include "packet_message.h"
 #include "proto.h"
@@ -180,6 +181,17 @@ static bool add_members(struct buf *b, struct slice object, struct slice before)
 	return any;
 }
 
+/* What a user's own client and a socket server said is text, not fields (client_traffic.h). */
+static bool add_wire_text(struct buf *b, struct slice body)
+{
+	json_t *doc = member(body, SLICE("wire_text")).s ? json_loadb(body.s, body.n, 0, NULL) : NULL;
+	bool has_text = json_object_size(doc) == 2 && *json_text(doc, "wire_text");
+	if (has_text)
+		buf_printf(b, " %s", json_text(doc, "wire_text"));
+	json_decref(doc);
+	return has_text;
+}
+
 void rows_print_body(struct buf *b, struct slice body)
 {
 	struct slice type = is_object(body) ? member(body, SLICE("type")) : SLICE_NONE;
@@ -188,7 +200,8 @@ void rows_print_body(struct buf *b, struct slice body)
 		return;
 	}
 	buf_slice(b, (struct slice){ type.s + 1, type.n - 2 });
-	add_members(b, body, SLICE_NONE);
+	if (!add_wire_text(b, body))
+		add_members(b, body, SLICE_NONE);
 }
 
 bool rows_print_packet(struct buf *b, struct slice body)
@@ -237,8 +250,7 @@ static struct slice body_of(const struct rows *r, const struct event *e)
 
 static bool is_packet(const struct rows *r, const struct event *e)
 {
-	bool is_of_client = e->kind == EVENT_CALL || e->kind == EVENT_REPLY;
-	return r->servers && !r->all && (is_of_client || rows_is_between_nodes(r->lanes, e));
+	return r->servers && !r->all && rows_is_between_nodes(r->lanes, e);
 }
 
 static void add_message(struct buf *b, const struct rows *r, const struct event *e)

@@ -13,8 +13,9 @@ from pathlib import Path
 from harness import ROOT, dlab, run, run_functions
 from trace_truth import untruths
 
-sys.path.append(str(ROOT / "tests/cli"))
+sys.path += [str(ROOT / "tests/cli"), str(ROOT / "tests")]
 from own_lab_fixtures import example  # noqa: E402
+from serving import Client, SocketServers  # noqa: E402
 
 PAGE = "real-servers.md"
 DATAGRAMS = 200
@@ -89,6 +90,24 @@ def a_kernel_without_capture_is_reported():
     assert "is not recorded" in dlab("open run.db --view network --still -")
 
 
+def serve_image(image):
+    """The image's own command runs, and only its peers are within its reach."""
+    with SocketServers(".", 3, "--image", image, "--listen", 8000) as cluster:
+        n1, n3 = Client(cluster.ports["n1"]), Client(cluster.ports["n3"])
+        while n3.request("GET", "/x").body != "7":  # the server gives up on a slow peer
+            n1.request("POST", "/x", "7")
+        cluster.type("isolate n3", "go 100")
+        n1.request("POST", "/x", "8")
+        assert n3.request("GET", "/x").body == "7"
+        cluster.wait(r"(?s)c\d +> n1 +POST /x 7.*n1 +> n3 +POST /replicate 7.*lost: cut")
+        assert "nft -f" not in cluster.output, cluster.output
+        network = cluster.wait(r"docker: network (\S+),")[1]
+        [node] = json.loads(run("docker", "inspect", f"{network}-n1"))
+        assert [mount["Type"] for mount in node["Mounts"]] == ["volume"], node["Mounts"]
+        assert not re.search("ADMIN|RAW", str(node["HostConfig"]["CapAdd"]))
+        assert "policy drop" in run("docker", "exec", f"{network}-n1-agent", "nft", "list table inet dlab_base")
+
+
 def the_manuals_http_server():
     """A limit on messages does not count captured packets."""
     os.chmod(".", 0o755)
@@ -100,6 +119,7 @@ def the_manuals_http_server():
     image = f"dlab-test-replica:{os.getpid()}"
     run("docker", "build", "-t", image, folder)
     try:
+        serve_image(image)
         options = ["replica", "--fabric", "docker", "--image", image]
         shown = dlab("run", *options, typed="n1 write value=7\nisolate n3\nn1 write value=8\nn3 read\n")
         assert re.search(r"(?s)n1 +> n3 +POST /replicate.*n3 +> n1 +200 OK.*n1 +> n3 +connect to port 8000 +lost: cut"

@@ -78,6 +78,7 @@ case $1 in real-libraries)
 	;;
 esac
 case $1 in libraries) want php-cli command -v php ;; esac
+case $1 in servers) want etcd-client command -v etcdctl ;; esac
 case $1 in servers) want_needs_of "$studies"/*/lab.txt ;; esac
 case $1 in docker)
 	want tmux command -v tmux

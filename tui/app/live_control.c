@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "catalogue.h"
 #include "demo_clock.h"
 #include "demo_frames.h"
 #include "demo_place.h"
@@ -11,6 +12,7 @@
 #include "fault_restore.h"
 #include "injection.h"
 #include "listener.h"
+#include "server_lab.h"
 #include "shorten.h"
 #include "source_save.h"
 #include "workspace.h"
@@ -29,15 +31,23 @@ static bool in_branch(const struct live_control *c)
 
 /* --- starting and stopping --- */
 
+/* A lab of real servers runs on sim by default. */
 static bool is_sim(char *const *words)
 {
+	const char *fabric = NULL;
+	bool has_servers = false;
 	for (; *words && strcmp(*words, "--") != 0; words++) {
-		bool names_fabric = strcmp(*words, "--fabric") == 0 || strcmp(*words, "-f") == 0;
-		if (strcmp(*words, "--fabric=sim") == 0 || strcmp(*words, "--from") == 0 ||
-		    (names_fabric && words[1] && strcmp(words[1], "sim") == 0))
+		if (strcmp(*words, "--from") == 0)
 			return true;
+		if (strcmp(*words, "--fabric") == 0 || strcmp(*words, "-f") == 0)
+			fabric = words[1];
+		else if (strncmp(*words, "--fabric=", strlen("--fabric=")) == 0)
+			fabric = *words + strlen("--fabric=");
+		else if (strcmp(*words, "--image") == 0) /* an image may have a lab's name */
+			return false;
+		has_servers |= lab_has_servers(catalogue_lab(*words));
 	}
-	return false;
+	return fabric ? strcmp(fabric, "sim") == 0 : has_servers && !*words;
 }
 
 /* Appends copies to a list that ends with NULL. Either may be NULL. */

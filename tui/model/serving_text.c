@@ -13,6 +13,8 @@ void serving_print(struct buf *b, const struct dash *d)
 	else
 		for (size_t i = 0; i < json_array_size(commands); i++)
 			buf_printf(b, "Try: %s\n", json_string_value(json_array_get(commands, i)));
-	if (json_get(status, "url"))
+	if (json_get(status, "ports"))
+		buf_printf(b, "serving %s", json_text(status, "ports"));
+	else if (json_get(status, "url"))
 		buf_printf(b, "serving %s", json_text(status, "url"));
 }

@@ -295,8 +295,7 @@ bool source_has_packets(struct source *s)
 
 bool source_packet(struct source *s, const struct event *e, struct packet_message *m)
 {
-	bool is_message = e->kind == EVENT_CALL || e->kind == EVENT_REPLY || rows_is_between_nodes(&s->lanes, e);
-	return is_message && source_has_packets(s) && packet_message_read(m, source_body(s, e));
+	return rows_is_between_nodes(&s->lanes, e) && source_has_packets(s) && packet_message_read(m, source_body(s, e));
 }
 
 uint64_t source_seek(struct source *s, int64_t t_ns)

@@ -27,6 +27,7 @@
 #include "run_sources.h"
 #include "runfile.h"
 #include "served_run.h"
+#include "server_image.h"
 #include "server_lab.h"
 #include "server_node.h"
 #include "store_origin.h"
@@ -47,6 +48,7 @@ struct options {
 	double at_s;
 	bool timers, sockets, disk, etcd, as_demo;
 	struct serve_options serve;
+	int64_t listen_port;
 	struct run_sources *sources; /* borrowed */
 	struct buf setup; /* owned; commands that come before those of stdin */
 	json_t *config; /* owned; of --set */
@@ -79,6 +81,8 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 		return cmd_number(&cmd_run, o->name, value, 0, INT64_MAX, &x->event);
 	if (strcmp(o->name, "port") == 0)
 		return cmd_number(&cmd_run, o->name, value, 0, UINT16_MAX, &x->serve.port);
+	if (strcmp(o->name, "listen") == 0)
+		return cmd_number(&cmd_run, o->name, value, 1, UINT16_MAX, &x->listen_port);
 	if (strcmp(o->name, "input") == 0)
 		return run_sources_add_input(x->sources, value);
 	if (strcmp(o->name, "at") == 0)
@@ -162,10 +166,13 @@ static int run_session(struct session *s, struct run_spec *spec, const struct op
 	if (!o->serve.is_on)
 		return jobs_run_one(spec, r, e, NULL, NULL);
 	s->served = &served;
-	int rc = served_run_open(&served, &o->serve, spec->lab->kind != LAB_SOCKETS, e);
+	int rc = served_run_open(&served, &o->serve, spec, e);
+	s->folds = s->servers ? folds_new() : NULL;
 	if (rc == 0)
 		rc = jobs_run_one(spec, r, e, NULL, NULL);
+	served_run_explain_start(spec, r);
 	served_run_close(&served);
+	folds_free(s->folds);
 	s->served = NULL;
 	return rc;
 }
@@ -315,6 +322,35 @@ static int default_size(const struct options *o, const struct lab *lab, const st
 	return live_required_nodes(lab, o->config, follows_test && test->nodes > usual ? test->nodes : usual);
 }
 
+static bool serves_an_image(const struct options *o, const struct cmd_words *words)
+{
+	return o->sockets && o->serve.is_on && o->image && !words->n;
+}
+
+/* Returns 0, or EXIT_USAGE after saying why --listen does not apply. */
+static int check_listen(const struct options *o, const struct lab *named)
+{
+	if (!o->listen_port)
+		return 0;
+	if (!o->serve.is_on || !(o->sockets || lab_has_servers(named)))
+		return cmd_usage(&cmd_run, "--listen requires --sockets --serve");
+	if (strcmp(o->fabric, "proc") == 0)
+		return cmd_usage(&cmd_run, "on proc, the nodes share one address and cannot all listen on port %d: use "
+			"--fabric sim or docker, or let the server listen on $DLAB_LISTEN", (int)o->listen_port);
+	return 0;
+}
+
+/* A lab of real servers also keeps the HTTP gateway for its own requests. */
+static void choose_forwarding(struct run_spec *spec, const struct options *o)
+{
+	if (!o->serve.is_on)
+		return;
+	spec->listen_port = (int)o->listen_port;
+	if (!spec->listen_port && is_server_node(spec->argv))
+		spec->listen_port = server_node_listen_port(spec->argv);
+	spec->forwards_ports = spec->lab->kind == LAB_SOCKETS || spec->listen_port || o->sockets;
+}
+
 static int play_new(struct options *o, const struct live_defaults *usual, const struct workspace *w,
 	const struct cmd_words *words, const char *runs)
 {
@@ -329,6 +365,8 @@ static int play_new(struct options *o, const struct live_defaults *usual, const 
 	if (!words->after && words->n && build_node(w, words->word[0], command_run) != 0)
 		return EXIT_FAILED;
 	const struct lab *named = words->n ? course_whole_lab(catalogue_lab(words->word[0])) : NULL;
+	if (check_listen(o, named) != 0)
+		return EXIT_USAGE;
 	bool servers = named && !words->after && lab_has_servers(named);
 	bool reference = named && !words->after && !servers && !w->doc;
 	int nodes = o->nodes ? (int)o->nodes : usual->nodes;
@@ -352,6 +390,10 @@ static int play_new(struct options *o, const struct live_defaults *usual, const 
 	if (servers) {
 		cwd = xstrdup(registry_folder(named->id));
 		command = server_lab_command(named, &e);
+	} else if (serves_an_image(o, words)) {
+		if (!(command = server_image_command(o->image, words->after, &o->listen_port, &e)))
+			return cmd_world(&e);
+		cwd = xstrdup(SERVER_IMAGE_CWD);
 	} else if (reference) {
 		cwd = dlab_home(&e);
 		command = cwd ? reference_argv(usual, cwd, &e) : NULL;
@@ -361,7 +403,8 @@ static int play_new(struct options *o, const struct live_defaults *usual, const 
 	}
 	int rc;
 	if (command) {
-		const struct lab *lab = o->sockets || (named && named->kind == LAB_SOCKETS) ? &lab_raw : &lab_lines;
+		bool is_raw = (o->sockets && !servers) || (named && named->kind == LAB_SOCKETS);
+		const struct lab *lab = is_raw ? &lab_raw : &lab_lines;
 		struct test test = lab->tests[0];
 		test.nodes = nodes;
 		test.network = network_of(o->latency_ms);
@@ -371,7 +414,8 @@ static int play_new(struct options *o, const struct live_defaults *usual, const 
 		test.config = config;
 		struct run_spec spec = { .lab = lab, .test = &test, .fabric = fabric, .argv = command, .cwd = cwd,
 			.image = o->image, .seed = (uint64_t)o->seed, .first = (int)o->first, .options = settings };
-		if (lacks_virtual_time(&spec, &e)) {
+		choose_forwarding(&spec, o);
+		if (!spec.listen_port && lacks_virtual_time(&spec, &e)) {
 			spec.fabric = &fabric_proc;
 			free(announce_fallback(&e));
 		}
@@ -416,6 +460,11 @@ static int play_fork(struct rerun *a, struct store_run *r, const struct options 
 	int64_t at_ns = o->at_s < 0 ? INT64_MAX : llround(o->at_s * 1e9), forked_ns = meta_int(r, STORE_FORKED, INT64_MAX);
 	bool free_play = runfile_is_free(r), typed = free_play || store_meta_get(r, STORE_FORKED).s;
 	int64_t full_ns = meta_int(r, STORE_TRACE_FULL, INT64_MAX);
+	if (store_meta_get(r, STORE_FORWARDED).s)
+		return cmd_usage(&cmd_run, "a run that served its nodes' own ports cannot be repeated, because the clients' "
+			"bytes are not stored");
+	if (o->serve.is_on && lab == &lab_raw)
+		return cmd_usage(&cmd_run, "socket servers can be served only in a new run, without --from");
 	if (at_ns > full_ns)
 		return cmd_usage(&cmd_run, "this run's trace was full at %.3f s, so it can be repeated only up to that time",
 			(double)full_ns / (double)NS_PER_S);
@@ -529,6 +578,8 @@ static int run_with(struct options *o, int argc, char **argv)
 		cmd_need_lab(&cmd_run, words.word[0]);
 		return EXIT_USAGE;
 	}
+	if (!o->fabric && serves_an_image(o, &words))
+		o->fabric = "docker";
 	if (!o->fabric)
 		o->fabric = lab_has_servers(named) ? "sim" : "proc";
 	char *runs = o->store ? NULL : workspace_runs(&w, &e);
@@ -598,6 +649,9 @@ static const struct cmd_option options[] = {
 		"the keyboard" },
 	{ .name = "serve", .help = "accept requests over HTTP on localhost, from curl or your own programs" },
 	{ .name = "port", .value = "N", .help = "with --serve: listen on this port (default 8400; 0: any free port)" },
+	{ .name = "listen", .value = "PORT",
+	  .help = "with --sockets --serve: the port on which your server listens (default: the lab's, the image's EXPOSE, "
+		"or $DLAB_LISTEN)" },
 	{ .name = "store", .value = "FILE", .choices = "@files",
 	  .help = "write the run to FILE, which other programs can read live (default: in .dlab/runs); not with --watch" },
 	{ 0 },
@@ -631,6 +685,7 @@ const struct command cmd_run = {
 		"The run is stored in .dlab/runs. `save FILE` writes it as a scenario for `dlab demo` or `dlab test`.\n"
 		"--from replays a run up to --at and then gives you control. A test's requests and faults continue.\n"
 		"With --serve, curl and your own programs can send requests too (see `dlab guide serving`).\n"
+		"With --sockets --serve, node k gets --port plus k, for any client (see `dlab guide real-servers`).\n"
 		"Exit status: 0 success, 1 a node did not start, 2 a script contained an invalid command.",
 	.completes = "@labs",
 	.options = options,

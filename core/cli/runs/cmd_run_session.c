@@ -77,7 +77,7 @@ static bool is_hidden_while_serving(const struct session *s, const struct lanes 
 {
 	bool is_of_client = lane_is_client(lanes, e->src) || lane_is_client(lanes, e->dst);
 	bool is_internal = event_is_report(e->kind) || (e->msg && !is_of_client);
-	return s->served && s->served->listener >= 0 && is_internal;
+	return (s->served && s->served->listener >= 0 && is_internal) || !folds_count(s->folds, e->seq);
 }
 
 /* Nobody can read the rows of a load test, and a terminal would slow it down. */
@@ -116,6 +116,8 @@ void session_show(void *ctx, const struct trace *t, const struct event *e)
 	}
 	if (e->kind == EVENT_READY)
 		s->started |= lane_bit(e->src);
+	if (s->folds)
+		folds_add(s->folds, e, trace_body(t, e));
 	bool init = e->kind == EVENT_CALL && slice_is(trace_type_name(t, e->type), "init");
 	bool typed = e->kind == EVENT_NOTE && e->src < 0 && e->text.n > 1 && e->text.s[0] == '>'; /* who typed it knows */
 	bool timer = e->kind == EVENT_TIMER && !s->timers;

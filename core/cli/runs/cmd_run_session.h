@@ -5,6 +5,7 @@
 #ifndef DLAB_CMD_RUN_SESSION_H
 #define DLAB_CMD_RUN_SESSION_H
 
+#include "folds.h"
 #include "live_command.h"
 #include "live_notices.h"
 #include "play.h"
@@ -30,6 +31,7 @@ struct session {
 	struct play *play;        /* borrowed while the play runs */
 	struct style style;
 	struct rows rows;
+	struct folds *folds;      /* borrowed; hides the repeats of served socket servers; or NULL */
 	bool rows_ready;
 	uint64_t shown;           /* rows so far */
 	struct buf out;

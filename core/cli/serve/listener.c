@@ -62,13 +62,23 @@ static int bind_and_listen(int fd, const struct serve_options *o, struct err *e)
 	return err_set(e, "cannot listen on port %d (%s); choose another one with --port", (int)o->port, strerror(errno));
 }
 
-int listener_open(const struct serve_options *o, struct err *e)
+/* Closes the socket if it fails. */
+static int listen_with(int fd, const struct serve_options *o, struct err *e)
 {
-	int fd = listener_is_inherited() ? shared_socket() : new_socket();
 	if (fd < 0 || fcntl(fd, F_SETFD, FD_CLOEXEC) != 0)
 		return err_errno(e, "cannot create a socket");
 	if (listener_port(fd) != 0 || bind_and_listen(fd, o, e) == 0)
 		return fd;
 	close(fd);
 	return -1;
+}
+
+int listener_open(const struct serve_options *o, struct err *e)
+{
+	return listen_with(listener_is_inherited() ? shared_socket() : new_socket(), o, e);
+}
+
+int listener_open_loopback(int port, struct err *e)
+{
+	return listen_with(new_socket(), &(struct serve_options){ .port = port }, e);
 }

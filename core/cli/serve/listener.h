@@ -15,6 +15,8 @@ void listener_stop_sharing(void);
 bool listener_is_inherited(void);
 /* A listening socket that does not block, which the caller owns; or -1 and an error. */
 int listener_open(const struct serve_options *, struct err *);
+/* The same for an additional port, which is never shared with the dashboard or with other machines. */
+int listener_open_loopback(int port, struct err *);
 int listener_port(int listener);
 
 #endif

@@ -5,10 +5,12 @@
 #include "base.h"
 
 /* A key in the run file of a watched run, with a JSON object: "url", "commands" (to try, until two requests have come),
- * "waiting" (the number of pending requests) and "notice" (a lasting warning). */
+ * "ports" (of socket servers), "waiting" (the number of pending requests) and "notice" (a lasting warning). */
 #define STORE_SERVING "serving"
 /* A key in the run file of a served run whose trace is full: the time from which the trace is incomplete. */
 #define STORE_TRACE_FULL "trace_full_ns"
+/* A key in the run file of a run that forwarded ports. It lacks the clients' bytes, so it cannot be repeated. */
+#define STORE_FORWARDED "forwarded_ports"
 
 enum { SERVE_DEFAULT_PORT = 8400 };
 

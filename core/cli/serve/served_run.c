@@ -8,6 +8,7 @@
 #include "curl_examples.h"
 #include "libmicrohttpd.h"
 #include "listener.h"
+#include "server_node.h"
 
 enum {
 	IDLE_WAIT_MS = 20,
@@ -17,11 +18,15 @@ enum {
 	STATUS_EVERY_MS = 100
 };
 
-int served_run_open(struct served_run *s, const struct serve_options *options, bool is_http, struct err *e)
+int served_run_open(struct served_run *s, const struct serve_options *options, const struct run_spec *spec,
+	struct err *e)
 {
 	*s = (struct served_run){ .options = *options, .has_dashboard = listener_is_inherited(), .listener = -1,
 		.status = json_object() };
-	if (!is_http)
+	int first_port = options->port ? (int)options->port + spec->first : 0;
+	if (spec->forwards_ports && !(s->ports = port_forward_open(spec->test->nodes, first_port, e)))
+		return -1;
+	if (spec->lab->kind == LAB_SOCKETS)
 		return 0;
 	if (libmicrohttpd_load(e) != 0)
 		return -1;
@@ -32,6 +37,7 @@ int served_run_open(struct served_run *s, const struct serve_options *options, b
 void served_run_close(struct served_run *s)
 {
 	gateway_close(s->gateway);
+	port_forward_close(s->ports);
 	trace_limit_done(&s->trace_limit);
 	if (s->listener >= 0)
 		close(s->listener);
@@ -43,7 +49,8 @@ void served_run_close(struct served_run *s)
 
 static int waiting_clients(const struct served_run *s)
 {
-	return s->gateway ? cluster_client_pending(s->gateway->client) : 0;
+	int forwarded = s->ports ? port_forward_waiting(s->ports) : 0;
+	return forwarded + (s->gateway ? cluster_client_pending(s->gateway->client) : 0);
 }
 
 static void store_status(struct served_run *s)
@@ -78,17 +85,57 @@ static void announce_gateway(struct served_run *s)
 	free(host);
 }
 
+static void announce_ports(struct served_run *s)
+{
+	struct buf list = BUF_EMPTY;
+	printf("Connect your own client to a node%s:\n", s->gateway ? "" : ", and press Ctrl-C to stop the cluster");
+	for (int node = 0; node < play_nodes(s->play); node++) {
+		const char *name = play_node_name(s->play, node);
+		int port = port_forward_port(s->ports, node);
+		printf("  %-4s localhost:%d\n", name, port);
+		buf_printf(&list, "%s%s on %s%d", node ? ", " : "", name, node ? "" : "localhost:", port);
+	}
+	fflush(stdout);
+	json_object_set_new(s->status, "ports", json_string(buf_cstr(&list)));
+	store_describe(s->play->store, &(struct store_pair){ STORE_FORWARDED, SLICE("1") }, 1);
+	buf_done(&list);
+}
+
+void served_run_explain_start(const struct run_spec *spec, struct result *r)
+{
+	if (spec->lab->kind != LAB_SOCKETS || !r->start_failed)
+		return;
+	free(r->expected);
+	free(r->hint);
+	json_decref(r->explanation);
+	r->explanation = NULL;
+	if (spec->listen_port)
+		r->expected = xasprintf("each server listens on port %d within %d s", spec->listen_port, SERVED_START_S);
+	else
+		r->expected = xasprintf("each server listens on $DLAB_LISTEN within %d s", SERVED_START_S);
+	r->hint = xstrdup("the server must stay in the foreground. If it has a fixed port, give that port with --listen, "
+		"and let it listen on 0.0.0.0 rather than on localhost");
+}
+
+static void begin_gateway(struct served_run *s, struct live_commands *commands)
+{
+	s->gateway = gateway_open(commands, s->listener, &s->play->err);
+	if (!s->gateway)
+		play_stop_world(s->play);
+	announce_gateway(s);
+	if (s->ports)
+		port_forward_also_wake_on(s->ports, http_server_fd(s->gateway->server));
+}
+
 void served_run_begin(struct served_run *s, struct live_commands *commands)
 {
 	s->play = commands->play;
 	s->paced_ns = clock_ns();
 	trace_limit_init(&s->trace_limit, commands);
-	if (s->listener < 0)
-		return;
-	s->gateway = gateway_open(commands, s->listener, &s->play->err);
-	if (!s->gateway)
-		play_stop_world(s->play);
-	announce_gateway(s);
+	if (s->listener >= 0)
+		begin_gateway(s, commands);
+	if (s->ports)
+		announce_ports(s);
 }
 
 /* --- time --- */
@@ -99,12 +146,15 @@ void served_run_step(struct served_run *s)
 		return;
 	trace_limit_step(&s->trace_limit, s->status);
 	s->is_busy = s->gateway && gateway_step(s->gateway);
+	s->is_busy |= s->ports && port_forward_step(s->ports, s->play);
 	store_status(s);
 	fflush(stdout);
 }
 
 static int clients_fd(const struct served_run *s)
 {
+	if (s->ports)
+		return port_forward_fd(s->ports);
 	return s->gateway ? http_server_fd(s->gateway->server) : -1;
 }
 

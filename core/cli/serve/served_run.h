@@ -6,6 +6,7 @@
 #define DLAB_SERVED_RUN_H
 
 #include "gateway.h"
+#include "port_forward.h"
 #include "serve_options.h"
 #include "trace_limit.h"
 
@@ -15,6 +16,7 @@ struct served_run {
 	int listener;            /* owned; -1: the nodes are socket servers */
 	struct play *play;       /* borrowed; NULL until served_run_begin */
 	struct gateway *gateway; /* owned; or NULL */
+	struct port_forward *ports; /* owned; or NULL */
 	struct trace_limit trace_limit;
 	bool is_busy;            /* the gateway has more to do */
 	int64_t paced_ns;        /* sim: the real time that virtual time has caught up with */
@@ -24,9 +26,11 @@ struct served_run {
 };
 
 /* Before the nodes start, so that a port that is in use is reported first. Call served_run_close in any case. */
-int served_run_open(struct served_run *, const struct serve_options *, bool is_http, struct err *);
+int served_run_open(struct served_run *, const struct serve_options *, const struct run_spec *, struct err *);
 /* Once the nodes are ready: starts to answer, and prints how to ask. */
 void served_run_begin(struct served_run *, struct live_commands *);
+/* Says in the terms of --listen why a server did not start. */
+void served_run_explain_start(const struct run_spec *, struct result *);
 /* Passes on requests and replies, without waiting or letting time pass. */
 void served_run_step(struct served_run *);
 /* Lets a moment pass, and then steps. On sim, the moment ends early if `input` is readable; -1: none. */

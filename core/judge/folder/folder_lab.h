@@ -28,7 +28,7 @@ struct folder_lab {
 	int64_t grader_ms;   /* the real time that the grader may take in one run */
 	const char *includes[FOLDER_INCLUDES_MAX + 1]; /* further paths that students get; ended by NULL */
 	/* The options of its server node (server_node.h): those lines, the client and two timeouts. */
-	char *server_words[2 * (FOLDER_SERVER_LINES_MAX + 3)];
+	char *server_words[2 * (FOLDER_SERVER_LINES_MAX + 4)];
 	struct call calls[FOLDER_CALLS_MAX + 1];
 	struct folder_part parts[FOLDER_PARTS_MAX];
 	struct test tests[FOLDER_TESTS_MAX + 1];

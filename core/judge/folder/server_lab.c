@@ -29,16 +29,26 @@ static int add_line(struct folder_lab *f, const char *name, const char *value, s
 	return 0;
 }
 
+/* A value of 0 means that the line is absent. */
+static int add_number(struct folder_lab *f, const struct lab_section *s, const char *key, int64_t value, struct err *e)
+{
+	if (value && !f->server_words_n)
+		return lab_error(s, lab_section_get(s, key), e, "only a lab with `server:` takes `%s:`", key);
+	if (value)
+		add_option(f, key, arena_printf(&f->arena, "%lld", (long long)value));
+	return 0;
+}
+
 static int add_timeout(struct folder_lab *f, const struct lab_section *s, const char *key, struct err *e)
 {
 	int64_t ms = 0;
-	if (lab_section_duration(s, key, TIMEOUT_MAX_MS, &ms, e) != 0)
-		return -1;
-	if (ms && !f->server_words_n)
-		return lab_error(s, lab_section_get(s, key), e, "only a lab with `server:` takes `%s:`", key);
-	if (ms)
-		add_option(f, key, arena_printf(&f->arena, "%lld", (long long)ms));
-	return 0;
+	return lab_section_duration(s, key, TIMEOUT_MAX_MS, &ms, e) == 0 ? add_number(f, s, key, ms, e) : -1;
+}
+
+static int add_listen_port(struct folder_lab *f, const struct lab_section *s, struct err *e)
+{
+	int64_t port = 0;
+	return lab_section_number(s, "listen", 1, UINT16_MAX, &port, e) == 0 ? add_number(f, s, "listen", port, e) : -1;
 }
 
 static bool is_package_name(const char *name)
@@ -75,7 +85,7 @@ static int read_programs(struct folder_lab *f, const struct lab_section *s, stru
 
 int server_lab_read(struct folder_lab *f, const struct lab_section *s, struct err *e)
 {
-	if (read_programs(f, s, e) != 0 || add_timeout(f, s, "start-timeout", e) != 0)
+	if (read_programs(f, s, e) != 0 || add_timeout(f, s, "start-timeout", e) != 0 || add_listen_port(f, s, e) != 0)
 		return -1;
 	return add_timeout(f, s, "run-timeout", e);
 }

@@ -354,6 +354,10 @@ static void set_up(struct play *p, const struct run_spec *spec, struct result *r
 	if (strcmp(spec->lab->id, "free") == 0 && !p->ops->in_containers) /* a live run */
 		p->cluster.large_lines = p->cluster.large_replies = true;
 	initial_state_configure(p);
+	p->cluster.forwards_ports = spec->forwards_ports;
+	p->cluster.listen_port = spec->listen_port;
+	if (spec->forwards_ports)
+		p->cluster.init_limit_ns = SERVED_START_S * NS_PER_S;
 	if (is_server_node(spec->argv)) {
 		p->cluster.init_limit_ns = server_node_init_limit_ns(spec->argv);
 		p->cluster.turns = NULL; /* another thread order elects other leaders, so a pass would be no sign of a race */
