@@ -370,6 +370,8 @@ static void add_addresses(json_t *env, const struct pods *p, int node)
 	for (int i = 0; i < p->cluster->lanes->nodes; i++)
 		buf_printf(&b, "%s%s=%s:%d", i ? "," : "", lane_name(p->cluster->lanes, i), p->address[i], p->port);
 	add_variable(env, "DLAB_PEERS", buf_cstr(&b));
+	if (p->cluster->forwards_ports)
+		add_variable(env, "DLAB_SERVED", "1");
 	add_variable(env, "PYTHONUNBUFFERED", "1"); /* a server's stdout is its log */
 	buf_done(&b);
 }

@@ -98,7 +98,7 @@ static void set_reply(struct plot_request *r, int64_t t_ns, bool is_error, int64
 static void see_request(struct plot *p, struct plot_client *c, const struct event *e)
 {
 	uint64_t hash = hash_bytes(1, e->text.s, e->text.n);
-	if (hash == c->body_hash && e->dst != c->node) {
+	if (e->msg && hash == c->body_hash && e->dst != c->node) {
 		c->replies_due = (p->lanes->nodes - 1) / 3 + 1;
 		p->copies++;
 		return;
@@ -111,7 +111,7 @@ static void see_request(struct plot *p, struct plot_client *c, const struct even
 
 static void see_reply(struct plot *p, struct plot_client *c, const struct event *e, bool is_error)
 {
-	if (!p->has_history && c->replies_due > 0 && e->request >= c->seq && --c->replies_due == 0)
+	if (!p->has_history && c->replies_due > 0 && (e->request >= c->seq || !e->msg) && --c->replies_due == 0)
 		set_reply(&p->requests[c->request - 1], e->t_ns, is_error, is_error ? field_int_or(e->text, "code", 0) : 0,
 			e->text);
 }

@@ -131,7 +131,7 @@ static char **node_env(const struct router *r, int64_t now, int node, const stru
 	size_t n = 0;
 	while (environ[n])
 		n++;
-	char **env = xcalloc(n + 17 + ROUGH_CLOCK_ENTRIES + STACK_PROBE_ENTRIES, sizeof *env), **at = env;
+	char **env = xcalloc(n + 19 + ROUGH_CLOCK_ENTRIES + STACK_PROBE_ENTRIES, sizeof *env), **at = env;
 	bool preloads = c->clock_ns || (!keeps_time && needs_hash_keys(r));
 	int ours = preloads ? clock_env(c, keeps_time ? VTIME_EPOCH_S * NS_PER_S : c->clock_ns, at) : 0;
 	ours += c->probe ? stack_probe_env(c->probe, at + ours) : 0;
@@ -157,6 +157,8 @@ static char **node_env(const struct router *r, int64_t now, int node, const stru
 		*at++ = listen_variable(door->peers, node);
 		*at++ = xasprintf("DLAB_PEERS=%s", door->peers);
 	}
+	if (c->forwards_ports)
+		*at++ = xstrdup("DLAB_SERVED=1");
 	if (c->config.n)
 		*at++ = xasprintf("DLAB_CONFIG=%.*s", SLICE_ARG(c->config));
 	uint64_t seed = router_next_seed(r, node);

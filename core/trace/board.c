@@ -449,7 +449,8 @@ static void see_reply(struct board *b, const struct event *e)
 	char room[2 * BOARD_ERROR];
 	for (int i = b->asks - 1; i >= 0; i--) {
 		struct board_ask *a = &b->ask[i];
-		if (a->answered || !e->request || a->seq != e->request)
+		bool is_forwarded = !e->msg && a->client == e->dst && a->node == e->src; /* it has no id (client_traffic.h) */
+		if (a->answered || !(is_forwarded || (e->request && a->seq == e->request)))
 			continue;
 		a->answered = true;
 		a->reply_ms = ms_of(e);

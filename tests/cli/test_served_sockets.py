@@ -94,6 +94,7 @@ class CaseStudies(LabCase):
     @unittest.skipUnless(shutil.which("redis-server"), "needs redis-server")
     def test_redis_cli(self):
         with self.serve("redis-sentinel") as cluster:
+            eventually("1", "redis-cli", "-p", str(cluster.ports["n1"]), "sadd", "elements", "not a number")
             self.survive_faults(cluster, lambda node: ["redis-cli", "-p", str(cluster.ports[node])], "set",
                                 ["get", "x"])
             cluster.wait(r"c\d+ +> n1 +set x after")
@@ -104,7 +105,6 @@ class CaseStudies(LabCase):
             self.survive_faults(cluster, lambda node: ["etcdctl", f"--endpoints=127.0.0.1:{cluster.ports[node]}"],
                                 "put", ["get", "x", "--consistency=s"])
             cluster.wait(r'c\d+ +> n1 +Put 1="x" 2="after"')
-            self.assertIn("your own client", " ".join(cluster.output.split()))
 
 
 if __name__ == "__main__":

@@ -1,9 +1,11 @@
 #include "client_traffic.h"
 
+#include <stdlib.h>
+
 #include "monitor.h"
 #include "packet_message.h"
 
-enum { CLIENT_MESSAGES_PER_S = 200, SAMPLE_NOTICE_GAP_S = 5 };
+enum { CLIENT_MESSAGES_PER_S = 200, SAMPLE_NOTICE_GAP_S = 5, FIRST_ERROR_STATUS = 400 };
 
 static bool has_room_this_second(struct client_traffic *t, struct play *p)
 {
@@ -18,6 +20,13 @@ static bool has_room_this_second(struct client_traffic *t, struct play *p)
 		play_note(p, "while the clients' traffic is heavy, only a sample of it is recorded");
 	t->notice_due_ns = now_ns + SAMPLE_NOTICE_GAP_S * NS_PER_S;
 	return false;
+}
+
+/* A reset, an HTTP status from 400 on, a failed RPC, or a line such as "-ERR". */
+static bool is_failure_reply(const struct packet_message *m)
+{
+	return m->is_control || strtol(m->type, NULL, 10) >= FIRST_ERROR_STATUS || m->type[0] == '-' ||
+		slice_is(slice_of(strrchr(m->type, ' ')), " error");
 }
 
 static void print_client_body(struct buf *b, const char *type, const char *text)
@@ -42,9 +51,12 @@ static void record_client_message(struct client_traffic *t, struct play *p, cons
 	size_t n = strlen(m.type);
 	bool begins_with_type = strncmp(text, m.type, n) == 0 && (text[n] == ' ' || text[n] == '\0');
 	const char *type = begins_with_type ? m.type : "data";
+	bool is_reply = lane_is_node(&p->lanes, packet->src);
+	if (is_reply && is_failure_reply(&m))
+		type = "error";
 	struct buf body = BUF_EMPTY;
-	print_client_body(&body, type, begins_with_type ? text + n : text);
-	struct event e = { .kind = lane_is_node(&p->lanes, packet->src) ? EVENT_REPLY : EVENT_CALL,
+	print_client_body(&body, type, type == m.type ? text + n : text);
+	struct event e = { .kind = is_reply ? EVENT_REPLY : EVENT_CALL,
 		.src = (int16_t)packet->src, .dst = (int16_t)packet->dst, .arg = -1,
 		.text = arena_copy(&p->arena, buf_as_slice(&body)), .type = trace_type(p->trace, slice_of(type)) };
 	buf_done(&body);

@@ -104,6 +104,8 @@ class ServerNode:
     def __init__(self, client: dict[str, Any]) -> None:
         self.client = client
         self.expected = (Error, OSError, EOFError, *client.get("UNKNOWN", ()))
+        if "DLAB_SERVED" in os.environ:  # a user may store data that the lab's client cannot parse
+            self.expected += (ValueError, LookupError, TypeError)
         self.ready = threading.Event()
         self.is_restart = False
         self.obstacle = "ready() did not return"

@@ -21,7 +21,11 @@ def encode(value: object) -> str:
 
 
 def decode(text: str) -> object:
-    return json.loads(a2b_base64(text))
+    stored = a2b_base64(text).decode(errors="replace")
+    try:
+        return json.loads(stored)
+    except ValueError:  # it was written with etcdctl
+        return stored
 
 
 def on_read(request: Body) -> Body:
@@ -51,4 +55,4 @@ def status() -> Body:
     role = {member["header"]["member_id"]: "leader", None: "no leader"}.get(member.get("leader"), "follower")
     pairs = call("kv/range", key="AA==", range_end="AA==", serializable=True).get("kvs", [])  # all of its own copy
     return {"role": role, "term": int(member["raftTerm"]),
-            "data": {decode(pair["key"]): decode(pair["value"]) for pair in pairs}}
+            "data": {str(decode(pair["key"])): decode(pair.get("value", "")) for pair in pairs}}
