@@ -21,7 +21,7 @@ from random_user import MENU_FAULTS, random_user
 from soak import nodes_of
 
 LARGEST_CLUSTER = 7
-MESSAGES = "SELECT t, kind, src, dst, text FROM events WHERE msg > 0 AND t < {} ORDER BY seq"
+MESSAGES = "SELECT t / 1000, kind, src, dst, text FROM events WHERE msg > 0 AND t < {} ORDER BY seq"
 
 
 def cluster_of(scenario):

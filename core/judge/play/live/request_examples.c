@@ -139,7 +139,7 @@ static void add_demo(struct collector *c, const struct scenario *demo)
 static void add_demos_of_lab(struct collector *c)
 {
 	struct demo_list list;
-	demo_list_open(&list);
+	demo_list_open_lesson(&list, c->run->lab->id);
 	for (size_t i = 0; i < list.n; i++)
 		if (list.demo[i]->lab && strcmp(list.demo[i]->lab, c->run->lab->id) == 0)
 			add_demo(c, list.demo[i]);

@@ -52,11 +52,11 @@ void demo_list_add_folder(struct demo_list *list, const char *folder)
 	free(path);
 }
 
-void demo_list_open(struct demo_list *list)
+void demo_list_open_lesson(struct demo_list *list, const char *lesson)
 {
 	glob_t files;
 	*list = (struct demo_list){ 0 };
-	if (lesson_files_find(&files, "*", "*" SCENARIO_EXTENSION, &list->problem) != 0)
+	if (lesson_files_find(&files, lesson, "*" SCENARIO_EXTENSION, &list->problem) != 0)
 		return;
 	list->demo = xcalloc(files.gl_pathc + 1, sizeof(struct scenario *));
 	for (size_t i = 0; i < files.gl_pathc; i++)
@@ -66,6 +66,11 @@ void demo_list_open(struct demo_list *list)
 			demo_list_add_folder(list, registry_folder((*lab)->id));
 	qsort(list->demo, list->n, sizeof(struct scenario *), compare_demos);
 	globfree(&files);
+}
+
+void demo_list_open(struct demo_list *list)
+{
+	demo_list_open_lesson(list, "*");
 }
 
 void demo_list_close(struct demo_list *list)

@@ -15,6 +15,8 @@ struct demo_list {
 };
 
 void demo_list_open(struct demo_list *);
+/* Much faster, because it leaves out the demos of the other built-in labs. */
+void demo_list_open_lesson(struct demo_list *, const char *lab);
 /* Appends the demo.scenario of a lab without C, if it has one. */
 void demo_list_add_folder(struct demo_list *, const char *folder);
 void demo_list_close(struct demo_list *);
