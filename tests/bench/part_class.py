@@ -52,7 +52,7 @@ def measure_roster(folder, rows):
     usage = subprocess.run([sys.executable, "-c", MEASURE, DLAB, "grade", "class", "--labs", "echo", "--dry-run",
                             "--jobs", "1", "--roster", "roster.csv"],
                            cwd=top, capture_output=True, text=True, check=True)
-    if usage.stderr.count("is in the roster but matches no submission") != rows - rows // 100:
+    if f" and {rows - rows // 100 - 12} more " not in usage.stderr:  # it names twelve of the absent students
         sys.exit("bench: the roster was not matched")
     return float(usage.stdout.split()[0])
 

@@ -1,4 +1,4 @@
-"""A course of three small assignments, and Gradescope exports for it."""
+"""A course of three small assignments, and downloads from Gradescope and Blackboard for it."""
 import csv
 import datetime
 import io
@@ -52,6 +52,13 @@ def export(assignment, *submissions, first=1, numbers=()):
             submitter(login, numbers) for login in team.split())
         files["submission_metadata.yml"] += f"  :created_at: {DUE[assignment] + datetime.timedelta(hours=hours)} Z\n"
     return files
+
+
+def blackboard(login, name, hours, work):
+    """The files of one attempt at the first assignment, with its receipt."""
+    stem = f"Lab_1_{login}_attempt_{DUE['one'] + datetime.timedelta(hours=hours):%F-%H-%M-%S}"
+    return {f"{stem}.txt": f"Name: {name} ({login})\r\nAssignment: Lab_1\r\nCurrent Grade: Needs Grading\r\n",
+            **{f"{stem}_{file}": text for file, text in work.items()}}
 
 
 def recorded(commit):

@@ -65,9 +65,9 @@ class CanvasFeedback(FeedbackTest):
         for user in self.users:
             [page] = self.canvas.pages(user)
             self.assertIn(f"<strong>{self.canvas.scores[user]:g} of 10 points", page)
-            self.assertIn(f"<h1>s{user}</h1>\n<p class=\"about\">Systems &lt;&amp; Co&gt;, one</p>", page)
+            self.assertIn(f"<h1>Student {user}</h1>\n<p class=\"about\">Systems &lt;&amp; Co&gt;, one</p>", page)
             self.assertIn(f"That is {user - 100} h after the due date", page)
-            self.assertEqual(set(re.findall(r"\bs(\d{3})", page)), {str(user)})
+            self.assertEqual(set(re.findall(r"\b(?:s|Student )(\d{3})", page)), {str(user)})
 
     def test_a_dry_run_says_that_it_left_canvas_alone(self):
         self.hand_in(1)

@@ -86,7 +86,7 @@ class SkippedChecks(HoldTest):
         self.put({"class": {"sa": GOOD, "sc": GOOD, "sd": GOOD}})
         self.dlab("class", *ONE)
         due_in(-2)
-        self.assertRegex(self.dlab(*ONE, status=3), r"has changed since.*\n  Held back: sa, sc\.")
+        self.assertRegex(self.dlab(*ONE, status=3), r"has improved since.*\n  Held back: sa, sc\.")
         self.put({"times.csv": "student,days\nsa,2\n"})
         self.dlab(*ONE, "--times", "times.csv", "--confirm", "changed-after-deadline")
         self.assertEqual(self.scores(), {"sa": 8, "sb": 10, "sc": 10, "sd": 10})
@@ -206,6 +206,8 @@ class KnownFacts(HoldTest):
         self.hand_in(102, hours=3)
         self.assertIn("Held back: s102_102.", self.download("--push", canvas.url, work=GOOD, status=3))
         canvas.late_percent = 10
+        self.assertIn("Held back: s101_101.", self.push(status=3))
+        canvas.statuses[101, 1] = "none", None
         self.push()
         self.assertEqual(self.imported(), {101: 10, 102: 10})
 
@@ -384,10 +386,10 @@ class Output(TermTest):
                   "roster.csv": "Name,Login,Shoe size\nA,sa,40\nB,sb,41\nC,sc,42\n"})
         said = self.dlab("class", *ONE, "--roster", "roster.csv")
         self.assertNotRegex(said, "repair:|Note:|Warning:")
-        repairs = int(re.search(r"(\d+) routine repairs and 2 notices: see index.html, or add -v", said)[1])
+        repairs = int(re.search(r"(\d+) routine repairs and 1 notice: see index.html, or add -v", said)[1])
         self.assertIn("Shoe size", self.output("index.html"))
         said = self.dlab("class", *ONE, "--roster", "roster.csv", "-v")
-        self.assertEqual((said.count("repair: "), said.count("Note: "), said.count("routine")), (repairs, 2, 0))
+        self.assertEqual((said.count("repair: "), said.count("Note: "), said.count("routine")), (repairs, 1, 0))
 
 
 class SlowNodes(TermTest):

@@ -69,14 +69,12 @@ class Downloads(GradingTest):
         folder = f"class{len(list(self.folder.iterdir()))}"
         self.put({folder: dict.fromkeys(names, {"echo.py": ""})})
         said = self.grade(folder, "--dry-run", *options)
-        self.assertIn(f"Found {len(names)} submissions.", said)
+        self.assertIn(f"Found {len(names)} submissions", said)
         return sorted(sorted(re.findall('"(.*?)"', line)) for line in said.splitlines() if "look like attempts" in line)
 
     def test_attempts_of_one_student(self):
         classes = [
-            [["Lab_1_12345_attempt_2025-03-01-09-30-00", "Lab_1_12345_attempt_2025-03-02-10-00-00_lab"],
-             ["Lab_1_12346_attempt_2025-03-01-09-30-00"],
-             ["101-77 - Student A - Mar 1, 2025 930 AM", "101-77 - Student A - Mar 2, 2025 1159 PM - lab"],
+            [["101-77 - Student A - Mar 1, 2025 930 AM", "101-77 - Student A - Mar 2, 2025 1159 PM - lab"],
              ["102-77 - Student A - Mar 1, 2025 930 AM"],
              ["a@example.org_1_handin", "a@example.org_2_handin"], ["b@example.org_1_handin"],
              ["sa", "sa (1)", "SA_final_v2"], ["sb", "sb-2"], ["sc_attempt1", "sc_attempt2"], ["sd"], ["sd2"],

@@ -61,7 +61,7 @@ class Downloads(GradingTest):
         for encoding in "utf-8-sig", "cp1252", "utf-16":
             self.put({"roster.csv": ("Spring term\n\n" + CANVAS_ROSTER).replace("\n", "\r\n").encode(encoding)})
             said = self.grade("canvas", "--roster", "roster.csv", "--rubric", "late.json", "--assignment", "Lab 1 (77)")
-            self.assertIn('"C, Student" is in the roster but matches no submission', said)
+            self.assertIn("Missing: C, Student (sc).", said)
             self.assertEqual(self.table("canvas.csv")[0][5:], ["Lab 1 (77)"])
             self.assertEqual(self.table("canvas.csv")[2:], [["A, Student", "12345", "007", "sa", "Übung", "28"],
                                                             ["B, Student", "12346", "008", "sb", "Übung", "40"]])

@@ -52,7 +52,7 @@ class Push(GradingTest):
             said = self.grade("class", "--push", url, status=3)
         self.assertEqual(len(times), 3)
         self.assertGreaterEqual(times[1] - times[0], 2)
-        for text in ("1 score sent", "missing or not graded: s_4\n", "the error below: s_2, s_3\n",
+        for text in ("1 score sent", "Not graded:\n  s_4: ", "the error below: s_2, s_3\n",
                      'try again in 3600 s. Canvas says: "Rate Limit Exceeded"'):
             self.assertIn(text, said)
 

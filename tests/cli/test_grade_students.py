@@ -22,7 +22,7 @@ class Records(TermTest):
         self.put({**course(), "m/Pupil A_11_assignsubmission_file": GOOD, "n/Pupil A_21_assignsubmission_file": GOOD,
                   "m.csv": worksheet((11, "old", "03-15", "03-14")), "n.csv": worksheet((21, "new", "04-15", "04-14"))})
         self.dlab("m", *ONE, "--roster", "m.csv")
-        self.assertNotIn("matches no submission", self.dlab("n", *TWO, "--roster", "n.csv"))
+        self.assertNotIn("no submission", self.dlab("n", *TWO, "--roster", "n.csv"))
         self.assertIn("No score changed", self.dlab("--join", "old@example.org,new@example.org", "--labs", "one"))
         self.assertEqual(self.term("total"), {"new": "20"})
         self.assertEqual(self.table("moodle-worksheet.csv")[1][0], "Participant 11")
@@ -39,7 +39,7 @@ class Records(TermTest):
         said = self.dlab("--join", "old@example.org,new@example.org")
         self.assertIn("from 8 to 10", said)
         self.assertEqual([row[0] for row in self.table("moodle-worksheet.csv")[1:] if row[-1]], ["Participant 11"])
-        self.assertNotIn("matches no submission", self.dlab("--labs", "one"))
+        self.assertNotIn("no submission", self.dlab("--labs", "one"))
 
     def test_an_address_is_the_same_as_a_login_and_as_an_email(self):
         self.put({**course(POLICY + "slip days: 1\n"), "days.csv": "student,days\n101,1\n",
@@ -57,7 +57,7 @@ class Records(TermTest):
                   "first.csv": "Email\na@example.org\nleft@example.org\n",
                   "second.csv": "Email\na@example.org\ncame@example.org\n"})
         runs = ("first", *ONE, "--roster", "first.csv"), ("second", *TWO, "--roster", "second.csv"), ONE
-        self.assertEqual([re.findall(r'"(\w+)@example.org" is in the roster', self.dlab(*words)) for words in runs],
+        self.assertEqual([re.findall(r"Missing: (.*)@example.org", self.dlab(*words)) for words in runs],
                          [["left"], ["came"], ["left"]])
 
 
@@ -81,9 +81,10 @@ class Layouts(TermTest):
         self.assertEqual(self.found("class"), (["a"], False))
 
     def test_blackboard(self):
-        names = [f"Lab 1_{login}_attempt_2027-03-01-09-30-00" for login in "ab"]
-        self.check({name + end: ECHO for name in names for end in (".txt", "_echo.py", "_util.py")}, (names, True))
-        self.assertEqual(self.found("class.zip"), (names, True))
+        logins = ["a_doe", "b_doe"]
+        self.check({f"Lab_1_{login}_attempt_2027-03-01-09-30-00{end}": ECHO
+                    for login in logins for end in (".txt", "_echo.py", "_util.py")}, (logins, False))
+        self.assertEqual(self.found("class.zip"), (logins, False))
 
     def test_brightspace(self):
         names = [f"10{i}-77 - Student {login} - Mar 1, 2027 930 AM" for i, login in enumerate("AB")]

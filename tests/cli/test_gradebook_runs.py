@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Mistakes and changes over a term: undoing runs, merging copies, several assistants, and students who change."""
 import os
+import re
 import shutil
 import stat
 
@@ -192,9 +193,9 @@ class Assistants(TermTest):
         self.put({**course(), "first/a": GOOD, "second": {"a": BROKEN, "b": BROKEN}, "all.csv": "Username\na\nb\nc\n"})
         self.dlab("first", *ONE)
         self.dlab("second", *TWO)
-        self.assertEqual([line for line in self.dlab("--roster", "all.csv").splitlines() if "in the roster" in line],
-                         [f"Note: {who} is in the roster but matches no submission"
-                          for who in ('one: "b"', 'one, two: "c"')])
+        self.assertEqual(re.findall(r"(\w+): .* no submission.\n  Missing: (.*)\.",
+                                    self.dlab("--roster", "all.csv", "--labs", "one,two")),
+                         [("one", "b, c"), ("two", "c")])
 
     def test_times_for_all_late_work_end_the_warning_about_canvas(self):
         self.put({**course(), "first": {"a_11_21_echo.py": ECHO, "b_LATE_12_22_echo.py": ECHO},

@@ -16,7 +16,7 @@ from canvas_server import Canvas
 from class_fixtures import zipped
 from harness import DLAB, SOAK, main
 from moodle_site import Moodle
-from term_fixtures import BROKEN, DUE, GOOD, TermTest, export
+from term_fixtures import BROKEN, DUE, GOOD, TermTest, blackboard, export
 
 SEEDS = range(1, 13) if SOAK else [1, 2]
 EARLIER = os.environ.get("EARLIER_DLAB")
@@ -153,6 +153,15 @@ class Gradescope(Term):
         return sent
 
 
+class Blackboard(Gradescope):
+    names = ("s{}@example.org", "s{}", "Student {}")
+    supports = Term.supports
+
+    def download(self):
+        return {name: text for user, work in self.work.items()
+                for name, text in blackboard(f"s{user}", f"Student {user}", *work).items()}
+
+
 class MoodleWorksheet(Term):
     names = ("s{}@example.org", "Student {}")
 
@@ -188,6 +197,8 @@ class CanvasTerm(Term):
         self.canvas = Canvas({user: [] for user in self.enrolled}, name=title, points_possible=POINTS,
                              due_at=f"{time(0):%FT%H:%M:59Z}")
         self.canvas.late_percent, self.scores = 0 if self.deducts else 10, self.canvas.scores
+        if not self.deducts:
+            self.canvas.overrides = {user: f"{time(hours):%FT%H:%M:59Z}" for user, hours in self.extensions.items()}
         test.addCleanup(self.canvas.close)
 
     def submit(self, user, hours):
@@ -316,6 +327,9 @@ class OrdinaryTerms(TermTest):
 
     def test_canvas_with_files(self):
         self.play(CanvasImport)
+
+    def test_blackboard(self):
+        self.play(Blackboard)
 
     def test_gradescope(self):
         self.play(Gradescope)

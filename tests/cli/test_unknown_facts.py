@@ -80,7 +80,7 @@ class UnknownFacts(terms.CanvasTerm):
                 said, scores = run(case)
                 self.assertEqual(scores, {user: right.get(user) for user in scores}, said)
                 if scores != right:
-                    self.assertRegex(said, "dlab( grade)?: |matches no submission")
+                    self.assertRegex(said, "dlab( grade)?: |no submission")
                 counts.update(cases=1, right=len(scores), withheld=len(right) - len(scores))
         print(f"          {dict(counts)}")
 

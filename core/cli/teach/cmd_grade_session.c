@@ -9,9 +9,9 @@
 
 #include "adjustments_file.h"
 #include "box.h"
-#include "canvas_names.h"
 #include "canvas_times.h"
 #include "class_page.h"
+#include "cmd_grade_canvas.h"
 #include "cmd_grade_course.h"
 #include "cmd_grade_ledger.h"
 #include "cmd_grade_output.h"
@@ -25,10 +25,12 @@
 #include "given_times.h"
 #include "grade_runs.h"
 #include "identity.h"
+#include "lateness.h"
 #include "ledger_merge.h"
 #include "ledger_migrate.h"
 #include "ledger_replay.h"
 #include "missing_tests.h"
+#include "missing_work.h"
 #include "moodle_feedback.h"
 #include "parts.h"
 #include "push.h"
@@ -227,7 +229,7 @@ static int begin_run(struct grade_session *s, json_t *labs, json_t *inputs, stru
 	for (int i = 0; i < s->words.n; i++)
 		grade_add_word(&command, s->words.word[i]);
 	buf_slice(&command, buf_as_slice(&o->read));
-	s->read_files = s->words.n || in->roster || in->times || in->adjustments || in->forget || !in->rubric_is_default;
+	s->read_files = s->words.n || o->roster || in->times || in->adjustments || in->forget || !in->rubric_is_default;
 	if (!s->read_files && !o->confirm_n)
 		buf_str(&command, o->yes ? " --yes" : " " GRADE_NO_FILES);
 	ledger_replay_record(inputs, in, labs);
@@ -468,6 +470,20 @@ static bool exports_to_canvas(const struct class_results *r)
 	return false;
 }
 
+static void warn_of_forgiven_lateness(struct semester *t, size_t lab)
+{
+	struct buf names = BUF_EMPTY;
+	for (const struct student *s = t->student; s < t->student + t->students_n; s++) {
+		const struct student_lab *in = &s->lab[lab];
+		if (in->counted && json_get(in->counted->identity, "late") && lateness_is_forgiven(t, in, 0, 0))
+			buf_printf(&names, "%s%s", names.n ? ", " : "", semester_student_label(t, s));
+	}
+	if (names.n)
+		warning_add(t->warnings, "%s: your course forgives the lateness of %s. If Canvas's late policy is on, set "
+			"their status to \"None\" there, or they will lose points", t->lab[lab].name, buf_cstr(&names));
+	buf_done(&names);
+}
+
 /* canvas.csv overwrites what Canvas has, so a run that could not compare the two says so. */
 static void warn_of_unchecked_import(struct grade_session *s, const struct class_results *r)
 {
@@ -477,7 +493,9 @@ static void warn_of_unchecked_import(struct grade_session *s, const struct class
 	for (const struct semester_lab *lab = t->lab; lab < t->lab + t->labs_n; lab++) {
 		const char *name = s->o.assignment ? s->o.assignment : lab->name;
 		const char *title = lab->assignment && !s->o.assignment ? lab->assignment->title : NULL;
-		const json_t *row = json_array_get(s->in.roster, 0);
+		const json_t *row = s->o.roster ? json_array_get(s->in.roster, 0) : NULL;
+		if (lab->named)
+			warn_of_forgiven_lateness(r->term, (size_t)(lab - t->lab));
 		if (!lab->named || json_get(row, arena_printf(&s->class.arena, ROSTER_SCORE "%s", name)))
 			continue;
 		if (json_get(row, "canvas_id"))
@@ -619,6 +637,8 @@ static int publish(struct grade_session *s, struct semester *t, struct err *e)
 			"wrong node can pass. For the simulator's checks, grade into a new --out without that option");
 	if (rc == 0)
 		rc = check_export(s, &r, &check, &plan, e);
+	if (rc == 0)
+		rc = missing_work_report(&r, &check, e);
 	if (rc == 0 && !check.push && !s->o.push && !s->o.parts && exports_to_canvas(&r))
 		warn_of_unchecked_import(s, &r);
 	warnings_remove_repeated(s->class.warnings);
@@ -854,31 +874,6 @@ static int read_inputs(struct grade_session *s, const struct download_options *d
 	return 0;
 }
 
-static int read_canvas_times(struct grade_session *s, struct err *e)
-{
-	const struct grade_options *o = &s->o;
-	s->in.times = canvas_times_read(o->times, o->token, s->class.identities, s->class.warnings, e);
-	return s->in.times ? 0 : -1;
-}
-
-/* The names in extensions and in a times file. */
-static int learn_names_from_canvas(struct grade_session *s, struct err *e)
-{
-	const struct grade_options *o = &s->o;
-	bool times_from_canvas = canvas_times_is_url(o->times);
-	if (!o->course || !*o->token || (!o->push && !times_from_canvas))
-		return 0;
-	json_t *names = json_object();
-	for (const struct assignment *a = o->course->assignments; a < o->course->assignments + o->course->n; a++)
-		for (size_t i = 0; i < a->extensions_n; i++)
-			json_object_set_new(names, a->extensions[i].who, json_true());
-	for (size_t i = 0; !times_from_canvas && i < json_array_size(s->in.times); i++)
-		json_object_set_new(names, json_text(json_array_get(s->in.times, i), "student"), json_true());
-	int rc = canvas_names_learn(&s->ledger, times_from_canvas ? o->times : o->push, o->token, names, e);
-	json_decref(names);
-	return rc;
-}
-
 static int grade_into(struct grade_session *s, const char *folder)
 {
 	const struct grade_options *o = &s->o;
@@ -891,11 +886,11 @@ static int grade_into(struct grade_session *s, const char *folder)
 	if (read_inputs(s, &download, &e) != 0)
 		return disk_is_full(folder) ? cmd_world(grade_printable(&e)) :
 			cmd_usage(&cmd_grade, "%s", grade_printable(&e)->text);
-	if (canvas_times_is_url(o->times) && read_canvas_times(s, &e) != 0)
+	if (grade_read_canvas(s, &e) != 0)
 		return cmd_world(grade_printable(&e));
 	s->grading = (struct grading){ .folder = folder, .labs = o->labs, .seeds = o->seeds, .rubric = s->rubric,
 		.box = o->box, .image = o->image, .dry_run = o->dry_run, .storm_time_s = o->storm_time_s };
-	int rc = open_gradebook(s, &e) != 0 || learn_names_from_canvas(s, &e) != 0 ? -1 : update_gradebook(s, &e);
+	int rc = open_gradebook(s, &e) != 0 || grade_check_class_list(s, &e) != 0 ? -1 : update_gradebook(s, &e);
 	if (rc == 0)
 		rc = finish(s, &e);
 	gradebook_close(s->book);

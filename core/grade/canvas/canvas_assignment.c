@@ -127,6 +127,21 @@ static int read_submissions(struct canvas_assignment *a, struct err *e)
 	return rc;
 }
 
+json_t *canvas_class_list(const struct canvas_assignment *a)
+{
+	static const char *const fields[][2] = { { "name", "name" }, { "name", "sortable_name" }, { "profile", "name" },
+		{ "login", "login_id" }, { "number", "sis_user_id" }, { "email", "email" } };
+	json_t *list = json_array(), *submission;
+	const char *id;
+	json_object_foreach(a->submissions, id, submission) {
+		json_t *person = json_pack("{s:s}", "canvas_id", id);
+		for (size_t i = 0; i < ARRAY_LEN(fields); i++)
+			person_set(person, fields[i][0], json_text(json_get(submission, "user"), fields[i][1]));
+		json_array_append_new(list, person);
+	}
+	return list;
+}
+
 /* Escaping leaves dots alone, and ".." would address the assignment itself. */
 struct canvas_address canvas_address_of(const json_t *person)
 {

@@ -36,6 +36,8 @@ struct canvas_address {
 int canvas_assignment_read(struct canvas_assignment *, const char *url, const char *token, struct err *);
 void canvas_assignment_done(struct canvas_assignment *);
 
+/* The students as a roster (roster.h); owned. A token may not be allowed to see all fields. */
+json_t *canvas_class_list(const struct canvas_assignment *);
 /* The best address of a person (identity.h). Its ID is "" if there is none. */
 struct canvas_address canvas_address_of(const json_t *person);
 const char *canvas_address_url(struct canvas *, struct canvas_address);

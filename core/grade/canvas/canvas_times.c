@@ -77,8 +77,12 @@ json_t *canvas_times_of(struct canvas_assignment *a, const json_t *identity, con
 	return times;
 }
 
-static json_t *rows_of(struct canvas_assignment *a, json_t *identities, json_t *warnings, struct err *e)
+json_t *canvas_times_read(struct canvas_assignment *a, json_t *identities, json_t *warnings, struct err *e)
 {
+	if (!json_object_size(a->settings)) {
+		err_set(e, "--times: %s, so extensions are unknown. Use a token that may read it", a->unread);
+		return NULL;
+	}
 	json_t *rows = json_array(), *identity;
 	const char *who;
 	json_object_foreach(identities, who, identity) {
@@ -97,15 +101,4 @@ static json_t *rows_of(struct canvas_assignment *a, json_t *identities, json_t *
 	err_set(e, "%s has none of these files. Pass that assignment's download, with Canvas's file names", a->canvas.url);
 	json_decref(rows);
 	return NULL;
-}
-
-json_t *canvas_times_read(const char *url, const char *token, json_t *identities, json_t *warnings, struct err *e)
-{
-	struct canvas_assignment a;
-	int rc = canvas_assignment_read(&a, url, token, e);
-	if (rc == 0 && !json_object_size(a.settings))
-		rc = err_set(e, "--times: %s, so extensions are unknown. Use a token that may read it", a.unread);
-	json_t *rows = rc == 0 ? rows_of(&a, identities, warnings, e) : NULL;
-	canvas_assignment_done(&a);
-	return rows;
 }

@@ -11,7 +11,7 @@
 bool canvas_times_is_url(const char *value);
 /* Returns owned rows as times_file.h describes them, with the members of canvas_times_of, for the submissions in
  * `identities` (identity.h). It warns of those that Canvas does not have. NULL and an error. */
-json_t *canvas_times_read(const char *url, const char *token, json_t *identities, json_t *warnings, struct err *);
+json_t *canvas_times_read(struct canvas_assignment *, json_t *identities, json_t *warnings, struct err *);
 /* An owned object with "source" and "due": the latest extension of the authors and of `own` (which may be NULL), or "".
  * If Canvas has the files, it also has "submitted", or "days" and "seconds" where a grader has set the late status. */
 json_t *canvas_times_of(struct canvas_assignment *, const json_t *identity, const json_t *own);

@@ -13,7 +13,6 @@ enum { NAMES_SHOWN = 6, SCHEME_MIN = 4 };
 
 /* Removing each pattern's first group from a name leaves the part that stands for the student. */
 static const struct { const char *pattern; bool from_platform; } marks[] = {
-	{ "(_attempt_" DATE ".*)", true },
 	{ "^[0-9]+-[0-9]+ - .*( - [0-9a-z ,.]+20[0-9]{2},? [0-9].*)", true },
 	{ "@[a-z0-9.-]+(_[0-9]+_.*)", true },
 	{ "([-_ ]*" DATE "([-_ t]+" TIME "z?)?)", false },
@@ -59,7 +58,7 @@ static bool is_identified(const json_t *identity)
 	for (size_t i = 0; i < ARRAY_LEN(fields); i++)
 		if (json_get(person, fields[i]))
 			return true;
-	return false;
+	return json_get(identity, "source");
 }
 
 /* Names that differ only in a counter may be attempts (a-1, a-2, b-1, c-1) or students (team-1, team-2). They are

@@ -1,6 +1,5 @@
 /* attempts.h - notices a download that has an entry for each attempt or file, not for each student.
  *
- *     Blackboard     ASSIGNMENT_USER_attempt_2025-03-01-09-30-00[_FILE]
  *     Brightspace    USER-ASSIGNMENT - NAME - Mar 1, 2025 930 AM[ - FILE]
  *     Autolab        EMAIL_VERSION_FILE
  *     by hand        NAME (1), NAME-2, NAME_v2, NAME_final, NAME_2025-03-01

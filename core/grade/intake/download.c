@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "blackboard.h"
 #include "encoding.h"
 #include "files.h"
 #include "gradescope_metadata.h"
@@ -30,6 +31,7 @@ struct layout {
 	const char *platform;   /* NULL if none was recognized */
 	const char *assignment; /* GitHub Classroom: the prefix of each repository */
 	const json_t *prefixes; /* loose_files.h; or NULL */
+	json_t *blackboard;     /* blackboard.h; or NULL */
 	bool canvas, gradescope;
 	bool in_unknown_folder; /* it was found inside a folder that could be a student's */
 };
@@ -81,6 +83,19 @@ static void add_from_platform(const struct reader *r, const char *path, const st
 		json_object_set_new(identity, "canvas", json_true());
 	if (p->late)
 		json_object_set_new(identity, "late", json_true());
+}
+
+/* A receipt changes when a grade is entered, so it is part of the submission only if there is nothing else. */
+static void add_from_blackboard(const struct reader *r, const char *path, const json_t *attempt)
+{
+	const char *name = encoding_name(r->arena, path_name(path)), *suffix = blackboard_suffix(name);
+	if (strcmp(suffix, ".txt") == 0 && json_get(attempt, "has_files"))
+		return;
+	const char *as = *suffix == '_' && !word_in(suffix, "_ _. _..") ? suffix + 1 : name;
+	json_t *identity = add_file(r, arena_printf(r->arena, "%s", json_text(attempt, "who")), path, as);
+	json_object_set(identity, "people", json_get(attempt, "people"));
+	json_object_set(identity, "submitted", json_get(attempt, "submitted"));
+	person_set(identity, "source", "Blackboard");
 }
 
 /* A submission that is named after its folder or file. Returns its identity; NULL and an error. */
@@ -164,6 +179,8 @@ static int add_class(const struct reader *r, const struct layout *l, struct err 
 			add_from_gradescope(r, l, path, entry, json_get(submitters, entry));
 		else if (l->canvas ? platform_parse_canvas(r->arena, entry, &p) : platform_parse_moodle(r->arena, entry, &p))
 			add_from_platform(r, path, &p);
+		else if (json_get(l->blackboard, l->entries.path[i]))
+			add_from_blackboard(r, path, json_get(l->blackboard, l->entries.path[i]));
 		else if (json_get(l->prefixes, l->entries.path[i]))
 			add_loose_file(r, path, json_get_string(l->prefixes, l->entries.path[i], ""));
 		else if (!add_plain(r, path, l->assignment, e))
@@ -236,8 +253,8 @@ static struct layout read_layout(const struct reader *r, const char *folder)
 		const char *entry = all.path[i], *path = path_join(r->arena, folder, entry);
 		struct platform_name p;
 		bool from_moodle = platform_parse_moodle(r->arena, entry, &p);
-		bool document = word_in(path_extension(entry), ".csv .tsv .xlsx .json .yml .md .html") &&
-			!file_is_folder(path) && !from_moodle && !platform_parse_canvas(r->arena, entry, &p);
+		bool document = word_in(path_extension(entry), ".csv .tsv .xlsx .json .yml .md .html") && !from_moodle &&
+			!file_is_folder(path) && !blackboard_suffix(entry) && !platform_parse_canvas(r->arena, entry, &p);
 		moodle |= from_moodle;
 		l.gradescope |= strcmp(entry, GRADESCOPE_METADATA) == 0;
 		if (!is_output(r, path))
@@ -247,6 +264,9 @@ static struct layout read_layout(const struct reader *r, const char *folder)
 	l.assignment = classroom_assignment(r, &l);
 	l.platform = l.gradescope ? "Gradescope" : l.canvas ? "Canvas" : moodle ? "Moodle" :
 		!l.assignment ? NULL : strstr(path_name(folder), "_submissions_") ? "Classroom 50" : "GitHub Classroom";
+	if (!l.platform && (l.blackboard = blackboard_read(r->arena, folder, &l.entries)))
+		l.platform = "Blackboard";
+	json_array_append_new(r->owned, l.blackboard);
 	if (!l.platform)
 		group_loose_files(r, &l, &all);
 	return l;
@@ -370,7 +390,13 @@ static int add_path(const struct reader *r, const char *given, bool only, struct
 static int add_arguments(const struct reader *r, char *const *paths, const struct file_list *names, struct err *e)
 {
 	struct layout l = { .entries = *names };
-	json_t *prefixes = r->options->single || r->canvas_arguments ? NULL : loose_files_group(names, r->options->labs);
+	struct file_list given = { 0 };
+	for (size_t i = 0; i < names->n; i++)
+		file_list_add(r->arena, &given, paths[i]);
+	l.blackboard = blackboard_read(r->arena, "", &given);
+	json_array_append_new(r->owned, l.blackboard);
+	bool is_known = r->options->single || r->canvas_arguments || l.blackboard;
+	json_t *prefixes = is_known ? NULL : loose_files_group(names, r->options->labs);
 	json_array_append_new(r->owned, prefixes);
 	for (size_t i = 0; i < names->n; i++)
 		if (!file_exists(paths[i]) || file_is_folder(paths[i]) || strstr(names->path[i], "_assignsubmission_"))
@@ -381,7 +407,9 @@ static int add_arguments(const struct reader *r, char *const *paths, const struc
 	for (size_t i = 0; i < names->n; i++) {
 		if (names->n > 1 && path_is_system_file(paths[i]))
 			continue;
-		if (json_get(prefixes, names->path[i]))
+		if (json_get(l.blackboard, paths[i]) && file_exists(paths[i]))
+			add_from_blackboard(r, absolute(r->arena, paths[i]), json_get(l.blackboard, paths[i]));
+		else if (json_get(prefixes, names->path[i]))
 			add_loose_file(r, absolute(r->arena, paths[i]), json_get_string(prefixes, names->path[i], ""));
 		else if (add_path(r, paths[i], names->n == 1, e) != 0)
 			return -1;
@@ -400,7 +428,8 @@ static void forget_times(struct class *c)
 	const char *who;
 	json_t *identity;
 	json_object_foreach(c->identities, who, identity)
-		json_object_del(identity, "submitted");
+		if (!json_get(identity, "source"))
+			json_object_del(identity, "submitted");
 }
 
 int download_read(struct class *c, char *const *paths, int n, const struct download_options *options, struct err *e)

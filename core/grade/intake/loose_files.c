@@ -11,9 +11,6 @@
 /* The length of the prefix that ends with a time, or 0. */
 static size_t time_prefix(const char *name)
 {
-	const char *attempt = strstr(name, "_attempt_");
-	if (attempt && fnmatch("_attempt_[0-9]*-[0-9][0-9]-[0-9][0-9]-[0-9][0-9]-[0-9][0-9]-[0-9][0-9]*", attempt, 0) == 0)
-		return (size_t)(attempt - name) + strnlen(attempt, strlen("_attempt_2027-03-01-09-30-00"));
 	for (const char *at = strstr(name, " - "); at; at = strchr(at + 1, ' '))
 		if (at > name && isdigit((unsigned char)at[-1]) && fnmatch(" [AP]M*", at, 0) == 0 &&
 		    strchr(SEPARATORS, at[3]))

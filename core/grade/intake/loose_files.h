@@ -1,6 +1,6 @@
 /* loose_files.h - a download in an unknown layout, whose files are named STUDENT, a separator, and the file's own name.
  *
- * A name is divided after a time of submission (Blackboard, Brightspace), or before a usual file name such as the
+ * A name is divided after a time of submission (Brightspace), or before a usual file name such as the
  * lab's. Other files belong to the longest such prefix that they have. */
 #ifndef DLAB_LOOSE_FILES_H
 #define DLAB_LOOSE_FILES_H

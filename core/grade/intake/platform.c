@@ -2,6 +2,8 @@
 
 #include <ctype.h>
 
+#include "blackboard.h"
+
 #define DIGITS "0123456789"
 
 /* The length of a database ID that is followed by an underscore, or 0. */
@@ -11,14 +13,12 @@ static size_t id_length(const char *text)
 	return *text != '0' && text[n] == '_' ? n : 0;
 }
 
-/* In `form`, 9 stands for a digit and x for a hexadecimal digit. */
+/* In `form`, x stands for a hexadecimal digit. */
 static bool starts_like(const char *text, const char *form)
 {
-	for (; *form; form++, text++) {
-		int c = (unsigned char)*text;
-		if (!(*form == '9' ? isdigit(c) : *form == 'x' ? isxdigit(c) : *text == *form))
+	for (; *form; form++, text++)
+		if (!(*form == 'x' ? isxdigit((unsigned char)*text) : *text == *form))
 			return false;
-	}
 	return true;
 }
 
@@ -50,8 +50,7 @@ static const char *without_upload_suffix(struct arena *a, const char *file)
 
 bool platform_parse_canvas(struct arena *a, const char *entry, struct platform_name *out)
 {
-	const char *attempt = strstr(entry, "_attempt_");
-	if (attempt && starts_like(attempt, "_attempt_9999-99-99-99-99-99")) /* Blackboard's Lab_1_12345_attempt_DATE */
+	if (blackboard_suffix(entry)) /* such as Lab_1_12345_attempt_TIME */
 		return false;
 	for (const char *at = strchr(entry, '_'); at; at = strchr(at + 1, '_')) {
 		char *name = arena_printf(a, "%.*s", (int)(at - entry), entry);

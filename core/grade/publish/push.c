@@ -169,11 +169,6 @@ static int push_one(struct platform *p, const struct push_target *target, struct
 	return 0;
 }
 
-static void add_name(struct buf *list, const char *name)
-{
-	buf_printf(list, "%s%s", list->n ? ", " : "", name);
-}
-
 /* Unless `group` is NULL, the page has that name, and no member's. */
 static int write_page(struct platform *p, const struct push_target *t, const char *group, struct buf *html,
 	uint64_t *version, struct err *e)
@@ -294,25 +289,6 @@ static void check_group_pages(struct platform *p)
 	json_decref(again.unsent);
 }
 
-static void name_rows_without_scores(const struct class_results *r, struct push_report *report)
-{
-	struct buf unscored = BUF_EMPTY, held = BUF_EMPTY;
-	for (const struct student_result *s = r->student; s < r->student + r->n; s++) {
-		bool duplicate = json_get(s->identity, "duplicate");
-		if (s->assigned_n && duplicate && !json_get(s->identity, "earlier"))
-			warning_add(report->rejected, "the score of %s was not sent: the student has several submissions", s->who);
-		if (!duplicate && !s->exempt && !student_is_exported(r, s))
-			add_name(s->held ? &held : &unscored, s->who);
-	}
-	if (unscored.n)
-		warning_add(report->unsent, NOTICE "not sent, because their work is missing or not graded: %s",
-			buf_cstr(&unscored));
-	if (held.n)
-		warning_add(report->unsent, NOTICE "not sent, because their scores are held back: %s", buf_cstr(&held));
-	buf_done(&unscored);
-	buf_done(&held);
-}
-
 int push_scores(struct push_plan *plan, struct push_report *report, struct err *e)
 {
 	struct platform p = { .plan = plan, .canvas = &plan->assignment.canvas, .holders = json_object(),
@@ -326,11 +302,10 @@ int push_scores(struct push_plan *plan, struct push_report *report, struct err *
 		if (rc == 0)
 			rc = push_one(&p, t, e);
 		if (rc != 0)
-			add_name(&remaining, t->who);
+			buf_printf(&remaining, "%s%s", remaining.n ? ", " : "", t->who);
 		if (rc == 0 && p.sent_n && !before)
 			rc = push_plan_remember_address(plan, e);
 	}
-	name_rows_without_scores(plan->results, report);
 	if (remaining.n)
 		warning_add(report->unsent, "not sent, because of the error below: %s", buf_cstr(&remaining));
 	if (rc == 0)

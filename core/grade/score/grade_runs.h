@@ -9,7 +9,7 @@
  *
  *     labs        the named labs, as keys. Without it, the run did not pass through semester_update
  *     shards      their number, if it graded one of them
- *     roster, rubric, rubric_path, rubric_is_default, times, forget     see struct semester_inputs
+ *     roster, roster_is_default, rubric, rubric_path, rubric_is_default, times, forget     see struct semester_inputs
  *     facts       [{kind, key, value}]: decisions, in which names and attempt numbers are already resolved
  *     merged      the ids of the runs that it brought from other folders
  *     undo        the ids of the runs that it takes back

@@ -12,7 +12,8 @@
 json_t *lateness_platform_time(const json_t *identity)
 {
 	if (json_get(identity, "submitted"))
-		return json_pack("{s:s, s:O}", "source", TIME_GRADESCOPE, "submitted", json_get(identity, "submitted"));
+		return json_pack("{s:s, s:O}", "source", json_get_string(identity, "source", TIME_GRADESCOPE),
+			"submitted", json_get(identity, "submitted"));
 	return json_get(identity, "canvas") ? json_pack("{s:b}", "canvas_late", json_get(identity, "late") != NULL) : NULL;
 }
 
@@ -238,6 +239,24 @@ bool lateness_has_cost(struct semester *t, const struct student_lab *s)
 		if (!*s->attempt[i]->problem && late_has_cost(lateness_of(t, s, s->attempt[i])))
 			return true;
 	return false;
+}
+
+bool lateness_is_forgiven(const struct semester *t, const struct student_lab *s, int64_t due_s, int64_t late_s)
+{
+	const struct attempt *a = s->counted;
+	if (!a || s->points <= 0 || late_has_cost(s->late))
+		return false;
+	if (adjustment_of(s, "waiver") || !s->late || !t->course)
+		return adjustment_of(s, "waiver") || s->has_late_days;
+	for (size_t i = 0; i < a->members_n; i++)
+		if (t->student[a->member[i]].lab[a->lab].extension.last_s - MINUTE_S >= due_s)
+			return true;
+	const struct late_policy *p = &t->lab[a->lab].assignment->late;
+	bool has_time = a->submitted.kind != TIME_UNKNOWN && a->submitted.source;
+	bool has_penalty = p->percent_per_day > 0 || p->percent_per_hour > 0;
+	if (has_time && (has_penalty || a->submitted.value == 0))
+		return true;
+	return p->free_days || (p->grace_s && late_s && late_s < p->grace_s + MINUTE_S);
 }
 
 bool lateness_misses_earlier_date(struct semester *t, const struct student_lab *s, int64_t due_s)

@@ -3,7 +3,7 @@
  * The first of these sources that has the attempt counts:
  *
  *     1. --times (a file, or Canvas's API), or else late.days in the rubric (given_times.h)
- *     2. Gradescope's metadata
+ *     2. Gradescope's metadata, or Blackboard's file names
  *     3. Moodle's grading worksheet, given as the roster
  *
  * Canvas's download only says whether work is late. The times of files, archive entries and commits are never used:
@@ -36,6 +36,8 @@ json_t *lateness_by_canvas(struct semester *, const struct student_lab *, struct
 json_t *lateness_at(struct semester *, const struct student_lab *, int64_t at_s);
 /* Any of the student's attempts loses points or slip days, so an extension could change the score. */
 bool lateness_has_cost(struct semester *, const struct student_lab *);
+/* The course forgives some of the delay that a platform counts: `late_s` after `due_s`. Each is 0 if it is unknown. */
+bool lateness_is_forgiven(const struct semester *, const struct student_lab *, int64_t due_s, int64_t late_s);
 /* The platform's due date is before the course's, and the counted attempt was late for it. Needs a course. */
 bool lateness_misses_earlier_date(struct semester *, const struct student_lab *, int64_t due_s);
 /* 0 if the row has no such time. */

@@ -52,6 +52,7 @@ struct student_lab {
 	struct attempt **attempt; /* in the order of their first grading */
 	size_t attempts_n, attempts_cap;
 	json_t *roster_row;
+	bool is_enrolled;             /* the lab's own roster has them */
 	struct course_time extension; /* at_s is 0 if there is none */
 	int64_t accepted_until_s;
 	double late_days;    /* without a course */

@@ -52,6 +52,30 @@ int attempt_number(const struct student_lab *s, const struct attempt *a)
 	return *a->problem ? 0 : number;
 }
 
+static uint64_t code_hash(const struct attempt *a)
+{
+	uint64_t sum = 0;
+	const json_t *note;
+	for (size_t i = 0; (note = json_array_get(json_get(a->entry, "notes"), i)); i++)
+		if (json_get_int(note, "kind", 0) == NOTE_FILE)
+			sum += hash_bytes(0, json_text(note, "text"), strlen(json_text(note, "text")));
+	return sum;
+}
+
+const struct attempt *attempt_first_as_good(const struct student_lab *s)
+{
+	const struct attempt *a = s->counted;
+	for (size_t i = 0; !a->time && s->attempt[i] != a; i++) {
+		const struct attempt *old = s->attempt[i];
+		if (*old->problem || old->time || (old->given != a->given && !json_equal(old->given, a->given)))
+			continue;
+		bool has_same_code = code_hash(a) && code_hash(a) == code_hash(old);
+		if (old->stale ? has_same_code : student_earned(s, old) >= student_earned(s, a))
+			return old;
+	}
+	return a;
+}
+
 struct attempt *semester_last_attempt(const struct semester *t, size_t lab, const char *who)
 {
 	int64_t at = json_get_int(t->lab[lab].latest, who, -1);
@@ -89,6 +113,7 @@ static void add_rosters(struct semester *t)
 			size_t at = semester_add_record(t, row, t->lab[lab].name, "");
 			struct student_lab *s = &t->student[at].lab[lab];
 			s->roster_row = s->roster_row ? combine_rows(t, s->roster_row, row, i < t->lab[lab].own_rows) : row;
+			s->is_enrolled |= i < t->lab[lab].own_rows;
 		}
 }
 

@@ -67,15 +67,16 @@ static json_t *members_of(const struct semester *t, size_t lab, const json_t *su
 }
 
 /* Canvas's gradebook has logins but no addresses, and most addresses begin with the login. */
-static json_t *by_mailbox(const struct semester *t, const char *address)
+static json_t *by_mailbox(struct semester *t, const char *address)
 {
-	for (size_t i = 0; i < t->students_n; i++)
-		if (person_has_mailbox(t->student[i].person, address))
+	const char *login = arena_printf(&t->arena, "%.*s", (int)strcspn(address, "@"), address);
+	for (size_t i = 0; *login && i < t->students_n; i++)
+		if (!json_get(t->student[i].person, "email") && !strcasecmp(person_get(t->student[i].person, "login"), login))
 			return json_pack("[I]", (json_int_t)i);
 	return json_array();
 }
 
-static json_t *meaning_of(const struct semester *t, size_t lab, const char *name, const json_t *student,
+static json_t *meaning_of(struct semester *t, size_t lab, const char *name, const json_t *student,
 	const json_t *submission)
 {
 	if (json_integer_value(student))
@@ -141,25 +142,6 @@ static void settle_ambiguity(struct semester *t, size_t lab, json_t *found, cons
 			"instead", name, semester_student_label(t, semester_found_student(t, meant, 0)));
 }
 
-/* Some work, such as an anonymous submission, has no ID to compare with Canvas's class list. */
-static bool may_be_in_gradebook(const struct semester *t, size_t lab, const json_t *listed)
-{
-	for (const struct student *s = t->student; s < t->student + t->students_n; s++)
-		if (s->lab[lab].attempts_n && !people_have_other_ids(listed, s->person) &&
-		    !(*person_login(listed) && *person_login(s->person)))
-			return true;
-	return false;
-}
-
-static json_t *listed_student(const struct semester *t, size_t lab, const json_t *person, size_t position)
-{
-	if (position != PERSON_NONE)
-		return json_pack("[I]", (json_int_t)position);
-	if (!json_get(person, "canvas_id"))
-		return json_true();
-	return may_be_in_gradebook(t, lab, person) ? json_array() : json_false();
-}
-
 json_t *semester_find_students_again(struct semester *t, size_t lab, json_t *names, struct err *e)
 {
 	const json_t *before = semester_own(t, ledger_facts(&t->ledger, "name", e));
@@ -171,8 +153,9 @@ json_t *semester_find_students_again(struct semester *t, size_t lab, json_t *nam
 		size_t earlier = person_index_find(&t->index, json_get(before, name));
 		if (json_is_null(json_get(found, name)))
 			settle_ambiguity(t, lab, found, name, earlier, json_get(submissions, name));
-		else if (!json_array_size(json_get(found, name)) && json_get(json_get(before, name), NAME_FROM_CANVAS))
-			json_object_set_new_nocheck(found, name, listed_student(t, lab, json_get(before, name), earlier));
+		else if (!json_array_size(json_get(found, name)) && json_get(json_get(before, name), "listed"))
+			json_object_set_new_nocheck(found, name,
+				earlier == PERSON_NONE ? json_false() : json_pack("[I]", (json_int_t)earlier));
 		const struct student *s = semester_found_student(t, json_get(found, name), 0);
 		if (rc == 0 && !t->replaying && json_array_size(json_get(found, name)) == 1 &&
 		    (size_t)(s - t->student) != earlier && strcmp(name, student_id(s)) != 0)
@@ -238,18 +221,17 @@ static bool could_be_alias(const char *address, const char *own_name, const char
 	return could_be;
 }
 
-bool name_resembles_person(const char *name, const json_t *person)
+static bool name_resembles_person(struct arena *a, const char *name, const json_t *person)
 {
 	const char *own = json_get_string(person, "name", person_get(person, "folder"));
 	const char *email = person_get(person, "email");
-	char *mailbox = xasprintf("%.*s", (int)strcspn(email, "@"), email);
+	const char *mailbox = arena_printf(a, "%.*s", (int)strcspn(email, "@"), email);
 	const char *const spellings[] = { own, email, person_login(person), mailbox, person_get(person, "number"),
 		person_get(person, "canvas_id") };
 	bool resembles = name_is_within(name, own) || (is_full_name(own) && name_is_within(own, name)) ||
 		could_be_alias(name, own, person_get(person, "number"));
 	for (size_t i = 0; i < ARRAY_LEN(spellings); i++)
 		resembles |= is_typing_error(name, spellings[i]);
-	free(mailbox);
 	return resembles;
 }
 
@@ -259,5 +241,5 @@ bool semester_name_could_mean(struct semester *t, const char *name, const struct
 	json_object_set_new_nocheck(names, name, json_true());
 	json_t *alone = semester_own(t, json_pack("{s:{s:O}}", "/", "people", s->records));
 	bool matches = json_is_string(json_get(semester_own(t, identities_find(alone, names)), name));
-	return matches || lacks_id_like(s->person, name) || name_resembles_person(name, s->person);
+	return matches || lacks_id_like(s->person, name) || name_resembles_person(&t->arena, name, s->person);
 }

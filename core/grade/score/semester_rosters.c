@@ -119,8 +119,8 @@ static void warn_of_older_worksheet(json_t *warnings, const char *lab)
 		"If that one was wrong, add --forget roster", lab);
 }
 
-/* A lab that is first graded without a roster keeps the teams as they are at that time. */
-static int store_roster(struct semester *t, const json_t *roster, struct err *e)
+/* A lab that is first graded without the instructor's roster keeps the teams as they are at that time. */
+static int store_roster(struct semester *t, const json_t *roster, bool is_default, struct err *e)
 {
 	json_t *stored = semester_own(t, ledger_facts(&t->ledger, "roster", e));
 	int rc = stored ? 0 : -1;
@@ -130,17 +130,18 @@ static int store_roster(struct semester *t, const json_t *roster, struct err *e)
 			warn_of_older_worksheet(t->warnings, lab->name);
 			continue;
 		}
-		json_t *rows = !lab->named ? NULL : !roster ? (before ? NULL : whole_class(t, stored)) :
-			combine(t, before && semester_is_summary(t) ? without_assignment(t, roster) : roster, before, false);
+		const json_t *known = before || (roster && !is_default) ? before : whole_class(t, stored);
+		json_t *rows = !lab->named ? NULL :
+			combine(t, before && semester_is_summary(t) ? without_assignment(t, roster) : roster, known, false);
 		if (json_array_size(rows) && !json_equal(rows, before))
 			rc = ledger_put_fact(&t->ledger, "roster", lab->name, json_incref(rows), e);
 	}
 	return rc;
 }
 
-int semester_rosters_load(struct semester *t, json_t *roster, struct err *e)
+int semester_rosters_load(struct semester *t, json_t *roster, bool is_default, struct err *e)
 {
-	if ((roster || json_object_size(t->download)) && store_roster(t, roster, e) != 0)
+	if ((roster || json_object_size(t->download)) && store_roster(t, roster, is_default, e) != 0)
 		return -1;
 	json_t *stored = semester_own(t, ledger_facts(&t->ledger, "roster", e)), *class = whole_class(t, stored);
 	for (struct semester_lab *lab = t->lab; lab < t->lab + t->labs_n; lab++) {
@@ -221,31 +222,16 @@ static int complete_entry(struct semester *t, json_t *entry, const json_t *match
 	return ledger_revise(&t->ledger, entry, e);
 }
 
-/* A student whom only another assignment's roster lists may have left the course, or joined it later. */
-static void warn_of_absences(const struct semester *t, const struct semester_lab *lab, const json_t *matched,
-	json_t *warnings)
-{
-	for (size_t i = 0; lab->named && i < lab->own_rows; i++)
-		if (json_is_false(json_array_get(matched, i)) && !student_joins_match_other_row(t, lab->roster, i, matched))
-			roster_warn_of_absence(json_array_get(lab->roster, i), warnings);
-}
-
-/* `labs_by_warning` maps each warning to the labs that it is about, as keys. */
-static int apply_to_lab(struct semester *t, const struct semester_lab *lab, json_t *everyone, json_t *labs_by_warning,
-	struct err *e)
+static int apply_to_lab(struct semester *t, const struct semester_lab *lab, json_t *everyone, struct err *e)
 {
 	json_t *identities = identities_of(t, lab), *warnings = semester_own(t, json_array()), *entry;
 	int rc = 0;
 	if (lab->roster)
-		warn_of_absences(t, lab, semester_own(t, identities_apply_roster(identities, everyone, lab->roster, warnings)),
-			warnings);
+		identities_apply_roster(identities, everyone, lab->roster, warnings);
 	attempts_warn(identities, warnings);
-	for (size_t i = 0; lab->named && i < json_array_size(warnings); i++) {
-		const char *text = json_string_value(json_array_get(warnings, i));
-		if (!json_get(labs_by_warning, text))
-			json_object_set_new_nocheck(labs_by_warning, text, json_object());
-		json_object_set_new(json_get(labs_by_warning, text), lab->name, json_true());
-	}
+	const char *prefix = t->course || t->labs_n > 1 ? arena_printf(&t->arena, "%s: ", lab->name) : "";
+	for (size_t i = 0; lab->named && i < json_array_size(warnings); i++)
+		warning_add(t->warnings, "%s%s", prefix, json_string_value(json_array_get(warnings, i)));
 	for (size_t i = 0; lab->roster && rc == 0 && (entry = json_array_get(t->entries, i)); i++)
 		if (is_of(entry, lab))
 			rc = complete_entry(t, entry, json_get(identities, json_get_string(entry, "who", "")), e);
@@ -253,28 +239,12 @@ static int apply_to_lab(struct semester *t, const struct semester_lab *lab, json
 	return rc;
 }
 
-static void warn_with_labs(struct semester *t, json_t *labs_by_warning)
-{
-	const char *text, *lab;
-	json_t *labs, *value;
-	json_object_foreach(labs_by_warning, text, labs) {
-		struct buf names = BUF_EMPTY;
-		json_object_foreach(labs, lab, value)
-			if (t->course || t->labs_n > 1)
-				buf_printf(&names, "%s%s", names.n ? ", " : "", lab);
-		int mark = warning_is_notice(text) ? (int)strlen(NOTICE) : 0;
-		warning_add(t->warnings, "%.*s%s%s%s", mark, text, buf_cstr(&names), names.n ? ": " : "", text + mark);
-		buf_done(&names);
-	}
-}
-
 int semester_rosters_apply(struct semester *t, struct err *e)
 {
-	json_t *everyone = gradebook_identities(t->ledger.book, e), *labs_by_warning = semester_own(t, json_object());
+	json_t *everyone = gradebook_identities(t->ledger.book, e);
 	int rc = everyone ? 0 : -1;
 	for (size_t i = 0; i < t->labs_n && rc == 0; i++)
-		rc = apply_to_lab(t, &t->lab[i], everyone, labs_by_warning, e);
-	warn_with_labs(t, labs_by_warning);
+		rc = apply_to_lab(t, &t->lab[i], everyone, e);
 	json_decref(everyone);
 	return rc;
 }

@@ -10,7 +10,7 @@
 #define NEWER_WORKSHEET "an earlier run had a newer worksheet"
 
 /* Sets each lab's roster. `roster` (roster.h; or NULL) is stored first, unless it is an outdated worksheet. */
-int semester_rosters_load(struct semester *, json_t *roster, struct err *);
+int semester_rosters_load(struct semester *, json_t *roster, bool is_default, struct err *);
 /* Adds a roster that format 3 stored to the lab's. */
 int semester_rosters_add(const struct ledger *, const char *lab, const json_t *roster, json_t *warnings, struct err *);
 /* Completes this run's entries, and those that no roster has matched yet. */

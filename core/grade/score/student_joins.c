@@ -142,19 +142,6 @@ void student_joins_complete(const struct semester *t, json_t *identity)
 			}
 }
 
-bool student_joins_match_other_row(const struct semester *t, const json_t *roster, size_t row, const json_t *matched)
-{
-	const char *key;
-	json_t *join;
-	json_object_foreach(t->joins, key, join) {
-		size_t rows = has_record(join, json_array_get(roster, row)) ? json_array_size(roster) : 0;
-		for (size_t i = 0; i < rows; i++)
-			if (json_is_true(json_array_get(matched, i)) && has_record(join, json_array_get(roster, i)))
-				return true;
-	}
-	return false;
-}
-
 /* --- warnings --- */
 
 static size_t records_with_address(const struct student *s, const json_t *person)

@@ -14,8 +14,6 @@ void student_joins_prepare(struct semester *);
 void student_joins_finish(struct semester *);
 /* Gives the submitters of an identity the IDs that a join chose for them, so that a roster can match them. */
 void student_joins_complete(const struct semester *, json_t *identity);
-/* Whether a join links the row to another one that is true in `matched`. */
-bool student_joins_match_other_row(const struct semester *, const json_t *roster, size_t row, const json_t *matched);
 /* Warns of students who share a number, and of new records that only a number links to a student. */
 void student_joins_warn(struct semester *);
 

@@ -34,13 +34,6 @@ const char *person_login(const json_t *person)
 	return json_get_string(person, "login", json_get_string(person, "email", person_get(person, "folder")));
 }
 
-bool person_has_mailbox(const json_t *person, const char *address)
-{
-	size_t n = strlen(person_get(person, "login"));
-	return n && !json_get(person, "email") && strncasecmp(address, person_get(person, "login"), n) == 0 &&
-		address[n] == '@';
-}
-
 const char *person_display_name(const json_t *person)
 {
 	return json_get_string(person, "name", json_get_string(person, "identifier", person_get(person, "github")));
@@ -317,7 +310,7 @@ static void complete_person(const struct matching *m, const char *who, json_t *p
 		return;
 	}
 	json_object_set_new(person, "unmatched", group ? json_true() : json_string("several groups"));
-	if (group && !json_get(json_get(m->identities, who), "settled"))
+	if (group && !json_get(person, "anonymous_id") && !json_get(json_get(m->identities, who), "settled"))
 		warning_add(m->warnings, "submission \"%s\" matches %s in the roster. If they are in the course, pass a "
 			"current roster, or name the submission after their ID", who, ties ? "several students" : "no student");
 }
@@ -357,20 +350,7 @@ static void note_namesakes(const struct matching *m, json_t *identities)
 			note_namesake(m, identity_person(identity, i), identities == m->identities);
 }
 
-void roster_warn_of_absence(const json_t *row, json_t *warnings)
-{
-	const char *email = person_get(row, "email"), *group = person_get(row, "group");
-	struct buf more = BUF_EMPTY;
-	if (*email && strcmp(email, person_label(row)) != 0)
-		buf_printf(&more, " (%s)", email);
-	if (*group)
-		buf_printf(&more, ", and none is named after the group \"%s\"", group);
-	warning_add(warnings, NOTICE "\"%s\" is in the roster but matches no submission%s", person_label(row),
-		buf_cstr(&more));
-	buf_done(&more);
-}
-
-json_t *identities_apply_roster(json_t *identities, json_t *everyone, const json_t *roster, json_t *warnings)
+void identities_apply_roster(json_t *identities, json_t *everyone, const json_t *roster, json_t *warnings)
 {
 	struct matching m = matching_start(identities, warnings);
 	m.roster = roster;
@@ -390,11 +370,7 @@ json_t *identities_apply_roster(json_t *identities, json_t *everyone, const json
 			complete_person(&m, who, identity_person(identity, i), people);
 		json_object_set_new(identity, "people", people);
 	}
-	json_t *matched = json_array();
-	for (size_t i = 0; i < json_array_size(roster); i++)
-		json_array_append_new(matched, json_boolean(m.owner[i]));
 	matching_done(&m);
-	return matched;
 }
 
 /* --- names that the instructor wrote --- */

@@ -2,13 +2,14 @@
  *
  * An identity is stored in the gradebook as JSON:
  *
- *     {"people": [PERSON, ...], "files": [the names in the download], "submitted": Gradescope's time,
+ *     {"people": [PERSON, ...], "files": [the names in the download], "submitted": the platform's time,
+ *      "source": that platform, unless it is Gradescope,
  *      "canvas": true if it came from Canvas, "late": true if Canvas marks it so}
  *
  * A person has any of these strings: name, canvas_id, anonymous_id, moodle_id (the participant number), number (the
  * institution's student number), login, email, github, section, group, modified, maximum, identifier (the roster's
- * column of that name) and profile (the name in a GitHub profile, which is matched but never exported). `folder` is set
- * instead when the submission's name is all that is known. `submitted` is the time in Moodle's worksheet.
+ * column of that name) and profile (the display name in GitHub or Canvas, which is matched but never exported).
+ * `folder` is set when a file's name is all that is known. `submitted` is the time in Moodle's worksheet.
  * `former_email` is the address that an earlier roster had, and that old downloads still have.
  * "Identities" is an object that maps submission names to identities.
  * In memory, "earlier" marks a submission that is in the gradebook but not among the current arguments, and
@@ -26,8 +27,6 @@ json_t *identity_person(const json_t *identity, size_t index);
 const char *person_get(const json_t *person, const char *field);
 /* The best guess at the login on a learning platform, or "". */
 const char *person_login(const json_t *person);
-/* Their address is unknown, but this one begins with their login. */
-bool person_has_mailbox(const json_t *person, const char *address);
 /* The name, or else the roster's identifier, or else the GitHub login; "" if there is none. */
 const char *person_display_name(const json_t *person);
 /* The display name, or else any ID. */
@@ -37,11 +36,10 @@ void person_set(json_t *person, const char *field, const char *value);
 
 /* Completes identities from a roster (roster.h), and sets "unmatched" on people that it lacks and "duplicate" on
  * identities that share a student. `everyone` has the identities of all assignments, to notice namesakes.
- * `warnings` is an array of strings. Returns an owned array that says for each row whether a submission matched it. */
-json_t *identities_apply_roster(json_t *identities, json_t *everyone, const json_t *roster, json_t *warnings);
+ * `warnings` is an array of strings. */
+void identities_apply_roster(json_t *identities, json_t *everyone, const json_t *roster, json_t *warnings);
 /* Both have the same kind of ID, with different values. */
 bool people_have_other_ids(const json_t *, const json_t *);
-void roster_warn_of_absence(const json_t *row, json_t *warnings);
 /* Finds the submission that each key of `names` refers to. Returns an owned object that maps the key to the
  * submission's name, or else to the number of submissions that match it equally well. */
 json_t *identities_find(json_t *identities, json_t *names);

@@ -165,6 +165,7 @@ static void check_pending_group(struct checker *c, const struct pending_entry *g
 	}
 	if (!f.students.n)
 		return;
+	c->check->has_pending_work |= exported;
 	describe_pending(c, &f, group);
 	add_finding(c, &f);
 }
@@ -431,11 +432,15 @@ static const char *hold_member(struct checker *c, const struct student_result *r
 static bool is_score_confirmed(struct checker *c, const struct score_case *s, size_t member, const char *code,
 	const struct doubt *d)
 {
-	const char *subject = arena_printf(c->arena, "%s %s", c->term->lab[s->lab].name,
-		s->in->counted ? attempt_id(s->in->counted) : student_id(s->student));
-	const struct doubt_subject about = { "score", subject };
-	return code && confirmations_cover_doubt(&c->confirmations, about, code, d, s->row,
-		identity_person(s->row->identity, member));
+	const struct attempt *attempts[] = { s->in->counted ? attempt_first_as_good(s->in) : NULL, s->in->counted };
+	for (size_t i = 0; code && i < ARRAY_LEN(attempts); i++) {
+		const struct doubt_subject about = { "score", arena_printf(c->arena, "%s %s", c->term->lab[s->lab].name,
+			attempts[i] ? attempt_id(attempts[i]) : student_id(s->student)) };
+		const json_t *person = identity_person(s->row->identity, member);
+		if (confirmations_cover_doubt(&c->confirmations, about, code, d, s->row, person))
+			return true;
+	}
+	return false;
 }
 
 static void check_score_rule(struct checker *c, const struct score_rule *rule, struct score_case s)

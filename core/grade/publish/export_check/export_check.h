@@ -36,6 +36,7 @@ struct export_check {
 
 	struct export_finding *finding;
 	size_t n, cap;
+	bool has_pending_work; /* an exported lab waits for a shard or an unfinished run */
 	size_t confirmed; /* decisions that this run has added */
 };
 

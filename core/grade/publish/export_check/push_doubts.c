@@ -7,7 +7,6 @@
 #include "canvas_reply.h"
 #include "canvas_times.h"
 #include "former_scores.h"
-#include "identity.h"
 #include "lateness.h"
 #include "semester_attempts.h"
 #include "semester_names.h"
@@ -175,23 +174,54 @@ static bool earlier_own_date(struct push_plan *p, const struct push_target *t, s
 	return false;
 }
 
-static bool is_late_in_both(const struct push_plan *p, const struct push_target *t)
+static bool is_late(const struct push_target *t)
 {
-	return json_is_true(json_get(t->submission, "late")) && push_target_paid_for_lateness(p, t);
+	return json_is_true(json_get(t->submission, "late"));
+}
+
+static bool paid_for_lateness(const struct push_plan *p, const struct push_target *t)
+{
+	for (size_t lab = 0; lab < p->results->term->labs_n; lab++)
+		if (p->results->term->lab[lab].named && late_has_cost(t->row->student->lab[lab].late))
+			return true;
+	return false;
+}
+
+/* A grader who sets the status in Canvas has decided how late the work is. */
+static bool is_forgiven(struct push_plan *p, const struct push_target *t)
+{
+	struct semester *term = p->results->term;
+	int64_t due_s = *json_text(t->submission, "late_policy_status") ? INT64_MAX : canvas_own_due_s(t->submission);
+	int64_t late_s = (int64_t)json_number_value(json_get(t->submission, "seconds_late"));
+	for (size_t lab = 0; lab < term->labs_n; lab++) {
+		bool class_has_longer = dated_work(p, t, lab) && due_s && due_s == canvas_class_due_s(&p->assignment) &&
+			due_s + MINUTE_S < term->lab[lab].assignment->due.at_s;
+		if (class_has_longer ||
+		    (term->lab[lab].named && lateness_is_forgiven(term, &t->row->student->lab[lab], due_s, late_s)))
+			return t->points > 0 && !paid_for_lateness(p, t);
+	}
+	return false;
+}
+
+static bool forgiven_lateness(struct push_plan *p, const struct push_target *t, struct doubt *d)
+{
+	d->problem = "Canvas's late policy would deduct points for lateness that your course forgives";
+	d->facts[0] = integer(p, t->user);
+	return p->deducts > 0 && is_late(t) && is_forgiven(p, t);
 }
 
 static bool deducted_twice(struct push_plan *p, const struct push_target *t, struct doubt *d)
 {
 	d->problem = "Canvas has a late policy too, so late work would lose points twice";
-	return p->deducts > 0 && is_late_in_both(p, t);
+	return p->deducts > 0 && is_late(t) && paid_for_lateness(p, t);
 }
 
 static bool unread_policy(struct push_plan *p, const struct push_target *t, struct doubt *d)
 {
-	d->problem = format(p, "Canvas did not show its late policy (HTTP %ld), so late work may lose points twice",
+	d->problem = format(p, "Canvas did not show its late policy (HTTP %ld), so late work may lose points there",
 		p->policy_status);
 	d->facts[0] = integer(p, p->policy_status);
-	return p->deducts < 0 && is_late_in_both(p, t);
+	return p->deducts < 0 && is_late(t) && (paid_for_lateness(p, t) || is_forgiven(p, t));
 }
 
 /* When the one attempt that was not graded was made; 0 if there are several, or Canvas has other terms for it. */
@@ -214,7 +244,7 @@ static bool newer_attempt(struct push_plan *p, const struct push_target *t, stru
 	d->facts[0] = integer(p, t->user);
 	d->facts[1] = integer(p, latest);
 	d->ends_with_new_basis = true;
-	bool could_count = false;
+	bool could_count = false, has_work = false;
 	for (size_t lab = 0; lab < term->labs_n; lab++) {
 		const struct student_lab *s = &t->row->student->lab[lab];
 		if (term->lab[lab].named && (adjustment_of(s, "score") || adjustment_of(s, "attempt")))
@@ -222,9 +252,10 @@ static bool newer_attempt(struct push_plan *p, const struct push_target *t, stru
 		for (size_t i = 0; i < s->attempts_n; i++)
 			if (canvas_is_latest(&p->assignment, t->submission, s->attempt[i]->identity))
 				return false;
+		has_work |= term->lab[lab].named && s->attempts_n;
 		could_count |= term->lab[lab].named && semester_later_work_could_count(term, s, newer_attempt_s(p, t, lab));
 	}
-	return could_count && t->attempt && t->attempt < latest;
+	return could_count && (t->attempt || !has_work) && t->attempt < latest;
 }
 
 static int64_t last_had(const struct push_plan *p, const struct push_target *t, double points)
@@ -264,29 +295,21 @@ static bool others_slip_days(struct push_plan *p, const struct push_target *t, s
 {
 	const struct course *course = p->results->term->course;
 	d->problem = "the download names one member of each group, and only that member's slip days were counted";
-	return !t->person && course && course->slip_days && push_target_paid_for_lateness(p, t);
+	return !t->person && course && course->slip_days && paid_for_lateness(p, t);
 }
 
-/* A name that Canvas could not resolve may be misspelled. */
-static bool could_name_target(struct push_plan *p, const struct push_target *t, const char *name)
-{
-	const json_t *meant = json_get(p->names, name), *user = json_get(t->submission, "user");
-	if (meant)
-		return strcmp(json_text(meant, "canvas_id"), integer(p, t->user)) == 0;
-	json_t *person = semester_own(p->results->term, json_object());
-	person_set(person, "canvas_id", integer(p, t->user));
-	person_set(person, "name", json_text(user, "name"));
-	person_set(person, "login", json_text(user, "login_id"));
-	person_set(person, "number", json_text(user, "sis_user_id"));
-	person_set(person, "email", json_text(user, "email"));
-	return name_resembles_person(name, person);
-}
-
+/* A name that fits nobody may be misspelled, or the roster may lack the member. */
 static bool is_unnamed_member(struct push_plan *p, const struct student_result *row, const char *name)
 {
-	for (const struct push_target *t = p->target; t < p->target + p->n; t++)
-		if (t->row == row && !t->person && could_name_target(p, t, name))
+	struct semester *term = p->results->term;
+	for (const struct push_target *t = p->target; t < p->target + p->n; t++) {
+		if (t->row != row || t->person)
+			continue;
+		const struct student *meant = semester_need_student(term, name, &(struct err){ "" });
+		const struct student *member = semester_need_student(term, integer(p, t->user), &(struct err){ "" });
+		if (meant ? meant == member : !member || semester_name_could_mean(term, name, member))
 			return true;
+	}
 	return false;
 }
 
@@ -300,8 +323,8 @@ static bool others_extension(struct push_plan *p, const struct push_target *t, s
 		const struct assignment *a = term->lab[lab].assignment;
 		for (size_t i = 0; s && i < a->extensions_n; i++) {
 			const struct extension *x = &a->extensions[i];
-			if (x->due.last_s > s->extension.last_s && is_unnamed_member(p, t->row, x->who) &&
-			    lateness_has_cost(term, s))
+			bool pays = lateness_has_cost(term, s) || (p->deducts > 0 && is_late(t));
+			if (pays && x->due.last_s > s->extension.last_s && is_unnamed_member(p, t->row, x->who))
 				d->facts[0] = d->detail = x->who;
 		}
 	}
@@ -350,6 +373,8 @@ const struct push_rule push_rules[] = {
 	  .code = "earlier-due-date" } },
 	{ deducted_twice, .advice = { "Turn it off in the settings of Canvas's gradebook.", .confirm = "To apply both",
 	  .code = "deducted-twice" } },
+	{ forgiven_lateness, .advice = { "In Canvas, give them the same due date or the status \"None\", and push again.",
+	  .confirm = "To let Canvas deduct them", .code = "forgiven-lateness" } },
 	{ unread_policy, .advice = { READ_AGAIN, .confirm = "If Canvas deducts nothing", .code = "unread-policy" } },
 	{ changed_score, .advice = { "To keep Canvas's, enter each as the item `score`", "--adjust FILE",
 	  "To overwrite them", .code = "entered-in-canvas" } },

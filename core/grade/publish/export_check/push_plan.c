@@ -246,17 +246,6 @@ bool push_plan_shows_on_time(struct push_plan *p, const struct student_result *r
 	return false;
 }
 
-bool push_target_paid_for_lateness(const struct push_plan *p, const struct push_target *target)
-{
-	const struct semester *t = p->results->term;
-	for (size_t lab = 0; target->row && lab < t->labs_n; lab++) {
-		const json_t *late = t->lab[lab].named ? target->row->student->lab[lab].late : NULL;
-		if (late_has_cost(late))
-			return true;
-	}
-	return false;
-}
-
 static bool has_late_work(const struct push_plan *p)
 {
 	for (size_t i = 0; i < p->n; i++)
@@ -303,8 +292,7 @@ int push_plan_read(struct push_plan *p, const char *url, const char *token, cons
 	}
 	const json_t *local = semester_own(r->term, ledger_facts(&r->term->ledger, FACT_LOCAL, e));
 	p->former_scores = local ? former_scores_find(r->term, r->term->labs_n, e) : NULL;
-	p->names = p->former_scores ? semester_own(r->term, ledger_facts(&r->term->ledger, "name", e)) : NULL;
-	if (!p->names || (!p->has_other_files && note_unnamed_members(p, e) != 0))
+	if (!p->former_scores || (!p->has_other_files && note_unnamed_members(p, e) != 0))
 		return -1;
 	find_other_lab(p, local);
 	return p->assignment.is_listed && !*p->error.text && !p->has_other_files ? find_departures(p, local, e) : 0;

@@ -35,7 +35,6 @@ struct push_plan {
 	int deducts;            /* canvas_deducts_for_lateness; only asked if some work is late there */
 	long policy_status;     /* of that request */
 	const json_t *former_scores; /* former_scores.h */
-	const json_t *names;         /* the person that each of the instructor's names means (canvas_names.h) */
 };
 
 /* -1 and an error only if the gradebook cannot be read. push_plan_done is needed in every case. */
@@ -44,8 +43,6 @@ int push_plan_read(struct push_plan *, const char *url, const char *token, const
 void push_plan_done(struct push_plan *);
 /* It has a score that is not held back. */
 bool push_target_is_ready(const struct push_plan *, const struct push_target *);
-/* A late policy of the course has cost the row points or slip days. */
-bool push_target_paid_for_lateness(const struct push_plan *, const struct push_target *);
 /* Canvas's own time for the counted attempt, with any extension there, costs no points or slip days. */
 bool push_plan_shows_on_time(struct push_plan *, const struct student_result *, const struct student_lab *);
 /* Notes in the gradebook that the address belongs to the exported labs. */

@@ -45,14 +45,16 @@ static const char *find_own_strays(const struct score_case *c, json_t *found, st
 	const struct attempt *a = c->in->counted;
 	const char *name;
 	json_t *students;
+	bool is_unidentified = json_get(identity_person(a->identity, 0), "anonymous_id"); /* so it could be anyone's */
 	if (c->results->n == 1) /* one submission alone, as in an autograder, is graded with the whole class's names */
 		return NULL;
 	json_object_foreach(found, name, students) {
-		if (json_array_size(students))
+		const struct student *meant = semester_found_student(c->term, students, 0);
+		if (meant && (!is_unidentified || meant->lab[c->lab].attempts_n))
 			continue;
 		d->former[0] = format(c, "%s%s\"%s\"", d->former[0] ? d->former[0] : "", d->former[0] ? ", " : "", name);
 		bool could_mean = false;
-		for (size_t i = 0; i < a->members_n && !json_is_boolean(students); i++)
+		for (size_t i = 0; i < a->members_n && (is_unidentified || !json_is_false(students)); i++)
 			could_mean |= semester_name_could_mean(c->term, name, &c->term->student[a->member[i]]);
 		if (could_mean)
 			d->facts[0] = format(c, "%s%s\"%s\"", d->facts[0] ? d->facts[0] : "", d->facts[0] ? ", " : "", name);
@@ -100,12 +102,12 @@ static int64_t graded_s(const json_t *entry)
 	return timestamp_parse(json_text(entry, "graded"), &time) ? time.seconds : 0;
 }
 
-/* A repository has no trustworthy time, but dlab itself saw other files in it after the due date. */
+/* A repository has no trustworthy time, but dlab itself saw worse work in it after the due date. */
 static bool changed_after_deadline(const struct score_case *c, struct doubt *d)
 {
-	const struct attempt *a = c->in->counted;
+	const struct attempt *a = attempt_first_as_good(c->in);
 	const json_t *first = json_array_get(a->entries, 0), *entry;
-	d->problem = "some work has no time, and has changed since it was graded after the due date";
+	d->problem = "some work has no time, and has improved since it was graded after the due date";
 	if (!c->term->course || a->submitted.kind != TIME_UNKNOWN || has_given_time(c) ||
 	    !late_has_cost(lateness_at(c->term, c->in, graded_s(first))))
 		return false;
@@ -123,7 +125,7 @@ static bool changed_after_deadline(const struct score_case *c, struct doubt *d)
 static bool borrowed_time(const struct score_case *c, struct doubt *d)
 {
 	d->problem = "a submission has new files, but still the time of its earlier attempt";
-	return c->term->course && c->in->counted->borrowed_time;
+	return c->term->course && attempt_first_as_good(c->in)->borrowed_time;
 }
 
 static bool rounded_time(const struct score_case *c, struct doubt *d)
@@ -409,7 +411,7 @@ static bool lowered_in_canvas(const struct score_case *c, struct doubt *d)
 	double ours = grade_round(c->title ? assignment_total(c->results, c->row->points) : c->in->points);
 	if (!c->title && c->results->assigned_n > 1) /* leaving the row out would drop the other labs' scores */
 		return false;
-	if (late_has_cost(c->in->late)) /* the student would pay twice */
+	if (late_has_cost(c->in->late) || lateness_is_forgiven(c->term, c->in, 0, 0)) /* Canvas must not deduct */
 		return false;
 	d->problem = "Canvas has lowered the scores of some late work, probably by its late policy, and keeps them";
 	return is_late_in_canvas(c) && theirs > 0 && theirs < ours && !export_predates_work(c) &&
