@@ -204,9 +204,8 @@ static void collect_adds(struct play *p, struct node_adds *by_node)
 /* The usual case, which is much cheaper than all the sums of a long run: the read counts every acknowledged add that
  * can have reached it, except for some of each node's latest. */
 static bool lacks_only_recent_adds(struct play *p, const struct node_adds *by_node, const struct op *read,
-	struct counter_delta *deltas)
+	int recent, struct counter_delta *deltas)
 {
-	enum { RECENT = 16 };
 	int64_t older = 0;
 	size_t n = 0;
 	for (int node = 0; node < play_nodes(p); node++) {
@@ -215,13 +214,23 @@ static bool lacks_only_recent_adds(struct play *p, const struct node_adds *by_no
 		size_t i = by_node[node].n;
 		while (i > 0 && at[i - 1].add->call_seq > known)
 			i--;
-		for (int k = 0; k < RECENT && i > 0; k++, i--)
+		for (int k = 0; k < recent && i > 0; k++, i--)
 			deltas[n++] = (struct counter_delta){ at[i - 1].add->value, must_count(read, at[i - 1].add) };
 		older += i ? at[i - 1].acknowledged : 0;
 	}
 	deltas[n++] = (struct counter_delta){ older, true };
 	struct counter_sums s = counter_sums_of(play_arena(p), deltas, n);
 	return counter_sums_contain(&s, value_of(p, read));
+}
+
+static bool is_usual_sum(struct play *p, const struct node_adds *by_node, const struct op *read,
+	struct counter_delta *scratch)
+{
+	static const int recent[] = { 0, 2, 16 };
+	for (size_t i = 0; i < ARRAY_LEN(recent); i++)
+		if (lacks_only_recent_adds(p, by_node, read, recent[i], scratch))
+			return true;
+	return false;
 }
 
 static size_t need_sums(struct play *p, bool final)
@@ -234,7 +243,7 @@ static size_t need_sums(struct play *p, bool final)
 		collect_adds(p, adds);
 	FOR_OPS(op, p, NULL)
 		if (is_read(op) && op->final == final && !live_is_judged(p, op)) {
-			if (!play_is_live(p) || !lacks_only_recent_adds(p, adds, op, scratch))
+			if (!play_is_live(p) || !is_usual_sum(p, adds, op, scratch))
 				need_sum(p, op, scratch);
 			reads++;
 		}

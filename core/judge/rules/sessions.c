@@ -69,6 +69,8 @@ static const struct op *find_version(const struct checker *c, const struct acces
 	if (!value.s)
 		return NULL;
 	for (const struct access *w = c->access; w < c->access + c->n && w->op->call_seq < read->op->return_seq; w++) {
+		if (w->op->value != read->op->value && play_is_live(p))
+			continue;
 		if (!w->is_write || !slice_eq(w->key, read->key) || !json_same(json_member(w->op->request, "value"), value))
 			continue;
 		if (w->op->status == OP_FAILED && was_repeated(c, w->op, read->op))

@@ -16,6 +16,7 @@ struct siblings {
 	const struct replicas *words;
 	const struct op **write, **read; /* in the order of their calls; in the run's arena */
 	size_t writes, reads;
+	int64_t *value;                  /* of each write */
 	uint64_t *acknowledged;          /* of each write: the place of its acknowledgement; 0: there is none */
 	struct pair_index repeated;      /* values that a user has written more than once */
 	int64_t **shown;                 /* what each read shows, */
@@ -54,8 +55,8 @@ static void find_repeated(struct play *p, struct siblings *v)
 	struct pair_index seen = v->repeated = (struct pair_index){ .arena = play_arena(p) };
 	for (size_t i = 0; play_is_live(p) && i < v->writes; i++) {
 		size_t known = seen.n;
-		if (pair_number(&seen, value_of(v, v->write[i]), 0) < known)
-			pair_number(&v->repeated, value_of(v, v->write[i]), 0);
+		if (pair_number(&seen, v->value[i], 0) < known)
+			pair_number(&v->repeated, v->value[i], 0);
 	}
 }
 
@@ -82,8 +83,11 @@ static struct siblings take_all(struct play *p, const struct replicas *words)
 			take_read(p, &v, op, room);
 	}
 	v.acknowledged = arena_alloc(a, n * sizeof *v.acknowledged);
-	for (size_t i = 0; i < v.writes; i++)
+	v.value = arena_alloc(a, n * sizeof *v.value);
+	for (size_t i = 0; i < v.writes; i++) {
 		v.acknowledged[i] = acknowledgement(p, v.write[i]);
+		v.value[i] = value_of(&v, v.write[i]);
+	}
 	find_repeated(p, &v);
 	return v;
 }
@@ -99,7 +103,7 @@ static bool shows(const struct siblings *v, size_t read, int64_t value)
 static const struct op *written(const struct siblings *v, int64_t value)
 {
 	for (size_t i = 0; i < v->writes; i++)
-		if (value_of(v, v->write[i]) == value)
+		if (v->value[i] == value)
 			return v->write[i];
 	return NULL;
 }
@@ -209,8 +213,8 @@ static void need_replaced(struct play *p, const struct siblings *v, size_t read,
 	for (size_t i = 0; i < v->writes; i++) {
 		const struct op *write = v->write[i], *proof;
 		bool own = write->node == op->node && write->status == OP_OK && write->return_seq < op->call_seq;
-		bool is_shown = shows(v, read, value_of(v, write)) && !is_repeated(v, value_of(v, write));
-		if (write == old || !(own || is_shown) || !(proof = has_seen(v, write, old)))
+		bool is_shown = shows(v, read, v->value[i]) && !is_repeated(v, v->value[i]);
+		if (write->call_seq <= old->call_seq || !(own || is_shown) || !(proof = has_seen(v, write, old)))
 			continue;
 		const char *seen = proof == old ? say_write(p, v, old) : play_text(p, "%s returned %lld at %s",
 			play_node_name(p, proof->node), (long long)value_of(v, old), say_time(p, proof->return_ns));
@@ -230,11 +234,13 @@ static void need_replaced(struct play *p, const struct siblings *v, size_t read,
 
 /* Somebody who may have known of it wrote later, and that may be known here. A write that was never acknowledged may
  * have taken effect at any time after its request. */
-static bool may_be_replaced(struct play *p, const struct siblings *v, const struct op *old, const struct op *read)
+static bool may_be_replaced(struct play *p, const struct siblings *v, size_t index, const struct op *read)
 {
-	for (size_t i = 0; i < v->writes; i++) {
+	const struct op *old = v->write[index];
+	for (size_t k = 1; k < v->writes; k++) { /* mostly it is one of the next writes */
+		size_t i = (index + k) % v->writes;
 		const struct op *write = v->write[i];
-		if (write != old && (!v->acknowledged[i] || was_known(p, old->call_seq, v->acknowledged[i], PAST_POSSIBLE)) &&
+		if ((!v->acknowledged[i] || was_known(p, old->call_seq, v->acknowledged[i], PAST_POSSIBLE)) &&
 			was_known(p, write->call_seq, read->return_seq, PAST_POSSIBLE))
 			return true;
 	}
@@ -306,8 +312,8 @@ static void need_kept(struct play *p, const struct siblings *v, size_t read)
 {
 	for (size_t i = 0; i < v->writes; i++) {
 		const struct op *old = v->write[i], *op = v->read[read];
-		if (old->status != OP_OK || shows(v, read, value_of(v, old)) || !has_heard(v, op, old) ||
-			may_be_replaced(p, v, old, op))
+		if (old->status != OP_OK || (old->call_seq > op->return_seq && !op->final) || shows(v, read, v->value[i]) ||
+			may_be_replaced(p, v, i, op) || !has_heard(v, op, old))
 			continue;
 		need_arrived(p, v, read, old);
 		bool came = was_known(p, old->call_seq, op->return_seq, PAST_POSSIBLE);

@@ -33,13 +33,12 @@ void checked_history_done(struct checked_history *h)
 	json_decref(h->indexes);
 }
 
-/* "*" also lets in types that the lab does not define, so that the check's `request` decides. */
-static bool lists(const char *types, const char *type)
+bool live_check_lists(const struct live_check *check, struct slice type)
 {
-	if (strcmp(types, "*") == 0)
+	if (strcmp(check->requests, "*") == 0)
 		return true;
-	for (struct slice rest = slice_of(types); rest.n;)
-		if (slice_is(line_take_word(&rest), type))
+	for (struct slice rest = slice_of(check->requests); rest.n;)
+		if (slice_eq(line_take_word(&rest), type))
 			return true;
 	return false;
 }
@@ -133,7 +132,7 @@ static void take_request(struct checked_history *h, struct play *p, const struct
 	bool is_poll)
 {
 	const struct call *call = call_asked(play_lab(p), slice_of(op->f));
-	bool is_listed = check->requests ? lists(check->requests, op->f) : call != NULL;
+	bool is_listed = check->requests ? live_check_lists(check, slice_of(op->f)) : call != NULL;
 	if (call && !is_listed)
 		return;
 	if (!is_listed || (call && call_misfit(p, call->ask, op->request))) {

@@ -31,6 +31,8 @@ struct checked_history {
 	json_t *texts, *indexes; /* owned; of live_index_of */
 };
 
+/* The type is among the check's `requests`, which is not NULL. "*" lists even those that the lab does not define. */
+bool live_check_lists(const struct live_check *, struct slice type);
 void checked_history_init(struct checked_history *, const struct play *, uint64_t *validated);
 void checked_history_done(struct checked_history *);
 /* Takes in new requests and replies, and gives them to the check. True if a request has got a reply. */

@@ -1,79 +1,15 @@
 #include "monitor.h"
 
 #include <stdlib.h>
-#include <sys/resource.h>
 
-#include "assumptions.h"
-#include "bounded_call.h"
-#include "checked_history.h"
 #include "claims.h"
 #include "diagnosis.h"
 #include "finding_kind.h"
 #include "kit.h"
 #include "live_check.h"
 #include "live_finding.h"
+#include "monitor_state.h"
 #include "phase.h"
-
-enum {
-	SHORT_HISTORY = 100, /* so many requests are judged after every reply, while the run waits */
-	PATIENCE_MS = 100,   /* but only until the checker has used this much CPU time */
-	PATIENCE_REAL = 10,  /* or so many times as much real time, since a grader program is another process */
-	IDLE_PER_JUDGE = 30, /* afterwards, judging takes one part in so many of the real time */
-	POLL_MS = 10,
-	JUDGE_LIMIT_S = 10
-};
-
-/* The fields of a play that a checker reads or writes, and that each check has its own copy of. */
-#define CONTEXT_FIELDS(X) \
-	X(const struct lab *, lab) X(const struct test *, test) X(struct result *, result) X(struct history *, history) \
-	X(void *, lab_data) X(struct kv *, kv) X(struct day_run *, day) X(struct storm *, storm) X(struct swarm *, swarm) \
-	X(struct scene *, scene) X(const struct test_phase *, test_phase) X(finding_handler *, on_finding) \
-	X(struct replica_run *, replicas)
-
-struct context {
-#define X(type, name) type name;
-	CONTEXT_FIELDS(X)
-#undef X
-};
-
-struct check_run {
-	const struct live_check *check;
-	struct test row;
-	struct result measures; /* which nothing reads */
-	struct context context; /* while the check is running, this holds the run's own fields */
-	struct checked_history history;
-	uint64_t watched;       /* the last event that `watch` has had */
-	bool is_stopped, needs_judging;
-	const char *doubt;      /* of live_doubt; or NULL */
-	const char *gap;        /* of monitor_note_gap; or NULL */
-	json_t *entry;          /* borrowed from the report */
-};
-
-struct monitor {
-	struct history *drafts;   /* owned; of the load, or NULL */
-	enum monitor_mode mode;
-	struct check_run *checks; /* in the run's arena */
-	size_t n;
-	struct check_run *running;
-	jmp_buf back;             /* out of the running check */
-	json_t *outcome;          /* owned; of the check that has just ended: {"stopped"} or {"violation"} */
-	bool has_old_data;
-	bool is_trial;            /* this is a copy of the process, which only finds out */
-	struct assumptions assumptions;
-	lane_set traitors;        /* the run's own, while a check is running */
-	struct check_run *judged; /* by `trial`; NULL if that is not running */
-	struct running_call trial;
-	struct buf answer;        /* owned; of the trial */
-	uint64_t judged_before;   /* of its history, as the trial sees it */
-	size_t turn;              /* the check that is judged next */
-	int64_t judge_after_ns;   /* in real time */
-	size_t judge_at_requests; /* instead, with MONITOR_FAILS */
-	bool is_slow;             /* a trial has gone on in the background, so the run no longer waits for any */
-	bool needs_past;          /* a checker uses past.h */
-	uint64_t validated;       /* the last reply whose format was checked */
-	json_t *report;           /* owned; live_report.h */
-	json_t *withheld;         /* owned; a violation from before monitor_take_over */
-};
 
 bool play_is_live(const struct play *p)
 {
@@ -202,10 +138,7 @@ static void end_check(struct play *p, enum verdict verdict, const struct finding
 	longjmp(m->back, 1);
 }
 
-typedef void check_step(struct play *, struct check_run *);
-
-/* The outcome, which the caller owns; NULL if the step has returned. */
-static json_t *try_step(struct play *p, struct check_run *c, check_step *step)
+json_t *check_run_try(struct play *p, struct check_run *c, check_step *step)
 {
 	p->monitor->outcome = NULL;
 	enter(p, c);
@@ -229,8 +162,7 @@ static void stop_all(struct monitor *m)
 		m->checks[i].is_stopped = true;
 }
 
-/* Takes the outcome, which may be NULL. */
-static void take_outcome(struct play *p, struct check_run *c, json_t *outcome)
+void check_run_take_outcome(struct play *p, struct check_run *c, json_t *outcome)
 {
 	struct monitor *m = p->monitor;
 	json_t *violation = json_get(outcome, "violation");
@@ -250,6 +182,12 @@ static void take_outcome(struct play *p, struct check_run *c, json_t *outcome)
 	json_decref(outcome);
 	if (m->mode != MONITOR_WAITS)
 		publish(p);
+}
+
+void check_run_stop(struct play *p, struct check_run *c, const char *why)
+{
+	if (!c->is_stopped)
+		check_run_take_outcome(p, c, json_pack("{s:s}", "stopped", why));
 }
 
 void monitor_take_over(struct play *p)
@@ -278,7 +216,7 @@ void monitor_report_test(struct play *p, const char *note, const struct finding 
 
 /* --- following the run --- */
 
-static void catch_up(struct play *p, struct check_run *c)
+void check_run_catch_up(struct play *p, struct check_run *c)
 {
 	const struct live_check *check = c->check;
 	c->needs_judging |= checked_history_update(&c->history, p, check);
@@ -294,6 +232,12 @@ static bool is_checking(const struct monitor *m)
 	return false;
 }
 
+static bool is_reply_for(const struct play *p, const struct live_check *check, const struct event *e)
+{
+	const struct event *request = e->kind == EVENT_REPLY && check->requests ? trace_request(p->trace, e) : NULL;
+	return request ? live_check_lists(check, trace_type_name(p->trace, request->type)) : e->kind == EVENT_REPLY;
+}
+
 void monitor_see(struct play *p, const struct event *e)
 {
 	struct monitor *m = p->monitor;
@@ -302,178 +246,10 @@ void monitor_see(struct play *p, const struct event *e)
 	if (e->kind == EVENT_REPLY && m->needs_past && is_checking(m)) /* or else each copy would start from scratch */
 		known_until(p, lane_service(&p->lanes, 0), e->seq, PAST_POSSIBLE);
 	for (struct check_run *c = m->checks; c < m->checks + m->n; c++) {
-		c->needs_judging |= e->kind == EVENT_REPLY || e->kind == EVENT_APPLY || e->kind == EVENT_SOCK;
+		c->needs_judging |= is_reply_for(p, c->check, e) || e->kind == EVENT_APPLY || e->kind == EVENT_SOCK;
 		if (!c->is_stopped && (is_of_client || c->check->watch))
-			take_outcome(p, c, try_step(p, c, catch_up));
+			check_run_take_outcome(p, c, check_run_try(p, c, check_run_catch_up));
 	}
-}
-
-/* --- judging whole histories --- */
-
-static void judge(struct play *p, struct check_run *c)
-{
-	c->check->judge(p);
-}
-
-static void stop_check(struct play *p, struct check_run *c, const char *why)
-{
-	if (!c->is_stopped)
-		take_outcome(p, c, json_pack("{s:s}", "stopped", why));
-}
-
-static int64_t cpu_ns_of_children(void)
-{
-	struct rusage used;
-	getrusage(RUSAGE_CHILDREN, &used);
-	return (used.ru_utime.tv_sec + used.ru_stime.tv_sec) * NS_PER_S +
-		(used.ru_utime.tv_usec + used.ru_stime.tv_usec) * NS_PER_US;
-}
-
-static void answer_with_outcome(void *play, struct buf *answer)
-{
-	struct play *p = play;
-	struct check_run *c = p->monitor->judged;
-	p->monitor->is_trial = true;
-	json_t *outcome = try_step(p, c, judge);
-	if (!outcome && c->gap && !json_get(c->entry, "gap"))
-		outcome = json_pack("{s:s}", "gap", c->gap);
-	json_print(answer, json_pack("{s:o*, s:b, s:I}", "outcome", outcome, "past", p->past[PAST_POSSIBLE] != NULL,
-		"grader_ns", (json_int_t)cpu_ns_of_children()));
-}
-
-/* Checkers were written to run once, at the end of a test: they keep their memory, and some change their state. So
- * they run in a copy of the process. */
-static void start_trial(struct play *p, struct check_run *c)
-{
-	struct monitor *m = p->monitor;
-	const struct bounded_call call = { .function = answer_with_outcome, .ctx = p, .closes_files = true,
-		.cpu_limit_ns = JUDGE_LIMIT_S * NS_PER_S, .real_limit_ns = INT64_MAX };
-	struct err e = { "" };
-	m->judged = c;
-	m->answer.n = 0;
-	if (bounded_call_start(&m->trial, &call, &e) != 0) {
-		m->judged = NULL;
-		stop_check(p, c, play_text(p, "the checker %s", e.text));
-	}
-	c->needs_judging = false;
-	m->judged_before = c->history.judged_before;
-	c->history.judged_before = trace_count(p->trace) + 1;
-}
-
-static void end_trial(struct play *p)
-{
-	struct monitor *m = p->monitor;
-	struct check_run *c = m->judged;
-	struct err e = { "" };
-	m->judged = NULL;
-	if (bounded_call_end(&m->trial, &e) != 0)
-		stop_check(p, c, m->trial.has_answered ? play_text(p, "the checker %s", e.text) :
-			"the history has become too long for the checker");
-	if (c->is_stopped)
-		return;
-	json_t *answer = json_read(buf_as_slice(&m->answer), &e), *outcome = json_incref(json_get(answer, "outcome"));
-	if (!answer)
-		stop_check(p, c, "the checker's finding cannot be read");
-	m->judge_after_ns = clock_ns() + (m->trial.cpu_ns + json_get_int(answer, "grader_ns", 0)) * IDLE_PER_JUDGE;
-	m->needs_past |= json_is_true(json_get(answer, "past"));
-	json_decref(answer);
-	if (m->mode == MONITOR_FAILS && json_get(outcome, "violation")) { /* this process needs the finding */
-		json_decref(outcome);
-		c->history.judged_before = m->judged_before;
-		outcome = try_step(p, c, judge);
-	}
-	take_outcome(p, c, outcome);
-}
-
-static bool trial_is_within(const struct monitor *m, int64_t cpu_ns)
-{
-	return m->trial.cpu_ns < cpu_ns && m->trial.stalled_ns / PATIENCE_REAL < cpu_ns;
-}
-
-/* Waits for the trial, if there is one, until it has used this much CPU time. True if it is over. */
-static bool await_trial(struct play *p, int64_t cpu_ns)
-{
-	struct monitor *m = p->monitor;
-	while (m->judged) {
-		bool is_patient = trial_is_within(m, cpu_ns);
-		if (m->judged->is_stopped || bounded_call_wait(&m->trial, is_patient ? POLL_MS : 0, &m->answer))
-			end_trial(p);
-		else if (!is_patient)
-			break;
-	}
-	m->is_slow |= m->judged != NULL;
-	return !m->judged;
-}
-
-static bool is_unjudged(const struct check_run *c)
-{
-	return !c->is_stopped && c->check->judge && c->needs_judging;
-}
-
-/* Gives each check one turn, but returns early if a trial goes on in the background. */
-static void judge_in_turn(struct play *p, int64_t patience_ns)
-{
-	struct monitor *m = p->monitor;
-	for (size_t i = 0; i < m->n && m->mode != MONITOR_WAITS && !m->judged; i++) {
-		struct check_run *c = &m->checks[m->turn++ % m->n];
-		if (!c->is_stopped) /* a timeout has no event */
-			take_outcome(p, c, try_step(p, c, catch_up));
-		if (is_unjudged(c))
-			start_trial(p, c);
-		if (patience_ns)
-			await_trial(p, patience_ns);
-	}
-}
-
-void monitor_judge(struct play *p)
-{
-	await_trial(p, INT64_MAX);
-	p->monitor->turn = 0;
-	judge_in_turn(p, INT64_MAX);
-}
-
-static bool has_work(const struct monitor *m)
-{
-	for (size_t i = 0; i < m->n; i++)
-		if (is_unjudged(&m->checks[i]))
-			return m->mode != MONITOR_WAITS;
-	return false;
-}
-
-static size_t count_requests(const struct monitor *m)
-{
-	size_t requests = 0;
-	for (size_t i = 0; i < m->n; i++)
-		requests += history_count(m->checks[i].context.history);
-	return requests;
-}
-
-static void judge_if_grown(struct play *p)
-{
-	size_t requests = count_requests(p->monitor);
-	if (requests < p->monitor->judge_at_requests)
-		return;
-	monitor_judge(p);
-	p->monitor->judge_at_requests = requests > SHORT_HISTORY ? requests + requests / 4 : 0;
-}
-
-int monitor_judge_if_due(struct play *p)
-{
-	struct monitor *m = p->monitor;
-	if (m->mode == MONITOR_FAILS) {
-		judge_if_grown(p);
-		return -1;
-	}
-	if (!await_trial(p, 0))
-		return POLL_MS;
-	if (!has_work(m))
-		return -1;
-	bool is_short = count_requests(m) <= SHORT_HISTORY && !m->is_slow;
-	int64_t idle_ns = m->judge_after_ns - clock_ns();
-	if (!is_short && idle_ns > 0)
-		return (int)(idle_ns / NS_PER_MS) + 1;
-	judge_in_turn(p, is_short ? PATIENCE_MS * NS_PER_MS : 0);
-	return m->judged ? POLL_MS : -1;
 }
 
 /* --- beginning and end --- */
@@ -528,7 +304,7 @@ void monitor_begin(struct play *p, const struct lab *lab, enum monitor_mode mode
 		c->context = (struct context){ .lab = lab, .test = &c->row, .result = &c->measures,
 			.history = history_new(&p->arena), .on_finding = end_check };
 		checked_history_init(&c->history, p, &m->validated);
-		take_outcome(p, c, try_step(p, c, begin_check));
+		check_run_take_outcome(p, c, check_run_try(p, c, begin_check));
 	}
 	publish(p);
 }
@@ -541,7 +317,7 @@ void monitor_allow_old_data(struct play *p)
 		if (!c->is_stopped && c->check->with_old_data)
 			json_object_set_new(c->entry, "rules", json_string(c->check->with_old_data));
 		else
-			stop_check(p, c, "the nodes have data from an earlier run, whose requests the checker has not seen");
+			check_run_stop(p, c, "the nodes have data from an earlier run, whose requests the checker has not seen");
 	publish(p);
 }
 
@@ -550,7 +326,7 @@ void monitor_stop(struct play *p, const char *why)
 	struct monitor *m = p->monitor;
 	monitor_judge(p);
 	for (struct check_run *c = m->checks; c < m->checks + m->n; c++)
-		stop_check(p, c, why);
+		check_run_stop(p, c, why);
 }
 
 struct history *monitor_load_history(struct play *p)
