@@ -149,7 +149,8 @@ void recording_add(struct recording *r, const struct event *event)
 	add_script_steps(r, event->seq);
 	follow_instant(r, event);
 	if (tells_of_loaded_state(event))
-		err_set(&r->problem, "a scenario cannot repeat this run, because it cannot hold the files of --data or --input");
+		err_set(&r->problem,
+			"a scenario cannot repeat this run, because it cannot hold the files of --data or --input");
 	if (!command.s || run_command_check(r->lanes, command, r->sockets, &ignored) != 0)
 		return; /* a mistyped command had no effect */
 	struct slice word = line_take_word(&rest);

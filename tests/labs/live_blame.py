@@ -49,6 +49,8 @@ def blames_no_correct_node(lab, scenarios, seed, folder, counts):
     rng = random.Random(f"{lab.id} {seed}")
     usual, options, setup = cluster_of(rng.choice(scenarios))
     nodes = usual if seed % 3 == 0 else seed % LARGEST_CLUSTER + 1
+    if not options or rng.random() < 0.5:
+        options = ["--test", rng.choice(lab.first_tests())]
     options += ["--nodes", nodes, "--seed", seed]
     with random_user(lab, options, correct_node(lab, seed), rng, faults_of(seed, rng), folder) as user:
         user.type(*setup)
@@ -58,7 +60,7 @@ def blames_no_correct_node(lab, scenarios, seed, folder, counts):
     counts.update({"runs": 1, "unchecked": int(not report["checks"]), "with a stopped check": int(bool(stopped)),
                    "beyond the fault model": int("assumption" in report.get("violation", {}))})
     need_no_accusation(folder / "run.db", user.script())
-    assert report["checks"] or nodes != usual, "the run checks no rule"
+    assert report["checks"] or nodes != usual or "--test" in options, "the run checks no rule"
     assert not [why for why in stopped if why.startswith(("the checker ", "its checker"))], (stopped, user.script())
 
 

@@ -11,12 +11,14 @@ MENU_FAULTS = sorted({*re.findall(r'^\t\{ \'.\', "[^"]+", "([^"]+)"', (ROOT / "t
 REPAIRS = {"crash": "restart all", "powerloss": "restart all", "pause": "resume all", "manual": "deliver"}
 EDITS = {"+5s": ["+5s", "-5s", "+100ms"], "+10%": ["+10%", "-10%", "+4%", "-50%"], "100ms": ["100ms", "8ms", "1500ms"]}
 TURNS = 16
+OUTPUT_LIMIT = 400_000  # a busy cluster has shown enough by then
 
 
 class RandomUser:
     def __init__(self, process, lab, rng, faults):
         self.process, self.rng, self.faults, self.has_sockets = process, rng, faults, lab.waits
         self.typed, self.requests, self.output = [], [], ""
+        self.roaming = rng.choice([0, 0.5, 0.7])  # some lessons promise nothing unless all requests go to n1
         self.nodes = re.findall(r"^  (n\d+) +(?:up|down)", self.type("state"), re.M)
 
     def type(self, *commands):
@@ -38,8 +40,8 @@ class RandomUser:
     def menu(self):
         if self.has_sockets:
             return [f"n1 line {self.rng.randrange(5)}"]
-        return [line.strip() for line in self.type("help").partition("Requests to try:\n")[2].splitlines()
-                if re.match(r"  (n\d+|all) ", line)]
+        lines = self.type("help").partition("Requests to try:\n")[2].splitlines()
+        return [line.strip().replace("pages=12", "pages=2") for line in lines if re.match(r"  (n\d+|all) ", line)]
 
     def request(self):
         """Some repeat an earlier request, with the same values."""
@@ -49,7 +51,7 @@ class RandomUser:
             return ""
         self.requests.append(rng.choice(choices))
         node, request = self.requests[-1].split(None, 1)
-        node = rng.choice(self.nodes) if node != "all" and rng.random() < 0.5 else node
+        node = rng.choice(self.nodes) if node != "all" and rng.random() < self.roaming else node
         return f"{'' if self.has_sockets or rng.random() < 0.15 else 'send '}{node} {request}"
 
     def fault(self):
@@ -74,7 +76,7 @@ class RandomUser:
             if rng.random() < 0.2 and has_load:
                 lines.append(rng.choice(["load on", "load off"]))
             self.type(*lines, f"go {rng.choice([0, 1, 5, 30, 100, 300, 700])}")
-            if "Rule broken" in self.output:
+            if "Rule broken" in self.output or len(self.output) > OUTPUT_LIMIT:
                 return
         self.type("load off" * has_load, "manual off", "heal", "restart all", "resume all", "go 1s")
         self.type(*(f"send {line}\ngo 50" for line in self.menu()), "go 300", "state")

@@ -408,7 +408,8 @@ int control_save(struct live_control *c, const char *path, struct err *e)
 {
 	const struct scenario *demo = c->presenter->run.demo;
 	const struct lab *lab = inject_state(c->dash).lab;
-	struct recording r = { .lab = demo ? demo->lab : lab ? lab->id : NULL };
+	struct recording r = { .lab = demo ? demo->lab : lab ? lab->id : NULL,
+		.servers = inject_state(c->dash).servers };
 	struct demo_script script = { 0 };
 	if (in_branch(c) && c->branch.n && c->dash->live_sim) {
 		script_of_branch(c, &script);

@@ -5,7 +5,7 @@
 #include "scenario_save.h"
 #include "source.h"
 
-/* Of `demo`, only `lab` and `script` are used. With `replay`, it also appends the result of save_replay. */
+/* Of `demo`, only `lab`, `servers` and `script` are used. With `replay`, it appends the result of save_replay. */
 int source_save(struct source *, const struct recording *demo, const char *path, struct buf *replay, struct err *);
 
 #endif
