@@ -142,6 +142,8 @@ def sweeps():
             yield script(path, name=f"sweep {path} {lab}", minutes=240, alone=True, labs=(lab,),
                          by_name=lab not in SOAK_LABS)
     for lab in lab_ids():
+        yield script("labs/live.py", name=f"sweep labs/live.py {lab}",
+                     minutes=60, labs=(lab,), by_name=lab not in SOAK_LABS)
         yield script("labs/live_rules.py", "--all-tests", name=f"sweep labs/live_rules.py {lab}",
                      minutes=60, labs=(lab,), by_name=lab not in SOAK_LABS)
         yield script("labs/live_blame.py", "--runs", "100", "--saves", "20", name=f"sweep labs/live_blame.py {lab}",

@@ -469,11 +469,29 @@ static const struct test tests[] = {
 	{ 0 },
 };
 
+static int recent_leader(struct play *p, int otherwise)
+{
+	enum { RECENT_REQUESTS = 20 };
+	const struct history *h = play_history(p);
+	for (size_t i = history_count(h); i-- > 0 && history_count(h) - i <= RECENT_REQUESTS;)
+		if (history_at(h, i)->status == OP_OK)
+			return history_at(h, i)->node;
+	return otherwise;
+}
+
+/* Each node has a client of its own, and the other clients follow the leader. */
 static void next_command(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
 {
-	(void)op, (void)rng, (void)arg;
+	enum { CHANGE_ONE_IN = 20 };
+	(void)arg;
 	play_state(p, sizeof(struct raft_world));
-	buf_slice(body, raft_propose_body(p, 0));
+	if (op->client > play_nodes(p))
+		op->node = recent_leader(p, op->node);
+	if (play_test(p)->part == &member && play_nodes(p) > 1 && rng_below(rng, CHANGE_ONE_IN) == 0)
+		buf_printf(body, "{\"type\":\"reconfigure\",\"%s\":\"%s\"}", rng_below(rng, 2) ? "add" : "remove",
+			play_node_name(p, play_nodes(p) - 1));
+	else
+		buf_slice(body, raft_propose_body(p, 0));
 }
 
 const struct lab lab_raft = {

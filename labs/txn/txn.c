@@ -328,7 +328,7 @@ static const char *find_replicated_lists(struct play *p)
 static void begin_load(struct play *p)
 {
 	const char *level = configured_level(p);
-	bool registers = strstr(level, "committed") || strstr(play_test(p)->id, "registers");
+	bool registers = strcmp(level, "strict-serializable") != 0;
 	begin(p, "read-committed", registers, play_test(p)->part == &committed ? 15 : 0, 12);
 }
 

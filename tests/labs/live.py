@@ -2,9 +2,11 @@
 """Every lab works live: `live.py [-v] [LAB...]`.
 
 A default cluster must serve each request of its menu, both before and after a partition and a crash. Under load, it
-must have a quiet plot. `help` lists the requests of the dashboard's menu.
+must have a quiet plot, and its clients must read. `help` lists the requests of the dashboard's menu.
+With DLAB_SOAK=1, the load of every part also runs on the smallest and on larger clusters, and for a long time.
 """
 import contextlib
+import json
 import pathlib
 import re
 import subprocess
@@ -12,7 +14,7 @@ import sys
 import tempfile
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
-from harness import DLAB, dlab, tally  # noqa: E402
+from harness import DLAB, SOAK, dlab, tally  # noqa: E402
 from tiers import lab_ids  # noqa: E402
 
 # These take a node away, so they are sent only after the faults.
@@ -23,6 +25,11 @@ REFUSALS = {("paxos", "read"): "no such key"}
 SPARES_FIRST_NODE = "dag", "tendermint"
 # What the lesson expects of an operator after a crash.
 REPAIRS = {"snapshot": ["all restore id=2 epoch=9"], "kademlia": ["n1 join id=0 via=n3", "n8 join id=14 via=n3"]}
+# The workloads of these labs include requests that must be refused, or transactions that conflict.
+LOAD_HAS_ERRORS = "codec", "spanner"
+READS = {"read", "get", "cp_read", "poll", "balance"}
+NEEDS_MORE_NODES = ("cache", "dfs", "hotstuff", "pbft", "saga", "shard-kv", "tendermint", "three-phase-commit",
+                    "two-phase-commit")
 
 
 class Cluster:
@@ -99,23 +106,48 @@ def the_menu_works(lab, folder):
 
 def the_load_succeeds(lab, folder):
     with start(lab, folder) as cluster:
-        cluster.type("load on", "go 3s", "load off", "go 1500ms")
+        output = cluster.type("load on", "go 3s", "load off", "go 1500ms", "state")
+        assert "Rule broken" not in output, output[-2000:]
         assert not re.search(r"c\d+ +> n", cluster.type("go 300ms")), "the load goes on"
     plot = dlab("open run.db --view timeline --keys v --size 100x28 --still -", cwd=folder)
-    counts = re.search(r"ok: (\d+) .* error: 0 .* timeout: 0", plot)
-    assert counts and int(counts[1]) >= 3 and "no success" not in plot, plot
+    counts = re.search(r"ok: (\d+) .* error: (\d+) .* timeout: 0", plot)
+    assert counts and int(counts[1]) >= 3, plot
+    assert (counts[2] == "0" and "no success" not in plot) or lab in LOAD_HAS_ERRORS, plot
+
+
+def row_of(lab):
+    return next(row for row in json.loads(dlab("list", "--json").stdout)["labs"] if row["id"] == lab)
+
+
+def run_load(lab, test, duration, folder, *options):
+    output = dlab("run", lab, "-f", "sim", "-t", test, *options, typed=f"load on\ngo {duration}\nstate\n", cwd=folder)
+    assert "Rule broken" not in output or "A correct node" in output, f"{test} {options}: {output[-2000:]}"
+    return output
+
+
+def the_load_reads(lab, folder):
+    reads = READS & {call["ask"].split()[0] for call in row_of(lab)["calls"]}
+    if reads and lab != "spanner":  # its clients read in transactions
+        assert reads & set(re.findall(r"> c\d+ +(\w+)_ok", run_load(lab, "storm", "3s", folder))), reads
+
+
+def every_load_runs(lab, folder):
+    for test in {test["part"]: test["id"] for test in row_of(lab)["tests"]}.values():
+        for nodes in "1", "2", "7":
+            run_load(lab, test, "2s", folder, "-n", nodes)
+    run_load(lab, "storm", "120s", folder)
 
 
 def a_script_has_three_nodes(lab, folder):
     state = dlab("run", lab, "--fabric", "sim", typed="state\n", cwd=folder)
     assert re.search(r"^  n3 +up", state, re.M), state
-    needs_more = lab in ("cache", "dfs", "hotstuff", "pbft", "saga", "shard-kv", "tendermint")
-    assert bool(re.search(r"^  n4 +up", state, re.M)) == needs_more, state
+    assert bool(re.search(r"^  n4 +up", state, re.M)) == (lab in NEEDS_MORE_NODES), state
 
 
 if __name__ == "__main__":
+    of_load = [the_load_succeeds, the_load_reads] + [every_load_runs] * SOAK
     for name in [word for word in sys.argv[1:] if word != "-v"] or lab_ids():
-        for check in [a_script_has_three_nodes, the_menu_works] + [the_load_succeeds] * (name != "sockets"):
+        for check in [a_script_has_three_nodes, the_menu_works] + of_load * (name != "sockets"):
             with tempfile.TemporaryDirectory() as scratch:
                 tally.attempt(f"{name}: {check.__name__}", check, name, scratch)
     tally.finish()

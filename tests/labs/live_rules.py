@@ -3,7 +3,7 @@
 
 tests/live/LAB/NODE.scenario is a saved run that breaks the wrong node tests/wrong/LAB/NODE.py. Its comment `# also:`
 names further wrong nodes whose failed test is forked. A lab without live checks gives its reason in
-tests/live/LAB/unchecked.txt.
+tests/live/LAB/unchecked.txt. Each live check must be the one that catches the node of some scenario.
 """
 import argparse
 import contextlib
@@ -76,11 +76,12 @@ def a_fork_names_the_same_rule(lab, node, folder):
     assert query(fork, EVENTS)[:violation["seq"]] == query(folder / run["file"], EVENTS)[:violation["seq"]]
 
 
-def a_script_names_the_same_rule(lab, scenario, node, folder):
-    """Both in a live run and as a test, which the reference passes."""
+def a_script_names_the_same_rule(lab, scenario, node, catchers, folder):
+    """Both in a live run and as a test, which the reference passes. Adds the check that spoke to `catchers`."""
     expected = failed_test(lab, node, folder)
     output = dlab("demo", scenario, "--plain", "--", "python3", node, cwd=folder, env={"XDG_STATE_HOME": str(folder)})
     assert output.count("Rule broken") == 1 and "A correct node can" not in output, output[-3000:]
+    catchers.add(report_of(next(folder.rglob("free.demo*.db")))["violation"]["check"])
     saved = run_test(lab, ["python3", node], folder, "--scenario", scenario)[0]
     assert saved["verdict"] == "failed" and saved["rule"] in output, saved
     assert rule_of(saved) == rule_of(expected) or saved["rule"] == expected["rule"], (saved["rule"], expected["rule"])
@@ -96,13 +97,20 @@ def correct_nodes(lab):
             if not part and language != "go"]
 
 
-def changed_forks_accuse_nothing(lab, every_test, folder):
+def changed_forks_accuse_nothing(lab, every_test, applied, folder):
     """After any change the live checks speak, so they see all that the lab's tests do to a node."""
     command = correct_nodes(lab)[0]
     tests = [test["id"] for test in lab.tests] if every_test else lab.first_tests()
     change = "resume all" if lab.waits else "load off"
     for run in run_test(lab, command, folder, *(word for test in tests for word in ("-t", test))):
-        need_no_accusation(fork_from_start(run, command, folder, change), f"a fork of {run['test']}")
+        fork = fork_from_start(run, command, folder, change)
+        need_no_accusation(fork, f"a fork of {run['test']}")
+        applied.update(check["rules"] for check in report_of(fork)["checks"])
+
+
+def each_check_catches_a_node(applied, catchers, _folder):
+    """An untouched fork does not count, because the test's own checks judge it."""
+    assert applied and applied <= catchers, f"no scenario breaks {sorted(applied - catchers)}"
 
 
 def says_that_it_checks_nothing(lab, folder):
@@ -116,24 +124,26 @@ def checks_of(lab, options):
     if not scenarios:
         yield "says that it checks nothing", says_that_it_checks_nothing, lab
         return
+    applied, catchers = set(), set()
     for scenario in scenarios:
         others = " ".join(re.findall(r"^# also: (.*)", scenario.read_text(), re.M)).split()
         nodes = [ROOT / "tests/wrong" / lab.id / f"{name}.py" for name in (scenario.stem, *others)]
-        yield f"a script breaks {scenario.stem}", a_script_names_the_same_rule, lab, scenario, nodes[0]
+        yield f"a script breaks {scenario.stem}", a_script_names_the_same_rule, lab, scenario, nodes[0], catchers
         yield from ((f"a fork of {node.stem}", a_fork_names_the_same_rule, lab, node) for node in nodes)
-    yield "changed forks of the reference", changed_forks_accuse_nothing, lab, options.all_tests
+    yield "changed forks of the reference", changed_forks_accuse_nothing, lab, options.all_tests, applied
+    yield "each check catches a node", each_check_catches_a_node, applied, catchers
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--all-tests", action="store_true", help="fork every test, and not only each part's first")
-    parser.add_argument("--only", default="", help="the checks whose name contains this")
+    parser.add_argument("--only", default="", help="the checks whose name matches this pattern")
     parser.add_argument("labs", nargs="*")
     options = parser.parse_args()
     for row in json.loads(dlab("list", "--json").stdout)["labs"]:
         checks = checks_of(Lab(row), options) if row["id"] in (options.labs or [row["id"]]) else []
         for name, function, *arguments in checks:
-            if options.only in name:
+            if re.search(options.only, name):
                 with tempfile.TemporaryDirectory() as folder:
                     tally.attempt(f"{row['id']}: {name}", function, *arguments, pathlib.Path(folder))
     tally.finish()

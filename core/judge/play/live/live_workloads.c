@@ -77,13 +77,18 @@ static struct live_workload workload_of_part(const struct test *t)
 	return w;
 }
 
-/* Of the part's tests, the first one that draws its requests at random; `test` itself if it does, or if none does. */
-static const struct test *drawing_test(const struct lab *lab, const struct test *test)
+/* Random requests show more than a fixed list, and requests to all nodes more than those to one. */
+static int variety_of(const struct test *t)
 {
-	for (const struct test *t = lab->tests; t->id && test->day.asks; t++)
-		if (t->part == test->part && !t->day.asks)
-			return t;
-	return test;
+	return 2 * !t->day.asks + (t->day.node < 0);
+}
+
+static const struct test *most_varied_of_part(const struct lab *lab, const struct test *best)
+{
+	for (const struct test *t = lab->tests; t->id; t++)
+		if (t->part == best->part && has_plain_clients(lab, t) && variety_of(t) > variety_of(best))
+			best = t;
+	return best;
 }
 
 bool live_workload_find(struct live_workload *found, const struct lab *lab, const struct test *test, const char *config,
@@ -91,7 +96,7 @@ bool live_workload_find(struct live_workload *found, const struct lab *lab, cons
 {
 	const struct live_workload *w = live_setup_of(lab)->workloads;
 	if (!w) {
-		test = drawing_test(lab, test);
+		test = most_varied_of_part(lab, test);
 		if (!has_plain_clients(lab, test) || test->day.node >= nodes)
 			return false;
 		*found = workload_of_part(test);
