@@ -105,6 +105,7 @@ class CaseStudies(LabCase):
             self.survive_faults(cluster, lambda node: ["etcdctl", f"--endpoints=127.0.0.1:{cluster.ports[node]}"],
                                 "put", ["get", "x", "--consistency=s"])
             cluster.wait(r'c\d+ +> n1 +Put 1="x" 2="after"')
+            self.assertIn("your own client has connected", " ".join(cluster.output.split()))
 
 
 if __name__ == "__main__":

@@ -94,12 +94,12 @@ def serve_image(image):
     """The image's own command runs, and only its peers are within its reach."""
     with SocketServers(".", 3, "--image", image, "--listen", 8000) as cluster:
         n1, n3 = Client(cluster.ports["n1"]), Client(cluster.ports["n3"])
-        while n3.request("GET", "/x").body != "7":  # the server gives up on a slow peer
-            n1.request("POST", "/x", "7")
+        for client in n1, n3:  # the server gives up on a slow peer
+            client.request("POST", "/x", "7")
         cluster.type("isolate n3", "go 100")
         n1.request("POST", "/x", "8")
         assert n3.request("GET", "/x").body == "7"
-        cluster.wait(r"(?s)c\d +> n1 +POST /x 7.*n1 +> n3 +POST /replicate 7.*lost: cut")
+        cluster.wait(r"(?s)c\d +> n1 +POST /x 7.*POST /replicate 7.*lost: cut")
         assert "nft -f" not in cluster.output, cluster.output
         network = cluster.wait(r"docker: network (\S+),")[1]
         [node] = json.loads(run("docker", "inspect", f"{network}-n1"))

@@ -114,6 +114,28 @@ static void test_lost_retransmissions_do_not_flood_the_view(void **state)
 	buf_done(&body);
 }
 
+static void test_a_merged_retransmission_keeps_its_message(void **state)
+{
+	(void)state;
+	const char *request = "PUT /x HTTP/1.1\r\nContent-Length: 1\r\n\r\n7";
+	size_t head = strlen(request) - 1;
+	const struct { size_t at, n; int again; } packets[] = { { 0, head, 0 }, { head, 1, 0 }, { 0, head + 1, 1 } };
+	struct packet_recorder recorder = { 0 };
+	struct buf body = BUF_EMPTY;
+	struct packet_message m;
+	for (size_t i = 0; i < ARRAY_LEN(packets); i++) {
+		body.n = 0;
+		packet_record(&body, &recorder, &(struct packet_summary){ .kind = PACKET_DATA, .dst = 1, .is_sampled = true,
+			.seq = (uint32_t)packets[i].at, .retransmission = packets[i].again, .bytes = packets[i].n,
+			.start = { request + packets[i].at, packets[i].n } }, 0);
+	}
+	assert_true(packet_message_read(&m, buf_as_slice(&body)));
+	assert_string_equal(m.label, "retransmitted: PUT /x 7");
+	assert_false(m.is_detail);
+	packet_recorder_done(&recorder);
+	buf_done(&body);
+}
+
 static void test_records_of_old_runs(void **state)
 {
 	(void)state;
@@ -325,6 +347,7 @@ int main(void)
 		cmocka_unit_test(test_labels),
 		cmocka_unit_test(test_an_exchange_has_two_messages),
 		cmocka_unit_test(test_lost_retransmissions_do_not_flood_the_view),
+		cmocka_unit_test(test_a_merged_retransmission_keeps_its_message),
 		cmocka_unit_test(test_records_of_old_runs),
 		cmocka_unit_test(test_log_rows_lose_only_their_timestamp),
 		cmocka_unit_test(test_other_bodies_are_no_packets),

@@ -30,6 +30,8 @@ struct recorded_connection {
 /* How a packet was described. Its retransmissions cannot be decoded again, because the conversation has moved on. */
 struct original_packet {
 	uint64_t id;
+	size_t bytes;
+	bool has_message;
 	struct buf members;
 };
 
@@ -173,7 +175,8 @@ static void read_new_bytes(struct recorded_connection *c, const struct packet_su
 	c->next_seq[side] = p->seq + (uint32_t)p->bytes;
 }
 
-static void print_segment(struct buf *b, struct recorder_tables *t, struct recorded_connection *c,
+/* Returns whether the packet has a message. */
+static bool print_segment(struct buf *b, struct recorder_tables *t, struct recorded_connection *c,
 	const struct packet_summary *p, int64_t now_ns)
 {
 	struct decoded d = { 0 };
@@ -193,6 +196,7 @@ static void print_segment(struct buf *b, struct recorder_tables *t, struct recor
 		c->continues_until_ns = -1;
 	if (is_unframed || d.messages)
 		c->is_answered = c->client_side == !side_of(p);
+	return is_unframed || d.messages;
 }
 
 static void print_reset(struct buf *b, struct recorded_connection *c, const struct packet_summary *p)
@@ -210,9 +214,10 @@ static void print_original(struct buf *body, struct recorder_tables *t, const st
 	struct recorded_connection *c = connection_of(t, p);
 	struct original_packet *original = original_of(t, p, &id);
 	original->id = id;
+	original->bytes = p->bytes;
 	original->members.n = 0;
 	if (p->kind == PACKET_DATA || p->kind == PACKET_FIN)
-		print_segment(&original->members, t, c, p, now_ns);
+		original->has_message = print_segment(&original->members, t, c, p, now_ns);
 	else if (p->kind == PACKET_RST)
 		print_reset(&original->members, c, p);
 	else
@@ -222,18 +227,32 @@ static void print_original(struct buf *body, struct recorder_tables *t, const st
 	buf_slice(body, buf_as_slice(&original->members));
 }
 
+/* Linux merges lost segments when it sends them again, so the message may be in a later one. NULL if it is unknown. */
+static const struct original_packet *find_resent(struct recorder_tables *t, struct packet_summary rest)
+{
+	for (;;) {
+		uint64_t id;
+		const struct original_packet *o = original_of(t, &rest, &id);
+		if (o->id != id)
+			return NULL;
+		if (o->bytes == 0 || o->bytes >= rest.bytes || o->has_message)
+			return o;
+		rest.seq += (uint32_t)o->bytes;
+		rest.bytes -= o->bytes;
+	}
+}
+
 static void print_retransmission(struct buf *body, struct recorder_tables *t, const struct packet_summary *p,
 	int64_t now_ns)
 {
-	uint64_t id;
-	const struct original_packet *original = original_of(t, p, &id);
+	const struct original_packet *original = find_resent(t, *p);
 	int64_t *frequent_until_ns = &connection_of(t, p)->frequent_until_ns[side_of(p)];
 	buf_printf(body, ",\"again\":%d%s", p->retransmission, p->is_spurious ? ",\"spurious\":true" : "");
 	if (now_ns < *frequent_until_ns)
 		buf_str(body, ",\"frequent\":true");
 	else
 		*frequent_until_ns = now_ns + FREQUENT_MS * NS_PER_MS;
-	if (original->id == id)
+	if (original)
 		buf_slice(body, buf_as_slice(&original->members));
 	else if (p->bytes)
 		print_unframed(body, p);
