@@ -406,7 +406,7 @@ static struct slice write_values(char *to, size_t cap, struct slice body)
 	}
 	shorten_copy(to, cap, buf_as_slice(&text));
 	buf_done(&text);
-	return alone ? name : SLICE("");
+	return alone && !slice_is(name, "wire_text") ? name : SLICE("");
 }
 
 static void see_call(struct board *b, const struct lanes *lanes, const struct event *e)
