@@ -47,7 +47,9 @@ def served(folder, *words, **options):
     log = folder / "serve.log"
     command = [DLAB, "run", "--serve", "--port", "0", *words]
     with log.open("w") as out, running(command, cwd=folder, stdout=out, **options) as dlab:
-        yield dlab, int(wait_for(lambda: re.search(r"localhost:(\d+) ", log.read_text()))[1])
+        banner = wait_for(lambda: dlab.poll() is not None or re.search(r"localhost:(\d+) ", log.read_text()))
+        assert dlab.returncode is None, (dlab.returncode, dlab.stderr and dlab.stderr.read())
+        yield dlab, int(banner[1])
 
 
 def post(port, path, **fields):
