@@ -9,6 +9,7 @@
 #include "parts/pictures.h"
 #include "parts/write_crash.h"
 #include "query.h"
+#include "raft_late_messages.h"
 #include "raft_marks.h"
 #include "raft_steps.h"
 #include "swarm.h"
@@ -148,7 +149,9 @@ static const struct test tests[] = {
 		{ "term-in-reply", "an old leader learns the new term only from a reply",
 			.script = "a = leader; alone a; b = leader; c = 1 of all-ab; star c ab; yields a; heal" },
 		{ "late-votes", "votes arrive after the candidate's next election began",
-			.script = "a = leader; b = 1 of all-a; slow all-b 400; star b all-a; for 3000; heal; leader" }) },
+			.script = "a = leader; b = 1 of all-a; slow all-b 400; star b all-a; for 3000; heal; leader" },
+		{ "held-votes", "votes are held until the candidate stands again", .needs = EXACT_TIME,
+			.script = "for 500; one-leader", .play = raft_deliver_old_votes }) },
 	{ .id = "elect-many", .title = "ten partitions of seven nodes", .points = 2, .kind = TEST_LIVENESS,
 		.nodes = 7, ELECT_BITE,
 		.script = "3 x (2 x (a = leader; b = 2 of all-a; alone ab; leader; heal); leader; b = 3 of all; alone b; "
@@ -158,7 +161,8 @@ static const struct test tests[] = {
 	{ .id = "elect-stale-leader", .title = "stale heartbeats are ignored", .points = 2, .kind = TEST_LIVENESS,
 		.nodes = 5, ELECT_BITE, .phases = PHASES(
 		{ "deaf", "an old leader can send, but not receive",
-			.script = "a = leader; one-leader; alone a; b = leader; heal; deaf a; for 200; alone b; deaf a; leader" },
+			.script = "a = leader; one-leader; alone a; b = leader; heal; deaf a; heartbeats b 200; "
+				"alone b; deaf a; leader" },
 		{ "duplicates", "copies of an old leader's heartbeat keep arriving",
 			.script = "heal; for 500; one-leader", .play = raft_repeat_stale_heartbeats }) },
 
@@ -176,8 +180,8 @@ static const struct test tests[] = {
 		{ "minority", "three of five nodes are isolated",
 			.script = "commit; applied; a = leader; b = 3 of all-a; alone b; 3 x (propose a); stuck 3000" },
 		{ "overwritten", "an entry is overwritten on its leader, but commits later",
-			.script = "c = here-a; d = 1 of b; star d b-d; wins d; propose d; star d a; for 300; star c b-d; "
-				"wins c; heal; commit 3" }) },
+			.script = "c = here-a; d = 1 of b; star d b-d; wins d; propose d; star d a; heartbeats d 300; "
+				"star c b-d; wins c; heal; commit 3" }) },
 	{ .id = "log-messages", .title = "message cost, busy and idle", .points = 1, .kind = TEST_EFFICIENCY, .nodes = 3,
 		PART(logs),
 		.script = "commit; for 500; cost 20" },
@@ -195,22 +199,26 @@ static const struct test tests[] = {
 			.script = "alone all; propose all; stuck 1500" }) },
 	{ .id = "log-rejoin-follower", .title = "a reconnected follower catches up", .points = 2,
 		.kind = TEST_LIVENESS, .nodes = 3, PART(logs), .needs = NEEDS_BITE,
-		.script = "commit; 2 x (a = leader; b = 1 of all-a; alone b; commit 5; for 500; heal; caught-up; commit)" },
+		.script = "commit; 2 x (a = leader; b = 1 of all-a; alone b; commit 5; timeouts 500; heal; caught-up; "
+			"commit)" },
 	{ .id = "log-behind", .title = "an outdated candidate cannot win", .points = 2, .nodes = 5, PART(logs),
 		.needs = NEEDS_BITE, .phases = PHASES(
 		{ "shorter", "the candidate's log is shorter",
 			.script = "commit; a = leader; b = 1 of all-a; alone b; commit 5; applied; a = leader; "
-				"star b all-ab; for 1500; heal; commit; applied" },
+				"star b all-ab; timeouts 1500; heal; commit; applied" },
 		{ "older", "its log is longer, but has an older last term",
 			.script = "a = leader; alone a; 8 x (propose a); commit 2; applied; b = leader; star a all-ab; "
-				"for 1500" },
+				"timeouts 1500" },
 		{ "deposed", "only a deposed leader has a log that can win",
 			.script = "heal; commit; caught-up; a = leader; alone all; propose a; c = 1 of all-a; star c all-ac; "
 				"wins c; b = 2 of all-ac; split ab; leader" }) },
 	{ .id = "log-late", .title = "delayed messages undo nothing", .points = 3, .nodes = 3, PART(logs),
-		.needs = NEEDS_BITE,
-		.script = "4 x (commit; a = leader; b = 1 of all-a; c = 1 of all-ab; alone c; burst b 8; "
-			"pause a; for 100; heal; commit; resume a)" },
+		.needs = NEEDS_BITE, .phases = PHASES(
+		{ "reordered", "a burst of entries reaches a follower in any order",
+			.script = "4 x (commit; a = leader; b = 1 of all-a; c = 1 of all-ab; alone c; burst b 8; "
+				"pause a; for 100; heal; commit; resume a)" },
+		{ "duplicate", "a follower gets a copy of an earlier message",
+			.script = "commit; caught-up", .play = raft_deliver_old_entries }) },
 	{ .id = "log-rejoin", .title = "an old leader's entries are replaced", .points = 2, .nodes = 3, PART(logs),
 		.needs = NEEDS_BITE, .phases = PHASES(
 		{ "replaced", "an isolated leader returns with uncommitted entries",
@@ -218,11 +226,11 @@ static const struct test tests[] = {
 				"commit; heal; commit" },
 		{ "rejections", "a rejection names an index that awaits its commit",
 			.script = "caught-up; a = leader; alone a; 6 x (propose a); commit; b = leader; alone all; "
-				"8 x (propose b); for 110; split ab; commit" }) },
+				"8 x (propose b); heartbeats b 110; split ab; commit" }) },
 	{ .id = "log-again", .title = "a re-elected leader resets match_index", .points = 2, .nodes = 5, PART(logs),
 		.needs = NEEDS_BITE,
 		.script = "commit; applied; a = leader; b = 1 of all-a; c = all-ab; split c; 8 x (propose a); for 50; "
-			"hold b; for 110; pause b; commit 2; alone b; commit; caught-up; e = leader; star a c-e; wins a; "
+			"hold b; heartbeats a 110; pause b; commit 2; alone b; commit; caught-up; e = leader; star a c-e; wins a; "
 			"d = 1 of c-e; star a bd; 8 x (propose a); for 20; release b; stuck 1000; heal; resume b; commit; caught-up" },
 	{ .id = "log-backup", .title = "fast repair of 50 conflicting entries", .points = 2, .kind = TEST_LIVENESS,
 		.nodes = 5, PART(logs), .needs = NEEDS_BITE,
@@ -240,12 +248,12 @@ static const struct test tests[] = {
 		{ "backlog", "1,100 missed commands, and the size limit on a message", .needs = EXACT_TIME,
 			.script = "backlog 1100" },
 		{ "first-entry", "a new leader restarts before it gets a command",
-			.script = "commit; caught-up; a = leader; c = 1 of all-a; kill c; restart a; b = leader; for 200; "
-				"kill all; for 100; start bc; commit; start all; commit" }) },
+			.script = "commit; caught-up; a = leader; c = 1 of all-a; kill c; restart a; b = leader; "
+				"heartbeats b 200; kill all; for 100; start bc; commit; start all; commit" }) },
 	{ .id = "persist-one-by-one", .title =
 		"different majorities restart in turn", .points = 3, .nodes = 5, PART(persist),
-		.script = "commit 3; a = leader; b = 2 of all-a; kill b; commit 3; kill all; c = 1 of all-b; start b; for 500; "
-			"start c; commit 3; start all; commit; caught-up" },
+		.script = "commit 3; a = leader; b = 2 of all-a; kill b; commit 3; kill all; c = 1 of all-b; start b; "
+			"timeouts 500; start c; commit 3; start all; commit; caught-up" },
 	{ .id = "persist-partitioned", .title = "only a lagging follower stays up", .points = 3, .nodes = 3, PART(persist),
 		.needs = NEEDS_BITE, .phases = PHASES(
 		{ "leader", "the follower continues with the restarted leader",
@@ -280,13 +288,13 @@ static const struct test tests[] = {
 		{ "short", "two entries replace eight",
 			.script = "commit; caught-up; a = leader; b = 1 of all-a; c = all-ab; alone c; 8 x (propose a); "
 				"for 300; d = 1 of c; star d c-d; wins d; c = 1 of c-d; alone bc; commit 2; applied; restart a; "
-				"star b ac; for 1500; heal; commit; caught-up" },
+				"star b ac; timeouts 1500; heal; commit; caught-up" },
 		{ "long", "40 entries replace 36",
 			.script = "a = leader; alone a; 36 x (propose a); 2 x (commit 20); heal; caught-up; restart a; "
 				"commit; caught-up" },
 		{ "rejection", "a follower crashes after it has found a conflict", .needs = EXACT_TIME,
-			.script = "a = leader; b = 1 of all-a; c = all-ab; alone c; 2 x (propose a); for 110; kill ab; heal; "
-				"commit 2; applied; d = leader; restart d; commit; crash-rejections b" }) },
+			.script = "a = leader; b = 1 of all-a; c = all-ab; alone c; 2 x (propose a); heartbeats a 110; "
+				"kill ab; heal; commit 2; applied; d = leader; restart d; commit; crash-rejections b" }) },
 	{ .id = "persist-figure-8", .title = "Figure 8: entries from earlier terms", .points = 3, .nodes = 5, PART(persist),
 		.needs = NEEDS_BITE, .phases = PHASES(
 		{ "small", "the old entries fit in one message",
@@ -309,7 +317,8 @@ static const struct test tests[] = {
 		{ "churn", "nodes crash and are isolated for 6 s", .script = "commit; churn 6000" },
 		{ "stale-entries", "a majority needs an old leader with stale entries", .needs = EXACT_TIME,
 			.script = "for 600; heal; start all; 2 x (commit; caught-up; a = leader; alone a; 8 x (propose a); "
-				"commit; b = leader; c = 1 of all-ab; star b c; 2 x (propose b); for 20; star b ac; for 200; heal)" }) },
+				"commit; b = leader; c = 1 of all-ab; star b c; 2 x (propose b); for 20; star b ac; "
+				"heartbeats b 200; heal)" }) },
 
 	{ .id = "snap-bounded", .title = "disk usage stays bounded", .points = 3, .kind = TEST_EFFICIENCY, .nodes = 3,
 		PART(snap), .config = FOLD(20), .marks = raft_snap_marks, .phases = PHASES(
@@ -324,8 +333,8 @@ static const struct test tests[] = {
 			.script = "b = leader; before b; alone b; 3 x (commit 15); heal; caught-up; snapshot b; commit; "
 				"caught-up" },
 		{ "conflict", "a snapshot meets waiting clients and a conflicting log",
-			.script = "a = leader; deaf a; propose a; for 60; alone a; 25 x (propose a); commit 15; applied; "
-				"b = leader; heal; installs a; alone b; commit" }) },
+			.script = "a = leader; deaf a; propose a; heartbeats a 60; alone a; 25 x (propose a); commit 15; "
+				"applied; b = leader; heal; installs a; alone b; commit" }) },
 	{ .id = "snap-install-lossy", .title = "snapshots on a lossy network", .points = 2, .nodes = 3, PART(snap),
 		.needs = NEEDS_BITE, .network = LOSSY, .config = FOLD(10), .phases = PHASES(
 		{ "follower", "a follower is isolated for 45 entries",
@@ -382,10 +391,11 @@ static const struct test tests[] = {
 		{ "sent-snapshot", "a needed entry follows the snapshot that it is sent",
 			.script = "a = leader; b = 1 of all-a; c = all-ab; hold b; hold c; 6 x (propose a); for 15; "
 				"release c; hold c; for 15; deaf c; propose a; for 5; release b; hold b; for 15; release c; "
-				"for 70; deaf b; release b; for 10; alone a; commit" },
+				"heartbeats a 70; deaf b; release b; for 10; alone a; commit" },
 		{ "resent", "a follower compacts entries that the leader sends again",
 			.script = "heal; a = leader; b = 1 of all-a; c = all-ab; 8 x (commit; alone b; commit; heal; "
-				"for 200; 3 x (commit); mute b; commit; for 200; alone c; commit; heal; for 200)" },
+				"heartbeats a 200; 3 x (commit); mute b; commit; heartbeats a 200; alone c; commit; heal; "
+				"heartbeats a 200)" },
 		{ "torn-write", "leaders crash after the first file write of a compaction", .needs = EXACT_TIME,
 			.script = "torn-snapshots 8" },
 		{ "overlap", "the one node that two majorities share has a fault", .needs = NEEDS_WRITE_CRASH,
@@ -396,7 +406,7 @@ static const struct test tests[] = {
 	{ .id = "member-add", .title = "the cluster grows from three to five", .points = 2, .kind = TEST_LIVENESS,
 		.nodes = 5, PART(member), .needs = NEEDS_BITE, .config = THREE_FOLD, .phases = PHASES(
 		{ "grow", "n4 and n5 join while one member is isolated",
-			.script = "m = members; commit 5; for 1000; outsiders; a = leader; c = 1 of m-a; alone c; add n4; "
+			.script = "m = members; commit 5; timeouts 1000; outsiders; a = leader; c = 1 of m-a; alone c; add n4; "
 				"commit; caught-up; add n4; add n5; commit; caught-up" },
 		{ "restart", "all nodes restart, and two original members are connected",
 			.script = "b = m-c; kill all; alone all-b; start all; no-leader 1000" },
@@ -436,8 +446,8 @@ static const struct test tests[] = {
 		{ "snapshot", "a leader takes a snapshot before its change is overwritten",
 			.script = "heal; caught-up; a = leader; b = m-a; hold b; 22 x (propose a); for 15; release b; "
 				"hold b; for 15; deaf b; lost-change a; release b; for 10; split b; d = leader; alone all; "
-				"propose d; for 50; split ad; for 200; heal; commit; caught-up; c = 1 of b; alone c; commit; "
-				"split ac; commit" },
+				"propose d; for 50; split ad; heartbeats d 200; heal; commit; caught-up; c = 1 of b; alone c; "
+				"commit; split ac; commit" },
 		{ "catching-up", "a removal arrives while a new member may be catching up",
 			.script = "heal; commit; caught-up; delayed-change" }) },
 	{ .id = "member-unknown", .title = "a follower accepts an unknown leader", .points = 2,
@@ -446,15 +456,15 @@ static const struct test tests[] = {
 			.script = "m = members; commit 3; caught-up; a = leader; b = 1 of m-a; alone b; add n4; add n5; commit; "
 				"caught-up; kill m-b; heal; commit-with-uninformed b 2; start all; commit; caught-up" },
 		{ "commit", "a follower restarts, unaware that a change has committed", .needs = EXACT_TIME,
-			.script = THREE_OF_FOUR "deaf c; hold b; begin-removal d; for 110; deaf b; release b; for 10; restart b; "
-				"end-removal b" },
+			.script = THREE_OF_FOUR "deaf c; hold b; begin-removal d; heartbeats a 110; deaf b; release b; for 10; "
+				"restart b; end-removal b" },
 		{ "own-change", "a leader restarts, and meets a node that missed its change",
 			.script = "start members; commit; caught-up; a = leader; c = 1 of members-a; kill c; remove c; "
-				"kill members; for 100; start ac; for 1000; kill c; start members; commit" }) },
+				"kill members; for 100; start ac; timeouts 1000; kill c; start members; commit" }) },
 	{ .id = "member-remove-leader", .title = "the leader is removed and steps down", .points = 2, .kind = TEST_LIVENESS,
 		.nodes = 4, PART(member), .needs = MAY_MISS, .phases = PHASES(
 		{ "step-down", "the leader removes itself, and the others elect another",
-			.script = "commit 3; applied; a = leader; remove a; steps-down a 5000; alone a; for 700; kill a; "
+			.script = "commit 3; applied; a = leader; remove a; steps-down a 5000; alone a; timeouts 700; kill a; "
 				"heal; commit 3" },
 		{ "repeated", "an isolated leader is asked twice to remove a member",
 			.script = "b = leader; c = 1 of members-b; kill c; repeated-removal c; remove c" },

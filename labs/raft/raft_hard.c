@@ -2,6 +2,7 @@
 #include "costs.h"
 #include "hint_conditions.h"
 #include "kit.h"
+#include "parts/pace.h"
 #include "raft_steps.h"
 #include "situation.h"
 #include "stored_data.h"
@@ -462,13 +463,13 @@ void raft_figure_8(struct play *p, lane_set set, int64_t pad)
 	if (!play_sometimes(p, elect(p, s1, lane_bit(s2) | lane_bit(s3), STEER_MS), situation))
 		return;
 	int64_t entries = raft_world(p)->raft.log.entries;
-	play_until(p, has_more_entries, &entries, 500);
+	play_until(p, has_more_entries, &entries, pace_election_ms(p, 500));
 	scene_alone(p, scene_all(p));
 	scene_kill(p, lane_bit(s1));
 	scene_start(p, lane_bit(s5));
 	play_note(p, "Figure 8 (d): %s can be re-elected unless a majority holds an entry from a later term",
 		play_node_name(p, s5));
-	if (elect(p, s5, rest | lane_bit(s2), 4000))
+	if (elect(p, s5, rest | lane_bit(s2), pace_election_ms(p, 4000)))
 		play_wait(p, raft_send(p, s5, 2000));
 }
 
@@ -480,7 +481,8 @@ void raft_figure_8_random(struct play *p, lane_set away, int64_t rounds)
 		for (int i = 0; i < play_nodes(p); i++)
 			if (play_is_up(p, i) && raft_node(p, i)->role == RAFT_LEADER)
 				raft_send(p, i, 300);
-		play_for(p, rng_below(rng, 10) < 2 ? 150 + (int64_t)rng_below(rng, 150) : (int64_t)rng_below(rng, 30));
+		bool is_long = rng_below(rng, 10) < 2;
+		play_for(p, pace_election_ms(p, is_long ? 150 + (int64_t)rng_below(rng, 150) : (int64_t)rng_below(rng, 30)));
 		int leader = raft_leader_of(p, scene_here(p));
 		if (leader >= 0 && rng_below(rng, 2)) {
 			if (rng_below(rng, 4) == 0)
@@ -514,11 +516,14 @@ static void next_proposal(struct play *p, struct op *op, struct rng *rng, struct
 
 void raft_churn(struct play *p, lane_set set, int64_t ms)
 {
+	int64_t second_ms = pace_election_ms(p, 1000);
 	(void)set;
+	ms = pace_election_ms(p, ms);
 	play_nemesis(p, &(struct nemesis){ .kinds = NEMESIS_KILL_ROLE | NEMESIS_ISOLATE_ROLE | NEMESIS_KILL | NEMESIS_HALVES |
-		NEMESIS_SWIZZLE, .every_ms = 400, .hold_ms = 500, .duration_ms = ms, .role = leader_now });
-	play_workload(p, &(struct workload){ .clients = 5, .rate = 30, .duration_ms = ms, .timeout_ms = 1500,
-		.next = next_proposal });
+		NEMESIS_SWIZZLE, .every_ms = 2 * second_ms / 5, .hold_ms = second_ms / 2, .duration_ms = ms,
+		.role = leader_now });
+	play_workload(p, &(struct workload){ .clients = 5, .rate = 30 * 1000.0 / (double)second_ms, .duration_ms = ms,
+		.timeout_ms = 3 * second_ms / 2, .next = next_proposal });
 }
 
 /* --- odd messages --- */

@@ -5,6 +5,7 @@
 #include "need_field.h"
 #include "kit.h"
 #include "mit_course.h"
+#include "parts/pace.h"
 #include "parts/raft_diagnoses.h"
 #include "parts/write_crash.h"
 #include "query.h"
@@ -553,7 +554,7 @@ static void need_no_leader(struct play *p, lane_set set, int64_t ms)
 	(void)set;
 	let_settle(p);
 	size_t before = raft_world(p)->raft.leaders;
-	if (play_is_partial(p) || !play_until(p, has_new_leader, &before, ms))
+	if (play_is_partial(p) || !play_until(p, has_new_leader, &before, pace_election_ms(p, ms)))
 		return;
 	const struct raft_leader *l = raft_world(p)->raft.leader;
 	uint64_t term_seq = raft_node(p, l->node)->term_seq;
@@ -885,7 +886,7 @@ static void remember_applied(struct play *p, lane_set set, int64_t n)
 static void await_snapshot(struct play *p, lane_set set, int64_t limit_ms)
 {
 	struct goal g = { set, raft_applied(p, lane_first(set))->index + 1 };
-	play_until(p, all_have, &g, limit_ms);
+	play_until(p, all_have, &g, pace_election_ms(p, limit_ms));
 	play_sometimes(p, raft_applied(p, lane_first(set))->snapshot >= g.index,
 		"the next fault follows the installation of a snapshot");
 }
@@ -968,6 +969,7 @@ static const struct scene_word words[] = {
 	{ .name = "leader", .set = leader_word }, { .name = "members", .set = members_word },
 	{ .name = "one-leader", .act = need_one_leader, .n = LEADER_MS }, { .name = "no-leader", .act = need_no_leader },
 	{ .name = "undisturbed", .act = need_undisturbed }, { .name = "slow", .act = slow },
+	{ .name = "timeouts", .act = pace_await_timeouts }, { .name = "heartbeats", .act = pace_await_heartbeats },
 	{ .name = "yields", .act = need_yield, .n = LEADER_MS },
 	{ .name = "commit", .act = commit, .n = 1 }, { .name = "propose", .act = propose, .n = 30000 },
 	{ .name = "applied", .act = applied, .n = COMMIT_MS }, { .name = "caught-up", .act = applied, .n = CAUGHT_UP_MS },

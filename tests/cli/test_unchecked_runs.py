@@ -36,7 +36,7 @@ class Grading(CourseGradingTest):
     def test_a_history_that_is_too_hard_gives_no_score(self):
         node = UNSURE.read_text().replace('parents[2] / "core/sdk/python"', "parents[1]")
         self.put({"course/course.txt": HEAD + "assignment: shop\npoints: 20\n", "class/right": shop_work(node),
-                  "course/labs/shop/lab.txt": lab_text("queue", MANY_UNKNOWN + "clients: 30\n")})
+                  "course/labs/shop/lab.txt": lab_text("queue", MANY_UNKNOWN)})
         said = " ".join(self.by_course("class", labs="shop", status=3).split())
         self.assertIn("right: the grader of the lab shop gave no verdict in the test only", said)
         self.assertIn("Lower the test's `clients:`", said)

@@ -1,5 +1,6 @@
 #include "raft_candidates.h"
 
+#include "pace.h"
 #include "scene.h"
 #include "situation.h"
 
@@ -14,7 +15,7 @@ struct raft_candidacy raft_stand_unheard(struct raft *r, struct play *p, int nod
 	enum { ALONE_MS = 700, HELPED_MS = 5000, STEP_MS = 2 };
 	struct raft_node *n = &r->node[node];
 	struct raft_candidacy c = { .term = -1 };
-	if (!play_until(p, is_candidate, n, ALONE_MS)) {
+	if (!play_until(p, is_candidate, n, pace_election_ms(p, ALONE_MS))) {
 		scene_star(p, node, helpers);
 		scene_start(p, helpers);
 		play_until(p, is_candidate, n, HELPED_MS);
@@ -54,7 +55,7 @@ void raft_meet_three_candidates(struct raft *r, struct play *p, int leader, void
 	scene_kill(p, lane_bit(old) | lane_bit(chosen) | spare);
 	uint64_t proposed = trace_count(play_trace(p));
 	propose(p, leader);
-	play_for(p, APPEND_MS);
+	pace_await_heartbeats(p, lane_bit(leader), APPEND_MS);
 	const struct past_messages entry = past_messages(p, proposed, lane_bit(leader), lane_bit(chosen));
 	scene_kill(p, lane_bit(leader) | lane_bit(voter));
 	scene_alone(p, scene_all(p));
