@@ -23,6 +23,7 @@
 #include "kv_shortcuts.h"
 #include "kv_workload.h"
 #include "parts/boundary_crashes.h"
+#include "parts/pace.h"
 #include "parts/pictures.h"
 #include "parts/raft.h"
 #include "parts/raft_candidates.h"
@@ -39,6 +40,7 @@ enum {
 	SETTLE_MS = 3000,        /* so long a script waits for a leader */
 	ELECTION_MS = 400,       /* as a rule enough for a new leader */
 	SNAPSHOT_ENTRIES = 20,   /* also in the tests' config */
+	LIMIT_MS = 5 * LAB_LIMIT_MS,
 	STORAGE_SLACK = 4096,
 	REJECTED_KEY = 251, SWEPT_KEY = 252,
 	PLAIN_KEY = 200          /* no client of kv.h uses it, or a tenth of it */
@@ -99,8 +101,17 @@ static lane_set leader(struct play *p)
 	if (answered && play_is_up(p, answered->node))
 		guess = answered->node;
 	if (has_reports(p))
-		play_until(p, there_is_a_leader, NULL, SETTLE_MS);
+		play_until(p, there_is_a_leader, NULL, pace_election_ms(p, SETTLE_MS));
 	return lane_bit(leader_now(p) >= 0 ? leader_now(p) : guess);
+}
+
+/* A design without a leader has none. */
+static void await_heartbeats(struct play *p, lane_set node, int64_t ms)
+{
+	if (has_reports(p))
+		pace_await_heartbeats(p, node, ms);
+	else
+		play_for(p, ms);
 }
 
 /* Followers that have received append_entries since that place, and accepted none. */
@@ -340,7 +351,7 @@ static void hurt_all(struct play *p, lane_set set, int64_t ms)
 
 static void slow(struct play *p, lane_set senders, int64_t ms)
 {
-	play_latency(p, senders, scene_all(p), ms, 0, DIST_CONSTANT);
+	play_latency(p, senders, scene_all(p), pace_election_ms(p, ms), 0, DIST_CONSTANT);
 }
 
 static void garbage(struct play *p, lane_set set, int64_t n)
@@ -633,18 +644,21 @@ static void hear_late(struct play *p, lane_set a, int64_t ms)
 	struct kv_op *o[READS + 1];
 	for (int i = 0; i <= READS; i++)
 		reader[i] = kv_client_new(p, kv_of(p), a);
-	int64_t heard_ns = play_now(p) + ms * NS_PER_MS;
+	ms = pace_election_ms(p, ms);
+	int64_t asked_ns = play_now(p), heard_ns = asked_ns + ms * NS_PER_MS;
 	play_latency(p, others, a, ms, 0, DIST_CONSTANT);
 	kv_try(p, o[READS] = kv_read(p, reader[READS], 0), lane_first(a));
-	play_for(p, HEARTBEAT_MS);
+	await_heartbeats(p, a, HEARTBEAT_MS);
+	int64_t gap_ms = EVERY_MS * (play_now(p) - asked_ns) / NS_PER_MS / HEARTBEAT_MS; /* the reads span all replies */
 	play_heal(p);
 	scene_alone(p, a);
 	kv_need(p, writer, kv_write(p, writer, 0));
 	kv_need(p, writer, kv_read(p, writer, 0));
+	play_sometimes(p, play_now(p) < heard_ns, "a deposed leader gets old replies after its successor has committed");
 	play_for(p, (heard_ns - play_now(p)) / NS_PER_MS - EVERY_MS);
 	play_heal(p);
 	play_latency(p, others, a, ms, 0, DIST_CONSTANT); /* or it hears of the new term before the old answers */
-	for (int i = 0; i < READS; i++, play_for(p, EVERY_MS))
+	for (int i = 0; i < READS; i++, play_for(p, gap_ms))
 		kv_try(p, o[i] = kv_read(p, reader[i], 0), lane_first(a));
 	play_heal(p);
 	for (int i = 0; i <= READS; i++) {
@@ -671,14 +685,14 @@ static bool has_leader(struct play *p, void *set)
  * entries. */
 static void isolate_winner(struct play *p, lane_set set, int64_t limit_ms)
 {
-	play_until(p, has_leader, &set, limit_ms);
+	play_until(p, has_leader, &set, pace_election_ms(p, limit_ms));
 	scene_alone(p, scene_all(p));
 }
 
 /* The node is the only one that can win an election, but it does not have to. */
 static void await_reelection(struct play *p, lane_set set, int64_t limit_ms)
 {
-	bool leads = play_until(p, has_leader, &set, limit_ms);
+	bool leads = play_until(p, has_leader, &set, pace_election_ms(p, limit_ms));
 	play_sometimes(p, leads || !has_reports(p), "the only node that can win an election is elected");
 }
 
@@ -880,6 +894,7 @@ static const struct scene_word words[] = {
 	{ .name = "ask-deposed", .act = ask_deposed }, { .name = "retry-unchanged", .act = retry_unchanged },
 	{ .name = "unrepeatable", .act = send_unrepeatable }, { .name = "applied-once", .act = applied_once },
 	{ .name = "replace-plain", .act = replace_plain }, { .name = "bounded", .act = need_bounded },
+	{ .name = "timeouts", .act = pace_await_timeouts }, { .name = "heartbeats", .act = await_heartbeats },
 	{ .more = kv_leader_fault_words },
 };
 
@@ -932,8 +947,8 @@ static const struct part
 	once = { .id = "once", .title = "exactly-once semantics" },
 	snap = { .id = "snap", .title = "snapshots with sessions" };
 
-#define PART(name) .play = play_script, .part = &name
-#define WITH_SESSIONS(name) .play = play_with_sessions, .part = &name
+#define PART(name) .play = play_script, .part = &name, .limit_ms = LIMIT_MS
+#define WITH_SESSIONS(name) .play = play_with_sessions, .part = &name, .limit_ms = LIMIT_MS
 #define FOLD "{\"snapshot_entries\":20}"
 
 static const struct test tests[] = {
@@ -961,7 +976,7 @@ static const struct test tests[] = {
 				"heal; start all" },
 		{ "overwritten", "a leader's entries are overwritten while clients wait",
 			.script = "a = leader; replace-waiting a" },
-		{ "late-replies", "a deposed leader receives replies that are a second old",
+		{ "late-replies", "a deposed leader receives replies from before the election",
 			.script = "a = leader; hear-late a 900; read" },
 		{ "longest-log", "a deposed leader is the only node that can win",
 			.script = "a = leader; b = 1 of all-a; alone all; ask a; for 1000; hear; split ab; read" },
@@ -974,7 +989,7 @@ static const struct test tests[] = {
 			.script = "write; for 300; a = leader; replace-plain a" },
 		{ "late-votes", "votes arrive after the candidate's next election began",
 			.script = "write; for 300; a = leader; b = 1 of all-a; c = all-ab; pause c; slow c 400; star b c; "
-				"for 1000; resume c; for 1500; heal; read" },
+				"timeouts 1000; resume c; timeouts 1500; heal; read" },
 		{ "paused", "a paused leader gets reads before its overdue timers", .needs = EXACT_TIME,
 			.script = "2 x (for 300; write; pause-leader leader)" }) },
 	{ .id = "read-partition", .title = "many kinds of network partition", .points = 10, .nodes = 5, PART(reads),
@@ -987,15 +1002,16 @@ static const struct test tests[] = {
 				"for 10; minority ab 3000; wait; heal; again 1" },
 		{ "old-acks", "a re-elected leader gets replies from its earlier term",
 			.script = "write; for 300; a = leader; b = 1 of all-a; c = all-ab; split c; fill-log a 12; for 50; "
-				"hold b; for 110; pause b; write; alone b; write; for 300; e = leader; star a c-e; reelected a; "
-				"d = 1 of c-e; star a bd; release b; for 10; star a d; minority a 1; heal; resume b; again" }) },
+				"hold b; heartbeats a 110; pause b; write; alone b; write; for 300; e = leader; star a c-e; "
+				"reelected a; d = 1 of c-e; star a bd; release b; for 10; star a d; minority a 1; heal; resume b; "
+				"again" }) },
 	{ .id = "read-crash", .title = "nodes crash and restart", .points = 10, .nodes = 3, PART(reads), .phases = PHASES(
 		{ "restarts", "the leader, a follower and then all nodes restart",
 			.script = "clients 6; rate 20; 2 x (run 2500; for 400; a = leader; kill a; for 600; start a; "
 				"for 300; a = leader; b = 1 of all-a; kill b; for 400; start b; for 400; kill all; heal; "
 				"start all; wait)" },
 		{ "lease", "a follower acknowledges, restarts and is asked to vote",
-			.script = "write; for 120; a = leader; b = 1 of all-a; c = all-ab; alone c; hold c; for 650; read; "
+			.script = "write; for 120; a = leader; b = 1 of all-a; c = all-ab; alone c; hold c; timeouts 650; read; "
 				"alone a; restart b; release c; for 20; write; loyal a 1" },
 		{ "last-write", "one of the two nodes with a new write restarts",
 			.script = "heal; read; 2 x (crash-leader; crash-follower)" },
@@ -1025,7 +1041,7 @@ static const struct test tests[] = {
 			.script = "remember; write; for 300; a = leader; kill a; read; repeat; read; start a" }) },
 
 	{ .id = "snap-bounded", .title = "logs are compacted, and followers keep up", .points = 8, .kind = TEST_EFFICIENCY,
-		.nodes = 3, WITH_SESSIONS(snap), .needs = NEEDS_BITE, .config = FOLD, .limit_ms = 5 * LAB_LIMIT_MS,
+		.nodes = 3, WITH_SESSIONS(snap), .needs = NEEDS_BITE, .config = FOLD,
 		.phases = PHASES(
 		{ "size", "the data folders are measured without faults",
 			.script = "2 x (load 25); 4 x (load 25; weigh); weigh-anew; load 75; 4 x (load 25; weigh); bounded; "
@@ -1042,7 +1058,7 @@ static const struct test tests[] = {
 				"for 200; alone all-ab; until-compacted a; alone b; 8 x (write); for 100; heal; for 200; "
 				"until-compacted a; for 100; mute b; 12 x (write); for 300; alone all-ab; write; heal; for 300)" }) },
 	{ .id = "snap-sessions", .title = "sessions survive in snapshots", .points = 6, .nodes = 3, WITH_SESSIONS(snap),
-		.needs = NEEDS_BITE, .config = FOLD, .limit_ms = 5 * LAB_LIMIT_MS, .phases = PHASES(
+		.needs = NEEDS_BITE, .config = FOLD, .phases = PHASES(
 		{ "restart", "all nodes restart from their snapshots",
 			.script = "plain; keys 3; remember; refusals; write; load 60; write; kill all; heal; start all; "
 				"read; repeat; retry-refusals; read; still-zero" },
@@ -1065,13 +1081,13 @@ static const struct test tests[] = {
 			.play = crash_after_snapshot }) },
 
 	{ .id = "everything", .title = "all faults combined, five nodes", .points = 6, .nodes = 5,
-		.play = play_with_sessions, .config = FOLD, .phases = PHASES(
+		.play = play_with_sessions, .config = FOLD, .limit_ms = LIMIT_MS, .phases = PHASES(
 		{ "faults", "partitions, crashes, pauses, loss and delay for 12 s",
 			.script = "clients 6; rate 20; hurt-all 12000; run 12000; wait; heal" },
 		{ "overwritten", "an entry is overwritten on its leader, but commits later",
 			.script = "write; for 300; a = leader; b = 1 of all-a; split ab; ask a; for 50; "
-				"isolate-winner all-ab; c = leader; star c a; for 400; star b all-abc; for 1000; split all-ac; "
-				"read; hear; heal" },
+				"isolate-winner all-ab; c = leader; star c a; for 400; star b all-abc; timeouts 1000; "
+				"split all-ac; read; hear; heal" },
 		{ "relayed", "a node installs a snapshot, leads and passes it on",
 			.script = "rate 0; write; for 300; a = leader; b = 2 of all-a; c = 1 of b; d = b-c; alone b; "
 				"load here 60; until-compacted a; alone d; for 500; star c all-ab; reelected c; star c all-a; "
