@@ -101,6 +101,7 @@ def slower():
     yield from checks_of_labs()
     yield script("forms/test_forbidden.py")
     yield script("labs/disguises.py", "--ci", name="labs, a sample in disguise")
+    yield script("labs/timeouts.py", name="labs, a sample with other timeouts")
     elsewhere = [f"cli/{name}" for name in (*MAIN_PATHS, *SOAK_ONLY)]
     yield from (script(path, minutes=20) for path in scripts_in("cli") if path not in elsewhere)
     for suite in unit_tests(SANITIZED_BUILD):
@@ -156,6 +157,7 @@ def sweeps():
     for words in ["forms/run.py"], ["labs/disguises.py"], ["labs/scenario_soak.py", "--nodes", "/c/"]:
         yield script(*words, *SOAK_LABS, name=f"sample of {words[0]}", minutes=60, alone=True)
         yield script(*words, name=f"sweep {words[0]}", minutes=8 * 60, alone=True, by_name=True)
+    yield script("labs/timeouts.py", name="sweep labs/timeouts.py", minutes=120, alone=True, by_name=True)
     for number, lab in enumerate(sorted(ROOT.glob("stages/*/case-studies/*/lab.txt"))):
         yield script("cli/test_case_studies.py", lab.parent.name, name=f"sweep case-studies/{lab.parent.name}",
                      minutes=90, alone=True, by_name=number > 0)

@@ -21,6 +21,7 @@
 #include "pbft_script.h"
 #include "pbft_stall_hints.h"
 #include "pbft_view_changes.h"
+#include "pbft_view_faults.h"
 #include "pbft_votes.h"
 #include "phase.h"
 #include "query.h"
@@ -251,10 +252,9 @@ static const struct byzantine_format format = {
 /* What n4 has executed, it alone knows for three seconds. */
 #define FROM_N4(lies) FOUR(view), .day.count = 40, .day.answer_ms = 15000, BY(N1, lies)
 #define N4_IS_SLOW "latency n4 > n2,n3 3s"
-#define N3_IS_BEHIND(prepares) "latency n1,n4 > n3 3s for 450ms; pause n1 for 1500ms after " #prepares " prepare"
+#define N3_IS_BEHIND(prepares) "latency n1,n4 > n3 3s for 450ms; pause n1 after " #prepares " prepare"
 /* n4 alone knows what was prepared in view 0, and hears nothing of view 1. In view 2 it is needed. */
-#define AGAIN "latency n2,n3 > n2,n3 3s for 450ms; cut n4 > nodes for 1500ms; " \
-	"450ms cut nodes > n4 for 1050ms; 1s pause n2 for 4s"
+#define AGAIN "latency n2,n3 > n2,n3 3s for 450ms; cut n4 > nodes; 450ms cut nodes > n4"
 /* For each node a text that no other node signs with; and after how many numbers there is a checkpoint. */
 #define CONFIG "{\"checkpoint\":10,\"keys\":{\"n1\":\"oak-71\",\"n2\":\"elm-20\",\"n3\":\"fir-93\",\"n4\":\"ash-48\"," \
 	"\"n5\":\"yew-15\",\"n6\":\"bay-66\",\"n7\":\"fig-32\"}}"
@@ -359,11 +359,13 @@ static const struct test tests[] = {
 	{ .id = "view-invented", .title = "forged certificates", .points = 5,
 		FROM_N4(invented), .day.weather = N4_IS_SLOW },
 	{ .id = "view-forged", .title = "a new_view without proof", .points = 3, FOUR(view), .day.count = 40,
-		.day.answer_ms = 15000, BY(N2, unproven), .day.weather = N3_IS_BEHIND(12) },
+		.day.answer_ms = 15000, BY(N2, unproven), .day.weather = N3_IS_BEHIND(12), .play = pbft_play_paused_primary },
 	{ .id = "view-carried", .title = "the primary contradicts its new_view", .points = 2, FOUR(view),
-		.day.count = 22, .day.answer_ms = 15000, BY(N2, faithless), .day.weather = N3_IS_BEHIND(32) },
+		.day.count = 22, .day.answer_ms = 15000, BY(N2, faithless), .day.weather = N3_IS_BEHIND(32),
+		.play = pbft_play_paused_primary },
 	{ .id = "view-again", .title = "certificates from two views conflict", .points = 5, FOUR(view), .day.at_once = 4,
-		.day.rate = 3, .day.ms = 4000, .day.answer_ms = 15000, BY(N1, odd_order), .day.weather = AGAIN },
+		.day.rate = 3, .day.ms = 4000, .day.answer_ms = 15000, BY(N1, odd_order), .day.weather = AGAIN,
+		.play = pbft_play_missed_view },
 	{ .id = "view-halves", .title =
 		"a partition, and an ignored request", .points = 5, FOUR(view), .day.rate = 20, .day.ms = 9000,
 		.day.answer_ms = 15000, .day.weather = "500ms cut halves for 6s", .phases = PHASES(

@@ -5,6 +5,7 @@
 #include "message_fault.h"
 #include "phase.h"
 #include "scene.h"
+#include "situation.h"
 #include "step_timing.h"
 #include "two_phase_rules.h"
 
@@ -119,19 +120,69 @@ void repeat_old_messages(struct play *p)
 	play_heal(p);
 }
 
+/* The audit after a workload leaves account 0 empty, and a transfer that is refused anyway would show little. */
+static void fund_payer(struct play *p)
+{
+	enum { ACCOUNTS = 6 };
+	int account = 0;
+	while (account < ACCOUNTS - 1 && bank_need_balance(p, account) == 0)
+		account++;
+	if (account > 0)
+		finish(p, send_transfer(p, account, 0, 1));
+	play_for(p, IDLE_MS);
+}
+
+static bool has_ended(struct play *p, void *op)
+{
+	(void)p;
+	return (*(const struct op **)op)->status != OP_PENDING;
+}
+
+struct inquiry {
+	const struct op *transfer;
+	uint64_t voted_seq;
+};
+
+static bool has_asked_or_ended(struct play *p, void *arg)
+{
+	struct inquiry *i = arg;
+	return has_ended(p, &i->transfer) ||
+		message_since(p, i->voted_seq, EVENT_SEND, NULL, lane_bit(PAYER), lane_bit(COORDINATOR));
+}
+
+/* A participant need not ask at all. One that does must do so within RESOLVE_MS, to meet its own deadline. */
+void ask_before_decision(struct play *p)
+{
+	enum { EXCHANGE_MS = 30 };
+	fund_payer(p);
+	play_fault(p, (struct fault){ .kind = FAULT_LATE, .from = lane_bit(PAYEE), .to = lane_bit(COORDINATOR),
+		.mean_ns = 2 * NS_PER_MS * RESOLVE_MS });
+	struct inquiry inquiry = { .transfer = send_transfer(p, 0, 1, 1) };
+	play_for(p, EXCHANGE_MS);
+	inquiry.voted_seq = trace_count(play_trace(p));
+	play_until(p, has_asked_or_ended, &inquiry, RESOLVE_MS);
+	play_for(p, EXCHANGE_MS);
+	play_heal(p);
+	play_for(p, 3 * RESOLVE_MS); /* a retry that has backed off may be twice the delay away */
+	bank_need_read(p);
+	bank_judge(p);
+}
+
 /* A coordinator without a timeout commits instead, so the copies are then ordinary duplicates. */
 void prepare_after_abort(struct play *p)
 {
-	enum { PARTITION_MS = 1500 };
-	play_for(p, IDLE_MS);
+	enum { PARTITION_MS = 1500, LONGEST_PARTITION_MS = 4800 };
+	fund_payer(p);
 	play_cut_one_way(p, lane_bit(COORDINATOR), lane_bit(PAYEE));
 	struct span lost = { .first = trace_count(play_trace(p)) + 1 };
 	const struct op *transfer = send_transfer(p, 0, 1, 1);
 	play_for(p, SHORT_DELAY_MS);
 	lost.last = trace_count(play_trace(p));
 	play_for(p, PARTITION_MS);
+	int64_t partition_ms = has_ended(p, &transfer) ? PARTITION_MS : LONGEST_PARTITION_MS;
+	play_until(p, has_ended, &transfer, partition_ms - PARTITION_MS);
 	play_heal(p);
-	play_for(p, RESOLVE_MS + 2 * PARTITION_MS);
+	play_for(p, RESOLVE_MS + 2 * partition_ms);
 	redeliver(p, lost);
 	play_for(p, RESOLVE_MS);
 	const struct op *op = play_ask(p, PAYEE, "{\"type\":\"balance\",\"account\":1}");

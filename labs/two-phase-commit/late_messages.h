@@ -12,6 +12,8 @@
 void repeat_old_messages(struct play *);
 /* A participant gets a transfer's first message only after n1 has given up waiting for its vote. */
 void prepare_after_abort(struct play *);
+/* One vote is held until the other participant has asked for the decision. */
+void ask_before_decision(struct play *);
 /* Crashes n1 at each step of a transfer, alone and with a participant. The nodes must then resolve it on their own,
  * without a new request to n1. */
 void recover_while_idle(struct play *);

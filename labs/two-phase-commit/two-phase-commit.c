@@ -277,7 +277,9 @@ static const struct test tests[] = {
 			.needs = EXACT_TIME },
 		{ "outage", "n1 is down for a minute while participants are in doubt", .play = outlast_doubt,
 			.needs = EXACT_TIME },
-		{ "each-step", "n1 crashes at each step, for 10 s", .play = day_play }) },
+		{ "each-step", "n1 crashes at each step, for 10 s", .play = day_play },
+		{ "early-question", "a participant may ask while n1 still waits for a vote", .play = ask_before_decision,
+			.needs = EXACT_TIME }) },
 	{ STORMS, .points = 5, BANK(coordinator),
 		.day = { .clients = 6, .rate = 60, .ms = 1500, .answer_ms = 1000, .weather = "storm for 1500ms" },
 		.phases = PHASES(

@@ -66,7 +66,7 @@ class UncheckedRecovery(LabCase):
         return self.dlab(*command.split(), "--", *server("echo"), status=status).unwrapped
 
     def test_clients_that_wait_until_the_end_are_reported(self):
-        for faults in "1s kill n1 for 500ms", "1s kill n1; 1500ms start n1", "1s loss clients > n1 100% for 500ms":
+        for faults in "1s kill n1 for 500ms", "1s kill n1; 1500ms start n1", "1s kill n1; 1s loss 50% for 500ms":
             self.assertIn(self.WARNING, self.output("test shop", f"faults: {faults}"))
         self.assertIn(self.WARNING, self.output("check-lab labs/shop", "faults: 1s kill n1 for 500ms", status=1))
 

@@ -68,7 +68,8 @@ OTHER_TIMEOUTS = [
 LABS = {lab_id for lab_id, *_ in TIMEOUTS} | {"swim"}
 
 # Without DLAB_SOAK=1 or names, only these wrong nodes run, and the references on their tests.
-SAMPLE = ("raft/counts_old_votes",)
+SAMPLE = ("raft/counts_old_votes", "raft/truncates_and_sends_with_heartbeats", "raft/refusal_moves_match",
+          "raft/removed_leader_stands", "raft-kv/lease_forgotten_in_restart", "pbft/accepts_any_new_view")
 
 
 def reference_of(lab_id, tree=ROOT):
