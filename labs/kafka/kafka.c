@@ -505,7 +505,7 @@ static void delay_joins(struct play *p)
 		const struct op *last = need_send(p, leader, NULL, &if_healthy);
 		play_pause(p, other(p, leader, 0));
 		play_pause(p, other(p, leader, 1));
-		play_for(p, ABSENT_MS);
+		isr_await_removal(p, lanes_all_nodes(play_lanes(p)) & ~lane_bit(leader), ABSENT_MS);
 		struct late_requests held = late_requests_hold(p, leader, "lin-kv", "cas");
 		play_resume(p, other(p, leader, 0));
 		play_resume(p, other(p, leader, 1));
@@ -637,7 +637,7 @@ static void restore_leader(struct play *p, int old)
 	if (leader != old) {
 		cut_from_services(p, 3 - old - leader);
 		play_kill(p, leader);
-		play_for(p, 2000);
+		isr_await_removal(p, lane_bit(leader), 2000);
 	}
 }
 

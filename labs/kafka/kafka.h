@@ -48,6 +48,8 @@ struct isr_metadata isr_next_leader(struct play *, uint64_t since, uint64_t unti
 struct isr_metadata isr_await_leader(struct play *);
 /* Waits until the ISR holds every broker. */
 struct isr_metadata isr_await_all(struct play *);
+/* Waits `least_ms`, and then until one of these brokers has left the ISR, for 5 s at most. Demands nothing. */
+void isr_await_removal(struct play *, lane_set absent, int64_t least_ms);
 /* Waits until the ISR has held every broker for a while, without a change of the metadata, or until the limit. */
 void isr_settle(struct play *, int64_t limit_ms);
 /* The current metadata in words. */

@@ -249,6 +249,13 @@ struct isr_metadata isr_await_all(struct play *p)
 		.lesson_rule = RULE_FULL_ISR });
 }
 
+void isr_await_removal(struct play *p, lane_set absent, int64_t least_ms)
+{
+	play_for(p, least_ms);
+	for (int64_t ms = least_ms; ms < KAFKA_RECOVERY_MS && (current(p).isr & absent) == absent; ms += LOOK_MS)
+		play_for(p, LOOK_MS);
+}
+
 void isr_settle(struct play *p, int64_t limit_ms)
 {
 	const int64_t until_ns = play_now(p) + limit_ms * NS_PER_MS;

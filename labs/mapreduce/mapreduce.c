@@ -13,6 +13,7 @@
 #include "kit.h"
 #include "live_check.h"
 #include "live_setup.h"
+#include "mapreduce_backups.h"
 #include "mark.h"
 #include "model_bounds.h"
 #include "need_field.h"
@@ -684,6 +685,20 @@ static void deliver_stale_tasks(struct play *p)
 	judge(p);
 }
 
+/* Either straggler's task may be the first to get a backup. */
+static void answer_tasks_twice(struct play *p)
+{
+	enum { IDLE_MS = 4000, WAIT_MS = 30000 };
+	for (int straggler = 2; straggler < play_nodes(p); straggler++) {
+		play_for(p, IDLE_MS);
+		const struct op *job = play_send_body(p, -1, 0, slice_of(COUNT(3)), WAIT_MS);
+		hold_results_until_backup(p, straggler);
+		play_wait(p, job);
+		need_answer(p, job);
+	}
+	judge(p);
+}
+
 /* With one worker, a shuffle that fetches all pairs at once meets the limit on a message's size. */
 static void index_four_pages(struct play *p)
 {
@@ -787,7 +802,9 @@ static const struct test tests[] = {
 		.phases = PHASES(
 			{ "replies", "one worker's messages are late, and some come twice", .play = day_play },
 			{ "stale-tasks", "restarted workers get tasks of the previous job",
-				.play = deliver_stale_tasks }) },
+				.play = deliver_stale_tasks },
+			{ "both-copies", "a task and its backup finish before another task",
+				.play = answer_tasks_twice, .needs = EXACT_TIME }) },
 	{ .id = "combine", .title =
 		"traffic is smaller than the input", .points = 5, .kind = TEST_EFFICIENCY, EACH(5, combine),
 		.day = { ASK(COUNT(12)), .count = 1, .weather = DISK } },

@@ -727,6 +727,17 @@ static const char *why_refused(struct play *p, const struct op *op)
 		NULL;
 }
 
+/* An error that comes after the client has given up cannot be checked. */
+static void note_failed_puts(struct play *p)
+{
+	bool has_error = false, has_timeout = false;
+	FOR_OPS(op, p, "put") {
+		has_error |= op->status != OP_OK && op->answer.n;
+		has_timeout |= !op->answer.n;
+	}
+	play_sometimes(p, has_error || !has_timeout, "a put without a quorum gets its error before the client gives up");
+}
+
 #define PART(word, says, ask, rules) { .id = word, .title = says, .begin = begin, .next = ask, \
 	.again = then_write, .judge = rules, .unanswered = why_refused }
 static const struct part enough = PART("enough", "read and write quorums", next_own, judge),
@@ -870,7 +881,7 @@ static const struct test tests[] = {
 	{ .id = "cut-322", .title = "partition with n = 3, r = 2, w = 2", CUT(3), NRW(3, 2, 2), .day = { HALVES,
 		.answered = 30 } },
 	{ .id = "cut-313", .title = "partition with n = 3, r = 1, w = 3", CUT(3), NRW(3, 1, 3), .day = { HALVES,
-		.answered = 20 } },
+		.answered = 20 }, .check = note_failed_puts },
 	{ .id = "cut-331", .title = "partition with n = 3, r = 3, w = 1", CUT(3), NRW(3, 3, 1), .day = { HALVES,
 		.answered = 3 } },
 	{ .id = "cut-311", .title = "partition with n = 3, r = 1, w = 1", CUT(3), NRW(3, 1, 1), .day = { HALVES,
