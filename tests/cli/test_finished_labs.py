@@ -69,8 +69,10 @@ class Storms(LearnerTest):
     def test_a_finished_lab_offers_its_use(self):
         self.dlab("next chat")
         (self.work / "chat/chat.c").write_text((ROOT / "solutions/chat/c/chat.c").read_text())
-        self.says("watch chat")
-        self.terminal.start(self.work, [DLAB, "watch", "chat"])
+        self.dlab("test chat -t room -t causal -t total --seeds 1")
+        self.terminal.start(self.work, [DLAB])
+        self.terminal.wait("chat, part crash")
+        self.terminal.press("t")
         self.terminal.wait("Press u to use what you built")
         self.terminal.press("u")
         self.terminal.wait("dlab run chat --serve")
