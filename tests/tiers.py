@@ -92,6 +92,7 @@ def checks_of_labs():
     yield script("labs/live_pictures.py", name="labs, live pictures", minutes=20, labs=labs)
     yield script("labs/live_rules.py", name="labs, live rules", minutes=30, labs=labs)
     yield script("labs/live_blame.py", name="labs, live blame", minutes=30, labs=labs)
+    yield script("labs/old_data.py", name="old data of the labs", minutes=30, labs=labs)
     yield script("labs/walks.py", name="labs, walks", minutes=20,
                  labs=tuple(lab for lab in labs if (ROOT / "solutions" / lab / "walk").is_dir()))
 
@@ -116,6 +117,7 @@ def slower():
                  "Python.test_a_launcher", name="pdb")
     yield script("debug/test_java.py", "Java.test_project", "Java.test_changed_code_and_an_editor", name="jdb")
     yield from (script(f"lessons/{name}") for name in ("form.py", "syllabus.py", "test_diagram.py"))
+    yield script("lessons/use_it.py", minutes=20)
     yield script("labs/check-tutorial.py", name="the manual's examples")
     yield script("hostile/boxes.py", alone=True)
     yield Suite("strict", ["sh", "-c", 'make -s -C "$ROOT" strict && echo "1 passed, 0 failed"'], minutes=30,
@@ -189,6 +191,8 @@ def soak():
     yield script("forms/libraries.py", minutes=30)
     yield script("sdk/languages.py", minutes=60)
     yield script("sdk/newest_runtimes.py", minutes=60)
+    yield script("lessons/use_it.py", "-f", "docker", name="the lessons' uses, on docker", minutes=60, alone=True,
+                 needs=("deps-docker",))
     yield script("lessons/breaks.py", minutes=60)
     yield script("lessons/figures.py", "--check", minutes=60)
     yield script("lessons/snippets.py", minutes=20)

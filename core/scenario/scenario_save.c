@@ -150,7 +150,7 @@ void recording_add(struct recording *r, const struct event *event)
 	follow_instant(r, event);
 	if (tells_of_loaded_state(event))
 		err_set(&r->problem,
-			"a scenario cannot repeat this run, because it cannot hold the files of --data or --input");
+			"a scenario cannot repeat this run, because it cannot hold --data or --input");
 	if (!command.s || run_command_check(r->lanes, command, r->sockets, &ignored) != 0)
 		return; /* a mistyped command had no effect */
 	struct slice word = line_take_word(&rest);

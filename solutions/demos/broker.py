@@ -1,6 +1,6 @@
 """The node of the poison-message demo: draws each queue, and every delivery that needs an ack.
 The file is not named after its lab, because queue.py would hide Python's own module."""
-from drawing import Picture, after_each_event, announce_logs, item, reference
+from drawing import Picture, after_each_event, announce_logs, item, latest, reference
 
 broker = reference("queue", "broker")
 COLUMNS, DELIVERIES = 3, 6
@@ -55,7 +55,7 @@ class Drawn(broker.Broker):
             for ready in (self.ready(name, message) for message in subscription["queue"] if "consumer" not in message):
                 yield ready._replace(at=f"{name}/{ready.text['order']}") if ready.at in names else ready
                 names.add(ready.at)
-        for number, each in list(enumerate(self.deliveries, 1))[-DELIVERIES:]:
+        for number, each in latest(self.deliveries, DELIVERIES, 1):
             yield item(f"delivery{number}", f"{each['consumer']}: {each['msg']} job", str(each["msg"]),
                        colour="green" if each["outcome"] == "acked" else None,
                        settled=each["outcome"] == "acked", row="deliveries", order=number,

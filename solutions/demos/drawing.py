@@ -56,6 +56,12 @@ def own_row(node: Any, label: str, **keys: Any) -> Item:
     return item(node.node_id, label, row=node.node_id, empty=True, rank=node.node_ids.index(node.node_id), **keys)
 
 
+def latest(log: list[Any], count: int, first_number: int = 0) -> Iterable[tuple[int, Any]]:
+    """The last entries, with their numbers. A picture is redrawn after every event, so it must not read a whole log."""
+    start = max(0, len(log) - count)
+    return enumerate(log[start:], first_number + start)
+
+
 class Picture:
     """This node's part of a picture, such as "graph:overlay"."""
 

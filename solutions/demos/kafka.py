@@ -1,7 +1,7 @@
 """The node of the high-watermark demo: the reference solution, which also draws its log and the high watermark."""
 from collections.abc import Iterator
 
-from drawing import Item, Picture, after_each_event, announce, item, reference
+from drawing import Item, Picture, after_each_event, announce, item, latest, reference
 
 kafka = reference("kafka")
 SHOWN = 6  # entries
@@ -13,6 +13,7 @@ def describe(entry: dict) -> str:
 
 class DrawnBroker(kafka.Broker):
     def __init__(self, node, state):
+        self.committed_keys = set()
         super().__init__(node, state)
         self.logs = Picture(node, "axis:the log of each broker")
         self.watermark = Picture(node, self.logs.what)
@@ -33,6 +34,7 @@ class DrawnBroker(kafka.Broker):
     def commit(self, end: int) -> None:
         before = {name: group.generation for name, group in self.state.groups.items()}
         is_new = self.leading and self.high_watermark >= self.epoch_start
+        self.committed_keys.update(entry["request"].get("key") for entry in self.log.entries[self.high_watermark:end])
         super().commit(end)
         for name, group in self.state.groups.items():
             if is_new and group.generation != before.get(name):
@@ -49,10 +51,11 @@ class DrawnBroker(kafka.Broker):
 
     def log_items(self) -> Iterator[Item]:
         """Clients get offsets within a key, which are positions in the log only if it has nothing else."""
-        keys = {entry["request"].get("key") for entry in self.log.entries}
+        keys = {entry["request"].get("key") for entry in self.log.entries[self.high_watermark:]}
+        keys |= self.committed_keys
         yield item(self.me, row=self.me, empty=True, rank=self.node.node_ids.index(self.me),
                    unit="offset" if len(keys) <= 1 else "position", min=0, max=max(3, len(self.log)), last=SHOWN)
-        for offset, entry in list(enumerate(self.log.entries))[-SHOWN:]:
+        for offset, entry in latest(self.log.entries, SHOWN):
             committed = offset < self.high_watermark
             key = f"{entry['request']['key']}: " if len(keys - {None}) > 1 and "key" in entry["request"] else ""
             yield item(f"{self.me}/{offset}", key + describe(entry), tone=entry["epoch"], settled=committed,

@@ -20,6 +20,7 @@ class DrawnReplica(pbft.Replica):
         before, decided = self.executed, dict(self.decided)
         super().execute()
         self.history.update({number: decided[number] for number in decided if before < number <= self.executed})
+        self.history = dict(sorted(self.history.items())[-SHOWN:])
 
     def carry_over(self, changes):
         self.active_view = self.view

@@ -1,10 +1,11 @@
 """The node of the stale-read-right demo: the reference solution, which also draws the requests in its log."""
 from collections.abc import Iterator
+from itertools import islice
 
 from drawing import Item, Picture, after_each_event, announce, before_each_reply, item, own_row, reference
 
 raft_kv = reference("raft-kv")
-COLUMNS, SHOWN = 3, 4
+COLUMNS, SHOWN, SHOWN_KEYS = 3, 4, 20
 STUCK_MS = raft_kv.ELECTION_MS[1]
 
 
@@ -27,8 +28,11 @@ class DrawnRaftKv(raft_kv.RaftKv):
         if body["type"] == "read_ok":
             self.outcomes.setdefault(self.applied, f"returned {body['value']}")
 
-    def requests(self) -> dict[int, dict]:
-        return {index: entry["op"] for index, entry in enumerate(self.log, self.snapshot["index"] + 1) if entry["op"]}
+    def requests_after(self, previous: int) -> Iterator[tuple[int, dict]]:
+        """With their indexes, newest first."""
+        for index in range(self.last_index(), previous, -1):
+            if op := self.log[index - self.snapshot["index"] - 1]["op"]:
+                yield index, op
 
     def apply(self, index):
         op = self.log[index - self.snapshot["index"] - 1]["op"] or {}
@@ -40,10 +44,10 @@ class DrawnRaftKv(raft_kv.RaftKv):
         super().apply(index)
 
     def truncate_and_append(self, previous, entries):
-        before = self.requests()
+        before = list(self.requests_after(previous))
         super().truncate_and_append(previous, entries)
-        after = self.requests()
-        for index, op in before.items():
+        after = dict(self.requests_after(previous))
+        for index, op in reversed(before):
             if after.get(index) != op:
                 announce(self.node, f"discards #{index}, {describe(op)}, which was never committed")
 
@@ -67,13 +71,15 @@ class DrawnRaftKv(raft_kv.RaftKv):
 
     def items(self) -> Iterator[Item]:
         me, stuck = self.node.node_id, self.stuck()
-        state = [f"term {self.term}", *(f"{key} = {value}" for key, value in self.store.map.items())]
+        pairs = islice(self.store.map.items(), SHOWN_KEYS)
+        state = [f"term {self.term}", *(f"{key} = {value}" for key, value in pairs)]
+        shown = list(islice(self.requests_after(self.snapshot["index"]), SHOWN - bool(stuck)))
         yield own_row(self.node, f"{me} {self.role}", size=COLUMNS, detail=", ".join(state))
-        for index, op in list(self.requests().items())[bool(stuck) - SHOWN:]:
+        for index, op in reversed(shown):
             yield self.entry_item(index, op, index in stuck)
         if stuck:
             yield item(f"{me}/acks", f"{self.acks(min(stuck))} of {len(self.members())} have it", mark="gone",
-                       detail="no majority", row=me, order=max(self.requests()) + 1, size=1)
+                       detail="no majority", row=me, order=shown[0][0] + 1, size=1)
 
 
 raft_kv.main(DrawnRaftKv)

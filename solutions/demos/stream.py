@@ -1,5 +1,5 @@
 """The node of the watermarks demo: draws events, watermarks and windows on the axis of event time."""
-from drawing import Picture, after_each_event, announce_logs, item, reference
+from drawing import Picture, after_each_event, announce_logs, item, latest, reference
 
 stream = reference("stream")
 PICTURE = "axis:events, watermarks and windows"
@@ -29,7 +29,7 @@ class DrawnSource(stream.Source):
             return
         row = {"row": f"source {me}", "rank": int(me[1:]), "tone": me}
         events = [item(f"{me}.{i}", f"value {event['value']}", from_=event["time"], **row)
-                  for i, event in list(enumerate(self.events))[-SHOWN:]]
+                  for i, event in latest(self.events, SHOWN)]
         progress = item(me, f"watermark {self.watermark}", from_=0, to=self.watermark or None, **row)
         self.picture.draw([progress, *events])
 

@@ -2,7 +2,7 @@
 logs of a view change."""
 from collections.abc import Iterator
 
-from drawing import Item, Picture, after_each_event, announce_logs, item, reference
+from drawing import Item, Picture, after_each_event, announce_logs, item, latest, reference
 
 vr = reference("vr")
 COLUMNS, ROWS, SHOWN = 4, 5, 5
@@ -42,7 +42,7 @@ class DrawnReplica(vr.Replica):
         role = "primary" if self.is_primary() else "backup" if self.status == vr.NORMAL else self.status
         yield item(me, f"{me} {role}", row=me, empty=True, rank=self.rank(), size=COLUMNS, rows=ROWS,
                    detail=None if self.status == vr.RECOVERING else f"view {self.view}")
-        for op, entry in list(enumerate(self.log, 1))[-SHOWN:]:
+        for op, entry in latest(self.log, SHOWN, 1):
             yield self.entry(me, op, entry, detail="committed" if op <= self.commit else "uncommitted")
         if self.choice and self.is_primary():
             yield item("choice", self.choice[0], row="view change", rank=len(self.node.node_ids), size=COLUMNS,
@@ -54,7 +54,7 @@ class DrawnReplica(vr.Replica):
         (view, log), row = self.offered, f"{self.node.node_id}-offer"
         yield item(row, f"{self.node.node_id}'s old log", row=row, empty=True, rank=self.rank() - 0.5, mark="gone",
                    detail=f"from view {view}")
-        for op, entry in list(enumerate(log, 1))[-SHOWN:]:
+        for op, entry in latest(log, SHOWN, 1):
             kept = self.log[op - 1:op] == [entry]
             yield self.entry(row, op, entry, mark=None if kept else "gone", detail="committed" if kept else "discarded")
 

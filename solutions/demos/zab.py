@@ -1,7 +1,7 @@
 """The node of the zab-truncate demo: the reference solution, which also draws its history, and what it truncated."""
 from collections.abc import Iterator
 
-from drawing import Item, Picture, after_each_event, announce_logs, item, reference
+from drawing import Item, Picture, after_each_event, announce_logs, item, latest, reference
 
 zab = reference("zab")
 COLUMNS, ROWS, SHOWN = 2, 4, 3
@@ -35,7 +35,7 @@ class DrawnVoter(zab.Voter):
         role = "leader" if self.leadership else "follower" if self.leader else "looking"
         yield item(me, f"{me} {role}", row=me, empty=True, rank=self.rank, size=COLUMNS, rows=ROWS,
                    detail=f"epoch {self.history.current_epoch}")
-        for i, txn in list(enumerate(self.history.txns))[-SHOWN:]:
+        for i, txn in latest(self.history.txns, SHOWN):
             replaces = before and i == self.history.length_through(before[2])
             yield self.txn_item(me, i, txn, "committed" if i < self.delivered else "proposed",
                                 mark="focus" if replaces else None if i < self.delivered else "faint",
@@ -47,7 +47,7 @@ class DrawnVoter(zab.Voter):
         (epoch, txns, after), row = self.history.before, f"{self.node.node_id}-before"
         yield item(row, f"{self.node.node_id} before sync", row=row, empty=True, rank=self.rank - 0.5,
                    detail=f"epoch {epoch}")
-        for i, txn in list(enumerate(txns))[-SHOWN:]:
+        for i, txn in latest(txns, SHOWN):
             kept = txn["zxid"] <= after
             yield self.txn_item(row, i, txn, "committed" if kept else "TRUNCATED", mark=None if kept else "gone")
 

@@ -98,7 +98,7 @@ def main():
     options = parser.parse_args()
     for lab in (Lab(row) for row in json.loads(dlab("list --json").stdout)["labs"] if row["id"] in options.labs):
         nodes = [node for *node, only_part in nodes_of(lab) if not only_part]
-        for name, language, source in nodes if options.all_nodes else nodes[:1]:
+        for name, language, source in nodes if options.all_nodes and options.fabric != "docker" else nodes[:1]:
             tally.attempt(name, follow_lesson, lab, language, source, options.fabric)
     if "capstone" in options.labs:
         tally.attempt("capstone", follow_capstone, options.fabric)

@@ -109,7 +109,7 @@ class History:
 
     def save(self) -> None:
         """Writes only the end of the history. Once that is long, it becomes a segment, which never changes."""
-        end = {"start": self.start, "txns": self.txns[self.start:]}
+        end: Json = {"start": self.start, "txns": self.txns[self.start:]}
         self.node.save("history", {"accepted_epoch": self.accepted_epoch, "current_epoch": self.current_epoch,
                                    "segments": self.segments, **end})
         if len(self.txns) - self.start >= SEGMENT_TXNS:
