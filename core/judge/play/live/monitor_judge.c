@@ -9,9 +9,9 @@ enum {
 	SHORT_HISTORY = 100, /* so many requests are judged after every reply, while the run waits */
 	PATIENCE_MS = 100,   /* but only until the checker has used this much CPU time */
 	PATIENCE_REAL = 10,  /* or so many times as much real time, since a grader program is another process */
-	IDLE_PER_JUDGE = 30, /* afterwards, judging takes one part in so many of the real time */
 	FAREWELL_MS = 500,   /* the same after a signal, as when the dashboard undoes a command */
-	POLL_MS = 10,
+	IDLE_PER_JUDGE = 30, /* judging a long history takes one part in so many of the time */
+	POLL_MS = 10, REST_STEP_MS = 200,
 	JUDGE_LIMIT_S = 10
 };
 
@@ -26,6 +26,25 @@ static int64_t cpu_ns_of(int who)
 	getrusage(who, &used);
 	return (used.ru_utime.tv_sec + used.ru_stime.tv_sec) * NS_PER_S +
 		(used.ru_utime.tv_usec + used.ru_stime.tv_usec) * NS_PER_US;
+}
+
+static struct run_clocks read_clocks(const struct play *p)
+{
+	return (struct run_clocks){ clock_ns(), cpu_ns_of(RUSAGE_SELF), play_now(p) };
+}
+
+/* A script outruns the real time, and never waits for a user. Only its CPU time counts as rest, or else a busy machine
+ * would raise the checkers' share. */
+static void count_rest(struct play *p)
+{
+	struct monitor *m = p->monitor;
+	int64_t real_ns = clock_ns() - m->rested.real_ns;
+	if (real_ns < REST_STEP_MS * NS_PER_MS)
+		return;
+	struct run_clocks now = read_clocks(p);
+	bool is_script = now.run_ns - m->rested.run_ns > 2 * real_ns;
+	m->rest_ns -= is_script ? now.cpu_ns - m->rested.cpu_ns : real_ns;
+	m->rested = now;
 }
 
 static void answer_with_outcome(void *play, struct buf *answer)
@@ -76,7 +95,8 @@ static void end_trial(struct play *p)
 	if (!answer)
 		check_run_stop(p, c, "the checker's finding cannot be read");
 	int64_t cost_ns = m->fork_ns + m->trial.cpu_ns + json_get_int(answer, "grader_ns", 0);
-	m->judge_after_ns = clock_ns() + cost_ns * IDLE_PER_JUDGE;
+	m->rest_ns = cost_ns * IDLE_PER_JUDGE;
+	m->rested = read_clocks(p);
 	m->needs_past |= json_is_true(json_get(answer, "past"));
 	json_decref(answer);
 	if (m->mode == MONITOR_FAILS && json_get(outcome, "violation")) { /* this process needs the finding */
@@ -181,9 +201,9 @@ int monitor_judge_if_due(struct play *p)
 	if (!has_work(m))
 		return -1;
 	bool is_short = count_requests(m) <= SHORT_HISTORY && !m->is_slow;
-	int64_t idle_ns = m->judge_after_ns - clock_ns();
-	if (!is_short && idle_ns > 0)
-		return (int)(idle_ns / NS_PER_MS) + 1;
+	count_rest(p);
+	if (!is_short && m->rest_ns > 0)
+		return REST_STEP_MS;
 	judge_in_turn(p, is_short ? PATIENCE_MS * NS_PER_MS : 0);
 	return m->judged ? POLL_MS : -1;
 }

@@ -33,6 +33,10 @@ struct check_run {
 	json_t *entry;          /* borrowed from the report */
 };
 
+struct run_clocks {
+	int64_t real_ns, cpu_ns, run_ns;
+};
+
 struct monitor {
 	struct history *drafts;   /* owned; of the load, or NULL */
 	enum monitor_mode mode;
@@ -51,7 +55,8 @@ struct monitor {
 	uint64_t judged_before;   /* of its history, as the trial sees it */
 	int64_t fork_ns;          /* the CPU time that its start took in this process */
 	size_t turn;              /* the check that is judged next */
-	int64_t judge_after_ns;   /* in real time */
+	int64_t rest_ns;          /* before the next trial, as of `rested` */
+	struct run_clocks rested;
 	size_t judge_at_requests; /* instead, with MONITOR_FAILS */
 	bool is_slow;             /* a trial has gone on in the background, so the run no longer waits for any */
 	bool needs_past;          /* a checker uses past.h */
