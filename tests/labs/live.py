@@ -27,6 +27,8 @@ SPARES_FIRST_NODE = "dag", "tendermint"
 REPAIRS = {"snapshot": ["all restore id=2 epoch=9"], "kademlia": ["n1 join id=0 via=n3", "n8 join id=14 via=n3"]}
 # The workloads of these labs include requests that must be refused, or transactions that conflict.
 LOAD_HAS_ERRORS = "codec", "spanner"
+# The references of these labs refuse other sizes.
+SIZES = {"cache": ("4", "7"), "shard-kv": ("6", "12")}
 READS = {"read", "get", "cp_read", "poll", "balance"}
 NEEDS_MORE_NODES = ("cache", "dfs", "hotstuff", "pbft", "saga", "shard-kv", "tendermint", "three-phase-commit",
                     "two-phase-commit")
@@ -133,7 +135,7 @@ def the_load_reads(lab, folder):
 
 def every_load_runs(lab, folder):
     for test in {test["part"]: test["id"] for test in row_of(lab)["tests"]}.values():
-        for nodes in "1", "2", "7":
+        for nodes in SIZES.get(lab, ("1", "2", "7")):
             run_load(lab, test, "2s", folder, "-n", nodes)
     run_load(lab, "storm", "120s", folder)
 

@@ -44,7 +44,7 @@ def need_no_accusation(path, context):
 
 
 def run_test(lab, command, folder, *options):
-    job = lab.grade("live", command, *options, "--seeds", "1", "--keep", "--brief", cwd=folder)
+    job = lab.grade("live", command, *options, "--seeds", "1", "--keep", "--brief", "--no-shrink", cwd=folder)
     assert job.runs, job.text
     return job.runs
 
