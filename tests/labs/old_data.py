@@ -12,7 +12,7 @@ from pathlib import Path
 sys.path.insert(1, str(Path(__file__).resolve().parents[1]))
 from harness import SOAK, dlab, tally
 from lab import Lab
-from live_rules import query, report_of
+from live_rules import need_no_accusation, query
 from serving import Server
 from soak import nodes_of
 
@@ -28,8 +28,7 @@ def old_data_accuses_nobody(lab, words, folder):
         output = dlab("run", lab.id, "-f", "sim", "--data", "kept", "--store", f"{number}.db", *words, typed=typed,
                       cwd=folder).stdout
         path = folder / f"{number}.db"
-        violation = report_of(path).get("violation")
-        assert not violation, f"run {number + 1}: {violation['rule']}: {violation['seen']}"
+        need_no_accusation(path, f"run {number + 1}")
         assert not query(path, f"SELECT 1 FROM events WHERE kind = {EVENT_EXIT}"), output[-2000:]
         succeeded = query(path, "SELECT 1 FROM operations WHERE status = 'ok'")
         assert succeeded or lab.waits or lab.id in NEEDS_A_SURVIVOR, f"no request succeeded in run {number + 1}"
