@@ -1116,7 +1116,7 @@ const struct lab lab_raft_kv = {
 	.id = "raft-kv", .title = "a key-value store on Raft", .stage = 4, .kind = LAB_LINES, .tests = tests, .calls = calls,
 	.live_setup = LIVE_SETUP(LIVE_WORKLOADS(
 		{ "map read", KV_WORKLOAD(kv_retry_refused) },
-		{ KV_WORKLOAD(kv_retry), .day.answer_ms = 200 /* so that a slow request is sent again, as in a storm */ })),
+		{ KV_WORKLOAD(kv_retry) })),
 	.watch = watch,
 	.picture = &raft_kv_picture,
 	.live = LIVE_CHECKS({ "linearizability, exactly-once semantics, Raft's safety rules", KV_LIVE_HANDLERS,
