@@ -105,7 +105,7 @@ class OldData(LiveTest):
 
         self.assert_passes(run("write key=1 value=5;write key=2 value=6"))
         self.assert_passes(run("read key=1;cas key=2 from=1 to=2;cas key=2 from=6 to=7;read key=2"))
-        self.assert_blames(run("write key=1 value=8 lose=true;read key=1"), "Linearizability")
+        self.assert_blames(run("cas key=2 from=7 to=9;write key=1 value=8 lose=true;read key=1"), "Linearizability")
 
 
 class OwnLabs(LiveTest):

@@ -41,6 +41,7 @@ struct kv_op {
 	bool led;              /* `next` is what the last answer named */
 	/* Only for typed requests (kv_live.h): */
 	bool is_stale;         /* its session has moved on, so a further reply means nothing */
+	bool is_ambiguous;     /* correct nodes may understand its fields in different ways */
 	bool repeats_value;    /* another update writes the same value to its key */
 };
 

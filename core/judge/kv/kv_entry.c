@@ -85,7 +85,7 @@ static bool is_traceable(struct play *p, const struct event *reply)
 		const struct op *op = history_at(play_history(p), i);
 		const struct kv_op *o = op->data;
 		if (op->return_seq == reply->seq)
-			return o && !o->is_stale && !op->extra &&
+			return o && !o->is_stale && !o->is_ambiguous &&
 				field_int(op->request, o->f == LIN_CAS ? "to" : "value", &number) == FIELD_READ;
 	}
 	return false;

@@ -25,27 +25,27 @@ static bool compares_exactly(const json_t *value)
 	return text ? !*text || text[strspn(text, "-0123456789")] : json_is_integer(value);
 }
 
-static int64_t take_field(struct play *p, struct op *op, const json_t *request, const char *name)
+static int64_t take_field(struct play *p, struct kv_op *o, const json_t *request, const char *name)
 {
 	const json_t *value = json_get(request, name);
-	op->extra |= !compares_exactly(value);
+	o->is_ambiguous |= !compares_exactly(value);
 	return live_number_of(p, value);
 }
 
-/* Sets op->extra if correct nodes may understand the request in different ways. */
-static struct kv_op read_operation(struct play *p, struct op *op)
+static struct kv_op read_operation(struct play *p, const struct op *op)
 {
 	json_t *request = field_document(op->request);
 	const json_t *session = json_get(request, "session");
-	struct kv_op o = { .kv = store_of(p), .key = take_field(p, op, request, "key"), .status = OP_PENDING,
+	struct kv_op o = { .kv = store_of(p), .status = OP_PENDING,
 		.seq = json_get_int(request, "seq", 0), .session = session ? live_number_of(p, session) : 0 };
+	o.key = take_field(p, &o, request, "key");
 	o.f = op_is(op, "read") ? LIN_READ : op_is(op, "write") ? LIN_WRITE : LIN_CAS;
 	if (o.f != LIN_READ)
-		o.value = take_field(p, op, request, o.f == LIN_CAS ? "to" : "value");
+		o.value = take_field(p, &o, request, o.f == LIN_CAS ? "to" : "value");
 	if (o.f == LIN_CAS)
-		o.from = take_field(p, op, request, "from");
+		o.from = take_field(p, &o, request, "from");
 	o.is_stale = session ? o.seq < 1 : json_get(request, "seq") != NULL;
-	op->extra |= json_get(request, "create_if_not_exists") != NULL;
+	o.is_ambiguous |= json_get(request, "create_if_not_exists") != NULL;
 	json_decref(request);
 	return o;
 }
@@ -197,8 +197,8 @@ void kv_live_judge(struct play *p)
 	for (size_t i = 0; i < kv->n; i++)
 		if (was_refused(kv->ops[i]))
 			kv->ops[i]->status = OP_FAILED;
-	FOR_OPS(op, p, NULL)
-		if (op->extra && op->data && ((struct kv_op *)op->data)->status != OP_FAILED)
+	for (size_t i = 0; i < kv->n; i++)
+		if (kv->ops[i]->is_ambiguous && kv->ops[i]->status != OP_FAILED)
 			live_doubt(p, "a request has a field that is not a plain number or word, which correct nodes may compare "
 				"in different ways");
 	mark_repeated_values(p, kv);
