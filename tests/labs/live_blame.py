@@ -21,6 +21,7 @@ from random_user import MENU_FAULTS, random_user
 from soak import nodes_of
 
 LARGEST_CLUSTER = 7
+CHECKER_FAILURES = "made no progress|killed by signal|exited with|cannot be read|its checker"
 MESSAGES = "SELECT t / 1000, kind, src, dst, text FROM events WHERE msg > 0 AND t < {} ORDER BY seq"
 
 
@@ -61,7 +62,7 @@ def blames_no_correct_node(lab, scenarios, seed, folder, counts):
                    "beyond the fault model": int("assumption" in report.get("violation", {}))})
     need_no_accusation(folder / "run.db", user.script())
     assert report["checks"] or nodes != usual or "--test" in options, "the run checks no rule"
-    assert not [why for why in stopped if why.startswith(("the checker ", "its checker"))], (stopped, user.script())
+    assert not [why for why in stopped if re.search(CHECKER_FAILURES, why)], (stopped, user.script())
 
 
 def need_same_violation(lab, command, violation, folder):

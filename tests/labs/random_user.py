@@ -19,6 +19,7 @@ class RandomUser:
         self.process, self.rng, self.faults, self.has_sockets = process, rng, faults, lab.waits
         self.typed, self.requests, self.output = [], [], ""
         self.roaming = rng.choice([0, 0.5, 0.7])  # some lessons promise nothing unless all requests go to n1
+        self.repeating = rng.choice([0, 0.25])  # a repeated value ends some checks
         self.nodes = re.findall(r"^  (n\d+) +(?:up|down)", self.type("state"), re.M)
 
     def type(self, *commands):
@@ -46,7 +47,7 @@ class RandomUser:
     def request(self):
         """Some repeat an earlier request, with the same values."""
         rng = self.rng
-        choices = self.requests if self.requests and rng.random() < 0.15 else self.menu()
+        choices = self.requests if self.requests and rng.random() < self.repeating else self.menu()
         if not choices:
             return ""
         self.requests.append(rng.choice(choices))

@@ -8,7 +8,9 @@
 #include "demo_nodes.h"
 #include "files.h"
 #include "lab_folder.h"
+#include "lab_search.h"
 #include "reference.h"
+#include "run_command.h"
 #include "scenario_test.h"
 #include "server_lab.h"
 #include "workspace.h"
@@ -190,6 +192,16 @@ static int use_stored_run(struct demo_cluster *c, const struct scenario *s, cons
 	return add_node(c, s, command, e);
 }
 
+/* A saved run needs its lab's checks and load. Other demos of a lab without C play unchecked. */
+static bool offer_lab(const struct scenario *s, const struct lab *lab)
+{
+	const char *folder = registry_folder(lab->id);
+	bool has_load = false;
+	for (size_t i = 0; i < s->actions_n; i++)
+		has_load |= run_is_load_on(slice_of(s->actions[i].text));
+	return !folder || ((s->line[SETTING_CLIENTS] || has_load) && lab_search_pass_on(folder));
+}
+
 int demo_cluster_init(struct demo_cluster *c, const struct scenario *s, const char *fabric, uint64_t seed,
 	char *const *command, struct err *e)
 {
@@ -214,8 +226,8 @@ int demo_cluster_init(struct demo_cluster *c, const struct scenario *s, const ch
 		add_word(c, xstrdup("--etcd"));
 	if (s->sockets)
 		add_word(c, xstrdup("--sockets"));
-	/* The name of a socket lab implies --sockets. The child starts in another folder, and finds only built-in labs. */
-	if (lab && (lab->kind == LAB_SOCKETS) == s->sockets && !registry_folder(lab->id))
+	/* The name of a socket lab implies --sockets. */
+	if (lab && (lab->kind == LAB_SOCKETS) == s->sockets && offer_lab(s, lab))
 		add_word(c, xstrdup(lab->id));
 	/* A scenario has all the settings of the node that it was written for. A learner's node may need the tests' too. */
 	if (!command || !is_bundled(s))

@@ -88,6 +88,17 @@ int lab_search_restrict(const char *const *folders, struct err *e)
 	return *folders ? err_set(e, "the path of a lab cannot contain a colon: %s", *folders) : 0;
 }
 
+bool lab_search_pass_on(const char *folder)
+{
+	const char *before = getenv(LABS_VARIABLE);
+	if (strchr(folder, ':'))
+		return false;
+	char *list = xasprintf("%s:%s", folder, before ? before : "");
+	setenv(LABS_VARIABLE, list, 1);
+	free(list);
+	return true;
+}
+
 bool lab_search_is_restricted(void)
 {
 	return getenv(RESTRICTED_VARIABLE) != NULL;

@@ -17,5 +17,7 @@ void lab_search(const char *command, void (*warn)(const struct err *));
 int lab_search_restrict(const char *const *folders, struct err *);
 /* Whether this process or an ancestor has called lab_search_restrict. */
 bool lab_search_is_restricted(void);
+/* Lets a child dlab find the lab in this absolute folder, wherever it starts. False if the path has a colon. */
+bool lab_search_pass_on(const char *folder);
 
 #endif
