@@ -2,6 +2,7 @@
  * replicas are Byzantine (lie.h). Replicas may pause and messages may be lost, but no replica restarts. */
 #include "live_check.h"
 #include "live_setup.h"
+#include "model_bounds.h"
 #include "parts/bft_catch_up.h"
 #include "hotstuff.h"
 #include "parts/elective_pictures.h"
@@ -205,7 +206,7 @@ const struct lab lab_hotstuff = {
 	.picture = &hotstuff_picture,
 	.live = LIVE_CHECKS(
 		{ "no equivocation, the rules of votes and locks", .judge = hotstuff_need_rules,
-			.broken_assumption = live_too_many_liars },
+			.applies = live_has_peers, .broken_assumption = live_too_many_liars },
 		{ LEDGER_LIVE_CHECK, .judge = ledger_judge }),
 	.rules = LESSON_RULES(RULE(28, "first vote"), RULE(1, "signatures"), RULE(1, PROPERTY_MESSAGE_FORMAT),
 		RULE(14, "quiescence"), RULE_IN("pacemaker", 23, "quiescence"), RULE(16, "agreement"),

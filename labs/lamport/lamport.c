@@ -9,6 +9,7 @@
 #include "kit.h"
 #include "live_check.h"
 #include "live_setup.h"
+#include "model_bounds.h"
 #include "parts/edge_values.h"
 #include "parts/liveness.h"
 #include "parts/logical_clock.h"
@@ -548,11 +549,6 @@ static void judge_typed_locks(struct play *p)
 	need_lock_rules(p, hold, n);
 }
 
-static bool has_peers(struct play *p)
-{
-	return play_nodes(p) > 1;
-}
-
 /* Rule 15. Each message that arrives must be the next one that was sent on its link. */
 static const char *why_lock_may_fail(struct play *p)
 {
@@ -654,7 +650,7 @@ const struct lab lab_lamport = {
 	.live = LIVE_CHECKS(
 		{ "the clock condition", "event receive send", .request = clock_live_request, .judge = need_clock_condition },
 		{ "total order", "order", .each = check_order },
-		{ "mutual exclusion, fairness", "lock unlock", .applies = has_peers, .request = pair_lock,
+		{ "mutual exclusion, fairness", "lock unlock", .applies = live_has_peers, .request = pair_lock,
 			.judge = judge_typed_locks, .assumes = FAULT_BIT(FAULT_KILL), .broken_assumption = why_lock_may_fail }),
 	.rules = LESSON_RULES(
 		RULE(RULE_CLOCK_CONDITION, "every event advances the clock"),

@@ -2,6 +2,7 @@
  * 3f + 1 validators are Byzantine (lie.h). Validators may pause and messages may be lost, but no validator restarts. */
 #include "live_check.h"
 #include "live_setup.h"
+#include "model_bounds.h"
 #include "parts/bft_catch_up.h"
 #include "field.h"
 #include "parts/elective_pictures.h"
@@ -177,7 +178,7 @@ const struct lab lab_tendermint = {
 	.picture = &tendermint_picture,
 	.live = LIVE_CHECKS(
 		{ "no equivocation, the rules of votes and locks", .judge = tendermint_need_rules,
-			.broken_assumption = live_too_many_liars },
+			.applies = live_has_peers, .broken_assumption = live_too_many_liars },
 		{ LEDGER_LIVE_CHECK, .judge = ledger_judge }),
 	.rules = LESSON_RULES(RULE(28, "first vote"), RULE(1, "signatures"), RULE(1, PROPERTY_MESSAGE_FORMAT),
 		RULE(9, "agreement"), RULE(9, "correct replies"), RULE(9, "exactly-once semantics"),

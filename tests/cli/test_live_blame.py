@@ -2,6 +2,7 @@
 """Which violations a live run excuses, what its saved file repeats, and that no command destroys it."""
 import json
 import re
+import resource
 import shutil
 import subprocess
 
@@ -31,6 +32,10 @@ VIOLATIONS = [
     ("exactly-once", COUNTS_COPIES, "skew n1 +1s; " + BY_HAND.format("1"), "the clock of n1"),
     ("raft-kv", "tests/right/raft-kv/lease.py", NEW_LEADER.format(20), "lease"),
     ("raft-kv", LOCAL_READS, NEW_LEADER.format("2s"), None),
+    ("broadcast", "tests/wrong/broadcast/doubles_values.py",
+     "n1 broadcast message=1; n1 broadcast message=1; n1 broadcast message=2; go 1s; n1 read", None),
+    ("snapshot", "solutions/snapshot/python/snapshot.py", "hold n2 > n1 deposit until released; "
+     "n2 transfer to=n1 amount=500; n1 snapshot id=1; go 1s; n1 collect id=1; n2 collect id=1", "in order"),
     ("pbft -n 5", "solutions/pbft/python/pbft.py", TWO_ADDS, "3f + 1"),
     ("pbft -n 4", "solutions/demos/pbft_trusting.py", TWO_ADDS, None),
     ("election", "solutions/election/python/election.py", "go 1s; manual" + "; fire n2" * 5, "fired by hand"),
@@ -129,6 +134,19 @@ class Commands(LiveTest):
             said = self.dlab(f"run -f {fabric} -n 1 -- ./{fabric}", typed="crash n1\nstart n1\ngo 100\nstate\n",
                              status=None)
             self.assertRegex(said, "n1 +down")
+
+    def test_a_run_that_ends_with_an_error_keeps_its_recording(self):
+        """poll fails once it is given more descriptors than the process may open."""
+        words = [DLAB, "run", "-f", "proc", "--store", "run.db", "--", "python3", ROOT / FORGETS_IDS]
+        with subprocess.Popen(words, cwd=self.work, env=self.env, encoding="utf-8",
+                              stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as run:
+            print("n1 generate", file=run.stdin, flush=True)
+            next(line for line in run.stdout if "generate_ok" in line)
+            resource.prlimit(run.pid, resource.RLIMIT_NOFILE, (2, 2))
+            said = run.communicate("go 1s\n", timeout=300)[0]
+        self.assertEqual(run.returncode, 3, said)
+        self.assertIn("stored in run.db", said)
+        self.assertIn("generate_ok", self.dlab("replay run.db"))
 
     def test_proc_refuses_to_cut_sockets(self):
         said = self.dlab("run sockets -f proc -n 2", typed="isolate n1\nheal\nn1 hello\n", status=2)

@@ -5,6 +5,7 @@ The settings of tests/live/LAB/*.scenario, and their commands before the first c
 """
 import argparse
 import collections
+import contextlib
 import json
 import pathlib
 import random
@@ -17,7 +18,7 @@ sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
 from harness import ROOT, dlab, tally
 from lab import Lab
 from live_rules import need_no_accusation, query, report_of
-from random_user import MENU_FAULTS, random_user
+from random_user import MENU_FAULTS, TooFewNodes, random_user
 from soak import nodes_of
 
 LARGEST_CLUSTER = 7
@@ -25,12 +26,16 @@ CHECKER_FAILURES = "made no progress|killed by signal|exited with|cannot be read
 MESSAGES = "SELECT t / 1000, kind, src, dst, text FROM events WHERE msg > 0 AND t < {} ORDER BY seq"
 
 
+def commands_of(text):
+    return [line for line in text.splitlines() if line and not re.match(r"#|\w+: ", line)]
+
+
 def cluster_of(scenario):
     """The number of nodes, the other options of `dlab run`, and the commands that set the cluster up."""
-    head = scenario.read_text().partition("\ncaption:")[0].splitlines()
-    settings = dict(line.split(": ", 1) for line in head if re.match(r"\w+: ", line))
+    head = scenario.read_text().partition("\ncaption:")[0]
+    settings = dict(line.split(": ", 1) for line in head.splitlines() if re.match(r"\w+: ", line))
     options = ["--set", settings["set"]] if "set" in settings else []
-    return int(settings.get("nodes", 3)), options, [line for line in head if line and not re.match(r"#|\w+: ", line)]
+    return int(settings.get("nodes", 3)), options, commands_of(head)
 
 
 def faults_of(seed, rng):
@@ -40,10 +45,10 @@ def faults_of(seed, rng):
 
 
 def correct_node(lab, seed):
-    """The C reference is the cheapest node, so it takes every other turn."""
+    """The C reference is the cheapest node, so it takes three turns in four."""
     reference, *others = [(language, source) for _, language, source, part in nodes_of(lab)
                           if not part and (language != "go" or shutil.which("go"))]
-    return lab.build(*(reference if seed % 2 else others[seed // 2 % len(others)]))[0]
+    return lab.build(*(reference if seed % 4 else others[seed // 4 % len(others)]))[0]
 
 
 def blames_no_correct_node(lab, scenarios, seed, folder, counts):
@@ -52,10 +57,13 @@ def blames_no_correct_node(lab, scenarios, seed, folder, counts):
     nodes = usual if seed % 3 == 0 else seed % LARGEST_CLUSTER + 1
     if not options or rng.random() < 0.5:
         options = ["--test", rng.choice(lab.first_tests())]
-    options += ["--nodes", nodes, "--seed", seed]
-    with random_user(lab, options, correct_node(lab, seed), rng, faults_of(seed, rng), folder) as user:
-        user.type(*setup)
-        user.play()
+    node, faults = correct_node(lab, seed), faults_of(seed, rng)
+    for size in nodes, usual:
+        words = [*options, "--nodes", size, "--seed", seed]
+        with contextlib.suppress(TooFewNodes), random_user(lab, words, node, rng, faults, folder) as user:
+            user.type(*setup)
+            user.play()
+            break
     report = report_of(folder / "run.db")
     stopped = [check["stopped"] for check in report["checks"] if "stopped" in check]
     counts.update({"runs": 1, "unchecked": int(not report["checks"]), "with a stopped check": int(bool(stopped)),
@@ -65,20 +73,22 @@ def blames_no_correct_node(lab, scenarios, seed, folder, counts):
     assert not [why for why in stopped if re.search(CHECKER_FAILURES, why)], (stopped, user.script())
 
 
-def need_same_violation(lab, command, violation, folder):
+def need_same_violation(lab, command, violation, folder, script):
     """Beyond the fault model, a test names the rule but gives no verdict."""
     job = lab.grade("saved", command, "--scenario", "saved.scenario", "--seeds", "1", "--keep", "--brief",
                     "--no-shrink", "--diagnose", "never", cwd=folder)
     assert job.runs, job.text
-    run, messages = job.runs[0], MESSAGES.format(violation["t_ns"])
+    run = job.runs[0]
     if "assumption" in violation:
         assert run["verdict"] == "unknown" and violation["rule"] in run["seen"], job.text
     else:
         assert (run["verdict"], run.get("rule")) == ("failed", violation["rule"]), (violation["rule"], job.text)
-    assert query(folder / run["file"], messages) == query(folder / "run.db", messages), "the messages differ"
+    messages = MESSAGES.format(min(violation["t_ns"], *query(folder / run["file"], "SELECT max(t) FROM events")[0]))
+    assert query(folder / run["file"], messages) == query(folder / "run.db", messages), f"the messages differ\n{script}"
 
 
 def a_saved_run_breaks_its_rule(lab, scenarios, seed, folder, counts):
+    """If the random commands break no rule, the known attack follows them."""
     rng = random.Random(f"saved {lab.id} {seed}")
     scenario = rng.choice(scenarios)
     nodes, options, setup = cluster_of(scenario)
@@ -86,12 +96,14 @@ def a_saved_run_breaks_its_rule(lab, scenarios, seed, folder, counts):
     faults = faults_of(rng.randrange(len(MENU_FAULTS)), rng)
     with random_user(lab, [*options, "--nodes", nodes, "--seed", seed], command, rng, faults, folder) as user:
         user.type(*setup)
-        user.play()
+        user.play(turns=8)
+        if "Rule broken" not in user.output:
+            user.type(*commands_of(scenario.read_text())[len(setup):])
         said = user.type("save saved.scenario")
     if violation := report_of(folder / "run.db").get("violation"):
         counts["saved violations"] += 1
         assert "broke the rule again" in said, f"{violation['rule']}\n{said}{user.script()}"
-        need_same_violation(lab, command, violation, folder)
+        need_same_violation(lab, command, violation, folder, user.script())
 
 
 def check_lab(lab, scenarios, options):

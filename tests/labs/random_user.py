@@ -10,8 +10,11 @@ MENU_FAULTS = sorted({*re.findall(r'^\t\{ \'.\', "[^"]+", "([^"]+)"', (ROOT / "t
                       "fire @", "deliver", "in-flight"})
 REPAIRS = {"crash": "restart all", "powerloss": "restart all", "pause": "resume all", "manual": "deliver"}
 EDITS = {"+5s": ["+5s", "-5s", "+100ms"], "+10%": ["+10%", "-10%", "+4%", "-50%"], "100ms": ["100ms", "8ms", "1500ms"]}
-TURNS = 16
 OUTPUT_LIMIT = 400_000  # a busy cluster has shown enough by then
+
+
+class TooFewNodes(Exception):
+    pass
 
 
 class RandomUser:
@@ -30,6 +33,8 @@ class RandomUser:
             self.process.stdin.flush()
         lines = []
         while "end-of-output" not in (line := self.process.stdout.readline()):
+            if "the lesson assumes more nodes" in line:
+                raise TooFewNodes
             assert line, "the run has ended\n" + "".join(lines[-9:]) + self.script()
             lines.append(line)
         self.output += "".join(lines)
@@ -66,9 +71,9 @@ class RandomUser:
         words = (command + "#" * command.endswith(" ")).replace("@", node).replace("#", peer).split()
         return " ".join(rng.choice(EDITS.get(word, [word])) for word in words)
 
-    def play(self):
+    def play(self, turns=16):
         rng, has_load = self.rng, not self.has_sockets
-        for _ in range(TURNS):
+        for _ in range(turns):
             lines = [self.request()]
             if rng.random() < 0.7:
                 lines.insert(rng.randrange(2), self.fault())

@@ -422,6 +422,9 @@ static int play_new(struct options *o, const struct live_defaults *usual, const 
 		rc = run_sources_open(o->sources, named, &spec);
 		if (rc == 0)
 			rc = play(&spec, o, runs, NULL);
+		if (rc == EXIT_FAILED && nodes < live_required_nodes(named, o->config, 1))
+			fprintf(stderr, "A correct node can fail too, because the lesson assumes more nodes: try -n %d.\n",
+				live_required_nodes(named, o->config, 1));
 		free(settings);
 		free(config);
 	} else {

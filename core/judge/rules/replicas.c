@@ -126,6 +126,35 @@ static void find_last_judged(struct play *p, const struct replicas *r, uint64_t 
 	}
 }
 
+/* A test never broadcasts a value twice. If a user does, a node may take that for two messages. */
+static bool was_broadcast_again(struct play *p, const struct replicas *r, int64_t value, size_t times)
+{
+	size_t sent = 0;
+	for (size_t i = 0; i < history_count(p->history); i++) {
+		const struct op *op = history_at(p->history, i);
+		sent += strcmp(op->f, "broadcast") == 0 && value_of(op, r) == value;
+	}
+	return sent >= times;
+}
+
+/* The checker reports only the first duplicate, so one that is allowed would hide the others. */
+static void drop_allowed_copies(struct play *p, const struct replicas *r, struct set_read *read)
+{
+	int64_t *values = arena_alloc(&p->arena, (read->n + 1) * sizeof *values);
+	size_t kept = 0;
+	memcpy(values, read->values, read->n * sizeof *values);
+	qsort(values, read->n, sizeof *values, compare_int64);
+	for (size_t begin = 0, end = 0; begin < read->n; begin = end) {
+		while (end < read->n && values[end] == values[begin])
+			end++;
+		size_t copies = end - begin > 1 && was_broadcast_again(p, r, values[begin], end - begin) ? 1 : end - begin;
+		memmove(values + kept, values + begin, copies * sizeof *values);
+		kept += copies;
+	}
+	read->values = values;
+	read->n = kept;
+}
+
 static const struct replica_run *judge(struct play *p, const struct replicas *r)
 {
 	struct replica_run *run = run_of(p);
@@ -150,6 +179,11 @@ static const struct replica_run *judge(struct play *p, const struct replicas *r)
 		}
 	}
 	run->report = set_check(&p->arena, adds, adds_n, reads, run->reads_n);
+	if (run->report.doubled && play_is_live(p)) {
+		for (size_t i = 0; i < run->reads_n; i++)
+			drop_allowed_copies(p, r, &reads[i]);
+		run->report = set_check(&p->arena, adds, adds_n, reads, run->reads_n);
+	}
 	return run;
 }
 
@@ -193,21 +227,10 @@ static void need_given(struct play *p, const struct replica_run *run, const stru
 		.claims = { CLAIM_WRONG(read->return_seq, "returned a value no client sent") });
 }
 
-/* A test never broadcasts a value twice. If a user does, a node may take that for two messages. */
-static bool was_broadcast_again(struct play *p, const struct replicas *r, int64_t value, size_t times)
-{
-	size_t sent = 0;
-	for (size_t i = 0; play_is_live(p) && i < history_count(p->history); i++) {
-		const struct op *op = history_at(p->history, i);
-		sent += strcmp(op->f, "broadcast") == 0 && value_of(op, r) == value;
-	}
-	return sent >= times;
-}
-
-static void need_once(struct play *p, const struct replica_run *run, const struct replicas *values)
+static void need_once(struct play *p, const struct replica_run *run)
 {
 	const struct set_report *r = &run->report;
-	if (!r->doubled || was_broadcast_again(p, values, r->twice.value, r->twice.times))
+	if (!r->doubled)
 		return;
 	const struct op *read = run->read[r->twice.read], *add = who_added(run, r->twice.value);
 	FAIL_OPS(p, OPS(read), .rule = play_text(p, "no duplication: a %s returns each value once", read->f),
@@ -588,7 +611,7 @@ void need_alike(struct play *p, const struct replicas *r)
 {
 	const struct replica_run *run = judge(p, r);
 	need_given(p, run, r);
-	need_once(p, run, r);
+	need_once(p, run);
 	need_growth(p, run);
 	need_ways(p, run, r);
 	if (day_is_whole(p))

@@ -33,6 +33,11 @@ const struct event *live_violation_end(struct play *p)
 
 /* --- messages and requests --- */
 
+bool live_has_peers(struct play *p)
+{
+	return play_nodes(p) > 1;
+}
+
 static bool is_between_nodes(const struct play *p, const struct event *e)
 {
 	return lane_is_node(play_lanes(p), e->src) && lane_is_node(play_lanes(p), e->dst);
@@ -52,16 +57,24 @@ const char *live_slow_message(struct play *p, int64_t limit_ms)
 	return NULL;
 }
 
+/* The damage is done when the later message arrives, even if this one is still in flight. */
+static bool was_overtaken(struct play *p, const struct event *sent, uint64_t end)
+{
+	for (uint64_t seq = sent->seq + 1; seq <= end; seq++) {
+		const struct event *e = trace_at(play_trace(p), seq);
+		if (e->msg == sent->msg && (e->kind == EVENT_RECV || e->kind == EVENT_DROP))
+			return false;
+		if (e->kind == EVENT_RECV && e->src == sent->src && e->dst == sent->dst && e->msg > sent->msg)
+			return true;
+	}
+	return false;
+}
+
 const char *live_overtaken_message(struct play *p)
 {
-	uint64_t latest[NODES_MAX][NODES_MAX] = { { 0 } };
-	FOR_EVENTS_TO_VIOLATION(e, p, 0, EVENT_RECV) {
-		if (!is_between_nodes(p, e))
-			continue;
-		if (e->msg < latest[e->src][e->dst])
+	FOR_EVENTS_TO_VIOLATION(sent, p, 0, EVENT_SEND)
+		if (is_between_nodes(p, sent) && was_overtaken(p, sent, live_violation_end(p)->seq))
 			return "the lesson assumes that each link delivers its messages in order";
-		latest[e->src][e->dst] = e->msg;
-	}
 	return NULL;
 }
 

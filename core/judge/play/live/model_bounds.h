@@ -23,6 +23,9 @@ const struct event *live_violation_end(struct play *);
 	for (const struct event *(e) = event_after(p, since, kind, NULL), *e##_end = live_violation_end(p); \
 		(e) && (e)->seq <= e##_end->seq; (e) = event_after(p, (e)->seq, kind, NULL))
 
+/* For `applies`, if the rules are about messages, which a single node need not send. */
+bool live_has_peers(struct play *);
+
 /* A message from a node that has not lied to another node has been in flight for longer than this. */
 const char *live_slow_message(struct play *, int64_t limit_ms);
 /* A message between nodes has arrived before an earlier one on its link. */
