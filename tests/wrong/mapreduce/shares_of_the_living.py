@@ -1,4 +1,4 @@
-# test: crash-back  there are as many shares as workers that n1 believes to live: it changes in the midst of a job
+# test: crash-map  there are as many shares as workers that n1 believes to live: it changes in the midst of a job
 # next: were they fetched before n1 replied
 # rule: 13, 2
 import pathlib, sys
