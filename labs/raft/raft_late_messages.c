@@ -1,6 +1,7 @@
 /* raft_late_messages.c - votes and entries that arrive when their receiver has moved on, however long that takes. */
 #include "raft_late_messages.h"
 
+#include "mit_course.h"
 #include "parts/pace.h"
 #include "raft_steps.h"
 #include "redelivery.h"
@@ -61,22 +62,33 @@ static bool await_second_candidacy(struct play *p, struct election *e)
 	return (stands || play_until(p, has_next_election, e, LEADER_MS)) && e->candidate == candidate;
 }
 
-void raft_deliver_old_votes(struct play *p)
+/* False if no node stood twice in a row. */
+static bool deliver_votes_late(struct play *p, struct election *e)
 {
-	int leader = raft_need_leader(p);
-	struct election e = { .nodes = scene_all(p) & ~lane_bit(leader), .term = raft_node(p, leader)->term };
-	struct past_messages votes = { .n = 0 };
-	bool stands_again = false;
-	scene_alone(p, lane_bit(leader));
-	bool stands = play_until(p, has_next_election, &e, LEADER_MS);
-	for (int i = 0; stands && !stands_again && i < ELECTIONS_MAX; i++) {
-		votes = withhold_votes(p, &e);
-		stands_again = await_second_candidacy(p, &e) && votes.n > 0;
-	}
-	if (play_sometimes(p, stands_again, "a candidate receives the votes of its previous election")) {
-		play_cut_one_way(p, lane_bit(e.candidate), e.nodes & ~lane_bit(e.candidate));
+	if (!play_until(p, has_next_election, e, LEADER_MS))
+		return false;
+	for (int i = 0; i < ELECTIONS_MAX; i++) {
+		const struct past_messages votes = withhold_votes(p, e);
+		if (!await_second_candidacy(p, e) || votes.n == 0)
+			continue;
+		play_cut_one_way(p, lane_bit(e->candidate), e->nodes & ~lane_bit(e->candidate));
 		redeliver_all(p, &votes);
 		play_for(p, REPLY_MS);
+		return true;
+	}
+	return false;
+}
+
+/* The shim for MIT's lab keeps only a third of the calls open for that long (sdk/mit/calls.go). */
+void raft_deliver_old_votes(struct play *p)
+{
+	enum { MIT_ROUNDS = 12 };
+	int leader = raft_need_leader(p);
+	struct election e = { .nodes = scene_all(p) & ~lane_bit(leader), .term = raft_node(p, leader)->term };
+	for (int rounds = mit_course_is_followed() ? MIT_ROUNDS : 1; rounds > 0; rounds--) {
+		scene_alone(p, lane_bit(leader));
+		if (!play_sometimes(p, deliver_votes_late(p, &e), "a candidate receives the votes of its previous election"))
+			break;
 	}
 	play_heal(p);
 }
