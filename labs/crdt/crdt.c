@@ -363,7 +363,7 @@ static const struct test tests[] = {
 	{ .id = "register-skew", .title = "later writes win despite clock skew", .points = 7, REGISTER, .nodes = 3,
 		.needs = MAY_MISS, .clocks = { .skew_ms = 2000 }, .day = { PARTITIONS } },
 	{ .id = "orset-rounds", .title = "an add wins over a concurrent remove", .points = 12, OR_SET, .nodes = 3,
-		.needs = MAY_MISS, .phases = PHASES(
+		.needs = MAY_MISS, .limit_ms = 2 * LAB_LIMIT_MS, .phases = PHASES(
 		{ "rounds", "isolated nodes add and remove, and then merge", .play = orset_play_rounds },
 		{ "relay", "nodes meet in pairs, so a remove can precede its add", .play = orset_play_relay },
 		{ "many-tags", "one remove cancels 70 adds", .play = orset_play_many_tags },

@@ -6,6 +6,7 @@
 #include "op_claims.h"
 #include "phase.h"
 #include "scene.h"
+#include "situation.h"
 
 struct crdt_history crdt_history(struct play *p)
 {
@@ -95,10 +96,10 @@ void crdt_sync(struct play *p)
 	}
 }
 
-static void gossip_and_isolate(struct play *p)
+enum { MEETING_MS = 1000, DRAIN_MS = 50 };
+
+static void isolate_all(struct play *p)
 {
-	enum { MEETING_MS = 1000, DRAIN_MS = 50 };
-	play_for(p, MEETING_MS);
 	play_cut(p, CUT_ALL_NODES);
 	play_for(p, DRAIN_MS);
 }
@@ -106,14 +107,22 @@ static void gossip_and_isolate(struct play *p)
 void crdt_meet(struct play *p, int a, int b)
 {
 	scene_star(p, a, lane_bit(b));
-	gossip_and_isolate(p);
+	play_for(p, MEETING_MS);
+	isolate_all(p);
 }
 
 void crdt_tell(struct play *p, int from, int to)
 {
 	scene_star(p, from, lane_bit(to));
 	play_cut_one_way(p, lane_bit(to), lane_bit(from));
-	gossip_and_isolate(p);
+	uint64_t since = trace_count(play_trace(p)); /* a message that is already in flight may lack the last updates */
+	for (int64_t ms = 0; ms < CRDT_SYNC_MS; ms += MEETING_MS) {
+		play_for(p, MEETING_MS);
+		const struct event *gossip = message_since(p, since, EVENT_SEND, NULL, lane_bit(from), lane_bit(to));
+		if (gossip && gossip->t_ns < play_now(p) - DRAIN_MS * NS_PER_MS)
+			break;
+	}
+	isolate_all(p);
 }
 
 void crdt_relay(struct play *p, void (*update)(struct play *, int node, int step), void (*judge)(struct play *))

@@ -105,7 +105,7 @@ static lane_set leader(struct play *p)
 	return lane_bit(leader_now(p) >= 0 ? leader_now(p) : guess);
 }
 
-/* A design without a leader has none. */
+/* A design without a leader has no heartbeats to wait for. */
 static void await_heartbeats(struct play *p, lane_set node, int64_t ms)
 {
 	if (has_reports(p))

@@ -2,7 +2,7 @@
 """Checks that the main path's directed tests do not depend on a node's timeouts.
 
 Each Python reference gets timeouts that are about as short and as long as its lesson allows, and must pass. The wrong
-nodes inherit those timeouts. Each must still fail its test, or the test must say that it did not reach its situation."""
+nodes inherit those timeouts. Each must still fail its test, or the test must say that it missed its situation."""
 import argparse
 import collections
 import concurrent.futures
@@ -114,7 +114,8 @@ def check_wrong(lab, path, tree):
 
 def check_reference(lab, tests, tree):
     job = grade(lab, reference_of(lab.id), tree, "--seed", "1", *(word for test in tests for word in ("-t", test)))
-    failures = [f"{run['test']}: {run.get('rule')}: {run.get('seen')}" for run in job.runs if run["verdict"] != "passed"]
+    failures = [f"{run['test']}: {run.get('rule')}: {run.get('seen')}"
+                for run in job.runs if run["verdict"] != "passed"]
     tally.check(f"{lab.id}/python, {tree.name} timeouts: passes {len(tests)} tests", job.status == 0,
                 "\n".join(failures) or job.text[-1500:])
 

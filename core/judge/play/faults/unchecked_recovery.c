@@ -45,5 +45,6 @@ void warn_of_unchecked_recovery(struct play *p, uint64_t workload_end)
 	const struct event *repair = find_repair(p, workload_end);
 	if (repair && !has_result_after(p, repair->seq))
 		play_warn(p, play_text(p, "no request was answered after the fault ended at %s, so the test has not checked "
-			"the recovery. In lab.txt, give it a shorter `timeout:` or a longer `duration:`", say_time(p, repair->t_ns)));
+			"the recovery. In lab.txt, give it a shorter `timeout:` or a longer `duration:`",
+			say_time(p, repair->t_ns)));
 }
