@@ -6,11 +6,13 @@ import os
 import re
 import subprocess
 import threading
+import time
+import urllib.parse
 from typing import NamedTuple
 
 from harness import DLAB, run
 
-WAIT_S = 300
+WAIT_S = int(os.environ.get("WAIT_S", 300))
 
 
 class Reply(NamedTuple):
@@ -129,3 +131,42 @@ class SocketServers(Server):
 
     def wait_until_serving(self):
         self.ports = {f"n{k}": int(self.wait(rf"^  n{k} +localhost:(\d+)")[1]) for k in range(1, self.nodes + 1)}
+
+
+class Visitor(Client):
+    """Someone who has the address of a shared run, and asks as the page does."""
+
+    def __init__(self, url, name, source="127.0.0.1"):
+        address = urllib.parse.urlsplit(url)
+        super().__init__(address.port)
+        self.prefix, self.name, self.source = address.path.rstrip("/"), str(name), source
+
+    def connect(self):
+        return http.client.HTTPConnection("127.0.0.1", self.port, timeout=WAIT_S, source_address=(self.source, 0))
+
+    def begin(self, method, path, body=None, headers=None):
+        return super().begin(method, self.prefix + path, body, {"Dlab-Visitor": self.name, **(headers or {})})
+
+    def state(self):
+        return self.request("GET", "/page/state")
+
+
+class SharedServer(Server):
+    """The same with --share. `url` is its address on loopback."""
+
+    def __init__(self, folder, *words, **options):
+        super().__init__(folder, "--share", *words, **options)
+
+    def wait_until_serving(self):
+        self.public_url = self.wait(r"^Sharing on (\S+)")[1]
+        self.url, port = self.wait(r"^On this machine: (http://localhost:(\d+)\S+)").groups()
+        self.port = int(port)
+
+
+def eventually(function, what="a condition"):
+    """Returns the function's first true result."""
+    deadline = time.monotonic() + WAIT_S
+    while not (result := function()):
+        assert time.monotonic() < deadline, f"expected {what() if callable(what) else what}"
+        time.sleep(0.3)
+    return result

@@ -8,7 +8,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 tree=$1 suffix=$2
 licences=$tree/lib/dlab/licenses
 # dlab opens these at run time, so ldd does not list them.
-OPENED=(libarchive.so.13 libcurl.so.4 libmicrohttpd.so.12 libyaml-0.so.2)
+OPENED=(libarchive.so.13 libcurl.so.4 libmicrohttpd.so.12 libqrencode.so.4 libyaml-0.so.2)
 CERTIFICATES=/etc/ssl/certs/ca-certificates.crt
 
 # Every library that dlab needs, directly or through another one.

@@ -17,7 +17,7 @@ ASSIGNMENT = os.environ["ASSIGNMENT"]  # its name in course.txt, by default the 
 STORM_TIME = "480"
 LIBRARIES = "libsqlite3-0 libjansson4 libmd4c0 libcurl4 libncursesw6 libarchive13 tzdata".split()
 BUILD_TOOLS = """gcc make pkg-config libsqlite3-dev libjansson-dev libmd4c-dev libcurl4-openssl-dev libncurses-dev
-    libarchive-dev libyaml-dev libmicrohttpd-dev libnghttp2-dev""".split()
+    libarchive-dev libyaml-dev libmicrohttpd-dev libnghttp2-dev libqrencode-dev""".split()
 # sudo drops these. dlab needs them to find compilers, and copies the others into result.json.
 VARIABLES = """PATH HOME RUSTUP_HOME CARGO_HOME JAVA_HOME CLASSROOM ASSIGNMENT ASSIGNMENT_TYPE OWNER SUBMISSION_TAG
     COMMIT_URL RELEASE_URL REVIEW_URL""".split()

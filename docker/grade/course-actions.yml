@@ -25,7 +25,7 @@ jobs:
           cd "$RUNNER_TEMP/dlab-course/share/dlab"
           if ! ../../bin/dlab --version; then
             sudo apt-get install -y libsqlite3-dev libjansson-dev libmd4c-dev libcurl4-openssl-dev libncurses-dev \
-              libarchive-dev libyaml-dev libmicrohttpd-dev libnghttp2-dev
+              libarchive-dev libyaml-dev libmicrohttpd-dev libnghttp2-dev libqrencode-dev
             [ ! -f source.tar.gz ] || tar -xzf source.tar.gz
             make -j4
             cp build/dlab ../../bin/dlab

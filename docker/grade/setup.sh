@@ -13,7 +13,7 @@ if [ -f dlab_package.deb ] && apt-get install -y --no-install-recommends ./dlab_
 else
 	echo "There is no dlab package for this system. Building dlab from source."
 	apt-get install -y --no-install-recommends pkg-config libsqlite3-dev libjansson-dev libmd4c-dev \
-		libcurl4-openssl-dev libncurses-dev libarchive-dev libyaml-dev libmicrohttpd-dev libnghttp2-dev
+		libcurl4-openssl-dev libncurses-dev libarchive-dev libyaml-dev libmicrohttpd-dev libnghttp2-dev libqrencode-dev
 	[ ! -f dlab/source.tar.gz ] || tar -xzf dlab/source.tar.gz -C dlab
 	make -C dlab -j2 install PREFIX=/usr SOLUTIONS=no
 fi

@@ -24,8 +24,15 @@ class DrawnRaftKv(raft_kv.RaftKv):
         picture = Picture(node, "levels:each replica's map and latest log entries")
         after_each_event(node, lambda: picture.draw(self.items()))
 
+    def read(self, msg):
+        """With the setting local_reads, it has the bug of the stale-read demo."""
+        if self.node.config.get("local_reads"):
+            self.node.reply(msg, self.store.execute(msg["body"]))
+        else:
+            super().read(msg)
+
     def note_reply(self, msg, body):
-        if body["type"] == "read_ok":
+        if body["type"] == "read_ok" and not self.node.config.get("local_reads"):
             self.outcomes.setdefault(self.applied, f"returned {body['value']}")
 
     def requests_after(self, previous: int) -> Iterator[tuple[int, dict]]:

@@ -17,7 +17,7 @@ HOST_TOOLS = ("qemu-system-aarch64", "mmdebstrap", "mke2fs", "go", "javac", "car
 # This kernel has NVMe and ext4 built in, so it boots without an initramfs.
 PACKAGES = """linux-image-cloud-arm64 busybox-static base-files bash dash coreutils diffutils grep sed procps
     util-linux python3 libc-bin libc6-dev libsqlite3-dev libjansson-dev libmd4c-dev libcurl4-openssl-dev libncurses-dev
-    libarchive-dev libyaml-dev libmicrohttpd-dev libnghttp2-dev
+    libarchive-dev libyaml-dev libmicrohttpd-dev libnghttp2-dev libqrencode-dev
     libcmocka-dev binutils nodejs openjdk-17-jre-headless libstd-rust-dev"""
 BOOT = "busybox mount -t devtmpfs dev /dev; mkdir /src; busybox mount -t ext4 /dev/nvme0n2 /src; exec sh /src/init"
 INIT = """export PATH=/src/bin:/usr/bin:/bin:/usr/sbin:/sbin HOME=/tmp LANG=C.UTF-8 BUILD=build-arm64

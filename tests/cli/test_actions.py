@@ -48,6 +48,8 @@ def places():
         yield running
         yield Place("demo", view, "empty", ("demo", "split-brain"), "Press PgDn", str(number), stored)
     yield running._replace(kind="faulty", words=("run", "pbft", "--watch", "-f", "sim", "--disk"), base=running)
+    yield running._replace(kind="shared", words=("run", "cap", "--watch", "-f", "sim", "--share", "--port", "0"),
+                           ready="Join the cluster", keys="\r" + running.keys, base=running)
     yield Place("home", "Home", "workspace", ("open", "echo"), "PAUSED", "Hgjj")
     yield Place("guide", "Guide", "empty", (), "foundations", "\rjjj")
     lesson = Place("lesson", "Lesson", "workspace", (), "Latest failure", ("Tab", "jjj"))
@@ -329,6 +331,8 @@ EXPECTATIONS = {
         name: says("one view at a time", width=200) for name in ("Cluster", "Flow", "Network")}),
     "theme": Expect(lambda t: "48;5;231m" in "".join(t.after.styled[2:])),
     "mouse": Expect(lambda t: t.after.mouse != t.before.mouse),
+    "address": Expect("Join the cluster"),
+    "visitors": Expect("Visitors are paused"),
     "blank": Expect(lambda t: not t.after.text.strip()),
     "redraw": Expect(repainted, first=[scribble]),
     "suspend": Expect(resumed),

@@ -28,6 +28,7 @@ dlab=$work/tree/usr/bin/dlab
 holds 'it makes a workspace' "$dlab" new w
 holds 'it grades a node' bash -c 'cd w && "$0" test echo -- python3 "$1"' "$dlab" "$root/solutions/echo/python/echo.py"
 holds 'it depends on the library that it serves with' field Depends libmicrohttpd12
+holds 'it depends on the library for QR codes' field Depends libqrencode4
 holds 'it serves a cluster' python3 "$root/tests/package/serves.py" "$dlab"
 holds 'it has the nodes of the demos' "$dlab" demo split-brain --plain
 

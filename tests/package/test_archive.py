@@ -66,7 +66,7 @@ class Contents(unittest.TestCase):
         self.assertEqual({name.split("/")[0] for name in names}, {f"dlab-{VERSION}"})
         licences = " ".join(name for name in names if "/lib/dlab/licenses/" in name)
         for name in ("libcurl", "libmd4c", "libsqlite", "libjansson", "libncurses", "libarchive", "libyaml", "libssl",
-                     "libmicrohttpd", "libc6", "ca-certificates", "common-licenses/LGPL-2.1"):
+                     "libmicrohttpd", "libqrencode", "libc6", "ca-certificates", "common-licenses/LGPL-2.1"):
             self.assertIn(name, licences)
 
 
@@ -105,7 +105,7 @@ class OnDebian:
                    status=status)
 
     def test_only_glibc_comes_from_the_system(self):
-        listing = self.shell('for name in libarchive.so.13 libmicrohttpd.so.12 libyaml-0.so.2; do '
+        listing = self.shell('for name in libarchive.so.13 libmicrohttpd.so.12 libqrencode.so.4 libyaml-0.so.2; do '
                              'LD_TRACE_LOADED_OBJECTS=1 LD_PRELOAD=$name dlab; done')
         foreign = {name for name, path in re.findall(r"(\S+)\.so\S* => (.*)", listing) if str(self.top) not in path}
         self.assertEqual(foreign - GLIBC, set(), listing)

@@ -44,6 +44,7 @@ want libncurses-dev library ncursesw
 want libarchive-dev header archive.h
 want libyaml-dev header yaml.h
 want libmicrohttpd-dev header microhttpd.h
+want libqrencode-dev header qrencode.h
 want libnghttp2-dev header nghttp2/nghttp2.h
 case $1 in try | test | all | docker | lint) want python3 command -v python3 ;; esac
 case $1 in test | all) want tzdata test -e /usr/share/zoneinfo/America/New_York ;; esac
@@ -126,6 +127,10 @@ case $1 in all)
 	want python3-protobuf /usr/bin/python3 -c 'import google.protobuf'
 	otlp_schema || echo "npm is missing, or could not fetch the OTLP schema. Its test will be skipped."
 	want python3-avro /usr/bin/python3 -c 'import avro'
+	want zbar-tools command -v zbarimg
+	want xterm command -v xterm
+	want xvfb command -v Xvfb
+	want fonts-dejavu-core test -e /usr/share/fonts/truetype/dejavu/DejaVuSansMono.ttf
 	want chromium sh -c 'command -v chromium || command -v chromium-browser || command -v google-chrome'
 	;;
 esac

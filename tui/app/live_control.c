@@ -10,9 +10,12 @@
 #include "demo_place.h"
 #include "demo_session.h"
 #include "fault_restore.h"
+#include "file_list.h"
 #include "injection.h"
 #include "listener.h"
 #include "server_lab.h"
+#include "share_link.h"
+#include "sharing.h"
 #include "shorten.h"
 #include "source_save.h"
 #include "workspace.h"
@@ -68,7 +71,9 @@ static char **find_serve_words(char *const *words)
 {
 	char **found = NULL;
 	for (; *words && strcmp(*words, "--") != 0; words++)
-		if (strcmp(*words, "--serve") == 0)
+		if (strcmp(*words, "--public-url") == 0)
+			found = add_words(found, (char *[]){ words[0], words[1], NULL });
+		else if (word_in(*words, "--serve --share") || strncmp(*words, "--public-url=", strlen("--public-url=")) == 0)
 			found = add_words(found, (char *[]){ *words, NULL });
 	return found;
 }
@@ -77,6 +82,7 @@ static void stop_serving(struct live_control *c)
 {
 	if (c->serve_words)
 		listener_stop_sharing();
+	share_set_paused(false);
 	command_free(c->serve_words);
 	c->serve_words = NULL;
 }
@@ -154,6 +160,8 @@ int control_start(struct live_control *c, char *const *words, const char *cwd, s
 		control_stop(c);
 		listener_share_with_children();
 		c->serve_words = serve_words;
+		if (share_begin(e) != 0)
+			return -1;
 	}
 	struct live *l = start_run(c, words, cwd, e);
 	if (l && !serve_words)
@@ -312,6 +320,8 @@ int control_send(struct live_control *c, const char *line, struct err *e)
 		return err_set(e, "a recorded demo cannot be changed");
 	if (!c->live && (!c->parked || is_step))
 		return err_set(e, "the live run has ended");
+	if (c->live && (strcmp(line, SHARING_PAUSE) == 0 || strcmp(line, SHARING_RESUME) == 0))
+		return live_send(c->live, line, e); /* it is not part of the run, so it cannot be undone */
 	if (is_step)
 		return presenter_allows_step(c->presenter) ? live_send(c->live, line, e) : 0;
 	if (c->presenter->starting)

@@ -19,6 +19,7 @@
 #include "own_cluster.h"
 #include "prompt.h"
 #include "scenario_syntax.h"
+#include "sharing.h"
 #include "source_key.h"
 #include "theme.h"
 #include "time_units.h"
@@ -1048,6 +1049,10 @@ const struct action all_actions[] = {
 	{ "lie", { 0 }, "", FAULT | ACTION_LIES, NULL, "make a node Byzantine: n1, or off", do_lie },
 	{ "request", { 0 }, "", FAULT, NULL, "send a client request: n1 add value=3", do_request },
 	{ "load", { 'L' }, "L", FAULT, NULL, "start or stop steady client requests", do_load },
+	{ "address", { 'J' }, "J", RUN_VIEWS | ACTION_SHARED, NULL, "the address and QR code for joining",
+	  sharing_key_address },
+	{ "visitors", { 'X' }, "X", RUN_VIEWS | ACTION_SWITCH | ACTION_SHARED, NULL,
+	  "pause visitors and hide their text, or resume", sharing_key_visitors },
 	{ "fork", { 0 }, "", RUN_VIEWS | ACTION_INJECTS | ACTION_SIM, NULL, "continue live from the selected event",
 	  do_fork },
 	{ "undo", { 'u' }, "u", RUN_VIEWS | ACTION_LIVE | ACTION_SIM, NULL, "take back the last fault or request", do_undo },
@@ -1110,6 +1115,8 @@ bool action_is_offered(struct dash *d, const struct action *a)
 		lacks |= cluster_lacks(d);
 	if (!d->live)
 		lacks |= ACTION_LIVE;
+	if (!sharing_is_on(d))
+		lacks |= ACTION_SHARED;
 	if (mit_course_is_followed() && !d->narration.say)
 		lacks |= ACTION_NO_MIT;
 	bool lacks_run = !d->source && (!(screens_of(a) & ~RUN_VIEWS) || (a->key[0] >= '1' && a->key[0] <= '8'));

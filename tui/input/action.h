@@ -24,6 +24,7 @@ enum {
 	ACTION_DISKS = 1 << 26,   /* with simulated disks */
 	ACTION_LIES = 1 << 27,    /* in a lab with Byzantine nodes */
 	ACTION_DOCKER = 1 << 28,
+	ACTION_SHARED = 1 << 29,  /* with --share */
 	ACTION_NO_MIT = 1 << 30,  /* unless the node is a Raft from MIT's lab */
 };
 

@@ -9,6 +9,7 @@
 #include "prompt.h"
 #include "request_examples.h"
 #include "run_command.h"
+#include "sharing.h"
 #include "typed_command.h"
 
 /* --- commands --- */
@@ -203,10 +204,21 @@ static void turn_wheel(struct dash *d, int by)
 		action_scroll(d, by);
 }
 
+/* Any key closes a shared run's address. True if that is all that the key does. */
+static bool closes_address(const struct dash *d, int key)
+{
+	if (!sharing_shows_address(d))
+		return false;
+	sharing_hide_address();
+	return key != 'X' && key != ':' && key != 'Q' && key != KEYS_CTRL_C;
+}
+
 static bool take_key(struct dash *d, int key)
 {
 	const struct action *a = action_of_key(d, key);
 	bool had_menu = d->menu.items;
+	if (closes_address(d, key))
+		return true;
 	if (a && a->views & ACTION_ALWAYS) {
 		action_perform(d, a, "");
 	} else if (d->blank) {

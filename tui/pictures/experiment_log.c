@@ -4,6 +4,7 @@
 
 #include "field.h"
 #include "reachability.h"
+#include "sharing.h"
 #include "shorten.h"
 
 enum { LOOK_BACK = 1024, ANNOUNCEMENTS_BACK = 256 }; /* events, in the search for a reply; announcements */
@@ -301,10 +302,12 @@ void experiment_log_read(struct experiment_log *log, struct dash *d, const struc
 	const struct lab_terms *terms)
 {
 	log->lines = 0;
-	log->has_earlier = b->asks_dropped > 0;
+	log->has_earlier = b->asks_dropped > 0 && !sharing_audience(d);
 	add_faults(log, d);
 	for (int node = 0; node < b->nodes; node++)
 		add_leaders(log, d, node, terms);
+	if (sharing_audience(d)) /* its requests are counted in a table, and would push the faults off the list */
+		return;
 	add_announcements(log, d, b);
 	add_requests(log, d, b);
 	/* The board keeps only the newest requests, and the log must have no gaps. */

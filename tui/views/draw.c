@@ -18,6 +18,7 @@
 #include "phase_log.h"
 #include "scenario.h"
 #include "text.h"
+#include "view_audience.h"
 #include "view_controls.h"
 #include "view_list.h"
 #include "view_rules.h"
@@ -302,6 +303,14 @@ static void body(struct dash *d, struct grid *g, struct rect r)
 		return;
 	}
 	bool graph = d->view == VIEW_NETWORK, paired = graph || d->view == VIEW_CLUSTER || d->view == VIEW_FLOW;
+	if (sharing_is_paused(d) && !whole) {
+		view_audience_paused(d, g, r);
+		return;
+	}
+	if (d->view == VIEW_CLUSTER) {
+		r = view_audience(d, g, r);
+		paired = !sharing_is_on(d); /* nobody could read Flow */
+	}
 	bool own = own_cluster_is_shown(d);
 	if (own)
 		r = view_experiment(d, g, r);
@@ -339,6 +348,10 @@ void dash_draw(struct dash *d, struct grid *g)
 		too_small(g);
 		return;
 	}
+	if (sharing_shows_address(d)) {
+		view_share_address(d, g);
+		return;
+	}
 	d->picture_shows_cuts = false;
 	int box = narration_height(&d->narration, g->w), status = condition_lines(d, g->w), below = box + status - 1;
 	d->spare_lines = tallest_narration(d, g->w) - box;
@@ -349,7 +362,8 @@ void dash_draw(struct dash *d, struct grid *g)
 		tabs(d, g);
 	}
 	struct rect r = progress_above(d, g, tests_beside(d, g, (struct rect){ 0, 2, g->w, g->h - 4 - below }));
-	r = view_rules_line(d, g, r);
+	if (!sharing_is_paused(d))
+		r = view_rules_line(d, g, r);
 	struct rect screen = grid_clip(g, r);
 	body(d, g, r);
 	view_rules_mark_nodes(d, g);

@@ -12,6 +12,7 @@
 #include "overflow.h"
 #include "own_cluster.h"
 #include "scenario.h"
+#include "sharing.h"
 #include "text.h"
 
 enum { MENU_W = 60, LABEL_W = 25, MESSAGE_LINES = 4 };
@@ -221,6 +222,10 @@ static void add_view_keys(struct footer *f, struct dash *d)
 	}
 	if (can_inject)
 		add_selection(f, d);
+	if (shows_run && sharing_is_on(d)) {
+		add_key(f, 'J', "J", "address");
+		add_key(f, 'X', "X", sharing_is_paused(d) ? "resume visitors" : "pause visitors");
+	}
 	if (can_inject && d->live && dash_moment(d)->manual) {
 		add_key(f, 'T', "T", "timer");
 		add_key(f, 'w', "w", "messages");

@@ -30,6 +30,7 @@
 #include "server_image.h"
 #include "server_lab.h"
 #include "server_node.h"
+#include "share_link.h"
 #include "store_origin.h"
 #include "workload_labs.h"
 #include "workspace.h"
@@ -87,7 +88,8 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 		return run_sources_add_input(x->sources, value);
 	if (strcmp(o->name, "at") == 0)
 		return take_seconds(x, value);
-	x->serve.is_on |= strcmp(o->name, "serve") == 0;
+	x->serve.is_shared |= strcmp(o->name, "share") == 0;
+	x->serve.is_on |= strcmp(o->name, "serve") == 0 || x->serve.is_shared;
 	x->timers |= strcmp(o->name, "timers") == 0;
 	x->as_demo |= strcmp(o->name, "as-demo") == 0;
 	x->disk |= strcmp(o->name, "disk") == 0;
@@ -95,7 +97,7 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 	x->sockets |= strcmp(o->name, "sockets") == 0;
 	const struct { const char *name, **to; } words[] = {
 		{ "image", &x->image }, { "store", &x->store }, { "from", &x->from }, { "fabric", &x->fabric },
-		{ "test", &x->test }, { "data", &x->sources->data_path },
+		{ "test", &x->test }, { "data", &x->sources->data_path }, { "public-url", &x->serve.public_url },
 	};
 	for (size_t i = 0; i < ARRAY_LEN(words); i++)
 		if (strcmp(o->name, words[i].name) == 0)
@@ -337,6 +339,20 @@ static int check_listen(const struct options *o, const struct lab *named)
 	if (strcmp(o->fabric, "proc") == 0)
 		return cmd_usage(&cmd_run, "on proc, the nodes share one address and cannot all listen on port %d: use "
 			"--fabric sim or docker, or let the server listen on $DLAB_LISTEN", (int)o->listen_port);
+	return 0;
+}
+
+/* Returns 0, or EXIT_USAGE after saying why the run cannot be shared. */
+static int check_share(const struct options *o, const struct lab *named)
+{
+	if (o->serve.public_url && !o->serve.is_shared)
+		return cmd_usage(&cmd_run, "--public-url requires --share");
+	if (o->serve.public_url && !share_is_valid_url(o->serve.public_url))
+		return cmd_usage(&cmd_run, "--public-url takes an address such as http://192.168.1.20:8400");
+	if (o->serve.is_shared && (o->sockets || (named && named->kind == LAB_SOCKETS)))
+		return cmd_usage(&cmd_run, "socket servers cannot be shared, because their ports have no token; use --serve");
+	if (o->serve.is_shared && !named && !o->from)
+		return cmd_usage(&cmd_run, "--share needs a lab, because visitors can send only the requests that it declares");
 	return 0;
 }
 
@@ -588,7 +604,9 @@ static int run_with(struct options *o, int argc, char **argv)
 	char *runs = o->store ? NULL : workspace_runs(&w, &e);
 	struct live_defaults usual;
 	live_defaults_open(&usual, named, o->as_demo || o->serve.is_on);
-	if ((!runs && !o->store) || (named && workspace_need_program(&w, named, &e) != 0))
+	if (check_share(o, named) != 0)
+		rc = EXIT_USAGE;
+	else if ((!runs && !o->store) || (named && workspace_need_program(&w, named, &e) != 0))
 		rc = cmd_world(&e);
 	else
 		rc = o->from ? play_from(o, &w, &words, runs) : play_new(o, &usual, &w, &words, runs);
@@ -650,7 +668,10 @@ static const struct cmd_option options[] = {
 	{ .name = "timers", .help = "also show each timer that fires" },
 	{ .name = "watch", .letter = 'w', .help = "show nodes, links and messages in the dashboard, and inject faults from "
 		"the keyboard" },
-	{ .name = "serve", .help = "accept requests over HTTP on localhost, from curl or your own programs" },
+	{ .name = "serve", .help = "accept requests over HTTP on localhost, from a browser, curl or your own programs" },
+	{ .name = "share", .help = "like --serve, but other machines can join too, such as the phones of a class" },
+	{ .name = "public-url", .value = "URL",
+	  .help = "with --share: the address to show, if visitors come through a tunnel or a container's port" },
 	{ .name = "port", .value = "N", .help = "with --serve: listen on this port (default 8400; 0: any free port)" },
 	{ .name = "listen", .value = "PORT",
 	  .help = "with --sockets --serve: the port on which your server listens (default: the lab's, the image's EXPOSE, "
@@ -688,6 +709,7 @@ const struct command cmd_run = {
 		"The run is stored in .dlab/runs. `save FILE` writes it as a scenario for `dlab demo` or `dlab test`.\n"
 		"--from replays a run up to --at and then gives you control. A test's requests and faults continue.\n"
 		"With --serve, curl and your own programs can send requests too (see `dlab guide serving`).\n"
+		"With --share, a class can join from their phones (see `dlab guide classroom`).\n"
 		"With --sockets --serve, node k gets --port plus k, for any client (see `dlab guide real-servers`).\n"
 		"Exit status: 0 success, 1 a node did not start, 2 a script contained an invalid command.",
 	.completes = "@labs",

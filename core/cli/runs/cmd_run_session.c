@@ -77,6 +77,8 @@ static bool is_hidden_while_serving(const struct session *s, const struct lanes 
 {
 	bool is_of_client = lane_is_client(lanes, e->src) || lane_is_client(lanes, e->dst);
 	bool is_internal = event_is_report(e->kind) || (e->msg && !is_of_client);
+	if (s->served && served_run_hides(s->served, e) && !is_asked_for(s, e))
+		return true;
 	return (s->served && s->served->listener >= 0 && is_internal) || !folds_count(s->folds, e->seq);
 }
 
@@ -207,6 +209,7 @@ static const char help[] =
 	"  lie n1   lie n1 TEST   lie off   in a lab such as pbft: make n1 Byzantine, as in that test\n"
 	"  load on   load off               start or stop steady client requests\n"
 	"  load on TEST                     use the clients of that test or part\n"
+	"  visitors   visitors off          with --share: count their requests; pause them until `visitors on`\n"
 	"  go MS                            run for MS milliseconds; also go 1.5s, go 200us\n"
 	"  step [N]                         run until the next event, or the next N (sim)\n"
 	"  state                            show the nodes, faults, messages in flight and checked rules\n"
@@ -285,6 +288,13 @@ static void do_state(struct session *s, struct slice rest)
 	say_lines(s, &lines);
 	monitor_judge(s->play);
 	live_notices_print_checks(&s->notices);
+}
+
+static void do_visitors(struct session *s, struct slice rest)
+{
+	struct err e;
+	if (served_run_visitors(s->served, rest, &e) != 0)
+		complain(s, e.text);
 }
 
 static void say_saved(struct session *s, const char *path)
@@ -386,7 +396,7 @@ static void obey(struct session *s, struct slice line)
 {
 	static const struct { const char *word; void (*fn)(struct session *, struct slice rest); } verbs[] = {
 		{ "help", do_help }, { "quit", do_quit }, { "exit", do_quit }, { "go", do_go }, { "step", do_step },
-		{ "state", do_state }, { "save", do_save },
+		{ "state", do_state }, { "save", do_save }, { "visitors", do_visitors },
 	};
 	struct slice rest = line_trim(line), whole = rest;
 	if (!rest.n || rest.s[0] == '#')
@@ -574,6 +584,8 @@ static void serve_moment(struct session *s)
 		s->reached_real_ns = clock_ns();
 	}
 	served_run_advance(s->served, input_fd(s));
+	if (s->served->gateway)
+		audience_see_report(s->served->gateway->audience, s->notices.report);
 	tell_unanswered(s);
 	read_input(s, 0);
 }

@@ -32,7 +32,7 @@ static const struct exception {
 	{ "queue", .setup = 2 },
 	{ "quorum", .settings = "r=2 w=2 sloppy=on overwrite=on" },
 	{ "raft", "raft-election", .settings = "pre_vote=off check_quorum=off no_op=off" },
-	{ "raft-kv", .demo = "stale-read-right" },
+	{ "raft-kv", .demo = "stale-read-right", .settings = "local_reads=off" },
 	{ "reconcile", .setup = 1 },
 	{ "replication", .settings = "mode=async" },
 	{ "scheduler", .setup = 4 },

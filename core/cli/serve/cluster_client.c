@@ -16,6 +16,7 @@ struct outside_call {
 	enum call_state state;
 	json_t *body;              /* owned */
 	struct request_route route;
+	bool follows_redirect;     /* although the route has one node */
 	int node;                  /* of the last request */
 	int64_t retry_ns, deadline_ns;
 	struct call_result result; /* of the last request */
@@ -40,6 +41,11 @@ void call_error_print(struct buf *out, int code, const char *text)
 	buf_printf(out, "{\"type\":\"error\",\"code\":%d,\"text\":", code);
 	buf_json_string(out, slice_of(text));
 	buf_char(out, '}');
+}
+
+bool call_was_executed(const struct call_result *result)
+{
+	return result->status == OP_OK || (result->status == OP_FAILED && result->code >= ERROR_NO_KEY);
 }
 
 /* --- one request --- */
@@ -77,9 +83,7 @@ static void on_request_ended(struct play *p, struct op *op, void *arg)
 
 static void finish_call(struct cluster_client *c, struct outside_call *call)
 {
-	bool was_executed = call->result.status == OP_OK ||
-		(call->result.status == OP_FAILED && call->result.code >= ERROR_NO_KEY);
-	if (!was_executed) /* a session's next request must wait for the result of this one */
+	if (!call_was_executed(&call->result)) /* a session's next request must wait for the result of this one */
 		call->session = 0;
 	call->ended(call->ctx, &call->result);
 	json_decref(call->body);
@@ -105,6 +109,19 @@ static void send_call(struct cluster_client *c, struct outside_call *call, int n
 }
 
 /* --- a whole call --- */
+
+/* False if there is none to follow. */
+static bool follow_redirect(struct cluster_client *c, struct outside_call *call)
+{
+	if (!call->follows_redirect || call->result.status != OP_FAILED)
+		return false;
+	int leader = request_named_leader(c->play, call->result.reply);
+	if (leader == LANE_NONE || leader == call->node)
+		return false;
+	call->follows_redirect = false;
+	send_call(c, call, leader);
+	return true;
+}
 
 static void follow_up_call(struct cluster_client *c, struct outside_call *call)
 {
@@ -133,7 +150,7 @@ static void follow_up_call(struct cluster_client *c, struct outside_call *call)
 void cluster_client_step(struct cluster_client *c)
 {
 	for (struct outside_call *call = c->calls; c->pending && call < c->calls + PENDING_CALLS_MAX; call++) {
-		if (call->state == CALL_RETURNED)
+		if (call->state == CALL_RETURNED && !follow_redirect(c, call))
 			follow_up_call(c, call);
 		else if (call->state == CALL_DELAYED && play_now(c->play) >= call->retry_ns)
 			send_call(c, call, request_route_first(&call->route, c->play, c->preferred));
@@ -153,14 +170,14 @@ static void add_session(struct cluster_client *c, struct outside_call *call)
 	json_object_set_new(call->body, "seq", json_integer(++call->seq));
 }
 
-void cluster_client_call(struct cluster_client *c, int node, json_t *body, call_ended *ended, void *ctx)
+static void begin_call(struct cluster_client *c, int node, json_t *body, call_ended *ended, void *ctx, bool follows)
 {
 	struct outside_call excess = { .state = CALL_FREE }, *call = c->pending < PENDING_CALLS_MAX ? c->calls : &excess;
 	while (call->state != CALL_FREE)
 		call++;
 	*call = (struct outside_call){ .state = CALL_RETURNED, .body = body, .ended = ended, .ctx = ctx,
 		.route = request_route_of(c->requests, body, node), .session = call->session, .seq = call->seq,
-		.deadline_ns = play_now(c->play) + RUN_REQUEST_MS * NS_PER_MS };
+		.deadline_ns = play_now(c->play) + RUN_REQUEST_MS * NS_PER_MS, .follows_redirect = follows };
 	c->pending++;
 	if (call == &excess) {
 		set_own_error(call, ERROR_UNAVAILABLE, "not sent: too many pending requests (limit %d)", PENDING_CALLS_MAX);
@@ -169,6 +186,22 @@ void cluster_client_call(struct cluster_client *c, int node, json_t *body, call_
 	}
 	add_session(c, call);
 	send_call(c, call, request_route_first(&call->route, c->play, c->preferred));
+}
+
+void cluster_client_call(struct cluster_client *c, int node, json_t *body, call_ended *ended, void *ctx)
+{
+	begin_call(c, node, body, ended, ctx, false);
+}
+
+void cluster_client_call_through(struct cluster_client *c, int node, json_t *body, call_ended *ended, void *ctx)
+{
+	begin_call(c, node, body, ended, ctx, node >= 0);
+}
+
+call_ended *cluster_client_callback(const struct cluster_client *c, int client)
+{
+	const struct outside_call *call = c->play->client[client].arg;
+	return c->play->client[client].ended == on_request_ended ? call->ended : NULL;
 }
 
 int cluster_client_pending(const struct cluster_client *c)

@@ -31,9 +31,15 @@ struct cluster_client *cluster_client_new(const struct served_requests *);
 void cluster_client_free(struct cluster_client *);
 /* `node` is a node, ALL_NODES or ANY_NODE. Takes the body. `ended` is called exactly once, perhaps immediately. */
 void cluster_client_call(struct cluster_client *, int node, json_t *body, call_ended *ended, void *ctx);
+/* The same, but if the node refuses and names a leader, the request goes there next. */
+void cluster_client_call_through(struct cluster_client *, int node, json_t *body, call_ended *ended, void *ctx);
+/* Of the call for which one of the run's clients is waiting; or NULL. */
+call_ended *cluster_client_callback(const struct cluster_client *, int client);
 /* Ends or repeats the calls whose request has ended. */
 void cluster_client_step(struct cluster_client *);
 int cluster_client_pending(const struct cluster_client *);
+/* It has succeeded, or failed because of the data, as when a key is missing. */
+bool call_was_executed(const struct call_result *);
 /* Appends an error in the form that nodes use. */
 void call_error_print(struct buf *, int code, const char *text);
 

@@ -4,6 +4,7 @@
 
 #include "file_list.h"
 #include "request_examples.h"
+#include "visitor_policy.h"
 
 /* It needs no quoting, and a form does not change its type. */
 static bool fits_form(const json_t *value)
@@ -64,7 +65,7 @@ static void print_curl(struct buf *out, const json_t *example, const char *host)
 		print_json_option(out, fields);
 }
 
-static bool has_server(const struct served_requests *s, const json_t *example)
+bool example_has_server(const struct served_requests *s, const json_t *example)
 {
 	for (int node = 0; node < play_nodes(s->play); node++)
 		if (request_is_served_by(example, node))
@@ -84,10 +85,10 @@ static bool needs_earlier_reply(const json_t *example)
 }
 
 /* Requests that reconfigure the cluster make a poor start. */
-static bool suits_a_start(const struct served_requests *s, const json_t *example)
+bool example_suits_a_start(const struct served_requests *s, const json_t *example)
 {
-	return has_server(s, example) && !needs_earlier_reply(example) &&
-		!word_in(json_text(example, "type"), "join leave reconfigure failover tune");
+	return example_has_server(s, example) && !needs_earlier_reply(example) &&
+		visitor_may_send(s, json_text(example, "type"));
 }
 
 /* It only reads, and the other request has all of its fields. */
@@ -121,12 +122,17 @@ static const json_t *choose_example(const struct served_requests *s, const json_
 	json_t *example;
 	json_object_foreach(s->examples, type, example) {
 		int merit = first ? merit_as_second(example, first) : merit_as_first(example);
-		if (example == first || !suits_a_start(s, example) || merit <= best_merit)
+		if (example == first || !example_suits_a_start(s, example) || merit <= best_merit)
 			continue;
 		best = example;
 		best_merit = merit;
 	}
 	return best;
+}
+
+const json_t *example_to_begin_with(const struct served_requests *s)
+{
+	return choose_example(s, NULL);
 }
 
 static void append_curl(json_t *commands, const json_t *example, const char *host)
@@ -139,7 +145,7 @@ static void append_curl(json_t *commands, const json_t *example, const char *hos
 
 json_t *curl_first_commands(const struct served_requests *s, const char *host)
 {
-	const json_t *first = choose_example(s, NULL);
+	const json_t *first = example_to_begin_with(s);
 	json_t *second = json_deep_copy(choose_example(s, first)), *commands = json_array();
 	if (reads_back(second, first))
 		json_object_update_existing(json_get(second, "fields"), json_get(first, "fields"));
@@ -158,7 +164,7 @@ void curl_print_index(struct buf *out, const struct served_requests *s, const ch
 		"The body is a form or a JSON object. See `dlab guide serving`.\n", play_node_name(s->play, 0));
 	json_object_foreach(s->examples, type, example) {
 		const struct call *call = served_call(s, type);
-		if (!has_server(s, example))
+		if (!example_has_server(s, example))
 			continue;
 		buf_printf(out, "\n%s\n", call ? call->ask : type);
 		if (call && call->says)

@@ -6,8 +6,11 @@
 
 #include "curl_examples.h"
 #include "http_json.h"
+#include "page_routes.h"
 #include "request_body.h"
 #include "run_command.h"
+#include "share_link.h"
+#include "visitor_policy.h"
 
 enum { SESSION_BYTES = 100 }; /* room for the fields that the client adds */
 
@@ -45,11 +48,37 @@ static int check_sender(const struct http_request *r, struct err *e)
 	return is_from_other_site(r, host) ? err_set(e, "requests from a web page of another origin are refused") : 0;
 }
 
+/* The page's relative links need the final slash. */
+static void redirect_to_page(struct http_request *r)
+{
+	char *location = xasprintf("%s/", share_token());
+	http_respond(r, HTTP_REDIRECT, "text/plain", SLICE("Add / to the address.\n"),
+		(const char *const[]){ "Location", location, NULL });
+	free(location);
+}
+
+/* Removes the token from the path, or else answers the request. Other sites do not know it, so any Host will do. */
+static bool take_token(struct http_request *r)
+{
+	static const char advice[] = "This address is incomplete or out of date. Use the one on the lecturer's screen.";
+	r->path = share_strip_token(r->path);
+	if (r->path && *r->path)
+		return true;
+	if (r->path)
+		redirect_to_page(r);
+	else if (http_wants_html(r))
+		http_respond(r, HTTP_FORBIDDEN, "text/plain", slice_of(advice), NULL);
+	else
+		http_refuse(r, HTTP_FORBIDDEN, "%s", advice);
+	return false;
+}
+
 /* --- routes --- */
 
 struct request_path {
 	int node; /* or ALL_NODES or ANY_NODE */
 	const char *type;
+	bool is_from_page;
 };
 
 static bool is_type_name(const char *name)
@@ -62,9 +91,10 @@ static bool is_type_name(const char *name)
 
 static int parse_request_path(struct request_path *out, const struct lanes *lanes, const char *path, struct err *e)
 {
-	path += *path == '/';
+	bool is_from_page = strncmp(path, PAGE_PREFIX, strlen(PAGE_PREFIX)) == 0;
+	path += is_from_page ? strlen(PAGE_PREFIX) : *path == '/';
 	const char *slash = strchr(path, '/');
-	*out = (struct request_path){ .node = ANY_NODE, .type = slash ? slash + 1 : path };
+	*out = (struct request_path){ .node = ANY_NODE, .type = slash ? slash + 1 : path, .is_from_page = is_from_page };
 	if (!is_type_name(out->type))
 		return err_set(e, "the path must be /TYPE or /NODE/TYPE; GET / lists the requests");
 	if (!slash)
@@ -84,8 +114,12 @@ static bool is_get(const struct http_request *r)
 
 static void serve_index(const struct gateway *g, struct http_request *r)
 {
-	struct buf text = BUF_EMPTY;
-	curl_print_index(&text, &g->requests, http_header(r, "Host"));
+	struct buf text = BUF_EMPTY, base = BUF_EMPTY;
+	buf_slice(&base, slice_of(http_header(r, "Host")));
+	if (g->audience->is_shared)
+		buf_printf(&base, "/%s", share_token());
+	curl_print_index(&text, &g->requests, buf_cstr(&base));
+	buf_done(&base);
 	http_respond(r, HTTP_OK, "text/plain; charset=utf-8", buf_as_slice(&text), NULL);
 	buf_done(&text);
 }
@@ -110,47 +144,63 @@ static void serve_call(struct gateway *g, struct http_request *r, struct request
 		http_refuse(r, HTTP_BAD_REQUEST, "%s", e.text);
 	else if (served_requests_admit(&g->requests, path.type, &e) != 0)
 		http_refuse(r, HTTP_FORBIDDEN, "%s", e.text);
+	else if (path.is_from_page || g->audience->is_shared)
+		audience_call(g->audience, r, path.node, body, path.is_from_page);
 	else
 		cluster_client_call(g->client, path.node, json_incref(body), http_respond_with_result, r);
 	json_decref(body);
 }
 
-static void route_request(void *gateway, struct http_request *r)
+static void route_request(struct gateway *g, struct http_request *r)
 {
-	struct gateway *g = gateway;
 	struct request_path path;
 	struct err e;
 	g->calls++;
-	if (check_sender(r, &e) != 0)
-		http_refuse(r, HTTP_FORBIDDEN, "%s", e.text);
-	else if (is_get(r) && strcmp(r->path, "/") == 0)
+	if (is_get(r) && page_serve(g->audience, r))
+		return;
+	if (is_get(r) && strcmp(r->path, "/") == 0)
 		serve_index(g, r);
 	else if (parse_request_path(&path, &g->requests.play->lanes, r->path, &e) != 0)
 		http_refuse(r, HTTP_NOT_FOUND, "%s", e.text);
+	else if (g->audience->is_shared && !visitor_may_send(&g->requests, path.type))
+		http_refuse(r, HTTP_FORBIDDEN, "visitors can send only the lab's data requests, not %s", path.type);
 	else if (strcmp(r->method, "POST") == 0 || (is_get(r) && served_is_read_only(path.type)))
 		serve_call(g, r, path);
 	else
 		http_refuse(r, HTTP_WRONG_METHOD, "%s needs POST, as in `curl -X POST`; GET / lists the requests", path.type);
 }
 
+static void admit_request(void *gateway, struct http_request *r)
+{
+	struct gateway *g = gateway;
+	struct err e;
+	if (!g->audience->is_shared && check_sender(r, &e) != 0)
+		http_refuse(r, HTTP_FORBIDDEN, "%s", e.text);
+	else if (!g->audience->is_shared || take_token(r))
+		route_request(g, r);
+}
+
 /* --- the gateway --- */
 
-struct gateway *gateway_open(struct live_commands *commands, int listener, struct err *e)
+struct gateway *gateway_open(struct live_commands *commands, int listener, bool is_shared, struct err *e)
 {
 	struct gateway *g = xcalloc(1, sizeof *g);
-	g->server = http_server_open(listener, route_request, g, e);
+	g->server = http_server_open(listener, admit_request, g, e);
 	if (!g->server) {
 		free(g);
 		return NULL;
 	}
 	served_requests_init(&g->requests, commands);
 	g->client = cluster_client_new(&g->requests);
+	g->audience = audience_new(&g->requests, g->client, is_shared);
 	return g;
 }
 
 bool gateway_step(struct gateway *g)
 {
 	cluster_client_step(g->client);
+	if (!audience_is_paused(g->audience))
+		page_feeds_step(g->audience->feeds);
 	return http_server_step(g->server);
 }
 
@@ -160,6 +210,7 @@ void gateway_close(struct gateway *g)
 		return;
 	cluster_client_free(g->client);
 	http_server_close(g->server);
+	audience_free(g->audience);
 	served_requests_done(&g->requests);
 	free(g);
 }

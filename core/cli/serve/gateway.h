@@ -2,18 +2,18 @@
 #ifndef DLAB_GATEWAY_H
 #define DLAB_GATEWAY_H
 
-#include "cluster_client.h"
-#include "http_server.h"
+#include "audience.h"
 
 struct gateway {
 	struct served_requests requests;
 	struct cluster_client *client; /* owned */
 	struct http_server *server;    /* owned */
+	struct audience *audience;     /* owned */
 	size_t calls;                  /* HTTP requests so far */
 };
 
 /* Once the nodes are ready. The listening socket is borrowed. NULL and an error. */
-struct gateway *gateway_open(struct live_commands *, int listener, struct err *);
+struct gateway *gateway_open(struct live_commands *, int listener, bool is_shared, struct err *);
 /* Passes on requests and replies, without waiting. True if it must be called again immediately. */
 bool gateway_step(struct gateway *);
 /* Answers the pending requests. The run may be over already, and must not go on. The gateway may be NULL. */

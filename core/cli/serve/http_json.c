@@ -14,7 +14,7 @@ void http_respond_json(struct http_request *r, int status, struct slice json, co
 
 static int error_code_of(int status)
 {
-	if (status == HTTP_UNAVAILABLE)
+	if (status == HTTP_UNAVAILABLE || status == HTTP_TOO_MANY)
 		return ERROR_UNAVAILABLE;
 	return status == HTTP_BAD_REQUEST || status == HTTP_TOO_LARGE ? ERROR_MALFORMED : ERROR_NOT_SUPPORTED;
 }
@@ -59,9 +59,11 @@ static void print_reply(struct buf *out, const struct call_result *result)
 
 void http_respond_with_result(void *request, const struct call_result *result)
 {
-	const char *const headers[] = { "Dlab-Node", result->node, NULL };
-	struct buf body = BUF_EMPTY;
+	struct buf body = BUF_EMPTY, events = BUF_EMPTY;
+	buf_printf(&events, "%llu %llu", (unsigned long long)result->call_seq, (unsigned long long)result->return_seq);
+	const char *const headers[] = { "Dlab-Events", events.s, result->node ? "Dlab-Node" : NULL, result->node, NULL };
 	print_reply(&body, result);
-	http_respond_json(request, http_status_of(result), buf_as_slice(&body), result->node ? headers : NULL);
+	http_respond_json(request, http_status_of(result), buf_as_slice(&body), headers);
+	buf_done(&events);
 	buf_done(&body);
 }

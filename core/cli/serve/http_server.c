@@ -1,5 +1,6 @@
 #include "http_server.h"
 
+#include <netinet/in.h>
 #include <stdlib.h>
 #include <sys/queue.h>
 #include <sys/resource.h>
@@ -161,6 +162,19 @@ static enum MHD_Result on_request(void *server, struct MHD_Connection *handle, c
 const char *http_header(const struct http_request *r, const char *name)
 {
 	return mhd.MHD_lookup_connection_value(((const struct http_connection *)r)->handle, MHD_HEADER_KIND, name);
+}
+
+bool http_wants_html(const struct http_request *r)
+{
+	const char *accepted = http_header(r, "Accept");
+	return accepted && strstr(accepted, "text/html");
+}
+
+uint64_t http_peer(const struct http_request *r)
+{
+	const struct http_connection *c = (const struct http_connection *)r;
+	const void *address = mhd.MHD_get_connection_info(c->handle, MHD_CONNECTION_INFO_CLIENT_ADDRESS)->client_addr;
+	return rng_derive((uintptr_t)c->server, ((const struct sockaddr_in *)address)->sin_addr.s_addr);
 }
 
 void http_respond(struct http_request *r, int status, const char *content_type, struct slice body,

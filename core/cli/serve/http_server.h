@@ -33,6 +33,10 @@ void http_server_close(struct http_server *);
 
 /* NULL if the request does not have it. */
 const char *http_header(const struct http_request *, const char *name);
+/* It comes from a browser's address bar or from a link. */
+bool http_wants_html(const struct http_request *);
+/* A number that is the same for all requests from one network address. */
+uint64_t http_peer(const struct http_request *);
 /* Copies everything. `headers` has names and values in turn and ends with NULL; it may be NULL. */
 void http_respond(struct http_request *, int status, const char *content_type, struct slice body,
 	const char *const *headers);

@@ -53,7 +53,7 @@ int listener_port(int listener)
 static int bind_and_listen(int fd, const struct serve_options *o, struct err *e)
 {
 	const struct sockaddr_in address = { .sin_family = AF_INET, .sin_port = htons((uint16_t)o->port),
-		.sin_addr.s_addr = htonl(INADDR_LOOPBACK) };
+		.sin_addr.s_addr = htonl(o->is_shared ? INADDR_ANY : INADDR_LOOPBACK) };
 	setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &(int){ 1 }, sizeof(int));
 	if (bind(fd, (const struct sockaddr *)&address, sizeof address) == 0 && listen(fd, SOMAXCONN) == 0)
 		return 0;

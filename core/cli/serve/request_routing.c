@@ -67,13 +67,19 @@ int request_route_first(struct request_route *route, const struct play *p, int p
 	return first_node_from(p, running ? running : route->servers, preferred);
 }
 
+int request_named_leader(const struct play *p, struct slice refusal)
+{
+	for (int node = 0; node < play_nodes(p); node++)
+		if (field_is(refusal, "leader", play_node_name(p, node)))
+			return node;
+	return LANE_NONE;
+}
+
 int request_route_next(struct request_route *route, const struct play *p, int node, struct slice refusal)
 {
 	route->refused |= lane_bit(node);
 	route->has_leader |= json_member(refusal, "leader").s != NULL;
 	lane_set left = route->servers & running_nodes(p) & ~route->refused;
-	for (int leader = 0; leader < play_nodes(p); leader++)
-		if ((left & lane_bit(leader)) && field_is(refusal, "leader", play_node_name(p, leader)))
-			return leader;
-	return first_node_from(p, left, node);
+	int leader = request_named_leader(p, refusal);
+	return leader != LANE_NONE && (left & lane_bit(leader)) ? leader : first_node_from(p, left, node);
 }

@@ -16,6 +16,8 @@ struct request_route {
 struct request_route request_route_of(const struct served_requests *, const json_t *body, int target);
 /* Begins a round at the preferred node, or the next one that is up. The result is down only if all servers are. */
 int request_route_first(struct request_route *, const struct play *, int preferred);
+/* The node that a refusal names as the leader, or LANE_NONE. */
+int request_named_leader(const struct play *, struct slice refusal);
 /* After a node's refusal: the leader that it names, or else the next node. LANE_NONE at the end of the round. */
 int request_route_next(struct request_route *, const struct play *, int node, struct slice refusal);
 

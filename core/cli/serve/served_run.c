@@ -8,7 +8,10 @@
 #include "curl_examples.h"
 #include "libmicrohttpd.h"
 #include "listener.h"
+#include "qr_code.h"
+#include "rows.h"
 #include "server_node.h"
+#include "share_link.h"
 
 enum {
 	IDLE_WAIT_MS = 20,
@@ -23,6 +26,8 @@ int served_run_open(struct served_run *s, const struct serve_options *options, c
 {
 	*s = (struct served_run){ .options = *options, .has_dashboard = listener_is_inherited(), .listener = -1,
 		.status = json_object() };
+	if (options->is_shared && !s->has_dashboard && share_begin(e) != 0)
+		return -1;
 	int first_port = options->port ? (int)options->port + spec->first : 0;
 	if (spec->forwards_ports && !(s->ports = port_forward_open(spec->test->nodes, first_port, e)))
 		return -1;
@@ -62,6 +67,9 @@ static void store_status(struct served_run *s)
 	json_object_set_new(s->status, "waiting", json_integer(waiting_clients(s)));
 	if (s->gateway && s->gateway->calls >= json_array_size(json_get(s->status, "commands")))
 		json_object_del(s->status, "commands");
+	json_object_del(s->status, "audience");
+	if (s->gateway)
+		json_object_set_new(s->status, "audience", audience_status(s->gateway->audience));
 	if (json_equal(s->status, s->stored_status))
 		return;
 	json_decref(s->stored_status);
@@ -80,9 +88,32 @@ static void announce_gateway(struct served_run *s)
 	printf("Serving on http://%s (Ctrl-C stops). In another terminal, try:\n", host);
 	for (size_t i = 0; i < json_array_size(commands); i++)
 		printf("  %s\n", json_string_value(json_array_get(commands, i)));
+	printf("You can also open that address in a browser.\n");
 	printf("Messages between nodes are not shown here; use --watch to see them.\n");
 	fflush(stdout);
 	free(host);
+}
+
+static void announce_sharing(struct served_run *s)
+{
+	static const char offline[] = "This machine has no network address, so others cannot join.";
+	char *url = share_url(s->options.public_url, listener_port(s->listener));
+	struct buf code = BUF_EMPTY;
+	json_object_set_new(s->status, "shared", json_true());
+	json_object_set_new(s->status, "url", json_string(url));
+	json_object_set_new(s->status, "qr", qr_code_of(url));
+	if (isatty(STDOUT_FILENO) && !rows_ascii())
+		qr_code_print(&code, json_get(s->status, "qr"));
+	printf("%sSharing on %s (Ctrl-C stops)\n", buf_cstr(&code), url);
+	printf("On this machine: http://localhost:%d/%s/\n", listener_port(s->listener), share_token());
+	if (!s->options.public_url && strstr(url, "//localhost:")) {
+		json_object_set_new(s->status, "notice", json_string(offline));
+		printf("%s\n", offline);
+	}
+	printf("Type `visitors` to count their requests, or `visitors off` to pause them.\n");
+	fflush(stdout);
+	buf_done(&code);
+	free(url);
 }
 
 static void announce_ports(struct served_run *s)
@@ -119,10 +150,13 @@ void served_run_explain_start(const struct run_spec *spec, struct result *r)
 
 static void begin_gateway(struct served_run *s, struct live_commands *commands)
 {
-	s->gateway = gateway_open(commands, s->listener, &s->play->err);
+	s->gateway = gateway_open(commands, s->listener, s->options.is_shared, &s->play->err);
 	if (!s->gateway)
 		play_stop_world(s->play);
-	announce_gateway(s);
+	if (s->options.is_shared)
+		announce_sharing(s);
+	else
+		announce_gateway(s);
 	if (s->ports)
 		port_forward_also_wake_on(s->ports, http_server_fd(s->gateway->server));
 }
@@ -136,6 +170,48 @@ void served_run_begin(struct served_run *s, struct live_commands *commands)
 		begin_gateway(s, commands);
 	if (s->ports)
 		announce_ports(s);
+}
+
+/* --- visitors --- */
+
+static void print_audience(const struct audience *audience)
+{
+	json_t *rows = audience_status(audience);
+	printf("node  people  succeeded    refused  timed out\n");
+	for (size_t i = 0; i < json_array_size(rows); i++) {
+		const json_t *row = json_array_get(rows, i);
+		printf("%-4s %7lld", json_text(row, "node"), (long long)json_get_int(row, "people", 0));
+		for (size_t outcome = 0; outcome < VISITOR_OUTCOMES; outcome++)
+			printf(" %10lld", (long long)json_integer_value(json_array_get(json_get(row, "total"), outcome)));
+		printf("\n");
+	}
+	json_decref(rows);
+}
+
+int served_run_visitors(struct served_run *s, struct slice word, struct err *e)
+{
+	if (!s || !s->options.is_shared || !s->gateway)
+		return err_set(e, "this run is not shared; start it with --share");
+	if (word.n && !slice_is(word, "on") && !slice_is(word, "off"))
+		return err_set(e, "visitors takes on, off or nothing");
+	if (word.n)
+		share_set_paused(slice_is(word, "off"));
+	print_audience(s->gateway->audience);
+	if (share_is_paused())
+		printf("Visitors are paused, and their text is hidden. Type `visitors on` to let them continue.\n");
+	return 0;
+}
+
+bool served_run_hides(const struct served_run *s, const struct event *e)
+{
+	if (!s->gateway)
+		return false;
+	const struct lanes *lanes = &s->play->lanes;
+	int lane = lane_is_client(lanes, e->src) ? e->src : e->dst;
+	if (s->options.is_shared)
+		return lane_is_client(lanes, lane) || e->kind == EVENT_LOG;
+	return lane_is_client(lanes, lane) &&
+		page_feeds_use_client(s->gateway->audience->feeds, lane - lane_client(lanes, 0));
 }
 
 /* --- time --- */

@@ -27,6 +27,7 @@
 #include "install_advice.h"
 #include "language.h"
 #include "libmicrohttpd.h"
+#include "qr_code.h"
 #include "scratch.h"
 #include "style.h"
 #include "subprocess.h"
@@ -404,6 +405,9 @@ static void check_serving(struct checkup *c)
 	bool is_there = libmicrohttpd_load(&(struct err){ "" }) == 0;
 	report(c, is_there ? GOOD : WEAK, "HTTP", is_there ? "`dlab run --serve` can use libmicrohttpd" :
 		"libmicrohttpd not found; only `dlab run --serve` needs it", advice_to_install(PACKAGE_MICROHTTPD));
+	if (!qr_code_is_available())
+		report(c, WEAK, "QR code", "libqrencode not found; `dlab run --share` shows its address only as text",
+			advice_to_install(PACKAGE_QRENCODE));
 }
 
 /* --- folders --- */

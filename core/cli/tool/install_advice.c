@@ -11,11 +11,11 @@ static const struct {
 } managers[] = {
 	{ "/usr/bin/apt-get", "apt-get install", { "python3", "build-essential", "make", "golang", "nodejs",
 		"default-jdk-headless", "rustc cargo", "etcd-server", "binutils \"libgcc-$(cc -dumpversion)-dev\"",
-		"binutils \"libclang-rt-$(cc -dumpversion | cut -d. -f1)-dev\"", "libmicrohttpd12" } },
+		"binutils \"libclang-rt-$(cc -dumpversion | cut -d. -f1)-dev\"", "libmicrohttpd12", "libqrencode4" } },
 	{ "/usr/bin/dnf", "dnf install", { "python3", "gcc make", "make", "golang", "nodejs", "java-devel", "rust cargo",
-		"etcd", "binutils libasan libubsan", "binutils compiler-rt", "libmicrohttpd" } },
+		"etcd", "binutils libasan libubsan", "binutils compiler-rt", "libmicrohttpd", "qrencode-libs" } },
 	{ "/usr/bin/pacman", "pacman -S", { "python", "base-devel", "make", "go", "nodejs", "jdk-openjdk", "rust", NULL,
-		"binutils gcc", "binutils compiler-rt", "libmicrohttpd" } },
+		"binutils gcc", "binutils compiler-rt", "libmicrohttpd", "qrencode" } },
 };
 
 const char *advice_as_root(const char *command)

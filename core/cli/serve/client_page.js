@@ -1,0 +1,435 @@
+// The page of a served cluster; page_routes.h describes its data. Text from nodes and visitors enters the document
+// only through `element`, as text nodes.
+"use strict";
+
+const REFRESH_MS = 1000, RETRY_MS = 3000, SLOW_MS = 1500, GIVE_UP_MS = 20000;
+const HISTORY_LENGTH = 12, LIST_LENGTH = 50, MAIN_FORMS = 2, TONES = 5, NO_SUCH_KEY = 20;
+const PAYLOADS = ["value", "text", "message", "element", "word"];
+const OUTCOMES = {
+  waiting: "… Waiting for a reply",
+  ok: "✓ Succeeded",
+  refused: "✗ Refused: it did not take effect",
+  unsent: "✗ Not sent",
+  unknown: "? Outcome unknown: it may or may not take effect",
+};
+
+const wide = matchMedia("(min-width: 50rem)");
+const columns = new Map(); // by node
+const latest = new Map(); // by field: its last value in this visitor's requests and replies
+const contexts = new Map(); // by contextKey
+const visitor = loadVisitor();
+let lab, state, stateTime, chosenNode;
+
+// --- helpers ---
+
+const $ = selector => document.querySelector(selector);
+const randomBelow = limit => crypto.getRandomValues(new Uint32Array(1))[0] % limit;
+const isScalar = value => value === null || typeof value !== "object" || JSON.isRawJSON?.(value);
+const asText = value => typeof value === "string" ? value : JSON.stringify(value);
+const seconds = ms => `${Math.round(ms / 1000)} s`;
+
+// Control characters would be invisible, or reverse the text around them.
+function printable(text) {
+  const escape = character => "\\u" + character.charCodeAt(0).toString(16).padStart(4, "0");
+  return text.replace(/[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu, escape);
+}
+
+function element(tag, className, ...children) {
+  const made = document.createElement(tag);
+  made.className = className;
+  made.append(...children.filter(Boolean).map(child => child instanceof Node ? child : printable(String(child))));
+  return made;
+}
+
+// An unchanged element keeps its scroll position and selection.
+function fill(parent, ...children) {
+  const wanted = element("div", "", ...children);
+  if (wanted.innerHTML !== parent.innerHTML) parent.replaceChildren(...wanted.childNodes);
+}
+
+// Large integers keep their digits, in browsers that allow it.
+function parseJson(text) {
+  const isRounded = value => Number.isInteger(value) && !Number.isSafeInteger(value);
+  return JSON.parse(text, (_, value, context) => context && isRounded(value) ? JSON.rawJSON(context.source) : value);
+}
+
+function loadVisitor() {
+  const fresh = { id: `${randomBelow(1e9)}-${randomBelow(1e9)}`, node: "", history: [] };
+  try {
+    return parseJson(sessionStorage.getItem(location.pathname)) ?? fresh;
+  } catch {
+    return fresh;
+  }
+}
+
+// After a reload, a pending request's reply is lost.
+function saveVisitor() {
+  const history = visitor.history.map(entry => entry.outcome === "waiting" ? { ...entry, outcome: "unknown" } : entry);
+  try {
+    sessionStorage.setItem(location.pathname, JSON.stringify({ ...visitor, history }));
+  } catch {
+    // Without storage, a reload makes a new visitor.
+  }
+}
+
+async function call(path, body) {
+  const response = await fetch("page/" + path, {
+    method: body ? "POST" : "GET",
+    body: body && JSON.stringify(body),
+    headers: { "Dlab-Visitor": visitor.id, "Dlab-Node": visitor.node },
+    signal: AbortSignal.timeout?.(GIVE_UP_MS),
+  });
+  return { status: response.status, headers: response.headers, body: parseJson(await response.text()) };
+}
+
+// --- values ---
+
+// A causal context or a session token, which a client only hands back.
+const isContext = field => field.optional && field.type === "any" && ["context", "token"].includes(field.name);
+const isContextName = name => lab.forms.some(form => form.fields.some(field => field.name === name && isContext(field)));
+
+function dataFields(message) {
+  const isData = name => !["type", "msg_id", "in_reply_to"].includes(name) && !isContextName(name);
+  return Object.entries(message).filter(([name]) => isData(name));
+}
+
+function describeRequest(request) {
+  return [request.type, ...dataFields(request).map(([name, value]) => `${name}=${JSON.stringify(value)}`)].join(" ");
+}
+
+function payloadOf(request) {
+  return request.type === "cas" ? request.to : request[PAYLOADS.find(name => name in request)];
+}
+
+const mayHaveWritten = entry => !entry.reads && ["ok", "unknown", "waiting"].includes(entry.outcome);
+const isMine = value => visitor.history.some(entry => mayHaveWritten(entry) && payloadOf(entry.request) === value);
+
+function drawList(items) {
+  const isChat = items.every(item => typeof item === "string" && !lab.nodes.includes(item));
+  const earlier = items.length > LIST_LENGTH && element("li", "", `… ${items.length - LIST_LENGTH} earlier`);
+  const drawItem = item => element("li", isMine(item) ? "mine" : "", isScalar(item) || Array.isArray(item) ?
+    asText(item) : drawValue(item));
+  return element("ul", isChat ? "chat" : "chips", earlier, ...items.slice(-LIST_LENGTH).map(drawItem));
+}
+
+function drawValue(value) {
+  if (value === null) return element("div", "nothing", "no value");
+  if (isScalar(value)) return element("div", "medium", asText(value));
+  if (!Object.keys(value).length) return element("div", "nothing", "empty");
+  if (Array.isArray(value)) return drawList(value);
+  const drawRow = ([name, member]) => [element("dt", "", name), element("dd", "", drawValue(member))];
+  return element("dl", "", ...Object.entries(value).flatMap(drawRow));
+}
+
+// A reply with one field is that field's value.
+function valueOf(reply) {
+  if (reply.type === "error") return reply.code === NO_SUCH_KEY ? null : reply.text ?? null;
+  const fields = dataFields(reply);
+  return fields.length > 1 ? Object.fromEntries(fields) : fields[0]?.[1] ?? null;
+}
+
+// --- what a node returns ---
+
+function feedTrouble(feed) {
+  if (feed.error?.refused) return { look: "refused", text: "✗ Refused", why: feed.error.reply?.text };
+  if (feed.error || feed.waiting_ms > SLOW_MS) return { look: "unknown", text: "? No answer" };
+  return null;
+}
+
+function feedCaption(feed, node) {
+  if (!feed.reply) return "no value has been read yet";
+  const age = feed.age_ms < SLOW_MS ? "just now" : `${seconds(feed.age_ms)} ago`;
+  const source = feed.from === node ? "" : ` from ${feed.from ?? "several nodes"}`;
+  const omitted = feed.omitted ? `; ${feed.omitted} earlier items are not shown` : "";
+  return `${feedTrouble(feed) ? "old value, read" : "read"} ${age}${source}${omitted}`;
+}
+
+function drawFeed(box, feed, node) {
+  const [heading, body, footer] = box.children, trouble = feedTrouble(feed);
+  const value = feed.reply && valueOf(feed.reply);
+  const isShort = feed.reply && value !== null && isScalar(value) && asText(value).length <= 4;
+  box.className = `feed ${trouble?.look ?? ""}`;
+  fill(heading, describeRequest(feed.request));
+  fill(body, isShort ? element("div", "large", asText(value)) : feed.reply && drawValue(value));
+  fill(footer, trouble && element("b", "", trouble.text), trouble?.why && element("small", "", trouble.why),
+    element("small", "", feedCaption(feed, node)));
+}
+
+function drawFeeds(parent, node) {
+  const feeds = state.feeds[node] ?? [];
+  const newBox = () => element("div", "", element("h3", ""), element("div", "value"), element("div", ""));
+  if (parent.children.length !== feeds.length) parent.replaceChildren(...feeds.map(newBox));
+  parent.hidden = !feeds.length;
+  feeds.forEach((feed, i) => drawFeed(parent.children[i], feed, node));
+}
+
+// --- the visitor's requests ---
+
+// ap_read shows what ap_write wrote, and a read of one key says nothing about another.
+function feedFor(entry) {
+  const family = request => request.type.replace(/[^_]*$/, "");
+  const isAbout = read => family(read) === family(entry.request) && /(read|get)$/.test(read.type) &&
+    dataFields(read).every(([name, value]) => entry.request[name] === value);
+  return state.feeds[entry.node]?.find(feed => feed.reply && isAbout(feed.request));
+}
+
+// What the node has returned since a write ended.
+function fateOf(entry) {
+  const payload = payloadOf(entry.request), feed = feedFor(entry);
+  if (!mayHaveWritten(entry) || entry.outcome === "waiting" || payload === undefined || !feed) return "";
+  if (feedTrouble(feed) || stateTime - feed.age_ms < entry.ended) return "";
+  const value = feed.reply.value ?? valueOf(feed.reply), isPayload = item => asText(item) === asText(payload);
+  if (isPayload(value)) return `Now: ${entry.node} returns this value.`;
+  if (isScalar(value)) return `Now: ${entry.node} returns ${asText(value ?? "no value")} instead.`;
+  if (!Array.isArray(value)) return "";
+  if (value.some(isPayload)) return `Now: it is in ${entry.node}'s list.`;
+  return feed.omitted ? "" : `Now: it is not in ${entry.node}'s list.`;
+}
+
+function isEvidence(entry) {
+  return entry.run === state.run && entry.events.some(seq => state.violation?.evidence.includes(seq));
+}
+
+function drawReply(entry) {
+  if (entry.outcome !== "ok") return entry.reply?.text && element("small", "", entry.reply.text);
+  if (!entry.reads && !dataFields(entry.reply).length) return null;
+  const value = valueOf(entry.reply);
+  if (isScalar(value)) return element("p", "", "It returned ", element("b", "", asText(value ?? "no value")));
+  return element("div", "value", drawValue(value));
+}
+
+function drawEntry(entry) {
+  const onward = entry.asked && entry.asked !== entry.node ? `, passed on to ${entry.asked}` : "";
+  const fate = fateOf(entry), isLostRead = entry.reads && entry.outcome === "unknown";
+  return element("li", `entry ${entry.outcome} ${isEvidence(entry) ? "evidence" : ""}`,
+    element("time", "", new Date(entry.began).toTimeString().slice(0, 8)),
+    element("p", "", element("b", "", describeRequest(entry.request)),
+      entry.all ? " at all nodes" : ` at ${entry.node}${onward}`),
+    element("b", "", isLostRead ? "? No answer" : OUTCOMES[entry.outcome]),
+    drawReply(entry),
+    fate && element("p", "fate", fate),
+    entry.run !== state.run && element("small", "", "The cluster has been rewound or restarted since then."),
+    isEvidence(entry) && element("p", "proof", "This request helps to prove the broken rule."));
+}
+
+// A proxy's error, or dlab's own refusal, names no events.
+function outcomeOf(response, events) {
+  if (response.status === 200) return "ok";
+  if (response.status === 504 || response.body.type !== "error") return "unknown";
+  return events ? "refused" : "unsent";
+}
+
+// Reads that take a context belong to a session. Otherwise, a context describes one key.
+function contextKey(name, request) {
+  const isOfSession = lab.forms.some(form => form.reads && form.fields.some(isContext));
+  return isOfSession ? name : `${name} ${request.key}`;
+}
+
+function rememberValues(request, reply) {
+  for (const [name, value] of Object.entries({ ...request, ...reply.object, ...reply })) {
+    latest.set(name, value);
+    if (isContextName(name)) contexts.set(contextKey(name, request), value);
+  }
+  for (const input of document.querySelectorAll("input[data-follows]")) {
+    const name = input.dataset.follows;
+    if (latest.has(name) && input !== document.activeElement) input.value = asText(latest.get(name));
+  }
+}
+
+async function exchange(node, request) {
+  try {
+    const response = await call(`${node}/${request.type}`, request);
+    const events = response.headers.get("Dlab-Events")?.split(" ").map(Number);
+    return { outcome: outcomeOf(response, events), reply: response.body, asked: response.headers.get("Dlab-Node"),
+      events: events ?? [] };
+  } catch {
+    return { outcome: "unknown", reply: { text: "dlab did not respond" } };
+  }
+}
+
+async function send(node, form, request) {
+  const entry = { node, request, reads: form.reads, all: form.all, run: state.run, began: Date.now(),
+    outcome: "waiting", events: [] };
+  visitor.history = [entry, ...visitor.history].filter((kept, i) => i < HISTORY_LENGTH || isEvidence(kept));
+  saveVisitor();
+  draw();
+  Object.assign(entry, await exchange(node, request), { ended: Date.now() });
+  if (entry.outcome === "ok") rememberValues(request, entry.reply);
+  saveVisitor();
+  draw();
+  $("#history li").scrollIntoView({ block: "nearest" });
+  return entry;
+}
+
+// --- forms ---
+
+// Visitors get different values, so that they can tell whose write has survived.
+function initialText(field) {
+  if (field.source !== "+" && field.name !== "element") return field.example === undefined ? "" : asText(field.example);
+  if (field.name === "time") return String(Number(latest.get("time") ?? field.example) + 1);
+  if (typeof field.example === "string") return field.name === "text" ? "" : field.example + randomBelow(1000);
+  return String(10 + randomBelow(["id", "trip", "rdd"].includes(field.name) ? 1e6 : 990));
+}
+
+// undefined if the text does not have the field's type.
+function fieldValue(field, text) {
+  if (field.type === "text") return text;
+  if (field.type === "int") return /^\s*-?\d+\s*$/.test(text) ? parseJson(String(BigInt(text))) : undefined;
+  try {
+    return parseJson(text);
+  } catch {
+    return field.type === "any" ? text : undefined;
+  }
+}
+
+function buildInput(field, form) {
+  const input = element("input", "");
+  const advice = { int: "Enter a whole number.", bool: "Enter true or false." }[field.type] ?? "Enter valid JSON.";
+  Object.assign(input, { name: field.name, value: initialText(field), required: !field.optional, autocomplete: "off",
+    autocapitalize: "off", enterKeyHint: "send", inputMode: field.type === "int" ? "numeric" : "text" });
+  if (lab.shared && field.type === "text") input.maxLength = lab.text_limit;
+  if (field.source?.startsWith("$")) input.dataset.follows = field.source.slice(1);
+  else if (form.reads && field.name === "key") input.dataset.follows = "key";
+  input.oninput = () => input.setCustomValidity(input.value && fieldValue(field, input.value) === undefined ? advice : "");
+  return input;
+}
+
+async function submit(node, form, inputs) {
+  const request = { type: form.type }, typed = inputs.map(({ input }) => input.value);
+  for (const { field, input } of inputs.filter(({ input }) => input.value))
+    request[field.name] = fieldValue(field, input.value);
+  for (const { name } of form.fields.filter(isContext)) request[name] = contexts.get(contextKey(name, request));
+  if (!mayHaveWritten(await send(node, form, request))) return;
+  inputs.forEach(({ field, input }, i) => {
+    if (field.source === "+" && input.value === typed[i]) input.value = initialText(field);
+  });
+}
+
+function buildForm(node, form) {
+  const fields = form.fields.filter(field => !isContext(field) && (!field.optional || "example" in field));
+  const inputs = fields.map(field => ({ field, input: buildInput(field, form) }));
+  const labels = inputs.map(({ field, input }) =>
+    element("label", input.value.length > 12 ? "long" : "", field.name, input));
+  const button = element("button", form.reads ? "" : "primary", form.type);
+  const made = element("form", fields.length ? "" : "bare", ...labels, button);
+  button.title = form.says ?? "";
+  made.dataset.type = form.type;
+  made.onsubmit = event => {
+    event.preventDefault();
+    submit(node, form, inputs);
+  };
+  return made;
+}
+
+// A visitor cannot change nodes, and so also gets the requests that only other nodes serve.
+function buildForms(node) {
+  const served = lab.forms.filter(form => form.nodes.includes(node));
+  const first = reads => served.filter(form => form.reads === reads && form.type !== "cas").slice(0, MAIN_FORMS);
+  const main = [...first(false), ...first(true)];
+  const others = (lab.shared ? lab.forms : served).filter(form => !main.includes(form));
+  const group = forms => element("div", "forms", ...forms.map(form => buildForm(node, form)));
+  if (!main.length && !others.length)
+    return [element("small", "forms", lab.id ? "This node takes no requests from clients." :
+      "This run has no lab, so dlab does not know its requests. Use curl instead.")];
+  return [group(main), others.length && element("details", "", element("summary", "", "More requests"), group(others))];
+}
+
+// --- the page ---
+
+function buildColumn(node, index) {
+  const isOwn = !lab.shared || node === state.node;
+  const heading = element("h2", "", lab.shared && isOwn ? "You are talking to " : "Node ", element("b", "", node));
+  const column = element("section", `node tone-${index % TONES} ${isOwn ? "own" : "other"}`, heading,
+    element("div", "feeds"), ...(isOwn ? buildForms(node) : []));
+  column.dataset.node = node;
+  columns.set(node, column);
+  return column;
+}
+
+function buildTab(node, index) {
+  const tab = element("button", `tone-${index % TONES}`, node);
+  tab.onclick = () => {
+    chosenNode = node;
+    draw();
+  };
+  return tab;
+}
+
+function build() {
+  document.title = lab.id ? `${lab.id} · dlab` : "dlab";
+  fill($("h1"), lab.id ?? "dlab");
+  fill($("#title"), lab.title);
+  columns.clear();
+  $("#nodes").replaceChildren(...lab.nodes.map(buildColumn));
+  $("#tabs").replaceChildren(...lab.nodes.map(buildTab));
+  if (visitor.lab !== lab.id) visitor.history = [];
+  visitor.lab = lab.id;
+  visitor.node = chosenNode = state.node;
+  saveVisitor();
+}
+
+function drawViolation(box, violation) {
+  box.hidden = !violation;
+  if (!violation) return;
+  const shownNode = violation.nodes.find(node => !lab.shared || node === state.node);
+  let part = shownNode && `A value that this page read from ${shownNode} helps to prove it.`;
+  if (visitor.history.some(isEvidence)) part = "Your request, marked below, helps to prove it.";
+  box.className = part ? "yours" : "";
+  fill(box, element("b", "", "The cluster has broken a rule. ", part), element("p", "", "The rule is ", violation.rule),
+    element("p", "", violation.excuse));
+}
+
+function draw() {
+  const isWaiting = lab.shared && visitor.history.some(entry => entry.outcome === "waiting");
+  $("main").hidden = state.paused;
+  $("#tabs").hidden = lab.shared || wide.matches || lab.nodes.length < 2;
+  for (const tab of $("#tabs").children) tab.classList.toggle("primary", tab.textContent === chosenNode);
+  for (const [node, column] of columns) {
+    column.hidden = !wide.matches && node !== chosenNode;
+    drawFeeds(column.querySelector(".feeds"), node);
+  }
+  for (const button of document.querySelectorAll("form button")) button.disabled = isWaiting;
+  drawViolation($("#violation"), state.violation);
+  $("#history").hidden = !visitor.history.length;
+  fill($("#history ol"), ...visitor.history.map(drawEntry));
+}
+
+function showNotice(text) {
+  fill($("#notice"), text);
+  $("#notice").hidden = !text;
+  document.body.classList.toggle("offline", Boolean(text));
+}
+
+class Refusal extends Error {}
+
+async function load(path) {
+  const { status, body } = await call(path);
+  if (status === 200) return body;
+  const text = body.text[0].toUpperCase() + body.text.slice(1);
+  throw new Refusal(status === 403 ? text : `${text}. This page keeps trying.`);
+}
+
+async function refresh() {
+  const asked = Date.now(), next = await load(wide.matches || lab?.shared === false ? "state?all" : "state");
+  const isNew = next.run !== state?.run || next.node !== state.node;
+  if (isNew) lab = await load("lab");
+  if (next.run !== state?.run) contexts.clear();
+  [state, stateTime] = [next, asked];
+  if (isNew) build();
+  showNotice(state.paused ? "The lecturer has paused all requests." : "");
+  draw();
+}
+
+async function keepRefreshing() {
+  try {
+    if (!document.hidden || !state) await refresh();
+    setTimeout(keepRefreshing, REFRESH_MS);
+  } catch (error) {
+    showNotice(error instanceof Refusal ? error.message :
+      "This page cannot reach dlab. The run has ended, or your connection is down.");
+    setTimeout(keepRefreshing, RETRY_MS);
+  }
+}
+
+wide.onchange = () => state && draw();
+keepRefreshing();

@@ -1,0 +1,92 @@
+#include "page_requests.h"
+
+#include "calls.h"
+#include "curl_examples.h"
+#include "file_list.h"
+#include "request_examples.h"
+#include "visitor_policy.h"
+
+static json_t *form_fields(const struct call *call, const json_t *example)
+{
+	json_t *fields = json_array();
+	struct call_key key;
+	for (const char *at = call->ask; strchr(call->ask, '{') && call_key_next(&at, &key);) {
+		if (served_has_session(call) && (slice_is(key.name, "session") || slice_is(key.name, "seq")))
+			continue;
+		json_array_append_new(fields, json_pack("{ss%ss%sbsO*sO*}", "name", key.name.s, key.name.n,
+			"type", key.type.s, key.type.n, "optional", key.may_lack,
+			"example", member_get(json_get(example, "fields"), key.name),
+			"source", member_get(json_get(example, "sources"), key.name)));
+	}
+	return fields;
+}
+
+static json_t *server_names(const struct served_requests *s, const json_t *example)
+{
+	json_t *names = json_array();
+	for (int node = 0; node < play_nodes(s->play); node++)
+		if (request_is_served_by(example, node))
+			json_array_append_new(names, json_string(play_node_name(s->play, node)));
+	return names;
+}
+
+json_t *page_forms(const struct served_requests *s)
+{
+	const json_t *first = example_to_begin_with(s);
+	const char *type;
+	json_t *example, *forms = json_array();
+	json_object_foreach(s->examples, type, example) {
+		const struct call *call = served_call(s, type);
+		if (!visitor_may_send(s, type) || !example_has_server(s, example))
+			continue;
+		json_t *form = json_pack("{ssss?sbsOsoso}", "type", type, "says", call->says,
+			"reads", served_is_read_only(type), "all", json_get(example, "all"),
+			"nodes", server_names(s, example), "fields", form_fields(call, example));
+		json_array_insert_new(forms, example == first ? 0 : json_array_size(forms), form);
+	}
+	return forms;
+}
+
+/* Its reply depends on the node's state, and its fields do not change with each write. */
+static bool shows_state(const struct served_requests *s, const json_t *example)
+{
+	const char *type = json_text(example, "type");
+	return served_is_read_only(type) && !word_in(type, "echo lookup") && example_suits_a_start(s, example) &&
+		!json_get(json_get(example, "fields"), "ts");
+}
+
+json_t *page_reads(const struct served_requests *s)
+{
+	json_t *example, *reads = json_array(), *written = json_get(example_to_begin_with(s), "fields");
+	const char *type;
+	json_object_foreach(s->examples, type, example) {
+		if (!shows_state(s, example))
+			continue;
+		json_t *body = json_pack("{ss}", "type", type), *fields = json_copy(json_get(example, "fields"));
+		json_object_update_existing(fields, written);
+		json_object_update(body, fields);
+		json_decref(fields);
+		json_array_insert_new(reads, word_in(type, "read get ap_read") ? 0 : json_array_size(reads), body);
+		json_array_remove(reads, PAGE_READS_MAX);
+	}
+	return reads;
+}
+
+lane_set page_home_nodes(const struct served_requests *s)
+{
+	const json_t *first = example_to_begin_with(s);
+	lane_set nodes = 0;
+	for (int node = 0; node < play_nodes(s->play); node++)
+		if (!first || request_is_served_by(first, node))
+			nodes |= lane_bit(node);
+	return nodes;
+}
+
+int page_target(const struct served_requests *s, const char *type, int node)
+{
+	const json_t *example = json_get(s->examples, type);
+	if (json_is_true(json_get(example, "all")))
+		return ALL_NODES;
+	bool names_replicas = json_get(json_get(example, "fields"), "nodes") != NULL;
+	return request_is_served_by(example, node) && !names_replicas ? node : ANY_NODE;
+}
