@@ -205,6 +205,8 @@ def soak():
     yield make("lint, path analysis", "lint", minutes=90)
     yield make("docker", "test-docker", minutes=90)
     yield script("docker/course.py", name="the course container", minutes=120, alone=True, needs=("deps-docker",))
+    yield script("page/test_activities.py", "-f", "docker", name="activities on docker", minutes=30,
+                 needs=("deps-docker",))
     yield script("docker/netem.py", "demo", minutes=60, alone=True, needs=("deps-docker",))
     yield from sweeps()
     yield script("labs/large_runs.py", name="large runs", minutes=120)

@@ -78,7 +78,7 @@ def stale_read(server, pages, picture):
     assert "Outcome unknown" in isolated.send("write", value=3)
     isolated.shows("helps to prove it", "#violation")
     writer.shows("helps to prove it", "#violation")
-    bystander.shows("has broken a rule.*linearizab", "#violation")
+    bystander.shows("has broken a rule.*Linearizab", "#violation")
     bystander.shows(r"\s2\s+read", FEEDS)
     isolated.shows("returns 1 instead")
     picture("partition")

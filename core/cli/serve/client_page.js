@@ -17,8 +17,7 @@ const wide = matchMedia("(min-width: 50rem)");
 const columns = new Map(); // by node
 const latest = new Map(); // by field: its last value in this visitor's requests and replies
 const contexts = new Map(); // by contextKey
-const visitor = loadVisitor();
-let lab, state, stateTime, chosenNode;
+let visitor, lab, state, stateTime, chosenNode;
 
 // --- helpers ---
 
@@ -324,7 +323,8 @@ function buildForm(node, form) {
 // A visitor cannot change nodes, and so also gets the requests that only other nodes serve.
 function buildForms(node) {
   const served = lab.forms.filter(form => form.nodes.includes(node));
-  const first = reads => served.filter(form => form.reads === reads && form.type !== "cas").slice(0, MAIN_FORMS);
+  const basic = served.filter(form => !form.control && form.type !== "cas");
+  const first = reads => basic.filter(form => form.reads === reads).slice(0, MAIN_FORMS);
   const main = [...first(false), ...first(true)];
   const others = (lab.shared ? lab.forms : served).filter(form => !main.includes(form));
   const group = forms => element("div", "forms", ...forms.map(form => buildForm(node, form)));
@@ -375,7 +375,7 @@ function drawViolation(box, violation) {
   let part = shownNode && `A value that this page read from ${shownNode} helps to prove it.`;
   if (visitor.history.some(isEvidence)) part = "Your request, marked below, helps to prove it.";
   box.className = part ? "yours" : "";
-  fill(box, element("b", "", "The cluster has broken a rule. ", part), element("p", "", "The rule is ", violation.rule),
+  fill(box, element("b", "", "The cluster has broken a rule. ", part), element("p", "", violation.rule),
     element("p", "", violation.excuse));
 }
 
@@ -431,5 +431,6 @@ async function keepRefreshing() {
   }
 }
 
+visitor = loadVisitor();
 wide.onchange = () => state && draw();
 keepRefreshing();

@@ -17,7 +17,7 @@ struct outside_call {
 	json_t *body;              /* owned */
 	struct request_route route;
 	bool follows_redirect;     /* although the route has one node */
-	int node;                  /* of the last request */
+	int node, client;          /* of the last request */
 	int64_t retry_ns, deadline_ns;
 	struct call_result result; /* of the last request */
 	struct buf reply;
@@ -104,6 +104,7 @@ static void send_call(struct cluster_client *c, struct outside_call *call, int n
 	}
 	call->state = CALL_SENT;
 	call->node = node;
+	call->client = op->client;
 	c->play->client[op->client].ended = on_request_ended;
 	c->play->client[op->client].arg = call;
 }
@@ -200,8 +201,10 @@ void cluster_client_call_through(struct cluster_client *c, int node, json_t *bod
 
 call_ended *cluster_client_callback(const struct cluster_client *c, int client)
 {
-	const struct outside_call *call = c->play->client[client].arg;
-	return c->play->client[client].ended == on_request_ended ? call->ended : NULL;
+	for (const struct outside_call *call = c->calls; call < c->calls + PENDING_CALLS_MAX; call++)
+		if (call->client == client && (call->state == CALL_SENT || call->state == CALL_RETURNED))
+			return call->ended;
+	return NULL;
 }
 
 int cluster_client_pending(const struct cluster_client *c)

@@ -33,7 +33,7 @@ void cluster_client_free(struct cluster_client *);
 void cluster_client_call(struct cluster_client *, int node, json_t *body, call_ended *ended, void *ctx);
 /* The same, but if the node refuses and names a leader, the request goes there next. */
 void cluster_client_call_through(struct cluster_client *, int node, json_t *body, call_ended *ended, void *ctx);
-/* Of the call for which one of the run's clients is waiting; or NULL. */
+/* Of the call that is using one of the run's clients; or NULL. */
 call_ended *cluster_client_callback(const struct cluster_client *, int client);
 /* Ends or repeats the calls whose request has ended. */
 void cluster_client_step(struct cluster_client *);

@@ -105,7 +105,7 @@ static bool reads_back(const json_t *read, const json_t *write)
 static int merit_as_first(const json_t *example)
 {
 	const char *type = json_text(example, "type");
-	return !served_is_read_only(type) + word_in(type, "write put ap_write");
+	return !served_is_read_only(type) + word_in(type, "write put ap_write deposit");
 }
 
 static int merit_as_second(const json_t *example, const json_t *first)
@@ -156,7 +156,7 @@ json_t *curl_first_commands(const struct served_requests *s, const char *host)
 	return commands;
 }
 
-void curl_print_index(struct buf *out, const struct served_requests *s, const char *host)
+void curl_print_index(struct buf *out, const struct served_requests *s, const char *host, bool is_shared)
 {
 	const char *type;
 	json_t *example;
@@ -164,7 +164,7 @@ void curl_print_index(struct buf *out, const struct served_requests *s, const ch
 		"The body is a form or a JSON object. See `dlab guide serving`.\n", play_node_name(s->play, 0));
 	json_object_foreach(s->examples, type, example) {
 		const struct call *call = served_call(s, type);
-		if (!example_has_server(s, example))
+		if (!example_has_server(s, example) || (is_shared && !visitor_may_send(s, type)))
 			continue;
 		buf_printf(out, "\n%s\n", call ? call->ask : type);
 		if (call && call->says)

@@ -12,7 +12,7 @@ const json_t *example_to_begin_with(const struct served_requests *);
 
 /* Two commands that work on a new cluster, in this order; usually a write and a read. The caller owns the list. */
 json_t *curl_first_commands(const struct served_requests *, const char *host);
-/* Appends every request with its description and a command. */
-void curl_print_index(struct buf *, const struct served_requests *, const char *host);
+/* Appends every request that may be sent, with its description and a command. */
+void curl_print_index(struct buf *, const struct served_requests *, const char *host, bool is_shared);
 
 #endif

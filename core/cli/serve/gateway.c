@@ -118,7 +118,7 @@ static void serve_index(const struct gateway *g, struct http_request *r)
 	buf_slice(&base, slice_of(http_header(r, "Host")));
 	if (g->audience->is_shared)
 		buf_printf(&base, "/%s", share_token());
-	curl_print_index(&text, &g->requests, buf_cstr(&base));
+	curl_print_index(&text, &g->requests, buf_cstr(&base), g->audience->is_shared);
 	buf_done(&base);
 	http_respond(r, HTTP_OK, "text/plain; charset=utf-8", buf_as_slice(&text), NULL);
 	buf_done(&text);

@@ -30,17 +30,18 @@ static json_t *server_names(const struct served_requests *s, const json_t *examp
 	return names;
 }
 
-json_t *page_forms(const struct served_requests *s)
+json_t *page_forms(const struct served_requests *s, bool is_shared)
 {
 	const json_t *first = example_to_begin_with(s);
 	const char *type;
 	json_t *example, *forms = json_array();
 	json_object_foreach(s->examples, type, example) {
 		const struct call *call = served_call(s, type);
-		if (!visitor_may_send(s, type) || !example_has_server(s, example))
+		bool is_control = !visitor_may_send(s, type);
+		if (!call || (is_control && is_shared) || !example_has_server(s, example))
 			continue;
-		json_t *form = json_pack("{ssss?sbsOsoso}", "type", type, "says", call->says,
-			"reads", served_is_read_only(type), "all", json_get(example, "all"),
+		json_t *form = json_pack("{ssss?sbsbsOsoso}", "type", type, "says", call->says,
+			"reads", served_is_read_only(type), "control", is_control, "all", json_get(example, "all"),
 			"nodes", server_names(s, example), "fields", form_fields(call, example));
 		json_array_insert_new(forms, example == first ? 0 : json_array_size(forms), form);
 	}
@@ -55,9 +56,19 @@ static bool shows_state(const struct served_requests *s, const json_t *example)
 		!json_get(json_get(example, "fields"), "ts");
 }
 
+/* Such as the key of a write. The caller owns them; NULL without an example. */
+static json_t *constant_fields(const json_t *example)
+{
+	const char *name;
+	json_t *source, *fields = json_copy(json_get(example, "fields"));
+	json_object_foreach(json_get(example, "sources"), name, source)
+		json_object_del(fields, name);
+	return fields;
+}
+
 json_t *page_reads(const struct served_requests *s)
 {
-	json_t *example, *reads = json_array(), *written = json_get(example_to_begin_with(s), "fields");
+	json_t *example, *reads = json_array(), *written = constant_fields(example_to_begin_with(s));
 	const char *type;
 	json_object_foreach(s->examples, type, example) {
 		if (!shows_state(s, example))
@@ -69,6 +80,7 @@ json_t *page_reads(const struct served_requests *s)
 		json_array_insert_new(reads, word_in(type, "read get ap_read") ? 0 : json_array_size(reads), body);
 		json_array_remove(reads, PAGE_READS_MAX);
 	}
+	json_decref(written);
 	return reads;
 }
 

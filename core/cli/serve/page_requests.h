@@ -6,9 +6,9 @@
 
 enum { PAGE_READS_MAX = 2 };
 
-/* [{type, says, reads, all, nodes, fields: [{name, type, optional, example, source}]}], the most useful request
- * first. The caller owns it. */
-json_t *page_forms(const struct served_requests *);
+/* [{type, says, reads, control, all, nodes, fields: [{name, type, optional, example, source}]}], the most useful
+ * request first. A shared run has no control requests. The caller owns it. */
+json_t *page_forms(const struct served_requests *, bool is_shared);
 /* The bodies of the requests that show a node's state. The caller owns the list. */
 json_t *page_reads(const struct served_requests *);
 /* The nodes that serve the most useful request; never empty. */

@@ -32,7 +32,8 @@ static json_t *describe_lab_for_page(const struct audience *a)
 	for (int node = 0; node < play_nodes(s->play); node++)
 		json_array_append_new(nodes, json_string(play_node_name(s->play, node)));
 	return json_pack("{ss?ss?sbsisoso}", "id", s->lab ? s->lab->id : NULL, "title", s->lab ? s->lab->title : NULL,
-		"shared", a->is_shared, "text_limit", VISITOR_TEXT_CHARACTERS, "nodes", nodes, "forms", page_forms(s));
+		"shared", a->is_shared, "text_limit", VISITOR_TEXT_CHARACTERS, "nodes", nodes,
+		"forms", page_forms(s, a->is_shared));
 }
 
 /* "run" changes with an undo, after which the numbers of events mean something else. */

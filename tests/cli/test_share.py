@@ -1,0 +1,167 @@
+#!/usr/bin/env python3
+"""`dlab run --share`: the token, what visitors may send, their limits, and their text."""
+import collections
+import json
+import re
+import socket
+import subprocess
+
+from harness import Case, dlab, main, run
+from serving import Server, SharedServer, Visitor, eventually, read_reply
+
+SEATS = 120
+HOST, GUEST = "192.0.2.1", "192.0.2.2"  # in two network namespaces that are connected only to each other
+OWN_NETWORK = ("unshare", "--user", "--map-root-user", "--net", "sh", "-ec",
+               f"ip link set lo up; ip link add host type veth peer name guest; ip address add {HOST}/24 dev host; "
+               'ip link set host up; exec "$@"', "-")
+
+
+class ShareTest(Case):
+    def share(self, lab, *words, kind=SharedServer, **options):
+        server = kind(self.folder, lab, "-f", "sim", "--store", "run.db", *words, **options)
+        self.addCleanup(server.stop)
+        return server
+
+    def export(self, form):
+        return dlab("export", "run.db", "--as", form, cwd=self.folder).stdout
+
+
+class Requests(ShareTest):
+    def test_mistakes_on_the_command_line(self):
+        for words, error in (("cap --public-url http://localhost", "requires --share"),
+                             ("cap --share --public-url localhost:80", "takes an address"),
+                             ("cap --share --public-url http://", "takes an address"),
+                             ("sockets --share", "no token"), ("--sockets --share -- cat", "no token"),
+                             ("--share -- cat", "needs a lab")):
+            self.assertIn(error, dlab("run", *words.split(), cwd=self.folder, status=2).stderr)
+
+    def test_a_tunnel_needs_the_token_too(self):
+        server = self.share("cap", "--public-url", "https://lecture.example/class/")
+        visitor = Visitor(server.url, 1)
+        self.assertEqual(server.public_url, f"https://lecture.example/class{visitor.prefix}/")
+        for path in "/", "/ap_read", "/page/state", "/page/script.js", visitor.prefix[:-1], visitor.prefix + "a/":
+            self.assertEqual(server.request("GET", path).status, 403, path)
+        self.assertEqual(server.request("GET", visitor.prefix).status, 307)
+        self.assertEqual(visitor.request("GET", "/ap_read", headers={"Host": "lecture.example"}).status, 200)
+
+    def test_only_data_requests_are_accepted(self):
+        for lab, kinds in (("raft", "reconfigure request_vote init mine"), ("swim", "join leave"),
+                           ("replication", "failover"), ("broadcast", "topology")):
+            with SharedServer(self.folder, lab, "-f", "sim") as server:
+                visitor = Visitor(server.url, 1)
+                for path in (f"{route}/{kind}" for kind in kinds.split() for route in ("", "/n1", "/all", "/page/n1")):
+                    self.assertEqual(visitor.post(path).status, 403, path)
+                    self.assertNotIn("/" + path.rpartition("/")[2], visitor.request("GET", "/").body)
+
+    def test_fields_and_lengths(self):
+        visitor = Visitor(self.share("raft-kv").url, 1)
+        for fields in ({"value": "x" * 141}, {"value": [{"x" * 141: 1}]}, {"value": ["x" * 140] * 8},
+                       {"value": 1, "term": 9}, {"value": 1, "session": "other", "seq": 9}):
+            self.assertEqual(visitor.post("/write", key="x", **fields).status, 400, fields)
+        self.assertEqual(visitor.post("/write", key="x", value="🙂" * 140).status, 200)
+
+    def test_the_pause(self):
+        server = self.share("chat")
+        visitor = Visitor(server.url, 1)
+        visitor.post("/say", text="earlier")
+        eventually(lambda: "earlier" in str(visitor.state()))
+        self.assertRegex(server.type("visitors off"), r"n1 +1 +1 +0 +0")
+        self.assertEqual(visitor.post("/say", text="unwanted").status, 503)
+        self.assertEqual(visitor.request("GET", "/n1/read").status, 503)
+        self.assertEqual(visitor.state().body["feeds"], {})
+        server.type("visitors on")
+        self.assertEqual(visitor.post("/n1/read").body["texts"], ["earlier"])
+        self.assertNotIn("earlier", server.output)
+
+    def test_text_stays_text_and_visitors_stay_anonymous(self):
+        server = self.share("chat")
+        texts = "<harm>", "</script><harm>", "\x1b[2Jharm\x9b\u202e", '"}\nkill n2\n', "`harm`; %n%s"
+        for number, text in enumerate(texts):
+            visitor = Visitor(server.url, f"visitor-{number}", "127.0.0.77")
+            self.assertEqual(visitor.post("/n1/say", text=text).status, 200)
+        eventually(lambda: visitor.post("/n2/read").body.get("texts") == list(texts))
+        self.assertIn("<harm>", server.type("n1 read", "save saved.scenario"))
+        server.stop()
+        outputs = {form: self.export(form) for form in "json shiviz mermaid svg plot html player otlp".split()}
+        outputs.update(terminal=server.output, replay=dlab("replay", "run.db", cwd=self.folder).stdout,
+                       scenario=(self.folder / "saved.scenario").read_text())
+        for form, output in outputs.items():
+            with self.subTest(form):
+                self.assertIsNone(re.search("(?m)[\x1b\x9b\u202e]|^kill n2", output))
+                self.assertFalse(form in ("mermaid", "svg", "plot", "html", "player") and "<harm" in output)
+        self.assertIsNone(re.search(rb"visitor-\d|127\.0\.0\.77", (self.folder / "run.db").read_bytes()))
+
+
+class Crowds(ShareTest):
+    def test_visitors_are_spread_over_the_nodes_that_serve_clients(self):
+        server = self.share("exactly-once", "-n", 3)
+        self.assertEqual([Visitor(server.url, i).state().body["node"] for i in range(4)], ["n2", "n3"] * 2)
+
+    def test_a_full_room(self):
+        server = self.share("cap")
+        seated = [Visitor(server.url, i) for i in range(SEATS)]
+        self.assertEqual(set(collections.Counter(v.state().body["node"] for v in seated).values()), {SEATS // 3})
+        self.assertIn("the room is full", Visitor(server.url, "late").state().body["text"])
+        self.assertEqual(seated[0].post("/ap_read").status, 200)
+        self.assertEqual(Visitor(server.url, "elsewhere", "127.0.0.2").post("/ap_read").status, 200)
+
+    def test_a_flood_is_refused_and_others_are_served(self):
+        server = self.share("cap")
+        server.type("pause n3")
+        flooder = Visitor(server.url, "flooder")
+        for node in "n1", "n3":
+            flood = [flooder.begin("POST", f"/{node}/ap_write", "value=1") for _ in range(300)]
+            self.assertEqual(Visitor(server.url, node).post("/n1/ap_read").status, 200)
+            self.assertIn(429, [read_reply(connection).status for connection in flood])
+            for connection in flood:
+                connection.close()
+        eventually(lambda: any("one a second" in str(flooder.post("/n1/ap_read")) for _ in range(20)))
+
+    def test_stalled_connections_keep_nobody_out(self):
+        server = self.share("cap", prefix=("prlimit", "--nofile=256"))
+        visitor = Visitor(server.url, 1)
+        start = f"POST {visitor.prefix}/ap_write HTTP/1.1\r\nHost: x\r\nContent-Length: 9\r\n\r\nva".encode()
+        for number in range(400):
+            stalled = socket.create_connection(("127.0.0.1", server.port))
+            self.addCleanup(stalled.close)
+            stalled.sendall(start[:number % (len(start) + 1)])
+        self.assertEqual(visitor.post("/ap_read").status, 200)
+
+
+class AnotherMachine(ShareTest):
+    def setUp(self):
+        super().setUp()
+        if run(*OWN_NETWORK, "true", status=None).returncode != 0:
+            self.skipTest("network namespaces cannot be created")
+
+    def connect_guest(self, server):
+        """Returns a function that posts from the second namespace, and gives the status; 0 if it cannot connect."""
+        def inside(process):
+            return "nsenter", "--preserve-credentials", "--user", "--net", "--target", str(process.pid)
+
+        guest = subprocess.Popen([*inside(server.process), "unshare", "--net", "sh", "-c", "echo; cat"],
+                                 stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+        self.addCleanup(guest.communicate)
+        guest.stdout.readline()
+        run(*inside(server.process), "ip", "link", "set", "guest", "netns", guest.pid)
+        run(*inside(guest), "sh", "-ec", f"ip address add {GUEST}/24 dev guest; ip link set guest up")
+        return lambda url, text: int(run(*inside(guest), "curl", "-s", "--noproxy", "*", "-w", "%{http_code}", url,
+                                         "-d", json.dumps({"text": text}), status=None).stdout[-3:])
+
+    def test_only_the_token_reaches_a_node(self):
+        server = self.share("chat", prefix=OWN_NETWORK)
+        post, origin = self.connect_guest(server), f"http://{HOST}:{server.port}/"
+        self.assertRegex(server.public_url, rf"^{origin}\w{{12}}/$")
+        for base in origin, origin + "page/", origin + "a" * 12 + "/", server.public_url[:-2] + "0/":
+            self.assertEqual(post(base + "n1/say", "uninvited"), 403)
+        self.assertEqual(post(server.public_url + "n1/say", "welcome"), 200)
+        server.stop()
+        self.assertEqual(set(re.findall("uninvited|welcome", self.export("json"))), {"welcome"})
+
+    def test_nothing_listens_without_the_option(self):
+        server = self.share("chat", kind=Server, prefix=OWN_NETWORK)
+        self.assertEqual(self.connect_guest(server)(f"http://{HOST}:{server.port}/say", "uninvited"), 0)
+
+
+if __name__ == "__main__":
+    main()
