@@ -10,7 +10,7 @@ from harness import Case, dlab, main, run
 from serving import Server, SharedServer, Visitor, eventually, read_reply
 
 SEATS = 120
-HOST, GUEST = "192.0.2.1", "192.0.2.2"  # in two network namespaces that are connected only to each other
+HOST, GUEST = "198.51.100.1", "198.51.100.2"  # in two network namespaces that are connected only to each other
 OWN_NETWORK = ("unshare", "--user", "--map-root-user", "--net", "sh", "-ec",
                f"ip link set lo up; ip link add host type veth peer name guest; ip address add {HOST}/24 dev host; "
                'ip link set host up; exec "$@"', "-")

@@ -58,7 +58,7 @@ class Dashboard(Case):
         nodes = [visitor.state().body["node"] for visitor in visitors]
         self.wait(r"n1 +2 people")
         self.press("Enter", ":isolate n2\r:kill n3\r")
-        self.wait("n3 crashed")
+        self.wait("n3 .*down")
         for visitor, node in zip(visitors, nodes):
             visitor.post(f"/page/{node}/say", text="hi")
         self.assertNotIn("say", self.wait(r"n1 +2 +2 +0 +0.*\n n2 +1 +0 +0 +1.*\n n3 +1 +0 +1 +0").text)
@@ -71,7 +71,7 @@ class Dashboard(Case):
         visitor.post("/n1/say", text="rude\x1b[2J")
         self.wait(r"rude.*\[2J")
         self.press(":kill n3\r")
-        self.wait("n3 crashed")
+        self.wait("n3 .*down")
         self.press("X")
         self.wait("Visitors are paused")
         state = eventually(lambda: (body := visitor.state().body)["paused"] and body)

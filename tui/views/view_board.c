@@ -714,6 +714,8 @@ void view_board(struct dash *d, struct grid *g, struct rect r)
 		style.log_lines = log.lines;
 	}
 	board_plan_styled(&a.p, b, dash_moment(d), source_lanes(d->source), r, style);
+	if (a.log && !log.lines) /* the plan then counts the requests, which a log may leave out */
+		a.p.asks = 0;
 	if (a.p.turned)
 		board_draw_turned(&a);
 	else

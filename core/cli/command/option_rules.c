@@ -10,7 +10,7 @@ static const struct rule {
 } rules[] = {
 	{ "run", "nodes image count-from latency seed sockets disk etcd", .with = "from" },
 	{ "run", "timers", .with = "watch" },
-	{ "run", "port", .without = "serve" },
+	{ "run", "port", .without = "serve share" },
 	{ "replay", REPLAY_SELECTION " story raw json width", .with = "again" },
 	{ "replay", REPLAY_SELECTION " raw", .with = "story" },
 	{ "replay", "json", .with = "raw" },

@@ -289,7 +289,9 @@ function buildInput(field, form) {
   if (lab.shared && field.type === "text") input.maxLength = lab.text_limit;
   if (field.source?.startsWith("$")) input.dataset.follows = field.source.slice(1);
   else if (form.reads && field.name === "key") input.dataset.follows = "key";
-  input.oninput = () => input.setCustomValidity(input.value && fieldValue(field, input.value) === undefined ? advice : "");
+  if (input.value) input.onfocus = () => input.select();
+  input.oninput = () =>
+    input.setCustomValidity(input.value && fieldValue(field, input.value) === undefined ? advice : "");
   return input;
 }
 
@@ -300,7 +302,9 @@ async function submit(node, form, inputs) {
   for (const { name } of form.fields.filter(isContext)) request[name] = contexts.get(contextKey(name, request));
   if (!mayHaveWritten(await send(node, form, request))) return;
   inputs.forEach(({ field, input }, i) => {
-    if (field.source === "+" && input.value === typed[i]) input.value = initialText(field);
+    if (field.source !== "+" || input.value !== typed[i]) return;
+    input.value = initialText(field);
+    if (input === document.activeElement) input.select();
   });
 }
 
