@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A player who follows a puzzle's hint solves it, however slowly, and then sees the damage."""
+"""A player who follows a puzzle's hint solves it, however slowly, sees the damage, and can save the attack."""
 import contextlib
 import re
 
@@ -47,6 +47,8 @@ class Puzzles(Case):
                 self.play_slowly(terminal, commands)
                 terminal.wait("Solved: ")
                 terminal.wait(damage)
+                terminal.press(f":save {number}.scenario\r")
+                terminal.wait("A replay broke the rule again")
                 terminal.wait(lambda screen: screen.has("status=0") or terminal.press("q"), "the end")
 
 
