@@ -8,6 +8,7 @@
 #include "situation.h"
 
 enum { MSG_ID = 1000000 };
+enum { GAP_MS = 100 }; /* between the other requests; shorter than a replica's timeout */
 
 static const struct wording not_noticed = { "View change: a replica suspects a primary that ignores a request",
 	"Castro and Liskov (1999), section 4.4",
@@ -43,9 +44,9 @@ void pbft_need_ignored_request_noticed(struct play *p)
 		if (node != primary)
 			play_throw(p, node, slice_of(play_text(p, "{\"type\":\"read\",\"msg_id\":%d}", MSG_ID)));
 	uint64_t sent = trace_count(play_trace(p));
-	for (int ms = 0; ms < REACT_MS; ms += STEP_MS) {
+	for (int ms = 0; ms < REACT_MS; ms += GAP_MS) {
 		const struct op *other = play_send_body(p, -1, ALL_NODES, SLICE("{\"type\":\"read\"}"), BFT_REPLY_MS);
-		play_for(p, STEP_MS);
+		play_for(p, GAP_MS);
 		if (is_noticed(p, since))
 			return;
 		answered += other->status == OP_OK;
