@@ -79,6 +79,7 @@ class Requests(ServeTest):
                            ("key=1&key=2", "twice"), ("key=1&value=%ff", "UTF-8"), ("key=1&value=%00", "UTF-8")):
             self.refused(server.request("POST", "/put", body), 400, text)
         self.refused(server.request("GET", "/put?key=1&value=a"), 405, "POST")
+        self.refused(server.request("GET", "/gte?key=1"), 404, "lsm has no request gte")
         self.assertIn("put {key:int value:text}", server.request("GET", "/").body)
 
     def test_the_learners_own_types_and_errors(self):
@@ -87,6 +88,11 @@ class Requests(ServeTest):
         self.assertEqual(server.post("/shout", text="hi").body, {"type": "shout_ok", "text": "HI", "big": 2 ** 70})
         statuses = {0: 504, 10: 404, 11: 503, 12: 400, 13: 504, 14: 503, 20: 404, 22: 409, 30: 409, 1000: 409}
         self.assertEqual({code: server.post("/fail", code=code).status for code in statuses}, statuses)
+
+    def test_the_printed_command_counts_the_whole_input(self):
+        (self.folder / "book.txt").write_text("word " * 25000)  # more pages than the demo has
+        server = self.serve("mapreduce", "--input", "book.txt")
+        self.assertEqual(json.loads(curl(server.commands[0]).body)["words"], {"word": 25000})
 
     def test_an_instructors_lab(self):
         self.dlab("new-lab tickets")

@@ -166,6 +166,9 @@ static void route_request(struct gateway *g, struct http_request *r)
 		http_refuse(r, HTTP_FORBIDDEN, "visitors can send only the lab's data requests, not %s", path.type);
 	else if (strcmp(r->method, "POST") == 0 || (is_get(r) && served_is_read_only(path.type)))
 		serve_call(g, r, path);
+	else if (g->requests.lab && !served_call(&g->requests, path.type))
+		http_refuse(r, HTTP_NOT_FOUND, "%s has no request %s; GET / lists the requests. A type of your own needs POST",
+			g->requests.lab->id, path.type);
 	else
 		http_refuse(r, HTTP_WRONG_METHOD, "%s needs POST, as in `curl -X POST`; GET / lists the requests", path.type);
 }

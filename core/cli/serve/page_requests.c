@@ -6,12 +6,12 @@
 #include "request_examples.h"
 #include "visitor_policy.h"
 
-static json_t *form_fields(const struct call *call, const json_t *example)
+static json_t *form_fields(const struct served_requests *s, const struct call *call, const json_t *example)
 {
 	json_t *fields = json_array();
 	struct call_key key;
 	for (const char *at = call->ask; strchr(call->ask, '{') && call_key_next(&at, &key);) {
-		if (served_has_session(call) && (slice_is(key.name, "session") || slice_is(key.name, "seq")))
+		if (served_fills_in(s, call, key.name))
 			continue;
 		json_array_append_new(fields, json_pack("{ss%ss%sbsO*sO*}", "name", key.name.s, key.name.n,
 			"type", key.type.s, key.type.n, "optional", key.may_lack,
@@ -42,7 +42,7 @@ json_t *page_forms(const struct served_requests *s, bool is_shared)
 			continue;
 		json_t *form = json_pack("{ssss?sbsbsOsoso}", "type", type, "says", call->says,
 			"reads", served_is_read_only(type), "control", is_control, "all", json_get(example, "all"),
-			"nodes", server_names(s, example), "fields", form_fields(call, example));
+			"nodes", server_names(s, example), "fields", form_fields(s, call, example));
 		json_array_insert_new(forms, example == first ? 0 : json_array_size(forms), form);
 	}
 	return forms;

@@ -119,9 +119,8 @@ static int check_envelope(json_t *body, const char *type, struct err *e)
 static bool is_filled_in(const struct served_requests *s, const struct call *call, const json_t *body,
 	struct slice name)
 {
-	if (slice_is(name, "session") || slice_is(name, "seq"))
-		return served_has_session(call) && !json_get(body, "session") && !json_get(body, "seq");
-	return slice_is(name, "pages") && s->play->spec->input;
+	bool has_own_session = served_has_session(call) && (json_get(body, "session") || json_get(body, "seq"));
+	return !has_own_session && served_fills_in(s, call, name);
 }
 
 /* A malformed request that reached a node would have an unknown effect, and so stop the live checks. */

@@ -18,10 +18,12 @@ void served_requests_init(struct served_requests *s, struct live_commands *comma
 	*s = (struct served_requests){ .play = commands->play, .lab = state.lab, .examples = request_examples(&state),
 		.undeclared = json_object() };
 	json_object_foreach(s->examples, type, example) {
-		if (!served_has_session(served_call(s, type)))
-			continue;
-		json_object_del(json_get(example, "fields"), "session");
-		json_object_del(json_get(example, "fields"), "seq");
+		const char *name;
+		json_t *value, *fields = json_get(example, "fields");
+		void *next;
+		json_object_foreach_safe(fields, next, name, value)
+			if (served_fills_in(s, served_call(s, type), slice_of(name)))
+				json_object_del(fields, name);
 	}
 }
 
@@ -53,6 +55,13 @@ struct slice served_field_type(const struct call *call, const char *name)
 bool served_has_session(const struct call *call)
 {
 	return slice_is(served_field_type(call, "session"), "text") && slice_is(served_field_type(call, "seq"), "int");
+}
+
+bool served_fills_in(const struct served_requests *s, const struct call *call, struct slice field)
+{
+	if (slice_is(field, "session") || slice_is(field, "seq"))
+		return served_has_session(call);
+	return slice_is(field, "pages") && s->play->spec->input;
 }
 
 static bool is_sent_between_nodes(struct served_requests *s, const char *type)

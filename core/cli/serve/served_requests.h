@@ -25,6 +25,8 @@ int served_requests_admit(struct served_requests *, const char *type, struct err
 bool served_is_read_only(const char *type);
 /* It has the fields session and seq, which the gateway fills in. The call may be NULL. */
 bool served_has_session(const struct call *);
+/* Whether dlab supplies the field if a client leaves it out. */
+bool served_fills_in(const struct served_requests *, const struct call *, struct slice field);
 /* The declared type of a field, such as "int"; empty if it has none. The call may be NULL. */
 struct slice served_field_type(const struct call *, const char *name);
 
