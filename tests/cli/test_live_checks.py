@@ -131,6 +131,10 @@ class OwnLabs(LiveTest):
         self.live("own", f"{FORGETFUL} unique-ids", f"n1 generate;{RESTART};n1 generate;save a.scenario")
         self.assertIn("uniqueness", self.dlab(f"test --scenario a.scenario -- {FORGETFUL} unique-ids", status=1))
 
+    def test_a_counters_verdict_names_its_request(self):
+        self.write_lab(LAB.format("counter", ""))
+        self.assertIn("add 2, invoked", self.live("own", f"{FORGETFUL} counter", f"n1 add delta=2;{RESTART};n1 read"))
+
     def test_the_storm_gives_the_fault_model(self):
         self.write_lab(LAB.format("unique-ids", "without: crash"))
         said = self.live("own", f"{FORGETFUL} unique-ids", f"n1 generate;{RESTART};n1 generate")

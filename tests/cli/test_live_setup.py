@@ -76,7 +76,14 @@ class Setup(SetupTest):
             self.assertNotRegex(output, "Rule broken|No rules are checked", name)
 
     def test_an_unknown_lab_gets_a_warning(self):
-        self.assertIn('there is no lab "kap"', self.live(f"kap -f sim -- {STALE_CAP}", "n1 cp_read"))
+        self.assertRegex(self.live(f"kap -f sim -- {STALE_CAP}", "n1 cp_read"), 'no lab "kap".*did you mean cap')
+
+    def test_a_mistyped_lab_is_corrected_in_a_workspace(self):
+        self.dlab("new . --main-path")
+        self.assertIn("did you mean broadcast", self.live("brodcast -f sim", "state", status=2))
+
+    def test_state_dates_a_nodes_report(self):
+        self.assertRegex(self.live("raft-kv -f sim", "go 1s; state"), r'up .*role="leader".* \(as of 0\.\d+ s\)')
 
 
 class Load(SetupTest):

@@ -545,6 +545,15 @@ static int play_from(struct options *o, const struct workspace *w, const struct 
 	return rc;
 }
 
+static void warn_of_unknown_lab(const char *name)
+{
+	const char *near = nearest_lab(name);
+	fprintf(stderr, "dlab run: warning: there is no lab \"%s\", so no rules are checked; ", name);
+	if (near)
+		fprintf(stderr, "did you mean %s? ", near);
+	fputs("`dlab list` shows all labs\n", stderr);
+}
+
 /* A workspace may have a command under any name. With a command after --, an unknown name is only a label. */
 static void resolve_lab_name(struct options *o, const struct workspace *w, struct cmd_words *words)
 {
@@ -559,8 +568,7 @@ static void resolve_lab_name(struct options *o, const struct workspace *w, struc
 		printf("%s is a Maelstrom workload, so this is `dlab run %s -t %s`.\n"
 			"That lab's rules may demand more than Maelstrom does.\n", name, known->lab, o->test);
 	} else if (words->after || is_stored) {
-		fprintf(stderr, "dlab run: warning: there is no lab \"%s\", so no rules are checked; `dlab list` shows all "
-			"labs\n", name);
+		warn_of_unknown_lab(name);
 	}
 }
 
@@ -592,7 +600,7 @@ static int run_with(struct options *o, int argc, char **argv)
 	if (words.n)
 		resolve_lab_name(o, &w, &words);
 	const struct lab *named = words.n && !words.after ? course_whole_lab(catalogue_lab(words.word[0])) : NULL;
-	if (words.n && !words.after && !named && !w.doc) {
+	if (words.n && !words.after && !named && !json_get(json_get(w.doc, "labs"), words.word[0])) {
 		workspace_close(&w);
 		cmd_need_lab(&cmd_run, words.word[0]);
 		return EXIT_USAGE;

@@ -6,12 +6,20 @@
 #include "reachability.h"
 #include "rows.h"
 
+/* A node need not report every change, so some fields may be out of date. */
+static void print_report(struct buf *b, const struct play *p, const struct event *report)
+{
+	rows_print_body(b, report->text);
+	if (report->t_ns < play_now(p))
+		buf_printf(b, " (as of %.3f s)", (double)report->t_ns / (double)NS_PER_S);
+}
+
 static void print_node(struct buf *b, const struct play *p, const struct run_state *s, int node)
 {
 	static const char *const words[] = { [LIFE_DOWN] = "down", [LIFE_UP] = "up", [LIFE_PAUSED] = "paused" };
 	struct buf details = BUF_EMPTY;
 	if (s->now->node[node].report)
-		rows_print_body(&details, trace_at(p->trace, s->now->node[node].report)->text);
+		print_report(&details, p, trace_at(p->trace, s->now->node[node].report));
 	moment_print_clock(&details, s->now, node);
 	if (play_traitors(p) & lane_bit(node))
 		buf_printf(&details, "%sByzantine", details.n ? "  " : "");

@@ -260,6 +260,14 @@ static bool counter_step(struct lin_state now, const struct lin_op *op, int64_t 
 	return op->f != LIN_READ || lin_is_maybe(op) || op->result == now.w[0];
 }
 
+static void show_counter_op(struct buf *b, const struct lin_op *op)
+{
+	if (op->f == LIN_APPEND)
+		buf_printf(b, "add %lld%s", (long long)op->value, lin_is_maybe(op) ? " (outcome unknown)" : "");
+	else
+		show_op(b, op);
+}
+
 /* --- the table --- */
 
 static const int64_t nil = LIN_NIL, zero = 0;
@@ -298,5 +306,5 @@ const struct lin_model lin_queue = {
 
 const struct lin_model lin_counter = {
 	.name = "counter", .start = { &zero, 1 }, .step = counter_step, .pure = list_pure,
-	.show_state = show_one, .show_op = show_op,
+	.show_state = show_one, .show_op = show_counter_op,
 };
