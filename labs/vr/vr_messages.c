@@ -81,7 +81,7 @@ static void read_fields(struct play *p, struct vr_message *m)
 		m->entries[m->entries_n++] = need_value(p, m, "request");
 	}
 	m->op = fields & OP ? need_number(p, m, "op") : m->entries_n;
-	if (m->op < m->entries_n || m->op > OP_MAX)
+	if (m->op < m->entries_n || m->op > OP_MAX + (int64_t)m->e->seq) /* a served run can have more */
 		fail_format(p, m, "op", "a position in the log, counted from 1");
 	m->commit = fields & COMMIT ? need_number(p, m, "commit") : 0;
 	m->last_normal = fields & LAST_NORMAL ? need_number(p, m, "last_normal") : 0;
