@@ -23,7 +23,8 @@ class Window(Browser):
 
     def resize(self, size):
         self.width = size[0]
-        self.page("Emulation.setDeviceMetricsOverride", width=size[0], height=size[1], deviceScaleFactor=1, mobile=False)
+        self.page("Emulation.setDeviceMetricsOverride", width=size[0], height=size[1], deviceScaleFactor=1,
+                  mobile=False)
 
     def close(self):
         self.call("Target.closeTarget", targetId=self.target)

@@ -74,10 +74,11 @@ def stale_read(server, pages, picture):
     leader = eventually(lambda: isolate_leader(server, pages))
     isolated, (writer, bystander) = pages[leader], [page for node, page in pages.items() if node != leader]
     writer.succeeds("write", value=2)
+    is_ambiguous = any("unknown" in page.text() for page in pages.values())  # other requests may then be the proof
     assert "returned 1" in isolated.succeeds("read")
     assert "Outcome unknown" in isolated.send("write", value=3)
     isolated.shows("helps to prove it", "#violation")
-    writer.shows("helps to prove it", "#violation")
+    writer.shows("broken a rule" if is_ambiguous else "helps to prove it", "#violation")
     bystander.shows("has broken a rule.*Linearizab", "#violation")
     bystander.shows(r"\s2\s+read", FEEDS)
     isolated.shows("returns 1 instead")

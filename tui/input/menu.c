@@ -10,6 +10,7 @@
 #include "request_examples.h"
 #include "run_command.h"
 #include "scenario.h"
+#include "sharing.h"
 #include "shorten.h"
 #include "typed_command.h"
 
@@ -152,7 +153,7 @@ static void add_requests(struct dash *d, const struct run_state *s)
 {
 	const size_t room = MENU_ITEMS - ARRAY_LEN(before_requests) - ARRAY_LEN(after_requests) - ARRAY_LEN(by_hand) -
 		TIMERS_OFFERED;
-	json_t *examples = request_examples(s), *example;
+	json_t *examples = sharing_is_paused(d) ? NULL : request_examples(s), *example; /* they repeat visitors' text */
 	const char *type;
 	size_t n = s->sockets && s->demo ? add_lines_of_demo(d, s->demo) : 0;
 	json_object_foreach(examples, type, example)

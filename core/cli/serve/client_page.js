@@ -85,7 +85,8 @@ async function call(path, body) {
 
 // A causal context or a session token, which a client only hands back.
 const isContext = field => field.optional && field.type === "any" && ["context", "token"].includes(field.name);
-const isContextName = name => lab.forms.some(form => form.fields.some(field => field.name === name && isContext(field)));
+const isContextName = name =>
+  lab.forms.some(form => form.fields.some(field => field.name === name && isContext(field)));
 
 function dataFields(message) {
   const isData = name => !["type", "msg_id", "in_reply_to"].includes(name) && !isContextName(name);
@@ -117,7 +118,10 @@ function drawValue(value) {
   if (!Object.keys(value).length) return element("div", "nothing", "empty");
   if (Array.isArray(value)) return drawList(value);
   const drawRow = ([name, member]) => [element("dt", "", name), element("dd", "", drawValue(member))];
-  return element("dl", "", ...Object.entries(value).flatMap(drawRow));
+  const rows = Object.entries(value), omitted = rows.length - LIST_LENGTH;
+  if (omitted > 0 && rows.every(([, count]) => typeof count === "number")) rows.sort((a, b) => b[1] - a[1]);
+  if (omitted > 0) rows.splice(LIST_LENGTH, omitted, ["…", `${omitted} more`]);
+  return element("dl", "", ...rows.flatMap(drawRow));
 }
 
 // A reply with one field is that field's value.
@@ -192,9 +196,10 @@ function isEvidence(entry) {
 function drawReply(entry) {
   if (entry.outcome !== "ok") return entry.reply?.text && element("small", "", entry.reply.text);
   if (!entry.reads && !dataFields(entry.reply).length) return null;
-  const value = valueOf(entry.reply);
-  if (isScalar(value)) return element("p", "", "It returned ", element("b", "", asText(value ?? "no value")));
-  return element("div", "value", drawValue(value));
+  const value = valueOf(entry.reply), name = dataFields(entry.reply)[0]?.[0] ?? "value";
+  if (!isScalar(value)) return element("div", "value", drawValue(value));
+  return element("p", "", "It returned ", name !== "value" && `${name}: `,
+    element("b", "", asText(value ?? "no value")));
 }
 
 function drawEntry(entry) {
@@ -263,9 +268,13 @@ async function send(node, form, request) {
 // --- forms ---
 
 // Visitors get different values, so that they can tell whose write has survived.
+const isRenewed = field => field.source === "+" || ["element", "txn"].includes(field.name);
+const renewStep = ([operation, key, value]) => [operation, key, value === null ? null : randomBelow(1e6)];
+
 function initialText(field) {
-  if (field.source !== "+" && field.name !== "element") return field.example === undefined ? "" : asText(field.example);
-  if (field.name === "time") return String(Number(latest.get("time") ?? field.example) + 1);
+  if (!isRenewed(field)) return field.example === undefined ? "" : asText(field.example);
+  if (field.name === "txn" && Array.isArray(field.example)) return asText(field.example.map(renewStep));
+  if (["time", "epoch"].includes(field.name)) return String(Number(latest.get(field.name) ?? field.example) + 1);
   if (typeof field.example === "string") return field.name === "text" ? "" : field.example + randomBelow(1000);
   return String(10 + randomBelow(["id", "trip", "rdd"].includes(field.name) ? 1e6 : 990));
 }
@@ -302,7 +311,7 @@ async function submit(node, form, inputs) {
   for (const { name } of form.fields.filter(isContext)) request[name] = contexts.get(contextKey(name, request));
   if (!mayHaveWritten(await send(node, form, request))) return;
   inputs.forEach(({ field, input }, i) => {
-    if (field.source !== "+" || input.value !== typed[i]) return;
+    if (!isRenewed(field) || input.value !== typed[i]) return;
     input.value = initialText(field);
     if (input === document.activeElement) input.select();
   });
@@ -328,8 +337,8 @@ function buildForm(node, form) {
 function buildForms(node) {
   const served = lab.forms.filter(form => form.nodes.includes(node));
   const basic = served.filter(form => !form.control && form.type !== "cas");
-  const first = reads => basic.filter(form => form.reads === reads).slice(0, MAIN_FORMS);
-  const main = [...first(false), ...first(true)];
+  const reads = basic.filter(form => form.reads).slice(0, MAIN_FORMS);
+  const main = [...basic.filter(form => !form.reads).slice(0, reads.length ? MAIN_FORMS : 2 * MAIN_FORMS), ...reads];
   const others = (lab.shared ? lab.forms : served).filter(form => !main.includes(form));
   const group = forms => element("div", "forms", ...forms.map(form => buildForm(node, form)));
   if (!main.length && !others.length)
@@ -340,9 +349,15 @@ function buildForms(node) {
 
 // --- the page ---
 
+// The client of a Byzantine lab trusts no single node, so its page has one column.
+const asksAllNodes = () => lab?.forms.length > 0 && lab.forms.every(form => form.all);
+const showsAllColumns = () => wide.matches && !asksAllNodes();
+const hasTabs = () => lab?.shared === false && lab.nodes.length > 1 && !wide.matches && !asksAllNodes();
+
 function buildColumn(node, index) {
   const isOwn = !lab.shared || node === state.node;
-  const heading = element("h2", "", lab.shared && isOwn ? "You are talking to " : "Node ", element("b", "", node));
+  const heading = element("h2", "", (lab.shared && isOwn) || asksAllNodes() ? "You are talking to " : "Node ",
+    element("b", "", asksAllNodes() ? "all nodes" : node));
   const column = element("section", `node tone-${index % TONES} ${isOwn ? "own" : "other"}`, heading,
     element("div", "feeds"), ...(isOwn ? buildForms(node) : []));
   column.dataset.node = node;
@@ -386,10 +401,10 @@ function drawViolation(box, violation) {
 function draw() {
   const isWaiting = lab.shared && visitor.history.some(entry => entry.outcome === "waiting");
   $("main").hidden = state.paused;
-  $("#tabs").hidden = lab.shared || wide.matches || lab.nodes.length < 2;
+  $("#tabs").hidden = !hasTabs();
   for (const tab of $("#tabs").children) tab.classList.toggle("primary", tab.textContent === chosenNode);
   for (const [node, column] of columns) {
-    column.hidden = !wide.matches && node !== chosenNode;
+    column.hidden = !showsAllColumns() && node !== chosenNode;
     drawFeeds(column.querySelector(".feeds"), node);
   }
   for (const button of document.querySelectorAll("form button")) button.disabled = isWaiting;
@@ -414,7 +429,7 @@ async function load(path) {
 }
 
 async function refresh() {
-  const asked = Date.now(), next = await load(wide.matches || lab?.shared === false ? "state?all" : "state");
+  const asked = Date.now(), next = await load(showsAllColumns() || hasTabs() ? "state?all" : "state");
   const isNew = next.run !== state?.run || next.node !== state.node;
   if (isNew) lab = await load("lab");
   if (next.run !== state?.run) contexts.clear();

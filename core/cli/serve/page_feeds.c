@@ -123,7 +123,8 @@ json_t *page_feeds_view(struct page_feeds *all, int node)
 		if (f->node != node)
 			continue;
 		f->viewed_until_ns = now_ns + FEED_VIEWED_S * NS_PER_S;
-		json_object_set_new(f->view, "age_ms", json_integer(f->answered_ns ? (now_ns - f->answered_ns) / NS_PER_MS : 0));
+		if (f->answered_ns)
+			json_object_set_new(f->view, "age_ms", json_integer((now_ns - f->answered_ns) / NS_PER_MS));
 		json_object_set_new(f->view, "waiting_ms", json_integer(f->is_pending ? (now_ns - f->sent_ns) / NS_PER_MS : 0));
 		json_array_append(views, f->view);
 	}
