@@ -52,8 +52,8 @@ json_t *page_forms(const struct served_requests *s, bool is_shared)
 static bool shows_state(const struct served_requests *s, const json_t *example)
 {
 	const char *type = json_text(example, "type");
-	return served_is_read_only(type) && !word_in(type, "echo lookup") && example_suits_a_start(s, example) &&
-		!json_get(json_get(example, "fields"), "ts");
+	return served_is_read_only(type) && !word_in(type, "echo lookup varint_encode varint_decode") &&
+		example_suits_a_start(s, example) && !json_get(json_get(example, "fields"), "ts");
 }
 
 /* Such as the key of a write. The caller owns them; NULL without an example. */

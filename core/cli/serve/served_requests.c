@@ -8,7 +8,7 @@
 static const char read_only_types[] =
 	"read ap_read cp_read local_read get get_leader leader list keys scan poll list_committed_offsets query locate "
 	"lookup discover replica balance stock status stats stages results has_checkpoint held znodes members suspects phi "
-	"config inspect bounds spans watch echo";
+	"config inspect bounds spans watch echo varint_encode varint_decode";
 
 void served_requests_init(struct served_requests *s, struct live_commands *commands)
 {
