@@ -204,6 +204,21 @@ class Lifetime(ServeTest):
         self.assertIn("trace was full", self.dlab(f"run --from run.db -- python3 {node}", status=2))
 
 
+class Prompt(ServeTest):
+    def start(self, *words):
+        terminal = self.hold(Terminal(self.folder / "tmux"))
+        terminal.start(self.folder, [DLAB, "run", *words, "-f", "sim", "--serve", "--port", "0"], 120, 80)
+        terminal.wait("Serving on")
+        return terminal
+
+    def test_a_check_that_old_data_stops_is_named_once(self):
+        self.dlab("run kafka -f sim -n 3 --data kept", typed="go 1s\n")
+        terminal = self.start("kafka", "-n", 3, "--data", "kept")
+        self.assertEqual(terminal.screen().text.count("Stopped checking"), 1)
+        terminal.press("quit", "Enter")
+        terminal.wait("status=0")
+
+
 class Dashboard(ServeTest):
     @contextlib.contextmanager
     def watch(self, lab, fabric):

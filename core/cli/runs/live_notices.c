@@ -64,7 +64,7 @@ static bool has_changed(const json_t *before, const json_t *now, const char *key
 static void print_unchecked(json_t *report)
 {
 	if (!isatty(STDIN_FILENO))
-		live_notices_print_checks(&(struct live_notices){ report });
+		live_notices_print_checks(&(struct live_notices){ .report = report });
 }
 
 void live_notices_update(struct live_notices *n, struct play *p, json_t *report, const struct style *style)
@@ -73,7 +73,8 @@ void live_notices_update(struct live_notices *n, struct play *p, json_t *report,
 	json_t *violation = json_get(report, "violation");
 	if (has_changed(n->report, report, "test") && json_get(n->report, "test"))
 		print_lines(style->bold, json_text(report, "test"), style->off);
-	print_stopped_checks(json_get(n->report, "checks"), json_get(report, "checks"), style);
+	if (n->has_listed_checks || !isatty(STDIN_FILENO)) /* a terminal's first list includes the stopped checks */
+		print_stopped_checks(json_get(n->report, "checks"), json_get(report, "checks"), style);
 	if (has_changed(n->report, report, "violation")) {
 		later_part_add(violation, json_text(report, "lab"), p->spec->argv);
 		print_violation(violation, json_text(report, "lab"), style);
@@ -90,9 +91,10 @@ void live_notices_update(struct live_notices *n, struct play *p, json_t *report,
 	buf_done(&text);
 }
 
-void live_notices_print_checks(const struct live_notices *n)
+void live_notices_print_checks(struct live_notices *n)
 {
 	struct buf text = BUF_EMPTY;
+	n->has_listed_checks = true;
 	live_report_print_checks(&text, n->report);
 	print_lines("", buf_cstr(&text), "");
 	buf_done(&text);

@@ -9,11 +9,12 @@
 /* All zero at first. */
 struct live_notices {
 	json_t *report; /* owned; a copy of the latest one */
+	bool has_listed_checks;
 };
 
 /* Also adds "later_part" to a new violation. */
 void live_notices_update(struct live_notices *, struct play *, json_t *report, const struct style *);
-void live_notices_print_checks(const struct live_notices *);
+void live_notices_print_checks(struct live_notices *);
 void live_notices_done(struct live_notices *);
 
 #endif
