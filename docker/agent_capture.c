@@ -10,7 +10,7 @@
 #include <sys/timerfd.h>
 #include <unistd.h>
 
-enum { SOCKET_BYTES = 4 << 20, MESSAGE_MAX = 8192, READS_MAX = 8192, PROGRESS_EVERY_MS = 100 };
+enum { SOCKET_BYTES = 4 << 20, MESSAGE_MAX = UINT16_MAX + 4096, READS_MAX = 8192, PROGRESS_EVERY_MS = 100 };
 
 /* Each report wakes the Docker engine and dlab. So while the kernel is skipping packets, which it says once a second,
  * the others are reported in batches. */

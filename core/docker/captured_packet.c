@@ -54,11 +54,10 @@ static size_t parse_udp(struct captured_packet *p, char *datagram, size_t n)
 	return sizeof udp;
 }
 
-bool captured_packet_parse(struct captured_packet *p, struct slice hex)
+bool captured_packet_parse(struct captured_packet *p, char bytes[CAPTURED_BYTES_MAX], struct slice hex)
 {
-	char bytes[CAPTURED_BYTES_MAX];
 	struct iphdr ip;
-	size_t n = hex.n / 2 < sizeof bytes ? hex.n / 2 : sizeof bytes;
+	size_t n = hex.n / 2 < CAPTURED_BYTES_MAX ? hex.n / 2 : CAPTURED_BYTES_MAX;
 	if (n < sizeof ip)
 		return false;
 	for (size_t i = 0; i < n; i++)
@@ -77,8 +76,7 @@ bool captured_packet_parse(struct captured_packet *p, struct slice hex)
 	p->identity = hash_bytes((uint64_t)ip.daddr << 16 | ip.id, bytes + at, n - at);
 	at += header;
 	p->summary.bytes = length - at;
-	p->start_n = n - at < sizeof p->start ? n - at : sizeof p->start;
-	memcpy(p->start, bytes + at, p->start_n);
+	p->summary.start = (struct slice){ bytes + at, n - at };
 	return true;
 }
 

@@ -5,21 +5,19 @@
 
 #include "packet_record.h"
 
-enum { CAPTURED_PAYLOAD_MAX = 2048 };
-enum { CAPTURED_BYTES_MAX = 20 + 60 + CAPTURED_PAYLOAD_MAX }; /* with the IP header and the longest TCP header */
+enum { CAPTURED_BYTES_MAX = UINT16_MAX };
 
 struct captured_packet {
 	struct in_addr source, destination;
-	struct packet_summary summary; /* its kind, ports and size */
+	struct packet_summary summary; /* its kind, ports, size and first bytes */
 	uint64_t identity;             /* a hash that is the same at the sender and at the receiver */
 	uint32_t seq, end_seq, ack;
 	bool has_ack;
-	char start[CAPTURED_PAYLOAD_MAX];
-	size_t start_n;
 };
 
-/* From hexadecimal digits. False if it is malformed, of another protocol, or a bare acknowledgement. */
-bool captured_packet_parse(struct captured_packet *, struct slice hex);
+/* From hexadecimal digits. False if it is malformed, of another protocol, or a bare acknowledgement.
+ * The packet's summary points into `bytes`. */
+bool captured_packet_parse(struct captured_packet *, char bytes[CAPTURED_BYTES_MAX], struct slice hex);
 
 /* One direction of a TCP connection. All zero apart from `direction`: nothing was sent yet. */
 struct tcp_stream {

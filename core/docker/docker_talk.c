@@ -6,7 +6,8 @@
 
 #include "proto.h"
 
-enum { HEAD = 8, STDOUT_FRAME = 1, READ_ROOM = 64 << 10, MOST = LINE_MAX_BYTES + 4096 };
+enum { HEAD = 8, STDOUT_FRAME = 1, READ_ROOM = 64 << 10 };
+enum { MOST = 2 * UINT16_MAX + 4096 }; /* the longest report is a whole packet in hexadecimal */
 
 /* --- out --- */
 

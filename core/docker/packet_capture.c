@@ -7,6 +7,10 @@
 
 enum {
 	MARK_DSCP = 3,              /* from the pool for local use (RFC 2474, section 6) */
+	WHOLE_MARK_DSCP = 7,        /* likewise, for a large packet that is logged in full */
+	START_BYTES = 2048 + 80,    /* are logged of any other, including the IP header and the longest TCP header */
+	WHOLE_KB_PER_S = 32,        /* of one node */
+	WHOLE_BURST_KB = 512,
 	LINK_PACKETS_PER_S = 200,
 	NODE_PACKETS_PER_S = 1000,
 	BURST_S = 2,
@@ -43,7 +47,7 @@ struct packet_capture {
 	lane_set silent;
 	uint64_t recorded;
 	int64_t notice_due_ns;        /* a gap in the record before then needs no new notice */
-	struct buf early;             /* an array of struct captured_packet, which crossed a link that is being healed */
+	struct buf early;             /* a line of hex digits for each packet that crossed a link that is being healed */
 	struct tcp_stream stream[STREAMS];
 	struct packet_recorder recorder;
 	struct capture_node node[];
@@ -79,10 +83,31 @@ void packet_capture_set_silent(struct packet_capture *c, lane_set nodes)
 
 /* --- the rules --- */
 
-static void print_log_statement(struct buf *b, const char *prefix)
+static void print_log_statement(struct buf *b, const char *prefix, int bytes)
 {
-	buf_printf(b, "log prefix \"%s\" group %d snaplen %d queue-threshold 1", prefix, CAPTURE_LOG_GROUP,
-		CAPTURED_BYTES_MAX);
+	buf_printf(b, "log prefix \"%s\" group %d snaplen %d queue-threshold 1", prefix, CAPTURE_LOG_GROUP, bytes);
+}
+
+/* After a heal, the calls that have queued up travel in a few large packets. Without their ends, a decoder would lose
+ * its state for the rest of the connection. */
+static void print_sample_chain(struct buf *b)
+{
+	buf_printf(b, "chain sampled {\nip length > %d limit rate %d kbytes/second burst %d kbytes ip dscp set %d ",
+		START_BYTES, WHOLE_KB_PER_S, WHOLE_BURST_KB, WHOLE_MARK_DSCP);
+	print_log_statement(b, "sent", CAPTURED_BYTES_MAX);
+	buf_printf(b, " accept\nip dscp set %d ", MARK_DSCP);
+	print_log_statement(b, "sent", START_BYTES);
+	buf_str(b, " accept\n}\n");
+}
+
+static void print_arrival_rule(struct buf *b, const struct packet_capture *c, int dscp, int bytes)
+{
+	buf_printf(b, "ip dscp %d ip saddr { ", dscp);
+	for (int i = 0; i < c->nodes; i++)
+		buf_printf(b, "%s%s", i ? ", " : "", c->address[i]);
+	buf_str(b, " } ");
+	print_log_statement(b, "arrived", bytes);
+	buf_char(b, '\n');
 }
 
 /* Both chains run after the firewall's, including a user's own at the usual priorities. A bare acknowledgement has at
@@ -91,26 +116,24 @@ void packet_capture_print_rules(struct buf *b, const struct packet_capture *c, i
 {
 	int share = NODE_PACKETS_PER_S / (c->nodes - 1);
 	int rate = share < LINK_PACKETS_PER_S ? share : LINK_PACKETS_PER_S;
-	buf_str(b, "table ip dlab_capture\ndelete table ip dlab_capture\ntable ip dlab_capture {\n"
-		"chain out { type filter hook output priority 1000;\n"
+	buf_str(b, "table ip dlab_capture\ndelete table ip dlab_capture\ntable ip dlab_capture {\n");
+	print_sample_chain(b);
+	buf_str(b, "chain out { type filter hook output priority 1000;\n"
 		"oifname \"lo\" accept\nip protocol != { tcp, udp } accept\n"
 		"tcp flags & (fin | syn | rst | psh) == 0 ip length <= 80 accept\n");
 	for (int i = 0; i < c->nodes; i++) {
 		if (i == node)
 			continue;
-		buf_printf(b, "ip daddr %s limit rate %d/second burst %d packets ip dscp set %d ", c->address[i], rate,
-			BURST_S * rate, MARK_DSCP);
-		print_log_statement(b, "sent");
-		buf_printf(b, " accept\nip daddr %s limit rate 1/second burst 1 packets ", c->address[i]);
-		print_log_statement(b, "skipped");
+		buf_printf(b, "ip daddr %s limit rate %d/second burst %d packets goto sampled\n", c->address[i], rate,
+			BURST_S * rate);
+		buf_printf(b, "ip daddr %s limit rate 1/second burst 1 packets ", c->address[i]);
+		print_log_statement(b, "skipped", START_BYTES);
 		buf_char(b, '\n');
 	}
-	buf_printf(b, "}\nchain in { type filter hook input priority 1000;\nip dscp %d ip saddr { ", MARK_DSCP);
-	for (int i = 0; i < c->nodes; i++)
-		buf_printf(b, "%s%s", i ? ", " : "", c->address[i]);
-	buf_str(b, " } ");
-	print_log_statement(b, "arrived");
-	buf_str(b, "\n}\n}\n");
+	buf_str(b, "}\nchain in { type filter hook input priority 1000;\n");
+	print_arrival_rule(b, c, MARK_DSCP, START_BYTES);
+	print_arrival_rule(b, c, WHOLE_MARK_DSCP, CAPTURED_BYTES_MAX);
+	buf_str(b, "}\n}\n");
 }
 
 /* --- events --- */
@@ -178,7 +201,6 @@ static struct sighting *record_send(struct packet_capture *c, int64_t now_ns, co
 	const struct cluster *cluster = c->router->cluster;
 	struct packet_summary summary = p->summary;
 	struct buf body = BUF_EMPTY;
-	summary.start = (struct slice){ p->start, p->start_n };
 	if (summary.kind != PACKET_UDP) {
 		record_acknowledged(c, now_ns, p);
 		tcp_stream_send(stream_of(c, p, false), p, &summary);
@@ -262,7 +284,8 @@ static int node_at(const struct packet_capture *c, struct in_addr address)
 static void hear_packet(struct packet_capture *c, int64_t now_ns, bool has_arrived, struct slice hex)
 {
 	struct captured_packet p;
-	if (!captured_packet_parse(&p, hex))
+	char bytes[CAPTURED_BYTES_MAX];
+	if (!captured_packet_parse(&p, bytes, hex))
 		return;
 	int src = p.summary.src = node_at(c, p.source);
 	int dst = p.summary.dst = node_at(c, p.destination);
@@ -271,7 +294,7 @@ static void hear_packet(struct packet_capture *c, int64_t now_ns, bool has_arriv
 	if (!has_arrived)
 		hear_sent(c, now_ns, &p);
 	else if (is_being_healed(c, src, dst))
-		buf_add(&c->early, &p, sizeof p);
+		buf_printf(&c->early, "%.*s\n", SLICE_ARG(hex));
 	else
 		hear_arrived(c, now_ns, &p);
 }
@@ -292,16 +315,16 @@ void packet_capture_hear(struct packet_capture *c, int64_t now_ns, int node, str
 
 void packet_capture_links_changed(struct packet_capture *c, int64_t now_ns)
 {
-	struct captured_packet p;
 	for (int dst = 0; dst < c->nodes; dst++) {
 		c->node[dst].cut_from = 0;
 		for (int src = 0; src < c->nodes; src++)
 			if (link_is_cut(c->router->link, src, dst))
 				c->node[dst].cut_from |= lane_bit(src);
 	}
-	for (size_t at = 0; at < c->early.n; at += sizeof p) {
-		memcpy(&p, c->early.s + at, sizeof p);
-		hear_arrived(c, now_ns, &p);
+	for (const char *line = buf_cstr(&c->early); *line;) { /* no link is being healed now, so none is added */
+		size_t n = strcspn(line, "\n");
+		hear_packet(c, now_ns, true, (struct slice){ line, n });
+		line += n + 1;
 	}
 	c->early.n = 0;
 }

@@ -68,6 +68,28 @@ static void test_an_index_is_not_trusted_after_a_gap(void **state)
 	assert_string_equal(say(1, SLICE(MESSAGE("\13") MESSAGE("\1")), 0), "Read reply 1=2; Vote reply 1=2");
 }
 
+/* Sends one frame on the stream of the nth call. */
+static const char *say_in_call(int side, struct slice frame, int n)
+{
+	char bytes[32];
+	int stream = 2 * n + 1;
+	memcpy(bytes, frame.s, frame.n);
+	bytes[7] = (char)(stream >> 8);
+	bytes[8] = (char)stream;
+	return say(side, (struct slice){ bytes, frame.n }, 0);
+}
+
+static void test_a_backlog_of_calls_is_remembered_up_to_a_limit(void **state)
+{
+	(void)state;
+	say(0, SLICE(SETTINGS NEW_CALL("\1", "/R/Vote")), 0);
+	for (int call = 1; call < 2000; call++)
+		say_in_call(0, SLICE(LAST_CALL_AGAIN("\0")), call);
+	for (int call = 1000; call < 2000; call++)
+		assert_string_equal(say_in_call(1, SLICE(MESSAGE("\0")), call), "Vote reply 1=2");
+	assert_string_equal(say(1, SLICE(MESSAGE("\1")), 0), "HTTP/2 1=2");
+}
+
 static void test_a_response_names_only_a_certain_request(void **state)
 {
 	(void)state;
@@ -118,6 +140,7 @@ int main(void)
 		cmocka_unit_test_teardown(test_a_split_message_is_reported_once, forget),
 		cmocka_unit_test_teardown(test_the_first_length_may_come_alone, forget),
 		cmocka_unit_test_teardown(test_an_index_is_not_trusted_after_a_gap, forget),
+		cmocka_unit_test_teardown(test_a_backlog_of_calls_is_remembered_up_to_a_limit, forget),
 		cmocka_unit_test_teardown(test_a_response_names_only_a_certain_request, forget),
 		cmocka_unit_test_teardown(test_an_endless_message_is_not_buffered, forget),
 		cmocka_unit_test_teardown(test_encrypted_bytes_get_no_name, forget),

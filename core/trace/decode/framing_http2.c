@@ -1,6 +1,7 @@
 /* framing_http2.c - unencrypted HTTP/2 (RFC 9113), and gRPC on top of it. Each gRPC message is reported with the method
  * of its stream. Settings, pings, window updates and a successful status are not messages. */
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "body_fields.h"
 #include "hpack.h"
@@ -14,6 +15,7 @@ enum h2_type {
 };
 enum { H2_END_STREAM = 1, H2_END_HEADERS = 4, H2_PADDED = 8, H2_HAS_PRIORITY = 0x20 };
 enum { H2_HEADER_BYTES = 9, H2_PRIORITY_BYTES = 5, H2_SETTING_BYTES = 6, GRPC_PREFIX_BYTES = 5, H2_WORD_SIZE = 12 };
+enum { H2_STREAMS_MAX = 1024 }; /* every heartbeat that is sent into a partition stays open until the heal */
 
 struct h2_frame {
 	size_t length;
@@ -24,7 +26,7 @@ struct h2_frame {
 /* Arrays are indexed by side. */
 struct h2_stream {
 	uint32_t id;
-	uint64_t last_use;
+	uint64_t last_use;         /* 0: the call has finished */
 	int client_side;           /* -1: unknown */
 	bool is_grpc;
 	char method[H2_WORD_SIZE], status[H2_WORD_SIZE], path[2 * CALL_NAME_SIZE];
@@ -36,7 +38,8 @@ struct h2_stream {
 struct http2 {
 	struct hpack hpack[2];
 	bool expects_continuation[2];
-	struct h2_stream stream[OPEN_CALLS];
+	struct h2_stream *stream; /* owned */
+	size_t streams;
 	uint64_t frames;
 };
 
@@ -105,12 +108,23 @@ static struct unit h2_content(struct h2_frame f, struct slice frame)
 	return (struct unit){ { s.s, s.n < size ? s.n : size }, size };
 }
 
+/* Returns the first of the new slots. */
+static struct h2_stream *h2_add_slots(struct http2 *h)
+{
+	h->stream = xrealloc(h->stream, (h->streams + OPEN_CALLS) * sizeof *h->stream);
+	struct h2_stream *first = memset(h->stream + h->streams, 0, OPEN_CALLS * sizeof *first);
+	h->streams += OPEN_CALLS;
+	return first;
+}
+
 static struct h2_stream *h2_stream_of(struct http2 *h, uint32_t id)
 {
-	struct h2_stream *s = h->stream;
-	for (int i = 1; i < OPEN_CALLS && s->id != id; i++)
+	struct h2_stream *s = h->streams ? h->stream : h2_add_slots(h);
+	for (size_t i = 1; i < h->streams && s->id != id; i++)
 		if (h->stream[i].id == id || h->stream[i].last_use < s->last_use)
 			s = &h->stream[i];
+	if (s->id != id && s->last_use && h->streams < H2_STREAMS_MAX)
+		s = h2_add_slots(h);
 	if (s->id != id)
 		*s = (struct h2_stream){ .id = id, .client_side = -1, .lacks_boundary = { true, true } };
 	s->last_use = ++h->frames;
@@ -238,6 +252,8 @@ static void h2_take_stream_frame(struct reading *r, struct h2_frame f, struct sl
 	if (f.type == H2_RST_STREAM) {
 		if (s->client_side >= 0 && !s->has_spoken[!s->client_side])
 			h2_report(r, s, "cancelled", SLICE(""));
+		if (s->client_side != r->side) /* a reply may still cross a client's reset */
+			s->last_use = 0;
 		return;
 	}
 	if (f.type == H2_DATA)
@@ -268,7 +284,7 @@ static void http2_lose(struct reading *r)
 	struct http2 *h = r->state;
 	hpack_forget(&h->hpack[r->side]);
 	h->expects_continuation[r->side] = false;
-	for (int i = 0; i < OPEN_CALLS; i++) {
+	for (size_t i = 0; i < h->streams; i++) {
 		h->stream[i].lacks_boundary[r->side] = true;
 		h->stream[i].message_left[r->side] = 0;
 	}
@@ -279,6 +295,7 @@ static void http2_done(void *state)
 	struct http2 *h = state;
 	hpack_forget(&h->hpack[0]);
 	hpack_forget(&h->hpack[1]);
+	free(h->stream);
 }
 
 const struct framing framing_http2 = {
