@@ -259,6 +259,20 @@ static void add_message(struct buf *b, const struct rows *r, const struct event 
 		rows_print_body(b, body_of(r, e));
 }
 
+/* Go and Java indent their stack traces with tabs, which would be shown as question marks. */
+static void add_log(struct buf *b, const struct rows *r, struct slice line)
+{
+	size_t start = b->n;
+	buf_str(b, "log: ");
+	if (r->servers && !r->all)
+		log_print_without_timestamp(b, line);
+	else
+		buf_slice(b, line);
+	for (size_t i = start; i < b->n; i++)
+		if (b->s[i] == '\t')
+			b->s[i] = ' ';
+}
+
 static void add_local(struct buf *b, const struct rows *r, const struct event *e)
 {
 	switch (e->kind) {
@@ -273,13 +287,10 @@ static void add_local(struct buf *b, const struct rows *r, const struct event *e
 	case EVENT_READY: buf_str(b, "ready"); break;
 	case EVENT_TIMER: buf_str(b, "timer "); break;
 	case EVENT_ARM: buf_str(b, e->arg < 0 ? "cancels timer " : "sets timer "); break;
-	case EVENT_LOG: buf_str(b, "log: "); break;
+	case EVENT_LOG: add_log(b, r, e->text); return;
 	default: break;
 	}
-	if (e->kind == EVENT_LOG && r->servers && !r->all)
-		log_print_without_timestamp(b, e->text);
-	else
-		buf_slice(b, e->text);
+	buf_slice(b, e->text);
 	if (e->kind == EVENT_ARM && e->arg >= 0)
 		buf_printf(b, " to %lld ms", (long long)e->arg);
 }

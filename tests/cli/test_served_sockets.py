@@ -1,15 +1,19 @@
 #!/usr/bin/env python3
 """`dlab run --sockets --serve`: a user's own client reaches each node. tests/docker/capture.py serves an image."""
+import contextlib
 import os
 import shutil
+import signal
 import socket
+import subprocess
 import time
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 
-from harness import main, run, soak_only
+from harness import DLAB, main, run, soak_only
 from own_lab_fixtures import LabCase
 from serving import WAIT_S, SocketServers
+from tmux_terminal import Terminal
 
 ECHO = """
 import os, shutil, socketserver, sys
@@ -59,6 +63,32 @@ class OwnClient(LabCase):
         self.assertIn("cannot be repeated", self.says("run --from run.db -- true", status=2))
         for view in "export run.db --as svg", "export run.db --as mermaid", "open run.db --keys 2g --still -":
             self.assertIn("SET x 7", self.dlab(view))
+
+    def test_save_says_what_it_omits(self):
+        self.write("echo.py", ECHO)
+        words = "-f sim --listen 9000 -- python3 echo.py :9000".split()
+        notice = "omits your own client's traffic, --listen"
+        with SocketServers(self.work, 2, *words) as cluster:
+            self.assertIn(notice, cluster.type("isolate n2", "save a.scenario"))
+        with contextlib.closing(Terminal(self.work / "tmux")) as terminal:
+            terminal.start(self.work, [DLAB, "run", "--sockets", "--serve", "--port", "0", "--watch", *words], 100, 28)
+            terminal.wait("n1 on localhost")
+            terminal.press("I", "S", "Enter")
+            terminal.wait(notice)
+
+    def test_a_stack_trace_is_readable(self):
+        line = "at " + "package." * 20 + "Main"
+        self.write("echo.py", f"print('\\t{line}', flush=True)" + ECHO)
+        with SocketServers(self.work, 1, "-f", "sim", "--", "python3", "echo.py") as cluster:
+            cluster.wait(f"log: +{line}$")
+
+    def test_ctrl_c_ends_the_wait_for_a_port(self):
+        command = [DLAB, *"run --sockets --serve --port 0 -n 1 -- sh -c".split(), "touch started; exec sleep 99"]
+        with subprocess.Popen(command, cwd=self.work, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL,
+                              preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL)) as process:
+            eventually("started", "ls", self.work)
+            process.send_signal(signal.SIGINT)
+            self.assertEqual(process.wait(WAIT_S), -signal.SIGINT)
 
     def test_mistakes(self):
         self.assertIn("requires --sockets --serve", self.says("run --listen 80 -- true", status=2))

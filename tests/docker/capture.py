@@ -19,6 +19,17 @@ from serving import Client, SocketServers  # noqa: E402
 
 PAGE = "real-servers.md"
 DATAGRAMS = 200
+# Sends its peer one packet, in which a second call follows a large one.
+TWO_CALLS = r"""
+import socket
+listener = socket.create_server(("", 8000))
+while True:
+    link = listener.accept()[0]
+    if link.recv(3) == b"GET":
+        peer = socket.create_connection(("n2", 8000))
+        peer.sendall(b"PUT /a HTTP/1.1\r\nContent-Length: 20000\r\n\r\n" + bytes(20000) + b"PUT /b HTTP/1.1\r\n\r\n")
+        link.sendall(b"HTTP/1.1 204 No Content\r\n\r\n")
+"""
 
 
 def play(*lines, env=None):
@@ -108,6 +119,17 @@ def serve_image(image):
         assert "policy drop" in run("docker", "exec", f"{network}-n1-agent", "nft", "list table inet dlab_base")
 
 
+def a_large_packet_is_read_to_its_end(image):
+    with SocketServers(".", 2, "--image", image, "--listen", 8000, "--", "python3", "-c", TWO_CALLS) as cluster:
+        Client(cluster.ports["n1"]).request("GET", "/")
+        cluster.wait(r"n1 +> n2 +PUT /a.*; PUT /b")
+
+
+def a_wrong_port_is_named_even_on_a_busy_machine(image):
+    shown = dlab(*"run --sockets --serve --port 0 -n 1 --listen 80 --image".split(), image, typed="", status=1)
+    assert "listens on port 80" in shown, shown
+
+
 def the_manuals_http_server():
     """A limit on messages does not count captured packets."""
     os.chmod(".", 0o755)
@@ -120,6 +142,9 @@ def the_manuals_http_server():
     run("docker", "build", "-t", image, folder)
     try:
         serve_image(image)
+        a_large_packet_is_read_to_its_end(image)
+        if os.environ.get("DLAB_SOAK"):  # it waits for 30 s
+            a_wrong_port_is_named_even_on_a_busy_machine(image)
         options = ["replica", "--fabric", "docker", "--image", image]
         shown = dlab("run", *options, typed="n1 write value=7\nisolate n3\nn1 write value=8\nn3 read\n")
         assert re.search(r"(?s)n1 +> n3 +POST /replicate.*n3 +> n1 +200 OK.*n1 +> n3 +connect to port 8000 +lost: cut"

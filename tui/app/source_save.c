@@ -3,6 +3,7 @@
 #include "node_settings.h"
 #include "runfile.h"
 #include "save_replay.h"
+#include "serve_options.h"
 
 static int save_events(struct source *s, struct recording *r, const char *path, struct err *e)
 {
@@ -42,6 +43,8 @@ static int save_run(struct source *s, struct store_run *run, const struct record
 	rc = save_events(s, &r, path, e);
 	if (rc == 0 && replay)
 		save_replay(replay, path, &start.spec, json_get(source_live_report(s), "violation"));
+	if (rc == 0 && replay && store_meta_get(run, STORE_FORWARDED).s)
+		save_print_omissions(replay);
 	rerun_close(&start);
 	return rc;
 }

@@ -97,11 +97,12 @@ static bool exceeds_row_rate(struct session *s, const struct event *e)
 
 static void show_row(struct session *s, const struct event *e)
 {
+	bool is_own_servers_log = e->kind == EVENT_LOG && s->served && s->served->listener < 0;
 	s->out.n = 0;
-	s->rows.width = is_asked_for(s, e) ? WHOLE : s->style.width;
+	s->rows.width = is_asked_for(s, e) || is_own_servers_log ? WHOLE : s->style.width;
 	rows_print(&s->out, &s->rows, e, false);
 	fwrite(s->out.s, 1, s->out.n, stdout);
-	if (!s->served) /* which flushes after each batch of requests */
+	if (!s->served || !s->play) /* once it has started, a served run flushes after each batch of requests */
 		fflush(stdout);
 }
 
@@ -302,6 +303,8 @@ static void say_saved(struct session *s, const char *path)
 	struct buf outcome = BUF_EMPTY;
 	say(s, "saved the scenario %s", path);
 	save_replay(&outcome, path, s->play->spec, json_get(s->notices.report, "violation"));
+	if (s->play->spec->forwards_ports)
+		save_print_omissions(&outcome);
 	say_lines(s, &outcome);
 }
 

@@ -93,3 +93,8 @@ void save_replay(struct buf *b, const char *path, const struct run_spec *live, c
 	if (bounded_call(&call, b, &e) != 0)
 		buf_printf(b, "Its replay %s.", e.text);
 }
+
+void save_print_omissions(struct buf *b)
+{
+	buf_printf(b, "%sIt omits your own client's traffic, --listen and --image.", b->n ? " " : "");
+}

@@ -1,6 +1,7 @@
 #include "served_run.h"
 
 #include <poll.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -21,6 +22,16 @@ enum {
 	STATUS_EVERY_MS = 100
 };
 
+/* The session reads its signals only once every node has started, which a server on the wrong port never does. Until
+ * then, Ctrl-C ends the process as it ends a test, and the guard cleans up. */
+static void mask_interrupt(int how)
+{
+	sigset_t set;
+	sigemptyset(&set);
+	sigaddset(&set, SIGINT);
+	sigprocmask(how, &set, NULL);
+}
+
 int served_run_open(struct served_run *s, const struct serve_options *options, const struct run_spec *spec,
 	struct err *e)
 {
@@ -28,6 +39,8 @@ int served_run_open(struct served_run *s, const struct serve_options *options, c
 		.status = json_object() };
 	if (options->is_shared && !s->has_dashboard && share_begin(e) != 0)
 		return -1;
+	if (spec->forwards_ports)
+		mask_interrupt(SIG_UNBLOCK);
 	int first_port = options->port ? (int)options->port + spec->first : 0;
 	if (spec->forwards_ports && !(s->ports = port_forward_open(spec->test->nodes, first_port, e)))
 		return -1;
@@ -163,6 +176,7 @@ static void begin_gateway(struct served_run *s, struct live_commands *commands)
 
 void served_run_begin(struct served_run *s, struct live_commands *commands)
 {
+	mask_interrupt(SIG_BLOCK);
 	s->play = commands->play;
 	s->paced_ns = clock_ns();
 	trace_limit_init(&s->trace_limit, commands);

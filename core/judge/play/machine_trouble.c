@@ -43,12 +43,13 @@ static bool discard_attempt(struct play *p, struct run_repeats *repeats)
 	return true;
 }
 
-/* No delay excuses a crash or a malformed message. On proc, slow_start.h has already judged the first start. */
+/* No delay excuses a crash or a malformed message. On proc, slow_start.h has already judged the first start.
+ * A served cluster gets no grade, and its user needs to hear which port did not open. */
 static bool may_come_from_delay(const struct play *p)
 {
 	const struct result *r = p->result;
 	if (r->start_failed)
-		return r->timed_out && p->ops->in_containers;
+		return r->timed_out && p->ops->in_containers && !p->spec->forwards_ports;
 	if (r->timed_out)
 		return true;
 	if (r->verdict == VERDICT_UNKNOWN)
