@@ -1,4 +1,4 @@
-# test: snap-bounded  a follower saves the snapshot of the leader, and does not load it
+# test: snap-sessions  a follower saves the snapshot of the leader, and does not load it
 # next: -
 # rule: 18, 19
 import pathlib, sys
