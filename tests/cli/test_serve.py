@@ -211,6 +211,11 @@ class Prompt(ServeTest):
         terminal.wait("Serving on")
         return terminal
 
+    def test_ctrl_d_stops_the_server(self):
+        terminal = self.start("echo")
+        terminal.press("C-d")
+        terminal.wait("status=0")
+
     def test_a_check_that_old_data_stops_is_named_once(self):
         self.dlab("run kafka -f sim -n 3 --data kept", typed="go 1s\n")
         terminal = self.start("kafka", "-n", 3, "--data", "kept")

@@ -431,6 +431,13 @@ static int input_fd(const struct session *s)
 	return s->in_ended || (foreground > 0 && foreground != getpgrp()) ? -1 : STDIN_FILENO;
 }
 
+/* A server continues after its script has ended or its terminal has closed, but not after Ctrl-D. */
+static bool outlives_input(const struct session *s)
+{
+	bool is_in_foreground = s->terminal && tcgetpgrp(STDIN_FILENO) == getpgrp();
+	return s->served && !s->served->has_dashboard && !is_in_foreground;
+}
+
 /* Waits for input or a signal. A limit of -1 means none. */
 static void read_input(struct session *s, int limit_ms)
 {
@@ -624,7 +631,7 @@ void session_play(struct session *s, struct play *p)
 			obey(s, buf_as_slice(&s->line));
 			continue;
 		}
-		if (s->in_ended && (!s->served || s->served->has_dashboard))
+		if (s->in_ended && !outlives_input(s))
 			break;
 		if (s->in.n > LINE_LIMIT) {
 			if (!s->skips_line)
