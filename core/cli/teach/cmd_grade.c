@@ -115,8 +115,7 @@ static int check_access(struct grade_session *s)
 	const char *paths[] = { s->o.out, path_join(&s->class.arena, s->o.out, "grades.db") };
 	for (size_t i = 0; i < ARRAY_LEN(paths) && !s->o.dry_run && s->o.package < 0; i++)
 		if (access(paths[i], W_OK) != 0 && errno == EACCES && file_exists(paths[i])) {
-			err_set(&e, "you may not write to %s. Its owner can share it: see "
-				"\"Sharing with teaching assistants\" in `dlab guide gradebook`", paths[i]);
+			err_set(&e, "you may not write to %s. Its owner can share it: see `dlab guide gradebook`", paths[i]);
 			return cmd_world(&e);
 		}
 	return 0;
