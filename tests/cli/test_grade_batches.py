@@ -134,6 +134,33 @@ class Repositories(TermTest):
         self.dlab("class", *ONE)
         self.assertEqual(self.scores(), {"a": 10, "b": 9, "c": 10})
 
+    def pull(self, late_days="", status=0, year="2024", **repositories):
+        self.put({"course/course.txt": course()["course/course.txt"].replace("2027", year),
+                  "one-submissions": {f"one-{login}": work for login, work in repositories.items()},
+                  "times.csv": "student,days\n" + late_days})
+        return self.dlab("one-submissions", *ONE, *["--times", "times.csv"] * bool(late_days), status=status)
+
+    def test_later_commits_lower_no_score(self):
+        self.pull(a=GOOD, b=GOOD, c=BROKEN)
+        said = self.pull("a,2\nc,1\n", a={"README.md": "notes"}, b=BROKEN, c=GOOD)
+        self.assertEqual(self.term("one"), {"a": "10", "b": "10", "c": "9"})
+        self.assertEqual(said.count("because another attempt is at least as good"), 2)
+        self.pull("c,4\n", c={"README.md": "notes"})
+        self.put({"choice.csv": "student,item,reason\na,attempt 2,it was late\n"})
+        self.dlab(*ONE, "--adjust", "choice.csv")
+        self.assertEqual(self.term("one"), {"a": "8", "b": "10", "c": "9"})
+
+    def test_a_held_improvement_gets_its_time_with_a_later_download(self):
+        self.pull(a=BROKEN, b=BROKEN)
+        self.assertEqual(named("Held back", self.pull(a=GOOD, status=3)), ["one-a"])
+        self.pull("a,2\n", a={"README.md": "notes"})
+        self.assertEqual(self.term("one"), {"a": "8", "b": "0"})
+
+    def test_the_latest_commit_counts_before_the_due_date(self):
+        self.pull(year="2090", a=GOOD, b=BROKEN)
+        self.pull(year="2090", a=BROKEN)
+        self.assertEqual(self.term("one"), {"a": "0", "b": "0"})
+
 
 if __name__ == "__main__":
     main()

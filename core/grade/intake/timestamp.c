@@ -85,6 +85,12 @@ static char take_numbers(struct slice *s, int number[3])
 	return *separator;
 }
 
+int64_t timestamp_seconds(const json_t *record, const char *field)
+{
+	struct timestamp t;
+	return timestamp_parse(json_text(record, field), &t) ? t.seconds : 0;
+}
+
 unsigned timestamp_order(const char *text)
 {
 	int n[3];

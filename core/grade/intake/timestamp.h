@@ -20,6 +20,8 @@ enum { MONTH_FIRST = 1, DAY_FIRST = 2 };
 
 /* False unless all of the text is a valid and unambiguous time. Fractions of a second are dropped. */
 bool timestamp_parse(const char *text, struct timestamp *);
+/* The seconds of the time in a record's field, or 0 if it has none. */
+int64_t timestamp_seconds(const json_t *record, const char *field);
 /* The order that a date such as 1/29/2027 proves, or 0. */
 unsigned timestamp_order(const char *text);
 /* The time in ISO 8601, as an owned string. `orders` combines timestamp_order of all times in the file.

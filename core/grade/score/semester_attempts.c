@@ -7,26 +7,14 @@
 #include "submission_names.h"
 #include "timestamp.h"
 
-static const char *entry_text(const struct attempt *a, const char *key)
-{
-	return json_get_string(a->entry, key, "");
-}
-
 static const json_t *fact(const struct attempt *a, const char *key)
 {
 	return json_get(json_get(a->entry, "facts"), key);
 }
 
-/* 0 if the record has no such time. */
-static int64_t seconds_in(const json_t *record, const char *field)
-{
-	struct timestamp t;
-	return timestamp_parse(json_get_string(record, field, ""), &t) ? t.seconds : 0;
-}
-
 static int64_t seconds_of(const json_t *record)
 {
-	return seconds_in(record, "submitted");
+	return timestamp_seconds(record, "submitted");
 }
 
 bool attempt_is_later(const struct attempt *a, const struct attempt *than)
@@ -100,7 +88,7 @@ static json_t *combine_rows(struct semester *t, json_t *first, json_t *second, b
 	bool second_wins = second_is_own && rank_of_row(second) >= rank_of_row(first);
 	json_t *row = semester_own(t, json_copy(second_wins ? second : first)), *other = second_wins ? first : second;
 	for (size_t i = 0; i < ARRAY_LEN(dates); i++)
-		if (seconds_in(other, dates[i]) > seconds_in(row, dates[i]))
+		if (timestamp_seconds(other, dates[i]) > timestamp_seconds(row, dates[i]))
 			person_set(row, dates[i], person_get(other, dates[i]));
 	return row;
 }
@@ -124,7 +112,8 @@ static struct attempt attempt_of(struct semester *t, json_t *entry, size_t lab)
 		.problem = json_get_string(entry, "problem", ""), .identity = identity, .time = json_get(facts, "time"),
 		.people = json_get(json_get(facts, "people") ? facts : identity, "people"), .given = json_get(facts, "given"),
 		.current = json_get(entry, "current") };
-	a.stale = !*a.problem && !strstr(entry_text(&a, "digest"), assignment_digest(t->lab[lab].rubric, t->lab[lab].name));
+	a.stale = !*a.problem &&
+		!strstr(json_text(entry, "digest"), assignment_digest(t->lab[lab].rubric, t->lab[lab].name));
 	a.members_n = json_array_size(a.people);
 	a.member = arena_alloc(&t->arena, (a.members_n + 1) * sizeof *a.member);
 	for (size_t i = 0; i < a.members_n; i++)
@@ -160,7 +149,7 @@ static bool same_submitters(const struct attempt *a, const struct attempt *b)
 /* The digest of the tests follows a "+". Canvas numbers each upload. */
 static bool same_files(const struct attempt *a, const struct attempt *b)
 {
-	const char *x = entry_text(a, "digest"), *y = entry_text(b, "digest");
+	const char *x = json_text(a->entry, "digest"), *y = json_text(b->entry, "digest");
 	return strncmp(x, y, strcspn(x, "+")) == 0 && (!json_get(a->identity, "canvas") ||
 		json_equal(json_get(a->identity, "files"), json_get(b->identity, "files")));
 }
@@ -255,7 +244,7 @@ static void add_entry(struct semester *t, json_t *related, json_t *entry, size_t
 	const struct attempt *last = find_related(t, related, &next, shares_time);
 	next.other_worksheet = find_related(t, related, &next, owns_time_of);
 	struct attempt *same = find_related(t, related, &next, is_regrade);
-	if (same && last && last > same && strcmp(entry_text(last, "source"), entry_text(&next, "source")) == 0)
+	if (same && last && last > same && strcmp(json_text(last->entry, "source"), json_text(next.entry, "source")) == 0)
 		same = NULL; /* not an old download: the files were changed back */
 	if (same) {
 		inherit_from_same(&next, same, last);
@@ -277,7 +266,7 @@ const struct attempt *attempt_expected(const struct student_lab *s, const struct
 		if (*s->attempt[i]->problem || !same_submitters(s->attempt[i], a))
 			continue;
 		last = s->attempt[i];
-		if (strcmp(entry_text(last, "source"), entry_text(a, "source")) == 0)
+		if (strcmp(json_text(last->entry, "source"), json_text(a->entry, "source")) == 0)
 			repeated = last;
 	}
 	return repeated && repeated != last && times_agree(last, a) && !fact(a, "given") ? repeated : a;

@@ -90,12 +90,6 @@ static json_t *without_assignment(struct semester *t, const json_t *roster)
 }
 
 /* 0 if the row has no time. */
-static int64_t submitted_s(const json_t *row)
-{
-	struct timestamp time;
-	return timestamp_parse(person_get(row, "submitted"), &time) ? time.seconds : 0;
-}
-
 /* A worksheet is older than the stored one if it lacks a submission that this has, and adds none. */
 static bool is_older_worksheet(const json_t *roster, const json_t *stored)
 {
@@ -105,9 +99,9 @@ static bool is_older_worksheet(const json_t *roster, const json_t *stored)
 		if (json_get(row, "moodle_id"))
 			json_object_set(by_participant, person_get(row, "moodle_id"), row);
 	for (size_t i = 0; (row = json_array_get(roster, i)); i++) {
-		int64_t known_s = submitted_s(json_get(by_participant, person_get(row, "moodle_id")));
-		adds |= submitted_s(row) > known_s;
-		lacks |= submitted_s(row) < known_s && !json_get(row, UNREADABLE_TIME);
+		int64_t known_s = timestamp_seconds(json_get(by_participant, person_get(row, "moodle_id")), "submitted");
+		adds |= timestamp_seconds(row, "submitted") > known_s;
+		lacks |= timestamp_seconds(row, "submitted") < known_s && !json_get(row, UNREADABLE_TIME);
 	}
 	json_decref(by_participant);
 	return lacks && !adds;

@@ -8,6 +8,7 @@
 #include "regrades.h"
 #include "rubric.h"
 #include "semester_attempts.h"
+#include "timestamp.h"
 #include "unreliable_results.h"
 
 double late_share(const json_t *late)
@@ -98,6 +99,25 @@ static bool was_graded_after(const struct attempt *a, const struct attempt *othe
 	return json_get_int(a->entry, "position", 0) > json_get_int(other->entry, "position", 0);
 }
 
+static int64_t due_s(const struct semester *t, size_t lab)
+{
+	return t->course ? t->lab[lab].assignment->due.at_s : 0;
+}
+
+/* Students keep working in a Classroom repository, so after a grading past the due date, `next` must score higher to
+ * count. The exception is a time for `next` if the counted attempt is itself a later improvement that lacks one. */
+static bool must_improve(const struct semester *t, const struct student_lab *s, const struct attempt *next)
+{
+	const struct attempt *old = s->counted;
+	int64_t due = due_s(t, old->lab);
+	if (!due || !json_get(identity_person(old->identity, 0), "github"))
+		return false;
+	for (size_t i = 0; i < s->attempts_n && s->attempt[i] <= old; i++)
+		if (!s->attempt[i]->stale && timestamp_seconds(s->attempt[i]->entry, "graded") > due)
+			return s->attempt[i] == old || (old->given && !old->borrowed_time) || !next->given || next->borrowed_time;
+	return false;
+}
+
 static bool replaces_counted(const struct semester *t, const struct student_lab *s, const struct attempt *a,
 	const json_t *late)
 {
@@ -108,10 +128,10 @@ static bool replaces_counted(const struct semester *t, const struct student_lab 
 		return !is_past_cutoff(late);
 	if (is_duplicate(a) && !is_duplicate(old) && strcmp(a->who, old->who) != 0 && was_graded_after(old, a))
 		return false; /* of two submissions in one download, the instructor then passed only `old` */
-	if (!best_counts(t, a->lab))
-		return attempt_is_later(a, old);
 	double gain = grade_round(student_earned(s, a) * late_share(late)) -
 		grade_round(student_earned(s, old) * late_share(s->late));
+	if (!best_counts(t, a->lab))
+		return must_improve(t, s, a) ? a->stale || gain > 0 : attempt_is_later(a, old);
 	int64_t cost = json_get_int(late, "slip_days", 0) - json_get_int(s->late, "slip_days", 0);
 	return a->stale != old->stale ? old->stale : gain != 0 ? gain > 0 : cost ? cost < 0 : attempt_is_later(a, old);
 }
@@ -178,11 +198,6 @@ static void score_lab(struct semester *t, struct student *student, size_t lab)
 	buf_done(&unused);
 }
 
-static int64_t due_s(const struct semester *t, size_t lab)
-{
-	return t->course ? t->lab[lab].assignment->due.at_s : 0;
-}
-
 int semester_scores_compute(struct semester *t, struct err *e)
 {
 	size_t by_due[SEMESTER_LABS_MAX] = { 0 };
@@ -216,7 +231,7 @@ const char *semester_why_not_counted(struct semester *t, const struct student_la
 		return "the instructor chose another attempt";
 	if (is_past_cutoff(lateness_of(t, s, a)))
 		return "it is past the cutoff";
-	if (!best_counts(t, a->lab))
+	if (!best_counts(t, a->lab) && attempt_is_later(s->counted, a))
 		return "there is a later attempt";
 	if (a->unreliable)
 		return "the machine may have cost it points";
@@ -244,11 +259,11 @@ static void warn_of_attempt(struct semester *t, const struct student *student, c
 	const char *lab = t->lab[a->lab].name;
 	if (a == s->counted || !s->counted || !s->scored || a == semester_rival_attempt(s))
 		return;
+	bool is_routine = best_counts(t, a->lab) || (must_improve(t, s, a) && a->earned == s->counted->earned && !a->given);
 	if (!t->untested && (a->current || a == s->ungraded || (a->stale && best_counts(t, a->lab))))
 		warning_add(t->warnings, "%s%s: an attempt of %s does not count, because %s. The score is %.9g, from "
-			"attempt %d", best_counts(t, a->lab) && !*a->problem ? NOTICE : "", lab,
-			semester_student_label(t, student), semester_why_not_counted(t, s, a), grade_round(s->points),
-			attempt_number(s, s->counted));
+			"attempt %d", is_routine && !*a->problem ? NOTICE : "", lab, semester_student_label(t, student),
+			semester_why_not_counted(t, s, a), grade_round(s->points), attempt_number(s, s->counted));
 	else if (s->counted->current && strcmp(a->who, s->counted->who) != 0)
 		warning_add(t->warnings, NOTICE "\"%s\" replaces \"%s\", which an earlier run graded for the same student",
 			s->counted->who, a->who);

@@ -230,10 +230,9 @@ static int64_t newer_attempt_s(struct push_plan *p, const struct push_target *t,
 	const struct assignment *a = p->results->term->lab[lab].assignment;
 	if (a && canvas_class_due_s(&p->assignment) > a->due.last_s)
 		return 0;
-	struct timestamp time;
 	bool is_usual = canvas_own_due_s(t->submission) == canvas_class_due_s(&p->assignment) &&
 		!*json_text(t->submission, "late_policy_status") && json_get_int(t->submission, "attempt", 0) == t->attempt + 1;
-	return is_usual && timestamp_parse(json_text(t->submission, "submitted_at"), &time) ? time.seconds : 0;
+	return is_usual ? timestamp_seconds(t->submission, "submitted_at") : 0;
 }
 
 static bool newer_attempt(struct push_plan *p, const struct push_target *t, struct doubt *d)

@@ -96,12 +96,6 @@ static bool late_in_canvas(const struct score_case *c, struct doubt *d)
 		!(c->canvas && (c->canvas->deducts > 0 || push_plan_shows_on_time(c->canvas, c->row, c->in)));
 }
 
-static int64_t graded_s(const json_t *entry)
-{
-	struct timestamp time; /* in UTC */
-	return timestamp_parse(json_text(entry, "graded"), &time) ? time.seconds : 0;
-}
-
 /* A repository has no trustworthy time, but dlab itself saw worse work in it after the due date. */
 static bool changed_after_deadline(const struct score_case *c, struct doubt *d)
 {
@@ -109,14 +103,15 @@ static bool changed_after_deadline(const struct score_case *c, struct doubt *d)
 	const json_t *first = json_array_get(a->entries, 0), *entry;
 	d->problem = "some work has no time, and has improved since it was graded after the due date";
 	if (!c->term->course || a->submitted.kind != TIME_UNKNOWN || has_given_time(c) ||
-	    !late_has_cost(lateness_at(c->term, c->in, graded_s(first))))
+	    !late_has_cost(lateness_at(c->term, c->in, timestamp_seconds(first, "graded"))))
 		return false;
 	int64_t due_s = c->in->extension.at_s ? c->in->extension.last_s : lab_of(c)->assignment->due.last_s;
 	const char *digest = json_text(a->entry, "digest");
 	for (size_t i = 0; (entry = json_array_get(c->term->entries, i)) != first; i++) {
 		const char *earlier = json_text(entry, "digest");
 		if (strcmp(json_text(entry, "who"), a->who) == 0 && strcmp(json_text(entry, "lab"), lab_of(c)->name) == 0 &&
-		    graded_s(entry) > due_s && *earlier && strncmp(earlier, digest, strcspn(digest, "+")) != 0)
+		    timestamp_seconds(entry, "graded") > due_s && *earlier &&
+		    strncmp(earlier, digest, strcspn(digest, "+")) != 0)
 			return true;
 	}
 	return false;
