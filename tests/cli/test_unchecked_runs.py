@@ -31,6 +31,17 @@ class HardHistories(LabCase):
         self.assertIn("these 3 operations", run["seen"])
 
 
+class MissingValues(LabCase):
+    def test_error_20_means_that_there_is_no_value(self):
+        for workload in "register", "kv":
+            self.write("labs/shop/lab.txt", lab_text(workload, "answered: 0%\n"))
+            [right] = self.runs("shop", node=["python3", UNSURE, "error-20"])
+            [wrong] = self.runs("shop", "--diagnose", "never", status=1,
+                                node=["python3", UNSURE, "error-20", "forgets"])
+            self.assertEqual((right["verdict"], wrong["verdict"]), ("passed", "failed"))
+            self.assertIn("linearizability", wrong["rule"])
+
+
 class Grading(CourseGradingTest):
     @soak_only
     def test_a_history_that_is_too_hard_gives_no_score(self):
@@ -69,6 +80,15 @@ class UncheckedRecovery(LabCase):
         for faults in "1s kill n1 for 500ms", "1s kill n1; 1500ms start n1", "1s kill n1; 1s loss 50% for 500ms":
             self.assertIn(self.WARNING, self.output("test shop", f"faults: {faults}"))
         self.assertIn(self.WARNING, self.output("check-lab labs/shop", "faults: 1s kill n1 for 500ms", status=1))
+
+    def test_a_fault_that_outlasts_the_requests_is_reported(self):
+        self.assertIn("has not checked the recovery",
+                      self.output("test shop", "faults: 1s kill n1 for 3s\ntimeout: 300ms"))
+
+    def test_check_lab_reports_a_fault_that_never_begins(self):
+        said = self.output("check-lab labs/shop", "faults: 9s kill n1 for 1s", status=1)
+        self.assertIn("was never triggered", said)
+        self.assertNotIn("no request was answered", said)
 
     def test_other_schedules_are_not(self):
         for faults in "1s kill n1 for 500ms\ntimeout: 300ms", "1s pause n1 for 500ms", "latency * > * 20ms", "none":

@@ -1,7 +1,8 @@
 """Makes histories that are hard to check. It is a correct register, map or queue, which replies after a random delay.
 Two thirds of its requests have no effect, but get an error that leaves their outcome unknown.
 
-With the argument `stale`, its late reads return the first value that was written."""
+With the argument `stale`, its late reads return the first value that was written. With `error-20`, a read that finds
+no value gets that error. With `forgets` as well, every read does."""
 import pathlib
 import sys
 
@@ -15,6 +16,8 @@ versions, queue = {}, []
 def execute(body):
     values = versions.setdefault(body.get("key"), [None])
     reply = {"type": body["type"] + "_ok"}
+    if body["type"] == "read" and "error-20" in sys.argv and (values[-1] is None or "forgets" in sys.argv):
+        return {"type": "error", "code": 20, "text": "no value"}
     if body["type"] == "read":
         reply["value"] = values[1 if "stale" in sys.argv and len(values) > 40 else -1]
     elif body["type"] == "enqueue":

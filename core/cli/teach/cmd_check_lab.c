@@ -159,6 +159,17 @@ static char **reference_words(struct check *c, struct err *e)
 	return NULL;
 }
 
+static void note_unchecked(const struct test *t, const struct result *r)
+{
+	int warning = result_find_warning(r, WARNING_WEAKNESS);
+	if (warning >= 0)
+		printf("  note in the test %s, %s\n", t->id, r->notices[warning].text);
+	const json_t *skipped;
+	for (size_t i = 0; (skipped = json_array_get(json_get(r->phase_log, "skipped"), i)); i++)
+		printf("  note the test %s did not check %s, because %s\n", t->id, json_text(skipped, "what"),
+			json_text(skipped, "why"));
+}
+
 static void check_reference_on(struct check *c, char **argv, const struct test *t)
 {
 	struct err e;
@@ -179,9 +190,7 @@ static void check_reference_on(struct check *c, char **argv, const struct test *
 		say(c, false, "seed %llu of %s does not repeat: the grader or the reference depends on more than the seed",
 			seed, t->id);
 	}
-	int warning = result_find_warning(&j->result, WARNING_WEAKNESS);
-	if (warning >= 0)
-		printf("  note in the test %s, %s\n", t->id, j->result.notices[warning].text);
+	note_unchecked(t, &j->result);
 	job_free(j);
 }
 

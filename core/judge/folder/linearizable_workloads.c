@@ -1,6 +1,7 @@
 #include "linearizable_workloads.h"
 
 #include "kit.h"
+#include "play.h"
 #include "swarm.h"
 
 enum { MISMATCH = 22, KV_VALUES = 5 };
@@ -90,9 +91,15 @@ static int64_t returned(struct play *p, const struct op *op)
 	return number;
 }
 
+static bool found_no_key(const struct op *op)
+{
+	return is(op, "read") && op->status == OP_FAILED && op->code == ERROR_NO_KEY;
+}
+
 static bool take_read(struct play *p, const struct op *op, struct lin_op *out)
 {
-	if (!is(op, "read") || op->status != OP_OK)
+	bool found_nothing = found_no_key(op) && !lin_is_maybe(out);
+	if (!is(op, "read") || (op->status != OP_OK && !found_nothing))
 		return false;
 	out->f = LIN_READ;
 	out->result = returned(p, op);
@@ -142,14 +149,30 @@ static void need_linearizable(struct play *p, struct object object)
 	need_order(p, &object);
 }
 
+/* Error 20 for a read means the same as null. An object has only one `refusal`, so such reads get their own check. */
+static void need_valid_missing_keys(struct play *p, struct object object)
+{
+	const struct history *h = play_history(p);
+	int measures_n = p->result->measures_n;
+	object.refusal = ERROR_NO_KEY;
+	for (size_t i = 0; i < history_count(h); i++)
+		if (found_no_key(history_at(h, i))) {
+			need_linearizable(p, object);
+			p->result->measures_n = measures_n; /* the first check has counted the requests */
+			return;
+		}
+}
+
 void need_lin_register(struct play *p)
 {
-	need_linearizable(p, (struct object){ .take = take_register, .model = &lin_register });
+	need_linearizable(p, (struct object){ .take = take_register, .model = &lin_register, .refusal = ERROR_NO_KEY });
 }
 
 void need_lin_kv(struct play *p)
 {
-	need_linearizable(p, (struct object){ .take = take_kv, .model = &lin_map, .refusal = MISMATCH });
+	const struct object map = { .take = take_kv, .model = &lin_map, .refusal = MISMATCH };
+	need_linearizable(p, map);
+	need_valid_missing_keys(p, map);
 }
 
 void need_lin_counter(struct play *p)

@@ -4,6 +4,7 @@
 #include "play.h"
 #include "registry.h"
 #include "warning.h"
+#include "weather.h"
 
 static bool is_link_repair(const struct play *p, const struct event *e)
 {
@@ -43,6 +44,8 @@ void warn_of_unchecked_recovery(struct play *p, uint64_t workload_end)
 	if (!p->test->day.weather || p->test->storms || !registry_folder(p->lab->id))
 		return;
 	const struct event *repair = find_repair(p, workload_end);
+	if (!repair && strstr(p->test->day.weather, " for ") && !weather_missed(p)) /* the fault outlasted the workload */
+		repair = find_repair(p, trace_count(p->trace));
 	if (repair && !has_result_after(p, repair->seq))
 		play_warn(p, play_text(p, "no request was answered after the fault ended at %s, so the test has not checked "
 			"the recovery. In lab.txt, give it a shorter `timeout:` or a longer `duration:`",
