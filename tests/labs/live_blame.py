@@ -22,6 +22,7 @@ from random_user import MENU_FAULTS, TooFewNodes, random_user
 from soak import nodes_of
 
 LARGEST_CLUSTER = 7
+SMALLEST_CLUSTERS = {"shard": 3}  # its spare nodes must leave at least one member
 CHECKER_FAILURES = "made no progress|killed by signal|exited with|cannot be read|its checker"
 MESSAGES = "SELECT t / 1000, kind, src, dst, text FROM events WHERE msg > 0 AND t < {} ORDER BY seq"
 
@@ -54,7 +55,7 @@ def correct_node(lab, seed):
 def blames_no_correct_node(lab, scenarios, seed, folder, counts):
     rng = random.Random(f"{lab.id} {seed}")
     usual, options, setup = cluster_of(rng.choice(scenarios))
-    nodes = usual if seed % 3 == 0 else seed % LARGEST_CLUSTER + 1
+    nodes = usual if seed % 3 == 0 else max(seed % LARGEST_CLUSTER + 1, SMALLEST_CLUSTERS.get(lab.id, 1))
     if not options or rng.random() < 0.5:
         options = ["--test", rng.choice(lab.first_tests())]
     node, faults = correct_node(lab, seed), faults_of(seed, rng)
