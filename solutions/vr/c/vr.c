@@ -4,7 +4,7 @@
  * view change (4.2), recovery (4.3) and state transfer (5.2).
  *
  * The log is only in memory. The disk holds one flag, which tells a restart from the first start.
- * Backups redirect clients to the primary. Messages carry whole logs, because there are no checkpoints. */
+ * Backups redirect clients to the primary. There are no checkpoints, so view changes and recovery send whole logs. */
 #define DLAB_IMPLEMENTATION
 #include "dlab.h"
 
@@ -95,6 +95,11 @@ static bool is_primary(const struct replica *r)
 	return r->status == NORMAL && primary_of(r, r->view) == r->self;
 }
 
+static bool is_normal_in(const struct replica *r, int64_t view)
+{
+	return r->status == NORMAL && r->view == view;
+}
+
 static int majority(const struct replica *r)
 {
 	return (int)r->count / 2 + 1;
@@ -126,14 +131,19 @@ static struct dlab_text *commit_message(struct replica *r, const char *type)
 	return body;
 }
 
-static struct dlab_text *state_message(struct replica *r, const char *type)
+static struct dlab_text *state_message_after(struct replica *r, const char *type, int64_t after)
 {
 	struct dlab_text *body = commit_message(r, type), *log = dlab_array(r->d);
-	for (int64_t i = 0; i < r->op; i++)
+	for (int64_t i = after; i < r->op; i++)
 		dlab_put(log, NULL, json(r->log[i].request));
 	dlab_put_int(body, "op", r->op);
 	dlab_put(body, "log", dlab_as_json(log));
 	return body;
+}
+
+static struct dlab_text *state_message(struct replica *r, const char *type)
+{
+	return state_message_after(r, type, 0);
 }
 
 static struct dlab_text *error(struct replica *r, int code, const char *text)
@@ -302,13 +312,17 @@ static void request_state(struct replica *r, int64_t view)
 {
 	struct dlab_text *body = dlab_body(r->d, "get_state");
 	dlab_put_int(body, "view", view);
+	dlab_put_int(body, "op", is_normal_in(r, view) ? r->op : 0);
 	send_to_primary(r, view, body);
 }
 
+/* Within a view, a backup's log is a prefix of the primary's, so the backup needs only the rest. */
 static void on_get_state(struct replica *r, const struct dlab_msg *m)
 {
+	int64_t op = number(m->body, "op");
+	bool has_prefix = number(m->body, "view") == r->view && op > 0;
 	if (is_primary(r))
-		dlab_send(r->d, m->src, state_message(r, "new_state"));
+		dlab_send(r->d, m->src, state_message_after(r, "new_state", has_prefix ? op : 0));
 }
 
 static void acknowledge(struct replica *r)
@@ -326,12 +340,37 @@ static void install(struct replica *r, struct dlab_json state)
 	execute_up_to(r, number(state, "commit"));
 }
 
-/* Also handles start_view. A delayed message from the current view must not shorten the log. */
+/* The number of entries that come before those in the message. */
+static int64_t omitted(struct dlab_json state)
+{
+	int64_t op = number(state, "op");
+	for (struct dlab_json log = dlab_get(state, "log"), request = { 0 }; dlab_next(log, &request);)
+		op--;
+	return op;
+}
+
+static void extend_log(struct replica *r, struct dlab_json state)
+{
+	struct dlab_json log = dlab_get(state, "log"), request = { 0 };
+	for (int64_t op = omitted(state) + 1; dlab_next(log, &request); op++)
+		if (op == r->op + 1)
+			append(r, request);
+	reset_timeout(r);
+	acknowledge(r);
+	execute_up_to(r, number(state, "commit"));
+}
+
+/* Also handles start_view. A delayed message from the current view must not shorten the log. Only a whole log can
+ * start a view. */
 static void on_new_state(struct replica *r, const struct dlab_msg *m)
 {
 	int64_t view = number(m->body, "view");
-	if (view == r->view && r->status == NORMAL ? number(m->body, "op") > r->op : view >= r->view)
+	if (is_normal_in(r, view)) {
+		if (number(m->body, "op") > r->op)
+			extend_log(r, m->body);
+	} else if (view >= r->view && omitted(m->body) == 0) {
 		install(r, m->body);
+	}
 }
 
 /* --- normal operation (4.1) --- */
@@ -434,7 +473,7 @@ static bool follows(struct replica *r, const struct dlab_msg *m)
 	if (view < r->view)
 		return false;
 	reset_timeout(r);
-	if (view == r->view && r->status == NORMAL)
+	if (is_normal_in(r, view))
 		return true;
 	request_state(r, view);
 	return false;

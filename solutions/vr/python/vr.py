@@ -5,10 +5,10 @@ Section numbers refer to Liskov and Cowling, "Viewstamped Replication Revisited"
     normal operation (4.1)   the primary orders requests, and commits each when a majority has it
     view change (4.2)        the next replica in turn becomes primary, and takes the most recent log of a majority
     recovery (4.3)           a restarted replica is silent until the others have given it the state
-    state transfer (5.2)     a backup that has fallen behind fetches the primary's log
+    state transfer (5.2)     a backup that has fallen behind fetches what it lacks of the primary's log
 
 The log is only in memory. The disk holds one flag, which tells a restart from the first start.
-Backups redirect clients to the primary. Messages carry whole logs, because there are no checkpoints."""
+Backups redirect clients to the primary. There are no checkpoints, so view changes and recovery send whole logs."""
 from __future__ import annotations
 
 import json
@@ -110,6 +110,9 @@ class Replica:
     def is_primary(self) -> bool:
         return self.status == NORMAL and self.primary_of(self.view) == self.node.node_id
 
+    def is_normal_in(self, view: int) -> bool:
+        return self.status == NORMAL and self.view == view
+
     def majority(self) -> int:
         return len(self.node.node_ids) // 2 + 1
 
@@ -193,7 +196,7 @@ class Replica:
         if view < self.view:
             return False
         self.reset_timeout()
-        if view == self.view and self.status == NORMAL:
+        if self.is_normal_in(view):
             return True
         self.request_state(view)
         return False
@@ -246,21 +249,39 @@ class Replica:
 
     def request_state(self, view: int) -> None:
         """Unlike in the paper, the log stays whole until the new one arrives. A view change may still need it."""
-        self.node.send(self.primary_of(view), {"type": "get_state", "view": view})
+        op = len(self.log) if self.is_normal_in(view) else 0
+        self.node.send(self.primary_of(view), {"type": "get_state", "view": view, "op": op})
 
     def on_get_state(self, msg: Json) -> None:
+        """Within a view, a backup's log is a prefix of the primary's, so the backup needs only the rest."""
         if self.is_primary():
-            self.node.send(msg["src"], self.state_message("new_state"))
+            after = msg["body"].get("op", 0) if msg["body"]["view"] == self.view else 0
+            self.node.send(msg["src"], {**self.state_message("new_state"), "log": self.log[after:]})
 
     def on_new_state(self, msg: Json) -> None:
-        if self.is_newer(msg["body"]):
-            self.install(msg["body"])
+        state = msg["body"]
+        if not self.is_newer(state):
+            return
+        if self.is_normal_in(state["view"]):
+            self.extend_log(state)
+        else:
+            self.install(state)
 
     def is_newer(self, state: Json) -> bool:
-        """A delayed message from the current view must not shorten the log."""
-        if state["view"] == self.view and self.status == NORMAL:
-            return len(state["log"]) > len(self.log)
-        return bool(state["view"] >= self.view)
+        """A delayed message from the current view must not shorten the log. Only a whole log can start a view."""
+        omitted = state["op"] - len(state["log"])
+        if self.is_normal_in(state["view"]):
+            return bool(omitted <= len(self.log) < state["op"])
+        return bool(state["view"] >= self.view and omitted == 0)
+
+    def extend_log(self, state: Json) -> None:
+        missing = state["op"] - len(self.log)
+        for request in state["log"][-missing:]:
+            self.append(request)
+        self.node.log(f"took over the rest of the log of view {self.view} (length {len(self.log)})")
+        self.reset_timeout()
+        self.acknowledge()
+        self.execute_up_to(state["commit"])
 
     def install(self, state: Json) -> None:
         self.enter(NORMAL, state["view"])
