@@ -16,7 +16,7 @@ from live_rules import need_no_accusation, query
 from serving import Server
 from soak import nodes_of
 
-LOG_LABS = "raft", "raft-kv", "paxos", "zab", "replication"
+LOG_LABS = "raft", "raft-kv", "paxos", "zab", "replication", "causal"
 LOG_ENTRIES = 350
 EVENT_EXIT = 2
 NEEDS_A_SURVIVOR = ("vr",)

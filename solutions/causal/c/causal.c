@@ -11,6 +11,7 @@ enum {
 	MALFORMED = 12,
 	RESEND_MS = 200,
 	BATCH = 25,        /* writes in one message */
+	SEGMENT = 32,      /* writes in one file */
 	NODE_SLOTS = 1000, /* a version is Lamport time * NODE_SLOTS + the node's number */
 };
 
@@ -29,11 +30,22 @@ struct request {
 	bool is_write;
 };
 
+/* A key, and the version of its visible write that wins. */
+struct row {
+	struct row *next;
+	int64_t key, version;
+};
+
 struct replica {
 	struct dlab *d;
 	size_t self, nodes;
 	struct write *writes; /* all that this node has received, in ascending order of version */
 	size_t count;
+	size_t settled;           /* so many writes at the start are visible and acknowledged, so scans skip them */
+	struct row *store;
+	size_t segments;          /* the number of files with older writes */
+	struct dlab_json *recent; /* the json of the writes in the last file */
+	size_t recent_count;
 	struct request *requests;
 	bool timer_is_set;
 };
@@ -84,6 +96,9 @@ static struct write *insert(struct replica *r, struct dlab_json json)
 	for (; at > 0 && r->writes[at - 1].version > w.version; at--)
 		r->writes[at] = r->writes[at - 1];
 	r->writes[at] = w;
+	r->settled = at < r->settled ? at : r->settled;
+	r->recent = resize(r->recent, (r->recent_count + 1) * sizeof *r->recent);
+	r->recent[r->recent_count++] = w.json;
 	return &r->writes[at];
 }
 
@@ -94,26 +109,59 @@ static int64_t next_version(const struct replica *r)
 	return (highest / NODE_SLOTS + 1) * NODE_SLOTS + (int64_t)r->self + 1;
 }
 
-/* The key's write with the highest version, among the visible or among the held ones; or NULL. */
-static const struct write *newest(const struct replica *r, int64_t key, bool is_visible)
+/* A new key has version 0, which no write has. */
+static struct row *row_of(struct replica *r, int64_t key)
 {
-	for (size_t i = r->count; i-- > 0;)
-		if (r->writes[i].key == key && r->writes[i].is_visible == is_visible)
+	for (struct row *row = r->store; row; row = row->next)
+		if (row->key == key)
+			return row;
+	struct row *row = resize(NULL, sizeof *row);
+	*row = (struct row){ .next = r->store, .key = key };
+	return r->store = row;
+}
+
+static const struct write *newest_visible(struct replica *r, int64_t key)
+{
+	return find(r, row_of(r, key)->version);
+}
+
+static const struct write *newest_held(const struct replica *r, int64_t key)
+{
+	for (size_t i = r->count; i-- > r->settled;)
+		if (r->writes[i].key == key && !r->writes[i].is_visible)
 			return &r->writes[i];
 	return NULL;
 }
 
+static const char *next_segment(struct replica *r)
+{
+	return dlab_format(r->d, "segment-%zu", r->segments);
+}
+
+/* Rewrites only the last segment. A new one begins when that is full, and after a restart. */
 static void save(struct replica *r)
 {
 	struct dlab_text *writes = dlab_array(r->d);
-	for (size_t i = 0; i < r->count; i++)
-		dlab_put(writes, NULL, r->writes[i].json);
-	dlab_save(r->d, "writes", dlab_as_json(writes));
+	for (size_t i = 0; i < r->recent_count; i++)
+		dlab_put(writes, NULL, r->recent[i]);
+	dlab_save(r->d, next_segment(r), dlab_as_json(writes));
+	if (r->recent_count >= SEGMENT) {
+		r->segments++;
+		r->recent_count = 0;
+	}
+}
+
+static void load(struct replica *r)
+{
+	for (struct dlab_json file; (file = dlab_load(r->d, next_segment(r))).n; r->segments++)
+		for (struct dlab_json write = { 0 }; dlab_next(file, &write);)
+			insert(r, write);
+	r->recent_count = 0;
 }
 
 static void show_key(struct replica *r, int64_t key)
 {
-	const struct write *shown = newest(r, key, true), *held = newest(r, key, false);
+	const struct write *shown = newest_visible(r, key), *held = newest_held(r, key);
 	const char *name = dlab_format(r->d, "k%lld", (long long)key);
 	if (shown)
 		dlab_show(r->d, "store", (struct dlab_cell){ .name = name, .tone = shown->version % NODE_SLOTS,
@@ -135,16 +183,33 @@ static bool all_visible(struct replica *r, struct dlab_json versions)
 	return true;
 }
 
+static void make_visible(struct replica *r, struct write *w)
+{
+	struct row *row = row_of(r, w->key);
+	w->is_visible = true;
+	if (w->version > row->version)
+		row->version = w->version;
+	show_key(r, w->key);
+}
+
+static bool is_settled(const struct replica *r, const struct write *w)
+{
+	for (size_t peer = 0; peer < r->nodes; peer++)
+		if (w->unacked[peer])
+			return false;
+	return w->is_visible;
+}
+
 /* A write has a higher version than its dependencies, so one pass in that order is enough. */
 static void release_writes(struct replica *r)
 {
-	for (size_t i = 0; i < r->count; i++) {
+	for (size_t i = r->settled; i < r->count; i++) {
 		struct write *w = &r->writes[i];
-		if (!w->is_visible && all_visible(r, w->deps)) {
-			w->is_visible = true;
-			show_key(r, w->key);
-		}
+		if (!w->is_visible && all_visible(r, w->deps))
+			make_visible(r, w);
 	}
+	while (r->settled < r->count && is_settled(r, &r->writes[r->settled]))
+		r->settled++;
 }
 
 /* --- replication --- */
@@ -161,7 +226,7 @@ static bool resend_to(struct replica *r, size_t peer)
 {
 	struct dlab_text *batch = dlab_array(r->d);
 	size_t sent = 0;
-	for (size_t i = 0; i < r->count; i++) {
+	for (size_t i = r->settled; i < r->count; i++) {
 		if (!r->writes[i].unacked[peer])
 			continue;
 		dlab_put(batch, NULL, r->writes[i].json);
@@ -220,7 +285,7 @@ static void serve_write(struct replica *r, const struct dlab_msg *m, struct dlab
 /* The version that is read joins the context. */
 static void serve_read(struct replica *r, const struct dlab_msg *m, struct dlab_json context)
 {
-	const struct write *w = newest(r, get_int(m->body, "key"), true);
+	const struct write *w = newest_visible(r, get_int(m->body, "key"));
 	struct dlab_text *reply = dlab_body(r->d, "read_ok"), *after = dlab_array(r->d);
 	for (struct dlab_json version = { 0 }; dlab_next(context, &version);)
 		if (!w || dlab_int(version, 0) != w->version)
@@ -335,11 +400,9 @@ static void on_ack(struct dlab *d, const struct dlab_msg *m, void *arg)
 static void on_init(struct dlab *d, const struct dlab_msg *m, void *arg)
 {
 	struct replica *r = arg;
-	struct dlab_json saved = dlab_load(d, "writes");
 	r->nodes = dlab_node_count(d);
 	r->self = node_index(r, dlab_node_id(d));
-	for (struct dlab_json write = { 0 }; dlab_next(saved, &write);)
-		insert(r, write);
+	load(r);
 	release_writes(r);
 	for (size_t i = 0; i < r->count; i++)
 		if (!r->writes[i].is_visible)

@@ -16,6 +16,7 @@ Message = dict[str, Any]
 
 RESEND_MS = 200
 BATCH = 25         # writes in one message
+SEGMENT = 100      # writes in one file
 NODE_SLOTS = 1000  # a version is Lamport time * NODE_SLOTS + the node's number
 
 
@@ -36,19 +37,33 @@ class Replica:
         self.store: dict[int, Write] = {}   # key -> the visible write that wins
         self.unacked: dict[str, set[int]] = {}  # peer -> the versions of this node's writes that it may lack
         self.requests: list[Message] = []   # those that wait for their context
+        self.highest_version = 0
+        self.segments = 0                   # the number of files with older writes
+        self.recent: list[Write] = []       # the writes that are not in a segment yet
         self.timer_is_set = False
         for name in ("init", "write", "read", "replicate", "ack"):
             node.on(name, getattr(self, "on_" + name))
 
     def on_init(self, msg: Message) -> None:
         self.number = self.node.node_ids.index(self.node.node_id) + 1
-        self.accept([Write(*fields) for fields in self.node.load("writes") or []])
+        self.load()
         own = [version for version in self.writes if version % NODE_SLOTS == self.number]
         self.unacked = {peer: set(own) for peer in self.node.node_ids if peer != self.node.node_id}
         self.resend()
 
     def save(self) -> None:
-        self.node.save("writes", list(self.writes.values()))
+        """Saves only the recent writes. Once there are many, they become a segment, which never changes."""
+        self.node.save("writes", self.recent)
+        if len(self.recent) >= SEGMENT:
+            self.node.save(f"segment-{self.segments}", self.recent)
+            self.segments, self.recent = self.segments + 1, []
+
+    def load(self) -> None:
+        while segment := self.node.load(f"segment-{self.segments}"):
+            self.accept([Write(*fields) for fields in segment])
+            self.segments, self.recent = self.segments + 1, []
+        recent = [Write(*fields) for fields in self.node.load("writes") or []]
+        self.accept([write for write in recent if write.version not in self.writes])
 
     # --- clients ---
 
@@ -105,7 +120,7 @@ class Replica:
 
     def next_version(self) -> int:
         """A Lamport timestamp above every version that this node has seen. The node's number breaks ties."""
-        return (max(self.writes, default=0) // NODE_SLOTS + 1) * NODE_SLOTS + self.number
+        return (self.highest_version // NODE_SLOTS + 1) * NODE_SLOTS + self.number
 
     def wins(self, write: Write, current: Write) -> bool:
         return write.version > current.version
@@ -114,7 +129,10 @@ class Replica:
 
     def accept(self, writes: list[Write]) -> None:
         """Adds new writes, and makes visible all that can be."""
-        self.writes.update((write.version, write) for write in writes)
+        for write in writes:
+            self.writes[write.version] = write
+            self.recent.append(write)
+            self.highest_version = max(self.highest_version, write.version)
         # A write has a higher version than its dependencies, so one pass in that order is enough.
         candidates, self.held = sorted(self.held + writes), []
         for write in candidates:

@@ -11,10 +11,13 @@
 #define DLAB_IMPLEMENTATION
 #include "dlab.h"
 
+#include <search.h>
+
 enum {
 	COORDINATOR = 0, ACCOUNTS = 6, START = 10000,
 	TIMEOUT_MS = 200,            /* far more than a round trip */
 	SILENCE_MS = 2 * TIMEOUT_MS, /* a live coordinator is never silent for this long */
+	SEGMENT = 100,               /* outcomes in one file, so that a save does not rewrite all of them */
 	EPOCH = 1000000              /* the IDs of one incarnation of n1 */
 };
 
@@ -48,7 +51,9 @@ struct request {
 struct node {
 	struct dlab *d;
 	int self;
-	struct txn *txns;
+	void *index;                /* all transactions, in a tsearch(3) tree */
+	struct txn *txns;           /* those that are not in a segment yet */
+	int segments;
 	int64_t balances[ACCOUNTS]; /* a participant's own; n1 collects a read here */
 	struct request *queue;      /* n1: the first one is running. A participant: requests for locked accounts */
 	int64_t last_id;
@@ -103,16 +108,26 @@ static bool is_undecided(const struct txn *t)
 	return t->state == UNCERTAIN || t->state == PRECOMMITTED || t->state == RECOVERING;
 }
 
+static bool is_decided(const struct txn *t)
+{
+	return t->state == COMMITTED || t->state == ABORTED;
+}
+
+static int compare_ids(const void *a, const void *b)
+{
+	const struct txn *s = a, *t = b;
+	return (s->id > t->id) - (s->id < t->id);
+}
+
 static struct txn *find_txn(struct node *n, int64_t id)
 {
-	struct txn *t = n->txns;
-	while (t && t->id != id)
-		t = t->next;
-	if (!t) {
-		t = checked(malloc(sizeof *t));
-		*t = (struct txn){ .next = n->txns, .node = n, .id = id };
-		n->txns = t;
-	}
+	void **found = tfind(&(struct txn){ .id = id }, &n->index, compare_ids);
+	if (found)
+		return *found;
+	struct txn *t = checked(malloc(sizeof *t));
+	*t = (struct txn){ .next = n->txns, .node = n, .id = id };
+	checked(tsearch(t, &n->index, compare_ids));
+	n->txns = t;
 	return t;
 }
 
@@ -151,7 +166,7 @@ static void reply_and_remove(struct node *n, struct request **place, struct dlab
 	free(r);
 }
 
-/* --- durable state: the balances and the transactions are one file, so a commit is atomic --- */
+/* --- durable state: the balances and the recent transactions are one file, so a commit is atomic --- */
 
 static struct dlab_text *put_transfer(struct dlab_text *object, const struct txn *t)
 {
@@ -176,12 +191,31 @@ static struct dlab_json balances(struct node *n)
 	return dlab_as_json(list);
 }
 
+static const char *next_segment(struct node *n)
+{
+	return dlab_format(n->d, "segment-%d", n->segments);
+}
+
+/* The decided transactions are in a segment now, so only the index keeps them. */
+static void close_segment(struct node *n)
+{
+	n->segments++;
+	for (struct txn **link = &n->txns; *link;) {
+		if (is_decided(*link))
+			*link = (*link)->next;
+		else
+			link = &(*link)->next;
+	}
+}
+
 static void save(struct node *n)
 {
 	struct dlab_text *file = dlab_object(n->d), *prepared = dlab_array(n->d);
 	struct dlab_text *committed = dlab_array(n->d), *aborted = dlab_array(n->d);
+	int outcomes = 0;
 	for (const struct txn *t = n->txns; t; t = t->next) {
-		if (t->state == COMMITTED || t->state == ABORTED)
+		outcomes += is_decided(t);
+		if (is_decided(t))
 			dlab_put_int(t->state == COMMITTED ? committed : aborted, NULL, t->id);
 		if (!is_undecided(t))
 			continue;
@@ -194,6 +228,10 @@ static void save(struct node *n)
 	dlab_put(file, "committed", dlab_as_json(committed));
 	dlab_put(file, "aborted", dlab_as_json(aborted));
 	dlab_save(n->d, "bank", dlab_as_json(file));
+	if (outcomes >= SEGMENT) {
+		dlab_save(n->d, next_segment(n), dlab_as_json(file));
+		close_segment(n);
+	}
 }
 
 /* --- a round: one request to each of several nodes, until all have replied or timed out --- */
@@ -266,7 +304,7 @@ static void answer_balances(struct node *n)
 static void finish(struct txn *t, bool commit)
 {
 	struct node *n = t->node;
-	if (t->state == COMMITTED || t->state == ABORTED)
+	if (is_decided(t))
 		return;
 	if (commit && home(n, t->from) == n->self)
 		n->balances[t->from] -= t->amount;
@@ -508,14 +546,21 @@ static void on_balance(struct dlab *d, const struct dlab_msg *m, void *node)
 
 /* --- startup --- */
 
+static void load_outcomes(struct node *n, struct dlab_json file)
+{
+	for (enum state state = COMMITTED; state <= ABORTED; state++)
+		for (struct dlab_json id = { 0 }; dlab_next(dlab_get(file, state_names[state]), &id);)
+			find_txn(n, dlab_int(id, 0))->state = state;
+}
+
 static void load(struct node *n)
 {
 	struct dlab_json file = dlab_load(n->d, "bank"), item = { 0 };
 	for (int i = 0; i < ACCOUNTS; i++)
 		n->balances[i] = dlab_next(dlab_get(file, "balances"), &item) ? dlab_int(item, 0) : START;
-	for (enum state state = COMMITTED; state <= ABORTED; state++)
-		for (struct dlab_json id = { 0 }; dlab_next(dlab_get(file, state_names[state]), &id);)
-			find_txn(n, dlab_int(id, 0))->state = state;
+	for (struct dlab_json segment; (segment = dlab_load(n->d, next_segment(n))).n; close_segment(n))
+		load_outcomes(n, segment);
+	load_outcomes(n, file);
 	for (struct dlab_json record = { 0 }; dlab_next(dlab_get(file, "prepared"), &record);) {
 		struct txn *t = find_txn(n, get_int(record, "txn"));
 		get_transfer(record, t);

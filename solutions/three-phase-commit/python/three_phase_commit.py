@@ -27,6 +27,7 @@ ACCOUNTS = [str(account) for account in range(6)]
 START = 10000
 TIMEOUT_MS = 200              # far more than a round trip
 SILENCE_MS = 2 * TIMEOUT_MS   # a live coordinator is never silent for this long
+SEGMENT = 100                 # outcomes in one file, so that a save does not rewrite all of them
 UNCERTAIN, PRECOMMITTED, COMMITTED, ABORTED = "uncertain", "precommitted", "committed", "aborted"
 RECOVERING = "recovering"
 
@@ -62,7 +63,9 @@ class Coordinator:
         self.node = node
         self.epoch: int = (node.load("epoch") or 0) + 1
         node.save("epoch", self.epoch)
-        self.committed: list[str] = node.load("committed") or []
+        self.committed: list[str] = []
+        while segment := node.load(f"committed-{len(self.committed)}"):
+            self.committed += segment
         self.count = 0
         self.queue: list[Json] = []  # the first one is running
         self.txn = ""                # the running transfer, until it is decided
@@ -146,8 +149,9 @@ class Coordinator:
                 lambda _: self.finish(reply))
 
     def save_commit(self, txn: str) -> None:
+        first = len(self.committed) // SEGMENT * SEGMENT
         self.committed.append(txn)
-        self.node.save("committed", self.committed)
+        self.node.save(f"committed-{first}", self.committed[first:])
 
     def state_of(self, txn: str) -> str:
         """A missing record does not mean abort here, because the participants may commit on their own."""
@@ -164,7 +168,12 @@ class Participant:
         saved = node.load("bank") or {"balances": initial, "prepared": {}, "outcomes": {}}
         self.balances: dict[str, int] = saved["balances"]
         self.prepared: dict[str, Json] = saved["prepared"]  # undecided transactions; their accounts are locked
-        self.outcomes: dict[str, bool] = saved["outcomes"]  # kept for nodes that ask later
+        self.recent: dict[str, bool] = saved["outcomes"]    # the outcomes that are not in a segment yet
+        self.outcomes = dict(self.recent)                   # all of them, kept for nodes that ask later
+        self.segments = 0
+        while segment := node.load(f"segment-{self.segments}"):
+            self.outcomes.update(segment)
+            self.segments += 1
         self.states: dict[str, str] = {}                    # of the undecided ones; not saved
         self.readers: list[Json] = []                       # balance requests for locked accounts
         for name in ("prepare", "precommit", "decide", "get_state", "balance"):
@@ -173,7 +182,11 @@ class Participant:
             self.recover(txn)
 
     def save(self) -> None:
-        self.node.save("bank", {"balances": self.balances, "prepared": self.prepared, "outcomes": self.outcomes})
+        """An outcome is saved atomically with the balances. Only then may it move to a segment."""
+        self.node.save("bank", {"balances": self.balances, "prepared": self.prepared, "outcomes": self.recent})
+        if len(self.recent) >= SEGMENT:
+            self.node.save(f"segment-{self.segments}", self.recent)
+            self.segments, self.recent = self.segments + 1, {}
 
     def set_state(self, txn: str, state: str) -> None:
         self.states[txn] = state
@@ -226,7 +239,7 @@ class Participant:
     def finish(self, txn: str, commit: bool) -> None:
         if txn in self.outcomes:
             return
-        self.outcomes[txn] = commit
+        self.outcomes[txn] = self.recent[txn] = commit
         self.states.pop(txn, None)
         for account, change in self.prepared.pop(txn, {"changes": {}})["changes"].items():
             self.balances[account] += change if commit else 0

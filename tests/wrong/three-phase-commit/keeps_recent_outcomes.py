@@ -9,7 +9,7 @@ import three_phase_commit as bank
 
 class Wrong(bank.Participant):
     def save(self):
-        self.outcomes = dict(list(self.outcomes.items())[-16:])
+        self.outcomes = self.recent = dict(list(self.outcomes.items())[-16:])
         super().save()
 
 
