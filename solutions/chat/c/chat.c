@@ -9,6 +9,8 @@
 #define DLAB_IMPLEMENTATION
 #include "dlab.h"
 
+#include <search.h>
+
 enum { MALFORMED = 12, AGAIN_MS = 100, ID = 80 };
 enum { BATCH_BYTES = 50000 }; /* a message must fit into a line of 60,000 bytes */
 
@@ -28,6 +30,7 @@ struct node {
 	bool is_host;
 	struct line *line;
 	size_t shown, n, cap; /* the first `shown` are the room; n: what has come, or is missing between */
+	void *ids;            /* the host's index of the room: a tsearch(3) tree of the lines' IDs */
 	struct said *mine;
 	int64_t life, count;
 };
@@ -110,13 +113,15 @@ static void tell(struct node *n, const char *to, size_t place)
 	dlab_send(n->d, to, body);
 }
 
+static int compare_ids(const void *a, const void *b)
+{
+	return strcmp(a, b);
+}
+
 /* A text is handed in again until it stands in the room, and messages come twice. */
 static bool is_known(const struct node *n, const char *id)
 {
-	for (size_t i = n->shown; i-- > 0;)
-		if (strcmp(n->line[i].id, id) == 0)
-			return true;
-	return false;
+	return tfind(id, &n->ids, compare_ids) != NULL;
 }
 
 static void give_place(struct node *n, const char *id, const char *text)
@@ -124,6 +129,8 @@ static void give_place(struct node *n, const char *id, const char *text)
 	if (is_known(n, id))
 		return;
 	put_line(n, n->shown, id, text);
+	if (!tsearch(n->line[n->shown].id, &n->ids, compare_ids))
+		abort();
 	show_what_fits(n);
 	for (size_t i = 0; i < dlab_node_count(n->d); i++)
 		if (strcmp(dlab_node(n->d, i), n->host) != 0)
@@ -233,6 +240,8 @@ static void on_init(struct dlab *d, const struct dlab_msg *m, void *arg)
 
 static void forget(struct node *n)
 {
+	for (size_t i = 0; i < n->shown; i++)
+		tdelete(n->line[i].id, &n->ids, compare_ids);
 	for (size_t i = 0; i < n->n; i++) {
 		free(n->line[i].id);
 		free(n->line[i].text);

@@ -20,6 +20,7 @@ class Chat:
     def __init__(self):
         self.node = dlab.Node()
         self.room = []      # [id, text], the first place first
+        self.ids = set()    # an index of the room, which is_known brings up to date
         self.early = {}     # place -> [id, text]: what came while a place before it is still empty
         self.mine = {}      # id -> (text, client): said here, and not in the room yet
         self.count = 0
@@ -66,7 +67,8 @@ class Chat:
 
     def is_known(self, id):
         """A text is handed in again until it stands in the room, and messages come twice."""
-        return any(id == other for other, _ in self.room)
+        self.ids.update(other for other, _ in self.room[len(self.ids):])
+        return id in self.ids
 
     def tell(self, name, place):
         """Send one batch from this place on. The follower's next `more` asks for the rest."""

@@ -39,6 +39,7 @@ struct node {
 	/* Safety */
 	struct block *blocks; /* the first is the genesis block */
 	size_t block_count;
+	struct index block_index;
 	int64_t voted_view, locked_view, committed_view;
 	struct block proposal;         /* the latest one */
 	struct certificates unapplied; /* QCs whose ancestors may be missing */
@@ -70,9 +71,9 @@ static void add_word(struct words *words, struct word w)
 	words->all[words->n++] = w;
 }
 
-static bool has_word(const struct words *words, struct word w)
+static bool has_word(const struct words *words, size_t first, struct word w)
 {
-	for (size_t i = words->n; i-- > 0;)
+	for (size_t i = first; i < words->n; i++)
 		if (same(words->all[i], w))
 			return true;
 	return false;
@@ -103,16 +104,15 @@ static struct dlab_text *put_block(struct dlab_text *object, const struct block 
 /* Valid until the next block is stored. */
 static const struct block *find_block(const struct node *n, struct word id)
 {
-	for (size_t i = n->block_count; i-- > 0;)
-		if (same(n->blocks[i].id, id))
-			return &n->blocks[i];
-	return NULL;
+	const struct index_entry *entry = index_find(&n->block_index, id);
+	return entry ? &n->blocks[entry->position] : NULL;
 }
 
 static void store_block(struct node *n, struct block b)
 {
 	if (find_block(n, b.id))
 		return;
+	index_add(&n->block_index, b.id, n->block_count);
 	n->blocks = grow(n->blocks, n->block_count, sizeof *n->blocks);
 	n->blocks[n->block_count++] = b;
 }
@@ -124,7 +124,7 @@ static bool has_ancestors(struct node *n, const struct block *b)
 		b = find_block(n, b->parent);
 	if (b->view <= n->committed_view)
 		return true;
-	if (!has_word(&n->fetching, b->parent)) {
+	if (!has_word(&n->fetching, 0, b->parent)) {
 		struct dlab_text *body = dlab_body(n->r.d, "fetch");
 		dlab_put_string(body, "id", b->parent.s);
 		send_to_others(&n->r, body);
@@ -205,11 +205,22 @@ static void observe(struct node *n, const struct certificate *c)
 	}
 }
 
+/* A certificate from before the last committed block can no longer change anything. */
+static void drop_old_votes(struct node *n)
+{
+	size_t kept = 0;
+	for (size_t i = 0; i < n->partial.n; i++)
+		if (n->partial.all[i].block.view >= n->committed_view)
+			n->partial.all[kept++] = n->partial.all[i];
+	n->partial.n = kept;
+}
+
 /* 2f + 1 votes make a QC, and 2f + 1 new_view messages a TC. */
 static void collect(struct node *n, struct dlab_json body)
 {
 	bool is_tc = same(get_word(&n->r, body, "type"), word_of("new_view"));
 	int author = node_index(&n->r, get_word(&n->r, body, "by").s);
+	drop_old_votes(n);
 	struct certificate *c = find_or_add(&n->partial,
 		&(struct certificate){ .is_tc = is_tc, .block = decode_block(n, body) });
 	if (author < 0 || has_quorum(n, c))
@@ -309,12 +320,12 @@ static bool is_in_chain(const struct node *n, const struct block *b, struct word
 	for (; b->view > n->committed_view; b = find_block(n, b->parent))
 		if (same(b->value, value))
 			return true;
-	return has_word(&n->committed, value);
+	return has_word(&n->committed, n->next_to_execute, value);
 }
 
 static struct word next_value(const struct node *n, const struct block *parent)
 {
-	for (size_t i = 0; i < n->r.request_count; i++)
+	for (size_t i = n->r.first_waiting; i < n->r.request_count; i++)
 		if (!n->r.requests[i].executed && !is_in_chain(n, parent, n->r.requests[i].value))
 			return n->r.requests[i].value;
 	return NIL;

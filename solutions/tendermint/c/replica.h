@@ -3,6 +3,7 @@
 #ifndef REPLICA_H
 #define REPLICA_H
 
+#include <search.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -16,6 +17,10 @@ enum { MAX_NODES = 64, DIGITS = 32 };
 struct word { char s[DIGITS + 1]; };
 #define NIL ((struct word){ "nil" })
 
+/* Maps words to positions in an array. It is a tsearch(3) tree of entries. */
+struct index { void *root; };
+struct index_entry { struct word key; size_t position; };
+
 struct request {
 	struct word value, client;
 	int64_t msg_id, amount;
@@ -27,6 +32,8 @@ struct replica {
 	int me, n, faulty, quorum;
 	struct request *requests; /* oldest first */
 	size_t request_count;
+	size_t first_waiting;     /* all requests before it are executed */
+	struct index request_index;
 	int64_t waiting, executed, sum;
 };
 
@@ -49,6 +56,29 @@ static inline struct word word_of(const char *text)
 }
 
 static inline bool same(struct word a, struct word b) { return strcmp(a.s, b.s) == 0; }
+
+static inline int compare_entries(const void *a, const void *b)
+{
+	const struct index_entry *x = a, *y = b;
+	return strcmp(x->key.s, y->key.s);
+}
+
+/* The key must be new. */
+static inline void index_add(struct index *index, struct word key, size_t position)
+{
+	struct index_entry *entry = malloc(sizeof *entry);
+	if (!entry)
+		abort();
+	*entry = (struct index_entry){ key, position };
+	if (!tsearch(entry, &index->root, compare_entries))
+		abort();
+}
+
+static inline const struct index_entry *index_find(const struct index *index, struct word key)
+{
+	void **found = tfind(&(struct index_entry){ .key = key }, &index->root, compare_entries);
+	return found ? *found : NULL;
+}
 
 static inline struct word get_word(const struct replica *r, struct dlab_json object, const char *key)
 {
@@ -92,10 +122,8 @@ static inline void send_to_others(const struct replica *r, struct dlab_text *bod
 
 static inline struct request *find_request(const struct replica *r, struct word value)
 {
-	for (size_t i = r->request_count; i-- > 0;)
-		if (same(r->requests[i].value, value))
-			return &r->requests[i];
-	return NULL;
+	const struct index_entry *entry = index_find(&r->request_index, value);
+	return entry ? &r->requests[entry->position] : NULL;
 }
 
 static inline bool is_waiting(const struct replica *r, struct word value)
@@ -115,6 +143,7 @@ static inline void accept_request(struct replica *r, const struct dlab_msg *m)
 	struct word value = word_of(dlab_format(r->d, "%s-%lld", m->src, (long long)m->msg_id));
 	if (m->msg_id < 0 || find_request(r, value))
 		return;
+	index_add(&r->request_index, value, r->request_count);
 	r->requests = grow(r->requests, r->request_count, sizeof *r->requests);
 	r->requests[r->request_count++] =
 		(struct request){ value, word_of(m->src), m->msg_id, is_read ? 0 : dlab_int(amount, 0), is_read, false };
@@ -128,6 +157,8 @@ static inline void execute(struct replica *r, struct word value)
 	struct dlab_text *reply = dlab_body(r->d, request->is_read ? "read_ok" : "add_ok");
 	request->executed = true;
 	r->waiting--;
+	while (r->first_waiting < r->request_count && r->requests[r->first_waiting].executed)
+		r->first_waiting++;
 	r->sum = (int64_t)((uint64_t)r->sum + (uint64_t)request->amount);
 	dlab_put_int(reply, "in_reply_to", request->msg_id);
 	dlab_put_int(reply, "number", ++r->executed);

@@ -226,10 +226,7 @@ static void show(const struct validator *v, const char *text)
 
 static struct word oldest_waiting(const struct validator *v)
 {
-	const struct request *request = v->r.requests;
-	while (request->executed)
-		request++;
-	return request->value;
+	return v->r.requests[v->r.first_waiting].value;
 }
 
 /* Lines 11 to 21. */
