@@ -61,6 +61,18 @@ def chat(server, pages, picture):
     picture("healed")
 
 
+def same_message_twice(server, pages, picture):
+    first, isolated, _ = pages.values()
+    first.succeeds("say", text="pizza")
+    isolated.shows("pizza", FEEDS)
+    server.type("isolate n2")
+    assert "Outcome unknown" in isolated.send("say", text="pizza")
+    assert "no new copy" in isolated.shows("Now.*", ".fate")[0], isolated.text()
+    picture("partition")
+    server.type("heal")
+    isolated.shows("is in n2's list [2-9] times")
+
+
 def isolate_leader(server, pages):
     """None if the node has lost its leadership just before the partition."""
     server.type("heal")
@@ -109,7 +121,8 @@ def markup_and_pause(server, pages, picture):
     reader.shows("cannot reach dlab")
 
 
-COMMANDS = {cap: "cap", chat: "chat", stale_read: "raft-kv --set local_reads=on", markup_and_pause: "chat"}
+COMMANDS = {cap: "cap", chat: "chat", stale_read: "raft-kv --set local_reads=on", markup_and_pause: "chat",
+            same_message_twice: "chat"}
 
 
 def play(browser, activity, fabric, sizes):

@@ -176,17 +176,31 @@ function feedFor(entry) {
   return state.feeds[entry.node]?.find(feed => feed.reply && isAbout(feed.request));
 }
 
+const feedValue = feed => feed.reply.value ?? valueOf(feed.reply);
+
+function countCopies(entry) {
+  const feed = feedFor(entry), list = feed && feedValue(feed), payload = asText(payloadOf(entry.request));
+  return Array.isArray(list) ? list.filter(item => asText(item) === payload).length : 0;
+}
+
+// An equal item that was in the list before the request does not show that the request took effect.
+function fateInList(entry, isPartial) {
+  const copies = countCopies(entry), list = `${entry.node}'s list`;
+  const times = copies > 1 && !isPartial ? ` ${copies} times` : "";
+  if (copies > entry.earlierCopies) return `Now: it is in ${list}${times}.`;
+  if (isPartial) return "";
+  return copies ? `Now: no new copy is in ${list}, which already had this value.` : `Now: it is not in ${list}.`;
+}
+
 // What the node has returned since a write ended.
 function fateOf(entry) {
   const payload = payloadOf(entry.request), feed = feedFor(entry);
   if (!mayHaveWritten(entry) || entry.outcome === "waiting" || payload === undefined || !feed) return "";
   if (feedTrouble(feed) || stateTime - feed.age_ms < entry.ended) return "";
-  const value = feed.reply.value ?? valueOf(feed.reply), isPayload = item => asText(item) === asText(payload);
-  if (isPayload(value)) return `Now: ${entry.node} returns this value.`;
+  const value = feedValue(feed);
+  if (asText(value) === asText(payload)) return `Now: ${entry.node} returns this value.`;
   if (isScalar(value)) return `Now: ${entry.node} returns ${asText(value ?? "no value")} instead.`;
-  if (!Array.isArray(value)) return "";
-  if (value.some(isPayload)) return `Now: it is in ${entry.node}'s list.`;
-  return feed.omitted ? "" : `Now: it is not in ${entry.node}'s list.`;
+  return Array.isArray(value) ? fateInList(entry, feed.omitted > 0) : "";
 }
 
 function isEvidence(entry) {
@@ -254,6 +268,7 @@ async function exchange(node, request) {
 async function send(node, form, request) {
   const entry = { node, request, reads: form.reads, all: form.all, run: state.run, began: Date.now(),
     outcome: "waiting", events: [] };
+  entry.earlierCopies = countCopies(entry);
   visitor.history = [entry, ...visitor.history].filter((kept, i) => i < HISTORY_LENGTH || isEvidence(kept));
   saveVisitor();
   draw();
