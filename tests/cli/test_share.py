@@ -6,7 +6,7 @@ import re
 import socket
 import subprocess
 
-from harness import Case, dlab, main, run
+from harness import ROOT, Case, dlab, main, run
 from serving import Server, SharedServer, Visitor, eventually, read_reply
 
 SEATS = 120
@@ -32,8 +32,15 @@ class Requests(ShareTest):
                              ("cap --share --public-url localhost:80", "takes an address"),
                              ("cap --share --public-url http://", "takes an address"),
                              ("sockets --share", "no token"), ("--sockets --share -- cat", "no token"),
-                             ("--share -- cat", "needs a lab")):
+                             ("sockets --share -- cat", "no token"), ("--share -- cat", "needs a lab")):
             self.assertIn(error, dlab("run", *words.split(), cwd=self.folder, status=2).stderr)
+
+    def test_a_node_given_as_a_command(self):
+        server = self.share("chat", "--", "python3", ROOT / "solutions/chat/python/chat.py")
+        visitor = Visitor(server.url, 1)
+        self.assertEqual(visitor.post("/n1/say", text="hello").status, 200)
+        self.assertEqual(visitor.post("/n1/read").body["texts"], ["hello"])
+        self.assertEqual(visitor.post("/n1/init").status, 403)
 
     def test_a_tunnel_needs_the_token_too(self):
         server = self.share("cap", "--public-url", "https://lecture.example/class/")
@@ -52,6 +59,25 @@ class Requests(ShareTest):
                 for path in (f"{route}/{kind}" for kind in kinds.split() for route in ("", "/n1", "/all", "/page/n1")):
                     self.assertEqual(visitor.post(path).status, 403, path)
                     self.assertNotIn("/" + path.rpartition("/")[2], visitor.request("GET", "/").body)
+
+    def test_a_lab_of_ones_own_follows_the_manual(self):
+        manual = (ROOT / "stages/manual/own-lab.md").read_text()
+        reserved = re.findall(r"\w+", re.search(r"^\| (`join`.*?) \|", manual, re.M)[1])
+        requests = [*reserved, "wipe {epoch?: int}", "reset", "stock"]
+        declarations = "".join(f"request: {request} -> {request.split()[0]}_ok\n" for request in requests)
+        dlab("new-lab", "shop", cwd=self.folder)
+        lab = self.folder / "labs/shop/lab.txt"
+        lab.write_text(lab.read_text().replace("\npart:", f"\n{declarations}\npart:", 1))
+        server = self.share("shop", "--", "python3", "labs/shop/solution/python/tickets.py")
+        visitor = Visitor(server.url, 1)
+        forms = visitor.request("GET", "/page/lab").body["forms"]
+        self.assertCountEqual([form["type"] for form in forms], ["buy", "reset", "stock"])
+        self.assertEqual([feed["request"] for feed in visitor.state().body["feeds"]["n1"]], [{"type": "stock"}])
+        for kind in *reserved, "wipe":
+            self.assertEqual(visitor.post(f"/n1/{kind}").status, 403, kind)
+        self.assertEqual(visitor.post("/n1/buy").status, 200)
+        self.assertEqual(visitor.post("/n1/reset").node, "n1")
+        self.assertRegex(server.type("n1 wipe"), "n1.*error")  # the node has no handler for it
 
     def test_fields_and_lengths(self):
         visitor = Visitor(self.share("raft-kv").url, 1)

@@ -343,8 +343,9 @@ static int check_listen(const struct options *o, const struct lab *named)
 }
 
 /* Returns 0, or EXIT_USAGE after saying why the run cannot be shared. */
-static int check_share(const struct options *o, const struct lab *named)
+static int check_share(const struct options *o, const struct cmd_words *words)
 {
+	const struct lab *named = words->n ? catalogue_lab(words->word[0]) : NULL;
 	if (o->serve.public_url && !o->serve.is_shared)
 		return cmd_usage(&cmd_run, "--public-url requires --share");
 	if (o->serve.public_url && !share_is_valid_url(o->serve.public_url))
@@ -612,7 +613,7 @@ static int run_with(struct options *o, int argc, char **argv)
 	char *runs = o->store ? NULL : workspace_runs(&w, &e);
 	struct live_defaults usual;
 	live_defaults_open(&usual, named, o->as_demo || o->serve.is_on);
-	if (check_share(o, named) != 0)
+	if (check_share(o, &words) != 0)
 		rc = EXIT_USAGE;
 	else if ((!runs && !o->store) || (named && workspace_need_program(&w, named, &e) != 0))
 		rc = cmd_world(&e);
