@@ -360,7 +360,7 @@ struct play *play_check_at(struct play *, const char *file, int line);
 #define play_fail(p, ...) play_fail(CHECK_HERE(p), __VA_ARGS__)
 /* Sugar: FAIL(p, .rule = "...", .expected = "...", .seen = play_text(p, "... %d", x)); */
 #define FAIL(p, ...) play_fail((p), &(struct finding){ __VA_ARGS__ })
-/* The checker ran out of time or memory: no pass. */
+/* The checker ran out of time or memory: no verdict, and no score (no_verdict.h). */
 _Noreturn void play_unknown(struct play *, const char *why);
 /* printf into the run's arena. */
 const char *play_text(struct play *, const char *fmt, ...) PRINTF_LIKE(2, 3);

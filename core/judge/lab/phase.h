@@ -56,7 +56,7 @@ bool play_supports(struct play *, unsigned needs, const char *what);
 /* The limit to enforce on a value that the machine's speed affects. In real time, an excess proves nothing: it is
  * reported as skipped, and the result is 0, which need_at_most takes as no limit. */
 double play_timed_limit(struct play *, double value, double limit, const char *what);
-/* Ends a real-time run whose timing allows no verdict. Unlike play_unknown, this gives no score instead of 0. */
+/* Ends a real-time run whose timing allows no verdict. Unlike play_inconclusive, this gives no score instead of 0. */
 _Noreturn void play_too_slow(struct play *, const char *why);
 
 /* Waits for `ms`, to outlast any limit on retries. In real time it waits only `real_time_ms`, and reports that. */
