@@ -41,6 +41,7 @@ SETUP = {
 }
 # docker/run.py checks the first two. The third records every demo.
 ELSEWHERE = {"docker.md", "real-servers.md", *([] if SOAK else ["autograders.md"])}
+USE_IT = re.compile(r"^## Use it$.*?(?=^## |\Z)", re.M | re.S)  # lessons/use_it.py runs these, with their server
 
 
 def blocks(text):
@@ -82,7 +83,7 @@ def check(path):
         done = run(SETUP.get(path.name, "true"))
         if done.returncode:
             tally.check(f"{path.name}: its setup", False, done.stdout)
-        for command, shown in blocks(path.read_text()):
+        for command, shown in blocks(USE_IT.sub("", path.read_text())):
             if command.startswith("cd "):
                 folder /= command[3:]
             elif command.startswith("cat ") and not (folder / command[4:]).exists():

@@ -89,7 +89,6 @@ static json_t *without_assignment(struct semester *t, const json_t *roster)
 	return rows;
 }
 
-/* 0 if the row has no time. */
 /* A worksheet is older than the stored one if it lacks a submission that this has, and adds none. */
 static bool is_older_worksheet(const json_t *roster, const json_t *stored)
 {
