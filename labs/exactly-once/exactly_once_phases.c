@@ -1,6 +1,7 @@
 #include "exactly_once_phases.h"
 
 #include "parts/phases.h"
+#include "situation.h"
 
 enum { SERVER = 0, FRONT = 1, OTHER_FRONT = 2, ANSWER_MS = 20000, FIRST_DELTA = 50000 /* above the workload's */ };
 
@@ -25,18 +26,46 @@ static void need_adds(struct play *p, int node, int count)
 	need_replies_since(p, first);
 }
 
-void overtake_one_add(struct play *p, int from, int to)
+static bool has_retried(struct play *p, void *since)
+{
+	return message_since(p, *(const uint64_t *)since, EVENT_SEND, NULL, lane_bit(FRONT), lane_bit(SERVER)) != NULL;
+}
+
+/* Returns right after a retry, when the next one is furthest away. */
+static void await_backoff(struct play *p)
+{
+	enum { BACKOFF_MS = 2000, RETRY_MS = 2000 };
+	play_for(p, BACKOFF_MS);
+	uint64_t since = trace_count(play_trace(p));
+	play_until(p, has_retried, &since, RETRY_MS);
+}
+
+/* Returns whether the first add was still pending after all the others. */
+static bool try_overtaking(struct play *p, int from, int to, bool after_backoff)
 {
 	enum { LOSS_MS = 15, WAVE = 30, WAVES = 9, MOST_MS = 5000 };
 	size_t first = next_place(p);
 	int64_t end_ms = play_elapsed_ms(p) + MOST_MS;
 	play_cut_one_way(p, lane_bit(from), lane_bit(to));
 	send_adds(p, FRONT, 1);
+	if (after_backoff)
+		await_backoff(p);
 	play_for(p, LOSS_MS);
 	play_heal(p);
-	for (int i = 0; i < WAVES && play_elapsed_ms(p) < end_ms; i++)
+	int waves = 0;
+	for (; waves < WAVES && play_elapsed_ms(p) < end_ms; waves++)
 		need_adds(p, FRONT, WAVE);
+	bool is_overtaken = waves == WAVES && history_at(play_history(p), first)->status != OP_OK;
 	need_replies_since(p, first);
+	return is_overtaken;
+}
+
+/* A short first timeout leaves too little time for the other adds, so a second attempt lets the front end back off. */
+void overtake_one_add(struct play *p, int from, int to)
+{
+	bool is_overtaken = try_overtaking(p, from, to, false) || try_overtaking(p, from, to, true);
+	play_sometimes(p, is_overtaken, from == SERVER ? "270 adds overtake an add whose reply was lost" :
+		"270 adds overtake an add whose request was lost");
 }
 
 void restart_with_many_pending(struct play *p)
