@@ -785,6 +785,32 @@ static void tempt_unclean_election(struct play *p)
 	finish(p);
 }
 
+static bool is_in_isr(struct play *p, int node)
+{
+	return (isr_metadata_at(p, UINT64_MAX).isr & lane_bit(node)) != 0;
+}
+
+/* A restarted leader's high watermark may lag while the rest of its ISR is down. The link to the stale broker is slow,
+ * so a cas that adds it too early arrives before the missing entries do, however few they are. */
+static void join_restarted_leader(struct play *p)
+{
+	enum { LINK_MS = 50, LOOK_MS = 100 };
+	int leader = isr_await_all(p).leader, stale = other(p, leader, 0);
+	play_kill(p, stale);
+	need_send(p, leader, NULL, &if_follower_gone);
+	play_kill(p, leader);
+	play_kill(p, other(p, leader, 1));
+	play_latency(p, lane_bit(leader), lane_bit(stale), LINK_MS, 0, DIST_CONSTANT);
+	play_start(p, stale);
+	play_start(p, leader);
+	for (int ms = 0; ms < KAFKA_RECOVERY_MS && !is_in_isr(p, stale); ms += LOOK_MS)
+		play_for(p, LOOK_MS);
+	play_sometimes(p, is_in_isr(p, stale), "a stale broker joins the ISR of a restarted leader");
+	play_calm(p);
+	need_recovery(p);
+	judge(p);
+}
+
 /* The key is not a number, so the log's checker ignores these two messages with one value. Their numbers have a
  * gap. */
 static void send_equal_messages(struct play *p)
@@ -969,8 +995,10 @@ static const struct test tests[] = {
 				.play = regrow_truncated_log, .needs = EXACT_TIME },
 			{ "waiting", "clients still wait at a replaced leader when it rejoins",
 				.play = rejoin_with_waiting_clients }) },
-	{ .id = "epoch-unclean", .title = "only a stale broker is up", .points = 8,
-		SCRIPTED(epoch, tempt_unclean_election) },
+	{ .id = "epoch-unclean", .title = "only a stale broker is up", .points = 8, IN(epoch),
+		.phases = PHASES(
+			{ "alone", "a stale broker runs while the whole ISR is down", .play = tempt_unclean_election },
+			{ "rejoin", "a stale broker catches up with a restarted leader", .play = join_restarted_leader }) },
 	{ .id = "producer-retry", .title = "retries add no duplicates", .points = 8, IN(producer),
 		.phases = PHASES(
 			{ "retries", "sends are repeated, also after all brokers crash", .play = retry },
