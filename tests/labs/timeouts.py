@@ -67,6 +67,11 @@ OTHER_TIMEOUTS = [
 ]
 LABS = {lab_id for lab_id, *_ in TIMEOUTS} | {"swim"}
 
+# Wrong nodes that satisfy their lesson at one extreme, and so must pass. A task that is reassigned after 500 ms starts
+# on an idle worker within the 0.9 s that mapreduce's rule 16 allows for a backup.
+CORRECT_AT = {"mapreduce/backups_in_first_job": "short", "mapreduce/no_backup_timer": "short",
+              "mapreduce/no_backups": "short"}
+
 # Without DLAB_SOAK=1 or names, only these wrong nodes run, and the references on their tests.
 SAMPLE = ("raft/counts_old_votes", "raft/truncates_and_sends_with_heartbeats", "raft/refusal_moves_match",
           "raft/removed_leader_stands", "raft-kv/lease_forgotten_in_restart", "pbft/accepts_any_new_view")
@@ -103,6 +108,9 @@ def check_wrong(lab, path, tree):
     test = test_of(path)
     what = f"{name_of(path)}, {tree.name} timeouts"
     job = grade(lab, path, tree, "-t", test, "--seed", str(seed_of(path)), "--seeds", str(SEEDS), "-x")
+    if CORRECT_AT.get(name_of(path)) == tree.name:
+        tally.check(f"{what}: satisfies its lesson, and passes {test}", job.status == 0, job.text[-1500:])
+        return "correct with these timeouts"
     failure = next((run for run in job.runs if run["verdict"] == "failed"), None)
     if failure:
         tally.check(f"{what}: fails {test} with seed {failure['seed']} ({failure['rule']})",
