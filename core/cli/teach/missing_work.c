@@ -61,6 +61,15 @@ static bool is_missing(const struct class_results *r, size_t student, size_t lab
 	return s->lab[lab].roster_row || (r->row_name[student] && !json_get(s->person, "moodle_id"));
 }
 
+/* The team may have handed in its work under another member's name. */
+static void warn_of_missing_group(struct semester *t, const struct student *s, size_t lab)
+{
+	const char *group = person_get(s->lab[lab].roster_row, "group");
+	if (*group)
+		warning_add(t->warnings, "%s: \"%s\" is in the roster but has no submission, and none is named after the "
+			"group \"%s\"", t->lab[lab].name, semester_student_label(t, s), group);
+}
+
 static struct file_list list_missing(struct class_results *r, const char *title, size_t lab, const json_t *exempt,
 	struct buf *rows)
 {
@@ -75,6 +84,7 @@ static struct file_list list_missing(struct class_results *r, const char *title,
 		const char *label = semester_student_label(t, s);
 		bool is_like_formula = strchr("=+-@", *label); /* which the file would escape */
 		file_list_add(&r->arena, &students, label);
+		warn_of_missing_group(t, s, lab);
 		csv_add_field(rows, is_like_formula ? student_id(s) : label);
 		buf_printf(rows, ",%s,0,not submitted when the class was graded\n", name);
 	}
