@@ -98,11 +98,12 @@ class WorkloadNames(WorkspaceTest):
     def test_every_command_that_takes_a_lab_leads_to_it(self):
         (self.work / "kv.scenario").write_text("scenario: 1\nlab: lin-kv\n\ncaption: A crash.\nkill n1\n")
         commands = [f"{name} lin-kv" for name in ("list", "guide", "next", "test", "watch", "hint", "solution", "reset",
-                                                  "compare", "run", "replay", "shrink", "debug", "export --as json")]
+                                                  "compare", "replay", "shrink", "debug", "export --as json")]
         for command in *commands, "grade . --labs lin-kv", "test --scenario kv.scenario":
             with self.subTest(command):
                 self.assertIn("The lab that teaches it is raft-kv", self.says(command, status=2))
         self.assertIn("The lab that teaches it is raft-kv", self.says("demo kv.scenario --plain", status=3))
+        self.assertIn("so this is `dlab run raft-kv", self.says("run lin-kv -f sim", status=0))
 
     def test_the_other_workloads(self):
         for workload, lab in ("g-set", "crdt"), ("pn-counter", "crdt"), ("txn-list-append", "txn"):

@@ -4,6 +4,7 @@
 #include "folder_lab.h"
 #include "grader_run.h"
 #include "kit.h"
+#include "model_bounds.h"
 #include "named_workloads.h"
 #include "query.h"
 #include "schedule_syntax.h"
@@ -107,7 +108,7 @@ static const char *find_untested_target(struct play *p)
 /* The fault model is that of the storm, with whatever the other tests inject. */
 static void add_assumptions(struct live_check *check, const struct folder_lab *f)
 {
-	unsigned assumes = SCHEDULED_FAULTS | ASSUMES_TIMERS | ASSUMES_CLOCKS;
+	unsigned assumes = SCHEDULED_FAULTS | ASSUMES_NO_MANUAL_TIMERS | ASSUMES_CLOCKS;
 	for (const struct test *t = f->tests; t->id; t++) {
 		check->tolerates |= schedule_fault_kinds(t) | (t->disk & POWER_LOSS ? FAULT_BIT(FAULT_POWERLOSS) : 0);
 		assumes &= t->storms ? ~SCHEDULED_FAULTS : ~0u;

@@ -191,35 +191,35 @@ static void begin_registers(struct play *p)
 /* --- the table --- */
 
 #define EVENTUALLY .last = READ, .settle_ms = CONVERGENCE_MS
-#define LINEARIZABLE .live = { "linearizability" }
-#define COUNTS(take) .live = { "counter semantics", .request = (take), .judge = need_local_sums }
-#define DELIVERS(order) .live = { "integrity, no duplication" order, .ended = deliveries_live_ended }
+#define LINEARIZABLE .live = { .rules = "linearizability" }
+#define COUNTS(take) .live = { .rules = "counter semantics", .request = (take), .judge = need_local_sums }
+#define DELIVERS(order) .live = { .rules = "integrity, no duplication" order, .ended = deliveries_live_ended }
 #define TRANSACTIONS(start) .calls = txn_calls, .has_isolation = true, \
-	.live = { "strict serializability", .request = txn_live_request, .each = txn_each }, \
+	.live = { .rules = "strict serializability", .request = txn_live_request, .each = txn_each }, \
 	.part = { .begin = (start), .next = txn_next, .each = txn_each, .judge = need_isolation }
 
 const struct named_workload named_workloads[] = {
 	{ .name = "echo", .calls = echo_calls, .checks_any_requests = true,
 		.part = { .next = next_echo, .each = need_echo },
-		.live = { "integrity of each echo", .each = need_echo, .with_old_data = "integrity of each echo" } },
+		.live = { .rules = "integrity of each echo", .each = need_echo, .with_old_data = "integrity of each echo" } },
 	{ .name = "unique-ids", .calls = id_calls, .checks_any_requests = true,
 		.part = { .next = next_generate, .judge = need_unique_ids },
-		.live = { "uniqueness", .with_old_data = "uniqueness within this run" } },
+		.live = { .rules = "uniqueness", .with_old_data = "uniqueness within this run" } },
 	{ .name = "register", .calls = lin_register_calls, .checks_any_requests = true,
 		.part = { .next = lin_register_next, .judge = need_lin_register }, LINEARIZABLE },
 	{ .name = "kv", .calls = lin_kv_calls, .checks_any_requests = true,
 		.part = { .next = lin_kv_next, .judge = need_lin_kv }, LINEARIZABLE },
 	{ .name = "counter", .calls = counter_calls, .checks_any_requests = true,
 		.part = { .next = g_counter_next, .judge = need_lin_counter },
-		.live = { "linearizability", .request = take_increment } },
+		.live = { .rules = "linearizability", .request = take_increment } },
 	{ .name = "queue", .calls = lin_queue_calls, .checks_any_requests = true,
 		.part = { .next = lin_queue_next, .judge = need_lin_queue }, LINEARIZABLE },
 	{ .name = "lock", .calls = lock_calls,
 		.part = { .next = clients_take, .again = clients_give_back, .judge = need_exclusion },
-		.live = { "mutual exclusion", .request = take_lock_request, .judge = need_live_exclusion } },
+		.live = { .rules = "mutual exclusion", .request = take_lock_request, .judge = need_live_exclusion } },
 	{ .name = "g-set", .calls = g_set_calls, .part = { .begin = g_set_begin, .next = g_set_next, .poll = READ,
 		.is_whole = set_is_whole, .judge = need_set, EVENTUALLY },
-		.live = { "integrity, no duplication, monotonic reads" } },
+		.live = { .rules = "integrity, no duplication, monotonic reads" } },
 	{ .name = "g-counter", .calls = counter_calls, .part = { .next = g_counter_next, .judge = need_sums, EVENTUALLY },
 		COUNTS(take_increment) },
 	{ .name = "pn-counter", .calls = counter_calls,
@@ -232,7 +232,7 @@ const struct named_workload named_workloads[] = {
 		.part = { .next = next_say, .judge = need_total_order_broadcast, EVENTUALLY }, DELIVERS(", total order") },
 	{ .name = "kafka", .calls = kafka_calls,
 		.part = { .next = kafka_next, .again = kafka_again, .each = kafka_each, .judge = kafka_judge },
-		.live = { "consistent offsets, ordered polls", .request = kafka_live_request } },
+		.live = { .rules = "consistent offsets, ordered polls", .request = kafka_live_request } },
 	{ .name = "txn-list-append", TRANSACTIONS(begin_lists) },
 	{ .name = "txn-rw-register", TRANSACTIONS(begin_registers) },
 	{ 0 },

@@ -12,7 +12,7 @@ enum {
 	SEARCH_WORK = 2000000, SEARCH_WORK_PER_OP = 2000
 };
 
-#define FOR_HISTORY(each, h) for (struct lin_op *each = (h).op; (each) < (h).op + (h).n; (each)++)
+#define FOR_HISTORY(each, h) for (struct lin_op *(each) = (h).op; (each) < (h).op + (h).n; (each)++)
 
 bool lin_has_registers(const struct lin_model *model)
 {
