@@ -1,6 +1,34 @@
 // The page of a served cluster; page_routes.h describes its data. Text from nodes and visitors enters the document
 // only through `element`, as text nodes.
+/// <reference lib="dom.iterable" />
 "use strict";
+
+/** @typedef {any} Json Arbitrary JSON, such as a value that a node returns. */
+/** @typedef {Record<string, Json>} Message The body of a request or a reply. */
+/** @typedef {{ name: string, type: string, optional: boolean, example?: Json, source?: string }} Field */
+/** @typedef {{ type: string, says: string | null, reads: boolean, control: boolean, all: boolean, nodes: string[],
+ *   fields: Field[] }} Form */
+/** @typedef {{ id: string | null, title: string | null, shared: boolean, text_limit: number, nodes: string[],
+ *   forms: Form[] }} Lab */
+
+/** @typedef {{ request: Message, waiting_ms: number, error?: { refused: boolean, reply: Message | null } }} Poll */
+/** @typedef {Poll & { reply: Message, omitted: number, from: string | null, age_ms: number }} AnsweredFeed */
+/** @typedef {AnsweredFeed | Poll & { reply?: undefined }} Feed */
+/** @typedef {{ rule: string, excuse: string, nodes: string[], evidence: number[] }} Violation */
+/** @typedef {{ run: number, node: string, paused: boolean, feeds: Record<string, Feed[] | undefined>,
+ *   violation?: Violation }} State */
+
+/** @typedef {keyof typeof OUTCOMES} Outcome */
+/** One request in the visitor's history. `send` sets `earlierCopies` first, and the other optional fields at the end.
+ * @typedef {{ node: string, request: Message, reads: boolean, all: boolean, run: number, began: number,
+ *   outcome: Outcome, events: number[], earlierCopies?: number, ended?: number, reply?: Json,
+ *   asked?: string | null }} Entry */
+/** @typedef {{ id: string, node: string, history: Entry[], lab?: string | null }} Visitor */
+
+/** @typedef {Node | string | number | boolean | null | undefined} Child A falsy child is left out. */
+/** TypeScript does not declare these functions, and older browsers lack them.
+ * @typedef {JSON & { isRawJSON?: (value: unknown) => boolean, rawJSON: (text: string) => object }} RawJsonApi */
+/** @typedef {(key: string, value: Json, context?: { source: string }) => Json} Reviver */
 
 const REFRESH_MS = 1000, RETRY_MS = 3000, SLOW_MS = 1500, GIVE_UP_MS = 20000;
 const HISTORY_LENGTH = 12, LIST_LENGTH = 50, MAIN_FORMS = 2, TONES = 5, NO_SUCH_KEY = 20;
@@ -14,25 +42,39 @@ const OUTCOMES = {
 };
 
 const wide = matchMedia("(min-width: 50rem)");
+/** @type {Map<string, HTMLElement>} */
 const columns = new Map(); // by node
+/** @type {Map<string, Json>} */
 const latest = new Map(); // by field: its last value in this visitor's requests and replies
+/** @type {Map<string, Json>} */
 const contexts = new Map(); // by contextKey
-let visitor, lab, state, stateTime, chosenNode;
+let /** @type {Visitor} */ visitor, /** @type {Lab} */ lab, /** @type {State} */ state,
+  /** @type {number} */ stateTime, /** @type {string} */ chosenNode;
 
 // --- helpers ---
 
-const $ = selector => document.querySelector(selector);
+/** @param {string} selector */
+const $ = selector => /** @type {HTMLElement} */ (document.querySelector(selector));
+/** @param {number} limit */
 const randomBelow = limit => crypto.getRandomValues(new Uint32Array(1))[0] % limit;
-const isScalar = value => value === null || typeof value !== "object" || JSON.isRawJSON?.(value);
+/** @param {Json} value */
+const isScalar = value =>
+  value === null || typeof value !== "object" || /** @type {RawJsonApi} */ (JSON).isRawJSON?.(value);
+/** @param {Json} value */
 const asText = value => typeof value === "string" ? value : JSON.stringify(value);
+/** @param {number} ms */
 const seconds = ms => `${Math.round(ms / 1000)} s`;
 
-// Control characters would be invisible, or reverse the text around them.
+/** Control characters would be invisible, or reverse the text around them.
+ * @param {string} text */
 function printable(text) {
+  /** @param {string} character */
   const escape = character => "\\u" + character.charCodeAt(0).toString(16).padStart(4, "0");
   return text.replace(/[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu, escape);
 }
 
+/** @template {keyof HTMLElementTagNameMap} Tag
+ * @param {Tag} tag @param {string} className @param {...Child} children */
 function element(tag, className, ...children) {
   const made = document.createElement(tag);
   made.className = className;
@@ -40,22 +82,28 @@ function element(tag, className, ...children) {
   return made;
 }
 
-// An unchanged element keeps its scroll position and selection.
+/** An unchanged element keeps its scroll position and selection.
+ * @param {Element} parent @param {...Child} children */
 function fill(parent, ...children) {
   const wanted = element("div", "", ...children);
   if (wanted.innerHTML !== parent.innerHTML) parent.replaceChildren(...wanted.childNodes);
 }
 
-// Large integers keep their digits, in browsers that allow it.
+/** Large integers keep their digits, in browsers that allow it.
+ * @param {string} text @returns {Json} */
 function parseJson(text) {
+  /** @param {Json} value */
   const isRounded = value => Number.isInteger(value) && !Number.isSafeInteger(value);
-  return JSON.parse(text, (_, value, context) => context && isRounded(value) ? JSON.rawJSON(context.source) : value);
+  return JSON.parse(text, /** @type {Reviver} */ ((_, value, context) =>
+    context && isRounded(value) ? /** @type {RawJsonApi} */ (JSON).rawJSON(context.source) : value));
 }
 
+/** @returns {Visitor} */
 function loadVisitor() {
   const fresh = { id: `${randomBelow(1e9)}-${randomBelow(1e9)}`, node: "", history: [] };
   try {
-    return parseJson(sessionStorage.getItem(location.pathname)) ?? fresh;
+    // A missing item is null, which JSON.parse reads as "null".
+    return parseJson(/** @type {string} */ (sessionStorage.getItem(location.pathname))) ?? fresh;
   } catch {
     return fresh;
   }
@@ -71,52 +119,65 @@ function saveVisitor() {
   }
 }
 
+/** @param {string} path @param {Message} [body] */
 async function call(path, body) {
   const response = await fetch("page/" + path, {
     method: body ? "POST" : "GET",
     body: body && JSON.stringify(body),
     headers: { "Dlab-Visitor": visitor.id, "Dlab-Node": visitor.node },
-    signal: AbortSignal.timeout?.(GIVE_UP_MS),
+    signal: /** @type {{ timeout?: (ms: number) => AbortSignal }} */ (AbortSignal).timeout?.(GIVE_UP_MS),
   });
   return { status: response.status, headers: response.headers, body: parseJson(await response.text()) };
 }
 
 // --- values ---
 
-// A causal context or a session token, which a client only hands back.
+/** A causal context or a session token, which a client only hands back.
+ * @param {Field} field */
 const isContext = field => field.optional && field.type === "any" && ["context", "token"].includes(field.name);
+/** @param {string} name */
 const isContextName = name =>
   lab.forms.some(form => form.fields.some(field => field.name === name && isContext(field)));
 
+/** @param {Message} message */
 function dataFields(message) {
+  /** @param {string} name */
   const isData = name => !["type", "msg_id", "in_reply_to"].includes(name) && !isContextName(name);
   return Object.entries(message).filter(([name]) => isData(name));
 }
 
+/** @param {Message} request */
 function describeRequest(request) {
   return [request.type, ...dataFields(request).map(([name, value]) => `${name}=${JSON.stringify(value)}`)].join(" ");
 }
 
+/** @param {Message} request */
 function payloadOf(request) {
-  return request.type === "cas" ? request.to : request[PAYLOADS.find(name => name in request)];
+  return request.type === "cas" ? request.to : request[/** @type {string} */ (PAYLOADS.find(name => name in request))];
 }
 
+/** @param {Entry} entry */
 const mayHaveWritten = entry => !entry.reads && ["ok", "unknown", "waiting"].includes(entry.outcome);
+/** @param {Json} value */
 const isMine = value => visitor.history.some(entry => mayHaveWritten(entry) && payloadOf(entry.request) === value);
 
+/** @param {Json[]} items @returns {HTMLElement} */
 function drawList(items) {
   const isChat = items.every(item => typeof item === "string" && !lab.nodes.includes(item));
   const earlier = items.length > LIST_LENGTH && element("li", "", `… ${items.length - LIST_LENGTH} earlier`);
+  /** @param {Json} item */
   const drawItem = item => element("li", isMine(item) ? "mine" : "", isScalar(item) || Array.isArray(item) ?
     asText(item) : drawValue(item));
   return element("ul", isChat ? "chat" : "chips", earlier, ...items.slice(-LIST_LENGTH).map(drawItem));
 }
 
+/** @param {Json} value @returns {HTMLElement} */
 function drawValue(value) {
   if (value === null) return element("div", "nothing", "no value");
   if (isScalar(value)) return element("div", "medium", asText(value));
   if (!Object.keys(value).length) return element("div", "nothing", "empty");
   if (Array.isArray(value)) return drawList(value);
+  /** @param {[string, Json]} row */
   const drawRow = ([name, member]) => [element("dt", "", name), element("dd", "", drawValue(member))];
   const rows = Object.entries(value), omitted = rows.length - LIST_LENGTH;
   if (omitted > 0 && rows.every(([, count]) => typeof count === "number")) rows.sort((a, b) => b[1] - a[1]);
@@ -124,7 +185,8 @@ function drawValue(value) {
   return element("dl", "", ...rows.flatMap(drawRow));
 }
 
-// A reply with one field is that field's value.
+/** A reply with one field is that field's value.
+ * @param {Message} reply @returns {Json} */
 function valueOf(reply) {
   if (reply.type === "error") return reply.code === NO_SUCH_KEY ? null : reply.text ?? null;
   const fields = dataFields(reply);
@@ -133,12 +195,14 @@ function valueOf(reply) {
 
 // --- what a node returns ---
 
+/** @param {Feed} feed */
 function feedTrouble(feed) {
   if (feed.error?.refused) return { look: "refused", text: "✗ Refused", why: feed.error.reply?.text };
   if (feed.error || feed.waiting_ms > SLOW_MS) return { look: "unknown", text: "? No answer" };
   return null;
 }
 
+/** @param {Feed} feed @param {string} node */
 function feedCaption(feed, node) {
   if (!feed.reply) return "no value has been read yet";
   const age = feed.age_ms < SLOW_MS ? "just now" : `${seconds(feed.age_ms)} ago`;
@@ -147,6 +211,7 @@ function feedCaption(feed, node) {
   return `${feedTrouble(feed) ? "old value, read" : "read"} ${age}${source}${omitted}`;
 }
 
+/** @param {Element} box @param {Feed} feed @param {string} node */
 function drawFeed(box, feed, node) {
   const [heading, body, footer] = box.children, trouble = feedTrouble(feed);
   const value = feed.reply && valueOf(feed.reply);
@@ -158,6 +223,7 @@ function drawFeed(box, feed, node) {
     element("small", "", feedCaption(feed, node)));
 }
 
+/** @param {HTMLElement} parent @param {string} node */
 function drawFeeds(parent, node) {
   const feeds = state.feeds[node] ?? [];
   const newBox = () => element("div", "", element("h3", ""), element("div", "value"), element("div", ""));
@@ -168,45 +234,55 @@ function drawFeeds(parent, node) {
 
 // --- the visitor's requests ---
 
-// ap_read shows what ap_write wrote, and a read of one key says nothing about another.
+/** ap_read shows what ap_write wrote, and a read of one key says nothing about another.
+ * @param {Entry} entry */
 function feedFor(entry) {
+  /** @param {Message} request */
   const family = request => request.type.replace(/[^_]*$/, "");
+  /** @param {Message} read */
   const isAbout = read => family(read) === family(entry.request) && /(read|get)$/.test(read.type) &&
     dataFields(read).every(([name, value]) => entry.request[name] === value);
-  return state.feeds[entry.node]?.find(feed => feed.reply && isAbout(feed.request));
+  return /** @type {AnsweredFeed | undefined} */ (
+    state.feeds[entry.node]?.find(feed => feed.reply && isAbout(feed.request)));
 }
 
+/** @param {AnsweredFeed} feed */
 const feedValue = feed => feed.reply.value ?? valueOf(feed.reply);
 
+/** @param {Entry} entry */
 function countCopies(entry) {
   const feed = feedFor(entry), list = feed && feedValue(feed), payload = asText(payloadOf(entry.request));
   return Array.isArray(list) ? list.filter(item => asText(item) === payload).length : 0;
 }
 
-// An equal item that was in the list before the request does not show that the request took effect.
+/** An equal item that was in the list before the request does not show that the request took effect.
+ * @param {Entry} entry @param {boolean} isPartial */
 function fateInList(entry, isPartial) {
   const copies = countCopies(entry), list = `${entry.node}'s list`;
   const times = copies > 1 && !isPartial ? ` ${copies} times` : "";
-  if (copies > entry.earlierCopies) return `Now: it is in ${list}${times}.`;
+  if (copies > /** @type {number} */ (entry.earlierCopies)) return `Now: it is in ${list}${times}.`;
   if (isPartial) return "";
   return copies ? `Now: no new copy is in ${list}, which already had this value.` : `Now: it is not in ${list}.`;
 }
 
-// What the node has returned since a write ended.
+/** What the node has returned since a write ended.
+ * @param {Entry} entry */
 function fateOf(entry) {
   const payload = payloadOf(entry.request), feed = feedFor(entry);
   if (!mayHaveWritten(entry) || entry.outcome === "waiting" || payload === undefined || !feed) return "";
-  if (feedTrouble(feed) || stateTime - feed.age_ms < entry.ended) return "";
+  if (feedTrouble(feed) || stateTime - feed.age_ms < /** @type {number} */ (entry.ended)) return "";
   const value = feedValue(feed);
   if (asText(value) === asText(payload)) return `Now: ${entry.node} returns this value.`;
   if (isScalar(value)) return `Now: ${entry.node} returns ${asText(value ?? "no value")} instead.`;
   return Array.isArray(value) ? fateInList(entry, feed.omitted > 0) : "";
 }
 
+/** @param {Entry} entry */
 function isEvidence(entry) {
   return entry.run === state.run && entry.events.some(seq => state.violation?.evidence.includes(seq));
 }
 
+/** @param {Entry} entry */
 function drawReply(entry) {
   if (entry.outcome !== "ok") return entry.reply?.text && element("small", "", entry.reply.text);
   if (!entry.reads && !dataFields(entry.reply).length) return null;
@@ -216,6 +292,7 @@ function drawReply(entry) {
     element("b", "", asText(value ?? "no value")));
 }
 
+/** @param {Entry} entry */
 function drawEntry(entry) {
   const onward = entry.asked && entry.asked !== entry.node ? `, passed on to ${entry.asked}` : "";
   const fate = fateOf(entry), isLostRead = entry.reads && entry.outcome === "unknown";
@@ -230,30 +307,34 @@ function drawEntry(entry) {
     isEvidence(entry) && element("p", "proof", "This request helps to prove the broken rule."));
 }
 
-// A proxy's error, or dlab's own refusal, names no events.
+/** A proxy's error, or dlab's own refusal, names no events.
+ * @param {{ status: number, body: Message }} response @param {number[] | undefined} events @returns {Outcome} */
 function outcomeOf(response, events) {
   if (response.status === 200) return "ok";
   if (response.status === 504 || response.body.type !== "error") return "unknown";
   return events ? "refused" : "unsent";
 }
 
-// Reads that take a context belong to a session. Otherwise, a context describes one key.
+/** Reads that take a context belong to a session. Otherwise, a context describes one key.
+ * @param {string} name @param {Message} request */
 function contextKey(name, request) {
   const isOfSession = lab.forms.some(form => form.reads && form.fields.some(isContext));
   return isOfSession ? name : `${name} ${request.key}`;
 }
 
+/** @param {Message} request @param {Message} reply */
 function rememberValues(request, reply) {
   for (const [name, value] of Object.entries({ ...request, ...reply.object, ...reply })) {
     latest.set(name, value);
     if (isContextName(name)) contexts.set(contextKey(name, request), value);
   }
-  for (const input of document.querySelectorAll("input[data-follows]")) {
-    const name = input.dataset.follows;
+  for (const input of /** @type {NodeListOf<HTMLInputElement>} */ (document.querySelectorAll("input[data-follows]"))) {
+    const name = /** @type {string} */ (input.dataset.follows);
     if (latest.has(name) && input !== document.activeElement) input.value = asText(latest.get(name));
   }
 }
 
+/** @param {string} node @param {Message} request @returns {Promise<Partial<Entry>>} */
 async function exchange(node, request) {
   try {
     const response = await call(`${node}/${request.type}`, request);
@@ -265,7 +346,9 @@ async function exchange(node, request) {
   }
 }
 
+/** @param {string} node @param {Form} form @param {Message} request */
 async function send(node, form, request) {
+  /** @type {Entry} */
   const entry = { node, request, reads: form.reads, all: form.all, run: state.run, began: Date.now(),
     outcome: "waiting", events: [] };
   entry.earlierCopies = countCopies(entry);
@@ -282,10 +365,13 @@ async function send(node, form, request) {
 
 // --- forms ---
 
-// Visitors get different values, so that they can tell whose write has survived.
+/** Visitors get different values, so that they can tell whose write has survived.
+ * @param {Field} field */
 const isRenewed = field => field.source === "+" || ["element", "txn"].includes(field.name);
+/** @param {[string, Json, Json]} step */
 const renewStep = ([operation, key, value]) => [operation, key, value === null ? null : randomBelow(1e6)];
 
+/** @param {Field} field */
 function initialText(field) {
   if (!isRenewed(field)) return field.example === undefined ? "" : asText(field.example);
   if (field.name === "txn" && Array.isArray(field.example)) return asText(field.example.map(renewStep));
@@ -294,7 +380,8 @@ function initialText(field) {
   return String(10 + randomBelow(["id", "trip", "rdd"].includes(field.name) ? 1e6 : 990));
 }
 
-// undefined if the text does not have the field's type.
+/** undefined if the text does not have the field's type.
+ * @param {Field} field @param {string} text @returns {Json} */
 function fieldValue(field, text) {
   if (field.type === "text") return text;
   if (field.type === "int") return /^\s*-?\d+\s*$/.test(text) ? parseJson(String(BigInt(text))) : undefined;
@@ -305,6 +392,7 @@ function fieldValue(field, text) {
   }
 }
 
+/** @param {Field} field @param {Form} form */
 function buildInput(field, form) {
   const input = element("input", "");
   const advice = { int: "Enter a whole number.", bool: "Enter true or false." }[field.type] ?? "Enter valid JSON.";
@@ -319,8 +407,9 @@ function buildInput(field, form) {
   return input;
 }
 
+/** @param {string} node @param {Form} form @param {{ field: Field, input: HTMLInputElement }[]} inputs */
 async function submit(node, form, inputs) {
-  const request = { type: form.type }, typed = inputs.map(({ input }) => input.value);
+  const /** @type {Message} */ request = { type: form.type }, typed = inputs.map(({ input }) => input.value);
   for (const { field, input } of inputs.filter(({ input }) => input.value))
     request[field.name] = fieldValue(field, input.value);
   for (const { name } of form.fields.filter(isContext)) request[name] = contexts.get(contextKey(name, request));
@@ -332,6 +421,7 @@ async function submit(node, form, inputs) {
   });
 }
 
+/** @param {string} node @param {Form} form */
 function buildForm(node, form) {
   const fields = form.fields.filter(field => !isContext(field) && (!field.optional || "example" in field));
   const inputs = fields.map(field => ({ field, input: buildInput(field, form) }));
@@ -348,13 +438,15 @@ function buildForm(node, form) {
   return made;
 }
 
-// A visitor cannot change nodes, and so also gets the requests that only other nodes serve.
+/** A visitor cannot change nodes, and so also gets the requests that only other nodes serve.
+ * @param {string} node */
 function buildForms(node) {
   const served = lab.forms.filter(form => form.nodes.includes(node));
   const basic = served.filter(form => !form.control && form.type !== "cas");
   const reads = basic.filter(form => form.reads).slice(0, MAIN_FORMS);
   const main = [...basic.filter(form => !form.reads).slice(0, reads.length ? MAIN_FORMS : 2 * MAIN_FORMS), ...reads];
   const others = (lab.shared ? lab.forms : served).filter(form => !main.includes(form));
+  /** @param {Form[]} forms */
   const group = forms => element("div", "forms", ...forms.map(form => buildForm(node, form)));
   if (!main.length && !others.length)
     return [element("small", "forms", lab.id ? "This node takes no requests from clients." :
@@ -369,6 +461,7 @@ const asksAllNodes = () => lab?.forms.length > 0 && lab.forms.every(form => form
 const showsAllColumns = () => wide.matches && !asksAllNodes();
 const hasTabs = () => lab?.shared === false && lab.nodes.length > 1 && !wide.matches && !asksAllNodes();
 
+/** @param {string} node @param {number} index */
 function buildColumn(node, index) {
   const isOwn = !lab.shared || node === state.node;
   const heading = element("h2", "", (lab.shared && isOwn) || asksAllNodes() ? "You are talking to " : "Node ",
@@ -380,6 +473,7 @@ function buildColumn(node, index) {
   return column;
 }
 
+/** @param {string} node @param {number} index */
 function buildTab(node, index) {
   const tab = element("button", `tone-${index % TONES}`, node);
   tab.onclick = () => {
@@ -402,6 +496,7 @@ function build() {
   saveVisitor();
 }
 
+/** @param {HTMLElement} box @param {Violation | undefined} violation */
 function drawViolation(box, violation) {
   box.hidden = !violation;
   if (!violation) return;
@@ -420,14 +515,16 @@ function draw() {
   for (const tab of $("#tabs").children) tab.classList.toggle("primary", tab.textContent === chosenNode);
   for (const [node, column] of columns) {
     column.hidden = !showsAllColumns() && node !== chosenNode;
-    drawFeeds(column.querySelector(".feeds"), node);
+    drawFeeds(/** @type {HTMLElement} */ (column.querySelector(".feeds")), node);
   }
-  for (const button of document.querySelectorAll("form button")) button.disabled = isWaiting;
+  for (const button of /** @type {NodeListOf<HTMLButtonElement>} */ (document.querySelectorAll("form button")))
+    button.disabled = isWaiting;
   drawViolation($("#violation"), state.violation);
   $("#history").hidden = !visitor.history.length;
   fill($("#history ol"), ...visitor.history.map(drawEntry));
 }
 
+/** @param {string} text */
 function showNotice(text) {
   fill($("#notice"), text);
   $("#notice").hidden = !text;
@@ -436,6 +533,7 @@ function showNotice(text) {
 
 class Refusal extends Error {}
 
+/** @param {string} path */
 async function load(path) {
   const { status, body } = await call(path);
   if (status === 200) return body;
@@ -444,7 +542,8 @@ async function load(path) {
 }
 
 async function refresh() {
-  const asked = Date.now(), next = await load(showsAllColumns() || hasTabs() ? "state?all" : "state");
+  const asked = Date.now(),
+    /** @type {State} */ next = await load(showsAllColumns() || hasTabs() ? "state?all" : "state");
   const isNew = next.run !== state?.run || next.node !== state.node;
   if (isNew) lab = await load("lab");
   if (next.run !== state?.run) contexts.clear();
