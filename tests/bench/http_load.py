@@ -67,4 +67,4 @@ def measure(folder, port, path, body, connections):
                                     f"http://127.0.0.1:{port}{path}"], text=True)
     requests, seconds = re.search(r"(\d+) requests in ([\d.]+)s", said).groups()
     failed = sum(map(int, re.findall(r"Non-2xx or 3xx responses: (\d+)", said)))
-    return Load((int(requests) - failed) / float(seconds), re.search(r"50%\s+(\S+)", said)[1], failed)
+    return Load((int(requests) - failed) / float(seconds), re.search(r"\s50%\s+(\S+)", said)[1], failed)
