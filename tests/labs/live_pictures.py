@@ -81,7 +81,8 @@ def spread(start_ms: float, length_ms: int, count: int) -> list[int]:
 
 
 def play(lab: str, path: Path, script: list[str]) -> Cluster:
-    lines = ["go 1500ms", *["load on"] * (lab != "sockets"), *script, ""]
+    """The tests' clients also delete keys and provoke aborts, which even a healthy cluster draws with a cross."""
+    lines = ["go 1500ms", *["load on examples"] * (lab != "sockets"), *script, ""]
     dlab("run", lab, "--as-demo", "--fabric", "sim", "--store", path, typed="\n".join(lines), cwd=path.parent)
     return Cluster(path)
 
