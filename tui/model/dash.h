@@ -152,6 +152,7 @@ struct dash {
 	struct home home;
 	bool stages_are_lines;      /* as the roadmap was last drawn; otherwise each lab has a line */
 	struct lesson *lesson;      /* owned; NULL until a lesson is opened in a workspace */
+	struct own_code *code;      /* borrowed; NULL unless a live run has the user's own nodes */
 	struct home tested;         /* the tests that run beside, as far as they are; n 0: there were none */
 	struct test_progress progress;
 	struct buf guide;           /* owned; with the marks of grid_style */
