@@ -261,6 +261,7 @@ static _Noreturn void fail_backwards(struct play *p, const struct op *a, const s
 		.lesson_rule = RULE_MONOTONICITY, .subject = SUBJECT("clock of", play_node_name(p, a->node), 0),
 		.claims = { claim_result(p, a, "time"), claim_wrong_result(p, b, "time") });
 }
+#define fail_backwards(p, ...) fail_backwards(CHECK_HERE(p), __VA_ARGS__)
 
 /* Compares a reply with the later ones of the same incarnation. */
 static void need_progress(struct play *p, const struct op *a)

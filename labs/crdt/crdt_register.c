@@ -96,6 +96,7 @@ static _Noreturn void fail_replaced(struct play *p, const struct op *old, const 
 		.subject = SUBJECT("request", "read", read->call_seq),
 		.claims = { claim_step(p, old), claim_step(p, newer), claim_wrong_result(p, read, "value") });
 }
+#define fail_replaced(p, ...) fail_replaced(CHECK_HERE(p), __VA_ARGS__)
 
 /* Several writes can explain the read, and `newer` need not have replaced them all. */
 static bool has_other_source(struct play *p, const struct crdt_history *h, int64_t value, const struct op *newer,

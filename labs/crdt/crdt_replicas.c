@@ -153,7 +153,7 @@ const json_t *crdt_value(struct play *p, const struct op *op)
 	return json_get(play_answer(p, op), "value");
 }
 
-_Noreturn void crdt_fail_format(struct play *p, const struct op *op, const char *expected_value)
+_Noreturn void (crdt_fail_format)(struct play *p, const struct op *op, const char *expected_value)
 {
 	FAIL_OPS(p, OPS(op), .rule = "reply format: the value fits the data type",
 		.expected = play_text(p, "\"value\" is %s", expected_value), .seen = say_answer(p, op),

@@ -118,6 +118,7 @@ static _Noreturn void fail_position(struct play *p, const struct op *op, const c
 		.subject = subject_in_request(p, op, "index"),
 		.claims = { CLAIM_WRONG(op->return_seq, play_text(p, "misplaced the %s", op->f)) });
 }
+#define fail_position(p, ...) fail_position(CHECK_HERE(p), __VA_ARGS__)
 
 static void restore_deleted(struct text *t, struct view *v)
 {

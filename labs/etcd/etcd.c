@@ -57,6 +57,7 @@ static _Noreturn void fail_liveness(struct play *p, struct finding f)
 	f.kind = FINDING_LIVENESS;
 	play_fail(p, &f);
 }
+#define fail_liveness(p, ...) fail_liveness(CHECK_HERE(p), __VA_ARGS__)
 
 /* For a lease that was lost without a fault. */
 static _Noreturn void fail_stability(struct play *p, struct finding f)
@@ -66,6 +67,7 @@ static _Noreturn void fail_stability(struct play *p, struct finding f)
 		play_too_slow(p, play_text(p, "%s. In real time a busy machine can cause that: run the test on sim", f.seen));
 	fail_liveness(p, f);
 }
+#define fail_stability(p, ...) fail_stability(CHECK_HERE(p), __VA_ARGS__)
 
 /* The lesson sets no timeout for a request to etcd, so the client is very patient. */
 static struct op *send_patiently(struct play *p, int node, const char *body)
@@ -481,6 +483,7 @@ static _Noreturn void fail_stale(struct play *p, const struct op *op, int64_t ms
 		.subject = SUBJECT("request", "config", op->call_seq),
 		.claims = { CLAIM_WRONG(op->return_seq, "lacks the latest change") } });
 }
+#define fail_stale(p, ...) fail_stale(CHECK_HERE(p), __VA_ARGS__)
 
 static void need_latest_config(struct play *p, const char *hint)
 {

@@ -136,6 +136,7 @@ static _Noreturn void fail_vote(struct play *p, const struct tree *t, const stru
 	FAIL_AFTER(p, t->history, as, .at = { e->seq, earlier }, .n = { b->header.view, other_view, bft_quorum(p) },
 		.text = { b->header.value }, .claims = { bft_claim_trigger(p, e) });
 }
+#define fail_vote(p, ...) fail_vote(CHECK_HERE(p), __VA_ARGS__)
 
 static bool had_tc(const struct generated *g, int64_t view, const struct event *e)
 {

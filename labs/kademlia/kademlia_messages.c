@@ -27,6 +27,7 @@ static _Noreturn void fail_reply(struct play *p, const struct event *reply, int 
 		.lesson_rule = lesson_rule, .subject = kad_node_subject(p, node),
 		.claims = { CLAIM_WRONG(reply->seq, says) });
 }
+#define fail_reply(p, ...) fail_reply(CHECK_HERE(p), __VA_ARGS__)
 
 static lane_set read_contacts(struct play *p, const struct event *reply)
 {

@@ -55,6 +55,7 @@ static _Noreturn void fail_write(struct play *p, const struct event *e, const ch
 		.lesson_rule = RULE_METADATA, .subject = SUBJECT("request", trace_type_name(play_trace(p), e->type).s, 0),
 		.claims = { CLAIM_WRONG(sent_at(p, e->seq), "sent it") });
 }
+#define fail_write(p, ...) fail_write(CHECK_HERE(p), __VA_ARGS__)
 
 /* White space and escapes do not count. */
 static bool is_small(struct slice value)
@@ -124,6 +125,7 @@ static _Noreturn void fail_repeatable(struct play *p, const struct event *e, uin
 		.lesson_rule = RULE_METADATA, .subject = SUBJECT("key", "partition", 0),
 		.claims = { CLAIM(sent_at(p, earlier), "wrote a value"), CLAIM_WRONG(sent_at(p, e->seq), says) });
 }
+#define fail_repeatable(p, ...) fail_repeatable(CHECK_HERE(p), __VA_ARGS__)
 
 void need_unique_metadata(struct play *p)
 {

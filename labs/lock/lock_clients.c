@@ -157,7 +157,7 @@ void lock_monitor_stop(struct play *p)
 
 /* --- liveness --- */
 
-_Noreturn void lock_fail_liveness(struct play *p, struct finding f)
+_Noreturn void (lock_fail_liveness)(struct play *p, struct finding f)
 {
 	need_lock_safety(p);
 	if (play_is_partial(p) && !play_test(p)->day.weather)
@@ -297,6 +297,7 @@ static _Noreturn void fail_not_held(struct play *p, const struct znode *z, int64
 		.lesson_rule = rule, .subject = lock_subject(p, z),
 		.claims = { CLAIM(enqueued_at(p, z), "returned it"), CLAIM_WRONG(denial, "does not hold it") } });
 }
+#define fail_not_held(p, ...) fail_not_held(CHECK_HERE(p), __VA_ARGS__)
 
 void need_lock_held(struct play *p, const struct znode *z, int rule, const char *hint)
 {

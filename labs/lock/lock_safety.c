@@ -138,6 +138,7 @@ static _Noreturn void fail_token(struct checker *c, const struct record *old, co
 		.claims = { CLAIM(old->seen->return_seq, say_sighting(p, &old->znode, old->seen)),
 			CLAIM(restarted ? kill : 0, "crashed"), CLAIM_WRONG(op->return_seq, say_sighting(p, z, op)) });
 }
+#define fail_token(c, ...) (CHECK_HERE((c)->play), fail_token((c), __VA_ARGS__))
 
 /* The server may still list the znode, if it belongs to a session that its owner has abandoned. The owner may not. */
 static void need_not_released(struct checker *c, const struct record *r, const struct op *op)

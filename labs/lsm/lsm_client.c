@@ -425,6 +425,7 @@ static _Noreturn void fail_scan(struct play *p, const struct op *scan, const cha
 		.hint = hint, .lesson_rule = RULE_SCANS, .subject = SUBJECT("request", "scan", scan->call_seq),
 		.claims = { CLAIM_WRONG(scan->return_seq, what) });
 }
+#define fail_scan(p, ...) fail_scan(CHECK_HERE(p), __VA_ARGS__)
 
 static void need_range_in_order(struct play *p, const struct op *scan, const json_t *keys, const json_t *values)
 {

@@ -165,6 +165,7 @@ static _Noreturn void fail_page(struct play *p, const struct op *op, int64_t pag
 			CLAIM_WRONG(op->return_seq, times ? play_text(p, "counted it %lld times", (long long)times) :
 			is_early ? "replied before it was mapped" : "did not count it") });
 }
+#define fail_page(p, ...) fail_page(CHECK_HERE(p), __VA_ARGS__)
 
 static const char *key_read_by(struct play *p, const struct event *read)
 {

@@ -175,6 +175,7 @@ static _Noreturn void fail_format(struct play *p, const struct message *m, const
 {
 	FAIL_AS(p, &malformed, .at = { m->e->seq }, .text = { formats[m->kind], play_quote(p, m->e->text), problem });
 }
+#define fail_format(p, ...) fail_format(CHECK_HERE(p), __VA_ARGS__)
 
 /* A no-op in the log may be null, which some libraries leave out. */
 static struct slice value_in(struct slice object, int64_t slot)

@@ -218,6 +218,7 @@ static _Noreturn void fail_vote(const struct log *l, const struct wording *as, c
 			CLAIM_WRONG(vote->event->seq, play_text(l->p, "sent %s in view %lld", type_names[vote->type],
 				(long long)vote->view)) });
 }
+#define fail_vote(l, ...) (CHECK_HERE((l)->p), fail_vote((l), __VA_ARGS__))
 
 /* A node with threads may send its messages in another order than it has decided them. */
 static void check_own_past(const struct log *l, const struct message *vote)

@@ -176,6 +176,7 @@ static _Noreturn void fail_word(struct play *p, const struct wording *as, const 
 		.claims = { bft_claim_trigger(p, e), event_is(p, e, "prepare") ? claim_earlier_vote(p,
 			e) : (struct finding_claim){ 0 } });
 }
+#define fail_word(p, ...) fail_word(CHECK_HERE(p), __VA_ARGS__)
 
 /* In an earlier view, f + 1 correct replicas sent commit for another digest. A valid new_view keeps that one. */
 static bool contradicts_commit(struct play *p, const struct talk *t, struct word w)

@@ -148,6 +148,7 @@ static _Noreturn void fail(struct model *m, const struct model_subscription *s, 
 	}
 	play_fail_ops(p, OPS(cause, op), f);
 }
+#define fail(m, ...) (CHECK_HERE((m)->p), fail((m), __VA_ARGS__))
 
 static void check_existence(struct model *m, const struct model_subscription *s, const struct op *op)
 {
@@ -289,6 +290,7 @@ static _Noreturn void fail_undelivered(struct model *m, const struct model_subsc
 	f.subject = subject_of(p, c);
 	fail(m, s, c->last ? c->last : c->origin, op, f);
 }
+#define fail_undelivered(m, ...) (CHECK_HERE((m)->p), fail_undelivered((m), __VA_ARGS__))
 
 static int rule_of_ready(const struct model_subscription *s, const struct model_message *c)
 {

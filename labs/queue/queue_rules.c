@@ -242,6 +242,7 @@ static _Noreturn void report(const struct rules *r, const struct op *cause, cons
 	finding_add_claim(&f, queue_claim(r->p, receive, true));
 	play_fail_ops(r->p, OPS(cause, receive), f);
 }
+#define report(r, ...) (CHECK_HERE((r)->p), report((r), __VA_ARGS__))
 
 /* The same for a safety violation. */
 static _Noreturn void fail(const struct rules *r, const struct op *cause, const struct op *receive, struct finding f,
@@ -250,6 +251,7 @@ static _Noreturn void fail(const struct rules *r, const struct op *cause, const 
 	f.kind = FINDING_SAFETY;
 	report(r, cause, receive, f, if_crashed);
 }
+#define fail(r, ...) (CHECK_HERE((r)->p), fail((r), __VA_ARGS__))
 
 static void check_existence(const struct rules *r, const struct view *v)
 {

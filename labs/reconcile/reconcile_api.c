@@ -20,6 +20,7 @@ static _Noreturn void fail_reply(struct play *p, const struct op *op, int lesson
 		old ? (long long)old->version : 0)),
 			CLAIM_WRONG(op->return_seq, says) });
 }
+#define fail_reply(p, ...) fail_reply(CHECK_HERE(p), __VA_ARGS__)
 
 static void need_error(struct play *p, const struct op *op, int code, int lesson_rule, const char *rule,
 	const char *hint)

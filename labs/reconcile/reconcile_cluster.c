@@ -84,6 +84,7 @@ static _Noreturn void fail_write(struct play *p, const struct api_object *w, str
 	f.evidence[0] = w->reply->seq;
 	play_fail(p, &f);
 }
+#define fail_write(p, ...) fail_write(CHECK_HERE(p), __VA_ARGS__)
 
 static void check_pod_write(struct play *p, const struct api_object *w)
 {

@@ -55,6 +55,7 @@ static _Noreturn void fail_job(const struct backend *b, const struct job *job, c
 	f.evidence[1] = reply->seq;
 	play_fail(p, &f);
 }
+#define fail_job(b, ...) (CHECK_HERE((b)->p), fail_job((b), __VA_ARGS__))
 
 static void check_success(const struct backend *b, const struct job *job, const struct event *reply)
 {

@@ -216,6 +216,7 @@ static _Noreturn void fail_request(struct play *p, const struct order *before, e
 		f.hint = play_text(p, "%s Many other trips came in between. Is the number of records limited?", f.hint);
 	play_fail_ops(p, OPS(earlier, op, shown), f);
 }
+#define fail_request(p, ...) fail_request(CHECK_HERE(p), __VA_ARGS__)
 
 enum crash { NO_CRASH, AFTER_REPLY, BETWEEN_FILES };
 

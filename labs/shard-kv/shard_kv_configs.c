@@ -255,6 +255,7 @@ static _Noreturn void fail_change(struct play *p, const struct admin_op *o, stru
 	finding_add_claim(&f, (struct finding_claim)CLAIM(after->reply->return_seq, "returned it"));
 	play_fail_ops(p, OPS(o->reply, after->reply), f);
 }
+#define fail_change(p, ...) fail_change(CHECK_HERE(p), __VA_ARGS__)
 
 static void need_rebalanced(struct play *p, const struct admin_op *o)
 {

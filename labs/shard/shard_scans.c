@@ -151,6 +151,7 @@ static _Noreturn void fail_live_scan(struct play *p, const struct op *scan, cons
 		.subject = SUBJECT("key", *key ? key : "\"\"", put ? put->call_seq : 0),
 		.claims = { CLAIM(put ? put->return_seq : 0, "acknowledged its put"), claim });
 }
+#define fail_live_scan(p, ...) fail_live_scan(CHECK_HERE(p), __VA_ARGS__)
 
 static bool is_in_range(const struct op *scan, const char *key)
 {

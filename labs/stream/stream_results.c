@@ -212,6 +212,7 @@ static _Noreturn void fail_row(const struct comparison *c, int lesson_rule, cons
 			CLAIM_WRONG(c->op->return_seq, c->seen.list == ABSENT ? "has no row" : play_text(p, "has %lld in %s",
 			(long long)c->seen.sum, list_names[c->seen.list])) });
 }
+#define fail_row(c, ...) (CHECK_HERE((c)->j->p), fail_row((c), __VA_ARGS__))
 
 /* -1 if no event has this key. */
 static int key_index(const struct stream_job *j, int64_t key)

@@ -159,6 +159,7 @@ static _Noreturn void fail_vote(struct play *p, const struct tallies *ts, const 
 		.text = { tendermint_kind_names[v->kind], v->value, detail }, .lesson_rule = rule_of_forgery(p, ts, as, e),
 		.claims = { bft_claim_trigger(p, e) });
 }
+#define fail_vote(p, ...) fail_vote(CHECK_HERE(p), __VA_ARGS__)
 
 /* The validator's last precommit for a value before the round of this vote; or NULL. */
 static const struct tally *lock_of(const struct tallies *ts, int node, const struct tally *vote)

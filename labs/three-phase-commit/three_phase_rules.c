@@ -78,6 +78,7 @@ static _Noreturn void fail_format(struct play *p, const struct event *e, const c
 	FAIL_AS(p, &malformed, .at = { e->seq }, .text = { play_quote(p, e->text), problem,
 		trace_type_name(play_trace(p), e->type).s });
 }
+#define fail_format(p, ...) fail_format(CHECK_HERE(p), __VA_ARGS__)
 
 static const char *name_of(struct play *p, const struct three_phase_txn *t)
 {

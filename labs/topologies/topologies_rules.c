@@ -424,6 +424,7 @@ static _Noreturn void fail_termination(struct play *p)
 		.lesson_rule = RULE_TERMINATION, .subject = subject_of(p, t),
 		.claims = { CLAIM_WRONG(t->last, "still sent it") });
 }
+#define fail_termination(p) fail_termination(CHECK_HERE(p))
 
 /* --- costs, while no node has crashed --- */
 

@@ -37,6 +37,7 @@ static _Noreturn void fail_format(struct play *p, const struct vr_message *m, co
 		play_text(p, "\"%s\" must be %s", key, what) }, .hint = !lacks_state ? NULL : "{a} is the primary of that "
 		"view. Does it respond only in normal status, and then add its log, even an empty one?");
 }
+#define fail_format(p, ...) fail_format(CHECK_HERE(p), __VA_ARGS__)
 
 static int64_t need_number(struct play *p, const struct vr_message *m, const char *key)
 {

@@ -401,6 +401,7 @@ static _Noreturn void fail_selection(struct play *p, const struct vr_view *v, co
 		.hint = taken ? NULL : "no do_view_change that {b} received had this log. Does {b} replace its whole "
 			"uncommitted log with the selected one, before it executes anything?");
 }
+#define fail_selection(p, ...) fail_selection(CHECK_HERE(p), __VA_ARGS__)
 
 /* How many operations at the start of this message's log are those of the view. */
 static int64_t common_length(const struct vr_message *start, const struct vr_view *v)

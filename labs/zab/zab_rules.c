@@ -211,6 +211,7 @@ static _Noreturn void fail_format(struct play *p, const struct message *m, const
 {
 	FAIL_AS(p, &malformed, .at = { m->e->seq }, .text = { formats[m->kind], play_quote(p, m->e->text), problem });
 }
+#define fail_format(p, ...) fail_format(CHECK_HERE(p), __VA_ARGS__)
 
 static int64_t read_number(struct play *p, const struct message *m, struct slice object, const char *key, int64_t least)
 {

@@ -1,9 +1,11 @@
 #!/usr/bin/env python3
 """Lists the places in labs/ and core/judge that fail a run, and that no wrong node is recorded to reach.
 
-A place is a call of FAIL, play_fail or one of their variants. Its name is `FILE:FUNCTION`, with `#2` for the second
-call in that function, so it survives most edits. tests/wrong/LAB/places has the cheapest wrong node or row for each
-place that the lab's nodes reach; `check-labs.py --record LAB` writes it, and `check-labs.py --cheapest` verifies it.
+A place is a call of FAIL, of one of its variants, or of a helper that several checks fail through (failing_calls.py).
+Its name is `FILE:FUNCTION`, with `#2` for the second call in that function, so it survives most edits.
+
+tests/wrong/LAB/places has the cheapest wrong node or row for each place that the lab's nodes reach.
+`check-labs.py --record LAB` writes it, and `check-labs.py --cheapest` verifies it.
 tests/wrong/commands has a dlab command for each place that only other commands or lab folders reach.
 tests/wrong/excused lists the places that no test reaches, each with its reason.
 
@@ -12,9 +14,9 @@ usage: places.py [--all] [LAB | core/judge]...
 import argparse
 import collections
 import functools
-import re
 from typing import NamedTuple
 
+import failing_calls
 import findings
 import rows
 from lab import ROOT
@@ -23,18 +25,7 @@ from tiers import lab_ids
 SHARED = "core/judge"
 WRONG = ROOT / "tests/wrong"
 EXCUSED_PERCENT = 3
-CALL = re.compile(r"\b(?:FAIL(?:_[A-Z_]+)?|play_fail(?:_as|_ops)?|CHECK_HERE)\(")
-FUNCTION = re.compile(r"^\w[^;{}=#]*?\b(\w+)\)?\([^;{}]*\)\n\{\n.*?^\}", re.M | re.S)
 HEADER = "# The cheapest wrong node or row that fails at each place. Written by `check-labs.py --record {}`.\n"
-
-
-class Place(NamedTuple):
-    name: str
-    file: str
-    lines: range
-
-    def __str__(self):
-        return f"{self.name} ({self.file}:{self.lines.start})"
 
 
 class Failure(NamedTuple):
@@ -45,25 +36,37 @@ class Failure(NamedTuple):
 
 # --- the source ---
 
-@functools.lru_cache(maxsize=None)
-def in_file(file):
-    source = (ROOT / file).read_text()
-    code, found = findings.blanked(source) if CALL.search(source) else "", []
-    for function in FUNCTION.finditer(code):
-        for number, call in enumerate(CALL.finditer(code, function.start(), function.end()), 1):
-            end = call.end() - 1 + len(findings.bracketed(code, call.end() - 1))
-            name = f"{file.rpartition('/')[2]}:{function[1]}" + (f"#{number}" if number > 1 else "")
-            first, last = (code.count("\n", 0, at) + 1 for at in (call.start(), end))
-            found.append(Place(name, file, range(first, last + 1)))
-    return found
-
-
-@functools.lru_cache(maxsize=None)
-def of(owner):
-    """The places of a lab, or of SHARED."""
+def files_of(owner):
     paths = findings.sources(ROOT / SHARED) if owner == SHARED else [
         *findings.sources(ROOT / "labs" / owner), *ROOT.glob(f"labs/{owner}.c")]
-    return [place for path in paths for place in in_file(str(path.relative_to(ROOT)))]
+    return [str(path.relative_to(ROOT)) for path in paths]
+
+
+@functools.lru_cache(maxsize=None)
+def header_macros(folder):
+    return failing_calls.macros_in(findings.blanked("".join(path.read_text() for path in folder.rglob("*.h"))))
+
+
+@functools.lru_cache(maxsize=None)
+def source_of(file):
+    path = ROOT / file
+    return failing_calls.Source(file, path.read_text(), header_macros(ROOT / SHARED) | header_macros(path.parent))
+
+
+@functools.lru_cache(maxsize=None)
+def in_file(file):
+    return list(source_of(file).places())
+
+
+def of(owner):
+    """The places of a lab, or of SHARED."""
+    return [place for file in files_of(owner) for place in in_file(file)]
+
+
+def hidden_checks(owner):
+    """Any lab may call a helper of SHARED."""
+    owners = [SHARED, *lab_ids()] if owner == SHARED else [owner]
+    return list(failing_calls.hidden_checks([source_of(file) for one in owners for file in files_of(one)]))
 
 
 def name_of(run):
@@ -136,6 +139,7 @@ def how_to_record(lab_id, node=""):
 
 def problems(owner):
     """Of a lab's record, or of the shared checks. This reads only files."""
+    yield from hidden_checks(owner)
     if unreached := missing(owner):
         yield from (f"no wrong node fails at {place}" for place in unreached)
         yield (f"Add a wrong node or a row that fails there (tests/README.md, \"Every check fails\"), and run "
@@ -181,8 +185,11 @@ def main():
             counts[state] += 1
             if options.all or state == "missing":
                 print(f"{state}  {place}  {nodes.get(place.name) or reasons.get(place.name, '')}".rstrip())
+    hidden = sorted({problem for owner in options.owners or [SHARED] for problem in hidden_checks(owner)})
+    for problem in hidden:
+        print(problem)
     print(f"{sum(counts.values())} places:", ", ".join(f"{counts[s]} {s}" for s in ("reached", "excused", "missing")))
-    return 1 if counts["missing"] else 0
+    return 1 if counts["missing"] or hidden else 0
 
 
 if __name__ == "__main__":

@@ -107,6 +107,7 @@ static _Noreturn void fail_answer(struct play *p, const struct op *request, cons
 		.evidence = { request->call_seq, request->return_seq },
 		.property = property, .subject = kv_subject(p, request), .claims = { kv_wrong_claim(p, request) });
 }
+#define fail_answer(p, ...) fail_answer(CHECK_HERE(p), __VA_ARGS__)
 
 static void finish_with(struct kv_op *o, const struct op *request, int64_t result)
 {

@@ -102,6 +102,7 @@ static _Noreturn void fail_repeated(struct play *p, const struct kv_op *o, const
 		.property = strcmp(last->f, "read") == 0 ? PROPERTY_EXACTLY_ONCE : PROPERTY_SAME_REPLY,
 		.subject = kv_subject(p, first), .claims = { kv_claim(p, first), kv_wrong_claim(p, last) });
 }
+#define fail_repeated(p, ...) fail_repeated(CHECK_HERE(p), __VA_ARGS__)
 
 /* Returns the first reply. */
 static const struct op *retry(struct play *p, struct kv_op *o, int node)

@@ -204,6 +204,7 @@ static _Noreturn void fail_shape(const struct account *a, const struct shape *s)
 	add_claims(a, s, &f);
 	play_fail(a->p, &f);
 }
+#define fail_shape(a, ...) (CHECK_HERE((a)->p), fail_shape((a), __VA_ARGS__))
 
 /* Where to look; what to do there stands in a lab's hints. */
 #define HINT_ONCE "check session and seq when an entry is applied, and skip any seq that is not new. A check on " \
@@ -566,6 +567,7 @@ static _Noreturn void fail_plainly(const struct account *a)
 			s.op[n++] = a->core[i];
 	fail_shape(a, &s);
 }
+#define fail_plainly(a) (CHECK_HERE((a)->p), fail_plainly(a))
 
 /* The shapes assume that each value is written once. */
 static bool has_repeated_value(const struct account *a)

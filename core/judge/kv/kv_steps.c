@@ -227,21 +227,22 @@ static void read_one(struct play *p, lane_set set, int64_t n)
 }
 
 /* `write` is the key's last write; or NULL. */
-static void expect(struct play *p, const struct kv_op *write, const struct kv_op *o, bool good, const char *expected)
+static _Noreturn void fail_result(struct play *p, const struct kv_op *write, const struct kv_op *o,
+	const char *expected)
 {
 	bool has_wrong_code = o->answered->status == OP_FAILED && (!write || o->from == 1);
 	const char *hint = has_wrong_code ?
 		"check the error codes of {b}: 20 for a missing key, 22 for a value that does not match" :
 		write && write->answered->node != o->answered->node ?
 		"does {b} reply from a local map that lacks writes acknowledged by other nodes?" : NULL;
-	if (!good)
-		FAIL_AS(p, &odd_answer, .at = { o->answered->call_seq, o->answered->return_seq }, .hint = hint,
-			.text = { expected, play_text(p, "%.*s", SLICE_ARG(o->answered->answer)) },
-			.property = has_wrong_code ? PROPERTY_ERROR_CODES : PROPERTY_LINEARIZABILITY,
-			.subject = kv_subject(p, o->answered),
-			.claims = { kv_wrong_claim(p, o->answered),
-				write ? kv_claim(p, write->answered) : (struct finding_claim){ 0 } });
+	FAIL_AS(p, &odd_answer, .at = { o->answered->call_seq, o->answered->return_seq }, .hint = hint,
+		.text = { expected, play_text(p, "%.*s", SLICE_ARG(o->answered->answer)) },
+		.property = has_wrong_code ? PROPERTY_ERROR_CODES : PROPERTY_LINEARIZABILITY,
+		.subject = kv_subject(p, o->answered),
+		.claims = { kv_wrong_claim(p, o->answered),
+			write ? kv_claim(p, write->answered) : (struct finding_claim){ 0 } });
 }
+#define fail_result(p, ...) fail_result(CHECK_HERE(p), __VA_ARGS__)
 
 /* Everything once, at every node; each request goes to the next one first. */
 static void one_by_one(struct play *p, lane_set set, int64_t n)
@@ -251,17 +252,22 @@ static void one_by_one(struct play *p, lane_set set, int64_t n)
 		struct kv_client *c = kv_client_new(p, p->kv, scene_all(p));
 		int64_t key = KV_KEYS + i;
 		const struct kv_op *o = ask_first(p, c, kv_read(p, c, key), i);
-		expect(p, NULL, o, o->result == LIN_NIL, "error 20, since this key was never written");
+		if (o->result != LIN_NIL)
+			fail_result(p, NULL, o, "error 20, since this key was never written");
 		o = kv_need(p, c, kv_cas(p, c, key, 1));
-		expect(p, NULL, o, o->no_key, "error 20, since this key was never written");
+		if (!o->no_key)
+			fail_result(p, NULL, o, "error 20, since this key was never written");
 		const struct kv_op *write = kv_need(p, c, kv_write(p, c, key));
 		int64_t value = write->value;
 		o = ask_first(p, c, kv_read(p, c, key), (i + 1) % play_nodes(p));
-		expect(p, write, o, o->result == value, play_text(p, "%lld, the last acknowledged value", (long long)value));
+		if (o->result != value)
+			fail_result(p, write, o, play_text(p, "%lld, the last acknowledged value", (long long)value));
 		o = kv_need(p, c, kv_cas(p, c, key, 1));
-		expect(p, write, o, !o->result && !o->no_key, play_text(p, "error 22: the value is %lld, not 1", (long long)value));
+		if (o->result || o->no_key)
+			fail_result(p, write, o, play_text(p, "error 22: the value is %lld, not 1", (long long)value));
 		o = kv_need(p, c, kv_cas(p, c, key, value));
-		expect(p, write, o, o->result != 0, play_text(p, "cas_ok: the value is %lld", (long long)value));
+		if (!o->result)
+			fail_result(p, write, o, play_text(p, "cas_ok: the value is %lld", (long long)value));
 	}
 }
 

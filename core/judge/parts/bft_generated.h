@@ -29,6 +29,7 @@ const char *bft_signed(struct play *, const char *members, int author, const cha
  * the proposal. */
 const struct event *bft_await_first_vote(struct generated *, const char *type);
 _Noreturn void bft_fail_first_vote(struct play *, const struct event *proposal, const char *type);
+#define bft_fail_first_vote(p, ...) bft_fail_first_vote(CHECK_HERE(p), __VA_ARGS__)
 /* Both of the above. */
 void bft_need_first_vote(struct generated *, const char *type);
 /* Delivers the other steps in a random order, and lets n4 finish. */

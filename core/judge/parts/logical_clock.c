@@ -101,6 +101,7 @@ static _Noreturn void fail_changed(struct play *p, const struct op *rejected, st
 			CLAIM(rejected->call_seq, "got a malformed request"),
 			CLAIM_WRONG(after.op->return_seq, play_text(p, "returned %lld", (long long)after.own)) });
 }
+#define fail_changed(p, ...) fail_changed(CHECK_HERE(p), __VA_ARGS__)
 
 static bool other_entry_grew(struct play *p, int node, struct reading before, struct reading after)
 {

@@ -135,6 +135,7 @@ static _Noreturn void fail_silence(struct play *p, const struct op *op, const ch
 		.property = "availability", .subject = SUBJECT("request", op->f, op->call_seq),
 		.claims = { CLAIM_WRONG(op->call_seq, "did not answer it") });
 }
+#define fail_silence(p, ...) fail_silence(CHECK_HERE(p), __VA_ARGS__)
 
 static _Noreturn void fail_refusal(struct play *p, const struct op *op, const char *expected)
 {
@@ -147,6 +148,7 @@ static _Noreturn void fail_refusal(struct play *p, const struct op *op, const ch
 	play_need_answer(p, op);
 	abort(); /* it is no answer */
 }
+#define fail_refusal(p, ...) fail_refusal(CHECK_HERE(p), __VA_ARGS__)
 
 void need_answer(struct play *p, const struct op *op)
 {

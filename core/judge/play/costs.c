@@ -130,6 +130,7 @@ static _Noreturn void fail_costs(struct play *p, const char *broken, const char 
 		.nodes = lanes_all_nodes(&p->lanes), .evidence = { r.n ? r.first : 0, r.n ? r.last : 0 },
 		.property = broken == rule ? "message budget" : PROPERTY_PROTOCOL);
 }
+#define fail_costs(p, ...) fail_costs(CHECK_HERE(p), __VA_ARGS__)
 
 static size_t requests_of(const struct play *p)
 {

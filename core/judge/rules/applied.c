@@ -120,7 +120,7 @@ struct slice report_text(struct play *p, struct slice body, const char *key)
 	return text_of(p, json_member(body, key));
 }
 
-_Noreturn void fail_report(struct play *p, const struct event *e, const char *shape, const char *wrong)
+_Noreturn void (fail_report)(struct play *p, const struct event *e, const char *shape, const char *wrong)
 {
 	FAIL_AS(p, &odd_report, .at = { e->seq },
 		.text = { shape, play_text(p, "%.*s", e->text.n > REPORT_SHOWN ? REPORT_SHOWN : (int)e->text.n, e->text.s), wrong });
@@ -338,6 +338,7 @@ static _Noreturn void fail_snapshot(struct play *p, uint64_t snapshot, uint64_t 
 {
 	FAIL_AS(p, &odd_snapshot, .at = { applied, snapshot }, .n = { r->index, r->term, r->digest }, .text = { expected });
 }
+#define fail_snapshot(p, ...) fail_snapshot(CHECK_HERE(p), __VA_ARGS__)
 
 static const char *right_snapshot(struct play *p, int64_t index, int64_t term, int64_t digest, int node)
 {

@@ -56,5 +56,6 @@ int64_t report_number(struct slice body, const char *key);
 struct slice report_text(struct play *, struct slice body, const char *key);
 /* Ends the test: a key is missing, or of another kind. `shape` is how the report is to look. */
 _Noreturn void fail_report(struct play *, const struct event *, const char *shape, const char *wrong);
+#define fail_report(p, ...) fail_report(CHECK_HERE(p), __VA_ARGS__)
 
 #endif

@@ -357,6 +357,7 @@ static _Noreturn void fail_stamp(struct play *p, const struct stamps *s, const s
 	tell_way(p, s->rule, way, ARRAY_LEN(way), entry, &f);
 	play_fail(p, &f);
 }
+#define fail_stamp(p, ...) fail_stamp(CHECK_HERE(p), __VA_ARGS__)
 
 static _Noreturn void fail_guess(struct play *p, const struct stamps *s, const struct stamp *b, int entry, int64_t most)
 {

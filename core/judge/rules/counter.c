@@ -214,6 +214,7 @@ static _Noreturn void fail_guess(struct play *p, const struct counter *c, const 
 	blame(p, c, g->wrong, read, g->add, &f);
 	play_fail_ops(p, (const struct op *const[]){ read, g->add }, 2, f);
 }
+#define fail_guess(p, ...) fail_guess(CHECK_HERE(p), __VA_ARGS__)
 
 /* No single add explains the value. */
 static _Noreturn void fail_several(struct play *p, const struct counter *c, const struct op *read, const struct sums *s)

@@ -501,6 +501,7 @@ static _Noreturn void fail_cause(struct play *p, const struct room *r, const str
 			CLAIM(y->op->call_seq, play_text(p, "then got %s", second)),
 			CLAIM_WRONG(t->read->return_seq, play_text(p, "delivered %s first", second)) });
 }
+#define fail_cause(p, ...) fail_cause(CHECK_HERE(p), __VA_ARGS__)
 
 /* `place` is that of this list. What stood there before was looked at before. A value that was given several times has
  * no known origin, so it has no known causes; it is a cause only through a list that showed it. */

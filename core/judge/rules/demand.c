@@ -74,6 +74,7 @@ static _Noreturn void fail_demand(struct play *p, int node, const struct sock *s
 	}
 	play_fail(p, f);
 }
+#define fail_demand(p, ...) fail_demand(CHECK_HERE(p), __VA_ARGS__)
 
 static _Noreturn void fail_at(struct play *p, int node, const struct sock *s, const struct demand *d, const char *seen)
 {
@@ -85,6 +86,7 @@ static _Noreturn void fail_at(struct play *p, int node, const struct sock *s, co
 	};
 	fail_demand(p, node, s, &f);
 }
+#define fail_at(p, ...) fail_at(CHECK_HERE(p), __VA_ARGS__)
 
 struct node_ref {
 	const struct play *p;
@@ -97,7 +99,7 @@ static bool node_is_gone(void *arg)
 	return node_exit(ref->p, ref->node) != NULL;
 }
 
-_Noreturn void sock_fail(struct play *p, const struct sock *s, const struct demand *d, const char *seen)
+_Noreturn void (sock_fail)(struct play *p, const struct sock *s, const struct demand *d, const char *seen)
 {
 	/* The end of a node becomes known a moment after that of its connections. */
 	if (sock_state(s) != SOCK_OPEN)
@@ -231,7 +233,7 @@ void need_end(struct play *p, struct sock *s, struct slice want, int64_t idle_ms
 		sock_fail(p, s, d, seen);
 	sock_take(s, want.n);
 }
-_Noreturn void sock_fail_node(struct play *p, int node, const struct demand *d, const char *seen)
+_Noreturn void (sock_fail_node)(struct play *p, int node, const struct demand *d, const char *seen)
 {
 	fail_at(p, node, NULL, d, seen);
 }

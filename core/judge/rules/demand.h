@@ -28,8 +28,10 @@ void demand_watch(struct play *, const struct event *);
 
 /* --- for a demand of one's own --- */
 _Noreturn void sock_fail(struct play *, const struct sock *, const struct demand *, const char *seen);
+#define sock_fail(p, ...) sock_fail(CHECK_HERE(p), __VA_ARGS__)
 /* About no single connection. */
 _Noreturn void sock_fail_node(struct play *, int node, const struct demand *, const char *seen);
+#define sock_fail_node(p, ...) sock_fail_node(CHECK_HERE(p), __VA_ARGS__)
 /* What came instead of `want`; NULL when it came. */
 const char *say_instead(struct play *, const struct sock *, struct slice want, int64_t idle_ms);
 /* Why nothing more comes: "the node closed the connection". */

@@ -219,6 +219,7 @@ static _Noreturn void fail_core(struct play *p, const struct object *o, const st
 	cite_update(p, only_reads ? context.newer : NULL, &f);
 	play_fail_ops(p, ops, n, f);
 }
+#define fail_core(p, ...) fail_core(CHECK_HERE(p), __VA_ARGS__)
 
 static _Noreturn void fail_order(struct play *p, const struct object *o, struct order_search *s,
 	const struct lin_history *story, const struct lin_history *all)

@@ -568,6 +568,7 @@ static _Noreturn void fail_lost(struct play *p, const struct replica_run *run, c
 		say_time(p, last->return_ns), way);
 	play_fail_ops(p, NULL, 0, f); /* which puts the evidence in order */
 }
+#define fail_lost(p, ...) fail_lost(CHECK_HERE(p), __VA_ARGS__)
 
 /* The example is a value whose way can be told, if there is one among the first few. */
 static void need_all(struct play *p, const struct replica_run *run)

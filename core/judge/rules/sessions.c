@@ -150,6 +150,7 @@ static _Noreturn void fail_session(const struct checker *c, const struct access 
 		.subject = subject_in_request(p, read->op, "key"),
 		.claims = { first, claim_wrong_result(p, read->op, "value") });
 }
+#define fail_session(c, ...) (CHECK_HERE((c)->p), fail_session((c), __VA_ARGS__))
 
 /* Walks back through the session. If it saw the read's version, then another, and now the first again, the session has
  * gone backwards whichever of the two is newer. */

@@ -250,6 +250,7 @@ static _Noreturn void fail_format(struct play *p, const struct op *op, const cha
 		.seen = play_text(p, "the request was %s, and %s", play_quote(p, op->request), say_answer(p, op)),
 		.property = "reply format");
 }
+#define fail_format(p, ...) fail_format(CHECK_HERE(p), __VA_ARGS__)
 
 static void take_reply(struct play *p, const struct op *op, struct record *r)
 {

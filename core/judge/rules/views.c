@@ -190,6 +190,7 @@ static _Noreturn void fail_list(struct views_run *r, const struct op *op, struct
 			f.evidence[k++] = proof[i];
 	play_fail_ops(r->p, OPS(op), f);
 }
+#define fail_list(r, ...) (CHECK_HERE((r)->p), fail_list((r), __VA_ARGS__))
 
 /* --- who is gone is missed --- */
 
@@ -523,6 +524,7 @@ static _Noreturn void fail_false(struct views_run *r, const struct op *op, int w
 	}
 	fail_list(r, op, f, (uint64_t[]){ turn, loss, dropped }, 3);
 }
+#define fail_false(r, ...) (CHECK_HERE((r)->p), fail_false((r), __VA_ARGS__))
 
 static _Noreturn void fail_missing(struct views_run *r, const struct op *op, int whom, const char *rule)
 {
@@ -532,6 +534,7 @@ static _Noreturn void fail_missing(struct views_run *r, const struct op *op, int
 		.seen = play_text(r->p, "%s is missing from %s", name, list),
 		.property = NULL /* fail_false finds it */ });
 }
+#define fail_missing(r, ...) (CHECK_HERE((r)->p), fail_missing((r), __VA_ARGS__))
 
 /* By the machine's clock any answer may come late, and where a node may give up who is silent for a moment, it may. */
 static bool is_hasty(const struct views_run *r)
