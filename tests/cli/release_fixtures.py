@@ -22,6 +22,16 @@ JSON_COMMANDS = ("list --json", "test echo -t three-nodes --json - -- false", "t
 FILES = {"grade.json": '{"labs": {"echo": 40}, "late": {"off_a_day": 10, "free_days": 1, "days": {"python": 3}}}',
          "history.jsonl": '{"process": 1, "type": "invoke", "f": "read", "value": null}\n'
                           '{"process": 1, "type": "ok", "f": "read", "value": 1}\n'}
+ATTACK = "load on\ngo 300\nisolate n3\nn1 cp_write value=77\nload off\nn3 cp_read\nsave attack.scenario\n"
+UNREPLICATED = """import json, sys
+value = None
+for line in sys.stdin:
+    message = json.loads(line)
+    body = message["body"]
+    value = body.get("value", value)
+    reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"], "value": value}
+    print(json.dumps({"src": message["dest"], "dest": message["src"], "body": reply}), flush=True)
+"""
 
 
 def key_paths(value, path=""):
@@ -60,6 +70,13 @@ def make_workspace(program, solution):
     shutil.copytree(solution, folder / "echo", ignore=shutil.ignore_patterns("go.mod"), dirs_exist_ok=True)
 
 
+def save_attack(program):
+    """Releases that have no live checks refuse some of this."""
+    write(Path(), {"unreplicated.py": UNREPLICATED})
+    run(program, *"run cap -f sim -n 3 --store attack.db -- python3 unreplicated.py".split(), typed=ATTACK,
+        status=None)
+
+
 def record(tree):
     def old(words, cwd=".", status=0):
         return run(tree / "build/dlab", *words.split(), cwd=cwd, status=status).stdout
@@ -79,6 +96,7 @@ def record(tree):
         write(Path("course"), course(WITH_SCENARIOS + OWN_LAB))
         old("new-lab shop", "course")
         old("new student --course course")
+    save_attack(tree / "build/dlab")
     labs = json.loads(old("list --json", "python"))["labs"]
     Path("interface.json").write_text(json.dumps({
         "commands": commands, "demos": listed(old("demo")),

@@ -166,5 +166,17 @@ class Ninth(Eighth):
     commit = "ac90fe6e"
 
 
+class Tenth(Ninth):
+    commit = "6bdd0f5d"
+
+    def test_a_saved_attack_breaks_only_its_victim(self):
+        self.work = self.folder
+        self.assertRegex(self.dlab("demo attack.scenario --plain -- python3 unreplicated.py"),
+                         "Rule broken.*linearizability")
+        reference = ROOT / "solutions/cap/python/cap.py"
+        self.assertNotIn("Rule broken", self.dlab(*"demo attack.scenario --plain -- python3".split(), reference))
+        self.assertIn("cp_read_ok", self.dlab("replay attack.db"))
+
+
 if __name__ == "__main__":
     main()

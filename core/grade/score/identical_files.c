@@ -14,7 +14,8 @@ static const char released_sdk_files[] =
 	"1d651665 143794f1 a36fdedd 5ce9031e 8187ff25 e781aa58 184787b8 457a3373 5717c22b 72f88a6f 17942f53 8b7c93fe "
 	"4d0a5fa6 e6ec81d7 288c2a94 a6f00f37 dc17ddc4 ee5ad8a8 a25ba710 c2a029c0 a639dc8f 75f85232 f4e7d573 ebbf549f "
 	"9dd5ab35 e1302ba8 b15e7f22 5bf151cf ae5ce53d c7e4ab27 87d783e5 898fd81a 9a1be651 873e9639 123ded34 bca61e9f "
-	"67bea4dc 7204c5b4 27a71569 5dc81f03 51ae3b2b 6867caf4 14456f28 466d4c64 592e1962 748ee389 f610d4ae";
+	"67bea4dc 7204c5b4 27a71569 5dc81f03 51ae3b2b 6867caf4 14456f28 466d4c64 592e1962 748ee389 f610d4ae 1bba1d66 "
+	"82e82e78 b689ad62 d59cd211 e08d63fc eea232d8";
 /* The same for the last release's starters that have changed, with those of challenge mode. That test cannot find the
  * ones that dlab generates. */
 static const char released_starters[] =
