@@ -3,6 +3,7 @@ reads, with repeated values and a partition. The same script runs with and witho
 one checks nothing. The nodes are the C references, beside which the checks weigh most."""
 import os
 import pathlib
+import statistics
 import subprocess
 import sys
 
@@ -12,6 +13,7 @@ sys.path.insert(0, str(ROOT / "tests"))
 from live_traffic import CLUSTERS, traffic  # noqa: E402
 
 GOAL, SECONDS = 0.2, 2 if TINY else int(os.environ.get("BENCH_SECONDS", "600"))
+PAIRS = 1 if TINY else 3  # two runs of the same script can differ by as much as the checks cost
 NAMES = os.environ.get("BENCH_LABS", "cap" if TINY else "cap chat quorum crdt raft-kv").split()
 DLAB = pathlib.Path(os.environ.get("BUILD", "build")).resolve() / "dlab"
 
@@ -34,9 +36,12 @@ def run(report, folder):
         cluster = CLUSTERS[name]
         words = [*cluster.options(), "--store", "live.db", "--", *c_node(ROOT, cluster.lab, folder)]
         script = traffic(cluster, SECONDS, faults=[("isolate n3", "heal")]) + "state\n"
-        unchecked, checked = cost(words, script, folder), cost([cluster.lab, *words], script, folder)
-        if not still_checks(folder):
-            sys.exit(f"bench: {name} did not finish with all of its checks")
-        share = 1 - unchecked / checked
+        shares = []
+        for _ in range(PAIRS):
+            unchecked, checked = cost(words, script, folder), cost([cluster.lab, *words], script, folder)
+            if not still_checks(folder):
+                sys.exit(f"bench: {name} did not finish with all of its checks")
+            shares.append(1 - unchecked / checked)
+        share = statistics.median(shares)
         report.at_most(f"checking {name} live: share of the CPU time", round(share, 2), GOAL,
-                       f"{share:.0%} of {checked:.1f} s")
+                       f"{share:.0%} of {checked:.1f} s ({min(shares):.0%} to {max(shares):.0%})")
