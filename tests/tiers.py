@@ -18,6 +18,9 @@ SOAK_LABS = ("broadcast", "two-phase-commit")  # the sample of sweeps that take 
 MAIN_PATHS = ("run.sh", "learn.sh", "replay.sh", "screen.sh", "check.sh", "test_maelstrom.py", "test_scenarios.py",
               "test_grade_scenarios.py", "test_tiers.py", "boards.sh", "steps.sh")
 SOAK_ONLY = ("threads.sh", "test_grade_course_cases.py", "test_grade_own_lab.py", "test_own_lab_soak.py")
+# Too slow for a plain `make test`, but every plain `.ci/run` runs them, with ONLY=costly.
+COSTLY = ("cli/test_maelstrom.py", "cli/test_scenarios.py", "cli/boards.sh", "test_check_linear", "test_shrink",
+          "test_board", "test_controls", "test_store", "test_vtime")
 
 
 class Suite(NamedTuple):
@@ -30,6 +33,7 @@ class Suite(NamedTuple):
     labs: tuple = ()       # the labs that it checks, which follow the command as arguments
     group: str = ""        # the suites of a group need a long build, so they belong to one share
     by_name: bool = False  # it runs only if it or one of its labs is named
+    narrows: bool = False  # if labs are named together with it, it checks only those, and they select nothing else
     endless: bool = False  # it keeps its own progress, and has more to do after a pass
 
 
@@ -71,10 +75,12 @@ def lab_ids():
 def quick():
     """`make test`. It needs a C compiler and Python, and no other language."""
     yield script("labs/check-labs.py", "--sample", name="labs, a sample")
+    yield script("labs/check-labs.py", "--texts", name="labs, their texts", labs=lab_ids(), by_name=True)
     yield script("labs/check-labs.py", "--short", name="labs, by name", minutes=60, labs=lab_ids(), by_name=True)
-    yield script("labs/check-labs.py", "--cheapest", name="labs, the cheapest wrong nodes", minutes=45, by_name=True)
-    yield from (script(f"cli/{name}") for name in MAIN_PATHS)
-    yield from unit_tests(BUILD)
+    yield script("labs/check-labs.py", "--cheapest", name="labs, the cheapest wrong nodes", minutes=45, by_name=True,
+                 narrows=True)
+    for suite in (*(script(f"cli/{name}") for name in MAIN_PATHS), *unit_tests(BUILD)):
+        yield suite._replace(name=f"{suite.name}, costly", by_name=True) if suite.name in COSTLY else suite
     yield script("tools/layers.py", name="layers")
 
 
@@ -233,6 +239,8 @@ def choose(suites, names):
         if not found:
             raise LookupError(name)
         whole.update(found)
+    if any(suite.narrows for suite in suites if suite.name in whole):
+        return [s._replace(labs=tuple(sorted(labs))) if s.narrows else s for s in suites if s.name in whole]
     return select(suites, whole, labs)
 
 

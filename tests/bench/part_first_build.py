@@ -1,4 +1,4 @@
-"""The processor time of `make try` in a new checkout of HEAD, and of `make test` after it, against release 0.6.0.
+"""The processor time of `make try` in a new checkout of HEAD, and of `make test` after it, against release 0.9.0.
 
 Both run on two cores. Packages are already installed.
 """
@@ -8,8 +8,8 @@ import time
 
 from timing import ROOT, TINY, cpu_seconds, on_two_cores
 
-BASELINE = "1f8711c4"
-GOALS = {"try": 0.65, "test": 0.7}
+BASELINE = "6bdd0f5d"
+TARGETS, GOAL = ("try", "test"), 0.75
 
 
 def time_targets(commit, tree):
@@ -18,7 +18,7 @@ def time_targets(commit, tree):
     archive = subprocess.check_output(["git", "archive", commit], cwd=ROOT)
     subprocess.run(["tar", "-x", "-C", tree], input=archive, check=True)
     times = {}
-    for target in GOALS:
+    for target in TARGETS:
         began, cpu = time.monotonic(), cpu_seconds()
         done = subprocess.run(["make", "help" if TINY else target], cwd=tree, preexec_fn=on_two_cores, text=True,
                               env={"PATH": os.environ["PATH"], "HOME": str(tree)}, stdin=subprocess.DEVNULL,
@@ -34,7 +34,9 @@ def run(report, folder):
         report.line(f"make try and make test against {BASELINE}", "not measured: the commit is not in the git history")
         return
     baseline, head = (time_targets(commit, folder / commit) for commit in (BASELINE, "HEAD"))
-    for target, goal in GOALS.items():
+    for target in TARGETS:
         (before, _), (now, wall) = baseline[target], head[target]
-        report.at_most(f"make {target}, processor time against {BASELINE}", now / before, goal,
-                       f"{now:.0f} s, was {before:.0f} s: {now / before:.2f} times; {wall:.0f} s of wall time")
+        report.line(f"make {target}, processor time against {BASELINE}",
+                    f"{now:.0f} s, was {before:.0f} s: {now / before:.2f} times; {wall:.0f} s of wall time")
+    before, now = (sum(cpu for cpu, _ in times.values()) for times in (baseline, head))
+    report.at_most("both together", now / before, GOAL, f"{now / before:.2f} times")

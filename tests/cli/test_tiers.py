@@ -72,8 +72,12 @@ class Tiers(unittest.TestCase):
     def test_a_name_is_a_lab_or_part_of_a_name(self):
         def chosen(*names):
             return work(tiers.choose(list(tiers.quick()), names))
-        self.assertEqual(chosen("raft"), [("labs, by name", "raft")])
-        self.assertEqual(chosen("raft-kv", "raft_rul"), [("labs, by name", "raft-kv"), ("test_raft_rules", "")])
+        self.assertEqual(chosen("raft"), [("labs, their texts", "raft"), ("labs, by name", "raft")])
+        self.assertEqual(chosen("cheapest", "raft"), [("labs, the cheapest wrong nodes", "raft")])
+        self.assertEqual(chosen("cheapest"), [("labs, the cheapest wrong nodes", "")])
+        self.assertEqual(len(chosen("costly")), len(tiers.COSTLY))
+        self.assertFalse(set(chosen("costly")) & set(chosen()))
+        self.assertEqual(chosen("raft-kv", "raft_rul")[1:], [("labs, by name", "raft-kv"), ("test_raft_rules", "")])
         self.assertNotIn(("labs, by name", "raft"), chosen())
         self.assertRaises(LookupError, chosen, "raft", "no such suite")
 
@@ -107,7 +111,7 @@ class Tiers(unittest.TestCase):
             self.assertEqual(targets("2/3"), "test-all SHARE=2/3")
             for words in [], ["1/3"]:
                 self.assertRegex(targets(*words),
-                                 r"^test .* test ONLY=cheapest test-docker test-all SHARE=\d+/\d+ -k run-lint$")
+                                 r"^test .* test ONLY=cheapest costly test-docker test-all SHARE=\d+/\d+ -k run-lint$")
             for share in "0/3", "4/3", "3", "":
                 self.assertEqual(targets(share, status=2), "")
                 run("python3", tiers.TESTS / "suites.py", "--list", "--share", share, status=2)

@@ -26,7 +26,7 @@ By default it checks all of that, with every storm and as many further seeds as 
 --cheapest runs one wrong solution or row for each place. --record finds the seeds and the cheapest nodes again.
 --verdicts prints what each wrong solution is told, to be read.
 
-usage: check-labs.py [--sample | --short | --ci | --quick | --wrong | --cheapest | --record] [--verdicts] [--times N]
+usage: check-labs.py [--sample | --texts | --short | --ci | --quick | --wrong | --cheapest | --record] [--verdicts] [--times N]
                      [LAB...] [--only NODE...]
 It ends with a line `N passed, N failed`.
 """
@@ -81,6 +81,7 @@ class Depth(NamedTuple):
     languages: tuple = ()     # references that play seed 1 of each test
     all_storms: tuple = ()    # references that also get a plain `dlab test`, with all its storms
     starters: int = 0         # in so many languages, which the labs take in turns
+    any_wrong: bool = True
     all_wrong: bool = False   # otherwise only the first wrong solution
     cheapest: bool = False    # of those, only the ones in the record of places
     texts: bool = True        # the lesson, the hints and the other pages
@@ -95,7 +96,8 @@ class Depth(NamedTuple):
 
 DEPTHS = {
     "sample": Depth(languages=("c",), recorded=True, optimization="-O0"),
-    "short": Depth(briefly=("c",), all_wrong=True, recorded=True, rerun_one_in=12, optimization="-O1"),
+    "texts": Depth(any_wrong=False, recorded=True),
+    "short": Depth(briefly=("c",), all_wrong=True, texts=False, recorded=True, rerun_one_in=12, optimization="-O1"),
     "ci": Depth(("c", "go"), all_storms=("c",), briefly=("python", "right"), starters=1, all_wrong=True, recorded=True,
                 rerun_one_in=12, search=True, optimization="-O1"),
     "quick": Depth(LANGUAGES, starters=len(STARTERS), all_wrong=True, real_time=True),
@@ -408,6 +410,8 @@ def wrong_solutions(tally, lab):
 
 def wrong_nodes(tally, lab, options):
     """The wrong solutions and rows that these options run."""
+    if not options.depth.any_wrong:
+        return []
     nodes = [*wrong_solutions(tally, lab), *rows.read(ROOT / "tests/wrong" / lab.id)]
     if options.only:
         nodes = [node for node in nodes if node.name.removesuffix(".py") in options.only]
@@ -522,7 +526,8 @@ def read_options():
     parser = argparse.ArgumentParser()
     depths = parser.add_mutually_exclusive_group()
     for name, text in (("sample", "the texts, the C reference on one test of each part, and one wrong solution"),
-                       ("short", "the texts, the C reference with a few storms, and every wrong solution"),
+                       ("texts", "the lesson, the hints and the rules"),
+                       ("short", "the C reference with a few storms, and every wrong solution"),
                        ("ci", "the C reference with all storms, every other correct node with a few, and every wrong one"),
                        ("quick", "seed 1, and nothing by the wall clock that need not be"),
                        ("wrong", "the texts, and every wrong solution with its recorded seed"),
