@@ -3,7 +3,7 @@
 import json
 import re
 
-from harness import ROOT, Case, main
+from harness import ROOT, SOAK, Case, main
 
 
 class SearchCase(Case):
@@ -116,6 +116,15 @@ class Installed(SearchCase):
                                ("Sybil attack", "guide overlays"), ("fencing tokens", "guide lock fence"),
                                ("Sentinel", "guide redis-sentinel"), ("Amdahl", "guide glossary")):
             self.assertIn(command, self.found(query)[:3], query)
+
+    def test_a_chinese_or_japanese_name_finds_its_lab(self):
+        self.env = {}
+        glossary = (ROOT / "stages/manual/glossary.md").read_text()
+        subjects = dict(re.findall(r"\*\*: `dlab guide (.*)`\n  (.+ / .+ / .+)", glossary))
+        self.assertCountEqual(subjects, [lab["id"] for lab in json.loads(self.dlab("list --json"))["labs"]])
+        for lab in subjects if SOAK else ("lock", "cap"):
+            for name in set(re.split(", | / ", subjects[lab])):
+                self.assertIn(f"guide {lab}", self.found(name)[:3], name)
 
     def test_a_beginners_question_finds_its_page(self):
         self.env = {}

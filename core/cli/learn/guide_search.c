@@ -95,6 +95,10 @@ static struct slice take_until_heading(const struct searched_page *p, struct sli
 
 static char *command_that_shows(const struct searched_page *p, struct slice chapter, struct slice body)
 {
+	if (p->has_entries && slice_starts_with(body, "**: `dlab guide ")) { /* the subject of a lab */
+		const char *command = body.s + strlen("**: `");
+		return xasprintf("%.*s", (int)strcspn(command, "`\n"), command);
+	}
 	const char *part = "";
 	for (const struct part *at = NULL; p->lab && (at = catalogue_next_part(p->lab, at));)
 		if (slice_is(guide_part_named(chapter), at->id))
@@ -106,7 +110,7 @@ static char *command_that_shows(const struct searched_page *p, struct slice chap
 /* Frees the page's text. Returns false if it has none, because it could not be read. */
 static bool index_page(struct section_index *x, struct searched_page *p)
 {
-	struct slice rest = buf_as_slice(&p->text), chapter = SLICE("");
+	struct slice rest = slice_of(buf_cstr(&p->text)), chapter = SLICE("");
 	bool has_text = rest.n > 0;
 	while (rest.n) {
 		struct slice heading = leading_heading(p, rest);
