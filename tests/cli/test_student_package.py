@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """What `dlab course package` gives students has no solution, hidden test or extension.
 
-To be quick, it records one demo. package/test_course_package.py searches a package with all of them, and uses it."""
+package/test_course_package.py also uses the package as a student does."""
+import functools
 import gzip
 import io
 import os
@@ -17,6 +18,7 @@ from harness import BUILD, DLAB, ROOT, Case, main, run
 def course_with_secrets():
     text = WITH_SCENARIOS + "extension: extended@example.org +1 day\n# SECRET-COMMENT\n" + OWN_LAB
     return {**course(text), **own_lab(), "notes.txt": "SECRET-NOTES",
+            "lessons/echo.md": "# Echo\n\nWatch `dlab demo exactly-once-wrong`.\n",
             "grade.json": '{"late": {"days": {"SECRET-LATE": 1}}}'}
 
 
@@ -73,12 +75,22 @@ class StudentPackage(Case):
     def test_nothing_leaks(self):
         run("make", "-s", "install", f"BUILD={os.path.relpath(BUILD, ROOT)}", "-o", os.path.relpath(DLAB, ROOT),
             f"DESTDIR={self.folder}", "PREFIX=/usr", cwd=ROOT)
-        for demo in self.folder.glob("usr/share/dlab/stages/*/*/*.scenario"):
-            if demo.stem != "split-brain":
-                demo.unlink()
         write(self.folder / "course", course_with_secrets())
         run("usr/bin/dlab", "course", "package", "course", "--url", "https://example.org/a.tar.gz", cwd=self.folder)
         check_packages(self, self.folder)
+        self.check_demos()
+
+    def check_demos(self):
+        """Students get those of the assigned labs, and the one that the lesson mentions."""
+        run("tar", "-xzf", "packages/students/dlab-course.tar.gz", cwd=self.folder)
+        expected = {"exactly-once-wrong", *(path.stem for path in ROOT.glob("stages/*/echo/*.scenario"))}
+        self.assertEqual({path.stem for path in self.folder.glob("dlab-course/share/dlab/recordings/*")}, expected)
+        demo = functools.partial(run, "dlab-course/bin/dlab", "demo", cwd=self.folder)
+        listed = set(re.findall(r"^  (\S+)", demo().stdout, re.M))
+        self.assertLessEqual(expected, listed)
+        self.assertNotIn("split-brain", listed)
+        demo("exactly-once-wrong", "--plain")
+        self.assertIn("no recording of that demo", demo("split-brain", status=3).stderr)
 
 
 if __name__ == "__main__":

@@ -76,10 +76,8 @@ class Packages(unittest.TestCase):
         self.put("student/labs", {"echo/echo.py": work()["echo/echo.py"]})
         self.run_as_user("dlab-course", "student/labs", "dlab", "test", "echo", "--test", "restart", "--seed", "5")
         self.run_as_user("dlab-course", "student/labs", "dlab", "test", "shop", "--test", "sell-calm", status=1)
-        for demo in "shop", "split-brain":
+        for demo in "shop", "exactly-once-wrong":
             self.run_as_user("dlab-course", "student/labs", "dlab", "demo", demo)
-        recordings = {p.stem for p in (self.top / "dlab-course/share/dlab/recordings").iterdir()}
-        self.assertEqual(recordings, {p.stem for p in ROOT.glob("stages/*/*/*.scenario")})
 
     def autograde(self, archive, submission, email="a@example.org"):
         """As root if possible, as on Gradescope, and with a dlab that has no solutions."""

@@ -57,7 +57,8 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 static int list(const struct demo_list *demos)
 {
 	for (size_t i = 0; i < demos->n; i++)
-		printf("  %-20s %s\n", demos->demo[i]->name, demos->demo[i]->summary);
+		if (demo_is_installed(demos->demo[i]))
+			printf("  %-20s %s\n", demos->demo[i]->name, demos->demo[i]->summary);
 	printf("`dlab demo NAME` plays a demo; `dlab demo --notes` in a second terminal shows the speaker's notes.\n");
 	return *demos->problem.text ? cmd_world(&demos->problem) : EXIT_PASSED;
 }
@@ -196,6 +197,9 @@ static int play_bundled(const struct scenario *d, const struct options *o, const
 	struct err why;
 	if (words->after && !o->notes)
 		warn_of_bundled_node(d, app_can_draw() && !o->plain && !o->automatic && !o->check && !o->record.file);
+	if (!words->after && !o->notes && !demo_is_installed(d))
+		return cmd_world(&(struct err){ "this installation has no reference solutions, and no recording of that demo; "
+			"`dlab demo` lists those that it can play" });
 	bool lacks_servers = demo_lacks_servers(d, &why);
 	if (lacks_servers && needs_nodes(o, words, d->seed)) /* docker installs them, and sim says what is missing */
 		return play(d, o, words->after);

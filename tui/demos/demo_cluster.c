@@ -157,16 +157,28 @@ static char *recording_of_folder(const struct scenario *s)
 	return can_run || !slice_is(slice_of(strrchr(s->path, '/')), "/demo.scenario") ? NULL : beside_file(s, "demo.db");
 }
 
+static bool has_its_nodes(const struct scenario *s)
+{
+	char *own = s->node ? beside_file(s, s->node) : NULL;
+	bool found = own || s->command || reference_check_installed(&(struct err){ "" }) == 0;
+	free(own);
+	return found;
+}
+
+bool demo_is_installed(const struct scenario *s)
+{
+	char *recording = demo_recording(s);
+	bool found = recording || has_its_nodes(s) || (s->lab && registry_folder(s->lab));
+	free(recording);
+	return found;
+}
+
 char *demo_recording(const struct scenario *s)
 {
-	struct err ignored;
 	if (s->lab && registry_folder(s->lab))
 		return recording_of_folder(s);
-	char *own = s->node ? beside_file(s, s->node) : NULL;
-	bool can_run = own || s->command || reference_check_installed(&ignored) == 0;
-	char *home = can_run ? NULL : dlab_home(&ignored);
+	char *home = has_its_nodes(s) ? NULL : dlab_home(&(struct err){ "" });
 	char *path = home ? xasprintf("%s/recordings/%s.db", home, s->name) : NULL;
-	free(own);
 	free(home);
 	if (path && file_exists(path))
 		return path;

@@ -6,6 +6,7 @@
 #include "course_copy.h"
 #include "course_lesson.h"
 #include "course_view.h"
+#include "demo_cluster.h"
 #include "files.h"
 #include "guide.h"
 #include "lesson_files.h"
@@ -62,11 +63,16 @@ static int add_course(struct site *s, const char *home, struct err *e)
 	return rc;
 }
 
-static void drop_demos_of_other_labs(struct demo_list *demos)
+static bool is_in_course(const struct scenario *demo)
+{
+	return !demo->lab || course_lab(demo->lab);
+}
+
+static void filter_demos(struct demo_list *demos, bool (*keep)(const struct scenario *))
 {
 	size_t n = 0;
 	for (size_t i = 0; i < demos->n; i++) {
-		if (!demos->demo[i]->lab || course_lab(demos->demo[i]->lab))
+		if (keep(demos->demo[i]))
 			demos->demo[n++] = demos->demo[i];
 		else
 			scenario_free(demos->demo[i]);
@@ -152,10 +158,11 @@ int site_open(struct site *s, bool challenge, bool demos, struct err *e)
 	free(home);
 	if (demos)
 		demo_list_open(&s->demos);
+	filter_demos(&s->demos, demo_is_installed);
 	if (rc != 0 || add_manual(s, e) != 0 || add_capstone(s, e) != 0 || add_case_studies(s, demos, e) != 0)
 		return -1;
 	if (course_followed())
-		drop_demos_of_other_labs(&s->demos);
+		filter_demos(&s->demos, is_in_course);
 	return *s->demos.problem.text ? err_set(e, "%s", s->demos.problem.text) : 0;
 }
 

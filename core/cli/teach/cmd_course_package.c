@@ -59,7 +59,7 @@ static int write_for_students(const struct packaging *p, struct err *e)
 	if (course_copy_write(p->course, COURSE_FOR_STUDENTS, copy, e) != 0 ||
 	    own_labs_package(p->course, copy, p->scratch, e) != 0 ||
 		lab_search_restrict((const char *[]){ NULL }, e) != 0 ||
-	    demo_recordings_make(recordings, e) != 0)
+	    demo_recordings_make(p->course, recordings, p->scratch, e) != 0)
 		return -1;
 	return student_package_write(copy, recordings, below(p, p->scratch, "students/" STUDENT_PACKAGE ".tar.gz"), e);
 }

@@ -1,13 +1,18 @@
 #include "demo_recordings.h"
 
-#include <fnmatch.h>
+#include <ctype.h>
 #include <stdlib.h>
-#include <unistd.h>
 
 #include "file_list.h"
 #include "files.h"
+#include "lesson_files.h"
+#include "markdown_source.h"
+#include "registry.h"
+#include "scenario_files.h"
 #include "subprocess.h"
 #include "workspace.h"
+
+enum { LESSON_BYTES_MAX = 1 << 22 };
 
 int demo_record(const char *scenario, const char *to, const char *scratch, struct err *e)
 {
@@ -15,33 +20,62 @@ int demo_record(const char *scenario, const char *to, const char *scratch, struc
 	return dlab_run_quietly(argv, scratch, e) == 0 ? 0 : err_set(e, "cannot record the demo %s", scenario);
 }
 
-static int record_all(struct arena *a, const char *home, const char *folder, struct err *e)
+/* Appends the course's own version of a lesson, or else the original. A lab need not have either. */
+static void read_lesson(struct course *c, const char *lab, struct buf *text)
 {
-	const char *stages = path_join(a, home, "stages"), *scratch = arena_printf(a, "%s.scratch", folder);
-	struct file_list files = file_list_tree(a, stages);
-	int rc = folder_make(folder, e) == 0 ? folder_make(scratch, e) : -1;
-	for (size_t i = 0; i < files.n && rc == 0; i++) {
-		const char *name = path_name(files.path[i]);
-		if (fnmatch("*/*/*.scenario", files.path[i], FNM_PATHNAME) == 0)
-			rc = demo_record(path_join(a, stages, files.path[i]),
-				arena_printf(a, "%s/%.*s.db", folder, (int)(path_extension(name) - name), name), scratch, e);
-	}
-	tree_remove(scratch, &(struct err){ "" });
-	return rc;
+	struct err ignored;
+	glob_t original;
+	const char *own = arena_printf(&c->arena, "%s/lessons/%s.md", c->folder, lab);
+	if (!file_exists(own) && registry_folder(lab))
+		own = path_join(&c->arena, registry_folder(lab), "guide.md");
+	if (markdown_source_read(own, LESSON_BYTES_MAX, text, &ignored) == 0 ||
+	    lesson_files_find(&original, lab, "guide.md", &ignored) != 0)
+		return;
+	if (original.gl_pathc)
+		file_read(original.gl_pathv[0], LESSON_BYTES_MAX, text, &ignored);
+	globfree(&original);
 }
 
-int demo_recordings_make(const char *folder, struct err *e)
+static bool is_assigned(struct course *c, const char *lessons, const struct scenario *demo)
 {
-	struct arena a;
-	char *named = dlab_home(e), *home = named ? realpath(named, NULL) : NULL;
-	int rc = named && !home ? err_errno(e, "cannot find %s", named) : -1;
-	arena_init(&a);
-	if (home && file_is_folder(path_join(&a, home, "recordings")))
-		rc = folder_copy_new(path_join(&a, home, "recordings"), folder, NULL, e);
-	else if (home)
-		rc = record_all(&a, home, folder, e);
-	arena_done(&a);
+	if (!demo->lab || registry_folder(demo->lab)) /* it brings its own node or recording */
+		return false;
+	for (size_t i = 0; i < c->n; i++)
+		if (strcmp(c->assignments[i].lab_id, demo->lab) == 0)
+			return true;
+	const char *command = arena_printf(&c->arena, "dlab demo %s", demo->name);
+	for (const char *at = lessons; (at = strstr(at, command));) {
+		at += strlen(command);
+		if (!isalnum((unsigned char)*at) && *at != '-')
+			return true;
+	}
+	return false;
+}
+
+static int add_recording(struct arena *a, const struct scenario *demo, const char *folder, const char *scratch,
+	struct err *e)
+{
+	char *home = dlab_home(e);
+	if (!home)
+		return -1;
+	const char *installed = arena_printf(a, "%s/recordings/%s.db", home, demo->name);
+	const char *to = path_join(a, folder, path_name(installed));
 	free(home);
-	free(named);
+	return file_exists(installed) ? file_copy_new(installed, to, e) : demo_record(demo->name, to, scratch, e);
+}
+
+int demo_recordings_make(struct course *c, const char *folder, const char *scratch, struct err *e)
+{
+	struct demo_list demos;
+	struct buf lessons = BUF_EMPTY;
+	for (size_t i = 0; i < c->n; i++)
+		read_lesson(c, c->assignments[i].lab_id, &lessons);
+	demo_list_open(&demos);
+	int rc = folder_make(folder, e);
+	for (size_t i = 0; i < demos.n && rc == 0; i++)
+		if (is_assigned(c, buf_cstr(&lessons), demos.demo[i]))
+			rc = add_recording(&c->arena, demos.demo[i], folder, scratch, e);
+	demo_list_close(&demos);
+	buf_done(&lessons);
 	return rc;
 }
