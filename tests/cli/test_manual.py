@@ -11,6 +11,9 @@ from pathlib import Path
 
 from harness import DLAB, ROOT, dlab, main
 
+sys.path.insert(1, str(ROOT / "tests/tools"))
+from generated_docs import GRADEBOOK, with_current_tables
+
 MANUAL = ROOT / "stages/manual"
 FENCED = re.compile(r"^```\n(.*?)^```$", re.M | re.S)
 ECHO = ["test", "echo", "-t", "one", "-j", "1"]
@@ -200,6 +203,19 @@ class Index(unittest.TestCase):
                 measured = re.search(source, (MANUAL / page).read_text(), re.M)
                 self.assertTrue(stated and measured, "reworded: update HEADLINES")
                 self.assertEqual(stated[1], measured[1])
+
+
+class Reference(unittest.TestCase):
+    def test_the_csv_columns_and_hold_codes_are_current(self):
+        page = GRADEBOOK.read_text()
+        self.assertEqual(with_current_tables(page), page, "run `make guides`")
+        self.assertEqual(re.findall(r"^\| (.*) \|  \|$", page, re.M), [], "these need a description")
+
+    def test_a_section_that_a_message_names_exists(self):
+        cited = re.findall(r'"([A-Z][^"%\n]*)" (?:in|of) `dlab guide ([a-z-]+)`', source_messages())
+        self.assertTrue(cited)
+        for section, page in cited:
+            self.assertIn(f"# {section}\n", printed("guide", page, "--raw"))
 
 
 class Glossary(unittest.TestCase):

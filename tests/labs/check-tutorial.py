@@ -39,9 +39,9 @@ SETUP = {
     "sandbox.md": SOLVED_ECHO,
     "upgrading.md": "dlab new new && mv new/* .",
 }
-# docker/run.py checks the first two. The third records every demo.
+# docker/run.py checks the first two. The third records demos.
 ELSEWHERE = {"docker.md", "real-servers.md", *([] if SOAK else ["autograders.md"])}
-USE_IT = re.compile(r"^## Use it$.*?(?=^## |\Z)", re.M | re.S)  # lessons/use_it.py runs these, with their server
+USE_IT = re.compile(r"^## Use it\b.*?(?=^## |\Z)", re.M | re.S)  # lessons/use_it.py runs these, with their server
 
 
 def blocks(text):
@@ -75,6 +75,8 @@ def check(path):
         folder = pathlib.Path(name)
         folder.chmod(0o755)  # for nodes in containers
         environment = workspace(folder)
+        if path.name == "README.md":  # as in tools/generated_docs.py
+            environment["COLUMNS"] = "80"
 
         def run(command):
             return subprocess.run(command, shell=True, cwd=folder, env=environment, text=True, check=False,
@@ -97,7 +99,8 @@ def check(path):
 
 if __name__ == "__main__":
     pages = [pathlib.Path(name) for name in sys.argv[1:]]
-    pages = pages or [ROOT / "README.md", *(page for page in sorted(MANUAL.glob("*.md")) if page.name not in ELSEWHERE)]
+    front_pages = ROOT / "README.md", ROOT / "stages/README.md"
+    pages = pages or [*front_pages, *(page for page in sorted(MANUAL.glob("*.md")) if page.name not in ELSEWHERE)]
     with concurrent.futures.ThreadPoolExecutor(2) as pool:
         list(pool.map(check, pages))
     tally.finish()

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """`dlab site`: its links and contents, and its search, answers, language switch and demos in a real browser.
 
-Without DLAB_SOAK, the site is made from a copy of stages/ that has only three demos, besides those of the
+Without DLAB_SOAK, the site is made from a copy of stages/ that has only four demos, besides those of the
 case studies. SHOTS=FOLDER saves screenshots. `SITE=FOLDER test_site.py Contents` checks an existing site."""
 import base64
 import html
@@ -23,7 +23,7 @@ from harness import ROOT, SOAK, dlab, main
 from browser import Browser, installed
 
 LAPTOP, PHONE = (1366, 760), (360, 720)
-DEMOS = ("paxos-adopt", "three-chain", "split-brain")
+DEMOS = ("paxos-adopt", "three-chain", "split-brain", "puzzle-reads")
 SUB_PATH = "/a-fork/"
 ICON = "/favicon.ico"  # a browser asks every server for it
 PRIVATE = ("solutions/**/*", "stages/**/solution/**/*", "stages/**/hints.md")
@@ -148,7 +148,14 @@ class Files(unittest.TestCase):
         self.assertEqual((listed[0], listed[-1]), (("Learn", ""), ("", "hostile")))
 
     def test_a_demo_links_back(self):
-        self.assertEqual(Page(site / "demo-three-chain.html").links, ["index.html", "demos.html", "lab-hotstuff.html"])
+        self.assertEqual(Page(site / "demo-three-chain.html").links,
+                         ["index.html#roadmap", "demos.html", "lab-hotstuff.html"])
+
+    def test_demos_are_grouped_by_stage(self):
+        groups = (site / "demos.html").read_text().split("<h2>")[1:]
+        for demo, title in ("split-brain", "consensus"), ("three-chain", "advanced"), ("zookeeper", "case studies"):
+            group, = (group for group in groups if f"demo-{demo}.html" in group)
+            self.assertIn(title, group.partition("</h2>")[0].lower())
 
     def test_each_case_study_has_its_demo(self):
         for study in ROOT.glob("stages/*/case-studies/*"):
@@ -297,8 +304,22 @@ class InBrowser(unittest.TestCase):
             self.browser.box("iframe")
             self.shot(f"demo-{size[0]}")
 
+    def test_the_first_screen_shows_the_product(self):
+        self.open("index.html?first-screen")
+        visible = self.browser.run("""Array.from(document.querySelectorAll('main a, main pre'))
+            .filter(e => e.getBoundingClientRect().top < innerHeight).map(e => e.outerHTML).join()""")
+        for text in "manual-install", "manual-workspace", "manual-course", "manual-classroom", "✗", "$ curl":
+            self.assertIn(text, visible)
+
+    def test_a_puzzle_says_how_to_play_before_its_solution(self):
+        self.open("demo-puzzle-reads.html#play")
+        self.browser.run(UNTIL % "document.getElementById('play').textContent == 'Play'")
+        self.assertIn("dlab demo puzzle-reads", self.text())
+        self.assertEqual(self.browser.run("document.getElementById('next').textContent"), "Solution")
+
     def test_the_front_page_plays_until_the_reader_takes_over(self):
         self.open("index.html")
+        self.browser.box("iframe")
         inside = self.frame()
         inside(UNTIL % "document.body.innerText.includes('Two leaders')")
         inside(UNTIL % "document.body.innerText.includes('Step 5 of')")

@@ -14,6 +14,7 @@ extern const struct export_format export_demo_page;
 struct page_options {
 	int columns, rows;
 	const char *links; /* HTML, or NULL */
+	const struct scenario *demo; /* NULL except on a site */
 };
 
 /* Nothing for an empty text. */
@@ -39,7 +40,17 @@ static void add_head(struct buf *b, const struct demo_script *s, const char *lin
 	buf_str(b, "</header>\n");
 }
 
-static void add_steps(struct buf *b, const struct demo_script *s, const struct film_step *plan)
+static void add_how_to_play(struct buf *b, const struct scenario *puzzle)
+{
+	buf_str(b, "<p class=\"puzzle\">This page is a recording. To solve the puzzle yourself, "
+		"<a href=\"manual-install.html\" target=\"_top\">install dlab</a> and run <code>dlab demo ");
+	export_add_text(b, puzzle->name);
+	buf_str(b, "</code>. There, <code>m</code> opens a menu of faults and requests, "
+		"and <code>h</code> gives a hint.</p>\n");
+}
+
+static void add_steps(struct buf *b, const struct demo_script *s, const struct film_step *plan,
+	const struct scenario *demo)
 {
 	buf_str(b, "<div id=\"steps\" aria-live=\"polite\">\n");
 	for (size_t i = 0; i < s->steps_n; i++) {
@@ -50,6 +61,8 @@ static void add_steps(struct buf *b, const struct demo_script *s, const struct f
 			(long long)(script_step_end(s, i).t_ns / NS_PER_MS));
 		add_paragraph(b, "caption", step->caption);
 		add_paragraph(b, "question", step->question);
+		if (demo && demo->goal && i == demo->goal_step)
+			add_how_to_play(b, demo);
 		add_paragraph(b, "note", step->note);
 		buf_str(b, "</section>\n");
 	}
@@ -65,7 +78,7 @@ static void add_page(struct buf *b, struct dash *d, const struct demo_script *s,
 	buf_str(b, "</div>\n<div id=\"narrow\">");
 	film_print(b, d, s, plan, NARROW_COLUMNS, NARROW_ROWS);
 	buf_str(b, "</div>\n</div>\n");
-	add_steps(b, s, plan);
+	add_steps(b, s, plan, o.demo);
 	buf_printf(b, "</main>\n%s<script nonce=\"%s\">\n%s</script>\n</body>\n</html>\n", slides_html, key, slides_js);
 	free(plan);
 }
@@ -87,12 +100,13 @@ static int print_page(struct buf *b, const char *run_path, struct page_options o
 
 int demo_page_print(struct buf *b, const char *run_path, int columns, int rows, struct err *e)
 {
-	return print_page(b, run_path, (struct page_options){ columns, rows, NULL }, e);
+	return print_page(b, run_path, (struct page_options){ columns, rows, NULL, NULL }, e);
 }
 
-int demo_page_print_linked(struct buf *b, const char *run_path, const char *links, struct err *e)
+int demo_page_print_linked(struct buf *b, const char *run_path, const struct scenario *demo, const char *links,
+	struct err *e)
 {
-	return print_page(b, run_path, (struct page_options){ DEMO_PAGE_COLUMNS, DEMO_PAGE_ROWS, links }, e);
+	return print_page(b, run_path, (struct page_options){ DEMO_PAGE_COLUMNS, DEMO_PAGE_ROWS, links, demo }, e);
 }
 
 static int write_page(struct export *x, struct err *e)

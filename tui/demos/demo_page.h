@@ -4,7 +4,7 @@
 #ifndef DLAB_DEMO_PAGE_H
 #define DLAB_DEMO_PAGE_H
 
-#include "base.h"
+#include "scenario.h"
 
 enum { DEMO_PAGE_COLUMNS = 100, DEMO_PAGE_ROWS = 26 }; /* the default size of the picture */
 
@@ -12,6 +12,7 @@ enum { DEMO_PAGE_COLUMNS = 100, DEMO_PAGE_ROWS = 26 }; /* the default size of th
  * 0, or -1 and an error. */
 int demo_page_print(struct buf *, const char *run_path, int columns, int rows, struct err *);
 /* The same in the default size, for a site. `links` is HTML that leads to its other pages. */
-int demo_page_print_linked(struct buf *, const char *run_path, const char *links, struct err *);
+int demo_page_print_linked(struct buf *, const char *run_path, const struct scenario *, const char *links,
+	struct err *);
 
 #endif

@@ -24,6 +24,7 @@ const groups = Array.from(document.querySelectorAll("g"), node =>
 
 const lastStep = steps.length - 1;
 const lastStop = changesPicture(lastStep) ? steps.length : lastStep;
+const goalStop = steps.findIndex(step => step.section.querySelector(".puzzle")); // Play ends before a solution
 let currentStop = 0;
 let shownFrame = -1;
 let animation = 0; // the pending animation frame, while the step before currentStop plays
@@ -58,7 +59,9 @@ function showCaption(index) {
   steps.forEach((step, i) => step.section.classList.toggle("current", i === index));
   document.body.classList.toggle("playing", animation !== 0);
   element("counter").textContent = `Step ${index + 1} of ${steps.length}`;
-  element("next").textContent = animation ? "Skip" : currentStop === lastStep && !ended ? "Finish" : "Next";
+  const onward = currentStop === lastStep && !ended ? "Finish" : "Next";
+  const label = currentStop === goalStop ? "Solution" : onward;
+  element("next").textContent = animation ? "Skip" : label;
   element("next").setAttribute("aria-disabled", String(ended));
   for (const id of ["back", "replay"]) element(id).setAttribute("aria-disabled", String(currentStop === 0));
 }
@@ -111,7 +114,7 @@ function scheduleNext() {
     return;
   }
   const characters = steps[currentStop]?.section.innerText.length ?? 0;
-  readingTimer = setTimeout(() => currentStop === lastStop ? setAutomatic(false) : next(),
+  readingTimer = setTimeout(() => [goalStop, lastStop].includes(currentStop) ? setAutomatic(false) : next(),
     READING_MS + characters * READING_MS_PER_CHARACTER);
 }
 

@@ -19,7 +19,7 @@ static int play(const struct scenario *demo, const char *links, struct buf *page
 		if (rc == 0)
 			rc = session_play_all(&session, false, e) == EXIT_PASSED ? 0 : -1;
 		if (rc == 0)
-			rc = demo_page_print_linked(page, session.path, links, e);
+			rc = demo_page_print_linked(page, session.path, demo, links, e);
 		session_close(&session);
 	}
 	demo_cluster_done(&cluster);
@@ -40,7 +40,7 @@ static int add_demo(struct site *s, const struct scenario *demo, struct err *e)
 	struct buf page = BUF_EMPTY;
 	const char *links = site_demo_links(s, demo);
 	char *recording = recording_of(s, demo);
-	int rc = recording ? demo_page_print_linked(&page, recording, links, e) : play(demo, links, &page, e);
+	int rc = recording ? demo_page_print_linked(&page, recording, demo, links, e) : play(demo, links, &page, e);
 	if (rc == 0)
 		site_add_file(s, site_demo_file(s, demo), &page);
 	buf_done(&page);

@@ -2,12 +2,14 @@
 #include <stdlib.h>
 
 #include "catalogue.h"
+#include "compare.h"
 #include "course_text.h"
 #include "course_view.h"
 #include "export.h"
 #include "files.h"
 #include "lesson_view.h"
 #include "manual.h"
+#include "registry.h"
 #include "roadmap.h"
 #include "site.h"
 #include "website.h"
@@ -43,7 +45,7 @@ const char *site_demo_links(struct site *s, const struct scenario *demo)
 {
 	const struct site_page *lesson = demo->lab ? site_page_named(s, slice_of(demo->lab)) : NULL;
 	struct buf b = BUF_EMPTY;
-	add_link(&b, "index.html", "Roadmap");
+	add_link(&b, "index.html#roadmap", "Roadmap");
 	add_link(&b, "demos.html", "All demos");
 	if (lesson)
 		add_link(&b, lesson->file, arena_printf(&s->arena, "Lesson: %s", lesson->word));
@@ -144,30 +146,57 @@ static void add_front_demo(struct site *s, struct buf *b)
 		"or see <a href=\"demos.html\">all demos</a>.</p>\n", file);
 }
 
-static void build_roadmap(struct site *s)
+static void add_first_commands(const struct site *s, struct buf *b)
+{
+	buf_printf(b, "<pre><code>dlab new my-labs --lang python%s\ncd my-labs\ndlab</code></pre>\n",
+		s->challenge ? " --challenge" : "");
+}
+
+/* Each section of stages/README.md becomes a cell of a grid. */
+static int add_introduction(struct site *s, struct buf *b, struct err *e)
+{
+	const struct site_page page = { .kind = SITE_OTHER, .source = path_join(&s->arena, s->stages, "README.md"),
+		.file = "index.html", .title = "dlab" };
+	struct buf text = BUF_EMPTY, contents = BUF_EMPTY;
+	int rc = file_read(page.source, MARKDOWN_MAX, &text, e);
+	buf_str(b, "<div class=\"introduction\">\n");
+	for (const char *at = buf_cstr(&text); *at;) {
+		const char *next = strstr(at, "\n## ");
+		struct slice section = { at, next ? (size_t)(next + 1 - at) : strlen(at) };
+		buf_str(b, "<section>\n");
+		site_markup(s, &page, section, b, &contents);
+		if (slice_starts_with(section, "## Install"))
+			add_first_commands(s, b);
+		buf_str(b, "</section>\n");
+		at += section.n;
+	}
+	buf_str(b, "</div>\n");
+	buf_done(&text);
+	buf_done(&contents);
+	return rc;
+}
+
+static int build_front_page(struct site *s, struct err *e)
 {
 	struct buf b = BUF_EMPTY;
-	begin_page(&b, "Roadmap");
-	buf_str(&b, "<main class=\"wide\">\n<h1>A course in distributed systems</h1>\n"
-		"<p>In each lab you write a node, a program that exchanges messages with copies of itself. dlab runs a cluster "
-		"of them, injects faults, and tells you which property was violated.</p>\n");
+	begin_page(&b, "A course in distributed systems");
+	buf_str(&b, "<main class=\"wide\">\n");
+	int rc = add_introduction(s, &b, e);
 	add_front_demo(s, &b);
-	buf_printf(&b, "<p><a href=\"manual-install.html\">Install "
-		"dlab</a> or use its <a href=\"manual-install.html#the-course-container\">container</a>, and then begin:</p>\n"
-		"<pre><code>dlab new my-labs --lang python%s\ncd my-labs\ndlab</code></pre>\n"
-		"<p>The labs that are not electives form the main path.</p>\n", s->challenge ? " --challenge" : "");
+	buf_str(&b, "<h2 id=\"roadmap\">Roadmap</h2>\n<p>The labs that are not electives form the main path.</p>\n");
 	const struct site_page *end = s->pages + s->pages_n;
 	for (const struct site_page *p = s->pages; p < end; p++) {
 		if (p->kind != SITE_STAGE)
 			continue;
-		buf_str(&b, "<h2>");
+		buf_str(&b, "<h3>");
 		add_link(&b, p->file, p->title);
-		buf_str(&b, "</h2>\n<ul class=\"cards\">\n");
+		buf_str(&b, "</h3>\n<ul class=\"cards\">\n");
 		for (const struct site_page *lesson = p + 1; lesson < end && lesson->lab; lesson++)
 			add_lab_item(&b, lesson);
 		buf_str(&b, "</ul>\n");
 	}
 	end_page(s, "index.html", &b);
+	return rc;
 }
 
 static void add_assignment_item(struct site *s, struct buf *b, const struct assignment *a)
@@ -191,10 +220,10 @@ static void build_course_roadmap(struct site *s, const struct course *c)
 	begin_page(&b, c->title);
 	buf_str(&b, "<main class=\"wide\">\n<h1>");
 	export_add_text(&b, c->title);
-	buf_printf(&b, "</h1>\n<p>Install the course's package, and then begin:</p>\n"
-		"<pre><code>dlab new my-labs --lang python%s\ncd my-labs\ndlab</code></pre>\n"
-		"<p>If you got the course as a folder, add <code>--course FOLDER</code> to the first command.</p>\n"
-		"<h2>Assignments</h2>\n<ul class=\"cards\">\n", s->challenge ? " --challenge" : "");
+	buf_str(&b, "</h1>\n<p>Install the course's package, and then begin:</p>\n");
+	add_first_commands(s, &b);
+	buf_str(&b, "<p>If you got the course as a folder, add <code>--course FOLDER</code> to the first command.</p>\n"
+		"<h2 id=\"roadmap\">Assignments</h2>\n<ul class=\"cards\">\n");
 	for (size_t i = 0; i < c->n; i++)
 		add_assignment_item(s, &b, &c->assignments[i]);
 	buf_printf(&b, "</ul>\n<p>%s points in all.\n", points_text(course_points(c)).s);
@@ -241,16 +270,35 @@ static void build_manual_list(struct site *s)
 	end_page(s, "manual.html", &b);
 }
 
+/* Stage 0 has the demos without a lesson on the roadmap. */
+static void add_demo_group(struct site *s, struct buf *b, int stage, const char *title)
+{
+	struct buf items = BUF_EMPTY;
+	for (size_t i = 0; i < s->demos.n; i++) {
+		const struct scenario *demo = s->demos.demo[i];
+		const struct lab *lab = demo->lab ? registry_find(demo->lab) : NULL;
+		if ((lab ? lab->stage : 0) == stage)
+			add_demo_item(s, &items, demo);
+	}
+	if (items.n) {
+		buf_str(b, "<h2>");
+		export_add_text(b, title);
+		buf_printf(b, "</h2>\n<ul class=\"cards\">\n%s</ul>\n", buf_cstr(&items));
+	}
+	buf_done(&items);
+}
+
 static void build_demo_list(struct site *s)
 {
 	struct buf b = BUF_EMPTY;
 	begin_page(&b, "Demos");
-	buf_printf(&b, "<main class=\"wide\">\n<h1>Demos</h1>\n<p>%s</p>\n<ul class=\"cards\">\n", s->demos.n ?
+	buf_printf(&b, "<main class=\"wide\">\n<h1>Demos</h1>\n<p>%s</p>\n", s->demos.n ?
 		"Each demo is a recorded run. Step through it with Next, or with the arrow keys." :
 		"This site was made without its demos. <code>dlab demo</code> plays them in a terminal.");
-	for (size_t i = 0; i < s->demos.n; i++)
-		add_demo_item(s, &b, s->demos.demo[i]);
-	buf_str(&b, "</ul>\n");
+	for (const struct site_page *p = s->pages; p < s->pages + s->pages_n; p++)
+		if (p->kind == SITE_STAGE)
+			add_demo_group(s, &b, p->stage, p->title);
+	add_demo_group(s, &b, 0, "Case studies and the capstone");
 	end_page(s, "demos.html", &b);
 }
 
@@ -280,8 +328,8 @@ int site_build_pages(struct site *s, struct err *e)
 			return -1;
 	if (course_followed())
 		build_course_roadmap(s, course_followed());
-	else
-		build_roadmap(s);
+	else if (build_front_page(s, e) != 0)
+		return -1;
 	build_manual_list(s);
 	build_demo_list(s);
 	build_search(s);
