@@ -84,6 +84,10 @@ def quick():
     yield script("tools/layers.py", name="layers")
 
 
+def labs_with_experiments():
+    return tuple(path.parent.name for path in sorted(ROOT.glob("stages/*/*/experiments.txt")))
+
+
 def checks_of_labs():
     labs = lab_ids()
     yield script("labs/check-labs.py", "--ci", name="labs, every node", minutes=180, alone=True, labs=labs)
@@ -98,6 +102,7 @@ def checks_of_labs():
     yield script("labs/live_pictures.py", name="labs, live pictures", minutes=20, labs=labs)
     yield script("labs/live_rules.py", name="labs, live rules", minutes=30, labs=labs)
     yield script("labs/live_blame.py", name="labs, live blame", minutes=30, labs=labs)
+    yield script("labs/experiments.py", name="labs, experiments", minutes=20, labs=labs_with_experiments())
     yield script("labs/old_data.py", name="old data of the labs", minutes=30, labs=labs)
     yield script("labs/walks.py", name="labs, walks", minutes=20,
                  labs=tuple(lab for lab in labs if (ROOT / "solutions" / lab / "walk").is_dir()))
@@ -157,6 +162,8 @@ def sweeps():
                      minutes=60, labs=(lab,), by_name=lab not in SOAK_LABS)
         yield script("labs/live_blame.py", "--runs", "100", "--saves", "20", name=f"sweep labs/live_blame.py {lab}",
                      minutes=60, labs=(lab,), by_name=lab not in SOAK_LABS)
+    for lab in labs_with_experiments():
+        yield script("labs/experiments.py", name=f"sweep labs/experiments.py {lab}", minutes=20, labs=(lab,))
     yield script("labs/old_solutions.py", "-k", "python", "-k", "c", "-k", "go", "--storms", "5",
                  name="old references", minutes=120, alone=True)
     yield script("labs/old_solutions.py", "-k", "walk", "--storms", "100", name="old walks", minutes=120, alone=True)

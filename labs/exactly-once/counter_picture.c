@@ -85,7 +85,7 @@ static void received(const struct observation *o)
 	picture_put(o, c, picture_row(o, REPEATS, "first copy"), CHART_BLUE, a->first_id.s);
 	picture_put(o, c, picture_row(o, REPEATS, "latest copy"), CHART_ORANGE, id.s);
 	put_number(o, REPEATS, c, "copies", (uint64_t)a->copies);
-	picture_put(o, c, picture_row(o, REPEATS, "duplicates"), CHART_DIM, "effect unknown");
+	picture_put(o, c, picture_row(o, REPEATS, "duplicates"), CHART_DIM, "may have counted");
 }
 
 /* A read that equals the sum of the distinct adds shows that the duplicates before it had no effect. */

@@ -93,7 +93,7 @@ static void report(const struct observation *o)
 }
 
 const struct lab_picture raft_picture = {
-	.table = { { "Log entries with their terms; (in brackets): no apply report", "index", ROWS_NODE_STATE },
+	.table = { { "Log entries with their terms; (in brackets): not yet applied", "index", ROWS_NODE_STATE },
 		{ "Elections", "term", ROWS_NODE_HISTORY } },
 	.timeline = "Proposals and messages", .shows = TIMELINE_REQUESTS | TIMELINE_MESSAGES, .send = sent,
 	.report = report,

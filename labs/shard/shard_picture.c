@@ -51,7 +51,7 @@ static void compare_owners(const struct observation *o, struct chart_column *c)
 			continue;
 		struct chart_cell cell = *chart_cell(c, node);
 		bool moved = before.s[0] == 'n' && strcmp(before.s, lane_name(o->lanes, node)) != 0;
-		cell.text = moved ? chart_printf("moved from %s", before.s) : (struct chart_text){ "stores" };
+		cell.text = moved ? chart_printf("was %s", before.s) : (struct chart_text){ "stores" };
 		cell.text = copies > 1 ? (struct chart_text){ "duplicate" } : cell.text;
 		cell.look = CHART_FILLED | (copies > 1 ? CHART_ORANGE : moved ? CHART_PURPLE : CHART_GREEN);
 		chart_set(c, node, &cell);

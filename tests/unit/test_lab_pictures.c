@@ -80,7 +80,7 @@ static const struct { const char *lab, *script, *cells; } cases[] = {
 	{ "shard", OP("n1", "'keys'", "'keys_ok','keys':['a','b']") OP("n1", "'join','node':'n4'", "'join_ok'")
 	  OP("n4", "'keys'", "'keys_ok','keys':['a','b']") OP("n1", "'keys'", "'keys_ok','keys':['b']"),
 	  "keys: n1=1 n4=2;"
-	  "a: n1=- n4=moved from n1 owner before=n1;b: n1=duplicate n4=duplicate owner before=n1;" },
+	  "a: n1=- n4=was n1 owner before=n1;b: n1=duplicate n4=duplicate owner before=n1;" },
 	{ "quorum", "start n1 n1 started; config: {'r':2,'w':3}\ncall c1 n1 {'type':'get','key':'k'}\n"
 	  RPC("n1", "n2", "'ask'", "'ask_ok'"), "get(k): n1=coordinator n2=answered quorum=R = 2;" },
 	{ "raft-kv", APPEND("n2", "'x'", "true") APPEND("n3", "'x'", "true")

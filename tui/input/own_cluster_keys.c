@@ -60,9 +60,12 @@ static bool run_commands(struct dash *d, const char *commands)
 	skip_ahead(d, 0);
 	dash_say(d, false, "%s", "");
 	for (const char *at = commands; *at && !d->message_bad; at += strcspn(at, "\n") + 1) {
-		char *line = xasprintf("%.*s", (int)strcspn(at, "\n"), at);
-		action_command(d, line);
-		free(line);
+		struct buf line = BUF_EMPTY;
+		int64_t injected_ns = d->injected_ns;
+		experiment_expand_command(&line, d->source, (struct slice){ at, strcspn(at, "\n") });
+		action_command(d, buf_cstr(&line));
+		d->lesson->cluster.result.commands += d->injected_ns != injected_ns;
+		buf_done(&line);
 	}
 	return !d->message_bad;
 }
@@ -103,8 +106,12 @@ void own_cluster_key_act(struct dash *d, const char *arg)
 	c->actions_done++;
 	if (!action)
 		return;
+	if (c->actions_done == 1)
+		c->result.bounds_ns[0] = dash_present_ns(d);
 	run_commands(d, action->commands);
 	c->pause_ns = dash_present_ns(d) + action->length_ns;
+	c->result.begun = c->actions_done;
+	c->result.bounds_ns[c->actions_done] = c->pause_ns;
 	c->types_seen = 0;
 	d->playing = true;
 	d->follow = false;

@@ -1,5 +1,6 @@
 #include "cluster_pictures.h"
 
+#include "lesson.h"
 #include "observer.h"
 
 static int index_of(const struct cluster_pictures *list, enum cluster_picture picture)
@@ -70,6 +71,8 @@ struct cluster_pictures cluster_pictures(struct dash *d)
 	const struct observer *end = d->survey.charts.end;
 	bool demo = d->narration.title != NULL; /* its captions describe what the nodes show */
 	bool is_reference = strstr(source_meta(d->source, STORE_OPTIONS), "\"reference\":true");
+	if (own_cluster_is_shown(d))
+		add(&list, d->lesson->experiment.picture, d->lesson->experiment.picture != CLUSTER_FIRST);
 	if (!demo && !source_live_report(d->source)) /* a live run keeps its picture when a rule is broken */
 		add_marked_pictures(&list, end);
 	add(&list, CLUSTER_DRAWING, d->survey.boards.end.drawing.used);

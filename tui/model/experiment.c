@@ -4,6 +4,7 @@
 
 #include "catalogue.h"
 #include "files.h"
+#include "run_command.h"
 #include "scenario_syntax.h"
 #include "workspace.h"
 
@@ -36,6 +37,46 @@ static int add_action(struct experiment *x, struct experiment_action *list, size
 	return err_set(e, "an action must end with a time, as in \"; go 200ms\"");
 }
 
+static const char *take_column(struct experiment *x, char **text)
+{
+	struct slice column = line_trim(slice_of(*text ? strsep(text, "|") : ""));
+	return arena_printf(&x->arena, "%.*s", SLICE_ARG(column));
+}
+
+/* "LABEL | MEASURE | EXPECTED | step N". The last two are optional. */
+static int add_check(struct experiment *x, char *text, struct err *e)
+{
+	if (!x->actions_n)
+		return err_set(e, "a check must follow the action that it measures");
+	if (x->checks_n == EXPERIMENT_CHECKS_MAX)
+		return err_set(e, "an experiment has at most %d checks", EXPERIMENT_CHECKS_MAX);
+	struct experiment_check *check = &x->check[x->checks_n++];
+	check->action = x->actions_n - 1;
+	check->label = take_column(x, &text);
+	check->measure = take_column(x, &text);
+	check->expected = take_column(x, &text);
+	struct slice number = slice_of(take_column(x, &text)), kind = line_take_word(&number);
+	int64_t step = 0;
+	check->is_design = slice_is(kind, "design");
+	bool is_step = (check->is_design || slice_is(kind, "step")) && slice_int(number, &step);
+	if (text || (kind.n && !is_step))
+		return err_set(e, "a check must end with a step, as in \"step 2\" or \"design 2\"");
+	check->step = (int)step;
+	return measure_validate(check->measure, e);
+}
+
+static int parse_picture(const char *name, enum cluster_picture *picture, struct err *e)
+{
+	static const char *const names[CLUSTER_PICTURES] = { [CLUSTER_FIRST] = "none", [CLUSTER_TABLE] = "table",
+		[CLUSTER_SECOND_TABLE] = "second table", [CLUSTER_EVENTS] = "timeline" };
+	for (int i = 0; i < CLUSTER_PICTURES; i++)
+		if (names[i] && strcmp(name, names[i]) == 0) {
+			*picture = (enum cluster_picture)i;
+			return 0;
+		}
+	return err_set(e, "\"%.40s\" is not a picture, such as \"table\" or \"timeline\"", name);
+}
+
 static int parse_entry(struct experiment *x, const char *key, char *value, struct err *e)
 {
 	const struct { const char *key, **to; } strings[] = {
@@ -51,6 +92,15 @@ static int parse_entry(struct experiment *x, const char *key, char *value, struc
 		return add_action(x, x->setup, &x->setup_n, value, e);
 	if (strcmp(key, "do") == 0)
 		return add_action(x, x->action, &x->actions_n, value, e);
+	if (strcmp(key, "check") == 0)
+		return add_check(x, value, e);
+	if (strcmp(key, "passed") == 0)
+		return parse_picture(value, &x->passed, e);
+	if (strcmp(key, "picture") == 0) {
+		x->plots_sends = strcmp(value, "sends") == 0;
+		return parse_picture(x->plots_sends ? "none" : value, &x->picture, e);
+	}
+	/* Older files have `expect` lines, which were only for tests. */
 	return strcmp(key, "expect") == 0 ? 0 : err_set(e, "unknown key \"%.40s\"", key);
 }
 

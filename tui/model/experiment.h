@@ -3,9 +3,11 @@
 #ifndef DLAB_EXPERIMENT_H
 #define DLAB_EXPERIMENT_H
 
+#include "cluster_pictures.h"
+#include "experiment_check.h"
 #include "lab.h"
 
-enum { EXPERIMENT_ACTIONS_MAX = 12 };
+enum { EXPERIMENT_ACTIONS_MAX = 12, EXPERIMENT_CHECKS_MAX = 6 };
 
 struct experiment_action {
 	const char *commands; /* as typed in the dashboard, each followed by a newline; may be empty */
@@ -21,7 +23,11 @@ struct experiment {
 	const char *settings;
 	struct experiment_action setup[EXPERIMENT_ACTIONS_MAX]; /* before the learner takes over */
 	struct experiment_action action[EXPERIMENT_ACTIONS_MAX];
-	size_t setup_n, actions_n;
+	struct experiment_check check[EXPERIMENT_CHECKS_MAX];
+	size_t setup_n, actions_n, checks_n;
+	enum cluster_picture picture; /* that answers the question; CLUSTER_FIRST if the list of events does */
+	bool plots_sends;             /* the answer is in when the messages were sent */
+	enum cluster_picture passed;  /* that explains a passing test of the part; CLUSTER_FIRST: none does */
 };
 
 /* A missing file or part is no error, and leaves `text` NULL. Call experiment_done in any case. */

@@ -16,6 +16,23 @@ const json_t *failure_violation(const struct dash *d)
 	return violation && json_get_int(violation, "t_ns", 0) <= d->t_ns ? violation : NULL;
 }
 
+bool failure_blames(const struct dash *d, uint64_t seq)
+{
+	const struct observed_failure *f = source_failure(d->source);
+	for (int i = 0; i < OBSERVER_EVIDENCE; i++) {
+		const struct event *e = f->is_wrong[i] ? source_at(d->source, f->evidence[i]) : NULL;
+		if (e && e->kind == EVENT_REPLY && (e->seq == seq || e->request == seq))
+			return true;
+	}
+	return false;
+}
+
+bool failure_doubts(const struct dash *d, uint64_t seq)
+{
+	const json_t *violation = failure_violation(d);
+	return failure_blames(d, seq) || (violation && (int64_t)seq >= json_get_int(violation, "seq", 0));
+}
+
 bool failure_shows(const struct dash *d, enum failure_page page)
 {
 	if (d->view != VIEW_SCORE || !(failure_is_open(d) || failure_violation(d)) || !failure_explanation(d))

@@ -14,6 +14,10 @@ enum failure_page { FAILURE_SUMMARY, FAILURE_DETAILS, FAILURE_RULE };
 bool failure_is_open(const struct dash *);
 /* The violation that a live run's checks have found (live_report.h), from its time on; otherwise NULL. */
 const json_t *failure_violation(const struct dash *);
+/* Whether this is a reply that broke the rule, or its request. */
+bool failure_blames(const struct dash *, uint64_t seq);
+/* Whether a reply must not look correct: it broke the rule, or it came after a violation had ended the live checks. */
+bool failure_doubts(const struct dash *, uint64_t seq);
 /* The Score view has this page of a failure. A search shows the details. */
 bool failure_shows(const struct dash *, enum failure_page);
 /* Whether an event can be selected in the Score view. */

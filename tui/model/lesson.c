@@ -261,14 +261,24 @@ bool lesson_tick(struct dash *d)
 
 /* --- the text --- */
 
+static const char *skip_parts(const char *text)
+{
+	while (strncmp(text, "## Part ", strlen("## Part ")) == 0) {
+		const char *next = strstr(text, "\n## ");
+		text = next ? next + 1 : "";
+	}
+	return text;
+}
+
 /* The first part begins with the lesson's introduction, and the last ends with what follows the parts.
- * Tests without a section of their own get what follows the previous part. */
+ * Tests without a section of their own get what follows the previous part and any optional ones. */
 static struct slice text_of_part(const struct study *s, struct slice all, struct slice section)
 {
 	if (!section.n) {
 		const struct part *previous = s->part > 0 ? s->parts[s->part - 1] : NULL;
 		struct slice before = previous ? guide_part(all, previous->id) : SLICE_NONE;
-		return before.n && before.s[before.n] ? slice_of(before.s + before.n) : all;
+		const char *rest = before.n ? skip_parts(before.s + before.n) : "";
+		return *rest ? slice_of(rest) : all;
 	}
 	const char *from = s->part == 0 ? all.s : section.s;
 	const char *to = s->part == s->parts_n - 1 ? all.s + all.n : section.s + section.n;

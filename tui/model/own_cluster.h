@@ -6,7 +6,7 @@
 #define DLAB_OWN_CLUSTER_H
 
 #include "dash.h"
-#include "experiment.h"
+#include "experiment_result.h"
 
 struct own_cluster {
 	enum { OWN_CLUSTER_OFF, OWN_CLUSTER_STARTING, OWN_CLUSTER_RUNNING } state;
@@ -15,6 +15,7 @@ struct own_cluster {
 	int64_t command_ns;  /* dash.injected_ns, as last seen */
 	uint64_t types_seen; /* since that command: a bit for each type of traffic.h */
 	int64_t novelty_ns;  /* when the last of those was first sent */
+	struct experiment_result result;
 };
 
 bool own_cluster_is_shown(const struct dash *);
@@ -33,6 +34,8 @@ bool own_cluster_set_up(struct dash *);
 
 /* Draws the experiment at the top, and returns what it leaves. */
 struct rect view_experiment(struct dash *, struct grid *, struct rect);
+/* The Cluster view when the last action has just ended. False at any other time, or for another picture. */
+bool view_experiment_end(struct dash *, struct grid *, struct rect);
 /* The Cluster view, with the moving messages beside it. */
 void view_own_cluster(struct dash *, struct grid *, struct rect);
 

@@ -2,6 +2,7 @@
  * neighbours, or else the columns that changed last. */
 #include <stdlib.h>
 
+#include "failure_screen.h"
 #include "overflow.h"
 #include "palette.h"
 #include "text.h"
@@ -210,6 +211,8 @@ static int cell_look(const struct table_plan *p, const struct chart_cell *cell)
 		return cell->evidence ? LOOK_BLUE | LOOK_REVERSE : LOOK_DIM;
 	int look = (cell->look & CHART_COLOUR) == CHART_DIM ? LOOK_DIM :
 		palette_look(&p->palette, (uint8_t)(cell->look & ~CHART_FILLED), cell_tone(cell));
+	if (look == look_tone(CHART_GREEN) && failure_doubts(p->s->d, cell->changed))
+		look = LOOK_PLAIN;
 	return look | (cell->look & CHART_FILLED ? LOOK_REVERSE : 0);
 }
 

@@ -315,7 +315,8 @@ static void body(struct dash *d, struct grid *g, struct rect r)
 	if (own)
 		r = view_experiment(d, g, r);
 	if (own && d->view == VIEW_CLUSTER && !d->inspector) {
-		view_own_cluster(d, g, r);
+		if (!view_experiment_end(d, g, r))
+			view_own_cluster(d, g, r);
 		return;
 	}
 	if (paired && r.w >= (graph ? WIDE_NETWORK_MIN_W : WIDE_MIN_W) && !d->presenter && !d->single) {

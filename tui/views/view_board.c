@@ -5,6 +5,7 @@
 #include <stdio.h>
 
 #include "view_board.h"
+#include "failure_screen.h"
 #include "overflow.h"
 #include "text.h"
 #include "view_chart.h"
@@ -441,17 +442,23 @@ void board_draw_odd(const struct painter *a, int y)
 static int draw_reply(const struct painter *a, int x, int y, int w, const struct board_ask *ask)
 {
 	struct grid *g = a->g;
-	const char *wrong = demo_wrong_reply(a->d, ask->seq), *tick = utf8_or(g, "\u2713", "ok");
+	const char *wrong = demo_wrong_reply(a->d, ask->seq);
 	if (wrong)
 		return grid_printf(g, x, y, w, LOOK_RED | LOOK_STRONG, "%s wrong: %s", utf8_or(g, "\u25b6", "!"), wrong);
 	if (ask->refused)
 		return grid_printf(g, x, y, w, LOOK_RED, "%s %s%s", utf8_or(g, "\u2717", "x"), *ask->told ? ask->told : "error",
 			a->log && ask->indefinite && !strstr(ask->told, "unknown") ? " (outcome unknown)" : "");
+	if (failure_blames(a->d, ask->seq))
+		return grid_printf(g, x, y, w, LOOK_RED | LOOK_STRONG, "%s wrong: %s", utf8_or(g, "\u25b6", "!"),
+			*ask->told ? ask->told : "done");
 	if (!*ask->told && a->p.style.terms->accepted)
 		return grid_printf(g, x, y, w, LOOK_PLAIN, "%s %s", utf8_or(g, "\u00b7", "-"), a->p.style.terms->accepted);
+	bool is_unchecked = ask->reply_ms >= json_get_int(failure_violation(a->d), "t_ns", INT64_MAX) / NS_PER_MS;
+	int look = is_unchecked ? LOOK_PLAIN : LOOK_GREEN;
+	const char *tick = is_unchecked ? utf8_or(g, "\u00b7", "-") : utf8_or(g, "\u2713", "ok");
 	if (dash_is_improvised(a->d) && *ask->field)
-		return grid_printf(g, x, y, w, LOOK_GREEN, "%s %s %s", tick, ask->field, ask->told);
-	return grid_printf(g, x, y, w, LOOK_GREEN, "%s %s", tick, *ask->told ? ask->told : "done");
+		return grid_printf(g, x, y, w, look, "%s %s %s", tick, ask->field, ask->told);
+	return grid_printf(g, x, y, w, look, "%s %s", tick, *ask->told ? ask->told : "done");
 }
 
 /* Returns the column after their names. */

@@ -1,4 +1,4 @@
-/* view_own_cluster.c - the learner's own cluster: the experiment, the moving messages and the lab's picture. */
+/* view_own_cluster.c - the learner's own cluster: the moving messages and the lab's picture. */
 #include <ctype.h>
 #include <stdlib.h>
 
@@ -8,59 +8,10 @@
 #include "network.h"
 #include "overflow.h"
 
-#define NO_EXPERIMENT "These nodes run your code. Space runs time, and m sends the selected node a request or a fault."
-
 enum {
-	TEXT_MOST_H = 4, MORE_W = 11, GRAPH_LEAST_W = 28, GRAPH_MOST_W = 60, PICTURE_LEAST_W = 48,
+	MORE_W = 11, GRAPH_LEAST_W = 28, GRAPH_MOST_W = 60, PICTURE_LEAST_W = 48,
 	PICTURE_MOST_H = 19, /* a higher one would add a list of requests of its own */
 };
-
-/* "n1 put key=x, then heal", or the time that passes. */
-static void print_action(struct buf *b, const struct experiment_action *action)
-{
-	for (const char *at = action->commands; *at; at += strcspn(at, "\n") + 1)
-		buf_printf(b, "%s%.*s", at == action->commands ? "" : "; ", (int)strcspn(at, "\n"), at);
-	if (!*action->commands)
-		buf_printf(b, "let %g s pass", (double)action->length_ns / (double)NS_PER_S);
-}
-
-static void print_prompt(struct buf *b, const struct dash *d)
-{
-	const struct lesson *l = d->lesson;
-	const struct experiment_action *action = own_cluster_next_action(d);
-	if (action) {
-		buf_printf(b, "Press x for action %zu of %zu: ", l->cluster.actions_done + 1, l->experiment.actions_n);
-		print_action(b, action);
-	} else if (own_cluster_can_act(d)) {
-		buf_str(b, "That was the last action. Press x for the answer.");
-	} else {
-		buf_str(b, l->experiment.text ? "Try faults of your own with m, or press q to return to the lesson." :
-			"q returns to the lesson.");
-	}
-}
-
-static void draw_paragraph(struct grid *g, struct rect *r, int look, struct slice text)
-{
-	int rows = int_min(grid_count_lines(text, r->w - 2), TEXT_MOST_H);
-	grid_wrapped(g, (struct rect){ r->x + 1, r->y, r->w - 2, rows }, look, text);
-	r->y += rows;
-	r->h -= rows;
-}
-
-struct rect view_experiment(struct dash *d, struct grid *g, struct rect r)
-{
-	const struct experiment *x = &d->lesson->experiment;
-	const char *text = d->lesson->cluster.actions_done > x->actions_n ? x->answer : x->text;
-	struct buf prompt = BUF_EMPTY;
-	print_prompt(&prompt, d);
-	draw_paragraph(g, &r, LOOK_BOLD, slice_of(text ? text : NO_EXPERIMENT));
-	if (own_cluster_can_act(d))
-		grid_spot(g, (struct spot){ .r = { r.x, r.y, r.w, 1 }, .kind = SPOT_KEY, .value = 'x' });
-	draw_paragraph(g, &r, LOOK_YELLOW, buf_as_slice(&prompt));
-	buf_done(&prompt);
-	grid_fill(g, (struct rect){ r.x, r.y, r.w, 1 }, LOOK_DIM, grid_glyph(g, GLYPH_DASH));
-	return (struct rect){ r.x, r.y + 1, r.w, r.h - 1 };
-}
 
 /* Each type of message, with its letter in the graph and how many were sent. False if some did not fit. */
 static bool draw_tally(const struct cluster_state *s, struct rect r, bool with_replies)
