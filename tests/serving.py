@@ -57,9 +57,10 @@ class Client:
 
 class Server(Client):
     """`dlab run --serve WORDS...` on a free port. `commands` are the curl commands that it has printed."""
+    RUN = DLAB, "run", "--serve", "--port", "0"
 
     def __init__(self, folder, *words, env=None, prefix=()):
-        self.process = subprocess.Popen([*prefix, DLAB, "run", "--serve", "--port", "0", *map(str, words)], cwd=folder,
+        self.process = subprocess.Popen([*prefix, *self.RUN, *map(str, words)], cwd=folder,
                                         env={**os.environ, **(env or {})}, stdin=subprocess.PIPE,
                                         stdout=subprocess.PIPE, stderr=subprocess.STDOUT, encoding="utf-8")
         self.lines, self.has_ended, self.changed = [], False, threading.Condition()

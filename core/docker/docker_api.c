@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "docker_where.h"
+#include "install_advice.h"
 #include "out_of_memory.h"
 #include "libcurl.h"
 
@@ -30,14 +31,15 @@ static int explain_connect(const char *path, int error, struct err *e)
 {
 	switch (error) {
 	case ENOENT:
-		return err_set(e, "there is no Docker engine at %s: install one (apt-get install docker.io), start it "
-			"(systemctl start docker), or set DOCKER_HOST", path);
+		return err_set(e, "there is no Docker engine at %s: %s", path, advice_in_container(CONTAINER_ENGINE,
+			"install one (apt-get install docker.io), start it (systemctl start docker), or set DOCKER_HOST"));
 	case EACCES:
 	case EPERM:
 		return err_set(e, "you do not have permission to use the Docker engine at %s: "
 			"run `sudo usermod -aG docker $USER`, then log in again", path);
 	case ECONNREFUSED:
-		return err_set(e, "the Docker engine at %s is not running: start it (systemctl start docker)", path);
+		return err_set(e, "the Docker engine at %s is not running: %s", path,
+			advice_in_container(CONTAINER_ENGINE, "start it (systemctl start docker)"));
 	default:
 		errno = error;
 		return err_errno(e, "cannot reach the Docker engine at %s", path);

@@ -26,7 +26,10 @@ json_t *own_container_inspect(struct docker *d)
 	struct err ignored; /* an engine that runs inside this container does not know it, and shares its paths */
 	char id[CONTAINER_ID_LENGTH + 1];
 	json_t *container = NULL;
-	if (file_read("/proc/self/mountinfo", MOUNTINFO_MAX_BYTES, &mountinfo, &ignored) == 0 &&
+	const char *name = getenv("DLAB_CONTAINER_NAME"); /* under docker/lab/run, /etc/hostname is the hub's */
+	if (name)
+		docker_do(d, "GET", NULL, &container, &ignored, "/containers/%s/json", name);
+	else if (file_read("/proc/self/mountinfo", MOUNTINFO_MAX_BYTES, &mountinfo, &ignored) == 0 &&
 	    own_container_id(buf_cstr(&mountinfo), id))
 		docker_do(d, "GET", NULL, &container, &ignored, "/containers/%s/json", id);
 	buf_done(&mountinfo);

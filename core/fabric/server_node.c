@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "install_advice.h"
+
 #define SERVER_FOLDERS "/usr/local/sbin:/usr/sbin:/sbin" /* SERVER_NODE adds them to PATH too */
 
 enum { LOG_SHOWN_BYTES = 800, START_MS = 30000 /* as in SERVER_NODE */, START_GRACE_MS = 10000 };
@@ -55,11 +57,11 @@ int server_node_check_installed(char *const *argv, struct err *e)
 		char *program = xasprintf("%.*s", (int)(package - 1 - option[1]), option[1]);
 		if (!is_installed(program)) {
 			first = first ? first : xstrdup(program);
-			buf_printf(&packages, " %s", package);
+			buf_printf(&packages, "%s%s", packages.n ? " " : "", package);
 		}
 		free(program);
 	}
-	int rc = first ? err_set(e, "%s is not installed (apt-get install%s)", first, buf_cstr(&packages)) : 0;
+	int rc = first ? err_set(e, "%s is not installed (%s)", first, advice_for_packages(buf_cstr(&packages))) : 0;
 	free(first);
 	buf_done(&packages);
 	return rc;

@@ -1,5 +1,7 @@
 #include "libcurl.h"
 
+#include "install_advice.h"
+
 struct libcurl libcurl;
 
 int libcurl_load(struct err *e)
@@ -8,5 +10,5 @@ int libcurl_load(struct err *e)
 	if (shared_library_load("libcurl.so.4", names, &libcurl) ||
 		shared_library_load("libcurl-gnutls.so.4", names, &libcurl))
 		return 0;
-	return err_set(e, "this needs libcurl; install it with `apt-get install libcurl4`");
+	return err_set(e, "this needs libcurl (%s)", advice_for_packages("libcurl4"));
 }

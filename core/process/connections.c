@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "install_advice.h"
 #include "kernel_abi.h"
 #include "proc_tree.h"
 
@@ -80,6 +81,12 @@ static void reset_if_connected_to(int fd, bool *ports)
 		(void)connect(fd, &nowhere, sizeof nowhere); /* it fails only if the connection has ended meanwhile */
 }
 
+static int explain(int error, struct err *e)
+{
+	return err_set(e, "cannot reach a node's sockets (%s): %s", strerror(error),
+		advice_in_container(CONTAINER_SYSTEM_CALLS, "use --fabric sim"));
+}
+
 int connections_reset(pid_t from, pid_t to, struct err *e)
 {
 	bool *ports = xcalloc(UINT16_MAX + 1, sizeof *ports);
@@ -87,5 +94,16 @@ int connections_reset(pid_t from, pid_t to, struct err *e)
 	if (!error)
 		error = visit_tree(from, reset_if_connected_to, ports);
 	free(ports);
-	return error ? err_set(e, "cannot reach a node's sockets (%s): use --fabric sim", strerror(error)) : 0;
+	return error ? explain(error, e) : 0;
+}
+
+int connections_check(struct err *e)
+{
+	int self = (int)syscall(SYS_pidfd_open, getpid(), 0);
+	if (self < 0)
+		return explain(errno, e);
+	int copy = (int)syscall(SYS_pidfd_getfd, self, self, 0);
+	int rc = copy < 0 ? explain(errno, e) : close(copy);
+	close(self);
+	return rc;
 }

@@ -19,6 +19,7 @@
 #include "go_cache.h"
 #include "guard.h"
 #include "hoard.h"
+#include "install_advice.h"
 #include "lanes.h"
 #include "machine_resources.h"
 #include "snapshot_server.h"
@@ -489,9 +490,10 @@ int box_check(struct err *e)
 	}
 	/* A container's engine refuses namespaces, mounts, and a /proc of one's own, each by a means of its own. */
 	if (access("/.dockerenv", F_OK) == 0)
-		return err_set(e, "the sandbox is unavailable in this container. Start it with `docker run --security-opt "
-			"seccomp=unconfined --security-opt apparmor=unconfined --security-opt systempaths=unconfined`. For code that "
-			"you trust, you can instead test without --box, or grade with --box none");
+		return err_set(e, "the sandbox is unavailable in this container: %s. For code that you trust, you can "
+			"instead test without --box, or grade with --box none", advice_in_container(CONTAINER_SYSTEM_CALLS,
+			"start it with `docker run --security-opt seccomp=unconfined --security-opt apparmor=unconfined "
+			"--security-opt systempaths=unconfined`"));
 	if (apparmor_restricts_namespaces())
 		return explain_apparmor(e);
 	return err_set(e, "%s. It needs Linux 5.12 or later with unprivileged user namespaces. To use containers instead, "

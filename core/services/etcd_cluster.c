@@ -7,6 +7,7 @@
 #include "arena.h"
 #include "child.h"
 #include "files.h"
+#include "install_advice.h"
 
 enum {
 	ROOM_MB = 400, /* each member preallocates two log files of 64 MB */
@@ -44,8 +45,8 @@ static int check_machine(const char *folder, struct err *e)
 {
 	struct statvfs fs;
 	if (!etcd_is_installed())
-		return err_set(e, "in real time this lab needs etcd, which is not on PATH. Install it (" ETCD_INSTALL
-			" on Debian and Ubuntu), or use --fabric sim, where a model answers");
+		return err_set(e, "in real time this lab needs etcd, which is not on PATH. Install it (%s), "
+			"or use --fabric sim, where a model answers", advice_to_install(PACKAGE_ETCD));
 	if (statvfs(folder, &fs) == 0 && (uint64_t)fs.f_bavail * fs.f_frsize < (uint64_t)ROOM_MB << 20)
 		return err_set(e, "three etcd members need %d MB in %s: set TMPDIR to a folder with more room",
 			ROOM_MB, folder);

@@ -8,7 +8,6 @@
 #include "etcd_relay.h"
 #include "guard.h"
 
-#define ETCD_INSTALL "apt-get install etcd-server"
 
 struct etcd_cluster;
 

@@ -38,10 +38,11 @@ RUN { [ -n "${DEB}" ] || make -s -j "$(nproc)" deb OPTIMIZE="${OPTIMIZE}" SOLUTI
 FROM languages
 COPY --from=package /dlab.deb /tmp/
 RUN apt-get update -qq && apt-get install -y -qq --no-install-recommends /tmp/dlab.deb ca-certificates >/dev/null && \
-	rm -rf /tmp/dlab.deb /var/lib/apt/lists/* /var/cache/apt/*
-COPY docker/lab/enter /usr/local/bin/enter
+	rm -rf /tmp/dlab.deb /var/lib/apt/lists/* /var/cache/apt/* && mkdir -p /run/dlab/terminals
+COPY docker/lab/enter docker/lab/hub /usr/local/bin/
 COPY docker/lab/nanorc /etc/nanorc
-ENV LANG=C.UTF-8 TERM=xterm-256color
+ENV LANG=C.UTF-8 TERM=xterm-256color DLAB_CONTAINER=image
+LABEL org.dlab.hub=1
 WORKDIR /lab
 # With --pid host, tini is not process 1, and -s lets it reap orphans all the same.
 ENTRYPOINT ["tini", "-s", "--", "enter"]

@@ -113,7 +113,7 @@ def recording(study):
     copy = Path(shutil.copytree(FOLDER / study, f"labs/{study}"))
     lab = (copy / "lab.txt").read_text()
     (copy / "lab.txt").write_text(re.sub(r"^(needs: \S+)", r"\1-absent", lab, flags=re.M))
-    advice = f"(apt-get install {' '.join(package for _, package in needs(study))})"
+    advice = f"apt-get install {' '.join(package for _, package in needs(study))})"
     assert advice in dlab("test", study, status=NO_VERDICT).unwrapped
     played = dlab("demo", study, "--plain").unwrapped
     assert f"{advice}, so this is a recording" in played, played

@@ -17,6 +17,8 @@ VERSION = re.search(r"^VERSION := (\S+)", (ROOT / "Makefile").read_text(), re.M)
 DOCKER = """#!/bin/sh
 echo "$*" >>"$HOME/calls"
 case $1 in
+info) [ "$3" = '{{.Host.RemoteSocket.Path}}' ] && echo "${PODMAN_SOCKET:-}" ;;
+context) false ;;
 image) grep -qxF "$3" "$HOME/images" ;;
 pull) [ -z "${INTERRUPT:-}" ] || kill -INT $PPID; grep -qxF "$2" "$HOME/images" ;;
 esac
@@ -110,7 +112,8 @@ class Launcher(Case):
         git(self.clone, "config", "remote.origin.url", ON_GITHUB[0])
         for image in (f"dlab:{VERSION}-python", f"dlab:{VERSION}"):
             self.assertEqual(self.launch("lab", images=[image]),
-                             {"run": f"--rm -i --security-opt label=disable -v {self.folder}/lab:/lab {image}"})
+                             {"run": f"--rm -i -e DLAB_CONTAINER=script --security-opt label=disable "
+                                     f"-v {self.folder}/lab:/lab {image}"})
             self.assertEqual(list(self.launch("--build", "lab", images=[image, PUBLISHED])), ["build", "run"])
 
     def test_no_solutions_never_uses_an_image_that_has_them(self):
@@ -149,6 +152,23 @@ class Launcher(Case):
     def test_an_unknown_language_downloads_nothing(self):
         self.assertEqual(self.launch("--lang", "cobol", "lab", status=2), {})
         self.assertIn('no language "cobol"', self.errors)
+
+    def test_podmans_client_reports_the_socket(self):
+        for reported in "/run/podman.sock", "unix:///run/podman.sock":
+            calls = self.launch("--docker", "lab", PODMAN_SOCKET=reported)
+            self.assertIn("-v /run/podman.sock:/var/run/docker.sock ", calls["run"])
+
+
+class Advice(Case):
+    def test_it_depends_on_what_started_the_container(self):
+        for kind, package, engine in (("script", '--install "etcd-server"', "docker/lab/run with --docker"),
+                                      ("image", 'MORE="etcd-server"', "dlab guide container"),
+                                      ("devcontainer", 'devcontainer.json with "etcd-server"', "--fabric sim")):
+            env = {"DLAB_CONTAINER": kind, "PATH": self.folder, "DOCKER_HOST": f"unix://{self.folder}/absent"}
+            output = subprocess.run([DLAB, "doctor"], cwd=self.folder, env=env, text=True, capture_output=True).stdout
+            self.assertIn(package, output)
+            self.assertIn(engine, output)
+            self.assertNotRegex(output, "apt-get|systemctl")
 
 
 class DevContainer(Case):

@@ -138,6 +138,23 @@ class Safety(ServeTest):
         with open("/proc/net/tcp") as sockets:
             self.assertIn(f"0100007F:{server.port:04X} 00000000:0000 0A", sockets.read())
 
+    def test_a_codespace_forwards_the_port(self):
+        """GitHub documents the variables and the address. Users have seen its proxy rewrite either header."""
+        variables = {"CODESPACE_NAME": "my-space", "GITHUB_CODESPACES_PORT_FORWARDING_DOMAIN": "app.github.dev"}
+        with Server(self.folder, "echo", env=variables) as server:
+            def status(host, origin):
+                headers = {"Host": host, "Origin": origin, "X-Forwarded-Host": public, "X-Forwarded-Proto": "https"}
+                return server.request("POST", "/echo", "echo=1", headers).status
+
+            public, local = f"my-space-{server.port}.app.github.dev", f"localhost:{server.port}"
+            self.assertIn(f"https://{public}\n", server.output)
+            for host in public, local:
+                for origin in f"https://{public}", f"http://{local}", f"https://{local}":
+                    self.assertEqual(status(host, origin), 200, (host, origin))
+            for other in f"not-{public}", "my-space-1.app.github.dev", f"{public}.other.invalid":
+                for host in public, local, other:
+                    self.assertEqual(status(host, f"https://{other}"), 403, (host, other))
+
     def test_only_client_requests_are_possible(self):
         server = self.serve("echo")
         for path, status in (("/init", 403), ("/timer", 403), ("/echo_ok", 403), ("/kill/n1", 404), ("/n9/echo", 404),

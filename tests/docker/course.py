@@ -186,8 +186,9 @@ def the_engine_grades_a_submission(folder: pathlib.Path) -> None:
 
 @check
 def the_engine_cannot_mount_a_private_folder(folder: pathlib.Path) -> None:
-    seen = run(folder, "--docker", "lab", said="dlab new ~/a && cd ~/a && dlab test echo --fabric docker\n", status=3)
-    need("/home/learner/a exists only inside dlab's container" in " ".join(seen.split()), seen)
+    script = "cd /var/tmp && dlab new a && cd a && dlab test echo --fabric docker\n"
+    seen = run(folder, "--docker", "lab", said=script, status=3)
+    need("/var/tmp/a exists only inside dlab's container" in " ".join(seen.split()), seen)
 
 
 @check
@@ -202,7 +203,7 @@ def the_engine_has_no_image_for_a_runtime(folder: pathlib.Path) -> None:
 def bad_arguments(folder: pathlib.Path) -> None:
     for words, message in ((["--lang"], "needs a value"), (["--long"], "no option"), (["a", "b"], "only one folder"),
                            (["a:b"], "colon"), (["--no-solutions"], "cannot be combined"),
-                           (["--lang", "cobol", "a"], "cobol")):
+                           (["--lang", "cobol", "a"], "cobol"), (["--install", "a;b"], "package names")):
         need(message in run(folder, *words, status=2), words)
     need("is not a workspace" in run(folder, "."))
 

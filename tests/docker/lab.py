@@ -206,14 +206,14 @@ def the_package_goes_without_a_trace(_):
 def build_image(all_languages=False):
     """From the package that the tree makes here, where this is the Debian of the image; None, or what went wrong.
     The checks that run by default need only Python."""
-    languages = () if all_languages or soak(True) else ("--build-arg", "LANGUAGES=python")
+    languages = () if all_languages else ("--build-arg", "LANGUAGES=python")
     made = call("make", "-s", "-C", ROOT, "deb", "OPTIMIZE=no", limit=BUILD_LIMIT_S)
     if made.returncode != 0:
         return made.stdout
     with tempfile.TemporaryDirectory(prefix="dlab-lab-") as context:
         shutil.copy(next(BUILD.glob(f"dlab_{VERSION}_*.deb")), f"{context}/dlab.deb")
         for name in ("tests/tools/install.sh", "docker/lab/Dockerfile", "docker/lab/enter", "docker/lab/install-languages",
-                     "docker/lab/nanorc"):
+                     "docker/lab/hub", "docker/lab/nanorc"):
             pathlib.Path(context, name).parent.mkdir(parents=True, exist_ok=True)
             shutil.copy(ROOT / name, f"{context}/{name}")
         made = docker("build", "-q", "--network", "host", "-t", IMAGE, "--build-arg", "DEB=dlab.deb", "-f", f"{context}/docker/lab/Dockerfile",
@@ -263,4 +263,4 @@ def run_with_image(chosen, run, all_languages):
 
 if __name__ == "__main__":
     run_with_image(choose(CHECKS, (a_workspace_opens_in_the_folder, gradescope_has_an_autograder)), run_all,
-                   all_languages=len(sys.argv) > 1)
+                   all_languages=len(sys.argv) > 1 or bool(soak(True)))

@@ -6,6 +6,7 @@
 
 #include "debug_jdb.h"
 #include "files.h"
+#include "install_advice.h"
 #include "program_kind.h"
 #include "python_command.h"
 #include "text.h"
@@ -147,7 +148,7 @@ char **debug_program_build(const struct workspace *w, char *const *argv, const c
 static int need_program(const char *name, const char *package, struct err *e)
 {
 	char *word = xstrdup(name), **found = command_resolve((char *[]){ word, NULL }, ".", e);
-	int rc = found ? 0 : err_set(e, "%s is not installed. On Debian and Ubuntu: sudo apt install %s", name, package);
+	int rc = found ? 0 : err_set(e, "%s is not installed (%s)", name, advice_for_packages(package));
 	command_free(found);
 	free(word);
 	return rc;

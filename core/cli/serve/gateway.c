@@ -6,6 +6,7 @@
 
 #include "curl_examples.h"
 #include "http_json.h"
+#include "listener.h"
 #include "page_routes.h"
 #include "request_body.h"
 #include "run_command.h"
@@ -29,23 +30,35 @@ static bool is_loopback_host(const char *host)
 	return false;
 }
 
+static const char *authority_of(const char *url)
+{
+	const char *mark = url ? strstr(url, "://") : NULL;
+	return mark ? mark + strlen("://") : "";
+}
+
+/* A codespace's proxy may replace its public name with localhost:PORT in Host, in Origin, or in both. */
+static const char *local_name(const struct gateway *g, const char *name)
+{
+	bool is_forwarded = g->forwarded_url && strcasecmp(name, authority_of(g->forwarded_url)) == 0;
+	return is_forwarded && !is_loopback_host(name) ? g->local_host : name;
+}
+
 /* A browser sends no Origin when a page embeds an image or a script. A link to the index is harmless. */
-static bool is_from_other_site(const struct http_request *r, const char *host)
+static bool is_from_other_site(const struct gateway *g, const struct http_request *r, const char *host)
 {
 	const char *origin = http_header(r, "Origin"), *site = http_header(r, "Sec-Fetch-Site");
-	const char *authority = origin ? strstr(origin, "://") : NULL;
 	if (origin)
-		return !authority || strcasecmp(authority + strlen("://"), host) != 0;
+		return strcasecmp(local_name(g, authority_of(origin)), local_name(g, host)) != 0;
 	return site && strstr(site, "-site") && strcmp(r->path, "/") != 0;
 }
 
 /* Otherwise any web page could use the cluster through the user's browser, directly or by DNS rebinding. */
-static int check_sender(const struct http_request *r, struct err *e)
+static int check_sender(const struct gateway *g, const struct http_request *r, struct err *e)
 {
 	const char *host = http_header(r, "Host");
-	if (!host || !is_loopback_host(host))
+	if (!host || !is_loopback_host(local_name(g, host)))
 		return err_set(e, "the Host header must be localhost or 127.0.0.1");
-	return is_from_other_site(r, host) ? err_set(e, "requests from a web page of another origin are refused") : 0;
+	return is_from_other_site(g, r, host) ? err_set(e, "requests from a web page of another origin are refused") : 0;
 }
 
 /* The page's relative links need the final slash. */
@@ -177,7 +190,7 @@ static void admit_request(void *gateway, struct http_request *r)
 {
 	struct gateway *g = gateway;
 	struct err e;
-	if (!g->audience->is_shared && check_sender(r, &e) != 0)
+	if (!g->audience->is_shared && check_sender(g, r, &e) != 0)
 		http_refuse(r, HTTP_FORBIDDEN, "%s", e.text);
 	else if (!g->audience->is_shared || take_token(r))
 		route_request(g, r);
@@ -193,6 +206,8 @@ struct gateway *gateway_open(struct live_commands *commands, int listener, bool 
 		free(g);
 		return NULL;
 	}
+	g->local_host = xasprintf("localhost:%d", listener_port(listener));
+	g->forwarded_url = listener_forwarded_url(listener_port(listener));
 	served_requests_init(&g->requests, commands);
 	g->client = cluster_client_new(&g->requests);
 	g->audience = audience_new(&g->requests, g->client, is_shared);
@@ -215,5 +230,7 @@ void gateway_close(struct gateway *g)
 	http_server_close(g->server);
 	audience_free(g->audience);
 	served_requests_done(&g->requests);
+	free(g->local_host);
+	free(g->forwarded_url);
 	free(g);
 }

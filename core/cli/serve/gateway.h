@@ -9,6 +9,8 @@ struct gateway {
 	struct cluster_client *client; /* owned */
 	struct http_server *server;    /* owned */
 	struct audience *audience;     /* owned */
+	char *local_host;              /* owned: "localhost:PORT" */
+	char *forwarded_url;           /* owned, or NULL; see listener.h */
 	size_t calls;                  /* HTTP requests so far */
 };
 

@@ -9,6 +9,8 @@
 
 #define SOCKET_VARIABLE "DLAB_SERVE_SOCKET"
 
+enum { CONTAINER_PORTS = 10 }; /* docker/lab/hub relays this many, from the default port on */
+
 static int new_socket(void)
 {
 	return socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0);
@@ -48,6 +50,18 @@ int listener_port(int listener)
 	socklen_t size = sizeof address;
 	getsockname(listener, (struct sockaddr *)&address, &size);
 	return ntohs(address.sin_port);
+}
+
+char *listener_forwarded_url(int port)
+{
+	const char *codespace = getenv("CODESPACE_NAME"), *domain = getenv("GITHUB_CODESPACES_PORT_FORWARDING_DOMAIN");
+	if (codespace && domain)
+		return xasprintf("https://%s-%d.%s", codespace, port, domain);
+	const char *first = getenv("DLAB_HOST_PORT");
+	int offset = port - SERVE_DEFAULT_PORT;
+	if (!first || offset < 0 || offset >= CONTAINER_PORTS)
+		return NULL;
+	return xasprintf("http://localhost:%ld", strtol(first, NULL, 10) + offset);
 }
 
 static int bind_and_listen(int fd, const struct serve_options *o, struct err *e)

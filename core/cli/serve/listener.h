@@ -18,5 +18,8 @@ int listener_open(const struct serve_options *, struct err *);
 /* The same for an additional port, which is never shared with the dashboard or with other machines. */
 int listener_open_loopback(int port, struct err *);
 int listener_port(int listener);
+/* Where a browser outside the course container or the codespace finds this port. NULL if the port is not forwarded, or
+ * dlab runs elsewhere. The caller frees it. */
+char *listener_forwarded_url(int port);
 
 #endif

@@ -94,22 +94,32 @@ static void store_status(struct served_run *s)
 
 static void announce_gateway(struct served_run *s)
 {
-	char *host = xasprintf("localhost:%d", listener_port(s->listener));
+	const char *host = s->gateway->local_host, *outside = s->gateway->forwarded_url;
 	json_t *commands = curl_first_commands(&s->gateway->requests, host);
-	json_object_set_new(s->status, "url", json_sprintf("http://%s", host));
+	json_object_set_new(s->status, "url", outside ? json_string(outside) : json_sprintf("http://%s", host));
 	json_object_set_new(s->status, "commands", commands);
 	printf("Serving on http://%s (Ctrl-C stops). In another terminal, try:\n", host);
 	for (size_t i = 0; i < json_array_size(commands); i++)
 		printf("  %s\n", json_string_value(json_array_get(commands, i)));
-	printf("You can also open that address in a browser.\n");
+	if (outside)
+		printf("In a browser, or from outside this container, use %s\n", outside);
+	else if (getenv("DLAB_HOST_PORT"))
+		printf("To reach it from outside this container, choose a port from 8400 to 8409.\n");
+	else
+		printf("You can also open that address in a browser.\n");
 	printf("Messages between nodes are not shown here; use --watch to see them.\n");
 	fflush(stdout);
-	free(host);
+}
+
+static const char *why_unreachable(const char *url)
+{
+	if (getenv("DLAB_CONTAINER"))
+		return "Others cannot reach a container's address. See --public-url in `dlab guide classroom`.";
+	return strstr(url, "//localhost:") ? "This machine has no network address, so others cannot join." : NULL;
 }
 
 static void announce_sharing(struct served_run *s)
 {
-	static const char offline[] = "This machine has no network address, so others cannot join.";
 	char *url = share_url(s->options.public_url, listener_port(s->listener));
 	struct buf code = BUF_EMPTY;
 	json_object_set_new(s->status, "shared", json_true());
@@ -119,9 +129,10 @@ static void announce_sharing(struct served_run *s)
 		qr_code_print(&code, json_get(s->status, "qr"));
 	printf("%sSharing on %s (Ctrl-C stops)\n", buf_cstr(&code), url);
 	printf("On this machine: http://localhost:%d/%s/\n", listener_port(s->listener), share_token());
-	if (!s->options.public_url && strstr(url, "//localhost:")) {
-		json_object_set_new(s->status, "notice", json_string(offline));
-		printf("%s\n", offline);
+	const char *notice = s->options.public_url ? NULL : why_unreachable(url);
+	if (notice) {
+		json_object_set_new(s->status, "notice", json_string(notice));
+		printf("%s\n", notice);
 	}
 	printf("Type `visitors` to count their requests, or `visitors off` to pause them.\n");
 	fflush(stdout);

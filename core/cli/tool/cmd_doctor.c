@@ -16,6 +16,7 @@
 #include "box.h"
 #include "box_toolchains.h"
 #include "cmd.h"
+#include "connections.h"
 #include "docker_image.h"
 #include "docker_pods.h"
 #include "doctor_trials.h"
@@ -160,6 +161,9 @@ static void check_proc(struct checkup *c)
 			failed, strerror(errno));
 	else
 		REPORT(c, GOOD, "proc", NULL, "processes can be started, paused and killed");
+	struct err e;
+	if (connections_check(&e) != 0)
+		report(c, WEAK, "reset", e.text, "only the fault `reset` needs this, for socket servers on proc");
 }
 
 static void check_subreaper(struct checkup *c)
@@ -358,8 +362,9 @@ static void check_shaping(struct checkup *c, struct docker *d)
 	}
 	shaping_print_status(&b, &s);
 	char remedy[200];
-	snprintf(remedy, sizeof remedy, "dlab emulates %s; to use %s, run `%s`", s.netem ? "partitions" : "delays",
-		s.netem ? "nftables" : "netem", advice_as_root(s.netem ? "modprobe nf_tables" : "modprobe sch_netem"));
+	snprintf(remedy, sizeof remedy, "dlab emulates %s; to use %s, run `%s` on the engine's host",
+		s.netem ? "partitions" : "delays", s.netem ? "nftables" : "netem",
+		advice_as_root(s.netem ? "modprobe nf_tables" : "modprobe sch_netem"));
 	REPORT(c, shaping_cut_tool(&s) && s.netem ? GOOD : WEAK, "shaping", remedy, "%s", buf_cstr(&b));
 	buf_done(&b);
 }

@@ -5,6 +5,7 @@
 #include "encoding.h"
 #include "files.h"
 #include "identity.h"
+#include "install_advice.h"
 #include "shared_library.h"
 #include "platform.h"
 
@@ -93,7 +94,7 @@ static int parse(struct buf *text, json_t *all, struct err *e)
 	yaml_parser_t parser;
 	int rc;
 	if (!shared_library_load("libyaml-0.so.2", yaml_names, &r))
-		return err_set(e, "reading it needs libyaml; install it with `apt-get install libyaml-0-2`");
+		return err_set(e, "reading it needs libyaml (%s)", advice_for_packages("libyaml-0-2"));
 	if (!r.yaml_parser_initialize(&parser))
 		return err_set(e, "out of memory");
 	encoding_to_utf8(text);

@@ -3,6 +3,7 @@
 #include <nghttp2/nghttp2.h>
 #include <stdio.h>
 
+#include "install_advice.h"
 #include "payload_text.h"
 #include "shared_library.h"
 
@@ -21,7 +22,7 @@ static bool load_nghttp2(void)
 	static const char *const names[] = { NGHTTP2_FUNCTIONS(LIBRARY_NAME) NULL };
 	static bool was_tried, is_loaded;
 	if (!was_tried && !(is_loaded = shared_library_load("libnghttp2.so.14", names, &nghttp2)))
-		fprintf(stderr, "dlab: naming gRPC calls needs libnghttp2; install it with `apt-get install libnghttp2-14`\n");
+		fprintf(stderr, "dlab: naming gRPC calls needs libnghttp2 (%s)\n", advice_for_packages("libnghttp2-14"));
 	was_tried = true;
 	return is_loaded;
 }

@@ -1,4 +1,4 @@
-/* install_advice.h - commands for an administrator, in the form that works on this machine. Results are static, and
+/* install_advice.h - how to get what is missing, in the form that works on this machine. Results are static, and
  * valid until the next call. */
 #ifndef DLAB_INSTALL_ADVICE_H
 #define DLAB_INSTALL_ADVICE_H
@@ -12,5 +12,11 @@ enum package {
 const char *advice_as_root(const char *command);
 /* The command of this system's package manager; of Debian's, if it has no known one. */
 const char *advice_to_install(enum package);
+/* The same for packages of which only Debian's names are known, separated by spaces. */
+const char *advice_for_packages(const char *names);
+
+enum container_need { CONTAINER_PACKAGES, CONTAINER_ENGINE, CONTAINER_SYSTEM_CALLS, CONTAINER_NEED_COUNT };
+/* What to do about it in the course container. Anywhere else, it returns `elsewhere`. */
+const char *advice_in_container(enum container_need, const char *elsewhere);
 
 #endif

@@ -1,0 +1,60 @@
+"""Carries out the steps of one "Use it" section.
+
+A section has one indented `dlab run` command. "Type `COMMAND`" in its text goes to dlab's prompt, and dlab starts again
+after `quit`. A line "$ COMMAND" goes to a shell, and each reply must have the fields of the line below it.
+"""
+import json
+import re
+import shlex
+import time
+
+from harness import run
+from serving import Server
+
+STEP = re.compile(r"\b[Tt]ype\s`(?P<typed>[^`]+)`|^\$ (?P<shell>.+)\n(?P<reply>.+)", re.M)
+REPEATABLE = re.compile(r"/(read|get|poll)\b|seq=")
+ACCUSATION = re.compile(r"Rule broken.*\n(?!.*r \+ w = 2)")  # the lesson of quorum invites a stale read
+ATTEMPTS = 100
+
+
+def section_of(page):
+    return re.search(r"^## Use it\n(.*?)(?=^## |\Z)", page.read_text(), re.M | re.S)[1]
+
+
+def read_reply(line):
+    """Correct nodes differ in the order of siblings, and in the offsets of messages."""
+    reply = json.loads(line)
+    reply.get("values", []).sort()
+    for key, pairs in reply.get("msgs", {}).items():
+        reply["msgs"][key] = [message for _, message in pairs]
+    return reply
+
+
+def has_fields(line, expected):
+    reply = read_reply(line)
+    return all(reply.get(name) == value for name, value in expected.items())
+
+
+def check_command(server, command, printed):
+    expected = read_reply(printed.replace(", ...", ""))
+    for _ in range(ATTEMPTS if REPEATABLE.search(command) else 1):
+        replies = run("sh", "-c", command.replace(":8400", f":{server.port}"), env={"no_proxy": "*"}).stdout
+        if replies and all(has_fields(line, expected) for line in replies.splitlines()):
+            return
+        time.sleep(0.2)
+    raise AssertionError(f"{command}\nexpected {printed}\nbut got {replies[:500]}\n{server.output[-2000:]}")
+
+
+def follow(section, folder, *more_words, serve=Server):
+    words = shlex.split(re.search(r"^    dlab run (.*)", section, re.M)[1])
+    steps = list(STEP.finditer(section))
+    assert "--serve" in words and any(step["typed"] for step in steps) and any(step["shell"] for step in steps)
+    while steps:
+        with serve(folder, *words, *more_words) as server:
+            while steps and (step := steps.pop(0))["typed"] != "quit":
+                if step["typed"]:
+                    server.type(step["typed"])
+                else:
+                    check_command(server, step["shell"], step["reply"])
+            server.type()
+        assert not ACCUSATION.search(server.output) and server.process.returncode == 0, server.output[-3000:]
