@@ -40,6 +40,8 @@ STAND_INS = {
 }
 # How the first picture names an entry of a replica's log.
 LOG_INDEXES = {"pbft": r"as #\d+", "raft-kv": r"#\d+", "replication": r"#\d+", "vr": r"\bv\d+", "zab": r"zxid \d+:\d+"}
+NAMED_BY_VALUE = {"vr"}  # only the example requests give each entry a value of its own
+LOAD = "load on"
 
 
 class Frame(NamedTuple):
@@ -80,24 +82,38 @@ def spread(start_ms: float, length_ms: int, count: int) -> list[int]:
     return [int(start_ms) + 3 + (length_ms // count - 3) * i + i * i % 7 for i in range(count)]
 
 
-def play(lab: str, path: Path, script: list[str]) -> Cluster:
-    """The tests' clients also delete keys and provoke aborts, which even a healthy cluster draws with a cross."""
-    lines = ["go 1500ms", *["load on examples"] * (lab != "sockets"), *script, ""]
+def play(lab: str, load: str, path: Path, script: list[str]) -> Cluster:
+    lines = ["go 1500ms", *[load] * (lab != "sockets"), *script, ""]
     dlab("run", lab, "--as-demo", "--fabric", "sim", "--store", path, typed="\n".join(lines), cwd=path.parent)
     return Cluster(path)
 
 
-def play_phases(lab: str, folder: Path) -> list[Phase]:
+def check_final_cells(events: list[tuple]) -> None:
+    """The nodes' table puts a cross on a cell that changes after it was shown as final."""
+    final: dict[tuple, object] = {}
+    for _, ms, kind, node, _, _, text in events:
+        if kind == "start":
+            final = {place: value for place, value in final.items() if place[0] != node}
+        shown = json.loads(text) if kind == "show" else {}
+        for cell in shown.get("cells", [shown]) if shown and ":" not in shown["what"] else []:
+            place, value = (node, shown["what"], str(cell.get("at"))), cell.get("text")
+            assert final.pop(place, value) == value or value is None, f"at {ms} ms, {place} was final, but is {value}"
+            if cell.get("settled"):
+                final[place] = value
+
+
+def play_phases(lab: str, load: str, folder: Path) -> list[Phase]:
     """The healthy phase has its own run, since a rule that a later fault breaks may mark earlier events as evidence."""
     healthy, faulty = folder / "healthy.db", folder / "faulty.db"
-    cluster = play(lab, healthy, [f"go {HEALTHY_MS}ms"])
+    cluster = play(lab, load, healthy, [f"go {HEALTHY_MS}ms"])
     end_ms = max(ms for _, ms, *_ in cluster.events)
     nodes = [node for node in reversed(cluster.nodes) if node in cluster.life]  # some labs do not survive n1's crash
     script = [f"go {RECOVERY_MS}ms"]
     for node, fault, repair in [(nodes[0], "pause", "resume"), *((node, "kill", "start") for node in nodes)]:
         script += [f"{fault} {node}", f"go {DOWN_MS}ms", f"{repair} {node}", f"go {RECOVERY_MS}ms"]
-    faults = [(ms, kind, node) for _, ms, kind, node, *_ in play(lab, faulty, script).events
-              if kind in ("exit", "pause")][:1 + len(nodes)]
+    events = play(lab, load, faulty, script).events
+    check_final_cells(events)
+    faults = [(ms, kind, node) for _, ms, kind, node, *_ in events if kind in ("exit", "pause")][:1 + len(nodes)]
     assert [node for _, _, node in faults] == [nodes[0], *nodes], f"a node ended by itself: {faults}"
     return [Phase(healthy, "", "healthy", spread(max(0, end_ms - HEALTHY_MS), HEALTHY_MS, HEALTHY_FRAMES)),
             *(Phase(faulty, node, "down" if kind == "exit" else "paused", spread(ms, DOWN_MS, DOWN_FRAMES))
@@ -110,7 +126,7 @@ def check_healthy(frame: Frame) -> None:
 
 
 def check_marked(lab: str, frame: Frame, phase: Phase) -> None:
-    said = set(re.findall(r"\b(n\d+)[ !]+(?:[✗‖] (?:\w+ )?)?(down|paused)\b", frame.text))  # "n2 ✗ g1 down"
+    said = set(re.findall(r"\b(n\d+)[ !]+(?:[✗‖] (?:g\d+ )?)?(down|paused)\b", frame.text))  # "n2 ✗ g1 down"
     frame.require(said == {(phase.node, phase.state)}, f"{phase.node} is {phase.state}, but it says {said}")
     patterns = [ROW_HEADING, STAND_INS[lab]] if lab in STAND_INS and frame.number == 1 else [ROW_HEADING]
     for pattern in patterns:
@@ -145,9 +161,9 @@ def read_frames(phases: list[Phase]) -> Iterator[tuple[Phase, Frame]]:
         yield from ((phase_at[frame.ms], frame) for frame in frames)
 
 
-def pictures_are_true(lab: str, sheet: Path | None) -> None:
+def pictures_are_true(lab: str, load: str, sheet: Path | None) -> None:
     with tempfile.TemporaryDirectory() as folder:
-        phases = play_phases(lab, Path(folder))
+        phases = play_phases(lab, load, Path(folder))
         if sheet:
             write_sheet(sheet, lab, phases)
         frames = list(read_frames(phases))
@@ -159,7 +175,7 @@ def pictures_are_true(lab: str, sheet: Path | None) -> None:
         if lab in LOG_INDEXES and frame.number == 1:
             check_columns(frame, LOG_INDEXES[lab])
     first = "\n".join(frame.text for _, frame in frames if frame.number == 1)
-    for table in STAND_INS, LOG_INDEXES:
+    for table in [STAND_INS] if lab in NAMED_BY_VALUE and load == LOAD else [STAND_INS, LOG_INDEXES]:
         assert re.search(table.get(lab, "").replace("NODE", r"n\d+"), first), f"no picture has {table[lab]}"
 
 
@@ -171,7 +187,8 @@ def main() -> None:
     if options.sheet:
         options.sheet.mkdir(parents=True, exist_ok=True)
     for lab in options.labs:
-        tally.attempt(f"{lab}: its pictures are true", pictures_are_true, lab, options.sheet)
+        for load in [LOAD, f"{LOAD} examples"] if lab in NAMED_BY_VALUE else [LOAD]:
+            tally.attempt(f"{lab}, {load}: its pictures are true", pictures_are_true, lab, load, options.sheet)
     if options.sheet:
         images = (f'<img src="{image.name}" width="32%">' for image in sorted(options.sheet.glob("*.svg")))
         (options.sheet / "sheet.html").write_text("<!doctype html><title>Live pictures</title>\n" + "\n".join(images))

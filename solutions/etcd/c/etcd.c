@@ -209,7 +209,7 @@ static void show_role(struct dlab *d)
 	if (worker.shown && strcmp(role, worker.shown) == 0)
 		return;
 	worker.shown = role;
-	dlab_show(d, "election", (struct dlab_cell){ .name = "role", .text = role, .owner = role, .settled = leads(d) });
+	dlab_show(d, "election", (struct dlab_cell){ .name = "role", .text = role, .owner = role });
 	dlab_show(d, "election", (struct dlab_cell){ .name = "token",
 		.text = leads(d) ? dlab_format(d, "%lld", (long long)worker.token) : NULL });
 }

@@ -240,7 +240,7 @@ class Worker:
         if role != self.shown:
             self.shown = role
             self.node.log(f"role: {role}")
-            self.node.show("election", "role", role, tone=role, settled=self.leads())
+            self.node.show("election", "role", role, tone=role)
             self.node.show("election", "token", self.token if self.leads() else None)
 
 

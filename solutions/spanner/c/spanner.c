@@ -79,7 +79,7 @@ static void save_record(struct row *row, int64_t start_ts, struct dlab_text *rec
 	*row = parse_row(row->key, dlab_as_json(records), start_ts);
 	dlab_save(node, row_file(row->key), row->records);
 	struct dlab_json value = value_at(row, INT64_MAX);
-	dlab_show(node, "key", (struct dlab_cell){ .at = row->key, .settled = !row->lock.n,
+	dlab_show(node, "key", (struct dlab_cell){ .at = row->key,
 		.text = row->lock.n ? "locked" : dlab_format(node, "%.*s", (int)value.n, value.s) });
 }
 

@@ -47,7 +47,7 @@ class Shard:
     def save(self, row: Json) -> None:
         self.node.save(f"row{row['key']}", row)
         value = row["versions"][-1]["value"] if row["versions"] else []
-        self.node.show("key", row["key"], "locked" if row["lock"] else str(value), settled=not row["lock"])
+        self.node.show("key", row["key"], "locked" if row["lock"] else str(value))
 
     def holds_lock(self, row: Json, start_ts: int) -> bool:
         return bool(row["lock"]) and row["lock"]["start_ts"] == start_ts

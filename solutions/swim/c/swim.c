@@ -106,8 +106,7 @@ static void know(struct member *m, int64_t incarnation, enum state state)
 	m->incarnation = incarnation;
 	m->state = state;
 	m->told = 0;
-	dlab_show(d, "member", (struct dlab_cell){ .name = m->name, .text = words[state], .owner = words[state],
-		.settled = state == DEAD });
+	dlab_show(d, "member", (struct dlab_cell){ .name = m->name, .text = words[state], .owner = words[state] });
 	if (state == SUSPECTED)
 		dlab_timer(d, dlab_format(d, "suspect %s", m->name), 4 * rounds(m->node) * m->node->period, bury, m);
 }
