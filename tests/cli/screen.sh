@@ -14,7 +14,7 @@ start 100 30 "$work/dlab open .dlab/runs/tally.cut.sim.3.db"
 ok "it opens in Flow" shows '2 Flow'
 ok "rows are there" shows 'tell'
 keys 1; ok "1 is the cluster, with its nodes still running" shows 'n1 teller'
-keys g; ok "g goes to the start" shows ' 0.000 s x1'
+keys g; ok "g goes to the start" shows ' 0.000 s  '
 keys 3; ok "3 is the timeline" shows '░ up'
 keys 4; ok "4 are logs" shows 'No node has logged'
 ok "with the faults even so" grep -q '═ .*\(partition\|cut\)' shown
@@ -22,7 +22,7 @@ keys 5; ok "5 are operations" shows 'operations'
 keys 6; ok "6 is the score" shows 'verdict'
 keys 7; ok "7 are commands" shows 'Only --fabric docker'
 keys 2; ok "back in Flow" shows 'seq'
-keys g; ok "g is the start" shows '0.000 s x1'
+keys g; ok "g is the start" shows '0.000 s  '
 keys G
 keys '/' 't' 'e' 'l' 'l' Enter
 keys '?'; ok "? starts with faults" shows ':crash leader'

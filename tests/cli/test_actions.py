@@ -278,8 +278,8 @@ EXPECTATIONS = {
     "picture": Expect(lambda t: t.after.body != t.before.body),
     "table": Expect(lambda t: t.after.body != t.before.body),
     "presenter": says("the large layout"),
-    "slower": Expect(r" x0\.5 "),
-    "faster": Expect(" x2 "),
+    "slower": Expect(" 2x slower "),
+    "faster": Expect(" 2x faster "),
     "follow": Expect("this run has ended", live=Expect("following the latest event", first=[":follow off\r"])),
     "auto": Expect("continues by itself"),
 
@@ -318,6 +318,7 @@ EXPECTATIONS = {
     "lie": Expect("lie n1 traitor", arg="n1"),
     "request": fault("send n1 propose command=fig", arg="n1 propose command=fig", live=True),
     "fork": Expect("Fork the run at"),
+    "repeat": Expect("repeats your actions", first=["K"]),
     "undo": Expect("Undone: kill n1", first=["K"], demo=Expect("Undone: kill n1", first=BRANCH)),
     "return": Expect(lambda t: "BRANCH" not in t.after.lines[0] and t.after.has("Press PgDn"), first=BRANCH),
     "save": Expect(lambda t: "saved the scenario" in t.after.text and list(t.folder.glob("*.scenario")),

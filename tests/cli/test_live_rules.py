@@ -171,7 +171,7 @@ class Dashboard(LiveTest):
             terminal.press("6")
             terminal.wait("Checking linearizability")
             terminal.press("1", ":isolate n3\r", ":n1 cp_write value=5\r", ":go 100\r", ":n3 cp_read\r", ":go 3s\r")
-            terminal.wait("linearizability: no stale reads +6 explains")
+            terminal.wait("linearizability: no stale reads +Press 6 for details")
             terminal.wait("n3!")
             terminal.press("6")
             terminal.wait("seen +n3 returned 0")
@@ -205,7 +205,7 @@ class Puzzles(LiveTest):
             terminal.press(":n2 generate\r", "Tab", "K", "s", ":go 100\r", ":n2 generate\r")
             terminal.wait("Solved: ")
             terminal.press("NPage")
-            self.assertFalse(terminal.wait("The correct nodes got the same commands").has("6 explains"))
+            self.assertFalse(terminal.wait("The correct nodes got the same commands").has("Press 6 for details"))
 
     def test_an_early_key_does_not_stop_the_setup(self):
         with self.dashboard("demo", "puzzle-reads") as terminal:

@@ -30,7 +30,7 @@ class Screen:
 
     @property
     def time(self):
-        found = re.search(r"([\d.]+) s x", self.lines[0])
+        found = re.search(r"(\d+\.\d{3}) s  ", self.lines[0])
         return float(found[1]) if found else float("nan")
 
     @property

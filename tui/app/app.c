@@ -20,6 +20,7 @@
 #include "out_of_memory.h"
 #include "pod_shell.h"
 #include "presenter.h"
+#include "repeat.h"
 #include "rows.h"
 #include "runfile.h"
 #include "scenario_files.h"
@@ -209,6 +210,7 @@ static void suspend(void *ctx, bool suspended)
 {
 	struct app *a = ctx;
 	(suspended ? term_suspend : term_resume)(a->term);
+	a->was_idle = true;
 }
 
 static void draw_before_wait(void *ctx);
@@ -235,7 +237,7 @@ static int node_shell(void *ctx, struct dash *d, struct err *e)
 static void follow_lesson(struct app *a)
 {
 	struct dash *d = &a->dash;
-	if (lesson_is_shown(d) && (d->live || d->narration.say)) {
+	if (lesson_is_shown(d) && (d->live || d->code || d->narration.say)) {
 		control_stop(&a->control);
 		presenter_end(&a->presenter);
 		dash_close(d);
@@ -307,7 +309,7 @@ static int wait_ms(const struct app *a)
 		int64_t left = FRAME_MS - (clock_ns() - last) / NS_PER_MS;
 		return left > 0 ? (int)left : 0;
 	}
-	if (a->watch.process.pid || (d->source && !source_finished(d->source)))
+	if (a->watch.process.pid || d->code || (d->source && !source_finished(d->source)))
 		return WAITING_MS;
 	return d->lesson ? study_wait_ms(&d->lesson->study) : -1;
 }
@@ -315,6 +317,10 @@ static int wait_ms(const struct app *a)
 static void tick(struct app *a)
 {
 	int64_t now = clock_ns(), dt_ns = a->was_idle ? 0 : now - a->ticked_ns;
+	if (repeat_tick(&a->control)) {
+		a->dirty = true;
+		now = clock_ns(); /* the time that it took is not played */
+	}
 	a->dirty |= control_tick(&a->control, own_cluster_pace(&a->dash, dt_ns));
 	a->dirty |= !a->control.starting_since_ns && own_cluster_set_up(&a->dash);
 	a->dirty |= test_watch_tick(&a->watch, &a->dash);

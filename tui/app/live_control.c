@@ -13,6 +13,8 @@
 #include "file_list.h"
 #include "injection.h"
 #include "listener.h"
+#include "own_cluster.h"
+#include "own_code.h"
 #include "server_lab.h"
 #include "share_link.h"
 #include "sharing.h"
@@ -53,28 +55,14 @@ static bool is_sim(char *const *words)
 	return fabric ? strcmp(fabric, "sim") == 0 : has_servers && !*words;
 }
 
-/* Appends copies to a list that ends with NULL. Either may be NULL. */
-static char **add_words(char **list, char *const *words)
-{
-	size_t n = 0;
-	while (list && list[n])
-		n++;
-	for (; words && *words; words++) {
-		list = xrealloc(list, (n + 2) * sizeof *list);
-		list[n++] = xstrdup(*words);
-		list[n] = NULL;
-	}
-	return list;
-}
-
 static char **find_serve_words(char *const *words)
 {
 	char **found = NULL;
 	for (; *words && strcmp(*words, "--") != 0; words++)
 		if (strcmp(*words, "--public-url") == 0)
-			found = add_words(found, (char *[]){ words[0], words[1], NULL });
+			found = live_add_words(found, (char *[]){ words[0], words[1], NULL });
 		else if (word_in(*words, "--serve --share") || strncmp(*words, "--public-url=", strlen("--public-url=")) == 0)
-			found = add_words(found, (char *[]){ *words, NULL });
+			found = live_add_words(found, (char *[]){ *words, NULL });
 	return found;
 }
 
@@ -95,7 +83,7 @@ static struct live *start_run(struct live_control *c, char *const *words, const 
 	if (!runs)
 		return NULL;
 	char *path = xasprintf("%s/free.live-%ld-%d.db", runs, (long)getpid(), ++c->stores);
-	char **argv = add_words(add_words(NULL, (char *[]){ dlab, run, store, path, as_demo, NULL }), words);
+	char **argv = live_add_words(live_add_words(NULL, (char *[]){ dlab, run, store, path, as_demo, NULL }), words);
 	struct live *l = live_start(&(struct live_spec){ .argv = argv, .cwd = cwd, .store = path,
 		.sim = is_sim(words) }, e);
 	command_free(argv);
@@ -143,6 +131,8 @@ void control_stop(struct live_control *c)
 	free(c->cwd);
 	c->command = NULL;
 	c->cwd = NULL;
+	own_code_free(c->dash->code);
+	c->dash->code = NULL;
 	c->dash->live = false;
 }
 
@@ -163,13 +153,16 @@ int control_start(struct live_control *c, char *const *words, const char *cwd, s
 		if (share_begin(e) != 0)
 			return -1;
 	}
+	struct own_code *code = cwd ? NULL : own_code_new(words);
 	struct live *l = start_run(c, words, cwd, e);
 	if (l && !serve_words)
 		control_stop(c);
 	if (!l || dash_open(d, live_path(l), e) != 0) {
+		own_code_free(code);
 		live_stop(l);
 		return -1;
 	}
+	own_code_attach(d, code);
 	c->live = l;
 	c->starting_since_ns = clock_ns();
 	d->live = d->follow = true;
@@ -177,7 +170,7 @@ int control_start(struct live_control *c, char *const *words, const char *cwd, s
 	d->playing = !d->live_sim || serve_words;
 	while (*words && strcmp(*words, "--") != 0)
 		words++;
-	c->command = cwd ? add_words(NULL, words) : NULL;
+	c->command = cwd ? live_add_words(NULL, words) : NULL;
 	c->cwd = cwd ? xstrdup(cwd) : NULL;
 	return 0;
 }
@@ -190,7 +183,7 @@ static int show_run(struct dash *d, const struct live *l, struct err *e)
 	const struct filter filter = d->filter;
 	const struct board_window board = d->board;
 	enum view view = d->view;
-	int pane = d->pane;
+	int pane = d->pane, picture = d->picture;
 	if (dash_open(d, live_path(l), e) != 0)
 		return -1;
 	while (survey_go(&d->survey, d->source, NS_PER_S))
@@ -199,8 +192,10 @@ static int show_run(struct dash *d, const struct live *l, struct err *e)
 	d->board = board;
 	d->view = view;
 	d->pane = pane;
+	d->picture = picture;
 	d->row = GRID_MAX;
-	d->live = d->live_sim = true;
+	d->live = true;
+	d->live_sim = strcmp(source_meta(d->source, STORE_FABRIC), "sim") == 0;
 	dash_goto_present(d);
 	return 0;
 }
@@ -216,20 +211,24 @@ static int await_replay(struct live *l, struct err *e)
 	return arrived ? 0 : err_set(e, "cannot repeat the run: %.*s", (int)strcspn(words, "\n"), words);
 }
 
-static struct live *start_fork(struct live_control *c, struct script_place place, struct err *e)
+/* Owned by the caller. */
+static char **words_of_fork(const struct live_control *c, struct script_place place)
 {
 	static char from[] = "--from";
 	char *path = xstrdup(source_path(c->dash->source)), at[48], event[48];
 	snprintf(at, sizeof at, "--at=%.9f", (double)place.t_ns / (double)NS_PER_S);
 	snprintf(event, sizeof event, "--event=%llu", (unsigned long long)place.seq);
-	char **words = add_words(add_words(NULL, (char *[]){ from, path, at, event, NULL }), c->serve_words);
-	words = add_words(words, c->command);
+	char **words = live_add_words(live_add_words(NULL, (char *[]){ from, path, at, event, NULL }), c->serve_words);
+	free(path);
+	return live_add_words(words, c->command);
+}
+
+static struct live *start_fork(struct live_control *c, char *const *words, struct script_place place, struct err *e)
+{
 	dash_say(c->dash, false, "Replaying the run up to %.3f s...", (double)place.t_ns / (double)NS_PER_S);
 	c->redraw(c->ctx);
 	c->dash->message[0] = '\0';
 	struct live *l = start_run(c, words, c->cwd, e);
-	command_free(words);
-	free(path);
 	if (!l || await_replay(l, e) == 0)
 		return l;
 	live_stop(l);
@@ -237,11 +236,9 @@ static struct live *start_fork(struct live_control *c, struct script_place place
 }
 
 /* If the fork does not start, everything stays as it was. */
-static int fork_at(struct live_control *c, struct script_place place, struct err *e)
+static int show_fork(struct live_control *c, char *const *words, struct script_place place, struct err *e)
 {
-	if (presenter_replays(c->presenter))
-		return err_set(e, "a recorded demo cannot be changed");
-	struct live *fork = start_fork(c, place, e);
+	struct live *fork = start_fork(c, words, place, e);
 	if (!fork)
 		return -1;
 	if (c->presenter->run.demo && !in_branch(c)) {
@@ -252,7 +249,42 @@ static int fork_at(struct live_control *c, struct script_place place, struct err
 	}
 	c->live = fork;
 	branch_truncate(&c->branch, place);
+	own_code_forget_from(c->dash, place.t_ns);
+	own_cluster_rewind(c->dash, place.t_ns);
 	return show_run(c->dash, fork, e);
+}
+
+/* A stored run is repeated from the earliest place at which it was forked. */
+static int fork_at(struct live_control *c, struct script_place place, struct err *e)
+{
+	struct dash *d = c->dash;
+	if (presenter_replays(c->presenter))
+		return err_set(e, "a recorded demo cannot be changed");
+	if (own_code_need_current(d, "going back", e) != 0)
+		return -1;
+	char **words = words_of_fork(c, place);
+	int rc = show_fork(c, words, place, e);
+	bool is_earliest = !d->code || (!d->code->actions_n && strcmp(d->code->words[0], "--from") == 0);
+	if (rc == 0 && is_earliest && !c->presenter->run.demo)
+		own_code_attach(d, own_code_new(words));
+	command_free(words);
+	return rc;
+}
+
+int control_restart(struct live_control *c, struct buf *error)
+{
+	struct err e = { "" };
+	struct live *l = start_run(c, c->dash->code->words, NULL, &e);
+	if (!l || await_replay(l, &e) != 0 || show_run(c->dash, l, &e) != 0) {
+		buf_str(error, l && live_over(l) && *live_error(l) ? live_error(l) : e.text);
+		live_stop(l);
+		return -1;
+	}
+	stop_run(c, &c->live, false);
+	branch_done(&c->branch);
+	c->live = l;
+	c->starting_since_ns = 0;
+	return 0;
 }
 
 int control_fork(struct live_control *c, struct err *e)
@@ -274,6 +306,7 @@ static int send_now(struct live_control *c, const char *line, struct err *e)
 		return -1;
 	dash_goto_present(c->dash);
 	branch_add(&c->branch, source_lanes(c->dash->source), playhead(c->dash), line);
+	own_code_add_action(c->dash, line);
 	if (in_branch(c))
 		presenter_show_branch(c->presenter, &c->branch);
 	return 0;
@@ -295,6 +328,7 @@ static int send_on_sim(struct live_control *c, const char *line, struct err *e)
 	catch_up(c, COMMAND_LIMIT_MS);
 	dash_goto_present(d);
 	d->playing = (d->playing || in_branch(c)) && !puzzle_holds_time(c);
+	own_code_play_result(d, line);
 	d->follow = !d->playing;
 	return 0;
 }
@@ -339,6 +373,7 @@ int control_advance(struct live_control *c, int64_t ns, struct err *e)
 	live_time(c->live, live_granted_ns(c->live) + ns);
 	catch_up(c, COMMAND_LIMIT_MS);
 	dash_goto_present(c->dash);
+	own_code_cancel_pause(c->dash);
 	c->dash->playing = false;
 	c->dash->follow = true;
 	return 0;

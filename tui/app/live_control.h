@@ -39,6 +39,8 @@ void control_done(struct live_control *);
 int control_send(struct live_control *, const char *line, struct err *);
 /* Continues the sim run on the screen from the playhead, as a new live run. */
 int control_fork(struct live_control *, struct err *);
+/* Replaces a run of the user's code with a new one. If that does not start, it appends why, and the old one stays. */
+int control_restart(struct live_control *, struct buf *error);
 /* Lets virtual time pass, and pauses. */
 int control_advance(struct live_control *, int64_t ns, struct err *);
 int control_undo(struct live_control *, struct err *);

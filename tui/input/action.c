@@ -17,6 +17,7 @@
 #include "menu.h"
 #include "mit_course.h"
 #include "own_cluster.h"
+#include "own_code.h"
 #include "prompt.h"
 #include "scenario_syntax.h"
 #include "sharing.h"
@@ -170,6 +171,7 @@ static void do_play(struct dash *d, const char *arg)
 {
 	(void)arg;
 	d->playing = !d->playing && !(d->follow && d->live && !d->live_sim); /* following real time is playing */
+	own_code_cancel_pause(d);
 	d->follow = false;
 	if (d->playing && !d->live && d->at >= source_count(d->source)) /* from the end it begins again */
 		dash_goto(d, 0);
@@ -937,7 +939,7 @@ const struct action all_actions[] = {
 	{ "next-step", { KEYS_RIGHT }, "right", LESSON, NULL, "the part's next step", lesson_key_next_step },
 	{ "previous-step", { KEYS_LEFT }, "left", LESSON, NULL, "its previous step", lesson_key_previous_step },
 	{ "failure", { 'o' }, "o", IN(HOME) | LESSON, "failure", "open the run of the latest result", do_failure },
-	{ "full-run", { 'T' }, "T", LESSON, NULL, "the tests with all seeds, as in grading", lesson_key_full_run },
+	{ "full-run", { 'T' }, "T", LESSON, NULL, "the longer tests that grading uses", lesson_key_full_run },
 	{ "build-step", { 'w' }, "w", LESSON, NULL, "the step that says what to write next", lesson_key_step },
 	{ "scene", { 'x' }, "x", IN(HOME) | LESSON, "demo", "play the demo of the part or the lab", do_scene },
 	{ "answer", { 'a' }, "a", LESSON, NULL, "reveal the answer, or go to the next question", lesson_key_answer },
@@ -983,7 +985,7 @@ const struct action all_actions[] = {
 	  "keep only such rows: word !word node=n2 type=vote kind=drop", do_filter },
 	{ "copy", { 'y' }, "y", RUN_VIEWS, NULL, "copy the selected row", do_copy },
 	{ "debug", { 'D' }, "D", RUN_VIEWS | ACTION_NO_MIT, NULL, "stop a debugger in the event's handler", do_debug },
-	{ "source", { 'e' }, "e", RUN_VIEWS, NULL, "edit the line that sent the message", source_key_edit },
+	{ "source", { 'e' }, "e", RUN_VIEWS, NULL, "edit your live node, or the line that sent the message", source_key_edit },
 
 	{ "detail", { 'v' }, "v", IN(FLOW), "detail", "all events, no log lines, or the usual rows", do_detail },
 	{ "all", { 0 }, "", IN(FLOW) | IN(CLUSTER) | IN(NETWORK) | ACTION_SWITCH, NULL, "show all events", do_all },
@@ -1056,6 +1058,8 @@ const struct action all_actions[] = {
 	{ "fork", { 0 }, "", RUN_VIEWS | ACTION_INJECTS | ACTION_SIM, NULL, "continue live from the selected event",
 	  do_fork },
 	{ "undo", { 'u' }, "u", RUN_VIEWS | ACTION_LIVE | ACTION_SIM, NULL, "take back the last fault or request", do_undo },
+	{ "repeat", { 'R' }, "R", RUN_VIEWS | ACTION_LIVE | ACTION_NO_DEMO, NULL, "repeat your actions with your latest code",
+	  own_code_key_repeat },
 	{ "return", { 'r' }, "r", (RUN_VIEWS & ~FAILURE) | ACTION_DEMO, NULL, "leave a branch for the demo's script",
 	  do_return },
 	{ "save", { 'S' }, "S", RUN_VIEWS | ACTION_TEXT | ACTION_LIVE, NULL, "save the run as a scenario: FILE", do_save },

@@ -3,6 +3,7 @@
 
 #include "action.h"
 #include "lesson.h"
+#include "own_code.h"
 
 enum { WORDS_MAX = 12, USUAL_LATENCY_MS = 20 };
 
@@ -72,7 +73,8 @@ static bool run_commands(struct dash *d, const char *commands)
 
 bool own_cluster_set_up(struct dash *d)
 {
-	if (!own_cluster_is_shown(d) || d->lesson->cluster.state != OWN_CLUSTER_STARTING)
+	if (!own_cluster_is_shown(d) || d->lesson->cluster.state != OWN_CLUSTER_STARTING ||
+		(d->code && d->code->state == CODE_REPEATING))
 		return false;
 	const struct experiment *x = &d->lesson->experiment;
 	int64_t latency_ns = 0;
@@ -86,6 +88,8 @@ bool own_cluster_set_up(struct dash *d)
 			return true;
 		skip_ahead(d, x->setup[i].length_ns);
 	}
+	if (d->code)
+		d->code->setup_ns = d->t_ns;
 	dash_say(d, false, "These nodes run %s. Time is paused.", d->lesson->study.file);
 	return true;
 }
@@ -100,6 +104,11 @@ void own_cluster_key_act(struct dash *d, const char *arg)
 	}
 	struct own_cluster *c = &d->lesson->cluster;
 	const struct experiment_action *action = own_cluster_next_action(d);
+	struct err e;
+	if (own_code_allow(d, action ? action->commands : "", &e) != 0) {
+		dash_say(d, true, "%s", e.text);
+		return;
+	}
 	skip_ahead(d, 0);
 	skip_ahead(d, c->pause_ns ? c->pause_ns - dash_present_ns(d) : 0);
 	c->pause_ns = 0;
@@ -108,7 +117,9 @@ void own_cluster_key_act(struct dash *d, const char *arg)
 		return;
 	if (c->actions_done == 1)
 		c->result.bounds_ns[0] = dash_present_ns(d);
+	c->began_ns[c->actions_done - 1] = dash_present_ns(d);
 	run_commands(d, action->commands);
+	own_code_cancel_pause(d);
 	c->pause_ns = dash_present_ns(d) + action->length_ns;
 	c->result.begun = c->actions_done;
 	c->result.bounds_ns[c->actions_done] = c->pause_ns;

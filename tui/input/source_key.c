@@ -6,6 +6,7 @@
 #include "event_stacks.h"
 #include "failure_screen.h"
 #include "list.h"
+#include "own_code.h"
 #include "study_programs.h"
 #include "verdict_places.h"
 
@@ -67,11 +68,41 @@ static bool edit_verdict(struct dash *d)
 	return place.line > 0;
 }
 
+/* At the first error, if the new code does not run. */
+static void edit_own_code(struct dash *d)
+{
+	struct node_code *node = &d->code->node;
+	struct err e;
+	if (!node->file) {
+		dash_say(d, true, "the node's command names no source file: edit and build it in another window");
+		return;
+	}
+	const char *error = d->code->state == CODE_BROKEN ? buf_cstr(&d->code->error) : "";
+	json_t *places = verdict_places(NULL, error, source_meta(d->source, STORE_CWD),
+		path_parent(&node->arena, node->file));
+	const json_t *first = json_array_get(places, 0);
+	struct stack_frame place = { .file = json_get_string(first, "file", node->file),
+		.line = (int)json_get_int(first, "line", 0) };
+	int rc = edit_place(d, place, &e);
+	own_code_poll(d, true);
+	if (rc != 0)
+		dash_say(d, true, "%s", e.text);
+	json_decref(places);
+}
+
 void source_key_edit(struct dash *d, const char *arg)
 {
 	struct stack_frame place;
 	struct err e;
 	(void)arg;
+	if (d->code) {
+		edit_own_code(d);
+		return;
+	}
+	if (d->live) {
+		dash_say(d, true, "these nodes do not run your code");
+		return;
+	}
 	if (edit_verdict(d) || (!d->inspector && !list_need_event(d)))
 		return;
 	if (!source_call_stacks(d->source))

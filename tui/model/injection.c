@@ -5,6 +5,7 @@
 #include "calls.h"
 #include "catalogue.h"
 #include "fault_effect.h"
+#include "own_code.h"
 #include "request_examples.h"
 #include "run_command.h"
 #include "scenario.h"
@@ -86,7 +87,7 @@ static bool awaits_message(struct dash *d, const char *line)
 static void send_line(struct dash *d, const char *line)
 {
 	struct err e = { "" };
-	if (!d->verbs.send || d->verbs.send(d->verbs.ctx, line, &e) != 0) {
+	if (!d->verbs.send || own_code_allow(d, line, &e) != 0 || d->verbs.send(d->verbs.ctx, line, &e) != 0) {
 		dash_say(d, true, "%s", *e.text ? e.text : "this run does not accept commands");
 		return;
 	}
@@ -128,6 +129,8 @@ void inject(struct dash *d, const char *line)
 	struct buf text = BUF_EMPTY;
 	struct err why = { "" };
 	enum typed_result result = typed_command_translate(&state, slice_of(line), &text, &why);
+	if (d->code)
+		d->code->typed = line;
 	if (result == TYPED_INVALID)
 		dash_say(d, true, "%s", why.text);
 	else if (result == TYPED_NO_EFFECT && inject_is_possible(d) && !state_may_be_stale(d, &state))
@@ -136,6 +139,8 @@ void inject(struct dash *d, const char *line)
 		dash_say(d, true, "this command is too long to begin a fork; use :fork first");
 	else
 		inject_unchecked(d, buf_cstr(&text));
+	if (d->code)
+		d->code->typed = NULL;
 	buf_done(&text);
 }
 

@@ -26,6 +26,19 @@ struct live {
 	int64_t granted_ns;
 };
 
+char **live_add_words(char **list, char *const *words)
+{
+	size_t n = 0;
+	while (list && list[n])
+		n++;
+	for (; words && *words; words++) {
+		list = xrealloc(list, (n + 2) * sizeof *list);
+		list[n++] = xstrdup(*words);
+		list[n] = NULL;
+	}
+	return list;
+}
+
 static void run_child(const struct live_spec *spec, int in, int err, pid_t parent)
 {
 	sigset_t none;

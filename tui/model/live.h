@@ -18,6 +18,8 @@ struct live_spec {
 
 struct live;
 
+/* Appends copies to a list of arguments that ends with NULL. Either may be NULL. */
+char **live_add_words(char **list, char *const *words);
 /* NULL and an error, which may be what `dlab run` said, when there is no run. Waits until its file can be read. */
 struct live *live_start(const struct live_spec *, struct err *);
 /* A line to its stdin; it never waits. -1 and an error when the run is over, or does not read. */

@@ -3,6 +3,7 @@
 #include <math.h>
 
 #include "lesson.h"
+#include "own_code.h"
 
 /* Multiples of the dashboard's speed. */
 enum { FREE_BOOST_MOST = 4, ACTION_BOOST_MOST = 16, QUIET_BOOST = 64 };
@@ -53,10 +54,12 @@ static int64_t next_timer_ns(const struct cluster_traffic *traffic, int64_t now_
 }
 
 /* A long action may go faster than `usual`, so that it ends in time. */
-static double greatest_boost(const struct dash *d, double usual)
+static double greatest_boost(struct dash *d, double usual)
 {
 	const struct lesson *l = d->lesson;
 	int64_t length_ns = l->cluster.pause_ns ? l->experiment.action[l->cluster.actions_done - 1].length_ns : 0;
+	if (own_code_pause_ns(d))
+		length_ns = own_code_pause_ns(d) - d->code->from_ns;
 	return fmax(usual, (double)length_ns / (d->speed * (double)(LONG_ACTION_S * NS_PER_S)));
 }
 
@@ -70,26 +73,64 @@ static double frame_ns(struct dash *d, double slow_ns)
 		return fmax(slow_ns, fmin(slow_ns * greatest_boost(d, QUIET_BOOST), to_timer_ns));
 	}
 	double crossings = (double)(d->t_ns - c->novelty_ns) / (d->speed * (double)NS_PER_S);
-	double most = greatest_boost(d, c->pause_ns ? ACTION_BOOST_MOST : FREE_BOOST_MOST);
+	double most = greatest_boost(d, c->pause_ns || own_code_pause_ns(d) ? ACTION_BOOST_MOST : FREE_BOOST_MOST);
 	return slow_ns * fmin(fmax(1, crossings * crossings), most);
+}
+
+void own_cluster_rewind(struct dash *d, int64_t t_ns)
+{
+	if (!d->lesson)
+		return;
+	struct own_cluster *c = &d->lesson->cluster;
+	while (c->actions_done > d->lesson->experiment.actions_n ||
+		(c->actions_done && c->began_ns[c->actions_done - 1] >= t_ns))
+		c->actions_done--;
+	c->pause_ns = t_ns == INT64_MAX ? c->pause_ns : 0;
+	c->types_seen = 0;
+}
+
+/* An action that only lets time pass is done once the learner has played that much time. */
+static void follow_experiment(struct dash *d)
+{
+	struct own_cluster *c = &d->lesson->cluster;
+	const struct experiment_action *next = own_cluster_next_action(d);
+	if (c->command_ns != d->injected_ns)
+		c->types_seen = 0;
+	c->command_ns = d->injected_ns;
+	if (!next || *next->commands || c->pause_ns || !d->code || c->state != OWN_CLUSTER_RUNNING)
+		return;
+	int64_t since_ns = c->actions_done ? c->began_ns[c->actions_done - 1] + next[-1].length_ns : d->code->setup_ns;
+	if (d->t_ns >= since_ns + next->length_ns)
+		c->began_ns[c->actions_done++] = since_ns;
+}
+
+static void end_action(struct dash *d)
+{
+	if (d->lesson)
+		d->lesson->cluster.pause_ns = 0;
+	own_code_cancel_pause(d);
+	d->playing = false;
+	d->follow = true;
 }
 
 int64_t own_cluster_pace(struct dash *d, int64_t dt_ns)
 {
-	if (!own_cluster_is_shown(d) || !d->playing || d->follow)
+	bool in_lesson = own_cluster_is_shown(d);
+	if (in_lesson)
+		follow_experiment(d);
+	int64_t pause_ns = own_code_pause_ns(d);
+	if (!d->playing || d->follow || (!in_lesson && !pause_ns))
 		return dt_ns;
-	struct own_cluster *c = &d->lesson->cluster;
-	if (c->command_ns != d->injected_ns)
-		c->types_seen = 0;
-	c->command_ns = d->injected_ns;
-	if (c->pause_ns && d->t_ns >= c->pause_ns) {
-		c->pause_ns = 0;
-		d->playing = false;
-		d->follow = true;
+	if (in_lesson && d->lesson->cluster.pause_ns > pause_ns)
+		pause_ns = d->lesson->cluster.pause_ns;
+	if (pause_ns && d->t_ns >= pause_ns) {
+		end_action(d);
 		return 0;
 	}
-	double virtual_ns = frame_ns(d, (double)dt_ns * d->speed);
-	if (c->pause_ns)
-		virtual_ns = fmin(virtual_ns, (double)(c->pause_ns - d->t_ns) + 1);
+	double virtual_ns = (double)dt_ns * d->speed;
+	if (in_lesson)
+		virtual_ns = frame_ns(d, virtual_ns);
+	if (pause_ns)
+		virtual_ns = fmin(virtual_ns, (double)(pause_ns - d->t_ns) + 1);
 	return (int64_t)ceil(virtual_ns / d->speed);
 }

@@ -12,6 +12,7 @@ struct own_cluster {
 	enum { OWN_CLUSTER_OFF, OWN_CLUSTER_STARTING, OWN_CLUSTER_RUNNING } state;
 	size_t actions_done; /* of the experiment; one more once its answer is shown */
 	int64_t pause_ns;    /* when the run pauses after the last of those; 0: never */
+	int64_t began_ns[EXPERIMENT_ACTIONS_MAX]; /* of each of those */
 	int64_t command_ns;  /* dash.injected_ns, as last seen */
 	uint64_t types_seen; /* since that command: a bit for each type of traffic.h */
 	int64_t novelty_ns;  /* when the last of those was first sent */
@@ -23,7 +24,10 @@ bool own_cluster_is_shown(const struct dash *);
 const struct experiment_action *own_cluster_next_action(const struct dash *);
 /* Whether the key of own_cluster_key_act does anything. */
 bool own_cluster_can_act(const struct dash *);
-/* Call it before each tick of the live run. Returns the real time to play in place of `dt_ns`. */
+/* Forgets the actions from this time on, and hides the answer. INT64_MAX keeps all actions. */
+void own_cluster_rewind(struct dash *, int64_t t_ns);
+/* Call it before each tick of any live run. It pauses the run once an action has been played. Returns the real time to
+ * play in place of `dt_ns`. */
 int64_t own_cluster_pace(struct dash *, int64_t dt_ns);
 
 /* The keys, for the table of actions: own_cluster_keys.c. */

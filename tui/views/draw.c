@@ -15,6 +15,7 @@
 #include "serving_text.h"
 #include "node_settings.h"
 #include "overflow.h"
+#include "own_code.h"
 #include "phase_log.h"
 #include "scenario.h"
 #include "text.h"
@@ -74,6 +75,26 @@ static void draw_settings(struct dash *d, struct grid *g, int x)
 	buf_done(&b);
 }
 
+static void print_speed(struct buf *b, double speed)
+{
+	double factor = speed < 1 ? 1 / speed : speed;
+	if (factor >= 1.05)
+		buf_printf(b, "  %gx %s", factor < 10 ? round(factor * 10) / 10 : round(factor), speed < 1 ? "slower" : "faster");
+}
+
+/* The seed and the fabric, as far as they fit whole. A lesson's cluster has no choice of seed. */
+static int draw_origin(const struct dash *d, struct grid *g, int x, int end)
+{
+	const char *seed = source_meta(d->source, STORE_SEED), *fabric = source_meta(d->source, STORE_FABRIC);
+	if (strcmp(fabric, "sim") == 0)
+		fabric = "simulated";
+	else if (strcmp(fabric, "proc") == 0)
+		fabric = "real time";
+	if (!own_cluster_is_shown(d) && x + (int)(strlen(" seed ") + strlen(seed)) <= end)
+		x = grid_printf(g, x, 0, end - x, LOOK_REVERSE, " seed %s", seed);
+	return x + 2 + (int)strlen(fabric) <= end ? grid_printf(g, x, 0, end - x, LOOK_REVERSE, "  %s", fabric) : x;
+}
+
 /* The run's name gives way to the time and the verdict. */
 static void title_of_run(struct dash *d, struct grid *g)
 {
@@ -83,7 +104,8 @@ static void title_of_run(struct dash *d, struct grid *g)
 	bool follows = d->follow && !(d->live && d->live_sim); /* virtual time passes only while it plays */
 	bool held = d->live && d->live_sim && (d->prompt != PROMPT_NONE || d->menu.items || d->help); /* control_tick */
 	buf_printf(&time, "  %.3f s", (double)d->t_ns / (double)NS_PER_S);
-	buf_printf(&speed, " x%g  %s  ", d->speed, follows ? "FOLLOWING" : d->playing && !held ? "playing" : "PAUSED");
+	print_speed(&speed, d->speed);
+	buf_printf(&speed, "  %s  ", follows ? "FOLLOWING" : d->playing && !held ? "playing" : "PAUSED");
 	print_status(&status, d);
 	struct slice named = lab_of_run(slice_of(lab), slice_of(source_meta(s, STORE_OPTIONS)));
 	if (slice_is(named, lab))
@@ -91,8 +113,9 @@ static void title_of_run(struct dash *d, struct grid *g)
 	int end = g->w - (int)(time.n + speed.n + status.n);
 	end = end < MIN_W / 4 ? MIN_W / 4 : end;
 	int x = grid_text(g, 1, 0, end - 1, LOOK_BOLD | LOOK_REVERSE, demo ? slice_of(demo) : *lab ? named : SLICE("run"));
-	x = grid_printf(g, x, 0, end - x, LOOK_REVERSE, " %s seed %s  %s", demo ? "" : buf_cstr(&test),
-		source_meta(s, STORE_SEED), source_meta(s, STORE_FABRIC));
+	if (x < end)
+		x = grid_printf(g, x, 0, end - x, LOOK_REVERSE, " %s", demo ? "" : buf_cstr(&test));
+	x = draw_origin(d, g, x, end);
 	x = grid_text(g, x, 0, -1, LOOK_BOLD | LOOK_REVERSE, buf_as_slice(&time));
 	x = grid_text(g, x, 0, -1, LOOK_REVERSE, buf_as_slice(&speed));
 	draw_settings(d, g, grid_text(g, x, 0, -1, LOOK_BOLD | LOOK_REVERSE, buf_as_slice(&status)) + 2);
@@ -118,6 +141,8 @@ static bool has_tab(const struct dash *d, enum view v)
 {
 	if (!d->source || v == d->view)
 		return d->source;
+	if (own_cluster_is_shown(d) && v != VIEW_SCORE) /* no gaps in the numbers; Cluster includes the network */
+		return v < VIEW_SCORE;
 	bool is_test = !d->live && strcmp(source_meta(d->source, STORE_LAB), "free") != 0;
 	switch (v) {
 	case VIEW_LOGS: return d->survey.logs.n > 0;
@@ -363,6 +388,7 @@ void dash_draw(struct dash *d, struct grid *g)
 		tabs(d, g);
 	}
 	struct rect r = progress_above(d, g, tests_beside(d, g, (struct rect){ 0, 2, g->w, g->h - 4 - below }));
+	r = view_own_code(d, g, r);
 	if (!sharing_is_paused(d))
 		r = view_rules_line(d, g, r);
 	struct rect screen = grid_clip(g, r);

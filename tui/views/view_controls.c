@@ -171,7 +171,7 @@ static void add_failure_keys(struct footer *f, struct dash *d)
 		add_key(f, KEYS_ENTER, "Enter", "Flow");
 	if (failure_rule(d))
 		add_key(f, 'r', "r", buf_cstr(&rule));
-	if (source_call_stacks(d->source))
+	if (source_call_stacks(d->source) || d->code)
 		add_key(f, 'e', "e", "edit");
 	if (failure_is_open(d) && action_is_offered(d, action_named(d, SLICE("debug"))))
 		add_key(f, 'D', "D", "debug");
@@ -208,7 +208,9 @@ static void add_own_cluster_keys(struct footer *f, struct dash *d)
 	if (own_cluster_can_act(d))
 		add_key(f, 'x', "x", own_cluster_next_action(d) ? "next" : "answer");
 	add_key(f, ' ', "space", play_label(d));
+	add_key(f, 'e', "e", "edit");
 	add_picture_key(f, d);
+	add_key(f, 'u', "u", "undo");
 }
 
 /* The most useful keys come first, because a narrow window omits the last. */
@@ -249,6 +251,8 @@ static void add_view_keys(struct footer *f, struct dash *d)
 			add_key(f, a->key[0], a->keys, label);
 		if (shows_run && d->view == VIEW_CLUSTER && strcmp(a->name, "play") == 0)
 			add_picture_key(f, d);
+		if (shows_run && d->code && strcmp(a->name, "play") == 0)
+			add_key(f, 'e', "e", "edit");
 	}
 }
 

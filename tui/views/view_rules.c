@@ -6,7 +6,7 @@
 
 enum { MARK_W = 3, EXCUSE_LINES = 2, TEXT_W_MAX = 100 };
 
-static const char explains[] = "  6 explains ";
+static const char explains[] = "  Press 6 for details ";
 
 bool rules_are_checked(const struct dash *d)
 {

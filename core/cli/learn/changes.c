@@ -176,3 +176,18 @@ json_t *changes_poll(struct changes *c, const char *focus, bool everywhere)
 		c->focus_due_ns = scan_folder_paced(&s, focus, FOCUS_PAUSE_MS);
 	return s.changed;
 }
+
+/* A sum, because the order of a folder's entries can change. */
+uint64_t changes_digest(const struct changes *c, bool (*is_chosen)(const char *path))
+{
+	uint64_t sum = 0;
+	for (void *it = json_object_iter(c->stamps); it; it = json_object_iter_next(c->stamps, it)) {
+		struct buf text = BUF_EMPTY;
+		char *full = join(c->root, json_object_iter_key(it));
+		if (is_chosen(full) && file_read(full, READ_BYTES_MAX, &text, &(struct err){ "" }) == 0)
+			sum += hash_bytes(hash_bytes(0, full, strlen(full)), buf_cstr(&text), text.n);
+		free(full);
+		buf_done(&text);
+	}
+	return sum;
+}

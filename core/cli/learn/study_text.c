@@ -208,7 +208,7 @@ static void print_full_run(struct buf *b, const struct study *x, const struct st
 	if (x->state == STUDY_PASSED && x->mode == TEST_ALL)
 		study_print_line(b, s, s->green, "%s The full run passed.", s->pass);
 	else if ((x->state == STUDY_PASSED || x->state == STUDY_IDLE) && !x->chosen && study_lab_passes(x))
-		study_print_line(b, s, "", "Press T for the full run, with all seeds. Grading uses it.");
+		study_print_line(b, s, "", "Press T for the full run, which grading uses. It tries more random cases.");
 }
 
 void study_print_status(struct buf *b, const struct study *x, const struct style *s)

@@ -17,6 +17,7 @@
 #include "course_view.h"
 #include "fallback.h"
 #include "jobs.h"
+#include "lab_terms.h"
 #include "live_defaults.h"
 #include "live_workloads.h"
 #include "node_choice.h"
@@ -195,6 +196,11 @@ static int play(struct run_spec *spec, const struct options *o, const char *runs
 	spec->watch = session_show;
 	spec->watch_ctx = &s;
 	spec->on_report = session_report;
+	if (s.terminal) {
+		struct slice lab = lab_of_run(slice_of(spec->lab->id), slice_of(spec->options ? spec->options : ""));
+		node_code_open(&s.code);
+		node_code_set_command(&s.code, lab, spec->argv, spec->cwd);
+	}
 	int rc = block_signals(&s, &e) != 0 || run_session(&s, spec, o, &result, &e) != 0 ? cmd_world(&e) : 0;
 	if (rc == 0)
 		rc = tell_end(&result, &s, path);
@@ -206,6 +212,7 @@ static int play(struct run_spec *spec, const struct options *o, const char *runs
 		close(s.signals);
 	}
 	live_notices_done(&s.notices);
+	node_code_close(&s.code);
 	buf_done(&s.out);
 	buf_done(&s.in);
 	buf_done(&s.line);

@@ -373,6 +373,15 @@ static void execute(struct session *s, struct slice line)
 		note_wait(s, begin_seq);
 }
 
+static void warn_of_changed_code(struct session *s, struct slice line)
+{
+	if (!s->terminal || !slice_is(line_take_word(&line), "start"))
+		return;
+	s->code_has_changed |= node_code_poll(&s->code, true);
+	if (s->code_has_changed)
+		say(s, "your code has changed since this run began, so the nodes may now run different versions of it");
+}
+
 static void translate_and_execute(struct session *s, struct slice typed)
 {
 	struct play *p = s->play;
@@ -392,6 +401,7 @@ static void translate_and_execute(struct session *s, struct slice typed)
 		say(s, "no change: %s", why.text);
 	else if (fault_awaits_unknown_type(&state, line, &why))
 		say(s, "waiting: %s", why.text);
+	warn_of_changed_code(s, line);
 	execute(s, line);
 }
 
@@ -537,7 +547,7 @@ static void repeat(struct session *s)
 	for (size_t i = 0; i < s->script->n && !interrupted(s); i++) {
 		const struct session_line *l = &s->script->line[i];
 		repeat_events(p, (int64_t)l->seq - 1, l->t_ns);
-		if (trace_count(p->trace) + 1 == l->seq && play_now(p) < l->t_ns)
+		if (play_now(p) < l->t_ns)
 			play_pump(p, l->t_ns);
 		execute(s, slice_of(l->text));
 	}

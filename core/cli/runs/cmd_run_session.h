@@ -8,6 +8,7 @@
 #include "folds.h"
 #include "live_command.h"
 #include "live_notices.h"
+#include "node_code.h"
 #include "play.h"
 #include "rows.h"
 #include "scenario_save.h"
@@ -49,6 +50,8 @@ struct session {
 	struct request_waits waits; /* in the run's arena */
 	struct live_commands commands;
 	struct live_notices notices;
+	struct node_code code;    /* open if stdin is a terminal */
+	bool code_has_changed;
 	struct served_run *served; /* borrowed; NULL without --serve */
 	int64_t second, rows_in_second; /* of the run's clock, and the outside requests and replies in it */
 	int64_t reached_real_ns;  /* when the run file was last told the run's time */

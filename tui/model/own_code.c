@@ -1,0 +1,174 @@
+#include "own_code.h"
+
+#include <stdlib.h>
+
+#include "initial_state.h"
+#include "injection.h"
+#include "lab_terms.h"
+#include "live.h"
+#include "run_command.h"
+#include "runfile.h"
+
+enum {
+	AFTER_FAULT_MS = 3000, /* for a failure detector, and then an election */
+	AFTER_REPLY_MS = 500,  /* for replication or gossip */
+	CLIENT_TIMEOUT_MS = 5000,
+};
+
+struct own_code *own_code_new(char *const *words)
+{
+	struct own_code *code = xcalloc(1, sizeof *code);
+	node_code_open(&code->node);
+	code->words = live_add_words(NULL, words);
+	return code;
+}
+
+void own_code_free(struct own_code *code)
+{
+	if (!code)
+		return;
+	node_code_close(&code->node);
+	command_free(code->words);
+	buf_done(&code->error);
+	free(code);
+}
+
+void own_code_attach(struct dash *d, struct own_code *code)
+{
+	const char *options = source_meta(d->source, STORE_OPTIONS);
+	bool is_own = code && !strstr(options, "\"reference\":true") && !inject_state(d).servers;
+	struct store_run *run = is_own ? store_open(source_path(d->source), &(struct err){ "" }) : NULL;
+	char **argv = run ? runfile_command(run) : NULL;
+	struct slice lab = lab_of_run(slice_of(source_meta(d->source, STORE_LAB)), slice_of(options));
+	own_code_free(d->code);
+	d->code = argv ? code : NULL;
+	if (argv)
+		node_code_set_command(&code->node, lab, argv, source_meta(d->source, STORE_CWD));
+	else
+		own_code_free(code);
+	command_free(argv);
+	store_close(run);
+}
+
+/* --- saves --- */
+
+static bool is_busy(const struct own_code *code)
+{
+	return code->state == CODE_BUILDING || code->state == CODE_REPEATING;
+}
+
+bool own_code_poll(struct dash *d, bool thorough)
+{
+	if (!d->code || is_busy(d->code) || !node_code_poll(&d->code->node, thorough))
+		return false;
+	d->code->state = CODE_SAVED;
+	if (d->prompt == PROMPT_NONE)
+		*d->message = '\0';
+	return true;
+}
+
+int own_code_need_current(struct dash *d, const char *what, struct err *e)
+{
+	own_code_poll(d, true);
+	if (!d->code || d->code->state == CODE_CURRENT)
+		return 0;
+	if (is_busy(d->code))
+		return err_set(e, "wait until your actions have been repeated");
+	return err_set(e, "your code has changed, and %s needs the old code. Press R first", what);
+}
+
+int own_code_allow(struct dash *d, const char *commands, struct err *e)
+{
+	bool is_held = d->code && d->code->state == CODE_REPEATING;
+	for (const char *line = commands; line && !is_held; line = strchr(line, '\n')) {
+		line += *line == '\n';
+		struct slice word = { line, strcspn(line, " \n") };
+		is_held = slice_is(word, "start") || slice_is(word, "restart");
+	}
+	return is_held ? own_code_need_current(d, "a restart", e) : 0;
+}
+
+void own_code_key_repeat(struct dash *d, const char *arg)
+{
+	struct err e;
+	(void)arg;
+	own_code_poll(d, true);
+	if (!d->code)
+		dash_say(d, true, "only a live run of your own node can be repeated");
+	else if (*source_meta(d->source, STORE_DATA))
+		dash_say(d, true, "a run with --data cannot be repeated, because its writes are permanent. Start it again");
+	else if (is_busy(d->code))
+		dash_say(d, true, "your actions are already being repeated");
+	else if (node_code_start_build(&d->code->node, &e) != 0)
+		dash_say(d, true, "%s", e.text);
+	else
+		d->code->state = CODE_BUILDING;
+}
+
+/* --- actions --- */
+
+/* `:fork` sends "state", which changes nothing. */
+void own_code_add_action(struct dash *d, const char *line)
+{
+	struct own_code *code = d->code;
+	struct slice rest = slice_of(line);
+	if (!code || strcmp(line, "state") == 0)
+		return;
+	code->sent_ns = d->t_ns;
+	code->request = run_is_fault(line_take_word(&rest)) ? 0 : d->survey.ops_n + 1;
+	if (code->state == CODE_REPEATING)
+		return;
+	struct arena *a = &code->node.arena;
+	const char *typed = arena_printf(a, "%s", code->typed ? code->typed : line);
+	code->action = arena_room(a, code->action, code->actions_n, &code->actions_cap, sizeof *code->action);
+	code->action[code->actions_n++] = (struct own_action){ d->t_ns, typed };
+}
+
+void own_code_forget_from(struct dash *d, int64_t t_ns)
+{
+	while (d->code && d->code->actions_n && d->code->action[d->code->actions_n - 1].t_ns >= t_ns)
+		d->code->actions_n--;
+	own_code_cancel_pause(d);
+}
+
+/* --- time --- */
+
+void own_code_play_until(struct dash *d, int64_t until_ns)
+{
+	d->code->from_ns = d->t_ns;
+	d->code->until_ns = until_ns > d->code->until_ns ? until_ns : d->code->until_ns;
+	d->playing = true;
+	d->follow = false;
+}
+
+void own_code_play_result(struct dash *d, const char *line)
+{
+	struct slice rest = slice_of(line), word = line_take_word(&rest);
+	if (!d->code || (d->playing && !d->code->until_ns) || slice_is(word, "state"))
+		return;
+	if (dash_moment(d)->manual || slice_is(word, "manual")) {
+		own_code_cancel_pause(d);
+		d->playing = false;
+		return;
+	}
+	bool is_brief = d->code->request || slice_is(word, "fire") || slice_is(word, "deliver");
+	own_code_play_until(d, d->t_ns + (is_brief ? AFTER_REPLY_MS : AFTER_FAULT_MS) * NS_PER_MS);
+}
+
+int64_t own_code_pause_ns(struct dash *d)
+{
+	struct own_code *code = d->code;
+	if (!code || !code->until_ns)
+		return 0;
+	if (!code->request || code->request > d->survey.ops_n)
+		return code->until_ns;
+	const struct event *reply = source_at(d->source, d->survey.ops[code->request - 1].reply);
+	int64_t end_ns = (reply ? reply->t_ns : code->sent_ns + CLIENT_TIMEOUT_MS * NS_PER_MS) + AFTER_REPLY_MS * NS_PER_MS;
+	return end_ns > code->until_ns ? end_ns : code->until_ns;
+}
+
+void own_code_cancel_pause(struct dash *d)
+{
+	if (d->code)
+		d->code->until_ns = 0;
+}
