@@ -107,11 +107,24 @@ def the_experiment_follows_the_run(terminal, work):
     open_cluster(terminal, work, [])
     terminal.press("x")
     terminal.wait("action 2 of")
-    while not command(terminal, "undo", "Undone").has("action 1 of"):
-        terminal.settle()
+    command(terminal, "undo", "action 1 of")
     terminal.press("q", ":lesson raft\r", "c")
     terminal.wait(r"(?s)action 1 of \d: let.*Time is paused")
     command(terminal, "go 3s", "action 2 of")
+
+
+def a_fix_changes_the_answer(terminal, work):
+    """The starter has no leader, so the experiment's command to isolate it is refused at first."""
+    open_cluster(terminal, work, [])
+    terminal.press("q", ":lesson raft\r", "c")
+    actions = re.search(r"action 1 of (\d)", terminal.wait("raft.py. Time is paused").text)
+    terminal.press("x" * (int(actions[1]) + 1))
+    terminal.wait("differs from that of a finished node")
+    source = (ROOT / "solutions/raft/python/raft.py").read_text()
+    save_and_repeat(terminal, work / "raft/raft.py", source, f"(?s)x for the answer.*{REPEATED}")
+    terminal.press("x")
+    answered = terminal.wait("Try faults of your own")
+    assert not answered.has("differs|expected"), answered.text
 
 
 def the_prompt_warns_of_a_restart(terminal, work, file):
@@ -131,7 +144,8 @@ def try_language(terminal, work, language):
     if language != "python":
         return
     tally.attempt("the prompt warns of a restart", the_prompt_warns_of_a_restart, terminal, work, file)
-    for test in roles_are_resolved_again, an_action_shows_its_result, the_experiment_follows_the_run:
+    for test in (roles_are_resolved_again, an_action_shows_its_result, the_experiment_follows_the_run,
+                 a_fix_changes_the_answer):
         tally.attempt(test.__name__.replace("_", " "), test, terminal, work)
 
 

@@ -416,21 +416,34 @@ int control_return(struct live_control *c, struct err *e)
 	return 0;
 }
 
+/* An experiment's action may have several commands. */
+static size_t first_command_to_undo(const struct live_control *c)
+{
+	size_t first = c->branch.n - 1;
+	int64_t began_ns = own_code_action_began_ns(c->dash, c->branch.action[first].place.t_ns);
+	while (first > 0 && c->branch.action[first].place.t_ns > began_ns)
+		first--;
+	return first;
+}
+
 int control_undo(struct live_control *c, struct err *e)
 {
 	if (c->branch.n == 0)
 		return err_set(e, "there is nothing to undo");
 	if (!c->dash->live_sim)
 		return err_set(e, "only sim can undo, because real time cannot be rewound");
-	const struct branch_action last = c->branch.action[c->branch.n - 1];
+	size_t first = first_command_to_undo(c);
+	const struct branch_action last = c->branch.action[first];
 	bool returns = in_branch(c) && last.place.seq == c->branch.action[0].place.seq;
-	char *line = xstrdup(last.line);
+	struct buf lines = BUF_EMPTY;
+	for (size_t i = first; i < c->branch.n; i++)
+		buf_printf(&lines, "%s%s", i > first ? "; " : "", c->branch.action[i].line);
 	int rc = returns ? control_return(c, e) : fork_at(c, last.place, e);
 	if (rc == 0 && in_branch(c))
 		presenter_show_branch(c->presenter, &c->branch);
 	if (rc == 0)
-		dash_say(c->dash, false, "Undone: %s", line);
-	free(line);
+		dash_say(c->dash, false, "Undone: %s", buf_cstr(&lines));
+	buf_done(&lines);
 	return rc;
 }
 

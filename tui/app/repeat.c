@@ -106,7 +106,11 @@ static void repeat_due_actions(struct live_control *c)
 			finish(c);
 			return;
 		}
-		repeat_action(c, code->action[code->repeated++].typed);
+		const struct own_action *action = &code->action[code->repeated++];
+		if (!action->is_script)
+			repeat_action(c, action->typed);
+		else if (!own_cluster_run_commands(d, action->typed) && !*code->refusal.text)
+			err_set(&code->refusal, "An action was skipped: %s", d->message);
 	}
 	d->playing = !d->live_sim;
 	d->follow = true;

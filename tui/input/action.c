@@ -985,7 +985,7 @@ const struct action all_actions[] = {
 	  "keep only such rows: word !word node=n2 type=vote kind=drop", do_filter },
 	{ "copy", { 'y' }, "y", RUN_VIEWS, NULL, "copy the selected row", do_copy },
 	{ "debug", { 'D' }, "D", RUN_VIEWS | ACTION_NO_MIT, NULL, "stop a debugger in the event's handler", do_debug },
-	{ "source", { 'e' }, "e", RUN_VIEWS, NULL, "edit your live node, or the line that sent the message", source_key_edit },
+	{ "source", { 'e' }, "e", RUN_VIEWS, NULL, "edit your node, or the message's line", source_key_edit },
 
 	{ "detail", { 'v' }, "v", IN(FLOW), "detail", "all events, no log lines, or the usual rows", do_detail },
 	{ "all", { 0 }, "", IN(FLOW) | IN(CLUSTER) | IN(NETWORK) | ACTION_SWITCH, NULL, "show all events", do_all },

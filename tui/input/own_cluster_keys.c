@@ -55,10 +55,10 @@ static void skip_ahead(struct dash *d, int64_t ns)
 	d->verbs.advance(d->verbs.ctx, ns > 0 ? ns : 0, &(struct err){ "" });
 }
 
-/* Stops at a command that is refused, whose reason stays on the screen. */
-static bool run_commands(struct dash *d, const char *commands)
+bool own_cluster_run_commands(struct dash *d, const char *commands)
 {
 	skip_ahead(d, 0);
+	own_code_begin_script(d, commands);
 	dash_say(d, false, "%s", "");
 	for (const char *at = commands; *at && !d->message_bad; at += strcspn(at, "\n") + 1) {
 		struct buf line = BUF_EMPTY;
@@ -68,6 +68,7 @@ static bool run_commands(struct dash *d, const char *commands)
 		d->lesson->cluster.result.commands += d->injected_ns != injected_ns;
 		buf_done(&line);
 	}
+	own_code_end_script(d);
 	return !d->message_bad;
 }
 
@@ -84,7 +85,7 @@ bool own_cluster_set_up(struct dash *d)
 	source_refresh(d->source);
 	survey_go(&d->survey, d->source, NS_PER_S);
 	for (size_t i = 0; i < x->setup_n; i++) {
-		if (!run_commands(d, x->setup[i].commands))
+		if (!own_cluster_run_commands(d, x->setup[i].commands))
 			return true;
 		skip_ahead(d, x->setup[i].length_ns);
 	}
@@ -112,17 +113,14 @@ void own_cluster_key_act(struct dash *d, const char *arg)
 	skip_ahead(d, 0);
 	skip_ahead(d, c->pause_ns ? c->pause_ns - dash_present_ns(d) : 0);
 	c->pause_ns = 0;
-	c->actions_done++;
-	if (!action)
+	if (!action) {
+		c->actions_done++;
 		return;
-	if (c->actions_done == 1)
-		c->result.bounds_ns[0] = dash_present_ns(d);
-	c->began_ns[c->actions_done - 1] = dash_present_ns(d);
-	run_commands(d, action->commands);
-	own_code_cancel_pause(d);
+	}
+	int64_t began_ns = dash_present_ns(d);
+	own_cluster_run_commands(d, action->commands);
 	c->pause_ns = dash_present_ns(d) + action->length_ns;
-	c->result.begun = c->actions_done;
-	c->result.bounds_ns[c->actions_done] = c->pause_ns;
+	own_cluster_note_action(c, began_ns, c->pause_ns);
 	c->types_seen = 0;
 	d->playing = true;
 	d->follow = false;

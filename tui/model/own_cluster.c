@@ -77,9 +77,17 @@ static double frame_ns(struct dash *d, double slow_ns)
 	return slow_ns * fmin(fmax(1, crossings * crossings), most);
 }
 
+void own_cluster_note_action(struct own_cluster *c, int64_t began_ns, int64_t end_ns)
+{
+	c->began_ns[c->actions_done++] = began_ns;
+	c->result.begun = c->actions_done;
+	c->result.bounds_ns[0] = c->began_ns[0];
+	c->result.bounds_ns[c->actions_done] = end_ns;
+}
+
 void own_cluster_rewind(struct dash *d, int64_t t_ns)
 {
-	if (!d->lesson)
+	if (!d->lesson || !d->code)
 		return;
 	struct own_cluster *c = &d->lesson->cluster;
 	while (c->actions_done > d->lesson->experiment.actions_n ||
@@ -87,6 +95,10 @@ void own_cluster_rewind(struct dash *d, int64_t t_ns)
 		c->actions_done--;
 	c->pause_ns = t_ns == INT64_MAX ? c->pause_ns : 0;
 	c->types_seen = 0;
+	c->result.begun = c->actions_done;
+	c->result.commands = 0;
+	for (size_t i = 0; i < d->code->actions_n && t_ns != INT64_MAX; i++)
+		c->result.commands += d->code->action[i].accepted;
 }
 
 /* An action that only lets time pass is done once the learner has played that much time. */
@@ -99,9 +111,9 @@ static void follow_experiment(struct dash *d)
 	c->command_ns = d->injected_ns;
 	if (!next || *next->commands || c->pause_ns || !d->code || c->state != OWN_CLUSTER_RUNNING)
 		return;
-	int64_t since_ns = c->actions_done ? c->began_ns[c->actions_done - 1] + next[-1].length_ns : d->code->setup_ns;
+	int64_t since_ns = c->actions_done ? c->result.bounds_ns[c->actions_done] : d->code->setup_ns;
 	if (d->t_ns >= since_ns + next->length_ns)
-		c->began_ns[c->actions_done++] = since_ns;
+		own_cluster_note_action(c, since_ns, since_ns + next->length_ns);
 }
 
 static void end_action(struct dash *d)

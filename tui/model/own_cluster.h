@@ -24,7 +24,8 @@ bool own_cluster_is_shown(const struct dash *);
 const struct experiment_action *own_cluster_next_action(const struct dash *);
 /* Whether the key of own_cluster_key_act does anything. */
 bool own_cluster_can_act(const struct dash *);
-/* Forgets the actions from this time on, and hides the answer. INT64_MAX keeps all actions. */
+void own_cluster_note_action(struct own_cluster *, int64_t began_ns, int64_t end_ns);
+/* Forgets the actions from this time on, and hides the answer. INT64_MAX keeps them, to be repeated. */
 void own_cluster_rewind(struct dash *, int64_t t_ns);
 /* Call it before each tick of any live run. It pauses the run once an action has been played. Returns the real time to
  * play in place of `dt_ns`. */
@@ -33,6 +34,8 @@ int64_t own_cluster_pace(struct dash *, int64_t dt_ns);
 /* The keys, for the table of actions: own_cluster_keys.c. */
 void own_cluster_key_start(struct dash *, const char *arg);
 void own_cluster_key_act(struct dash *, const char *arg);
+/* False if a command is refused. It stops there, and the reason stays on the screen. */
+bool own_cluster_run_commands(struct dash *, const char *commands);
 /* Call it once the nodes are up. It prepares a new cluster, and is true if it did. */
 bool own_cluster_set_up(struct dash *);
 

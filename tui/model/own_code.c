@@ -79,7 +79,9 @@ int own_code_need_current(struct dash *d, const char *what, struct err *e)
 
 int own_code_allow(struct dash *d, const char *commands, struct err *e)
 {
-	bool is_held = d->code && d->code->state == CODE_REPEATING;
+	if (!d->code || d->code->script)
+		return 0;
+	bool is_held = d->code->state == CODE_REPEATING;
 	for (const char *line = commands; line && !is_held; line = strchr(line, '\n')) {
 		line += *line == '\n';
 		struct slice word = { line, strcspn(line, " \n") };
@@ -107,6 +109,14 @@ void own_code_key_repeat(struct dash *d, const char *arg)
 
 /* --- actions --- */
 
+static struct own_action *append_action(struct own_code *code, int64_t t_ns, const char *typed)
+{
+	struct arena *a = &code->node.arena;
+	code->action = arena_room(a, code->action, code->actions_n, &code->actions_cap, sizeof *code->action);
+	code->action[code->actions_n] = (struct own_action){ .t_ns = t_ns, .typed = arena_printf(a, "%s", typed) };
+	return &code->action[code->actions_n++];
+}
+
 /* `:fork` sends "state", which changes nothing. */
 void own_code_add_action(struct dash *d, const char *line)
 {
@@ -116,12 +126,35 @@ void own_code_add_action(struct dash *d, const char *line)
 		return;
 	code->sent_ns = d->t_ns;
 	code->request = run_is_fault(line_take_word(&rest)) ? 0 : d->survey.ops_n + 1;
-	if (code->state == CODE_REPEATING)
+	if (code->script)
+		code->script->accepted++;
+	else if (code->state != CODE_REPEATING)
+		append_action(code, d->t_ns, code->typed ? code->typed : line);
+}
+
+void own_code_begin_script(struct dash *d, const char *commands)
+{
+	struct own_code *code = d->code;
+	if (!code)
 		return;
-	struct arena *a = &code->node.arena;
-	const char *typed = arena_printf(a, "%s", code->typed ? code->typed : line);
-	code->action = arena_room(a, code->action, code->actions_n, &code->actions_cap, sizeof *code->action);
-	code->action[code->actions_n++] = (struct own_action){ d->t_ns, typed };
+	bool is_repeated = code->state == CODE_REPEATING;
+	code->script = is_repeated ? &code->action[code->repeated - 1] : append_action(code, d->t_ns, commands);
+	code->script->is_script = true;
+	code->script->accepted = 0;
+}
+
+void own_code_end_script(struct dash *d)
+{
+	if (d->code)
+		d->code->script = NULL;
+}
+
+int64_t own_code_action_began_ns(const struct dash *d, int64_t sent_ns)
+{
+	for (size_t i = d->code ? d->code->actions_n : 0; i-- > 0;)
+		if (d->code->action[i].t_ns <= sent_ns)
+			return d->code->action[i].is_script ? d->code->action[i].t_ns : sent_ns;
+	return sent_ns;
 }
 
 void own_code_forget_from(struct dash *d, int64_t t_ns)
@@ -144,7 +177,7 @@ void own_code_play_until(struct dash *d, int64_t until_ns)
 void own_code_play_result(struct dash *d, const char *line)
 {
 	struct slice rest = slice_of(line), word = line_take_word(&rest);
-	if (!d->code || (d->playing && !d->code->until_ns) || slice_is(word, "state"))
+	if (!d->code || d->code->script || (d->playing && !d->code->until_ns) || slice_is(word, "state"))
 		return;
 	if (dash_moment(d)->manual || slice_is(word, "manual")) {
 		own_code_cancel_pause(d);

@@ -11,6 +11,8 @@
 struct own_action {
 	int64_t t_ns;
 	const char *typed; /* with its roles, since other code may elect another leader */
+	bool is_script;    /* `typed` has the commands of an experiment's action, including any that were refused */
+	size_t accepted;   /* of those */
 };
 
 struct own_code {
@@ -20,6 +22,7 @@ struct own_code {
 	char **words;              /* owned; the arguments of `dlab run` that lead up to the first action */
 	const char *typed;         /* borrowed while a command is being sent; or NULL */
 	struct own_action *action;
+	struct own_action *script; /* the one whose commands are being sent; or NULL */
 	size_t actions_n, actions_cap;
 	int64_t setup_ns;          /* when the user took over */
 
@@ -48,6 +51,11 @@ int own_code_need_current(struct dash *, const char *what, struct err *);
 int own_code_allow(struct dash *, const char *commands, struct err *);
 /* Records a command that is sent at the playhead. */
 void own_code_add_action(struct dash *, const char *line);
+/* The commands between these two calls are one action. */
+void own_code_begin_script(struct dash *, const char *commands);
+void own_code_end_script(struct dash *);
+/* When the action began that sent a command at this time. */
+int64_t own_code_action_began_ns(const struct dash *, int64_t sent_ns);
 void own_code_forget_from(struct dash *, int64_t t_ns);
 
 /* On sim: plays until the result of that command can be seen, unless the user is in charge of time. */
