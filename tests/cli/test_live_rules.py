@@ -156,6 +156,7 @@ class SavedRuns(LiveTest):
         self.live("cap", CORRECT_CAP, typed)
         said = self.says(f"test --scenario attack.scenario --json report.json -- {CORRECT_CAP}", status=None)
         self.assertIn("a correct node could break it too", said)
+        self.assertRegex(said, r"rule +the run is outside the lab's fault model")
         self.assertNotIn('"failed"', re.findall(r'"verdict": ?("\w+")', (self.work / "report.json").read_text()))
 
     def test_a_node_without_handlers_does_not_pass(self):

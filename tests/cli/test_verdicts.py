@@ -48,7 +48,7 @@ class Verdicts(GradingTest):
         self.assertEqual(report["tests"][0]["runs"][0]["kind"], "safety")
         for output in text, (self.folder / "out.html").read_text():
             self.assertIn(found["faults"][0], output)
-            self.assertIn("The lab is not passed", output)
+            self.assertNotIn("The lab is not passed", output)  # a scenario records no progress
         self.assertEqual(self.fail_scenario("--seeds", "2", "-j", "2")[1]["tests"][0]["depends_on"], found)
 
     def test_a_failure_that_needs_no_fault(self):
@@ -98,7 +98,7 @@ class Verdicts(GradingTest):
         self.dlab(*test)
         self.assertEqual(lab(), (False, True, True))
         self.put({"always": ""})
-        self.dlab(*test, "--seed", "7", status=1)
+        self.assertIn("The lab is not passed", self.dlab(*test, "--seed", "7", status=1))
         (self.folder / "always").unlink()
         command = "dlab test unique-ids -t one-node --fabric sim --seed 7"
         self.assertIn(command, self.dlab(*test))

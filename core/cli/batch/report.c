@@ -71,7 +71,7 @@ static void note_seed(struct test_report *t, const struct job *j)
 
 static bool gave_up(const struct job *j)
 {
-	return j && strcmp(j->result.rule, RULE_CHECKER_GAVE_UP) == 0;
+	return j && (strcmp(j->result.rule, RULE_CHECKER_GAVE_UP) == 0 || strcmp(j->result.rule, RULE_OUTSIDE_MODEL) == 0);
 }
 
 static bool has_warning(const struct job *j)
@@ -359,7 +359,7 @@ void report_lab_tail(FILE *f, const struct style *s, const struct lab_report *l)
 		seconds(l->real_ns), none_failed || l->verbose ? "" : "  (-v prints every detail)", s->off);
 	report_skips(f, s, l);
 	const struct test_report *t = report_violation(l);
-	if (t && (passed > 0 || l->n == 1)) /* an untouched starter fails everything, and needs no warning */
+	if (t && l->is_recorded && (passed > 0 || l->n == 1)) /* an untouched starter needs no warning */
 		fprintf(f, "%sThe lab is not passed until the test \"%s\" passes with seed %llu.%s\n", s->red, t->test->id,
 			(unsigned long long)t->violated_seed, s->off);
 }

@@ -40,6 +40,7 @@ struct lab_report {
 	const char *sim_words;     /* borrowed; the same for sim, if that would check more; or NULL */
 	const char *own_command;   /* borrowed; what repeats it, if that is not `dlab test`. Its test has no points */
 	int64_t real_ns;
+	bool is_recorded;          /* in the learner's progress */
 	bool verbose;              /* whole verdicts, and all measures and warnings (relevance.h) */
 	bool brief;                /* of a failure only what was expected, what was seen, and where to look */
 };

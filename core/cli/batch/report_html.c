@@ -58,8 +58,8 @@ static void add_head(struct buf *b, const struct lab_report *l)
 	buf_str(b, "</code></p>\n");
 	const struct test_report *t = report_violation(l);
 	if (t)
-		buf_printf(b, "<p class=\"failed\">The lab is not passed: <code>%s</code> violates a safety property with seed "
-			"%llu.</p>\n", t->test->id, (unsigned long long)t->violated_seed);
+		buf_printf(b, "<p class=\"failed\">%s<code>%s</code> violates a safety property with seed %llu.</p>\n",
+			l->is_recorded ? "The lab is not passed: " : "", t->test->id, (unsigned long long)t->violated_seed);
 }
 
 static void add_row(struct buf *b, const struct test_report *t)

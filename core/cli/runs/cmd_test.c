@@ -921,7 +921,7 @@ static int run(int argc, char **argv)
 		count_runs(&p);
 		p.report = (struct lab_report){ .lab = p.lab, .fabric = p.fabric->name, .seed = (uint64_t)o.seed, .tests = p.tests,
 			.n = p.tests_n, .command_words = p.words, .sim_words = p.sim_words,
-			.brief = o.brief, .verbose = o.verbose, .notice = p.notice };
+			.brief = o.brief, .verbose = o.verbose, .notice = p.notice, .is_recorded = p.progress != NULL };
 		rc = run_plan(&p, &e);
 		if ((rc == EXIT_FAILED || rc == EXIT_WORLD) && o.box && !p.strangers && wants_diagnosis(&p))
 			warn_of_hidden_files(p.argv, p.cwd);

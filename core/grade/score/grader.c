@@ -101,7 +101,7 @@ static int drop_stale_results(const struct lab_job *job, struct intake *in, stru
 	    gradebook_restart(job->book, job->who, name, now, e) != 0)
 		return -1;
 	if (unreliable)
-		return add_note(job, NOTE_STATUS, "graded again, because the machine may have cost it points", e);
+		return add_note(job, NOTE_STATUS, "graded again, because a test had no reliable verdict", e);
 	return !*before || same ? 0 : add_note(job, NOTE_STATUS, strcmp(before, DIGEST_UNKNOWN) == 0 ?
 		"graded again, because dlab 0.2.0 did not record which files it graded" :
 		strncmp(before, files, strlen(files)) == 0 ? "graded again, because the course's tests changed" :

@@ -189,7 +189,7 @@ static void score_lab(struct semester *t, struct student *student, size_t lab)
 		s->ungraded = NULL;
 	else if (!valid && s->attempts_n)
 		s->problem = s->ungraded ? s->ungraded->problem : arena_printf(&t->arena, "its results for %s %s",
-			t->lab[lab].name, s->counted && s->counted->unreliable ? "may have lost points because of the machine" :
+			t->lab[lab].name, s->counted && s->counted->unreliable ? "include a test without a reliable verdict" :
 			"belong to other tests than the course now has");
 	s->scored = !s->problem && (valid || has_points(s));
 	double tested = valid ? student_earned(s, s->counted) * late_share(s->late) : 0;
@@ -234,7 +234,7 @@ const char *semester_why_not_counted(struct semester *t, const struct student_la
 	if (!best_counts(t, a->lab) && attempt_is_later(s->counted, a))
 		return "there is a later attempt";
 	if (a->unreliable)
-		return "the machine may have cost it points";
+		return "a test had no reliable verdict";
 	return a->stale ? "the tests have changed since it was graded" : "another attempt is at least as good";
 }
 

@@ -352,7 +352,7 @@ static void check_ungraded(struct checker *c, size_t lab, bool stale)
 	if (!f.students.n)
 		return;
 	f.problem = arena_printf(c->arena, "%s: %s", name, stale ?
-		"the tests have changed since some work was graded, or its machine could not run them" :
+		"the tests have changed since some work was graded, or one of them had no reliable verdict" :
 		"some work of an earlier run is not graded; index.html has the reasons");
 	add_repair(c, &f, "To grade it, pass its download again", arena_printf(c->arena, "DOWNLOAD --labs %s", name));
 	add_repair(c, &f, "To set the scores yourself", arena_printf(c->arena, "--labs %s --adjust FILE", name));

@@ -272,8 +272,8 @@ static bool lost_choice(const struct score_case *c, struct doubt *d)
 static bool outdated_rival(const struct score_case *c, struct doubt *d)
 {
 	const struct assignment *a = lab_of(c)->assignment;
-	d->problem = "the best attempt counts, but another one has no valid results: its tests have changed, or the "
-		"machine may have cost it points";
+	d->problem = "the best attempt counts, but another one has no valid results: its tests have changed, or one of "
+		"them had no reliable verdict";
 	for (size_t i = 0; a && a->best_attempt && i < c->in->attempts_n && !d->detail; i++) {
 		const struct attempt *rival = c->in->attempt[i];
 		if (rival->stale && semester_could_beat(c->in, lateness_of(c->term, c->in, rival)))

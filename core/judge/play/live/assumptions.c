@@ -1,7 +1,9 @@
 #include "assumptions.h"
 
 #include "kit.h"
+#include "machine_trouble.h"
 #include "model_bounds.h"
+#include "no_verdict.h"
 #include "play.h"
 #include "scene.h"
 #include "server_node.h"
@@ -159,6 +161,6 @@ const char *assumptions_broken(const struct assumptions *a, struct play *p, cons
 _Noreturn void assumptions_refuse_verdict(struct play *p, const struct finding *f, const char *assumption)
 {
 	p->on_finding = NULL;
-	play_unknown(p, play_text(p, "the rule \"%s\" is broken, but a correct node could break it too, because %s",
-		f->rule, assumption));
+	play_undecided(p, RULE_OUTSIDE_MODEL, play_text(p, "the rule \"%s\" is broken, but a correct node could break it "
+		"too, because %s", f->rule, assumption));
 }
