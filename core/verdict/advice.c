@@ -1,15 +1,13 @@
 #include "advice.h"
 
-#include <ctype.h>
 #include <stdlib.h>
-#include <strings.h>
 
 #include "compare.h"
 #include "text.h"
 
 enum { SLIP_COLUMNS = 320 };
 
-#define COMMON_CAUSE "common cause, not a finding"
+#define CAUSES_LABEL "to check"
 
 static const char *const basis_names[] = {
 	[ADVICE_NOTE] = "note", [ADVICE_POINTER] = "next step",
@@ -115,11 +113,14 @@ static bool can_be_hint(const json_t *candidate)
 	return !json_get(candidate, "kind") && basis >= ADVICE_POINTER && basis != ADVICE_STALL;
 }
 
-/* After all candidates that are at least as strong, so that the earlier offer wins a tie. */
-static void insert_at_rank(json_t *all, json_t *candidate)
+/* The earlier offer wins a tie. But an SDK's warning that has become a note is more certain than the other notes. */
+static void insert_at_rank(json_t *all, json_t *candidate, bool is_warning)
 {
+	enum advice_basis basis = basis_in(candidate, "basis");
 	size_t at = 0;
-	while (at < json_array_size(all) && basis_in(json_array_get(all, at), "basis") >= basis_in(candidate, "basis"))
+	if (is_warning && basis == ADVICE_NOTE)
+		basis = ADVICE_POINTER;
+	while (at < json_array_size(all) && basis_in(json_array_get(all, at), "basis") >= basis)
 		at++;
 	json_array_insert_new(all, at, candidate);
 }
@@ -161,7 +162,9 @@ void advice_offer(json_t *x, char **hint, struct advice a)
 	if (!json_get(x, "advice"))
 		json_object_set_new(x, "advice", json_array());
 	json_t *all = json_get(x, "advice"), *candidate = candidate_of(a);
-	insert_at_rank(all, candidate);
+	insert_at_rank(all, candidate, a.basis == ADVICE_WARNING);
+	if (a.basis == ADVICE_WARNING)
+		advice_withhold_guess(x);
 	if (strongest_hint(all) == candidate) {
 		free(*hint);
 		*hint = whole_text(a);
@@ -219,15 +222,10 @@ bool advice_omits_causes(const json_t *x)
 	return *(shows_guess(x) ? advice_further(x) : advice_causes(x));
 }
 
-/* Runs of earlier releases do not separate the fact from the question. */
-static void print_diagnosis(struct buf *b, const json_t *choice, const char *hint, const json_t *events)
+static void print_events(struct buf *b, const json_t *events)
 {
-	if (json_get(choice, "fact") || json_get(choice, "question"))
-		buf_str(b, json_text(choice, "fact"));
-	else
-		buf_str(b, json_get_string(choice, "text", hint));
 	size_t n = json_array_size(events);
-	if (!b->n || !n)
+	if (!n)
 		return;
 	buf_str(b, n == 1 ? " (event " : " (events ");
 	for (size_t i = 0; i < n; i++)
@@ -235,78 +233,28 @@ static void print_diagnosis(struct buf *b, const json_t *choice, const char *hin
 	buf_char(b, ')');
 }
 
-/* For a sentence that follows a label or a colon. An acronym keeps its case. */
-static void print_in_lower_case(struct buf *b, const char *sentence)
-{
-	size_t first = b->n;
-	buf_str(b, sentence);
-	if (*sentence && islower((unsigned char)sentence[1]))
-		b->s[first] = (char)tolower((unsigned char)*sentence);
-}
-
-/* Such a question only says where to look, and names no cause. */
-static bool is_open_question(const char *question)
-{
-	static const char *const openings[] = { "what ", "which ", "why ", "where ", "who ", "how ", "when did ",
-		"when should ", "follow " };
-	for (size_t i = 0; question && i < ARRAY_LEN(openings); i++)
-		if (strncasecmp(question, openings[i], strlen(openings[i])) == 0)
-			return true;
-	return false;
-}
-
-/* The sentences before the question are what the check knows, so the label goes between the two. */
-static void print_guess(struct buf *b, const char *guess)
-{
-	const char *question = advice_first_question(guess).start;
-	if (!question) {
-		buf_printf(b, "%s (a " COMMON_CAUSE ")", guess);
-		return;
-	}
-	buf_add(b, guess, (size_t)(question - guess));
-	buf_printf(b, "%s " COMMON_CAUSE ": ", b->n ? "A" : "a");
-	print_in_lower_case(b, question);
-}
-
-/* Prints the advice that is not a fact, if there is any, and returns its label. */
-static const char *print_suggestion(struct buf *b, const json_t *x, const char *hint)
-{
-	const char *question = json_text(choice_of(x), "question");
-	if (is_diagnosis(advice_basis_of(x))) {
-		print_in_lower_case(b, question);
-		return "question";
-	}
-	if (advice_basis_of(x) != ADVICE_GUESS) {
-		buf_str(b, hint);
-		return "next";
-	}
-	if (!*hint || !shows_guess(x))
-		return NULL;
-	if (!*question || !strstr(hint, question)) /* it asks nothing, or an earlier release stored it */
-		question = hint;
-	if (is_open_question(advice_first_question(question).start)) {
-		buf_str(b, question);
-		return "question";
-	}
-	print_guess(b, question);
-	return "guess";
-}
-
 void advice_each(const json_t *x, const char *hint, const json_t *events,
 	void (*add)(void *ctx, const char *label, const char *text), void *ctx)
 {
-	struct buf diagnosis = BUF_EMPTY, suggestion = BUF_EMPTY;
-	const json_t *note = find_candidate(x, ADVICE_NOTE);
+	const json_t *choice = choice_of(x), *note = find_candidate(x, ADVICE_NOTE);
+	enum advice_basis basis = advice_basis_of(x);
+	const char *question = json_text(choice, "question");
 	hint = hint ? hint : "";
-	if (is_diagnosis(advice_basis_of(x)))
-		print_diagnosis(&diagnosis, choice_of(x), hint, events);
-	const char *label = print_suggestion(&suggestion, x, hint);
-	if (diagnosis.n)
-		add(ctx, "diagnosis", buf_cstr(&diagnosis));
+	const char *fact = *question ? json_text(choice, "fact") : json_get_string(choice, "text", hint);
+	if (is_diagnosis(basis) && *fact) {
+		struct buf b = BUF_EMPTY;
+		buf_str(&b, fact);
+		print_events(&b, events);
+		buf_printf(&b, "%s%s", *question ? ". " : "", question);
+		add(ctx, "diagnosis", buf_cstr(&b));
+		buf_done(&b);
+	}
 	if (note)
 		add(ctx, "note", json_text(note, "text"));
-	if (suggestion.n)
-		add(ctx, label, buf_cstr(&suggestion));
-	buf_done(&diagnosis);
-	buf_done(&suggestion);
+	if (is_diagnosis(basis) && !*fact && *question)
+		add(ctx, CAUSES_LABEL, question);
+	else if (shows_guess(x) && *hint)
+		add(ctx, CAUSES_LABEL, *question && strstr(hint, question) ? question : hint);
+	else if (!is_diagnosis(basis) && basis != ADVICE_GUESS && *hint)
+		add(ctx, "next", hint);
 }

@@ -5,9 +5,11 @@
  *
  *   "advice"       [{basis, text, events, kind?}]: all candidates, the strongest first. Absent before 0.7.0.
  *                  `text` is the whole advice; its parts `fact`, `question` and `further` are absent in 0.7.0.
- *                  A common cause is `withheld` if the run skipped a check that could have found the real cause
+ *                  A common cause is `withheld` after a warning, or if the run skipped a check that could have
+ *                  found the real cause
  *   "hint_kind"    "diagnosis", "common cause" or "next step"; like "hint_events", it describes the result's hint,
  *   "hint_events"  which is the strongest candidate that is neither a slip, a stall nor a note
+ *   "is_safety"    true if the run violated a safety property. Absent up to 0.9.0
  *   "slip"         {kind, text, events}: the programming mistake that is shown, if any */
 #ifndef DLAB_ADVICE_H
 #define DLAB_ADVICE_H
@@ -57,14 +59,13 @@ struct slice advice_take_cause(const char **causes);
 /* The basis of the choice, and its events. */
 enum advice_basis advice_basis_of(const json_t *explanation);
 const json_t *advice_events(const json_t *explanation);
-/* All causes that the check asks about, and those after the one in the verdict. Both are "" if there are none. */
+/* All causes that the check asks about, and those after the ones in the verdict. Both are "" if there are none. */
 const char *advice_causes(const json_t *explanation);
 const char *advice_further(const json_t *explanation);
 /* Whether `dlab hint` lists a cause that the verdict does not. */
 bool advice_omits_causes(const json_t *explanation);
-/* Calls `add` for each field that is shown: "diagnosis", "note", and then one of "question" (about the diagnosis,
- * or an open one), "guess" (a common cause, which says so) and "next". Without a hint, only a diagnosis has a question.
- * A diagnosis ends with the numbers of `events`, which may be NULL. */
+/* Calls `add` for each field that is shown: "diagnosis", "note", and without a diagnosis either "to check" (the common
+ * causes) or "next". The last two need a hint. A diagnosis has the numbers of `events`, which may be NULL. */
 void advice_each(const json_t *explanation, const char *hint, const json_t *events,
 	void (*add)(void *ctx, const char *label, const char *text), void *ctx);
 

@@ -28,11 +28,12 @@ enum sign {
 
 /* What is known of an event. */
 struct mark {
-	const struct event *end;    /* of a message: its first arrival, or else its loss; of a timer: what replaced it */
+	const struct event *end;    /* of a message: its first arrival, or else its loss */
 	const struct event *answer;
 	uint64_t hash;
 	unsigned turns, copies;     /* of a cycle that leads to this message; of its body on its link so far */
 	bool has_output;            /* of an input: its handler sent something */
+	bool has_reaction;          /* of a message: its handler sent something back, which may be an answer */
 	bool is_answer, is_traced;  /* the latter: it follows from an open request */
 };
 
@@ -40,7 +41,7 @@ struct mark {
 struct stream {
 	const struct event *first, *last, *last_arrived;
 	unsigned sent, arrived, equal_answers; /* the latter: to the last ones, from a timer */
-	bool varies;
+	bool varies, has_lost_answer;
 };
 
 /* A number in messages, such as a term, since the last progress. */
@@ -60,7 +61,7 @@ struct search {
 	const struct event *request;         /* the first open one that is cited; or NULL */
 	struct mark *marks;
 	struct { uint64_t key, value; } slot[SLOTS];
-	struct { unsigned distinct, answered; bool has_effect, gets_ok; } type[TYPES_MAX];
+	struct { unsigned distinct, answered; bool has_effect; } type[TYPES_MAX];
 	struct stream stream[STREAMS_MAX];
 	struct counter counter[COUNTERS_MAX];
 	size_t streams_n;
@@ -124,7 +125,7 @@ static bool has_any_of(struct slice name, const char *const *words)
 	return *words != NULL;
 }
 
-static bool is_refusal(const struct search *s, const struct event *asked, const struct event *answer)
+static bool is_refusal(const struct search *s, const struct event *answer)
 {
 	static const char *const refusals[] = { "error", "nack", "reject", "refus", NULL };
 	static const char *const flags[] = { "ok", "success", "grant", "accept", NULL };
@@ -135,7 +136,7 @@ static bool is_refusal(const struct search *s, const struct event *asked, const 
 			return false;
 		is_denied |= slice_is(value, "false") && has_any_of(key, flags);
 	}
-	return is_denied || has_any_of(type, refusals) || (s->type[asked->type].gets_ok && !slice_ends_with(type, "_ok"));
+	return is_denied || has_any_of(type, refusals);
 }
 
 /* Such messages have arrived, and never made a node do anything. */
@@ -149,11 +150,11 @@ static enum outcome outcome_of(const struct search *s, const struct event *e)
 	const struct mark *m = mark(s, e);
 	if (!m->end || m->end->kind == EVENT_DROP)
 		return m->end ? LOST : IN_FLIGHT;
+	bool needs_answer = trace_is_request(s->trace, e) || 2 * s->type[e->type].answered > s->type[e->type].distinct;
 	if (!m->answer)
-		return trace_is_request(s->trace, e) || 2 * s->type[e->type].answered > s->type[e->type].distinct ? IGNORED :
-			UNNEEDED;
+		return needs_answer && !m->has_reaction ? IGNORED : UNNEEDED;
 	const struct event *end = mark(s, m->answer)->end;
-	return end && end->kind == EVENT_DROP ? ANSWER_LOST : is_refusal(s, e, m->answer) ? REFUSED : ANSWERED;
+	return end && end->kind == EVENT_DROP ? ANSWER_LOST : is_refusal(s, m->answer) ? REFUSED : ANSWERED;
 }
 
 /* --- first pass: what happened to each message --- */
@@ -176,10 +177,9 @@ static void read_fate(struct search *s, const struct event *e)
 		asked = parent;
 	mark(s, e)->hash = body_hash(e->text);
 	mark(s, e)->is_answer = asked != NULL;
-	if (!asked || mark(s, asked)->answer)
-		return;
-	mark(s, asked)->answer = e;
-	s->type[asked->type].gets_ok |= slice_ends_with(trace_type_name(s->trace, e->type), "_ok");
+	mark(s, parent)->has_reaction |= parent && parent->src == e->dst;
+	if (asked && !mark(s, asked)->answer)
+		mark(s, asked)->answer = e;
 }
 
 /* Copies do not count, because a node that ignores them would make that look usual. */
@@ -230,8 +230,6 @@ static void read_timer(struct search *s, const struct event *e)
 	const struct event *set = *pending ? trace_at(s->trace, *pending) : NULL;
 	bool is_set = e->kind == EVENT_ARM && e->arg >= 0;
 	if (is_set)
-		mark(s, set)->end = e;
-	if (is_set)
 		mark(s, e)->is_traced &= (!set || mark(s, set)->is_traced) && !slice_is(e->text, SDK_RPC_TIMER);
 	else
 		mark(s, e)->is_traced = slice_is(e->text, SDK_RPC_TIMER) ? s->awaits & lane_bit(e->src) :
@@ -274,6 +272,7 @@ static void extend_stream(struct search *s, const struct event *e)
 	if (outcome < LOST)
 		t->equal_answers = is_equal && input_of(s, e, EVENT_TIMER) ? t->equal_answers + 1 : 0;
 	t->varies |= t->sent && !is_copy;
+	t->has_lost_answer |= outcome == ANSWER_LOST;
 	t->last = e;
 	t->sent++;
 	t->arrived += outcome < LOST;
@@ -405,12 +404,12 @@ static void offer_repeats(struct search *s, const struct stream *t)
 	enum outcome outcome = outcome_of(s, e);
 	if (outcome == IGNORED && (arrives || (is_traced && t->arrived >= REPEATS_MIN))) {
 		sign = 2 * s->type[e->type].answered > s->type[e->type].distinct ? IGNORED_AGAIN : sign;
-		result = SAY(s, "%s received it, and did not answer", receiver);
+		result = SAY(s, "%s received it, and sent no direct reply", receiver);
 	} else if (outcome == REFUSED && arrives) {
 		sign = REFUSED_AGAIN;
-		result = SAY(s, "%s refused it each time", receiver);
-	} else if (outcome == LOST && is_traced && !t->arrived && !is_inert(s, e)) {
-		result = mark(s, e)->end->why == DROP_DEAD ? SAY(s, "%s is down", receiver) : "None of them arrived";
+		result = SAY(s, "%s still refuses it", receiver);
+	} else if (outcome == LOST && is_traced && !t->arrived && !t->has_lost_answer && !is_inert(s, e)) {
+		result = mark(s, e)->end->why == DROP_DEAD ? SAY(s, "%s was down", receiver) : "None of them arrived";
 	} else if (outcome == ANSWERED && arrives && body_fields(e->text) &&
 		((is_traced && input_of(s, t->first, EVENT_CALL)) || singles_out(s, t))) {
 		result = SAY(s, "It went on, although %s answered", receiver);
@@ -426,6 +425,7 @@ struct sequel {
 	const struct event *crash; /* of the receiver, before it had anything new to tell the sender */
 	bool is_repeated, is_reachable, sender_is_down;
 	bool is_resumed;           /* a timer sent it to another node, or sent another of its type, which may include it */
+	bool is_reassigned;        /* any node got a copy, or a message of its type from a timer */
 	bool is_abandoned;         /* the sender still serves other nodes, but has sent this one nothing */
 };
 
@@ -439,6 +439,7 @@ static struct sequel sequel_of(const struct search *s, const struct event *sent,
 		bool is_copy = is_own && mark(s, e)->hash == mark(s, sent)->hash;
 		q.is_repeated |= is_copy && e->dst == sent->dst;
 		q.is_resumed |= (is_copy || (is_own && link_of(e) == link_of(sent))) && input_of(s, e, EVENT_TIMER);
+		q.is_reassigned |= is_copy || (is_own && e->type == sent->type && input_of(s, e, EVENT_TIMER));
 		has_contact |= is_own && e->dst == sent->dst;
 		q.is_abandoned |= is_own && s->in->t_ns - e->t_ns < SILENCE_MS * NS_PER_MS;
 		if (e->src == sent->src && (e->kind == EVENT_KILL || e->kind == EVENT_START))
@@ -452,18 +453,6 @@ static struct sequel sequel_of(const struct search *s, const struct event *sent,
 	}
 	q.is_abandoned &= !has_contact && q.is_reachable && (s->in->accused & lane_bit(sent->dst));
 	return q;
-}
-
-/* The first timer that this input's handler set, if the handler of a similar input replaced it; or NULL. */
-static const struct event *replaced_timer(const struct search *s, const struct event *input)
-{
-	for (uint64_t seq = input->seq; seq <= s->in->until && trace_at(s->trace, seq)->t_ns == input->t_ns; seq++) {
-		const struct event *e = trace_at(s->trace, seq);
-		const struct event *other = e->kind == EVENT_ARM && mark(s, e)->end ? parent_of(s, mark(s, e)->end) : NULL;
-		if (e->kind == EVENT_ARM && e->cause == input->seq)
-			return other && other->type == input->type ? e : NULL;
-	}
-	return NULL;
 }
 
 static void offer_stop(struct search *s, const struct event *e)
@@ -480,30 +469,28 @@ static void offer_stop(struct search *s, const struct event *e)
 	if (q.is_repeated || q.sender_is_down || (!m->is_traced && !q.is_abandoned))
 		return;
 	const char *sender = lane_name(s->lanes, e->src), *receiver = lane_name(s->lanes, e->dst), *result;
-	const struct event *timer = outcome == REFUSED ? replaced_timer(s, end) : NULL, *then = m->answer;
+	const struct event *then = m->answer;
 	enum sign sign = NOT_REPEATED;
 	if (outcome >= LOST && !q.is_reachable) {
 		sign = NEVER_ANSWERED;
-		result = SAY(s, "No answer can come, because %s is still %s", receiver,
-			end->why == DROP_CUT ? "cut off" : "down");
+		result = SAY(s, "No answer could come, because %s was %s", receiver,
+			end->why == DROP_CUT ? "unreachable" : "down");
 	} else if (outcome >= LOST) {
 		result = SAY(s, "%s was lost, and %s %s", outcome == LOST ? "It" : "The answer", sender,
-			m->is_traced ? "never sent it again" : SAY(s, "has sent %s nothing since", receiver));
-	} else if (timer) {
-		result = SAY(s, "%s refused it. %s set the timer \"%s\", but replaced it with another of that name before it "
-			"fired, and never sent this again", receiver, sender, safe(s, timer->text));
+			m->is_traced ? "never repeated that message" : SAY(s, "has sent %s no request since", receiver));
 	} else if (outcome == REFUSED) {
 		sign = mark(s, end)->has_output ? NO_SIGN : REFUSED_ONCE;
 		result = SAY(s, "%s refused it, and %s sent nothing in response", receiver, sender);
 	} else if (q.crash) {
 		then = q.crash;
-		result = SAY(s, "%s crashed at %.3f s without having answered, and %s never sent it again, to any node",
+		sign = q.is_reassigned ? NO_SIGN : sign;
+		result = SAY(s, "%s crashed at %.3f s without having answered, and %s never repeated that message",
 			receiver, event_seconds(then), sender);
 	} else {
 		sign = outcome == IGNORED ? NEVER_ANSWERED : NO_SIGN;
-		result = SAY(s, "%s received it, and never answered", receiver);
+		result = SAY(s, "%s received it, and sent no direct reply", receiver);
 	}
-	offer(s, q.is_resumed && !timer ? NO_SIGN : sign, SAY(s, "%s sent %s to %s at %.3f s. %s", sender, type_of(s, e),
+	offer(s, q.is_resumed ? NO_SIGN : sign, SAY(s, "%s sent %s to %s at %.3f s. %s", sender, type_of(s, e),
 		receiver, event_seconds(e), result), e, then);
 }
 

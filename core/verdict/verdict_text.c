@@ -185,30 +185,34 @@ static bool is_diagnosis(const char *label)
 	return label && strcmp(label, "diagnosis") == 0;
 }
 
-static void add_if_diagnosis(void *page, const char *label, const char *text)
+static bool is_finding(const char *label)
 {
-	struct page *p = page;
-	add_field(p, label, is_diagnosis(label) ? arena_printf(&p->arena, "%s", text) : "", PRIORITY_ALWAYS, ALL);
+	return is_diagnosis(label) || strcmp(label, "note") == 0;
 }
 
-static void add_unless_diagnosis(void *page, const char *label, const char *text)
+static void add_if_finding(void *page, const char *label, const char *text)
 {
-	struct page *p = page;
-	add_field(p, label, is_diagnosis(label) ? "" : arena_printf(&p->arena, "%s", text), PRIORITY_ALWAYS, ALL);
+	add_field(page, label, is_finding(label) ? text : "", PRIORITY_ALWAYS, ALL);
 }
 
-/* A diagnosis helps most, so it comes before the rule. Notes and guesses come last. */
+static void add_unless_finding(void *page, const char *label, const char *text)
+{
+	add_field(page, label, is_finding(label) ? "" : text, PRIORITY_ALWAYS, ALL);
+}
+
+/* What dlab has found helps most, so it comes before the rule. The common causes come last. */
 static void add_advice(struct page *p, bool is_early)
 {
 	advice_each(p->explanation, json_text(p->verdict, "hint"), advice_events(p->explanation),
-		is_early ? add_if_diagnosis : add_unless_diagnosis, p);
+		is_early ? add_if_finding : add_unless_finding, p);
 }
 
+/* Marks measure unfinished work, so they say nothing about a safety violation. */
 static void add_last_mark(struct page *p)
 {
 	const json_t *marks = json_get(p->verdict, "marks");
 	size_t done = phase_log_marks_done(p->verdict);
-	if (done)
+	if (done && !json_is_true(json_get(p->explanation, "is_safety")))
 		add_field(p, "reached", arena_printf(&p->arena, "mark %zu of %zu, %s", done, json_array_size(marks),
 			phase_label(json_array_get(marks, done - 1)).s), PRIORITY_SETTING, ALL);
 }
@@ -518,7 +522,6 @@ static void make_short_page(struct page *p, const struct verdict_layout *layout,
 	add_conclusions(p);
 	add_warnings(p, 3);
 	add_advice(p, false);
-	add_field(p, "hint", json_text(verdict, "hint_command"), PRIORITY_ALWAYS, ALL);
 	add_field(p, "lesson", json_text(verdict, "lesson"), PRIORITY_ALWAYS, ALL);
 	fit(p, rows, spare);
 	cite_shown_events(p);
@@ -567,7 +570,6 @@ void verdict_print_full(struct buf *b, const struct verdict_layout *layout, cons
 	add_warnings(&p, ALL);
 	add_advice(&p, false);
 	add_field(&p, "also", advice_further(p.explanation), 0, ALL);
-	add_field(&p, "hint", json_text(verdict, "hint_command"), 0, ALL);
 	add_field(&p, "lesson", json_text(verdict, "lesson"), 0, ALL);
 	give_all_rows(&p);
 	print_page(b, &p);

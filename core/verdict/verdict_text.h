@@ -3,7 +3,7 @@
  * A verdict is a run as `dlab test --json` has it: "rule", "source", "expected", "seen", "hint", "nodes", "when",
  * "stderr", "notices", "variant", "phase", "marks" and "explanation" (explanation.h). Each is optional, and may be
  * malformed.
- * A caller can add "lesson", the command that shows the broken rule in the lesson, and "hint_command". */
+ * A caller can add "lesson", the command that shows the broken rule in the lesson. */
 #ifndef DLAB_VERDICT_TEXT_H
 #define DLAB_VERDICT_TEXT_H
 

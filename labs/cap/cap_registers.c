@@ -225,12 +225,14 @@ static _Noreturn void fail_stale(struct play *p, const struct access *old, const
 	lane_set writers = possible_copies(p, missed->op), readers = possible_copies(p, read->op);
 	uint64_t blind = writers & readers ? sent_without_query(p, old, missed) : 0;
 	uint64_t arrival = arrival_of(p, missed->value, read->op->node, missed->op->call_seq, read->op->return_seq);
-	const char *hint = play_text(p, "%s may have taken part in both the write and the read. Was the new copy stored "
-		"there? If so, compare the timestamps of the two writes", say_nodes(p, writers & readers));
+	const char *hint = "was the new copy stored, and does the read use it? Does the later write have the higher "
+		"timestamp?";
 	if (!(writers & readers))
 		hint = play_text(p, "only %s could have taken part in the write, and only %s in the read. A local copy is not "
 			"enough: both need the primary, or more than half of the nodes", say_nodes(p, writers),
 			say_nodes(p, readers));
+	else if (play_test(p)->part && strcmp(play_test(p)->part->id, "primary") == 0)
+		hint = "does the primary store each write before it is acknowledged, and does every read return that copy?";
 	else if (blind)
 		hint = hint_diagnosis(p, blind, 0, play_text(p, "%s sent the new value immediately, before the one that it "
 			"replaces had reached it. Does a write first learn the highest timestamp from a majority?",

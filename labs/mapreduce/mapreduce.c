@@ -601,9 +601,8 @@ static const char *why_silent(struct play *p, const struct op *op)
 		const struct op *other = history_at(play_history(p), i);
 		if (other->status == OP_OK && other->node == op->node && other->client != op->client &&
 			other->call_seq > op->call_seq && other->call_ns < op->call_ns + NS_PER_S)
-			return hint_diagnosis(p, other->call_seq, other->return_seq, play_text(p, "another client requested `%s` "
-				"at %s and got a reply. Did that job overwrite the first one? Is there room for any number of waiting "
-				"jobs, even equal ones?", other->f, say_time(p, other->call_ns)));
+			return "a later job got its reply. Did that job overwrite the first one? Is there room for any number of "
+				"waiting jobs, even equal ones?";
 	}
 	const char *late = why_late(p, op);
 	return late ? late : why_unused(p, op);

@@ -56,22 +56,26 @@ node.on("ping", lambda msg: node.reply(msg, dict(type="pong", ticks=msg["body"][
 # The test, the mistake, and the diagnosis.
 STALLS = [
     ("five-nodes", "def store(msg): refuse(msg)",
-     r"has sent (the same )?tell to n\d \d+ times .* refused it each time"),
+     r"has sent (the same )?tell to n\d \d+ times .* still refuses it"),
     ("loss", "def retry(peer, value): pass",
-     r"sent tell to n\d at \S+ s\. (It|The answer) was lost, and n\d never sent"),
+     r"sent tell to n\d at \S+ s\. (It|The answer) was lost, and n\d never repeated"),
     ("loss", """
         def store(msg, store=store):
-            if msg["body"]["v"] not in values: store(msg)""", r"times since .* received it, and did not answer"),
-    ("five-nodes", """
-        def store(msg, store=store):
-            refuse(msg) if msg["body"]["v"] not in values else store(msg)
-            values.add(msg["body"]["v"])
-        def retry(peer, value): node.timer("retry", 50, lambda: tell(peer, value))""",
-     r'set the timer "retry", but replaced it'),
+            if msg["body"]["v"] not in values: store(msg)""", r"times since .* received it, and sent no direct reply"),
     ("five-nodes", """
         def store(msg): refuse(msg)
         def retry(peer, value): peer == "n2" and tell(peer, value)""", r"the same tell to n2 \d+ times in a loop"),
 ]
+RETRIES_WITH_NEW_NUMBER = """
+def store(msg): refuse(msg)
+def tell(peer, value, attempt=0):
+    def again(): [tell(other, value, attempt + 1) for other in peers()]
+    node.rpc(peer, dict(type="tell", v=value, attempt=attempt), lambda reply: node.timer("retry", 50, again), 100)
+"""
+ANSWERS_WITHOUT_ID = """
+def store(msg): node.send(msg["src"], dict(type="got"))
+node.on("got", lambda msg: None)
+"""
 # The Python rows of source_traps.c. tests/unit/test_source_traps.c has those of every language.
 UNUSED = ["sorted(items)", 'if items == "a" or "b":\n        pass', "return time.time() - items"]
 
@@ -98,6 +102,11 @@ class Advice(Case):
             with self.subTest(words):
                 said = self.broadcast(test, CLUTTER + textwrap.dedent(mistake), env={"DLAB_RERUN": "0"})
                 self.assertRegex(said, f"diagnosis [^?]*{words}")
+
+    def test_a_stall_denies_no_retry_or_answer(self):
+        for code in RETRIES_WITH_NEW_NUMBER, ANSWERS_WITHOUT_ID:
+            said = self.broadcast("five-nodes", code, env={"DLAB_RERUN": "0"})
+            self.assertNotRegex(said, "diagnosis .*(never|no direct reply|sent nothing).* rule ")
 
     def test_clutter_alone_gets_no_diagnosis(self):
         said = self.broadcast("five-nodes", CLUTTER + "def broadcast(msg): pass", env={"DLAB_RERUN": "0"})
@@ -131,27 +140,24 @@ class Advice(Case):
     def test_an_acknowledgement_in_flight_says_so(self):
         self.assertRegex(self.wrong_node("raft/match_is_last_index"), r"\(still in flight\) \[n\d acknowledged")
 
-    def test_further_questions_are_left_to_dlab_hint(self):
+    def test_dlab_hint_does_not_repeat_the_verdict(self):
         self.dlab("new", ".", "--lang", "python")
         said = self.wrong_node("paxos/keeps_best_ballot")
-        further = self.failed["explanation"]["advice"][0]["further"]
-        self.assertNotIn(further, said)
-        first = self.dlab("hint", "paxos", "decree-adopt").unwrapped
-        self.assertRegex(first, f"common causes .* not findings .* - {re.escape(further.split('?')[0])}.* hint 1 of")
+        self.assertIn(self.failed["hint"], said)
         self.assertNotIn("common causes", self.dlab("hint", "paxos", "decree-adopt"))
         self.assertIn("common causes", self.dlab("hint", "paxos", "decree-adopt", "--rule"))
 
     def test_a_stall_leaves_the_common_cause_to_dlab_hint(self):
         said = self.wrong_node("exactly-once/no_retry")
         self.assertIn(" diagnosis ", said)
-        self.assertNotRegex(said, " (guess|question) ")
+        self.assertNotIn(" to check ", said)
         self.assertEqual(self.failed["explanation"]["hint_kind"], "common cause")
         self.assertIn("How often does it retry", self.dlab("hint", "exactly-once", "loss").unwrapped)
 
     def test_every_view_labels_a_common_cause(self):
         said = self.wrong_node("exactly-once/forgets_too_early")
         for view in said, self.dlab("replay", status=(0, 1)).unwrapped, self.dlab("export", "--as", "html"):
-            self.assertIn("a common cause, not a finding: did n1 expire the key too early?", view)
+            self.assertRegex(view, r"to check.{1,30}did n1 expire the key too early\?")
 
     def test_a_reply_to_a_forwarded_request_gets_no_warning(self):
         self.dlab("test", "pbft", "-t", "view-halves", "-j", 1, "--seed", 1, "--json", "out.json", "--",

@@ -118,7 +118,7 @@ class MemoryErrors(Workspace):
             with self.subTest(mistake):
                 self.assert_error(mistake)
                 self.assertRegex(self.output, r" echo/one .*\n +error ")
-                self.assertNotIn("guess", self.output)
+                self.assertNotIn("to check", self.output)
         for mistake, words in REFUSALS.items():
             self.choose(mistake)
             self.assertEqual(self.findings(), [])

@@ -62,6 +62,15 @@ def read(msg, done=0, total=0):
 
 node.run()
 """
+CONFIRMED_READ = """
+def rpc(service, body, then, plain=node.rpc):
+    def confirm(reply):
+        value = reply["body"].get("value", 0)
+        plain(service, {"type": "cas", "key": body["key"], "from": value, "to": value}, lambda _: then(reply))
+    plain(service, body, confirm if body["type"] == "read" else then)
+node.rpc = rpc
+node.run()
+"""
 
 
 class Explanations(WorkspaceTest):
@@ -161,14 +170,17 @@ class Explanations(WorkspaceTest):
         self.assertRegex(said, r"printed: mine stack spread at broadcast\.py:\d+, called by broadcast at ")
         self.assertNotRegex(said, r"dlab\.py|Traceback")
 
-    def test_a_stale_read_of_seq_kv_is_named(self):
-        (self.work / "counter.py").write_text(COUNTER)
+    def test_a_stale_read_of_seq_kv_is_named(self, code=COUNTER):
+        (self.work / "counter.py").write_text(code)
         (self.work / "counter.py").chmod(0o755)
         said = self.says("maelstrom test -w g-counter --bin ./counter.py --node-count 3 --time-limit 1 --rate 50 "
                          "--test-count 20 --seed 1", 1)
         got, written = re.search(r"seq-kv gave n\d a stale value of key \S+ (\w+), after n\d had written (\d+)",
                                  said).groups()
         self.assertTrue(got == "none" or int(got) < int(written))
+
+    def test_a_cas_that_changes_nothing_does_not_hide_a_stale_read(self):
+        self.test_a_stale_read_of_seq_kv_is_named(COUNTER.replace("node.run()", CONFIRMED_READ))
 
     def test_the_check_of_citations_finds_a_false_one(self):
         self.fail_with("loss", SEND_ONCE, "values.add(value)")

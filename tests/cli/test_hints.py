@@ -47,7 +47,6 @@ class Hints(GradingTest):
         self.dlab("test unique-ids -t one-node", status=1)
         self.assertEqual(self.titles("one-node", 2), ["3 of 3", f"1 of 3 {ON_RULE}"])
         memory = json.loads((self.folder / ".dlab/hints.json").read_text())
-        del memory["unique-ids"]["slip: one-node"]  # the common causes have been shown
         self.assertEqual(memory, {"_format": 1, "unique-ids": {"one-node": 3, "rule: uniqueness": 1}})
 
     def test_another_failure_gets_other_hints(self):

@@ -32,14 +32,13 @@ ok "and that is something" [ "$(wc -l <original)" -gt 30 ]
 
 ./dlab test tally -t cut --seed 4 -- "$python" "$free" once >out 2>&1
 ok "a wrong node fails" has 'rule      every node has every number'
-ok "its threads are not to blame" hasnt 'different thread schedule'
 ./dlab shrink tally/cut >out 2>&1
 ok "its run is made smaller" has 'Leaving out any one of these'
 
 finds() { # MISTAKE SEEDS COMMAND...
 	./dlab test tally -t calm --seeds "$2" -- "${@:3}" >out 2>&1
 	ok "$1 is found" grep -Eq 'rule +(every node has every number|a node answers read)' out
-	ok "what to do next is said" has '`dlab shrink tally/calm` identifies the two'
+	ok "what to do next is said" has 'simplify  dlab shrink '
 	./dlab shrink tally/calm >out 2>&1
 	ok "the verdict names the two threads" [ "$(grep -Ec "^  (first|then ) n[123]'s thread [0-9]+ called [a-z]" out)" = 2 ]
 }

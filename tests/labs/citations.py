@@ -138,9 +138,10 @@ def screen_problems(run, output):
     yield from (f"too wide: {line}" for line in lines
                 if len(line) > SCREEN_COLUMNS and not re.match(r" +(look|debug|simplify|repeat|again) ", line))
     yield from (f"no {label}" for label in ("rule", "expected", "seen") if f"\n    {label} " not in found[0])
-    guess = re.search(r"^    (?:guess|question) .*\n(?: {14}.*\n)*", found[0], re.M)
-    if guess and "check" in run["explanation"] and len(re.findall(r"\?\s", guess[0])) > 1:
-        yield "the guess asks more than one question"
+    if "\n    diagnosis " in found[0] and "\n    to check " in found[0]:
+        yield "the common causes follow a diagnosis"
+    if run.get("kind") == "safety" and "\n    reached " in found[0]:
+        yield "a safety violation shows its marks"
     story = {line["seq"]: f"{line['t_ns'] / 1e9:.3f}" for line in run["explanation"]["story"]}
     shown = {int(seq): time for seq, time in re.findall(r"^  [> ] +(\d+) +(\d+\.\d{3}) s  ", found[0], re.M)}
     if not shown.items() <= story.items():

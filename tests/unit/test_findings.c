@@ -98,18 +98,18 @@ static void add_field(void *shown, const char *label, const char *text)
 	buf_printf(shown, "[%s: %s]", label, text);
 }
 
-static void a_verdict_has_a_fact_and_one_question(void **state)
+#define LONG_CAUSE "Does the node save its log after every change, as a follower and as a leader, and load all of it?"
+
+static void a_verdict_has_a_diagnosis_or_the_common_causes(void **state)
 {
 	static const struct { bool cites; const char *hint, *shown, *further; } cases[] = {
-		{ true, "it stopped. Why? Saved? Sent?", "[diagnosis: it stopped][question: why?]", "Saved? Sent?" },
-		{ true, "it stopped. Why? See rule 3", "[diagnosis: it stopped][question: why? See rule 3]", "" },
+		{ true, "it stopped. Why? Saved? Sent?", "[diagnosis: it stopped. Why?]", "Saved? Sent?" },
+		{ true, "it stopped. Why? See rule 3", "[diagnosis: it stopped. Why? See rule 3]", "" },
 		{ true, "it sent \"a?\". Fix that", "[diagnosis: it sent \"a?\". Fix that]", "" },
-		{ true, "why? Saved?", "[question: why?]", "Saved?" },
-		{ false, "it may stop. Why so? Saved?", "[question: it may stop. Why so?]", "Saved?" },
-		{ false, "is it saved? Sent?", "[guess: a common cause, not a finding: is it saved?]", "Sent?" },
-		{ false, "it restarted. Is it saved?", "[guess: it restarted. A common cause, not a finding: is it saved?]",
-			"" },
-		{ false, "compare the logs", "[guess: compare the logs (a common cause, not a finding)]", "" },
+		{ true, "why? Saved?", "[to check: why? Saved?]", "" },
+		{ false, "it restarted. Is it saved? Sent?", "[to check: it restarted. Is it saved? Sent?]", "" },
+		{ false, "saved? " LONG_CAUSE " " LONG_CAUSE, "[to check: saved? " LONG_CAUSE "]", LONG_CAUSE },
+		{ false, "compare the logs", "[to check: compare the logs]", "" },
 	};
 	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
@@ -132,7 +132,7 @@ static void assert_advice(const struct teller *w, const char *expected)
 	advice_each(w->result.explanation, w->result.hint, NULL, add_field, &shown);
 	assert_string_equal(buf_cstr(&shown), expected);
 	assert_string_equal(advice_causes(w->result.explanation), "is it saved?");
-	assert_int_equal(advice_omits_causes(w->result.explanation), !strstr(expected, "guess"));
+	assert_int_equal(advice_omits_causes(w->result.explanation), !strstr(expected, "to check"));
 	buf_done(&shown);
 }
 
@@ -147,6 +147,18 @@ static void a_diagnosis_replaces_the_common_cause(void **state)
 	teller_free(w);
 }
 
+static void a_warning_without_events_replaces_the_common_cause(void **state)
+{
+	struct teller *w = teller_new(2);
+	(void)state;
+	report(w, &(struct finding){ .rule = "rule", .hint = "is it saved?" });
+	advice_offer(w->result.explanation, &w->result.hint, (struct advice){ .basis = ADVICE_NOTE, .text = "unusual" });
+	assert_advice(w, "[note: unusual][to check: is it saved?]");
+	advice_offer(w->result.explanation, &w->result.hint, (struct advice){ .basis = ADVICE_WARNING, .text = "blocked" });
+	assert_advice(w, "[note: blocked]");
+	teller_free(w);
+}
+
 static void a_skipped_rule_withholds_the_common_cause(void **state)
 {
 	struct teller *w = teller_new(2);
@@ -154,7 +166,7 @@ static void a_skipped_rule_withholds_the_common_cause(void **state)
 	report(w, &(struct finding){ .rule = "rule", .hint = "is it saved?" });
 	play_skip(&w->play, "the full length of a long outage", "real time");
 	hint_withhold_if_unchecked(&w->play);
-	assert_advice(w, "[guess: a common cause, not a finding: is it saved?]");
+	assert_advice(w, "[to check: is it saved?]");
 	play_skip(&w->play, "the check of the logs (rule 3)", "a field is missing");
 	hint_withhold_if_unchecked(&w->play);
 	assert_advice(w, "");
@@ -317,8 +329,9 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_hint_asks_only_about_causes_with_signs),
-		cmocka_unit_test(a_verdict_has_a_fact_and_one_question),
+		cmocka_unit_test(a_verdict_has_a_diagnosis_or_the_common_causes),
 		cmocka_unit_test(a_diagnosis_replaces_the_common_cause),
+		cmocka_unit_test(a_warning_without_events_replaces_the_common_cause),
 		cmocka_unit_test(a_skipped_rule_withholds_the_common_cause),
 		cmocka_unit_test(a_question_that_the_events_answer_is_left_out),
 		cmocka_unit_test(causes_are_listed_with_their_sentences),

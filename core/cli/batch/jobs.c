@@ -120,6 +120,8 @@ json_t *result_to_json(const struct result *r)
 		json_object_set(o, "profile", r->profile);
 	json_object_set_new(o, "start_failed", json_boolean(r->start_failed));
 	json_object_set_new(o, "timed_out", json_boolean(r->timed_out));
+	if (r->verdict == VERDICT_FAIL && r->switched_threads)
+		json_object_set_new(o, "switched_threads", json_true());
 	json_object_set_new(o, "t_ns", json_integer(r->t_ns));
 	json_object_set_new(o, "virtual_ns", json_integer(r->virtual_ns));
 	json_object_set_new(o, "real_ns", json_integer(r->real_ns));
@@ -190,6 +192,7 @@ void result_from_json(struct result *r, const json_t *o)
 	r->profile = json_incref(json_get(o, "profile"));
 	r->start_failed = json_is_true(json_get(o, "start_failed"));
 	r->timed_out = json_is_true(json_get(o, "timed_out"));
+	r->switched_threads = json_is_true(json_get(o, "switched_threads"));
 	r->t_ns = json_get_int(o, "t_ns", 0);
 	r->virtual_ns = json_get_int(o, "virtual_ns", 0);
 	r->real_ns = json_get_int(o, "real_ns", 0);

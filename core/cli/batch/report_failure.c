@@ -120,12 +120,13 @@ static void add_run_command(struct buf *b, const struct verdict_layout *layout, 
 	buf_done(&command);
 }
 
-/* A budget is spent by the whole run, and a node that hangs takes too long to repeat. */
+/* A budget is spent by the whole run, and a node that hangs takes too long to repeat. Shrinking also finds races. */
 static bool is_worth_shrinking(const struct job *j)
 {
 	const struct result *r = &j->result;
-	return r->verdict == VERDICT_FAIL && j->spec.fabric->deterministic && j->spec.test->storms && !j->spec.schedule &&
-		skip_is_empty(&j->spec.skip) && r->ordinals > SHRINK_ITEMS_MIN && r->kind != FINDING_COST && !r->timed_out;
+	bool is_long = j->spec.test->storms && !j->spec.schedule && r->ordinals > SHRINK_ITEMS_MIN;
+	return r->verdict == VERDICT_FAIL && j->spec.fabric->deterministic && (is_long || r->switched_threads) &&
+		skip_is_empty(&j->spec.skip) && r->kind != FINDING_COST && !r->timed_out;
 }
 
 static bool can_debug(const struct job *j)
@@ -231,12 +232,22 @@ static json_t *with_reruns(const struct test_report *t)
 	return explanation;
 }
 
-/* The list above has the test's title. A short verdict with claims has no row for its phase, so that goes here. */
+/* The list above has the test's title. A short verdict with claims has no row for its phase, so that goes here, unless
+ * the last marked event belongs to another phase. */
 static const json_t *phase_for_heading(const struct lab_report *l, const struct result *r)
 {
+	const json_t *claims = json_get(json_get(r->explanation, "finding"), "claims");
 	const json_t *phase = json_get(r->phase_log, "phase");
-	bool has_claims = json_array_size(json_get(json_get(r->explanation, "finding"), "claims")) > 0;
-	return !l->verbose && has_claims && strcmp(json_get_string(phase, "id", "final"), "final") != 0 ? phase : NULL;
+	const char *id = json_get_string(phase, "id", "final");
+	int64_t marked = 0;
+	for (size_t i = 0; i < json_array_size(claims); i++) {
+		const json_t *claim = json_array_get(claims, i);
+		if (json_is_true(json_get(claim, "wrong")) && json_get_int(claim, "seq", 0) > marked)
+			marked = json_get_int(claim, "seq", 0);
+	}
+	if (marked && strcmp(id, json_text(phase_log_at_event(r->phase_log, (uint64_t)marked), "id")) != 0)
+		return NULL;
+	return !l->verbose && json_array_size(claims) && strcmp(id, "final") != 0 ? phase : NULL;
 }
 
 static void print_heading(FILE *f, const struct style *s, const struct lab_report *l, const struct test_report *t)

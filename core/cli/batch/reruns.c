@@ -16,7 +16,6 @@
 #include "server_node.h"
 #include "source_lines.h"
 #include "store_amend.h"
-#include "turns.h"
 #include "writes.h"
 
 enum { SIM_SEEDS = 5, REAL_TIME_SEEDS = 3, STACKS_SLOWER = 4, SEARCH_SLOWER = 10, SPARE_S = 10 };
@@ -182,31 +181,6 @@ static void advise_earlier_epoch(struct rerun_case *c, const struct run_spec *ag
 		"your node counts from an epoch, choose an earlier one, or add --fabric proc");
 }
 
-/* --- with each thread running until it waits --- */
-
-static bool switched_threads(struct rerun_case *c)
-{
-	return has_failed(c) && !c->spec->is_trial && c->result->switched_threads && failures_are_rerun();
-}
-
-static void never_switch_threads(const struct rerun_case *c, struct run_spec *again)
-{
-	static struct turns plain;
-	(void)c;
-	plain = (struct turns){ .most = 0 };
-	again->turns = &plain;
-}
-
-static void warn_of_race(struct rerun_case *c, const struct run_spec *again)
-{
-	struct result *r = c->result;
-	if (ends_in(again, VERDICT_PASS))
-		result_warn(r, WARNING_OTHER, LANE_NONE,
-			"the node passes with a different thread schedule, so the bug depends "
-			"on timing. If it is a race, `dlab shrink %s/%s` identifies the two threads",
-			again->lab->id, again->test->id);
-}
-
 /* --- with call stacks (source_lines.h) --- */
 
 /* Every node starts cold, and every message costs a stack, so this rerun is slower than the run. */
@@ -321,8 +295,6 @@ static const struct rerun_kind kinds[] = {
 		.seeks = "the effect of --first 0" },
 	{ RERUN_COMPARE, .applies = reads_system_clock, .change = start_years_later, .add = advise_earlier_epoch,
 		.seeks = "the effect of the date" },
-	{ RERUN_COMPARE, .applies = switched_threads, .change = never_switch_threads, .add = warn_of_race,
-		.seeks = "a race condition" },
 	{ RERUN_REPORT, .applies = shows_crash, .change = allow_time_for_search, .add = drop_needless_crashes,
 		.seeks = "the effect of its crashes" },
 	{ RERUN_REPORT, .applies = can_collect_stacks, .change = allow_time_for_stacks, .add = add_source_lines,

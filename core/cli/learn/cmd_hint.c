@@ -252,7 +252,7 @@ const struct command cmd_hint = {
 	.arguments = "[LAB] [TEST[/PHASE]] [--level N] [--rule]",
 	.summary = "Show the next hint for a test",
 	.help = "Each test has a few hints, from a guiding question to an outline of the solution.\n"
-		"After a failure, the first call also lists the common causes for the rule that the run broke.\n"
+		"If the last verdict left out some of the broken rule's common causes, the first call lists them.\n"
 		"Every call shows the next one and says how many are left.\n"
 		"TEST defaults to the first test that you have not passed, and PHASE to the one in which it failed.",
 	.completes = "@labs @tests",

@@ -9,8 +9,6 @@
 #include "files.h"
 #include "finding_data.h"
 #include "lesson_language.h"
-#include "lesson_rules.h"
-#include "lesson_view.h"
 #include "markdown_source.h"
 #include "mit_words.h"
 #include "phase_log.h"
@@ -20,7 +18,7 @@
 #include "test_alias.h"
 #include "text.h"
 
-enum { HINTS_MAX = 1 << 20, MEMORY_FORMAT = 1, RULE_TESTS_MAX = 2 };
+enum { HINTS_MAX = 1 << 20, MEMORY_FORMAT = 1 };
 static const char FORMAT_KEY[] = "_format"; /* cannot be the id of a lab */
 
 /* --- finding the hints --- */
@@ -97,34 +95,11 @@ static void read_explanation(const struct workspace *w, struct topic *t)
 	t->lesson_rule = finding_data_of(explanation, NULL).lesson_rule;
 	t->slip = printable(explanation_slip_text(explanation));
 	t->causes = t->slip ? NULL : printable(advice_causes(explanation));
+	t->causes_were_shown = t->causes && !advice_omits_causes(explanation);
 	json_decref(explanation);
 	free(text);
 	free(rule);
 	free(name);
-}
-
-/* If the lesson's rule is the subject of other directed tests, this test's hints are about something else. Returns
- * whether that is so, and sets the hints of the first such test if the rule has only a few. */
-static bool rule_is_of_other_tests(const struct topic *t, struct hints *theirs)
-{
-	struct buf source = BUF_EMPTY;
-	struct lesson_rule rule;
-	const struct test *first = NULL;
-	int others = 0;
-	bool has_this = false;
-	bool found = t->lesson_rule && lesson_source(t->lab, &(struct lesson_view){ 0 }, &source,
-		&(struct err){ "" }) == 0 &&
-		lesson_rule_find(buf_as_slice(&source), t->lesson_rule, &rule);
-	for (const struct test *test = t->lab->tests; found && test->id; test++) {
-		if (test->storms || !lesson_rule_names_test(&rule, test->id))
-			continue;
-		has_this |= strcmp(test->id, t->test->id) == 0;
-		first = others++ ? first : test;
-	}
-	buf_done(&source);
-	if (first && !has_this && others <= RULE_TESTS_MAX)
-		*theirs = hints_of_test(buf_as_slice(&t->own), first->id);
-	return first && !has_this;
 }
 
 /* A directed test's own hints say more than the general ones about a property, so they come first. A rule that
@@ -138,7 +113,7 @@ static void find_hints(struct topic *t)
 	if (!t->rule)
 		return;
 	t->of_rule = hints_of_rule(buf_as_slice(&t->own), t->rule);
-	t->rule_first = t->of_rule.n || rule_is_of_other_tests(t, &t->of_rule) || t->test->storms || !strchr(t->rule, ':');
+	t->rule_first = t->of_rule.n || t->test->storms || !strchr(t->rule, ':');
 	if (!t->of_rule.n)
 		t->of_rule = hints_of_rule(buf_as_slice(&t->shared), t->rule);
 }
@@ -271,7 +246,7 @@ int hint_take_level(json_t *memory, const struct topic *t, const struct hints *h
 bool hint_take_advice(json_t *memory, const struct topic *t)
 {
 	const char *advice = t->slip ? t->slip : t->causes;
-	if (!advice)
+	if (!advice || t->causes_were_shown)
 		return false;
 	char *key = xasprintf("slip: %s", t->test->id);
 	int64_t fingerprint = (int64_t)(hash_bytes(0, advice, strlen(advice)) >> 33) + 1;

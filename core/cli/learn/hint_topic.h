@@ -19,6 +19,7 @@ struct topic {
 	int lesson_rule;           /* its number in the lesson; 0: unknown */
 	char *slip;                /* owned; the programming mistake that the last run showed; or NULL */
 	char *causes;              /* owned; otherwise, the common causes that its check asks about (advice.h); or NULL */
+	bool causes_were_shown;    /* the verdict has listed them all */
 	struct buf own, shared;    /* the two files */
 	struct hints of_test, of_rule;
 	bool rule_first;

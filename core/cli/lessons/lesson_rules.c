@@ -103,14 +103,6 @@ bool lesson_rule_needs_test(const struct lesson_rule *rule)
 		!memmem(rule->text.s, rule->text.n, untested, strlen(untested));
 }
 
-bool lesson_rule_names_test(const struct lesson_rule *rule, const char *test)
-{
-	char *quoted = xasprintf("`%s`", test);
-	bool found = memmem(rule->text.s, rule->text.n, quoted, strlen(quoted)) != NULL;
-	free(quoted);
-	return found;
-}
-
 void lesson_rules_add_to_verdict(json_t *verdict, const char *lab)
 {
 	struct finding_data finding = finding_data_of(json_get(verdict, "explanation"), NULL);

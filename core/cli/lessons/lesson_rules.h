@@ -21,9 +21,6 @@ json_t *lesson_rules_as_text(struct slice source);
 /* False for a fault model or another assumption, and for a rule that says "Not tested". */
 bool lesson_rule_needs_test(const struct lesson_rule *);
 
-/* A rule lists the tests that check it. */
-bool lesson_rule_names_test(const struct lesson_rule *, const char *test);
-
 /* Sets the verdict's "lesson" (verdict_text.h) to the command that shows the rule of its finding, if it names one. */
 void lesson_rules_add_to_verdict(json_t *verdict, const char *lab);
 

@@ -82,7 +82,7 @@ static void add_verdict(struct buf *b, const struct grade *g,
 		{ "Warnings", json_get_string(details, "warnings", ""), false },
 		{ "Diagnosis", buf_cstr(&a.diagnosis), false },
 		{ "Note", buf_cstr(&a.note), false },
-		{ "Hint", buf_cstr(&a.hint), false },
+		{ "To check", buf_cstr(&a.hint), false },
 		{ "To repeat it", json_get_string(details, "command", ""), true },
 	};
 	for (size_t i = 0; i < ARRAY_LEN(parts); i++)

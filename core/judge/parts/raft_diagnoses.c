@@ -203,12 +203,13 @@ static const char *outdated_request_hint(struct play *p, const struct event *ask
 		return NULL;
 	const struct lost_copy copy = { asked->src, index, term, report_number(asked->text, "last_log_index") };
 	struct copy_history h = copy_history_of(p, &copy, asked->seq);
-	const char *sign = play_text(p, "asked for votes with last_log_index %lld", (long long)copy.log_end);
-	const char *lost = say_how_lost(p, &copy, &h, sign);
+	const char *sign = play_text(p, "asked for votes with last_log_index %lld and last_log_term %lld",
+		(long long)copy.log_end, (long long)report_number(asked->text, "last_log_term"));
+	const char *lost = copy.log_end < index ? say_how_lost(p, &copy, &h, sign) : NULL;
 	return lost ? lost : hint_diagnosis(p, h.had, asked->seq, play_text(p, "%s had entry %lld (term %lld), but later "
-		"%s and last_log_term %lld. Do these describe the last entry of its log, committed or not, and does that log "
-		"still hold what it has acknowledged?", play_node_name(p, asked->src), (long long)index, (long long)term, sign,
-		(long long)report_number(asked->text, "last_log_term")));
+		"%s. Do these describe the last entry of its log, committed or not, and does that log still hold what it has "
+		"acknowledged%s?", play_node_name(p, asked->src), (long long)index, (long long)term, sign,
+		h.restart ? ", even after a restart" : ""));
 }
 
 static const char *careless_vote_hint(struct play *p, const struct event *vote, int64_t index, int64_t term)
@@ -360,8 +361,8 @@ static const char *misplaced_entry_hint(struct play *p, const struct event *firs
 	if (report_number(first->text, "term") != report_number(second->text, "term") ||
 		!report_text(p, first->text, "command").s || !report_text(p, second->text, "command").s)
 		return NULL;
-	return hint_diagnosis(p, first->seq, second->seq, "both entries are from the same leader, which creates one entry "
-		"for each index, so one of them has moved. Is each entry sent, stored and applied at its own index, even after "
+	return hint_diagnosis(p, first->seq, second->seq, "both entries have the same term, whose leader may create only "
+		"one entry for each index. Is each entry sent, stored and applied at its own index, even after "
 		"a repeated append_entries or a snapshot?");
 }
 

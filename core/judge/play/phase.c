@@ -47,10 +47,11 @@ const char *phases_current_id(const struct play *p)
 void phases_locate(struct play *p, const struct finding *f)
 {
 	json_t *log = p->result->phase_log;
+	int64_t t_ns = f->t_ns == 1 ? 0 : f->t_ns; /* 1 stands for the start of the run, because 0 means now */
 	uint64_t last = 0;
 	for (size_t i = 0; f->t_ns && i < ARRAY_LEN(f->evidence); i++) {
 		uint64_t seq = f->evidence[i];
-		if (seq > last && seq <= trace_count(p->trace) && trace_at(p->trace, seq)->t_ns == f->t_ns)
+		if (seq > last && seq <= trace_count(p->trace) && trace_at(p->trace, seq)->t_ns == t_ns)
 			last = seq;
 	}
 	const json_t *phase = last ? phase_log_at_event(log, last) : phase_log_at_time(log, p->result->t_ns);

@@ -146,10 +146,10 @@ static const char *hint_for(struct play *p, const struct counter_sums *s, int64_
 		return play_text(p, "the value is too high, as if %s decrements were left out. Can a merge discard a "
 			"decrement? A maximum works only on counts that never fall", left_out);
 	if (has_decrements(p) && value < s->least)
-		return "the value is too low. Can a merge lose an increment, or count a decrement again?";
+		return "can a merge lose an increment, or count a decrement again?";
 	if (value > s->most)
-		return "an add is counted twice. Is the merge idempotent: what happens when the same update arrives again?";
-	return "an add is missing. Does every add reach every node, and can a merge overwrite a newer or concurrent count?";
+		return "is an add counted twice? What happens when the same update arrives again, or is retried?";
+	return "does every add reach every node, and can a merge overwrite a newer or concurrent count?";
 }
 
 static void need_sum(struct play *p, const struct op *read, struct counter_delta *scratch)

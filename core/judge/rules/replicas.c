@@ -397,7 +397,7 @@ static const char *lost_hint(struct play *p, const struct replica_run *run, cons
 			v->value != (int32_t)v->value ? " It needs more than 32 bits: is it truncated in a comparison?" : ""));
 	bool traceable = is_traceable(p, run, v->value);
 	if (traceable && next_carrier(p, EVENT_DROP, add->call_seq, v->value, v->lost_on))
-		return "the network drops messages without telling the sender. Does the sender keep this value, and resend it "
+		return "a message with this value was lost. Does the sender keep this value, and resend it "
 			"until it is acknowledged?";
 	if (v->lost_on == (all & ~lane_bit(add->node)))
 		return "only the node that accepted this value returns it." UNLESS_SENT(" Does that node send it to the others?")

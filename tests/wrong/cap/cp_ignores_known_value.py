@@ -1,5 +1,5 @@
 # test: quorum-partition  a received copy with the value that the node holds is ignored
-# next: Was the new copy stored there
+# next: was the new copy stored
 # rule: 1
 import pathlib
 import sys

@@ -1,5 +1,5 @@
 # test: counter-grow  the merge is not idempotent: it adds the counts
-# next: Is the merge idempotent
+# next: when the same update arrives again
 # rule: 8
 import pathlib
 import sys

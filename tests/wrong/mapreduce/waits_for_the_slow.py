@@ -1,5 +1,5 @@
 # test: slow-disk  a page that somebody has is given to nobody else, as long as that worker lives
-# next: n4 received it, and never answered
+# next: n4 received it, and sent no direct reply
 # rule: 16
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/mapreduce/python"))

@@ -1,5 +1,5 @@
 # test: normal-catch-up  a backup does not acknowledge a prepare that it already has
-# next: n2 received it, and did not answer
+# next: n2 received it, and sent no direct reply
 # rule: 5
 import pathlib
 import sys

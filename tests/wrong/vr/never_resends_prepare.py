@@ -1,5 +1,5 @@
 # test: normal-catch-up  an idle primary sends only commit, even if a prepare lacks its quorum
-# next: never sent it again
+# next: never repeated that message
 # source: https://github.com/vmware-archive/haret/pull/128  rule 5
 # rule: 5
 import pathlib

@@ -38,9 +38,13 @@ static bool is_passive(const struct slip_search *s, uint64_t seq, int64_t t_ns)
 	return true;
 }
 
-/* A finding has the time of its last event, although its check may have waited long after that. */
+/* A finding has the time of its last event, although its check may have waited long after that. But what follows a
+ * wrong message cannot explain it. */
 static bool waited_afterwards(const struct slip_search *s)
 {
+	for (size_t i = 0; i < FINDING_CLAIMS_MAX; i++)
+		if (s->p->failure->data.claims[i].is_wrong && slip_cited(s, i) && slip_cited(s, i)->kind == EVENT_SEND)
+			return false;
 	return s->p->result->kind == FINDING_OTHER && play_now(s->p) - s->t_ns >= LONG_WAIT_MS * NS_PER_MS &&
 		is_passive(s, trace_count(s->trace), play_now(s->p));
 }

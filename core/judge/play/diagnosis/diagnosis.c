@@ -222,6 +222,8 @@ void explanation_begin(struct play *p, struct advice own)
 	struct result *r = p->result;
 	json_decref(r->explanation);
 	r->explanation = json_pack("{s:s, s:[]}", "hint_kind", "next step", "hint_events");
+	if (r->kind == FINDING_SAFETY)
+		json_object_set_new(r->explanation, "is_safety", json_true());
 	if (p->check_file)
 		json_object_set_new(r->explanation, "check",
 			json_pack("{s:s, s:i}", "file", p->check_file, "line", p->check_line));

@@ -10,6 +10,7 @@
 #include "suspects.h"
 
 enum { OPEN = '\001', CLOSE = '\002', CITE = '\003' };
+enum { CAUSES_BYTES_MAX = 190 }; /* three rows of a verdict */
 
 const char *hint_cite(struct play *p, uint64_t seq)
 {
@@ -181,7 +182,16 @@ static bool is_about_exit(const struct play *p, const struct finding *f)
 	return false;
 }
 
-/* The lab kit has one string for a hint. This divides it into a fact, the verdict's question and further questions. */
+/* The end of the last cause that fits in a verdict, or else of the first question. */
+static const char *end_of_listed_causes(const char *hint)
+{
+	const char *end = advice_first_question(hint).end;
+	for (const char *rest = hint; advice_take_cause(&rest).n && rest - hint <= CAUSES_BYTES_MAX;)
+		end = rest;
+	return end;
+}
+
+/* The lab kit has one string for a hint. This divides it into a fact, the verdict's questions and further ones. */
 static void divide_hint(struct play *p, struct advice *a)
 {
 	const char *hint = a->text;
@@ -195,9 +205,10 @@ static void divide_hint(struct play *p, struct advice *a)
 	a->text = has_fact ? play_text(p, "%.*s", (int)(first.start - strlen(". ") - hint), hint) : NULL;
 
 	/* A grader program's hint stays whole. */
-	bool has_further = p->check_file && advice_first_question(first.end).end;
-	a->question = has_further ? play_text(p, "%.*s", (int)(first.end - question), question) : question;
-	a->further = has_further ? first.end + strlen(" ") : NULL;
+	const char *end = has_fact ? first.end : end_of_listed_causes(hint);
+	bool has_further = p->check_file && advice_first_question(end).end;
+	a->question = has_further ? play_text(p, "%.*s", (int)(end - question), question) : question;
+	a->further = has_further ? end + strlen(" ") : NULL;
 }
 
 static cause_filter *filter_for_part;

@@ -11,15 +11,23 @@ static bool has_type(const struct trace *t, const struct event *e, const char *t
 	return slice_is(trace_type_name(t, e->type), type);
 }
 
-/* The service's last acknowledgement of a change to the key that a request reads, before its reply; or NULL. */
+/* A cas from a value to itself may succeed on an old state, so it neither changes nor confirms anything. */
+static bool is_no_op(const struct trace *t, const struct event *request)
+{
+	struct slice from = field_value(request->text, "from"), to = field_value(request->text, "to");
+	return has_type(t, request, "cas") && from.s && to.s && json_same(from, to);
+}
+
+/* The last acknowledged change to the key that a request reads, before its reply; or NULL. */
 static const struct event *last_change(const struct trace *t, const struct event *read, const struct event *reply)
 {
 	for (uint64_t seq = reply->seq - 1; seq > 0; seq--) {
 		const struct event *e = trace_at(t, seq);
 		bool is_change = e->kind == EVENT_SEND && e->src == reply->src &&
 			(has_type(t, e, "write_ok") || has_type(t, e, "cas_ok"));
-		if (is_change && trace_request(t, e) && fields_same(trace_request(t, e)->text, read->text, "key"))
-			return e;
+		const struct event *write = is_change ? trace_request(t, e) : NULL;
+		if (write && !is_no_op(t, write) && fields_same(write->text, read->text, "key"))
+			return write;
 	}
 	return NULL;
 }
@@ -28,8 +36,7 @@ static const struct event *last_change(const struct trace *t, const struct event
 static const char *describe(struct slip_search *s, const struct event *read, const struct event *arrival)
 {
 	struct play *p = s->p;
-	const struct event *reply = trace_message(p->trace, arrival->msg), *change = last_change(p->trace, read, reply);
-	const struct event *write = change ? trace_request(p->trace, change) : NULL;
+	const struct event *reply = trace_message(p->trace, arrival->msg), *write = last_change(p->trace, read, reply);
 	if (!write)
 		return NULL;
 	struct slice newest = field_value(write->text, has_type(p->trace, write, "cas") ? "to" : "value");
@@ -80,7 +87,7 @@ const char *advise_stale_read(struct slip_search *s)
 		bool is_reply = e->kind == EVENT_RECV && e->dst == wrong->src &&
 			e->src == lane_service(&p->lanes, SERVICE_SEQ_KV);
 		const struct event *read = is_reply ? trace_request(p->trace, e) : NULL;
-		if (!read || was_read_again(read, later, n))
+		if (!read || is_no_op(p->trace, read) || was_read_again(read, later, n))
 			continue;
 		later[n++] = read;
 		const char *hint = has_type(p->trace, read, "read") ? describe(s, read, e) : NULL;
