@@ -252,14 +252,14 @@ static void need_local_reply(struct play *p, const struct op *op)
 
 static _Noreturn void fail_backwards(struct play *p, const struct op *a, const struct op *b)
 {
-	FAIL_OPS(p, OPS(a, b), .rule = "time never goes backwards", .kind = FINDING_SAFETY,
+	(play_fail_ops)(p, OPS(a, b), (struct finding){ .rule = "time never goes backwards", .kind = FINDING_SAFETY,
 		.expected = "no reading below an earlier one of the same node",
 		.seen = play_text(p, "%s. Then %s, which is %lld ms less", say_answer(p, a), say_answer(p, b),
 			(long long)(data(a)->latest - data(b)->latest)),
 		.hint = "a new sample can move the estimate back. Does read_time remember its highest reading, however "
 			"large the correction is?",
 		.lesson_rule = RULE_MONOTONICITY, .subject = SUBJECT("clock of", play_node_name(p, a->node), 0),
-		.claims = { claim_result(p, a, "time"), claim_wrong_result(p, b, "time") });
+		.claims = { claim_result(p, a, "time"), claim_wrong_result(p, b, "time") } });
 }
 #define fail_backwards(p, ...) fail_backwards(CHECK_HERE(p), __VA_ARGS__)
 

@@ -86,7 +86,7 @@ static _Noreturn void fail_replaced(struct play *p, const struct op *old, const 
 		hint = old ? "is a new write's timestamp higher than every timestamp that its node has seen?" :
 			"is the write stored, even if its value is 0, and does it reach every node?";
 	int rule = old ? RULE_CAUSALITY : RULE_VALIDITY;
-	FAIL_OPS(p, OPS(old ? old : newer, newer, read), .kind = FINDING_SAFETY,
+	(play_fail_ops)(p, OPS(old ? old : newer, newer, read), (struct finding){ .kind = FINDING_SAFETY,
 		.rule = "last writer wins: a replaced value never returns",
 		.expected = "the newer value, or one that is concurrent with it or later",
 		.hint = is_write(newer) ? crdt_why_missing(p, newer, read, hint) : hint,
@@ -94,7 +94,7 @@ static _Noreturn void fail_replaced(struct play *p, const struct op *old, const 
 			say_step(p, newer), say_step(p, read)),
 		.lesson_rule = !crdt_possibly_saw(p, read, newer) ? RULE_CONVERGENCE : rule,
 		.subject = SUBJECT("request", "read", read->call_seq),
-		.claims = { claim_step(p, old), claim_step(p, newer), claim_wrong_result(p, read, "value") });
+		.claims = { claim_step(p, old), claim_step(p, newer), claim_wrong_result(p, read, "value") } });
 }
 #define fail_replaced(p, ...) fail_replaced(CHECK_HERE(p), __VA_ARGS__)
 

@@ -111,12 +111,13 @@ static const char *why_wrong_position(struct play *p, const struct op *op, bool 
 static _Noreturn void fail_position(struct play *p, const struct op *op, const char *expected)
 {
 	bool is_beyond = (size_t)op->key > json_array_size(crdt_value(p, op));
-	FAIL_OPS(p, OPS(op), .rule = "list semantics: an edit happens at its index", .expected = expected,
+	(play_fail_ops)(p, OPS(op), (struct finding){
+		.rule = "list semantics: an edit happens at its index", .expected = expected,
 		.seen = play_text(p, "the request was %s, and %s", play_quote(p, op->request), say_answer(p, op)),
 		.kind = FINDING_SAFETY, .hint = why_wrong_position(p, op, is_beyond),
 		.lesson_rule = is_beyond ? RULE_BEYOND_THE_END : RULE_LIST_SEMANTICS,
 		.subject = subject_in_request(p, op, "index"),
-		.claims = { CLAIM_WRONG(op->return_seq, play_text(p, "misplaced the %s", op->f)) });
+		.claims = { CLAIM_WRONG(op->return_seq, play_text(p, "misplaced the %s", op->f)) } });
 }
 #define fail_position(p, ...) fail_position(CHECK_HERE(p), __VA_ARGS__)
 

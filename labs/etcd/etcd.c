@@ -55,7 +55,7 @@ static _Noreturn void fail_liveness(struct play *p, struct finding f)
 	if (play_is_partial(p) && !play_test(p)->day.weather)
 		play_unknown(p, "a fault that this check depends on was left out");
 	f.kind = FINDING_LIVENESS;
-	play_fail(p, &f);
+	(play_fail)(p, &f);
 }
 #define fail_liveness(p, ...) fail_liveness(CHECK_HERE(p), __VA_ARGS__)
 
@@ -65,7 +65,7 @@ static _Noreturn void fail_stability(struct play *p, struct finding f)
 	need_etcd_safety(p);
 	if (!play_time_is_exact(p))
 		play_too_slow(p, play_text(p, "%s. In real time a busy machine can cause that: run the test on sim", f.seen));
-	fail_liveness(p, f);
+	(fail_liveness)(p, f);
 }
 #define fail_stability(p, ...) fail_stability(CHECK_HERE(p), __VA_ARGS__)
 
@@ -476,7 +476,7 @@ static void isolate_worker(struct play *p)
 
 static _Noreturn void fail_stale(struct play *p, const struct op *op, int64_t ms, const char *hint)
 {
-	fail_liveness(p, (struct finding){ .rule = "every cache gets every change",
+	(fail_liveness)(p, (struct finding){ .rule = "every cache gets every change",
 		.expected = play_text(p, "%s within %s", config_latest(p), say_duration_ms(p, ms)), .seen = say_answer(p, op),
 		.hint = hint, .nodes = lane_bit(op->node), .evidence = { op->return_seq },
 		.lesson_rule = ms < PROGRESS_MS ? RULE_PROMPT_UPDATES : RULE_CONVERGENCE,

@@ -133,8 +133,9 @@ static void commit_if_three_chain(struct play *p, struct tree *t, const struct t
 static _Noreturn void fail_vote(struct play *p, const struct tree *t, const struct wording *as, const struct event *e,
 	const struct tree_block *b, int64_t other_view, uint64_t earlier)
 {
-	FAIL_AFTER(p, t->history, as, .at = { e->seq, earlier }, .n = { b->header.view, other_view, bft_quorum(p) },
-		.text = { b->header.value }, .claims = { bft_claim_trigger(p, e) });
+	(generated_fail_as)(p, t->history, as, (struct facts){
+		.at = { e->seq, earlier }, .n = { b->header.view, other_view, bft_quorum(p) },
+		.text = { b->header.value }, .claims = { bft_claim_trigger(p, e) } });
 }
 #define fail_vote(p, ...) fail_vote(CHECK_HERE(p), __VA_ARGS__)
 

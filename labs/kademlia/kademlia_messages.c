@@ -21,11 +21,12 @@ static bool is_id_of(struct play *p, struct slice value, int node)
 static _Noreturn void fail_reply(struct play *p, const struct event *reply, int lesson_rule, int node, const char *says,
 	const char *rule, const char *expected, const char *hint)
 {
-	FAIL(p, .rule = rule, .source = "Kademlia, section 2.3", .expected = expected, .hint = hint,
+	(play_fail)(p, &(struct finding){
+		.rule = rule, .source = "Kademlia, section 2.3", .expected = expected, .hint = hint,
 		.seen = play_text(p, "%s: %s", say_event(p, reply->seq), play_quote(p, reply->text)),
 		.nodes = lane_bit(reply->src), .t_ns = reply->t_ns, .evidence = { reply->cause, reply->seq },
 		.lesson_rule = lesson_rule, .subject = kad_node_subject(p, node),
-		.claims = { CLAIM_WRONG(reply->seq, says) });
+		.claims = { CLAIM_WRONG(reply->seq, says) } });
 }
 #define fail_reply(p, ...) fail_reply(CHECK_HERE(p), __VA_ARGS__)
 

@@ -44,14 +44,14 @@ int kad_key_index(const struct overlay *o, int64_t key)
 _Noreturn void (kad_fail_get)(struct play *p, const struct op *op, bool was_put, int64_t value)
 {
 	int key = key_of(p, op);
-	FAIL_OPS(p, OPS(op), .rule = "validity: get returns the value that was put",
+	(play_fail_ops)(p, OPS(op), (struct finding){ .rule = "validity: get returns the value that was put",
 		.expected = was_put ? play_text(p, "the value %lld for key %d", (long long)value, key) :
 			play_text(p, "error %d, because no client has put key %d", NO_SUCH_KEY, key),
 		.seen = say_answer(p, op), .hint = "which node supplied this value, and under which key had it stored it? "
 			"A value can be negative, or need more than 32 bits",
 		.lesson_rule = RULE_VALIDITY, .subject = kad_key_subject(p, key),
 		.claims = { CLAIM_WRONG(op->return_seq, play_text(p, "returned %s",
-		play_quote(p, json_member(op->answer, "value")))) });
+		play_quote(p, json_member(op->answer, "value")))) } });
 }
 
 void kad_check_access(struct play *p, const struct op *op)

@@ -48,12 +48,12 @@ static int broker_named(struct play *p, const json_t *name)
 
 static _Noreturn void fail_write(struct play *p, const struct event *e, const char *expected, const char *hint)
 {
-	FAIL(p, .rule = "lin-kv holds only the partition's metadata", .expected = expected,
+	(play_fail)(p, &(struct finding){ .rule = "lin-kv holds only the partition's metadata", .expected = expected,
 		.seen = play_text(p, "%s sent %s to %s", play_node_name(p, e->src),
 			play_quote(p, trace_body(play_trace(p), e)), lane_name(play_lanes(p), e->dst)),
 		.hint = hint, .nodes = lane_bit(e->src), .t_ns = e->t_ns, .evidence = { e->seq },
 		.lesson_rule = RULE_METADATA, .subject = SUBJECT("request", trace_type_name(play_trace(p), e->type).s, 0),
-		.claims = { CLAIM_WRONG(sent_at(p, e->seq), "sent it") });
+		.claims = { CLAIM_WRONG(sent_at(p, e->seq), "sent it") } });
 }
 #define fail_write(p, ...) fail_write(CHECK_HERE(p), __VA_ARGS__)
 
@@ -116,14 +116,14 @@ static bool replay(struct play *p, struct store *s, const struct event *e)
 static _Noreturn void fail_repeatable(struct play *p, const struct event *e, uint64_t earlier, const char *says,
 	const char *problem)
 {
-	FAIL(p, .rule = "the metadata changes only by cas, and never repeats", .source = design,
+	(play_fail)(p, &(struct finding){ .rule = "the metadata changes only by cas, and never repeats", .source = design,
 		.expected = "a change that a delayed copy of a request cannot repeat",
 		.seen = play_text(p, "at %s, %s sent %s, which %s", say_time(p, e->t_ns), play_node_name(p, e->src),
 			play_quote(p, trace_body(play_trace(p), e)), problem),
 		.hint = "is every change a cas that increments the version?", .nodes = lane_bit(e->src), .t_ns = e->t_ns,
 		.evidence = { earlier, e->seq },
 		.lesson_rule = RULE_METADATA, .subject = SUBJECT("key", "partition", 0),
-		.claims = { CLAIM(sent_at(p, earlier), "wrote a value"), CLAIM_WRONG(sent_at(p, e->seq), says) });
+		.claims = { CLAIM(sent_at(p, earlier), "wrote a value"), CLAIM_WRONG(sent_at(p, e->seq), says) } });
 }
 #define fail_repeatable(p, ...) fail_repeatable(CHECK_HERE(p), __VA_ARGS__)
 

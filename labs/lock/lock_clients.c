@@ -163,7 +163,7 @@ _Noreturn void (lock_fail_liveness)(struct play *p, struct finding f)
 	if (play_is_partial(p) && !play_test(p)->day.weather)
 		play_unknown(p, "a fault that this check depends on was left out");
 	f.kind = FINDING_LIVENESS;
-	play_fail(p, &f);
+	(play_fail)(p, &f);
 }
 
 /* The enqueue_ok that returned the znode's token; or 0. */
@@ -287,7 +287,7 @@ static _Noreturn void fail_not_held(struct play *p, const struct znode *z, int64
 			"request, or take it for a duplicate? Did the node match the right reply to it? Otherwise: %s",
 			(long long)told, hint);
 	uint64_t denial = last_event(p, EVENT_REPLY, z->owner, LANE_NONE, trace_count(play_trace(p)) + 1);
-	lock_fail_liveness(p, (struct finding){ .rule = "the first znode gets the lock",
+	(lock_fail_liveness)(p, (struct finding){ .rule = "the first znode gets the lock",
 		.expected = play_text(p, "its owner holds the lock within %s", say_duration_ms(p, ms)),
 		.seen = play_text(p, "%s should be first, but %s does not report it as held%s", say_znode(p, z),
 			play_node_name(p, z->owner), !last ? "" : play_text(p, ". Its last acknowledged request for this lock was "

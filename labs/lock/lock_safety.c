@@ -123,7 +123,7 @@ static _Noreturn void fail_token(struct checker *c, const struct record *old, co
 	struct play *p = c->play;
 	uint64_t kill = blamed_crash(p, lane_bit(LOCK_SERVER), 1, op->return_seq);
 	bool restarted = kill > old->seen->call_seq;
-	FAIL_OPS(p, OPS(old->seen, op), .rule = "fencing tokens increase", .kind = FINDING_SAFETY,
+	(play_fail_ops)(p, OPS(old->seen, op), (struct finding){ .rule = "fencing tokens increase", .kind = FINDING_SAFETY,
 		.expected = "each new znode has a greater token than every earlier znode of its lock",
 		.seen = play_text(p, "%s appeared at %s, but %s already existed at %s", say_znode(p, z),
 			say_time(p, op->return_ns), say_znode(p, &old->znode), say_time(p, old->seen->return_ns)),
@@ -136,7 +136,7 @@ static _Noreturn void fail_token(struct checker *c, const struct record *old, co
 		.evidence = { restarted ? kill : 0 },
 		.lesson_rule = restarted ? RULE_DURABILITY : RULE_INCREASING_TOKENS, .subject = lock_subject(p, z),
 		.claims = { CLAIM(old->seen->return_seq, say_sighting(p, &old->znode, old->seen)),
-			CLAIM(restarted ? kill : 0, "crashed"), CLAIM_WRONG(op->return_seq, say_sighting(p, z, op)) });
+			CLAIM(restarted ? kill : 0, "crashed"), CLAIM_WRONG(op->return_seq, say_sighting(p, z, op)) } });
 }
 #define fail_token(c, ...) (CHECK_HERE((c)->play), fail_token((c), __VA_ARGS__))
 

@@ -418,12 +418,12 @@ static void check_key(struct play *p, const struct op *read, int64_t key, const 
 
 static _Noreturn void fail_scan(struct play *p, const struct op *scan, const char *what, const char *hint)
 {
-	FAIL_OPS(p, OPS(scan), .rule = "A scan returns its range in order",
+	(play_fail_ops)(p, OPS(scan), (struct finding){ .rule = "A scan returns its range in order",
 		.seen = play_text(p, "%s %s", play_node_name(p, scan->node), what),
 		.expected = play_text(p, "ascending keys from %lld to %lld, each with one value", (long long)scan->key,
 			(long long)scan->extra - 1),
 		.hint = hint, .lesson_rule = RULE_SCANS, .subject = SUBJECT("request", "scan", scan->call_seq),
-		.claims = { CLAIM_WRONG(scan->return_seq, what) });
+		.claims = { CLAIM_WRONG(scan->return_seq, what) } });
 }
 #define fail_scan(p, ...) fail_scan(CHECK_HERE(p), __VA_ARGS__)
 

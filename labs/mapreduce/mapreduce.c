@@ -144,7 +144,7 @@ static _Noreturn void fail_page(struct play *p, const struct op *op, int64_t pag
 	const char *all = others ? play_text(p, " (%lld pages are affected)", (long long)others + 1) : "";
 	const char *crash = times ? "" : say_crash(p, op->call_seq, op->return_seq, &kill);
 	bool is_early = !times && is_still_unread(p, op, at);
-	FAIL_JOB_RESULT(p, op, .rule = "Exactly-once processing: each page is counted once",
+	(fail_job_result)(p, op, (struct finding){ .rule = "Exactly-once processing: each page is counted once",
 		.expected = play_text(p,
 			"each of the %lld pages contributes once to the result of %s", (long long)pages_of(p, op), op->f),
 		.seen = play_text(p, "judging by the counts of its words, page %lld %s%s%s%s", (long long)page,
@@ -163,7 +163,7 @@ static _Noreturn void fail_page(struct play *p, const struct op *op, int64_t pag
 		.claims = { CLAIM(at[0], is_early ? "asked for it" : "read it"), CLAIM(at[1], "read it"),
 			CLAIM(at[2], "read it"), CLAIM(kill, "crashed"),
 			CLAIM_WRONG(op->return_seq, times ? play_text(p, "counted it %lld times", (long long)times) :
-			is_early ? "replied before it was mapped" : "did not count it") });
+			is_early ? "replied before it was mapped" : "did not count it") } });
 }
 #define fail_page(p, ...) fail_page(CHECK_HERE(p), __VA_ARGS__)
 

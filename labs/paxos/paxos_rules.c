@@ -173,7 +173,8 @@ static int64_t number(struct slice object, const char *key)
 
 static _Noreturn void fail_format(struct play *p, const struct message *m, const char *problem)
 {
-	FAIL_AS(p, &malformed, .at = { m->e->seq }, .text = { formats[m->kind], play_quote(p, m->e->text), problem });
+	(play_fail_as)(p, &malformed, &(struct facts){
+		.at = { m->e->seq }, .text = { formats[m->kind], play_quote(p, m->e->text), problem } });
 }
 #define fail_format(p, ...) fail_format(CHECK_HERE(p), __VA_ARGS__)
 

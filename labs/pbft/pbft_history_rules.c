@@ -210,13 +210,13 @@ static int specific_rule(const struct log *l, const struct wording *as, const st
 static _Noreturn void fail_vote(const struct log *l, const struct wording *as, const struct message *vote,
 	const struct message *earlier, const char *detail)
 {
-	FAIL_AFTER(l->p, l->g, as, .at = { vote->event->seq, earlier ? earlier->event->seq : 0 },
+	(generated_fail_as)(l->p, l->g, as, (struct facts){ .at = { vote->event->seq, earlier ? earlier->event->seq : 0 },
 		.n = { vote->view, vote->number, lane_set_count(prepare_votes(l, vote, vote->event)) },
 		.text = { type_names[vote->type], say_digest(l, vote->digest), detail },
 		.lesson_rule = specific_rule(l, as, vote, earlier),
 		.claims = { bft_claim_trigger(l->p, vote->event),
 			CLAIM_WRONG(vote->event->seq, play_text(l->p, "sent %s in view %lld", type_names[vote->type],
-				(long long)vote->view)) });
+				(long long)vote->view)) } });
 }
 #define fail_vote(l, ...) (CHECK_HERE((l)->p), fail_vote((l), __VA_ARGS__))
 

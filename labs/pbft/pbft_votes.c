@@ -171,10 +171,10 @@ static struct finding_claim claim_earlier_vote(struct play *p, const struct even
 static _Noreturn void fail_word(struct play *p, const struct wording *as, const struct event *e, lane_set voters)
 {
 	struct word w = word_of(p, e);
-	FAIL_AS(p, as, .at = { e->seq }, .n = { w.view, w.number, bft_quorum(p) },
+	(play_fail_as)(p, as, &(struct facts){ .at = { e->seq }, .n = { w.view, w.number, bft_quorum(p) },
 		.text = { play_quote(p, w.type), say_nodes(p, voters) },
 		.claims = { bft_claim_trigger(p, e), event_is(p, e, "prepare") ? claim_earlier_vote(p,
-			e) : (struct finding_claim){ 0 } });
+			e) : (struct finding_claim){ 0 } } });
 }
 #define fail_word(p, ...) fail_word(CHECK_HERE(p), __VA_ARGS__)
 

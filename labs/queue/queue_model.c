@@ -146,7 +146,7 @@ static _Noreturn void fail(struct model *m, const struct model_subscription *s, 
 			f.hint, say_time(p, trace_at(play_trace(p), crash)->t_ns));
 		finding_add_evidence(&f, crash);
 	}
-	play_fail_ops(p, OPS(cause, op), f);
+	(play_fail_ops)(p, OPS(cause, op), f);
 }
 #define fail(m, ...) (CHECK_HERE((m)->p), fail((m), __VA_ARGS__))
 
@@ -288,7 +288,7 @@ static _Noreturn void fail_undelivered(struct model *m, const struct model_subsc
 		finding_add_evidence(&f, crash);
 	}
 	f.subject = subject_of(p, c);
-	fail(m, s, c->last ? c->last : c->origin, op, f);
+	(fail)(m, s, c->last ? c->last : c->origin, op, f);
 }
 #define fail_undelivered(m, ...) (CHECK_HERE((m)->p), fail_undelivered((m), __VA_ARGS__))
 

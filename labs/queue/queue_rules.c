@@ -240,7 +240,7 @@ static _Noreturn void report(const struct rules *r, const struct op *cause, cons
 	if (cause != receive)
 		finding_add_claim(&f, queue_claim(r->p, cause, false));
 	finding_add_claim(&f, queue_claim(r->p, receive, true));
-	play_fail_ops(r->p, OPS(cause, receive), f);
+	(play_fail_ops)(r->p, OPS(cause, receive), f);
 }
 #define report(r, ...) (CHECK_HERE((r)->p), report((r), __VA_ARGS__))
 
@@ -249,7 +249,7 @@ static _Noreturn void fail(const struct rules *r, const struct op *cause, const 
 	const char *if_crashed)
 {
 	f.kind = FINDING_SAFETY;
-	report(r, cause, receive, f, if_crashed);
+	(report)(r, cause, receive, f, if_crashed);
 }
 #define fail(r, ...) (CHECK_HERE((r)->p), fail((r), __VA_ARGS__))
 

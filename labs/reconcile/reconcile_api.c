@@ -12,13 +12,13 @@ static _Noreturn void fail_reply(struct play *p, const struct op *op, int lesson
 	const struct api_object *old = cluster_find(PLAY_STATE(p, struct cluster), name);
 	const char *says = op->status == OP_OK ? play_text(p, "answered %s_ok", op->f) : play_text(p, "answered error %d",
 		op->code);
-	FAIL_OPS(p, OPS(op), .rule = rule, .seen = say_answer(p, op), .hint = hint,
+	(play_fail_ops)(p, OPS(op), (struct finding){ .rule = rule, .seen = say_answer(p, op), .hint = hint,
 		.expected = play_text(p, "%s, in reply to %s", expected, play_quote(p, op->request)),
 		.lesson_rule = lesson_rule,
 		.subject = SUBJECT(*name ? "object" : "request", *name ? play_quote(p, slice_of(name)) : op->f, op->call_seq),
 		.claims = { CLAIM(old ? old->reply->seq : 0, play_text(p, "gave it version %lld",
 		old ? (long long)old->version : 0)),
-			CLAIM_WRONG(op->return_seq, says) });
+			CLAIM_WRONG(op->return_seq, says) } });
 }
 #define fail_reply(p, ...) fail_reply(CHECK_HERE(p), __VA_ARGS__)
 

@@ -82,7 +82,7 @@ static _Noreturn void fail_write(struct play *p, const struct api_object *w, str
 	f.nodes = lane_bit(CONTROLLER);
 	f.t_ns = w->reply->t_ns;
 	f.evidence[0] = w->reply->seq;
-	play_fail(p, &f);
+	(play_fail)(p, &f);
 }
 #define fail_write(p, ...) fail_write(CHECK_HERE(p), __VA_ARGS__)
 

@@ -53,7 +53,7 @@ static _Noreturn void fail_job(const struct backend *b, const struct job *job, c
 	f.t_ns = reply->t_ns;
 	f.evidence[0] = job->arrival->seq;
 	f.evidence[1] = reply->seq;
-	play_fail(p, &f);
+	(play_fail)(p, &f);
 }
 #define fail_job(b, ...) (CHECK_HERE((b)->p), fail_job((b), __VA_ARGS__))
 

@@ -214,7 +214,7 @@ static _Noreturn void fail_request(struct play *p, const struct order *before, e
 	}
 	if (op->call_seq > earlier->call_seq + MANY_EVENTS)
 		f.hint = play_text(p, "%s Many other trips came in between. Is the number of records limited?", f.hint);
-	play_fail_ops(p, OPS(earlier, op, shown), f);
+	(play_fail_ops)(p, OPS(earlier, op, shown), f);
 }
 #define fail_request(p, ...) fail_request(CHECK_HERE(p), __VA_ARGS__)
 

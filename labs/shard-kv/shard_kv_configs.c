@@ -253,7 +253,7 @@ static _Noreturn void fail_change(struct play *p, const struct admin_op *o, stru
 	f.subject = config_subject(p, o->number);
 	finding_add_claim(&f, config_claim(p, o->reply, true));
 	finding_add_claim(&f, (struct finding_claim)CLAIM(after->reply->return_seq, "returned it"));
-	play_fail_ops(p, OPS(o->reply, after->reply), f);
+	(play_fail_ops)(p, OPS(o->reply, after->reply), f);
 }
 #define fail_change(p, ...) fail_change(CHECK_HERE(p), __VA_ARGS__)
 

@@ -140,7 +140,8 @@ static _Noreturn void fail_live_scan(struct play *p, const struct op *scan, cons
 	if (put)
 		claim = (struct finding_claim)CLAIM_LACKS(scan->return_seq, "left it out of a scan");
 	const char *silent = put ? why_incomplete(p, scan) : NULL;
-	FAIL_OPS(p, OPS(put ? put : scan, scan), .rule = "range scan: a scan during a split returns every stored key once",
+	(play_fail_ops)(p, OPS(put ? put : scan, scan), (struct finding){
+		.rule = "range scan: a scan during a split returns every stored key once",
 		.expected = "every key that was acknowledged before the scan began, once and in order, and only written keys",
 		.seen = play_text(p, "%s %s: %s", key, what, say_answer(p, scan)),
 		.hint = silent ? silent :
@@ -149,7 +150,7 @@ static _Noreturn void fail_live_scan(struct play *p, const struct op *scan, cons
 			"the result?",
 		.lesson_rule = RULE_SCANS_DURING_SPLITS,
 		.subject = SUBJECT("key", *key ? key : "\"\"", put ? put->call_seq : 0),
-		.claims = { CLAIM(put ? put->return_seq : 0, "acknowledged its put"), claim });
+		.claims = { CLAIM(put ? put->return_seq : 0, "acknowledged its put"), claim } });
 }
 #define fail_live_scan(p, ...) fail_live_scan(CHECK_HERE(p), __VA_ARGS__)
 

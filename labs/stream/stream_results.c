@@ -196,7 +196,7 @@ static _Noreturn void fail_row(const struct comparison *c, int lesson_rule, cons
 	bool has_excess = c->seen.sum > c->right.sum && lesson_rule != RULE_FENCING;
 	struct undone undone = fired_early || has_excess ? find_undone(c, fired_early) : (struct undone){ 0 };
 	const struct event *uncounted = lesson_rule == RULE_EXACTLY_ONCE ? uncounted_record(c) : NULL;
-	FAIL_OPS(p, OPS(restored ? restored : c->op, c->op), .rule = rule, .expected = expected,
+	(play_fail_ops)(p, OPS(restored ? restored : c->op, c->op), (struct finding){ .rule = rule, .expected = expected,
 		.hint = stream_hint(c->j, hint),
 		.kind = strncmp(rule, "Liveness", strlen("Liveness")) == 0 ? FINDING_LIVENESS : FINDING_SAFETY,
 		.seen = play_text(p, "n1 had %s at %s%s", say_row(c, c->seen), say_time(p, c->op->return_ns),
@@ -210,7 +210,7 @@ static _Noreturn void fail_row(const struct comparison *c, int lesson_rule, cons
 			CLAIM(undone.barrier, play_text(p, "got barrier %lld", (long long)c->j->resumed.checkpoint)),
 			CLAIM(undone.arrival, undone.what ? play_text(p, "then got %s", undone.what) : NULL),
 			CLAIM_WRONG(c->op->return_seq, c->seen.list == ABSENT ? "has no row" : play_text(p, "has %lld in %s",
-			(long long)c->seen.sum, list_names[c->seen.list])) });
+			(long long)c->seen.sum, list_names[c->seen.list])) } });
 }
 #define fail_row(c, ...) (CHECK_HERE((c)->j->p), fail_row((c), __VA_ARGS__))
 

@@ -155,9 +155,10 @@ static int rule_of_forgery(struct play *p, const struct tallies *ts, const struc
 static _Noreturn void fail_vote(struct play *p, const struct tallies *ts, const struct wording *as,
 	const struct event *e, const struct tally *v, uint64_t earlier, const char *detail)
 {
-	FAIL_AFTER(p, ts->history, as, .at = { e->seq, earlier }, .n = { v->height, v->round, bft_quorum(p) },
+	(generated_fail_as)(p, ts->history, as, (struct facts){
+		.at = { e->seq, earlier }, .n = { v->height, v->round, bft_quorum(p) },
 		.text = { tendermint_kind_names[v->kind], v->value, detail }, .lesson_rule = rule_of_forgery(p, ts, as, e),
-		.claims = { bft_claim_trigger(p, e) });
+		.claims = { bft_claim_trigger(p, e) } });
 }
 #define fail_vote(p, ...) fail_vote(CHECK_HERE(p), __VA_ARGS__)
 

@@ -75,8 +75,8 @@ static bool is_commit(const struct event *decide)
 
 static _Noreturn void fail_format(struct play *p, const struct event *e, const char *problem)
 {
-	FAIL_AS(p, &malformed, .at = { e->seq }, .text = { play_quote(p, e->text), problem,
-		trace_type_name(play_trace(p), e->type).s });
+	(play_fail_as)(p, &malformed, &(struct facts){ .at = { e->seq }, .text = { play_quote(p, e->text), problem,
+		trace_type_name(play_trace(p), e->type).s } });
 }
 #define fail_format(p, ...) fail_format(CHECK_HERE(p), __VA_ARGS__)
 

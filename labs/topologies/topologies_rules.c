@@ -416,13 +416,14 @@ static _Noreturn void fail_termination(struct play *p)
 	const struct transfer *t = c->transfers[0];
 	for (int i = 1; i < c->count; i++)
 		t = c->transfers[i]->last > t->last ? c->transfers[i] : t;
-	FAIL(p, .rule = "termination: no routing loop", .kind = FINDING_LIVENESS, .evidence = { t->last },
+	(play_fail)(p, &(struct finding){
+		.rule = "termination: no routing loop", .kind = FINDING_LIVENESS, .evidence = { t->last },
 		.expected = play_text(p, "the packets of %s stop within %d s", describe(p, t), DEADLINE_MS / 1000),
 		.seen = play_text(p, "%s, as packet number %d", say_event(p, t->last), t->packets),
 		.hint = hint_for(p, t,
 			"which node drops a packet that cannot be delivered, or that it has already forwarded?"),
 		.lesson_rule = RULE_TERMINATION, .subject = subject_of(p, t),
-		.claims = { CLAIM_WRONG(t->last, "still sent it") });
+		.claims = { CLAIM_WRONG(t->last, "still sent it") } });
 }
 #define fail_termination(p) fail_termination(CHECK_HERE(p))
 

@@ -33,9 +33,10 @@ static _Noreturn void fail_format(struct play *p, const struct vr_message *m, co
 		.lesson_rule = RULE_FORMAT, .subject = SUBJECT("node", "{a}", 0),
 		.claims = { CLAIM_WRONG('a', "sent a malformed {x}") } };
 	bool lacks_state = m->kind == VR_RECOVERY_RESPONSE && strcmp(key, "log") == 0 && !json_member(m->e->text, key).s;
-	FAIL_AS(p, &malformed, .at = { m->e->seq }, .text = { m->type, formats[m->kind].text, play_quote(p, m->e->text),
+	(play_fail_as)(p, &malformed, &(struct facts){
+		.at = { m->e->seq }, .text = { m->type, formats[m->kind].text, play_quote(p, m->e->text),
 		play_text(p, "\"%s\" must be %s", key, what) }, .hint = !lacks_state ? NULL : "{a} is the primary of that "
-		"view. Does it respond only in normal status, and then add its log, even an empty one?");
+		"view. Does it respond only in normal status, and then add its log, even an empty one?" });
 }
 #define fail_format(p, ...) fail_format(CHECK_HERE(p), __VA_ARGS__)
 

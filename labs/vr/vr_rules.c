@@ -394,12 +394,13 @@ static _Noreturn void fail_selection(struct play *p, const struct vr_view *v, co
 	const struct vr_message *taken = v->offers;
 	while (taken && !(taken->op == v->start->op && begins_with(v->start, taken)))
 		taken = taken->next;
-	FAIL_AS(p, &wrong_log, .at = { best->e->seq, v->start->e->seq }, .n = { v->number, log_view(best), best->op },
+	(play_fail_as)(p, &wrong_log, &(struct facts){
+		.at = { best->e->seq, v->start->e->seq }, .n = { v->number, log_view(best), best->op },
 		.text = { taken ? play_text(p, "the log of %s, which has last_normal %lld and length %lld",
 			play_node_name(p, taken->e->src), (long long)taken->last_normal, (long long)taken->op) :
 			play_text(p, "another log, of length %lld", (long long)v->start->op) },
 		.hint = taken ? NULL : "no do_view_change that {b} received had this log. Does {b} replace its whole "
-			"uncommitted log with the selected one, before it executes anything?");
+			"uncommitted log with the selected one, before it executes anything?" });
 }
 #define fail_selection(p, ...) fail_selection(CHECK_HERE(p), __VA_ARGS__)
 

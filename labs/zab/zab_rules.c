@@ -209,7 +209,8 @@ static bool is_node(const struct play *p, int lane)
 
 static _Noreturn void fail_format(struct play *p, const struct message *m, const char *problem)
 {
-	FAIL_AS(p, &malformed, .at = { m->e->seq }, .text = { formats[m->kind], play_quote(p, m->e->text), problem });
+	(play_fail_as)(p, &malformed, &(struct facts){
+		.at = { m->e->seq }, .text = { formats[m->kind], play_quote(p, m->e->text), problem } });
 }
 #define fail_format(p, ...) fail_format(CHECK_HERE(p), __VA_ARGS__)
 

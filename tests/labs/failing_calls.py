@@ -1,7 +1,7 @@
 """Finds the calls in a grader's C source that fail a run, and the helpers that hide their callers.
 
-A run reports the first CHECK_HERE on its way to the failure. So a call of a macro that contains CHECK_HERE is a place,
-and the calls inside the function that this macro wraps are not.
+A run reports the last CHECK_HERE before its failure, so each call of a macro that contains CHECK_HERE is a place.
+A call such as `(play_fail)(p, &f)` bypasses the macro, and keeps the place of its function's caller.
 """
 import re
 from typing import NamedTuple
@@ -11,6 +11,7 @@ from findings import blanked, bracketed
 FUNCTION = re.compile(r"^(\w[^;{}=#]*?)\b(\w+)\)?\(([^;{}]*)\)\n(\{\n.*?^\})", re.M | re.S)
 MACRO = re.compile(r"^#define (\w+)\(((?:.*\\\n)*.*)", re.M)
 CALL = re.compile(r"\b(\w+)\)?\(")
+BYPASS = re.compile(r"^\t+\((?!void\))\w+\)\(", re.M)
 
 
 class Place(NamedTuple):
@@ -61,7 +62,7 @@ class Source:
         return [call for call in CALL.finditer(self.code, *function.span) if call[0][:-1] in self.recording]
 
     def places(self):
-        for function in (function for function in self.functions if function.name not in self.wrapped):
+        for function in self.functions:
             for number, call in enumerate(self.recording_calls(function), 1):
                 end = call.end() - 1 + len(bracketed(self.code, call.end() - 1))
                 name = f"{self.file.rpartition('/')[2]}:{function.name}" + (f"#{number}" if number > 1 else "")
@@ -91,8 +92,7 @@ def hidden_checks(sources):
     for function, home in helpers(sources).items():
         name, is_wrapped = function.name, function.name in home.wrapped
         callers = [home] if function.is_static else [source for source in sources if name not in source.statics]
-        if sum(source.unrecorded_calls(name) for source in callers) > (0 if is_wrapped else 1):
-            yield (f"{home.file}: {name} hides the checks that call it. Make it _Noreturn, and follow it with "
-                   f"`#define {name}(p, ...) {name}(CHECK_HERE(p), __VA_ARGS__)`")
-        elif is_wrapped and ("_Noreturn" not in function.specifiers or len(home.recording_calls(function)) > 1):
-            yield f"{home.file}: {name} takes its caller's place, so it must be _Noreturn and fail in only one way"
+        calls = sum(source.unrecorded_calls(name) for source in callers)
+        if calls > 1 or (is_wrapped and (calls or len(BYPASS.findall(function.body)) != 1)):
+            yield (f"{home.file}: {name} hides the checks that call it. It needs a macro with CHECK_HERE, and one call "
+                   f"such as `(play_fail)(p, &f)` (tests/README.md, \"Every check fails\")")

@@ -99,13 +99,13 @@ static int named_leader(struct play *p, const struct kv_op *o, const struct op *
 static _Noreturn void fail_answer(struct play *p, const struct op *request, const char *property, const char *rule,
 	const char *expected, const char *hint)
 {
-	FAIL(p, .rule = rule, .expected = expected,
+	(play_fail)(p, &(struct finding){ .rule = rule, .expected = expected,
 		.seen = play_text(p,
 			"%s received %.*s and replied %.*s", play_node_name(p, request->node), SLICE_ARG(request->request),
 			SLICE_ARG(request->answer)),
 		.hint = hint, .nodes = lane_bit(request->node), .t_ns = request->return_ns,
 		.evidence = { request->call_seq, request->return_seq },
-		.property = property, .subject = kv_subject(p, request), .claims = { kv_wrong_claim(p, request) });
+		.property = property, .subject = kv_subject(p, request), .claims = { kv_wrong_claim(p, request) } });
 }
 #define fail_answer(p, ...) fail_answer(CHECK_HERE(p), __VA_ARGS__)
 

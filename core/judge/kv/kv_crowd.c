@@ -97,10 +97,11 @@ static _Noreturn void fail_repeated(struct play *p, const struct kv_op *o, const
 		"what did this node's session table hold for the retry? {1} other sessions were used in between. Does every "
 		"node keep every session's last seq and result, however many sessions there are?",
 		.property = PROPERTY_EXACTLY_ONCE };
-	FAIL_AS(p, &repeated, .at = { first->return_seq, last->call_seq, last->return_seq }, .n = { o->session, CLIENTS },
+	(play_fail_as)(p, &repeated, &(struct facts){
+		.at = { first->return_seq, last->call_seq, last->return_seq }, .n = { o->session, CLIENTS },
 		.text = { kv_name(p, o), seen },
 		.property = strcmp(last->f, "read") == 0 ? PROPERTY_EXACTLY_ONCE : PROPERTY_SAME_REPLY,
-		.subject = kv_subject(p, first), .claims = { kv_claim(p, first), kv_wrong_claim(p, last) });
+		.subject = kv_subject(p, first), .claims = { kv_claim(p, first), kv_wrong_claim(p, last) } });
 }
 #define fail_repeated(p, ...) fail_repeated(CHECK_HERE(p), __VA_ARGS__)
 

@@ -202,7 +202,7 @@ static _Noreturn void fail_shape(const struct account *a, const struct shape *s)
 	}
 	f.t_ns = last_ns;
 	add_claims(a, s, &f);
-	play_fail(a->p, &f);
+	(play_fail)(a->p, &f);
 }
 #define fail_shape(a, ...) (CHECK_HERE((a)->p), fail_shape((a), __VA_ARGS__))
 
@@ -565,7 +565,7 @@ static _Noreturn void fail_plainly(const struct account *a)
 	for (size_t i = a->core_n, n = 1; i-- > 0 && n < ARRAY_LEN(s.op);)
 		if (a->core[i] != s.op[0])
 			s.op[n++] = a->core[i];
-	fail_shape(a, &s);
+	(fail_shape)(a, &s);
 }
 #define fail_plainly(a) (CHECK_HERE((a)->p), fail_plainly(a))
 

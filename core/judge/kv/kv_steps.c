@@ -235,12 +235,13 @@ static _Noreturn void fail_result(struct play *p, const struct kv_op *write, con
 		"check the error codes of {b}: 20 for a missing key, 22 for a value that does not match" :
 		write && write->answered->node != o->answered->node ?
 		"does {b} reply from a local map that lacks writes acknowledged by other nodes?" : NULL;
-	FAIL_AS(p, &odd_answer, .at = { o->answered->call_seq, o->answered->return_seq }, .hint = hint,
+	(play_fail_as)(p, &odd_answer, &(struct facts){
+		.at = { o->answered->call_seq, o->answered->return_seq }, .hint = hint,
 		.text = { expected, play_text(p, "%.*s", SLICE_ARG(o->answered->answer)) },
 		.property = has_wrong_code ? PROPERTY_ERROR_CODES : PROPERTY_LINEARIZABILITY,
 		.subject = kv_subject(p, o->answered),
 		.claims = { kv_wrong_claim(p, o->answered),
-			write ? kv_claim(p, write->answered) : (struct finding_claim){ 0 } });
+			write ? kv_claim(p, write->answered) : (struct finding_claim){ 0 } } });
 }
 #define fail_result(p, ...) fail_result(CHECK_HERE(p), __VA_ARGS__)
 

@@ -90,9 +90,9 @@ const struct event *bft_await_first_vote(struct generated *g, const char *type)
 
 _Noreturn void (bft_fail_first_vote)(struct play *p, const struct event *proposal, const char *type)
 {
-	FAIL_AS(p, &no_vote, .at = { proposal->seq }, .text = { type }, .nodes = lane_bit(N4),
+	(play_fail_as)(p, &no_vote, &(struct facts){ .at = { proposal->seq }, .text = { type }, .nodes = lane_bit(N4),
 		.subject = SUBJECT("node", "n4", proposal->seq),
-		.claims = { bft_claim_message(p, proposal), CLAIM_NEVER(N4, play_text(p, "sent no %s", type)) });
+		.claims = { bft_claim_message(p, proposal), CLAIM_NEVER(N4, play_text(p, "sent no %s", type)) } });
 }
 
 void bft_need_first_vote(struct generated *g, const char *type)

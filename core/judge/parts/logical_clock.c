@@ -89,7 +89,7 @@ static struct reading read_clock(struct play *p, int node)
 static _Noreturn void fail_changed(struct play *p, const struct op *rejected, struct reading before,
 	struct reading after)
 {
-	FAIL_OPS(p, OPS(before.op, rejected, after.op),
+	(play_fail_ops)(p, OPS(before.op, rejected, after.op), (struct finding){
 		.rule = "input validation: a rejected request does not advance the clock",
 		.expected = play_text(p, "%s leaves the clock unchanged", play_quote(p, rejected->request)),
 		.seen = play_text(p, "the event before it has timestamp %s, and the event after it has %s",
@@ -99,7 +99,7 @@ static _Noreturn void fail_changed(struct play *p, const struct op *rejected, st
 		.property = "rejected requests", .subject = SUBJECT("clock of", play_node_name(p, rejected->node), 0),
 		.claims = { CLAIM(before.op->return_seq, play_text(p, "returned %lld", (long long)before.own)),
 			CLAIM(rejected->call_seq, "got a malformed request"),
-			CLAIM_WRONG(after.op->return_seq, play_text(p, "returned %lld", (long long)after.own)) });
+			CLAIM_WRONG(after.op->return_seq, play_text(p, "returned %lld", (long long)after.own)) } });
 }
 #define fail_changed(p, ...) fail_changed(CHECK_HERE(p), __VA_ARGS__)
 

@@ -345,7 +345,7 @@ _Noreturn void (fail_reply)(struct play *p, const struct op *op, struct finding 
 	if (proxied(op) && proxied(op)->attempts)
 		claim_attempts(p, &f, proxied(op), false);
 	finding_add_claim(&f, (struct finding_claim)CLAIM_WRONG(op->return_seq, proxy_outcome(p, op)));
-	play_fail_ops(p, OPS(op), f);
+	(play_fail_ops)(p, OPS(op), f);
 }
 
 _Noreturn void (fail_attempt)(struct play *p, const struct proxied_call *call, struct finding f)
@@ -356,5 +356,5 @@ _Noreturn void (fail_attempt)(struct play *p, const struct proxied_call *call, s
 	f.evidence[0] = call->op->call_seq;
 	f.evidence[1] = call->first_sent;
 	f.evidence[2] = call->attempts > 1 ? call->last_sent : 0;
-	play_fail(p, &f);
+	(play_fail)(p, &f);
 }

@@ -128,12 +128,13 @@ static _Noreturn void fail_silence(struct play *p, const struct op *op, const ch
 {
 	if (op->alike)
 		fail_voices(p, op, hint_of_part(p, op));
-	FAIL_OPS(p, OPS(op), .rule = play_text(p, "a node answers %s", op->f), .expected = expected,
+	(play_fail_ops)(p, OPS(op), (struct finding){
+		.rule = play_text(p, "a node answers %s", op->f), .expected = expected,
 		.kind = FINDING_LIVENESS, .hint = hint_for_silence(p, op), .t_ns = op->call_ns + answer_limit_ns(p, op),
 		.seen = play_text(p, "%s did not answer %s within %.1f s", play_node_name(p, op->node), op->f,
 			(double)answer_limit_ns(p, op) / (double)NS_PER_S),
 		.property = "availability", .subject = SUBJECT("request", op->f, op->call_seq),
-		.claims = { CLAIM_WRONG(op->call_seq, "did not answer it") });
+		.claims = { CLAIM_WRONG(op->call_seq, "did not answer it") } });
 }
 #define fail_silence(p, ...) fail_silence(CHECK_HERE(p), __VA_ARGS__)
 
@@ -141,10 +142,11 @@ static _Noreturn void fail_refusal(struct play *p, const struct op *op, const ch
 {
 	const char *own = op->code == ERROR_NOT_SUPPORTED ? NULL : hint_of_part(p, op);
 	if (own || (op->code != ERROR_NOT_SUPPORTED && play_nodes(p) > 1))
-		FAIL_OPS(p, OPS(op), .rule = play_text(p, "a node answers %s", op->f), .expected = expected,
+		(play_fail_ops)(p, OPS(op), (struct finding){
+			.rule = play_text(p, "a node answers %s", op->f), .expected = expected,
 			.kind = FINDING_LIVENESS, .seen = say_answer(p, op), .property = "availability",
 			.hint = own ? own : "follow this request from node to node: why does it fail, and what would let it "
-				"continue?");
+				"continue?" });
 	play_need_answer(p, op);
 	abort(); /* it is no answer */
 }

@@ -122,13 +122,14 @@ static const char *say_commonest_type(struct play *p)
 static _Noreturn void fail_costs(struct play *p, const char *broken, const char *expected, const char *seen)
 {
 	struct repeats r = find_repeats(p, play_now(p), BY_ANYBODY);
-	FAIL(p, .rule = broken, .kind = broken == rule ? FINDING_COST : FINDING_OTHER, .expected = expected,
+	(play_fail)(p, &(struct finding){
+		.rule = broken, .kind = broken == rule ? FINDING_COST : FINDING_OTHER, .expected = expected,
 		.seen = play_text(p, "%s%s%s", seen, say_repeats(p, &r), broken == rule ? say_commonest_type(p) : ""),
 		.hint = 4 * r.n > 3 * (p->costs->messages - r.answers) ?
 			"which nodes need this update, and which already have it? How could the sender know?" :
 			"what is the minimum number of messages per request, and which of yours could be batched?",
 		.nodes = lanes_all_nodes(&p->lanes), .evidence = { r.n ? r.first : 0, r.n ? r.last : 0 },
-		.property = broken == rule ? "message budget" : PROPERTY_PROTOCOL);
+		.property = broken == rule ? "message budget" : PROPERTY_PROTOCOL });
 }
 #define fail_costs(p, ...) fail_costs(CHECK_HERE(p), __VA_ARGS__)
 

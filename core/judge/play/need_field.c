@@ -18,14 +18,15 @@ _Noreturn void (fail_field)(struct play *p, const struct event *e, struct slice 
 	struct slice value = json_member(object, key);
 	const char *found = value.s ? play_text(p, "with \"%s\":%s", key, play_quote(p, value)) :
 		play_text(p, "without \"%s\"", key);
-	FAIL(p, .rule = "message format: a message has the lesson's fields", .property = PROPERTY_MESSAGE_FORMAT,
+	(play_fail)(p, &(struct finding){
+		.rule = "message format: a message has the lesson's fields", .property = PROPERTY_MESSAGE_FORMAT,
 		.expected = play_text(p, "%s in the field \"%s\" of %s", type, key, type_of(p, sent)),
 		.seen = play_text(p, "%s sent %s at %s, %s", lane_name(play_lanes(p), sent->src), type_of(p, sent),
 			say_time(p, sent->t_ns), found),
 		.hint = "the grader reads this field. Compare its name and type with the lesson's contract",
 		.nodes = lane_bit(sent->src), .t_ns = sent->t_ns, .evidence = { sent->seq },
 		.subject = SUBJECT("field", key, 0),
-		.claims = { CLAIM_WRONG(sent->seq, value.s ? "sent another type" : "left it out") });
+		.claims = { CLAIM_WRONG(sent->seq, value.s ? "sent another type" : "left it out") } });
 }
 
 void skip_field(struct play *p, const struct event *e, const char *key, const char *type, const char *what)

@@ -268,12 +268,8 @@ static void set_verdict(struct play *p, enum verdict v, const struct finding *f)
 	phases_locate(p, f);
 }
 
-/* The first place is kept, so that a helper's FAIL does not hide the check that called the helper. Code that continues
- * the run after a finding must clear check_file. */
 struct play *play_check_at(struct play *p, const char *file, int line)
 {
-	if (p->check_file)
-		return p;
 	p->check_file = file;
 	p->check_line = line;
 	return p;

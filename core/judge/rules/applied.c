@@ -122,8 +122,9 @@ struct slice report_text(struct play *p, struct slice body, const char *key)
 
 _Noreturn void (fail_report)(struct play *p, const struct event *e, const char *shape, const char *wrong)
 {
-	FAIL_AS(p, &odd_report, .at = { e->seq },
-		.text = { shape, play_text(p, "%.*s", e->text.n > REPORT_SHOWN ? REPORT_SHOWN : (int)e->text.n, e->text.s), wrong });
+	(play_fail_as)(p, &odd_report, &(struct facts){ .at = { e->seq },
+		.text = { shape, play_text(p, "%.*s", e->text.n > REPORT_SHOWN ? REPORT_SHOWN : (int)e->text.n, e->text.s),
+			wrong } });
 }
 
 struct report {
@@ -336,7 +337,8 @@ static int64_t digest_after(int64_t digest, struct slice command)
 static _Noreturn void fail_snapshot(struct play *p, uint64_t snapshot, uint64_t applied, const struct report *r,
 	const char *expected)
 {
-	FAIL_AS(p, &odd_snapshot, .at = { applied, snapshot }, .n = { r->index, r->term, r->digest }, .text = { expected });
+	(play_fail_as)(p, &odd_snapshot, &(struct facts){
+		.at = { applied, snapshot }, .n = { r->index, r->term, r->digest }, .text = { expected } });
 }
 #define fail_snapshot(p, ...) fail_snapshot(CHECK_HERE(p), __VA_ARGS__)
 

@@ -355,7 +355,7 @@ static _Noreturn void fail_stamp(struct play *p, const struct stamps *s, const s
 	if (a->entry[entry] > INT32_MAX && b->entry[entry] <= INT32_MAX)
 		f.hint = play_text(p, "%s The timestamp needs more than 32 bits: is it truncated anywhere?", f.hint);
 	tell_way(p, s->rule, way, ARRAY_LEN(way), entry, &f);
-	play_fail(p, &f);
+	(play_fail)(p, &f);
 }
 #define fail_stamp(p, ...) fail_stamp(CHECK_HERE(p), __VA_ARGS__)
 

@@ -212,7 +212,7 @@ static _Noreturn void fail_guess(struct play *p, const struct counter *c, const 
 		if (g->story.claims[i].seq)
 			finding_add_claim(&f, g->story.claims[i]);
 	blame(p, c, g->wrong, read, g->add, &f);
-	play_fail_ops(p, (const struct op *const[]){ read, g->add }, 2, f);
+	(play_fail_ops)(p, (const struct op *const[]){ read, g->add }, 2, f);
 }
 #define fail_guess(p, ...) fail_guess(CHECK_HERE(p), __VA_ARGS__)
 

@@ -485,7 +485,7 @@ static _Noreturn void fail_cause(struct play *p, const struct room *r, const str
 	const char *first = say_value(p, r, cause), *second = say_value(p, r, effect);
 	const char *reused = hint_for_reused_id(p, r, cause);
 	const char *when = say_time(p, proof ? proof->read->return_ns : x->op->return_ns);
-	FAIL_OPS(p, OPS(x->op, proof ? proof->read : x->op, y->op, t->read),
+	(play_fail_ops)(p, OPS(x->op, proof ? proof->read : x->op, y->op, t->read), (struct finding){
 		.rule = "causal order: a message is delivered after the messages it depends on",
 		.expected = play_text(p, "every node delivers %s before %s", first, second),
 		.seen = play_text(p, "%s %s %s at %s, and then a client posted %s there at %s. At %s, %s returned the second "
@@ -499,7 +499,7 @@ static _Noreturn void fail_cause(struct play *p, const struct room *r, const str
 		.property = "causal order", .subject = subject_of(p, r, cause),
 		.claims = { CLAIM(proof ? proof->read->return_seq : x->op->return_seq, "delivered it"),
 			CLAIM(y->op->call_seq, play_text(p, "then got %s", second)),
-			CLAIM_WRONG(t->read->return_seq, play_text(p, "delivered %s first", second)) });
+			CLAIM_WRONG(t->read->return_seq, play_text(p, "delivered %s first", second)) } });
 }
 #define fail_cause(p, ...) fail_cause(CHECK_HERE(p), __VA_ARGS__)
 

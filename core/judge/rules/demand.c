@@ -72,7 +72,7 @@ static _Noreturn void fail_demand(struct play *p, int node, const struct sock *s
 		f->subject = (struct finding_subject)SUBJECT("connection", sock_name(s), 0);
 		f->claims[0] = (struct finding_claim){ .seq = step, .says = say_outcome(p, s), .node = node, .is_wrong = true };
 	}
-	play_fail(p, f);
+	(play_fail)(p, f);
 }
 #define fail_demand(p, ...) fail_demand(CHECK_HERE(p), __VA_ARGS__)
 
@@ -84,7 +84,7 @@ static _Noreturn void fail_at(struct play *p, int node, const struct sock *s, co
 		.lesson_rule = d->lesson_rule, .property = d->property,
 		.seen = end ? play_text(p, "%s; %s %.*s", seen, play_node_name(p, node), SLICE_ARG(end->text)) : seen,
 	};
-	fail_demand(p, node, s, &f);
+	(fail_demand)(p, node, s, &f);
 }
 #define fail_at(p, ...) fail_at(CHECK_HERE(p), __VA_ARGS__)
 
@@ -104,7 +104,7 @@ _Noreturn void (sock_fail)(struct play *p, const struct sock *s, const struct de
 	/* The end of a node becomes known a moment after that of its connections. */
 	if (sock_state(s) != SOCK_OPEN)
 		play_sock_wait(p, node_is_gone, &(struct node_ref){ p, sock_node(s) }, EXIT_MS);
-	fail_at(p, sock_node(s), s, d, seen);
+	(fail_at)(p, sock_node(s), s, d, seen);
 }
 
 /* Why nothing more comes: "then the node closed the connection". */
@@ -235,5 +235,5 @@ void need_end(struct play *p, struct sock *s, struct slice want, int64_t idle_ms
 }
 _Noreturn void (sock_fail_node)(struct play *p, int node, const struct demand *d, const char *seen)
 {
-	fail_at(p, node, NULL, d, seen);
+	(fail_at)(p, node, NULL, d, seen);
 }

@@ -217,7 +217,7 @@ static _Noreturn void fail_core(struct play *p, const struct object *o, const st
 		finding_add_claim(&f, claim_of(p, o, &story->op[r.core[shown[i]]], i == wrong));
 	cite_update(p, context.source, &f);
 	cite_update(p, only_reads ? context.newer : NULL, &f);
-	play_fail_ops(p, ops, n, f);
+	(play_fail_ops)(p, ops, n, f);
 }
 #define fail_core(p, ...) fail_core(CHECK_HERE(p), __VA_ARGS__)
 

@@ -566,7 +566,7 @@ static _Noreturn void fail_lost(struct play *p, const struct replica_run *run, c
 	f.seen = play_text(p, "%s. For example, %lld was submitted to %s at %s, and %s still did not have it at %s%s",
 		say_lacking(p, run, &f.nodes), (long long)v->value, play_node_name(p, add->node), say_time(p, add->call_ns), to,
 		say_time(p, last->return_ns), way);
-	play_fail_ops(p, NULL, 0, f); /* which puts the evidence in order */
+	(play_fail_ops)(p, NULL, 0, f); /* which puts the evidence in order */
 }
 #define fail_lost(p, ...) fail_lost(CHECK_HERE(p), __VA_ARGS__)
 

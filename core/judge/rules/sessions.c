@@ -135,7 +135,7 @@ static _Noreturn void fail_session(const struct checker *c, const struct access 
 		first.says = play_text(p, "%s with an old token", first.says);
 		first.is_wrong = true;
 	}
-	FAIL_OPS(p, OPS(earlier->op, read->op),
+	(play_fail_ops)(p, OPS(earlier->op, read->op), (struct finding){
 		.rule = earlier->is_write ? "read-your-writes: a client sees its own writes" :
 			"monotonic reads: a client never sees an older value after a newer one",
 		.source = "Terry et al.: Session Guarantees for Weakly Consistent Replicated Data (1994), section 3",
@@ -148,7 +148,7 @@ static _Noreturn void fail_session(const struct checker *c, const struct access 
 		.hint = hint, .evidence = { kill },
 		.property = earlier->is_write ? "read-your-writes" : "monotonic reads",
 		.subject = subject_in_request(p, read->op, "key"),
-		.claims = { first, claim_wrong_result(p, read->op, "value") });
+		.claims = { first, claim_wrong_result(p, read->op, "value") } });
 }
 #define fail_session(c, ...) (CHECK_HERE((c)->p), fail_session((c), __VA_ARGS__))
 

@@ -245,10 +245,11 @@ static void drop_reads(struct record *r)
 
 static _Noreturn void fail_format(struct play *p, const struct op *op, const char *expected, const char *hint)
 {
-	FAIL_OPS(p, OPS(op), .rule = "reply format: txn_ok returns the transaction with its reads filled in",
+	(play_fail_ops)(p, OPS(op), (struct finding){
+		.rule = "reply format: txn_ok returns the transaction with its reads filled in",
 		.expected = expected, .hint = hint,
 		.seen = play_text(p, "the request was %s, and %s", play_quote(p, op->request), say_answer(p, op)),
-		.property = "reply format");
+		.property = "reply format" });
 }
 #define fail_format(p, ...) fail_format(CHECK_HERE(p), __VA_ARGS__)
 

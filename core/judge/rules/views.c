@@ -188,7 +188,7 @@ static _Noreturn void fail_list(struct views_run *r, const struct op *op, struct
 	for (size_t i = 0, k = 0; i < n; i++)
 		if (proof[i] && proof[i] != op->return_seq)
 			f.evidence[k++] = proof[i];
-	play_fail_ops(r->p, OPS(op), f);
+	(play_fail_ops)(r->p, OPS(op), f);
 }
 #define fail_list(r, ...) (CHECK_HERE((r)->p), fail_list((r), __VA_ARGS__))
 
@@ -522,7 +522,7 @@ static _Noreturn void fail_false(struct views_run *r, const struct op *op, int w
 			finding_add_claim(&f, (struct finding_claim){ .seq = dropped, .says = "removed it", .is_wrong = dropped > turn });
 		finding_add_claim(&f, (struct finding_claim)CLAIM_WRONG(op->return_seq, "does not list it"));
 	}
-	fail_list(r, op, f, (uint64_t[]){ turn, loss, dropped }, 3);
+	(fail_list)(r, op, f, (uint64_t[]){ turn, loss, dropped }, 3);
 }
 #define fail_false(r, ...) (CHECK_HERE((r)->p), fail_false((r), __VA_ARGS__))
 
@@ -530,7 +530,7 @@ static _Noreturn void fail_missing(struct views_run *r, const struct op *op, int
 {
 	const char *name = play_node_name(r->p, whom), *owner = play_node_name(r->p, op->node);
 	const char *list = op->node == whom ? "its own list" : play_text(r->p, "the membership list of %s", owner);
-	fail_false(r, op, whom, (struct finding){ .rule = rule, .expected = play_text(r->p, "%s is on %s", name, list),
+	(fail_false)(r, op, whom, (struct finding){ .rule = rule, .expected = play_text(r->p, "%s is on %s", name, list),
 		.seen = play_text(r->p, "%s is missing from %s", name, list),
 		.property = NULL /* fail_false finds it */ });
 }

@@ -57,7 +57,6 @@ static void swap_fields(struct play *p, struct workload_context *other)
 static void ignore_finding(struct play *p, enum verdict verdict, const struct finding *f)
 {
 	(void)verdict, (void)f;
-	p->check_file = NULL;
 	longjmp(p->stop, 1);
 }
 

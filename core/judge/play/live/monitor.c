@@ -135,7 +135,6 @@ static void end_check(struct play *p, enum verdict verdict, const struct finding
 	if (verdict == VERDICT_FAIL && !why && (p->thrown || p->scripted || p->cluster.interceptor))
 		why = "the test has sent messages in the name of other nodes, or malformed ones";
 	m->outcome = why ? json_pack("{s:o}", "stopped", json_string_nocheck(why)) : outcome_of_violation(p, f);
-	p->check_file = NULL;
 	longjmp(m->back, 1);
 }
 

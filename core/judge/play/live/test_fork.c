@@ -61,7 +61,6 @@ static _Noreturn void end_test(struct play *p, const char *note, const struct fi
 	p->phase = PLAY_CHECKING; /* the test's limits end with it */
 	for (int i = 0; i < NODES_MAX; i++)
 		p->node[i].may_end = true;
-	p->check_file = NULL;
 	longjmp(p->fork->after_test, 1);
 }
 
