@@ -25,7 +25,7 @@ struct puzzle {
 	char say[DEMO_TEXT_MAX], gate[DEMO_TEXT_MAX];
 };
 
-/* In manual mode, time stands still between the commands of an attack. */
+/* In manual mode, time is paused between the commands of an attack. */
 bool puzzle_holds_time(const struct live_control *);
 /* After presenter_tick. Notices when a puzzle begins or ends, and writes its captions. True if they have changed. */
 bool puzzle_tick(struct live_control *);

@@ -33,6 +33,6 @@ void need_versions(struct play *, const struct versions *, enum sight promised);
 void need_equal(struct play *, const struct versions *);
 
 /* For labs of release 0.9.0, which put it in op->extra. It has no effect: the checker finds repeated values itself. */
-enum { VERSION_REPEATED = 1 };
+enum { VERSION_REPEATED = -1 };
 
 #endif
