@@ -34,14 +34,27 @@ static void request(const struct observation *o)
 		picture_numbered(o, 0, page);
 }
 
+static int count_members(struct slice object)
+{
+	struct slice key, value;
+	int n = 0;
+	for (size_t pos = 0; json_member_next(picture_object(object), &pos, &key, &value);)
+		n++;
+	return n;
+}
+
 static void reply(const struct observation *o)
 {
 	struct reads *r = o->memory;
 	r->jobs -= r->jobs > 0 && is_job(o->request);
-	if (is_job(o->request))
-		picture_put(o, picture_column(o, 1, "output", NODES_MAX), o->node,
-			observed(o, "error") ? CHART_ORANGE : CHART_GREEN | CHART_FILLED,
-			chart_printf("to client: %s", picture_result(o->body).s).s);
+	if (!is_job(o->request))
+		return;
+	struct chart_column *c = picture_column(o, 1, "output", NODES_MAX);
+	if (observed(o, "error"))
+		picture_put(o, c, o->node, CHART_ORANGE, picture_result(o->body).s);
+	else
+		picture_put(o, c, o->node, CHART_GREEN | CHART_FILLED,
+			chart_printf("%d words", count_members(json_member(o->body, "words"))).s);
 }
 
 static void sent(const struct observation *o)
@@ -70,7 +83,7 @@ static void put_transfer(const struct observation *o)
 		if (value.s[0] != '{' || value.n <= 2)
 			continue;
 		picture_put(o, picture_column(o, 1, "output", NODES_MAX), o->peer, CHART_PURPLE | CHART_FILLED,
-			chart_printf("to n1: %s", chart_value(value).s).s);
+			chart_printf("%d keys to n1", count_members(value)).s);
 		picture_point(o, o->node, o->peer, CHART_PURPLE, chart_text_of(o->type).s);
 		return;
 	}

@@ -51,7 +51,7 @@ static void compare_owners(const struct observation *o, struct chart_column *c)
 			continue;
 		struct chart_cell cell = *chart_cell(c, node);
 		bool moved = before.s[0] == 'n' && strcmp(before.s, lane_name(o->lanes, node)) != 0;
-		cell.text = moved ? chart_printf("was %s", before.s) : (struct chart_text){ "stores" };
+		cell.text = chart_text_of(slice_of(moved ? "new" : "has"));
 		cell.text = copies > 1 ? (struct chart_text){ "duplicate" } : cell.text;
 		cell.look = CHART_FILLED | (copies > 1 ? CHART_ORANGE : moved ? CHART_PURPLE : CHART_GREEN);
 		chart_set(c, node, &cell);
@@ -71,7 +71,7 @@ static void reply(const struct observation *o)
 	uint32_t count = 0;
 	for (size_t pos = 0; json_item_next(keys, &pos, &key);)
 		count++;
-	picture_put_set(o, OWNERS, keys, "stores", "-");
+	picture_put_set(o, OWNERS, keys, "has", "-");
 	change->listed[o->node] = o->event->seq;
 	for (int i = 0; i < o->chart->table[OWNERS].columns; i++)
 		compare_owners(o, &o->chart->table[OWNERS].column[i]);
@@ -80,7 +80,7 @@ static void reply(const struct observation *o)
 
 const struct lab_picture shard_picture = {
 	.table = { { "Load: the keys that each node last listed", "number of", ROWS_NODE_HISTORY },
-		{ "Where each key was routed, and who last listed it as stored", "key", ROWS_NODE_STATE } },
+		{ "Which node has each key, as last listed (new: it has moved there)", "key", ROWS_NODE_STATE } },
 	.timeline = "Requests and their routing", .shows = TIMELINE_REQUESTS | TIMELINE_MESSAGES,
 	.memory = sizeof(struct latest_change), .request = arrived, .receive = arrived, .reply = reply,
 };

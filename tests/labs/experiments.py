@@ -79,6 +79,9 @@ def check(name, kind, experiment, output):
     screens = output.stdout.split("\f")
     asked, _, answered, _, _ = (" ".join(screen.split()) for screen in screens)
     outcome = next((outcome for outcome, phrase in PHRASES.items() if phrase in answered), CONFIRMED)
+    if kind == "before" and "✗ a node answers init" in answered:
+        tally.check(f"{name}: crashes at its start", experiment["answer"][0] not in answered, screens[2])
+        return
     labels = [line.split(" | ")[0] for line in experiment["check"]]
     demands = {
         f"the outcome is one of {OUTCOMES[kind]}": outcome in OUTCOMES[kind],

@@ -69,7 +69,7 @@ static const struct { const char *lab, *script, *cells; } cases[] = {
 	  "kill n1 n1\nstart n1 n1\n", "7: n2=has;" },
 	{ "shard", MESSAGE("n1", "n3", "'put','key':'a'") OP("n1", "'join','node':'n4'", "'join_ok'")
 	  OP("n4", "'keys'", "'keys_ok','keys':['b','c']"),
-	  "keys: n4=2;b: n4=stores;c: n4=stores;" },
+	  "keys: n4=2;b: n4=has;c: n4=has;" },
 	{ "replication", OP("n1", "'write','key':0,'value':5", "'write_ok'") OP("n2", "'read','key':0",
 		"'read_ok','value':4")
 	  OP("n3", "'write','key':0,'value':6", "'error','code':11"),
@@ -80,7 +80,7 @@ static const struct { const char *lab, *script, *cells; } cases[] = {
 	{ "shard", OP("n1", "'keys'", "'keys_ok','keys':['a','b']") OP("n1", "'join','node':'n4'", "'join_ok'")
 	  OP("n4", "'keys'", "'keys_ok','keys':['a','b']") OP("n1", "'keys'", "'keys_ok','keys':['b']"),
 	  "keys: n1=1 n4=2;"
-	  "a: n1=- n4=was n1 owner before=n1;b: n1=duplicate n4=duplicate owner before=n1;" },
+	  "a: n1=- n4=new owner before=n1;b: n1=duplicate n4=duplicate owner before=n1;" },
 	{ "quorum", "start n1 n1 started; config: {'r':2,'w':3}\ncall c1 n1 {'type':'get','key':'k'}\n"
 	  RPC("n1", "n2", "'ask'", "'ask_ok'"), "get(k): n1=coordinator n2=answered quorum=R = 2;" },
 	{ "raft-kv", APPEND("n2", "'x'", "true") APPEND("n3", "'x'", "true")

@@ -24,7 +24,7 @@ static void print_measurement(struct buf *b, const struct lanes *lanes, const st
 			buf_printf(b, "%s%s", lane_name(lanes, m->value[i].node), is_repeated(m, i) ? ", " : ": ");
 		if (is_named && is_repeated(m, i))
 			continue;
-		buf_str(b, m->value[i].text);
+		buf_str(b, *m->value[i].text ? m->value[i].text : "\"\"");
 		if (i + 1 < m->n)
 			buf_str(b, has_names ? ";  " : ", ");
 	}
@@ -54,15 +54,19 @@ static void count_command(void *count, const struct lanes *lanes, const struct e
 	*(size_t *)count += run_command_of(e).s != NULL;
 }
 
-static bool is_altered(const struct experiment_result *r, const struct experiment *x, struct source *s)
+size_t experiment_count_commands(struct source *s, uint64_t last)
 {
 	size_t commands = 0;
-	struct event_selection notes = { 1, source_seek(s, r->bounds_ns[r->ended] - 1), UINT64_C(1) << EVENT_NOTE };
-	source_each(s, notes, count_command, &commands);
+	source_each(s, (struct event_selection){ 1, last, UINT64_C(1) << EVENT_NOTE }, count_command, &commands);
+	return commands;
+}
+
+static bool is_altered(const struct experiment_result *r, const struct experiment *x, struct source *s)
+{
 	for (size_t i = 1; i < r->ended; i++)
 		if (r->bounds_ns[i + 1] - r->bounds_ns[i] > x->action[i].length_ns + COMMANDS_MS * NS_PER_MS)
 			return true;
-	return commands != r->commands;
+	return experiment_count_commands(s, source_seek(s, r->bounds_ns[r->ended] - 1)) != r->commands;
 }
 
 const struct experiment_result *experiment_result(struct dash *d)

@@ -26,6 +26,8 @@ struct experiment_result {
 const struct experiment_result *experiment_result(struct dash *);
 /* Whether the screen shows the moment at which the last action of an experiment with checks has ended. */
 bool experiment_is_at_end(struct dash *);
+/* Up to the event `last`, including those with which a lab begins a live run. */
+size_t experiment_count_commands(struct source *, uint64_t last);
 /* Appends a command. A final $FIELD becomes that field of the first reply that has it, such as a session's token. */
 void experiment_expand_command(struct buf *, struct source *, struct slice command);
 

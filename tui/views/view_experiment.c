@@ -63,8 +63,11 @@ static void print_step(struct buf *b, const struct lesson *l, int step)
 	if (step < 1 || step > l->steps.n)
 		return;
 	struct slice title = l->steps.step[step - 1].title;
-	buf_printf(b, " Step %d makes the difference", step);
-	buf_printf(b, "%s%.*s.", title.n ? ": " : "", SLICE_ARG(title));
+	buf_printf(b, " Step %d", step);
+	if (title.n)
+		buf_printf(b, " (%.*s)", SLICE_ARG(title));
+	bool lacks_earlier = l->due >= 0 && l->due + 1 < step;
+	buf_printf(b, " makes the difference%s.", lacks_earlier ? ", once the earlier steps work" : "");
 }
 
 static void print_difference(struct buf *b, const struct lesson *l, const struct experiment_check *check)

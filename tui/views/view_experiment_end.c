@@ -6,7 +6,7 @@
 #include "network.h"
 #include "view_chart.h"
 
-enum { NAME_W = 4, GRAPH_LEAST_H = 9, GRAPH_MOST_W = 60, LOG_LEAST_H = 3 };
+enum { NAME_W = 4, GRAPH_LEAST_H = 9, GRAPH_MOST_H = 13, GRAPH_MOST_W = 60, LOG_LEAST_H = 3 };
 enum { PICTURE_MOST_H = 19 }; /* a higher one would add a list of events of its own */
 
 struct send_plot {
@@ -68,15 +68,11 @@ static int draw_picture(const struct cluster_state *s, struct rect r, int spare)
 		draw_sends(s, (struct rect){ r.x + 1, r.y, r.w - 2, r.h });
 		return s->lanes->nodes + 2;
 	}
-	if (x->picture != CLUSTER_FIRST) {
-		r.h = int_min(int_max(spare, least_height(s, x->picture)), int_min(r.h, PICTURE_MOST_H));
-		view_cluster(s->d, s->g, r);
-		return r.h;
-	}
-	if (spare < GRAPH_LEAST_H || s->lanes->nodes == 1)
+	if (x->picture == CLUSTER_FIRST)
 		return 0;
-	r = (struct rect){ r.x + 1, r.y, int_min(r.w - 2, GRAPH_MOST_W), int_min(spare, PICTURE_MOST_H) };
-	network_draw_graph(s, r, &(struct omitted){ 0 });
+	int least_h = least_height(s, x->picture), most_h = int_min(2 * least_h, int_min(r.h, PICTURE_MOST_H));
+	r.h = int_min(int_max(spare, least_h), most_h);
+	view_cluster(s->d, s->g, r);
 	return r.h;
 }
 
@@ -90,6 +86,10 @@ bool view_experiment_end(struct dash *d, struct grid *g, struct rect r)
 	int log_h = log_height(&s), picture_h = draw_picture(&s, r, r.h - log_h);
 	if (r.h - picture_h >= int_min(log_h, LOG_LEAST_H))
 		draw_client_requests(&s, (struct rect){ r.x, r.y + picture_h, r.w, int_min(log_h, r.h - picture_h) });
+	int graph_h = int_min(r.h - log_h - 1, GRAPH_MOST_H);
+	if (!picture_h && graph_h >= GRAPH_LEAST_H && s.lanes->nodes > 1)
+		network_draw_graph(&s, (struct rect){ r.x + 1, r.y + log_h + 1, int_min(r.w - 2, GRAPH_MOST_W), graph_h },
+			&(struct omitted){ 0 });
 	g->clip = clip;
 	return true;
 }

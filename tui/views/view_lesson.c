@@ -5,6 +5,7 @@
 #include "course_text.h"
 #include "guide_find.h"
 #include "key.h"
+#include "lab_picture.h"
 #include "lesson.h"
 #include "overflow.h"
 #include "study_text.h"
@@ -133,12 +134,18 @@ static void draw_outline(const struct lesson *l, struct grid *g, struct rect r)
 
 /* --- the page --- */
 
-/* The end of a run that has passed, in the rows that the text leaves. */
-static void draw_own_run(struct dash *d, struct grid *g, struct rect r, int text_rows)
+/* A picture that shows how the nodes work, rather than the test's data; CLUSTER_FIRST if the run has none. */
+static enum cluster_picture explaining_picture(struct dash *d)
 {
-	r = (struct rect){ r.x + 1, r.y + text_rows + 1, r.w - 1, int_min(r.h - text_rows - 1, PICTURE_MOST_H) };
-	if (r.h < PICTURE_LEAST_H || !d->source || d->survey.seen < source_count(d->source))
-		return;
+	const struct experiment *x = &d->lesson->experiment;
+	const struct lab_picture *lab = chart_index_picture(&d->survey.charts, d->source);
+	bool is_explained = !x->text && (lab->before_board || lab->shows & TIMELINE_FIRST);
+	bool nodes_draw = d->survey.boards.end.shown || d->survey.boards.end.drawing.used;
+	return nodes_draw || is_explained ? cluster_pictures(d).picture[0] : x->passed;
+}
+
+static void draw_passed_picture(struct dash *d, struct grid *g, struct rect r)
+{
 	size_t spots = g->spots_n;
 	grid_printf(g, r.x + 1, r.y, r.w - 2, LOOK_DIM, "Your nodes at the end of the test \"%s\" (o opens the run):",
 		source_meta(d->source, STORE_TEST));
@@ -146,6 +153,19 @@ static void draw_own_run(struct dash *d, struct grid *g, struct rect r, int text
 	view_cluster(d, g, (struct rect){ r.x, r.y + 1, r.w, r.h - 1 });
 	d->on_page = false;
 	g->spots_n = spots;
+}
+
+/* The end of a run that has passed, in the rows that the text leaves. */
+static void draw_own_run(struct dash *d, struct grid *g, struct rect r, int text_rows)
+{
+	r = (struct rect){ r.x + 1, r.y + text_rows + 1, r.w - 1, int_min(r.h - text_rows - 1, PICTURE_MOST_H) };
+	if (r.h < PICTURE_LEAST_H || !d->source || d->survey.seen < source_count(d->source))
+		return;
+	int chosen = d->picture;
+	d->picture = (int)explaining_picture(d);
+	if (d->picture == (int)cluster_picture_shown(d))
+		draw_passed_picture(d, g, r);
+	d->picture = chosen;
 }
 
 /* At a new width, the reader stays at about the same place. */

@@ -1,6 +1,7 @@
 /* view_ops.c - what clients asked, as bars in time, with what the verdict rests on. */
 #include <stdio.h>
 
+#include "failure_screen.h"
 #include "overflow.h"
 #include "rows.h"
 #include "text.h"
@@ -53,11 +54,13 @@ static struct stretch stretch_of(struct dash *d, const struct list_window *w)
 }
 
 static void draw_bar(struct grid *g, struct rect r, const struct stretch *s, int64_t call, int64_t reply, bool marked,
-	bool failed)
+	bool failed, bool is_doubted)
 {
 	int w = r.w - 1, a = (int)((double)(call - s->from) / (double)(s->to - s->from) * w);
 	int z = reply < 0 ? w : (int)((double)(reply - s->from) / (double)(s->to - s->from) * w);
 	int look = reply < 0 ? LOOK_YELLOW : marked || failed ? LOOK_RED : LOOK_GREEN;
+	if (is_doubted && look == LOOK_GREEN)
+		look = LOOK_PLAIN;
 	for (int x = a; x <= z; x++)
 		grid_put(g, r.x + x, r.y, look, grid_glyph(g, reply < 0 ? GLYPH_TILDE : marked ? GLYPH_HEAVY : GLYPH_DASH));
 	grid_put(g, r.x + a, r.y, look, reply >= 0 && z == a ? grid_glyph(g, GLYPH_PASS) : '[');
@@ -157,7 +160,7 @@ static void draw_op(struct dash *d, struct grid *g, struct rect r, const struct 
 	int answer = both - column + 1, x = r.x + WHO_W + column + 2;
 	grid_text(g, x, r.y, answer - 1, !reply ? LOOK_YELLOW : op->failed ? LOOK_RED : LOOK_PLAIN, buf_as_slice(&text));
 	struct rect bar = { x + answer, r.y, r.x + r.w - x - answer - 1, 1 };
-	draw_bar(g, bar, s, call->t_ns, reply ? reply->t_ns : -1, marked, op->failed);
+	draw_bar(g, bar, s, call->t_ns, reply ? reply->t_ns : -1, marked, op->failed, failure_doubts(d, op->reply));
 	if (d->points.state == POINTS_ORDER && !op->failed && d->points.t_ns[op - d->survey.ops] >= 0)
 		draw_point(g, bar, s, d->points.t_ns[op - d->survey.ops], reply ? reply->t_ns : INT64_MAX);
 	buf_done(&text);
