@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """The lesson screen's key c, in a real terminal: `test_own_cluster.py [LAB...]`.
 
-It must start the untouched starter of every lab. On the main path, each part's experiment runs on the node of its walk,
-and the run must match the experiment's `expect` patterns.
+It must start the untouched starter of every lab. A few experiments check the keys and colours here, and
+labs/experiments.py plays all of them.
 """
 import re
 import sys
@@ -10,29 +10,21 @@ import tempfile
 from pathlib import Path
 
 sys.path.insert(1, str(Path(__file__).resolve().parents[1] / "labs"))
-from harness import DLAB, ROOT, dlab, tally  # noqa: E402
+from harness import DLAB, dlab, tally  # noqa: E402
 from learner_fixtures import ENV  # noqa: E402
 from tiers import lab_ids  # noqa: E402
 from tmux_terminal import Terminal  # noqa: E402
-from walk_files import unpack  # noqa: E402
+from walk_files import read  # noqa: E402
 
-OPTIONAL_PARTS = {("mapreduce", "long")}  # the lesson screen does not show them
-
-
-def experiment_of(lab, part):
-    """{key: [values]}"""
-    [path] = ROOT.glob(f"stages/*/{lab}/experiments.txt")
-    text = re.sub(r"\n +", " ", path.read_text())
-    [section] = [section for section in text.split("\npart: ") if section.startswith(part + "\n")]
-    entries = re.findall(r"^(\w+): (.*)", section, re.M)
-    return {key: [value for other, value in entries if other == key] for key, _ in entries}
-
-
-def walk_of(lab):
-    """[(part, its node's source)]"""
-    nodes = unpack(sorted((ROOT / "solutions" / lab / "walk").glob("*.patch")))
-    parts = [(name.split("-", 1)[1], source) for name, source in nodes.items()]
-    return [(part, source) for part, source in parts if (lab, part) not in OPTIONAL_PARTS]
+# The lab, the part's index, the node of its walk or None for the starter, a command of the learner's, the final screen.
+EXPERIMENTS = [
+    ("cap", 0, "1-primary", "", r"\n Only an error.*isolated n3 +error"),
+    ("cap", 0, None, "", r"finished node. Step 1 .*0  \(expected: 2\).*▶ wrong: 0.*· value 0"),
+    ("cap", 0, "1-primary", "crash n1", r"you changed the experiment.*The expected answer was"),
+    ("exactly-once", 2, "2-lives", "", r"lesson's design.*Step 1 .*\(expected: growing\).*n2  █(·+█){7}"),
+    ("replication", 1, "2-session", "", r"\n Only after.*read key 1 token 1"),
+    ("shard", 1, "2-ring", "", r"\n No\. .*Which node has each key.*\n n4 [ -]+new"),
+]
 
 
 def start_cluster(terminal, work, lab, part_index=0, size=(120, 35)):
@@ -72,19 +64,24 @@ def the_starter_runs(terminal, work, lab):
     assert not re.search(r"Traceback|exited", events_of_run(work))
 
 
-def the_experiment_works(terminal, work, lab, index):
-    part, source = walk_of(lab)[index]
-    experiment = experiment_of(lab, part)
-    (work / lab / f"{lab}.py").write_text(source)
-    first = start_cluster(terminal, work, lab, index)
-    assert experiment["text"][0] in " ".join(first.text.split()), first.text
-    carry_out(terminal, len(experiment["do"]))
+def the_experiment_ends(terminal, work, lab, index, node, command, pattern):
+    starter, walk = read(lab)
+    (work / lab / f"{lab}.py").write_text(walk[node] if node else starter)
+    actions = int(re.search(r"action 1 of (\d+)", start_cluster(terminal, work, lab, index).text)[1])
+    if command:
+        terminal.press(f":{command}\r")
+        terminal.wait(r"(?s)PAUSED.*crashed")
+    carry_out(terminal, actions)
     terminal.press("x")
-    terminal.wait(lambda screen: experiment["answer"][0] in " ".join(screen.text.split()), "the answer")
+    terminal.wait("(?s)" + pattern)
     leave(terminal)
-    events = events_of_run(work)
-    unmet = [pattern for pattern in experiment["expect"] if not re.search(pattern, events)]
-    assert not unmet and "Traceback" not in events, f"{unmet}\n{events[-3000:]}"
+
+
+def the_storm_has_no_optional_part(terminal, work):
+    terminal.start(work, [DLAB])
+    terminal.wait("Lesson")
+    terminal.press(":lesson mapreduce\r" + "]" * 5)
+    terminal.wait(lambda screen: screen.has(r"(?s)part storm.*The protocol on one page") and not screen.has("long tasks"))
 
 
 def main():
@@ -94,8 +91,9 @@ def main():
         try:
             for lab in sys.argv[1:] or lab_ids():
                 tally.attempt(f"{lab}: the starter", the_starter_runs, terminal, work, lab)
-                for index, (part, _) in enumerate(walk_of(lab)):
-                    tally.attempt(f"{lab}: the experiment of {part}", the_experiment_works, terminal, work, lab, index)
+                for row in (row for row in EXPERIMENTS if row[0] == lab):
+                    tally.attempt(f"the experiment {row[:4]}", the_experiment_ends, terminal, work, *row)
+            tally.attempt("mapreduce: the text of the storm", the_storm_has_no_optional_part, terminal, work)
         finally:
             terminal.close()
     tally.finish()

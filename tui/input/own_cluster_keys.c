@@ -84,7 +84,7 @@ bool own_cluster_set_up(struct dash *d)
 	d->lesson->cluster.state = OWN_CLUSTER_RUNNING;
 	source_refresh(d->source);
 	survey_go(&d->survey, d->source, NS_PER_S);
-	d->lesson->cluster.result.commands = experiment_count_commands(d->source, source_count(d->source));
+	d->lesson->cluster.result.lab_commands = experiment_count_commands(d->source, source_count(d->source));
 	for (size_t i = 0; i < x->setup_n; i++) {
 		if (!own_cluster_run_commands(d, x->setup[i].commands))
 			return true;

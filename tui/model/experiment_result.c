@@ -66,7 +66,7 @@ static bool is_altered(const struct experiment_result *r, const struct experimen
 	for (size_t i = 1; i < r->ended; i++)
 		if (r->bounds_ns[i + 1] - r->bounds_ns[i] > x->action[i].length_ns + COMMANDS_MS * NS_PER_MS)
 			return true;
-	return experiment_count_commands(s, source_seek(s, r->bounds_ns[r->ended] - 1)) != r->commands;
+	return experiment_count_commands(s, source_seek(s, r->bounds_ns[r->ended] - 1)) != r->lab_commands + r->commands;
 }
 
 const struct experiment_result *experiment_result(struct dash *d)
