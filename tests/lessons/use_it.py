@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Follows the "Use it" sections of the lessons and the capstone."""
+"""Follows the "Use it" sections of the lessons, the capstone and the front pages."""
 import argparse
 import json
 import sys
@@ -38,7 +38,7 @@ def follow_capstone(fabric):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("labs", nargs="*", default=[*LABS, "capstone"])
+    parser.add_argument("labs", nargs="*", default=[*LABS, "capstone", "readme"])
     parser.add_argument("-f", "--fabric", default="sim")
     parser.add_argument("--all-nodes", action="store_true", default=SOAK, help="not only the C references")
     options = parser.parse_args()
@@ -48,6 +48,10 @@ def main():
             tally.attempt(name, follow_lesson, lab, language, source, options.fabric)
     if "capstone" in options.labs:
         tally.attempt("capstone", follow_capstone, options.fabric)
+    if "readme" in options.labs:
+        for page in "README.md", "stages/README.md":
+            with tempfile.TemporaryDirectory() as folder:
+                tally.attempt(page, follow, section_of(ROOT / page), folder, "--fabric", options.fabric)
     tally.finish()
 
 

@@ -18,7 +18,7 @@ ATTEMPTS = 100
 
 
 def section_of(page):
-    return re.search(r"^## Use it\n(.*?)(?=^## |\Z)", page.read_text(), re.M | re.S)[1]
+    return re.search(r"^## Use it\b(.*?)(?=^## |\Z)", page.read_text(), re.M | re.S)[1]
 
 
 def read_reply(line):
