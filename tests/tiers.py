@@ -88,6 +88,11 @@ def labs_with_experiments():
     return tuple(path.parent.name for path in sorted(ROOT.glob("stages/*/*/experiments.txt")))
 
 
+def labs_with_marks():
+    lines = (ROOT / "tests/labs/bug_steps.txt").read_text().splitlines()
+    return tuple(dict.fromkeys(line.split()[0] for line in lines if not line.startswith("#")))
+
+
 def checks_of_labs():
     labs = lab_ids()
     yield script("labs/check-labs.py", "--ci", name="labs, every node", minutes=180, alone=True, labs=labs)
@@ -103,6 +108,7 @@ def checks_of_labs():
     yield script("labs/live_rules.py", name="labs, live rules", minutes=30, labs=labs)
     yield script("labs/live_blame.py", name="labs, live blame", minutes=30, labs=labs)
     yield script("labs/experiments.py", name="labs, experiments", minutes=20, labs=labs_with_experiments())
+    yield script("labs/marks.py", name="labs, marks", minutes=30, labs=labs_with_marks())
     yield script("labs/old_data.py", name="old data of the labs", minutes=30, labs=labs)
     yield script("labs/walks.py", name="labs, walks", minutes=20,
                  labs=tuple(lab for lab in labs if (ROOT / "solutions" / lab / "walk").is_dir()))

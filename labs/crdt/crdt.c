@@ -371,7 +371,8 @@ static const struct test tests[] = {
 	{ .id = "orset-network", .title = "removed elements stay removed", .points = 8, OR_SET, .nodes = 3,
 		.needs = MAY_MISS, .day = { LOAD, .weather = BAD_NETWORK OVERTAKING } },
 	{ .id = "text-local", .title = "one node edits a text", .points = 5, RGA, .nodes = 1, .day = { .answered = 100 },
-		.marks = MARKS({ "inserted", "an insert returns a text", .sent = "insert_ok", .with = "value" }) },
+		.marks = MARKS({ "inserted", "an insert returns a text", .step = "Insert", .sent = "insert_ok",
+			.with = "value", .is_blameless = true }) },
 	{ .id = "text-partition", .title = "concurrent edits converge", .points = 10, RGA, .nodes = 3, .needs = MAY_MISS,
 		.day = { PARTITIONS }, .phases = PHASES(
 		{ "partitions", "the cluster splits in two, and then all nodes are isolated", .play = day_play },

@@ -666,7 +666,8 @@ static const struct test explored[] = {
 
 static const struct test tests[] = {
 	{ .id = "table-join", .title = "nodes learn their first contacts", .points = 5, STATIC(table, 1 + KAD_K),
-		.marks = MARKS({ "answered", "a node answers find_node", .sent = "find_node_ok" }),
+		.marks = MARKS({ "answered", "a join waits for another node's reply", .step = "Ask the first node",
+			.during = "join", .senders = 2, .rules = { 1, 7 } }),
 		.play = play_first_contacts },
 	{ .id = "table-full", .title = "a full bucket prefers old contacts", .points = 10, STATIC(table, 3 + 3 * KAD_K),
 		.phases = PHASES(
@@ -674,7 +675,8 @@ static const struct test tests[] = {
 		{ "evict", "the newest contact crashes, and four nodes arrive", .play = evict_newest },
 		{ "evict-again", "the oldest contact crashes, and four more arrive", .play = evict_oldest }) },
 	{ .id = "lookup-16", .title = "lookups among 16 nodes", .points = 15, STATIC(lookup, 16),
-		.marks = MARKS({ "found", "a lookup returns nodes", .sent = "lookup_ok", .with = "nodes" }),
+		.marks = MARKS({ "found", "a lookup returns nodes", .step = "Look up", .sent = "lookup_ok",
+			.with = "nodes", .rules = { 9, 11 } }),
 		.play = play_with_strict_replies, .phases = PHASES(
 		{ "small", "lookups among one to three nodes", .script = "start_small" },
 		{ "sixteen", "60 lookups among 16 nodes", .script = "join all; lookups 60; tables" }) },
@@ -685,7 +687,8 @@ static const struct test tests[] = {
 	{ .id = "lookup-64", .title = "O(log n) hops and contacts", .points = 15, STATIC(lookup, 64),
 		.play = play_script, .script = "join all; lookups 100; tables" },
 	{ .id = "store-get", .title = "values are stored at k nodes", .points = 10, STATIC(store, 16),
-		.marks = MARKS({ "stored", "another node stores a value", .sent = "store_ok" }),
+		.marks = MARKS({ "stored", "several nodes list a stored key", .step = "Store", .sent = "inspect_ok",
+			.with = "keys", .senders = 2, .rules = { 15, 16 } }),
 		.play = play_script, .phases = PHASES(
 		{ "far", "a value is read through nodes that know none of its holders",
 			.script = "join all 12; get_from_afar" },

@@ -940,6 +940,14 @@ static bool has_metadata(const struct play *p)
 	return event_after(p, 0, EVENT_SEND, "cas_ok");
 }
 
+static bool leader_sends_list(const struct play *p)
+{
+	FOR_EVENTS(e, p, 0, EVENT_SEND, NULL)
+		if (e->src == 0 && mark_is_between_nodes(p, e) && mark_carries(e, mark_is_nonempty_list))
+			return true;
+	return false;
+}
+
 static bool continues_after_crash(const struct play *p)
 {
 	const struct event *crash = event_after(p, 0, EVENT_KILL, NULL);
@@ -955,15 +963,18 @@ static const struct test tests[] = {
 	{ .id = "isr-replicate", .title = "three brokers store every message", .points = 10, .part = &isr, .nodes = 3,
 		.day = { .clients = 6, .node = ANY_NODE, .rate = 200, .count = 250, .answered = 100 },
 		.marks = MARKS(
-			{ "metadata", "lin-kv holds the partition's metadata", .shown_by = has_metadata },
-			{ "fetched", "a follower fetches entries", .sent = "fetch_ok", .with = "entries" }),
+			{ "metadata", "lin-kv holds the partition's metadata", .step = "Publish the metadata",
+				.shown_by = has_metadata, .rules = { 8 } },
+			{ "fetched", "n1 sends a follower a list of entries", .step = "Fetch", .shown_by = leader_sends_list,
+				.rules = { 9 } }),
 		.phases = PHASES(
 			{ "requests", "six clients send, poll and commit", .play = day_play },
 			EVERY_BROKER,
 			{ "values", "messages are strings, lists and other JSON values",
 				.play = need_any_message, .slot = AFTER_JUDGE }) },
 	{ .id = "isr-shrink", .title = "followers leave and rejoin the ISR", .points = 10, IN(isr),
-		.marks = MARKS({ "removed", "sends succeed without the crashed follower", .shown_by = continues_after_crash }),
+		.marks = MARKS({ "removed", "sends succeed without the crashed follower", .step = "Shrink the ISR",
+			.shown_by = continues_after_crash, .rules = { 8, 10, 17 } }),
 		.phases = PHASES(
 			{ "crash", "a follower crashes, and returns over a slow link", .play = crash_follower },
 			{ "late-reply", "a paused follower rejoins, and lin-kv replies late", .play = pause_follower },
@@ -973,7 +984,8 @@ static const struct test tests[] = {
 			.needs = EXACT_TIME }) },
 	{ .id = "isr-watermark", .title = "both followers crash", .points = 10, SCRIPTED(isr, lose_followers) },
 	{ .id = "epoch-failover", .title = "the leader crashes or freezes", .points = 8, IN(epoch),
-		.marks = MARKS({ "replaced", "sends succeed under a new leader", .shown_by = continues_after_crash }),
+		.marks = MARKS({ "replaced", "sends succeed under a new leader", .step = "Fail over",
+			.shown_by = continues_after_crash, .rules = { 20, 21 } }),
 		.phases = PHASES(
 			{ "crash", "the leader crashes and returns", .play = crash_leader },
 			{ "pause", "its successor is paused", .play = pause_leader }) },

@@ -754,10 +754,23 @@ static bool worker_reads_again(const struct play *p)
 	return false;
 }
 
+/* After the last page has been read, a message from n1 names a worker. */
+static bool names_holders(const struct play *p)
+{
+	bool is_named = false;
+	FOR_EVENTS(e, p, 0, EVENT_SEND, NULL) {
+		is_named &= !event_is(p, e, "read");
+		is_named |= e->src == 0 && memmem(e->text.s, e->text.n, "\"n2\"", strlen("\"n2\""));
+	}
+	return is_named && worker_reads_again(p);
+}
+
 static const struct test_mark shuffle_marks[] = {
-	{ "spread", "every worker reads a page", .sent = "read", .senders = 4 },
-	{ "next", "a worker goes on to another page", .sent = "read", .senders = 4, .shown_by = worker_reads_again },
-	{ "reduce", "n1 assigns a reduce task", .sent = "reduce", .with = "holders" },
+	{ "spread", "every worker reads a page", .step = "Assign map tasks", .sent = "read", .senders = 4 },
+	{ "next", "a worker goes on to another page", .step = "Keep the workers busy", .sent = "read", .senders = 4,
+		.shown_by = worker_reads_again, .rules = { 8, 9 } },
+	{ "reduce", "n1 tells a worker who holds the pages", .step = "Assign reduce tasks",
+		.shown_by = names_holders, .rules = { 10 } },
 	{ 0 },
 };
 

@@ -324,8 +324,10 @@ static const struct test tests[] = {
 		.play = pbft_play_orders, .needs = NO_ANSWERS },
 	{ .id = "phases-one", .title = "one client, four replicas", .points = 3, FOUR(phases), .day.clients = 1,
 		.day.count = 30, .marks = MARKS(
-		{ "prepare", "every backup sends a prepare", .sent = "prepare", .senders = 3 },
-		{ "commit", "a quorum of replicas sends a commit", .sent = "commit", .senders = 3 }), .phases = PHASES(
+		{ "prepare", "every backup sends a prepare", .step = "Prepare", .sent = "prepare", .senders = 3,
+			.is_blameless = true, .rules = { 2, 3, 5, 6 } },
+		{ "commit", "a quorum of replicas sends a commit", .step = "Commit", .sent = "commit", .senders = 3,
+			.is_blameless = true, .rules = { 7 } }), .phases = PHASES(
 		{ "requests", "one client sends 30 requests in turn", .play = day_play },
 		{ "replies", "the remaining replicas reply too", .play = await_all_replies, .slot = AFTER_JUDGE },
 		{ "late-request", "two reads reach some backups 50 ms late",
@@ -343,14 +345,17 @@ static const struct test tests[] = {
 
 	{ .id = "checkpoint-log", .title = "checkpoints bound a log of 140 requests", .points = 10, FOUR(checkpoint),
 		.day.count = 110, .day.weather = "pause n1 after 210 prepare", .marks = MARKS(
-		{ "announced", "a quorum announces a checkpoint", .sent = "checkpoint", .senders = 3 }), .phases = PHASES(
+		{ "announced", "a quorum announces a checkpoint", .step = "Announce checkpoints", .sent = "checkpoint",
+			.senders = 3, .is_blameless = true, .rules = { 15, 17 } }), .phases = PHASES(
 		{ "burst", "30 requests arrive together", .play = pbft_play_burst, .slot = AFTER_BEGIN },
 		{ "log", "110 requests follow, and n1 is paused after 70 of them", .play = day_play }) },
 
 	{ .id = "view-mute", .title = "the primary is silent", .points = 5, FOUR(view), .day.count = 40,
 		BY(N1, mute), .marks = MARKS(
-		{ "requested", "every backup requests a view change", .sent = "view_change", .senders = 3 },
-		{ "started", "the next primary sends a new_view", .sent = "new_view" }) },
+		{ "requested", "every backup sends a view_change", .step = "Request a view change",
+			.sent = "view_change", .senders = 3, .is_blameless = true, .rules = { 20, 22 } },
+		{ "started", "the next primary sends a new_view", .step = "Start the view", .sent = "new_view",
+			.is_blameless = true, .rules = { 21, 24 } }) },
 	/* n2's new_view is delayed, so that n4 joins the view change first, and shows what it would list. */
 	{ .id = "view-prepared", .title = "only one replica has executed, up to a gap", .points = 5,
 		FROM_N4(with_gap), .day.weather = N4_IS_SLOW "; latency n2 > n4 10ms" },

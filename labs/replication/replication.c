@@ -72,6 +72,26 @@ static const struct test other_modes[] = {
 	{ 0 },
 };
 
+/* The number 1 could be anything, so only its name tells an epoch from a log position. */
+static bool sends_epoch(const struct play *p)
+{
+	FOR_EVENTS(e, p, 0, EVENT_SEND, NULL)
+		if (field_value(e->text, "epoch").s)
+			return true;
+	return false;
+}
+
+static bool successor_gets_log(const struct play *p)
+{
+	const struct event *request = event_after(p, 0, EVENT_CALL, "failover");
+	if (!request)
+		return false;
+	FOR_EVENTS(e, p, request->seq, EVENT_SEND, NULL)
+		if (e->dst == request->dst && mark_carries(e, mark_is_nonempty_list))
+			return true;
+	return false;
+}
+
 static const struct test tests[] = {
 	{ .id = "async-one", .title = "one node stores values", .points = 3, IN(async, "async", 1),
 		.day = { .count = 40, .answered = 100 } },
@@ -119,8 +139,9 @@ static const struct test tests[] = {
 		{ "repeat", "a client repeats a write at the isolated leader", .script = "repeat l" }) },
 	{ .id = "failover-stale", .title = "a follower that lags is promoted", .points = 10, IN(failover, "sync", 3),
 		UNRELIABLE(2), .play = repl_play_script, .marks = MARKS(
-		{ "epoch", "the leader's messages carry its epoch", .sent = "append", .with = "epoch" },
-		{ "fenced", "a node answers a fence with its log", .sent = "fenced", .with = "log" }),
+		{ "epoch", "a message has a field named \"epoch\"", .step = "Carry the epoch", .shown_by = sends_epoch },
+		{ "fenced", "a node sends its log to the next leader", .step = "Fence", .shown_by = successor_gets_log,
+			.rules = { 19 } }),
 		.limit_ms = 360000, .phases = PHASES(
 		{ "lagging", "three times, a follower that missed writes takes over",
 			.script = "write n1 3; a = n1; 3 x (b = 1 of all-a; c = all-ab; alone b; write a 4; kill a c; start "

@@ -3,6 +3,7 @@
  * How a node finds out who keeps a key is the `strategy` in its config. What the judge knows of it are answers, and the
  * lists of what each node keeps (shares.h). */
 #include "claims.h"
+#include "compare.h"
 #include "field.h"
 #include "live_check.h"
 #include "mark.h"
@@ -84,25 +85,75 @@ static const struct test explored[] = {
 		.part = &hash, .nodes = 3, .config = "{\"strategy\":\"hash\"}", STORM_DAY, SLOW_ONLY }, { 0 },
 };
 
-static bool resends_from_timer(const struct play *p)
+static bool is_number(struct slice value)
 {
-	FOR_EVENTS(e, p, 0, EVENT_SEND, NULL) {
-		bool is_from_timer = e->cause && trace_at(play_trace(p), e->cause)->kind == EVENT_TIMER;
-		if (is_from_timer && (event_is(p, e, "layout") || event_is(p, e, "take")))
+	return slice_int(value, &(int64_t){ 0 });
+}
+
+static bool is_string(struct slice value)
+{
+	return slice_starts_with(value, "\"");
+}
+
+static bool is_collection(struct slice value)
+{
+	return slice_starts_with(value, "{") || slice_starts_with(value, "[");
+}
+
+/* At first, n1 has the only range. */
+static bool asks_for_split(const struct play *p)
+{
+	FOR_EVENTS(e, p, 0, EVENT_SEND, NULL)
+		if (e->src == 0 && e->dst == 0 && !field_value(e->text, "value").s && mark_carries(e, is_string))
 			return true;
-	}
 	return false;
 }
 
+/* Unlike a forwarded get or put, it carries a layout or keys. */
+static bool is_migration_request(const struct play *p, const struct event *e)
+{
+	return !trace_request(play_trace(p), e) && mark_carries(e, is_collection) &&
+		!memmem(e->text.s, e->text.n, "\"key\"", strlen("\"key\""));
+}
+
+static bool resends_from_timer(const struct play *p)
+{
+	FOR_EVENTS(e, p, 0, EVENT_SEND, NULL)
+		if (e->cause && trace_at(play_trace(p), e->cause)->kind == EVENT_TIMER && is_migration_request(p, e))
+			return true;
+	return false;
+}
+
+static bool numbers_transfers(const struct play *p)
+{
+	FOR_EVENTS(e, p, 0, EVENT_SEND, NULL)
+		if (e->src != 0 && is_migration_request(p, e) && mark_carries(e, is_number))
+			return true;
+	return false;
+}
+
+/* A resume message carries at most numbers, and n1 sends it to several nodes in a row. */
 static bool never_resumes(const struct play *p)
 {
-	return !event_after(p, 0, EVENT_SEND, "resume");
+	const struct event *previous = NULL;
+	FOR_EVENTS(e, p, 0, EVENT_SEND, NULL) {
+		if (e->src != 0 || trace_request(play_trace(p), e) || mark_carries(e, is_collection) ||
+			mark_carries(e, is_string))
+			continue;
+		if (previous && previous->cause == e->cause && previous->type == e->type && previous->dst != e->dst)
+			return false;
+		previous = e;
+	}
+	return numbers_transfers(p);
 }
 
 static const struct test_mark migration_marks[] = {
-	{ "resent", "an announcement or a transfer is resent", .shown_by = resends_from_timer },
-	{ "numbered", "a transfer carries its epoch", .sent = "take", .with = "epoch" },
-	{ "unpaused", "keys move without a resume message", .sent = "take", .with = "epoch", .shown_by = never_resumes },
+	{ "resent", "an announcement or a transfer is resent", .step = "Retry what is safe",
+		.shown_by = resends_from_timer, .rules = { 22 } },
+	{ "numbered", "a transfer carries a number beside its keys", .step = "Number the transfers",
+		.shown_by = numbers_transfers },
+	{ "unpaused", "keys move without a message to resume", .step = "Replace the pause",
+		.shown_by = never_resumes },
 	{ 0 },
 };
 
@@ -118,7 +169,8 @@ static const struct test tests[] = {
 		.config = "{\"strategy\":\"hash\"}", .day = { .node = ANY_NODE, .garbage = true, .answered = 100 } },
 	{ .id = "hash-join", .title = "no key is lost when a fifth node joins", .points = 10,
 		SCRIPT(hash, 5, "hash\",\"spare\":1"),
-		.marks = MARKS({ "announced", "the nodes acknowledge the new member list", .sent = "layout_ok", .senders = 4 }),
+		.marks = MARKS({ "announced", "a join waits for the other nodes' replies",
+			.step = "Announce a new member", .during = "join", .senders = 4, .rules = { 7 } }),
 		.script = "fill 50; extremes 16; look; slow; join spare; look; few-moves 0; get-all; unknown; share 0; prove" },
 	{ .id = "ring-join", .title = "few keys move when a fifth node joins", .points = 10,
 		SCRIPT(ring, 5, "ring\",\"spare\":1"),
@@ -134,7 +186,8 @@ static const struct test tests[] = {
 		{ "balance", "five nodes share 1,500 keys", .script = "fill 300; look; even 125" },
 		{ "drain", "three nodes leave, and hundreds of keys move at a time", .script = "drain" }) },
 	{ .id = "range-grow", .title = "ranges split under sequential inserts", .points = 5, SCRIPT(range, 4, "range\""),
-		.marks = MARKS({ "full", "a node asks n1 to split a range", .sent = "split", .with = "key" }),
+		.marks = MARKS({ "full", "n1 sends itself a key to split at", .step = "Ask for a split",
+			.shown_by = asks_for_split }),
 		.script = "fill-in-order 100; for 1000; look; even 200; get 50" },
 	{ .id = "range-scan", .title = "a scan queries only the nodes it needs", .points = 10, SCRIPT(range, 4, "range\""),
 		.phases = PHASES(

@@ -209,12 +209,15 @@ static bool coordinator_has_saved(const struct play *p)
 }
 
 static const struct test_mark
-	transfer_marks[] = { { "refused", "a no vote stops an overdraft", .shown_by = refuses_after_vote }, { 0 } },
-	lock_marks[] = { { "locked", "a balance waits for the decision", .after = "half-decided" }, { 0 } },
+	transfer_marks[] = { { "refused", "a no vote stops an overdraft", .step = "Vote",
+		.shown_by = refuses_after_vote, .rules = { 1, 2, 3 } }, { 0 } },
+	lock_marks[] = { { "locked", "a balance waits for the decision", .step = "Lock", .after = "half-decided" }, { 0 } },
 	recovery_marks[] = {
-		{ "logged", "n1 survives a crash after each of its saves", .after = "first-save",
+		{ "logged", "n1 survives a crash after each of its saves",
+			.step = "Keep transaction IDs unique across restarts", .after = "first-save",
 			.shown_by = coordinator_has_saved },
-		{ "resolved", "a transfer that is in doubt gets resolved", .after = "idle" }, { 0 } };
+		{ "resolved", "a transfer that is in doubt gets resolved", .step = "Resolve in-doubt transactions",
+			.after = "idle", .rules = { 16 } }, { 0 } };
 
 static const struct test tests[] = {
 	{ .id = "calm-read", .title = "n1 collects the balances", .points = 2, BANK(calm), .play = look_only },

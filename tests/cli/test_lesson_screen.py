@@ -97,7 +97,7 @@ class LessonScreen(WorkspaceTest):
         nodes = walk_files.read("raft")[1]
         for step in 1, 2:  # the first passes a test, and the second reaches a mark
             node.write_text(nodes[f"1-elect.{step}"])
-            screen = terminal.wait(f"Step {step} works")
+            screen = terminal.wait(f"✓ .* Here is step {step + 1}")
             self.assertRegex(screen.body, rf"\n +{step + 1}\. ")
             self.assertNotIn("did not pass", screen.text)
         terminal.press("t")
@@ -110,6 +110,28 @@ class LessonScreen(WorkspaceTest):
         failed = terminal.wait("did not pass")
         stale, fresh = (re.findall(r"38;5;\d+", screen.styled[1].rpartition("✓")[0])[-1] for screen in (failed, passed))
         self.assertNotEqual(stale, fresh)
+
+    def test_a_save_ends_a_step_without_a_test_unless_the_learner_turns_back(self):
+        terminal, node = self.open_terminal("broadcast"), self.work / "broadcast/broadcast.py"
+        starter = node.read_text()
+        terminal.press("t")
+        terminal.wait("You are on step 1 ")
+        node.write_text("def broken()\n")
+        self.assertIn("Step 1 of", terminal.wait("SyntaxError").text)
+        node.write_text(starter)
+        terminal.wait("Step 1 has no test of its own. Here is step 2")
+        terminal.press("Left")
+        terminal.wait("Step 1 of")
+        node.write_text(starter + "\n")
+        terminal.wait("You are on step 1 ")
+
+    def test_a_run_that_shows_less_does_not_lead_back(self):
+        terminal, node = self.open_terminal("raft"), self.work / "raft/raft.py"
+        nodes = walk_files.read("raft")[1]
+        node.write_text(nodes["1-elect.2"])
+        terminal.wait("(?s)Here is step 3.*If you have not written step 2")
+        node.write_text(nodes["1-elect.1"])
+        self.assertIn("Step 3 of", terminal.wait("did not pass").text)
 
     def test_a_pass_shows_its_warning(self):
         terminal, node = self.open_terminal("broadcast"), walk_files.read("broadcast")[1]["1-spread"]
@@ -125,7 +147,7 @@ class LessonScreen(WorkspaceTest):
         self.assertIn("Part 2, ap", terminal.settle().body)
         self.assertEqual(self.sql(".dlab/progress.db", "SELECT test FROM tests WHERE test LIKE 'ap%'"), [])
         node.write_text(node.read_text() + "# no code for part 2\n")
-        terminal.wait("did not pass")
+        terminal.wait("does not pass yet")
         self.assertNotIn("violat", self.dlab("test cap -t primary"))
         self.dlab("test cap -t ap-calm", status=1)
         self.assertIn("violat", self.dlab("test cap -t primary"))
@@ -141,7 +163,7 @@ class LessonScreen(WorkspaceTest):
         for lab in "echo", "sockets", "unique-ids":
             terminal = self.open_terminal(lab, f"{lab}.socket")
             terminal.press("t")
-            terminal.wait(r"(?s)\n +rule .*(You are on step|Press w for step)")
+            terminal.wait(r"(?s)\n +rule .*You are on step")
             (self.work / lab / f"{lab}.py").write_text("def broken()\n")
             screen = terminal.wait(lambda screen: screen.has("SyntaxError") and not screen.has("Looking for"))
             self.assertNotIn("step", screen.body)

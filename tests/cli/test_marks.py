@@ -38,18 +38,22 @@ class Marks(Case):
         self.assertNotIn("mark ", said)
         self.assertFalse(any(mark["reached"] for mark in run["marks"]))
 
-    def test_a_node_with_other_field_names_reaches_the_later_marks_and_passes(self):
+    def test_a_node_with_other_field_names_reaches_the_same_marks_and_passes(self):
         said, run = self.agree(NODES["2-log.3"].replace('"entries"', '"batch"'))
         self.assertIn("mark 3 of 4, applied", said)
-        self.assertFalse(run["marks"][0]["reached"])
+        self.assertTrue(run["marks"][0]["reached"])
         self.assertNotIn("marks", self.agree(NODES["2-log"].replace('"entries"', '"batch"'), status=0)[1])
+
+    def test_a_wrong_reply_does_not_reach_its_mark(self):
+        _, run = self.agree(NODES["2-log.4"].replace('"digest": ', '"digest": 1 + '))
+        self.assertEqual([mark["reached"] for mark in run["marks"]], [True, True, True, False])
 
     def test_a_node_that_cannot_start_reaches_none(self):
         (self.work / "raft/raft.py").write_text("raise SystemExit(1)")
         self.assertNotIn("mark ", self.says("test raft -t log-agree -t snap-bounded --no-shrink", status=1))
 
     def test_the_list_shows_them(self):
-        self.assertIn("mark stored: a follower stores an entry", self.says("list raft"))
+        self.assertIn("mark stored: a follower stores entries", self.says("list raft"))
 
     def test_a_wrong_size_and_a_long_step_are_found(self):
         guide = next(ROOT.glob("stages/*/raft/guide.md")).read_text()

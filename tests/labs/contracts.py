@@ -79,6 +79,8 @@ def steps_of_goals(guide, tests):
     for part, text in parts.items():
         items = ITEM.findall(DETAILS.sub("", dict(SECTION.findall(text)).get("One way to build it", "")))
         named = {name: int(number) for number, text in reversed(items) for name in NAME.findall(text)}
+        named.update({goal: int(number) for number, text in items for goal, title in mark_steps().items()
+                      if text.startswith(title)})
         owners = {part} | (set(tests.values()) - parts.keys() if part == list(parts)[-1] else set())
         goals = sorted((goal for goal in tests if tests[goal] in owners), key=lambda goal: goal.endswith("storm"))
         found[part] = {goal: named.get(goal, len(items)) for goal in goals}
@@ -108,7 +110,8 @@ def problems(guide, goals):
     """`goals` maps each test, in order and after its marks, to its part. A part such as `storm` needs no section."""
     tests = {goal: part for goal, part in goals.items() if "/" not in goal}
     step_of = steps_of_goals(guide, goals)
-    yield from (f"no step names the mark `{goal}`" for goal in goals if goal not in tests and f"`{goal}`" not in guide)
+    yield from (f"no step has the title of the mark `{goal}`" for goal in goals
+                if goal not in tests and f". {mark_steps()[goal]}" not in guide)
     guide = FENCED.sub("", guide) + "\n"
     if not re.search(r"^### Contract$", guide, re.M):
         return
@@ -133,11 +136,22 @@ def problems(guide, goals):
 
 
 @functools.lru_cache(maxsize=None)
+def listed_labs():
+    return json.loads(subprocess.run([DLAB, "list", "--json"], capture_output=True, check=True).stdout)["labs"]
+
+
+@functools.lru_cache(maxsize=None)
+def mark_steps():
+    """How the step of each TEST/MARK begins."""
+    return {f"{test['id']}/{mark['id']}": f"*{mark.get('step')}.*"
+            for lab in listed_labs() for test in lab["tests"] for mark in test["marks"]}
+
+
+@functools.lru_cache(maxsize=None)
 def tests_by_lab():
-    listed = subprocess.run([DLAB, "list", "--json"], capture_output=True, check=True).stdout
     return {lab["id"]: {goal: test["part"] for test in lab["tests"] + lab["optional_tests"]
                         for goal in [*(f"{test['id']}/{mark['id']}" for mark in test["marks"]), test["id"]]}
-            for lab in json.loads(listed)["labs"]}
+            for lab in listed_labs()}
 
 
 def problems_of_lab(lab, guide):

@@ -20,14 +20,14 @@ static const char LESSON[] =
 	"3. *Retry.* The test `loss` still fails. Part 2 has `crash`.\n"
 	"4. *Deduplicate.* Test: `duplicates`.\n"
 	"<details>\n```\n9. Not a step.\n```\n</details>\n"
-	"5. *Persist.* Mark: `away/saved`.\n"
+	"5. *Persist.*\n"
 	"6. *Finish* with `save`.\n\nThat is all.\n### Break it\n1. Run `away`.\n";
 
 static void test_steps_are_grouped_by_the_tests_that_they_pass(void **state)
 {
-	static const struct { const char *test, *mark; int first, last; } rows[] = {
-		{ "garbage", NULL, 0, 1 }, { "calm", NULL, 0, 1 }, { "loss", NULL, 2, 3 }, { "duplicates", NULL, 2, 3 },
-		{ "away", "saved", 4, 4 }, { "away", NULL, 0, -1 },
+	static const struct { const char *test; int first, last; } rows[] = {
+		{ "garbage", 0, 1 }, { "calm", 0, 1 }, { "loss", 2, 3 }, { "duplicates", 2, 3 },
+		{ "away", 0, -1 },
 	};
 	const struct lab *lab = catalogue_lab("exactly-once");
 	struct lesson_steps steps;
@@ -35,13 +35,29 @@ static void test_steps_are_grouped_by_the_tests_that_they_pass(void **state)
 	lesson_steps_read(&steps, slice_of(LESSON), lab, catalogue_test(lab, "calm")->part);
 	assert_int_equal(steps.n, 6);
 	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
-		int last = lesson_steps_naming(&steps, catalogue_test(lab, rows[i].test), rows[i].mark);
+		int last = lesson_steps_naming(&steps, catalogue_test(lab, rows[i].test), NULL);
 		assert_int_equal(last, rows[i].last);
 		assert_int_equal(last < 0 ? 0 : steps.step[last].first, rows[i].first);
 	}
 	assert_true(slice_is(steps.step[2].title, "Retry") && slice_is(steps.step[5].title, "Finish"));
 	assert_true(slice_ends_with(steps.step[3].text, "</details>\n"));
 	assert_true(slice_ends_with(steps.step[5].text, "That is all.\n"));
+}
+
+static void test_a_mark_finds_its_step_by_a_label_or_else_by_the_title(void **state)
+{
+	static const char lesson[] = "## Part 2, log: logs\n### " LESSON_STEPS "\n\n"
+		"1. *Send an entry.* `log-agree` still fails.\n2. *Store it.*\n3. *Reply.* Mark: `log-agree/stored`.\n"
+		"4. *Finish.* Test: `log-agree`.\n";
+	const struct lab *lab = catalogue_lab("raft");
+	const struct test *t = catalogue_test(lab, "log-agree");
+	struct lesson_steps steps;
+	(void)state;
+	lesson_steps_read(&steps, slice_of(lesson), lab, t->part);
+	assert_int_equal(lesson_steps_naming(&steps, t, &t->marks[0]), 0);
+	assert_int_equal(lesson_steps_naming(&steps, t, &t->marks[1]), 2);
+	assert_int_equal(lesson_steps_naming(&steps, t, &t->marks[2]), -1);
+	assert_int_equal(lesson_steps_naming(&steps, t, NULL), 3);
 }
 
 static void check_lesson(const struct lab *lab, bool challenge)
@@ -71,6 +87,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_steps_are_grouped_by_the_tests_that_they_pass),
+		cmocka_unit_test(test_a_mark_finds_its_step_by_a_label_or_else_by_the_title),
 		cmocka_unit_test(test_every_part_has_a_step_except_in_challenge_mode),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);

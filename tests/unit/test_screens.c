@@ -485,20 +485,19 @@ static void test_causes_by_enter(void **state)
 
 static void test_report(void **state)
 {
-	static const char report[] = "echo: answers  (sim, seed 1)\n  ok first  1 point\n"
-		"raft: one log  (sim, seed 1)\n"
-		"  ok     elect-one    one leader, and it stays     3 points  0.10 s\n"
-		"      messages 12 (at most 20)\n"
-		"  FAILED elect-again  leaders are cut off          0 points  0.10 s\n"
-		"  -      elect-many   seven nodes                  not run\n"
-		"\n  FAILED raft/elect-again  leaders are cut off\n";
-	struct style marks = { .pass = "ok", .fail = "FAILED", .unknown = "?", .skip = "-" };
+	static const struct test_event events[] = {
+		{ .kind = TEST_EVENT_PASSED, .test = "elect-one" },
+		{ .kind = TEST_EVENT_LISTED_FAILED, .test = "elect-again" },
+		{ .kind = TEST_EVENT_RUNNING, .test = "elect-many" },
+		{ .kind = TEST_EVENT_FAILED, .test = "elect-again" },
+	};
 	(void)state;
 	struct dash *d = open_dash(false);
 	struct home *h = &d->tested;
 	*h = d->home;
-	assert_false(home_read_report(h, SLICE("dlab: no such lab\n"), &marks));
-	assert_true(home_read_report(h, slice_of(report), &marks));
+	home_begin_tests(h, home_find(h, "raft"));
+	for (size_t i = 0; i < ARRAY_LEN(events); i++)
+		home_take_event(h, &events[i]);
 	assert_string_equal(h->lab[h->at].lab->id, "raft");
 	assert_int_equal(h->lab[h->at].points, 3);
 	assert_int_equal(h->lab[h->at].tried, 2);

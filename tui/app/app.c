@@ -248,6 +248,8 @@ static void follow_lesson(struct app *a)
 		a->dirty = true;
 	}
 	a->dirty |= lesson_tick(d);
+	if (lesson_is_shown(d))
+		study_prebuild(&d->lesson->study);
 }
 
 /* --- the loop --- */

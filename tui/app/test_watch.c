@@ -13,6 +13,7 @@ enum { RUN_EVERY_MS = 500 };
 int test_watch_start(struct test_watch *w, struct dash *d, char *const *words, struct err *e)
 {
 	d->view = VIEW_CLUSTER;
+	d->tested.n = 0;
 	return test_process_start(&w->process, (const char *const *)words, TEST_ALL, e);
 }
 
@@ -31,13 +32,22 @@ static bool has_failed(const char *path)
 	return failed;
 }
 
-static void read_report(struct test_watch *w, struct dash *d)
+static void list_result(struct dash *d, const struct test_event *event)
 {
-	struct style style = style_of(stdout);
-	d->tested = d->home;
-	if (!home_read_report(&d->tested, buf_as_slice(&w->process.output), &style))
-		d->tested.n = 0;
+	int lab = home_find(&d->home, event->lab);
+	if (lab < 0)
+		return;
+	if (!d->tested.n) {
+		d->tested = d->home;
+		home_begin_tests(&d->tested, lab);
+	}
+	home_take_event(&d->tested, event);
+}
+
+static void read_events(struct test_watch *w, struct dash *d)
+{
 	for (struct test_event event; test_process_event(&w->process, &event);) {
+		list_result(d, &event);
 		d->progress = (struct test_progress){ .done = event.done, .runs = event.runs };
 		if (event.kind == TEST_EVENT_RUNNING)
 			snprintf(d->progress.test, sizeof d->progress.test, "%s", event.test);
@@ -131,7 +141,7 @@ bool test_watch_tick(struct test_watch *w, struct dash *d)
 		return false;
 	bool changed = test_process_poll(&w->process);
 	if (changed)
-		read_report(w, d);
+		read_events(w, d);
 	if (!w->process.pid)
 		conclude(w, d);
 	else if (!is_in_use(d) && clock_ns() - w->sought_ns > RUN_EVERY_MS * NS_PER_MS)

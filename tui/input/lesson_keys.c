@@ -68,7 +68,7 @@ void lesson_key_step(struct dash *d, const char *arg)
 	if (!has_steps(d))
 		return;
 	bool is_due = l->due < 0 || l->steps.step[l->step].last == l->due;
-	lesson_turn_to_step(d, is_due ? l->step : l->steps.step[l->due].first);
+	lesson_turn_to_step(d, is_due ? l->step : l->reached);
 }
 
 /* From another page, it only turns to the step. */

@@ -100,70 +100,31 @@ void home_choose(struct home *h, int lab)
 	progress_close(p);
 }
 
-/* The first word of a text, which goes on behind it. */
-static struct slice word(struct slice *text)
+void home_begin_tests(struct home *h, int at)
 {
-	size_t space = 0, n;
-	while (space < text->n && text->s[space] == ' ')
-		space++;
-	for (n = space; n < text->n && text->s[n] != ' ' && text->s[n] != '\n'; n++)
-		;
-	struct slice found = { text->s + space, n - space };
-	*text = (struct slice){ text->s + n, text->n - n };
-	return found;
-}
-
-/* "  ok elect-one  one leader, and it stays  3 points" */
-static void read_line(struct home *h, struct slice line, const struct style *s)
-{
-	struct slice mark = word(&line), id = word(&line);
-	struct home_lab *lab = &h->lab[h->at];
-	for (int i = 0; i < h->tests; i++) {
-		struct home_test *t = &h->test[i];
-		if (t->passed || *t->verdict || !slice_is(id, t->test->id))
-			continue;
-		t->passed = slice_is(mark, s->pass);
-		if (!t->passed && !slice_is(mark, s->skip))
-			snprintf(t->verdict, sizeof t->verdict, "%s", slice_is(mark, s->fail) ? "FAIL" : "UNKNOWN");
-		lab->points += t->passed ? t->test->points : 0;
-		lab->earned += t->passed ? course_test_points(lab->lab, t->test) : 0;
-		lab->passed += t->passed;
-		lab->tried += t->passed || *t->verdict;
-	}
-}
-
-/* "raft: a log that a majority agrees on": none of its tests was tried yet. */
-static bool begin_lab(struct home *h, struct slice line)
-{
-	const char *colon = memchr(line.s, ':', line.n);
-	char id[64];
-	snprintf(id, sizeof id, "%.*s", colon ? (int)(colon - line.s) : 0, line.s);
-	int at = home_find(h, id);
-	if (at < 0)
-		return false;
 	struct home_lab *lab = &h->lab[h->at = at];
 	lab->points = 0;
 	lab->earned = 0;
 	lab->tried = lab->passed = h->tests = 0;
 	for (const struct test *t = lab->lab->tests; t->id && h->tests < HOME_TESTS; t++)
 		h->test[h->tests++] = (struct home_test){ .test = t };
-	return true;
 }
 
-bool home_read_report(struct home *h, struct slice report, const struct style *s)
+void home_take_event(struct home *h, const struct test_event *event)
 {
-	bool found = false;
-	while (report.n) {
-		const char *end = memchr(report.s, '\n', report.n);
-		struct slice line = { report.s, end ? (size_t)(end - report.s) : report.n };
-		if (line.n && *line.s != ' ')
-			found |= begin_lab(h, line);
-		else if (found && line.n > 2 && line.s[1] == ' ' && line.s[2] != ' ')
-			read_line(h, line, s);
-		line.n += end != NULL;
-		report = (struct slice){ report.s + line.n, report.n - line.n };
+	struct home_lab *lab = &h->lab[h->at];
+	bool has_failed = event->kind == TEST_EVENT_FAILED || event->kind == TEST_EVENT_LISTED_FAILED;
+	for (struct home_test *t = h->test; t < h->test + h->tests && event->kind != TEST_EVENT_RUNNING; t++) {
+		if (t->passed || *t->verdict || strcmp(event->test, t->test->id) != 0)
+			continue;
+		t->passed = event->kind == TEST_EVENT_PASSED;
+		if (!t->passed)
+			snprintf(t->verdict, sizeof t->verdict, "%s", has_failed ? "FAIL" : "UNKNOWN");
+		lab->points += t->passed ? t->test->points : 0;
+		lab->earned += t->passed ? course_test_points(lab->lab, t->test) : 0;
+		lab->passed += t->passed;
+		lab->tried++;
 	}
-	return found;
 }
 
 const struct part *home_part(const struct home *h)

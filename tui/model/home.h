@@ -6,6 +6,7 @@
 #include "next_commands.h"
 #include "standing.h"
 #include "style.h"
+#include "test_events.h"
 
 enum { HOME_LABS = 96, HOME_TESTS = 64 };
 
@@ -49,9 +50,9 @@ struct home {
 void home_read(struct home *);
 /* Chooses a lab, and reads its tests. */
 void home_choose(struct home *, int lab);
-/* Chooses the last lab of a report that `dlab test` writes, and takes its tests from there: what has no line yet was
- * not tried. The style is that of the marks. False, and no change, where no lab has begun. */
-bool home_read_report(struct home *, struct slice report, const struct style *);
+/* Chooses a lab, with none of its tests tried. Their results then come from the events of `dlab test`. */
+void home_begin_tests(struct home *, int lab);
+void home_take_event(struct home *, const struct test_event *);
 /* The part of the chosen lab that is to be done now; NULL: its first, or none. */
 const struct part *home_part(const struct home *);
 /* The lab that has the selected one's position in a stage so many stages further on. */

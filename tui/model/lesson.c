@@ -99,7 +99,7 @@ static void read_lesson(struct dash *d)
 	lesson_list_checks(l);
 	if (l->step < l->steps.n && l->due < l->steps.n)
 		return;
-	l->step = 0; /* challenge mode has removed the steps */
+	l->step = l->reached = 0; /* challenge mode has removed the steps */
 	l->due = l->achieved = -1;
 	l->tab = l->tab == PAGE_STEP ? PAGE_PART : l->tab;
 	l->page = l->page == PAGE_STEP ? PAGE_PART : l->page;
@@ -120,18 +120,6 @@ static void recall_failure(struct lesson *l, const struct latest_failure *f)
 	store_close(run);
 }
 
-/* The learner may have gone on within the due group, so the step changes only with the group. */
-static void find_due_step(struct lesson *l)
-{
-	const struct lesson_check *next = lesson_next_check(l);
-	int due = next ? next->step : -1;
-	if (due >= 0 && due != l->due)
-		l->step = l->steps.step[due].first;
-	else if (!next && l->due >= 0)
-		l->step = l->steps.n - 1;
-	l->due = due;
-}
-
 static void begin_part(struct dash *d)
 {
 	struct lesson *l = d->lesson;
@@ -141,7 +129,7 @@ static void begin_part(struct dash *d)
 	l->lab = l->study.lab;
 	l->part = l->study.part;
 	l->revealed = 0;
-	l->step = 0;
+	l->step = l->reached = 0;
 	l->due = l->achieved = -1;
 	d->guide_unfolded = false;
 	l->cluster.state = OWN_CLUSTER_OFF;
@@ -151,7 +139,7 @@ static void begin_part(struct dash *d)
 	home_choose(&d->home, lab);
 	recall_failure(l, &d->home.failure);
 	read_lesson(d);
-	find_due_step(l);
+	lesson_advance(l);
 	lesson_turn_to(d, PAGE_PART);
 	experiment_done(&l->experiment);
 	if (experiment_read(&l->experiment, l->lab, part, &e) != 0)
@@ -194,27 +182,39 @@ static bool due_step_needs_code(const struct lesson *l)
 	return step->first < l->due || !memmem(step->text.s, step->text.n, phrase, strlen(phrase));
 }
 
-/* A save that completes the due steps fails the next test, whose code is not written yet. So it leads to the next
- * step, and not to that verdict. */
+/* A save that completes a step fails a test whose code is not written yet. So it leads to the next step, and not to
+ * that verdict, unless the verdict cites a rule of the steps just written. */
+static bool failure_is_expected(const struct lesson *l)
+{
+	if (l->study.state != STUDY_FAILED || l->achieved < 0 || l->due < 0 || lesson_needs_repair(l))
+		return false;
+	for (const struct lesson_check *c = l->checks; c < l->checks + l->checks_n; c++)
+		if (c->step >= l->achieved && c->step < l->due && lesson_check_result(l, c) == RESULT_FAILED)
+			return false;
+	return due_step_needs_code(l);
+}
+
+/* It is called again after the diagnosis, which may find a mistake in the code. */
 static void show_outcome(struct dash *d)
 {
 	struct lesson *l = d->lesson;
 	const struct study *s = &l->study;
-	int was_due = l->due;
 	if (s->state != STUDY_BROKEN)
 		set_failure(l, s->state == STUDY_FAILED ? s->active->test : NULL, json_incref(s->verdict));
 	if (l->outcome_shown && (l->achieved < 0 || !lesson_needs_repair(l)))
 		return;
+	if (l->outcome_shown) {
+		l->due = l->due_before;
+		l->step = l->reached = l->achieved;
+	}
 	l->outcome_shown = true;
-	bool is_sound = s->state == STUDY_PASSED || (s->state == STUDY_FAILED && !lesson_needs_repair(l));
-	if (is_sound)
-		find_due_step(l);
-	bool is_next = is_sound && was_due >= 0 && l->due > was_due && l->steps.step[l->due].first == was_due + 1;
-	l->achieved = is_next && lesson_failure_concerns_step(l) && due_step_needs_code(l) ? was_due : -1;
-	if (l->achieved >= 0)
+	lesson_advance(l);
+	if (failure_is_expected(l)) {
 		lesson_turn_to_step(d, l->step);
-	else
-		turn_to_result(d);
+		return;
+	}
+	l->achieved = s->state == STUDY_PASSED ? l->achieved : -1;
+	turn_to_result(d);
 }
 
 /* The round's run opens behind the lesson, so that the keys 1 to 8 show it. */

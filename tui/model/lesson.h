@@ -24,7 +24,6 @@ struct lesson_check {
 	const struct study_test *test;
 	int mark;      /* its index in the test; -1: the test itself */
 	int step;      /* the last one of its group; -1: the part has no steps */
-	bool is_named; /* by that group */
 };
 
 struct lesson {
@@ -50,7 +49,9 @@ struct lesson {
 	int checks_n;
 	int step;               /* the one on its page */
 	int due;                /* the last step of the group that the learner is working on; -1: none is left */
-	int achieved;           /* the same of the group that the last round completed; -1: none */
+	int reached;            /* the step of that group to which the saves have led */
+	int achieved;           /* the first of the steps that the last round left behind; -1: none */
+	int due_before;         /* `due` before that round */
 	const struct test *failed; /* the lab's latest failure, perhaps from before the screen was opened; or NULL */
 	json_t *verdict;        /* owned; of that failure; or NULL */
 
@@ -87,13 +88,15 @@ void lesson_follow_tests(struct dash *);
 /* After `steps` has changed. */
 void lesson_list_checks(struct lesson *);
 enum study_result lesson_check_result(const struct lesson *, const struct lesson_check *);
-/* The check that has failed, or else the part's first that is not green; or NULL. */
-const struct lesson_check *lesson_next_check(const struct lesson *);
+/* The part's first check that is still open, among those of this step and later ones; or NULL. */
+const struct lesson_check *lesson_next_check(const struct lesson *, int step);
 bool lesson_step_is_done(const struct lesson *, int step);
 /* Whether the failure is a mistake in the code, such as a crash, which must be fixed before any step. */
 bool lesson_needs_repair(const struct lesson *);
-/* Whether the failure is of a test that the due steps have yet to make pass, and no other cause is known. */
-bool lesson_failure_concerns_step(const struct lesson *);
+/* Whether the failed test belongs to an earlier part, or to a step before the due ones. */
+bool lesson_has_regressed(const struct lesson *);
+/* After a round: updates `due`, `reached`, `achieved` and `step`. It never leads back to a finished step. */
+void lesson_advance(struct lesson *);
 /* Before the first round: whether the learner left this part with a failure. */
 bool lesson_has_earlier_failure(const struct lesson *);
 /* The rule that the failure cites; 0: none. */

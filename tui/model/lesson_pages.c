@@ -59,14 +59,31 @@ static void print_step_text(struct buf *b, const struct lesson *l, const struct 
 		b->n--;
 }
 
+/* The last green check of the steps that the round left behind; or NULL. */
+static const struct lesson_check *last_achievement(const struct lesson *l)
+{
+	const struct lesson_check *last = NULL;
+	for (const struct lesson_check *c = l->checks; c < l->checks + l->checks_n; c++)
+		if (c->step >= l->achieved && c->step < l->step && lesson_check_result(l, c) == RESULT_PASSED)
+			last = c;
+	return last;
+}
+
+/* It says only what the run showed, since a later test may still find a mistake in these steps. */
 static void print_achievement(struct buf *b, const struct lesson *l, const struct style *s)
 {
-	int first = l->steps.step[l->achieved].first + 1, last = l->achieved + 1;
-	if (first == last)
-		study_print_line(b, s, s->green, "%s Step %d works. Here is the next one.", s->pass, last);
+	const struct lesson_check *c = last_achievement(l);
+	int next = l->step + 1;
+	if (!c)
+		study_print_line(b, s, s->bold, "Step %d has no test of its own. Here is step %d (Left goes back).", next - 1,
+			next);
+	else if (c->mark >= 0)
+		study_print_line(b, s, s->green, "%s Seen: %s. Here is step %d.", s->pass, c->test->test->marks[c->mark].title,
+			next);
 	else
-		study_print_line(b, s, s->green, "%s Steps %d %s %d work. Here is the next one.", s->pass, first,
-			last == first + 1 ? "and" : "to", last);
+		study_print_line(b, s, s->green, "%s The tests up to step %d pass. Here is step %d.", s->pass, next - 1, next);
+	if (l->step > l->achieved + 1)
+		study_print_line(b, s, "", "If you have not written step %d yet, go back to it with Left.", l->achieved + 2);
 	buf_char(b, '\n');
 }
 
@@ -103,8 +120,10 @@ void lesson_print_step(struct buf *b, const struct dash *d, const struct style *
 	const struct lesson *l = d->lesson;
 	struct buf text = BUF_EMPTY, action = BUF_EMPTY, goals = BUF_EMPTY;
 	print_step_text(&text, l, s);
-	if (l->achieved >= 0 && l->step == l->achieved + 1 && lesson_count_lines(&text) + 2 <= rows)
+	if (l->achieved >= 0 && l->due >= 0 && l->step == l->reached)
 		print_achievement(b, l, s);
+	if (lesson_count_lines(b) + lesson_count_lines(&text) > rows)
+		b->n = 0;
 	buf_slice(b, buf_as_slice(&text));
 	buf_done(&text);
 	print_next_action(&action, l, s);
@@ -115,29 +134,39 @@ void lesson_print_step(struct buf *b, const struct dash *d, const struct style *
 
 /* --- the result --- */
 
-/* The step, if it has to do with the failure and fits; or else its key. */
+static void print_place(struct buf *b, const struct lesson *l, int step, const struct style *s)
+{
+	const struct lesson_check *next = lesson_next_check(l, l->due);
+	study_print_line(b, s, s->bold, "You are on step %d of %d (press w).%s", step + 1, l->steps.n,
+		lesson_has_regressed(l) ? " This test belongs to an earlier step." : "");
+	if (!next || lesson_has_regressed(l))
+		return;
+	if (step < l->due)
+		study_print_line(b, s, s->dim, "This test also needs the steps up to %d.", l->due + 1);
+	else if (next->mark >= 0 && lesson_check_result(l, next) == RESULT_NONE)
+		study_print_line(b, s, "", "Not confirmed yet: %s. If your design differs, go on to the next step.",
+			next->test->test->marks[next->mark].title);
+	else if (l->steps.step[step].first < step)
+		study_print_line(b, s, s->dim, "The cause can be in any step from %d on.", l->steps.step[step].first + 1);
+}
+
+/* The learner's step, the keys, and the step's text, as far as they fit. */
 static void print_follow_ups(struct buf *b, const struct lesson *l, const struct style *s, int rows)
 {
-	struct buf keys = BUF_EMPTY, step = BUF_EMPTY;
-	bool concerns_step = lesson_failure_concerns_step(l);
-	int first = concerns_step ? l->steps.step[l->due].first : 0;
-	if (concerns_step && first == l->due && l->step == l->due) { /* of several steps, any may be at fault */
-		study_print_line(&step, s, s->dim, "You are on step %d of %d:", l->step + 1, l->steps.n);
-		print_step_text(&step, l, s);
+	struct buf place = BUF_EMPTY, keys = BUF_EMPTY, text = BUF_EMPTY;
+	if (l->due >= 0 && !lesson_needs_repair(l)) {
+		int step = l->steps.step[l->step].last == l->due ? l->step : l->reached;
+		print_place(&place, l, step, s);
+		if (step == l->step)
+			print_step_text(&text, l, s);
 	}
-	int step_rows = step.n ? lesson_count_lines(&step) + 1 : 0;
-	step_rows = lesson_count_lines(b) + step_rows <= rows ? step_rows : 0;
 	if (l->study.state == STUDY_FAILED)
 		study_print_mistake(&keys, &l->study, s);
 	if (lesson_cited_rule(l))
 		study_print_line(&keys, s, s->dim, "Press r to read rule %d.", lesson_cited_rule(l));
-	if (concerns_step && first < l->due)
-		study_print_line(&keys, s, s->dim, "Press w for steps %d to %d, which lead to this test.", first + 1,
-			l->due + 1);
-	else if (concerns_step && !step_rows)
-		study_print_line(&keys, s, s->dim, "Press w for step %d, which leads to this test.", first + 1);
-	add_if_it_fits(b, &keys, rows - step_rows);
-	add_if_it_fits(b, &step, rows);
+	add_if_it_fits(b, &keys, rows - (place.n ? lesson_count_lines(&place) + 1 : 0));
+	bool has_place = add_if_it_fits(b, &place, rows);
+	add_if_it_fits(b, &text, has_place ? rows : 0);
 }
 
 static void print_earlier_failure(struct buf *b, const struct lesson *l, const struct style *s, bool is_full)
@@ -182,6 +211,8 @@ void lesson_print_result(struct buf *b, const struct dash *d, const struct style
 		buf_char(b, '\n');
 	}
 	print_outcome(b, l, s, DETAIL_BRIEF);
+	if (state == STUDY_PASSED && l->achieved >= 0 && l->reached > l->achieved)
+		study_print_line(b, s, "", "If you have not done step %d yet, press w first.", l->reached + 1);
 	offer_use(b, l, s);
 	if (state == STUDY_PASSED) {
 		print_invitation(b, l, s);

@@ -1,6 +1,7 @@
 /* lesson_progress.c - which of a part's tests and marks are green, and what that says about its steps. */
 #include "advice.h"
 #include "code_findings.h"
+#include "compare.h"
 #include "lesson.h"
 #include "mark.h"
 #include "phase_log.h"
@@ -9,9 +10,9 @@ static void add_check(struct lesson *l, const struct study_test *t, int mark)
 {
 	const struct part *part = l->study.parts[l->study.part];
 	bool has_own_steps = part && l->steps.n;
-	int step = lesson_steps_naming(&l->steps, t->test, mark < 0 ? NULL : t->test->marks[mark].id);
+	int step = lesson_steps_naming(&l->steps, t->test, mark < 0 ? NULL : &t->test->marks[mark]);
 	l->checks = xrealloc(l->checks, (size_t)(l->checks_n + 1) * sizeof *l->checks);
-	l->checks[l->checks_n++] = (struct lesson_check){ .test = t, .mark = mark, .is_named = step >= 0,
+	l->checks[l->checks_n++] = (struct lesson_check){ .test = t, .mark = mark,
 		.step = step < 0 && has_own_steps ? l->steps.n - 1 : step };
 }
 
@@ -30,23 +31,35 @@ void lesson_list_checks(struct lesson *l)
 
 enum study_result lesson_check_result(const struct lesson *l, const struct lesson_check *c)
 {
-	if (c->mark < 0 || c->test->result == RESULT_PASSED)
+	if (c->mark < 0)
 		return c->test->result;
-	bool is_reached = c->test->test == l->failed && (size_t)c->mark < phase_log_marks_done(l->verdict);
-	return is_reached ? RESULT_PASSED : RESULT_NONE;
+	if (mark_has_rule(&c->test->test->marks[c->mark], lesson_cited_rule(l)))
+		return RESULT_FAILED;
+	const json_t *marks = c->test->test == l->failed ? json_get(l->verdict, "marks") : NULL;
+	bool is_seen = json_is_true(json_get(json_array_get(marks, (size_t)c->mark), "reached"));
+	return is_seen || c->test->result == RESULT_PASSED ? RESULT_PASSED : RESULT_NONE;
 }
 
-const struct lesson_check *lesson_next_check(const struct lesson *l)
+/* After a crash, a mark counts only if it stands for a whole phase that went well. */
+static bool is_open(const struct lesson *l, const struct lesson_check *c)
 {
-	const struct test *open = study_open_test(&l->study);
+	if (c->test->result == RESULT_PASSED)
+		return false;
+	if (c->mark < 0 || c->test->test != l->failed)
+		return true;
+	const struct test_mark *marks = c->test->test->marks;
+	for (size_t i = (size_t)c->mark; i < phase_log_marks_done(l->verdict) && marks[i].id; i++)
+		if (marks[i].after || !lesson_needs_repair(l))
+			return false;
+	return true;
+}
+
+const struct lesson_check *lesson_next_check(const struct lesson *l, int step)
+{
 	const struct lesson_check *first = NULL;
-	for (const struct lesson_check *c = l->checks; c < l->checks + l->checks_n; c++) {
-		if (lesson_check_result(l, c) == RESULT_PASSED)
-			continue;
-		if (c->test->test == open)
-			return c;
-		first = first ? first : c;
-	}
+	for (const struct lesson_check *c = l->checks; c < l->checks + l->checks_n; c++)
+		if (c->step >= step && (!first || c->step < first->step) && is_open(l, c))
+			first = c;
 	return first;
 }
 
@@ -61,7 +74,7 @@ bool lesson_step_is_done(const struct lesson *l, int step)
 			return false;
 		is_checked = true;
 	}
-	return is_checked || !lesson_next_check(l);
+	return is_checked || !lesson_next_check(l, -1);
 }
 
 bool lesson_has_earlier_failure(const struct lesson *l)
@@ -79,19 +92,45 @@ int lesson_cited_rule(const struct lesson *l)
 bool lesson_needs_repair(const struct lesson *l)
 {
 	const json_t *explanation = json_get(l->verdict, "explanation");
-	const char *rule = json_get_string(l->verdict, "rule", "");
 	struct code_finding finding;
 	bool has_place = json_array_size(json_get(l->verdict, "places")) > 0;
-	bool start_failed = !strcmp(rule, "a node answers init") || !strcmp(rule, "a node accepts connections");
-	if (start_failed)
+	if (json_is_true(json_get(json_get(explanation, "finding"), "start_failed")))
 		return has_place || !lesson_cited_rule(l);
 	return json_is_true(json_get(explanation, "crash")) || advice_basis_of(explanation) >= ADVICE_DROP ||
 		(code_findings_at(explanation, 0, &finding) && strcmp(finding.label, CODE_ERROR) == 0);
 }
 
-bool lesson_failure_concerns_step(const struct lesson *l)
+bool lesson_has_regressed(const struct lesson *l)
 {
-	const struct lesson_check *c = lesson_next_check(l);
-	return c && c->is_named && c->test->test == l->failed && c->test->test->storms <= 1 && !c->test->ever_passed &&
-		!lesson_needs_repair(l);
+	for (const struct lesson_check *c = l->checks; c < l->checks + l->checks_n; c++)
+		if (c->mark < 0 && c->test->test == l->failed)
+			return c->step < l->due;
+	return l->failed != NULL;
+}
+
+/* No run can show that a step before the end of its group is written, so a save stands for it. A learner who has
+ * turned back to such a step is still working on it. */
+static bool save_ends_step(const struct lesson *l)
+{
+	return l->study.after_save && l->step >= l->reached && l->step < l->due && !lesson_needs_repair(l);
+}
+
+void lesson_advance(struct lesson *l)
+{
+	l->due_before = l->due;
+	l->achieved = -1;
+	if (l->study.state == STUDY_BROKEN || (l->due >= 0 && lesson_has_regressed(l)))
+		return;
+	const struct lesson_check *next = lesson_next_check(l, int_max(l->due, 0));
+	int due = next ? next->step : -1;
+	if (due == l->due && !save_ends_step(l))
+		return;
+	if (l->due >= 0)
+		l->achieved = int_min(int_max(l->step, l->reached), l->due);
+	if (due >= 0 && due != l->due)
+		l->step = l->steps.step[due].first;
+	else
+		l->step = int_min(l->achieved + 1, l->steps.n - 1);
+	l->reached = l->step;
+	l->due = due;
 }

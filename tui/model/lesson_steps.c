@@ -41,24 +41,45 @@ static bool names(struct slice text, const char *id)
 	return found;
 }
 
-static bool names_test_or_mark(struct slice text, const struct test *t)
-{
-	char *mark = xasprintf("`%s/", t->id);
-	bool found = contains(text, mark) || names(text, t->id);
-	free(mark);
-	return found;
-}
-
-static bool ends_group(struct slice step, const struct lab *lab, const struct part *part)
+static bool promises(struct slice step, const char *id)
 {
 	while (step.n) {
 		const char *dot = memchr(step.s, '.', step.n);
 		struct slice sentence = { step.s, dot ? (size_t)(dot - step.s) + 1 : step.n };
 		step = (struct slice){ step.s + sentence.n, step.n - sentence.n };
-		if (contains(sentence, " fail") || contains(sentence, " already"))
+		if (names(sentence, id) && !contains(sentence, " fail") && !contains(sentence, " already"))
+			return true;
+	}
+	return false;
+}
+
+static int first_step_that(const struct lesson_steps *steps, bool (*says)(struct slice, const char *), const char *id)
+{
+	for (int i = 0; i < steps->n; i++)
+		if (says(steps->step[i].text, id))
+			return i;
+	return -1;
+}
+
+static int step_of_mark(const struct lesson_steps *steps, const struct test *t, const struct test_mark *mark)
+{
+	char *id = xasprintf("%s/%s", t->id, mark->id);
+	int found = first_step_that(steps, names, id);
+	free(id);
+	for (int i = 0; i < steps->n && found < 0 && mark->step; i++)
+		found = slice_is(steps->step[i].title, mark->step) ? i : -1;
+	return found;
+}
+
+static bool ends_group(const struct lesson_steps *steps, int step, const struct lab *lab, const struct part *part)
+{
+	for (const struct test *t = NULL; (t = catalogue_next_test(lab, t));) {
+		if (catalogue_part(t) != part)
 			continue;
-		for (const struct test *t = NULL; (t = catalogue_next_test(lab, t));)
-			if (catalogue_part(t) == part && names_test_or_mark(sentence, t))
+		if (promises(steps->step[step].text, t->id))
+			return true;
+		for (const struct test_mark *mark = t->marks; mark && mark->id; mark++)
+			if (step_of_mark(steps, t, mark) == step)
 				return true;
 	}
 	return false;
@@ -96,7 +117,7 @@ void lesson_steps_read(struct lesson_steps *out, struct slice lesson, const stru
 	split_steps(&all, section.n ? section : lesson);
 	out->n = 0;
 	for (int i = 0, first = 0; i < all.n; i++) {
-		bool ends = ends_group(all.step[i].text, lab, part);
+		bool ends = ends_group(&all, i, lab, part);
 		if (!section.n && !ends)
 			continue;
 		out->step[out->n] = all.step[i];
@@ -108,12 +129,10 @@ void lesson_steps_read(struct lesson_steps *out, struct slice lesson, const stru
 	}
 }
 
-int lesson_steps_naming(const struct lesson_steps *steps, const struct test *t, const char *mark)
+int lesson_steps_naming(const struct lesson_steps *steps, const struct test *t, const struct test_mark *mark)
 {
-	char *id = mark ? xasprintf("%s/%s", t->id, mark) : xstrdup(t->id);
-	int found = -1;
-	for (int i = 0; i < steps->n && found < 0; i++)
-		found = names(steps->step[i].text, id) ? steps->step[i].last : -1;
-	free(id);
-	return found;
+	int found = mark ? step_of_mark(steps, t, mark) : first_step_that(steps, promises, t->id);
+	if (found < 0 && !mark)
+		found = first_step_that(steps, names, t->id);
+	return found < 0 ? -1 : steps->step[found].last;
 }

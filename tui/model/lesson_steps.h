@@ -1,11 +1,11 @@
 /* lesson_steps.h - a part's steps, and which of them make a test pass.
  *
- * The steps form groups. A group ends with a step that names a test or a mark (mark.h), unless that sentence says that
- * the test fails or already passes. A test belongs to the first group that names it, or else to the last. */
+ * The steps form groups. A group ends with a step that has a mark (mark.h) or names a test, unless that sentence says
+ * that the test fails or already passes. Such a sentence decides a test's group only if no other names the test. */
 #ifndef DLAB_LESSON_STEPS_H
 #define DLAB_LESSON_STEPS_H
 
-#include "lab.h"
+#include "mark.h"
 
 enum { LESSON_STEPS_MAX = 40 };
 
@@ -23,7 +23,7 @@ struct lesson_steps {
 
 /* The tests that belong to no part (NULL), or to a part without a section, get the steps of any part that name them. */
 void lesson_steps_read(struct lesson_steps *, struct slice lesson, const struct lab *, const struct part *);
-/* The last step of the first group that names the test, or its mark unless that is NULL; -1 if none does. */
-int lesson_steps_naming(const struct lesson_steps *, const struct test *, const char *mark);
+/* The last step of the test's group, or of its mark's unless that is NULL; -1 if the lesson does not say. */
+int lesson_steps_naming(const struct lesson_steps *, const struct test *, const struct test_mark *);
 
 #endif

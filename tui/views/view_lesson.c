@@ -99,6 +99,16 @@ static enum study_result result_of_part(const struct study *s, int part)
 	return RESULT_PASSED;
 }
 
+/* A later test can still find a mistake in a step, so it gets its tick only when the part passes. */
+static int draw_step_sign(const struct lesson *l, struct grid *g, int x, int y, int step)
+{
+	enum study_result part = result_of_part(&l->study, l->study.part);
+	if (part == RESULT_PASSED || !lesson_step_is_done(l, step))
+		return draw_sign(g, x, y, part);
+	grid_put(g, x, y, LOOK_PLAIN, grid_glyph(g, GLYPH_DOT));
+	return x + 1;
+}
+
 /* Returns the next row. */
 static int draw_steps(const struct lesson *l, struct grid *g, struct rect r, int y)
 {
@@ -108,7 +118,7 @@ static int draw_steps(const struct lesson *l, struct grid *g, struct rect r, int
 		buf_printf(&name, "%d. ", i + 1);
 		for (size_t k = 0; k < title.n; k++)
 			buf_add(&name, title.s + k, title.s[k] != '`');
-		int x = draw_sign(g, r.x + 2, y, lesson_step_is_done(l, i) ? RESULT_PASSED : RESULT_NONE) + 1;
+		int x = draw_step_sign(l, g, r.x + 2, y, i) + 1;
 		if (i == l->step && l->due >= 0)
 			grid_put(g, r.x, y, LOOK_BOLD, grid_glyph(g, GLYPH_CURSOR));
 		overflow_text(g, x, y, r.x + r.w - x, i == l->step && l->due >= 0 ? LOOK_BOLD : LOOK_PLAIN, buf_cstr(&name));

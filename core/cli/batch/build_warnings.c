@@ -154,13 +154,30 @@ static bool builds_with(const json_t *entry, size_t index, const char *word)
 	return slice_is(slice_of(json_string_value(json_array_get(json_get(entry, "build"), index))), word);
 }
 
-/* The package is the last word of `go build`. Go caches the answer, but not in a sandbox. */
-static void run_go_vet(const struct run_spec *spec, const json_t *entry, struct buf *messages)
+#define GO_VET "go", "vet", "-composites=false"
+
+/* The last word of `go build`; NULL if that is not a package of the workspace. */
+static const char *go_package(const json_t *entry)
 {
 	const json_t *build = json_get(entry, "build");
 	const char *package = json_string_value(json_array_get(build, json_array_size(build) - 1));
-	const char *const argv[] = { "timeout", "-k", "2", "20", "go", "vet", "-composites=false", package, NULL };
-	if (starts_with(package, "."))
+	return builds_with(entry, 0, "go") && starts_with(package, ".") ? package : NULL;
+}
+
+void build_warnings_prepare(const struct workspace *w, const char *lab, run_command *run)
+{
+	const char *package = go_package(json_get(json_get(w->doc, "labs"), lab));
+	const char *const argv[] = { GO_VET, package, NULL };
+	if (package)
+		run(NULL, w->root, (char *const *)(uintptr_t)argv, &(struct err){ "" });
+}
+
+/* Go caches the answer, but not in a sandbox. */
+static void run_go_vet(const struct run_spec *spec, const json_t *entry, struct buf *messages)
+{
+	const char *package = go_package(entry);
+	const char *const argv[] = { "timeout", "-k", "2", "20", GO_VET, package, NULL };
+	if (package)
 		isolated_tool_run(spec, (char *const *)(uintptr_t)argv, KEPT_MAX, messages);
 }
 

@@ -30,17 +30,17 @@ void test_events_send(struct test_event event)
 	if (events_fd < 0)
 		return;
 	fflush(stdout);
-	dprintf(events_fd, "%c %s %zu %zu %s\n", (char)event.kind, event.test, event.done, event.runs,
+	dprintf(events_fd, "%c %s %s %zu %zu %s\n", (char)event.kind, event.lab, event.test, event.done, event.runs,
 		event.file ? event.file : "");
 }
 
 bool test_event_parse(char *line, struct test_event *event)
 {
-	const char *kind = strsep(&line, " "), *test = strsep(&line, " ");
+	const char *kind = strsep(&line, " "), *lab = strsep(&line, " "), *test = strsep(&line, " ");
 	const char *done = strsep(&line, " "), *runs = strsep(&line, " ");
 	if (!line)
 		return false;
-	*event = (struct test_event){ .kind = (enum test_event_kind)kind[0], .test = test,
+	*event = (struct test_event){ .kind = (enum test_event_kind)kind[0], .lab = lab, .test = test,
 		.done = strtoul(done, NULL, 10), .runs = strtoul(runs, NULL, 10), .file = line };
 	return true;
 }

@@ -1,7 +1,7 @@
 /* test_events.h - how `dlab test` reports its progress to the dlab process that started it.
  *
  * The parent sets a variable to a mode and an open descriptor, as in "q7". Each event is a line:
- * "KIND TEST DONE RUNS FILE". */
+ * "KIND LAB TEST DONE RUNS FILE". */
 #ifndef DLAB_TEST_EVENTS_H
 #define DLAB_TEST_EVENTS_H
 
@@ -15,18 +15,21 @@ enum test_mode {
 	TEST_ALL = 'a',
 	TEST_QUICK = 'q',    /* a randomized fault test runs only QUICK_STORMS seeds, which earn its points */
 	TEST_FINISHED = 'f', /* likewise, in a finished lab: a safety violation takes no points away */
+	TEST_PREBUILD = 'b', /* no test runs (prebuild.h) */
 };
 
 enum test_event_kind {
 	TEST_EVENT_RUNNING = 'r',
 	TEST_EVENT_PASSED = 'p',
+	TEST_EVENT_LISTED_FAILED = 'F', /* sent with its line in the list of tests, long before its verdict */
+	TEST_EVENT_LISTED_UNKNOWN = 'N', /* likewise */
 	TEST_EVENT_FAILED = 'f', /* sent once its verdict is in the output; with -x, also before the reruns */
 	TEST_EVENT_NO_VERDICT = 'n', /* likewise */
 };
 
 struct test_event {
 	enum test_event_kind kind;
-	const char *test;
+	const char *lab, *test;
 	size_t done, runs;
 	const char *file; /* of the failed run, or else of the latest, if that was kept; NULL or "": none */
 };

@@ -48,7 +48,8 @@ json_t *mark_list(const struct test *t)
 {
 	json_t *list = json_array();
 	for (const struct test_mark *mark = t->marks; mark && mark->id; mark++)
-		json_array_append_new(list, json_pack("{s:s, s:s, s:s}", "id", mark->id, "title", mark->title, "kind", "mark"));
+		json_array_append_new(list, json_pack("{s:s, s:s, s:s, s:s*}", "id", mark->id, "title", mark->title,
+			"kind", "mark", "step", mark->step));
 	return list;
 }
 

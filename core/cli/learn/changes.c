@@ -44,7 +44,8 @@ static bool ends_in(const char *name, const char *end)
 static bool is_left_out(const char *name, bool folder)
 {
 	static const char *const folders[] = { "bin", "build", "target", "node_modules", "__pycache__", "venv" };
-	static const char *const ends[] = { "~", ".o", ".pyc", ".tmp", ".swp", "#", ".md", "dlab-screen.txt" };
+	static const char *const ends[] = { "~", ".o", ".pyc", ".tmp", ".swp", "#", ".md", "dlab-screen.txt",
+		"Cargo.lock" };
 	for (size_t i = 0; i < ARRAY_LEN(folders); i++)
 		if (folder && strcmp(name, folders[i]) == 0)
 			return true;

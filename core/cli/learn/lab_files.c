@@ -5,6 +5,7 @@
 #include "catalogue.h"
 #include "files.h"
 #include "language.h"
+#include "rebuild.h"
 
 bool is_source_file(const char *path)
 {
@@ -62,6 +63,19 @@ char *lab_main_file(const struct workspace *w, const struct lab *lab)
 	free(relative);
 	free(folder);
 	return path;
+}
+
+bool lab_awaits_first_build(const struct workspace *w, const struct lab *lab)
+{
+	const struct language *language = language_of(w);
+	const json_t *entry = json_get(json_get(w->doc, "labs"), lab->id);
+	const char *tool = json_string_value(json_array_get(json_get(entry, "build"), 0));
+	if (!tool || !language || !language->build[0] || strcmp(tool, language->build[0]) != 0 || !rebuild_product(entry))
+		return false;
+	char *product = xasprintf("%s/%s", w->root, rebuild_product(entry));
+	bool is_built = file_exists(product);
+	free(product);
+	return !is_built;
 }
 
 const struct lab *lab_of_file(const struct workspace *w, const char *path)

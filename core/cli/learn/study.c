@@ -193,6 +193,7 @@ int study_open(struct study *s, struct err *e)
 void study_close(struct study *s)
 {
 	test_process_done(&s->process);
+	test_process_done(&s->prebuild);
 	changes_close(s->changes);
 	json_decref(s->writes);
 	buf_done(&s->output);

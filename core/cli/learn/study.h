@@ -1,7 +1,7 @@
 /* study.h - the edit-and-test loop of the dashboard and of `dlab watch`: the current part, and what a save runs.
  *
  * A save starts a round, which stops at its first failure. Its steps are in enum study_step.
- * A round runs only the first storms (test_events.h), and nothing runs between rounds.
+ * A round runs only the first storms (test_events.h), and no test runs between rounds.
  * Only `dlab test` records results. Nothing here draws or reads keys. */
 #ifndef DLAB_STUDY_H
 #define DLAB_STUDY_H
@@ -79,6 +79,9 @@ struct study {
 	bool unseen_writes;         /* a process has run since all files were last compared */
 	json_t *writes;             /* owned; see study_saves.c */
 	bool saved_here;            /* the due round is for a file of this lab */
+	bool after_save;            /* so was the round that began last */
+	struct test_process prebuild;
+	const struct lab *prebuilt; /* the lab for which that was last considered */
 	struct err notice;          /* a warning to show, or "" */
 };
 
@@ -107,6 +110,8 @@ void study_run_full(struct study *);
 /* Goes to `next`, and runs it. Tests that have just passed do not run again. */
 void study_run_next(struct study *);
 void study_stop(struct study *);
+/* While the learner reads: starts the lab's first build (prebuild.h). A round ends that build before it begins. */
+void study_prebuild(struct study *);
 /* Call it when study_wait_ms has passed. True if there is something new to show. */
 bool study_tick(struct study *);
 int study_wait_ms(const struct study *);

@@ -4,6 +4,7 @@
 #include "build_messages.h"
 #include "cmd.h"
 #include "compare.h"
+#include "lab_files.h"
 #include "study.h"
 #include "verdict_places.h"
 #include "verdict_text.h"
@@ -43,6 +44,7 @@ void study_stop(struct study *s)
 
 void study_run(struct study *s)
 {
+	test_process_done(&s->prebuild);
 	if (s->state != STUDY_DUE)
 		study_stop(s);
 	s->state = STUDY_DUE;
@@ -153,10 +155,12 @@ static void continue_round(struct study *s)
 
 static void begin_round(struct study *s, bool full)
 {
+	test_process_done(&s->prebuild);
 	s->mode = full ? TEST_ALL : study_is_finished(s, s->lab) ? TEST_FINISHED : TEST_QUICK;
 	*s->notice.text = '\0';
 	s->state = STUDY_RUNNING;
 	s->step = STEP_FAILURES;
+	s->after_save = s->saved_here;
 	s->saved_here = false;
 	continue_round(s);
 }
@@ -230,7 +234,7 @@ static void take_event(struct study *s, struct study_test *t, const struct test_
 		s->failed_run = *event->file ? xstrdup(event->file) : NULL;
 		read_verdict(s);
 		end_round(s, STUDY_FAILED, EXIT_FAILED); /* the process goes on, to find its source lines and faults */
-	} else if (event->kind != TEST_EVENT_RUNNING && !s->one_seed) {
+	} else if (event->kind == TEST_EVENT_PASSED && !s->one_seed) {
 		t->result = RESULT_PASSED;
 		t->fresh = true;
 		offer_picture(s, t, event->file);
@@ -268,12 +272,22 @@ static bool round_is_due(const struct study *s)
 	return s->state == STUDY_DUE && clock_ns() >= s->due_ns;
 }
 
+void study_prebuild(struct study *s)
+{
+	if (s->state != STUDY_IDLE || s->prebuild.pid || s->prebuilt == s->lab)
+		return;
+	s->prebuilt = s->lab;
+	if (lab_awaits_first_build(&s->w, s->lab))
+		test_process_start(&s->prebuild, (const char *[]){ s->lab->id, NULL }, TEST_PREBUILD, &(struct err){ "" });
+}
+
 /* All files are compared before a round, in case one is still being written. They are also compared after each
  * process, so that a node's last write does not count as a save. */
 bool study_tick(struct study *s)
 {
 	bool busy = study_is_busy(s) || s->unseen_writes, was_due = round_is_due(s);
 	bool reported = test_process_poll(&s->process);
+	test_process_poll(&s->prebuild);
 	bool has_ended = s->unseen_writes && !s->process.pid;
 	bool saved = study_take_saves(s, busy, was_due || has_ended);
 	s->unseen_writes &= !has_ended;

@@ -20,6 +20,7 @@
 #include "node_choice.h"
 #include "out_of_memory.h"
 #include "relevance.h"
+#include "prebuild.h"
 #include "report.h"
 #include "road.h"
 #include "scenario_set.h"
@@ -373,17 +374,17 @@ static void open_progress(struct plan *p, const struct workspace *w)
 			break;
 }
 
-static void send_event(enum test_event_kind kind, const struct test_report *t)
+static void send_event(const struct plan *p, enum test_event_kind kind, const struct test_report *t)
 {
 	const struct job *shown = t->worst ? t->worst : t->last;
-	test_events_send((struct test_event){ .kind = kind, .test = t->test->id, .done = t->done,
+	test_events_send((struct test_event){ .kind = kind, .lab = p->lab->id, .test = t->test->id, .done = t->done,
 		.runs = t->n, .file = shown ? shown->store_path : NULL });
 }
 
-static void send_failure(const struct test_report *t)
+static void send_failure(const struct plan *p, const struct test_report *t)
 {
 	if (t->worst && t->worst->result.verdict != VERDICT_WORLD)
-		send_event(t->worst->result.verdict == VERDICT_FAIL ? TEST_EVENT_FAILED : TEST_EVENT_NO_VERDICT, t);
+		send_event(p, t->worst->result.verdict == VERDICT_FAIL ? TEST_EVENT_FAILED : TEST_EVENT_NO_VERDICT, t);
 }
 
 /* A save runs a part's tests whether or not their code is written. A directed test that has never passed must still
@@ -437,6 +438,9 @@ static void print_test_line(struct plan *p, const struct test_report *t)
 	fputs(text, stdout);
 	fflush(stdout);
 	free(text);
+	if (t->worst)
+		send_event(p, t->worst->result.verdict == VERDICT_FAIL ? TEST_EVENT_LISTED_FAILED :
+			TEST_EVENT_LISTED_UNKNOWN, t);
 }
 
 static void announce_test(struct plan *p, struct test_report *t)
@@ -446,9 +450,9 @@ static void announce_test(struct plan *p, struct test_report *t)
 	t->announced = true;
 	record_test(p, t);
 	if (test_report_passed(t))
-		send_event(TEST_EVENT_PASSED, t);
+		send_event(p, TEST_EVENT_PASSED, t);
 	else if (!p->recorded)
-		send_event(TEST_EVENT_RUNNING, t);
+		send_event(p, TEST_EVENT_RUNNING, t);
 }
 
 /* Lines come in the order of the table, also when the workers finish in another. */
@@ -459,7 +463,7 @@ static void print_ready_lines(struct plan *p)
 		print_test_line(p, &p->tests[p->line++]);
 	}
 	if (p->line < p->tests_n && !p->recorded)
-		send_event(TEST_EVENT_RUNNING, &p->tests[p->line]);
+		send_event(p, TEST_EVENT_RUNNING, &p->tests[p->line]);
 }
 
 static void warn_of_virtual_time(void *ctx, const char *text)
@@ -508,7 +512,7 @@ static bool job_ended(void *ctx, size_t i, struct job *j)
 	if (p->options->first_failure && t->worst) { /* the parent shows it at once, and may end this process */
 		record_test(p, t);
 		p->recorded = t;
-		send_failure(t);
+		send_failure(p, t);
 	}
 	t->enough = has_enough(p, t);
 	if (test_events_are_sent() && !p->recorded && is_finished(p, t) && test_report_passed(t))
@@ -671,7 +675,7 @@ static void print_verdicts(struct plan *p)
 		report_find_faults(stdout, &p->style, &p->report);
 	report_failures(stdout, &p->style, &p->report);
 	for (const struct test_report *t = p->tests; t < p->tests + p->tests_n; t++)
-		send_failure(t);
+		send_failure(p, t);
 	if (wants_faults(p->options) && !p->options->verbose)
 		report_find_faults(stdout, &p->style, &p->report);
 }
@@ -767,7 +771,7 @@ static int run_plan(struct plan *p, struct err *e)
 	if (p->style.terminal)
 		status_line_begin(p->style.width, !p->fabric->deterministic);
 	report_progress(stdout, &p->style, &p->report, &p->tests[0]);
-	send_event(TEST_EVENT_RUNNING, &p->tests[0]);
+	send_event(p, TEST_EVENT_RUNNING, &p->tests[0]);
 	const struct job_list all = { .n = p->runs_n, .ctx = p, .make = make_job, .needed = is_needed,
 		.conditional = is_further, .ended = job_ended, .warn = warn_of_virtual_time };
 	json_t *files = o->box ? NULL : working_folder_snapshot(p->cwd);
@@ -907,6 +911,8 @@ static int run(int argc, char **argv)
 	struct plan p = { .options = &o, .mode = mode, .style = style_of(stdout) };
 	rc = o.scenarios.n ? choose_scenarios(&words, &w, &o.scenarios, &p.lab) :
 		choose_lab(&cmd_test, &words, &w, &p.lab);
+	if (rc == 0 && mode == TEST_PREBUILD)
+		exit(prebuild_run(&w, p.lab->id));
 	if (rc == 0 && !words.after && workspace_need_program(&w, p.lab, &e) != 0)
 		rc = cmd_world(&e);
 	if (rc == 0)

@@ -555,6 +555,8 @@ static void fill_result(struct play *p)
 	explored_run_report(p);
 	if (r->verdict == VERDICT_FAIL) {
 		explain_failure(p);
+		if (r->start_failed)
+			json_object_set_new(json_get(r->explanation, "finding"), "start_failed", json_true());
 		marks_record(p);
 	}
 	r->real_ns = clock_ns() - p->real_began_ns;

@@ -1,0 +1,78 @@
+#include "prebuild.h"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdio.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "build_warnings.h"
+#include "node_choice.h"
+
+enum { NICENESS = 19, POLL_MS = 50, CLEANUP_MS = 3000 };
+
+/* Linux may schedule each session as a group, whose priority is separate from that of its processes. */
+static void exec_at_low_priority(const char *folder, char *const *argv, const sigset_t *mask)
+{
+	int group = setsid() < 0 ? -1 : open("/proc/self/autogroup", O_WRONLY | O_CLOEXEC);
+	if (group >= 0)
+		dprintf(group, "%d", NICENESS);
+	setpriority(PRIO_PROCESS, 0, NICENESS);
+	sigprocmask(SIG_SETMASK, mask, NULL);
+	if (chdir(folder) == 0)
+		execvp(argv[0], argv);
+	_exit(EXIT_WORLD);
+}
+
+/* On SIGINT, build tools delete their partial output. As the subreaper, we can wait for their children too. */
+static void interrupt(pid_t build)
+{
+	if (kill(-build, SIGINT) != 0) { /* it has not created its group yet */
+		kill(build, SIGKILL);
+		waitpid(build, NULL, 0);
+	}
+	for (int waited_ms = 0; waitpid(-build, NULL, WNOHANG) >= 0; waited_ms += POLL_MS) {
+		if (waited_ms >= CLEANUP_MS)
+			kill(-build, SIGKILL);
+		poll(NULL, 0, POLL_MS);
+	}
+}
+
+static int await_or_interrupt(pid_t build, const sigset_t *signals, struct err *e)
+{
+	int status = 0;
+	while (waitpid(build, &status, WNOHANG) == 0)
+		if (sigwaitinfo(signals, NULL) == SIGTERM) {
+			interrupt(build);
+			return err_set(e, "it was interrupted");
+		}
+	return status;
+}
+
+static int run_at_low_priority(const void *unused, const char *folder, char *const *argv, struct err *e)
+{
+	sigset_t signals, before;
+	(void)unused;
+	sigemptyset(&signals);
+	sigaddset(&signals, SIGTERM);
+	sigaddset(&signals, SIGCHLD);
+	sigprocmask(SIG_BLOCK, &signals, &before);
+	pid_t build = fork();
+	if (build == 0)
+		exec_at_low_priority(folder, argv, &before);
+	int status = build < 0 ? err_errno(e, "cannot start %s", argv[0]) : await_or_interrupt(build, &signals, e);
+	sigprocmask(SIG_SETMASK, &before, NULL);
+	return status;
+}
+
+int prebuild_run(const struct workspace *w, const char *lab)
+{
+	prctl(PR_SET_CHILD_SUBREAPER, 1);
+	int status = build_node(w, lab, run_at_low_priority);
+	if (status == 0)
+		build_warnings_prepare(w, lab, run_at_low_priority);
+	return status;
+}
