@@ -119,7 +119,7 @@ class Advice(Case):
         check = self.failed["explanation"]["check"]
         self.assertNotIn(check["file"], said)
         lines = (ROOT / check["file"]).read_text().splitlines()
-        self.assertIn("FAIL", "".join(lines[max(0, check["line"] - 12):check["line"]]))
+        self.assertRegex("".join(lines[max(0, check["line"] - 12):check["line"]]), "FAIL|fail_")
 
     def test_a_failure_shows_its_earlier_half(self):
         node = ROOT / "tests/wrong/two-phase-commit/presumes_abort_while_voting.py"

@@ -1,5 +1,5 @@
 # test: ap-newest  a write of the value that the node holds gets no new timestamp
-# next: the higher timestamp
+# next: compare the timestamps
 # rule: 10
 import pathlib
 import sys

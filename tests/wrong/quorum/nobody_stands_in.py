@@ -1,5 +1,5 @@
 # test: handoff-down  who is away is not replaced
-# next: n3 is still down
+# next: n3 was down
 # rule: 11
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/quorum/python"))

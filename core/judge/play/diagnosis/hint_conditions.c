@@ -10,7 +10,7 @@
 #include "suspects.h"
 
 enum { OPEN = '\001', CLOSE = '\002', CITE = '\003' };
-enum { CAUSES_BYTES_MAX = 190 }; /* three rows of a verdict */
+enum { CAUSES_BYTES_MAX = 250 }; /* four rows of a verdict */
 
 const char *hint_cite(struct play *p, uint64_t seq)
 {
