@@ -81,7 +81,8 @@ def the_storm_has_no_optional_part(terminal, work):
     terminal.start(work, [DLAB])
     terminal.wait("Lesson")
     terminal.press(":lesson mapreduce\r" + "]" * 5)
-    terminal.wait(lambda screen: screen.has(r"(?s)part storm.*The protocol on one page") and not screen.has("long tasks"))
+    screen = terminal.wait(r"(?s)part storm.*The protocol on one page")
+    assert not screen.has("long tasks"), screen.text
 
 
 def main():

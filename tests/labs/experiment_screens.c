@@ -22,7 +22,8 @@ static struct live_control control = { .dash = &dash, .presenter = &presenter };
 static void await_run(void)
 {
 	dash.playing = false;
-	while (control.live && (control.starting_since_ns || source_reached_ns(dash.source) < live_granted_ns(control.live))) {
+	while (control.live &&
+		(control.starting_since_ns || source_reached_ns(dash.source) < live_granted_ns(control.live))) {
 		usleep(POLL_US);
 		control_tick(&control, 0);
 	}

@@ -1,5 +1,6 @@
 /* view_experiment.c - an experiment's question, what its checks have measured, and its answer. */
 #include "compare.h"
+#include "failure_screen.h"
 #include "lesson.h"
 #include "text.h"
 
@@ -70,13 +71,16 @@ static void print_step(struct buf *b, const struct lesson *l, int step)
 	buf_printf(b, " makes the difference%s.", lacks_earlier ? ", once the earlier steps work" : "");
 }
 
-static void print_difference(struct buf *b, const struct lesson *l, const struct experiment_check *check)
+/* A node that passes the part's tests and has broken no rule may only be slower than the experiment allows. */
+static void print_difference(struct buf *b, const struct dash *d, const struct experiment_check *check)
 {
+	const struct lesson *l = d->lesson;
+	bool may_be_correct = (check->is_design || !lesson_next_check(l)) && !failure_violation(d);
 	if (l->cluster.result.is_altered) {
 		buf_str(b, "Your run differs, perhaps because you changed the experiment's commands or timing.");
 		return;
 	}
-	buf_str(b, check->is_design ? "Your run differs from the lesson's design, which is not the only correct one." :
+	buf_str(b, may_be_correct ? "Your run differs from the lesson's design, which is not the only correct one." :
 		"Your run differs from that of a finished node.");
 	print_step(b, l, check->step);
 }
@@ -90,7 +94,7 @@ static void draw_answer(struct dash *d, struct grid *g, struct rect *r)
 	bool is_confirmed = !difference && x->checks_n && result->checks == x->checks_n;
 	struct buf text = BUF_EMPTY;
 	if (difference) {
-		print_difference(&text, d->lesson, difference);
+		print_difference(&text, d, difference);
 		draw_paragraph(g, r, LOOK_BOLD, buf_as_slice(&text));
 		text.n = 0;
 	}
