@@ -12,13 +12,14 @@ import shlex
 import shutil
 import sys
 
-from course import run_all
+from course import RUN_LIMIT_S, run_all
 from engine import need, soak
 from harness import ROOT, dlab
 from lab import PROMPT, run_with_image
 from terminals import ContainerServer, shell
 
 sys.path.append(str(ROOT / "tests/lessons"))
+import terminal as pseudo_terminal
 from use_it_steps import follow, section_of
 
 CODE = re.compile(r"\n\n(?P<block>(?: {4}.*\n)+)|`(?P<span>[^`]+)`")
@@ -95,6 +96,7 @@ def follow_lesson(lab, folder):
 
 
 def main():
+    pseudo_terminal.WAIT_S = RUN_LIMIT_S  # one command may test a whole lab
     labs = sys.argv[1:] or [lab["id"] for lab in json.loads(dlab("list --json").stdout)["labs"] if not lab["elective"]]
     run_with_image([(lab, functools.partial(follow_lesson, lab)) for lab in labs], run_all, all_languages=False)
 
