@@ -224,6 +224,10 @@ def soak():
     yield make("lint, path analysis", "lint", minutes=90)
     yield make("docker", "test-docker", minutes=90)
     yield script("docker/course.py", name="the course container", minutes=120, alone=True, needs=("deps-docker",))
+    yield script("docker/main_path.py", name="the lessons in the course container", minutes=120, alone=True,
+                 needs=("deps-docker",))
+    yield script("docker/terminals.py", name="the course container's terminals", minutes=60, alone=True,
+                 needs=("deps-docker",))
     yield script("page/test_activities.py", "-f", "docker", name="activities on docker", minutes=30,
                  needs=("deps-docker",))
     yield script("docker/netem.py", "demo", minutes=60, alone=True, needs=("deps-docker",))
