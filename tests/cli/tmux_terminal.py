@@ -97,9 +97,9 @@ class Terminal:
         x, y, mouse = map(int, self.command("display -p '#{cursor_x} #{cursor_y} #{mouse_any_flag}'")[0].split())
         return Screen(self.command("capture-pane -pe"), x, y, mouse)
 
-    def wait(self, holds, what="a change"):
+    def wait(self, holds, what="a change", seconds=WAIT_S):
         """Until a function of the screen is true, or a pattern is on it. Returns that screen."""
-        deadline = time.monotonic() + WAIT_S
+        deadline = time.monotonic() + seconds
         while True:
             self.written.clear()
             screen = self.screen()

@@ -146,8 +146,8 @@ static void print_place(struct buf *b, const struct lesson *l, int step, const s
 	else if (next->mark >= 0 && lesson_check_result(l, next) == RESULT_NONE)
 		study_print_line(b, s, "", "Not confirmed yet: %s. If your design differs, go on to the next step.",
 			next->test->test->marks[next->mark].title);
-	else if (l->steps.step[step].first < step)
-		study_print_line(b, s, s->dim, "The cause can be in any step from %d on.", l->steps.step[step].first + 1);
+	else if (step > 0 && next->mark < 0)
+		study_print_line(b, s, s->dim, "If you have written it, the cause can also be in an earlier step.");
 }
 
 /* The learner's step, the keys, and the step's text, as far as they fit. */

@@ -12,7 +12,7 @@
 #include "build_warnings.h"
 #include "node_choice.h"
 
-enum { NICENESS = 19, POLL_MS = 50, CLEANUP_MS = 3000 };
+enum { NICENESS = 10, POLL_MS = 50, CLEANUP_MS = 3000 };
 
 /* Linux may schedule each session as a group, whose priority is separate from that of its processes. */
 static void exec_at_low_priority(const char *folder, char *const *argv, const sigset_t *mask)
@@ -41,11 +41,12 @@ static void interrupt(pid_t build)
 	}
 }
 
-static int await_or_interrupt(pid_t build, const sigset_t *signals, struct err *e)
+static int await_or_interrupt(pid_t build, const char *root, const sigset_t *signals, struct err *e)
 {
+	const struct timespec period = { .tv_nsec = POLL_MS * NS_PER_MS };
 	int status = 0;
 	while (waitpid(build, &status, WNOHANG) == 0)
-		if (sigwaitinfo(signals, NULL) == SIGTERM) {
+		if (sigtimedwait(signals, NULL, &period) == SIGTERM || build_is_awaited(root)) {
 			interrupt(build);
 			return err_set(e, "it was interrupted");
 		}
@@ -58,12 +59,11 @@ static int run_at_low_priority(const void *unused, const char *folder, char *con
 	(void)unused;
 	sigemptyset(&signals);
 	sigaddset(&signals, SIGTERM);
-	sigaddset(&signals, SIGCHLD);
 	sigprocmask(SIG_BLOCK, &signals, &before);
 	pid_t build = fork();
 	if (build == 0)
 		exec_at_low_priority(folder, argv, &before);
-	int status = build < 0 ? err_errno(e, "cannot start %s", argv[0]) : await_or_interrupt(build, &signals, e);
+	int status = build < 0 ? err_errno(e, "cannot start %s", argv[0]) : await_or_interrupt(build, folder, &signals, e);
 	sigprocmask(SIG_SETMASK, &before, NULL);
 	return status;
 }
