@@ -80,7 +80,7 @@ static void reply(const struct observation *o)
 
 const struct lab_picture shard_picture = {
 	.table = { { "Load: the keys that each node last listed", "number of", ROWS_NODE_HISTORY },
-		{ "Which node has each key, as last listed (new: it has moved there)", "key", ROWS_NODE_STATE } },
+		{ "Which node has each key, as last listed (new: it has moved there)", "key", ROWS_NODE_HISTORY } },
 	.timeline = "Requests and their routing", .shows = TIMELINE_REQUESTS | TIMELINE_MESSAGES,
 	.memory = sizeof(struct latest_change), .request = arrived, .receive = arrived, .reply = reply,
 };
