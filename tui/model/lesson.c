@@ -59,6 +59,7 @@ int lesson_open(struct dash *d, const struct lab *lab, struct err *e)
 void lesson_turn_to(struct dash *d, enum lesson_page page)
 {
 	d->lesson->page = page;
+	d->lesson->is_unread &= page != PAGE_STEP;
 	d->lesson->tab = (int)page < LESSON_TABS ? page : d->lesson->tab;
 	*d->find = '\0';
 	d->lesson->covered = !lesson_is_shown(d) || d->help;

@@ -51,6 +51,7 @@ struct lesson {
 	int due;                /* the last step of the group that the learner is working on; -1: none is left */
 	int reached;            /* the step of that group to which the saves have led */
 	int achieved;           /* the first of the steps that the last round left behind; -1: none */
+	bool is_unread;         /* a mistake in the code was shown in place of the step that was reached */
 	int due_before;         /* `due` before that round */
 	const struct test *failed; /* the lab's latest failure, perhaps from before the screen was opened; or NULL */
 	json_t *verdict;        /* owned; of that failure; or NULL */

@@ -115,10 +115,18 @@ static void print_goals(struct buf *b, const struct lesson *l, const struct styl
 	}
 }
 
+/* The failure is usually due to the missing step, but the learner should be able to tell if it is not. */
+static void print_symptom(struct buf *b, const struct lesson *l, const struct style *s)
+{
+	const char *seen = json_get_string(l->verdict, "seen", "");
+	if (l->study.state == STUDY_FAILED && l->steps.step[l->step].last == l->due && *seen)
+		study_print_line(b, s, s->dim, "In that run: %s", seen);
+}
+
 void lesson_print_step(struct buf *b, const struct dash *d, const struct style *s, int rows)
 {
 	const struct lesson *l = d->lesson;
-	struct buf text = BUF_EMPTY, action = BUF_EMPTY, goals = BUF_EMPTY;
+	struct buf text = BUF_EMPTY, action = BUF_EMPTY, goals = BUF_EMPTY, symptom = BUF_EMPTY;
 	print_step_text(&text, l, s);
 	if (l->achieved >= 0 && l->due >= 0 && l->step == l->reached)
 		print_achievement(b, l, s);
@@ -129,7 +137,9 @@ void lesson_print_step(struct buf *b, const struct dash *d, const struct style *
 	print_next_action(&action, l, s);
 	print_goals(&goals, l, s);
 	add_if_it_fits(b, &goals, rows - (action.n ? lesson_count_lines(&action) + 1 : 0));
-	add_if_it_fits(b, &action, rows);
+	print_symptom(&symptom, l, s);
+	bool has_action = add_if_it_fits(b, &action, rows);
+	add_if_it_fits(b, &symptom, has_action ? rows : 0);
 }
 
 /* --- the result --- */

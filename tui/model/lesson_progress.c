@@ -2,6 +2,7 @@
 #include "advice.h"
 #include "code_findings.h"
 #include "compare.h"
+#include "explanation.h"
 #include "lesson.h"
 #include "mark.h"
 #include "phase_log.h"
@@ -88,6 +89,16 @@ int lesson_cited_rule(const struct lesson *l)
 	return is_shown ? finding_data_of(json_get(l->verdict, "explanation"), NULL).lesson_rule : 0;
 }
 
+/* The other kinds of slip, such as a missing handler, may only mean that the next step is not written yet. */
+static bool has_definite_slip(const json_t *explanation)
+{
+	static const char *const kinds[] = { SLIP_OF_NARROWING, "misdirected reply", "shared loop variable", "sleep" };
+	for (size_t i = 0; i < ARRAY_LEN(kinds); i++)
+		if (strcmp(json_get_string(json_get(explanation, "slip"), "kind", ""), kinds[i]) == 0)
+			return advice_basis_of(explanation) >= ADVICE_MISTAKE;
+	return false;
+}
+
 /* Where starting is one of the lesson's rules, a step is about it. */
 bool lesson_needs_repair(const struct lesson *l)
 {
@@ -97,6 +108,7 @@ bool lesson_needs_repair(const struct lesson *l)
 	if (json_is_true(json_get(json_get(explanation, "finding"), "start_failed")))
 		return has_place || !lesson_cited_rule(l);
 	return json_is_true(json_get(explanation, "crash")) || advice_basis_of(explanation) >= ADVICE_DROP ||
+		has_definite_slip(explanation) ||
 		(code_findings_at(explanation, 0, &finding) && strcmp(finding.label, CODE_ERROR) == 0);
 }
 
@@ -123,7 +135,9 @@ void lesson_advance(struct lesson *l)
 		return;
 	const struct lesson_check *next = lesson_next_check(l, int_max(l->due, 0));
 	int due = next ? next->step : -1;
-	if (due == l->due && !save_ends_step(l))
+	bool stays = due == l->due && (l->is_unread || !save_ends_step(l));
+	l->is_unread = lesson_needs_repair(l) && l->due >= 0 && (l->is_unread || !stays);
+	if (stays)
 		return;
 	if (l->due >= 0)
 		l->achieved = int_min(int_max(l->step, l->reached), l->due);

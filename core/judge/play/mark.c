@@ -39,7 +39,7 @@ static int senders_during(const struct play *p, const struct op *op)
 	lane_set senders = 0;
 	for (uint64_t seq = op->call_seq; seq < op->return_seq; seq++) {
 		const struct event *e = trace_at(p->trace, seq);
-		if (e->kind == EVENT_SEND && e->src != e->dst && mark_is_between_nodes(p, e))
+		if (e->kind == EVENT_SEND && e->src != e->dst && mark_is_between_nodes(p, e) && !event_is(p, e, "error"))
 			senders |= lane_bit(e->src);
 	}
 	return lane_set_count(senders);
