@@ -75,7 +75,7 @@ static void print_step(struct buf *b, const struct lesson *l, int step)
 static void print_difference(struct buf *b, const struct dash *d, const struct experiment_check *check)
 {
 	const struct lesson *l = d->lesson;
-	bool may_be_correct = (check->is_design || !lesson_next_check(l)) && !failure_violation(d);
+	bool may_be_correct = (check->is_design || !lesson_next_check(l, -1)) && !failure_violation(d);
 	if (l->cluster.result.is_altered) {
 		buf_str(b, "Your run differs, perhaps because you changed the experiment's commands or timing.");
 		return;
