@@ -55,7 +55,7 @@ def execute(terminal, command, statuses=(0,), limit_s=0):
 def open_dashboard(terminal, command):
     terminal.type(f"{command}\n")
     terminal.expect("Cluster")
-    terminal.type("\x03")
+    terminal.type("Q\r")
     terminal.expect(PROMPT)
 
 
