@@ -39,8 +39,7 @@ static struct call_stack stack_of_row(const json_t *table, const json_t *row)
 		const char *file = json_get_string(frame, "file", "");
 		int64_t line = json_get_int(frame, "line", 0);
 		if (*file && line > 0 && line <= INT_MAX)
-			stack.frame[stack.n++] = (struct stack_frame){ file, json_get_string(frame, "function", ""), (int)line,
-				json_get(frame, "owner") };
+			stack.frame[stack.n++] = (struct stack_frame){ file, json_get_string(frame, "function", ""), (int)line };
 		if (stack.site == stack.n - 1 && i + 1 < json_array_size(frames) && json_is_true(json_get(frame, "is_helper")))
 			stack.site++;
 	}
@@ -64,13 +63,19 @@ struct slice stack_frame_name(const struct stack_frame *frame)
 	for (const char *at = name; *at; at++)
 		name = strchr(".: ", *at) ? at + 1 : name;
 	bool is_go_closure = starts_with(name, "func") && isdigit((unsigned char)name[strlen("func")]);
-	bool is_anonymous = is_go_closure || isdigit((unsigned char)*name) || strpbrk(name, "<>{}[]$?");
+	bool is_anonymous = is_go_closure || isdigit((unsigned char)*name) || strpbrk(name, "<>{}[]()$?");
 	return is_anonymous ? SLICE("") : slice_of(name);
 }
 
 const char *stack_frame_file(const struct stack_frame *frame)
 {
 	return strrchr(frame->file, '/') ? strrchr(frame->file, '/') + 1 : frame->file;
+}
+
+void stack_frame_print(struct buf *b, const struct stack_frame *frame)
+{
+	struct slice name = stack_frame_name(frame);
+	buf_printf(b, "%.*s%s%s:%d", SLICE_ARG(name), name.n ? " " : "", stack_frame_file(frame), frame->line);
 }
 
 bool call_stacks_write(const json_t *table, uint64_t handler, size_t index, struct file_write *write)

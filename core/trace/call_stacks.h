@@ -6,8 +6,6 @@
  *
  *   "stacks"  [[{file, line, function}]]: the learner's frames, innermost first; relative paths start at STORE_CWD.
  *             A frame has `is_helper` if messages of several types pass through it, so that it identifies none.
- *             Until it is stored, it may have an `owner`: the `name` of the function or handler around its line, and
- *             its `calls`, which are frames with a `distance` for the definitions of functions that no stack shows
  *   "exit"    the seq of the crash or hang that failed the run, if any
  *   "events"  [[seq, stack]]: SEND, REPLY, STATE, APPLY and EXIT events in order, each with an index into "stacks"
  *   "handlers" [[step, stack]]: the function that handled each input, as one frame; absent before 0.9.0
@@ -28,7 +26,6 @@ enum { STACK_FRAMES_MAX = 16 };
 struct stack_frame {
 	const char *file, *function; /* never NULL; the function may be "" */
 	int line;
-	const json_t *owner; /* or NULL */
 };
 
 struct call_stack {
@@ -51,6 +48,8 @@ struct call_stack call_stack_of_handler(const json_t *table, uint64_t step);
 struct slice stack_frame_name(const struct stack_frame *);
 /* Without its folder. */
 const char *stack_frame_file(const struct stack_frame *);
+/* Appends "on_vote raft.py:21", or only the file and line if the function is anonymous. */
+void stack_frame_print(struct buf *, const struct stack_frame *);
 /* The index'th file that a handler saved. False if there is none. */
 bool call_stacks_write(const json_t *table, uint64_t handler, size_t index, struct file_write *);
 

@@ -24,7 +24,5 @@ struct cited_steps {
 
 /* The explanation may be NULL or malformed. A line of its story with the member "is_left_out" cannot be the first. */
 struct cited_steps cited_steps_of(const json_t *explanation, const struct trace *);
-/* Adds the field "code" to an explanation: the functions that its events' own lines do not show. */
-void cited_steps_add_code(json_t *explanation, const json_t *call_stacks, const struct trace *);
 
 #endif

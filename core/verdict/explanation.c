@@ -66,7 +66,7 @@ json_t *explanation_make(const struct failed_run *run)
 
 void explanation_each_subject(const json_t *x, void (*add)(void *ctx, const char *about, const char *text), void *ctx)
 {
-	static const char *const subjects[] = { "value", "request", "traffic", "state", "code", "faults", "rerun" };
+	static const char *const subjects[] = { "value", "request", "traffic", "state", "faults", "rerun" };
 	const json_t *facts = json_get(x, "facts");
 	for (size_t k = 0; k < ARRAY_LEN(subjects); k++) {
 		struct buf text = BUF_EMPTY;
@@ -105,7 +105,7 @@ static void add_frame(struct buf *b, const struct stack_frame *frame)
 static bool add_place(struct buf *b, struct call_stack stack)
 {
 	if (stack.n)
-		add_frame(b, &stack.frame[stack.site]);
+		stack_frame_print(b, &stack.frame[stack.site]);
 	return stack.n;
 }
 

@@ -140,18 +140,44 @@ int verdict_add_command(struct buf *b, const struct verdict_layout *l, const cha
 
 /* --- events --- */
 
+struct slice place_file(const char *place)
+{
+	const char *file = strchr(place, ' ') ? strchr(place, ' ') + 1 : place;
+	return (struct slice){ file, strcspn(file, ":") };
+}
+
+static bool has_room_for(const struct paragraph *p, const char *place)
+{
+	return p->used + GAP + columns_in(place) <= p->columns;
+}
+
+/* A place that is too wide for a row of its own loses its function. */
 static void add_place(struct paragraph *p, const struct style *s, const char *place)
 {
 	struct buf clean = BUF_EMPTY;
+	if (columns_in(place) > PLACE_COLUMNS_MAX || p->hanging + columns_in(place) > p->columns)
+		place = place_file(place).s;
 	int columns = (int)text_add(&clean, slice_of(place), PLACE_COLUMNS_MAX, false);
-	bool fits = p->used + GAP + columns <= p->columns;
-	if (fits || p->rows < p->rows_max) {
-		if (!fits)
-			begin_row(p, false);
-		int gap = p->columns - p->used - columns;
-		buf_printf(&p->out, "%*s%s%s%s", gap > 0 ? gap : 0, "", s->blue, buf_cstr(&clean), s->off);
-	}
+	if (!has_room_for(p, buf_cstr(&clean)))
+		begin_row(p, false);
+	int gap = p->columns - p->used - columns;
+	buf_printf(&p->out, "%*s%s%s%s", gap > 0 ? gap : 0, "", s->blue, buf_cstr(&clean), s->off);
 	buf_done(&clean);
+}
+
+/* The longest of "on_vote raft.py:21", "on_vote:21" and ":21" that fits. Only the function is worth another row. */
+static void fit_place(struct paragraph *p, const struct style *s, const struct verdict_event *e)
+{
+	struct slice file = place_file(e->place);
+	const char *number = file.s + file.n, *shortest = e->file_is_known ? number : file.s;
+	char *brief = xasprintf("%.*s%s", file.s > e->place ? (int)(file.s - e->place) - 1 : 0, e->place, number);
+	if (!has_room_for(p, e->place) && e->file_is_known && has_room_for(p, brief))
+		add_place(p, s, brief);
+	else if (has_room_for(p, e->place) || p->rows < p->rows_max)
+		add_place(p, s, e->place);
+	else if (has_room_for(p, shortest))
+		add_place(p, s, shortest);
+	free(brief);
 }
 
 static void add_claim(struct paragraph *p, const char *colour, const char *off, const char *claim)
@@ -184,10 +210,7 @@ int verdict_add_event(struct buf *b, const struct verdict_layout *l, struct verd
 	add_lines(&p, e.text);
 	if (has_claim)
 		add_claim(&p, *e.head == '>' ? l->style->red : l->style->bold, l->style->off, e.claim);
-	const char *number = e.place && e.file_is_known ? strrchr(e.place, ':') : NULL;
-	if (number && p.used + GAP + columns_in(e.place) > p.columns && p.used + GAP + columns_in(number) <= p.columns)
-		e.place = number;
 	if (e.place)
-		add_place(&p, l->style, e.place);
+		fit_place(&p, l->style, &e);
 	return finish(b, &p);
 }

@@ -34,6 +34,8 @@ struct verdict_event {
 	bool file_is_known; /* the place may lose its file, if that saves a row */
 };
 
+/* The "raft.py" of "on_vote raft.py:21". */
+struct slice place_file(const char *place);
 int verdict_add_event(struct buf *, const struct verdict_layout *, struct verdict_event, int rows_max);
 
 #endif

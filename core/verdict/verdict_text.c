@@ -18,7 +18,7 @@ enum {
 	ALL = INT_MAX,
 	EVENT_ROWS = 3, EVENTS_RESERVE = 6, /* long prose is cut to leave this many rows */
 	SPARE_ROWS = 4, /* in a report, whose command `look` has more context */
-	PRINTS_FIRST = 3, STDERR_ROWS = 8, STACK_ROWS = 3, CODE_BYTES_MAX = 400,
+	PRINTS_FIRST = 3, STDERR_ROWS = 8, STACK_ROWS = 3,
 	SHORT_SOURCE = 30 /* such as another checker's name for the anomaly */
 };
 
@@ -106,29 +106,10 @@ static int print_prints(struct buf *b, const struct page *p, const struct block 
 	return used;
 }
 
-static bool is_code(const struct block *k)
-{
-	return k->label && strcmp(k->label, "code") == 0;
-}
-
-/* A list that is too long loses its last entries. */
-static int print_code(struct buf *b, const struct page *p, const struct block *k, int rows)
-{
-	char *text = xasprintf("%.*s", CODE_BYTES_MAX, k->text);
-	for (size_t n = strlen(text); n-- > 0;)
-		if (strchr(",;", text[n]) && verdict_add_field(NULL, p->layout, k->label, text, ALL) > rows)
-			text[n] = '\0';
-	int used = verdict_add_field(b, p->layout, k->label, text, rows);
-	free(text);
-	return used;
-}
-
 static int print_block(struct buf *b, const struct page *p, const struct block *k, int rows)
 {
 	if (k->prints)
 		return print_prints(b, p, k, rows);
-	if (is_code(k))
-		return print_code(b, p, k, rows);
 	if (k->label)
 		return verdict_add_field(b, p->layout, k->label, k->text, rows);
 	return verdict_add_event(b, p->layout,
@@ -346,8 +327,7 @@ static void mark_known_files(struct page *p)
 	for (const struct block *k = p->block; k < p->block + p->n; k++)
 		symptom = k->place && k->priority == PRIORITY_SYMPTOM ? k : symptom;
 	for (struct block *k = p->block; symptom && k < p->block + p->n; k++)
-		k->file_is_known = k != symptom && k->place &&
-			strncmp(k->place, symptom->place, strcspn(symptom->place, ":") + 1) == 0;
+		k->file_is_known = k != symptom && k->place && slice_eq(place_file(k->place), place_file(symptom->place));
 }
 
 static void add_events(struct page *p, bool is_full)
@@ -433,7 +413,7 @@ static int fit_priorities(struct page *p, int highest, int lowest, int rows)
 		for (struct block *k = p->block + p->n; k-- > p->block;) {
 			if (k->priority != priority || (k->owner >= 0 && !p->block[k->owner].rows))
 				continue;
-			bool can_be_cut = priority >= PRIORITY_FAILING_PRINTS || is_code(k);
+			bool can_be_cut = priority >= PRIORITY_FAILING_PRINTS;
 			int most = can_be_cut && rows < k->rows_max ? rows : k->rows_max;
 			int need = most > 0 ? print_block(NULL, p, k, most) : 0;
 			if (need && need <= rows) {

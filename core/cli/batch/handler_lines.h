@@ -1,18 +1,14 @@
-/* handler_lines.h - finds the function that handled each step of a rerun.
+/* handler_lines.h - the function that handled each step of a rerun, from what the SDK recorded.
  *
- * An SDK reports a handler's definition where its language can tell, and otherwise the line that registered it. The
- * source text leads from there to the function that the line names, and from a dispatcher to its branch for a type.
- * If the text is unclear, the reported line stays. */
+ * An SDK reports a handler's definition where its language can tell. Otherwise it reports the stack of the call that
+ * registered the handler, and the handler's name. A function that gets several types of message is a dispatcher, so it
+ * gives way to the function that it called, if the stack of one of the step's outputs shows that. */
 #ifndef DLAB_HANDLER_LINES_H
 #define DLAB_HANDLER_LINES_H
 
-#include "json.h"
-#include "trace.h"
+#include "stack_rerun.h"
 
-/* `rows` are the "handlers" of call_stacks.h. Each gets a stack of one frame, which is appended to `stacks`.
- * All frames get their `owner`. */
-void handler_lines_resolve(json_t *rows, json_t *stacks, const struct trace *, const char *cwd);
-/* Owners are large, so they are not stored. */
-void handler_lines_drop_owners(json_t *stacks);
+/* Each row of the handlers gets a stack of one frame, which is appended to `stacks`. */
+void handler_lines_resolve(struct raw_stacks *, json_t *stacks, const struct trace *);
 
 #endif

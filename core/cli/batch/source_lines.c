@@ -6,7 +6,6 @@
 #include "address_lines.h"
 #include "advice.h"
 #include "call_stacks.h"
-#include "cited_steps.h"
 #include "explanation.h"
 #include "handler_lines.h"
 #include "node_exit.h"
@@ -161,6 +160,12 @@ static size_t *find_uses(const struct trace *t, const struct raw_stacks *raw, si
 		size_t stack = (size_t)json_integer_value(json_array_get(json_array_get(raw->writes, i), 1));
 		use[stack] = TYPES_MAX + stack;
 	}
+	for (size_t i = 0; i < json_array_size(raw->handlers); i++) {
+		const json_t *row = json_array_get(raw->handlers, i);
+		const struct event *e = trace_at(t, seq_of(row));
+		if (e->msg && !trace_request(t, e))
+			use[json_integer_value(json_array_get(row, 1))] = e->type;
+	}
 	return use;
 }
 
@@ -279,23 +284,20 @@ static void add_from(const struct trace *t, const struct run_spec *spec, bool re
 	mark_helpers(t, &raw, stacks);
 	if (!steps_are_lockstep(t)) /* a thread may save or send long after the node's last input */
 		json_array_clear(raw.writes);
-	handler_lines_resolve(raw.handlers, stacks, t, spec->cwd);
+	handler_lines_resolve(&raw, stacks, t);
 	json_t *table = make_table(&raw, stacks, NULL);
 	if (exit && r->seen)
 		name_the_line(r, exit,
 			json_array_get(stacks, (size_t)json_integer_value(json_array_get(last_row(raw.events), 1))));
 	if (json_array_size(json_get(table, "stacks"))) {
 		json_object_set_new(r->explanation, STORE_CALL_STACKS, make_table(&raw, stacks, cited));
-		if (!exit) {
-			cited_steps_add_code(r->explanation, table, t);
-		} else {
+		if (exit) {
 			json_object_set_new(json_get(r->explanation, STORE_CALL_STACKS), "exit",
 				json_integer((json_int_t)exit->seq));
 			separate_own_lines(spec, t, exit, r->explanation);
 		}
 		print_story_again(r);
 	}
-	handler_lines_drop_owners(stacks);
 	if (raw.warning || differs || json_array_size(json_get(table, "stacks")))
 		store(run_file, r, table);
 	json_t *owned[] = { raw.texts, raw.events, raw.handlers, raw.writes, stacks, table };

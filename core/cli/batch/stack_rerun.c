@@ -31,7 +31,7 @@ struct collector {
 		struct slice call;  /* the body of the "stack" message that precedes its next message; or empty */
 		struct slice dump;
 	} node[NODES_MAX];
-	json_t *index_of;       /* owned; from a "stack" message to [index of its text, its file or true for a handler] */
+	json_t *index_of;       /* owned; from a "stack" message to [index of its text, its file], or [index, true, handler] */
 	struct raw_stacks *out;
 };
 
@@ -54,20 +54,22 @@ static const json_t *intern(struct collector *c, struct slice body)
 		text.n = text.n < TEXT_BYTES ? text.n : TEXT_BYTES;
 		bool has_name = json_is_string(name) && json_string_length(name) <= NAME_BYTES;
 		json_t *use = has_name ? name : json_is_true(json_get(doc, "handler")) ? json_true() : NULL;
-		json_object_set_new(c->index_of, key, json_pack("[I, O*]", add_text(c, text), use));
+		json_t *function = json_is_true(use) ? json_get(doc, "function") : NULL;
+		json_object_set_new(c->index_of, key, json_pack("[I, O*, O*]", add_text(c, text), use, function));
 		json_decref(doc);
 	}
 	return json_object_get(c->index_of, key);
 }
 
 /* The timer for RPCs first runs a function of the SDK, and then the callback that matters. */
-static void take_handler(struct collector *c, const struct event *e, json_t *text)
+static void take_handler(struct collector *c, const struct event *e, const json_t *known)
 {
 	uint64_t step = c->node[e->src].handler;
 	const struct event *input = step ? trace_at(c->recorded, step) : NULL;
 	int skipped = input && input->kind == EVENT_TIMER && slice_is(input->text, SDK_RPC_TIMER);
 	if (c->node[e->src].handlers_told++ == skipped && input && input->t_ns == e->t_ns)
-		json_array_append_new(c->out->handlers, json_pack("[I, O]", (json_int_t)step, text));
+		json_array_append_new(c->out->handlers, json_pack("[I, O, O*]", (json_int_t)step, json_array_get(known, 0),
+			json_array_get(known, 2)));
 }
 
 static void take_stack(struct collector *c, const struct event *e)
@@ -81,7 +83,7 @@ static void take_stack(struct collector *c, const struct event *e)
 	if (json_array_size(known) == 1)
 		c->node[e->src].call = e->text;
 	else if (json_is_true(json_array_get(known, 1)))
-		take_handler(c, e, json_array_get(known, 0));
+		take_handler(c, e, known);
 	else if (known && json_array_size(c->out->writes) < EVENTS_KEPT)
 		json_array_append_new(c->out->writes, json_pack("[I, O, O]", (json_int_t)handler, json_array_get(known, 0),
 			json_array_get(known, 1)));

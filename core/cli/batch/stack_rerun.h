@@ -7,7 +7,8 @@
 
 #include "run.h"
 
-/* The rows are those of call_stacks.h, with indexes into `texts`. All members are owned. */
+/* The rows are those of call_stacks.h, with indexes into `texts`. A handler's row may end with the name of its
+ * function. All members are owned. */
 struct raw_stacks {
 	json_t *texts, *events, *handlers, *writes;
 	char *warning;    /* the first of an SDK, which some give only in this rerun; or NULL */

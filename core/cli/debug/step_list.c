@@ -200,8 +200,9 @@ static void add_step_body(struct buf *b, const struct step_list *l, const struct
 /* The function's name is left out if the row above has it. */
 static void add_function_place(struct buf *b, const struct stack_frame *frame, struct slice above)
 {
-	struct slice name = slice_eq(stack_frame_name(frame), above) ? SLICE("") : stack_frame_name(frame);
-	buf_printf(b, "%.*s%s%s:%d", SLICE_ARG(name), name.n ? " " : "", stack_frame_file(frame), frame->line);
+	struct stack_frame shown = *frame;
+	shown.function = slice_eq(stack_frame_name(frame), above) ? "" : frame->function;
+	stack_frame_print(b, &shown);
 }
 
 /* As the log of `dlab replay` words it. */

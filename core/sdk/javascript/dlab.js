@@ -97,7 +97,8 @@ class Node {
    */
   on(type, handler) {
     if (handler !== null) checkCallback("on(type, handler)", handler);
-    this.#handlers.set(type, this.#wantsStacks && handler ? this.#located(watchThis(handler)) : handler);
+    if (this.#wantsStacks && handler) handler = this.#located(watchThis(handler), handler.name);
+    this.#handlers.set(type, handler);
   }
 
   /**
@@ -190,7 +191,7 @@ class Node {
     checkDelay("timer(name, ms, callback)", afterMs);
     const delay = Math.max(0, Math.trunc(afterMs));
     this.#timers.delete(name);
-    if (this.#wantsStacks) handler = this.#located(watchThis(handler));
+    if (this.#wantsStacks) handler = this.#located(watchThis(handler), handler.name);
     this.#timers.set(name, { due: this.now() + delay, handler });
     this.#tell({ type: "timer", name, after_ms: delay });
   }
@@ -432,13 +433,13 @@ class Node {
     settings.stackTraceLimit = limit;
   }
 
-  /** @type {(handler: any) => any} While dlab collects stacks, it first reports where the program passed it. */
-  #located(handler) {
+  /** @type {(handler: any, name?: string) => any} While dlab collects stacks, it first reports its name and place. */
+  #located(handler, name = "") {
     if (!this.#wantsStacks || !this.#lockstep) return handler;
     const node = this, place = new Error();
     /** @this {unknown} */
     return function (/** @type {unknown[]} */ ...args) {
-      node.#tell({ type: "stack", text: place.stack, handler: true });
+      node.#tell({ type: "stack", text: place.stack, handler: true, function: name });
       return handler.apply(this, args);
     };
   }
