@@ -3,39 +3,12 @@
 #include <stdlib.h>
 
 #include "advice.h"
-#include "call_stacks.h"
 #include "node_steps.h"
-#include "text.h"
-
-enum {
-	OTHER_NODE_PENALTY = 15, /* of a step's priority, if its node is not the accused */
-};
-
-/* --- the steps --- */
-
-static const struct event *event_of_line(const json_t *line, const struct trace *t)
-{
-	uint64_t seq = (uint64_t)json_get_int(line, "seq", 0);
-	return seq - 1 < trace_count(t) ? trace_at(t, seq) : NULL;
-}
 
 static int priority_of_line(const json_t *line)
 {
 	int64_t priority = json_get_int(line, "priority", json_is_true(json_get(line, "evidence")) ? PRIORITY_EVIDENCE : 0);
 	return priority < 0 ? 0 : priority < PRIORITY_SYMPTOM ? (int)priority : PRIORITY_SYMPTOM;
-}
-
-static int accused_node(const json_t *explanation, const struct trace *t)
-{
-	struct finding_data finding = finding_data_of(explanation, t);
-	for (size_t i = 0; i < finding_claim_count(&finding); i++)
-		if (finding.claims[i].is_wrong && lane_is_node(trace_lanes(t), finding.claims[i].node))
-			return finding.claims[i].node;
-	const json_t *story = json_get(explanation, "story"), *symptom = NULL;
-	for (size_t i = 0; i < json_array_size(story); i++)
-		if (priority_of_line(json_array_get(story, i)) >= priority_of_line(symptom))
-			symptom = json_array_get(story, i);
-	return event_of_line(symptom, t) ? event_lane(event_of_line(symptom, t)) : LANE_NONE;
 }
 
 static void add_cited_step(struct cited_steps *c, struct cited_step added)
@@ -55,44 +28,36 @@ static int by_step_priority(const void *a, const void *b)
 	return x->priority != y->priority ? y->priority - x->priority : (x->step < y->step) - (x->step > y->step);
 }
 
-/* The diagnosis may cite an input of the accused node, or a message between two others. If not, the step is 0. */
-static struct cited_step diagnosed_step(const json_t *explanation, const struct trace *t, int accused)
+/* The other end of a message comes after all that the verdict shows. */
+static void add_cited_line(struct cited_steps *c, const struct trace *t, const json_t *line, const struct event *e)
 {
-	const json_t *events = advice_basis_of(explanation) > ADVICE_STALL ? advice_events(explanation) : NULL;
-	for (size_t i = 0; i < json_array_size(events); i++) {
-		uint64_t seq = (uint64_t)json_integer_value(json_array_get(events, i));
-		int node = seq - 1 < trace_count(t) ? step_receiver(trace_lanes(t), trace_at(t, seq)) : LANE_NONE;
-		if (node == LANE_NONE)
-			continue;
-		if (node == accused || (trace_at(t, seq)->kind == EVENT_RECV && trace_at(t, seq)->src != accused))
-			return (struct cited_step){ seq, seq, node, PRIORITY_ALWAYS };
+	int priority = json_is_true(json_get(line, "decisive")) ? PRIORITY_ALWAYS : priority_of_line(line);
+	bool is_input = step_receiver(trace_lanes(t), e) != LANE_NONE;
+	int node = is_input ? e->dst : e->src, other = is_input ? e->src : e->dst;
+	uint64_t step = step_behind(t, e->seq, node);
+	add_cited_step(c, (struct cited_step){ step, e->seq, node, priority });
+	if (step && e->kind != EVENT_DROP && e->kind != EVENT_EXIT) {
+		priority = priority >= PRIORITY_EVIDENCE ? PRIORITY_CONTEXT : 0;
+		add_cited_step(c, (struct cited_step){ priority ? step_behind(t, e->seq, other) : 0, e->seq, other, priority });
+	} else if (priority >= PRIORITY_CONTEXT) {
+		add_cited_step(c, (struct cited_step){ e->seq, e->seq, LANE_NONE, priority_of_line(line) - 1 });
 	}
-	return (struct cited_step){ .step = 0 };
 }
 
 struct cited_steps cited_steps_of(const json_t *explanation, const struct trace *t)
 {
 	struct cited_steps c = { .n = 0 };
 	const json_t *story = json_get(explanation, "story");
-	int accused = accused_node(explanation, t);
-	add_cited_step(&c, diagnosed_step(explanation, t, accused));
-	bool has_first = c.n;
 	for (size_t i = 0; i < json_array_size(story) && i < STORY_LINES; i++) {
-		const struct event *e = event_of_line(json_array_get(story, i), t);
-		int priority = priority_of_line(json_array_get(story, i));
-		bool is_shown = priority > PRIORITY_STATE && !json_get(json_array_get(story, i), "is_left_out");
-		for (int side = 0; e && priority >= PRIORITY_CONTEXT && side < 2; side++) {
-			int node = side ? e->dst : e->src;
-			struct cited_step s = { step_behind(t, e->seq, node), e->seq, node, priority - side };
-			if (node != accused) {
-				s.priority -= OTHER_NODE_PENALTY;
-			} else if (s.step && is_shown && (!has_first || (e->kind == EVENT_EXIT && priority == PRIORITY_SYMPTOM))) {
-				s.priority = PRIORITY_ALWAYS + has_first;
-				has_first = true;
-			}
-			add_cited_step(&c, s);
-		}
+		uint64_t seq = (uint64_t)json_get_int(json_array_get(story, i), "seq", 0);
+		if (seq - 1 < trace_count(t))
+			add_cited_line(&c, t, json_array_get(story, i), trace_at(t, seq));
 	}
+	/* An SDK may warn of a mistake only in a rerun, after the events have been chosen. */
+	uint64_t warned = (uint64_t)json_integer_value(json_array_get(advice_events(explanation), 0));
+	int node = warned - 1 < trace_count(t) ? step_receiver(trace_lanes(t), trace_at(t, warned)) : LANE_NONE;
+	if (node != LANE_NONE && advice_basis_of(explanation) == ADVICE_WARNING)
+		add_cited_step(&c, (struct cited_step){ warned, warned, node, PRIORITY_ALWAYS + 1 });
 	qsort(c.at, c.n, sizeof *c.at, by_step_priority);
 	return c;
 }

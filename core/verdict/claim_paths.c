@@ -5,24 +5,10 @@
  * without claims has its evidence in their place. */
 #include "body_text.h"
 #include "byzantine_mark.h"
-#include "canon.h"
 #include "field.h"
 #include "inquiry.h"
-#include "proto.h"
 
-enum { CAUSES_MAX = 6, DEPTH_MAX = 4, UNUSUAL_MAX = 2, UNUSUAL_MS = 1000, UNIQUE_FIELDS = 3, IDS_TRIED = 8 };
-
-static bool is_startup(const struct inquiry *q, const struct event *e)
-{
-	struct slice type = e->msg ? trace_type_name(q->trace, e->type) : SLICE("");
-	return e->kind == EVENT_START || slice_is(type, "init") || slice_is(type, "init_ok");
-}
-
-static const struct event *request_of(const struct inquiry *q, const struct event *e)
-{
-	const struct event *request = e->msg ? trace_request(q->trace, e) : NULL;
-	return request && !is_startup(q, request) ? request : NULL;
-}
+enum { CAUSES_MAX = 6, DEPTH_MAX = 4, UNIQUE_FIELDS = 3 };
 
 /* --- backwards --- */
 
@@ -35,7 +21,7 @@ static void nominate_lie(struct inquiry *q, const struct event *e)
 
 static void nominate_causes(struct inquiry *q, const struct event *e)
 {
-	static const enum rank of_wrong[CAUSES_MAX] = { RANK_TRIGGER, RANK_TRIGGER, RANK_CAUSE, RANK_CHANGE, RANK_CONTEXT };
+	static const enum rank of_wrong[CAUSES_MAX] = { RANK_TRIGGER, RANK_TRAIL, RANK_CAUSE, RANK_CHANGE, RANK_CONTEXT };
 	static const enum rank of_other[CAUSES_MAX] = { RANK_CAUSE, RANK_CONTEXT };
 	/* A broken acknowledgement rested on a message that another node had accepted. */
 	static const enum rank of_promise[CAUSES_MAX] = { RANK_CAUSE, RANK_EVIDENCE, RANK_CONTEXT };
@@ -45,8 +31,8 @@ static void nominate_causes(struct inquiry *q, const struct event *e)
 	nominate_lie(q, e);
 	if (e->kind == EVENT_START || e->kind == EVENT_READY)
 		inquiry_nominate(q, inquiry_last(q, EVENT_KILL, e->src, e->seq), RANK_TRIGGER);
-	inquiry_nominate(q, request_of(q, e), RANK_CHANGE);
-	for (int step = 0; step < CAUSES_MAX && (e = inquiry_cause(q, e)) && !is_startup(q, e);)
+	inquiry_nominate(q, inquiry_request(q, e), RANK_CHANGE);
+	for (int step = 0; step < CAUSES_MAX && (e = inquiry_cause(q, e)) && !inquiry_is_startup(q, e);)
 		if (e->kind != EVENT_SEND)
 			inquiry_nominate(q, e, ranks[step++]);
 }
@@ -61,16 +47,10 @@ static void nominate_before_timer(struct inquiry *q)
 
 /* --- forwards --- */
 
-static bool is_unusual_arrival(const struct inquiry *q, const struct event *e)
-{
-	const struct event *sent = e->kind == EVENT_RECV ? inquiry_cause(q, e) : NULL;
-	return sent && (inquiry_fate(q, sent) != e || inquiry_is_late(q, sent, e));
-}
-
 static enum rank rank_of_consequence(const struct inquiry *q, const struct event *end, int depth)
 {
 	bool reaches_suspect = inquiry_has(q, q->suspects, end->dst);
-	if (end->kind == EVENT_DROP || is_unusual_arrival(q, end))
+	if (end->kind == EVENT_DROP || inquiry_is_unusual_arrival(q, end))
 		return reaches_suspect ? RANK_TRIGGER : inquiry_has(q, q->suspects, end->src) ? RANK_TRAIL : RANK_CHANGE;
 	if (depth > 2)
 		return reaches_suspect ? RANK_CHANGE : RANK_NONE;
@@ -78,86 +58,37 @@ static enum rank rank_of_consequence(const struct inquiry *q, const struct event
 }
 
 /* A tree grows from the client's request, or else from the input of the event's handler. */
-static void plant(const struct inquiry *q, uint8_t *depth, const struct event *e)
+static void plant(const struct inquiry *q, const struct event *e)
 {
-	const struct event *request = e->kind == EVENT_REPLY ? request_of(q, e) : NULL;
+	const struct event *request = e->kind == EVENT_REPLY ? inquiry_request(q, e) : NULL;
 	const struct event *input = event_is_report(e->kind) ? inquiry_cause(q, e) : NULL;
-	depth[(request ? request : input && !is_startup(q, input) ? input : e)->seq] = 1;
+	q->depth[(request ? request : input && !inquiry_is_startup(q, input) ? input : e)->seq] = 1;
 }
 
-/* `depth` has, by seq, 1 for a root and one more for each message since; 0: the event is in no tree. */
-static void nominate_consequences(struct inquiry *q, uint8_t *depth)
+static void nominate_consequences(struct inquiry *q)
 {
 	uint64_t until = q->run->is_safety || q->symptom->kind == EVENT_REPLY ? q->symptom->seq : q->until;
 	for (uint64_t seq = 1; seq <= until; seq++) {
 		const struct event *e = trace_at(q->trace, seq), *cause = e->msg ? inquiry_cause(q, e) : NULL;
 		bool is_end = e->kind == EVENT_RECV || e->kind == EVENT_DROP;
-		if (depth[seq] || !cause || !depth[cause->seq] || depth[cause->seq] > DEPTH_MAX)
+		if (q->depth[seq] || !cause || !q->depth[cause->seq] || q->depth[cause->seq] > DEPTH_MAX)
 			continue;
-		depth[seq] = (uint8_t)(depth[cause->seq] + is_end);
+		q->depth[seq] = (uint8_t)(q->depth[cause->seq] + is_end);
 		if (!is_end)
 			continue;
-		inquiry_nominate(q, e, rank_of_consequence(q, e, depth[cause->seq]));
+		inquiry_nominate(q, e, rank_of_consequence(q, e, q->depth[cause->seq]));
 		q->involved |= e->kind == EVENT_RECV && lane_is_node(q->lanes, e->dst) ? lane_bit(e->dst) : 0;
 	}
-}
-
-/* The first message that the suspect got from another claim's node after that claim. */
-static void nominate_next_contact(struct inquiry *q, const struct event *claimed)
-{
-	int from = event_lane(claimed), to = event_lane(q->culprit);
-	if (from == to || !lane_is_node(q->lanes, from))
-		return;
-	for (uint64_t seq = claimed->seq + 1; seq < q->culprit->seq; seq++) {
-		const struct event *e = trace_at(q->trace, seq);
-		const struct event *sent = e->kind == EVENT_RECV && e->src == from && e->dst == to ? inquiry_cause(q, e) : NULL;
-		if (sent && sent->t_ns >= claimed->t_ns) {
-			inquiry_nominate(q, e, RANK_CAUSE);
-			return;
-		}
-	}
-}
-
-/* A late or duplicated message shortly before the wrong claim need not belong to a tree to have caused it. */
-static void nominate_unusual_arrivals(struct inquiry *q)
-{
-	int found = 0;
-	for (uint64_t seq = q->culprit->seq; seq > q->first->seq && found < UNUSUAL_MAX; seq--) {
-		const struct event *e = trace_at(q->trace, seq);
-		if (q->culprit->t_ns - e->t_ns > UNUSUAL_MS * NS_PER_MS)
-			return;
-		if (inquiry_has(q, q->suspects, e->dst) && is_unusual_arrival(q, e))
-			inquiry_nominate(q, e, found++ ? RANK_CHANGE : RANK_CAUSE);
-	}
-}
-
-/* A node on the subject's path that gets an old or repeated message meanwhile may apply it to the subject. Replies are
- * left out, because their ids tell them apart. */
-static void nominate_stale_arrival(struct inquiry *q)
-{
-	const struct event *last = NULL;
-	for (uint64_t seq = q->origin->seq; seq < q->culprit->seq; seq++) {
-		const struct event *e = trace_at(q->trace, seq);
-		if (e->t_ns - q->origin->t_ns > UNUSUAL_MS * NS_PER_MS)
-			break;
-		if (!inquiry_has(q, q->involved, e->dst) || !is_unusual_arrival(q, e))
-			continue;
-		const struct event *sent = inquiry_cause(q, e);
-		bool is_stale = sent->seq < q->origin->seq || inquiry_fate(q, sent) != e;
-		if (is_stale && body_is_object(sent->text) && !trace_request(q->trace, sent))
-			last = e;
-	}
-	inquiry_nominate(q, last, RANK_TRIGGER);
 }
 
 /* The first answer to a request that the client has now sent again. A read has too few fields to tell it apart. */
 static void nominate_first_copy(struct inquiry *q)
 {
-	const struct event *retry = q->culprit->kind == EVENT_REPLY ? request_of(q, q->culprit) : NULL;
+	const struct event *retry = q->culprit->kind == EVENT_REPLY ? inquiry_request(q, q->culprit) : NULL;
 	retry = retry && body_fields(retry->text) >= UNIQUE_FIELDS ? retry : NULL;
 	uint64_t hash = retry ? body_hash(retry->text) : 0;
 	for (uint64_t seq = 1; retry && seq < retry->seq; seq++) {
-		const struct event *e = trace_at(q->trace, seq), *first = e->kind == EVENT_REPLY ? request_of(q, e) : NULL;
+		const struct event *e = trace_at(q->trace, seq), *first = e->kind == EVENT_REPLY ? inquiry_request(q, e) : NULL;
 		if (first && first->type == retry->type && !field_is(e->text, "type", "error") &&
 			body_hash(first->text) == hash) {
 			inquiry_nominate(q, e, RANK_EVIDENCE);
@@ -166,53 +97,16 @@ static void nominate_first_copy(struct inquiry *q)
 	}
 }
 
-/* The first message with this field that another node's timer sent, and that arrived; NULL if the field is not new. */
-static const struct event *first_query(const struct inquiry *q, struct slice field)
-{
-	for (uint64_t seq = 1; seq < q->culprit->seq; seq++) {
-		const struct event *e = trace_at(q->trace, seq), *cause = inquiry_cause(q, e), *end = inquiry_fate(q, e);
-		const char *at = e->kind == EVENT_SEND ? memmem(e->text.s, e->text.n, field.s, field.n) : NULL;
-		if (!at || !strchr(",} ", at[field.n]))
-			continue;
-		if (seq < q->origin->seq)
-			return NULL;
-		if (e->dst == q->origin->dst && cause && cause->kind == EVENT_TIMER && end && end->kind == EVENT_RECV)
-			return e;
-	}
-	return NULL;
-}
-
-/* That, for the first field of the object or list that has one. */
-static const struct event *query_about(const struct inquiry *q, struct slice json, int *tries)
-{
-	const struct event *query = NULL;
-	struct slice key, value;
-	for (size_t pos = 0; *json.s == '[' && !query && json_item_next(json, &pos, &value);)
-		query = query_about(q, value, tries);
-	for (size_t pos = 0; *json.s == '{' && !query && json_member_next(json, &pos, &key, &value);)
-		if (strchr("[{", *value.s))
-			query = query_about(q, value, tries);
-		else if (!field_is_message_id(key) && !slice_is(key, "type") && ++*tries <= IDS_TRIED)
-			query = first_query(q, (struct slice){ key.s - 1, (size_t)(value.s + value.n - key.s + 1) });
-	return query;
-}
-
-/* The first message that the handler of this input sent; or NULL. */
-static const struct event *first_sent(const struct inquiry *q, const struct event *input)
-{
-	for (uint64_t seq = input ? input->seq : q->until; seq < q->until; seq++)
-		if (trace_at(q->trace, seq)->kind == EVENT_SEND && trace_at(q->trace, seq)->cause == input->seq)
-			return trace_at(q->trace, seq);
-	return NULL;
-}
-
 /* A node that tires of waiting asks about the subject, under an id that the subject's first message introduced. That
  * exchange is in no tree, and its answer may contradict the outcome. */
 static void nominate_query(struct inquiry *q)
 {
-	const struct event *first = first_sent(q, q->origin);
-	q->query = first ? query_about(q, first->text, &(int){ 0 }) : NULL;
-	q->response = q->query ? first_sent(q, inquiry_fate(q, q->query)) : NULL;
+	for (uint64_t seq = q->origin->seq; seq < q->culprit->seq && !q->query; seq++) {
+		const struct event *e = trace_at(q->trace, seq), *cause = inquiry_cause(q, e), *end = inquiry_fate(q, e);
+		bool has_arrived = end && end->kind == EVENT_RECV && e->dst == q->origin->dst;
+		q->query = has_arrived && cause && cause->kind == EVENT_TIMER && subject_has_alias(q, e) ? e : NULL;
+	}
+	q->response = q->query ? inquiry_first_sent(q, inquiry_fate(q, q->query)) : NULL;
 	inquiry_nominate(q, q->query, RANK_EVIDENCE);
 	inquiry_nominate(q, q->response, RANK_EVIDENCE);
 }
@@ -227,7 +121,7 @@ static void nominate_last_exchange(struct inquiry *q, int node)
 	if (!sent)
 		return;
 	const struct event *reply = trace_reply(q->trace, sent);
-	reply = reply ? reply : first_sent(q, inquiry_fate(q, sent));
+	reply = reply ? reply : inquiry_first_sent(q, inquiry_fate(q, sent));
 	inquiry_nominate(q, sent, RANK_TRIGGER);
 	inquiry_nominate(q, reply && reply->dst == node ? reply : NULL, RANK_TRIGGER);
 }
@@ -247,33 +141,27 @@ static void nominate_stuck_node(struct inquiry *q)
 
 void nominate_paths(struct inquiry *q)
 {
-	uint8_t *depth = arena_zero(&q->arena, trace_count(q->trace) + 1);
 	if (!q->run->is_safety && !q->run->is_cost && !q->run->is_opaque)
 		nominate_stuck_node(q);
 	if (!q->symptom)
 		return;
 	inquiry_nominate(q, q->origin, RANK_TRAIL);
 	if (q->origin)
-		plant(q, depth, q->origin);
+		plant(q, q->origin);
 	for (uint64_t seq = q->first->seq; seq <= q->until; seq++) {
 		const struct event *e = trace_at(q->trace, seq);
 		if (q->rank[seq] < RANK_EVIDENCE)
 			continue;
 		nominate_causes(q, e);
 		if (q->rank[seq] == RANK_CLAIM || !q->claims_n)
-			plant(q, depth, e);
-		if (q->rank[seq] == RANK_CLAIM && !q->run->is_opaque)
-			nominate_next_contact(q, e);
+			plant(q, e);
 	}
 	if (q->run->is_opaque)
 		return;
 	nominate_before_timer(q);
-	nominate_unusual_arrivals(q);
 	if (q->run->has_causes)
-		nominate_consequences(q, depth);
-	if (q->origin && q->run->is_safety)
-		nominate_stale_arrival(q);
-	if (q->origin && q->origin->kind == EVENT_CALL && q->run->is_safety)
+		nominate_consequences(q);
+	if (q->origin && q->alias.n && q->run->is_safety)
 		nominate_query(q);
 	nominate_first_copy(q);
 }

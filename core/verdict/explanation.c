@@ -40,8 +40,10 @@ json_t *explanation_make(const struct failed_run *run)
 		inquiry_nominate(&q, trace_at(q.trace, seq), RANK_EVIDENCE);
 	}
 	nominate_paths(&q);
-	if (!run->is_opaque)
+	if (!run->is_opaque) {
+		nominate_decisive_step(&q);
 		explain_messages(&q);
+	}
 	explain_state(&q);
 	if (run->needs_no_crash)
 		inquiry_fact(&q, "faults", "the same rule is also broken in a rerun without crashes");
@@ -114,8 +116,7 @@ bool explanation_print_place(struct buf *b, const json_t *x, const json_t *line)
 	int64_t seq = json_get_int(line, "seq", 0), sent = json_get_int(json_get(line, "sent"), "seq", seq);
 	struct call_stack sender = call_stack_at(call_stacks_of(x), (uint64_t)sent);
 	struct call_stack handler = call_stack_of_handler(call_stacks_of(x), (uint64_t)seq);
-	bool is_about_receiver = handler.n && (json_get(line, "claim") || !sender.n);
-	return add_place(b, is_about_receiver ? handler : sender);
+	return add_place(b, handler.n ? handler : sender);
 }
 
 void explanation_print_writes(struct buf *b, const json_t *x, const json_t *line)

@@ -4,13 +4,14 @@
  * in a run file (STORE_EXPLANATION) and in `dlab test --json`:
  *
  *   "finding"     the rule, the subject and the claims (finding_data.h)
- *   "facts"       [{about, text}]; `about` is "value", "traffic", "state" or "code"; a run file may also have the
- *                 results of reruns, "faults" or "rerun", and before 0.7.0 "request"
+ *   "facts"       [{about, text}]; `about` is "value", "traffic" or "state"; a run file may also have the
+ *                 results of reruns, "faults" or "rerun", and from earlier releases "request" or "code"
  *   "story"       [{seq, t_ns, text, evidence}]: the events that matter, in order, at most STORY_LINES. Only those that
  *                 the check or the diagnosis cites are `evidence`; the others are context. A line also has
  *                 a `priority` and a `short` text for the short verdict, the `handler` (the seq of a node's input)
  *                 and that input's `node`, which `crashes` if it does so in this run. A message's arrival or loss has
- *                 `sent`: {seq}. The event of a claim has its words in `claim`, and `wrong`
+ *                 `sent`: {seq}. The event of a claim has its words in `claim`, and `wrong`. One line is
+ *                 `decisive`: the failure most likely began in its step, so `dlab debug` stops there
  *   "prints"      [{handler, node, count, lines}]: the first and last lines that those handlers printed. If a
  *                 handler crashed, `own_lines` has the last ones that are no part of its stack trace
  *   "conclusions" [{about, text, priority}]: what the short verdict has in place of the facts
@@ -85,7 +86,7 @@ void explanation_each_subject(const json_t *, void (*add)(void *ctx, const char 
 /* One line for each event, and below it what its handler printed. */
 void explanation_print_story(struct buf *, const json_t *);
 /* The parts of a story's line: "> 70   0.262 s  ", where ">" marks the wrong claims, or else the evidence;
- * "raft.py:21", if it is known; and the files that its handler saved. */
+ * "on_vote raft.py:21", if it is known; and the files that its handler saved. */
 void explanation_print_head(struct buf *, const json_t *, const json_t *line);
 bool explanation_marks(const json_t *, const json_t *line);
 bool explanation_print_place(struct buf *, const json_t *, const json_t *line);

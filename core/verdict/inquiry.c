@@ -1,9 +1,10 @@
 #include "inquiry.h"
 
 #include "body_text.h"
+#include "node_steps.h"
 #include "text.h"
 
-enum { TYPE_COLUMNS = 28, LATE_MS = 40 /* beyond the usual latency */ };
+enum { TYPE_COLUMNS = 28, STEP_EVENTS_MAX = 200, LATE_MS = 40 /* beyond the usual latency */ };
 
 static void index_fates(struct inquiry *q)
 {
@@ -54,12 +55,15 @@ static void read_finding(struct inquiry *q)
 		q->silent |= c->is_wrong && !c->seq ? node_bit(q, c->node) : 0;
 		q->culprit = c->is_wrong && c->seq ? event_or_null(q, c->seq) : q->culprit;
 	}
-	for (size_t i = 0; i < q->claims_n && !q->first_step; i++) {
+	for (size_t i = 0; i < q->claims_n && !q->first_wrong; i++) {
 		const struct event *e = event_or_null(q, q->claims[i].seq);
-		bool is_step = e && (e->msg || event_is_report(e->kind));
-		q->first_step = is_step && inquiry_has(q, q->suspects, q->claims[i].node) ? e : NULL;
+		if (q->claims[i].is_wrong)
+			q->first_wrong = e;
+		else if (e && (e->kind == EVENT_REPLY || e->kind == EVENT_CALL))
+			q->last_right = e;
 	}
 	q->culprit = q->culprit ? q->culprit : q->symptom;
+	q->first_wrong = q->first_wrong || q->silent ? q->first_wrong : q->symptom;
 }
 
 static void accuse(struct inquiry *q)
@@ -122,6 +126,7 @@ void inquiry_init(struct inquiry *q, const struct failed_run *run)
 		.facts = json_array(), .conclusions = json_array() };
 	arena_init(&q->arena);
 	q->rank = arena_zero(&q->arena, count + 1);
+	q->depth = arena_zero(&q->arena, count + 1);
 	q->fate = arena_zero(&q->arena, (count + 1) * sizeof *q->fate);
 	q->t_ns = failure_ns(q);
 	find_end(q);
@@ -129,6 +134,7 @@ void inquiry_init(struct inquiry *q, const struct failed_run *run)
 	accuse(q);
 	accuse_informant(q);
 	index_fates(q);
+	subject_identify(q);
 }
 
 void inquiry_done(struct inquiry *q)
@@ -214,6 +220,49 @@ const struct event *inquiry_cause(const struct inquiry *q, const struct event *e
 		e->kind == EVENT_LOG || e->kind == EVENT_BAD || e->kind == EVENT_EXIT;
 	bool is_known = is_output && e->cause && e->cause < e->seq && !lane_is_client(q->lanes, e->src);
 	return is_known ? trace_at(q->trace, e->cause) : NULL;
+}
+
+const struct event *inquiry_step(const struct inquiry *q, const struct event *e)
+{
+	return step_receiver(q->lanes, e) != LANE_NONE ? e : event_or_null(q, step_behind(q->trace, e->seq, e->src));
+}
+
+const struct event *inquiry_next_output(const struct inquiry *q, const struct event *input, const struct event *after)
+{
+	for (uint64_t seq = after->seq + 1; seq <= q->until && seq < input->seq + STEP_EVENTS_MAX; seq++) {
+		const struct event *e = trace_at(q->trace, seq);
+		if (step_receiver(q->lanes, e) == input->dst)
+			break;
+		if (step_writer(q->lanes, e) == input->dst || (e->kind == EVENT_LOG && e->src == input->dst))
+			return e;
+	}
+	return NULL;
+}
+
+const struct event *inquiry_first_sent(const struct inquiry *q, const struct event *input)
+{
+	const struct event *e = input && input->kind != EVENT_DROP ? inquiry_next_output(q, input, input) : NULL;
+	while (e && e->kind != EVENT_SEND)
+		e = inquiry_next_output(q, input, e);
+	return e;
+}
+
+bool inquiry_is_startup(const struct inquiry *q, const struct event *e)
+{
+	struct slice type = e->msg ? trace_type_name(q->trace, e->type) : SLICE("");
+	return e->kind == EVENT_START || slice_is(type, "init") || slice_is(type, "init_ok");
+}
+
+const struct event *inquiry_request(const struct inquiry *q, const struct event *e)
+{
+	const struct event *request = e && e->msg ? trace_request(q->trace, e) : NULL;
+	return request && !inquiry_is_startup(q, request) ? request : NULL;
+}
+
+bool inquiry_is_unusual_arrival(const struct inquiry *q, const struct event *e)
+{
+	const struct event *sent = e->kind == EVENT_RECV ? inquiry_cause(q, e) : NULL;
+	return sent && (inquiry_fate(q, sent) != e || inquiry_is_late(q, sent, e));
 }
 
 const struct event *inquiry_fate(const struct inquiry *q, const struct event *sent)

@@ -8,7 +8,7 @@
 
 /* The story takes the events of the highest rank. */
 enum rank {
-	RANK_NONE, RANK_CONTEXT, RANK_CHANGE, RANK_CAUSE, RANK_TRAIL, RANK_TRIGGER, RANK_EVIDENCE, RANK_CLAIM
+	RANK_NONE, RANK_CONTEXT, RANK_CHANGE, RANK_STEP, RANK_CAUSE, RANK_TRAIL, RANK_TRIGGER, RANK_EVIDENCE, RANK_CLAIM
 };
 
 struct inquiry {
@@ -26,6 +26,10 @@ struct inquiry {
 	uint32_t *fate;      /* by the seq of a SEND: its first arrival up to `until`, or else its loss; 0: in flight */
 	struct slice focus;  /* the value that is followed; an abridged body keeps it visible */
 	bool focus_travels;  /* messages between nodes have that value as text */
+	uint8_t *depth;      /* by seq: 1 for the origin and the claims' requests, and one more for each message since */
+	/* How messages refer to the subject (subject_match.c). Each may be empty. */
+	const char *noun;
+	struct slice name, alias, expected, returned;
 	const struct finding_claim *claims;
 	size_t claims_n;
 	/* Any of these may be NULL. The events of claims count as evidence. */
@@ -33,7 +37,10 @@ struct inquiry {
 	const struct event *first;   /* the origin or the first evidence, whichever is earlier */
 	const struct event *symptom; /* the last evidence up to the failure */
 	const struct event *culprit; /* the event of the last wrong claim, or else the symptom */
-	const struct event *first_step; /* a suspect's first claim */
+	const struct event *first_wrong; /* the event of the first wrong claim; without such a claim, the symptom */
+	const struct event *last_right;  /* the last reply or request that another claim cites before it */
+	const struct event *decisive, *runner_up; /* of the steps in which the failure most likely began */
+	const struct event *recovery;    /* the first input after a crash between the right and the wrong output */
 	const struct event *arrival; /* of a missing value at the node that lacks it */
 	const struct event *query, *response; /* with which a waiting node asked about the subject */
 	bool shows_crash;
@@ -57,6 +64,16 @@ bool inquiry_has(const struct inquiry *, lane_set, int lane);
 
 /* The arrival, request, timer or start whose handler produced the event; of an arrival or loss, its SEND. Or NULL. */
 const struct event *inquiry_cause(const struct inquiry *, const struct event *);
+/* The input of the node's step that handled or produced the event; or NULL. */
+const struct event *inquiry_step(const struct inquiry *, const struct event *);
+/* Of the step with that input; or NULL. The first output comes after the input itself. */
+const struct event *inquiry_next_output(const struct inquiry *, const struct event *input, const struct event *after);
+const struct event *inquiry_first_sent(const struct inquiry *, const struct event *input);
+/* The request that the event answers, other than init; or NULL. The event may be NULL. */
+const struct event *inquiry_request(const struct inquiry *, const struct event *);
+bool inquiry_is_startup(const struct inquiry *, const struct event *);
+/* It is late, or a duplicate. */
+bool inquiry_is_unusual_arrival(const struct inquiry *, const struct event *);
 const struct event *inquiry_fate(const struct inquiry *, const struct event *sent);
 /* The message took much longer than this network's usual latency. */
 bool inquiry_is_late(const struct inquiry *, const struct event *sent, const struct event *arrival);
@@ -74,7 +91,15 @@ const char *inquiry_abridge(struct inquiry *, struct slice text, size_t columns)
 /* Frees the buffer. */
 const char *inquiry_take(struct inquiry *, struct buf *);
 
+void subject_identify(struct inquiry *);
+bool subject_concerns(const struct inquiry *, const struct event *);
+/* The event may be NULL, and the value empty. */
+bool subject_carries(const struct inquiry *, const struct event *, struct slice value);
+/* It has the id that the nodes gave to the subject's request. */
+bool subject_has_alias(const struct inquiry *, const struct event *);
+
 /* The parts. */
+void nominate_decisive_step(struct inquiry *);
 void explain_subject(struct inquiry *);
 void explain_state(struct inquiry *);
 /* The table of the counted messages. */

@@ -176,6 +176,17 @@ static int by_seq(const void *a, const void *b)
 	return (x > y) - (x < y);
 }
 
+/* Messages about anything else are left out, unless the check cites them or they directly led to a wrong output. */
+static void drop_unrelated(struct inquiry *q)
+{
+	for (uint64_t seq = 1; seq <= q->until; seq++) {
+		const struct event *e = trace_at(q->trace, seq);
+		if (q->rank[seq] && q->rank[seq] < RANK_TRIGGER && q->rank[seq] != RANK_STEP && e->msg &&
+			!subject_concerns(q, e))
+			q->rank[seq] = RANK_NONE;
+	}
+}
+
 static void choose(struct story *s)
 {
 	for (int rank = RANK_CLAIM; rank > RANK_NONE; rank--)
@@ -263,6 +274,7 @@ json_t *story_make(struct inquiry *q)
 	json_t *lines = json_array();
 	fault_summary_read(&s.faults, q->trace, q->run->network, q->t_ns);
 	int64_t since_ns = (q->first ? q->first->t_ns : q->t_ns) - BEFORE_MS * NS_PER_MS;
+	drop_unrelated(q);
 	nominate_faults(&s, since_ns);
 	nominate_partitions(&s, since_ns);
 	if (q->run->is_opaque)

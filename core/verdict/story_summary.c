@@ -87,22 +87,22 @@ static const struct finding_claim *claim_at(const struct inquiry *q, const struc
 
 static int base_priority(const struct inquiry *q, const struct event *e)
 {
-	static const int of_rank[] = { [RANK_CONTEXT] = PRIORITY_CONTEXT / 2, [RANK_CHANGE] = 34, [RANK_CAUSE] = 50,
-		[RANK_TRAIL] = 62, [RANK_TRIGGER] = 72, [RANK_EVIDENCE] = PRIORITY_EVIDENCE };
+	static const int of_rank[] = { [RANK_CONTEXT] = PRIORITY_CONTEXT / 2, [RANK_CHANGE] = 12, [RANK_STEP] = 14,
+		[RANK_CAUSE] = 50, [RANK_TRAIL] = 62, [RANK_TRIGGER] = 72, [RANK_EVIDENCE] = PRIORITY_EVIDENCE };
 	if (e == q->culprit)
 		return PRIORITY_SYMPTOM;
+	if (e == q->decisive)
+		return PRIORITY_SYMPTOM - 1;
 	if (inquiry_is_diagnosed(q, e) || inquiry_is_wrong(q, e))
 		return PRIORITY_DIAGNOSED;
-	if (e == q->first_step)
-		return PRIORITY_CLAIM + 1;
 	if (claim_at(q, e))
 		return PRIORITY_CLAIM;
-	if (e == q->arrival || e == q->query || e == q->response)
+	if (e == q->runner_up || e == q->arrival || e == q->query || e == q->response)
 		return PRIORITY_EVIDENCE + 8;
-	if (q->culprit && e == inquiry_cause(q, q->culprit))
-		return PRIORITY_EVIDENCE + 6;
-	if (q->first_step && e == inquiry_cause(q, q->first_step) && e->kind == EVENT_RECV)
-		return PRIORITY_EVIDENCE + 5;
+	if (q->decisive && e == inquiry_cause(q, q->decisive) && e->kind != EVENT_SEND)
+		return PRIORITY_EVIDENCE + 9;
+	if (e == q->recovery || (q->culprit && e == inquiry_cause(q, q->culprit)))
+		return PRIORITY_EVIDENCE + 3;
 	if (q->run->needs_no_crash && (e->kind == EVENT_KILL || (e->kind == EVENT_FAULT && e->arg == FAULT_WRITECRASH)))
 		return 0;
 	if (q->symptom && q->run->is_safety && e->seq > q->symptom->seq)
@@ -159,14 +159,14 @@ static void weigh(struct summary *s)
 				best = i;
 		is_settled[best] = true;
 		for (size_t i = 0; i < s->n && s->priority[best] > 0; i++) {
-			if (is_settled[i])
+			if (is_settled[i] || s->e[i] == s->q->decisive)
 				continue;
 			bool is_claim = claim_at(s->q, s->e[i]);
 			if (!is_claim && covers(s->q, s->e[best], s->e[i]))
 				s->priority[i] = 0;
 			else if (!is_claim && request_of(s->q, s->e[best]) == s->e[i])
 				s->priority[i] = s->priority[i] < PRIORITY_CONTEXT + 20 ? s->priority[i] : PRIORITY_CONTEXT + 20;
-			else if ((is_claim || s->priority[i] < PRIORITY_DIAGNOSED) && s->e[i] != s->q->first_step &&
+			else if ((is_claim || s->priority[i] < PRIORITY_DIAGNOSED) && s->e[i] != s->q->runner_up &&
 				is_similar(s->q, s->e[best], s->e[i]))
 				s->priority[i] = demoted(s->priority[i], is_claim);
 		}
@@ -268,7 +268,9 @@ static const char *short_message(struct inquiry *q, const struct event *e)
 		buf_printf(&notes, "  (%s)", event_mark_text(e));
 	buf_str(&notes, timer_note(q, e));
 	buf_printf(&b, "%s -> %s  ", inquiry_name(q, e->src), inquiry_name(q, e->dst));
-	if (!q->run->is_opaque || !rows_print_packet(&b, trace_body(q->trace, e)))
+	if (e == q->recovery)
+		buf_str(&b, inquiry_type(q, e));
+	else if (!q->run->is_opaque || !rows_print_packet(&b, trace_body(q->trace, e)))
 		add_body(q, &b, e, notes.n);
 	buf_str(&b, buf_cstr(&notes));
 	buf_done(&notes);
@@ -388,6 +390,8 @@ json_t *story_summarize(struct inquiry *q, json_t *story)
 		json_object_set_new(line, "priority", json_integer(s.priority[i]));
 		q->shows_crash |= s.e[i]->kind == EVENT_KILL && s.priority[i] >= PRIORITY_CONTEXT;
 		add_claims(q, line, s.e[i]);
+		if (s.e[i] == q->decisive)
+			json_object_set_new(line, "decisive", json_true());
 		if (text)
 			json_object_set_new(line, "short", json_string(text));
 		if (sent && sent != s.e[i])

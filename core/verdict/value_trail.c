@@ -136,9 +136,6 @@ static void tell_holder(struct inquiry *q, int node, const struct holder *h, str
 	bool is_suspect = inquiry_has(q, q->suspects, node);
 	inquiry_nominate(q, h->first_in ? h->first_in : h->last_lost, is_suspect ? RANK_TRIGGER : RANK_CHANGE);
 	inquiry_nominate(q, h->crash, is_suspect ? RANK_TRIGGER : RANK_CAUSE);
-	inquiry_nominate(q, h->last_reply, is_suspect ? RANK_CHANGE : RANK_NONE);
-	inquiry_nominate(q, h->last_in, is_suspect ? RANK_CAUSE : RANK_NONE);
-	inquiry_nominate(q, h->last_out, is_suspect ? RANK_CHANGE : RANK_NONE);
 }
 
 static void tell_origin(struct inquiry *q, struct slice value)
@@ -154,28 +151,6 @@ static void tell_origin(struct inquiry *q, struct slice value)
 static int turn_of(const struct inquiry *q, int node, const struct holder *h)
 {
 	return q->accused & lane_bit(node) ? 0 : h->arrivals || h->losses ? 1 : 2;
-}
-
-/* The first arrival of the value after a later claim has superseded it. If the value cannot be followed, `has` is NULL,
- * and the node of that claim must be the one that showed the value again. */
-static void nominate_return(struct inquiry *q, struct slice value, const bool *has)
-{
-	const struct finding_claim *later = NULL;
-	for (size_t i = 1; i < q->claims_n; i++)
-		later = !q->claims[i].is_wrong && q->claims[i].seq ? &q->claims[i] : later;
-	if (!later || !q->culprit || !body_has(trace_body(q->trace, q->culprit), value))
-		return;
-	bool is_same_node = later->node == event_lane(q->culprit);
-	for (uint64_t seq = later->seq + 1; seq < q->culprit->seq; seq++) {
-		const struct event *e = trace_at(q->trace, seq);
-		if (e->kind != EVENT_RECV || (is_same_node && e->dst != later->node))
-			continue;
-		if (has ? has[seq] : is_same_node && body_lists(trace_body(q->trace, e), value)) {
-			inquiry_nominate(q, e, RANK_TRIGGER);
-			q->focus = value;
-			return;
-		}
-	}
 }
 
 /* --- the conclusion: how far a missing value got --- */
@@ -269,9 +244,7 @@ void explain_subject(struct inquiry *q)
 	if (lane_find(q->lanes, value) >= 0 || !body_has(trace_body(q->trace, q->origin), value))
 		return;
 	const bool *has = value.n < LENGTH_MIN ? NULL : find_carriers(q, value);
-	has = has && !is_near_a_counter(q, value) ? has : NULL;
-	nominate_return(q, value, has);
-	if (!has)
+	if (!has || is_near_a_counter(q, value))
 		return;
 	struct holder all[NODES_MAX] = { { 0 } };
 	for (uint64_t seq = 1; seq <= q->until; seq++)

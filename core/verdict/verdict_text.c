@@ -435,13 +435,12 @@ static int extend_failing_prints(struct page *p, int rows_max, int rows)
 	return rows;
 }
 
-/* More of what the learner printed is worth more than mere context. Remote context does not get the `spare` rows. */
+/* More of what the learner printed is worth more than mere context, which does not get the `spare` rows. */
 static void fit(struct page *p, int rows, int spare)
 {
 	rows = fit_priorities(p, PRIORITY_SYMPTOM, PRIORITY_WARNING, fit_prose(p, rows));
 	rows = extend_failing_prints(p, STDERR_ROWS, rows);
-	rows = fit_priorities(p, PRIORITY_WARNING - 1, PRIORITY_STATE + 1, rows);
-	rows = fit_priorities(p, PRIORITY_STATE, PRIORITY_CONTEXT, rows - spare) + spare;
+	rows = fit_priorities(p, PRIORITY_WARNING - 1, PRIORITY_CONTEXT, rows - spare) + spare;
 	extend_failing_prints(p, ALL, rows);
 }
 

@@ -9,14 +9,8 @@
 #include "debug_replay.h"
 #include "node_steps.h"
 #include "rows.h"
-#include "verdict_text.h"
 
-enum {
-	BRIEF_OUTPUTS = 4, BRIEF_COLUMNS = 110, WHOLE_COLUMNS = 2000, ENTRY_ROWS = 3,
-	USUAL_COLUMNS = 80, USUAL_INDENT = 4, HEADING_AND_COMMAND_ROWS = 5, /* of a verdict */
-	SAME_KIND_MAX = 2, LATER_STEPS_MAX = 2, CANDIDATES_MAX = 500, CHOSEN_MAX = 256,
-	MAIN_PRIORITY = PRIORITY_WARNING - PRIORITY_STEP /* of the evidence, also of another node than the accused */
-};
+enum { BRIEF_OUTPUTS = 4, BRIEF_COLUMNS = 110, WHOLE_COLUMNS = 2000, ENTRY_ROWS = 3 };
 
 struct step_link {
 	uint32_t next;  /* of a step or an output: the step's next output; or 0 */
@@ -34,6 +28,16 @@ struct step_list {
 	struct slice subject;
 	bool is_lockstep;
 };
+
+/* The verdict's line about an event; or NULL. */
+static const json_t *verdict_line(const struct step_list *l, uint64_t seq)
+{
+	const json_t *story = json_get(l->explanation, "story");
+	for (size_t i = 0; seq && i < json_array_size(story) && i < STORY_LINES; i++)
+		if (json_get_int(json_array_get(story, i), "seq", 0) == (int64_t)seq)
+			return json_array_get(story, i);
+	return NULL;
+}
 
 /* --- the steps' outputs --- */
 
@@ -64,7 +68,8 @@ static void link_outputs(struct step_list *l)
 			of_send->fate = (uint32_t)seq;
 		if (is_step(l, seq))
 			last[e->dst] = seq;
-		if (!lane_is_node(l->lanes, e->src) || !last[e->src] || !is_listed_output(e, state[e->src]))
+		if (!lane_is_node(l->lanes, e->src) || !last[e->src] ||
+			!is_listed_output(e, e->kind == EVENT_STATE && verdict_line(l, seq) ? SLICE("") : state[e->src]))
 			continue;
 		l->link[last[e->src]].next = (uint32_t)seq;
 		l->link[seq].is_output = true;
@@ -79,30 +84,12 @@ static json_t *stored_json(struct store_run *run, const char *key)
 	return text.n ? json_loadb(text.s, text.n, 0, NULL) : NULL;
 }
 
-/* The story has more lines than a verdict of the usual size has room for. */
-static void mark_left_out(json_t *story, struct store_run *run, const struct style *style)
-{
-	struct verdict_layout layout = { .style = style, .columns = USUAL_COLUMNS, .indent = USUAL_INDENT };
-	json_t *verdict = verdict_of_run_file(run);
-	json_t *blocks = verdict_short_blocks(&layout, verdict, VERDICT_ROWS - HEADING_AND_COMMAND_ROWS);
-	for (size_t i = 0; i < json_array_size(story); i++) {
-		json_t *line = json_array_get(story, i);
-		json_object_set_new(line, "is_left_out", json_true());
-		for (size_t k = 0; k < json_array_size(blocks); k++)
-			if (json_equal(json_get(json_array_get(blocks, k), "seq"), json_get(line, "seq")))
-				json_object_del(line, "is_left_out");
-	}
-	json_decref(blocks);
-	json_decref(verdict);
-}
-
 struct step_list *step_list_new(struct store_run *run, const struct trace *t, struct verdict_layout layout)
 {
 	struct step_list *l = xmalloc(sizeof *l);
 	*l = (struct step_list){ .trace = t, .lanes = trace_lanes(t), .layout = layout,
 		.explanation = stored_json(run, STORE_EXPLANATION), .stacks = stored_json(run, STORE_CALL_STACKS),
 		.link = xcalloc(trace_count(t) + 1, sizeof *l->link), .is_lockstep = steps_are_lockstep(t) };
-	mark_left_out(json_get(l->explanation, "story"), run, layout.style);
 	l->cited = cited_steps_of(l->explanation, t);
 	l->subject = slice_of(finding_data_of(l->explanation, t).subject.name);
 	link_outputs(l);
@@ -119,16 +106,15 @@ void step_list_free(struct step_list *l)
 
 uint64_t step_list_first_cited(const struct step_list *l, int node)
 {
-	for (size_t i = 0; node == LANE_NONE && i < l->cited.n; i++)
-		if (debug_replay_check(l->trace, l->cited.at[i].step, &(struct err){ "" }) == 0)
-			return l->cited.at[i].step;
-	const struct cited_step *first = NULL;
+	uint64_t first = 0;
 	for (const struct cited_step *s = l->cited.at; s < l->cited.at + l->cited.n; s++) {
-		if (s == l->cited.at && (node == LANE_NONE || node == s->node))
+		if (s->node == LANE_NONE || (node != LANE_NONE && s->node != node))
+			continue;
+		if (debug_replay_check(l->trace, s->step, &(struct err){ "" }) == 0)
 			return s->step;
-		first = s->node == node && (!first || s->event < first->event) ? s : first;
+		first = first ? first : s->step;
 	}
-	return first ? first->step : 0;
+	return first;
 }
 
 uint64_t step_list_cited_event(const struct step_list *l, uint64_t step)
@@ -156,19 +142,10 @@ bool step_list_has(const struct step_list *l, uint64_t seq)
 
 /* --- one entry --- */
 
-/* The verdict's line about an event; or NULL. */
-static const json_t *verdict_line(const struct step_list *l, uint64_t seq)
+static bool is_in_verdict(const struct step_list *l, uint64_t seq)
 {
-	const json_t *story = json_get(l->explanation, "story");
-	for (size_t i = 0; seq && i < json_array_size(story) && i < STORY_LINES; i++)
-		if (json_get_int(json_array_get(story, i), "seq", 0) == (int64_t)seq)
-			return json_array_get(story, i);
-	return NULL;
-}
-
-static bool is_evidence_line(const json_t *line)
-{
-	return json_is_true(json_get(line, "evidence"));
+	const json_t *line = verdict_line(l, seq);
+	return line && json_get_int(line, "priority", PRIORITY_CONTEXT) >= PRIORITY_CONTEXT;
 }
 
 /* Frees the text and the place. */
@@ -252,7 +229,7 @@ static const struct event *add_sends(struct buf *b, const struct step_list *l, c
 	for (uint64_t seq = l->link[e->seq].next; seq && e->kind == EVENT_SEND; seq = l->link[seq].next) {
 		const struct event *next = trace_at(l->trace, seq);
 		if (next->kind != EVENT_SEND || next->t_ns != e->t_ns || body_hash(next->text) != body_hash(e->text) ||
-			*json_text(verdict_line(l, seq), "claim"))
+			is_in_verdict(l, seq))
 			break;
 		buf_str(b, ", ");
 		add_receiver(b, l, last = next);
@@ -269,7 +246,7 @@ static int print_outputs(struct buf *b, const struct step_list *l, uint64_t step
 	struct slice handler_name = handler.n ? stack_frame_name(&handler.frame[0]) : SLICE("");
 	for (uint64_t seq = l->link[step].next; seq; seq = l->link[seq].next) {
 		const struct event *e = trace_at(l->trace, seq);
-		if (is_brief && outputs++ >= BRIEF_OUTPUTS && !is_evidence_line(verdict_line(l, seq))) {
+		if (is_brief && outputs++ >= BRIEF_OUTPUTS && !is_in_verdict(l, seq)) {
 			hidden++;
 			continue;
 		}
@@ -306,121 +283,26 @@ int step_list_print(struct buf *b, const struct step_list *l, uint64_t seq, bool
 
 /* --- one screen --- */
 
-struct step_choice {
-	const struct step_list *list;
-	struct { uint64_t seq, kind; } chosen[CHOSEN_MAX];
-	size_t n;
-	int rows_left;
-};
-
-/* Steps are of one kind if they have the same handler and types of input and outputs. A timer's number is ignored. */
-static uint64_t kind_of_step(const struct step_list *l, uint64_t step)
-{
-	const struct event *input = trace_at(l->trace, step);
-	uint64_t outputs = 0, name = input->type;
-	for (size_t i = 0; !input->msg && i < input->text.n; i++)
-		name = input->text.s[i] >= 'A' ? hash_bytes(name, &input->text.s[i], 1) : name;
-	for (uint64_t seq = l->link[step].next; seq; seq = l->link[seq].next)
-		outputs |= (uint64_t)1 << (trace_at(l->trace, seq)->type * 7U + trace_at(l->trace, seq)->kind) % 64;
-	outputs += (uint64_t)call_stack_of_handler(l->stacks, step).frame[0].line;
-	return hash_bytes(name, &outputs, sizeof outputs);
-}
-
-static bool mentions_subject(const struct step_list *l, uint64_t step)
-{
-	for (uint64_t seq = step; seq && l->subject.n; seq = l->link[seq].next)
-		if (body_has(trace_body(l->trace, trace_at(l->trace, seq)), l->subject))
-			return true;
-	return false;
-}
-
-/* Unless it does not fit, or `most` of its kind have been chosen. */
-static void choose_entry(struct step_choice *c, uint64_t seq, int most)
-{
-	uint64_t kind = kind_of_step(c->list, seq);
-	for (size_t i = 0; i < c->n; i++)
-		if (c->chosen[i].seq == seq || (c->chosen[i].kind == kind && --most == 0))
-			return;
-	int rows = step_list_print(NULL, c->list, seq, true);
-	if (rows > c->rows_left || c->n == CHOSEN_MAX)
-		return;
-	c->rows_left -= rows;
-	c->chosen[c->n].seq = seq;
-	c->chosen[c->n++].kind = kind;
-}
-
-static void choose_cited(struct step_choice *c, int lowest)
-{
-	const struct step_list *l = c->list;
-	const json_t *story = json_get(l->explanation, "story");
-	for (const struct cited_step *s = l->cited.at; s < l->cited.at + l->cited.n && s->priority >= lowest; s++)
-		choose_entry(c, s->step, INT_MAX);
-	for (size_t i = 0; i < json_array_size(story) && i < STORY_LINES; i++) {
-		uint64_t seq = (uint64_t)json_get_int(json_array_get(story, i), "seq", 0);
-		const struct event *e = seq - 1 < trace_count(l->trace) ? trace_at(l->trace, seq) : NULL;
-		bool is_of_lab = e && (e->kind == EVENT_KILL || step_list_has(l, seq)) && !is_step(l, seq);
-		if (is_of_lab && json_get_int(json_array_get(story, i), "priority", 0) >= lowest - PRIORITY_STEP)
-			choose_entry(c, seq, INT_MAX);
-	}
-}
-
-/* A node's start and the timer for RPCs matter only if they ran some of the learner's code. */
-static bool is_candidate(const struct step_list *l, uint64_t seq, int node)
-{
-	const struct event *e = trace_at(l->trace, seq);
-	if (!is_step(l, seq) || (node != LANE_NONE && e->dst != node))
-		return false;
-	uint32_t output = l->link[seq].next;
-	if (e->msg)
-		return !slice_is(trace_type_name(l->trace, e->type), "init") || l->link[output].next;
-	return !slice_is(e->text, SDK_RPC_TIMER) || output || call_stack_of_handler(l->stacks, seq).n;
-}
-
-/* `node` may be LANE_NONE. */
-static void choose_earlier(struct step_choice *c, uint64_t from, int node, bool needs_subject, int most)
-{
-	for (uint64_t seq = from, left = CANDIDATES_MAX; seq && left && c->rows_left > 0; seq--)
-		if (is_candidate(c->list, seq, node) && (!needs_subject || mentions_subject(c->list, seq))) {
-			choose_entry(c, seq, most);
-			left--;
-		}
-}
-
-/* What the node did next, as long as it is of a new kind. */
-static void choose_later(struct step_choice *c, const struct cited_step *from, uint64_t until)
-{
-	size_t most = c->n + LATER_STEPS_MAX;
-	for (uint64_t seq = from->step, left = CANDIDATES_MAX; seq <= until && left && c->n < most; seq++)
-		if (is_candidate(c->list, seq, from->node) && trace_at(c->list->trace, seq)->kind != EVENT_CALL) {
-			choose_entry(c, seq, 1);
-			left--;
-		}
-}
-
 static int by_chosen_seq(const void *a, const void *b)
 {
 	uint64_t x = *(const uint64_t *)a, y = *(const uint64_t *)b;
 	return (x > y) - (x < y);
 }
 
+/* The verdict of an early release may cite no step. The run's last steps then take their place. */
 void step_list_print_summary(struct buf *b, const struct step_list *l, int rows)
 {
-	struct step_choice c = { .list = l, .rows_left = rows };
-	int accused = l->cited.n ? l->cited.at[0].node : LANE_NONE;
-	uint64_t last = l->cited.n ? 0 : trace_count(l->trace);
-	const struct cited_step *end = l->cited.at;
-	for (; end < l->cited.at + l->cited.n && end->priority >= MAIN_PRIORITY; end++)
-		last = end->node == accused && end->step > last ? end->step : last;
-	bool is_unanswered = last && trace_at(l->trace, l->cited.at[0].event)->kind == EVENT_CALL;
-	choose_cited(&c, MAIN_PRIORITY);
-	choose_earlier(&c, last, accused, true, SAME_KIND_MAX);
-	for (const struct cited_step *s = l->cited.at; s < end; s++)
-		choose_later(&c, s, is_unanswered ? trace_count(l->trace) : last);
-	choose_earlier(&c, last, accused, false, 1);
-	choose_cited(&c, PRIORITY_CONTEXT);
-	choose_earlier(&c, is_unanswered ? trace_count(l->trace) : last, LANE_NONE, false, 1);
-	choose_earlier(&c, last, accused, false, SAME_KIND_MAX);
-	qsort(c.chosen, c.n, sizeof *c.chosen, by_chosen_seq);
-	for (size_t i = 0; i < c.n; i++)
-		step_list_print(b, l, c.chosen[i].seq, true);
+	uint64_t chosen[CITED_STEPS_MAX], seq = trace_count(l->trace) + 1;
+	size_t n = 0;
+	for (size_t i = 0; seq && i < (l->cited.n ? l->cited.n : CITED_STEPS_MAX); i++) {
+		seq = l->cited.n ? l->cited.at[i].step : step_before(l->trace, seq - 1, LANE_NONE);
+		int needed = seq ? step_list_print(NULL, l, seq, true) : INT_MAX;
+		if (needed <= rows) {
+			rows -= needed;
+			chosen[n++] = seq;
+		}
+	}
+	qsort(chosen, n, sizeof *chosen, by_chosen_seq);
+	for (size_t i = 0; i < n; i++)
+		step_list_print(b, l, chosen[i], true);
 }

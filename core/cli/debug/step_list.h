@@ -25,7 +25,7 @@ uint64_t step_list_failing(const struct step_list *);
 bool step_list_has(const struct step_list *, uint64_t seq);
 /* A brief entry has only its first outputs and the cited ones. Returns the rows; the buffer may be NULL. */
 int step_list_print(struct buf *, const struct step_list *, uint64_t seq, bool is_brief);
-/* The cited entries, and then the steps that most likely explain them, in at most that many rows. */
+/* The entries behind the explanation's most important events, in at most that many rows. */
 void step_list_print_summary(struct buf *, const struct step_list *, int rows);
 
 #endif

@@ -62,7 +62,8 @@ const char *kv_say_reply(struct play *p, const struct event *reply)
 	if (event_is(p, request, "write") && event_is(p, reply, "write_ok"))
 		return play_text(p, "acknowledged %s", say_field(p, request->text, "value"));
 	if (event_is(p, request, "cas") && event_is(p, reply, "cas_ok"))
-		return play_text(p, "changed %s to %s", say_field(p, request->text, "from"), say_field(p, request->text, "to"));
+		return play_text(p, "acknowledged cas %s to %s", say_field(p, request->text, "from"),
+			say_field(p, request->text, "to"));
 	return play_text(p, "replied %s", play_quote(p, trace_type_name(play_trace(p), reply->type)));
 }
 

@@ -74,7 +74,14 @@ struct finding_claim bft_claim_message(struct play *p, const struct event *e)
 
 struct finding_claim bft_claim_trigger(struct play *p, const struct event *e)
 {
-	return bft_claim_message(p, bft_trigger(p, e));
+	static const char *const places[] = { "view", "number", "height", "round" };
+	const struct event *trigger = bft_trigger(p, e);
+	for (size_t i = 0; trigger && e->msg && i < ARRAY_LEN(places); i++) {
+		struct slice got = trace_body(play_trace(p), trigger), sent = trace_body(play_trace(p), e);
+		if (field_value(got, places[i]).s && field_value(sent, places[i]).s && !fields_same(got, sent, places[i]))
+			trigger = NULL; /* its label would read as one of the votes that the check counts */
+	}
+	return bft_claim_message(p, trigger);
 }
 
 /* --- rules --- */

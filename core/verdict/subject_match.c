@@ -1,0 +1,157 @@
+/* subject_match.c - which events concern the subject of a finding, in any message format.
+ *
+ * An event concerns it if it names the subject, has the value that was expected or the one that was returned instead,
+ * or follows from a request that the check cites. If no message names the subject, as with a sum or a clock, any event
+ * may concern it. */
+#include "body_text.h"
+#include "field.h"
+#include "inquiry.h"
+
+enum { DISTINCT_BYTES = 3, SMALL_BODY_BYTES = 200, ID_FIELDS_TRIED = 8 };
+
+static struct slice body_or_none(const struct inquiry *q, const struct event *e)
+{
+	return !e ? SLICE("") : e->msg ? trace_body(q->trace, e) : e->text;
+}
+
+static struct slice unquoted(struct slice json)
+{
+	return json.n > 1 && *json.s == '"' ? (struct slice){ json.s + 1, json.n - 2 } : json;
+}
+
+/* A small number could be any counter, so it must be in a field that is named after the noun, or else in a list. */
+static bool body_names(struct slice body, const char *noun, struct slice name)
+{
+	if (name.n >= DISTINCT_BYTES || !slice_int(name, &(int64_t){ 0 }))
+		return body.n && *body.s == '{' ? body_has(body, name) : body_find(body, name) != NULL;
+	struct slice key, value;
+	bool has_field = false, is_candidate = body_has(body, name);
+	for (size_t pos = 0; is_candidate && json_member_next(body, &pos, &key, &value);) {
+		if (!memmem(key.s, key.n, noun, strlen(noun)) || strchr("[{", *value.s) || field_is_message_id(key))
+			continue;
+		if (slice_eq(unquoted(value), name) || json_same(value, name))
+			return true;
+		has_field = true;
+	}
+	return is_candidate && !has_field && body_lists(body, name);
+}
+
+bool subject_carries(const struct inquiry *q, const struct event *e, struct slice value)
+{
+	return e && value.n && body_names(body_or_none(q, e), slice_eq(value, q->name) ? q->noun : "value", value);
+}
+
+static bool exchange_carries(const struct inquiry *q, const struct event *e, struct slice value)
+{
+	return subject_carries(q, e, value) || subject_carries(q, inquiry_request(q, e), value);
+}
+
+static bool has_member(struct slice body, struct slice member)
+{
+	const char *at = member.n && body.n ? memmem(body.s, body.n - 1, member.s, member.n) : NULL;
+	return at && strchr(",} ", at[member.n]);
+}
+
+bool subject_concerns(const struct inquiry *q, const struct event *e)
+{
+	if (!q->name.n || q->depth[e->seq] || exchange_carries(q, e, q->name))
+		return true;
+	int node = lane_find(q->lanes, q->name);
+	if (node >= 0)
+		return e->src == node || e->dst == node;
+	return subject_carries(q, e, q->expected) || subject_carries(q, e, q->returned) ||
+		has_member(body_or_none(q, e), q->alias) || has_member(body_or_none(q, inquiry_request(q, e)), q->alias);
+}
+
+/* --- what identifies the subject --- */
+
+/* The "value" of a small body, or else its longest number or string that the other exchange does not have. */
+static struct slice own_value(const struct inquiry *q, struct slice json, const struct event *other)
+{
+	struct slice key = SLICE(""), item, best = SLICE("");
+	if (!json.n || json.n > SMALL_BODY_BYTES || strchr("tfn", *json.s) || !json_valid(json, NULL))
+		return best;
+	if (!strchr("[{", *json.s))
+		return exchange_carries(q, other, unquoted(json)) ? best : unquoted(json);
+	size_t pos = 0;
+	while (*json.s == '[' ? json_item_next(json, &pos, &item) : json_member_next(json, &pos, &key, &item)) {
+		struct slice found = field_is_message_id(key) || slice_is(key, "type") ? best : own_value(q, item, other);
+		if (slice_is(key, "value") || slice_is(key, "values"))
+			return found;
+		best = found.n >= DISTINCT_BYTES && found.n > best.n ? found : best;
+	}
+	return best;
+}
+
+static void find_values(struct inquiry *q)
+{
+	const struct event *wrong = q->first_wrong, *right = q->last_right, *request = inquiry_request(q, wrong);
+	if (!request || wrong->kind != EVENT_REPLY)
+		return;
+	if (subject_carries(q, wrong, q->name) && !subject_carries(q, request, q->name))
+		q->returned = q->name;
+	else if (!field_is(wrong->text, "type", "error") && lane_find(q->lanes, q->name) < 0)
+		q->returned = own_value(q, wrong->text, right ? right : request);
+	if (lane_find(q->lanes, q->name) >= 0) /* a node's name is in messages for many reasons */
+		q->returned = SLICE("");
+	else if (q->name.n && !exchange_carries(q, wrong, q->name))
+		q->expected = q->name;
+	else if (!(q->expected = own_value(q, body_or_none(q, inquiry_request(q, right)), wrong)).n)
+		q->expected = own_value(q, body_or_none(q, right), wrong);
+}
+
+static bool is_sent_before(const struct inquiry *q, struct slice member, uint64_t until)
+{
+	for (uint64_t seq = until; seq; seq--)
+		if (trace_at(q->trace, seq)->msg && has_member(trace_at(q->trace, seq)->text, member))
+			return true;
+	return false;
+}
+
+/* The nodes may know a request under an id of their own: the first field of its first message that is new. */
+static struct slice new_member(const struct inquiry *q, struct slice json, int *tries)
+{
+	struct slice key, value, found = SLICE("");
+	for (size_t pos = 0; *json.s == '[' && !found.n && json_item_next(json, &pos, &value);)
+		found = new_member(q, value, tries);
+	for (size_t pos = 0; *json.s == '{' && !found.n && json_member_next(json, &pos, &key, &value);) {
+		struct slice member = { key.s - 1, (size_t)(value.s + value.n - key.s + 1) };
+		if (strchr("[{", *value.s))
+			found = new_member(q, value, tries);
+		else if (!field_is_message_id(key) && !slice_is(key, "type") && ++*tries <= ID_FIELDS_TRIED)
+			found = is_sent_before(q, member, q->origin->seq) ? found : member;
+	}
+	return found;
+}
+
+/* A subject that the cited events do not name is known by the key of its request, if that has one. */
+static void find_name(struct inquiry *q, const struct finding_subject *subject)
+{
+	q->noun = strrchr(subject->kind, ' ') ? strrchr(subject->kind, ' ') + 1 : subject->kind;
+	q->name = slice_of(subject->name);
+	int node = lane_find(q->lanes, q->name);
+	bool is_named = node >= 0 || exchange_carries(q, q->origin, q->name);
+	for (size_t i = 0; i < q->claims_n; i++)
+		is_named |= q->claims[i].seq && exchange_carries(q, trace_at(q->trace, q->claims[i].seq), q->name);
+	if (is_named)
+		return;
+	q->noun = "key";
+	q->name = q->origin && q->origin->kind == EVENT_CALL ? unquoted(field_value(q->origin->text, "key")) : SLICE("");
+}
+
+void subject_identify(struct inquiry *q)
+{
+	if (q->run->is_opaque)
+		return;
+	if (q->run->finding && q->run->finding->subject.kind)
+		find_name(q, &q->run->finding->subject);
+	find_values(q);
+	const struct event *sent = q->origin && q->origin->kind == EVENT_CALL ? inquiry_first_sent(q, q->origin) : NULL;
+	if (sent && body_is_object(sent->text))
+		q->alias = new_member(q, sent->text, &(int){ 0 });
+}
+
+bool subject_has_alias(const struct inquiry *q, const struct event *e)
+{
+	return has_member(body_or_none(q, e), q->alias);
+}
