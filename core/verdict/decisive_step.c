@@ -9,7 +9,10 @@
 #include "inquiry.h"
 #include "node_steps.h"
 
-enum { STEPS_COMPARED = 1000, STEPS_SHOWN = 8, SAME_KIND_SHOWN = 2, RELAYS_MAX = 4, RARE_ONE_IN = 10 };
+enum {
+	STEPS_COMPARED = 1000, STEPS_SHOWN = 8, SAME_KIND_SHOWN = 2, RELAYS_MAX = 4, RARE_ONE_IN = 10,
+	OVERTAKING_EVENTS = 200, RECENT_MS = 1000
+};
 
 /* The events of a node, or of all with LANE_NONE, that lie strictly between two others. */
 struct window {
@@ -40,6 +43,20 @@ static const struct event *crash_in(const struct inquiry *q, struct window w)
 	return crash && crash->seq > w.after && !q->run->needs_no_crash ? crash : NULL;
 }
 
+/* The input is late, a duplicate, or was sent before one of its type that has already arrived. It may be NULL. */
+static bool is_stale_input(const struct inquiry *q, const struct event *e)
+{
+	if (!e || e->kind != EVENT_RECV)
+		return false;
+	for (uint64_t seq = e->seq - 1; seq && seq + OVERTAKING_EVENTS > e->seq; seq--) {
+		const struct event *other = trace_at(q->trace, seq);
+		if (other->kind == EVENT_RECV && other->src == e->src && other->dst == e->dst && other->type == e->type &&
+			other->msg > e->msg)
+			return true;
+	}
+	return inquiry_is_unusual_arrival(q, e);
+}
+
 /* --- the steps of a window --- */
 
 struct scored_step {
@@ -66,7 +83,7 @@ static struct scored_step read_step(const struct inquiry *q, struct window w, co
 		input->msg ? body_hash(trace_body(q->trace, input)) : 0, concerns && !is_idle };
 }
 
-/* A step counts for more if it is new, of a rare kind, brings data, or has a late or duplicated input. */
+/* A step counts for more if it is new, of a rare kind, brings data, above all from a peer, or is stale. */
 static void score_step(const struct inquiry *q, struct scored_step *latest_first, size_t n, size_t at)
 {
 	struct scored_step *s = &latest_first[at];
@@ -76,8 +93,11 @@ static void score_step(const struct inquiry *q, struct scored_step *latest_first
 		same_kind += latest_first[i].kind == s->kind;
 		is_new &= i <= at || latest_first[i].kind != s->kind || latest_first[i].content != s->content;
 	}
-	s->score += 2 * is_new + (same_kind * RARE_ONE_IN <= n) + 2 * has_data;
-	s->score += has_data && inquiry_is_unusual_arrival(q, s->input) ? 3 : 0;
+	s->score += 2 * is_new + 2 * (same_kind * RARE_ONE_IN <= n) + has_data;
+	if (has_data && s->input->kind == EVENT_RECV && !inquiry_request(q, s->input))
+		s->score++;
+	if (has_data && is_stale_input(q, s->input))
+		s->score += 3;
 }
 
 /* Nominates the best steps of each kind, and returns the very best; or NULL. Of equal steps, the later one wins. */
@@ -164,8 +184,7 @@ static const struct event *where_value_was_lost(struct inquiry *q, struct window
 	if (crash_in(q, w))
 		return arrival;
 	const struct event *best = nominate_steps(q, w), *other = first_input_with(q, w, q->returned, q->expected);
-	bool is_replaced = other && (held || !knew_other || arrival->kind != EVENT_RECV ||
-		inquiry_is_unusual_arrival(q, other));
+	bool is_replaced = other && (held || !knew_other || arrival->kind != EVENT_RECV || is_stale_input(q, other));
 	q->runner_up = is_replaced ? arrival : other ? other : held ? best : NULL;
 	return is_replaced ? other : arrival;
 }
@@ -198,8 +217,21 @@ static const struct event *relayed_from(const struct inquiry *q, const struct ev
 	return input->type == wrong->type || subject_carries(q, input, q->returned) ? inquiry_cause(q, input) : NULL;
 }
 
+/* The subject is an earlier operation that no single value stands for, such as a transfer. Any node may have erred. */
+static const struct event *where_operation_failed(struct inquiry *q, const struct event *wrong)
+{
+	const struct event *best = nominate_steps(q, (struct window){ LANE_NONE, q->origin->seq, wrong->seq });
+	const struct event *reply = trace_reply(q->trace, q->origin);
+	if (!reply || reply->seq > wrong->seq)
+		reply = q->origin;
+	q->runner_up = is_stale_input(q, best) ? reply : best;
+	return is_stale_input(q, best) ? best : q->response ? q->response : reply;
+}
+
 static const struct event *cause_of_result(struct inquiry *q, const struct event *wrong)
 {
+	if (subject_is_operation(q))
+		return where_operation_failed(q, wrong);
 	for (int i = 0; i < RELAYS_MAX && relayed_from(q, wrong); i++)
 		wrong = relayed_from(q, wrong);
 	const struct event *request = inquiry_request(q, wrong), *input = inquiry_cause(q, wrong);
@@ -218,8 +250,10 @@ static const struct event *cause_of_result(struct inquiry *q, const struct event
 	struct window w = window_of_reply(q, wrong);
 	w.after = q->last_right && q->last_right->seq > w.after ? q->last_right->seq : w.after;
 	const struct event *best = nominate_steps(q, w), *carrier = first_input_with(q, w, q->returned, SLICE(""));
+	if (!is_local || !best || (best->kind == EVENT_CALL && request && body_fields(request->text)))
+		return wrong;
 	q->runner_up = best;
-	return !is_local ? wrong : carrier && !(best && inquiry_is_unusual_arrival(q, best)) ? carrier : best;
+	return carrier && !is_stale_input(q, best) ? carrier : best;
 }
 
 /* It returns what the node has stored, and is neither a mere acknowledgement nor computed from its request. */
@@ -254,7 +288,16 @@ static const struct event *end_of_chain(struct inquiry *q, const struct event *r
 	return last_back ? last_back : last;
 }
 
-/* If a message has arrived and there is still no progress, its sender has done its part. */
+/* If a message has arrived and there is still no progress, its sender has done its part. So has a node that answers. */
+static const struct event *where_exchange_ended(const struct inquiry *q, const struct event *sent)
+{
+	const struct event *arrival = inquiry_fate(q, sent), *answer = inquiry_first_sent(q, arrival);
+	const struct event *back = answer && answer->dst == sent->src ? inquiry_fate(q, answer) : NULL;
+	if (back && back->kind == EVENT_RECV && !inquiry_request(q, sent) && inquiry_step(q, back))
+		return back;
+	return arrival && arrival->kind == EVENT_RECV && inquiry_step(q, arrival) ? arrival : sent;
+}
+
 static const struct event *diagnosed_event(struct inquiry *q)
 {
 	for (size_t i = json_array_size(q->run->diagnosed); i-- > 0;) {
@@ -263,9 +306,8 @@ static const struct event *diagnosed_event(struct inquiry *q)
 		if (!e || !inquiry_step(q, e))
 			continue;
 		bool is_stall = !q->run->is_safety && !q->run->is_cost && !inquiry_is_wrong(q, e);
-		const struct event *end = e->kind == EVENT_SEND && is_stall ? inquiry_fate(q, e) : NULL;
 		bool is_last = i + 1 == json_array_size(q->run->diagnosed);
-		return end && end->kind == EVENT_RECV && is_last && inquiry_step(q, end) ? end : e;
+		return is_stall && is_last && e->kind == EVENT_SEND ? where_exchange_ended(q, e) : e;
 	}
 	return NULL;
 }
@@ -290,21 +332,30 @@ static void nominate_recovery(struct inquiry *q, const struct event *crash)
 	inquiry_nominate(q, q->recovery, RANK_TRIGGER);
 }
 
+static bool is_recent(const struct event *e, const struct event *wrong)
+{
+	return wrong->t_ns - e->t_ns < RECENT_MS * NS_PER_MS;
+}
+
 static const struct event *cause_of_output(struct inquiry *q, const struct event *wrong, const struct event *step)
 {
 	struct window w = { step->dst, 0, step->seq };
 	const struct event *own = last_claim_in(q, w), *request = inquiry_request(q, wrong);
 	w.after = own ? own->seq : 0;
 	const struct event *crash = crash_in(q, w), *found = is_result(q, wrong) ? cause_of_result(q, wrong) : NULL;
-	if (crash && (own || !q->last_right || crash->seq > q->last_right->seq) && q->run->is_safety)
+	if (crash && (own || found || is_recent(crash, wrong)))
 		nominate_recovery(q, crash);
-	if (found && (q->expected.n || !own || (own->kind != EVENT_RECV && !crash)))
+	for (size_t i = 0; found && i < q->claims_n && q->claims[i].seq - 1 < step->seq - 1; i++) /* the check knows best */
+		if (q->claims[i].seq > found->seq && trace_at(q->trace, q->claims[i].seq)->kind == EVENT_RECV)
+			found = trace_at(q->trace, q->claims[i].seq);
+	if (found && (q->expected.n || !own || subject_is_operation(q) || (own->kind != EVENT_RECV && !crash)))
 		return found;
 	const struct event *best = nominate_steps(q, w);
 	if (wrong->kind == EVENT_CALL || (request && step->kind == EVENT_TIMER && !q->run->is_safety))
 		return end_of_chain(q, request ? request : wrong);
-	if (best && (own || inquiry_is_unusual_arrival(q, best)))
-		inquiry_nominate(q, best, RANK_TRIGGER);
+	if (is_stale_input(q, best) && is_recent(best, wrong))
+		q->runner_up = best;
+	inquiry_nominate(q, own ? best : NULL, RANK_TRIGGER);
 	return own && (crash || (own->kind == EVENT_RECV && step->kind != EVENT_RECV)) ? own : wrong;
 }
 
@@ -312,7 +363,9 @@ static const struct event *cause_of_output(struct inquiry *q, const struct event
 static const struct event *cause_of_silence(struct inquiry *q)
 {
 	lane_set nodes = q->silent ? q->silent : q->suspects;
-	struct window w = { q->silent || lane_set_count(nodes) == 1 ? lane_first(nodes) : LANE_NONE, 0, q->until + 1 };
+	struct window w = { LANE_NONE, 0, q->until + 1 };
+	for (int node = q->lanes->nodes; node-- > 0 && (q->silent || lane_set_count(nodes) == 1);)
+		w.node = inquiry_has(q, nodes, node) ? node : w.node;
 	const struct event *own = last_claim_in(q, w);
 	w.after = q->silent && q->first ? q->first->seq : 0;
 	q->runner_up = nominate_steps(q, w);

@@ -65,6 +65,8 @@ static bool covers(const struct inquiry *q, const struct event *e, const struct 
 {
 	if (other->kind == EVENT_CALL)
 		return request_of(q, e) == other && e->t_ns - other->t_ns < SLOW_MS * NS_PER_MS;
+	if (other->kind == EVENT_REPLY)
+		return request_of(q, other) == e && !body_fields(other->text) && !inquiry_is_diagnosed(q, other);
 	if (other->kind == EVENT_TIMER)
 		return timer_of(q, e) == other;
 	return e->msg && e->msg == other->msg && (e->kind != other->kind || e->kind != EVENT_RECV);
@@ -85,6 +87,11 @@ static const struct finding_claim *claim_at(const struct inquiry *q, const struc
 	return NULL;
 }
 
+static bool is_claimed_send(const struct inquiry *q, const struct event *arrival)
+{
+	return sent_of(q, arrival) && claim_at(q, sent_of(q, arrival));
+}
+
 static int base_priority(const struct inquiry *q, const struct event *e)
 {
 	static const int of_rank[] = { [RANK_CONTEXT] = PRIORITY_CONTEXT / 2, [RANK_CHANGE] = 12, [RANK_STEP] = 14,
@@ -100,8 +107,8 @@ static int base_priority(const struct inquiry *q, const struct event *e)
 	if (e == q->runner_up || e == q->arrival || e == q->query || e == q->response)
 		return PRIORITY_EVIDENCE + 8;
 	if (q->decisive && e == inquiry_cause(q, q->decisive) && e->kind != EVENT_SEND)
-		return PRIORITY_EVIDENCE + 9;
-	if (e == q->recovery || (q->culprit && e == inquiry_cause(q, q->culprit)))
+		return e->kind == EVENT_RECV && !is_claimed_send(q, e) ? PRIORITY_CLAIM + 1 : PRIORITY_EVIDENCE;
+	if (e == q->recovery)
 		return PRIORITY_EVIDENCE + 3;
 	if (q->run->needs_no_crash && (e->kind == EVENT_KILL || (e->kind == EVENT_FAULT && e->arg == FAULT_WRITECRASH)))
 		return 0;
@@ -109,7 +116,8 @@ static int base_priority(const struct inquiry *q, const struct event *e)
 		return 0;
 	if (q->silent && q->rank[e->seq] < RANK_TRIGGER && e->msg && !involves_suspect(q, e))
 		return 0;
-	int priority = of_rank[q->rank[e->seq]];
+	bool is_beside_claims = q->rank[e->seq] == RANK_EVIDENCE && q->claims_n > 1 && e->msg;
+	int priority = of_rank[is_beside_claims ? RANK_TRIGGER : q->rank[e->seq]];
 	const struct event *end = e->kind == EVENT_SEND ? inquiry_fate(q, e) : e;
 	return priority + (involves_suspect(q, e) ? 4 : 0) + (end && end->kind == EVENT_DROP);
 }

@@ -6,6 +6,7 @@
 #include "body_text.h"
 #include "field.h"
 #include "inquiry.h"
+#include "proto.h"
 
 enum { DISTINCT_BYTES = 3, SMALL_BODY_BYTES = 200, ID_FIELDS_TRIED = 8 };
 
@@ -19,21 +20,22 @@ static struct slice unquoted(struct slice json)
 	return json.n > 1 && *json.s == '"' ? (struct slice){ json.s + 1, json.n - 2 } : json;
 }
 
-/* A small number could be any counter, so it must be in a field that is named after the noun, or else in a list. */
+/* A small number could be any counter, so it must be in a field that is named after the noun, or else nested. */
 static bool body_names(struct slice body, const char *noun, struct slice name)
 {
 	if (name.n >= DISTINCT_BYTES || !slice_int(name, &(int64_t){ 0 }))
 		return body.n && *body.s == '{' ? body_has(body, name) : body_find(body, name) != NULL;
 	struct slice key, value;
-	bool has_field = false, is_candidate = body_has(body, name);
+	bool has_field = false, is_nested = false, is_candidate = body_has(body, name);
 	for (size_t pos = 0; is_candidate && json_member_next(body, &pos, &key, &value);) {
+		is_nested |= *value.s == '{' && body_has(value, name);
 		if (!memmem(key.s, key.n, noun, strlen(noun)) || strchr("[{", *value.s) || field_is_message_id(key))
 			continue;
 		if (slice_eq(unquoted(value), name) || json_same(value, name))
 			return true;
 		has_field = true;
 	}
-	return is_candidate && !has_field && body_lists(body, name);
+	return is_candidate && !has_field && (is_nested || body_lists(body, name));
 }
 
 bool subject_carries(const struct inquiry *q, const struct event *e, struct slice value)
@@ -52,15 +54,23 @@ static bool has_member(struct slice body, struct slice member)
 	return at && strchr(",} ", at[member.n]);
 }
 
+bool subject_is_operation(const struct inquiry *q)
+{
+	const struct event *read = inquiry_request(q, q->first_wrong);
+	return !q->name.n && q->alias.n && read && read->kind == EVENT_CALL && read != q->origin;
+}
+
 bool subject_concerns(const struct inquiry *q, const struct event *e)
 {
+	if (subject_is_operation(q))
+		return subject_has_alias(q, e) || subject_has_alias(q, inquiry_request(q, e));
 	if (!q->name.n || q->depth[e->seq] || exchange_carries(q, e, q->name))
 		return true;
 	int node = lane_find(q->lanes, q->name);
 	if (node >= 0)
 		return e->src == node || e->dst == node;
 	return subject_carries(q, e, q->expected) || subject_carries(q, e, q->returned) ||
-		has_member(body_or_none(q, e), q->alias) || has_member(body_or_none(q, inquiry_request(q, e)), q->alias);
+		subject_has_alias(q, e) || subject_has_alias(q, inquiry_request(q, e));
 }
 
 /* --- what identifies the subject --- */

@@ -17,7 +17,7 @@ enum {
 	BLOCKS_MAX = 4 * STORY_LINES + 32,
 	ALL = INT_MAX,
 	EVENT_ROWS = 3, EVENTS_RESERVE = 6, /* long prose is cut to leave this many rows */
-	SPARE_ROWS = 4, /* in a report, whose command `look` has more context */
+	SPARE_ROWS = 5, /* in a report, whose command `look` has more context */
 	PRINTS_FIRST = 3, STDERR_ROWS = 8, STACK_ROWS = 3,
 	SHORT_SOURCE = 30 /* such as another checker's name for the anomaly */
 };

@@ -105,7 +105,7 @@ static _Noreturn void fail_undelivered(struct play *p, const struct op *add, con
 		.hint = "is every add sent to the other nodes, even if the element was already present? Its new tag changes "
 			"the state, although the value stays the same",
 		.lesson_rule = RULE_CONVERGENCE, .subject = subject_in_request(p, add, "element"),
-		.claims = { CLAIM(add->call_seq, "added it"), CLAIM(remove->call_seq, "removed it"),
+		.claims = { CLAIM(add->call_seq, "got its add"), CLAIM(remove->call_seq, "got its remove"),
 			CLAIM_WRONG(read->return_seq, "still has it") });
 }
 
@@ -185,8 +185,8 @@ static void need_live_add(struct play *p, const struct updates *u, const struct 
 		.kind = FINDING_SAFETY,
 		.hint = why_back(p, remove, read, absent, stale),
 		.lesson_rule = RULE_OBSERVED_REMOVE, .subject = subject_in_request(p, add, "element"),
-		.claims = { CLAIM(add->call_seq, "added it"),
-			CLAIM(remove->return_seq, op_is(remove, "read") ? "no longer had it" : "removed it"),
+		.claims = { CLAIM(add->call_seq, "got its add"),
+			CLAIM(remove->return_seq, op_is(remove, "read") ? "no longer had it" : "acknowledged its remove"),
 			CLAIM(absent && absent != remove ? absent->return_seq : 0, "no longer had it"),
 			CLAIM(stale, "received an older state"), CLAIM_WRONG(read->return_seq, "has it") });
 }
@@ -207,7 +207,7 @@ static void need_no_32_bit_twin(struct play *p, const struct op *add, const stru
 					"elements use all 64?",
 					(long long)add->key, (long long)twin),
 				.lesson_rule = RULE_ADD_WINS, .subject = subject_in_request(p, add, "element"),
-				.claims = { CLAIM(add->call_seq, "added it"), CLAIM_LACKS(read->return_seq, "lacks it") });
+				.claims = { CLAIM(add->call_seq, "got its add"), CLAIM_LACKS(read->return_seq, "lacks it") });
 }
 
 static _Noreturn void fail_missing(struct play *p, const struct op *add, const struct op *remove, const struct op *read)
@@ -221,7 +221,7 @@ static _Noreturn void fail_missing(struct play *p, const struct op *add, const s
 				"follow this add to the node that lacks it. Where does it disappear?"),
 			.lesson_rule = add->node == read->node ? RULE_READ_YOUR_WRITES : RULE_CONVERGENCE,
 			.subject = subject_in_request(p, add, "element"),
-			.claims = { CLAIM(add->call_seq, "added it"), CLAIM_LACKS(read->return_seq, "lacks it") });
+			.claims = { CLAIM(add->call_seq, "got its add"), CLAIM_LACKS(read->return_seq, "lacks it") });
 	FAIL_OPS(p, OPS(add, remove, read), .rule = "add wins: a remove cancels only the adds that its node has seen",
 		.expected = play_text(p, "%lld is present", (long long)add->key), .kind = FINDING_SAFETY,
 		.seen = play_text(p, "%s. Without knowing of that add, %s. Then %s", say_update(p, add), say_update(p, remove),
@@ -230,7 +230,7 @@ static _Noreturn void fail_missing(struct play *p, const struct op *add, const s
 			"which tags did the add create, and which did the remove cover? Does every add get a new tag, even if the "
 			"element is present? Does a remove affect only known tags?"),
 		.lesson_rule = RULE_ADD_WINS, .subject = subject_in_request(p, add, "element"),
-		.claims = { CLAIM(add->call_seq, "added it"), CLAIM(remove->call_seq, "removed it concurrently"),
+		.claims = { CLAIM(add->call_seq, "got its add"), CLAIM(remove->call_seq, "got a concurrent remove"),
 			CLAIM_LACKS(read->return_seq, "lacks it") });
 }
 
@@ -314,7 +314,7 @@ static _Noreturn void fail_diverged(struct play *p, const struct updates *u, con
 			"tombstone kept forever? A delayed message can still carry the add that it cancels",
 			play_node_name(p, without->node), play_node_name(p, with->node)),
 		.lesson_rule = RULE_CONVERGENCE, .subject = subject_in_request(p, add, "element"),
-		.claims = { CLAIM(add->call_seq, "added it"), CLAIM(remove->call_seq, "removed it"),
+		.claims = { CLAIM(add->call_seq, "got its add"), CLAIM(remove->call_seq, "got its remove"),
 			CLAIM_WRONG(with->return_seq, "has it"), CLAIM_LACKS(without->return_seq, "lacks it") });
 }
 

@@ -225,7 +225,7 @@ static _Noreturn void fail_lost(struct text *t, const struct view *v, size_t wor
 			"becomes of it when the word before it is deleted?"),
 		.lesson_rule = crdt_possibly_saw(p, v->op, insert) ? RULE_TEXT_CONTENTS : RULE_CONVERGENCE,
 		.subject = SUBJECT("word", say_word(p, word), insert->call_seq),
-		.claims = { CLAIM(insert->call_seq, "inserted it"), CLAIM_LACKS(v->op->return_seq, "lacks it") });
+		.claims = { CLAIM(insert->call_seq, "got its insert"), CLAIM_LACKS(v->op->return_seq, "lacks it") });
 }
 
 /* Also completes the view's `fate`. `present` is scratch space. */

@@ -886,7 +886,7 @@ static void need_fresh_report(struct play *p, uint64_t report)
 			.hint = "does n1 report its table wherever it adds or deletes a key?",
 			.nodes = lane_bit(SERVER), .evidence = { report },
 			.lesson_rule = RULE_BOUNDED_TABLE, .subject = SUBJECT("field", "table", 0),
-			.claims = { CLAIM_WRONG(report, "never updated it") });
+			.claims = { CLAIM_WRONG(report, "never reported it again") });
 }
 
 /* JSON without its choice of escapes and spaces. Empty if it is no JSON. */

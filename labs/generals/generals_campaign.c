@@ -60,7 +60,7 @@ static const struct wording
 		"{a} replied at {@a}, and received that order at {@b}. {y} got no such relay in time, and so counts retreat",
 		"does your node keep the campaign and go on relaying after it has decided? The others still need its relays",
 		.lesson_rule = RULE_RECURSIVE_RELAY, .subject = SUBJECT("campaign", "{0}", 0),
-		.claims = { CLAIM('a', "decided"), CLAIM_WRONG('b', "got attack, and kept it") } },
+		.claims = { CLAIM('a', "decided"), CLAIM_WRONG('b', "did not relay attack") } },
 	wrong_majority = { "Majority rule: the decision is the result of OM(m)", PAPER "3",
 		"{a} decides {x} in campaign {0}, given the orders that it received", "{a} decided {y}", NULL,
 		.lesson_rule = RULE_MAJORITY, .subject = SUBJECT("campaign", "{0}", 0),

@@ -134,7 +134,7 @@ static void need_replies(struct play *p, const struct op *op, const struct trans
 			"this node has crashed. Does a candidate that times out leave the result, "
 			"even if later replies name it again?",
 		.lesson_rule = RULE_LIVE_RESULT, .subject = kad_node_subject(p, node),
-		.claims = { CLAIM(t->told_at[node], "learned of it"), CLAIM(t->asked_at[node], "queried it"),
+		.claims = { CLAIM(t->told_at[node], "was told of it"), CLAIM(t->asked_at[node], "queried it"),
 			CLAIM_WRONG(op->return_seq, "returned it without its reply") });
 }
 
@@ -246,7 +246,7 @@ static void need_no_closer_candidate(struct play *p, const struct op *op, const 
 		.hint = why_omitted(p, op, t, node),
 		.evidence = { node == op->node ? 0 : t->told_at[node] },
 		.lesson_rule = RULE_CLOSEST_CANDIDATES, .subject = kad_node_subject(p, node),
-		.claims = { CLAIM(node == op->node ? 0 : t->told_at[node], "learned of it"),
+		.claims = { CLAIM(node == op->node ? 0 : t->told_at[node], "was told of it"),
 			CLAIM(t->asked_at[node], "queried it"), CLAIM(t->replied_at[node], "got its reply"),
 			CLAIM_LACKS(op->return_seq, "left it out") });
 }

@@ -232,7 +232,7 @@ static _Noreturn void fail_returned(struct checker *c, const struct record *r, c
 				"Does it save every change, including a deletion that a timer causes?",
 		.evidence = { kill },
 		.lesson_rule = kill ? RULE_DURABILITY : RULE_INCREASING_TOKENS, .subject = lock_subject(p, &r->znode),
-		.claims = { CLAIM(r->deleted->return_seq, "has deleted it"), CLAIM(kill, "crashed"),
+		.claims = { CLAIM(r->deleted->return_seq, "no longer has it"), CLAIM(kill, "crashed"),
 			CLAIM_WRONG(op->return_seq, "lists it again") });
 }
 
@@ -378,7 +378,7 @@ static void check_claim(struct checker *c, const struct znode *z, const struct o
 				say_time(p, r->deleted->return_ns), say_time(p, op->return_ns)),
 			.hint = stale_claim_hint(c, r, op),
 			.lesson_rule = stale_claim_rule(c, r), .subject = lock_subject(p, z),
-			.claims = { CLAIM(r->deleted->return_seq, "has deleted it"),
+			.claims = { CLAIM(r->deleted->return_seq, "no longer has it"),
 				CLAIM_WRONG(op->return_seq, "still holds it") });
 	r->held = r->held ? r->held : op;
 }

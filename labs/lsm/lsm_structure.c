@@ -194,7 +194,7 @@ void lsm_need_on_disk(struct play *p, const struct op *put, bool expected, const
 			.seen = play_text(p, "copies of it in the data folder at %s: %d", say_time(p, play_now(p)), copies),
 			.lesson_rule = expected ? RULE_READABLE_FILES : RULE_SPACE,
 			.subject = SUBJECT("key", play_text(p, "%lld", (long long)put->key), put->call_seq),
-			.claims = { CLAIM(put->return_seq, "stored a value"),
+			.claims = { CLAIM(put->return_seq, "acknowledged a put"),
 				CLAIM_NEVER(LSM_SERVER, expected ? "has no file with it" : "keeps it in a file") });
 }
 

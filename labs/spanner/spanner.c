@@ -413,7 +413,7 @@ static void play_lock_wait(struct play *p)
 				.seen = "the owner's commit was refused",
 				.hint = "does a reader wait 500 ms before it rolls a transaction back?", .kind = FINDING_LIVENESS,
 				.lesson_rule = RULE_WAITING, .subject = key_subject(p, t.primary, NULL),
-				.claims = { CLAIM(reader->call_seq, "began to read it"),
+				.claims = { CLAIM(reader->call_seq, "was asked to read it"),
 					CLAIM_WRONG(last_reply(p), "had rolled its lock back") });
 		if (committed)
 			shard_commit(p, t.secondary, t.start_ts, t.commit_ts);

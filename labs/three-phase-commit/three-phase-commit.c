@@ -401,7 +401,7 @@ static void need_unblocked_under_load(struct play *p, lane_set two, int64_t n)
 				"kept coming. Can their messages postpone the timer that starts the termination protocol?",
 			.lesson_rule = RULE_TERMINATION, .subject = SUBJECT("account",
 				play_quote(p, field_value(op->request, "account")), undecided->call_seq),
-			.claims = { CLAIM(undecided->call_seq, "began a transfer on it"),
+			.claims = { CLAIM(undecided->call_seq, "got a transfer on it"),
 				CLAIM_NEVER(op->node, "keeps it locked") });
 }
 

@@ -273,7 +273,7 @@ static void resolve_under_load(struct play *p, bool crashes, const char *hint)
 				.hint = hint,
 				.lesson_rule = RULE_RESOLUTION, .subject = SUBJECT("account", play_text(p, "%d", account),
 					orphan->call_seq),
-				.claims = { CLAIM(orphan->call_seq, "began a transfer on it"),
+				.claims = { CLAIM(orphan->call_seq, "got a transfer on it"),
 					CLAIM_NEVER(op->node, "keeps it locked") });
 	}
 	load->is_over = true;

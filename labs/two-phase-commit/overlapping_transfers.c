@@ -162,7 +162,7 @@ static void save_between_restarts(struct play *p, int node)
 			.subject = SUBJECT("transfer", play_text(p, "of %lld", (long long)lost), first->call_seq),
 			.claims = { CLAIM(first->status == OP_OK ? first->return_seq : 0, "acknowledged it"),
 				CLAIM(last_event(p, EVENT_KILL, node, LANE_NONE, last->call_seq), "crashed again"),
-				CLAIM_WRONG(last->return_seq, "lost the amount") });
+				CLAIM_WRONG(last->return_seq, "left out the amount") });
 	bank_need_read(p);
 }
 

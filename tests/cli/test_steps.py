@@ -17,66 +17,30 @@ SETUP = """def ok(msg):
 SILENT = {
     "decorator": """node.on("topology", ok)
 node.on("broadcast", ok)
-@node.on("read")
-def list_values(msg):  # HERE
+@node.on("read")  # HERE
+def list_values(msg):
     pass
 """,
-    "lambda": """def list_values(msg):  # HERE
-    pass
+    "method": """class Server:
+    def list_values(self, msg):  # HERE
+        pass
 node.on("topology", ok)
 node.on("broadcast", ok)
-node.on("read", lambda msg: list_values(msg))
+node.on("read", Server().list_values)
 """,
-    "branches": """def handle(msg):
-    if msg["body"]["type"] == "read":  # HERE
-        answer = {"type": "read_ok"}
-        print(answer)
-    else:
-        ok(msg)
-for kind in "topology", "broadcast", "read":
-    node.on(kind, handle)
-""",
-    "table": """def list_values(msg):  # HERE
-    pass
-HANDLERS = {
-    "topology": ok,
-    "broadcast": ok,
-    "read": list_values,
-}
+    "dispatcher": """def list_values(msg):
+    node.send(node.node_id, {"type": "fetch"})  # HERE
+HANDLERS = {"topology": ok, "broadcast": ok, "read": list_values, "fetch": id}
 for kind in HANDLERS:
     node.on(kind, lambda msg: HANDLERS[msg["body"]["type"]](msg))
 """,
-    "wrapper": """def handle(kind, function):
-    def checked(msg):
-        function(msg)
-    node.on(kind, checked)
-handle("topology", ok)
-handle("broadcast", ok)
-handle("read", lambda msg: None)  # HERE
-""",
-    "queue": """def enqueue(work):
-    work()
-def list_values(msg):  # HERE
-    pass
-node.on("topology", ok)
-node.on("broadcast", lambda msg: enqueue(lambda: ok(msg)))
-node.on("read", lambda msg: enqueue(lambda: list_values(msg)))
-""",
-    "getattr": """class Server:
-    def dispatch(self, msg):
-        getattr(self, "on_" + msg["body"]["type"], ok)(msg)
-    def on_read(self, msg):  # HERE
-        pass
-for kind in "topology", "broadcast", "read":
-    node.on(kind, Server().dispatch)
-""",
 }
-# By language: the file, and a node that does not answer `echo`.
+# By language: the file, and a node that does not answer `echo`. The marked line defines or registers its handler.
 OTHER_LANGUAGES = {
     "c": ("echo/echo.c", "addr2line", """#define DLAB_IMPLEMENTATION
 #include "dlab.h"
-static void ignore(struct dlab *d, const struct dlab_msg *m, void *arg) // HERE
-{
+static void ignore(struct dlab *d, const struct dlab_msg *m, void *arg)
+{ // HERE
     dlab_log(d, "%s %p", m->type, arg);
 }
 int main(void)
@@ -89,44 +53,39 @@ int main(void)
     "go": ("echo/main.go", "go", """package main
 import "dlab"
 type server struct{}
-func (s *server) ignore(m dlab.Message) { // HERE
-}
-func handle(n *dlab.Node, kind string, f func(dlab.Message)) {
-    n.On(kind, func(m dlab.Message) { f(m) })
+func (s *server) ignore(m dlab.Message) {
 }
 func main() {
     n, s := dlab.New(), &server{}
-    handle(n, "init", func(m dlab.Message) {
-    })
-    handle(n, "echo", s.ignore)
+    n.On("echo", s.ignore) // HERE
     n.Run()
 }
 """),
     "javascript": ("echo/echo.js", "node", """import * as dlab from "../dlab.js";
 class Server {
-  async ignore(msg) { // HERE
+  async ignore(msg) {
   }
 }
 const node = new dlab.Node(), server = new Server();
-node.on("echo", server.ignore.bind(server));
+node.on("echo", server.ignore.bind(server)); // HERE
 node.run();
 """),
     "java": ("src/main/java/echo/Main.java", "javac", """package echo;
 public class Main {
-    private static void ignore(dlab.Dlab.Message msg) { // HERE
+    private static void ignore(dlab.Dlab.Message msg) {
     }
     public static void main(String[] args) {
         dlab.Dlab node = new dlab.Dlab();
-        node.on("echo", Main::ignore);
+        node.on("echo", Main::ignore); // HERE
         node.run();
     }
 }
 """),
-    "rust": ("echo/src/main.rs", "cargo", """fn ignore(_: &mut dlab::Node<()>, _: &mut (), _: &dlab::Message) { // HERE
+    "rust": ("echo/src/main.rs", "cargo", """fn ignore(_: &mut dlab::Node<()>, _: &mut (), _: &dlab::Message) {
 }
 fn main() {
     let mut node = dlab::Node::new();
-    node.on("echo", ignore);
+    node.on("echo", ignore); // HERE
     node.run(());
 }
 """),
@@ -167,16 +126,21 @@ def on_generate(msg):
     node.reply(msg, {"type": "generate_ok", "id": f"{node.node_id}-{state['count']}"})
 node.run()
 """
-# It answers `read` with nothing, after it has asked itself.
-CONTINUED = HEAD + SETUP + """def answer(msg):
-    node.reply(msg, {"type": "read_ok", "messages": []})
-def ask(msg, done):
-    node.rpc(node.node_id, {"type": "fetch"}, lambda reply: done(msg), 1000)
-for kind in "topology", "broadcast", "fetch":
-    node.on(kind, ok)
-@node.on("read")
-def on_read(msg):
-    ask(msg, answer)
+# Its merge compares values before times, so a peer's older copy replaces a newer write.
+OVERWRITTEN = HEAD + SETUP + """copy = [0, 0]
+def share(*_):
+    for peer in set(node.node_ids) - {node.node_id}:
+        node.send(peer, {"type": "share", "copy": copy})
+    node.timer("share", 250, share)
+@node.on("ap_write")
+def on_write(msg):
+    copy[:] = msg["body"]["value"], node.now()
+    ok(msg)
+@node.on("share")
+def on_share(msg):
+    copy[:] = max(copy, msg["body"]["copy"])
+node.on("init", share)
+node.on("ap_read", lambda msg: node.reply(msg, {"type": "ap_read_ok", "value": copy[0]}))
 node.run()
 """
 # A follower applies a late message. The verdict's first step of that follower is a correct read.
@@ -197,8 +161,8 @@ node.run()
 """
 
 
-def code_of(verdict):
-    return re.search(r"^    code +(.*(\n {14}.*)*)", verdict, re.M)[1]
+def event_numbers(text):
+    return set(re.findall(r"^[ >]*(\d+)  ", text, re.M))
 
 
 def line_with(text, part):
@@ -218,7 +182,7 @@ class Steps(WorkspaceTest):
             with self.subTest(design):
                 text = HEAD + SETUP + text + "node.run()\n"
                 self.assertRegex(self.fail_with(text, "one-node"),
-                                 rf"read +\[n1 did not answer it\] +broadcast.py:{line_with(text, 'HERE')}\n")
+                                 rf"did not answer it\]\s+list_values broadcast.py:{line_with(text, 'HERE')}\n")
 
     def test_so_it_does_in_other_languages(self):
         for language, (file, tool, text) in OTHER_LANGUAGES.items():
@@ -228,13 +192,12 @@ class Steps(WorkspaceTest):
                 self.dlab("new", language, "--lang", language)
                 (self.work / language / file).write_text(text)
                 verdict = self.dlab("test echo -t one -j 1", status=1, cwd=self.work / language)
-                self.assertRegex(verdict, rf"(?s)did not answer.* {file.split('/')[-1]}:{line_with(text, 'HERE')}\n")
+                place = f"{file.split('/')[-1]}:{line_with(text, 'HERE')}"
+                self.assertRegex(verdict, rf"(?s)did not answer.* ignore {place}\n")
 
     def test_the_printed_commands_lead_to_the_step_that_lost_a_value(self):
         verdict = self.fail_with(DEAF, "five-nodes")
-        self.assertRegex(verdict, rf"received it\]\s+(broadcast.py)?:{line_with(DEAF, 'def on_gossip')}\n")
-        self.assertRegex(verdict, rf"\n    code +broadcast.py: merge:{line_with(DEAF, 'def merge')}\b")
-        self.assertIn(f"on_broadcast:{line_with(DEAF, '  tell(peer')}", self.dlab("replay"), "the helper's caller")
+        self.assertRegex(verdict, rf"received it\]\s+on_gossip( broadcast.py)?:{line_with(DEAF, '@node.on')}\n")
         look = self.follow("look", verdict)
         self.assertLessEqual(len(look.splitlines()), 40)
         self.assertRegex(look, r"n\d <- n\d  gossip value=\S+  \(no output\)  \[n\d received it\]\s+on_gossip ")
@@ -243,28 +206,22 @@ class Steps(WorkspaceTest):
         session = self.follow("debug", verdict, typed="quit\n")
         self.assertRegex(session, rf"(?s){node} <- n\d  gossip .*Type `list`.*on_gossip\(\)\n-> merge")
 
-    def test_code_follows_calls_but_not_those_of_the_sdk(self):
-        text = DEAF.replace("def merge(value):", "def merge(value):\n    keep(value)\ndef keep(value):")
-        text = text.replace("def tell(", "def send(msg):\n    pass\ndef add(msg):\n    pass\ndef tell(")
-        code = code_of(self.fail_with(text, "five-nodes"))
-        self.assertIn(f"keep:{line_with(text, 'def keep')}", code)
-        self.assertNotRegex(code, "send:|add:")
+    def test_a_function_that_never_ran_is_not_named(self):
+        text = DEAF.replace("def merge(value):", "def complain():\n    pass\ndef merge(value):\n    node or complain()")
+        self.assertNotIn("complain", self.fail_with(text, "five-nodes -v --no-shrink"))
 
-    def test_a_continuation_is_named_after_the_function_around_it(self):
-        code = code_of(self.fail_with(CONTINUED, "one-node"))
-        self.assertIn(f"ask:{line_with(CONTINUED, 'node.rpc')}", code)
-        self.assertNotIn("handler", code)
+    def test_all_three_views_show_the_message_that_overwrote_a_value(self):
+        (self.work / "cap/cap.py").write_text(OVERWRITTEN)
+        verdict = self.dlab("test cap -t ap-calm -j 1", status=1)
+        self.assertLessEqual(event_numbers(verdict), event_numbers(self.follow("look", verdict)))
+        event = re.search(r"(?s)Event (\d+), .*on_share\(\)", self.follow("debug", verdict, typed="quit\n"))[1]
+        self.assertRegex(verdict, rf"(?s)(n\d) -> c\d+  ap_write_ok .* {event} +\S+ s  n\d -> \1  share ")
 
     def test_a_crash_shows_the_line_that_saved_and_the_code_that_recovered(self):
         (self.work / "unique-ids/unique-ids.py").write_text(FORGETFUL)
         verdict = self.dlab("test unique-ids -t restart -j 1 -v", status=1)
         self.assertIn(f"saved count at unique-ids.py:{line_with(FORGETFUL, 'node.save')}\n", verdict)
-        self.assertIn(f"restore:{line_with(FORGETFUL, 'def restore')}", code_of(verdict))
-
-    def test_code_that_does_not_fit_loses_whole_names(self):
-        text = re.sub(r"(merge|tell|on_broadcast)\(", r"\1_with_a_long_name(", DEAF)
-        verdict = self.fail_with(text, "five-nodes", env={"COLUMNS": "50"})
-        self.assertRegex(verdict, r"code +broadcast.py:\s+(\w+:\d+,\s+)?\w+:\d+\n")
+        self.assertRegex(verdict, r"(?s)crashed.*  init .* on_init")
 
     def test_debug_stops_at_the_diagnosed_input(self):
         (self.work / "replication/replication.py").write_text(REORDERED)

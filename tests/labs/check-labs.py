@@ -12,6 +12,7 @@
   if only sim can catch it, `# skipped on proc: WORDS` quotes the check that a real-time run must report as skipped;
   every event, fault and time that such a verdict cites is in its run file, and it fits one screen (citations.py);
   each check names a rule; such a verdict cites the rule of `# rule:`, and its claims agree with the run (findings.py);
+  each event that it marks concerns the finding's subject (marked_events.py);
   every row of tests/wrong/LAB/rows fails its test too, with a verdict that is as well-founded (rows.py);
   each place that fails a run is where a wrong solution or row fails, as tests/wrong/LAB/places records (places.py);
   each rule of the lesson has a check and a wrong node, or says that it is not tested (lesson_rules.py);
@@ -53,6 +54,7 @@ import findings
 import first_screen
 import harness
 import lesson_rules
+import marked_events
 import messages
 import places
 import recorded_seeds
@@ -302,6 +304,8 @@ def check_finding(tally, lab, path, run, folder, with_screen):
         tally.citations.append(findings.kind_of_citation(lab.id, path, run))
     tally.say(not problems, f"{lab.id}: {path.name}: the verdict cites its rule, and its claims are in the run",
               "\n".join([*problems, findings.describe(run)]))
+    unrelated = list(marked_events.problems(run, file))
+    tally.say(not unrelated, f"{lab.id}: {path.name}: each marked event concerns the subject", "\n".join(unrelated))
     if with_screen:
         problems = first_screen.problems(file)
         tally.say(not problems, f"{lab.id}: {path.name}: the first screen marks the claims", "\n".join(problems))

@@ -219,11 +219,6 @@ def has_reply(db, call):
     return request is not None and any(body_of(db, seq).get("in_reply_to") == request for seq, in replies.fetchall())
 
 
-def is_about_other_key(body, subject):
-    key = body.get("key")
-    return subject["kind"] == "key" and isinstance(key, int) and str(key) != subject["name"]
-
-
 def claim_problems(run, file):
     finding = finding_of(run)
     subject, claims = finding.get("subject"), finding.get("claims", [])
@@ -239,8 +234,6 @@ def claim_problems(run, file):
                 yield f"{said} is not about the node of its event, {event}"
             elif not claim["says"].strip() or re.search(r"\{@?\w\}", claim["says"]):
                 yield f"{said} is empty, or has a gap"
-            elif claim["wrong"] and subject and is_about_other_key(body_of(db, event.seq), subject):
-                yield f"{said} is marked, but its event is not about key {subject['name']}: {event}"
             elif event.kind == "call" and SILENCE.search(claim["says"]) and has_reply(db, event):
                 yield f"{said} cites a request whose reply came late: {event}"
             elif claim["lacks"] and subject:

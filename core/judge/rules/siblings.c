@@ -225,7 +225,7 @@ static void need_replaced(struct play *p, const struct siblings *v, size_t read,
 			.hint = hint_for_survivor(p, write, op, stale),
 			.property = "a write supersedes", .subject = subject_of(p, v, old),
 			.claims = { CLAIM(proof->return_seq, "had it"),
-				CLAIM(write->call_seq, play_text(p, "replaced it by %lld", (long long)value_of(v, write))),
+				CLAIM(write->call_seq, play_text(p, "then got a write of %lld", (long long)value_of(v, write))),
 				CLAIM(stale, "received it again"), CLAIM_WRONG(op->return_seq, "still returns it") });
 	}
 }

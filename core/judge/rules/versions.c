@@ -400,7 +400,7 @@ static void claim_dropped_sibling(struct story *s, const struct op *read, const 
 			f->claims[i] = (struct finding_claim)CLAIM(other->call_seq,
 				play_text(p, "got the %s of %lld", other->f, (long long)other->value));
 	}
-	finding_add_claim(f, (struct finding_claim)CLAIM_LACKS(response, "dropped it"));
+	finding_add_claim(f, (struct finding_claim)CLAIM_LACKS(response, "left it out"));
 	if (e->src == other->node)
 		f->hint = hint_diagnosis(p, other->call_seq, response, play_text(p, "%s had got %lld, and lacks it after this "
 			"%s. Does it replace only what the client's context covers, and can it detect concurrent writes?",
