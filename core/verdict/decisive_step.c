@@ -355,7 +355,7 @@ static const struct event *cause_of_output(struct inquiry *q, const struct event
 		return end_of_chain(q, request ? request : wrong);
 	if (is_stale_input(q, best) && is_recent(best, wrong))
 		q->runner_up = best;
-	inquiry_nominate(q, own ? best : NULL, RANK_TRIGGER);
+	inquiry_nominate(q, own && best && best->kind != EVENT_CALL ? best : NULL, RANK_TRIGGER);
 	return own && (crash || (own->kind == EVENT_RECV && step->kind != EVENT_RECV)) ? own : wrong;
 }
 

@@ -92,7 +92,7 @@ const char *inquiry_abridge(struct inquiry *, struct slice text, size_t columns)
 const char *inquiry_take(struct inquiry *, struct buf *);
 
 void subject_identify(struct inquiry *);
-/* It is an earlier request, which messages name only by an alias. */
+/* It is an earlier request, which messages name at most by an alias. */
 bool subject_is_operation(const struct inquiry *);
 bool subject_concerns(const struct inquiry *, const struct event *);
 /* The event may be NULL, and the value empty. */

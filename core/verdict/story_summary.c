@@ -268,6 +268,7 @@ static const char *short_message(struct inquiry *q, const struct event *e)
 	if (lacks_subject(q, e))
 		buf_printf(&notes, ", without %.*s", SLICE_ARG(q->focus));
 	bool is_clutter = strstr(asked, "...") && memchr(asked, '[', strlen(asked)) && e->text.n > ONE_ROW;
+	is_clutter |= request && claim_at(q, request); /* it has a line of its own */
 	if (request && !is_clutter && !starts_with(inquiry_type(q, e), asked)) /* read_ok obviously answers read */
 		buf_printf(&notes, "  (re: %s)", asked);
 	if (e->kind != EVENT_CALL && e->kind != EVENT_REPLY)

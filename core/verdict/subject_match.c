@@ -57,12 +57,13 @@ static bool has_member(struct slice body, struct slice member)
 bool subject_is_operation(const struct inquiry *q)
 {
 	const struct event *read = inquiry_request(q, q->first_wrong);
-	return !q->name.n && q->alias.n && read && read->kind == EVENT_CALL && read != q->origin;
+	bool are_requests = read && read->kind == EVENT_CALL && q->origin && q->origin->kind == EVENT_CALL;
+	return are_requests && !q->name.n && read->type != q->origin->type;
 }
 
 bool subject_concerns(const struct inquiry *q, const struct event *e)
 {
-	if (subject_is_operation(q))
+	if (q->alias.n && subject_is_operation(q))
 		return subject_has_alias(q, e) || subject_has_alias(q, inquiry_request(q, e));
 	if (!q->name.n || q->depth[e->seq] || exchange_carries(q, e, q->name))
 		return true;

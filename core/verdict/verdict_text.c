@@ -341,7 +341,7 @@ static void add_events(struct page *p, bool is_full)
 		bool has_place = explanation_print_place(&place, p->explanation, line);
 		struct block event = { .head = take(p, &head), .text = text, .priority = priority_of(line), .owner = -1,
 			.seq = json_get_int(line, "seq", 0), .claim = json_text(line, "claim"),
-			.rows_max = is_full ? ALL : EVENT_ROWS };
+			.rows_max = is_full ? ALL : EVENT_ROWS + (priority_of(line) > PRIORITY_CLAIM) };
 		const char *where = take(p, &place);
 		if (!is_full && event.priority <= PRIORITY_CONCLUSION) /* its place gets no row of its own */
 			event.rows_max = print_block(NULL, p, &event, EVENT_ROWS);
