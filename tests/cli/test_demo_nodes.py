@@ -1,49 +1,37 @@
 #!/usr/bin/env python3
-"""The demos' nodes survive a class's requests, and are found by the paths that files from release 0.3.0 have."""
-import json
+"""At projector size, each step of each demo draws every node: `test_demo_nodes.py [DEMO...]`."""
 import re
-import sqlite3
+import sys
+import tempfile
+from pathlib import Path
 
-from harness import ROOT, Case, main
+from harness import ROOT, dlab, tally
+from screen_truth import Cluster, names
 
-
-class Questions(Case):
-    def requests(self, script, calls):
-        """Those of the script, and each of the lab's types without its fields."""
-        own = re.findall(r"^(?:send )?(?:n\d+|\$[A-Z]|all) (.+)", script.replace("\\\n", ""), re.M)
-        types = {line.split()[0] for line in own if line[0] != "{"} | {call["ask"].split()[0] for call in calls}
-        return [*{line.split()[0]: line for line in own if "$" not in line}.values(), *sorted(types)]
-
-    def test_no_request_crashes_a_node(self):
-        calls = {lab["id"]: lab["calls"] for lab in json.loads(self.dlab("list --json"))["labs"]}
-        for path in sorted(ROOT.glob("stages/*/*/*.scenario")):
-            script = path.read_text()
-            settings = script.partition("caption:")[0].replace("node: tickets", f"node: {path.parent}/tickets")
-            lab, nodes = re.search(r"^lab: (.+)|\Z", settings, re.M)[1], int(re.search(r"nodes: (\d+)", settings)[1])
-            steps = [f"send n{node} {request}\n" + "go 50\n" * (node == nodes)
-                     for request in self.requests(script, calls.get(lab, [])) for node in range(1, nodes + 1)]
-            (self.folder / "a.scenario").write_text(f"{settings}caption: Questions.\n{''.join(steps)}go 500\n")
-            with self.subTest(path.stem):
-                said = self.dlab("demo a.scenario --plain")
-                self.assertIn("> send n1 ", said)
-                self.assertEqual(re.findall(r"log: (\w+Error.*)", said), [])
+SIZES = ("100x30", "100x28", "120x35")
+# The marks for a graph's boxes, and for nodes, rows or whole pictures. Old columns and requests may be left out.
+OMISSION = r"(?m)^ … \d+ more$|… \d+ more (node|row|picture)|hidden:.* node"
 
 
-class OldPaths(Case):
-    def test_a_scenario_finds_its_node(self):
-        for lab, old in ("lamport", "tests/nodes/demos/lamport.py"), ("shard", "tests/nodes/shard_ring.py"):
-            (self.folder / "a.scenario").write_text(f"scenario: 1\nlab: {lab}\nnode: {old}\ncaption: a\ngo 10\n")
-            self.assertIn("The end", self.dlab("demo", "a.scenario"))
+def every_node_is_drawn(demo, folder):
+    recording = ROOT / "stages/08-real-world/case-studies" / demo / "demo.db"
+    if not recording.exists():
+        recording = folder / f"{demo}.db"
+        dlab("demo", demo, "--record", recording, cwd=folder)
+    nodes = set(Cluster(recording).nodes)
+    for size in SIZES:
+        screens = dlab("demo", recording, "--record", "-", "--size", size, cwd=folder).stdout
+        pictures = re.findall(r"(?ms)^ +1 Cluster.*?$(.*?)^┌─ [^\n]* \d+ of \d+ ", screens)
+        assert pictures, screens
+        for picture in pictures:
+            assert not re.search(OMISSION, picture) and nodes <= set(names(picture)), f"at {size}:{picture}"
 
-    def test_a_stored_run_repeats(self):
-        self.dlab("test", "lamport", "-t", "count-two", "--seed", "1", "--", "python3",
-                  ROOT / "solutions/demos/lamport.py")
-        stored, = self.folder.glob(".dlab/runs/lamport.*.db")
-        db = sqlite3.connect(stored, isolation_level=None)
-        command = json.dumps(["python3", str(ROOT / "tests/nodes/demos/lamport.py")])
-        self.assertEqual(db.execute("UPDATE meta SET value = ? WHERE key = 'command'", [command]).rowcount, 1)
-        db.close()
-        self.assertIn("the same run again", self.dlab("replay", stored, "--again"))
+
+def main():
+    with tempfile.TemporaryDirectory() as folder:
+        for demo in sys.argv[1:] or re.findall(r"(?m)^  ([a-z]\S*)", dlab("demo")):
+            tally.attempt(f"{demo} draws every node", every_node_is_drawn, demo, Path(folder))
+    tally.finish()
 
 
 if __name__ == "__main__":
