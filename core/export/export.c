@@ -234,7 +234,7 @@ static const char *words_before(const struct event *e)
 		[EVENT_RESUME] = "resumed ", [EVENT_KILL] = "killed ", [EVENT_SOCK] = "socket: ", [EVENT_FAULT] = "fault: ",
 	};
 	if (event_is_scripting(e) || event_is_probe(e))
-		return event_is_probe(e) ? "the grader's probe: " : "is played by the grader ";
+		return event_is_probe(e) ? "set up by the test: " : "is played by the grader ";
 	return e->kind == EVENT_ARM ? e->arg < 0 ? "cancels timer " : "sets timer " : words[e->kind];
 }
 

@@ -185,7 +185,7 @@ void reachability_print_cuts(struct buf *b, const struct moment *m, const struct
 				(link_is_blocked(m, to, from) ? &closed : &one_way)->to[from] |= lane_bit(to);
 	print_groups(&text, l, &closed, count);
 	print_groups(&text, l, &one_way, count);
-	buf_printf(b, "%s%s", text.n && m->is_probe ? "the grader's probe: " : "", buf_cstr(&text));
+	buf_printf(b, "%s%s", text.n && m->is_probe ? "set up by the test: " : "", buf_cstr(&text));
 	buf_done(&text);
 }
 

@@ -35,7 +35,7 @@ void reachability_print_cuts(struct buf *, const struct moment *, const struct l
 /* For the wall between two sides. */
 static inline const char *reachability_wall_name(const struct moment *m)
 {
-	return m->is_probe ? "PROBE" : "PARTITION";
+	return m->is_probe ? "ISOLATED" : "PARTITION";
 }
 
 #endif

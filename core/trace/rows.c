@@ -302,7 +302,7 @@ static void add_bar(struct buf *b, const struct rows *r, const struct event *e)
 	switch (e->kind) {
 	case EVENT_KILL: buf_str(b, "is killed by the lab"); break;
 	case EVENT_PAUSE: buf_str(b, event_is_scripting(e) ? "is played by the grader" : "is paused by the lab"); break;
-	case EVENT_FAULT: buf_printf(b, "%s%.*s", event_is_probe(e) ? "the grader's probe: " : "", SLICE_ARG(e->text)); break;
+	case EVENT_FAULT: buf_printf(b, "%s%.*s", event_is_probe(e) ? "set up by the test: " : "", SLICE_ARG(e->text)); break;
 	case EVENT_RESUME: buf_str(b, "resumes"); break;
 	default: buf_slice(b, e->text); break;
 	}

@@ -5,10 +5,10 @@ import sys
 import tempfile
 from pathlib import Path
 
-from harness import ROOT, dlab, tally
+from harness import ROOT, SOAK, dlab, tally
 from screen_truth import Cluster, names
 
-SIZES = ("100x30", "100x28", "120x35")
+SIZES = ("100x30", "100x28", "120x35") if SOAK else ("100x30",)
 # The marks for a graph's boxes, and for nodes, rows or whole pictures. Old columns and requests may be left out.
 OMISSION = r"(?m)^ … \d+ more$|… \d+ more (node|row|picture)|hidden:.* node"
 

@@ -118,7 +118,7 @@ class FailureScreen(Case):
     def test_a_probe_is_not_called_a_partition(self):
         self.run_node("quorum", "trees-heal", "tests/wrong/quorum/syncs_once.py")
         status = self.screen().splitlines()[-2]
-        self.assertEqual(status.strip(), "the grader's probe: n1 | n2 | n3")
+        self.assertEqual(status.strip(), "set up by the test: n1 | n2 | n3")
 
     def test_a_watched_storm_shows_its_progress(self):
         words = [DLAB, "test", "echo", "-t", "storm", "--seeds", "10000", "-j", "1", "--watch", "--", sys.executable,

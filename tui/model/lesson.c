@@ -5,6 +5,7 @@
 
 #include "course_view.h"
 #include "guide.h"
+#include "lesson_language.h"
 #include "lesson_view.h"
 #include "markdown.h"
 #include "sdk_reference.h"
@@ -117,7 +118,7 @@ static void set_failure(struct lesson *l, const struct test *test, json_t *verdi
 static void recall_failure(struct lesson *l, const struct latest_failure *f)
 {
 	struct store_run *run = f->lab == l->lab && *f->run ? store_open(f->run, &(struct err){ "" }) : NULL;
-	set_failure(l, f->lab == l->lab ? f->test : NULL, run ? verdict_of_run_file(run) : NULL);
+	set_failure(l, f->lab == l->lab ? f->test : NULL, run ? lesson_translate_advice(verdict_of_run_file(run)) : NULL);
 	store_close(run);
 }
 

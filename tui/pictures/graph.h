@@ -6,7 +6,7 @@
 
 #include "view_picture.h"
 
-enum { GRAPH_EDGES = 256, GRAPH_PANELS = 8 };
+enum { GRAPH_EDGES = 256, GRAPH_PANELS = 8, BLOCK_EDGES = 2 };
 
 enum graph_layout {
 	GRAPH_LAYERS, /* arrows point to the right */

@@ -216,13 +216,20 @@ static void place_lines(struct window *w, const struct graph *g, int h)
 	}
 }
 
+static int rows_that_fit(const struct graph *g, const struct window *w, int unpadded)
+{
+	int narrowest = 1;
+	for (const struct layer *l = w->layer; l < w->layer + g->layers; l++)
+		narrowest = int_max(narrowest, (int)ceil(int_min(l->label_columns - unpadded, BOX_MIN_W) / l->spacing));
+	return int_max(1, (g->area.w + 1) / (narrowest + 1));
+}
+
+/* The boxes give up their padding before one is left out. */
 static void place_down(struct graph *g, struct window *w)
 {
 	struct rect r = g->area;
-	int narrowest = 1;
-	for (int i = 0; i < g->layers; i++)
-		narrowest = int_max(narrowest, (int)ceil(int_min(w->layer[i].label_columns, BOX_MIN_W) / w->layer[i].spacing));
-	limit_rows(w, g, int_max(1, (r.w + 1) / (narrowest + 1)));
+	if (w->rows + 1 > rows_that_fit(g, w, BLOCK_EDGES))
+		limit_rows(w, g, rows_that_fit(g, w, 0));
 	int pitch = (int)fmin((r.w + 1) / (w->rows + 1), PITCH_MAX_W);
 	int left = r.x + (r.w + 1 - nearest((w->rows + 1) * pitch)) / 2;
 	place_lines(w, g, int_max(2, int_min(BOX_MAX_H + 1, pitch / 3 + 1)));

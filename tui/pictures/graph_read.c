@@ -8,7 +8,7 @@
 #include "reachability.h"
 #include "text.h"
 
-enum { POSITION_MAX = 1000000, BLOCK_EDGES = 2 };
+enum { POSITION_MAX = 1000000 };
 
 static const char *const layouts[] = {
 	[GRAPH_LAYERS] = "layers", [GRAPH_CHAIN] = "chain", [GRAPH_TREE] = "tree", [GRAPH_RING] = "ring",

@@ -244,6 +244,9 @@ void item_block(const struct picture_view *v, const struct drawing_item *item, s
 	int look = item_look(v, item) | (hollow ? 0 : LOOK_REVERSE), edge = r.w > 2, label_w = item_label(v, item, label);
 	bool detailed = drawing_text(item_keys(item), "detail", detail) && *detail;
 	bool border = (hollow || item->mark == ITEM_FOCUS) && r.h > 2 + detailed && edge;
+	bool edges_are_blank = !hollow && !border && !g->ascii && !item->settled && !detailed;
+	if (edges_are_blank && label_w > r.w - 2 && label_w <= r.w && (r.h == 1 || !strchr(label, ' ')))
+		edge = 0;
 	grid_fill(g, r, look, ' ');
 	if (hollow) {
 		draw_outline(g, r, look, border);

@@ -2,6 +2,7 @@
  * neighbours, or else the columns that changed last. */
 #include <stdlib.h>
 
+#include "compare.h"
 #include "failure_screen.h"
 #include "overflow.h"
 #include "palette.h"
@@ -9,7 +10,7 @@
 #include "view_chart.h"
 #include "view_picture.h"
 
-enum { ROWS_MAX = NODES_MAX + CHART_NAMED_ROWS, MARK_W = 2, PADDING_MAX = 6, HEAD_H = 2 };
+enum { ROWS_MAX = NODES_MAX + CHART_NAMED_ROWS, MARK_W = 2, PADDING_MIN = 2, PADDING_MAX = 6, HEAD_H = 2 };
 enum { FEW_COLUMNS = 4, CONTEXT_COLUMNS = 6, SUBJECT_COLUMNS = 3, NARROW_W = 12, TALL = 3, LEGEND_H = 1 };
 enum { LIMIT_LABEL_W = 14 };
 
@@ -34,6 +35,16 @@ void chart_title(struct grid *g, struct rect r, const char *title, const char *n
 		grid_fill(g, (struct rect){ x, r.y, end - x, 1 }, LOOK_DIM, grid_glyph(g, GLYPH_DASH));
 	if (*note)
 		grid_str(g, end + 1, r.y, note_w - 1, LOOK_DIM, note);
+}
+
+struct rect chart_long_title(struct grid *g, struct rect r, const char *title, const char *note, int spare)
+{
+	struct slice rest = slice_of(title);
+	int note_w = *note ? columns_in(note) + 1 : 0;
+	for (; spare > 0 && rest.n && (int)text_columns(rest) + note_w > r.w; spare--, r.h--)
+		grid_text(g, r.x, r.y++, r.w, LOOK_BOLD, grid_next_line(&rest, r.w));
+	chart_title(g, r, rest.s, note);
+	return r;
 }
 
 static int wall_count(const struct cluster_state *s, const struct chart_table *t)
@@ -143,7 +154,17 @@ static int column_width(const struct table_plan *p, const struct chart_column *c
 		int needed = columns_in(cell->text.s) + (cell->evidence ? 2 * MARK_W : 0);
 		w = needed > w ? needed : w;
 	}
-	return w + 2;
+	return w + PADDING_MIN;
+}
+
+/* The columns give up their padding if all of them then fit. */
+static void unpad(int *w, int n, int room)
+{
+	int total = 0;
+	for (int i = 0; i < n; i++)
+		total += w[i] + 1;
+	for (int i = 0; i < n && total > room && total - n * PADDING_MIN <= room; i++)
+		w[i] -= PADDING_MIN;
 }
 
 /* A few wide columns are shortened rather than hidden. */
@@ -173,6 +194,8 @@ static void choose_columns(struct table_plan *p, int room)
 		w[i] = column_width(p, c);
 	}
 	int most = subject < 0 ? n : p->subject_only ? SUBJECT_COLUMNS : 1 + CONTEXT_COLUMNS;
+	if (p->tall == 1)
+		unpad(w, n, room);
 	narrow(w, n, room);
 	for (int i; room > 1 && p->columns < most && (i = take_highest(priority, n)) >= 0 && (w[i] < room || !p->columns);
 	     p->columns++) {
@@ -311,7 +334,8 @@ static void draw_wall(const struct cluster_state *s, struct rect r)
 {
 	struct grid *g = s->g;
 	grid_fill(g, r, LOOK_RED, grid_glyph(g, GLYPH_DASH));
-	grid_str(g, r.x + 2, r.y, r.w - 2, LOOK_RED, s->moment->is_probe ? " the grader's probe " : " network partition ");
+	grid_str(g, r.x + 2, r.y, r.w - 2, LOOK_RED, s->moment->is_probe ? " partition set up by the test " :
+		" network partition ");
 }
 
 /* The marks that occur. */
@@ -345,23 +369,42 @@ static struct chart_text omissions(const struct table_plan *p)
 	return columns ? chart_printf("%s more", mark) : (struct chart_text){ "" };
 }
 
+static int heading_width(const struct table_plan *p)
+{
+	int w = columns_in(p->form->columns);
+	for (int i = 0; i < p->rows; i++)
+		w = int_max(w, int_max(columns_in(row_heading(p, p->row[i]).s), columns_in(cut_off(p, p->row[i]).s)));
+	return w + 2;
+}
+
+static int columns_width(const struct table_plan *p)
+{
+	int w = 0;
+	for (int i = 0; i < p->t->columns; i++)
+		w += column_width(p, &p->t->column[i]) + 1;
+	return w;
+}
+
+int chart_table_width(const struct cluster_state *s, const struct chart_table *t, const struct table_form *form)
+{
+	struct table_plan p = { .s = s, .t = t, .form = form };
+	choose_rows(&p, GRID_MAX);
+	return heading_width(&p) + columns_width(&p);
+}
+
 static void draw_table(struct table_plan p, struct rect r)
 {
 	const struct cluster_state *s = p.s;
 	const struct chart_table *t = p.t;
 	const struct table_form *form = p.form;
-	p.head_w = columns_in(form->columns) + 2;
 	p.width = r.w;
 	choose_rows(&p, r.h);
 	choose_heights(&p, r.h);
-	for (int i = 0; i < p.rows; i++) {
-		int w = columns_in(row_heading(&p, p.row[i]).s) + 2, below = columns_in(cut_off(&p, p.row[i]).s) + 2;
-		w = below > w ? below : w;
-		p.head_w = w <= p.head_w ? p.head_w : w < r.w / 2 ? w : r.w / 2;
-	}
+	p.head_w = int_min(heading_width(&p), int_max(r.w / 2, r.w - columns_width(&p)));
 	choose_columns(&p, r.w - p.head_w + 1);
 	choose_colours(&p);
-	chart_title(s->g, r, form->title, omissions(&p).s);
+	r = chart_long_title(s->g, r, form->title, omissions(&p).s, r.h - chart_table_lines(s, t));
+	choose_heights(&p, r.h);
 	draw_headings(&p, r.x, r.y + 1);
 	int y = r.y + HEAD_H;
 	for (int i = 0; i < p.rows; i++, y += p.pitch) {

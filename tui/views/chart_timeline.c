@@ -262,15 +262,20 @@ static void draw_legend(const struct timeline_plan *p, struct rect r)
 void chart_timeline_draw(const struct cluster_state *s, const struct observer *v, struct rect r)
 {
 	struct timeline_plan p = { .s = s, .chart = &v->chart };
-	struct rect inside = { r.x, r.y + 1, r.w, r.h - 2 };
+	const char *title = cluster_picture_title(s->d, CLUSTER_EVENTS);
+	const char *partial = utf8_or(s->g, "not to scale \u2026 more in Flow", "not to scale ~ more in Flow");
 	int nodes = s->lanes->nodes;
+	int wraps = columns_in(title) + columns_in(partial) >= r.w && r.h > int_min(nodes, ALL_ROWS_MAX) + AXIS_H + 2;
+	struct rect inside = { r.x, r.y + 1 + wraps, r.w, r.h - 2 - wraps };
 	p.bar_lines = v->picture->shows & TIMELINE_CLIENTS && inside.h >= TALL_BARS_FROM_H ? 2 : 1;
 	if (!(v->picture->shows & TIMELINE_CLIENTS) && nodes <= ALL_ROWS_MAX && nodes + AXIS_H < inside.h)
 		p.node_rows = nodes;
 	choose_items(&p, &v->chart, inside);
-	const char *omitted = p.items == v->chart.items && p.items < CHART_ITEMS ? "" :
-		utf8_or(s->g, " \xe2\x80\xa6 more in Flow", " ~ more in Flow");
-	chart_title(s->g, r, cluster_picture_title(s->d, CLUSTER_EVENTS), chart_printf("not to scale%s", omitted).s);
+	bool is_whole = p.items == v->chart.items && p.items < CHART_ITEMS;
+	const char *note = is_whole ? "not to scale" : partial;
+	if (!wraps && columns_in(title) + columns_in(note) >= r.w)
+		note = is_whole ? "" : utf8_or(s->g, "\u2026 more", "~ more");
+	chart_long_title(s->g, r, title, note, wraps);
 	int enough = p.lines * p.bar_lines + 2 * p.rows + AXIS_H + 1;
 	inside.h = inside.h < enough ? inside.h : enough;
 	if (p.items)

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "compare.h"
 #include "dash.h"
 #include "demo_script.h"
 #include "failure_screen.h"
@@ -68,6 +69,11 @@ static void draw_settings(struct dash *d, struct grid *g, int x)
 {
 	struct buf b = BUF_EMPTY;
 	node_settings_print(&b, node_settings_of_run(slice_of(source_meta(d->source, STORE_OPTIONS))));
+	if (b.n && x + (int)text_columns(buf_as_slice(&b)) > g->w) { /* only whole settings */
+		const char *space = memrchr(b.s, ' ', (size_t)int_max(0, int_min((int)b.n, g->w - x - 2)));
+		b.n = space ? (size_t)(space + 1 - b.s) : 0;
+		buf_str(&b, g->ascii ? "~" : "\u2026");
+	}
 	int left = g->w - 1 - (int)text_columns(buf_as_slice(&b));
 	left = left < x ? x : left;
 	if (b.n && left < g->w)

@@ -87,7 +87,7 @@ static void print_term(const struct cluster_state *s, int node, int room, char *
 	}
 }
 
-/* The node's ID, or its group and term, at the right end of its title. */
+/* The node's ID, or its group and term, at the right end of its title, if there is room. */
 static void draw_tag(const struct cluster_state *s, int node, struct rect r, int look, int used)
 {
 	char tag[2 * GROUP_NAME] = "";
@@ -99,8 +99,6 @@ static void draw_tag(const struct cluster_state *s, int node, struct rect r, int
 	int w = (int)strlen(tag);
 	if (w > 0 && w < r.w - used)
 		grid_str(s->g, r.x + r.w - w - (w + 1 < r.w - used), r.y, w, look, tag);
-	else if (w > 0 && used < r.w)
-		grid_put(s->g, r.x + r.w - 1, r.y, look, grid_glyph(s->g, GLYPH_ELLIPSIS));
 }
 
 static void draw_title(const struct cluster_state *s, const struct network_layout *l, int node, struct rect r)

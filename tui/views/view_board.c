@@ -5,12 +5,14 @@
 #include <stdio.h>
 
 #include "view_board.h"
+#include "compare.h"
 #include "failure_screen.h"
 #include "overflow.h"
 #include "text.h"
 #include "view_chart.h"
 #include "view_claims.h"
 
+enum { REPLY_MARKS_W = 5 }; /* the gap before a reply, its tick, and spaces */
 enum { FRESH_MS = 250, LOOK_AROUND = 1500, CELL_WIDE = 12, SHADE_LEAST = 2, SIDE_TEXT = 80, LEGEND_W = 21 };
 enum { LONG_WAIT_MS = EXPERIMENT_LONG_WAIT_MS, WAITED_W = 15, TIMED_TEXT = 2 * BOARD_TEXT };
 enum { COUNT_W = 32 };     /* for the count of earlier requests */
@@ -471,6 +473,14 @@ static int draw_names(const struct painter *a, int x, int y, lane_set nodes)
 	return x;
 }
 
+/* A reply leaves its column rather than being shortened, or shortening its request. */
+static int fit_request(const struct board_ask *ask, int column_w, int room)
+{
+	int own_w = columns_in(ask->verb) + 1 + columns_in(ask->asked);
+	int reply_w = int_max(columns_in(ask->field) + columns_in(ask->told), columns_in("no reply")) + REPLY_MARKS_W;
+	return int_max(int_min(own_w, column_w), int_min(int_max(own_w, column_w), room - reply_w));
+}
+
 /* A line with the request's time says how much later the reply came, even if that shortens the reply. */
 static void draw_ask(const struct painter *a, int x, int y, int asked_w, const struct experiment_line *line)
 {
@@ -482,6 +492,7 @@ static void draw_ask(const struct painter *a, int x, int y, int asked_w, const s
 		kind == EXPERIMENT_REPLY ? "reply of " : utf8_or(a->g, "client \u25b8 ", "client > "));
 	int names_end = draw_names(a, x, y, line->nodes);
 	x = names_end < x + 5 ? x + 5 : names_end + 2;
+	asked_w = fit_request(ask, asked_w, end - x);
 	int to = grid_printf(a->g, x, y, asked_w, LOOK_PLAIN, "%s ", ask->verb);
 	grid_str(a->g, to, y, x + asked_w - to, LOOK_BOLD, ask->asked);
 	x += asked_w + 2;

@@ -90,7 +90,7 @@ static struct rect below_title(struct dash *d, struct grid *g, struct rect r)
 		slice_of(source_meta(d->source, STORE_OPTIONS))));
 	if (title && !d->narration.title && r.h >= TITLE_FROM_H) {
 		struct rect lines = take_top(&r, 2);
-		chart_title(g, (struct rect){ lines.x + 1, lines.y, lines.w - 2, 1 }, title, "");
+		chart_long_title(g, (struct rect){ lines.x + 1, lines.y, lines.w - 2, lines.h }, title, "", 1);
 	}
 	return r;
 }

@@ -109,7 +109,7 @@ static void draw_heads(struct layout *l, struct grid *g)
 
 static void draw_advice(struct layout *l, struct grid *g)
 {
-	static const char advice[] = " A node's print() or node.log() adds a line.";
+	static const char advice[] = " What a node writes to stderr appears here.";
 	int x = grid_str(g, l->r.x + MARGIN, l->r.y, -1, LOOK_DIM, "No node has logged anything yet.");
 	if (x + (int)strlen(advice) <= l->r.x + l->r.w)
 		grid_str(g, x, l->r.y, -1, LOOK_DIM, advice);

@@ -7,9 +7,10 @@
 #include "lesson.h"
 #include "network.h"
 #include "overflow.h"
+#include "view_chart.h"
 
 enum {
-	MORE_W = 11, GRAPH_LEAST_W = 28, GRAPH_MOST_W = 60, PICTURE_LEAST_W = 48,
+	MORE_W = 11, GRAPH_LEAST_W = 28, GRAPH_MOST_W = 60, PICTURE_LEAST_W = 48, TABLE_MARGIN_W = 3,
 	PICTURE_MOST_H = 19, /* a higher one would add a list of requests of its own */
 };
 
@@ -17,7 +18,7 @@ enum {
 static bool draw_tally(const struct cluster_state *s, struct rect r, bool with_replies)
 {
 	const struct cluster_traffic *t = s->traffic;
-	int end = r.x + r.w - MORE_W, omitted = 0;
+	int end = r.x + r.w - (with_replies ? 0 : MORE_W), omitted = 0;
 	grid_fill(s->g, r, LOOK_PLAIN, ' ');
 	int x = grid_str(s->g, r.x, r.y, r.w, LOOK_DIM, t->types ? "Sent:" : "The nodes have sent each other nothing.") + 1;
 	for (int type = 0; type < t->types; type++) {
@@ -44,13 +45,28 @@ static void draw_messages(const struct cluster_state *s, struct rect r)
 	s->g->clip = clip;
 }
 
+/* A table lends the graph the room that it does not need, and takes what bare names do not need. There are only three
+ * widths, so that the layout seldom changes during a run. */
+static int graph_width(const struct cluster_state *s, enum cluster_picture picture, int w)
+{
+	int usual = int_min(int_max(w * 3 / 8, GRAPH_LEAST_W), GRAPH_MOST_W), wide = int_min(w / 2, GRAPH_MOST_W);
+	int which = picture == CLUSTER_SECOND_TABLE;
+	const struct observer *end = s->d->survey.charts.end;
+	if (picture != CLUSTER_TABLE && !which)
+		return usual;
+	int spare = w - TABLE_MARGIN_W - chart_table_width(s, &end->chart.table[which], &end->picture->table[which]);
+	if (!s->traffic->timers && !s->board->columns)
+		return spare < usual ? GRAPH_LEAST_W : usual;
+	return spare >= wide && w - wide > PICTURE_LEAST_W ? wide : usual;
+}
+
 /* The replies are what an experiment is about, so their list gets the whole width, even in a low window. */
 void view_own_cluster(struct dash *d, struct grid *g, struct rect r)
 {
 	struct cluster_state s;
 	enum cluster_picture picture = cluster_picture_shown(d);
-	int graph_w = int_min(int_max(r.w * 3 / 8, GRAPH_LEAST_W), GRAPH_MOST_W);
 	cluster_state_init(&s, d, g);
+	int graph_w = graph_width(&s, picture, r.w);
 	bool has_list = picture == CLUSTER_BOARD || picture == CLUSTER_DRAWING;
 	int picture_h = has_list ? r.h - 1 : int_min(r.h - 1 - r.h * 3 / 8, PICTURE_MOST_H);
 	struct rect tally = { r.x + 1, r.y + picture_h, r.w - 2, 1 };

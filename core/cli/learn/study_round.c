@@ -6,6 +6,7 @@
 #include "compare.h"
 #include "lab_files.h"
 #include "study.h"
+#include "lesson_language.h"
 #include "verdict_places.h"
 #include "verdict_text.h"
 
@@ -196,7 +197,7 @@ static void read_verdict(struct study *s)
 	if (!run)
 		return;
 	json_decref(s->verdict);
-	s->verdict = verdict_of_run_file(run);
+	s->verdict = lesson_translate_advice(verdict_of_run_file(run));
 	const char *slash = strrchr(s->file, '/');
 	char *folder = xasprintf("%.*s", slash ? (int)(slash - s->file) : 0, s->file);
 	json_object_set_new(s->verdict, "places", verdict_places(s->verdict, "", s->w.root, folder));

@@ -260,3 +260,32 @@ const struct language *lesson_language_here(void)
 	workspace_close(&w);
 	return language;
 }
+
+static void translate_node_ids(json_t *string)
+{
+	static const char name[] = "node_ids";
+	const char *text = json_string_value(string), *at = text ? strstr(text, name) : NULL;
+	if (!at)
+		return;
+	const char *end = at + strlen(name);
+	if (*end == '[' && strchr(end, ']'))
+		end = strchr(end, ']') + 1;
+	struct buf span = BUF_EMPTY;
+	char *python = xasprintf("`%.*s`", (int)(end - at), at);
+	lesson_translate(slice_of(python), NULL, lesson_language_here(), &span);
+	char *translated = xasprintf("%.*s%.*s%s", (int)(at - text), text, (int)span.n - 2, span.s + 1, end);
+	json_string_set(string, translated);
+	free(translated);
+	free(python);
+	buf_done(&span);
+}
+
+json_t *lesson_translate_advice(json_t *verdict)
+{
+	const json_t *advice = json_get(json_get(verdict, "explanation"), "advice");
+	translate_node_ids(json_get(verdict, "expected"));
+	translate_node_ids(json_get(verdict, "hint"));
+	for (size_t i = 0; i < json_array_size(advice); i++)
+		translate_node_ids(json_get(json_array_get(advice, i), "text"));
+	return verdict;
+}

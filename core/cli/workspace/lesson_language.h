@@ -19,6 +19,10 @@ void lesson_translate(struct slice markdown, const struct lab *, const struct la
  * "(In Go, Java and Rust, ... .)". If the language is NULL, all are kept. */
 void lesson_select_asides(const char *markdown, const struct language *, struct buf *out);
 
+/* Graders call the list of nodes node_ids, as the protocol and the Python SDK do. This gives it the name that it has in
+ * the workspace's SDK, in a verdict's advice (verdict_text.h). Returns the verdict, which may be NULL. */
+json_t *lesson_translate_advice(json_t *verdict);
+
 /* The language of the workspace around the current folder; NULL if there is none, or dlab has no starters in it. */
 const struct language *lesson_language_here(void);
 

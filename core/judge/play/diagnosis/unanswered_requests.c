@@ -49,6 +49,6 @@ void unanswered_requests_warn(struct play *p)
 	if (request)
 		result_warn(r, WARNING_OTHER, LANE_NONE,
 			"no node ever answered a \"%s\" request from another node. A sender "
-			"that waits for the reply times out, and may retry forever. Reply in the handler, or use send instead "
-			"of rpc if you need no reply", play_quote(p, trace_type_name(p->trace, request->type)));
+			"that waits for the reply times out, and may retry forever. Reply in the handler, or send a plain "
+			"message if you need no reply", play_quote(p, trace_type_name(p->trace, request->type)));
 }
