@@ -334,8 +334,7 @@ static void draw_wall(const struct cluster_state *s, struct rect r)
 {
 	struct grid *g = s->g;
 	grid_fill(g, r, LOOK_RED, grid_glyph(g, GLYPH_DASH));
-	grid_str(g, r.x + 2, r.y, r.w - 2, LOOK_RED, s->moment->is_probe ? " partition set up by the test " :
-		" network partition ");
+	grid_str(g, r.x + 2, r.y, r.w - 2, LOOK_RED, s->moment->is_probe ? " set up by the test " : " network partition ");
 }
 
 /* The marks that occur. */
