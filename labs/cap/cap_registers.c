@@ -209,6 +209,15 @@ static uint64_t sent_without_query(struct play *p, const struct access *old, con
 	return second && second->cause == op->call_seq ? first->seq : 0;
 }
 
+#define ONE_COPY_HINT "does the primary store each write before it is acknowledged, and only once? Does every read " \
+	"return that copy?"
+
+/* The first part has neither timestamps nor quorums to ask about. */
+static bool has_one_copy(struct play *p)
+{
+	return play_test(p)->part && strcmp(play_test(p)->part->id, "primary") == 0;
+}
+
 /* The write's node, and those that its value had reached by its reply. */
 static lane_set reached_by(struct play *p, const struct access *write)
 {
@@ -231,8 +240,8 @@ static _Noreturn void fail_stale(struct play *p, const struct access *old, const
 		hint = play_text(p, "only %s could have taken part in the write, and only %s in the read. A local copy is not "
 			"enough: both need the primary, or more than half of the nodes", say_nodes(p, writers),
 			say_nodes(p, readers));
-	else if (play_test(p)->part && strcmp(play_test(p)->part->id, "primary") == 0)
-		hint = "does the primary store each write before it is acknowledged, and does every read return that copy?";
+	else if (has_one_copy(p))
+		hint = ONE_COPY_HINT;
 	else if (blind)
 		hint = hint_diagnosis(p, blind, 0, play_text(p, "%s sent the new value immediately, before the one that it "
 			"replaces had reached it. Does a write first learn the highest timestamp from a majority?",
@@ -287,6 +296,8 @@ static bool overlaps_at_node(const struct op *a, const struct op *b)
 
 static const char *diagnose_cp(struct play *p, const struct op *const *ops, size_t n)
 {
+	if (has_one_copy(p))
+		return ONE_COPY_HINT;
 	for (size_t i = 0; i < n; i++)
 		for (size_t k = 0; k < n; k++) {
 			const struct access *a = write_behind(p, ops[i]), *b = write_behind(p, ops[k]);
@@ -349,7 +360,8 @@ static void need_single_effect(struct play *p, const struct accesses *all)
 				.expected = play_text(p, "%s takes effect at one instant", say_write(p, source)),
 				.seen = play_text(p, "%s; then %s; then %s", say_read(p, first),
 					write ? play_text(p, "%s completed", say_write(p, write)) : say_read(p, other), say_read(p, read)),
-				.hint = "that write had not completed at the first read. Can a read return a value before a majority "
+				.hint = has_one_copy(p) ? ONE_COPY_HINT :
+					"that write had not completed at the first read. Can a read return a value before a majority "
 					"has it? Can two writes get the same timestamp"
 					IF_RETRY(", or can a retry store one write again with a new one") "?",
 				.lesson_rule = write ? RULE_LINEARIZABILITY : RULE_NO_READS_BACK, .subject = subject_of(p, source),

@@ -133,7 +133,7 @@ class ShortVerdict(WorkspaceTest):
     def test_advice_about_a_loss_needs_one(self):
         said = self.says(f"test causal -t deps-independent -j 1 {wrong('causal/reuses_a_version')}", 1)
         self.assertIn(" diagnosis a resent copy", said)
-        self.assertNotIn("timer", said[said.index(" to check "):])
+        self.assertNotIn("timer", said[said.index(" diagnosis "):said.index(" rule ")])
 
     def test_a_doubled_partition_is_not_a_doubled_page(self):
         said = self.says(f"test mapreduce -t one-count -j 1 {wrong('mapreduce/doubles_one_partition')}", 1)
