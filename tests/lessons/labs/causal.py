@@ -1,8 +1,8 @@
 """The changes that the lesson of causal asks the reader to try, and its figures."""
 from lesson_kit import Break, Figure, edit, wrong
 
-WALL_OR_LAMPORT = edit(("(max(self.writes, default=0) // NODE_SLOTS + 1)",
-                        "max(self.node.wall(), max(self.writes, default=0) // NODE_SLOTS + 1)"))
+WALL_OR_LAMPORT = edit(("(self.highest_version // NODE_SLOTS + 1)",
+                        "max(self.node.wall(), self.highest_version // NODE_SLOTS + 1)"))
 
 BREAKS = [
     Break("leaders", wrong("saves_only_own_writes"), "leaders-restart", fails="did not answer the read request"),
