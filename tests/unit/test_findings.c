@@ -108,7 +108,7 @@ static void a_verdict_has_a_diagnosis_or_the_common_causes(void **state)
 		{ true, "it sent \"a?\". Fix that", "[diagnosis: it sent \"a?\". Fix that]", "" },
 		{ true, "why? Saved?", "[to check: why? Saved?]", "" },
 		{ false, "it restarted. Is it saved? Sent?", "[to check: it restarted. Is it saved? Sent?]", "" },
-		{ false, "saved? " LONG_CAUSE " " LONG_CAUSE, "[to check: saved? " LONG_CAUSE "]", LONG_CAUSE },
+		{ false, LONG_CAUSE " " LONG_CAUSE " " LONG_CAUSE, "[to check: " LONG_CAUSE " " LONG_CAUSE "]", LONG_CAUSE },
 		{ false, "compare the logs", "[to check: compare the logs]", "" },
 	};
 	(void)state;
