@@ -185,7 +185,9 @@ static const struct event *where_value_was_lost(struct inquiry *q, struct window
 		return arrival;
 	const struct event *best = nominate_steps(q, w), *other = first_input_with(q, w, q->returned, q->expected);
 	bool is_replaced = other && (held || !knew_other || arrival->kind != EVENT_RECV || is_stale_input(q, other));
-	q->runner_up = is_replaced ? arrival : other ? other : held ? best : NULL;
+	if (!other && held && !subject_carries(q, best, q->expected))
+		other = best;
+	q->runner_up = is_replaced ? arrival : other;
 	return is_replaced ? other : arrival;
 }
 
@@ -303,7 +305,7 @@ static const struct event *diagnosed_event(struct inquiry *q)
 	for (size_t i = json_array_size(q->run->diagnosed); i-- > 0;) {
 		uint64_t seq = (uint64_t)json_integer_value(json_array_get(q->run->diagnosed, i));
 		const struct event *e = seq - 1 < q->until ? trace_at(q->trace, seq) : NULL;
-		if (!e || !inquiry_step(q, e))
+		if (!e || !inquiry_step(q, e) || (e->msg && q->claims_n > 1 && !subject_concerns(q, e)))
 			continue;
 		bool is_stall = !q->run->is_safety && !q->run->is_cost && !inquiry_is_wrong(q, e);
 		bool is_last = i + 1 == json_array_size(q->run->diagnosed);

@@ -107,7 +107,7 @@ static int base_priority(const struct inquiry *q, const struct event *e)
 	if (e == q->runner_up || e == q->arrival || e == q->query || e == q->response)
 		return PRIORITY_EVIDENCE + 8;
 	if (q->decisive && e == inquiry_cause(q, q->decisive) && e->kind != EVENT_SEND)
-		return e->kind == EVENT_RECV && !is_claimed_send(q, e) ? PRIORITY_CLAIM + 1 : PRIORITY_EVIDENCE;
+		return e->kind == EVENT_RECV && !is_claimed_send(q, e) ? PRIORITY_CLAIM + 1 : of_rank[RANK_TRIGGER];
 	if (e == q->recovery)
 		return PRIORITY_EVIDENCE + 3;
 	if (q->run->needs_no_crash && (e->kind == EVENT_KILL || (e->kind == EVENT_FAULT && e->arg == FAULT_WRITECRASH)))

@@ -435,10 +435,13 @@ static int extend_failing_prints(struct page *p, int rows_max, int rows)
 	return rows;
 }
 
-/* More of what the learner printed is worth more than mere context, which does not get the `spare` rows. */
+/* More of what the learner printed is worth more than mere context, which does not get the `spare` rows.
+ * Only the wrong and the decisive steps, and warnings, can have all of those. */
 static void fit(struct page *p, int rows, int spare)
 {
-	rows = fit_priorities(p, PRIORITY_SYMPTOM, PRIORITY_WARNING, fit_prose(p, rows));
+	rows = fit_priorities(p, PRIORITY_SYMPTOM, PRIORITY_CLAIM + 1, fit_prose(p, rows));
+	rows = fit_priorities(p, PRIORITY_CLAIM, PRIORITY_WARNING + 1, rows - spare / 2) + spare / 2;
+	rows = fit_priorities(p, PRIORITY_WARNING, PRIORITY_WARNING, rows);
 	rows = extend_failing_prints(p, STDERR_ROWS, rows);
 	rows = fit_priorities(p, PRIORITY_WARNING - 1, PRIORITY_CONTEXT, rows - spare) + spare;
 	extend_failing_prints(p, ALL, rows);

@@ -28,6 +28,14 @@ node.on("topology", ok)
 node.on("broadcast", ok)
 node.on("read", Server().list_values)
 """,
+    "wrapper": """def list_values(msg):  # HERE
+    pass
+def handle(kind, function):
+    node.on(kind, lambda msg: function(msg))
+handle("topology", ok)
+handle("broadcast", ok)
+handle("read", list_values)
+""",
     "dispatcher": """def list_values(msg):
     node.send(node.node_id, {"type": "fetch"})  # HERE
 HANDLERS = {"topology": ok, "broadcast": ok, "read": list_values, "fetch": id}

@@ -61,13 +61,20 @@ static const json_t *intern(struct collector *c, struct slice body)
 	return json_object_get(c->index_of, key);
 }
 
-/* The timer for RPCs first runs a function of the SDK, and then the callback that matters. */
+/* The timer for RPCs first runs a function of the SDK, and then the callback that matters. A second report
+ * for a message names the function to which a wrapper has passed it. */
 static void take_handler(struct collector *c, const struct event *e, const json_t *known)
 {
 	uint64_t step = c->node[e->src].handler;
 	const struct event *input = step ? trace_at(c->recorded, step) : NULL;
 	int skipped = input && input->kind == EVENT_TIMER && slice_is(input->text, SDK_RPC_TIMER);
-	if (c->node[e->src].handlers_told++ == skipped && input && input->t_ns == e->t_ns)
+	int told = c->node[e->src].handlers_told++;
+	json_t *last = json_array_get(c->out->handlers, json_array_size(c->out->handlers) - 1);
+	if (!input || input->t_ns != e->t_ns)
+		return;
+	if (input->msg && json_array_size(last) == 2 && json_integer_value(json_array_get(last, 0)) == (json_int_t)step)
+		json_array_set(last, 1, json_array_get(known, 0));
+	else if (told == skipped)
 		json_array_append_new(c->out->handlers, json_pack("[I, O, O*]", (json_int_t)step, json_array_get(known, 0),
 			json_array_get(known, 2)));
 }
