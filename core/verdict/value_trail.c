@@ -168,7 +168,8 @@ static void conclude_arrived(struct inquiry *q, int node, const struct holder *h
 		then = arena_printf(&q->arena, "; %s crashed at %s", inquiry_name(q, node), inquiry_time(q, h->crash));
 	else if (h->last_reply && h->last_reply->seq < until)
 		then = arena_printf(&q->arena, "; a reply still had it at %s", inquiry_time(q, h->last_reply));
-	inquiry_conclude(q, "value", PRIORITY_EVIDENCE + 7, "%s did reach %s, in %s from %s at %s%s", quoted(q, q->focus),
+	int priority = h->first_in == q->decisive && !*then ? 0 : PRIORITY_EVIDENCE + 7; /* that event is always shown */
+	inquiry_conclude(q, "value", priority, "%s did reach %s, in %s from %s at %s%s", quoted(q, q->focus),
 		inquiry_name(q, node), inquiry_type(q, h->first_in), inquiry_name(q, h->first_in->src),
 		inquiry_time(q, h->first_in), then);
 	inquiry_nominate(q, h->first_in, RANK_TRIGGER);

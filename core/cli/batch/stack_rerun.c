@@ -31,7 +31,7 @@ struct collector {
 		struct slice call;  /* the body of the "stack" message that precedes its next message; or empty */
 		struct slice dump;
 	} node[NODES_MAX];
-	json_t *index_of;       /* owned; from a "stack" message to [index of its text, its file], or [index, true, handler] */
+	json_t *index_of;       /* owned; from a "stack" message to [its text's index, file] or [index, true, function] */
 	struct raw_stacks *out;
 };
 

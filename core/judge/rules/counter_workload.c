@@ -174,7 +174,8 @@ static void need_sum(struct play *p, const struct op *read, struct counter_delta
 			value > s.least && value < s.most ? ", which no combination of these adds produces" : ""),
 		.property = read->final ? "counter convergence" : "counter semantics",
 		.subject = SUBJECT("request", read->f, read->call_seq),
-		.claims = { CLAIM(lost ? lost->return_seq : 0, play_text(p, "acknowledged %+lld", lost ? (long long)lost->value : 0)),
+		.claims = { CLAIM(lost ? lost->return_seq : 0,
+				play_text(p, "acknowledged %+lld", lost ? (long long)lost->value : 0)),
 			CLAIM_WRONG(read->return_seq, play_text(p, "returned %lld", (long long)value)) });
 }
 
