@@ -178,9 +178,11 @@ static bool take_cp(struct play *p, const struct op *op, struct lin_op *out)
 		return false;
 	if (op_is(op, reads_of[CAP_CP])) {
 		out->f = LIN_READ;
-		out->result = op->status == OP_OK ? value_in(op->answer) : LIN_ANY;
-		return op->status == OP_OK;
+		out->result = op->status == OP_OK ? value_in(op->answer) : 0; /* error 20 says that nothing was written */
+		return op->status == OP_OK || op->code == ERROR_NO_KEY;
 	}
+	if (op->code == ERROR_NO_KEY)
+		return false;
 	out->f = LIN_WRITE;
 	out->value = value_in(op->request);
 	return op->status == OP_OK || play_is_live(p) || was_read(p, out->value);
@@ -388,7 +390,7 @@ void cap_need_linearizable(struct play *p)
 	model.start = (struct lin_state){ &zero, 1 };
 	if (!play_is_live(p))
 		need_common_rules(p, NULL, 0);
-	need_order(p, &(struct object){ .take = take_cp, .model = &model, .diagnose = diagnose_cp,
+	need_order(p, &(struct object){ .take = take_cp, .model = &model, .diagnose = diagnose_cp, .refusal = ERROR_NO_KEY,
 		.rules = play_is_live(p) ? need_common_rules : NULL,
 		.hint = "which copies and timestamps did each read see? Can a read return a value before a majority has it? "
 			"Can two writes get the same timestamp?" });

@@ -53,9 +53,10 @@ static bool take(struct play *p, const struct op *op, struct lin_op *out)
 	out->key = json_get_int(play_json(p, op->request), "key", 0);
 	if (repl_is_write(op)) {
 		out->value = repl_value_in(p, op->request);
-		return op->status == OP_OK || was_read(p, op);
+		return op->status == OP_OK || (op->code != ERROR_NO_KEY && was_read(p, op));
 	}
-	if (op->status != OP_OK || !op_is(op, "read"))
+	bool has_result = op->status == OP_OK || op->code == ERROR_NO_KEY; /* that error means the same as null */
+	if (!has_result || !op_is(op, "read"))
 		return false;
 	out->result = repl_value_in(p, op->answer);
 	return true;
@@ -99,7 +100,7 @@ static void check_async(struct play *p)
 		.monotonic_reads_hint = has_tokens ?
 			"follow this client's token from reply to reply. Does it cover everything that the client has read?" :
 			"one node went back to an older value. Does it apply writes in the leader's order?" });
-	need_order(p, &(struct object){ .take = take, .model = &lin_map,
+	need_order(p, &(struct object){ .take = take, .model = &lin_map, .refusal = ERROR_NO_KEY,
 		.hint = "the leader has every write. Does its read return the latest one for the key?" });
 }
 
@@ -113,7 +114,7 @@ static void check_sync(struct play *p)
 			"for the current epoch only",
 		.lesson_rule = RULE_MAJORITY_COMMIT });
 	need_written_values(p);
-	need_order(p, &(struct object){ .take = take, .model = &lin_map,
+	need_order(p, &(struct object){ .take = take, .model = &lin_map, .refusal = ERROR_NO_KEY,
 		.hint = repl_store(p)->epoch == 1 ? "does a read reflect exactly the entries that are committed?" :
 			"did a leader answer a read from entries that were not committed, or after it had been replaced?" });
 }
@@ -126,7 +127,7 @@ static void check_chain(struct play *p)
 		.hint = "where does an acknowledgement start? A node may pass one on only after its successor has sent it",
 		.lesson_rule = RULE_COMMIT_AT_TAIL });
 	need_written_values(p);
-	need_order(p, &(struct object){ .take = take, .model = &lin_map,
+	need_order(p, &(struct object){ .take = take, .model = &lin_map, .refusal = ERROR_NO_KEY,
 		.hint = "which node's log did the read use? Only the tail knows that an entry is committed."
 			IF_LOSS(" What does a node reply if the tail does not answer?") });
 }

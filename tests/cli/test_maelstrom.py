@@ -60,6 +60,14 @@ def check_reply_with_other_steps():
         assert "reply format" in maelstrom(1, workload, "--node-count 1 --time-limit 3", "reads").lower()
 
 
+def check_lost_data():
+    options = "--node-count 1 --concurrency 2n --time-limit 2 --rate 40 --seed 1 --json result.json"
+    for workload in "broadcast", "g-set", "g-counter", "pn-counter", "lin-kv":
+        maelstrom(1, workload, options, "forgets")
+        assert FLAWS[workload][1] in result()["rule"], result()
+    assert "linearizability" in maelstrom(1, "lin-kv", options, "nulls").lower()
+
+
 def check_custom_errors():
     maelstrom(0, "lin-kv", "--node-count 1 --concurrency 2n --time-limit 5 --rate 100 --seed 1", "custom")
 
@@ -144,7 +152,7 @@ def main():
     if HAS_VIRTUAL_TIME:
         checks += [(check_names_and_topology,), (check_large_messages,), (check_partition_and_repeat,),
                    (check_rate_and_latency,), (check_reply_with_other_steps,), (check_final_polls_count,),
-                   (check_custom_errors,), (check_launcher_without_shebang,),
+                   (check_custom_errors,), (check_lost_data,), (check_launcher_without_shebang,),
                    (check_final_polls_ask_for_every_key,), (check_slow_final_polls_give_no_verdict,),
                    (check_the_date_is_named_only_if_it_matters,),
                    (check_a_busy_node_is_named_during_the_run, "maelstrom test -w echo -n n1 --bin python3 --"),

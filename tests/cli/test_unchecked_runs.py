@@ -33,8 +33,8 @@ class HardHistories(LabCase):
 
 class MissingValues(LabCase):
     def test_error_20_means_that_there_is_no_value(self):
-        for workload in "register", "kv":
-            self.write("labs/shop/lab.txt", lab_text(workload, "answered: 0%\n"))
+        for workload in "register", "kv", "counter", "queue":
+            self.write("labs/shop/lab.txt", lab_text(workload, "requests: 60\nanswered: 0%\n"))
             [right] = self.runs("shop", node=["python3", UNSURE, "error-20"])
             [wrong] = self.runs("shop", "--diagnose", "never", status=1,
                                 node=["python3", UNSURE, "error-20", "forgets"])

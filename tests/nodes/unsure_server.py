@@ -1,5 +1,5 @@
-"""Makes histories that are hard to check. It is a correct register, map or queue, which replies after a random delay.
-Two thirds of its requests have no effect, but get an error that leaves their outcome unknown.
+"""Makes histories that are hard to check. It is a correct register, map, counter or queue, which replies after a random
+delay. Two thirds of its requests have no effect, but get an error that leaves their outcome unknown.
 
 With the argument `stale`, its late reads return the first value that was written. With `error-20`, a read that finds
 no value gets that error. With `forgets` as well, every read does."""
@@ -16,10 +16,13 @@ versions, queue = {}, []
 def execute(body):
     values = versions.setdefault(body.get("key"), [None])
     reply = {"type": body["type"] + "_ok"}
-    if body["type"] == "read" and "error-20" in sys.argv and (values[-1] is None or "forgets" in sys.argv):
+    is_empty = (values[-1] is None and not queue) or "forgets" in sys.argv
+    if body["type"] in ("read", "dequeue") and "error-20" in sys.argv and is_empty:
         return {"type": "error", "code": 20, "text": "no value"}
     if body["type"] == "read":
         reply["value"] = values[1 if "stale" in sys.argv and len(values) > 40 else -1]
+    elif body["type"] == "add":
+        values.append((values[-1] or 0) + body["delta"])
     elif body["type"] == "enqueue":
         queue.append(body["value"])
     elif body["type"] == "dequeue":
@@ -45,6 +48,6 @@ def serve(msg):
         later(take_effect)
 
 
-for request in "read", "write", "cas", "enqueue", "dequeue":
+for request in "read", "write", "cas", "add", "enqueue", "dequeue":
     node.on(request)(serve)
 node.run()

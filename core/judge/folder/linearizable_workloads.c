@@ -129,7 +129,12 @@ static bool take_kv(struct play *p, const struct op *op, struct lin_op *out)
 
 static bool take_counter(struct play *p, const struct op *op, struct lin_op *out)
 {
-	return is(op, "add") ? take_update(p, op, out, LIN_APPEND, "delta") : take_read(p, op, out);
+	if (is(op, "add"))
+		return take_update(p, op, out, LIN_APPEND, "delta");
+	bool has_result = take_read(p, op, out);
+	if (found_no_key(op))
+		out->result = 0;
+	return has_result;
 }
 
 static bool take_queue(struct play *p, const struct op *op, struct lin_op *out)
@@ -177,10 +182,10 @@ void need_lin_kv(struct play *p)
 
 void need_lin_counter(struct play *p)
 {
-	need_linearizable(p, (struct object){ .take = take_counter, .model = &lin_counter });
+	need_linearizable(p, (struct object){ .take = take_counter, .model = &lin_counter, .refusal = ERROR_NO_KEY });
 }
 
 void need_lin_queue(struct play *p)
 {
-	need_linearizable(p, (struct object){ .take = take_queue, .model = &lin_queue });
+	need_linearizable(p, (struct object){ .take = take_queue, .model = &lin_queue, .refusal = ERROR_NO_KEY });
 }

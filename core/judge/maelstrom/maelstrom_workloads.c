@@ -96,7 +96,8 @@ static void next_register(struct play *p, struct op *op, struct rng *rng, struct
 		buf_printf(body, "{\"type\":\"cas\",\"key\":%lld,\"from\":%d,\"to\":%d}", key, from, value);
 }
 
-/* As in Knossos, a read of null fits every state, and a definite error says nothing. */
+/* A read that gets null or error 20 has found no value. Maelstrom ignores such reads, so it misses a lost key. Other
+ * definite errors say nothing. */
 static bool take_register(struct play *p, const struct op *op, struct lin_op *out)
 {
 	const json_t *asked = play_json(p, op->request);
@@ -105,10 +106,11 @@ static bool take_register(struct play *p, const struct op *op, struct lin_op *ou
 	out->from = json_get_int(asked, "from", 0);
 	out->value = json_get_int(asked, out->f == LIN_CAS ? "to" : "value", 0);
 	if (out->f != LIN_READ)
-		return true;
+		return op->code != ERROR_NO_KEY;
 	const json_t *value = op->status == OP_OK ? json_get(play_answer(p, op), "value") : NULL;
+	out->result = LIN_NIL;
 	if (!value || json_is_null(value))
-		return false;
+		return value || op->code == ERROR_NO_KEY;
 	if (!json_whole(value, &out->result))
 		FAIL_OPS(p, OPS(op), .rule = "integrity: a read returns a value that a client wrote",
 			.expected = "an integer, as in the writes", .seen = say_answer(p, op),
@@ -120,6 +122,7 @@ static bool take_register(struct play *p, const struct op *op, struct lin_op *ou
 static void need_linearizable(struct play *p)
 {
 	need_order(p, &(struct object){ .take = take_register, .model = &lin_map, .allows_timeouts = true,
+		.refusal = ERROR_NO_KEY,
 		.hint = "could this node have replied from a stale copy, or acknowledged a write that was later lost?" });
 }
 

@@ -6,6 +6,7 @@
 #include "field.h"
 #include "kit.h"
 #include "live_check.h"
+#include "op_claims.h"
 #include "query.h"
 
 const struct call counter_calls[] = {
@@ -56,15 +57,16 @@ static bool is_add(const struct op *op)
 	return op_counts(op) && strcmp(op->f, "add") == 0;
 }
 
+/* A final read that gets error 20 says that the counter has no adds. */
 static bool is_read(const struct op *op)
 {
-	return op->status == OP_OK && strcmp(op->f, "read") == 0;
+	return (op->status == OP_OK || (op->final && op->code == ERROR_NO_KEY)) && strcmp(op->f, "read") == 0;
 }
 
 static int64_t value_of(struct play *p, const struct op *read)
 {
-	int64_t value;
-	if (field_int(read->answer, "value", &value) != FIELD_READ)
+	int64_t value = 0;
+	if (read->status == OP_OK && field_int(read->answer, "value", &value) != FIELD_READ)
 		FAIL_OPS(p, OPS(read), .rule = "reply format: read_ok contains the counter's value",
 			.expected = "read_ok {value:int}", .seen = say_answer(p, read),
 			.hint = "put an integer in the field \"value\"; a new counter is 0",
@@ -96,6 +98,8 @@ static const char *say_sums(struct play *p, const struct counter_sums *s)
 
 static const char *say_read(struct play *p, const struct op *read)
 {
+	if (read->status != OP_OK)
+		return say_answer(p, read);
 	return play_text(p, "%s returned %lld at %s", play_node_name(p, read->node), (long long)value_of(p, read),
 		say_time(p, read->return_ns));
 }
@@ -176,7 +180,7 @@ static void need_sum(struct play *p, const struct op *read, struct counter_delta
 		.subject = SUBJECT("request", read->f, read->call_seq),
 		.claims = { CLAIM(lost ? lost->return_seq : 0,
 				play_text(p, "acknowledged %+lld", lost ? (long long)lost->value : 0)),
-			CLAIM_WRONG(read->return_seq, play_text(p, "returned %lld", (long long)value)) });
+			claim_wrong_result(p, read, "value") });
 }
 
 /* --- all reads --- */

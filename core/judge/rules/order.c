@@ -59,6 +59,8 @@ static const char *say_op(struct play *p, const struct object *o, const struct l
 	if (o->key)
 		buf_printf(&b, "%s: ", json_get_string(play_json(p, op->request), o->key, "?"));
 	(o->key ? o->model->part : o->model)->show_op(&b, &shown);
+	if (op->code == ERROR_NO_KEY)
+		buf_str(&b, " (error 20)");
 	const char *answered = lin_is_maybe(&shown) ? "" : play_text(p, ", completed at %s", say_time(p, op->return_ns));
 	const char *text = play_text(p, "%s, invoked at %s%s", buf_cstr(&b), say_time(p, op->call_ns), answered);
 	buf_done(&b);

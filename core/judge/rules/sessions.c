@@ -46,7 +46,8 @@ static void collect(struct checker *c)
 	c->access = arena_alloc(play_arena(c->p), (history_count(h) + 1) * sizeof *c->access);
 	FOR_OPS(op, c->p, NULL) {
 		bool is_write = op_counts(op) && strcmp(op->f, c->s->write) == 0;
-		if (is_write || (op_counts(op) && op->status == OP_OK && strcmp(op->f, c->s->read) == 0))
+		bool has_result = op->status == OP_OK || op->code == ERROR_NO_KEY; /* that error means the same as null */
+		if (is_write || (op_counts(op) && has_result && strcmp(op->f, c->s->read) == 0))
 			c->access[c->n++] = (struct access){ op, json_member(op->request, "key"), is_write, is_write ? op : NULL };
 	}
 }
@@ -127,6 +128,8 @@ static _Noreturn void fail_session(const struct checker *c, const struct access 
 	const char *hint = earlier->is_write ? c->s->read_your_writes_hint : c->s->monotonic_reads_hint;
 	struct finding_claim first = earlier->is_write ? claim_write(p, earlier->op, "value") :
 		claim_result(p, earlier->op, "value");
+	const char *outcome = read->op->status != OP_OK ? "got error 20 (key does not exist)" :
+		play_text(p, "read the older value %s", say_value(p, read->version));
 	const struct op *same = earlier->is_write ? same_token_before(p, earlier->op) : NULL;
 	if (same) {
 		hint = hint_diagnosis(p, same->return_seq, earlier->op->return_seq, play_text(p, "the token did not advance: "
@@ -141,9 +144,9 @@ static _Noreturn void fail_session(const struct checker *c, const struct access 
 		.source = "Terry et al.: Session Guarantees for Weakly Consistent Replicated Data (1994), section 3",
 		.expected = play_text(p, "%s or a newer value for key %s", say_value(p, earlier->version),
 			play_quote(p, read->key)),
-		.seen = play_text(p, "c%d %s %s on %s at %s, and then read the older value %s on %s at %s%s", read->op->client,
+		.seen = play_text(p, "c%d %s %s on %s at %s, and then %s on %s at %s%s", read->op->client,
 			earlier->is_write ? "wrote" : "read", say_value(p, earlier->version), play_node_name(p, earlier->op->node),
-			say_time(p, earlier->op->return_ns), say_value(p, read->version), play_node_name(p, read->op->node),
+			say_time(p, earlier->op->return_ns), outcome, play_node_name(p, read->op->node),
 			say_time(p, read->op->return_ns), crash),
 		.hint = hint, .evidence = { kill },
 		.property = earlier->is_write ? "read-your-writes" : "monotonic reads",

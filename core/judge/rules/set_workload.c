@@ -94,10 +94,11 @@ struct set_full set_full_check(struct arena *a, const struct history *h, const s
 	size_t *add_at = arena_alloc(a, room * sizeof *add_at), *read_at = arena_alloc(a, room * sizeof *read_at);
 	for (size_t i = 0; i < history_count(h); i++) {
 		const struct op *op = history_at(h, i);
+		bool found_no_set = op->final && op->code == ERROR_NO_KEY;
 		if (op_counts(op) && strcmp(op->f, fields->add) == 0) {
 			add_at[adds_n] = i;
 			adds[adds_n++] = take_add(op, fields);
-		} else if (op->status == OP_OK && strcmp(op->f, fields->read) == 0) {
+		} else if ((op->status == OP_OK || found_no_set) && strcmp(op->f, fields->read) == 0) {
 			read_at[reads_n] = i;
 			reads[reads_n++] = take_read(a, op, fields);
 		}

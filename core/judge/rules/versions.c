@@ -566,9 +566,10 @@ static struct story *story_of(struct play *p, const struct versions *v, enum sig
 		bool own = v->own && strcmp(op->f, v->own) == 0;
 		if (!op->call_seq || op->status == OP_SKIPPED)
 			continue;
+		bool has_result = op->status == OP_OK || op->code == ERROR_NO_KEY; /* that error means an empty list */
 		if (strcmp(op->f, v->put) == 0 || (v->remove && strcmp(op->f, v->remove) == 0)) {
 			s->write[s->writes++] = op;
-		} else if (op->status == OP_OK && (own || strcmp(op->f, v->get) == 0) && !live_is_judged(p, op)) {
+		} else if (has_result && (own || strcmp(op->f, v->get) == 0) && !live_is_judged(p, op)) {
 			op->data = shown_by(p, op, v->list);
 			s->read[s->reads++] = op;
 		}
