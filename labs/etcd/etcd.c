@@ -905,7 +905,8 @@ static struct leader need_published(struct play *p, int former)
 				.hint = "does the transaction's comparison succeed? Reply only after etcd has",
 				.evidence = { op->call_seq, op->return_seq },
 				.lesson_rule = RULE_PUBLISHING, .subject = SUBJECT("request", "publish", op->call_seq),
-				.claims = { CLAIM_WRONG(op->return_seq ? op->return_seq : op->call_seq, "did not get it written") } });
+				.claims = { CLAIM_WRONG(op->return_seq ? op->return_seq : op->call_seq,
+					op->status == OP_OK ? "did not get it written" : "did not acknowledge it") } });
 	}
 }
 

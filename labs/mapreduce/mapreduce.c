@@ -143,11 +143,13 @@ static _Noreturn void fail_page(struct play *p, const struct op *op, int64_t pag
 	const char *readers = say_readers(p, op, page, at);
 	const char *all = others ? play_text(p, " (%lld pages are affected)", (long long)others + 1) : "";
 	const char *crash = times ? "" : say_crash(p, op->call_seq, op->return_seq, &kill);
+	bool is_partial = times_counted(p, json_get(play_answer(p, op), "words"), page) == 1;
 	bool is_early = !times && is_still_unread(p, op, at);
 	(fail_job_result)(p, op, (struct finding){ .rule = "Exactly-once processing: each page is counted once",
 		.expected = play_text(p,
 			"each of the %lld pages contributes once to the result of %s", (long long)pages_of(p, op), op->f),
-		.seen = play_text(p, "judging by the counts of its words, page %lld %s%s%s%s", (long long)page,
+		.seen = play_text(p, "judging by the counts of its words, %spage %lld %s%s%s%s",
+			is_partial ? "a part of " : "", (long long)page,
 			!times ? "is missing" :
 			times == 2 ? "is counted twice" : play_text(p, "is counted %lld times", (long long)times), all, readers, crash),
 		.hint = times && !at[1] ?
@@ -163,7 +165,7 @@ static _Noreturn void fail_page(struct play *p, const struct op *op, int64_t pag
 		.claims = { CLAIM(at[0], is_early ? "asked for it" : "read it"), CLAIM(at[1], "read it"),
 			CLAIM(at[2], "read it"), CLAIM(kill, "crashed"),
 			CLAIM_WRONG(op->return_seq, times ? play_text(p, "counted it %lld times", (long long)times) :
-			is_early ? "replied before it was mapped" : "did not count it") } });
+			is_early ? "replied before it was mapped" : is_partial ? "left out a part" : "did not count it") } });
 }
 #define fail_page(p, ...) fail_page(CHECK_HERE(p), __VA_ARGS__)
 

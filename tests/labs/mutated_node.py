@@ -15,6 +15,7 @@ The statement is one line of Python. It may change or assign `body` and `peer`, 
   body, peer     a copy of the message's body; its destination or sender
   request        for a reply, the body of the request
   me, now, node  the node's name, its clock in milliseconds, and the SDK's Node
+  program        the reference's own object, whose methods handle the messages
   count          how often this change has applied since the node started, from 1
   memory         a dict that all changes share, until the node crashes
   drop()         mutes the message, or skips the timer, save or load
@@ -54,6 +55,9 @@ class MutatedNode(dlab.Node):
         super().__init__()
         self._memory, self._requests, self._delayed = {}, {}, 0
 
+    def _program(self):
+        return next((handler.__self__ for handler in self._handlers.values() if hasattr(handler, "__self__")), None)
+
     def _mutate(self, event, name, peer, body, proceed):
         """Calls proceed(peer, body) with what the changes leave, unless one of them drops the event."""
         changes = [change for change in self.changes if change.applies(event, name)]
@@ -63,7 +67,7 @@ class MutatedNode(dlab.Node):
         request = self._requests.get((peer, str(body.get("in_reply_to"))), {}) if event == "send" else {}
         names = {"body": json.loads(json.dumps(body)), "peer": peer, "request": request, "me": self.node_id,
                  "now": self.now(), "node": self, "memory": self._memory, "send": super().send,
-                 "drop": lambda: drops.append(True), "delay": delays.append}
+                 "drop": lambda: drops.append(True), "delay": delays.append, "program": self._program()}
         for change in changes:
             change.count += 1
             names["count"] = change.count

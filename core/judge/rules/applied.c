@@ -95,7 +95,7 @@ static const struct wording
 		"a snapshot's index, term and digest must all describe the same entry. Check where they are captured, saved "
 		"and sent",
 		.property = "snapshot consistency", .subject = SUBJECT("log index", "{0}", 0),
-		.claims = { CLAIM('a', "applied it"), CLAIM_WRONG('b', "has another snapshot of it") } };
+		.claims = { CLAIM('a', "applied it"), CLAIM_WRONG('b', "has a wrong snapshot of it") } };
 
 /* --- reading --- */
 
