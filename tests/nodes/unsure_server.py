@@ -2,7 +2,7 @@
 delay. Two thirds of its requests have no effect, but get an error that leaves their outcome unknown.
 
 With the argument `stale`, its late reads return the first value that was written. With `error-20`, a read that finds
-no value gets that error. With `forgets` as well, every read does."""
+no value gets that error. With `forgets` as well, every read does, and no outcome is unknown."""
 import pathlib
 import sys
 
@@ -42,7 +42,7 @@ def serve(msg):
         reply = execute(msg["body"])
         later(lambda: node.reply(msg, reply))
 
-    if node.random(3):
+    if "forgets" not in sys.argv and node.random(3):
         node.reply_error(msg, 13, "outcome unknown")
     else:
         later(take_effect)
