@@ -30,7 +30,8 @@ bool failure_blames(const struct dash *d, uint64_t seq)
 bool failure_doubts(const struct dash *d, uint64_t seq)
 {
 	const json_t *violation = failure_violation(d);
-	return failure_blames(d, seq) || (violation && (int64_t)seq >= json_get_int(violation, "seq", 0));
+	bool is_unchecked = violation && (int64_t)seq >= json_get_int(violation, "seq", 0);
+	return is_unchecked || failure_blames(d, seq) || seq == observed_failure_last(source_failure(d->source));
 }
 
 bool failure_shows(const struct dash *d, enum failure_page page)

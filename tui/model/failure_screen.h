@@ -16,7 +16,7 @@ bool failure_is_open(const struct dash *);
 const json_t *failure_violation(const struct dash *);
 /* Whether this is a reply that broke the rule, or its request. */
 bool failure_blames(const struct dash *, uint64_t seq);
-/* Whether a reply must not look correct: it broke the rule, or it came after a violation had ended the live checks. */
+/* Whether a reply must not look correct: it broke the rule or revealed that, or the live checks had already ended. */
 bool failure_doubts(const struct dash *, uint64_t seq);
 /* The Score view has this page of a failure. A search shows the details. */
 bool failure_shows(const struct dash *, enum failure_page);
