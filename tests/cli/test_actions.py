@@ -314,7 +314,7 @@ EXPECTATIONS = {
     "drift": fault("drift n1 +10%", arg="n1 +10%"),
     "powerloss": Expect("✗ down", arg="n1"),
     "corrupt": Expect(sent("corrupt n1"), arg="n1"),
-    "load": fault("load on examples", live=True, first=(":request n1 echo echo=1\r",)),
+    "load": Expect('run "load on"', live=Expect(sent("load on examples"), first=[":request n1 echo echo=1\r"])),
     "lie": Expect("lie n1 traitor", arg="n1"),
     "request": fault("send n1 propose command=fig", arg="n1 propose command=fig", live=True),
     "fork": Expect("Fork the run at"),

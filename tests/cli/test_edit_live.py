@@ -11,6 +11,9 @@ from harness import DLAB, ROOT, SOAK, dlab, tally
 from learner_fixtures import ENV
 from tmux_terminal import Terminal
 
+sys.path.append(str(ROOT / "tests/labs"))
+import walk_files  # noqa: E402
+
 TOOLS = {"python": "python3", "c": "cc", "go": "go", "javascript": "node", "java": "javac", "rust": "cargo"}
 WAYS = {"the lesson": [], "sim": ["run", "echo", "--watch", "-f", "sim"], "proc": ["run", "echo", "--watch"]}
 OLD, NEW = "11111", "22222"
@@ -106,7 +109,7 @@ def an_action_shows_its_result(terminal, work):
 def the_experiment_follows_the_run(terminal, work):
     open_cluster(terminal, work, [])
     terminal.press("x")
-    terminal.wait("action 2 of")
+    terminal.wait("action 2 of|the last action")
     command(terminal, "undo", "action 1 of")
     terminal.press("q", ":lesson raft\r", "c")
     terminal.wait(r"(?s)action 1 of \d: let.*Time is paused")
@@ -120,7 +123,7 @@ def a_fix_changes_the_answer(terminal, work):
     actions = re.search(r"action 1 of (\d)", terminal.wait("raft.py. Time is paused").text)
     terminal.press("x" * (int(actions[1]) + 1))
     terminal.wait("differs from that of a finished node")
-    source = (ROOT / "solutions/raft/python/raft.py").read_text()
+    source = next(source for name, source in walk_files.read("raft")[1].items() if not walk_files.step_of(name))
     save_and_repeat(terminal, work / "raft/raft.py", source, f"(?s)x for the answer.*{REPEATED}")
     terminal.press("x")
     answered = terminal.wait("Try faults of your own")

@@ -5,6 +5,7 @@
 #include "initial_state.h"
 #include "injection.h"
 #include "lab_terms.h"
+#include "lesson.h"
 #include "live.h"
 #include "run_command.h"
 #include "runfile.h"
@@ -177,7 +178,10 @@ void own_code_play_until(struct dash *d, int64_t until_ns)
 void own_code_play_result(struct dash *d, const char *line)
 {
 	struct slice rest = slice_of(line), word = line_take_word(&rest);
-	if (!d->code || d->code->script || (d->playing && !d->code->until_ns) || slice_is(word, "state"))
+	if (!d->code || d->code->script || slice_is(word, "state"))
+		return;
+	bool will_pause = d->code->until_ns || (own_cluster_is_shown(d) && d->lesson->cluster.pause_ns);
+	if (d->playing && !will_pause)
 		return;
 	if (dash_moment(d)->manual || slice_is(word, "manual")) {
 		own_code_cancel_pause(d);

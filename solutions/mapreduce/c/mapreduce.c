@@ -218,12 +218,12 @@ static const char *worker_name(const struct node *n, int worker)
 	return dlab_node(n->d, (size_t)worker + 1);
 }
 
-/* A cell of the picture. n1 shows who has this task, and a worker what it has mapped: until it dies. Only what n1 has
- * taken is settled. */
+/* A cell of the picture. n1 shows who has this task, and a worker what it has mapped: until it dies. Only a reduce
+ * task is ever settled, since a map task may run again. */
 static void show_task(struct node *n, int64_t job, const char *kind, size_t number, const char *worker, bool done)
 {
 	dlab_show(n->d, dlab_format(n->d, "job %d, %s", (int)job, kind), (struct dlab_cell){ .at = (int64_t)number,
-		.text = worker, .owner = worker, .settled = done });
+		.text = worker, .owner = worker, .settled = done && strcmp(kind, "map") != 0 });
 }
 
 static struct dlab_msg keep_client(const struct dlab_msg *m)

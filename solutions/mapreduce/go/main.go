@@ -27,10 +27,11 @@ type task struct {
 	Where   map[string][]int `json:"where,omitempty"` // reduce: a worker, and the pages that it has
 }
 
-// show is for people who look on. n1 shows who has a task, and a worker what it has mapped: until it dies. Only what n1 has
-// taken is settled.
+// show is for people who look on. n1 shows who has a task, and a worker what it has mapped: until it dies. Only a reduce
+// task is ever settled, since a map task may run again.
 func show(n *dlab.Node, worker string, job int, kind string, number int, done bool) {
-	n.Show(fmt.Sprintf("job %d, %s", job, kind), dlab.Cell{At: number, Text: worker, Tone: worker, Settled: done})
+	n.Show(fmt.Sprintf("job %d, %s", job, kind),
+		dlab.Cell{At: number, Text: worker, Tone: worker, Settled: done && kind != "map"})
 }
 
 func main() {
