@@ -140,10 +140,20 @@ def the_prompt_warns_of_a_restart(terminal, work, file):
     terminal.wait("your code has changed")
 
 
+def advice_uses_the_sdks_names(terminal, work, file):
+    file.write_text(file.read_text().replace("dlab_reply(d, m,", 'dlab_send(d, "n99",'))
+    terminal.start(work, [DLAB])
+    terminal.wait("Lesson")
+    terminal.press(":lesson echo\r", "t")
+    assert not terminal.wait(r"dlab_node\(").has("node_ids")
+
+
 def try_language(terminal, work, language):
     file = new_workspace(work, language)
     for way, words in WAYS.items():
         tally.attempt(f"{language}, from {way}: a save is repeated", a_save_is_repeated, terminal, work, file, words)
+    if language == "c":
+        tally.attempt("advice uses the SDK's names", advice_uses_the_sdks_names, terminal, work, file)
     if language != "python":
         return
     tally.attempt("the prompt warns of a restart", the_prompt_warns_of_a_restart, terminal, work, file)
