@@ -768,7 +768,8 @@ static bool names_holders(const struct play *p)
 }
 
 static const struct test_mark shuffle_marks[] = {
-	{ "spread", "every worker reads a page", .step = "Assign map tasks", .sent = "read", .senders = 4 },
+	{ "spread", "every worker reads a page", .step = "Assign map tasks", .sent = "read", .senders = 4,
+		.rules = { 9 } },
 	{ "next", "a worker goes on to another page", .step = "Keep the workers busy", .sent = "read", .senders = 4,
 		.shown_by = worker_reads_again, .rules = { 8, 9 } },
 	{ "reduce", "n1 tells a worker who holds the pages", .step = "Assign reduce tasks",

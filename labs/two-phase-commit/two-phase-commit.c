@@ -210,12 +210,12 @@ static bool coordinator_has_saved(const struct play *p)
 
 static const struct test_mark
 	transfer_marks[] = { { "refused", "a no vote stops an overdraft", .step = "Vote",
-		.shown_by = refuses_after_vote, .rules = { 1, 2, 3 } }, { 0 } },
+		.shown_by = refuses_after_vote, .rules = { 1, 2, 3, 4, 6 } }, { 0 } },
 	lock_marks[] = { { "locked", "a balance waits for the decision", .step = "Lock", .after = "half-decided" }, { 0 } },
 	recovery_marks[] = {
 		{ "logged", "n1 survives a crash after each of its saves",
 			.step = "Keep transaction IDs unique across restarts", .after = "first-save",
-			.shown_by = coordinator_has_saved },
+			.shown_by = coordinator_has_saved, .rules = { 14, 15, 19 } },
 		{ "resolved", "a transfer that is in doubt gets resolved", .step = "Resolve in-doubt transactions",
 			.after = "idle", .rules = { 16 } }, { 0 } };
 
