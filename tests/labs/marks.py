@@ -4,7 +4,7 @@
 walk     The walk with renamed messages is saved node by node. After each save, the screen must name the next step.
 wrong    Each node of bug_steps.txt runs the tests of the step that has its bug, and the test that catches it. That step
          must not get a tick. If the step's own test fails, the step must also stay open, unless the table has a ?
-         before the node: its failure looks like that of a correct node which lacks a later step.
+         before the node: a known miss, where the run reaches the mark and cites none of its rules.
 right    A correct node leaves no step with a mark open.
 
 Without DLAB_SOAK=1, it runs the walks, and the wrong nodes that a test with marks catches.
