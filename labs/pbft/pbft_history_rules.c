@@ -36,7 +36,7 @@ static const struct wording
 		"{z} at sequence number {1}, as follows from the valid certificates in the new_view", SAID,
 		"for each sequence number, does your replica take the valid certificate with the highest view, fill gaps with "
 		"\"null\", and reject a pre_prepare that differs?",
-		.lesson_rule = RULE_CARRY_OVER, ABOUT_VOTE, .claims = { CLAIM('b', "carried over {z}") } },
+		.lesson_rule = RULE_CARRY_OVER, ABOUT_VOTE, .claims = { CLAIM('b', "put {z} in the new view") } },
 	left_view = { "View change: a replica stops voting in the view it leaves", PAPER "section 4.4",
 		"no new vote in view {0}", SAID ", after moving on to a later view at {@b}",
 		"does your replica ignore a pre_prepare, prepare or new_view for a view below one that it has requested or "

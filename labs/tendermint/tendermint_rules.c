@@ -71,7 +71,7 @@ static const struct wording
 		"{a} answered request {y} with the number {0} at {@a}, but no round of that height had that many",
 		"does your validator wait for precommits from 2f + 1 distinct authors, also for a read, and reply with their "
 		"height?", .lesson_rule = RULE_DECISION, .subject = SUBJECT("request", "{y}", 0),
-		.claims = { CLAIM_WRONG('a', "executed it at height {0}") } };
+		.claims = { CLAIM_WRONG('a', "executed this {z} at height {0}") } };
 
 const char *const tendermint_kind_names[KINDS] = { "proposal", "prevote", "precommit" };
 
@@ -370,7 +370,8 @@ static void check_reply(struct play *p, const struct tallies *ts, const struct e
 			lane_set_count(votes_for(p, ts, e->src, PRECOMMIT, t)) >= bft_quorum(p))
 			return;
 	}
-	fail_vote(p, ts, &no_commit, e, &(struct tally){ .height = height, .value = value }, 0, NULL);
+	fail_vote(p, ts, &no_commit, e, &(struct tally){ .height = height, .value = value }, 0,
+		event_is(p, e, "add_ok") ? "add" : "read");
 }
 
 static void take_message(struct play *p, struct tallies *ts, const struct event *e, struct tendermint_message m)
