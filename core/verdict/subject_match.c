@@ -38,14 +38,23 @@ static bool body_names(struct slice body, const char *noun, struct slice name)
 	return is_candidate && !has_field && (is_nested || body_lists(body, name));
 }
 
-bool subject_carries(const struct inquiry *q, const struct event *e, struct slice value)
+static bool event_names(const struct inquiry *q, const struct event *e, struct slice value)
 {
 	return e && value.n && body_names(body_or_none(q, e), slice_eq(value, q->name) ? q->noun : "value", value);
 }
 
 static bool exchange_carries(const struct inquiry *q, const struct event *e, struct slice value)
 {
-	return subject_carries(q, e, value) || subject_carries(q, inquiry_request(q, e), value);
+	return event_names(q, e, value) || event_names(q, inquiry_request(q, e), value);
+}
+
+/* Many keys can have the same word or small number, so such a value counts only together with the subject's key. */
+bool subject_carries(const struct inquiry *q, const struct event *e, struct slice value)
+{
+	if (!event_names(q, e, value))
+		return false;
+	bool is_distinct = value.n >= DISTINCT_BYTES && slice_int(value, &(int64_t){ 0 });
+	return is_distinct || !q->name.n || strcmp(q->noun, "key") != 0 || exchange_carries(q, e, q->name);
 }
 
 static bool has_member(struct slice body, struct slice member)
