@@ -221,8 +221,8 @@ class FromTheTrace(SlipCase):
         result = self.grade(test, *self.write_python(textwrap.dedent(BROADCAST) + textwrap.dedent(code)))
         slip = result["explanation"].get("slip", {"kind": None, "text": "", "events": []})
         self.assertIn(slip["text"].split(". ")[0], self.text.unwrapped)
-        for event in slip["events"]:
-            self.assertRegex(self.text, rf"(?m)^  [ >] +{event} ")
+        for event in slip["events"]:  # one line can stand for a timer and its message, or for a send and its arrival
+            self.assertRegex(self.text, rf"(?m)^  [ >] +({event}|{event + 1}) ")
         self.assertTrue(result["hint"])
         self.assertEqual(result["hint"][:30] in self.text.unwrapped, not slip["kind"])
         return slip["kind"]
