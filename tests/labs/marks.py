@@ -123,7 +123,7 @@ def check_wrong(part):
 
 def check_right(part):
     lab = part.lab
-    paths = [ROOT / f"solutions/{lab.id}/python/{lab.id}.py", *sorted(ROOT.glob(f"tests/right/{lab.id}/*.py"))]
+    paths = [*ROOT.glob(f"solutions/{lab.id}/python/*.py"), *sorted(ROOT.glob(f"tests/right/{lab.id}/*.py"))]
     for path in paths if SOAK else []:
         scope = re.search(r"^# part: (\S+)", path.read_text(), re.M)
         tests = set(lab.tests_of(scope and scope[1])) - {"storm"}

@@ -79,7 +79,7 @@ struct study {
 	bool unseen_writes;         /* a process has run since all files were last compared */
 	json_t *writes;             /* owned; see study_saves.c */
 	bool saved_here;            /* the due round is for a file of this lab */
-	bool after_save;            /* so was the round that began last */
+	bool after_save;            /* the round follows a save in this lab's own folder */
 	struct test_process prebuild;
 	const struct lab *prebuilt; /* the lab for which that was last considered */
 	struct err notice;          /* a warning to show, or "" */

@@ -29,7 +29,7 @@ static void clear_round(struct study *s)
 	s->verdict = NULL;
 	s->active = NULL;
 	s->output.n = s->step_output = 0;
-	s->saved_here = s->diagnosed = false;
+	s->saved_here = s->after_save = s->diagnosed = false;
 	s->state = STUDY_IDLE;
 	s->round++;
 }
@@ -161,7 +161,6 @@ static void begin_round(struct study *s, bool full)
 	*s->notice.text = '\0';
 	s->state = STUDY_RUNNING;
 	s->step = STEP_FAILURES;
-	s->after_save = s->saved_here;
 	s->saved_here = false;
 	continue_round(s);
 }

@@ -71,6 +71,7 @@ bool study_take_saves(struct study *s, bool busy, bool everywhere)
 		study_run(s);
 		stale_build_invalidate(&s->w, (lab ? lab : s->lab)->id, path);
 		s->saved_here |= lab == s->lab || (lab && study_is_finished(s, lab));
+		s->after_save |= lab == s->lab;
 		other = lab ? lab : other;
 	}
 	json_decref(written);
