@@ -131,7 +131,7 @@ class Explanations(WorkspaceTest):
         request = 'spread(dict(type="tell", v=value))\n    spread(dict(type="other")); done()'
         self.fail_with("loss", request, "values.add(value)")
         source = (self.work / "broadcast/broadcast.py").read_text().splitlines()
-        lines = re.findall(r" tell v=.*broadcast\.py:(\d+)", self.failed["events_that_matter"])
+        lines = re.findall(r" tell v=.*\((?:lost|sent).*broadcast\.py:(\d+)", self.failed["events_that_matter"])
         self.assertEqual({source[int(line) - 1].strip() for line in lines}, {'spread(dict(type="tell", v=value))'})
 
     def test_a_phase_that_ends_after_a_number_of_events_is_repeated_exactly(self):
