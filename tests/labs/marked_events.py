@@ -61,6 +61,8 @@ def problems(run, file):
         for line in (line for line in run["explanation"]["story"] if "claim" in line):
             if field == "type" and not (line["wrong"] and re.match(r"c\d+ -> |\S+ -> c\d", line["text"])):
                 continue  # the nodes' own messages about a request have other types
+            if field == "term" and " reports apply " in line["text"]:
+                continue  # that is the term in which the entry was created
             others = values_of(field, bodies_of(db, line["seq"]))
             if not others or name in others or re.search(WORDS_FOR_OTHERS, line["claim"]):
                 continue
