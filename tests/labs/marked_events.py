@@ -1,7 +1,7 @@
 """Checks that each event that a verdict marks or labels concerns the finding's subject. It reads the run file itself.
 
-A message or report is about something else if it, or the request that it answers, has another value in the field for the
-subject's kind. It may then be marked only if the verdict names that value, or its label says that it is another one.
+A message or report is about something else if it, or the request that it answers, has another value in the field for
+the subject's kind. It may then be marked only if the verdict names that value, or its label says it is another one.
 """
 import contextlib
 import json
