@@ -41,7 +41,9 @@ STAND_INS = {
 # How the first picture names an entry of a replica's log.
 LOG_INDEXES = {"pbft": r"as #\d+", "raft-kv": r"#\d+", "replication": r"#\d+", "vr": r"\bv\d+", "zab": r"zxid \d+:\d+"}
 NAMED_BY_VALUE = {"vr"}  # only the example requests give each entry a value of its own
-LOAD = "load on"
+# Here the tests' clients delete keys or provoke aborts and refusals, which a healthy cluster rightly draws with a cross.
+DRAWS_CROSSES = {"cache", "crdt", "exactly-once", "lsm", "reconcile", "saga", "three-phase-commit"}
+LOAD, EXAMPLES = "load on", "load on examples"
 
 
 class Frame(NamedTuple):
@@ -126,7 +128,7 @@ def check_healthy(frame: Frame) -> None:
 
 
 def check_marked(lab: str, frame: Frame, phase: Phase) -> None:
-    said = set(re.findall(r"\b(n\d+)[ !]+(?:[✗‖] (?:g\d+ )?)?(down|paused)\b", frame.text))  # "n2 ✗ g1 down"
+    said = set(re.findall(r"\b(n\d+)[ !]+(?:[✗‖] (?:(?!n\d)\w+ )?)?(down|paused)\b", frame.text))  # "n2 ✗ g1 down"
     frame.require(said == {(phase.node, phase.state)}, f"{phase.node} is {phase.state}, but it says {said}")
     patterns = [ROW_HEADING, STAND_INS[lab]] if lab in STAND_INS and frame.number == 1 else [ROW_HEADING]
     for pattern in patterns:
@@ -187,7 +189,7 @@ def main() -> None:
     if options.sheet:
         options.sheet.mkdir(parents=True, exist_ok=True)
     for lab in options.labs:
-        for load in [LOAD, f"{LOAD} examples"] if lab in NAMED_BY_VALUE else [LOAD]:
+        for load in [LOAD] * (lab not in DRAWS_CROSSES) + [EXAMPLES] * (lab in DRAWS_CROSSES | NAMED_BY_VALUE):
             tally.attempt(f"{lab}, {load}: its pictures are true", pictures_are_true, lab, load, options.sheet)
     if options.sheet:
         images = (f'<img src="{image.name}" width="32%">' for image in sorted(options.sheet.glob("*.svg")))
