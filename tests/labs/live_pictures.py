@@ -41,7 +41,7 @@ STAND_INS = {
 # How the first picture names an entry of a replica's log.
 LOG_INDEXES = {"pbft": r"as #\d+", "raft-kv": r"#\d+", "replication": r"#\d+", "vr": r"\bv\d+", "zab": r"zxid \d+:\d+"}
 NAMED_BY_VALUE = {"vr"}  # only the example requests give each entry a value of its own
-# Here the tests' clients delete keys or provoke aborts and refusals, which a healthy cluster rightly draws with a cross.
+# Here the tests' clients delete keys or provoke aborts and refusals, which a healthy cluster draws with a cross.
 DRAWS_CROSSES = {"cache", "crdt", "exactly-once", "lsm", "reconcile", "saga", "three-phase-commit"}
 LOAD, EXAMPLES = "load on", "load on examples"
 
