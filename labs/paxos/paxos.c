@@ -849,7 +849,9 @@ static const struct test tests[] = {
 		{ "paused", "a paused leader gets reads before its overdue timers", .needs = EXACT_TIME,
 			.script = "heal; for 300; write; pause-leader leader" },
 		{ "no-retry", "the client of a replaced leader does not retry",
-			.script = "heal; for 300; write; a = leader; lose a; read; for 100; heal; hear; for 1200; read" }) },
+			.script = "heal; for 300; write; a = leader; lose a; read; for 100; heal; hear; for 1200; read" },
+		{ "old-round", "a replaced leader's last round was acknowledged", .needs = EXACT_TIME,
+			.script = KV_OLD_ROUNDS("leader") }) },
 
 	{ STORMS, .points = 6, .nodes = 3, .play = play_store, .check = check, .swarm = { .max_nodes = 5,
 		.variants = decree_storm }, .phases = PHASES(

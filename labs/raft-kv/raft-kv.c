@@ -991,7 +991,9 @@ static const struct test tests[] = {
 			.script = "write; for 300; a = leader; b = 1 of all-a; c = all-ab; pause c; slow c 400; star b c; "
 				"timeouts 1000; resume c; timeouts 1500; heal; read" },
 		{ "paused", "a paused leader gets reads before its overdue timers", .needs = EXACT_TIME,
-			.script = "2 x (for 300; write; pause-leader leader)" }) },
+			.script = "2 x (for 300; write; pause-leader leader)" },
+		{ "old-round", "a replaced leader's last round was acknowledged", .needs = EXACT_TIME,
+			.script = KV_OLD_ROUNDS("leader") }) },
 	{ .id = "read-partition", .title = "many kinds of network partition", .points = 10, .nodes = 5, PART(reads),
 		.needs = NEEDS_BITE,
 		.script = "clients 6; rate 20; cut-often 9000; run 9000; wait" },

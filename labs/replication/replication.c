@@ -170,7 +170,9 @@ static const struct test tests[] = {
 		{ "late-acks", "old acknowledgements reach a replaced leader during a read",
 			.script = "for 500; late-acks b" },
 		{ "known-epoch", "a leader is rejected, then fenced, and restarts",
-			.script = "promote b; write b 1; for 500; fence-late b 3" }) },
+			.script = "promote b; write b 1; for 500; fence-late b 3" },
+		{ "old-round", "a replaced leader's last round was acknowledged", .needs = EXACT_TIME,
+			.script = "promote b; write b 1; read b; for 500; pause-idle b" }) },
 	{ .id = "chain-path", .title = "writes travel along the chain", .points = 6, IN(chain, "chain", 4), UNRELIABLE(2),
 		.needs = MAY_MISS, .play = repl_play_script, .phases = PHASES(
 		{ "path", "no node can send beyond its successor", .script = "shortcuts; 3 x (write n1 3; read n4)" },

@@ -129,6 +129,24 @@ static void acknowledge_late(struct play *p, lane_set leader, int64_t key)
 	play_wait(p, second);
 }
 
+/* The followers acknowledge all that the leader sent before its pause. It is replaced, and gets a read before an
+ * overdue timer can begin another round. */
+static void pause_idle_leader(struct play *p, lane_set leader, int64_t key)
+{
+	enum { DELIVERY_MS = 30 };
+	lane_set successor = play_some(p, scene_all(p) & ~leader, 1);
+	play_pause(p, lane_first(leader));
+	play_for(p, DELIVERY_MS);
+	scene_alone(p, leader);
+	repl_promote(p, successor, 0);
+	repl_demand_access(p, lane_first(successor), WRITE, key);
+	const struct op *read = repl_send_request(p, lane_first(leader), READ, key);
+	play_resume(p, lane_first(leader));
+	play_for(p, DELIVERY_MS);
+	play_heal(p);
+	play_wait(p, read);
+}
+
 /* The successor's first fences are lost, so the leader can learn the new epoch from a rejected write, before it is
  * fenced. It completes the successor's majority, restarts, and then reaches only the node that knows of no failover. */
 static void fence_after_rejection(struct play *p, lane_set leader, int64_t writes)
@@ -258,7 +276,7 @@ static const struct scene_word words[] = {
 	{ .name = "repeat", .act = repl_repeat_write }, { .name = "late-acks", .act = acknowledge_late },
 	{ .name = "long-outage", .act = repl_miss_one_write }, { .name = "lose-acks", .act = lose_acknowledgements },
 	{ .name = "watch-saves", .act = watch_saves }, { .name = "lose-fence", .act = promote_after_loss },
-	{ .name = "fence-late", .act = fence_after_rejection }, { 0 },
+	{ .name = "fence-late", .act = fence_after_rejection }, { .name = "pause-idle", .act = pause_idle_leader }, { 0 },
 };
 
 void repl_play_script(struct play *p)

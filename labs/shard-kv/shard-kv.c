@@ -8,6 +8,7 @@
 #include "parts/pictures.h"
 #include "shard_kv.h"
 
+#include "kv_leader_faults.h"
 #include "kv_live.h"
 #include "kv_retries.h"
 #include "kv_shortcuts.h"
@@ -152,7 +153,9 @@ static const struct test tests[] = {
 			.script = "restart g0; audit; retry-after-restart" },
 		{ "snapshot", "a follower installs the leader's snapshot, and leads", .script = "lead-after-snapshot" },
 		{ "stale-refusals", "an isolated leader gets requests that have become valid", .script = "stale-refusals" },
-		{ "known-session", "a snapshot updates a session that the follower knows", .script = "retry-known" }) },
+		{ "known-session", "a snapshot updates a session that the follower knows", .script = "retry-known" },
+		{ "old-round", "a replaced leader's last round was acknowledged", .needs = EXACT_TIME,
+			.script = "for 300; paused-query" }) },
 
 	{ .id = "serve-owner", .title = "only the owner serves a shard", .points = 8, .nodes = 9, PART(serve),
 		.phases = PHASES(
@@ -191,7 +194,9 @@ static const struct test tests[] = {
 		{ "deposed", "a deposed leader of the old owner is asked",
 			.script = "a = lead1; alone a; move 2; read; write; probe a" },
 		{ "paused", "a paused leader gets reads before its overdue timers", .needs = EXACT_TIME,
-			.script = "heal; for 300; write; pause-leader lead2" }) },
+			.script = "heal; for 300; write; pause-leader lead2" },
+		{ "old-round", "a replaced leader's last round was acknowledged", .needs = EXACT_TIME,
+			.script = KV_OLD_ROUNDS("lead2") }) },
 	{ .id = "move-sessions", .title = "sessions move with their shard", .points = 11, .nodes = 9, PART(move),
 		.phases = PHASES(
 		TWO_GROUPS,

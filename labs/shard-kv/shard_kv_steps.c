@@ -187,17 +187,25 @@ static void retry_known_session(struct play *p, lane_set set, int64_t n)
 	play_heal(p);
 }
 
-/* The isolated leader gets a query after the others have created a newer configuration. */
-static void stale_query(struct play *p, lane_set set, int64_t n)
+/* The isolated leader gets a query after the others have created a newer configuration. If it is paused until
+ * then, its last round has been acknowledged, and no timer has begun another one or made it step down. */
+static void stale_query(struct play *p, lane_set set, int64_t is_paused)
 {
-	(void)set, (void)n;
+	enum { LAST_REPLIES_MS = 20 };
+	(void)set;
 	lane_set leader = leader_of(p, 0);
+	if (is_paused) {
+		play_pause(p, lane_first(leader));
+		play_for(p, LAST_REPLIES_MS);
+	}
 	scene_alone(p, leader);
 	shard_world(p)->admin_node = play_one(p, group_nodes(0) & ~leader);
 	move_shard(p, 0, owner_now(shard_world(p), 1));
 	struct admin_op *o = arena_zero(play_arena(p), sizeof *o);
 	*o = (struct admin_op){ .kind = ADMIN_QUERY, .asked = LATEST, .body = SLICE("{\"type\":\"query\"}") };
 	o->first = o->reply = play_send_body(p, -1, lane_first(leader), o->body, PROBE_MS);
+	if (is_paused)
+		play_resume(p, lane_first(leader));
 	play_wait(p, o->reply);
 	if (o->reply->status == OP_OK)
 		configs_take(p, o);
@@ -270,6 +278,11 @@ static void pause_leader(struct play *p, lane_set leader, int64_t n)
 {
 	(void)n;
 	kv_pause_leader(p, group_nodes(group_of(lane_first(leader))), lane_first(leader));
+}
+
+static void pause_after_round(struct play *p, lane_set leader, int64_t during_read)
+{
+	kv_pause_after_round(p, group_nodes(group_of(lane_first(leader))), lane_first(leader), during_read);
 }
 
 /* Each fault of parts/pivot.h, in the group that serves shard 0. */
@@ -857,12 +870,14 @@ const struct scene_word shard_kv_words[] = {
 	{ .name = "retry-in-empty-shard", .act = retry_in_empty_shard },
 	{ .name = "retry-many-sessions", .act = retry_many_sessions },
 	{ .name = "restart-awaiting", .act = restart_awaiting }, { .name = "stall-handoff", .act = stall_handoff },
-	{ .name = "stale-refusals", .act = stale_refusals },
+	{ .name = "stale-refusals", .act = stale_refusals }, { .name = "paused-query", .act = stale_query, .n = true },
 	{ .name = "ask-deposed", .act = ask_deposed }, { .name = "retry-unchanged", .act = retry_unchanged },
 	{ .name = "write-others", .act = write_others }, { .name = "serve-after-snapshot", .act = serve_after_snapshot },
 	{ .name = "ignore-group", .act = ignore_group }, { .name = "retry-known", .act = retry_known_session },
 	{ .name = "until-compacted", .act = kv_until_compacted }, { .name = "tear-compaction", .act = tear_compaction },
 	{ .name = "pause-leader", .act = pause_leader }, { .name = "replay-handoff", .act = replay_handoff },
+	{ .name = "pause-idle", .act = pause_after_round },
+	{ .name = "pause-reading", .act = pause_after_round, .n = true },
 	{ .name = "pivot", .act = pivot }, { .name = "crash-after-snapshot", .act = crash_after_snapshot },
 	{ .name = "drain", .act = drain }, { .name = "storm", .act = storm }, { .more = kv_words },
 };

@@ -7,6 +7,7 @@
 #include "calls.h"
 #include "kit.h"
 #include "kv_findings.h"
+#include "kv_leader_faults.h"
 #include "kv_live.h"
 #include "kv_retries.h"
 #include "kv_checks.h"
@@ -635,7 +636,9 @@ static const struct test tests[] = {
 		{ "paused", "a paused primary gets reads before its overdue timers", .needs = EXACT_TIME,
 			.script = "for 300; write; pause-leader primary" },
 		{ "no-retry", "the client of a replaced primary does not retry",
-			.script = "heal; for 300; write; a = primary; lose a; read; for 100; heal; hear; for 300; read" }) },
+			.script = "heal; for 300; write; a = primary; lose a; read; for 100; heal; hear; for 300; read" },
+		{ "old-round", "a replaced primary's last round was acknowledged", .needs = EXACT_TIME,
+			.script = KV_OLD_ROUNDS("primary") }) },
 
 	{ .id = "recovery-rolling", .title = "every replica restarts in turn", .points = 8, .nodes = 3, .part = &recovery,
 		.limit_ms = 600000, STORE, .phases = PHASES(

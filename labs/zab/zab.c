@@ -495,7 +495,9 @@ static const struct test tests[] = {
 		{ "paused", "a paused leader gets reads before its overdue timers", .needs = EXACT_TIME,
 			.script = "for 300; write; pause-leader leader" },
 		{ "no-retry", "the client of a replaced leader does not retry",
-			.script = "heal; for 300; write; a = leader; lose a; read; for 100; heal; hear; for 300; read" }) },
+			.script = "heal; for 300; write; a = leader; lose a; read; for 100; heal; hear; for 300; read" },
+		{ "old-round", "a replaced leader's last round was acknowledged", .needs = EXACT_TIME,
+			.script = KV_OLD_ROUNDS("leader") }) },
 	{ .id = "sync-wait", .title = "clients arrive during synchronization", .points = 8, .nodes = 3,
 		STORE(recovery), .phases = PHASES(
 		{ "wait", "clients send requests while new_leader is delayed",

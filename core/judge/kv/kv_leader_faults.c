@@ -7,6 +7,7 @@
 
 enum {
 	LAST_REPLIES_MS = 20, /* shorter than any election */
+	HEARTBEAT_MS = 60,    /* a read's round may wait for the next heartbeat */
 	ANSWER_MS = 100, READS = 2
 };
 
@@ -41,14 +42,11 @@ static struct kv_op *read_without_minority(struct play *p, lane_set group, int l
 	return o;
 }
 
-void kv_pause_leader(struct play *p, lane_set group, int leader)
+/* The other nodes replace the paused leader, and commit a write. The leader resumes with two reads waiting. Between
+ * them come a retry of `last_read`, unless that is NULL, and what its followers have sent it since event `since`. */
+static void replace_and_read(struct play *p, lane_set group, int leader, uint64_t since, struct kv_op *last_read)
 {
 	const lane_set old = lane_bit(leader), others = group & ~old;
-	uint64_t since = trace_count(play_trace(p));
-	struct kv_op *last_read = read_without_minority(p, group, leader);
-	play_pause(p, leader);
-	scene_alone(p, old);
-	play_for(p, LAST_REPLIES_MS);
 	struct past_messages replies = past_messages(p, since, others, old);
 
 	struct kv_client *writer = kv_client_new(p, kv_of(p), others);
@@ -57,16 +55,45 @@ void kv_pause_leader(struct play *p, lane_set group, int leader)
 	struct single_read reads[READS];
 	play_heal(p); /* no time passes until the next partition, so no message of the new leader gets through */
 	reads[0] = send_read(p, leader);
-	const struct op *retry = kv_try(p, last_read, leader);
+	const struct op *retry = last_read ? kv_try(p, last_read, leader) : NULL;
 	redeliver_all(p, &replies);
 	reads[1] = send_read(p, leader);
 	play_resume(p, leader);
 	scene_alone(p, old);
 	play_for(p, ANSWER_MS);
 	play_heal(p);
-	play_wait(p, retry);
+	if (retry)
+		play_wait(p, retry);
 	for (int i = 0; i < READS; i++)
 		end_read(p, &reads[i]);
+}
+
+void kv_pause_leader(struct play *p, lane_set group, int leader)
+{
+	uint64_t since = trace_count(play_trace(p));
+	struct kv_op *last_read = read_without_minority(p, group, leader);
+	play_pause(p, leader);
+	scene_alone(p, lane_bit(leader));
+	play_for(p, LAST_REPLIES_MS);
+	replace_and_read(p, group, leader, since, last_read);
+}
+
+void kv_pause_after_round(struct play *p, lane_set group, int leader, bool during_read)
+{
+	const lane_set old = lane_bit(leader);
+	uint64_t since = trace_count(play_trace(p));
+	struct single_read pending = { 0 };
+	if (during_read) {
+		play_cut_one_way(p, group & ~old, old);
+		pending = send_read(p, leader);
+		play_for(p, HEARTBEAT_MS);
+	}
+	play_pause(p, leader);
+	play_for(p, LAST_REPLIES_MS); /* before the partition, so that the followers get the leader's last messages */
+	scene_alone(p, old);
+	replace_and_read(p, group, leader, since, NULL);
+	if (during_read)
+		end_read(p, &pending);
 }
 
 /* --- two majorities with one node in common --- */
@@ -107,6 +134,11 @@ static void pause_leader(struct play *p, lane_set leader, int64_t n)
 	kv_pause_leader(p, scene_all(p), lane_first(leader));
 }
 
+static void pause_after_round(struct play *p, lane_set leader, int64_t during_read)
+{
+	kv_pause_after_round(p, scene_all(p), lane_first(leader), during_read);
+}
+
 static void pivot(struct play *p, lane_set leader, int64_t fault)
 {
 	if (fault == PIVOT_FAULTS)
@@ -116,6 +148,8 @@ static void pivot(struct play *p, lane_set leader, int64_t fault)
 
 const struct scene_word kv_leader_fault_words[] = {
 	{ .name = "pause-leader", .act = pause_leader },
+	{ .name = "pause-idle", .act = pause_after_round },
+	{ .name = "pause-reading", .act = pause_after_round, .n = true },
 	{ .name = "pivot", .act = pivot, .n = PIVOT_FAULTS },
 	{ .name = "pivot-messages", .act = pivot, .n = PIVOT_OLD_MESSAGES },
 	{ .name = "pivot-follower", .act = pivot, .n = PIVOT_FOLLOWER_WRITES },

@@ -12,12 +12,17 @@
  * show that it is deposed. */
 void kv_pause_leader(struct play *, lane_set group, int leader);
 
+/* The same without the retry, but the followers acknowledge every round that the leader began before its pause. An
+ * idle leader gets those replies before the reads. With `during_read`, an earlier read is still waiting for them. */
+void kv_pause_after_round(struct play *, lane_set group, int leader, bool during_read);
+
 /* pivot_run with writes, and then a read. */
 void kv_pivot(struct play *, lane_set group, int leader, enum pivot_fault);
 
 /* For a store whose nodes are one group. They end in kv_words.
  *
  *   pause-leader LEADER
+ *   pause-idle LEADER     kv_pause_after_round; pause-reading does it during a read
  *   pivot LEADER          a random one of its faults; pivot-messages, pivot-follower and pivot-leader name one
  *   write-crashes         before `storm` (parts/write_crash.h) */
 extern const struct scene_word kv_leader_fault_words[];
@@ -25,5 +30,9 @@ extern const struct scene_word kv_leader_fault_words[];
 /* A script with each of the three, for a lab that has the word `leader`. */
 #define KV_PIVOTS "for 400; write; pivot-messages leader; for 400; write; pivot-follower leader; " \
 	"for 400; write; pivot-leader leader"
+
+/* A script with both forms of kv_pause_after_round. `leader` is the lab's word for that node. */
+#define KV_OLD_ROUNDS(leader) "heal; for 300; write; read; for 100; pause-idle " leader "; " \
+	"for 300; write; pause-reading " leader
 
 #endif
