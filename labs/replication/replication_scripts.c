@@ -3,6 +3,7 @@
 #include "replication.h"
 
 #include "kit.h"
+#include "kv_leader_faults.h"
 #include "parts/boundary_crashes.h"
 #include "parts/torn_save.h"
 #include "phase.h"
@@ -135,8 +136,7 @@ static void pause_idle_leader(struct play *p, lane_set leader, int64_t key)
 {
 	enum { DELIVERY_MS = 30 };
 	lane_set successor = play_some(p, scene_all(p) & ~leader, 1);
-	play_pause(p, lane_first(leader));
-	play_for(p, DELIVERY_MS);
+	kv_pause_between_rounds(p, lane_first(leader));
 	scene_alone(p, leader);
 	repl_promote(p, successor, 0);
 	repl_demand_access(p, lane_first(successor), WRITE, key);

@@ -191,13 +191,10 @@ static void retry_known_session(struct play *p, lane_set set, int64_t n)
  * then, its last round has been acknowledged, and no timer has begun another one or made it step down. */
 static void stale_query(struct play *p, lane_set set, int64_t is_paused)
 {
-	enum { LAST_REPLIES_MS = 20 };
 	(void)set;
 	lane_set leader = leader_of(p, 0);
-	if (is_paused) {
-		play_pause(p, lane_first(leader));
-		play_for(p, LAST_REPLIES_MS);
-	}
+	if (is_paused)
+		kv_pause_between_rounds(p, lane_first(leader));
 	scene_alone(p, leader);
 	shard_world(p)->admin_node = play_one(p, group_nodes(0) & ~leader);
 	move_shard(p, 0, owner_now(shard_world(p), 1));

@@ -78,6 +78,18 @@ void kv_pause_leader(struct play *p, lane_set group, int leader)
 	replace_and_read(p, group, leader, since, last_read);
 }
 
+void kv_pause_between_rounds(struct play *p, int leader)
+{
+	enum { QUIET_MS = 10, TRIES = 10 };
+	for (int i = 0; i < TRIES; i++) {
+		uint64_t since = trace_count(play_trace(p));
+		play_for(p, QUIET_MS);
+		if (past_messages(p, since, lane_bit(leader), scene_all(p)).n == 0)
+			break;
+	}
+	play_pause(p, leader);
+}
+
 void kv_pause_after_round(struct play *p, lane_set group, int leader, bool during_read)
 {
 	const lane_set old = lane_bit(leader);
@@ -88,8 +100,7 @@ void kv_pause_after_round(struct play *p, lane_set group, int leader, bool durin
 		pending = send_read(p, leader);
 		play_for(p, HEARTBEAT_MS);
 	}
-	play_pause(p, leader);
-	play_for(p, LAST_REPLIES_MS); /* before the partition, so that the followers get the leader's last messages */
+	kv_pause_between_rounds(p, leader);
 	scene_alone(p, old);
 	replace_and_read(p, group, leader, since, NULL);
 	if (during_read)

@@ -16,6 +16,9 @@ void kv_pause_leader(struct play *, lane_set group, int leader);
  * idle leader gets those replies before the reads. With `during_read`, an earlier read is still waiting for them. */
 void kv_pause_after_round(struct play *, lane_set group, int leader, bool during_read);
 
+/* Pauses the leader once its last messages have had time to be answered, or after 100 ms if it keeps sending. */
+void kv_pause_between_rounds(struct play *, int leader);
+
 /* pivot_run with writes, and then a read. */
 void kv_pivot(struct play *, lane_set group, int leader, enum pivot_fault);
 
