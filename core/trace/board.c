@@ -384,6 +384,29 @@ static void forget_node(struct board *b, int node)
 
 /* --- clients --- */
 
+/* Compact JSON without quotes, such as {k:[[0,a],[1,b]]}. */
+static void add_unquoted(struct buf *b, struct slice value)
+{
+	char room[64];
+	struct slice item, key;
+	size_t pos = 0;
+	bool is_list = value.s[0] == '[';
+	if (!is_list && (value.s[0] != '{' || json_member(value, "type").n)) {
+		add_value(b, value);
+		return;
+	}
+	buf_char(b, value.s[0]);
+	for (int n = 0; b->n < sizeof room; n++) {
+		if (!(is_list ? json_item_next(value, &pos, &item) : json_member_next(value, &pos, &key, &item)))
+			break;
+		buf_str(b, n ? "," : "");
+		if (!is_list)
+			buf_printf(b, "%.*s:", SLICE_ARG(json_key(key, room, sizeof room)));
+		add_unquoted(b, item);
+	}
+	buf_char(b, is_list ? ']' : '}');
+}
+
 /* One value stands alone, and its name is returned. Of several each has its name. People read nothing in a
  * digest or a version vector. */
 static struct slice write_values(char *to, size_t cap, struct slice body)
@@ -395,14 +418,14 @@ static struct slice write_values(char *to, size_t cap, struct slice body)
 		bool is_opaque = slice_is(key, "digest") || (slice_is(key, "context") && value.s[0] == '{');
 		if (slice_is(key, "type") || is_opaque || is_envelope(key) || text.n > cap)
 			continue;
-		buf_printf(&text, "%s%.*s ", n++ ? " " : "", SLICE_ARG(key));
-		add_value(&text, only = slice_is(value, "[]") ? SLICE("none") : value);
+		buf_printf(&text, "%s%.*s=", n++ ? " " : "", SLICE_ARG(key));
+		add_unquoted(&text, only = value);
 		name = key;
 	}
 	bool alone = n == 1 && !json_member(body, "probes").n; /* alone, the cost of a read would look like its result */
 	if (alone) {
 		text.n = 0;
-		add_value(&text, only);
+		add_unquoted(&text, only);
 	}
 	shorten_copy(to, cap, buf_as_slice(&text));
 	buf_done(&text);

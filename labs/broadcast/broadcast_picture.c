@@ -27,7 +27,7 @@ static void draw_step(const struct observation *o, int to, int sender, struct ch
 {
 	struct followed *f = o->memory;
 	if (f->to[to].sends > 1)
-		text = chart_printf("%s (%u sends)", text.s, f->to[to].sends);
+		text = chart_printf("%s (%u sends so far)", text.s, f->to[to].sends);
 	for (struct chart_item *item = o->chart->item; item < o->chart->item + o->chart->items; item++) {
 		if (item->id != f->to[to].item || item->evidence)
 			continue;

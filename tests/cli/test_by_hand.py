@@ -121,7 +121,7 @@ def shows_after(folder, words, commands, *patterns):
 
 def the_experiment_is_told_in_order(folder):
     lines = ("n3 became leader in term 1", "n1 n2 n4 crashed", "client ▸ n3 +propose x +… waits", "n1 restarted",
-             "reply of n3 +propose x +✓ index 1")
+             "reply of n3 +propose x +✓ index=1")
     shows_after(folder, "raft -n 5", "go 1s; crash n1,n2,n4; n3 propose x; go 1s; restart n1; go 1s",
                 r"\s+".join(rf"\d\.\d{{3}} s  {line}" for line in lines))
 
@@ -156,7 +156,7 @@ def the_timeout_of_cap_is_a_setting(folder):
 
 KEYS = "n1 put key=apple value=1; n1 put key=grape value=2; go 50ms; "
 WHAT_IFS = [  # a lab, the commands, and what the first screen shows
-    ("echo", "pause n1; n1 echo echo=a; go 1s; resume n1", "reply of n1 +echo a +✓ echo a +after 1.0 s"),
+    ("echo", "pause n1; n1 echo echo=a; go 1s; resume n1", "reply of n1 +echo a +✓ echo=a +after 1.0 s"),
     ("sockets -n 1", "n1 hello; kill n1; n1 again", "last received .*hello.*Connection refused"),
     ("exactly-once", "cut n1 > n2; n2 add delta=5; go 20s", "counter = 5", r"duplicate of n2-1-1.*\(\d+ times\)",
      r"\(outcome unknown\)"),

@@ -4,6 +4,7 @@
 
 #include "field.h"
 #include "lesson.h"
+#include "proto.h"
 #include "run_command.h"
 #include "shorten.h"
 
@@ -14,17 +15,22 @@ static bool is_repeated(const struct measurement *m, size_t i)
 	return i + 1 < m->n && strcmp(m->value[i].text, m->value[i + 1].text) == 0;
 }
 
-/* "5", "fig, kiwi" or "n1, n2: 5;  n3: no reply". */
+/* "5", "fig, kiwi" or "at n1, n2: 5;  at n3: error 0 (timeout)". */
 static void print_measurement(struct buf *b, const struct lanes *lanes, const struct measurement *m)
 {
 	bool has_names = m->value[0].node != m->value[m->n - 1].node;
 	for (size_t i = 0; i < m->n; i++) {
 		bool is_named = has_names && m->value[i].node >= 0;
 		if (is_named)
-			buf_printf(b, "%s%s", lane_name(lanes, m->value[i].node), is_repeated(m, i) ? ", " : ": ");
+			buf_printf(b, "%s%s%s", i > 0 && is_repeated(m, i - 1) ? "" : "at ", lane_name(lanes, m->value[i].node),
+				is_repeated(m, i) ? ", " : ": ");
 		if (is_named && is_repeated(m, i))
 			continue;
 		buf_str(b, *m->value[i].text ? m->value[i].text : "\"\"");
+		int64_t code;
+		struct slice words = slice_of(m->value[i].text);
+		if (m->value[i].is_failure && slice_is(line_take_word(&words), "error") && slice_int(words, &code))
+			buf_printf(b, " (%s)", proto_error_name(code));
 		if (i + 1 < m->n)
 			buf_str(b, has_names ? ";  " : ", ");
 	}

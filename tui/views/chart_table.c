@@ -391,18 +391,30 @@ int chart_table_width(const struct cluster_state *s, const struct chart_table *t
 	return heading_width(&p) + columns_width(&p);
 }
 
+/* The title explains brackets only if a cell has them. The caller frees it. */
+static char *title_of(const struct table_plan *p)
+{
+	const char *title = p->form->title ? p->form->title : "", *legend = strstr(title, "; (in brackets)");
+	for (int i = 0; i < p->t->columns; i++)
+		for (int k = 0; k < p->rows && p->w[i]; k++)
+			if (strchr(chart_cell(&p->t->column[i], p->row[k])->text.s, '('))
+				legend = NULL;
+	return xasprintf("%.*s", legend ? (int)(legend - title) : (int)strlen(title), title);
+}
+
 static void draw_table(struct table_plan p, struct rect r)
 {
 	const struct cluster_state *s = p.s;
 	const struct chart_table *t = p.t;
-	const struct table_form *form = p.form;
 	p.width = r.w;
 	choose_rows(&p, r.h);
 	choose_heights(&p, r.h);
 	p.head_w = int_min(heading_width(&p), int_max(r.w / 2, r.w - columns_width(&p)));
 	choose_columns(&p, r.w - p.head_w + 1);
 	choose_colours(&p);
-	r = chart_long_title(s->g, r, form->title, omissions(&p).s, r.h - chart_table_lines(s, t));
+	char *title = title_of(&p);
+	r = chart_long_title(s->g, r, title, omissions(&p).s, r.h - chart_table_lines(s, t));
+	free(title);
 	choose_heights(&p, r.h);
 	draw_headings(&p, r.x, r.y + 1);
 	int y = r.y + HEAD_H;

@@ -459,7 +459,7 @@ static int draw_reply(const struct painter *a, int x, int y, int w, const struct
 	int look = is_unchecked ? LOOK_PLAIN : LOOK_GREEN;
 	const char *tick = is_unchecked ? utf8_or(g, "\u00b7", "-") : utf8_or(g, "\u2713", "ok");
 	if (dash_is_improvised(a->d) && *ask->field)
-		return grid_printf(g, x, y, w, look, "%s %s %s", tick, ask->field, ask->told);
+		return grid_printf(g, x, y, w, look, "%s %s=%s", tick, ask->field, ask->told);
 	return grid_printf(g, x, y, w, look, "%s %s", tick, *ask->told ? ask->told : "done");
 }
 
