@@ -230,6 +230,14 @@ static const struct event *where_operation_failed(struct inquiry *q, const struc
 	return is_stale_input(q, best) ? best : q->response ? q->response : reply;
 }
 
+/* The check's last right operation, if it was an update at the node that then returned the wrong result; or NULL. */
+static const struct event *last_update(const struct inquiry *q, const struct event *read)
+{
+	const struct event *update = inquiry_request(q, q->last_right);
+	update = update ? update : q->last_right;
+	return update && read && update->dst == read->dst && update->type != read->type ? q->last_right : NULL;
+}
+
 static const struct event *cause_of_result(struct inquiry *q, const struct event *wrong)
 {
 	if (subject_is_operation(q))
@@ -252,6 +260,8 @@ static const struct event *cause_of_result(struct inquiry *q, const struct event
 	struct window w = window_of_reply(q, wrong);
 	w.after = q->last_right && q->last_right->seq > w.after ? q->last_right->seq : w.after;
 	const struct event *best = nominate_steps(q, w), *carrier = first_input_with(q, w, q->returned, SLICE(""));
+	if (is_local && q->returned.n && !carrier && last_update(q, request)) /* the value never left the node */
+		return q->last_right;
 	if (!is_local || !best || (best->kind == EVENT_CALL && request && body_fields(request->text)))
 		return wrong;
 	q->runner_up = best;
@@ -272,6 +282,20 @@ static bool is_result(const struct inquiry *q, const struct event *e)
 
 /* --- any failure --- */
 
+/* If the answer to a message was lost, the exchange continues when that message arrives again. */
+static const struct event *after_lost_answer(const struct inquiry *q, const struct event *arrival)
+{
+	const struct event *answer = inquiry_first_sent(q, arrival), *end = answer ? inquiry_fate(q, answer) : NULL;
+	if (!end || end->kind != EVENT_DROP || end->dst != arrival->src)
+		return arrival;
+	for (uint64_t seq = end->seq; seq <= q->until; seq++) {
+		const struct event *e = trace_at(q->trace, seq);
+		if (e->kind == EVENT_RECV && e->src == arrival->src && e->dst == arrival->dst && e->type == arrival->type)
+			return e;
+	}
+	return arrival;
+}
+
 /* The last message that a request led to; one that came back to its node, if there is any. */
 static const struct event *end_of_chain(struct inquiry *q, const struct event *request)
 {
@@ -287,7 +311,29 @@ static const struct event *end_of_chain(struct inquiry *q, const struct event *r
 		last_back = e->dst == request->dst ? e : last_back;
 	}
 	q->runner_up = last;
-	return last_back ? last_back : last;
+	return last_back ? last_back : after_lost_answer(q, last);
+}
+
+/* The node had to act while the request was waiting, so its steps in that time matter more than earlier ones. */
+static const struct event *cause_of_waiting(struct inquiry *q, const struct event *request)
+{
+	const struct event *best = nominate_steps(q, (struct window){ request->dst, request->seq, q->until + 1 });
+	const struct event *end = end_of_chain(q, request);
+	bool is_later_message = best && best->kind == EVENT_RECV && best->seq > end->seq;
+	if (request == q->first_wrong && q->runner_up == end && is_later_message)
+		q->runner_up = best;
+	return end;
+}
+
+/* What a timer sends to a peer depends on that peer's last answer. Returns its arrival, or NULL. */
+static const struct event *last_answer_from(const struct inquiry *q, struct window w, int peer)
+{
+	for (uint64_t seq = w.before - 1; seq > w.after; seq--) {
+		const struct event *e = trace_at(q->trace, seq);
+		if (is_input_in(q, w, e) && e->src == peer && inquiry_request(q, e))
+			return e;
+	}
+	return NULL;
 }
 
 /* If a message has arrived and there is still no progress, its sender has done its part. So has a node that answers. */
@@ -334,6 +380,15 @@ static void nominate_recovery(struct inquiry *q, const struct event *crash)
 	inquiry_nominate(q, q->recovery, RANK_TRIGGER);
 }
 
+/* If the diagnosis blames a crash before this event, the damage is in what the node had saved until then. */
+static const struct event *before_cited_crash(const struct inquiry *q, const struct event *e)
+{
+	const struct event *crash = crash_in(q, (struct window){ event_lane(e), 0, e->seq }), *own = NULL;
+	if (crash && inquiry_is_diagnosed(q, crash))
+		own = last_claim_in(q, (struct window){ crash->src, 0, crash->seq });
+	return own ? own : e;
+}
+
 static bool is_recent(const struct event *e, const struct event *wrong)
 {
 	return wrong->t_ns - e->t_ns < RECENT_MS * NS_PER_MS;
@@ -352,9 +407,11 @@ static const struct event *cause_of_output(struct inquiry *q, const struct event
 			found = trace_at(q->trace, q->claims[i].seq);
 	if (found && (q->expected.n || !own || subject_is_operation(q) || (own->kind != EVENT_RECV && !crash)))
 		return found;
-	const struct event *best = nominate_steps(q, w);
 	if (wrong->kind == EVENT_CALL || (request && step->kind == EVENT_TIMER && !q->run->is_safety))
-		return end_of_chain(q, request ? request : wrong);
+		return cause_of_waiting(q, request ? request : wrong);
+	const struct event *best = nominate_steps(q, w);
+	if (own && !crash && step->kind == EVENT_TIMER && wrong->kind == EVENT_SEND && last_answer_from(q, w, wrong->dst))
+		return last_answer_from(q, w, wrong->dst);
 	if (is_stale_input(q, best) && is_recent(best, wrong))
 		q->runner_up = best;
 	inquiry_nominate(q, own && best && best->kind != EVENT_CALL ? best : NULL, RANK_TRIGGER);
@@ -385,6 +442,14 @@ static const struct event *shown_for(const struct inquiry *q, const struct event
 	return e->kind == EVENT_TIMER && inquiry_first_sent(q, e) ? inquiry_first_sent(q, e) : e;
 }
 
+/* A diagnosis may cite only a symptom: the wrong output itself, or a message to a node that it could not reach. */
+static bool is_symptom(const struct inquiry *q, const struct event *e)
+{
+	const struct event *end = inquiry_fate(q, e);
+	bool is_unreachable = end && end->kind == EVENT_DROP && (end->why == DROP_CUT || end->why == DROP_DEAD);
+	return !q->run->is_safety && !q->run->is_cost && (e == q->first_wrong || is_unreachable);
+}
+
 void nominate_decisive_step(struct inquiry *q)
 {
 	const struct event *wrong = q->first_wrong, *step = wrong ? inquiry_step(q, wrong) : NULL, *found = wrong;
@@ -392,9 +457,11 @@ void nominate_decisive_step(struct inquiry *q)
 	if (!is_evident)
 		found = step ? cause_of_output(q, wrong, step) : cause_of_silence(q);
 	const struct event *diagnosed = is_evident && step && !q->run->is_cost ? NULL : diagnosed_event(q);
+	if (diagnosed && step && found && found->kind == EVENT_RECV && is_symptom(q, diagnosed))
+		diagnosed = NULL;
 	if (diagnosed && found && inquiry_step(q, diagnosed) != inquiry_step(q, found))
 		q->runner_up = found;
-	q->decisive = shown_for(q, diagnosed ? diagnosed : found);
+	q->decisive = shown_for(q, diagnosed ? before_cited_crash(q, diagnosed) : found);
 	q->runner_up = shown_for(q, q->runner_up);
 	inquiry_nominate(q, q->decisive, RANK_EVIDENCE);
 	inquiry_nominate(q, q->runner_up, RANK_TRIGGER);

@@ -200,7 +200,8 @@ static bool is_open(const struct search *s, const struct event *e)
 		(!reply || reply->seq > s->in->until || slice_is(trace_type_name(s->trace, reply->type), "error"));
 }
 
-/* A request may only wait behind an earlier one, so all count since the last of its type that succeeded. */
+/* A request may only wait behind an earlier one, so all count since the last of its type that succeeded. One that
+ * another node has refused blocks nothing, and that node may have been right to refuse it. */
 static void find_open_requests(struct search *s)
 {
 	for (size_t i = 0; i < s->in->cited_n; i++) {
@@ -215,7 +216,8 @@ static void find_open_requests(struct search *s)
 			continue;
 		if (!is_open(s, e))
 			break;
-		mark(s, e)->is_traced = true;
+		const struct event *reply = trace_reply(s->trace, e);
+		mark(s, e)->is_traced = e->dst == s->request->dst || !reply || !field_is(reply->text, "type", "error");
 	}
 	s->since = s->since > s->base ? s->since : s->base;
 }

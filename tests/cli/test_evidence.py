@@ -70,6 +70,33 @@ node.on("broadcast")(lambda msg: learn(msg, [msg["body"]["message"]]))
 node.on("gossip")(lambda msg: learn(msg, msg["body"]["values"]))
 node.run()
 """
+# A register that needs an answer from every peer, where a majority would do.
+WAITS_FOR_ALL = SDK_PATH + """import dlab
+node, copies = dlab.Node(), [[0, "", 0]]
+
+@node.on("swap")
+def swap(msg):
+    copies.append(msg["body"]["copy"])
+    node.reply(msg, dict(type="swap_ok", copy=max(copies)))
+
+def serve(msg):
+    body, answers = msg["body"], []
+    if body["type"] == "cp_write":
+        copies.append([max(copies)[0] + 1, node.node_id, body["value"]])
+    copy, peers = max(copies), [peer for peer in node.node_ids if peer != node.node_id]
+    def answered(answer):
+        answers.append(answer["body"]["type"])
+        if answers == ["swap_ok"] * len(peers):
+            node.reply(msg, dict(type=body["type"] + "_ok", value=copy[2]))
+        elif len(answers) == len(peers):
+            node.reply_error(msg, 0, "no majority")
+    for peer in peers:
+        node.rpc(peer, dict(type="swap", copy=copy), answered, 300)
+
+node.on("cp_read")(serve)
+node.on("cp_write")(serve)
+node.run()
+"""
 RESTART = "scenario: 1\nlab: unique-ids\nnodes: 1\npoints: 10\nrate: 100\ngo 100\nkill n1\nstart n1\ngo 1000\n"
 
 
@@ -119,6 +146,13 @@ class Evidence(Case):
                                     "r.seq > ? AND r.seq < ?", marked.src, marked.dst, had["seq"], marked.seq)
         self.assertEqual(earlier, [], text)
         self.assertRegex(text, rf"> {marked.seq} .* \(on RPC timeout\) \[{marked.src} left it out\]")
+
+    def test_a_stall_is_explained_at_the_node_that_should_have_answered(self):
+        text, run = self.verdict("cap", "-t", "quorum-partition", node=WAITS_FOR_ALL)
+        accused = next(claim["node"] for claim in run["explanation"]["finding"]["claims"] if claim["wrong"])
+        decisive = next(line for line in run["explanation"]["story"] if line.get("decisive"))
+        self.assertIn(f"diagnosis {accused} ", text)
+        self.assertRegex(decisive["text"], rf"-> {accused} +swap_ok")
 
     def test_a_cost_shows_the_messages_that_it_counts(self):
         reference = (ROOT / "solutions/mapreduce/python/mapreduce.py").read_text()

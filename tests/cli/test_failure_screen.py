@@ -46,7 +46,7 @@ class FailureScreen(Case):
         self.assertRegex(self.screen("--keys", "6r"), r"(?s)\d+\. State Machine Safety.*In context")
         self.assertEqual(self.screen("--keys", "6rq"), self.screen())
         self.assertIn("relevant events", self.screen("--keys", "6v"))
-        self.assertRegex(self.screen("--view", "score", "--keys", "g\n"), r"\n▶.* apply term=2 ")
+        self.assertRegex(self.screen("--view", "score", "--keys", "g\n", size="80x32"), r"\n▶.* apply term=2 ")
 
     def test_any_other_subject_gets_the_table_of_claims(self):
         run = self.fail_raft()

@@ -97,7 +97,7 @@ static int choose_verdict(struct session *s, int node, struct err *e)
 			"the rule, add --at %llu.\n", name, (unsigned long long)step_list_cited_event(s->steps, s->step),
 			(unsigned long long)failing);
 	else if (cited)
-		buf_printf(&s->reason, "The verdict cites this step of %s. For another, add --at EVENT.\n", name);
+		buf_printf(&s->reason, "This step of %s is part of the evidence. For another, add --at EVENT.\n", name);
 	else
 		buf_printf(&s->reason, "No verdict cites an event of %s, so this stops at the last input. Choose another with "
 			"--at.\n", node == LANE_NONE ? "a node" : s->options->node);

@@ -451,7 +451,7 @@ static _Noreturn void fail_half(struct play *p, const struct lin_op *ops, size_t
 			of->status == OP_OK ? "committed it" : "replied with an error"), CLAIM(kill, "crashed"),
 			CLAIM(invalid, "got it, with from = to"), CLAIM(got.prepare, "got its prepare"),
 			CLAIM(got.foreign, half && half->result ? "got another transfer's abort" : "got another transfer's commit"),
-			CLAIM(got.decision, "got its decision"), CLAIM(got.again, "got its decision again"),
+			CLAIM(got.decision, "got its decision"), CLAIM(got.again, "got a second decide for it"),
 			CLAIM_WRONG(read->return_seq, say_total(p, bad)) });
 }
 
