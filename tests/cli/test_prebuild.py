@@ -1,23 +1,21 @@
 #!/usr/bin/env python3
-"""The lesson screen builds a new lab at low priority, and that build gives way to everything else."""
+"""The lesson screen fills Go's cache at low priority, and builds nothing of the workspace until it is asked to."""
 import os
-import shutil
 import signal
 from pathlib import Path
 
-from harness import DLAB, main
+from harness import DLAB, ROOT, main
 from learner_fixtures import LearnerTest
 from tmux_terminal import Terminal
 
-# The build tool, the compiler and the product.
-LANGUAGES = {
-    "c": ("make", "cc", "bin/echo"),
-    "go": ("go", "go", "bin/echo"),
-    "java": ("make", "javac", "bin/java/echo/echo/Main.class"),
-    "rust": ("cargo", "cargo", "target/debug/echo"),
-}
+BUILD_TOOLS = {"c": "make", "go": "go", "java": "make", "rust": "cargo"}
+RECORDING_TOOL = """#!/bin/sh
+echo "$(pwd -P) $1" >>"$TOP/calls"
+[ ! -e dlab.json ] || { echo "built the workspace"; exit 1; }
+"""
 # The first build has a child that ignores SIGINT. A later build fails, and says whether that child is still there.
 SLOW_TOOL = """#!/bin/sh
+cd "$TOP/tools"
 if [ -e ../child ]; then
     kill -0 "$(cat ../child)" 2>/dev/null && echo "second build: overlaps" || echo "second build: alone"
     exit 1
@@ -33,7 +31,11 @@ def parent_of(pid):
 
 
 class Prebuild(LearnerTest):
-    def open_lesson(self, language):
+    def open_lesson(self, language, script):
+        tool = self.top / "tools" / BUILD_TOOLS[language]
+        tool.parent.mkdir(exist_ok=True)
+        tool.write_text(script.replace("$TOP", str(self.top)))
+        tool.chmod(0o755)
         self.dlab(f"new {self.top / language} --lang {language} --main-path")
         terminal = Terminal(self.top / f"{language}.socket")
         self.addCleanup(terminal.close)
@@ -42,36 +44,35 @@ class Prebuild(LearnerTest):
         return terminal
 
     def begin_slow_build(self):
-        tool, child = self.top / "tools/make", self.top / "child"
-        tool.parent.mkdir()
-        tool.write_text(SLOW_TOOL)
-        tool.chmod(0o755)
-        terminal = self.open_lesson("c")
+        terminal, child = self.open_lesson("go", SLOW_TOOL), self.top / "child"
         terminal.wait(lambda _: child.exists(), "the build")
         return terminal, int(child.read_text())
 
-    def test_every_compiled_starter_is_built_and_not_tested(self):
-        for language in LANGUAGES if os.environ.get("DLAB_SOAK") else ["c"]:
-            tool, compiler, product = LANGUAGES[language]
+    def test_the_workspace_is_built_only_on_request(self):
+        calls, sdk = self.top / "calls", (ROOT / "core/sdk/go").resolve()
+        for language in BUILD_TOOLS:
             with self.subTest(language):
-                if not (shutil.which(tool) and shutil.which(compiler)):
-                    self.skipTest(f"{compiler} is not installed")
-                terminal, work = self.open_lesson(language), self.top / language
-                terminal.wait(lambda _: (work / product).exists(), product, seconds=900)
+                calls.write_text("")
+                expected = f"{sdk} build\n{sdk} vet\n" if language == "go" else ""
+                terminal = self.open_lesson(language, RECORDING_TOOL)
+                terminal.wait(lambda _: len(calls.read_text()) >= len(expected), "the SDK's build")
                 terminal.press("BTab")
                 terminal.wait("Saving runs the tests, and so does t")
-                self.assertEqual(list(work.glob(".dlab/runs/*")), [])
+                terminal.settle()
+                self.assertEqual(calls.read_text(), expected)
+                terminal.press("t")
+                terminal.wait("built the workspace")
 
     def test_a_save_ends_it_first(self):
         terminal, child = self.begin_slow_build()
         self.assertGreaterEqual(os.getpriority(os.PRIO_PROCESS, child), 10)
-        (self.top / "c/echo/echo.c").write_text("")
+        (self.top / "go/echo/main.go").write_text("")
         self.assertIn("second build: alone", terminal.wait("second build").text)
 
     def test_another_command_does_not_wait_for_it(self):
         self.begin_slow_build()
-        self.work, self.env = self.top / "c", {**self.env, "PATH": f"{self.top}/tools:{os.environ['PATH']}"}
-        self.assertIn("second build: alone", self.dlab("test echo", status=1))
+        self.work, self.env = self.top / "go", {**self.env, "PATH": f"{self.top}/tools:{os.environ['PATH']}"}
+        self.assertIn("second build: overlaps", self.dlab("test echo", status=1))
 
     def test_quitting_leaves_no_process(self):
         terminal, child = self.begin_slow_build()

@@ -164,12 +164,10 @@ static const char *go_package(const json_t *entry)
 	return builds_with(entry, 0, "go") && starts_with(package, ".") ? package : NULL;
 }
 
-void build_warnings_prepare(const struct workspace *w, const char *lab, run_command *run)
+void build_warnings_prepare(const char *package_folder, run_command *run)
 {
-	const char *package = go_package(json_get(json_get(w->doc, "labs"), lab));
-	const char *const argv[] = { GO_VET, package, NULL };
-	if (package)
-		run(NULL, w->root, (char *const *)(uintptr_t)argv, &(struct err){ "" });
+	const char *const argv[] = { GO_VET, ".", NULL };
+	run(NULL, package_folder, (char *const *)(uintptr_t)argv, &(struct err){ "" });
 }
 
 /* Go caches the answer, but not in a sandbox. */

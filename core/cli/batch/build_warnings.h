@@ -11,7 +11,7 @@
 /* As workspace_build, and keeps the messages. They are printed when the build has ended. */
 int build_and_keep_warnings(const struct workspace *, const char *lab, run_command *, struct err *);
 /* Fills the cache of `go vet`, whose first run analyzes the standard library. */
-void build_warnings_prepare(const struct workspace *, const char *lab, run_command *);
+void build_warnings_prepare(const char *package_folder, run_command *);
 /* Adds the first few to a failure's explanation. For Go they come from `go vet`. */
 void build_warnings_add(const struct run_spec *, json_t *explanation);
 

@@ -65,12 +65,11 @@ char *lab_main_file(const struct workspace *w, const struct lab *lab)
 	return path;
 }
 
-bool lab_awaits_first_build(const struct workspace *w, const struct lab *lab)
+bool lab_awaits_first_go_build(const struct workspace *w, const struct lab *lab)
 {
-	const struct language *language = language_of(w);
 	const json_t *entry = json_get(json_get(w->doc, "labs"), lab->id);
 	const char *tool = json_string_value(json_array_get(json_get(entry, "build"), 0));
-	if (!tool || !language || !language->build[0] || strcmp(tool, language->build[0]) != 0 || !rebuild_product(entry))
+	if (!tool || strcmp(tool, "go") != 0 || !rebuild_product(entry))
 		return false;
 	char *product = xasprintf("%s/%s", w->root, rebuild_product(entry));
 	bool is_built = file_exists(product);

@@ -13,7 +13,6 @@ char *lab_main_file(const struct workspace *, const struct lab *);
 const struct lab *lab_of_file(const struct workspace *, const char *path);
 /* Whether its name is that of source code or of a build configuration. */
 bool is_source_file(const char *path);
-/* Whether the lab has its starter's build tool, and no program yet. Other tools may generate source files. */
-bool lab_awaits_first_build(const struct workspace *, const struct lab *);
+bool lab_awaits_first_go_build(const struct workspace *, const struct lab *);
 
 #endif

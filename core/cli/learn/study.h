@@ -110,7 +110,7 @@ void study_run_full(struct study *);
 /* Goes to `next`, and runs it. Tests that have just passed do not run again. */
 void study_run_next(struct study *);
 void study_stop(struct study *);
-/* While the learner reads: starts the lab's first build (prebuild.h). A round ends that build before it begins. */
+/* While the learner reads: fills Go's build cache (prebuild.h). A round ends that build before it begins. */
 void study_prebuild(struct study *);
 /* Call it when study_wait_ms has passed. True if there is something new to show. */
 bool study_tick(struct study *);

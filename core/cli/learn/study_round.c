@@ -277,7 +277,7 @@ void study_prebuild(struct study *s)
 	if (s->state != STUDY_IDLE || s->prebuild.pid || s->prebuilt == s->lab)
 		return;
 	s->prebuilt = s->lab;
-	if (lab_awaits_first_build(&s->w, s->lab))
+	if (lab_awaits_first_go_build(&s->w, s->lab))
 		test_process_start(&s->prebuild, (const char *[]){ s->lab->id, NULL }, TEST_PREBUILD, &(struct err){ "" });
 }
 

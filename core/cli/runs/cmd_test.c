@@ -896,6 +896,8 @@ static int run(int argc, char **argv)
 	struct workspace w;
 	struct err e = { "" };
 	enum test_mode mode = test_events_open();
+	if (mode == TEST_PREBUILD)
+		return prebuild_run();
 	if (explain_maelstrom_command(&cmd_test, argc, argv))
 		return EXIT_USAGE;
 	if (cmd_wants_watch(argc, argv))
@@ -911,8 +913,6 @@ static int run(int argc, char **argv)
 	struct plan p = { .options = &o, .mode = mode, .style = style_of(stdout) };
 	rc = o.scenarios.n ? choose_scenarios(&words, &w, &o.scenarios, &p.lab) :
 		choose_lab(&cmd_test, &words, &w, &p.lab);
-	if (rc == 0 && mode == TEST_PREBUILD)
-		exit(prebuild_run(&w, p.lab->id));
 	if (rc == 0 && !words.after && workspace_need_program(&w, p.lab, &e) != 0)
 		rc = cmd_world(&e);
 	if (rc == 0)

@@ -2,7 +2,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/file.h>
@@ -56,14 +55,6 @@ static char **resolve_on_fabric(const struct node_request *r, char *const *words
 	return argv;
 }
 
-enum { LOCK_POLL_MS = 50 };
-
-/* The lock file has one byte while a command is waiting for it. If this fails, the command merely waits longer. */
-static int set_awaited(int lock, bool is_awaited)
-{
-	return lock < 0 ? -1 : ftruncate(lock, is_awaited);
-}
-
 /* The lock is on the whole workspace, because labs share the SDK's objects. -1 if there can be none. */
 static int lock_builds(const struct workspace *w)
 {
@@ -71,23 +62,12 @@ static int lock_builds(const struct workspace *w)
 	int fd = folder_make(w->state, &(struct err){ "" }) == 0 ?
 		open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0666) : -1;
 	free(path);
-	for (int tries = 0; fd >= 0 && flock(fd, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK; tries++) {
-		if (tries == 0)
-			fprintf(stderr, "Waiting for another dlab command's build in this workspace.\n");
-		set_awaited(fd, true);
-		poll(NULL, 0, LOCK_POLL_MS);
+	if (fd >= 0 && flock(fd, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
+		fprintf(stderr, "Waiting for another dlab command's build in this workspace.\n");
+		while (flock(fd, LOCK_EX) != 0 && errno == EINTR)
+			;
 	}
-	set_awaited(fd, false);
 	return fd;
-}
-
-bool build_is_awaited(const char *root)
-{
-	struct stat st;
-	char *path = xasprintf("%s/.dlab/build.lock", root);
-	bool is_awaited = stat(path, &st) == 0 && st.st_size > 0;
-	free(path);
-	return is_awaited;
 }
 
 int build_node(const struct workspace *w, const char *lab, run_command *run)

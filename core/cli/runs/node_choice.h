@@ -12,8 +12,6 @@ int choose_lab(const struct command *, const struct cmd_words *, const struct wo
 
 /* Runs the lab's build command, if it has one. Commands in one workspace take turns. */
 int build_node(const struct workspace *, const char *lab, run_command *);
-/* Whether a command is waiting for its turn in the workspace with this root. */
-bool build_is_awaited(const char *root);
 
 struct node_request {
 	const struct lab *lab;

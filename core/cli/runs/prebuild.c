@@ -4,13 +4,14 @@
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "build_warnings.h"
-#include "node_choice.h"
+#include "cmd.h"
 
 enum { NICENESS = 10, POLL_MS = 50, CLEANUP_MS = 3000 };
 
@@ -41,12 +42,12 @@ static void interrupt(pid_t build)
 	}
 }
 
-static int await_or_interrupt(pid_t build, const char *root, const sigset_t *signals, struct err *e)
+static int await_or_interrupt(pid_t build, const sigset_t *signals, struct err *e)
 {
 	const struct timespec period = { .tv_nsec = POLL_MS * NS_PER_MS };
 	int status = 0;
 	while (waitpid(build, &status, WNOHANG) == 0)
-		if (sigtimedwait(signals, NULL, &period) == SIGTERM || build_is_awaited(root)) {
+		if (sigtimedwait(signals, NULL, &period) == SIGTERM) {
 			interrupt(build);
 			return err_set(e, "it was interrupted");
 		}
@@ -63,16 +64,24 @@ static int run_at_low_priority(const void *unused, const char *folder, char *con
 	pid_t build = fork();
 	if (build == 0)
 		exec_at_low_priority(folder, argv, &before);
-	int status = build < 0 ? err_errno(e, "cannot start %s", argv[0]) : await_or_interrupt(build, folder, &signals, e);
+	int status = build < 0 ? err_errno(e, "cannot start %s", argv[0]) : await_or_interrupt(build, &signals, e);
 	sigprocmask(SIG_SETMASK, &before, NULL);
 	return status;
 }
 
-int prebuild_run(const struct workspace *w, const char *lab)
+int prebuild_run(void)
 {
+	const char *const argv[] = { "go", "build", "-buildvcs=false", ".", NULL };
+	struct err e = { "" };
+	char *home = dlab_home(&e);
+	if (!home)
+		return cmd_world(&e);
+	char *sdk = xasprintf("%s/core/sdk/go", home);
 	prctl(PR_SET_CHILD_SUBREAPER, 1);
-	int status = build_node(w, lab, run_at_low_priority);
+	int status = run_at_low_priority(NULL, sdk, (char *const *)(uintptr_t)argv, &e);
 	if (status == 0)
-		build_warnings_prepare(w, lab, run_at_low_priority);
-	return status;
+		build_warnings_prepare(sdk, run_at_low_priority);
+	free(sdk);
+	free(home);
+	return status == 0 ? EXIT_PASSED : EXIT_FAILED;
 }
