@@ -107,6 +107,12 @@ class Prompt(LiveTest):
         self.assertNotIn("Rule broken", said)
         self.assertNotIn("Stopped", self.live("cap", CORRECT_CAP, "n1 ap_write value=true\nn1 no_such_type\nstate\n"))
 
+    def test_a_malformed_request_does_not_stop_a_check_of_single_replies(self):
+        node = f"python3 {ROOT}/solutions/echo/python/echo.py"
+        said = self.live("echo", node, 'n1 {"type":"echo"}\nn1 echo echo=hello\nstate\n')
+        self.assertIn("Checking integrity", said)
+        self.assertNotRegex(said, "Stopped|Rule broken")
+
     def test_a_large_pending_add_does_not_exhaust_the_memory(self):
         typed = "cut n2 > n1\nsend n2 add delta=1000000000\n" + "n1 read\n" * 3
         said = self.live("exactly-once", f"python3 {ROOT}/solutions/exactly-once/python/exactly-once.py", typed)

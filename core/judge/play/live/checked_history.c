@@ -128,6 +128,12 @@ static void add_open(struct checked_history *h, const struct op *original, struc
 	h->open[h->open_n++] = (struct open_request){ .original = original, .copy = copy };
 }
 
+/* It examines each reply on its own, and all its rules apply whatever the nodes have done before. */
+static bool needs_no_history(const struct live_check *check)
+{
+	return !check->judge && !check->watch && slice_is(slice_of(check->with_old_data), check->rules);
+}
+
 static void take_request(struct checked_history *h, struct play *p, const struct live_check *check, const struct op *op,
 	bool is_poll)
 {
@@ -136,7 +142,8 @@ static void take_request(struct checked_history *h, struct play *p, const struct
 	if (call && !is_listed)
 		return;
 	if (!is_listed || (call && call_misfit(p, call->ask, op->request))) {
-		add_open(h, op, NULL);
+		if (!needs_no_history(check))
+			add_open(h, op, NULL);
 		return;
 	}
 	struct op *copy = history_add(p->history);
