@@ -133,6 +133,16 @@ class LessonScreen(WorkspaceTest):
         node.write_text(nodes["1-elect.1"])
         self.assertIn("Step 3 of", terminal.wait("did not pass").text)
 
+    def test_a_pass_points_to_a_last_step_without_a_test(self):
+        terminal, node = self.open_terminal("quorum"), self.work / "quorum/quorum.py"
+        nodes = walk_files.read("quorum")[1]
+        node.write_text(nodes["1-enough.2"])
+        terminal.wait("(?s)Here is step 3.*Expected: .*In that run: ")
+        node.write_text(nodes["1-enough.3"])
+        terminal.wait("Step 4 of")
+        node.write_text(nodes["1-enough"])
+        terminal.wait("First press w for step 5")
+
     def test_a_pass_shows_its_warning(self):
         terminal, node = self.open_terminal("broadcast"), walk_files.read("broadcast")[1]["1-spread"]
         unanswered = re.sub(r"node\.send(\(name, .*)\)", r"node.rpc\1, lambda reply: None)", node)

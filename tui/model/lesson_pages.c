@@ -116,17 +116,22 @@ static void print_goals(struct buf *b, const struct lesson *l, const struct styl
 }
 
 /* The failure is usually due to the missing step, but the learner should be able to tell if it is not. */
-static void print_symptom(struct buf *b, const struct lesson *l, const struct style *s)
+static void add_symptom(struct buf *page, const struct lesson *l, const struct style *s, int rows)
 {
-	const char *seen = json_get_string(l->verdict, "seen", "");
-	if (l->study.state == STUDY_FAILED && l->steps.step[l->step].last == l->due && *seen)
-		study_print_line(b, s, s->dim, "In that run: %s", seen);
+	const char *expected = json_get_string(l->verdict, "expected", ""), *seen = json_get_string(l->verdict, "seen", "");
+	if (l->study.state != STUDY_FAILED || l->steps.step[l->step].last != l->due || !*seen)
+		return;
+	struct buf text = BUF_EMPTY;
+	if (*expected) /* `seen` often refers to it */
+		study_print_line(&text, s, s->dim, "Expected: %s", expected);
+	study_print_line(&text, s, s->dim, "In that run: %s", seen);
+	add_if_it_fits(page, &text, rows);
 }
 
 void lesson_print_step(struct buf *b, const struct dash *d, const struct style *s, int rows)
 {
 	const struct lesson *l = d->lesson;
-	struct buf text = BUF_EMPTY, action = BUF_EMPTY, goals = BUF_EMPTY, symptom = BUF_EMPTY;
+	struct buf text = BUF_EMPTY, action = BUF_EMPTY, goals = BUF_EMPTY;
 	print_step_text(&text, l, s);
 	if (l->achieved >= 0 && l->due >= 0 && l->step == l->reached)
 		print_achievement(b, l, s);
@@ -137,9 +142,8 @@ void lesson_print_step(struct buf *b, const struct dash *d, const struct style *
 	print_next_action(&action, l, s);
 	print_goals(&goals, l, s);
 	add_if_it_fits(b, &goals, rows - (action.n ? lesson_count_lines(&action) + 1 : 0));
-	print_symptom(&symptom, l, s);
-	bool has_action = add_if_it_fits(b, &action, rows);
-	add_if_it_fits(b, &symptom, has_action ? rows : 0);
+	if (add_if_it_fits(b, &action, rows))
+		add_symptom(b, l, s, rows);
 }
 
 /* --- the result --- */
@@ -212,6 +216,18 @@ static void offer_use(struct buf *b, const struct lesson *l, const struct style 
 		study_print_line(b, s, s->bold, "Press u to use what you built.");
 }
 
+/* The part has passed before the learner has seen this step. */
+static void print_unread_step(struct buf *b, const struct lesson *l, const struct style *s)
+{
+	bool is_tested = false;
+	for (const struct lesson_check *c = l->checks; c < l->checks + l->checks_n; c++)
+		is_tested |= c->step >= l->reached;
+	if (is_tested)
+		study_print_line(b, s, "", "If you have not done step %d yet, press w first.", l->reached + 1);
+	else
+		study_print_line(b, s, s->bold, "First press w for step %d, which has no test of its own.", l->reached + 1);
+}
+
 void lesson_print_result(struct buf *b, const struct dash *d, const struct style *s, int rows)
 {
 	const struct lesson *l = d->lesson;
@@ -222,7 +238,7 @@ void lesson_print_result(struct buf *b, const struct dash *d, const struct style
 	}
 	print_outcome(b, l, s, DETAIL_BRIEF);
 	if (state == STUDY_PASSED && l->achieved >= 0 && l->reached > l->achieved)
-		study_print_line(b, s, "", "If you have not done step %d yet, press w first.", l->reached + 1);
+		print_unread_step(b, l, s);
 	offer_use(b, l, s);
 	if (state == STUDY_PASSED) {
 		print_invitation(b, l, s);
