@@ -39,7 +39,8 @@ def picture_of(screen):
     title = next((i + 1 for i in range(seen, len(screen) - 2) if not screen[i].strip()), None)
     if title is None or not re.match(r" [^ >]", screen[title]):
         return "", []
-    rest = screen[title + 1:-2]
+    is_wrapped = "─" not in screen[title] and "─" in screen[title + 1]
+    rest = screen[title + 1 + is_wrapped:-2]
     end = next((k for k, row in enumerate(rest) if re.match(r".[> ] *\d* +\d+\.\d{3} s ", row)), len(rest))
     return screen[title], rest[:end]
 

@@ -37,7 +37,7 @@ def values_of(field, bodies):
 
 
 def is_named(field, value, label, sentences):
-    word = rf"(?<![\w.]){re.escape(value)}(?!\w|\.\d)"
+    word = rf"(?<![\w.]){re.escape(value)}s?(?!\w|\.\d)"
     noun = "(index|entry)" if field == "index" else re.escape(field)
     return re.search(word, label) or re.search(rf"{noun}s?[ =]{word}" if len(value) < 3 else word, sentences)
 
