@@ -179,7 +179,8 @@ static void idle(struct play *p, lane_set set, int64_t ms)
 			.seen = play_text(p, "the view rose from %lld to %lld", (long long)before, (long long)highest_view(p)),
 			.hint = "does an idle primary send commit as a heartbeat, and does each one reset the backup's timeout?",
 			.lesson_rule = RULE_STABILITY, .subject = SUBJECT("view", play_text(p, "%lld", (long long)before), 0),
-			.claims = { { .seq = change ? change->seq : 0, .node = lane_first(primary(p)), .says = "left it",
+			.claims = { { .seq = change ? change->seq : 0, .node = lane_first(primary(p)),
+				.says = "left it for a later view",
 				.is_wrong = true } });
 }
 

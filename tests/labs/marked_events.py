@@ -36,6 +36,11 @@ def values_of(field, bodies):
     return {str(body[field]) for body in bodies if isinstance(body.get(field), (int, str))}
 
 
+def lists_slots_from_before(name, bodies):
+    """A promise in Multi-Paxos is about every slot from its own on."""
+    return any(isinstance(body.get("accepted"), list) and body.get("slot", 0) <= int(name) for body in bodies)
+
+
 def is_named(field, value, label, sentences):
     word = rf"(?<![\w.]){re.escape(value)}s?(?!\w|\.\d)"
     noun = "(index|entry)" if field == "index" else re.escape(field)
@@ -63,7 +68,10 @@ def problems(run, file):
                 continue  # the nodes' own messages about a request have other types
             if field == "term" and " reports apply " in line["text"]:
                 continue  # that is the term in which the entry was created
-            others = values_of(field, bodies_of(db, line["seq"]))
+            bodies = bodies_of(db, line["seq"])
+            if field == "slot" and lists_slots_from_before(name, bodies):
+                continue
+            others = values_of(field, bodies)
             if not others or name in others or re.search(WORDS_FOR_OTHERS, line["claim"]):
                 continue
             if not any(is_named(field, other, line["claim"], sentences) for other in others):
