@@ -31,7 +31,7 @@ static const struct wording
 		"no replica sent one, although {a} announced checkpoint {1} at {@a}",
 		"is the interval the config's `checkpoint`? Do you test it after each number that you execute?",
 		.lesson_rule = RULE_CHECKPOINTS, .subject = SUBJECT("checkpoint", "{0}", 0),
-		.claims = { CLAIM_WRONG('a', "skipped it") } },
+		.claims = { CLAIM_WRONG('a', "skipped to a later one") } },
 	beyond_watermark = { "Watermarks: sequence numbers stay within a window", PAPER,
 		"no vote for a sequence number more than 30 above the stable checkpoint",
 		"{a} sent prepare for sequence number {0} at {@a}, when its stable checkpoint was at most {1}",

@@ -40,7 +40,7 @@ static const struct wording
 		"does your replica double the timeout whenever a view fails to start? "
 		"Otherwise no view starts on a slow network",
 		.lesson_rule = RULE_STALLED, .subject = SUBJECT("view", "3", 0),
-		.claims = { CLAIM('a', "requested it"), CLAIM_WRONG('b', "left it after {1} ms") } },
+		.claims = { CLAIM('a', "requested it"), CLAIM_WRONG('b', "requested the next after {1} ms") } },
 	not_repeated = { "View change: a replica repeats its view_change until the view starts", PAPER,
 		"a view_change for view {0} every 200 ms, since too few replicas have requested that view to go on",
 		"more than a minute after it had requested that view at {@a}, n4 {z}",

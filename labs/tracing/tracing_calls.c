@@ -26,7 +26,7 @@ static const struct wording
 		"the trace ID {y} in the call of {x}", "{a} sent the trace ID {z}",
 		"where does {a} keep the context while a job waits? Other jobs run in the meantime",
 		.lesson_rule = RULE_PROPAGATION, .subject = JOB_X,
-		.claims = { CLAIM('b', "got its request"), CLAIM_WRONG('a', "called it in another trace") } },
+		.claims = { CLAIM('b', "got the parent job"), CLAIM_WRONG('a', "called it in another trace") } },
 	not_continued = { "Context propagation: a valid traceparent continues its trace", W3C, "the trace ID {x}",
 		"{a} received the traceparent {y}, and replied with the trace ID {z}",
 		"why does {a} reject this traceparent? A version above 00 may append fields",
@@ -42,7 +42,7 @@ static const struct wording
 		"does {a} keep each request's own tracestate, forward it unchanged and whole, and drop it when it starts a new "
 		"trace?",
 		.lesson_rule = RULE_TRACE_STATE, .subject = JOB_X,
-		.claims = { CLAIM('b', "got its request"), CLAIM_WRONG('a', "sent a wrong tracestate") } },
+		.claims = { CLAIM('b', "got the parent job"), CLAIM_WRONG('a', "sent a wrong tracestate") } },
 	reused_id = { "Uniqueness: every attempt has its own span ID", "the lab's guide, parts 1 and 3",
 		"a new span ID in the call of {x}", "{a} sent {y}, which was already used at {@b}",
 		"does {a} draw a new span ID for each message that it sends?",
@@ -55,7 +55,7 @@ static const struct wording
 		.claims = { CLAIM('b', "had the sampled flag {0}"), CLAIM_WRONG('a', "called it with flag {1}") } },
 	not_called = { "Completion: every call of a job is made", "the lab's guide, part 1",
 		"{y} sends work for {x}", "it never did", "does {y} make every call of every step, however many there are?",
-		.lesson_rule = RULE_CALLS, .subject = JOB_X, .claims = { CLAIM('a', "got its request") } },
+		.lesson_rule = RULE_CALLS, .subject = JOB_X, .claims = { CLAIM('a', "got the parent job") } },
 	not_retried = { "Completion: a call without a reply is retried", "the lab's guide, part 3",
 		"a reply, or 3 attempts to call {x}", "{a} made {0}, and no reply arrived",
 		"does {a} retry after 500 ms, and does the callee reply to each request?",
@@ -68,7 +68,7 @@ static const struct wording
 		"{y} waits {0} ms before {x} makes a call or replies", "it was requested at {@a}, and continued at {@b}",
 		"does {y} set a timer for the job's delay_ms, and begin the first step only when it fires?",
 		.lesson_rule = RULE_DELAY, .subject = JOB_X,
-		.claims = { CLAIM('a', "had to wait {0} ms"), CLAIM_WRONG('b', "continued too early") } },
+		.claims = { CLAIM('a', "had to wait {0} ms"), CLAIM_WRONG('b', "took the next step too early") } },
 	too_early = { "Step order: a job continues when all calls of a step have ended", "the lab's guide, part 1",
 		"{a} waits for the reply to {x}", "{a} continued at {@a}, but that reply arrived at {@b}",
 		"does {a} count the open calls of the step?",
@@ -78,7 +78,7 @@ static const struct wording
 		"{a} sends all calls of a step together", "{a} called {x} only at {@a}, after a reply at {@b}",
 		"does {a} wait for one call before it makes the next of the same step?",
 		.lesson_rule = RULE_STEP_ORDER, .subject = JOB_X,
-		.claims = { CLAIM('b', "got a reply in its step"), CLAIM_WRONG('a', "called it only then") } };
+		.claims = { CLAIM('b', "got another call's reply"), CLAIM_WRONG('a', "called it only then") } };
 
 enum { LARGE = -1 }; /* in place of a tree's depth */
 

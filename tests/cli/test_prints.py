@@ -81,7 +81,8 @@ def check_wrong_reply(failure, language):
         assert lines(table, "writes", failure.last("call")) == [[(file, line_of(language, "SAVE")), asked]], table
         assert table["writes"][0][2] == "last", table
     [[(_, handler)]] = lines(failure.table, "handlers", failure.last("call"))
-    definition = (NODES / f"{language}.in").read_text().splitlines()[handler - 1]
+    source = (NODES / f"{language}.in").read_text().splitlines()
+    definition = source[handler - 2] if source[handler - 1] == "{" else source[handler - 1]  # a C compiler's choice
     assert "answer(" in definition or "on_echo(struct" in definition, failure.table
 
 

@@ -2,6 +2,7 @@
 
 A message or report is about something else if it, or the request that it answers, has another value in the field for
 the subject's kind. It may then be marked only if the verdict names that value, or its label says it is another one.
+An unmarked event whose label does not refer to the subject is only context.
 """
 import contextlib
 import json
@@ -9,6 +10,8 @@ import re
 import sqlite3
 
 FIELDS = {"sequence number": "number", "log index": "index", "checkpoint": "number", "request": "type"}
+# In these messages, the field is one end of a range of positions.
+RANGE_FIELDS = {"prepare_ok": "slot", "view_change": "number", "new_view": "number", "state": "number"}
 WORDS_FOR_OTHERS = r"\b(an)?other|\b(later|earlier|older|newer|old|new|higher|lower|stale|next|concurrent)\b"
 
 
@@ -36,9 +39,14 @@ def values_of(field, bodies):
     return {str(body[field]) for body in bodies if isinstance(body.get(field), (int, str))}
 
 
-def lists_slots_from_before(name, bodies):
-    """A promise in Multi-Paxos is about every slot from its own on."""
-    return any(isinstance(body.get("accepted"), list) and body.get("slot", 0) <= int(name) for body in bodies)
+def covers_subject(field, name, bodies):
+    """The message spans a range of positions, returns the whole state, or has the subject's name in another field."""
+    if any(RANGE_FIELDS.get(body.get("type")) == field for body in bodies):
+        return True
+    if field != "key" and "in_reply_to" in bodies[0] and isinstance(bodies[0].get("value"), list):
+        return True
+    quoted = f'"{name[:-3]}' if name.endswith("...") else f'"{name}"'
+    return not name.isdigit() and quoted in json.dumps(bodies)
 
 
 def is_named(field, value, label, sentences):
@@ -52,6 +60,8 @@ def identity(db, subject):
     if subject["kind"] == "value":
         keys = values_of("key", bodies_of(db, subject["origin"])) if subject["origin"] else ()
         return ("key", min(keys)) if keys else (None, None)
+    if subject["kind"] == "request" and re.fullmatch(r"c\d+-\d+", subject["name"]):
+        return "id", subject["name"]
     return FIELDS.get(subject["kind"], subject["kind"]), subject["name"]
 
 
@@ -69,10 +79,11 @@ def problems(run, file):
             if field == "term" and " reports apply " in line["text"]:
                 continue  # that is the term in which the entry was created
             bodies = bodies_of(db, line["seq"])
-            if field == "slot" and lists_slots_from_before(name, bodies):
-                continue
             others = values_of(field, bodies)
             if not others or name in others or re.search(WORDS_FOR_OTHERS, line["claim"]):
+                continue
+            is_context = not line["wrong"] and not re.search(r"\b(its?|that)\b", line["claim"])
+            if is_context or covers_subject(field, name, bodies):
                 continue
             if not any(is_named(field, other, line["claim"], sentences) for other in others):
                 yield (f"the subject is {subject['kind']} {subject['name']}, but event {line['seq']} is marked, and is "
