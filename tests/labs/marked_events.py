@@ -49,6 +49,11 @@ def covers_subject(field, name, bodies):
     return not name.isdigit() and quoted in json.dumps(bodies)
 
 
+def spellings(name):
+    """A subject may be "7 or 8", or "1, version 2"."""
+    return {name, *name.split(",")[0].split(" or ")}
+
+
 def is_named(field, value, label, sentences):
     word = rf"(?<![\w.]){re.escape(value)}s?(?!\w|\.\d)"
     noun = "(index|entry)" if field == "index" else re.escape(field)
@@ -61,7 +66,7 @@ def identity(db, subject):
         keys = values_of("key", bodies_of(db, subject["origin"])) if subject["origin"] else ()
         return ("key", min(keys)) if keys else (None, None)
     if subject["kind"] == "request" and re.fullmatch(r"c\d+-\d+", subject["name"]):
-        return "id", subject["name"]
+        return None, None  # an ID that the grader made up; no field has it
     return FIELDS.get(subject["kind"], subject["kind"]), subject["name"]
 
 
@@ -80,7 +85,7 @@ def problems(run, file):
                 continue  # that is the term in which the entry was created
             bodies = bodies_of(db, line["seq"])
             others = values_of(field, bodies)
-            if not others or name in others or re.search(WORDS_FOR_OTHERS, line["claim"]):
+            if not others or others & spellings(name) or re.search(WORDS_FOR_OTHERS, line["claim"]):
                 continue
             is_context = not line["wrong"] and not re.search(r"\b(its?|that)\b", line["claim"])
             if is_context or covers_subject(field, name, bodies):
