@@ -194,7 +194,10 @@ static void explain_absence(struct play *p, struct isr_metadata m, int broker, s
 	f->seen = play_text(p, "%s, without %s", f->seen, name);
 	f->nodes = lane_bit(broker) | lane_bit(m.leader);
 	f->subject = (struct finding_subject)SUBJECT("broker", name, 0);
-	if (request)
+	uint64_t last = last_event(p, EVENT_RECV, m.leader, broker, trace_count(play_trace(p)) + 1);
+	if (last && !reply)
+		finding_add_claim(f, (struct finding_claim)CLAIM(last, "last heard from the leader"));
+	else if (request)
 		finding_add_claim(f, (struct finding_claim)CLAIM(request, "contacted the leader"));
 	finding_add_claim(f, (struct finding_claim)CLAIM_NEVER(request ? m.leader : broker, request ?
 		"did not add it to the ISR" : "sent the leader nothing"));

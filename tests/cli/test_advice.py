@@ -125,7 +125,7 @@ class Advice(Case):
         node = ROOT / "tests/wrong/two-phase-commit/presumes_abort_while_voting.py"
         said = self.verdict("two-phase-commit/storm", node, options=["--seeds", 1], seed=recorded_seeds.seed_of(node),
                             env={"DLAB_RERUN": "0"}).unwrapped
-        self.assertRegex(said, r" ask number=(\d+) .* decide number=\1 commit=false .* transfer_ok ")
+        self.assertRegex(said, r" decide number=(\d+) commit=false .* decide number=\1 commit=true ")
 
     def wrong_node(self, name):
         node = ROOT / f"tests/wrong/{name}.py"
