@@ -201,7 +201,7 @@ static void explain_absence(struct play *p, struct isr_metadata m, int broker, s
 		finding_add_claim(f, (struct finding_claim)CLAIM(request, "contacted the leader"));
 	finding_add_claim(f, (struct finding_claim)CLAIM_NEVER(request ? m.leader : broker, request ?
 		"did not add it to the ISR" : "sent the leader nothing"));
-	finding_add_evidence(f, request);
+	finding_add_evidence(f, last && !reply ? last : request);
 	finding_add_evidence(f, reply);
 	if (!request)
 		f->hint = play_text(p, "%s has sent %s nothing for 2 s. What did it do after its last message, and what should "
