@@ -62,8 +62,8 @@ def a_save_is_repeated(terminal, work, file, words):
         open_cluster(terminal, work, words)
         command(terminal, "n1 echo echo=a", OLD)
         command(terminal, "kill n2", "n2.* down")
-        broken = save_and_repeat(terminal, file, starter + "\n)\n", "new code does not run")
-        assert broken.has(OLD) and broken.has(rf"{file.name}:\d+"), broken.text
+        save_and_repeat(terminal, file, starter + "\n)\n", "new code does not run")
+        terminal.wait(lambda screen: screen.has(OLD) and screen.has(rf"{file.name}:\d+"), "the error and the old run")
         terminal.press("e")
         terminal.wait(rf"EDITING \+\d+ .*{file.name}")
         terminal.press("Enter")
