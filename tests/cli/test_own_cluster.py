@@ -19,10 +19,10 @@ from walk_files import read  # noqa: E402
 # The lab, the part's index, the node of its walk or None for the starter, a command of the learner's, the final screen.
 EXPERIMENTS = [
     ("cap", 0, "1-primary", "", r"\n Only an error.*isolated n3 +error"),
-    ("cap", 0, None, "", r"finished node. Step 1 .*0  \(expected: 2\).*▶ wrong: 0.*· value 0"),
+    ("cap", 0, None, "", r"finished node. Step 1 .*0  \(expected: 2\).*▶ wrong: 0.*· value=0"),
     ("cap", 0, "1-primary", "crash n1", r"you changed the experiment.*The expected answer was"),
     ("exactly-once", 2, "2-lives", "", r"lesson's design.*Step 1 .*\(expected: growing\).*n2  █(·+█){7}"),
-    ("replication", 1, "2-session", "", r"\n Only after.*read key 1 token 1"),
+    ("replication", 1, "2-session", "", r"\n Only after.*read key=1 token=1"),
     ("shard", 1, "2-ring", "", r"\n No\. .*Which node has each key.*\n n4 [ -]+new"),
 ]
 
