@@ -58,7 +58,9 @@ keys n; step 'the next part opens on its lesson' shows 'Part 2, odd'
 step 'and runs nothing' no_tests_in "$work/ws"
 keys t; step 'it ends with its storm, which shows progress' looks storm_is_running
 mapfile -t running < <(tests_in "$work/ws")
-save < broken.py; step 'a save interrupts it, and breaks an earlier part' shows 'An earlier part broke.'
+# The storm may start the new code before it is interrupted, and must not be the first to fail on it.
+{ printf 'import os\nwhile os.path.exists("/proc/%s/cwd"): pass\n' "${running[0]}"; cat broken.py; } | save
+step 'a save interrupts it, and breaks an earlier part' shows 'An earlier part broke.'
 step 'it had processes' [ ${#running[@]} -gt 0 ]
 step 'which have ended' have_ended "${running[@]}"
 edit "cp $right \"\$1\""; step 'the editor fixes that, and the storm starts over' looks storm_is_running
