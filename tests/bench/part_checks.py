@@ -1,9 +1,9 @@
 """The share of a live run's CPU time that checking takes: ten minutes with 20 typed requests a second, most of them
 reads, with repeated values and a partition. The same script runs with and without the lab's name, because a run without
-one checks nothing. The nodes are the C references, beside which the checks weigh most."""
+one checks nothing. The nodes are the C references, beside which the checks weigh most. Both runs take turns
+on one core, because a machine's speed can vary by more than the checks cost."""
 import os
 import pathlib
-import statistics
 import subprocess
 import sys
 
@@ -13,15 +13,21 @@ sys.path.insert(0, str(ROOT / "tests"))
 from live_traffic import CLUSTERS, traffic  # noqa: E402
 
 GOAL, SECONDS = 0.2, 2 if TINY else int(os.environ.get("BENCH_SECONDS", "600"))
-PAIRS = 1 if TINY else 3  # two runs of the same script can differ by as much as the checks cost
 NAMES = os.environ.get("BENCH_LABS", "cap" if TINY else "cap chat quorum crdt raft-kv").split()
 DLAB = pathlib.Path(os.environ.get("BUILD", "build")).resolve() / "dlab"
 
 
-def cost(words, script, folder):
+def start(words, folder, name):
+    core = min(os.sched_getaffinity(0))
+    with open(folder / "script.txt") as script, open(folder / f"{name}.txt", "w") as out:
+        return subprocess.Popen([DLAB, "run", "--store", f"{name}.db", *words], stdin=script, stdout=out, cwd=folder,
+                                preexec_fn=lambda: os.sched_setaffinity(0, {core}))
+
+
+def cost(process):
     began = cpu_seconds()
-    with open(folder / "live.txt", "w") as out:
-        subprocess.run([DLAB, "run", *words], input=script, text=True, cwd=folder, check=True, stdout=out)
+    if process.wait():
+        sys.exit(f"bench: dlab run ended with status {process.returncode}")
     return cpu_seconds() - began
 
 
@@ -34,14 +40,13 @@ def still_checks(folder):
 def run(report, folder):
     for name in NAMES:
         cluster = CLUSTERS[name]
-        words = [*cluster.options(), "--store", "live.db", "--", *c_node(ROOT, cluster.lab, folder)]
+        words = [*cluster.options(), "--", *c_node(ROOT, cluster.lab, folder)]
         script = traffic(cluster, SECONDS, faults=[("isolate n3", "heal")]) + "state\n"
-        shares = []
-        for _ in range(PAIRS):
-            unchecked, checked = cost(words, script, folder), cost([cluster.lab, *words], script, folder)
-            if not still_checks(folder):
-                sys.exit(f"bench: {name} did not finish with all of its checks")
-            shares.append(1 - unchecked / checked)
-        share = statistics.median(shares)
+        (folder / "script.txt").write_text(script)
+        pair = start(words, folder, "unchecked"), start([cluster.lab, *words], folder, "live")
+        unchecked, checked = map(cost, pair)
+        if not still_checks(folder):
+            sys.exit(f"bench: {name} did not finish with all of its checks")
+        share = 1 - unchecked / checked
         report.at_most(f"checking {name} live: share of the CPU time", round(share, 2), GOAL,
-                       f"{share:.0%} of {checked:.1f} s ({min(shares):.0%} to {max(shares):.0%})")
+                       f"{share:.0%} of {checked:.1f} s")
