@@ -93,7 +93,7 @@ def a_lost_write_is_repeated_and_shrunk():
     dlab(0, "replay", "--again", "tally/schedule")
     out = dlab(0, "shrink", "tally/schedule")
     assert "powerloss n1 drop" in out and "jump n1 -2s" not in out and "drift n1 +10%" not in out, out
-    assert len(re.findall(r"c\d -> n1", out)) == 1, out
+    assert len(re.findall(r"c\d -> n1 +add", out)) == 1, out
     test(0, "schedule", "c", "fsync")
 
 
