@@ -29,7 +29,7 @@ struct inquiry {
 	uint8_t *depth;      /* by seq: 1 for the origin and the claims' requests, and one more for each message since */
 	/* How messages refer to the subject (subject_match.c). Each may be empty. */
 	const char *noun;
-	struct slice name, alias, expected, returned;
+	struct slice name, alias_key, alias, expected, returned;
 	const struct finding_claim *claims;
 	size_t claims_n;
 	/* Any of these may be NULL. The events of claims count as evidence. */

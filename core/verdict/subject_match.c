@@ -4,6 +4,7 @@
  * or follows from a request that the check cites. If no message names the subject, as with a sum or a clock, any event
  * may concern it. */
 #include "body_text.h"
+#include "canon.h"
 #include "field.h"
 #include "inquiry.h"
 #include "proto.h"
@@ -57,10 +58,23 @@ bool subject_carries(const struct inquiry *q, const struct event *e, struct slic
 	return is_distinct || !q->name.n || strcmp(q->noun, "key") != 0 || exchange_carries(q, e, q->name);
 }
 
-static bool has_member(struct slice body, struct slice member)
+static struct slice with_quotes(struct slice key)
 {
-	const char *at = member.n && body.n ? memmem(body.s, body.n - 1, member.s, member.n) : NULL;
-	return at && strchr(",} ", at[member.n]);
+	return (struct slice){ key.s - 1, key.n + 2 };
+}
+
+/* At any depth, and however it is written. The key has its quotes. */
+static bool has_member(struct slice json, struct slice key, struct slice value)
+{
+	struct slice name, item;
+	for (size_t pos = 0; *json.s == '[' && json_item_next(json, &pos, &item);)
+		if (has_member(item, key, value))
+			return true;
+	for (size_t pos = 0; *json.s == '{' && json_member_next(json, &pos, &name, &item);)
+		if (strchr("[{", *item.s) ? has_member(item, key, value) :
+			json_same(with_quotes(name), key) && json_same(item, value))
+			return true;
+	return false;
 }
 
 bool subject_is_operation(const struct inquiry *q)
@@ -120,28 +134,31 @@ static void find_values(struct inquiry *q)
 		q->expected = own_value(q, body_or_none(q, right), wrong);
 }
 
-static bool is_sent_before(const struct inquiry *q, struct slice member, uint64_t until)
+static bool is_sent_before_origin(const struct inquiry *q, struct slice key, struct slice value)
 {
-	for (uint64_t seq = until; seq; seq--)
-		if (trace_at(q->trace, seq)->msg && has_member(trace_at(q->trace, seq)->text, member))
+	for (uint64_t seq = q->origin->seq; seq; seq--) {
+		const struct event *e = trace_at(q->trace, seq);
+		if (e->msg && body_is_object(e->text) && has_member(e->text, key, value))
 			return true;
+	}
 	return false;
 }
 
 /* The nodes may know a request under an id of their own: the first field of its first message that is new. */
-static struct slice new_member(const struct inquiry *q, struct slice json, int *tries)
+static void find_alias(struct inquiry *q, struct slice json, int *tries)
 {
-	struct slice key, value, found = SLICE("");
-	for (size_t pos = 0; *json.s == '[' && !found.n && json_item_next(json, &pos, &value);)
-		found = new_member(q, value, tries);
-	for (size_t pos = 0; *json.s == '{' && !found.n && json_member_next(json, &pos, &key, &value);) {
-		struct slice member = { key.s - 1, (size_t)(value.s + value.n - key.s + 1) };
-		if (strchr("[{", *value.s))
-			found = new_member(q, value, tries);
-		else if (!field_is_message_id(key) && !slice_is(key, "type") && ++*tries <= ID_FIELDS_TRIED)
-			found = is_sent_before(q, member, q->origin->seq) ? found : member;
+	struct slice key, value;
+	for (size_t pos = 0; *json.s == '[' && !q->alias.n && json_item_next(json, &pos, &value);)
+		find_alias(q, value, tries);
+	for (size_t pos = 0; *json.s == '{' && !q->alias.n && json_member_next(json, &pos, &key, &value);) {
+		if (strchr("[{", *value.s)) {
+			find_alias(q, value, tries);
+		} else if (!field_is_message_id(key) && !slice_is(key, "type") && ++*tries <= ID_FIELDS_TRIED &&
+			!is_sent_before_origin(q, with_quotes(key), value)) {
+			q->alias_key = with_quotes(key);
+			q->alias = value;
+		}
 	}
-	return found;
 }
 
 /* A subject that the cited events do not name is known by the key of its request, if that has one. */
@@ -168,10 +185,11 @@ void subject_identify(struct inquiry *q)
 	find_values(q);
 	const struct event *sent = q->origin && q->origin->kind == EVENT_CALL ? inquiry_first_sent(q, q->origin) : NULL;
 	if (sent && body_is_object(sent->text))
-		q->alias = new_member(q, sent->text, &(int){ 0 });
+		find_alias(q, sent->text, &(int){ 0 });
 }
 
 bool subject_has_alias(const struct inquiry *q, const struct event *e)
 {
-	return has_member(body_or_none(q, e), q->alias);
+	struct slice body = body_or_none(q, e);
+	return q->alias.n && body_is_object(body) && has_member(body, q->alias_key, q->alias);
 }

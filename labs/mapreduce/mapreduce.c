@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "canon.h"
+#include "carried.h"
 #include "claims.h"
 #include "concurrent_job.h"
 #include "costs.h"
@@ -762,7 +763,7 @@ static bool names_holders(const struct play *p)
 	bool is_named = false;
 	FOR_EVENTS(e, p, 0, EVENT_SEND, NULL) {
 		is_named &= !event_is(p, e, "read");
-		is_named |= e->src == 0 && memmem(e->text.s, e->text.n, "\"n2\"", strlen("\"n2\""));
+		is_named |= e->src == 0 && text_holds_value(e->text, SLICE("\"n2\""));
 	}
 	return is_named && worker_reads_again(p);
 }

@@ -1,5 +1,6 @@
 #include "raft_marks.h"
 
+#include "carried.h"
 #include "field.h"
 #include "query.h"
 
@@ -20,7 +21,7 @@ static bool sends_command(const struct play *p)
 	FOR_OPS(op, p, "propose") {
 		struct slice command = field_value(op->request, "command");
 		FOR_EVENTS(e, p, op->call_seq, EVENT_SEND, NULL)
-			if (command.n && memmem(e->text.s, e->text.n, command.s, command.n))
+			if (command.n && text_holds_value(e->text, command))
 				return true;
 	}
 	return false;

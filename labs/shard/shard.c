@@ -2,6 +2,7 @@
  *
  * How a node finds out who keeps a key is the `strategy` in its config. What the judge knows of it are answers, and the
  * lists of what each node keeps (shares.h). */
+#include "carried.h"
 #include "claims.h"
 #include "compare.h"
 #include "field.h"
@@ -113,7 +114,7 @@ static bool asks_for_split(const struct play *p)
 static bool is_migration_request(const struct play *p, const struct event *e)
 {
 	return !trace_request(play_trace(p), e) && mark_carries(e, is_collection) &&
-		!memmem(e->text.s, e->text.n, "\"key\"", strlen("\"key\""));
+		!text_holds_value(e->text, SLICE("\"key\""));
 }
 
 static bool resends_from_timer(const struct play *p)
