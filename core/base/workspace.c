@@ -389,6 +389,20 @@ char **command_resolve(char *const *argv, const char *root, struct err *e)
 	return copy;
 }
 
+bool workspace_has_command(const struct workspace *w, const char *lab, char *const *argv)
+{
+	struct err ignored;
+	char **stored = w->doc ? workspace_command(w, lab, &ignored) : NULL;
+	char **own = stored ? command_resolve(stored, w->root, &ignored) : NULL;
+	size_t i = 0;
+	while (own && own[i] && argv[i] && strcmp(own[i], argv[i]) == 0)
+		i++;
+	bool is_same = own && !own[i] && !argv[i];
+	command_free(own);
+	command_free(stored);
+	return is_same;
+}
+
 /* --- folders --- */
 
 /* Where the guides are, so are the other files. NULL when they are not there. */

@@ -44,6 +44,8 @@ run_command command_run;
 int workspace_build(const struct workspace *, const char *lab, run_command *, const void *ctx, struct err *);
 /* A copy of a command whose program is an absolute path, looked up in PATH or from `root`. NULL and an error. */
 char **command_resolve(char *const *argv, const char *root, struct err *);
+/* Whether this resolved command starts the workspace's node for the lab. */
+bool workspace_has_command(const struct workspace *, const char *lab, char *const *argv);
 void command_free(char **argv);
 /* Removes -buildvcs=false from a `go` command if the installed Go predates that flag (1.18). The words are owned. */
 void command_adapt_to_go(char **argv);

@@ -5,15 +5,14 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <sys/mman.h>
-#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "cmd.h"
+#include "subprocess.h"
 
 enum { CAPTURE_MAX = 64 << 20 };
 
-/* In its own session, the process cannot use the terminal, and one signal reaches its build too. */
 static void exec_test(const struct test_process *p, const char *const *words, enum test_mode mode, pid_t parent)
 {
 	size_t n = 0;
@@ -23,17 +22,7 @@ static void exec_test(const struct test_process *p, const char *const *words, en
 	argv[0] = xstrdup("dlab");
 	argv[1] = xstrdup("test");
 	memcpy(argv + 2, words, n * sizeof *argv);
-	sigset_t none;
-	sigemptyset(&none);
-	setsid();
-	signal(SIGINT, SIG_DFL);
-	signal(SIGQUIT, SIG_DFL);
-	signal(SIGTERM, SIG_DFL);
-	sigprocmask(SIG_SETMASK, &none, NULL);
-	prctl(PR_SET_PDEATHSIG, SIGTERM);
-	dup2(open("/dev/null", O_RDONLY | O_CLOEXEC), STDIN_FILENO);
-	dup2(p->output_fd, STDOUT_FILENO);
-	dup2(p->output_fd, STDERR_FILENO);
+	subprocess_leave_terminal(p->output_fd);
 	setenv(TEST_EVENTS_VARIABLE, xasprintf("%c%d", (char)mode, dup(p->events_fd)), 1);
 	if (getppid() == parent)
 		execv("/proc/self/exe", argv);

@@ -5,20 +5,6 @@
 #include "lesson_view.h"
 #include "road.h"
 
-static bool is_workspace_node(const struct workspace *w, const char *lab, char *const *argv)
-{
-	struct err ignored;
-	char **stored = w->doc ? workspace_command(w, lab, &ignored) : NULL;
-	char **own = stored ? command_resolve(stored, w->root, &ignored) : NULL;
-	size_t i = 0;
-	while (own && own[i] && argv[i] && strcmp(own[i], argv[i]) == 0)
-		i++;
-	bool is_same = own && !own[i] && !argv[i];
-	command_free(own);
-	command_free(stored);
-	return is_same;
-}
-
 /* NULL if every test has passed. */
 static const struct test *current_test(const struct workspace *w, const struct lab *lab)
 {
@@ -63,7 +49,7 @@ void later_part_add(json_t *violation, const char *lab_id, char *const *argv)
 	struct workspace w;
 	if (!lab || workspace_open(&w, &(struct err){ "" }) != 0)
 		return;
-	const struct test *current = is_workspace_node(&w, lab_id, argv) ? current_test(&w, lab) : NULL;
+	const struct test *current = workspace_has_command(&w, lab_id, argv) ? current_test(&w, lab) : NULL;
 	if (current)
 		add_part(violation, lab, current);
 	workspace_close(&w);

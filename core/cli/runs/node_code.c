@@ -4,7 +4,6 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <sys/mman.h>
-#include <sys/prctl.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -15,6 +14,7 @@
 #include "lab_files.h"
 #include "node_choice.h"
 #include "stale_build.h"
+#include "subprocess.h"
 
 enum { LOOK_EVERY_MS = 300, BUILD_OUTPUT_MAX = 1 << 15 };
 
@@ -44,20 +44,6 @@ void node_code_open(struct node_code *c)
 	c->digest = digest_of(c);
 }
 
-static bool is_command_of_lab(const struct workspace *w, const char *lab, char *const *argv)
-{
-	struct err ignored;
-	char **words = w->doc ? workspace_command(w, lab, &ignored) : NULL;
-	char **own = words ? command_resolve(words, w->root, &ignored) : NULL;
-	size_t same = 0;
-	while (own && own[same] && argv[same] && strcmp(own[same], argv[same]) == 0)
-		same++;
-	bool is_equal = own && !own[same] && !argv[same];
-	command_free(own);
-	command_free(words);
-	return is_equal;
-}
-
 static void add_sources_in(struct node_code *c, const char *folder)
 {
 	struct file_list entries = file_list_entries(&c->arena, folder);
@@ -82,7 +68,7 @@ static void add_named(struct node_code *c, const char *path)
 void node_code_set_command(struct node_code *c, struct slice lab, char *const *argv, const char *cwd)
 {
 	const char *id = arena_copy(&c->arena, lab).s;
-	if (catalogue_lab(id) && is_command_of_lab(&c->w, id, argv)) {
+	if (catalogue_lab(id) && workspace_has_command(&c->w, id, argv)) {
 		char *file = lab_main_file(&c->w, catalogue_lab(id));
 		c->lab = id;
 		c->file = path_join(&c->arena, c->w.root, file);
@@ -121,20 +107,11 @@ bool node_code_poll(struct node_code *c, bool thorough)
 
 /* --- the build --- */
 
-/* In its own session, the build cannot use the terminal, and one signal reaches the compiler too. */
 static _Noreturn void run_build(const struct node_code *c)
 {
-	sigset_t none;
 	struct workspace w; /* dlab.json may be what has changed */
 	struct err e;
-	sigemptyset(&none);
-	setsid();
-	signal(SIGTERM, SIG_DFL);
-	sigprocmask(SIG_SETMASK, &none, NULL);
-	prctl(PR_SET_PDEATHSIG, SIGTERM);
-	dup2(open("/dev/null", O_RDONLY | O_CLOEXEC), STDIN_FILENO);
-	dup2(c->build_output, STDOUT_FILENO);
-	dup2(c->build_output, STDERR_FILENO);
+	subprocess_leave_terminal(c->build_output);
 	_exit(workspace_open(&w, &e) == 0 ? build_node(&w, c->lab, command_run) : cmd_world(&e));
 }
 
