@@ -287,6 +287,11 @@ static int wait_for(pid_t pid)
 	return status;
 }
 
+static int refuse_missing_program(const char *name, struct err *e)
+{
+	return err_set(e, "there is no program \"%s\" in PATH; `dlab doctor` says how to install a language", name);
+}
+
 int command_run(const void *none, const char *root, char *const *argv, struct err *e)
 {
 	(void)none;
@@ -297,6 +302,8 @@ int command_run(const void *none, const char *root, char *const *argv, struct er
 	pid_t pid;
 	int rc = posix_spawnp(&pid, argv[0], &actions, NULL, argv, environ);
 	posix_spawn_file_actions_destroy(&actions);
+	if (rc == ENOENT && !strchr(argv[0], '/'))
+		return refuse_missing_program(argv[0], e);
 	return rc == 0 ? wait_for(pid) : err_set(e, "cannot start %s: %s", argv[0], strerror(rc));
 }
 
@@ -353,7 +360,7 @@ static char *find_program(const char *name, const char *root, struct err *e)
 	if (!strchr(name, '/')) {
 		char *found = look_in_path(name);
 		if (!found)
-			err_set(e, "there is no program \"%s\" in PATH", name);
+			refuse_missing_program(name, e);
 		return found;
 	}
 	char *full = name[0] == '/' ? xstrdup(name) : xasprintf("%s/%s", root, name);

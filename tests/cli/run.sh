@@ -221,7 +221,7 @@ rmdir dlab.json; ln -s nowhere dlab.json
 expect 0 'Stage 1' "$dlab" list
 rm dlab.json
 echo '{"labs": {"echo": {"run": ["no-such-program-here"]}}}' > dlab.json
-expect 2 'no program "no-such-program-here" in PATH' "$dlab" test echo
+expect 2 'no program "no-such-program-here" in PATH.*dlab doctor' "$dlab" test echo
 expect 2 'dlab.json has no entry for sockets' "$dlab" test sockets
 expect 2 'no lab "ecko"; did you mean echo' "$dlab" test ecko
 expect 2 'no test "onne"; did you mean one' "$dlab" test echo -t onne -- true
