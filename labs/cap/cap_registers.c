@@ -556,8 +556,8 @@ static const char *why_diverged(struct play *p, const struct side *behind, const
 	if (behind->arrival)
 		return hint_diagnosis(p, behind->arrival, 0, play_text(p, "%s received the newer value, but does not have it. "
 			"Does every node keep the copy with the higher timestamp?", node));
-	return play_text(p, "no message has brought %lld to %s since it was written. Does a node send its copy again and "
-		"again, to every other node?", (long long)ahead->read->value, node);
+	return play_text(p, "no message with the text %lld has reached %s since the write. Does a node send its copy "
+		"again and again, to every other node?", (long long)ahead->read->value, node);
 }
 
 static _Noreturn void fail_diverged(struct play *p, const struct accesses *all, const struct access *a,

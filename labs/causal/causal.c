@@ -192,8 +192,8 @@ static const char *why_undelivered(struct play *p, int node)
 			next_carrier(p, EVENT_RECV, write->call_seq, write->value, lane_bit(node)))
 			continue;
 		uint64_t restart = last_event(p, EVENT_START, write->node, write->node, trace_count(play_trace(p)));
-		return play_text(p, "no message has carried the value %lld to %s (%s). Does %s resend each of its writes until "
-			"every node has acknowledged it%s?", (long long)write->value, play_node_name(p, node),
+		return play_text(p, "no message with the text %lld has reached %s (%s). Does %s resend each of its writes "
+			"until every node has acknowledged it%s?", (long long)write->value, play_node_name(p, node),
 			hint_cite(p, write->call_seq), play_node_name(p, write->node),
 			restart > write->call_seq ? ", even after a restart" : "");
 	}

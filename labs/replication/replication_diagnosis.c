@@ -66,6 +66,6 @@ const char *repl_why_lost(struct play *p, const struct op *write, const struct o
 		return hint_diagnosis(p, copy->seq, 0, play_text(p, "%s had received this value, but did not pass it on to %s. "
 			"Did it put the value in its log, at the leader's position%s?", play_node_name(p, copy->dst), leader,
 			suspect_crash(p, lane_bit(copy->dst), copy->seq, failover->return_seq) ? ", and save that log" : ""));
-	return play_text(p, "no message to %s had this value. Does each node send its whole log, and is that a prefix of "
-		"its leader's log, even after overlapping appends?", leader);
+	return play_text(p, "no message to %s had this value as text. Does each node send its whole log, and is that a "
+		"prefix of its leader's log, even after overlapping appends?", leader);
 }
