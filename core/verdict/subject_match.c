@@ -63,6 +63,12 @@ static struct slice with_quotes(struct slice key)
 	return (struct slice){ key.s - 1, key.n + 2 };
 }
 
+static bool is_same_key(struct slice a, struct slice b)
+{
+	bool has_escape = memchr(a.s, '\\', a.n) || memchr(b.s, '\\', b.n);
+	return has_escape ? json_same(a, b) : slice_eq(a, b);
+}
+
 /* At any depth, and however it is written. The key has its quotes. */
 static bool has_member(struct slice json, struct slice key, struct slice value)
 {
@@ -71,8 +77,7 @@ static bool has_member(struct slice json, struct slice key, struct slice value)
 		if (has_member(item, key, value))
 			return true;
 	for (size_t pos = 0; *json.s == '{' && json_member_next(json, &pos, &name, &item);)
-		if (strchr("[{", *item.s) ? has_member(item, key, value) :
-			json_same(with_quotes(name), key) && json_same(item, value))
+		if (has_member(item, key, value) || (is_same_key(with_quotes(name), key) && json_same(item, value)))
 			return true;
 	return false;
 }
