@@ -66,6 +66,8 @@ def check_lost_data():
         maelstrom(1, workload, options, "forgets")
         assert FLAWS[workload][1] in result()["rule"], result()
     assert "linearizability" in maelstrom(1, "lin-kv", options, "nulls").lower()
+    maelstrom(1, "kafka", options, "forgets")
+    assert "no lost writes" in result()["rule"], result()
 
 
 def check_custom_errors():

@@ -6,7 +6,7 @@ The first node keeps all state, and the others forward to it. FLAW is one of:
   busy    an echo request makes it compute for ever, with a system call now and then
   custom  some successful cas requests get error 1000, which leaves the outcome open and so is no error
   epoch   it exits if the date is before 2030
-  forgets after 40 messages, every read gets error 20
+  forgets after 40 messages, every read or poll gets error 20
   hides   no poll returns a log whose key is below 40
   local   every node keeps its own state
   nulls   after 40 messages, every read returns null
@@ -111,7 +111,7 @@ for number, line in enumerate(lines()):
     if kind in ("init", "topology"):
         print("got", json.dumps(body), file=sys.stderr, flush=True)
         reply = {}
-    elif flaw in ("forgets", "nulls") and kind == "read" and number > 40:
+    elif flaw in ("forgets", "nulls") and kind in ("read", "poll") and number > 40:
         reply = {"type": "error", "code": 20} if flaw == "forgets" else {"value": None}
     elif me == owner:
         reply = execute(kind, body)
