@@ -3,15 +3,21 @@
 import contextlib
 import io
 import json
+import math
 import pathlib
 import re
+import sys
 import tempfile
 import unittest
+from unittest import mock
 
 from harness import ROOT, dlab, main, run
 import suites
 import tiers
 from soak_progress import Progress
+
+sys.path.append(str(ROOT / "tests/labs"))
+import soak
 
 PYTHON_SUITE = """
 from harness import *
@@ -68,6 +74,25 @@ class Tiers(unittest.TestCase):
             turn.write_text("unique-ids/c seeds")
             search("--minutes", "0")
             self.assertEqual(turn.read_text(), "unique-ids/c seeds")
+
+    def test_the_search_shares_its_time_equally_and_reports_a_failure(self):
+        lab = mock.Mock(id="lab", is_elective=True, tests_of=lambda part: ["storm"])
+        played = []
+
+        def node(name, seconds, failing_seed=0):
+            def play(what, first, seeds):
+                played.extend((name, seed) for seed in range(first, first + seeds))
+                return mock.Mock(status=first <= failing_seed < first + seeds, wall=seconds * seeds, text="its verdict")
+            one = soak.Search(lab, name, "c", None, None, mock.Mock(storms=50, seeds=0))
+            one.play = play
+            return one
+        nodes = [node("lab/slow", 5), node("lab/wrong", 0.01, failing_seed=40), node("lab/c", 0.01)]
+        with tempfile.TemporaryDirectory() as folder, mock.patch.object(soak, "CORES", 2):
+            state = pathlib.Path(folder)
+            failed = soak.search(nodes, 1, math.inf, Progress(state / "done", ROOT), state / "turn")
+        self.assertEqual(failed, {"lab/wrong": "its verdict"})
+        self.assertEqual([name for name, _ in played[:53]], ["lab/c"] * 50 + ["lab/slow"] * 2 + ["lab/wrong"])
+        self.assertEqual([seed for name, seed in played if name == "lab/slow"], list(range(1, 51)))
 
     def test_a_name_is_a_lab_or_part_of_a_name(self):
         def chosen(*names):

@@ -3,15 +3,16 @@
 for each node that is right in another way (tests/right). A C reference of the main path gets 10,000 storms, and every
 other node 1,000. The first seed is random, as in grading.
 
-The nodes take turns, a few seeds at a time. The whole search takes many hours, so whatever a time limit leaves undone is
-reported as skipped, and the next search begins with the node whose turn it was (build/soak-turn). What has passed on the
-same sources is counted in build/soak.json. After a complete search, the next one draws a new first seed.
+The nodes take short turns, beginning with the C references. The whole search takes many hours, so whatever a time limit
+leaves undone is reported as skipped, and the next search begins with the node whose turn it was (build/soak-turn). What
+has passed on the same sources is counted in build/soak.json. After a complete search, the next one draws a new first seed.
 
 usage: soak.py [--storms N] [--seeds N] [--minutes M] [--nodes PART] [LAB...]      ends with a line `N passed, N failed`
 """
 import argparse
 import collections
 import json
+import math
 import os
 import pathlib
 import random
@@ -25,7 +26,9 @@ from job import Job
 from lab import BUILD, DLAB, ROOT, Lab
 from soak_progress import Progress
 
-PIECES = {"storms": 200, "seeds": 10}  # of one node at a time, so that all get their turn
+KINDS = ("storms", "seeds")
+CORES = len(os.sched_getaffinity(0))
+TURN_S = 2  # a turn is measured in time, because a seed costs a hundred times more for some nodes than for others
 MAIN_PATH_STORMS, OTHER_STORMS = 10000, 1000
 LANGUAGE = {".c": "c", ".py": "python"}
 
@@ -49,19 +52,34 @@ class Search:
         self.goal = {"storms": storms if options.storms is None else options.storms, "seeds": options.seeds}
         tests = lab.tests_of(part)
         self.tests = {"storms": [t for t in tests if t == "storm"], "seeds": [t for t in tests if t != "storm"]}
+        self.seconds_per_seed = {}
 
     def count(self, progress):
-        return progress.done.get(self.name, dict.fromkeys(PIECES, 0))
+        return progress.done.get(self.name, dict.fromkeys(KINDS, 0))
 
     def has_more(self, what, progress):
         return self.tests[what] and self.count(progress)[what] < self.goal[what]
 
-    def play(self, what, first):
-        """The next piece: the job, which says what failed."""
+    def play(self, what, first, seeds):
+        """The job, which says what failed."""
         words = [word for test in self.tests[what] for word in ("-t", test)]
         command, _ = self.lab.build(self.language, self.source)
-        return self.lab.grade(what, command, *words, "--jobs", str(len(os.sched_getaffinity(0))), "--seed", str(first),
-                              "--seeds", str(PIECES[what]))
+        return self.lab.grade(what, command, *words, "--jobs", str(CORES), "--seed", str(first), "--seeds", str(seeds))
+
+    def take_turn(self, what, first, progress):
+        """Plays as many seeds as fit in a turn, and at least one. Returns the output of a failure, or None."""
+        left_s = TURN_S
+        while left_s > TURN_S / 3 and self.has_more(what, progress):
+            count = self.count(progress)
+            fitting = int(left_s / self.seconds_per_seed.get(what, math.inf))
+            seeds = min(max(fitting, CORES if what == "storms" else 1), self.goal[what] - count[what])
+            job = self.play(what, first + count[what], seeds)
+            if job.status:
+                return job.text[-3000:]
+            progress.save(self.name, {**count, what: count[what] + seeds})
+            self.seconds_per_seed[what] = job.wall / seeds
+            left_s -= job.wall
+        return None
 
 
 def searches(options):
@@ -76,7 +94,7 @@ def searches(options):
 
 def first_seed(nodes, progress):
     """That of the unfinished search, or a new one."""
-    if "first seed" not in progress.done or not any(one.has_more(what, progress) for one in nodes for what in PIECES):
+    if "first seed" not in progress.done or not any(one.has_more(what, progress) for one in nodes for what in KINDS):
         progress.done.clear()
         progress.save("first seed", random.randrange(10**4, 2**31))
     return progress.done["first seed"]
@@ -84,7 +102,8 @@ def first_seed(nodes, progress):
 
 def search(nodes, first, end, progress, turn_file):
     """Until all have reached their goal or the time is over. Returns the output of each node that failed, by its name."""
-    turns = collections.deque((one, what) for what in PIECES for one in nodes)
+    turns = collections.deque(sorted(((one, what) for what in KINDS for one in nodes),
+                                     key=lambda turn: not turn[0].name.endswith("/c")))
     names = [f"{one.name} {what}" for one, what in turns]
     waiting = turn_file.read_text() if turn_file.exists() else ""
     turns.rotate(-names.index(waiting) if waiting in names else 0)
@@ -96,13 +115,11 @@ def search(nodes, first, end, progress, turn_file):
         turn_file.write_text(f"{one.name} {what}")
         if time.monotonic() >= end:
             break
-        count = one.count(progress)
-        job = one.play(what, first + count[what])
-        if job.status:
-            failed[one.name] = job.text[-3000:]
+        failure = one.take_turn(what, first, progress)
+        if failure is not None:
+            failed[one.name] = failure
             print(f"  {one.name} has failed; the search goes on with the others", flush=True)
         else:
-            progress.save(one.name, {**count, what: count[what] + PIECES[what]})
             turns.append((one, what))
     return failed
 
@@ -112,7 +129,7 @@ def report(node, progress, failure):
     if failure is not None or any(count.values()):
         tally.check(f"{node.name:<40} {count['storms']:>6} storms {count['seeds']:>6} seeds of each other test",
                     failure is None, failure)
-    left = [f"{node.goal[what] - count[what]} {what}" for what in PIECES if node.has_more(what, progress)]
+    left = [f"{node.goal[what] - count[what]} {what}" for what in KINDS if node.has_more(what, progress)]
     if left and failure is None:
         tally.skip(node.name, f"the time limit left {' and '.join(left)} for the next search")
 
