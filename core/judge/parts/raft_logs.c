@@ -116,11 +116,10 @@ static bool may_be_position(const struct raft *r, struct play *p, const char *ke
 	return false;
 }
 
-/* A count of stored entries never exceeds its batch, and has equalled batches of two lengths. */
+/* A count of stored entries never exceeds its batch, not even an empty one, and is not always 0. */
 static bool may_be_count(struct play *p, const char *key)
 {
-	int64_t matched = -1;
-	bool varies = false;
+	bool has_counted = false;
 	FOR_EVENTS(e, p, 0, EVENT_SEND, "append_entries_ok") {
 		const struct event *request = raft_request_of(p, e, "append_entries");
 		if (!request || !field_is_true(e->text, "success"))
@@ -131,10 +130,9 @@ static bool may_be_count(struct play *p, const char *key)
 			count++;
 		if (value > count)
 			return false;
-		varies |= value == count && matched >= 0 && matched != count;
-		matched = value == count ? count : matched;
+		has_counted |= value > 0;
 	}
-	return varies;
+	return has_counted;
 }
 
 /* Asked only when an acknowledged entry seems to be lost, because it reads the whole trace. */
