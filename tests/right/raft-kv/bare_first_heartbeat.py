@@ -12,7 +12,7 @@ class Variant(raft_kv.RaftKv):
         super().on_init(msg)
         self.greeted = set()
         if self.last_index() == 0:
-            self.term = 1
+            self.term = max(self.term, 1)
             self.log = [{"term": 1, "op": None}]
         self.set_commit(1)
 

@@ -10,7 +10,7 @@ class Variant(raft_kv.RaftKv):
     def on_init(self, msg):
         super().on_init(msg)
         if self.last_index() == 0:
-            self.term = 1
+            self.term = max(self.term, 1)
             self.log = [{"term": 1, "op": None} for _ in self.members()]
         self.set_commit(len(self.members()))
 
