@@ -248,8 +248,14 @@ static void judge(const struct story *s, const struct fabric_ops *ops, enum mann
 #define FORGETS(fields) ONE \
 	"msg n1 n2 {\"type\":\"append_entries\",\"term\":1,\"prev_log_index\":1,\"entries\":[{\"term\":1}]};" \
 	"msg n2 n1 {\"type\":\"append_entries_ok\",\"term\":1,\"success\":true" fields "}; next n2; state n2 f 1 n1 0 1 1"
+/* n2 acknowledges its first batch, entries 3 and 4, and later reports a log that ends with entry 3. */
+#define KEEPS_HALF(fields) ONE "ask b; apply n1 2 1 b;" \
+	"msg n1 n2 {\"type\":\"append_entries\",\"term\":1,\"prev_log_index\":2,\"entries\":[{\"term\":1},{\"term\":1}]};" \
+	"msg n2 n1 {\"type\":\"append_entries_ok\",\"term\":1,\"success\":true" fields "}; next n2; state n2 f 1 n1 0 3 1"
 
 static const struct story stories[] = {
+	{ NULL, KEEPS_HALF(",\"stored\":1") },
+	{ "Durability: an acknowledged", KEEPS_HALF(",\"conflict_index\":0") },
 	{ "Durability: an acknowledged", FORGETS("") },
 	{ "Durability: an acknowledged", FORGETS(",\"conflict_index\":0") },
 	{ "Durability: an acknowledged", FORGETS(",\"prev_log_index\":1") },
