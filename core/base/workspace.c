@@ -287,6 +287,29 @@ static int wait_for(pid_t pid)
 	return status;
 }
 
+static char *look_in_path(const char *name)
+{
+	const char *path = getenv("PATH");
+	for (const char *at = path ? path : "/usr/local/bin:/usr/bin:/bin"; *at;) {
+		size_t n = strcspn(at, ":");
+		char *full = xasprintf("%.*s/%s", (int)n, at, name);
+		struct stat st;
+		if (n > 0 && stat(full, &st) == 0 && S_ISREG(st.st_mode) && access(full, X_OK) == 0)
+			return full;
+		free(full);
+		at += n + (at[n] == ':');
+	}
+	return NULL;
+}
+
+static bool is_in_path(const char *name)
+{
+	char *found = look_in_path(name);
+	bool exists = found != NULL;
+	free(found);
+	return exists;
+}
+
 static int refuse_missing_program(const char *name, struct err *e)
 {
 	return err_set(e, "there is no program \"%s\" in PATH; `dlab doctor` says how to install a language", name);
@@ -302,7 +325,7 @@ int command_run(const void *none, const char *root, char *const *argv, struct er
 	pid_t pid;
 	int rc = posix_spawnp(&pid, argv[0], &actions, NULL, argv, environ);
 	posix_spawn_file_actions_destroy(&actions);
-	if (rc == ENOENT && !strchr(argv[0], '/'))
+	if (rc == ENOENT && !strchr(argv[0], '/') && !is_in_path(argv[0]))
 		return refuse_missing_program(argv[0], e);
 	return rc == 0 ? wait_for(pid) : err_set(e, "cannot start %s: %s", argv[0], strerror(rc));
 }
@@ -331,21 +354,6 @@ int workspace_build(const struct workspace *w, const char *lab, run_command *run
 	if (WIFEXITED(status) && WEXITSTATUS(status) == 0)
 		return 0;
 	return err_set(e, "the build command of %s failed (see above): fix the errors and try again", lab);
-}
-
-static char *look_in_path(const char *name)
-{
-	const char *path = getenv("PATH");
-	for (const char *at = path ? path : "/usr/local/bin:/usr/bin:/bin"; *at;) {
-		size_t n = strcspn(at, ":");
-		char *full = xasprintf("%.*s/%s", (int)n, at, name);
-		struct stat st;
-		if (n > 0 && stat(full, &st) == 0 && S_ISREG(st.st_mode) && access(full, X_OK) == 0)
-			return full;
-		free(full);
-		at += n + (at[n] == ':');
-	}
-	return NULL;
 }
 
 static void refuse_not_executable(const char *name, struct err *e)
