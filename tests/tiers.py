@@ -16,11 +16,11 @@ SOAK_LABS = ("broadcast", "two-phase-commit")  # the sample of sweeps that take 
 # The scripts of tests/cli that `make test` runs, and those that only `make soak` runs. The others, and so each new one,
 # belong to `make test-all`.
 MAIN_PATHS = ("run.sh", "learn.sh", "replay.sh", "screen.sh", "check.sh", "test_maelstrom.py", "test_scenarios.py",
-              "test_grade_scenarios.py", "test_tiers.py", "boards.sh", "steps.sh")
+              "test_grade_scenarios.py", "test_tiers.py", "boards.sh", "steps.sh", "test_fork_server.py")
 SOAK_ONLY = ("threads.sh", "test_grade_course_cases.py", "test_grade_own_lab.py", "test_own_lab_soak.py")
 # Too slow for a plain `make test`, but every plain `.ci/run` runs them, with ONLY=costly.
-COSTLY = ("cli/test_maelstrom.py", "cli/test_scenarios.py", "cli/boards.sh", "test_check_linear", "test_shrink",
-          "test_board", "test_controls", "test_store", "test_vtime")
+COSTLY = ("cli/test_maelstrom.py", "cli/test_scenarios.py", "cli/boards.sh", "cli/test_fork_server.py",
+          "test_check_linear", "test_shrink", "test_board", "test_controls", "test_store", "test_vtime")
 
 
 class Suite(NamedTuple):
