@@ -61,6 +61,7 @@ in_static && /^\t[a-z_0-9]+(\[\])? = / { declare(word($0)) }
 { gsub(/\/[*][^*]*[*]\//, ""); sub(/\/[*\/].*/, "") }
 /^#include "/ { split($0, quoted, "\""); includes[FILENAME] = includes[FILENAME] " " quoted[2] }
 /^#include </ && !past_includes { system_includes[FILENAME] = system_includes[FILENAME] $0 "\n" }
+# A system header that follows a macro or a condition may depend on it, and stays there. Include guards do not count.
 /^#(if|define)/ && !is_header || /^#if(def)? / || /^#define/ && $2 !~ /_H$/ { past_includes = 1 }
 /^(#ifndef|extern .*(environ|,$))/ && !is_header { alone[FILENAME] = 1 } # other files' declarations would interfere
 /^#define/ { declare(word($2)); if (!is_header) undefs[FILENAME] = undefs[FILENAME] "#undef " word($2) "\n" }
