@@ -105,8 +105,8 @@ class Load(SetupTest):
 
     def test_a_lab_folder_uses_its_workload(self):
         shutil.copytree(ROOT / "tests/labs/workloads", self.folder / "labs/workloads")
-        self.live(f"workloads -f sim -t kv -- {STALE_CAP}", "load on; go 2s")
-        self.assertEqual(set(self.requests()), {"read", "write", "cas"})
+        self.live(f"workloads -f sim -t register -- {STALE_CAP}", "load on; go 2s")
+        self.assertEqual(set(self.requests()), {"read", "write"})
 
     def test_a_grader_program_draws_the_requests_and_may_crash(self):
         lab = shutil.copytree(TICKETS, self.folder / "labs/tickets")

@@ -115,7 +115,7 @@ class Plan(LearnerTest):
     def test_six_months_give_pbft_its_weeks_and_each_lab_its_paper(self):
         plan = self.dlab("plan --months 6")
         self.assertIn(int(re.search(r"about (\d+) hours a week", plan)[1]), range(6, 13))
-        self.assertIn(len(re.findall(r"^## Week .*: pbft$", plan, re.M)), (2, 3))
+        self.assertIn(sum("**pbft**" in week for week in plan.split("## Week")), (2, 3))
         readings = dict(re.findall(r"\] \*\*([\w-]+)\*\*.*\n- \[ \] Further reading: (.*)", plan))
         for lab, author in ("pbft", "Castro"), ("sockets", "Stevens"), ("shard", "Karger"), ("vector", "Mattern"):
             self.assertIn(author, readings[lab])

@@ -81,7 +81,8 @@ def partition_picture(folder, fabric):
     """Without the title, which names the fabric."""
     picture = run("sh", "-c", PARTITION_PICTURE, "sh", fabric, BUILD / "tests/bench/node_broadcast", cwd=folder,
                   env={"PATH": f"{BUILD}:{os.environ['PATH']}"}).stdout
-    assert re.search(r"(?s)n1 x down.*n3 .*PARTITION.*n2 .*n2 +read +ok 1\n.*n3 +read +ok 1 2\n", picture), picture
+    expected = r"(?s)n1 x down.*n3 .*PARTITION.*n2 .*n2 +read +ok \[1]\n.*n3 +read +ok \[1,2]\n"
+    assert re.search(expected, picture), picture
     return picture
 
 
