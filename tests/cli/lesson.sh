@@ -44,12 +44,18 @@ step 'and where it is' shows 'echo.py:1'
 printf 'import time\nwhile True: time.sleep(1)\n' | save; step 'a node that never replies' gone SyntaxError
 { echo 'import os; open(f"echo/data{os.urandom(4).hex()}", "w").close()'; cat "$right"; } | save
 step 'a node that writes files does not restart its tests' shows 'Part "answer" of echo passed.'
+# It fails only "ids-out-of-order". A storm may start the saved code before it is interrupted, and must not fail on it,
+# because the next round would begin with that failure.
 cat > broken.py <<'END'
 import os, sys
 sys.path.insert(0, os.getcwd())
 from dlab import Node
 node = Node()
-node.on("echo")(lambda m: node.reply(m, {"type": "echo_ok", "echo": 0 if m["dest"] == "n3" else m["body"].get("echo")}))
+@node.on("echo")
+def echo(msg):
+    body = msg["body"]
+    if body.get("in_reply_to") is None:
+        node.reply(msg, {"type": "wrong" if body.get("msg_id") == 2**31 else "echo_ok", "echo": body.get("echo")})
 node.run()
 END
 
@@ -58,8 +64,7 @@ keys n; step 'the next part opens on its lesson' shows 'Part 2, odd'
 step 'and runs nothing' no_tests_in "$work/ws"
 keys t; step 'it ends with its storm, which shows progress' looks storm_is_running
 mapfile -t running < <(tests_in "$work/ws")
-# The storm may start the new code before it is interrupted, and must not be the first to fail on it.
-{ printf 'import os\nwhile os.path.exists("/proc/%s/cwd"): pass\n' "${running[0]}"; cat broken.py; } | save
+save < broken.py
 step 'a save interrupts it, and breaks an earlier part' shows 'An earlier part broke.'
 step 'it had processes' [ ${#running[@]} -gt 0 ]
 step 'which have ended' have_ended "${running[@]}"
