@@ -8,6 +8,7 @@ import sqlite3
 import subprocess
 import sys
 import tempfile
+import unittest
 
 from harness import DLAB, ROOT, dlab, tally
 from restrictions import SYSCALLS, without
@@ -58,6 +59,9 @@ def verdict(folder, test, modes, fabric, wanted):
     done = dlab("test", lab, "-t", name, "-f", fabric, "--brief", "--json", "out", *NODE, *modes.split(), cwd=folder,
                 status=1, env={"DLAB_NO_SHRINK": "1"})
     run = json.loads((folder / "out").read_text())["tests"][0]["runs"][0]
+    if fabric == "proc" and run["rule"] == "the machine was too slow":  # dlab has already tried three times
+        raise unittest.SkipTest(run["seen"])
+    assert "hint" in run, run
     for text in done.stdout, run["seen"] + run["hint"]:
         for phrase in wanted + CAUSES:
             assert (phrase in text) == (phrase in wanted), (phrase, text)
