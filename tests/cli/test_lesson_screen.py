@@ -147,7 +147,7 @@ class LessonScreen(WorkspaceTest):
         terminal, node = self.open_terminal("broadcast"), walk_files.read("broadcast")[1]["1-spread"]
         unanswered = re.sub(r"node\.send(\(name, .*)\)", r"node.rpc\1, lambda reply: None)", node)
         (self.work / "broadcast/broadcast.py").write_text(unanswered)
-        terminal.wait(r"(?s)passed\..*no node ever answered")
+        terminal.wait(r'(?s)passed\..*no node ever answered a "gossip" request.*Press c to run')
 
     def test_a_new_part_runs_nothing_and_a_save_there_records_no_violation(self):
         terminal, node = self.open_terminal("cap"), self.work / "cap/cap.py"
@@ -161,13 +161,6 @@ class LessonScreen(WorkspaceTest):
         self.assertNotIn("violat", self.dlab("test cap -t primary"))
         self.dlab("test cap -t ap-calm", status=1)
         self.assertIn("violat", self.dlab("test cap -t primary"))
-
-    def test_a_pass_shows_its_remark(self):
-        terminal = self.open_terminal("broadcast")
-        source = walk_files.read("broadcast")[1]["1-spread"]
-        asking = re.sub(r"node\.send\((.*)\)", r"node.rpc(\1, lambda reply: None)", source)
-        (self.work / "broadcast/broadcast.py").write_text(asking)
-        self.assertIn('no node ever answered a "gossip" request', " ".join(terminal.wait("move on").text.split()))
 
     def test_a_mistake_in_the_code_points_to_no_step(self):
         for lab in "echo", "sockets", "unique-ids":
