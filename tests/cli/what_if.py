@@ -122,7 +122,8 @@ class WhatIf:
 
     def explore(self, place, actions):
         """From the script's `place`, which is on the screen; or with None, from wherever the playhead is."""
-        slower = max(0, round(math.log2(float(re.search(r" x([\d.]+) ", self.screen.text())[1]))))
+        speed = re.match(r".* ([\d.]+)x faster ", self.screen.text())
+        slower = round(math.log2(float(speed[1]))) if speed else 0
         self.screen.press(*"<" * slower)
         if place:
             self.act(self.random_command(Cluster(self.path())), place["seq"])
