@@ -393,8 +393,9 @@ class Checkout(Case):
     def test_a_goroutine_s_work_is_not_attributed_to_the_last_input(self):
         self.use_variant({'"candidate"\n\trf.persist()': '"candidate"'})
         verdict = self.says("test raft -j 1 -t persist-figure-8 -v", status=1)
-        self.assertRegex(verdict, r"code +raft\.go: .*\bcall:\d+")
-        self.assertNotRegex(verdict, r"handler:\d|in that step, n\d saved")
+        self.assertRegex(verdict, r"RequestVoteReply [^()]*\(arrived\) RequestVote raft\.go:\d+")
+        self.assertRegex(verdict, r"-> n\d RequestVote [^()]*\(arrived\) raft\.go:\d+")  # an anonymous goroutine
+        self.assertNotRegex(verdict, r"in that step, n\d saved")
 
     def test_figure_8_is_caught_and_shown_in_the_course_s_words(self):
         self.edit(" && rf.termAt(index) == rf.Term", "")
