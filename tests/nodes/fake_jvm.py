@@ -7,12 +7,18 @@ import time
 
 IS_HOST = "dlab.host.Host" in sys.argv
 FLAW = sys.argv[-1] if IS_HOST else None
+is_reused = False
 
 
 def check_clock():
     """Each incarnation's coarse clock starts from the beginning, even if the last one saw it advance."""
     begin = int(os.environ["DLAB_CLOCK"])
-    assert 0 <= begin - time.time_ns() < 16_000_000
+    # The clock stands still for 0.5 s after its first read. In a new process, Python's own startup makes that read.
+    with open("/proc/self/stat") as stat:
+        born = int(stat.read().split()[21]) / os.sysconf("SC_CLK_TCK")
+    first_read = time.clock_gettime(time.CLOCK_BOOTTIME) if is_reused else born
+    advanced = (time.time_ns() - begin) / 1e9
+    assert -0.016 < advanced <= max(0, time.clock_gettime(time.CLOCK_BOOTTIME) - first_read - 0.5)
     if IS_HOST and not os.path.exists("waited"):
         os.mkdir("waited")
         while time.time_ns() <= begin:
@@ -43,5 +49,6 @@ while IS_HOST:
     variables = sys.stdin.buffer.read(int(sys.stdin.buffer.readline())).decode()
     os.environ.update(entry.split("=", 1) for entry in variables.split("\0")[:-1])
     serve()
+    is_reused = True
     os.write(1, b"no\n" if FLAW == "cannot-reset" else b"\0ready\n")
 serve()
