@@ -2,7 +2,8 @@
  *
  * A reader of such a file allocates by its length, so even a number that is never used can move a garbage collection.
  * The files of /proc/PID are always replaced. Those of /proc/self and of the machine are replaced only for a program on
- * the simulated network, which stands for a machine of its own. */
+ * the simulated network, which stands for a machine of its own. The exception is mountinfo, which language
+ * runtimes read to find their cgroup, and which grows whenever a container starts. */
 #include "vtime_in.h"
 
 #ifdef VTIME_HERE
@@ -321,7 +322,8 @@ bool proc_print(struct vtime *v, const struct thread *t, const char *path, struc
 	struct view w = { .v = v, .reader = t, .out = out };
 	if (parse_process_path(v, t, path, &p))
 		w.subject = p.task ? p.task : p.process;
-	if (!v->net && !p.has_id)
+	bool is_mountinfo = w.subject && strcmp(p.rest, "/mountinfo") == 0;
+	if (!v->net && !p.has_id && !is_mountinfo)
 		return false;
 	const struct proc_file *file = w.subject ? process_files : machine_files;
 	const char *name = w.subject ? p.rest : path;

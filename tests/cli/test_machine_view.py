@@ -2,6 +2,7 @@
 """What a program in virtual time sees of the machine: /proc, its network interfaces and shared memory."""
 import os
 import re
+import shlex
 import shutil
 import signal
 import subprocess
@@ -50,6 +51,16 @@ class View(Case):
         if subprocess.run(["setarch", "-R", "true"]).returncode != 0:
             first, second = first[1:], second[1:]  # in a container, the addresses in stat are random
         self.assertEqual(first, second)
+
+    def test_a_new_mount_does_not_change_mountinfo_under_warp(self):
+        mount = f"mount -t tmpfs none {shlex.quote(str(self.work))}"
+        if subprocess.run(f"unshare -rm {mount}", shell=True, capture_output=True).returncode != 0:
+            self.skipTest("needs a mount namespace")
+        show = shlex.join([str(DLAB), "warp", "--", "cat", "/proc/self/mountinfo"])
+        output = subprocess.check_output(["unshare", "-rm", "sh", "-ec", f"{show}; {mount}; echo; {show}"], text=True)
+        before, after = output.strip().split("\n\n")
+        self.assertIn(" /proc ", before)
+        self.assertEqual(before, after)
 
     def test_other_statistics_give_a_warning(self):
         self.assertRegex(self.trace("real_statistics").unwrapped, "read /proc/vmstat.*may not be reproducible")
