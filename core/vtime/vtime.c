@@ -380,6 +380,8 @@ static bool kernel_look(struct vtime *v, bool patient)
 		int status;
 		if (t->state != KERNEL)
 			continue;
+		if (patient)
+			thread_await_woken(t);
 		if (waitpid(t->tid, &status, __WALL | WNOHANG) == t->tid) {
 			if (WIFSTOPPED(status) && status >> 16 != PTRACE_EVENT_EXIT)
 				vtime_doubts(v, "blocked in open, which virtual time does not support");

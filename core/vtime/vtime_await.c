@@ -125,8 +125,10 @@ static int await_any(struct vtime *v, struct thread *t, struct wait *w, bool may
 		if (errno != EINTR)
 			return await_heir(t, &status) == 0 ? status : 0;
 		char state = state_of(t->tid);
-		if (is_stuck(v, t, w, state))
+		if (is_stuck(v, t, w, state)) {
+			t->stuck_cpu_ns = used_ns(t->tid);
 			return AWAIT_STUCK;
+		}
 		if (may_stop && state == 'R' && !t->is_stopping && should_stop(v, t, w))
 			t->is_stopping = syscall(SYS_tgkill, t->of->pid, t->tid, SIGSTOP) == 0;
 	}
@@ -136,6 +138,13 @@ static int await_any(struct vtime *v, struct thread *t, struct wait *w, bool may
 int thread_await_call(struct vtime *v, struct thread *t)
 {
 	return await_any(v, t, &(struct wait){ 0 }, false);
+}
+
+/* The limit is in CPU time, because a busy machine may not run the thread for a long while. */
+void thread_await_woken(const struct thread *t)
+{
+	while (state_of(t->tid) == 'R' && used_ns(t->tid) - t->stuck_cpu_ns < HOG_S * NS_PER_S)
+		usleep(1000);
 }
 
 /* We have stopped it. 0: it may go on, as if we had not. */

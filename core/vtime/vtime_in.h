@@ -203,6 +203,7 @@ struct thread {
 	unsigned spins;       /* how often it was found to, since its last call */
 	struct spin_watch *watch; /* owned; NULL: no breakpoint is set */
 	int patience;         /* KERNEL: how many ms more it is waited for */
+	int64_t stuck_cpu_ns; /* KERNEL: its CPU time when it blocked */
 	bool traps_tsc;
 	unsigned idle;        /* looks in vain without waiting, one after the other */
 	unsigned free_calls;  /* that took no time, likewise */
@@ -352,6 +353,8 @@ static inline bool may_poll_memory(const struct vtime *v)
 int thread_await(struct vtime *, struct thread *);
 /* The same for a call of ours, which can only be stuck. */
 int thread_await_call(struct vtime *, struct thread *);
+/* If a thread in state KERNEL has woken up, waits until it stops, blocks again or has computed for a while. */
+void thread_await_woken(const struct thread *);
 /* Leads a thread on that stands still. True: it spins, and stands where the seed says. `other_stop`: what has stopped
  * it on the way, as waitpid gives it; or 0. */
 bool spin_find(const struct vtime *, struct thread *, bool long_laps, int *other_stop);

@@ -50,7 +50,9 @@ class RuntimeStart(Warp):
         self.warp("--", "./runtime_start", "fifo")
 
     def test_a_fifo_that_opens_is_not(self):
-        self.assertIn("blocked in open", self.run_dlab("warp", "--", "./runtime_start", "used-fifo"))
+        output = self.run_dlab("warp", "--", "./runtime_start", "used-fifo")
+        self.assertIn("blocked in open, which virtual time does not support", output.unwrapped)
+        self.assertNotIn("is blocked in", output.unwrapped)
 
     def test_a_slow_start_is_reported_before_the_result(self):
         self.assertRegex(self.grade("1000000"), r"(?s)warning.*--fabric proc.* one .*1 of 1 tests passed")

@@ -26,7 +26,10 @@ static void calibrate(long long least_ns)
 
 static void *await_debugger(void *fifo)
 {
-	close(open(fifo, O_RDONLY));
+	int fd = open(fifo, O_RDONLY);
+	for (volatile int i = 0; i < 20000000; i++) /* delays the next system call, as a busy machine would */
+		continue;
+	close(fd);
 	usleep(1);
 	return NULL;
 }
