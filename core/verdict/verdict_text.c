@@ -435,6 +435,14 @@ static int extend_failing_prints(struct page *p, int rows_max, int rows)
 	return rows;
 }
 
+/* Prose that was cut to make room for events gets back the rows that they left. */
+static void extend_prose(struct page *p, int rows)
+{
+	for (struct block *k = p->block; k < p->block + p->n; k++)
+		for (; rows > 0 && is_fixed(k) && k->rows < print_block(NULL, p, k, k->rows_max); rows--)
+			k->rows++;
+}
+
 /* More of what the learner printed is worth more than mere context, which does not get the `spare` rows.
  * Only the wrong and the decisive steps, and warnings, can have all of those. */
 static void fit(struct page *p, int rows, int spare)
@@ -444,7 +452,7 @@ static void fit(struct page *p, int rows, int spare)
 	rows = fit_priorities(p, PRIORITY_WARNING, PRIORITY_WARNING, rows);
 	rows = extend_failing_prints(p, STDERR_ROWS, rows);
 	rows = fit_priorities(p, PRIORITY_WARNING - 1, PRIORITY_CONTEXT, rows - spare) + spare;
-	extend_failing_prints(p, ALL, rows);
+	extend_prose(p, extend_failing_prints(p, ALL, rows));
 }
 
 static bool shows_event(const struct page *p, const json_t *seq)
