@@ -29,6 +29,15 @@ double course_hidden_points(const struct course *c)
 	return sum;
 }
 
+double course_total_points(const struct course *c)
+{
+	double sum = course_points(c);
+	for (const struct assignment *a = c->assignments; a < c->assignments + c->n; a++)
+		for (size_t i = 0; i < a->manual_n; i++)
+			sum += a->manual[i].points;
+	return sum;
+}
+
 const char *assignment_title(const struct assignment *a)
 {
 	return a->title ? a->title : a->lab->title;

@@ -12,6 +12,8 @@ struct points_text {
 struct points_text points_text(double);
 double course_points(const struct course *);
 double course_hidden_points(const struct course *);
+/* Includes the points that are graded manually, as the gradebook's total does. */
+double course_total_points(const struct course *);
 
 /* The assignment's own title, or its lab's. */
 const char *assignment_title(const struct assignment *);

@@ -93,6 +93,10 @@ class Instructor(CourseTest):
         self.write({"course.txt": page[page.index("    course: 1"):page.index("Each line is")]})
         self.assertIn("3 assignments, 150 points", self.says("course check course"))
 
+    def test_the_total_includes_manual_points(self):
+        self.write({"course.txt": "course: 1\ntitle: Short\nassignment: echo\npoints: 10\nmanual: interview 5\n"})
+        self.assertIn("1 assignment, 15 points", self.says("course check course"))
+
     def test_check_warns(self):
         self.write({"lessons/paxos.md": "", "lessons/echo.md": "# Echo\n![x](figures/gone.svg)\n"})
         text = self.says("course check", cwd=self.course)

@@ -226,7 +226,7 @@ static void build_course_roadmap(struct site *s, const struct course *c)
 		"<h2 id=\"roadmap\">Assignments</h2>\n<ul class=\"cards\">\n");
 	for (size_t i = 0; i < c->n; i++)
 		add_assignment_item(s, &b, &c->assignments[i]);
-	buf_printf(&b, "</ul>\n<p>%s points in all.\n", points_text(course_points(c)).s);
+	buf_printf(&b, "</ul>\n<p>%s points in all.\n", points_text(course_total_points(c)).s);
 	course_print_late(&b, c, "<br>");
 	buf_str(&b, "</p>\n");
 	add_front_demo(s, &b);

@@ -48,7 +48,7 @@ int course_review_contents(struct buf *b, const struct course *c, struct err *e)
 	arena_init(&arena);
 	int rc = course_copy_files(c, COURSE_FOR_STUDENTS, &arena, &files, e);
 	buf_printf(b, "Students see %s: %zu assignment%s, %s points.\n", c->title, c->n, c->n == 1 ? "" : "s",
-		points_text(course_points(c)).s);
+		points_text(course_total_points(c)).s);
 	for (size_t i = 0; i < c->n; i++)
 		add_assignment(b, &c->assignments[i]);
 	course_print_late(b, c, "  ");
