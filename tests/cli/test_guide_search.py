@@ -125,6 +125,7 @@ class Installed(SearchCase):
         for lab in subjects if SOAK else ("lock", "cap"):
             for name in set(re.split(", | / ", subjects[lab])):
                 self.assertIn(f"guide {lab}", self.found(name)[:3], name)
+        self.assertEqual(self.dlab("guide --search 分布式锁").count("dlab guide lock"), 1)
 
     def test_a_beginners_question_finds_its_page(self):
         self.env = {}

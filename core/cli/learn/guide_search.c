@@ -93,12 +93,18 @@ static struct slice take_until_heading(const struct searched_page *p, struct sli
 	return body;
 }
 
+/* The glossary's entry for a lab's subject begins with its command. Returns NULL for any other section. */
+static char *take_own_command(const struct searched_page *p, struct slice *body)
+{
+	if (!p->has_entries || !slice_starts_with(*body, "**: `dlab guide "))
+		return NULL;
+	const char *command = body->s + strlen("**: `"), *end = command + strcspn(command, "`\n");
+	*body = (struct slice){ end, body->n - (size_t)(end - body->s) };
+	return xasprintf("%.*s", (int)(end - command), command);
+}
+
 static char *command_that_shows(const struct searched_page *p, struct slice chapter, struct slice body)
 {
-	if (p->has_entries && slice_starts_with(body, "**: `dlab guide ")) { /* the subject of a lab */
-		const char *command = body.s + strlen("**: `");
-		return xasprintf("%.*s", (int)strcspn(command, "`\n"), command);
-	}
 	const char *part = "";
 	for (const struct part *at = NULL; p->lab && (at = catalogue_next_part(p->lab, at));)
 		if (slice_is(guide_part_named(chapter), at->id))
@@ -122,7 +128,9 @@ static bool index_page(struct section_index *x, struct searched_page *p)
 			heading = (struct slice){ heading.s + 2, heading.n - 2 };
 		bool is_nested = chapter.n && slice_starts_with(heading, "###");
 		char *parents = is_nested ? xasprintf("%s > %.*s", p->name, SLICE_ARG(chapter)) : xstrdup(p->name);
-		char *command = command_that_shows(p, chapter, body);
+		char *command = take_own_command(p, &body);
+		if (!command)
+			command = command_that_shows(p, chapter, body);
 		index_section(x, command, parents, heading, body, p->weight);
 		free(command);
 		free(parents);
