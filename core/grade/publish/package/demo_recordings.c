@@ -60,8 +60,11 @@ static int add_recording(struct arena *a, const struct scenario *demo, const cha
 		return -1;
 	const char *installed = arena_printf(a, "%s/recordings/%s.db", home, demo->name);
 	const char *to = path_join(a, folder, path_name(installed));
+	bool can_record = file_is_folder(path_join(a, home, "solutions"));
 	free(home);
-	return file_exists(installed) ? file_copy_new(installed, to, e) : demo_record(demo->name, to, scratch, e);
+	if (file_exists(installed))
+		return file_copy_new(installed, to, e);
+	return can_record ? demo_record(demo->name, to, scratch, e) : 0;
 }
 
 int demo_recordings_make(struct course *c, const char *folder, const char *scratch, struct err *e)
