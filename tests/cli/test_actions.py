@@ -133,6 +133,10 @@ def jump(by, **special):
     return Expect(moved(by), guide=text, lesson=text, **special)
 
 
+def time_passed(trial):
+    return trial.after.time > trial.before.time
+
+
 def view(name):
     return Expect(lambda t: t.after.view == name)
 
@@ -245,7 +249,8 @@ EXPECTATIONS = {
     "lesson": Expect("lamport, part", arg="lamport", stored=Expect("✗ .*workspace"),
                      guide=Expect("✗ .*workspace")),
 
-    "play": Expect(lambda t: t.after.time > t.before.time, live=Expect(lambda t: t.after.time > t.before.time)),
+    "play": Expect(time_passed, stored=Expect(time_passed, Score=Expect(time_passed, first=["k"])),
+                   live=Expect(time_passed)),
     "next": step(1, across=True, demo=NEXT_STEP),
     "previous": step(-1, across=True),
     "down": step(1, demo=Expect(" 2 of 7 ", Logs=Expect(lambda t: moved(1)(t) and t.after.has(" 2 of 7 "),
