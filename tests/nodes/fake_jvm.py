@@ -13,7 +13,7 @@ is_reused = False
 def check_clock():
     """Each incarnation's coarse clock starts from the beginning, even if the last one saw it advance."""
     begin = int(os.environ["DLAB_CLOCK"])
-    # The clock stands still for 0.5 s after its first read. In a new process, Python's own startup makes that read.
+    # The clock is paused for 0.5 s after its first read. In a new process, Python's own startup makes that read.
     with open("/proc/self/stat") as stat:
         born = int(stat.read().split()[21]) / os.sysconf("SC_CLK_TCK")
     first_read = time.clock_gettime(time.CLOCK_BOOTTIME) if is_reused else born
