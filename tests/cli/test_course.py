@@ -96,6 +96,8 @@ class Instructor(CourseTest):
     def test_the_total_includes_manual_points(self):
         self.write({"course.txt": "course: 1\ntitle: Short\nassignment: echo\npoints: 10\nmanual: interview 5\n"})
         self.assertIn("1 assignment, 15 points", self.says("course check course"))
+        self.enrol()
+        self.assertIn("total to 15 points. 0 of 10 points.", self.says("list"))
 
     def test_check_warns(self):
         self.write({"lessons/paxos.md": "", "lessons/echo.md": "# Echo\n![x](figures/gone.svg)\n"})

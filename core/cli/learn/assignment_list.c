@@ -49,6 +49,9 @@ void assignment_list_print(struct buf *b, const struct course *c, struct progres
 	if (course_hidden_points(c) > 0)
 		buf_printf(b, "%s of the points are for hidden tests, which run when your work is graded.\n",
 			points_text(course_hidden_points(c)).s);
+	if (course_total_points(c) > course_points(c))
+		buf_printf(b, "Work that is graded manually brings the course's total to %s points.\n",
+			points_text(course_total_points(c)).s);
 	buf_printf(b, "%s of %s points.", points_text(earned).s, points_text(course_points(c)).s);
 }
 
