@@ -139,6 +139,11 @@ def failures_of(lab, command, test, seeds):
         seed = failed[-1].get("seed", seeds) + 1
 
 
+def is_caught(lab, command, failure):
+    """One seed is not enough, because a threaded node's schedule also depends on its environment."""
+    return any(failure.explains(failed) for failed, _ in failures_of(lab, command, failure.test, SEEDS_FOR_A_BUG))
+
+
 def problem_in(lab, command, test, seeds, known):
     """Returns None if the test fails only as known, and does so unless that is rare."""
     missing = {failure for failure in known if not failure.is_rare}
@@ -147,7 +152,7 @@ def problem_in(lab, command, test, seeds, known):
         if not causes:
             return text
         missing -= causes
-    return "\n".join(failure.absence for failure in missing) or None
+    return "\n".join(failure.absence for failure in missing if not is_caught(lab, command, failure)) or None
 
 
 def check(library, labs, args):
@@ -162,9 +167,8 @@ def check(library, labs, args):
     name, *flags = library.settings[0].split()
     for failure in library.failures:
         if failure.bug and args.selects(failure.test):
-            runs = failures_of(labs[name], [node, *flags, "-bug", failure.bug], failure.test, SEEDS_FOR_A_BUG)
-            is_caught = any(failure.explains(failed) for failed, _ in runs)
-            tally.check(f"{library.adapter} {name}/{failure.where} catches {failure.bug}", is_caught, failure.absence)
+            tally.check(f"{library.adapter} {name}/{failure.where} catches {failure.bug}",
+                        is_caught(labs[name], [node, *flags, "-bug", failure.bug], failure), failure.absence)
 
 
 def main():
