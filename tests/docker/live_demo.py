@@ -59,7 +59,7 @@ def crash(screen, path):
     """Returns the old leader and the new one."""
     enter(screen, "kill leader")
     old = re.search(r"What if: kill (n\d)", screen.wait(r"What if: kill n\d"))[1]
-    see(screen, "crash", f"{old}.{{1,3}}✗ down", r"x0\.2 +playing +BRANCH", f"What if: kill {old}")
+    see(screen, "crash", f"{old}.{{1,3}}✗ down", "5x slower +playing +BRANCH", f"What if: kill {old}")
     assert not container_runs(path)
     leads = r"(n\d).{1,3}★ leader"
     new = re.search(leads, see(screen, "election", leads, "FOLLOWING"))[1]
