@@ -19,7 +19,9 @@ from harness import BUILD, ROOT, SOAK, run, tally
 from netem_vm import Machine, Unavailable
 
 LIMIT_S = 3600 if SOAK else 1800
-CASES = ["*latency_is_one_way", "*loss_is_as_asked", *soak("*doubled", "*overtaken", "*rate*", "*cut*", "*heal*")]
+# Each pattern has one time limit, and a cluster takes over a minute to start and stop in the VM.
+CASES = ["*latency_is_one_way", "*loss_is_as_asked", *soak("*doubled", "*overtaken", "*rate*", "*cut*"),
+         *soak("heal_takes_effect_at_once", "drops_before_a_heal_are_lost", "the_next_cluster_is_healed")]
 LOSSY_LABS = [("broadcast", "loss"), ("chat", "room-loss"), ("exactly-once", "loss"), ("two-phase-commit", "votes-loss"),
               ("raft", "snap-install-lossy")]
 MANUAL = "advertised.py looking_inside"
