@@ -41,7 +41,7 @@ elif sys.argv[1:]:
 PICTURES = [] if sys.argv[1:] else ["a live partition on Docker shows the same picture as on sim"]
 CAPTURE = ["the record of socket traffic is true under loss"] if sys.argv[1:] in ([], ["capture"]) else []
 NAMES = ["netem is used", *CAPTURE, *CASES, *PICTURES, *map(" ".join, LABS), *DEMOS]
-CPUS = 1 if IS_DEMO else 2  # the demo needs no speed, and two emulated processors can lock up on a busy host
+CPUS = 2  # with one, the engine can take longer to start five containers than dlab waits
 SCREENS = "1" if os.environ.get("SCREENS") else ""
 
 PRELUDE = r"""
