@@ -94,7 +94,8 @@ def add_latency(screen, path):
             "SELECT b.ms - a.ms FROM readable a JOIN readable b USING (msg) WHERE a.kind = 'send' AND b.kind = 'recv' "
             "AND a.src LIKE 'n%' AND a.dst LIKE 'n%' AND a.seq > ?", [Cluster(path).commands[-1][0]]))
     print(f"{len(delays)} messages took from {delays[0]:.0f} to {delays[-1]:.0f} ms")
-    assert delays[0] >= LATENCY_MS - 10
+    # If an agent's report of a send comes late, the send counts from then, so a few messages can seem quicker.
+    assert delays[0] >= LATENCY_MS / 2 and delays[len(delays) // 2] >= LATENCY_MS, delays
 
 
 def present(screen, folder):
