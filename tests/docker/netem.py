@@ -19,7 +19,7 @@ from harness import BUILD, ROOT, SOAK, run, tally
 from netem_vm import Machine, Unavailable
 
 LIMIT_S = 3600 if SOAK else 1800
-# Each pattern has one time limit, and a cluster takes over a minute to start and stop in the VM.
+# Each pattern has one time limit, and on a busy host one test can use a third of it.
 CASES = ["*latency_is_one_way", "*loss_is_as_asked", *soak("*doubled", "*overtaken", "*rate*", "*cut*"),
          *soak("heal_takes_effect_at_once", "drops_before_a_heal_are_lost", "the_next_cluster_is_healed")]
 LOSSY_LABS = [("broadcast", "loss"), ("chat", "room-loss"), ("exactly-once", "loss"), ("two-phase-commit", "votes-loss"),
@@ -27,8 +27,7 @@ LOSSY_LABS = [("broadcast", "loss"), ("chat", "room-loss"), ("exactly-once", "lo
 MANUAL = "advertised.py looking_inside"
 LABS = soak(("sockets", "two-in-one"), ("sockets", "half-close"), ("raft", "log-follower"), *LOSSY_LABS)
 DEMOS = soak(MANUAL)
-IS_DEMO = sys.argv[1:] == ["demo"]
-if IS_DEMO:
+if sys.argv[1:] == ["demo"]:
     CASES, LABS, DEMOS = [], [], ["live_demo.py --netem"]
 elif sys.argv[1:] == ["labs"]:
     CASES, LABS, DEMOS = [], LOSSY_LABS, []
@@ -41,7 +40,8 @@ elif sys.argv[1:]:
 PICTURES = [] if sys.argv[1:] else ["a live partition on Docker shows the same picture as on sim"]
 CAPTURE = ["the record of socket traffic is true under loss"] if sys.argv[1:] in ([], ["capture"]) else []
 NAMES = ["netem is used", *CAPTURE, *CASES, *PICTURES, *map(" ".join, LABS), *DEMOS]
-CPUS = 2  # with one, the engine can take longer to start five containers than dlab waits
+# With one, the engine can take longer to start five containers than dlab waits. Two can lock up on a busy host.
+CPUS = 2
 SCREENS = "1" if os.environ.get("SCREENS") else ""
 
 PRELUDE = r"""
