@@ -21,7 +21,8 @@ static int64_t age_ms(struct play *p, const struct event *e)
 static bool awaits_view(struct play *p, int64_t waited_ms, const char *situation)
 {
 	const struct event *new_view = event_after(p, 0, EVENT_SEND, "new_view");
-	bool has_had_time = play_sometimes(p, new_view != NULL, situation) && age_ms(p, new_view) >= VIEW_MS;
+	play_sometimes(p, new_view != NULL, situation);
+	bool has_had_time = new_view && age_ms(p, new_view) >= VIEW_MS;
 	return !has_had_time && waited_ms < PATIENCE_MS;
 }
 

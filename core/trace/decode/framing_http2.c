@@ -180,7 +180,7 @@ static bool is_one_grpc_message(struct unit data)
 static void h2_take_grpc_data(struct reading *r, struct h2_stream *s, struct unit data)
 {
 	size_t at = s->message_left[r->side];
-	while (at + GRPC_PREFIX_BYTES <= data.start.n) {
+	while (at < data.start.n && data.start.n - at >= GRPC_PREFIX_BYTES) {
 		bool is_compressed = data.start.s[at];
 		size_t size = big_endian_at(data.start.s + at + 1, 4);
 		struct slice known = is_compressed ? SLICE("") : payload_skip(data.start, at + GRPC_PREFIX_BYTES);
