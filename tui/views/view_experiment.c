@@ -91,7 +91,7 @@ static void draw_answer(struct dash *d, struct grid *g, struct rect *r)
 	const struct experiment *x = &d->lesson->experiment;
 	const struct experiment_result *result = experiment_result(d);
 	const struct experiment_check *difference = find_difference(x, result);
-	bool is_confirmed = !difference && x->checks_n && result->checks == x->checks_n;
+	bool is_confirmed = x->checks_n && result->checks == x->checks_n && !difference;
 	struct buf text = BUF_EMPTY;
 	if (difference) {
 		print_difference(&text, d, difference);
