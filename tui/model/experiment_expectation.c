@@ -26,12 +26,12 @@ static bool take_prefix(struct slice *text, const char *prefix)
 }
 
 /* "n1 n3 but not n2" */
-static bool has_words(const char *text, struct slice words, bool is_wanted)
+static bool has_words(struct slice text, struct slice words, bool is_wanted)
 {
 	while (words.n) {
 		if (take_prefix(&words, "but not "))
 			is_wanted = false;
-		if (mentions_word(slice_of(text), line_take_word(&words)) != is_wanted)
+		if (mentions_word(text, line_take_word(&words)) != is_wanted)
 			return false;
 	}
 	return true;
@@ -51,14 +51,15 @@ static bool is_growing(const char *numbers)
 
 static bool value_meets(struct slice expected, const struct measured_value *v, const struct measurement *above)
 {
-	if (slice_is(expected, v->text))
+	struct slice text = { v->text, strlen(v->text) };
+	if (slice_eq(expected, text))
 		return true;
 	if (v->is_failure)
-		return slice_is(expected, "an error") && mentions_word(slice_of(v->text), SLICE("error"));
+		return slice_is(expected, "an error") && mentions_word(text, SLICE("error"));
 	if (take_prefix(&expected, "with "))
-		return has_words(v->text, expected, true);
+		return has_words(text, expected, true);
 	if (take_prefix(&expected, "without "))
-		return has_words(v->text, expected, false);
+		return has_words(text, expected, false);
 	if (take_prefix(&expected, "at least "))
 		return strtod(v->text, NULL) >= strtod(expected.s, NULL);
 	if (take_prefix(&expected, "at most "))

@@ -46,9 +46,9 @@ static bool is_open(const struct lesson *l, const struct lesson_check *c)
 {
 	if (c->test->result == RESULT_PASSED)
 		return false;
+	const struct test_mark *marks = c->test->test->marks;
 	if (c->mark < 0 || c->test->test != l->failed)
 		return true;
-	const struct test_mark *marks = c->test->test->marks;
 	for (size_t i = (size_t)c->mark; i < phase_log_marks_done(l->verdict) && marks[i].id; i++)
 		if (marks[i].after || !lesson_needs_repair(l))
 			return false;
