@@ -73,8 +73,10 @@ static void recall_course_and_labs(struct grade_session *s)
 		o->labs_recalled = true;
 	}
 	const char *folder = json_get_string(s->kept, "course", NULL);
-	if (!o->course_folder && folder && !o->scenarios.n && grade_course_may_have(folder, buf_cstr(&o->lab_names)))
+	if (!o->course_folder && folder && !o->scenarios.n && grade_course_may_have(folder, buf_cstr(&o->lab_names))) {
 		o->course_folder = arena_printf(a, "%s", folder);
+		o->course_recalled = true;
+	}
 }
 
 /* Completes the options from those of earlier runs, and updates these. Returns whether there were such runs, with the

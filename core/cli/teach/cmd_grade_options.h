@@ -25,6 +25,7 @@ struct grade_options {
 	bool total;        /* missing work is exported as 0 */
 	bool box_given, seeds_given;
 	bool labs_recalled;     /* --labs was not given, and is that of the last run */
+	bool course_recalled;   /* the same for --course */
 	struct buf read;        /* the options that say what the run reads, for the list of runs */
 	struct grade_amendment amendment;
 	bool list_runs, yes, verbose;

@@ -692,7 +692,7 @@ static int finish(struct grade_session *s, struct err *e)
 static int read_course_settings(struct grade_session *s, struct err *e)
 {
 	struct grade_options *o = &s->o;
-	if (!o->list_runs)
+	if (o->course_recalled && !o->list_runs)
 		printf("Using the course \"%s\" in %s.\n", o->course->title, o->course_folder);
 	if (o->course->audience == COURSE_FOR_STUDENTS)
 		warning_add(s->class.warnings, "%s is the students' copy of the course, without hidden tests and extensions",
