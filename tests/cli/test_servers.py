@@ -236,9 +236,10 @@ class Recordings(LabCase):
 @unittest.skipUnless(shutil.which("etcd") and shutil.which("redis-server"), "needs etcd-server and redis-server")
 class RealServers(LabCase):
     def test_a_storm_shrinks(self):
+        """The search has no budget, so that its result does not depend on the machine's speed."""
         for lab, test in ("etcd-server", "stale-reads"), ("redis-sentinel", "storm"):
             self.dlab("test", lab, "-t", test, "-j", "1", "--no-shrink", status=1)
-            output = self.dlab("shrink", f"{lab}/{test}", "--budget", "200")
+            output = self.dlab("shrink", f"{lab}/{test}", "--budget", "0")
             self.assertLessEqual(int(re.search(r"(\d+) of \d+ operations and faults", output)[1]), 10)
 
     def test_the_example_of_the_manual(self):
