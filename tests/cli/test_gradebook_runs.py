@@ -181,6 +181,11 @@ class Assistants(TermTest):
         self.put({"course/grade.json": '{"late": {"days": {"a": 1}}}'})
         self.assertIn("which assignment is the changed grade.json for?", self.dlab(status=2))
 
+    def test_the_course_is_named_when_it_was_not_typed(self):
+        self.put({**course(), "class/a": BROKEN})
+        self.assertNotIn("Using the course", self.dlab("class", *ONE))
+        self.assertRegex(self.dlab("class", "--labs", "one"), r'Using the course ".+" in \S*course\.\n')
+
     def test_storms_are_kept_for_each_assignment(self):
         text = course()["course/course.txt"].replace("parts: one", "parts: odd")
         self.put({"course/course.txt": text, "class/a": BROKEN})
