@@ -1,6 +1,7 @@
 """Marks and times as people type them, and what the gradebook gives out for each assignment."""
 import html
 import re
+import subprocess
 
 from harness import main
 from term_fixtures import GOOD, UNREADABLE, TermTest, course, export
@@ -32,6 +33,15 @@ class Marks(TermTest):
         self.assertIn("Held back: Pupil B (report).", said)
         self.assertIn('ignored the columns "Name", "Section", "Total"', said)
         self.assertEqual(self.term("one"), {"a": "16.46", "b": "9"})
+
+    def test_the_students_copy_leaves_marks_out_until_the_course_is_back(self):
+        self.adjust("Email,Report\na@example.org,4\nb@example.org,2\n")
+        subprocess.run([self.program, "new", "work", "--course", "course"], cwd=self.folder, env=self.env, check=True,
+                       capture_output=True)
+        said = self.dlab("--course", "work/.course/1", "--labs", "one", status=3)
+        self.assertRegex(said, "one: the students' copy of the course leaves out .* manual points")
+        self.dlab("class", "--course", "course", "--labs", "one")
+        self.assertEqual(self.term("one"), {"a": "14", "b": "10"})
 
     def test_a_score_column_sets_the_score(self):
         self.adjust("Email,Score,Comment\na@example.org,7.5,oral exam\nb@example.org,3,\n", labs="two")

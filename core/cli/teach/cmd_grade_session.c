@@ -695,8 +695,8 @@ static int read_course_settings(struct grade_session *s, struct err *e)
 	if (o->course_recalled && !o->list_runs)
 		printf("Using the course \"%s\" in %s.\n", o->course->title, o->course_folder);
 	if (o->course->audience == COURSE_FOR_STUDENTS)
-		warning_add(s->class.warnings, "%s is the students' copy of the course, without hidden tests and extensions",
-			o->course_folder);
+		warning_add(s->class.warnings, "%s is the students' copy of the course, which leaves out hidden tests, "
+			"extensions, the rubric and manual points", o->course_folder);
 	if (!o->rubric && file_exists(RUBRIC) && !path_same_file(".", o->course->folder))
 		warning_add(s->class.warnings,
 			"ignored ./" RUBRIC "; a course's rubric is in its folder, or given with --rubric");

@@ -293,7 +293,7 @@ static bool merge_conflict(const struct score_case *c, struct doubt *d)
 
 static bool students_copy(const struct score_case *c, struct doubt *d)
 {
-	d->problem = "the students' copy of the course lacks hidden tests and extensions";
+	d->problem = "the students' copy of the course leaves out hidden tests, extensions, the rubric and manual points";
 	return c->term->course && c->term->course->audience == COURSE_FOR_STUDENTS;
 }
 
@@ -452,7 +452,7 @@ const struct score_rule score_rules[] = {
 	{ excused_in_canvas, RULE_RECIPIENT, { .is_expected = true } },
 	{ lowered_in_canvas, RULE_RECIPIENT, { .is_expected = true, .keeps_score = true } },
 	{ merge_conflict, RULE_SCORE, { .repair = "Settle each conflict before the next run, which exports them." } },
-	{ students_copy, RULE_WORK, { "Grade with your own course folder, and a new --out.", .confirm = KEEP,
+	{ students_copy, RULE_WORK, { "Grade the download again, with your own folder as --course.", .confirm = KEEP,
 	  .code = "students-copy" } },
 	{ ambiguous_group, RULE_WORK, { .repair = "Rename one of the groups, undo this run, and download again." } },
 	{ unknown_group, RULE_SCORE, { "Give the roster a Group column, spelled as in the download's file names",
