@@ -99,6 +99,12 @@ class Instructor(CourseTest):
         self.enrol()
         self.assertIn("total to 15 points. 0 of 10 points.", self.says("list"))
 
+    def test_the_instructor_learns_that_workspaces_ignore_the_rubric(self):
+        self.write({"course.txt": "course: 1\nassignment: echo\nparts: one\n"})
+        self.assertNotIn("grade.json", self.says("course check course"))
+        self.write({"grade.json": '{"tests": {"echo/one": 5}}'})
+        self.assertIn("grade.json, so their workspaces show points without", self.says("course check course"))
+
     def test_check_warns(self):
         self.write({"lessons/paxos.md": "", "lessons/echo.md": "# Echo\n![x](figures/gone.svg)\n"})
         text = self.says("course check", cwd=self.course)
@@ -175,8 +181,9 @@ class Instructor(CourseTest):
         self.dlab("course package course")
         for name in ("students/edited.yml", "students/mine.yml", "gradescope/notes.txt"):
             (out / name).write_text("mine")
-        self.write({"course.txt": "course: 1\nassignment: echo\n"})
+        self.write({"course.txt": "course: 1\nassignment: echo\n", "grade.json": '{"safety_cap": 50}'})
         text = self.says("course package course")
+        self.assertIn("show points without the rubric", text)
         self.assertEqual({p.name for p in out.glob("*/*")},
                          {"dlab-course.tar.gz", "echo.yml", "echo.zip", "edited.yml", "mine.yml", "notes.txt",
                           "autograder.py"})
