@@ -39,7 +39,8 @@ IMAGE = "dlab-agent:" + re.search(r"^VERSION := (\S+)", (ROOT / "Makefile").read
 CLUSTERS, FAULTS, PINGS = 5, 20, 2000
 MAPREDUCE = TOOLS / "node_mapreduce"
 PAGES, SOME_PAGES = 2500, 250  # of 8,000 bytes: 20 MB, 2 MB
-SHARD_NODES = 5, 16, 64  # the tests' fault schedules name n5
+# The tests' fault schedules name n5. In a much larger cluster, the last two members' keys do not fit in a message.
+SHARD_NODES = 5, 16, 32
 CLASS = 60
 TINY = bool(os.environ.get("BENCH_TINY"))
 TIMES, RAFT_TESTS = 3, []
