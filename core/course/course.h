@@ -10,6 +10,7 @@
 #include "scenario.h"
 
 #define COURSE_FILE "course.txt"
+#define RUBRIC_FILE "grade.json"
 /* In dlab_home(), a students' package installs the students' copy (course_copy.h) under this name. */
 #define COURSE_INSTALLED "course"
 

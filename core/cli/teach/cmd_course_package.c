@@ -153,7 +153,7 @@ static int check_course(struct packaging *p, const char *rubric, struct err *e)
 	if (rc == 0 && rubric)
 		printf("Using the rubric %s.\n", rubric);
 	if (rc == 0 && (json_get(p->rubric, "tests") || json_get(p->rubric, "safety_cap")))
-		printf("Students' workspaces show points without the rubric, so tell students about its weights and caps.\n");
+		printf("Workspaces show points without the rubric, so tell your students about it.\n");
 	return rc;
 }
 

@@ -67,7 +67,7 @@ static bool is_course_test(const void *course, const char *name)
 
 json_t *grade_course_rubric(struct course *c, const char **path, struct err *e)
 {
-	const char *own = path_join(&c->arena, c->folder, "grade.json");
+	const char *own = path_join(&c->arena, c->folder, RUBRIC_FILE);
 	if (!*path && file_exists(own))
 		*path = own;
 	json_t *rubric = *path ? rubric_read(*path, is_course_test, c, e) : json_object();

@@ -53,8 +53,6 @@
 #include "workspace.h"
 #include "wrong_download.h"
 
-#define RUBRIC "grade.json"
-
 /* --- the seed: drawn once and stored, so that later runs give the same grades --- */
 
 /* A lab that came from a merged folder keeps that folder's seeds. */
@@ -697,9 +695,9 @@ static int read_course_settings(struct grade_session *s, struct err *e)
 	if (o->course->audience == COURSE_FOR_STUDENTS)
 		warning_add(s->class.warnings, "%s is the students' copy of the course, which leaves out hidden tests, "
 			"extensions, the rubric and manual points", o->course_folder);
-	if (!o->rubric && file_exists(RUBRIC) && !path_same_file(".", o->course->folder))
+	if (!o->rubric && file_exists(RUBRIC_FILE) && !path_same_file(".", o->course->folder))
 		warning_add(s->class.warnings,
-			"ignored ./" RUBRIC "; a course's rubric is in its folder, or given with --rubric");
+			"ignored ./" RUBRIC_FILE "; a course's rubric is in its folder, or given with --rubric");
 	if (!(s->in.rubric = grade_course_rubric(o->course, &o->rubric, e)))
 		return -1;
 	json_t *trial = json_deep_copy(s->in.rubric);
@@ -735,10 +733,11 @@ int grade_read_rubric(struct grade_session *s, struct err *e)
 	bool students_own = false;
 	for (size_t i = 0; i < s->class.n; i++)
 		students_own |= path_same_file(s->class.one[i].work.from.path[0], ".");
-	if (!s->o.rubric && file_exists(RUBRIC) && students_own)
-		warning_add(s->class.warnings, "ignored " RUBRIC ", which is part of the submission; to use it, pass --rubric");
-	else if (!s->o.rubric && file_exists(RUBRIC))
-		s->o.rubric = RUBRIC;
+	if (!s->o.rubric && file_exists(RUBRIC_FILE) && students_own)
+		warning_add(s->class.warnings,
+			"ignored " RUBRIC_FILE ", which is part of the submission; to use it, pass --rubric");
+	else if (!s->o.rubric && file_exists(RUBRIC_FILE))
+		s->o.rubric = RUBRIC_FILE;
 	if (!s->o.rubric)
 		return 0;
 	s->rubric = rubric_read(s->o.rubric, is_scenario_test, &s->o.scenarios, e);

@@ -31,9 +31,9 @@ static void add_assignment(struct buf *b, const struct assignment *a)
 static void add_withheld(struct buf *b, const struct course *c)
 {
 	buf_str(b, "\nStudents do not get:\n  the comments in " COURSE_FILE ", and files that are not listed above\n");
-	char *rubric = xasprintf("%s/grade.json", c->folder);
+	char *rubric = xasprintf("%s/" RUBRIC_FILE, c->folder);
 	if (file_exists(rubric))
-		buf_str(b, "  grade.json, so their workspaces show points without its weights and caps\n");
+		buf_str(b, "  " RUBRIC_FILE ", so their workspaces show points without the rubric\n");
 	free(rubric);
 	for (const struct assignment *a = c->assignments; a < c->assignments + c->n; a++) {
 		for (const struct course_test *t = a->tests; t < a->tests + a->tests_n; t++)
