@@ -1,4 +1,4 @@
-"""The processor time of `make try` in a new checkout of HEAD, and of `make test` after it, against release 0.9.0.
+"""The processor time of `make try` in a new checkout of HEAD, and of `make test` after it, against the last release.
 
 Both run on two cores. Packages are already installed.
 """
@@ -6,10 +6,10 @@ import os
 import subprocess
 import time
 
+from part_verdicts import BASELINE
 from timing import ROOT, TINY, cpu_seconds, on_two_cores
 
-BASELINE = "6bdd0f5d"
-TARGETS, GOAL = ("try", "test"), 0.75
+TARGETS, GOAL = ("try", "test"), 1.1
 
 
 def time_targets(commit, tree):

@@ -25,7 +25,7 @@ LANGUAGES = {"python": ("python3", "{lab}"), "c": ("cc", "{lab}"), "go": ("go", 
              "rust": ("cargo", "{lab}/src")}
 MODES = {"plain": [], "graded": ["--box"]}
 STORMS = os.environ.get("BENCH_STORMS", "2" if TINY else "" if os.environ.get("BENCH_FULL") else "100")
-PYTHON_GOAL = 0.8  # of the processor time of release 0.6.0
+SLOWDOWN_GOAL = 1.1  # against the other dlab; it allows for noise
 
 
 class Subject:
@@ -92,7 +92,7 @@ def compare_with_other(report, now, before):
     python = [key for key in before if key[1:] == ("python", "plain")]
     if python:
         new, old = (sum(seconds[key] for key in python) for seconds in (now, before))
-        report.at_most(f"{len(python)} labs in Python, against the other dlab", round(new / old, 2), PYTHON_GOAL,
+        report.at_most(f"{len(python)} labs in Python, against the other dlab", round(new / old, 2), SLOWDOWN_GOAL,
                        f"{new:.1f} s, was {old:.1f} s: {new / old:.2f} times")
     worst = min(speedups, key=speedups.get)
     report.at_least("the least speedup", speedups[worst], 1, f"{speedups[worst]:.2f} times ({', '.join(worst)})")

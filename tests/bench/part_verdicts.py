@@ -14,7 +14,7 @@ from timing import DLAB, ROOT, TINY, c_node, chosen_labs, cpu_seconds, on_two_co
 sys.path.insert(0, str(ROOT / "tests/labs"))
 import recorded_seeds
 
-BASELINE = "6bdd0f5d"
+BASELINE = "6fd991bf"
 MEDIAN_GOAL, SLOWEST_GOAL, STEP_GOAL, FULL_PASS_GOAL = 1, 1.05, 1.05, 1.05
 # They fail only after tens of thousands of requests, so no sample may miss them.
 SLOWEST = [Path(f"tests/wrong/unique-ids/{name}.py")
@@ -23,18 +23,18 @@ SLICES, STEPS = (2, 50) if TINY else (20, 15000)
 ROUNDS = 1 if TINY else 3
 
 
-def has_baseline(commit=BASELINE):
-    return TINY or not subprocess.run(["git", "cat-file", "-e", commit], cwd=ROOT, capture_output=True).returncode
+def has_baseline():
+    return TINY or not subprocess.run(["git", "cat-file", "-e", BASELINE], cwd=ROOT, capture_output=True).returncode
 
 
-def baseline_tree(folder, commit=BASELINE):
+def baseline_tree(folder):
     if TINY:
         return ROOT
     if "BENCH_BASELINE" in os.environ:
         return Path(os.environ["BENCH_BASELINE"])
-    tree = folder / commit
+    tree = folder / BASELINE
     tree.mkdir()
-    archive = subprocess.check_output(["git", "archive", commit], cwd=ROOT)
+    archive = subprocess.check_output(["git", "archive", BASELINE], cwd=ROOT)
     subprocess.run(["tar", "-x", "-C", tree], input=archive, check=True)
     subprocess.run(["make", "-j2", "BUILD=build"], cwd=tree, check=True, stdout=subprocess.DEVNULL)
     return tree
