@@ -13,14 +13,14 @@ import time
 
 
 class Job:
-    def __init__(self, words, minutes=10, **more):
+    def __init__(self, words, minutes=10, end=subprocess.Popen.kill, **more):
         began = time.monotonic()
         self.cpu = 0
         with tempfile.TemporaryFile() as out:
             try:
                 process = subprocess.Popen([str(word) for word in words], stdin=subprocess.DEVNULL, stdout=out,
                                            stderr=subprocess.STDOUT, **more)
-                self.status = self.wait(process, minutes * 60)
+                self.status = self.wait(process, minutes * 60, end)
             except OSError as error:
                 self.status = 127  # as a shell says it
                 out.write(f"{error}\n".encode())
@@ -30,8 +30,8 @@ class Job:
         if self.wall >= minutes * 60:
             self.text += f"\nended after {minutes} minutes"
 
-    def wait(self, process, limit_s):
-        limit = threading.Timer(limit_s, process.kill)
+    def wait(self, process, limit_s, end):
+        limit = threading.Timer(limit_s, end, [process])
         limit.start()
         _, status, used = os.wait4(process.pid, 0)
         limit.cancel()

@@ -1,15 +1,13 @@
 #!/usr/bin/env python3
-"""Runs the suites of a tier (tiers.py) and adds up what they count.
-
-usage: suites.py [quick|all|soak] [--list] [--share K/N] [--only NAME...]
+"""Runs the suites of a tier (tiers.py) in one pool, and adds up what they count.
 
 A suite is a command whose output ends with a line `N passed, N failed` (`, N skipped` may follow), or a cmocka program.
-A failing suite prints the end of its output, without its passes. A passing one prints what it skipped and its `time` lines.
-The last line here has the same form. Without a tier, it runs quick and all. soak skips the suites that have already passed
-on the same sources.
+A failing suite prints the end of its output, without its passes. A passing one prints what it skipped and its `time`
+lines. The last line here has the same form.
 """
 import argparse
 import concurrent.futures
+import contextlib
 import os
 import re
 import subprocess
@@ -17,16 +15,29 @@ import sys
 import tempfile
 import textwrap
 import threading
+from typing import NamedTuple
 
+import times
 from job import Job, drop_user_settings, prefer_plain_python
-from soak_progress import Progress
-from tiers import BUILD, ROOT, TIERS, choose, take_share
+from tiers import ALONE, COMPUTES, DOCKER, ROOT, TESTS, TIERS, WAITS, choose
 
+# How many suites of a lane run at once. One more than the cores, because most suites also wait a little. The suites
+# that use Docker each start and stop the engine, and count its containers.
+LANES = {COMPUTES: len(os.sched_getaffinity(0)) + 1, WAITS: 2, DOCKER: 1}
+TARGETS = {"quick": "test", "commit": "test-all", "release": "release-check", "sweep": "sweep"}
+SLOWEST = 10
+LONG_FORM_FACTOR = 6  # of a suite's time limit, with DLAB_SOAK=1
 PRINTING = threading.Lock()
 NOTES = re.compile(r"^.*\bskipped\b:? .*$|^\[  SKIPPED \] \D.*$|^ *time .*$", re.M)
 NOTES_MAX = 60
 PLAIN = re.compile(r"^(\d+) passed, (\d+) failed(?:, (\d+) skipped)?$", re.M)
 CMOCKA = re.compile(r"^\[  (PASSED|FAILED|SKIPPED) +\] (\d+) test\(s\)", re.M)
+
+
+class Result(NamedTuple):
+    counts: tuple  # passed, failed, skipped
+    failures: list
+    time: times.Time
 
 
 def counts(text, status):
@@ -44,16 +55,18 @@ def counts(text, status):
     return passed, max(failed, int(status != 0 or passed + skipped == 0)), skipped
 
 
-def run(suite, progress):
+def run(suite):
+    """A suite that computes gives way to those in real time."""
+    priority = ["nice", "-n", "5"] if suite.lane == COMPUTES else []
+    minutes = suite.minutes * (LONG_FORM_FACTOR if os.environ.get("DLAB_SOAK") else 1)
     with tempfile.TemporaryDirectory(prefix="dlab-suite-") as folder:
-        job = Job([*suite.command, *suite.labs], suite.minutes, cwd=folder,
-                  env={**os.environ, "ROOT": str(ROOT), **suite.env})
+        job = Job([*priority, "python3", "-S", TESTS / "reaper.py", *suite.command, *suite.labs], minutes,
+                  end=subprocess.Popen.terminate, cwd=folder, env={**os.environ, "ROOT": str(ROOT), **suite.env})
     result = counts(job.text, job.status)
     with PRINTING:
         tell(suite, result, job)
-    if progress and not (result[1] or result[2] or suite.endless):  # what was skipped may be able to run next time
-        progress.save(suite.name, result[0])
-    return result, [f"{suite.name}: {line.strip()}" for line in failures(job.text)] if result[1] else []
+    lines = [f"{suite.name}: {line.strip()}" for line in failures(job.text)] if result[1] else []
+    return Result(result, lines, times.Time(job.cpu, job.wall))
 
 
 def failures(text):
@@ -64,11 +77,11 @@ def failures(text):
 def tell(suite, result, job):
     mark = "FAILED" if result[1] else "ok    "
     skipped = f", {result[2]} skipped" if result[2] else ""
-    print(f"  {mark} {suite.name:<34} {result[0]:>5} passed{skipped}  {job.wall:6.1f} s, processor {job.cpu:.1f} s", flush=True)
+    print(f"  {mark} {suite.name:<42} {result[0]:>5} passed{skipped}  {job.wall:6.1f} s, CPU {job.cpu:.1f} s", flush=True)
     if result[1]:
         text = re.sub(r"^  ok .*\n", "", job.text, flags=re.M)  # or the passes push a failure out of the excerpt
         print(textwrap.indent(text[-20000:], "    "), flush=True)  # who adds up our last lines must not meet its own
-        print(f"    its status: {job.status}", flush=True)  # below 0: a signal, which leaves no other trace
+        print(f"    its status: {job.status}", flush=True)  # above 128: a signal, which leaves no other trace
         if job.status == 0:
             print("    A suite must count at least one check, and end with `N passed, 0 failed`.", flush=True)
     else:
@@ -79,63 +92,78 @@ def tell(suite, result, job):
             print(f"           {line}", flush=True)
 
 
-def run_all(suites, progress=None):
-    """The result and the failing lines of each suite."""
-    earlier = dict(progress.done) if progress else {}
-    results = [((earlier[suite.name], 0, 0), []) for suite in suites if suite.name in earlier]
-    if results:
-        print(f"  {len(results)} of {len(suites)} suites have already passed on these sources. "
-              f"To repeat them, delete {progress.file}.", flush=True)
-    left = [suite for suite in suites if suite.name not in earlier]
-    targets = sorted({target for suite in left for target in suite.needs})
+def run_all(suites):
+    """The result of each suite, by its name."""
+    targets = sorted({target for suite in suites for target in suite.needs})
     if targets and subprocess.run(["make", "--no-print-directory", "-C", ROOT, *targets], close_fds=False).returncode:
-        return [((0, 1, 0), [f"FAILED make {' '.join(targets)}"])]
-    pool = concurrent.futures.ThreadPoolExecutor(os.cpu_count() + 1)  # many suites spend time waiting
+        return {"make": Result((0, 1, 0), [f"FAILED make {' '.join(targets)}"], times.Time(0, 0))}
+    with contextlib.ExitStack() as stack:
+        pools = {lane: concurrent.futures.ThreadPoolExecutor(size) for lane, size in LANES.items()}
+        for pool in pools.values():
+            stack.callback(pool.shutdown, cancel_futures=True)
+        started = {suite.name: pools[suite.lane].submit(run, suite)
+                   for suite in times.longest_first(suites) if suite.lane != ALONE}
+        results = {name: future.result() for name, future in started.items()}
+    return {**results, **{suite.name: run(suite) for suite in suites if suite.lane == ALONE}}
+
+
+def print_times(measured, limit=None):
+    """In seconds, from the costliest suite down."""
+    print(f"  {'CPU':>7} {'wall':>7}")
+    for name in sorted(measured, key=measured.get, reverse=True)[:limit]:
+        print(f"  {measured[name].cpu:7.1f} {measured[name].wall:7.1f}  {name}")
+    total = times.total(measured.values())
+    print(f"  {total.cpu:7.1f} {total.wall:7.1f}  seconds for all {len(measured)} suites")
+
+
+def list_suites(suites):
+    recorded = times.read()
+    for name in (suite.name for suite in suites if suite.name not in recorded):
+        print(f"  {'':15}  {name}")
+    if known := {suite.name: recorded[suite.name] for suite in suites if suite.name in recorded}:
+        print_times(known)
+
+
+def report(results):
+    """Returns the exit status."""
+    if len(results) > SLOWEST:
+        print_times({name: result.time for name, result in results.items()}, SLOWEST)
+    for result in results.values():
+        for line in result.failures:
+            print(f"  {line}")
+    passed, failed, skipped = (sum(result.counts[column] for result in results.values()) for column in range(3))
+    print(f"{passed} passed, {failed} failed" + (f", {skipped} skipped" if skipped else ""))
+    return 1 if failed or not passed else 0
+
+
+def read_options():
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("tier", nargs="?", choices=TIERS, help="default: quick and commit")
+    parser.add_argument("--only", nargs="*", default=[], metavar="NAME", help="labs, or parts of the names of suites")
+    parser.add_argument("--list", action="store_true", help="print the suites, with their recorded times")
+    parser.add_argument("--record", action="store_true", help="write the times of those that pass to times.tsv")
+    options = parser.parse_args()
+    tiers = [options.tier] if options.tier else ["quick", "commit"]
     try:
-        results += pool.map(lambda suite: run(suite, progress), [suite for suite in left if not suite.alone])
-    finally:
-        pool.shutdown(cancel_futures=True)
-    return results + [run(suite, progress) for suite in left if suite.alone]
-
-
-def share(text):
-    match = re.fullmatch(r"(\d+)/(\d+)", text)
-    if not match or not 1 <= int(match[1]) <= int(match[2]):
-        raise argparse.ArgumentTypeError(f"{text} is not K/N, with K from 1 to N")
-    return int(match[1]), int(match[2])
+        return options, choose([suite for tier in tiers for suite in TIERS[tier]()], options.only)
+    except LookupError as name:
+        others = [tier for tier in TIERS if any(name.args[0] in suite.name for suite in TIERS[tier]())]
+        where = f"`make {TARGETS[others[0]]}` has one" if others else "--list prints their names"
+        parser.error(f"no lab or suite here is called {name}; {where}")
 
 
 def main():
-    parser = argparse.ArgumentParser()
-    parser.add_argument("tier", nargs="?", choices=TIERS)
-    parser.add_argument("--only", nargs="*", default=[], metavar="NAME", help="labs, or parts of the names of suites")
-    parser.add_argument("--list", action="store_true", help="print the names of the suites")
-    parser.add_argument("--share", type=share, metavar="K/N", help="only the Kth of N shares")
-    options = parser.parse_args()
-    try:
-        chosen = choose([suite for tier in ([options.tier] if options.tier else ["quick", "all"]) for suite in TIERS[tier]()],
-                        options.only)
-    except LookupError as name:
-        parser.error(f"no suite of this tier is called {name}; --list prints their names")
-    if options.share:
-        chosen = take_share(chosen, *options.share)
-        print("The labs of this share:", *sorted({lab for suite in chosen for lab in suite.labs}), flush=True)
+    options, chosen = read_options()
     if options.list:
-        print(*(suite.name for suite in chosen), sep="\n")
+        list_suites(chosen)
         return 0
     prefer_plain_python()
     drop_user_settings()
-    progress = None
-    if options.tier == "soak":
-        os.environ["DLAB_SOAK"] = "1"
-        progress = Progress(BUILD / "soak-suites.json", ROOT)
-    results = run_all(chosen, progress)
-    totals = [sum(column) for column in zip(*(result for result, _ in results))] or [0, 0, 0]
-    for _, lines in results:
-        for line in lines:
-            print(f"  {line}", flush=True)
-    print(f"{totals[0]} passed, {totals[1]} failed" + (f", {totals[2]} skipped" if totals[2] else ""))
-    return 1 if totals[1] or not totals[0] else 0
+    results = run_all(chosen)
+    if options.record:
+        whole = {suite.name for tier in TIERS.values() for suite in tier() if suite in chosen}
+        times.record({name: result.time for name, result in results.items() if name in whole and not result.failures})
+    return report(results)
 
 
 if __name__ == "__main__":

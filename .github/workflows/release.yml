@@ -13,6 +13,7 @@ env:
 jobs:
   test:
     uses: ./.github/workflows/test.yml
+    with: {release: true}
     permissions: {contents: read}
 
   draft:

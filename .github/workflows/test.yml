@@ -1,11 +1,13 @@
-# Runs all shares of the second tier (tests/README.md), and a short check on arm64, on each pull request, on what
-# reaches main, and for a release.
+# Runs .ci/run (tests/README.md), and a short check on arm64, on each pull request and on what reaches main. The release
+# workflow calls it with `release`, which adds `make release-check`.
 name: test
 on:
   pull_request:
   push:
     branches: [main]
   workflow_call:
+    inputs:
+      release: {type: boolean, default: false}
 permissions: {contents: read}
 concurrency:
   group: test-${{ github.ref }}
@@ -16,9 +18,9 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        share: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16]
+        command: ${{ fromJSON(inputs.release && '[".ci/run", "make release-check"]' || '[".ci/run"]') }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: ${{ matrix.command == '.ci/run' && 90 || 240 }}
     container:
       image: debian:12
       # The tests create namespaces, trace processes and start their own Docker engine, which cannot store its
@@ -32,7 +34,7 @@ jobs:
           fetch-depth: 0 # the compatibility tests compile the labs of earlier releases
           persist-credentials: false
       - run: git config --system --add safe.directory '*'
-      - run: .ci/run ${{ matrix.share }}/${{ strategy.job-total }}
+      - run: ${{ matrix.command }}
 
   # On Apple silicon, dlab runs in an arm64 Debian container without extra privileges, so this job does the same.
   arm64:

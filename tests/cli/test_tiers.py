@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
-"""The runner of the tests: no script is left out of the tiers or shares, names choose suites, and soak resumes."""
+"""The runner of the tests: no script or lab is left out, names choose suites, and times are complete."""
 import contextlib
 import io
 import json
 import math
+import os
 import pathlib
 import re
 import sys
@@ -14,7 +15,7 @@ from unittest import mock
 from harness import ROOT, dlab, main, run
 import suites
 import tiers
-from soak_progress import Progress
+import times
 
 sys.path.append(str(ROOT / "tests/labs"))
 import soak
@@ -28,6 +29,15 @@ class Tests(Case):
     def test_subtest(self):
         with self.subTest(): self.fail()
 main()
+"""
+DAEMON = """
+import os, signal, time
+signal.alarm(60)
+while time.process_time() < 0.3:
+    pass
+with open("pid", "w") as pipe:
+    print(os.getpid(), file=pipe)
+signal.pause()
 """
 SHELL_SUITE = """
 source ./harness.bash
@@ -53,14 +63,17 @@ class Tiers(unittest.TestCase):
         self.assertEqual(scripts - run, set())
 
     def test_names_are_unique(self):
-        for suites_of_a_run in tiers.soak(), (*tiers.quick(), *tiers.slower()):
-            names = [suite.name for suite in suites_of_a_run]
-            self.assertEqual(len(names), len(set(names)))
+        names = [suite.name for tier in tiers.TIERS.values() for suite in tier()]
+        self.assertEqual(len(names), len(set(names)))
 
-    def test_soak_repeats_only_the_suites_with_a_long_form(self):
-        names = {suite.name for suite in tiers.soak()}
-        self.assertLessEqual({"cli/polling.sh", "test_check_linear, sanitizers", "strict", "netem"}, names)
-        self.assertFalse({"cli/run.sh", "test_link", "test_link, sanitizers", "layers"} & names)
+    def test_the_recorded_times_fit_the_budgets(self):
+        recorded = times.read()
+
+        def total(*names):
+            chosen = tiers.choose([suite for name in names for suite in tiers.TIERS[name]()], [])
+            return times.total([recorded[suite.name] for suite in chosen if suite.name in recorded])
+        self.assertLess(total("quick", "commit").cpu / 2, 45 * 60, ".ci/run should take 45 minutes on two cores")
+        self.assertLess(total("release").wall, 120 * 60, "make release-check should take two hours")
 
     def test_the_search_skips_what_it_had_no_time_for_and_goes_on_there(self):
         with tempfile.TemporaryDirectory() as folder:
@@ -88,58 +101,41 @@ class Tiers(unittest.TestCase):
             return one
         nodes = [node("lab/slow", 5), node("lab/wrong", 0.01, failing_seed=40), node("lab/c", 0.01)]
         with tempfile.TemporaryDirectory() as folder, mock.patch.object(soak, "CORES", 2):
-            state = pathlib.Path(folder)
-            failed = soak.search(nodes, 1, math.inf, Progress(state / "done", ROOT), state / "turn")
+            failed = soak.search(nodes, 1, math.inf, pathlib.Path(folder, "turn"))
         self.assertEqual(failed, {"lab/wrong": "its verdict"})
         self.assertEqual([name for name, _ in played[:53]], ["lab/c"] * 50 + ["lab/slow"] * 2 + ["lab/wrong"])
         self.assertEqual([seed for name, seed in played if name == "lab/slow"], list(range(1, 51)))
 
     def test_a_name_is_a_lab_or_part_of_a_name(self):
-        def chosen(*names):
-            return work(tiers.choose(list(tiers.quick()), names))
-        self.assertEqual(chosen("raft"), [("labs, their texts", "raft"), ("labs, by name", "raft")])
-        self.assertEqual(chosen("cheapest", "raft"), [("labs, the cheapest wrong nodes", "raft")])
-        self.assertEqual(chosen("cheapest"), [("labs, the cheapest wrong nodes", "")])
-        self.assertEqual(len(chosen("costly")), len(tiers.COSTLY))
-        self.assertFalse(set(chosen("costly")) & set(chosen()))
-        self.assertEqual(chosen("raft-kv", "raft_rul")[1:], [("labs, by name", "raft-kv"), ("test_raft_rules", "")])
-        self.assertNotIn(("labs, by name", "raft"), chosen())
-        self.assertRaises(LookupError, chosen, "raft", "no such suite")
+        def chosen(tier, *names):
+            return work(tiers.choose(list(tier()), names))
+        self.assertEqual(chosen(tiers.quick, "raft"),
+                         [("labs/check-labs.py --texts", "raft"), ("labs/check-labs.py --short", "raft")])
+        self.assertEqual(chosen(tiers.quick, "raft_rul"), [("unit/test_raft_rules", "")])
+        self.assertEqual(chosen(tiers.commit, "cheapest", "vr"), [("labs/check-labs.py --cheapest", "vr")])
+        self.assertNotIn(("labs/check-labs.py --short", "raft"), chosen(tiers.quick))
+        self.assertRaises(LookupError, chosen, tiers.quick, "raft", "no such suite")
 
-    def test_the_shares_have_everything_once(self):
-        tier = list(tiers.slower())
-        for count in 1, 2, 7, 16:
-            shares = [tiers.take_share(tiers.choose(tier, []), number + 1, count) for number in range(count)]
-            self.assertCountEqual([one for share in shares for one in work(share)], work(tier))
-            self.assertEqual(sum(any("sanitized" in suite.needs for suite in share) for share in shares), 1)
+    def test_a_name_of_another_tier_leads_to_its_command(self):
+        refusal = run("python3", tiers.TESTS / "suites.py", "quick", "--only", "cli/test_course", status=2)
+        self.assertIn("make test-all", refusal)
 
-    def test_every_lab_and_node_belongs_to_a_share(self):
+    def test_every_lab_and_node_is_checked(self):
         labs = {lab["id"] for lab in json.loads(dlab("list --json").stdout)["labs"]}
-        for name in "labs, every node", "labs, every way of grading":
-            self.assertEqual({lab for suite, lab in work(tiers.slower()) if suite == name}, labs)
+        for tier, depth in (tiers.commit, "--correct"), (tiers.commit, "--cheapest"), (tiers.release, "--release"):
+            self.assertEqual({lab for suite, lab in work(tier()) if suite == f"labs/check-labs.py {depth}"}, labs)
         for top in tiers.TESTS / "right", tiers.TESTS / "wrong":
             self.assertLessEqual({path.relative_to(top).parts[0] for path in top.rglob("*.py")}, labs)
 
-    def test_the_workflow_runs_every_share(self):
-        count = int(re.search(r"^SHARES=(\d+)", (ROOT / ".ci/run").read_text(), re.M)[1])
-        self.assertIn(f"share: {list(range(1, count + 1))}", (ROOT / ".github/workflows/test.yml").read_text())
-
-    def test_ci_runs_the_common_steps_by_default_and_in_the_first_share(self):
+    def test_ci_adds_up_both_steps_and_fails_with_either(self):
         with tempfile.TemporaryDirectory() as folder:
             make = pathlib.Path(folder, "make")
-            make.write_text('#!/bin/sh\necho "made $*"; echo "1 passed, 0 failed"\n')
+            make.write_text('#!/bin/sh\necho "made $1"; echo "2 passed, 0 failed, 1 skipped"; [ "$1" != "$BROKEN" ]\n')
             make.chmod(0o755)
-
-            def targets(*words, status=0):
-                output = run(ROOT / ".ci/run", *words, env={"PATH": f"{folder}:/usr/bin:/bin"}, status=status)
-                return " ".join(re.findall(r"^made (.*)", output, re.M))
-            self.assertEqual(targets("2/3"), "test-all SHARE=2/3")
-            for words in [], ["1/3"]:
-                self.assertRegex(targets(*words),
-                                 r"^test .* test ONLY=cheapest costly test-docker test-all SHARE=\d+/\d+ -k run-lint$")
-            for share in "0/3", "4/3", "3", "":
-                self.assertEqual(targets(share, status=2), "")
-                run("python3", tiers.TESTS / "suites.py", "--list", "--share", share, status=2)
+            for broken, failed in ("", 0), ("test", 1), ("test-all", 1):
+                output = run(ROOT / ".ci/run", env={"PATH": f"{folder}:/usr/bin:/bin", "BROKEN": broken}, status=failed)
+                self.assertEqual(re.findall(r"^made (.*)", output, re.M), ["test", "test-all"])
+                self.assertEqual(output.splitlines()[-1], f"4 passed, {failed} failed, 2 skipped")
 
     def test_a_silent_suite_fails(self):
         for text in "", "all is well\n", "0 passed, 0 failed\n", "[  PASSED  ] 0 test(s).\n":
@@ -153,26 +149,44 @@ class Tiers(unittest.TestCase):
             self.assertRegex(output, r"skipped \S+: the reason\n")
             self.assertEqual(output.splitlines()[-1], "1 passed, 2 failed, 1 skipped")
 
-    def test_only_passes_on_the_same_sources_are_not_repeated(self):
-        with tempfile.TemporaryDirectory() as folder:
-            root = pathlib.Path(folder)
-            (root / "core").mkdir()
-            ends = {"passes": "2 passed, 0 failed", "fails": "1 passed, 1 failed",
-                    "skips": "0 passed, 0 failed, 1 skipped"}
-            chosen = [tiers.Suite(name, ["sh", "-c", f"echo {name} >>{root}/ran; echo {end}"], alone=True)
-                      for name, end in ends.items()]
 
-            def soak():
-                (root / "ran").write_text("")
-                with contextlib.redirect_stdout(io.StringIO()):
-                    results = suites.run_all(chosen, Progress(root / "progress.json", root))
-                self.assertEqual([counts for counts, _ in results], [(2, 0, 0), (1, 1, 0), (0, 0, 1)])
-                return (root / "ran").read_text().split()
-            self.assertEqual(soak(), ["passes", "fails", "skips"])
-            (root / "core/README.md").write_text("A document.\n")
-            self.assertEqual(soak(), ["fails", "skips"])
-            (root / "core/new.c").write_text("int x;\n")
-            self.assertEqual(soak(), ["passes", "fails", "skips"])
+class Pool(unittest.TestCase):
+    def setUp(self):
+        scratch = tempfile.TemporaryDirectory()
+        self.addCleanup(scratch.cleanup)
+        self.folder = pathlib.Path(scratch.name)
+
+    def suite(self, name, commands, **settings):
+        return tiers.Suite(name, ["sh", "-ec", f"cd {self.folder}; {commands}; echo 1 passed, 0 failed"], **settings)
+
+    def run_all(self, *chosen):
+        with contextlib.redirect_stdout(io.StringIO()):
+            return suites.run_all(chosen)
+
+    def test_the_longest_start_first_and_those_that_need_the_machine_last(self):
+        recorded = {"short": times.Time(1, 1), "long": times.Time(1, 9), "alone": times.Time(1, 99)}
+        lanes = {"short": tiers.DOCKER, "alone": tiers.ALONE, "long": tiers.DOCKER, "new": tiers.DOCKER}
+        with mock.patch.object(times, "read", return_value=recorded):
+            self.run_all(*(self.suite(name, f"echo {name} >>order", lane=lane) for name, lane in lanes.items()))
+        self.assertEqual((self.folder / "order").read_text().split(), ["new", "long", "short", "alone"])
+
+    def test_a_suite_that_waits_takes_no_place_from_those_that_compute(self):
+        os.mkfifo(self.folder / "pipe")
+        with mock.patch.dict(suites.LANES, {tiers.COMPUTES: 1}):
+            results = self.run_all(self.suite("waits", "cat pipe", lane=tiers.WAITS, minutes=1),
+                                   self.suite("computes", "echo >pipe", minutes=1))
+        self.assertEqual([result.counts for result in results.values()], [(1, 0, 0)] * 2)
+
+    def test_a_daemon_is_counted_and_ended(self):
+        os.mkfifo(self.folder / "pid")
+        (self.folder / "daemon.py").write_text(DAEMON)
+        result = self.run_all(self.suite("daemon", "setsid -f python3 daemon.py; cat pid >left"))["daemon"]
+        self.assertGreater(result.time.cpu, 0.3)
+        self.assertRaises(ProcessLookupError, os.kill, int((self.folder / "left").read_text()), 0)
+
+    def test_a_suite_that_hangs_fails(self):
+        os.mkfifo(self.folder / "pipe")
+        self.assertEqual(self.run_all(self.suite("hangs", "cat pipe", minutes=0.001))["hangs"].counts, (0, 1, 0))
 
 
 if __name__ == "__main__":

@@ -4,10 +4,9 @@
 These flags start the search for a failure's faults, which takes a lab's scripts into states that no other run reaches.
 A rerun in which the grader crashes or spins counts as a failure here, although dlab survives it.
 
-The labs take turns, each with one node of every test first. It goes on where it was stopped: build/always-ends.json has
-the nodes that have passed on the same sources. `check-labs.py --ci` checks one of each lab.
+The labs take turns, each with one node of every test first. `check-labs.py --release` checks one of each lab.
 
-usage: always_ends.py [--minutes M] [LAB...]      ends with a line `N passed, N failed`
+usage: always_ends.py [LAB...]      ends with a line `N passed, N failed`
 """
 import argparse
 import json
@@ -15,14 +14,12 @@ import pathlib
 import re
 import sys
 import tempfile
-import time
 
 sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
 import recorded_seeds
-from harness import BUILD, tally
+from harness import tally
 from job import Job
 from lab import DLAB, ROOT, Lab, spread
-from soak_progress import Progress
 
 LANGUAGE = {".c": "c", ".py": "python"}
 LIMIT_MINUTES = 10
@@ -56,27 +53,15 @@ def grade(lab, path):
 
 def main():
     parser = argparse.ArgumentParser()
-    parser.add_argument("--minutes", type=float, default=float("inf"), help="stop after so long")
     parser.add_argument("labs", nargs="*")
-    options = parser.parse_args()
-    end = time.monotonic() + 60 * options.minutes
-    progress = Progress(BUILD / "always-ends.json", ROOT)
-    nodes = {f"{lab.id}/{path.name}": (lab, path) for lab, path in wrong_nodes(options.labs)}
-    for name, node in nodes.items():
-        if name not in progress.done:
-            if time.monotonic() > end:
-                tally.skip(name, "the time limit left it for the next run")
-                continue
-            job = grade(*node)
-            if not has_ended(job):
-                tally.check(name, False, f"{job.text[-3000:]}\nexit status {job.status}")
-                continue
-            progress.save(name, job.cpu)
-        tally.check(f"{name} ends after {progress.done[name]:.1f} s of processor time", True)
-    done = sorted(nodes.keys() & progress.done.keys(), key=progress.done.get, reverse=True)
-    print(f"  {len(done)} of {len(nodes)} nodes have ended. The slowest:")
-    for name in done[:SLOWEST_SHOWN]:
-        print(f"  {progress.done[name]:6.1f} s  {name}")
+    seconds = {}
+    for lab, path in wrong_nodes(parser.parse_args().labs):
+        name, job = f"{lab.id}/{path.name}", grade(lab, path)
+        seconds[name] = job.cpu
+        tally.check(f"{name} ends", has_ended(job), f"{job.text[-3000:]}\nexit status {job.status}")
+    print("  The slowest, in CPU time:")
+    for name in sorted(seconds, key=seconds.get, reverse=True)[:SLOWEST_SHOWN]:
+        print(f"  {seconds[name]:6.1f} s  {name}")
     tally.finish()
 
 

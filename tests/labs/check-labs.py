@@ -16,19 +16,20 @@
   every row of tests/wrong/LAB/rows fails its test too, with a verdict that is as well-founded (rows.py);
   each place that fails a run is where a wrong solution or row fails, as tests/wrong/LAB/places records (places.py);
   each rule of the lesson has a check and a wrong node, or says that it is not tested (lesson_rules.py);
-  with --ci, the first of each lab gets -v and the search for its faults, and dlab still ends (always_ends.py);
+  with --release, the first of each lab gets -v and the search for its faults, and dlab still ends (always_ends.py);
   the first screen of the failure marks only those claims (first_screen.py);
   what is right in another way than the solutions (tests/right/LAB) passes: all, or the part or test of `# part: NAME`;
   the guide names the same messages, tests and points as the judge, and the hints have three levels for each;
   links, commands and names in all texts lead to what there is, and 80 columns cut nothing (texts.py).
 
 By default it checks all of that, with every storm and as many further seeds as fit into a share of processor time. --quick,
---ci, --short and --sample check less (DEPTHS, below). The last three give a wrong solution only its recorded seed.
+--release, --short and --sample check less (DEPTHS, below). The last three give a wrong solution only its recorded seed.
+--correct runs only the correct nodes and a starter.
 --cheapest runs one wrong solution or row for each place. --record finds the seeds and the cheapest nodes again.
 --verdicts prints what each wrong solution is told, to be read.
 
-usage: check-labs.py [--sample | --texts | --short | --ci | --quick | --wrong | --cheapest | --record] [--verdicts] [--times N]
-                     [LAB...] [--only NODE...]
+usage: check-labs.py [--sample | --texts | --short | --correct | --release | --quick | --wrong | --cheapest | --record]
+                     [--verdicts] [--times N] [LAB...] [--only NODE...]
 It ends with a line `N passed, N failed`.
 """
 import argparse
@@ -91,6 +92,7 @@ class Depth(NamedTuple):
     rerun_one_in: int = 1     # of the wrong solutions; dlab repeats only their failures, which adds source lines; 0: none
     search: bool = False      # the first wrong solution also gets -v and the search for its faults
     briefly: tuple = ()       # references, or "right" solutions, that play seed 1 of each test and FEW_STORMS
+    c_storms: int = FEW_STORMS  # in place of FEW_STORMS, for the reference in C
     real_time: bool = False   # wrong solutions of a lab whose own fabric is proc run there too
     whole: bool = False       # right solutions and further seeds
     optimization: str = "-O2"
@@ -100,8 +102,10 @@ DEPTHS = {
     "sample": Depth(languages=("c",), recorded=True, optimization="-O0"),
     "texts": Depth(any_wrong=False, recorded=True),
     "short": Depth(briefly=("c",), all_wrong=True, texts=False, recorded=True, rerun_one_in=12, optimization="-O1"),
-    "ci": Depth(("c", "go"), all_storms=("c",), briefly=("python", "right"), starters=1, all_wrong=True, recorded=True,
-                rerun_one_in=12, search=True, optimization="-O1"),
+    "correct": Depth(briefly=(*LANGUAGES, "right"), c_storms=50, starters=1, any_wrong=False, texts=False,
+                     optimization="-O1"),
+    "release": Depth(("c",), all_storms=("c",), all_wrong=True, texts=False, recorded=True, rerun_one_in=12,
+                     search=True, optimization="-O1"),
     "quick": Depth(LANGUAGES, starters=len(STARTERS), all_wrong=True, real_time=True),
     "wrong": Depth(all_wrong=True, recorded=True, rerun_one_in=12),
     "cheapest": Depth(all_wrong=True, cheapest=True, texts=False, recorded=True, rerun_one_in=0),
@@ -180,7 +184,7 @@ def tests_to_play(lab, language, depth):
     """Those that a reference plays with seed 1, apart from a plain `dlab test`."""
     if language in depth.all_storms and not depth.whole:  # its plain `dlab test` has seed 1 of the others
         return lab.optional_tests
-    if depth is DEPTHS["sample"]:  # the depth "ci" plays them all
+    if depth is DEPTHS["sample"]:  # the depth "correct" plays them all
         return lab.first_tests()
     return lab.tests_of(None)
 
@@ -243,12 +247,12 @@ def check_right(tally, lab, path, options):
         check_all_storms(tally, lab, path.name, "right", command, part)
 
 
-def check_briefly(tally, lab, language, source):
+def check_briefly(tally, lab, language, source, storms=FEW_STORMS):
     """Of a reference's folder, or a right solution's file."""
     command, error = lab.build(language, source)
     tests = lab.tests_of(first_line(source, "part") if source.is_file() else None)
     tally.say(tests and not error, f"{lab.id}: {source.name} builds cleanly, and has tests", error)
-    for is_storm, seeds in (False, 1), (True, FEW_STORMS):
+    for is_storm, seeds in (False, 1), (True, storms):
         if words := [word for test in tests if test.endswith("storm") == is_storm for word in ("-t", test)]:
             with tempfile.TemporaryDirectory() as folder:
                 job = lab.grade("right", command, *words, "--seeds", seeds, cwd=folder)
@@ -506,7 +510,9 @@ def check_lab(tally, lab, number, workspaces, options):
     for language in depth.languages:
         tally.later(False, check_solution, lab, language, options)
     for language in set(depth.briefly) & set(LANGUAGES):
-        tally.later(False, check_briefly, lab, language, ROOT / "solutions" / lab.id / language)
+        source = ROOT / "solutions" / lab.id / language
+        if language != "go" or source.is_dir():
+            tally.later(False, check_briefly, lab, language, source, depth.c_storms if language == "c" else FEW_STORMS)
     for path in programs(ROOT / "tests/right" / lab.id) if "right" in depth.briefly else []:
         tally.later(False, check_briefly, lab, LANGUAGE[path.suffix], path)
     for turn in range(depth.starters):
@@ -532,7 +538,8 @@ def read_options():
     for name, text in (("sample", "the texts, the C reference on one test of each part, and one wrong solution"),
                        ("texts", "the lesson, the hints and the rules"),
                        ("short", "the C reference with a few storms, and every wrong solution"),
-                       ("ci", "the C reference with all storms, every other correct node with a few, and every wrong one"),
+                       ("correct", "every correct node on each of its tests, with a few storms"),
+                       ("release", "the C reference with all storms, and every wrong solution"),
                        ("quick", "seed 1, and nothing by the wall clock that need not be"),
                        ("wrong", "the texts, and every wrong solution with its recorded seed"),
                        ("cheapest", "for each place that fails a run, the recorded wrong solution or row"),
@@ -550,6 +557,8 @@ def read_options():
         parser.error(f"the labs are {', '.join(lab.id for lab in labs)}")
     if options.only and len(options.labs) != 1:
         parser.error("name one lab before --only")
+    if set(options.labs) == {lab.id for lab in labs}:  # the checks of what the labs share then run too
+        options.labs = []
     return options, [lab for lab in labs if not options.labs or lab.id in options.labs]
 
 

@@ -4,8 +4,7 @@ for each node that is right in another way (tests/right). A C reference of the m
 other node 1,000. The first seed is random, as in grading.
 
 The nodes take short turns, beginning with the C references. The whole search takes many hours, so whatever a time limit
-leaves undone is reported as skipped, and the next search begins with the node whose turn it was (build/soak-turn). What
-has passed on the same sources is counted in build/soak.json. After a complete search, the next one draws a new first seed.
+leaves undone is reported as skipped, and the next search begins with the node whose turn it was (build/soak-turn).
 
 usage: soak.py [--storms N] [--seeds N] [--minutes M] [--nodes PART] [LAB...]      ends with a line `N passed, N failed`
 """
@@ -24,7 +23,6 @@ sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
 from harness import tally
 from job import Job
 from lab import BUILD, DLAB, ROOT, Lab
-from soak_progress import Progress
 
 KINDS = ("storms", "seeds")
 CORES = len(os.sched_getaffinity(0))
@@ -53,12 +51,10 @@ class Search:
         tests = lab.tests_of(part)
         self.tests = {"storms": [t for t in tests if t == "storm"], "seeds": [t for t in tests if t != "storm"]}
         self.seconds_per_seed = {}
+        self.count = dict.fromkeys(KINDS, 0)
 
-    def count(self, progress):
-        return progress.done.get(self.name, dict.fromkeys(KINDS, 0))
-
-    def has_more(self, what, progress):
-        return self.tests[what] and self.count(progress)[what] < self.goal[what]
+    def has_more(self, what):
+        return self.tests[what] and self.count[what] < self.goal[what]
 
     def play(self, what, first, seeds):
         """The job, which says what failed."""
@@ -66,17 +62,16 @@ class Search:
         command, _ = self.lab.build(self.language, self.source)
         return self.lab.grade(what, command, *words, "--jobs", str(CORES), "--seed", str(first), "--seeds", str(seeds))
 
-    def take_turn(self, what, first, progress):
+    def take_turn(self, what, first):
         """Plays as many seeds as fit in a turn, and at least one. Returns the output of a failure, or None."""
         left_s = TURN_S
-        while left_s > TURN_S / 3 and self.has_more(what, progress):
-            count = self.count(progress)
+        while left_s > TURN_S / 3 and self.has_more(what):
             fitting = int(left_s / self.seconds_per_seed.get(what, math.inf))
-            seeds = min(max(fitting, CORES if what == "storms" else 1), self.goal[what] - count[what])
-            job = self.play(what, first + count[what], seeds)
+            seeds = min(max(fitting, CORES if what == "storms" else 1), self.goal[what] - self.count[what])
+            job = self.play(what, first + self.count[what], seeds)
             if job.status:
                 return job.text[-3000:]
-            progress.save(self.name, {**count, what: count[what] + seeds})
+            self.count[what] += seeds
             self.seconds_per_seed[what] = job.wall / seeds
             left_s -= job.wall
         return None
@@ -92,15 +87,7 @@ def searches(options):
                 yield Search(lab, name, language, source, part, options)
 
 
-def first_seed(nodes, progress):
-    """That of the unfinished search, or a new one."""
-    if "first seed" not in progress.done or not any(one.has_more(what, progress) for one in nodes for what in KINDS):
-        progress.done.clear()
-        progress.save("first seed", random.randrange(10**4, 2**31))
-    return progress.done["first seed"]
-
-
-def search(nodes, first, end, progress, turn_file):
+def search(nodes, first, end, turn_file):
     """Until all have reached their goal or the time is over. Returns the output of each node that failed, by its name."""
     turns = collections.deque(sorted(((one, what) for what in KINDS for one in nodes),
                                      key=lambda turn: not turn[0].name.endswith("/c")))
@@ -110,12 +97,12 @@ def search(nodes, first, end, progress, turn_file):
     failed = {}
     while turns:
         one, what = turns.popleft()
-        if one.name in failed or not one.has_more(what, progress):
+        if one.name in failed or not one.has_more(what):
             continue
         turn_file.write_text(f"{one.name} {what}")
         if time.monotonic() >= end:
             break
-        failure = one.take_turn(what, first, progress)
+        failure = one.take_turn(what, first)
         if failure is not None:
             failed[one.name] = failure
             print(f"  {one.name} has failed; the search goes on with the others", flush=True)
@@ -124,14 +111,14 @@ def search(nodes, first, end, progress, turn_file):
     return failed
 
 
-def report(node, progress, failure):
-    count = node.count(progress)
+def report(node, failure):
+    count = node.count
     if failure is not None or any(count.values()):
         tally.check(f"{node.name:<40} {count['storms']:>6} storms {count['seeds']:>6} seeds of each other test",
                     failure is None, failure)
-    left = [f"{node.goal[what] - count[what]} {what}" for what in KINDS if node.has_more(what, progress)]
+    left = [f"{node.goal[what] - count[what]} {what}" for what in KINDS if node.has_more(what)]
     if left and failure is None:
-        tally.skip(node.name, f"the time limit left {' and '.join(left)} for the next search")
+        tally.skip(node.name, f"the time limit left {' and '.join(left)}")
 
 
 def main():
@@ -140,18 +127,17 @@ def main():
     parser.add_argument("--seeds", type=int, default=1000)
     parser.add_argument("--minutes", type=float, default=float("inf"), help="stop after so long")
     parser.add_argument("--nodes", default="", help="only those whose names have this in them")
-    parser.add_argument("--state", type=pathlib.Path, default=BUILD, help="the folder that keeps the progress")
+    parser.add_argument("--state", type=pathlib.Path, default=BUILD, help="the folder that keeps whose turn it is")
     parser.add_argument("labs", nargs="*")
     options = parser.parse_args()
     os.environ["GOFLAGS"], os.environ["GOPROXY"] = "-mod=mod", "off"
     end = time.monotonic() + 60 * options.minutes
-    progress = Progress(options.state / "soak.json", ROOT)
     nodes = list(searches(options))
-    first = first_seed(nodes, progress)
+    first = random.randrange(10**4, 2**31)
     print(f"  first seed {first}", flush=True)
-    failed = search(nodes, first, end, progress, options.state / "soak-turn")
+    failed = search(nodes, first, end, options.state / "soak-turn")
     for node in nodes:
-        report(node, progress, failed.get(node.name))
+        report(node, failed.get(node.name))
     tally.finish()
 
 

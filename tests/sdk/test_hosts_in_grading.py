@@ -72,13 +72,13 @@ class HostsInGrading(starters.StarterCase):
         self.prepare("javascript", PROBE)
         self.check_traces()
 
-    @unittest.skipUnless(SOAK and os.geteuid() == 0, "only in make soak, as root")
+    @unittest.skipUnless(SOAK and os.geteuid() == 0, "only with DLAB_SOAK=1, as root")
     def test_separate_users(self):
         self.prepare("javascript", PROBE)
         self.check_traces(*WITHOUT_SANDBOX)
         self.assertIn("another user", self.warnings)
 
-    @unittest.skipUnless(SOAK, "only in make soak")
+    @unittest.skipUnless(SOAK, "only with DLAB_SOAK=1")
     def test_java(self):
         self.prepare("java")
         shutil.copy(ROOT / "solutions/unique-ids/java/Main.java", self.work / "src/main/java/unique_ids")

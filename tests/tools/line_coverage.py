@@ -16,7 +16,7 @@ import sys
 sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
 import suites
 from job import drop_user_settings, prefer_plain_python
-from tiers import BUILD, ROOT, choose, quick, script, slower
+from tiers import BUILD, DOCKER, ROOT, choose, commit, quick, script
 
 PROFILES, MERGED, PAGES = BUILD / "profiles", BUILD / "merged.profdata", BUILD / "html"
 LARGEST = 20
@@ -24,8 +24,8 @@ LARGEST = 20
 
 def ci_suites():
     """Without those that run another build, or no dlab."""
-    for suite in (*quick(), *slower(), script("docker/run.py", alone=True, minutes=30)):
-        if not suite.group and not suite.name.startswith(("lint/", "layers")):
+    for suite in (*quick(), *commit(), script("docker/run.py", lane=DOCKER, minutes=30)):
+        if "sanitized" not in suite.needs and not suite.name.startswith(("lint/", "tools/", "make ")):
             yield suite._replace(minutes=3 * suite.minutes)
 
 
@@ -99,7 +99,7 @@ def main():
     prefer_plain_python()
     drop_user_settings()
     share_profiles()
-    failed = sum(counts[1] for counts, _ in suites.run_all(chosen))
+    failed = sum(result.counts[1] for result in suites.run_all(chosen).values())
     report()
     if failed:
         print(f"{failed} tests failed, so more lines may be covered than this report shows.")
