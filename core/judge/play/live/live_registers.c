@@ -72,7 +72,7 @@ static void skip_old_data(struct lin_history *h)
 {
 	const struct lin_op *first = NULL;
 	FOR_HISTORY(op, *h)
-		if (!lin_is_maybe(op) && !is_refused(op) && (!first || op->ret < first->ret))
+		if (!lin_is_maybe(op) && (may_write(op) || observes(op)) && (!first || op->ret < first->ret))
 			first = op;
 	if (first)
 		start_at(h, *first);
