@@ -5,7 +5,7 @@
 #include "framing.h"
 #include "shorten.h"
 
-enum { LENGTH_PREFIX_MAX = 8 };
+enum { LENGTH_PREFIX_MAX = 8, OPENING_MAX = 1024 };
 
 static const struct framing *const framings[] = {
 	&framing_http2, &framing_http1, &framing_gob, &framing_json, &framing_length_json,
@@ -33,7 +33,7 @@ void decoded_set_context(struct decoded *d, const char *text)
 static void side_reset(struct conversation_side *s, bool is_synchronized)
 {
 	buf_done(&s->held);
-	*s = (struct conversation_side){ .is_synchronized = is_synchronized };
+	*s = (struct conversation_side){ .is_synchronized = is_synchronized, .is_past_opening = true };
 }
 
 void conversation_done(struct conversation *c)
@@ -116,12 +116,38 @@ static bool read_units(struct conversation *c, struct reading *r, struct slice b
 }
 
 /* Programs often write a length by itself, and it can be recognized only together with what follows. */
-static void hold_possible_length(struct conversation *c, struct reading *r, struct slice bytes)
+static bool is_possible_length(struct slice bytes)
 {
-	if (!bytes.n || bytes.n > LENGTH_PREFIX_MAX || payload_is_text(bytes))
+	return bytes.n && bytes.n <= LENGTH_PREFIX_MAX && !payload_is_text(bytes);
+}
+
+/* A stream's first unit may come in pieces that cannot be recognized singly, so they are kept for the next attempt. */
+static void hold_unrecognized(struct conversation *c, struct reading *r, struct slice all, struct slice bytes,
+	size_t missing)
+{
+	struct conversation_side *s = &c->side[r->side];
+	bool is_length = !missing && is_possible_length(bytes);
+	r->out->is_framed = is_length && c->expects_length_prefix;
+	if (!missing && !s->is_past_opening && all.n <= OPENING_MAX) {
+		buf_slice(&s->held, all);
 		return;
-	buf_slice(&c->side[r->side].held, bytes);
-	r->out->is_framed = c->expects_length_prefix;
+	}
+	lose_position(c, r);
+	if (is_length)
+		buf_slice(&s->held, bytes);
+}
+
+/* `all` is what was held, followed by the new bytes. If only those are recognized, they replace it. */
+static bool find_unit(struct conversation *c, struct reading *r, struct slice *all, struct slice bytes)
+{
+	if (c->side[r->side].is_synchronized || synchronize(c, r, *all))
+		return true;
+	if (all->n == bytes.n || !synchronize(c, r, bytes))
+		return false;
+	if (!c->side[r->side].is_past_opening)
+		lose_position(c, r);
+	*all = bytes;
+	return true;
 }
 
 void conversation_read(struct conversation *c, int side, struct slice bytes, size_t missing, struct decoded *out)
@@ -129,18 +155,18 @@ void conversation_read(struct conversation *c, int side, struct slice bytes, siz
 	struct conversation_side *s = &c->side[side];
 	struct reading r = { .state = c->state, .side = side, .out = out };
 	struct buf joined = BUF_EMPTY;
+	struct slice all = bytes;
 	if (s->held.n && !s->lacking) {
 		joined = s->held;
 		s->held = BUF_EMPTY;
 		buf_slice(&joined, bytes);
-		if (!s->is_synchronized && !synchronize(c, &r, buf_as_slice(&joined)))
-			joined.n = 0;
+		all = buf_as_slice(&joined);
 	}
-	out->is_framed = read_units(c, &r, joined.n ? buf_as_slice(&joined) : bytes, missing);
+	bool has_unit = find_unit(c, &r, &all, bytes);
+	out->is_framed = has_unit && read_units(c, &r, all, missing);
+	s->is_past_opening |= has_unit && !out->is_framed;
 	if (!out->is_framed)
-		lose_position(c, &r);
-	if (!out->is_framed && !missing)
-		hold_possible_length(c, &r, bytes);
+		hold_unrecognized(c, &r, all, bytes, missing);
 	buf_done(&joined);
 }
 

@@ -23,6 +23,7 @@ struct decoded {
 
 struct conversation_side {
 	bool is_synchronized; /* the boundaries of its units are known */
+	bool is_past_opening; /* otherwise `held` has every byte that this side has sent */
 	struct buf held;      /* the start of an incomplete unit */
 	size_t size, lacking; /* of that unit; 0: not known yet */
 	bool has_hole;        /* later bytes cannot be appended to `held` */

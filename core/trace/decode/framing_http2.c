@@ -35,19 +35,22 @@ struct h2_stream {
 	size_t message_left[2];    /* of a gRPC message that spans frames */
 };
 
+/* What a block of headers has said so far. It may span several frames. */
+struct h2_headers {
+	struct h2_stream *stream; /* valid while a frame is read */
+	int side;
+	bool ends_stream;
+	int64_t grpc_status;
+	char grpc_message[DECODED_NAME_SIZE];
+};
+
 struct http2 {
 	struct hpack hpack[2];
+	struct h2_headers block[2];
 	bool expects_continuation[2];
 	struct h2_stream *stream; /* owned */
 	size_t streams;
 	uint64_t frames;
-};
-
-struct h2_headers {
-	struct h2_stream *stream;
-	int side;
-	int64_t grpc_status;
-	char grpc_message[DECODED_NAME_SIZE];
 };
 
 /* --- frames --- */
@@ -65,7 +68,8 @@ static bool h2_is_plausible(struct h2_frame f)
 	return f.type == H2_WINDOW_UPDATE || (f.type < H2_CONTINUATION && f.stream % 2 == 1);
 }
 
-/* A connection begins with the client's preface or the server's settings. Later, a packet must be whole frames. */
+/* A connection begins with the client's preface or the server's settings. To be sure of any other place, or of settings
+ * that come before the preface, a packet must be whole frames. */
 static bool http2_recognizes(const struct reading *r, struct slice s)
 {
 	if (payload_begins(s, H2_PREFACE))
@@ -73,8 +77,11 @@ static bool http2_recognizes(const struct reading *r, struct slice s)
 	if (s.n < H2_HEADER_BYTES)
 		return false;
 	struct h2_frame f = h2_frame_at(s.s);
-	if (!r->state && (f.type != H2_SETTINGS || f.flags || f.length % H2_SETTING_BYTES))
+	bool is_settings = f.type == H2_SETTINGS && !f.flags && f.length % H2_SETTING_BYTES == 0;
+	if (!r->state && !is_settings)
 		return false;
+	if (r->state && is_settings && h2_is_plausible(f))
+		return true;
 	for (; s.n >= H2_HEADER_BYTES; s = payload_skip(s, H2_HEADER_BYTES + f.length)) {
 		f = h2_frame_at(s.s);
 		if (!h2_is_plausible(f) || H2_HEADER_BYTES + f.length > s.n)
@@ -222,28 +229,33 @@ static void h2_note_header(void *ctx, struct slice name, struct slice value)
 	}
 }
 
-static void h2_take_headers(struct reading *r, struct h2_stream *s, struct h2_frame f, struct unit block)
+/* Returns whether the headers are complete, and end the stream. */
+static bool h2_take_headers(struct reading *r, struct h2_stream *s, struct h2_frame f, struct unit block)
 {
 	struct http2 *h = r->state;
 	struct hpack *hpack = &h->hpack[r->side];
-	struct h2_headers found = { .stream = s, .side = r->side };
+	struct h2_headers *found = &h->block[r->side];
+	if (f.type == H2_HEADERS)
+		*found = (struct h2_headers){ .side = r->side, .ends_stream = f.flags & H2_END_STREAM };
+	found->stream = s;
 	bool is_whole = block.start.n == block.size, is_last = f.flags & H2_END_HEADERS;
 	if (f.type == H2_HEADERS || h->expects_continuation[r->side])
-		hpack_read(hpack, block.start, is_whole && is_last, h2_note_header, &found);
+		hpack_read(hpack, block.start, is_whole && is_last, h2_note_header, found);
 	if (!is_whole)
 		hpack_forget(hpack);
 	h->expects_continuation[r->side] = !is_last && hpack->inflater;
 	s->lacks_boundary[r->side] = false;
 	struct buf text = BUF_EMPTY;
-	if (found.grpc_status) {
-		buf_printf(&text, "status=%lld ", (long long)found.grpc_status);
-		buf_json_string(&text, slice_of(found.grpc_message));
+	if (is_last && found->grpc_status) {
+		buf_printf(&text, "status=%lld ", (long long)found->grpc_status);
+		buf_json_string(&text, slice_of(found->grpc_message));
 		h2_report(r, s, "error", buf_as_slice(&text));
 	} else {
 		h2_print_title(&text, s, r->side, NULL);
 		decoded_set_context(r->out, buf_cstr(&text));
 	}
 	buf_done(&text);
+	return is_last && found->ends_stream;
 }
 
 static void h2_take_stream_frame(struct reading *r, struct h2_frame f, struct slice bytes)
@@ -256,11 +268,12 @@ static void h2_take_stream_frame(struct reading *r, struct h2_frame f, struct sl
 			s->last_use = 0;
 		return;
 	}
+	bool ends_stream = f.flags & H2_END_STREAM;
 	if (f.type == H2_DATA)
 		h2_take_data(r, s, h2_content(f, bytes));
 	else
-		h2_take_headers(r, s, f, h2_content(f, bytes));
-	if (!(f.flags & H2_END_STREAM))
+		ends_stream = h2_take_headers(r, s, f, h2_content(f, bytes));
+	if (!ends_stream)
 		return;
 	if (!s->has_spoken[r->side])
 		h2_report(r, s, NULL, SLICE(""));

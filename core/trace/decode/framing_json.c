@@ -75,6 +75,13 @@ static void json_stream_lose(struct reading *r)
 	memset(s->call, 0, sizeof s->call);
 }
 
+/* `extent` is 0 for an incomplete object, whose last character may be incomplete too. */
+static bool object_is_text(struct slice s, size_t extent)
+{
+	size_t checked = s.n <= DECODED_TEXT_SIZE ? s.n - 1 : DECODED_TEXT_SIZE;
+	return payload_is_text(payload_start(s, extent ? extent : checked));
+}
+
 /* --- one after another --- */
 
 /* An object that is followed by a comma or a bracket is only a part of a message. */
@@ -84,14 +91,16 @@ static bool json_stream_recognizes(const struct reading *r, struct slice s)
 	if (!payload_begins(s, "{") || !body_is_json_object(s))
 		return false;
 	size_t n = body_json_extent(s);
-	return payload_is_text(payload_start(s, n ? n : DECODED_TEXT_SIZE)) && !payload_span(payload_skip(s, n), ",]}");
+	return object_is_text(s, n) && !payload_span(payload_skip(s, n), ",]}");
 }
 
 static int64_t json_stream_measure(const struct reading *r, struct slice s)
 {
 	if (payload_span(s, BODY_SPACES))
 		return (int64_t)payload_span(s, BODY_SPACES);
-	if (s.n > 1 ? !json_stream_recognizes(r, s) : s.s[0] != '{')
+	if (s.s[0] == '{' && 1 + payload_span(payload_skip(s, 1), BODY_SPACES) == s.n)
+		return UNIT_INCOMPLETE;
+	if (!json_stream_recognizes(r, s))
 		return UNIT_INVALID;
 	size_t n = body_json_extent(s);
 	bool is_unbalanced_line = !n && memchr(s.s, '\n', s.n) == s.s + s.n - 1;
@@ -125,11 +134,13 @@ static bool length_fits(const struct length_format *format, struct slice s)
 		return false;
 	uint64_t length = format->read(s.s, format->bytes);
 	size_t n = body_json_extent(body);
-	if (!payload_is_text(payload_start(body, n ? n : DECODED_TEXT_SIZE)))
+	if (!object_is_text(body, n))
 		return false;
 	if (n == 0)
 		return length > body.n && length < PREFIXED_SIZE_MAX && !payload_is_text((struct slice){ s.s, format->bytes });
-	return length >= n && length <= n + payload_span(payload_skip(body, n), BODY_SPACES);
+	size_t end = n + payload_span(payload_skip(body, n), BODY_SPACES);
+	size_t still_to_come = end == body.n ? strlen("\r\n") : 0;
+	return length >= n && length <= end + still_to_come;
 }
 
 static const struct length_format *length_format_of(struct slice s)
@@ -153,8 +164,14 @@ static bool length_json_recognizes(const struct reading *r, struct slice s)
 static int64_t length_json_measure(const struct reading *r, struct slice s)
 {
 	struct json_stream *stream = r->state;
-	if (!stream->length)
-		stream->length = length_format_of(s);
+	if (!stream->length) {
+		const struct length_format *format = length_format_of(s);
+		if (!format)
+			return UNIT_INVALID;
+		if (!r->is_truncated && !body_json_extent(payload_skip(s, format->bytes)))
+			return UNIT_INCOMPLETE; /* only the object's end shows the byte order */
+		stream->length = format;
+	}
 	if (s.n < stream->length->bytes)
 		return UNIT_INCOMPLETE;
 	uint64_t length = stream->length->read(s.s, stream->length->bytes);

@@ -1,0 +1,574 @@
+/* test_decode_generated.c - generated conversations must be decoded as they were written, however they are split.
+ *
+ * A generator encodes random messages, and notes the label of each and the byte that completes it. Each packet must
+ * then report exactly the messages that end in it. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdlib.h>
+
+#include <cmocka.h>
+
+#include "arena.h"
+#include "framing.h"
+#include "shorten.h"
+
+enum { CONVERSATIONS = 150, SOAK_CONVERSATIONS = 7500, CALLS = 6, MESSAGES_MAX = 128, TURNS_MAX = 32 };
+enum { CLIENT, SERVER, SHORT_TEXT = 3000, LONG_TEXT = 3 * UNIT_KEPT_MAX };
+
+struct expected_message {
+	size_t end; /* in `wire` */
+	const char *name, *text;
+};
+
+/* The bytes that one side sends before the other one continues. */
+struct turn {
+	int side;
+	size_t end;
+};
+
+static struct {
+	struct rng rng;
+	struct arena arena;
+	struct buf wire;
+	struct expected_message message[MESSAGES_MAX];
+	struct turn turn[TURNS_MAX];
+	size_t messages, turns;
+} script;
+
+static const char *const methods[] = { "Vote", "AppendEntries", "Get", "InstallSnapshot" };
+
+#define FORMAT(...) arena_printf(&script.arena, __VA_ARGS__)
+#define ONE_OF(array) (array)[below(ARRAY_LEN(array))]
+
+static size_t below(size_t n)
+{
+	return rng_below(&script.rng, n);
+}
+
+/* Each number of binary digits is equally likely. */
+static size_t any_size(size_t most)
+{
+	return 1 + below(1 + (most - 1) / ((size_t)1 << below(64 - (size_t)__builtin_clzll(most))));
+}
+
+/* Letters, some of which take several bytes. */
+static const char *any_text(size_t most_bytes)
+{
+	static const char *const letters[] = { "a", "b", "c", "d", "e", "f", "X", "Y", "Z", "é", "€", "😀" };
+	size_t size = any_size(most_bytes);
+	char *text = arena_zero(&script.arena, size + sizeof "😀");
+	for (char *end = text; end < text + size;)
+		end = stpcpy(end, ONE_OF(letters));
+	return text;
+}
+
+static void put_big_endian(struct buf *b, uint64_t value, size_t bytes)
+{
+	while (bytes-- > 0)
+		buf_char(b, (char)(value >> 8 * bytes));
+}
+
+/* The last byte on the wire completes this message. */
+static void expect(const char *name, const char *text)
+{
+	assert_true(script.messages < MESSAGES_MAX);
+	script.message[script.messages++] = (struct expected_message){ script.wire.n, name, text };
+}
+
+static void end_turn(int side)
+{
+	assert_true(script.turns < TURNS_MAX);
+	script.turn[script.turns++] = (struct turn){ side, script.wire.n };
+}
+
+/* --- HTTP/1 --- */
+
+static void put_chunks(const char *name, const char *title)
+{
+	buf_str(&script.wire, "Transfer-Encoding: chunked\r\n\r\n");
+	size_t chunks = below(5);
+	for (size_t i = 0; i < chunks; i++) {
+		const char *data = any_text(LONG_TEXT);
+		buf_printf(&script.wire, below(2) ? "%zx" : "%04zX", strlen(data));
+		buf_printf(&script.wire, "%s\r\n%s\r\n", below(4) ? "" : ";note=1", data);
+		expect(i ? "chunk" : name, FORMAT("%s %s", i ? "chunk" : title, data));
+	}
+	buf_str(&script.wire, "0\r\n");
+	if (!chunks)
+		expect(name, title);
+	buf_str(&script.wire, below(3) ? "\r\n" : "Checksum: 1\r\n\r\n");
+}
+
+static void put_http1_body(const char *name, const char *title)
+{
+	if (below(2)) {
+		put_chunks(name, title);
+		return;
+	}
+	const char *text = any_text(LONG_TEXT);
+	bool is_json = strlen(text) < SHORT_TEXT && below(2);
+	const char *body = is_json ? FORMAT("{\"key\": \"%s\", \"n\": [1]}", text) : text;
+	buf_printf(&script.wire, "%s%zu\r\n\r\n%s", below(2) ? "Content-Length: " : "content-length:", strlen(body), body);
+	expect(name, is_json ? FORMAT("%s key=\"%s\" n=[1]", title, text) : FORMAT("%s %s", title, text));
+}
+
+static void put_http1_request(const char *method, const char *path)
+{
+	const char *title = FORMAT("%s %s%s", method, path, below(2) ? "" : "?wait=1");
+	buf_printf(&script.wire, "%s HTTP/1.1\r\nHost: n2\r\nCookie: %s\r\n", title, any_text(SHORT_TEXT));
+	if (*method == 'P') {
+		put_http1_body(method, title);
+		return;
+	}
+	buf_str(&script.wire, "\r\n");
+	expect(method, title);
+}
+
+static void put_http1_response(const char *method, const char *path)
+{
+	static const char *const statuses[] = { "200 OK", "404 Not Found", "204 No Content", "304 Not Modified" };
+	size_t kind = below(ARRAY_LEN(statuses));
+	const char *title = FORMAT("%s for %s", statuses[kind], path);
+	buf_printf(&script.wire, "%sHTTP/1.1 %s\r\n", below(5) ? "" : "HTTP/1.1 100 Continue\r\n\r\n", statuses[kind]);
+	if (kind < 2 && strcmp(method, "HEAD") != 0) {
+		put_http1_body(statuses[kind], title);
+		return;
+	}
+	buf_str(&script.wire, below(2) ? "\r\n" : "Content-Length: 12\r\n\r\n"); /* no body follows, whatever it says */
+	expect(statuses[kind], title);
+}
+
+static void generate_http1(void)
+{
+	static const char *const verbs[] = { "GET", "HEAD", "POST", "PUT" };
+	for (int call = 0; call < CALLS; call++) {
+		const char *method = ONE_OF(verbs), *path = FORMAT("/kv/%zu", below(1000));
+		put_http1_request(method, path);
+		end_turn(CLIENT);
+		put_http1_response(method, path);
+		end_turn(SERVER);
+	}
+}
+
+/* --- HTTP/2 and gRPC --- */
+
+enum { DATA = 0, HEADERS = 1, SETTINGS = 4, PING = 6, WINDOW_UPDATE = 8, CONTINUATION = 9 };
+enum { END_STREAM = 1, END_HEADERS = 4, PADDED = 8 };
+
+static void put_frame(int type, int flags, size_t stream, struct slice content)
+{
+	size_t padding = type <= HEADERS && !below(4) ? 1 + below(20) : 0;
+	put_big_endian(&script.wire, content.n + padding, 3);
+	buf_char(&script.wire, (char)type);
+	buf_char(&script.wire, (char)(flags | (padding ? PADDED : 0)));
+	put_big_endian(&script.wire, stream, 4);
+	if (padding)
+		buf_char(&script.wire, (char)(padding - 1));
+	buf_slice(&script.wire, content);
+	for (size_t i = 1; i < padding; i++)
+		buf_char(&script.wire, 0);
+}
+
+/* Takes names and values in turn, and a NULL. A large block continues in a second frame. */
+static void put_headers(int flags, size_t stream, const char *const *words)
+{
+	struct buf block = BUF_EMPTY;
+	for (; *words; words += 2)
+		buf_printf(&block, "%c%c%s%c%s", below(2) ? 0x40 : 0x10, (int)strlen(words[0]), words[0],
+			(int)strlen(words[1]), words[1]);
+	size_t first = below(4) ? block.n : below(block.n);
+	put_frame(HEADERS, flags | (first == block.n ? END_HEADERS : 0), stream, (struct slice){ block.s, first });
+	if (first < block.n)
+		put_frame(CONTINUATION, END_HEADERS, stream, payload_skip(buf_as_slice(&block), first));
+	buf_done(&block);
+}
+
+static void put_control_frame(void)
+{
+	if (below(2))
+		put_frame(PING, 0, 0, SLICE("12345678"));
+	else
+		put_frame(WINDOW_UPDATE, 0, 0, SLICE("\0\0\1\0"));
+}
+
+static void open_http2(void)
+{
+	buf_str(&script.wire, "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
+	for (int side = CLIENT; side <= SERVER; side++) {
+		put_frame(SETTINGS, 0, 0, below(2) ? SLICE("") : SLICE("\0\5\0\0\x80\0"));
+		put_control_frame();
+		end_turn(side);
+	}
+}
+
+static void put_varint(struct buf *b, uint64_t value)
+{
+	for (; value >= 0x80; value >>= 7)
+		buf_char(b, (char)(value | 0x80));
+	buf_char(b, (char)value);
+}
+
+/* Appends a message with its prefix, and returns its label. */
+static const char *encode_grpc(struct buf *data, const char *title, size_t most_bytes)
+{
+	struct buf message = BUF_EMPTY;
+	size_t term = any_size(1u << 30), nested = below(100);
+	const char *text = any_text(most_bytes);
+	buf_char(&message, 1 << 3);
+	put_varint(&message, term);
+	buf_printf(&message, "%c%c%c%c%c", 2 << 3 | 2, 2, 1 << 3, (int)nested, 3 << 3 | 2);
+	put_varint(&message, strlen(text));
+	buf_str(&message, text);
+	put_big_endian(data, message.n, 5);
+	buf_slice(data, buf_as_slice(&message));
+	buf_done(&message);
+	return FORMAT("%s 1=%zu 2={1=%zu} 3=\"%s\"", title, term, nested, text);
+}
+
+/* Several small messages may share a frame. A large one spans frames, and is reported with the first of them. */
+static void put_grpc_messages(size_t stream, const char *title)
+{
+	struct buf data = BUF_EMPTY;
+	const char *labels[3];
+	size_t n = 1 + below(ARRAY_LEN(labels)), last_start = 0;
+	for (size_t i = 0; i < n; i++) {
+		last_start = data.n;
+		labels[i] = encode_grpc(&data, title, i + 1 < n ? SHORT_TEXT : LONG_TEXT);
+	}
+	size_t first = last_start + 2 * (size_t)DECODED_TEXT_SIZE + below(UNIT_KEPT_MAX);
+	put_frame(DATA, 0, stream, (struct slice){ data.s, first < data.n ? first : data.n });
+	for (size_t i = 0; i < n; i++)
+		expect(title, labels[i]);
+	if (first < data.n)
+		put_frame(DATA, 0, stream, payload_skip(buf_as_slice(&data), first));
+	buf_done(&data);
+}
+
+static void put_grpc_reply(size_t stream, const char *method)
+{
+	put_headers(0, stream, (const char *[]){ ":status", "200", "content-type", "application/grpc", NULL });
+	if (below(4)) {
+		put_grpc_messages(stream, FORMAT("%s reply", method));
+		put_headers(END_STREAM, stream, (const char *[]){ "grpc-status", "0", NULL });
+		return;
+	}
+	put_headers(END_STREAM, stream, (const char *[]){ "grpc-status", "14", "grpc-message", "no leader", NULL });
+	expect(FORMAT("%s error", method), FORMAT("%s error status=14 \"no leader\"", method));
+}
+
+/* All calls are open at once, and are answered in the opposite order. */
+static void generate_grpc(void)
+{
+	const char *method[CALLS];
+	open_http2();
+	for (size_t call = 0; call < CALLS; call++) {
+		method[call] = ONE_OF(methods);
+		put_headers(0, 2 * call + 1, (const char *[]){ ":method", "POST", ":path", FORMAT("/Raft/%s", method[call]),
+			"content-type", "application/grpc", NULL });
+		put_grpc_messages(2 * call + 1, method[call]);
+		put_frame(DATA, END_STREAM, 2 * call + 1, SLICE(""));
+		put_control_frame();
+	}
+	end_turn(CLIENT);
+	for (size_t call = CALLS; call-- > 0;)
+		put_grpc_reply(2 * call + 1, method[call]);
+	end_turn(SERVER);
+}
+
+static void put_http2_message(size_t stream, const char *title, const char *const *headers)
+{
+	const char *body = below(2) ? any_text(LONG_TEXT) : NULL;
+	put_headers(body ? 0 : END_STREAM, stream, headers);
+	if (body)
+		put_frame(DATA, END_STREAM, stream, slice_of(body));
+	expect(title, body ? FORMAT("%s %s", title, body) : title);
+}
+
+static void generate_http2(void)
+{
+	open_http2();
+	for (size_t call = 0; call < CALLS; call++) {
+		const char *path = FORMAT("/kv/%zu", below(1000));
+		put_http2_message(2 * call + 1, FORMAT("PUT %s", path),
+			(const char *[]){ ":method", "PUT", ":path", path, NULL });
+		end_turn(CLIENT);
+		put_http2_message(2 * call + 1, FORMAT("200 for %s", path), (const char *[]){ ":status", "200", NULL });
+		end_turn(SERVER);
+	}
+}
+
+/* --- gob and net/rpc --- */
+
+enum { BOOL_ID = 1, INT_ID = 2, UINT_ID = 3, STRING_ID = 6, HEADER_ID = 65, ARGS_ID, LIST_ID };
+
+struct gob_field {
+	const char *name;
+	int type;
+};
+
+static void put_gob_uint(struct buf *b, uint64_t value)
+{
+	size_t bytes = (size_t)(71 - __builtin_clzll(value | 1)) / 8;
+	if (value >= 0x80)
+		buf_char(b, (char)-bytes);
+	put_big_endian(b, value, bytes);
+}
+
+static void put_gob_int(struct buf *b, int64_t value)
+{
+	put_gob_uint(b, value < 0 ? ~(uint64_t)value << 1 | 1 : (uint64_t)value << 1);
+}
+
+static void put_gob_string(struct buf *b, const char *text)
+{
+	put_gob_uint(b, strlen(text));
+	buf_str(b, text);
+}
+
+/* Ends the outermost struct, sends the message after its size, and frees it. */
+static void send_gob(struct buf *message)
+{
+	buf_char(message, 0);
+	put_gob_uint(&script.wire, message->n);
+	buf_slice(&script.wire, buf_as_slice(message));
+	buf_done(message);
+}
+
+static void put_gob_name_and_id(struct buf *b, const char *name, int id)
+{
+	buf_char(b, 1);
+	put_gob_string(b, name);
+	buf_char(b, 1);
+	put_gob_int(b, id);
+	buf_char(b, 0);
+}
+
+/* A struct of n fields or, if n is 0, a slice of integers. */
+static void define_gob_type(int id, const char *name, const struct gob_field *fields, size_t n)
+{
+	struct buf b = BUF_EMPTY;
+	put_gob_int(&b, -id);
+	buf_str(&b, n ? "\3\1" : "\2\1");
+	put_gob_name_and_id(&b, name, id);
+	buf_char(&b, 1);
+	if (n)
+		put_gob_uint(&b, n);
+	else
+		put_gob_int(&b, INT_ID);
+	for (size_t i = 0; i < n; i++)
+		put_gob_name_and_id(&b, fields[i].name, fields[i].type);
+	buf_char(&b, 0);
+	send_gob(&b);
+}
+
+/* Returns the label of its fields. Gob leaves out a field that is false. */
+static const char *put_gob_args(bool is_first)
+{
+	static const struct gob_field fields[] = {
+		{ "Term", INT_ID }, { "Granted", BOOL_ID }, { "Log", LIST_ID }, { "Value", STRING_ID },
+	};
+	if (is_first) {
+		define_gob_type(ARGS_ID, "Args", fields, ARRAY_LEN(fields));
+		define_gob_type(LIST_ID, "[]int", NULL, 0);
+	}
+	struct buf b = BUF_EMPTY;
+	long long term = (long long)any_size((size_t)1 << 60) * (below(2) ? 1 : -1), entry = (long long)any_size(1000);
+	bool is_granted = below(2);
+	const char *value = any_text(SHORT_TEXT);
+	put_gob_int(&b, ARGS_ID);
+	buf_char(&b, 1);
+	put_gob_int(&b, term);
+	buf_str(&b, is_granted ? "\1\1\1\2" : "\2\2");
+	put_gob_int(&b, entry);
+	put_gob_int(&b, -entry);
+	buf_char(&b, 1);
+	put_gob_string(&b, value);
+	send_gob(&b);
+	return FORMAT("Term=%lld Granted=%s Log=[%lld %lld] Value=\"%s\"", term, is_granted ? "true" : "false", entry,
+		-entry, value);
+}
+
+static void generate_gob(void)
+{
+	for (int side = CLIENT; side <= SERVER; side++) {
+		for (int i = 0; i < CALLS; i++)
+			expect("Args", FORMAT("Args %s", put_gob_args(i == 0)));
+		end_turn(side);
+	}
+}
+
+static void put_rpc_message(int side, size_t call, const char *method)
+{
+	static const struct gob_field fields[] = {
+		{ "ServiceMethod", STRING_ID }, { "Seq", UINT_ID }, { "Error", STRING_ID },
+	};
+	if (call == 0)
+		define_gob_type(HEADER_ID, side == CLIENT ? "Request" : "Response", fields, side == CLIENT ? 2 : 3);
+	struct buf header = BUF_EMPTY;
+	bool is_error = side == SERVER && !below(4);
+	put_gob_int(&header, HEADER_ID);
+	buf_char(&header, 1);
+	put_gob_string(&header, FORMAT("Raft.%s", method));
+	buf_char(&header, 1);
+	put_gob_uint(&header, any_size(100000));
+	buf_str(&header, is_error ? "\1\4busy" : "");
+	send_gob(&header);
+	if (is_error)
+		expect(FORMAT("%s error", method), FORMAT("%s error \"busy\"", method));
+	const char *name = side == CLIENT ? method : FORMAT("%s reply", method), *args = put_gob_args(call == 0);
+	if (!is_error)
+		expect(name, FORMAT("%s %s", name, args));
+	end_turn(side);
+}
+
+static void generate_net_rpc(void)
+{
+	if (below(2)) {
+		buf_str(&script.wire, "CONNECT /_goRPC_ HTTP/1.0\n\n");
+		end_turn(CLIENT);
+		buf_str(&script.wire, "HTTP/1.0 200 Connected to Go RPC\n\n");
+		end_turn(SERVER);
+	}
+	for (size_t call = 0; call < CALLS; call++) {
+		const char *method = ONE_OF(methods);
+		put_rpc_message(CLIENT, call, method);
+		put_rpc_message(SERVER, call, method);
+	}
+}
+
+/* --- JSON --- */
+
+struct json_style {
+	const char *space, *ending; /* before each member, and after the object */
+	size_t length_bytes;        /* 0: no length precedes the object */
+	bool is_little_endian;
+};
+
+static void put_json(struct json_style style, const char *name, const char *first_member, size_t id)
+{
+	static const char *const tricky[] = { "", "}", "\\\"", "\\\\", "{\\\"a\\\":[" };
+	/* Two bytes of a larger length may look like text, or read the same in both byte orders. */
+	const char *text = any_text(style.length_bytes == 2 && id == 0 ? 100 : SHORT_TEXT);
+	const char *data = FORMAT("{\"log\":[{\"v\":\"%s%s\"}]}", text, ONE_OF(tricky));
+	const char *object = FORMAT("{%s%s%s\"id\":%zu,%s\"data\":%s%s}", style.space, first_member, style.space, id,
+		style.space, data, style.space);
+	size_t length = strlen(object) + strlen(style.ending);
+	if (style.length_bytes && style.is_little_endian)
+		length = __builtin_bswap64(length) >> (64 - 8 * style.length_bytes);
+	put_big_endian(&script.wire, length, style.length_bytes);
+	buf_printf(&script.wire, "%s%s", object, style.length_bytes ? style.ending : "");
+	expect(name, FORMAT("%s id=%zu data=%s", name, id, data));
+	buf_str(&script.wire, style.length_bytes ? "" : style.ending);
+}
+
+/* A JSON-RPC call and its reply, each followed by a message that names its own type. */
+static void generate_json(struct json_style style)
+{
+	static const char *const spaces[] = { "", "", " ", "\n  " }, *const endings[] = { "", "\n", "\r\n" };
+	style.space = ONE_OF(spaces);
+	style.ending = ONE_OF(endings);
+	for (size_t call = 0; call < CALLS; call++) {
+		const char *method = ONE_OF(methods);
+		put_json(style, method, FORMAT("\"method\":\"%s\",", method), call);
+		put_json(style, "ping", "\"type\":\"ping\",", call);
+		end_turn(CLIENT);
+		put_json(style, FORMAT("%s reply", method), "", call);
+		put_json(style, "pong", "\"type\":\"pong\",", call);
+		end_turn(SERVER);
+	}
+}
+
+static void generate_json_lines(void)
+{
+	generate_json((struct json_style){ .length_bytes = 0 });
+}
+
+static void generate_json_after_lengths(void)
+{
+	generate_json((struct json_style){ .length_bytes = (size_t)2 << below(3), .is_little_endian = below(2) });
+}
+
+/* --- splitting --- */
+
+/* What a packet must say, if the wire's bytes `from` to `to` are in it. */
+static struct decoded expected_between(size_t from, size_t to)
+{
+	struct decoded d = { 0 };
+	struct buf text = BUF_EMPTY;
+	for (const struct expected_message *m = script.message; m < script.message + script.messages; m++) {
+		if (m->end <= from || m->end > to)
+			continue;
+		if (!d.messages)
+			shorten_copy(d.name, sizeof d.name, slice_of(m->name));
+		buf_printf(&text, "%s%s", d.messages++ ? "; " : "", m->text);
+	}
+	shorten_copy(d.text, sizeof d.text, buf_as_slice(&text));
+	buf_done(&text);
+	return d;
+}
+
+/* A long label may be cut at a slightly different place. */
+static bool is_same_report(const struct decoded *a, const struct decoded *b)
+{
+	enum { COMPARED = DECODED_TEXT_SIZE - 32 };
+	return a->messages == b->messages &&
+		(!a->messages || (strcmp(a->name, b->name) == 0 && strncmp(a->text, b->text, COMPARED) == 0));
+}
+
+static void check_packet(struct conversation *talk, int side, size_t from, size_t to, int seed)
+{
+	struct decoded got = { 0 }, wanted = expected_between(from, to);
+	char *packet = memcpy(xcalloc(1, to - from), script.wire.s + from, to - from); /* so that sanitizers see its end */
+	conversation_read(talk, side, (struct slice){ packet, to - from }, 0, &got);
+	free(packet);
+	if (!is_same_report(&got, &wanted))
+		fail_msg("seed %d, bytes %zu to %zu: expected %d messages (%s) %s\nbut got %d (%s) %s", seed, from, to,
+			wanted.messages, wanted.name, wanted.text, got.messages, got.name, got.text);
+}
+
+static void check_in_packets(int seed)
+{
+	static const size_t limits[] = { 8, 100, 1500, 65536 };
+	struct conversation talk = { 0 };
+	size_t at = 0, limit = ONE_OF(limits);
+	for (const struct turn *turn = script.turn; turn < script.turn + script.turns; turn++)
+		while (at < turn->end) {
+			size_t size = below(2) ? limit : any_size(limit), end = at + size < turn->end ? at + size : turn->end;
+			check_packet(&talk, turn->side, at, end, seed);
+			at = end;
+		}
+	conversation_done(&talk);
+}
+
+struct protocol {
+	const char *name;
+	void (*generate)(void);
+};
+
+static void test_protocol(void **state)
+{
+	const struct protocol *protocol = *state;
+	for (int seed = 0; seed < (getenv("DLAB_SOAK") ? SOAK_CONVERSATIONS : CONVERSATIONS); seed++) {
+		script.messages = script.turns = script.wire.n = 0;
+		rng_seed(&script.rng, (uint64_t)seed);
+		arena_init(&script.arena);
+		protocol->generate();
+		assert_true(script.messages >= 2 * (size_t)CALLS);
+		check_in_packets(seed);
+		arena_done(&script.arena);
+	}
+}
+
+int main(void)
+{
+	static struct protocol protocols[] = {
+		{ "HTTP/1", generate_http1 }, { "HTTP/2", generate_http2 }, { "gRPC", generate_grpc },
+		{ "gob", generate_gob }, { "net/rpc", generate_net_rpc }, { "JSON lines", generate_json_lines },
+		{ "JSON after lengths", generate_json_after_lengths },
+	};
+	struct CMUnitTest tests[ARRAY_LEN(protocols)];
+	for (size_t i = 0; i < ARRAY_LEN(protocols); i++)
+		tests[i] = (struct CMUnitTest){ protocols[i].name, test_protocol, .initial_state = &protocols[i] };
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
