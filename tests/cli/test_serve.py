@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""`dlab run --serve` as its clients and its user see it. labs/served.py tries every lab."""
+"""`dlab run --serve` as its clients and its user see it. test_live_paths.py has the basics, and labs/served.py
+tries every lab."""
 import contextlib
 import json
 import re
@@ -39,18 +40,6 @@ class ServeTest(LearnerTest):
 
 
 class Requests(ServeTest):
-    def test_a_value_survives_the_leader(self):
-        server = self.serve("raft-kv")
-        leader = server.post("/write", key="x", value=5).node
-        follower = "n2" if leader == "n1" else "n1"
-        self.refused(server.post(f"/{follower}/read", key="x"), 503, "not the leader")
-        server.type("crash leader")
-        self.refused(server.post(f"/{leader}/read", key="x"), 503, f"{leader} is down")
-        self.assertEqual(server.request("GET", "/read?key=x")[:2], (200, {"type": "read_ok", "value": 5}))
-        self.assertEqual(server.post("/read", key="y").status, 404)
-        self.assertEqual(server.request("POST", "/cas", "key=x&from=4&to=6").status, 409)
-        self.refused(server.post("/append_entries", term=99), 403, "between nodes")
-
     def test_the_manuals_commands(self):
         server = self.serve("raft-kv")
         page = (ROOT / "stages/manual/serving.md").read_text().replace("8400", str(server.port))
@@ -99,18 +88,6 @@ class Requests(ServeTest):
         server = self.serve("tickets")
         self.assertEqual([curl(command).status for command in server.commands], [200, 200], server.output)
 
-    def test_a_stale_read_is_named_and_can_be_saved(self):
-        server = self.serve("raft-kv", "--", "python3", ROOT / "tests/wrong/raft-kv/reads_locally.py")
-        leader = server.post("/write", key="x", value="old").node
-        server.type("isolate leader", "go 2s")
-        for node in {"n1", "n2", "n3"} - {leader}:
-            curl(f"curl localhost:{server.port}/{node}/write -d key=x -d value=new")
-        self.assertIn("old", curl(f"curl localhost:{server.port}/{leader}/read -d key=x").body)
-        server.wait(rf"Rule broken at .*{leader}.*[Ll]inearizab")
-        server.type("save stale.scenario")
-        self.assertRegex(self.dlab("test --scenario stale.scenario -- python3 "
-                                   f"{ROOT}/tests/wrong/raft-kv/reads_locally.py", status=1), "[Ll]inearizab")
-
     def test_text_stays_text_and_the_run_can_be_repeated(self):
         server = self.serve("echo")
         for text in "a\nkill n1", '"}\nquit', "\x1b[2J\x9b\u202e", "$leader # \\", "é😀":
@@ -125,19 +102,6 @@ class Requests(ServeTest):
 
 
 class Safety(ServeTest):
-    def test_only_local_clients_reach_a_node(self):
-        server = self.serve("echo")
-        for headers in ({"Host": "other.invalid"}, {"Host": "localhost.other.invalid"}, {"Origin": "null"},
-                        {"Origin": "http://other.invalid"}, {"Origin": "http://127.0.0.1:1"},
-                        {"Sec-Fetch-Site": "cross-site"}):
-            self.assertEqual(server.request("POST", "/echo", "echo=refused", headers).status, 403, headers)
-        own_page = {"Host": "localhost:9000", "Origin": "http://localhost:9000"}
-        self.assertEqual(server.request("POST", "/echo", "echo=accepted", own_page).status, 200)
-        server.wait("accepted")
-        self.assertNotIn("refused", server.output)
-        with open("/proc/net/tcp") as sockets:
-            self.assertIn(f"0100007F:{server.port:04X} 00000000:0000 0A", sockets.read())
-
     def test_a_codespace_forwards_the_port(self):
         """GitHub documents the variables and the address. Users have seen its proxy rewrite either header."""
         variables = {"CODESPACE_NAME": "my-space", "GITHUB_CODESPACES_PORT_FORWARDING_DOMAIN": "app.github.dev"}
@@ -154,17 +118,6 @@ class Safety(ServeTest):
             for other in f"not-{public}", "my-space-1.app.github.dev", f"{public}.other.invalid":
                 for host in public, local, other:
                     self.assertEqual(status(host, f"https://{other}"), 403, (host, other))
-
-    def test_only_client_requests_are_possible(self):
-        server = self.serve("echo")
-        for path, status in (("/init", 403), ("/timer", 403), ("/echo_ok", 403), ("/kill/n1", 404), ("/n9/echo", 404),
-                             ("/lin-kv/read", 404), ("/../run.db", 404), ("/kill%20n1", 404), ("/n1/", 404),
-                             ("/%ff/echo", 404), ("/" + "x" * 100, 404), ("/n1/kill", 404)):
-            self.assertEqual(server.post(path).status, status, path)
-        for fields in {"type": "init"}, {"in_reply_to": 1}, {"deep": json.loads("[" * 300 + "]" * 300)}:
-            self.assertEqual(server.post("/echo", echo=1, **fields).status, 400)
-        self.assertEqual(server.post("/n1/echo", echo=1, src="n2", msg_id=77).status, 200)
-        server.wait(r'c0 +> n1 +echo echo=1 src="n2"')
 
     def test_size_limit(self):
         server = self.serve("echo")

@@ -1,6 +1,7 @@
 /* experiment_screens.c - plays an experiment with the lesson screen's keys, without a terminal or its slow pace.
  *
  * usage, in a workspace: experiment_screens LAB PART_INDEX [-- COMMAND...]
+ * If the variable TYPED is set, it is first typed at the prompt, as a learner's own command.
  * It prints the screens before and after the answer, at two sizes, each followed by a form feed. */
 #include <locale.h>
 #include <signal.h>
@@ -69,8 +70,19 @@ static void print_screen(int w, int h)
 	grid_done(&g);
 }
 
+static void type_command(const char *command)
+{
+	action_key(&dash, ':');
+	while (*command)
+		action_key(&dash, (unsigned char)*command++);
+	action_key(&dash, '\r');
+}
+
 static void play(void)
 {
+	const char *typed = getenv("TYPED");
+	if (typed)
+		type_command(typed);
 	while (own_cluster_is_shown(&dash) && own_cluster_next_action(&dash)) {
 		action_key(&dash, 'x');
 		if (dash.message_bad)

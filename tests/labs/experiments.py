@@ -19,9 +19,9 @@ from lab import Lab
 from renamed_node import renamed
 from walks import NO_NEW_CODE
 
-CONFIRMED, DESIGN, UNFINISHED = "confirmed", "another design", "unfinished"
+CONFIRMED, DESIGN, UNFINISHED, UNCHECKED = "confirmed", "another design", "unfinished", "unchecked"
 PHRASES = {DESIGN: "differs from the lesson's design", UNFINISHED: "differs from that of a finished node",
-           "unchecked": "The expected answer was"}
+           UNCHECKED: "The expected answer was"}
 OUTCOMES = {
     "walk": {CONFIRMED},
     "renamed": {CONFIRMED},
@@ -75,10 +75,14 @@ def play(work, lab, index, node):
                env={"DLAB": str(DLAB), "DLAB_HOME": str(ROOT)})
 
 
+def outcome_of(screen):
+    return next((outcome for outcome, phrase in PHRASES.items() if phrase in screen), CONFIRMED)
+
+
 def check(name, kind, experiment, output):
     screens = output.stdout.split("\f")
     asked, _, answered, _, _ = (" ".join(screen.split()) for screen in screens)
-    outcome = next((outcome for outcome, phrase in PHRASES.items() if phrase in answered), CONFIRMED)
+    outcome = outcome_of(answered)
     if kind == "before" and "✗ a node answers init" in answered:
         tally.check(f"{name}: crashes at its start", experiment["answer"][0] not in answered, screens[2])
         return
