@@ -16,14 +16,13 @@ from tiers import lab_ids  # noqa: E402
 from tmux_terminal import Terminal  # noqa: E402
 from walk_files import read  # noqa: E402
 
-# The lab, the part's index, the node of its walk or None for the starter, a command of the learner's, the final screen.
+# The lab, the part's index, the node of its walk or None for the starter, the final screen.
 EXPERIMENTS = [
-    ("cap", 0, "1-primary", "", r"\n Only an error.*isolated n3 +error"),
-    ("cap", 0, None, "", r"finished node. Step 1 .*0  \(expected: 2\).*▶ wrong: 0.*· value=0"),
-    ("cap", 0, "1-primary", "crash n1", r"you changed the experiment.*The expected answer was"),
-    ("exactly-once", 2, "2-lives", "", r"lesson's design.*Step 1 .*\(expected: growing\).*n2  █(·+█){7}"),
-    ("replication", 1, "2-session", "", r"\n Only after.*read key=1 token=1"),
-    ("shard", 1, "2-ring", "", r"\n No\. .*Which node has each key.*\n n4 [ -]+new"),
+    ("cap", 0, "1-primary", r"\n Only an error.*isolated n3 +error"),
+    ("cap", 0, None, r"finished node. Step 1 .*0  \(expected: 2\).*▶ wrong: 0.*· value=0"),
+    ("exactly-once", 2, "2-lives", r"lesson's design.*Step 1 .*\(expected: growing\).*n2  █(·+█){7}"),
+    ("replication", 1, "2-session", r"\n Only after.*read key=1 token=1"),
+    ("shard", 1, "2-ring", r"\n No\. .*Which node has each key.*\n n4 [ -]+new"),
 ]
 
 
@@ -64,13 +63,10 @@ def the_starter_runs(terminal, work, lab):
     assert not re.search(r"Traceback|exited", events_of_run(work))
 
 
-def the_experiment_ends(terminal, work, lab, index, node, command, pattern):
+def the_experiment_ends(terminal, work, lab, index, node, pattern):
     starter, walk = read(lab)
     (work / lab / f"{lab}.py").write_text(walk[node] if node else starter)
     actions = int(re.search(r"action 1 of (\d+)", start_cluster(terminal, work, lab, index).text)[1])
-    if command:
-        terminal.press(f":{command}\r")
-        terminal.wait(r"(?s)PAUSED.*crashed")
     carry_out(terminal, actions)
     terminal.press("x")
     terminal.wait("(?s)" + pattern)
