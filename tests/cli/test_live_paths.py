@@ -158,10 +158,8 @@ class Experiments(LearnerTest):
                      env={**self.env, "DLAB": str(DLAB), **env})
         self.assertEqual(output.stderr, "")
         answered = " ".join(output.stdout.split("\f")[2].split())
-        outcome = experiments.outcome_of(answered)
-        answer = experiments.experiments_of("cap")["primary"]["answer"][0]
-        self.assertIn(answer, answered)
-        return outcome
+        self.assertIn(experiments.experiments_of("cap")["primary"]["answer"][0], answered)
+        return experiments.outcome_of(answered)
 
     def test_a_node_is_blamed_only_if_the_learner_kept_to_the_experiment(self):
         self.dlab("new . --lang python")

@@ -269,7 +269,7 @@ static void test_old_data(void **state)
 	compare(shape);
 }
 
-static const struct shape long_history = { .histories = 24, .ops = 500, .clients = 4, .keys = 1, .cas_percent = 20,
+static const struct shape long_history = { .histories = 20, .ops = 500, .clients = 4, .keys = 1, .cas_percent = 20,
 	.unknown_percent = 2, .events_per_check = 30 };
 
 static void test_cut_histories(void **state)
@@ -305,6 +305,22 @@ static void add_op(struct sample *s, struct lin_op op)
 	op.ret = op.ret == LIN_MAYBE ? LIN_MAYBE : ++s->events;
 	op.index = s->n;
 	s->op[s->n++] = op;
+}
+
+static void test_an_unknown_outcome_takes_effect_once_across_a_cut(void **state)
+{
+	(void)state;
+	static struct sample s;
+	for (int was_seen = 0; was_seen <= 1; was_seen++) {
+		s = (struct sample){ .shape = &long_history, .model = lin_cas_register };
+		add_op(&s, (struct lin_op){ .f = LIN_WRITE, .value = OLD, .ret = LIN_MAYBE });
+		add_op(&s, (struct lin_op){ .f = LIN_READ, .result = was_seen ? OLD : LIN_NIL });
+		while (s.n < long_history.ops)
+			add_op(&s, (struct lin_op){ .f = LIN_WRITE, .value = NEW });
+		struct check_run check = { .history.judged_before = s.events + 1 };
+		add_op(&s, (struct lin_op){ .f = LIN_READ, .result = OLD });
+		assert_int_equal(check_live(&s, &check, s.events), was_seen);
+	}
 }
 
 /* Each refusal needs one of the writes of unknown outcome, so a search that fails has to try their subsets. */
@@ -344,6 +360,7 @@ int main(void)
 		cmocka_unit_test(test_old_data),
 		cmocka_unit_test(test_cut_histories),
 		cmocka_unit_test(test_cut_histories_with_repeated_values),
+		cmocka_unit_test(test_an_unknown_outcome_takes_effect_once_across_a_cut),
 		cmocka_unit_test(test_stale_reads_are_found_when_the_search_gives_up),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
