@@ -17,7 +17,7 @@ COMPUTES, WAITS, DOCKER, ALONE = "computes", "waits", "docker", "alone"
 
 # The scripts in tests/cli, and the unit tests, that do not belong to their usual tier.
 QUICK_SCRIPTS = ("run.sh", "learn.sh", "replay.sh", "screen.sh", "check.sh", "steps.sh", "test_grade_scenarios.py",
-                 "test_tiers.py")
+                 "test_live_paths.py", "test_tiers.py")
 RELEASE_SCRIPTS = ("threads.sh", "test_grade_course_cases.py", "test_grade_own_lab.py", "test_own_lab_soak.py")
 SLOW_UNIT_TESTS = ("test_check_linear", "test_shrink", "test_board", "test_controls", "test_store", "test_vtime")
 
