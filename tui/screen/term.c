@@ -19,6 +19,8 @@ enum { PASTE_MAX = 4096, PASTE_PATIENCE_S = 5 };
 
 #define PASTE_ON "\033[?2004h"
 #define PASTE_OFF "\033[?2004l"
+#define FRAME_BEGIN "\033[?2026h\033[?25l" /* synchronized output on, cursor hidden */
+#define FRAME_END "\033[?25h\033[?2026l"
 
 struct terminal {
 	SCREEN *screen;
@@ -44,6 +46,16 @@ static void set_mode(const char *sequence)
 		return;
 	fputs(sequence, stdout);
 	fflush(stdout);
+}
+
+/* Sends one frame. A terminal with synchronized output shows it all at once. The cursor is hidden exactly while the
+ * frame is incomplete, so it does not jump around, and the tests can tell when the screen is whole. */
+static void send_frame(void)
+{
+	set_mode(FRAME_BEGIN);
+	wnoutrefresh(stdscr);
+	doupdate();
+	set_mode(FRAME_END);
 }
 
 /* A terminal with 8 or 16 colours keeps its own background and palette. Text then avoids the colours that are usually
@@ -119,7 +131,7 @@ static bool take_reply(struct terminal *t, wint_t c)
 	memset(t->reply, 0, sizeof t->reply);
 	t->in_reply = false;
 	follow_theme(t);
-	refresh();
+	send_frame();
 	return c == '\a' || c == '\\';
 }
 
@@ -148,6 +160,7 @@ struct terminal *term_open(struct err *e)
 	set_escdelay(25);
 	keypad(stdscr, TRUE);
 	nodelay(stdscr, TRUE);
+	typeahead(-1); /* a pending key does not cut a frame short */
 	define_key("\033[1~", KEY_HOME); /* as tmux and PuTTY send them, even with TERM=xterm */
 	define_key("\033[4~", KEY_END);
 	define_key("\033[200~", KEY_PASTE_BEGIN);
@@ -180,7 +193,7 @@ void term_suspend(struct terminal *t)
 void term_resume(struct terminal *t)
 {
 	sigaction(SIGTSTP, &t->on_stop, NULL);
-	doupdate();
+	send_frame();
 	term_repaint(t);
 }
 
@@ -245,8 +258,7 @@ void term_show(struct terminal *t, const struct grid *g)
 			if (g->cells[y * g->w + x].c != 0)
 				show_cell(t, x, y, &g->cells[y * g->w + x]);
 	move(g->cursor_y, g->cursor_x);
-	wnoutrefresh(stdscr);
-	doupdate();
+	send_frame();
 }
 
 /* After an event that the mask leaves out, ncurses waits for another one, even in nodelay mode. */
@@ -406,6 +418,6 @@ void term_mend(void)
 	const char *mouse = tigetstr("kmous");
 	if (mouse && mouse != (const char *)-1)
 		fputs("\033[?1000l\033[?1006l", stdout);
-	set_mode(PASTE_OFF);
+	set_mode(FRAME_END PASTE_OFF);
 	fflush(stdout);
 }
