@@ -58,6 +58,18 @@ finish() {
 	echo "$passed passed, $failed failed$( ((skipped)) && echo ", $skipped skipped")"
 	exit $((failed > 0))
 }
+eventually() { # COMMAND...: repeats it until it succeeds, for at most $WAIT_S seconds
+	local end=$((SECONDS + ${WAIT_S:-120})) pause_ms=10 pause
+	until "$@"; do
+		((SECONDS < end)) || return 1
+		printf -v pause '0.%03d' $pause_ms
+		sleep "$pause"
+		((pause_ms > 130)) || pause_ms=$((pause_ms * 3 / 2))
+	done
+}
+processes_with() { # cwd|exe PATH: prints the ids of the processes with that working directory or program
+	find /proc/[0-9]*/"$1" -maxdepth 0 -lname "$2" 2>/dev/null | cut -d/ -f3
+}
 
 # Conditions
 exits() { # STATUS COMMAND...: its output goes to the file `out`

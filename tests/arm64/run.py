@@ -104,7 +104,7 @@ def compile_node(source, folder):
 def assemble(files, checks):
     for name in FOLDERS:
         shutil.copytree(ROOT / name, files / name, symlinks=True)
-    for name in ("harness.py", "harness.bash", "job.py"):
+    for name in ("harness.py", "harness.bash", "job.py", "waiting.py"):
         shutil.copy(ROOT / "tests" / name, files / "tests")
     for name in PROGRAMS:
         (files / BUILD.name / name).parent.mkdir(parents=True, exist_ok=True)

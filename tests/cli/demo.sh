@@ -99,5 +99,5 @@ echo 'not a run' > bad.db
 ok "a damaged recording is refused" has 'bad.db' errors
 "$dlab" demo --plain nosuch > out 2> errors; ok "no such demo" has 'there is no demo "nosuch"' errors
 "$dlab" demo --notes > out 2> errors; ok "no demo runs" has 'no demo is running'
-ok "no node is left" bash -c "$(declare -f nodes_here); work='$work'; ! nodes_here"
+ok "no node is left" eventually nobody
 finish

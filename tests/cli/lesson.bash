@@ -1,6 +1,5 @@
 # shellcheck shell=bash disable=SC2034,SC2154
 # For the tests of the lesson screen, which source it after tally.bash and terminal.bash.
-SCREEN_LIMIT_S=120
 dlab=$build/dlab
 PATH="$(dirname "$python"):$PATH"
 export DLAB_NO_SHRINK=1 EDITOR="sh $work/editor" SHELL=/bin/sh

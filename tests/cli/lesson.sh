@@ -7,7 +7,6 @@ source "$(dirname "$0")/tally.bash"
 source "$root/tests/cli/terminal.bash"
 # shellcheck source=tests/cli/lesson.bash
 source "$root/tests/cli/lesson.bash"
-SCREEN_LIMIT_S=60
 "$dlab" new ws > /dev/null || exit 2
 right=$root/solutions/echo/python/echo.py
 save() { cat > ws/echo/sedX1 && mv ws/echo/sedX1 ws/echo/echo.py; } # by rename, from another window

@@ -9,7 +9,7 @@ source "$(dirname "$0")/tally.bash"
 source "$root/tests/cli/terminal.bash"
 # shellcheck source=tests/cli/lesson.bash
 source "$root/tests/cli/lesson.bash"
-SCREEN_LIMIT_S=600
+WAIT_S=600
 mkdir course
 printf '%s\n' 'course: 1' 'assignment: echo' 'assignment: sockets' 'assignment: broadcast' \
 	'parts: spread partition loss few soon' > course/course.txt

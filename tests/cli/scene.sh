@@ -5,16 +5,16 @@ source "$(dirname "$0")/tally.bash"
 source "$root/tests/cli/terminal.bash"
 fabric=${2:-sim}
 
-worked() { # processor time of all that runs in the terminal, in hundredths of a second
+activity() { # the state and the CPU time of each process in the terminal
 	local pid
-	for pid in $(ps -o pid= -t "$(in_tmux display -p '#{pane_tty}')"); do
-		cat "/proc/$pid/stat"
-	done 2> /dev/null | awk '{ all += $14 + $15 } END { print all }'
+	for pid in $(terminal_processes); do
+		awk '{ print $3, $14 + $15 }' "/proc/$pid/stat"
+	done 2> /dev/null
 }
-rests() {
-	local before=$(worked)
-	sleep 1 # it is given time to do something
-	[ $(($(worked) - before)) -lt 25 ]
+rests() { # every process sleeps, and none has used CPU time since the last call; one that spins is always runnable
+	local before=${last_activity:-}
+	last_activity=$(activity)
+	[ "$last_activity" = "$before" ] && no_match -v '^S ' <<< "$last_activity"
 }
 
 start 100 34 "${build@Q}/dlab demo split-brain --fabric $fabric"
@@ -23,7 +23,7 @@ ok "the demo begins" shows 'Raft: split brain'
 ok "the first caption waits" shows 'Press PgDn or Right.'
 keys NPage
 ok "a leader, and the first gate" shows 'When may n'
-[ "$fabric" != sim ] || ok "while a class thinks, it rests" rests # elsewhere time does not stand still
+[ "$fabric" != sim ] || ok "while a class thinks, it rests" eventually rests # elsewhere time does not stand still
 keys NPage; ok "the second gate" shows 'can elect a leader?'
 keys PPage; ok "PgUp goes back a step" shows 'When may n'
 ok "to the cluster as it was then" hasnt_now 'banana'
@@ -71,6 +71,6 @@ if [ "$fabric" = sim ]; then
 	ok "and crashes the same nodes" grep -q 'n2 ✗ down' shown
 	keys Q Enter; ok "and ends, too" shows 'prompt>'
 fi
-in_tmux kill-server 2>/dev/null
-ok "no node is left" bash -c "$(declare -f nodes_here); work='$work' root='$root'; ! nodes_here"
+close_terminal
+ok "no node is left" eventually nobody
 finish

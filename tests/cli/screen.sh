@@ -4,7 +4,7 @@
 source "$(dirname "$0")/tally.bash"
 
 source "$root/tests/cli/terminal.bash"
-nothing_of_it() { ! pgrep -f "^$work/dlab" > /dev/null; }
+nothing_of_it() { [ -z "$(processes_with exe "$work/dlab")" ]; }
 
 ./dlab test tally -t cut --seed 3 -- "$python" "$node" retry > /dev/null
 ./dlab test tally -t cut --seed 5 -- "$python" "$node" > /dev/null 2>&1
@@ -45,7 +45,7 @@ keys -l 'stty -a | grep -ow -- "-\?icanon\|-\?echo"'; keys Enter; ok "the termin
 ok "nothing is left" nothing_of_it
 
 # --- themes ---
-painted() { in_tmux capture-pane -ep | grep -q "48;5;$1m"; }
+painted() { grep -q "48;5;$1m" styled; }
 unpainted() { ! painted "$1"; }
 open_run="TERM=xterm-256color $work/dlab open .dlab/runs/tally.cut.sim.3.db"
 start 80 24 "NO_COLOR= DLAB_THEME= $open_run"
@@ -97,9 +97,10 @@ keys Enter; ok "and the guide at that part" shows 'Part 2, causal'
 keys Q Enter; ok "it leaves again" shows 'prompt>'
 
 # --- killed ---
-start 80 24 "$work/dlab open tally; echo ended=\$?"
+start 80 24 "sh -c 'echo \$\$ > pid; exec $work/dlab open tally'; echo ended=\$?"
 ok "it is there" shows '2 Flow'
-pkill -9 -n -f "^$work/dlab open"
+read -r drawing < "/proc/$(< pid)/task/$(< pid)/children"
+kill -9 "$drawing"
 ok "after a SIGKILL of what draws, the shell is back and is told" shows 'was killed by signal 9'
 keys -l 'echo alive=$((1+1))'; keys Enter; ok "and echoes" shows 'echo alive='
 ok "and works" shows 'alive=2'
@@ -112,13 +113,11 @@ ok "in ASCII alone" bash -c '! LC_ALL=C grep -qP "[^\x00-\x7f]" shown'
 keys Q
 EXTRA='TERM=tmux-256color NO_COLOR=1' start 80 24 "$work/dlab open tally"
 ok "NO_COLOR draws" shows '2 Flow'
-screen -e > coloured
-ok "without a colour" no_match -P '\x1b\[[0-9;]*(3[0-7]|9[0-7]|38;)' coloured
+ok "without a colour" no_match -P '\x1b\[[0-9;]*(3[0-7]|9[0-7]|38;)' styled
 keys Q
 EXTRA='TERM=tmux-256color' start 80 24 "$work/dlab open tally"
 ok "colours draw" shows '2 Flow'
-screen -e > coloured
-ok "with colours" grep -qP '\x1b\[[0-9;]*3[0-7]' coloured
+ok "with colours" grep -qP '\x1b\[[0-9;]*3[0-7]' styled
 keys Q
 EXTRA='TERM=xterm-without-entry' start 80 24 "$work/dlab open tally"
 ok "a terminal without a terminfo entry gets the dashboard" shows '2 Flow'
@@ -128,7 +127,7 @@ ok "TERM=dumb prints lines" shows 'verdict: '
 EXTRA='TERM=vt100' start 80 24 "$work/dlab open tally"
 ok "a vt100 draws" shows '2 Flow'
 keys Q
-in_tmux kill-server 2>/dev/null
+close_terminal
 
 # --- a test that is watched ---
 start 100 30 "${build@Q}/dlab test raft -t log-rejoin --watch -- $python ${root@Q}/tests/wrong/raft/appends_without_prev_check.py; echo ended=\$?"
@@ -151,7 +150,7 @@ ok "from the run too" hasnt_now 'n1 was killed by the lab'
 ok "and virtual time waits" shows 'PAUSED'
 keys Space; ok "time goes on" shows 'playing'
 keys Q Enter; ok "it leaves" shows 'prompt>'
-in_tmux kill-server 2>/dev/null
+close_terminal
 
 # --- a run in which every text is hostile ---
 python3 "$root/tests/cli/evil_run.py" .dlab/runs/tally.cut.sim.3.db evil.db
@@ -167,7 +166,7 @@ ok "hostile texts on a terminal" shows '4 Logs'
 keys 2; ok "and the next view" shows 'seq'
 keys 6; ok "and the next" shows 'verdict'
 keys Q; ok "and out" shows 'prompt>'
-in_tmux kill-server 2>/dev/null
+close_terminal
 
 # --- no terminal ---
 ./dlab open tally/cut > plain 2> errors < /dev/null

@@ -9,9 +9,10 @@ cp "$build/tests/cli/dlab" . || exit 2
 export DLAB_HOME=$root # the copy would otherwise use the files of an installed dlab
 
 nodes_here() { # python3 processes that stand in this folder
-	local at
-	for at in /proc/[0-9]*/cwd; do
-		[ "$(readlink "$at")" = "$work" ] && [ "$(cat "${at%cwd}comm")" = python3 ] && return 0
+	local pid
+	for pid in $(processes_with cwd "$work"); do
+		[ "$(cat "/proc/$pid/comm")" = python3 ] && return 0
 	done 2>/dev/null
 	return 1
 }
+nobody() { ! nodes_here; }

@@ -1,49 +1,59 @@
-# shellcheck shell=bash
-# For the scripts that look at a real terminal (tmux), which source it after harness.bash.
-terminals=0 socket=none # each terminal is a server of its own: one that ends may still hold its socket
-in_tmux() { tmux -L "$socket" -f /dev/null "$@"; }
-trap 'in_tmux kill-server 2>/dev/null; remove_work' EXIT
+# shellcheck shell=bash disable=SC2154
+# For the scripts that look at a real terminal (tmux), which source it after harness.bash. They see only whole frames,
+# in the way that tmux_terminal.py explains.
+terminals=0 shell= # each terminal is a server of its own: one that ends may still hold its socket
+in_tmux() { tmux -S "$work/.tmux-$terminals" -f /dev/null "$@"; }
+trap 'close_terminal; remove_work' EXIT
+
 start() { # WIDTH HEIGHT COMMAND...: in a shell that stays, as a person's does
-	in_tmux kill-server 2>/dev/null
-	socket="dlab-$$-$((++terminals))"
-	in_tmux new-session -d -x "$1" -y "$2" "env -u TMUX PS1='prompt> ' LC_ALL=${LANGUAGE_HERE:-C.UTF-8} ${EXTRA:-TERM=tmux-256color} bash --norc --noprofile"
-	mkfifo "$socket.out" && exec 9<> "$socket.out" # what it writes is the word that there is something new to see
-	in_tmux pipe-pane "cat > '$PWD/$socket.out'"
+	local variables="PS1='prompt> ' LC_ALL=${LANGUAGE_HERE:-C.UTF-8} ${EXTRA:-TERM=tmux-256color}"
+	close_terminal
+	terminals=$((terminals + 1))
+	shell=$(in_tmux new-session -dPF '#{pane_pid}' -x "$1" -y "$2" "exec env -u TMUX $variables bash --norc --noprofile")
 	shift 2
-	shows 'prompt>' && in_tmux send-keys -l "$*" && in_tmux send-keys Enter
+	shows 'prompt>' && keys -l "$*" && keys Enter
 }
-screen() { in_tmux capture-pane -p ${1:-}; }
+close_terminal() { # also waits for the programs to end, because they write to their folders until then
+	[ -n "$shell" ] || return 0
+	in_tmux kill-server
+	eventually terminal_is_empty
+	shell=
+}
+terminal_processes() { ps -o pid= -o state= -s "$shell" | awk '$2 != "Z" { print $1 }'; }
+terminal_is_empty() { [ -z "$(terminal_processes)" ]; }
 keys() { in_tmux send-keys "$@"; }
-# Looks at the screen again whenever the program has written, until the command is true of it; so many seconds at most.
-SCREEN_LIMIT_S=30
-looks() { # COMMAND...
-	local end=$((SECONDS + SCREEN_LIMIT_S))
-	while screen > shown 2>/dev/null; ! "$@"; do
-		[ $SECONDS -lt $end ] || return 1
-		timeout $((end - SECONDS)) dd bs=65536 count=1 status=none <&9 > /dev/null
-	done
+
+# Writes the screen to the file `shown`, and with its colours to `styled`. It fails in the middle of a frame.
+capture() {
+	local rows
+	mapfile -t rows < <(in_tmux display -p '#{cursor_flag}' \; display -p '#{pane_height}' \; \
+		capture-pane -p \; capture-pane -pe)
+	[ "${rows[0]:-}" = 1 ] || return 1
+	printf '%s\n' "${rows[@]:2:rows[1]}" > shown
+	printf '%s\n' "${rows[@]:2+rows[1]}" > styled
 }
-shows() { # until it has the text
-	looks grep -qF -- "$1" shown && return 0
-	sed 's/^/    | /' shown
+frame_passes() { capture && "$@"; }
+looks() { # COMMAND...: until it succeeds on a whole frame
+	eventually frame_passes "$@" && return 0
+	in_tmux capture-pane -p | sed 's/^/    | /'
 	return 1
 }
+shows() { looks has "$1" shown; } # TEXT
+hasnt_now() { hasnt "$1" shown; }
+gone() { looks hasnt_now "$1"; }
+
 tests_in() { # FOLDER: the processes of `dlab test` and of Python nodes that run there
 	local pid
-	for pid in $(pgrep -f '^dlab test |python'); do
-		[ "$(readlink "/proc/$pid/cwd")" != "$1" ] || echo "$pid"
-	done
+	for pid in $(processes_with cwd "$1"); do
+		[[ $(tr '\0' ' ' < "/proc/$pid/cmdline") =~ ^dlab\ test\ |python ]] && echo "$pid"
+	done 2> /dev/null
 }
+has_ended() { [ ! -e "/proc/$1/cwd" ]; }
 have_ended() { # PID...: waits for them
-	local pid end=$((SECONDS + SCREEN_LIMIT_S))
+	local pid
 	for pid; do
-		while [ -e "/proc/$pid/cwd" ]; do
-			[ $SECONDS -lt $end ] || return 1
-			sleep 0.05
-		done
+		eventually has_ended "$pid" || return 1
 	done
 }
 # shellcheck disable=SC2046
 no_tests_in() { have_ended $(tests_in "$1"); }
-hasnt_now() { hasnt "$1" shown; }
-gone() { looks hasnt_now "$1"; } # until it has not

@@ -12,23 +12,21 @@ import json
 import os
 import random
 import re
-import shlex
 import sqlite3
-import subprocess
 import sys
 import tempfile
-import time
 from pathlib import Path
 
 from case_studies import NAMES as SERVERS
 from harness import DLAB, SOAK, dlab, tally
 from learner_fixtures import ENV
 from screen_truth import Cluster
+from tmux_terminal import Terminal
+from waiting import eventually
 from what_if import CHECKED, WhatIf, enter, run_files
 
 KEY_SEED = int(os.environ.get("KEY_SEED", 1))
 BRANCHES, ACTIONS = (3, 6) if SOAK else (1, 2)
-WAIT_S = int(os.environ.get("WAIT_S", 120))
 HINT, END = "Press PgDn or Right.", "The end."
 GO = ("NPage", "Right", "Space")
 DETOURS = ((), (), ("b", "b"), ("2", "8"), ("?", "?"), ("<", ">"))
@@ -36,44 +34,26 @@ ANY = (*GO, *GO, "NPage", "NPage", "PPage", "Left", "Down", "G", "F", "2", "1")
 
 
 class Screen:
-    """`dlab demo`, or another command, in a terminal of its own."""
-    poll_s = 0.05
+    """`dlab demo`, or another command, in a terminal of its own. Its frames are plain text."""
 
     def __init__(self, folder, *words, command="demo"):
-        self.tmux = ["tmux", "-S", f"{folder}/tmux", "-f", "/dev/null"]
-        line = f"{shlex.join([str(DLAB), command, *words])}; echo exit status $?; read _"
-        subprocess.run([*self.tmux, "-u", "new-session", "-d", "-x", "120", "-y", "35", "bash", "-c", line],
-                       cwd=folder, env={**ENV, "LC_ALL": "C.UTF-8", "TMUX": ""}, check=True)
-
-    def close(self):
-        """Waits for dlab to end, because it writes to its folder until then."""
-        session = subprocess.run([*self.tmux, "display", "-p", "#{pane_pid}"], capture_output=True).stdout.strip()
-        subprocess.run([*self.tmux, "kill-server"], check=False)
-        deadline = time.monotonic() + WAIT_S
-        while subprocess.run(["pgrep", "--session", session, "--runstates", "R,S,D"], capture_output=True).stdout:
-            assert time.monotonic() < deadline, "dlab outlives its terminal"
-            time.sleep(self.poll_s)
-
-    def press(self, *keys):
-        if keys:
-            subprocess.run([*self.tmux, "send-keys", *keys], check=True)
+        self.terminal = Terminal(f"{folder}/tmux")
+        self.terminal.start(folder, [DLAB, command, *words])
+        self.press, self.close = self.terminal.press, self.terminal.close
 
     def text(self):
-        return subprocess.check_output([*self.tmux, "capture-pane", "-p"], encoding="utf-8")
+        return self.wait()
 
     def wait(self, *patterns):
-        """Until one screen matches all patterns. Returns it."""
-        deadline = time.monotonic() + WAIT_S
-        while True:
-            text = self.text()
-            if all(re.search(pattern, text) for pattern in patterns):
-                return text
-            assert time.monotonic() < deadline, f"expected {patterns} on this screen:\n{text}"
-            time.sleep(self.poll_s)
+        """Until one frame matches all patterns. Returns it."""
+        def matches(frame):
+            return all(re.search(pattern, frame.text + "\n") for pattern in patterns)
+
+        return self.terminal.wait(matches, patterns).text + "\n"
 
     def quit(self):
         self.press(":", "quit!", "Enter")
-        self.wait("exit status 0")
+        self.wait("status=0")
 
 
 def read_run(path):
@@ -113,10 +93,10 @@ def present(screen, script, rng, what_if=None):
             screen.wait(re.escape("\n".join(caption)) + "\n└─.*" + re.escape(frame.lstrip("└─")))
         if number == len(steps) and step["begin"] == script["end"]:
             break
-        time.sleep(rng.random() / 20)
         screen.press(*rng.choice(DETOURS), *(("PPage", "NPage") if number > 1 and rng.random() < 0.2 else ()),
                      rng.choice(GO))
-        time.sleep(rng.random() / 20)
+        if rng.random() < 0.5:  # otherwise the next keys arrive together with these
+            screen.wait(f" playing | {number + 1} of {len(steps)} |{END}")
         if number in branch_at and within_step:
             what_if.explore(None, ACTIONS)
         screen.press(*rng.choice(DETOURS))
@@ -125,11 +105,13 @@ def present(screen, script, rng, what_if=None):
 
 def press_blindly(screen, script, rng, _what_if=None):
     """Keys arrive while the nodes start, within steps and during a review."""
-    deadline = time.monotonic() + WAIT_S
-    while END not in screen.text():
-        assert time.monotonic() < deadline, f"the demo does not end:\n{screen.text()}"
+    def has_ended():
+        if END in screen.text():
+            return True
         screen.press(*rng.choices(ANY, k=rng.randint(1, 3)))
-        time.sleep(rng.random() / 10)
+        return False
+
+    eventually(has_ended, lambda: f"the demo to end:\n{screen.text()}", pause=screen.terminal.written.wait)
 
 
 def dashboard_plays_the_plain_run(folder, name, presenter):

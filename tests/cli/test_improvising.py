@@ -17,7 +17,8 @@ from pathlib import Path
 from harness import SOAK, dlab, tally
 from learner_fixtures import ENV
 from screen_truth import Cluster
-from test_demo_pace import END, HINT, KEY_SEED, SERVERS, WAIT_S, Screen, attempt, take_run
+from test_demo_pace import END, HINT, KEY_SEED, SERVERS, Screen, attempt, take_run
+from waiting import WAIT_S
 from what_if import enter, run_files
 
 QUICK = ("cap", "blocked-commit", "exactly-once")
@@ -36,7 +37,7 @@ def is_subsequence(few, many):
 
 def play_to(screen, wanted):
     """Presses the key at each caption, and at each wait that the demo calls late. Returns how many were late."""
-    skipped, deadline = 0, time.monotonic() + 3 * WAIT_S
+    skipped, deadline = 0, time.monotonic() + WAIT_S
     while True:
         text = screen.wait(f"{re.escape(HINT)}|{END}|{SKIP}")
         assert "failed (line" not in text and time.monotonic() < deadline, text

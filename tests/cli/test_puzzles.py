@@ -49,7 +49,8 @@ class Puzzles(Case):
                 terminal.wait(damage)
                 terminal.press(f":save {number}.scenario\r")
                 terminal.wait("A replay broke the rule again")
-                terminal.wait(lambda screen: screen.has("status=0") or terminal.press("q"), "the end")
+                terminal.press(":quit!\r")
+                terminal.wait("status=0")
 
 
 if __name__ == "__main__":

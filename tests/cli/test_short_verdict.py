@@ -1,14 +1,13 @@
 #!/usr/bin/env python3
 """By default a failure fits one screen, says only what the run supports, and costs no search for its faults.
 tests/labs/check-labs.py checks the size and the citations of every wrong node's verdict."""
+import contextlib
 import json
 import re
-import shlex
-import subprocess
-import time
 
 from harness import DLAB, ROOT, main
-from learner_fixtures import ENV, WorkspaceTest
+from learner_fixtures import WorkspaceTest
+from tmux_terminal import Terminal
 
 ECHO = """import dlab
 node = dlab.Node()
@@ -58,16 +57,9 @@ class ShortVerdict(WorkspaceTest):
 
     def screen_after(self, command):
         """The rows of an 80x24 terminal."""
-        def tmux(*words):
-            return subprocess.run(["tmux", "-u", "-S", self.folder / "tmux", *words], env=ENV, cwd=self.work,
-                                  check=True, capture_output=True, text=True).stdout
-        tmux("new", "-d", "-x", "80", "-y", "24", f"{shlex.quote(str(DLAB))} {command}; printf END; sleep 600")
-        self.addCleanup(tmux, "kill-server")
-        deadline = time.monotonic() + 120
-        while "END" not in (screen := tmux("capture-pane", "-p")):
-            self.assertLess(time.monotonic(), deadline, screen)
-            time.sleep(0.1)
-        return screen.rstrip().splitlines()
+        with contextlib.closing(Terminal(self.folder / "tmux")) as terminal:
+            terminal.start(self.work, [DLAB, *command.split()], width=80, height=24)
+            return terminal.wait("status=").text.rstrip().splitlines()
 
     def test_a_terminal_folds_the_other_tests_and_ends_with_the_verdict(self):
         self.write("echo", ECHO.format(statement="value = value if len(node.node_ids) == 1 else 0"))

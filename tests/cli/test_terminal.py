@@ -1,10 +1,12 @@
 #!/usr/bin/env python3
 """The dashboard as a terminal program: the mouse, pastes, editing keys and job control, in tmux."""
+import re
 import sys
 
 from harness import DLAB, ROOT, main
 from learner_fixtures import LearnerTest
 from tmux_terminal import Terminal
+from waiting import eventually
 
 LEFT, WHEEL_UP, WHEEL_DOWN, WHEEL_LEFT = 0, 64, 65, 66
 
@@ -36,6 +38,26 @@ class TerminalTest(LearnerTest):
         for _ in range(3):
             now = self.terminal.screen().time
             self.wait(lambda screen, now=now: screen.time > now, "a later time")
+
+    def test_half_a_frame_never_reaches_a_test(self):
+        self.terminal.start(self.work, ["sh", "-c", r"printf '\033[?25lfirst'; read -r _; printf 'second\033[?25h'"])
+        eventually(lambda: self.terminal.capture()[0].has("first"))
+        with self.assertRaises(AssertionError):
+            self.wait("first", seconds=0)
+        self.press("Enter")
+        self.assertIn("second", self.wait("first").text)
+
+    def test_the_dashboard_draws_only_while_the_cursor_is_hidden(self):
+        output = self.folder / "output"
+        output.touch()
+        self.start_live()
+        self.terminal.command(f"pipe-pane 'cat >> {output}'")
+        self.press("Space", "2", "C-l", "\033]11;rgb:ffff/ffff/ffff\a", "?")
+        eventually(lambda: b":crash leader" in output.read_bytes())
+        between_frames = re.findall(rb"(?s)\x1b\[\?25h(.*?)\x1b\[\?25l", output.read_bytes())
+        self.assertTrue(between_frames)
+        self.assertEqual(re.sub(rb"\x1b\[\?[0-9;]+[hl]", b"", b"".join(between_frames)), b"")
+        self.press("?")
 
     def test_playback_continues_after_a_click(self):
         tab = self.start_live().find("2 Flow")

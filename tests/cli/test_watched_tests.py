@@ -57,7 +57,7 @@ def a_live_run_is_not_called_a_test(folder):
 def a_live_run_refuses_a_file_of_the_users(folder):
     Path(folder, "run.db").write_text("mine")
     with contextlib.closing(Screen(folder, "--watch", "--store", "run.db", "--", *REFERENCE, command="run")) as screen:
-        screen.wait("takes no --store", "exit status 2")
+        screen.wait("takes no --store", "status=2")
     assert Path(folder, "run.db").read_text() == "mine"
 
 

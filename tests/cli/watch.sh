@@ -3,14 +3,11 @@
 #   tests/cli/watch.sh [BUILD]
 source "$(dirname "$0")/tally.bash"
 source "$root/tests/cli/terminal.bash"
-SCREEN_LIMIT_S=40
 dlab=$build/dlab
 "$dlab" new ws --lang python > /dev/null && cd ws || exit 2
 right="$root/solutions/echo/python/echo.py"
 
-reads() { # FILE TEXT: until the text is in the file
-	timeout $SCREEN_LIMIT_S tail -c +1 -F "$1" 2> /dev/null | grep -qF -m 1 -- "$2"
-}
+reads() { eventually has "$2" "$1" 2> /dev/null; } # FILE TEXT
 save() { cp "$1" echo/new~ && mv echo/new~ echo/echo.py; } # as many editors do
 
 # --- without a terminal ---
@@ -23,7 +20,7 @@ ok 'what is saved meanwhile counts, too' reads ../plain 'Part "answer" of echo p
 kill $watching
 wait $watching
 save ../starter.py
-rm -r .dlab
+rm -r .dlab ../plain
 "$dlab" watch echo > ../plain 2>&1 < /dev/null &
 watching=$!
 ok 'it stops at the first failure' reads ../plain 'Save a file'

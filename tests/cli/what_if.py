@@ -2,17 +2,17 @@
 import collections
 import math
 import re
-import time
 from pathlib import Path
 
 from screen_truth import Cluster, check_screen
+from tmux_terminal import WAIT_S
+from waiting import poll
 
 CHECKED = collections.Counter()
 # Each with a word of its error.
 MISTAKES = (("kill n999", "n999"), ("cut n999 | n1", "n999"), ("latency soon", "latency|soon"),
             ("loss * > * 300%", "%"), ("request n999 read", "n999"), ("frobnicate", "frobnicate"))
 EFFECTS = {"kill": "exit", "start": "start", "pause": "pause", "resume": "resume"}
-SETTLE_S = 20
 
 
 def run_files(folder):
@@ -29,18 +29,20 @@ def enter(screen, command):
 
 
 def agree(screen, path, *keys):
-    """The screen and the file cannot be read at one instant, so they get time to settle."""
-    deadline = time.monotonic() + SETTLE_S
-    while True:
+    """The screen and the file cannot be read at one instant, so a difference counts only if it lasts."""
+    differences = []
+
+    def compare():
         screen.press(*keys)
-        time.sleep(0.08)
-        text = screen.text()
+        text = screen.terminal.settle().text + "\n"
         try:
             CHECKED.update(["screen", *check_screen(text, Cluster(path))])
-            return
         except AssertionError as error:
-            assert time.monotonic() < deadline, f"{error}\n{text}"
-        time.sleep(0.3)
+            differences.append(f"{error}\n{text}")
+            return False
+        return True
+
+    assert poll(compare, WAIT_S), differences[-1]
 
 
 class WhatIf:
@@ -92,12 +94,8 @@ class WhatIf:
         CHECKED["request" if verb == "request" else "fault"] += 1
 
     def arrives(self, node, seq):
-        deadline = time.monotonic() + SETTLE_S
-        while time.monotonic() < deadline:
-            if any(event[2] == "call" and event[4] == node for event in Cluster(self.path()).events[seq:]):
-                return True
-            time.sleep(0.1)
-        return False
+        return poll(lambda: any(event[2] == "call" and event[4] == node for event in Cluster(self.path()).events[seq:]),
+                    WAIT_S)
 
     def mistype(self):
         command, word = self.rng.choice(MISTAKES)

@@ -40,7 +40,6 @@ def dashboard(command):
     os.chmod(".", 0o755)
     name, *words = shlex.split(command)
     with contextlib.closing(Screen(os.getcwd(), *words, command=name)) as screen:
-        screen.poll_s = float(os.environ.get("POLL_S", 0.1))
         yield screen
     assert not untruths_below("."), untruths_below(".")
 

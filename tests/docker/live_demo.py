@@ -44,8 +44,7 @@ def slow_node(folder):
 def see(screen, name, *patterns):
     text = screen.wait(*patterns)
     if os.environ.get("SCREENS"):
-        print(f"=== {name}", flush=True)
-        subprocess.run([*screen.tmux, "capture-pane", "-ep"], check=True)
+        print(f"=== {name}", *screen.terminal.screen().styled, sep="\n", flush=True)
     return text
 
 
@@ -126,7 +125,6 @@ def main():
         os.chmod(folder, 0o755)
         node = slow_node(folder) if NETEM else []
         with contextlib.closing(Screen(folder, "split-brain", "--fabric", "docker", *node)) as screen:
-            screen.poll_s = 1 if NETEM else 0.1
             if node:
                 screen.wait("Press Enter to play the demo anyway")
                 screen.press("Enter")

@@ -107,7 +107,7 @@ def script():
         text += f'try "{lab} {test}" timeout 400 dlab test {lab} -t {test} --fabric docker -- /src/node_{lab}\n'
     for demo in DEMOS:
         text += "mkdir -p /dev/pts && mount -t devpts devpts /dev/pts\n"
-        text += "export POLL_S=1 NODE='-- /src/node_raft'\n"
+        text += "export NODE='-- /src/node_raft'\n"
         text += f'try "{demo}" env BUILD=/bin WAIT_S=300 SCREENS={SCREENS} {sys.executable} /src/tests/docker/{demo}\n'
         text += "cat said\n" if SCREENS else ""
     return text
@@ -115,7 +115,7 @@ def script():
 
 def add_demo_tools(machine):
     """This Python, a terminal, and what the scripts in DEMOS read."""
-    for name in ("tmux", "bash", "docker", "pgrep"):
+    for name in ("tmux", "bash", "docker"):
         if not shutil.which(name):
             raise Unavailable(f"not installed: {name}")
         machine.add_program(shutil.which(name), f"/bin/{name}")
@@ -126,8 +126,8 @@ def add_demo_tools(machine):
         machine.add_program(program, program)
     for path in ("/lib/terminfo", "/usr/lib/locale/C.utf8"):
         machine.add(path)
-    for path in ("tests/cli", "tests/docker", "tests/harness.py", "tests/job.py", "tests/trace_truth.py", "README.md",
-                 "solutions", "core/sdk/python"):
+    for path in ("tests/cli", "tests/docker", "tests/harness.py", "tests/job.py", "tests/trace_truth.py",
+                 "tests/waiting.py", "README.md", "solutions", "core/sdk/python"):
         machine.add(ROOT / path, f"/src/{path}")
 
 

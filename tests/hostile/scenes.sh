@@ -18,21 +18,15 @@ unruly_hour() { # SEED: what the teacher does before giving in
 		else
 			keys "${pressed[RANDOM % ${#pressed[@]}]}"
 		fi
-		((RANDOM % 3)) || looks true # it has drawn something since
+		((RANDOM % 3)) || looks true # so that the keys do not all arrive together
 	done
 	keys Escape Escape '>' '>' '>' '>'
 }
-leads_to_the_end() { # or the teacher has left the dashboard with its own keys
-	local deadline=$((SECONDS + 120)) # a real server's steps take many frames
-	while ((SECONDS < deadline)); do
-		screen > shown
-		grep -qF 'The end.' shown && return
-		grep -qF 'Enter quits, Esc cancels' shown && keys Escape
-		grep -qF 'prompt>' shown && hasnt_now 'dashboard was killed by signal' && return
-		keys NPage
-		timeout 0.3 dd bs=65536 count=1 status=none <&9 > /dev/null
-	done
-	sed 's/^/    | /' shown
+reaches_the_end() { # or the teacher has left the dashboard with its own keys; otherwise it presses PgDn
+	has 'The end.' shown && return
+	has 'Enter quits, Esc cancels' shown && keys Escape
+	has 'prompt>' shown && hasnt_now 'dashboard was killed by signal' && return
+	keys NPage
 	return 1
 }
 
@@ -43,11 +37,11 @@ for scene in "${scenes[@]}"; do
 		start $((60 + seed % 3 * 40)) $((20 + seed % 4 * 8)) "${build@Q}/dlab demo $scene --seed $seed"
 		shows '1 of' > /dev/null
 		unruly_hour "$seed"
-		ok "$scene, teacher $seed: PgDn leads to the end" leads_to_the_end
+		ok "$scene, teacher $seed: PgDn leads to the end" looks reaches_the_end
 		keys Escape Q Enter
 		ok "$scene, teacher $seed: Q leaves" shows 'prompt>'
 	done
 done
-in_tmux kill-server 2>/dev/null
-ok "no node is left" bash -c "$(declare -f nodes_here); work='$work'; ! nodes_here"
+close_terminal
+ok "no node is left" eventually nobody
 finish
