@@ -6,13 +6,11 @@ import os
 import re
 import subprocess
 import threading
-import time
 import urllib.parse
 from typing import NamedTuple
 
 from harness import DLAB, run
-
-WAIT_S = int(os.environ.get("WAIT_S", 300))
+from waiting import WAIT_S, eventually  # noqa: F401 (for the tests that serve)
 
 
 class Reply(NamedTuple):
@@ -162,12 +160,3 @@ class SharedServer(Server):
         self.public_url = self.wait(r"^Sharing on (\S+)")[1]
         self.url, port = self.wait(r"^On this machine: (http://localhost:(\d+)\S+)").groups()
         self.port = int(port)
-
-
-def eventually(function, what="a condition"):
-    """Returns the function's first true result."""
-    deadline = time.monotonic() + WAIT_S
-    while not (result := function()):
-        assert time.monotonic() < deadline, f"expected {what() if callable(what) else what}"
-        time.sleep(0.3)
-    return result

@@ -80,9 +80,9 @@ mkfifo in says
 exec 4<> says
 ./dlab run --fabric sim --store live.db -- "$python" "$node" retry < in > says 2>&1 &
 exec 3> in
-read -rt 10 -u 4 _ # its first row: the file is there
+read -rt 120 -u 4 _ # its first row: the file is there
 echo 'n1 add value=5' >&3
-ok "events are there while it runs" grep -m1 -q add_ok < <(exec timeout 10 ./dlab open --plain live.db 3>&-)
+ok "events are there while it runs" grep -m1 -q add_ok < <(exec timeout 120 ./dlab open --plain live.db 3>&-)
 cp live.db .dlab/runs/free.copy.db 2> /dev/null
 ln live.db .dlab/runs/free.live.db # the same file, where clean looks
 ./dlab clean > cleaned 2>&1

@@ -8,13 +8,15 @@ import os
 import signal
 import subprocess
 import sys
-import time
 from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from waiting import poll
 
 ROOT = Path(__file__).resolve().parents[2]
 TEMPORARY = ("/tmp", "/var/tmp", "/dev/shm")
 PR_SET_CHILD_SUBREAPER = 36
-WAIT_S = 600
+WAIT_S, EXIT_S = 600, 60
 
 
 def empty_temporary_folders(kept):
@@ -40,15 +42,20 @@ def ipc_objects():
             for line in Path("/proc/sysvipc", kind).read_text().splitlines()[1:]]
 
 
+def reap_children():
+    """True if none is left."""
+    try:
+        while os.waitpid(-1, os.WNOHANG)[0]:
+            pass
+    except ChildProcessError:
+        return True
+    return False
+
+
 def processes():
-    """Every orphan has become a child of this process. One that was just killed gets a moment to exit."""
-    deadline = time.monotonic() + 5
-    while time.monotonic() < deadline:
-        try:
-            if os.waitpid(-1, os.WNOHANG)[0] == 0:
-                time.sleep(0.05)
-        except ChildProcessError:
-            return []
+    """Every orphan has become a child of this process. One that was just killed gets time to exit."""
+    if poll(reap_children, EXIT_S):
+        return []
     pids = Path(f"/proc/self/task/{os.getpid()}/children").read_text().split()
     left = [f"process {Path('/proc', pid, 'cmdline').read_text()!r}" for pid in pids]
     for pid in pids:
@@ -57,10 +64,11 @@ def processes():
 
 
 def interrupt(child, kept):
-    deadline = time.monotonic() + WAIT_S
-    while not any(path.endswith("/.dlab-started") for path in files(kept)):
-        assert child.poll() is None and time.monotonic() < deadline, "no server became ready"
-        time.sleep(0.1)
+    def is_ready():
+        assert child.poll() is None, "it ended before a server was ready"
+        return any(path.endswith("/.dlab-started") for path in files(kept))
+
+    assert poll(is_ready, WAIT_S), "no server became ready"
     os.killpg(child.pid, signal.SIGINT)
 
 

@@ -1,9 +1,9 @@
 """The base class of tests that work in a virtual machine's shared folder."""
 import os
 import subprocess
-import time
 
 from harness import ROOT, Case, run
+from waiting import eventually
 
 
 class MountedCase(Case):
@@ -18,9 +18,7 @@ class MountedCase(Case):
         command = [ROOT / "tests/nodes/shared_folder.py", self.disk, self.work, str(self.timestamp_step_s)]
         server = subprocess.Popen(command, stderr=subprocess.DEVNULL)
         self.addCleanup(self.unmount, server, self.work)
-        deadline = time.monotonic() + 60
-        while not os.path.ismount(self.work) and server.poll() is None and time.monotonic() < deadline:
-            time.sleep(0.02)
+        eventually(lambda: os.path.ismount(self.work) or server.poll() is not None, "the mount")
         if not os.path.ismount(self.work):
             self.skipTest("needs python3-fusepy, and the right to mount with FUSE")
 

@@ -10,7 +10,6 @@ d() { # EXPECTED-STATUS ARGUMENTS...: output in out, errors in errors
 	status=$?
 	ok "status of dlab $* is $expected, not $status" [ $status = "$expected" ]
 }
-nobody() { ! nodes_here; }
 events() { ./dlab replay "$1" --raw | wc -l; }
 golden() { # NAME: `out` without what differs from machine to machine
 	sed -e '/^    repeat /,$d' -e 's/ *$//' out > "$1"
@@ -265,10 +264,10 @@ mkfifo in
 for fabric in sim proc; do
 	: > out # else the last run's answer is taken for this one's, and the signal comes while the shell still ignores it
 	./dlab run -f $fabric -- "$python" "$node" retry < in > out 2> errors &
-	pid=$! began=$SECONDS
+	pid=$!
 	exec 9> in
 	printf 'n1 add value=1\n' >&9
-	until has add_ok || [ $((SECONDS - began)) -gt 30 ]; do :; done
+	eventually has add_ok
 	kill -INT $pid
 	wait $pid
 	ok "$fabric: Ctrl-C ends it in order" [ $? = 0 ]

@@ -5,7 +5,6 @@ source "$(dirname "$0")/tally.bash"
 ulimit -c 0
 export DLAB_CONFIRM=0
 
-nobody() { ! nodes_here; }
 fails() { # TEST: with its verdict, and a report
 	rm -f report.json
 	ok "$1: status 1" exits 1 timeout 600 ./dlab test tally -t "$1" -j 1 -v --json report.json \
@@ -46,6 +45,5 @@ ok 'each rerun has its own process' has 'looks for source lines broke off'
 loses_search broken-abort 'was killed by signal 6'
 ok 'the other reruns add their part' has 'forgetful.py:'
 
-for _ in {1..200}; do nobody && break; sleep 0.1; done
-ok 'no node is left' nobody
+ok 'no node is left' eventually nobody
 finish

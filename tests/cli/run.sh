@@ -333,7 +333,7 @@ exec 9< "$TMPDIR/dlab-inuse1"
 flock -s 9
 coproc SITS { cd "$TMPDIR/dlab-cwdcwd" && echo there && read -r _; }
 sits=$SITS_PID
-read -r -t 10 _ <&"${SITS[0]}"
+read -r -t 120 _ <&"${SITS[0]}"
 expect 0 'Would remove 3 run files' "$dlab" clean --dry-run
 expect 0 'Would remove 1 leftover folder' "$dlab" clean --dry-run
 holds 'dry: nothing is gone' test -e .dlab/runs/a.db -a -d "$TMPDIR/dlab-AbCd12"

@@ -7,9 +7,9 @@ import shutil
 import signal
 import sqlite3
 import subprocess
-import time
 
 from harness import DLAB, ROOT, Case, main, run
+from waiting import eventually
 
 ECHO = f"python3 {ROOT}/solutions/echo/python/echo.py"
 COUNTER = """#!/usr/bin/env python3
@@ -19,13 +19,6 @@ for count, line in enumerate(sys.stdin):
     body = {"type": m["body"]["type"] + "_ok", "in_reply_to": m["body"]["msg_id"], "id": f"{m['dest']}-{count}"}
     print(json.dumps({"src": m["dest"], "dest": m["src"], "body": body}), flush=True)
 """
-
-
-def wait_until(condition):
-    limit = time.monotonic() + 120
-    while not condition():
-        assert time.monotonic() < limit, "timed out"
-        time.sleep(0.02)
 
 
 class WithoutWorkspace(Case):
@@ -120,8 +113,12 @@ class WithoutWorkspace(Case):
             self.assertIn("deadlock with seed", said)
 
     def test_warp_waits_for_input_and_its_end(self):
-        script = f"(sleep 0.2; echo one; sleep 0.2; echo two; sleep 0.2) | {DLAB} warp -- cat"
-        self.assertEqual(subprocess.check_output(script, shell=True, text=True), "one\ntwo\n")
+        with subprocess.Popen([DLAB, "warp", "--", "cat"], stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+                              text=True) as warp:
+            for line in "one\n", "two\n", "three\n":  # once cat has copied a line, it has no input
+                print(line, end="", file=warp.stdin, flush=True)
+                self.assertEqual(warp.stdout.readline(), line)
+            self.assertEqual((warp.communicate()[0], warp.returncode), ("", 0))
 
     def test_a_failed_new_can_be_repeated(self):
         (self.work / "w").mkdir()
@@ -181,7 +178,7 @@ class InWorkspace(Case):
         (self.work / "dlab.json").write_text(json.dumps(settings))
         options = {"cwd": self.work, "stdin": subprocess.DEVNULL, "stdout": subprocess.DEVNULL, "text": True}
         with subprocess.Popen([DLAB, "run", "echo", "-f", "sim"], **options) as first:
-            wait_until((self.work / "building").exists)
+            eventually((self.work / "building").exists)
             with subprocess.Popen([DLAB, "test", "echo/one"], stderr=subprocess.PIPE, **options) as second:
                 said = second.stderr.readline()
                 (self.work / "go").touch()
@@ -199,7 +196,7 @@ class InWorkspace(Case):
             running.send_signal(signal.SIGKILL)
         with open(runs / f"echo.one.sim.2.part{running.pid}.db", "w") as of_a_container:
             fcntl.flock(of_a_container, fcntl.LOCK_SH)
-            wait_until(lambda: self.dlab("replay echo/one", status=None) and not list(runs.glob("free.*")))
+            eventually(lambda: self.dlab("replay echo/one", status=None) and not list(runs.glob("free.*")))
             self.assertTrue(os.path.exists(of_a_container.name))
 
 

@@ -7,9 +7,9 @@ import shutil
 import subprocess
 import sys
 import tempfile
-import time
 
 from harness import DLAB, ROOT, dlab, tally
+from waiting import eventually
 
 NODE = ["--", sys.executable, "-B", str(ROOT / "solutions/etcd/python/etcd.py")]
 
@@ -29,13 +29,6 @@ def members(folder):
     return found
 
 
-def wait_until(condition):
-    deadline = time.monotonic() + 60
-    while not condition():
-        assert time.monotonic() < deadline, "timed out"
-        time.sleep(0.05)
-
-
 def real_leader_is_replaced_during_a_partition(folder):
     status, text = outcome(folder, "test", "etcd", "-f", "proc", "-t", "election-partition", *NODE)
     assert status == 0 and "1 of 1 tests passed" in text and "A model of etcd" not in text, text
@@ -48,10 +41,10 @@ def real_members_end_when_dlab_is_killed(folder):
     with subprocess.Popen([DLAB, "run", "--etcd", "-f", "proc", *NODE], cwd=folder, stdin=subprocess.PIPE,
                           stdout=subprocess.DEVNULL, env=dict(os.environ, TMPDIR=str(folder / "tmp"))) as process:
         try:
-            wait_until(lambda: len(members(folder)) == 3)
+            eventually(lambda: len(members(folder)) == 3)
         finally:
             process.kill()
-    wait_until(lambda: not members(folder) and not list((folder / "tmp").iterdir()))
+    eventually(lambda: not members(folder) and not list((folder / "tmp").iterdir()))
 
 
 def without_a_working_etcd_there_is_no_verdict(folder):

@@ -5,11 +5,11 @@ import os
 import signal
 import subprocess
 import sys
-import time
 
 from explore_fixtures import COMMAND, CORRECT, IDS, ExploreTest
 from harness import DLAB, ROOT, main
 from learner_fixtures import ENV, WorkspaceTest
+from waiting import poll
 
 
 class Resuming(ExploreTest):
@@ -28,9 +28,7 @@ class Resuming(ExploreTest):
     def test_after_ctrl_c(self):
         with subprocess.Popen([DLAB, "explore", "unique-ids", "-j", "2", *COMMAND.split()], cwd=self.work, env=ENV,
                               stdout=subprocess.PIPE, text=True, start_new_session=True) as search:
-            deadline = time.monotonic() + 120
-            while not self.state_files() and time.monotonic() < deadline:
-                time.sleep(0.05)
+            poll(self.state_files)
             os.killpg(search.pid, signal.SIGINT)
             output = search.communicate(timeout=120)[0]
         self.assertEqual(search.returncode, -signal.SIGINT)

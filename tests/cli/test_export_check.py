@@ -187,10 +187,11 @@ class Shortages(CheckTest):
     """The builds and nodes only say that they were refused something."""
 
     def test_a_submission_is_tried_again_alone(self):
-        wait = "for i in $(seq 300); do [ -f {} ] && break; sleep 0.1; done"
-        holder = f"cd '{self.folder}'; touch held; {wait.format('refused')}; sleep 0.2; rm held"
-        victim = f"cd '{self.folder}'; [ -f refused ] || {wait.format('held')}; [ ! -f held ] || " \
-                 "{ echo 'sh: Cannot fork'; touch refused; false; }"
+        wait = "for i in $(seq 1200); do {} && break; sleep 0.1; done"
+        victim_has_ended = "[ -s refused ] && ! kill -0 $(cat refused)"
+        holder = f"cd '{self.folder}'; touch held; {wait.format(victim_has_ended)}; rm held"
+        victim = f"cd '{self.folder}'; [ -f refused ] || {wait.format('[ -f held ]')}; [ ! -f held ] || " \
+                 "{ echo 'sh: Cannot fork'; echo $PPID > refused; false; }"
         self.put({**course(), "class": {"sa": built_by(holder), "sb": built_by(victim)}})
         self.dlab("class", *ONE, "-j", "2")
         self.assertTrue((self.folder / "refused").exists())

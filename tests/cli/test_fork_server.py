@@ -6,9 +6,9 @@ import pathlib
 import signal
 import subprocess
 import sys
-import time
 
 from harness import DLAB, ROOT, run_functions
+from waiting import eventually
 
 SDK = ROOT / "core/sdk/python"
 # Seed 1 starts cold, seeds 2 to 9 are each server's first node, and the rest get preloaded modules.
@@ -194,10 +194,7 @@ node.run()
         pathlib.Path("ready").read_text()
         assert len(processes_in(os.getcwd())) == 4  # dlab, two servers and the node
         dlab.send_signal(signal.SIGKILL)
-    limit = time.monotonic() + 60
-    while processes_in(os.getcwd()):
-        assert time.monotonic() < limit
-        time.sleep(0.01)
+    eventually(lambda: not processes_in(os.getcwd()), "no process to be left")
 
 
 if __name__ == "__main__":

@@ -10,6 +10,7 @@ from pathlib import Path
 
 sys.path.insert(1, str(Path(__file__).resolve().parents[1]))
 from harness import DLAB, Case, main, soak_only
+from waiting import poll
 
 WAIT_S = 120
 # By default an echo node. It counts its runs in the file `runs`.
@@ -75,13 +76,12 @@ class MachineTrouble(Case):
         self.addCleanup(self.process.kill)
 
     def suspend(self, run, seconds=0):
-        deadline = time.monotonic() + WAIT_S
-        while not (self.work / f"waiting{run}").exists():
-            self.assertTrue(self.process.poll() is None and time.monotonic() < deadline, f"there was no run {run}")
-            time.sleep(0.01)
+        waiting = self.work / f"waiting{run}"
+        poll(lambda: waiting.exists() or self.process.poll() is not None)
+        self.assertTrue(waiting.exists(), f"there was no run {run}")
         self.process.send_signal(signal.SIGSTOP)
         os.waitid(os.P_PID, self.process.pid, os.WSTOPPED)
-        time.sleep(seconds)
+        time.sleep(seconds)  # the length of the suspension is the test's input
         self.process.send_signal(signal.SIGCONT)
         (self.work / f"resumed{run}").touch()
 

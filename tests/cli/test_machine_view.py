@@ -7,11 +7,11 @@ import shutil
 import signal
 import subprocess
 import sys
-import time
 import unittest
 from pathlib import Path
 
 from harness import DLAB, ROOT, Case, main
+from waiting import eventually
 
 PROGRAM = (sys.executable, ROOT / "tests/nodes/machine_view.py")
 KEY = 100000 + os.getpid() % 900000  # also the size of the segment, by which it is found
@@ -80,10 +80,7 @@ class View(Case):
                 self.assertEqual(len(leftovers()), 3)
                 os.killpg(warp.pid, number)
                 warp.wait()
-            deadline = time.monotonic() + 60
-            while leftovers() and time.monotonic() < deadline:
-                time.sleep(0.01)
-            self.assertEqual(leftovers(), [])
+            eventually(lambda: not leftovers(), lambda: f"the removal of {leftovers()}")
 
 
 if __name__ == "__main__":

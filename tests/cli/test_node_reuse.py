@@ -6,10 +6,10 @@ import pathlib
 import signal
 import subprocess
 import sys
-import time
 
 from harness import run_functions
 from test_fork_server import DLAB, ROOT, SDK, processes_in, write
+from waiting import eventually, poll
 
 SEEDS = 10
 PYTHON_NODE = """\
@@ -206,14 +206,10 @@ for number, line in enumerate(sys.stdin):
 def test_nothing_outlives_a_killed_dlab():
     compile_probe()
     write("starts", "")
-    limit = time.monotonic() + 60
     with subprocess.Popen(command_for(["./node", "nothing"], 10000)) as dlab:
-        while len(read_starts()) < SEEDS and time.monotonic() < limit:
-            time.sleep(0.01)
+        poll(lambda: len(read_starts()) >= SEEDS)
         dlab.send_signal(signal.SIGKILL)
-    while processes_in(os.getcwd()):
-        assert time.monotonic() < limit
-        time.sleep(0.01)
+    eventually(lambda: not processes_in(os.getcwd()), "no process to be left")
     assert len(read_starts()) >= SEEDS
 
 

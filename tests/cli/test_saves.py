@@ -1,14 +1,16 @@
 #!/usr/bin/env python3
 """A save runs the tests on the saved code, in any folder, and nothing else runs them."""
+import ctypes
 import os
+import select
 import shutil
 import subprocess
-import time
 
 from harness import DLAB, Case, main
 from mount_fixtures import MountedCase
+from waiting import WAIT_S, eventually
 
-WAIT_S = 120
+IN_OPEN = 0x20
 FAILED, PASSED = "Save a file", "✓"
 NODE = """
 import sys
@@ -40,6 +42,13 @@ def write_with_old_timestamp(path, text):
     path.with_suffix(".tmp").rename(path)
 
 
+def wait_until_opened(folder):
+    libc = ctypes.CDLL(None)
+    with open(libc.inotify_init1(os.O_CLOEXEC), "rb") as events:
+        assert libc.inotify_add_watch(events.fileno(), bytes(folder), IN_OPEN) >= 0
+        assert select.select([events], [], [], WAIT_S)[0], f"nothing has opened {folder}"
+
+
 class Watching:
     def create_workspace(self, parent, statement="pass"):
         """Returns the module that decides whether the node is correct."""
@@ -58,11 +67,11 @@ class Watching:
         self.addCleanup(watcher.terminate)
         self.wait_for(FAILED)
 
-    def wait_for(self, text, count=1):
-        deadline = time.monotonic() + WAIT_S
-        while (output := self.log.read_text(errors="replace")).count(text) < count:
-            self.assertLess(time.monotonic(), deadline, f"expected {text}:\n{output}")
-            time.sleep(0.05)
+    def output(self):
+        return self.log.read_text(errors="replace")
+
+    def wait_for(self, text):
+        eventually(lambda: text in self.output(), lambda: f"{text}:\n{self.output()}")
 
 
 class FromTheHost(Watching, MountedCase):
@@ -119,12 +128,18 @@ class OnALocalDisk(Watching, Case):
         self.check_rebuild("rust", "cargo", "echo/src/main.rs")
 
     def check_rounds_end(self, most):
-        """Only waiting can show that no more rounds follow."""
-        seen = None
-        while seen != (output := self.log.read_text(errors="replace")):
-            self.assertLessEqual(output.count(FAILED), most, output)
-            seen = output
-            time.sleep(3)
+        """No round follows once the idle watcher has compared all files, and has begun to do so again."""
+        empty = self.work / "w/empty"  # only a comparison of all files opens it
+        empty.mkdir()
+
+        def stays_idle():
+            before = self.output()
+            self.assertLessEqual(before.count(FAILED), most, before)
+            for _ in range(3):
+                wait_until_opened(empty)
+            return FAILED in before.splitlines()[-1] and self.output() == before
+
+        eventually(stays_idle, lambda: f"the rounds to end:\n{self.output()}")
 
     def test_output_in_the_workspace_is_not_a_save(self):
         self.create_workspace(self.work)

@@ -6,7 +6,6 @@ import shutil
 import signal
 import socket
 import subprocess
-import time
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 
@@ -14,6 +13,7 @@ from harness import DLAB, main, run, soak_only
 from own_lab_fixtures import LabCase
 from serving import WAIT_S, SocketServers
 from tmux_terminal import Terminal
+from waiting import eventually
 
 ECHO = """
 import os, shutil, socketserver, sys
@@ -37,11 +37,8 @@ def exchange(port, data):
         return received
 
 
-def eventually(expected, *command):
-    deadline = time.monotonic() + WAIT_S
-    while expected not in (output := run(*command, status=None)):
-        assert time.monotonic() < deadline, output
-        time.sleep(0.3)
+def repeat_until(expected, *command):
+    eventually(lambda: expected in run(*command, status=None), lambda: f"{expected}: {run(*command, status=None)}")
 
 
 class OwnClient(LabCase):
@@ -54,8 +51,8 @@ class OwnClient(LabCase):
                 cluster.type("kill n2", "go 200")
                 self.assertRaises(OSError, exchange, cluster.ports["n2"], b"anyone?")
                 cluster.type("start n2")
-                eventually("again", "python3", "-c", "import socket; s = socket.create_connection(('127.0.0.1', "
-                           f"{cluster.ports['n2']})); s.send(b'AGAIN'); print(s.recv(9).lower())")
+                repeat_until("again", "python3", "-c", "import socket; s = socket.create_connection(('127.0.0.1', "
+                             f"{cluster.ports['n2']})); s.send(b'AGAIN'); print(s.recv(9).lower())")
                 large = os.urandom(1 << 20)
                 self.assertTrue(exchange(cluster.ports["n1"], large) == large)
                 self.assertEqual(cluster.stop(), 0)
@@ -86,7 +83,7 @@ class OwnClient(LabCase):
         command = [DLAB, *"run --sockets --serve --port 0 -n 1 -- sh -c".split(), "touch started; exec sleep 99"]
         with subprocess.Popen(command, cwd=self.work, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL,
                               preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL)) as process:
-            eventually("started", "ls", self.work)
+            eventually((self.work / "started").exists)
             process.send_signal(signal.SIGINT)
             self.assertEqual(process.wait(WAIT_S), -signal.SIGINT)
 
@@ -111,20 +108,20 @@ class CaseStudies(LabCase):
 
     def survive_faults(self, cluster, client, write, read):
         """n3 misses a write behind a partition, and has it after the heal and after a restart."""
-        eventually("OK", *client("n1"), write, "x", "before")
-        eventually("before", *client("n3"), *read)
+        repeat_until("OK", *client("n1"), write, "x", "before")
+        repeat_until("before", *client("n3"), *read)
         cluster.type("isolate n3", "go 100")
-        eventually("OK", *client("n1"), write, "x", "after")
-        eventually("before", *client("n3"), *read)
+        repeat_until("OK", *client("n1"), write, "x", "after")
+        repeat_until("before", *client("n3"), *read)
         cluster.type("heal")
-        eventually("after", *client("n3"), *read)
+        repeat_until("after", *client("n3"), *read)
         cluster.type("kill n3", "go 200", "start n3")
-        eventually("after", *client("n3"), *read)
+        repeat_until("after", *client("n3"), *read)
 
     @unittest.skipUnless(shutil.which("redis-server"), "needs redis-server")
     def test_redis_cli(self):
         with self.serve("redis-sentinel") as cluster:
-            eventually("1", "redis-cli", "-p", str(cluster.ports["n1"]), "sadd", "elements", "not a number")
+            repeat_until("1", "redis-cli", "-p", str(cluster.ports["n1"]), "sadd", "elements", "not a number")
             self.survive_faults(cluster, lambda node: ["redis-cli", "-p", str(cluster.ports[node])], "set",
                                 ["get", "x"])
             cluster.wait(r"c\d+ +> n1 +set x after")

@@ -114,9 +114,7 @@ def programs_with_threads_keep_virtual_time(folder):
     """Docker's own profile forbids constant addresses, and to read another's memory in the quick way."""
     shutil.copy(ROOT / "tests/right/echo/thread_each.py", folder / "node.py")
     passes(folder, "test", "echo", "--check-determinism", "--", "python3", "node.py")
-    began = time.monotonic()
-    passes(folder, "warp", "--", "sleep", "3600")
-    need(time.monotonic() - began < 60, "an hour took long")
+    passes(folder, "warp", "--", "sleep", "3600")  # in real time, it would outlast the command's limit
 
 
 @check

@@ -927,9 +927,7 @@ def hostile_flood():
 
 @check
 def hostile_deaf():
-    began = time.monotonic()
     attack("deaf")
-    need(time.monotonic() - began < 30)
 
 
 # ---

@@ -12,10 +12,10 @@ import sqlite3
 import subprocess
 import sys
 import tempfile
-import time
 
 sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
 from harness import DLAB, ROOT, SOAK, tally
+from waiting import poll
 
 NODE = '''
 import json, os, socket, subprocess, sys
@@ -150,13 +150,9 @@ def nothing_stays(folder):
     """After dlab was killed: no process that was its child, so no namespace and no mount either."""
     command = [DLAB, "test", "echo", "-t", "three-nodes", "--seeds", "1000", "-j", "1", "--box", "--", "python3", "node.py"]
     with subprocess.Popen(command, cwd=folder, stdout=subprocess.DEVNULL) as job:
-        limit, seen = time.monotonic() + 30, set()
-        while len(seen) < 8 and job.poll() is None and time.monotonic() < limit:  # a guard, two for each box, a node
-            seen = children(job.pid)
+        seen = poll(lambda: len(found := children(job.pid)) >= 8 and found)  # a guard, two for each box, a node
         job.kill()
-    while any(os.path.exists(f"/proc/{pid}") for pid in seen) and time.monotonic() < limit:
-        time.sleep(0.05)  # nobody tells of it: they are no children of ours
-    return len(seen) >= 8 and not any(os.path.exists(f"/proc/{pid}") for pid in seen)
+    return seen and poll(lambda: not any(os.path.exists(f"/proc/{pid}") for pid in seen))
 
 
 def toolchains(where):

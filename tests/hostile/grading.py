@@ -17,13 +17,13 @@ import subprocess
 import sys
 import tarfile
 import tempfile
-import time
 import uuid
 import xml.etree.ElementTree
 import zipfile
 
 sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
 from harness import DLAB, ROOT, SOAK, tally
+from waiting import poll
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "cli"))
 from class_fixtures import SBATCH, mock_canvas  # noqa: E402
 
@@ -263,8 +263,7 @@ def killed_twice(folder, out):
     for _ in range(2):
         before = rows(out)
         process = grade(folder, out, wait=False)
-        while rows(out) < before + 2 and process.poll() is None:
-            time.sleep(0.01)  # a file tells nobody that it grows
+        poll(lambda: rows(out) >= before + 2 or process.poll() is not None)
         process.send_signal(signal.SIGKILL)
         process.wait()
     return grade(folder, out)

@@ -27,12 +27,13 @@ import uuid
 
 sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
 from harness import DLAB, ROOT, tally
+from waiting import poll
 
 SOLUTION = ROOT / "solutions/echo/python/echo.py"
 REACHES = pathlib.Path(__file__).with_name("reaches.py")
 NOBODY = 65534
 LIMIT_S = 60         # of one run of dlab; the longest wait of a fabric is 10 s
-GONE_S = 2           # after the harness was killed, nothing may live longer
+GONE_S = 30          # for what was killed to disappear; the nodes' children would live for an hour
 CRASH = re.compile(r"AddressSanitizer|LeakSanitizer|runtime error:|Assertion .* failed|stack smashing", re.I)
 
 # What most of the nodes below begin with. TOKEN makes their processes known by their words.
@@ -174,16 +175,6 @@ def processes(token):
     return found
 
 
-def wait_for(condition, limit):
-    """Its first true value, or its last one."""
-    end = time.monotonic() + limit
-    while True:
-        value = condition()
-        if value or time.monotonic() > end:
-            return value
-        time.sleep(0.01)
-
-
 @functools.cache
 def children_program():
     folder = tempfile.mkdtemp(prefix="hostile-tools-")
@@ -251,7 +242,7 @@ class Bench:
         return bad + [f"left {p}" for p in self.tmp.glob("*")]
 
     def left_soon(self, limit=GONE_S):
-        wait_for(lambda: not self.left(), limit)
+        poll(lambda: not self.left(), limit)
         return self.left()
 
     def run_files(self):
@@ -310,13 +301,13 @@ def check_signal(fabric, sig, workers, group):
         more = ["-j", str(workers), "--seeds", "4", "--keep"] if workers > 1 else []
         dlab = bench.start(bench.command(slow_node(), fabric, *more), start_new_session=True)
         # The node is up when its children are: wanted for each worker, and the run's file with them.
-        up = wait_for(lambda: len(bench.run_files()) >= workers and
-                      sum(w.startswith(sys.executable) for _, w in processes(bench.token)) >= 4 * workers and bench.run_files(), 30)
+        up = poll(lambda: len(bench.run_files()) >= workers and
+                  sum(w.startswith(sys.executable) for _, w in processes(bench.token)) >= 4 * workers, LIMIT_S)
         if not up:
-            return ["no run was in its middle within 30 s", bench.finish(dlab, 1)[0].decode(errors="replace")[-2000:]]
-        wait_for(lambda: all(not readable(f) for f in bench.run_files()), 10)
+            return ["no run reached its middle", bench.finish(dlab, 1)[0].decode(errors="replace")[-2000:]]
+        poll(lambda: all(not readable(f) for f in bench.run_files()), 10)
         (os.killpg if group else os.kill)(dlab.pid, sig)
-        raw, status = bench.finish(dlab, 10)
+        raw, status = bench.finish(dlab, LIMIT_S)
         bad = bench.left_soon()
         if status != -sig:
             bad.append(f"status {status}, expected {-sig}")

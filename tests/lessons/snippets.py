@@ -17,13 +17,13 @@ import socket
 import subprocess
 import sys
 import tempfile
-import time
 from pathlib import Path
 
 sys.path.insert(1, str(Path(__file__).resolve().parents[1]))
 from harness import tally
 from translation_kit import (DLAB, LESSONS, ROOT, TITLES, blocks_of, rows_of, spans_in, spans_of, steps_of,
                              translate_spans)
+from waiting import poll
 
 TOOLS = {"go": "go", "c": "cc", "javascript": "node", "java": "javac", "rust": "cargo"}
 STARTERS = {"go": "{lab}/main.go", "c": "{lab}/{lab}.c", "javascript": "{lab}/{lab}.js",
@@ -206,6 +206,11 @@ def errors_of(command, folder):
     return [line for line in lines if not harmless.search(line)] if done.returncode else []
 
 
+def accepts_connections(address):
+    with socket.socket() as client:
+        return client.connect_ex(address) == 0
+
+
 def starts_server(language, folder):
     span = next(span for span in spans_of("sockets") if span.startswith("DLAB_LISTEN="))
     with socket.create_server(("127.0.0.1", 0)) as unused:
@@ -213,11 +218,8 @@ def starts_server(language, folder):
     command = translate_spans("sockets", [span])[language][span].replace(":5000", f":{address[1]}")
     with subprocess.Popen(command, shell=True, cwd=folder, start_new_session=True, stdout=subprocess.DEVNULL,
                           stderr=subprocess.DEVNULL, env={**os.environ, "CARGO_NET_OFFLINE": "true"}) as server:
-        deadline, is_listening = time.monotonic() + 300, False
-        while not is_listening and server.poll() is None and time.monotonic() < deadline:
-            time.sleep(0.1)
-            with socket.socket() as client:
-                is_listening = client.connect_ex(address) == 0
+        poll(lambda: accepts_connections(address) or server.poll() is not None)
+        is_listening = accepts_connections(address)
         with contextlib.suppress(ProcessLookupError):
             os.killpg(server.pid, signal.SIGKILL)
     return is_listening

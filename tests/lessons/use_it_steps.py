@@ -6,15 +6,15 @@ after `quit`. A line "$ COMMAND" goes to a shell, and each reply must have the f
 import json
 import re
 import shlex
-import time
 
 from harness import run
 from serving import Server
+from waiting import poll
 
 STEP = re.compile(r"\b[Tt]ype\s`(?P<typed>[^`]+)`|^\$ (?P<shell>.+)\n(?P<reply>.+)", re.M)
 REPEATABLE = re.compile(r"/(read|get|poll)\b|seq=")
 ACCUSATION = re.compile(r"Rule broken.*\n(?!.*r \+ w = 2)")  # the lesson of quorum invites a stale read
-ATTEMPTS = 100
+REPEAT_S = 120
 
 
 def section_of(page):
@@ -37,12 +37,15 @@ def has_fields(line, expected):
 
 def check_command(server, command, printed):
     expected = read_reply(printed.replace(", ...", ""))
-    for _ in range(ATTEMPTS if REPEATABLE.search(command) else 1):
+    replies = ""
+
+    def is_as_printed():
+        nonlocal replies
         replies = run("sh", "-c", command.replace(":8400", f":{server.port}"), env={"no_proxy": "*"}).stdout
-        if replies and all(has_fields(line, expected) for line in replies.splitlines()):
-            return
-        time.sleep(0.2)
-    raise AssertionError(f"{command}\nexpected {printed}\nbut got {replies[:500]}\n{server.output[-2000:]}")
+        return replies and all(has_fields(line, expected) for line in replies.splitlines())
+
+    if not poll(is_as_printed, REPEAT_S if REPEATABLE.search(command) else 0):
+        raise AssertionError(f"{command}\nexpected {printed}\nbut got {replies[:500]}\n{server.output[-2000:]}")
 
 
 def follow(section, folder, *more_words, serve=Server):
