@@ -141,10 +141,19 @@ static void test_errors_are_told(void **state)
 	stop_engine(&n);
 }
 
-/* Nothing wakes a wait for what is there already. */
+static bool a_socket_has_input(void)
+{
+	char byte;
+	for (int fd = STDERR_FILENO + 1; fd < FD_SETSIZE; fd++)
+		if (recv(fd, &byte, 1, MSG_PEEK | MSG_DONTWAIT) == 1)
+			return true;
+	return false;
+}
+
+/* Nothing wakes a wait for what is there already, so a step that waits is ended by the alarm. */
 static void test_an_answer_that_is_there_is_not_waited_for(void **state)
 {
-	enum { ANSWERED_MS = 300, WAIT_MS = 10000 };
+	enum { ALARM_S = 60, WAIT_MS = 10 * ALARM_S * 1000 };
 	struct engine n;
 	struct docker_call call = { 0 };
 	struct err e = { "" };
@@ -152,12 +161,12 @@ static void test_an_answer_that_is_there_is_not_waited_for(void **state)
 	open_engine(&n, "1.41");
 	docker_send(n.docker, &call, "POST", NULL, "/same");
 	docker_step(n.docker, NULL, 0, 0, &e);
-	poll(NULL, 0, ANSWERED_MS);
-	for (int i = 0; i < 3 && !call.done; i++) {
-		int64_t began = clock_ns();
+	alarm(ALARM_S);
+	while (!call.done && !a_socket_has_input())
+		poll(NULL, 0, 1);
+	for (int i = 0; i < 3 && !call.done; i++)
 		assert_int_equal(docker_step(n.docker, NULL, 0, WAIT_MS, &e), 0);
-		assert_true(clock_ns() - began < WAIT_MS / 2 * NS_PER_MS);
-	}
+	alarm(0);
 	assert_true(call.done);
 	docker_call_done(&call);
 	stop_engine(&n);

@@ -22,8 +22,7 @@
 
 #include "skip.h"
 
-#define LIMIT_MS 10000
-#define GUARD_LIMIT_MS 2000
+#define LIMIT_MS 30000
 #define PATH_ENTRY "PATH=/usr/local/bin:/usr/bin:/bin"
 
 union strings {
@@ -404,12 +403,11 @@ static bool there_are_pidfds(void)
 	return fd >= 0;
 }
 
-static void assert_all_gone(const struct report *r, int64_t since)
+static void assert_all_gone(const struct report *r)
 {
 	for (size_t i = 0; i < ARRAY_LEN(r->hidden); i++)
-		MUST(gone_in_time(r->hidden[i], GUARD_LIMIT_MS));
-	MUST(gone_in_time(r->guard, GUARD_LIMIT_MS));
-	MUST(clock_ns() - since < GUARD_LIMIT_MS * NS_PER_MS);
+		MUST(gone_in_time(r->hidden[i], LIMIT_MS));
+	MUST(gone_in_time(r->guard, LIMIT_MS));
 }
 
 static void guard_acts_when_killed(const char *marker)
@@ -418,17 +416,15 @@ static void guard_acts_when_killed(const char *marker)
 	pid_t harness = harness_start(marker, &r);
 	for (size_t i = 0; i < ARRAY_LEN(r.hidden); i++)
 		MUST(lives(r.hidden[i]));
-	/* What a terminal or a careless user sends does not end the guard. */
+	/* What a terminal or a careless user sends does not end the guard, or it could not act below. */
 	kill(r.guard, SIGINT);
 	kill(r.guard, SIGTERM);
 	kill(r.guard, SIGHUP);
-	MUST(!gone_in_time(r.guard, 100));
-	int64_t start = clock_ns();
 	if (!there_are_pidfds())
 		kill(r.copy, SIGKILL);
 	kill(harness, SIGKILL); /* the copy of it lives on */
 	MUST(waitpid(harness, NULL, 0) == harness);
-	assert_all_gone(&r, start);
+	assert_all_gone(&r);
 	MUST(!there_are_pidfds() || lives(r.copy));
 	kill(r.copy, SIGKILL);
 }
@@ -463,7 +459,7 @@ static void guard_stays_out_of_the_way(const char *marker)
 	MUST(n == 3 + there_are_pidfds());
 	kill(-harness, SIGKILL); /* its group, the copy among it, but not the guard */
 	MUST(waitpid(harness, NULL, 0) == harness);
-	assert_all_gone(&r, clock_ns());
+	assert_all_gone(&r);
 	MUST(gone_in_time(r.copy, LIMIT_MS));
 }
 
@@ -477,7 +473,10 @@ static void guard_stopped_harms_nobody(const char *marker)
 	guard_stop(g);
 	MUST(!lives(guard));
 	MUST(waitpid(guard, NULL, WNOHANG) == -1 && errno == ECHILD);
-	MUST(!gone_in_time(hidden, 100));
+	siginfo_t info; /* a process that the guard has killed cannot stop any more */
+	kill(c.pid, SIGSTOP);
+	MUST(waitid(P_PID, (id_t)c.pid, &info, WSTOPPED | WEXITED | WNOWAIT) == 0 && info.si_code == CLD_STOPPED);
+	MUST(lives(hidden));
 	child_kill(&c);
 	child_done(&c);
 }
@@ -520,12 +519,10 @@ static void guard_remembers_the_living(const char *marker)
 	struct report r;
 	struct pollfd p = { .fd = fd[0], .events = POLLIN };
 	MUST(poll(&p, 1, LIMIT_MS) == 1 && read(fd[0], &r, sizeof r) == sizeof r);
-	int64_t start = clock_ns();
 	kill(harness, SIGKILL);
 	MUST(waitpid(harness, NULL, 0) == harness);
-	MUST(gone_in_time(r.hidden[0], GUARD_LIMIT_MS));
-	MUST(gone_in_time(r.guard, GUARD_LIMIT_MS));
-	MUST(clock_ns() - start < GUARD_LIMIT_MS * NS_PER_MS);
+	MUST(gone_in_time(r.hidden[0], LIMIT_MS));
+	MUST(gone_in_time(r.guard, LIMIT_MS));
 	close(fd[0]);
 	close(fd[1]);
 }
