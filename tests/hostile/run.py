@@ -332,6 +332,9 @@ def check_reach(fabric, workers, user):
     """Who writes into the memory of dlab, or takes its descriptors, gains no points by it."""
     if user is not None and os.getuid() != 0:
         return "only root can be somebody else"
+    if user is not None and subprocess.run(["/usr/bin/test", "-x", sys.executable], user=user, group=user,
+                                           extra_groups=[]).returncode != 0:
+        return f"user {user} cannot run {sys.executable}"
     with Bench() as bench:
         for path in (bench.home, bench.tmp, bench.work):
             os.chown(path, user or -1, -1)
