@@ -9,6 +9,7 @@ from tmux_terminal import Terminal
 from waiting import eventually
 
 LEFT, WHEEL_UP, WHEEL_DOWN, WHEEL_LEFT = 0, 64, 65, 66
+MODE_CHANGE = rb"\x1b\[\?[0-9;]+[hl]|\x1b="
 
 
 def mouse(button, place, ending="M"):
@@ -22,8 +23,8 @@ class TerminalTest(LearnerTest):
         self.addCleanup(self.terminal.close)
         self.press, self.wait = self.terminal.press, self.terminal.wait
 
-    def start_live(self):
-        self.terminal.start(self.work, [DLAB, "run", "--watch", "-f", "sim", "-n", "3", "--", sys.executable,
+    def start_live(self, *prefix):
+        self.terminal.start(self.work, [*prefix, DLAB, "run", "--watch", "-f", "sim", "-n", "3", "--", sys.executable,
                                         ROOT / "solutions/raft/python/raft.py"])
         self.addCleanup(self.quit)
         return self.wait("Virtual time is paused")
@@ -50,13 +51,15 @@ class TerminalTest(LearnerTest):
     def test_the_dashboard_draws_only_while_the_cursor_is_hidden(self):
         output = self.folder / "output"
         output.touch()
-        self.start_live()
+        self.start_live("env", "DLAB_THEME=")  # so that the reply about the background repaints the screen
         self.terminal.command(f"pipe-pane 'cat >> {output}'")
-        self.press("Space", "2", "C-l", "\033]11;rgb:ffff/ffff/ffff\a", "?")
+        self.press("2")
+        eventually(lambda: b"\x1b[?25h" in output.read_bytes())
+        self.press("\033]11;rgb:ffff/ffff/ffff\a", "Space", "C-l", "?")
         eventually(lambda: b":crash leader" in output.read_bytes())
         between_frames = re.findall(rb"(?s)\x1b\[\?25h(.*?)\x1b\[\?25l", output.read_bytes())
         self.assertTrue(between_frames)
-        self.assertEqual(re.sub(rb"\x1b\[\?[0-9;]+[hl]", b"", b"".join(between_frames)), b"")
+        self.assertEqual(re.sub(MODE_CHANGE, b"", b"".join(between_frames)), b"")
         self.press("?")
 
     def test_playback_continues_after_a_click(self):

@@ -141,6 +141,14 @@ static void test_errors_are_told(void **state)
 	stop_engine(&n);
 }
 
+static volatile sig_atomic_t alarm_has_rung;
+
+static void note_alarm(int number)
+{
+	(void)number;
+	alarm_has_rung = 1;
+}
+
 static bool a_socket_has_input(void)
 {
 	char byte;
@@ -150,10 +158,10 @@ static bool a_socket_has_input(void)
 	return false;
 }
 
-/* Nothing wakes a wait for what is there already, so a step that waits is ended by the alarm. */
+/* Nothing wakes a wait for what is there already, so a step that waits lasts until the alarm. */
 static void test_an_answer_that_is_there_is_not_waited_for(void **state)
 {
-	enum { ALARM_S = 60, WAIT_MS = 10 * ALARM_S * 1000 };
+	enum { ALARM_S = 60, WAIT_MS = (ALARM_S + 1) * 1000 };
 	struct engine n;
 	struct docker_call call = { 0 };
 	struct err e = { "" };
@@ -161,8 +169,9 @@ static void test_an_answer_that_is_there_is_not_waited_for(void **state)
 	open_engine(&n, "1.41");
 	docker_send(n.docker, &call, "POST", NULL, "/same");
 	docker_step(n.docker, NULL, 0, 0, &e);
+	signal(SIGALRM, note_alarm);
 	alarm(ALARM_S);
-	while (!call.done && !a_socket_has_input())
+	while (!call.done && !alarm_has_rung && !a_socket_has_input())
 		poll(NULL, 0, 1);
 	for (int i = 0; i < 3 && !call.done; i++)
 		assert_int_equal(docker_step(n.docker, NULL, 0, WAIT_MS, &e), 0);
@@ -170,6 +179,7 @@ static void test_an_answer_that_is_there_is_not_waited_for(void **state)
 	assert_true(call.done);
 	docker_call_done(&call);
 	stop_engine(&n);
+	assert_false(alarm_has_rung);
 }
 
 static void test_calls_go_side_by_side(void **state)
