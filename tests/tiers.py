@@ -158,7 +158,7 @@ def commit():
                  name="debug/test_java.py, jdb")
     yield from (script(f"lessons/{name}") for name in ("form.py", "syllabus.py", "test_diagram.py", "use_it.py"))
     yield script("labs/check-tutorial.py")
-    yield script("hostile/boxes.py", lane=ALONE)
+    yield script("hostile/boxes.py")
     yield make("run-lint", minutes=60)
     yield make("strict", minutes=60)
 
