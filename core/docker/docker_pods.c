@@ -12,6 +12,7 @@
 #include "docker_sweep.h"
 #include "files.h"
 #include "guard.h"
+#include "lab_sdk.h"
 #include "node_start.h"
 #include "own_container.h"
 #include "proto.h"
@@ -254,10 +255,13 @@ static char *borrowed_packages(const struct pods *p)
 /* The nodes' PYTHONPATH, which may be empty. Owned. */
 static char *python_path(const struct pods *p)
 {
-	const char *inherited = getenv("PYTHONPATH") ? getenv("PYTHONPATH") : "";
+	char *with_sdk = lab_sdk_python_path(p->cluster->argv, p->cluster->cwd);
+	const char *inherited = with_sdk ? with_sdk : getenv("PYTHONPATH");
+	inherited = inherited ? inherited : "";
 	char *packages = borrowed_packages(p);
 	char *path = xasprintf("%s%s%s", inherited, *inherited && packages ? ":" : "", packages ? packages : "");
 	free(packages);
+	free(with_sdk);
 	return path;
 }
 

@@ -11,6 +11,7 @@
 #include "files.h"
 #include "fork_server.h"
 #include "guard.h"
+#include "lab_sdk.h"
 #include "launcher.h"
 #include "profile.h"
 #include "program_kind.h"
@@ -131,10 +132,14 @@ static char **node_env(const struct router *r, int64_t now, int node, const stru
 	size_t n = 0;
 	while (environ[n])
 		n++;
-	char **env = xcalloc(n + 19 + ROUGH_CLOCK_ENTRIES + STACK_PROBE_ENTRIES, sizeof *env), **at = env;
+	char **env = xcalloc(n + 20 + ROUGH_CLOCK_ENTRIES + STACK_PROBE_ENTRIES, sizeof *env), **at = env;
 	bool preloads = c->clock_ns || (!keeps_time && needs_hash_keys(r));
 	int ours = preloads ? clock_env(c, keeps_time ? VTIME_EPOCH_S * NS_PER_S : c->clock_ns, at) : 0;
 	ours += c->probe ? stack_probe_env(c->probe, at + ours) : 0;
+	char *python_path = c->boxes || c->strangers ? NULL : lab_sdk_python_path(c->argv, c->cwd);
+	if (python_path)
+		env[ours++] = xasprintf("PYTHONPATH=%s", python_path);
+	free(python_path);
 	at += ours;
 	if (!c->probe && keeps_time && r->lockstep && program_kind_of(c->argv[0], c->cwd) == BINARY_GO &&
 		c->kind != CLUSTER_SOCKETS)

@@ -4,10 +4,13 @@
 #include <stdlib.h>
 
 #include "compare.h"
+#include "file_list.h"
 #include "files.h"
+#include "go_version.h"
 #include "lab_folder.h"
 #include "registry.h"
 #include "workspace.h"
+#include "workspace_labs.h"
 
 enum { SOURCE_MAX = 1 << 20 };
 
@@ -262,6 +265,28 @@ static char **build_words(const struct reference *r, const char *home, const cha
 	return words;
 }
 
+/* A lab's reference may be a completed starter, whose go.mod and SDK stayed in the workspace. */
+static bool lacks_go_module(const struct reference *r, struct arena *a)
+{
+	return strcmp(r->language->name, "go") == 0 && !file_exists(path_join(a, r->folder, "go.mod")) &&
+		!file_exists(path_join(a, r->folder, "../go.mod")) && !file_exists(path_join(a, r->folder, "../../go.mod"));
+}
+
+/* Returns the folder to build in; NULL and an error. */
+static const char *make_go_module(const struct reference *r, const char *home, const char *place, struct arena *a,
+	struct err *e)
+{
+	const char *module = path_join(a, place, "go-module"), *folder = path_join(a, module, "node");
+	if ((file_exists(module) && tree_remove(module, e) != 0) || workspace_copy_sdk(home, r->language, module, e) != 0)
+		return NULL;
+	char *text = go_module_text();
+	int rc = file_write_new(path_join(a, module, "go.mod"), slice_of(text), e);
+	free(text);
+	for (size_t i = 0; i < r->n && rc == 0; i++)
+		rc = file_copy_new(path_join(a, r->folder, r->files[i]), path_join(a, folder, r->files[i]), e);
+	return rc == 0 ? folder : NULL;
+}
+
 char **reference_command(const struct reference *r, const char *home, const char *place, struct err *e)
 {
 	char **command = xcalloc(3, sizeof *command);
@@ -272,7 +297,11 @@ char **reference_command(const struct reference *r, const char *home, const char
 	}
 	command[0] = xasprintf("%s/%s", place, r->language->name);
 	char **words = build_words(r, home, command[0]);
-	int rc = command_do(words, r->folder, e);
+	struct arena a;
+	arena_init(&a);
+	const char *folder = lacks_go_module(r, &a) ? make_go_module(r, home, place, &a, e) : r->folder;
+	int rc = folder ? command_do(words, folder, e) : -1;
+	arena_done(&a);
 	command_free(words);
 	if (rc == 0)
 		return command;
