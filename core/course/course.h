@@ -14,7 +14,7 @@
 /* In dlab_home(), a students' package installs the students' copy (course_copy.h) under this name. */
 #define COURSE_INSTALLED "course"
 
-enum { COURSE_FORMAT = 1, COURSE_FILE_MAX = 1 << 20, ASSIGNMENTS_MAX = 64 };
+enum { COURSE_FORMAT = 1, COURSE_FILE_MAX = 1 << 20, ASSIGNMENTS_MAX = 64, NO_SAFETY_CAP = 100 };
 
 struct late_policy {
 	double percent_per_day; /* `late:`; 0: no deduction */
@@ -47,7 +47,9 @@ struct course_scenario {
 
 struct course_test {
 	const struct test *test;
-	double points;                      /* its share of the assignment's points, by test->points */
+	double weight;                      /* the rubric's, or else test->points */
+	bool is_reweighted;                 /* the rubric names it */
+	double points;                      /* its share of the assignment's points, by weight */
 	const struct course_scenario *file; /* NULL: one of the lab's own tests */
 };
 
@@ -67,7 +69,7 @@ struct assignment {
 	size_t scenarios_n;
 	struct extension *extensions;
 	size_t extensions_n;
-	int64_t withheld;           /* in a students' copy: the summed weights of the tests that it lacks */
+	double withheld;            /* in a students' copy: the summed weights of the tests that it lacks */
 	int line, lab_line, parts_line;
 
 	/* Set by course_load: */
@@ -75,6 +77,7 @@ struct assignment {
 	struct course_test *tests;  /* the chosen tests in the lab's order, then the scenarios, visible and hidden */
 	size_t tests_n;
 	double hidden_points;       /* the share of the hidden tests, also in a students' copy */
+	double safety_cap;          /* the rubric's percentage; NO_SAFETY_CAP without one */
 };
 
 struct course {
@@ -94,7 +97,8 @@ struct course {
 struct course *course_parse(const char *path, struct slice text, struct err *);
 /* Reads and parses FOLDER/course.txt, which may also be UTF-16 or Windows-1252. */
 struct course *course_read(const char *folder, struct err *);
-/* course_read; then finds the labs, adds those in labs/ to the registry, and reads the scenario tests. */
+/* course_read; then finds the labs, adds those in labs/ to the registry, and reads the scenario tests and the
+ * rubric's weights. */
 struct course *course_load(const char *folder, struct err *);
 void course_free(struct course *);
 

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
+#include "course_weights.h"
 #include "files.h"
 #include "lab_folder.h"
 #include "markdown_source.h"
@@ -43,16 +44,14 @@ static void print_key(struct buf *b, const char *key, const char *value, const c
 
 static void print_tests(struct buf *b, const struct assignment *a, enum course_audience audience)
 {
-	int64_t withheld = a->withheld;
+	double withheld = audience == COURSE_FOR_GRADERS ? a->withheld : assignment_hidden_weight(a);
 	for (size_t i = 0; i < a->scenarios_n; i++) {
 		const struct course_scenario *f = &a->scenarios[i];
 		if (!f->hidden || audience == COURSE_FOR_GRADERS)
 			print_key(b, f->hidden ? "hidden" : "test", f->path, "\n");
-		else if (f->scenario)
-			withheld += f->scenario->points;
 	}
-	if (withheld)
-		buf_printf(b, "withheld: %lld\n", (long long)withheld);
+	if (withheld > 0)
+		buf_printf(b, "withheld: %.10g\n", withheld);
 }
 
 static void print_assignment(struct buf *b, const struct assignment *a, enum course_audience audience)
@@ -262,6 +261,20 @@ static int copy_file(const char *from, const char *to, struct err *e)
 	return rc;
 }
 
+static int write_rubric(const struct course *c, const char *to, struct buf *manifest, struct arena *a, struct err *e)
+{
+	json_t *rubric = course_public_rubric(c);
+	if (!rubric)
+		return 0;
+	struct buf text = BUF_EMPTY;
+	json_print(&text, rubric);
+	buf_char(&text, '\n');
+	int rc = file_write_new(path_join(a, to, RUBRIC_FILE), buf_as_slice(&text), e);
+	buf_done(&text);
+	json_decref(rubric);
+	return rc == 0 ? add_manifest_line(manifest, to, RUBRIC_FILE, e) : -1;
+}
+
 static int write_files(const struct course *c, enum course_audience audience, const char *to, struct arena *a,
 	struct err *e)
 {
@@ -273,6 +286,8 @@ static int write_files(const struct course *c, enum course_audience audience, co
 		if (rc == 0)
 			rc = add_manifest_line(&manifest, to, files.path[i], e);
 	}
+	if (rc == 0 && audience == COURSE_FOR_STUDENTS)
+		rc = write_rubric(c, to, &manifest, a, e);
 	course_print(&text, c, audience);
 	if (rc == 0 && (file_write_new(path_join(a, to, COURSE_FILE), buf_as_slice(&text), e) != 0 ||
 	    add_manifest_line(&manifest, to, COURSE_FILE, e) != 0 ||

@@ -2,7 +2,8 @@
  *
  * It is built from an allow-list: a course.txt that is written from the parsed course, so without comments; the lessons
  * of its labs and the figures that they show; the visible tests; and what running an own lab needs. Only the graders'
- * copy has hidden tests and extensions. Every time has its offset, so a copy needs no zone database. */
+ * copy has hidden tests and extensions. The students' copy has the public part of the rubric (course_weights.h).
+ * Every time has its offset, so a copy needs no zone database. */
 #ifndef DLAB_COURSE_COPY_H
 #define DLAB_COURSE_COPY_H
 

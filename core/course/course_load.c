@@ -3,6 +3,7 @@
 #include <sys/stat.h>
 
 #include "course.h"
+#include "course_weights.h"
 #include "encoding.h"
 #include "file_list.h"
 #include "files.h"
@@ -181,19 +182,13 @@ static int add_scenario(struct course *c, struct assignment *a, struct course_sc
 	return 0;
 }
 
-static int share_points(const struct course *c, struct assignment *a, struct err *e)
+static int check_points(const struct course *c, const struct assignment *a, struct err *e)
 {
-	double weight = (double)a->withheld, hidden = weight;
-	for (size_t i = 0; i < a->tests_n; i++) {
-		weight += a->tests[i].test->points;
-		hidden += a->tests[i].file && a->tests[i].file->hidden ? a->tests[i].test->points : 0;
-	}
-	if (weight == 0)
-		return a->points == 0 ? 0 : course_error(c, a->line, e, "none of the tests of %s has points", a->name);
+	double weight = a->withheld;
 	for (size_t i = 0; i < a->tests_n; i++)
-		a->tests[i].points = a->points * a->tests[i].test->points / weight;
-	a->hidden_points = a->points * hidden / weight;
-	return 0;
+		weight += a->tests[i].test->points;
+	return weight > 0 || a->points == 0 ? 0 :
+		course_error(c, a->line, e, "none of the tests of %s has points", a->name);
 }
 
 static int bind_assignment(struct course *c, struct assignment *a, struct err *e)
@@ -204,7 +199,7 @@ static int bind_assignment(struct course *c, struct assignment *a, struct err *e
 	for (size_t i = 0; i < a->scenarios_n; i++)
 		if (add_scenario(c, a, &a->scenarios[i], &why) != 0)
 			return course_error(c, a->scenarios[i].line, e, "%s", why.text);
-	return share_points(c, a, e);
+	return check_points(c, a, e);
 }
 
 struct course *course_load(const char *folder, struct err *e)
@@ -215,5 +210,7 @@ struct course *course_load(const char *folder, struct err *e)
 			course_free(c);
 			return NULL;
 		}
+	if (c)
+		course_weigh_by_own_rubric(c);
 	return c;
 }

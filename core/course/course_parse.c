@@ -296,7 +296,9 @@ static int set_withheld(struct parser *p, char *value, struct err *e)
 {
 	if (p->course->audience != COURSE_FOR_STUDENTS)
 		return err_set(e, "only a students' copy has `withheld:`; name a hidden test with `hidden: FILE`");
-	return read_count(value, WITHHELD_MAX, &p->at->withheld, e);
+	char *rest;
+	p->at->withheld = strtod(value, &rest);
+	return strchr(DIGITS, *value) && !*rest && p->at->withheld <= WITHHELD_MAX ? 0 : expected("a number", value, e);
 }
 
 static bool stays_inside(const char *path)
@@ -524,7 +526,8 @@ static int parse_lines(struct parser *p, struct slice text, struct err *e)
 struct course *course_parse(const char *path, struct slice text, struct err *e)
 {
 	struct course *c = xcalloc(1, sizeof *c);
-	struct parser p = { .course = c, .defaults = { .points = 100, .late = { .cutoff_s = -1 } } };
+	struct parser p = { .course = c, .defaults = { .points = 100, .safety_cap = NO_SAFETY_CAP,
+		.late = { .cutoff_s = -1 } } };
 	struct err why;
 	p.at = &p.defaults;
 	arena_init(&c->arena);

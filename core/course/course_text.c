@@ -56,6 +56,8 @@ static void print_point_details(struct buf *b, const struct assignment *a)
 		buf_printf(b, " (%s for hidden tests)", points_text(a->hidden_points).s);
 	for (size_t i = 0; i < a->manual_n; i++)
 		buf_printf(b, " + %s for %s (graded manually)", points_text(a->manual[i].points).s, a->manual[i].name);
+	if (a->safety_cap < NO_SAFETY_CAP)
+		buf_printf(b, ", capped at %s%% by a safety violation", points_text(a->safety_cap).s);
 	buf_str(b, a->best_attempt ? ", best attempt counts" : "");
 }
 

@@ -28,7 +28,8 @@ static void print_assignment(struct buf *b, const struct assignment *a, const st
 	assignment_print_scope(b, a);
 	buf_printf(b, ": %s%s%s\n", assignment_title(a), a->challenge ? " [challenge]" : "", style->off);
 	if (s->unsafe)
-		buf_printf(b, "    %snot passed: safety violation in %s%s\n", style->red, s->unsafe->id, style->off);
+		buf_printf(b, "    %snot passed: safety violation in %s%s%s\n", style->red, s->unsafe->id,
+			s->is_capped ? ", which caps the score" : "", style->off);
 }
 
 void assignment_list_print(struct buf *b, const struct course *c, struct progress *p, const struct style *style)
@@ -85,10 +86,13 @@ static json_t *assignment_json(const struct assignment *a, const struct standing
 		if (assignment_test(a, t->test->id))
 			json_array_append_new(tests, json_pack("{s:s, s:f, s:b}", "id", t->test->id, "points", t->points, "passed",
 				standing_has_passed(a->lab, t->test, p)));
-	return json_pack("{s:s, s:s, s:s, s:o, s:f, s:f, s:f, s:o, s:o, s:b, s:o}", "name", a->name, "title",
+	json_t *all = json_pack("{s:s, s:s, s:s, s:o, s:f, s:f, s:f, s:o, s:o, s:b, s:o}", "name", a->name, "title",
 		assignment_title(a), "lab", a->lab_id, "parts", parts, "points", a->points, "hidden_points", a->hidden_points,
 		"earned", s->earned, "due", due_json(a), "late", late_json(&a->late), "challenge", a->challenge,
 		"tests", tests);
+	if (a->safety_cap < NO_SAFETY_CAP)
+		json_object_set_new(all, "safety_cap", json_real(a->safety_cap));
+	return all;
 }
 
 json_t *assignment_list_json(const struct course *c, struct progress *p)

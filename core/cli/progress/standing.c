@@ -23,6 +23,7 @@ bool standing_has_passed(const struct lab *lab, const struct test *t, struct pro
 struct standing standing_of(const struct assignment *a, struct progress *p)
 {
 	struct standing s = { 0 };
+	bool cap_applies = false;
 	struct arena arena;
 	arena_init(&arena);
 	for (const struct course_test *t = a->tests; t < a->tests + a->tests_n; t++) {
@@ -34,8 +35,13 @@ struct standing standing_of(const struct assignment *a, struct progress *p)
 		s.earned += row.passes > 0 ? t->points : 0;
 		if (row.violated && !s.unsafe)
 			s.unsafe = t->test;
+		cap_applies |= row.violated && !(t->is_reweighted && t->weight == 0);
 	}
 	arena_done(&arena);
+	double most = a->points * a->safety_cap / 100;
+	s.is_capped = cap_applies && a->safety_cap < NO_SAFETY_CAP && s.earned > most;
+	if (s.is_capped)
+		s.earned = most;
 	return s;
 }
 

@@ -6,7 +6,8 @@
 #include "progress.h"
 
 struct standing {
-	double earned;
+	double earned;             /* after the safety cap */
+	bool is_capped;            /* that cap has cost points */
 	unsigned tests, passed;    /* of the visible tests */
 	const struct test *unsafe; /* has a safety violation that is not cleared; or NULL */
 };

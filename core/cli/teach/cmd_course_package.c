@@ -5,6 +5,7 @@
 #include "cmd_grade_course.h"
 #include "course_copy.h"
 #include "course_grading.h"
+#include "course_weights.h"
 #include "demo_recordings.h"
 #include "files.h"
 #include "lab_search.h"
@@ -24,7 +25,7 @@ const struct cmd_option course_package_options[] = {
 	  .help = "package: the output folder (default packages)" },
 	{ .name = "url", .value = "URL", .help = "package: where GitHub and Classroom 50 download the students' package" },
 	{ .name = "rubric", .value = "FILE", .choices = "@files",
-	  .help = "package: the autograders' rubric (default: the course's grade.json, if it exists)" },
+	  .help = "package: the rubric (default: the course's grade.json, if it exists)" },
 	{ .name = "seeds", .value = "N", .help = "package: the autograders' runs per directed test (default 3)" },
 	{ 0 },
 };
@@ -152,8 +153,7 @@ static int check_course(struct packaging *p, const char *rubric, struct err *e)
 		rc = grade_try_scenarios(&p->course->assignments[i], e);
 	if (rc == 0 && rubric)
 		printf("Using the rubric %s.\n", rubric);
-	if (rc == 0 && (json_get(p->rubric, "tests") || json_get(p->rubric, "safety_cap")))
-		printf("Workspaces show points without the rubric, so tell your students about it.\n");
+	course_weigh(p->course, p->rubric);
 	return rc;
 }
 

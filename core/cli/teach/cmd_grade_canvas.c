@@ -1,13 +1,64 @@
 #include "cmd_grade_canvas.h"
 
+#include <strings.h>
+
 #include "canvas_times.h"
 #include "identity.h"
+#include "roster.h"
+#include "semester_teams.h"
+
+static void set_excuse(struct grade_session *s, json_t *row, const char *lab, bool is_excused)
+{
+	json_object_set_new(row, arena_printf(&s->class.arena, ROSTER_EXCUSED "%s", lab),
+		json_string(is_excused ? "yes" : ""));
+}
+
+void grade_note_excuses(struct grade_session *s)
+{
+	const struct grade_options *o = &s->o;
+	json_t *row;
+	for (int lab = 0; lab < o->labs_n && !(o->assignment && o->labs_n > 1); lab++) {
+		const char *name = o->labs[lab]->id;
+		const char *column = arena_printf(&s->class.arena, ROSTER_SCORE "%s", o->assignment ? o->assignment : name);
+		for (size_t i = 0; (row = json_array_get(s->in.roster, i)); i++)
+			if (json_get(row, column))
+				set_excuse(s, row, name, strcasecmp(person_get(row, column), "EX") == 0);
+	}
+}
+
+/* Every field is set, so that it replaces what an earlier run has stored. */
+static json_t *facts_of(struct grade_session *s, struct canvas_assignment *a, const json_t *submission)
+{
+	int64_t group = canvas_group_id(a, submission);
+	json_t *facts = json_pack("{s:s, s:s, s:s, s:s}",
+		ROSTER_CANVAS_TEAM, group ? arena_printf(&a->canvas.arena, "%lld", (long long)group) : "",
+		ROSTER_CANVAS_SHARED, group && canvas_grades_groups_together(a) ? "yes" : "",
+		ROSTER_CANVAS_FILES, canvas_has_groups(a) ? canvas_uploads(a, submission) : "",
+		ROSTER_CANVAS_DUE, json_text(submission, "cached_due_date"));
+	for (int lab = 0; lab < s->o.labs_n; lab++)
+		set_excuse(s, facts, s->o.labs[lab]->id, json_is_true(json_get(submission, "excused")));
+	return facts;
+}
+
+/* {"url": TEXT, "uploads": {ID: true}, "rows": the facts for each row of the roster}; owned. */
+static json_t *read_facts(struct grade_session *s, struct canvas_assignment *a)
+{
+	json_t *rows = json_array(), *uploads = json_object(), *value;
+	const char *id;
+	json_object_foreach(a->by_file, id, value)
+		json_object_set_new(uploads, id, json_true());
+	for (size_t i = 0; (value = json_array_get(s->in.roster, i)); i++) {
+		const json_t *submission = canvas_listed_submission(a, canvas_address_of(value));
+		json_array_append_new(rows, submission ? facts_of(s, a, submission) : json_object());
+	}
+	return json_pack("{s:o, s:o, s:o}", "url", json_string_nocheck(a->canvas.url), "uploads", uploads, "rows", rows);
+}
 
 int grade_read_canvas(struct grade_session *s, struct err *e)
 {
 	const struct grade_options *o = &s->o;
 	bool needs_times = canvas_times_is_url(o->times);
-	if (!needs_times && (!o->push || !*o->token || o->roster))
+	if (!needs_times && (!o->push || !*o->token))
 		return 0;
 	struct canvas_assignment a;
 	struct err why = { "" };
@@ -17,23 +68,34 @@ int grade_read_canvas(struct grade_session *s, struct err *e)
 		if (!o->roster)
 			s->in.roster = canvas_class_list(&a);
 		s->in.roster_is_default = !o->roster;
+		if (!a.unread && (o->labs_n == 1 || s->class.n))
+			s->canvas_facts = read_facts(s, &a);
 	}
 	canvas_assignment_done(&a);
 	return needs_times && !s->in.times ? err_set(e, "%s", why.text) : 0;
+}
+
+/* Those of the download, and of the named labs' entries; owned. */
+static json_t *submitted_identities(const struct grade_session *s, const json_t *entries)
+{
+	json_t *identities = json_object(), *entry;
+	json_object_update(identities, s->class.identities);
+	for (size_t i = 0; (entry = json_array_get(entries, i)); i++)
+		if (json_get(s->labs, json_text(entry, "lab")))
+			json_object_set_nocheck(identities, json_text(entry, "who"),
+				json_get(json_get(entry, "facts"), "identity"));
+	return identities;
 }
 
 /* Otherwise the list is another course's, or the work is anonymous. */
 static bool lists_most_submitters(const struct grade_session *s, const json_t *entries)
 {
 	struct person_index listed = person_index_new();
-	json_t *identities = json_copy(s->class.identities), *item;
+	json_t *identities = submitted_identities(s, entries), *item;
 	const char *who;
 	size_t found = 0;
 	for (size_t i = 0; (item = json_array_get(s->in.roster, i)); i++)
 		person_index_put(&listed, PERSON_NONE, item);
-	for (size_t i = 0; (item = json_array_get(entries, i)); i++)
-		if (json_get(s->labs, json_text(item, "lab")))
-			json_object_set_nocheck(identities, json_text(item, "who"), json_get(json_get(item, "facts"), "identity"));
 	json_object_foreach(identities, who, item)
 		found += person_index_find(&listed, identity_person(item, 0)) != PERSON_NONE;
 	bool most = found && 2 * found >= json_object_size(identities);
@@ -53,17 +115,48 @@ static bool are_from_canvas(json_t *rosters)
 	return true;
 }
 
+/* Otherwise the address is that of another assignment, or the work is anonymous. Work that did not come from Canvas
+ * has no uploads to compare, so it fits unless other labs were pushed there. */
+static bool facts_fit(struct grade_session *s, const json_t *entries, const json_t *local)
+{
+	json_t *identities = submitted_identities(s, entries), *identity;
+	const char *who;
+	bool has_uploads = false, has_match = false, is_anonymous = false;
+	json_object_foreach(identities, who, identity) {
+		const char *upload = canvas_upload_of(&s->class.arena, identity);
+		has_uploads |= *upload != '\0';
+		has_match |= json_get(json_get(s->canvas_facts, "uploads"), upload) != NULL;
+		is_anonymous |= json_get(identity_person(identity, 0), "anonymous_id") != NULL;
+	}
+	json_decref(identities);
+	const json_t *pushed = json_get(local,
+		arena_printf(&s->class.arena, FACT_PUSHED "%s", json_text(s->canvas_facts, "url")));
+	bool has_other_lab = false;
+	for (size_t i = 0; i < json_array_size(pushed); i++)
+		has_other_lab |= !json_get(s->labs, json_string_value(json_array_get(pushed, i)));
+	return !is_anonymous && (has_uploads ? has_match : !has_other_lab);
+}
+
 int grade_check_class_list(struct grade_session *s, struct err *e)
 {
-	if (!s->in.roster_is_default)
+	if (!s->in.roster_is_default && !s->canvas_facts)
 		return 0;
 	json_t *entries = ledger_entries(&s->ledger, e), *rosters = ledger_facts(&s->ledger, "roster", e);
-	int rc = entries && rosters ? 0 : -1;
-	if (!are_from_canvas(rosters) || !lists_most_submitters(s, entries)) {
+	json_t *local = ledger_facts(&s->ledger, FACT_LOCAL, e);
+	int rc = entries && rosters && local ? 0 : -1;
+	if (s->in.roster_is_default && (!are_from_canvas(rosters) || !lists_most_submitters(s, entries))) {
 		json_decref(s->in.roster);
 		s->in.roster = NULL;
 	}
+	if (s->canvas_facts && (!s->in.roster || !facts_fit(s, entries, local))) {
+		json_decref(s->canvas_facts);
+		s->canvas_facts = NULL;
+	}
+	const json_t *rows = json_get(s->canvas_facts, "rows");
+	for (size_t i = 0; i < json_array_size(rows); i++)
+		json_object_update(json_array_get(s->in.roster, i), json_array_get(rows, i));
 	json_decref(entries);
 	json_decref(rosters);
+	json_decref(local);
 	return rc;
 }

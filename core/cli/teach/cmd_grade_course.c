@@ -78,6 +78,14 @@ json_t *grade_course_rubric(struct course *c, const char **path, struct err *e)
 	return NULL;
 }
 
+const char *grade_late_days_problem(const struct course *c, const json_t *rubric)
+{
+	if (c->n == 1 || !json_object_size(json_get(json_get(rubric, "late"), "days")))
+		return NULL;
+	return "late.days applies to every assignment of the course. To give the days for one assignment, remove it, and "
+		"pass them to `dlab grade` with --times FILE";
+}
+
 json_t *grade_lesson_rules(struct course *c, const struct lab *const *labs)
 {
 	json_t *rules = json_object();

@@ -16,6 +16,8 @@ json_t *grade_lesson_rules(struct course *, const struct lab *const *labs);
 /* Reads the rubric at *path, or else the course's grade.json, to which it then sets *path. Returns an owned object,
  * which is empty without a file; NULL and an error. */
 json_t *grade_course_rubric(struct course *, const char **path, struct err *);
+/* Why the late days in the course's own rubric are probably a mistake; or NULL. */
+const char *grade_late_days_problem(const struct course *, const json_t *rubric);
 /* scenario_trial for the scenario tests of an assignment. */
 int grade_try_scenarios(const struct assignment *, struct err *);
 /* Fails if isolated nodes could read the hidden tests in the course's folder or in the output folder. */

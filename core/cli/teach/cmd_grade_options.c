@@ -312,7 +312,7 @@ const struct cmd_option grade_option_table[] = {
 	{ .name = "times", .value = "FILE", .choices = "@files",
 	  .help = "with --course, times of submission or days late (CSV), or the URL of the Canvas assignment" },
 	{ .name = "adjust", .value = "FILE", .choices = "@files",
-	  .help = "record regrades of tests, your own points and waivers, each with a reason (CSV)" },
+	  .help = "record regrades of tests, your own points, waivers and excuses, each with a reason (CSV)" },
 	{ .name = "rubric", .value = "FILE", .choices = "@files",
 	  .help = "weights of labs and tests, and late deductions (default grade.json, if it exists)" },
 	{ .name = "assignment", .value = "NAME",

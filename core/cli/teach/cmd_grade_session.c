@@ -694,7 +694,7 @@ static int read_course_settings(struct grade_session *s, struct err *e)
 		printf("Using the course \"%s\" in %s.\n", o->course->title, o->course_folder);
 	if (o->course->audience == COURSE_FOR_STUDENTS)
 		warning_add(s->class.warnings, "%s is the students' copy of the course, which leaves out hidden tests, "
-			"extensions, the rubric and manual points", o->course_folder);
+			"extensions and manual points", o->course_folder);
 	if (!o->rubric && file_exists(RUBRIC_FILE) && !path_same_file(".", o->course->folder))
 		warning_add(s->class.warnings,
 			"ignored ./" RUBRIC_FILE "; a course's rubric is in its folder, or given with --rubric");
@@ -708,6 +708,8 @@ static int read_course_settings(struct grade_session *s, struct err *e)
 		return -1;
 	if (o->rubric)
 		printf("Using the rubric %s.\n", o->rubric);
+	if (s->in.rubric_is_default && grade_late_days_problem(o->course, s->in.rubric))
+		warning_add(s->class.warnings, "%s: %s", o->rubric, grade_late_days_problem(o->course, s->in.rubric));
 	if (!o->times || canvas_times_is_url(o->times))
 		return 0;
 	if (!(s->in.times = times_file_read(o->times, s->class.warnings, e)))
@@ -802,7 +804,7 @@ static int recompute(struct grade_session *s, struct err *e)
 	int rc = semester_open(&t, e);
 	bool ambiguous = rc == 0 && s->o.labs_recalled && t.labs_n > 1 && !s->o.history && !s->o.list_runs;
 	const char *option = ambiguous ? semester_inputs_need_labs(&t, &s->in) : NULL;
-	json_t *labs = ambiguous && s->in.roster ? semester_own(&t, json_object()) : s->labs;
+	json_t *labs = ambiguous && s->in.roster && !s->canvas_facts ? semester_own(&t, json_object()) : s->labs;
 	if (option) {
 		struct buf names = BUF_EMPTY;
 		for (size_t i = 0; i < t.labs_n; i++)
@@ -870,6 +872,7 @@ static int read_inputs(struct grade_session *s, const struct download_options *d
 	    grade_read_rubric(s, e) != 0)
 		return -1;
 	s->in.rubric_path = o->rubric;
+	grade_note_excuses(s);
 	return 0;
 }
 
@@ -893,6 +896,7 @@ static int grade_into(struct grade_session *s, const char *folder)
 	if (rc == 0)
 		rc = finish(s, &e);
 	gradebook_close(s->book);
+	json_decref(s->canvas_facts);
 	json_decref(s->grading.storms);
 	fflush(stdout);
 	if (rc == SEMESTER_BAD_INPUT)

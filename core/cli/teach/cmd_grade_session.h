@@ -25,6 +25,7 @@ struct grade_session {
 	bool course_changed;                  /* since the last run */
 	bool read_files;                      /* the run has inputs that an undo would take back */
 	size_t hidden_repairs;                /* that the progress lines did not show */
+	json_t *canvas_facts;                 /* owned; cmd_grade_canvas.h */
 	json_t *conflicts;                    /* owned; of a merge */
 };
 

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "catalogue.h"
+#include "cmd_grade_course.h"
 #include "course_copy.h"
 #include "course_lesson.h"
 #include "course_text.h"
@@ -33,7 +34,7 @@ static void add_withheld(struct buf *b, const struct course *c)
 	buf_str(b, "\nStudents do not get:\n  the comments in " COURSE_FILE ", and files that are not listed above\n");
 	char *rubric = xasprintf("%s/" RUBRIC_FILE, c->folder);
 	if (file_exists(rubric))
-		buf_str(b, "  " RUBRIC_FILE ", so their workspaces show points without the rubric\n");
+		buf_str(b, "  " RUBRIC_FILE ", apart from the weights of their tests and the safety cap\n");
 	free(rubric);
 	for (const struct assignment *a = c->assignments; a < c->assignments + c->n; a++) {
 		for (const struct course_test *t = a->tests; t < a->tests + a->tests_n; t++)
@@ -190,7 +191,18 @@ static void review_unused_files(struct review *r)
 	}
 }
 
-int course_review_warnings(struct buf *b, const struct course *c)
+static void review_rubric(struct review *r, struct course *c)
+{
+	const char *path = NULL;
+	struct err why;
+	json_t *rubric = grade_course_rubric(c, &path, &why);
+	const char *problem = rubric ? grade_late_days_problem(c, rubric) : why.text;
+	if (problem)
+		warn(r, RUBRIC_FILE, problem);
+	json_decref(rubric);
+}
+
+int course_review_warnings(struct buf *b, struct course *c)
 {
 	struct review r = { .course = c, .out = b };
 	arena_init(&r.arena);
@@ -202,6 +214,7 @@ int course_review_warnings(struct buf *b, const struct course *c)
 		if (course_opens_lab(c, a) && registry_folder(a->lab_id))
 			review_reference(&r, a->lab);
 	}
+	review_rubric(&r, c);
 	review_unused_files(&r);
 	arena_done(&r.arena);
 	return r.warnings;

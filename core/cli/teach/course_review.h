@@ -7,6 +7,6 @@
 /* Appends the assignments and the files that students get, and what they do not get. */
 int course_review_contents(struct buf *, const struct course *, struct err *);
 /* Appends a line for each thing that is valid, but probably a mistake. Returns their number. */
-int course_review_warnings(struct buf *, const struct course *);
+int course_review_warnings(struct buf *, struct course *);
 
 #endif

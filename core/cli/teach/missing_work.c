@@ -2,6 +2,8 @@
 
 #include <strings.h>
 
+#include "absences.h"
+#include "adjustments.h"
 #include "csv.h"
 #include "forms.h"
 #include "identity.h"
@@ -70,35 +72,86 @@ static void warn_of_missing_group(struct semester *t, const struct student *s, s
 			"group \"%s\"", t->lab[lab].name, semester_student_label(t, s), group);
 }
 
-static struct file_list list_missing(struct class_results *r, const char *title, size_t lab, const json_t *exempt,
+static bool teammate_has_work(const struct semester *t, const struct student_lab *s, size_t lab)
+{
+	bool is_roster_group = !json_get(s->roster_row, "moodle_id") && !json_get(s->roster_row, ROSTER_CANVAS_FILES);
+	for (size_t i = 0; s->team && is_roster_group && i < t->students_n; i++) {
+		const struct student_lab *other = &t->student[i].lab[lab];
+		if (other->attempts_n && other->team && strcmp(other->team, s->team) == 0 && other->attempt[0]->members_n == 1)
+			return true;
+	}
+	return false;
+}
+
+/* The students of a lab who have no score, by the reason. */
+struct absentees {
+	struct file_list missing, not_due, excused, with_teammate;
+};
+
+static void add_zero(struct buf *rows, struct semester *t, const struct student *s, size_t lab)
+{
+	const char *label = semester_student_label(t, s);
+	bool is_like_formula = strchr("=+-@", *label); /* which the file would escape */
+	csv_add_field(rows, is_like_formula ? student_id(s) : label);
+	buf_printf(rows, ",%s,0," MISSING_REASON "\n", t->lab[lab].name);
+}
+
+static struct absentees find_absentees(struct class_results *r, const char *title, size_t lab, const json_t *exempt,
 	struct buf *rows)
 {
 	struct semester *t = r->term;
-	const char *name = t->lab[lab].name, *cell = arena_printf(&r->arena, ROSTER_SCORE "%s", title ? title : name);
-	struct file_list students = { 0 };
+	struct arena *a = &r->arena;
+	const char *cell = title ? arena_printf(a, ROSTER_SCORE "%s", title) : "";
+	const char *excused_there = arena_printf(a, ROSTER_EXCUSED "%s", t->lab[lab].name);
+	struct absentees found = { 0 };
 	for (size_t i = 0; i < t->students_n; i++) {
 		const struct student *s = &t->student[i];
-		bool is_excused = strcasecmp(person_get(s->lab[lab].roster_row, cell), "EX") == 0;
+		const struct student_lab *in = &s->lab[lab];
+		const char *label = semester_student_label(t, s);
+		if (adjustment_excuse(in) && !*person_get(in->roster_row, excused_there))
+			file_list_add(a, &found.excused, label);
+		bool is_excused = in->excuse || strcasecmp(person_get(in->roster_row, cell), "EX") == 0;
 		if (!is_missing(r, i, lab) || is_excused || json_get(exempt, key_of(t, s)))
 			continue;
-		const char *label = semester_student_label(t, s);
-		bool is_like_formula = strchr("=+-@", *label); /* which the file would escape */
-		file_list_add(&r->arena, &students, label);
-		warn_of_missing_group(t, s, lab);
-		csv_add_field(rows, is_like_formula ? student_id(s) : label);
-		buf_printf(rows, ",%s,0,not submitted when the class was graded\n", name);
+		if (in->due_at.at_s) {
+			file_list_add(a, &found.not_due, arena_printf(a, "%s until %s", label, in->due_at.text));
+		} else if (teammate_has_work(t, in, lab)) {
+			file_list_add(a, &found.with_teammate, label);
+		} else {
+			file_list_add(a, &found.missing, label);
+			warn_of_missing_group(t, s, lab);
+			add_zero(rows, t, s, lab);
+		}
 	}
-	return students;
+	return found;
 }
 
-static void add_finding(struct arena *a, struct export_check *check, const char *lab, struct file_list students)
+/* `advice` may be NULL. */
+static void add_finding(struct arena *a, struct export_check *check, struct export_finding f, const char *advice)
 {
-	struct export_finding f = { .effect = "Missing", .students = students,
-		.problem = arena_printf(a, "%s: some students have no submission", lab) };
-	file_list_add(a, &f.repairs, arena_printf(a, "To give them 0: dlab grade --out %s --labs %s --adjust %s/"
-		MISSING_FILE, check->out, lab, check->out));
+	if (!f.students.n)
+		return;
+	if (advice)
+		file_list_add(a, &f.repairs, advice);
 	check->finding = arena_room(a, check->finding, check->n, &check->cap, sizeof *check->finding);
 	check->finding[check->n++] = f;
+}
+
+static void report_absentees(struct arena *a, struct export_check *check, const char *lab, struct absentees found)
+{
+	const char *adjust = arena_printf(a, "dlab grade --out %s --labs %s --adjust", check->out, lab);
+	add_finding(a, check, (struct export_finding){ .effect = "Not due", .students = found.not_due,
+		.problem = arena_printf(a, "%s: some students still have time to submit", lab) }, NULL);
+	add_finding(a, check, (struct export_finding){ .effect = "Left out", .students = found.excused,
+		.problem = arena_printf(a, "%s: you have excused some students", lab) },
+		"Excuse them on your platform too, which keeps any score that it has for them.");
+	add_finding(a, check, (struct export_finding){ .effect = "Left out", .students = found.with_teammate,
+		.problem = arena_printf(a, "%s: some students have no submission, but a member of their group has", lab) },
+		arena_printf(a, "If that is the team's work, name it after the group and grade it again. Otherwise give them "
+		"0 points: %s FILE", adjust));
+	add_finding(a, check, (struct export_finding){ .effect = "Missing", .students = found.missing,
+		.problem = arena_printf(a, "%s: some students have no submission", lab) },
+		arena_printf(a, "To give them 0: %s %s/" MISSING_FILE, adjust, check->out));
 }
 
 int missing_work_report(struct class_results *r, struct export_check *check, struct err *e)
@@ -114,9 +167,7 @@ int missing_work_report(struct class_results *r, struct export_check *check, str
 			buf_done(&rows);
 			return -1;
 		}
-		const struct file_list students = list_missing(r, check->title, lab, exempt, &rows);
-		if (students.n)
-			add_finding(&r->arena, check, t->lab[lab].name, students);
+		report_absentees(&r->arena, check, t->lab[lab].name, find_absentees(r, check->title, lab, exempt, &rows));
 	}
 	return forms_write(t->ledger.folder, MISSING_FILE, &rows, e);
 }

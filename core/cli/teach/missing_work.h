@@ -1,12 +1,13 @@
 /* missing_work.h - names the students who handed in nothing, and prepares the file that gives them a zero.
  *
- * Each row of that file adjusts a score by 0 points. Unlike a score that is set to 0, this lets later work count. */
+ * Each row of that file adjusts a score by 0 points. Unlike a score that is set to 0, this lets later work count.
+ * Students who are excused, or whose work is not due yet (absences.h), are not in the file. */
 #ifndef DLAB_MISSING_WORK_H
 #define DLAB_MISSING_WORK_H
 
 #include "export_check.h"
 
-/* Adds a finding to the check for each exported lab, and writes missing.csv. */
+/* Adds findings to the check for each exported lab, and writes missing.csv. */
 int missing_work_report(struct class_results *, struct export_check *, struct err *);
 
 #endif

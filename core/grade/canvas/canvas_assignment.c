@@ -165,10 +165,15 @@ const char *canvas_address_url(struct canvas *c, struct canvas_address to)
 	return arena_printf(&c->arena, "%s/%s%s", c->url, to.path, canvas_escape(c, to.id));
 }
 
+const json_t *canvas_listed_submission(struct canvas_assignment *a, struct canvas_address to)
+{
+	return json_get(a->by_address, address_key(a, to));
+}
+
 int canvas_find_submission(struct canvas_assignment *a, struct canvas_address to, const json_t **found, struct err *e)
 {
 	struct canvas *c = &a->canvas;
-	*found = json_get(a->by_address, address_key(a, to));
+	*found = canvas_listed_submission(a, to);
 	if (*found || !*to.id || a->shows_nothing)
 		return 0;
 	json_t *reply = get_object(c, arena_printf(&c->arena, "%s?%s", canvas_address_url(c, to), DETAILS));
@@ -229,6 +234,23 @@ const json_t *canvas_attempt_with(struct canvas_assignment *a, const json_t *sub
 			latest = attempt;
 	}
 	return latest;
+}
+
+static const char *with_uploads_of(struct canvas_assignment *a, const char *ids, const json_t *attempt)
+{
+	const json_t *file;
+	for (size_t i = 0; (file = json_array_get(json_get(attempt, "attachments"), i)); i++)
+		if (!word_in(id_text(a, file, "id"), ids))
+			ids = arena_printf(&a->canvas.arena, "%s%s%s", ids, *ids ? " " : "", id_text(a, file, "id"));
+	return ids;
+}
+
+const char *canvas_uploads(struct canvas_assignment *a, const json_t *submission)
+{
+	const char *ids = with_uploads_of(a, "", submission);
+	for (size_t i = json_array_size(json_get(submission, "submission_history")); i > 0; i--)
+		ids = with_uploads_of(a, ids, attempt_at(submission, i));
+	return ids;
 }
 
 bool canvas_is_latest(struct canvas_assignment *a, const json_t *submission, const json_t *identity)

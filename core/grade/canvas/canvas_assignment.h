@@ -41,6 +41,8 @@ json_t *canvas_class_list(const struct canvas_assignment *);
 /* The best address of a person (identity.h). Its ID is "" if there is none. */
 struct canvas_address canvas_address_of(const json_t *person);
 const char *canvas_address_url(struct canvas *, struct canvas_address);
+/* NULL if the list does not have the student. */
+const json_t *canvas_listed_submission(struct canvas_assignment *, struct canvas_address);
 /* Asks Canvas if the list does not have the student. The result is NULL if Canvas does not show them either. */
 int canvas_find_submission(struct canvas_assignment *, struct canvas_address, const json_t **, struct err *);
 
@@ -49,6 +51,8 @@ int canvas_find_submission(struct canvas_assignment *, struct canvas_address, co
 const json_t *canvas_authors(struct canvas_assignment *, const json_t *identity);
 /* The first attempt by which all the files of the identity were submitted; NULL if the submission lacks one. */
 const json_t *canvas_attempt_with(struct canvas_assignment *, const json_t *submission, const json_t *identity);
+/* The IDs of the submission's uploads, with spaces between them, from its latest attempt to its first. */
+const char *canvas_uploads(struct canvas_assignment *, const json_t *submission);
 /* The identity has all the files of the submission's current attempt. */
 bool canvas_is_latest(struct canvas_assignment *, const json_t *submission, const json_t *identity);
 

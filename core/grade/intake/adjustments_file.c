@@ -15,6 +15,7 @@ enum { FILE_BYTES = 16 << 20, POINTS_LIMIT = 1000000 };
 
 #define DROPPED "dropped drop"
 #define FULL_POINTS "full waived"
+#define EXCUSED "excused excuse ex"
 #define WHOLE_SCORE "score mark marks grade"
 /* Columns that describe the student or sum up the others, even if they hold numbers. */
 #define DESCRIPTIONS "student email emailaddress mail login username sisloginid submission id studentid " \
@@ -85,6 +86,10 @@ static int read_value(const char *item, const char *points, json_t *entry, struc
 	int64_t number = 0;
 	if (strncmp(item, attempt, strlen(attempt)) == 0 && slice_int(slice_of(item + strlen(attempt)), &number))
 		item = "attempt";
+	if (word_in(points, EXCUSED) && *item && !word_in(item, "score " EXCUSED))
+		return err_set(e, "an excuse is for the whole assignment, not for the item \"%s\"", item);
+	if (word_in(points, EXCUSED) || (word_in(item, EXCUSED) && !*points))
+		return json_object_set_new(entry, "item", json_string("excused"));
 	json_object_set_new(entry, "item", json_string(*item ? item : "adjustment"));
 	if (word_in(points, "withdrawn"))
 		return json_object_set_new(entry, "withdrawn", json_true());
@@ -145,7 +150,8 @@ static const char *heading_of(const struct csv_table *t, size_t column)
 static int read_item_row(const struct csv_table *t, size_t row, json_t *entries, struct err *e)
 {
 	const char *points = csv_table_get(t, row, "points"), *item = csv_table_get(t, row, "item");
-	if (!*points && !*csv_table_get(t, row, "reason") && !word_in(item, "waiver") && !strpbrk(item, " /"))
+	if (!*points && !*csv_table_get(t, row, "reason") && !word_in(item, "waiver " EXCUSED) &&
+	    !strpbrk(item, " /"))
 		return 0;
 	json_t *entry = add_entry(t, row, item, points, entries, e), *cells = json_array_get(t->rows, row);
 	if (!entry || json_get(t->header, "item"))
@@ -164,7 +170,7 @@ static bool has_marks(const struct csv_table *t, size_t column)
 	for (size_t i = t->header_row + 1; i < json_array_size(t->rows); i++) {
 		bool minus;
 		const char *cell = skip_sign(csv_cell(json_array_get(t->rows, i), column), &minus);
-		if (csv_table_is_data(t, i) && (strspn(cell + (*cell == '.'), DIGITS) || word_in(cell, "withdrawn")))
+		if (csv_table_is_data(t, i) && (strspn(cell + (*cell == '.'), DIGITS) || word_in(cell, "withdrawn excused")))
 			return true;
 	}
 	return false;

@@ -5,8 +5,9 @@
  *     b@example.org,raft-a,report,17.5,no failure analysis
  *     everyone,,raft-a/storm,dropped,the handout was unclear
  *
- * The item is "adjustment" (the default), "score", "waiver", "attempt N", a `manual:` item of the course, or a test.
- * A test's points are "dropped" or "full", and the points "withdrawn" remove any item.
+ * The item is "adjustment" (the default), "score", "waiver", "excused", "attempt N", a `manual:` item of the course,
+ * or a test. A test's points are "dropped" or "full", and the points "withdrawn" remove any item. "excused" can also
+ * take the place of the points.
  *
  * A file without the columns `item` and `points` has a column for each item:
  *

@@ -2,11 +2,13 @@
 
 #include <stdlib.h>
 
+#include "absences.h"
 #include "adjustments.h"
 #include "class_rows.h"
 #include "identity.h"
 #include "lab_tests.h"
 #include "semester_scores.h"
+#include "semester_teams.h"
 
 const struct attempt *student_shown_attempt(const struct student_lab *s)
 {
@@ -32,7 +34,7 @@ static int add_lab_grades(struct semester *t, const struct student_result *row, 
 		points += g[i].points *= late_share(s->late);
 		buf_add(grades, &g[i], sizeof *g);
 	}
-	if (s->scored || !s->attempts_n)
+	if (s->scored || (!s->attempts_n && !absence_label(s)))
 		adjustments_apply(t, lab, s, has_tests ? &points : NULL, grades);
 	return n < 0 ? -1 : 0;
 }
@@ -208,11 +210,35 @@ static void fill_column(struct class_results *r, size_t lab)
 		const struct student_lab *s = &row->student->lab[lab];
 		if (*row->problem)
 			continue;
-		row->has_lab[k] = s->scored || (r->is_total && of->named && !s->problem);
-		row->lacks_grade[k] = s->problem;
+		bool is_absent = !s->scored && (s->excuse || absence_has_extension(r->term, lab, s));
+		row->has_lab[k] = s->scored || (r->is_total && of->named && !s->problem && !is_absent);
+		row->lacks_grade[k] = s->problem || is_absent;
 		row->assigned_n += of->named && row->has_lab[k];
 		row->total += row->points[k] = s->points;
-		row->possible += s->problem ? 0 : s->counted && !of->assignment ? s->counted->possible : of->possible;
+		row->possible += row->lacks_grade[k] ? 0 : s->counted && !of->assignment ? s->counted->possible : of->possible;
+	}
+}
+
+/* A platform's column has the same maximum for everyone. So in a total, an excused lab gets the percentage that the
+ * student has in the others. */
+static void scale_total(struct class_results *r, struct student_result *row)
+{
+	const struct semester *t = r->term;
+	double earned = 0, possible = 0;
+	for (size_t k = 0; k < r->labs_n; k++)
+		if (r->assigned[k] && !row->student->lab[semester_lab_named(t, r->lab[k])].excuse) {
+			earned += row->points[k];
+			possible += r->possible[k];
+		}
+	for (size_t k = 0; k < r->labs_n && possible > 0; k++) {
+		const struct student_lab *s = &row->student->lab[semester_lab_named(t, r->lab[k])];
+		if (!r->assigned[k] || !s->excuse || s->problem)
+			continue;
+		row->total -= row->points[k];
+		row->possible -= row->lacks_grade[k] ? 0 : r->possible[k];
+		row->assigned_n += !row->has_lab[k];
+		row->has_lab[k] = row->lacks_grade[k] = true;
+		row->points[k] = r->possible[k] * earned / possible;
 	}
 }
 
@@ -226,6 +252,9 @@ int class_results_read(struct class_results *r, struct semester *t, bool is_tota
 		rc = read_student(r, &r->student[i], e);
 	for (size_t lab = 0; lab < t->labs_n; lab++)
 		fill_column(r, lab);
+	for (size_t i = 0; is_total && i < r->n; i++)
+		if (!*r->student[i].problem)
+			scale_total(r, &r->student[i]);
 	if (r->tests_n)
 		qsort(r->test, r->tests_n, sizeof *r->test, most_failed_first);
 	return rc;
@@ -246,8 +275,9 @@ static json_t *shown_entries(struct class_results *r, size_t lab)
 		if (!a)
 			continue;
 		json_t *authors = json_object();
-		for (size_t i = 0; i < a->members_n; i++)
-			json_object_set_new(authors, arena_printf(&r->arena, "%zu", a->member[i]), json_true());
+		const struct student *author;
+		for (size_t i = 0; (author = attempt_teammate(r->term, a, i)); i++)
+			json_object_set_new(authors, arena_printf(&r->arena, "%td", author - r->term->student), json_true());
 		json_object_set_new(entries, shown_entry(row, lab),
 			json_pack("{s:O, s:o, s:O}", "who", json_get(a->entry, "who"), "authors", authors, "notes",
 			json_get(a->entry, "notes")));

@@ -12,11 +12,19 @@ static bool same_document(const json_t *a, const json_t *b)
 	return (!json_object_size(a) && !json_object_size(b)) || json_equal(a, b);
 }
 
+/* Work that the platform has excused has the same report, but counts differently in a total of several labs. */
+static bool same_absence(const struct semester *t, const struct student_lab *a, const struct student_lab *b)
+{
+	bool excuse_shows = !a->scored || (t->labs_n > 1 && json_object_size(t->named) != 1);
+	return a->due_at.at_s == b->due_at.at_s && (!excuse_shows || !a->excuse == !b->excuse);
+}
+
 static bool same_results(const struct semester *t, const struct student *a, const struct student *b)
 {
 	for (const struct student_lab *x = a->lab, *y = b->lab; x < a->lab + t->labs_n; x++, y++)
 		if (x->counted != y->counted || x->ungraded != y->ungraded || !same_document(x->late, y->late) ||
-		    !same_document(x->adjustments, y->adjustments) || semester_rival_attempt(x) != semester_rival_attempt(y))
+		    !same_document(x->adjustments, y->adjustments) || semester_rival_attempt(x) != semester_rival_attempt(y) ||
+		    !same_absence(t, x, y))
 			return false;
 	return true;
 }

@@ -21,6 +21,8 @@ static const char *number_text(struct semester *t, double points)
 
 static const char *score_text(struct semester *t, const struct student_lab *s)
 {
+	if (s->excuse)
+		return "excused";
 	return s->scored ? number_text(t, s->points) : s->problem ? NOT_GRADED : "";
 }
 
@@ -114,7 +116,11 @@ static void explain_items(struct buf *b, const struct student_lab *s, json_t *be
 static void explain(struct buf *b, struct semester *t, const struct student_lab *s, const json_t *reported)
 {
 	json_t *now = basis_of(t, s), *before = json_get(reported, "basis");
-	if (s->problem) {
+	if (s->excuse) {
+		buf_printf(b, "excused (%s)", s->excuse);
+	} else if (s->due_at.at_s && !s->scored) {
+		buf_printf(b, "the work is not due until %s", s->due_at.text);
+	} else if (s->problem) {
 		buf_printf(b, "%.*s", (int)strcspn(s->problem, "\n"), s->problem);
 	} else if (is_ungraded(reported) && !s->scored) {
 		buf_str(b, "no submission belongs to this student any more");
@@ -212,7 +218,7 @@ static void compare_lab(struct semester *t, size_t lab, json_t *const *reported,
 		explain(&reason, t, &s->lab[lab], before);
 		json_t *change = add_change(changes, semester_student_label(t, s), s->person, t->lab[lab].name, old, new,
 			buf_cstr(&reason));
-		if (first && !before && !adjustments_are_personal(&s->lab[lab]))
+		if (first && !before && !s->lab[lab].excuse && !adjustments_are_personal(&s->lab[lab]))
 			json_object_set_new(change, "first", json_boolean(s->lab[lab].scored));
 		buf_done(&reason);
 	}

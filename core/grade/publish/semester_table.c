@@ -1,5 +1,6 @@
 #include "semester_table.h"
 
+#include "absences.h"
 #include "csv.h"
 #include "forms.h"
 #include "identity.h"
@@ -14,7 +15,8 @@ static void add_number(struct buf *b, double number, bool known)
 		grade_print(b, number);
 }
 
-/* Missing work counts as 0. Work that is not graded leaves the total open. */
+/* Missing work counts as 0. Work that is not graded leaves the total open. Work that is excused or not due
+ * is left out of it. */
 static void add_row(struct buf *b, const struct semester *t, const struct student *s, const char *page)
 {
 	double total = 0, possible = 0;
@@ -26,6 +28,10 @@ static void add_row(struct buf *b, const struct semester *t, const struct studen
 	}
 	for (size_t lab = 0; lab < t->labs_n; lab++) {
 		const struct student_lab *in = &s->lab[lab];
+		if (absence_label(in)) {
+			buf_printf(b, ",%s", absence_label(in));
+			continue;
+		}
 		add_number(b, in->points, in->scored);
 		buf_str(b, in->scored ? "" : in->problem ? "not graded" : "missing");
 		complete &= !in->problem;
@@ -53,7 +59,7 @@ int semester_table_write(const struct class_results *r, struct err *e)
 	for (size_t i = 0; i < t->students_n; i++) {
 		bool listed = r->row_name[i];
 		for (size_t lab = 0; lab < t->labs_n; lab++)
-			listed |= t->student[i].lab[lab].roster_row != NULL;
+			listed |= t->student[i].lab[lab].roster_row || t->student[i].lab[lab].excuse;
 		if (listed)
 			add_row(&b, t, &t->student[i], r->row_name[i]);
 	}

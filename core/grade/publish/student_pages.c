@@ -16,6 +16,10 @@ static void note_attempts(struct semester *t, const struct student_result *row, 
 {
 	const struct student_lab *s = &row->student->lab[lab];
 	const char *name = t->lab[lab].name;
+	if (s->excuse && !s->scored)
+		file_list_add(a, notes, arena_printf(a, "%s: excused (%s), so it does not count", name, s->excuse));
+	else if (s->due_at.at_s && !s->scored)
+		file_list_add(a, notes, arena_printf(a, "%s: not due until %s", name, s->due_at.text));
 	if (!*row->problem && (s->problem || s->ungraded))
 		file_list_add(a, notes, arena_printf(a, "%s: %s not graded: %s", name, s->problem ? "is" : "a later attempt is",
 			problem_summary(a, s->problem ? s->problem : s->ungraded->problem)));

@@ -3,11 +3,13 @@
 #include <math.h>
 #include <strings.h>
 
+#include "absences.h"
 #include "assignments.h"
 #include "file_list.h"
 #include "identity.h"
 #include "registry.h"
 #include "regrades.h"
+#include "roster.h"
 #include "rubric.h"
 #include "semester_attempts.h"
 #include "semester_names.h"
@@ -28,6 +30,12 @@ static const struct manual_item *manual_item(const struct semester_lab *lab, con
 		if (strcmp(lab->assignment->manual[i].name, name) == 0)
 			return &lab->assignment->manual[i];
 	return NULL;
+}
+
+/* A course may have a manual item of this name, whose rows have points. */
+static bool is_excuse(const char *item, const json_t *row)
+{
+	return strcmp(item, "excused") == 0 && !json_get(row, "points");
 }
 
 /* --- storing --- */
@@ -87,7 +95,7 @@ static int check_reading(const struct semester_lab *lab, const json_t *row, stru
 	if (heading && manual && word_in(item, "score"))
 		return err_set(e, "the column \"%s\" could be the whole score of %s, or the mark for %s; rename it \"%s\", or "
 			"add a column \"item\" with \"score\"", heading, lab->name, manual, manual);
-	if (heading && !manual_item(lab, item) && !word_in(item, "adjustment score"))
+	if (heading && !manual_item(lab, item) && !word_in(item, "adjustment score") && !is_excuse(item, row))
 		return err_set(e, "%s has no item for the column \"%s\"; use adjustment, score, or a name from the course's "
 			"`manual:` lines%s%s", lab->name, heading, manual ? ", such as " : "", manual ? manual : "");
 	return check_ignored_cells(lab, row, e);
@@ -97,9 +105,13 @@ static int check_item(const struct semester_lab *lab, const json_t *row, struct 
 {
 	const char *item = json_get_string(row, "item", "");
 	const struct manual_item *manual = manual_item(lab, item);
+	if (is_excuse(item, row))
+		return 0;
+	if (!manual && word_in(item, "excused"))
+		return err_set(e, "the item \"excused\" takes no points");
 	if (!manual && !word_in(item, BUILT_IN_ITEMS) && !json_get(row, "withdrawn"))
-		return err_set(e, "%s has no item \"%s\"; use adjustment, score, waiver, attempt N, a test such as %s/NAME, "
-			"or a name from the course's `manual:` lines", lab->name, item, lab->name);
+		return err_set(e, "%s has no item \"%s\"; use adjustment, score, waiver, excused, attempt N, a test such as "
+			"%s/NAME, or a name from the course's `manual:` lines", lab->name, item, lab->name);
 	if (manual && (points_of(row) < 0 || points_of(row) > manual->points))
 		return err_set(e, "%s takes 0 to %g points; give extra credit as an adjustment", item, manual->points);
 	return word_in(item, "score") && points_of(row) < 0 ? err_set(e, "a score cannot be negative") : 0;
@@ -279,7 +291,8 @@ static void give_fact(struct semester *t, size_t lab, struct student_lab *s, con
 	if (!json_array_size(rows)) {
 		json_object_del(s->adjustments, item);
 		json_object_set(s->withdrawals, item, json_get(fact, "reason"));
-	} else if (manual_item(&t->lab[lab], item) || word_in(item, BUILT_IN_ITEMS) || item_is_test(item)) {
+	} else if (manual_item(&t->lab[lab], item) || word_in(item, BUILT_IN_ITEMS) || item_is_test(item) ||
+	    is_excuse(item, json_array_get(rows, 0))) {
 		json_object_set(s->adjustments, item, rows);
 	} else {
 		warning_add(t->warnings, "%s no longer has `manual: %s`, so its points do not count", t->lab[lab].name, item);
@@ -294,6 +307,36 @@ static void load_for_student(struct semester *t, size_t lab, const json_t *fact)
 	give_fact(t, lab, &t->student[at].lab[lab], fact);
 }
 
+/* Those who are members of the attempt only by Canvas's word, and have no such item of their own. */
+static void give_to_unnamed_members(struct semester *t, const struct attempt *a, const json_t *fact)
+{
+	const char *item = json_text(fact, "item");
+	size_t listed = json_array_size(json_get(json_get(a->entry, "facts"), "people"));
+	for (size_t i = listed ? listed : 1; i < a->members_n; i++) {
+		struct student_lab *teammate = &t->student[a->member[i]].lab[a->lab];
+		const json_t *own = adjustment_of(teammate, item);
+		if (own ? is_missing_zero(own) : !json_get(teammate->withdrawals, item))
+			give_fact(t, a->lab, teammate, fact);
+	}
+}
+
+/* Where Canvas gives a group one score, its download names one member, who stands for the group. */
+static void load_for_teammates(struct semester *t, size_t lab, const json_t *fact)
+{
+	size_t named = person_index_find(&t->index, json_get(fact, "person"));
+	if (named == PERSON_NONE)
+		return;
+	const struct student_lab *s = &t->student[named].lab[lab];
+	const json_t *row = adjustment_of(s, json_text(fact, "item"));
+	bool is_current = row && row == json_array_get(json_get(fact, "rows"), 0);
+	if (!is_current || is_missing_zero(row) || is_excuse(json_text(fact, "item"), row) ||
+	    !*person_get(s->roster_row, ROSTER_CANVAS_SHARED))
+		return;
+	for (size_t i = 0; i < s->attempts_n; i++)
+		if (s->attempt[i]->member[0] == named)
+			give_to_unnamed_members(t, s->attempt[i], fact);
+}
+
 static void load_for_everyone(struct semester *t, size_t lab, const json_t *fact)
 {
 	const char *item = json_get_string(fact, "item", "");
@@ -306,13 +349,17 @@ static void load_for_everyone(struct semester *t, size_t lab, const json_t *fact
 
 int adjustments_load(struct semester *t, struct err *e)
 {
+	static const struct {
+		void (*load)(struct semester *, size_t lab, const json_t *fact);
+		bool is_for_everyone;
+	} passes[] = { { load_for_student, false }, { load_for_teammates, false }, { load_for_everyone, true } };
 	json_t *facts = semester_own(t, ledger_facts(&t->ledger, KIND, e)), *fact;
 	const char *key;
-	for (int for_everyone = 0; for_everyone < 2; for_everyone++)
+	for (size_t i = 0; i < ARRAY_LEN(passes); i++)
 		json_object_foreach(facts, key, fact) {
 			size_t lab = semester_lab_named(t, json_get_string(fact, "lab", ""));
-			if (lab < t->labs_n && for_everyone == !json_get(fact, "person"))
-				(for_everyone ? load_for_everyone : load_for_student)(t, lab, fact);
+			if (lab < t->labs_n && passes[i].is_for_everyone == !json_get(fact, "person"))
+				passes[i].load(t, lab, fact);
 		}
 	return facts ? 0 : -1;
 }
@@ -320,6 +367,12 @@ int adjustments_load(struct semester *t, struct err *e)
 const json_t *adjustment_of(const struct student_lab *s, const char *item)
 {
 	return json_array_get(json_get(s->adjustments, item), 0);
+}
+
+const json_t *adjustment_excuse(const struct student_lab *s)
+{
+	const json_t *row = adjustment_of(s, "excused");
+	return is_excuse("excused", row) ? row : NULL;
 }
 
 bool adjustments_are_personal(const struct student_lab *s)

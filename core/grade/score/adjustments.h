@@ -13,6 +13,8 @@ int adjustments_store(struct semester *, const json_t *rows, struct err *);
 int adjustments_load(struct semester *, struct err *);
 /* The item's first row, or NULL. */
 const json_t *adjustment_of(const struct student_lab *, const char *item);
+/* The row that excuses the student from the lab, or NULL. */
+const json_t *adjustment_excuse(const struct student_lab *);
 /* Whether the student has any besides the regrades for everyone. */
 bool adjustments_are_personal(const struct student_lab *);
 /* Appends a struct grade for each manual item and adjustment, so that all add up to the score, which it returns.

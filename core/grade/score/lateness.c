@@ -4,9 +4,11 @@
 
 #include "adjustments.h"
 #include "identity.h"
+#include "roster.h"
 #include "rubric.h"
 #include "semester_names.h"
 #include "semester_scores.h"
+#include "semester_teams.h"
 #include "timestamp.h"
 
 json_t *lateness_platform_time(const json_t *identity)
@@ -136,6 +138,14 @@ static void extend_by_canvas(struct semester *t, const struct assignment *a, con
 	terms->extension = extension;
 }
 
+struct course_time lateness_own_due(struct semester *t, size_t lab, const struct student_lab *s)
+{
+	const struct assignment *a = t->lab[lab].assignment;
+	struct late_terms terms = { .extension = s->extension.at_s ? &s->extension : NULL };
+	extend_by_canvas(t, a, person_get(s->roster_row, ROSTER_CANVAS_DUE), &terms);
+	return terms.extension ? *terms.extension : a->due;
+}
+
 /* --- without a course --- */
 
 static int take_rubric_days(struct semester *t, size_t lab, struct err *e)
@@ -188,9 +198,10 @@ static json_t *lateness_with(struct semester *t, const struct student_lab *s, co
 	const struct semester_lab *lab = &t->lab[a->lab];
 	struct late_terms terms = { .slip_days = s->slip_days,
 		.waiver = json_get_string(adjustment_of(s, "waiver"), "reason", NULL) };
+	const struct student *teammate;
 	double days = 0;
-	for (size_t i = 0; i < a->members_n; i++) {
-		const struct student_lab *member = &t->student[a->member[i]].lab[a->lab];
+	for (size_t i = 0; (teammate = attempt_teammate(t, a, i)); i++) {
+		const struct student_lab *member = &teammate->lab[a->lab];
 		if (member->extension.last_s > (terms.extension ? terms.extension->last_s : 0))
 			terms.extension = &member->extension;
 		extend_by_canvas(t, lab->assignment, canvas_due ? canvas_due : lateness_canvas_due(member), &terms);
@@ -248,8 +259,9 @@ bool lateness_is_forgiven(const struct semester *t, const struct student_lab *s,
 		return false;
 	if (adjustment_of(s, "waiver") || !s->late || !t->course)
 		return adjustment_of(s, "waiver") || s->has_late_days;
-	for (size_t i = 0; i < a->members_n; i++)
-		if (t->student[a->member[i]].lab[a->lab].extension.last_s - MINUTE_S >= due_s)
+	const struct student *teammate;
+	for (size_t i = 0; (teammate = attempt_teammate(t, a, i)); i++)
+		if (teammate->lab[a->lab].extension.last_s - MINUTE_S >= due_s)
 			return true;
 	const struct late_policy *p = &t->lab[a->lab].assignment->late;
 	bool has_time = a->submitted.kind != TIME_UNKNOWN && a->submitted.source;

@@ -27,6 +27,8 @@ int lateness_resolve(struct semester *, struct err *);
 void lateness_warn(struct semester *);
 /* The deduction (late_deduction.h) for one member of an attempt; NULL if there is no due date. The term owns it. */
 json_t *lateness_of(struct semester *, const struct student_lab *, const struct attempt *);
+/* The due date of a student who has not submitted, without their teammates' extensions. Needs a course. */
+struct course_time lateness_own_due(struct semester *, size_t lab, const struct student_lab *);
 /* The extension that --times has read from Canvas for the student, or "". */
 const char *lateness_canvas_due(const struct student_lab *);
 /* lateness_of an attempt, if --times had just read this from Canvas (canvas_times_of). A time from another

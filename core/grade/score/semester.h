@@ -3,8 +3,10 @@
  *     semester_open        the entries, and each lab's rubric
  *     semester_rosters.h   completes the entries from the rosters
  *     semester_attempts.h  groups people into students, and entries into attempts
+ *     semester_teams.h     gives a team's work to all of its members
  *     lateness.h           times and extensions
  *     adjustments.h        the instructor's points
+ *     absences.h           who is excused, and whose work is not due yet
  *     semester_scores.h    chooses the attempt that counts, and spends slip days
  *
  * "Lab" means an assignment if there is a course. Lists and strings are in the term's arena. */
@@ -37,6 +39,7 @@ struct attempt {
 	const char *who, *problem;
 	json_t *identity, *people, *time, *given; /* facts (grade_ledger.h), from whichever entry has them */
 	size_t *member, members_n;                /* positions of students, in the order of `people` */
+	struct attempt *next_copy;                /* a ring of the copies that teammates have of it; or NULL */
 	bool current;                             /* it is in this run's download */
 	bool dropped;                             /* it could not be graded, and a later entry has taken its place */
 	bool borrowed_time;                       /* its time was given for an earlier attempt */
@@ -53,6 +56,7 @@ struct student_lab {
 	size_t attempts_n, attempts_cap;
 	json_t *roster_row;
 	bool is_enrolled;             /* the lab's own roster has them */
+	const char *team;             /* equal for teammates; NULL if the student works alone */
 	struct course_time extension; /* at_s is 0 if there is none */
 	int64_t accepted_until_s;
 	double late_days;    /* without a course */
@@ -60,6 +64,10 @@ struct student_lab {
 	json_t *adjustments; /* adjustments.h; or NULL */
 	json_t *withdrawals; /* maps each withdrawn item to the reason; or NULL */
 	double *regraded;    /* what each attempt earns with this student's regrades; NULL if there are none */
+
+	const char *excuse;        /* the reason, if the lab does not count for the student; or NULL */
+	bool had_zero;             /* missing.csv gave them a zero, and their work arrived later */
+	struct course_time due_at; /* if the work is still awaited; otherwise at_s is 0 */
 
 	int64_t slip_days;                 /* available for this lab */
 	struct attempt *counted, *ungraded; /* each may be NULL */

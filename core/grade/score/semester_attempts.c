@@ -3,6 +3,7 @@
 #include "assignments.h"
 #include "identity.h"
 #include "lateness.h"
+#include "semester_teams.h"
 #include "student_joins.h"
 #include "submission_names.h"
 #include "timestamp.h"
@@ -298,6 +299,7 @@ void semester_attempts_find(struct semester *t)
 	for (struct attempt *a = t->attempt; a < t->attempt + t->attempts_n; a++)
 		if (!a->dropped)
 			give_to_members(t, a);
+	semester_teams_find(t);
 	for (struct student *s = t->student; s < t->student + t->students_n; s++)
 		for (size_t lab = 0; lab < t->labs_n; lab++)
 			json_object_update(s->person, s->lab[lab].roster_row);

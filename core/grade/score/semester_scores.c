@@ -2,6 +2,7 @@
 
 #include <math.h>
 
+#include "absences.h"
 #include "adjustments.h"
 #include "identity.h"
 #include "lateness.h"
@@ -182,8 +183,10 @@ static void score_lab(struct semester *t, struct student *student, size_t lab)
 	struct student_lab *s = &student->lab[lab];
 	struct buf unused = BUF_EMPTY;
 	s->slip_days = t->course ? t->course->slip_days - student->slip_days_used : 0;
+	if (absence_prevents_score(t, lab, s))
+		return;
 	choose_attempt(t, s);
-	student->slip_days_used += json_get_int(s->late, "slip_days", 0);
+	student->slip_days_used += s->excuse ? 0 : json_get_int(s->late, "slip_days", 0);
 	bool valid = s->counted && !s->counted->stale;
 	if (adjustment_of(s, "score") || (valid && is_chosen(s, s->counted)))
 		s->ungraded = NULL;
@@ -201,6 +204,7 @@ static void score_lab(struct semester *t, struct student *student, size_t lab)
 int semester_scores_compute(struct semester *t, struct err *e)
 {
 	size_t by_due[SEMESTER_LABS_MAX] = { 0 };
+	absences_find(t);
 	for (struct attempt *a = t->attempt; a < t->attempt + t->attempts_n; a++)
 		if (sum_attempt(t, a, NULL, &a->earned, e) != 0)
 			return -1;
@@ -225,6 +229,8 @@ int semester_scores_compute(struct semester *t, struct err *e)
 
 const char *semester_why_not_counted(struct semester *t, const struct student_lab *s, const struct attempt *a)
 {
+	if (adjustment_excuse(s))
+		return "the student is excused";
 	if (*a->problem || !s->counted)
 		return "it was not graded";
 	if (is_chosen(s, s->counted))
@@ -276,7 +282,7 @@ static void warn_of_manual_items(struct semester *t, size_t lab)
 		size_t n = 0;
 		for (size_t i = 0; i < t->students_n; i++) {
 			const struct student_lab *s = &t->student[i].lab[lab];
-			n += s->scored && !adjustment_of(s, a->manual[k].name) && !adjustment_of(s, "score");
+			n += s->scored && !s->excuse && !adjustment_of(s, a->manual[k].name) && !adjustment_of(s, "score");
 		}
 		if (n)
 			warning_add(t->warnings,

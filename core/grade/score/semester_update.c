@@ -7,6 +7,7 @@
 #include "semester_attempts.h"
 #include "semester_rosters.h"
 #include "semester_scores.h"
+#include "semester_teams.h"
 
 static int forget_in_entry(struct semester *t, json_t *entry, const char *kinds, struct err *e)
 {
@@ -122,6 +123,7 @@ int semester_compute(struct semester *t, struct err *e)
 	/* semester_update has given these, and has seen the other shards too */
 	t->warnings = semester_own(t, json_array());
 	semester_attempts_find(t);
+	semester_teams_share_times(t);
 	int rc = adjustments_load(t, e) == 0 && lateness_resolve(t, e) == 0 ? semester_scores_compute(t, e) : -1;
 	t->warnings = warnings;
 	return rc;

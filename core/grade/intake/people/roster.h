@@ -7,6 +7,14 @@
 /* Followed by a roster_score's name: the field with that cell. */
 #define ROSTER_SCORE "score "
 
+/* Followed by a lab: "yes" if the platform has excused the student from it, and "" if it has not. */
+#define ROSTER_EXCUSED "excused from "
+/* What Canvas's API says about the student in one assignment. Each is "" if Canvas has nothing. */
+#define ROSTER_CANVAS_TEAM "canvas_team"     /* the ID of their group */
+#define ROSTER_CANVAS_SHARED "canvas_shared" /* "yes" if a score for one member of that group goes to all */
+#define ROSTER_CANVAS_FILES "canvas_files"   /* in a group assignment, the IDs of their uploads, the latest first */
+#define ROSTER_CANVAS_DUE "canvas_due"       /* their own due date */
+
 /* An assignment whose scores are kept from Canvas's gradebook, where its column has either of these. */
 struct roster_score {
 	const char *name, *title; /* the title may be NULL */

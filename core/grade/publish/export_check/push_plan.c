@@ -2,11 +2,13 @@
 
 #include <stdlib.h>
 
+#include "adjustments.h"
 #include "canvas_reply.h"
 #include "canvas_times.h"
 #include "former_scores.h"
 #include "identity.h"
 #include "lateness.h"
+#include "roster.h"
 #include "semester_attempts.h"
 #include "semester_scores.h"
 
@@ -94,15 +96,28 @@ static struct push_target *target_of(const struct push_plan *p, const json_t *su
 	return NULL;
 }
 
+/* The instructor has excused the student in the gradebook, whatever Canvas says. */
+static bool has_excuse(struct push_plan *p, const json_t *submission)
+{
+	struct semester *t = p->results->term;
+	json_t *person = semester_own(t, json_object());
+	person_set(person, "canvas_id", arena_printf(arena_of(p), "%lld", (long long)canvas_id(submission, "user_id")));
+	size_t student = person_index_find(&t->index, person);
+	for (size_t lab = 0; student != PERSON_NONE && lab < t->labs_n; lab++)
+		if (t->lab[lab].named && adjustment_excuse(&t->student[student].lab[lab]))
+			return true;
+	return false;
+}
+
 /* A student who has changed groups is an author of several submissions, of which their latest counts. */
 static void add_authors(struct push_plan *p, const struct student_result *row)
 {
 	const json_t *authors = authors_of(p, row), *submission;
 	for (size_t i = 0; (submission = json_array_get(authors, i)); i++) {
 		struct push_target t = new_member(p, row, submission), *known = target_of(p, submission);
-		if (!known)
+		if (!known && !has_excuse(p, submission))
 			add_target(p, t);
-		else if (!known->person && t.attempt > known->attempt)
+		else if (known && !known->person && t.attempt > known->attempt)
 			*known = t;
 	}
 }
@@ -118,7 +133,7 @@ static void add_newcomers(struct push_plan *p)
 		size_t i = 0;
 		while (i < known && p->target[i].group != group)
 			i++;
-		if (group && i < known)
+		if (group && i < known && !has_excuse(p, submission))
 			add_target(p, new_member(p, json_get_int(submission, "attempt", 0) ? NULL : p->target[i].row, submission));
 	}
 }
@@ -216,8 +231,10 @@ static int find_departures(struct push_plan *p, const json_t *local, struct err 
 		const char *key = has_id ? NULL : listed_key(p, t);
 		bool was_listed = has_id || (key && json_get(local, key));
 		t->has_left = found_any && was_listed && !t->submission;
-		named++;
-		left += t->has_left;
+		bool is_known_by_upload = t->person != identity_person(t->row->identity, 0) &&
+			*person_get(t->person, ROSTER_CANVAS_FILES); /* a team that the token cannot see has only one name */
+		named += !is_known_by_upload;
+		left += t->has_left && !is_known_by_upload;
 		if (key && !was_listed && t->submission &&
 		    ledger_put_fact(&p->results->term->ledger, FACT_LOCAL, key, json_true(), e) != 0)
 			return -1;

@@ -4,6 +4,7 @@
 
 #include "adjustments.h"
 #include "csv_table.h"
+#include "earlier_gradings.h"
 #include "former_scores.h"
 #include "identity.h"
 #include "lateness.h"
@@ -13,6 +14,7 @@
 #include "semester_attempts.h"
 #include "semester_names.h"
 #include "semester_scores.h"
+#include "semester_teams.h"
 #include "timestamp.h"
 
 #define format(c, ...) arena_printf(&(c)->term->arena, __VA_ARGS__)
@@ -25,8 +27,8 @@ static const struct semester_lab *lab_of(const struct score_case *c)
 /* A member of the counted attempt's team; NULL after the last one. */
 static const struct student_lab *teammate(const struct score_case *c, size_t index)
 {
-	const struct attempt *a = c->in->counted;
-	return index < a->members_n ? &c->term->student[a->member[index]].lab[c->lab] : NULL;
+	const struct student *member = attempt_teammate(c->term, c->in->counted, index);
+	return member ? &member->lab[c->lab] : NULL;
 }
 
 static int64_t submitted_s(const struct score_case *c, const json_t *record)
@@ -54,8 +56,8 @@ static const char *find_own_strays(const struct score_case *c, json_t *found, st
 			continue;
 		d->former[0] = format(c, "%s%s\"%s\"", d->former[0] ? d->former[0] : "", d->former[0] ? ", " : "", name);
 		bool could_mean = false;
-		for (size_t i = 0; i < a->members_n && (is_unidentified || !json_is_false(students)); i++)
-			could_mean |= semester_name_could_mean(c->term, name, &c->term->student[a->member[i]]);
+		for (size_t i = 0; teammate(c, i) && (is_unidentified || !json_is_false(students)); i++)
+			could_mean |= semester_name_could_mean(c->term, name, attempt_teammate(c->term, a, i));
 		if (could_mean)
 			d->facts[0] = format(c, "%s%s\"%s\"", d->facts[0] ? d->facts[0] : "", d->facts[0] ? ", " : "", name);
 	}
@@ -96,25 +98,31 @@ static bool late_in_canvas(const struct score_case *c, struct doubt *d)
 		!(c->canvas && (c->canvas->deducts > 0 || push_plan_shows_on_time(c->canvas, c->row, c->in)));
 }
 
-/* A repository has no trustworthy time, but dlab itself saw worse work in it after the due date. */
+/* Without a course there is no --times, and the rubric has the late days. */
+static bool late_without_course(const struct score_case *c, struct doubt *d)
+{
+	return !c->term->course && late_in_canvas(c, d);
+}
+
+static bool late_with_course(const struct score_case *c, struct doubt *d)
+{
+	return c->term->course && late_in_canvas(c, d);
+}
+
+/* A repository has no trustworthy time, but dlab itself saw worse work in it, or none, after the due date. */
 static bool changed_after_deadline(const struct score_case *c, struct doubt *d)
 {
 	const struct attempt *a = attempt_first_as_good(c->in);
-	const json_t *first = json_array_get(a->entries, 0), *entry;
-	d->problem = "some work has no time, and has improved since it was graded after the due date";
+	const json_t *first = json_array_get(a->entries, 0);
+	d->problem = "some work has no time, and has appeared or improved since a grading after the due date";
 	if (!c->term->course || a->submitted.kind != TIME_UNKNOWN || has_given_time(c) ||
 	    !late_has_cost(lateness_at(c->term, c->in, timestamp_seconds(first, "graded"))))
 		return false;
-	int64_t due_s = c->in->extension.at_s ? c->in->extension.last_s : lab_of(c)->assignment->due.last_s;
-	const char *digest = json_text(a->entry, "digest");
-	for (size_t i = 0; (entry = json_array_get(c->term->entries, i)) != first; i++) {
-		const char *earlier = json_text(entry, "digest");
-		if (strcmp(json_text(entry, "who"), a->who) == 0 && strcmp(json_text(entry, "lab"), lab_of(c)->name) == 0 &&
-		    timestamp_seconds(entry, "graded") > due_s && *earlier &&
-		    strncmp(earlier, digest, strcspn(digest, "+")) != 0)
-			return true;
-	}
-	return false;
+	int64_t due_s = lab_of(c)->assignment->due.last_s;
+	const struct student_lab *member;
+	for (size_t i = 0; (member = teammate(c, i)); i++)
+		due_s = member->extension.last_s > due_s ? member->extension.last_s : due_s;
+	return earlier_grading_had_other_files(c->term, a, due_s) || earlier_grading_lacked(c->term, c->in, a, due_s);
 }
 
 static bool borrowed_time(const struct score_case *c, struct doubt *d)
@@ -228,8 +236,8 @@ static bool unknown_group(const struct score_case *c, struct doubt *d)
 {
 	const char *group = person_get(c->in->roster_row, "group");
 	d->problem = "Canvas's download names one member of each group, so these totals may lack a group's score";
-	return c->has_unnamed_members && c->row->assigned_n && !c->in->scored && !c->in->attempts_n &&
-		(!*group || group_has_attempt(c, group));
+	return c->has_unnamed_members && c->row->assigned_n && !c->in->scored && !c->in->attempts_n && !c->in->excuse &&
+		!json_get(c->in->roster_row, ROSTER_CANVAS_FILES) && (!*group || group_has_attempt(c, group));
 }
 
 /* Numbers are valid in one assignment, and two groups can have the same name. */
@@ -293,7 +301,7 @@ static bool merge_conflict(const struct score_case *c, struct doubt *d)
 
 static bool students_copy(const struct score_case *c, struct doubt *d)
 {
-	d->problem = "the students' copy of the course leaves out hidden tests, extensions, the rubric and manual points";
+	d->problem = "the students' copy of the course leaves out hidden tests, extensions and manual points";
 	return c->term->course && c->term->course->audience == COURSE_FOR_STUDENTS;
 }
 
@@ -466,8 +474,10 @@ const struct score_rule score_rules[] = {
 	  "To deduct nothing", .code = "unknown-time" } },
 	{ changed_after_deadline, RULE_LATENESS, { "Give their times or days late", "--times FILE", "To deduct nothing",
 	  .code = "changed-after-deadline" } },
-	{ late_in_canvas, RULE_LATENESS, { "Add late.days to the rubric or, with a course, ask Canvas",
-	  "DOWNLOAD --times URL", "To deduct nothing here", .code = "late-in-canvas" } },
+	{ late_with_course, RULE_LATENESS, { "Pass the download again with --times URL, or give their times or days late",
+	  "--times FILE", "To deduct nothing here", .code = "late-in-canvas" } },
+	{ late_without_course, RULE_LATENESS, { "Add their days to late.days in the rubric.",
+	  .confirm = "To deduct nothing here", .code = "late-in-canvas" } },
 	{ borrowed_time, RULE_LATENESS, { "Pass the download again with a current --times or Moodle worksheet.",
 	  .confirm = KEEP, .code = "old-time" } },
 	{ rounded_time, RULE_LATENESS, { "Read it again", "DOWNLOAD --times URL", KEEP, .code = "rounded-time" } },

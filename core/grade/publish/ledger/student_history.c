@@ -1,5 +1,6 @@
 #include "student_history.h"
 
+#include "absences.h"
 #include "adjustments.h"
 #include "assignments.h"
 #include "class_results.h"
@@ -66,8 +67,9 @@ static int add_lab(struct semester *t, const struct student *student, size_t lab
 	const struct student_lab *s = &student->lab[lab];
 	const char *item;
 	json_t *rows;
-	add_line(lines, "%s: %s", t->lab[lab].name, s->problem ? "not graded" : !s->scored ? "missing" :
-		arena_printf(&t->arena, "%.9g of %.9g points", grade_round(s->points), grade_round(t->lab[lab].possible)));
+	const char *state = s->problem ? "not graded" : !s->scored ? "missing" :
+		arena_printf(&t->arena, "%.9g of %.9g points", grade_round(s->points), grade_round(t->lab[lab].possible));
+	add_line(lines, "%s: %s", t->lab[lab].name, absence_label(s) ? absence_label(s) : state);
 	for (size_t i = 0; i < s->attempts_n; i++)
 		if (add_attempt(t, student, s->attempt[i], lines, e) != 0)
 			return -1;

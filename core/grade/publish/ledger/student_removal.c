@@ -9,6 +9,7 @@
 #include "identity.h"
 #include "semester_attempts.h"
 #include "semester_names.h"
+#include "semester_teams.h"
 #include "semester_update.h"
 #include "student_traces.h"
 
@@ -83,6 +84,32 @@ static int leave_team(const struct removal *r, json_t *entry, size_t index, stru
 		json_text(entry, "source")), e);
 }
 
+/* Another member of the entry's attempt, whom its download does not name (semester_teams.h); or NULL. */
+static const struct student *unnamed_teammate(const struct removal *r, const json_t *entry)
+{
+	const struct semester *t = r->t;
+	for (const struct attempt *a = t->attempt; a < t->attempt + t->attempts_n; a++)
+		for (size_t i = 0; a->members_n > 1 && i < json_array_size(a->entries); i++)
+			if (json_equal(json_get(json_array_get(a->entries, i), "id"), json_get(entry, "id")))
+				return &t->student[a->member[a->member[0] == r->student]];
+	return NULL;
+}
+
+/* Puts the teammate beside the one submitter, who then leaves the team. Canvas's file names keep their upload's ID. */
+static void hand_over(const struct removal *r, json_t *entry, const struct student *teammate)
+{
+	struct arena *a = &r->t->arena;
+	json_t *identity = json_get(json_get(entry, "original"), "identity"), *files = json_array();
+	const char *upload = canvas_upload_of(a, identity);
+	if (*upload)
+		json_array_append_new(files,
+			json_sprintf("team_%s_%s_work", person_get(teammate->person, "canvas_id"), upload));
+	json_object_set_new(identity, "files", files);
+	json_array_append_new(json_get(identity, "people"), person_general(teammate->person));
+	json_object_del(json_get(entry, "original"), "people");
+	json_object_set(entry, "facts", json_get(entry, "original"));
+}
+
 static int clean_entry(const struct removal *r, json_t *entry, struct err *e)
 {
 	const char *who = json_text(entry, "who");
@@ -95,6 +122,11 @@ static int clean_entry(const struct removal *r, json_t *entry, struct err *e)
 		}
 	if (!theirs)
 		return 0;
+	const struct student *heir = members == 1 ? unnamed_teammate(r, entry) : NULL;
+	if (heir) {
+		hand_over(r, entry, heir);
+		members++;
+	}
 	const struct student other = { .person = json_array_get(people_of(entry), index ? 0 : 1) };
 	json_object_set_new_nocheck(r->teammates, arena_printf(&r->t->arena, "%s %s", json_text(entry, "run"),
 		json_text(entry, "lab")), json_string_nocheck(theirs < members ? student_id(&other) : ""));

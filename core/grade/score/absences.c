@@ -1,0 +1,107 @@
+#include "absences.h"
+
+#include <strings.h>
+#include <time.h>
+
+#include "adjustments.h"
+#include "identity.h"
+#include "lateness.h"
+#include "roster.h"
+
+/* Rosters that releases up to 0.10.0 stored have only the cell of Canvas's gradebook. */
+static bool platform_excuses(struct semester *t, size_t lab, const json_t *row)
+{
+	const json_t *excused = json_get(row, arena_printf(&t->arena, ROSTER_EXCUSED "%s", t->lab[lab].name));
+	if (excused)
+		return json_string_length(excused);
+	return strcasecmp(person_get(row, arena_printf(&t->arena, ROSTER_SCORE "%s", t->lab[lab].name)), "EX") == 0;
+}
+
+static void find_excuse(struct semester *t, size_t lab, struct student_lab *s)
+{
+	if (adjustment_excuse(s))
+		s->excuse = json_text(adjustment_excuse(s), "reason");
+	else if (s->roster_row && platform_excuses(t, lab, s->roster_row))
+		s->excuse = "in Canvas";
+}
+
+static bool has_passed(const struct assignment *a, const struct course_time *due)
+{
+	return time(NULL) > due->last_s + a->late.grace_s;
+}
+
+/* Maps each team to the position of its member with the latest due date. */
+static const json_t *find_longest_extensions(struct semester *t, size_t lab)
+{
+	json_t *longest = semester_own(t, json_object());
+	for (size_t i = 0; i < t->students_n; i++) {
+		const struct student_lab *s = &t->student[i].lab[lab];
+		if (!s->team)
+			continue;
+		const struct student_lab *other = &t->student[json_get_int(longest, s->team, (int64_t)i)].lab[lab];
+		if (lateness_own_due(t, lab, s).last_s >= lateness_own_due(t, lab, other).last_s)
+			json_object_set_new_nocheck(longest, s->team, json_integer((json_int_t)i));
+	}
+	return longest;
+}
+
+static void find_awaited_work(struct semester *t, size_t lab)
+{
+	const json_t *longest = find_longest_extensions(t, lab);
+	for (struct student *student = t->student; student < t->student + t->students_n; student++) {
+		struct student_lab *s = &student->lab[lab];
+		if (s->attempts_n || s->excuse)
+			continue;
+		const struct student *extended = s->team ? &t->student[json_get_int(longest, s->team, 0)] : student;
+		const struct course_time due = lateness_own_due(t, lab, &extended->lab[lab]);
+		if (!has_passed(t->lab[lab].assignment, &due))
+			s->due_at = due;
+	}
+}
+
+bool is_missing_zero(const json_t *row)
+{
+	return strcmp(json_text(row, "reason"), MISSING_REASON) == 0 && json_number_value(json_get(row, "points")) == 0;
+}
+
+static void drop_lapsed_zero(const struct semester *t, size_t lab, struct student_lab *s)
+{
+	const json_t *rows = json_get(s->adjustments, "adjustment");
+	if (json_array_size(rows) != 1 || !is_missing_zero(json_array_get(rows, 0)))
+		return;
+	s->had_zero = s->attempts_n;
+	if (s->attempts_n || absence_has_extension(t, lab, s)) {
+		json_object_del(s->adjustments, "adjustment");
+		person_set(s->withdrawals, "adjustment", s->attempts_n ? "the work has arrived" : "the work is not due yet");
+	}
+}
+
+void absences_find(struct semester *t)
+{
+	for (size_t lab = 0; lab < t->labs_n; lab++) {
+		for (size_t i = 0; i < t->students_n; i++)
+			find_excuse(t, lab, &t->student[i].lab[lab]);
+		if (t->course && t->lab[lab].assignment->due.at_s)
+			find_awaited_work(t, lab);
+		for (size_t i = 0; i < t->students_n; i++)
+			drop_lapsed_zero(t, lab, &t->student[i].lab[lab]);
+	}
+}
+
+bool absence_has_extension(const struct semester *t, size_t lab, const struct student_lab *s)
+{
+	return s->due_at.at_s && has_passed(t->lab[lab].assignment, &t->lab[lab].assignment->due);
+}
+
+bool absence_prevents_score(const struct semester *t, size_t lab, const struct student_lab *s)
+{
+	bool owes_nothing = (s->excuse && !s->attempts_n) || absence_has_extension(t, lab, s);
+	return adjustment_excuse(s) || (owes_nothing && !adjustment_of(s, "score"));
+}
+
+const char *absence_label(const struct student_lab *s)
+{
+	if (s->excuse)
+		return "excused";
+	return s->due_at.at_s && !s->scored ? "not due" : NULL;
+}

@@ -1,0 +1,260 @@
+#include "semester_teams.h"
+
+#include <ctype.h>
+
+#include "file_list.h"
+#include "identity.h"
+#include "platform.h"
+#include "roster.h"
+
+/* Maps strings to arrays of positions of attempts. */
+static void index_add(struct semester *t, json_t *index, const char *key, const struct attempt *a)
+{
+	if (!json_get(index, key))
+		json_object_set_new_nocheck(index, key, json_array());
+	json_array_append_new(json_get(index, key), json_integer(a - t->attempt));
+}
+
+/* NULL after the last one. */
+static struct attempt *listed_attempt(const struct semester *t, const json_t *list, size_t i)
+{
+	return i < json_array_size(list) ? &t->attempt[json_integer_value(json_array_get(list, i))] : NULL;
+}
+
+static bool is_in_lab(const struct attempt *a, size_t lab)
+{
+	return a->lab == lab && !a->dropped && a->members_n;
+}
+
+/* The student's attempts stay in the order of their first grading. */
+static void add_member(struct semester *t, struct attempt *a, size_t student)
+{
+	struct student_lab *s = &t->student[student].lab[a->lab];
+	size_t *member = arena_alloc(&t->arena, (a->members_n + 1) * sizeof *member);
+	a->member = memcpy(member, a->member, a->members_n * sizeof *member);
+	a->member[a->members_n++] = student;
+	a->people = semester_own(t, json_copy(a->people));
+	json_array_append(a->people, s->roster_row);
+	s->attempt = (struct attempt **)arena_room(&t->arena, (void *)s->attempt, s->attempts_n, &s->attempts_cap,
+		sizeof *s->attempt);
+	size_t at = s->attempts_n++;
+	for (; at > 0 && s->attempt[at - 1] > a; at--)
+		s->attempt[at] = s->attempt[at - 1];
+	s->attempt[at] = a;
+}
+
+static void link_copies(struct semester *t, json_t *index)
+{
+	const char *key;
+	json_t *list;
+	json_object_foreach(index, key, list) {
+		size_t n = json_array_size(list);
+		for (size_t i = 0; n > 1 && i < n; i++)
+			listed_attempt(t, list, i)->next_copy = listed_attempt(t, list, (i + 1) % n);
+	}
+}
+
+/* --- Canvas --- */
+
+const char *canvas_upload_of(struct arena *a, const json_t *identity)
+{
+	const char *file = json_string_value(json_array_get(json_get(identity, "files"), 0));
+	struct platform_name name;
+	bool is_upload = json_get(identity, "canvas") && file && platform_parse_canvas(a, path_name(file), &name);
+	return is_upload ? name.attachment : "";
+}
+
+static bool has_any(const struct semester *t, const struct student_lab *s, const json_t *attempts)
+{
+	for (size_t i = 0; i < json_array_size(attempts); i++)
+		for (size_t k = 0; k < s->attempts_n; k++)
+			if (s->attempt[k] == listed_attempt(t, attempts, i))
+				return true;
+	return false;
+}
+
+/* A student who has changed groups has the uploads of both. Without times, the attempt that was graded last counts, so
+ * an older upload is left out if it was graded after a newer one. */
+static void join_uploads(struct semester *t, size_t student, size_t lab, const json_t *by_upload)
+{
+	const struct student_lab *s = &t->student[student].lab[lab];
+	const struct attempt *newer = t->attempt + t->attempts_n;
+	char *uploads = arena_printf(&t->arena, "%s", person_get(s->roster_row, ROSTER_CANVAS_FILES));
+	for (const char *upload; (upload = strsep(&uploads, " "));) {
+		const json_t *attempts = json_get(by_upload, upload);
+		struct attempt *first = listed_attempt(t, attempts, 0), *a;
+		if (!first || first > newer)
+			continue;
+		newer = first;
+		if (has_any(t, s, attempts))
+			continue;
+		for (size_t i = 0; (a = listed_attempt(t, attempts, i)); i++)
+			if (strcmp(a->who, first->who) == 0)
+				add_member(t, a, student);
+	}
+}
+
+static void find_canvas_teams(struct semester *t, size_t lab)
+{
+	json_t *by_upload = semester_own(t, json_object());
+	for (const struct attempt *a = t->attempt; a < t->attempt + t->attempts_n; a++) {
+		const char *upload = is_in_lab(a, lab) ? canvas_upload_of(&t->arena, a->identity) : "";
+		if (*upload)
+			index_add(t, by_upload, upload, a);
+	}
+	link_copies(t, by_upload);
+	for (size_t i = 0; json_object_size(by_upload) && i < t->students_n; i++)
+		join_uploads(t, i, lab, by_upload);
+}
+
+/* --- the groups of a roster --- */
+
+/* Moodle spells a group alike in each row, but an instructor may type "Team 1" and "team-1". NULL without a group. */
+static const char *group_of(struct semester *t, const json_t *person)
+{
+	const char *group = person_get(person, "group");
+	if (!*group)
+		return NULL;
+	if (json_get(person, "moodle_id"))
+		return arena_printf(&t->arena, "moodle %s", group);
+	char *key = arena_printf(&t->arena, "roster %s", group), *end = key;
+	for (const char *c = key; *c; c++)
+		if (!strchr(" -_", *c))
+			*end++ = (char)tolower((unsigned char)*c);
+	*end = '\0';
+	return key;
+}
+
+/* The digest of the tests follows a "+". */
+static const char *files_of(struct semester *t, const struct attempt *a)
+{
+	const char *digest = json_text(a->entry, "digest");
+	return arena_printf(&t->arena, "%.*s", (int)strcspn(digest, "+"), digest);
+}
+
+/* A roster has replaced the one submitter of the download by several. */
+static bool is_named_after_group(const struct attempt *a)
+{
+	return json_array_size(json_get(json_get(a->entry, "facts"), "people")) > 1 && !identity_person(a->identity, 1);
+}
+
+static bool has_group_submission(const struct semester *t, size_t lab)
+{
+	for (const struct attempt *a = t->attempt; a < t->attempt + t->attempts_n; a++)
+		if (is_in_lab(a, lab) && is_named_after_group(a))
+			return true;
+	return false;
+}
+
+static bool groups_work_apart(struct semester *t, size_t lab)
+{
+	json_t *files_by_group = semester_own(t, json_object());
+	for (const struct student *student = t->student; student < t->student + t->students_n; student++) {
+		const struct student_lab *s = &student->lab[lab];
+		const char *group = s->attempts_n ? group_of(t, s->roster_row) : NULL;
+		if (!group)
+			continue;
+		const char *files = files_of(t, s->attempt[s->attempts_n - 1]);
+		if (!*files || strcmp(json_get_string(files_by_group, group, files), files) != 0)
+			return true;
+		json_object_set_new_nocheck(files_by_group, group, json_string(files));
+	}
+	return false;
+}
+
+static void name_teams(struct semester *t, size_t lab, bool groups_are_teams)
+{
+	for (struct student *student = t->student; student < t->student + t->students_n; student++) {
+		struct student_lab *s = &student->lab[lab];
+		if (*person_get(s->roster_row, ROSTER_CANVAS_TEAM))
+			s->team = person_get(s->roster_row, ROSTER_CANVAS_TEAM);
+		else if (groups_are_teams || json_get(s->roster_row, "moodle_id"))
+			s->team = group_of(t, s->roster_row);
+	}
+}
+
+/* An attempt keeps the group that its submitter had when it was graded. Canvas's copies are known by their uploads. */
+static void link_group_copies(struct semester *t, size_t lab, bool groups_are_teams)
+{
+	json_t *by_group = semester_own(t, json_object());
+	for (const struct attempt *a = t->attempt; a < t->attempt + t->attempts_n; a++) {
+		const json_t *submitter = json_array_get(a->people, 0);
+		const char *group = is_in_lab(a, lab) && !a->next_copy ? group_of(t, submitter) : NULL;
+		if (group && json_get(submitter, "moodle_id"))
+			index_add(t, by_group, arena_printf(&t->arena, "%s %s", group, person_get(submitter, "submitted")), a);
+		else if (group && groups_are_teams && *files_of(t, a))
+			index_add(t, by_group, arena_printf(&t->arena, "%s %s", group, files_of(t, a)), a);
+	}
+	link_copies(t, by_group);
+}
+
+/* --- members whom the download does not name --- */
+
+/* Canvas gives a group's score to those who joined it later. Moodle shows the group's time in each member's row. A
+ * roster's group has no such fact, so a submission under one member's name stays theirs unless others have a team's. */
+static bool shares_work(const struct student_lab *s, const struct attempt *a, bool has_team_names)
+{
+	const json_t *submitter = json_array_get(a->people, 0);
+	if (*person_get(s->roster_row, ROSTER_CANVAS_TEAM))
+		return *person_get(s->roster_row, ROSTER_CANVAS_SHARED) && !*person_get(s->roster_row, ROSTER_CANVAS_FILES);
+	if (json_get(s->roster_row, "moodle_id"))
+		return json_equal(json_get(s->roster_row, "submitted"), json_get(submitter, "submitted"));
+	return has_team_names && a->members_n == 1 &&
+		json_equal(json_get(s->roster_row, "group"), json_get(submitter, "group"));
+}
+
+static void join_teams(struct semester *t, size_t lab, bool has_team_names)
+{
+	json_t *latest = semester_own(t, json_object()), *joining = semester_own(t, json_array());
+	for (const struct student *student = t->student; student < t->student + t->students_n; student++) {
+		const struct student_lab *s = &student->lab[lab];
+		int64_t last = s->team && s->attempts_n ? s->attempt[s->attempts_n - 1] - t->attempt : -1;
+		if (last >= 0 && last > json_get_int(latest, s->team, -1))
+			json_object_set_new_nocheck(latest, s->team, json_integer(last));
+	}
+	for (size_t i = 0; i < t->students_n; i++) {
+		const struct student_lab *s = &t->student[i].lab[lab];
+		int64_t at = s->team && !s->attempts_n ? json_get_int(latest, s->team, -1) : -1;
+		if (at >= 0 && shares_work(s, &t->attempt[at], has_team_names))
+			json_array_append_new(joining, json_integer((json_int_t)i));
+	}
+	for (size_t i = 0; i < json_array_size(joining); i++) {
+		size_t student = (size_t)json_integer_value(json_array_get(joining, i));
+		add_member(t, &t->attempt[json_get_int(latest, t->student[student].lab[lab].team, 0)], student);
+	}
+}
+
+void semester_teams_find(struct semester *t)
+{
+	for (size_t lab = 0; lab < t->labs_n; lab++) {
+		bool has_team_names = has_group_submission(t, lab);
+		bool groups_are_teams = has_team_names || !groups_work_apart(t, lab);
+		name_teams(t, lab, groups_are_teams);
+		find_canvas_teams(t, lab);
+		link_group_copies(t, lab, groups_are_teams);
+		join_teams(t, lab, has_team_names);
+	}
+}
+
+/* --- what copies share --- */
+
+struct student *attempt_teammate(const struct semester *t, const struct attempt *a, size_t index)
+{
+	const struct attempt *copy = a;
+	while (index >= copy->members_n) {
+		index -= copy->members_n;
+		copy = copy->next_copy;
+		if (!copy || copy->entry == a->entry) /* `a` may be a changed duplicate of the attempt in the ring */
+			return NULL;
+	}
+	return &t->student[copy->member[index]];
+}
+
+void semester_teams_share_times(struct semester *t)
+{
+	for (struct attempt *a = t->attempt; a < t->attempt + t->attempts_n; a++)
+		for (const struct attempt *copy = a->next_copy; copy && copy != a; copy = copy->next_copy)
+			if (!json_object_size(a->given) && json_object_size(copy->given) && !copy->borrowed_time &&
+			    strcmp(copy->who, a->who) != 0)
+				a->given = copy->given;
+}
