@@ -6,6 +6,7 @@ import json
 import re
 import subprocess
 import tarfile
+from unittest import mock
 
 from class_fixtures import GradingTest
 from harness import DLAB, ROOT
@@ -68,6 +69,12 @@ def recorded(commit):
 
 class TermTest(GradingTest):
     program, options = DLAB, ("-v",)
+
+    def use_past_due_dates(self):
+        """Work is missing only once it is overdue. Call this before writing the course."""
+        patch = mock.patch.dict(DUE, {name: due.replace(year=2024) for name, due in DUE.items()})
+        patch.start()
+        self.addCleanup(patch.stop)
 
     def other_build(self):
         """A copy of dlab that differs only in its build id, which it takes from the gradebook."""

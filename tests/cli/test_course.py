@@ -99,11 +99,13 @@ class Instructor(CourseTest):
         self.enrol()
         self.assertIn("total to 15 points. 0 of 10 points.", self.says("list"))
 
-    def test_the_instructor_learns_that_workspaces_ignore_the_rubric(self):
+    def test_check_reviews_the_rubric(self):
         self.write({"course.txt": "course: 1\nassignment: echo\nparts: one\n"})
         self.assertNotIn("grade.json", self.says("course check course"))
         self.write({"grade.json": '{"tests": {"echo/one": 5}}'})
-        self.assertIn("grade.json, so their workspaces show points without", self.says("course check course"))
+        self.assertIn("grade.json, apart from the weights", self.says("course check course"))
+        self.write({"grade.json": '{"tests": {"echo/none": 5}}'})
+        self.assertIn("grade.json: warning", self.says("course check course"))
 
     def test_check_warns(self):
         self.write({"lessons/paxos.md": "", "lessons/echo.md": "# Echo\n![x](figures/gone.svg)\n"})

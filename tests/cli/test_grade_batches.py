@@ -51,6 +51,10 @@ class ForgivenLateness(CanvasTest):
 
 
 class ClassLists(CanvasTest):
+    def setUp(self):
+        self.use_past_due_dates()
+        super().setUp()
+
     def test_canvas(self):
         canvas = self.open(range(101, 105))
         canvas.excuse(104)

@@ -3,6 +3,7 @@ import datetime
 import re
 import subprocess
 
+from canvas_server import UNAUTHORIZED
 from class_fixtures import correct, zipped
 from harness import ROOT, dlab, main
 from term_fixtures import BROKEN, DUE, ECHO, GOOD, POLICY, UNREADABLE, TermTest, course, export, recorded
@@ -86,7 +87,7 @@ class SkippedChecks(HoldTest):
         self.put({"class": {"sa": GOOD, "sc": GOOD, "sd": GOOD}})
         self.dlab("class", *ONE)
         due_in(-2)
-        self.assertRegex(self.dlab(*ONE, status=3), r"has improved since.*\n  Held back: sa, sc\.")
+        self.assertRegex(self.dlab(*ONE, status=3), r"or improved since.*\n  Held back: sa, sc, sd\.")
         self.put({"times.csv": "student,days\nsa,2\n"})
         self.dlab(*ONE, "--times", "times.csv", "--confirm", "changed-after-deadline")
         self.assertEqual(self.scores(), {"sa": 8, "sb": 10, "sc": 10, "sd": 10})
@@ -147,10 +148,7 @@ class KnownFacts(HoldTest):
         canvas = self.open([101, 102, 103], groups={101: 1, 102: 1, 103: 2})
         self.hand_in(101, 103, hours=30)
         self.put(course(one="extension: s102 +2 days"))
-        said = self.download("--times", canvas.url, "--push", canvas.url, work=GOOD, status=3)
-        self.assertEqual((codes(said), canvas.scores), ({"group-extension"}, {103: 8}))
-        self.put(course(one="extension: s102 +2 days\nextension: 101 +2 days"))
-        self.push()
+        self.download("--times", canvas.url, "--push", canvas.url, work=GOOD)
         self.assertEqual(canvas.scores, {101: 10, 102: 10, 103: 8})
 
     def test_a_misspelled_extension_for_a_member_whom_the_download_does_not_name(self):
@@ -158,7 +156,7 @@ class KnownFacts(HoldTest):
         self.hand_in(101, 103, hours=30)
         self.put(course(one="extension: Studnet 102 +2 days"))
         said = self.download("--times", canvas.url, "--push", canvas.url, work=GOOD, status=3)
-        self.assertEqual((codes(said), canvas.scores), ({"group-extension"}, {103: 8}))
+        self.assertEqual((codes(said), canvas.scores), ({"unmatched-extension"}, {103: 8}))
 
     def test_an_extension_could_be_for_anonymous_work(self):
         canvas = self.open([101, 102])
@@ -184,7 +182,9 @@ class KnownFacts(HoldTest):
         self.dlab("two.zip", "--course", "course", "--labs", "two")
         canvas = self.open([101, 102, 103], groups={101: 1, 102: 1, 103: 2})
         self.hand_in(101)
-        self.assertRegex(self.download("--push", canvas.url, work=GOOD), "Warning: .*term.csv.* 1 other member")
+        canvas.instead["list_groups"] = UNAUTHORIZED
+        said = self.download("--push", canvas.url, "--confirm", "unread", work=GOOD)
+        self.assertRegex(said, "Warning: .*term.csv.* 1 other member")
 
         canvas = self.open([101, 102, 103], points_possible=20)
         said = self.push("--assignment", "Labs", labs="one,two", status=3)
@@ -288,7 +288,7 @@ class KnownFacts(HoldTest):
         self.download()
         canvas.history = {user: canvas.history[user] for user in users[:12]}
         self.assertNotIn("left the course", self.push(status=3))
-        self.assertEqual(len(self.imported()), 6)
+        self.assertEqual(len(self.imported()), 12 + 3)
 
     def test_a_login_counts_as_gone_only_if_canvas_has_listed_it(self):
         canvas = self.open([101, 102])

@@ -53,6 +53,7 @@ class Records(TermTest):
             self.assertEqual([(row["one"], row["two"]) for row in self.rows(f"../{out}/term.csv")], [("10", "9")])
 
     def test_only_the_assignments_own_roster_warns(self):
+        self.use_past_due_dates()
         self.put({**course(), "first": export("one", ("a", 0, GOOD)), "second": export("two", ("a", 0, GOOD)),
                   "first.csv": "Email\na@example.org\nleft@example.org\n",
                   "second.csv": "Email\na@example.org\ncame@example.org\n"})

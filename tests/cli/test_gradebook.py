@@ -55,10 +55,13 @@ class Identities(TermTest):
         self.assertFalse((self.folder / "grades/moodle-worksheet.csv").exists())
 
     def test_a_team_submits_under_a_members_name(self):
+        self.use_past_due_dates()
         self.put({**course(), "class/a": BROKEN, "roster.csv": "Username,Group\na,Red\nb,Red\n"})
-        self.assertRegex(self.dlab("class", *ONE, "--roster", "roster.csv"), '"b" is in .* named after the group "Red"')
+        said = self.dlab("class", *ONE, "--roster", "roster.csv")
+        self.assertRegex(said, r"Left out: b\.\n.*name it after the group")
 
     def test_teams_in_a_roster_change(self):
+        self.use_past_due_dates()
         self.put({**course(), "first": {"Red": GOOD, "Blue": BROKEN}, "second": {"Red": BROKEN, "Blue": GOOD},
                   "1.csv": "Username,Group\na,Red\nb,Red\nc,Blue\nd,\n", "2.csv": "Username,Group\na,Red\nb,Blue\n"})
         self.dlab("first", *ONE, "--roster", "1.csv")
@@ -187,6 +190,7 @@ class Terms(TermTest):
         self.assertEqual(self.term("two"), {"a": "10", "b": "9"})
 
     def test_term_total(self):
+        self.use_past_due_dates()
         self.put({**course(POLICY + "slip days: 2\n"), "first": export("one", ("a", 30, GOOD), ("b", 0, GOOD)),
                   "second": export("two", ("a", 5, GOOD))})
         self.dlab("first", *ONE, "--out", "g", "--seed", "1")

@@ -296,7 +296,7 @@ class RandomTerms(TermTest):
 
     def read_scores(self):
         return {(re.match(r"\w+", student)[0], name): cell for name in DUE if name in self.rows("term.csv")[0]
-                for student, cell in self.term(name).items() if cell != "missing"}
+                for student, cell in self.term(name).items() if cell not in ("missing", "not due")}
 
     def check(self, said, about):
         before, shown, facts = self.reported, self.read_scores(), self.model.facts()

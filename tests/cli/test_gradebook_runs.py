@@ -71,6 +71,7 @@ class Undo(TermTest):
         self.assertIn("exactly the files that were graded for two", self.dlab("Two (1)", *ONE, "--yes"))
 
     def test_files_and_the_only_run(self):
+        self.use_past_due_dates()
         self.put({**course(), "class/a": GOOD, "days.csv": "student,days\na,2\n", "roster.csv": "Username\na\nb\n",
                   "rubric.json": '{"late": {"days": {"a": 1}}}', "points.csv": "student,points,reason\na,-3,style\n"})
         self.dlab("class", *ONE)
@@ -165,6 +166,7 @@ class Assistants(TermTest):
         self.assertEqual((self.modes()["attempts"], self.modes()["grades.db"]), (0o700, 0o644))
 
     def test_the_last_run_does_not_choose_the_assignment(self):
+        self.use_past_due_dates()
         self.put({**course(), "first/a": GOOD, "second/a": BROKEN, "points.csv": "student,points,reason\na,2,bonus\n",
                   "days.csv": "student,days\na,1\n", "teams.csv": "Username,Group\na,Red\n", "rubric.json": "{}",
                   "named.csv": "student,assignment,points,reason\na,one,2,bonus\n", "all.csv": "Username\na\nb\n"})
@@ -195,6 +197,7 @@ class Assistants(TermTest):
         self.assertNotIn("storms", self.dlab("class", *TWO))
 
     def test_a_roster_warning_names_its_assignments(self):
+        self.use_past_due_dates()
         self.put({**course(), "first/a": GOOD, "second": {"a": BROKEN, "b": BROKEN}, "all.csv": "Username\na\nb\nc\n"})
         self.dlab("first", *ONE)
         self.dlab("second", *TWO)

@@ -1,8 +1,10 @@
-"""Generated terms with only ordinary events. Each has a first grading, a late batch and a regrade. No score may be
-wrong, and none may be held back unless the term lacks a fact that could change it.
+"""Generated terms with only ordinary events. No score may be wrong, and none may be held back unless the term lacks a
+fact that could change it. The terms in this file have one assignment, with a first grading, a late batch and a regrade.
+Those of whole_terms.py have two, with teams and absences.
 
-DLAB_SOAK=1 plays more terms. With EARLIER_DLAB=PROGRAM, each term that this earlier release grades correctly and with
-status 0 must get the same scores and statuses, unless it lacks such a fact, so that the release only guessed right."""
+DLAB_SOAK=1 plays more terms, and WHOLE_TERMS=FIRST-LAST plays those seeds of the whole terms on each platform.
+With EARLIER_DLAB=PROGRAM, each term of one assignment that this earlier release grades correctly and with status 0
+must get the same scores and statuses, unless it lacks such a fact, so that the release only guessed right."""
 import collections
 import datetime
 import math
@@ -17,8 +19,10 @@ from class_fixtures import zipped
 from harness import DLAB, SOAK, main
 from moodle_site import Moodle
 from term_fixtures import BROKEN, DUE, GOOD, TermTest, blackboard, export
+from whole_terms import PLATFORMS
 
 SEEDS = range(1, 13) if SOAK else [1, 2]
+FIRST, LAST = map(int, os.environ.get("WHOLE_TERMS", "1-6" if SOAK else "1-1").split("-"))
 EARLIER = os.environ.get("EARLIER_DLAB")
 USERS, POINTS, OTHER_LINES_MAX = list(range(101, 109)), 10, 15
 EVENTS = ("drop", "late join", "unused extension", "used extension", "late policy", "missing policy", "other title",
@@ -336,6 +340,21 @@ class OrdinaryTerms(TermTest):
 
     def test_moodle(self):
         self.play(MoodleWorksheet)
+
+
+class WholeTerms(TermTest):
+    options = ()
+
+    def test_each_platform(self):
+        counts = collections.Counter()
+        for seed in range(FIRST, LAST + 1):
+            for platform in PLATFORMS:
+                term = platform(self, seed)
+                with self.subTest(platform=platform.__name__, seed=seed):
+                    term.play()
+                    counts.update(terms=1, held=term.holds)
+                    counts.update(event for a in term.assignments for event in a.events)
+        print(f"          {dict(sorted(counts.items()))}")
 
 
 if __name__ == "__main__":

@@ -194,7 +194,7 @@ class CanvasFacts(CanvasTest):
         canvas.excuse(101)
         canvas.groups.update({107: 1, 105: 3})
         self.assertRegex(self.push(status=3),
-                         r"whole group.*\n  Held back: team3_106 \(3 points\), team2_104 \(Student 105\) \(2 p")
+                         r"whole group.*\n  Held back: .*Student 105.* \(2 points\), team3_106 \(3 points\)")
         self.assertEqual((canvas.scores, canvas.excused), ({102: 1, 103: 1, 107: 1, 104: 2}, {101}))
         canvas.groups[105] = 2
         self.set_scores({101: 4})
@@ -235,13 +235,12 @@ class CanvasFacts(CanvasTest):
             self.push()
             self.assertEqual([len(canvas.pages(user)) for user in (101, 102, 103)], [1, 1, 1])
 
-    def test_one_members_slip_days_are_not_the_groups(self):
+    def test_each_member_of_a_group_spends_slip_days(self):
         self.put(course("late: 10% per day\nslip days: 1\n"))
         canvas = self.open([101, 102], groups={101: 1, 102: 1})
         self.hand_in(101, hours=30)
-        self.assertIn("only that member's slip days", self.download("--times", canvas.url, "--push", canvas.url,
-                                                                    work=GOOD, status=3))
-        self.assertEqual(canvas.scores, {})
+        self.download("--times", canvas.url, "--push", canvas.url, work=GOOD)
+        self.assertEqual((canvas.scores, self.term("slip_days_used")), ({101: 9, 102: 9}, {"s101": "1", "s102": "1"}))
 
     def test_anonymous_work_gets_its_page(self):
         canvas = self.open([101, 102])

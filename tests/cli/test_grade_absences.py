@@ -1,0 +1,167 @@
+"""Teams, excuses and work that is not due, in the cases that the generated terms (whole_terms.py) do not reach."""
+import datetime
+import json
+
+from class_fixtures import zipped
+from harness import main
+from term_fixtures import BROKEN, DUE, ECHO, GOOD, POLICY, UNREADABLE, course, export, recorded
+from test_grade_holds import codes
+from test_platform_facts import ONE, CanvasTest
+
+FOR_YEARS = "2099-01-01"
+
+
+def own_work(name):
+    return {**GOOD, "echo.py": f"{ECHO}# {name}\n"}
+
+
+def roster(**groups):
+    return {"roster.csv": "Username,Group\n" + "".join(f"{login},{group}\n" for login, group in groups.items())}
+
+
+class OverdueTest(CanvasTest):
+    def setUp(self):
+        self.use_past_due_dates()
+        super().setUp()
+
+    def missing(self):
+        return [row["student"] for row in self.rows("missing.csv")]
+
+    def adjust(self, rows, *words, status=0):
+        self.put({"adjust.csv": "student,assignment,item,points,reason\n" + rows})
+        return self.dlab("--adjust", "adjust.csv", *words, status=status)
+
+
+class Absences(OverdueTest):
+    def test_nobody_is_missing_before_the_due_date(self):
+        DUE["one"] = datetime.datetime.now() + datetime.timedelta(days=2)
+        self.put({**course(), "class/a": BROKEN, **roster(a="", b="")})
+        self.dlab("class", *ONE, "--roster", "roster.csv")
+        self.assertEqual((self.missing(), self.term("one")), ([], {"a": "0", "b": "not due"}))
+
+    def test_a_zero_lapses_during_a_later_extension(self):
+        self.put({"class/a": BROKEN, **roster(a="", b="")})
+        self.dlab("class", *ONE, "--roster", "roster.csv")
+        self.dlab("--adjust", "grades/missing.csv")
+        for extension, cell in (FOR_YEARS, "not due"), ("+1 day", "0"):
+            self.put(course(one=f"extension: b {extension}"))
+            self.dlab()
+            self.assertEqual(self.term("one")["b"], cell)
+
+    def test_an_excuse_returns_slip_days_and_can_be_withdrawn(self):
+        self.put({**course(POLICY + "slip days: 2\n"), "first": export("one", ("a", 30, GOOD)),
+                  "second": export("two", ("a", 30, own_work("a")))})
+        self.dlab("first", *ONE)
+        self.dlab("second", "--labs", "two")
+        for row, cells in (("a,one,,excused,", ["excused", "10", "100"]),
+                           ("a,one,excused,withdrawn,", ["10", "8", "90"])):
+            self.adjust(row)
+            self.assertIn(f"one: {cells[0]}", self.dlab("--history", "a"))
+            self.assertEqual([self.term(column)["a"] for column in ("one", "two", "percent")], cells)
+        self.adjust("a,one,excused,5,", status=2)
+        self.adjust("a,one,waiver,excused,", status=2)
+
+    def test_a_manual_item_may_be_named_excused(self):
+        self.put({**course(one="manual: excused 5"), "first": export("one", ("a", 0, BROKEN))})
+        self.dlab("first", *ONE)
+        self.adjust("a,one,excused,4,")
+        self.assertEqual(self.term("one"), {"a": "4"})
+
+    def test_a_total_of_several_assignments(self):
+        self.put({**course(two=f"extension: c@example.org {FOR_YEARS}"),
+                  "first": export("one", ("a", 0, GOOD), ("b", 30, GOOD), ("c", 0, GOOD)),
+                  "second": export("two", ("a", 0, BROKEN))})
+        self.dlab("first", *ONE)
+        self.dlab("second", "--labs", "two")
+        said = self.adjust("b,two,excused,,", "--labs", "one,two", "--assignment", "Labs", status=3)
+        self.assertEqual(codes(said), {"missing-work"})
+        self.assertEqual({row["Email address"][0]: row["Labs"] for row in self.rows("moodle.csv")},
+                         {"a": "10", "b": "16"})
+        self.assertEqual([(row["two"], row["total"], row["of"]) for row in self.rows("grades.csv")],
+                         [("0", "10", "20"), ("", "8", "10"), ("", "10", "10")])
+
+    def test_late_days_warn_only_in_a_course_of_several_assignments(self):
+        self.put({"course/grade.json": json.dumps({"late": {"days": {"a": 2}}}), "class/a": GOOD})
+        self.assertRegex(self.dlab("class", *ONE), r"Warning: .*late\.days")
+        self.assertEqual(self.term("one"), {"a": "8"})
+        self.put({"course/course.txt": course()["course/course.txt"].split("assignment: two")[0]})
+        self.assertNotIn("late.days", self.dlab())
+
+
+class Latecomers(OverdueTest):
+    def test_a_repository_that_was_empty(self):
+        for work in UNREADABLE, own_work("b"):
+            self.put({"one-submissions": {"one-a": BROKEN, "one-b": work}})
+            said = self.dlab("one-submissions", *ONE, status=3)
+        self.assertEqual(codes(said), {"changed-after-deadline"})
+
+    def test_a_late_batch_of_its_own(self):
+        self.put({"class": dict.fromkeys("abc", BROKEN), "late/d": GOOD, **roster(**dict.fromkeys("abcd", ""))})
+        self.dlab("class", *ONE, "--roster", "roster.csv")
+        self.assertEqual(codes(self.dlab("late", *ONE, status=3)), {"changed-after-deadline"})
+
+    def test_sections_are_not_late(self):
+        self.put({"first": dict.fromkeys("ab", BROKEN), "second/c": GOOD, **roster(**dict.fromkeys("abc", ""))})
+        for section in "first", "second":
+            self.dlab(section, *ONE, "--roster", "roster.csv")
+
+
+class Teams(OverdueTest):
+    def test_work_under_one_members_name(self):
+        self.put({"class/a": GOOD, **roster(a="red", b="red", c="blue", d="blue")})
+        self.dlab("class", *ONE, "--roster", "roster.csv")
+        self.assertEqual((self.missing(), self.term("one")["b"]), (["c", "d"], "missing"))
+        self.put({"class/blue": BROKEN})
+        self.dlab("class", *ONE, "--roster", "roster.csv")
+        self.assertEqual(self.term("one"), {"a": "10", "b": "10", "c": "0", "d": "0"})
+
+    def test_canvass_teams_outlast_another_address_an_undo_and_a_removal(self):
+        canvas = self.open([101, 102, 103], groups={101: 1, 102: 1})
+        self.hand_in(101)
+        self.put({"roster.csv": canvas.gradebook()})
+        self.download("--roster", "roster.csv", "--push", canvas.url, work=GOOD)
+        self.open([101, 102, 103], groups={101: 1, 103: 1})
+        self.canvas.submit(101, "2024-01-01T00:00:00Z", 7)
+        self.push(status=3)
+        self.adjust("s102,one,,-1,style")
+        self.dlab("--undo", self.rows("changes.csv")[-1]["run"])
+        self.assertEqual(self.term("one"), {"s101": "10", "s102": "10", "s103": "missing"})
+        self.dlab("--remove", "s101", "--yes")
+        self.assertEqual(self.term("one"), {"s102": "10", "s103": "missing"})
+        self.assertEqual(self.files_with("s101", "team1_101"), [])
+
+    def test_a_decision_about_the_named_member_is_one_about_the_team(self):
+        canvas = self.open([101, 102], groups={101: 1, 102: 1})
+        self.hand_in(101)
+        self.download(work=GOOD)
+        self.adjust("team1_101,one,,-1,style")
+        self.push()
+        self.assertEqual((canvas.scores, self.term("one")), ({101: 9, 102: 9}, {"s101": "9", "s102": "9"}))
+        self.adjust("s102,one,,-5,alone")
+        self.assertEqual(self.term("one"), {"s101": "9", "s102": "5"})
+
+    def test_an_excused_member_does_not_hold_back_the_team(self):
+        canvas = self.open([101, 102], groups={101: 1, 102: 1})
+        self.hand_in(101)
+        self.put({"class.zip": zipped(canvas.download(lambda _: zipped(GOOD)))})
+        self.dlab("class.zip", *ONE, "--times", canvas.url)
+        self.adjust("s101,one,excused,,illness", "--labs", "one", "--push", canvas.url)
+        self.assertEqual((canvas.scores[102], self.term("one")), (10, {"s101": "excused", "s102": "10"}))
+
+
+class Upgrade(CanvasTest):
+    def test_a_gradebook_of_release_10(self):
+        """In this one, a Moodle teammate lost the team's extension, and another student got 0 during theirs."""
+        self.put(recorded("6fd991bf-teams"))
+        before = self.output("term.csv")
+        changes = self.dlab(*ONE, "--dry-run").split("would change:\n")[1].splitlines()[:2]
+        self.assertEqual([line.split(": ")[:2] for line in changes],
+                         [["  Student 2 (s2@example.org)", "one from 8 to 10"],
+                          ["  Student 3 (s3@example.org)", "one from 0 to no score"]])
+        self.assertEqual(self.output("term.csv"), before)
+        self.dlab(*ONE)
+        self.assertEqual(self.term("one"), {"s1": "10", "s2": "10", "s3": "not due", "s4": "0", "s5": "8"})
+
+
+if __name__ == "__main__":
+    main()
