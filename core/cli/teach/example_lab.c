@@ -20,6 +20,7 @@ static const struct { const char *from, *to; } files[] = {
 	{ EXAMPLE "tickets/start.txt", "start.txt" },
 	{ EXAMPLE "tickets.scenario", "demo.scenario" },
 	{ EXAMPLE_REFERENCE, "solution/python/tickets.py" },
+	{ "core/sdk/python/dlab.py", "solution/dlab.py" },
 	{ EXAMPLE "tickets/wrong/forgets_ledger.py", "wrong/forgets_ledger.py" },
 	{ EXAMPLE "tickets/wrong/adds_every_grant.py", "wrong/adds_every_grant.py" },
 	{ EXAMPLE "tickets/wrong/keeps_one_back.py", "wrong/keeps_one_back.py" },
