@@ -57,7 +57,7 @@ static void print_point_details(struct buf *b, const struct assignment *a)
 	for (size_t i = 0; i < a->manual_n; i++)
 		buf_printf(b, " + %s for %s (graded manually)", points_text(a->manual[i].points).s, a->manual[i].name);
 	if (a->safety_cap < NO_SAFETY_CAP)
-		buf_printf(b, ", capped at %s%% by a safety violation", points_text(a->safety_cap).s);
+		buf_printf(b, ", at most %s%% if a test finds a safety violation", points_text(a->safety_cap).s);
 	buf_str(b, a->best_attempt ? ", best attempt counts" : "");
 }
 

@@ -355,8 +355,11 @@ void report_lab_tail(FILE *f, const struct style *s, const struct lab_report *l)
 		fprintf(f, "%zu skipped, ", skipped);
 	if (undecided)
 		fprintf(f, "%zu without a verdict, ", undecided);
-	fprintf(f, "%s of %s points%s  %s%.2f s%s%s\n", points_text(points).s, points_text(all).s, s->off, s->dim,
-		seconds(l->real_ns), none_failed || l->verbose ? "" : "  (-v prints every detail)", s->off);
+	const struct assignment *a = course_next_assignment(l->lab, NULL);
+	bool may_be_capped = a && a->safety_cap < NO_SAFETY_CAP && points > 0 && report_violation(l);
+	fprintf(f, "%s of %s points%s%s  %s%.2f s%s%s\n", points_text(points).s, points_text(all).s,
+		may_be_capped ? " before the cap" : "", s->off, s->dim, seconds(l->real_ns),
+		none_failed || l->verbose ? "" : "  (-v prints every detail)", s->off);
 	report_skips(f, s, l);
 	const struct test_report *t = report_violation(l);
 	if (t && l->is_recorded && (passed > 0 || l->n == 1)) /* an untouched starter needs no warning */
