@@ -21,7 +21,7 @@ from moodle_site import Moodle
 from term_fixtures import BROKEN, DUE, GOOD, TermTest, blackboard, export
 from whole_terms import PLATFORMS
 
-SEEDS = range(1, 13) if SOAK else [1, 2]
+SEEDS = range(1, 13) if SOAK else [1]
 FIRST, LAST = map(int, os.environ.get("WHOLE_TERMS", "1-6" if SOAK else "1-1").split("-"))
 EARLIER = os.environ.get("EARLIER_DLAB")
 USERS, POINTS, OTHER_LINES_MAX = list(range(101, 109)), 10, 15
