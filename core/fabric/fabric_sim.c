@@ -149,6 +149,8 @@ static void down(struct fabric *f, int node, int64_t status, enum exit_reason wh
 {
 	struct child *c = &f->child[node];
 	f->ran_last = -1; /* a kill waits for the process */
+	if (f->slow)
+		slow_abort_step(f, node, false);
 	own_end(f, node);
 	child_kill(c);
 	sim_take_log(f, node, true);
@@ -208,7 +210,7 @@ static bool take_lines(struct fabric *f, int node, struct step *s, bool eof)
 			router_bad(&f->router, f->now, node, BAD_TOO_LONG, line);
 		else if (kind == LINE_LAST)
 			router_bad(&f->router, f->now, node, BAD_NO_NEWLINE, line);
-		else if (router_line(&f->router, f->now, node, line))
+		else if (f->slow ? slow_take_line(f, node, line) : router_line(&f->router, f->now, node, line))
 			s->done = true;
 		if (s->done)
 			return true;
@@ -412,12 +414,14 @@ void sim_begin_step(struct fabric *f, int node)
 		writes_step(f->writes[node]);
 }
 
-static void step(struct fabric *f, int node, struct slice line)
+static void step(struct fabric *f, int node, const struct link_item *input, struct slice line)
 {
 	struct child *c = &f->child[node];
 	if (!f->own[node].vtime && wrote_after_done(f, node))
 		return;
 	sim_begin_step(f, node);
+	if (f->slow)
+		slow_begin_step(f, node, input);
 	if (f->own[node].vtime) {
 		own_wake(f, node, line);
 		return;
@@ -444,6 +448,8 @@ static int sim_start(struct fabric *f, int node, struct err *e)
 	bool own = f->manner == MANNER_OWN_TIME;
 	if (own ? own_start(f, node, e) : node_start(&f->router, f->now, node, NULL, &f->child[node], e))
 		return -1;
+	if (f->slow)
+		slow_node_started(f, node);
 	if (!own)
 		log_signals_of(f, node);
 	struct slice line = router_start(&f->router, f->now, node);
@@ -472,6 +478,8 @@ static void kill_nodes(struct fabric *f, lane_set nodes)
 {
 	for (int i = 0; i < f->cluster.lanes->nodes; i++)
 		if ((nodes & lane_bit(i)) && f->child[i].pid) {
+			if (f->slow)
+				slow_abort_step(f, i, true);
 			router_say(&f->router, f->now, EVENT_KILL, i, 0, SLICE_NONE);
 			offer_for_reuse(f, i);
 			sim_end_node(f, i, EXIT_KILLED);
@@ -538,6 +546,8 @@ static int sim_fault(struct fabric *f, const struct fault *fault, struct err *e)
 	case FAULT_WRITECRASH:
 		write_crash_set(f, fault);
 		return 0;
+	case FAULT_SLOW:
+		return fabric_check_fault(&fabric_sim, &f->cluster, fault->kind, e) != 0 ? -1 : slow_set(f, fault, e);
 	case FAULT_POWERLOSS:
 	case FAULT_CORRUPT:
 		return sim_disk_fault(f, fault, e);
@@ -588,6 +598,17 @@ static bool is_starting_servers(const struct fabric *f)
 	return false;
 }
 
+/* Handles the next item of the links. True if a node must now be given that input and its line. */
+static bool take_due_input(struct fabric *f, int *node, struct link_item *item, struct slice *line)
+{
+	if (!link_pop(f->router.link, f->now, item))
+		return false;
+	if (!f->net || lane_is_client(f->cluster.lanes, item->src))
+		return router_deliver(&f->router, f->now, item, node, line);
+	sim_net_arrive(f, item);
+	return false;
+}
+
 /* While servers start, it returns 0 after each turn, before until_ns, so that the caller can check its limit of real
  * time. That changes no schedule: the next call goes on at the same point. */
 static int sim_next(struct fabric *f, int64_t until_ns, struct event *event, struct err *e)
@@ -603,6 +624,11 @@ static int sim_next(struct fabric *f, int64_t until_ns, struct event *event, str
 		int64_t due = link_due(f->router.link);
 		if (f->net && net_due(f->net) < due)
 			due = net_due(f->net);
+		int node;
+		int64_t slow_ns = f->slow ? slow_due(f, &node) : INT64_MAX;
+		bool is_slow_next = slow_ns < due; /* what arrives as a step ends is queued first */
+		if (is_slow_next)
+			due = slow_ns;
 		if (own_run_first(f, due, until_ns)) {
 			if (f->now < until_ns && is_starting_servers(f))
 				return 0;
@@ -617,14 +643,12 @@ static int sim_next(struct fabric *f, int64_t until_ns, struct event *event, str
 		if (due > f->now)
 			f->now = due;
 		struct link_item item;
-		int node;
 		struct slice line;
-		if (!link_pop(f->router.link, f->now, &item))
+		if (!(is_slow_next ? slow_advance(f, node, &item, &line) : take_due_input(f, &node, &item, &line)))
 			continue;
-		if (f->net && !lane_is_client(f->cluster.lanes, item.src))
-			sim_net_arrive(f, &item);
-		else if (router_deliver(&f->router, f->now, &item, &node, &line))
-			step(f, node, line);
+		step(f, node, &item, line);
+		if (f->slow && !f->own[node].vtime)
+			slow_charge_step(f, node);
 	}
 }
 
@@ -658,11 +682,12 @@ static void sim_watch_writes(struct fabric *f, lane_set nodes)
 		}
 }
 
-/* A message that left at an earlier instant may have arrived, so the writes before it must stay. */
+/* A message that left at an earlier instant may have arrived, so the writes before it must stay. That
+ * may be true of any slow node. */
 static bool sim_wrote_several(struct fabric *f, int node)
 {
 	bool has_sent = f->step_sent_ns[node] && f->step_sent_ns[node] < f->now;
-	return f->writes[node] && !has_sent && writes_several(f->writes[node]);
+	return f->writes[node] && !has_sent && !f->slow && writes_several(f->writes[node]);
 }
 
 static enum note_type sim_tear(struct fabric *f, int node, struct buf *what)
@@ -734,6 +759,7 @@ static void sim_close(struct fabric *f)
 		write_crash_cancel(f, i);
 		disk_free(f->disk[i]);
 	}
+	slow_close(f);
 	sim_net_close(f);
 	file_times_done(&f->files);
 	guard_sweep_descendants(f->cluster.marker, f->cluster.guard);
@@ -771,6 +797,6 @@ const struct fabric_ops fabric_sim = {
 	.now = sim_now,
 	.close = sim_close,
 	.can = FAULT_BITS_COMMON | FAULT_BITS_ONE_MESSAGE | FAULT_BITS_DISK | FAULT_BIT(FAULT_WRITECRASH) |
-		FAULT_BIT(FAULT_RESET) | FAULT_BIT(FAULT_FIRE) | FAULT_BIT(FAULT_MANUAL),
+		FAULT_BIT(FAULT_RESET) | FAULT_BIT(FAULT_FIRE) | FAULT_BIT(FAULT_MANUAL) | FAULT_BIT(FAULT_SLOW),
 	.deterministic = true,
 };

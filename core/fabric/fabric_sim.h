@@ -46,6 +46,7 @@ struct fabric {
 	int64_t step_sent_ns[NODES_MAX];  /* in virtual time: when the node's last step first sent a message; 0: never */
 	struct disk *disk[NODES_MAX];     /* owned; see sim_disk */
 	struct write_crash *write_crash[NODES_MAX]; /* owned; NULL: that fault is not set */
+	struct slow_nodes *slow;          /* owned; NULL: no node has ever been slow */
 	bool counts_writes;               /* for that fault, of the node that runs in virtual time now */
 	int64_t flipped_ms;               /* when a bit was last flipped, */
 	uint64_t flips_now;               /* and how many were before it in that millisecond */
@@ -95,6 +96,8 @@ void own_stir(struct fabric *, int node);
 void own_wake(struct fabric *, int node, struct slice line);
 /* Lets the node run that is due first, before `due`. False: there is none. */
 bool own_run_first(struct fabric *, int64_t due, int64_t until_ns);
+/* After vtime_run: a step ends when all threads wait, but not for a sync of a simulated disk. */
+bool own_step_is_over(const struct fabric *, int node, enum vtime_state);
 /* Ends and reaps its processes, if it is such a node. */
 void own_end(struct fabric *, int node);
 
@@ -114,6 +117,27 @@ bool write_crash_step(struct fabric *, int node, struct slice line);
 /* Around vtime_run. */
 void write_crash_before_run(struct fabric *, int node);
 void write_crash_after_run(struct fabric *, int node, enum vtime_state);
+
+/* --- nodes with a finite speed: sim_slow.c. Only the first two may be called while fabric.slow is NULL. --- */
+
+int slow_set(struct fabric *, const struct fault *, struct err *);
+void slow_close(struct fabric *);
+/* Its data folder may not have existed before. */
+void slow_node_started(struct fabric *, int node);
+/* The node is about to handle this input, or with NULL to run by itself. Does nothing unless it is slow. */
+void slow_begin_step(struct fabric *, int node, const struct link_item *input);
+/* In place of router_line: a slow node's line is kept until its step ends. */
+bool slow_take_line(struct fabric *, int node, struct slice line);
+/* The node has written all that belongs to its step, whose cost is thus known. */
+void slow_charge_step(struct fabric *, int node);
+/* It is about to go down, so the step in progress ends now. If it crashes, that step's messages are never sent. */
+void slow_abort_step(struct fabric *, int node, bool crashes);
+/* True while it waits for the end of a step, or for its next queued input. A node in virtual time must not run then. */
+bool slow_blocks(const struct fabric *, int node);
+/* When slow_advance is due, and for which node; INT64_MAX: never. */
+int64_t slow_due(const struct fabric *, int *node);
+/* Ends the node's step, or begins its next one. True if it must now be given that input and its line. */
+bool slow_advance(struct fabric *, int node, struct link_item *input, struct slice *line);
 
 /* --- of raw sockets: sim_net.c --- */
 

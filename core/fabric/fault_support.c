@@ -24,6 +24,8 @@ int fabric_check_fault(const struct fabric_ops *ops, const struct cluster *c, in
 	if ((kind == FAULT_FIRE || kind == FAULT_MANUAL) && c->has_disks)
 		return err_set(e, "\"%s\" needs a run without simulated disks: with them, nodes keep their own time",
 			fault_kind_name(kind));
+	if (kind == FAULT_SLOW && sockets)
+		return err_set(e, "\"slow\" charges a node for its JSON messages, and these nodes use sockets");
 	if (fault_is_of_one_message(kind) && !(ops->can & FAULT_BIT(kind)))
 		return err_set(e, "\"%s\" needs --fabric sim or proc: on %s, messages do not pass through dlab",
 			fault_kind_name(kind), ops->name);

@@ -37,6 +37,7 @@ void router_done(struct router *r)
 	buf_done(&r->line);
 	for (int i = 0; i < NODES_MAX; i++) {
 		free(r->node[i].held.items);
+		input_queue_done(&r->node[i].inputs);
 		buf_done(&r->node[i].last_line);
 		buf_done(&r->node[i].log_tail);
 	}
@@ -318,6 +319,9 @@ void router_exit(struct router *r, int64_t now, int node, int64_t status, enum e
 	n->phase = NODE_DOWN;
 	n->paused = false;
 	link_forget_timers(r->link, node);
+	for (struct queued_input input; input_queue_take(&n->inputs, &input);)
+		if (input.item.kind == ITEM_MESSAGE)
+			drop(r, now, &input.item, DROP_DEAD);
 	for (size_t i = 0; i < n->held.n; i++)
 		if (n->held.items[i].kind == ITEM_MESSAGE)
 			drop(r, now, &n->held.items[i], DROP_DEAD);
@@ -384,6 +388,8 @@ static bool set_timer(struct router *r, int64_t now, int node, const struct enve
 	int64_t delay_ns = after < 0 ? -1 : node_clock_delay(&n->clock, after * NS_PER_MS);
 	if (r->remote ? r->timer_refused : !link_timer(r->link, now, node, e->name, delay_ns))
 		return false;
+	if (n->is_busy)
+		input_queue_cancel_timer(&n->inputs, e->name);
 	router_say(r, now, EVENT_ARM, node, after, e->name);
 	if (e->name.n > NAME_MAX_BYTES && !n->long_timer_seen) {
 		n->long_timer_seen = true;
@@ -623,21 +629,64 @@ static void announce_late(struct router *r, int64_t now, struct link_item *item)
 	item->announced = true;
 }
 
-static bool deliver_timer(struct router *r, int64_t now, const struct link_item *item, int *node, struct slice *line)
+static struct slice give_timer(struct router *r, int64_t now, const struct link_item *item)
 {
-	if (!node_takes(r, item->dst, LANE_DLAB)) {
-		if (r->node[item->dst].phase != NODE_DOWN)
-			hold(&r->node[item->dst], item);
-		return false;
-	}
 	router_say(r, now, EVENT_TIMER, item->dst, 0, item->body);
 	struct buf body = BUF_EMPTY;
 	buf_str(&body, "{\"type\":\"timer\",\"name\":");
 	buf_json_string(&body, item->body);
 	buf_str(&body, "}");
-	*node = item->dst;
-	*line = make_line(r, now, told_ms(r, now, item->dst), ++r->messages, SLICE("dlab"), item->dst, buf_as_slice(&body));
+	struct slice line =
+		make_line(r, now, told_ms(r, now, item->dst), ++r->messages, SLICE("dlab"), item->dst, buf_as_slice(&body));
 	buf_done(&body);
+	return line;
+}
+
+/* `waited_ns` is -1 unless the message comes from the node's queue. */
+static inline struct slice give_message(struct router *r, int64_t now, const struct link_item *item, int64_t waited_ns)
+{
+	bool call = lane_is_client(r->cluster->lanes, item->src) && !item->announced;
+	struct event *e = router_push(r);
+	*e = (struct event){ .t_ns = now, .kind = call ? EVENT_CALL : EVENT_RECV, .why = item->doubled,
+		.text = call ? item->body : SLICE_NONE,
+		.src = item->src, .dst = item->dst, .msg = item->msg, .type = item->type };
+	event_set_waited(e, waited_ns);
+	return make_line(r, now, told_ms(r, now, item->dst), item->msg, lane_slice(r, item->src), item->dst, item->body);
+}
+
+static void enqueue_message(struct router *r, int64_t now, struct link_item *item)
+{
+	announce_late(r, now, item);
+	if (!input_queue_add(&r->node[item->dst].inputs, item, now)) {
+		drop(r, now, item, DROP_FULL);
+		return;
+	}
+	*router_push(r) = (struct event){ .t_ns = now, .kind = EVENT_QUEUE,
+		.src = item->src, .dst = item->dst, .msg = item->msg, .type = item->type, .arg = -1 };
+}
+
+struct slice router_dequeue(struct router *r, int64_t now, int node, struct link_item *item)
+{
+	struct queued_input input;
+	input_queue_take(&r->node[node].inputs, &input);
+	*item = input.item;
+	return item->kind == ITEM_TIMER ? give_timer(r, now, item) : give_message(r, now, item, now - input.arrived_ns);
+}
+
+static bool deliver_timer(struct router *r, int64_t now, const struct link_item *item, int *node, struct slice *line)
+{
+	struct route_node *n = &r->node[item->dst];
+	if (!node_takes(r, item->dst, LANE_DLAB)) {
+		if (n->phase != NODE_DOWN)
+			hold(n, item);
+		return false;
+	}
+	if (n->is_busy) {
+		input_queue_add(&n->inputs, item, now);
+		return false;
+	}
+	*node = item->dst;
+	*line = give_timer(r, now, item);
 	return true;
 }
 
@@ -660,12 +709,12 @@ static bool deliver_to_node(struct router *r, int64_t now, struct link_item *ite
 		hold(n, item);
 		return false;
 	}
-	bool call = lane_is_client(r->cluster->lanes, item->src) && !item->announced;
-	*router_push(r) = (struct event){ .t_ns = now, .kind = call ? EVENT_CALL : EVENT_RECV, .why = item->doubled,
-		.text = call ? item->body : SLICE_NONE,
-		.src = item->src, .dst = item->dst, .msg = item->msg, .type = item->type, .arg = -1 };
+	if (n->is_busy) {
+		enqueue_message(r, now, item);
+		return false;
+	}
 	*node = item->dst;
-	*line = make_line(r, now, told_ms(r, now, item->dst), item->msg, lane_slice(r, item->src), item->dst, item->body);
+	*line = give_message(r, now, item, -1);
 	return true;
 }
 
@@ -701,8 +750,10 @@ void router_move_texts(struct router *r)
 	struct arena *arena = r->cluster->arena;
 	link_move_texts(r->link, arena);
 	single_faults_move_texts(&r->single, arena);
-	for (int i = 0; i < NODES_MAX; i++)
+	for (int i = 0; i < NODES_MAX; i++) {
 		link_items_move_texts(r->node[i].held.items, r->node[i].held.n, arena);
+		input_queue_move_texts(&r->node[i].inputs, arena);
+	}
 	for (size_t i = 0; i < r->queue.n; i++) {
 		struct event *e = &r->queue.ring[(r->queue.head + i) & (r->queue.cap - 1)];
 		if (e->text.n)

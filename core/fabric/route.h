@@ -5,11 +5,13 @@
  *
  *   DOWN --started--> INIT --init_ok--> READY     ended: back to DOWN, timers and held messages are gone
  *
- * A message for a node that is in INIT or paused is held and goes on, in its order, when the node can take it. */
+ * A message for a node that is in INIT or paused is held and goes on, in its order, when the node can take it.
+ * An input for a node that is busy (FAULT_SLOW) has arrived, and waits in its queue until router_dequeue. */
 #ifndef DLAB_ROUTE_H
 #define DLAB_ROUTE_H
 
 #include "fabric.h"
+#include "input_queue.h"
 #include "link.h"
 #include "node_clock.h"
 #include "proto.h"
@@ -25,6 +27,7 @@ struct item_list {
 struct route_node {
 	enum node_phase phase;
 	bool paused;
+	bool is_busy;            /* set by the fabric: it is slow, and cannot take an input now */
 	bool keeps_time;         /* on sim, with threads and clocks of its own: its lines are Maelstrom's */
 	int incarnation;         /* how often it was started */
 	int bad;                 /* BAD events of this incarnation */
@@ -37,6 +40,7 @@ struct route_node {
 	int64_t init_sent_ns;
 	struct node_clock clock; /* survives restarts */
 	struct item_list held;
+	struct input_queue inputs;
 	struct buf last_line;    /* what it was given last, to recognise an echo */
 };
 
@@ -104,6 +108,8 @@ bool router_arrive(struct router *, int64_t now, const struct link_item *);
 /* Handles an item that is due. When a line must be written to a node, returns true with the node and the line
  * (borrowed until the next call). */
 bool router_deliver(struct router *, int64_t now, const struct link_item *, int *node, struct slice *line);
+/* Takes the next input out of the node's queue, which must not be empty. Returns its line, as router_deliver does. */
+struct slice router_dequeue(struct router *, int64_t now, int node, struct link_item *);
 /* Takes out a message between nodes and services that is under way, as its DROP (why END).
  * False: there is none left. */
 bool router_under_way(struct router *, int64_t now, struct event *);

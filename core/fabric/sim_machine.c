@@ -45,6 +45,8 @@ static void lose_power(struct fabric *f, int node, const struct fault *fault)
 	struct buf damage = BUF_EMPTY;
 	sim_net_power_off(f, node);
 	if (f->child[node].pid) {
+		if (f->slow)
+			slow_abort_step(f, node, true);
 		router_say(&f->router, f->now, EVENT_KILL, node, 0, SLICE_NONE);
 		sim_end_node(f, node, EXIT_POWER_LOSS);
 	}

@@ -155,7 +155,10 @@ static void take_message(struct fabric *f, int node, struct slice line)
 	const struct route_node *n = &f->router.node[node];
 	bool was_installing = n->phase == NODE_INIT && n->incarnation == 1;
 	uint64_t messages = f->router.messages;
-	router_line(&f->router, f->now, node, line);
+	if (f->slow)
+		slow_take_line(f, node, line);
+	else
+		router_line(&f->router, f->now, node, line);
 	if (f->router.messages != messages && !f->step_sent_ns[node])
 		f->step_sent_ns[node] = f->now;
 	if (was_installing && n->phase != NODE_INIT && f->disk[node] && is_server_node(f->cluster.argv))
@@ -262,6 +265,13 @@ static enum vtime_state run_ahead(struct fabric *f, int node, int64_t horizon)
 	return state;
 }
 
+bool own_step_is_over(const struct fabric *f, int node, enum vtime_state state)
+{
+	const struct vtime *v = f->own[node].vtime;
+	bool may_sync = f->cluster.has_disks && vtime_next(v) - vtime_now(v) <= NS_PER_MS;
+	return state == VTIME_QUIET && !may_sync;
+}
+
 /* Until somebody else is due. What it writes has the time of its clock, which may be a little ahead. */
 static void run(struct fabric *f, int node, int64_t horizon, int64_t until_ns)
 {
@@ -273,6 +283,8 @@ static void run(struct fabric *f, int node, int64_t horizon, int64_t until_ns)
 		horizon = f->now + LEAST_TURN_NS;
 	if (!own->is_in_step)
 		sim_begin_step(f, node);
+	if (f->slow)
+		slow_begin_step(f, node, NULL);
 	write_crash_before_run(f, node);
 	enum vtime_state state = run_ahead(f, node, horizon);
 	own->is_in_step = state != VTIME_QUIET;
@@ -299,13 +311,15 @@ static void run(struct fabric *f, int node, int64_t horizon, int64_t until_ns)
 	else if (f->now >= init_limit(f, node))
 		sim_end_node(f, node, EXIT_NO_INIT);
 	write_crash_after_run(f, node, state);
+	if (f->slow && own->vtime && own_step_is_over(f, node, state))
+		slow_charge_step(f, node);
 	if (own->vtime && ++f->steps % HOARD_CHECK == 0)
 		sim_hoards(f, node);
 }
 
 static int64_t due_at(const struct fabric *f, int node)
 {
-	if (!f->own[node].vtime || f->router.node[node].paused)
+	if (!f->own[node].vtime || f->router.node[node].paused || (f->slow && slow_blocks(f, node)))
 		return INT64_MAX;
 	int64_t limit = init_limit(f, node);
 	return f->own[node].wake < limit ? f->own[node].wake : limit;

@@ -71,6 +71,8 @@ static void crash(struct fabric *f, int node)
 {
 	char *note = xasprintf("crashed right after a write to `%s`", write_counter_last(f->write_crash[node]->counter));
 	write_crash_cancel(f, node);
+	if (f->slow)
+		slow_abort_step(f, node, true);
 	router_say(&f->router, f->now, EVENT_KILL, node, FAULT_WRITECRASH, SLICE_NONE);
 	sim_end_node(f, node, EXIT_KILLED);
 	router_say(&f->router, f->now, EVENT_NOTE, node, NOTE_PLAIN, slice_of(note));
@@ -144,13 +146,8 @@ void write_crash_before_run(struct fabric *f, int node)
 	f->counts_writes = w != NULL;
 }
 
-/* A step ends when all threads wait, but not for a sync of a simulated disk. */
 void write_crash_after_run(struct fabric *f, int node, enum vtime_state state)
 {
-	const struct vtime *v = f->own[node].vtime;
-	if (!f->counts_writes || !v)
-		return;
-	bool may_sync = f->cluster.has_disks && vtime_next(v) - vtime_now(v) <= NS_PER_MS;
-	if (is_due(f->write_crash[node], state == VTIME_QUIET && !may_sync))
+	if (f->counts_writes && f->own[node].vtime && is_due(f->write_crash[node], own_step_is_over(f, node, state)))
 		crash(f, node);
 }

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "call_origin.h"
 #include "event.h"
 
 struct slice line_trim(struct slice s)
@@ -127,12 +128,27 @@ int run_lie_parse(const struct lanes *l, struct slice rest, lane_set *who, struc
 		lane_name(l, l->nodes - 1));
 }
 
+int run_load_parse(struct slice words, struct load_command *load, struct err *e)
+{
+	struct slice first = line_take_word(&words);
+	int64_t clients = 0;
+	bool has_number = first.n && slice_int(first, &clients);
+	*load = (struct load_command){ .is_on = has_number || slice_is(first, "on") };
+	if (load->is_on)
+		load->test = line_take_word(&words);
+	if (words.n || (!load->is_on && !slice_is(first, "off")))
+		return err_set(e, "load takes on, off or a number of clients, as in `load 16`; a test may follow");
+	if (has_number && (clients < 1 || clients > LOAD_CLIENTS_MAX))
+		return err_set(e, "load takes 1 to %d clients; `load off` stops them", LOAD_CLIENTS_MAX);
+	load->clients = (int)clients;
+	return 0;
+}
+
 bool run_is_load_on(struct slice line)
 {
-	if (!line.n || !slice_is(line_take_word(&line), "load") || !slice_is(line_take_word(&line), "on"))
-		return false;
-	line_take_word(&line);
-	return !line.n;
+	struct load_command load;
+	struct err ignored;
+	return slice_is(line_take_word(&line), "load") && run_load_parse(line, &load, &ignored) == 0 && load.is_on;
 }
 
 int run_command_check(const struct lanes *l, struct slice line, bool sockets, struct err *e)
@@ -145,7 +161,7 @@ int run_command_check(const struct lanes *l, struct slice line, bool sockets, st
 	if (slice_is(word, "load") && sockets)
 		return err_set(e, "load needs nodes that take JSON requests");
 	if (slice_is(word, "load"))
-		return run_is_load_on(line) || slice_is(rest, "off") ? 0 : err_set(e, "load takes on, on TEST, or off");
+		return run_load_parse(rest, &(struct load_command){ 0 }, e);
 	if (run_is_fault(word))
 		return run_fault_parse(l, line, faults, e) < 0 ? -1 : 0;
 	if (run_is_send(word))

@@ -30,7 +30,15 @@ bool run_is_send(struct slice first_word);
 bool run_is_fault(struct slice first_word);
 /* In place of the test in `load on TEST`. */
 #define RUN_LOAD_EXAMPLES "examples"
-/* `load on`, with or without a test. */
+/* `load off`, `load on [TEST]` or `load N [TEST]`. */
+struct load_command {
+	bool is_on;
+	int clients;       /* N; 0 for `on`, whose requests come at a fixed rate */
+	struct slice test; /* borrowed from the line; empty if it names none */
+};
+/* Takes the words after `load`. */
+int run_load_parse(struct slice words, struct load_command *, struct err *);
+/* `load on` or `load N`, with or without a test. */
 bool run_is_load_on(struct slice line);
 /* "lie" and "load", which count as faults, but which no fabric injects. */
 bool run_is_live_only(struct slice first_word);

@@ -9,7 +9,7 @@ static const uint32_t FIRST_ORDINAL = UINT32_MAX - ORIGIN_COUNT;
 
 static enum call_origin guess_origin(int client, int nodes)
 {
-	if (client >= CLIENTS_MAX - LOAD_CLIENTS_MAX && client >= FIRST_POLLER + nodes)
+	if (client >= CLIENTS_MAX - PACED_LOAD_CLIENTS_MAX && client >= FIRST_POLLER + nodes)
 		return ORIGIN_LOAD;
 	return client >= FIRST_POLLER && client < FIRST_POLLER + POLLERS_PER_NODE * nodes ? ORIGIN_POLL : ORIGIN_WORKLOAD;
 }

@@ -17,7 +17,11 @@ enum call_origin {
 	ORIGIN_COUNT
 };
 
-enum { FIRST_POLLER = CLIENTS_MAX - NODES_MAX, LOAD_CLIENTS_MAX = 16 };
+enum {
+	FIRST_POLLER = CLIENTS_MAX - NODES_MAX,
+	LOAD_CLIENTS_MAX = 64,       /* of `load N`; the load has the last lanes */
+	PACED_LOAD_CLIENTS_MAX = 16, /* of `load on` */
+};
 
 void op_set_origin(struct op *, enum call_origin);
 enum call_origin op_origin(const struct op *, int nodes);

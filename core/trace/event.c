@@ -67,6 +67,14 @@ const char *bad_text(int why)
 	}
 }
 
+const char *work_kind_name(int kind)
+{
+	static const char *const names[WORK_KIND_COUNT] = {
+		[WORK_RECEIVE] = "receiving", [WORK_SEND] = "sending", [WORK_SYNC] = "syncing",
+	};
+	return kind >= 0 && kind < WORK_KIND_COUNT ? names[kind] : "?";
+}
+
 bool event_is_report(int kind)
 {
 	return kind == EVENT_STATE || kind == EVENT_APPLY || kind == EVENT_SHOW;
@@ -91,6 +99,8 @@ int event_lane(const struct event *e)
 	case EVENT_FAULT:
 	case EVENT_NOTE:
 	case EVENT_VERDICT:
+	case EVENT_QUEUE:
+	case EVENT_COST:
 		return LANE_NONE;
 	case EVENT_RECV:
 	case EVENT_CALL:

@@ -5,6 +5,9 @@
  * CALL (client to node) or a REPLY (node to client). When the node cannot take a client's message at once, it is
  * a SEND and later a RECV or a DROP.
  *
+ * While a node is slow (FAULT_SLOW), a message that finds it busy has a QUEUE before its RECV, and each step's input is
+ * followed by its COSTs. work_meter.h reads both.
+ *
  * Where the lab plays a traitor (lie.h), SEND and REPLY hold what was sent in truth, not what the node had said.
  *
  * `text` by kind: SEND, CALL, REPLY: the body, one JSON object. RECV, DROP: empty, see the SEND of the same msg.
@@ -40,7 +43,9 @@
 	X(SOCK, "sock", "a step on a raw socket; arg: connection") \
 	X(NOTE, "note", "a note from the lab, such as the start of a phase") \
 	X(VERDICT, "verdict", "how the test ended") \
-	X(SHOW, "show", "a node reported data for the dashboard")
+	X(SHOW, "show", "a node reported data for the dashboard") \
+	X(QUEUE, "queue", "a message arrived at a busy node, and waits there until its recv") \
+	X(COST, "cost", "a slow node spends time; arg: ns; why: 0 receiving, 1 sending, 2 syncing")
 
 enum event_kind {
 #define X(name, text, meaning) EVENT_##name,
@@ -84,6 +89,9 @@ enum bad {
 	BAD_COUNT
 };
 
+/* The `why` of a COST. For the first two, its `type` is that of the messages. */
+enum work_kind { WORK_RECEIVE, WORK_SEND, WORK_SYNC, WORK_KIND_COUNT };
+
 struct event {
 	uint64_t seq;      /* place in the trace, from 1; 0 before the trace took it */
 	int64_t t_ns;      /* since the run began */
@@ -119,6 +127,27 @@ bool event_is_damage(const struct event *);
 
 /* The lane at which an event happened; LANE_NONE for those of the network or the lab. */
 int event_lane(const struct event *);
+
+/* True for QUEUE and COST. They only measure a slow node, so they have no vector clock, and checkers do not get them. */
+static inline bool event_is_accounting(const struct event *e)
+{
+	return e->kind == EVENT_QUEUE || e->kind == EVENT_COST;
+}
+
+/* How long the message of a RECV waited in a slow node's queue. -1 if it was never queued, and for other events.
+ * The time is stored as an `arg` below -1, which no reader takes for an in_reply_to. */
+static inline int64_t event_waited_ns(const struct event *e)
+{
+	return e->kind == EVENT_RECV && e->arg < -1 ? -2 - e->arg : -1;
+}
+
+static inline void event_set_waited(struct event *e, int64_t waited_ns)
+{
+	e->arg = -2 - waited_ns;
+}
+
+/* "receiving", "sending" or "syncing"; static. */
+const char *work_kind_name(int kind);
 
 static inline double event_seconds(const struct event *e) { return (double)e->t_ns / (double)NS_PER_S; }
 

@@ -158,6 +158,9 @@ static const struct unit rate_units[] = { { "MB/s", 1000000 }, { "kB/s", 1000 },
 static const struct quantity duration = {
 	"a duration", "80ms", INT64_C(24) * 3600 * NS_PER_S, "24h", TIME_UNIT_NAMES, time_units
 };
+static const struct quantity message_cost = {
+	"the cost of a message", "0.25ms", 10 * NS_PER_S, "10s", TIME_UNIT_NAMES, time_units
+};
 static const struct quantity percent = { "a percentage", "30%", 1000000, "100%", "%", percent_units };
 static const struct quantity drift_rate = { "a percentage up to 50", "+10%", DRIFT_MAX_PPM, "50%", "%", percent_units };
 static const struct quantity byte_rate = {
@@ -267,6 +270,13 @@ static void writes_print(struct buf *b, const struct fault *f)
 	buf_str(b, f->mute ? " mute" : "");
 }
 
+static void cost_print(struct buf *b, const struct fault *f)
+{
+	buf_str(b, f->mean_ns ? " " : " off");
+	if (f->mean_ns)
+		duration_print(b, f->mean_ns);
+}
+
 /* Writes the sign, and returns the size. */
 static int64_t sign_print(struct buf *b, int64_t amount)
 {
@@ -289,6 +299,7 @@ static void value_print(struct buf *b, const struct lanes *l, const struct fault
 	case FAULT_TAKES_SWITCH: buf_str(b, f->number ? "" : " off"); break;
 	case FAULT_TAKES_TIMER:
 	case FAULT_TAKES_FILE: buf_printf(b, "%s%s", *f->type ? " " : "", f->type); break;
+	case FAULT_TAKES_COST: cost_print(b, f); break;
 	case FAULT_TAKES_WRITES: writes_print(b, f); break;
 	case FAULT_TAKES_SILENCE: buf_str(b, f->silent ? " silently" : ""); break;
 	}
@@ -685,6 +696,17 @@ static int writes_read(struct reader *r, struct fault *f)
 	return 0;
 }
 
+static int cost_read(struct reader *r, struct fault *f)
+{
+	if (take(r, "off"))
+		return 0;
+	if (quantity_read(r, &message_cost, &f->mean_ns) < 0)
+		return -1;
+	if (f->mean_ns > 0 && f->mean_ns < NS_PER_US)
+		return err_set(r->err, "slow: a message must cost at least 1us");
+	return 0;
+}
+
 static int value_read(struct reader *r, struct fault *f)
 {
 	switch (fault_info(f->kind)->takes) {
@@ -700,6 +722,7 @@ static int value_read(struct reader *r, struct fault *f)
 	case FAULT_TAKES_FILE: return word_read(r, f, "a file name");
 	case FAULT_TAKES_TIMER: return word_read(r, f, "a timer's name");
 	case FAULT_TAKES_SWITCH: f->number = take(r, "on") || !take(r, "off"); break;
+	case FAULT_TAKES_COST: return cost_read(r, f);
 	case FAULT_TAKES_WRITES: return writes_read(r, f);
 	case FAULT_TAKES_SILENCE: f->silent = take(r, "silently"); break;
 	}

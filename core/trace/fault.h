@@ -25,7 +25,7 @@ enum fault_flag {
 enum fault_value {
 	FAULT_TAKES_NOTHING, FAULT_TAKES_PERCENT, FAULT_TAKES_LATENCY, FAULT_TAKES_RATE, FAULT_TAKES_DEADLINE,
 	FAULT_TAKES_MESSAGE, FAULT_TAKES_OFFSET, FAULT_TAKES_DRIFT, FAULT_TAKES_DAMAGE, FAULT_TAKES_FILE,
-	FAULT_TAKES_WRITES, FAULT_TAKES_SILENCE, FAULT_TAKES_TIMER, FAULT_TAKES_SWITCH
+	FAULT_TAKES_WRITES, FAULT_TAKES_SILENCE, FAULT_TAKES_TIMER, FAULT_TAKES_SWITCH, FAULT_TAKES_COST
 };
 
 /* Every kind of fault; core/README.md says how to add one. Run files hold their numbers, so a new one comes last.
@@ -72,7 +72,8 @@ enum fault_value {
 	X(FIRE, "fire", TIMER, 0, NONE, "a timer that was fired early", "`fire n2` (its next timer), `fire n2 TIMER`") \
 	X(DELIVER, "deliver", MESSAGE, FAULT_LINKS | FAULT_ONE_MESSAGE, NONE, "a message that was delivered by hand", \
 		"`deliver n1 > n2` (what is in flight there), `deliver n1 > n2 TYPE`, `deliver` (all)") \
-	X(MANUAL, "manual", SWITCH, 0, MANUAL, "manual mode", "`manual`, `manual off`, `manual n2`")
+	X(MANUAL, "manual", SWITCH, 0, MANUAL, "manual mode", "`manual`, `manual off`, `manual n2`") \
+	X(SLOW, "slow", COST, 0, SLOW, "a slow node", "`slow all 0.25ms` (for each message), `slow n2 5ms`, `slow all off`")
 
 enum fault_kind {
 #define X(id, ...) FAULT_##id,
@@ -100,6 +101,9 @@ enum fault_dist {
 
 enum { FAULT_TYPE_MAX = 32 };
 
+/* In proportion to the cost of an empty message: so many bytes cost as much again, and a sync so many times as much. */
+enum { SLOW_BYTES_PER_COST = 5000, SLOW_COSTS_PER_SYNC = 4 };
+
 /* The timer with which the SDKs check the deadlines of their RPCs. Firing it early does nothing. */
 #define SDK_RPC_TIMER "rpc time-out"
 
@@ -123,7 +127,14 @@ enum { FAULT_TYPE_MAX = 32 };
  * FIRE fires a pending timer of each of its nodes now: the one named in `type`, or else the next one that is due.
  * DELIVER makes a message that is in flight or held arrive now. Number 0 means every such message.
  * MANUAL with number 1 stops the timers of its nodes, and keeps other nodes' messages to them in flight, until a FIRE
- * or a DELIVER. Number 0 ends that, and HEAL does not. */
+ * or a DELIVER. Number 0 ends that, and HEAL does not.
+ *
+ * SLOW gives its nodes a finite speed, up or down, until a SLOW with a mean_ns of 0. HEAL does not end it. Such a node
+ * handles one input at a time while the others wait in its queue, and a step's output appears when the step ends.
+ * A step takes mean_ns * (1 + bytes / SLOW_BYTES_PER_COST) for each message that it receives or sends, and
+ * mean_ns * SLOW_COSTS_PER_SYNC if it wrote to its data folder. Everything else is free: timers, reports, logs, messages
+ * to itself, its start and its own computation. A timer that is due goes ahead of the queue. A lower cost also ends the
+ * step in progress. */
 struct fault {
 	uint8_t kind; /* enum fault_kind */
 	uint8_t dist; /* LATENCY: enum fault_dist */

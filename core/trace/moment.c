@@ -134,6 +134,9 @@ static void apply_fault(struct moment *m, const struct fault *f)
 	for (int i = 0; fault_is_of_clocks(f->kind) && i < NODES_MAX; i++)
 		if (f->from & lane_bit(i))
 			fault_change_clock(f, m->t_ns, &m->clock[i]);
+	for (int i = 0; f->kind == FAULT_SLOW && i < NODES_MAX; i++)
+		if (f->from & lane_bit(i))
+			m->slow_ns[i] = f->mean_ns;
 	if (f->kind == FAULT_MANUAL)
 		m->manual = f->number ? m->manual | f->from : m->manual & ~f->from;
 	else if (f->kind == FAULT_HEAL)

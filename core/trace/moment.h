@@ -45,6 +45,7 @@ struct moment {
 	struct fault setting[MOMENT_SETTINGS_MAX];
 	int settings;
 	lane_set manual; /* the nodes in manual mode */
+	int64_t slow_ns[NODES_MAX]; /* what a message costs each node (FAULT_SLOW); 0: it is not slow */
 	bool is_probe;   /* the last fault was a probe of the grader's (event_is_probe) */
 	bool needs_heal; /* there was a link fault since the last heal, other than CUT and UNCUT */
 	struct local_clock clock[NODES_MAX];

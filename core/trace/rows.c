@@ -511,6 +511,8 @@ bool rows_hides(const struct rows *r, const struct event *e)
 	case EVENT_START: return e->arg == 1;
 	case EVENT_NOTE: return r->servers && event_is_note(e, NOTE_SHELL_COMMAND);
 	case EVENT_ARM:
+	case EVENT_QUEUE:
+	case EVENT_COST:
 	case EVENT_SHOW:  /* the board has it */
 	case EVENT_READY: /* the reply to init says it */
 	case EVENT_KILL: return true; /* its EXIT follows */

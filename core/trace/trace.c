@@ -284,7 +284,7 @@ int64_t trace_request_id(const struct trace *t, const struct event *e)
 
 struct slice trace_body(const struct trace *t, const struct event *e)
 {
-	if (e->text.n || (e->kind != EVENT_RECV && e->kind != EVENT_DROP))
+	if (e->text.n || (e->kind != EVENT_RECV && e->kind != EVENT_DROP && e->kind != EVENT_QUEUE))
 		return e->text;
 	const struct event *sent = trace_message(t, e->msg);
 	return sent ? sent->text : SLICE_NONE;
@@ -368,6 +368,8 @@ static void print_message(struct buf *b, const struct trace *t, const struct eve
 		buf_printf(b, "(%s) ", drop_name(e->why));
 	if (e->kind == EVENT_RECV && e->why)
 		buf_str(b, "(second copy) ");
+	if (event_waited_ns(e) >= 0)
+		buf_printf(b, "(waited %lld ns) ", (long long)event_waited_ns(e));
 	if (event_mark(e) == ALTERED_BY_TABLE)
 		buf_str(b, "(the traitor's) ");
 	else if (event_mark(e))
@@ -388,6 +390,9 @@ void trace_print_event(struct buf *b, const struct trace *t, const struct event 
 	}
 	if (e->src >= 0)
 		buf_printf(b, "%s ", lane_name(t->lanes, e->src));
+	if (e->kind == EVENT_COST)
+		buf_printf(b, "%lld ns %s%s%s", (long long)e->arg, work_kind_name(e->why), e->type ? " " : "",
+			trace_type_name(t, e->type).s);
 	if (e->kind == EVENT_BAD)
 		buf_printf(b, "%s: ", bad_name(e->why));
 	buf_slice(b, e->text);

@@ -382,6 +382,14 @@ static void warn_of_changed_code(struct session *s, struct slice line)
 		say(s, "your code has changed since this run began, so the nodes may now run different versions of it");
 }
 
+static bool is_load_without_test(struct slice line)
+{
+	struct load_command load;
+	struct err ignored;
+	return slice_is(line_take_word(&line), "load") && run_load_parse(line, &load, &ignored) == 0 && load.is_on &&
+		!load.test.n;
+}
+
 static void translate_and_execute(struct session *s, struct slice typed)
 {
 	struct play *p = s->play;
@@ -389,7 +397,7 @@ static void translate_and_execute(struct session *s, struct slice typed)
 	struct buf text = BUF_EMPTY;
 	struct err why = { "" };
 	enum typed_result result = typed_command_translate(&state, typed, &text, &why);
-	if (slice_is(buf_as_slice(&text), "load on"))
+	if (is_load_without_test(buf_as_slice(&text)))
 		buf_printf(&text, " %s", live_load_default(p, &state));
 	struct slice line = arena_copy(&p->arena, buf_as_slice(&text)), rest = line;
 	buf_done(&text);

@@ -67,7 +67,7 @@ struct rng *play_rng(struct play *p) { return &p->rng; }
 bool play_time_is_exact(const struct play *p) { return p->ops->deterministic; }
 bool play_steps_are_exact(const struct play *p)
 {
-	return play_time_is_exact(p) && *p->cluster.manner != MANNER_OWN_TIME;
+	return play_time_is_exact(p) && *p->cluster.manner != MANNER_OWN_TIME && !p->was_slow;
 }
 
 bool play_order_is_exact(const struct play *p) { return p->ops->can & FAULT_BIT(FAULT_HOLD); }
@@ -754,7 +754,7 @@ static void handle(struct play *p, const struct event *given)
 		trace_next_is_print(p->trace);
 	play_record_origin(p, &taken);
 	const struct event *e = trace_at(p->trace, trace_append(p->trace, &taken));
-	if (fabric_samples_traffic(p->ops, p->fabric) && rows_is_between_nodes(&p->lanes, e)) {
+	if (event_is_accounting(e) || (fabric_samples_traffic(p->ops, p->fabric) && rows_is_between_nodes(&p->lanes, e))) {
 		count_bite(p, e);
 		publish(p, e);
 		return;

@@ -136,6 +136,8 @@ struct play {
 	const struct scene_word *phase_words; /* borrowed; for the scripts of the phases */
 	struct citation *citations; /* in the run's arena; the newest first (hint_conditions.c) */
 	lane_set scripted;       /* nodes that the grader plays (inject.h) */
+	lane_set slow;           /* the nodes that have a finite speed now (FAULT_SLOW) */
+	bool was_slow;           /* some node has had one, so steps may have taken time */
 	bool is_probing;         /* the faults that it injects now are a probe */
 	struct counted_messages counted; /* play_cost_begins and need_few_messages */
 	const struct event *late_reply; /* that the failure reports; or NULL */

@@ -47,6 +47,9 @@ void play_fault_quietly(struct play *p, const struct fault *f)
 	trace_fault(p, f);
 	note_asked(p, f);
 	clock_faults_note(p, f);
+	if (f->kind == FAULT_SLOW)
+		p->slow = f->mean_ns ? p->slow | f->from : p->slow & ~f->from;
+	p->was_slow |= p->slow != 0;
 	if (p->ops->fault(p->fabric, f, &p->err) != 0)
 		play_stop_world(p);
 	if (f->kind == FAULT_KILL || f->kind == FAULT_POWERLOSS)

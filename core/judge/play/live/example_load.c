@@ -113,8 +113,8 @@ static bool should_send(const struct example_load *load, const struct play *p, i
 static void take_turn(struct play *p, void *arg)
 {
 	struct example_load *load = arg;
-	load->has_timer = load->is_on;
-	if (!load->is_on)
+	load->has_timer = load->is_on && !load->is_looping;
+	if (!load->has_timer)
 		return;
 	load->turn = (load->turn + 1) % load->clients;
 	if (should_send(load, p, load->turn))
@@ -122,7 +122,62 @@ static void take_turn(struct play *p, void *arg)
 	play_agenda_add(p, play_now(p) + PERIOD_MS * NS_PER_MS / load->clients, take_turn, load);
 }
 
-void example_load_set(struct example_load *load, struct play *p, const struct run_state *run, bool on)
+/* --- `load N` --- */
+
+int64_t load_next_turn_ns(const struct play *p, const struct op *ended)
+{
+	int64_t now_ns = play_now(p), earliest_ns = ended->call_ns + NS_PER_MS;
+	bool took_time = now_ns > ended->call_ns && (p->slow & lane_bit(ended->node));
+	return took_time || now_ns > earliest_ns ? now_ns : earliest_ns;
+}
+
+static void send_in_loop(struct play *p, void *client);
+
+static void schedule_turn(struct play *p, struct example_client *c, int64_t t_ns)
+{
+	if (c->has_turn)
+		return;
+	c->has_turn = true;
+	play_agenda_add(p, t_ns, send_in_loop, c);
+}
+
+static void end_looped_request(struct play *p, struct op *sent, void *client)
+{
+	p->client[sent->client].ended = NULL;
+	schedule_turn(p, client, load_next_turn_ns(p, sent));
+}
+
+static void send_in_loop(struct play *p, void *client)
+{
+	struct example_client *c = client;
+	struct example_load *load = c->load;
+	int index = (int)(c - load->client);
+	c->has_turn = false;
+	if (!load->is_on || !load->is_looping || index >= load->clients)
+		return;
+	if (!should_send(load, p, index)) {
+		schedule_turn(p, c, play_now(p) + LOAD_IDLE_NS);
+		return;
+	}
+	send_next(load, p, c);
+	p->client[c->last->client].ended = end_looped_request;
+	p->client[c->last->client].arg = c;
+}
+
+/* The first clients have their nodes already, and the others repeat those. */
+static void begin_loops(struct example_load *load, struct play *p, int clients)
+{
+	for (int i = 0; i < clients; i++) {
+		load->client[i].node = load->client[i % load->clients].node;
+		load->client[i].load = load;
+		schedule_turn(p, &load->client[i], play_now(p));
+	}
+	load->clients = clients;
+}
+
+/* --- on and off --- */
+
+void example_load_set(struct example_load *load, struct play *p, const struct run_state *run, bool on, int clients)
 {
 	struct buf text = BUF_EMPTY;
 	json_t *requests = request_examples_for_load(run);
@@ -134,10 +189,13 @@ void example_load_set(struct example_load *load, struct play *p, const struct ru
 	load->clients = 0;
 	if (has_request_for(load, ALL_NODES))
 		load->client[load->clients++].node = ALL_NODES;
-	for (int node = 0; node < play_nodes(p) && load->clients < LOAD_CLIENTS_MAX; node++)
+	for (int node = 0; node < play_nodes(p) && load->clients < (clients ? clients : PACED_LOAD_CLIENTS_MAX); node++)
 		if (has_request_for(load, node))
 			load->client[load->clients++].node = node;
 	load->is_on = on && load->clients > 0;
-	if (!load->has_timer)
+	load->is_looping = clients > 0;
+	if (load->is_on && load->is_looping)
+		begin_loops(load, p, clients);
+	else if (!load->has_timer)
 		take_turn(p, load);
 }

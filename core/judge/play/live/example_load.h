@@ -20,12 +20,22 @@ struct example_load {
 		size_t next;           /* in `requests` */
 		int64_t sent;
 		const struct op *last; /* or NULL */
+		struct example_load *load;
+		bool has_turn;         /* with `load N`: its next request is on the agenda */
 	} client[LOAD_CLIENTS_MAX];
 	int clients, turn;
+	bool is_looping; /* `load N` */
 	int64_t sent, timeout_ms;
 	bool is_on, has_timer;
 };
 
-void example_load_set(struct example_load *, struct play *, const struct run_state *, bool on);
+/* `clients` is the N of `load N`, and 0 for `load on`. Those clients are spread over the same nodes. */
+void example_load_set(struct example_load *, struct play *, const struct run_state *, bool on, int clients);
+
+/* A client of `load N` that has nothing to send tries again after this time. */
+#define LOAD_IDLE_NS (10 * NS_PER_MS)
+/* When such a client goes on, now that its request has ended. That is immediately if it asked a slow node. Any other
+ * node may answer in no time, so the client sends it at most one request a millisecond. */
+int64_t load_next_turn_ns(const struct play *, const struct op *ended);
 
 #endif

@@ -31,6 +31,7 @@ struct load_client {
 	struct op *draft; /* the latest request of its operation; NULL: it has none */
 	int64_t pause_ms; /* before the operation's next request; -1: there is none */
 	int64_t resume_ns;
+	bool has_turn;    /* with `load N`: its next operation is on the agenda */
 };
 
 struct lab_load {
@@ -42,6 +43,7 @@ struct lab_load {
 	struct rng rng;
 	size_t asked;     /* of the day's list */
 	uint64_t watched; /* the last event that `watch` has had */
+	int looping;      /* the N of `load N`; 0 with `load on` */
 	bool is_on, has_timer;
 };
 
@@ -163,11 +165,26 @@ static void update_draft(struct op *draft, const struct op *sent)
 }
 
 static void continue_operation(struct play *p, void *client);
+static void take_turn(struct play *p, void *client);
+
+static bool is_looping(const struct load_client *c)
+{
+	return c->load->is_on && c->number <= c->load->looping;
+}
+
+static void schedule_turn(struct play *p, struct load_client *c, int64_t t_ns)
+{
+	if (!is_looping(c) || c->has_turn)
+		return;
+	c->has_turn = true;
+	play_agenda_add(p, t_ns, take_turn, c);
+}
 
 static void end_load_request(struct play *p, struct op *sent, void *client)
 {
 	struct load_client *c = client;
 	p->client[sent->client].ended = NULL;
+	schedule_turn(p, c, load_next_turn_ns(p, sent));
 	if (!c->draft)
 		return;
 	update_draft(c->draft, sent);
@@ -188,6 +205,7 @@ static void send_load_request(struct play *p, struct load_client *c)
 	p->body.n = 0;
 	if (lane->op || !call_workload(p, c, draft_request) || !p->body.n) {
 		c->draft = NULL;
+		schedule_turn(p, c, play_now(p) + LOAD_IDLE_NS);
 		return;
 	}
 	struct slice body = arena_copy(play_arena(p), buf_as_slice(&p->body));
@@ -219,19 +237,32 @@ static bool awaits_own_node(struct play *p, struct load_client *c)
 	return false;
 }
 
+/* A client that is within an operation gets its next turn when a request of that operation ends. */
+static void take_turn(struct play *p, void *client)
+{
+	struct load_client *c = client;
+	c->has_turn = false;
+	if (!is_looping(c) || c->draft)
+		return;
+	if (awaits_own_node(p, c))
+		schedule_turn(p, c, play_now(p) + LOAD_IDLE_NS);
+	else
+		send_load_request(p, c);
+}
+
 static void begin_operation(struct play *p, void *arg)
 {
 	struct lab_load *load = arg;
 	struct load_client *c = &load->client[rng_below(&load->rng, (uint64_t)load->row.day.clients)];
-	if (load->is_on && !c->draft && !awaits_own_node(p, c))
+	if (load->is_on && !load->looping && !c->draft && !awaits_own_node(p, c))
 		send_load_request(p, c);
 }
 
 static void begin_burst(struct play *p, void *arg)
 {
 	struct lab_load *load = arg;
-	load->has_timer = load->is_on;
-	if (!load->is_on)
+	load->has_timer = load->is_on && !load->looping;
+	if (!load->has_timer)
 		return;
 	for (int64_t n = rng_between(&load->rng, 1, 2 * MEAN_BURST - 1); n > 0; n--)
 		play_agenda_add(p, play_now(p) + rng_between(&load->rng, 0, BURST_NS), begin_operation, load);
@@ -257,14 +288,14 @@ static struct lab_load *lab_load_new(struct play *p, const struct lab *lab)
 static struct day with_defaults(struct day day, int nodes)
 {
 	day.clients = day.clients ? day.clients : CLIENTS_PER_NODE * nodes;
-	day.clients = day.clients < LOAD_CLIENTS_MAX ? day.clients : LOAD_CLIENTS_MAX;
+	day.clients = day.clients < PACED_LOAD_CLIENTS_MAX ? day.clients : PACED_LOAD_CLIENTS_MAX;
 	day.rate = day.rate > 0 ? day.rate : USUAL_RATE;
 	day.answer_ms = day.answer_ms ? day.answer_ms : USUAL_TIMEOUT_MS;
 	return day;
 }
 
 /* The workload keeps its state where it can, so that it does not use a value or a session twice. */
-static void switch_on(struct lab_load *load, struct play *p, const struct live_workload *w, struct test row)
+static void switch_on(struct lab_load *load, struct play *p, const struct live_workload *w, struct test row, int clients)
 {
 	bool is_same = w->next == load->workload.next && w->day.asks == load->workload.day.asks &&
 		row.part == load->row.part;
@@ -274,6 +305,8 @@ static void switch_on(struct lab_load *load, struct play *p, const struct live_w
 	load->workload = *w;
 	load->row = row;
 	load->row.day = with_defaults(w->day, row.nodes);
+	load->row.day.clients = clients ? clients : load->row.day.clients;
+	load->looping = clients;
 	load->asked = 0;
 	load->is_on = true;
 	if (!shares_state)
@@ -282,25 +315,32 @@ static void switch_on(struct lab_load *load, struct play *p, const struct live_w
 		call_workload(p, load->client, begin_workload);
 	if (!load->has_timer)
 		begin_burst(p, load);
+	for (int i = 0; i < clients; i++)
+		schedule_turn(p, &load->client[i], play_now(p));
 }
 
 int live_load_set(struct live_load *load, struct play *p, const struct run_state *run, struct slice words,
 	struct err *e)
 {
-	bool on = slice_is(line_take_word(&words), "on"), names_test = words.n && !slice_is(words, RUN_LOAD_EXAMPLES);
-	const struct test *test = names_test ? live_test_find(run->lab, words) : NULL;
+	struct load_command command;
+	if (run_load_parse(words, &command, e) != 0)
+		return -1;
+	struct slice name = command.clients && !command.test.n ? slice_of(live_load_default(p, run)) : command.test;
+	bool on = command.is_on, names_test = name.n && !slice_is(name, RUN_LOAD_EXAMPLES);
+	const struct test *test = names_test ? live_test_find(run->lab, name) : NULL;
 	if (names_test && !test)
-		return err_set(e, "the load cannot start, because this run's lab has no test \"%s\"", play_quote(p, words));
+		return err_set(e, "the load cannot start, because this run's lab has no test \"%s\"", play_quote(p, name));
 	const char *config = p->test->config ? p->test->config : "{}";
 	struct live_workload w;
 	bool has_workload = test && live_workload_find(&w, run->lab, test, config, play_nodes(p));
 	load->is_on = on;
-	example_load_set(&load->examples, p, run, on && !has_workload);
+	example_load_set(&load->examples, p, run, on && !has_workload, command.clients);
 	if (has_workload && !load->of_lab)
 		load->of_lab = lab_load_new(p, run->lab);
 	if (has_workload)
 		switch_on(load->of_lab, p, &w,
-			(struct test){ .id = test->id, .part = test->part, .nodes = play_nodes(p), .config = config });
+			(struct test){ .id = test->id, .part = test->part, .nodes = play_nodes(p), .config = config },
+			command.clients);
 	else if (load->of_lab)
 		load->of_lab->is_on = false;
 	return 0;

@@ -1,5 +1,8 @@
 /* live_load.h - `load on TEST`: the clients of a lab's test send requests in a live run, until `load off`.
  *
+ * With `on`, requests come at the workload's rate. `load N TEST` is a closed loop instead: each of N clients begins its
+ * next operation when its last one has ended.
+ *
  * The lab's workload (live_setup.h) sees what it would see in a test: clients that are numbered from 1, and a history
  * with only its own requests. Each of those drafts is sent as an ordinary request of the run, from one of the last
  * lanes, which the pictures ignore. */
@@ -17,7 +20,7 @@ struct live_load {
 
 /* Takes the words after `load`. -1 and an error if the lab has no such test. */
 int live_load_set(struct live_load *, struct play *, const struct run_state *, struct slice words, struct err *);
-/* What a typed `load on` stands for: a test's name, or RUN_LOAD_EXAMPLES. */
+/* What a typed `load on`, or any `load N`, stands for: a test's name, or RUN_LOAD_EXAMPLES. */
 const char *live_load_default(const struct play *, const struct run_state *);
 
 #endif
