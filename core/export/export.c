@@ -153,7 +153,7 @@ bool export_selects(struct export *x, const struct event *e)
 bool export_wants(struct export *x, const struct event *e)
 {
 	const struct packet_message *m = packet_of(x, e);
-	return export_selects(x, e) && !(m && m->is_detail && x->ask->types.n == 0);
+	return export_selects(x, e) && !event_is_accounting(e) && !(m && m->is_detail && x->ask->types.n == 0);
 }
 
 bool export_takes(struct export *x)

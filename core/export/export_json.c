@@ -4,6 +4,7 @@
 #include "live_report.h"
 #include "proto.h"
 #include "text.h"
+#include "work_meter.h"
 
 extern const struct export_format export_json;
 
@@ -81,6 +82,7 @@ static void add_what(struct export *x, struct buf *b, const struct event *e)
 		add_text(b, "byzantine", slice_of(event_mark_text(e)));
 	if (e->kind == EVENT_EXIT || e->kind == EVENT_ARM || e->kind == EVENT_SOCK)
 		buf_printf(b, ",\"arg\":%lld", (long long)e->arg);
+	work_print_json_members(b, e);
 	if (e->cause)
 		buf_printf(b, ",\"cause\":%llu", (unsigned long long)e->cause);
 }

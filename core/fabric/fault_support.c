@@ -26,6 +26,8 @@ int fabric_check_fault(const struct fabric_ops *ops, const struct cluster *c, in
 			fault_kind_name(kind));
 	if (kind == FAULT_SLOW && sockets)
 		return err_set(e, "\"slow\" charges a node for its JSON messages, and these nodes use sockets");
+	if (kind == FAULT_SLOW && ops->deterministic && !(ops->can & FAULT_BIT(kind)))
+		return err_set(e, "\"slow\" cannot be used in a test that runs two copies of one node");
 	if (fault_is_of_one_message(kind) && !(ops->can & FAULT_BIT(kind)))
 		return err_set(e, "\"%s\" needs --fabric sim or proc: on %s, messages do not pass through dlab",
 			fault_kind_name(kind), ops->name);

@@ -209,7 +209,7 @@ static void add_operands(struct buf *out, const struct typed_verb *verb, struct 
 {
 	int kind = fault_kind_find(slice_of(verb->means));
 	const char *names = buf_cstr(&o->text), *sign = fault_is_of_one_message(kind) ? ">" : "|";
-	if (kind == FAULT_MANUAL && !*names)
+	if ((kind == FAULT_MANUAL || kind == FAULT_SLOW) && !*names)
 		buf_str(out, " *");
 	else if (o->has_sides || !fault_is_of_links(kind) || kind == FAULT_HEAL || (kind == FAULT_CUT && !o->names))
 		buf_printf(out, "%s%s", *names ? " " : "", names);

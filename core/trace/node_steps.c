@@ -22,17 +22,31 @@ int step_writer(const struct lanes *lanes, const struct event *e)
 	return is_output ? if_node(lanes, e->src) : LANE_NONE;
 }
 
+/* Only what the node has printed comes between the input and its costs. */
+bool step_takes_time(const struct trace *t, const struct event *input)
+{
+	for (uint64_t seq = input->seq + 1; seq <= trace_count(t); seq++) {
+		const struct event *e = trace_at(t, seq);
+		if (e->kind != EVENT_LOG && e->kind != EVENT_BAD && e->kind != EVENT_LINT && e->kind != EVENT_NOTE)
+			return e->kind == EVENT_COST && e->src == input->dst && e->t_ns == input->t_ns;
+	}
+	return false;
+}
+
 /* --- whether a run has steps --- */
 
 bool steps_are_lockstep(const struct trace *t)
 {
 	int64_t input_ns[NODES_MAX] = { 0 };
+	bool is_paying[NODES_MAX] = { false };
 	for (uint64_t seq = 1; seq <= trace_count(t); seq++) {
 		const struct event *e = trace_at(t, seq);
 		int receiver = step_receiver(trace_lanes(t), e), writer = step_writer(trace_lanes(t), e);
-		if (receiver != LANE_NONE)
+		if (receiver != LANE_NONE) {
 			input_ns[receiver] = e->t_ns;
-		if (writer != LANE_NONE && e->t_ns != input_ns[writer])
+			is_paying[receiver] = step_takes_time(t, e);
+		}
+		if (writer != LANE_NONE && e->t_ns != input_ns[writer] && !is_paying[writer])
 			return false;
 	}
 	return true;

@@ -17,9 +17,12 @@ int step_writer(const struct lanes *, const struct event *);
 
 /* 0 if the run consists of steps; otherwise -1 and the reason. Reads only the start of the file. */
 int steps_check(struct store_run *, struct err *);
-/* Whether its nodes wrote only at the time of their last input, as those do that send "done". */
+/* Whether its nodes wrote only at the time of their last input, as those do that send "done". The step of a slow node
+ * may end later. */
 bool steps_are_lockstep(const struct trace *);
 
+/* Whether a slow node in lockstep paid for this input's step, whose outputs thus have a later time. */
+bool step_takes_time(const struct trace *, const struct event *input);
 /* The step that handles or produces an event. With a `node` that the event does not involve, that node's last step
  * before it. `node` may be LANE_NONE. 0 if there is none. */
 uint64_t step_of_event(const struct trace *, uint64_t seq, int node);

@@ -128,3 +128,11 @@ int work_busiest(const struct work_meter *m, const struct lanes *lanes, int64_t 
 	}
 	return busiest;
 }
+
+void work_print_json_members(struct buf *b, const struct event *e)
+{
+	if (e->kind == EVENT_COST)
+		buf_printf(b, ",\"why\":\"%s\",\"cost_ns\":%lld", work_kind_name(e->why), (long long)e->arg);
+	if (event_waited_ns(e) >= 0)
+		buf_printf(b, ",\"waited_ns\":%lld", (long long)event_waited_ns(e));
+}

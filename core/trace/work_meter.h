@@ -50,4 +50,7 @@ double work_item_share(const struct work_meter *, int node, int item, int64_t no
 /* The first of the busiest nodes; LANE_NONE if none has been busy. */
 int work_busiest(const struct work_meter *, const struct lanes *, int64_t now_ns);
 
+/* For an event in JSON: appends the members that a COST has, or the RECV of a message that was queued. */
+void work_print_json_members(struct buf *, const struct event *);
+
 #endif

@@ -406,9 +406,11 @@ static void begin_task(struct play *p, struct op *op, struct rng *rng, struct bu
 	const unsigned weights[KINDS] = { 3, dfs_count_racks(p, dfs_data_nodes(p)) >= DFS_COPIES ? 4 : 0, 4 };
 	int kind = swarm_operation(p, rng, weights, KINDS);
 	uint64_t writers = play_test(p)->day.clients > 0 ? (uint64_t)play_test(p)->day.clients : 1;
+	writers = writers < DFS_FILES ? writers : DFS_FILES;
+	if (op->client > DFS_FILES) /* each file has one writer */
+		kind = READING;
 	int any_file = (int)rng_below(rng, writers), index = (int)rng_below(rng, STORM_BLOCKS);
 	struct task *t = op->data = arena_zero(play_arena(p), sizeof *t);
-	assert(op->client <= DFS_FILES);
 	*t = (struct task){ .step = kind == READING ? LOCATE : ALLOCATE,
 		.file = kind == READING ? any_file : op->client - 1,
 		.choice = rng_next(rng) };

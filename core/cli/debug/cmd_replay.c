@@ -29,6 +29,7 @@
 #include "verdict_layout.h"
 #include "workspace.h"
 #include "wrap.h"
+#include "work_meter.h"
 
 extern const struct command cmd_replay;
 
@@ -309,6 +310,7 @@ static void add_json(struct replay *r, const struct event *e)
 		json_key_text(&b, "byzantine", slice_of(event_mark_text(e)));
 	if (e->kind == EVENT_EXIT || e->kind == EVENT_ARM || e->kind == EVENT_SOCK)
 		buf_printf(&b, ",\"arg\":%lld", (long long)e->arg);
+	work_print_json_members(&b, e);
 	if (e->cause)
 		buf_printf(&b, ",\"cause\":%llu", (unsigned long long)e->cause);
 	if (body.n && (e->msg || event_is_report(e->kind)) && json_valid(body, NULL)) {

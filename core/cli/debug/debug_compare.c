@@ -9,9 +9,10 @@ enum { OUTPUT_COLUMNS = 400 };
 /* The event after `e` that the step's node caused before its next input; NULL at the end of the step. */
 static const struct event *next_in_step(const struct trace *t, const struct event *input, const struct event *e)
 {
+	bool takes_time = step_takes_time(t, input);
 	for (uint64_t seq = e->seq + 1; seq <= trace_count(t); seq++) {
 		e = trace_at(t, seq);
-		if (e->t_ns != input->t_ns || step_receiver(trace_lanes(t), e) == input->dst)
+		if ((e->t_ns != input->t_ns && !takes_time) || step_receiver(trace_lanes(t), e) == input->dst)
 			break;
 		if (e->src == input->dst && e->kind != EVENT_RECV && e->kind != EVENT_DROP)
 			return e;
@@ -49,7 +50,7 @@ const struct event *step_crash(const struct trace *t, uint64_t step)
 /* A test stops at the first violation, which can be in the middle of the last step's outputs. */
 static bool is_cut_short(const struct trace *t, const struct event *input)
 {
-	return step_before(t, trace_count(t), LANE_NONE) == input->seq;
+	return step_before(t, trace_count(t), step_takes_time(t, input) ? input->dst : LANE_NONE) == input->seq;
 }
 
 static bool is_compared(const struct lanes *lanes, const struct event *e, bool is_byzantine)
@@ -110,6 +111,8 @@ bool step_differs(const struct trace *t, uint64_t step, struct router *router, b
 	const struct event *bad = find_in_step(t, input, EVENT_BAD);
 	bool is_init = input->src == lane_client(lanes, 0) && slice_is(trace_type_name(t, input->type), "init");
 	if ((bad && bad->why == BAD_TOO_LONG) || (is_init && (!first || first->kind == EVENT_KILL)))
+		return false;
+	if (step_takes_time(t, input) && find_in_step(t, input, EVENT_KILL)) /* its messages may never have left */
 		return false;
 	for (;;) {
 		struct event written;

@@ -715,6 +715,8 @@ const struct command cmd_run = {
 		"  crash leader, start all, partition n1 n2, delay 100ms,\n"
 		"  fire n2, deliver n1 > n2, manual, loss 30% (see `dlab guide faults`)\n"
 		"  load on, load off                start or stop steady client requests\n"
+		"  load 16                          16 clients that never pause\n"
+		"  slow all 0.25ms, slow all off    make each message cost time (sim)\n"
 		"  go MS (or go 1.5s, go 200us), step [N] (sim), state, help, quit\n\n"
 		"With LAB, the nodes run your code for that lab. Outside a workspace, they run its reference solution.\n"
 		"On proc, time keeps running. On sim, it advances only during a request, go or step.\n"

@@ -34,6 +34,8 @@ static bool changes_node(const struct run_state *s, const struct fault *f, int n
 		err_set(why, "%s is down, and has no timers; `start %s` starts it", name, name);
 	else if (f->kind == FAULT_MANUAL && !f->number == !(s->now->manual & lane_bit(node)))
 		err_set(why, "manual mode is already %s", f->number ? "on; `manual off` ends it" : "off");
+	else if (f->kind == FAULT_SLOW && f->mean_ns == s->now->slow_ns[node])
+		err_set(why, f->mean_ns ? "%s already has this speed" : "%s is not slow", name);
 	else if (life == LIFE_PAUSED && (f->kind == FAULT_PAUSE || f->kind == FAULT_START || f->kind == FAULT_FIRE))
 		err_set(why, "%s is paused; `resume %s` continues it", name, name);
 	else if (life == LIFE_UP && (f->kind == FAULT_START || f->kind == FAULT_RESUME))
@@ -107,6 +109,14 @@ static bool may_have_been_sent(const struct run_state *s, const struct fault *f)
 	return seq != 0;
 }
 
+static bool has_slow_node(const struct run_state *s)
+{
+	for (int node = 0; node < s->lanes->nodes; node++)
+		if (s->now->slow_ns[node])
+			return true;
+	return false;
+}
+
 /* NULL if the fault may have an effect. */
 static const char *why_links_stay(const struct run_state *s, const struct fault *f)
 {
@@ -114,7 +124,9 @@ static const char *why_links_stay(const struct run_state *s, const struct fault 
 		return "a link needs two different nodes";
 	switch (f->kind) {
 	case FAULT_HEAL:
-		return !moment_links_are_whole(s->now) || s->now->needs_heal ? NULL :
+		if (!moment_links_are_whole(s->now) || s->now->needs_heal)
+			return NULL;
+		return has_slow_node(s) ? "the network has no faults; `slow all off` makes the nodes fast again" :
 			"the network has no faults; `restart` and `resume` bring back a node";
 	case FAULT_CUT: return any_link(s, f, FAULT_CUT, false) ? NULL :
 		"these links are already cut; `heal` restores them";

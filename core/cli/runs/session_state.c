@@ -5,6 +5,8 @@
 #include "pending_events.h"
 #include "reachability.h"
 #include "rows.h"
+#include "run_command.h"
+#include "work_meter.h"
 
 /* A node need not report every change, so some fields may be out of date. */
 static void print_report(struct buf *b, const struct play *p, const struct event *report)
@@ -26,6 +28,56 @@ static void print_node(struct buf *b, const struct play *p, const struct run_sta
 	buf_printf(b, "  %-4s %-7s %s\n", lane_name(s->lanes, node), words[run_state_life(s, node)], buf_cstr(&details));
 	buf_done(&details);
 }
+
+/* --- slow nodes and the load --- */
+
+/* The window is the last second, or the time since the last command that changed the nodes' speed or the load. */
+static int64_t window_begin_ns(const struct play *p)
+{
+	int64_t begin_ns = play_now(p) > NS_PER_S ? play_now(p) - NS_PER_S : 0;
+	for (uint64_t seq = trace_count(p->trace); seq > 0 && trace_at(p->trace, seq)->t_ns > begin_ns; seq--) {
+		const struct event *e = trace_at(p->trace, seq);
+		if ((e->kind == EVENT_FAULT && e->arg == FAULT_SLOW) || run_is_load_on(run_command_of(e)))
+			return e->t_ns;
+	}
+	return begin_ns;
+}
+
+static void measure_work(struct work_meter *m, const struct play *p)
+{
+	int64_t begin_ns = window_begin_ns(p);
+	uint64_t seq = 1;
+	for (; seq <= trace_count(p->trace) && trace_at(p->trace, seq)->t_ns < begin_ns; seq++)
+		work_meter_add(m, &p->lanes, trace_at(p->trace, seq));
+	work_meter_restart(m, begin_ns);
+	for (; seq <= trace_count(p->trace); seq++)
+		work_meter_add(m, &p->lanes, trace_at(p->trace, seq));
+}
+
+static void print_slow_nodes(struct buf *b, const struct play *p)
+{
+	struct work_meter m = { 0 };
+	measure_work(&m, p);
+	for (int node = 0; node < play_nodes(p); node++) {
+		const struct node_work *w = &m.node[node];
+		if (!w->cost_ns)
+			continue;
+		buf_printf(b, "  slow %s %gms", play_node_name(p, node), (double)w->cost_ns / (double)NS_PER_MS);
+		if (!p->full_trace)
+			buf_printf(b, ": %.0f%% busy, %d queued", 100 * work_busy_share(&m, node, play_now(p)), w->queue);
+		buf_char(b, '\n');
+	}
+}
+
+static void print_load(struct buf *b, const struct live_load *load)
+{
+	if (load->is_on && load->clients)
+		buf_printf(b, "  load %d\n", load->clients);
+	else if (load->is_on)
+		buf_str(b, "  load on\n");
+}
+
+/* --- the network --- */
 
 /* The nodes, and the services too if the run uses them. */
 static int peers_of(const struct play *p)
@@ -85,8 +137,9 @@ void session_state_print(struct buf *b, struct live_commands *c)
 	buf_printf(b, "%.3f s\n", (double)play_now(p) / (double)NS_PER_S);
 	for (int node = 0; node < play_nodes(p); node++)
 		print_node(b, p, &state, node);
-	if (c->load.is_on)
-		buf_str(b, "  load on\n");
+	if (p->slow)
+		print_slow_nodes(b, p);
+	print_load(b, &c->load);
 	print_links(b, &state, peers_of(p));
 	print_pending(b, p->trace);
 	if (!state.sockets && !state.servers && p->ops->deterministic)

@@ -45,7 +45,10 @@ void trace_limit_step(struct trace_limit *t, json_t *status)
 		stop_recording(t, p, status);
 	if (!t->full)
 		return;
-	t->commands->load.is_on = false; /* its requests are part of the history */
+	if (t->commands->load.is_on) { /* its requests are part of the history */
+		struct run_state state = live_state(t->commands);
+		live_load_set(&t->commands->load, p, &state, SLICE("off"), &(struct err){ "" });
+	}
 	full_trace_collect(p);
 }
 

@@ -27,6 +27,8 @@ static int check_clause(struct test *t, struct slice text, unsigned *kinds, stru
 		return -1;
 	if (c.for_ms && fault_has(faults->kind, FAULT_REPAIR))
 		return err_set(e, "a repair cannot last \"for\" a time");
+	if (faults->kind == FAULT_SLOW)
+		return err_set(e, "`slow` is for live runs and `dlab bench`; a test can use `pause` or `latency` instead");
 	if (c.when == BY_STEP && faults->kind == FAULT_WRITECRASH)
 		return err_set(e, "give writecrash a time or `after`; `kill` at every step already crashes between two files");
 	*kinds |= FAULT_BIT(faults->kind);

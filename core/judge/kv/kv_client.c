@@ -201,7 +201,7 @@ static struct kv_client *client_new(struct play *p, struct kv *kv, int number, l
 static struct kv_client *load_client(struct play *p, struct kv_load *load, int number)
 {
 	struct kv_client **c = &load->kv->client[number];
-	assert(number < KV_BY_HAND);
+	assert(number < KV_BY_HAND || load->kv->clients == 0); /* or else two clients could write the same values */
 	if (!*c)
 		*c = client_new(p, load->kv, number, load->nodes);
 	(*c)->nodes = load->nodes;

@@ -44,6 +44,7 @@
 #include "no_verdict.h"
 #include "pages.h"
 #include "rows.h"
+#include "run_command.h"
 #include "server_node.h"
 #include "proc_tree.h"
 #include "test_fork.h"
@@ -833,8 +834,20 @@ static void check_real_time_limit(struct play *p, int64_t test_limit_ms)
 	play_check_real_time(p, limit, can_raise ? " (`run-timeout:` in lab.txt)" : "");
 }
 
-/* A lab's test is sized to fit dlab's limits. With `dlab maelstrom` the user chooses the size. */
-static void check_size_of_maelstrom_test(struct play *p, bool is_late)
+static bool has_had_closed_loop(const struct play *p)
+{
+	struct load_command load;
+	for (uint64_t seq = 1; seq <= trace_count(p->trace); seq++) {
+		struct slice line = run_command_of(trace_at(p->trace, seq));
+		if (slice_is(line_take_word(&line), "load") && run_load_parse(line, &load, &(struct err){ "" }) == 0 &&
+			load.clients)
+			return true;
+	}
+	return false;
+}
+
+/* A lab's test is sized to fit dlab's limits. With `dlab maelstrom` and `load N` the user chooses the size. */
+static void check_size_chosen_by_user(struct play *p, bool is_late)
 {
 	const char *limit = is_late ? "the time for final reads" : NULL;
 	if (trace_count(p->trace) > EVENTS_LIMIT)
@@ -843,6 +856,9 @@ static void check_size_of_maelstrom_test(struct play *p, bool is_late)
 		limit = "memory";
 	if (limit && strcmp(p->lab->id, "maelstrom") == 0)
 		play_unknown(p, play_text(p, "the run reached dlab's limit on %s; lower --rate or --time-limit", limit));
+	if (limit && !is_late && has_had_closed_loop(p))
+		play_unknown(p, play_text(p, "the run reached dlab's limit on %s; use fewer clients, slower nodes or a shorter "
+			"run", limit));
 }
 
 static void look_at_limits(struct play *p)
@@ -851,7 +867,7 @@ static void look_at_limits(struct play *p)
 	bounded_call_progress();
 	check_real_time_limit(p, limit_ms);
 	bool is_late = p->phase == PLAY_PLAYING && play_now(p) - p->t0_ns > limit_ms * NS_PER_MS;
-	check_size_of_maelstrom_test(p, is_late);
+	check_size_chosen_by_user(p, is_late);
 	if (is_late)
 		FAIL(p, .rule = "the test ends in time",
 			.expected = play_text(p, "the test finishes within %.1f s", (double)limit_ms / 1000),

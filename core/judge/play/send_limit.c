@@ -79,11 +79,13 @@ static const struct event *sent_by_timer(struct play *p, const struct event *e)
 }
 
 /* Far more than any machine could send. On sim time passes only between messages, so nodes that ask in circles would
- * keep the test from ever ending. */
+ * keep the test from ever ending. A slow node pays with time for what it sends to others, so it needs no limit. */
 void send_limit_count(struct play *p, const struct event *e)
 {
 	struct play_node *n = &p->node[e->src];
 	int64_t second = e->t_ns / NS_PER_S;
+	if (p->was_slow && e->src != e->dst && (p->slow & lane_bit(e->src)))
+		return;
 	n->sends = second == n->second ? n->sends + 1 : 1;
 	n->second = second;
 	unsigned most = p->test->large_messages ? LINES_PER_STEP : SENDS_A_SECOND;

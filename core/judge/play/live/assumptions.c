@@ -128,6 +128,21 @@ static bool has_had_effect(struct play *p, int kind)
 	return false;
 }
 
+/* A slow node delays its messages and its timers, as if it were paused between them. */
+static bool excludes_slow_nodes(const struct assumptions *a, const struct live_check *check)
+{
+	const unsigned delays = FAULT_BIT(FAULT_PAUSE) | FAULT_BIT(FAULT_LATENCY) | FAULT_BIT(FAULT_LATE);
+	return (delays & ~(a->limits.faults | check->tolerates)) || (check->assumes & (delays | FAULT_BIT(FAULT_MANUAL)));
+}
+
+static const char *find_slow_step(struct play *p)
+{
+	FOR_EVENTS_TO_VIOLATION(e, p, 0, EVENT_COST)
+		return play_text(p, "the lesson assumes that nodes handle messages and timers without delay, but %s was slow",
+			play_node_name(p, e->src));
+	return NULL;
+}
+
 static const char *broken_by(const struct assumptions *a, struct play *p, const struct live_check *check, int kind)
 {
 	const char *excluded = play_text(p, "the lesson's fault model excludes %s", fault_info(kind)->title);
@@ -138,6 +153,7 @@ static const char *broken_by(const struct assumptions *a, struct play *p, const 
 	case FAULT_DRIFT: return live_drifting_clock(p, scene_all(p), 0);
 	case FAULT_FIRE: return live_early_timer(p, scene_all(p));
 	case FAULT_MANUAL: return live_late_timer(p, NEGLIGIBLE_DELAY_MS);
+	case FAULT_SLOW: return find_slow_step(p);
 	default: return has_had_effect(p, kind) ? excluded : NULL;
 	}
 }
@@ -146,6 +162,8 @@ const char *assumptions_broken(const struct assumptions *a, struct play *p, cons
 	const struct finding *f)
 {
 	unsigned excluded = a->faults & ((LIMITED_FAULTS & ~(a->limits.faults | check->tolerates)) | check->assumes);
+	if (excludes_slow_nodes(a, check))
+		excluded |= a->faults & FAULT_BIT(FAULT_SLOW);
 	live_violation_set(f);
 	const char *why = check->broken_assumption ? check->broken_assumption(p) : NULL;
 	if (!why && a->limits.first_stays_up)

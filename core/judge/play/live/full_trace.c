@@ -147,6 +147,7 @@ static bool is_still_recorded(const struct play *p, const struct event *e)
 	case EVENT_REPLY: return awaits_recorded_op(p, e->dst);
 	case EVENT_STATE: return changes_role(p->full_trace, e);
 	case EVENT_ARM:
+	case EVENT_COST:
 	case EVENT_TIMER: return false;
 	default: return !e->msg && !event_is_report(e->kind);
 	}

@@ -334,6 +334,7 @@ int live_load_set(struct live_load *load, struct play *p, const struct run_state
 	struct live_workload w;
 	bool has_workload = test && live_workload_find(&w, run->lab, test, config, play_nodes(p));
 	load->is_on = on;
+	load->clients = command.clients;
 	example_load_set(&load->examples, p, run, on && !has_workload, command.clients);
 	if (has_workload && !load->of_lab)
 		load->of_lab = lab_load_new(p, run->lab);

@@ -14,6 +14,7 @@
 /* All zero: off. */
 struct live_load {
 	bool is_on;
+	int clients;             /* the N of `load N`; 0 for `load on` */
 	struct lab_load *of_lab; /* in the run's arena; NULL until it is first used */
 	struct example_load examples;
 };

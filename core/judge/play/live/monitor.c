@@ -220,8 +220,11 @@ void check_run_catch_up(struct play *p, struct check_run *c)
 {
 	const struct live_check *check = c->check;
 	c->needs_judging |= checked_history_update(&c->history, p, check);
-	while (check->watch && !p->monitor->has_old_data && c->watched < trace_count(p->trace))
-		check->watch(p, trace_at(p->trace, ++c->watched));
+	while (check->watch && !p->monitor->has_old_data && c->watched < trace_count(p->trace)) {
+		const struct event *e = trace_at(p->trace, ++c->watched);
+		if (!event_is_accounting(e))
+			check->watch(p, e);
+	}
 }
 
 static bool is_checking(const struct monitor *m)
