@@ -280,6 +280,8 @@ static void add_local(struct buf *b, const struct rows *r, const struct event *e
 		buf_printf(b, "sends %s ", lane_name(r->lanes, e->dst));
 		add_message(b, r, e);
 		return;
+	case EVENT_QUEUE: buf_printf(b, "its message joins the queue of %s", lane_name(r->lanes, e->dst)); return;
+	case EVENT_COST: buf_printf(b, "%s takes %.3f ms", work_kind_name(e->why), (double)e->arg / (double)NS_PER_MS); return;
 	case EVENT_STATE: add_state(b, r, e); return;
 	case EVENT_APPLY:
 	case EVENT_SHOW: rows_print_body(b, e->text); return;
@@ -324,8 +326,11 @@ static size_t add_fate(struct buf *b, const struct rows *r, const struct event *
 		buf_printf(b, "  (%s)", mark);
 	if (r->repeats > 1)
 		buf_printf(b, "  %s%u", r->ascii ? "x" : "\u00d7", r->repeats);
+	double queued_ms = (double)event_waited_ns(e) / (double)NS_PER_MS;
+	if (queued_ms > 0)
+		buf_printf(b, "  queued %.*f ms", queued_ms < 10, queued_ms);
 	size_t before = b->n;
-	if (r->repeats <= 1 && sent && e->kind == EVENT_RECV && sent->t_ns < e->t_ns)
+	if (r->repeats <= 1 && sent && e->kind == EVENT_RECV && sent->t_ns < e->t_ns && queued_ms <= 0)
 		buf_printf(b, "  %.1f ms", (double)(e->t_ns - sent->t_ns) / (double)NS_PER_MS);
 	return b->n - before;
 }
@@ -352,6 +357,13 @@ static const char *colour_of(const struct rows *r, const struct event *e)
 	case EVENT_READY: return s->dim;
 	default: return "";
 	}
+}
+
+static const char *fate_colour_of(const struct rows *r, const struct event *e)
+{
+	if (e->kind == EVENT_DROP)
+		return r->style->red;
+	return event_waited_ns(e) > 0 ? r->style->yellow : r->style->dim;
 }
 
 /* --- drawing --- */
@@ -449,7 +461,7 @@ static void add_text_row(struct buf *b, const struct rows *r, const struct event
 	buf_str(b, colour_of(r, e));
 	shorten_add(b, buf_as_slice(&text), room > 8 ? (size_t)room : 8, r->ascii);
 	buf_str(b, *colour_of(r, e) ? r->style->off : "");
-	buf_str(b, e->kind == EVENT_DROP ? r->style->red : r->style->dim);
+	buf_str(b, fate_colour_of(r, e));
 	buf_slice(b, buf_as_slice(&fate));
 	buf_str(b, r->style->off);
 	buf_done(&text);

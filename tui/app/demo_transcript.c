@@ -9,6 +9,7 @@
 #include "demo_place.h"
 #include "live_report.h"
 #include "node_steps.h"
+#include "performance.h"
 #include "rows.h"
 #include "text.h"
 
@@ -21,6 +22,7 @@ struct transcript {
 	struct rows rows;
 	struct style style;
 	struct buf line;
+	struct survey *survey;        /* owned */
 	uint64_t printed;
 	bool has_named_violation;
 };
@@ -30,12 +32,16 @@ static void transcript_init(struct transcript *t, struct source *source, bool au
 	*t = (struct transcript){ .source = source, .automatic = automatic, .style = style_of(stdout) };
 	rows_init_with(&t->rows, source_lanes(source), &t->style, &(struct rows_plan){ .width = WIDTH, .last_seq = 9999 },
 		source_sent_of, source);
+	t->survey = xmalloc(sizeof *t->survey);
+	survey_init(t->survey, source_lanes(source));
 }
 
 static void transcript_done(struct transcript *t)
 {
 	demo_place_clear();
 	buf_done(&t->line);
+	survey_done(t->survey);
+	free(t->survey);
 }
 
 /* Real servers exchange thousands of packets, which would bury the requests and reports. */
@@ -46,10 +52,26 @@ static bool is_server_detail(struct transcript *t, const struct event *e)
 	return (is_packet || e->kind == EVENT_LOG) && *source_meta(t->source, STORE_SERVERS);
 }
 
+/* So would the clients of `load N`. Each step gives the cluster's figures instead. */
+static bool is_load_detail(struct transcript *t, const struct event *e)
+{
+	bool is_failure = e->kind == EVENT_FAULT || e->kind == EVENT_EXIT || e->kind == EVENT_BAD;
+	return !is_failure && survey_clients_at(t->survey, t->source, e->seq) > 0;
+}
+
+static bool has_row(struct transcript *t, const struct event *e)
+{
+	if (rows_hides(&t->rows, e) || e->kind == EVENT_TIMER || e->kind == EVENT_NOTE)
+		return false;
+	return !is_server_detail(t, e) && !is_load_detail(t, e);
+}
+
 static void print_events(struct transcript *t, uint64_t last)
 {
+	while (survey_go(t->survey, t->source, NS_PER_S))
+		;
 	for (const struct event *e; t->printed < last && (e = source_at(t->source, t->printed + 1)); t->printed++) {
-		if (!rows_hides(&t->rows, e) && e->kind != EVENT_TIMER && e->kind != EVENT_NOTE && !is_server_detail(t, e)) {
+		if (has_row(t, e)) {
 			t->line.n = 0;
 			rows_print(&t->line, &t->rows, e, false);
 			fwrite(t->line.s, 1, t->line.n, stdout);
@@ -108,9 +130,28 @@ static void print_claims(struct transcript *t, const struct script_finding *f)
 	}
 }
 
+static void print_performance(struct transcript *t, struct script_place place)
+{
+	struct performance p;
+	if (!performance_measure(&p, t->survey, t->source, place.seq, place.t_ns))
+		return;
+	struct buf text = BUF_EMPTY;
+	performance_print_throughput(&text, &p);
+	buf_str(&text, p.successes ? ", " : "");
+	performance_print_latency(&text, &p);
+	buf_str(&text, ". ");
+	performance_print_finding(&text, &p, source_lanes(t->source));
+	printf("%s\n", buf_cstr(&text));
+	for (int node = 0; node < p.nodes; node++)
+		printf("  %s: %.0f%% busy, queue %d\n", lane_name(source_lanes(t->source), node), 100 * p.node[node].busy,
+			p.node[node].queue);
+	buf_done(&text);
+}
+
 static void print_step(struct transcript *t, const struct demo_script *script, size_t index, size_t steps)
 {
 	const struct script_step *step = &script->steps[index];
+	print_performance(t, step->begin);
 	printf("\n%zu of %zu: ", index + 1, steps);
 	print_line(t, step->caption);
 	print_claims(t, &step->finding);

@@ -14,6 +14,7 @@
 #include "lesson.h"
 #include "list.h"
 #include "live_lie.h"
+#include "load_keys.h"
 #include "menu.h"
 #include "mit_course.h"
 #include "own_cluster.h"
@@ -755,6 +756,7 @@ NODE_VERB(do_power_loss, "powerloss")
 NODE_VERB(do_corrupt, "corrupt")
 NODE_VERB(do_lie, "lie")
 NODE_VERB(do_fire, "fire")
+NODE_VERB(do_slow, "slow")
 
 static void do_manual(struct dash *d, const char *arg)
 {
@@ -1046,11 +1048,14 @@ const struct action all_actions[] = {
 	{ "skew", { 0 }, "", FAULT, NULL, "set a wall clock's offset: n1 +5s", do_skew },
 	{ "jump", { 0 }, "", FAULT, NULL, "step a wall clock: n1 -1s", do_clock_jump },
 	{ "drift", { 0 }, "", FAULT, NULL, "speed up or slow down a clock: n1 +10%", do_drift },
+	{ "slow", { 0 }, "", FAULT | ACTION_SIM, NULL, "charge time for each message: all 1ms, or n2 off", do_slow },
 	{ "powerloss", { 0 }, "", FAULT | ACTION_DISKS, NULL, "crash and lose unsynced data", do_power_loss },
 	{ "corrupt", { 0 }, "", FAULT | ACTION_DISKS, NULL, "flip a bit in a stored file", do_corrupt },
 	{ "lie", { 0 }, "", FAULT | ACTION_LIES, NULL, "make a node Byzantine: n1, or off", do_lie },
 	{ "request", { 0 }, "", FAULT, NULL, "send a client request: n1 add value=3", do_request },
 	{ "load", { 'L' }, "L", FAULT, NULL, "start or stop steady client requests", do_load },
+	{ "more-clients", { ')' }, ")", RUN_VIEWS | ACTION_INJECTS, NULL, "double the load's clients", load_key_more },
+	{ "fewer-clients", { '(' }, "(", RUN_VIEWS | ACTION_INJECTS, NULL, "halve the load's clients", load_key_fewer },
 	{ "address", { 'J' }, "J", RUN_VIEWS | ACTION_SHARED, NULL, "the address and QR code for joining",
 	  sharing_key_address },
 	{ "visitors", { 'X' }, "X", RUN_VIEWS | ACTION_SWITCH | ACTION_SHARED, NULL,

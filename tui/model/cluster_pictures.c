@@ -2,6 +2,7 @@
 
 #include "lesson.h"
 #include "observer.h"
+#include "performance.h"
 
 static int index_of(const struct cluster_pictures *list, enum cluster_picture picture)
 {
@@ -15,6 +16,13 @@ static void add(struct cluster_pictures *list, enum cluster_picture picture, boo
 {
 	if (exists && index_of(list, picture) < 0)
 		list->picture[list->n++] = picture;
+}
+
+static void insert(struct cluster_pictures *list, int at, enum cluster_picture picture)
+{
+	for (int i = list->n++; i > at; i--)
+		list->picture[i] = list->picture[i - 1];
+	list->picture[at] = picture;
 }
 
 static bool has_marked_column(const struct chart_table *t)
@@ -75,6 +83,7 @@ struct cluster_pictures cluster_pictures(struct dash *d)
 		add(&list, d->lesson->experiment.picture, d->lesson->experiment.picture != CLUSTER_FIRST);
 	if (!demo && !source_live_report(d->source)) /* a live run keeps its picture when a rule is broken */
 		add_marked_pictures(&list, end);
+	int performance_at = survey_load_at(&d->survey, d->at) ? list.n : -1;
 	add(&list, CLUSTER_DRAWING, d->survey.boards.end.drawing.used);
 	if (!demo && !is_reference && lab->before_board)
 		add_lab_pictures(&list, end);
@@ -83,6 +92,8 @@ struct cluster_pictures cluster_pictures(struct dash *d)
 	add_lab_pictures(&list, end);
 	add(&list, CLUSTER_BOARD, d->survey.boards.end.born || d->picture == CLUSTER_BOARD);
 	add(&list, CLUSTER_NETWORK, list.n == 0);
+	if (performance_is_measured(&d->survey, d->source, d->at))
+		insert(&list, performance_at < 0 ? list.n : performance_at, CLUSTER_PERFORMANCE);
 	int chosen = index_of(&list, (enum cluster_picture)d->picture);
 	list.shown = chosen < 0 ? 0 : chosen;
 	return list;
@@ -103,6 +114,7 @@ const char *cluster_picture_title(struct dash *d, enum cluster_picture picture)
 	case CLUSTER_RING: return "The hash ring";
 	case CLUSTER_BOARD: return "What each node holds";
 	case CLUSTER_NETWORK: return "The network and its messages";
+	case CLUSTER_PERFORMANCE: return "Where the work piles up";
 	case CLUSTER_EVENTS: title = lab->timeline; break;
 	default: title = lab->table[picture == CLUSTER_SECOND_TABLE].title; break;
 	}

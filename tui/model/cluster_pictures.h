@@ -13,6 +13,7 @@ enum cluster_picture {
 	CLUSTER_SECOND_TABLE,
 	CLUSTER_EVENTS,
 	CLUSTER_NETWORK, /* for a run that has nothing better */
+	CLUSTER_PERFORMANCE, /* while nodes are slow (performance.h) */
 	CLUSTER_PICTURES
 };
 
@@ -22,7 +23,8 @@ struct cluster_pictures {
 	int shown; /* an index */
 };
 
-/* The end of the run decides, so that the picture stays while the cursor moves. */
+/* The end of the run decides, so that the picture stays while the cursor moves. The exception is
+ * CLUSTER_PERFORMANCE, which exists only while nodes are slow, and comes before the lab's pictures under load. */
 struct cluster_pictures cluster_pictures(struct dash *);
 enum cluster_picture cluster_picture_shown(struct dash *);
 /* Static. */

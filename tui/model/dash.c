@@ -173,13 +173,15 @@ bool dash_has_row(struct dash *d, const struct event *e)
 	case EVENT_SEND:
 	case EVENT_KILL:
 	case EVENT_ARM:
+	case EVENT_QUEUE:
+	case EVENT_COST:
 	case EVENT_SHOW:
 	case EVENT_READY:
 	case EVENT_TIMER: return d->all || filter_asks(&d->filter, e->kind);
 	case EVENT_LOG: return !d->hide_logs || filter_asks(&d->filter, e->kind);
 	case EVENT_START: return d->all || e->arg != 1;
 	case EVENT_STATE:
-	case EVENT_RECV: return d->all || !repeats(d, e);
+	case EVENT_RECV: return d->all || event_waited_ns(e) > 0 || !repeats(d, e);
 	default: return true;
 	}
 }

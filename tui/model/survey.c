@@ -19,7 +19,8 @@ void survey_init(struct survey *s, const struct lanes *lanes)
 
 void survey_done(struct survey *s)
 {
-	struct places *all[] = { &s->logs, &s->announcements, &s->commands };
+	struct places *all[] = { &s->logs, &s->announcements, &s->commands, &s->load_commands, &s->load_starts,
+		&s->load_ends };
 	for (size_t i = 0; i < ARRAY_LEN(all); i++)
 		free(all[i]->seq);
 	free(s->ops);
@@ -32,6 +33,7 @@ void survey_done(struct survey *s)
 	plot_free(s->plot);
 	folds_free(s->folds);
 	traffic_index_done(&s->traffic);
+	work_index_done(&s->work);
 	*s = (struct survey){ 0 };
 }
 
@@ -57,7 +59,19 @@ int64_t places_find(const struct places *p, uint64_t seq)
 	return (int64_t)lo - 1;
 }
 
+uint64_t places_last(const struct places *p, uint64_t seq)
+{
+	int64_t at = places_find(p, seq);
+	return at < 0 ? 0 : p->seq[at];
+}
+
 /* --- operations --- */
+
+/* A request that has to wait for a slow node is a SEND. */
+static bool may_be_request(const struct survey *s, const struct event *e)
+{
+	return e->kind == EVENT_CALL || (e->kind == EVENT_SEND && s->work.end);
+}
 
 static void note_call(struct survey *s, const struct lanes *lanes, const struct event *e)
 {
@@ -84,6 +98,36 @@ static void note_reply(struct survey *s, struct source *source, const struct eve
 	op->reply = (uint32_t)e->seq;
 	op->failed = board_reply_failed(e->text);
 	s->pending[client] = 0;
+}
+
+/* --- the load --- */
+
+static void note_load(struct survey *s, const struct event *e)
+{
+	if (run_is_load_on(run_command_of(e))) {
+		if (!s->load_seq)
+			places_add(&s->load_starts, e->seq);
+		places_add(&s->load_commands, e->seq);
+		s->load_seq = e->seq;
+	} else if (slice_is(run_command_of(e), "load off")) {
+		places_add(&s->load_ends, e->seq);
+		s->load_seq = 0;
+	}
+}
+
+uint64_t survey_load_at(const struct survey *s, uint64_t seq)
+{
+	uint64_t command = places_last(&s->load_commands, seq);
+	return command > places_last(&s->load_ends, seq) ? command : 0;
+}
+
+int survey_clients_at(const struct survey *s, struct source *source, uint64_t seq)
+{
+	const struct event *e = source_at(source, survey_load_at(s, seq));
+	struct slice words = e ? run_command_of(e) : SLICE("");
+	struct load_command load;
+	line_take_word(&words);
+	return run_load_parse(words, &load, &(struct err){ "" }) == 0 ? load.clients : 0;
 }
 
 /* --- places --- */
@@ -132,16 +176,13 @@ static void note_place(struct survey *s, struct source *source, const struct eve
 		note_mark(s, e);
 	else if (e->kind == EVENT_LOG)
 		places_add(&s->logs, e->seq);
-	else if (e->kind == EVENT_CALL && !slice_is(source_type(source, e->type), "init"))
+	else if (may_be_request(s, e) && !slice_is(source_type(source, e->type), "init"))
 		note_call(s, lanes, e);
 	else if (e->kind == EVENT_REPLY && !slice_is(source_type(source, e->type), "init_ok"))
 		note_reply(s, source, e);
 	if (e->kind == EVENT_LOG && e->text.n > 2 && memcmp(e->text.s, ANNOUNCEMENT_MARK, 2) == 0)
 		note_announcement(s, e);
-	if (run_is_load_on(run_command_of(e)))
-		s->load_seq = e->seq;
-	else if (slice_is(run_command_of(e), "load off"))
-		s->load_seq = 0;
+	note_load(s, e);
 	s->lacks_netem |= e->kind == EVENT_NOTE && e->text.n && memmem(e->text.s, e->text.n, "(no netem", 9);
 }
 
@@ -167,6 +208,7 @@ static void note(struct survey *s, struct source *source, const struct event *e)
 	boards_see(&s->boards, lanes, e);
 	chart_index_add(&s->charts, source, e);
 	traffic_index_add(&s->traffic, source, e);
+	work_index_add(&s->work, lanes, e);
 	if (!s->folds && source_has_packets(source))
 		s->folds = folds_new();
 	if (s->folds)

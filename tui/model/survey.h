@@ -11,6 +11,7 @@
 #include "periods.h"
 #include "source.h"
 #include "traffic.h"
+#include "work_index.h"
 
 enum { SURVEY_KEY_EVERY = 4096 };
 #define ANNOUNCEMENT_MARK "! "
@@ -44,6 +45,8 @@ struct survey {
 	struct places logs;     /* stderr */
 	struct places announcements; /* those of its lines that begin with ANNOUNCEMENT_MARK */
 	uint64_t load_seq;      /* of `load on`; 0: the load is off */
+	struct places load_commands; /* those that start or change the load */
+	struct places load_starts, load_ends; /* where it was switched on and off */
 	struct fault_rows fault_rows;
 	struct places commands; /* tc, nft, docker */
 	struct moment now;      /* after `seen` */
@@ -59,6 +62,7 @@ struct survey {
 	struct chart_index charts;
 	struct plot *plot;      /* owned */
 	struct traffic_index traffic;
+	struct work_index work;
 	struct folds *folds;    /* owned; NULL unless the nodes use sockets */
 };
 
@@ -69,7 +73,13 @@ bool survey_go(struct survey *, struct source *, int64_t budget_ns);
 /* How things stood after event seq. Where the survey has not come yet,
  * it is put together from the events just before, and false is returned. */
 bool survey_moment(const struct survey *, struct source *, uint64_t seq, struct moment *);
+/* The `load` command that is in force after event seq; 0 if the load is off. */
+uint64_t survey_load_at(const struct survey *, uint64_t seq);
+/* Its number of clients, if it is `load N`; otherwise 0. */
+int survey_clients_at(const struct survey *, struct source *, uint64_t seq);
 /* Index of the last place that is not after seq; -1 when none is. */
 int64_t places_find(const struct places *, uint64_t seq);
+/* That place itself; 0 when there is none. */
+uint64_t places_last(const struct places *, uint64_t seq);
 
 #endif

@@ -221,7 +221,7 @@ static void apply_arrival(struct cluster_traffic *t, struct node_traffic *sender
 		return;
 	}
 	if (f && sender && receiver && sender != receiver)
-		t->latency_ns = e->t_ns - f->sent_ns;
+		t->latency_ns = e->t_ns - f->sent_ns - (event_waited_ns(e) > 0 ? event_waited_ns(e) : 0);
 	if (!receiver)
 		return;
 	if (e->src >= t->nodes + SERVICES)
@@ -229,6 +229,13 @@ static void apply_arrival(struct cluster_traffic *t, struct node_traffic *sender
 	else
 		receiver->received++;
 	remember(receiver, e);
+}
+
+static void end_flight(struct cluster_traffic *t, const struct event *e)
+{
+	struct flight *f = find_flight(t, e->msg);
+	if (f)
+		f->ended = true;
 }
 
 static void apply_client(struct source *s, struct node_traffic *n, const struct event *e)
@@ -251,6 +258,8 @@ void traffic_apply(struct cluster_traffic *t, struct source *s, const struct eve
 		apply_send(t, s, src, e);
 	} else if (e->kind == EVENT_RECV || e->kind == EVENT_DROP) {
 		apply_arrival(t, src, dst, e);
+	} else if (e->kind == EVENT_QUEUE) {
+		end_flight(t, e);
 	} else if (e->kind == EVENT_CALL && dst) {
 		apply_client(s, dst, e);
 	} else if (e->kind == EVENT_REPLY && src) {

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "cluster_pictures.h"
 #include "compare.h"
 #include "dash.h"
 #include "demo_script.h"
@@ -23,6 +24,7 @@
 #include "view_audience.h"
 #include "view_controls.h"
 #include "view_list.h"
+#include "view_performance.h"
 #include "view_rules.h"
 #include "view_wide.h"
 
@@ -320,6 +322,14 @@ static struct rect progress_above(const struct dash *d, struct grid *g, struct r
 	return (struct rect){ r.x, r.y + 1, r.w, r.h - 1 };
 }
 
+/* The strip would only repeat the Cluster view's large picture, which a wide window also has beside Flow. */
+static bool has_performance_strip(struct dash *d, bool is_wide)
+{
+	if (d->view == VIEW_CLUSTER || (d->view == VIEW_FLOW && is_wide))
+		return cluster_picture_shown(d) != CLUSTER_PERFORMANCE;
+	return d->view == VIEW_FLOW || d->view == VIEW_NETWORK;
+}
+
 static void body(struct dash *d, struct grid *g, struct rect r)
 {
 	static void (*const draws[VIEW_COUNT])(struct dash *, struct grid *, struct rect) = {
@@ -342,15 +352,18 @@ static void body(struct dash *d, struct grid *g, struct rect r)
 		r = view_audience(d, g, r);
 		paired = !sharing_is_on(d); /* nobody could read Flow */
 	}
+	bool is_wide = paired && r.w >= (graph ? WIDE_NETWORK_MIN_W : WIDE_MIN_W) && !d->presenter && !d->single;
 	bool own = own_cluster_is_shown(d);
 	if (own)
 		r = view_experiment(d, g, r);
+	if (has_performance_strip(d, is_wide))
+		r = view_performance_strip(d, g, r);
 	if (own && d->view == VIEW_CLUSTER && !d->inspector) {
 		if (!view_experiment_end(d, g, r))
 			view_own_cluster(d, g, r);
 		return;
 	}
-	if (paired && r.w >= (graph ? WIDE_NETWORK_MIN_W : WIDE_MIN_W) && !d->presenter && !d->single) {
+	if (is_wide) {
 		view_wide(d, g, r, graph ? view_network : view_cluster);
 		return;
 	}

@@ -5,6 +5,7 @@
 #include "overflow.h"
 #include "view_chart.h"
 #include "view_claims.h"
+#include "view_performance.h"
 #include "view_picture.h"
 #include "view_verdict.h"
 
@@ -124,7 +125,7 @@ static struct rect beside_links(struct dash *d, struct grid *g, struct rect r, e
 	if (!dash_is_improvised(d))
 		return r;
 	cluster_state_init(&s, d, g);
-	bool hides_sides = s.sides > 1 && picture == CLUSTER_EVENTS;
+	bool hides_sides = s.sides > 1 && (picture == CLUSTER_EVENTS || picture == CLUSTER_PERFORMANCE);
 	bool is_partial = has_link_within_side(&s, LINK_CLOSED) || has_link_within_side(&s, LINK_ONE_WAY);
 	struct rect rest = hides_sides || is_partial ? link_matrix_draw(&s, r) : r;
 	d->has_link_matrix = rest.w < r.w;
@@ -146,7 +147,9 @@ void view_cluster(struct dash *d, struct grid *g, struct rect r)
 	}
 	r = beside_links(d, g, r, picture);
 	struct rect clip = grid_clip(g, r);
-	if (picture == CLUSTER_DRAWING)
+	if (picture == CLUSTER_PERFORMANCE)
+		view_performance(d, g, r);
+	else if (picture == CLUSTER_DRAWING)
 		view_pictures(d, g, r);
 	else if (picture == CLUSTER_BOARD)
 		view_board(d, g, below_title(d, g, r));

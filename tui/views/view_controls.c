@@ -11,6 +11,7 @@
 #include "list.h"
 #include "overflow.h"
 #include "own_cluster.h"
+#include "performance.h"
 #include "scenario.h"
 #include "sharing.h"
 #include "text.h"
@@ -235,6 +236,8 @@ static void add_view_keys(struct footer *f, struct dash *d)
 	}
 	if (demo)
 		add_demo_keys(f, d);
+	if (can_inject && d->live && !demo && performance_is_measured(&d->survey, d->source, d->at))
+		add_key(f, ')', "( )", "clients");
 	if (can_inject && d->live)
 		add_key(f, KEYS_TAB, "Tab", "node");
 	if (can_inject && d->live)

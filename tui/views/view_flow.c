@@ -3,6 +3,7 @@
 #include "flow_folds.h"
 #include "network.h"
 #include "overflow.h"
+#include "performance.h"
 #include "rows.h"
 #include "view_controls.h"
 #include "view_list.h"
@@ -71,10 +72,14 @@ static void mark_causes(struct dash *d, struct grid *g, struct rect r, const str
 	}
 }
 
-/* The text needs the room more than the arrows: beside another pane, and where that shows most bodies whole. */
-static void narrow_columns(struct rows *rows, const struct grid *g, struct rect r)
+/* The text needs the room more than the arrows: beside another pane, when it includes times in a queue, and where that
+ * shows most bodies whole. */
+static void narrow_columns(struct dash *d, struct rows *rows, const struct grid *g, struct rect r)
 {
-	int text_w = r.w >= ROOMY_W ? ROOMY_TEXT_W : r.w < g->w - MIN_W ? PANE_TEXT_W : 0;
+	bool needs_room = r.w < g->w - MIN_W || performance_is_measured(&d->survey, d->source, d->at);
+	int text_w = needs_room ? PANE_TEXT_W : 0;
+	if (r.w >= ROOMY_W)
+		text_w = ROOMY_TEXT_W;
 	while (rows->columns && rows->cell > (r.w >= ROOMY_W ? ROOMY_CELL : NARROW_CELL) &&
 	       r.w - rows->seq_width - rows->time_width - rows->n * rows->cell < text_w)
 		rows->cell--;
@@ -87,7 +92,7 @@ static bool is_shortened(struct dash *d, const struct grid *g, struct rect r, co
 	struct rows rows;
 	struct buf row = BUF_EMPTY;
 	init_rows(d, &rows, &style, r.w - 1);
-	narrow_columns(&rows, g, r);
+	narrow_columns(d, &rows, g, r);
 	rows_print(&row, &rows, source_at(d->source, d->at), false);
 	bool shortened = !strstr(buf_cstr(&row), body);
 	buf_done(&row);
@@ -125,7 +130,7 @@ static void draw_rows(struct dash *d, struct grid *g, struct rect r, struct list
 	struct rows rows;
 	struct buf text = BUF_EMPTY;
 	start_rows(d, &rows, &style, r.w - 1, w->n ? w->row[0] : 1);
-	narrow_columns(&rows, g, r);
+	narrow_columns(d, &rows, g, r);
 	rows_head(&text, &rows);
 	text.n -= text.n > 0;
 	grid_styled(g, r.x + 1, r.y, r.w - 1, LOOK_PLAIN, buf_as_slice(&text));

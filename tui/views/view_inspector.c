@@ -148,12 +148,18 @@ static void add_mark(struct dash *d, struct lines *l, const struct event *e)
 static void add_fate(struct dash *d, struct lines *l, const struct event *e)
 {
 	const struct event *sent = source_sent(d->source, e);
-	if (sent)
+	int64_t waited_ns = event_waited_ns(e);
+	if (sent && waited_ns >= 0)
+		add_printf(l, LOOK_YELLOW, "taken after %.3f ms in flight and %.3f ms in the queue",
+			(double)(e->t_ns - sent->t_ns - waited_ns) / 1e6, (double)waited_ns / 1e6);
+	else if (sent)
 		add_printf(l, e->kind == EVENT_DROP ? LOOK_RED : LOOK_GREEN, "%s%s after %.3f ms in flight",
 			e->kind != EVENT_DROP ? "arrived" : e->why == DROP_LOSS ? "" : "lost: ",
 			e->kind == EVENT_DROP ? drop_text(e->why) : "",
 			(double)(e->t_ns - sent->t_ns) / 1e6);
 	add_mark(d, l, sent ? sent : e);
+	if (e->kind == EVENT_COST)
+		add_printf(l, LOOK_YELLOW, "%s takes %.3f ms", work_kind_name(e->why), (double)e->arg / 1e6);
 	if (e->kind == EVENT_BAD)
 		add_printf(l, LOOK_RED, "node %s", bad_text(e->why));
 }
