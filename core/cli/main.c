@@ -28,7 +28,7 @@
 
 /* In the order of `dlab help`. A line is a group, whose title is in cmd.c. */
 #define COMMANDS(X) \
-	X(new) X(next) X(guide) X(test) X(hint) X(watch) X(list) X(plan) X(compare) X(solution) X(reset) \
+	X(new) X(next) X(guide) X(test) X(hint) X(watch) X(list) X(plan) X(bench) X(compare) X(solution) X(reset) \
 	X(replay) ON_SCREEN(X(open)) X(debug) X(shrink) X(explore) X(run) X(export) \
 	X(course) ON_SCREEN(X(demo) X(site)) X(grade) X(new_lab) X(check_lab) \
 	X(maelstrom) X(check) X(warp) X(doctor) X(clean) X(completion) X(man) X(help)

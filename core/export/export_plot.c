@@ -8,29 +8,16 @@
 
 #include "export_scene.h"
 #include "plot.h"
+#include "plot_svg.h"
 #include "text.h"
-#include "tint.h"
 
 enum {
-	WIDTH = 1100, LEFT = 90, COLUMNS = 110, COLUMN_W = 9, AREA_W = COLUMNS * COLUMN_W, CHAR_W = 7, TITLE_COLUMNS = 110,
+	WIDTH = PLOT_SVG_WIDTH, LEFT = 90, COLUMNS = 110, COLUMN_W = 9, AREA_W = COLUMNS * COLUMN_W, CHAR_W = 7,
 	HEAD_H = 64, LINE_H = 20, LATENCY_H = 160, RATE_H = 110, NODE_H = 36, LOW_NODE_H = 24, HIGH_NODES_MOST = 10,
-	MARK_H = 10,
+	MARK_H = 10, TITLE_COLUMNS = 110,
 	DOT_CELL = 3, /* of the points that share such a square, one is drawn */
 };
 enum panel { PANEL_LATENCY = 1, PANEL_RATE = 2 };
-
-static const char
-	light[] = "--paper:#fff;--ink:#1b1f24;--grid:#c9d0d7;--ok:#0b57c4;--bar:#5b93e0;--error:#b3261e;--timeout:#8a5200;"
-		"--shade:#1b1f24;",
-	dark[] = "--paper:#14181d;--ink:#e3e8ee;--grid:#414b56;--ok:#7db4ff;--bar:#4a7fc9;--error:#ff8a80;"
-		"--timeout:#f0c34e;--shade:#fff;";
-static const char rules[] =
-	".plot text{font:12px system-ui,'DejaVu Sans',sans-serif;fill:var(--ink)}.plot .paper{fill:var(--paper)}"
-	".plot .title{font-size:16px}.plot .title,.plot .heading{font-weight:bold}.plot .name{text-anchor:end}"
-	".plot .centred{text-anchor:middle}.plot .grid{stroke:var(--grid)}.plot .bar{fill:var(--bar)}"
-	".plot .shade{fill:var(--shade);fill-opacity:.1}.plot .band{fill:var(--shade);fill-opacity:.2;stroke:var(--paper)}"
-	".plot .ok{stroke:var(--ok);stroke-width:4;stroke-linecap:round}.plot .error{stroke:var(--error);stroke-width:1.5}"
-	".plot .timeout{stroke:var(--timeout);stroke-width:1.5;fill:var(--paper)}.plot .waiting{stroke:var(--timeout)}\n";
 
 struct figure {
 	struct plot_window w;
@@ -47,9 +34,7 @@ static double x_at(const struct figure *f, int64_t t_ns)
 
 static void add_text(struct figure *f, const char *class, double x, double y, const char *text)
 {
-	buf_printf(&f->b, "<text class=\"%s\" x=\"%.1f\" y=\"%.1f\">", class, x, y);
-	export_add_xml(&f->b, slice_of(text));
-	buf_str(&f->b, "</text>\n");
+	plot_svg_text(&f->b, class, x, y, text);
 }
 
 static void add_rect(struct figure *f, const char *class, double x, double y, double w, double h)
@@ -230,14 +215,8 @@ static void add_figure(struct export *x, struct figure *f, unsigned panels)
 	add_text(f, "note", LEFT, f->y + LINE_H,
 		"A reply is drawn when it arrived, and a timeout when its request was sent. "
 		"Redirects to the leader are left out, and bursts are clipped.");
-	int height = f->y + 2 * LINE_H;
-	buf_printf(&x->out, "<svg xmlns=\"http://www.w3.org/2000/svg\" class=\"plot\" role=\"img\" width=\"%d\" "
-		"height=\"%d\" viewBox=\"0 0 %d %d\">\n<title>", WIDTH, height, WIDTH, height);
-	export_add_xml(&x->out, buf_as_slice(&title));
-	buf_str(&x->out, "</title>\n<desc>The clients' requests and the faults, over time.</desc>\n<style>");
-	tint_print(&x->out, rules, light, dark);
-	buf_printf(&x->out, "</style>\n<rect class=\"paper\" width=\"%d\" height=\"%d\"/>\n%s</svg>\n", WIDTH, height,
-		buf_cstr(&f->b));
+	plot_svg_document(&x->out, buf_as_slice(&title), "The clients' requests and the faults, over time.",
+		f->y + 2 * LINE_H, buf_cstr(&f->b));
 	buf_done(&whole);
 	buf_done(&title);
 }

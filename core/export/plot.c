@@ -5,6 +5,7 @@
 
 #include "call_origin.h"
 #include "compare.h"
+#include "error_result.h"
 #include "field.h"
 #include "proto.h"
 #include "reachability.h"
@@ -90,7 +91,7 @@ static void set_reply(struct plot_request *r, int64_t t_ns, bool is_error, int64
 	r->is_redirect = is_refusal && is_redirect(body);
 	r->lacks_leader = is_refusal && slice_is(json_member(body, "leader"), "null");
 	r->end_ns = t_ns > r->sent_ns ? t_ns : r->sent_ns;
-	r->is_negative = is_error && (code == ERROR_NO_KEY || code == ERROR_KEY_EXISTS || code == ERROR_PRECONDITION);
+	r->is_negative = is_error && error_is_result(code);
 	r->outcome = is_error && !r->is_negative ? PLOT_ERROR : PLOT_OK;
 }
 

@@ -128,19 +128,48 @@ int run_lie_parse(const struct lanes *l, struct slice rest, lane_set *who, struc
 		lane_name(l, l->nodes - 1));
 }
 
+bool run_percent_parse(struct slice word, int *percent)
+{
+	int64_t value;
+	word.n -= word.n && word.s[word.n - 1] == '%';
+	if (!word.n || !slice_int(word, &value) || value < 0 || value > 100)
+		return false;
+	*percent = (int)value;
+	return true;
+}
+
+/* In any order. As the last word, `reads` or `hot` is the name of a test. */
+static int take_load_options(struct slice *words, struct load_command *load, struct err *e)
+{
+	while (words->n) {
+		struct slice rest = *words, word = line_take_word(&rest);
+		int *percent = slice_is(word, "reads") ? &load->reads_percent : &load->hot_percent;
+		bool is_share = rest.n && load->clients && (slice_is(word, "reads") || slice_is(word, "hot"));
+		if (is_share && !run_percent_parse(line_take_word(&rest), percent))
+			return err_set(e, "%.*s takes a whole percentage, as in `load 16 %.*s 50%%`", SLICE_ARG(word),
+				SLICE_ARG(word));
+		if (!is_share && load->test.n)
+			return 0;
+		load->test = is_share ? load->test : word;
+		*words = rest;
+	}
+	return 0;
+}
+
 int run_load_parse(struct slice words, struct load_command *load, struct err *e)
 {
 	struct slice first = line_take_word(&words);
 	int64_t clients = 0;
 	bool has_number = first.n && slice_int(first, &clients);
-	*load = (struct load_command){ .is_on = has_number || slice_is(first, "on") };
-	if (load->is_on)
-		load->test = line_take_word(&words);
-	if (words.n || (!load->is_on && !slice_is(first, "off")))
-		return err_set(e, "load takes on, off or a number of clients, as in `load 16`; a test may follow");
 	if (has_number && (clients < 1 || clients > LOAD_CLIENTS_MAX))
 		return err_set(e, "load takes 1 to %d clients; `load off` stops them", LOAD_CLIENTS_MAX);
-	load->clients = (int)clients;
+	*load = (struct load_command){ .is_on = has_number || slice_is(first, "on"), .clients = (int)clients,
+		.reads_percent = -1, .hot_percent = -1 };
+	if (load->is_on && take_load_options(&words, load, e) != 0)
+		return -1;
+	if (words.n || (!load->is_on && !slice_is(first, "off")))
+		return err_set(e, "load takes on, off or a number of clients, as in `load 16` or `load 16 reads 90%% hot 50%%`; "
+			"a test may follow");
 	return 0;
 }
 

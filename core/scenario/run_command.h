@@ -30,12 +30,15 @@ bool run_is_send(struct slice first_word);
 bool run_is_fault(struct slice first_word);
 /* In place of the test in `load on TEST`. */
 #define RUN_LOAD_EXAMPLES "examples"
-/* `load off`, `load on [TEST]` or `load N [TEST]`. */
+/* `load off`, `load on [TEST]` or `load N [TEST] [reads P%] [hot P%]`. */
 struct load_command {
 	bool is_on;
 	int clients;       /* N; 0 for `on`, whose requests come at a fixed rate */
 	struct slice test; /* borrowed from the line; empty if it names none */
+	int reads_percent, hot_percent; /* -1: not given */
 };
+/* A whole number from 0 to 100, with or without a percent sign. */
+bool run_percent_parse(struct slice, int *percent);
 /* Takes the words after `load`. */
 int run_load_parse(struct slice words, struct load_command *, struct err *);
 /* `load on` or `load N`, with or without a test. */

@@ -203,7 +203,7 @@ static const struct test tests[] = {
 
 const struct lab lab_broadcast = {
 	.id = "broadcast", .title = "gossip and efficient broadcast", .stage = 2, .kind = LAB_LINES, .tests = tests,
-	.live_setup = LIVE_SETUP(.first_request = topology, LIVE_WORKLOADS(
+	.live_setup = LIVE_SETUP(.bench.max_requests = 2499, .first_request = topology, LIVE_WORKLOADS(
 		{ .next = next, .day = { .node = OWN_NODE, .rate = GROWING_READS_RATE } })),
 	.calls = calls,
 	.picture = &broadcast_picture,

@@ -794,7 +794,7 @@ static const struct test tests[] = {
 
 const struct lab lab_causal = {
 	.id = "causal", .title = "multi-leader replication and causal consistency", .stage = 3, .kind = LAB_LINES,
-	.live_setup = LIVE_SETUP(LIVE_WORKLOADS(
+	.live_setup = LIVE_SETUP(.bench.max_requests = 399, LIVE_WORKLOADS(
 		{ "leaders", .next = next_own_key, .each = keep_context, .day.node = OWN_NODE },
 		{ "roam", .next = next_roaming, .each = keep_context, .day.node = OWN_NODE },
 		{ .next = next_any_key, .each = keep_context, .day.node = OWN_NODE })),

@@ -539,7 +539,7 @@ static const struct test tests[] = {
 
 const struct lab lab_chat = {
 	.id = "chat", .title = "causal and total order broadcast", .stage = 2, .kind = LAB_LINES, .tests = tests,
-	.live_setup = LIVE_SETUP(LIVE_WORKLOADS(
+	.live_setup = LIVE_SETUP(.bench.max_requests = 400, LIVE_WORKLOADS(
 		{ .next = next, .day = { .node = OWN_NODE, .rate = GROWING_READS_RATE } })),
 	.calls = calls,
 	.live = LIVE_CHECKS(

@@ -392,7 +392,7 @@ static const struct test tests[] = {
 
 const struct lab lab_echo = {
 	.id = "echo", .title = "the request-response protocol", .stage = 1, .kind = LAB_LINES, .tests = tests, .calls = calls,
-	.live_setup = LIVE_SETUP(LIVE_WORKLOADS({ .next = next_text, .day.node = OWN_NODE })),
+	.live_setup = LIVE_SETUP(.bench.nodes = "1", LIVE_WORKLOADS({ .next = next_text, .day.node = OWN_NODE })),
 	.picture = &echo_picture,
 	.live = LIVE_CHECKS({ "integrity of each echo", .each = look, .with_old_data = "integrity of each echo" }),
 	.rules = LESSON_RULES(

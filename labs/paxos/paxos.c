@@ -871,8 +871,9 @@ static void next_live_proposal(struct play *p, struct op *op, struct rng *rng, s
 
 const struct lab lab_paxos = {
 	.id = "paxos", .title = "consensus with Paxos and Multi-Paxos", .stage = 4, .kind = LAB_LINES, .tests = tests,
-	.live_setup = LIVE_SETUP(LIVE_WORKLOADS(
+	.live_setup = LIVE_SETUP(.bench = { .nodes = "3", .max_requests = 200 }, LIVE_WORKLOADS(
 		{ "acceptor decree duel", .next = next_live_proposal },
+		{ KV_BENCH_WORKLOAD(kv_retry) },
 		{ KV_WORKLOAD(kv_retry) })),
 	.calls = calls, .watch = watch, .watches_startup = true,
 	.picture = &kv_replicas_picture,

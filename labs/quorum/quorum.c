@@ -907,10 +907,21 @@ static void next_own_at_replica(struct play *p, struct op *op, struct rng *rng, 
 	next_own(p, op, rng, body, arg);
 }
 
+/* An update is a get, and then a put with its context. */
+static void next_access(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+{
+	const struct load_access *access = arg;
+	(void)rng;
+	op->node %= store_of(p)->replicas;
+	ask(p, op, body, access->key, access->is_read ? GET : REPLACE);
+}
+
 const struct lab lab_quorum = {
 	.id = "quorum", .title = "leaderless replication", .stage = 3, .kind = LAB_LINES, .tests = tests,
 	.live_setup = LIVE_SETUP(.size_setting = "n", LIVE_WORKLOADS(
 		{ "enough", .begin = begin_load, .next = next_own_at_replica, .again = then_write, .day.node = OWN_NODE },
+		{ .is_for_bench = true, .begin = begin_load, .next = next_access, .again = then_write, .keys = 100,
+			.reads_percent = 50, .day.node = OWN_NODE },
 		{ .begin = begin_load, .next = next_swarm, .again = then_write, .day.node = OWN_NODE })),
 	.calls = calls,
 	.picture = &quorum_picture,

@@ -1116,8 +1116,10 @@ static const struct test tests[] = {
 
 const struct lab lab_raft_kv = {
 	.id = "raft-kv", .title = "a key-value store on Raft", .stage = 4, .kind = LAB_LINES, .tests = tests, .calls = calls,
-	.live_setup = LIVE_SETUP(LIVE_WORKLOADS(
+	.live_setup = LIVE_SETUP(.bench.test = "once", LIVE_WORKLOADS(
+		{ "map read", KV_BENCH_WORKLOAD(kv_retry_refused) },
 		{ "map read", KV_WORKLOAD(kv_retry_refused) },
+		{ KV_BENCH_WORKLOAD(kv_retry) },
 		{ KV_WORKLOAD(kv_retry) })),
 	.watch = watch,
 	.picture = &raft_kv_picture,

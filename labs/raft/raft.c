@@ -504,9 +504,18 @@ static void next_command(struct play *p, struct op *op, struct rng *rng, struct 
 		buf_slice(body, raft_propose_body(p, 0));
 }
 
+static void next_proposal(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+{
+	(void)op, (void)rng, (void)arg;
+	play_state(p, sizeof(struct raft_world));
+	buf_slice(body, raft_propose_body(p, 0));
+}
+
 const struct lab lab_raft = {
 	.id = "raft", .title = "consensus on a replicated log", .stage = 4, .kind = LAB_LINES, .tests = tests,
-	.live_setup = LIVE_SETUP(LIVE_WORKLOADS({ .next = next_command, .day.node = OWN_NODE })),
+	.live_setup = LIVE_SETUP(.bench.nodes = "3", LIVE_WORKLOADS(
+		{ .is_for_bench = true, .next = next_proposal, .follows_leader = true },
+		{ .next = next_command, .day.node = OWN_NODE })),
 	.calls = calls, .watch = watch,
 	.picture = &raft_picture,
 	.live = LIVE_CHECKS({ "election safety, leader completeness, the commit rule, state machine safety",

@@ -218,9 +218,23 @@ static void follow_operator(struct play *p, const struct event *e)
 	}
 }
 
+/* Only in the mode sync must a read go to the leader too. */
+static void next_access(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+{
+	const struct load_access *access = arg;
+	struct store *s = repl_store(p);
+	(void)rng;
+	if (!access->is_read || repl_has_mode(p, "sync"))
+		op->node = s->leader;
+	buf_str(body, repl_request_body(p, access->is_read ? READ : WRITE, access->key, SLICE_NONE));
+}
+
 const struct lab lab_replication = {
 	.id = "replication", .title = "leader-follower and chain replication", .stage = 3, .kind = LAB_LINES,
-	.live_setup = LIVE_SETUP(LIVE_WORKLOADS(
+	.live_setup = LIVE_SETUP(.bench = { "async-copy", .nodes = "1,3,5", .clients = "30", .max_requests = 999 },
+		LIVE_WORKLOADS(
+		{ "async sync failover chain storm", .is_for_bench = true, .next = next_access, .watch = follow_operator,
+			.keys = 16, .reads_percent = 90, .day.node = OWN_NODE },
 		{ "failover storm", "\"sync\"", .next = repl_next_with_failovers, .watch = follow_operator },
 		{ .setting = "\"sync\"", .next = repl_next_with_failovers, .watch = follow_operator,
 			.day.answered = 100 /* only at the leader, and without failovers */ },

@@ -270,9 +270,27 @@ static void begin_load(struct play *p)
 	kv_of(p)->route = route_to_data_node;
 }
 
+/* Group 1 owns every shard until the user changes that. A client leaves a group only after several refusals, since the
+ * group may be holding an election. */
+static int route_by_group(struct play *p, const struct kv_op *o, int node)
+{
+	enum { TRIES_PER_GROUP = 3 * GROUP_SIZE };
+	int data_groups = play_nodes(p) / GROUP_SIZE - 1;
+	int group = 1 + (int)(o->tries_n / TRIES_PER_GROUP) % data_groups;
+	return group * GROUP_SIZE + node % GROUP_SIZE;
+}
+
+static void next_access(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *access)
+{
+	kv_of(p)->route = route_by_group;
+	kv_workload_next(p, op, rng, body, access);
+	kv_of(p)->route = route_to_data_node;
+}
+
 const struct lab lab_shard_kv = {
 	.id = "shard-kv", .title = "a sharded key-value store on Raft groups", .stage = 4, .kind = LAB_LINES,
 	.live_setup = LIVE_SETUP(.min_nodes = 9, LIVE_WORKLOADS(
+		{ .min_nodes = 2 * GROUP_SIZE, .begin = begin_load, .next = next_access, .again = kv_retry, KV_BENCH_MIX },
 		{ .min_nodes = 2 * GROUP_SIZE, .begin = begin_load, .next = kv_workload_next, .again = kv_retry })),
 	.tests = tests,
 	.calls = calls, .watch = watch,

@@ -276,9 +276,22 @@ static void begin_load(struct play *p)
 		shard_new_key(p, shard_table(p), false);
 }
 
+/* The client does not know the key's owner, so it asks any node. */
+static void next_access(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+{
+	const struct load_access *access = arg;
+	struct table *t = shard_table(p);
+	(void)op, (void)rng;
+	while (t->n <= (size_t)access->key)
+		shard_new_key(p, t, false);
+	buf_str(body, (access->is_read ? shard_ask_get : shard_ask_put)(p, t->key[access->key]));
+}
+
 const struct lab lab_shard = {
 	.id = "shard", .title = "partitioning and rebalancing", .stage = 3, .kind = LAB_LINES, .tests = tests, .calls = calls,
-	.live_setup = LIVE_SETUP(LIVE_WORKLOADS(
+	.live_setup = LIVE_SETUP(.bench = { "hash-four", .nodes = "1,4,16", .clients = "64" }, LIVE_WORKLOADS(
+		{ .is_for_bench = true, .begin = begin_load, .next = next_access, .keys = 1000, .reads_percent = 50,
+			.day.node = ANY_NODE },
 		{ "moving", "ring", .min_nodes = 2, .begin = begin_load, .next = shard_next_moving, .day.node = OWN_NODE },
 		{ "directory", "directory", .begin = begin_load, .next = shard_next_placing, .day.node = OWN_NODE },
 		{ "range", "range", .begin = begin_load, .next = shard_next_growing,

@@ -644,7 +644,7 @@ static void next_of_load(struct play *p, struct op *op, struct rng *rng, struct 
 
 const struct lab lab_stream = {
 	.id = "stream", .title = "stream processing with exactly-once output", .stage = 6, .kind = LAB_LINES,
-	.live_setup = LIVE_SETUP(.needs_fifo = true, LIVE_WORKLOADS(
+	.live_setup = LIVE_SETUP(.bench.max_requests = 999, .needs_fifo = true, LIVE_WORKLOADS(
 		{ .next = next_of_load, .day = { .node = OWN_NODE, .rate = GROWING_READS_RATE } })),
 	.tests = tests, .calls = calls,
 	.picture = &stream_picture, .rules = LESSON_RULES(RULE(3, "input validation"))

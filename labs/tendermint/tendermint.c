@@ -172,7 +172,8 @@ static const struct test tests[] = {
 
 const struct lab lab_tendermint = {
 	.id = "tendermint", .title = "Tendermint: BFT with locks", .stage = 7, .kind = LAB_LINES, .tests = tests,
-	.live_setup = LIVE_SETUP(.min_nodes = 4, LIVE_WORKLOADS(
+	.live_setup = LIVE_SETUP(.min_nodes = 4, .bench = { LEDGER_BENCH }, LIVE_WORKLOADS(
+		{ LEDGER_BENCH_WORKLOAD },
 		{ .next = ledger_next, .day = { .node = ALL_NODES, .clients = 3, .rate = 10, .answer_ms = 5000 } })),
 	.calls = ledger_calls,
 	.picture = &tendermint_picture,

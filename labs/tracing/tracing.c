@@ -3,6 +3,7 @@
  * Messages may be lost, duplicated and delayed. Nodes do not crash. A call gives up after three attempts, so the work
  * ends even while the faults last, and the spans are collected under them. */
 #include "tracing.h"
+#include "live_setup.h"
 #include "parts/elective_pictures.h"
 #include "phase.h"
 #include "scene.h"
@@ -421,8 +422,15 @@ static const struct test tests[] = {
 	{ 0 },
 };
 
+static const char *const job_with_one_call[] = {
+	"{\"type\":\"work\",\"job\":\"checkout\",\"delay_ms\":0,"
+		"\"steps\":[[{\"node\":\"n2\",\"job\":\"stock\",\"delay_ms\":0,\"steps\":[]}]]}",
+	NULL,
+};
+
 const struct lab lab_tracing = {
 	.id = "tracing", .title = "distributed tracing", .stage = 7, .kind = LAB_LINES,
 	.tests = tests, .calls = calls,
+	.live_setup = LIVE_SETUP(LIVE_WORKLOADS({ .is_for_bench = true, .min_nodes = 2, .day.asks = job_with_one_call })),
 	.picture = &tracing_picture, .rules = LESSON_RULES(RULE(4, "availability"), RULE(8, "input validation"))
 };

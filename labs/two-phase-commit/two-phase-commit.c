@@ -297,6 +297,7 @@ static const struct test tests[] = {
 const struct lab lab_two_phase_commit = {
 	.id = "two-phase-commit", .title = "atomic commit across nodes", .stage = 5, .kind = LAB_LINES, .tests = tests,
 	.live_setup = LIVE_SETUP(.min_nodes = 4, LIVE_WORKLOADS(
+		{ BANK_BENCH_WORKLOAD },
 		{ .min_nodes = 2, .next = bank_next, .day.answer_ms = 5000 })),
 	.calls = bank_calls,
 	.picture = &bank_picture,

@@ -685,7 +685,9 @@ static const char *why_quorums_may_fail(struct play *p)
 
 const struct lab lab_vr = {
 	.id = "vr", .title = "Viewstamped Replication", .stage = 4, .kind = LAB_LINES, .tests = tests, .calls = calls,
-	.live_setup = LIVE_SETUP(LIVE_WORKLOADS({ KV_WORKLOAD(kv_retry) })),
+	.live_setup = LIVE_SETUP(.bench = { .nodes = "3", .max_requests = 200 }, LIVE_WORKLOADS(
+		{ KV_BENCH_WORKLOAD(kv_retry) },
+		{ KV_WORKLOAD(kv_retry) })),
 	.watch = watch, .watches_startup = true,
 	.picture = &kv_history_picture,
 	.live = LIVE_CHECKS({ "log matching, the rules of commits, view changes and recovery, linearizability",

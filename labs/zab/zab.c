@@ -552,7 +552,9 @@ static const struct test tests[] = {
 
 const struct lab lab_zab = {
 	.id = "zab", .title = "atomic broadcast with ZooKeeper's Zab", .stage = 4, .kind = LAB_LINES, .tests = tests,
-	.live_setup = LIVE_SETUP(LIVE_WORKLOADS({ KV_WORKLOAD(kv_retry) })),
+	.live_setup = LIVE_SETUP(.bench = { .nodes = "3", .max_requests = 400 }, LIVE_WORKLOADS(
+		{ KV_BENCH_WORKLOAD(kv_retry) },
+		{ KV_WORKLOAD(kv_retry) })),
 	.calls = calls, .watch = zab_watch, .watches_startup = true,
 	.picture = &kv_history_picture,
 	.live = LIVE_CHECKS({ "primary order, the rules of epochs and commits, linearizability", KV_LIVE_HANDLERS,

@@ -114,6 +114,8 @@ json_t *result_to_json(const struct result *r)
 		json_object_update(o, r->phase_log);
 	if (r->exploration)
 		json_object_set(o, "exploration", r->exploration);
+	if (r->figures)
+		json_object_set(o, "figures", r->figures);
 	if (r->starts)
 		json_object_set(o, "starts", r->starts);
 	if (r->profile)
@@ -188,6 +190,7 @@ void result_from_json(struct result *r, const json_t *o)
 	r->explanation = json_incref(json_get(o, "explanation"));
 	r->phase_log = phase_log_from_run(o);
 	r->exploration = json_incref(json_get(o, "exploration"));
+	r->figures = json_incref(json_get(o, "figures"));
 	r->starts = json_incref(json_get(o, "starts"));
 	r->profile = json_incref(json_get(o, "profile"));
 	r->start_failed = json_is_true(json_get(o, "start_failed"));

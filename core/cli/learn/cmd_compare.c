@@ -534,7 +534,8 @@ const struct command cmd_compare = {
 		"With --protocols consensus, it instead runs the Python solutions of raft-kv, paxos, vr and zab under one\n"
 		"workload and one leader crash, on three and five nodes. It prints the messages per commit, the commit latency,\n"
 		"the idle traffic and the failover time. With --protocols bft, it runs pbft, tendermint and hotstuff on 4, 7\n"
-		"and 13 nodes, and prints the cost of a decision and of a leader change. Neither needs a workspace.",
+		"and 13 nodes, and prints the cost of a decision and of a leader change. Both also print the peak throughput,\n"
+		"as `dlab bench` measures it. Neither needs a workspace.",
 	.completes = "@labs",
 	.options = options,
 	.run = run,

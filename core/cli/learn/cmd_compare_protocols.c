@@ -103,7 +103,9 @@ static void print_table(const struct table *t)
 		snprintf(seeds, sizeof seeds, "Medians of %d seeds in virtual time, with the range where it exceeds 10 %%",
 			t->seeds);
 	char *note = xasprintf("%s. The figures also depend on each reference solution's timeouts. `dlab guide %d` "
-		"explains them.", seeds, t->comparison->stage);
+		"explains them. The peak is that of `dlab bench LAB --nodes N --clients %s --reads 0%%`, in whose model a node "
+		"pays for messages and disk syncs, and not for computation.", seeds, t->comparison->stage,
+		t->comparison->clients);
 	printf("\n");
 	print_paragraph(t, note);
 	free(note);

@@ -1,7 +1,9 @@
 #include "comparison.h"
 
+#include <math.h>
 #include <stdlib.h>
 
+#include "bench.h"
 #include "catalogue.h"
 #include "compare.h"
 #include "jobs.h"
@@ -10,8 +12,12 @@
 #include "reference.h"
 #include "workspace.h"
 
+#define PEAK_THROUGHPUT "peak throughput"
+#define PEAK_FIGURE { PEAK_THROUGHPUT, "peak_requests_per_second", { "peak", "writes/s" } }
+
 const struct comparison comparisons[] = {
 	{ .name = "consensus", .stage = 4, .test = &kv_benchmark_test, .sizes = { 3, 5 }, .seeds = 5,
+		.clients = "8,32",
 		.method = "Each message between nodes takes 10 ms. The cluster idles for 2 s. Then one client sends 30 writes "
 			"to the leader, one at a time. Then the leader crashes, "
 			"and a client retries a write at the others every 20 ms.",
@@ -21,9 +27,11 @@ const struct comparison comparisons[] = {
 			{ "commit latency", "commit_latency_ms", { "commit", "latency, ms" } },
 			{ "idle messages", "idle_messages_per_s", { "messages/s", "when idle" } },
 			{ "failover time", "failover_ms", { "failover", "time, ms" } },
+			PEAK_FIGURE,
 		} },
 	/* These reference solutions use no randomness, so every seed gives the same figures. */
 	{ .name = "bft", .stage = 7, .test = &ledger_benchmark_test, .sizes = { 4, 7, 13 }, .seeds = 1,
+		.clients = "8",
 		.method = "Each message between nodes takes 10 ms. One client sends 10 requests, one at a time. Then the "
 			"leader crashes. A leader change is what the next decision costs beyond the one after it.",
 		.protocols = { { "PBFT", "pbft" }, { "Tendermint", "tendermint" }, { "HotStuff", "hotstuff" } },
@@ -32,6 +40,7 @@ const struct comparison comparisons[] = {
 			{ "decision latency", "decision_latency_ms", { "decision", "latency, ms" } },
 			{ "messages per leader change", "messages_per_leader_change", { "messages per", "leader change" } },
 			{ "bytes per leader change", "bytes_per_leader_change", { "bytes per", "leader change" } },
+			PEAK_FIGURE,
 		} },
 	{ 0 },
 };
@@ -42,20 +51,6 @@ const struct comparison *comparison_find(const char *name)
 		if (strcmp(c->name, name) == 0)
 			return c;
 	return NULL;
-}
-
-/* Owned by the caller. A Python solution needs no build, and its speed does not show in virtual time. */
-static char **python_reference(const struct lab *lab, const char *home, struct err *e)
-{
-	struct reference r;
-	if (!reference_find(&r, home, lab, language_find("python"))) {
-		err_set(e, "the Python reference solution is not installed");
-		return NULL;
-	}
-	char **words = reference_command(&r, home, NULL, e), **command = words ? command_resolve(words, home, e) : NULL;
-	command_free(words);
-	reference_done(&r);
-	return command;
 }
 
 static int read_measure(const struct result *r, const char *name, double *value, struct err *e)
@@ -83,6 +78,11 @@ static void make_job(const void *batch, size_t i, struct job *job)
 	job->spec.seed = i + 1;
 }
 
+static bool is_peak(const struct compared_figure *f)
+{
+	return strcmp(f->measure, PEAK_THROUGHPUT) == 0;
+}
+
 static bool read_job(void *batch, size_t i, struct job *job)
 {
 	struct batch *b = batch;
@@ -91,7 +91,8 @@ static bool read_job(void *batch, size_t i, struct job *job)
 		b->rc = err_set(b->err, "seed %zu did not pass: %s", i + 1,
 			r->verdict == VERDICT_WORLD ? job->err.text : r->seen ? r->seen : r->rule);
 	for (size_t f = 0; b->rc == 0 && b->comparison->figures[f].measure; f++)
-		b->rc = read_measure(r, b->comparison->figures[f].measure, &b->values[f][i], b->err);
+		if (!is_peak(&b->comparison->figures[f]))
+			b->rc = read_measure(r, b->comparison->figures[f].measure, &b->values[f][i], b->err);
 	return b->rc == 0;
 }
 
@@ -101,6 +102,26 @@ static struct figure_range range_of(double *values, int n)
 	return (struct figure_range){ (values[(n - 1) / 2] + values[n / 2]) / 2, values[0], values[n - 1] };
 }
 
+/* As `dlab bench LAB --reads 0%` with these nodes and clients, and its usual seed. */
+static int measure_peak(const struct comparison *c, const struct lab *lab, int nodes, const struct bench_node *node,
+	double *peak, struct err *e)
+{
+	struct bench_plan plan = bench_plan_of(lab, NULL);
+	struct bench b;
+	plan.nodes = (struct bench_list){ { nodes }, 1 };
+	plan.reads_percent = 0;
+	bench_list_parse(&plan.clients, c->clients, CLIENTS_MAX);
+	bench_init(&b, &plan, node, NULL);
+	int rc = bench_run(&b, 1, e);
+	for (const struct bench_point *point = b.points; rc == 0 && point < b.points + b.n; point++) {
+		if (!bench_figures(point))
+			rc = err_set(e, "the run with %d clients did not pass: %s", point->clients, bench_why_no_figures(point));
+		*peak = fmax(*peak, round(bench_figure(point, "requests_per_second")));
+	}
+	bench_done(&b);
+	return rc;
+}
+
 int comparison_measure(const struct comparison *c, struct comparison_row *row, const char *home, int seeds,
 	struct err *e)
 {
@@ -108,15 +129,17 @@ int comparison_measure(const struct comparison *c, struct comparison_row *row, c
 	assert(own && seeds >= 1 && seeds <= COMPARISON_SEEDS_MAX);
 	struct lab lab = *own;
 	lab.watch = NULL;
-	char **command = python_reference(&lab, home, e);
+	char **command = reference_python_command(&lab, home, e);
 	struct batch b = { .comparison = c, .err = e, .spec = { .lab = &lab, .test = c->test, .fabric = fabric_find("sim"),
 		.argv = command, .cwd = home, .nodes = row->nodes, .first = 1 } };
 	struct job_list jobs = { .n = (size_t)seeds, .ctx = &b, .make = make_job, .ended = read_job };
-	bool measured = command && jobs_run(&jobs, 1, e) == 0 && b.rc == 0;
+	double peak = 0;
+	bool measured = command && jobs_run(&jobs, 1, e) == 0 && b.rc == 0 &&
+		measure_peak(c, own, row->nodes, &(struct bench_node){ .argv = command, .cwd = home }, &peak, e) == 0;
 	command_free(command);
 	if (!measured)
 		return err_wrap(e, "cannot measure %s", lab.id);
 	for (size_t f = 0; c->figures[f].measure; f++)
-		row->figures[f] = range_of(b.values[f], seeds);
+		row->figures[f] = is_peak(&c->figures[f]) ? range_of(&peak, 1) : range_of(b.values[f], seeds);
 	return 0;
 }

@@ -1,7 +1,8 @@
 /* comparison.h - runs the reference solutions of several labs on one test, to compare their protocols.
  *
  * A comparison is a row in comparison.c. Its test sees only client requests, `state` reports and message counts, so it
- * measures every protocol in the same way. The labs' own rules are not checked. */
+ * measures every protocol in the same way. The labs' own rules are not checked. The peak throughput comes from
+ * separate runs (bench.h). */
 #ifndef DLAB_COMPARISON_H
 #define DLAB_COMPARISON_H
 
@@ -25,6 +26,7 @@ struct comparison {
 	const char *method; /* one paragraph */
 	int stage;          /* whose page explains the results */
 	int seeds;          /* by default */
+	const char *clients; /* the sweep of `dlab bench` whose best point is the peak throughput */
 	const struct test *test;
 	int sizes[COMPARISON_LIST_MAX];
 	struct protocol protocols[COMPARISON_LIST_MAX];

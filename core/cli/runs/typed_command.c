@@ -71,10 +71,13 @@ static enum typed_result translate_load(const struct run_state *s, struct slice 
 		return TYPED_INVALID;
 	line_take_word(&line);
 	buf_printf(out, "load %.*s", SLICE_ARG(line));
-	if (slice_is(line_take_word(&line), "off") || live_test_find(s->lab, line))
+	struct load_command load;
+	run_load_parse(line, &load, why);
+	if (!load.is_on || live_test_find(s->lab, load.test))
 		return TYPED_OK;
-	if (line.n && !slice_is(line, RUN_LOAD_EXAMPLES)) {
-		err_set(why, "%s has no test or part \"%.*s\"", s->lab ? s->lab->id : "a run without a lab", SLICE_ARG(line));
+	if (load.test.n && !slice_is(load.test, RUN_LOAD_EXAMPLES)) {
+		err_set(why, "%s has no test or part \"%.*s\"", s->lab ? s->lab->id : "a run without a lab",
+			SLICE_ARG(load.test));
 		return TYPED_INVALID;
 	}
 	json_t *requests = request_examples_for_load(s);

@@ -308,3 +308,16 @@ char **reference_command(const struct reference *r, const char *home, const char
 	command_free(command);
 	return NULL;
 }
+
+char **reference_python_command(const struct lab *lab, const char *home, struct err *e)
+{
+	struct reference r;
+	if (!reference_find(&r, home, lab, language_find("python"))) {
+		err_set(e, "the Python reference solution is not installed");
+		return NULL;
+	}
+	char **words = reference_command(&r, home, NULL, e), **command = words ? command_resolve(words, home, e) : NULL;
+	command_free(words);
+	reference_done(&r);
+	return command;
+}

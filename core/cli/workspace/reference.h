@@ -28,6 +28,8 @@ int reference_lines(const struct reference *, size_t *lines, struct err *);
 /* What starts it, ended by NULL; where it must be built, its program is made in the folder `place`. Owned by the caller
  * (command_free); NULL and an error when it cannot be built here. */
 char **reference_command(const struct reference *, const char *home, const char *place, struct err *);
+/* The same for the Python solution, resolved. It needs no build, and its speed does not show in virtual time. */
+char **reference_python_command(const struct lab *, const char *home, struct err *);
 
 /* Appends the comment at the head of a source as Markdown, without the comment's marks. `source` goes on behind it. */
 void reference_head(struct slice *source, struct buf *);

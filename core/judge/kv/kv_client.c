@@ -311,10 +311,25 @@ void kv_workload_begin(struct play *p)
 		.reads = 45, .writes = 30 };
 }
 
-void kv_workload_next(struct play *p, struct op *request, struct rng *rng, struct buf *body, void *arg)
+/* Its value is unique however long the load runs, which keeps the search for a linearization short. */
+static void begin_access(struct play *p, struct op *request, struct buf *body, const struct load_access *access)
 {
-	(void)arg;
-	load_next(p, request, rng, body, play_data(p));
+	enum { FIRST_VALUE = 1000000 };
+	struct kv_client *c = load_client(p, play_data(p), request->client);
+	assert(access->key < KV_KEYS_MAX);
+	struct kv_op *o = op_new(p, c, access->is_read ? LIN_READ : LIN_WRITE, access->key, 0);
+	o->value = access->is_read ? 0 : FIRST_VALUE + (int64_t)c->kv->n;
+	request->node = routed(p, o, request->node);
+	kv_add_try(p, o, request);
+	body_of(body, o);
+}
+
+void kv_workload_next(struct play *p, struct op *request, struct rng *rng, struct buf *body, void *access)
+{
+	if (access && !request->before)
+		begin_access(p, request, body, access);
+	else
+		load_next(p, request, rng, body, play_data(p));
 }
 
 int64_t kv_retry(struct play *p, struct op *request, void *arg)

@@ -5,6 +5,9 @@
 #include "live_setup.h"
 
 #define KV_WORKLOAD(retry) .begin = kv_workload_begin, .next = kv_workload_next, .again = (retry)
+/* Reads and writes, from clients that stay with the leader. */
+#define KV_BENCH_WORKLOAD(retry) KV_WORKLOAD(retry), KV_BENCH_MIX
+#define KV_BENCH_MIX .is_for_bench = true, .keys = 16, .reads_percent = 50, .follows_leader = true
 
 void kv_workload_begin(struct play *);
 void kv_workload_next(struct play *, struct op *, struct rng *, struct buf *body, void *);

@@ -8,6 +8,12 @@
 
 #include "lab.h"
 
+/* What the next operation of a workload with `keys` is to do. Its `next` gets this as the last argument. */
+struct load_access {
+	int key; /* from 0; the hot key is 0 */
+	bool is_read;
+};
+
 /* The clients of `load on TEST`. The functions are those of a part, and have their own play_data and history. They
  * only choose requests, so they cannot send one, inject a fault, set a timer or let time pass. They must work for
  * hours, and on a cluster of any size from `min_nodes` on. FAIL only ends the operation: the live checks judge it. */
@@ -24,6 +30,23 @@ struct live_workload {
 	void (*watch)(struct play *, const struct event *);
 	/* dlab reads `node`, `asks`, `clients` (0: two for each node), `rate` (0: 30) and `answer_ms` (0: 1,000). */
 	struct day day;
+
+	/* The row is only for `load N` and `dlab bench`, which need a plain, even load. They use the other rows too. */
+	bool is_for_bench;
+	/* With keys, dlab chooses each operation (struct load_access), so that the user can ask for `reads` and `hot`. */
+	int keys;
+	int reads_percent;   /* unless the user chooses */
+	/* op->node is the node that last served the client. After a failure, it is the error's `leader` or the next node. */
+	bool follows_leader;
+};
+
+/* How `dlab bench` measures the lab. Every field is optional. */
+struct bench_setup {
+	const char *test;            /* whose settings and clients it uses; NULL: `storm`, or else the first test */
+	const char *nodes, *clients; /* the usual sweep, as "1,4,16"; NULL: the test's size, and 1 to 64 clients */
+	/* What the lesson lets a node rely on. A measurement stays within it. */
+	int min_nodes, max_clients;
+	int max_requests;            /* that succeed in one run */
 };
 
 /* For `day.rate`, if a read returns all that was ever written. A run then grows with the square of its requests. */
@@ -37,6 +60,7 @@ struct live_setup {
 	struct slice (*first_request)(struct play *);
 	/* The first one that fits is used. If none does, the load repeats example requests. */
 	const struct live_workload *workloads;
+	struct bench_setup bench;
 };
 
 #define LIVE_SETUP(...) (&(const struct live_setup){ __VA_ARGS__ })

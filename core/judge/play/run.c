@@ -72,6 +72,7 @@ void result_done(struct result *r)
 	json_decref(r->explanation);
 	json_decref(r->phase_log);
 	json_decref(r->exploration);
+	json_decref(r->figures);
 	json_decref(r->starts);
 	json_decref(r->profile);
 	for (int i = 0; i < r->notices_n; i++)

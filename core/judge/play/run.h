@@ -114,6 +114,7 @@ struct result {
 	json_t *explanation;    /* owned; of a failure (explanation.h); or NULL */
 	json_t *phase_log;      /* owned; phase_log.h; or NULL */
 	json_t *exploration;    /* owned; of a run with a schedule (schedule_run.h); or NULL */
+	json_t *figures;        /* owned; of a point of `dlab bench` (bench.h); or NULL */
 	json_t *starts;         /* owned; how the nodes started (start_report.h); or NULL */
 	json_t *profile;        /* owned; where the time went (profile.h); or NULL */
 	uint64_t events_n, messages_n;

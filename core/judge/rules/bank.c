@@ -6,6 +6,7 @@
 #include "bank_unanswered.h"
 #include "claims.h"
 #include "field.h"
+#include "live_setup.h"
 #include "model_bounds.h"
 #include "phase.h"
 #include "query.h"
@@ -88,6 +89,20 @@ void bank_next(struct play *p, struct op *op, struct rng *rng, struct buf *body,
 		buf_str(body, "{\"type\":\"read\"}");
 	else
 		buf_printf(body, "{\"type\":\"transfer\",\"from\":%d,\"to\":%d,\"amount\":%d}", from, to, amount);
+}
+
+/* Small amounts in both directions, so that no account runs dry. */
+void bank_next_access(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+{
+	const struct load_access *access = arg;
+	int account[2] = { access->key, (access->key + 1 + (int)rng_below(rng, ACCOUNTS - 1)) % ACCOUNTS };
+	int payer = (int)rng_below(rng, 2), amount = (int)rng_between(rng, 1, FEW);
+	op->node = access->is_read ? 1 + access->key % (play_nodes(p) - 1) : 0;
+	if (access->is_read)
+		buf_printf(body, "{\"type\":\"balance\",\"account\":%d}", access->key);
+	else
+		buf_printf(body, "{\"type\":\"transfer\",\"from\":%d,\"to\":%d,\"amount\":%d}", account[payer],
+			account[1 - payer], amount);
 }
 
 /* No balance is as large as what a node may write, and six of them are to have a sum. */

@@ -14,6 +14,10 @@ extern const struct call bank_calls[];
 /* For struct part. Every second client only looks. In tests with a time limit of their own, which kill nodes, transfers
  * are alike: the money is there, and most have a part on two nodes. */
 void bank_next(struct play *, struct op *, struct rng *, struct buf *body, void *);
+/* A row of LIVE_WORKLOADS: transfers between the six accounts, and balance requests. */
+#define BANK_BENCH_WORKLOAD .is_for_bench = true, .min_nodes = 2, .next = bank_next_access, .keys = 6, \
+	.reads_percent = 50, .day.answer_ms = 5000
+void bank_next_access(struct play *, struct op *, struct rng *, struct buf *body, void *);
 void bank_each(struct play *, const struct op *);
 void bank_judge(struct play *);
 /* A row of LIVE_CHECKS. */

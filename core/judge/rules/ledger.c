@@ -7,6 +7,7 @@
 #include "claims.h"
 #include "field.h"
 #include "live_check.h"
+#include "live_setup.h"
 #include "need_field.h"
 #include "phase.h"
 #include "query.h"
@@ -128,6 +129,16 @@ void ledger_next(struct play *p, struct op *op, struct rng *rng, struct buf *bod
 		buf_str(body, "{\"type\":\"read\"}");
 	else
 		buf_printf(body, "{\"type\":\"add\",\"amount\":%lld}", (long long)amount);
+}
+
+void ledger_next_access(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+{
+	const struct load_access *access = arg;
+	(void)p, (void)op;
+	if (access->is_read)
+		buf_str(body, "{\"type\":\"read\"}");
+	else
+		buf_printf(body, "{\"type\":\"add\",\"amount\":%lld}", (long long)rng_between(rng, 1, AMOUNT_MAX));
 }
 
 void ledger_live_request(struct play *p, struct op *op)

@@ -1,5 +1,7 @@
 #include "live_load.h"
 
+#include "error_result.h"
+#include "field.h"
 #include "live_command.h"
 #include "live_workloads.h"
 #include "monitor.h"
@@ -31,6 +33,8 @@ struct load_client {
 	struct op *draft; /* the latest request of its operation; NULL: it has none */
 	int64_t pause_ms; /* before the operation's next request; -1: there is none */
 	int64_t resume_ns;
+	struct load_access access; /* of its operation, if the workload has keys */
+	int leader;       /* whom it asks next, if the workload follows the leader */
 	bool has_turn;    /* with `load N`: its next operation is on the agenda */
 };
 
@@ -44,6 +48,7 @@ struct lab_load {
 	size_t asked;     /* of the day's list */
 	uint64_t watched; /* the last event that `watch` has had */
 	int looping;      /* the N of `load N`; 0 with `load on` */
+	int reads_percent, hot_percent;
 	bool is_on, has_timer;
 };
 
@@ -106,9 +111,19 @@ static int target_of(struct play *p, struct load_client *c)
 		return 0;
 	if (c->draft)
 		return c->draft->node;
+	if (c->load->workload.follows_leader)
+		return c->leader;
 	if (node == ANY_NODE)
 		return (int)rng_below(&c->load->rng, (uint64_t)play_nodes(p));
 	return node == OWN_NODE ? (c->number - 1) % play_nodes(p) : node;
+}
+
+static struct load_access draw_access(struct lab_load *load)
+{
+	bool is_read = (int)rng_below(&load->rng, 100) < load->reads_percent;
+	bool is_hot = (int)rng_below(&load->rng, 100) < load->hot_percent;
+	int key = (int)rng_below(&load->rng, (uint64_t)load->workload.keys);
+	return (struct load_access){ .key = is_hot ? 0 : key, .is_read = is_read };
 }
 
 /* Writes the body to p->body. */
@@ -130,13 +145,31 @@ static void draft_request(struct play *p, struct load_client *c)
 		load->asked = w->day.asks[load->asked] ? load->asked : 0;
 		buf_str(&p->body, w->day.asks[load->asked++]);
 	} else if (w->next) {
-		w->next(p, op, &load->rng, &p->body, NULL);
+		if (w->keys && !op->before)
+			c->access = draw_access(load);
+		w->next(p, op, &load->rng, &p->body, w->keys ? &c->access : NULL);
 	}
+}
+
+bool op_has_result(const struct op *op)
+{
+	return op->status == OP_OK || (op->status == OP_FAILED && error_is_result(op->code));
+}
+
+static int leader_after(const struct play *p, const struct op *op)
+{
+	if (op_has_result(op))
+		return op->node;
+	struct slice name = op->answer.n ? field_value(op->answer, "leader") : SLICE_NONE;
+	int named = name.n > 2 ? lane_find(&p->lanes, (struct slice){ name.s + 1, name.n - 2 }) : LANE_NONE;
+	return lane_is_node(&p->lanes, named) && named != op->node ? named : (op->node + 1) % play_nodes(p);
 }
 
 static void read_outcome(struct play *p, struct load_client *c)
 {
 	const struct live_workload *w = &c->load->workload;
+	if (w->follows_leader)
+		c->leader = leader_after(p, c->draft);
 	if (w->each)
 		w->each(p, c->draft);
 	if (w->again)
@@ -281,7 +314,7 @@ static struct lab_load *lab_load_new(struct play *p, const struct lab *lab)
 	rng_seed(&load->rng, rng_derive(p->cluster.seed, LOAD_STREAM));
 	rng_seed(&load->context.rng, rng_next(&load->rng));
 	for (int i = 0; i < LOAD_CLIENTS_MAX; i++)
-		load->client[i] = (struct load_client){ .load = load, .number = i + 1 };
+		load->client[i] = (struct load_client){ .load = load, .number = i + 1, .leader = i % play_nodes(p) };
 	return load;
 }
 
@@ -295,8 +328,10 @@ static struct day with_defaults(struct day day, int nodes)
 }
 
 /* The workload keeps its state where it can, so that it does not use a value or a session twice. */
-static void switch_on(struct lab_load *load, struct play *p, const struct live_workload *w, struct test row, int clients)
+static void switch_on(struct lab_load *load, struct play *p, const struct live_workload *w, struct test row,
+	const struct load_command *command)
 {
+	int clients = command->clients;
 	bool is_same = w->next == load->workload.next && w->day.asks == load->workload.day.asks &&
 		row.part == load->row.part;
 	bool shares_state = w->begin == load->workload.begin && (is_same || live_setup_of(load->context.lab)->workloads);
@@ -307,6 +342,8 @@ static void switch_on(struct lab_load *load, struct play *p, const struct live_w
 	load->row.day = with_defaults(w->day, row.nodes);
 	load->row.day.clients = clients ? clients : load->row.day.clients;
 	load->looping = clients;
+	load->reads_percent = command->reads_percent < 0 ? w->reads_percent : command->reads_percent;
+	load->hot_percent = command->hot_percent;
 	load->asked = 0;
 	load->is_on = true;
 	if (!shares_state)
@@ -331,8 +368,11 @@ int live_load_set(struct live_load *load, struct play *p, const struct run_state
 	if (names_test && !test)
 		return err_set(e, "the load cannot start, because this run's lab has no test \"%s\"", play_quote(p, name));
 	const char *config = p->test->config ? p->test->config : "{}";
-	struct live_workload w;
-	bool has_workload = test && live_workload_find(&w, run->lab, test, config, play_nodes(p));
+	struct live_workload w = { 0 };
+	bool has_workload = test &&
+		(command.clients ? live_workload_find_for_bench : live_workload_find)(&w, run->lab, test, config, play_nodes(p));
+	if (live_workload_check_mix(&w, command.reads_percent, command.hot_percent, e) != 0)
+		return -1;
 	load->is_on = on;
 	load->clients = command.clients;
 	example_load_set(&load->examples, p, run, on && !has_workload, command.clients);
@@ -341,7 +381,7 @@ int live_load_set(struct live_load *load, struct play *p, const struct run_state
 	if (has_workload)
 		switch_on(load->of_lab, p, &w,
 			(struct test){ .id = test->id, .part = test->part, .nodes = play_nodes(p), .config = config },
-			command.clients);
+			&command);
 	else if (load->of_lab)
 		load->of_lab->is_on = false;
 	return 0;

@@ -19,6 +19,8 @@ struct live_load {
 	struct example_load examples;
 };
 
+/* It has succeeded, or has failed with an error that is its result, such as "no such key". */
+bool op_has_result(const struct op *);
 /* Takes the words after `load`. -1 and an error if the lab has no such test. */
 int live_load_set(struct live_load *, struct play *, const struct run_state *, struct slice words, struct err *);
 /* What a typed `load on`, or any `load N`, stands for: a test's name, or RUN_LOAD_EXAMPLES. */

@@ -42,6 +42,13 @@ const struct test *live_test_of_whole_lab(const struct lab *lab)
 	return storm ? storm : lab->tests;
 }
 
+const struct test *live_test_of_bench(const struct lab *lab)
+{
+	const char *declared = live_setup_of(lab)->bench.test;
+	const struct test *test = declared ? live_test_find(lab, slice_of(declared)) : NULL;
+	return test ? test : live_test_of_whole_lab(lab);
+}
+
 const struct test *live_test_of_run(const struct run_state *run)
 {
 	json_t *options = run->options ? json_loads(run->options, 0, NULL) : NULL;
@@ -91,8 +98,13 @@ static const struct test *most_varied_of_part(const struct lab *lab, const struc
 	return best;
 }
 
-bool live_workload_find(struct live_workload *found, const struct lab *lab, const struct test *test, const char *config,
-	int nodes)
+static bool fits(const struct live_workload *w, const struct test *test, const char *config, int nodes)
+{
+	return is_for_part(w, test) && (!w->setting || strstr(config, w->setting)) && nodes >= w->min_nodes;
+}
+
+static bool find_workload(struct live_workload *found, const struct lab *lab, const struct test *test,
+	const char *config, int nodes, bool is_bench)
 {
 	const struct live_workload *w = live_setup_of(lab)->workloads;
 	if (!w) {
@@ -103,9 +115,31 @@ bool live_workload_find(struct live_workload *found, const struct lab *lab, cons
 		return true;
 	}
 	for (; w->next || w->day.asks; w++)
-		if (is_for_part(w, test) && (!w->setting || strstr(config, w->setting)) && nodes >= w->min_nodes) {
+		if (fits(w, test, config, nodes) && (is_bench || !w->is_for_bench)) {
 			*found = *w;
 			return true;
 		}
 	return false;
+}
+
+bool live_workload_find(struct live_workload *found, const struct lab *lab, const struct test *test, const char *config,
+	int nodes)
+{
+	return find_workload(found, lab, test, config, nodes, false);
+}
+
+bool live_workload_find_for_bench(struct live_workload *found, const struct lab *lab, const struct test *test,
+	const char *config, int nodes)
+{
+	return find_workload(found, lab, test, config, nodes, true);
+}
+
+int live_workload_check_mix(const struct live_workload *w, int reads_percent, int hot_percent, struct err *e)
+{
+	if (!w->keys && (reads_percent >= 0 || hot_percent >= 0))
+		return err_set(e, "the clients of this lab choose their own requests, so `%s` cannot be set",
+			reads_percent >= 0 ? "reads" : "hot");
+	if (w->keys == 1 && hot_percent >= 0)
+		return err_set(e, "all requests of this lab are about one value, so `hot` cannot be set");
+	return 0;
 }

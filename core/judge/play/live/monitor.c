@@ -361,3 +361,15 @@ const char *monitor_broken_assumption(struct play *p, const struct finding *f)
 	const struct monitor *m = p->monitor;
 	return m->n ? assumptions_broken(&m->assumptions, p, &(struct live_check){ .assumes = ASSUMES_CLOCKS }, f) : NULL;
 }
+
+void monitor_excuse_finding(struct play *p, enum verdict verdict, const struct finding *f)
+{
+	const char *assumption = verdict == VERDICT_FAIL ? monitor_broken_assumption(p, f) : NULL;
+	if (assumption)
+		assumptions_refuse_verdict(p, f, assumption);
+}
+
+const json_t *monitor_report(const struct play *p)
+{
+	return p->monitor->report;
+}

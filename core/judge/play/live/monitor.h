@@ -35,6 +35,11 @@ void monitor_take_over(struct play *);
 void monitor_report_test(struct play *, const char *note, const struct finding *);
 /* How the run has left the fault model of the whole lab, as a clause; or NULL. */
 const char *monitor_broken_assumption(struct play *, const struct finding *);
+/* For play.on_finding: a failure outside the fault model gets no verdict, such as a node's crash after a power loss
+ * that the lesson does not have. */
+finding_handler monitor_excuse_finding;
+/* As live_report.h describes it; borrowed. */
+const json_t *monitor_report(const struct play *);
 /* A history for the drafts of the load (live_load.h), which lasts as long as the monitor. */
 struct history *monitor_load_history(struct play *);
 /* The monitor may be NULL. */

@@ -1,6 +1,5 @@
 #include "saved_run.h"
 
-#include "assumptions.h"
 #include "calls.h"
 #include "live_command.h"
 #include "monitor.h"
@@ -77,14 +76,6 @@ int saved_run_prepare(struct scenario *s, const struct lab *lab, struct test *te
 
 /* --- playing it --- */
 
-/* Such as a node's crash after a power loss that the lesson does not have. */
-static void excuse_finding(struct play *p, enum verdict verdict, const struct finding *f)
-{
-	const char *assumption = verdict == VERDICT_FAIL ? monitor_broken_assumption(p, f) : NULL;
-	if (assumption)
-		assumptions_refuse_verdict(p, f, assumption);
-}
-
 /* As `go` in a live run, which stops at the first event of the last instant. */
 static void go(struct play *p, int64_t ns)
 {
@@ -153,7 +144,7 @@ void saved_run_play(struct play *p, const struct scenario *s)
 {
 	const struct lab *lab = run_state_lab(p->lab->id, p->spec->options); /* the play's own has only this test */
 	monitor_begin(p, lab, MONITOR_FAILS);
-	p->on_finding = excuse_finding;
+	p->on_finding = monitor_excuse_finding;
 	saved_run_play_steps(p, s);
 	need_some_success(p);
 }

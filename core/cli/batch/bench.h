@@ -1,0 +1,93 @@
+/* bench.h - measures a node's throughput and latency on slow nodes, for `dlab bench` and `dlab compare`.
+ *
+ * A point of a sweep is a live run on sim: `slow all`, then `load N`, with the lab's live checks. So it can be opened,
+ * replayed and forked like any run of `dlab run`. Its figures are in virtual time, and follow from the seed alone. */
+#ifndef DLAB_BENCH_H
+#define DLAB_BENCH_H
+
+#include "jobs.h"
+#include "live_setup.h"
+
+enum {
+	BENCH_MESSAGE_US = 250, BENCH_LINK_MS = 1, BENCH_LIST_MAX = 16, BENCH_POINTS_MAX = 32,
+	BENCH_REQUESTS_MAX = 100000 /* of one point, whose trace must fit in memory */
+};
+
+struct bench_list {
+	int value[BENCH_LIST_MAX]; /* rising */
+	size_t n;
+};
+
+/* Everything that decides the figures, apart from the node. All pointers are borrowed. */
+struct bench_plan {
+	const struct lab *lab;
+	const struct test *test;          /* whose settings and clients are used */
+	struct bench_list nodes, clients; /* each combination is a point */
+	const json_t *settings;           /* on top of the test's; or NULL */
+	const char *faults;               /* one to a line, injected once the cluster serves; or NULL */
+	int reads_percent, hot_percent;   /* -1: as the lab's clients do */
+	int64_t ms;                       /* each point is measured for at least this long; 0: the usual time */
+	uint64_t seed;
+};
+
+/* All pointers are borrowed. */
+struct bench_node {
+	char *const *argv;
+	const char *cwd;
+	const char *runs; /* the folder for the run files; NULL: they are not stored */
+	bool is_reference;
+};
+
+struct bench_point {
+	int nodes, clients;
+	const struct bench_node *node; /* borrowed */
+	struct test test;              /* of the run */
+	char *config, *options;        /* owned; likewise */
+	struct job *job;               /* owned; NULL until it has run */
+};
+
+struct bench {
+	const struct bench_plan *plan; /* borrowed */
+	struct bench_point *points;    /* owned; those of the first node, and then those of the second */
+	size_t per_node, n;
+	/* Called before the first point and after each but the last, with the one that is awaited; or NULL. */
+	void (*progress)(const struct bench *, size_t next);
+};
+
+/* --- bench_plan.c --- */
+/* The lab's usual sweep. `test` may be NULL. */
+struct bench_plan bench_plan_of(const struct lab *, const struct test *);
+/* Reads "1,4,16", with numbers from 1 to `most`. */
+bool bench_list_parse(struct bench_list *, const char *text, int most);
+/* The settings of a cluster of this size. The caller owns them. */
+json_t *bench_plan_settings(const struct bench_plan *, int nodes);
+/* The clients of such a cluster. False if the lab has none. */
+bool bench_plan_workload(const struct bench_plan *, int nodes, struct live_workload *);
+/* -1 if the lab does not say which of its requests are reads. */
+int bench_plan_reads_percent(const struct bench_plan *);
+/* -1 and the reason if the lab cannot be measured at all, or not in this way. */
+int bench_plan_check(const struct bench_plan *, struct err *);
+/* Removes the first line of `faults`. */
+struct slice bench_take_line(const char **lines);
+
+/* --- bench_run.c --- */
+/* Fills in the run of a point, whose first three fields are set. */
+void bench_point_prepare(struct bench_point *, const struct bench_plan *);
+void bench_point_make_job(const struct bench_point *, const struct bench_plan *, struct job *);
+
+/* --- bench.c --- */
+/* `reference` may be NULL. */
+void bench_init(struct bench *, const struct bench_plan *, const struct bench_node *, const struct bench_node *reference);
+/* The sweep ends early if a node does not start or hangs, or if dlab itself fails. */
+int bench_run(struct bench *, int workers, struct err *);
+void bench_done(struct bench *);
+/* As stages/manual/bench.md describes them; NULL if the point has a verdict instead, or has not run. */
+const json_t *bench_figures(const struct bench_point *);
+/* One of them; -1 if there is none. */
+double bench_figure(const struct bench_point *, const char *key);
+/* The rule that it broke, or what else went wrong. NULL if the point has figures, or has not run. */
+const char *bench_why_no_figures(const struct bench_point *);
+/* Appends "3 nodes, 16 clients". */
+void bench_point_print(struct buf *, const struct bench_point *);
+
+#endif

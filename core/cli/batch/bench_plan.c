@@ -1,0 +1,172 @@
+/* bench_plan.c - a lab's usual sweep, and the limits of any other. */
+#include "bench.h"
+
+#include <stdlib.h>
+
+#include "bench_window.h"
+#include "call_origin.h"
+#include "live_workloads.h"
+#include "run_command.h"
+#include "server_lab.h"
+
+#define USUAL_CLIENTS "1,4,16,64"
+
+bool bench_list_parse(struct bench_list *list, const char *text, int most)
+{
+	*list = (struct bench_list){ 0 };
+	for (;;) {
+		char *end;
+		long value = strtol(text, &end, 10);
+		if (end == text || value < 1 || value > most || list->n == BENCH_LIST_MAX || (*end && *end != ','))
+			return false;
+		size_t at = 0;
+		while (at < list->n && list->value[at] < value)
+			at++;
+		if (at == list->n || list->value[at] != value) {
+			memmove(list->value + at + 1, list->value + at, (list->n++ - at) * sizeof *list->value);
+			list->value[at] = (int)value;
+		}
+		if (!*end)
+			return true;
+		text = end + 1;
+	}
+}
+
+static int most_clients(const struct bench_setup *setup)
+{
+	int most = setup->max_clients ? setup->max_clients : LOAD_CLIENTS_MAX;
+	int measurable = setup->max_requests / BENCH_ROUNDS_MIN;
+	return setup->max_requests && measurable < most ? measurable : most;
+}
+
+struct bench_plan bench_plan_of(const struct lab *lab, const struct test *test)
+{
+	const struct live_setup *setup = live_setup_of(lab);
+	struct bench_plan plan = { .lab = lab, .test = test ? test : live_test_of_bench(lab), .reads_percent = -1,
+		.hot_percent = -1, .seed = 1 };
+	int size = plan.test->nodes > setup->min_nodes ? plan.test->nodes : setup->min_nodes;
+	if (!setup->bench.nodes || !bench_list_parse(&plan.nodes, setup->bench.nodes, NODES_MAX))
+		plan.nodes = (struct bench_list){ { size }, 1 };
+	if (!setup->bench.clients || !bench_list_parse(&plan.clients, setup->bench.clients, LOAD_CLIENTS_MAX))
+		bench_list_parse(&plan.clients, USUAL_CLIENTS, LOAD_CLIENTS_MAX);
+	while (plan.clients.n > 1 && plan.clients.value[plan.clients.n - 1] > most_clients(&setup->bench))
+		plan.clients.n--;
+	return plan;
+}
+
+json_t *bench_plan_settings(const struct bench_plan *plan, int nodes)
+{
+	const char *size_setting = live_setup_of(plan->lab)->size_setting;
+	json_t *settings = json_loads(plan->test->config ? plan->test->config : "{}", 0, NULL);
+	json_t *chosen = json_deep_copy(plan->settings);
+	if (size_setting)
+		json_object_set_new(settings, size_setting, json_integer(nodes));
+	json_object_update(settings, chosen);
+	json_decref(chosen);
+	return settings;
+}
+
+bool bench_plan_workload(const struct bench_plan *plan, int nodes, struct live_workload *w)
+{
+	struct buf config = BUF_EMPTY;
+	json_t *settings = bench_plan_settings(plan, nodes);
+	json_print(&config, settings);
+	bool is_found = live_workload_find_for_bench(w, plan->lab, plan->test, buf_cstr(&config), nodes);
+	json_decref(settings);
+	buf_done(&config);
+	return is_found;
+}
+
+int bench_plan_reads_percent(const struct bench_plan *plan)
+{
+	struct live_workload w;
+	if (!bench_plan_workload(plan, plan->nodes.value[0], &w) || !w.keys)
+		return -1;
+	return plan->reads_percent >= 0 ? plan->reads_percent : w.reads_percent;
+}
+
+/* --- the limits --- */
+
+static int check_lab(const struct bench_plan *plan, struct err *e)
+{
+	const struct lab *lab = plan->lab;
+	struct live_workload w;
+	if (lab->kind == LAB_SOCKETS || lab_has_servers(lab))
+		return err_set(e, "the lab %s cannot be measured: its nodes exchange byte streams, and the model of a node's "
+			"speed charges for messages", lab->id);
+	if (!bench_plan_workload(plan, NODES_MAX, &w))
+		return err_set(e, "the lab %s cannot be measured: its test `%s` follows a script, and has no clients that "
+			"send repeated requests", lab->id, plan->test->id);
+	return 0;
+}
+
+static int check_size(const struct bench_plan *plan, int nodes, struct err *e)
+{
+	const struct live_setup *setup = live_setup_of(plan->lab);
+	int64_t configured = setup->size_setting ? json_get_int(plan->settings, setup->size_setting, 0) : 0;
+	struct live_workload w;
+	if (configured > nodes)
+		return err_set(e, "%s=%lld needs at least that many nodes", setup->size_setting, (long long)configured);
+	if (nodes >= setup->bench.min_nodes && bench_plan_workload(plan, nodes, &w))
+		return live_workload_check_mix(&w, plan->reads_percent, plan->hot_percent, e);
+	while (nodes < setup->bench.min_nodes || !bench_plan_workload(plan, nodes, &w))
+		nodes++;
+	return err_set(e, "the lab %s needs at least %d nodes", plan->lab->id, nodes);
+}
+
+static int check_clients(const struct bench_plan *plan, struct err *e)
+{
+	const struct bench_setup *setup = &live_setup_of(plan->lab)->bench;
+	int clients = plan->clients.value[plan->clients.n - 1];
+	if (setup->max_clients && clients > setup->max_clients)
+		return err_set(e, "the lesson of %s promises a node at most %d client%s at a time", plan->lab->id,
+			setup->max_clients, setup->max_clients == 1 ? "" : "s");
+	if (clients > most_clients(setup))
+		return err_set(e, "the lesson of %s promises a node at most %d requests in a run, which is enough to measure "
+			"up to %d clients", plan->lab->id, setup->max_requests, most_clients(setup));
+	return 0;
+}
+
+static int check_fault(const struct roles *roles, struct slice line, struct err *e)
+{
+	struct fault faults[RUN_FAULTS_MAX];
+	struct slice rest = line, word = line_take_word(&rest);
+	if (!run_is_fault(word) || run_is_live_only(word))
+		return err_set(e, "this is not a fault of the nodes or the network, such as `slow n2 5ms` or `loss 1%%`");
+	if (run_is_disk_fault(word))
+		return err_set(e, "the nodes of a measurement have no simulated disks");
+	return fault_command_parse(roles, line, faults, e) < 0 ? -1 : 0;
+}
+
+static int check_faults(const struct bench_plan *plan, int nodes, struct err *e)
+{
+	struct lanes lanes;
+	lanes_init(&lanes, nodes, 1);
+	struct roles roles = roles_before_run(&lanes, plan->lab->id);
+	for (const char *rest = plan->faults; rest && *rest;) {
+		struct slice line = bench_take_line(&rest);
+		if (check_fault(&roles, line, e) != 0)
+			return err_wrap(e, "the fault `%.*s`", SLICE_ARG(line));
+	}
+	return 0;
+}
+
+int bench_plan_check(const struct bench_plan *plan, struct err *e)
+{
+	if (check_lab(plan, e) != 0 || check_clients(plan, e) != 0)
+		return -1;
+	if (plan->nodes.n * plan->clients.n > BENCH_POINTS_MAX)
+		return err_set(e, "this sweep has %zu points, and the limit is %d", plan->nodes.n * plan->clients.n,
+			BENCH_POINTS_MAX);
+	for (size_t i = 0; i < plan->nodes.n; i++)
+		if (check_size(plan, plan->nodes.value[i], e) != 0 || check_faults(plan, plan->nodes.value[i], e) != 0)
+			return -1;
+	return 0;
+}
+
+struct slice bench_take_line(const char **lines)
+{
+	struct slice line = { *lines, strcspn(*lines, "\n") };
+	*lines += line.n + (line.s[line.n] == '\n');
+	return line_trim(line);
+}

@@ -1,0 +1,259 @@
+#include "bench_report.h"
+
+#include <math.h>
+#include <stdlib.h>
+
+#include "live_workloads.h"
+#include "node_settings.h"
+#include "text.h"
+#include "workspace.h"
+
+enum { FIGURE_COLUMNS = 8, BUSIEST_COLUMNS = 11, BAR_MAX = 44, AROUND_BAR = 36, ACTIVITIES_SHOWN = 3, TYPE_COLUMNS = 50 };
+
+const char *bench_node_name(const struct bench_node *node)
+{
+	return node->is_reference ? "reference" : "your node";
+}
+
+/* Frees the text. */
+static void print_paragraph(const struct style *s, const char *style, struct buf *text)
+{
+	struct buf harmless = BUF_EMPTY;
+	text_add(&harmless, buf_as_slice(text), SIZE_MAX, false);
+	char *lines = text_fold(buf_cstr(&harmless), (size_t)s->width - 1);
+	printf("%s%s%s\n", style, lines, *style ? s->off : "");
+	free(lines);
+	buf_done(&harmless);
+	buf_done(text);
+}
+
+/* --- the heading --- */
+
+static void print_settings(struct buf *b, const struct bench_plan *plan)
+{
+	struct buf json = BUF_EMPTY;
+	const char *size_setting = live_setup_of(plan->lab)->size_setting;
+	json_t *settings = bench_plan_settings(plan, plan->nodes.value[0]);
+	if (size_setting && plan->nodes.n > 1 && !json_get(plan->settings, size_setting))
+		json_object_del(settings, size_setting);
+	json_print(&json, settings);
+	node_settings_print(b, buf_as_slice(&json));
+	buf_str(b, json_object_size(settings) ? ", " : "");
+	json_decref(settings);
+	buf_done(&json);
+}
+
+void bench_print_conditions(struct buf *b, const struct bench_plan *plan)
+{
+	print_settings(b, plan);
+	if (bench_plan_reads_percent(plan) >= 0)
+		buf_printf(b, "%d%% reads, ", bench_plan_reads_percent(plan));
+	if (plan->hot_percent > 0)
+		buf_printf(b, "%d%% to one hot key, ", plan->hot_percent);
+	for (const char *rest = plan->faults; rest && *rest;) {
+		buf_slice(b, bench_take_line(&rest));
+		buf_str(b, ", ");
+	}
+	buf_printf(b, "seed %llu", (unsigned long long)plan->seed);
+}
+
+void bench_report_heading(const struct style *s, const struct bench_plan *plan)
+{
+	struct buf b = BUF_EMPTY;
+	buf_printf(&b, "%s: ", plan->lab->id);
+	bench_print_conditions(&b, plan);
+	print_paragraph(s, s->bold, &b);
+	buf_printf(&b, "This is a model: a node pays %g ms for each message, and more for its size and for "
+		"disk syncs. Its own computation is free. See `dlab guide bench`.", BENCH_MESSAGE_US / 1000.0);
+	print_paragraph(s, s->dim, &b);
+}
+
+/* --- the table --- */
+
+static bool has_reference(const struct bench *b)
+{
+	return b->n > b->per_node;
+}
+
+/* Three significant digits, or more for a large number. */
+static void print_figure(double value)
+{
+	int decimals = (value > 0 && value < 100) + (value > 0 && value < 10);
+	if (value < 0)
+		printf("%*s", FIGURE_COLUMNS, "-");
+	else
+		printf("%*.*f", FIGURE_COLUMNS, decimals, value);
+}
+
+static const char *missing_figure(const struct bench_point *point)
+{
+	if (!point->job)
+		return "not run";
+	return point->job->result.verdict == VERDICT_FAIL ? "broke a rule" : "no result";
+}
+
+static void print_figures(const struct style *s, const struct bench_point *point)
+{
+	if (!bench_figures(point)) {
+		printf("%s%*s%s", s->red, 3 * FIGURE_COLUMNS, missing_figure(point), s->off);
+		return;
+	}
+	print_figure(bench_figure(point, "requests_per_second"));
+	print_figure(bench_figure(point, "median_ms"));
+	print_figure(bench_figure(point, "p99_ms"));
+}
+
+static void print_row(const struct style *s, const struct bench *b, const struct bench_point *point)
+{
+	const json_t *busiest = json_get(bench_figures(point), "busiest");
+	printf("%5d %7d", point->nodes, point->clients);
+	print_figures(s, point);
+	if (busiest)
+		printf("%6s %3.0f%%", json_text(busiest, "node"), json_number_value(json_get(busiest, "percent")));
+	else if (has_reference(b))
+		printf("%*s", BUSIEST_COLUMNS, "");
+	if (has_reference(b)) {
+		printf("   ");
+		print_figures(s, point + b->per_node);
+	}
+	printf("\n");
+}
+
+static void print_table(const struct style *s, const struct bench *b)
+{
+	const char *figures = "   req/s  median     p99";
+	printf("\n%s%16s%s (latency in ms)", s->bold, "", bench_node_name(b->points->node));
+	if (has_reference(b))
+		printf("%13sreference", "");
+	printf("\nnodes clients%s    busiest%s%s%s\n", figures, has_reference(b) ? "   " : "",
+		has_reference(b) ? figures : "", s->off);
+	for (size_t i = 0; i < b->per_node; i++)
+		print_row(s, b, &b->points[i]);
+}
+
+/* --- the plot --- */
+
+/* Only what the sweep varies. */
+static void print_label(struct buf *label, const struct bench_plan *plan, const struct bench_point *point)
+{
+	if (plan->nodes.n == 1)
+		buf_printf(label, "%d client%s", point->clients, point->clients == 1 ? "" : "s");
+	else if (plan->clients.n == 1)
+		buf_printf(label, "%d node%s", point->nodes, point->nodes == 1 ? "" : "s");
+	else
+		bench_point_print(label, point);
+}
+
+static void print_bar(const struct style *s, const struct bench_point *point, double unit, bool is_second)
+{
+	double rate = bench_figure(point, "requests_per_second");
+	int cells = rate > 0 ? (int)(rate / unit + 0.5) : 0;
+	printf("%s", is_second ? s->dim : "");
+	for (int i = 0; i < cells || (i == 0 && rate > 0); i++)
+		printf("%s", is_second ? s->bar_empty : s->bar_full);
+	if (rate < 0)
+		printf("%s%s\n", missing_figure(point), s->off);
+	else
+		printf("%s%.0f%s\n", rate > 0 ? " " : "", rate, s->off);
+}
+
+static void print_plot(const struct style *s, const struct bench *b)
+{
+	struct buf label = BUF_EMPTY;
+	int width = s->width - AROUND_BAR < BAR_MAX ? s->width - AROUND_BAR : BAR_MAX;
+	double peak = 0;
+	for (size_t i = 0; i < b->n; i++)
+		peak = fmax(peak, bench_figure(&b->points[i], "requests_per_second"));
+	if (peak <= 0 || b->per_node == 1 || width < 1)
+		return;
+	print_label(&label, b->plan, &b->points[b->per_node - 1]);
+	int indent = (int)label.n + 2;
+	printf("\n%sRequests per second%s", s->bold, s->off);
+	if (has_reference(b))
+		printf("   %s your node   %s%s reference%s", s->bar_full, s->dim, s->bar_empty, s->off);
+	printf("\n");
+	for (size_t i = 0; i < b->per_node; i++) {
+		label.n = 0;
+		print_label(&label, b->plan, &b->points[i]);
+		printf("%*s ", indent, buf_cstr(&label));
+		print_bar(s, &b->points[i], peak / width, false);
+		if (has_reference(b)) {
+			printf("%*s ", indent, "");
+			print_bar(s, &b->points[b->per_node + i], peak / width, true);
+		}
+	}
+	buf_done(&label);
+}
+
+/* --- below the plot --- */
+
+static void begin_remark(struct buf *text, const struct bench *b, const struct bench_point *point)
+{
+	buf_str(text, point >= b->points + b->per_node ? "The reference with " : "With ");
+	print_label(text, b->plan, point);
+}
+
+static void print_busiest(const struct style *s, const struct bench *b, const struct bench_point *point)
+{
+	const json_t *busiest = json_get(bench_figures(point), "busiest"), *activities = json_get(busiest, "activities");
+	struct buf text = BUF_EMPTY;
+	begin_remark(&text, b, point);
+	buf_printf(&text, ", the busiest node is %s", json_text(busiest, "node"));
+	for (size_t i = 0; i < json_array_size(activities) && i < ACTIVITIES_SHOWN; i++) {
+		const json_t *activity = json_array_get(activities, i);
+		buf_printf(&text, "%s %.0f%% ", i ? "," : ":", json_number_value(json_get(activity, "percent")));
+		buf_str(&text, json_text(activity, "activity"));
+		if (json_get(activity, "type")) {
+			buf_str(&text, " `");
+			text_add(&text, slice_of(json_text(activity, "type")), TYPE_COLUMNS, false);
+			buf_char(&text, '`');
+		}
+	}
+	buf_char(&text, '.');
+	print_paragraph(s, "", &text);
+}
+
+static void print_remark(const struct style *s, const struct bench *b, const struct bench_point *point,
+	const char *remark)
+{
+	struct buf text = BUF_EMPTY;
+	begin_remark(&text, b, point);
+	buf_printf(&text, ": %s", remark);
+	print_paragraph(s, s->yellow, &text);
+}
+
+/* The reference's notes are shown only where they explain a zero. */
+static void print_remarks(const struct style *s, const struct bench *b, const struct bench_point *point)
+{
+	const json_t *figures = bench_figures(point);
+	bool is_measured_node = point < b->points + b->per_node;
+	if (bench_why_no_figures(point))
+		print_remark(s, b, point, bench_why_no_figures(point));
+	if (json_get(figures, "note") && (is_measured_node || bench_figure(point, "requests_per_second") <= 0))
+		print_remark(s, b, point, json_text(figures, "note"));
+	if (json_get(figures, "not_checked") && is_measured_node)
+		print_remark(s, b, point, json_text(figures, "not_checked"));
+}
+
+static void print_open_command(const struct style *s, const struct bench *b, const struct bench_point *point)
+{
+	char *path = command_quote(path_from_here(point->job->store_path));
+	printf("%s%s%s dlab open %s\n", s->dim, b->n > 1 ? "Open any point:" : "Open it:", s->off, path);
+	free(path);
+}
+
+void bench_report_text(const struct style *s, const struct bench *b)
+{
+	const struct bench_point *last = NULL;
+	for (size_t i = 0; i < b->per_node; i++)
+		last = bench_figures(&b->points[i]) ? &b->points[i] : last;
+	print_table(s, b);
+	print_plot(s, b);
+	printf("\n");
+	if (last && json_get(bench_figures(last), "busiest"))
+		print_busiest(s, b, last);
+	for (size_t i = 0; i < b->n; i++)
+		print_remarks(s, b, &b->points[i]);
+	if (last && last->job->store_path)
+		print_open_command(s, b, last);
+}

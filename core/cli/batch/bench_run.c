@@ -1,0 +1,207 @@
+/* bench_run.c - one point of a sweep, as a live run.
+ *
+ * The run's options hold the commands that it executes, so that a rerun of a failure needs nothing else. */
+#include "bench.h"
+
+#include <math.h>
+#include <stdlib.h>
+
+#include "bench_window.h"
+#include "live_command.h"
+#include "live_workloads.h"
+#include "monitor.h"
+#include "run_command.h"
+#include "work_meter.h"
+
+enum { LIMIT_MS = 600000 };
+
+/* --- commands --- */
+
+static void execute(struct live_commands *c, struct slice line)
+{
+	struct live_effect effect;
+	struct err e = { "" };
+	if (live_execute(c, line, &effect, &e) != 0) {
+		err_set(&c->play->err, "`%.*s`: %s", SLICE_ARG(line), e.text);
+		play_stop_world(c->play);
+	}
+	if (effect.op && effect.waits)
+		play_wait(c->play, effect.op);
+}
+
+static void send_first_requests(struct live_commands *c, const struct live_setup *setup)
+{
+	struct play *p = c->play;
+	for (int node = 0; node < play_nodes(p) && setup->first_request; node++) {
+		struct slice body = setup->first_request(p);
+		execute(c, slice_of(play_text(p, "%s %.*s", play_node_name(p, node), SLICE_ARG(body))));
+	}
+}
+
+static void execute_all(struct live_commands *c, const char *lines)
+{
+	while (*lines)
+		execute(c, bench_take_line(&lines));
+}
+
+/* A fault may name a role, such as `leader`, which some node must have by now. */
+static void inject(struct live_commands *c, struct slice line)
+{
+	struct play *p = c->play;
+	struct run_state state = live_state(c);
+	struct roles roles = run_state_roles(&state);
+	struct buf full = BUF_EMPTY;
+	int rc = fault_command_expand(&full, &roles, line, &p->err);
+	struct slice kept = arena_copy(play_arena(p), buf_as_slice(&full));
+	buf_done(&full);
+	if (rc != 0) {
+		err_wrap(&p->err, "the fault `%.*s`", SLICE_ARG(line));
+		play_stop_world(p);
+	}
+	execute(c, kept);
+}
+
+/* --- where the time went --- */
+
+static json_t *percent_of(double share)
+{
+	return json_real(round(1000 * share) / 10);
+}
+
+static json_t *activities_of(struct play *p, const struct work_meter *meter, int node)
+{
+	json_t *list = json_array();
+	for (int i = 0; i < meter->node[node].items; i++) {
+		const struct work_item *item = &meter->node[node].item[i];
+		struct slice type = item->type ? trace_type_name(p->trace, item->type) : SLICE_NONE;
+		json_array_append_new(list, json_pack("{ss so* so}", "activity", work_kind_name(item->kind),
+			"type", type.n ? json_stringn(type.s, type.n) : NULL,
+			"percent", percent_of(work_item_share(meter, node, i, play_now(p)))));
+	}
+	return list;
+}
+
+static void report_work(struct play *p, uint64_t from_seq, int64_t from_ns, json_t *figures)
+{
+	struct work_meter *meter = arena_zero(play_arena(p), sizeof *meter);
+	json_t *busy = json_object();
+	for (uint64_t seq = 1; seq <= trace_count(p->trace); seq++) {
+		work_meter_add(meter, &p->lanes, trace_at(p->trace, seq));
+		if (seq == from_seq)
+			work_meter_restart(meter, from_ns);
+	}
+	for (int node = 0; node < play_nodes(p); node++)
+		json_object_set_new(busy, play_node_name(p, node), percent_of(work_busy_share(meter, node, play_now(p))));
+	json_object_set_new(figures, "busy_percent", busy);
+	int busiest = work_busiest(meter, &p->lanes, play_now(p));
+	if (busiest != LANE_NONE)
+		json_object_set_new(figures, "busiest", json_pack("{ss sO si so}", "node", play_node_name(p, busiest),
+			"percent", json_get(busy, play_node_name(p, busiest)), "longest_queue", meter->node[busiest].longest_queue,
+			"activities", activities_of(p, meter, busiest)));
+}
+
+static void report_messages(struct play *p, const struct bench_window *w, json_t *figures)
+{
+	double messages = (double)measure_traffic(p, w->from_ns, play_now(p)).server_messages;
+	if (w->successes)
+		json_object_set_new(figures, "messages_per_request",
+			json_real(round(100 * messages / (double)w->successes) / 100));
+}
+
+/* --- the play --- */
+
+/* A figure must not seem to have passed a check that has given up. */
+static void note_checks(struct play *p, const json_t *report, json_t *figures)
+{
+	const json_t *checks = json_get(report, "checks");
+	json_t *checked = json_array();
+	for (size_t i = 0; i < json_array_size(checks); i++)
+		json_array_append(checked, json_get(json_array_get(checks, i), "rules"));
+	json_object_set_new(figures, "checked", checked);
+	for (size_t i = json_array_size(checks); i-- > 0;) {
+		const json_t *check = json_array_get(checks, i);
+		const char *why = json_get_string(check, "stopped", json_get_string(check, "gap", NULL));
+		if (!why)
+			continue;
+		json_array_remove(checked, i);
+		json_object_set_new(figures, "not_checked", json_string(play_text(p, "Not fully checked (%s): %s.",
+			json_text(check, "rules"), why)));
+	}
+}
+
+static void play_point(struct play *p)
+{
+	const json_t *script = json_get(play_json(p, slice_of(p->spec->options)), "bench");
+	struct live_commands *c = arena_zero(play_arena(p), sizeof *c);
+	struct bench_window *w = arena_zero(play_arena(p), sizeof *w);
+	c->play = p;
+	const struct lab *lab = live_state(c).lab;
+	const struct live_setup *setup = live_setup_of(lab);
+	*w = (struct bench_window){ .play = p, .clients = (int)json_get_int(script, "clients", 1),
+		.max_successes = setup->bench.max_requests ? setup->bench.max_requests : BENCH_REQUESTS_MAX };
+	monitor_begin(p, lab, MONITOR_FAILS);
+	p->on_finding = monitor_excuse_finding;
+	send_first_requests(c, setup);
+	execute_all(c, json_text(script, "commands"));
+	bench_window_warm_up(w);
+	const char *faults = json_text(script, "faults");
+	if (*faults && w->all_successes) {
+		while (*faults)
+			inject(c, bench_take_line(&faults));
+		bench_window_warm_up(w);
+	}
+	play_note(p, "the measurement begins");
+	uint64_t from_seq = trace_count(p->trace);
+	bench_window_measure(w, json_get_int(script, "ms", 0));
+	play_pump(p, play_now(p)); /* a handler's reports come after its reply */
+	monitor_judge(p);
+	json_t *figures = p->result->figures = json_object();
+	bench_window_report(w, figures);
+	report_messages(p, w, figures);
+	report_work(p, from_seq, w->from_ns, figures);
+	note_checks(p, monitor_report(p), figures);
+	p->unjudged = true;
+}
+
+/* --- the job --- */
+
+static void print_commands(struct buf *b, const struct bench_plan *plan, int clients)
+{
+	buf_printf(b, "slow * %dus\nload %d %s", BENCH_MESSAGE_US, clients, plan->test->id);
+	if (plan->reads_percent >= 0)
+		buf_printf(b, " reads %d%%", plan->reads_percent);
+	if (plan->hot_percent >= 0)
+		buf_printf(b, " hot %d%%", plan->hot_percent);
+}
+
+void bench_point_prepare(struct bench_point *point, const struct bench_plan *plan)
+{
+	struct buf commands = BUF_EMPTY;
+	print_commands(&commands, plan, point->clients);
+	json_t *settings = bench_plan_settings(plan, point->nodes);
+	json_t *options = json_pack("{ss ss so s{si ss ss sI}}", "lab", plan->lab->id, "test", plan->test->id,
+		"config", settings, "bench", "clients", point->clients, "commands", buf_cstr(&commands),
+		"faults", plan->faults ? plan->faults : "", "ms", (json_int_t)plan->ms);
+	if (point->node->is_reference)
+		json_object_set_new(options, "reference", json_true());
+	point->config = json_dumps(settings, JSON_COMPACT);
+	point->options = json_dumps(options, JSON_COMPACT);
+	point->test = (struct test){ .id = "play", .title = "a point of dlab bench", .nodes = point->nodes,
+		.limit_ms = LIMIT_MS, .play = play_point, .network.mean_ns = BENCH_LINK_MS * NS_PER_MS,
+		.config = point->config, .etcd = plan->lab->tests[0].etcd };
+	json_decref(options);
+	buf_done(&commands);
+}
+
+/* The lab and the test have the IDs of a live run, which tell every reader of the run file how to treat it. */
+void bench_point_make_job(const struct bench_point *point, const struct bench_plan *plan, struct job *job)
+{
+	static const struct test no_tests[] = { { 0 } };
+	static const struct lab live = { .id = "free", .title = "dlab bench", .stage = 1, .pages = true, .tests = no_tests };
+	const struct bench_node *node = point->node;
+	job->spec = (struct run_spec){ .lab = &live, .test = &point->test, .fabric = &fabric_sim, .options = point->options,
+		.argv = node->argv, .cwd = node->cwd, .seed = plan->seed, .first = 1, .core = -1 };
+	if (node->runs)
+		job->store_path = xasprintf("%s/bench.%s.n%d.c%d%s.db", node->runs, plan->lab->id, point->nodes, point->clients,
+			node->is_reference ? ".reference" : "");
+}

@@ -1,0 +1,209 @@
+#include "bench_window.h"
+
+#include <math.h>
+
+#include "field.h"
+#include "live_load.h"
+#include "monitor.h"
+#include "text.h"
+
+enum {
+	WARM_UP_ROUNDS = 2, FEWEST_ROUNDS = 4, FEWEST_REQUESTS = 100, USUAL_MS = 500, AMPLE_REQUESTS = 1000,
+	FIRST_SUCCESS_LIMIT_MS = 6000, /* enough for several elections, or for one request to time out */
+	WARM_UP_LIMIT_MS = 2000, WINDOW_LIMIT_MS = 5000,
+	FAILURES_MAX = 5000,           /* a node that refuses everything does so very fast */
+	NOTABLE_FAILURES_PERCENT = 10, QUOTE_COLUMNS = 120
+};
+
+/* --- counting --- */
+
+/* A client that had to retry has waited since its first attempt. */
+static int64_t latency_of(const struct op *op)
+{
+	const struct op *first = op;
+	while (first->before && !op_has_result(first->before))
+		first = first->before;
+	return op->return_ns - first->call_ns;
+}
+
+static void count_outcome(struct bench_window *w, const struct op *op)
+{
+	if (op_has_result(op)) {
+		w->latency_ns = arena_room(play_arena(w->play), w->latency_ns, w->successes, &w->latency_cap,
+			sizeof *w->latency_ns);
+		w->latency_ns[w->successes++] = latency_of(op);
+		w->last_success_ns = op->return_ns;
+		w->all_successes++;
+	} else if (op->answer.n) {
+		w->errors++;
+		w->last_error = op;
+	} else {
+		w->timeouts++;
+	}
+}
+
+static void take_if_ended(struct bench_window *w, int client)
+{
+	const struct op *op = w->pending[client];
+	if (op && op->status != OP_PENDING) {
+		count_outcome(w, op);
+		w->pending[client] = NULL;
+	}
+}
+
+/* Handles one event. False once the time has come, or the run has had as many requests as it may. */
+static bool advance(struct bench_window *w, int64_t until_ns)
+{
+	const struct history *requests = monitor_load_history(w->play);
+	bool is_full = w->all_successes + w->clients >= w->max_successes;
+	if (is_full || w->errors >= FAILURES_MAX + w->successes || play_now(w->play) >= until_ns)
+		return false;
+	play_pump_one(w->play, until_ns);
+	for (; w->seen < history_count(requests); w->seen++) {
+		const struct op *op = history_at(requests, w->seen);
+		take_if_ended(w, op->client);
+		if (op->request.n) /* or else the client has skipped its turn */
+			w->pending[op->client] = op;
+	}
+	for (int client = 1; client <= w->clients; client++)
+		take_if_ended(w, client);
+	return true;
+}
+
+static void restart(struct bench_window *w)
+{
+	w->from_ns = play_now(w->play);
+	w->successes = w->errors = w->timeouts = 0;
+}
+
+/* --- the warm-up and the window --- */
+
+static int64_t ms_from_now(const struct bench_window *w, int64_t ms)
+{
+	return play_now(w->play) + ms * NS_PER_MS;
+}
+
+/* Such a client may still be looking for the leader, or waiting for a node that will never reply. */
+static bool has_request_from_before(const struct bench_window *w, int64_t t_ns)
+{
+	const struct history *requests = monitor_load_history(w->play);
+	bool has_sent_since[CLIENTS_MAX] = { false };
+	for (size_t i = history_count(requests); i-- > 0 && history_at(requests, i)->call_ns >= t_ns;)
+		has_sent_since[history_at(requests, i)->client] = true;
+	for (int client = 1; client <= w->clients; client++)
+		if (!has_sent_since[client])
+			return true;
+	return false;
+}
+
+/* False if the round was cut short. */
+static bool complete_round(struct bench_window *w, int64_t until_ns)
+{
+	size_t goal = w->successes + (size_t)w->clients - w->successes % (size_t)w->clients;
+	while (w->successes < goal && advance(w, until_ns))
+		;
+	return w->successes >= goal;
+}
+
+/* The requests that are pending after that round count too. */
+static bool has_room_for_round(const struct bench_window *w)
+{
+	return w->all_successes + 2 * (int64_t)w->clients <= w->max_successes;
+}
+
+void bench_window_warm_up(struct bench_window *w)
+{
+	restart(w);
+	for (int64_t until_ns = ms_from_now(w, FIRST_SUCCESS_LIMIT_MS); !w->successes && advance(w, until_ns);)
+		;
+	if (!w->successes)
+		return;
+	int64_t ready_ns = play_now(w->play), until_ns = ms_from_now(w, WARM_UP_LIMIT_MS);
+	for (int rounds = 1; complete_round(w, until_ns); rounds++) {
+		bool is_steady = rounds >= WARM_UP_ROUNDS && !has_request_from_before(w, ready_ns);
+		if (is_steady || w->all_successes > w->max_successes / 3)
+			return;
+	}
+}
+
+static bool is_long_enough(const struct bench_window *w, int64_t ms)
+{
+	int64_t elapsed_ms = (play_now(w->play) - w->from_ns) / NS_PER_MS;
+	if (w->successes < FEWEST_REQUESTS || w->successes < (size_t)w->clients * FEWEST_ROUNDS)
+		return false;
+	return ms ? elapsed_ms >= ms : elapsed_ms >= USUAL_MS || w->successes >= AMPLE_REQUESTS;
+}
+
+void bench_window_measure(struct bench_window *w, int64_t ms)
+{
+	int64_t until_ns = ms_from_now(w, ms + WINDOW_LIMIT_MS);
+	restart(w);
+	while (complete_round(w, until_ns) && has_room_for_round(w) && !is_long_enough(w, ms))
+		;
+}
+
+/* --- the figures --- */
+
+static void print_error(struct buf *b, struct play *p, const struct op *op)
+{
+	struct slice text = field_value(op->answer, "text");
+	buf_printf(b, "%s answered `%s` with error %d", play_node_name(p, op->node), op->f, op->code);
+	buf_str(b, text.n ? ", " : "");
+	text_add(b, text, QUOTE_COLUMNS, false);
+}
+
+static void print_failures(struct buf *b, const struct bench_window *w)
+{
+	size_t ended = w->successes + w->errors + w->timeouts;
+	if (!ended) {
+		buf_str(b, w->seen ? "The clients were still waiting for their replies." : "The clients sent no request.");
+		return;
+	}
+	if (w->timeouts)
+		buf_printf(b, "%zu of %zu requests timed out.%s", w->timeouts, ended, w->errors ? " " : "");
+	if (w->errors) {
+		buf_printf(b, "%zu of %zu requests failed; for example, ", w->errors, ended);
+		print_error(b, w->play, w->last_error);
+		buf_char(b, '.');
+	}
+}
+
+/* NULL if nearly all requests have succeeded. */
+static json_t *note_of(const struct bench_window *w)
+{
+	struct buf b = BUF_EMPTY;
+	size_t failures = w->errors + w->timeouts;
+	if (w->successes && 100 * failures < NOTABLE_FAILURES_PERCENT * (w->successes + failures))
+		return NULL;
+	if (!w->all_successes)
+		buf_str(&b, "No request succeeded. ");
+	else if (!w->successes)
+		buf_printf(&b, "No request succeeded after %.3f s. ", (double)w->last_success_ns / (double)NS_PER_S);
+	print_failures(&b, w);
+	json_t *note = json_string(buf_cstr(&b));
+	buf_done(&b);
+	return note;
+}
+
+/* In milliseconds, to the microsecond. */
+static json_t *latency_quantile(struct bench_window *w, double q)
+{
+	if (!w->successes)
+		return json_null();
+	return json_real(round((double)measure_quantile(w->latency_ns, w->successes, q) / (double)NS_PER_US) / 1000);
+}
+
+void bench_window_report(struct bench_window *w, json_t *figures)
+{
+	int64_t ns = play_now(w->play) - w->from_ns;
+	double rate = ns > 0 ? (double)w->successes * (double)NS_PER_S / (double)ns : 0;
+	json_object_set_new(figures, "requests_per_second", json_real(round(10 * rate) / 10));
+	json_object_set_new(figures, "median_ms", latency_quantile(w, 0.5));
+	json_object_set_new(figures, "p99_ms", latency_quantile(w, 0.99));
+	json_object_set_new(figures, "successes", json_integer((json_int_t)w->successes));
+	json_object_set_new(figures, "errors", json_integer((json_int_t)w->errors));
+	json_object_set_new(figures, "timeouts", json_integer((json_int_t)w->timeouts));
+	json_object_set_new(figures, "from_ms", json_integer(w->from_ns / NS_PER_MS));
+	json_object_set_new(figures, "to_ms", json_integer(play_now(w->play) / NS_PER_MS));
+	json_object_set_new(figures, "note", note_of(w));
+}

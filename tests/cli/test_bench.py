@@ -1,0 +1,194 @@
+#!/usr/bin/env python3
+"""`dlab bench`: its figures, verdicts, refusals and outputs. tests/labs/bench.py runs it on every correct node."""
+import json
+import re
+import shlex
+import shutil
+import subprocess
+import sys
+from xml.etree import ElementTree
+
+from harness import ROOT, main
+
+sys.dont_write_bytecode = True
+from own_lab_fixtures import LabCase, server  # noqa: E402
+
+ECHO = ["python3", ROOT / "solutions/echo/python/echo.py"]
+HEADER = f'''import sys
+sys.path.insert(0, {str(ROOT / "core/sdk/python")!r})
+import dlab
+node = dlab.Node()
+
+
+def answer(msg):
+    node.reply(msg, {{"type": "echo_ok", "echo": msg["body"]["echo"]}})
+'''
+# Serves nothing during its first second, as during an election.
+STARTS_LATE = '''
+node.on("echo", lambda msg: answer(msg) if node.now() > 1000 else node.reply_error(msg, 11, "not yet"))
+node.run()
+'''
+REFUSES_HALF = '''
+calls = []
+
+
+@node.on("echo")
+def echo(msg):
+    calls.append(msg)
+    answer(msg) if len(calls) % 2 else node.reply_error(msg, 11, "busy")
+
+
+node.run()
+'''
+# n1 asks n2 before each reply, and takes an answer after 3 ms for lost. Under load, all of its time goes into retries.
+RETRY_STORM = '''
+@node.on("echo")
+def echo(msg):
+    node.rpc("n2" if node.node_id == "n1" else "n1", {"type": "ask"},
+             lambda reply: answer(msg) if reply["body"]["type"] == "ask_ok" else echo(msg), timeout_ms=4)
+
+
+node.on("ask", lambda msg: node.reply(msg, {"type": "ask_ok"}))
+node.run()
+'''
+# Its IDs repeat after 600, which only a run under load reaches.
+WRAPS_AROUND = '''
+ids = []
+
+
+@node.on("generate")
+def generate(msg):
+    ids.append(f"{node.node_id}-{len(ids) % 600}")
+    node.reply(msg, {"type": "generate_ok", "id": ids[-1]})
+
+
+node.run()
+'''
+OWN_LAB = "lab: 1\nname: store\npart: all\nworkload: kv\ntest: storm\npoints: 100\nnodes: 1\nruns: 2\n"
+
+
+class Bench(LabCase):
+    def node(self, code):
+        return ["python3", self.write("node.py", HEADER + code)]
+
+    def report(self, options, node=(), status=0, **more):
+        command = ["--no-reference", "--", *node] if node else []
+        words = shlex.split(options)
+        return json.loads(self.dlab("bench", "--json", "-j", "1", *words, *command, status=status, **more))
+
+    def point(self, options, node=(), **more):
+        point, = self.report(options, node, **more)["points"]
+        return point
+
+    def test_echo_agrees_with_a_calculation(self):
+        """A request and its reply cost 0.25 ms each, and a little for their size. Latency follows from Little's law."""
+        point = self.point("echo -n 1 -c 8 --for 100ms", ECHO)
+        self.assertAlmostEqual(point["requests_per_second"], 2000, delta=100)
+        self.assertAlmostEqual(point["median_ms"] * point["requests_per_second"] / 1000, 8, delta=0.3)
+        busiest = point["busiest"]
+        self.assertEqual((busiest["node"], busiest["percent"]), ("n1", 100))
+        self.assertEqual({(one["activity"], one["type"], round(one["percent"])) for one in busiest["activities"]},
+                         {("receiving", "echo", 50), ("sending", "echo_ok", 50)})
+
+    def test_only_successes_count_and_the_warm_up_does_not(self):
+        usual, late, half = (self.point("echo -n 1 -c 2 --for 100ms", node() if callable(node) else node) for node in (
+            ECHO, lambda: self.node(STARTS_LATE), lambda: self.node(REFUSES_HALF)))
+        self.assertAlmostEqual(late["requests_per_second"] / usual["requests_per_second"], 1, delta=0.02)
+        self.assertEqual((late["errors"], late.get("note")), (0, None))
+        self.assertAlmostEqual(half["requests_per_second"] / usual["requests_per_second"], 0.5, delta=0.02)
+        self.assertIn("busy", half["note"])
+
+    def test_the_figures_follow_from_the_seed(self):
+        sweep = "raft-kv -c 2,8 --for 50ms"
+        alone = self.report(sweep)
+        with subprocess.Popen(["timeout", "60", "sh", "-c", "while :; do :; done"]) as busy:
+            crowded = self.report(f"{sweep} -j 3")
+            busy.terminate()
+        self.assertEqual(alone, crowded)
+        self.assertNotEqual(alone["points"], self.report(f"{sweep} --seed 2")["points"])
+
+    def test_clients_stay_with_the_leader_and_a_fault_finds_it(self):
+        options = "raft-kv -c 4 --for 50ms --reads 0%"
+        usual, limping = self.point(options), self.point(f"{options} --fault 'slow leader 1ms'")
+        self.assertEqual((usual["errors"], limping["errors"]), (0, 0))
+        self.assertEqual(usual["busiest"]["node"], limping["busiest"]["node"])
+        self.assertAlmostEqual(usual["requests_per_second"] / limping["requests_per_second"], 4, delta=0.6)
+
+    def test_a_collapse_is_a_result(self):
+        light, heavy = self.report("echo -n 2 -c 1,32 --for 100ms", self.node(RETRY_STORM))["points"]
+        self.assertGreater(light["requests_per_second"], 100)
+        self.assertEqual((heavy["verdict"], heavy["requests_per_second"], heavy["median_ms"]), ("passed", 0, None))
+        self.assertTrue(heavy["note"] and heavy["timeouts"])
+        self.assertEqual(heavy["busiest"]["percent"], 100)
+
+    def test_a_broken_rule_gets_its_verdict(self):
+        node = self.node(WRAPS_AROUND)
+        broken = self.point("unique-ids -n 1 -c 1", node, status=1)
+        self.assertEqual((broken["verdict"], broken["requests_per_second"]), ("failed", None))
+        text = self.dlab("bench", "unique-ids", "-n", "1", "-c", "1", "--set", "a=b", "--fault", "slow n1 0.2ms",
+                         "--no-reference", "--", *node, status=1)
+        self.assertIn(broken["rule"], text.unwrapped)
+        for label, status in ("repeat", 1), ("look", 0):
+            self.dlab(re.search(rf"^ +{label} +dlab (.*)", text, re.M)[1], status=status)
+
+    def test_a_node_that_does_not_start(self):
+        point = self.point("echo", ["false"], status=1)
+        self.assertEqual((point["verdict"], point["requests_per_second"]), ("failed", None))
+
+    def test_a_workspace_beside_the_reference(self):
+        self.dlab("new", "ws", "--lang", "python")
+        self.work /= "ws"
+        options = "echo -n 1 -c 1,4 --for 50ms"
+        self.write("echo/echo.py", HEADER + "node.run()\n")
+        report = self.report(options)
+        for unfinished, reference in zip(report["points"], report["reference"], strict=True):
+            self.assertTrue(unfinished["requests_per_second"] == 0 and unfinished["note"], unfinished)
+            self.assertGreater(reference["requests_per_second"], 1000)
+        shutil.copy(ECHO[1], self.work / "echo/echo.py")
+        text = self.dlab(f"bench {options} --plot curve.svg")
+        self.assertLessEqual(max(map(len, text.splitlines())), 80)
+        self.assertIn("n1", self.dlab(re.search(r"dlab (open .*)", text)[1] + " --size 80x24 --still -"))
+        curves = [path for path in ElementTree.parse(self.work / "curve.svg").iter() if "L" in path.get("d", "")]
+        self.assertEqual(len(curves), 6)
+
+    def test_a_point_can_be_forked(self):
+        point = self.point("shard -n 2 -c 4 --hot 50% --for 50ms")
+        self.assertIn("load", self.dlab("run", "--from", point["file"], "--at", "0.04", typed="go 10ms\nstate\n"))
+
+    def test_the_mix_at_the_prompt(self):
+        output = self.dlab("run shard -f sim", typed="slow all 1ms\nload 4 hot 100% reads 0%\ngo 50ms\n")
+        self.assertEqual(len(set(re.findall(r"c\d+ +> n\d+ +(\w+) .*key\W+(\w+)", output))), 1, output)
+        for line in "load 4 hot 101%", "load on hot 5%", "load 4 reads lots":
+            self.dlab("run shard -f sim", typed=line + "\n", status=2)
+
+    def test_an_own_lab(self):
+        self.write("labs/store/lab.txt", OWN_LAB)
+        point = self.point("store -c 4 --for 50ms", server("kv"))
+        self.assertGreater(point["requests_per_second"], 1000)
+        self.assertTrue(point["checked"])
+
+    def test_without_the_solutions(self):
+        home = self.work / "home"
+        home.mkdir()
+        for name in "stages", "core":
+            (home / name).symlink_to(ROOT / name)
+        env = {"DLAB_HOME": str(home)}
+        self.dlab("bench echo", status=2, env=env)
+        report = json.loads(self.dlab("bench", "echo", "-c", "1", "--for", "50", "--json", "--", *ECHO, env=env))
+        self.assertEqual((len(report["points"]), report.get("reference")), (1, None))
+
+    def test_refusals(self):
+        for words in ("sockets", "generals", "no-such-lab", "echo --nodes 0", "echo --nodes 1,,2", "echo --nodes 125",
+                      "echo --clients 65", "echo --clients many", "echo -n 1,2,3,4,5,6 -c 1,2,3,4,5,6",
+                      "echo --reads 50%", "shard --reads 101%", "shard --hot -1", "pbft --hot 50%", "pbft --nodes 3",
+                      "paxos --clients 64", "lsm --clients 2", "quorum --nodes 2 --set n=3", "echo --set =",
+                      "shard --fault 'slow n2 5ms'", "echo --fault 'load 4'", "echo --fault ''", "echo --fault lunch",
+                      "echo --fault 'powerloss n1'", "echo -t no-such-test", "echo --for 0", "echo --plot -"):
+            with self.subTest(words):
+                self.assertTrue(self.dlab(f"bench {words}", status=2).startswith("dlab"))
+        self.assertFalse((self.work / ".dlab").exists())
+        self.dlab("bench echo --plot missing/plot.svg", status=3)
+
+
+if __name__ == "__main__":
+    main()
