@@ -310,6 +310,12 @@ static void add_bar(struct buf *b, const struct rows *r, const struct event *e)
 	}
 }
 
+/* A shorter wait would be printed as 0.0 ms. */
+static bool was_queued(const struct event *e)
+{
+	return event_waited_ns(e) > NS_PER_MS / 20;
+}
+
 /* What must not be cut: the fate of a message. */
 /* Returns the length of the latency, which comes last. */
 static size_t add_fate(struct buf *b, const struct rows *r, const struct event *e)
@@ -327,10 +333,10 @@ static size_t add_fate(struct buf *b, const struct rows *r, const struct event *
 	if (r->repeats > 1)
 		buf_printf(b, "  %s%u", r->ascii ? "x" : "\u00d7", r->repeats);
 	double queued_ms = (double)event_waited_ns(e) / (double)NS_PER_MS;
-	if (queued_ms > 0)
+	if (was_queued(e))
 		buf_printf(b, "  queued %.*f ms", queued_ms < 10, queued_ms);
 	size_t before = b->n;
-	if (r->repeats <= 1 && sent && e->kind == EVENT_RECV && sent->t_ns < e->t_ns && queued_ms <= 0)
+	if (r->repeats <= 1 && sent && e->kind == EVENT_RECV && sent->t_ns < e->t_ns && !was_queued(e))
 		buf_printf(b, "  %.1f ms", (double)(e->t_ns - sent->t_ns) / (double)NS_PER_MS);
 	return b->n - before;
 }
@@ -363,7 +369,7 @@ static const char *fate_colour_of(const struct rows *r, const struct event *e)
 {
 	if (e->kind == EVENT_DROP)
 		return r->style->red;
-	return event_waited_ns(e) > 0 ? r->style->yellow : r->style->dim;
+	return was_queued(e) ? r->style->yellow : r->style->dim;
 }
 
 /* --- drawing --- */

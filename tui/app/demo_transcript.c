@@ -56,7 +56,7 @@ static bool is_server_detail(struct transcript *t, const struct event *e)
 static bool is_load_detail(struct transcript *t, const struct event *e)
 {
 	bool is_failure = e->kind == EVENT_FAULT || e->kind == EVENT_EXIT || e->kind == EVENT_BAD;
-	return !is_failure && survey_clients_at(t->survey, t->source, e->seq) > 0;
+	return !is_failure && !event_is_announcement(e) && survey_clients_at(t->survey, t->source, e->seq) > 0;
 }
 
 static bool has_row(struct transcript *t, const struct event *e)

@@ -1,7 +1,5 @@
 #include "load_keys.h"
 
-#include <stdlib.h>
-
 #include "call_origin.h"
 #include "compare.h"
 #include "injection.h"
@@ -27,9 +25,13 @@ static struct current_load current_load(struct dash *d)
 
 static void set_clients(struct dash *d, const struct current_load *load, int clients)
 {
-	char *line = clients ? xasprintf("load %d %.*s", clients, SLICE_ARG(load->options)) : xstrdup("load off");
-	inject(d, line);
-	free(line);
+	struct buf line = BUF_EMPTY;
+	if (clients)
+		buf_printf(&line, "load %d%s%.*s", clients, load->options.n ? " " : "", SLICE_ARG(load->options));
+	else
+		buf_str(&line, "load off");
+	inject(d, buf_cstr(&line));
+	buf_done(&line);
 }
 
 void load_key_more(struct dash *d, const char *arg)

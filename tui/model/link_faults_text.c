@@ -26,6 +26,26 @@ static void print_clocks(struct buf *b, const struct moment *m, const struct lan
 	}
 }
 
+/* Nodes with the same cost are named together. */
+static void print_slow_nodes(struct buf *b, const struct moment *m, const struct lanes *l)
+{
+	lane_set named = 0;
+	for (int node = 0; node < l->nodes; node++) {
+		if (!m->slow_ns[node] || named & lane_bit(node))
+			continue;
+		lane_set same = 0;
+		for (int other = node; other < l->nodes; other++)
+			same |= m->slow_ns[other] == m->slow_ns[node] ? lane_bit(other) : 0;
+		named |= same;
+		buf_printf(b, "%sslow ", b->n ? "   " : "");
+		if (same == lanes_all_nodes(l))
+			buf_str(b, "all");
+		else
+			reachability_print_names(b, l, same);
+		buf_printf(b, " %gms", (double)m->slow_ns[node] / (double)NS_PER_MS);
+	}
+}
+
 void link_faults_print(struct buf *b, struct dash *d)
 {
 	const struct moment *m = dash_moment(d);
@@ -39,6 +59,7 @@ void link_faults_print(struct buf *b, struct dash *d)
 	link_settings_print(b, m, l, peers, "   ");
 	if (d->survey.lacks_netem && moment_has_fault(m, FAULT_LATENCY, peers))
 		buf_str(b, " (delayed by dlab's agents, not by netem)");
+	print_slow_nodes(b, m, l);
 	if (dash_is_improvised(d))
 		print_clocks(b, m, l);
 	buf_printf(b, "%s%s", b->n && *d->armed ? "   " : "", d->armed);

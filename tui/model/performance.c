@@ -9,6 +9,7 @@
 enum {
 	WINDOW_MS = 1000,
 	SATURATED_PERCENT = 90,
+	MINOR_BOTTLENECK_RATIO = 4,
 	REQUEST_LOOK_BACK_MS = RUN_REQUEST_MS, /* no client waits longer for a reply */
 };
 
@@ -63,9 +64,17 @@ static void measure_node(struct performance *p, int node, const struct work_stat
 	int64_t busy_ns = work_busy_ns(work, p->to_ns) - work_busy_ns(&start->meter.node[node], p->from_ns);
 	int64_t waited_ns = end->waits[node].ns - start->waits[node].ns;
 	int64_t messages = end->waits[node].messages - start->waits[node].messages;
+	messages = messages > 0 ? messages : 1;
 	p->node[node] = (struct node_performance){ .cost_ns = work->cost_ns, .queue = work->queue,
 		.busy = p->to_ns > p->from_ns ? fmin(fmax((double)busy_ns / (double)(p->to_ns - p->from_ns), 0), 1) : 0,
-		.response_ns = (waited_ns + busy_ns) / (messages > 0 ? messages : 1) };
+		.step_ns = busy_ns / messages, .response_ns = (waited_ns + busy_ns) / messages };
+}
+
+/* While a queue grows, the mean lags behind what the next message will meet. */
+static int64_t delay_ns(const struct node_performance *n)
+{
+	int64_t backlog_ns = n->queue * n->step_ns;
+	return backlog_ns > n->response_ns ? backlog_ns : n->response_ns;
 }
 
 static void find_bottlenecks(struct performance *p)
@@ -76,11 +85,11 @@ static void find_bottlenecks(struct performance *p)
 			continue;
 		bool is_bypassed = p->successes > 0 && n->response_ns > 2 * p->slowest_ns;
 		n->strain = is_bypassed ? STRAIN_BEHIND : STRAIN_BOTTLENECK;
-		if (!is_bypassed && n->response_ns > longest_ns)
-			longest_ns = n->response_ns;
+		if (!is_bypassed && delay_ns(n) > longest_ns)
+			longest_ns = delay_ns(n);
 	}
 	for (struct node_performance *n = p->node; n < p->node + p->nodes; n++)
-		if (n->strain == STRAIN_BOTTLENECK && n->response_ns < longest_ns / 2)
+		if (n->strain == STRAIN_BOTTLENECK && delay_ns(n) < longest_ns / MINOR_BOTTLENECK_RATIO)
 			n->strain = STRAIN_NONE;
 }
 
@@ -197,7 +206,9 @@ void performance_print_latency(struct buf *b, const struct performance *p)
 static void print_nodes(struct buf *b, const struct lanes *lanes, lane_set nodes)
 {
 	enum { NAMES_MAX = 4 };
-	if (lane_set_count(nodes) > NAMES_MAX)
+	if (lanes->nodes > 1 && nodes == lanes_all_nodes(lanes))
+		buf_str(b, "all nodes");
+	else if (lane_set_count(nodes) > NAMES_MAX)
 		buf_printf(b, "%d nodes", lane_set_count(nodes));
 	else
 		lane_set_print(b, lanes, nodes);

@@ -11,13 +11,14 @@ enum { PERFORMANCE_ACTIVITIES = 3 };
 enum node_strain {
 	STRAIN_NONE,
 	STRAIN_BEHIND,     /* saturated, but messages spend far longer there than any request takes */
-	STRAIN_BOTTLENECK, /* saturated, and messages spend at least half as long there as at any other such node */
+	STRAIN_BOTTLENECK, /* saturated, and messages do not spend far longer at another such node */
 };
 
 struct node_performance {
 	int64_t cost_ns;     /* of a message; 0: the node is not slow */
 	double busy;         /* a share of the window, from 0 to 1 */
 	int queue;           /* at the end of the window */
+	int64_t step_ns;     /* the mean time that it spent on a message */
 	int64_t response_ns; /* a message's mean time in the queue and in its step */
 	enum node_strain strain;
 };

@@ -158,6 +158,11 @@ static void note_mark(struct survey *s, const struct event *e)
 	s->marks[s->marks_n++] = (struct mark){ (uint32_t)e->seq, e->kind, (uint8_t)e->arg, e->t_ns };
 }
 
+bool event_is_announcement(const struct event *e)
+{
+	return e->kind == EVENT_LOG && e->text.n > 2 && memcmp(e->text.s, ANNOUNCEMENT_MARK, 2) == 0;
+}
+
 /* Under load, only the latest is kept, so that they do not push the faults off the screen. */
 static void note_announcement(struct survey *s, const struct event *e)
 {
@@ -180,7 +185,7 @@ static void note_place(struct survey *s, struct source *source, const struct eve
 		note_call(s, lanes, e);
 	else if (e->kind == EVENT_REPLY && !slice_is(source_type(source, e->type), "init_ok"))
 		note_reply(s, source, e);
-	if (e->kind == EVENT_LOG && e->text.n > 2 && memcmp(e->text.s, ANNOUNCEMENT_MARK, 2) == 0)
+	if (event_is_announcement(e))
 		note_announcement(s, e);
 	note_load(s, e);
 	s->lacks_netem |= e->kind == EVENT_NOTE && e->text.n && memmem(e->text.s, e->text.n, "(no netem", 9);

@@ -66,6 +66,9 @@ struct survey {
 	struct folds *folds;    /* owned; NULL unless the nodes use sockets */
 };
 
+/* A log line that begins with ANNOUNCEMENT_MARK. */
+bool event_is_announcement(const struct event *);
+
 void survey_init(struct survey *, const struct lanes *);
 void survey_done(struct survey *);
 /* Goes on for about that long. True while there is more. */
