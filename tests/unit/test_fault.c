@@ -53,6 +53,7 @@ static struct fault random_fault(struct rng *rng, const struct lanes *l, int kin
 		f.loss = kind == FAULT_POWERLOSS ? (uint8_t)rng_below(rng, DISK_LOSS_COUNT) : 0;
 		f.number = kind == FAULT_WRITECRASH ? (uint32_t)random_size(rng, UINT32_MAX) :
 			kind == FAULT_MANUAL && sign > 0;
+		f.mean_ns = kind == FAULT_SLOW ? random_size(rng, 10000000) * NS_PER_US : 0;
 		f.silent = kind == FAULT_KILL && sign > 0;
 		f.mute = kind == FAULT_WRITECRASH && f.number && sign > 0;
 		snprintf(f.type, sizeof f.type, "%s", (kind == FAULT_CORRUPT || kind == FAULT_FIRE) && sign > 0 ?
