@@ -702,7 +702,7 @@ static const char *const word_count[] = {
 
 const struct lab lab_dag = {
 	.id = "dag", .title = "dataflow jobs with recovery by lineage", .stage = 6, .kind = LAB_LINES, .tests = tests,
-	.live_setup = LIVE_SETUP(LIVE_WORKLOADS(
+	.live_setup = LIVE_SETUP(.bench.min_nodes = 2, LIVE_WORKLOADS(
 		{ .day = { .clients = 1, .rate = 10, .answer_ms = 5000, .asks = word_count } })),
 	.calls = calls, .pages = true,
 	.picture = &dag_picture,

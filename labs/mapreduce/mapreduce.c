@@ -873,7 +873,7 @@ static const char *broken_promise(struct play *p)
 
 const struct lab lab_mapreduce = {
 	.id = "mapreduce", .title = "fault-tolerant batch processing", .stage = 6, .kind = LAB_LINES, .tests = tests,
-	.live_setup = LIVE_SETUP(.bench = { .nodes = "2,4", .clients = "2" }, LIVE_WORKLOADS(
+	.live_setup = LIVE_SETUP(.bench = { .nodes = "2,4", .clients = "2", .min_nodes = 2 }, LIVE_WORKLOADS(
 		{ .next = next_job, .day = { .clients = 2, .rate = 4, .answer_ms = 20000 } })),
 	.optional = optional_tests, .calls = calls, .pages = true,
 	.live = LIVE_CHECKS({ "correct output, exactly-once processing", .restart_part = "crash", .request = take_job,

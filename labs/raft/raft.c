@@ -513,7 +513,7 @@ static void next_proposal(struct play *p, struct op *op, struct rng *rng, struct
 
 const struct lab lab_raft = {
 	.id = "raft", .title = "consensus on a replicated log", .stage = 4, .kind = LAB_LINES, .tests = tests,
-	.live_setup = LIVE_SETUP(.bench.nodes = "3", LIVE_WORKLOADS(
+	.live_setup = LIVE_SETUP(.bench = { "log-agree", .nodes = "3" }, LIVE_WORKLOADS(
 		{ .is_for_bench = true, .next = next_proposal, .follows_leader = true },
 		{ .next = next_command, .day.node = OWN_NODE })),
 	.calls = calls, .watch = watch,

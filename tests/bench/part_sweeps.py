@@ -23,8 +23,10 @@ def time_sweep(lab, node, folder):
 
 def run(report, folder):
     options = ["--fabric", "sim", "-j", "1", *(["--seeds", "1"] if TINY else [])]
-    for lab in (row["id"] for row in chosen_labs(DLAB) if not row["elective"]):
-        for language, node in ("C", c_node(ROOT, lab, folder)), ("Python", python_node(ROOT, lab)):
+    labs = [row["id"] for row in chosen_labs(DLAB) if not row["elective"]]
+    for language in "C", "Python":
+        for lab in labs:
+            node = c_node(ROOT, lab, folder) if language == "C" else python_node(ROOT, lab)
             sweep = time_sweep(lab, node, folder)
             if sweep is not None:
                 tests = time_test(DLAB, lab, options, node, folder).cpu_seconds

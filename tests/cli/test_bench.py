@@ -147,13 +147,14 @@ class Bench(LabCase):
         shutil.copy(ECHO[1], self.work / "echo/echo.py")
         text = self.dlab(f"bench {options} --plot curve.svg")
         self.assertLessEqual(max(map(len, text.splitlines())), 80)
-        self.assertIn("n1", self.dlab(re.search(r"dlab (open .*)", text)[1] + " --size 80x24 --still -"))
+        screen = self.dlab(re.search(r"dlab (open .*)", text)[1] + " --size 80x24 --still -")
+        self.assertAlmostEqual(int(re.search(r"(\d+) requests/s", screen)[1]), 1977, delta=40)
         curves = [path for path in ElementTree.parse(self.work / "curve.svg").iter() if "L" in path.get("d", "")]
         self.assertEqual(len(curves), 6)
 
     def test_a_point_can_be_forked(self):
         point = self.point("shard -n 2 -c 4 --hot 50% --for 50ms")
-        self.assertIn("load", self.dlab("run", "--from", point["file"], "--at", "0.04", typed="go 10ms\nstate\n"))
+        self.assertIn("load 4 hot 50%", self.dlab("run", "--from", point["file"], "--at", "0.04", typed="go 10ms\nstate\n"))
 
     def test_the_mix_at_the_prompt(self):
         output = self.dlab("run shard -f sim", typed="slow all 1ms\nload 4 hot 100% reads 0%\ngo 50ms\n")
@@ -183,7 +184,8 @@ class Bench(LabCase):
                       "echo --reads 50%", "shard --reads 101%", "shard --hot -1", "pbft --hot 50%", "pbft --nodes 3",
                       "paxos --clients 64", "lsm --clients 2", "quorum --nodes 2 --set n=3", "echo --set =",
                       "shard --fault 'slow n2 5ms'", "echo --fault 'load 4'", "echo --fault ''", "echo --fault lunch",
-                      "echo --fault 'powerloss n1'", "echo -t no-such-test", "echo --for 0", "echo --plot -"):
+                      "echo --fault 'powerloss n1'", "echo -t no-such-test", "echo --for 0", "echo --plot -",
+                      "cache --nodes 2", "dag --nodes 1", "dfs --nodes 8"):
             with self.subTest(words):
                 self.assertTrue(self.dlab(f"bench {words}", status=2).startswith("dlab"))
         self.assertFalse((self.work / ".dlab").exists())

@@ -87,8 +87,8 @@ def is_refused(lab, scratch):
 
 
 def rates(lab, options, scratch):
-    points = bench(lab.id, options, *prepare(lab, "c", ROOT / "solutions" / lab.id / "c", scratch))
-    return [point["requests_per_second"] for point in points]
+    """Of the reference solution that `dlab bench` shows."""
+    return [point["requests_per_second"] for point in bench(lab.id, options, [], scratch)]
 
 
 def gains_from_more_nodes(lab, scratch):
@@ -111,8 +111,12 @@ def gains_reads_but_no_writes(lab, scratch):
     assert reads[1] > 2.5 * reads[0] and writes[1] < writes[0], (reads, writes)
 
 
+def has_keys_for_a_larger_cluster(lab, scratch):
+    assert rates(lab, "--nodes 10 --clients 1 --for 1ms", scratch)[0]
+
+
 SHAPES = {"shard": [gains_from_more_nodes, suffers_from_a_hot_key], "raft-kv": [slows_down_with_each_replica],
-          "replication": [gains_reads_but_no_writes]}
+          "replication": [gains_reads_but_no_writes], "hotstuff": [has_keys_for_a_larger_cluster]}
 
 
 def check_lab(lab, scratch):

@@ -103,6 +103,14 @@ uint64_t dash_last_activity(const struct dash *d)
 	return arrival ? arrival : count;
 }
 
+static bool is_point_of_bench(struct source *s)
+{
+	json_t *options = json_loads(source_meta(s, STORE_OPTIONS), 0, NULL);
+	bool is_point = json_get(options, "bench") != NULL;
+	json_decref(options);
+	return is_point;
+}
+
 static void go_to_outcome(struct dash *d)
 {
 	const char *verdict = source_meta(d->source, STORE_VERDICT);
@@ -114,6 +122,8 @@ static void go_to_outcome(struct dash *d)
 	if (strcmp(verdict, "failed") == 0 || json_get(source_verdict(d->source), "explanation")) {
 		d->view = VIEW_SCORE;
 		d->evidence = failure_story_start(d->source);
+	} else if (*verdict && is_point_of_bench(d->source)) {
+		d->view = VIEW_CLUSTER;
 	}
 }
 

@@ -54,6 +54,16 @@ struct bench_plan bench_plan_of(const struct lab *lab, const struct test *test)
 	return plan;
 }
 
+/* In a lab with signatures, `keys` has the key of each node (traitor.h), but only for the sizes that the tests use. */
+static void add_signing_keys(json_t *keys, int nodes)
+{
+	struct lanes lanes;
+	lanes_init(&lanes, nodes, 1);
+	for (int node = 0; json_get(keys, lane_name(&lanes, 0)) && node < nodes; node++)
+		if (!json_get(keys, lane_name(&lanes, node)))
+			json_object_set_new(keys, lane_name(&lanes, node), json_sprintf("key-%d", node + 1));
+}
+
 json_t *bench_plan_settings(const struct bench_plan *plan, int nodes)
 {
 	const char *size_setting = live_setup_of(plan->lab)->size_setting;
@@ -61,6 +71,7 @@ json_t *bench_plan_settings(const struct bench_plan *plan, int nodes)
 	json_t *chosen = json_deep_copy(plan->settings);
 	if (size_setting)
 		json_object_set_new(settings, size_setting, json_integer(nodes));
+	add_signing_keys(json_get(settings, "keys"), nodes);
 	json_object_update(settings, chosen);
 	json_decref(chosen);
 	return settings;
@@ -100,18 +111,45 @@ static int check_lab(const struct bench_plan *plan, struct err *e)
 	return 0;
 }
 
-static int check_size(const struct bench_plan *plan, int nodes, struct err *e)
+static int fewest_nodes(const struct bench_plan *plan)
 {
 	const struct live_setup *setup = live_setup_of(plan->lab);
-	int64_t configured = setup->size_setting ? json_get_int(plan->settings, setup->size_setting, 0) : 0;
+	struct live_workload w;
+	int nodes = setup->min_nodes > setup->bench.min_nodes ? setup->min_nodes : setup->bench.min_nodes;
+	while (nodes < NODES_MAX && (nodes < 1 || !bench_plan_workload(plan, nodes, &w)))
+		nodes++;
+	return nodes;
+}
+
+/* A setting such as `racks` has an entry for each node of the lab's tests, and a node may rely on that. */
+static int check_tables(json_t *settings, int nodes, struct err *e)
+{
+	struct lanes lanes;
+	const char *name;
+	json_t *table;
+	lanes_init(&lanes, nodes, 1);
+	json_object_foreach(settings, name, table)
+		if (nodes > 2 && json_get(table, lane_name(&lanes, 1)) && !json_get(table, lane_name(&lanes, nodes - 1)))
+			return err_set(e, "the setting `%s` has no entry for %s: use fewer nodes, or give it with --set", name,
+				lane_name(&lanes, nodes - 1));
+	return 0;
+}
+
+static int check_size(const struct bench_plan *plan, int nodes, struct err *e)
+{
+	const char *size_setting = live_setup_of(plan->lab)->size_setting;
+	int64_t configured = size_setting ? json_get_int(plan->settings, size_setting, 0) : 0;
 	struct live_workload w;
 	if (configured > nodes)
-		return err_set(e, "%s=%lld needs at least that many nodes", setup->size_setting, (long long)configured);
-	if (nodes >= setup->bench.min_nodes && bench_plan_workload(plan, nodes, &w))
-		return live_workload_check_mix(&w, plan->reads_percent, plan->hot_percent, e);
-	while (nodes < setup->bench.min_nodes || !bench_plan_workload(plan, nodes, &w))
-		nodes++;
-	return err_set(e, "the lab %s needs at least %d nodes", plan->lab->id, nodes);
+		return err_set(e, "%s=%lld needs at least that many nodes", size_setting, (long long)configured);
+	if (nodes < fewest_nodes(plan) || !bench_plan_workload(plan, nodes, &w))
+		return err_set(e, "the lab %s needs at least %d nodes", plan->lab->id, fewest_nodes(plan));
+	if (live_workload_check_mix(&w, plan->reads_percent, plan->hot_percent, e) != 0)
+		return -1;
+	json_t *settings = bench_plan_settings(plan, nodes);
+	int rc = check_tables(settings, nodes, e);
+	json_decref(settings);
+	return rc;
 }
 
 static int check_clients(const struct bench_plan *plan, struct err *e)

@@ -29,13 +29,23 @@ static void print_paragraph(const struct style *s, const char *style, struct buf
 
 /* --- the heading --- */
 
+/* Leaves out a size that the sweep varies, and the lab's tables, such as the nodes' keys. */
+static bool is_worth_showing(const struct bench_plan *plan, const char *name, const json_t *value)
+{
+	const char *size_setting = live_setup_of(plan->lab)->size_setting;
+	bool is_varied = size_setting && strcmp(name, size_setting) == 0 && plan->nodes.n > 1;
+	return json_get(plan->settings, name) || !(is_varied || json_is_object(value));
+}
+
 static void print_settings(struct buf *b, const struct bench_plan *plan)
 {
 	struct buf json = BUF_EMPTY;
-	const char *size_setting = live_setup_of(plan->lab)->size_setting;
-	json_t *settings = bench_plan_settings(plan, plan->nodes.value[0]);
-	if (size_setting && plan->nodes.n > 1 && !json_get(plan->settings, size_setting))
-		json_object_del(settings, size_setting);
+	json_t *all = bench_plan_settings(plan, plan->nodes.value[0]), *settings = json_object(), *value;
+	const char *name;
+	json_object_foreach(all, name, value)
+		if (is_worth_showing(plan, name, value))
+			json_object_set(settings, name, value);
+	json_decref(all);
 	json_print(&json, settings);
 	node_settings_print(b, buf_as_slice(&json));
 	buf_str(b, json_object_size(settings) ? ", " : "");
@@ -227,7 +237,8 @@ static void print_remarks(const struct style *s, const struct bench *b, const st
 {
 	const json_t *figures = bench_figures(point);
 	bool is_measured_node = point < b->points + b->per_node;
-	if (bench_why_no_figures(point))
+	bool has_verdict_below = is_measured_node && point->job && point->job->result.verdict == VERDICT_FAIL;
+	if (bench_why_no_figures(point) && !has_verdict_below)
 		print_remark(s, b, point, bench_why_no_figures(point));
 	if (json_get(figures, "note") && (is_measured_node || bench_figure(point, "requests_per_second") <= 0))
 		print_remark(s, b, point, json_text(figures, "note"));
@@ -249,7 +260,8 @@ void bench_report_text(const struct style *s, const struct bench *b)
 		last = bench_figures(&b->points[i]) ? &b->points[i] : last;
 	print_table(s, b);
 	print_plot(s, b);
-	printf("\n");
+	if (last || b->points->job->result.verdict != VERDICT_FAIL)
+		printf("\n");
 	if (last && json_get(bench_figures(last), "busiest"))
 		print_busiest(s, b, last);
 	for (size_t i = 0; i < b->n; i++)

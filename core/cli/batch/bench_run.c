@@ -38,12 +38,6 @@ static void send_first_requests(struct live_commands *c, const struct live_setup
 	}
 }
 
-static void execute_all(struct live_commands *c, const char *lines)
-{
-	while (*lines)
-		execute(c, bench_take_line(&lines));
-}
-
 /* A fault may name a role, such as `leader`, which some node must have by now. */
 static void inject(struct live_commands *c, struct slice line)
 {
@@ -129,28 +123,26 @@ static void note_checks(struct play *p, const json_t *report, json_t *figures)
 	}
 }
 
-static void play_point(struct play *p)
+static void warm_up(struct live_commands *c, struct bench_window *w, const json_t *script)
 {
-	const json_t *script = json_get(play_json(p, slice_of(p->spec->options)), "bench");
-	struct live_commands *c = arena_zero(play_arena(p), sizeof *c);
-	struct bench_window *w = arena_zero(play_arena(p), sizeof *w);
-	c->play = p;
-	const struct lab *lab = live_state(c).lab;
-	const struct live_setup *setup = live_setup_of(lab);
-	*w = (struct bench_window){ .play = p, .clients = (int)json_get_int(script, "clients", 1),
-		.max_successes = setup->bench.max_requests ? setup->bench.max_requests : BENCH_REQUESTS_MAX };
-	monitor_begin(p, lab, MONITOR_FAILS);
-	p->on_finding = monitor_excuse_finding;
-	send_first_requests(c, setup);
-	execute_all(c, json_text(script, "commands"));
-	bench_window_warm_up(w);
 	const char *faults = json_text(script, "faults");
-	if (*faults && w->all_successes) {
-		while (*faults)
-			inject(c, bench_take_line(&faults));
-		bench_window_warm_up(w);
-	}
+	execute(c, slice_of(play_text(c->play, "slow * %dus", BENCH_MESSAGE_US)));
+	execute(c, slice_of(json_text(script, "load")));
+	bench_window_warm_up(w);
+	if (!*faults || !w->all_successes)
+		return;
+	while (*faults)
+		inject(c, bench_take_line(&faults));
+	bench_window_warm_up(w);
+}
+
+/* The clients do not notice that the load is switched off and on, but the dashboard then leaves out the warm-up too. */
+static void measure(struct live_commands *c, struct bench_window *w, const json_t *script)
+{
+	struct play *p = c->play;
 	play_note(p, "the measurement begins");
+	execute(c, SLICE("load off"));
+	execute(c, slice_of(json_text(script, "load")));
 	uint64_t from_seq = trace_count(p->trace);
 	bench_window_measure(w, json_get_int(script, "ms", 0));
 	play_pump(p, play_now(p)); /* a handler's reports come after its reply */
@@ -160,14 +152,29 @@ static void play_point(struct play *p)
 	report_messages(p, w, figures);
 	report_work(p, from_seq, w->from_ns, figures);
 	note_checks(p, monitor_report(p), figures);
-	p->unjudged = true;
+}
+
+static void play_point(struct play *p)
+{
+	const json_t *script = json_get(play_json(p, slice_of(p->spec->options)), "bench");
+	struct live_commands *c = arena_zero(play_arena(p), sizeof *c);
+	c->play = p;
+	const struct lab *lab = live_state(c).lab;
+	const struct live_setup *setup = live_setup_of(lab);
+	struct bench_window w = { .play = p, .clients = (int)json_get_int(script, "clients", 1),
+		.max_successes = setup->bench.max_requests ? setup->bench.max_requests : BENCH_REQUESTS_MAX };
+	monitor_begin(p, lab, MONITOR_FAILS);
+	p->on_finding = monitor_excuse_finding;
+	send_first_requests(c, setup);
+	warm_up(c, &w, script);
+	measure(c, &w, script);
 }
 
 /* --- the job --- */
 
-static void print_commands(struct buf *b, const struct bench_plan *plan, int clients)
+static void print_load_command(struct buf *b, const struct bench_plan *plan, int clients)
 {
-	buf_printf(b, "slow * %dus\nload %d %s", BENCH_MESSAGE_US, clients, plan->test->id);
+	buf_printf(b, "load %d %s", clients, plan->test->id);
 	if (plan->reads_percent >= 0)
 		buf_printf(b, " reads %d%%", plan->reads_percent);
 	if (plan->hot_percent >= 0)
@@ -176,21 +183,21 @@ static void print_commands(struct buf *b, const struct bench_plan *plan, int cli
 
 void bench_point_prepare(struct bench_point *point, const struct bench_plan *plan)
 {
-	struct buf commands = BUF_EMPTY;
-	print_commands(&commands, plan, point->clients);
+	struct buf load = BUF_EMPTY;
+	print_load_command(&load, plan, point->clients);
 	json_t *settings = bench_plan_settings(plan, point->nodes);
 	json_t *options = json_pack("{ss ss so s{si ss ss sI}}", "lab", plan->lab->id, "test", plan->test->id,
-		"config", settings, "bench", "clients", point->clients, "commands", buf_cstr(&commands),
+		"config", settings, "bench", "clients", point->clients, "load", buf_cstr(&load),
 		"faults", plan->faults ? plan->faults : "", "ms", (json_int_t)plan->ms);
 	if (point->node->is_reference)
 		json_object_set_new(options, "reference", json_true());
 	point->config = json_dumps(settings, JSON_COMPACT);
 	point->options = json_dumps(options, JSON_COMPACT);
 	point->test = (struct test){ .id = "play", .title = "a point of dlab bench", .nodes = point->nodes,
-		.limit_ms = LIMIT_MS, .play = play_point, .network.mean_ns = BENCH_LINK_MS * NS_PER_MS,
+		.limit_ms = LIMIT_MS, .needs = MAY_MISS, .play = play_point, .network.mean_ns = BENCH_LINK_MS * NS_PER_MS,
 		.config = point->config, .etcd = plan->lab->tests[0].etcd };
 	json_decref(options);
-	buf_done(&commands);
+	buf_done(&load);
 }
 
 /* The lab and the test have the IDs of a live run, which tell every reader of the run file how to treat it. */
@@ -200,7 +207,7 @@ void bench_point_make_job(const struct bench_point *point, const struct bench_pl
 	static const struct lab live = { .id = "free", .title = "dlab bench", .stage = 1, .pages = true, .tests = no_tests };
 	const struct bench_node *node = point->node;
 	job->spec = (struct run_spec){ .lab = &live, .test = &point->test, .fabric = &fabric_sim, .options = point->options,
-		.argv = node->argv, .cwd = node->cwd, .seed = plan->seed, .first = 1, .core = -1 };
+		.argv = node->argv, .cwd = node->cwd, .seed = plan->seed, .first = 1, .core = -1, .may_be_empty = true };
 	if (node->runs)
 		job->store_path = xasprintf("%s/bench.%s.n%d.c%d%s.db", node->runs, plan->lab->id, point->nodes, point->clients,
 			node->is_reference ? ".reference" : "");

@@ -8,7 +8,9 @@
 #include "text.h"
 
 enum {
-	WARM_UP_ROUNDS = 2, FEWEST_ROUNDS = 4, FEWEST_REQUESTS = 100, USUAL_MS = 500, AMPLE_REQUESTS = 1000,
+	WARM_UP_ROUNDS = 2,
+	WARM_UP_REQUESTS = 20,         /* the first few may all be reads, which some nodes serve without a leader */
+	FEWEST_ROUNDS = 4, FEWEST_REQUESTS = 100, USUAL_MS = 500, AMPLE_REQUESTS = 1000,
 	FIRST_SUCCESS_LIMIT_MS = 6000, /* enough for several elections, or for one request to time out */
 	WARM_UP_LIMIT_MS = 2000, WINDOW_LIMIT_MS = 5000,
 	FAILURES_MAX = 5000,           /* a node that refuses everything does so very fast */
@@ -120,8 +122,8 @@ void bench_window_warm_up(struct bench_window *w)
 		return;
 	int64_t ready_ns = play_now(w->play), until_ns = ms_from_now(w, WARM_UP_LIMIT_MS);
 	for (int rounds = 1; complete_round(w, until_ns); rounds++) {
-		bool is_steady = rounds >= WARM_UP_ROUNDS && !has_request_from_before(w, ready_ns);
-		if (is_steady || w->all_successes > w->max_successes / 3)
+		bool has_had_enough = rounds >= WARM_UP_ROUNDS && w->successes >= WARM_UP_REQUESTS;
+		if ((has_had_enough && !has_request_from_before(w, ready_ns)) || w->all_successes > w->max_successes / 3)
 			return;
 	}
 }

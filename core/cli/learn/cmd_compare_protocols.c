@@ -10,7 +10,7 @@
 #include "text.h"
 #include "workspace.h"
 
-enum { NAME_COLUMNS = 12, CELL_BYTES = 64 };
+enum { CELL_BYTES = 64 };
 
 struct table {
 	const struct comparison *comparison;
@@ -67,6 +67,14 @@ static int column_width(const struct table *t, size_t figure)
 	return width;
 }
 
+static int name_width(const struct table *t)
+{
+	int width = (int)strlen("protocol");
+	for (const struct protocol *protocol = t->comparison->protocols; protocol->name; protocol++)
+		width = columns_in(protocol->name) > width ? columns_in(protocol->name) : width;
+	return width;
+}
+
 /* The last column is not padded. */
 static void print_cell(const struct table *t, size_t figure, const char *text)
 {
@@ -76,7 +84,7 @@ static void print_cell(const struct table *t, size_t figure, const char *text)
 static void print_headings(const struct table *t)
 {
 	for (int line = 0; line < 2; line++) {
-		printf("%s%-*s %-5s", t->style.bold, NAME_COLUMNS, line ? "protocol" : "", line ? "nodes" : "");
+		printf("%s%-*s %-5s", t->style.bold, name_width(t), line ? "protocol" : "", line ? "nodes" : "");
 		for (size_t f = 0; t->comparison->figures[f].measure; f++)
 			print_cell(t, f, t->comparison->figures[f].heading[line]);
 		printf("%s\n", t->style.off);
@@ -90,7 +98,7 @@ static void print_table(const struct table *t)
 	printf("\n");
 	print_headings(t);
 	for (const struct comparison_row *row = t->rows; row < t->rows + t->n; row++) {
-		printf("%s%-*s %-5d", row > t->rows && row->nodes != row[-1].nodes ? "\n" : "", NAME_COLUMNS,
+		printf("%s%-*s %-5d", row > t->rows && row->nodes != row[-1].nodes ? "\n" : "", name_width(t),
 			row->protocol->name, row->nodes);
 		for (size_t f = 0; t->comparison->figures[f].measure; f++) {
 			format_cell(cell, &row->figures[f]);
@@ -103,9 +111,9 @@ static void print_table(const struct table *t)
 		snprintf(seeds, sizeof seeds, "Medians of %d seeds in virtual time, with the range where it exceeds 10 %%",
 			t->seeds);
 	char *note = xasprintf("%s. The figures also depend on each reference solution's timeouts. `dlab guide %d` "
-		"explains them. The peak is that of `dlab bench LAB --nodes N --clients %s --reads 0%%`, in whose model a node "
+		"explains them. The peak is that of `dlab bench LAB --nodes N --clients %d --reads 0%%`, in whose model a node "
 		"pays for messages and disk syncs, and not for computation.", seeds, t->comparison->stage,
-		t->comparison->clients);
+		COMPARISON_PEAK_CLIENTS);
 	printf("\n");
 	print_paragraph(t, note);
 	free(note);

@@ -13,11 +13,10 @@
 #include "workspace.h"
 
 #define PEAK_THROUGHPUT "peak throughput"
-#define PEAK_FIGURE { PEAK_THROUGHPUT, "peak_requests_per_second", { "peak", "writes/s" } }
+#define PEAK_FIGURE { PEAK_THROUGHPUT, "peak_requests_per_second", { "peak", "req/s" } }
 
 const struct comparison comparisons[] = {
 	{ .name = "consensus", .stage = 4, .test = &kv_benchmark_test, .sizes = { 3, 5 }, .seeds = 5,
-		.clients = "8,32",
 		.method = "Each message between nodes takes 10 ms. The cluster idles for 2 s. Then one client sends 30 writes "
 			"to the leader, one at a time. Then the leader crashes, "
 			"and a client retries a write at the others every 20 ms.",
@@ -31,7 +30,6 @@ const struct comparison comparisons[] = {
 		} },
 	/* These reference solutions use no randomness, so every seed gives the same figures. */
 	{ .name = "bft", .stage = 7, .test = &ledger_benchmark_test, .sizes = { 4, 7, 13 }, .seeds = 1,
-		.clients = "8",
 		.method = "Each message between nodes takes 10 ms. One client sends 10 requests, one at a time. Then the "
 			"leader crashes. A leader change is what the next decision costs beyond the one after it.",
 		.protocols = { { "PBFT", "pbft" }, { "Tendermint", "tendermint" }, { "HotStuff", "hotstuff" } },
@@ -102,22 +100,19 @@ static struct figure_range range_of(double *values, int n)
 	return (struct figure_range){ (values[(n - 1) / 2] + values[n / 2]) / 2, values[0], values[n - 1] };
 }
 
-/* As `dlab bench LAB --reads 0%` with these nodes and clients, and its usual seed. */
-static int measure_peak(const struct comparison *c, const struct lab *lab, int nodes, const struct bench_node *node,
-	double *peak, struct err *e)
+/* As `dlab bench LAB --reads 0%` with its usual seed. */
+static int measure_peak(const struct lab *lab, int nodes, const struct bench_node *node, double *peak, struct err *e)
 {
 	struct bench_plan plan = bench_plan_of(lab, NULL);
 	struct bench b;
 	plan.nodes = (struct bench_list){ { nodes }, 1 };
+	plan.clients = (struct bench_list){ { COMPARISON_PEAK_CLIENTS }, 1 };
 	plan.reads_percent = 0;
-	bench_list_parse(&plan.clients, c->clients, CLIENTS_MAX);
 	bench_init(&b, &plan, node, NULL);
 	int rc = bench_run(&b, 1, e);
-	for (const struct bench_point *point = b.points; rc == 0 && point < b.points + b.n; point++) {
-		if (!bench_figures(point))
-			rc = err_set(e, "the run with %d clients did not pass: %s", point->clients, bench_why_no_figures(point));
-		*peak = fmax(*peak, round(bench_figure(point, "requests_per_second")));
-	}
+	if (rc == 0 && !bench_figures(b.points))
+		rc = err_set(e, "the run under load did not pass: %s", bench_why_no_figures(b.points));
+	*peak = round(bench_figure(b.points, "requests_per_second"));
 	bench_done(&b);
 	return rc;
 }
@@ -135,7 +130,7 @@ int comparison_measure(const struct comparison *c, struct comparison_row *row, c
 	struct job_list jobs = { .n = (size_t)seeds, .ctx = &b, .make = make_job, .ended = read_job };
 	double peak = 0;
 	bool measured = command && jobs_run(&jobs, 1, e) == 0 && b.rc == 0 &&
-		measure_peak(c, own, row->nodes, &(struct bench_node){ .argv = command, .cwd = home }, &peak, e) == 0;
+		measure_peak(own, row->nodes, &(struct bench_node){ .argv = command, .cwd = home }, &peak, e) == 0;
 	command_free(command);
 	if (!measured)
 		return err_wrap(e, "cannot measure %s", lab.id);

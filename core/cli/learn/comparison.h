@@ -8,7 +8,10 @@
 
 #include "lab.h"
 
-enum { COMPARISON_LIST_MAX = 6, COMPARISON_SEEDS_MAX = 1000 };
+enum {
+	COMPARISON_LIST_MAX = 6, COMPARISON_SEEDS_MAX = 1000,
+	COMPARISON_PEAK_CLIENTS = 8 /* with more, no reference solution serves more requests */
+};
 
 struct protocol {
 	const char *name, *lab;
@@ -26,7 +29,6 @@ struct comparison {
 	const char *method; /* one paragraph */
 	int stage;          /* whose page explains the results */
 	int seeds;          /* by default */
-	const char *clients; /* the sweep of `dlab bench` whose best point is the peak throughput */
 	const struct test *test;
 	int sizes[COMPARISON_LIST_MAX];
 	struct protocol protocols[COMPARISON_LIST_MAX];

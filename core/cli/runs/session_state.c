@@ -71,10 +71,17 @@ static void print_slow_nodes(struct buf *b, const struct play *p)
 
 static void print_load(struct buf *b, const struct live_load *load)
 {
-	if (load->is_on && load->clients)
-		buf_printf(b, "  load %d\n", load->clients);
-	else if (load->is_on)
-		buf_str(b, "  load on\n");
+	if (!load->is_on)
+		return;
+	if (load->clients)
+		buf_printf(b, "  load %d", load->clients);
+	else
+		buf_str(b, "  load on");
+	if (load->reads_percent >= 0)
+		buf_printf(b, " reads %d%%", load->reads_percent);
+	if (load->hot_percent >= 0)
+		buf_printf(b, " hot %d%%", load->hot_percent);
+	buf_char(b, '\n');
 }
 
 /* --- the network --- */

@@ -22,7 +22,7 @@ void ledger_next(struct play *, struct op *, struct rng *, struct buf *body, voi
 /* The same as a row of LIVE_WORKLOADS, and the usual sweep of `dlab bench`. */
 #define LEDGER_BENCH_WORKLOAD .is_for_bench = true, .next = ledger_next_access, .keys = 1, .reads_percent = 25, \
 	.day = { .node = ALL_NODES, .answer_ms = 5000 }
-#define LEDGER_BENCH .nodes = "4,7,10", .clients = "8", .min_nodes = 4
+#define LEDGER_BENCH .nodes = "4,7", .clients = "8"
 void ledger_next_access(struct play *, struct op *, struct rng *, struct buf *body, void *);
 /* Every correct replica replies to the last request, if that has succeeded. Waits for those that are behind, and does
  * nothing without exact time. */

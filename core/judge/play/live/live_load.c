@@ -375,6 +375,8 @@ int live_load_set(struct live_load *load, struct play *p, const struct run_state
 		return -1;
 	load->is_on = on;
 	load->clients = command.clients;
+	load->reads_percent = command.reads_percent;
+	load->hot_percent = command.hot_percent;
 	example_load_set(&load->examples, p, run, on && !has_workload, command.clients);
 	if (has_workload && !load->of_lab)
 		load->of_lab = lab_load_new(p, run->lab);

@@ -15,6 +15,7 @@
 struct live_load {
 	bool is_on;
 	int clients;             /* the N of `load N`; 0 for `load on` */
+	int reads_percent, hot_percent; /* as the command gave them, or -1 */
 	struct lab_load *of_lab; /* in the run's arena; NULL until it is first used */
 	struct example_load examples;
 };
