@@ -3,6 +3,7 @@
 The sweep includes the Python reference beside the node, and storing every point. BENCH_LABS chooses the labs."""
 import os
 import subprocess
+import sys
 
 from timing import DLAB, ROOT, TINY, c_node, chosen_labs, cpu_seconds, python_node, time_test
 
@@ -14,10 +15,12 @@ def time_sweep(lab, node, folder):
     """None if the lab cannot be measured."""
     env = {name: value for name, value in os.environ.items() if not name.startswith("PYTHON")}
     before = cpu_seconds()
-    done = subprocess.run([DLAB, "bench", lab, "-j", "1", "--", *node], cwd=folder, env=env, capture_output=True)
+    done = subprocess.run([DLAB, "bench", lab, "-j", "1", "--", *node], cwd=folder, env=env, capture_output=True,
+                          text=True)
     if done.returncode == REFUSED:
         return None
-    done.check_returncode()
+    if done.returncode != 0:
+        sys.exit(f"bench: the reference solution of {lab} has no figures\n{done.stdout}{done.stderr}")
     return cpu_seconds() - before
 
 

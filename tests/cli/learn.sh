@@ -155,18 +155,21 @@ labs = ("raft-kv", "paxos", "vr", "zab")
 print([(row["lab"], row["nodes"]) for row in rows] == [(lab, n) for n in (3, 5) for lab in labs]
       and all(row["commit_latency_ms"]["median"] == 20  # one round trip
               and 2 <= row["messages_per_commit"]["median"] / (row["nodes"] - 1) <= 4
-              and 150 < row["failover_ms"]["median"] < 2000 for row in rows))
+              and 150 < row["failover_ms"]["median"] < 2000 for row in rows)
+      and all(three["peak_requests_per_second"]["median"] > five["peak_requests_per_second"]["median"] > 0
+              for three, five in zip(rows, rows[len(labs):])))
 END
 ok 'each protocol commits in one round trip, and fails over after its timeout' has True figures
 ok 'as a table' exits 0 "$dlab" compare --protocols consensus --seeds 1
 ok 'VR needs a prepare and a reply per backup, and fails over soon after its 300 ms timeout' \
-	grep -qE '^VR +3 +4 +20 +20 +340$' out
+	grep -qE '^VR +3 +4 +20 +20 +340 +6[0-9][0-9]$' out
 ok 'the table fits 80 columns' narrow 80
 ok 'the comparison makes no folder' test ! -e .dlab
 ok 'the BFT protocols, at one size' exits 0 "$dlab" compare --protocols bft --nodes 4
 ok 'PBFT: 2n(n - 1) and a tenth of a checkpoint, then view_change and new_view' grep -qE '^PBFT +4 +25.2 +30 +12 ' out
 ok 'Tendermint: (2n + 1)(n - 1), then two rounds of nil votes' grep -qE '^Tendermint +4 +27 +30 +18 ' out
 ok 'HotStuff: 8(n - 1), then one new_view from each other replica' grep -qE '^HotStuff +4 +24 +70 +2 ' out
+ok 'this table fits too' narrow 80
 ok 'the other sizes are left out' test "$(grep -c '^PBFT' out)" = 1
 ok 'a size that the group does not have' exits 2 "$dlab" compare --protocols bft --nodes 5
 ok 'its sizes are named' has '4, 7 or 13'

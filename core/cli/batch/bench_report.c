@@ -232,13 +232,13 @@ static void print_remark(const struct style *s, const struct bench *b, const str
 	print_paragraph(s, s->yellow, &text);
 }
 
-/* The reference's notes are shown only where they explain a zero. */
+/* The command itself prints a verdict or an error. The reference's notes are shown only where they explain a zero. */
 static void print_remarks(const struct style *s, const struct bench *b, const struct bench_point *point)
 {
 	const json_t *figures = bench_figures(point);
 	bool is_measured_node = point < b->points + b->per_node;
-	bool has_verdict_below = is_measured_node && point->job && point->job->result.verdict == VERDICT_FAIL;
-	if (bench_why_no_figures(point) && !has_verdict_below)
+	bool is_explained_later = is_measured_node && point->job && point->job->result.verdict != VERDICT_UNKNOWN;
+	if (bench_why_no_figures(point) && !is_explained_later)
 		print_remark(s, b, point, bench_why_no_figures(point));
 	if (json_get(figures, "note") && (is_measured_node || bench_figure(point, "requests_per_second") <= 0))
 		print_remark(s, b, point, json_text(figures, "note"));
