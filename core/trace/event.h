@@ -128,7 +128,7 @@ bool event_is_damage(const struct event *);
 /* The lane at which an event happened; LANE_NONE for those of the network or the lab. */
 int event_lane(const struct event *);
 
-/* True for QUEUE and COST. They only measure a slow node, so they have no vector clock, and checkers do not get them. */
+/* True for QUEUE and COST. They only measure a slow node, so they have no vector clock, and checkers skip them. */
 static inline bool event_is_accounting(const struct event *e)
 {
 	return e->kind == EVENT_QUEUE || e->kind == EVENT_COST;

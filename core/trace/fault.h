@@ -132,9 +132,9 @@ enum { SLOW_BYTES_PER_COST = 5000, SLOW_COSTS_PER_SYNC = 4 };
  * SLOW gives its nodes a finite speed, up or down, until a SLOW with a mean_ns of 0. HEAL does not end it. Such a node
  * handles one input at a time while the others wait in its queue, and a step's output appears when the step ends.
  * A step takes mean_ns * (1 + bytes / SLOW_BYTES_PER_COST) for each message that it receives or sends, and
- * mean_ns * SLOW_COSTS_PER_SYNC if it wrote to its data folder. Everything else is free: timers, reports, logs, messages
- * to itself, its start and its own computation. A timer that is due goes ahead of the queue. A lower cost also ends the
- * step in progress. */
+ * mean_ns * SLOW_COSTS_PER_SYNC if it wrote to its data folder. Everything else is free: timers, reports, logs,
+ * messages to itself, its start and its own computation. A timer that is due goes ahead of the queue. A lower cost also
+ * ends the step in progress. */
 struct fault {
 	uint8_t kind; /* enum fault_kind */
 	uint8_t dist; /* LATENCY: enum fault_dist */

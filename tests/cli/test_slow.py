@@ -117,7 +117,8 @@ class Queue(SlowTest):
                 events = self.play(f"{ticks}; go 5; {self.THREE}go 200", f"{NODE} {style}")
                 replies = times_ms(of_kind(events, "reply"))
                 self.assertEqual(len(replies), 3)
-                self.assertTrue([t for t in times_ms(of_kind(events, "send", dst="n2")) if replies[0] < t <= replies[2]])
+                beats = times_ms(of_kind(events, "send", dst="n2"))
+                self.assertTrue([t for t in beats if replies[0] < t <= replies[2]])
 
     def test_a_crash_loses_the_queue_and_the_step_in_progress(self):
         for style in "", "threads":
@@ -150,7 +151,8 @@ class Queue(SlowTest):
 
 class Load(SlowTest):
     def test_the_number_of_clients_can_change(self):
-        events = self.play("slow all 1ms; load 8; go 100; load 32; go 200; load 2; go 200; load off; go 100", ECHO, "echo")
+        script = "slow all 1ms; load 8; go 100; load 32; go 200; load 2; go 200; load off; go 100"
+        events = self.play(script, ECHO, "echo")
         requests = [e for e in events if e["kind"] in ("call", "send")]
         for start, end, clients in (0, 100, 8), (200, 300, 32), (400, 500, 2), (501, 600, 0):
             self.assertEqual(len({e["src"] for e in requests if start <= e["t_ns"] / MS < end}), clients)
@@ -188,6 +190,10 @@ class Verdicts(SlowTest):
         said = self.live("slow all 1ms; isolate n3; n1 cp_write value=5; n3 cp_read",
                          f"python3 {ROOT}/tests/wrong/cap/stale_read_in_minority.py", "cap")
         self.assertEqual(("Rule broken" in said, "A correct node can" in said), (True, False))
+        for cost, is_excused in ("0.1ms", False), ("20ms", True):
+            script = f"slow all {cost}; n2 enqueue lock=a; n1 znodes; n2 release lock=a; n1 znodes; n3 enqueue lock=a"
+            said = self.live(script, f"python3 {ROOT}/tests/wrong/lock/token_reused.py", "lock")
+            self.assertEqual(("Rule broken" in said, "A correct node can" in said), (True, is_excused))
         said = self.live("go 1s; slow n3 300ms; go 5s", f"python3 {ROOT}/solutions/election/python/election.py",
                          "election")
         self.assertEqual(("Rule broken" in said, "A correct node can" in said), (True, True))

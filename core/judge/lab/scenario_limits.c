@@ -153,8 +153,8 @@ static int check_fault(const struct scenario_limits *l, const struct scenario *s
 {
 	const char *name = fault_kind_name(f->kind);
 	if (f->kind == FAULT_SLOW)
-		return scenario_error(s, a->line, e, "a test with the lab's clients cannot have `slow`, because its checks expect "
-			"timely replies; use `load 16` and `clients: 0`, which check only the safety rules");
+		return scenario_error(s, a->line, e, "a test with the lab's clients cannot have `slow`, because its checks "
+			"expect timely replies; use `load 16` and `clients: 0`, which check only the safety rules");
 	if (scenario_limits_needed(f->kind) & ~l->faults & ~fault_bits(FAULT_REPAIR))
 		return scenario_error(s, a->line, e, "the lesson of %s does not ask nodes to survive the fault `%s`, so a "
 			"correct node could fail this test", s->lab, name);

@@ -4,9 +4,11 @@
 #include "machine_trouble.h"
 #include "model_bounds.h"
 #include "no_verdict.h"
+#include "node_steps.h"
 #include "play.h"
 #include "scene.h"
 #include "server_node.h"
+#include "work_meter.h"
 
 enum { NEGLIGIBLE_DELAY_MS = 10 };
 
@@ -135,11 +137,30 @@ static bool excludes_slow_nodes(const struct assumptions *a, const struct live_c
 	return (delays & ~(a->limits.faults | check->tolerates)) || (check->assumes & (delays | FAULT_BIT(FAULT_MANUAL)));
 }
 
+/* A step and the wait before it take a noticeable time, or a crash loses the messages of a step. */
+static bool slowness_has_effect(const struct node_work *w, const struct event *e, int64_t waited_ns)
+{
+	int64_t left_ns = w->busy_until_ns - e->t_ns;
+	if (e->kind == EVENT_KILL)
+		return left_ns >= 0 && w->charged_ns > 0;
+	return e->kind == EVENT_COST && waited_ns + left_ns > NEGLIGIBLE_DELAY_MS * NS_PER_MS;
+}
+
 static const char *find_slow_step(struct play *p)
 {
-	FOR_EVENTS_TO_VIOLATION(e, p, 0, EVENT_COST)
-		return play_text(p, "the lesson assumes that nodes handle messages and timers without delay, but %s was slow",
-			play_node_name(p, e->src));
+	struct work_meter meter = { 0 };
+	int64_t waited_ns[NODES_MAX] = { 0 };
+	for (uint64_t seq = 1, end = live_violation_end(p)->seq; seq <= end; seq++) {
+		const struct event *e = trace_at(p->trace, seq);
+		work_meter_add(&meter, &p->lanes, e);
+		if (!lane_is_node(&p->lanes, e->dst))
+			continue;
+		if (step_receiver(&p->lanes, e) != LANE_NONE)
+			waited_ns[e->dst] = event_waited_ns(e);
+		if (slowness_has_effect(&meter.node[e->dst], e, waited_ns[e->dst]))
+			return play_text(p, "the lesson assumes that nodes respond promptly, but %s was slow at %s",
+				play_node_name(p, e->dst), say_time(p, e->t_ns));
+	}
 	return NULL;
 }
 
