@@ -237,7 +237,7 @@ static void add_view_keys(struct footer *f, struct dash *d)
 	if (demo)
 		add_demo_keys(f, d);
 	if (can_inject && d->live && !demo && performance_is_measured(&d->survey, d->source, d->at))
-		add_key(f, ')', "( )", "clients");
+		add_key(f, ')', "(/)", "clients");
 	if (can_inject && d->live)
 		add_key(f, KEYS_TAB, "Tab", "node");
 	if (can_inject && d->live)
