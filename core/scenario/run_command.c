@@ -168,8 +168,8 @@ int run_load_parse(struct slice words, struct load_command *load, struct err *e)
 	if (load->is_on && take_load_options(&words, load, e) != 0)
 		return -1;
 	if (words.n || (!load->is_on && !slice_is(first, "off")))
-		return err_set(e, "load takes on, off or a number of clients, as in `load 16` or `load 16 reads 90%% hot 50%%`; "
-			"a test may follow");
+		return err_set(e, "load takes on, off or a number of clients, as in `load 16` or "
+			"`load 16 reads 90%% hot 50%%`; a test may follow");
 	return 0;
 }
 

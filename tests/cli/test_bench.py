@@ -154,7 +154,8 @@ class Bench(LabCase):
 
     def test_a_point_can_be_forked(self):
         point = self.point("shard -n 2 -c 4 --hot 50% --for 50ms")
-        self.assertIn("load 4 hot 50%", self.dlab("run", "--from", point["file"], "--at", "0.04", typed="go 10ms\nstate\n"))
+        state = self.dlab("run", "--from", point["file"], "--at", "0.04", typed="go 10ms\nstate\n")
+        self.assertIn("load 4 hot 50%", state)
 
     def test_the_mix_at_the_prompt(self):
         output = self.dlab("run shard -f sim", typed="slow all 1ms\nload 4 hot 100% reads 0%\ngo 50ms\n")

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """`dlab bench` on every correct node: `bench.py [-v] [LAB...]`.
 
-Each reference solution, and each node of tests/right that solves its whole lab, is measured at one small point. None may
-be blamed, and each must serve requests. The references must also show the shapes that the lessons teach.
+Each reference solution, and each node of tests/right that solves its whole lab, is measured at one small point.
+None may be blamed, and each must serve requests. The references must also show the shapes that the lessons teach.
 With DLAB_SOAK=1, every node runs the lab's usual sweep.
 """
 import json

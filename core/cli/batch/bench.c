@@ -2,18 +2,26 @@
 
 #include <stdlib.h>
 
+static void add_points(struct bench *b, const struct bench_node *node)
+{
+	const struct bench_plan *plan = b->plan;
+	for (size_t size = 0; size < plan->nodes.n; size++)
+		for (size_t load = 0; load < plan->clients.n; load++) {
+			struct bench_point *point = &b->points[b->n++];
+			*point = (struct bench_point){ .nodes = plan->nodes.value[size], .clients = plan->clients.value[load],
+				.node = node };
+			bench_point_prepare(point, plan);
+		}
+}
+
 void bench_init(struct bench *b, const struct bench_plan *plan, const struct bench_node *node,
 	const struct bench_node *reference)
 {
 	*b = (struct bench){ .plan = plan, .per_node = plan->nodes.n * plan->clients.n };
-	b->n = reference ? 2 * b->per_node : b->per_node;
-	b->points = xcalloc(b->n, sizeof *b->points);
-	for (size_t i = 0; i < b->n; i++) {
-		size_t place = i % b->per_node;
-		b->points[i] = (struct bench_point){ .nodes = plan->nodes.value[place / plan->clients.n],
-			.clients = plan->clients.value[place % plan->clients.n], .node = i < b->per_node ? node : reference };
-		bench_point_prepare(&b->points[i], plan);
-	}
+	b->points = xcalloc(2 * b->per_node, sizeof *b->points);
+	add_points(b, node);
+	if (reference)
+		add_points(b, reference);
 }
 
 void bench_done(struct bench *b)

@@ -77,7 +77,8 @@ void bench_point_make_job(const struct bench_point *, const struct bench_plan *,
 
 /* --- bench.c --- */
 /* `reference` may be NULL. */
-void bench_init(struct bench *, const struct bench_plan *, const struct bench_node *, const struct bench_node *reference);
+void bench_init(struct bench *, const struct bench_plan *, const struct bench_node *,
+	const struct bench_node *reference);
 /* The sweep ends early if a node does not start or hangs, or if dlab itself fails. */
 int bench_run(struct bench *, int workers, struct err *);
 void bench_done(struct bench *);

@@ -8,7 +8,10 @@
 #include "text.h"
 #include "workspace.h"
 
-enum { FIGURE_COLUMNS = 8, BUSIEST_COLUMNS = 11, BAR_MAX = 44, AROUND_BAR = 36, ACTIVITIES_SHOWN = 3, TYPE_COLUMNS = 50 };
+enum {
+	FIGURE_COLUMNS = 8, BUSIEST_COLUMNS = 11, BAR_MAX = 44, AROUND_BAR = 36,
+	ACTIVITIES_SHOWN = 3, TYPE_COLUMNS = 50
+};
 
 const char *bench_node_name(const struct bench_node *node)
 {
@@ -266,6 +269,9 @@ void bench_report_text(const struct style *s, const struct bench *b)
 		print_busiest(s, b, last);
 	for (size_t i = 0; i < b->n; i++)
 		print_remarks(s, b, &b->points[i]);
+	if (last && !json_array_size(json_get(bench_figures(last), "checked")) &&
+		!json_get(bench_figures(last), "not_checked"))
+		printf("No rule was checked here: only `dlab test` checks this lab's rules.\n");
 	if (last && last->job->store_path)
 		print_open_command(s, b, last);
 }

@@ -204,7 +204,8 @@ void bench_point_prepare(struct bench_point *point, const struct bench_plan *pla
 void bench_point_make_job(const struct bench_point *point, const struct bench_plan *plan, struct job *job)
 {
 	static const struct test no_tests[] = { { 0 } };
-	static const struct lab live = { .id = "free", .title = "dlab bench", .stage = 1, .pages = true, .tests = no_tests };
+	static const struct lab live = { .id = "free", .title = "dlab bench", .stage = 1, .pages = true,
+		.tests = no_tests };
 	const struct bench_node *node = point->node;
 	job->spec = (struct run_spec){ .lab = &live, .test = &point->test, .fabric = &fabric_sim, .options = point->options,
 		.argv = node->argv, .cwd = node->cwd, .seed = plan->seed, .first = 1, .core = -1, .may_be_empty = true };

@@ -310,29 +310,41 @@ static int exit_status(const struct bench *b)
 	return broken ? cmd_world(&broken->job->err) : EXIT_PASSED;
 }
 
-/* The plot's file is opened first, so that a wrong path does not cost a whole sweep. */
-static int measure_and_report(struct session *s)
+static int write_plot(const struct bench *b, const char *path, struct err *e)
 {
 	struct output_file plot;
 	struct buf svg = BUF_EMPTY;
+	if (output_file_open(&plot, path, e) != 0)
+		return -1;
+	bench_report_svg(&svg, b);
+	fputs(buf_cstr(&svg), plot.file);
+	buf_done(&svg);
+	return output_file_close(&plot, true, e);
+}
+
+/* A wrong path should not cost a whole sweep. The file is not kept open, because Ctrl-C would leave it behind. */
+static bool can_write(const char *path, struct err *e)
+{
+	struct output_file trial;
+	if (output_file_open(&trial, path, e) != 0)
+		return false;
+	output_file_close(&trial, false, e);
+	return true;
+}
+
+static int measure_and_report(struct session *s)
+{
+	const char *plot = s->options->plot;
 	struct err e = { "" };
-	const char *path = s->options->plot;
-	if (path && output_file_open(&plot, path, &e) != 0)
+	if (plot && !can_write(plot, &e))
 		return cmd_world(&e);
 	int rc = measure(s);
-	bool has_results = rc == 0;
-	if (has_results) {
-		print_results(s);
-		rc = exit_status(&s->bench);
-	}
-	if (path && has_results) {
-		bench_report_svg(&svg, &s->bench);
-		fputs(buf_cstr(&svg), plot.file);
-		buf_done(&svg);
-	}
-	if (path && output_file_close(&plot, has_results, &e) != 0 && has_results)
+	if (rc != 0)
+		return rc;
+	print_results(s);
+	if (plot && write_plot(&s->bench, plot, &e) != 0)
 		return cmd_world(&e);
-	return rc;
+	return exit_status(&s->bench);
 }
 
 /* --- the command --- */
@@ -384,7 +396,8 @@ static int run(int argc, char **argv)
 }
 
 static const struct cmd_option options[] = {
-	{ .name = "nodes", .letter = 'n', .value = "LIST", .help = "the cluster sizes, such as 1,4,16 (default: the lab's)" },
+	{ .name = "nodes", .letter = 'n', .value = "LIST",
+	  .help = "the cluster sizes, such as 1,4,16 (default: the lab's)" },
 	{ .name = "clients", .letter = 'c', .value = "LIST",
 	  .help = "the numbers of clients, each of which has one request at a time (default: the lab's)" },
 	{ .name = "reads", .value = "PERCENT", .help = "the share of requests that only read, such as 90%" },

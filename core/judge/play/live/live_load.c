@@ -369,8 +369,9 @@ int live_load_set(struct live_load *load, struct play *p, const struct run_state
 		return err_set(e, "the load cannot start, because this run's lab has no test \"%s\"", play_quote(p, name));
 	const char *config = p->test->config ? p->test->config : "{}";
 	struct live_workload w = { 0 };
+	int nodes = play_nodes(p);
 	bool has_workload = test &&
-		(command.clients ? live_workload_find_for_bench : live_workload_find)(&w, run->lab, test, config, play_nodes(p));
+		(command.clients ? live_workload_find_for_bench : live_workload_find)(&w, run->lab, test, config, nodes);
 	if (live_workload_check_mix(&w, command.reads_percent, command.hot_percent, e) != 0)
 		return -1;
 	load->is_on = on;
@@ -382,8 +383,7 @@ int live_load_set(struct live_load *load, struct play *p, const struct run_state
 		load->of_lab = lab_load_new(p, run->lab);
 	if (has_workload)
 		switch_on(load->of_lab, p, &w,
-			(struct test){ .id = test->id, .part = test->part, .nodes = play_nodes(p), .config = config },
-			&command);
+			(struct test){ .id = test->id, .part = test->part, .nodes = nodes, .config = config }, &command);
 	else if (load->of_lab)
 		load->of_lab->is_on = false;
 	return 0;
