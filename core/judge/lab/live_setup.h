@@ -36,7 +36,7 @@ struct live_workload {
 	/* With keys, dlab chooses each operation (struct load_access), so that the user can ask for `reads` and `hot`. */
 	int keys;
 	int reads_percent;   /* unless the user chooses */
-	/* op->node is the node that last served the client. After a failure, it is the error's `leader` or the next node. */
+	/* op->node is the node that last served the client. After a failure, it is the error's `leader` or the next one. */
 	bool follows_leader;
 };
 
