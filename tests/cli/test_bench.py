@@ -40,6 +40,19 @@ def echo(msg):
 
 node.run()
 '''
+IGNORES_A_FEW = '''
+calls = []
+
+
+@node.on("echo")
+def echo(msg):
+    calls.append(msg)
+    if len(calls) % 50:
+        answer(msg)
+
+
+node.run()
+'''
 # n1 asks n2 before each reply, and takes an answer after 3 ms for lost. Under load, all of its time goes into retries.
 RETRY_STORM = '''
 @node.on("echo")
@@ -85,6 +98,7 @@ class Bench(LabCase):
         point = self.point("echo -n 1 -c 8 --for 100ms", ECHO)
         self.assertAlmostEqual(point["requests_per_second"], 2000, delta=100)
         self.assertAlmostEqual(point["median_ms"] * point["requests_per_second"] / 1000, 8, delta=0.3)
+        self.assertEqual((point["lost_percent"], point["paused_percent"]), (0, 0))
         busiest = point["busiest"]
         self.assertEqual((busiest["node"], busiest["percent"]), ("n1", 100))
         self.assertEqual({(one["activity"], one["type"], round(one["percent"])) for one in busiest["activities"]},
@@ -114,6 +128,40 @@ class Bench(LabCase):
         self.assertEqual(usual["busiest"]["node"], limping["busiest"]["node"])
         self.assertAlmostEqual(usual["requests_per_second"] / limping["requests_per_second"], 4, delta=0.6)
 
+    def test_the_dashboard_names_the_same_bottleneck(self):
+        for clients, fault in (64, "slow leader 20ms"), (4, "slow follower 5ms"):
+            with self.subTest(fault):
+                point = self.point(f"raft-kv -c {clients} --fault '{fault}'")
+                screen = self.dlab("open", point["file"], "--size", "80x24", "--still", "-")
+                for key, label in ("bottlenecks", "BOTTLENECK"), ("falling_behind", "falls behind"):
+                    self.assertEqual(len(point[key]), 1)
+                    self.assertEqual(re.findall(rf"(?m)^\W+(n\d) .*{label}", screen), point[key], screen)
+                leader, slow = point["busiest"]["node"], point["falling_behind"][0]
+                self.assertEqual(point["bottlenecks"], [leader])
+                change = {"from": slow, "to": leader} if "leader" in fault else None
+                self.assertEqual(point.get("leader_change"), change)
+
+    def test_idle_nodes_are_not_explained(self):
+        text = self.dlab("bench raft-kv -c 4 --fault 'latency nodes > nodes 50ms'")
+        screen = self.dlab(re.search(r"dlab (open .*)", text)[1] + " --size 80x24 --still -")
+        self.assertNotRegex(text.unwrapped + screen, r"% (sending|receiving|syncing)")
+
+    def test_a_few_timeouts_that_take_most_of_the_time(self):
+        point = self.point("echo -n 1 -c 2 --for 100ms", self.node(IGNORES_A_FEW))
+        self.assertLess(point["timeouts"], point["successes"] / 10)
+        self.assertGreater(point["lost_percent"], 90)
+        self.assertIn(f"{point['lost_percent']}%", point["note"])
+
+    def test_pauses_are_reported(self):
+        paused = self.point("queue -n 3 -c 4")["paused_percent"]
+        self.assertGreater(paused, 50)
+        self.assertIn(f"{paused}%", self.dlab("bench queue -n 3 -c 4"))
+
+    def test_a_misspelt_setting_gets_a_warning(self):
+        for setting, quoted in ("strategy=ring", []), ("stratgy=ring", ["stratgy"]), ("strategy=rnig", ["rnig"]):
+            text = self.dlab(f"bench shard -n 1 -c 1 --for 10ms --set {setting}")
+            self.assertEqual(re.findall(r"warning: .*`(\w+)`", text), quoted)
+
     def test_a_collapse_is_a_result(self):
         light, heavy = self.report("echo -n 2 -c 1,32 --for 100ms", self.node(RETRY_STORM))["points"]
         self.assertGreater(light["requests_per_second"], 100)
@@ -141,6 +189,7 @@ class Bench(LabCase):
         options = "echo -n 1 -c 1,4 --for 50ms"
         self.write("echo/echo.py", HEADER + "node.run()\n")
         report = self.report(options)
+        self.assertTrue(report["is_untested"])
         for unfinished, reference in zip(report["points"], report["reference"], strict=True):
             self.assertTrue(unfinished["requests_per_second"] == 0 and unfinished["note"], unfinished)
             self.assertGreater(reference["requests_per_second"], 1000)
@@ -151,6 +200,18 @@ class Bench(LabCase):
         self.assertAlmostEqual(int(re.search(r"(\d+) requests/s", screen)[1]), 1977, delta=40)
         curves = [path for path in ElementTree.parse(self.work / "curve.svg").iter() if "L" in path.get("d", "")]
         self.assertEqual(len(curves), 6)
+        self.dlab("test echo -j 1")
+        self.assertNotIn("is_untested", self.report(f"{options} --no-reference"))
+
+    def test_the_plot_names_its_curves_in_order(self):
+        self.dlab("bench echo -n 1,2,4 -c 1,8 --for 20ms -j 1 --plot curve.svg")
+        elements = list(ElementTree.parse(self.work / "curve.svg").iter())
+        ends = {path.get("class"): float(path.get("d").split()[-1])
+                for path in reversed(elements) if "L" in path.get("d", "")}
+        names = {text.get("class"): float(text.get("y"))
+                 for text in reversed(elements) if (text.text or "").startswith("reference")}
+        self.assertEqual(len(ends), 3)
+        self.assertEqual(sorted(names, key=names.get), sorted(ends, key=ends.get))
 
     def test_a_point_can_be_forked(self):
         point = self.point("shard -n 2 -c 4 --hot 50% --for 50ms")
@@ -176,7 +237,7 @@ class Bench(LabCase):
             (home / name).symlink_to(ROOT / name)
         env = {"DLAB_HOME": str(home)}
         self.dlab("bench echo", status=2, env=env)
-        report = json.loads(self.dlab("bench", "echo", "-c", "1", "--for", "50", "--json", "--", *ECHO, env=env))
+        report = json.loads(self.dlab("bench", "echo", "-c", "1", "--for", "50ms", "--json", "--", *ECHO, env=env))
         self.assertEqual((len(report["points"]), report.get("reference")), (1, None))
 
     def test_refusals(self):
@@ -186,10 +247,13 @@ class Bench(LabCase):
                       "paxos --clients 64", "lsm --clients 2", "quorum --nodes 2 --set n=3", "echo --set =",
                       "shard --fault 'slow n2 5ms'", "echo --fault 'load 4'", "echo --fault ''", "echo --fault lunch",
                       "echo --fault 'powerloss n1'", "echo -t no-such-test", "echo --for 0", "echo --plot -",
-                      "cache --nodes 2", "dag --nodes 1", "dfs --nodes 8"):
+                      "cache --nodes 2", "dag --nodes 1", "dfs --nodes 8", "echo --for 2", "echo --for 2sec",
+                      "echo --plot plot.png"):
             with self.subTest(words):
                 self.assertTrue(self.dlab(f"bench {words}", status=2).startswith("dlab"))
         self.assertFalse((self.work / ".dlab").exists())
+        self.assertIn('"2min"', self.dlab("bench echo --for 2min", status=2))
+        self.dlab("bench echo --fault 'slow leader 5ms'", status=2)
         self.dlab("bench echo --plot missing/plot.svg", status=3)
 
 

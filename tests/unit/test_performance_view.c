@@ -247,6 +247,33 @@ static void test_a_queue_that_no_client_waits_for_is_no_bottleneck(void **state)
 	close_run();
 }
 
+static enum node_strain strain_of_long_queue(const struct client_wait *waits, size_t count)
+{
+	struct node_totals totals = { .busy_ns = NS_PER_S, .messages = 50 };
+	struct node_performance node = node_performance_of(20 * NS_PER_MS, 500, totals, NS_PER_S);
+	bottleneck_find(&node, 1, waits, count);
+	return node.strain;
+}
+
+static void test_timeouts_count_for_the_time_that_they_take(void **state)
+{
+	(void)state;
+	struct client_wait waits[] = { client_wait_of(0, 900 * NS_PER_MS, WAIT_SUCCESS, 0),
+		client_wait_of(-990 * NS_PER_MS, 10 * NS_PER_MS, WAIT_TIMEOUT, 0),
+		client_wait_of(0, NS_PER_S, WAIT_TIMEOUT, 0) };
+	assert_int_equal(strain_of_long_queue(waits, 2), STRAIN_BEHIND);
+	assert_int_equal(strain_of_long_queue(waits, 3), STRAIN_BOTTLENECK);
+	assert_int_equal(strain_of_long_queue(waits, 0), STRAIN_BOTTLENECK);
+}
+
+static void test_idle_nodes_and_tiny_activities_are_not_listed(void **state)
+{
+	(void)state;
+	assert_true(bottleneck_activity_matters(1, 0.01));
+	assert_false(bottleneck_activity_matters(1, 0.004));
+	assert_false(bottleneck_activity_matters(0.11, 0.05));
+}
+
 static void test_going_back_shows_the_same_screens(void **state)
 {
 	enum { PLACES = 40, STRIDE = 151 };
@@ -357,6 +384,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_figures_agree_with_the_model),
 		cmocka_unit_test(test_a_queue_that_no_client_waits_for_is_no_bottleneck),
+		cmocka_unit_test(test_timeouts_count_for_the_time_that_they_take),
+		cmocka_unit_test(test_idle_nodes_and_tiny_activities_are_not_listed),
 		cmocka_unit_test(test_going_back_shows_the_same_screens),
 		cmocka_unit_test(test_nothing_is_shown_unless_a_node_is_slow),
 		cmocka_unit_test(test_every_size_names_the_bottleneck),

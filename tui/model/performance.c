@@ -1,6 +1,5 @@
 #include "performance.h"
 
-#include <math.h>
 #include <stdlib.h>
 
 #include "plot.h"
@@ -8,8 +7,6 @@
 
 enum {
 	WINDOW_MS = 1000,
-	SATURATED_PERCENT = 90,
-	MINOR_BOTTLENECK_RATIO = 4,
 	REQUEST_LOOK_BACK_MS = RUN_REQUEST_MS, /* no client waits longer for a reply */
 };
 
@@ -34,26 +31,39 @@ static int compare_times(const void *a, const void *b)
 	return (x > y) - (x < y);
 }
 
+static struct client_wait wait_of(const struct performance *p, const struct plot *plot, const struct plot_request *r)
+{
+	static const enum wait_outcome outcomes[PLOT_OUTCOMES] = { [PLOT_OK] = WAIT_SUCCESS, [PLOT_ERROR] = WAIT_ERROR,
+		[PLOT_TIMEOUT] = WAIT_TIMEOUT, [PLOT_WAITING] = WAIT_TIMEOUT };
+	int64_t end_ns = r->outcome < PLOT_TIMEOUT ? r->end_ns : r->sent_ns + plot->timeout_ns;
+	if (end_ns > p->to_ns)
+		return client_wait_of(r->sent_ns, p->to_ns, WAIT_PENDING, p->from_ns);
+	return client_wait_of(r->sent_ns, end_ns, outcomes[r->outcome], p->from_ns);
+}
+
+/* The nodes have been measured. */
 static void measure_requests(struct performance *p, const struct plot *plot)
 {
 	size_t first = first_request_since(plot, p->from_ns - REQUEST_LOOK_BACK_MS * NS_PER_MS);
-	size_t end = first_request_since(plot, p->to_ns + 1);
+	size_t end = first_request_since(plot, p->to_ns + 1), count = 0;
 	int64_t *latencies = xcalloc(end - first + 1, sizeof *latencies);
+	struct client_wait *waits = xcalloc(end - first + 1, sizeof *waits);
 	for (size_t i = first; i < end; i++) {
 		const struct plot_request *r = &plot->requests[i];
-		bool has_reply = r->outcome < PLOT_TIMEOUT && r->end_ns <= p->to_ns;
-		if (has_reply && (r->end_ns <= p->from_ns || r->is_redirect))
+		struct client_wait wait = wait_of(p, plot, r);
+		if (r->sent_ns + wait.took_ns <= p->from_ns)
 			continue;
-		int64_t took_ns = (has_reply ? r->end_ns : p->to_ns) - r->sent_ns;
-		p->slowest_ns = took_ns > p->slowest_ns ? took_ns : p->slowest_ns;
-		p->errors += has_reply && r->outcome == PLOT_ERROR;
-		if (has_reply && r->outcome == PLOT_OK)
-			latencies[p->successes++] = took_ns;
+		waits[count++] = wait;
+		p->errors += wait.outcome == WAIT_ERROR && !r->is_redirect;
+		if (wait.outcome == WAIT_SUCCESS)
+			latencies[p->successes++] = wait.took_ns;
 	}
 	qsort(latencies, (size_t)p->successes, sizeof *latencies, compare_times);
 	p->median_ns = latencies[p->successes / 2];
 	p->p99_ns = latencies[(int64_t)p->successes * 99 / 100];
+	p->worst = bottleneck_find(p->node, p->nodes, waits, count);
 	free(latencies);
+	free(waits);
 }
 
 /* --- nodes --- */
@@ -61,46 +71,12 @@ static void measure_requests(struct performance *p, const struct plot *plot)
 static void measure_node(struct performance *p, int node, const struct work_state *start, const struct work_state *end)
 {
 	const struct node_work *work = &end->meter.node[node];
-	int64_t busy_ns = work_busy_ns(work, p->to_ns) - work_busy_ns(&start->meter.node[node], p->from_ns);
-	int64_t waited_ns = end->waits[node].ns - start->waits[node].ns;
-	int64_t messages = end->waits[node].messages - start->waits[node].messages;
-	messages = messages > 0 ? messages : 1;
-	p->node[node] = (struct node_performance){ .cost_ns = work->cost_ns, .queue = work->queue,
-		.busy = p->to_ns > p->from_ns ? fmin(fmax((double)busy_ns / (double)(p->to_ns - p->from_ns), 0), 1) : 0,
-		.step_ns = busy_ns / messages, .response_ns = (waited_ns + busy_ns) / messages };
-}
-
-/* While a queue grows, the mean lags behind what the next message will meet. */
-static int64_t delay_ns(const struct node_performance *n)
-{
-	int64_t backlog_ns = n->queue * n->step_ns;
-	return backlog_ns > n->response_ns ? backlog_ns : n->response_ns;
-}
-
-static void find_bottlenecks(struct performance *p)
-{
-	int64_t longest_ns = 0;
-	for (struct node_performance *n = p->node; n < p->node + p->nodes; n++) {
-		if (!n->cost_ns || round(100 * n->busy) < SATURATED_PERCENT)
-			continue;
-		bool is_bypassed = p->successes > 0 && n->response_ns > 2 * p->slowest_ns;
-		n->strain = is_bypassed ? STRAIN_BEHIND : STRAIN_BOTTLENECK;
-		if (!is_bypassed && delay_ns(n) > longest_ns)
-			longest_ns = delay_ns(n);
-	}
-	for (struct node_performance *n = p->node; n < p->node + p->nodes; n++)
-		if (n->strain == STRAIN_BOTTLENECK && delay_ns(n) < longest_ns / MINOR_BOTTLENECK_RATIO)
-			n->strain = STRAIN_NONE;
-}
-
-int performance_compare(const struct performance *p, int a, int b)
-{
-	const struct node_performance *x = &p->node[a], *y = &p->node[b];
-	if (x->strain != y->strain)
-		return x->strain > y->strain ? -1 : 1;
-	if (x->busy > y->busy || x->busy < y->busy)
-		return x->busy > y->busy ? -1 : 1;
-	return a - b;
+	struct node_totals totals = {
+		.busy_ns = work_busy_ns(work, p->to_ns) - work_busy_ns(&start->meter.node[node], p->from_ns),
+		.messages = end->waits[node].messages - start->waits[node].messages,
+		.waited_ns = end->waits[node].ns - start->waits[node].ns,
+	};
+	p->node[node] = node_performance_of(work->cost_ns, work->queue, totals, p->to_ns - p->from_ns);
 }
 
 lane_set performance_nodes(const struct performance *p, enum node_strain strain)
@@ -138,7 +114,8 @@ static void measure_activities(struct performance *p, const struct node_work *st
 		total_ns += (double)(item->ns - time_in_item(start, item));
 	for (const struct work_item *item = end->item; item < end->item + end->items && total_ns > 0; item++) {
 		double share = p->node[p->worst].busy * (double)(item->ns - time_in_item(start, item)) / total_ns;
-		rank_activity(p, (struct activity){ share, item->type, item->kind });
+		if (bottleneck_activity_matters(p->node[p->worst].busy, share))
+			rank_activity(p, (struct activity){ share, item->type, item->kind });
 	}
 }
 
@@ -171,12 +148,9 @@ bool performance_measure(struct performance *p, struct survey *survey, struct so
 	uint64_t start_seq = source_seek(source, p->from_ns);
 	const struct work_state *start =
 		work_index_at(&survey->work, source, WORK_WINDOW_START, start_seq < seq ? start_seq : seq);
-	measure_requests(p, survey->plot);
 	for (int node = 0; node < p->nodes; node++)
 		measure_node(p, node, start, end);
-	find_bottlenecks(p);
-	for (int node = 1; node < p->nodes; node++)
-		p->worst = performance_compare(p, node, p->worst) < 0 ? node : p->worst;
+	measure_requests(p, survey->plot);
 	measure_activities(p, &start->meter.node[p->worst], &end->meter.node[p->worst]);
 	return true;
 }

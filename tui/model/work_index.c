@@ -3,6 +3,8 @@
 #include <stddef.h>
 #include <stdlib.h>
 
+#include "bottleneck.h"
+
 enum { SNAPSHOT_BYTES_MAX = 4 << 20 };
 
 #define WORK_STATE_KINDS (WORK_METER_KINDS | UINT64_C(1) << EVENT_CALL)
@@ -25,10 +27,10 @@ static void apply(void *state, const struct lanes *lanes, const struct event *e)
 	struct work_state *s = state;
 	if (e->kind == EVENT_FAULT && !work_state_has_slow_node(s, lanes))
 		s->since_ns = e->t_ns;
-	if ((e->kind == EVENT_RECV || e->kind == EVENT_CALL) && lane_is_node(lanes, e->dst)) {
-		int64_t waited_ns = event_waited_ns(e);
+	int64_t waited_ns = bottleneck_queue_time_ns(lanes, e);
+	if (waited_ns >= 0) {
 		s->waits[e->dst].messages++;
-		s->waits[e->dst].ns += waited_ns > 0 && waited_ns <= e->t_ns ? waited_ns : 0;
+		s->waits[e->dst].ns += waited_ns;
 	}
 	work_meter_add(&s->meter, lanes, e);
 	s->seq = e->seq;

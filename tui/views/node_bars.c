@@ -7,6 +7,7 @@
 #include "view_performance.h"
 
 enum { PERCENT_W = 5, COUNT_W = 5, ROLE_W = 12, COST_W = 7, ROW_H_MAX = 4, DETAILS_FROM_W = 66 };
+enum { COST_HEADING_OVERHANG = 2 }; /* into the column on its left, which has no heading */
 
 /* The columns of a table's row. One that is left out has no width. */
 struct row_layout {
@@ -117,7 +118,7 @@ void node_bars_draw_table(const struct cluster_state *s, const struct performanc
 	struct row_layout l = lay_out_row(s, r);
 	int pitch = int_min((r.h - 1) / p->nodes, ROW_H_MAX);
 	if (l.cost.w)
-		grid_str(s->g, l.cost.x, r.y, l.cost.w, LOOK_DIM, "cost");
+		grid_str(s->g, l.cost.x - COST_HEADING_OVERHANG, r.y, l.cost.w + COST_HEADING_OVERHANG, LOOK_DIM, "cost/msg");
 	grid_str(s->g, l.bar.x, r.y, l.bar.w, LOOK_DIM, "busy");
 	grid_str(s->g, l.count.x + 1, r.y, l.count.w, LOOK_DIM, "queue");
 	for (int node = 0; node < p->nodes; node++)
@@ -140,7 +141,7 @@ static int rank_of(const struct performance *p, int node)
 {
 	int rank = 0;
 	for (int other = 0; other < p->nodes; other++)
-		rank += performance_compare(p, other, node) < 0;
+		rank += bottleneck_compare(p->node, other, node) < 0;
 	return rank;
 }
 

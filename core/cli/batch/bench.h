@@ -13,6 +13,9 @@ enum {
 	BENCH_REQUESTS_MAX = 100000 /* of one point, whose trace must fit in memory */
 };
 
+/* The only key in the figures of a run that ended because a fault names a role that no node has. */
+#define BENCH_BAD_FAULT "bad_fault"
+
 struct bench_list {
 	int value[BENCH_LIST_MAX]; /* rising */
 	size_t n;
@@ -67,6 +70,8 @@ bool bench_plan_workload(const struct bench_plan *, int nodes, struct live_workl
 int bench_plan_reads_percent(const struct bench_plan *);
 /* -1 and the reason if the lab cannot be measured at all, or not in this way. */
 int bench_plan_check(const struct bench_plan *, struct err *);
+/* Appends a warning and returns true if no test of the lab has this setting, or this word as its value. */
+bool bench_setting_is_unknown(struct buf *, const struct lab *, const char *name, const json_t *value);
 /* Removes the first line of `faults`. */
 struct slice bench_take_line(const char **lines);
 

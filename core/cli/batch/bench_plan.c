@@ -202,6 +202,34 @@ int bench_plan_check(const struct bench_plan *plan, struct err *e)
 	return 0;
 }
 
+/* Adds the values that these tests give to a setting, as the keys of an object. A value that is no word is "". */
+static void collect_values(json_t *values, const struct test *tests, const char *name)
+{
+	for (const struct test *test = tests; test && test->id; test++) {
+		json_t *config = json_loads(test->config ? test->config : "{}", 0, NULL);
+		if (json_get(config, name))
+			json_object_set_new(values, json_get_string(config, name, ""), json_true());
+		json_decref(config);
+	}
+}
+
+bool bench_setting_is_unknown(struct buf *b, const struct lab *lab, const char *name, const json_t *value)
+{
+	const char *size_setting = live_setup_of(lab)->size_setting, *word = json_string_value(value);
+	if (size_setting && strcmp(name, size_setting) == 0)
+		return false;
+	json_t *values = json_object();
+	collect_values(values, lab->tests, name);
+	collect_values(values, lab->optional, name);
+	bool is_used = json_object_size(values) > 0, is_unknown = !is_used || (word && !json_get(values, word));
+	json_decref(values);
+	if (!is_used)
+		buf_printf(b, "no test of %s uses the setting `%s`", lab->id, name);
+	else if (is_unknown)
+		buf_printf(b, "no test of %s sets `%s` to `%s`", lab->id, name, word);
+	return is_unknown;
+}
+
 struct slice bench_take_line(const char **lines)
 {
 	struct slice line = { *lines, strcspn(*lines, "\n") };

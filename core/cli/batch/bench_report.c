@@ -3,6 +3,7 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "bottleneck.h"
 #include "live_workloads.h"
 #include "node_settings.h"
 #include "text.h"
@@ -10,7 +11,7 @@
 
 enum {
 	FIGURE_COLUMNS = 8, BUSIEST_COLUMNS = 11, BAR_MAX = 44, AROUND_BAR = 36,
-	ACTIVITIES_SHOWN = 3, TYPE_COLUMNS = 50
+	ACTIVITIES_SHOWN = 3, TYPE_COLUMNS = 50, NAMES_SHOWN = 4, NOTABLE_PAUSES_PERCENT = 25
 };
 
 const char *bench_node_name(const struct bench_node *node)
@@ -79,6 +80,13 @@ void bench_report_heading(const struct style *s, const struct bench_plan *plan)
 	buf_printf(&b, "This is a model: a node pays %g ms for each message, and more for its size and for "
 		"disk syncs. Its own computation is free. See `dlab guide bench`.", BENCH_MESSAGE_US / 1000.0);
 	print_paragraph(s, s->dim, &b);
+}
+
+void bench_report_untested(const struct style *s, const struct lab *lab)
+{
+	struct buf b = BUF_EMPTY;
+	buf_printf(&b, "Your node has not passed `dlab test %s`, so it may be skipping work.", lab->id);
+	print_paragraph(s, s->yellow, &b);
 }
 
 /* --- the table --- */
@@ -206,24 +214,100 @@ static void begin_remark(struct buf *text, const struct bench *b, const struct b
 	print_label(text, b->plan, point);
 }
 
-static void print_busiest(const struct style *s, const struct bench *b, const struct bench_point *point)
+static void print_names(struct buf *text, const json_t *names)
 {
-	const json_t *busiest = json_get(bench_figures(point), "busiest"), *activities = json_get(busiest, "activities");
-	struct buf text = BUF_EMPTY;
-	begin_remark(&text, b, point);
-	buf_printf(&text, ", the busiest node is %s", json_text(busiest, "node"));
+	size_t n = json_array_size(names);
+	if (n > NAMES_SHOWN) {
+		buf_printf(text, "%zu nodes", n);
+		return;
+	}
+	for (size_t i = 0; i < n; i++) {
+		const char *separator = i + 1 < n ? ", " : " and ";
+		buf_printf(text, "%s%s", i ? separator : "", json_string_value(json_array_get(names, i)));
+	}
+}
+
+static double share_of(const json_t *object)
+{
+	return json_number_value(json_get(object, "percent")) / 100;
+}
+
+/* Ends the sentence that names the busiest node. */
+static void print_activities(struct buf *text, const json_t *figures)
+{
+	const json_t *busiest = json_get(figures, "busiest"), *activities = json_get(busiest, "activities");
+	bool shows_errors = false;
 	for (size_t i = 0; i < json_array_size(activities) && i < ACTIVITIES_SHOWN; i++) {
 		const json_t *activity = json_array_get(activities, i);
-		buf_printf(&text, "%s %.0f%% ", i ? "," : ":", json_number_value(json_get(activity, "percent")));
-		buf_str(&text, json_text(activity, "activity"));
+		if (!bottleneck_activity_matters(share_of(busiest), share_of(activity)))
+			break;
+		buf_printf(text, "%s %.0f%% %s", i ? "," : ":", 100 * share_of(activity), json_text(activity, "activity"));
 		if (json_get(activity, "type")) {
-			buf_str(&text, " `");
-			text_add(&text, slice_of(json_text(activity, "type")), TYPE_COLUMNS, false);
-			buf_char(&text, '`');
+			buf_str(text, " `");
+			text_add(text, slice_of(json_text(activity, "type")), TYPE_COLUMNS, false);
+			buf_char(text, '`');
+			shows_errors |= strcmp(json_text(activity, "type"), "error") == 0;
 		}
 	}
-	buf_char(&text, '.');
+	buf_char(text, '.');
+	if (shows_errors && json_get_int(figures, "error_results", 0) && !json_get(figures, "note"))
+		buf_str(text, " An `error` such as \"key does not exist\" is a result, and counts as a success.");
+}
+
+static void print_finding(struct buf *text, const json_t *figures)
+{
+	const json_t *busiest = json_get(figures, "busiest"), *bottlenecks = json_get(figures, "bottlenecks");
+	const char *name = json_text(busiest, "node");
+	if (json_array_size(bottlenecks) == 1) {
+		buf_printf(text, ", the bottleneck is %s", name);
+	} else if (json_array_size(bottlenecks)) {
+		buf_str(text, ", the bottlenecks are ");
+		print_names(text, bottlenecks);
+		buf_printf(text, ". The busiest is %s", name);
+	} else if (json_array_size(json_get(figures, "falling_behind"))) {
+		buf_str(text, ", no node is a bottleneck.");
+		return;
+	} else if (bottleneck_activity_matters(share_of(busiest), share_of(busiest))) {
+		buf_printf(text, ", no node is saturated. The busiest is %s", name);
+	} else {
+		buf_str(text, ", no node is near saturation");
+	}
+	print_activities(text, figures);
+}
+
+static void print_bottleneck(const struct style *s, const struct bench *b, const struct bench_point *point)
+{
+	const json_t *figures = bench_figures(point), *behind = json_get(figures, "falling_behind");
+	const json_t *change = json_get(figures, "leader_change");
+	bool is_one = json_array_size(behind) == 1;
+	struct buf text = BUF_EMPTY;
+	begin_remark(&text, b, point);
+	print_finding(&text, figures);
+	if (json_array_size(behind)) {
+		buf_char(&text, ' ');
+		print_names(&text, behind);
+		buf_printf(&text, " %s behind, but clients do not wait for %s.", is_one ? "falls" : "fall",
+			is_one ? "it" : "them");
+	}
+	if (change)
+		buf_printf(&text, " After the fault, the leader changed from %s to %s.", json_text(change, "from"),
+			json_text(change, "to"));
 	print_paragraph(s, "", &text);
+}
+
+/* Once, for the point at which the clients paused most. */
+static void print_pauses(const struct style *s, const struct bench *b)
+{
+	const struct bench_point *most = b->points;
+	struct buf text = BUF_EMPTY;
+	for (const struct bench_point *point = b->points; point < b->points + b->n; point++)
+		most = bench_figure(point, "paused_percent") > bench_figure(most, "paused_percent") ? point : most;
+	if (bench_figure(most, "paused_percent") < NOTABLE_PAUSES_PERCENT)
+		return;
+	begin_remark(&text, b, most);
+	buf_printf(&text, ": The clients paused between requests for %.0f%% of the time, so their pauses limit the "
+		"throughput.", bench_figure(most, "paused_percent"));
+	print_paragraph(s, s->yellow, &text);
 }
 
 static void print_remark(const struct style *s, const struct bench *b, const struct bench_point *point,
@@ -265,13 +349,14 @@ void bench_report_text(const struct style *s, const struct bench *b)
 	print_plot(s, b);
 	if (last || b->points->job->result.verdict != VERDICT_FAIL)
 		printf("\n");
-	if (last && json_get(bench_figures(last), "busiest"))
-		print_busiest(s, b, last);
+	if (last)
+		print_bottleneck(s, b, last);
 	for (size_t i = 0; i < b->n; i++)
 		print_remarks(s, b, &b->points[i]);
+	print_pauses(s, b);
 	if (last && !json_array_size(json_get(bench_figures(last), "checked")) &&
 		!json_get(bench_figures(last), "not_checked"))
-		printf("No rule was checked here: only `dlab test` checks this lab's rules.\n");
+		printf("%sNo rule was checked here: only `dlab test` checks this lab's rules.%s\n", s->yellow, s->off);
 	if (last && last->job->store_path)
 		print_open_command(s, b, last);
 }

@@ -11,8 +11,10 @@ const char *bench_node_name(const struct bench_node *);
 void bench_print_conditions(struct buf *, const struct bench_plan *);
 
 void bench_report_heading(const struct style *, const struct bench_plan *);
-/* The table, the plot, the busiest node, the notes, and how to open a point. */
+/* The table, the plot, the bottleneck, the notes, and how to open a point. */
 void bench_report_text(const struct style *, const struct bench *);
+/* Warns that the workspace's node has not passed the tests of this lab. */
+void bench_report_untested(const struct style *, const struct lab *);
 /* bench_json.c. The caller owns it. */
 json_t *bench_report_json(const struct bench *);
 /* bench_plot.c */

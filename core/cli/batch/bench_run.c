@@ -50,9 +50,22 @@ static void inject(struct live_commands *c, struct slice line)
 	buf_done(&full);
 	if (rc != 0) {
 		err_wrap(&p->err, "the fault `%.*s`", SLICE_ARG(line));
+		p->result->figures = json_pack("{sb}", BENCH_BAD_FAULT, true);
 		play_stop_world(p);
 	}
 	execute(c, kept);
+}
+
+/* Empty unless exactly one node leads. */
+static const char *leader_name(struct live_commands *c)
+{
+	struct run_state state = live_state(c);
+	struct roles roles = run_state_roles(&state);
+	lane_set leader = role_find(&roles, SLICE("leader"), &(struct err){ "" });
+	for (int node = 0; node < play_nodes(c->play); node++)
+		if (leader == lane_bit(node))
+			return play_node_name(c->play, node);
+	return "";
 }
 
 /* --- where the time went --- */
@@ -75,23 +88,61 @@ static json_t *activities_of(struct play *p, const struct work_meter *meter, int
 	return list;
 }
 
-static void report_work(struct play *p, uint64_t from_seq, int64_t from_ns, json_t *figures)
+static void read_work(struct play *p, uint64_t from_seq, int64_t from_ns, struct work_meter *meter,
+	struct node_performance *node)
 {
-	struct work_meter *meter = arena_zero(play_arena(p), sizeof *meter);
-	json_t *busy = json_object();
+	struct node_totals totals[NODES_MAX] = { { 0 } };
 	for (uint64_t seq = 1; seq <= trace_count(p->trace); seq++) {
-		work_meter_add(meter, &p->lanes, trace_at(p->trace, seq));
+		const struct event *e = trace_at(p->trace, seq);
+		int64_t waited_ns = bottleneck_queue_time_ns(&p->lanes, e);
+		work_meter_add(meter, &p->lanes, e);
 		if (seq == from_seq)
 			work_meter_restart(meter, from_ns);
+		if (seq > from_seq && waited_ns >= 0) {
+			totals[e->dst].messages++;
+			totals[e->dst].waited_ns += waited_ns;
+		}
 	}
-	for (int node = 0; node < play_nodes(p); node++)
-		json_object_set_new(busy, play_node_name(p, node), percent_of(work_busy_share(meter, node, play_now(p))));
+	for (int i = 0; i < play_nodes(p); i++) {
+		const struct node_work *work = &meter->node[i];
+		totals[i].busy_ns = work_busy_ns(work, play_now(p));
+		node[i] = node_performance_of(work->cost_ns, work->queue, totals[i], play_now(p) - from_ns);
+	}
+}
+
+static json_t *nodes_with(struct play *p, const struct node_performance *node, enum node_strain strain)
+{
+	json_t *names = json_array();
+	for (int i = 0; i < play_nodes(p); i++)
+		if (node[i].strain == strain)
+			json_array_append_new(names, json_string(play_node_name(p, i)));
+	return names;
+}
+
+static void report_work(struct play *p, uint64_t from_seq, const struct bench_window *w, json_t *figures)
+{
+	struct work_meter *meter = arena_zero(play_arena(p), sizeof *meter);
+	struct node_performance node[NODES_MAX] = { { 0 } };
+	size_t count;
+	const struct client_wait *waits = bench_window_waits(w, &count);
+	json_t *busy = json_object();
+	read_work(p, from_seq, w->from_ns, meter, node);
+	int worst = bottleneck_find(node, play_nodes(p), waits, count);
+	for (int i = 0; i < play_nodes(p); i++)
+		json_object_set_new(busy, play_node_name(p, i), percent_of(work_busy_share(meter, i, play_now(p))));
 	json_object_set_new(figures, "busy_percent", busy);
-	int busiest = work_busiest(meter, &p->lanes, play_now(p));
-	if (busiest != LANE_NONE)
-		json_object_set_new(figures, "busiest", json_pack("{ss sO si so}", "node", play_node_name(p, busiest),
-			"percent", json_get(busy, play_node_name(p, busiest)), "longest_queue", meter->node[busiest].longest_queue,
-			"activities", activities_of(p, meter, busiest)));
+	json_object_set_new(figures, "bottlenecks", nodes_with(p, node, STRAIN_BOTTLENECK));
+	json_object_set_new(figures, "falling_behind", nodes_with(p, node, STRAIN_BEHIND));
+	if (work_busiest(meter, &p->lanes, play_now(p)) != LANE_NONE)
+		json_object_set_new(figures, "busiest", json_pack("{ss sO si so}", "node", play_node_name(p, worst),
+			"percent", json_get(busy, play_node_name(p, worst)), "longest_queue", meter->node[worst].longest_queue,
+			"activities", activities_of(p, meter, worst)));
+}
+
+static void report_leader(struct play *p, const char *before, const char *after)
+{
+	if (*before && *after && strcmp(before, after) != 0)
+		json_object_set_new(p->result->figures, "leader_change", json_pack("{ss ss}", "from", before, "to", after));
 }
 
 static void report_messages(struct play *p, const struct bench_window *w, json_t *figures)
@@ -123,17 +174,20 @@ static void note_checks(struct play *p, const json_t *report, json_t *figures)
 	}
 }
 
-static void warm_up(struct live_commands *c, struct bench_window *w, const json_t *script)
+/* Returns the leader from before the faults; empty if there was none, or if there are no faults. */
+static const char *warm_up(struct live_commands *c, struct bench_window *w, const json_t *script)
 {
 	const char *faults = json_text(script, "faults");
 	execute(c, slice_of(play_text(c->play, "slow * %dus", BENCH_MESSAGE_US)));
 	execute(c, slice_of(json_text(script, "load")));
 	bench_window_warm_up(w);
 	if (!*faults || !w->all_successes)
-		return;
+		return "";
+	const char *leader = leader_name(c);
 	while (*faults)
 		inject(c, bench_take_line(&faults));
 	bench_window_warm_up(w);
+	return leader;
 }
 
 /* The clients do not notice that the load is switched off and on, but the dashboard then leaves out the warm-up too. */
@@ -150,7 +204,7 @@ static void measure(struct live_commands *c, struct bench_window *w, const json_
 	json_t *figures = p->result->figures = json_object();
 	bench_window_report(w, figures);
 	report_messages(p, w, figures);
-	report_work(p, from_seq, w->from_ns, figures);
+	report_work(p, from_seq, w, figures);
 	note_checks(p, monitor_report(p), figures);
 }
 
@@ -166,8 +220,9 @@ static void play_point(struct play *p)
 	monitor_begin(p, lab, MONITOR_FAILS);
 	p->on_finding = monitor_excuse_finding;
 	send_first_requests(c, setup);
-	warm_up(c, &w, script);
+	const char *first_leader = warm_up(c, &w, script);
 	measure(c, &w, script);
+	report_leader(p, first_leader, leader_name(c));
 }
 
 /* --- the job --- */
@@ -193,7 +248,7 @@ void bench_point_prepare(struct bench_point *point, const struct bench_plan *pla
 		json_object_set_new(options, "reference", json_true());
 	point->config = json_dumps(settings, JSON_COMPACT);
 	point->options = json_dumps(options, JSON_COMPACT);
-	point->test = (struct test){ .id = "play", .title = "a point of dlab bench", .nodes = point->nodes,
+	point->test = (struct test){ .id = "play", .title = "under load", .nodes = point->nodes,
 		.limit_ms = LIMIT_MS, .needs = MAY_MISS, .play = play_point, .network.mean_ns = BENCH_LINK_MS * NS_PER_MS,
 		.config = point->config, .etcd = plan->lab->tests[0].etcd };
 	json_decref(options);

@@ -14,7 +14,9 @@ enum {
 	FIRST_SUCCESS_LIMIT_MS = 6000, /* enough for several elections, or for one request to time out */
 	WARM_UP_LIMIT_MS = 2000, WINDOW_LIMIT_MS = 5000,
 	FAILURES_MAX = 5000,           /* a node that refuses everything does so very fast */
-	NOTABLE_FAILURES_PERCENT = 10, QUOTE_COLUMNS = 120
+	NOTABLE_FAILURES_PERCENT = 10, /* of the requests, or of the clients' time */
+	OVERDUE_RATIO = 2,             /* to the slowest success */
+	QUOTE_COLUMNS = 120
 };
 
 /* --- counting --- */
@@ -36,6 +38,7 @@ static void count_outcome(struct bench_window *w, const struct op *op)
 		w->latency_ns[w->successes++] = latency_of(op);
 		w->last_success_ns = op->return_ns;
 		w->all_successes++;
+		w->error_results += op->status != OP_OK;
 	} else if (op->answer.n) {
 		w->errors++;
 		w->last_error = op;
@@ -75,7 +78,7 @@ static bool advance(struct bench_window *w, int64_t until_ns)
 static void restart(struct bench_window *w)
 {
 	w->from_ns = play_now(w->play);
-	w->successes = w->errors = w->timeouts = 0;
+	w->successes = w->errors = w->timeouts = w->error_results = 0;
 }
 
 /* --- the warm-up and the window --- */
@@ -144,6 +147,62 @@ void bench_window_measure(struct bench_window *w, int64_t ms)
 		;
 }
 
+/* --- the clients' time --- */
+
+static struct client_wait wait_of(const struct bench_window *w, const struct op *op)
+{
+	int64_t now_ns = play_now(w->play), deadline_ns = op->call_ns + op->timeout_ms * NS_PER_MS;
+	if (op->status == OP_PENDING)
+		return client_wait_of(op->call_ns, now_ns, WAIT_PENDING, w->from_ns);
+	if (!op->answer.n)
+		return client_wait_of(op->call_ns, deadline_ns < now_ns ? deadline_ns : now_ns, WAIT_TIMEOUT, w->from_ns);
+	return client_wait_of(op->call_ns, op->return_ns, op_has_result(op) ? WAIT_SUCCESS : WAIT_ERROR, w->from_ns);
+}
+
+struct client_wait *bench_window_waits(const struct bench_window *w, size_t *count)
+{
+	const struct history *requests = monitor_load_history(w->play);
+	struct client_wait *waits = arena_zero(play_arena(w->play), (history_count(requests) + 1) * sizeof *waits);
+	*count = 0;
+	for (size_t i = 0; i < history_count(requests); i++) {
+		const struct op *op = history_at(requests, i);
+		struct client_wait wait = op->request.n ? wait_of(w, op) : (struct client_wait){ 0 };
+		if (wait.in_window_ns > 0)
+			waits[(*count)++] = wait;
+	}
+	return waits;
+}
+
+struct client_time {
+	int lost_percent;   /* in requests that failed, timed out or are overdue */
+	int paused_percent; /* between requests */
+	size_t overdue;
+};
+
+/* A window can be shorter than a timeout, so a lost request may still be pending at its end. */
+static struct client_time client_time_of(const struct bench_window *w)
+{
+	struct client_time time = { 0 };
+	size_t count;
+	const struct client_wait *waits = bench_window_waits(w, &count);
+	int64_t all_ns = w->clients * (play_now(w->play) - w->from_ns), paused_ns = all_ns, lost_ns = 0, slowest_ns = 0;
+	for (const struct client_wait *wait = waits; wait < waits + count; wait++)
+		if (wait->outcome == WAIT_SUCCESS && wait->took_ns > slowest_ns)
+			slowest_ns = wait->took_ns;
+	for (const struct client_wait *wait = waits; wait < waits + count; wait++) {
+		bool is_overdue = wait->outcome == WAIT_PENDING && wait->took_ns > OVERDUE_RATIO * slowest_ns;
+		time.overdue += is_overdue;
+		paused_ns -= wait->in_window_ns;
+		if (is_overdue || wait->outcome == WAIT_ERROR || wait->outcome == WAIT_TIMEOUT)
+			lost_ns += wait->in_window_ns;
+	}
+	if (all_ns > 0) {
+		time.lost_percent = (int)round(100 * (double)lost_ns / (double)all_ns);
+		time.paused_percent = (int)round(100 * (double)paused_ns / (double)all_ns);
+	}
+	return time;
+}
+
 /* --- the figures --- */
 
 static void print_error(struct buf *b, struct play *p, const struct op *op)
@@ -154,35 +213,45 @@ static void print_error(struct buf *b, struct play *p, const struct op *op)
 	text_add(b, text, QUOTE_COLUMNS, false);
 }
 
+/* Here and below, each sentence ends with a space. */
 static void print_failures(struct buf *b, const struct bench_window *w)
 {
 	size_t ended = w->successes + w->errors + w->timeouts;
-	if (!ended) {
-		buf_str(b, w->seen ? "The clients were still waiting for their replies." : "The clients sent no request.");
-		return;
-	}
+	if (!ended)
+		buf_str(b, w->seen ? "The clients were still waiting for their replies. " : "The clients sent no request. ");
 	if (w->timeouts)
-		buf_printf(b, "%zu of %zu requests timed out.%s", w->timeouts, ended, w->errors ? " " : "");
+		buf_printf(b, "%zu of %zu requests timed out. ", w->timeouts, ended);
 	if (w->errors) {
 		buf_printf(b, "%zu of %zu requests failed; for example, ", w->errors, ended);
 		print_error(b, w->play, w->last_error);
-		buf_char(b, '.');
+		buf_str(b, ". ");
 	}
 }
 
-/* NULL if nearly all requests have succeeded. */
-static json_t *note_of(const struct bench_window *w)
+static void print_lost_time(struct buf *b, const struct client_time *time)
+{
+	if (time->overdue)
+		buf_printf(b, "At the end, %zu %s overdue. ", time->overdue, time->overdue == 1 ? "reply was" : "replies were");
+	buf_printf(b, "The clients spent %d%% of their time on requests that did not succeed. ", time->lost_percent);
+}
+
+/* NULL if nearly all requests have succeeded, and the others took little time. */
+static json_t *note_of(const struct bench_window *w, const struct client_time *time)
 {
 	struct buf b = BUF_EMPTY;
 	size_t failures = w->errors + w->timeouts;
-	if (w->successes && 100 * failures < NOTABLE_FAILURES_PERCENT * (w->successes + failures))
+	bool has_lost_time = time->lost_percent >= NOTABLE_FAILURES_PERCENT;
+	if (w->successes && !has_lost_time && 100 * failures < NOTABLE_FAILURES_PERCENT * (w->successes + failures))
 		return NULL;
+	bool has_stopped = play_now(w->play) - w->last_success_ns > w->last_success_ns - w->from_ns;
 	if (!w->all_successes)
 		buf_str(&b, "No request succeeded. ");
-	else if (!w->successes)
+	else if (!w->successes || has_stopped)
 		buf_printf(&b, "No request succeeded after %.3f s. ", (double)w->last_success_ns / (double)NS_PER_S);
 	print_failures(&b, w);
-	json_t *note = json_string(buf_cstr(&b));
+	if (w->successes && has_lost_time)
+		print_lost_time(&b, time);
+	json_t *note = json_stringn(b.s, b.n - 1);
 	buf_done(&b);
 	return note;
 }
@@ -198,6 +267,7 @@ static json_t *latency_quantile(struct bench_window *w, double q)
 void bench_window_report(struct bench_window *w, json_t *figures)
 {
 	int64_t ns = play_now(w->play) - w->from_ns;
+	struct client_time time = client_time_of(w);
 	double rate = ns > 0 ? (double)w->successes * (double)NS_PER_S / (double)ns : 0;
 	json_object_set_new(figures, "requests_per_second", json_real(round(10 * rate) / 10));
 	json_object_set_new(figures, "median_ms", latency_quantile(w, 0.5));
@@ -207,5 +277,8 @@ void bench_window_report(struct bench_window *w, json_t *figures)
 	json_object_set_new(figures, "timeouts", json_integer((json_int_t)w->timeouts));
 	json_object_set_new(figures, "from_ms", json_integer(w->from_ns / NS_PER_MS));
 	json_object_set_new(figures, "to_ms", json_integer(play_now(w->play) / NS_PER_MS));
-	json_object_set_new(figures, "note", note_of(w));
+	json_object_set_new(figures, "error_results", json_integer((json_int_t)w->error_results));
+	json_object_set_new(figures, "lost_percent", json_integer(time.lost_percent));
+	json_object_set_new(figures, "paused_percent", json_integer(time.paused_percent));
+	json_object_set_new(figures, "note", note_of(w, &time));
 }

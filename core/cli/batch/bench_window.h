@@ -5,6 +5,7 @@
 #ifndef DLAB_BENCH_WINDOW_H
 #define DLAB_BENCH_WINDOW_H
 
+#include "bottleneck.h"
 #include "json.h"
 #include "play.h"
 
@@ -23,6 +24,7 @@ struct bench_window {
 	int64_t *latency_ns;                    /* in the run's arena; of each success */
 	size_t successes, latency_cap;
 	size_t errors, timeouts;
+	size_t error_results;                   /* successes such as "key does not exist" */
 	const struct op *last_error;            /* or NULL */
 };
 
@@ -30,7 +32,10 @@ struct bench_window {
 void bench_window_warm_up(struct bench_window *);
 /* Then runs for at least `ms`, and for longer if that has given few successes. 0 means the usual length. */
 void bench_window_measure(struct bench_window *, int64_t ms);
-/* Adds the throughput, the latency and the counts to a JSON object, and a `note` if many requests did not succeed. */
+/* The requests that were pending at some time in the window, in the run's arena. */
+struct client_wait *bench_window_waits(const struct bench_window *, size_t *count);
+/* Adds the throughput, the latency and the counts to a JSON object. It also adds a `note` if many requests did not
+ * succeed, or if the clients lost much time on those. */
 void bench_window_report(struct bench_window *, json_t *figures);
 
 #endif

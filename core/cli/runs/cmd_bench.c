@@ -1,5 +1,6 @@
 /* cmd_bench.c - `dlab bench`: the throughput and latency of a node, beside those of the reference solution. */
 #include <stdlib.h>
+#include <strings.h>
 
 #include "bench_report.h"
 #include "call_origin.h"
@@ -11,10 +12,13 @@
 #include "node_choice.h"
 #include "node_settings.h"
 #include "output_file.h"
+#include "progress.h"
 #include "reference.h"
 #include "report.h"
 #include "run_command.h"
+#include "scenario_syntax.h"
 #include "status_line.h"
+#include "text.h"
 #include "workspace_labs.h"
 
 extern const struct command cmd_bench;
@@ -40,6 +44,7 @@ struct session {
 	char *cwd, *home, *runs;       /* owned */
 	struct bench_node own, reference;
 	struct bench bench;
+	const struct lab *untested;    /* the lab, if the workspace's node has not passed its tests; or NULL */
 };
 
 /* --- options --- */
@@ -74,6 +79,23 @@ static int take_settings(json_t *settings, const char *value)
 	return node_settings_parse(settings, slice_of(value), &e) == 0 ? 0 : cmd_usage(&cmd_bench, "--set: %s", e.text);
 }
 
+static int take_duration(int64_t *ms, const char *value)
+{
+	if (syntax_duration(slice_of(value), ms, &(struct err){ "" }) == 0 && *ms >= 1 && *ms <= FOR_MAX_MS)
+		return 0;
+	return cmd_usage(&cmd_bench, "--for takes a time from 1ms to %ds with its unit, such as 500ms or 2s, not \"%s\"",
+		FOR_MAX_MS / 1000, value);
+}
+
+static int take_plot(const char **plot, const char *value)
+{
+	const char *ending = strrchr(value, '.');
+	*plot = value;
+	if (ending && strcasecmp(ending, ".svg") == 0)
+		return 0;
+	return cmd_usage(&cmd_bench, "--plot writes SVG, so it takes a file name that ends in .svg, not \"%s\"", value);
+}
+
 static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 {
 	struct options *x = ctx;
@@ -90,7 +112,7 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 	if (strcmp(o->name, "set") == 0)
 		return take_settings(x->settings, value);
 	if (strcmp(o->name, "for") == 0)
-		return cmd_number(&cmd_bench, o->name, value, 1, FOR_MAX_MS, &x->ms);
+		return take_duration(&x->ms, value);
 	if (strcmp(o->name, "seed") == 0)
 		return cmd_number(&cmd_bench, o->name, value, 0, INT64_MAX, &x->seed);
 	if (strcmp(o->name, "jobs") == 0)
@@ -98,7 +120,7 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 	if (strcmp(o->name, "test") == 0)
 		x->test = value;
 	if (strcmp(o->name, "plot") == 0)
-		x->plot = value;
+		return take_plot(&x->plot, value);
 	x->json |= strcmp(o->name, "json") == 0;
 	x->no_reference |= strcmp(o->name, "no-reference") == 0;
 	return 0;
@@ -139,7 +161,34 @@ static int make_plan(struct session *s, const struct lab *shown)
 	return bench_plan_check(&s->plan, &e) == 0 ? 0 : cmd_usage(&cmd_bench, "%s", e.text);
 }
 
+/* This is no error, because a node may have settings of its own. */
+static void warn_of_unknown_settings(const struct lab *lab, json_t *settings)
+{
+	const char *name;
+	json_t *value;
+	json_object_foreach(settings, name, value) {
+		struct buf warning = BUF_EMPTY, harmless = BUF_EMPTY;
+		if (bench_setting_is_unknown(&warning, lab, name, value)) {
+			text_add(&harmless, buf_as_slice(&warning), SIZE_MAX, false);
+			fprintf(stderr, "dlab bench: warning: %s\n", buf_cstr(&harmless));
+		}
+		buf_done(&warning);
+		buf_done(&harmless);
+	}
+}
+
 /* --- the nodes --- */
+
+static bool has_passed_tests(const struct workspace *w, const struct lab *lab)
+{
+	struct err ignored = { "" };
+	struct progress *progress = progress_look(w->state, &ignored);
+	if (!progress)
+		return false;
+	bool has_passed = progress_lab_points(progress, lab, &ignored) >= (int)catalogue_points(lab);
+	progress_close(progress);
+	return has_passed;
+}
 
 static int prepare_own_node(struct session *s, struct workspace *w)
 {
@@ -291,12 +340,16 @@ static void print_results(const struct session *s)
 	struct bench_point *failed = first_with(&s->bench, VERDICT_FAIL);
 	if (s->options->json) {
 		json_t *doc = bench_report_json(&s->bench);
+		if (s->untested)
+			json_object_set_new(doc, "is_untested", json_true());
 		json_dumpf(doc, stdout, JSON_INDENT(1) | JSON_REAL_PRECISION(12));
 		putchar('\n');
 		json_decref(doc);
 		return;
 	}
 	bench_report_text(&s->style, &s->bench);
+	if (s->untested)
+		bench_report_untested(&s->style, s->untested);
 	if (failed)
 		print_verdict(s, failed);
 }
@@ -341,6 +394,9 @@ static int measure_and_report(struct session *s)
 	int rc = measure(s);
 	if (rc != 0)
 		return rc;
+	const struct bench_point *broken = first_with(&s->bench, VERDICT_WORLD);
+	if (broken && json_get(broken->job->result.figures, BENCH_BAD_FAULT) && !first_with(&s->bench, VERDICT_FAIL))
+		return cmd_usage(&cmd_bench, "%s", broken->job->err.text);
 	print_results(s);
 	if (plot && write_plot(&s->bench, plot, &e) != 0)
 		return cmd_world(&e);
@@ -368,8 +424,11 @@ static int bench_in(struct workspace *w, const struct options *o, const struct c
 		rc = make_plan(&s, lab);
 	if (rc == 0)
 		rc = prepare_nodes(&s, w);
-	if (rc == 0)
+	if (rc == 0) {
+		s.untested = w->doc && !s.after && !has_passed_tests(w, lab) ? lab : NULL;
+		warn_of_unknown_settings(s.plan.lab, o->settings);
 		rc = measure_and_report(&s);
+	}
 	session_done(&s);
 	return rc;
 }
@@ -381,8 +440,6 @@ static int run(int argc, char **argv)
 	struct workspace w;
 	struct err e = { "" };
 	int rc = cmd_parse(&cmd_bench, argc, argv, &words, take_option, &o);
-	if (rc == 0 && o.plot && strcmp(o.plot, "-") == 0)
-		rc = cmd_usage(&cmd_bench, "--plot takes the name of a file, such as plot.svg");
 	int opened = rc == 0 ? workspace_open(&w, &e) : 0;
 	if (opened != 0)
 		rc = opened == WORKSPACE_NOWHERE ? cmd_world(&e) : cmd_usage(&cmd_bench, "%s", e.text);
@@ -408,7 +465,7 @@ static const struct cmd_option options[] = {
 	  .help = "a setting in the nodes' config, such as mode=chain for replication; can be repeated" },
 	{ .name = "test", .letter = 't', .value = "TEST", .choices = "@parts @tests",
 	  .help = "use the settings and clients of this test or part" },
-	{ .name = "for", .value = "MS",
+	{ .name = "for", .value = "TIME",
 	  .help = "measure each point for this much virtual time, such as 2s (default: 500ms or 1,000 requests)" },
 	{ .name = "seed", .letter = 's', .value = "N", .help = "random seed (default 1)" },
 	{ .name = "jobs", .letter = 'j', .value = "N",
@@ -425,7 +482,7 @@ const struct command cmd_bench = {
 	.summary = "Measure the throughput and latency of your design",
 	.help = "Puts your node under load in the simulator, with more and more clients or nodes. It prints the\n"
 		"successful requests per second and their latency, beside those of the reference solution, and\n"
-		"what the busiest node spends its time on. Outside a workspace, it measures the reference.\n"
+		"what the bottleneck spends its time on. Outside a workspace, it measures the reference.\n"
 		"The figures come from a model, in which a node pays for its messages and disk syncs. They do not\n"
 		"include the node's own computation, so they are the same in every language and on every machine.\n"
 		"The lab's safety rules are checked, and a run that breaks one gets a verdict instead of a figure.\n"

@@ -313,7 +313,10 @@ char **reference_python_command(const struct lab *lab, const char *home, struct 
 {
 	struct reference r;
 	if (!reference_find(&r, home, lab, language_find("python"))) {
-		err_set(e, "the Python reference solution is not installed");
+		if (registry_folder(lab->id))
+			err_set(e, "the lab %s has no reference solution in Python", lab->id);
+		else
+			err_set(e, "the Python reference solution is not installed");
 		return NULL;
 	}
 	char **words = reference_command(&r, home, NULL, e), **command = words ? command_resolve(words, home, e) : NULL;

@@ -1,0 +1,91 @@
+#include "bottleneck.h"
+
+#include <math.h>
+
+enum {
+	SATURATED_PERCENT = 90,
+	NEARLY_SATURATED_PERCENT = 60,
+	BYPASSED_PERCENT = 90, /* of the clients' time */
+	MINOR_BOTTLENECK_RATIO = 4
+};
+
+/* --- the inputs --- */
+
+int64_t bottleneck_queue_time_ns(const struct lanes *lanes, const struct event *e)
+{
+	if ((e->kind != EVENT_RECV && e->kind != EVENT_CALL) || !lane_is_node(lanes, e->dst))
+		return -1;
+	int64_t waited_ns = event_waited_ns(e);
+	return waited_ns > 0 && waited_ns <= e->t_ns ? waited_ns : 0;
+}
+
+struct client_wait client_wait_of(int64_t sent_ns, int64_t end_ns, enum wait_outcome outcome, int64_t window_start_ns)
+{
+	int64_t start_ns = sent_ns > window_start_ns ? sent_ns : window_start_ns;
+	return (struct client_wait){ end_ns - sent_ns, end_ns > start_ns ? end_ns - start_ns : 0, outcome };
+}
+
+struct node_performance node_performance_of(int64_t cost_ns, int queue, struct node_totals totals, int64_t window_ns)
+{
+	int64_t messages = totals.messages > 0 ? totals.messages : 1;
+	double busy = window_ns > 0 ? (double)totals.busy_ns / (double)window_ns : 0;
+	return (struct node_performance){ .cost_ns = cost_ns, .queue = queue, .busy = fmin(fmax(busy, 0), 1),
+		.step_ns = totals.busy_ns / messages, .response_ns = (totals.waited_ns + totals.busy_ns) / messages };
+}
+
+/* --- the rule --- */
+
+/* While a queue grows, the mean lags behind what the next message will meet. */
+static double delay_ns(const struct node_performance *n)
+{
+	return fmax((double)n->queue * (double)n->step_ns, (double)n->response_ns);
+}
+
+/* True if nearly all of the clients' time went into requests that were too quick to have passed through this node.
+ * A request that timed out may have waited for any node. */
+static bool is_bypassed(const struct node_performance *n, const struct client_wait *waits, size_t count)
+{
+	double all_ns = 0, quick_ns = 0, quick_limit_ns = delay_ns(n) / 2;
+	bool has_success = false;
+	for (const struct client_wait *w = waits; w < waits + count; w++) {
+		has_success |= w->outcome == WAIT_SUCCESS;
+		all_ns += (double)w->in_window_ns;
+		if (w->outcome != WAIT_TIMEOUT && (double)w->took_ns < quick_limit_ns)
+			quick_ns += (double)w->in_window_ns;
+	}
+	return has_success && 100 * quick_ns >= BYPASSED_PERCENT * all_ns;
+}
+
+int bottleneck_find(struct node_performance *node, int nodes, const struct client_wait *waits, size_t count)
+{
+	double longest_ns = 0;
+	int worst = 0;
+	for (struct node_performance *n = node; n < node + nodes; n++) {
+		if (!n->cost_ns || round(100 * n->busy) < SATURATED_PERCENT)
+			continue;
+		n->strain = is_bypassed(n, waits, count) ? STRAIN_BEHIND : STRAIN_BOTTLENECK;
+		if (n->strain == STRAIN_BOTTLENECK)
+			longest_ns = fmax(longest_ns, delay_ns(n));
+	}
+	for (int i = 0; i < nodes; i++) {
+		if (node[i].strain == STRAIN_BOTTLENECK && delay_ns(&node[i]) < longest_ns / MINOR_BOTTLENECK_RATIO)
+			node[i].strain = STRAIN_NONE;
+		worst = bottleneck_compare(node, i, worst) < 0 ? i : worst;
+	}
+	return worst;
+}
+
+int bottleneck_compare(const struct node_performance *node, int a, int b)
+{
+	const struct node_performance *x = &node[a], *y = &node[b];
+	if (x->strain != y->strain)
+		return x->strain > y->strain ? -1 : 1;
+	if (x->busy > y->busy || x->busy < y->busy)
+		return x->busy > y->busy ? -1 : 1;
+	return a - b;
+}
+
+bool bottleneck_activity_matters(double busy, double share)
+{
+	return round(100 * busy) >= NEARLY_SATURATED_PERCENT && 100 * share > 0.5;
+}
