@@ -1,9 +1,12 @@
 """Teams, excuses and work that is not due, in the cases that the generated terms (whole_terms.py) do not reach."""
 import datetime
 import json
+import re
+import shutil
 
 from class_fixtures import zipped
 from harness import main
+from moodle_site import RELEASES, Moodle
 from term_fixtures import BROKEN, DUE, ECHO, GOOD, POLICY, UNREADABLE, course, export, recorded
 from test_grade_holds import codes
 from test_platform_facts import ONE, CanvasTest
@@ -45,8 +48,37 @@ class Absences(OverdueTest):
         self.dlab("--adjust", "grades/missing.csv")
         for extension, cell in (FOR_YEARS, "not due"), ("+1 day", "0"):
             self.put(course(one=f"extension: b {extension}"))
-            self.dlab()
+            said = self.dlab()
             self.assertEqual(self.term("one")["b"], cell)
+            for advice in "zero returns", "delete the old one":
+                self.assertEqual(advice in said, cell == "not due", said)
+
+    def test_a_running_extension_has_an_effect(self):
+        self.put({**course(one=f"extension: b {FOR_YEARS}\nextension: nobody {FOR_YEARS}"), "class/a": BROKEN,
+                  **roster(a="", b="")})
+        said = self.dlab("class", *ONE, "--roster", "roster.csv")
+        self.assertEqual(re.findall(r'"(\w+)" matches no', said), ["nobody"])
+
+    def test_zeros_are_for_the_assignment_that_the_command_names(self):
+        self.put({"first/a": BROKEN, "second/b": BROKEN, "third": dict.fromkeys("ab", BROKEN), **roster(a="", b="")})
+        zeros = "--adjust", "grades/missing.csv"
+        self.dlab("first", *ONE, "--roster", "roster.csv")
+        for download, lab in ("second", "two"), ("third", "three"):  # after the last one, the file has no rows
+            self.dlab(download, "--labs", lab, "--roster", "roster.csv")
+            self.dlab(*ONE, *zeros, status=2)
+        self.dlab("--labs", "one,two")
+        self.put({"all.csv": self.output("missing.csv")})
+        self.dlab(*ONE, *zeros)
+        self.assertEqual((self.term("one")["b"], self.term("two")["a"]), ("0", "missing"))
+        self.dlab(*ONE, *zeros)
+        self.dlab(*ONE, "--adjust", "all.csv")
+        self.assertEqual(self.term("two")["a"], "0")
+
+    def test_a_lab_in_place_of_an_assignment(self):
+        self.put({"class/a": BROKEN})
+        self.dlab("class", *ONE)
+        for words in [], ["--dry-run"]:
+            self.assertIn('no assignment "echo"', self.dlab("class", "--labs", "echo", *words, status=3))
 
     def test_an_excuse_returns_slip_days_and_can_be_withdrawn(self):
         self.put({**course(POLICY + "slip days: 2\n"), "first": export("one", ("a", 30, GOOD)),
@@ -100,6 +132,33 @@ class Latecomers(OverdueTest):
         self.dlab("class", *ONE, "--roster", "roster.csv")
         self.assertEqual(codes(self.dlab("late", *ONE, status=3)), {"changed-after-deadline"})
 
+    def grade_during_extension(self, hours_since_its_end, work):
+        """The class was graded three days ago."""
+        end = datetime.datetime.now(datetime.timezone.utc) - datetime.timedelta(hours=hours_since_its_end)
+        for folder in "grades", "class":
+            shutil.rmtree(self.folder / folder, ignore_errors=True)
+        self.put({**course(one=f"extension: b {end:%F %R}"), "class": {"a": BROKEN, **work}, **roster(a="", b="")})
+        self.dlab("class", *ONE, "--roster", "roster.csv")
+        for table in "ledger", "runs":
+            self.query("grades", f"UPDATE {table} SET recorded = recorded - 3")
+        self.put({"class/b": GOOD})
+
+    def test_work_that_is_graded_after_its_extension(self):
+        for earlier in {}, {"b": BROKEN}:
+            for hours, status in (2, 0), (30, 3):
+                with self.subTest(hours=hours, earlier=list(earlier)):
+                    self.grade_during_extension(hours, earlier)
+                    said = self.dlab("class", *ONE, status=status)
+                    self.assertEqual(codes(said), {"changed-after-deadline"} if status else set())
+
+    def test_work_that_was_found_overdue_after_its_extension(self):
+        for gives_zero in False, True:
+            self.grade_during_extension(2, {})
+            self.dlab(*ONE)
+            if gives_zero:
+                self.dlab(*ONE, "--adjust", "grades/missing.csv")
+            self.assertEqual(codes(self.dlab("class", *ONE, status=3)), {"changed-after-deadline"})
+
     def test_sections_are_not_late(self):
         self.put({"first": dict.fromkeys("ab", BROKEN), "second/c": GOOD, **roster(**dict.fromkeys("abc", ""))})
         for section in "first", "second":
@@ -114,6 +173,33 @@ class Teams(OverdueTest):
         self.put({"class/blue": BROKEN})
         self.dlab("class", *ONE, "--roster", "roster.csv")
         self.assertEqual(self.term("one"), {"a": "10", "b": "10", "c": "0", "d": "0"})
+
+    def test_a_teams_name_in_each_of_moodles_layouts(self):
+        for release in RELEASES:
+            shutil.rmtree(self.folder / "grades", ignore_errors=True)
+            site = Moodle({101: 1, 102: 2, 103: 3}, {101: 1, 102: 1, 103: 2}, release)
+            for user, work in (101, GOOD), (103, BROKEN):
+                site.submit(user, DUE["one"], work)
+            self.put({release: site.download(), "sheet.csv": site.worksheet(),
+                      "member.csv": "student,days\ns102@example.org,1\n", "team.csv": "student,days\nTeam 1,3\n"})
+            self.dlab(release, *ONE, "--roster", "sheet.csv", "--times", "member.csv")
+            self.adjust("Team 1,one,,-2,style", "--times", "team.csv")
+            self.assertEqual(self.term("one"), {"s101": "5", "s102": "5", "s103": "0"}, release)
+
+    def test_a_teams_name_with_a_copy_for_each_member(self):
+        self.put({"class": {"a": GOOD, "b": GOOD}, **roster(a="Team Red", b="Team Red", c="blue", d="blue")})
+        self.dlab("class", *ONE, "--roster", "roster.csv")
+        self.adjust("team-red,one,,-2,style\nblue,one,score,1,oral exam")
+        self.assertEqual(self.term("one"), {"a": "8", "b": "8", "c": "1", "d": "1"})
+
+    def test_a_hold_does_not_name_another_assignments_team(self):
+        self.put({**course(one="manual: report 5"), "first": dict.fromkeys("ab", BROKEN), **roster(a="", b="")})
+        self.dlab("first", *ONE, "--roster", "roster.csv")
+        self.put({"second": dict.fromkeys(["t1", "t2"], BROKEN), **roster(a="t1", b="t2")})
+        self.dlab("second", "--labs", "two", "--roster", "roster.csv")
+        said = self.adjust("t1,one,report,4,", *ONE, status=3)
+        self.assertIn("Held back: b (report)", said)
+        self.assertRegex(said, r'Warning: one: "t1" .* two')
 
     def test_canvass_teams_outlast_another_address_an_undo_and_a_removal(self):
         canvas = self.open([101, 102, 103], groups={101: 1, 102: 1})

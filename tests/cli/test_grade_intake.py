@@ -131,7 +131,7 @@ class Intake(GradingTest):
         page = self.output("students/student-a/index.html")
         self.assertRegex(page, r"(?s)Expected.*Observed.*dlab test echo --test one --seed \d+.*echo-one.html")
         self.assertRegex(self.output("index.html"),
-                         "(?s)Score distribution.*Most-failed.*1 of 1.*Needs attention.*has 0 points")
+                         "(?s)Score distribution.*Most-failed.*1 of 1.*Needs attention.*scored 0 points")
         self.assertIn("the submission changed", self.grade("second"))
         self.assertEqual(self.scores(), {"student-a": 100})
         self.assertFalse(list(self.folder.glob("grades/students/student-a/echo-*")))

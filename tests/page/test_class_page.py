@@ -43,7 +43,7 @@ class ClassPage(TermTest):
         self.shot("class")
         self.assertEqual(self.names(), [MARKUP, "Ada", "Renée", "Zoë O’Neil"])
         text = browser.run("document.body.innerText")
-        for part in "has 0 points", "matches no student", "All submissions":
+        for part in "scored 0 points", "matches no student", "All submissions":
             self.assertEqual(text.count(part), 1, part)
         self.assertIsNone(browser.run("window.ran"))
         for position in -1, 0:

@@ -123,6 +123,19 @@ static int check_access(struct grade_session *s)
 	return 0;
 }
 
+/* --labs names a lab in place of an assignment of the gradebook's course. */
+static int refuse_lab(struct grade_session *s, const char *folder)
+{
+	struct err e = { "" };
+	const struct lab *labs[GRADE_LABS_MAX + 1] = { 0 };
+	struct course *c = course_read(folder, &e);
+	if (c)
+		grade_choose_assignments(c, buf_cstr(&s->o.lab_names), NULL, labs, &e);
+	course_free(c);
+	err_wrap(&e, "%s has results that follow a course", s->o.out);
+	return cmd_world(&e);
+}
+
 static int run_with_options(struct grade_session *s)
 {
 	if (check_access(s) != 0)
@@ -135,6 +148,8 @@ static int run_with_options(struct grade_session *s)
 	if (!s->o.course_folder && course && !file_exists(course) && (s->o.recompute || !s->o.dry_run))
 		return cmd_usage(&cmd_grade, "%s follows the course in %s, which is gone; give its folder with --course", s->o.out,
 			course);
+	if (!s->o.course_folder && course && file_exists(course) && !s->o.scenarios.n)
+		return refuse_lab(s, course);
 	int rc = grade_resolve_labs(&s->o);
 	if (rc != 0)
 		return rc;

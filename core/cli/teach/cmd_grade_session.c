@@ -1,5 +1,6 @@
 #include "cmd_grade_session.h"
 
+#include <ctype.h>
 #include <dirent.h>
 #include <sched.h>
 #include <signal.h>
@@ -542,6 +543,15 @@ static int write_results(struct grade_session *s, struct class_results *r, const
 	return 0;
 }
 
+static bool removes_a_score(const json_t *changes)
+{
+	const json_t *change;
+	for (size_t i = 0; (change = json_array_get(changes, i)); i++)
+		if (isdigit((unsigned char)*json_text(change, "old")) && !*json_text(change, "new"))
+			return true;
+	return false;
+}
+
 static int report_changes(const struct grade_session *s, struct semester *t, struct err *e)
 {
 	const json_t *changes = score_changes_find(t, e);
@@ -549,8 +559,9 @@ static int report_changes(const struct grade_session *s, struct semester *t, str
 		return -1;
 	grade_show_changes(changes, s->o.dry_run);
 	if (s->o.amendment.undo && json_array_size(changes) && !s->o.dry_run && !s->o.push)
-		puts("If you have imported or pushed these scores, send them again.\n"
-			"Where a student now has no score, delete the old one on the platform.");
+		puts("If you have imported or pushed these scores, send them again.");
+	if (removes_a_score(changes) && !s->o.dry_run)
+		puts("Where a student now has no score, delete the old one on the platform.");
 	for (const struct semester_lab *lab = t->lab; lab < t->lab + t->labs_n && !s->o.dry_run; lab++) {
 		bool changed = false;
 		for (size_t i = 0; i < json_array_size(changes) && !lab->named; i++)
@@ -857,6 +868,24 @@ static int update_gradebook(struct grade_session *s, struct err *e)
 	return s->o.merge ? merge(s, e) : grade_class(s, e);
 }
 
+static int select_zeros(struct grade_session *s, struct err *e)
+{
+	const struct grade_options *o = &s->o;
+	if (!o->adjust || !o->labs_n || !path_same_file(o->adjust, path_join(&s->class.arena, o->out, MISSING_FILE)))
+		return 0;
+	json_t *last = grade_recall_options(o->out, &s->words);
+	bool is_current = missing_work_select(s->in.adjustments, s->labs, json_text(last, "labs"));
+	json_decref(last);
+	if (is_current)
+		return 0;
+	char *labs = grade_labs_text(o), *out = command_quote(o->out);
+	err_set(e, "a run for another assignment has rewritten %s, so nothing was changed. To list the missing work of "
+		"%s again: dlab grade --out %s --labs %s", o->adjust, labs, out, labs);
+	free(labs);
+	free(out);
+	return -1;
+}
+
 static int read_inputs(struct grade_session *s, const struct download_options *download, struct err *e)
 {
 	struct grade_options *o = &s->o;
@@ -868,6 +897,7 @@ static int read_inputs(struct grade_session *s, const struct download_options *d
 			o->course ? course_assignment(o->course, o->labs[i]->id)->title : NULL };
 	if ((o->roster && !(s->in.roster = roster_read(o->roster, scores, s->class.warnings, e))) ||
 	    (o->adjust && !(s->in.adjustments = adjustments_file_read(o->adjust, s->class.warnings, e))) ||
+	    select_zeros(s, e) != 0 ||
 	    (!o->merge && !o->recompute && download_read(&s->class, s->words.word, s->words.n, download, e) != 0) ||
 	    grade_read_rubric(s, e) != 0)
 		return -1;

@@ -1,5 +1,6 @@
 #include "missing_work.h"
 
+#include <stdlib.h>
 #include <strings.h>
 
 #include "absences.h"
@@ -9,8 +10,6 @@
 #include "identity.h"
 #include "push_plan.h"
 #include "roster.h"
-
-#define MISSING_FILE "missing.csv"
 
 /* Canvas knows who has left, is excused, or gets the score of a group. */
 static bool canvas_expects_work(const struct push_plan *p, const struct student *s)
@@ -114,7 +113,7 @@ static struct absentees find_absentees(struct class_results *r, const char *titl
 		if (!is_missing(r, i, lab) || is_excused || json_get(exempt, key_of(t, s)))
 			continue;
 		if (in->due_at.at_s) {
-			file_list_add(a, &found.not_due, arena_printf(a, "%s until %s", label, in->due_at.text));
+			file_list_add(a, &found.not_due, arena_printf(a, "%s until %s", label, absence_due_text(t, lab, in)));
 		} else if (teammate_has_work(t, in, lab)) {
 			file_list_add(a, &found.with_teammate, label);
 		} else {
@@ -170,4 +169,27 @@ int missing_work_report(struct class_results *r, struct export_check *check, str
 		report_absentees(&r->arena, check, t->lab[lab].name, find_absentees(r, check->title, lab, exempt, &rows));
 	}
 	return forms_write(t->ledger.folder, MISSING_FILE, &rows, e);
+}
+
+static bool lists_any(const char *list, const json_t *labs)
+{
+	char *names = xstrdup(list), *rest = names;
+	bool found = false;
+	for (const char *name; !found && (name = strsep(&rest, ","));)
+		found = json_get(labs, name) != NULL;
+	free(names);
+	return found;
+}
+
+bool missing_work_select(json_t *rows, const json_t *labs, const char *last_labs)
+{
+	if (!json_array_size(rows))
+		return !*last_labs || lists_any(last_labs, labs);
+	for (size_t i = json_array_size(rows); i-- > 0;) {
+		const json_t *row = json_array_get(rows, i);
+		const char *lab = json_text(row, "assignment");
+		if (is_missing_zero(row) && *lab && !json_get(labs, lab))
+			json_array_remove(rows, i);
+	}
+	return json_array_size(rows);
 }

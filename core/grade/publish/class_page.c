@@ -156,7 +156,7 @@ static struct file_list reasons_to_review(struct view *v, const struct lab_row *
 	if (*s->flaky)
 		file_list_add(a, &reasons, arena_printf(a, "passes with only some seeds: %s", s->flaky));
 	if (has_score(row) && row->work->points == 0 && v->lab->possible > 0)
-		file_list_add(a, &reasons, "has 0 points");
+		file_list_add(a, &reasons, row->work->attempts_n ? "scored 0 points" : "0 points for missing work");
 	return reasons;
 }
 
@@ -255,6 +255,14 @@ static void add_lab_notes(struct buf *b, const struct semester *t, const struct 
 			add_adjustment(b, "<div>%s</div>", item, rows);
 }
 
+static bool has_hidden_tests(const struct assignment *a)
+{
+	for (size_t i = 0; a && i < a->scenarios_n; i++)
+		if (a->scenarios[i].hidden)
+			return true;
+	return false;
+}
+
 static void add_hidden_link(struct buf *b, const char *folder, const char *who)
 {
 	char *hidden = xasprintf("%s/" HIDDEN_FOLDER "/%s/index.html", folder, who);
@@ -299,7 +307,8 @@ static void add_score_row(struct buf *b, struct view *v, const struct lab_row *r
 	if (json_get(s->identity, "earlier") && v->lab->named)
 		buf_str(b, "<div>from an earlier run</div>");
 	add_lab_notes(b, v->class->term, row->work);
-	add_hidden_link(b, folder, s->who);
+	if (row->work->counted && has_hidden_tests(v->lab->assignment))
+		add_hidden_link(b, folder, s->who);
 	for (size_t i = 0; i < repairs.n; i++)
 		grade_html(b, "<div>%s</div>", repairs.path[i]);
 	buf_str(b, "</td></tr>\n");

@@ -139,3 +139,33 @@ void class_rows_find(struct class_results *r)
 	}
 	qsort(r->student, r->n, sizeof *r->student, by_name);
 }
+
+static const char *name_in_lab(struct semester *t, const struct student_result *row, size_t lab)
+{
+	const struct attempt *a = student_shown_attempt(&row->student->lab[lab]);
+	if (a && (row->members_n > 1 || strcmp(a->who, row->who) == 0))
+		return a->who;
+	const char *names = semester_student_label(t, row->student);
+	for (size_t i = 0; i < row->members_n; i++)
+		if (&t->student[row->member[i]] != row->student)
+			names = arena_printf(&t->arena, "%s and %s", names, semester_student_label(t, &t->student[row->member[i]]));
+	return names;
+}
+
+const char *class_row_name(struct semester *t, const struct student_result *row, size_t lab)
+{
+	for (size_t other = 0; other < t->labs_n; other++) {
+		const struct attempt *a = student_shown_attempt(&row->student->lab[other]);
+		if (a && strcmp(a->who, row->who) == 0)
+			return name_in_lab(t, row, lab);
+	}
+	return row->who;
+}
+
+const char *class_row_exported_name(struct semester *t, const struct student_result *row)
+{
+	for (size_t lab = t->labs_n; lab-- > 0;)
+		if (t->lab[lab].named)
+			return class_row_name(t, row, lab);
+	return row->who;
+}

@@ -1,5 +1,6 @@
 #include "score_changes.h"
 
+#include "absences.h"
 #include "adjustments.h"
 #include "csv.h"
 #include "forms.h"
@@ -113,13 +114,15 @@ static void explain_items(struct buf *b, const struct student_lab *s, json_t *be
 				json_get(s->withdrawals, item) ? ": " : "", json_text(s->withdrawals, item));
 }
 
-static void explain(struct buf *b, struct semester *t, const struct student_lab *s, const json_t *reported)
+static void explain(struct buf *b, struct semester *t, size_t lab, const struct student_lab *s, const json_t *reported)
 {
 	json_t *now = basis_of(t, s), *before = json_get(reported, "basis");
 	if (s->excuse) {
 		buf_printf(b, "excused (%s)", s->excuse);
 	} else if (s->due_at.at_s && !s->scored) {
-		buf_printf(b, "the work is not due until %s", s->due_at.text);
+		buf_printf(b, "the work is not due until %s", absence_due_text(t, lab, s));
+		if (absence_suspends_zero(s))
+			buf_str(next_reason(b), "the zero returns then, unless work arrives");
 	} else if (s->problem) {
 		buf_printf(b, "%.*s", (int)strcspn(s->problem, "\n"), s->problem);
 	} else if (is_ungraded(reported) && !s->scored) {
@@ -215,7 +218,7 @@ static void compare_lab(struct semester *t, size_t lab, json_t *const *reported,
 			continue;
 		if (only_points && !*old && s->lab[lab].problem && !(s->lab[lab].ungraded && s->lab[lab].ungraded->current))
 			continue;
-		explain(&reason, t, &s->lab[lab], before);
+		explain(&reason, t, lab, &s->lab[lab], before);
 		json_t *change = add_change(changes, semester_student_label(t, s), s->person, t->lab[lab].name, old, new,
 			buf_cstr(&reason));
 		if (first && !before && !s->lab[lab].excuse && !adjustments_are_personal(&s->lab[lab]))

@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include "absences.h"
 #include "assignments.h"
 #include "encoding.h"
 #include "forms.h"
@@ -19,7 +20,7 @@ static void note_attempts(struct semester *t, const struct student_result *row, 
 	if (s->excuse && !s->scored)
 		file_list_add(a, notes, arena_printf(a, "%s: excused (%s), so it does not count", name, s->excuse));
 	else if (s->due_at.at_s && !s->scored)
-		file_list_add(a, notes, arena_printf(a, "%s: not due until %s", name, s->due_at.text));
+		file_list_add(a, notes, arena_printf(a, "%s: not due until %s", name, absence_due_text(t, lab, s)));
 	if (!*row->problem && (s->problem || s->ungraded))
 		file_list_add(a, notes, arena_printf(a, "%s: %s not graded: %s", name, s->problem ? "is" : "a later attempt is",
 			problem_summary(a, s->problem ? s->problem : s->ungraded->problem)));

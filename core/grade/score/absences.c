@@ -8,6 +8,8 @@
 #include "lateness.h"
 #include "roster.h"
 
+#define NOT_DUE_YET "the work is not due yet"
+
 /* Rosters that releases up to 0.10.0 stored have only the cell of Canvas's gradebook. */
 static bool platform_excuses(struct semester *t, size_t lab, const json_t *row)
 {
@@ -72,7 +74,7 @@ static void drop_lapsed_zero(const struct semester *t, size_t lab, struct studen
 	s->had_zero = s->attempts_n;
 	if (s->attempts_n || absence_has_extension(t, lab, s)) {
 		json_object_del(s->adjustments, "adjustment");
-		person_set(s->withdrawals, "adjustment", s->attempts_n ? "the work has arrived" : "the work is not due yet");
+		person_set(s->withdrawals, "adjustment", s->attempts_n ? "the work has arrived" : NOT_DUE_YET);
 	}
 }
 
@@ -91,6 +93,17 @@ void absences_find(struct semester *t)
 bool absence_has_extension(const struct semester *t, size_t lab, const struct student_lab *s)
 {
 	return s->due_at.at_s && has_passed(t->lab[lab].assignment, &t->lab[lab].assignment->due);
+}
+
+bool absence_suspends_zero(const struct student_lab *s)
+{
+	return strcmp(json_text(s->withdrawals, "adjustment"), NOT_DUE_YET) == 0;
+}
+
+const char *absence_due_text(struct semester *t, size_t lab, const struct student_lab *s)
+{
+	bool has_grace = t->lab[lab].assignment->late.grace_s > 0;
+	return arena_printf(&t->arena, "%s%s", s->due_at.text, has_grace ? " plus the grace period" : "");
 }
 
 bool absence_prevents_score(const struct semester *t, size_t lab, const struct student_lab *s)

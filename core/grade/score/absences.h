@@ -17,6 +17,10 @@ bool is_missing_zero(const json_t *row);
 void absences_find(struct semester *);
 /* The work is still awaited, although the class's due date has passed. */
 bool absence_has_extension(const struct semester *, size_t lab, const struct student_lab *);
+/* A zero from missing.csv does not count while such an extension runs. */
+bool absence_suspends_zero(const struct student_lab *);
+/* Until when the work is awaited, for messages. */
+const char *absence_due_text(struct semester *, size_t lab, const struct student_lab *);
 /* The student is excused or has an extension that is still running, and gets no score from any points. */
 bool absence_prevents_score(const struct semester *, size_t lab, const struct student_lab *);
 /* "excused", "not due", or NULL if the lab counts towards the student's total. */

@@ -14,6 +14,7 @@
 #include "semester_attempts.h"
 #include "semester_names.h"
 #include "semester_scores.h"
+#include "semester_teams.h"
 
 #define KIND "adjustments"
 #define BUILT_IN_ITEMS "adjustment score waiver attempt"
@@ -237,6 +238,17 @@ static int add_regrade(struct semester *t, size_t lab, const struct student *s, 
 	return gradebook_exclude_old_releases(t->ledger.book, e);
 }
 
+/* A student's row in grades.csv can be named after a team of one, so that name means the student in every lab. */
+static void warn_of_other_team(struct semester *t, size_t lab, const struct student *s, const char *name)
+{
+	if (team_has_name(t, &s->lab[lab], name) || semester_last_attempt(t, lab, name))
+		return;
+	for (size_t other = 0; other < t->labs_n; other++)
+		if (team_has_name(t, &s->lab[other], name))
+			warning_add(t->warnings, "%s: \"%s\" is a team of %s, so the adjustment is only for %s", t->lab[lab].name,
+				name, t->lab[other].name, semester_student_label(t, s));
+}
+
 static int take_row(struct semester *t, json_t *row, json_t *const *found, json_t *facts, struct err *e)
 {
 	size_t lab = 0;
@@ -254,6 +266,8 @@ static int take_row(struct semester *t, json_t *row, json_t *const *found, json_
 	if (!json_array_size(students))
 		return err_set(e, "\"%s\" matches %s", name, json_is_null(students) ?
 			"several students; write an ID or email address" : "no student in the submissions or the roster");
+	if (json_array_size(students) == 1)
+		warn_of_other_team(t, lab, semester_found_student(t, students, 0), name);
 	for (size_t i = 0; i < json_array_size(students); i++) {
 		const struct student *s = semester_found_student(t, students, i);
 		if ((is_regrade ? add_regrade(t, lab, s, row, facts, e) : add_to_fact(t, lab, s, row, facts, e)) != 0)

@@ -6,6 +6,7 @@
 #include "lateness.h"
 #include "semester_attempts.h"
 #include "semester_names.h"
+#include "semester_teams.h"
 #include "timestamp.h"
 
 enum { DAYS_MAX = 10000 };
@@ -119,6 +120,20 @@ static bool is_outdated(struct semester *t, const struct student *s, const struc
 	return false;
 }
 
+/* A team's name stands for each member's copy of the work, even one that has a time of its own. */
+static int take_team_row(struct semester *t, struct attempt *first, const json_t *members, json_t *row, json_t *taken,
+	struct err *e)
+{
+	int rc = take_row(t, first, row, taken, e);
+	for (size_t i = 1; rc == 0 && i < json_array_size(members); i++) {
+		const struct student *s = semester_found_student(t, members, i);
+		struct attempt *a = described_attempt(s, first->lab);
+		if (a && a != first && team_has_name(t, &s->lab[a->lab], json_text(row, "student")))
+			rc = take_row(t, a, row, taken, e);
+	}
+	return rc;
+}
+
 /* Rows that match no attempt go into `waiting`, by student. The lab is labs_n if nothing of it was graded yet. */
 static int take_rows(struct semester *t, size_t lab, const json_t *rows, bool are_new, json_t *waiting, struct err *e)
 {
@@ -138,7 +153,7 @@ static int take_rows(struct semester *t, size_t lab, const json_t *rows, bool ar
 			warning_add(t->warnings, "%s: --times repeats the time of an earlier attempt of %s, so the latest attempt "
 				"keeps its own", t->lab[lab].name, semester_student_label(t, s));
 		else if (a)
-			rc = take_row(t, a, row, taken, e);
+			rc = take_team_row(t, a, json_get(found, name), row, taken, e);
 		else
 			json_object_set(waiting, name, row);
 	}

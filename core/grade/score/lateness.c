@@ -1,6 +1,7 @@
 #include "lateness.h"
 
 #include <math.h>
+#include <time.h>
 
 #include "adjustments.h"
 #include "identity.h"
@@ -84,7 +85,8 @@ static int extend_by_course(struct semester *t, size_t lab, struct err *e)
 	for (size_t i = 0; found && i < a->extensions_n; i++) {
 		const struct extension *x = &a->extensions[i];
 		struct student *s;
-		if (!x->standing || !json_array_size(json_get(found, x->who)))
+		bool is_running = time(NULL) <= x->due.last_s + a->late.grace_s; /* so the work is not due yet */
+		if (!json_array_size(json_get(found, x->who)) || (!x->standing && !is_running))
 			lateness_check_name(t, lab, found, x->who, arena_printf(&t->arena, "%s:%d", t->course->path, x->line));
 		for (size_t k = 0; (s = semester_found_student(t, json_get(found, x->who), k)); k++)
 			if (x->due.last_s > s->lab[lab].extension.last_s)

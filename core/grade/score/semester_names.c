@@ -7,6 +7,7 @@
 #include "identity.h"
 #include "person_name.h"
 #include "semester_attempts.h"
+#include "semester_teams.h"
 
 struct student *semester_found_student(const struct semester *t, const json_t *found, size_t index)
 {
@@ -85,7 +86,11 @@ static json_t *meaning_of(struct semester *t, size_t lab, const char *name, cons
 		return members_of(t, lab, submission);
 	if (json_is_string(student))
 		return json_pack("[I]", (json_int_t)strtoll(json_string_value(student) + 1, NULL, 10));
-	return json_integer_value(submission) ? json_null() : by_mailbox(t, name);
+	json_t *other = json_integer_value(submission) ? json_null() : by_mailbox(t, name);
+	json_t *team = json_array_size(other) ? NULL : semester_team_members(t, lab, name);
+	if (team)
+		json_decref(other);
+	return team ? team : other;
 }
 
 json_t *semester_find_students(struct semester *t, size_t lab, json_t *names)

@@ -1,4 +1,4 @@
-/* semester_names.h - finds the students whom the instructor means by a submission, name, ID, login or email address. */
+/* semester_names.h - finds the students whom the instructor means by a submission, team, name, ID or address. */
 #ifndef DLAB_SEMESTER_NAMES_H
 #define DLAB_SEMESTER_NAMES_H
 

@@ -282,7 +282,8 @@ static void warn_of_manual_items(struct semester *t, size_t lab)
 		size_t n = 0;
 		for (size_t i = 0; i < t->students_n; i++) {
 			const struct student_lab *s = &t->student[i].lab[lab];
-			n += s->scored && !s->excuse && !adjustment_of(s, a->manual[k].name) && !adjustment_of(s, "score");
+			bool is_settled = s->excuse || adjustment_of(s, "score") || is_missing_zero(adjustment_of(s, "adjustment"));
+			n += s->scored && !is_settled && !adjustment_of(s, a->manual[k].name);
 		}
 		if (n)
 			warning_add(t->warnings,

@@ -109,7 +109,18 @@ static void find_canvas_teams(struct semester *t, size_t lab)
 
 /* --- the groups of a roster --- */
 
-/* Moodle spells a group alike in each row, but an instructor may type "Team 1" and "team-1". NULL without a group. */
+/* An instructor may type "Team 1" and "team-1". */
+static const char *folded(struct semester *t, const char *group)
+{
+	char *key = arena_printf(&t->arena, "%s", group), *end = key;
+	for (const char *c = key; *c; c++)
+		if (!strchr(" -_", *c))
+			*end++ = (char)tolower((unsigned char)*c);
+	*end = '\0';
+	return key;
+}
+
+/* Moodle spells a group alike in each row. NULL without a group. */
 static const char *group_of(struct semester *t, const json_t *person)
 {
 	const char *group = person_get(person, "group");
@@ -117,12 +128,7 @@ static const char *group_of(struct semester *t, const json_t *person)
 		return NULL;
 	if (json_get(person, "moodle_id"))
 		return arena_printf(&t->arena, "moodle %s", group);
-	char *key = arena_printf(&t->arena, "roster %s", group), *end = key;
-	for (const char *c = key; *c; c++)
-		if (!strchr(" -_", *c))
-			*end++ = (char)tolower((unsigned char)*c);
-	*end = '\0';
-	return key;
+	return arena_printf(&t->arena, "roster %s", folded(t, group));
 }
 
 /* The digest of the tests follows a "+". */
@@ -234,6 +240,44 @@ void semester_teams_find(struct semester *t)
 		link_group_copies(t, lab, groups_are_teams);
 		join_teams(t, lab, has_team_names);
 	}
+}
+
+/* --- teams by name --- */
+
+bool team_has_name(struct semester *t, const struct student_lab *s, const char *name)
+{
+	const char *group = person_get(s->roster_row, "group");
+	return s->team && *group && strcmp(folded(t, group), folded(t, name)) == 0;
+}
+
+/* NULL if the name fits no team, or several and none of them exactly. */
+static const char *team_named(struct semester *t, size_t lab, const char *name)
+{
+	const char *team = NULL;
+	bool is_ambiguous = false;
+	for (size_t i = 0; i < t->students_n; i++) {
+		const struct student_lab *s = &t->student[i].lab[lab];
+		if (!team_has_name(t, s, name))
+			continue;
+		if (strcmp(person_get(s->roster_row, "group"), name) == 0)
+			return s->team;
+		is_ambiguous |= team && strcmp(team, s->team) != 0;
+		team = s->team;
+	}
+	return is_ambiguous ? NULL : team;
+}
+
+json_t *semester_team_members(struct semester *t, size_t lab, const char *name)
+{
+	const char *team = lab < t->labs_n ? team_named(t, lab, name) : NULL;
+	json_t *members = team ? json_array() : NULL;
+	for (size_t i = 0, with_work = 0; team && i < t->students_n; i++) {
+		const struct student_lab *s = &t->student[i].lab[lab];
+		if (s->team && strcmp(s->team, team) == 0)
+			json_array_insert_new(members, s->attempts_n ? with_work++ : json_array_size(members),
+				json_integer((json_int_t)i));
+	}
+	return members;
 }
 
 /* --- what copies share --- */

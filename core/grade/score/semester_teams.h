@@ -17,6 +17,10 @@
 
 /* Call it once each student has the attempts that name them. */
 void semester_teams_find(struct semester *);
+/* The student's team has this name in the lab's roster, apart from case, spaces and hyphens. */
+bool team_has_name(struct semester *, const struct student_lab *, const char *name);
+/* The positions of the members of the lab's team of that name, first those with work; owned. NULL if there is none. */
+json_t *semester_team_members(struct semester *, size_t lab, const char *name);
 /* The members of an attempt, and then those of its copies. NULL after the last one. */
 struct student *attempt_teammate(const struct semester *, const struct attempt *, size_t index);
 /* A time that the instructor gave for one copy applies to those that have none. */

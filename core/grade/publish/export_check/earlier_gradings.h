@@ -4,11 +4,8 @@
 
 #include "semester.h"
 
-/* A run after this time found other files in the attempt's submission. */
-bool earlier_grading_had_other_files(const struct semester *, const struct attempt *, int64_t after_s);
-/* A run after this time graded the class, and the student had no work in it. A run that graded only a part of the
- * class, such as a section or a shard, does not count. */
-bool earlier_grading_lacked(const struct semester *, const struct student_lab *, const struct attempt *,
-	int64_t after_s);
+/* Earlier runs found other work, or none, so the attempt may have arrived after `due_s`, the team's own due date. A run
+ * that graded only a part of the class, such as a section or a shard, does not count. */
+bool earlier_grading_casts_doubt(struct semester *, const struct student_lab *, const struct attempt *, int64_t due_s);
 
 #endif

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "adjustments.h"
+#include "class_rows.h"
 #include "grade_runs.h"
 #include "identity.h"
 #include "pending_entries.h"
@@ -66,10 +67,11 @@ static bool is_confirmed(struct checker *c, struct hold hold)
 	return confirmations_cover(&c->confirmations, hold);
 }
 
-static void hold_row(struct checker *c, struct export_finding *f, struct student_result *row, const char *reason)
+static void hold_row(struct checker *c, struct export_finding *f, struct student_result *row, size_t lab,
+	const char *reason)
 {
 	row->held = reason;
-	file_list_add(c->arena, &f->students, row->who);
+	file_list_add(c->arena, &f->students, class_row_name(c->term, row, lab));
 }
 
 /* The attempt whose tests give the score; NULL if there is none, or the instructor has set the score. */
@@ -235,7 +237,7 @@ static void check_builds(struct checker *c, size_t lab)
 			continue;
 		const char *build = build_of(row->student->lab[lab].counted);
 		other = !other || strcmp(other, build) == 0 ? build : "other builds";
-		hold_row(c, &f, row, "a different build of dlab graded the rest of the class");
+		hold_row(c, &f, row, lab, "a different build of dlab graded the rest of the class");
 	}
 	if (!other)
 		return;
@@ -301,7 +303,7 @@ static void check_starters(struct checker *c, size_t lab)
 		const char *key = arena_printf(c->arena, "%s starter %s", name, attempt_id(a));
 		if (is_confirmed(c, (struct hold){ "starters", key, row, a->current ? CONFIRM_DOWNLOAD : CONFIRM_ALL, NULL }))
 			continue;
-		hold_row(c, &f, row, "their download has mostly unchanged starters");
+		hold_row(c, &f, row, lab, "their download has mostly unchanged starters");
 		for (size_t i = 0; (entry = json_array_get(a->entries, i)); i++)
 			count_run(runs, entry);
 	}
@@ -347,7 +349,7 @@ static void check_ungraded(struct checker *c, size_t lab, bool stale)
 	for (const struct student_result *row = c->results->student; row < c->results->student + c->results->n; row++) {
 		const struct student_lab *s = &row->student->lab[lab];
 		if (s->problem && !row->exempt && has_stale_results(s) == stale && (stale || !row->fails_run))
-			file_list_add(c->arena, &f.students, row->who);
+			file_list_add(c->arena, &f.students, class_row_name(c->term, row, lab));
 	}
 	if (!f.students.n)
 		return;
@@ -371,7 +373,7 @@ static void check_missing_work(struct checker *c, size_t lab)
 			continue;
 		const char *key = arena_printf(c->arena, "%s omitted %s", name, s->counted ? attempt_id(s->counted) : "");
 		if (!is_confirmed(c, (struct hold){ "missing-work", key, row, CONFIRM_ALL, NULL }))
-			file_list_add(c->arena, &f.students, row->who);
+			file_list_add(c->arena, &f.students, class_row_name(c->term, row, lab));
 	}
 	if (!f.students.n)
 		return;
@@ -424,7 +426,9 @@ static const char *hold_member(struct checker *c, const struct student_result *r
 	json_t *person = identity_person(row->identity, member);
 	if (!json_get(person, "held"))
 		json_object_set_new(person, "held", json_true());
-	return row->members_n > 1 ? semester_student_label(c->term, &c->term->student[row->member[member]]) : row->who;
+	if (row->members_n > 1)
+		return semester_student_label(c->term, &c->term->student[row->member[member]]);
+	return class_row_exported_name(c->term, row);
 }
 
 /* --- what the gradebook lacks --- */
@@ -458,7 +462,8 @@ static void check_score_rule(struct checker *c, const struct score_rule *rule, s
 			if (rule->kind != RULE_RECIPIENT)
 				row->held = d.problem;
 			f.problem = arena_printf(c->arena, "%s: %s", lab, d.problem);
-			add_student(c, &f, rule->kind == RULE_RECIPIENT ? hold_member(c, row, i) : row->who, d.detail);
+			add_student(c, &f,
+				rule->kind == RULE_RECIPIENT ? hold_member(c, row, i) : class_row_name(c->term, row, s.lab), d.detail);
 		}
 	add_with_advice(c, &f, &rule->advice, arena_printf(c->arena, "--labs %s", lab));
 }

@@ -5,6 +5,7 @@
 #include "adjustments.h"
 #include "canvas_reply.h"
 #include "canvas_times.h"
+#include "class_rows.h"
 #include "former_scores.h"
 #include "identity.h"
 #include "lateness.h"
@@ -72,8 +73,9 @@ static void add_people(struct push_plan *p, const struct student_result *row)
 		struct push_target t = new_target(p, row, submission);
 		t.person = person;
 		t.address = address;
-		t.who = !identity_person(row->identity, 1) ? row->who :
-			arena_printf(arena_of(p), "%s (%s)", row->who, person_display_name(person));
+		t.who = class_row_exported_name(p->results->term, row);
+		if (identity_person(row->identity, 1))
+			t.who = arena_printf(arena_of(p), "%s (%s)", t.who, person_display_name(person));
 		add_target(p, t);
 	}
 }
@@ -84,7 +86,8 @@ static struct push_target new_member(struct push_plan *p, const struct student_r
 	const char *id = arena_printf(arena_of(p), "%lld", (long long)t.user);
 	const char *name = json_get_string(json_get(submission, "user"), "name", NULL);
 	t.address = (struct canvas_address){ "submissions/", "ID", id, "user_id" };
-	t.who = arena_printf(arena_of(p), "%s (%s%s)", row ? row->who : "", name ? "" : "Canvas ID ", name ? name : id);
+	const char *team = row ? class_row_exported_name(p->results->term, row) : "";
+	t.who = arena_printf(arena_of(p), "%s (%s%s)", team, name ? "" : "Canvas ID ", name ? name : id);
 	return t;
 }
 

@@ -122,7 +122,7 @@ static bool changed_after_deadline(const struct score_case *c, struct doubt *d)
 	const struct student_lab *member;
 	for (size_t i = 0; (member = teammate(c, i)); i++)
 		due_s = member->extension.last_s > due_s ? member->extension.last_s : due_s;
-	return earlier_grading_had_other_files(c->term, a, due_s) || earlier_grading_lacked(c->term, c->in, a, due_s);
+	return earlier_grading_casts_doubt(c->term, c->in, a, due_s);
 }
 
 static bool borrowed_time(const struct score_case *c, struct doubt *d)
