@@ -105,7 +105,7 @@ def lab_script(path, *arguments, labs, **settings):
 
 def split_lab_checks(labs, which):
     """Every commit runs these on the main path, and a release runs them on the electives."""
-    for path in "labs/live_rules.py", "labs/live_pictures.py", "labs/old_data.py", "labs/slow_load.py":
+    for path in "labs/live_rules.py", "labs/live_pictures.py", "labs/old_data.py":
         yield lab_script(path, name=f"{path}, {which}", labs=labs)
     yield lab_script("forms/run.py", name=f"forms/run.py, {which}", labs=tuple(lab for lab in labs if lab != "sockets"))
 
@@ -124,7 +124,7 @@ def commit_lab_checks():
     labs = lab_ids()
     yield lab_script("labs/check-labs.py", "--correct", labs=labs)
     yield lab_script("labs/check-labs.py", "--cheapest", labs=labs)
-    for path in "labs/live.py", "labs/live_blame.py", "labs/served.py", "labs/bench.py":
+    for path in "labs/live.py", "labs/live_blame.py", "labs/served.py", "labs/bench.py", "labs/slow_load.py":
         yield lab_script(path, labs=labs)
     yield from split_lab_checks(main_path(), "main path")
     yield lab_script("labs/walks.py", labs=main_path())
