@@ -29,6 +29,8 @@ ROWS = {
     "memory for a run's trace": ["MEMORY_LIMIT_MB"],
     "a request in `dlab run` or a scenario": ["RUN_REQUEST_BYTES"],
     "pending requests in `dlab run` or a scenario": ["LIVE_PENDING_MAX"],
+    "clients of `load N`": ["LOAD_CLIENTS_MAX"],
+    "messages in a slow node's queue": ["QUEUED_MESSAGES_MAX"],
     "a scenario file": ["SCENARIO_FILE_MAX"],
     "a caption, note or question": ["SCENARIO_TEXT_MAX"],
     "a roster file": ["ROSTER_BYTES"],
