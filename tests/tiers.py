@@ -18,12 +18,14 @@ COMPUTES, WAITS, DOCKER, ALONE = "computes", "waits", "docker", "alone"
 # The scripts in tests/cli, and the unit tests, that do not belong to their usual tier.
 QUICK_SCRIPTS = ("run.sh", "learn.sh", "replay.sh", "screen.sh", "check.sh", "steps.sh", "test_grade_scenarios.py",
                  "test_live_paths.py", "test_tiers.py")
-RELEASE_SCRIPTS = ("threads.sh", "test_grade_course_cases.py", "test_grade_own_lab.py", "test_own_lab_soak.py")
+RELEASE_SCRIPTS = ("threads.sh", "test_grade_course_cases.py", "test_grade_own_lab.py", "test_own_lab_soak.py",
+                   "builds.sh", "lesson_walk.sh", "test_demo_pace.py", "test_file_systems.py")
 SLOW_UNIT_TESTS = ("test_check_linear", "test_shrink", "test_board", "test_controls", "test_store", "test_vtime")
 
 # Where all labs share a mechanism, these stand for the others.
 REAL_TIME_LABS = ("sockets", "broadcast", "raft")  # real sockets, client load under loss, and timers with restarts
 GRADED_LABS = ("echo", "lsm")  # a workspace in each language, and the disk model
+FORMS_LABS = ("broadcast", "raft-kv", "two-phase-commit")  # lists, reports of logs, and nested objects
 RELEASE_LABS = ("two-phase-commit", "kademlia")
 
 
@@ -107,7 +109,6 @@ def split_lab_checks(labs, which):
     """Every commit runs these on the main path, and a release runs them on the electives."""
     for path in "labs/live_rules.py", "labs/live_pictures.py", "labs/old_data.py":
         yield lab_script(path, name=f"{path}, {which}", labs=labs)
-    yield lab_script("forms/run.py", name=f"forms/run.py, {which}", labs=tuple(lab for lab in labs if lab != "sockets"))
 
 
 def quick():
@@ -129,7 +130,7 @@ def commit_lab_checks():
     yield from split_lab_checks(main_path(), "main path")
     yield lab_script("labs/walks.py", labs=main_path())
     yield lab_script("labs/experiments.py", labs=labs_with_experiments())
-    yield lab_script("labs/marks.py", labs=labs_with_marks())
+    yield lab_script("forms/run.py", labs=FORMS_LABS)
     yield script("labs/disguises.py", "--ci")
     yield script("labs/timeouts.py")
     yield script("forms/test_forbidden.py")
@@ -177,10 +178,13 @@ def release():
     """`make release-check`: all wrong nodes, and a sample of everything else that .ci/run leaves out."""
     yield lab_script("labs/check-labs.py", "--release", labs=lab_ids(), minutes=120)
     yield from split_lab_checks(electives(), "electives")
+    yield lab_script("forms/run.py", name="forms/run.py, other labs",
+                     labs=tuple(lab for lab in lab_ids() if lab not in (*FORMS_LABS, "sockets")))
+    yield lab_script("labs/marks.py", labs=labs_with_marks())
     yield script("labs/soak.py", "--minutes", str(SEARCH_MINUTES), minutes=SEARCH_MINUTES + 30)
     yield lab_script("labs/old_solutions.py", "--storms", "5", labs=RELEASE_LABS)
     yield lab_script("labs/real_time.py", "--brief", labs=RELEASE_LABS, lane=DOCKER)
-    yield from (script(f"cli/{name}", env=LONG) for name in RELEASE_SCRIPTS)
+    yield from (script(f"cli/{name}") for name in RELEASE_SCRIPTS)
     yield from (script(path) for folder in ("faults", "debug") for path in scripts_in(folder))
     yield script("compat/run.py")
     yield from (script(f"lessons/{name}") for name in ("breaks.py", "snippets.py"))
