@@ -233,8 +233,36 @@ static void levels_form_a_hierarchy(void **state)
 		check_workload(workloads[i], getenv("DLAB_SOAK") ? 30000 : 1000);
 }
 
+static struct consistency_report verdict_of_key(struct arena *a, const struct consistency_case *c, void *verdicts)
+{
+	return consistency_verdict(a, ((const int *)verdicts)[c->op->key], "", c->op, NULL);
+}
+
+static void the_worst_key_decides(void **state)
+{
+	static const struct lin_op ops[] = {
+		{ .call = 1, .ret = 2, .key = 0, .index = 0 }, { .call = 3, .ret = 4, .key = 1, .index = 1 },
+	};
+	struct { int verdicts[2]; size_t decisive; } rows[] = {
+		{ { LIN_PASS, LIN_UNKNOWN }, 1 }, { { LIN_UNKNOWN, LIN_PASS }, 0 }, { { LIN_UNKNOWN, LIN_UNKNOWN }, 0 },
+		{ { LIN_UNKNOWN, LIN_FAIL }, 1 }, { { LIN_FAIL, LIN_UNKNOWN }, 0 }, { { LIN_FAIL, LIN_FAIL }, 0 },
+	};
+	const struct consistency_case history = { .op = ops, .n = ARRAY_LEN(ops), .keyed = true };
+	struct arena a;
+	(void)state;
+	arena_init(&a);
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		struct consistency_report r = consistency_by_key(&a, &history, verdict_of_key, rows[i].verdicts);
+		assert_int_equal(r.verdict, rows[i].verdicts[rows[i].decisive]);
+		assert_int_equal(r.op[0], rows[i].decisive);
+	}
+	arena_done(&a);
+}
+
 int main(void)
 {
-	const struct CMUnitTest tests[] = { cmocka_unit_test(levels_form_a_hierarchy) };
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(levels_form_a_hierarchy), cmocka_unit_test(the_worst_key_decides),
+	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

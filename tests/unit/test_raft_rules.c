@@ -181,16 +181,16 @@ static void tell_all(struct teller *w, const char *steps)
 }
 
 /* True when a rule broke. */
-static bool breaks(struct teller *w, const char *steps)
+static bool breaks(struct teller *w, const char *steps, enum raft_reports asked)
 {
 	if (setjmp(w->play.stop))
 		return true;
-	raft_begin(&w->rules, &w->play, RAFT_WHOLE, lanes_all_nodes(&w->play.lanes));
+	raft_begin(&w->rules, &w->play, asked, lanes_all_nodes(&w->play.lanes));
 	tell_all(w, steps);
 	return false;
 }
 
-static void judge(const struct story *s, const struct fabric_ops *ops, enum manner manner)
+static void judge(const struct story *s, const struct fabric_ops *ops, enum manner manner, enum raft_reports asked)
 {
 	struct teller *w = xcalloc(1, sizeof *w);
 	w->play.result = &w->result;
@@ -204,7 +204,7 @@ static void judge(const struct story *s, const struct fabric_ops *ops, enum mann
 	arena_init(&w->play.arena);
 	w->play.trace = trace_new(&w->play.arena, &w->play.lanes);
 	w->play.history = history_new(&w->play.arena);
-	bool broken = breaks(w, s->steps);
+	bool broken = breaks(w, s->steps, asked);
 	if (broken != (s->rule != NULL) || (broken && strncmp(w->result.rule, s->rule, strlen(s->rule)) != 0))
 		fail_msg("%s\n  expected: %s\n  broken: %s, %s", s->steps, s->rule ? s->rule : "no rule", w->result.rule,
 			w->result.seen ? w->result.seen : "");
@@ -441,15 +441,28 @@ static const struct story stories_with_threads[] = {
 		"state n2 f 1 n1 0 1 1; state n2 f 1 n1 0 0 0" },
 };
 
+#define BARE_HEARTBEAT "msg n1 n2 {\"type\":\"append_entries\",\"term\":1};"
+#define COMMITS(index) "msg n1 n2 {\"type\":\"append_entries\",\"term\":1,\"prev_log_index\":" index \
+	",\"prev_log_term\":1,\"entries\":[],\"leader_commit\":" index "};"
+
+/* A log may begin with committed entries. The first append_entries that has a commit index shows how many. */
+static const struct story stories_without_reports[] = {
+	{ NULL, COMMITS("3") CONFIRMS("n2") COMMITS("3") },
+	{ NULL, BARE_HEARTBEAT COMMITS("3") CONFIRMS("n2") COMMITS("3") },
+	{ "Commit rule", BARE_HEARTBEAT COMMITS("3") CONFIRMS("n2") COMMITS("4") },
+};
+
 static void each_story_ends_as_said(void **state)
 {
 	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(stories); i++)
-		judge(&stories[i], &fabric_sim, MANNER_LOCKSTEP);
+		judge(&stories[i], &fabric_sim, MANNER_LOCKSTEP, RAFT_WHOLE);
 	for (size_t i = 0; i < ARRAY_LEN(stories_with_threads); i++)
-		judge(&stories_with_threads[i], &fabric_sim, MANNER_OWN_TIME);
+		judge(&stories_with_threads[i], &fabric_sim, MANNER_OWN_TIME, RAFT_WHOLE);
 	for (size_t i = 0; i < ARRAY_LEN(stories_by_the_clock); i++)
-		judge(&stories_by_the_clock[i], &fabric_proc, MANNER_UNKNOWN);
+		judge(&stories_by_the_clock[i], &fabric_proc, MANNER_UNKNOWN, RAFT_WHOLE);
+	for (size_t i = 0; i < ARRAY_LEN(stories_without_reports); i++)
+		judge(&stories_without_reports[i], &fabric_sim, MANNER_LOCKSTEP, RAFT_ANY);
 }
 
 /* Where whole reports are not asked for, what is there is judged. */
