@@ -11,6 +11,7 @@
 #include "later_terms.h"
 #include "phase.h"
 #include "registry.h"
+#include "slips.h"
 #include "teller.h"
 
 #include <cmocka.h>
@@ -193,6 +194,55 @@ static void a_question_that_the_events_answer_is_left_out(void **state)
 	}
 }
 
+static void a_node_that_received_a_message_was_not_cut_off(void **state)
+{
+	static const int orders[][2] = { { EVENT_RECV, EVENT_DROP }, { EVENT_DROP, EVENT_RECV } };
+	(void)state;
+	for (size_t i = 0; i < ARRAY_LEN(orders); i++) {
+		struct teller *w = teller_new(2);
+		for (size_t k = 0; k < ARRAY_LEN(orders[i]); k++) {
+			record_message(w, EVENT_SEND, 0, 1);
+			record(w, (struct event){ .kind = (uint8_t)orders[i][k], .dst = 1, .msg = w->messages });
+		}
+		uint64_t wrong = record(w, (struct event){ .kind = EVENT_STATE, .src = 1, .dst = 1 });
+		report(w, &(struct finding){ .rule = "rule", .hint = IF_CONNECTED("arrived? ") "Stored?",
+			.claims = { CLAIM_WRONG(wrong, "lacks it") } });
+		assert_string_equal(w->result.hint, "arrived? Stored?");
+		teller_free(w);
+	}
+}
+
+/* A story has a letter for each step of n1: s starts it, and it sets a timer in init; t fires that timer. */
+static void tell_timer_step(struct teller *w, char step)
+{
+	struct trace *trace = w->play.trace;
+	struct event timer = { .kind = EVENT_TIMER, .text = SLICE("retry"), .t_ns = w->t_ns += 100 * NS_PER_MS };
+	if (step == 's') {
+		record(w, (struct event){ .kind = EVENT_START });
+		uint64_t init = record(w, (struct event){ .kind = EVENT_CALL, .src = (int16_t)lane_client(&w->play.lanes, 1),
+			.type = trace_type(trace, SLICE("init")), .msg = ++w->messages, .arg = -1 });
+		timer = (struct event){ .kind = EVENT_ARM, .text = timer.text, .t_ns = w->t_ns, .cause = init, .arg = 100 };
+	}
+	trace_append(trace, &timer);
+}
+
+static void a_stopped_timer_is_counted_from_the_last_restart(void **state)
+{
+	static const struct { const char *story; bool has_fired_once; } cases[] = {
+		{ "st", true }, { "stst", true }, { "sts", false },
+	};
+	(void)state;
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		struct teller *w = teller_new(1);
+		for (const char *step = cases[i].story; *step; step++)
+			tell_timer_step(w, *step);
+		const char *said = slip_stopped_timer(&(struct slip_search){ .p = &w->play, .trace = w->play.trace,
+			.until = trace_count(w->play.trace), .t_ns = w->t_ns + 2 * NS_PER_S, .nodes = lane_bit(0) });
+		assert_true(cases[i].has_fired_once ? said && strstr(said, "fired once") : !said);
+		teller_free(w);
+	}
+}
+
 static void causes_are_listed_with_their_sentences(void **state)
 {
 	const char *rest = "it restarted. Saved? Or sent? Is \"a?\" kept? See rule 3";
@@ -334,6 +384,8 @@ int main(void)
 		cmocka_unit_test(a_warning_without_events_replaces_the_common_cause),
 		cmocka_unit_test(a_skipped_rule_withholds_the_common_cause),
 		cmocka_unit_test(a_question_that_the_events_answer_is_left_out),
+		cmocka_unit_test(a_node_that_received_a_message_was_not_cut_off),
+		cmocka_unit_test(a_stopped_timer_is_counted_from_the_last_restart),
 		cmocka_unit_test(causes_are_listed_with_their_sentences),
 		cmocka_unit_test(a_later_parts_terms_are_left_out),
 		cmocka_unit_test(padding_does_not_hide_a_sentence),
