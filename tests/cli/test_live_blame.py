@@ -17,6 +17,8 @@ LOCAL_READS = "solutions/demos/raft_kv_local_reads.py"
 NEW_LEADER = ("go 1s; n3 write key=x value=1; n3 read key=x; go 10; isolate n3; fire n1; fire n2; go 10; fire n2; "
               "go {}; leader write key=x value=2; n3 read key=x")
 TWO_ADDS = "lie n1; send all add amount=1; go 100; send all add amount=2; go 300"
+COUNTS_VOTES_TWICE = "tests/wrong/tendermint/counts_a_sender_twice.py"
+TWO_VALIDATORS = "pause n3; pause n4; duplicate 100%; send all add amount=5; go 1s"
 SAME_TOKEN = "n2 enqueue lock=a; n1 znodes; n2 release lock=a; n1 znodes; n3 enqueue lock=a"
 FORGETS_IDS = "solutions/demos/ids_in_memory.py"
 SAME_ID = "n1 generate; crash n1; restart n1; n1 generate"
@@ -38,6 +40,8 @@ VIOLATIONS = [
      "n2 transfer to=n1 amount=500; n1 snapshot id=1; go 1s; n1 collect id=1; n2 collect id=1", "in order"),
     ("pbft -n 5", "solutions/pbft/python/pbft.py", TWO_ADDS, "3f + 1"),
     ("pbft -n 4", "solutions/demos/pbft_trusting.py", TWO_ADDS, None),
+    ("tendermint -n 4", COUNTS_VOTES_TWICE, TWO_VALIDATORS, None),
+    ("tendermint -n 6", COUNTS_VOTES_TWICE, f"pause n5; pause n6; {TWO_VALIDATORS}", "3f + 1"),
     ("election", "solutions/election/python/election.py", "go 1s; manual" + "; fire n2" * 5, "fired by hand"),
     ("lock", "tests/wrong/lock/token_reused.py", f"go 10; manual; go 2; manual off; {SAME_TOKEN}", None),
 ]

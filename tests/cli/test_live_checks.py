@@ -72,6 +72,17 @@ class LateReplies(LiveTest):
         self.assert_passes(self.live("cap", reference("cap"), "pause n1;send n1 ap_write;go 6s;resume n1;go 100"))
 
 
+class RequestsToAll(LiveTest):
+    def test_more_than_a_third_of_the_nodes_must_reply(self):
+        node = f"python3 {ROOT}/tests/wrong/pbft/reads_at_once.py"  # each replica replies without the others
+        for nodes, needed in (3, 2), (4, 2), (6, 3), (7, 3):
+            for running in needed - 1, needed:
+                with self.subTest(nodes=nodes, running=running):
+                    pauses = "".join(f"pause n{number + 1};" for number in range(running, nodes))
+                    said = self.live("pbft", node, f"{pauses}all read", f"-f sim -n {nodes}")
+                    self.assertEqual("no answer" in said, running < needed, said)
+
+
 class LongRuns(LiveTest):
     def test_repeated_values_and_timeouts_leave_every_check_on(self):
         for name, cluster in CLUSTERS.items():

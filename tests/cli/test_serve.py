@@ -173,6 +173,13 @@ class Lifetime(ServeTest):
         node = ROOT / "solutions/raft-kv/python/raft-kv.py"
         self.assertIn("trace was full", self.dlab(f"run --from run.db -- python3 {node}", status=2))
 
+    def test_a_full_trace_stops_the_load(self):
+        server = self.serve("echo", env={"DLAB_TRACE_LIMIT": "500"})
+        self.assertIn("echo_ok", server.type("load on", "go 20s"))
+        server.wait("The trace is full")
+        server.type("go 2s")  # for the last replies
+        self.assertNotRegex(server.type("go 2s"), "load on|echo_ok")
+
 
 class Prompt(ServeTest):
     def start(self, *words):
