@@ -168,6 +168,13 @@ class Experiments(LearnerTest):
         self.assertEqual(self.outcome(starter), experiments.UNFINISHED)
         self.assertEqual(self.outcome(walk["1-primary"], TYPED="crash n1"), experiments.UNCHECKED)
 
+    def test_the_plot_of_sends_begins_with_the_first_action(self):
+        self.dlab("new . --lang python")
+        node = ROOT / "solutions/exactly-once/python/exactly-once.py"
+        output = run(BUILD / "tests/labs/experiment_screens", "exactly-once", 2, "--", sys.executable, node,
+                     cwd=self.work, env={**self.env, "DLAB": str(DLAB), "TYPED": "go 2s"})
+        self.assertRegex(output.stdout, r"(?m)^ +2\.0 s +4\.0 s +6\.0 s +8\.0 s *$")  # the action lasts 8 s
+
 
 if __name__ == "__main__":
     main()

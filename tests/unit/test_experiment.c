@@ -1,8 +1,9 @@
-/* What each of an experiment's expectations accepts and rejects. */
+/* What an experiment measures, and what each of its expectations accepts and rejects. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <unistd.h>
 #include <cmocka.h>
 
 #include "experiment_check.h"
@@ -56,12 +57,54 @@ static void a_measure_needs_a_name_and_nodes(void **state)
 	assert_int_equal(measure_validate("", &e), -1);
 }
 
+/* n1 sends n2 a message at each of these times. */
+static struct source *run_with_sends(struct arena *a, const int64_t *times_ns, size_t n)
+{
+	static const char path[] = "experiment.db";
+	struct lanes lanes;
+	struct err e;
+	lanes_init(&lanes, 2, 1);
+	struct trace *trace = trace_new(a, &lanes);
+	struct history *history = history_new(a);
+	for (size_t i = 0; i < n; i++)
+		trace_append(trace, &(struct event){ .t_ns = times_ns[i], .kind = EVENT_SEND, .dst = 1, .msg = i + 1, .arg = -1,
+			.type = trace_type(trace, SLICE("t")), .text = SLICE("{\"type\":\"t\"}") });
+	struct store *store = store_create(path, trace, &e);
+	assert_non_null(store);
+	assert_int_equal(store_finish(store, &(struct store_meta){ .history = history }, &e), 0);
+	history_free(history);
+	trace_free(trace);
+	struct source *run = source_open(path, &e);
+	assert_non_null(run);
+	return run;
+}
+
+static void an_action_counts_only_its_own_messages(void **state)
+{
+	static const int64_t sends_ns[] = { 5, 10, 20, 25, 30 }, bounds_ns[] = { 10, 20, 30 };
+	static const char *const expected[] = { "1", "2" };
+	struct arena a;
+	(void)state;
+	arena_init(&a);
+	struct source *run = run_with_sends(&a, sends_ns, ARRAY_LEN(sends_ns));
+	for (size_t action = 0; action < ARRAY_LEN(expected); action++) {
+		const struct experiment_check check = { .measure = "messages n1 n2", .action = action };
+		struct measurement m = measure_run(&a, run, &check, bounds_ns);
+		assert_int_equal(m.n, 1);
+		assert_string_equal(m.value[0].text, expected[action]);
+	}
+	unlink(source_path(run));
+	source_close(run);
+	arena_done(&a);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(expectations_tell_values_apart),
 		cmocka_unit_test(a_failure_must_be_expected_by_name),
 		cmocka_unit_test(a_measure_needs_a_name_and_nodes),
+		cmocka_unit_test(an_action_counts_only_its_own_messages),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -381,6 +381,17 @@ static void test_labs_with_only_a_timeline(void **state)
 	expect_bars("txn", TRANSACTIONS, "read k3=7, add k4=1: commit", "add k4=2: conflict");
 }
 
+static void test_setup_requests_get_no_bar(void **state)
+{
+	static const char script[] = OP("n1", "'init'", "'init_ok'") OP("n1", "'topology','topology':{}", "'topology_ok'")
+		OP("n1", "'generate'", "'generate_ok','id':1");
+	(void)state;
+	struct observer *v = play("unique-ids", script, (struct observed_failure){ 0 });
+	assert_int_equal(v->chart.items, 1);
+	assert_non_null(strstr(v->chart.item[0].text.s, "generate"));
+	observer_free(v);
+}
+
 static void test_restart_stays_with_a_cited_crash(void **state)
 {
 	struct buf b = BUF_EMPTY;
@@ -404,6 +415,7 @@ int main(void)
 		cmocka_unit_test(test_old_evidence_stays), cmocka_unit_test(test_only_claims_are_marked),
 		cmocka_unit_test(test_crashed_node_keeps_its_row),
 		cmocka_unit_test(test_restart_stays_with_a_cited_crash), cmocka_unit_test(test_labs_with_only_a_timeline),
+		cmocka_unit_test(test_setup_requests_get_no_bar),
 	};
 	lanes_init(&lanes, 4, 1);
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -398,6 +398,35 @@ static void test_chosen_messages_in_the_graph(void **state)
 	run_free(r);
 }
 
+static bool is_faint(struct run *r, char letter)
+{
+	struct grid g;
+	int i = 0;
+	grid_init(&g, 100, 30, true);
+	dash_draw(&r->dash, &g);
+	while (i < g.w * g.h && g.cells[i].c != letter)
+		i++;
+	assert_true(i < g.w * g.h);
+	bool faint = g.cells[i].look == LOOK_DIM;
+	grid_done(&g);
+	return faint;
+}
+
+static void test_a_crashed_nodes_card_fades(void **state)
+{
+	struct run *r = run_new(2);
+	(void)state;
+	uint64_t shown = add(r, EVENT_SHOW, 0, "{\"what\":\"account\",\"at\":\"a\",\"text\":\"Z\"}", 0);
+	add(r, EVENT_KILL, 0, "", 0);
+	add(r, EVENT_EXIT, 0, "", 1009);
+	open_run(r);
+	choose(r, VIEW_NETWORK, "deposit", "account = {text}", "");
+	assert_true(is_faint(r, 'Z'));
+	dash_goto(&r->dash, shown);
+	assert_false(is_faint(r, 'Z'));
+	run_free(r);
+}
+
 static bool has_faint_arrow(struct run *r)
 {
 	struct grid g;
@@ -756,6 +785,7 @@ int main(void)
 		cmocka_unit_test(test_timers), cmocka_unit_test(test_any_size), cmocka_unit_test(test_what_a_firewall_drops),
 		cmocka_unit_test(test_labels), cmocka_unit_test(test_chosen_messages_in_the_graph),
 		cmocka_unit_test(test_sequence_diagram), cmocka_unit_test(test_chosen_messages_at_any_size),
+		cmocka_unit_test(test_a_crashed_nodes_card_fades),
 		cmocka_unit_test(test_jumps_agree_with_the_trace),
 		cmocka_unit_test(test_hotstuff_has_no_primary), cmocka_unit_test(test_old_arrows_fade),
 		cmocka_unit_test(test_equivocation), cmocka_unit_test(test_lookup), cmocka_unit_test(test_ring),
