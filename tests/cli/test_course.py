@@ -114,6 +114,14 @@ class Instructor(CourseTest):
                         "there is no lessons/figures/gone.svg", "no heading \"## Part N, answer: TITLE\""):
             self.assertIn(warning, text)
 
+    def test_check_warns_of_a_scenario_that_needs_later_parts(self):
+        scenario = "test: tests/busy.scenario\n"
+        first, second = "assignment: a\nlab: echo\nparts: answer\n", "assignment: b\nlab: echo\nparts: odd line\n"
+        self.write({"course.txt": f"course: 1\n{first}{scenario}{second}"})
+        self.assertRegex(self.says("course check course"), r"course.txt:5: warning: [^:]*: odd line\b")
+        self.write({"course.txt": f"course: 1\n{first}{second}{scenario}"})
+        self.assertNotRegex(self.says("course check course"), r"course.txt:\d+: warning")
+
     def test_errors_name_the_line(self):
         (self.course / "link").symlink_to("tests")
         self.write({"tests/bad.scenario": "scenario: 1\nlab: echo\nnonsense\n",

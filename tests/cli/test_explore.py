@@ -55,10 +55,12 @@ class Finding(ExploreTest):
         self.write_node("__import__('os').urandom(8).hex()")
         echo = NODE.replace('body["id"] = ', 'body["echo"] = m["body"]["echo"]; body["x"] = ')
         (self.work / "node.py").write_text(echo.replace('"generate"', '"echo"'))
-        output = self.says(f"explore echo -j 1 --no-storms --for 0.001s --json out.json {COMMAND}")
-        self.assertIn("The node is not deterministic", output)
-        search = json.loads((self.work / "out.json").read_text())["explore"]
-        self.assertEqual((search["complete_depth"], search["deterministic"]), (None, False))
+        for is_resumed in False, True:
+            output = self.says(f"explore echo -j 1 --no-storms --for 0.001s --json out.json {COMMAND}")
+            self.assertEqual("Resuming" in output, is_resumed, output)
+            self.assertIn("The node is not deterministic", output)
+            search = json.loads((self.work / "out.json").read_text())["explore"]
+            self.assertEqual((search["complete_depth"], search["deterministic"]), (None, False))
 
     def test_a_fault_that_never_comes_is_reported(self):
         self.write_node(CORRECT)

@@ -59,6 +59,33 @@ ok 'and the nearest is named' has 'did you mean echo?' ../errors
 (cd "$work" && "$dlab" watch 2> errors)
 ok 'there is no workspace' has 'dlab new DIR' ../errors
 
+# --- the tests are killed once, after the first has passed, as if the machine ran out of memory ---
+rm -rf .dlab
+cat > ../killer.py <<END
+import os, signal, sys
+sys.path.insert(0, "$root/core/sdk/python")
+import dlab
+node = dlab.Node()
+
+@node.on("init")
+def kill_tests(msg):
+    if len(node.node_ids) > 1 and not os.path.exists("$work/has-killed"):
+        open("$work/has-killed", "w").close()
+        with open("/proc/{0}/task/{0}/children".format(os.environ["WATCH_PID"])) as children:
+            for pid in children.read().split():
+                os.kill(int(pid), signal.SIGKILL)
+
+node.on("echo", lambda msg: node.reply(msg, {"type": "echo_ok", "echo": msg["body"]["echo"]}))
+node.run()
+END
+save ../killer.py
+(WATCH_PID=$BASHPID exec "$dlab" watch echo > ../killed 2>&1 < /dev/null) &
+watching=$!
+ok 'killed tests end the round' reads ../killed 'Save a file'
+ok 'and their part does not pass' hasnt 'of echo passed' ../killed
+kill $watching
+wait $watching
+
 # --- with keys ---
 rm -rf .dlab
 "$dlab" new ../fresh > /dev/null && cp ../fresh/echo/echo.py echo/
