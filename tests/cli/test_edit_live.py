@@ -130,6 +130,19 @@ def a_fix_changes_the_answer(terminal, work):
     assert not answered.has("differs|expected"), answered.text
 
 
+def an_experiments_restart_needs_the_old_code(terminal, work):
+    open_cluster(terminal, work, [])
+    terminal.press("q", ":lesson unique-ids\r", "]", "c")
+    terminal.wait("unique-ids.py. Time is paused")
+    terminal.press("x")
+    terminal.wait(lambda screen: screen.has("action 2 of .*restart") and screen.has("PAUSED"), "the second action")
+    file = work / "unique-ids/unique-ids.py"
+    file.write_text(file.read_text() + "\n")
+    terminal.wait(OFFER)
+    terminal.press("x")
+    terminal.wait("a restart needs the old code")
+
+
 def the_prompt_warns_of_a_restart(terminal, work, file):
     terminal.start(work, [DLAB, "run", "echo", "-f", "sim"])
     terminal.wait("Type `help`")
@@ -158,7 +171,7 @@ def try_language(terminal, work, language):
         return
     tally.attempt("the prompt warns of a restart", the_prompt_warns_of_a_restart, terminal, work, file)
     for test in (roles_are_resolved_again, an_action_shows_its_result, the_experiment_follows_the_run,
-                 a_fix_changes_the_answer):
+                 a_fix_changes_the_answer, an_experiments_restart_needs_the_old_code):
         tally.attempt(test.__name__.replace("_", " "), test, terminal, work)
 
 
