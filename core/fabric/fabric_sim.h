@@ -118,10 +118,12 @@ bool write_crash_step(struct fabric *, int node, struct slice line);
 void write_crash_before_run(struct fabric *, int node);
 void write_crash_after_run(struct fabric *, int node, enum vtime_state);
 
-/* --- nodes with a finite speed: sim_slow.c. Only the first two may be called while fabric.slow is NULL. --- */
+/* --- nodes with a finite speed: sim_slow.c. Only the first three may be called while fabric.slow is NULL. --- */
 
 int slow_set(struct fabric *, const struct fault *, struct err *);
 void slow_close(struct fabric *);
+/* What a message costs the node; 0 if it is not slow. */
+int64_t slow_cost_ns(const struct fabric *, int node);
 /* Its data folder may not have existed before. */
 void slow_node_started(struct fabric *, int node);
 /* The node is about to handle this input, or with NULL to run by itself. Does nothing unless it is slow. */

@@ -87,10 +87,15 @@ int slow_set(struct fabric *f, const struct fault *fault, struct err *e)
 	return 0;
 }
 
+int64_t slow_cost_ns(const struct fabric *f, int node)
+{
+	return f->slow ? f->slow->node[node].cost_ns : 0;
+}
+
 void slow_node_started(struct fabric *f, int node)
 {
 	struct err e;
-	if (f->slow->node[node].cost_ns && watch_saves(f, node, &e) != 0)
+	if (slow_cost_ns(f, node) && watch_saves(f, node, &e) != 0)
 		router_lint(&f->router, f->now, node, WARNING_OTHER,
 			arena_printf(f->cluster.arena, "will not pay for its syncs: %s", e.text));
 }

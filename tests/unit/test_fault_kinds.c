@@ -39,6 +39,7 @@ static char *describe(const struct fabric *f)
 		const struct route_node *n = &f->router.node[i];
 		buf_printf(&b, "%d %d %d %lld %lld\n", f->child[i].pid != 0, n->paused, f->write_crash[i] != NULL,
 			(long long)local_clock_skew(&n->clock.local, f->now), (long long)n->clock.local.drift_ppm);
+		buf_printf(&b, "%lld\n", (long long)slow_cost_ns(f, i));
 	}
 	buf_printf(&b, "%zu", f->router.single.rules);
 	struct link_item probe = { .kind = ITEM_MESSAGE, .src = 0, .dst = 1 };

@@ -93,9 +93,11 @@ static void assert_means(const char *line, const char *meaning)
 	struct buf faults[READERS] = { BUF_EMPTY, BUF_EMPTY, BUF_EMPTY };
 	for (int r = 0; r < READERS; r++) {
 		struct err e = { "" };
-		if (!read_with((enum reader)r, line, &faults[r], &e))
-			fail_msg("reader %d refuses \"%s\": %s", r, line, e.text);
-		assert_string_equal(buf_cstr(&faults[r]), meaning ? meaning : buf_cstr(&faults[0]));
+		bool is_allowed = r != LAB_TXT || strncmp(line, "slow ", strlen("slow ")) != 0; /* no test has slow nodes */
+		if (read_with((enum reader)r, line, &faults[r], &e) != is_allowed)
+			fail_msg("reader %d %s \"%s\": %s", r, is_allowed ? "refuses" : "accepts", line, e.text);
+		if (is_allowed)
+			assert_string_equal(buf_cstr(&faults[r]), meaning ? meaning : buf_cstr(&faults[0]));
 	}
 	for (int r = 0; r < READERS; r++)
 		buf_done(&faults[r]);
