@@ -91,7 +91,7 @@ def read_options():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("labs", nargs="*", metavar="LAB", help="default: all; with --wrong, the main path")
     parser.add_argument("-f", "--fabric", action="append", choices=FABRICS)
-    parser.add_argument("-l", "--language", action="append", choices=LANGUAGES, help="default: c; with DLAB_SOAK=1, all")
+    parser.add_argument("-l", "--language", action="append", choices=LANGUAGES, help="default: c; all with DLAB_SOAK")
     parser.add_argument("-j", type=int, default=len(os.sched_getaffinity(0)), help="clusters at a time")
     parser.add_argument("--brief", action="store_true", help="only the first test of each part, except with sockets")
     parser.add_argument("--wrong", type=int, metavar="N", help="the size of the sample")
