@@ -60,7 +60,7 @@ static bool is_course_test(const void *course, const char *name)
 	const struct slice prefix = { name, strcspn(name, "/") };
 	for (const struct assignment *a = c->assignments; name[prefix.n] && a < c->assignments + c->n; a++)
 		for (size_t i = 0; i < a->tests_n && (slice_is(prefix, a->name) || slice_is(prefix, a->lab->id)); i++)
-			if (a->withheld || strcmp(a->tests[i].test->id, name + prefix.n + 1) == 0)
+			if (a->withheld > 0 || strcmp(a->tests[i].test->id, name + prefix.n + 1) == 0)
 				return true;
 	return false;
 }
