@@ -148,7 +148,10 @@ class WholeTerm:
         return "\n".join(lines) + "\n"
 
     def run(self, *words):
-        said = self.test.dlab(*words, status=(0, 3))
+        said = self.test.dlab(*words, status=(0, 2, 3))
+        if self.test.status == 2:  # a small class may happen to hand in the last assignment's files again
+            self.test.assertRegex(said, r"(\d+) of its \1 submissions were graded for .* add --yes")
+            said = self.test.dlab(*words, "--yes", status=(0, 3))
         self.log.append(f"$ dlab grade {shlex.join(words)}\n{said}")
         return said
 
