@@ -3,7 +3,8 @@
 
 That file records what dlab chooses today, which is not always the best choice, so that a change to the rules in
 core/verdict/decisive_step.c shows its effects. The nodes are cheap to run, and between them depend on nearly every `if`
-there. To add one, append its name to the file and run `make golden`."""
+there. To add one, append its name to the file and run `make golden`. Its seed must repeat its run, which rules out a
+node that writes after "done"."""
 import json
 import os
 import re
