@@ -186,6 +186,7 @@ def release():
     yield lab_script("labs/real_time.py", "--brief", labs=RELEASE_LABS, lane=DOCKER)
     yield from (script(f"cli/{name}") for name in RELEASE_SCRIPTS)
     yield from (script(path) for folder in ("faults", "debug") for path in scripts_in(folder))
+    yield long_form("cli/test_bench_target.py")
     yield script("compat/run.py")
     yield from (script(f"lessons/{name}") for name in ("breaks.py", "snippets.py"))
     yield script("lessons/figures.py", "--check")

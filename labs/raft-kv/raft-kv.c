@@ -1116,7 +1116,9 @@ static const struct test tests[] = {
 
 const struct lab lab_raft_kv = {
 	.id = "raft-kv", .title = "a key-value store on Raft", .stage = 4, .kind = LAB_LINES, .tests = tests, .calls = calls,
-	.live_setup = LIVE_SETUP(.bench.test = "once", LIVE_WORKLOADS(
+	.live_setup = LIVE_SETUP(.bench.test = "once",
+		.bench.target = { .requests_per_second = 1300, .test = "once", .nodes = 3, .clients = 64, .reads_percent = 0 },
+		LIVE_WORKLOADS(
 		{ "map read", KV_BENCH_WORKLOAD(kv_retry_refused) },
 		{ "map read", KV_WORKLOAD(kv_retry_refused) },
 		{ KV_BENCH_WORKLOAD(kv_retry) },

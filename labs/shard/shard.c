@@ -289,7 +289,10 @@ static void next_access(struct play *p, struct op *op, struct rng *rng, struct b
 
 const struct lab lab_shard = {
 	.id = "shard", .title = "partitioning and rebalancing", .stage = 3, .kind = LAB_LINES, .tests = tests, .calls = calls,
-	.live_setup = LIVE_SETUP(.bench = { "hash-four", .nodes = "1,4,16", .clients = "64" }, LIVE_WORKLOADS(
+	.live_setup = LIVE_SETUP(.bench = { "hash-four", .nodes = "1,4,16", .clients = "64",
+		.target = { .requests_per_second = 2500, .test = "ring-even", .nodes = 4, .clients = 64, .reads_percent = 20,
+			.hot_percent = 50 } },
+		LIVE_WORKLOADS(
 		{ .is_for_bench = true, .begin = begin_load, .next = next_access, .keys = 1000, .reads_percent = 50,
 			.day.node = ANY_NODE },
 		{ "moving", "ring", .min_nodes = 2, .begin = begin_load, .next = shard_next_moving, .day.node = OWN_NODE },

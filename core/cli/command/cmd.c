@@ -7,6 +7,7 @@
 
 #include "catalogue.h"
 #include "course_view.h"
+#include "live_workloads.h"
 #include "long_dash.h"
 #include "server_lab.h"
 #include "workload_labs.h"
@@ -300,6 +301,24 @@ bool cmd_need_tests(const struct command *c, const struct lab *lab, const char *
 	for (const struct part *p = NULL; (p = catalogue_next_part(lab, p));)
 		nearest_offer(&near, p->id);
 	say_tests(c, lab, word, near.best);
+	return false;
+}
+
+static bool has_target(const struct lab *lab)
+{
+	return live_setup_of(lab)->bench.target.requests_per_second > 0;
+}
+
+bool cmd_need_target(const struct command *c, const struct lab *lab)
+{
+	struct buf others = BUF_EMPTY;
+	if (has_target(lab))
+		return true;
+	for (const struct lab *const *other = registry_known(); *other; other++)
+		if (has_target(*other))
+			buf_printf(&others, "%s%s", others.n ? ", " : "", (*other)->id);
+	cmd_usage(c, "the lab %s has no target. These labs have one: %s", lab->id, buf_cstr(&others));
+	buf_done(&others);
 	return false;
 }
 

@@ -88,5 +88,7 @@ const struct test *cmd_need_test(const struct command *, const struct lab *, con
 /* A part by its name, as after -t of `dlab test`, or by that of one of its tests. NULL after printing. */
 const struct part *cmd_need_part(const struct command *, const struct lab *, const char *word);
 bool cmd_need_tests(const struct command *, const struct lab *, const char *word);
+/* False after printing that the lab has no target for `dlab bench --target`, and which labs have one. */
+bool cmd_need_target(const struct command *, const struct lab *);
 
 #endif

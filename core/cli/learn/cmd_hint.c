@@ -17,18 +17,21 @@ extern const struct command cmd_hint;
 
 struct options {
 	int64_t level; /* 0: the next one */
-	bool only_rule;
+	bool only_rule, target;
 	const char *phase; /* of TEST/PHASE; or NULL */
 };
+
+/* The hints on a lab's target are kept and shown like those of a test with this name. */
+static const struct test target_topic = { .id = "target" };
 
 static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 {
 	struct options *x = ctx;
-	if (strcmp(o->name, "rule") == 0) {
-		x->only_rule = true;
-		return 0;
-	}
-	return cmd_number(&cmd_hint, o->name, value, 1, HINT_LEVELS_MAX, &x->level);
+	if (strcmp(o->name, "level") == 0)
+		return cmd_number(&cmd_hint, o->name, value, 1, HINT_LEVELS_MAX, &x->level);
+	x->only_rule |= strcmp(o->name, "rule") == 0;
+	x->target |= strcmp(o->name, "target") == 0;
+	return 0;
 }
 
 static void print_hint(const struct topic *t, const struct hints *h, int level)
@@ -56,6 +59,8 @@ static void print_what_is_left(const json_t *memory, const struct topic *t, cons
 {
 	const char *lab = t->lab->id, *test = h == &t->of_rule ? t->test->id : t->name;
 	bool is_rule = h == &t->of_rule;
+	if (t->test == &target_topic)
+		test = "--target";
 	if (level < h->n)
 		printf("%d more: `dlab hint %s %s%s` shows the next.\n", h->n - level, lab, test,
 			is_rule && !t->rule_first ? " --rule" : "");
@@ -224,14 +229,16 @@ static int run(int argc, char **argv)
 		return rc < 0 ? EXIT_PASSED : rc;
 	if (words.n < 1 || words.n > 2 || words.after)
 		return cmd_usage(&cmd_hint, "expected a lab and optionally a test, as in `dlab hint echo one`");
+	if (o.target && (words.n == 2 || o.only_rule))
+		return cmd_usage(&cmd_hint, "--target cannot be used with a test or with --rule");
 	const struct lab *lab = cmd_need_lab(&cmd_hint, words.word[0]);
 	const struct test *t = lab && words.n == 2 ? need_test(lab, words.word[1], &o) : NULL;
-	if (!lab || (words.n == 2 && !t))
+	if (!lab || (words.n == 2 && !t) || (o.target && !cmd_need_target(&cmd_hint, lab)))
 		return EXIT_USAGE;
 	if (workspace_open(&w, &e) != 0)
 		return cmd_usage(&cmd_hint, "%s", e.text);
 	if (!t)
-		t = next_test(&w, lab);
+		t = o.target ? &target_topic : next_test(&w, lab);
 	if (t)
 		rc = hint(&w, lab, t, &o);
 	else
@@ -244,12 +251,13 @@ static const struct cmd_option options[] = {
 	{ .name = "level", .letter = 'l', .value = "N",
 	  .help = "show the test's hint N (1 gives away the least) instead of the next one" },
 	{ .name = "rule", .help = "show only the common causes and hints for the rule that the last run broke" },
+	{ .name = "target", .help = "show the hints for the lesson's \"Make it fast\" instead of a test's" },
 	{ 0 },
 };
 
 const struct command cmd_hint = {
 	.name = "hint",
-	.arguments = "[LAB] [TEST[/PHASE]] [--level N] [--rule]",
+	.arguments = "[LAB] [TEST[/PHASE]] [--level N] [--rule] [--target]",
 	.summary = "Show the next hint for a test",
 	.help = "Each test has a few hints, from a guiding question to an outline of the solution.\n"
 		"If the last verdict left out some of the broken rule's common causes, the first call lists them.\n"

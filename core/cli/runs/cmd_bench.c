@@ -8,7 +8,9 @@
 #include "cmd.h"
 #include "course_view.h"
 #include "fallback.h"
+#include "file_list.h"
 #include "live_defaults.h"
+#include "live_workloads.h"
 #include "node_choice.h"
 #include "node_settings.h"
 #include "output_file.h"
@@ -18,6 +20,7 @@
 #include "run_command.h"
 #include "scenario_syntax.h"
 #include "status_line.h"
+#include "target_check.h"
 #include "text.h"
 #include "workspace_labs.h"
 
@@ -25,12 +28,15 @@ extern const struct command cmd_bench;
 
 enum { JOBS_MAX = 64, FOR_MAX_MS = 60000 };
 
+#define FIXED_BY_TARGET "nodes clients reads hot fault set test for seed"
+
 struct options {
 	struct bench_list nodes, clients; /* empty: not given */
 	int reads_percent, hot_percent;   /* -1: not given */
 	int64_t seed, jobs, ms;
 	const char *test, *plot;
-	bool json, no_reference;
+	bool json, no_reference, target;
+	const char *condition; /* static; an option that was given, and that a target fixes; or NULL */
 	json_t *settings;  /* owned */
 	struct buf faults; /* owned; one to a line */
 };
@@ -44,6 +50,7 @@ struct session {
 	char *cwd, *home, *runs;       /* owned */
 	struct bench_node own, reference;
 	struct bench bench;
+	struct target_check target;    /* only with --target */
 	const struct lab *untested;    /* the lab, if the workspace's node has not passed its tests; or NULL */
 };
 
@@ -99,6 +106,8 @@ static int take_plot(const char **plot, const char *value)
 static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 {
 	struct options *x = ctx;
+	if (word_in(o->name, FIXED_BY_TARGET))
+		x->condition = o->name;
 	if (strcmp(o->name, "nodes") == 0)
 		return take_list(&x->nodes, o->name, value, NODES_MAX);
 	if (strcmp(o->name, "clients") == 0)
@@ -123,6 +132,26 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 		return take_plot(&x->plot, value);
 	x->json |= strcmp(o->name, "json") == 0;
 	x->no_reference |= strcmp(o->name, "no-reference") == 0;
+	x->target |= strcmp(o->name, "target") == 0;
+	return 0;
+}
+
+/* Sets the options that the lab's target stands for. */
+static int use_target(struct options *o, const struct lab *lab)
+{
+	if (!cmd_need_target(&cmd_bench, lab))
+		return EXIT_USAGE;
+	const struct bench_target *t = &live_setup_of(lab)->bench.target;
+	if (o->condition)
+		return cmd_usage(&cmd_bench, "--%s cannot be used with --target, which fixes the conditions.\n"
+			"To try others, leave out --target, and start from:\n"
+			"  dlab bench %s --nodes %d --clients %d -t %s --reads %d%% --hot %d%%", o->condition, lab->id, t->nodes,
+			t->clients, t->test, t->reads_percent, t->hot_percent);
+	o->nodes = (struct bench_list){ { t->nodes }, 1 };
+	o->clients = (struct bench_list){ { t->clients }, 1 };
+	o->test = t->test;
+	o->reads_percent = t->reads_percent;
+	o->hot_percent = t->hot_percent;
 	return 0;
 }
 
@@ -248,6 +277,11 @@ static int need_virtual_time(const struct bench *b)
 	return cmd_world(&e);
 }
 
+static int workers_of(const struct options *o)
+{
+	return o->jobs ? (int)o->jobs : jobs_cores();
+}
+
 static int measure(struct session *s)
 {
 	const struct options *o = s->options;
@@ -258,6 +292,8 @@ static int measure(struct session *s)
 		bench_init(&s->bench, &s->plan, &s->reference, NULL);
 	if (need_virtual_time(&s->bench) != 0)
 		return EXIT_WORLD;
+	if (o->target)
+		target_check_init(&s->target, &s->bench);
 	if (!o->json)
 		bench_report_heading(&s->style, &s->plan);
 	fflush(stdout);
@@ -265,7 +301,7 @@ static int measure(struct session *s)
 		s->bench.progress = show_progress;
 		status_line_begin(s->style.width, true);
 	}
-	int rc = bench_run(&s->bench, o->jobs ? (int)o->jobs : jobs_cores(), &e);
+	int rc = bench_run(&s->bench, workers_of(o), &e);
 	report_clear_line(stdout, &s->style);
 	status_line_end();
 	return rc == 0 ? 0 : cmd_world(&e);
@@ -335,32 +371,52 @@ static void print_verdict(const struct session *s, struct bench_point *point)
 	buf_done(&node_words);
 }
 
-static void print_results(const struct session *s)
+static void print_json(const struct session *s)
+{
+	json_t *doc = bench_report_json(&s->bench);
+	if (s->untested && s->target.outcome != TARGET_MET)
+		json_object_set_new(doc, "is_untested", json_true());
+	if (s->options->target)
+		json_object_set_new(doc, "target", target_check_json(&s->target));
+	json_dumpf(doc, stdout, JSON_INDENT(1) | JSON_REAL_PRECISION(12));
+	putchar('\n');
+	json_decref(doc);
+}
+
+static void print_text(const struct session *s)
 {
 	struct bench_point *failed = first_with(&s->bench, VERDICT_FAIL);
-	if (s->options->json) {
-		json_t *doc = bench_report_json(&s->bench);
-		if (s->untested)
-			json_object_set_new(doc, "is_untested", json_true());
-		json_dumpf(doc, stdout, JSON_INDENT(1) | JSON_REAL_PRECISION(12));
-		putchar('\n');
-		json_decref(doc);
-		return;
-	}
 	bench_report_text(&s->style, &s->bench);
-	if (s->untested)
+	if (s->untested && !s->options->target)
 		bench_report_untested(&s->style, s->untested);
 	if (failed)
 		print_verdict(s, failed);
 }
 
-static int exit_status(const struct bench *b)
+/* A target's tests take a while, so the table comes before them. */
+static int print_results(struct session *s, struct err *e)
 {
-	const struct bench_point *broken = first_with(b, VERDICT_WORLD);
-	if (first_with(b, VERDICT_FAIL))
+	const struct options *o = s->options;
+	if (!o->json)
+		print_text(s);
+	if (o->target && target_check_run(&s->target, o->json ? NULL : &s->style, workers_of(o), e) != 0)
+		return -1;
+	if (o->json)
+		print_json(s);
+	else if (o->target)
+		target_check_print(&s->target, &s->style, s->after);
+	return 0;
+}
+
+static int exit_status(const struct session *s)
+{
+	const struct bench_point *broken = first_with(&s->bench, VERDICT_WORLD);
+	if (first_with(&s->bench, VERDICT_FAIL))
 		return EXIT_FAILED;
 	fflush(stdout);
-	return broken ? cmd_world(&broken->job->err) : EXIT_PASSED;
+	if (broken)
+		return cmd_world(&broken->job->err);
+	return s->options->target && s->target.outcome != TARGET_MET ? EXIT_FAILED : EXIT_PASSED;
 }
 
 static int write_plot(const struct bench *b, const char *path, struct err *e)
@@ -397,16 +453,16 @@ static int measure_and_report(struct session *s)
 	const struct bench_point *broken = first_with(&s->bench, VERDICT_WORLD);
 	if (broken && json_get(broken->job->result.figures, BENCH_BAD_FAULT) && !first_with(&s->bench, VERDICT_FAIL))
 		return cmd_usage(&cmd_bench, "%s", broken->job->err.text);
-	print_results(s);
-	if (plot && write_plot(&s->bench, plot, &e) != 0)
+	if (print_results(s, &e) != 0 || (plot && write_plot(&s->bench, plot, &e) != 0))
 		return cmd_world(&e);
-	return exit_status(&s->bench);
+	return exit_status(s);
 }
 
 /* --- the command --- */
 
 static void session_done(struct session *s)
 {
+	target_check_done(&s->target);
 	bench_done(&s->bench);
 	command_free(s->argv);
 	command_free(s->reference_argv);
@@ -415,11 +471,13 @@ static void session_done(struct session *s)
 	free(s->runs);
 }
 
-static int bench_in(struct workspace *w, const struct options *o, const struct cmd_words *words)
+static int bench_in(struct workspace *w, struct options *o, const struct cmd_words *words)
 {
 	struct session s = { .options = o, .style = style_of(stdout), .after = words->after };
 	const struct lab *lab = NULL;
 	int rc = choose_lab(&cmd_bench, words, w, &lab);
+	if (rc == 0 && o->target)
+		rc = use_target(o, lab);
 	if (rc == 0)
 		rc = make_plan(&s, lab);
 	if (rc == 0)
@@ -470,6 +528,8 @@ static const struct cmd_option options[] = {
 	{ .name = "seed", .letter = 's', .value = "N", .help = "random seed (default 1)" },
 	{ .name = "jobs", .letter = 'j', .value = "N",
 	  .help = "number of worker processes (default: one per core); does not affect the figures" },
+	{ .name = "target",
+	  .help = "check the target of the lesson's \"Make it fast\"; if the node is fast enough, this runs all tests" },
 	{ .name = "no-reference", .help = "do not measure the reference solution beside your node" },
 	{ .name = "json", .help = "print the results as JSON" },
 	{ .name = "plot", .value = "FILE", .choices = "@files", .help = "also draw throughput and latency as an SVG file" },
@@ -487,7 +547,8 @@ const struct command cmd_bench = {
 		"include the node's own computation, so they are the same in every language and on every machine.\n"
 		"The lab's safety rules are checked, and a run that breaks one gets a verdict instead of a figure.\n"
 		"Each point is stored in .dlab/runs for `dlab open`. Nothing is graded. See `dlab guide bench`.\n"
-		"Exit status: 0 no rule was broken, 1 a rule was broken, 2 usage error, 3 system error.",
+		"Exit status: 0 no rule was broken, 1 a rule was broken or the --target was not met, 2 usage error,\n"
+		"3 system error.",
 	.completes = "@labs",
 	.options = options,
 	.run = run,

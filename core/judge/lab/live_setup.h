@@ -40,6 +40,14 @@ struct live_workload {
 	bool follows_leader;
 };
 
+/* The lesson's "Make it fast": a throughput to reach under these conditions, which `dlab bench --target` measures. */
+struct bench_target {
+	int requests_per_second; /* 0: the lab has no target */
+	const char *test;        /* whose settings and clients it uses; other tests must crash nodes with such settings */
+	int nodes, clients;
+	int reads_percent, hot_percent;
+};
+
 /* How `dlab bench` measures the lab. Every field is optional. */
 struct bench_setup {
 	const char *test;            /* whose settings and clients it uses; NULL: `storm`, or else the first test */
@@ -47,6 +55,7 @@ struct bench_setup {
 	/* What the lesson lets a node rely on. A measurement stays within it. */
 	int min_nodes, max_clients;
 	int max_requests;            /* that succeed in one run */
+	struct bench_target target;
 };
 
 /* For `day.rate`, if a read returns all that was ever written. A run then grows with the square of its requests. */
