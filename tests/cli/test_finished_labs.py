@@ -77,6 +77,19 @@ class Storms(LearnerTest):
         self.terminal.press("u")
         self.terminal.wait("dlab run chat --serve")
 
+    def test_a_prediction_comes_before_the_measurement_and_its_explanation(self):
+        self.dlab("next quorum")
+        (self.work / "quorum/quorum.c").write_text((ROOT / "solutions/quorum/c/quorum.c").read_text())
+        self.terminal.start(self.work, [DLAB])
+        self.terminal.wait("quorum, part enough")
+        self.terminal.press("f", "m")
+        self.assertFalse(self.terminal.wait("dlab bench quorum").has("p99"))
+        self.terminal.press("m")
+        self.terminal.wait("Press Enter")
+        self.assertTrue((self.work / ".dlab/runs/bench.quorum.n3.c1.db").exists())
+        self.terminal.press("Enter")
+        self.terminal.wait("added options")
+
     def test_only_dlab_test_runs_all_storms(self):
         self.assertIn("50 of 50 seeds", self.says("watch echo -t storm"))
         self.assertEqual((self.storm()["being_checked"], self.storm()["passed"]), (False, True))

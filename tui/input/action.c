@@ -949,6 +949,7 @@ const struct action all_actions[] = {
 	{ "rule", { 'r' }, "r", LESSON, NULL, "the rule that the failed test broke", lesson_key_rule },
 	{ "protocol", { 'p' }, "p", LESSON, NULL, "the protocol on one page", lesson_key_protocol },
 	{ "use-it", { 'u' }, "u", LESSON, NULL, "use what you built, and a small project", lesson_key_use_it },
+	{ "measure", { 'm' }, "m", LESSON, NULL, "predict and measure your node's speed", lesson_key_measure },
 	{ "sdk", { 's' }, "s", LESSON | ACTION_NO_MIT, NULL, "the SDK's reference, in your language", lesson_key_sdk },
 	{ "shell", { '!' }, "!", LESSON, NULL, "a shell for the lesson's commands", lesson_key_shell },
 	{ "previous-part", { '[' }, "[", LESSON, NULL, "the lab's previous part", lesson_key_previous_part },

@@ -1,6 +1,7 @@
 /* lesson_keys.c - what the keys of the lesson screen do. */
 #include <stdio.h>
 
+#include "guide_folds.h"
 #include "hint_topic.h"
 #include "key.h"
 #include "lesson.h"
@@ -9,12 +10,13 @@
 
 enum { ANSWER_ROOM = 6 }; /* lines to show below a question */
 
-static void lend_terminal(struct dash *d, int (*program)(struct study *, struct err *))
+/* False if the program failed. */
+static bool lend_terminal(struct dash *d, int (*program)(struct study *, struct err *))
 {
 	struct err e;
 	if (!d->verbs.suspend) {
 		dash_say(d, true, "programs cannot be started in this mode");
-		return;
+		return false;
 	}
 	d->verbs.suspend(d->verbs.ctx, true);
 	int rc = program(&d->lesson->study, &e);
@@ -23,6 +25,7 @@ static void lend_terminal(struct dash *d, int (*program)(struct study *, struct 
 	lesson_tick(d);
 	if (rc != 0)
 		dash_say(d, true, "%s", e.text);
+	return rc == 0;
 }
 
 void lesson_key_edit(struct dash *d, const char *arg)
@@ -255,6 +258,22 @@ void lesson_key_use_it(struct dash *d, const char *arg)
 	toggle_page(d, PAGE_USE_IT, "! opens a shell for these commands. u returns to your part.");
 }
 
+/* The first press asks for a prediction, with the explanation folded. The second measures, and then unfolds it. */
+void lesson_key_measure(struct dash *d, const char *arg)
+{
+	struct lesson *l = d->lesson;
+	if (!lesson_speed_section(l).n) {
+		dash_say(d, false, "This lesson has no measurement. See `dlab guide bench`.");
+	} else if (l->page != PAGE_SPEED) {
+		d->guide_unfolded = false;
+		l->scroll[PAGE_SPEED] = 0;
+		lesson_turn_to(d, PAGE_SPEED);
+		dash_say(d, false, "Make your prediction, and then press m to run this on your node.");
+	} else if (lend_terminal(d, study_measure) && l->page == PAGE_SPEED && !d->guide_unfolded) {
+		guide_folds_key(d, arg);
+	}
+}
+
 void lesson_key_sdk(struct dash *d, const char *arg)
 {
 	(void)arg;
@@ -308,6 +327,7 @@ int lesson_footer(struct dash *d, struct lesson_key out[LESSON_FOOTER_MAX])
 	const struct { struct lesson_key key; bool works; } keys[] = {
 		{ { 'n', "n", "next match" }, searches },
 		{ { KEYS_ESC, "Esc", "end search" }, searches },
+		{ { 'm', "m", "measure" }, l->page == PAGE_SPEED },
 		{ { ' ', "space", "more" }, d->scroll + l->height < l->lines[l->page] },
 		{ { 'n', "n", "next part" }, has_passed && l->study.next.lab && !searches },
 		{ { 'e', "e", "edit" }, !has_passed },

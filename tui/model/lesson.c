@@ -287,6 +287,11 @@ static struct slice text_of_part(const struct study *s, struct slice all, struct
 	return (struct slice){ from, (size_t)(to - from) };
 }
 
+struct slice lesson_speed_section(const struct lesson *l)
+{
+	return guide_section(buf_as_slice(&l->source), LESSON_SPEED);
+}
+
 static struct slice text_of_page(const struct lesson *l, const struct lesson_view *view, struct slice all,
 	struct slice section)
 {
@@ -295,6 +300,8 @@ static struct slice text_of_page(const struct lesson *l, const struct lesson_vie
 		return use.n ? use : slice_of("This lesson has no project. To reach your nodes with `curl`, see "
 			"`dlab guide serving`.");
 	}
+	if (l->page == PAGE_SPEED)
+		return lesson_speed_section(l);
 	if (l->page != PAGE_PROTOCOL)
 		return l->page == PAGE_PART ? text_of_part(&l->study, all, section) : all;
 	struct slice page = guide_section(all, LESSON_PROTOCOL);

@@ -15,7 +15,7 @@
 
 enum lesson_page {
 	PAGE_PART, PAGE_STEP, PAGE_RESULT, /* the tabs */
-	PAGE_DETAILS, PAGE_WHOLE, PAGE_PROTOCOL, PAGE_USE_IT, PAGE_SDK, PAGE_COUNT
+	PAGE_DETAILS, PAGE_WHOLE, PAGE_PROTOCOL, PAGE_USE_IT, PAGE_SPEED, PAGE_SDK, PAGE_COUNT
 };
 enum { LESSON_TABS = PAGE_RESULT + 1, LESSON_FOOTER_MAX = 5 };
 
@@ -69,6 +69,9 @@ static inline bool lesson_shows_results(const struct lesson *l)
 {
 	return l->page == PAGE_RESULT || l->page == PAGE_DETAILS;
 }
+
+/* The lesson's section "How fast is it?"; empty if it has none. */
+struct slice lesson_speed_section(const struct lesson *);
 
 /* Shows a lab's current part; with NULL, that of `dlab next`. Runs nothing. An error outside a workspace. */
 int lesson_open(struct dash *, const struct lab *, struct err *);
@@ -130,6 +133,7 @@ void lesson_key_previous_tab(struct dash *, const char *arg);
 void lesson_key_whole(struct dash *, const char *arg);
 void lesson_key_protocol(struct dash *, const char *arg);
 void lesson_key_use_it(struct dash *, const char *arg);
+void lesson_key_measure(struct dash *, const char *arg);
 void lesson_key_sdk(struct dash *, const char *arg);
 void lesson_key_rule(struct dash *, const char *arg);
 

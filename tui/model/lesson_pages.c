@@ -209,10 +209,14 @@ static void print_invitation(struct buf *b, const struct lesson *l, const struct
 		study_print_line(b, s, "", "%s", l->experiment.text);
 }
 
-static void offer_use(struct buf *b, const struct lesson *l, const struct style *s)
+static void offer_extras(struct buf *b, const struct lesson *l, const struct style *s)
 {
 	bool is_settled = l->study.state == STUDY_PASSED || l->study.state == STUDY_IDLE;
-	if (is_settled && study_lab_passes(&l->study) && guide_section(buf_as_slice(&l->source), LESSON_USE_IT).n)
+	if (!is_settled || !study_lab_passes(&l->study))
+		return;
+	if (lesson_speed_section(l).n)
+		study_print_line(b, s, s->bold, "Press m to predict and measure how fast it is.");
+	if (guide_section(buf_as_slice(&l->source), LESSON_USE_IT).n)
 		study_print_line(b, s, s->bold, "Press u to use what you built.");
 }
 
@@ -239,7 +243,7 @@ void lesson_print_result(struct buf *b, const struct dash *d, const struct style
 	print_outcome(b, l, s, DETAIL_BRIEF);
 	if (state == STUDY_PASSED && l->achieved >= 0 && l->reached > l->achieved)
 		print_unread_step(b, l, s);
-	offer_use(b, l, s);
+	offer_extras(b, l, s);
 	if (state == STUDY_PASSED) {
 		print_invitation(b, l, s);
 	} else if (state == STUDY_FAILED || lesson_has_earlier_failure(l)) {

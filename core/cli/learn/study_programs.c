@@ -7,6 +7,10 @@
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
+#include <wordexp.h>
+
+#include "guide.h"
+#include "lesson_view.h"
 
 enum { NOT_STARTED = 127, POLL_MS = 50 };
 
@@ -161,4 +165,36 @@ int study_shell(struct study *s, struct err *e)
 	printf("\nType `exit` to return to the lesson.\n");
 	study_run_program(s, shell, (const char *[]){ shell, NULL });
 	return 0;
+}
+
+/* The first indented `dlab bench` of the lesson's section on speed. Owned by the caller; NULL if there is none. */
+static char *bench_command(const struct lab *lab)
+{
+	static const char start[] = "\n    dlab bench ";
+	struct lesson_view view = lesson_view_here();
+	struct buf source = BUF_EMPTY;
+	lesson_source(lab, &view, &source, &(struct err){ "" });
+	struct slice section = guide_section(slice_of(buf_cstr(&source)), LESSON_SPEED);
+	const char *at = section.n ? memmem(section.s, section.n, start, strlen(start)) : NULL;
+	at = at ? at + strspn(at, "\n ") : NULL;
+	char *command = at ? xasprintf("%.*s", (int)strcspn(at, "\n"), at) : NULL;
+	buf_done(&source);
+	return command;
+}
+
+int study_measure(struct study *s, struct err *e)
+{
+	char *command = bench_command(s->lab);
+	wordexp_t words;
+	if (!command || wordexp(command, &words, WRDE_NOCMD) != 0) {
+		free(command);
+		return err_set(e, "this section has no `dlab bench` command that can be run");
+	}
+	printf("\n$ %s\n", command);
+	int status = study_run_program(s, "/proc/self/exe", (const char *const *)words.we_wordv);
+	printf("\nPress Enter to return to the lesson.");
+	study_run_program(s, "/bin/sh", (const char *[]){ "sh", "-c", "read -r line", NULL });
+	wordfree(&words);
+	free(command);
+	return status == 0 ? 0 : err_set(e, "the measurement did not finish; t runs the tests");
 }

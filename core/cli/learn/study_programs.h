@@ -11,5 +11,7 @@ int study_edit(struct study *, struct err *);
 /* Opens any file at a line, in the same editor. */
 int edit_at_line(const char *path, int line, struct err *);
 int study_shell(struct study *, struct err *);
+/* Runs the command of the lesson's "How fast is it?", and waits until the learner has read its output. */
+int study_measure(struct study *, struct err *);
 
 #endif

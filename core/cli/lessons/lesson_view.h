@@ -17,6 +17,7 @@
 #define LESSON_STEPS "One way to build it"         /* a heading of level 3 */
 #define LESSON_PROTOCOL "The protocol on one page" /* a heading of level 2 */
 #define LESSON_USE_IT "Use it"                     /* likewise */
+#define LESSON_SPEED "How fast is it?"             /* likewise */
 
 struct lesson_view {
 	bool challenge;
