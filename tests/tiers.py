@@ -158,7 +158,8 @@ def commit():
                  "Python.test_a_launcher", name="debug/run.py, pdb")
     yield script("debug/test_java.py", "Java.test_project", "Java.test_changed_code_and_an_editor",
                  name="debug/test_java.py, jdb")
-    yield from (script(f"lessons/{name}") for name in ("form.py", "syllabus.py", "test_diagram.py", "use_it.py"))
+    yield from (script(f"lessons/{name}") for name in ("form.py", "speed.py", "syllabus.py", "test_diagram.py",
+                                                       "use_it.py"))
     yield script("labs/check-tutorial.py")
     yield script("hostile/boxes.py")
     yield make("run-lint", minutes=60)
@@ -190,6 +191,7 @@ def release():
     yield script("compat/run.py")
     yield from (script(f"lessons/{name}") for name in ("breaks.py", "snippets.py"))
     yield script("lessons/figures.py", "--check")
+    yield from (script("lessons/speed.py", "--language", language) for language in ("c", "go"))
     yield script("bench/run.py", env={"BENCH_TINY": "1", "BUILD": str(BUILD)}, needs=("bench-programs",))
     yield from memory_checks()
     yield from (script(path, lane=ALONE) for path in (*scripts_in("hostile"), "hostile/grading.py"))

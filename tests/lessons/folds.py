@@ -9,6 +9,7 @@ PROPERTIES = re.compile(r"\n\*\*Properties\.\*\*\n\n(?:- \*\*[^*]+\*\*: .+\n(?: 
 CONTRACT = re.compile(r"^### Contract\n(.*?)(?=^###? |\Z)", re.M | re.S)
 RULE = re.compile(r"^(\d+)\. \*\*([^*]+)\.\*\*", re.M)
 PROTOCOL = "## The protocol on one page"
+SPEED = "## How fast is it?"
 PROTOCOL_SECTIONS = ["State", "Messages", "Handlers", "Invariant"]
 PROTOCOL_WORDS_MAX = 600
 TITLES = HERE / "rule_titles.txt"
@@ -43,8 +44,8 @@ def problems_of_protocol(text):
     page = rest.partition("\n## ")[0]
     if not page:
         return
-    if not re.findall(r"^## .*", before, re.M)[-1].startswith("## Part ") or "\n## Part " in rest:
-        yield "the protocol's page must follow the last part"
+    if not re.findall(r"^## .*", before, re.M)[-1].startswith(("## Part ", SPEED)) or "\n## Part " in rest:
+        yield "the protocol's page must follow the last part, or the section on speed"
     if re.findall(r"^### (.*)", page, re.M) != PROTOCOL_SECTIONS:
         yield f"the protocol's page needs exactly these sections: {', '.join(PROTOCOL_SECTIONS)}"
     words = len(re.findall(r"\S*\w\S*", page))
