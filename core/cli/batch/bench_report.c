@@ -145,7 +145,7 @@ static void print_table(const struct style *s, const struct bench *b)
 	const char *figures = "   req/s  median     p99";
 	printf("\n%s%16s%s (latency in ms)", s->bold, "", bench_node_name(b->points->node));
 	if (has_reference(b))
-		printf("%13sreference", "");
+		printf("%13sreference (Python)", "");
 	printf("\nnodes clients%s    busiest%s%s%s\n", figures, has_reference(b) ? "   " : "",
 		has_reference(b) ? figures : "", s->off);
 	for (size_t i = 0; i < b->per_node; i++)
@@ -260,6 +260,8 @@ static void print_finding(struct buf *text, const json_t *figures)
 	const char *name = json_text(busiest, "node");
 	if (json_array_size(bottlenecks) == 1) {
 		buf_printf(text, ", the bottleneck is %s", name);
+	} else if (json_array_size(bottlenecks) > NAMES_SHOWN) {
+		buf_printf(text, ", there are %zu bottlenecks. The busiest is %s", json_array_size(bottlenecks), name);
 	} else if (json_array_size(bottlenecks)) {
 		buf_str(text, ", the bottlenecks are ");
 		print_names(text, bottlenecks);
@@ -292,6 +294,21 @@ static void print_bottleneck(const struct style *s, const struct bench *b, const
 	if (change)
 		buf_printf(&text, " After the fault, the leader changed from %s to %s.", json_text(change, "from"),
 			json_text(change, "to"));
+	print_paragraph(s, "", &text);
+}
+
+static void print_messages(const struct style *s, const struct bench *b)
+{
+	struct buf text = BUF_EMPTY;
+	buf_str(&text, "Messages between nodes, per request:");
+	for (size_t i = 0; i < b->per_node; i++) {
+		double messages = bench_figure(&b->points[i], "messages_per_request");
+		buf_str(&text, i ? ", " : " ");
+		if (messages < 0)
+			buf_char(&text, '-');
+		else
+			buf_printf(&text, "%.*f", messages < 10, messages);
+	}
 	print_paragraph(s, "", &text);
 }
 
@@ -349,8 +366,10 @@ void bench_report_text(const struct style *s, const struct bench *b)
 	print_plot(s, b);
 	if (last || b->points->job->result.verdict != VERDICT_FAIL)
 		printf("\n");
-	if (last)
+	if (last) {
+		print_messages(s, b);
 		print_bottleneck(s, b, last);
+	}
 	for (size_t i = 0; i < b->n; i++)
 		print_remarks(s, b, &b->points[i]);
 	print_pauses(s, b);
