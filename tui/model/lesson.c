@@ -211,6 +211,8 @@ static void show_outcome(struct dash *d)
 	}
 	l->outcome_shown = true;
 	lesson_advance(l);
+	if (l->page == PAGE_SPEED) /* the learner came here during the round */
+		return;
 	if (failure_is_expected(l)) {
 		lesson_turn_to_step(d, l->step);
 		return;

@@ -196,5 +196,5 @@ int study_measure(struct study *s, struct err *e)
 	study_run_program(s, "/bin/sh", (const char *[]){ "sh", "-c", "read -r line", NULL });
 	wordfree(&words);
 	free(command);
-	return status == 0 ? 0 : err_set(e, "the measurement did not finish; t runs the tests");
+	return status == 0 ? 0 : err_set(e, "the measurement failed or was interrupted; t runs the tests");
 }
