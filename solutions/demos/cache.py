@@ -33,6 +33,11 @@ class History:
         keys.update(changes, open=None, to=self.node.now() + after_ms)
 
 
+def colour_of(value) -> dict:
+    """The demo's values have fixed colours, and any other gets a free one."""
+    return {"colour": COLOURS.get(value) if type(value) is int else None, "tone": str(value)}
+
+
 def of_key(key):
     return "" if key == 1 else f" for key {key}"
 
@@ -75,7 +80,7 @@ class DrawnCache(cache.CacheServer):
             self.node.log(f"cached key {key} = {value}")
             self.end_bar(key, label="lease")
             self.bars[key] = self.add("value", f"cached {value}{of_key(key)}", open=True,
-                                      colour=COLOURS.get(value))
+                                      **colour_of(value))
             self.end_bar_after(key, cache.TTL_MS)
         else:
             self.node.log(f"refused to cache key {key} = {value}: the lease of {msg['src']} is no longer valid")
@@ -125,7 +130,7 @@ class DrawnWeb(cache.WebServer):
 
     def on_read(self, get, lease, reply):
         self.history.end(self.bars[id(get)], HOP_MS, label=f"get: read {reply.get('value')} from the store",
-                         colour=COLOURS.get(reply.get("value")))
+                         **colour_of(reply.get("value")))
         super().on_read(get, lease, reply)
 
     def write_store(self, put):
@@ -134,11 +139,11 @@ class DrawnWeb(cache.WebServer):
 
     def on_written(self, put, reply):
         """The store draws nothing, so its row shows the latest write that it has acknowledged to any server."""
-        self.history.end(self.bars[id(put)], HOP_MS, colour=COLOURS.get(put["body"]["value"]))
+        self.history.end(self.bars[id(put)], HOP_MS, **colour_of(put["body"]["value"]))
         if reply["type"] == "write_ok":
             key, value = put["body"]["key"], put["body"]["value"]
             self.node.show(PICTURE, *item(f"store{key}", f"value {value}{of_key(key)}", row="store", open=True,
-                                          from_=self.node.now(), colour=COLOURS.get(value), durable=True))
+                                          from_=self.node.now(), durable=True, **colour_of(value)))
         super().on_written(put, reply)
 
 

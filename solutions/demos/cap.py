@@ -7,7 +7,6 @@ from drawing import Item, Picture, after_each_event, before_each_reply, item, re
 cap = reference("cap")
 
 TITLES = {"ap": "AP register: always replies", "cp": "CP register: needs a majority"}
-COLOURS = ("tan", "orange", "blue", "purple")
 ERRORS = {cap.UNAVAILABLE: ("refused", "no majority"), cap.OUTCOME_UNKNOWN: ("unknown", "no majority")}
 UNREACHABLE = {"mark": "gone", "label": "unreachable"}
 SILENCE_MS = 2 * cap.GOSSIP_MS
@@ -62,7 +61,7 @@ class DrawnCap(cap.Cap):
         is_last = me == self.node.node_ids[-1]
         detail = f"{result.text['from']['label']}: {result.text['label']}" if result and not is_last else None
         yield item(f"{register}.{me}", f"{me}: x = {value}", layer=self.node.node_ids.index(me), row=0,
-                   links=self.link(register), colour=COLOURS[value % 4], detail=detail or self.reach())
+                   links=self.link(register), tone=value, detail=detail or self.reach())
         if result and is_last:
             yield result
 
@@ -78,8 +77,7 @@ class DrawnCap(cap.Cap):
         detail = "local copy" if register == "ap" else "majority"
         if register == "ap" and self.reach():
             detail = "maybe stale"
-        return item(copy + ".result", f"returns {reply['value']}", colour=COLOURS[reply["value"] % 4],
-                    detail=detail, **keys)
+        return item(copy + ".result", f"returns {reply['value']}", tone=reply["value"], detail=detail, **keys)
 
     def draw(self) -> None:
         for register, picture in self.pictures.items():

@@ -19,10 +19,12 @@ import json
 import pathlib
 import sys
 from collections.abc import Callable, Iterable
+from itertools import islice
 from types import ModuleType
 from typing import Any, NamedTuple
 
 SOLUTIONS = pathlib.Path(__file__).resolve().parents[2] / "solutions"
+SEARCHED = 2000  # entries; the reads of a class in about ten minutes
 
 
 def reference(lab: str, name: str = "") -> ModuleType:
@@ -60,6 +62,18 @@ def latest(log: list[Any], count: int, first_number: int = 0) -> Iterable[tuple[
     """The last entries, with their numbers. A picture is redrawn after every event, so it must not read a whole log."""
     start = max(0, len(log) - count)
     return enumerate(log[start:], first_number + start)
+
+
+def latest_writes(newest_first: Iterable[Any], count: int, is_read: Callable[[Any], bool]) -> list[Any]:
+    """The last entries of a log, oldest first. A read is left out unless it is the newest entry, because an open page
+    adds one every second."""
+    kept = (entry for age, entry in enumerate(newest_first) if age == 0 or not is_read(entry))
+    return list(islice(kept, count))[::-1]
+
+
+def backwards(log: list[Any], first_number: int = 0) -> Iterable[tuple[int, Any]]:
+    """The entries that a picture may search for writes, with their numbers, newest first."""
+    return islice(zip(reversed(range(first_number, first_number + len(log))), reversed(log)), SEARCHED)
 
 
 class Picture:

@@ -30,8 +30,20 @@ class Drawn(hotstuff.Replica):
             return "committed"
         return "locked" if block.view <= self.locked_view else "certified" if block in self.signers else "proposed"
 
+    def shown_blocks(self):
+        """An open page keeps adding reads. Once the last write has been committed, they do not push it out of the
+        picture, unless a view fails."""
+        blocks = sorted(block for block in self.blocks.values() if block != hotstuff.GENESIS)
+        newest = blocks[-BLOCKS:]
+        if any(child.view != parent.view + 1 for parent, child in zip(newest, newest[1:])):
+            return newest
+        for i in reversed(range(len(blocks))):
+            if self.requests.get(blocks[i].value) not in ("read", "empty"):
+                return blocks[:i + BLOCKS][-BLOCKS:]
+        return newest
+
     def items(self):
-        blocks = sorted(block for block in self.blocks.values() if block != hotstuff.GENESIS)[-BLOCKS:]
+        blocks = self.shown_blocks()
         if not blocks:
             yield item("empty", "no blocks yet", mark="faint")
         parents = {block.parent for block in blocks}

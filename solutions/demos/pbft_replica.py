@@ -1,7 +1,7 @@
 """The reference solution of pbft, which also draws its role and its latest sequence numbers."""
 from collections.abc import Iterator
 
-from drawing import Item, Picture, after_each_event, announce_logs, item, own_row, reference
+from drawing import Item, Picture, after_each_event, announce_logs, item, latest_writes, own_row, reference
 
 pbft = reference("pbft")
 SHOWN = 4  # blocks in a row
@@ -20,7 +20,8 @@ class DrawnReplica(pbft.Replica):
         before, decided = self.executed, dict(self.decided)
         super().execute()
         self.history.update({number: decided[number] for number in decided if before < number <= self.executed})
-        self.history = dict(sorted(self.history.items())[-SHOWN:])
+        self.history = dict(latest_writes(sorted(self.history.items(), reverse=True), SHOWN,
+                                          lambda entry: self.describe(entry[1]) == "read"))
 
     def carry_over(self, changes):
         self.active_view = self.view
@@ -61,7 +62,8 @@ class DrawnReplica(pbft.Replica):
         role = "primary" if self.active and self.primary(self.view) == self.me else "backup"
         view = f"view {self.view}" if self.active else f"wants view {self.view}"
         yield own_row(self.node, f"{self.me} {role}" if self.active else self.me, detail=f"{view}, sum {self.sum}")
-        yield from list(self.blocks())[-SHOWN:]
+        newest_first = reversed(list(self.blocks()))
+        yield from latest_writes(newest_first, SHOWN, lambda block: block.text["label"].startswith("read"))
 
 
 if __name__ == "__main__":

@@ -88,8 +88,9 @@ class DrawnQuorum(quorum.Quorum):
         for dot, value in self.versions(only).items():
             yield item(f"{me}/{dot}", value, tone=value, box=me, order=value, durable=True)
         for order, key in enumerate([] if only else keys):
-            yield item(f"{me}/{key}", describe(key, self.states[key]), tone=sum(self.versions(key).values()), box=me,
-                       order=order, durable=True)
+            values = sorted(self.versions(key).values())
+            yield item(f"{me}/{key}", describe(key, self.states[key]), box=me, order=order, durable=True,
+                       tone=values[0] if len(values) == 1 else str(values))
         for owner, states in self.hints.items():
             for key, state in states.items():
                 yield item(f"{me}/{key}/{owner}", f"hint for {owner}", detail=describe(key, state), box=me,

@@ -1,8 +1,9 @@
 """The node of the stale-read-right demo: the reference solution, which also draws the requests in its log."""
 from collections.abc import Iterator
-from itertools import islice
+from itertools import chain, islice
 
-from drawing import Item, Picture, after_each_event, announce, before_each_reply, item, own_row, reference
+from drawing import (Item, Picture, after_each_event, announce, before_each_reply, item, latest_writes, own_row,
+                     reference)
 
 raft_kv = reference("raft-kv")
 COLUMNS, SHOWN, SHOWN_KEYS = 3, 4, 20
@@ -15,10 +16,15 @@ def describe(op: dict) -> str:
     return f"{op['key']} = {op['value']}" if "value" in op else f"{op['type']} {op['key']}"
 
 
+def is_read(request: tuple[int, dict]) -> bool:
+    return request[1]["type"] == "read"
+
+
 class DrawnRaftKv(raft_kv.RaftKv):
     def __init__(self, node):
         super().__init__(node)
         self.outcomes: dict[int, str] = {}  # by index, of the applied entries that did more or less than commit
+        self.latest_applied: list[tuple[int, dict]] = []  # with their indexes; a snapshot does not remove them
         self.waiting_since: dict[int, int] = {}  # by index
         before_each_reply(node, self.note_reply)
         picture = Picture(node, "levels:each replica's map and latest log entries")
@@ -48,6 +54,8 @@ class DrawnRaftKv(raft_kv.RaftKv):
             announce(self.node, f"skips #{index}, {describe(op)}: its session has already used seq {op['seq']}")
         elif op.get("type") == "cas" and self.store.map.get(op["key"]) != op["from"]:
             self.outcomes[index] = "failed"
+        if op:
+            self.latest_applied = latest_writes([(index, op), *reversed(self.latest_applied)], SHOWN, is_read)
         super().apply(index)
 
     def truncate_and_append(self, previous, entries):
@@ -71,7 +79,8 @@ class DrawnRaftKv(raft_kv.RaftKv):
         at, label = f"{me}/{index}", f"#{index}: {describe(op)}"
         keys = {"row": me, "index": index, "size": 1, "durable": True}
         if index <= self.commit:
-            return item(at, label, op.get("value", op["type"]), detail=self.outcomes.get(index, "committed"), **keys)
+            tone = str(op.get("value", op.get("to", op["type"])))
+            return item(at, label, tone, detail=self.outcomes.get(index, "committed"), **keys)
         if is_stuck:
             return item(at, label, mark="focus", detail="waits, no reply", **keys)
         return item(at, label, mark="faint", detail="uncommitted", **keys)
@@ -80,13 +89,14 @@ class DrawnRaftKv(raft_kv.RaftKv):
         me, stuck = self.node.node_id, self.stuck()
         pairs = islice(self.store.map.items(), SHOWN_KEYS)
         state = [f"term {self.term}", *(f"{key} = {value}" for key, value in pairs)]
-        shown = list(islice(self.requests_after(self.snapshot["index"]), SHOWN - bool(stuck)))
+        unapplied = self.requests_after(max(self.applied, self.snapshot["index"]))
+        shown = latest_writes(chain(unapplied, reversed(self.latest_applied)), SHOWN - bool(stuck), is_read)
         yield own_row(self.node, f"{me} {self.role}", size=COLUMNS, detail=", ".join(state))
-        for index, op in reversed(shown):
+        for index, op in shown:
             yield self.entry_item(index, op, index in stuck)
         if stuck:
             yield item(f"{me}/acks", f"{self.acks(min(stuck))} of {len(self.members())} have it", mark="gone",
-                       detail="no majority", row=me, order=shown[0][0] + 1, size=1)
+                       detail="no majority", row=me, order=shown[-1][0] + 1, size=1)
 
 
 raft_kv.main(DrawnRaftKv)

@@ -1,8 +1,8 @@
 """The node of the replication-lag demo: the reference solution, which also draws its log and what its clients got."""
 from collections.abc import Iterator
 
-from drawing import (Item, Picture, after_each_event, announce, announce_logs, before_each_reply, item, latest, own_row,
-                     reference)
+from drawing import (Item, Picture, after_each_event, announce, announce_logs, backwards, before_each_reply, item,
+                     latest_writes, own_row, reference)
 
 replication = reference("replication")
 SHOWN = 4  # entries
@@ -59,7 +59,7 @@ class DrawnReplica(replication.Replica):
     def items(self) -> Iterator[Item]:
         me = self.node.node_id
         yield own_row(self.node, f"{me} {self.role()}", detail=f"epoch {self.epoch}")
-        for position, entry in latest(self.log, SHOWN, 1):
+        for position, entry in latest_writes(backwards(self.log, 1), SHOWN, lambda each: not each[1]):
             yield item(f"{me}/{position}", describe(position, entry), str(entry), row=me, index=position,
                        detail=self.remark(position), durable=True)
         for i, (position, entry) in enumerate(self.discarded[-2:]):

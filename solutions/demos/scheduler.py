@@ -39,7 +39,7 @@ class Drawn(scheduler.Scheduler):
     def task_item(self, row, order, job, task, share, **keys):
         colour = "orange" if share == "borrowed" else COLOURS.get(job["queue"])
         return item(f"{row}/{job['name']}{task}", f"{job['queue']} task", row=row, order=order, size=job["memory"],
-                    colour=colour, **{"detail": share, **keys})
+                    colour=colour, tone=job["queue"], **{"detail": share, **keys})
 
     def running(self):
         for rank, (name, placed) in enumerate(self.placed().items()):

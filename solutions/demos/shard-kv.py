@@ -45,7 +45,8 @@ class DrawnShardKv(shard_kv.ShardKv):
         config = self.store.configs[-1]
         yield self.heading("controller", config)
         for owner, shards in groupby(range(shard_kv.SHARDS), config["shards"].__getitem__):
-            yield self.block("controller", list(shards), colour=COLOURS.get(owner), detail=f"assigned to group {owner}")
+            yield self.block("controller", list(shards), colour=COLOURS.get(owner), tone=owner,
+                             detail=f"assigned to group {owner}")
 
     def group_items(self) -> Iterator[Item]:
         row = f"group {self.group}"
@@ -59,7 +60,7 @@ class DrawnShardKv(shard_kv.ShardKv):
                 frozen = state == "frozen"
                 if data and self.replied and not frozen:
                     data.append(f"replied {self.replied}")
-                yield self.block(row, shards, colour="orange" if frozen else COLOURS.get(self.group),
+                yield self.block(row, shards, colour="orange" if frozen else COLOURS.get(self.group), tone=self.group,
                                  mark="focus" if frozen else None, detail=", ".join([WORDS[state], *data]))
 
 

@@ -14,6 +14,7 @@ class Drawn(tendermint.Validator):
         super().__init__(node)
         announce_logs(node, "moves on")
         self.latest = (0, -1)  # the height and round that began last
+        self.shown = self.latest  # the same, but without the uneventful reads that an open page keeps sending
         self.heard = {}  # (height, round, step) -> {validator: value}; the log forgets decided heights
         self.requests = {tendermint.NIL: tendermint.NIL}  # value -> its label
         picture = Picture(node, "graph:the rounds of one height, as n1 sees them")
@@ -54,8 +55,16 @@ class Drawn(tendermint.Validator):
             yield item("decided", "decided", detail=request, colour="green", settled=True, layer=len(STEPS), row=round,
                        from_=f"{round}-{STEPS[layer]}")
 
+    def is_routine(self, height, round) -> bool:
+        """The height's first round has proposed a read, or nothing yet."""
+        proposals = self.heard.get((height, 0, STEPS[0]), {}).values()
+        return round == 0 and all(self.requests.get(value, "read") == "read" for value in proposals)
+
     def items(self) -> Iterator[Item]:
-        height, last = self.latest
+        has_write = any(msg["body"]["type"] != "read" for msg in self.ledger.waiting.values())
+        if has_write or self.is_routine(*self.shown) or not self.is_routine(*self.latest):
+            self.shown = self.latest
+        height, last = self.shown
         for round in range(last + 1):
             yield self.proposal(height, round)
             for layer in range(1, len(STEPS)):

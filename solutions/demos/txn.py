@@ -21,10 +21,12 @@ class DrawnStore(txn.AvailableStore):
 
     def commit(self, t):
         before = self.timestamps.get(ACCOUNT), self.values.get(ACCOUNT)
+        first_use = next((function for function, key, _ in t.results if key == ACCOUNT), None)
         super().commit(t)
         self.node.log(f"committed locally at time {self.clock}, without asking another node")
         if self.timestamps.get(ACCOUNT) != before[0]:
-            self.history.append((self.timestamps[ACCOUNT], self.values[ACCOUNT], *before))
+            read = before if first_use == "r" else (None, None)  # a blind write depends on no version
+            self.history.append((self.timestamps[ACCOUNT], self.values[ACCOUNT], *read))
 
     def wins(self, timestamp, key):
         wins = super().wins(timestamp, key)

@@ -2,11 +2,10 @@
 logs of a view change."""
 from collections.abc import Iterator
 
-from drawing import Item, Picture, after_each_event, announce_logs, item, latest, reference
+from drawing import Item, Picture, after_each_event, announce_logs, backwards, item, latest, latest_writes, reference
 
 vr = reference("vr")
 COLUMNS, ROWS, SHOWN = 4, 5, 5
-COLOURS = {"apple": "blue", "plum": "purple"}
 
 
 class DrawnReplica(vr.Replica):
@@ -35,14 +34,14 @@ class DrawnReplica(vr.Replica):
 
     def entry(self, row: str, op: int, entry: vr.Json, **keys) -> Item:
         value = f"cas to {entry['to']}" if "to" in entry else str(entry.get("value", "read"))
-        return item(f"{row}/{op}", value, row=row, index=op, size=1, colour=COLOURS.get(value, "orange"), **keys)
+        return item(f"{row}/{op}", value, row=row, index=op, size=1, tone=value, **keys)
 
     def log_items(self) -> Iterator[Item]:
         me = self.node.node_id
         role = "primary" if self.is_primary() else "backup" if self.status == vr.NORMAL else self.status
         yield item(me, f"{me} {role}", row=me, empty=True, rank=self.rank(), size=COLUMNS, rows=ROWS,
                    detail=None if self.status == vr.RECOVERING else f"view {self.view}")
-        for op, entry in latest(self.log, SHOWN, 1):
+        for op, entry in latest_writes(backwards(self.log, 1), SHOWN, lambda each: each[1].get("type") == "read"):
             yield self.entry(me, op, entry, detail="committed" if op <= self.commit else "uncommitted")
         if self.choice and self.is_primary():
             yield item("choice", self.choice[0], row="view change", rank=len(self.node.node_ids), size=COLUMNS,

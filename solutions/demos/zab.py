@@ -1,7 +1,7 @@
 """The node of the zab-truncate demo: the reference solution, which also draws its history, and what it truncated."""
 from collections.abc import Iterator
 
-from drawing import Item, Picture, after_each_event, announce_logs, item, latest, reference
+from drawing import Item, Picture, after_each_event, announce_logs, backwards, item, latest, latest_writes, reference
 
 zab = reference("zab")
 COLUMNS, ROWS, SHOWN = 2, 4, 3
@@ -35,7 +35,7 @@ class DrawnVoter(zab.Voter):
         role = "leader" if self.leadership else "follower" if self.leader else "looking"
         yield item(me, f"{me} {role}", row=me, empty=True, rank=self.rank, size=COLUMNS, rows=ROWS,
                    detail=f"epoch {self.history.current_epoch}")
-        for i, txn in latest(self.history.txns, SHOWN):
+        for i, txn in latest_writes(backwards(self.history.txns), SHOWN, lambda each: "key" not in each[1]["value"]):
             replaces = before and i == self.history.length_through(before[2])
             yield self.txn_item(me, i, txn, "committed" if i < self.delivered else "proposed",
                                 mark="focus" if replaces else None if i < self.delivered else "faint",

@@ -55,6 +55,7 @@ struct graph {
 	int layers;
 	double last_row;  /* the first is 0 */
 	bool has_headings;
+	bool has_low_boxes; /* to leave room for the labels of edges */
 	struct rect area; /* what the boxes and paths may use */
 };
 
@@ -73,7 +74,7 @@ void graph_free(struct graph *);
 void graph_assign_layers(struct graph *);
 /* Sets the area and the boxes. Boxes lie inside the rectangle and never overlap. */
 void graph_place(struct graph *, struct rect);
-/* The lines that graph_place needs to show every vertex. */
+/* The lines that graph_place needs to show every vertex, and the labels of the edges. */
 int graph_lines(const struct graph *, int width);
 /* Sets the edges' paths, which avoid all boxes. On a ring they are straight, and pass behind boxes. */
 void graph_route(struct graph *);

@@ -176,10 +176,11 @@ static void place_across(struct graph *g, struct window *w)
 	place_columns(w, g);
 	limit_rows(w, g, r.h);
 	bool detail = any_detail(w);
-	int h = box_height(r.h, detail), gap = int_max(1, gap_between_rows(g));
+	int h = box_height(g->has_low_boxes ? int_min(r.h, 1 + detail) : r.h, detail);
+	int gap = int_max(1, gap_between_rows(g));
 	while (h > 1 && row_pitch(w, r.h, h) < h + (h > 2 ? gap : 1))
 		h = h > 3 ? box_height(h - 1, detail) : h - 1;
-	int pitch = row_pitch(w, r.h, h), top = r.y + (r.h - h - nearest(w->rows * pitch)) / 2;
+	int pitch = row_pitch(w, r.h, h), top = r.y + (r.h - h - nearest(w->rows * pitch) + g->has_low_boxes) / 2;
 	for (struct graph_vertex *v = g->vertex; v < g->vertex + g->vertices; v++) {
 		const struct layer *l = &w->layer[v->layer];
 		if (is_in_window(w, v))
@@ -318,6 +319,13 @@ void graph_place(struct graph *g, struct rect r)
 		place_across(g, &w);
 }
 
+/* The gaps between the layers are too narrow for them. */
+static bool has_labels_above(const struct window *w, int width)
+{
+	int labelled = total_width(w, FORM_EDGE_LABELS);
+	return labelled > width && labelled > total_width(w, FORM_DETAILS);
+}
+
 int graph_lines(const struct graph *g, int width)
 {
 	struct window w;
@@ -328,5 +336,6 @@ int graph_lines(const struct graph *g, int width)
 	if (g->layout == GRAPH_TREE)
 		return total_height(&w, 2, GAP_GOOD_H);
 	int h = 1 + any_detail(&w);
-	return g->has_headings + h + (int)fmin(ceil(g->last_row * (h + int_max(h - 1, gap_between_rows(g)))), GRID_MAX);
+	int rows = (int)fmin(ceil(g->last_row * (h + int_max(h - 1, gap_between_rows(g)))), GRID_MAX);
+	return g->has_headings + has_labels_above(&w, width) + h + rows;
 }

@@ -1,7 +1,8 @@
 /* levels_align.c - lines up the replicas' logs, so that one index is one column.
  *
  * Each node shows its own latest entries, and knows nothing of the other rows. The picture has the newest indexes, as
- * many as the fullest row has blocks. A row that lags further behind keeps its last entry, in a column of its own. */
+ * many as the fullest row has blocks. A row that lags further behind keeps its last entry, in a column of its own. If
+ * the newest row skips indexes, those that other rows show in its gaps do not push its entries out. */
 #include <math.h>
 #include <stdlib.h>
 
@@ -15,7 +16,7 @@ struct indexes {
 
 struct log_row {
 	int entries, others; /* its blocks with and without an index */
-	int last;            /* the position of its highest index */
+	int first, last;     /* the positions of its lowest and highest index */
 };
 
 static int compare_indexes(const void *a, const void *b)
@@ -47,7 +48,7 @@ static int position_of(const struct indexes *all, const struct levels_block *b)
 }
 
 /* The position from which all indexes are shown. A row's other blocks follow its entries, and need columns too. */
-static int first_shown(const struct log_row *rows, int n)
+static int first_shown(const struct log_row *rows, int n, int indexes)
 {
 	int width = 0, end = 0;
 	for (const struct log_row *row = rows; row < rows + n; row++)
@@ -55,7 +56,11 @@ static int first_shown(const struct log_row *rows, int n)
 			width = int_max(width, row->entries + row->others);
 			end = int_max(end, row->last + 1 + row->others);
 		}
-	return int_max(0, end - width);
+	int first = end - width;
+	for (const struct log_row *row = rows; row < rows + n; row++)
+		if (row->entries && row->last == indexes - 1)
+			first = int_min(first, row->first + end - indexes);
+	return int_max(0, first);
 }
 
 void levels_align(struct levels_layout *l)
@@ -67,6 +72,8 @@ void levels_align(struct levels_layout *l)
 	collect(&all, l);
 	for (const struct levels_block *b = l->block; b < l->block + l->blocks; b++) {
 		struct log_row *row = &rows[b->row];
+		if (!isnan(b->index) && (!row->entries || position_of(&all, b) < row->first))
+			row->first = position_of(&all, b);
 		*(isnan(b->index) ? &row->others : &row->entries) += 1;
 		row->last = int_max(row->last, position_of(&all, b));
 	}
@@ -74,7 +81,7 @@ void levels_align(struct levels_layout *l)
 		is_last[rows[i].last] |= rows[i].entries > 0;
 		l->row[i].sized |= rows[i].entries > 0;
 	}
-	for (int i = 0, columns = 0, first = first_shown(rows, l->rows); i < all.n; i++)
+	for (int i = 0, columns = 0, first = first_shown(rows, l->rows, all.n); i < all.n; i++)
 		column[i] = i >= first || is_last[i] ? columns++ : -1;
 	int kept = 0;
 	for (struct levels_block *b = l->block; b < l->block + l->blocks; b++) {

@@ -244,9 +244,11 @@ static void draw_headings(const struct canvas *c, struct rect r)
 	}
 }
 
-static void draw_graph(const struct picture_view *view, const char *panel, struct rect r, struct omissions *omitted)
+static void draw_graph(const struct picture_view *view, const char *panel, struct rect r, bool has_low_boxes,
+	struct omissions *omitted)
 {
 	struct graph *g = graph_read(view, panel);
+	g->has_low_boxes = has_low_boxes;
 	graph_assign_layers(g);
 	graph_place(g, r);
 	graph_route(g);
@@ -270,7 +272,7 @@ static void draw_graph(const struct picture_view *view, const char *panel, struc
 	graph_free(g);
 }
 
-static struct omissions draw_panels(const struct picture_view *view, struct rect r)
+static struct omissions draw_panels(const struct picture_view *view, struct rect r, bool has_low_boxes)
 {
 	struct omissions omitted = { .vertices = view->picture->items };
 	struct graph_panels panels;
@@ -290,7 +292,7 @@ static struct omissions draw_panels(const struct picture_view *view, struct rect
 			overflow_centred(view->grid, panel.x, panel.y++, panel.w, look, title);
 			panel.h--;
 		}
-		draw_graph(view, panels.title[i], panel, &omitted);
+		draw_graph(view, panels.title[i], panel, has_low_boxes, &omitted);
 	}
 	return omitted;
 }
@@ -311,15 +313,29 @@ static void draw_omissions(struct grid *g, struct rect line, struct omissions o)
 		overflow_count(g, line.x, line.y, line.w, o.labels, o.labels > 1 ? "labels" : "label");
 }
 
+/* Tall boxes may take the places of labels. */
+static struct omissions draw_most(const struct picture_view *view, struct rect r)
+{
+	struct omissions tall = draw_panels(view, r, false);
+	if (!tall.labels)
+		return tall;
+	grid_fill(view->grid, r, LOOK_PLAIN, ' ');
+	struct omissions low = draw_panels(view, r, true);
+	if (low.labels < tall.labels && low.edges <= tall.edges)
+		return low;
+	grid_fill(view->grid, r, LOOK_PLAIN, ' ');
+	return draw_panels(view, r, false);
+}
+
 /* If anything is left out, the last line says so, and the graph is drawn again in the other lines. */
 void picture_graph(const struct picture_view *view, struct rect r)
 {
-	if (is_complete(draw_panels(view, r)))
+	if (is_complete(draw_most(view, r)))
 		return;
 	grid_fill(view->grid, r, LOOK_PLAIN, ' ');
 	struct omissions omitted = { .vertices = view->picture->items };
 	if (--r.h > 0)
-		omitted = draw_panels(view, r);
+		omitted = draw_most(view, r);
 	if (!is_complete(omitted))
 		draw_omissions(view->grid, (struct rect){ r.x, r.y + r.h, r.w, 1 }, omitted);
 }

@@ -113,8 +113,8 @@ bool item_is_recent(const struct picture_view *v, const struct drawing_item *ite
 	return item->since_ms > 0 && item->since_ms >= v->fresh_ms && item->since_ms <= v->now_ms;
 }
 
-/* The key "colour" names red, or one of the terminal's tones. */
-static int colour_of(const struct drawing_item *item)
+/* The key "colour" names red, or one of the terminal's tones. LOOK_PLAIN if it names none. */
+static int named_colour(const struct drawing_item *item)
 {
 	static const char *const colours[] = { "blue", "orange", "purple", "teal", "green", "tan" };
 	char name[DRAWING_NAME];
@@ -122,9 +122,31 @@ static int colour_of(const struct drawing_item *item)
 	for (size_t i = 0; i < ARRAY_LEN(colours); i++)
 		if (!strcmp(name, colours[i]))
 			return look_tone((int)i + 1);
-	if (!strcmp(name, "red"))
-		return LOOK_RED;
-	return item->tone ? look_tone(item->tone) : item->mark == ITEM_FOCUS ? LOOK_YELLOW : LOOK_BLUE;
+	return !strcmp(name, "red") ? LOOK_RED : LOOK_PLAIN;
+}
+
+void item_choose_colours(struct palette *palette, const struct drawing *drawing)
+{
+	bool is_wanted[PALETTE_VALUES] = { false };
+	*palette = (struct palette){ 0 };
+	for (const struct drawing_picture *p = drawing->picture; p < drawing->picture + drawing->pictures; p++)
+		for (const struct drawing_item *item = p->item; item < p->item + p->items; item++) {
+			int named = named_colour(item);
+			is_wanted[item->tone] |= named == LOOK_PLAIN;
+			if (named >= LOOK_TONE)
+				palette_reserve(palette, named);
+		}
+	palette_add_all(palette, is_wanted);
+}
+
+static int colour_of(const struct picture_view *v, const struct drawing_item *item)
+{
+	int named = named_colour(item);
+	if (named != LOOK_PLAIN)
+		return named;
+	if (!item->tone)
+		return item->mark == ITEM_FOCUS ? LOOK_YELLOW : LOOK_BLUE;
+	return v->palette ? palette_look(v->palette, item->tone, item->tone) : look_tone(item->tone);
 }
 
 int item_look(const struct picture_view *v, const struct drawing_item *item)
@@ -134,7 +156,7 @@ int item_look(const struct picture_view *v, const struct drawing_item *item)
 		return life_look(life);
 	if (is_hollow(v, item))
 		return LOOK_DIM;
-	int colour = item->mark == ITEM_GONE ? LOOK_RED : colour_of(item);
+	int colour = item->mark == ITEM_GONE ? LOOK_RED : colour_of(v, item);
 	return colour | (item->mark == ITEM_FOCUS || item_is_recent(v, item) ? LOOK_STRONG : 0);
 }
 

@@ -7,6 +7,7 @@
 
 #include "dash.h"
 #include "drawing.h"
+#include "palette.h"
 
 struct cluster_state;
 
@@ -24,6 +25,7 @@ struct picture_view {
 	const struct moment *moment;
 	const struct board *board; /* tells a node that has not been started from a crashed one; may be NULL */
 	const struct lanes *lanes;
+	const struct palette *palette; /* by tone; NULL: each tone has its usual colour */
 	const int *side;   /* of the network partition, by node */
 	lane_set byzantine; /* the nodes that have lied */
 	lane_set *walled;   /* receives the nodes whose rows it has drawn, if there is a partition's wall between them */
@@ -61,6 +63,8 @@ static inline struct slice item_keys(const struct drawing_item *item)
 	return slice_of(item->keys);
 }
 
+/* Gives different tones different colours, which no item has named either, as far as there are colours. */
+void item_choose_colours(struct palette *, const struct drawing *);
 /* False for an item with the key "durable" or "history", which outlasts a crash. */
 bool item_owner_is_down(const struct picture_view *, const struct drawing_item *);
 /* The look of a row's or a box's heading, which tells whether the node that it stands for runs. */

@@ -15,6 +15,9 @@ struct palette {
 
 /* Call it for each cell, column by column from 0. `preferred` is as for look_tone, and 0 means no colour. */
 void palette_add(struct palette *, uint8_t value, int preferred, int column);
+/* For values that are all seen together, and prefer the tone of their number. Reserved looks are avoided too. */
+void palette_reserve(struct palette *, int look);
+void palette_add_all(struct palette *, const bool is_wanted[PALETTE_VALUES]);
 /* A value that was not added has its preferred tone. */
 int palette_look(const struct palette *, uint8_t value, int preferred);
 

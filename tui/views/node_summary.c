@@ -1,5 +1,7 @@
 #include "node_summary.h"
 
+#include "compare.h"
+#include "sharing.h"
 #include "view_board.h"
 
 void cluster_state_init(struct cluster_state *s, struct dash *d, struct grid *g)
@@ -55,10 +57,15 @@ void print_span(struct buf *b, int64_t ns)
 		buf_printf(b, "%llds", ms / 1000);
 }
 
-int live_log_lines(int spare)
+int live_log_lines(const struct cluster_state *s, int spare, int most_spare)
 {
-	enum { LEAST = 6, MOST = 9 };
-	return spare < LEAST ? LEAST : spare > MOST ? MOST : spare;
+	enum { LEAST = 6, MOST = 9, WITH_AUDIENCE = 4 }; /* beside an audience's table, it lists no requests */
+	int usual = sharing_audience(s->d) ? WITH_AUDIENCE : int_max(LEAST, int_min(spare, MOST));
+	if (usual <= most_spare)
+		return usual;
+	struct experiment_log log;
+	experiment_log_read(&log, s->d, s->board, s->terms);
+	return int_max(most_spare, log.lines ? int_min(usual, log.lines + 1) : 0);
 }
 
 void draw_client_requests(const struct cluster_state *s, struct rect r)

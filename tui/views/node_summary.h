@@ -39,8 +39,9 @@ struct node_status {
 struct node_status node_status(const struct cluster_state *, int node);
 /* Appends "850ms" or "12.5s". */
 void print_span(struct buf *, int64_t ns);
-/* The lines for them in a live run, if the picture above them can spare so many. */
-int live_log_lines(int spare);
+/* The lines for the log of a live run. The picture above it can well spare `spare` lines, and leaves something out if
+ * it loses more than `most_spare`. The log then takes no line that would stay empty. */
+int live_log_lines(const struct cluster_state *, int spare, int most_spare);
 /* The latest requests of clients, below a line that counts the earlier ones. */
 void draw_client_requests(const struct cluster_state *, struct rect r);
 /* Whether to draw and count a message as in flight. */

@@ -64,7 +64,8 @@ static void view_chart(struct dash *d, struct grid *g, struct rect r, enum clust
 	int which = picture == CLUSTER_SECOND_TABLE;
 	const struct chart_table *table = picture == CLUSTER_TABLE || which ? &v->chart.table[which] : NULL;
 	if (dash_is_improvised(d) && r.h >= REQUESTS_FROM_H) {
-		int lines = live_log_lines(r.h - (table ? 2 * chart_table_lines(&s, table) : DRAWING_H));
+		int need = table ? chart_table_lines(&s, table) : DRAWING_H;
+		int lines = live_log_lines(&s, r.h - (table ? 2 * need : need), r.h - need);
 		r.h -= lines;
 		draw_client_requests(&s, (struct rect){ r.x - 2, r.y + r.h, r.w + 3, lines });
 	}

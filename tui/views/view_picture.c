@@ -78,7 +78,7 @@ static void share_lines(const struct shares *s, int h, int lines[DRAWING_PICTURE
 static int request_lines(const struct cluster_state *s, int need, int h)
 {
 	if (s->d->live && !s->d->narration.title && h >= LIVE_LOG_FROM_H)
-		return live_log_lines(h - need);
+		return live_log_lines(s, h - need, h - need);
 	if (s->d->narration.branch && need + LIVE_REQUESTS_H <= h)
 		return LIVE_REQUESTS_H;
 	if (s->d->narration.branch && s->board->asks > 0)
@@ -132,7 +132,10 @@ void view_pictures(struct dash *d, struct grid *g, struct rect whole)
 	const struct drawing *drawing = &s.board->drawing;
 	struct picture_view v = view_of(&s);
 	lane_set walled = 0;
+	struct palette palette;
+	item_choose_colours(&palette, drawing);
 	v.walled = &walled;
+	v.palette = &palette;
 	struct rect r = { whole.x + 1, whole.y, whole.w - 2, whole.h }, nodes = place_nodes(&s, &r);
 	struct shares shares = find_needs(v, drawing, r);
 	int hidden = drawing->pictures - shares.pictures, lines[DRAWING_PICTURES] = { 0 };
