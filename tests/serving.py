@@ -4,6 +4,8 @@ import http.client
 import json
 import os
 import re
+import signal
+import socket
 import subprocess
 import threading
 import urllib.parse
@@ -24,6 +26,12 @@ def read_reply(connection):
     text = response.read().decode()
     is_json = response.getheader("Content-Type") == "application/json"
     return Reply(response.status, json.loads(text) if is_json else text, response.getheader("Dlab-Node"))
+
+
+def free_port():
+    """For runs that must follow each other on one port."""
+    with socket.create_server(("127.0.0.1", 0)) as probe:
+        return probe.getsockname()[1]
 
 
 def curl(command):
@@ -104,6 +112,15 @@ class Server(Client):
         print(*lines, "state", sep="\n", file=self.process.stdin, flush=True)
         found = self.wait(r"^[\d.]+ s$", since)
         return found.string[:found.start()]
+
+    @contextlib.contextmanager
+    def suspended(self):
+        """To a client, it is as if its packets vanished."""
+        self.process.send_signal(signal.SIGSTOP)
+        try:
+            yield
+        finally:
+            self.process.send_signal(signal.SIGCONT)
 
     def stop(self):
         """Returns the exit status."""

@@ -49,7 +49,8 @@ static void *grown(void *items, size_t n, size_t size)
 /* The grader's polls and the setup of the nodes are not part of the workload. */
 static bool is_plotted(enum call_origin origin, struct slice type)
 {
-	return origin != ORIGIN_POLL && !slice_is(type, "init") && !slice_is(type, "topology");
+	return origin != ORIGIN_POLL && origin != ORIGIN_REFRESH &&
+		!slice_is(type, "init") && !slice_is(type, "topology");
 }
 
 static struct plot_client *client_at(struct plot *p, int lane)

@@ -21,6 +21,7 @@ enum note_type {
 	NOTE_OVERWRITTEN, /* the lab changed bytes in its files */
 	/* Not about one node. */
 	NOTE_TRAFFIC_UNRECORDED, /* the trace lacks some or all socket traffic between the nodes; views keep saying so */
+	NOTE_REFRESH,            /* the `send` line of a request with ORIGIN_REFRESH */
 };
 
 /* The `why` of a LINT, and the kind of a result's warning, with its name in JSON. It decides where it is shown. */

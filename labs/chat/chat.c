@@ -7,6 +7,7 @@
 #include "claims.h"
 #include "deliveries_live.h"
 #include "kit.h"
+#include "lab_page.h"
 #include "live_check.h"
 #include "live_setup.h"
 #include "message_fault.h"
@@ -546,6 +547,9 @@ const struct lab lab_chat = {
 		{ "integrity, no duplication, causal order", .restart_part = "crash", .ended = deliveries_live_ended,
 			.judge = judge_causal },
 		{ "total order", .restart_part = "crash", .ended = deliveries_live_ended, .judge = judge_total }),
+	.page = LAB_PAGE(
+		{ "say", .label = "Send", .appends_to = "read", .post = "text" },
+		{ "read", .label = "Messages" }),
 	.rules = LESSON_RULES(
 		RULE(RULE_INTEGRITY, "integrity"),
 		RULE_IN("room-garbage", RULE_MALFORMED, "integrity"),

@@ -22,6 +22,7 @@
 #include "kv_leader_faults.h"
 #include "kv_shortcuts.h"
 #include "kv_workload.h"
+#include "lab_page.h"
 #include "parts/boundary_crashes.h"
 #include "parts/pace.h"
 #include "parts/pictures.h"
@@ -1125,6 +1126,10 @@ const struct lab lab_raft_kv = {
 		{ KV_WORKLOAD(kv_retry) })),
 	.watch = watch,
 	.picture = &raft_kv_picture,
+	.page = LAB_PAGE(
+		{ "read", .label = "Read" },
+		{ "write", .label = "Write" },
+		{ "cas", .label = "Compare and set" }),
 	.live = LIVE_CHECKS({ "linearizability, exactly-once semantics, Raft's safety rules", KV_LIVE_HANDLERS,
 		.with_old_data = "linearizability",
 		.restart_part = "read", .begin = begin, .watch = watch, .broken_assumption = kv_live_lease_or_duplicate }),

@@ -3,6 +3,7 @@
  * Messages may be lost, duplicated and reordered, and any node may crash. The services' interface is prescribed, so the
  * grader can test a service alone (saga_service.c) and follow each trip in the trace (saga_trips.c). */
 #include "day.h"
+#include "lab_page.h"
 #include "live_check.h"
 #include "live_setup.h"
 #include "parts/boundary_crashes.h"
@@ -606,6 +607,9 @@ const struct lab lab_saga = {
 	.live = LIVE_CHECKS({ "atomicity, saga order and durability of the trips that only n1 has handled",
 		.restart_part = "outbox", .applies = trips_have_services, .request = trips_live_request,
 		.each = trips_live_each, .watch = trips_live_watch, .broken_assumption = trips_live_wrong_time }),
+	.page = LAB_PAGE(
+		{ "book", .success = "Accepted: its status says whether the trip gets booked" },
+		{ "book_tcc", .success = "Accepted: its status says whether the trip gets booked" }),
 	.rules = LESSON_RULES(RULE(9, "availability"), RULE_IN("service", 2, "availability"), RULE(8, "reply format"),
 		RULE(27, "input validation")),
 };

@@ -273,7 +273,7 @@ EXPECTATIONS = {
 
     "detail": says("showing all events"),
     "all": says("showing all events", Cluster=says("all events", changes=False),
-                Network=says("all events", changes=False)),
+                Network=says("all events", changes=False), Operations=says("all events", changes=False)),
     "causes": Expect(r"\n< +\d+ "),
     "columns": Expect(r"\n +n1 +│ n2 +│ n3\n"),
     "plot": Expect("Successes per second"),
@@ -342,6 +342,7 @@ EXPECTATIONS = {
     "theme": Expect(lambda t: "48;5;231m" in "".join(t.after.styled[2:])),
     "mouse": Expect(lambda t: t.after.mouse != t.before.mouse),
     "address": Expect("Join the cluster"),
+    "new-address": Expect("Join the cluster"),
     "visitors": Expect("Visitors are paused"),
     "blank": Expect(lambda t: not t.after.text.strip()),
     "redraw": Expect(repainted, first=[scribble]),

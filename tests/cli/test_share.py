@@ -2,12 +2,14 @@
 """`dlab run --share`: the token, what visitors may send, their limits, and their text."""
 import collections
 import json
+import os
 import re
 import socket
 import subprocess
+import time
 
 from harness import ROOT, Case, dlab, main, run
-from serving import Server, SharedServer, Visitor, eventually, read_reply
+from serving import Server, SharedServer, Visitor, eventually, free_port, read_reply
 
 SEATS = 120
 HOST, GUEST = "198.51.100.1", "198.51.100.2"  # in two network namespaces that are connected only to each other
@@ -29,6 +31,7 @@ class ShareTest(Case):
 class Requests(ShareTest):
     def test_mistakes_on_the_command_line(self):
         for words, error in (("cap --public-url http://localhost", "requires --share"),
+                             ("cap --serve --new-address", "requires --share"),
                              ("cap --share --public-url localhost:80", "takes an address"),
                              ("cap --share --public-url http://", "takes an address"),
                              ("sockets --share", "no token"), ("--sockets --share -- cat", "no token"),
@@ -116,6 +119,60 @@ class Requests(ShareTest):
                 self.assertIsNone(re.search("(?m)[\x1b\x9b\u202e]|^kill n2", output))
                 self.assertFalse(form in ("mermaid", "svg", "plot", "html", "player") and "<harm" in output)
         self.assertIsNone(re.search(rb"visitor-\d|127\.0\.0\.77", (self.folder / "run.db").read_bytes()))
+
+
+class Lecture(ShareTest):
+    """Runs that follow each other on one port."""
+
+    def setUp(self):
+        super().setUp()
+        self.port = free_port()
+        self.file = self.folder / f"state/dlab/share-{self.port}"
+
+    def activity(self, *words):
+        return self.share("chat", "--port", self.port, *words, env={"XDG_STATE_HOME": str(self.folder / "state")})
+
+    def earlier_address(self):
+        with self.activity() as server:
+            return server.url
+
+    def assert_only_reached_by(self, server, url, old_url):
+        for route in "/say", "/n1/say", "/page/n1/say":
+            self.assertEqual(Visitor(old_url, 1).post(route, text="uninvited").status, 403)
+        self.assertEqual(Visitor(old_url, 1).state().status, 403)
+        self.assertEqual(Visitor(url, 2).post("/n1/say", text="welcome").status, 200)
+        server.stop()
+        self.assertEqual(set(re.findall("uninvited|welcome", self.export("json"))), {"welcome"})
+
+    def test_the_next_run_keeps_the_address(self):
+        self.assertEqual(self.earlier_address(), self.earlier_address())
+        self.assertEqual(self.file.stat().st_mode & 0o777, 0o600)
+
+    def test_the_option_replaces_it(self):
+        old_url = self.earlier_address()
+        server = self.activity("--new-address")
+        self.assert_only_reached_by(server, server.url, old_url)
+
+    def test_the_command_replaces_it_for_later_runs_too(self):
+        server = self.activity()
+        new_url = re.search(r"On this machine: (\S+)", server.type("visitors new"))[1]
+        self.assert_only_reached_by(server, new_url, server.url)
+        self.assertEqual(self.earlier_address(), new_url)
+
+    def test_it_expires(self):
+        now = int(time.time())
+        for case, unused_s, chosen in (("a break", 31 * 60, now), ("its age", 0, now - 4 * 3600 - 1),
+                                       ("a clock that was set back", 0, now + 3600), ("a damaged file", 0, "x")):
+            with self.subTest(case):
+                old_url = self.earlier_address()
+                self.file.write_text(f"{self.file.read_text().split()[0]} {chosen}\n")
+                os.utime(self.file, (now - unused_s,) * 2)
+                server = self.activity()
+                self.assert_only_reached_by(server, server.url, old_url)
+
+    def test_without_a_state_folder_each_run_has_its_own(self):
+        (self.folder / "state").touch()
+        self.assertNotEqual(self.earlier_address(), self.earlier_address())
 
 
 class Crowds(ShareTest):

@@ -5,7 +5,7 @@ import re
 import shutil
 import subprocess
 
-from harness import DLAB, Case, main, run
+from harness import DLAB, SOAK, Case, main, run
 from serving import Visitor, eventually
 from tmux_terminal import Terminal
 
@@ -42,16 +42,110 @@ class QrCode(Case):
         self.assertRegex(self.scan("white", "black", "--public-url", CODESPACE), rf"^{CODESPACE}/\w{{12}}/$")
 
 
-class Dashboard(Case):
+class DashboardTest(Case):
     def setUp(self):
         super().setUp()
         self.terminal = Terminal(self.folder / "tmux")
         self.addCleanup(self.terminal.close)
         self.press, self.wait = self.terminal.press, self.terminal.wait
-        self.terminal.start(self.folder, CHAT, width=80, height=24)
-        self.url = re.search(r"http://\S+", self.wait(r"http://\S+/\w{12}/").text)[0]
+
+    def start(self, lab):
+        self.terminal.start(self.folder, [lab if word == "chat" else word for word in CHAT], width=80, height=24)
+        self.url = self.address()
+
+    def address(self):
+        return re.search(r"http://\S+", self.wait(r"http://\S+/\w{12}/").text)[0]
+
+
+class Pictures(DashboardTest):
+    def view(self, visitor, reads):
+        """Keeps a page open until it has had so many more answers."""
+        seen = set()
+
+        def refresh():
+            for feeds in visitor.state().body.get("feeds", {}).values():
+                seen.update(feed["events"][0] for feed in feeds if "events" in feed)
+            return len(seen) >= reads
+
+        eventually(refresh)
+
+    def test_the_sides_of_a_partition_differ_and_nothing_is_left_out(self):
+        self.start("cap")
+        self.press("Enter", ":isolate n3\r")
+        self.wait("PARTITION")
+        for number in range(100, 107):  # one more than there are colours
+            Visitor(self.url, number).post("/n1/ap_write", value=number)
+            self.wait(f"n2: x = {number}")
+            if number == 100:
+                Visitor(self.url, "isolated").post("/n3/ap_write", value=500)
+            line = next(line for line in self.wait("n3: x = 500").styled if "n3: x = 500" in line)
+            colours = [re.findall(r"48;5;\d+", line[:line.index(node)])[-1] for node in ("n1: x", "n2: x", "n3: x")]
+            self.assertTrue(colours[0] == colours[1] != colours[2], colours)
+        for node in "n1", "n2", "n3":
+            for register in "ap", "cp":
+                Visitor(self.url, node).post(f"/{node}/{register}_read")
+        self.assertNotIn("…", self.wait("(?s)unreachable.*maybe stale.*unreachable.*no majority").body)
+
+    def test_refreshes_do_not_bury_a_write(self):
+        labs = {"raft-kv": ("write", "x = 777"), "pbft": ("add", "add 777")}
+        if SOAK:
+            labs.update({"vr": ("write", "777"), "zab": ("write", "x = 777"), "hotstuff": ("add", "add 777"),
+                         "tendermint": ("add", "add 777")})
+        for lab, (kind, shown) in labs.items():
+            with self.subTest(lab):
+                self.start(lab)
+                self.press("Enter")
+                visitor, fields = Visitor(self.url, 1), {"amount": 777} if kind == "add" else {"key": "x", "value": 777}
+                eventually(lambda: visitor.post(f"/{kind}", **fields).status == 200)
+                self.view(visitor, 3)
+                if lab not in ("hotstuff", "tendermint"):  # these rightly show a failed round instead
+                    self.press(":kill n3\r")  # its last read keeps a column
+                self.view(visitor, 5)
+                self.wait(rf"(?<!, ){shown}")
+
+    def test_lists_hide_refreshes_even_after_an_undo(self):
+        self.start("cap")
+        visitor = Visitor(self.url, 1)
+        visitor.post("/n1/ap_write", value=777)
+        self.view(visitor, 2)
+        self.press("Enter", ":kill n3\r")
+        self.wait("n3 .*down")
+        self.press("u")
+        self.wait("Undone")
+        self.press("5")
+        self.assertNotIn("_read", self.wait("(?s)refreshes hidden.*ap_write").body)
+        self.press("2", ":filter _read\r")
+        self.wait("No row matches")
+        self.press(":all\r")
+        self.wait("p_read_ok")
+
+
+class Dashboard(DashboardTest):
+    def setUp(self):
+        super().setUp()
+        self.start("chat")
         self.addCleanup(self.wait, "status=0")
         self.addCleanup(self.press, ":quit!\r")
+
+    def test_q_asks_first(self):
+        for _ in "on the address", "on the cluster":
+            self.press("q")
+            self.wait("Quitting disconnects the class")
+            self.press("Escape")
+            self.wait(lambda screen: not screen.has("Quitting"))
+        self.assertEqual(Visitor(self.url, 1).state().status, 200)
+
+    def test_a_new_address_outlasts_an_undo(self):
+        self.press("Enter", ":kill n3\r")
+        self.wait("n3 .*down")
+        self.press(":new-address\r")
+        self.wait(lambda screen: screen.has("Join the cluster") and not screen.has(self.url))
+        visitor = Visitor(self.address(), 1)
+        run_id = visitor.state().body["run"]
+        self.press("Enter", "u")
+        self.wait("Undone")
+        self.assertNotEqual(visitor.state().body["run"], run_id)
+        self.assertEqual(Visitor(self.url, 1).post("/n1/say", text="uninvited").status, 403)
 
     def test_each_node_has_its_counts(self):
         visitors = [Visitor(self.url, i) for i in range(4)]

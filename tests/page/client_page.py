@@ -44,7 +44,7 @@ class Window(Browser):
             self.run(f"{{const e = document.querySelector('{form} [name={name}]'); e.focus(); e.select()}}")
             self.page("Input.insertText", text=str(value))
         self.run(f"document.querySelector('{form} button').click()")
-        return self.shows(f".*{kind}.*", ".entry:first-child:not(.waiting)")[0]
+        return self.shows(".+", ".entry:first-child:not(.waiting)")[0]
 
     def succeeds(self, kind, **fields):
         """On a busy machine, a healthy node may time out too."""

@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
-"""Three visitors play the classroom guide's activities in Chromium.
+"""Three visitors attend a lecture in Chromium. They open its address once, and play the classroom guide's activities.
 
     [PICTURES=FOLDER] test_activities.py [-f FABRIC] [ACTIVITY...]
 
-Two have a phone and one has a desktop. DLAB_SOAK=1 also plays with the widths swapped.
+Two have a phone and one has a desktop. DLAB_SOAK=1 also plays with the widths swapped. At each moment that an activity
+names, all that the pages say is compared with the run (page_claims.py).
 """
 import argparse
 import contextlib
@@ -15,62 +16,64 @@ from pathlib import Path
 sys.path.insert(1, str(Path(__file__).resolve().parents[1]))
 from browser import Browser, installed  # noqa: E402
 from client_page import DESKTOP, PHONE, Window  # noqa: E402
-from harness import ROOT, SOAK, tally  # noqa: E402
-from serving import SharedServer, eventually  # noqa: E402
+from harness import ROOT, SOAK, dlab, tally  # noqa: E402
+from page_claims import SNAPSHOT, RunFacts  # noqa: E402
+from serving import SharedServer, Visitor, eventually, free_port  # noqa: E402
 
 FEEDS = ".own .feed"
 
 
-def cap(server, pages, picture):
+def cap(server, pages, moment):
     first, second, isolated = pages.values()
+    first.shows("AP register.*Available.*CP register.*Consistent", FEEDS)
+    assert first.text("form button").splitlines() == ["Write to AP", "Write to CP"], first.text()
     first.succeeds("cp_write", value=5)
-    isolated.shows(r"cp_read\s+5\b", FEEDS)
+    isolated.shows(r"CP register\s+5\b", FEEDS)
     server.type("isolate n3")
     first.succeeds("ap_write", value=11)
     second.succeeds("cp_write", value=22)
     isolated.succeeds("ap_write", value=33)
     assert "Refused" in isolated.send("cp_write", value=44)
-    isolated.shows(r"ap_read\s+33\b.*cp_read\s+5\s+✗ Refused", FEEDS)
+    isolated.shows(r"AP register\s+33\b.*CP register\s+5\s+✗ Refused", FEEDS)
     for page in first, second:
-        page.shows(r"ap_read\s+11\b.*cp_read\s+22\s+read", FEEDS)
-    picture("partition")
+        page.shows(r"AP register\s+11\b.*CP register\s+22\s+read", FEEDS)
+    moment("partition")
     server.type("heal")
     for page in pages.values():
-        page.shows(r"ap_read\s+33\b.*cp_read\s+22\s+read", FEEDS)
+        page.shows(r"AP register\s+33\b.*CP register\s+22\s+read", FEEDS)
     first.shows("n1 returns 33 instead")
     isolated.shows("n3 returns this value")
-    picture("healed")
+    moment("healed")
 
 
-def chat(server, pages, picture):
+def chat(server, pages, moment):
     first, isolated, third = pages.values()
-    first.succeeds("say", text="Lunch at noon?")
-    isolated.shows("Lunch", FEEDS)
+    assert first.text("form button") == "Send", first.text()
+    for page in pages.values():
+        page.succeeds("say", text="pizza")
+    first.succeeds("say", text="n1")
+    for page in pages.values():
+        page.shows("pizza.*pizza.*pizza.*n1", ".own .chat")
+        page.shows(r"pizza.*it is in n\d's list\.", ".entry:last-child")
+    moment("equal texts")
     server.type("isolate n2")
-    assert "Outcome unknown" in isolated.send("say", text="Pizza, please")
-    third.succeeds("say", text="Let's have sushi")
+    for _ in range(2):
+        assert "Outcome unknown" in isolated.send("say", text="sushi")
+    third.succeeds("say", text="sushi")
     for page in first, third:
         page.shows("sushi", FEEDS)
-    isolated.shows("it is not in n2's list")
-    assert "sushi" not in isolated.text(FEEDS) and "Pizza" not in first.text(FEEDS)
-    picture("partition")
+    isolated.shows("it is not in n2's list", ".entry:first-child")
+    moment("partition")
     server.type("heal")
     for page in pages.values():
-        page.shows("Lunch.*sushi.*Pizza", FEEDS)
-    isolated.shows("Outcome unknown.*it is in n2's list")
-    picture("healed")
-
-
-def same_message_twice(server, pages, picture):
-    first, isolated, _ = pages.values()
-    first.succeeds("say", text="pizza")
-    isolated.shows("pizza", FEEDS)
-    server.type("isolate n2")
-    assert "Outcome unknown" in isolated.send("say", text="pizza")
-    assert "no new copy" in isolated.shows("Now.*", ".fate")[0], isolated.text()
-    picture("partition")
-    server.type("heal")
-    isolated.shows("is in n2's list [2-9] times")
+        page.shows("(sushi.*){3}", FEEDS)
+    isolated.shows("Outcome unknown.*it is in n2's list 2 times", ".entry:first-child")
+    moment("healed")
+    for number in range(60):
+        Visitor(server.url, number).post("/n1/say", text="sushi" if number % 2 else number * "a")
+    isolated.shows("17 earlier items", FEEDS)
+    isolated.shows("it is in n2's list 2 times", ".entry:first-child")
+    assert not isolated.text(".mine")
 
 
 def isolate_leader(server, pages):
@@ -82,27 +85,27 @@ def isolate_leader(server, pages):
     return leader if re.search(rf"at {leader}\s+✓", pages[leader].send("read")) else None
 
 
-def stale_read(server, pages, picture):
+def stale_read(server, pages, moment):
     leader = eventually(lambda: isolate_leader(server, pages))
     isolated, (writer, bystander) = pages[leader], [page for node, page in pages.items() if node != leader]
     writer.succeeds("write", value=2)
     is_ambiguous = any("unknown" in page.text() for page in pages.values())  # other requests may then be the proof
     assert "returned 1" in isolated.succeeds("read")
     assert "Outcome unknown" in isolated.send("write", value=3)
-    isolated.shows("helps to prove it", "#violation")
+    isolated.shows("broken a rule", "#violation")
     writer.shows("broken a rule" if is_ambiguous else "helps to prove it", "#violation")
-    bystander.shows("has broken a rule.*Linearizab", "#violation")
+    bystander.shows("has broken a rule.*promised.*Linearizab.*What went wrong", "#violation")
     bystander.shows(r"\s2\s+read", FEEDS)
     isolated.shows("returns 1 instead")
-    picture("partition")
+    moment("partition")
     server.type("heal")
     for page in pages.values():
         page.shows(r"\s2\s+read", FEEDS)
     isolated.shows("returns 2 instead", ".entry:first-child")
-    picture("healed")
+    moment("healed")
 
 
-def markup_and_pause(server, pages, picture):
+def markup_and_pause(server, pages, _):
     sender, reader, _ = pages.values()
     markup = "<img src=x onerror=harm=1><script>harm=2</script>"
     sender.succeeds("say", text=markup + "\x1b[2J\u202e")
@@ -116,33 +119,54 @@ def markup_and_pause(server, pages, picture):
     server.type("visitors on")
     sender.page("Page.reload")
     sender.shows("talking to n1.*Succeeded")
-    picture("resumed")
-    server.stop()
-    reader.shows("cannot reach dlab")
+    sender.shows("harm", ".mine")
+    with server.suspended():
+        reader.shows(r"lost its connection|cannot reach", "#notice")
+        reader.shows(r"old value, read \d+ s ago", FEEDS)
+    reader.shows("read just now", FEEDS)
+    server.type("visitors new")
+    reader.shows("out of date. Use the one", "#notice")
 
 
-COMMANDS = {cap: "cap", chat: "chat", stale_read: "raft-kv --set local_reads=on", markup_and_pause: "chat",
-            same_message_twice: "chat"}
+COMMANDS = {cap: "cap", chat: "chat", stale_read: "raft-kv --set local_reads=on", markup_and_pause: "chat"}
 
 
-def play(browser, activity, fabric, sizes):
-    assert f"dlab run {COMMANDS[activity]} --share --watch" in (ROOT / "stages/manual/classroom.md").read_text()
-    with contextlib.ExitStack() as stack:
-        folder = stack.enter_context(tempfile.TemporaryDirectory())
-        server = stack.enter_context(SharedServer(folder, *COMMANDS[activity].split(), "--fabric", fabric))
-        pages = {}
-        for size in sizes:
-            page = stack.enter_context(contextlib.closing(Window(browser, server.url, size)))
-            pages[page.shows(r"talking to (n\d)")[1]] = page
+class Lecture(contextlib.ExitStack):
+    def __init__(self, browser, fabric, sizes):
+        super().__init__()
+        self.browser, self.sizes, self.pages = browser, sizes, {}
+        self.options = "--fabric", fabric, "--port", free_port(), "--store", "run.db"
+
+    def scan(self, url):
+        for size in self.sizes:
+            page = self.enter_context(contextlib.closing(Window(self.browser, url, size)))
+            self.pages[page.shows(r"talking to (n\d)")[1]] = page
             assert len(page.text(".node h2").splitlines()) == (3 if size == DESKTOP else 1)
-        assert list(pages) == ["n1", "n2", "n3"]
+        assert list(self.pages) == ["n1", "n2", "n3"]
 
-        def picture(moment):
-            for node, page in pages.items():
-                page.picture(f"{activity.__name__}-{moment}-{node}-{page.width}")
+    def play(self, activity):
+        command, snapshots = COMMANDS[activity], []
+        assert f"dlab run {command} --share --watch" in (ROOT / "stages/manual/classroom.md").read_text()
 
-        activity(server, pages, picture)
-    assert ("Rule broken" in server.output) == (activity is stale_read), server.output
+        def moment(name):
+            for node, page in self.pages.items():
+                snapshots.append(eventually(lambda: not (found := page.run(SNAPSHOT))["notice"] and found))
+                page.picture(f"{activity.__name__}-{name}-{node}-{page.width}")
+
+        with tempfile.TemporaryDirectory() as folder:
+            with SharedServer(folder, *command.split(), *self.options) as server:
+                if not self.pages:
+                    self.scan(server.url)
+                for node, page in self.pages.items():
+                    page.shows(rf"\A{command.split()[0]}\n(?!.*cannot reach).*talking to {node}")
+                activity(server, self.pages, moment)
+            facts = RunFacts(dlab("export", "run.db", "--as", "json", cwd=folder).stdout)
+        for page in self.pages.values():
+            page.shows("cannot reach dlab.*next activity")
+            assert "just now" not in page.text(), page.text()
+        assert bool(facts.violation) == (activity is stale_read), server.output
+        for snapshot in snapshots:
+            facts.check(snapshot)
 
 
 def main():
@@ -156,8 +180,9 @@ def main():
     chosen = [activity for activity in COMMANDS if not options.activities or activity.__name__ in options.activities]
     with contextlib.closing(Browser()) as browser:
         for sizes in [(DESKTOP, PHONE, PHONE), (PHONE, DESKTOP, DESKTOP)][:1 + SOAK]:
-            for activity in chosen:
-                tally.attempt(activity.__name__, play, browser, activity, options.fabric, sizes)
+            with Lecture(browser, options.fabric, sizes) as lecture:
+                for activity in chosen:
+                    tally.attempt(activity.__name__, lecture.play, activity)
     tally.finish()
 
 

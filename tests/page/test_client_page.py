@@ -11,20 +11,24 @@ import sys
 import tempfile
 from pathlib import Path
 
-sys.path.insert(1, str(Path(__file__).resolve().parents[1]))
+sys.path[1:1] = [str(Path(__file__).resolve().parents[1] / folder) for folder in ("", "cli")]
 from browser import Browser, installed  # noqa: E402
 from client_page import DESKTOP, PICTURES, Window  # noqa: E402
-from harness import SOAK, tally  # noqa: E402
+from harness import DLAB, SOAK, tally  # noqa: E402
 from serving import Server, SharedServer, eventually  # noqa: E402
 from tiers import lab_ids  # noqa: E402
+from tmux_terminal import Terminal  # noqa: E402
 
 SAMPLE = "echo", "quorum", "pbft", "two-phase-commit"
 
 
 def the_first_request_succeeds(browser, folder, lab):
     with SharedServer(folder, lab, "-f", "sim") as server, contextlib.closing(Window(browser, server.url)) as page:
-        kind = page.shows(r"\w+", "form button")[0]
-        if lab == "etcd":  # its followers refuse without naming the leader
+        page.shows("talking to")
+        kind = page.run("document.querySelector('.own form')?.dataset.type")
+        if not kind:  # its values refresh themselves
+            page.shows("read just now")
+        elif lab == "etcd":  # its followers refuse without naming the leader
             assert re.search("Succeeded|not the leader", page.send(kind))
         else:
             page.succeeds(kind, **({"text": "hello"} if kind == "say" else {}))
@@ -44,10 +48,34 @@ def a_learner_can_use_every_node(browser, folder):
         page.click("#tabs :nth-child(2)")
         page.succeeds("ap_write", value=7)
         page.resize(DESKTOP)
-        page.shows(r"n1\s+ap_read\s+0\b.*n2\s+ap_read\s+7\b.*n3\s+ap_read\s+0\b.*ap_write", "#nodes")
+        page.shows(r"n1\s+AP register\s+0\b.*n2\s+AP register\s+7\b.*n3\s+AP register\s+0\b.*Write", "#nodes")
         page.picture("alone")
         server.wait("ap_write_ok")
         assert "ap_read_ok" not in server.output, server.output
+
+
+def a_stopped_clock_is_no_outage(browser, folder):
+    with contextlib.closing(Terminal(Path(folder, "tmux"))) as terminal:
+        terminal.start(folder, (DLAB, "run", "cap", "--serve", "--watch", "-f", "sim", "--port", "0"))
+        url = "http://" + re.search(r"localhost:\d+", terminal.wait(r"curl localhost:\d+/").text)[0]
+        with contextlib.closing(Window(browser, url)) as page:
+            page.shows("read just now.*read just now")
+            terminal.press("Space")
+            page.shows(r"clock is stopped.*read [3-9] s ago")
+            page.run("document.querySelector('form[data-type=ap_write] button').click()")
+            page.shows("Waiting for the clock")
+            assert "No answer" not in page.text(), page.text()
+            page.picture("stopped")
+            terminal.press("Space")
+            page.shows(r"\A(?!.*clock).*Succeeded")
+
+
+def a_transaction_is_told_in_words(browser, folder):
+    with Server(folder, "txn", "-f", "sim") as server, \
+            contextlib.closing(Window(browser, f"http://localhost:{server.port}")) as page:
+        page.shows("Node n1")
+        told = page.succeeds("txn", txn='[["r",7,null],["w",7,5],["r",7,null]]')
+        assert re.search(r"read key 7: no value\.\s+It wrote 5 to key 7\.\s+It read key 7: 5", told), told
 
 
 def write_contact_sheet(labs):
@@ -62,6 +90,8 @@ def main():
     labs = sys.argv[1:] or ([lab for lab in lab_ids() if lab != "sockets"] if SOAK else SAMPLE)
     with contextlib.closing(Browser()) as browser, tempfile.TemporaryDirectory() as folder:
         tally.attempt("a learner can use every node", a_learner_can_use_every_node, browser, folder)
+        tally.attempt("a stopped clock is no outage", a_stopped_clock_is_no_outage, browser, folder)
+        tally.attempt("a transaction is told in words", a_transaction_is_told_in_words, browser, folder)
         for lab in labs:
             tally.attempt(lab, the_first_request_succeeds, browser, folder, lab)
     if PICTURES:

@@ -150,7 +150,7 @@ int control_start(struct live_control *c, char *const *words, const char *cwd, s
 		control_stop(c);
 		listener_share_with_children();
 		c->serve_words = serve_words;
-		if (share_begin(e) != 0)
+		if (share_token_share_with_children(e) != 0)
 			return -1;
 	}
 	struct own_code *code = cwd ? NULL : own_code_new(words);
@@ -354,7 +354,7 @@ int control_send(struct live_control *c, const char *line, struct err *e)
 		return err_set(e, "a recorded demo cannot be changed");
 	if (!c->live && (!c->parked || is_step))
 		return err_set(e, "the live run has ended");
-	if (c->live && (strcmp(line, SHARING_PAUSE) == 0 || strcmp(line, SHARING_RESUME) == 0))
+	if (c->live && sharing_is_command(line))
 		return live_send(c->live, line, e); /* it is not part of the run, so it cannot be undone */
 	if (is_step)
 		return presenter_allows_step(c->presenter) ? live_send(c->live, line, e) : 0;

@@ -92,7 +92,8 @@ static void do_quit(struct dash *d, const char *arg)
 		return;
 	}
 	snprintf(d->pending, sizeof d->pending, "quit!");
-	dash_say(d, false, "Quitting stops the live run. Enter quits, Esc cancels.");
+	dash_say(d, false, "Quitting %s. Enter quits, Esc cancels.",
+		sharing_is_on(d) ? "disconnects the class" : "stops the live run");
 	d->prompt = PROMPT_SURE;
 }
 
@@ -111,10 +112,10 @@ bool action_back_quits(const struct dash *d)
 	return d->view == VIEW_HOME || (d->view != VIEW_GUIDE && !d->lesson && !d->has_used_home);
 }
 
-/* The roadmap hides a live run, so it asks before it stops one. */
+/* The roadmap hides a live run, so it asks before it stops one. A class depends on a shared run. */
 static void do_back(struct dash *d, const char *arg)
 {
-	if (d->view == VIEW_HOME && action_back_quits(d)) {
+	if ((d->view == VIEW_HOME || sharing_is_on(d)) && action_back_quits(d)) {
 		do_quit(d, arg);
 	} else if (action_back_quits(d)) {
 		d->quit = true;
@@ -991,7 +992,8 @@ const struct action all_actions[] = {
 	{ "source", { 'e' }, "e", RUN_VIEWS, NULL, "edit your node, or the message's line", source_key_edit },
 
 	{ "detail", { 'v' }, "v", IN(FLOW), "detail", "all events, no log lines, or the usual rows", do_detail },
-	{ "all", { 0 }, "", IN(FLOW) | IN(CLUSTER) | IN(NETWORK) | ACTION_SWITCH, NULL, "show all events", do_all },
+	{ "all", { 0 }, "", IN(FLOW) | IN(CLUSTER) | IN(OPS) | IN(NETWORK) | ACTION_SWITCH, NULL, "show all events",
+	  do_all },
 	{ "causes", { 'c' }, "c", IN(FLOW) | ACTION_SWITCH, "causes", "mark the event's causes and effects", do_causes },
 	{ "columns", { 'v' }, "v", IN(LOGS) | ACTION_SWITCH, "columns", "a column for each node, or one list", do_columns },
 	{ "plot", { 'v' }, "v", IN(TIMELINE) | ACTION_SWITCH, "plot", "latency and throughput, or the bands", do_plot },
@@ -1059,6 +1061,8 @@ const struct action all_actions[] = {
 	{ "fewer-clients", { '(' }, "(", RUN_VIEWS | ACTION_INJECTS, NULL, "halve the load's clients", load_key_fewer },
 	{ "address", { 'J' }, "J", RUN_VIEWS | ACTION_SHARED, NULL, "the address and QR code for joining",
 	  sharing_key_address },
+	{ "new-address", { 0 }, "", RUN_VIEWS | ACTION_SHARED, NULL, "replace the address, so that all must scan again",
+	  sharing_key_new_address },
 	{ "visitors", { 'X' }, "X", RUN_VIEWS | ACTION_SWITCH | ACTION_SHARED, NULL,
 	  "pause visitors and hide their text, or resume", sharing_key_visitors },
 	{ "fork", { 0 }, "", RUN_VIEWS | ACTION_INJECTS | ACTION_SIM, NULL, "continue live from the selected event",

@@ -210,7 +210,7 @@ static bool closes_address(const struct dash *d, int key)
 	if (!sharing_shows_address(d))
 		return false;
 	sharing_hide_address();
-	return key != 'X' && key != ':' && key != 'Q' && key != KEYS_CTRL_C;
+	return key != 'X' && key != ':' && key != 'q' && key != 'Q' && key != KEYS_CTRL_C;
 }
 
 static bool take_key(struct dash *d, int key)

@@ -4,6 +4,7 @@
 #include "failure_story.h"
 #include "flow_folds.h"
 #include "list.h"
+#include "refreshes.h"
 #include "rows.h"
 
 /* --- the order of rows --- */
@@ -207,6 +208,8 @@ bool list_row_contains(struct dash *d, enum view view, uint64_t row, struct slic
 /* A filter never hides a part of the verdict. */
 bool list_row_passes(struct dash *d, enum view view, uint64_t row)
 {
+	if ((view == VIEW_FLOW || view == VIEW_OPS) && refresh_is_hidden(d, row))
+		return false;
 	if (!d->filter.n || view == VIEW_SCORE)
 		return true;
 	struct buf text = BUF_EMPTY;

@@ -17,4 +17,6 @@ void serving_print(struct buf *b, const struct dash *d)
 		buf_printf(b, "serving %s", json_text(status, "ports"));
 	else if (json_get(status, "url"))
 		buf_printf(b, "serving %s", json_text(status, "url"));
+	if (status && d->view == VIEW_FLOW && d->survey.refresh_ops && !d->all)
+		buf_str(b, "; :all shows the refreshes");
 }

@@ -2,6 +2,10 @@
 
 #include "share_link.h"
 
+#define SHARING_PAUSE "visitors off"
+#define SHARING_RESUME "visitors on"
+#define SHARING_RENEW "visitors new"
+
 static bool is_address_hidden; /* like the port and the token, it belongs to the process and outlasts an undo */
 
 static const json_t *serving_member(const struct dash *d, const char *name)
@@ -35,6 +39,11 @@ void sharing_hide_address(void)
 	is_address_hidden = true;
 }
 
+bool sharing_is_command(const char *line)
+{
+	return strcmp(line, SHARING_PAUSE) == 0 || strcmp(line, SHARING_RESUME) == 0 || strcmp(line, SHARING_RENEW) == 0;
+}
+
 static bool need_sharing(struct dash *d)
 {
 	if (!sharing_is_on(d))
@@ -47,6 +56,18 @@ void sharing_key_address(struct dash *d, const char *arg)
 	(void)arg;
 	if (need_sharing(d))
 		is_address_hidden = false;
+}
+
+void sharing_key_new_address(struct dash *d, const char *arg)
+{
+	struct err e;
+	(void)arg;
+	if (!need_sharing(d))
+		return;
+	if (d->verbs.send(d->verbs.ctx, SHARING_RENEW, &e) == 0)
+		is_address_hidden = false;
+	else
+		dash_say(d, true, "%s", e.text);
 }
 
 void sharing_key_visitors(struct dash *d, const char *arg)

@@ -4,9 +4,6 @@
 
 #include "dash.h"
 
-#define SHARING_PAUSE "visitors off"
-#define SHARING_RESUME "visitors on"
-
 /* The member "audience" of STORE_SERVING, or NULL. Borrowed until the source is refreshed. */
 const json_t *sharing_audience(const struct dash *);
 bool sharing_is_on(const struct dash *);
@@ -15,9 +12,12 @@ bool sharing_is_paused(const struct dash *);
 /* The address fills the screen from the start of the run until a key is pressed. */
 bool sharing_shows_address(const struct dash *);
 void sharing_hide_address(void);
+/* The line is one that the actions below send to the run. */
+bool sharing_is_command(const char *line);
 
 /* Actions. */
 void sharing_key_address(struct dash *, const char *arg);
+void sharing_key_new_address(struct dash *, const char *arg);
 void sharing_key_visitors(struct dash *, const char *arg);
 
 #endif

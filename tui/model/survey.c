@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "call_origin.h"
 #include "event_types.h"
 #include "folds.h"
 #include "plot.h"
@@ -20,7 +21,7 @@ void survey_init(struct survey *s, const struct lanes *lanes)
 void survey_done(struct survey *s)
 {
 	struct places *all[] = { &s->logs, &s->announcements, &s->commands, &s->load_commands, &s->load_starts,
-		&s->load_ends };
+		&s->load_ends, &s->refreshes };
 	for (size_t i = 0; i < ARRAY_LEN(all); i++)
 		free(all[i]->seq);
 	free(s->ops);
@@ -84,6 +85,7 @@ static void note_call(struct survey *s, const struct lanes *lanes, const struct 
 	}
 	s->ops[s->ops_n++] = (struct operation){ .call = (uint32_t)e->seq, .client = e->src, .node = e->dst };
 	s->pending[client] = (uint32_t)s->ops_n;
+	s->refresh_ops += event_origin(e, lanes) == ORIGIN_REFRESH;
 }
 
 static void note_reply(struct survey *s, struct source *source, const struct event *e)
@@ -98,6 +100,29 @@ static void note_reply(struct survey *s, struct source *source, const struct eve
 	op->reply = (uint32_t)e->seq;
 	op->failed = board_reply_failed(e->text);
 	s->pending[client] = 0;
+}
+
+/* --- the pages' refreshes --- */
+
+bool survey_is_refresh(const struct survey *s, uint64_t seq)
+{
+	return seq && places_last(&s->refreshes, seq) == seq;
+}
+
+static bool belongs_to_refresh(const struct survey *s, const struct lanes *lanes, const struct event *e)
+{
+	switch (e->kind) {
+	case EVENT_NOTE: return event_is_note(e, NOTE_REFRESH);
+	case EVENT_REPLY: return survey_is_refresh(s, e->request);
+	case EVENT_CALL:
+	case EVENT_SEND:
+		if (lane_is_client(lanes, e->src))
+			return event_origin(e, lanes) == ORIGIN_REFRESH;
+		return survey_is_refresh(s, e->cause);
+	case EVENT_RECV:
+	case EVENT_DROP: return survey_is_refresh(s, e->cause);
+	default: return false;
+	}
 }
 
 /* --- the load --- */
@@ -208,6 +233,8 @@ static void note(struct survey *s, struct source *source, const struct event *e)
 	moment_apply(&s->now, lanes, e);
 	s->end_ns = e->t_ns > s->end_ns ? e->t_ns : s->end_ns;
 	plot_see(s->plot, &s->now, e, e->type ? source_type(source, e->type) : SLICE(""));
+	if (belongs_to_refresh(s, lanes, e))
+		places_add(&s->refreshes, e->seq);
 	note_place(s, source, e);
 	fault_rows_add(&s->fault_rows, lanes, &s->now, e);
 	boards_see(&s->boards, lanes, e);

@@ -64,6 +64,8 @@ struct survey {
 	struct traffic_index traffic;
 	struct work_index work;
 	struct folds *folds;    /* owned; NULL unless the nodes use sockets */
+	struct places refreshes; /* the reads that pages repeat, with their replies and the messages that they cause */
+	size_t refresh_ops;     /* how many of `ops` are such reads */
 };
 
 /* A log line that begins with ANNOUNCEMENT_MARK. */
@@ -80,6 +82,8 @@ bool survey_moment(const struct survey *, struct source *, uint64_t seq, struct 
 uint64_t survey_load_at(const struct survey *, uint64_t seq);
 /* Its number of clients, if it is `load N`; otherwise 0. */
 int survey_clients_at(const struct survey *, struct source *, uint64_t seq);
+/* The event is one of `refreshes`. */
+bool survey_is_refresh(const struct survey *, uint64_t seq);
 /* Index of the last place that is not after seq; -1 when none is. */
 int64_t places_find(const struct places *, uint64_t seq);
 /* That place itself; 0 when there is none. */

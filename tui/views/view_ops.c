@@ -90,6 +90,8 @@ static void print_legend(struct buf *b, struct dash *d, const struct grid *g, co
 		unanswered |= !op->reply;
 		marked |= proves(d, op);
 	}
+	if (d->survey.refresh_ops && !d->all)
+		buf_str(b, " (refreshes hidden)");
 	if (ok)
 		buf_printf(b, "  [--] or %s ok", g->ascii ? "+" : "\u2713");
 	if (failed)
@@ -187,7 +189,8 @@ void view_ops(struct dash *d, struct grid *g, struct rect r)
 	r = (struct rect){ r.x, r.y + used, r.w - 1, r.h - used };
 	list_window(&w, d, VIEW_OPS, (struct list_room){ .lines = r.h - 1 });
 	if (w.n == 0) {
-		view_list_empty(d, g, r, d->survey.ops_n, "No client has sent a request yet.");
+		view_list_empty(d, g, r, d->survey.ops_n, d->survey.refresh_ops ?
+			"Only the pages' refreshes so far; :all shows them." : "No client has sent a request yet.");
 		return;
 	}
 	struct stretch s = stretch_of(d, &w);

@@ -2,6 +2,7 @@
 
 #include "failure_screen.h"
 #include "live_report.h"
+#include "sharing.h"
 #include "view_controls.h"
 
 enum { MARK_W = 3, EXCUSE_LINES = 2, TEXT_W_MAX = 100 };
@@ -26,7 +27,8 @@ static void draw_rule(const struct dash *d, struct grid *g, struct rect r, const
 	int key_w = d->on_page ? 1 : (int)strlen(explains);
 	grid_fill(g, r, look, ' ');
 	grid_put(g, r.x + 1, r.y, look, grid_glyph(g, GLYPH_GONE));
-	grid_text(g, r.x + MARK_W, r.y, r.w - MARK_W - key_w, look, slice_of(json_text(violation, "rule")));
+	int x = grid_str(g, r.x + MARK_W, r.y, -1, look, sharing_is_on(d) ? "Broken rule: " : ""); /* for a class */
+	grid_text(g, x, r.y, r.x + r.w - key_w - x, look, slice_of(json_text(violation, "rule")));
 	if (d->on_page)
 		return;
 	grid_str(g, r.x + r.w - key_w, r.y, key_w, look, explains);

@@ -3,31 +3,27 @@
 #include "theme.h"
 #include "view_audience.h"
 
-enum { INVITATION_W = 24, QR_LEAST_MARGIN = 2, LOWER_HALF_BLOCK = 0x2584 };
+enum { INVITATION_W = 24, LOWER_HALF_BLOCK = 0x2584 };
 
 /* A pixel is half of a cell. */
 struct qr_layout {
 	const json_t *code;
-	int scale, margin; /* pixels for a module; modules */
-	int side;          /* in pixels; 0: it does not fit */
+	int scale; /* pixels for a module */
+	int side;  /* in pixels, with the margin; 0: it does not fit */
 };
 
 /* As large as possible. Without half blocks, a module needs whole cells. */
 static struct qr_layout qr_layout_in(const json_t *code, struct rect r, bool is_ascii)
 {
 	int modules = (int)json_array_size(code), room = r.w < 2 * r.h ? r.w : 2 * r.h;
-	int scale = modules ? room / (modules + 2 * QR_LEAST_MARGIN) : 0;
+	int scale = modules ? room / (modules + 2 * QR_MARGIN) : 0;
 	scale -= is_ascii ? scale % 2 : 0;
-	if (scale <= 0)
-		return (struct qr_layout){ .code = code };
-	int margin = (room / scale - modules) / 2;
-	margin = margin < QR_MARGIN ? margin : QR_MARGIN;
-	return (struct qr_layout){ code, scale, margin, scale * (modules + 2 * margin) };
+	return (struct qr_layout){ code, scale, scale * (modules + 2 * QR_MARGIN) };
 }
 
 static bool qr_pixel_is_dark(const struct qr_layout *q, int x, int y)
 {
-	return qr_code_is_dark(q->code, x / q->scale - q->margin, y / q->scale - q->margin);
+	return qr_code_is_dark(q->code, x / q->scale - QR_MARGIN, y / q->scale - QR_MARGIN);
 }
 
 /* Dark on light in both themes. Whole cells are backgrounds, since a font's blocks may leave gaps between lines. */
@@ -67,6 +63,20 @@ static void draw_invitation(const struct dash *d, struct grid *g, struct rect r,
 	buf_done(&text);
 }
 
+/* A long address would take the lines that its code needs, so it goes beside the code. False if that does not help. */
+static bool draw_address_beside(const struct dash *d, struct grid *g, const json_t *code, struct slice url)
+{
+	struct qr_layout q = qr_layout_in(code, (struct rect){ 0, 0, g->w - INVITATION_W - 3, g->h }, g->ascii);
+	struct rect beside = { q.side + 2, 0, g->w - q.side - 3, g->h };
+	if (!q.side)
+		return false;
+	int url_lines = grid_count_lines(url, beside.w);
+	draw_qr_code(g, &q, 0, (g->h - (q.side + 1) / 2) / 2);
+	draw_invitation(d, g, (struct rect){ beside.x, 1, beside.w, g->h - url_lines - 2 }, &q);
+	grid_wrapped(g, (struct rect){ beside.x, g->h - url_lines, beside.w, url_lines }, LOOK_BOLD, url);
+	return true;
+}
+
 void view_share_address(const struct dash *d, struct grid *g)
 {
 	const json_t *status = source_serving(d->source);
@@ -74,6 +84,8 @@ void view_share_address(const struct dash *d, struct grid *g)
 	int url_lines = grid_count_lines(url, g->w - 2), h = g->h - url_lines;
 	struct rect room = { 0, 0, g->w - INVITATION_W - 3, h };
 	struct qr_layout q = qr_layout_in(json_get(status, "qr"), room, g->ascii);
+	if (!q.side && draw_address_beside(d, g, q.code, url))
+		return;
 	int left = (room.w - q.side) / 2, url_x = url_lines > 1 ? 1 : (g->w - (int)url.n) / 2;
 	draw_qr_code(g, &q, left, (h - (q.side + 1) / 2) / 2);
 	draw_invitation(d, g, (struct rect){ left + q.side + 3, h / 8, INVITATION_W, h - h / 4 }, &q);

@@ -91,6 +91,7 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 		return take_seconds(x, value);
 	x->serve.is_shared |= strcmp(o->name, "share") == 0;
 	x->serve.is_on |= strcmp(o->name, "serve") == 0 || x->serve.is_shared;
+	x->serve.wants_new_address |= strcmp(o->name, "new-address") == 0;
 	x->timers |= strcmp(o->name, "timers") == 0;
 	x->as_demo |= strcmp(o->name, "as-demo") == 0;
 	x->disk |= strcmp(o->name, "disk") == 0;
@@ -355,6 +356,8 @@ static int check_share(const struct options *o, const struct cmd_words *words)
 	const struct lab *named = words->n ? catalogue_lab(words->word[0]) : NULL;
 	if (o->serve.public_url && !o->serve.is_shared)
 		return cmd_usage(&cmd_run, "--public-url requires --share");
+	if (o->serve.wants_new_address && !o->serve.is_shared)
+		return cmd_usage(&cmd_run, "--new-address requires --share");
 	if (o->serve.public_url && !share_is_valid_url(o->serve.public_url))
 		return cmd_usage(&cmd_run, "--public-url takes an address such as http://192.168.1.20:8400");
 	if (o->serve.is_shared && (o->sockets || (named && named->kind == LAB_SOCKETS)))
@@ -686,6 +689,8 @@ static const struct cmd_option options[] = {
 		"the keyboard" },
 	{ .name = "serve", .help = "accept requests over HTTP on localhost, from a browser, curl or your own programs" },
 	{ .name = "share", .help = "like --serve, but other machines can join too, such as the phones of a class" },
+	{ .name = "new-address", .help = "with --share: do not keep the address of the previous run, so that its visitors "
+		"must scan again" },
 	{ .name = "public-url", .value = "URL",
 	  .help = "with --share: the address to show, if visitors come through a tunnel or a container's port" },
 	{ .name = "port", .value = "N", .help = "with --serve: listen on this port (default 8400; 0: any free port)" },

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "event_types.h"
 #include "fault_effect.h"
 #include "live_report.h"
 #include "live_workloads.h"
@@ -213,6 +214,7 @@ static const char help[] =
 	"  load 16                          16 clients, each of which sends its next request when its last one has ended\n"
 	"  load on TEST                     use the clients of that test or part\n"
 	"  visitors   visitors off          with --share: count their requests; pause them until `visitors on`\n"
+	"  visitors new                     with --share: replace the address, which disconnects all visitors\n"
 	"  go MS                            run for MS milliseconds; also go 1.5s, go 200us\n"
 	"  step [N]                         run until the next event, or the next N (sim)\n"
 	"  state                            show the nodes, faults, messages in flight and checked rules\n"
@@ -507,7 +509,7 @@ static void script_add(struct session_script *s, const struct event *e)
 		s->line = xrealloc(s->line, s->cap * sizeof *s->line);
 	}
 	s->line[s->n++] = (struct session_line){ .seq = e->seq, .t_ns = e->t_ns,
-		.text = xasprintf("%.*s", SLICE_ARG(line)) };
+		.text = xasprintf("%.*s", SLICE_ARG(line)), .is_refresh = event_is_note(e, NOTE_REFRESH) };
 }
 
 int session_script_read(struct session_script *s, struct store_run *r, int64_t until_ns, int64_t until_seq,
@@ -559,7 +561,10 @@ static void repeat(struct session *s)
 		repeat_events(p, (int64_t)l->seq - 1, l->t_ns);
 		if (play_now(p) < l->t_ns)
 			play_pump(p, l->t_ns);
-		execute(s, slice_of(l->text));
+		if (l->is_refresh)
+			live_repeat_refresh(p, slice_of(l->text));
+		else
+			execute(s, slice_of(l->text));
 	}
 	repeat_events(p, s->script->until_seq, s->script->until_ns);
 	if (play_now(p) < s->script->until_ns)

@@ -18,6 +18,7 @@ struct session_line {
 	uint64_t seq;
 	int64_t t_ns;
 	char *text; /* owned */
+	bool is_refresh;
 };
 
 struct session_script {

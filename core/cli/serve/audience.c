@@ -1,12 +1,15 @@
 #include "audience.h"
 
 #include <stdlib.h>
+#include <time.h>
 
 #include "http_json.h"
 #include "live_report.h"
 #include "page_requests.h"
 #include "share_link.h"
 #include "visitor_policy.h"
+
+enum { CLOCK_STOPPED_MS = 800 }; /* longer than a frame of a busy dashboard */
 
 _Static_assert((int)VISITORS_MAX + (int)FEEDS_PENDING_MAX <= (int)PENDING_CALLS_MAX,
 	"visitors who wait for an isolated node must not keep the others out");
@@ -17,6 +20,8 @@ struct audience *audience_new(const struct served_requests *requests, struct clu
 	a->requests = requests;
 	a->client = client;
 	a->is_shared = is_shared;
+	a->run_id = (int)(rng_derive((uint64_t)time(NULL), (uint64_t)clock_ns()) & INT32_MAX);
+	a->moved_ns = clock_ns();
 	a->visitors.nodes = page_home_nodes(requests);
 	a->feeds = page_feeds_new(requests, client);
 	return a;
@@ -32,6 +37,19 @@ void audience_free(struct audience *a)
 bool audience_is_paused(const struct audience *a)
 {
 	return a->is_shared && share_is_paused();
+}
+
+void audience_see_clock(struct audience *a)
+{
+	int64_t run_ns = play_now(a->requests->play);
+	if (run_ns != a->run_ns)
+		a->moved_ns = clock_ns();
+	a->run_ns = run_ns;
+}
+
+bool audience_clock_is_stopped(const struct audience *a)
+{
+	return clock_ns() - a->moved_ns > CLOCK_STOPPED_MS * NS_PER_MS;
 }
 
 struct visitor *audience_admit(struct audience *a, struct http_request *r)
@@ -123,16 +141,10 @@ void audience_see_report(struct audience *a, const json_t *report)
 	const json_t *violation = a->violation ? NULL : json_get(report, "violation");
 	if (!violation)
 		return;
-	json_t *evidence = json_get(violation, "evidence"), *nodes = json_array();
 	struct buf excuse = BUF_EMPTY;
-	for (size_t i = 0; i < json_array_size(evidence); i++) {
-		int node = page_feeds_node_of(a->feeds, (uint64_t)json_integer_value(json_array_get(evidence, i)));
-		if (node != LANE_NONE)
-			json_array_append_new(nodes, json_string(play_node_name(a->requests->play, node)));
-	}
 	violation_print_excuse(&excuse, violation);
-	a->violation = json_pack("{sssOsoss}", "rule", json_text(violation, "rule"), "evidence", evidence, "nodes", nodes,
-		"excuse", buf_cstr(&excuse));
+	a->violation = json_pack("{sssssOss}", "rule", json_text(violation, "rule"), "seen", json_text(violation, "seen"),
+		"evidence", json_get(violation, "evidence"), "excuse", buf_cstr(&excuse));
 	buf_done(&excuse);
 }
 

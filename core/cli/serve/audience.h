@@ -19,7 +19,9 @@ struct audience {
 	bool is_shared;
 	struct visitors visitors;
 	struct page_feeds *feeds; /* owned */
-	json_t *violation;        /* owned; {rule, evidence, nodes: whose feeds are evidence, excuse}, or NULL */
+	json_t *violation;        /* owned; {rule, seen, evidence, excuse}, or NULL */
+	int run_id;               /* a process ID would repeat in a container */
+	int64_t run_ns, moved_ns; /* the run's time, and the real time at which that last changed */
 	struct outcome_counts total[NODES_MAX], recent[NODES_MAX][AUDIENCE_RECENT_S];
 };
 
@@ -27,6 +29,10 @@ struct audience *audience_new(const struct served_requests *, struct cluster_cli
 /* After the client has been freed. */
 void audience_free(struct audience *);
 bool audience_is_paused(const struct audience *);
+/* Call it at each step of the run. */
+void audience_see_clock(struct audience *);
+/* Virtual time stands still, as when the dashboard is paused or has a menu open. */
+bool audience_clock_is_stopped(const struct audience *);
 /* The request's sender. NULL if the room is full; the request has then been answered. */
 struct visitor *audience_admit(struct audience *, struct http_request *);
 /* Sends the body, which is borrowed, within the visitor's limits, and answers the request. A request from the page goes

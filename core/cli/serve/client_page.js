@@ -8,21 +8,25 @@
 /** @typedef {{ name: string, type: string, optional: boolean, example?: Json, source?: string }} Field */
 /** @typedef {{ type: string, says: string | null, reads: boolean, control: boolean, all: boolean, nodes: string[],
  *   fields: Field[] }} Form */
+/** What the lab declares about a type of request (lab_page.h).
+ * @typedef {{ answer: { name: string, type: string }[], label?: string, says?: string, success?: string,
+ *   appends_to?: string }} RequestType */
 /** @typedef {{ id: string | null, title: string | null, shared: boolean, text_limit: number, nodes: string[],
- *   forms: Form[] }} Lab */
+ *   forms: Form[], reads: Message[], types: Record<string, RequestType | undefined> }} Lab */
 
-/** @typedef {{ request: Message, waiting_ms: number, error?: { refused: boolean, reply: Message | null } }} Poll */
-/** @typedef {Poll & { reply: Message, omitted: number, from: string | null, age_ms: number }} AnsweredFeed */
+/** @typedef {{ request: Message, waiting_ms: number, places: Record<number, number | undefined>,
+ *   error?: { refused: boolean, reply: Message | null } }} Poll */
+/** @typedef {Poll & { reply: Message, omitted: number, from: string | null, events: number[],
+ *   age_ms: number }} AnsweredFeed */
 /** @typedef {AnsweredFeed | Poll & { reply?: undefined }} Feed */
-/** @typedef {{ rule: string, excuse: string, nodes: string[], evidence: number[] }} Violation */
-/** @typedef {{ run: number, node: string, paused: boolean, feeds: Record<string, Feed[] | undefined>,
+/** @typedef {{ rule: string, seen: string, excuse: string, evidence: number[] }} Violation */
+/** @typedef {{ run: number, node: string, paused: boolean, stopped: boolean, feeds: Record<string, Feed[] | undefined>,
  *   violation?: Violation }} State */
 
 /** @typedef {keyof typeof OUTCOMES} Outcome */
-/** One request in the visitor's history. `send` sets `earlierCopies` first, and the other optional fields at the end.
+/** One request in the visitor's history. `send` sets the optional fields at the end.
  * @typedef {{ node: string, request: Message, reads: boolean, all: boolean, run: number, began: number,
- *   outcome: Outcome, events: number[], earlierCopies?: number, ended?: number, reply?: Json,
- *   asked?: string | null }} Entry */
+ *   outcome: Outcome, events: number[], ended?: number, reply?: Json, asked?: string | null }} Entry */
 /** @typedef {{ id: string, node: string, history: Entry[], lab?: string | null }} Visitor */
 
 /** @typedef {Node | string | number | boolean | null | undefined} Child A falsy child is left out. */
@@ -30,7 +34,8 @@
  * @typedef {JSON & { isRawJSON?: (value: unknown) => boolean, rawJSON: (text: string) => object }} RawJsonApi */
 /** @typedef {(key: string, value: Json, context?: { source: string }) => Json} Reviver */
 
-const REFRESH_MS = 1000, RETRY_MS = 3000, SLOW_MS = 1500, GIVE_UP_MS = 20000;
+const REFRESH_MS = 1000, RETRY_MS = 2000, SLOW_MS = 1500, SILENCE_MS = 2500, OUTDATED_MS = 5000;
+const RECONNECT_MS = 8000, GIVE_UP_MS = 20000;
 const HISTORY_LENGTH = 12, LIST_LENGTH = 50, MAIN_FORMS = 2, TONES = 5, NO_SUCH_KEY = 20;
 const PAYLOADS = ["value", "text", "message", "element", "word"];
 const OUTCOMES = {
@@ -48,6 +53,11 @@ const columns = new Map(); // by node
 const latest = new Map(); // by field: its last value in this visitor's requests and replies
 /** @type {Map<string, Json>} */
 const contexts = new Map(); // by contextKey
+/** @type {Set<number>} */
+const shownEvents = new Set(); // of the reads whose values have been on this page
+let pendingSince = 0; // of the refresh that has not been answered yet; 0: there is none
+let failure = ""; // why the last refresh has failed
+let clockStoppedAt = 0; // the last time at which the run's clock was seen to stand still
 let /** @type {Visitor} */ visitor, /** @type {Lab} */ lab, /** @type {State} */ state,
   /** @type {number} */ stateTime, /** @type {string} */ chosenNode;
 
@@ -119,15 +129,29 @@ function saveVisitor() {
   }
 }
 
-/** @param {string} path @param {Message} [body] */
-async function call(path, body) {
+/** @param {string} path @param {AbortSignal} signal @param {Message} [body] */
+async function call(path, signal, body) {
+  const ownEvents = visitor.history.filter(isPost).map(entry => entry.events[0]).join(" ");
   const response = await fetch("page/" + path, {
     method: body ? "POST" : "GET",
     body: body && JSON.stringify(body),
-    headers: { "Dlab-Visitor": visitor.id, "Dlab-Node": visitor.node },
-    signal: /** @type {{ timeout?: (ms: number) => AbortSignal }} */ (AbortSignal).timeout?.(GIVE_UP_MS),
+    headers: { "Dlab-Visitor": visitor.id, "Dlab-Node": visitor.node, "Dlab-Events": ownEvents },
+    signal,
   });
   return { status: response.status, headers: response.headers, body: parseJson(await response.text()) };
+}
+
+/** A request cannot be answered while the run's clock is stopped, so its time limit begins again afterwards.
+ * @param {string} path @param {Message} [body] */
+async function callWithLimit(path, body) {
+  const began = Date.now(), controller = new AbortController();
+  const deadline = () => body ? Math.max(began, clockStoppedAt) + GIVE_UP_MS : began + RECONNECT_MS;
+  const timer = setInterval(() => Date.now() > deadline() && controller.abort(), REFRESH_MS);
+  try {
+    return await call(path, controller.signal, body);
+  } finally {
+    clearInterval(timer);
+  }
 }
 
 // --- values ---
@@ -146,9 +170,16 @@ function dataFields(message) {
   return Object.entries(message).filter(([name]) => isData(name));
 }
 
+/** @param {string} type @returns {RequestType} */
+const declarationOf = type => lab.types[type] ?? { answer: [] };
+
 /** @param {Message} request */
 function describeRequest(request) {
-  return [request.type, ...dataFields(request).map(([name, value]) => `${name}=${JSON.stringify(value)}`)].join(" ");
+  const { label } = declarationOf(request.type), fields = dataFields(request);
+  if (!label) return [request.type, ...fields.map(([name, value]) => `${name}=${JSON.stringify(value)}`)].join(" ");
+  const isOnlyPayload = fields.length === 1 && PAYLOADS.includes(fields[0][0]);
+  const details = fields.map(([name, value]) => (isOnlyPayload ? "" : `${name} `) + JSON.stringify(value));
+  return details.length ? `${label}: ${details.join(", ")}` : label;
 }
 
 /** @param {Message} request */
@@ -158,17 +189,26 @@ function payloadOf(request) {
 
 /** @param {Entry} entry */
 const mayHaveWritten = entry => !entry.reads && ["ok", "unknown", "waiting"].includes(entry.outcome);
-/** @param {Json} value */
-const isMine = value => visitor.history.some(entry => mayHaveWritten(entry) && payloadOf(entry.request) === value);
+/** It adds an item to a list, and dlab can say which.
+ * @param {Entry} entry */
+const isPost = entry =>
+  entry.run === state?.run && entry.events.length > 0 && Boolean(declarationOf(entry.request.type).appends_to);
+/** @param {string} type */
+const readsChat = type => Object.values(lab.types).some(declared => declared?.appends_to === type);
 
 /** @param {Json[]} items @returns {HTMLElement} */
 function drawList(items) {
-  const isChat = items.every(item => typeof item === "string" && !lab.nodes.includes(item));
   const earlier = items.length > LIST_LENGTH && element("li", "", `… ${items.length - LIST_LENGTH} earlier`);
   /** @param {Json} item */
-  const drawItem = item => element("li", isMine(item) ? "mine" : "", isScalar(item) || Array.isArray(item) ?
-    asText(item) : drawValue(item));
-  return element("ul", isChat ? "chat" : "chips", earlier, ...items.slice(-LIST_LENGTH).map(drawItem));
+  const drawItem = item => element("li", "", isScalar(item) || Array.isArray(item) ? asText(item) : drawValue(item));
+  return element("ul", "chips", earlier, ...items.slice(-LIST_LENGTH).map(drawItem));
+}
+
+/** @param {Json[]} messages @param {AnsweredFeed} feed */
+function drawChat(messages, feed) {
+  const own = visitor.history.filter(isPost).map(entry => feed.places[entry.events[0]]);
+  return element("ul", "chat", ...messages.map((message, i) =>
+    element("li", own.includes(feed.omitted + i) ? "mine" : "", asText(message))));
 }
 
 /** @param {Json} value @returns {HTMLElement} */
@@ -185,15 +225,21 @@ function drawValue(value) {
   return element("dl", "", ...rows.flatMap(drawRow));
 }
 
-/** A reply with one field is that field's value.
- * @param {Message} reply @returns {Json} */
-function valueOf(reply) {
+/** A reply that can have only one field is that field's value.
+ * @param {string} type of the request @param {Message} reply @returns {Json} */
+function valueOf(type, reply) {
   if (reply.type === "error") return reply.code === NO_SUCH_KEY ? null : reply.text ?? null;
-  const fields = dataFields(reply);
+  const declared = Object.fromEntries(declarationOf(type).answer.map(({ name }) => [name, null]));
+  const fields = dataFields({ ...declared, ...reply });
   return fields.length > 1 ? Object.fromEntries(fields) : fields[0]?.[1] ?? null;
 }
 
 // --- what a node returns ---
+
+/** It keeps counting while dlab cannot be reached.
+ * @param {AnsweredFeed} feed */
+const ageOf = feed => feed.age_ms + (hasContact() ? 0 : Date.now() - stateTime);
+const hasContact = () => !failure && Date.now() - stateTime < REFRESH_MS + SILENCE_MS;
 
 /** @param {Feed} feed */
 function feedTrouble(feed) {
@@ -205,22 +251,30 @@ function feedTrouble(feed) {
 /** @param {Feed} feed @param {string} node */
 function feedCaption(feed, node) {
   if (!feed.reply) return "no value has been read yet";
-  const age = feed.age_ms < SLOW_MS ? "just now" : `${seconds(feed.age_ms)} ago`;
+  const age = hasContact() && ageOf(feed) < SLOW_MS ? "just now" : `${seconds(ageOf(feed))} ago`;
   const source = feed.from === node ? "" : ` from ${feed.from ?? "several nodes"}`;
   const omitted = feed.omitted ? `; ${feed.omitted} earlier items are not shown` : "";
-  return `${feedTrouble(feed) ? "old value, read" : "read"} ${age}${source}${omitted}`;
+  return `${feedTrouble(feed) || !hasContact() ? "old value, read" : "read"} ${age}${source}${omitted}`;
+}
+
+/** @param {AnsweredFeed} feed */
+function drawFeedValue(feed) {
+  const value = valueOf(feed.request.type, feed.reply);
+  if (readsChat(feed.request.type) && Array.isArray(value) && value.length) return drawChat(value, feed);
+  const isShort = value !== null && isScalar(value) && asText(value).length <= 4;
+  return isShort ? element("div", "large", asText(value)) : drawValue(value);
 }
 
 /** @param {Element} box @param {Feed} feed @param {string} node */
 function drawFeed(box, feed, node) {
   const [heading, body, footer] = box.children, trouble = feedTrouble(feed);
-  const value = feed.reply && valueOf(feed.reply);
-  const isShort = feed.reply && value !== null && isScalar(value) && asText(value).length <= 4;
+  const { says } = declarationOf(feed.request.type);
   box.className = `feed ${trouble?.look ?? ""}`;
   fill(heading, describeRequest(feed.request));
-  fill(body, isShort ? element("div", "large", asText(value)) : feed.reply && drawValue(value));
+  fill(body, feed.reply && drawFeedValue(feed));
   fill(footer, trouble && element("b", "", trouble.text), trouble?.why && element("small", "", trouble.why),
-    element("small", "", feedCaption(feed, node)));
+    element("small", "", feedCaption(feed, node)), says && element("p", "meaning", says));
+  if (feed.reply && box.getClientRects().length) feed.events.forEach(seq => shownEvents.add(seq));
 }
 
 /** @param {HTMLElement} parent @param {string} node */
@@ -246,35 +300,47 @@ function feedFor(entry) {
     state.feeds[entry.node]?.find(feed => feed.reply && isAbout(feed.request)));
 }
 
-/** @param {AnsweredFeed} feed */
-const feedValue = feed => feed.reply.value ?? valueOf(feed.reply);
-
-/** @param {Entry} entry */
-function countCopies(entry) {
-  const feed = feedFor(entry), list = feed && feedValue(feed), payload = asText(payloadOf(entry.request));
-  return Array.isArray(list) ? list.filter(item => asText(item) === payload).length : 0;
+/** Other people may have posted the same text, so only the visitor's own requests are counted.
+ * @param {Entry} entry @param {AnsweredFeed} feed */
+function fateOfPost(entry, feed) {
+  const place = isPost(entry) ? feed.places[entry.events[0]] : undefined;
+  if (place === undefined) return "";
+  if (place < 0) return `Now: it is not in ${feed.from}'s list.`;
+  const copies = visitor.history.filter(other => isPost(other) && (feed.places[other.events[0]] ?? -1) >= 0 &&
+    payloadOf(other.request) === payloadOf(entry.request)).length;
+  return `Now: it is in ${feed.from}'s list${copies > 1 ? ` ${copies} times, because you sent it again` : ""}.`;
 }
 
-/** An equal item that was in the list before the request does not show that the request took effect.
- * @param {Entry} entry @param {boolean} isPartial */
-function fateInList(entry, isPartial) {
-  const copies = countCopies(entry), list = `${entry.node}'s list`;
-  const times = copies > 1 && !isPartial ? ` ${copies} times` : "";
-  if (copies > /** @type {number} */ (entry.earlierCopies)) return `Now: it is in ${list}${times}.`;
-  if (isPartial) return "";
-  return copies ? `Now: no new copy is in ${list}, which already had this value.` : `Now: it is not in ${list}.`;
+/** An equal value may be someone else's, so this says only what the node returns.
+ * @param {Json} payload @param {AnsweredFeed} feed */
+function fateOfValue(payload, feed) {
+  const { type } = feed.request, source = feed.from ?? "the cluster";
+  const hasValue = declarationOf(type).answer.some(({ name }) => name === "value");
+  const value = hasValue ? feed.reply.value ?? null : valueOf(type, feed.reply);
+  /** @param {Json} other */
+  const isEqual = other => JSON.stringify(other) === JSON.stringify(payload);
+  if (isEqual(value)) return `Now: ${source} returns this value.`;
+  if (isScalar(value)) return `Now: ${source} returns ${asText(value ?? "no value")} instead.`;
+  if (!Array.isArray(value)) return "";
+  if (value.some(isEqual)) return `Now: ${source}'s list has this value.`;
+  return feed.omitted ? "" : `Now: ${source}'s list does not have this value.`;
+}
+
+/** The read began after the request, was answered after it, and is recent.
+ * @param {AnsweredFeed} feed @param {Entry} entry */
+function isCurrentFor(feed, entry) {
+  const isLater = stateTime - feed.age_ms >= /** @type {number} */ (entry.ended) &&
+    (!feed.events[0] || entry.events.every(seq => seq < feed.events[0]));
+  return isLater && !feedTrouble(feed) && hasContact() && (state.stopped || ageOf(feed) < OUTDATED_MS);
 }
 
 /** What the node has returned since a write ended.
  * @param {Entry} entry */
 function fateOf(entry) {
   const payload = payloadOf(entry.request), feed = feedFor(entry);
-  if (!mayHaveWritten(entry) || entry.outcome === "waiting" || payload === undefined || !feed) return "";
-  if (feedTrouble(feed) || stateTime - feed.age_ms < /** @type {number} */ (entry.ended)) return "";
-  const value = feedValue(feed);
-  if (asText(value) === asText(payload)) return `Now: ${entry.node} returns this value.`;
-  if (isScalar(value)) return `Now: ${entry.node} returns ${asText(value ?? "no value")} instead.`;
-  return Array.isArray(value) ? fateInList(entry, feed.omitted > 0) : "";
+  if (!mayHaveWritten(entry) || entry.outcome === "waiting" || entry.run !== state.run) return "";
+  if (payload === undefined || !feed || !isCurrentFor(feed, entry)) return "";
+  return declarationOf(entry.request.type).appends_to ? fateOfPost(entry, feed) : fateOfValue(payload, feed);
 }
 
 /** @param {Entry} entry */
@@ -282,25 +348,47 @@ function isEvidence(entry) {
   return entry.run === state.run && entry.events.some(seq => state.violation?.evidence.includes(seq));
 }
 
+/** @param {Json} step of a transaction, in the form that a node returns it */
+function describeStep(step) {
+  const [operation, key, value] = Array.isArray(step) ? step : [];
+  if (operation === "r") return `It read key ${asText(key)}: ${asText(value ?? "no value")}.`;
+  if (operation === "w") return `It wrote ${asText(value)} to key ${asText(key)}.`;
+  return operation === "append" ? `It appended ${asText(value)} to key ${asText(key)}.` : asText(step);
+}
+
 /** @param {Entry} entry */
 function drawReply(entry) {
-  if (entry.outcome !== "ok") return entry.reply?.text && element("small", "", entry.reply.text);
-  if (!entry.reads && !dataFields(entry.reply).length) return null;
-  const value = valueOf(entry.reply), name = dataFields(entry.reply)[0]?.[0] ?? "value";
+  const { reply, request } = entry;
+  if (entry.outcome !== "ok") return reply?.text && element("small", "", reply.text);
+  if (!entry.reads && !dataFields(reply).length) return null;
+  const value = valueOf(request.type, reply), name = dataFields(reply)[0]?.[0] ?? "value";
+  if (request.type === "txn" && Array.isArray(value))
+    return element("div", "", ...value.map(step => element("p", "", describeStep(step))));
   if (!isScalar(value)) return element("div", "value", drawValue(value));
   return element("p", "", "It returned ", name !== "value" && `${name}: `,
     element("b", "", asText(value ?? "no value")));
 }
 
+/** A reply such as `committed: false` is no error, but no success either.
+ * @param {Entry} entry */
+function describeOutcome(entry) {
+  const { answer, success } = declarationOf(entry.request.type);
+  if (entry.outcome === "waiting" && state.stopped) return "… Waiting for the clock to run again";
+  if (entry.outcome === "unknown" && entry.reads) return "? No answer";
+  if (entry.outcome !== "ok") return OUTCOMES[entry.outcome];
+  if (success) return `✓ ${success}`;
+  return !entry.reads && answer.some(({ type }) => type === "bool") ? "Answered" : OUTCOMES.ok;
+}
+
 /** @param {Entry} entry */
 function drawEntry(entry) {
   const onward = entry.asked && entry.asked !== entry.node ? `, passed on to ${entry.asked}` : "";
-  const fate = fateOf(entry), isLostRead = entry.reads && entry.outcome === "unknown";
+  const fate = fateOf(entry);
   return element("li", `entry ${entry.outcome} ${isEvidence(entry) ? "evidence" : ""}`,
     element("time", "", new Date(entry.began).toTimeString().slice(0, 8)),
     element("p", "", element("b", "", describeRequest(entry.request)),
       entry.all ? " at all nodes" : ` at ${entry.node}${onward}`),
-    element("b", "", isLostRead ? "? No answer" : OUTCOMES[entry.outcome]),
+    element("b", "", describeOutcome(entry)),
     drawReply(entry),
     fate && element("p", "fate", fate),
     entry.run !== state.run && element("small", "", "The cluster has been rewound or restarted since then."),
@@ -337,7 +425,7 @@ function rememberValues(request, reply) {
 /** @param {string} node @param {Message} request @returns {Promise<Partial<Entry>>} */
 async function exchange(node, request) {
   try {
-    const response = await call(`${node}/${request.type}`, request);
+    const response = await callWithLimit(`${node}/${request.type}`, request);
     const events = response.headers.get("Dlab-Events")?.split(" ").map(Number);
     return { outcome: outcomeOf(response, events), reply: response.body, asked: response.headers.get("Dlab-Node"),
       events: events ?? [] };
@@ -351,7 +439,6 @@ async function send(node, form, request) {
   /** @type {Entry} */
   const entry = { node, request, reads: form.reads, all: form.all, run: state.run, began: Date.now(),
     outcome: "waiting", events: [] };
-  entry.earlierCopies = countCopies(entry);
   visitor.history = [entry, ...visitor.history].filter((kept, i) => i < HISTORY_LENGTH || isEvidence(kept));
   saveVisitor();
   draw();
@@ -359,7 +446,7 @@ async function send(node, form, request) {
   if (entry.outcome === "ok") rememberValues(request, entry.reply);
   saveVisitor();
   draw();
-  $("#history li").scrollIntoView({ block: "nearest" });
+  $("#history li")?.scrollIntoView({ block: "nearest" });
   return entry;
 }
 
@@ -421,13 +508,16 @@ async function submit(node, form, inputs) {
   });
 }
 
+/** @param {Form} form */
+const typedFields = form => form.fields.filter(field => !isContext(field) && (!field.optional || "example" in field));
+
 /** @param {string} node @param {Form} form */
 function buildForm(node, form) {
-  const fields = form.fields.filter(field => !isContext(field) && (!field.optional || "example" in field));
+  const fields = typedFields(form);
   const inputs = fields.map(field => ({ field, input: buildInput(field, form) }));
   const labels = inputs.map(({ field, input }) =>
     element("label", input.value.length > 12 ? "long" : "", field.name, input));
-  const button = element("button", form.reads ? "" : "primary", form.type);
+  const button = element("button", form.reads ? "" : "primary", declarationOf(form.type).label ?? form.type);
   const made = element("form", fields.length ? "" : "bare", ...labels, button);
   button.title = form.says ?? "";
   made.dataset.type = form.type;
@@ -438,17 +528,22 @@ function buildForm(node, form) {
   return made;
 }
 
-/** A visitor cannot change nodes, and so also gets the requests that only other nodes serve.
+/** A visitor cannot change nodes, and so also gets the requests that only other nodes serve. A value that refreshes
+ * itself needs a form only to ask for another key.
  * @param {string} node */
 function buildForms(node) {
-  const served = lab.forms.filter(form => form.nodes.includes(node));
-  const basic = served.filter(form => !form.control && form.type !== "cas");
+  /** @param {Form} form */
+  const isRefreshed = form => form.nodes.includes(node) && lab.reads.some(read => read.type === form.type);
+  const offered = lab.forms.filter(form => !isRefreshed(form) || typedFields(form).length);
+  const served = offered.filter(form => form.nodes.includes(node));
+  const basic = served.filter(form => !form.control && form.type !== "cas" && !isRefreshed(form));
   const reads = basic.filter(form => form.reads).slice(0, MAIN_FORMS);
-  const main = [...basic.filter(form => !form.reads).slice(0, reads.length ? MAIN_FORMS : 2 * MAIN_FORMS), ...reads];
-  const others = (lab.shared ? lab.forms : served).filter(form => !main.includes(form));
+  const hasReads = reads.length > 0 || lab.forms.some(isRefreshed);
+  const main = [...basic.filter(form => !form.reads).slice(0, hasReads ? MAIN_FORMS : 2 * MAIN_FORMS), ...reads];
+  const others = (lab.shared ? offered : served).filter(form => !main.includes(form));
   /** @param {Form[]} forms */
   const group = forms => element("div", "forms", ...forms.map(form => buildForm(node, form)));
-  if (!main.length && !others.length)
+  if (!main.length && !others.length && !hasReads)
     return [element("small", "forms", lab.id ? "This node takes no requests from clients." :
       "This run has no lab, so dlab does not know its requests. Use curl instead.")];
   return [group(main), others.length && element("details", "", element("summary", "", "More requests"), group(others))];
@@ -500,15 +595,18 @@ function build() {
 function drawViolation(box, violation) {
   box.hidden = !violation;
   if (!violation) return;
-  const shownNode = violation.nodes.find(node => !lab.shared || node === state.node);
-  let part = shownNode && `A value that this page read from ${shownNode} helps to prove it.`;
+  const wasShown = violation.evidence.some(seq => shownEvents.has(seq));
+  let part = wasShown && "A value that this page has shown helps to prove it.";
   if (visitor.history.some(isEvidence)) part = "Your request, marked below, helps to prove it.";
   box.className = part ? "yours" : "";
-  fill(box, element("b", "", "The cluster has broken a rule. ", part), element("p", "", violation.rule),
-    element("p", "", violation.excuse));
+  fill(box, element("b", "", "The cluster has broken a rule. ", part),
+    element("p", "", `It promised “${violation.rule}”, and did not keep that promise.`),
+    violation.seen && element("p", "", `What went wrong: ${violation.seen}.`), element("p", "", violation.excuse));
 }
 
 function draw() {
+  drawNotice();
+  if (!state) return;
   const isWaiting = lab.shared && visitor.history.some(entry => entry.outcome === "waiting");
   $("main").hidden = state.paused;
   $("#tabs").hidden = !hasTabs();
@@ -524,8 +622,18 @@ function draw() {
   fill($("#history ol"), ...visitor.history.map(drawEntry));
 }
 
-/** @param {string} text */
-function showNotice(text) {
+function noticeText() {
+  if (failure) return failure;
+  if (pendingSince && Date.now() - pendingSince > SILENCE_MS)
+    return "This page has lost its connection to dlab, so what it shows may be out of date. It keeps trying.";
+  if (state?.paused) return "The lecturer has paused all requests.";
+  if (!state?.stopped) return "";
+  return `${lab.shared ? "The lecturer has stopped the clock" : "The clock is stopped in the dashboard"}, so all ` +
+    "requests wait. This is not a fault.";
+}
+
+function drawNotice() {
+  const text = noticeText();
   fill($("#notice"), text);
   $("#notice").hidden = !text;
   document.body.classList.toggle("offline", Boolean(text));
@@ -535,7 +643,7 @@ class Refusal extends Error {}
 
 /** @param {string} path */
 async function load(path) {
-  const { status, body } = await call(path);
+  const { status, body } = await callWithLimit(path);
   if (status === 200) return body;
   const text = body.text[0].toUpperCase() + body.text.slice(1);
   throw new Refusal(status === 403 ? text : `${text}. This page keeps trying.`);
@@ -544,26 +652,32 @@ async function load(path) {
 async function refresh() {
   const asked = Date.now(),
     /** @type {State} */ next = await load(showsAllColumns() || hasTabs() ? "state?all" : "state");
-  const isNew = next.run !== state?.run || next.node !== state.node;
+  const isNewRun = next.run !== state?.run, isNew = isNewRun || next.node !== state.node;
   if (isNew) lab = await load("lab");
-  if (next.run !== state?.run) contexts.clear();
+  if (isNewRun) [contexts, latest, shownEvents].forEach(known => known.clear());
   [state, stateTime] = [next, asked];
+  if (state.stopped) clockStoppedAt = asked;
   if (isNew) build();
-  showNotice(state.paused ? "The lecturer has paused all requests." : "");
-  draw();
+}
+
+/** @param {unknown} error */
+function explainFailure(error) {
+  if (error instanceof Refusal) return error.message;
+  return "This page cannot reach dlab. The run has ended, or your connection is down." +
+    (lab?.shared ? " Keep the page open, and it will join the next activity." : "");
 }
 
 async function keepRefreshing() {
-  try {
-    if (!document.hidden || !state) await refresh();
-    setTimeout(keepRefreshing, REFRESH_MS);
-  } catch (error) {
-    showNotice(error instanceof Refusal ? error.message :
-      "This page cannot reach dlab. The run has ended, or your connection is down.");
-    setTimeout(keepRefreshing, RETRY_MS);
+  if (!document.hidden || !state) {
+    pendingSince = Date.now();
+    failure = await refresh().then(() => "", explainFailure);
+    pendingSince = 0;
   }
+  setTimeout(keepRefreshing, failure ? RETRY_MS : REFRESH_MS);
+  draw();
 }
 
 visitor = loadVisitor();
-wide.onchange = () => state && draw();
+wide.onchange = draw;
+setInterval(() => pendingSince && draw(), REFRESH_MS); // ages keep counting while a refresh hangs
 keepRefreshing();

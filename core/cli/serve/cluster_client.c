@@ -11,12 +11,14 @@ enum { ELECTION_RETRY_MS = 100 };
 _Static_assert((int)PENDING_CALLS_MAX < (int)LIVE_PENDING_MAX, "a request must still be possible at the prompt");
 
 enum call_state { CALL_FREE, CALL_SENT, CALL_RETURNED, CALL_DELAYED };
+enum call_kind { CALL_PLAIN, CALL_THROUGH, CALL_REFRESH };
 
 struct outside_call {
 	enum call_state state;
 	json_t *body;              /* owned */
 	struct request_route route;
 	bool follows_redirect;     /* although the route has one node */
+	bool is_refresh;
 	int node, client;          /* of the last request */
 	int64_t retry_ns, deadline_ns;
 	struct call_result result; /* of the last request */
@@ -96,7 +98,7 @@ static void finish_call(struct cluster_client *c, struct outside_call *call)
 static void send_call(struct cluster_client *c, struct outside_call *call, int node)
 {
 	struct err why;
-	const struct op *op = live_send_outside(c->play, node, call->body, &why);
+	const struct op *op = live_send_outside(c->play, node, call->body, call->is_refresh, &why);
 	if (!op) {
 		set_own_error(call, ERROR_UNAVAILABLE, "%s", why.text);
 		finish_call(c, call);
@@ -171,14 +173,16 @@ static void add_session(struct cluster_client *c, struct outside_call *call)
 	json_object_set_new(call->body, "seq", json_integer(++call->seq));
 }
 
-static void begin_call(struct cluster_client *c, int node, json_t *body, call_ended *ended, void *ctx, bool follows)
+static void begin_call(struct cluster_client *c, int node, json_t *body, call_ended *ended, void *ctx,
+	enum call_kind kind)
 {
 	struct outside_call excess = { .state = CALL_FREE }, *call = c->pending < PENDING_CALLS_MAX ? c->calls : &excess;
 	while (call->state != CALL_FREE)
 		call++;
 	*call = (struct outside_call){ .state = CALL_RETURNED, .body = body, .ended = ended, .ctx = ctx,
 		.route = request_route_of(c->requests, body, node), .session = call->session, .seq = call->seq,
-		.deadline_ns = play_now(c->play) + RUN_REQUEST_MS * NS_PER_MS, .follows_redirect = follows };
+		.deadline_ns = play_now(c->play) + RUN_REQUEST_MS * NS_PER_MS,
+		.follows_redirect = kind != CALL_PLAIN && node >= 0, .is_refresh = kind == CALL_REFRESH };
 	c->pending++;
 	if (call == &excess) {
 		set_own_error(call, ERROR_UNAVAILABLE, "not sent: too many pending requests (limit %d)", PENDING_CALLS_MAX);
@@ -191,12 +195,17 @@ static void begin_call(struct cluster_client *c, int node, json_t *body, call_en
 
 void cluster_client_call(struct cluster_client *c, int node, json_t *body, call_ended *ended, void *ctx)
 {
-	begin_call(c, node, body, ended, ctx, false);
+	begin_call(c, node, body, ended, ctx, CALL_PLAIN);
 }
 
 void cluster_client_call_through(struct cluster_client *c, int node, json_t *body, call_ended *ended, void *ctx)
 {
-	begin_call(c, node, body, ended, ctx, node >= 0);
+	begin_call(c, node, body, ended, ctx, CALL_THROUGH);
+}
+
+void cluster_client_refresh(struct cluster_client *c, int node, json_t *body, call_ended *ended, void *ctx)
+{
+	begin_call(c, node, body, ended, ctx, CALL_REFRESH);
 }
 
 call_ended *cluster_client_callback(const struct cluster_client *c, int client)

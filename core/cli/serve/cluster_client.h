@@ -33,6 +33,8 @@ void cluster_client_free(struct cluster_client *);
 void cluster_client_call(struct cluster_client *, int node, json_t *body, call_ended *ended, void *ctx);
 /* The same, but if the node refuses and names a leader, the request goes there next. */
 void cluster_client_call_through(struct cluster_client *, int node, json_t *body, call_ended *ended, void *ctx);
+/* Like cluster_client_call_through, for a read that no person has asked for (ORIGIN_REFRESH). */
+void cluster_client_refresh(struct cluster_client *, int node, json_t *body, call_ended *ended, void *ctx);
 /* Of the call that is using one of the run's clients; or NULL. */
 call_ended *cluster_client_callback(const struct cluster_client *, int client);
 /* Ends or repeats the calls whose request has ended. */

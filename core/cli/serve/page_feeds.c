@@ -2,28 +2,28 @@
 
 #include <stdlib.h>
 
+#include "page_posts.h"
 #include "page_requests.h"
+#include "request_examples.h"
+#include "run_command.h"
 
 enum {
 	FEED_EVERY_MS = 1000,
 	FEED_BYTES_PER_MS = 10, /* a long reply is read less often, because the trace keeps each one */
 	FEED_VIEWED_S = 5,
 	FEED_ITEMS = 50,        /* the end of a list that a page gets */
-	FEED_HISTORY = 4096
+	FEED_OWN_POSTS = 20     /* more than a page's history has */
 };
 
-/* Times are real. */
 struct feed {
 	struct page_feeds *all;
 	int node;
 	json_t *view; /* owned */
 	bool is_pending;
-	int64_t viewed_until_ns, due_ns, sent_ns, answered_ns;
-};
-
-struct past_read {
-	uint64_t call_seq, return_seq;
-	int node;
+	int64_t viewed_until_ns, due_ns, sent_ns, answered_ns; /* in real time */
+	int64_t sent_run_ns;
+	json_t *items;           /* owned; the whole list of a chat, or NULL */
+	struct posted_list list; /* with those items */
 };
 
 struct page_feeds {
@@ -31,8 +31,7 @@ struct page_feeds {
 	struct cluster_client *client;
 	struct feed feed[NODES_MAX * PAGE_READS_MAX];
 	int count, pending;
-	struct past_read history[FEED_HISTORY]; /* a ring */
-	size_t reads;
+	struct page_posts posts;
 };
 
 static void add_feeds_of_node(struct page_feeds *all, const json_t *reads, int node)
@@ -52,6 +51,7 @@ struct page_feeds *page_feeds_new(const struct served_requests *requests, struct
 	json_t *reads = page_reads(requests);
 	all->requests = requests;
 	all->client = client;
+	page_posts_init(&all->posts, requests);
 	for (int node = 0; node < play_nodes(requests->play); node++)
 		add_feeds_of_node(all, reads, node);
 	json_decref(reads);
@@ -60,8 +60,11 @@ struct page_feeds *page_feeds_new(const struct served_requests *requests, struct
 
 void page_feeds_free(struct page_feeds *all)
 {
-	for (int i = 0; i < all->count; i++)
+	for (int i = 0; i < all->count; i++) {
 		json_decref(all->feed[i].view);
+		json_decref(all->feed[i].items);
+	}
+	page_posts_done(&all->posts);
 	free(all);
 }
 
@@ -78,6 +81,22 @@ static size_t keep_list_ends(json_t *value)
 	return omitted;
 }
 
+static void keep_posted_list(struct feed *f, json_t *reply, const struct call_result *result)
+{
+	const struct page_request *declared = f->all->posts.declared;
+	const char *type = json_text(json_get(f->view, "request"), "type"), *name;
+	json_t *member;
+	json_decref(f->items);
+	f->items = NULL;
+	if (!declared || strcmp(type, declared->appends_to) != 0 || !result->node)
+		return;
+	json_object_foreach(reply, name, member)
+		if (!f->items && json_is_array(member))
+			f->items = json_copy(member);
+	int node = lane_find(&f->all->requests->play->lanes, slice_of(result->node));
+	f->list = (struct posted_list){ f->items, node, result->return_seq };
+}
+
 static void on_feed_read(void *feed, const struct call_result *result)
 {
 	struct feed *f = feed;
@@ -86,15 +105,16 @@ static void on_feed_read(void *feed, const struct call_result *result)
 	f->is_pending = false;
 	f->due_ns = f->sent_ns + (gap_ms > FEED_EVERY_MS ? gap_ms : FEED_EVERY_MS) * NS_PER_MS;
 	f->all->pending--;
-	f->all->history[f->all->reads++ % FEED_HISTORY] =
-		(struct past_read){ result->call_seq, result->return_seq, f->node };
 	if (!call_was_executed(result)) {
 		json_object_set_new(f->view, "error",
 			json_pack("{sbso?}", "refused", result->status == OP_FAILED, "reply", reply));
 		return;
 	}
 	f->answered_ns = clock_ns();
+	keep_posted_list(f, reply, result);
 	json_object_del(f->view, "error");
+	json_object_set_new(f->view, "events",
+		json_pack("[II]", (json_int_t)result->call_seq, (json_int_t)result->return_seq));
 	json_object_set_new(f->view, "omitted", json_integer((json_int_t)keep_list_ends(reply)));
 	json_object_set_new(f->view, "reply", reply ? reply : json_pack("{ss}", "value", "(cannot be shown)"));
 	json_object_set_new(f->view, "from", result->node ? json_string(result->node) : json_null());
@@ -109,15 +129,31 @@ void page_feeds_step(struct page_feeds *all)
 		json_t *body = json_copy(json_get(f->view, "request"));
 		f->is_pending = true;
 		f->sent_ns = now_ns;
+		f->sent_run_ns = play_now(all->requests->play);
 		all->pending++;
 		int target = page_target(all->requests, json_text(body, "type"), f->node);
-		cluster_client_call_through(all->client, target, body, on_feed_read, f);
+		cluster_client_refresh(all->client, target, body, on_feed_read, f);
 	}
 }
 
-json_t *page_feeds_view(struct page_feeds *all, int node)
+static json_t *places_of_posts(struct feed *f, const char *posts)
 {
-	int64_t now_ns = clock_ns();
+	json_t *places = json_object();
+	struct slice rest = slice_of(posts && f->items ? posts : "");
+	for (int i = 0; i < FEED_OWN_POSTS && rest.n; i++) {
+		struct slice word = line_take_word(&rest);
+		int64_t seq;
+		int64_t place = slice_int(word, &seq) ? page_posts_find(&f->all->posts, (uint64_t)seq, &f->list) :
+			POST_IS_UNCERTAIN;
+		if (place != POST_IS_UNCERTAIN)
+			member_set(places, word, json_integer(place));
+	}
+	return places;
+}
+
+json_t *page_feeds_view(struct page_feeds *all, int node, const char *posts)
+{
+	int64_t now_ns = clock_ns(), run_ns = play_now(all->requests->play);
 	json_t *views = json_array();
 	for (struct feed *f = all->feed; f < all->feed + all->count; f++) {
 		if (f->node != node)
@@ -125,18 +161,12 @@ json_t *page_feeds_view(struct page_feeds *all, int node)
 		f->viewed_until_ns = now_ns + FEED_VIEWED_S * NS_PER_S;
 		if (f->answered_ns)
 			json_object_set_new(f->view, "age_ms", json_integer((now_ns - f->answered_ns) / NS_PER_MS));
-		json_object_set_new(f->view, "waiting_ms", json_integer(f->is_pending ? (now_ns - f->sent_ns) / NS_PER_MS : 0));
+		json_object_set_new(f->view, "waiting_ms",
+			json_integer(f->is_pending ? (run_ns - f->sent_run_ns) / NS_PER_MS : 0));
+		json_object_set_new(f->view, "places", places_of_posts(f, posts));
 		json_array_append(views, f->view);
 	}
 	return views;
-}
-
-int page_feeds_node_of(const struct page_feeds *all, uint64_t seq)
-{
-	for (const struct past_read *r = all->history; seq && r < all->history + FEED_HISTORY; r++)
-		if (r->call_seq == seq || r->return_seq == seq)
-			return r->node;
-	return LANE_NONE;
 }
 
 bool page_feeds_use_client(const struct page_feeds *all, int client)

@@ -14,11 +14,13 @@ struct page_feeds *page_feeds_new(const struct served_requests *, struct cluster
 void page_feeds_free(struct page_feeds *);
 /* Sends the reads that are due. */
 void page_feeds_step(struct page_feeds *);
-/* Someone looks at this node. Returns [{request, reply, omitted, from, age_ms, error, waiting_ms}], which the caller
- * owns. `reply` is the last answer, and `error` is there if a later read has failed. */
-json_t *page_feeds_view(struct page_feeds *, int node);
-/* The node whose viewers were shown the recent read with this event, or LANE_NONE. */
-int page_feeds_node_of(const struct page_feeds *, uint64_t seq);
+/* Someone looks at this node. Returns [{request, reply, omitted, from, events, age_ms, error, waiting_ms, places}],
+ * which the caller owns. `reply` is the last answer, and `error` is there if a later read has failed. `waiting_ms` is
+ * in the run's time, which may stand still.
+ *
+ * `posts` has the events of the viewer's own requests, separated by spaces; or NULL. For those that add to the feed's
+ * list, `places` has the index in the whole list, or -1 if the item is not there (page_posts.h). */
+json_t *page_feeds_view(struct page_feeds *, int node, const char *posts);
 /* The run's client is waiting for such a read. */
 bool page_feeds_use_client(const struct page_feeds *, int client);
 

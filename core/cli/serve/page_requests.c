@@ -3,6 +3,7 @@
 #include "calls.h"
 #include "curl_examples.h"
 #include "file_list.h"
+#include "lab_page.h"
 #include "request_examples.h"
 #include "visitor_policy.h"
 
@@ -46,6 +47,30 @@ json_t *page_forms(const struct served_requests *s, bool is_shared)
 		json_array_insert_new(forms, example == first ? 0 : json_array_size(forms), form);
 	}
 	return forms;
+}
+
+static json_t *answer_fields(const struct call *call)
+{
+	json_t *fields = json_array();
+	struct call_key key;
+	for (const char *at = call->answer; at && strchr(call->answer, '{') && call_key_next(&at, &key);)
+		json_array_append_new(fields,
+			json_pack("{ss%ss%}", "name", key.name.s, key.name.n, "type", key.type.s, key.type.n));
+	return fields;
+}
+
+json_t *page_types(const struct served_requests *s)
+{
+	json_t *types = json_object();
+	for (const struct call *call = s->lab ? s->lab->calls : NULL; call && call->ask; call++)
+		member_set(types, call_name(call->ask), json_pack("{so}", "answer", answer_fields(call)));
+	for (const struct page_request *r = s->lab ? s->lab->page : NULL; r && r->type; r++) {
+		json_t *words = json_pack("{ss*ss*ss*ss*}", "label", r->label, "says", r->says, "success", r->success,
+			"appends_to", r->appends_to);
+		json_object_update(json_get(types, r->type), words);
+		json_decref(words);
+	}
+	return types;
 }
 
 /* Its reply depends on the node's state, and its fields do not change with each write. */

@@ -1,7 +1,5 @@
 #include "page_routes.h"
 
-#include <unistd.h>
-
 #include "client_page.h"
 #include "http_json.h"
 #include "page_requests.h"
@@ -31,22 +29,23 @@ static json_t *describe_lab_for_page(const struct audience *a)
 	json_t *nodes = json_array();
 	for (int node = 0; node < play_nodes(s->play); node++)
 		json_array_append_new(nodes, json_string(play_node_name(s->play, node)));
-	return json_pack("{ss?ss?sbsisoso}", "id", s->lab ? s->lab->id : NULL, "title", s->lab ? s->lab->title : NULL,
+	return json_pack("{ss?ss?sbsisosososo}", "id", s->lab ? s->lab->id : NULL, "title", s->lab ? s->lab->title : NULL,
 		"shared", a->is_shared, "text_limit", VISITOR_TEXT_CHARACTERS, "nodes", nodes,
-		"forms", page_forms(s, a->is_shared));
+		"forms", page_forms(s, a->is_shared), "reads", page_reads(s), "types", page_types(s));
 }
 
-/* "run" changes with an undo, after which the numbers of events mean something else. */
-static json_t *describe_state_for_page(struct audience *a, const struct visitor *v, bool wants_all)
+/* "run" changes with an undo and with the next activity, after which the numbers of events mean something else. */
+static json_t *describe_state_for_page(struct audience *a, const struct visitor *v, const struct http_request *r)
 {
 	struct play *p = a->requests->play;
-	bool is_paused = audience_is_paused(a);
+	const char *posts = http_header(r, "Dlab-Events");
+	bool is_paused = audience_is_paused(a), wants_all = slice_is(r->query, "all");
 	json_t *feeds = json_object();
 	for (int node = 0; node < play_nodes(p) && !is_paused; node++)
 		if (wants_all || node == v->node)
-			json_object_set_new(feeds, play_node_name(p, node), page_feeds_view(a->feeds, node));
-	return json_pack("{sisssbsosO*}", "run", (int)getpid(), "node", play_node_name(p, v->node), "paused", is_paused,
-		"feeds", feeds, "violation", is_paused ? NULL : a->violation);
+			json_object_set_new(feeds, play_node_name(p, node), page_feeds_view(a->feeds, node, posts));
+	return json_pack("{sisssbsbsosO*}", "run", a->run_id, "node", play_node_name(p, v->node), "paused", is_paused,
+		"stopped", audience_clock_is_stopped(a), "feeds", feeds, "violation", is_paused ? NULL : a->violation);
 }
 
 static void serve_page_state(struct audience *a, struct http_request *r)
@@ -55,7 +54,7 @@ static void serve_page_state(struct audience *a, struct http_request *r)
 	if (v && a->is_shared && !visitor_may_refresh(v))
 		http_refuse(r, HTTP_TOO_MANY, "too many refreshes");
 	else if (v)
-		serve_document(r, describe_state_for_page(a, v, slice_is(r->query, "all")));
+		serve_document(r, describe_state_for_page(a, v, r));
 }
 
 bool page_serve(struct audience *a, struct http_request *r)

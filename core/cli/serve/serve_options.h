@@ -18,7 +18,7 @@ enum { SERVE_DEFAULT_PORT = 8400, AUDIENCE_RECENT_S = 10 };
 enum visitor_outcome { VISITOR_SUCCEEDED, VISITOR_REFUSED, VISITOR_TIMED_OUT, VISITOR_OUTCOMES };
 
 struct serve_options {
-	bool is_on, is_shared;
+	bool is_on, is_shared, wants_new_address;
 	const char *public_url; /* borrowed; or NULL */
 	int64_t port; /* 0: any free port */
 };

@@ -37,8 +37,6 @@ int served_run_open(struct served_run *s, const struct serve_options *options, c
 {
 	*s = (struct served_run){ .options = *options, .has_dashboard = listener_is_inherited(), .listener = -1,
 		.status = json_object() };
-	if (options->is_shared && !s->has_dashboard && share_begin(e) != 0)
-		return -1;
 	if (spec->forwards_ports)
 		mask_interrupt(SIG_UNBLOCK);
 	int first_port = options->port ? (int)options->port + spec->first : 0;
@@ -49,7 +47,9 @@ int served_run_open(struct served_run *s, const struct serve_options *options, c
 	if (libmicrohttpd_load(e) != 0)
 		return -1;
 	s->listener = listener_open(options, e);
-	return s->listener < 0 ? -1 : 0;
+	if (s->listener < 0)
+		return -1;
+	return options->is_shared ? share_token_begin((int)options->port, options->wants_new_address, e) : 0;
 }
 
 void served_run_close(struct served_run *s)
@@ -213,12 +213,23 @@ static void print_audience(const struct audience *audience)
 	json_decref(rows);
 }
 
+static int replace_address(struct served_run *s, struct err *e)
+{
+	if (share_token_replace(e) != 0)
+		return -1;
+	visitors_dismiss(&s->gateway->audience->visitors);
+	announce_sharing(s);
+	return 0;
+}
+
 int served_run_visitors(struct served_run *s, struct slice word, struct err *e)
 {
 	if (!s || !s->options.is_shared || !s->gateway)
 		return err_set(e, "this run is not shared; start it with --share");
+	if (slice_is(word, "new"))
+		return replace_address(s, e);
 	if (word.n && !slice_is(word, "on") && !slice_is(word, "off"))
-		return err_set(e, "visitors takes on, off or nothing");
+		return err_set(e, "visitors takes on, off, new or nothing");
 	if (word.n)
 		share_set_paused(slice_is(word, "off"));
 	print_audience(s->gateway->audience);
@@ -246,6 +257,10 @@ void served_run_step(struct served_run *s)
 	if (!s->play)
 		return;
 	trace_limit_step(&s->trace_limit, s->status);
+	if (s->options.is_shared)
+		share_token_keep_alive();
+	if (s->gateway)
+		audience_see_clock(s->gateway->audience);
 	s->is_busy = s->gateway && gateway_step(s->gateway);
 	s->is_busy |= s->ports && port_forward_step(s->ports, s->play);
 	store_status(s);

@@ -35,7 +35,7 @@ void served_run_explain_start(const struct run_spec *, struct result *);
 void served_run_step(struct served_run *);
 /* Lets a moment pass, and then steps. On sim, the moment ends early if `input` is readable; -1: none. */
 void served_run_advance(struct served_run *, int input);
-/* The command `visitors`, with "on", "off" or nothing. It prints the state of the room. */
+/* The command `visitors`, with "on", "off", "new" or nothing. It prints the state of the room, or the new address. */
 int served_run_visitors(struct served_run *, struct slice word, struct err *);
 /* The event should not be printed: it belongs to a page's repeated reads, or may contain a visitor's text. */
 bool served_run_hides(const struct served_run *, const struct event *);

@@ -6,43 +6,10 @@
 #include <net/if.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/random.h>
 
-#define TOKEN_VARIABLE "DLAB_SHARE_TOKEN"
 #define PAUSED_VARIABLE "DLAB_SHARE_PAUSED"
 
-enum { TOKEN_LENGTH = 12, PUBLIC_URL_BYTES = 200 };
-
-int share_begin(struct err *e)
-{
-	static const char alphabet[] = "abcdefghijkmnpqrstuvwxyz23456789"; /* people may have to type it */
-	char token[TOKEN_LENGTH + 1] = "";
-	if (getrandom(token, TOKEN_LENGTH, 0) != TOKEN_LENGTH)
-		return err_errno(e, "cannot choose a token");
-	for (int i = 0; i < TOKEN_LENGTH; i++)
-		token[i] = alphabet[(unsigned char)token[i] % strlen(alphabet)];
-	setenv(TOKEN_VARIABLE, token, 1);
-	share_set_paused(false);
-	return 0;
-}
-
-const char *share_token(void)
-{
-	const char *token = getenv(TOKEN_VARIABLE);
-	return token ? token : "";
-}
-
-/* The comparison takes the same time wherever the difference is. */
-const char *share_strip_token(const char *path)
-{
-	const char *token = share_token();
-	if (*path++ != '/' || strcspn(path, "/") != TOKEN_LENGTH || strlen(token) != TOKEN_LENGTH)
-		return NULL;
-	int difference = 0;
-	for (int i = 0; i < TOKEN_LENGTH; i++)
-		difference |= path[i] ^ token[i];
-	return difference ? NULL : path + TOKEN_LENGTH;
-}
+enum { PUBLIC_URL_BYTES = 200 };
 
 bool share_is_paused(void)
 {

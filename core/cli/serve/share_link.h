@@ -1,18 +1,11 @@
-/* share_link.h - the address of a shared run. Its path begins with a random token, which every request needs.
+/* share_link.h - the address of a shared run, and the lecturer's pause.
  *
- * Like the port (listener.h), the token and the lecturer's pause must outlast an undo. A dashboard therefore keeps them
- * in the environment, from which its runs inherit them. */
+ * The pause must outlast an undo. A dashboard therefore keeps it in the environment, from which its runs inherit it. */
 #ifndef DLAB_SHARE_LINK_H
 #define DLAB_SHARE_LINK_H
 
-#include "base.h"
+#include "share_token.h"
 
-/* Chooses a new token, and ends any pause. */
-int share_begin(struct err *);
-/* Borrowed until the next share_begin. */
-const char *share_token(void);
-/* What follows "/TOKEN" in the path, or NULL if it does not begin with that. */
-const char *share_strip_token(const char *path);
 bool share_is_paused(void);
 void share_set_paused(bool);
 

@@ -18,6 +18,12 @@ int visitors_at(const struct visitors *all, int node)
 	return count;
 }
 
+void visitors_dismiss(struct visitors *all)
+{
+	for (struct visitor *v = all->seat; v < all->seat + VISITORS_MAX; v++)
+		*v = (struct visitor){ .pending = v->pending };
+}
+
 static int least_used_node(const struct visitors *all)
 {
 	int best = LANE_NONE;

@@ -26,6 +26,8 @@ struct visitors {
 
 /* Finds or seats the visitor; NULL if the room is full. Someone who comes back keeps `former_node`; or LANE_NONE. */
 struct visitor *visitors_admit(struct visitors *, const char *id, uint64_t peer, int former_node);
+/* Frees every seat. */
+void visitors_dismiss(struct visitors *);
 int visitors_at(const struct visitors *, int node);
 /* Each uses up a part of the visitor's allowance, and is false if none is left. */
 bool visitor_may_request(struct visitor *);

@@ -1,6 +1,7 @@
 #include "live_command.h"
 
 #include "call_origin.h"
+#include "event_types.h"
 #include "fault_support.h"
 #include "full_trace.h"
 #include "initial_state.h"
@@ -117,17 +118,18 @@ static void send_request(struct play *p, int node, const json_t *body, struct li
 }
 
 /* The line has only printable characters, so that a scenario file can hold it. */
-static void record_send(struct play *p, int node, struct slice body)
+static void record_send(struct play *p, int node, struct slice body, enum note_type type)
 {
 	struct buf line = BUF_EMPTY;
 	buf_printf(&line, RUN_COMMAND_MARK "send %s ", node == ALL_NODES ? "all" : play_node_name(p, node));
 	text_add_json(&line, body);
 	struct slice text = arena_copy(&p->arena, buf_as_slice(&line));
 	buf_done(&line);
-	play_record(p, &(struct event){ .kind = EVENT_NOTE, .src = LANE_NONE, .dst = LANE_NONE, .text = text });
+	play_record(p, &(struct event){ .kind = EVENT_NOTE, .arg = type, .src = LANE_NONE, .dst = LANE_NONE,
+		.text = text });
 }
 
-const struct op *live_send_outside(struct play *p, int node, const json_t *body, struct err *e)
+const struct op *live_send_outside(struct play *p, int node, const json_t *body, bool is_refresh, struct err *e)
 {
 	int client = free_client(p);
 	if (!has_receiver(p, node)) {
@@ -142,8 +144,23 @@ const struct op *live_send_outside(struct play *p, int node, const json_t *body,
 	if (p->full_trace)
 		return send_unrecorded(p, client, node, text);
 	test_fork_change(p);
-	record_send(p, node, text);
-	return send_from(p, client, node, text);
+	record_send(p, node, text, is_refresh ? NOTE_REFRESH : NOTE_PLAIN);
+	struct op *op = send_from(p, client, node, text);
+	if (is_refresh)
+		op_set_origin(op, ORIGIN_REFRESH);
+	return op;
+}
+
+void live_repeat_refresh(struct play *p, struct slice line)
+{
+	struct err ignored;
+	line_take_word(&line);
+	struct slice target = line_take_word(&line);
+	int node = slice_is(target, "all") ? ALL_NODES : lane_find(&p->lanes, target);
+	json_t *body = run_request_parse(line, "", &ignored);
+	if (body && (node == ALL_NODES || lane_is_node(&p->lanes, node)))
+		live_send_outside(p, node, body, true, &ignored);
+	json_decref(body);
 }
 
 static int request(struct play *p, int node, struct slice line, struct live_effect *effect, struct err *e)

@@ -24,7 +24,9 @@ struct run_state live_state(struct live_commands *);
 /* Records the line, which has the full form (fault_command.h), and carries it out. -1 and an error if it is invalid. */
 int live_execute(struct live_commands *, struct slice line, struct live_effect *, struct err *);
 /* Sends an outside request to a node or ALL_NODES, and records it as a `send` line. NULL and why it was not sent. */
-const struct op *live_send_outside(struct play *, int node, const json_t *body, struct err *);
+const struct op *live_send_outside(struct play *, int node, const json_t *body, bool is_refresh, struct err *);
+/* Repeats a line that was recorded as a NOTE_REFRESH. */
+void live_repeat_refresh(struct play *, struct slice line);
 /* A request of the user or of the load. */
 struct op *live_request(struct play *, int client, int node, struct slice body, int64_t timeout_ms);
 
