@@ -52,7 +52,8 @@ static const struct call calls[] = {
 struct state {
 	struct paxos paxos;
 	lane_set proposer;        /* the one that crashes in both phases */
-	const struct op *waiting; /* a propose that outlasts the storm; or NULL */
+	const struct op *waiting; /* a propose that outlasts the storm, or a phase; or NULL */
+	int near, far;            /* the acceptors that hold the votes of ballots 300 and 200 */
 };
 
 static struct paxos *paxos_of(struct play *p)
@@ -318,22 +319,23 @@ static bool leave_proposal(struct play *p, int acceptor, lane_set others, int64_
 	return ask_acceptor(p, acceptor, ballot, value, REJECT_MS)->status == OP_OK;
 }
 
-struct awaited_promise {
+struct awaited_reply {
 	uint64_t since;
 	lane_set acceptor;
+	const char *type;
 };
 
-static bool has_promised(struct play *p, void *arg)
+static bool has_replied(struct play *p, void *arg)
 {
-	const struct awaited_promise *a = arg;
-	return message_since(p, a->since, EVENT_SEND, "prepare_ok", a->acceptor, scene_all(p));
+	const struct awaited_reply *a = arg;
+	return message_since(p, a->since, EVENT_SEND, a->type, a->acceptor, scene_all(p));
 }
 
 /* Overtakes a ballot while this acceptor's promise is in flight, so the proposer must adopt the same vote again. */
 static void preempt(struct play *p, int acceptor, lane_set up)
 {
-	struct awaited_promise promise = { trace_count(play_trace(p)), lane_bit(acceptor) };
-	if (!play_until(p, has_promised, &promise, DECIDE_MS) || paxos_of(p)->top_ballot > INT32_MAX)
+	struct awaited_reply promise = { trace_count(play_trace(p)), lane_bit(acceptor), "prepare_ok" };
+	if (!play_until(p, has_replied, &promise, DECIDE_MS) || paxos_of(p)->top_ballot > INT32_MAX)
 		return;
 	for (int64_t ballot = (paxos_of(p)->top_ballot / 100 + 1) * 100; up; up &= up - 1)
 		send_to_acceptor(p, lane_first(up), ballot, NULL, REJECT_MS);
@@ -353,9 +355,58 @@ static void play_adopt(struct play *p)
 	scene_kill(p, down);
 	play_latency(p, lane_bit(near), lane_bit(proposer), 10, 0, DIST_CONSTANT);
 	play_latency(p, lane_bit(far), lane_bit(proposer), 20, 0, DIST_CONSTANT);
-	const struct op *op = propose(p, proposer, DECIDE_MS);
+	hold_messages(p, "accept", lane_bit(proposer), up & ~lane_bit(proposer));
+	struct state *s = PLAY_STATE(p, struct state);
+	s->near = near;
+	s->far = far;
+	struct awaited_reply own_vote = { trace_count(play_trace(p)), lane_bit(proposer), "accept_ok" };
+	s->waiting = propose(p, proposer, 2 * DECIDE_MS);
 	preempt(p, near, up);
-	need_decision(p, op);
+	if (!play_until(p, has_replied, &own_vote, DECIDE_MS))
+		need_decision(p, s->waiting);
+}
+
+static bool promises_without_other_value(struct play *p, int node, int64_t ballot, const char *value)
+{
+	const struct op *op = ask_acceptor(p, node, ballot, NULL, REJECT_MS);
+	const json_t *votes = op->status == OP_OK ? json_get(play_answer(p, op), "accepted") : NULL;
+	for (size_t i = 0; i < json_array_size(votes); i++)
+		if (strcmp(json_get_string(json_array_get(votes, i), "value", ""), value) != 0)
+			return false;
+	return op->status == OP_OK;
+}
+
+/* Acts as a proposer whose majority is `far` and the two that were down, so it adopts plum. Its accept reaches only
+ * `voter`, and the promises of the other nodes do not reach it. */
+static bool leave_later_vote(struct play *p, int voter, lane_set quorum)
+{
+	if (paxos_of(p)->top_ballot > INT32_MAX)
+		return false;
+	int64_t ballot = (paxos_of(p)->top_ballot / 100 + 1) * 100;
+	bool may_propose = true;
+	for (int node = 0; node < play_nodes(p); node++)
+		if (!promises_without_other_value(p, node, ballot, "plum") && (quorum & lane_bit(node)))
+			may_propose = false;
+	return may_propose && ask_acceptor(p, voter, ballot, "plum", REJECT_MS)->status == OP_OK;
+}
+
+/* The proposer and `near` have voted for lime, and the proposer's other accepts are still held. The third promise for
+ * its next ballot reports a later vote for plum. */
+static void outnumber_latest_vote(struct play *p)
+{
+	const struct state *s = PLAY_STATE(p, struct state);
+	lane_set proposer = lane_bit(s->waiting->node);
+	lane_set down = scene_all(p) & ~proposer & ~lane_bit(s->near) & ~lane_bit(s->far);
+	int voter = lane_first(down);
+	play_cut_one_way(p, proposer, down);
+	scene_start(p, down);
+	play_sometimes(p, leave_later_vote(p, voter, down | lane_bit(s->far)),
+		"two older votes for one value meet a later vote for another");
+	scene_kill(p, down & ~lane_bit(voter));
+	play_heal(p);
+	play_latency(p, lane_bit(s->near), proposer, 10, 0, DIST_CONSTANT);
+	play_latency(p, lane_bit(s->far), proposer, 20, 0, DIST_CONSTANT);
+	need_decision(p, s->waiting);
 	play_calm(p);
 	propose_in_turn(p);
 }
@@ -791,7 +842,9 @@ static const struct test tests[] = {
 	{ .id = "decree-one", .title = "all clients learn the same value", .points = 7, .nodes = 3,
 		PLAY(decree, play_one_proposer) },
 	{ .id = "decree-adopt", .title = "three earlier values, and a preempted ballot", .points = 10, .nodes = 5,
-		PLAY(decree, play_adopt) },
+		.part = &decree, .check = check, .phases = PHASES(
+		{ "three-values", "three acceptors report three different votes", .play = play_adopt },
+		{ "outnumbered", "two older votes stand against the latest one", .play = outnumber_latest_vote }) },
 	{ .id = "decree-quorum", .title = "two of four nodes are no majority", .points = 7, .nodes = 4,
 		PLAY(decree, play_quorum) },
 
