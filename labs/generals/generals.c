@@ -8,6 +8,7 @@
 #include "generals_history.h"
 #include "generals_live.h"
 #include "generals_staggered.h"
+#include "inject.h"
 #include "need_field.h"
 #include "parts/elective_pictures.h"
 #include "phase.h"
@@ -25,15 +26,28 @@
 #define ATTACK "\"order\":\"attack\""
 #define RETREAT "\"order\":\"retreat\""
 #define FROM_COMMANDER .with = "\"chain\":[]"
-#define IN_CAMPAIGN_5 .with = "\"id\":5"
+#define IN_CAMPAIGN(id) .with = "\"id\":" #id
 #define SILENCE { TO(EVERY_NODE), .withhold = true }
+/* With n1 as the commander, n4 speaks in the names of the other lieutenants, before and after they do. */
+#define IMPERSONATION \
+	{ TO(EVERY_NODE), .set = RETREAT ",\"path\":[\"n1\",\"n2\"]", .besides = true }, \
+	{ TO(EVERY_NODE), .set = RETREAT ",\"path\":[\"n1\",\"n3\"]", .besides = true }, \
+	{ TO(EVERY_NODE), .set = RETREAT ",\"path\":[\"n1\",\"n2\"]", .besides = true, .late_ms = 250 }, \
+	{ TO(EVERY_NODE), .set = RETREAT }
 
 static const struct lie
 	two_faced[] = { { TO(LIE_TO_HALF), .set = ATTACK }, { TO(EVERY_NODE), .set = RETREAT }, { 0 } },
-	/* In campaign 5, n7 learns only from loyal relays what the Byzantine nodes have told the majority. */
+	honest_at_last[] = { { TO(EVERY_NODE), IN_CAMPAIGN(4) },
+		{ TO(LIE_TO_HALF), .set = ATTACK }, { TO(EVERY_NODE), .set = RETREAT }, { 0 } },
+	/* In campaign 5, n7 learns only from loyal relays what the Byzantine nodes have told the majority. In campaign 6
+	 * they are silent. In campaign 7, n1 tells three loyal nodes, and n3 relays that to two. */
 	shuns_n7[] = {
-		{ TO(N(7)), IN_CAMPAIGN_5, .withhold = true }, { TO(N(6)), IN_CAMPAIGN_5, .set = RETREAT },
-		{ TO(EVERY_NODE), IN_CAMPAIGN_5, .set = ATTACK },
+		{ TO(LIE_TO_HALF), IN_CAMPAIGN(1), .set = ATTACK }, { TO(EVERY_NODE), IN_CAMPAIGN(1), .set = RETREAT },
+		{ TO(N(7)), IN_CAMPAIGN(5), .withhold = true }, { TO(N(6)), IN_CAMPAIGN(5), .set = RETREAT },
+		{ TO(EVERY_NODE), IN_CAMPAIGN(5), .set = ATTACK },
+		{ TO(EVERY_NODE), IN_CAMPAIGN(6), .withhold = true },
+		{ TO(N(5)), .with = "\"path\":[\"n1\",\"n3\"]", .withhold = true },
+		{ TO(N(6) | N(7)), IN_CAMPAIGN(7), .withhold = true }, { TO(EVERY_NODE), IN_CAMPAIGN(7) },
 		{ TO(LIE_TO_HALF), .set = ATTACK }, { TO(EVERY_NODE), .set = RETREAT }, { 0 } },
 	mirrored[] = { { TO(LIE_TO_HALF), .set = RETREAT }, { TO(EVERY_NODE), .set = ATTACK }, { 0 } },
 	coward[] = { { TO(EVERY_NODE), .set = RETREAT }, { 0 } },
@@ -50,12 +64,13 @@ static const struct lie
 		{ TO(N(2)), .late_ms = 680, .besides = true,
 			.set = "\"path\":[\"n1\",\"n1\"],\"chain\":[\"850a25ffc2e12776f1be7f128bc3bdc1\"]" },
 		{ TO(N(2)), .late_ms = 680 }, SILENCE, { 0 } },
-	/* With n1 as the commander, n4 speaks in the names of the other lieutenants, before and after they do. */
-	impostor[] = {
-		{ TO(EVERY_NODE), .set = RETREAT ",\"path\":[\"n1\",\"n2\"]", .besides = true },
-		{ TO(EVERY_NODE), .set = RETREAT ",\"path\":[\"n1\",\"n3\"]", .besides = true },
-		{ TO(EVERY_NODE), .set = RETREAT ",\"path\":[\"n1\",\"n2\"]", .besides = true, .late_ms = 250 },
-		{ TO(EVERY_NODE), .set = RETREAT }, { 0 } },
+	impostor[] = { IMPERSONATION, { 0 } },
+	/* As the commander, n4 revokes its order to n1 and n2 in campaign 4, and sends it late in campaign 5. */
+	fickle_impostor[] = {
+		{ TO(N(1) | N(2)), IN_CAMPAIGN(4), .besides = true },
+		{ TO(EVERY_NODE), IN_CAMPAIGN(4), .set = RETREAT, .late_ms = 100 },
+		{ TO(N(1) | N(2)), IN_CAMPAIGN(5), .late_ms = 500 },
+		IMPERSONATION, { 0 } },
 	/* n3 alters the order and signs it, with and without the commander's signature and name. */
 	forger[] = {
 		{ TO(EVERY_NODE), .set = RETREAT ",\"chain\":[]", .besides = true },
@@ -124,7 +139,7 @@ static void play_oral(struct play *p)
 	play_campaigns(p, traitor_count(p), ORAL);
 }
 
-/* n1 and n3 are Byzantine. The last campaign is that of shuns_n7. */
+/* n1 and n3 are Byzantine. shuns_n7 leaves n7 out of the last campaign. */
 static void play_recursion(struct play *p)
 {
 	struct campaign all[] = {
@@ -136,6 +151,43 @@ static void play_recursion(struct play *p)
 	};
 	campaigns_run(p, all, ARRAY_LEN(all));
 	campaigns_check(p, all, ARRAY_LEN(all));
+}
+
+static void order_attack(struct play *p, int commander)
+{
+	struct campaign c = { .id = play_phase_number(p), .commander = commander, .faults = traitor_count(p),
+		.attack = true };
+	campaigns_run(p, &c, 1);
+	campaigns_check(p, &c, 1);
+}
+
+/* In these two, the phase's number is the campaign, which selects the lies. */
+static void play_loyal_commander(struct play *p) { order_attack(p, lane_first(scene_all(p) & ~play_traitors(p))); }
+static void play_byzantine_commander(struct play *p) { order_attack(p, lane_first(play_traitors(p))); }
+
+/* n3 orders an attack long before campaign 4 exists. When it begins, n3 tells all to retreat. */
+static void play_early_order(struct play *p)
+{
+	enum { COMMANDER = 2 };
+	static const char order[] = "{\"type\":\"order\",\"id\":4," ATTACK ",\"path\":[\"n3\"]}";
+	struct campaign c = { .id = 4, .commander = COMMANDER, .faults = 1 };
+	uint64_t sent[GENERALS_MAX] = { 0 };
+	for (int node = 0; node < play_nodes(p); node++)
+		if (node != COMMANDER)
+			sent[node] = play_inject(p, &(struct injection){ COMMANDER, node, order, "an early order", true });
+	play_for(p, 2 * (int64_t)ROUND_MS);
+	campaigns_run(p, &c, 1);
+	for (int node = 0; node < play_nodes(p); node++)
+		if (sent[node] && decided_attack(p, &c, node))
+			FAIL(p, .rule = "input validation: an order of an unknown campaign is ignored",
+				.expected = "retreat in campaign 4, which n3 ordered everywhere once the campaign had begun",
+				.seen = play_text(p, "%s decided attack, which n3 had sent 800 ms before the request",
+					play_node_name(p, node)),
+				.hint = "does your node look up an order's campaign before it stores the order?",
+				.evidence = { sent[node], c.ops[node]->return_seq },
+				.lesson_rule = RULE_MALFORMED, .subject = SUBJECT("campaign", "4", 0),
+				.claims = { CLAIM(sent[node], "sent attack early"),
+					CLAIM_WRONG(c.ops[node]->return_seq, "decided attack") });
 }
 
 static void play_signed(struct play *p)
@@ -297,8 +349,10 @@ static const struct test explored[] = {
 
 static const struct test tests[] = {
 	{ .id = "majority-loyal", .title = "OM(0) among loyal generals", .points = 6, PLAY(majority, 4, play_oral) },
-	{ .id = "majority-liar", .title = "OM(1) with a general that lies", .points = 14, PLAY(majority, 4, play_oral),
-		BY(N(3), two_faced) },
+	{ .id = "majority-liar", .title = "OM(1) with a general that lies", .points = 14, PLAY(majority, 4, NULL),
+		BY(N(3), honest_at_last), .phases = PHASES(
+		{ "lies", "n3 lies as the commander and as a lieutenant", .play = play_oral },
+		{ "early", "an order arrives long before its campaign", .play = play_early_order, .needs = EXACT_TIME }) },
 	{ .id = "majority-garbage", .title = "malformed requests are harmless", .points = 2, .part = &majority, ARMY(4),
 		.day = { .clients = 1, .garbage = true, .answered = 100 } },
 
@@ -307,10 +361,19 @@ static const struct test tests[] = {
 	{ .id = "default-tie", .title = "the commander splits four lieutenants evenly", .points = 6,
 		PLAY(absent, 5, play_oral), BY(N(1), two_faced) },
 	{ .id = "default-impostor", .title = "a lieutenant speaks for others", .points = 6,
-		PLAY(absent, 4, play_oral_slowly), BY(N(4), impostor) },
+		PLAY(absent, 4, NULL), BY(N(4), fickle_impostor), .phases = PHASES(
+		{ "paths", "n4 sends orders with the paths of others", .play = play_oral_slowly },
+		{ "repeated", "the commander sends a second, different order", .play = play_byzantine_commander, .n = 4,
+			.needs = EXACT_TIME },
+		{ "late", "its order arrives after the round", .play = play_byzantine_commander, .n = 5,
+			.needs = EXACT_TIME }) },
 
 	{ .id = "recursion-seven", .title = "OM(2) with two Byzantine generals of seven", .points = 18,
-		PLAY(recursion, 7, play_recursion), BY(N(1) | N(3), shuns_n7) },
+		PLAY(recursion, 7, NULL), BY(N(1) | N(3), shuns_n7), .phases = PHASES(
+		{ "lies", "n1 and n3 lie in five campaigns", .play = play_recursion },
+		{ "silent", "both are silent under a loyal commander", .play = play_loyal_commander, .n = 6 },
+		{ "few-relays", "n3 relays the order of n1 to only two of five", .play = play_byzantine_commander,
+			.n = 7 }) },
 
 	{ .id = "bound-three", .title = "three generals are too few (not graded)", .points = 0,
 		PLAY(bound, 3, play_three), BY(N(3), coward) },

@@ -122,7 +122,7 @@ void campaigns_run(struct play *p, struct campaign *all, size_t n)
 {
 	assert(play_nodes(p) <= GENERALS_MAX);
 	for (size_t i = 0; i < n; i++) {
-		all[i].id = (int64_t)i + 1;
+		all[i].id = all[i].id ? all[i].id : (int64_t)i + 1;
 		for (int node = 0; node < play_nodes(p); node++)
 			if (node != all[i].commander)
 				campaign_ask(p, &all[i], node);
@@ -322,7 +322,7 @@ static struct deviation oral_deviation(const struct evidence *v, int node, bool 
 	if (lead == 0 && v->c->faults < 2)
 		return (struct deviation){ .rule = RULE_TIES,
 			.hint = "this node had as many values for attack as for retreat. Does a tie count as retreat?" };
-	return (struct deviation){ .rule = lead == 0 ? RULE_TIES : rule };
+	return (struct deviation){ .rule = rule };
 }
 
 static struct deviation signed_deviation(const struct evidence *v, int node, bool attack)

@@ -27,7 +27,8 @@ struct campaign {
 
 /* Sends the node its request, and sets its entry of `ops`. */
 void campaign_ask(struct play *, struct campaign *, int node);
-/* Runs campaigns with equal `faults` concurrently, until each node has replied or is overdue. Sets id and ops. */
+/* Runs campaigns with equal `faults` concurrently, until each node has replied or is overdue. Sets ops, and
+ * numbers the campaigns without an id from 1. */
 void campaigns_run(struct play *, struct campaign *, size_t n);
 /* Termination, validity (IC2), agreement (IC1), and the rules of the algorithm. */
 void campaigns_check(struct play *, const struct campaign *, size_t n);

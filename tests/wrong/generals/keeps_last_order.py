@@ -1,6 +1,6 @@
-# test: storm  a later oral order replaces the first one for its path
+# test: default-impostor  a later oral order replaces the first one for its path
 # next: first valid order
-# rule: 12
+# rule: 12 then 6
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/generals/python"))
