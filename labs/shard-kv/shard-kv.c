@@ -175,6 +175,8 @@ static const struct test tests[] = {
 		{ "groups", "groups join, leave and join again",
 			.script = "plain; fill; join 2; settle; census; fill; join 3; leave 1; settle; census; fill; join 1; "
 				"settle" },
+		{ "repeated", "copies of a transfer arrive after the new owner's write",
+			.script = "move 1; settle; write; for 300; repeated-transfer; move 1; settle" },
 		{ "rapid", "one shard is moved 18 times in quick succession",
 			.script = "6 x (move 2; move 3; move 1); settle" }) },
 	{ .id = "move-load", .title = "shards move while clients write", .points = 9, .nodes = 9, PART(move),

@@ -592,9 +592,9 @@ static void await_turns(struct play *p, int turns)
 		play_text(p, "a crash follows step %d of the exchange between two groups", turns));
 }
 
-/* Moves shard 0 to group 2 and back. What `from` tells the other group early in the first move is delayed. Returns the
- * time by which all of it has arrived. */
-static int64_t round_trip_with_delay(struct play *p, int from)
+/* Moves shard 0 to group 2, and writes to it there. What `from` tells the other group early in the move is delayed.
+ * Returns the time by which all of it has arrived. */
+static int64_t move_with_delay(struct play *p, int from)
 {
 	play_latency(p, group_nodes(from), group_nodes(3 - from), LATE_MS, 0, DIST_CONSTANT);
 	move_shard(p, 0, 2);
@@ -602,6 +602,12 @@ static int64_t round_trip_with_delay(struct play *p, int from)
 	play_heal(p);
 	int64_t arrived_ns = play_now(p) + LATE_MS * NS_PER_MS;
 	write_at_owner(p);
+	return arrived_ns;
+}
+
+static int64_t round_trip_with_delay(struct play *p, int from)
+{
+	int64_t arrived_ns = move_with_delay(p, from);
 	hand_over(p, 1);
 	return arrived_ns;
 }
@@ -609,6 +615,14 @@ static int64_t round_trip_with_delay(struct play *p, int from)
 static void wait_until(struct play *p, int64_t t_ns)
 {
 	play_for(p, t_ns > play_now(p) ? (t_ns - play_now(p)) / NS_PER_MS : 0);
+}
+
+/* The first copies of a transfer arrive when group 2 has installed a later one, in the same configuration. */
+static void repeated_transfer(struct play *p, lane_set set, int64_t n)
+{
+	(void)set, (void)n;
+	wait_until(p, move_with_delay(p, 1));
+	need_handoffs(p, 1);
 }
 
 /* An old transfer arrives while group 2 waits for the same shard again. Group 1 has not heard of that move yet. */
@@ -876,5 +890,6 @@ const struct scene_word shard_kv_words[] = {
 	{ .name = "pause-idle", .act = pause_after_round },
 	{ .name = "pause-reading", .act = pause_after_round, .n = true },
 	{ .name = "pivot", .act = pivot }, { .name = "crash-after-snapshot", .act = crash_after_snapshot },
+	{ .name = "repeated-transfer", .act = repeated_transfer },
 	{ .name = "drain", .act = drain }, { .name = "storm", .act = storm }, { .more = kv_words },
 };
