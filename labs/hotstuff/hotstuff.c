@@ -190,7 +190,10 @@ static const struct test tests[] = {
 
 	{ .id = "recover-excluded", .title = "the leader leaves replicas behind", .points = 8, BFT_WORKLOAD(recover, 4),
 		.day.clients = 1, .day.count = 5, .treason.ways = (const struct lie *const[]){ excluding, NULL },
-		.treason.who = 1 << N1 },
+		.treason.who = 1 << N1, .phases = PHASES(
+		{ "excluded", "n1 lets only n2 execute the first request", .play = day_play },
+		{ "forged-sync", "n1 sends a forged QC for catching up", .play = hotstuff_play_forged_sync,
+			.needs = EXACT_TIME }) },
 	{ .id = "recover-seven", .title = "two of seven replicas are Byzantine", .points = 10, BFT_WORKLOAD(recover, 7),
 		.day.clients = 2, .day.count = 8, .treason.ways = attacks, .treason.traitors = 2 },
 

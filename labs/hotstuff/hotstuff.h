@@ -14,7 +14,7 @@ enum {
 	RULE_VOTE = 1, RULE_NO_EQUIVOCATION = 2, RULE_VALIDITY = 3, RULE_VALID_PROPOSALS = 4, RULE_PROOF_OF_VIEW = 5,
 	RULE_MALFORMED = 6, RULE_LOCK = 8, RULE_THREE_CHAIN = 9, RULE_EXECUTION = 10, RULE_ANCESTORS = 11,
 	RULE_COLLECTING = 12, RULE_PROPOSING = 13, RULE_TIMEOUT = 20, RULE_NEXT_LEADER = 21, RULE_TAKING_OVER = 22,
-	RULE_BROADCAST = 24,
+	RULE_BROADCAST = 24, RULE_CATCHING_UP = 25,
 };
 
 struct hotstuff_block {
@@ -71,6 +71,7 @@ void hotstuff_play_pacemaker(struct play *);
 void hotstuff_play_catch_up(struct play *);
 void hotstuff_play_missed_blocks(struct play *);
 void hotstuff_play_missed_qc(struct play *);
+void hotstuff_play_forged_sync(struct play *);
 void hotstuff_play_vote(struct play *);
 void hotstuff_play_vote_once(struct play *);
 void hotstuff_play_late_request(struct play *);

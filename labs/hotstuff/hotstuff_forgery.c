@@ -1,7 +1,8 @@
-/* hotstuff_forgery.c - explains a stalled run by a forged QC that a correct replica has adopted. */
+/* hotstuff_forgery.c - sends a forged QC, and explains a stalled run by one that a correct replica has adopted. */
 #include "hotstuff.h"
 
 #include "canon.h"
+#include "inject.h"
 
 int hotstuff_valid_signatures(struct play *p, struct slice qc, const char *type)
 {
@@ -60,4 +61,25 @@ const char *hotstuff_forgery_hint(struct play *p)
 				hint_cite(p, copy->seq), trace_type_name(t, e->type).s);
 	}
 	return NULL;
+}
+
+/* The Byzantine n1 uses the `sync` that the lesson suggests, which a replica with a format of its own ignores. One that
+ * adopts the QC shows it at its next timeout, which a request to it alone brings about. */
+void hotstuff_play_forged_sync(struct play *p)
+{
+	enum { VIEW = 1000, WATCH_MS = 3000 };
+	static const struct wording adopted = { "Quorum: a QC has 2f + 1 valid signatures", HOTSTUFF_PAPER "section 4.2",
+		"no use of the QC for view 1000 in n1's `sync`, which has only two valid signatures",
+		"{b} passed it on at {@b}", "does your replica verify the QC inside a sync before it uses it?",
+		.lesson_rule = RULE_CATCHING_UP, .subject = SUBJECT("QC", "for view 1000", 0),
+		.claims = { CLAIM('a', "sent a forged QC"), CLAIM_WRONG('b', "adopted it") } };
+	struct hotstuff_block block = { VIEW, BFT_NIL, hotstuff_id(p, HOTSTUFF_GENESIS) };
+	const char *sync = play_text(p, "{\"type\":\"sync\",\"qc\":%s}", hotstuff_certificate(p, "vote", block, "n3", N1));
+	uint64_t forged = play_inject(p, &(struct injection){ N1, N2, sync, "a forged QC", true });
+	play_send_body(p, -1, N2, SLICE("{\"type\":\"read\"}"), WATCH_MS);
+	play_for(p, WATCH_MS);
+	FOR_EVENTS(e, p, forged, EVENT_SEND, NULL)
+		if (e->src == N2 && qc_view(p, e) == VIEW && valid_signatures(p, e) < bft_quorum(p) &&
+			(bft_is_authored(p, e, "new_view") || bft_is_authored(p, e, "proposal")))
+			FAIL_AS(p, &adopted, .at = { forged, e->seq });
 }

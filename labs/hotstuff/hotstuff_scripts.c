@@ -55,6 +55,12 @@ static const struct wording
 		"n4 sent none within 3 s of its arrival at {@a}",
 		"does your replica skip a request that it has executed, and go on executing when a missing one arrives?",
 		.lesson_rule = RULE_EXECUTION },
+	miscounted = { "Execution: a replica executes each request once", "the lab's guide, part 2",
+		"number 3 and sum 835 for request {x}. The chain has the amounts 900, 900 again, -70 and 5",
+		"n4 sent {y} at {@a}", "does your replica skip a request that it has executed from an earlier block, and "
+		"count only the executed requests in `number`?",
+		.lesson_rule = RULE_EXECUTION, .subject = SUBJECT("request", "{x}", 0),
+		.claims = { CLAIM_WRONG('a', "gave another result") } },
 	not_oldest = { "Leading: a leader proposes its oldest waiting request", "the lab's guide, part 2",
 		"a proposal for the request that arrived first, since the chain has only empty blocks", BFT_SENT,
 		"does your replica keep its waiting requests in the order of arrival? Otherwise one can starve",
@@ -373,7 +379,9 @@ void hotstuff_play_commit_before_request(struct play *p)
 		b = hotstuff_propose(s, b, b.view + 1, values[i]);
 	bft_forbid(s, BFT_REPLY(s->older), &skipped_request);
 	bft_expect(s, BFT_REPLY(bft_request(s, 3)), &no_late_reply);
-	bft_expect(s, BFT_REPLY(s->older), &no_late_reply);
+	const struct event *last = bft_expect(s, BFT_REPLY(s->older), &no_late_reply);
+	if (bft_int(last, "number") != 3 || bft_int(last, "sum") != 900 - 70 + 5)
+		FAIL_AS(p, &miscounted, .at = { last->seq }, .text = { s->older, play_quote(p, last->text) });
 }
 
 void hotstuff_play_broken_chain(struct play *p)

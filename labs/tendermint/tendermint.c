@@ -143,12 +143,16 @@ static const struct test tests[] = {
 		.day.count = 20, .day.garbage = true },
 
 	{ .id = "round-silent", .title = "a proposer is silent", .points = 12, BFT_WORKLOAD(rounds, 4), .day.count = 10,
-		.day.weather = "pause n1" },
+		.day.weather = "pause n1", .phases = PHASES(
+		{ "silent", "n1 is paused while clients send ten requests", .play = day_play },
+		{ "nil-round", "n4 gets only votes for nil, in a late round", .play = tendermint_play_nil_round,
+			.needs = EXACT_TIME }) },
 
 	{ .id = "lock-keep", .title = "a lock holds without a later polka", .points = 12,
 		BFT_SCRIPTED(lock), .phases = PHASES(
 		{ "other-value", "the locked n4 gets proposals for another value", .play = tendermint_play_lock },
 		{ "nil-polka", "its locked value is proposed, and nil gets a polka", .play = tendermint_play_nil_polka },
+		{ "after-nil", "another value is proposed after the polka for nil", .play = tendermint_play_after_nil },
 		{ "decision", "an earlier round decides, and the next height begins",
 			.play = tendermint_play_late_decision }) },
 	{ .id = "lock-release", .title = "a later polka releases a lock", .points = 8,
@@ -162,7 +166,11 @@ static const struct test tests[] = {
 		{ "far-round", "n4 proposes in round 303, and at the next height", .play = tendermint_play_far_round }) },
 
 	{ .id = "gossip-equivocate", .title = "n1 equivocates", .points = 10, BFT_WORKLOAD(gossip, 4), .day.at_once = 4,
-		.day.count = 6, .treason.ways = (const struct lie *const[]){ equivocating, NULL }, .treason.who = 1 },
+		.day.count = 6, .treason.ways = (const struct lie *const[]){ equivocating, NULL }, .treason.who = 1,
+		.phases = PHASES(
+		{ "split", "n1 tells each half of the validators another value", .play = day_play },
+		{ "forged", "n1 alters the votes inside n4's gossip", .play = tendermint_play_forged_gossip,
+			.needs = EXACT_TIME }) },
 	{ .id = "gossip-seven", .title = "two of seven validators are Byzantine", .points = 10, BFT_WORKLOAD(gossip, 7),
 		.day.count = 8, .treason.ways = attacks, .treason.traitors = 2 },
 

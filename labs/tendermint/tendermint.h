@@ -40,8 +40,12 @@ const char *tendermint_members(struct play *, const char *type, int height, int 
 void tendermint_vote(struct bft_script *, int author, const char *type, int round, const char *value);
 void tendermint_propose(struct bft_script *, int height, int round, const char *value, int valid_round);
 #define IN_ROUND(type, round, value) BFT_MATCH(type, "round", round, value)
+/* Begins a script after a workload, and sets `height` to the first one without precommits. */
+struct bft_script tendermint_take_over(struct play *, int *height);
 
 void tendermint_play_timeouts(struct play *);
+void tendermint_play_nil_round(struct play *);
+void tendermint_play_forged_gossip(struct play *);
 void tendermint_play_catch_up(struct play *);
 void tendermint_play_prevote(struct play *);
 void tendermint_play_quorum(struct play *);
@@ -52,6 +56,7 @@ void tendermint_play_forgery(struct play *);
 void tendermint_play_malformed(struct play *);
 void tendermint_play_lock(struct play *);
 void tendermint_play_nil_polka(struct play *);
+void tendermint_play_after_nil(struct play *);
 void tendermint_play_late_decision(struct play *);
 void tendermint_play_unlock(struct play *);
 void tendermint_play_renewed_lock(struct play *);

@@ -3,6 +3,9 @@
 #include "parts/bft_malformed.h"
 #include "tendermint.h"
 
+#include "inject.h"
+#include "situation.h"
+
 static const struct wording
 	no_prevote = { "Prevote: a validator prevotes for a valid proposal", TENDERMINT_PAPER ", line 22",
 		"a prevote for {x} at height 1, round {0}, with \"by\":\"n4\"", BFT_NOTHING_SENT,
@@ -53,6 +56,13 @@ static const struct wording
 		"no prevote for the proposal of round {0}. The polka of its valid_round was for nil or for the locked value",
 		BFT_SENT, "does your validator count the prevotes of valid_round for the proposed value only? A polka for nil "
 		"releases nothing", .lesson_rule = RULE_VALID_ROUND },
+	nil_released = { "Locking: only a later polka releases a lock", TENDERMINT_PAPER ", line 44",
+		"no prevote for the proposal of round 12. n4 locked another value in round 0, and the only later polka was "
+		"for nil", BFT_SENT, "does your validator keep its lock after a polka for nil?", .lesson_rule = RULE_LOCK },
+	trusted_gossip = { "Authentication: messages with invalid signatures are ignored", "the lab's guide, part 4",
+		"no reply to this request. Its precommits came in n1's gossip, with signatures for another value", BFT_SENT,
+		"does your validator verify the signature of each message inside a gossip message?",
+		.lesson_rule = RULE_RELAYED },
 	counted_prevotes = { "Quorum: each validator counts once", TENDERMINT_PAPER ", line 36",
 		"no precommit for the value: only n1 and n4 have prevoted for it", BFT_SENT ", after n1 repeated its prevote",
 		"does your validator count distinct authors of one value, rather than messages, and require 2f + 1?",
@@ -301,6 +311,14 @@ void tendermint_play_nil_polka(struct play *p)
 	}
 }
 
+void tendermint_play_after_nil(struct play *p)
+{
+	struct bft_script *s = bft_script_of(p);
+	tendermint_propose(s, 1, 12, s->older, -1);
+	tendermint_vote(s, N2, "prevote", 12, BFT_NIL);
+	bft_forbid(s, IN_ROUND("prevote", 12, s->older), &nil_released);
+}
+
 void tendermint_play_late_decision(struct play *p)
 {
 	struct bft_script *s = bft_script_of(p);
@@ -399,4 +417,48 @@ void tendermint_play_valid_value(struct play *p)
 	tendermint_vote(s, N2, "prevote", 3, BFT_NIL);
 	check_proposal(s, bft_expect(s, IN_ROUND("proposal", 3, s->newer), &no_valid_value), s->newer, 0);
 	replace_valid_value(s);
+}
+
+/* --- scripts that follow a workload --- */
+
+struct bft_script tendermint_take_over(struct play *p, int *height)
+{
+	enum { SETTLE_MS = 500, HEIGHT_MAX = 1000 };
+	play_for(p, SETTLE_MS);
+	uint64_t since = trace_count(play_trace(p));
+	*height = 1;
+	FOR_EVENTS(e, p, 0, EVENT_SEND, "precommit")
+		if (bft_is_correct(p, e->src) && bft_int(e, "height") >= *height && bft_int(e, "height") < HEIGHT_MAX)
+			*height = (int)bft_int(e, "height") + 1;
+	struct bft_script s = bft_script_begin(p);
+	s.since = since;
+	return s;
+}
+
+/* The two values have the same length. */
+static const char *with_other_value(struct play *p, struct slice text, const char *old, const char *value)
+{
+	char *copy = arena_zero(play_arena(p), text.n + 1);
+	memcpy(copy, text.s, text.n);
+	for (char *at = strstr(copy, old); at; at = strstr(at + 1, old))
+		memcpy(at, value, strlen(old));
+	return copy;
+}
+
+/* The format of gossip is the learner's. So n4 gets precommits for a request that it lacks, and gossips them. The
+ * Byzantine n1 returns that gossip with the value of a waiting request in their place. */
+void tendermint_play_forged_gossip(struct play *p)
+{
+	enum { GOSSIP_WAIT_MS = 1200 };
+	int height;
+	struct bft_script s = tendermint_take_over(p, &height);
+	const char *missing = play_text(p, "c9%s", s.newer + strlen("c2"));
+	vote_at(&s, 3, "precommit", height, 0, missing);
+	play_for(p, GOSSIP_WAIT_MS);
+	const struct event *gossip = message_since(p, s.last, EVENT_SEND, "gossip", lane_bit(N4), lane_bit(N1));
+	if (!play_sometimes(p, gossip, "n4 gets its own gossip back with altered votes"))
+		return;
+	s.last = play_inject(p, &(struct injection){ N1, N4, with_other_value(p, gossip->text, missing, s.newer),
+		"altered gossip", true });
+	bft_forbid(&s, BFT_REPLY(s.newer), &trusted_gossip);
 }

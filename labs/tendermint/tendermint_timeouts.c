@@ -33,6 +33,12 @@ static const struct wording
 		BFT_SENT ", within 180 ms",
 		"does your validator wait even if all 2f + 1 precommits are for nil? It could otherwise miss a late polka, "
 		"on which another has locked", .lesson_rule = RULE_PRECOMMIT_TIMEOUT },
+	no_wait = { "Precommit timeout: a validator waits for a decision, and then starts the next round",
+		TENDERMINT_PAPER ", lines 47 and 65", "a wait between three precommits for nil and the next round",
+		"n4 prevoted in round {0} at {@a}, within 30 ms of the third",
+		"does your validator wait even if all 2f + 1 precommits are for nil? It could otherwise miss a late polka, "
+		"on which another has locked", .lesson_rule = RULE_PRECOMMIT_TIMEOUT, .subject = SUBJECT("round", "{0}", 0),
+		.claims = { CLAIM_WRONG('a', "began it immediately") } },
 	nil_polka = { "Prevote timeout: a polka for nil needs no wait", TENDERMINT_PAPER ", line 44",
 		"a precommit for nil immediately after three prevotes for nil", TIMED,
 		"does your validator count the prevotes for nil like those for a value?",
@@ -333,4 +339,29 @@ void tendermint_play_timeouts(struct play *p)
 	decide_and_time_out(&s);
 	time_out_in_late_round(&s);
 	see_late_polka_while_locked(&s);
+}
+
+/* The workload's timeouts are short, but those of a late round are long enough to tell a wait from none. */
+void tendermint_play_nil_round(struct play *p)
+{
+	enum { AT_LEAST_ROUND = 40 };
+	int height, round = AT_LEAST_ROUND;
+	struct bft_script s = tendermint_take_over(p, &height);
+	while (tendermint_proposer(p, height, round) != N1)
+		round++;
+	tendermint_propose(&s, height, round, s.older, -1);
+	bft_send(&s, N2, tendermint_members(p, "prevote", height, round, BFT_NIL));
+	if (!play_sometimes(p, bft_await(&s, IN_ROUND("prevote", round, NULL), T), "n4 follows the others to a late round"))
+		return;
+	bft_send(&s, N1, tendermint_members(p, "prevote", height, round, BFT_NIL));
+	bft_send(&s, N3, tendermint_members(p, "prevote", height, round, BFT_NIL));
+	bft_expect_after(&s, IN_ROUND("precommit", round, BFT_NIL), (struct bft_wait){ s.last, 0, T / 6, NULL },
+		&nil_polka);
+	tendermint_propose(&s, height, round + 1, s.older, -1);
+	if (bft_await(&s, IN_ROUND("prevote", round + 1, NULL), 0))
+		return; /* it follows a single validator, which lock-keep reports */
+	bft_send_from(&s, N1, N2, tendermint_members(p, "precommit", height, round, BFT_NIL));
+	const struct event *early = bft_await(&s, IN_ROUND("prevote", round + 1, NULL), 1);
+	if (early)
+		FAIL_AS(p, &no_wait, .at = { early->seq, s.last }, .n = { round + 1 });
 }

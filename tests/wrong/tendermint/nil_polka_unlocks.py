@@ -1,4 +1,4 @@
-# test: storm  a polka for nil releases the lock
+# test: lock-keep  a polka for nil releases the lock
 # next: after a polka for nil
 # rule: 19
 import pathlib

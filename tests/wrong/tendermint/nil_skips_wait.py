@@ -1,4 +1,4 @@
-# test: storm  2f + 1 precommits for nil start the next round immediately
+# test: round-silent  2f + 1 precommits for nil start the next round immediately
 # next: even if all 2f + 1 precommits are for nil
 # rule: 17
 import pathlib
