@@ -244,6 +244,20 @@ static void play_inherit(struct play *p)
 	audit(p, CHECK_SPANS);
 }
 
+static void start_traces(struct play *p)
+{
+	send_some(p, 4, 1, NULL);
+	audit(p, CHECK_SPANS);
+}
+
+/* At 0 %, a node that draws again for an unsampled trace would get the same decision. */
+static void continue_unsampled_traces(struct play *p)
+{
+	send_some(p, 4, 2, "00");
+	send_some(p, 4, 2, "fe");
+	audit(p, CHECK_SPANS);
+}
+
 /* A fair draw of 25 % leaves the bounds in less than one run in ten million. */
 static void play_ratio(struct play *p)
 {
@@ -401,9 +415,15 @@ static const struct test tests[] = {
 	{ .id = "retry-slow", .title = "replies arrive after the timeout", .points = 8, PLAY(retry, 100, play_slow) },
 
 	{ .id = "sample-inherit", .title = "nodes follow the caller's decision", .points = 10,
-		PLAY(sample, 25, play_inherit) },
+		IN(sample, 0),
+		.phases = PHASES(
+			{ "flags", "callers send various flags to nodes that sample 0%", .play = play_inherit },
+			{ "new", "requests carry no context", .play = start_traces }) },
 	{ .id = "sample-ratio", .title = "a quarter of the new traces are sampled", .points = 8,
-		PLAY(sample, 25, play_ratio) },
+		IN(sample, 25),
+		.phases = PHASES(
+			{ "new", "80 requests carry no context", .play = play_ratio },
+			{ "unsampled", "callers have decided not to sample", .play = continue_unsampled_traces }) },
 
 	{ .id = "path-steps", .title = "sequential and concurrent calls", .points = 8, IN(path, 100),
 		.phases = PHASES(

@@ -1,4 +1,4 @@
-# test: storm  a sample_percent of 0 counts as missing
+# test: sample-inherit  a sample_percent of 0 counts as missing
 # next: comparison with 0
 # rule: 21
 import pathlib
