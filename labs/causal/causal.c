@@ -671,6 +671,20 @@ static void play_move(struct play *p)
 	judge(p);
 }
 
+/* Bob's context need not name the cause, since his own write stands for it. Both keys are new. */
+static void read_cause_after_move(struct play *p)
+{
+	enum { CAUSE = COMMENT + 1, EFFECT };
+	separate_n1_from_n3(p);
+	await_write(p, BOB, N2, ask(p, ALICE, N1, WRITE, CAUSE), UNDELIVERED);
+	ask(p, BOB, N2, WRITE, EFFECT);
+	struct op *read = send_request(p, BOB, N3, READ, CAUSE);
+	play_for(p, WATCH_MS);
+	play_heal(p);
+	demand(p, read, NOT_WOKEN);
+	judge(p);
+}
+
 /* --- tables --- */
 
 static const struct call calls[] = {
@@ -782,7 +796,8 @@ static const struct test tests[] = {
 	{ .id = "roam-partition", .title = "clients move to a node that lacks their writes", .points = 4, .nodes = 3,
 		.part = &roam, .needs = MAY_MISS, .phases = PHASES(
 		{ "move", "two clients wait at n3 until a partition heals", .play = play_move },
-		{ "two-origins", "66 requests wait for two writes, 3.5 s apart", .play = wait_for_two_origins }) },
+		{ "two-origins", "66 requests wait for two writes, 3.5 s apart", .play = wait_for_two_origins },
+		{ "other-key", "a client moves, and reads the cause of its last write", .play = read_cause_after_move }) },
 	{ .id = "roam-lag", .title = "clients move between lagging nodes", .points = 6, .nodes = 3, .part = &roam,
 		.day = { .clients = 8, .rate = 300, .count = 400, .answered = 100,
 		.weather = "latency nodes > nodes 10ms; latency n1 > n3 150ms; 300ms cut n2 > n1 for 400ms" } },

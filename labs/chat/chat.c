@@ -435,6 +435,21 @@ static int count_posts(struct play *p)
 	return posts;
 }
 
+/* Several incarnations begin within one second. Each has time to fetch the history post by post. */
+static void play_quick_restarts(struct play *p)
+{
+	enum { NODE = 1, RESTARTS = 3, BRIEFLY_MS = 100 };
+	for (int i = 0; i < RESTARTS; i++) {
+		size_t first = history_count(play_history(p));
+		play_kill(p, NODE);
+		play_for(p, BRIEFLY_MS);
+		play_start(p, NODE);
+		post(p, NODE, count_posts(p));
+		need_replies_since(p, first);
+	}
+	judge_again(p, count_posts(p));
+}
+
 /* A follower misses a long history, which still fits into one message. */
 static void play_long_history(struct play *p)
 {
@@ -525,7 +540,9 @@ static const struct test tests[] = {
 		.phases = PHASES(
 			{ "every-step", "a follower crashes at every step of a post", .play = day_play },
 			{ "overtaken", "n2 restarts, and the first of its 70 posts is lost",
-				.play = play_overtaken_post, .needs = EXACT_TIME }) },
+				.play = play_overtaken_post, .needs = EXACT_TIME },
+			{ "quick", "n2 restarts three times in quick succession, and posts",
+				.play = play_quick_restarts, .needs = EXACT_TIME }) },
 	{ .id = "crash-gone", .title = "the chat continues while a follower is down", .points = 10,
 		.limit_ms = 600000,
 		ROOM(crash, 4), .day.ms = 16000, .day.rate = 10, .day.weather = "3s kill n? for 7s",

@@ -448,7 +448,11 @@ static const struct test tests[] = {
 			.script = "elect n6; for 1; kill n6; agree; start all; agree" },
 		{ "lost", "a token is lost while the leader is alive",
 			.script = "kill n4; elect n1; ambush n3; agree; kill n1; start n1; agree; start all; agree" },
-		MANY_ELECTIONS) },
+		MANY_ELECTIONS,
+		/* Both tokens wait at n2 for the crashed n3. n2 passes on that of n5, and crashes with that of n6. */
+		{ "skipped", "a skipped node restarts, and its own token is lost", .needs = EXACT_TIME,
+			.script = "start all; agree; kill n3; kill n6; agree; elect n5; for 150; start n6; for 25; "
+				"ambush n2; agree" }) },
 	{ .id = "ring-storm", .title = "random crashes on the ring", .storms = DEFAULT_STORMS, .points = 5,
 		CLUSTER(ring, 5, "ring"), CRASHES },
 	{ STORMS, .points = 10, CLUSTER(storm, 5, "bully"), CRASHES },

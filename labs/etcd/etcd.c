@@ -1118,6 +1118,21 @@ static void delay_write(struct play *p)
 	delay_write_past_reelection(p, need_leader(p, old.node, NO_SUCCESSOR));
 }
 
+/* A follower's token is 0, and so is the create_revision of a missing key. A node may win the election first and then
+ * publish, so any reply is allowed. */
+static void publish_without_key(struct play *p)
+{
+	const struct op *ops[NODES_MAX];
+	scene_start(p, scene_all(p));
+	play_for(p, TTL_MS);
+	delete_election_keys(p);
+	for (int node = 0; node < play_nodes(p); node++)
+		ops[node] = send_patiently(p, node, publish_body(p, node));
+	for (int node = 0; node < play_nodes(p); node++)
+		play_wait(p, ops[node]);
+	need_publish_safety(p);
+}
+
 static void play_observed(struct play *p)
 {
 	observe(p, OBSERVE_ELECTION, OBSERVE_MS);
@@ -1323,7 +1338,9 @@ static const struct test tests[] = {
 		{ "late-write", "a follower publishes, and writes arrive after an election", .play = delay_write },
 		{ "deposed", "the operator deletes the leader's key", .play = depose },
 		{ "same-lease", "a write arrives after its sender has replaced a deleted key",
-			.play = delay_write_past_deletion, .needs = EXACT_TIME }) },
+			.play = delay_write_past_deletion, .needs = EXACT_TIME },
+		{ "no-key", "every node is asked to publish while no key exists", .play = publish_without_key,
+			.needs = EXACT_TIME }) },
 	{ STORMS, .points = 5, IN(election), .swarm = { .max_nodes = 5, .longest_ms = 5000 },
 		.day = { .clients = 3, .node = ANY_NODE, .rate = 20, .ms = STORM_MS, .answer_ms = 1000,
 			.weather = "storm for 3000ms" }, .phases = PHASES(

@@ -148,7 +148,8 @@ static const struct op *ask(struct play *p, struct queue_request q)
 			.seen = say_answer(p, op), .kind = FINDING_LIVENESS,
 			.hint = "does publish wait for a subscription with a long backlog? Each must grow on its own",
 			.lesson_rule = RULE_BACKLOGS);
-	if (op->status != OP_FAILED || op->code != ERROR_NO_KEY || !q.subscription || q.kind == QUEUE_SUBSCRIBE)
+	if (op->status != OP_FAILED || op->code != ERROR_NO_KEY || !q.subscription || q.kind == QUEUE_SUBSCRIBE ||
+		q.kind == QUEUE_UNSUBSCRIBE)
 		play_need_answer(p, op);
 	need_keys(p, op);
 	read_delivery(p, op);

@@ -182,6 +182,18 @@ static void play_restraint(struct play *p)
 	yarn_rounds(p, 3, 0);
 }
 
+/* dev and test exceed their guarantees, but each with a single task that it cannot spare. */
+static void spare_large_tasks(struct play *p)
+{
+	const struct yarn_queue *prod = yarn_of(p)->queues, *dev = prod + 1, *test = prod + 2;
+	yarn_rounds(p, 3, 100);
+	JOB(.queue = dev, .tasks = 1, .memory = 4);
+	JOB(.queue = test, .tasks = 1, .memory = 4);
+	yarn_rounds(p, 1, 0);
+	JOB(.queue = prod, .tasks = 1, .memory = 1);
+	yarn_rounds(p, 2, 0);
+}
+
 /* --- faults --- */
 
 static void play_lost(struct play *p)
@@ -434,7 +446,10 @@ static const struct test tests[] = {
 			{ "full", "the only local machine stays full", .play = play_remote },
 			{ "long", "a job's wait grows to 270 heartbeats", .play = wait_for_long, .needs = EXACT_TIME }) },
 	{ .id = "preempt-reclaim", .title = "a queue reclaims its guarantee", .points = 10, IN(preempt, play_preempt) },
-	{ .id = "preempt-restraint", .title = "no task is killed in vain", .points = 6, IN(preempt, play_restraint) },
+	{ .id = "preempt-restraint", .title = "no task is killed in vain", .points = 6, IN(preempt, NULL),
+		.phases = PHASES(
+			{ "no-room", "killing would not make room, or a queue may not preempt", .play = play_restraint },
+			{ "large-victims", "each victim is larger than its queue's surplus", .play = spare_large_tasks }) },
 	{ .id = "recover-lost", .title = "replies are lost", .points = 6, IN(recover, play_lost) },
 	{ .id = "recover-restart", .title = "the scheduler crashes", .points = 6, IN(recover, NULL),
 		.limit_ms = 900000,

@@ -320,6 +320,16 @@ static void crash_between_saves(struct play *p)
 	commit(j, flow_and_checkpoint(j));
 }
 
+/* The restored checkpoint has both transactions as unpublished. */
+static void crash_after_late_commit(struct play *p)
+{
+	struct stream_job *j = play_data(p);
+	struct position earlier = flow_and_checkpoint(j);
+	commit(j, flow_and_checkpoint(j));
+	commit(j, earlier);
+	recover(j, lane_bit(OPERATOR));
+}
+
 /* --- part 5: backpressure --- */
 
 static void overload_paused_operator(struct stream_job *j, int source, int accepted)
@@ -611,7 +621,8 @@ static const struct test tests[] = {
 	{ .id = "sink-crash", .title = "n1 crashes around a commit", .points = 10, IN(sink, 3),
 		.phases = PHASES(
 			{ "around", "n1 crashes before and after a commit", .play = play_sink_crash },
-			{ "two-saves", "n1 crashes inside a commit, and inside a restore", .play = crash_between_saves }) },
+			{ "two-saves", "n1 crashes inside a commit, and inside a restore", .play = crash_between_saves },
+			{ "late-commit", "n1 crashes after two commits in reverse order", .play = crash_after_late_commit }) },
 
 	{ .id = "credit-pause", .title = "n1 stops processing", .points = 8, IN(credit, 3),
 		.phases = PHASES(

@@ -1,6 +1,6 @@
-# test: storm  takes its start time in seconds for its incarnation number
+# test: crash-back  takes its start time in seconds for its incarnation number
 # next: reuse message IDs
-# rule: 16
+# rule: 16 then 6
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/chat/python"))
