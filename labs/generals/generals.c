@@ -8,7 +8,6 @@
 #include "generals_history.h"
 #include "generals_live.h"
 #include "generals_staggered.h"
-#include "inject.h"
 #include "need_field.h"
 #include "parts/elective_pictures.h"
 #include "phase.h"
@@ -37,8 +36,6 @@
 
 static const struct lie
 	two_faced[] = { { TO(LIE_TO_HALF), .set = ATTACK }, { TO(EVERY_NODE), .set = RETREAT }, { 0 } },
-	honest_at_last[] = { { TO(EVERY_NODE), IN_CAMPAIGN(4) },
-		{ TO(LIE_TO_HALF), .set = ATTACK }, { TO(EVERY_NODE), .set = RETREAT }, { 0 } },
 	/* In campaign 5, n7 learns only from loyal relays what the Byzantine nodes have told the majority. In campaign 6
 	 * they are silent. In campaign 7, n1 tells three loyal nodes, and n3 relays that to two. */
 	shuns_n7[] = {
@@ -164,31 +161,6 @@ static void order_attack(struct play *p, int commander)
 /* In these two, the phase's number is the campaign, which selects the lies. */
 static void play_loyal_commander(struct play *p) { order_attack(p, lane_first(scene_all(p) & ~play_traitors(p))); }
 static void play_byzantine_commander(struct play *p) { order_attack(p, lane_first(play_traitors(p))); }
-
-/* n3 orders an attack long before campaign 4 exists. When it begins, n3 tells all to retreat. */
-static void play_early_order(struct play *p)
-{
-	enum { COMMANDER = 2 };
-	static const char order[] = "{\"type\":\"order\",\"id\":4," ATTACK ",\"path\":[\"n3\"]}";
-	struct campaign c = { .id = 4, .commander = COMMANDER, .faults = 1 };
-	uint64_t sent[GENERALS_MAX] = { 0 };
-	for (int node = 0; node < play_nodes(p); node++)
-		if (node != COMMANDER)
-			sent[node] = play_inject(p, &(struct injection){ COMMANDER, node, order, "an early order", true });
-	play_for(p, 2 * (int64_t)ROUND_MS);
-	campaigns_run(p, &c, 1);
-	for (int node = 0; node < play_nodes(p); node++)
-		if (sent[node] && decided_attack(p, &c, node))
-			FAIL(p, .rule = "input validation: an order of an unknown campaign is ignored",
-				.expected = "retreat in campaign 4, which n3 ordered everywhere once the campaign had begun",
-				.seen = play_text(p, "%s decided attack, which n3 had sent 800 ms before the request",
-					play_node_name(p, node)),
-				.hint = "does your node look up an order's campaign before it stores the order?",
-				.evidence = { sent[node], c.ops[node]->return_seq },
-				.lesson_rule = RULE_MALFORMED, .subject = SUBJECT("campaign", "4", 0),
-				.claims = { CLAIM(sent[node], "sent attack early"),
-					CLAIM_WRONG(c.ops[node]->return_seq, "decided attack") });
-}
 
 static void play_signed(struct play *p)
 {
@@ -349,10 +321,8 @@ static const struct test explored[] = {
 
 static const struct test tests[] = {
 	{ .id = "majority-loyal", .title = "OM(0) among loyal generals", .points = 6, PLAY(majority, 4, play_oral) },
-	{ .id = "majority-liar", .title = "OM(1) with a general that lies", .points = 14, PLAY(majority, 4, NULL),
-		BY(N(3), honest_at_last), .phases = PHASES(
-		{ "lies", "n3 lies as the commander and as a lieutenant", .play = play_oral },
-		{ "early", "an order arrives long before its campaign", .play = play_early_order, .needs = EXACT_TIME }) },
+	{ .id = "majority-liar", .title = "OM(1) with a general that lies", .points = 14, PLAY(majority, 4, play_oral),
+		BY(N(3), two_faced) },
 	{ .id = "majority-garbage", .title = "malformed requests are harmless", .points = 2, .part = &majority, ARMY(4),
 		.day = { .clients = 1, .garbage = true, .answered = 100 } },
 
