@@ -115,32 +115,33 @@ static void add_body(struct buf *b, const struct edn_form *form, struct edn_exch
 /* --- workloads --- */
 
 static const struct edn_workload workloads[] = {
-	{ .names = { "txn-list-append", "txn-rw-register" }, .forms = { { "txn", NULL, { "txn" }, "txn", add_txn } } },
+	{ .names = { "txn-list-append", "txn-rw-register" }, .forms = {
+		{ "txn", NULL, { "txn" }, "txn", add_txn, NULL } } },
 	{ .names = { "kafka" }, .has_consumers = true, .forms = {
-		{ "send", NULL, { "key", "msg" }, "offset", add_send },
-		{ "poll", NULL, { "offsets" }, "msgs", add_poll },
-		{ "list_committed_offsets", "assign", { "keys" }, NULL, add_argument } } },
+		{ "send", NULL, { "key", "msg" }, "offset", add_send, NULL },
+		{ "poll", NULL, { "offsets" }, "msgs", add_poll, NULL },
+		{ "list_committed_offsets", "assign", { "keys" }, NULL, add_argument, NULL } } },
 	{ .names = { "lin-kv" }, .has_sessions = true, .forms = {
-		{ "write", NULL, { "key", "value" }, NULL, add_keyed },
-		{ "read", NULL, { "key" }, "value", add_keyed },
-		{ "cas", NULL, { "key", "from", "to" }, NULL, add_keyed } } },
+		{ "write", NULL, { "key", "value" }, NULL, add_keyed, NULL },
+		{ "read", NULL, { "key" }, "value", add_keyed, "{}" },
+		{ "cas", NULL, { "key", "from", "to" }, NULL, add_keyed, NULL } } },
 	{ .names = { "broadcast" }, .forms = {
-		{ "broadcast", NULL, { "message" }, NULL, add_argument },
-		{ "read", NULL, { NULL }, "messages", add_result } } },
+		{ "broadcast", NULL, { "message" }, NULL, add_argument, NULL },
+		{ "read", NULL, { NULL }, "messages", add_result, "{\"messages\":[]}" } } },
 	{ .names = { "g-set" }, .foreign = "remove", .forms = {
-		{ "add", NULL, { "element" }, NULL, add_argument },
-		{ "read", NULL, { NULL }, "value", add_result } } },
+		{ "add", NULL, { "element" }, NULL, add_argument, NULL },
+		{ "read", NULL, { NULL }, "value", add_result, "{\"value\":[]}" } } },
 	{ .names = { "g-counter", "pn-counter" }, .forms = {
-		{ "add", NULL, { "delta" }, NULL, add_argument },
-		{ "read", NULL, { NULL }, "value", add_result } } },
-	{ .names = { "unique-ids" }, .forms = { { "generate", NULL, { NULL }, "id", add_result } } },
-	{ .names = { "echo" }, .forms = { { "echo", NULL, { "echo" }, NULL, add_echo } } },
+		{ "add", NULL, { "delta" }, NULL, add_argument, NULL },
+		{ "read", NULL, { NULL }, "value", add_result, "{\"value\":0}" } } },
+	{ .names = { "unique-ids" }, .forms = { { "generate", NULL, { NULL }, "id", add_result, NULL } } },
+	{ .names = { "echo" }, .forms = { { "echo", NULL, { "echo" }, NULL, add_echo, NULL } } },
 };
 
 /* Not Maelstrom's. Other labs have a `write` too, so is_register checks the whole history. */
 static const struct edn_workload one_register = { .forms = {
-	{ "write", NULL, { "value" }, NULL, add_argument },
-	{ "read", NULL, { NULL }, "value", add_result } } };
+	{ "write", NULL, { "value" }, NULL, add_argument, NULL },
+	{ "read", NULL, { NULL }, "value", add_result, "{}" } } };
 
 static const struct edn_workload general = { .forms = { { .add_value = add_body } } };
 

@@ -18,6 +18,7 @@ struct edn_form {
 	const char *fields[4]; /* that a well-formed request has; ended by NULL */
 	const char *result;    /* the reply's field that holds the result */
 	void (*add_value)(struct buf *, const struct edn_form *, struct edn_exchange);
+	const char *if_missing; /* the reply that error 20 amounts to; or NULL */
 };
 
 struct edn_workload {

@@ -27,7 +27,7 @@ struct client {
 struct writer {
 	struct store_loaded run;
 	const struct edn_workload *workload;
-	bool missing_key_is_nil;   /* the labs check such a read, but Maelstrom ignores it */
+	bool is_maelstrom;
 	struct operation *op;      /* by invocation */
 	size_t n;
 	struct operation **replied; /* by the place of the reply in the trace */
@@ -181,14 +181,32 @@ static void add_error(struct buf *b, const struct op *op)
 	buf_char(b, ']');
 }
 
+/* The run's check has taken this error as a result. `dlab maelstrom` reads a set or a counter only at the end. */
+static bool found_nothing(const struct writer *w, const struct operation *o)
+{
+	bool is_checked = !w->is_maelstrom || w->workload->has_sessions || o->first->final;
+	return o->form->if_missing && o->decisive->status == OP_FAILED && o->decisive->code == ERROR_NO_KEY && is_checked;
+}
+
+/* A lab also checks that a cas was refused with reason. Jepsen has no form for that, and ignores this key. */
+static void add_refusal(struct writer *w, const struct operation *o)
+{
+	const struct op *op = o->decisive;
+	if (w->is_maelstrom || w->as_table || !w->workload->has_sessions || !is_result(op) || strcmp(op->f, "cas") != 0)
+		return;
+	bool found_no_key = op->code == ERROR_NO_KEY && attempt_key(o->form, op->request);
+	buf_printf(&w->line, ", :dlab-refused :%s", found_no_key ? "no-key" : "mismatch");
+}
+
 static void complete(struct writer *w, struct operation *o, int64_t t_ns)
 {
 	const struct op *op = o->decisive;
-	bool ok = op->status == OP_OK ||
-		(w->missing_key_is_nil && op->status == OP_FAILED && op->code == ERROR_NO_KEY && o->form->result);
+	bool ok = op->status == OP_OK || found_nothing(w, o);
+	struct slice reply = found_nothing(w, o) ? slice_of(o->form->if_missing) : edn_body(op->answer);
 	begin_event(w, t_ns, ok ? "ok" : op->status == OP_FAILED ? "fail" : "info", o->process, function_of(o));
-	add_operation(w, o, op, ok ? edn_body(op->answer) : SLICE_NONE);
+	add_operation(w, o, op, ok ? reply : SLICE_NONE);
 	if (!ok) {
+		add_refusal(w, o);
 		buf_str(&w->line, w->as_table ? "\t" : ", :error ");
 		add_error(&w->line, op);
 	}
@@ -252,11 +270,10 @@ static void write_events(struct writer *w)
 static int64_t write_history(struct store_run *run, FILE *file, bool as_table, struct err *e)
 {
 	struct writer w = { .file = file, .as_table = as_table };
-	bool maelstrom = slice_is(store_meta_get(run, STORE_LAB), "maelstrom");
+	w.is_maelstrom = slice_is(store_meta_get(run, STORE_LAB), "maelstrom");
 	if (store_load(run, &w.run, e) != 0)
 		return -1;
-	w.workload = edn_workload_of(maelstrom ? store_meta_get(run, STORE_TEST) : SLICE_NONE, w.run.history);
-	w.missing_key_is_nil = w.workload->has_sessions && !maelstrom;
+	w.workload = edn_workload_of(w.is_maelstrom ? store_meta_get(run, STORE_TEST) : SLICE_NONE, w.run.history);
 	collect_operations(&w);
 	write_events(&w);
 	buf_done(&w.line);

@@ -125,8 +125,8 @@ class Reports(unittest.TestCase):
             self.assertEqual([cited["type"] for cited in self.report(history)["witness"]], ["ok"], history)
 
     def test_a_lost_or_vanished_update_is_named_by_its_line(self):
-        for lines, history in [(["6", "3"], op(0, "add", 1) + op(0, "add", 2) + read(1, 1)),
-                               (["4", "1", "6"], op(0, "add", 2, outcome="info") + read(1, 2) + read(2, 0))]:
+        for lines, history in [(["3", "5"], op(0, "add", 1) + op(0, "add", 2) + read(1, 1)),
+                               (["1", "3", "5"], op(0, "add", 2, outcome="info") + read(1, 2) + read(2, 0))]:
             self.assertEqual(re.findall(r"\d+", self.report(history)["detail"][0]), lines)
 
     def test_a_witness_has_the_operation_that_explains_it(self):

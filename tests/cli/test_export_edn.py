@@ -49,6 +49,18 @@ for request in map(json.loads, sys.stdin):
     reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"], "value": value}
     print(json.dumps({"src": request["dest"], "dest": request["src"], "body": reply}), flush=True)
 '''
+REFUSES_CAS = '''
+import json, sys
+values = {}
+for request in map(json.loads, sys.stdin):
+    body = request["body"]
+    if body["type"] == "write":
+        values[body["key"]] = body["value"]
+    reply = {"type": body["type"] + "_ok", "value": values.get(body.get("key"))}
+    reply = {"type": "error", "code": 22} if body["type"] == "cas" else reply
+    reply["in_reply_to"] = body["msg_id"]
+    print(json.dumps({"src": request["dest"], "dest": request["src"], "body": reply}), flush=True)
+'''
 
 
 def maelstrom(status, workload, options, *flaw):
@@ -115,6 +127,19 @@ def check_register():
     dlab("check", "h.edn", "-c", "linearizable")
 
 
+def check_refused_cas():
+    """The node refuses every cas, which only dlab's own key in the export reveals."""
+    pathlib.Path("labs/map").mkdir(parents=True)
+    pathlib.Path("labs/map/lab.txt").write_text(
+        "lab: 1\nname: map\npart: single\nworkload: kv\ntest: one\npoints: 100\nnodes: 1\n")
+    pathlib.Path("map.py").write_text(REFUSES_CAS)
+    run_lab(1, "map", "one", "map.py")
+    text = export()
+    dlab("check", "h.edn", "-c", "linearizable", status=1)
+    pathlib.Path("h.edn").write_text(text.replace(", :dlab-refused :mismatch", ""))
+    dlab("check", "h.edn", "-c", "linearizable")
+
+
 def check_faults_and_timeouts():
     maelstrom(0, "lin-kv", "--node-count 3 --concurrency 2n --time-limit 4 --rate 30 --nemesis partition")
     text = export()
@@ -127,7 +152,7 @@ def main():
     os.environ["PYTHONPATH"] = str(ROOT / "core/sdk/python")
     checks = [(check_lab, lab) for lab in (LABS if SOAK else ["raft-kv"])]
     if platform.machine() in ("x86_64", "aarch64"):
-        checks += [(check_general_form,), (check_register,), (check_faults_and_timeouts,)]
+        checks += [(check_general_form,), (check_register,), (check_refused_cas,), (check_faults_and_timeouts,)]
         checks += [(check_workload, workload) for workload in WORKLOADS]
     else:
         tally.skip("the workloads", "virtual time needs x86-64 or arm64")

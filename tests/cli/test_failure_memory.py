@@ -21,7 +21,7 @@ class FailureMemory(Case):
         with subprocess.Popen(command, cwd=self.work, stdout=subprocess.PIPE, text=True) as child:
             verdict = " ".join(child.stdout.read().split())
             _, child.returncode, usage = os.wait4(child.pid, 0)
-        self.assertRegex(verdict, "rule linearizability.* no sequential order explains these [3-6] operations")
+        self.assertRegex(verdict, "rule linearizability.* the old value came back")
         self.assertLess(usage.ru_maxrss / 1024, LIMIT_MB)
 
 

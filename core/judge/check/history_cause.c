@@ -1,6 +1,7 @@
 /* history_cause.c - adds to the reports of `dlab check` the operation that accounts for a failure. */
 #include "history_models.h"
 #include "order_cause.h"
+#include "register_scan.h"
 
 enum { CAUSE_BUDGET = 200000 }; /* a hard or long history keeps its plain witness */
 
@@ -55,16 +56,22 @@ static void trace_value(struct arena *a, const struct ops_file *f, const struct 
 }
 
 /* It precedes the plain witness, which remains the proof. */
-static const char *describe(struct arena *a, const struct history_file *h, const struct order_cause *c)
+static void tell(struct arena *a, const struct history_file *h, const struct order_cause *c,
+	struct consistency_report *r)
 {
-	unsigned update = h->op[c->update.index].call_line, last = h->op[c->last.index].ret_line;
-	if (c->kind == ORDER_REJECTED)
-		return arena_printf(a, "the result on line %u fits if the rejected update of line %u took effect",
-			last, update);
-	if (c->kind == ORDER_LOST)
-		return arena_printf(a, "the result on line %u ignores the acknowledged update of line %u", last, update);
-	return arena_printf(a, "line %u reflects the update of line %u, but line %u no longer does",
-		h->op[c->first.index].ret_line, update, last);
+	const struct lin_op *ops[ORDER_STORY_MAX];
+	const char *texts[ORDER_STORY_MAX];
+	size_t n = order_story(c, ops);
+	bool is_witness = c->kind == ORDER_STALE && strcmp(r->anomaly, "stale-read") == 0 &&
+		c->last.index == r->op[r->n - 1];
+	if (is_witness)
+		return;
+	for (size_t i = n; i-- > 0;) {
+		const struct recorded_op *op = &h->op[ops[i]->index];
+		texts[i] = arena_printf(a, "the %s of line %u", history_file_show(h, op->f), op->call_line);
+		cite_first(a, r, ops[i]->index);
+	}
+	r->cause = order_tell(a, c->kind, texts, n);
 }
 
 /* The history up to this event fails already. */
@@ -93,13 +100,8 @@ static void search_cause(struct arena *a, const struct ops_file *f, int64_t key,
 	if (order_find_violation(&s, &counted) != LIN_FAIL)
 		return;
 	struct order_cause cause = order_find_cause(&s, &counted, &rejected);
-	if (cause.kind == ORDER_VANISHED)
-		cite_first(a, r, cause.first.index);
 	if (cause.kind != ORDER_UNEXPLAINED)
-		cite_first(a, r, cause.update.index);
-	bool is_said = cause.kind == ORDER_LOST && strcmp(r->anomaly, "stale-read") == 0;
-	if (cause.kind != ORDER_UNEXPLAINED && !is_said)
-		r->cause = describe(a, &f->history, &cause);
+		tell(a, &f->history, &cause, r);
 }
 
 /* Adds the update that wrote the value that the reply shows, and the one that it should have shown. */
@@ -140,6 +142,50 @@ static void explain(struct arena *a, const struct ops_file *f, const struct ops_
 		cite_context(a, f, reply, r);
 }
 
+/* --- refusals (history_file.h). The other checkers know none, so they get a search of their own --- */
+
+static struct lin_history with_refusals(struct arena *a, const struct ops_file *all)
+{
+	struct lin_history h = { arena_alloc(a, (all->n + 1) * sizeof *h.op), 0 };
+	for (size_t i = 0; i < all->n; i++) {
+		struct lin_op op = all->op[i];
+		const struct recorded_op *source = &all->history.op[op.index];
+		if (source->refusal && op.f == LIN_CAS) {
+			bool reads_nil = source->refusal == REFUSAL_NO_KEY && all->initial == EDN_NIL;
+			op.ret = source->ret;
+			op.f = reads_nil ? LIN_READ : LIN_CAS;
+			op.result = reads_nil ? LIN_NIL : 0;
+		} else if (source->outcome == OUTCOME_FAIL) {
+			continue;
+		}
+		h.op[h.n++] = op;
+	}
+	return h;
+}
+
+static bool has_refusals(const struct ops_file *f)
+{
+	for (size_t i = 0; i < f->history.n && f->object->model == &lin_map; i++)
+		if (f->history.op[i].refusal)
+			return true;
+	return false;
+}
+
+static void judge_refusals(struct arena *a, const struct ops_file *f, struct consistency_report *r)
+{
+	struct ops_file all;
+	if (r->verdict != LIN_PASS || !has_refusals(f) || !ops_include_failed(a, f, &all))
+		return;
+	struct lin_history h = with_refusals(a, &all);
+	register_merge_unobserved(h.op, h.n);
+	struct lin_report found = lin_check(a, &lin_map, h.op, h.n, &(struct lin_options){ .core_max = SIZE_MAX });
+	if (found.verdict != LIN_FAIL)
+		return;
+	*r = consistency_violation(a, "no-valid-order", "no order of these operations explains their results:", NULL, NULL);
+	for (size_t i = 0; i < found.core_n; i++)
+		consistency_cite(a, r, h.op[found.core[i]].index);
+}
+
 void ops_judge(struct arena *a, const struct ops_file *f, int level, struct consistency_report *reports)
 {
 	struct ops_file all = { .op = NULL };
@@ -151,4 +197,6 @@ void ops_judge(struct arena *a, const struct ops_file *f, int level, struct cons
 			return;
 		explain(a, f, &all, i, &reports[i]);
 	}
+	if (level <= CONSISTENCY_LINEARIZABLE)
+		judge_refusals(a, f, &reports[CONSISTENCY_LINEARIZABLE]);
 }

@@ -6,7 +6,7 @@
 #include "text.h"
 
 static const char *const field_names[HISTORY_FIELDS] = { "process", "type", "f", "value", "key", "index", "time",
-	"error", "node", "final?" };
+	"error", "node", "final?", "dlab-refused" };
 
 struct reader {
 	struct history_file *h;

@@ -78,6 +78,13 @@ static int invoke(struct reader *x, const struct history_event *event, uint32_t 
 	return 0;
 }
 
+static enum refusal refusal_named(struct slice name)
+{
+	if (slice_is(name, "no-key"))
+		return REFUSAL_NO_KEY;
+	return slice_is(name, "mismatch") ? REFUSAL_MISMATCH : REFUSAL_NONE;
+}
+
 static int complete(struct reader *x, const struct history_event *event, uint32_t client, enum outcome outcome,
 	struct err *e)
 {
@@ -94,6 +101,7 @@ static int complete(struct reader *x, const struct history_event *event, uint32_
 	op->key = op->key == EDN_NIL ? field[FIELD_KEY] : op->key;
 	op->node = field[FIELD_NODE] == EDN_NIL ? op->node : field[FIELD_NODE];
 	op->error = field[FIELD_ERROR];
+	op->refusal = outcome == OUTCOME_FAIL ? refusal_named(edn_text(&x->h->values, field[FIELD_REFUSED])) : REFUSAL_NONE;
 	op->ret = x->events;
 	op->ret_line = event->line;
 	op->ret_index = index_of(x, event);

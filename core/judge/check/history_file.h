@@ -9,6 +9,8 @@ enum { HISTORY_OPS_MAX = 2000000 };
 
 /* INFO: the outcome is unknown. This includes operations that the file never completes. */
 enum outcome { OUTCOME_OK, OUTCOME_FAIL, OUTCOME_INFO };
+/* What a failed cas has observed. Only dlab's export says so, because other tools' failures may have any reason. */
+enum refusal { REFUSAL_NONE, REFUSAL_MISMATCH, REFUSAL_NO_KEY };
 
 struct recorded_op {
 	int64_t process, f, key, input, output; /* interned values; EDN_NIL if absent */
@@ -16,6 +18,7 @@ struct recorded_op {
 	uint32_t call_line, ret_line;
 	int client;                             /* the process, numbered from 0 */
 	enum outcome outcome;
+	enum refusal refusal;
 	bool final;                             /* marked as invoked after the system had time to converge */
 	bool has_output;                        /* its completion has a "value" field, even if it is nil */
 	/* For reports only. An index is the event's "index" field, or else its position among all events, from 0. */

@@ -110,7 +110,59 @@ int order_find_violation(struct order_search *o, struct lin_history *h)
 	return verdict;
 }
 
-/* --- its cause --- */
+/* --- a stale read --- */
+
+/* False if the reply does not show one value of a register. */
+static bool shows_value(const struct lin_op *op, int64_t *value)
+{
+	*value = op->f == LIN_CAS ? op->from : op->result;
+	return !lin_is_maybe(op) && (op->f == LIN_READ ? op->result != LIN_ANY : op->f == LIN_CAS && op->result);
+}
+
+static const struct lin_op *first_to_see(const struct lin_history *h, int64_t key, int64_t value)
+{
+	const struct lin_op *first = NULL;
+	int64_t seen;
+	for (const struct lin_op *op = h->op; op < h->op + h->n; op++)
+		if (op->key == key && shows_value(op, &seen) && seen == value && (!first || op->ret < first->ret))
+			first = op;
+	return first;
+}
+
+/* Of the updates that may have written the reply's value, the one that ends last; or NULL. */
+static const struct lin_op *last_writer(const struct lin_model *m, const struct lin_history *h,
+	const struct lin_op *reply, int64_t value, size_t *writers)
+{
+	const struct lin_op *last = NULL;
+	for (const struct lin_op *op = h->op; op < h->op + h->n; op++) {
+		if (op->key != reply->key || op->value != value || op->call > reply->ret || op->index == reply->index ||
+			m->pure(op))
+			continue;
+		last = last && last->ret > op->ret ? last : op;
+		++*writers;
+	}
+	return last;
+}
+
+/* An update of unknown outcome has taken effect once a reply shows a value that only it can have written. */
+struct order_cause order_find_stale(const struct lin_model *m, const struct lin_history *h, const struct lin_op *reply)
+{
+	const struct order_cause unexplained = { .last = *reply };
+	int64_t value;
+	size_t writers = 0;
+	if ((m != &lin_map && m->step != lin_register.step) || !shows_value(reply, &value))
+		return unexplained;
+	bool is_initial = value == (m->part ? m->part : m)->start.w[0];
+	const struct lin_op *old = last_writer(m, h, reply, value, &writers);
+	const struct lin_op *newer = order_find_context(m, h, reply).newer;
+	if (old && lin_is_maybe(old) && writers == 1 && !is_initial)
+		old = first_to_see(h, reply->key, value);
+	if (!newer || (old ? old->ret > newer->call : !is_initial))
+		return unexplained;
+	return (struct order_cause){ ORDER_STALE, *newer, old ? *old : *newer, .is_initial = !old, .last = *reply };
+}
+
+/* --- any cause --- */
 
 /* The last rejected update that explains all replies if it took effect; NULL if there is none. */
 static const struct lin_op *find_rejected(struct order_search *o, const struct lin_history *h,
@@ -236,15 +288,47 @@ struct order_cause order_find_cause(struct order_search *o, const struct lin_his
 	struct order_cause c = { .last = *last };
 	const bool *suspect = find_suspects(o, h, last, &c.report);
 	const struct lin_op *update = find_lost(o, h, suspect);
-	if (update && contradict(o, h, NULL, last, NULL))
-		return (struct order_cause){ ORDER_LOST, *update, .last = *last };
+	struct order_cause stale = o->order == LIN_REAL_TIME ? order_find_stale(o->model, h, last) : c;
+	stale.is_lost = update && contradict(o, h, NULL, last, NULL);
+	if (stale.is_lost && stale.kind == ORDER_STALE)
+		return stale;
+	if (stale.is_lost)
+		return (struct order_cause){ ORDER_LOST, *update, .is_lost = true, .last = *last };
 	for (update = h->op; update < h->op + h->n && o->budget; update++)
 		if (lin_is_maybe(update) && first_to_show(o, h, update, last, &c.first) && o->budget)
 			return (struct order_cause){ ORDER_VANISHED, *update, c.first, .last = *last };
 	update = find_rejected(o, h, last, rejected);
 	if (update && !fits_late_update(o, h, suspect) && o->budget)
 		return (struct order_cause){ ORDER_REJECTED, *update, .last = *last };
-	return c;
+	return stale.kind == ORDER_STALE ? stale : c;
+}
+
+/* --- its story --- */
+
+size_t order_story(const struct order_cause *c, const struct lin_op *ops[ORDER_STORY_MAX])
+{
+	size_t n = 0;
+	if (c->kind == ORDER_STALE && !c->is_initial)
+		ops[n++] = &c->first;
+	if (c->kind != ORDER_UNEXPLAINED)
+		ops[n++] = &c->update;
+	if (c->kind == ORDER_VANISHED)
+		ops[n++] = &c->first;
+	ops[n++] = &c->last;
+	return n;
+}
+
+const char *order_tell(struct arena *a, enum order_cause_kind kind, const char *const *ops, size_t n)
+{
+	if (kind == ORDER_STALE && n == ORDER_STORY_MAX)
+		return arena_printf(a, "%s; then %s; then the old value came back: %s", ops[0], ops[1], ops[2]);
+	if (kind == ORDER_STALE)
+		return arena_printf(a, "%s; then the initial value came back: %s", ops[0], ops[1]);
+	if (kind == ORDER_VANISHED)
+		return arena_printf(a, "%s; then one reply reflects it (%s), but a later one does not (%s)", ops[0], ops[1],
+			ops[2]);
+	return arena_printf(a, "%s; then %s. The replies are consistent only if the %s effect", ops[0], ops[1],
+		kind == ORDER_LOST ? "first of these operations never took" : "rejected operation took");
 }
 
 /* --- the fewest reads that contradict the updates --- */
@@ -315,9 +399,9 @@ static const struct lin_op *find_source(const struct lin_model *m, const struct 
 {
 	const struct lin_op *source = NULL, *stray = NULL;
 	bool has_values = m == &lin_register || m == &lin_cas_register || m == &lin_map || m == &lin_queue;
-	bool shows_value = reply->f == LIN_READ || reply->f == LIN_DEQUEUE || (reply->f == LIN_CAS && reply->result);
+	bool has_value = reply->f == LIN_READ || reply->f == LIN_DEQUEUE || (reply->f == LIN_CAS && reply->result);
 	int64_t value = reply->f == LIN_CAS ? reply->from : reply->result;
-	if (!has_values || !shows_value || lin_is_maybe(reply) || value == LIN_NIL)
+	if (!has_values || !has_value || lin_is_maybe(reply) || value == LIN_NIL)
 		return NULL;
 	for (const struct lin_op *op = h->op; op < h->op + h->n; op++) {
 		if (op->index == reply->index || op->value != value || op->f == LIN_DEQUEUE || m->pure(op))

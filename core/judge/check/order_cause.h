@@ -25,6 +25,7 @@ struct order_search {
 
 enum order_cause_kind {
 	ORDER_UNEXPLAINED,
+	ORDER_STALE,    /* `first` wrote or saw a value, `update` replaced it, and `last` sees it again */
 	ORDER_LOST,     /* `update` was acknowledged, but never took effect */
 	ORDER_VANISHED, /* `update` had no outcome yet; `first` reflects it, and `last` does not */
 	ORDER_REJECTED, /* `update` definitely failed, but took effect */
@@ -33,6 +34,8 @@ enum order_cause_kind {
 struct order_cause {
 	enum order_cause_kind kind;
 	struct lin_op update, first;
+	bool is_initial;          /* STALE: the old value is the initial one, so there is no `first` */
+	bool is_lost;             /* STALE: all replies fit if `update` never took effect */
 	struct lin_op last;       /* the reply that no order explains */
 	struct lin_report report; /* for order_find_core; its model is NULL until it has a core */
 };
@@ -43,6 +46,13 @@ int order_find_violation(struct order_search *, struct lin_history *);
 /* For such a prefix that fails. `rejected` has the operations that definitely failed, by call, as LIN_MAYBE. */
 struct order_cause order_find_cause(struct order_search *, const struct lin_history *,
 	const struct lin_history *rejected);
+/* Needs no search, so it suits a history of any size. STALE or UNEXPLAINED. */
+struct order_cause order_find_stale(const struct lin_model *, const struct lin_history *, const struct lin_op *reply);
+/* The operations of a cause, in the order of its story. Returns how many. */
+enum { ORDER_STORY_MAX = 3 };
+size_t order_story(const struct order_cause *, const struct lin_op *ops[ORDER_STORY_MAX]);
+/* The story of a cause, from the descriptions of those operations. */
+const char *order_tell(struct arena *, enum order_cause_kind, const char *const *ops, size_t n);
 /* Fills in the report's core. If that has more than `most` operations, but fewer reads contradict the updates, it gets
  * those reads instead, and the result is true. */
 bool order_find_core(struct order_search *, const struct lin_history *, size_t most, struct lin_report *);

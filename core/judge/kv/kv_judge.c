@@ -349,15 +349,14 @@ static const struct kv_op *older_than(const struct account *a, int64_t value, co
 	return NULL;
 }
 
-/* "104 is older: the write of 104 (asked at ...)", or "156 is older: it came from 138, and ..." */
+/* Also names a later value that derives from the operation's own. */
 static const char *older_text(const struct account *a, int64_t value, const struct kv_op *old)
 {
 	int64_t had = value;
 	left(old, &had);
-	const char *came = had == value ? "" : play_text(a->p, "it derives by compare-and-set from %s; ",
-		value_text(a->p, had));
-	return play_text(a->p, "%s is the older value. Evidence: %s%s", value_text(a->p, value), came,
-		old->f == LIN_READ ? finding_text(a, old, had) : told(a, old));
+	const char *text = old->f == LIN_READ || old->no_key ? finding_text(a, old, had) : told(a, old);
+	return had == value ? text : play_text(a->p, "%s, from which %s derives by compare-and-set", text,
+		value_text(a->p, value));
 }
 
 struct old_again {
@@ -453,11 +452,9 @@ static _Noreturn void fail_old_again(const struct account *a, const struct old_a
 		"%s was acknowledged by %s at %.3f s", kv_name(a->p, x), node_of(a, x->answered),
 		seconds(x->answered->return_ns));
 	struct shape s = { .op = { o->old, x, o->r, o->w != o->old && o->w && o->w->tries_n > 1 ? o->w : NULL } };
-	s.seen = play_text(a->p,
-		"key %s: %s. Before that request, %s", live_say(a->p, a->key), finding_text(a, o->r, o->value),
-		put);
-	if (o->old)
-		s.seen = play_text(a->p, "%s. %s", s.seen, older_text(a, o->value, o->old));
+	const char *story[] = { o->old ? older_text(a, o->value, o->old) : NULL, put, finding_text(a, o->r, o->value) };
+	s.seen = play_text(a->p, "key %s: %s", live_say(a->p, a->key),
+		order_tell(play_arena(a->p), ORDER_STALE, story + !o->old, ARRAY_LEN(story) - !o->old));
 	blame(a, o, &s);
 	fail_shape(a, &s);
 }

@@ -98,24 +98,38 @@ static const char *hint_for(struct play *p, const struct object *o, const struct
 	return hint ? hint : o->hint;
 }
 
-static _Noreturn void fail_broken(struct play *p, const struct object *o, const struct lin_op *one,
-	const struct lin_op *last)
+/* `after_update` follows the description of the cause's update. */
+static const char *tell(struct play *p, const struct object *o, const struct order_cause *c, const char *after_update)
 {
+	const struct lin_op *ops[ORDER_STORY_MAX];
+	const char *texts[ORDER_STORY_MAX];
+	size_t n = order_story(c, ops);
+	for (size_t i = 0; i < n; i++)
+		texts[i] = play_text(p, "%s%s", say_op(p, o, ops[i]), ops[i] == &c->update ? after_update : "");
+	return play_text(p, "%s%s", c->kind == ORDER_STALE ? "stale read: " : "",
+		order_tell(play_arena(p), c->kind, texts, n));
+}
+
+static _Noreturn void fail_broken(struct play *p, const struct object *o, const struct order_cause *c)
+{
+	const struct lin_op *one = &c->update, *last = &c->last;
 	const struct op *op = history_at(play_history(p), one->index), *then = history_at(play_history(p), last->index);
 	uint64_t kill = 0;
 	const char *crash = say_crash(p, op->call_seq, then->return_seq, &kill);
+	struct finding_claim old = CLAIM(0, "");
+	if (c->kind == ORDER_STALE && !c->is_initial)
+		old = claim_of(p, o, &c->first, false);
 	FAIL_OPS(p, OPS(op, then), .rule = "linearizability: an acknowledged operation takes effect",
 		.expected = "every reply reflects the operations that completed before it",
-		.seen = play_text(p, "%s%s; then %s. The replies are consistent only if the first of these operations never took "
-			"effect", say_op(p, o, one), crash, say_op(p, o, last)),
+		.seen = tell(p, o, c, crash),
 		.hint = suspect_informed_crash(p, op->call_seq, then->return_seq) ?
-			"what became of the first operation at the node that answered the second? Was the first operation durable "
-			"when it was acknowledged, or did a node undo it during recovery? If a node recovered it as still pending, "
-			"did the second operation wait for it?" :
-			"the second reply ignores the first operation. Which node sent that reply, and was its state up to date?",
-		.evidence = { kill },
+			"what became of the missed update at the node that sent the last reply? Was that update durable when it "
+			"was acknowledged, or did a node undo it during recovery? If a node recovered it as still pending, did the "
+			"last operation wait for it?" :
+			"the last reply ignores the update before it. Which node sent that reply, and was its state up to date?",
+		.evidence = { kill ? kill : old.seq, kill ? old.seq : 0 },
 		.property = "linearizability", .subject = subject_of(p, o, last),
-		.claims = { claim_of(p, o, one, false), CLAIM(kill, "crashed"), claim_of(p, o, last, true) });
+		.claims = { old, claim_of(p, o, one, false), CLAIM(kill, "crashed"), claim_of(p, o, last, true) });
 }
 
 /* The first message in which the node passed on the value of a request before it replied; 0: none. */
@@ -128,13 +142,12 @@ static uint64_t passed_on(struct play *p, const struct op *op)
 	return e ? e->seq : 0;
 }
 
-static _Noreturn void fail_refused(struct play *p, const struct object *o, const struct lin_op *one,
-	const struct lin_op *last)
+static _Noreturn void fail_refused(struct play *p, const struct object *o, struct order_cause c)
 {
-	const struct op *op = history_at(play_history(p), one->index), *then = history_at(play_history(p), last->index);
-	struct lin_op answered = *one;
-	answered.ret = op->return_seq;
-	answered.result = 0;
+	const struct lin_op *last = &c.last;
+	const struct op *op = history_at(play_history(p), c.update.index), *then = history_at(play_history(p), last->index);
+	c.update.ret = op->return_seq;
+	c.update.result = 0;
 	uint64_t sent = passed_on(p, op);
 	struct finding_subject subject = subject_of(p, o, last);
 	if (strcmp(subject.kind, "request") == 0)
@@ -142,8 +155,7 @@ static _Noreturn void fail_refused(struct play *p, const struct object *o, const
 	FAIL_OPS(p, OPS(op, then), .rule = "definite failure: a rejected operation has no effect",
 		.expected = play_text(p, "no effect, because error %d guarantees that the operation was not and will not be applied",
 			(int)op->code),
-		.seen = play_text(p, "%s, with error %d; then %s. The replies are consistent only if the rejected operation took "
-			"effect", say_op(p, o, &answered), (int)op->code, say_op(p, o, last)),
+		.seen = tell(p, o, &c, play_text(p, ", with error %d", (int)op->code)),
 		.hint = play_text(p, "which nodes had already received this request when it was rejected, and did one of them "
 			"apply it later?%s", !sent ? "" : play_text(p, " Its value was already sent (%s), so the outcome was "
 			"unknown, which needs an indefinite error", hint_cite(p, sent))),
@@ -152,37 +164,20 @@ static _Noreturn void fail_refused(struct play *p, const struct object *o, const
 			claim_of(p, o, last, false) });
 }
 
-static _Noreturn void fail_half(struct play *p, const struct object *o, const struct lin_op *half,
-	const struct lin_op *first, const struct lin_op *last)
+static _Noreturn void fail_half(struct play *p, const struct object *o, const struct order_cause *c)
 {
+	const struct lin_op *half = &c->update, *first = &c->first, *last = &c->last;
 	const struct history *h = play_history(p);
 	uint64_t kill = 0;
 	const char *crash = say_crash(p, half->call, last->ret, &kill);
 	const struct op *ops[] = { history_at(h, half->index), history_at(h, first->index), history_at(h, last->index) };
 	play_fail_ops(p, ops, ARRAY_LEN(ops), (struct finding){
 		.rule = "linearizability: once an operation is visible, it stays visible",
-		.expected = play_text(p, "once a reply reflects the operation (%s), all later replies do", say_op(p, o, half)),
-		.seen = play_text(p, "one reply reflects it (%s), but a later one does not (%s)%s", say_op(p, o, first),
-			say_op(p, o, last), crash),
+		.expected = "once a reply reflects an operation, all later replies do",
+		.seen = play_text(p, "%s%s", tell(p, o, c, ""), crash),
 		.hint = hint_for(p, o, ops, ARRAY_LEN(ops)), .evidence = { kill },
 		.property = "linearizability", .subject = subject_of(p, o, last),
 		.claims = { claim_of(p, o, half, false), claim_of(p, o, first, false), claim_of(p, o, last, true) } });
-}
-
-/* If the core is too long to show, its first operations stay, and the one whose reply came last. */
-static size_t choose_shown(const struct lin_history *story, const struct lin_report *r, size_t shown[CORE_SHOWN])
-{
-	size_t n = 0, last = 0;
-	for (size_t i = 0; i < r->core_n; i++) {
-		const struct lin_op *op = &story->op[r->core[i]], *latest = &story->op[r->core[last]];
-		if (!lin_is_maybe(op) && (lin_is_maybe(latest) || op->ret > latest->ret))
-			last = i;
-		if (n < CORE_SHOWN)
-			shown[n++] = i;
-	}
-	if (last >= CORE_SHOWN)
-		shown[CORE_SHOWN - 1] = last;
-	return n;
 }
 
 static void cite_update(struct play *p, const struct lin_op *update, struct finding *f)
@@ -192,61 +187,116 @@ static void cite_update(struct play *p, const struct lin_op *update, struct find
 		finding_add_evidence(f, op->status == OP_OK ? op->return_seq : op->call_seq);
 }
 
-static _Noreturn void fail_core(struct play *p, const struct object *o, const struct lin_history *story,
-	struct lin_report r, const struct lin_op *last, bool only_reads, struct order_context context)
+/* The operations that a verdict shows, and what it says about them. */
+struct account {
+	const struct lin_op *op[CORE_SHOWN], *last;
+	size_t n;
+	const char *seen;
+	struct order_context context;
+};
+
+/* The story has the last update that the read has missed. The first one, which made its value stale, is cited too. */
+static struct account account_of_stale(struct play *p, const struct object *o, const struct lin_history *h,
+	const struct order_cause *c)
+{
+	struct account a = { .last = &c->last, .seen = tell(p, o, c, "") };
+	a.n = order_story(c, a.op);
+	for (const struct lin_op *op = h->op; op < h->op + h->n && !a.context.newer; op++)
+		if (op->key == c->last.key && (c->is_initial || op->call > c->first.ret) && op->ret < c->last.call &&
+			!o->model->pure(op))
+			a.context.newer = op;
+	return a;
+}
+
+/* The first operations of a long core are mostly harmless, so it keeps those that lead up to the last reply. */
+static struct account account_of_core(struct play *p, const struct object *o, const struct lin_history *h,
+	const struct lin_report *r, const struct lin_op *last, bool only_reads)
+{
+	struct account a = { .last = last };
+	struct buf b = BUF_EMPTY;
+	size_t first = r->core_n > CORE_SHOWN ? r->core_n - CORE_SHOWN : 0;
+	for (size_t i = 0; i < first; i++)
+		first = h->op[r->core[i]].index == last->index ? i : first;
+	for (size_t i = first; i < r->core_n && a.n < CORE_SHOWN; i++) {
+		a.op[a.n++] = &h->op[r->core[i]];
+		buf_printf(&b, "%s(%zu) %s", i > first ? "; " : "", i + 1, say_op(p, o, &h->op[r->core[i]]));
+	}
+	const char *these = r->core_n == 1 ? "this reply" :
+		play_text(p, "these %zu %s", r->core_n, only_reads ? "replies" : "operations");
+	a.seen = play_text(p, "no sequential order%s explains %s: %s%s%s", only_reads ? " of the updates" : "", these,
+		first ? "...; " : "", buf_cstr(&b), first + a.n < r->core_n ? "; ..." : "");
+	buf_done(&b);
+	return a;
+}
+
+static _Noreturn void fail_core(struct play *p, const struct object *o, struct account a)
 {
 	const struct op *ops[CORE_SHOWN];
-	size_t shown[CORE_SHOWN], n = choose_shown(story, &r, shown);
-	struct buf b = BUF_EMPTY;
-	for (size_t i = 0; i < n; i++) {
-		const struct lin_op *one = &story->op[r.core[shown[i]]];
-		ops[i] = history_at(play_history(p), one->index);
-		buf_printf(&b, "%s(%zu) %s", !i ? "" : shown[i] > i ? "; ...; " : "; ", shown[i] + 1, say_op(p, o, one));
+	size_t wrong = 0;
+	for (size_t i = 0; i < a.n; i++) {
+		ops[i] = history_at(play_history(p), a.op[i]->index);
+		wrong = ops[i]->return_seq > ops[wrong]->return_seq ? i : wrong;
 	}
-	const char *these = r.core_n == 1 ? "this reply" :
-		play_text(p, "these %zu %s", r.core_n, only_reads ? "replies" : "operations");
-	const char *seen = play_text(p, "no sequential order%s explains %s: %s%s", only_reads ? " of the updates" : "", these,
-		buf_cstr(&b), n && shown[n - 1] + 1 < r.core_n ? "; ..." : "");
-	buf_done(&b);
 	struct finding f = { .rule = "linearizability: the system behaves like a single copy",
 		.source = "Herlihy and Wing: Linearizability (1990)",
 		.expected = "each operation appears to take effect at one instant between its request and its reply",
-		.seen = seen, .hint = hint_for(p, o, ops, n), .property = "linearizability", .subject = subject_of(p, o, last) };
-	size_t wrong = 0;
-	for (size_t i = 0; i < n; i++)
-		wrong = ops[i]->return_seq > ops[wrong]->return_seq ? i : wrong;
-	for (size_t i = 0; i < n; i++)
-		finding_add_claim(&f, claim_of(p, o, &story->op[r.core[shown[i]]], i == wrong));
-	cite_update(p, context.source, &f);
-	cite_update(p, only_reads ? context.newer : NULL, &f);
-	(play_fail_ops)(p, ops, n, f);
+		.seen = a.seen, .hint = hint_for(p, o, ops, a.n), .property = "linearizability",
+		.subject = subject_of(p, o, a.last) };
+	for (size_t i = 0; i < a.n; i++)
+		finding_add_claim(&f, claim_of(p, o, a.op[i], i == wrong));
+	cite_update(p, a.context.source, &f);
+	cite_update(p, a.context.newer, &f);
+	(play_fail_ops)(p, ops, a.n, f);
 }
 #define fail_core(p, ...) fail_core(CHECK_HERE(p), __VA_ARGS__)
+
+static struct order_context context_of(const struct object *o, struct lin_history all, const struct lin_op *last)
+{
+	while (all.n && all.op[all.n - 1].call > last->ret) /* a verdict cites nothing after its failure */
+		all.n--;
+	return order_find_context(o->model, &all, last);
+}
+
+static struct account account_of_search(struct play *p, const struct object *o, struct order_search *s,
+	const struct lin_history *story, const struct lin_history *all, struct order_cause *c)
+{
+	bool only_reads = order_find_core(s, story, CORE_SHOWN, &c->report);
+	struct account a = account_of_core(p, o, story, &c->report, &c->last, only_reads);
+	a.context = context_of(o, *all, &c->last);
+	if (!only_reads && c->report.core_n <= CORE_SHOWN) /* the whole contradiction is shown */
+		a.context.newer = NULL;
+	return a;
+}
 
 static _Noreturn void fail_order(struct play *p, const struct object *o, struct order_search *s,
 	const struct lin_history *story, const struct lin_history *all)
 {
 	struct lin_history rejected = rejected_ops(p, o);
 	struct order_cause c = order_find_cause(s, story, &rejected);
-	if (c.kind == ORDER_LOST)
-		fail_broken(p, o, &c.update, &c.last);
+	if (c.is_lost)
+		fail_broken(p, o, &c);
 	if (c.kind == ORDER_VANISHED)
-		fail_half(p, o, &c.update, &c.first, &c.last);
+		fail_half(p, o, &c);
 	if (c.kind == ORDER_REJECTED)
-		fail_refused(p, o, &c.update, &c.last);
-	bool only_reads = order_find_core(s, story, CORE_SHOWN, &c.report);
-	struct lin_history earlier = *all; /* a verdict cites nothing after its failure */
-	while (earlier.n && earlier.op[earlier.n - 1].call > c.last.ret)
-		earlier.n--;
-	fail_core(p, o, story, c.report, &c.last, only_reads, order_find_context(o->model, &earlier, &c.last));
+		fail_refused(p, o, c);
+	bool is_stale = c.kind == ORDER_STALE;
+	fail_core(p, o, is_stale ? account_of_stale(p, o, story, &c) : account_of_search(p, o, s, story, all, &c));
 }
 
-/* The searches for a cause would give up on such a history too, so a failure shows only the contradiction. */
+/* The searches for a cause would give up on such a history too, but a stale read needs none. */
 static void need_hard_order(struct play *p, const struct object *o, const struct lin_history *all)
 {
 	struct lin_report r = hard_history_decide(p, o->model, o->order, all);
-	if (r.verdict == LIN_FAIL)
-		fail_core(p, o, all, r, &all->op[r.core[r.core_n - 1]], false, (struct order_context){ 0 });
+	if (r.verdict != LIN_FAIL)
+		return;
+	struct order_cause c = { .last = all->op[r.core[r.core_n - 1]] };
+	for (size_t i = 0; i < r.core_n && o->order == LIN_REAL_TIME && c.kind != ORDER_STALE; i++) {
+		struct order_cause found = order_find_stale(o->model, all, &all->op[r.core[i]]);
+		c = found.kind == ORDER_STALE ? found : c;
+	}
+	struct account core = account_of_core(p, o, all, &r, &c.last, false);
+	core.context = context_of(o, *all, &c.last);
+	fail_core(p, o, c.kind == ORDER_STALE ? account_of_stale(p, o, all, &c) : core);
 }
 
 /* With few answers nobody can tell what has happened. */

@@ -1,5 +1,5 @@
 # test: coordinator-back  a participant recovers its prepared transactions without their locks
-# next: did the second operation wait for it
+# next: did the last operation wait for it
 # source: https://github.com/CUBRID/cubrid/pull/7554  rule 14
 # rule: 20
 import pathlib
