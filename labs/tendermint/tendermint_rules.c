@@ -1,6 +1,7 @@
 /* tendermint_rules.c - checks each vote against the messages sent before it. A message that was sent may have arrived,
  * and a Byzantine validator may have signed anything, so both count in the voter's favor. */
 #include "field.h"
+#include "model_bounds.h"
 #include "tendermint.h"
 
 #define VOTED "{a} sent a {x} for {y} at height {0}, round {1}, at {@a}"
@@ -276,7 +277,8 @@ static void check_nil_prevote(struct play *p, const struct tallies *ts, const st
 	for (const struct tally *t = ts->all; t < ts->all + ts->n; t++)
 		if ((t->height != vote->height || t->round != vote->round) && t->sent[e->src] > previous)
 			previous = t->sent[e->src];
-	if (previous && e->t_ns - trace_at(play_trace(p), previous)->t_ns < LEAST_WAIT_MS * NS_PER_MS)
+	bool is_early = previous && e->t_ns - trace_at(play_trace(p), previous)->t_ns < LEAST_WAIT_MS * NS_PER_MS;
+	if (is_early && !live_wrong_time(p, lane_bit(e->src)))
 		fail_vote(p, ts, &early_nil, e, vote, previous, NULL);
 }
 

@@ -66,6 +66,11 @@ class Excuses(LiveTest):
                 excuse = "".join(re.findall("A correct node can.*", said))
                 self.assertTrue(expected in excuse if expected else not excuse, excuse)
 
+    def test_a_timer_that_was_fired_by_hand_is_not_too_early(self):
+        said = self.live("tendermint", "solutions/tendermint/python/tendermint.py",
+                         "all add amount=1; go 5; pause n2; send all add amount=2; go 10; fire n4 proposal; go 1s")
+        self.assertNotIn("Rule broken", said)
+
 
 class SavedRuns(LiveTest):
     def test_a_crash_does_not_overtake_a_request(self):
