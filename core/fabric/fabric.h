@@ -52,6 +52,7 @@ struct cluster {
 	int64_t clock_ns;         /* the nodes' clock is a rough one and begins here (rough_clock.h); 0: the machine's */
 	bool large_lines;         /* sim, proc: a line may have LARGE_LINE_MAX_BYTES */
 	bool large_replies;       /* with large_lines: a line to a client may have LARGE_REPLY_MAX_BYTES */
+	bool as_maelstrom;        /* a message may name another "src", and a service answers requests without a msg_id */
 	bool has_disks;           /* sim: disk faults are possible, and all nodes run in virtual time (disk.h) */
 	uint64_t seed;
 	enum manner *manner;      /* sim: of this command, as an earlier run has found out; or NULL */

@@ -28,8 +28,12 @@ struct link_item {
 	bool redelivered : 1; /* passed through: a copy made by FAULT_REDELIVER */
 	bool expedited : 1; /* by link_expedite: neither a fault LATE nor manual mode keeps it waiting */
 	bool announced : 1; /* passed through: a client's message that had to wait, with a SEND in the trace */
+	bool has_alias : 1; /* passed through: its receiver is told that it comes from `alias` */
 	uint16_t type;     /* passed through */
-	uint32_t slot;     /* timers: place in the timer table; messages: passed through */
+	union {
+		uint32_t slot; /* timers: place in the timer table; messages: passed through */
+		int32_t alias; /* a lane */
+	};
 	union {
 		uint32_t generation; /* timers: how often this timer was set, from 1 */
 		uint32_t wire_bytes; /* packets, whose body only describes them: their size; other messages: 0 */

@@ -467,6 +467,10 @@ static void peer_line(struct router *r, int64_t now, int node, int dst, const st
 		.body = arena_copy(r->cluster->arena, e->body), .type = type_of(r, e->type) };
 	*router_push(r) = (struct event){ .t_ns = now, .kind = EVENT_SEND, .src = item.src, .dst = item.dst, .msg = item.msg,
 		.arg = e->in_reply_to, .text = item.body, .type = item.type, .why = how ? how->alteration : 0 };
+	if (r->cluster->as_maelstrom && e->src.s) {
+		item.has_alias = true;
+		item.alias = lane_find(r->cluster->lanes, e->src);
+	}
 	if (!lane_is_client(r->cluster->lanes, dst))
 		single_faults_sent(&r->single, &item);
 	if (how && how->fate != DELIVERY_SENT) {
@@ -517,6 +521,15 @@ static void intercepted_line(struct router *r, int64_t now, int node, int dst, c
 	}
 }
 
+/* Maelstrom takes any known name, as when a node forwards a request unchanged. The trace has the real sender, and so a
+ * service would reply to the wrong one. */
+static bool may_send_as(const struct router *r, int node, struct slice name, int dst)
+{
+	const struct lanes *l = r->cluster->lanes;
+	return slice_eq(name, lane_slice(r, node)) ||
+		(r->cluster->as_maelstrom && lane_find(l, name) >= 0 && !lane_is_service(l, dst));
+}
+
 bool router_line(struct router *r, int64_t now, int node, struct slice line)
 {
 	struct envelope e;
@@ -545,7 +558,7 @@ bool router_line(struct router *r, int64_t now, int node, struct slice line)
 		router_bad(r, now, node, slice_is(e.dest, "n0") ? BAD_NODE_ZERO : BAD_UNKNOWN_DEST, line);
 		return false;
 	}
-	if (e.src.s && !slice_eq(e.src, lane_slice(r, node))) {
+	if (e.src.s && !may_send_as(r, node, e.src, dst)) {
 		router_bad(r, now, node, BAD_WRONG_SRC, line);
 		return false;
 	}
@@ -651,7 +664,8 @@ static inline struct slice give_message(struct router *r, int64_t now, const str
 		.text = call ? item->body : SLICE_NONE,
 		.src = item->src, .dst = item->dst, .msg = item->msg, .type = item->type };
 	event_set_waited(e, waited_ns);
-	return make_line(r, now, told_ms(r, now, item->dst), item->msg, lane_slice(r, item->src), item->dst, item->body);
+	struct slice src = lane_slice(r, item->has_alias ? item->alias : item->src);
+	return make_line(r, now, told_ms(r, now, item->dst), item->msg, src, item->dst, item->body);
 }
 
 static void enqueue_message(struct router *r, int64_t now, struct link_item *item)

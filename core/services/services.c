@@ -366,7 +366,7 @@ struct services {
 	struct seq lin, seq;
 	struct lww lww;
 	int64_t ts; /* the next one of lin-tso */
-	bool has_pages;
+	bool has_pages, answers_all;
 	uint64_t pages_seed;
 	const struct text_input *input; /* borrowed; or NULL */
 	void (*on_write)(void *ctx, const struct service_write *);
@@ -642,6 +642,11 @@ struct slice services_msg_id(struct slice body)
 	return id.s ? id : SLICE("");
 }
 
+void services_answer_all(struct services *s)
+{
+	s->answers_all = true;
+}
+
 bool services_handle(struct services *s, int service, struct slice src, struct slice body, struct buf *reply)
 {
 	assert(service >= 0 && service < SERVICES);
@@ -649,7 +654,7 @@ bool services_handle(struct services *s, int service, struct slice src, struct s
 	if (envelope_read_body(&e, body, NULL) >= 0)
 		return false;
 	struct slice msg_id = services_msg_id(body);
-	struct reply r = { msg_id.n ? reply : NULL, msg_id };
+	struct reply r = { msg_id.n || s->answers_all ? reply : NULL, msg_id.n ? msg_id : SLICE("null") };
 	if (service == SERVICE_LIN_TSO)
 		tso_handle(s, &e, &r);
 	else

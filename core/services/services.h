@@ -40,6 +40,8 @@ struct slice services_msg_id(struct slice body);
 /* Carries out the request `body` of src on a service (enum service). When it has a msg_id, appends the reply's body,
  * with in_reply_to and without msg_id, and returns true. A request without one is carried out too, but has no reply. */
 bool services_handle(struct services *, int service, struct slice src, struct slice body, struct buf *reply);
+/* As in Maelstrom, a request without a msg_id now gets a reply too, whose in_reply_to is null. */
+void services_answer_all(struct services *);
 
 /* Appends what the service holds, as one JSON object for people. "keys" has one array for each key, in the order of
  * their first use: the key and its value, or for lww-kv its value at each replica; null where there is none. */

@@ -19,6 +19,22 @@ FLAWS = {
     "lin-kv": ("local", "linearizability"), "kafka": ("twice", "offset"), "txn-list-append": ("local", "serializab"),
     "txn-rw-register": ("local", "serializab"),
 }
+STRICTER = "Maelstrom does not check this"
+ASKS_WITHOUT_ID = """
+import json, sys
+def send(dest, **body): print(json.dumps({"src": "n0", "dest": dest, "body": body}), flush=True)
+waiting = []
+for message in map(json.loads, sys.stdin):
+    body = message["body"]
+    if body["type"] == "init":
+        send(message["src"], type="init_ok", in_reply_to=body["msg_id"])
+    elif body["type"] == "generate":
+        waiting.append(message)
+        send("lin-tso", type="ts")
+    else:
+        request = waiting.pop(0)
+        send(request["src"], type="generate_ok", id=body["ts"], in_reply_to=request["body"]["msg_id"])
+"""
 REFUSED = {
     "test -w echo --bin x --nodes-file=a": "--nodes-file: cannot",
     "test -w echo --bin x --rate -1": "--rate takes a number",
@@ -57,15 +73,28 @@ def check_workload(workload):
 
 def check_reply_with_other_steps():
     for workload in ("txn-list-append", "txn-rw-register"):
-        assert "reply format" in maelstrom(1, workload, "--node-count 1 --time-limit 3", "reads").lower()
+        said = maelstrom(1, workload, "--node-count 1 --time-limit 3", "reads").unwrapped
+        assert "reply format" in said.lower() and STRICTER in said, said
+
+
+def check_other_senders_names():
+    maelstrom(0, "g-set", "--node-count 3 --time-limit 3 --availability total", "relays")
+
+
+def check_service_request_without_id():
+    pathlib.Path("node.py").write_text(ASKS_WITHOUT_ID)
+    dlab("maelstrom", "test", "-w", "unique-ids", "--bin", sys.executable, "--node-count", "1", "--time-limit", "2",
+         "--availability", "total", "--", "node.py")
 
 
 def check_lost_data():
     options = "--node-count 1 --concurrency 2n --time-limit 2 --rate 40 --seed 1 --json result.json"
     for workload in "broadcast", "g-set", "g-counter", "pn-counter", "lin-kv":
         maelstrom(1, workload, options, "forgets")
-        assert FLAWS[workload][1] in result()["rule"], result()
-    assert "linearizability" in maelstrom(1, "lin-kv", options, "nulls").lower()
+        assert FLAWS[workload][1] in result()["rule"] and STRICTER in result()["hint"], result()
+        level = "linearizable" if workload == "lin-kv" else "eventual"
+        dlab("check", "store/latest/history.edn", "-c", level, status=1)
+    assert "linearizability" in maelstrom(1, "lin-kv", options, "nulls").lower() and STRICTER in result()["hint"]
     maelstrom(1, "kafka", options, "forgets")
     assert "no lost writes" in result()["rule"], result()
 
@@ -156,7 +185,8 @@ def main():
                    (check_rate_and_latency,), (check_reply_with_other_steps,), (check_final_polls_count,),
                    (check_custom_errors,), (check_lost_data,), (check_launcher_without_shebang,),
                    (check_final_polls_ask_for_every_key,), (check_slow_final_polls_give_no_verdict,),
-                   (check_the_date_is_named_only_if_it_matters,),
+                   (check_the_date_is_named_only_if_it_matters,), (check_other_senders_names,),
+                   (check_service_request_without_id,),
                    (check_a_busy_node_is_named_during_the_run, "maelstrom test -w echo -n n1 --bin python3 --"),
                    (check_a_busy_node_is_named_during_the_run, "test echo -t one --seeds 2 -j 2 -- python3"),
                    *((check_workload, workload) for workload in FLAWS)]

@@ -3,9 +3,14 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "canon.h"
+#include "field.h"
 #include "kit.h"
 #include "maelstrom_settings.h"
+#include "play.h"
 #include "query.h"
+#include "diagnosis.h"
+#include "txn_workload.h"
 
 enum {
 	TIMEOUT_MS = 5000, LIN_KV_TIMEOUT_MS = 1000, RECOVERY_MS = 10000, FIRST_PARTITION_MS = 100,
@@ -166,6 +171,43 @@ static void need_availability(struct play *p, double least)
 			.property = "availability");
 }
 
+/* --- where dlab is stricter than Maelstrom --- */
+
+#define NOT_CHECKED ". Maelstrom does not check this. "
+#define WHY_NO_VALUE NOT_CHECKED "Has the node lost the value, or does it take a value such as 0 for a missing one?"
+
+/* A hint; NULL unless Maelstrom would have accepted this reply. */
+static const char *say_stricter(struct play *p, const struct finding *f, const struct event *reply)
+{
+	const struct event *request = reply->kind == EVENT_REPLY ? trace_request(p->trace, reply) : NULL;
+	bool is_read = request && event_is(p, request, "read"), has_key = is_read && field_value(request->text, "key").s;
+	bool is_missing = is_read && event_is(p, reply, "error") && field_int_or(reply->text, "code", 0) == ERROR_NO_KEY;
+	if (is_missing && has_key)
+		return "error 20 claims that the key has no value" WHY_NO_VALUE;
+	if (is_missing)
+		return "error 20 claims that nothing was added" NOT_CHECKED "Has the node lost its data?";
+	if (has_key && slice_is(json_member(reply->text, "value"), "null"))
+		return "null claims that the key has no value" WHY_NO_VALUE;
+	if (event_is(p, reply, "txn_ok") && strcmp(f->expected, TXN_SAME_STEPS) == 0)
+		return "the reply's steps differ from the request's" NOT_CHECKED "Does it have every step, even the writes?";
+	return NULL;
+}
+
+static void explain_strictness(struct play *p, enum verdict verdict, const struct finding *given)
+{
+	struct finding f = *given;
+	if (verdict != VERDICT_FAIL || !f.expected || (f.property && strcmp(f.property, "availability") == 0))
+		return;
+	for (const struct finding_claim *c = f.claims; c < f.claims + FINDING_CLAIMS_MAX; c++) {
+		const char *hint = c->is_wrong && c->seq ? say_stricter(p, &f, trace_at(p->trace, c->seq)) : NULL;
+		f.hint = hint ? hint_diagnosis(p, c->seq, 0, hint) : f.hint;
+	}
+	if (strcmp(f.rule, RULE_NO_FLOOD) == 0)
+		f.expected = play_text(p, "%s. Maelstrom has no such limit", f.expected);
+	p->on_finding = NULL;
+	(play_fail)(p, &f);
+}
+
 static void apply_load(struct play *p, const struct maelstrom_options *o)
 {
 	int64_t duration_ms = ms_of(o->time_limit_s);
@@ -181,6 +223,7 @@ static void play_maelstrom(struct play *p)
 	const struct maelstrom_options *o = maelstrom_options_of(p);
 	const struct part *part = &o->workload->part;
 	struct partitions *partitions = arena_zero(play_arena(p), sizeof *partitions);
+	p->on_finding = explain_strictness;
 	if (part->begin)
 		part->begin(p);
 	if (o->partitions && o->nodes > 1)

@@ -351,9 +351,12 @@ static void set_up(struct play *p, const struct run_spec *spec, struct result *r
 		.init_limit_ns = INIT_LIMIT_S * NS_PER_S, .step_limit_ns = STEP_LIMIT_S * NS_PER_S,
 		.large_lines = p->test->large_messages, .type_of = intern_type, .type_ctx = p->trace,
 		.clock_ns = p->test->rough_clock ? time(NULL) * NS_PER_S : 0,
+		.as_maelstrom = strcmp(spec->lab->id, "maelstrom") == 0,
 	};
 	if (strcmp(spec->lab->id, "free") == 0 && !p->ops->in_containers) /* a live run */
 		p->cluster.large_lines = p->cluster.large_replies = true;
+	if (p->cluster.as_maelstrom)
+		services_answer_all(p->services);
 	initial_state_configure(p);
 	p->cluster.forwards_ports = spec->forwards_ports;
 	p->cluster.listen_port = spec->listen_port;

@@ -260,7 +260,7 @@ static void take_reply(struct play *p, const struct op *op, struct record *r)
 	bool usable = true;
 	r->has_reply = true;
 	if (!repeats_request(o, &r->txn, reply))
-		fail_format(p, op, "the request's operations in the same order, with the same keys and written values",
+		fail_format(p, op, TXN_SAME_STEPS,
 			"add one [function, key, value] to the reply for each operation, including the writes");
 	for (size_t i = 0; usable && i < r->txn.micro_n; i++) {
 		usable = r->micro[i].f != TXN_READ || take_read(p, &r->micro[i], json_array_get(json_array_get(reply, i), 2));

@@ -55,4 +55,7 @@ struct op *txn_send(struct play *, int node, const struct txn_micro *, size_t n)
 /* Reads n consecutive keys in one transaction, and waits until it has ended. */
 const struct op *txn_read_keys(struct play *, int node, int64_t first, size_t n);
 
+/* What a verdict expects of a reply whose steps differ from its request's. */
+#define TXN_SAME_STEPS "the request's operations in the same order, with the same keys and written values"
+
 #endif

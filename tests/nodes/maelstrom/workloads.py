@@ -12,6 +12,7 @@ The first node keeps all state, and the others forward to it. FLAW is one of:
   nulls   after 40 messages, every read returns null
   padded  forwarded requests carry 200 kB, which is no error
   quiet   a poll of no keys, and a question about a key without a commit, get no reply, which is no error
+  relays  a request is forwarded unchanged, and its reply names the node that the client asked, which is no error
   reads   a transaction's reply leaves out its writes
   twice   an ID or a message's offset is given out twice
 With SENDS_DONE in its environment, it runs in lockstep.
@@ -26,8 +27,8 @@ me = owner = None
 values, store, committed, waiting = [], {}, {}, {}
 
 
-def send(dest, body):
-    print(json.dumps({"src": me, "dest": dest, "body": shown(body) if dest[0] == "c" else body}), flush=True)
+def send(dest, body, src=None):
+    print(json.dumps({"src": src or me, "dest": dest, "body": shown(body) if dest[0] == "c" else body}), flush=True)
 
 
 def register(kind, body):
@@ -115,8 +116,11 @@ for number, line in enumerate(lines()):
         reply = {"type": "error", "code": 20} if flaw == "forgets" else {"value": None}
     elif me == owner:
         reply = execute(kind, body)
+    elif flaw == "relays":
+        send(owner, {**body, "via": me}, src=message["src"])
+        continue
     else:
         waiting[number] = message
         send(owner, {**body, "msg_id": number, "padding": "x" * (200000 if flaw == "padded" else 0)})
         continue
-    send(message["src"], {"type": kind + "_ok", **reply, "in_reply_to": body["msg_id"]})
+    send(message["src"], {"type": kind + "_ok", **reply, "in_reply_to": body["msg_id"]}, src=body.get("via"))
