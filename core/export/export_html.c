@@ -173,7 +173,7 @@ static void add_explanation(struct export *x)
 	struct buf story = BUF_EMPTY;
 	struct slice stored = meta(x, STORE_EXPLANATION);
 	json_t *explanation = json_loadb(stored.s, stored.n, 0, NULL);
-	code_findings_each(explanation, add_subject, x);
+	code_findings_each(explanation, CODE_FIRST, add_subject, x);
 	explanation_each_subject(explanation, add_subject, x);
 	advice_each(explanation, meta(x, STORE_HINT).s, advice_events(explanation), add_subject, x);
 	explanation_print_story(&story, explanation);

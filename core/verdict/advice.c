@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "code_findings.h"
 #include "compare.h"
 #include "text.h"
 
@@ -10,9 +11,9 @@ enum { SLIP_COLUMNS = 320 };
 #define CAUSES_LABEL "to check"
 
 static const char *const basis_names[] = {
-	[ADVICE_NOTE] = "note", [ADVICE_POINTER] = "next step",
-	[ADVICE_GUESS] = "common cause", [ADVICE_STALL] = "stall", [ADVICE_TRACE] = "diagnosis",
-	[ADVICE_MISTAKE] = "mistake", [ADVICE_DROP] = "dropped", [ADVICE_WARNING] = "warning", [ADVICE_FIRST] = "first",
+	[ADVICE_NOTE] = "note", [ADVICE_STALL] = "stall", [ADVICE_MISTAKE] = "mistake",
+	[ADVICE_POINTER] = "next step", [ADVICE_GUESS] = "common cause", [ADVICE_TRACE] = "diagnosis",
+	[ADVICE_DROP] = "dropped", [ADVICE_WARNING] = "warning", [ADVICE_FIRST] = "first",
 };
 
 static enum advice_basis basis_in(const json_t *object, const char *key)
@@ -25,17 +26,24 @@ static enum advice_basis basis_in(const json_t *object, const char *key)
 
 static bool is_diagnosis(enum advice_basis basis)
 {
-	return basis >= ADVICE_STALL && basis <= ADVICE_WARNING;
+	return basis >= ADVICE_TRACE && basis <= ADVICE_WARNING;
 }
 
-/* The first candidate with this basis; or NULL. */
-static json_t *find_candidate(const json_t *x, enum advice_basis basis)
+/* The first candidate whose basis is in this range; or NULL. */
+static json_t *find_candidate(const json_t *x, enum advice_basis weakest, enum advice_basis strongest)
 {
 	const json_t *all = json_get(x, "advice");
-	for (size_t i = 0; i < json_array_size(all); i++)
-		if (basis_in(json_array_get(all, i), "basis") == basis)
+	for (size_t i = 0; i < json_array_size(all); i++) {
+		enum advice_basis basis = basis_in(json_array_get(all, i), "basis");
+		if (basis >= weakest && basis <= strongest)
 			return json_array_get(all, i);
+	}
 	return NULL;
+}
+
+static json_t *choice_of(const json_t *x)
+{
+	return find_candidate(x, ADVICE_POINTER, ADVICE_FIRST);
 }
 
 /* --- questions --- */
@@ -96,31 +104,23 @@ static json_t *candidate_of(struct advice a)
 	for (size_t i = 0; i < ADVICE_EVENTS_MAX; i++)
 		if (a.events[i])
 			json_array_append_new(events, json_integer((json_int_t)a.events[i]));
-	bool lacks_events = is_diagnosis(a.basis) && !json_array_size(events);
+	bool needs_events = a.basis == ADVICE_STALL || a.basis == ADVICE_MISTAKE || a.basis == ADVICE_WARNING;
+	enum advice_basis basis = needs_events && !json_array_size(events) ? ADVICE_NOTE : a.basis;
 	size_t columns = a.slip ? SLIP_COLUMNS : SIZE_MAX;
 	char *text = whole_text(a);
 	json_t *candidate = json_pack("{s:s, s:o, s:o, s:s*, s:o*, s:o*, s:o*}",
-		"basis", basis_names[lacks_events ? ADVICE_NOTE : a.basis], "text", safe_string(text, columns),
+		"basis", basis_names[basis], "text", safe_string(text, columns),
 		"events", events, "kind", a.slip, "fact", safe_string(a.text, columns),
 		"question", safe_string(a.question, columns), "further", safe_string(a.further, columns));
 	free(text);
 	return candidate;
 }
 
-static bool can_be_hint(const json_t *candidate)
+/* The earlier offer wins a tie. */
+static void insert_at_rank(json_t *all, json_t *candidate)
 {
-	enum advice_basis basis = basis_in(candidate, "basis");
-	return !json_get(candidate, "kind") && basis >= ADVICE_POINTER && basis != ADVICE_STALL;
-}
-
-/* The earlier offer wins a tie. But an SDK's warning that has become a note is more certain than the other notes. */
-static void insert_at_rank(json_t *all, json_t *candidate, bool is_warning)
-{
-	enum advice_basis basis = basis_in(candidate, "basis");
 	size_t at = 0;
-	if (is_warning && basis == ADVICE_NOTE)
-		basis = ADVICE_POINTER;
-	while (at < json_array_size(all) && basis_in(json_array_get(all, at), "basis") >= basis)
+	while (at < json_array_size(all) && basis_in(json_array_get(all, at), "basis") >= basis_in(candidate, "basis"))
 		at++;
 	json_array_insert_new(all, at, candidate);
 }
@@ -128,7 +128,7 @@ static void insert_at_rank(json_t *all, json_t *candidate, bool is_warning)
 static const json_t *strongest_hint(const json_t *all)
 {
 	for (size_t i = 0; i < json_array_size(all); i++)
-		if (can_be_hint(json_array_get(all, i)))
+		if (!json_get(json_array_get(all, i), "kind") && basis_in(json_array_get(all, i), "basis") >= ADVICE_POINTER)
 			return json_array_get(all, i);
 	return NULL;
 }
@@ -144,12 +144,13 @@ static void describe_hint(json_t *x, const json_t *candidate)
 	json_object_set(x, "hint_events", json_get(candidate, "events"));
 }
 
-/* A programming mistake is shown if it is the strongest candidate, or else as the note. */
 static void update_slip(json_t *x)
 {
-	json_t *shown = json_array_get(json_get(x, "advice"), 0);
+	json_t *shown = choice_of(x);
 	if (!json_get(shown, "kind"))
-		shown = find_candidate(x, ADVICE_NOTE);
+		shown = find_candidate(x, ADVICE_MISTAKE, ADVICE_MISTAKE);
+	if (!json_get(shown, "kind"))
+		shown = find_candidate(x, ADVICE_NOTE, ADVICE_NOTE);
 	json_object_del(x, "slip");
 	if (json_get(shown, "kind"))
 		json_object_set(x, "slip", shown);
@@ -162,9 +163,7 @@ void advice_offer(json_t *x, char **hint, struct advice a)
 	if (!json_get(x, "advice"))
 		json_object_set_new(x, "advice", json_array());
 	json_t *all = json_get(x, "advice"), *candidate = candidate_of(a);
-	insert_at_rank(all, candidate, a.basis == ADVICE_WARNING);
-	if (a.basis == ADVICE_WARNING)
-		advice_withhold_guess(x);
+	insert_at_rank(all, candidate);
 	if (strongest_hint(all) == candidate) {
 		free(*hint);
 		*hint = whole_text(a);
@@ -175,22 +174,15 @@ void advice_offer(json_t *x, char **hint, struct advice a)
 
 void advice_withhold_guess(json_t *x)
 {
-	json_object_set_new(find_candidate(x, ADVICE_GUESS), "withheld", json_true());
+	json_object_set_new(find_candidate(x, ADVICE_GUESS, ADVICE_GUESS), "withheld", json_true());
 }
 
 /* --- showing the choice --- */
 
-/* An earlier release stored only a slip and a hint. */
+/* Releases before 0.7.0 stored only a slip and a hint. */
 enum advice_basis advice_basis_of(const json_t *x)
 {
-	if (json_get(x, "advice"))
-		return basis_in(json_array_get(json_get(x, "advice"), 0), "basis");
-	return json_get(x, "slip") ? ADVICE_MISTAKE : basis_in(x, "hint_kind");
-}
-
-static const json_t *choice_of(const json_t *x)
-{
-	return json_get(x, "advice") ? json_array_get(json_get(x, "advice"), 0) : json_get(x, "slip");
+	return choice_of(x) ? basis_in(choice_of(x), "basis") : basis_in(x, "hint_kind");
 }
 
 const json_t *advice_events(const json_t *x)
@@ -198,7 +190,18 @@ const json_t *advice_events(const json_t *x)
 	return choice_of(x) ? json_get(choice_of(x), "events") : json_get(x, "hint_events");
 }
 
-/* Whether the check's own question is in the verdict. A diagnosis says more than a common cause can. */
+/* A diagnosis accounts for a stall. */
+const json_t *advice_note(const json_t *x)
+{
+	enum advice_basis weakest = advice_basis_of(x) >= ADVICE_TRACE ? ADVICE_MISTAKE : ADVICE_STALL;
+	return json_get(x, "advice") ? find_candidate(x, weakest, ADVICE_MISTAKE) : json_get(x, "slip");
+}
+
+const char *advice_certain_slip(const json_t *x)
+{
+	return json_get(choice_of(x), "kind") ? json_text(choice_of(x), "text") : "";
+}
+
 static bool shows_guess(const json_t *x)
 {
 	return advice_basis_of(x) == ADVICE_GUESS && !json_get(choice_of(x), "withheld");
@@ -206,15 +209,15 @@ static bool shows_guess(const json_t *x)
 
 const char *advice_causes(const json_t *x)
 {
-	if (advice_basis_of(x) <= ADVICE_STALL)
-		return json_text(find_candidate(x, ADVICE_GUESS), "text");
+	if (advice_basis_of(x) == ADVICE_GUESS)
+		return json_text(choice_of(x), "text");
 	const char *questions = advice_first_question(json_text(choice_of(x), "text")).start; /* without the diagnosis */
 	return questions && json_get(choice_of(x), "further") ? questions : "";
 }
 
 const char *advice_further(const json_t *x)
 {
-	return shows_guess(x) || advice_basis_of(x) > ADVICE_STALL ? json_text(choice_of(x), "further") : "";
+	return json_get(choice_of(x), "withheld") ? "" : json_text(choice_of(x), "further");
 }
 
 bool advice_omits_causes(const json_t *x)
@@ -236,7 +239,7 @@ static void print_events(struct buf *b, const json_t *events)
 void advice_each(const json_t *x, const char *hint, const json_t *events,
 	void (*add)(void *ctx, const char *label, const char *text), void *ctx)
 {
-	const json_t *choice = choice_of(x), *note = find_candidate(x, ADVICE_NOTE);
+	const json_t *choice = choice_of(x);
 	enum advice_basis basis = advice_basis_of(x);
 	const char *question = json_text(choice, "question");
 	hint = hint ? hint : "";
@@ -249,12 +252,15 @@ void advice_each(const json_t *x, const char *hint, const json_t *events,
 		add(ctx, "diagnosis", buf_cstr(&b));
 		buf_done(&b);
 	}
-	if (note)
-		add(ctx, "note", json_text(note, "text"));
 	if (is_diagnosis(basis) && !*fact && *question)
 		add(ctx, CAUSES_LABEL, question);
 	else if (shows_guess(x) && *hint)
 		add(ctx, CAUSES_LABEL, *question && strstr(hint, question) ? question : hint);
 	else if (!is_diagnosis(basis) && basis != ADVICE_GUESS && *hint)
 		add(ctx, "next", hint);
+	const json_t *notes[] = { advice_note(x), find_candidate(x, ADVICE_NOTE, ADVICE_NOTE) };
+	for (size_t i = 0; i < ARRAY_LEN(notes); i++)
+		if (notes[i])
+			add(ctx, "note", json_text(notes[i], "text"));
+	code_findings_each(x, CODE_LAST, add, ctx);
 }

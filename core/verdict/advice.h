@@ -1,14 +1,14 @@
 /* advice.h - ranks the advice about a failure, and chooses what is shown.
  *
- * An adviser only offers a candidate, in the run (advisers.c) or after a rerun. The order of the offers decides nothing
- * but ties. An explanation (explanation.h) has these members about it:
+ * An adviser only offers a candidate, in the run (advisers.c) or after a rerun. The verdict shows the strongest one,
+ * which is the check's own unless there is a fact. A pattern only follows it, as a note. An explanation
+ * (explanation.h) has these members about the advice:
  *
  *   "advice"       [{basis, text, events, kind?}]: all candidates, the strongest first. Absent before 0.7.0.
  *                  `text` is the whole advice; its parts `fact`, `question` and `further` are absent in 0.7.0.
- *                  A common cause is `withheld` after a warning, or if the run skipped a check that could have
- *                  found the real cause
+ *                  A common cause is `withheld` if the run skipped a check that could have found the real cause
  *   "hint_kind"    "diagnosis", "common cause" or "next step"; like "hint_events", it describes the result's hint,
- *   "hint_events"  which is the strongest candidate that is neither a slip, a stall nor a note
+ *   "hint_events"  which is the strongest candidate that is neither a slip nor a pattern
  *   "is_safety"    true if the run violated a safety property. Absent up to 0.9.0
  *   "slip"         {kind, text, events}: the programming mistake that is shown, if any */
 #ifndef DLAB_ADVICE_H
@@ -18,14 +18,17 @@
 
 /* What supports a candidate, weakest first. */
 enum advice_basis {
-	ADVICE_NOTE,    /* a likely mistake that no event ties to the failure: a note beside any other advice */
+	/* Patterns, which a correct node might show too. */
+	ADVICE_NOTE,    /* a likely mistake that no event ties to the failure */
+	ADVICE_STALL,   /* what repeats or has stopped (stall.h) */
+	ADVICE_MISTAKE, /* events that suggest a mistake that the check does not know of */
+	/* The check's own advice. */
 	ADVICE_POINTER, /* it only says where to look */
 	ADVICE_GUESS,   /* a common cause of the broken rule: no event shows that it is this run's */
-	ADVICE_STALL,   /* what repeats or has stopped (stall.h) */
 	ADVICE_TRACE,   /* the check found a cause in the trace */
-	ADVICE_MISTAKE, /* the trace shows a mistake that the check does not know of */
+	/* Facts, which replace the check's advice. */
 	ADVICE_DROP,    /* dlab dropped a message, so the run says little about the protocol */
-	ADVICE_WARNING, /* an SDK or a runtime saw a mistake while a handler ran */
+	ADVICE_WARNING, /* an SDK or a runtime saw a mistake, such as a deadlock */
 	ADVICE_FIRST,   /* something else has to be fixed first, such as a memory error */
 };
 
@@ -37,7 +40,7 @@ struct advice {
 	const char *text;     /* a fact, or the next step */
 	const char *question; /* with the sentences that lead to it, if there is no fact */
 	const char *further;  /* other questions, which the verdict leaves to `dlab hint` */
-	uint64_t events[ADVICE_EVENTS_MAX]; /* 0: none. Without any, a basis from STALL to WARNING counts as a NOTE */
+	uint64_t events[ADVICE_EVENTS_MAX]; /* 0: none */
 	const char *slip; /* the kind of programming mistake; or NULL */
 };
 
@@ -59,13 +62,18 @@ struct slice advice_take_cause(const char **causes);
 /* The basis of the choice, and its events. */
 enum advice_basis advice_basis_of(const json_t *explanation);
 const json_t *advice_events(const json_t *explanation);
+/* The candidate that is shown as the note; or NULL. */
+const json_t *advice_note(const json_t *explanation);
+/* The programming mistake that has to be fixed first, or "". */
+const char *advice_certain_slip(const json_t *explanation);
 /* All causes that the check asks about, and those after the ones in the verdict. Both are "" if there are none. */
 const char *advice_causes(const json_t *explanation);
 const char *advice_further(const json_t *explanation);
 /* Whether `dlab hint` lists a cause that the verdict does not. */
 bool advice_omits_causes(const json_t *explanation);
-/* Calls `add` for each field that is shown: "diagnosis", "note", and without a diagnosis either "to check" (the common
- * causes) or "next". The last two need a hint. A diagnosis has the numbers of `events`, which may be NULL. */
+/* Calls `add` for each field that is shown. The first is "diagnosis", "to check" (the common causes) or "next"; the
+ * last two need a hint. A "note" and the compiler's unrelated warnings (code_findings.h) follow. A diagnosis has the
+ * numbers of `events`, which may be NULL. */
 void advice_each(const json_t *explanation, const char *hint, const json_t *events,
 	void (*add)(void *ctx, const char *label, const char *text), void *ctx);
 

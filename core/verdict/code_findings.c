@@ -2,6 +2,7 @@
 
 #include <limits.h>
 
+#include "call_stacks.h"
 #include "text.h"
 
 enum { TEXT_COLUMNS = 500 };
@@ -32,9 +33,34 @@ bool code_findings_at(const json_t *explanation, size_t index, struct code_findi
 	return entry && index < CODE_FINDINGS_MAX;
 }
 
-void code_findings_each(const json_t *explanation, void (*add)(void *, const char *, const char *), void *ctx)
+static bool is_on_stack(const json_t *explanation, int64_t seq, const struct code_finding *f)
+{
+	struct call_stack stack = call_stack_at(call_stacks_of(explanation), (uint64_t)seq);
+	const char *name = stack_frame_file(&(struct stack_frame){ .file = f->file });
+	for (const struct stack_frame *frame = stack.frame; frame < stack.frame + stack.n; frame++)
+		if (frame->line == f->line && strcmp(stack_frame_file(frame), name) == 0)
+			return true;
+	return false;
+}
+
+static enum code_position position_of(const json_t *explanation, const struct code_finding *f)
+{
+	const json_t *story = json_get(explanation, "story");
+	if (strcmp(f->label, CODE_WARNING) != 0)
+		return CODE_FIRST;
+	for (size_t i = 0; f->file && i < json_array_size(story); i++) {
+		const json_t *line = json_array_get(story, i);
+		if (json_is_true(json_get(line, "evidence")) && is_on_stack(explanation, json_get_int(line, "seq", 0), f))
+			return CODE_FIRST;
+	}
+	return CODE_LAST;
+}
+
+void code_findings_each(const json_t *explanation, enum code_position position,
+	void (*add)(void *, const char *, const char *), void *ctx)
 {
 	struct code_finding finding;
 	for (size_t i = 0; code_findings_at(explanation, i, &finding); i++)
-		add(ctx, finding.label, finding.text);
+		if (position_of(explanation, &finding) == position)
+			add(ctx, finding.label, finding.text);
 }

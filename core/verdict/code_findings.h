@@ -1,5 +1,6 @@
 /* code_findings.h - what a sanitizer or the compiler found in the code of a node that failed. A verdict begins with
- * these, because a programming mistake makes any reasoning about the protocol moot.
+ * these, because a programming mistake makes any reasoning about the protocol moot. But a warning comes last, unless it
+ * is about a line of the evidence.
  *
  * They are the member "code_findings" of an explanation: [{label, text, file, line}], most important first. The label
  * is "error" for a memory error or a crash, "undefined" for other undefined behaviour, and "compiler" for a warning of
@@ -25,8 +26,9 @@ struct code_finding {
 void code_findings_add(json_t *explanation, struct code_finding);
 /* False after the last one. The explanation may be NULL or malformed. The label is one of the three above. */
 bool code_findings_at(const json_t *explanation, size_t index, struct code_finding *);
-/* Calls `add` for each. */
-void code_findings_each(const json_t *explanation, void (*add)(void *ctx, const char *label, const char *text),
-	void *ctx);
+enum code_position { CODE_FIRST, CODE_LAST };
+/* Calls `add` for each one that has this position in the verdict. */
+void code_findings_each(const json_t *explanation, enum code_position,
+	void (*add)(void *ctx, const char *label, const char *text), void *ctx);
 
 #endif

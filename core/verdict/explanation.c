@@ -45,6 +45,10 @@ json_t *explanation_make(const struct failed_run *run)
 		explain_messages(&q);
 	}
 	explain_state(&q);
+	for (size_t i = 0; i < json_array_size(run->noted); i++) { /* context only: they have chosen no step */
+		uint64_t seq = (uint64_t)json_integer_value(json_array_get(run->noted, i));
+		inquiry_nominate(&q, trace_at(q.trace, seq), RANK_EVIDENCE);
+	}
 	if (run->needs_no_crash)
 		inquiry_fact(&q, "faults", "the same rule is also broken in a rerun without crashes");
 	json_t *story = story_make(&q), *prints = story_summarize(&q, story);
@@ -185,9 +189,4 @@ void explanation_print_story(struct buf *b, const json_t *x)
 		if (prints && earlier == i)
 			add_prints(b, prints, indent);
 	}
-}
-
-const char *explanation_slip_text(const json_t *x)
-{
-	return json_get_string(json_get(x, "slip"), "text", "");
 }

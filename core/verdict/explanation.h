@@ -65,6 +65,7 @@ struct failed_run {
 	size_t evidence_n;
 	const struct finding_data *finding; /* or NULL */
 	const json_t *diagnosed;            /* advice_events; or NULL */
+	const json_t *noted;                /* the events of advice_note; or NULL */
 	lane_set nodes;                     /* the accused */
 	int64_t t_ns;                       /* of the violation */
 	struct counted_messages counted;
@@ -95,7 +96,5 @@ void explanation_print_writes(struct buf *, const json_t *, const json_t *line);
 void explanation_print_callers(struct buf *, const json_t *);
 /* The entry of "prints" for the line's handler; or NULL. */
 const json_t *explanation_prints(const json_t *, const json_t *line);
-/* The slip's text, or "". */
-const char *explanation_slip_text(const json_t *);
 
 #endif

@@ -50,7 +50,7 @@ struct counter {
 	int64_t from, to;
 	const struct event *first, *last; /* messages that a timer sent with a new maximum */
 	unsigned rises, hasty_rises;
-	bool is_relevant, overtakes;
+	bool is_relevant;
 };
 
 struct search {
@@ -310,8 +310,6 @@ static void read_number(struct search *s, struct counter *c, const struct event 
 		c->from = c->rises ? c->from : number;
 		return;
 	}
-	const struct event *diagnosed = s->in->diagnosed ? trace_at(s->trace, s->in->diagnosed) : NULL;
-	c->overtakes |= diagnosed && e->seq > diagnosed->seq && e->t_ns - diagnosed->t_ns < HASTE_MS * NS_PER_MS;
 	c->hasty_rises += c->last && e->t_ns - c->last->t_ns < HASTE_MS * NS_PER_MS;
 	c->is_relevant |= mark(s, e)->is_traced && outcome_of(s, e) == REFUSED;
 	c->first = c->rises++ ? c->first : e;
@@ -386,16 +384,6 @@ static void offer(struct search *s, enum sign sign, const char *text, const stru
 	s->advice = (struct advice){ .basis = ADVICE_STALL, .text = text, .events = { seq_of(e), seq_of(then) } };
 }
 
-/* Only an accused node gets this type from its sender, so it is no heartbeat. */
-static bool singles_out(const struct search *s, const struct stream *t)
-{
-	for (const struct stream *other = s->stream + 1; other <= s->stream + s->streams_n; other++)
-		if (other->last && other->last->src == t->last->src && other->last->type == t->last->type &&
-			other->last->dst != t->last->dst && other->last->seq > t->first->seq)
-			return false;
-	return s->lanes->nodes > 2 && s->in->accused == lane_bit(t->last->dst);
-}
-
 static void offer_repeats(struct search *s, const struct stream *t)
 {
 	const struct event *e = t->arrived >= REPEATS_MIN ? t->last_arrived : t->last;
@@ -404,7 +392,7 @@ static void offer_repeats(struct search *s, const struct stream *t)
 	bool arrives = t->arrived >= REPEATS_MIN && (mark(s, e)->copies >= REPEATS_MIN || t->equal_answers >= REPEATS_MIN);
 	enum sign sign = REPEATS_IN_VAIN;
 	enum outcome outcome = outcome_of(s, e);
-	if (outcome == IGNORED && (arrives || (is_traced && t->arrived >= REPEATS_MIN))) {
+	if (outcome == IGNORED && is_traced && t->arrived >= REPEATS_MIN) {
 		sign = 2 * s->type[e->type].answered > s->type[e->type].distinct ? IGNORED_AGAIN : sign;
 		result = SAY(s, "%s received it, and sent no direct reply", receiver);
 	} else if (outcome == REFUSED && arrives) {
@@ -412,8 +400,8 @@ static void offer_repeats(struct search *s, const struct stream *t)
 		result = SAY(s, "%s still refuses it", receiver);
 	} else if (outcome == LOST && is_traced && !t->arrived && !t->has_lost_answer && !is_inert(s, e)) {
 		result = mark(s, e)->end->why == DROP_DEAD ? SAY(s, "%s was down", receiver) : "None of them arrived";
-	} else if (outcome == ANSWERED && arrives && body_fields(e->text) &&
-		((is_traced && input_of(s, t->first, EVENT_CALL)) || singles_out(s, t))) {
+	} else if (outcome == ANSWERED && arrives && body_fields(e->text) && is_traced &&
+		input_of(s, t->first, EVENT_CALL)) {
 		result = SAY(s, "It went on, although %s answered", receiver);
 	}
 	if (result)
@@ -428,13 +416,12 @@ struct sequel {
 	bool is_repeated, is_reachable, sender_is_down;
 	bool is_resumed;           /* a timer sent it to another node, or sent another of its type, which may include it */
 	bool is_reassigned;        /* any node got a copy, or a message of its type from a timer */
-	bool is_abandoned;         /* the sender still serves other nodes, but has sent this one nothing */
 };
 
 static struct sequel sequel_of(const struct search *s, const struct event *sent, const struct event *end)
 {
 	struct sequel q = { .is_reachable = end->kind != EVENT_DROP || (end->why != DROP_CUT && end->why != DROP_DEAD) };
-	bool has_result = false, has_contact = false;
+	bool has_result = false;
 	for (uint64_t seq = sent->seq + 1; seq <= s->in->until; seq++) {
 		const struct event *e = trace_at(s->trace, seq);
 		bool is_own = is_request(s, e) && e->src == sent->src && e->cause != sent->cause;
@@ -442,8 +429,6 @@ static struct sequel sequel_of(const struct search *s, const struct event *sent,
 		q.is_repeated |= is_copy && e->dst == sent->dst;
 		q.is_resumed |= (is_copy || (is_own && link_of(e) == link_of(sent))) && input_of(s, e, EVENT_TIMER);
 		q.is_reassigned |= is_copy || (is_own && e->type == sent->type && input_of(s, e, EVENT_TIMER));
-		has_contact |= is_own && e->dst == sent->dst;
-		q.is_abandoned |= is_own && s->in->t_ns - e->t_ns < SILENCE_MS * NS_PER_MS;
 		if (e->src == sent->src && (e->kind == EVENT_KILL || e->kind == EVENT_START))
 			q.sender_is_down = e->kind == EVENT_KILL;
 		if (seq < end->seq)
@@ -453,7 +438,6 @@ static struct sequel sequel_of(const struct search *s, const struct event *sent,
 		q.is_reachable |= end->why == DROP_DEAD ? e->kind == EVENT_START && e->src == end->dst :
 			e->kind == EVENT_FAULT && (e->arg == FAULT_HEAL || e->arg == FAULT_UNCUT);
 	}
-	q.is_abandoned &= !has_contact && q.is_reachable && (s->in->accused & lane_bit(sent->dst));
 	return q;
 }
 
@@ -464,11 +448,10 @@ static void offer_stop(struct search *s, const struct event *e)
 	const struct event *end = mark(s, m->answer)->end ? mark(s, m->answer)->end : m->end;
 	uint64_t next_step = s->moved_on[e->src];
 	bool has_moved_on = next_step > e->seq && trace_at(s->trace, next_step)->cause != e->cause;
-	if (!end || outcome == ANSWERED || is_inert(s, e) ||
-		(m->is_traced ? has_moved_on : outcome < LOST || !(s->in->accused & lane_bit(e->dst))))
+	if (!end || outcome == ANSWERED || is_inert(s, e) || !m->is_traced || has_moved_on)
 		return;
 	struct sequel q = sequel_of(s, e, end);
-	if (q.is_repeated || q.sender_is_down || (!m->is_traced && !q.is_abandoned))
+	if (q.is_repeated || q.sender_is_down)
 		return;
 	const char *sender = lane_name(s->lanes, e->src), *receiver = lane_name(s->lanes, e->dst), *result;
 	const struct event *then = m->answer;
@@ -478,8 +461,9 @@ static void offer_stop(struct search *s, const struct event *e)
 		result = SAY(s, "No answer could come, because %s was %s", receiver,
 			end->why == DROP_CUT ? "unreachable" : "down");
 	} else if (outcome >= LOST) {
-		result = SAY(s, "%s was lost, and %s %s", outcome == LOST ? "It" : "The answer", sender,
-			m->is_traced ? "never repeated that message" : SAY(s, "has sent %s no request since", receiver));
+		sign = s->in->may_abandon ? NO_SIGN : sign;
+		result = SAY(s, "%s was lost, and %s never repeated that message", outcome == LOST ? "It" : "The answer",
+			sender);
 	} else if (outcome == REFUSED) {
 		sign = mark(s, end)->has_output ? NO_SIGN : REFUSED_ONCE;
 		result = SAY(s, "%s refused it, and %s sent nothing in response", receiver, sender);
@@ -500,12 +484,10 @@ static void offer_counter(struct search *s, const struct counter *c)
 {
 	if (c->rises < RISES_MIN || !c->is_relevant)
 		return;
-	offer(s, c->overtakes ? CYCLE : COUNTER_RISES, SAY(s, "%s has risen from %lld to %lld since %.3f s, %u times on "
+	offer(s, COUNTER_RISES, SAY(s, "%s has risen from %lld to %lld since %.3f s, %u times on "
 		"the timer \"%s\"%s", safe(s, c->key), (long long)c->from, (long long)c->to, event_seconds(c->first), c->rises,
 		safe(s, input_of(s, c->last, EVENT_TIMER)->text), 2 * c->hasty_rises < c->rises ? "" :
 		SAY(s, ", mostly within %d ms of the previous rise", HASTE_MS)), c->last, mark(s, c->last)->answer);
-	if (c->overtakes) /* what the check misses had no time to happen */
-		s->advice.basis = ADVICE_MISTAKE;
 }
 
 static void offer_cycle(struct search *s, const struct event *last)

@@ -1,8 +1,8 @@
 /* stall.h - explains a lack of progress from the trace alone, for any lab and any message format.
  *
  * It looks for what repeats without progress, and for what has stopped. Correct nodes also repeat heartbeats, ignore
- * messages and leave losses unrepaired. So a message counts only if it belongs to an open request, or if the run shows
- * that messages of its type normally get another answer. */
+ * messages and leave losses unrepaired. So a message counts only if it belongs to an open request, is refused again and
+ * again, or goes round in a loop. */
 #ifndef DLAB_STALL_H
 #define DLAB_STALL_H
 
@@ -16,9 +16,8 @@ struct stall {
 	size_t cited_n;
 	uint64_t until;        /* the last event up to the failure */
 	int64_t t_ns;          /* of the failure */
-	lane_set accused;
 	lane_set excused;      /* nodes that the grader plays or alters */
-	uint64_t diagnosed;    /* the last event of the check's own diagnosis; or 0 */
+	bool may_abandon;      /* a correct node of this lab need not repeat a lost message */
 };
 
 /* The strongest sign, with one turn of a loop as its events. Its text is NULL if there is none. */

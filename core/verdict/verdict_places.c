@@ -76,13 +76,13 @@ static void add_places_in(struct place_search *s, const char *text)
 	}
 }
 
-/* The prose, then the events that break the rule, then all the rest. */
+/* The facts, then the events that break the rule, then all the rest. */
 static void print_by_importance(struct buf *b, const json_t *verdict)
 {
 	const struct style plain = { "", "", "", "", "", "", "", "", "", "", "", "", "", "", .width = UNWRAPPED_COLUMNS };
 	const struct verdict_layout layout = verdict_layout_pane(&plain);
 	const json_t *explanation = json_get(verdict, "explanation"), *story = json_get(explanation, "story");
-	verdict_print_brief(b, &layout, verdict);
+	verdict_print_facts(b, &layout, verdict);
 	for (size_t i = 0; i < json_array_size(story); i++) {
 		const json_t *line = json_array_get(story, i);
 		if (json_is_true(json_get(line, "wrong")) || json_get_int(line, "priority", 0) == PRIORITY_SYMPTOM)

@@ -154,38 +154,31 @@ static const json_t *claims_of(const struct page *p)
 	return json_get(json_get(p->explanation, "finding"), "claims");
 }
 
-static void add_code_findings(struct page *p)
-{
-	struct code_finding f;
-	for (size_t i = 0; code_findings_at(p->explanation, i, &f); i++)
-		add_field(p, f.label, f.text, PRIORITY_ALWAYS, ALL);
-}
-
 static bool is_diagnosis(const char *label)
 {
 	return label && strcmp(label, "diagnosis") == 0;
 }
 
-static bool is_finding(const char *label)
+static void add_prose(void *page, const char *label, const char *text)
 {
-	return is_diagnosis(label) || strcmp(label, "note") == 0;
+	add_field(page, label, text, PRIORITY_ALWAYS, ALL);
 }
 
-static void add_if_finding(void *page, const char *label, const char *text)
+static void add_if_diagnosis(void *page, const char *label, const char *text)
 {
-	add_field(page, label, is_finding(label) ? text : "", PRIORITY_ALWAYS, ALL);
+	add_prose(page, label, is_diagnosis(label) ? text : "");
 }
 
-static void add_unless_finding(void *page, const char *label, const char *text)
+static void add_unless_diagnosis(void *page, const char *label, const char *text)
 {
-	add_field(page, label, is_finding(label) ? "" : text, PRIORITY_ALWAYS, ALL);
+	add_prose(page, label, is_diagnosis(label) ? "" : text);
 }
 
-/* What dlab has found helps most, so it comes before the rule. The common causes come last. */
+/* A diagnosis helps most, so it comes before the rule. The other advice comes last. */
 static void add_advice(struct page *p, bool is_early)
 {
 	advice_each(p->explanation, json_text(p->verdict, "hint"), advice_events(p->explanation),
-		is_early ? add_if_finding : add_unless_finding, p);
+		is_early ? add_if_diagnosis : add_unless_diagnosis, p);
 }
 
 /* Marks measure unfinished work, so they say nothing about a safety violation. */
@@ -203,7 +196,7 @@ static void add_claim(struct page *p, bool is_full)
 	const char *rule = json_text(p->verdict, "rule"), *source = json_text(p->verdict, "source");
 	const char *cited = *source ? arena_printf(&p->arena, "%s  (%s)", rule, source) : rule;
 	const char *expected = json_text(p->verdict, "expected"), *seen = json_text(p->verdict, "seen");
-	add_code_findings(p);
+	code_findings_each(p->explanation, CODE_FIRST, add_prose, p);
 	add_advice(p, true);
 	add_last_mark(p);
 	add_field(p, "variant", label_of(p, "variant"), PRIORITY_SETTING, is_full ? ALL : 1);
@@ -463,11 +456,11 @@ static bool shows_event(const struct page *p, const json_t *seq)
 	return false;
 }
 
-static void replace_field(void *page, const char *label, const char *text)
+static void replace_diagnosis(void *page, const char *label, const char *text)
 {
 	struct page *p = page;
 	for (struct block *k = p->block; k < p->block + p->n; k++)
-		k->text = k->label && strcmp(k->label, label) == 0 ? in_course_words(p, label, text) : k->text;
+		k->text = is_diagnosis(k->label) && is_diagnosis(label) ? in_course_words(p, label, text) : k->text;
 }
 
 /* The advice can only get shorter, so the page still fits. */
@@ -478,13 +471,13 @@ static void cite_shown_events(struct page *p)
 	for (size_t i = 0; i < json_array_size(cited); i++)
 		if (shows_event(p, json_array_get(cited, i)))
 			json_array_append(shown, json_array_get(cited, i));
-	advice_each(p->explanation, json_text(p->verdict, "hint"), shown, replace_field, p);
+	advice_each(p->explanation, json_text(p->verdict, "hint"), shown, replace_diagnosis, p);
 	json_decref(shown);
 }
 
-/* --- the three forms --- */
+/* --- the forms --- */
 
-void verdict_print_brief(struct buf *b, const struct verdict_layout *layout, const json_t *verdict)
+void verdict_print_facts(struct buf *b, const struct verdict_layout *layout, const json_t *verdict)
 {
 	struct page p;
 	page_init(&p, layout, verdict);
@@ -496,6 +489,15 @@ void verdict_print_brief(struct buf *b, const struct verdict_layout *layout, con
 	else
 		add_stderr(&p, STDERR_ROWS);
 	add_field(&p, "warning", json_text(p.explanation, "warning"), 0, ALL); /* that the run does not repeat */
+	give_all_rows(&p);
+	print_page(b, &p);
+}
+
+void verdict_print_brief(struct buf *b, const struct verdict_layout *layout, const json_t *verdict)
+{
+	struct page p;
+	verdict_print_facts(b, layout, verdict);
+	page_init(&p, layout, verdict);
 	add_advice(&p, false);
 	give_all_rows(&p);
 	print_page(b, &p);

@@ -20,7 +20,9 @@ enum { VERDICT_ROWS = 22 };
 /* Owned by the caller. */
 json_t *verdict_of_run_file(struct store_run *);
 
-/* The diagnosis, the rule, what was expected and seen, what the failing handler printed, and the other advice. */
+/* The diagnosis, the rule, what was expected and seen, and what the failing handler printed. */
+void verdict_print_facts(struct buf *, const struct verdict_layout *, const json_t *verdict);
+/* That, and the other advice. */
 void verdict_print_brief(struct buf *, const struct verdict_layout *, const json_t *verdict);
 /* That, and the most important events and findings that fit in `rows`. */
 void verdict_print_short(struct buf *, const struct verdict_layout *, const json_t *verdict, int rows);

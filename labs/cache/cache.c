@@ -871,6 +871,7 @@ static void judge_live(struct play *p)
 
 const struct lab lab_cache = {
 	.id = "cache", .title = "cache-aside, leases and stampedes", .stage = 3, .kind = LAB_LINES,
+	.correct_patterns = "reply from timeout",
 	.live_setup = LIVE_SETUP(.min_nodes = 5, LIVE_WORKLOADS({ .min_nodes = WEB_SERVERS, .next = next_request })),
 	.tests = tests, .calls = calls,
 	.picture = &cache_picture,

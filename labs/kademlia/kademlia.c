@@ -764,6 +764,7 @@ static void next_or_join(struct play *p, struct op *op, struct rng *rng, struct 
 
 const struct lab lab_kademlia = {
 	.id = "kademlia", .title = "a distributed hash table", .stage = 9, .kind = LAB_LINES, .tests = tests,
+	.correct_patterns = "reply from timeout",
 	.live_setup = LIVE_SETUP(LIVE_WORKLOADS(
 		{ .next = next_or_join, .each = remember_key, .watch = follow_members,
 			.day = { .clients = 4, .rate = 20, .answer_ms = 5000 } })),

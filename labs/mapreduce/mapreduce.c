@@ -7,7 +7,6 @@
 #include "canon.h"
 #include "carried.h"
 #include "claims.h"
-#include "concurrent_job.h"
 #include "costs.h"
 #include "eventual_reply.h"
 #include "initial_state.h"
@@ -146,7 +145,7 @@ static _Noreturn void fail_page(struct play *p, const struct op *op, int64_t pag
 	const char *crash = times ? "" : say_crash(p, op->call_seq, op->return_seq, &kill);
 	bool is_partial = times_counted(p, json_get(play_answer(p, op), "words"), page) == 1;
 	bool is_early = !times && is_still_unread(p, op, at);
-	(fail_job_result)(p, op, (struct finding){ .rule = "Exactly-once processing: each page is counted once",
+	(play_fail_ops)(p, OPS(op), (struct finding){ .rule = "Exactly-once processing: each page is counted once",
 		.expected = play_text(p,
 			"each of the %lld pages contributes once to the result of %s", (long long)pages_of(p, op), op->f),
 		.seen = play_text(p, "judging by the counts of its words, %spage %lld %s%s%s%s",
@@ -224,7 +223,7 @@ static void need_no_others(struct play *p, const struct op *op, const json_t *se
 	void *at = json_object_iter((json_t *)(uintptr_t)seen);
 	for (; at; at = json_object_iter_next((json_t *)(uintptr_t)seen, at))
 		if (slice_int(slice_of(json_object_iter_key(at)), &page) && page >= n)
-			FAIL_JOB_RESULT(p, op, .rule = "Correct output: only the requested pages are counted",
+			FAIL_OPS(p, OPS(op), .rule = "Correct output: only the requested pages are counted",
 				.expected = play_text(p, "no page after page %lld", (long long)n - 1),
 				.seen = play_text(p, "the result has the word \"%lld\", which occurs only in page %lld", (long long)page,
 					(long long)page),
@@ -267,7 +266,7 @@ static void need_results_merged_once(struct play *p, const struct op *op, const 
 			at[at[1] ? 0 : 1] = seq;
 	}
 	if (at[0])
-		FAIL_JOB_RESULT(p, op, .rule = "Exactly-once processing: each reduce result is counted once",
+		FAIL_OPS(p, OPS(op), .rule = "Exactly-once processing: each reduce result is counted once",
 			.expected = play_text(p, "the count %lld for \"%s\"", count, word),
 			.seen = play_text(p, "n1 returned %lld, and every other wrong count is doubled too", 2 * count),
 			.hint = play_text(p, "the right count arrived twice: %s, and %s. Does n1 merge the output of only one "
@@ -302,7 +301,7 @@ static void need_partitions_once(struct play *p, const struct op *op, const json
 	for (; at; at = json_object_iter_next((json_t *)(uintptr_t)right, at))
 		doubled += json_get_int(seen, json_object_iter_key(at), 0) != json_integer_value(json_object_iter_value(at));
 	if (word)
-		FAIL_JOB_RESULT(p, op, .rule = "Exactly-once processing: each reduce result is counted once",
+		FAIL_OPS(p, OPS(op), .rule = "Exactly-once processing: each reduce result is counted once",
 			.expected = play_text(p, "the count %lld for \"%s\"", (long long)json_get_int(right, word, 0), word),
 			.seen = play_text(p, "n1 returned %lld. Of the %zu words, %zu have exactly twice their count, and the "
 				"others are right",

@@ -404,6 +404,7 @@ static const struct test tests[] = {
 
 const struct lab lab_pbft = {
 	.id = "pbft", .title = "Byzantine fault tolerance", .stage = 7, .kind = LAB_LINES, .tests = tests,
+	.correct_patterns = "lost message",
 	.live_setup = LIVE_SETUP(.min_nodes = 4, .bench = { LEDGER_BENCH }, LIVE_WORKLOADS(
 		{ LEDGER_BENCH_WORKLOAD },
 		{ .next = ledger_next, .day = { .node = ALL_NODES, .clients = 3, .rate = 10, .answer_ms = 5000 } })),

@@ -772,6 +772,7 @@ static void next_call(struct play *p, struct op *op, struct rng *rng, struct buf
 
 const struct lab lab_resilience = {
 	.id = "resilience", .title = "deadlines, circuit breakers and overload", .stage = 8, .kind = LAB_LINES,
+	.correct_patterns = "lost message",
 	.live_setup = LIVE_SETUP(LIVE_WORKLOADS({ .min_nodes = 2, .next = next_call, .day.answer_ms = 5000 })),
 	.tests = tests, .calls = calls, .watch = watch,
 	.picture = &attempts_picture,

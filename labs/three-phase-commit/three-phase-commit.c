@@ -708,6 +708,7 @@ static const char *find_excuse(struct play *p)
 
 const struct lab lab_three_phase_commit = {
 	.id = "three-phase-commit", .title = "atomic commit that survives its coordinator", .stage = 5, .kind = LAB_LINES,
+	.correct_patterns = "reply from timeout, lost message",
 	.live_setup = LIVE_SETUP(.min_nodes = 4, LIVE_WORKLOADS(
 		{ BANK_BENCH_WORKLOAD },
 		{ .min_nodes = 2, .next = bank_next, .day.answer_ms = 5000 })),

@@ -451,6 +451,7 @@ static const char *const job_with_one_call[] = {
 const struct lab lab_tracing = {
 	.id = "tracing", .title = "distributed tracing", .stage = 7, .kind = LAB_LINES,
 	.tests = tests, .calls = calls,
+	.correct_patterns = "reply from timeout",
 	.live_setup = LIVE_SETUP(LIVE_WORKLOADS({ .is_for_bench = true, .min_nodes = 2, .day.asks = job_with_one_call })),
 	.picture = &tracing_picture, .rules = LESSON_RULES(RULE(4, "availability"), RULE(8, "input validation"))
 };

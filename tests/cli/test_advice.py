@@ -53,7 +53,7 @@ node.on("init", lambda msg: (stats(), node.timer("once", 10, lambda: None)))
 node.on("stats", lambda msg: None)
 node.on("ping", lambda msg: node.reply(msg, dict(type="pong", ticks=msg["body"]["ticks"])))
 """
-# The test, the mistake, and the diagnosis.
+# The test, the mistake, and the note.
 STALLS = [
     ("five-nodes", "def store(msg): refuse(msg)",
      r"has sent (the same )?tell to n\d \d+ times .* still refuses it"),
@@ -101,12 +101,12 @@ class Advice(Case):
         for test, mistake, words in STALLS:
             with self.subTest(words):
                 said = self.broadcast(test, CLUTTER + textwrap.dedent(mistake), env={"DLAB_RERUN": "0"})
-                self.assertRegex(said, f"diagnosis [^?]*{words}")
+                self.assertRegex(said, f" note [^?]*{words}")
 
     def test_a_stall_denies_no_retry_or_answer(self):
         for code in RETRIES_WITH_NEW_NUMBER, ANSWERS_WITHOUT_ID:
             said = self.broadcast("five-nodes", code, env={"DLAB_RERUN": "0"})
-            self.assertNotRegex(said, "diagnosis .*(never|no direct reply|sent nothing).* rule ")
+            self.assertNotRegex(said, " note .*(never|no direct reply|sent nothing)")
 
     def test_clutter_alone_gets_no_diagnosis(self):
         said = self.broadcast("five-nodes", CLUTTER + "def broadcast(msg): pass", env={"DLAB_RERUN": "0"})
@@ -147,12 +147,16 @@ class Advice(Case):
         self.assertNotIn("common causes", self.dlab("hint", "paxos", "decree-adopt"))
         self.assertIn("common causes", self.dlab("hint", "paxos", "decree-adopt", "--rule"))
 
-    def test_a_stall_leaves_the_common_cause_to_dlab_hint(self):
+    def test_a_stall_follows_the_common_causes(self):
         said = self.wrong_node("exactly-once/no_retry")
-        self.assertIn(" diagnosis ", said)
-        self.assertNotIn(" to check ", said)
+        self.assertRegex(said, " to check .*How often does it retry.* note ")
+        self.assertNotIn(" diagnosis ", said)
         self.assertEqual(self.failed["explanation"]["hint_kind"], "common cause")
-        self.assertIn("How often does it retry", self.dlab("hint", "exactly-once", "loss").unwrapped)
+
+    def test_a_pattern_of_correct_nodes_is_not_shown(self):
+        for node in "kademlia/stops_at_dead_contact", "three-phase-commit/prepare_restarts_timers":
+            self.wrong_node(node)
+            self.assertEqual(len(self.failed["explanation"]["advice"]), 1, node)
 
     def test_every_view_labels_a_common_cause(self):
         said = self.wrong_node("exactly-once/forgets_too_early")

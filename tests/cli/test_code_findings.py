@@ -250,7 +250,7 @@ class Warnings(Workspace):
         self.assertIn("echo.c:6: == and != compare the addresses", self.result["explanation"]["slip"]["text"])
         (self.work / "broadcast/broadcast.c").write_text(NARROWS)
         output = self.dlab("test broadcast -t one-node --no-shrink", status=1).unwrapped
-        self.assertRegex(output, r"broadcast.c:12: warning: .*conversion.* cut to 32 bits")
+        self.assertRegex(output, r"cut to 32 bits.* broadcast.c:12: warning: .*conversion")
 
     def test_the_lesson_screen(self):
         self.create(source=WARNS.replace("dlab_reply(d, m,", "dlab_reply(m,"))

@@ -151,7 +151,7 @@ class Evidence(Case):
         text, run = self.verdict("cap", "-t", "quorum-partition", node=WAITS_FOR_ALL)
         accused = next(claim["node"] for claim in run["explanation"]["finding"]["claims"] if claim["wrong"])
         decisive = next(line for line in run["explanation"]["story"] if line.get("decisive"))
-        self.assertIn(f"diagnosis {accused} ", text)
+        self.assertIn(f"note {accused} ", text)
         self.assertRegex(decisive["text"], rf"-> {accused} +swap_ok")
 
     def test_a_cost_shows_the_messages_that_it_counts(self):

@@ -25,6 +25,9 @@ SLIPS = {
     "a second Lock": (
         {"lead() {": f"lead() {{ rf.mu.Lock() {MARK}"},
         "elect-one", r"is blocked in \w+: lead waits for a lock at raft.go:LINE, called from"),
+    "a second Lock before any message": (
+        {"stand() {": f"stand() {{ rf.mu.Lock() {MARK}"},
+        "elect-one", r"is blocked in \w+: stand waits for a lock at raft.go:LINE, called from"),
     "no Unlock": (
         {"defer rf.mu.Unlock()\n\tlastTerm": "lastTerm"}, "elect-one", "did RequestVote return without Unlock"),
     "a Call with the lock held": (

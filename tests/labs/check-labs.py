@@ -268,9 +268,9 @@ def check_starter(tally, lab, language, workspace):
 
 
 def first_suspect(run):
-    """What was seen, and of each piece of advice the likeliest suspect: the choice, a note, and the check's own."""
-    ranked = run["explanation"].get("advice", [])
-    texts = [one["text"] for one in ranked if one is ranked[0] or "kind" not in one]
+    """What was seen, and of each piece of advice the likeliest suspect: the choice, the notes, and the check's own."""
+    ranked, slip = run["explanation"].get("advice", []), run["explanation"].get("slip")
+    texts = [one["text"] for one in ranked if one == slip or "kind" not in one]
     return " | ".join([str(run.get("seen")), *(text.split("; or ")[0] for text in [run.get("hint", ""), *texts])])
 
 

@@ -140,6 +140,8 @@ def screen_problems(run, output):
     yield from (f"no {label}" for label in ("rule", "expected", "seen") if f"\n    {label} " not in found[0])
     if "\n    diagnosis " in found[0] and "\n    to check " in found[0]:
         yield "the common causes follow a diagnosis"
+    if re.search(r"\n    note .*\n    to check ", found[0], re.S):
+        yield "a note comes before the common causes"
     if run.get("kind") == "safety" and "\n    reached " in found[0]:
         yield "a safety violation shows its marks"
     story = {line["seq"]: f"{line['t_ns'] / 1e9:.3f}" for line in run["explanation"]["story"]}

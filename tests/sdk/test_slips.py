@@ -221,15 +221,13 @@ class FromTheTrace(SlipCase):
         result = self.grade(test, *self.write_python(textwrap.dedent(BROADCAST) + textwrap.dedent(code)))
         slip = result["explanation"].get("slip", {"kind": None, "text": "", "events": []})
         self.assertIn(slip["text"].split(". ")[0], self.text.unwrapped)
-        for event in slip["events"]:  # one line can stand for a timer and its message, or for a send and its arrival
-            self.assertRegex(self.text, rf"(?m)^  [ >] +({event}|{event + 1}) ")
+        self.assertLessEqual(set(slip["events"]), {line["seq"] for line in result["explanation"]["story"]})
         self.assertTrue(result["hint"])
-        self.assertEqual(result["hint"][:30] in self.text.unwrapped, not slip["kind"])
+        self.assertEqual(result["hint"][:30] in self.text.unwrapped, slip["kind"] != "unknown destination")
         return slip["kind"]
 
-    def test_no_handler_replaces_the_guess_and_the_first_hint(self):
+    def test_no_handler_is_a_note_and_no_hint(self):
         self.assertEqual(self.slip("broadcast/five-nodes", 'del node._handlers["gossip"]'), "no handler")
-        self.assertIn('no handler for "gossip"', self.says("hint broadcast five-nodes"))
         self.assertIn("hint 1 of", self.says("hint broadcast five-nodes"))
         self.assertIn('no handler for "gossip", which', self.says("replay broadcast", status=(0, 1)))
 
@@ -276,6 +274,8 @@ class FromTheTrace(SlipCase):
             code = f'node.on("echo", lambda msg: node.send({dest!r}, {{"type": "x"}}))'
             self.assertEqual(self.slip("echo/one", code), "unknown destination")
             self.assertIn(words, self.text.unwrapped)
+        self.assertIn("is empty", self.says("hint echo one"))
+        self.assertIn("hint 1 of", self.says("hint echo one"))
 
     def test_a_rejected_message(self):
         self.assertEqual(self.slip("echo/one", """

@@ -5,6 +5,7 @@
 #include <stdint.h>
 #include <stdlib.h>
 
+#include "code_findings.h"
 #include "claim_text.h"
 #include "claims.h"
 #include "kit.h"
@@ -137,27 +138,46 @@ static void assert_advice(const struct teller *w, const char *expected)
 	buf_done(&shown);
 }
 
-static void a_diagnosis_replaces_the_common_cause(void **state)
+static void only_a_fact_replaces_the_common_cause(void **state)
 {
-	struct teller *w = teller_new(2);
+	static const struct { enum advice_basis basis; uint64_t event; const char *shown; } cases[] = {
+		{ ADVICE_NOTE, 0, "[to check: is it saved?][note: odd]" },
+		{ ADVICE_STALL, 1, "[to check: is it saved?][note: odd]" },
+		{ ADVICE_MISTAKE, 1, "[to check: is it saved?][note: odd]" },
+		{ ADVICE_WARNING, 0, "[to check: is it saved?][note: odd]" },
+		{ ADVICE_WARNING, 1, "[diagnosis: odd]" },
+		{ ADVICE_DROP, 1, "[diagnosis: odd]" },
+	};
 	(void)state;
-	report(w, &(struct finding){ .rule = "rule", .hint = "is it saved?" });
-	advice_offer(w->result.explanation, &w->result.hint,
-		(struct advice){ .basis = ADVICE_STALL, .text = "n1 waits", .events = { 1 } });
-	assert_advice(w, "[diagnosis: n1 waits]");
-	teller_free(w);
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		struct teller *w = teller_new(2);
+		struct buf shown = BUF_EMPTY;
+		bool is_fact = strstr(cases[i].shown, "diagnosis");
+		report(w, &(struct finding){ .rule = "rule", .hint = "is it saved?" });
+		advice_offer(w->result.explanation, &w->result.hint,
+			(struct advice){ .basis = cases[i].basis, .text = "odd", .events = { cases[i].event }, .slip = "kind" });
+		advice_each(w->result.explanation, w->result.hint, NULL, add_field, &shown);
+		assert_string_equal(buf_cstr(&shown), cases[i].shown);
+		assert_int_equal(json_array_size(advice_events(w->result.explanation)), is_fact);
+		assert_string_equal(advice_certain_slip(w->result.explanation), is_fact ? "odd" : "");
+		buf_done(&shown);
+		teller_free(w);
+	}
 }
 
-static void a_warning_without_events_replaces_the_common_cause(void **state)
+static void a_warning_comes_last_unless_it_is_about_the_evidence(void **state)
 {
-	struct teller *w = teller_new(2);
+	json_t *x = json_loads("{\"story\":[{\"seq\":5,\"evidence\":true}],\"call_stacks\":{\"events\":[[5,0]],"
+		"\"stacks\":[[{\"file\":\"src/a.c\",\"line\":7}]]}}", 0, NULL);
+	struct buf shown = BUF_EMPTY;
 	(void)state;
-	report(w, &(struct finding){ .rule = "rule", .hint = "is it saved?" });
-	advice_offer(w->result.explanation, &w->result.hint, (struct advice){ .basis = ADVICE_NOTE, .text = "unusual" });
-	assert_advice(w, "[note: unusual][to check: is it saved?]");
-	advice_offer(w->result.explanation, &w->result.hint, (struct advice){ .basis = ADVICE_WARNING, .text = "blocked" });
-	assert_advice(w, "[note: blocked]");
-	teller_free(w);
+	code_findings_add(x, (struct code_finding){ CODE_WARNING, "unrelated", "src/a.c", 9 });
+	code_findings_add(x, (struct code_finding){ CODE_WARNING, "related", "src/a.c", 7 });
+	code_findings_each(x, CODE_FIRST, add_field, &shown);
+	advice_each(x, "look", NULL, add_field, &shown);
+	assert_string_equal(buf_cstr(&shown), "[compiler: related][next: look][compiler: unrelated]");
+	buf_done(&shown);
+	json_decref(x);
 }
 
 static void a_skipped_rule_withholds_the_common_cause(void **state)
@@ -331,11 +351,14 @@ static void judge(struct teller *w)
 static void the_evidence_is_a_whole_contradiction(void **state)
 {
 	static const struct { const char *steps, *rule, *cited; } cases[] = { /* cited: x under each step that must be */
-		{ "w1 w2 r1", "an acknowledged operation takes effect", ".  x  x" },
+		{ "w1 w2 r1", "an acknowledged operation takes effect", "x  x  x" },
 		{ "w1 m2 r2 r1", "stays visible", ".  x  x  x" },
 		{ "m1 m2 r1 r2 r1", "like a single copy", ".  .  x  x  x" },
 		{ "c1 w2 r1 r2", "like a single copy", ".  .  x  x" },
-		{ "w1 w2 w3 r1", "like a single copy", "x  .  .  x" },
+		{ "w1 w2 w3 r1", "like a single copy", "x  x  x  x" },
+		{ "m1 r1 w2 r1", "like a single copy", ".  x  x  x" },
+		{ "w0 r0 r0 r0 r0 r0 w1 m2 m3 m4 m5 m6 m7 m8 m2 m3 m4 m5 m6 m7 m8 w9 w9 r1", "like a single copy",
+		  ".  .  .  .  .  .  x  .  .  .  .  .  .  .  .  .  .  .  .  .  .  x  x  x" },
 	};
 	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
@@ -380,8 +403,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_hint_asks_only_about_causes_with_signs),
 		cmocka_unit_test(a_verdict_has_a_diagnosis_or_the_common_causes),
-		cmocka_unit_test(a_diagnosis_replaces_the_common_cause),
-		cmocka_unit_test(a_warning_without_events_replaces_the_common_cause),
+		cmocka_unit_test(only_a_fact_replaces_the_common_cause),
+		cmocka_unit_test(a_warning_comes_last_unless_it_is_about_the_evidence),
 		cmocka_unit_test(a_skipped_rule_withholds_the_common_cause),
 		cmocka_unit_test(a_question_that_the_events_answer_is_left_out),
 		cmocka_unit_test(a_node_that_received_a_message_was_not_cut_off),

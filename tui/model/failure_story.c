@@ -32,7 +32,7 @@ json_t *failure_story_items(struct source *s)
 	json_t *items = json_array();
 	for (size_t i = 0; i < STORY_LINES; i++)
 		add_event(items, s, json_array_get(json_get(explanation, "story"), i));
-	code_findings_each(explanation, add_field, items);
+	code_findings_each(explanation, CODE_FIRST, add_field, items);
 	add_field(items, "variant", source_meta(s, STORE_VARIANT));
 	add_field(items, "phase", source_meta(s, STORE_PHASE));
 	add_field(items, "source", source_meta(s, STORE_SOURCE));

@@ -95,7 +95,7 @@ static bool has_definite_slip(const json_t *explanation)
 	static const char *const kinds[] = { SLIP_OF_NARROWING, "misdirected reply", "shared loop variable", "sleep" };
 	for (size_t i = 0; i < ARRAY_LEN(kinds); i++)
 		if (strcmp(json_get_string(json_get(explanation, "slip"), "kind", ""), kinds[i]) == 0)
-			return advice_basis_of(explanation) >= ADVICE_MISTAKE;
+			return json_array_size(json_get(json_get(explanation, "slip"), "events")) > 0;
 	return false;
 }
 

@@ -57,8 +57,8 @@ bool warning_is_relevant(const struct result *r, const struct warning *w)
 	if (r->verdict == VERDICT_PASS)
 		return w->kind != WARNING_EXTRA_REPLY && w->kind != WARNING_UNUSED_LINKS;
 	switch (w->kind) {
-	case WARNING_SLEPT: /* unless the diagnosis says it */
-		return strcmp(w->text, explanation_slip_text(r->explanation)) != 0;
+	case WARNING_SLEPT: /* unless the note says it */
+		return strcmp(w->text, json_text(advice_note(r->explanation), "text")) != 0;
 	case WARNING_EXTRA_REPLY:
 		return r->kind != FINDING_SAFETY && r->kind != FINDING_COST && !is_about_other_node(r, w) &&
 			advice_basis_of(r->explanation) <= ADVICE_GUESS;

@@ -121,9 +121,7 @@ static void add_failure(struct buf *b, const struct lab_report *l, const struct 
 	buf_printf(b, "<details open><summary><code>%s</code> <span class=\"failed\">", t->test->id);
 	export_add_text(b, r->verdict == VERDICT_WORLD ? t->worst->err.text : r->rule);
 	buf_str(b, "</span></summary>\n<dl>\n");
-	struct code_finding code;
-	for (size_t i = 0; code_findings_at(r->explanation, i, &code); i++)
-		add_term(b, code.label, code.text);
+	code_findings_each(r->explanation, CODE_FIRST, add_subject, b);
 	add_term(b, "variant", phase_label(json_get(r->phase_log, "variant")).s);
 	add_term(b, "phase", phase_label(json_get(r->phase_log, "phase")).s);
 	add_term(b, "source", r->source);

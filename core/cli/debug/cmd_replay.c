@@ -452,6 +452,11 @@ static void print_violation(struct replay *r)
 	buf_done(&text);
 }
 
+static void print_field(void *replay, const char *label, const char *text)
+{
+	report_field(stdout, &((struct replay *)replay)->style, label, text);
+}
+
 static void print_tail(struct replay *r)
 {
 	const struct style *s = &r->style;
@@ -464,9 +469,7 @@ static void print_tail(struct replay *r)
 			meta(r, STORE_TEST));
 	else
 		putchar('\n');
-	struct code_finding code;
-	for (size_t i = 0; code_findings_at(r->explanation, i, &code); i++)
-		report_field(stdout, s, code.label, code.text);
+	code_findings_each(r->explanation, CODE_FIRST, print_field, r);
 	report_field(stdout, s, "variant", meta(r, STORE_VARIANT));
 	report_field(stdout, s, "phase", meta(r, STORE_PHASE));
 	report_field(stdout, s, "rule", meta(r, STORE_RULE));

@@ -93,7 +93,7 @@ static void read_explanation(const struct workspace *w, struct topic *t)
 	char *text = t->rule && rule && strcmp(rule, t->rule) == 0 ? failed_run_field(w, name, STORE_EXPLANATION) : NULL;
 	json_t *explanation = text ? json_loads(text, 0, NULL) : NULL;
 	t->lesson_rule = finding_data_of(explanation, NULL).lesson_rule;
-	t->slip = printable(explanation_slip_text(explanation));
+	t->slip = printable(advice_certain_slip(explanation));
 	t->causes = t->slip ? NULL : printable(advice_causes(explanation));
 	t->causes_were_shown = t->causes && !advice_omits_causes(explanation);
 	json_decref(explanation);

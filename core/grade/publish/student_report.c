@@ -25,14 +25,16 @@ static void add_subject(void *facts, const char *about, const char *text)
 }
 
 struct advice_texts {
-	struct buf diagnosis, note, hint;
+	struct buf diagnosis, hint, notes;
 };
 
 static void add_advice(void *ctx, const char *label, const char *text)
 {
 	struct advice_texts *a = ctx;
-	struct buf *other = strcmp(label, "note") == 0 ? &a->note : &a->hint;
-	buf_str(strcmp(label, "diagnosis") == 0 ? &a->diagnosis : other, text);
+	if (strcmp(label, "note") == 0 || strcmp(label, CODE_WARNING) == 0)
+		buf_printf(&a->notes, "%s%s", a->notes.n ? ". " : "", text);
+	else
+		buf_str(strcmp(label, "diagnosis") == 0 ? &a->diagnosis : &a->hint, text);
 }
 
 /* Empty without a regrade. */
@@ -58,7 +60,7 @@ static void add_verdict(struct buf *b, const struct grade *g,
 	struct phase_label phase = phase_label(json_get(details, "phase"));
 	const char *lesson = json_get_string(details, "lesson", "");
 	struct buf facts = BUF_EMPTY, claims = BUF_EMPTY, code = BUF_EMPTY;
-	code_findings_each(json_get(details, "explanation"), add_subject, &code);
+	code_findings_each(json_get(details, "explanation"), CODE_FIRST, add_subject, &code);
 	claim_table_print(&claims, json_get(details, "explanation"), CLAIM_COLUMNS);
 	struct advice_texts a = { BUF_EMPTY, BUF_EMPTY, BUF_EMPTY };
 	advice_each(json_get(details, "explanation"), g->next, advice_events(json_get(details, "explanation")), add_advice,
@@ -81,8 +83,8 @@ static void add_verdict(struct buf *b, const struct grade *g,
 		{ "Node log", json_get_string(details, "stderr", ""), true },
 		{ "Warnings", json_get_string(details, "warnings", ""), false },
 		{ "Diagnosis", buf_cstr(&a.diagnosis), false },
-		{ "Note", buf_cstr(&a.note), false },
 		{ "To check", buf_cstr(&a.hint), false },
+		{ "Note", buf_cstr(&a.notes), false },
 		{ "To repeat it", json_get_string(details, "command", ""), true },
 	};
 	for (size_t i = 0; i < ARRAY_LEN(parts); i++)
@@ -90,7 +92,7 @@ static void add_verdict(struct buf *b, const struct grade *g,
 			add(b, parts[i].label, parts[i].text, parts[i].preformatted);
 	buf_done(&facts);
 	buf_done(&a.diagnosis);
-	buf_done(&a.note);
+	buf_done(&a.notes);
 	buf_done(&a.hint);
 	buf_done(&claims);
 	buf_done(&code);

@@ -190,6 +190,7 @@ struct lab {
 	const struct live_check *live;     /* LIVE_CHECKS(...) of live_check.h; NULL: a live run checks nothing */
 	const struct live_setup *live_setup; /* LIVE_SETUP(...) of live_setup.h; NULL: it follows from the tests */
 	const struct page_request *page;     /* LAB_PAGE(...) of lab_page.h; NULL: its page uses the requests' names */
+	const char *correct_patterns; /* the advisers' patterns (advisers.c) that its correct nodes show too; or NULL */
 };
 
 /* 1 ms, exponential: what a test gets when it says nothing. */

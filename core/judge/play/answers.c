@@ -3,7 +3,6 @@
 
 #include "calls.h"
 #include "claims.h"
-#include "concurrent_job.h"
 #include "day.h"
 #include "field.h"
 #include "hint_conditions.h"
@@ -216,7 +215,7 @@ void need_keys(struct play *p, const struct op *op)
 	const struct call *c = op->status == OP_OK ? call_asked(play_lab(p), slice_of(op->f)) : NULL;
 	const char *misfit = c ? call_misfit(p, c->answer, op->answer) : NULL;
 	if (misfit)
-		FAIL_JOB_RESULT(p, op, .rule = play_text(p, "%.*s has the required fields", SLICE_ARG(call_name(c->answer))),
+		FAIL_OPS(p, OPS(op), .rule = play_text(p, "%.*s has the required fields", SLICE_ARG(call_name(c->answer))),
 			.expected = c->answer, .seen = play_text(p, "%s, in %s", misfit, play_quote(p, op->answer)),
 			.hint = hint_for_misfit(p, op, c, misfit),
 			.property = "reply format", .subject = SUBJECT("request", op->f, op->call_seq),

@@ -457,7 +457,7 @@ static _Noreturn void fail_half(struct play *p, const struct lin_op *ops, size_t
 				"same decision, exactly once?%s",
 				suspect, half ? "this transfer" : "the transfers since the last correct total",
 				blamed_crash(p, ANY_LANE, half ? half->call : good, bad->ret) ?
-				" Were the votes and the decision saved before they were sent, each in one write, and are all of them "
+				" Were the votes and the decision saved before they were sent, each in one write, and "
 				"recovered unchanged?" : ""),
 		.property = invalid ? "input validation" : property,
 		.subject = SUBJECT("transfer", play_text(p, "of %lld", llabs(missing(bad))),

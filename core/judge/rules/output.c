@@ -1,6 +1,5 @@
 /* output.c - many machines have worked on it, and the output is that of one. */
 #include "claims.h"
-#include "concurrent_job.h"
 #include "kit.h"
 
 /* 7 and 7.0 are one number. */
@@ -93,7 +92,7 @@ void need_output(struct play *p, const struct op *op, const struct output *o)
 	const json_t *seen = json_get(play_answer(p, op), o->key);
 	struct wrong odd = differences(seen, o->right, true), wrong = differences(o->right, seen, false);
 	if (odd.n)
-		FAIL_JOB_RESULT(p, op, .rule = rule, .kind = FINDING_SAFETY,
+		FAIL_OPS(p, OPS(op), .rule = rule, .kind = FINDING_SAFETY,
 			.expected = play_text(p, "only the %zu %ss that occur in the input", json_object_size(o->right), o->what),
 			.seen = play_text(p, "%s returned %s%s", play_node_name(p, op->node),
 				say_result(p, odd.name, json_get(seen, odd.name)), say_others(p, &odd, o->what)),
@@ -101,7 +100,7 @@ void need_output(struct play *p, const struct op *op, const struct output *o)
 			.property = property, .subject = SUBJECT(o->what, odd.name, op->call_seq),
 			.claims = { CLAIM_WRONG(op->return_seq, "returned it") });
 	if (wrong.n && !json_get(seen, wrong.name))
-		FAIL_JOB_RESULT(p, op, .rule = rule, .expected = say_result(p, wrong.name, json_get(o->right, wrong.name)),
+		FAIL_OPS(p, OPS(op), .rule = rule, .expected = say_result(p, wrong.name, json_get(o->right, wrong.name)),
 			.seen = play_text(p, "this %s is missing%s", o->what, say_others(p, &wrong, o->what)), .hint = o->if_missing,
 			.kind = FINDING_SAFETY,
 			.property = property, .subject = SUBJECT(o->what, wrong.name, op->call_seq),
@@ -109,7 +108,7 @@ void need_output(struct play *p, const struct op *op, const struct output *o)
 	if (!wrong.n)
 		return;
 	const json_t *is = json_get(seen, wrong.name), *should = json_get(o->right, wrong.name);
-	FAIL_JOB_RESULT(p, op, .rule = rule, .kind = FINDING_SAFETY, .expected = say_result(p, wrong.name, should),
+	FAIL_OPS(p, OPS(op), .rule = rule, .kind = FINDING_SAFETY, .expected = say_result(p, wrong.name, should),
 		.seen = play_text(p, "%s returned %s%s", play_node_name(p, op->node), say_result(p, wrong.name, is),
 			say_others(p, &wrong, o->what)),
 		.hint = is_more(is, should) ? o->if_more : is_mixed(is, should) ? o->if_mixed : o->if_wrong,

@@ -49,15 +49,10 @@ static bool waited_afterwards(const struct slip_search *s)
 		is_passive(s, trace_count(s->trace), play_now(s->p));
 }
 
-/* A finding may list every node that it concerns. Its wrong claims are more exact. */
-static lane_set accused_nodes(const struct play *p)
+/* The lab's correct nodes show this pattern too. */
+static bool is_correct_here(const struct play *p, const char *pattern)
 {
-	lane_set nodes = 0;
-	for (size_t i = 0; i < finding_claim_count(&p->failure->data); i++) {
-		const struct finding_claim *c = &p->failure->data.claims[i];
-		nodes |= c->is_wrong && lane_is_node(&p->lanes, c->node) ? lane_bit(c->node) : 0;
-	}
-	return nodes && p->failure->accused == lanes_all_nodes(&p->lanes) ? nodes : p->failure->accused;
+	return pattern && p->lab->correct_patterns && strstr(p->lab->correct_patterns, pattern);
 }
 
 static const char *advise_stall(struct slip_search *s)
@@ -65,15 +60,13 @@ static const char *advise_stall(struct slip_search *s)
 	uint64_t cited[SLIP_CITED_MAX];
 	if (is_server_node(s->p->cluster.argv)) /* the trace has only the first bytes of their packets */
 		return NULL;
-	const json_t *own = json_get(s->p->result->explanation, "hint_events");
 	for (size_t i = 0; i < SLIP_CITED_MAX; i++)
 		cited[i] = slip_cited(s, i) ? slip_cited(s, i)->seq : 0;
 	bool is_late = waited_afterwards(s);
 	s->found = stall_explain(&(struct stall){ .trace = s->trace, .arena = &s->p->arena, .cited = cited,
 		.cited_n = SLIP_CITED_MAX, .until = is_late ? trace_count(s->trace) : s->until,
-		.t_ns = is_late ? play_now(s->p) : s->t_ns, .accused = accused_nodes(s->p),
-		.excused = play_traitors(s->p) | s->p->scripted,
-		.diagnosed = (uint64_t)json_integer_value(json_array_get(own, json_array_size(own) - 1)) });
+		.t_ns = is_late ? play_now(s->p) : s->t_ns, .excused = play_traitors(s->p) | s->p->scripted,
+		.may_abandon = is_correct_here(s->p, "lost message") });
 	return s->found.text;
 }
 
@@ -95,7 +88,7 @@ enum condition {
 	EXACT = IF_RUNNING | IN_LOCKSTEP
 };
 
-/* Of two candidates with the same basis, the earlier one wins. The check's own comes before all of these. */
+/* Of two candidates with the same basis, the earlier one wins. A lab's `correct_patterns` has the names of slips. */
 static const struct adviser {
 	const char *(*find)(struct slip_search *);
 	enum advice_basis basis;
@@ -107,12 +100,12 @@ static const struct adviser {
 	{ slip_sdk_warning, ADVICE_WARNING, OF_ANY, IF_RUNNING, SLIP_OF_SDK },
 	{ slip_runtime_warning, ADVICE_WARNING, OF_ANY, IF_RUNNING, "runtime warning" },
 	{ slip_unknown_destination, ADVICE_DROP, OF_ANY, 0, "unknown destination" },
-	{ slip_growing_list, ADVICE_DROP, OF_ANY & ~OF_SAFETY, 0, "growing list" },
 	{ advise_dropped_line, ADVICE_DROP, OF_ANY, 0, NULL },
+	{ slip_growing_list, ADVICE_MISTAKE, OF_ANY & ~OF_SAFETY, 0, "growing list" },
 	{ slip_no_handler, ADVICE_MISTAKE, OF_ANY, IF_RUNNING, "no handler" },
 	{ slip_rejected_message, ADVICE_MISTAKE, OF_ANY, IF_RUNNING, "rejected message" },
 	{ slip_narrowed_number, ADVICE_MISTAKE, OF_ANY, IF_RUNNING, SLIP_OF_NARROWING },
-	{ slip_shared_identifier, ADVICE_TRACE, OF_SAFETY, EXACT, "shared identifier" },
+	{ slip_shared_identifier, ADVICE_MISTAKE, OF_SAFETY, EXACT, "shared identifier" },
 	{ slip_misdirected_reply, ADVICE_MISTAKE, OF_PROGRESS, EXACT, "misdirected reply" },
 	{ slip_short_timeout, ADVICE_MISTAKE, OF_PROGRESS | OF_COST, EXACT, "short timeout" },
 	{ slip_reply_from_timeout, ADVICE_MISTAKE, OF_ANY, EXACT, "reply from timeout" },
@@ -176,7 +169,7 @@ void advisers_run(struct play *p)
 	unsigned met = (all_are_running(p) ? IF_RUNNING : 0U) | (play_steps_are_exact(p) ? IN_LOCKSTEP : 0U) |
 		(p->lanes.nodes > 1 ? WITH_PEERS : 0U);
 	for (const struct adviser *a = advisers; a < advisers + ARRAY_LEN(advisers); a++) {
-		if (!(a->explains & class_of(&s)) || (a->conditions & ~met))
+		if (!(a->explains & class_of(&s)) || (a->conditions & ~met) || is_correct_here(p, a->slip))
 			continue;
 		s.found = (struct advice){ .basis = a->basis, .slip = a->slip };
 		const char *text = a->find(&s);

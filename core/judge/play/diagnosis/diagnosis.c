@@ -8,6 +8,7 @@
 #include "hint_conditions.h"
 #include "kit.h"
 #include "malformed_line.h"
+#include "proto.h"
 #include "server_node.h"
 #include "slips.h"
 #include "stored_data.h"
@@ -104,6 +105,15 @@ static const struct event *first_dropped(struct play *p, int64_t until_ns, size_
 	return first;
 }
 
+static bool maelstrom_accepts(const struct play *p, const struct event *e)
+{
+	struct envelope m;
+	bool is_for_service = e->why == BAD_WRONG_SRC && envelope_read(&m, e->text, NULL) < 0 &&
+		lane_find(&p->lanes, m.src) >= 0;
+	return p->cluster.as_maelstrom &&
+		(is_for_service || e->why == BAD_TOO_LONG || e->why == BAD_TOO_DEEP || contains(e->text, "\\u0000"));
+}
+
 const char *advise_dropped_line(struct slip_search *s)
 {
 	size_t count = 0;
@@ -111,8 +121,9 @@ const char *advise_dropped_line(struct slip_search *s)
 	if (!e)
 		return NULL;
 	s->found.events[0] = e->seq;
-	return play_text(s->p, "dlab dropped %zu invalid line%s, because %s %s; %s. The line: %s", count,
-		count == 1 ? "" : "s", play_node_name(s->p, e->src), bad_text(e->why), remedy(e), play_quote(s->p, e->text));
+	return play_text(s->p, "dlab dropped %zu invalid line%s, because %s %s; %s. %sThe line: %s", count,
+		count == 1 ? "" : "s", play_node_name(s->p, e->src), bad_text(e->why), remedy(e),
+		maelstrom_accepts(s->p, e) ? "dlab is stricter than Maelstrom here. " : "", play_quote(s->p, e->text));
 }
 
 bool dropped_a_message(struct play *p, int node)
@@ -255,7 +266,8 @@ void explain_failure(struct play *p)
 	struct failed_run run = { .trace = p->trace, .history = p->history, .network = &p->cluster.network,
 		.evidence = evidence, .evidence_n = ARRAY_LEN(evidence), .t_ns = r->t_ns,
 		.nodes = p->failure ? p->failure->accused : 0, .finding = p->failure ? &p->failure->data : NULL,
-		.diagnosed = advice_events(r->explanation), .counted = p->counted, .is_safety = r->kind == FINDING_SAFETY,
+		.diagnosed = advice_events(r->explanation), .noted = json_get(advice_note(r->explanation), "events"),
+		.counted = p->counted, .is_safety = r->kind == FINDING_SAFETY,
 		.is_cost = r->kind == FINDING_COST, .has_causes = play_steps_are_exact(p),
 		.is_opaque = is_server_node(p->cluster.argv), .needs_no_crash = p->spec->crashes == CRASHES_NOT_BLAMED };
 	run.counted.since_ns = p->counted.since_ns < r->t_ns ? p->counted.since_ns : 0;

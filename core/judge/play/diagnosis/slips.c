@@ -37,14 +37,17 @@ static const char *name_of(const struct slip_search *s, int lane)
 
 /* --- what the SDK reported --- */
 
+/* It takes time to notice a deadlock, so its report may follow the failure, and belongs to no handler. */
 const char *slip_sdk_warning(struct slip_search *s)
 {
+	int64_t until_ns = s->p->result->kind == FINDING_SAFETY ? s->t_ns : INT64_MAX;
 	struct slice text;
 	for (uint64_t seq = 1; seq <= trace_count(s->trace); seq++) {
 		const struct event *e = trace_at(s->trace, seq);
-		if (e->t_ns > s->t_ns || !log_report(e, LOG_WARNING, &text) || (play_traitors(s->p) & lane_bit(e->src)))
+		if (e->t_ns > until_ns || !log_report(e, LOG_WARNING, &text) || (play_traitors(s->p) & lane_bit(e->src)))
 			continue;
-		s->found.events[0] = log_handler(s->trace, e->cause);
+		bool is_late = play_time_is_exact(s->p) && e->cause && slip_handler(s, e)->t_ns < e->t_ns;
+		s->found.events[0] = is_late && !log_handler(s->trace, e->cause) ? seq : log_handler(s->trace, e->cause);
 		return play_text(s->p, "%.*s", SLICE_ARG(text));
 	}
 	return NULL;
