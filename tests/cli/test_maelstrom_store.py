@@ -82,13 +82,19 @@ class Layout(Store):
         self.assertIn("seed 3,", self.shell("dlab replay"))
 
 
+def counted_as(event):
+    """Error 20 for a read of lin-kv is a read of nil in the history, but a failure in Maelstrom's counts."""
+    is_nil = (event["type"], event["f"]) == ("ok", "read") and isinstance(event["value"], list) and None in event["value"]
+    return "fail" if is_nil else event["type"], event["f"]
+
+
 class Results(Store):
     def test_counts_agree_with_the_history(self):
         for workload in ("echo", "unique-ids", "broadcast", "g-set", "pn-counter", "lin-kv", "kafka",
                          "txn-list-append"):
             with self.subTest(workload):
                 self.maelstrom(workload, f"{SMALL} --nemesis partition --nemesis-interval 1")
-                results, events = self.results(), collections.Counter((e["type"], e["f"]) for e in self.history())
+                results, events = self.results(), collections.Counter(map(counted_as, self.history()))
                 self.assertEqual({f: [stats[key] for key in ("count", "ok-count", "fail-count", "info-count")]
                                   for f, stats in results["stats"]["by-f"].items()},
                                  {f: [events[kind, f] for kind in ("invoke", "ok", "fail", "info")] for _, f in events})

@@ -28,7 +28,7 @@ class HardHistories(LabCase):
     def test_a_late_stale_read_is_found(self):
         run = self.run_on("register", "stale", status=1)
         self.assertEqual(run["verdict"], "failed")
-        self.assertIn("these 3 operations", run["seen"])
+        self.assertIn("the old value came back", run["seen"])
 
 
 class MissingValues(LabCase):

@@ -114,14 +114,15 @@ bool slip_is_copy(const struct event *e, const struct event *sent)
 
 bool slip_is_repeated(const struct slip_search *s, const struct event *sent, uint64_t from)
 {
-	for (uint64_t seq = from + 1; seq <= s->until; seq++)
-		if (trace_at(s->trace, seq)->dst == sent->dst && slip_is_copy(trace_at(s->trace, seq), sent))
+	for (uint64_t seq = from + 1; seq <= s->until; seq++) {
+		const struct event *e = trace_at(s->trace, seq), *input = slip_handler(s, e);
+		if (e->dst == sent->dst && slip_is_copy(e, sent) && input && input->kind == EVENT_TIMER)
 			return true;
+	}
 	return false;
 }
 
-/* A node may ignore a bare acknowledgement on purpose. That matters only if it then sends too much. What a timer
- * announces may be only for debugging. */
+/* A node may ignore a bare acknowledgement on purpose. That matters only if it then retries too much. */
 static const char *say_unhandled(struct slip_search *s, const struct event *e)
 {
 	const struct event *sent = trace_message(s->trace, e->msg);
@@ -137,8 +138,6 @@ static const char *say_unhandled(struct slip_search *s, const struct event *e)
 	if (asked && !body_fields(sent->text) &&
 		!(s->p->result->kind == FINDING_COST && slip_is_repeated(s, asked, e->seq)))
 		return NULL;
-	if (slip_handler(s, sent) && slip_handler(s, sent)->kind == EVENT_TIMER && !trace_is_request(s->trace, sent))
-		s->found.basis = ADVICE_NOTE;
 	return play_text(s->p, "%s. Register one before the node runs, with exactly that type", fact);
 }
 

@@ -56,7 +56,7 @@ const struct event *slip_handler(const struct slip_search *, const struct event 
 bool slip_is_cited(const struct slip_search *, const struct event *call);
 /* A message from one of the search's nodes to a node or a service. */
 bool slip_is_own_send(const struct slip_search *, const struct event *);
-/* The event sends the same body from the same node. The second looks for one to the same receiver, after `from`. */
+/* The event sends the same body from the same node. The second looks for a timer's retry after `from`. */
 bool slip_is_copy(const struct event *, const struct event *sent);
 bool slip_is_repeated(const struct slip_search *, const struct event *sent, uint64_t from);
 /* The type of a message, safe for a terminal. */
