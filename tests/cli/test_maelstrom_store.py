@@ -84,7 +84,8 @@ class Layout(Store):
 
 def counted_as(event):
     """Error 20 for a read of lin-kv is a read of nil in the history, but a failure in Maelstrom's counts."""
-    is_nil = (event["type"], event["f"]) == ("ok", "read") and isinstance(event["value"], list) and None in event["value"]
+    is_read = (event["type"], event["f"]) == ("ok", "read")
+    is_nil = is_read and isinstance(event["value"], list) and None in event["value"]
     return "fail" if is_nil else event["type"], event["f"]
 
 
