@@ -3,6 +3,7 @@
 #include <iconv.h>
 
 #include "files.h"
+#include "text.h"
 
 static bool convert(struct buf *text, const char *from)
 {
@@ -23,6 +24,42 @@ static bool convert(struct buf *text, const char *from)
 	return complete;
 }
 
+static bool convert_from_windows(struct buf *text)
+{
+	return convert(text, "CP1252") || convert(text, "ISO-8859-1");
+}
+
+/* Windows-1252 seldom forms a character of UTF-8 by accident. */
+static bool is_mostly_utf8(struct slice text)
+{
+	size_t characters = 0, stray_bytes = 0;
+	while (text.n) {
+		int32_t character = text_next(&text);
+		characters += character >= 0x80;
+		stray_bytes += character < 0;
+	}
+	return characters >= stray_bytes;
+}
+
+static void convert_stray_bytes(struct buf *text)
+{
+	struct buf result = BUF_EMPTY, stray = BUF_EMPTY;
+	for (struct slice rest = buf_as_slice(text); rest.n;) {
+		const char *start = rest.s;
+		if (text_next(&rest) >= 0) {
+			buf_add(&result, start, (size_t)(rest.s - start));
+			continue;
+		}
+		stray.n = 0;
+		buf_char(&stray, *start);
+		convert_from_windows(&stray);
+		buf_slice(&result, buf_as_slice(&stray));
+	}
+	buf_done(&stray);
+	buf_done(text);
+	*text = result;
+}
+
 bool encoding_to_utf8(struct buf *text)
 {
 	if (text->n >= 2 && (memcmp(text->s, "\xff\xfe", 2) == 0 || memcmp(text->s, "\xfe\xff", 2) == 0))
@@ -32,7 +69,12 @@ bool encoding_to_utf8(struct buf *text)
 		text->n -= 3;
 		memmove(text->s, text->s + 3, text->n);
 	}
-	return slice_utf8(buf_as_slice(text)) ? marked : convert(text, "CP1252") || convert(text, "ISO-8859-1");
+	if (slice_utf8(buf_as_slice(text)))
+		return marked;
+	if (!is_mostly_utf8(buf_as_slice(text)))
+		return convert_from_windows(text);
+	convert_stray_bytes(text);
+	return true;
 }
 
 void encoding_to_lf(struct buf *text)

@@ -5,7 +5,8 @@
 #include "arena.h"
 #include "json.h"
 
-/* Removes a byte order mark and converts UTF-16 or Windows-1252. Returns true if the text changed. */
+/* Removes a byte order mark and converts UTF-16 or Windows-1252. In a text that is mostly UTF-8, only the other bytes
+ * are read as Windows-1252. Returns true if the text changed. */
 bool encoding_to_utf8(struct buf *text);
 /* Turns the line ends CR LF and CR into LF. */
 void encoding_to_lf(struct buf *text);

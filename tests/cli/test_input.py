@@ -52,6 +52,7 @@ def a_book_is_counted_although_a_worker_crashes(language, fabric):
 
 def text_is_read_as_people_save_it():
     forms = [TEXT.encode(encoding) for encoding in ("utf-8", "utf-8-sig", "utf-16", "cp1252")]
+    forms += [TEXT.encode() + b"\xa0"]  # one stray byte, which is a space in Windows-1252
     forms += [TEXT.replace("\n", end).encode() for end in ("\r\n", "\r", " \n\n\f", "\u2028", "\x1a")]
     forms += [TEXT.replace(" ", space).encode() for space in ("\t", "\u00a0", " " * 20000)]
     for form in forms:
