@@ -284,7 +284,7 @@ static void test_cut_histories(void **state)
 	compare(shape);
 }
 
-/* If values repeat, a cut forgets whether an update of unknown outcome has already had its effect. */
+/* If values repeat, a cut cannot always tell whether an update of unknown outcome has already had its effect. */
 static void test_cut_histories_with_repeated_values(void **state)
 {
 	(void)state;
@@ -320,6 +320,35 @@ static void test_an_unknown_outcome_takes_effect_once_across_a_cut(void **state)
 		struct check_run check = { .history.judged_before = s.events + 1 };
 		add_op(&s, (struct lin_op){ .f = LIN_READ, .result = OLD });
 		assert_int_equal(check_live(&s, &check, s.events), was_seen);
+	}
+}
+
+/* Two writes of one value have an unknown outcome, so it can appear twice, but not a third time. */
+static void test_equal_updates_take_effect_once_each_across_a_cut(void **state)
+{
+	(void)state;
+	static struct sample s;
+	for (int seen = 0; seen <= 2; seen++) {
+		s = (struct sample){ .shape = &long_history, .model = lin_cas_register };
+		add_op(&s, (struct lin_op){ .f = LIN_WRITE, .value = OLD, .ret = LIN_MAYBE });
+		add_op(&s, (struct lin_op){ .f = LIN_WRITE, .value = OLD, .ret = LIN_MAYBE });
+		add_op(&s, (struct lin_op){ .f = LIN_WRITE, .value = OLD });
+		add_op(&s, (struct lin_op){ .f = LIN_READ, .result = OLD });
+		for (int i = 0; i < seen; i++) {
+			add_op(&s, (struct lin_op){ .f = LIN_WRITE, .value = NEW });
+			add_op(&s, (struct lin_op){ .f = LIN_READ, .result = OLD });
+			add_op(&s, (struct lin_op){ .f = LIN_READ, .result = OLD });
+		}
+		while (s.n < long_history.ops)
+			add_op(&s, (struct lin_op){ .f = LIN_WRITE, .value = NEW });
+		for (int again = 1; again <= 2; again++) {
+			struct check_run check = { .history.judged_before = s.events + 1 };
+			add_op(&s, (struct lin_op){ .f = LIN_READ, .result = OLD });
+			assert_int_equal(check_live(&s, &check, s.events), seen + again > 2);
+			if (seen + again > 2)
+				break;
+			add_op(&s, (struct lin_op){ .f = LIN_WRITE, .value = NEW });
+		}
 	}
 }
 
@@ -361,6 +390,7 @@ int main(void)
 		cmocka_unit_test(test_cut_histories),
 		cmocka_unit_test(test_cut_histories_with_repeated_values),
 		cmocka_unit_test(test_an_unknown_outcome_takes_effect_once_across_a_cut),
+		cmocka_unit_test(test_equal_updates_take_effect_once_each_across_a_cut),
 		cmocka_unit_test(test_stale_reads_are_found_when_the_search_gives_up),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);

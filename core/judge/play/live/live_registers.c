@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "bounded_call.h"
+#include "compare.h"
 #include "live_check.h"
 #include "monitor.h"
 #include "pair_index.h"
@@ -80,26 +81,91 @@ static void skip_old_data(struct lin_history *h)
 		h->n = 0;
 }
 
-/* An update of unknown outcome has had its one effect if it alone explains a value that was seen before `until`. */
+/* What the history before a cut shows about a value that updates of unknown outcome have tried to write. */
+struct value_use {
+	size_t writes, swaps;    /* those updates: plain writes, and compare-and-sets */
+	size_t spent;            /* at least so many of them have taken effect */
+	uint64_t explains_until; /* its sources so far have ended by then, so an update that begins later replaces it */
+};
+
+static int by_call_order(const void *a, const void *b)
+{
+	return compare_uint64(&(*(const struct lin_op *const *)a)->call, &(*(const struct lin_op *const *)b)->call);
+}
+
+static int by_return_order(const void *a, const void *b)
+{
+	return compare_uint64(&(*(const struct lin_op *const *)a)->ret, &(*(const struct lin_op *const *)b)->ret);
+}
+
+static const struct lin_op **sorted_ops(struct arena *a, struct lin_history h, int (*order)(const void *, const void *))
+{
+	const struct lin_op **ops = (const struct lin_op **)arena_alloc(a, (h.n + 1) * sizeof(struct lin_op *));
+	for (size_t i = 0; i < h.n; i++)
+		ops[i] = &h.op[i];
+	qsort((void *)ops, h.n, sizeof(struct lin_op *), order);
+	return ops;
+}
+
+static struct value_use *use_of(const struct pair_index *values, struct value_use *use, int64_t value)
+{
+	uint32_t number = pair_find(values, value, 0);
+	return &use[number == PAIR_ABSENT ? values->n : number]; /* the last one collects all other values */
+}
+
+/* Counts the replies before `until` that saw a value which all its earlier sources had lost to another update. */
+static void count_spent(struct arena *a, struct lin_history h, const struct pair_index *values, struct value_use *use,
+	uint64_t until)
+{
+	const struct lin_op **calls = sorted_ops(a, h, by_call_order), **returns = sorted_ops(a, h, by_return_order);
+	uint64_t newest = 0; /* the latest call among the updates that have ended */
+	uint64_t *newest_at_call = arena_alloc(a, (h.n + 1) * sizeof *newest_at_call);
+	for (size_t ended = 0, began = 0; ended < h.n && returns[ended]->ret < until; ended++) {
+		const struct lin_op *op = returns[ended];
+		for (; began < h.n && calls[began]->call <= op->ret; began++) {
+			struct value_use *written = use_of(values, use, calls[began]->value);
+			newest_at_call[calls[began] - h.op] = newest;
+			if (may_write(calls[began]) && !lin_is_maybe(calls[began]) && calls[began]->ret > written->explains_until)
+				written->explains_until = calls[began]->ret;
+		}
+		struct value_use *seen = use_of(values, use, value_seen(op));
+		if (observes(op) && seen->explains_until <= newest_at_call[op - h.op]) {
+			seen->spent++;
+			seen->explains_until = op->ret;
+		}
+		if (may_write(op) && op->call > newest)
+			newest = op->call;
+	}
+}
+
+/* An update of unknown outcome takes effect at most once, so a cut must not keep one that has done so. Writes of one
+ * value can stand for each other, but a compare-and-set goes only if all updates of its value are spent. */
 static void drop_spent_updates(struct play *p, struct lin_history *h, int64_t initial, uint64_t until)
 {
 	struct pair_index values = { .arena = play_arena(p) };
 	FOR_HISTORY(op, *h)
-		if (lin_is_maybe(op) && op->value != initial)
+		if (lin_is_maybe(op) && may_write(op) && op->call < until)
 			pair_number(&values, op->value, 0);
-	struct { size_t writers; bool was_seen; } *use = arena_zero(play_arena(p), (values.n + 1) * sizeof *use);
-	FOR_HISTORY(op, *h) {
-		uint32_t written = pair_find(&values, op->value, 0), seen = pair_find(&values, value_seen(op), 0);
-		if (written != PAIR_ABSENT && may_write(op) && op->call < until)
-			use[written].writers++;
-		if (seen != PAIR_ABSENT && observes(op) && op->ret < until)
-			use[seen].was_seen = true;
-	}
+	if (!values.n)
+		return;
+	struct value_use *use = arena_zero(play_arena(p), (values.n + 1) * sizeof *use);
+	FOR_HISTORY(op, *h)
+		if (lin_is_maybe(op) && may_write(op) && op->call < until) {
+			use_of(&values, use, op->value)->writes += op->f == LIN_WRITE;
+			use_of(&values, use, op->value)->swaps += op->f == LIN_CAS;
+		}
+	use_of(&values, use, initial)->explains_until = 1;
+	count_spent(play_arena(p), *h, &values, use, until);
 	size_t n = 0;
 	FOR_HISTORY(op, *h) {
-		uint32_t value = lin_is_maybe(op) && op->call < until ? pair_find(&values, op->value, 0) : PAIR_ABSENT;
-		if (value == PAIR_ABSENT || use[value].writers > 1 || !use[value].was_seen)
+		struct value_use *u = use_of(&values, use, op->value);
+		bool is_candidate = lin_is_maybe(op) && may_write(op) && op->call < until;
+		if (is_candidate && op->f == LIN_WRITE && u->spent > u->swaps) {
+			u->spent--;
+			u->writes--;
+		} else if (!is_candidate || u->spent < u->writes + u->swaps) {
 			h->op[n++] = *op;
+		}
 	}
 	h->n = n;
 }
