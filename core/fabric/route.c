@@ -87,7 +87,7 @@ void router_bad(struct router *r, int64_t now, int node, enum bad why, struct sl
 		.src = (int16_t)node, .dst = (int16_t)node, .text = arena_copy(r->cluster->arena, text) };
 	if (why == BAD_TOO_LONG && r->cluster->large_replies)
 		router_say(r, now, EVENT_NOTE, node, NOTE_PLAIN,
-			SLICE("also exceeded the limits of a live run: 1 MB to a node, and 8 MB to a client"));
+			SLICE("exceeded 1 MB to a node (8 MB to a client)"));
 }
 
 void router_lint(struct router *r, int64_t now, int node, enum warning_kind kind, const char *text)

@@ -6,12 +6,30 @@ json_t *live_report_of(struct store_run *run)
 	return text.n ? json_read(text, &(struct err){ "" }) : NULL;
 }
 
+static void print_cause(struct buf *b, const json_t *entry)
+{
+	if (json_get(entry, "request"))
+		buf_printf(b, " The request was %s.", json_text(entry, "request"));
+}
+
 void live_report_print_stopped(struct buf *b, const json_t *check)
 {
 	if (json_get(check, "stopped"))
 		buf_printf(b, "Stopped checking %s: %s.", json_text(check, "rules"), json_text(check, "stopped"));
 	else if (json_get(check, "gap"))
 		buf_printf(b, "Still checking %s, but %s.", json_text(check, "rules"), json_text(check, "gap"));
+	print_cause(b, check);
+}
+
+void live_report_print_limits(struct buf *b, const json_t *check, size_t first)
+{
+	const json_t *limits = json_get(check, "stopped") ? NULL : json_get(check, "limits");
+	for (size_t i = first; i < json_array_size(limits); i++) {
+		const json_t *limit = json_array_get(limits, i);
+		buf_printf(b, "Still checking %s, but %s.", json_text(check, "rules"), json_text(limit, "text"));
+		print_cause(b, limit);
+		buf_char(b, '\n');
+	}
 }
 
 static void print_running(struct buf *b, const json_t *report)
@@ -43,11 +61,14 @@ void live_report_print_checks(struct buf *b, const json_t *report)
 		buf_str(b, "Checking has ended at the first broken rule.\n");
 	else
 		print_running(b, report);
-	for (size_t i = 0; i < json_array_size(checks); i++)
-		if (json_get(json_array_get(checks, i), "stopped") || json_get(json_array_get(checks, i), "gap")) {
-			live_report_print_stopped(b, json_array_get(checks, i));
+	for (size_t i = 0; i < json_array_size(checks); i++) {
+		const json_t *check = json_array_get(checks, i);
+		live_report_print_limits(b, check, 0);
+		if (json_get(check, "stopped") || json_get(check, "gap")) {
+			live_report_print_stopped(b, check);
 			buf_char(b, '\n');
 		}
+	}
 }
 
 void violation_print_headline(struct buf *b, const json_t *violation)

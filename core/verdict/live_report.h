@@ -3,7 +3,8 @@
  *   "lab"        whose rules these are; absent if the run names no lab
  *   "has_rules"  true if the lab has live checks
  *   "checks"     [{rules, stopped}], those that apply to the run; `stopped` says why the rules are no longer checked,
- *                and `gap` why some replies were only checked in part
+ *                `request` which request has caused that, and `gap` why some replies were only checked in part.
+ *                `limits` is [{text, request}]: keys that are left out, and reasons to doubt a violation
  *   "test"       in a fork of a test: a sentence on what has become of the test
  *   "waits"      true while such a fork is unchanged, so that only the test's own checks speak
  *   "violation"  a verdict (verdict_text.h), with these further members:
@@ -27,6 +28,8 @@ json_t *live_report_of(struct store_run *);
 void live_report_print_checks(struct buf *, const json_t *report);
 /* One of those lines, for a check that has stopped or has a gap; without the newline. */
 void live_report_print_stopped(struct buf *, const json_t *check);
+/* A line for each of a running check's limits, from the one with that index on. */
+void live_report_print_limits(struct buf *, const json_t *check, size_t first);
 /* "Rule broken at 1.620 s (n1, n2): agreement: ..." */
 void violation_print_headline(struct buf *, const json_t *violation);
 /* A sentence on why the node may not be at fault. False if there is no such reason. */

@@ -137,9 +137,11 @@ static void play_small_backlog(struct play *p)
 }
 
 static const struct call calls[] = {
-	{ "broadcast {message:int}", "broadcast_ok {}", "submits a value that must eventually reach every node", NULL },
-	{ "read {}", "read_ok {messages:[int]}", "returns all values that this node has, in any order", NULL },
-	{ "topology {topology:{[text]}}", "topology_ok {}", "suggests neighbours for each node; you may ignore it", NULL },
+	{ "broadcast {message:int}", "broadcast_ok {}", "submits a value that must eventually reach every node", NULL,
+		CALL_WRITES },
+	{ "read {}", "read_ok {messages:[int]}", "returns all values that this node has, in any order", NULL, CALL_READS },
+	{ "topology {topology:{[text]}}", "topology_ok {}", "suggests neighbours for each node; you may ignore it", NULL,
+		CALL_WRITES | CALL_PRIVATE },
 	{ 0 },
 };
 
@@ -204,7 +206,8 @@ static const struct test tests[] = {
 const struct lab lab_broadcast = {
 	.id = "broadcast", .title = "gossip and efficient broadcast", .stage = 2, .kind = LAB_LINES, .tests = tests,
 	.live_setup = LIVE_SETUP(.bench.max_requests = 2499, .first_request = topology, LIVE_WORKLOADS(
-		{ .next = next, .day = { .node = OWN_NODE, .rate = GROWING_READS_RATE } })),
+		{ .next = next, .day = { .node = OWN_NODE, .rate = GROWING_READS_RATE } }),
+		.shown = { .settings = "hub=off" }),
 	.calls = calls,
 	.picture = &broadcast_picture,
 	.live = LIVE_CHECKS({ "integrity, no duplication, monotonic reads", .judge = judge_live }),

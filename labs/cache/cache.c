@@ -736,8 +736,9 @@ static void judge(struct play *p)
 /* --- tables --- */
 
 static const struct call calls[] = {
-	{ "put {key:int value:int}", "put_ok {}", "sets a key in the store", NULL },
-	{ "get {key:int}", "get_ok {value?:any}", "returns the key's value, or null if it has none", NULL },
+	{ "put {key:int value:int}", "put_ok {}", "sets a key in the store", NULL, CALL_WRITES, .to = "n1-n2" },
+	{ "get {key:int}", "get_ok {value?:any}", "returns the key's value, or null if it has none", NULL, CALL_READS,
+		.to = "n1-n2" },
 	{ 0 },
 };
 
@@ -872,11 +873,12 @@ static void judge_live(struct play *p)
 const struct lab lab_cache = {
 	.id = "cache", .title = "cache-aside, leases and stampedes", .stage = 3, .kind = LAB_LINES,
 	.correct_patterns = "reply from timeout",
-	.live_setup = LIVE_SETUP(.min_nodes = 5, LIVE_WORKLOADS({ .min_nodes = WEB_SERVERS, .next = next_request })),
+	.live_setup = LIVE_SETUP(.min_nodes = 5, LIVE_WORKLOADS({ .min_nodes = WEB_SERVERS, .next = next_request }),
+		LIVE_EXAMPLES({ "n1-n2 put; n1-n2 get; n1-n2 get" })),
 	.tests = tests, .calls = calls,
 	.picture = &cache_picture,
 	.live = LIVE_CHECKS({ "durability, validity, freshness or bounded staleness", .restart_part = "outage",
-		.applies = has_all_roles, .ended = read_live_request, .judge = judge_live,
+		.applies = has_all_roles, .ended = read_live_request, .judge = judge_live, .key = "key",
 		.assumes = ASSUMES_TIMERS | ASSUMES_CLOCKS }),
 	.rules = LESSON_RULES(
 		RULE(RULE_FRESHNESS, "freshness"),

@@ -688,9 +688,10 @@ static void read_cause_after_move(struct play *p)
 /* --- tables --- */
 
 static const struct call calls[] = {
-	{ "write {key:int value:int context?:any}", "write_ok {context?:any}", "sets a key. Every node accepts it", NULL },
+	{ "write {key:int value:int context?:any}", "write_ok {context?:any}", "sets a key. Every node accepts it", NULL,
+		CALL_WRITES },
 	{ "read {key:int context?:any}", "read_ok {value?:any context?:any}",
-		"returns the key's value, or null if it has none", NULL },
+		"returns the key's value, or null if it has none", NULL, CALL_READS },
 	{ 0 },
 };
 
@@ -816,6 +817,7 @@ const struct lab lab_causal = {
 	.tests = tests, .calls = calls,
 	.picture = &kv_replicas_picture,
 	.live = LIVE_CHECKS({ "validity, causal consistency", .request = causal_live_request, .ended = sessions_live_ended,
+		.key = "key",
 		.judge = check_safety }),
 	.rules = LESSON_RULES(
 		RULE(RULE_VALIDITY, "validity"),

@@ -474,8 +474,10 @@ static void play_old_messages(struct play *p)
 }
 
 static const struct call calls[] = {
-	{ "say {text:text}", "say_ok {}", "posts a chat message; reply once this node has delivered it", NULL },
-	{ "read {}", "read_ok {texts:[text]}", "returns the messages delivered on this node, oldest first", NULL },
+	{ "say {text:text}", "say_ok {}", "posts a chat message; reply once this node has delivered it", NULL,
+		CALL_WRITES },
+	{ "read {}", "read_ok {texts:[text]}", "returns the messages delivered on this node, oldest first", NULL,
+		CALL_READS },
 	{ 0 },
 };
 
@@ -558,7 +560,8 @@ static const struct test tests[] = {
 const struct lab lab_chat = {
 	.id = "chat", .title = "causal and total order broadcast", .stage = 2, .kind = LAB_LINES, .tests = tests,
 	.live_setup = LIVE_SETUP(.bench.max_requests = 400, LIVE_WORKLOADS(
-		{ .next = next, .day = { .node = OWN_NODE, .rate = GROWING_READS_RATE } })),
+		{ .next = next, .day = { .node = OWN_NODE, .rate = GROWING_READS_RATE } }),
+		.shown = { .node = "" }),
 	.calls = calls,
 	.live = LIVE_CHECKS(
 		{ "integrity, no duplication, causal order", .restart_part = "crash", .ended = deliveries_live_ended,

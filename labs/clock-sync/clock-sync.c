@@ -31,11 +31,14 @@ enum {
 #define UNSYNCHRONIZED "11: the node has no sample yet"
 static const struct call calls[] = {
 	{ "bounds {}", "bounds_ok {earliest:int latest:int}", "returns an interval that contains true time",
-		UNSYNCHRONIZED },
-	{ "read_time {}", "read_time_ok {time:int}", "returns an estimate that never decreases", UNSYNCHRONIZED },
-	{ "tick {}", "tick_ok {physical:int logical:int}", "returns the timestamp of a local or send event", NULL },
+		UNSYNCHRONIZED, CALL_READS, .to = "n2-" },
+	{ "read_time {}", "read_time_ok {time:int}", "returns an estimate that never decreases", UNSYNCHRONIZED,
+		CALL_READS | CALL_NOT_POLLED, .to = "n2-" },
+	{ "tick {}", "tick_ok {physical:int logical:int}", "returns the timestamp of a local or send event", NULL,
+		CALL_WRITES },
 	{ "observe {physical:int logical:int}", "observe_ok {physical:int logical:int}",
-		"receives a timestamp, and returns that of the receive event", NULL },
+		"receives a timestamp, and returns that of the receive event", NULL, CALL_WRITES,
+		.example = "physical=$physical" },
 	{ 0 },
 };
 

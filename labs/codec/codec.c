@@ -16,21 +16,29 @@
 enum { SMALL_REQUESTS = 8, SIZE_RECORDS = 160, DAMAGED_REQUESTS = 400, ROLLING_RECORDS = 2, REPLY_MS = 5000 };
 
 #define ACCOUNT "id:int name:text balance:int changes:[int]"
+#define EXAMPLE_ACCOUNT "hex=\"0801181482010d61406578616d706c652e6f7267\""
 #define MALFORMED "12: malformed input"
 static const struct call calls[] = {
-	{ "varint_encode {value:int zigzag:bool}", "varint_encode_ok {hex:text}", "writes a varint", MALFORMED },
-	{ "varint_decode {hex:text zigzag:bool}", "varint_decode_ok {value:int}", "reads one varint", MALFORMED },
-	{ "proto_encode {" ACCOUNT "}", "proto_encode_ok {hex:text}", "writes an account in Protobuf", NULL },
-	{ "proto_decode {hex:text}", "proto_decode_ok {" ACCOUNT "}", "reads an account", MALFORMED },
+	{ "varint_encode {value:int zigzag:bool}", "varint_encode_ok {hex:text}", "writes a varint", MALFORMED,
+		CALL_READS | CALL_NOT_POLLED },
+	{ "varint_decode {hex:text zigzag:bool}", "varint_decode_ok {value:int}", "reads one varint", MALFORMED,
+		CALL_READS | CALL_NOT_POLLED, .example = "hex=ac02" },
+	{ "proto_encode {" ACCOUNT "}", "proto_encode_ok {hex:text}", "writes an account in Protobuf", NULL,
+		CALL_READS | CALL_NOT_POLLED },
+	{ "proto_decode {hex:text}", "proto_decode_ok {" ACCOUNT "}", "reads an account", MALFORMED,
+		CALL_READS | CALL_NOT_POLLED, .example = EXAMPLE_ACCOUNT },
 	{ "deposit {hex:text amount:int}", "deposit_ok {hex:text}",
-		"adds the amount to a Protobuf account's balance, and appends it to the changes", MALFORMED },
-	{ "upgrade {}", "upgrade_ok {}", "switches this node to version 2, permanently", NULL },
+		"adds the amount to a Protobuf account's balance, and appends it to the changes", MALFORMED,
+		CALL_WRITES | CALL_FIRST },
+	{ "upgrade {}", "upgrade_ok {}", "switches this node to version 2, permanently", NULL, CALL_WRITES | CALL_PRIVATE },
 	{ "get_email {hex:text}", "get_email_ok {email:text}", "returns a Protobuf account's email address",
-		MALFORMED "; 22: the node runs version 1" },
+		MALFORMED "; 22: the node runs version 1", CALL_READS | CALL_NOT_POLLED, .example = EXAMPLE_ACCOUNT },
 	{ "set_email {hex:text email:text}", "set_email_ok {hex:text}", "sets a Protobuf account's email address",
-		"22: the node runs version 1" },
-	{ "avro_encode {" ACCOUNT "}", "avro_encode_ok {hex:text}", "writes an account in Avro", NULL },
-	{ "avro_decode {hex:text writer?:[{text}]}", "avro_decode_ok {" ACCOUNT "}", "reads an account", MALFORMED },
+		"22: the node runs version 1", CALL_WRITES },
+	{ "avro_encode {" ACCOUNT "}", "avro_encode_ok {hex:text}", "writes an account in Avro", NULL,
+		CALL_READS | CALL_NOT_POLLED },
+	{ "avro_decode {hex:text writer?:[{text}]}", "avro_decode_ok {" ACCOUNT "}", "reads an account", MALFORMED,
+		CALL_READS | CALL_NOT_POLLED, .example = "hex=\"0202610200\"" },
 	{ 0 },
 };
 
@@ -593,7 +601,8 @@ static const struct test tests[] = {
 
 const struct lab lab_codec = {
 	.id = "codec", .title = "binary formats and schema evolution", .stage = 2, .kind = LAB_LINES, .tests = tests,
-	.live_setup = LIVE_SETUP(LIVE_WORKLOADS({ .next = next_request, .day.node = OWN_NODE })),
+	.live_setup = LIVE_SETUP(LIVE_WORKLOADS({ .next = next_request, .day.node = OWN_NODE }),
+		LIVE_EXAMPLES({ "any deposit" })),
 	.calls = calls,
 	.picture = &codec_picture,
 	.rules = LESSON_RULES(

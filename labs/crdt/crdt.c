@@ -19,13 +19,15 @@
 #include "validation.h"
 
 static const struct call calls[] = {
-	{ "add {element?:int delta?:int}", "add_ok {}", "adds an element to a set, or a delta to a counter", NULL },
-	{ "read {}", "read_ok {value:any}", "returns this replica's value", NULL },
-	{ "write {value:int}", "write_ok {}", "sets the register", NULL },
-	{ "remove {element:int}", "remove_ok {}", "removes an element from the set, if it is there", NULL },
-	{ "insert {index:int word:text}", "insert_ok {value:[text]}", "inserts a word, and returns the new text", NULL },
+	{ "add {element?:int delta?:int}", "add_ok {}", "adds an element to a set, or a delta to a counter", NULL,
+		CALL_WRITES },
+	{ "read {}", "read_ok {value:any}", "returns this replica's value", NULL, CALL_READS },
+	{ "write {value:int}", "write_ok {}", "sets the register", NULL, CALL_WRITES | CALL_FIRST },
+	{ "remove {element:int}", "remove_ok {}", "removes an element from the set, if it is there", NULL, CALL_WRITES },
+	{ "insert {index:int word:text}", "insert_ok {value:[text]}", "inserts a word, and returns the new text", NULL,
+		CALL_WRITES, .example = "index=0 word=+" },
 	{ "delete {index:int}", "delete_ok {word?:any value:[text]}", "deletes a word, and returns it and the new text",
-		NULL },
+		NULL, CALL_WRITES, .example = "index=0" },
 	{ 0 },
 };
 
@@ -398,7 +400,14 @@ const struct lab lab_crdt = {
 		{ .setting = "register", .next = register_next, .day.node = OWN_NODE },
 		{ .setting = "rga", .next = text_next_edit, .each = text_each,
 			.day = { .node = OWN_NODE, .rate = GROWING_READS_RATE } },
-		{ .next = orset_next, .day.node = OWN_NODE })),
+		{ .next = orset_next, .day.node = OWN_NODE }),
+		.shown = { .settings = "crdt=or-set" },
+		LIVE_EXAMPLES(
+			{ "any write", .setting = "register", .changes = "none add,remove,insert,delete" },
+			{ .setting = "counter", .changes = "any add delta=1 element=null; none remove,write,insert,delete" },
+			{ "any read", .setting = "rga", .changes = "none add,remove,write" },
+			{ .setting = "g-set", .changes = "none remove,write,insert,delete" },
+			{ "any read", .changes = "none write,insert,delete" })),
 	.calls = calls,
 	.picture = &crdt_picture,
 	.live = crdt_live_checks,

@@ -17,10 +17,14 @@
 enum { HOP_MS = 40, LONG_CHAIN = 12, STORM_RDDS = 10 };
 
 static const struct call calls[] = {
-	{ "define {rdd:int op:text parents:[int] param:int}", "define_ok {}", "adds an RDD to the lineage graph", NULL },
-	{ "collect {rdd:int}", "collect_ok {pairs:[[int]]}", "computes the RDD, and returns its pairs in any order", NULL },
-	{ "stages {rdd:int}", "stages_ok {stages:[[int]]}", "lists the RDDs in each stage of this RDD's job", NULL },
-	{ "cache {rdd:int}", "cache_ok {}", "marks the RDD to be kept in memory when it is next computed", NULL },
+	{ "define {rdd:int op:text parents:[int] param:int}", "define_ok {}", "adds an RDD to the lineage graph", NULL,
+		CALL_WRITES, .to = "n1", .example = "rdd=+" },
+	{ "collect {rdd:int}", "collect_ok {pairs:[[int]]}", "computes the RDD, and returns its pairs in any order", NULL,
+		CALL_WRITES, .to = "n1" },
+	{ "stages {rdd:int}", "stages_ok {stages:[[int]]}", "lists the RDDs in each stage of this RDD's job", NULL,
+		CALL_READS, .to = "n1" },
+	{ "cache {rdd:int}", "cache_ok {}", "marks the RDD to be kept in memory when it is next computed", NULL,
+		CALL_WRITES, .to = "n1" },
 	{ 0 },
 };
 
@@ -703,7 +707,9 @@ static const char *const word_count[] = {
 const struct lab lab_dag = {
 	.id = "dag", .title = "dataflow jobs with recovery by lineage", .stage = 6, .kind = LAB_LINES, .tests = tests,
 	.live_setup = LIVE_SETUP(.bench.min_nodes = 2, LIVE_WORKLOADS(
-		{ .day = { .clients = 1, .rate = 10, .answer_ms = 5000, .asks = word_count } })),
+		{ .day = { .clients = 1, .rate = 10, .answer_ms = 5000, .asks = word_count } }),
+		.shown = { .setup = 3 },
+		LIVE_EXAMPLES({ "n1 collect" })),
 	.calls = calls, .pages = true,
 	.picture = &dag_picture,
 	.live = LIVE_CHECKS({ "correct output, stage boundaries", .restart_part = "lineage", .ended = rdd_live_ended,

@@ -710,19 +710,23 @@ static void judge_storm(struct play *p)
 
 /* --- tables --- */
 
+#define LATEST_BLOCK "block=$block version=$version nodes=$nodes"
 static const struct call calls[] = {
 	{ "allocate {path:text index:int parity?:bool}", "allocate_ok {block:int version:int nodes:[text]}",
 		"chooses a new version and three data nodes for one block of a file. Sent to n1",
-		"11: fewer than three data nodes are alive" },
+		"11: fewer than three data nodes are alive", CALL_WRITES, .to = "n1" },
 	{ "commit {path:text index:int block:int version:int nodes:[text]}", "commit_ok {}",
-		"makes a written version part of the file. Sent to n1", NULL },
+		"makes a written version part of the file. Sent to n1", NULL, CALL_WRITES, .to = "n1",
+		.example = LATEST_BLOCK },
 	{ "locate {path:text}", "locate_ok {blocks:any}",
 		"lists a file's blocks in order, each with its block, version and nodes. Sent to n1",
-		"11: n1 has just started" },
+		"11: n1 has just started", CALL_READS, .to = "n1" },
 	{ "write {block:int version:int data:text nodes:[text] parity?:bool}", "write_ok {}",
-		"stores a version on all the nodes. Sent to the first of them", NULL },
+		"stores a version on all the nodes. Sent to the first of them", NULL, CALL_WRITES | CALL_FIRST,
+		.to = "first of nodes", .example = LATEST_BLOCK },
 	{ "read {block:int version:int nodes:[text]}", "read_ok {data:text}",
-		"returns a version's data. Sent to one of the nodes that locate listed", "20: no intact copy of this version" },
+		"returns a version's data. Sent to one of the nodes that locate listed", "20: no intact copy of this version",
+		CALL_READS | CALL_FIRST, .to = "one of nodes", .example = LATEST_BLOCK },
 	{ 0 },
 };
 
@@ -847,7 +851,9 @@ const struct lab lab_dfs = {
 	.id = "dfs", .title = "a distributed file system", .stage = 8, .kind = LAB_LINES, .tests = tests, .calls = calls,
 	.live_setup = LIVE_SETUP(.min_nodes = 5, LIVE_WORKLOADS(
 		{ .min_nodes = 1 + DFS_COPIES, .next = dfs_next, .each = dfs_each, .again = dfs_again,
-			.day = { .clients = 4, .rate = 10, .answer_ms = 5000 } })),
+			.day = { .clients = 4, .rate = 10, .answer_ms = 5000 } }),
+		.shown = { .setup = 3 },
+		LIVE_EXAMPLES({ "n1 locate" })),
 	.rules = LESSON_RULES(RULE(14, "input validation"), RULE(11, "no shared state"),
 	RULE_FOR("write", 10, "availability"),
 	RULE(28, "bytes stored per digit written"), RULE(30, "bytes stored per digit of a repaired block"))

@@ -339,7 +339,7 @@ static void play_odd_replies(struct play *p)
 }
 
 static const struct call calls[] = {
-	{ "echo {echo:any}", "echo_ok {echo:any}", "returns the value unchanged", NULL },
+	{ "echo {echo:any}", "echo_ok {echo:any}", "returns the value unchanged", NULL, CALL_READS | CALL_NOT_POLLED },
 	{ 0 },
 };
 
@@ -394,7 +394,8 @@ const struct lab lab_echo = {
 	.id = "echo", .title = "the request-response protocol", .stage = 1, .kind = LAB_LINES, .tests = tests, .calls = calls,
 	.live_setup = LIVE_SETUP(.bench.nodes = "1", LIVE_WORKLOADS({ .next = next_text, .day.node = OWN_NODE })),
 	.picture = &echo_picture,
-	.live = LIVE_CHECKS({ "integrity of each echo", .each = look, .with_old_data = "integrity of each echo" }),
+	.live = LIVE_CHECKS({ "integrity of each echo", .each = look, .with_old_data = "integrity of each echo",
+		.key = "echo" }),
 	.rules = LESSON_RULES(
 		RULE(RULE_INITIALIZATION, "initialization"),
 		RULE(RULE_COMPLETION, "completion"),

@@ -15,8 +15,9 @@ enum { AMBUSH_WAIT_MS = 2000, IDLE_MS = 3000 };
 
 static const struct call calls[] = {
 	{ "leader {}", "leader_ok {leader?:any}", "returns the name of this node's leader, or null if it knows none",
-		NULL },
-	{ "elect {}", "elect_ok {}", "starts an election, unless this node is in one. Reply immediately", NULL },
+		NULL, CALL_READS },
+	{ "elect {}", "elect_ok {}", "starts an election, unless this node is in one. Reply immediately", NULL,
+		CALL_WRITES },
 	{ 0 },
 };
 

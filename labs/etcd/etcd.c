@@ -17,12 +17,13 @@
 
 static const struct call calls[] = {
 	{ "discover {service:text}", "discover_ok {instances:[text]}", "lists the names under /services/SERVICE/ in etcd",
-		"11: etcd is unavailable" },
+		"11: etcd is unavailable", CALL_READS },
 	{ "config {}", "config_ok {values:{text}}", "returns this node's cached copy of /config/, without that prefix",
-		NULL },
+		NULL, CALL_READS },
 	{ "leader {}", "leader_ok {token:int}", "returns the create_revision of this node's election key if it leads, or 0",
-		NULL },
-	{ "publish {value:text}", "publish_ok {}", "writes the value to /result, as the leader", "22: not the leader" },
+		NULL, CALL_READS },
+	{ "publish {value:text}", "publish_ok {}", "writes the value to /result, as the leader", "22: not the leader",
+		CALL_WRITES, .not_leader = ERROR_PRECONDITION },
 	{ 0 },
 };
 
@@ -1356,7 +1357,8 @@ static const struct test tests[] = {
 
 const struct lab lab_etcd = {
 	.id = "etcd", .title = "coordination with etcd", .stage = 4, .kind = LAB_LINES, .tests = tests, .calls = calls,
-	.live_setup = LIVE_SETUP(LIVE_WORKLOADS({ .next = next, .day.node = OWN_NODE })),
+	.live_setup = LIVE_SETUP(LIVE_WORKLOADS({ .next = next, .day.node = OWN_NODE }),
+		LIVE_EXAMPLES({ "any publish" })),
 	.sim_note = "A model of etcd answered. To test against three real members, add --fabric proc.",
 	.picture = &etcd_picture,
 	.rules = LESSON_RULES(

@@ -1036,8 +1036,10 @@ static const char *why_keys_may_expire(struct play *p)
 }
 
 static const struct call calls[] = {
-	{ "add {delta:int}", "add_ok {}", "adds delta to the counter on n1, exactly once", "12: delta is not an integer" },
-	{ "read {}", "read_ok {value:int}", "returns the current value of the counter on n1", NULL },
+	{ "add {delta:int}", "add_ok {}", "adds delta to the counter on n1, exactly once", "12: delta is not an integer",
+		CALL_WRITES, .to = "n2-" },
+	{ "read {}", "read_ok {value:int}", "returns the current value of the counter on n1", NULL, CALL_READS,
+		.to = "n2-" },
 	{ 0 },
 };
 

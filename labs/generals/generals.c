@@ -8,6 +8,7 @@
 #include "generals_history.h"
 #include "generals_live.h"
 #include "generals_staggered.h"
+#include "live_setup.h"
 #include "need_field.h"
 #include "parts/elective_pictures.h"
 #include "phase.h"
@@ -264,7 +265,8 @@ static void need_validation(struct play *p)
 
 static const struct call calls[] = {
 	{ "agree {id:int commander:text faults:int sign:bool order?:text}", "agree_ok {order:text}",
-		"runs the campaign `id`, and returns this node's decision", NULL },
+		"runs the campaign `id`, and returns this node's decision", NULL, CALL_WRITES, .to = "all",
+		.example = "order=attack" },
 	{ 0 },
 };
 
@@ -363,6 +365,7 @@ const struct lab lab_generals = {
 	.id = "generals", .title = "the Byzantine generals problem", .stage = 7, .kind = LAB_LINES,
 	.tests = tests, .calls = calls,
 	.picture = &generals_picture,
+	.live_setup = LIVE_SETUP(.shown = { .node = "solutions/demos/generals_loyal.py" }),
 	.live = LIVE_CHECKS({ "agreement and validity of the campaigns that all generals begin together",
 		.applies = generals_live_applies, .request = generals_live_request, .each = generals_live_each,
 		.assumes = ASSUMES_TIMERS | ASSUMES_CLOCKS, .broken_assumption = generals_broken_assumption }),

@@ -143,8 +143,9 @@ static void begin_links(struct play *p)
 
 static const struct call calls[] = {
 	{ "suspects {threshold?:int}", "suspects_ok {suspected:[text]}", "lists the peers that this node suspects now",
-		NULL },
-	{ "phi {}", "phi_ok {phi:{any}}", "returns the current suspicion level of every peer, as a number", NULL },
+		NULL, CALL_READS },
+	{ "phi {}", "phi_ok {phi:{any}}", "returns the current suspicion level of every peer, as a number", NULL,
+		CALL_READS },
 	{ 0 },
 };
 

@@ -19,13 +19,14 @@ enum { BULK_REPAIR_MS = 300 }; /* more for each of many keys, since a node may r
 
 static const struct call calls[] = {
 	{ "join {id:int via?:text}", "join_ok {}",
-		"takes this ID and joins through the node `via`. The first node gets no `via`", NULL },
+		"takes this ID and joins through the node `via`. The first node gets no `via`", NULL,
+		CALL_WRITES | CALL_PRIVATE | CALL_ONCE, .to = "n2-", .example = "id=+ via=n1" },
 	{ "inspect {}", "inspect_ok {contacts:{int} keys?:[int]}",
-		"returns the name and ID of each contact, and the keys that this node stores", NULL },
+		"returns the name and ID of each contact, and the keys that this node stores", NULL, CALL_READS },
 	{ "lookup {target:int}", "lookup_ok {nodes:[text]}",
-		"returns the k live nodes closest to `target`, closest first", NULL },
-	{ "put {key:int value:int}", "put_ok {}", "stores the value at the k nodes closest to `key`", NULL },
-	{ "get {key:int}", "get_ok {value:int}", "finds the value", "20: key does not exist" },
+		"returns the k live nodes closest to `target`, closest first", NULL, CALL_READS | CALL_NOT_POLLED },
+	{ "put {key:int value:int}", "put_ok {}", "stores the value at the k nodes closest to `key`", NULL, CALL_WRITES },
+	{ "get {key:int}", "get_ok {value:int}", "finds the value", "20: key does not exist", CALL_READS | CALL_FIRST },
 	{ 0 },
 };
 
@@ -767,7 +768,9 @@ const struct lab lab_kademlia = {
 	.correct_patterns = "reply from timeout",
 	.live_setup = LIVE_SETUP(LIVE_WORKLOADS(
 		{ .next = next_or_join, .each = remember_key, .watch = follow_members,
-			.day = { .clients = 4, .rate = 20, .answer_ms = 5000 } })),
+			.day = { .clients = 4, .rate = 20, .answer_ms = 5000 } }),
+		.shown = { .node = "solutions/demos/kademlia_tables.py", .setup = 8 },
+		LIVE_EXAMPLES({ "any put; any get" })),
 	.calls = calls,
 	.watch = kad_watch, .live = kad_live_checks,
 	.picture = &kademlia_picture,

@@ -86,7 +86,7 @@ static void check_routing(struct play *p, const struct op *op)
 
 #define CHURN_FAULTS (FAULT_BIT(FAULT_KILL) | FAULT_BIT(FAULT_DUPLICATE))
 const struct live_check kad_live_checks[] = {
-	{ "validity", "put get", .request = take_access, .each = check_get, .tolerates = CHURN_FAULTS },
+	{ "validity", "put get", .request = take_access, .each = check_get, .tolerates = CHURN_FAULTS, .key = "key" },
 	{ "valid contacts, bucket size, sorted lookups", .restart_part = "churn", .request = take_request,
 		.each = check_routing, .watch = watch, .tolerates = CHURN_FAULTS },
 	{ 0 },

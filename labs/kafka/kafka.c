@@ -19,16 +19,19 @@
 
 static const struct call calls[] = {
 	{ "send {key:text msg:any producer?:text seq?:int}", "send_ok {offset:int}", "appends a message to a key's log",
-		NULL },
+		NULL, CALL_WRITES },
 	{ "poll {offsets:{int}}", "poll_ok {msgs:{[[any]]}}",
-		"returns [offset, message] pairs for each key, starting at the given offset", NULL },
-	{ "commit_offsets {offsets:{int}}", "commit_offsets_ok {}", "records the last processed offset of each key", NULL },
+		"returns [offset, message] pairs for each key, starting at the given offset", NULL, CALL_READS },
+	{ "commit_offsets {offsets:{int}}", "commit_offsets_ok {}", "records the last processed offset of each key", NULL,
+		CALL_WRITES, .example = "offsets={\"k\":0}" },
 	{ "list_committed_offsets {keys:[text]}", "list_committed_offsets_ok {offsets:{int}}",
-		"returns the committed offsets of those keys that have one", NULL },
+		"returns the committed offsets of those keys that have one", NULL, CALL_READS, .example = "keys=[\"k\"]" },
 	{ "consume {group:text member:text keys:[text]}", "consume_ok {generation:int msgs:{[[any]]}}",
-		"joins a group, and returns the uncommitted messages of the member's keys", NULL },
+		"joins a group, and returns the uncommitted messages of the member's keys", NULL, CALL_WRITES,
+		.example = "keys=[\"k\"]" },
 	{ "commit_group {group:text generation:int offsets:{int}}", "commit_group_ok {}",
-		"records the last offsets that the group has processed", "22: the generation is not the current one" },
+		"records the last offsets that the group has processed", "22: the generation is not the current one",
+		CALL_WRITES, .example = "generation=$generation" },
 	{ 0 },
 };
 

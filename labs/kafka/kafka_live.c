@@ -10,6 +10,6 @@ static void begin(struct play *p)
 const struct live_check kafka_live_checks[] = {
 	{ "consistent offsets, ordered polls, validity, idempotence, committed offsets",
 		"send poll commit_offsets list_committed_offsets", .restart_part = "epoch", .begin = begin,
-		.request = kafka_live_request, .judge = need_consistent_logs },
+		.request = kafka_live_request, .judge = need_consistent_logs, .any_values = "msg" },
 	{ 0 },
 };

@@ -568,13 +568,16 @@ static const char *why_lock_may_fail(struct play *p)
 }
 
 static const struct call calls[] = {
-	{ "event {}", "event_ok {time:int}", "records a local event and returns its timestamp", NULL },
+	{ "event {}", "event_ok {time:int}", "records a local event and returns its timestamp", NULL, CALL_WRITES },
 	{ "receive {time:int}", "receive_ok {time:int}",
-		"simulates receiving a message and returns the timestamp of the receive event", NULL },
-	{ "send {to:text}", "send_ok {}", "sends `note {time}` to that node, with the timestamp of the send event", NULL },
-	{ "order {events:[{any}]}", "order_ok {events:[{any}]}", "returns the events in total order", NULL },
-	{ "lock {}", "lock_ok {asked:int}", "waits for the lock and returns the timestamp of the request", NULL },
-	{ "unlock {}", "unlock_ok {}", "releases the lock", NULL },
+		"simulates receiving a message and returns the timestamp of the receive event", NULL, CALL_WRITES },
+	{ "send {to:text}", "send_ok {}", "sends `note {time}` to that node, with the timestamp of the send event", NULL,
+		CALL_WRITES },
+	{ "order {events:[{any}]}", "order_ok {events:[{any}]}", "returns the events in total order", NULL,
+		CALL_READS | CALL_NOT_POLLED, .example = "events=[{\"time\":2,\"node\":\"n1\"},{\"time\":1,\"node\":\"n2\"}]" },
+	{ "lock {}", "lock_ok {asked:int}", "waits for the lock and returns the timestamp of the request", NULL,
+		CALL_WRITES },
+	{ "unlock {}", "unlock_ok {}", "releases the lock", NULL, CALL_WRITES },
 	{ 0 },
 };
 
@@ -641,7 +644,7 @@ static const struct test tests[] = {
 
 const struct lab lab_lamport = {
 	.id = "lamport", .title = "Lamport clocks", .stage = 2, .kind = LAB_LINES, .tests = tests, .calls = calls,
-	.live_setup = LIVE_SETUP(.needs_fifo = true, LIVE_WORKLOADS(
+	.live_setup = LIVE_SETUP(.needs_fifo = true, .shown.latency_ms = 1, LIVE_WORKLOADS(
 		{ "order", .next = next_order, .day.node = OWN_NODE },
 		{ "use", .min_nodes = 2, .next = next_mixed, .again = again_mixed,
 			.day = { .node = OWN_NODE, .answer_ms = INT32_MAX /* a client cannot withdraw its lock request */ } },

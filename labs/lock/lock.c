@@ -15,13 +15,16 @@
 
 static const struct call calls[] = {
 	{ "enqueue {lock:text}", "enqueue_ok {token:int}",
-		"creates this node's znode in the lock's queue, unless it has one. Not sent to n1", NULL },
-	{ "release {lock:text}", "release_ok {}", "deletes this node's znode for the lock, if any. Not sent to n1", NULL },
-	{ "znodes {}", "znodes_ok {znodes:[any]}", "lists every znode with its lock, token and owner. Sent to n1", NULL },
+		"creates this node's znode in the lock's queue, unless it has one. Not sent to n1", NULL, CALL_WRITES,
+		.to = "n2-" },
+	{ "release {lock:text}", "release_ok {}", "deletes this node's znode for the lock, if any. Not sent to n1", NULL,
+		CALL_WRITES, .to = "n2-" },
+	{ "znodes {}", "znodes_ok {znodes:[any]}", "lists every znode with its lock, token and owner. Sent to n1", NULL,
+		CALL_READS, .to = "n1" },
 	{ "held {}", "held_ok {tokens:{int}}", "returns the token of each lock that this node holds now. Not sent to n1",
-		NULL },
+		NULL, CALL_READS, .to = "n2-" },
 	{ "write {lock:text token:int}", "write_ok {}", "writes to the resource that the lock protects. Sent to n1",
-		"22: stale token" },
+		"22: stale token", CALL_WRITES | CALL_FIRST, .to = "n1", .example = "token=$token" },
 	{ 0 },
 };
 
@@ -834,7 +837,8 @@ static void next_or_poll(struct play *p, struct op *op, struct rng *rng, struct 
 
 const struct lab lab_lock = {
 	.id = "lock", .title = "a lock service with leases", .stage = 4, .kind = LAB_LINES, .tests = tests, .calls = calls,
-	.live_setup = LIVE_SETUP(LIVE_WORKLOADS({ .min_nodes = 2, .next = next_or_poll })),
+	.live_setup = LIVE_SETUP(LIVE_WORKLOADS({ .min_nodes = 2, .next = next_or_poll }),
+		LIVE_EXAMPLES({ "n2- enqueue; n2- release" })),
 	.live = LIVE_CHECKS({ "mutual exclusion, increasing tokens, fencing", .restart_part = "fence",
 		.request = lock_live_request, .ended = lock_live_ended, .judge = need_lock_safety,
 		.assumes = ASSUMES_NO_MANUAL_TIMERS, .broken_assumption = find_excess_drift }),

@@ -15,17 +15,19 @@
 #include "validation.h"
 
 static const struct call calls[] = {
-	{ "put {key:int value:text}", "put_ok {}", "stores the value durably", NULL },
-	{ "delete {key:int}", "delete_ok {}", "removes the key durably, if it exists", NULL },
+	{ "put {key:int value:text}", "put_ok {}", "stores the value durably", NULL, CALL_WRITES | CALL_FIRST },
+	{ "delete {key:int}", "delete_ok {}", "removes the key durably, if it exists", NULL, CALL_WRITES },
 	{ "get {key:int}", "get_ok {value?:text probes:int}", "returns the value, if any, and counts the SSTables searched",
-		NULL },
+		NULL, CALL_READS | CALL_FIRST },
 	{ "scan {start:int end:int}", "scan_ok {keys:[int] values:[text]}",
-		"returns the rows with start <= key < end, in order", NULL },
-	{ "flush {}", "flush_ok {}", "writes the memtable to an SSTable, and empties the log", NULL },
+		"returns the rows with start <= key < end, in order", NULL, CALL_READS },
+	{ "flush {}", "flush_ok {}", "writes the memtable to an SSTable, and empties the log", NULL, CALL_WRITES },
 	{ "stats {key:int}", "stats_ok {start:int end:int memtable:int tables:int entries:int}",
-		"returns the range and the sizes of the key's tablet", NULL },
-	{ "compact {key:int count:int}", "compact_ok {}", "merges the newest SSTables of the key's tablet", NULL },
-	{ "split {key:int}", "split_ok {}", "splits a tablet, so that a new one starts at the key", NULL },
+		"returns the range and the sizes of the key's tablet", NULL, CALL_READS },
+	{ "compact {key:int count:int}", "compact_ok {}", "merges the newest SSTables of the key's tablet", NULL,
+		CALL_WRITES },
+	{ "split {key:int}", "split_ok {}", "splits a tablet, so that a new one starts at the key", NULL,
+		CALL_WRITES | CALL_PRIVATE },
 	{ 0 },
 };
 

@@ -546,9 +546,9 @@ static void straggle_again(struct play *p)
 
 static const struct call calls[] = {
 	{ "count {pages:int}", "count_ok {words:{int}}",
-		"counts the occurrences of each word on pages 0 to pages-1", NULL },
+		"counts the occurrences of each word on pages 0 to pages-1", NULL, CALL_WRITES, .to = "n1" },
 	{ "index {pages:int}", "index_ok {words:{[int]}}",
-		"lists the pages that contain each word, in ascending order", NULL },
+		"lists the pages that contain each word, in ascending order", NULL, CALL_WRITES, .to = "n1" },
 	{ 0 },
 };
 
@@ -873,7 +873,9 @@ static const char *broken_promise(struct play *p)
 const struct lab lab_mapreduce = {
 	.id = "mapreduce", .title = "fault-tolerant batch processing", .stage = 6, .kind = LAB_LINES, .tests = tests,
 	.live_setup = LIVE_SETUP(.bench = { .nodes = "2,4", .clients = "2", .min_nodes = 2 }, LIVE_WORKLOADS(
-		{ .next = next_job, .day = { .clients = 2, .rate = 4, .answer_ms = 20000 } })),
+		{ .next = next_job, .day = { .clients = 2, .rate = 4, .answer_ms = 20000 } }),
+		.shown = { .settings = "task_ms=500", .fast_settings = "task_ms=0" },
+		LIVE_EXAMPLES({ "n1 count pages=1", .is_slow = true })),
 	.optional = optional_tests, .calls = calls, .pages = true,
 	.live = LIVE_CHECKS({ "correct output, exactly-once processing", .restart_part = "crash", .request = take_job,
 		.requests = "*", .each = check_job, .broken_assumption = broken_promise, .with_old_data = "correct output" }),

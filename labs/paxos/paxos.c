@@ -41,11 +41,13 @@ enum {
 
 static const struct call calls[] = {
 	{ "propose {value:text}", "propose_ok {value:text}", "returns the value chosen in slot 0, which may be another "
-		"client's", NULL },
-	{ "read {key:any session:text seq:int}", "read_ok {value:any}", "returns the value of a key", "20: no such key" },
-	{ "write {key:any value:any session:text seq:int}", "write_ok {}", "sets the value of a key", NULL },
+		"client's", NULL, CALL_WRITES },
+	{ "read {key:any session:text seq:int}", "read_ok {value:any}", "returns the value of a key", "20: no such key",
+		CALL_READS },
+	{ "write {key:any value:any session:text seq:int}", "write_ok {}", "sets the value of a key", NULL,
+		CALL_WRITES | CALL_FIRST },
 	{ "cas {key:any from:any to:any session:text seq:int}", "cas_ok {}", "sets the value to `to` if it equals `from`",
-		"20: no such key; 22: the value differs from `from`" },
+		"20: no such key; 22: the value differs from `from`", CALL_WRITES, .example = "from=$value to=+" },
 	{ 0 },
 };
 
@@ -927,7 +929,8 @@ const struct lab lab_paxos = {
 	.live_setup = LIVE_SETUP(.bench = { .nodes = "3", .max_requests = 200 }, LIVE_WORKLOADS(
 		{ "acceptor decree duel", .next = next_live_proposal },
 		{ KV_BENCH_WORKLOAD(kv_retry) },
-		{ KV_WORKLOAD(kv_retry) })),
+		{ KV_WORKLOAD(kv_retry) }),
+		LIVE_EXAMPLES({ "any write" })),
 	.calls = calls, .watch = watch, .watches_startup = true,
 	.picture = &kv_replicas_picture,
 	.live = LIVE_CHECKS({ "agreement, the rules of acceptors and proposers, linearizability", KV_LIVE_HANDLERS,

@@ -407,7 +407,8 @@ const struct lab lab_pbft = {
 	.correct_patterns = "lost message",
 	.live_setup = LIVE_SETUP(.min_nodes = 4, .bench = { LEDGER_BENCH }, LIVE_WORKLOADS(
 		{ LEDGER_BENCH_WORKLOAD },
-		{ .next = ledger_next, .day = { .node = ALL_NODES, .clients = 3, .rate = 10, .answer_ms = 5000 } })),
+		{ .next = ledger_next, .day = { .node = ALL_NODES, .clients = 3, .rate = 10, .answer_ms = 5000 } }),
+		.shown = { .node = "solutions/demos/pbft_replica.py" }),
 	.calls = ledger_calls,
 	.picture = &pbft_picture,
 	.live = LIVE_CHECKS({ LEDGER_LIVE_CHECK, .judge = judge_live }),

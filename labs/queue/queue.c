@@ -12,14 +12,17 @@
 
 static const struct call calls[] = {
 	{ "subscribe {name:text subject:text options?:{any}}", "subscribe_ok {}",
-		"creates a subscription, unless one has that name", NULL },
-	{ "publish {subject:text msg:any}", "publish_ok {}", "adds the message to each matching subscription", NULL },
+		"creates a subscription, unless one has that name", NULL, CALL_WRITES },
+	{ "publish {subject:text msg:any}", "publish_ok {}", "adds the message to each matching subscription", NULL,
+		CALL_WRITES },
 	{ "receive {name:text consumer:text}", "receive_ok {id?:int msg?:any}",
-		"delivers one message, or leaves out both fields", "20: no such subscription" },
-	{ "ack {name:text id:int}", "ack_ok {}", "removes the message, if it is still there", "20: no such subscription" },
+		"delivers one message, or leaves out both fields", "20: no such subscription", CALL_WRITES },
+	{ "ack {name:text id:int}", "ack_ok {}", "removes the message, if it is still there", "20: no such subscription",
+		CALL_WRITES, .example = "id=$id" },
 	{ "nack {name:text id:int}", "nack_ok {}", "ends the message's delivery, if it is in flight",
-		"20: no such subscription" },
-	{ "unsubscribe {name:text}", "unsubscribe_ok {}", "removes the subscription and its messages, if it exists", NULL },
+		"20: no such subscription", CALL_WRITES, .example = "id=$id" },
+	{ "unsubscribe {name:text}", "unsubscribe_ok {}", "removes the subscription and its messages, if it exists", NULL,
+		CALL_WRITES | CALL_PRIVATE, .example = "name=failed" },
 	{ 0 },
 };
 
@@ -644,7 +647,9 @@ static void subscribe_or_next(struct play *p, struct op *op, struct rng *rng, st
 const struct lab lab_queue = {
 	.id = "queue", .title = "a message broker with acknowledgements", .stage = 2, .kind = LAB_LINES, .tests = tests,
 	.live_setup = LIVE_SETUP(LIVE_WORKLOADS(
-		{ .begin = begin_load, .next = subscribe_or_next, .again = again, .day.clients = 8 })),
+		{ .begin = begin_load, .next = subscribe_or_next, .again = again, .day.clients = 8 }),
+		.shown = { .setup = 2 },
+		LIVE_EXAMPLES({ "any publish; any receive; any ack id=$id" })),
 	.calls = calls,
 	.picture = &queue_picture,
 	.rules = LESSON_RULES(RULE(8, "availability"), RULE(RULE_VALIDATION, "input validation")),

@@ -708,12 +708,13 @@ static void play_script(struct play *p)
 
 static const struct call calls[] = {
 	{ "get {key:text}", "get_ok {values:[int] context:any}", "returns the current values and a context for the next put",
-		NULL },
+		NULL, CALL_READS | CALL_FIRST },
 	{ "put {key:text value:int context?:any}", "put_ok {}",
-		"writes a value, replacing the versions that the context covers", NULL },
-	{ "delete {key:text context?:any}", "delete_ok {}", "removes the versions that the context covers", NULL },
+		"writes a value, replacing the versions that the context covers", NULL, CALL_WRITES | CALL_FIRST },
+	{ "delete {key:text context?:any}", "delete_ok {}", "removes the versions that the context covers", NULL,
+		CALL_WRITES },
 	{ "replica {key:text}", "replica_ok {values:[int]}",
-		"returns this node's local values without contacting other nodes", NULL },
+		"returns this node's local values without contacting other nodes", NULL, CALL_READS },
 	{ 0 },
 };
 
@@ -922,13 +923,14 @@ const struct lab lab_quorum = {
 		{ "enough", .begin = begin_load, .next = next_own_at_replica, .again = then_write, .day.node = OWN_NODE },
 		{ .is_for_bench = true, .begin = begin_load, .next = next_access, .again = then_write, .keys = 100,
 			.reads_percent = 50, .day.node = OWN_NODE },
-		{ .begin = begin_load, .next = next_swarm, .again = then_write, .day.node = OWN_NODE })),
+		{ .begin = begin_load, .next = next_swarm, .again = then_write, .day.node = OWN_NODE }),
+		.shown = { .settings = "r=2 w=2 sloppy=on overwrite=on" }),
 	.calls = calls,
 	.picture = &quorum_picture,
 	.live = LIVE_CHECKS(
-		{ "integrity", .request = take_request, .judge = judge_values },
+		{ "integrity", .request = take_request, .judge = judge_values, .key = "key" },
 		{ "quorum intersection, no lost updates, overwriting, no resurrection", .restart_part = "siblings",
-			.with_old_data = "quorum intersection, no lost updates",
+			.with_old_data = "quorum intersection, no lost updates", .key = "key",
 			.request = take_context, .judge = judge_reads, .broken_assumption = why_quorums_may_be_disjoint }),
 	.rules = LESSON_RULES(
 		RULE(RULE_QUORUM_INTERSECTION, "quorum intersection"),

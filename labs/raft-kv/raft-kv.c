@@ -935,10 +935,12 @@ static void play_with_sessions(struct play *p)
 }
 
 static const struct call calls[] = {
-	{ "read {key:any session?:text seq?:int}", "read_ok {value:any}", "returns the value of a key", "20: no such key" },
-	{ "write {key:any value:any session?:text seq?:int}", "write_ok {}", "sets the value of a key", NULL },
+	{ "read {key:any session?:text seq?:int}", "read_ok {value:any}", "returns the value of a key", "20: no such key",
+		CALL_READS },
+	{ "write {key:any value:any session?:text seq?:int}", "write_ok {}", "sets the value of a key", NULL,
+		CALL_WRITES | CALL_FIRST },
 	{ "cas {key:any from:any to:any session?:text seq?:int}", "cas_ok {}", "sets the value to `to` if it equals `from`",
-		"20: no such key; 22: the value differs from `from`" },
+		"20: no such key; 22: the value differs from `from`", CALL_WRITES, .example = "from=$value to=+" },
 	{ 0 },
 };
 
@@ -1123,7 +1125,8 @@ const struct lab lab_raft_kv = {
 		{ "map read", KV_BENCH_WORKLOAD(kv_retry_refused) },
 		{ "map read", KV_WORKLOAD(kv_retry_refused) },
 		{ KV_BENCH_WORKLOAD(kv_retry) },
-		{ KV_WORKLOAD(kv_retry) })),
+		{ KV_WORKLOAD(kv_retry) }),
+		.shown = { .demo = "stale-read-right", .settings = "local_reads=off" }),
 	.watch = watch,
 	.picture = &raft_kv_picture,
 	.page = LAB_PAGE(

@@ -48,10 +48,12 @@ static void watch_live(struct play *p, const struct event *e)
 static const struct call calls[] = {
 	{ "propose {command:text}", "propose_ok {index:int digest:int}",
 		"commits and applies a command, then returns its log index and the resulting digest",
-		"11: not the leader; 14: a different entry was committed at that index" },
+		"11: not the leader; 14: a different entry was committed at that index", CALL_WRITES,
+		.not_leader = ERROR_UNAVAILABLE },
 	{ "reconfigure {add?:text remove?:text}", "reconfigure_ok {members:[text]}",
 		"adds or removes one member, and replies once the change is committed",
-		"11: not the leader, or no change is allowed yet" },
+		"11: not the leader, or no change is allowed yet", CALL_WRITES | CALL_PRIVATE,
+		.not_leader = ERROR_UNAVAILABLE },
 	{ 0 },
 };
 
@@ -515,7 +517,8 @@ const struct lab lab_raft = {
 	.id = "raft", .title = "consensus on a replicated log", .stage = 4, .kind = LAB_LINES, .tests = tests,
 	.live_setup = LIVE_SETUP(.bench = { "log-agree", .nodes = "3" }, LIVE_WORKLOADS(
 		{ .is_for_bench = true, .next = next_proposal, .follows_leader = true },
-		{ .next = next_command, .day.node = OWN_NODE })),
+		{ .next = next_command, .day.node = OWN_NODE }),
+		.shown = { .demo = "raft-election", .settings = "pre_vote=off check_quorum=off no_op=off" }),
 	.calls = calls, .watch = watch,
 	.picture = &raft_picture,
 	.live = LIVE_CHECKS({ "election safety, leader completeness, the commit rule, state machine safety",

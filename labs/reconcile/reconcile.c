@@ -612,12 +612,17 @@ static bool is_small(struct play *p)
 /* --- tables --- */
 
 static const struct call calls[] = {
-	{ "create {name:text kind:text spec:any}", "create_ok {object:any}", "adds an object", "21: the name is taken" },
+	{ "create {name:text kind:text spec:any}", "create_ok {object:any}", "adds an object", "21: the name is taken",
+		CALL_WRITES, .to = "n1", .example = "name=+" },
 	{ "update {name:text version:int spec:any}", "update_ok {object:any}",
-		"replaces the spec, if the version is current", "20: no such object; 22: conflict" },
-	{ "delete {name:text}", "delete_ok {object:any}", "removes an object", "20: no such object" },
-	{ "list {}", "list_ok {objects:[any] version:int}", "returns all objects and the latest version", NULL },
-	{ "watch {since:int}", "watch_ok {events:[any]}", "returns the events after a version", "22: the events are gone" },
+		"replaces the spec, if the version is current", "20: no such object; 22: conflict", CALL_WRITES, .to = "n1",
+		.example = "name=$name version=$version" },
+	{ "delete {name:text}", "delete_ok {object:any}", "removes an object", "20: no such object", CALL_WRITES,
+		.to = "n1", .example = "name=$name" },
+	{ "list {}", "list_ok {objects:[any] version:int}", "returns all objects and the latest version", NULL,
+		CALL_READS, .to = "n1" },
+	{ "watch {since:int}", "watch_ok {events:[any]}", "returns the events after a version", "22: the events are gone",
+		CALL_READS, .to = "n1", .example = "since=$version" },
 	{ 0 },
 };
 
@@ -708,7 +713,9 @@ static void watch_live(struct play *p, const struct event *e)
 
 const struct lab lab_reconcile = {
 	.id = "reconcile", .title = "Kubernetes-style controllers", .stage = 7, .kind = LAB_LINES,
-	.live_setup = LIVE_SETUP(LIVE_WORKLOADS({ .next = next_change, .day.rate = 10 })),
+	.live_setup = LIVE_SETUP(LIVE_WORKLOADS({ .next = next_change, .day.rate = 10 }),
+		.shown = { .setup = 1 },
+		LIVE_EXAMPLES({ "n1 list" })),
 	.tests = tests, .calls = calls,
 	.picture = &reconcile_picture,
 	.live = LIVE_CHECKS({ "versions, unique names, no lost update, exact lists and watches, permitted writes",

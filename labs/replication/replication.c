@@ -15,11 +15,12 @@
 
 static const struct call calls[] = {
 	{ "write {key:int value:int token?:any}", "write_ok {token?:any}",
-		"sets a key. Only the leader must accept it", NULL },
+		"sets a key. Only the leader must accept it", NULL, CALL_WRITES },
 	{ "read {key:int token?:any}", "read_ok {value?:any token?:any}",
-		"returns the key's value, or null if it has none", NULL },
+		"returns the key's value, or null if it has none", NULL, CALL_READS },
 	{ "failover {epoch:int chain?:[text]}", "failover_ok {}",
-		"begins a new epoch, with this node as the leader or with a new chain", NULL },
+		"begins a new epoch, with this node as the leader or with a new chain", NULL, CALL_WRITES | CALL_PRIVATE,
+		.example = "epoch=+" },
 	{ 0 },
 };
 
@@ -240,7 +241,8 @@ const struct lab lab_replication = {
 			.day.answered = 100 /* only at the leader, and without failovers */ },
 		{ "session", .next = repl_next_roaming, .each = repl_keep_token },
 		{ .setting = "chain", .next = repl_next_roaming },
-		{ .next = repl_next_sticky, .watch = follow_operator })),
+		{ .next = repl_next_sticky, .watch = follow_operator }),
+		.shown = { .settings = "mode=async" }),
 	.tests = tests, .calls = calls,
 	.picture = &replication_picture,
 	.live = repl_live_checks,

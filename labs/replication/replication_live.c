@@ -66,10 +66,10 @@ static const char *why_epochs_clash(struct play *p)
 const struct live_check repl_live_checks[] = {
 	{ "validity, linearizability at n1, monotonic reads, session guarantees", .part = "async", .applies = is_async,
 		.request = take_async_request, .ended = sessions_live_ended,
-		.judge = repl_check_safety, .broken_assumption = why_not_one_leader },
+		.judge = repl_check_safety, .broken_assumption = why_not_one_leader, .key = "key" },
 	{ "linearizability, majority commit, fencing", .part = "failover", .applies = is_sync,
-		.request = take_request, .judge = repl_check_safety, .broken_assumption = why_epochs_clash },
+		.request = take_request, .judge = repl_check_safety, .broken_assumption = why_epochs_clash, .key = "key" },
 	{ "linearizability, commit at the tail", .part = "chain", .applies = is_chain,
-		.request = take_request, .judge = repl_check_safety },
+		.request = take_request, .judge = repl_check_safety, .key = "key" },
 	{ 0 },
 };

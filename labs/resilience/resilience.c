@@ -670,7 +670,7 @@ static void judge(struct play *p)
 static const struct call calls[] = {
 	BACKEND_CALLS,
 	{ "call {id:int backend:text timeout_ms:int tenant?:text}", "call_ok {}", "has the gateway run a job on a backend",
-		"11: the call was refused or has failed" },
+		"11: the call was refused or has failed", CALL_WRITES, .to = "n1" },
 	{ 0 },
 };
 
@@ -773,7 +773,8 @@ static void next_call(struct play *p, struct op *op, struct rng *rng, struct buf
 const struct lab lab_resilience = {
 	.id = "resilience", .title = "deadlines, circuit breakers and overload", .stage = 8, .kind = LAB_LINES,
 	.correct_patterns = "lost message",
-	.live_setup = LIVE_SETUP(LIVE_WORKLOADS({ .min_nodes = 2, .next = next_call, .day.answer_ms = 5000 })),
+	.live_setup = LIVE_SETUP(LIVE_WORKLOADS({ .min_nodes = 2, .next = next_call, .day.answer_ms = 5000 }),
+		LIVE_EXAMPLES({ "n1 call" })),
 	.tests = tests, .calls = calls, .watch = watch,
 	.picture = &attempts_picture,
 	.live = LIVE_CHECKS({ "validity, routing", "call", .request = read_live_call, .each = need_honest_success,

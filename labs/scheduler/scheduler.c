@@ -2,6 +2,7 @@
  *
  * n1 is the scheduler. One client plays the administrator, the users and all machines. */
 #include "kit.h"
+#include "live_setup.h"
 #include "parts/boundary_crashes.h"
 #include "parts/elective_pictures.h"
 #include "phase.h"
@@ -410,11 +411,11 @@ static void submit_invalid_job(struct play *p)
 
 static const struct call calls[] = {
 	{ "add_queue {name:text guarantee:int limit:int fair:bool preempt:bool}", "add_queue_ok {}",
-		"defines a queue", NULL },
+		"defines a queue", NULL, CALL_WRITES | CALL_PRIVATE },
 	{ "submit {name:text queue:text tasks:int memory:int local:[text]}", "submit_ok {}", "adds a job to a queue",
-		NULL },
+		NULL, CALL_WRITES, .example = "name=+" },
 	{ "heartbeat {name:text memory:int running:{int} done:{int}}", "heartbeat_ok {launch:[text] kill?:[text]}",
-		"reports a machine's tasks, and asks for more", NULL },
+		"reports a machine's tasks, and asks for more", NULL, CALL_WRITES },
 	{ 0 },
 };
 
@@ -481,5 +482,6 @@ static const struct test tests[] = {
 const struct lab lab_scheduler = {
 	.id = "scheduler", .title = "cluster scheduling, as in YARN", .stage = 6, .kind = LAB_LINES,
 	.tests = tests, .optional = scheduler_expiry_tests, .calls = calls,
+	.live_setup = LIVE_SETUP(.shown = { .setup = 4 }, LIVE_EXAMPLES({ "any heartbeat" })),
 	.picture = &scheduler_picture, .rules = LESSON_RULES(RULE(RULE_MALFORMED, "input validation"))
 };

@@ -35,14 +35,18 @@ static const char *why_refused(struct play *p, const struct op *op)
 }
 
 static const struct call calls[] = {
-	{ "put {key:text value:int}", "put_ok {}", "stores the value. Sent to any node", NULL },
-	{ "get {key:text}", "get_ok {value:int}", "returns the value. Sent to any node", "20: no such key" },
-	{ "keys {}", "keys_ok {keys:[text]}", "lists the keys stored on this node, in any order", NULL },
-	{ "join {node:text}", "join_ok {}", "adds a member. Sent to n1, which replies when all keys have migrated", NULL },
-	{ "leave {node:text}", "leave_ok {}", "removes a member. Sent to n1, which replies when that node is empty", NULL },
+	{ "put {key:text value:int}", "put_ok {}", "stores the value. Sent to any node", NULL, CALL_WRITES },
+	{ "get {key:text}", "get_ok {value:int}", "returns the value. Sent to any node", "20: no such key",
+		CALL_READS | CALL_FIRST },
+	{ "keys {}", "keys_ok {keys:[text]}", "lists the keys stored on this node, in any order", NULL, CALL_READS },
+	{ "join {node:text}", "join_ok {}", "adds a member. Sent to n1, which replies when all keys have migrated", NULL,
+		CALL_WRITES | CALL_PRIVATE, .to = "n1" },
+	{ "leave {node:text}", "leave_ok {}", "removes a member. Sent to n1, which replies when that node is empty", NULL,
+		CALL_WRITES | CALL_PRIVATE, .to = "n1" },
 	{ "scan {from:text to:text}", "scan_ok {keys:[text]}", "lists the keys in order, including `from` and excluding `to`",
-		NULL },
-	{ "place {key:text node:text}", "place_ok {}", "assigns the key to that node. Sent to n1", NULL },
+		NULL, CALL_READS, .example = "to=z" },
+	{ "place {key:text node:text}", "place_ok {}", "assigns the key to that node. Sent to n1", NULL,
+		CALL_WRITES | CALL_PRIVATE, .to = "n1", .example = "node=n2" },
 	{ 0 },
 };
 
@@ -287,6 +291,8 @@ static void next_access(struct play *p, struct op *op, struct rng *rng, struct b
 	buf_str(body, (access->is_read ? shard_ask_get : shard_ask_put)(p, t->key[access->key]));
 }
 
+#define EXAMPLE_PUTS "any put key=apple; any put key=grape; any put key=fig; any put key=peach"
+
 const struct lab lab_shard = {
 	.id = "shard", .title = "partitioning and rebalancing", .stage = 3, .kind = LAB_LINES, .tests = tests, .calls = calls,
 	.live_setup = LIVE_SETUP(.bench = { "hash-four", .nodes = "1,4,16", .clients = "64",
@@ -299,10 +305,15 @@ const struct lab lab_shard = {
 		{ "directory", "directory", .begin = begin_load, .next = shard_next_placing, .day.node = OWN_NODE },
 		{ "range", "range", .begin = begin_load, .next = shard_next_growing,
 			.day = { .node = OWN_NODE, .rate = GROWING_READS_RATE } },
-		{ .begin = begin_load, .next = shard_next_known, .day.node = OWN_NODE })),
+		{ .begin = begin_load, .next = shard_next_known, .day.node = OWN_NODE }),
+		.shown = { .settings = "strategy=ring spare=0" },
+		LIVE_EXAMPLES(
+			{ EXAMPLE_PUTS, .setting = "directory", .changes = "none join,leave" },
+			{ EXAMPLE_PUTS, .setting = "range", .changes = "none join,leave,place" },
+			{ EXAMPLE_PUTS, .changes = "none place" })),
 	.picture = &shard_picture,
 	.live = LIVE_CHECKS({ "linearizability of gets and puts", "get put join leave place", .restart_part = "moving",
-		.request = take_request, .judge = judge_live, .broken_assumption = why_keys_may_be_lost }),
+		.request = take_request, .judge = judge_live, .broken_assumption = why_keys_may_be_lost, .key = "key" }),
 	.rules = LESSON_RULES(
 		RULE(RULE_LINEARIZABILITY, "linearizability"),
 		RULE_IN("moving-keys", RULE_LIVE_MIGRATION, "linearizability"),

@@ -969,9 +969,9 @@ static void judge(struct play *p)
 static const struct call calls[] = {
 	BACKEND_CALLS,
 	{ "update {epoch:int policy:text hosts:{int} canary?:{int}}", "update_ok {}",
-		"configures the sidecar", NULL },
+		"configures the sidecar", NULL, CALL_WRITES | CALL_PRIVATE, .to = "n1", .example = "epoch=+" },
 	{ "call {id:int key:text idempotent:bool}", "call_ok {}", "has the sidecar run a job on some host",
-		"11: there are no hosts; 13: the outcome is unknown" },
+		"11: there are no hosts; 13: the outcome is unknown", CALL_WRITES, .to = "n1" },
 	{ 0 },
 };
 
@@ -1072,7 +1072,9 @@ static void next_of_load(struct play *p, struct op *op, struct rng *rng, struct 
 
 const struct lab lab_sidecar = {
 	.id = "sidecar", .title = "a load-balancing service mesh proxy", .stage = 9, .kind = LAB_LINES,
-	.live_setup = LIVE_SETUP(LIVE_WORKLOADS({ .min_nodes = 2, .next = next_of_load, .day.answer_ms = 5000 })),
+	.live_setup = LIVE_SETUP(LIVE_WORKLOADS({ .min_nodes = 2, .next = next_of_load, .day.answer_ms = 5000 }),
+		.shown = { .setup = 1 },
+		LIVE_EXAMPLES({ "n1 call", .changes = "n2- tune fail_next=0; n2- work timeout_ms=1000" })),
 	.tests = tests, .calls = calls, .watch = sidecar_watch,
 	.picture = &attempts_picture,
 	.live = LIVE_CHECKS({ "validity, at most once", "call", .request = read_live_call, .each = need_honest_success,

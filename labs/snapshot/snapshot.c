@@ -434,13 +434,14 @@ static void play_explored(struct play *p)
 
 static const struct call calls[] = {
 	{ "transfer {to:text amount:int}", "transfer_ok {}", "sends money from this node's account to the node `to`",
-		"22: insufficient funds" },
-	{ "balance {}", "balance_ok {balance:int}", "returns this node's current balance", NULL },
-	{ "snapshot {id:int}", "snapshot_ok {}", "starts the snapshot `id`, and replies without waiting for it", NULL },
+		"22: insufficient funds", CALL_WRITES, .to = "n2-" },
+	{ "balance {}", "balance_ok {balance:int}", "returns this node's current balance", NULL, CALL_READS },
+	{ "snapshot {id:int}", "snapshot_ok {}", "starts the snapshot `id`, and replies without waiting for it", NULL,
+		CALL_WRITES, .example = "id=+" },
 	{ "collect {id:int}", "collect_ok {balance:int channels:{[int]}}", "returns this node's part of a snapshot",
-		"11: not complete yet" },
+		"11: not complete yet", CALL_READS | CALL_NOT_POLLED, .example = "id=$id" },
 	{ "restore {id:int epoch:int}", "restore_ok {}", "rolls this node back to a snapshot, and begins a new epoch",
-		"20: no such snapshot" },
+		"20: no such snapshot", CALL_WRITES | CALL_PRIVATE, .to = "all", .example = "id=$id epoch=+" },
 	{ 0 },
 };
 
@@ -533,7 +534,8 @@ static int64_t then_collect(struct play *p, struct op *op, void *arg)
 const struct lab lab_snapshot = {
 	.id = "snapshot", .title = "consistent snapshots of a running system", .stage = 5, .kind = LAB_LINES,
 	.live_setup = LIVE_SETUP(.needs_fifo = true, LIVE_WORKLOADS(
-		{ .min_nodes = 2, .next = next_of_load, .again = then_collect })),
+		{ .min_nodes = 2, .next = next_of_load, .again = then_collect }),
+		LIVE_EXAMPLES({ "n1 transfer to=n2 amount=1; n2- transfer to=n1 amount=1" })),
 	.tests = tests, .calls = calls, .watch = branches_watch,
 	.picture = &snapshot_picture,
 	.live = LIVE_CHECKS({ "snapshot consistency, the marker rule", .begin = snapshot_live_begin,

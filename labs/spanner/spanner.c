@@ -26,16 +26,20 @@ enum { N1, N2, N3, LINK_MS = 10, SKEW_MS = 45, WIDEST_SKEW_MS = 49, PLANTED = 7,
 
 static const struct call calls[] = {
 	{ "read {key:int ts:int}", "read_ok {value?:[int] lock?:int primary?:int}",
-		"returns the value at ts, or the lock that hides it", NULL },
+		"returns the value at ts, or the lock that hides it", NULL, CALL_READS | CALL_NOT_POLLED, .to = "any by key",
+		.example = "key=13" },
 	{ "prewrite {key:int value:[int] start_ts:int primary:int}", "prewrite_ok {granted:bool}",
-		"locks the key, and stores the new value with the lock", NULL },
+		"locks the key, and stores the new value with the lock", NULL, CALL_WRITES, .to = "any by key",
+		.example = "key=13 primary=13" },
 	{ "commit {key:int start_ts:int commit_ts:int}", "commit_ok {committed:bool}",
-		"turns the lock into a version", NULL },
+		"turns the lock into a version", NULL, CALL_WRITES, .to = "any by key", .example = "key=13" },
 	{ "rollback {key:int start_ts:int}", "rollback_ok {commit_ts:int}",
-		"aborts the write and returns 0, unless it has committed", NULL },
-	{ "timestamp {}", "timestamp_ok {ts:int}", "returns a timestamp above all earlier ones. Sent to n1", NULL },
+		"aborts the write and returns 0, unless it has committed", NULL, CALL_WRITES, .to = "any by key",
+		.example = "key=13" },
+	{ "timestamp {}", "timestamp_ok {ts:int}", "returns a timestamp above all earlier ones. Sent to n1", NULL,
+		CALL_WRITES, .to = "n1" },
 	{ "txn {txn:[[any]]}", "txn_ok {txn:[[any]]}", "runs a transaction, and returns it with the reads filled in",
-		"30: aborted" },
+		"30: aborted", CALL_WRITES },
 	{ 0 },
 };
 
@@ -1042,7 +1046,8 @@ static const char *find_wrong_clock(struct play *p)
 const struct lab lab_spanner = {
 	.id = "spanner", .title = "transactions across shards, with TrueTime", .stage = 8, .kind = LAB_LINES,
 	.live_setup = LIVE_SETUP(LIVE_WORKLOADS(
-		{ .begin = begin, .next = txn_next, .day = { .node = OWN_NODE, .rate = 10, .answer_ms = 5000 } })),
+		{ .begin = begin, .next = txn_next, .day = { .node = OWN_NODE, .rate = 10, .answer_ms = 5000 } }),
+		LIVE_EXAMPLES({ "any txn txn=[[\"r\",1,null]]" })),
 	.tests = tests, .calls = calls,
 	.picture = &spanner_picture,
 	.live = LIVE_CHECKS({ "snapshot isolation in real-time order", "txn prewrite commit rollback", .begin = begin_live,

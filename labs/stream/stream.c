@@ -17,14 +17,19 @@ enum { HOLD_MS = 400, IN_FLIGHT_MS = 20, HALF = CREDITS / 2, BACKLOG = 20, BACKL
 enum { EVERYTHING = WITH_WATERMARKS | WITH_LATE_EVENTS | WITH_SINK };
 
 static const struct call calls[] = {
-	{ "event {key:int time:int value:int}", "event_ok {late:bool}", "gives a source its next event", "11: no credit" },
+	{ "event {key:int time:int value:int}", "event_ok {late:bool}", "gives a source its next event", "11: no credit",
+		CALL_WRITES, .to = "n2-", .example = "time=+" },
 	{ "results {}", "results_ok {open:[[int]] pending:[[int]] output:[[int]]}",
-		"returns all rows, each as [start, key, sum]. Sent to n1", NULL },
-	{ "checkpoint {id:int}", "checkpoint_ok {}", "makes a source save its state and send a barrier", NULL },
-	{ "has_checkpoint {id:int}", "has_checkpoint_ok {saved:bool}", "says whether n1 has saved this checkpoint", NULL },
+		"returns all rows, each as [start, key, sum]. Sent to n1", NULL, CALL_READS, .to = "n1" },
+	{ "checkpoint {id:int}", "checkpoint_ok {}", "makes a source save its state and send a barrier", NULL,
+		CALL_WRITES, .to = "n2-" },
+	{ "has_checkpoint {id:int}", "has_checkpoint_ok {saved:bool}", "says whether n1 has saved this checkpoint", NULL,
+		CALL_READS, .to = "n1", .example = "id=$id" },
 	{ "restore {id:int epoch:int}", "restore_ok {offset?:int}",
-		"rolls a node back to a checkpoint. A source returns its offset", NULL },
-	{ "commit {id:int}", "commit_ok {}", "publishes the rows up to this complete checkpoint. Sent to n1", NULL },
+		"rolls a node back to a checkpoint. A source returns its offset", NULL, CALL_WRITES | CALL_PRIVATE,
+		.example = "id=$id epoch=+" },
+	{ "commit {id:int}", "commit_ok {}", "publishes the rows up to this complete checkpoint. Sent to n1", NULL,
+		CALL_WRITES, .to = "n1", .example = "id=$id" },
 	{ 0 },
 };
 
@@ -656,7 +661,8 @@ static void next_of_load(struct play *p, struct op *op, struct rng *rng, struct 
 const struct lab lab_stream = {
 	.id = "stream", .title = "stream processing with exactly-once output", .stage = 6, .kind = LAB_LINES,
 	.live_setup = LIVE_SETUP(.bench.max_requests = 999, .needs_fifo = true, LIVE_WORKLOADS(
-		{ .next = next_of_load, .day = { .node = OWN_NODE, .rate = GROWING_READS_RATE } })),
+		{ .next = next_of_load, .day = { .node = OWN_NODE, .rate = GROWING_READS_RATE } }),
+		LIVE_EXAMPLES({ "n2- event time=+" })),
 	.tests = tests, .calls = calls,
 	.picture = &stream_picture, .rules = LESSON_RULES(RULE(3, "input validation"))
 };

@@ -280,9 +280,11 @@ static int64_t come_back(struct play *p, struct op *op, void *arg)
 
 static const struct call calls[] = {
 	{ "members {}", "members_ok {alive:[text] suspected?:[text]}",
-		"lists the members this node considers alive, including itself, and which of them it suspects", NULL },
-	{ "join {to:text}", "join_ok {}", "joins the group through the existing member `to`", NULL },
-	{ "leave {}", "leave_ok {}", "leaves the group and tells the other members", NULL },
+		"lists the members this node considers alive, including itself, and which of them it suspects", NULL,
+		CALL_READS },
+	{ "join {to:text}", "join_ok {}", "joins the group through the existing member `to`", NULL,
+		CALL_WRITES | CALL_PRIVATE },
+	{ "leave {}", "leave_ok {}", "leaves the group and tells the other members", NULL, CALL_WRITES | CALL_PRIVATE },
 	{ 0 },
 };
 

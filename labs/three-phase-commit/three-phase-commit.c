@@ -711,7 +711,8 @@ const struct lab lab_three_phase_commit = {
 	.correct_patterns = "reply from timeout, lost message",
 	.live_setup = LIVE_SETUP(.min_nodes = 4, LIVE_WORKLOADS(
 		{ BANK_BENCH_WORKLOAD },
-		{ .min_nodes = 2, .next = bank_next, .day.answer_ms = 5000 })),
+		{ .min_nodes = 2, .next = bank_next, .day.answer_ms = 5000 }),
+		LIVE_EXAMPLES({ BANK_EXAMPLE_LOAD })),
 	.tests = tests, .calls = bank_calls, .watch = watch,
 	.picture = &bank_picture,
 	.live = LIVE_CHECKS(

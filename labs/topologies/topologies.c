@@ -15,8 +15,9 @@ enum { GOSSIP_MEAN_HOPS = 3, STORM_ROUNDS = 6, STORM_REQUESTS = 6 };
 
 static const struct call calls[] = {
 	{ "broadcast {overlay:text value:int}", "broadcast_ok {}",
-		"sends the value to every node. Reply immediately", NULL },
-	{ "route {overlay:text to:text value:int}", "route_ok {}", "sends the value to one node. Reply immediately", NULL },
+		"sends the value to every node. Reply immediately", NULL, CALL_WRITES },
+	{ "route {overlay:text to:text value:int}", "route_ok {}", "sends the value to one node. Reply immediately", NULL,
+		CALL_WRITES },
 	{ 0 },
 };
 

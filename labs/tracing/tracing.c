@@ -356,10 +356,11 @@ static void play_explored(struct play *p)
 
 static const struct call calls[] = {
 	{ "work {job:text delay_ms:int steps:[any] traceparent?:text}", "work_ok {trace_id:text}",
-		"waits for `delay_ms`, makes the calls in `steps`, and returns the ID of the trace", NULL },
-	{ "spans {trace_id:text}", "spans_ok {spans:[any]}", "returns this node's finished spans of a trace", NULL },
+		"waits for `delay_ms`, makes the calls in `steps`, and returns the ID of the trace", NULL, CALL_WRITES },
+	{ "spans {trace_id:text}", "spans_ok {spans:[any]}", "returns this node's finished spans of a trace", NULL,
+		CALL_READS, .example = "trace_id=$trace_id" },
 	{ "critical_path {spans:[any]}", "critical_path_ok {jobs:[text]}",
-		"returns the jobs on the critical path of the given trace", NULL },
+		"returns the jobs on the critical path of the given trace", NULL, CALL_READS | CALL_NOT_POLLED },
 	{ 0 },
 };
 
@@ -452,6 +453,7 @@ const struct lab lab_tracing = {
 	.id = "tracing", .title = "distributed tracing", .stage = 7, .kind = LAB_LINES,
 	.tests = tests, .calls = calls,
 	.correct_patterns = "reply from timeout",
-	.live_setup = LIVE_SETUP(LIVE_WORKLOADS({ .is_for_bench = true, .min_nodes = 2, .day.asks = job_with_one_call })),
+	.live_setup = LIVE_SETUP(LIVE_WORKLOADS({ .is_for_bench = true, .min_nodes = 2, .day.asks = job_with_one_call }),
+		LIVE_EXAMPLES({ "n1 work" })),
 	.picture = &tracing_picture, .rules = LESSON_RULES(RULE(4, "availability"), RULE(8, "input validation"))
 };

@@ -298,7 +298,9 @@ const struct lab lab_two_phase_commit = {
 	.id = "two-phase-commit", .title = "atomic commit across nodes", .stage = 5, .kind = LAB_LINES, .tests = tests,
 	.live_setup = LIVE_SETUP(.min_nodes = 4, LIVE_WORKLOADS(
 		{ BANK_BENCH_WORKLOAD },
-		{ .min_nodes = 2, .next = bank_next, .day.answer_ms = 5000 })),
+		{ .min_nodes = 2, .next = bank_next, .day.answer_ms = 5000 }),
+		.shown = { .latency_ms = 40 }, /* to crash a node between the phases */
+		LIVE_EXAMPLES({ BANK_EXAMPLE_LOAD })),
 	.calls = bank_calls,
 	.picture = &bank_picture,
 	.live = LIVE_CHECKS({ BANK_LIVE_CHECK, .restart_part = "participant",

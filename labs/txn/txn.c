@@ -17,7 +17,7 @@
 
 static const struct call calls[] = {
 	{ "txn {txn:[[any]]}", "txn_ok {txn:[[any]]}", "runs a transaction, and returns it with the reads filled in",
-		"14: the transaction asked to abort; 30: conflict" },
+		"14: the transaction asked to abort; 30: conflict", CALL_WRITES },
 	{ 0 },
 };
 

@@ -235,7 +235,8 @@ static void live_twice_at_once(struct play *p)
 }
 
 static const struct call calls[] = {
-	{ "generate {}", "generate_ok {id:any}", "returns an ID that is unique across all nodes and restarts", NULL },
+	{ "generate {}", "generate_ok {id:any}", "returns an ID that is unique across all nodes and restarts", NULL,
+		CALL_WRITES },
 	{ 0 },
 };
 

@@ -338,14 +338,16 @@ static const char *why_versions_may_jump(struct play *p)
 }
 
 static const struct call calls[] = {
-	{ "event {}", "event_ok {time:{int}}", "records a local event and returns its timestamp", NULL },
+	{ "event {}", "event_ok {time:{int}}", "records a local event and returns its timestamp", NULL, CALL_WRITES },
 	{ "receive {time:{int}}", "receive_ok {time:{int}}",
-		"simulates receiving a message and returns the timestamp of the receive event", NULL },
-	{ "send {to:text}", "send_ok {}", "sends `note {time}` to that node, with the timestamp of the send event", NULL },
+		"simulates receiving a message and returns the timestamp of the receive event", NULL, CALL_WRITES },
+	{ "send {to:text}", "send_ok {}", "sends `note {time}` to that node, with the timestamp of the send event", NULL,
+		CALL_WRITES },
 	{ "compare {a:{int} b:{int}}", "compare_ok {order:text}",
-		"says how a relates to b: `before`, `after`, `equal` or `concurrent`", NULL },
-	{ "write {value:int}", "write_ok {}", "replaces all values that this replica holds", NULL },
-	{ "read {}", "read_ok {values:[int]}", "returns the value, or all siblings if writes conflict", NULL },
+		"says how a relates to b: `before`, `after`, `equal` or `concurrent`", NULL, CALL_READS | CALL_NOT_POLLED },
+	{ "write {value:int}", "write_ok {}", "replaces all values that this replica holds", NULL,
+		CALL_WRITES | CALL_FIRST },
+	{ "read {}", "read_ok {values:[int]}", "returns the value, or all siblings if writes conflict", NULL, CALL_READS },
 	{ 0 },
 };
 

@@ -28,10 +28,12 @@
 enum { RECOVER_MS = 5000, DISK_BYTES = 256, STORM_MS = 2000, OUTAGE_MS = 10000 };
 
 static const struct call calls[] = {
-	{ "read {key:any session:text seq:int}", "read_ok {value:any}", "returns the value of a key", "20: no such key" },
-	{ "write {key:any value:any session:text seq:int}", "write_ok {}", "sets the value of a key", NULL },
+	{ "read {key:any session:text seq:int}", "read_ok {value:any}", "returns the value of a key", "20: no such key",
+		CALL_READS },
+	{ "write {key:any value:any session:text seq:int}", "write_ok {}", "sets the value of a key", NULL,
+		CALL_WRITES | CALL_FIRST },
 	{ "cas {key:any from:any to:any session:text seq:int}", "cas_ok {}", "sets the value to `to` if it equals `from`",
-		"20: no such key; 22: the value differs from `from`" },
+		"20: no such key; 22: the value differs from `from`", CALL_WRITES, .example = "from=$value to=+" },
 	{ 0 },
 };
 

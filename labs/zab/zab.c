@@ -28,13 +28,15 @@ enum { STORM_MS = 1500 };
 
 static const struct call calls[] = {
 	{ "get_leader {}", "get_leader_ok {leader:text}", "names the node that this one follows, or itself if it leads",
-		"11: it is looking for a leader" },
-	{ "read {key:any session:text seq:int}", "read_ok {value:any}", "returns the value of a key", "20: no such key" },
-	{ "write {key:any value:any session:text seq:int}", "write_ok {}", "sets the value of a key", NULL },
+		"11: it is looking for a leader", CALL_READS, .not_leader = ERROR_UNAVAILABLE },
+	{ "read {key:any session:text seq:int}", "read_ok {value:any}", "returns the value of a key", "20: no such key",
+		CALL_READS | CALL_FIRST },
+	{ "write {key:any value:any session:text seq:int}", "write_ok {}", "sets the value of a key", NULL,
+		CALL_WRITES | CALL_FIRST },
 	{ "cas {key:any from:any to:any session:text seq:int}", "cas_ok {}", "sets the value to `to` if it equals `from`",
-		"20: no such key; 22: the value differs from `from`" },
+		"20: no such key; 22: the value differs from `from`", CALL_WRITES, .example = "from=$value to=+" },
 	{ "local_read {key:any}", "local_read_ok {value:any}", "returns the value that this node has delivered, which may "
-		"be stale", "20: no such key" },
+		"be stale", "20: no such key", CALL_READS },
 	{ 0 },
 };
 

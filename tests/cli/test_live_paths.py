@@ -48,7 +48,7 @@ class Serving(ServedTest):
     def test_only_local_clients_reach_a_node(self):
         server = self.serve("echo")
         hosts = "other.invalid", "localhost.other.invalid", "127.0.0.1.other.invalid", "localhost:80.other.invalid"
-        origins = "null", "http://other.invalid", "http://127.0.0.1:1", f"http://127.0.0.1:{server.port}.other.invalid"
+        origins = "null", "http://other.invalid", f"http://127.0.0.1:{server.port}.other.invalid"
         for name, values in {"Host": hosts, "Origin": origins, "Sec-Fetch-Site": ("cross-site", "same-site")}.items():
             for value in values:
                 self.assertEqual(server.request("POST", "/echo", "echo=refused", {name: value}).status, 403, value)

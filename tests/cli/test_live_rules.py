@@ -90,8 +90,10 @@ class Prompt(LiveTest):
         send = "send key=k msg=a producer=p"
         typed = f"n2 {send} seq=1\ngo 2s\nn1 {send} seq=1\nn1 {send} seq=2\n"
         (self.work / "node.py").write_text(ONLY_N1_APPENDS)
-        said = self.live("kafka", "python3 node.py", typed)
-        self.assertIn("two requests have the message", said)
+        said = self.live("kafka", "python3 node.py", typed + "state\n")
+        self.assertEqual(said.count("send_ok"), 2)
+        self.assertIn("Checking consistent offsets", said)
+        self.assertNotRegex(said, "Stopped|Rule broken")
 
     def test_a_refused_request_does_not_wait_for_a_proposal(self):
         node = f"python3 {ROOT}/solutions/tendermint/python/tendermint.py"

@@ -62,9 +62,11 @@ class Requests(ServeTest):
         for sent, stored in ("5", "5"), ("a+b%26%C3%A9", "a b&é"), ("100%", "100%"), ("", ""), ("x=y\r\n", "x=y"):
             self.assertEqual(server.request("POST", "/put", f"key=1&value={sent}").status, 200)
             self.assertEqual(server.request("GET", "/get?key=1").body["value"], stored)
+        self.assertEqual(server.request("POST", "/put", "key=1&value").status, 200)
+        self.assertEqual(server.request("GET", f"http://localhost:{server.port}/get?key=1").body["value"], "")
         self.assertEqual(server.request("POST", "/get", '\ufeff {"key": 1}\r\n'.encode()).status, 200)
         for body, text in (("key=x&value=a", "key has the wrong type"), ("key=1", "value is missing"),
-                           ("key", "NAME=VALUE"), ("[1]", "JSON object"), ('{"key": ', "not valid JSON"),
+                           ("=1", "NAME=VALUE"), ("[1]", "JSON object"), ('{"key": ', "not valid JSON"),
                            ("key=1&key=2", "twice"), ("key=1&value=%ff", "UTF-8"), ("key=1&value=%00", "UTF-8")):
             self.refused(server.request("POST", "/put", body), 400, text)
         self.refused(server.request("GET", "/put?key=1&value=a"), 405, "POST")
@@ -122,7 +124,7 @@ class Safety(ServeTest):
     def test_size_limit(self):
         server = self.serve("echo")
         self.assertEqual(server.post("/echo", echo="x" * 29800).status, 200)
-        for size in 30000, 1000000:
+        for size in 30000, 1000000, 30000000:
             self.refused(server.post("/echo", echo="x" * size), 413, "at most 29900 bytes")
         self.refused(server.request("POST", "/echo", iter([b"x" * 60000] * 3)), 413, "at most")
         self.refused(server.request("POST", "/echo", headers={"Content-Length": 10 ** 10}), 413, "at most")

@@ -63,9 +63,9 @@ class Requests(ShareTest):
                     self.assertEqual(visitor.post(path).status, 403, path)
                     self.assertNotIn("/" + path.rpartition("/")[2], visitor.request("GET", "/").body)
 
-    def test_a_lab_of_ones_own_follows_the_manual(self):
+    def test_a_lab_that_declares_nothing_is_served_by_its_names(self):
         manual = (ROOT / "stages/manual/own-lab.md").read_text()
-        reserved = re.findall(r"\w+", re.search(r"^\| (`join`.*?) \|", manual, re.M)[1])
+        reserved = re.findall(r"\w+", re.search(r"^`join`[^.]*", manual, re.M)[0])
         requests = [*reserved, "wipe {epoch?: int}", "reset", "stock"]
         declarations = "".join(f"request: {request} -> {request.split()[0]}_ok\n" for request in requests)
         dlab("new-lab", "shop", cwd=self.folder)

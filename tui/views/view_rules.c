@@ -40,6 +40,11 @@ static void print_stopped(struct buf *b, const json_t *checks)
 	for (size_t i = 0; i < json_array_size(checks) && !b->n; i++)
 		if (json_get(json_array_get(checks, i), "stopped"))
 			live_report_print_stopped(b, json_array_get(checks, i));
+	for (size_t i = 0; i < json_array_size(checks) && !b->n; i++) {
+		size_t limits = json_array_size(json_get(json_array_get(checks, i), "limits"));
+		live_report_print_limits(b, json_array_get(checks, i), limits ? limits - 1 : 0);
+		b->n -= b->n > 0; /* its newline */
+	}
 }
 
 struct rect view_rules_line(struct dash *d, struct grid *g, struct rect r)

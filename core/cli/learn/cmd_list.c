@@ -116,6 +116,13 @@ static json_t *test_json(struct view *v, const struct lab *lab, const struct tes
 	return j;
 }
 
+static json_t *effect_json(const struct call *c)
+{
+	if (!c->use)
+		return json_null();
+	return json_string(c->use & CALL_READS ? "read" : "write");
+}
+
 static json_t *calls_json(const struct lab *lab)
 {
 	json_t *calls = json_array();
@@ -125,6 +132,7 @@ static json_t *calls_json(const struct lab *lab)
 		json_object_set_new(j, "answer", json_string(c->answer));
 		json_object_set_new(j, "says", json_string(c->says));
 		json_object_set_new(j, "errors", c->errors ? json_string(c->errors) : json_null());
+		json_object_set_new(j, "effect", effect_json(c));
 		json_array_append_new(calls, j);
 	}
 	return calls;

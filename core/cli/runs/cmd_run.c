@@ -623,6 +623,7 @@ static int run_with(struct options *o, int argc, char **argv)
 	char *runs = o->store ? NULL : workspace_runs(&w, &e);
 	struct live_defaults usual;
 	live_defaults_open(&usual, named, o->as_demo || o->serve.is_on);
+	usual.is_real_use = o->sources->has_input || (o->serve.is_on && !o->serve.is_shared && !o->as_demo);
 	if (check_share(o, &words) != 0)
 		rc = EXIT_USAGE;
 	else if ((!runs && !o->store) || (named && workspace_need_program(&w, named, &e) != 0))

@@ -125,7 +125,11 @@ void session_show(void *ctx, const struct trace *t, const struct event *e)
 	bool init = e->kind == EVENT_CALL && slice_is(trace_type_name(t, e->type), "init");
 	bool typed = e->kind == EVENT_NOTE && e->src < 0 && e->text.n > 1 && e->text.s[0] == '>'; /* who typed it knows */
 	bool timer = e->kind == EVENT_TIMER && !s->timers;
-	if (!init && !typed && !timer && !rows_hides(&s->rows, e)) {
+	/* Its text has the limit of the tests. The next event has that of a live run. */
+	bool too_long = e->kind == EVENT_BAD && e->why == BAD_TOO_LONG && s->play && s->play->cluster.large_replies;
+	if (too_long && s->play->spec->input)
+		say(s, "A result is too large for one message. Start again with more workers (-n).");
+	if (!init && !typed && !timer && !too_long && !rows_hides(&s->rows, e)) {
 		s->shown++;
 		if (!is_hidden_while_serving(s, trace_lanes(t), e) && !exceeds_row_rate(s, e))
 			show_row(s, e);

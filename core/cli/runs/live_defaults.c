@@ -9,45 +9,9 @@
 
 enum { USUAL_NODES = 3 };
 
-/* How the reference solution is shown. The settings are those that change what a class sees. */
-static const struct exception {
-	const char *lab;
-	const char *demo;         /* if not the first one */
-	const char *node;         /* if the demo's is wrong on purpose, or suits only its script; "": the reference */
-	const char *settings;
-	int latency_ms;           /* constant, even without --as-demo */
-	int setup;                /* so many of the demo's first requests make the cluster ready to serve */
-} exceptions[] = {
-	{ "broadcast", .settings = "hub=off" },
-	{ "cap", .settings = "timeout_ms=300" },
-	{ "chat", .node = "" },
-	{ "crdt", .settings = "crdt=or-set" },
-	{ "dag", .setup = 3 },
-	{ "dfs", .setup = 3 },
-	{ "generals", .node = "solutions/demos/generals_loyal.py" },
-	{ "kademlia", .node = "solutions/demos/kademlia_tables.py", .setup = 8 },
-	{ "lamport", .latency_ms = 1 },
-	{ "mapreduce", .settings = "task_ms=500" },
-	{ "pbft", .node = "solutions/demos/pbft_replica.py" },
-	{ "queue", .setup = 2 },
-	{ "quorum", .settings = "r=2 w=2 sloppy=on overwrite=on" },
-	{ "raft", "raft-election", .settings = "pre_vote=off check_quorum=off no_op=off" },
-	{ "raft-kv", .demo = "stale-read-right", .settings = "local_reads=off" },
-	{ "reconcile", .setup = 1 },
-	{ "replication", .settings = "mode=async" },
-	{ "scheduler", .setup = 4 },
-	{ "shard", .settings = "strategy=ring spare=0" },
-	{ "sidecar", .setup = 1 },
-	{ "two-phase-commit", .latency_ms = 40 }, /* to crash a node between the phases */
-};
-
-static const struct exception *exception_of(const struct lab *lab)
+static const struct shown_reference *shown_of(const struct lab *lab)
 {
-	static const struct exception none;
-	for (size_t i = 0; i < ARRAY_LEN(exceptions); i++)
-		if (strcmp(exceptions[i].lab, lab->id) == 0)
-			return &exceptions[i];
-	return &none;
+	return &live_setup_of(lab)->shown;
 }
 
 /* A first test often has a single node, which no partition could affect. */
@@ -56,7 +20,7 @@ void live_defaults_open(struct live_defaults *d, const struct lab *lab, bool as_
 	*d = (struct live_defaults){ .lab = lab, .nodes = USUAL_NODES };
 	if (!lab)
 		return;
-	const struct exception *x = exception_of(lab);
+	const struct shown_reference *x = shown_of(lab);
 	demo_list_open(&d->demos);
 	d->demo = x->demo ? demo_list_find(&d->demos, x->demo) : demo_list_of_lab(&d->demos, lab->id);
 	int nodes = d->demo ? (int)d->demo->nodes : lab->tests[0].nodes;
@@ -117,8 +81,10 @@ int64_t live_required_latency_ms(const struct lab *lab)
 
 int64_t live_default_latency_ms(const struct live_defaults *d, bool as_demo)
 {
-	if (exception_of(d->lab)->latency_ms)
-		return exception_of(d->lab)->latency_ms;
+	if (d->is_real_use)
+		return live_required_latency_ms(d->lab);
+	if (shown_of(d->lab)->latency_ms)
+		return shown_of(d->lab)->latency_ms;
 	if (as_demo && d->demo && d->demo->latency_ms >= 0)
 		return d->demo->latency_ms;
 	return live_required_latency_ms(d->lab);
@@ -127,7 +93,7 @@ int64_t live_default_latency_ms(const struct live_defaults *d, bool as_demo)
 /* The nodes first get time to hear from each other. */
 void live_defaults_print_setup(struct buf *lines, const struct live_defaults *d)
 {
-	int left = d->demo ? exception_of(d->lab)->setup : 0;
+	int left = d->demo ? shown_of(d->lab)->setup : 0;
 	buf_str(lines, left ? "go 200ms\n" : "");
 	for (size_t i = 0; left > 0 && i < d->demo->actions_n; i++)
 		if (d->demo->actions[i].kind == ACTION_REQUEST) {
@@ -166,8 +132,10 @@ static int check_settings(json_t *config, const json_t *usual, const struct lab 
 
 int live_defaults_add(json_t *config, const struct live_defaults *d, int nodes, struct err *e)
 {
-	const struct exception *x = exception_of(d->lab);
+	const struct shown_reference *x = shown_of(d->lab);
 	const char *of_demo = d->demo && d->demo->set ? d->demo->set : "", *settings = x->settings ? x->settings : of_demo;
+	if (d->is_real_use && x->fast_settings)
+		settings = x->fast_settings;
 	json_t *all = json_object();
 	const char *size_setting = live_setup_of(d->lab)->size_setting;
 	if (size_setting)

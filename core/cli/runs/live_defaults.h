@@ -1,5 +1,5 @@
 /* live_defaults.h - how `dlab run LAB` starts a cluster. Every node gets what the lab's tests promise it
- * (live_setup.h). The reference solution is shown as in the lab's first demo, with a table of exceptions. */
+ * (live_setup.h). The reference solution is shown as in the lab's first demo, unless the lab says otherwise. */
 #ifndef DLAB_LIVE_DEFAULTS_H
 #define DLAB_LIVE_DEFAULTS_H
 
@@ -13,6 +13,7 @@ struct live_defaults {
 	const struct scenario *demo; /* one of them, or NULL */
 	int nodes;
 	const char *node;            /* in dlab's folder: the reference with a picture; NULL: the reference itself */
+	bool is_real_use;            /* the user wants results, so the delays that help an audience are left out */
 };
 
 /* Only `as_demo` allows fewer than three nodes, because scripts rely on n1 to n3. */

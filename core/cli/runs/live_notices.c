@@ -44,20 +44,22 @@ static void print_violation(const json_t *violation, const char *lab, const stru
 	buf_done(&text);
 }
 
-static void print_stopped_checks(const json_t *before, const json_t *now, const struct style *style)
-{
-	for (size_t i = 0; i < json_array_size(now); i++) {
-		struct buf text = BUF_EMPTY;
-		if (!json_equal(json_array_get(now, i), json_array_get(before, i)))
-			live_report_print_stopped(&text, json_array_get(now, i));
-		print_lines(style->yellow, buf_cstr(&text), style->off);
-		buf_done(&text);
-	}
-}
-
 static bool has_changed(const json_t *before, const json_t *now, const char *key)
 {
 	return json_get(now, key) && !json_equal(json_get(before, key), json_get(now, key));
+}
+
+static void print_stopped_checks(const json_t *before, const json_t *now, const struct style *style)
+{
+	for (size_t i = 0; i < json_array_size(now); i++) {
+		const json_t *old = json_array_get(before, i), *check = json_array_get(now, i);
+		struct buf text = BUF_EMPTY;
+		live_report_print_limits(&text, check, json_array_size(json_get(old, "limits")));
+		if (has_changed(old, check, "stopped") || has_changed(old, check, "gap"))
+			live_report_print_stopped(&text, check);
+		print_lines(style->yellow, buf_cstr(&text), style->off);
+		buf_done(&text);
+	}
 }
 
 /* A terminal gets the list of checks anyway. */

@@ -7,7 +7,7 @@
 #include "request_routing.h"
 #include "run_command.h"
 
-enum { ELECTION_RETRY_MS = 100 };
+enum { ELECTION_RETRY_MS = 100, SILENCE_MS = 1000 };
 _Static_assert((int)PENDING_CALLS_MAX < (int)LIVE_PENDING_MAX, "a request must still be possible at the prompt");
 
 enum call_state { CALL_FREE, CALL_SENT, CALL_RETURNED, CALL_DELAYED };
@@ -20,7 +20,9 @@ struct outside_call {
 	bool follows_redirect;     /* although the route has one node */
 	bool is_refresh;
 	int node, client;          /* of the last request */
-	int64_t retry_ns, deadline_ns;
+	int64_t retry_ns;          /* when it goes to a further node, if nothing else happens */
+	int64_t deadline_ns;
+	bool is_long;              /* a job on an input text, whose timeout may be minutes */
 	struct call_result result; /* of the last request */
 	struct buf reply;
 	call_ended *ended;
@@ -35,6 +37,7 @@ struct cluster_client {
 	int pending;
 	int preferred;             /* the node that has last accepted a request */
 	int64_t sessions;
+	uint64_t scanned;          /* the last event that was examined for a message that is too long */
 	unsigned run_id;           /* nodes remember the sessions of a run that was forked, or whose data was kept */
 };
 
@@ -72,19 +75,38 @@ static void on_request_ended(struct play *p, struct op *op, void *arg)
 {
 	struct outside_call *call = arg;
 	p->client[op->client].ended = NULL;
+	if (call->route.may_repeat)
+		call->route.waiting &= ~lane_bit(op->node);
+	if (call->state == CALL_RETURNED && call_was_executed(&call->result)) /* another node was faster */
+		return;
 	call->state = CALL_RETURNED;
+	call->node = op->node;
+	call->client = op->client;
 	call->reply.n = 0;
 	buf_slice(&call->reply, op->answer);
 	call->result = (struct call_result){ .status = op->status, .code = op->code, .reply = buf_as_slice(&call->reply),
 		.node = op->alike ? NULL : play_node_name(p, op->node),
 		.call_seq = op->call_seq, .return_seq = op->return_seq };
 	if (!op->answer.n)
-		set_own_error(call, ERROR_TIMEOUT, "no reply from %s within %lld s, so the request may or may not take effect",
-			op->alike ? "enough nodes" : call->result.node, (long long)op->timeout_ms / 1000);
+		set_own_error(call, ERROR_TIMEOUT, "no reply from %s within %lld s%s",
+			op->alike ? "enough nodes" : call->result.node, (long long)op->timeout_ms / 1000,
+			call->route.may_repeat ? "" : ", so the request may or may not take effect");
+}
+
+/* The requests stay pending in the run, whose checks still see their replies. */
+static void abandon_requests(struct cluster_client *c, struct outside_call *call)
+{
+	for (int client = 0; client < CLIENTS_MAX; client++)
+		if (c->play->client[client].ended == on_request_ended && c->play->client[client].arg == call)
+			c->play->client[client].ended = NULL;
+	call->route.waiting = 0;
+	call->session = 0;
 }
 
 static void finish_call(struct cluster_client *c, struct outside_call *call)
 {
+	if (call->route.waiting)
+		abandon_requests(c, call);
 	if (!call_was_executed(&call->result)) /* a session's next request must wait for the result of this one */
 		call->session = 0;
 	call->ended(call->ctx, &call->result);
@@ -97,14 +119,21 @@ static void finish_call(struct cluster_client *c, struct outside_call *call)
 
 static void send_call(struct cluster_client *c, struct outside_call *call, int node)
 {
-	struct err why;
-	const struct op *op = live_send_outside(c->play, node, call->body, call->is_refresh, &why);
+	struct err why = { "not sent: no node serves it" };
+	const struct op *op = node == LANE_NONE ? NULL :
+		live_send_outside(c->play, node, call->body, call->is_refresh, &why);
+	call->state = CALL_SENT;
+	call->retry_ns = call->route.may_repeat ? play_now(c->play) + SILENCE_MS * NS_PER_MS : INT64_MAX;
+	if (!op && call->route.waiting) /* one of those may still reply */
+		return;
 	if (!op) {
 		set_own_error(call, ERROR_UNAVAILABLE, "%s", why.text);
 		finish_call(c, call);
 		return;
 	}
-	call->state = CALL_SENT;
+	if (call->route.may_repeat)
+		call->route.waiting |= lane_bit(node);
+	call->is_long = op->timeout_ms > RUN_REQUEST_MS;
 	call->node = node;
 	call->client = op->client;
 	c->play->client[op->client].ended = on_request_ended;
@@ -126,38 +155,97 @@ static bool follow_redirect(struct cluster_client *c, struct outside_call *call)
 	return true;
 }
 
+/* Another node might do better. */
+static bool is_refused(const struct outside_call *call)
+{
+	const struct call_result *result = &call->result;
+	if (result->status == OP_MAYBE)
+		return call->route.may_repeat;
+	return result->status == OP_FAILED && (result->code == ERROR_UNAVAILABLE || result->code == call->route.not_leader);
+}
+
 static void follow_up_call(struct cluster_client *c, struct outside_call *call)
 {
 	const struct call_result *result = &call->result;
 	int64_t now = play_now(c->play);
 	bool is_routed = call->route.target == ANY_NODE;
-	bool is_refused = result->status == OP_FAILED &&
-		(result->code == ERROR_UNAVAILABLE || result->code == call->route.not_leader);
-	if (is_routed && !is_refused)
+	if (is_routed && (result->status == OP_MAYBE || !is_refused(call)))
 		c->preferred = call->node + (result->status == OP_MAYBE);
-	if (!is_routed || !is_refused || now >= call->deadline_ns) {
+	if (!is_routed || !is_refused(call) || now >= call->deadline_ns) {
 		finish_call(c, call);
 		return;
 	}
 	int next = request_route_next(&call->route, c->play, call->node, result->reply);
-	if (next != LANE_NONE) {
-		send_call(c, call, next);
-	} else if (call->route.has_leader) {
+	if (next == LANE_NONE && call->route.has_leader) {
 		call->state = CALL_DELAYED;
 		call->retry_ns = now + ELECTION_RETRY_MS * NS_PER_MS;
+	} else if (next != LANE_NONE || call->route.waiting) {
+		send_call(c, call, next);
 	} else {
 		finish_call(c, call);
 	}
 }
 
+/* The silent node keeps its request, because it may only be slow. The first result counts. */
+static void ask_further_node(struct cluster_client *c, struct outside_call *call)
+{
+	int next = request_route_next(&call->route, c->play, call->node, SLICE("{}"));
+	if (next == LANE_NONE && call->route.has_leader)
+		next = request_route_first(&call->route, c->play, call->node);
+	send_call(c, call, next);
+}
+
+/* --- jobs that cannot finish --- */
+
+/* A node whose message was dropped for its size since the last call; or LANE_NONE. */
+static int next_oversized_sender(struct cluster_client *c)
+{
+	int sender = LANE_NONE;
+	while (c->scanned < trace_count(c->play->trace)) {
+		const struct event *e = trace_at(c->play->trace, ++c->scanned);
+		if (e->kind == EVENT_BAD && e->why == BAD_TOO_LONG)
+			sender = e->src;
+	}
+	return sender;
+}
+
+/* Any other request soon times out by itself. */
+static void end_hopeless_job(struct cluster_client *c, struct outside_call *call, int oversized_sender)
+{
+	bool has_crashed = call->node >= 0 && !play_is_up(c->play, call->node);
+	if (oversized_sender == LANE_NONE && !has_crashed)
+		return;
+	abandon_requests(c, call);
+	call->result = (struct call_result){ .node = call->node >= 0 ? play_node_name(c->play, call->node) : NULL };
+	if (has_crashed)
+		set_own_error(call, ERROR_CRASH, "%s crashed before it replied", call->result.node);
+	else
+		set_own_error(call, ERROR_TIMEOUT, "%s sent a message above the limit of %s, which dlab dropped. Start the "
+			"cluster with more workers (-n), or ask for fewer pages", play_node_name(c->play, oversized_sender),
+			c->play->ops->in_containers ? "60,000 bytes" : "1 MB (8 MB to a client)");
+	finish_call(c, call);
+}
+
+/* --- all calls --- */
+
+static void step_call(struct cluster_client *c, struct outside_call *call, int oversized_sender)
+{
+	int64_t now = play_now(c->play);
+	if (call->state == CALL_RETURNED && !follow_redirect(c, call))
+		follow_up_call(c, call);
+	else if (call->state == CALL_DELAYED && now >= call->retry_ns)
+		send_call(c, call, request_route_first(&call->route, c->play, c->preferred));
+	else if (call->state == CALL_SENT && call->is_long)
+		end_hopeless_job(c, call, oversized_sender);
+	else if (call->state == CALL_SENT && now >= call->retry_ns && now < call->deadline_ns)
+		ask_further_node(c, call);
+}
+
 void cluster_client_step(struct cluster_client *c)
 {
-	for (struct outside_call *call = c->calls; c->pending && call < c->calls + PENDING_CALLS_MAX; call++) {
-		if (call->state == CALL_RETURNED && !follow_redirect(c, call))
-			follow_up_call(c, call);
-		else if (call->state == CALL_DELAYED && play_now(c->play) >= call->retry_ns)
-			send_call(c, call, request_route_first(&call->route, c->play, c->preferred));
-	}
+	int oversized_sender = next_oversized_sender(c);
+	for (struct outside_call *call = c->calls; c->pending && call < c->calls + PENDING_CALLS_MAX; call++)
+		step_call(c, call, oversized_sender);
 }
 
 static void add_session(struct cluster_client *c, struct outside_call *call)
@@ -176,13 +264,14 @@ static void add_session(struct cluster_client *c, struct outside_call *call)
 static void begin_call(struct cluster_client *c, int node, json_t *body, call_ended *ended, void *ctx,
 	enum call_kind kind)
 {
+	bool follows = kind != CALL_PLAIN && node >= 0;
 	struct outside_call excess = { .state = CALL_FREE }, *call = c->pending < PENDING_CALLS_MAX ? c->calls : &excess;
 	while (call->state != CALL_FREE)
 		call++;
 	*call = (struct outside_call){ .state = CALL_RETURNED, .body = body, .ended = ended, .ctx = ctx,
-		.route = request_route_of(c->requests, body, node), .session = call->session, .seq = call->seq,
-		.deadline_ns = play_now(c->play) + RUN_REQUEST_MS * NS_PER_MS,
-		.follows_redirect = kind != CALL_PLAIN && node >= 0, .is_refresh = kind == CALL_REFRESH };
+		.route = request_route_of(c->requests, body, node, follows), .session = call->session, .seq = call->seq,
+		.deadline_ns = play_now(c->play) + RUN_REQUEST_MS * NS_PER_MS, .follows_redirect = follows,
+		.is_refresh = kind == CALL_REFRESH };
 	c->pending++;
 	if (call == &excess) {
 		set_own_error(call, ERROR_UNAVAILABLE, "not sent: too many pending requests (limit %d)", PENDING_CALLS_MAX);
@@ -234,6 +323,7 @@ void cluster_client_free(struct cluster_client *c)
 {
 	for (struct outside_call *call = c->calls; call < c->calls + PENDING_CALLS_MAX; call++) {
 		call->result.node = NULL;
+		call->route.waiting = 0; /* the run may be gone */
 		if (call->state == CALL_SENT)
 			set_own_error(call, ERROR_TIMEOUT, "the run has ended, and the request may or may not have taken effect");
 		if (call->state != CALL_FREE)

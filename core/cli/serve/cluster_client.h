@@ -1,7 +1,8 @@
 /* cluster_client.h - sends outside requests into a live run, as the lab's own client would. It knows nothing of HTTP.
  *
- * A call is one request to a given node, or as many as it takes to find a node that accepts it. It is repeated only
- * after a definite refusal. Each request is recorded like a typed one, so checks, forks and `save` include it.
+ * A call is one request to a given node, or as many as it takes to find a node that accepts it. A write is repeated
+ * only after a definite refusal, and a declared read also if its node is silent for a second. Each request is recorded
+ * like a typed one, so checks, forks and `save` include it.
  *
  * A call borrows a client number for each request. That joins no sessions, because the live checks follow the tokens
  * and contexts inside of requests. A call without a session gets one that no other pending call has. */
@@ -31,7 +32,7 @@ struct cluster_client *cluster_client_new(const struct served_requests *);
 void cluster_client_free(struct cluster_client *);
 /* `node` is a node, ALL_NODES or ANY_NODE. Takes the body. `ended` is called exactly once, perhaps immediately. */
 void cluster_client_call(struct cluster_client *, int node, json_t *body, call_ended *ended, void *ctx);
-/* The same, but if the node refuses and names a leader, the request goes there next. */
+/* The same, but the request goes to the node that stores its key, or next to the leader that a refusal names. */
 void cluster_client_call_through(struct cluster_client *, int node, json_t *body, call_ended *ended, void *ctx);
 /* Like cluster_client_call_through, for a read that no person has asked for (ORIGIN_REFRESH). */
 void cluster_client_refresh(struct cluster_client *, int node, json_t *body, call_ended *ended, void *ctx);

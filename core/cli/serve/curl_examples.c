@@ -2,7 +2,6 @@
 
 #include <ctype.h>
 
-#include "file_list.h"
 #include "request_examples.h"
 #include "visitor_policy.h"
 
@@ -53,11 +52,11 @@ static void print_json_option(struct buf *out, const json_t *fields)
 }
 
 /* Without an example, the command lists the requests. */
-static void print_curl(struct buf *out, const json_t *example, const char *host)
+static void print_curl(struct buf *out, const struct served_requests *s, const json_t *example, const char *host)
 {
 	const char *type = json_text(example, "type");
 	json_t *fields = json_get(example, "fields");
-	bool needs_method = example && json_object_size(fields) == 0 && !served_is_read_only(type);
+	bool needs_method = example && json_object_size(fields) == 0 && !served_has_use(s, type, CALL_READS);
 	buf_printf(out, "curl %s%s/%s", needs_method ? "-X POST " : "", host, type);
 	if (all_fit_form(fields))
 		print_form_options(out, fields);
@@ -91,26 +90,39 @@ bool example_suits_a_start(const struct served_requests *s, const json_t *exampl
 		visitor_may_send(s, json_text(example, "type"));
 }
 
-/* It only reads, and the other request has all of its fields. */
-static bool reads_back(const json_t *read, const json_t *write)
+/* It reads the state, and the other request has all of its fields. */
+static bool reads_back(const struct served_requests *s, const json_t *read, const json_t *write)
 {
-	const char *name;
+	const char *name, *type = json_text(read, "type");
 	json_t *value, *fields = json_get(read, "fields");
 	json_object_foreach(fields, name, value)
 		if (!json_get(json_get(write, "fields"), name))
 			return false;
-	return json_object_size(fields) > 0 && served_is_read_only(json_text(read, "type"));
+	return json_object_size(fields) > 0 && served_has_use(s, type, CALL_READS) &&
+		!served_has_use(s, type, CALL_NOT_POLLED);
 }
 
-static int merit_as_first(const json_t *example)
+/* A copy that reads what the first example has written, if it can. The caller owns it. */
+static json_t *copy_to_follow(const struct served_requests *s, const json_t *example, const json_t *first)
+{
+	json_t *copy = json_deep_copy(example);
+	if (reads_back(s, copy, first))
+		json_object_update_existing(json_get(copy, "fields"), json_get(first, "fields"));
+	return copy;
+}
+
+static int merit_as_first(const struct served_requests *s, const json_t *example)
 {
 	const char *type = json_text(example, "type");
-	return !served_is_read_only(type) + word_in(type, "write put ap_write deposit");
+	return served_has_use(s, type, CALL_READS) ? 0 : 1 + served_has_use(s, type, CALL_FIRST);
 }
 
-static int merit_as_second(const json_t *example, const json_t *first)
+static int merit_as_second(const struct served_requests *s, const json_t *example, const json_t *first)
 {
-	return served_is_read_only(json_text(example, "type")) + reads_back(example, first);
+	const char *type = json_text(example, "type");
+	if (!served_has_use(s, type, CALL_READS))
+		return 0;
+	return 1 + !served_has_use(s, type, CALL_NOT_POLLED) + 2 * reads_back(s, example, first);
 }
 
 /* The best example to follow `first`, or to begin with if that is NULL. NULL if there is none. */
@@ -121,7 +133,7 @@ static const json_t *choose_example(const struct served_requests *s, const json_
 	const char *type;
 	json_t *example;
 	json_object_foreach(s->examples, type, example) {
-		int merit = first ? merit_as_second(example, first) : merit_as_first(example);
+		int merit = first ? merit_as_second(s, example, first) : merit_as_first(s, example);
 		if (example == first || !example_suits_a_start(s, example) || merit <= best_merit)
 			continue;
 		best = example;
@@ -135,10 +147,10 @@ const json_t *example_to_begin_with(const struct served_requests *s)
 	return choose_example(s, NULL);
 }
 
-static void append_curl(json_t *commands, const json_t *example, const char *host)
+static void append_curl(json_t *commands, const struct served_requests *s, const json_t *example, const char *host)
 {
 	struct buf command = BUF_EMPTY;
-	print_curl(&command, example, host);
+	print_curl(&command, s, example, host);
 	json_array_append_new(commands, json_string(buf_cstr(&command)));
 	buf_done(&command);
 }
@@ -146,31 +158,47 @@ static void append_curl(json_t *commands, const json_t *example, const char *hos
 json_t *curl_first_commands(const struct served_requests *s, const char *host)
 {
 	const json_t *first = example_to_begin_with(s);
-	json_t *second = json_deep_copy(choose_example(s, first)), *commands = json_array();
-	if (reads_back(second, first))
-		json_object_update_existing(json_get(second, "fields"), json_get(first, "fields"));
+	json_t *second = copy_to_follow(s, choose_example(s, first), first), *commands = json_array();
 	if (first)
-		append_curl(commands, first, host);
-	append_curl(commands, second, host);
+		append_curl(commands, s, first, host);
+	append_curl(commands, s, second, host);
 	json_decref(second);
 	return commands;
 }
 
+static void print_index_entry(struct buf *out, const struct served_requests *s, const json_t *example, const char *host)
+{
+	const char *type = json_text(example, "type");
+	const struct call *call = served_call(s, type);
+	buf_printf(out, "\n%s\n", call ? call->ask : type);
+	if (call && call->says)
+		buf_printf(out, "  %s\n", call->says);
+	buf_str(out, "  ");
+	if (served_has_use(s, type, CALL_ONCE) && json_get(example, "sent"))
+		buf_printf(out, "This cluster has had it already. A node that needs it takes POST /NODE/%s.", type);
+	else
+		print_curl(out, s, example, host);
+	buf_char(out, '\n');
+}
+
+/* A read that comes before the write whose key it has would find nothing, so it waits for its turn. */
 void curl_print_index(struct buf *out, const struct served_requests *s, const char *host, bool is_shared)
 {
+	const json_t *first = example_to_begin_with(s);
 	const char *type;
 	json_t *example;
+	struct buf waiting = BUF_EMPTY;
+	bool has_written = false;
 	buf_printf(out, "POST /TYPE sends a request to the cluster, and POST /%s/TYPE to one node.\n"
 		"The body is a form or a JSON object. See `dlab guide serving`.\n", play_node_name(s->play, 0));
 	json_object_foreach(s->examples, type, example) {
-		const struct call *call = served_call(s, type);
 		if (!example_has_server(s, example) || (is_shared && !visitor_may_send(s, type)))
 			continue;
-		buf_printf(out, "\n%s\n", call ? call->ask : type);
-		if (call && call->says)
-			buf_printf(out, "  %s\n", call->says);
-		buf_str(out, "  ");
-		print_curl(out, example, host);
-		buf_char(out, '\n');
+		json_t *copy = copy_to_follow(s, example, first);
+		print_index_entry(!has_written && reads_back(s, example, first) ? &waiting : out, s, copy, host);
+		json_decref(copy);
+		has_written |= example == first;
 	}
+	buf_str(out, buf_cstr(&waiting));
+	buf_done(&waiting);
 }

@@ -3,6 +3,7 @@
 #include <ctype.h>
 #include <stdlib.h>
 #include <strings.h>
+#include <unistd.h>
 
 #include "curl_examples.h"
 #include "http_json.h"
@@ -43,22 +44,43 @@ static const char *local_name(const struct gateway *g, const char *name)
 	return is_forwarded && !is_loopback_host(name) ? g->local_host : name;
 }
 
-/* A browser sends no Origin when a page embeds an image or a script. A link to the index is harmless. */
-static bool is_from_other_site(const struct gateway *g, const struct http_request *r, const char *host)
+/* A page that this machine serves, on any port, such as the learner's own front end. */
+static bool is_local_origin(const struct gateway *g, const char *origin)
 {
-	const char *origin = http_header(r, "Origin"), *site = http_header(r, "Sec-Fetch-Site");
-	if (origin)
-		return strcasecmp(local_name(g, authority_of(origin)), local_name(g, host)) != 0;
+	return origin && is_loopback_host(local_name(g, authority_of(origin)));
+}
+
+/* A browser sends no Origin when a page embeds an image or a script. A link to the index is harmless. */
+static bool is_from_other_site(const struct http_request *r)
+{
+	const char *site = http_header(r, "Sec-Fetch-Site");
+	if (http_header(r, "Origin"))
+		return !r->allowed_origin;
 	return site && strstr(site, "-site") && strcmp(r->path, "/") != 0;
 }
 
-/* Otherwise any web page could use the cluster through the user's browser, directly or by DNS rebinding. */
-static int check_sender(const struct gateway *g, const struct http_request *r, struct err *e)
+/* Otherwise any website could use the cluster through the user's browser, directly or by DNS rebinding. */
+static int check_sender(struct gateway *g, const struct http_request *r, struct err *e)
 {
-	const char *host = http_header(r, "Host");
-	if (!host || !is_loopback_host(local_name(g, host)))
+	const char *origin = http_header(r, "Origin");
+	if (origin && !r->allowed_origin && !g->refused_origin)
+		g->refused_origin = xstrdup(origin);
+	if (!r->host || !is_loopback_host(local_name(g, r->host)))
 		return err_set(e, "the Host header must be localhost or 127.0.0.1");
-	return is_from_other_site(g, r, host) ? err_set(e, "requests from a web page of another origin are refused") : 0;
+	return is_from_other_site(r) ? err_set(e, "requests from a web page that is not on localhost are refused") : 0;
+}
+
+static bool is_preflight(const struct http_request *r)
+{
+	return r->allowed_origin && strcmp(r->method, "OPTIONS") == 0 && http_header(r, "Access-Control-Request-Method");
+}
+
+/* Every path passes, so that the page can read why dlab refuses the request itself. */
+static void answer_preflight(struct http_request *r)
+{
+	static const char *const headers[] = { "Access-Control-Allow-Methods", "*", "Access-Control-Allow-Headers", "*",
+		"Access-Control-Max-Age", "600", NULL };
+	http_respond(r, HTTP_OK, "text/plain", SLICE("\n"), headers);
 }
 
 /* The page's relative links need the final slash. */
@@ -128,7 +150,7 @@ static bool is_get(const struct http_request *r)
 static void serve_index(const struct gateway *g, struct http_request *r)
 {
 	struct buf text = BUF_EMPTY, base = BUF_EMPTY;
-	buf_slice(&base, slice_of(http_header(r, "Host")));
+	buf_slice(&base, slice_of(r->host));
 	if (g->audience->is_shared)
 		buf_printf(&base, "/%s", share_token());
 	curl_print_index(&text, &g->requests, buf_cstr(&base), g->audience->is_shared);
@@ -164,6 +186,14 @@ static void serve_call(struct gateway *g, struct http_request *r, struct request
 	json_decref(body);
 }
 
+static void refuse_method(const struct gateway *g, struct http_request *r, const char *type)
+{
+	bool reads = served_has_use(&g->requests, type, CALL_READS);
+	r->allowed_methods = reads ? "GET, HEAD, POST" : "POST";
+	http_refuse(r, HTTP_WRONG_METHOD, "%s needs %sPOST, as in `curl -X POST`; GET / lists the requests", type,
+		reads ? "GET or " : "");
+}
+
 static void route_request(struct gateway *g, struct http_request *r)
 {
 	struct request_path path;
@@ -177,32 +207,44 @@ static void route_request(struct gateway *g, struct http_request *r)
 		http_refuse(r, HTTP_NOT_FOUND, "%s", e.text);
 	else if (g->audience->is_shared && !visitor_may_send(&g->requests, path.type))
 		http_refuse(r, HTTP_FORBIDDEN, "visitors can send only the lab's data requests, not %s", path.type);
-	else if (strcmp(r->method, "POST") == 0 || (is_get(r) && served_is_read_only(path.type)))
+	else if (strcmp(r->method, "POST") == 0 || (is_get(r) && served_has_use(&g->requests, path.type, CALL_READS)))
 		serve_call(g, r, path);
 	else if (g->requests.lab && !served_call(&g->requests, path.type))
 		http_refuse(r, HTTP_NOT_FOUND, "%s has no request %s; GET / lists the requests. A type of your own needs POST",
 			g->requests.lab->id, path.type);
 	else
-		http_refuse(r, HTTP_WRONG_METHOD, "%s needs POST, as in `curl -X POST`; GET / lists the requests", path.type);
+		refuse_method(g, r, path.type);
 }
 
 static void admit_request(void *gateway, struct http_request *r)
 {
 	struct gateway *g = gateway;
 	struct err e;
+	if (is_local_origin(g, http_header(r, "Origin")))
+		r->allowed_origin = http_header(r, "Origin");
 	if (!g->audience->is_shared && check_sender(g, r, &e) != 0)
 		http_refuse(r, HTTP_FORBIDDEN, "%s", e.text);
+	else if (is_preflight(r))
+		answer_preflight(r);
 	else if (!g->audience->is_shared || take_token(r))
 		route_request(g, r);
 }
 
 /* --- the gateway --- */
 
+static void close_ipv6_listener(const struct gateway *g)
+{
+	if (g->ipv6_listener >= 0)
+		close(g->ipv6_listener);
+}
+
 struct gateway *gateway_open(struct live_commands *commands, int listener, bool is_shared, struct err *e)
 {
 	struct gateway *g = xcalloc(1, sizeof *g);
-	g->server = http_server_open(listener, admit_request, g, e);
+	g->ipv6_listener = listener_open_ipv6(listener_port(listener));
+	g->server = http_server_open(listener, g->ipv6_listener, admit_request, g, e);
 	if (!g->server) {
+		close_ipv6_listener(g);
 		free(g);
 		return NULL;
 	}
@@ -228,8 +270,10 @@ void gateway_close(struct gateway *g)
 		return;
 	cluster_client_free(g->client);
 	http_server_close(g->server);
+	close_ipv6_listener(g);
 	audience_free(g->audience);
 	served_requests_done(&g->requests);
+	free(g->refused_origin);
 	free(g->local_host);
 	free(g->forwarded_url);
 	free(g);

@@ -11,6 +11,8 @@ struct gateway {
 	struct audience *audience;     /* owned */
 	char *local_host;              /* owned: "localhost:PORT" */
 	char *forwarded_url;           /* owned, or NULL; see listener.h */
+	char *refused_origin;          /* owned, or NULL; of the first web page that was refused */
+	int ipv6_listener;             /* owned, or -1 */
 	size_t calls;                  /* HTTP requests so far */
 };
 

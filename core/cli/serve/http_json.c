@@ -21,14 +21,13 @@ static int error_code_of(int status)
 
 void http_refuse(struct http_request *r, int status, const char *fmt, ...)
 {
-	static const char *const allow[] = { "Allow", "POST", NULL };
 	struct buf text = BUF_EMPTY, body = BUF_EMPTY;
 	va_list ap;
 	va_start(ap, fmt);
 	buf_vprintf(&text, fmt, ap);
 	va_end(ap);
 	call_error_print(&body, error_code_of(status), buf_cstr(&text));
-	http_respond_json(r, status, buf_as_slice(&body), status == HTTP_WRONG_METHOD ? allow : NULL);
+	http_respond_json(r, status, buf_as_slice(&body), NULL);
 	buf_done(&text);
 	buf_done(&body);
 }

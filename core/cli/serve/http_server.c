@@ -2,15 +2,18 @@
 
 #include <netinet/in.h>
 #include <stdlib.h>
+#include <strings.h>
+#include <sys/epoll.h>
 #include <sys/queue.h>
 #include <sys/resource.h>
+#include <unistd.h>
 
 #include "libmicrohttpd.h"
 
 enum {
-	DISCARDED_BYTES = 4 << 20, /* of a body that is too large: many clients read the refusal only after sending it */
+	DISCARDED_BYTES = 1 << 30, /* of a body that is too large: many clients read the refusal only after sending it */
 	CLOSING_CONNECTIONS = 32,  /* replaced, but not yet closed */
-	HEADER_BYTES = 16 << 10,   /* the library clears this much memory after each request */
+	HEADER_BYTES = 64 << 10,   /* the library keeps cookies twice, and clears all of this after each request */
 	FINAL_STEPS = 10
 };
 
@@ -19,7 +22,7 @@ struct http_connection {
 	struct http_request request; /* first, so that one pointer stands for both */
 	struct http_server *server;
 	struct MHD_Connection *handle;
-	struct buf query, body;
+	struct buf query, body, authority;
 	struct MHD_Response *response; /* owned; not yet queued */
 	unsigned status;
 	size_t received;
@@ -29,6 +32,8 @@ struct http_connection {
 
 struct http_server {
 	struct MHD_Daemon *daemon;
+	int epoll;           /* owned; of the library's descriptor and of `second_listener` */
+	int second_listener; /* borrowed; or -1. The library takes only one */
 	http_handler *handler;
 	void *ctx;
 	TAILQ_HEAD(http_connections, http_connection) connections; /* the least recently used first */
@@ -71,6 +76,7 @@ static void free_connection(struct http_connection *c)
 		mhd.MHD_destroy_response(c->response);
 	buf_done(&c->query);
 	buf_done(&c->body);
+	buf_done(&c->authority);
 	free(c);
 }
 
@@ -116,10 +122,27 @@ static enum MHD_Result take_upload(struct http_connection *c, const char *data, 
 	return c->received <= DISCARDED_BYTES ? MHD_YES : MHD_NO;
 }
 
+/* A client that asks for permission has not begun to send, so it can be refused at once. */
 static bool announces_huge_body(const struct http_connection *c)
 {
 	const char *length = http_header(&c->request, "Content-Length");
-	return length && strtoull(length, NULL, 10) > DISCARDED_BYTES;
+	size_t most = http_header(&c->request, "Expect") ? HTTP_BODY_BYTES : DISCARDED_BYTES;
+	return length && strtoull(length, NULL, 10) > most;
+}
+
+/* The target may be a whole URL, whose authority then replaces the Host header (RFC 9112, section 3.2.2). */
+static void read_target(struct http_connection *c, const char *target)
+{
+	static const char scheme[] = "http://";
+	c->request.path = target;
+	c->request.host = http_header(&c->request, "Host");
+	if (strncasecmp(target, scheme, strlen(scheme)) != 0)
+		return;
+	struct slice authority = { target + strlen(scheme), strcspn(target + strlen(scheme), "/") };
+	c->authority.n = 0;
+	buf_slice(&c->authority, authority);
+	c->request.host = buf_cstr(&c->authority);
+	c->request.path = authority.s[authority.n] ? authority.s + authority.n : "/";
 }
 
 static enum MHD_Result queue_or_suspend(struct http_connection *c)
@@ -152,8 +175,9 @@ static enum MHD_Result on_request(void *server, struct MHD_Connection *handle, c
 	if (*size)
 		return take_upload(c, data, size);
 	if (!c->response) {
-		c->request = (struct http_request){ .method = method, .path = path, .query = buf_as_slice(&c->query),
+		c->request = (struct http_request){ .method = method, .query = buf_as_slice(&c->query),
 			.body = buf_as_slice(&c->body), .is_too_large = is_first_call || c->received > HTTP_BODY_BYTES };
+		read_target(c, path);
 		s->handler(s->ctx, &c->request);
 	}
 	return queue_or_suspend(c);
@@ -174,7 +198,8 @@ uint64_t http_peer(const struct http_request *r)
 {
 	const struct http_connection *c = (const struct http_connection *)r;
 	const void *address = mhd.MHD_get_connection_info(c->handle, MHD_CONNECTION_INFO_CLIENT_ADDRESS)->client_addr;
-	return rng_derive((uintptr_t)c->server, ((const struct sockaddr_in *)address)->sin_addr.s_addr);
+	const struct sockaddr_in *ipv4 = address; /* the only IPv6 peer is ::1 */
+	return rng_derive((uintptr_t)c->server, ipv4->sin_family == AF_INET ? ipv4->sin_addr.s_addr : 0);
 }
 
 void http_respond(struct http_request *r, int status, const char *content_type, struct slice body,
@@ -189,6 +214,12 @@ void http_respond(struct http_request *r, int status, const char *content_type, 
 	mhd.MHD_add_response_header(c->response, "Content-Type", content_type);
 	mhd.MHD_add_response_header(c->response, "Cache-Control", "no-store");
 	mhd.MHD_add_response_header(c->response, "X-Content-Type-Options", "nosniff");
+	if (r->allowed_methods)
+		mhd.MHD_add_response_header(c->response, "Allow", r->allowed_methods);
+	if (r->allowed_origin) {
+		mhd.MHD_add_response_header(c->response, "Access-Control-Allow-Origin", r->allowed_origin);
+		mhd.MHD_add_response_header(c->response, "Access-Control-Expose-Headers", "*");
+	}
 	for (; headers && *headers; headers += 2)
 		mhd.MHD_add_response_header(c->response, headers[0], headers[1]);
 	if (c->is_suspended)
@@ -211,10 +242,17 @@ static unsigned connection_limit(void)
 	return (unsigned)(files.rlim_cur / 2);
 }
 
-struct http_server *http_server_open(int listener, http_handler *handler, void *ctx, struct err *e)
+static void watch_for_input(const struct http_server *s, int fd)
+{
+	if (fd >= 0)
+		epoll_ctl(s->epoll, EPOLL_CTL_ADD, fd, &(struct epoll_event){ .events = EPOLLIN });
+}
+
+struct http_server *http_server_open(int listener, int second_listener, http_handler *handler, void *ctx, struct err *e)
 {
 	struct http_server *s = xmalloc(sizeof *s);
-	*s = (struct http_server){ .handler = handler, .ctx = ctx, .limit = connection_limit() };
+	*s = (struct http_server){ .handler = handler, .ctx = ctx, .limit = connection_limit(),
+		.second_listener = second_listener };
 	TAILQ_INIT(&s->connections);
 	s->daemon = mhd.MHD_start_daemon(MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME, 0, NULL, NULL, on_request, s,
 		MHD_OPTION_LISTEN_SOCKET, listener,
@@ -224,24 +262,43 @@ struct http_server *http_server_open(int listener, http_handler *handler, void *
 		MHD_OPTION_NOTIFY_CONNECTION, on_connection, s,
 		MHD_OPTION_URI_LOG_CALLBACK, on_request_line, s,
 		MHD_OPTION_END);
-	if (s->daemon)
-		return s;
-	err_errno(e, "cannot start the HTTP server");
-	free(s);
-	return NULL;
+	s->epoll = s->daemon ? epoll_create1(EPOLL_CLOEXEC) : -1;
+	if (s->epoll < 0) {
+		err_errno(e, "cannot start the HTTP server");
+		if (s->daemon) {
+			mhd.MHD_quiesce_daemon(s->daemon);
+			mhd.MHD_stop_daemon(s->daemon);
+		}
+		free(s);
+		return NULL;
+	}
+	watch_for_input(s, mhd.MHD_get_daemon_info(s->daemon, MHD_DAEMON_INFO_EPOLL_FD)->epoll_fd);
+	watch_for_input(s, second_listener);
+	return s;
+}
+
+static void accept_on_second_listener(const struct http_server *s)
+{
+	struct sockaddr_storage peer;
+	socklen_t size = sizeof peer;
+	int fd = accept4(s->second_listener, (struct sockaddr *)&peer, &size, SOCK_NONBLOCK | SOCK_CLOEXEC);
+	if (fd >= 0) /* the library closes it, even if it fails */
+		mhd.MHD_add_connection(s->daemon, fd, (struct sockaddr *)&peer, size);
 }
 
 bool http_server_step(struct http_server *s)
 {
 	MHD_UNSIGNED_LONG_LONG wait_ms;
 	s->has_resumed = false;
+	if (s->second_listener >= 0)
+		accept_on_second_listener(s);
 	mhd.MHD_run(s->daemon);
 	return s->has_resumed || (mhd.MHD_get_timeout(s->daemon, &wait_ms) == MHD_YES && wait_ms == 0);
 }
 
 int http_server_fd(const struct http_server *s)
 {
-	return mhd.MHD_get_daemon_info(s->daemon, MHD_DAEMON_INFO_EPOLL_FD)->epoll_fd;
+	return s->epoll;
 }
 
 static void refuse_while_closing(void *ctx, struct http_request *r)
@@ -257,5 +314,6 @@ void http_server_close(struct http_server *s)
 	for (int i = 0; i < FINAL_STEPS; i++) /* to send the last responses */
 		http_server_step(s);
 	mhd.MHD_stop_daemon(s->daemon);
+	close(s->epoll);
 	free(s);
 }

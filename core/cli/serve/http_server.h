@@ -13,8 +13,12 @@ enum {
 /* Valid until it has been answered, even if the client has left. */
 struct http_request {
 	const char *method, *path;
+	const char *host;         /* with its port; or NULL */
 	struct slice query, body; /* as sent; the query without its "?" */
 	bool is_too_large;        /* the body is incomplete */
+	/* The handler may set these, for the response's headers. */
+	const char *allowed_origin;  /* of a web page that may read the response (CORS) */
+	const char *allowed_methods; /* "GET, HEAD, POST" */
 };
 
 /* It must answer each request exactly once, immediately or later. */
@@ -22,8 +26,8 @@ typedef void http_handler(void *ctx, struct http_request *);
 
 struct http_server;
 
-/* The listening socket is borrowed. Call libmicrohttpd_load first. NULL and an error. */
-struct http_server *http_server_open(int listener, http_handler *, void *ctx, struct err *);
+/* The listening sockets are borrowed, and the second may be -1. Call libmicrohttpd_load first. NULL and an error. */
+struct http_server *http_server_open(int listener, int second_listener, http_handler *, void *ctx, struct err *);
 /* Reads, calls the handler and writes, without waiting. True if it must be called again immediately. */
 bool http_server_step(struct http_server *);
 /* Readable when there is work for http_server_step. */

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <netinet/in.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -90,6 +91,22 @@ static int listen_with(int fd, const struct serve_options *o, struct err *e)
 int listener_open(const struct serve_options *o, struct err *e)
 {
 	return listen_with(listener_is_inherited() ? shared_socket() : new_socket(), o, e);
+}
+
+int listener_open_ipv6(int port)
+{
+	const struct sockaddr_in6 address = { .sin6_family = AF_INET6, .sin6_port = htons((uint16_t)port),
+		.sin6_addr = in6addr_loopback };
+	int fd = socket(AF_INET6, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+	if (fd < 0)
+		return -1;
+	setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &(int){ 1 }, sizeof(int));
+	if (bind(fd, (const struct sockaddr *)&address, sizeof address) == 0 && listen(fd, SOMAXCONN) == 0)
+		return fd;
+	if (errno == EADDRINUSE)
+		printf("Another program has port %d on ::1, so use 127.0.0.1 instead of localhost.\n", port);
+	close(fd);
+	return -1;
 }
 
 int listener_open_loopback(int port, struct err *e)

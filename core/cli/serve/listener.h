@@ -17,6 +17,9 @@ bool listener_is_inherited(void);
 int listener_open(const struct serve_options *, struct err *);
 /* The same for an additional port, which is never shared with the dashboard or with other machines. */
 int listener_open_loopback(int port, struct err *);
+/* The same port on ::1, which some clients take for localhost. It belongs to this run. -1 if the machine has no such
+ * address, or if the port is in use, which it prints. */
+int listener_open_ipv6(int port);
 int listener_port(int listener);
 /* Where a browser outside the course container or the codespace finds this port. NULL if the port is not forwarded, or
  * dlab runs elsewhere. The caller frees it. */

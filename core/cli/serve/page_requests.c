@@ -2,7 +2,6 @@
 
 #include "calls.h"
 #include "curl_examples.h"
-#include "file_list.h"
 #include "lab_page.h"
 #include "request_examples.h"
 #include "visitor_policy.h"
@@ -42,7 +41,7 @@ json_t *page_forms(const struct served_requests *s, bool is_shared)
 		if (!call || (is_control && is_shared) || !example_has_server(s, example))
 			continue;
 		json_t *form = json_pack("{ssss?sbsbsOsoso}", "type", type, "says", call->says,
-			"reads", served_is_read_only(type), "control", is_control, "all", json_get(example, "all"),
+			"reads", served_has_use(s, type, CALL_READS), "control", is_control, "all", json_get(example, "all"),
 			"nodes", server_names(s, example), "fields", form_fields(s, call, example));
 		json_array_insert_new(forms, example == first ? 0 : json_array_size(forms), form);
 	}
@@ -77,8 +76,8 @@ json_t *page_types(const struct served_requests *s)
 static bool shows_state(const struct served_requests *s, const json_t *example)
 {
 	const char *type = json_text(example, "type");
-	return served_is_read_only(type) && !word_in(type, "echo lookup varint_encode varint_decode") &&
-		example_suits_a_start(s, example) && !json_get(json_get(example, "fields"), "ts");
+	return served_has_use(s, type, CALL_READS) && !served_has_use(s, type, CALL_NOT_POLLED) &&
+		example_suits_a_start(s, example);
 }
 
 /* Such as the key of a write. The caller owns them; NULL without an example. */
@@ -102,7 +101,7 @@ json_t *page_reads(const struct served_requests *s)
 		json_object_update_existing(fields, written);
 		json_object_update(body, fields);
 		json_decref(fields);
-		json_array_insert_new(reads, word_in(type, "read get ap_read") ? 0 : json_array_size(reads), body);
+		json_array_insert_new(reads, served_has_use(s, type, CALL_FIRST) ? 0 : json_array_size(reads), body);
 		json_array_remove(reads, PAGE_READS_MAX);
 	}
 	json_decref(written);

@@ -33,7 +33,7 @@ struct forwarded {
 
 struct port_forward {
 	int epoll, nodes;
-	int listener[NODES_MAX];
+	int listener[2 * NODES_MAX]; /* each node's on 127.0.0.1, and from NODES_MAX on those on ::1, or -1 */
 	struct forwarded *slot[FORWARDED_MAX]; /* owned; NULL: free */
 	bool was_full;
 	struct client_traffic traffic;
@@ -140,10 +140,11 @@ static int forward_free_slot(struct port_forward *f, struct play *p)
 	return -1;
 }
 
-static void forward_accept(struct port_forward *f, struct play *p, int node)
+static void forward_accept(struct port_forward *f, struct play *p, int index)
 {
-	struct sockaddr_in peer = { 0 };
-	int fd = accept4(f->listener[node], (struct sockaddr *)&peer, &(socklen_t){ sizeof peer }, SOCK_CLOEXEC);
+	struct sockaddr_in peer = { 0 }; /* an IPv6 address is cut off, but has its port in the same place */
+	int node = index % NODES_MAX;
+	int fd = accept4(f->listener[index], (struct sockaddr *)&peer, &(socklen_t){ sizeof peer }, SOCK_CLOEXEC);
 	if (fd < 0)
 		return;
 	int slot = forward_free_slot(f, p);
@@ -222,6 +223,9 @@ static int open_node_ports(struct port_forward *f, int nodes, int first_port, st
 			return -1;
 		f->listener[f->nodes] = fd;
 		forward_watch(f, fd, EPOLLIN, TAG_FIRST_LISTENER + f->nodes);
+		fd = f->listener[NODES_MAX + f->nodes] = listener_open_ipv6(listener_port(fd));
+		if (fd >= 0)
+			forward_watch(f, fd, EPOLLIN, TAG_FIRST_LISTENER + NODES_MAX + f->nodes);
 	}
 	return 0;
 }
@@ -248,8 +252,11 @@ void port_forward_close(struct port_forward *f)
 	for (int slot = 0; slot < FORWARDED_MAX; slot++)
 		if (f->slot[slot])
 			forward_remove(f, slot);
-	for (int node = 0; node < f->nodes; node++)
+	for (int node = 0; node < f->nodes; node++) {
 		close(f->listener[node]);
+		if (f->listener[NODES_MAX + node] >= 0)
+			close(f->listener[NODES_MAX + node]);
+	}
 	close(f->epoll);
 	client_traffic_done(&f->traffic);
 	free(f);

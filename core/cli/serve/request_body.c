@@ -28,15 +28,16 @@ static json_t *form_value(struct slice declared_type, const char *text)
 
 static int add_form_field(json_t *body, const struct call *call, char *name, struct err *e)
 {
-	char *value = strchr(name, '=');
-	if (!value || value == name)
+	char *value = name + strcspn(name, "="); /* a name alone has an empty value */
+	if (value == name || (!*value && strchr("[\"'", *name)))
 		return err_set(e, "expected a JSON object or NAME=VALUE pairs, but found '%.40s'", name);
-	*value++ = '\0';
+	if (*value)
+		*value++ = '\0';
 	if (!form_decode(name) || !form_decode(value))
 		return err_set(e, "the form is not UTF-8 text");
 	if (json_get(body, name) && strcmp(name, "type") != 0)
 		return err_set(e, "the field %.40s appears twice; write a list as JSON, such as [1,2]", name);
-	return json_object_set_new(body, name, form_value(served_field_type(call, name), value));
+	return json_object_set_new(body, name, form_value(call_field_type(call, name), value));
 }
 
 static int add_form(json_t *body, const struct call *call, struct slice form, struct err *e)

@@ -1,44 +1,33 @@
 #include "request_routing.h"
 
-#include <stdlib.h>
-
+#include "call_target.h"
 #include "field.h"
 #include "request_examples.h"
 
-/* A request that lists the replicas of a block goes to the first of them, unless it is for the coordinator, n1. */
-static lane_set servers_of(const struct lanes *lanes, const json_t *example, const json_t *body)
+/* If the request's fields select no node, any node that serves its example can say what is wrong. */
+static lane_set servers_of(const struct lanes *lanes, const json_t *example)
 {
-	const char *replica = json_string_value(json_array_get(json_get(body, "nodes"), 0));
-	int listed = replica ? lane_find(lanes, slice_of(replica)) : LANE_NONE;
 	lane_set servers = 0;
 	for (int node = 0; node < lanes->nodes; node++)
 		if (request_is_served_by(example, node))
 			servers |= lane_bit(node);
-	if (lane_is_node(lanes, listed) && example && servers != lane_bit(0))
-		return lane_bit(listed);
 	return servers ? servers : lanes_all_nodes(lanes);
 }
 
-/* The errors are a list such as "14: aborted; 11: not the leader". */
-static int not_leader_code(const struct call *call)
-{
-	const char *at = call && call->errors ? strstr(call->errors, "leader") : NULL;
-	while (at && at > call->errors && at[-1] != ';')
-		at--;
-	return at ? (int)strtol(at, NULL, 10) : 0;
-}
-
-struct request_route request_route_of(const struct served_requests *s, const json_t *body, int target)
+struct request_route request_route_of(const struct served_requests *s, const json_t *body, int target, bool is_wish)
 {
 	const char *type = json_text(body, "type");
 	const json_t *example = json_get(s->examples, type);
-	const struct call *call = served_call(s, type);
-	if (target != ANY_NODE)
+	const struct call *declared = served_call(s, type), call = served_meaning(s, type);
+	lane_set selected = call_target_select(call.to, &s->play->lanes, body);
+	if (target != ANY_NODE && !(is_wish && selected && !(selected & lane_bit(target))))
 		return (struct request_route){ .target = target };
 	if (json_is_true(json_get(example, "all")))
 		return (struct request_route){ .target = ALL_NODES };
-	return (struct request_route){ .target = ANY_NODE, .servers = servers_of(&s->play->lanes, example, body),
-		.not_leader = not_leader_code(call), .has_leader = served_has_session(call) || not_leader_code(call) };
+	return (struct request_route){ .target = ANY_NODE, .not_leader = call.not_leader,
+		.servers = selected ? selected : servers_of(&s->play->lanes, example),
+		.has_leader = served_has_session(declared) || call.not_leader,
+		.may_repeat = declared && (declared->use & CALL_READS) };
 }
 
 static lane_set running_nodes(const struct play *p)
@@ -64,7 +53,7 @@ int request_route_first(struct request_route *route, const struct play *p, int p
 		return route->target;
 	lane_set running = route->servers & running_nodes(p);
 	route->refused = 0;
-	return first_node_from(p, running ? running : route->servers, preferred);
+	return first_node_from(p, (running ? running : route->servers) & ~route->waiting, preferred);
 }
 
 int request_named_leader(const struct play *p, struct slice refusal)
@@ -79,7 +68,7 @@ int request_route_next(struct request_route *route, const struct play *p, int no
 {
 	route->refused |= lane_bit(node);
 	route->has_leader |= json_member(refusal, "leader").s != NULL;
-	lane_set left = route->servers & running_nodes(p) & ~route->refused;
+	lane_set left = route->servers & running_nodes(p) & ~route->refused & ~route->waiting;
 	int leader = request_named_leader(p, refusal);
 	return leader != LANE_NONE && (left & lane_bit(leader)) ? leader : first_node_from(p, left, node);
 }

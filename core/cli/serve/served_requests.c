@@ -1,14 +1,36 @@
 #include "served_requests.h"
 
+#include "call_defaults.h"
 #include "calls.h"
 #include "file_list.h"
 #include "request_examples.h"
 #include "rows.h"
 
-static const char read_only_types[] =
-	"read ap_read cp_read local_read get get_leader leader list keys scan poll list_committed_offsets query locate "
-	"lookup discover replica balance stock status stats stages results has_checkpoint held znodes members suspects phi "
-	"config inspect bounds spans watch echo varint_encode varint_decode";
+/* The latest of the examples before `end` that has the field; or NULL. */
+static json_t *value_in_earlier_example(json_t *examples, const json_t *end, const char *name)
+{
+	const char *type;
+	json_t *example, *value = NULL;
+	json_object_foreach(examples, type, example) {
+		if (example == end)
+			break;
+		if (json_get(json_get(example, "fields"), name))
+			value = json_get(json_get(example, "fields"), name);
+	}
+	return value;
+}
+
+/* A value that must come from an earlier request is that of an earlier example, so that they work in this order. */
+static void link_to_earlier_examples(json_t *examples, json_t *example)
+{
+	const char *name;
+	json_t *source;
+	json_object_foreach(json_get(example, "unset"), name, source) {
+		json_t *value = value_in_earlier_example(examples, example, json_string_value(source) + 1);
+		if (value)
+			json_object_set(json_get(example, "fields"), name, value);
+	}
+}
 
 void served_requests_init(struct served_requests *s, struct live_commands *commands)
 {
@@ -24,6 +46,7 @@ void served_requests_init(struct served_requests *s, struct live_commands *comma
 		json_object_foreach_safe(fields, next, name, value)
 			if (served_fills_in(s, served_call(s, type), slice_of(name)))
 				json_object_del(fields, name);
+		link_to_earlier_examples(s->examples, example);
 	}
 }
 
@@ -38,23 +61,19 @@ const struct call *served_call(const struct served_requests *s, const char *type
 	return s->lab ? call_asked(s->lab, slice_of(type)) : NULL;
 }
 
-bool served_is_read_only(const char *type)
+struct call served_meaning(const struct served_requests *s, const char *type)
 {
-	return word_in(type, read_only_types);
+	return call_with_defaults(served_call(s, type), type);
 }
 
-struct slice served_field_type(const struct call *call, const char *name)
+bool served_has_use(const struct served_requests *s, const char *type, enum call_use use)
 {
-	struct call_key key;
-	for (const char *at = call ? call->ask : NULL; at && call_key_next(&at, &key);)
-		if (slice_is(key.name, name))
-			return key.type;
-	return SLICE_NONE;
+	return (served_meaning(s, type).use & use) != 0;
 }
 
 bool served_has_session(const struct call *call)
 {
-	return slice_is(served_field_type(call, "session"), "text") && slice_is(served_field_type(call, "seq"), "int");
+	return slice_is(call_field_type(call, "session"), "text") && slice_is(call_field_type(call, "seq"), "int");
 }
 
 bool served_fills_in(const struct served_requests *s, const struct call *call, struct slice field)

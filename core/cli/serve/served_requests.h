@@ -21,13 +21,12 @@ void served_requests_done(struct served_requests *);
 const struct call *served_call(const struct served_requests *, const char *type);
 /* A type that the lab does not declare may be the learner's own. It is refused if only dlab or a node would send it. */
 int served_requests_admit(struct served_requests *, const char *type, struct err *);
-/* Sending it changes nothing, to judge by its name. */
-bool served_is_read_only(const char *type);
+/* A copy of that row, with the defaults for what the lab does not declare. Only a declared type has `ask`. */
+struct call served_meaning(const struct served_requests *, const char *type);
+bool served_has_use(const struct served_requests *, const char *type, enum call_use);
 /* It has the fields session and seq, which the gateway fills in. The call may be NULL. */
 bool served_has_session(const struct call *);
 /* Whether dlab supplies the field if a client leaves it out. */
 bool served_fills_in(const struct served_requests *, const struct call *, struct slice field);
-/* The declared type of a field, such as "int"; empty if it has none. The call may be NULL. */
-struct slice served_field_type(const struct call *, const char *name);
 
 #endif

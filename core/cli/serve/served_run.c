@@ -13,6 +13,7 @@
 #include "rows.h"
 #include "server_node.h"
 #include "share_link.h"
+#include "text.h"
 
 enum {
 	IDLE_WAIT_MS = 20,
@@ -140,6 +141,22 @@ static void announce_sharing(struct served_run *s)
 	free(url);
 }
 
+/* The page itself cannot read the reason. */
+static void announce_refused_origin(struct served_run *s)
+{
+	enum { ORIGIN_COLUMNS = 40 };
+	struct buf text = BUF_EMPTY;
+	if (!s->gateway || !s->gateway->refused_origin || s->has_named_origin)
+		return;
+	s->has_named_origin = true;
+	buf_str(&text, "Refused a web page from ");
+	text_add(&text, slice_of(s->gateway->refused_origin), ORIGIN_COLUMNS, true);
+	buf_str(&text, ": only pages on http://localhost can use the cluster.");
+	json_object_set_new(s->status, "notice", json_string(buf_cstr(&text)));
+	printf("%s\n", buf_cstr(&text));
+	buf_done(&text);
+}
+
 static void announce_ports(struct served_run *s)
 {
 	struct buf list = BUF_EMPTY;
@@ -263,6 +280,7 @@ void served_run_step(struct served_run *s)
 		audience_see_clock(s->gateway->audience);
 	s->is_busy = s->gateway && gateway_step(s->gateway);
 	s->is_busy |= s->ports && port_forward_step(s->ports, s->play);
+	announce_refused_origin(s);
 	store_status(s);
 	fflush(stdout);
 }

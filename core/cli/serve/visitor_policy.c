@@ -1,20 +1,16 @@
 #include "visitor_policy.h"
 
+#include "call_target.h"
+#include "calls.h"
 #include "file_list.h"
 #include "request_examples.h"
 #include "text.h"
 
 enum { WORK_ITEMS_MAX = 20, WORK_MS_MAX = 5000 };
 
-static const char control_types[] =
-	"join leave reconfigure add_node remove_node add_member remove_member add_server remove_server "
-	"topology move place split tune upgrade add_queue unsubscribe";
-
-/* A request with an epoch installs a configuration, as in a failover or a restore. */
 bool visitor_may_send(const struct served_requests *s, const char *type)
 {
-	const struct call *call = served_call(s, type);
-	return call && !word_in(type, control_types) && !served_field_type(call, "epoch").n;
+	return !served_has_use(s, type, CALL_PRIVATE);
 }
 
 static bool is_long_text(const char *text)
@@ -52,7 +48,7 @@ static int check_visitor_fields(const struct call *call, json_t *body, struct er
 	if (served_has_session(call) && (json_get(body, "session") || json_get(body, "seq")))
 		return err_set(e, "leave out session and seq, which dlab fills in");
 	json_object_foreach(body, name, value)
-		if (strcmp(name, "type") != 0 && !served_field_type(call, name).n)
+		if (strcmp(name, "type") != 0 && !call_field_type(call, name).n)
 			return err_set(e, "only the fields of %s are allowed", call->ask);
 	return check_visitor_value("", body, e);
 }
@@ -63,7 +59,8 @@ int visitor_check_request(const struct served_requests *s, int node, json_t *bod
 	const json_t *example = json_get(s->examples, type);
 	if (node == ALL_NODES && !json_is_true(json_get(example, "all")))
 		return err_set(e, "%s goes to one node", type);
-	if (node >= 0 && !request_is_served_by(example, node))
+	lane_set selected = call_target_select(served_meaning(s, type).to, &s->play->lanes, body);
+	if (node >= 0 && !request_is_served_by(example, node) && !(selected & lane_bit(node)))
 		return err_set(e, "%s does not serve %s", play_node_name(s->play, node), type);
 	if (check_visitor_fields(served_call(s, type), body, e) != 0)
 		return -1;

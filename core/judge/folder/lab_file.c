@@ -8,6 +8,7 @@
 #include "lab_folder.h"
 #include "lab_test_settings.h"
 #include "named_workloads.h"
+#include "request_meaning.h"
 #include "request_table.h"
 #include "scenario_syntax.h"
 #include "txn_model.h"
@@ -129,6 +130,8 @@ static int read_request(struct folder_lab *f, const struct lab_section *s, struc
 		if (request_row_add_error(&row, &f->arena, entry->value, e) != 0)
 			return lab_locate(s, entry, e);
 	}
+	if (request_meaning_read(&row, s, e) != 0)
+		return -1;
 	return add_call(f, &row, e) == 0 ? 0 : lab_locate(s, s->head, e);
 }
 

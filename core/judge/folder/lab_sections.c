@@ -14,7 +14,7 @@ static const struct {
 } kinds[] = {
 	[SECTION_LAB] = { "lab", "name title stage grader grader-timeout include server client needs "
 		"start-timeout run-timeout listen" },
-	[SECTION_REQUEST] = { "request", "about error" },
+	[SECTION_REQUEST] = { "request", "about error effect visitors node not-leader" },
 	[SECTION_PART] = { "part", "title workload checker live isolation last settle rule " WORKLOAD_KEYS },
 	[SECTION_TEST] = { "test", "title points storm runs without " WORKLOAD_KEYS },
 };

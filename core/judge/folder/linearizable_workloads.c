@@ -9,22 +9,25 @@ enum { MISMATCH = 22, KV_VALUES = 5 };
 #define STALE_HINT "which updates had this node applied when it replied?"
 
 const struct call lin_register_calls[] = {
-	{ "write {value:int}", "write_ok {}", "sets the value", NULL },
-	{ "read {}", "read_ok {value:any}", "returns the value, or null before the first write", NULL },
+	{ "write {value:int}", "write_ok {}", "sets the value", NULL, CALL_WRITES | CALL_FIRST },
+	{ "read {}", "read_ok {value:any}", "returns the value, or null before the first write", NULL,
+		CALL_READS | CALL_FIRST },
 	{ 0 },
 };
 
 const struct call lin_kv_calls[] = {
-	{ "write {key:int value:int}", "write_ok {}", "sets the key's value", NULL },
-	{ "read {key:int}", "read_ok {value:any}", "returns the key's value, or null if it has none", NULL },
+	{ "write {key:int value:int}", "write_ok {}", "sets the key's value", NULL, CALL_WRITES | CALL_FIRST },
+	{ "read {key:int}", "read_ok {value:any}", "returns the key's value, or null if it has none", NULL,
+		CALL_READS | CALL_FIRST },
 	{ "cas {key:int from:int to:int}", "cas_ok {}", "sets the key's value to `to` if it is `from`",
-		"22: the key has another value, or none" },
+		"22: the key has another value, or none", CALL_WRITES },
 	{ 0 },
 };
 
 const struct call lin_queue_calls[] = {
-	{ "enqueue {value:int}", "enqueue_ok {}", "appends a value to the queue", NULL },
-	{ "dequeue {}", "dequeue_ok {value:any}", "removes and returns the oldest value, or null if there is none", NULL },
+	{ "enqueue {value:int}", "enqueue_ok {}", "appends a value to the queue", NULL, CALL_WRITES },
+	{ "dequeue {}", "dequeue_ok {value:any}", "removes and returns the oldest value, or null if there is none", NULL,
+		CALL_WRITES },
 	{ 0 },
 };
 

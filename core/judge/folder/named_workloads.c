@@ -19,7 +19,8 @@ enum { CONVERGENCE_MS = 10000 };
 /* --- echo, unique-ids --- */
 
 static const struct call echo_calls[] = {
-	{ "echo {echo:any}", "echo_ok {echo:any}", "returns the value that it was sent", NULL },
+	{ "echo {echo:any}", "echo_ok {echo:any}", "returns the value that it was sent", NULL,
+		CALL_READS | CALL_NOT_POLLED },
 	{ 0 },
 };
 
@@ -42,7 +43,7 @@ static void need_echo(struct play *p, const struct op *op)
 }
 
 static const struct call id_calls[] = {
-	{ "generate {}", "generate_ok {id:any}", "returns an ID that no node has returned before", NULL },
+	{ "generate {}", "generate_ok {id:any}", "returns an ID that no node has returned before", NULL, CALL_WRITES },
 	{ 0 },
 };
 
@@ -60,8 +61,8 @@ static void need_unique_ids(struct play *p)
 /* --- a lock --- */
 
 static const struct call lock_calls[] = {
-	{ "lock {}", "lock_ok {}", "replies once the client holds the lock", NULL },
-	{ "unlock {}", "unlock_ok {}", "releases the lock", NULL },
+	{ "lock {}", "lock_ok {}", "replies once the client holds the lock", NULL, CALL_WRITES },
+	{ "unlock {}", "unlock_ok {}", "releases the lock", NULL, CALL_WRITES },
 	{ 0 },
 };
 
@@ -131,8 +132,10 @@ static void take_increment(struct play *p, struct op *op)
 /* --- ordered broadcast --- */
 
 static const struct call chat_calls[] = {
-	{ "say {text:text}", "say_ok {}", "broadcasts a message, and replies once this node has delivered it", NULL },
-	{ "read {}", "read_ok {texts:[text]}", "returns the messages that this node has delivered, in order", NULL },
+	{ "say {text:text}", "say_ok {}", "broadcasts a message, and replies once this node has delivered it", NULL,
+		CALL_WRITES },
+	{ "read {}", "read_ok {texts:[text]}", "returns the messages that this node has delivered, in order", NULL,
+		CALL_READS | CALL_FIRST },
 	{ 0 },
 };
 
@@ -169,12 +172,13 @@ static void need_total_order_broadcast(struct play *p)
 /* --- logs and transactions --- */
 
 static const struct call kafka_calls[] = {
-	{ "send {key:text msg:any}", "send_ok {offset:int}", "appends a message to a key's log", NULL },
+	{ "send {key:text msg:any}", "send_ok {offset:int}", "appends a message to a key's log", NULL, CALL_WRITES },
 	{ "poll {offsets:{int}}", "poll_ok {msgs:{[[any]]}}",
-		"returns [offset, message] pairs for each key, starting at the given offset", NULL },
-	{ "commit_offsets {offsets:{int}}", "commit_offsets_ok {}", "records the last processed offset of each key", NULL },
+		"returns [offset, message] pairs for each key, starting at the given offset", NULL, CALL_READS },
+	{ "commit_offsets {offsets:{int}}", "commit_offsets_ok {}", "records the last processed offset of each key", NULL,
+		CALL_WRITES },
 	{ "list_committed_offsets {keys:[text]}", "list_committed_offsets_ok {offsets:{int}}",
-		"returns the committed offsets of those keys that have one", NULL },
+		"returns the committed offsets of those keys that have one", NULL, CALL_READS },
 	{ 0 },
 };
 
@@ -191,7 +195,7 @@ static void begin_registers(struct play *p)
 /* --- the table --- */
 
 #define EVENTUALLY .last = READ, .settle_ms = CONVERGENCE_MS
-#define LINEARIZABLE .live = { .rules = "linearizability" }
+#define LINEARIZABLE .live = { .rules = "linearizability", .key = "key" }
 #define COUNTS(take) .live = { .rules = "counter semantics", .request = (take), .judge = need_local_sums }
 #define DELIVERS(order) .live = { .rules = "integrity, no duplication" order, .ended = deliveries_live_ended }
 #define TRANSACTIONS(start) .calls = txn_calls, .has_isolation = true, \
@@ -232,7 +236,7 @@ const struct named_workload named_workloads[] = {
 		.part = { .next = next_say, .judge = need_total_order_broadcast, EVENTUALLY }, DELIVERS(", total order") },
 	{ .name = "kafka", .calls = kafka_calls,
 		.part = { .next = kafka_next, .again = kafka_again, .each = kafka_each, .judge = kafka_judge },
-		.live = { .rules = "consistent offsets, ordered polls", .request = kafka_live_request } },
+		.live = { .rules = "consistent offsets, ordered polls", .request = kafka_live_request, .any_values = "msg" } },
 	{ .name = "txn-list-append", TRANSACTIONS(begin_lists) },
 	{ .name = "txn-rw-register", TRANSACTIONS(begin_registers) },
 	{ 0 },

@@ -41,7 +41,8 @@ struct kv_op {
 	bool led;              /* `next` is what the last answer named */
 	/* Only for typed requests (kv_live.h): */
 	bool is_stale;         /* its session has moved on, so a further reply means nothing */
-	bool is_ambiguous;     /* correct nodes may understand its fields in different ways */
+	bool is_ambiguous;     /* correct nodes may write its fields in different ways */
+	bool may_be_refused;   /* a cas whose `from` is such a field, so a node may not recognize an equal value */
 	bool repeats_value;    /* another update writes the same value to its key */
 };
 
@@ -60,6 +61,7 @@ struct kv {
 	const struct op *answered; /* the last request with a result; NULL: none yet */
 	struct kv_client *client[CLIENTS_MAX]; /* of a workload, by client number */
 	struct kv_steps *steps; /* kv_steps.c */
+	struct kv_spellings *spellings; /* kv_spellings.c */
 	const char *(*tell)(struct play *, int node); /* what the lab knows of a node, for verdicts; or NULL */
 	/* Where to look when an answer was older than an acknowledged write; lost: no later answer showed that one, so say
 	 * something only when the answer is to blame. NULL, or may say NULL */

@@ -7,6 +7,7 @@
 #include "kit.h"
 #include "kv.h"
 #include "kv_retries.h"
+#include "kv_spellings.h"
 #include "model_bounds.h"
 #include "query.h"
 #include "suspects.h"
@@ -18,18 +19,13 @@ static struct kv *store_of(struct play *p)
 
 /* --- requests --- */
 
-/* Correct nodes differ in whether 1 equals 1.0, true or "1". */
-static bool compares_exactly(const json_t *value)
-{
-	const char *text = json_string_value(value);
-	return text ? !*text || text[strspn(text, "-0123456789")] : json_is_integer(value);
-}
-
 static int64_t take_field(struct play *p, struct kv_op *o, const json_t *request, const char *name)
 {
 	const json_t *value = json_get(request, name);
-	o->is_ambiguous |= !compares_exactly(value);
-	return live_number_of(p, value);
+	int64_t number = live_value_of(p, value);
+	bool is_exact_integer = json_is_integer(value) && number == json_integer_value(value);
+	o->is_ambiguous |= !is_exact_integer && !json_is_string(value);
+	return number;
 }
 
 static struct kv_op read_operation(struct play *p, const struct op *op)
@@ -45,8 +41,10 @@ static struct kv_op read_operation(struct play *p, const struct op *op)
 	if (o.f == LIN_CAS)
 		o.from = take_field(p, &o, request, "from");
 	o.is_stale = session ? o.seq < 1 : json_get(request, "seq") != NULL;
-	o.is_ambiguous |= json_get(request, "create_if_not_exists") != NULL;
+	o.may_be_refused = o.f == LIN_CAS && !kv_is_plain(json_member(op->request, "from"));
 	json_decref(request);
+	kv_spellings_add(p, &o, op->request);
+	o.is_ambiguous |= kv_key_is_skipped(o.kv, o.key);
 	return o;
 }
 
@@ -125,7 +123,8 @@ void kv_live_request(struct play *p, struct op *op)
 void kv_live_ended(struct play *p, struct op *op)
 {
 	struct kv_op *o = op->data;
-	bool is_refusal = op->status == OP_FAILED && (op->code == ERROR_NO_KEY || op->code == ERROR_PRECONDITION);
+	bool shows_mismatch = op->code == ERROR_PRECONDITION && !o->may_be_refused;
+	bool is_refusal = op->status == OP_FAILED && (op->code == ERROR_NO_KEY || shows_mismatch);
 	if (o->answered || o->is_stale || (op->status != OP_OK && !is_refusal))
 		return;
 	if (is_refusal) {
@@ -135,7 +134,7 @@ void kv_live_ended(struct play *p, struct op *op)
 	o->status = OP_OK;
 	o->answered = op;
 	json_t *value = o->f == LIN_READ ? field_document(json_member(op->answer, "value")) : NULL;
-	o->result = o->f == LIN_READ ? live_number_of(p, value) : 1;
+	o->result = o->f == LIN_READ ? live_value_of(p, value) : 1;
 	json_decref(value);
 }
 
@@ -191,16 +190,22 @@ const char *kv_live_duplicated_update(struct play *p)
 	return NULL;
 }
 
+static void drop_skipped_keys(struct kv *kv)
+{
+	size_t kept = 0;
+	for (size_t i = 0; i < kv->n; i++)
+		if (!kv_key_is_skipped(kv, kv->ops[i]->key))
+			kv->ops[kept++] = kv->ops[i];
+	kv->n = kept;
+}
+
 void kv_live_judge(struct play *p)
 {
 	struct kv *kv = store_of(p);
 	for (size_t i = 0; i < kv->n; i++)
 		if (was_refused(kv->ops[i]))
 			kv->ops[i]->status = OP_FAILED;
-	for (size_t i = 0; i < kv->n; i++)
-		if (kv->ops[i]->is_ambiguous && kv->ops[i]->status != OP_FAILED)
-			live_doubt(p, "a request has a field that is not a plain number or word, which correct nodes may compare "
-				"in different ways");
+	drop_skipped_keys(kv);
 	mark_repeated_values(p, kv);
 	kv_judge(p);
 	kv_need_same_results(p);

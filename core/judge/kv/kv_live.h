@@ -10,7 +10,7 @@
 
 #define KV_LIVE_CHECK .rules = "linearizability, exactly-once semantics", KV_LIVE_HANDLERS
 #define KV_LIVE_HANDLERS .requests = "read write cas", .request = kv_live_request, .ended = kv_live_ended, \
-	.judge = kv_live_judge
+	.judge = kv_live_judge, .key = "key", .any_values = "value from to"
 
 void kv_live_request(struct play *, struct op *);
 void kv_live_ended(struct play *, struct op *);

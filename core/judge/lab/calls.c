@@ -46,6 +46,15 @@ bool call_key_next(const char **at, struct call_key *key)
 	return true;
 }
 
+struct slice call_field_type(const struct call *call, const char *name)
+{
+	struct call_key key;
+	for (const char *at = call && strchr(call->ask, '{') ? call->ask : NULL; at && call_key_next(&at, &key);)
+		if (slice_is(key.name, name))
+			return key.type;
+	return SLICE_NONE;
+}
+
 static const struct call *find(const struct lab *lab, struct slice type, bool answer)
 {
 	for (const struct call *c = lab->calls; c && c->ask; c++)

@@ -14,6 +14,8 @@ struct call_key {
 struct slice call_name(const char *text);
 /* The next key of "transfer {from:int to:int}"; *at is the text at first. False: there is none. */
 bool call_key_next(const char **at, struct call_key *);
+/* The declared type of a request's field, such as "int"; empty if it has none. The call may be NULL. */
+struct slice call_field_type(const struct call *, const char *name);
 /* The call whose request (or answer) has that type; NULL: none. */
 const struct call *call_asked(const struct lab *, struct slice type);
 const struct call *call_answered(const struct lab *, struct slice type);

@@ -22,6 +22,9 @@
 #include "proto.h"
 #include "trace.h"
 
+/* A row may end before its optional fields. So do the rows of a lab that was written before a field was added. */
+#pragma GCC diagnostic ignored "-Wmissing-field-initializers"
+
 struct lab_picture;
 struct play;
 
@@ -45,6 +48,20 @@ struct call {
 	const char *ask, *answer;
 	const char *says;    /* one sentence for whoever writes the node */
 	const char *errors;  /* refusals that are answers: "22: too little money"; or NULL */
+	/* What it means to a live or served run. No test reads these. */
+	unsigned use;        /* enum call_use; 0: dlab goes by its name (call_defaults.h) */
+	const char *to;      /* which node gets it, such as "n1" or "n2- by account" (call_target.h); NULL: any */
+	int not_leader;      /* the error with which a follower refuses it, so that its client tries the others; or 0 */
+	const char *example; /* the fields that its example needs: "from=$value to=+" (request_examples.h); or NULL */
+};
+
+enum call_use {
+	CALL_READS = 1,       /* it changes nothing, so it accepts GET and may be repeated at another node */
+	CALL_WRITES = 2,      /* it may change something */
+	CALL_PRIVATE = 4,     /* visitors cannot send it, as when it changes the membership or the configuration */
+	CALL_FIRST = 8,       /* of several writes or reads, the one to show first */
+	CALL_NOT_POLLED = 16, /* a read that says little about the node's state, so the page does not repeat it */
+	CALL_ONCE = 32        /* each node takes it once, so a cluster that has been set up offers no example of it */
 };
 
 /* --- a day: how a test plays. All zero: 4 clients, 120 requests, fair weather --- */

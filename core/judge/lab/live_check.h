@@ -49,6 +49,10 @@ struct live_check {
 	/* The rules that remain if the nodes start with the data of an earlier run (live_has_old_data); NULL: none.
 	 * `watch` is then not called, because it has missed the events of that run. */
 	const char *with_old_data;
+
+	/* A correct node may round a number from 2^53 on, which then excuses a violation. These two limit that doubt. */
+	const char *key;        /* the field that names a request's key: a value says nothing about other keys; or NULL */
+	const char *any_values; /* the fields that the check reads with live_value_of, separated by spaces; or NULL */
 };
 
 #define LIVE_CHECKS(...) (const struct live_check[]){ __VA_ARGS__, { 0 } }
@@ -62,9 +66,13 @@ bool live_has_old_data(const struct play *);
 bool live_is_judged(const struct play *, const struct op *);
 /* From now on, a correct node may seem to break the rules. The check continues, and a violation stops it with `why`. */
 void live_doubt(struct play *, const char *why);
+/* For `request`: tells the user that the checker leaves this key out from now on, and still checks the others. */
+void live_skip_key(struct play *, const char *key, const char *why);
 /* For `request`, if the checker tells requests apart by what they write, such as "the value 5". Stops the check if an
  * earlier request had the same text, unless that one was definitely refused. */
 void live_need_unique(struct play *, struct op *, const char *what);
+/* The same test, but it leaves the consequences to the caller. */
+bool live_is_unique(struct play *, struct op *, const char *what);
 /* For `request`, if the contract does not say what a node does with this request, as when it goes to the wrong node.
  * It leaves the history, and `why` stops the check unless the node definitely refuses it. NULL: it changes nothing. */
 void live_exclude(struct play *, struct op *, const char *why);
@@ -74,6 +82,11 @@ const char *live_text_at(struct play *, int64_t index);
 /* Likewise for a checker whose values are numbers: a whole number stands for itself, and any other JSON value gets a
  * number near INT64_MIN. live_say is the inverse, and prints any number in a test. */
 int64_t live_number_of(struct play *, const json_t *);
+/* The same for a value that a node stores and returns. However it is written, it gets the same number: the members of
+ * an object may have any order, and a large number may be rounded to a double. */
+int64_t live_value_of(struct play *, const json_t *);
+/* A number near INT64_MIN, which live_say prints as this text. */
+int64_t live_name_number(struct play *, const char *text);
 const char *live_say(struct play *, int64_t number);
 /* A setting in the nodes' config, or NULL. */
 const json_t *live_setting(struct play *, const char *name);

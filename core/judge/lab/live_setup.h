@@ -61,6 +61,26 @@ struct bench_setup {
 /* For `day.rate`, if a read returns all that was ever written. A run then grows with the square of its requests. */
 enum { GROWING_READS_RATE = 10 };
 
+/* For the example requests (request_examples.h). The first row that fits is used. The texts are lists of
+ * "NODES TYPE NAME=VALUE ...", separated by semicolons. NODES is a single word of call_target.h, or "none", and TYPE
+ * may be several types, separated by commas. */
+struct live_examples {
+	const char *load;    /* what a scenario's `load on` repeats; NULL: the first example */
+	const char *setting; /* the row is for runs whose settings contain this text; NULL: all */
+	const char *changes; /* how these settings change the examples that the lab's calls declare; or NULL */
+	bool is_slow;        /* a request of the load may take a second without any fault */
+};
+
+/* How `dlab run` shows the reference solution, where that differs from the lab's first demo. */
+struct shown_reference {
+	const char *demo;          /* if not the first one */
+	const char *node;          /* if the demo's is wrong on purpose, or suits only its script; "": the reference */
+	const char *settings;      /* those that change what a class sees */
+	const char *fast_settings; /* instead, for real use, if `settings` slows the nodes down */
+	int latency_ms;            /* constant, even without --as-demo; not for real use */
+	int setup;                 /* so many of the demo's first requests make the cluster ready to serve */
+};
+
 struct live_setup {
 	int min_nodes;            /* fewer cannot fill the lesson's roles */
 	const char *size_setting; /* a setting that counts nodes, so the cluster must have that many; or NULL */
@@ -70,9 +90,12 @@ struct live_setup {
 	/* The first one that fits is used. If none does, the load repeats example requests. */
 	const struct live_workload *workloads;
 	struct bench_setup bench;
+	const struct live_examples *examples;
+	struct shown_reference shown;
 };
 
 #define LIVE_SETUP(...) (&(const struct live_setup){ __VA_ARGS__ })
 #define LIVE_WORKLOADS(...) .workloads = (const struct live_workload[]){ __VA_ARGS__, { 0 } }
+#define LIVE_EXAMPLES(...) .examples = (const struct live_examples[]){ __VA_ARGS__, { 0 } }
 
 #endif

@@ -16,8 +16,10 @@ enum {
 
 /* Rows for the lab's `calls`. */
 #define BACKEND_CALLS \
-	{ "work {id:int timeout_ms:int}", "work_ok {id:int}", "runs one job on a backend", "11: the job was not run" }, \
-	{ "tune {service_ms:int fail_next:int}", "tune_ok {}", "makes a backend slow or faulty", NULL }
+	{ "work {id:int timeout_ms:int}", "work_ok {id:int}", "runs one job on a backend", "11: the job was not run", \
+		CALL_WRITES, .to = "n2-" }, \
+	{ "tune {service_ms:int fail_next:int}", "tune_ok {}", "makes a backend slow or faulty", NULL, \
+		CALL_WRITES | CALL_PRIVATE, .to = "n2-" }
 
 /* Without jitter, so that the bounds of scripted tests are the same for every seed. */
 #define STEADY_NETWORK .network = { .mean_ns = NS_PER_MS, .dist = DIST_CONSTANT }

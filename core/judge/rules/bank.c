@@ -22,11 +22,13 @@ enum { ACCOUNTS = BANK_ACCOUNTS, START = 10000, FEW = 500 };
 
 const struct call bank_calls[] = {
 	{ "balance {account:int}", "balance_ok {balance:int}",
-		"returns one balance. Sent to the node that stores the account", NULL },
+		"returns one balance. Sent to the node that stores the account", NULL, CALL_READS, .to = "n2- by account",
+		.example = "account=0" },
 	{ "read {}", "read_ok {balances:[int]}",
-		"returns a consistent snapshot of all balances, in account order. Sent to n1", NULL },
+		"returns a consistent snapshot of all balances, in account order. Sent to n1", NULL, CALL_READS | CALL_FIRST,
+		.to = "n1" },
 	{ "transfer {from:int to:int amount:int}", "transfer_ok {}", "moves money atomically. Sent to n1",
-		"22: insufficient funds" },
+		"22: insufficient funds", CALL_WRITES, .to = "n1" },
 	{ 0 },
 };
 

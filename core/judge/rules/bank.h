@@ -10,6 +10,7 @@
 #include "live_check.h"
 
 extern const struct call bank_calls[];
+#define BANK_EXAMPLE_LOAD "n1 transfer from=0 to=1 amount=1; n1 transfer from=1 to=0 amount=1"
 
 /* For struct part. Every second client only looks. In tests with a time limit of their own, which kill nodes, transfers
  * are alike: the money is there, and most have a part on two nodes. */

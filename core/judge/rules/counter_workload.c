@@ -10,8 +10,8 @@
 #include "query.h"
 
 const struct call counter_calls[] = {
-	{ "add {delta:int}", "add_ok {}", "adds to the counter", NULL },
-	{ "read {}", "read_ok {value:int}", "returns the counter's value", NULL },
+	{ "add {delta:int}", "add_ok {}", "adds to the counter", NULL, CALL_WRITES },
+	{ "read {}", "read_ok {value:int}", "returns the counter's value", NULL, CALL_READS | CALL_FIRST },
 	{ 0 },
 };
 

@@ -15,41 +15,24 @@ static const struct op *previous_send(struct play *p, const struct op *send)
 	return NULL;
 }
 
-/* Returns whether the send is a retry of one that may have had an effect. */
-static bool take_numbered_send(struct play *p, const struct op *send)
+static void need_one_send_at_a_time(struct play *p, const struct op *send)
 {
 	const struct op *previous = field_value(send->request, "producer").s ? previous_send(p, send) : NULL;
-	if (previous && fields_same(previous->request, send->request, "key msg seq")) {
-		FOR_OPS(op, p, "send")
-			if (op != send && (op->status == OP_OK || op->status == OP_MAYBE) &&
-				fields_same(op->request, send->request, "producer key msg seq"))
-				return true;
-		return false;
-	}
+	if (previous && fields_same(previous->request, send->request, "key msg seq"))
+		return;
 	int64_t least = previous ? field_int_or(previous->request, "seq", 0) + 1 : 1;
 	bool is_in_flight = previous && !previous->answer.n &&
 		send->call_ns < previous->call_ns + previous->timeout_ms * NS_PER_MS;
 	if (!field_value(send->request, "producer").s || field_int_or(send->request, "seq", 0) < least || is_in_flight)
 		play_unknown(p, "a producer must send one message at a time, each with a higher seq");
-	return false;
-}
-
-static void take_send(struct play *p, struct op *send)
-{
-	const json_t *message = json_get(play_json(p, send->request), "msg");
-	bool is_numbered = field_value(send->request, "producer").s || field_value(send->request, "seq").s;
-	if (!json_is_integer(message) && !json_is_string(message))
-		live_exclude(p, send, "a message is neither a whole number nor a string, and nodes may spell it differently");
-	else if (!is_numbered || !take_numbered_send(p, send))
-		live_need_unique(p, send, play_text(p, "the message %.*s for the key %.*s",
-			SLICE_ARG(json_member(send->request, "msg")), SLICE_ARG(json_member(send->request, "key"))));
 }
 
 void kafka_live_request(struct play *p, struct op *op)
 {
 	struct kafka_entries offsets = kafka_offsets(p, json_get(play_json(p, op->request), "offsets"));
 	if (op_is(op, "send")) {
-		take_send(p, op);
+		if (field_value(op->request, "producer").s || field_value(op->request, "seq").s)
+			need_one_send_at_a_time(p, op);
 		return;
 	}
 	for (size_t i = 0; i < offsets.n && op->status != OP_SKIPPED; i++)

@@ -3,6 +3,7 @@
 #include "claims.h"
 #include "field.h"
 #include "kafka_clients.h"
+#include "kafka_repeats.h"
 #include "live_check.h"
 #include "suspects.h"
 #include "swarm.h"
@@ -47,7 +48,7 @@ static int64_t message_of(struct play *p, const json_t *message)
 {
 	int64_t value;
 	if (play_is_live(p))
-		return live_number_of(p, message);
+		return live_value_of(p, message);
 	return json_whole(message, &value) ? value : KAFKA_NONE;
 }
 
@@ -147,6 +148,8 @@ size_t kafka_history(struct play *p, struct kafka_op **ops)
 			.outcome = op->status == OP_OK ? OUTCOME_OK : op->status == OP_FAILED ? OUTCOME_FAIL : OUTCOME_INFO };
 		n += op_counts(op) && op != kafka_options(p)->unchecked && read_op(p, op, &(*ops)[n]);
 	}
+	if (play_is_live(p))
+		kafka_separate_repeats(p, *ops, n);
 	return n;
 }
 

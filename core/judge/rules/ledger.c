@@ -70,8 +70,9 @@ struct ledger {
 
 const struct call ledger_calls[] = {
 	{ "add {amount:int}", "add_ok {number:int sum:int}",
-		"adds to the sum, and returns the request's sequence number and the new sum", NULL },
-	{ "read {}", "read_ok {number:int sum:int}", "returns the request's sequence number and the current sum", NULL },
+		"adds to the sum, and returns the request's sequence number and the new sum", NULL, CALL_WRITES, .to = "all" },
+	{ "read {}", "read_ok {number:int sum:int}", "returns the request's sequence number and the current sum", NULL,
+		CALL_READS, .to = "all" },
 	{ 0 },
 };
 

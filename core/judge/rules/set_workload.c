@@ -7,8 +7,8 @@
 #include "no_verdict.h"
 
 const struct call g_set_calls[] = {
-	{ "add {element:int}", "add_ok {}", "adds an element to the set", NULL },
-	{ "read {}", "read_ok {value:[any]}", "returns all elements, in any order", NULL },
+	{ "add {element:int}", "add_ok {}", "adds an element to the set", NULL, CALL_WRITES },
+	{ "read {}", "read_ok {value:[any]}", "returns all elements, in any order", NULL, CALL_READS | CALL_FIRST },
 	{ 0 },
 };
 

@@ -3,13 +3,14 @@
 
 #include "kit.h"
 #include "live_check.h"
+#include "pair_index.h"
 #include "txn_verdict.h"
 
 enum { KEY_COUNT = 10, TXN_LENGTH = 4, WRITES_PER_KEY = 16 };
 
 const struct call txn_calls[] = {
 	{ "txn {txn:[[any]]}", "txn_ok {txn:[[any]]}", "runs a transaction, and returns it with the reads filled in",
-		NULL },
+		NULL, CALL_WRITES },
 	{ 0 },
 };
 
@@ -21,6 +22,7 @@ struct txn_run {
 	struct txn_workload options;
 	struct active_key *active; /* [key_count] */
 	int64_t key_limit;
+	struct pair_index skipped; /* keys that a live check leaves out */
 };
 
 /* An operation's data. */
@@ -35,6 +37,7 @@ void txn_begin(struct play *p, const struct txn_workload *options)
 	struct txn_run *run = arena_zero(play_arena(p), sizeof *run);
 	struct txn_workload *o = &run->options;
 	*o = *options;
+	run->skipped.arena = play_arena(p);
 	o->models = o->models ? o->models : "strict-serializable";
 	o->key_count = o->key_count ? o->key_count : KEY_COUNT;
 	o->max_txn_length = o->max_txn_length ? o->max_txn_length : TXN_LENGTH;
@@ -171,11 +174,16 @@ static const char *read_steps(struct txn_workload *o, const json_t *steps, struc
 		}
 		if (strcmp(name, function_name(o, m)) != 0)
 			return "the checker needs either registers or lists, and cannot judge a mix of \"w\" and \"append\"";
-		for (const struct txn_micro *earlier = r->micro; earlier < m && m->f != TXN_READ; earlier++)
-			if (earlier->f != TXN_READ && earlier->key == m->key && earlier->value == m->value)
-				return "a transaction writes one value to a key twice, and the checker cannot tell the writes apart";
 	}
 	return NULL;
+}
+
+static bool repeats_value(struct play *p, struct op *op, const struct record *r, const struct txn_micro *m)
+{
+	for (const struct txn_micro *earlier = r->micro; earlier < m; earlier++)
+		if (earlier->f != TXN_READ && earlier->key == m->key && earlier->value == m->value)
+			return true;
+	return !live_is_unique(p, op, play_text(p, "%lld %lld", (long long)m->key, (long long)m->value));
 }
 
 void txn_live_request(struct play *p, struct op *op)
@@ -193,9 +201,10 @@ void txn_live_request(struct play *p, struct op *op)
 	}
 	op->data = r;
 	for (const struct txn_micro *m = r->micro; m < r->micro + r->txn.micro_n; m++)
-		if (m->f != TXN_READ)
-			live_need_unique(p, op,
-				play_text(p, "the value %lld for key %lld", (long long)m->value, (long long)m->key));
+		if (m->f != TXN_READ && repeats_value(p, op, r, m)) {
+			pair_number(&run->skipped, m->key, 0);
+			live_skip_key(p, live_say(p, m->key), "it got a value twice, and the checker cannot tell the writes apart");
+		}
 }
 
 /* --- replies --- */
@@ -294,6 +303,22 @@ void txn_each(struct play *p, const struct op *op)
 
 /* --- the check --- */
 
+/* A history without some keys has fewer dependencies, so an anomaly in it is also one in the whole history. */
+static struct txn without_skipped_keys(struct play *p, struct txn t)
+{
+	const struct pair_index *skipped = &((const struct txn_run *)play_data(p))->skipped;
+	if (!skipped->n)
+		return t;
+	struct txn_micro *kept = arena_alloc(play_arena(p), (t.micro_n + 1) * sizeof *kept);
+	size_t n = 0;
+	for (size_t i = 0; i < t.micro_n; i++)
+		if (pair_find(skipped, t.micro[i].key, 0) == PAIR_ABSENT)
+			kept[n++] = t.micro[i];
+	t.micro = kept;
+	t.micro_n = n;
+	return t;
+}
+
 void need_isolation(struct play *p)
 {
 	const struct txn_workload *o = txn_workload_of(p);
@@ -304,7 +329,7 @@ void need_isolation(struct play *p)
 		const struct txn *t = txn_of(p, history_at(h, i));
 		if (!t)
 			continue;
-		txns[c.n] = *t;
+		txns[c.n] = without_skipped_keys(p, *t);
 		txns[c.n++].index = i;
 	}
 	for (const char *list = o->models; *list;) {

@@ -5,6 +5,8 @@
 #include "calls.h"
 #include "field.h"
 #include "kit.h"
+#include "monitor.h"
+#include "number_doubt.h"
 #include "play.h"
 #include "query.h"
 #include "run_command.h"
@@ -55,44 +57,33 @@ static const char *say_unknown_effect(struct play *p, struct open_request reques
 	return play_text(p, "%s did not refuse \"%s\", which is not a request of this lab", node, type);
 }
 
-/* From 2^53 on, a node that uses doubles rounds it. */
-static bool has_inexact_number(struct slice value)
+const char *checked_history_doubt(struct checked_history *h, struct play *p)
 {
-	struct slice key, inner;
-	int64_t number;
-	for (size_t pos = 0; value.s[0] == '{' && json_member_next(value, &pos, &key, &inner);)
-		if (has_inexact_number(inner))
-			return true;
-	if (value.n < strlen("9007199254740992") || !strchr("-123456789", value.s[0]))
-		return false;
-	return !slice_int(value, &number) || number >= INT64_C(1) << 53 || number <= -(INT64_C(1) << 53);
-}
-
-const char *checked_history_doubt(const struct checked_history *h, struct play *p)
-{
-	FOR_OPS(op, p, NULL)
-		if (op->status != OP_FAILED && op->status != OP_SKIPPED && has_inexact_number(op->request))
-			return "a request has a number so large that a correct node may round it";
 	for (size_t i = 0; i < h->open_n; i++)
-		if (!h->open[i].copy && h->open[i].original->status != OP_FAILED)
+		if (!h->open[i].copy && h->open[i].original->status != OP_FAILED) {
+			h->current = h->open[i].original;
 			return say_unknown_effect(p, h->open[i]);
+		}
 	for (int client = 0; client < CLIENTS_MAX; client++)
 		for (const struct overdue_request *o = h->overdue[client]; o; o = o->older)
-			if (!o->request.copy && o->op.status != OP_FAILED)
+			if (!o->request.copy && o->op.status != OP_FAILED) {
+				h->current = &o->op;
 				return say_unknown_effect(p, o->request);
+			}
 	return NULL;
 }
 
-void checked_history_need_unique(struct checked_history *h, struct play *p, struct op *op, const char *what)
+bool checked_history_is_unique(struct checked_history *h, struct play *p, struct op *op, const char *what)
 {
 	const struct history *copies = play_history(p);
 	int64_t index = json_get_int(h->unique, what, -1);
 	struct op *earlier = index < 0 ? NULL : history_at(copies, (size_t)index);
 	if (earlier && earlier != op && earlier->status != OP_FAILED)
-		play_unknown(p, play_text(p, "two requests have %s, and the checker cannot tell their effects apart", what));
+		return false;
 	if (earlier && earlier != op)
 		earlier->status = OP_SKIPPED;
 	json_object_set_new_nocheck(h->unique, what, json_integer((json_int_t)history_count(copies) - 1));
+	return true;
 }
 
 void checked_history_exclude(struct checked_history *h, struct op *op, const char *why)
@@ -151,8 +142,12 @@ static void take_request(struct checked_history *h, struct play *p, const struct
 		.request = op->request, .call_ns = op->call_ns, .timeout_ms = op->timeout_ms };
 	copy_progress(copy, op);
 	add_open(h, op, copy);
+	h->current = copy;
 	if (check->request)
 		check->request(p, copy);
+	if (copy->status != OP_SKIPPED && number_is_in_doubt(check, copy))
+		monitor_note_doubt(p, check->key ? field_value(copy->request, check->key) : SLICE_NONE, NUMBER_DOUBT);
+	h->current = NULL;
 }
 
 /* --- requests to all nodes --- */
@@ -248,7 +243,7 @@ static void validate(struct checked_history *h, struct play *p, const struct op 
 static void end_request(struct checked_history *h, struct play *p, const struct live_check *check,
 	struct open_request ended)
 {
-	const struct op *op = ended.original;
+	const struct op *op = h->current = ended.original;
 	if (!op->answer.n && op->call_seq)
 		add_overdue(h, p, ended);
 	else if (!ended.copy && op->status != OP_FAILED)
@@ -321,5 +316,6 @@ bool checked_history_update(struct checked_history *h, struct play *p, const str
 		end_request(h, p, check, request);
 	}
 	take_late_replies(h, p, check);
+	h->current = NULL;
 	return has_reply;
 }

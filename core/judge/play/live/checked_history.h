@@ -27,6 +27,7 @@ struct checked_history {
 	uint64_t *validated;    /* borrowed; the last reply whose format any check has seen */
 	const struct op *to_all[CLIENTS_MAX]; /* each client's last request to all nodes, if that is split */
 	uint64_t scanned;      /* for its parts */
+	const struct op *current; /* the request that the check is examining, for its messages; or NULL */
 	json_t *unique;        /* owned; for each text of live_need_unique, the index of its request */
 	json_t *texts, *indexes; /* owned; of live_index_of */
 };
@@ -37,9 +38,9 @@ void checked_history_init(struct checked_history *, const struct play *, uint64_
 void checked_history_done(struct checked_history *);
 /* Takes in new requests and replies, and gives them to the check. True if a request has got a reply. */
 bool checked_history_update(struct checked_history *, struct play *, const struct live_check *);
-/* Why a violation would prove nothing now: a pending request may have had any effect. NULL if there is none. */
-const char *checked_history_doubt(const struct checked_history *, struct play *);
-void checked_history_need_unique(struct checked_history *, struct play *, struct op *, const char *what);
+/* Why a violation would prove nothing now: a pending request, which becomes `current`, may have any effect. */
+const char *checked_history_doubt(struct checked_history *, struct play *);
+bool checked_history_is_unique(struct checked_history *, struct play *, struct op *, const char *what);
 /* The request that the check's `request` has just been given. */
 void checked_history_exclude(struct checked_history *, struct op *, const char *why);
 

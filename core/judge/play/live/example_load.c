@@ -1,8 +1,8 @@
 #include "example_load.h"
 
 #include "field.h"
-#include "lab_requests.h"
 #include "live_command.h"
+#include "live_workloads.h"
 #include "request_examples.h"
 #include "run_command.h"
 
@@ -185,7 +185,7 @@ void example_load_set(struct example_load *load, struct play *p, const struct ru
 	json_decref(requests);
 	load->requests = play_json(p, buf_as_slice(&text));
 	buf_done(&text);
-	load->timeout_ms = lab_requests_of(run).is_slow ? RUN_REQUEST_MS : TIMEOUT_MS;
+	load->timeout_ms = live_examples_of(run)->is_slow ? RUN_REQUEST_MS : TIMEOUT_MS;
 	load->clients = 0;
 	if (has_request_for(load, ALL_NODES))
 		load->client[load->clients++].node = ALL_NODES;

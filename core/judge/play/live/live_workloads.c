@@ -11,6 +11,15 @@ const struct live_setup *live_setup_of(const struct lab *lab)
 	return lab && lab->live_setup ? lab->live_setup : &none;
 }
 
+const struct live_examples *live_examples_of(const struct run_state *run)
+{
+	static const struct live_examples none;
+	for (const struct live_examples *row = live_setup_of(run->lab)->examples; row && (row->load || row->changes); row++)
+		if (!row->setting || (run->options && strstr(run->options, row->setting)))
+			return row;
+	return &none;
+}
+
 static const char *part_id_of(const struct test *t)
 {
 	return t->part && t->part->id ? t->part->id : t->id;

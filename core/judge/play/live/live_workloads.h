@@ -7,6 +7,8 @@
 
 /* Never NULL, even without a lab. */
 const struct live_setup *live_setup_of(const struct lab *);
+/* The lab's row for this run's settings. Never NULL. */
+const struct live_examples *live_examples_of(const struct run_state *);
 /* The test of that name, or the first one of that part; or NULL. The lab may be NULL. */
 const struct test *live_test_find(const struct lab *, struct slice name);
 /* The test `storm`, which has the most kinds of requests, or else the first one. */

@@ -9,6 +9,7 @@
 #include "live_check.h"
 #include "live_finding.h"
 #include "monitor_state.h"
+#include "number_doubt.h"
 #include "phase.h"
 
 bool play_is_live(const struct play *p)
@@ -28,9 +29,58 @@ bool live_is_judged(const struct play *p, const struct op *op)
 	return op->return_seq && op->return_seq < p->monitor->running->history.judged_before;
 }
 
+/* As `n1 {"type":"put"}`; NULL if the running check is not examining a request. */
+static json_t *name_current_request(struct play *p)
+{
+	const struct op *op = p->monitor->running->history.current;
+	if (!op)
+		return NULL;
+	const char *node = op->alike ? "all" : play_node_name(p, op->node);
+	return json_string_nocheck(play_text(p, "%s %s", node, play_quote(p, op->request)));
+}
+
+/* Each limit is reported once, with the first request that has caused it. */
+static void note_limit(struct play *p, const char *text)
+{
+	enum { LIMITS_MAX = 20 };
+	struct check_run *c = p->monitor->running;
+	if (p->monitor->mode == MONITOR_FAILS || !c->entry)
+		return;
+	if (!json_get(c->entry, "limits"))
+		json_object_set_new(c->entry, "limits", json_array());
+	json_t *limits = json_get(c->entry, "limits");
+	for (size_t i = 0; i < json_array_size(limits); i++)
+		if (i == LIMITS_MAX || strcmp(json_text(json_array_get(limits, i), "text"), text) == 0)
+			return;
+	bool is_last = json_array_size(limits) == LIMITS_MAX;
+	json_array_append_new(limits, json_pack("{s:o, s:o*}", "text",
+		json_string_nocheck(is_last ? "there are further such limits, which dlab does not list" : text),
+		"request", name_current_request(p)));
+	c->has_news = true;
+}
+
+void monitor_note_doubt(struct play *p, struct slice key, const char *why)
+{
+	const char *scope = key.n ? play_text(p, " that involves %s", play_quote(p, key)) : "";
+	note_limit(p, play_text(p, "a violation%s will only stop this check, because %s", scope, why));
+}
+
 void live_doubt(struct play *p, const char *why)
 {
-	p->monitor->running->doubt = why;
+	struct check_run *c = p->monitor->running;
+	if (c->doubt)
+		return;
+	c->doubt = why;
+	c->doubted = name_current_request(p);
+	monitor_note_doubt(p, SLICE_NONE, why);
+}
+
+void live_skip_key(struct play *p, const char *key, const char *why)
+{
+	const char *text = play_text(p, "no longer for the key %s: %s", key, why);
+	if (p->monitor->mode == MONITOR_FAILS)
+		monitor_note_gap(p, text);
+	note_limit(p, text);
 }
 
 void monitor_note_gap(struct play *p, const char *why)
@@ -38,9 +88,15 @@ void monitor_note_gap(struct play *p, const char *why)
 	p->monitor->running->gap = why;
 }
 
+bool live_is_unique(struct play *p, struct op *op, const char *what)
+{
+	return checked_history_is_unique(&p->monitor->running->history, p, op, what);
+}
+
 void live_need_unique(struct play *p, struct op *op, const char *what)
 {
-	checked_history_need_unique(&p->monitor->running->history, p, op, what);
+	if (!live_is_unique(p, op, what))
+		play_unknown(p, play_text(p, "two requests have %s, and the checker cannot tell their effects apart", what));
 }
 
 void live_exclude(struct play *p, struct op *op, const char *why)
@@ -127,14 +183,36 @@ static json_t *outcome_of_violation(struct play *p, const struct finding *f)
 	return json_pack("{s:o}", "violation", violation);
 }
 
+static json_t *outcome_of_stop(const char *why, json_t *request)
+{
+	return json_pack("{s:o, s:o*}", "stopped", json_string_nocheck(why), "request", request);
+}
+
+/* NULL if the violation stands. */
+static json_t *outcome_of_doubt(struct play *p, const struct finding *f)
+{
+	struct check_run *c = p->monitor->running;
+	c->history.current = number_doubt_find(p, c->check, f);
+	const char *why = c->history.current ? NUMBER_DOUBT : checked_history_doubt(&c->history, p);
+	if (why)
+		return outcome_of_stop(why, name_current_request(p));
+	if (c->doubt)
+		return outcome_of_stop(c->doubt, json_incref(c->doubted));
+	if (p->thrown || p->scripted || p->cluster.interceptor)
+		return outcome_of_stop("the test has sent messages in the name of other nodes, or malformed ones", NULL);
+	return NULL;
+}
+
 static void end_check(struct play *p, enum verdict verdict, const struct finding *f)
 {
 	struct monitor *m = p->monitor;
-	const char *why = verdict == VERDICT_FAIL ? checked_history_doubt(&m->running->history, p) : f->seen;
-	why = why ? why : m->running->doubt;
-	if (verdict == VERDICT_FAIL && !why && (p->thrown || p->scripted || p->cluster.interceptor))
-		why = "the test has sent messages in the name of other nodes, or malformed ones";
-	m->outcome = why ? json_pack("{s:o}", "stopped", json_string_nocheck(why)) : outcome_of_violation(p, f);
+	const char *why = f->seen ? f->seen : m->running->doubt;
+	if (verdict == VERDICT_FAIL)
+		m->outcome = outcome_of_doubt(p, f);
+	else if (why)
+		m->outcome = outcome_of_stop(why, name_current_request(p));
+	if (!m->outcome)
+		m->outcome = outcome_of_violation(p, f);
 	longjmp(m->back, 1);
 }
 
@@ -166,6 +244,9 @@ void check_run_take_outcome(struct play *p, struct check_run *c, json_t *outcome
 {
 	struct monitor *m = p->monitor;
 	json_t *violation = json_get(outcome, "violation");
+	if (c->has_news && m->mode != MONITOR_WAITS)
+		publish(p);
+	c->has_news = false;
 	if (!outcome)
 		return;
 	c->is_stopped |= !json_get(outcome, "gap");
@@ -351,6 +432,7 @@ void monitor_free(struct monitor *m)
 		history_free(c->context.history);
 		checked_history_done(&c->history);
 		result_done(&c->measures);
+		json_decref(c->doubted);
 	}
 	json_decref(m->report);
 	json_decref(m->withheld);

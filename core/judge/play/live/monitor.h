@@ -28,6 +28,8 @@ void monitor_judge(struct play *);
 int monitor_judge_if_due(struct play *);
 /* For a check's `judge`: some replies could only be checked in part. `why` is a static clause. */
 void monitor_note_gap(struct play *, const char *why);
+/* Tells the user that a violation would prove nothing from now on. If the key is not empty, this is only about it. */
+void monitor_note_doubt(struct play *, struct slice key, const char *why);
 
 /* In a fork: the user has changed something, so the live checks speak from now on. */
 void monitor_take_over(struct play *);

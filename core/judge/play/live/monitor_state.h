@@ -29,6 +29,8 @@ struct check_run {
 	uint64_t watched;       /* the last event that `watch` has had */
 	bool is_stopped, needs_judging;
 	const char *doubt;      /* of live_doubt; or NULL */
+	json_t *doubted;        /* owned; the request that has caused it, as the report names one; or NULL */
+	bool has_news;          /* its entry has changed while it was running */
 	const char *gap;        /* of monitor_note_gap; or NULL */
 	json_t *entry;          /* borrowed from the report */
 };

@@ -4,11 +4,13 @@
 #include <stdlib.h>
 
 #include "call_origin.h"
+#include "call_target.h"
 #include "calls.h"
-#include "lab_requests.h"
+#include "live_workloads.h"
 #include "run_command.h"
 #include "scenario_files.h"
 #include "scenario_variables.h"
+#include "scene.h"
 
 enum { EXAMPLE_BYTES = 160, RECENT_REQUESTS = 500 };
 
@@ -285,7 +287,7 @@ static void renew_values(const struct collector *c, json_t *example)
 	}
 }
 
-/* --- the lab's corrections --- */
+/* --- what the lab declares --- */
 
 /* Removes the text up to the separator. */
 static struct slice take_until(struct slice *rest, char separator)
@@ -297,22 +299,21 @@ static struct slice take_until(struct slice *rest, char separator)
 	return taken;
 }
 
+static void set_range(json_t *example, int first, int last)
+{
+	json_object_set_new(example, "first", json_integer(first));
+	json_object_set_new(example, "last", json_integer(last));
+}
+
+/* "any" and "all" keep the nodes that an earlier declaration has named. */
 static void set_nodes(json_t *example, struct slice nodes)
 {
-	if (nodes.s[0] == '$') {
-		struct slice name = { nodes.s + 1, nodes.n - 1 };
-		json_t *list = member_get(json_get(example, "fields"), name);
-		nodes = slice_of(json_is_string(json_array_get(list, 0)) ? json_string_value(json_array_get(list, 0)) : "any");
-	}
-	json_object_set_new(example, "all", json_boolean(slice_is(nodes, "all")));
-	if (nodes.s[0] != 'n')
-		return;
-	char *end;
-	long first = strtol(nodes.s + 1, &end, 10), last = first; /* 0 for "none" */
-	if (*end == '-')
-		last = end[1] == 'n' ? strtol(end + 2, NULL, 10) : NODES_MAX;
-	json_object_set_new(example, "first", json_integer(first - 1));
-	json_object_set_new(example, "last", json_integer(last - 1));
+	struct call_target target;
+	if (!call_target_parse(&target, nodes)) /* "none" */
+		set_range(example, -1, -1);
+	else if (nodes.s[0] == 'n')
+		set_range(example, target.first, target.last);
+	json_object_set_new(example, "all", json_boolean(target.rule == TARGET_ALL));
 }
 
 /* A constant replaces no value that the user has sent. */
@@ -326,20 +327,44 @@ static void set_field(const struct collector *c, json_t *example, const char *na
 		json_object_set_new(fields, name, unused_value(c, name, json_get(fields, name)));
 	else if (*source == '$' && json_get(c->latest, source + 1))
 		json_object_set(fields, name, json_get(c->latest, source + 1));
+	else if (*source == '$')
+		json_object_set(json_get(example, "unset"), name, value);
 	else if (json_is_null(value))
 		json_object_del(fields, name);
-	else if (*source != '$' && !json_get(example, "sent"))
+	else if (!json_get(example, "sent"))
 		json_object_set(fields, name, value);
+}
+
+/* The text is "TYPE NAME=VALUE ...". */
+static void set_fields(const struct collector *c, json_t *example, struct slice text)
+{
+	json_t *changes = run_request_parse(text, "", &(struct err){ "" }), *value;
+	const char *name;
+	json_object_del(changes, "type");
+	json_object_foreach(changes, name, value)
+		set_field(c, example, name, value);
+	json_decref(changes);
+}
+
+static void apply_declaration(const struct collector *c, const struct call *call)
+{
+	json_t *example = member_get(c->examples, call_name(call->ask));
+	char *text = xasprintf("%.*s %s", SLICE_ARG(call_name(call->ask)), call->example ? call->example : "");
+	if (call->example)
+		set_fields(c, example, slice_of(text));
+	free(text);
+	if (call->to)
+		set_nodes(example, slice_of(call->to));
+	lane_set selected = call_target_select(call->to, c->run->lanes, json_get(example, "fields"));
+	if (selected)
+		set_range(example, lane_first(selected), lane_first(selected));
 }
 
 /* Applies one entry to the examples of its types. With `copies`, it leaves those alone, and appends changed copies. */
 static void apply_entry(const struct collector *c, struct slice entry, json_t *copies)
 {
 	struct slice nodes = line_take_word(&entry);
-	json_t *changes = run_request_parse(entry, "", &(struct err){ "" }), *value;
-	const char *name;
-	json_object_del(changes, "type");
-	for (struct slice types = line_take_word(&entry); types.n;) {
+	for (struct slice rest = entry, types = line_take_word(&rest); types.n;) {
 		json_t *example = member_get(c->examples, take_until(&types, ','));
 		if (!example)
 			continue;
@@ -348,11 +373,15 @@ static void apply_entry(const struct collector *c, struct slice entry, json_t *c
 			json_object_del(example, "sent");
 			json_array_append_new(copies, example);
 		}
-		json_object_foreach(changes, name, value)
-			set_field(c, example, name, value);
+		set_fields(c, example, entry);
 		set_nodes(example, nodes);
 	}
-	json_decref(changes);
+}
+
+static void apply_entries(const struct collector *c, const char *entries, json_t *copies)
+{
+	for (struct slice rest = slice_of(entries ? entries : ""); rest.n;)
+		apply_entry(c, take_until(&rest, ';'), copies);
 }
 
 /* --- all examples --- */
@@ -374,12 +403,14 @@ static json_t *collect(const struct run_state *run, json_t *load)
 	json_t *example;
 	json_object_foreach(c.examples, type, example) {
 		json_object_set_new(example, "type", json_string(type));
+		json_object_set_new(example, "unset", json_object());
 		renew_values(&c, example);
 	}
-	for (struct slice rest = slice_of(lab_requests_of(run).menu); rest.n;)
-		apply_entry(&c, take_until(&rest, ';'), NULL);
-	for (struct slice rest = slice_of(lab_requests_of(run).load); load && rest.n;)
-		apply_entry(&c, take_until(&rest, ';'), load);
+	for (const struct call *call = run->lab ? run->lab->calls : NULL; call && call->ask; call++)
+		apply_declaration(&c, call);
+	apply_entries(&c, live_examples_of(run)->changes, NULL);
+	if (load)
+		apply_entries(&c, live_examples_of(run)->load, load);
 	json_decref(c.latest);
 	json_decref(c.used);
 	return c.examples;

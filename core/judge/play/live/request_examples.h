@@ -2,7 +2,9 @@
  *
  * An example is the latest such request of the run, or else one from the lab's demos, or else it is generated from the
  * lab's declaration (struct call). Payloads and IDs get unused values, so that a node does not take it for a retry.
- * lab_requests.h has the corrections for each lab. */
+ *
+ * A call's `example` then sets some fields. There, the value + is an unused one, $NAME is that field's latest value in
+ * a request or reply, and null removes the field. If a field selects the node, the example is only for that node. */
 #ifndef DLAB_REQUEST_EXAMPLES_H
 #define DLAB_REQUEST_EXAMPLES_H
 
@@ -10,8 +12,8 @@
 #include "run_state.h"
 
 /* An object with a member for each type: {"fields": {NAME: VALUE}, "all": whether clients send it to all nodes,
- * "type", "sources": {NAME: "+" or "$NAME", as in lab_requests.h}}. The types that the demo and the run use come
- * first. The caller owns it. */
+ * "type", "sources": {NAME: "+" or "$NAME"}, "unset": the sources that have had no value yet, "sent": true if the run
+ * has had such a request}. The types that the demo and the run use come first. The caller owns it. */
 json_t *request_examples(const struct run_state *);
 /* A list of such examples. The caller owns it. */
 json_t *request_examples_for_load(const struct run_state *);

@@ -1,0 +1,66 @@
+#include "request_meaning.h"
+
+#include <stdlib.h>
+
+#include "call_defaults.h"
+#include "call_target.h"
+#include "calls.h"
+
+enum { NOT_LEADER_MAX = 32000 };
+
+static int read_use(struct call *row, const struct lab_section *s, struct err *e)
+{
+	int reads = (row->use & CALL_READS) != 0, is_private = (row->use & CALL_PRIVATE) != 0;
+	if (lab_section_choice(s, "effect", (const char *const[]){ "write", "read", NULL }, &reads, e) != 0 ||
+		lab_section_choice(s, "visitors", (const char *const[]){ "yes", "no", NULL }, &is_private, e) != 0)
+		return -1;
+	row->use &= CALL_FIRST | CALL_NOT_POLLED;
+	row->use |= reads ? CALL_READS : CALL_WRITES;
+	row->use |= is_private ? CALL_PRIVATE : 0;
+	return 0;
+}
+
+static int read_node(struct call *row, const struct lab_section *s, struct err *e)
+{
+	const struct lab_entry *entry = lab_section_get(s, "node");
+	struct call_target target;
+	if (!entry)
+		return 0;
+	if (!call_target_parse(&target, entry->value))
+		return lab_error(s, entry, e, "`node:` takes any, all, n2, n2-n4, n2-, `NODES by FIELD`, `first of FIELD` or "
+			"`one of FIELD`, not \"%.40s\"", entry->value.s);
+	const char *type = target.rule == TARGET_BY_KEY ? "int" : "[text]";
+	if (*target.field && !slice_is(call_field_type(row, target.field), type))
+		return lab_error(s, entry, e, "this `node:` needs a request with the field `%s: %s`", target.field, type);
+	row->to = entry->value.s;
+	return 0;
+}
+
+static int read_not_leader(struct call *row, const struct lab_section *s, struct err *e)
+{
+	const struct lab_entry *entry = lab_section_get(s, "not-leader");
+	int64_t code = row->not_leader;
+	if (lab_section_number(s, "not-leader", 1, NOT_LEADER_MAX, &code, e) != 0)
+		return -1;
+	if (entry && !proto_error_definite(code))
+		return lab_error(s, entry, e, "error %lld leaves the outcome unknown, so the request cannot be repeated; use a "
+			"definite error, such as 11", (long long)code);
+	row->not_leader = (int)code;
+	return 0;
+}
+
+static bool declares_meaning(const struct lab_section *s)
+{
+	return lab_section_get(s, "effect") || lab_section_get(s, "visitors") || lab_section_get(s, "node") ||
+		lab_section_get(s, "not-leader");
+}
+
+int request_meaning_read(struct call *row, const struct lab_section *s, struct err *e)
+{
+	if (!declares_meaning(s))
+		return 0;
+	char *type = xasprintf("%.*s", SLICE_ARG(call_name(row->ask)));
+	*row = call_with_defaults(row, type);
+	free(type);
+	return read_use(row, s, e) == 0 && read_node(row, s, e) == 0 ? read_not_leader(row, s, e) : -1;
+}
