@@ -1,4 +1,6 @@
 /* traffic_table.c - the messages between nodes by type, trigger and sender. */
+#include "traffic_table.h"
+
 #include <stdlib.h>
 
 #include "body_text.h"
@@ -113,15 +115,11 @@ static const char *senders_text(struct inquiry *q, const struct row *r)
 
 static void tell_rows(struct inquiry *q, const struct table *t)
 {
-	enum rank rank = q->run->is_cost || !q->symptom ? RANK_CAUSE : RANK_CONTEXT;
 	inquiry_fact(q, "traffic", "%6s %8s %7s %5s  type <- trigger; senders", "count", "bytes", "repeats", "lost");
-	for (const struct row *r = t->row; r < t->row + t->n && r < t->row + ROWS_SHOWN; r++) {
+	for (const struct row *r = t->row; r < t->row + t->n && r < t->row + ROWS_SHOWN; r++)
 		inquiry_fact(q, "traffic", "%6llu %8llu %7llu %5llu  %s <- %s; %s", (unsigned long long)r->messages,
 			(unsigned long long)r->bytes, (unsigned long long)r->repeats, (unsigned long long)r->lost,
 			inquiry_type(q, r->largest), trigger_text(q, r->trigger), senders_text(q, r));
-		inquiry_nominate(q, r->largest, r < t->row + ROWS_SHOWN / 2 ? rank : RANK_CONTEXT);
-		inquiry_nominate(q, r->trigger, r < t->row + ROWS_SHOWN / 2 ? RANK_CONTEXT : RANK_NONE);
-	}
 }
 
 static const char *who_sent(struct inquiry *q)
@@ -150,14 +148,14 @@ static void conclude(struct inquiry *q, const struct table *t, int64_t since_ns)
 		who_sent(q), inquiry_take(q, &b), r < t->row + t->n ? "; and others" : "");
 }
 
-static bool is_counted(const struct inquiry *q, const struct event *e)
+bool message_is_counted(const struct trace *t, const struct counted_messages *c, const struct event *e)
 {
-	const struct counted_messages *c = &q->run->counted;
-	if (e->kind != EVENT_SEND || e->t_ns < c->since_ns || lane_is_client(q->lanes, e->src) ||
-		lane_is_client(q->lanes, e->dst))
+	const struct lanes *lanes = trace_lanes(t);
+	if (e->kind != EVENT_SEND || e->t_ns < c->since_ns || lane_is_client(lanes, e->src) ||
+		lane_is_client(lanes, e->dst))
 		return false;
-	return (c->from ? c->from : lanes_all_nodes(q->lanes)) & lane_bit(e->src) && (!c->to || c->to & lane_bit(e->dst)) &&
-		(!c->type || slice_is(trace_type_name(q->trace, e->type), c->type));
+	return (c->from ? c->from : lanes_all_nodes(lanes)) & lane_bit(e->src) && (!c->to || c->to & lane_bit(e->dst)) &&
+		(!c->type || slice_is(trace_type_name(t, e->type), c->type));
 }
 
 void traffic_table(struct inquiry *q)
@@ -167,7 +165,7 @@ void traffic_table(struct inquiry *q)
 	t.sent = arena_zero(&q->arena, t.sent_cap * sizeof *t.sent);
 	for (uint64_t seq = 1; seq <= q->until; seq++) {
 		const struct event *e = trace_at(q->trace, seq);
-		if (is_counted(q, e))
+		if (message_is_counted(q->trace, &q->run->counted, e))
 			count(q, &t, e);
 	}
 	if (!t.messages)

@@ -4,6 +4,7 @@
  * slow links. The messages between nodes are the learner's own, so the checks use what clients and the store see. */
 #include <stdlib.h>
 
+#include "costs.h"
 #include "field.h"
 #include "kit.h"
 #include "cache_rules.h"
@@ -30,10 +31,15 @@ enum {
 enum { N1, N2 };
 enum request { GET, PUT, REQUESTS };
 
+/* How many reads the store executed before a period, and during it. */
+struct reads {
+	size_t before, count;
+};
+
 struct state {
 	int64_t puts, keys; /* how many were used so far */
 	int64_t stale_ms;
-	size_t outage_reads;      /* the most while one cache server was down */
+	struct reads outage_reads; /* the most while one cache server was down */
 	const struct op *gave_up; /* it failed while the store's reply was held */
 };
 
@@ -188,15 +194,26 @@ static void put_all_keys(struct play *p)
 		demand(p, puts[key]);
 }
 
-static void need_store_reads(struct play *p, size_t reads, int most, const char *during, const char *hint)
+static struct reads reads_since(struct play *p, size_t before)
+{
+	return (struct reads){ before, store_reads(p) - before };
+}
+
+static struct reads busier(struct reads a, struct reads b)
+{
+	return b.count > a.count ? b : a;
+}
+
+static void need_store_reads(struct play *p, struct reads reads, int most, const char *during, const char *hint)
 {
 	check_safety(p);
-	play_measure(p, "store reads", (double)reads, "", play_text(p, "<= %d", most));
-	if (reads > (size_t)most)
+	play_measure(p, "store reads", (double)reads.count, "", play_text(p, "<= %d", most));
+	if (reads.count > (size_t)most)
 		FAIL(p, .kind = FINDING_COST, .rule = "load: the cache shields the store",
 			.expected = play_text(p, "at most %d reads of lin-kv for %s", most, during),
-			.seen = play_text(p, "the nodes read lin-kv %zu times", reads), .hint = hint,
-			.nodes = lane_bit(N1) | lane_bit(N2), .property = "store reads");
+			.seen = play_text(p, "the nodes read lin-kv %zu times", reads.count), .hint = hint,
+			.nodes = lane_bit(N1) | lane_bit(N2), .property = "store reads",
+			.claims = { CLAIM_EXCESS(store_read_after(p, reads.before + (size_t)most)) });
 }
 
 static void play_and_check(struct play *p)
@@ -233,7 +250,7 @@ static void get_repeatedly(struct play *p, const char *hint)
 	if (uncached == 1)
 		hint = "the gets of one key kept reading the store, and the others did not. Does a value such as 0 count as "
 			"a miss?";
-	need_store_reads(p, store_reads(p) - before, 2 * KEYS, play_text(p, "%d gets of %d keys", GETS * KEYS, KEYS), hint);
+	need_store_reads(p, reads_since(p, before), 2 * KEYS, play_text(p, "%d gets of %d keys", GETS * KEYS, KEYS), hint);
 }
 
 static void play_hit(struct play *p)
@@ -461,14 +478,6 @@ static void miss_continuously(struct play *p)
 		demand(p, gets[i]);
 }
 
-static uint64_t last_store_read(struct play *p)
-{
-	uint64_t last = 0;
-	FOR_EVENTS(e, p, 0, EVENT_SEND, "read")
-		last = e->dst == store_lane(p) ? e->seq : last;
-	return last;
-}
-
 /* A put invalidates the lease of a get. That get's fill arrives while one of a herd holds the next lease. */
 static void stampede_after_rejected_fill(struct play *p)
 {
@@ -491,20 +500,20 @@ static void stampede_after_rejected_fill(struct play *p)
 				"leave the current lease in place?",
 			.lesson_rule = RULE_NO_STAMPEDE, .subject = subject_in_request(p, put, "key"),
 			.claims = { CLAIM(put->return_seq, "acknowledged a put"),
-				CLAIM_WRONG(last_store_read(p), play_text(p, "made read number %zu", reads)) });
+				CLAIM_EXCESS(store_read_after(p, before + 2 * WEB_SERVERS)) });
 }
 
 /* The key is new, then invalidated twice, and finally old enough to have expired. */
 static void play_stampede(struct play *p)
 {
 	enum { PUTS = 2 };
-	size_t most = 0;
+	struct reads most = { 0 };
 	begin(p);
 	for (int round = 0; round <= PUTS + 1; round++) {
 		size_t before = store_reads(p);
 		get_concurrently(p, N1, 0, HERD);
 		play_for(p, 2 * STORE_MS);
-		most = store_reads(p) - before > most ? store_reads(p) - before : most;
+		most = busier(most, reads_since(p, before));
 		if (round < PUTS)
 			ask(p, round % WEB_SERVERS, PUT, 0);
 		else if (round == PUTS)
@@ -529,7 +538,7 @@ static void play_holder_crash(struct play *p)
 	scene_kill(p, lane_bit(N1));
 	size_t before = store_reads(p);
 	get_concurrently(p, N2, 0, HERD);
-	need_store_reads(p, store_reads(p) - before, WEB_SERVERS,
+	need_store_reads(p, reads_since(p, before), WEB_SERVERS,
 		play_text(p, "%d concurrent gets of a key whose lease holder has crashed", HERD),
 		"when the lease expires, does exactly one of the waiting gets receive a new one? "
 		"The others should keep waiting");
@@ -562,7 +571,7 @@ static void need_cold_start(struct play *p)
 static void crash_in_turn(struct play *p)
 {
 	enum { OUTAGE_MS = 1000 };
-	size_t most = 0;
+	struct reads most = { 0 };
 	begin_with_outages(p);
 	for (int64_t key = 0; key < KEYS; key++)
 		ask(p, N1, PUT, key);
@@ -571,7 +580,7 @@ static void crash_in_turn(struct play *p)
 		scene_kill(p, lane_bit(lane_first(rest)));
 		play_workload(p, &(struct workload){ .clients = 2 * HERD, .duration_ms = OUTAGE_MS, .rate = 400,
 			.next = next_get });
-		most = store_reads(p) - before > most ? store_reads(p) - before : most;
+		most = busier(most, reads_since(p, before));
 		scene_start(p, lane_bit(lane_first(rest)));
 	}
 	FOR_OPS(op, p, NULL)

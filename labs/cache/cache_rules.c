@@ -56,6 +56,14 @@ size_t store_reads(struct play *p)
 	return reads;
 }
 
+uint64_t store_read_after(struct play *p, size_t reads)
+{
+	FOR_EVENTS(e, p, 0, EVENT_RECV, "read")
+		if (e->dst == store_lane(p) && reads-- == 0)
+			return trace_message(play_trace(p), e->msg)->seq;
+	return 0;
+}
+
 static bool succeeded(const struct op *op, const char *type)
 {
 	return op_counts(op) && op->status == OP_OK && op_is(op, type);

@@ -20,6 +20,8 @@ enum { WEB_SERVERS = 2 }; /* the first nodes; the others are cache servers */
 int store_lane(const struct play *);
 /* How many reads the store has executed so far. */
 size_t store_reads(struct play *);
+/* The event that sent the next read after that many; or 0. */
+uint64_t store_read_after(struct play *, size_t reads);
 /* The store has each put before it is acknowledged. A get returns a value from the store, and none that a put had
  * replaced which was acknowledged more than stale_ms before the get was sent. Web servers keep no values. */
 void need_fresh_gets(struct play *, int64_t stale_ms);

@@ -217,7 +217,8 @@ void dfs_check_write(struct play *p, const struct op *op, const struct dfs_versi
 	lane_set missing = dfs_pipeline(v) & ~possible_copies(p, op);
 	if (missing)
 		FAIL_OPS(p, OPS(op), .rule = "durability: an acknowledged block is stored on every node of its pipeline",
-			.expected = play_text(p, "%s store the block before write_ok", say_nodes(p, dfs_pipeline(v))),
+			.expected = play_text(p, "write_ok only after word that %s have stored the block",
+				say_nodes(p, dfs_pipeline(v))),
 			.seen = play_text(p, "%s, before any acknowledgement from %s could have reached it", say_answer(p, op),
 				say_nodes(p, missing)),
 			.hint = "does each node wait for the rest of the pipeline before it replies?"

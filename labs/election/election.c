@@ -192,7 +192,7 @@ static void need_sent_by(struct play *p, const char *type, int node, uint64_t si
 		.seen = play_text(p, "it sent none after %s", say_event(p, since)), .hint = hint,
 		.lesson_rule = RULE_FULL_ELECTIONS, .subject = SUBJECT("request", "elect", since),
 		.claims = { CLAIM(announcement, "got coordinator"), CLAIM(since, "got it"),
-			CLAIM_NEVER(node, play_text(p, "sent no %s", type)) });
+			CLAIM_NEVER(node, play_text(p, "then sent no %s", type)) });
 }
 
 /* The nodes agree, so no election is in progress, and `elect` must start one at each node of the set. */
@@ -258,7 +258,15 @@ static void need_next_election(struct play *p, lane_set nodes, int64_t n)
 			.hint = "the previous election had just ended, with a coordinator message to this node. Does `elect` start "
 				"a new one however recent that was?",
 			.lesson_rule = RULE_FULL_ELECTIONS, .subject = SUBJECT("request", "elect", request->call_seq),
-			.claims = { CLAIM(request->call_seq, "got it"), CLAIM_NEVER(node, "sent no election") });
+			.claims = { CLAIM(request->call_seq, "got it"), CLAIM_NEVER(node, "then sent no election") });
+}
+
+static uint64_t first_token_beyond(struct play *p, uint64_t since, int most)
+{
+	FOR_EVENTS(e, p, since, EVENT_SEND, NULL)
+		if ((event_is(p, e, "election") || event_is(p, e, "coordinator")) && most-- == 0)
+			return e->seq;
+	return 0;
 }
 
 /* One election from the lowest node, which is the worst case for both algorithms. */
@@ -279,8 +287,8 @@ static void count_messages(struct play *p, lane_set nodes, int64_t n)
 	size_t elections = election_count_sent(p, "election", scene_all(p), request->call_seq, &last);
 	size_t announcements = election_count_sent(p, "coordinator", scene_all(p), request->call_seq, &last);
 	if (election_uses_ring(p))
-		need_at_most(p, "election and coordinator messages", (double)(elections + announcements),
-			bounded * 3 * size, "",
+		need_within_limit(p, first_token_beyond(p, request->call_seq, 3 * play_nodes(p)),
+			"election and coordinator messages", (double)(elections + announcements), bounded * 3 * size, "",
 			"each token needs at most one lap. Which node takes the coordinator message off the ring? Does a "
 			"leftover timer start another election?");
 	else

@@ -525,7 +525,9 @@ static void need_no_polling(struct play *p, const char *hint)
 	play_cost_begins(p);
 	int64_t idle_ns = play_now(p);
 	play_for(p, 1500);
-	need_at_most(p, "requests to etcd per node and second",
+	uint64_t excess = first_message_beyond(p, (struct counted_messages){ .since_ns = idle_ns },
+		REQUESTS_PER_S * 1.5 * play_nodes(p));
+	need_within_limit(p, excess, "requests to etcd per node and second",
 		(double)measure_traffic(p, idle_ns, play_now(p)).server_messages / 2 / 1.5 / play_nodes(p), REQUESTS_PER_S, "",
 		hint);
 }

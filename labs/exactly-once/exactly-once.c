@@ -5,6 +5,7 @@
  * that has failed already. */
 #include "carried.h"
 #include "claims.h"
+#include "costs.h"
 #include "counter.h"
 #include "exactly_once_phases.h"
 #include "field.h"
@@ -829,7 +830,8 @@ static void judge_retries(struct play *p)
 			all++;
 		}
 	}
-	need_at_most(p, "messages per add during the outage", (double)sent / OUTAGE_ADDS, OUTAGE_PER_ADD, "",
+	need_within_limit(p, first_message_beyond(p, (struct counted_messages){ 0 }, OUTAGE_ADDS * OUTAGE_PER_ADD),
+		"messages per add during the outage", (double)sent / OUTAGE_ADDS, OUTAGE_PER_ADD, "",
 		"check your backoff. Does the delay grow with each retry?");
 	measure_quantile(window, WAVES, 0.5); /* sorts */
 	for (int i = WAVES - WAVES_BUSY; i < WAVES; i++)
@@ -967,7 +969,7 @@ static void judge_table(struct play *p)
 			.lesson_rule = RULE_BOUNDED_TABLE, .subject = SUBJECT("field", "table", 0),
 			.claims = { CLAIM_NEVER(SERVER, "did not report it") });
 	need_fresh_report(p, seq);
-	need_at_most(p, "idempotency keys stored at the end", (double)keys, KEYS_LEFT, "keys",
+	need_within_limit(p, seq, "idempotency keys stored at the end", (double)keys, KEYS_LEFT, "keys",
 		"n1 can delete a key once no duplicate can arrive. A front end retries for 18 s, and a message is in flight for at "
 		"most 3 s");
 }

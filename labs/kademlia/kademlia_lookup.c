@@ -1,6 +1,7 @@
 /* kademlia_lookup.c - checks lookups against their find_node messages and against the true membership. */
 #include <math.h>
 
+#include "costs.h"
 #include "kademlia_overlay.h"
 #include "scene.h"
 
@@ -269,6 +270,8 @@ void kad_need_lookups(struct play *p, int count)
 	const struct overlay *o = kad_overlay(p);
 	const struct op *miss = NULL;
 	int accurate = 0, queries = 0, hops = 0, missed_node = 0;
+	double bits = ceil(log2(play_nodes(p)));
+	uint64_t excess_hops = 0, excess_queries = 0; /* the lookups that used up the budgets of all */
 	for (int i = 0; i < count; i++) {
 		int target = kad_draw_key(p, play_rng(p)), closest = kad_closest(p, o->members, target);
 		int node = play_one(p, o->members);
@@ -277,6 +280,10 @@ void kad_need_lookups(struct play *p, int count)
 		accurate += s.first == closest;
 		queries += s.queries;
 		hops += s.hops;
+		if (!excess_hops && hops > bits * count)
+			excess_hops = op->return_seq;
+		if (!excess_queries && queries > QUERIES_PER_BIT * bits * count)
+			excess_queries = op->return_seq;
 		if (s.first != closest && !miss) {
 			miss = op;
 			missed_node = closest;
@@ -293,9 +300,9 @@ void kad_need_lookups(struct play *p, int count)
 				"then refresh its farther buckets",
 			.lesson_rule = RULE_ACCURACY, .subject = kad_node_subject(p, missed_node),
 			.claims = { CLAIM_LACKS(miss->return_seq, "missed it") });
-	double bits = ceil(log2(play_nodes(p)));
-	need_at_most(p, "average hops per lookup", (double)hops / count, bits, "",
+	need_within_limit(p, excess_hops, "average hops per lookup", (double)hops / count, bits, "",
 		"does find_node return the contacts closest to the target, and does a joining node fill its far buckets?");
-	need_at_most(p, "average queries per lookup", (double)queries / count, QUERIES_PER_BIT * bits, "",
+	need_within_limit(p, excess_queries, "average queries per lookup", (double)queries / count,
+		QUERIES_PER_BIT * bits, "",
 		"does the lookup query only candidates among the k closest, and each of them only once?");
 }

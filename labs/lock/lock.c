@@ -291,7 +291,9 @@ static void hand_over(struct play *p)
 	play_cost_begins(p);
 	int64_t idle_ns = play_now(p);
 	play_for(p, 1000);
-	need_at_most(p, "messages per second for an idle node",
+	struct counted_messages idle = { idle_ns, .from = EVERY_SENDER };
+	need_within_limit(p, first_message_beyond(p, idle, WAITERS * MESSAGES_PER_S),
+		"messages per second for an idle node",
 		(double)measure_traffic(p, idle_ns, idle_ns + NS_PER_S).server_messages / WAITERS, MESSAGES_PER_S, "",
 		"a waiter needs only keep-alives. Does it poll the server instead of setting a watch?");
 	for (int i = 1; i < WAITERS; i++)

@@ -2,6 +2,7 @@
  *
  * The server may crash or lose power at any moment. Flushes, compactions and splits happen on request, so the grader
  * can repeat one with a crash inside each of its syncs (crash_point.h). lsm_client.c checks the reads. */
+#include "costs.h"
 #include "crash_point.h"
 #include "live_check.h"
 #include "live_setup.h"
@@ -347,12 +348,17 @@ static void write_filtered_tables(struct play *p, int64_t keys[FILTER_TABLES * F
 
 static void need_filters(struct play *p, int64_t tables, const char *measure, const char *hint)
 {
+	enum { MOST_PERCENT = 15 };
 	int64_t probes = 0;
+	uint64_t excess = 0;
 	for (int i = 0; i < FILTER_CHECKS / tables; i++) {
-		int64_t n = lsm_field(get(p, random_even_key(p) + 1), "probes");
+		const struct op *op = get(p, random_even_key(p) + 1);
+		int64_t n = lsm_field(op, "probes");
 		probes += n >= 0 && n <= tables ? n : tables;
+		if (!excess && 100 * probes > MOST_PERCENT * FILTER_CHECKS)
+			excess = op->return_seq;
 	}
-	need_at_most(p, measure, 100.0 * (double)probes / FILTER_CHECKS, 15, "%", hint);
+	need_within_limit(p, excess, measure, 100.0 * (double)probes / FILTER_CHECKS, MOST_PERCENT, "%", hint);
 }
 
 static void play_bloom(struct play *p)

@@ -421,14 +421,14 @@ static void run_job_after_storm(struct play *p)
 }
 
 /* What goes through the service has travelled, too. */
-static const lane_set everybody = ~(lane_set)0;
+static const lane_set everybody = EVERY_SENDER;
 
 /* In real time, a timeout can repeat a task without any fault. */
 static void need_traffic(struct play *p, const char *what, struct counted_messages counted, double unit, double limit,
 	const char *hint)
 {
 	double value = (double)measure_bytes(p, counted.from, counted.to ? counted.to : everybody) / unit;
-	need_few_messages(p, counted, what, value, play_timed_limit(p, value, limit, "the limit on traffic"), hint);
+	need_few_bytes(p, counted, what, value, play_timed_limit(p, value, limit, "the limit on traffic"), hint);
 }
 
 static void judge_many(struct play *p)

@@ -85,7 +85,7 @@ static const char *let_n4_lead(struct play *p, int view, uint64_t request)
 	const struct event *e = await_vote(p, "pre_prepare", view);
 	if (!e)
 		FAIL_AS(p, &not_ordered, .at = { asked, request }, .n = { view }, .nodes = lane_bit(N4),
-			.claims = { CLAIM_NEVER(N4, "sent no pre_prepare") });
+			.claims = { CLAIM_NEVER(N4, "sent no such pre_prepare") });
 	return bft_string(p, e, "digest");
 }
 
@@ -106,6 +106,6 @@ void pbft_play_abandoned_views(struct play *p)
 		pbft_members(p, "pre_prepare", NEXT_VIEW, 1, digest), "");
 	if (!await_vote(p, "prepare", NEXT_VIEW))
 		FAIL_AS(p, &not_prepared, .at = { ordered }, .n = { NEXT_VIEW }, .nodes = lane_bit(N4),
-			.claims = { CLAIM_NEVER(N4, "sent no prepare") });
+			.claims = { CLAIM_NEVER(N4, "sent no such prepare") });
 	let_n4_lead(p, OWN_VIEW + play_nodes(p), request);
 }

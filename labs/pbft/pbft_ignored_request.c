@@ -53,5 +53,5 @@ void pbft_need_ignored_request_noticed(struct play *p)
 	}
 	FAIL_AS(p, &not_noticed, .at = { sent }, .n = { answered }, .text = { play_node_name(p, primary) },
 		.nodes = scene_all(p) & ~lane_bit(primary),
-		.claims = { CLAIM_NEVER((primary + 1) % play_nodes(p), "sent no view_change") });
+		.claims = { CLAIM_NEVER((primary + 1) % play_nodes(p), "then sent no view_change") });
 }

@@ -52,7 +52,7 @@ static const struct wording
 static struct finding_claim claim_instead(struct play *p, const struct event *e)
 {
 	if (!e)
-		return (struct finding_claim)CLAIM_NEVER(N4, "sent no view_change");
+		return (struct finding_claim)CLAIM_NEVER(N4, "sent no such view_change");
 	return (struct finding_claim)CLAIM_WRONG(e->seq, pbft_say_request(p, e, 0));
 }
 

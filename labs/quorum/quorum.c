@@ -452,7 +452,8 @@ static void weigh(struct play *p, lane_set set, int64_t most)
 	int64_t from = store_of(p)->from_ns, now = store_of(p)->from_ns = play_now(p);
 	(void)set;
 	if (most)
-		need_at_most(p, "bytes sent to repair five differences", (double)measure_traffic(p, from, now).server_bytes,
+		need_within_limit(p, first_bytes_beyond(p, (struct counted_messages){ .since_ns = from }, (double)most),
+			"bytes sent to repair five differences", (double)measure_traffic(p, from, now).server_bytes,
 			(double)most, "", "how much data do two replicas exchange about keys on which they already agree? How long "
 			"is each hash, and how often do they compare?");
 	play_cost_begins(p);

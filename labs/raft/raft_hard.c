@@ -54,6 +54,11 @@ static int followers(const struct play *p)
 	return play_nodes(p) - 1;
 }
 
+static struct counted_messages sent_since(int64_t from_ns)
+{
+	return (struct counted_messages){ .since_ns = from_ns };
+}
+
 static void need_quiet(struct play *p)
 {
 	int64_t from = play_now(p);
@@ -62,7 +67,8 @@ static void need_quiet(struct play *p)
 	double each = (double)measure_traffic(p, from, play_now(p)).server_messages / 2 / followers(p);
 	play_measure(p, "idle messages per second per follower", each, "", play_text(p, "<= %d", IDLE_PER_S));
 	if (each > IDLE_PER_S)
-		FAIL_AS(p, &noisy, .n = { IDLE_PER_S, (int64_t)each }, .nodes = scene_all(p));
+		FAIL_AS(p, &noisy, .n = { IDLE_PER_S, (int64_t)each }, .nodes = scene_all(p),
+			.claims = { CLAIM_EXCESS(first_message_beyond(p, sent_since(from), 2 * IDLE_PER_S * followers(p))) });
 }
 
 void raft_cost(struct play *p, lane_set set, int64_t commands)
@@ -79,7 +85,8 @@ void raft_cost(struct play *p, lane_set set, int64_t commands)
 	play_measure(p, "messages per command", sent / n, "", play_text(p, "<= %.1f", budget / n));
 	if (sent > budget)
 		FAIL_AS(p, &many_messages, .n = { PER_COMMAND, commands, IDLE_PER_S, (int64_t)budget, (int64_t)sent },
-			.text = { play_text(p, "%.2f", took) }, .nodes = scene_all(p));
+			.text = { play_text(p, "%.2f", took) }, .nodes = scene_all(p),
+			.claims = { CLAIM_EXCESS(first_message_beyond(p, sent_since(from), budget)) });
 }
 
 static void need_bytes_since(struct play *p, const char *what, int64_t from, double payload)
@@ -89,7 +96,7 @@ static void need_bytes_since(struct play *p, const char *what, int64_t from, dou
 	play_measure(p, what, sent, "kB", play_text(p, "<= %.0f kB", budget));
 	if (sent > budget)
 		FAIL_AS(p, &sent_again, .n = { (int64_t)budget, (int64_t)sent }, .text = { what, play_text(p, "%.2f", took) },
-			.nodes = scene_all(p));
+			.nodes = scene_all(p), .claims = { CLAIM_EXCESS(first_bytes_beyond(p, sent_since(from), 1000 * budget)) });
 }
 
 /* 5,000 bytes at a time, then many small ones at once. */

@@ -350,7 +350,7 @@ static int lists_since(struct play *p, int64_t since_ns)
 {
 	const struct trace *t = play_trace(p);
 	int lists = 0;
-	for (uint64_t seq = trace_count(t); seq > 0 && trace_at(t, seq)->t_ns > since_ns; seq--) {
+	for (uint64_t seq = trace_count(t); seq > 0 && trace_at(t, seq)->t_ns >= since_ns; seq--) {
 		const struct event *e = trace_at(t, seq);
 		lists += e->kind == EVENT_SEND && e->src == CONTROLLER && slice_is(trace_type_name(t, e->type), "list");
 	}
@@ -365,7 +365,7 @@ void need_reconciled(struct play *p, const char *hint)
 void need_stable(struct play *p, const char *hint)
 {
 	need_quiet(p, STABLE_MS, hint);
-	struct counted_messages lists = { play_now(p) - NS_PER_S, .from = lane_bit(CONTROLLER), .type = "list" };
+	struct counted_messages lists = { play_now(p) - NS_PER_S + 1, .from = lane_bit(CONTROLLER), .type = "list" };
 	need_few_messages(p, lists, "lists in an idle second", lists_since(p, lists.since_ns), 1,
 		"does the controller keep its cache up to date with watch?"
 		IF_RETRY(" Does it return to watching after a list?"));

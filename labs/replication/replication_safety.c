@@ -62,7 +62,7 @@ static bool take(struct play *p, const struct op *op, struct lin_op *out)
 	return true;
 }
 
-/* Each acknowledged write has reached `least` nodes, among them all of `required`. */
+/* Each acknowledged write has reached `least` nodes, among them all of `required`, and word of that has come back. */
 static void need_copies(struct play *p, int least, lane_set required, struct finding finding)
 {
 	FOR_OPS(op, p, NULL) {
@@ -77,7 +77,7 @@ static void need_copies(struct play *p, int least, lane_set required, struct fin
 		finding_add_claim(&finding, (struct finding_claim)CLAIM_WRONG(op->return_seq, "acknowledged it"));
 		for (lane_set rest = (required ? required : scene_all(p)) & ~copies; rest; rest &= rest - 1)
 			finding_add_claim(&finding, (struct finding_claim){ .node = lane_first(rest),
-				.says = "had not acknowledged it" });
+				.says = play_text(p, "had not confirmed it to %s", play_node_name(p, op->node)) });
 		play_fail_ops(p, OPS(op), finding);
 	}
 }
@@ -109,7 +109,8 @@ static void check_sync(struct play *p)
 	int majority = play_nodes(p) / 2 + 1;
 	need_copies(p, majority, 0, (struct finding){ .kind = FINDING_SAFETY,
 		.rule = "synchronous replication: an acknowledged write is stored on a majority",
-		.expected = play_text(p, "%d of the %d nodes store the write before write_ok", majority, play_nodes(p)),
+		.expected = play_text(p, "write_ok only after word that %d of the %d nodes have stored the write", majority,
+			play_nodes(p)),
 		.hint = "which acknowledgements does the leader count? Each follower counts once, "
 			"for the current epoch only",
 		.lesson_rule = RULE_MAJORITY_COMMIT });
@@ -123,7 +124,8 @@ static void check_chain(struct play *p)
 {
 	need_copies(p, 1, repl_store(p)->chain, (struct finding){ .kind = FINDING_SAFETY,
 		.rule = "chain replication: an acknowledged write has reached the tail",
-		.expected = play_text(p, "%s store the write before write_ok", say_nodes(p, repl_store(p)->chain)),
+		.expected = play_text(p, "write_ok only after word that %s have stored the write",
+			say_nodes(p, repl_store(p)->chain)),
 		.hint = "where does an acknowledgement start? A node may pass one on only after its successor has sent it",
 		.lesson_rule = RULE_COMMIT_AT_TAIL });
 	need_written_values(p);

@@ -3,10 +3,12 @@
  *
  * n1 is the gateway, and each other node is a different service. In a call's op, `key` is the backend and `value` the
  * timeout. A bound that a stalled machine could break is relaxed, or only reported, in real time. */
+#include "costs.h"
 #include "live_check.h"
 #include "live_setup.h"
 #include "phase.h"
 #include "parts/elective_pictures.h"
+#include "query.h"
 #include "resilience.h"
 #include "situation.h"
 #include "swarm.h"
@@ -144,6 +146,32 @@ static size_t offer_load(struct play *p, int count, int64_t gap_ms, int64_t time
 			play_for(p, gap_ms);
 	}
 	return mark;
+}
+
+static uint64_t first_attempt_beyond(struct play *p, int64_t since_ns, int most)
+{
+	return first_message_beyond(p, (struct counted_messages){ since_ns, lane_bit(PROXY), lane_bit(N2), "work" }, most);
+}
+
+static uint64_t first_retry_beyond(struct play *p, uint64_t since, int most)
+{
+	FOR_EVENTS(e, p, since, EVENT_SEND, "work") {
+		const struct proxied_call *call = e->src == PROXY ? proxy_call_in(p, e->text) : NULL;
+		if (call && e->seq != call->first_sent && most-- == 0)
+			return e->seq;
+	}
+	return 0;
+}
+
+/* Of the tenant's calls since the mark, or of all with NULL: the attempt of the first success beyond the limit. */
+static uint64_t first_admission_beyond(struct play *p, size_t mark, const char *tenant, int most)
+{
+	for (size_t i = mark; i < proxy_mark(p); i++) {
+		const struct op *op = history_at(play_history(p), i);
+		if (proxied(op) && op->status == OP_OK && (!tenant || field_is(op->request, "tenant", tenant)) && most-- == 0)
+			return proxied(op)->first_sent;
+	}
+	return 0;
 }
 
 /* Concurrent calls to n2. Returns their attempts. */
@@ -285,9 +313,9 @@ static void play_budget(struct play *p)
 {
 	enum { ROUNDS = 20 };
 	call_healthy(p, N2, 10 * CALLS_PER_TOKEN, budget_hint);
-	int retries = fail_every_other(p, ROUNDS, MAX_ATTEMPTS - 1);
-	need_few_under(p, RULE_RETRY_BUDGET, "retries in 40 calls", retries, RETRY_TOKENS + 2 * ROUNDS / CALLS_PER_TOKEN +
-		1,
+	uint64_t since = trace_count(play_trace(p));
+	int retries = fail_every_other(p, ROUNDS, MAX_ATTEMPTS - 1), most = RETRY_TOKENS + 2 * ROUNDS / CALLS_PER_TOKEN + 1;
+	need_few_calls(p, RULE_RETRY_BUDGET, first_retry_beyond(p, since, most), "retries in 40 calls", retries, most,
 		"retry budget: retries add a bounded share to the load",
 		"does each retry take a token from the budget? Is the budget capped at 10 tokens?");
 	tune_backend(p, N3, 0, MAX_ATTEMPTS - 1);
@@ -314,16 +342,16 @@ static void refill_budget(struct play *p)
 static void play_open(struct play *p)
 {
 	tune_backend(p, N2, 0, FAIL_ALL);
-	int64_t began_ms = play_elapsed_ms(p);
+	int64_t began_ms = play_elapsed_ms(p), began_ns = play_now(p);
 	int attempts = 0;
 	for (int i = 0; i < 30; i++) {
 		attempts += burst(p, 1, PATIENT_MS);
 		play_for(p, 10);
 	}
-	need_few_under(p, RULE_OPENING, "attempts at a failing backend", attempts,
-		MOST_FAILURES + (int)((play_elapsed_ms(p) - began_ms) / LEAST_OPEN_MS),
-		"circuit breaker: calls to a failing backend fail fast",
-		"does the breaker open after five consecutive failures?");
+	int most = MOST_FAILURES + (int)((play_elapsed_ms(p) - began_ms) / LEAST_OPEN_MS);
+	need_few_calls(p, RULE_OPENING, first_attempt_beyond(p, began_ns, most), "attempts at a failing backend", attempts,
+		most, "circuit breaker: calls to a failing backend fail fast",
+		"does the breaker open after at most ten consecutive failures?");
 	call_healthy(p, N3, 1, "only n2 fails. Does each backend have its own breaker?");
 }
 
@@ -422,10 +450,11 @@ static void play_recover(struct play *p)
 	burst(p, CALLS, HASTY_MS);
 	burst(p, CALLS, HASTY_MS);
 	play_for(p, MOST_OPEN_MS + MARGIN_MS);
+	int64_t began_ns = play_now(p);
 	int probes = burst(p, CALLS, HASTY_MS);
 	probes += burst(p, CALLS, HASTY_MS);
 	if (play_supports(p, EXACT_TIME, "the limit of one probe"))
-		need_few_under(p, RULE_ONE_PROBE, "probes of a dead backend", probes, 1,
+		need_few_calls(p, RULE_ONE_PROBE, first_attempt_beyond(p, began_ns, 1), "probes of a dead backend", probes, 1,
 			"circuit breaker: a half-open breaker sends one probe",
 			"are other calls refused while the probe is in flight? Does a timeout count as a failure, and open the "
 			"breaker again?");
@@ -456,7 +485,7 @@ static void play_bulkhead(struct play *p)
 		int admitted = successes_since(p, mark) - 1;
 		const char *what = round ? "admitted of 24 more calls" : "admitted of 24 concurrent calls";
 		if (play_supports(p, EXACT_TIME, "the exact number of slots"))
-			need_few_under(p, RULE_BULKHEAD, what, admitted, SLOTS, rule,
+			need_few_calls(p, RULE_BULKHEAD, first_admission_beyond(p, mark, NULL, SLOTS), what, admitted, SLOTS, rule,
 				"does n1 count the calls in progress, and refuse a call when the backend's slots are taken?");
 		need_many_under(p, RULE_BULKHEAD, what, admitted, play_time_is_exact(p) ? SLOTS : 1, rule,
 			"does every call release its slot, also when it fails?");
@@ -514,6 +543,7 @@ static void play_rate(struct play *p)
 	need_reply(p, call_as(p, "greedy", N2, PATIENT_MS));
 	play_for(p, 1000);
 	int64_t began_ms = play_elapsed_ms(p);
+	size_t mark = proxy_mark(p);
 	int admitted = 0;
 	for (int i = 0; i < CALLS; i++) {
 		const struct op *op = call_as(p, "greedy", N2, PATIENT_MS);
@@ -527,7 +557,8 @@ static void play_rate(struct play *p)
 		play_for(p, GAP_MS);
 	}
 	int most = TENANT_BURST + (int)((play_elapsed_ms(p) - began_ms) * TENANT_RATE / 1000) + 1;
-	need_few_under(p, RULE_RATE_LIMIT, "admitted of 100 calls", admitted, most, rule,
+	need_few_calls(p, RULE_RATE_LIMIT, first_admission_beyond(p, mark, "greedy", most), "admitted of 100 calls",
+		admitted, most, rule,
 		"how many tokens did the bucket hold at each call? Does each call take a token? Does the bucket stop filling "
 		"at 10 tokens while the tenant is idle?");
 	need_many_under(p, RULE_RATE_LIMIT, "admitted of 100 calls", admitted, TENANT_BURST + TENANT_RATE - 3, rule,

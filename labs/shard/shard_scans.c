@@ -97,8 +97,9 @@ void shard_scan(struct play *p, lane_set set, int64_t n)
 		const char *from = t->now->item[first].key, *to = end < t->now->n ? t->now->item[end].key : "~";
 		need_scan(p, (int)(i % play_nodes(p)), from, to);
 	}
-	need_at_most(p, "messages per scan", (double)measure_traffic(p, began, play_now(p)).server_messages / (double)n, 3,
-		"", "does your node query only the nodes whose ranges overlap the scan?");
+	need_within_limit(p, first_message_beyond(p, (struct counted_messages){ .since_ns = began }, 3 * (double)n),
+		"messages per scan", (double)measure_traffic(p, began, play_now(p)).server_messages / (double)n, 3, "",
+		"does your node query only the nodes whose ranges overlap the scan?");
 }
 
 /* --- scans while ranges split --- */

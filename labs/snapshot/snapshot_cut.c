@@ -238,7 +238,7 @@ static void need_markers(struct play *p, const struct snapshot *s)
 		for (int to = 0; to < play_nodes(p); to++)
 			if (from != to && s->trigger[from] && !marker_of(p, s, from, to)->sent)
 				FAIL_AS(p, &no_marker, .at = { s->trigger[from] }, .n = { s->id }, .text = { play_node_name(p, to) },
-					.claims = { CLAIM_NEVER(from, play_text(p, "sent %s no marker", play_node_name(p, to))) });
+					.claims = { CLAIM_NEVER(from, play_text(p, "sent %s no marker for it", play_node_name(p, to))) });
 }
 
 bool snapshot_has_sent_all_markers(struct play *p, const struct snapshot *s)

@@ -2,6 +2,7 @@
  * grows like log n, nobody who lives is given up, and what it costs a node does not grow with n (Das, Gupta, Motivala
  * 2002). How nodes find out is their own affair: the judge compares their lists with what was so (need_views). */
 #include "claims.h"
+#include "costs.h"
 #include "kit.h"
 #include "live_check.h"
 #include "live_setup.h"
@@ -131,8 +132,9 @@ static void judge_gossip(struct play *p)
 {
 	judge_ping(p);
 	struct traffic t = measure_traffic(p, 0, INT64_MAX);
+	double budget = MESSAGE_BYTES * (double)t.server_messages;
 	if (t.server_messages)
-		need_at_most(p,
+		need_within_limit(p, first_bytes_beyond(p, (struct counted_messages){ 0 }, budget),
 			"average bytes per message", (double)t.server_bytes / (double)t.server_messages, MESSAGE_BYTES, "",
 			"inspect the last messages in `dlab replay`. What makes them so large? Do they still piggyback updates "
 			"that every node received long ago? Do they carry the whole table?");

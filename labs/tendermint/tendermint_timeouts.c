@@ -161,7 +161,7 @@ static void need_gossip(struct play *p, uint64_t since, const char *signature, c
 		const struct event *e = message_since(p, since, EVENT_SEND, "gossip", lane_bit(N4), lane_bit(node));
 		if (!e)
 			FAIL_AS(p, &no_gossip, .at = { since }, .text = { what, play_node_name(p, node) }, .nodes = lane_bit(N4),
-				.claims = { CLAIM_NEVER(N4, play_text(p, "sent none to %s", play_node_name(p, node))) });
+				.claims = { CLAIM_NEVER(N4, play_text(p, "then sent none to %s", play_node_name(p, node))) });
 		uint64_t first = e->seq;
 		while (e && signature && lacks_signature(p, e, signature))
 			e = message_since(p, e->seq, EVENT_SEND, "gossip", lane_bit(N4), lane_bit(node));

@@ -254,7 +254,7 @@ static void need_step(struct play *p, lane_set node, const char *type)
 			.hint = "the grader crashes nodes when it sees these messages. Do they have the names from the guide?",
 			.lesson_rule = RULE_THREE_PHASES, .subject = SUBJECT("message", type, op->call_seq),
 			.claims = { CLAIM(op->call_seq, "got the transfer"),
-				CLAIM_NEVER(COORDINATOR, play_text(p, "sent no %s", type)) });
+				CLAIM_NEVER(COORDINATOR, play_text(p, "sent no %s for it", type)) });
 }
 
 static void at_prepare(struct play *p, lane_set node, int64_t n) { (void)n, need_step(p, node, "prepare"); }

@@ -24,6 +24,7 @@ struct transfer {
 	uint8_t *repeats;          /* by sender and receiver */
 	int packets;
 	uint64_t last;             /* its last packet */
+	uint64_t excess;           /* its first packet beyond the budget */
 	bool disturbed;            /* a node has crashed or started since the request */
 };
 
@@ -225,6 +226,13 @@ static struct transfer *transfer_of(struct play *p, const struct event *e)
 	return NULL;
 }
 
+static int packet_budget(const struct transfer *t, int nodes)
+{
+	if (t->to != TO_EVERY_NODE)
+		return overlay_distance(t->overlay, nodes, t->origin, t->to);
+	return t->overlay == OVERLAY_GOSSIP ? GOSSIP_PEERS * nodes : t->overlay == OVERLAY_RING ? nodes + 1 : nodes - 1;
+}
+
 static void need_budget(struct play *, const struct transfer *);
 
 void topologies_watch(struct play *p, const struct event *e)
@@ -251,7 +259,8 @@ void topologies_watch(struct play *p, const struct event *e)
 	c->senders |= lane_bit(e->src);
 	t->tried |= play_is_up(p, e->dst) ? 0 : lane_bit(e->dst);
 	c->timed_out[e->src] |= t->tried & lane_bit(e->dst);
-	t->packets++;
+	if (t->packets++ == packet_budget(t, play_nodes(p)))
+		t->excess = e->seq;
 	t->last = e->seq;
 	c->last_packet_ns = e->t_ns;
 	if (c->burst && !c->crashed) /* before a loop trips the general limit on messages, which explains less */
@@ -429,13 +438,6 @@ static _Noreturn void fail_termination(struct play *p)
 
 /* --- costs, while no node has crashed --- */
 
-static int packet_budget(const struct transfer *t, int nodes)
-{
-	if (t->to != TO_EVERY_NODE)
-		return overlay_distance(t->overlay, nodes, t->origin, t->to);
-	return t->overlay == OVERLAY_GOSSIP ? GOSSIP_PEERS * nodes : t->overlay == OVERLAY_RING ? nodes + 1 : nodes - 1;
-}
-
 static void need_budget(struct play *p, const struct transfer *t)
 {
 	int budget = packet_budget(t, play_nodes(p));
@@ -444,7 +446,7 @@ static void need_budget(struct play *p, const struct transfer *t)
 			"a route is a shortest path",
 			.expected = play_text(p, "%s takes at most %d packet%s", describe(p, t), budget, budget == 1 ? "" : "s"),
 			.seen = play_text(p, "it took %d, and visited %s", t->packets, say_nodes(p, t->reached)),
-			.kind = FINDING_COST, .nodes = t->reached, .evidence = { t->request->call_seq, t->last },
+			.kind = FINDING_COST, .nodes = t->reached, .evidence = { t->request->call_seq, t->excess },
 			.hint = hint_for(p, t,
 				t->to != TO_EVERY_NODE ? "which neighbour is closest to the destination? Does the packet stop there?" :
 				t->overlay == OVERLAY_MESH ?
@@ -454,7 +456,7 @@ static void need_budget(struct play *p, const struct transfer *t)
 			.lesson_rule = t->to == TO_EVERY_NODE ? RULE_BROADCAST_COST : RULE_SHORTEST_ROUTES,
 			.subject = subject_of(p, t),
 			.claims = { CLAIM(t->request->call_seq, "was its origin"),
-				CLAIM_WRONG(t->last, play_text(p, "sent its packet %d", t->packets)) });
+				CLAIM_WRONG(t->excess, play_text(p, "sent its packet %d", budget + 1)) });
 }
 
 static void count_broadcast(struct play *p, const struct transfer *t)

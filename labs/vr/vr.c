@@ -331,7 +331,7 @@ static void await_recovery(struct play *p, lane_set node, int64_t n)
 				.subject = SUBJECT("node", play_node_name(p, lane_first(node)), 0),
 				.claims = { CLAIM(last_event(p, EVENT_START, lane_first(node), LANE_NONE, trace_count(play_trace(p))),
 					"restarted"),
-					 CLAIM_NEVER(lane_first(node), "acknowledged nothing") });
+					 CLAIM_NEVER(lane_first(node), "then acknowledged nothing") });
 		kv_need(p, c, kv_write(p, c, KV_KEYS));
 	}
 }

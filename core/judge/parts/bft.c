@@ -1,5 +1,6 @@
 #include "bft.h"
 
+#include "costs.h"
 #include "day.h"
 #include "inject.h"
 #include "swarm.h"
@@ -112,23 +113,24 @@ void bft_need_cost(struct play *p, int most, const char *hint)
 	play_for(p, DRAIN_MS);
 	int64_t idle_from = play_now(p);
 	play_for(p, IDLE_MS);
-	uint64_t counted = measure_traffic(p, 0, idle_from).server_messages - backlog_messages(p, idle_from);
-	double busy = (double)counted / (double)play_test(p)->day.count;
+	double requests = (double)play_test(p)->day.count, backlog = (double)backlog_messages(p, idle_from);
+	double busy = ((double)measure_traffic(p, 0, idle_from).server_messages - backlog) / requests;
 	uint64_t idle = measure_traffic(p, idle_from, play_now(p)).server_messages;
 	/* On a loaded machine, timeouts expire without a fault, so an excess proves nothing. */
 	bool is_bounded = (busy <= most && !idle) || play_supports(p, EXACT_TIME, "the limits on messages");
-	need_at_most(p, "messages per request", busy, is_bounded ? most : 0, "", hint);
-	const struct event *last = idle ?
-		trace_at(play_trace(p), last_event(p, EVENT_SEND, LANE_NONE, LANE_NONE, trace_count(play_trace(p)) + 1)) : NULL;
+	uint64_t excess = first_message_beyond(p, (struct counted_messages){ 0 }, most * requests + backlog);
+	need_within_limit(p, excess, "messages per request", busy, is_bounded ? most : 0, "", hint);
+	uint64_t first = first_message_beyond(p, (struct counted_messages){ idle_from, .from = EVERY_SENDER }, 0);
 	if (idle && is_bounded)
 		FAIL(p, .rule = "Quiescence: replicas are silent while no request waits", .source = "the lab's guide",
 			.expected = "no messages from 500 ms after the last reply", .kind = FINDING_COST,
 			.seen = play_text(p, "the replicas sent %llu messages in the next 1.5 s", (unsigned long long)idle),
 			.hint = "what triggers these messages? Does a timer keep running after the last waiting request has been "
 				"executed? Do two replicas keep answering each other?",
-			.evidence = { last->seq },
-			.property = "quiescence", .subject = SUBJECT("node", play_node_name(p, last->src), 0),
-			.claims = { CLAIM_WRONG(last->seq, "sent while idle") });
+			.evidence = { first },
+			.property = "quiescence",
+			.subject = SUBJECT("node", play_node_name(p, trace_at(play_trace(p), first)->src), 0),
+			.claims = { CLAIM_WRONG(first, "sent while idle") });
 }
 
 /* --- scripts --- */

@@ -225,6 +225,6 @@ void bft_need_n3_reply(struct bft_script *s, const char *value, const char *hint
 	if (!has_replied)
 		FAIL_AS(p, &no_reply, .text = { value }, .nodes = lane_bit(N3), .hint = hint, .at = { healed,
 			last_event(p, EVENT_SEND, N4, N3, trace_count(play_trace(p))) },
-			.claims = { CLAIM(decided ? decided->seq : 0, "executed it"), CLAIM_NEVER(N3, "never replied") });
+			.claims = { CLAIM(decided ? decided->seq : 0, "executed it"), CLAIM_NEVER(N3, "never replied to it") });
 	ledger_judge(p);
 }

@@ -3,6 +3,7 @@
 
 #include "canon.h"
 #include "claims.h"
+#include "costs.h"
 #include "field.h"
 #include "live_check.h"
 #include "phase.h"
@@ -197,14 +198,22 @@ int successes_since(const struct play *p, size_t mark)
 	return n;
 }
 
-void need_few_under(struct play *p, int lesson_rule, const char *what, int count, int most, const char *rule,
-	const char *hint)
+void need_few_calls(struct play *p, int lesson_rule, uint64_t excess, const char *what, int count, int most,
+	const char *rule, const char *hint)
 {
 	play_measure(p, what, count, "", play_text(p, "<= %d", most));
+	const struct proxied_call *call = excess ? proxy_call_in(p, trace_at(play_trace(p), excess)->text) : NULL;
 	if (count > most)
 		FAIL(p, .kind = FINDING_COST, .rule = rule, .expected = play_text(p, "%s: at most %d", what, most),
 			.seen = play_text(p, "the test counted %d", count), .hint = hint, .nodes = lane_bit(PROXY),
-			.lesson_rule = lesson_rule, .property = "call limit");
+			.lesson_rule = lesson_rule, .property = "call limit",
+			.claims = { CLAIM(call ? call->op->call_seq : 0, "got this call"), CLAIM_EXCESS(excess) });
+}
+
+void need_few_under(struct play *p, int lesson_rule, const char *what, int count, int most, const char *rule,
+	const char *hint)
+{
+	need_few_calls(p, lesson_rule, 0, what, count, most, rule, hint);
 }
 
 void need_many_under(struct play *p, int lesson_rule, const char *what, int count, int least, const char *rule,

@@ -3,6 +3,7 @@
 
 #include "calls.h"
 #include "claims.h"
+#include "costs.h"
 #include "day.h"
 #include "field.h"
 #include "hint_conditions.h"
@@ -258,7 +259,8 @@ void need_all_nodes(struct play *p, const char *expected)
 
 /* --- costs --- */
 
-void need_at_most(struct play *p, const char *what, double value, double most, const char *unit, const char *hint)
+void need_within_limit(struct play *p, uint64_t excess, const char *what, double value, double most, const char *unit,
+	const char *hint)
 {
 	play_measure(p, what, value, unit, most > 0 ? play_text(p, "<= %.*g", measure_digits(most), most) : NULL);
 	if (most > 0 && value > most && !play_is_live(p))
@@ -266,5 +268,10 @@ void need_at_most(struct play *p, const char *what, double value, double most, c
 			.expected = play_text(p, "at most %.*g%s%s", measure_digits(most), most, *unit ? " " : "", unit),
 			.seen = play_text(p, "%.*f%s%s", value < 10000 ? 1 : 0, value, *unit ? " " : "", unit), .hint = hint,
 			.nodes = lanes_all_nodes(play_lanes(p)),
-			.property = what);
+			.property = what, .claims = { CLAIM_EXCESS(excess) });
+}
+
+void need_at_most(struct play *p, const char *what, double value, double most, const char *unit, const char *hint)
+{
+	need_within_limit(p, 0, what, value, most, unit, hint);
 }

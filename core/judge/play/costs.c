@@ -7,6 +7,7 @@
 #include "kit.h"
 #include "phase.h"
 #include "play.h"
+#include "traffic_table.h"
 
 enum {
 	STORM = 200000, /* no test needs so many */
@@ -119,7 +120,45 @@ static const char *say_commonest_type(struct play *p)
 
 /* --- too many --- */
 
-static _Noreturn void fail_costs(struct play *p, const char *broken, const char *expected, const char *seen)
+enum unit { IN_MESSAGES, IN_BYTES };
+
+static double cost_of(const struct play *p, const struct counted_messages *counted, enum unit unit, uint64_t seq)
+{
+	const struct event *e = trace_at(p->trace, seq);
+	if (!message_is_counted(p->trace, counted, e))
+		return 0;
+	return unit == IN_BYTES ? (double)e->text.n : 1;
+}
+
+static uint64_t first_beyond(const struct play *p, const struct counted_messages *counted, enum unit unit, double most)
+{
+	const double rounding_error = 1e-6;
+	double sum = 0;
+	for (uint64_t seq = 1; seq <= trace_count(p->trace); seq++) {
+		sum += cost_of(p, counted, unit, seq);
+		if (sum > most + rounding_error)
+			return seq;
+	}
+	return 0;
+}
+
+uint64_t first_message_beyond(const struct play *p, struct counted_messages counted, double most)
+{
+	return first_beyond(p, &counted, IN_MESSAGES, most);
+}
+
+uint64_t first_bytes_beyond(const struct play *p, struct counted_messages counted, double most)
+{
+	return first_beyond(p, &counted, IN_BYTES, most);
+}
+
+static uint64_t first_beyond_budget(const struct play *p, double most)
+{
+	return first_message_beyond(p, (struct counted_messages){ p->costs->from_ns, .from = EVERY_SENDER }, most);
+}
+
+static _Noreturn void fail_costs(struct play *p, const char *broken, double most, const char *expected,
+	const char *seen)
 {
 	struct repeats r = find_repeats(p, play_now(p), BY_ANYBODY);
 	(play_fail)(p, &(struct finding){
@@ -129,7 +168,8 @@ static _Noreturn void fail_costs(struct play *p, const char *broken, const char 
 			"which nodes need this update, and which already have it? How could the sender know?" :
 			"what is the minimum number of messages per request, and which of yours could be batched?",
 		.nodes = lanes_all_nodes(&p->lanes), .evidence = { r.n ? r.first : 0, r.n ? r.last : 0 },
-		.property = broken == rule ? "message budget" : PROPERTY_PROTOCOL });
+		.property = broken == rule ? "message budget" : PROPERTY_PROTOCOL,
+		.claims = { CLAIM_EXCESS(first_beyond_budget(p, most)) } });
 }
 #define fail_costs(p, ...) fail_costs(CHECK_HERE(p), __VA_ARGS__)
 
@@ -148,10 +188,10 @@ static _Noreturn void fail_most(struct play *p)
 	const char *seen = play_text(p, "%llu messages after %zu requests, %.1f s after the first",
 		(unsigned long long)c->messages, requests_of(p), (double)(play_now(p) - c->from_ns) / (double)NS_PER_S);
 	if (c->most == STORM)
-		fail_costs(p, "message traffic is bounded",
+		fail_costs(p, "message traffic is bounded", (double)(STORM + c->excused),
 			play_text(p, "far fewer than %llu messages between nodes", (unsigned long long)(STORM + c->excused)), seen);
-	fail_costs(p, rule, play_text(p, "at most %.4g: %llu for all %lld requests", bound, (unsigned long long)c->most,
-		(long long)p->test->day.count), seen);
+	fail_costs(p, rule, (double)c->most, play_text(p, "at most %.4g: %llu for all %lld requests", bound,
+		(unsigned long long)c->most, (long long)p->test->day.count), seen);
 }
 
 void costs_watch(struct play *p, const struct event *e)
@@ -170,13 +210,29 @@ void play_cost_begins(struct play *p)
 	p->counted.since_ns = play_now(p);
 }
 
+static void need_few_counted(struct play *p, struct counted_messages counted, enum unit unit, const char *what,
+	double value, double most, const char *hint)
+{
+	struct counted_messages before = p->counted;
+	double total = 0;
+	for (uint64_t seq = 1; seq <= trace_count(p->trace); seq++)
+		total += cost_of(p, &counted, unit, seq);
+	uint64_t excess = value > most ? first_beyond(p, &counted, unit, total * most / value) : 0;
+	p->counted = counted;
+	need_within_limit(p, excess, what, value, most, "", hint);
+	p->counted = before;
+}
+
 void need_few_messages(struct play *p, struct counted_messages counted, const char *what, double value, double most,
 	const char *hint)
 {
-	struct counted_messages before = p->counted;
-	p->counted = counted;
-	need_at_most(p, what, value, most, "", hint);
-	p->counted = before;
+	need_few_counted(p, counted, IN_MESSAGES, what, value, most, hint);
+}
+
+void need_few_bytes(struct play *p, struct counted_messages counted, const char *what, double value, double most,
+	const char *hint)
+{
+	need_few_counted(p, counted, IN_BYTES, what, value, most, hint);
 }
 
 void costs_begin(struct play *p)
@@ -209,8 +265,8 @@ static void need_few_per_request(struct play *p, uint64_t messages, double bound
 		return;
 	double news = exact ? each : (double)(messages - find_repeats(p, c->to_ns, BY_THE_SAME).n) / requests / LENIENT;
 	if (news > bound)
-		fail_costs(p, rule, play_text(p, "at most %.4g", bound), play_text(p, "%.1f: %llu messages for %.0f requests", each,
-			(unsigned long long)messages, requests));
+		fail_costs(p, rule, bound * requests, play_text(p, "at most %.4g", bound),
+			play_text(p, "%.1f: %llu messages for %.0f requests", each, (unsigned long long)messages, requests));
 }
 
 void need_costs(struct play *p)
@@ -223,7 +279,8 @@ void need_costs(struct play *p)
 	if (requests_of(p) && messages)
 		need_few_per_request(p, messages, day->per_request);
 	if (day->per_node_s > 0 || !requests_of(p))
-		need_at_most(p, "messages per node per second", (double)messages / node_seconds,
+		need_within_limit(p, first_beyond_budget(p, day->per_node_s * node_seconds), "messages per node per second",
+			(double)messages / node_seconds,
 			play_timed_limit(p, (double)messages / node_seconds, day->per_node_s, "the limit on the message rate"), "",
 			"`dlab replay` shows the messages: which ones are sent to every node, or sent repeatedly?");
 }

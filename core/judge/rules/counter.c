@@ -177,6 +177,20 @@ static void blame(struct play *p, const struct counter *c, enum counter_wrong wr
 		finding_add_claim(f, culprit);
 }
 
+/* An add may be rejected long after a read has counted it. */
+static int64_t violation_ns(enum counter_wrong wrong, const struct op *read, const struct op *add)
+{
+	return wrong == COUNTER_REFUSED && add->return_ns > read->return_ns ? add->return_ns : read->return_ns;
+}
+
+static void add_story(struct finding *f, const struct counter_story *story)
+{
+	memcpy(f->evidence, story->evidence, sizeof story->evidence);
+	for (size_t i = 0; i < ARRAY_LEN(story->claims); i++)
+		if (story->claims[i].seq)
+			finding_add_claim(f, story->claims[i]);
+}
+
 /* A sum cannot tell two adds of the same amount apart. */
 static bool has_twin(struct play *p, const struct counter *c, const struct op *read, const struct op *add)
 {
@@ -201,20 +215,32 @@ static _Noreturn void fail_guess(struct play *p, const struct counter *c, const 
 	struct finding f = { .rule = rules[g->wrong], .expected = sum_text(p, s),
 		.seen = play_text(p, "%s, as if %s %s%s%s", read_text(p, read), add, as_if[g->wrong],
 			g->story.more ? ". " : "", g->story.more ? g->story.more : ""),
-		.hint = c->hint(p, g->wrong, read, g->add), .t_ns = read->return_ns,
+		.hint = c->hint(p, g->wrong, read, g->add), .t_ns = violation_ns(g->wrong, read, g->add),
 		.property = properties[g->wrong], .lesson_rule = rule_of(p, c, g->wrong, read, g->add),
 		.subject = SUBJECT("add of", play_text(p, "%lld", (long long)g->add->value), g->add->call_seq),
 		.claims = { claim_of_add(g->add), CLAIM_WRONG(read->return_seq, counted[g->wrong]) } };
-	memcpy(f.evidence, g->story.evidence, sizeof g->story.evidence);
 	if (!is_known)
 		f.claims[0].says = "handled one such add";
-	for (size_t i = 0; i < ARRAY_LEN(g->story.claims); i++)
-		if (g->story.claims[i].seq)
-			finding_add_claim(&f, g->story.claims[i]);
+	add_story(&f, &g->story);
 	blame(p, c, g->wrong, read, g->add, &f);
 	(play_fail_ops)(p, (const struct op *const[]){ read, g->add }, 2, f);
 }
 #define fail_guess(p, ...) fail_guess(CHECK_HERE(p), __VA_ARGS__)
+
+/* Of the rejected adds that the read may have counted, the first that the trace follows to the counter; or any. */
+static const struct op *rejected_example(struct play *p, const struct counter *c, const struct op *read)
+{
+	const struct op *example = NULL;
+	for (size_t i = 0; i < history_count(play_history(p)); i++) {
+		const struct op *add = history_at(play_history(p), i);
+		if (share_of(c, add, read) != SHARE_REFUSED)
+			continue;
+		if (c->story(p, COUNTER_REFUSED, read, add).evidence[0])
+			return add;
+		example = add;
+	}
+	return example;
+}
 
 /* No single add explains the value. */
 static _Noreturn void fail_several(struct play *p, const struct counter *c, const struct op *read, const struct sums *s)
@@ -240,7 +266,16 @@ static _Noreturn void fail_several(struct play *p, const struct counter *c, cons
 		.lesson_rule = rule_of(p, c, wrong, read, NULL),
 		.property = properties[wrong], .subject = SUBJECT("request", read->f, read->call_seq),
 		.claims = { CLAIM_WRONG(read->return_seq, play_text(p, "returned %lld", (long long)read->result)) } };
-	blame(p, c, wrong, read, NULL, &f);
+	const struct op *rejected = wrong == COUNTER_REFUSED ? rejected_example(p, c, read) : NULL;
+	if (rejected) {
+		struct counter_story story = c->story(p, wrong, read, rejected);
+		f.subject = (struct finding_subject)SUBJECT("add of", play_text(p, "%lld", (long long)rejected->value),
+			rejected->call_seq);
+		f.t_ns = violation_ns(wrong, read, rejected);
+		finding_add_claim(&f, claim_of_add(rejected));
+		add_story(&f, &story);
+	}
+	blame(p, c, wrong, read, rejected, &f);
 	play_fail_ops(p, OPS(read), f);
 }
 

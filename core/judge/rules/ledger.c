@@ -419,7 +419,7 @@ void ledger_need_all_replies(struct play *p, int64_t limit_ms, const char *hint)
 		.subject = SUBJECT("request", say_request(p, op), op->call_seq),
 		.claims = { CLAIM(op->return_seq, "executed it") } };
 	for (lane_set rest = r.missing; rest; rest &= rest - 1)
-		finding_add_claim(&f, (struct finding_claim)CLAIM_NEVER(lane_first(rest), "never replied"));
+		finding_add_claim(&f, (struct finding_claim)CLAIM_NEVER(lane_first(rest), "never replied to it"));
 	play_fail(p, &f);
 }
 

@@ -1,5 +1,6 @@
 /* spread.c - the work is spread, and goes on at the same time. It shows in what the nodes ask of services. */
 #include "claims.h"
+#include "costs.h"
 #include "kit.h"
 #include "phase.h"
 
@@ -9,7 +10,6 @@ struct work {
 	lane_set at_it;          /* nodes whose request has no answer yet */
 	int at_once;             /* the most of them at one time */
 	uint64_t first, second;  /* places: the first request, and the first of another node */
-	uint64_t last[NODES_MAX]; /* each node's last request */
 };
 
 static void look(struct play *p, struct work *w, const struct event *e)
@@ -18,7 +18,6 @@ static void look(struct play *p, struct work *w, const struct event *e)
 	if (e->kind == EVENT_SEND && lane_is_node(l, e->src) && lane_is_service(l, e->dst)) {
 		w->done[e->src]++;
 		w->all++;
-		w->last[e->src] = e->seq;
 		w->at_it |= lane_bit(e->src);
 		if (!w->first)
 			w->first = e->seq;
@@ -53,6 +52,8 @@ void need_spread(struct play *p, unsigned most, const char *what)
 	double percent = w.all ? 100 * (double)w.done[node] / (double)w.all : 0;
 	bool bound = percent <= most || play_supports(p, EXACT_TIME, "the limit on one node's share");
 	play_measure(p, play_text(p, "%s by one node", what), percent, "%", bound ? play_text(p, "<= %u %%", most) : NULL);
+	struct counted_messages requests = { .from = lane_bit(node), .to = ~lanes_all_nodes(play_lanes(p)) };
+	uint64_t excess = first_message_beyond(p, requests, most * (double)w.all / 100);
 	if (bound && percent > most)
 		FAIL(p, .rule = "Load balancing: work is spread over the workers", .kind = FINDING_COST,
 			.expected = play_text(p, "at most %u %% of the %zu %s by any one node", most, w.all, what),
@@ -60,8 +61,7 @@ void need_spread(struct play *p, unsigned most, const char *what)
 			.hint = "does the coordinator assign tasks to every idle worker, or always to the same one?",
 			.nodes = lane_bit(node),
 			.property = "load balancing", .subject = SUBJECT("node", play_node_name(p, node), 0),
-			.t_ns = time_of(p, w.last[node]), .evidence = { w.last[node] },
-			.claims = { CLAIM_WRONG(w.last[node], play_text(p, "made %zu of %zu requests", w.done[node], w.all)) });
+			.t_ns = time_of(p, excess), .evidence = { excess }, .claims = { CLAIM_EXCESS(excess) });
 	if (w.at_once < 2)
 		FAIL(p, .rule = "Parallelism: workers run concurrently", .kind = FINDING_COST, .expected =
 			"at least two workers are busy at the same time",
