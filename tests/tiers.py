@@ -222,6 +222,7 @@ def sweeps():
         yield script(path, env=LONG, minutes=120)
     for study in sorted(ROOT.glob("stages/*/case-studies/*/lab.txt")):
         yield long_form("cli/test_case_studies.py", study.parent.name, lane=ALONE)
+    yield long_form("cli/test_decisive_steps.py")
     yield script("cli/demo.sh", name="cli/demo.sh, 10 seeds", minutes=120, env={"DEMO_SEEDS": "10"})
     for path in "docker/course.py", "docker/main_path.py", "docker/terminals.py":
         yield script(path, env=LONG, minutes=120, lane=DOCKER)

@@ -97,6 +97,17 @@ static void nominate_first_copy(struct inquiry *q)
 	}
 }
 
+static const struct event *contradiction_of(const struct inquiry *q, const struct event *sent)
+{
+	for (uint64_t seq = sent->seq + 1; seq < q->culprit->seq; seq++) {
+		const struct event *e = trace_at(q->trace, seq);
+		if (e->kind == EVENT_SEND && e->src == sent->src && e->type == sent->type && subject_has_alias(q, e) &&
+			body_hash(e->text) != body_hash(sent->text))
+			return e;
+	}
+	return NULL;
+}
+
 /* A node that tires of waiting asks about the subject, under an id that the subject's first message introduced. That
  * exchange is in no tree, and its answer may contradict the outcome. */
 static void nominate_query(struct inquiry *q)
@@ -109,6 +120,8 @@ static void nominate_query(struct inquiry *q)
 	q->response = q->query ? inquiry_first_sent(q, inquiry_fate(q, q->query)) : NULL;
 	inquiry_nominate(q, q->query, RANK_EVIDENCE);
 	inquiry_nominate(q, q->response, RANK_EVIDENCE);
+	q->outcome = q->response ? contradiction_of(q, q->response) : NULL;
+	inquiry_nominate(q, q->outcome, RANK_EVIDENCE);
 }
 
 /* A silent node has no event that a path could lead to. Its last message to a peer shows where it stopped. */
@@ -156,7 +169,7 @@ void nominate_paths(struct inquiry *q)
 		if (q->rank[seq] == RANK_CLAIM || !q->claims_n)
 			plant(q, e);
 	}
-	if (q->run->is_opaque)
+	if (q->run->is_opaque || inquiry_is_over_budget(q))
 		return;
 	nominate_before_timer(q);
 	if (q->run->has_causes)

@@ -25,7 +25,7 @@ static void explain_messages(struct inquiry *q)
 {
 	const struct failed_run *run = q->run;
 	explain_subject(q);
-	if (run->is_cost)
+	if (run->is_cost || inquiry_is_over_budget(q))
 		traffic_table(q);
 	else if (!run->is_safety && !json_array_size(q->facts))
 		explain_traffic(q);
@@ -41,8 +41,8 @@ json_t *explanation_make(const struct failed_run *run)
 	}
 	nominate_paths(&q);
 	if (!run->is_opaque) {
-		nominate_decisive_step(&q);
 		explain_messages(&q);
+		nominate_decisive_step(&q);
 	}
 	explain_state(&q);
 	for (size_t i = 0; i < json_array_size(run->noted); i++) { /* context only: they have chosen no step */

@@ -55,15 +55,7 @@ static void read_finding(struct inquiry *q)
 		q->silent |= c->is_wrong && !c->seq ? node_bit(q, c->node) : 0;
 		q->culprit = c->is_wrong && c->seq ? event_or_null(q, c->seq) : q->culprit;
 	}
-	for (size_t i = 0; i < q->claims_n && !q->first_wrong; i++) {
-		const struct event *e = event_or_null(q, q->claims[i].seq);
-		if (q->claims[i].is_wrong)
-			q->first_wrong = e;
-		else if (e && (e->kind == EVENT_REPLY || e->kind == EVENT_CALL))
-			q->last_right = e;
-	}
 	q->culprit = q->culprit ? q->culprit : q->symptom;
-	q->first_wrong = q->first_wrong || q->silent ? q->first_wrong : q->symptom;
 }
 
 static void accuse(struct inquiry *q)
@@ -200,6 +192,12 @@ bool inquiry_is_wrong(const struct inquiry *q, const struct event *e)
 		if (q->claims[i].seq == e->seq && q->claims[i].is_wrong)
 			return true;
 	return false;
+}
+
+bool inquiry_is_over_budget(const struct inquiry *q)
+{
+	return q->claims_n && !q->run->finding->subject.kind && !q->run->is_safety && q->culprit &&
+		q->culprit->kind == EVENT_SEND;
 }
 
 bool inquiry_has(const struct inquiry *q, lane_set nodes, int lane)

@@ -7,9 +7,7 @@
 #include "explanation.h"
 
 /* The story takes the events of the highest rank. */
-enum rank {
-	RANK_NONE, RANK_CONTEXT, RANK_CHANGE, RANK_STEP, RANK_CAUSE, RANK_TRAIL, RANK_TRIGGER, RANK_EVIDENCE, RANK_CLAIM
-};
+enum rank { RANK_NONE, RANK_CONTEXT, RANK_CHANGE, RANK_CAUSE, RANK_TRAIL, RANK_TRIGGER, RANK_EVIDENCE, RANK_CLAIM };
 
 struct inquiry {
 	const struct failed_run *run;
@@ -29,7 +27,7 @@ struct inquiry {
 	uint8_t *depth;      /* by seq: 1 for the origin and the claims' requests, and one more for each message since */
 	/* How messages refer to the subject (subject_match.c). Each may be empty. */
 	const char *noun;
-	struct slice name, alias_key, alias, expected, returned;
+	struct slice name, alias_key, alias;
 	const struct finding_claim *claims;
 	size_t claims_n;
 	/* Any of these may be NULL. The events of claims count as evidence. */
@@ -37,12 +35,12 @@ struct inquiry {
 	const struct event *first;   /* the origin or the first evidence, whichever is earlier */
 	const struct event *symptom; /* the last evidence up to the failure */
 	const struct event *culprit; /* the event of the last wrong claim, or else the symptom */
-	const struct event *first_wrong; /* the event of the first wrong claim; without such a claim, the symptom */
-	const struct event *last_right;  /* the last reply or request that another claim cites before it */
-	const struct event *decisive, *runner_up; /* of the steps in which the failure most likely began */
-	const struct event *recovery;    /* the first input after a crash between the right and the wrong output */
-	const struct event *arrival; /* of a missing value at the node that lacks it */
+	const struct event *decisive;     /* of the step in which the failure most likely began */
+	const struct event *last_arrival; /* of a message about the subject, before the wrong output of its receiver */
+	const struct event *recovery;     /* the first input after a crash between the right and the wrong output */
+	const struct event *arrival; /* of a missing value at the node that lacks it, or else at one that dropped it */
 	const struct event *query, *response; /* with which a waiting node asked about the subject */
+	const struct event *outcome; /* a later message of the response's type and sender that says something else */
 	bool shows_crash;
 	json_t *facts, *conclusions; /* owned */
 };
@@ -59,6 +57,8 @@ bool inquiry_is_evidence(const struct inquiry *, uint64_t seq);
 bool inquiry_is_diagnosed(const struct inquiry *, const struct event *);
 /* It is the event of a wrong claim. */
 bool inquiry_is_wrong(const struct inquiry *, const struct event *);
+/* The finding has no subject, and its wrong claim is only the message that exceeded a budget. */
+bool inquiry_is_over_budget(const struct inquiry *);
 /* The lane is a node, and in the set. */
 bool inquiry_has(const struct inquiry *, lane_set, int lane);
 
@@ -92,11 +92,7 @@ const char *inquiry_abridge(struct inquiry *, struct slice text, size_t columns)
 const char *inquiry_take(struct inquiry *, struct buf *);
 
 void subject_identify(struct inquiry *);
-/* It is an earlier request, which messages name at most by an alias. */
-bool subject_is_operation(const struct inquiry *);
 bool subject_concerns(const struct inquiry *, const struct event *);
-/* The event may be NULL, and the value empty. */
-bool subject_carries(const struct inquiry *, const struct event *, struct slice value);
 /* It has the id that the nodes gave to the subject's request. */
 bool subject_has_alias(const struct inquiry *, const struct event *);
 

@@ -181,8 +181,7 @@ static void drop_unrelated(struct inquiry *q)
 {
 	for (uint64_t seq = 1; seq <= q->until; seq++) {
 		const struct event *e = trace_at(q->trace, seq);
-		if (q->rank[seq] && q->rank[seq] < RANK_TRIGGER && q->rank[seq] != RANK_STEP && e->msg &&
-			!subject_concerns(q, e))
+		if (q->rank[seq] && q->rank[seq] < RANK_TRIGGER && e->msg && !subject_concerns(q, e))
 			q->rank[seq] = RANK_NONE;
 	}
 }

@@ -94,7 +94,7 @@ static bool is_claimed_send(const struct inquiry *q, const struct event *arrival
 
 static int base_priority(const struct inquiry *q, const struct event *e)
 {
-	static const int of_rank[] = { [RANK_CONTEXT] = PRIORITY_CONTEXT / 2, [RANK_CHANGE] = 12, [RANK_STEP] = 14,
+	static const int of_rank[] = { [RANK_CONTEXT] = PRIORITY_CONTEXT / 2, [RANK_CHANGE] = 12,
 		[RANK_CAUSE] = 50, [RANK_TRAIL] = 62, [RANK_TRIGGER] = 72, [RANK_EVIDENCE] = PRIORITY_EVIDENCE };
 	if (e == q->culprit)
 		return PRIORITY_SYMPTOM;
@@ -104,11 +104,11 @@ static int base_priority(const struct inquiry *q, const struct event *e)
 		return PRIORITY_DIAGNOSED;
 	if (claim_at(q, e))
 		return PRIORITY_CLAIM;
-	if (e == q->runner_up || e == q->arrival || e == q->query || e == q->response)
+	if (e == q->arrival || e == q->query || e == q->response || e == q->outcome)
 		return PRIORITY_EVIDENCE + 8;
 	if (q->decisive && e == inquiry_cause(q, q->decisive) && e->kind != EVENT_SEND)
 		return e->kind == EVENT_RECV && !is_claimed_send(q, e) ? PRIORITY_CLAIM + 1 : of_rank[RANK_TRIGGER];
-	if (e == q->recovery)
+	if (e == q->recovery || e == q->last_arrival)
 		return PRIORITY_EVIDENCE + 3;
 	if (q->run->needs_no_crash && (e->kind == EVENT_KILL || (e->kind == EVENT_FAULT && e->arg == FAULT_WRITECRASH)))
 		return 0;
@@ -174,7 +174,7 @@ static void weigh(struct summary *s)
 				s->priority[i] = 0;
 			else if (!is_claim && request_of(s->q, s->e[best]) == s->e[i])
 				s->priority[i] = s->priority[i] < PRIORITY_CONTEXT + 20 ? s->priority[i] : PRIORITY_CONTEXT + 20;
-			else if ((is_claim || s->priority[i] < PRIORITY_DIAGNOSED) && s->e[i] != s->q->runner_up &&
+			else if ((is_claim || s->priority[i] < PRIORITY_DIAGNOSED) && s->e[i] != s->q->outcome &&
 				is_similar(s->q, s->e[best], s->e[i]))
 				s->priority[i] = demoted(s->priority[i], is_claim);
 		}

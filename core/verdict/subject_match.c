@@ -1,15 +1,14 @@
 /* subject_match.c - which events concern the subject of a finding, in any message format.
  *
- * An event concerns it if it names the subject, has the value that was expected or the one that was returned instead,
- * or follows from a request that the check cites. If no message names the subject, as with a sum or a clock, any event
- * may concern it. */
+ * An event concerns it if it names the subject, or follows from a request that the check cites. If no message names the
+ * subject, as with a sum or a clock, any event may concern it. */
 #include "body_text.h"
 #include "canon.h"
 #include "field.h"
 #include "inquiry.h"
 #include "proto.h"
 
-enum { DISTINCT_BYTES = 3, SMALL_BODY_BYTES = 200, ID_FIELDS_TRIED = 8 };
+enum { DISTINCT_BYTES = 3, ID_FIELDS_TRIED = 8 };
 
 static struct slice body_or_none(const struct inquiry *q, const struct event *e)
 {
@@ -39,23 +38,14 @@ static bool body_names(struct slice body, const char *noun, struct slice name)
 	return is_candidate && !has_field && (is_nested || body_lists(body, name));
 }
 
-static bool event_names(const struct inquiry *q, const struct event *e, struct slice value)
+static bool event_names_subject(const struct inquiry *q, const struct event *e)
 {
-	return e && value.n && body_names(body_or_none(q, e), slice_eq(value, q->name) ? q->noun : "value", value);
+	return e && q->name.n && body_names(body_or_none(q, e), q->noun, q->name);
 }
 
-static bool exchange_carries(const struct inquiry *q, const struct event *e, struct slice value)
+static bool exchange_names_subject(const struct inquiry *q, const struct event *e)
 {
-	return event_names(q, e, value) || event_names(q, inquiry_request(q, e), value);
-}
-
-/* Many keys can have the same word or small number, so such a value counts only together with the subject's key. */
-bool subject_carries(const struct inquiry *q, const struct event *e, struct slice value)
-{
-	if (!event_names(q, e, value))
-		return false;
-	bool is_distinct = value.n >= DISTINCT_BYTES && slice_int(value, &(int64_t){ 0 });
-	return is_distinct || !q->name.n || strcmp(q->noun, "key") != 0 || exchange_carries(q, e, q->name);
+	return event_names_subject(q, e) || event_names_subject(q, inquiry_request(q, e));
 }
 
 static struct slice with_quotes(struct slice key)
@@ -82,9 +72,10 @@ static bool has_member(struct slice json, struct slice key, struct slice value)
 	return false;
 }
 
-bool subject_is_operation(const struct inquiry *q)
+/* It is an earlier request, which messages name at most by an alias. */
+static bool subject_is_operation(const struct inquiry *q)
 {
-	const struct event *read = inquiry_request(q, q->first_wrong);
+	const struct event *read = inquiry_request(q, q->culprit);
 	bool are_requests = read && read->kind == EVENT_CALL && q->origin && q->origin->kind == EVENT_CALL;
 	return are_requests && !q->name.n && read->type != q->origin->type;
 }
@@ -93,51 +84,15 @@ bool subject_concerns(const struct inquiry *q, const struct event *e)
 {
 	if (q->alias.n && subject_is_operation(q))
 		return subject_has_alias(q, e) || subject_has_alias(q, inquiry_request(q, e));
-	if (!q->name.n || q->depth[e->seq] || exchange_carries(q, e, q->name))
+	if (!q->name.n || q->depth[e->seq] || exchange_names_subject(q, e))
 		return true;
 	int node = lane_find(q->lanes, q->name);
 	if (node >= 0)
 		return e->src == node || e->dst == node;
-	return subject_carries(q, e, q->expected) || subject_carries(q, e, q->returned) ||
-		subject_has_alias(q, e) || subject_has_alias(q, inquiry_request(q, e));
+	return subject_has_alias(q, e) || subject_has_alias(q, inquiry_request(q, e));
 }
 
 /* --- what identifies the subject --- */
-
-/* The "value" of a small body, or else its longest number or string that the other exchange does not have. */
-static struct slice own_value(const struct inquiry *q, struct slice json, const struct event *other)
-{
-	struct slice key = SLICE(""), item, best = SLICE("");
-	if (!json.n || json.n > SMALL_BODY_BYTES || strchr("tfn", *json.s) || !json_valid(json, NULL))
-		return best;
-	if (!strchr("[{", *json.s))
-		return exchange_carries(q, other, unquoted(json)) ? best : unquoted(json);
-	size_t pos = 0;
-	while (*json.s == '[' ? json_item_next(json, &pos, &item) : json_member_next(json, &pos, &key, &item)) {
-		struct slice found = field_is_message_id(key) || slice_is(key, "type") ? best : own_value(q, item, other);
-		if (slice_is(key, "value") || slice_is(key, "values"))
-			return found;
-		best = found.n >= DISTINCT_BYTES && found.n > best.n ? found : best;
-	}
-	return best;
-}
-
-static void find_values(struct inquiry *q)
-{
-	const struct event *wrong = q->first_wrong, *right = q->last_right, *request = inquiry_request(q, wrong);
-	if (!request || wrong->kind != EVENT_REPLY)
-		return;
-	if (subject_carries(q, wrong, q->name) && !subject_carries(q, request, q->name))
-		q->returned = q->name;
-	else if (!field_is(wrong->text, "type", "error") && lane_find(q->lanes, q->name) < 0)
-		q->returned = own_value(q, wrong->text, right ? right : request);
-	if (lane_find(q->lanes, q->name) >= 0) /* a node's name is in messages for many reasons */
-		q->returned = SLICE("");
-	else if (q->name.n && !exchange_carries(q, wrong, q->name))
-		q->expected = q->name;
-	else if (!(q->expected = own_value(q, body_or_none(q, inquiry_request(q, right)), wrong)).n)
-		q->expected = own_value(q, body_or_none(q, right), wrong);
-}
 
 static bool is_sent_before_origin(const struct inquiry *q, struct slice key, struct slice value)
 {
@@ -172,9 +127,9 @@ static void find_name(struct inquiry *q, const struct finding_subject *subject)
 	q->noun = strrchr(subject->kind, ' ') ? strrchr(subject->kind, ' ') + 1 : subject->kind;
 	q->name = slice_of(subject->name);
 	int node = lane_find(q->lanes, q->name);
-	bool is_named = node >= 0 || exchange_carries(q, q->origin, q->name);
+	bool is_named = node >= 0 || exchange_names_subject(q, q->origin);
 	for (size_t i = 0; i < q->claims_n; i++)
-		is_named |= q->claims[i].seq && exchange_carries(q, trace_at(q->trace, q->claims[i].seq), q->name);
+		is_named |= q->claims[i].seq && exchange_names_subject(q, trace_at(q->trace, q->claims[i].seq));
 	if (is_named)
 		return;
 	q->noun = "key";
@@ -187,7 +142,6 @@ void subject_identify(struct inquiry *q)
 		return;
 	if (q->run->finding && q->run->finding->subject.kind)
 		find_name(q, &q->run->finding->subject);
-	find_values(q);
 	const struct event *sent = q->origin && q->origin->kind == EVENT_CALL ? inquiry_first_sent(q, q->origin) : NULL;
 	if (sent && body_is_object(sent->text))
 		find_alias(q, sent->text, &(int){ 0 });

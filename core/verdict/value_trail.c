@@ -61,6 +61,7 @@ struct holder {
 	const struct event *crash; /* the last one after first_in */
 	unsigned arrivals, losses, sends;
 	bool is_addressed;         /* a message with the value was sent to it */
+	bool is_saved, is_unsaved; /* by its files at the end; neither if it has none, or if no node's show the value */
 };
 
 static void note_event(const struct inquiry *q, struct holder *all, const struct event *e, bool has_value)
@@ -105,21 +106,18 @@ static void add_arrivals(struct inquiry *q, struct buf *b, const struct holder *
 			inquiry_type(q, h->last_lost), inquiry_name(q, h->last_lost->src), inquiry_time(q, h->last_lost));
 }
 
-static void add_files(const struct inquiry *q, struct buf *b, int node, struct slice value)
+static void note_files(const struct inquiry *q, struct holder *all)
 {
-	bool has_files = false, is_saved = false, is_legible = false;
-	for (size_t i = 0; i < q->run->files_n; i++) {
-		const struct saved_file *f = &q->run->files[i];
-		bool found = body_find(f->text, value) != NULL;
-		has_files |= f->node == node;
-		is_saved |= f->node == node && found;
-		is_legible |= found;
+	bool is_legible = false;
+	for (const struct saved_file *f = q->run->files; f < q->run->files + q->run->files_n; f++) {
+		all[f->node].is_saved |= body_find(f->text, q->focus) != NULL;
+		is_legible |= all[f->node].is_saved;
 	}
-	if (has_files && is_legible)
-		buf_printf(b, "; at the end, it was %sin its files", is_saved ? "" : "not ");
+	for (const struct saved_file *f = q->run->files; f < q->run->files + q->run->files_n; f++)
+		all[f->node].is_unsaved = is_legible && !all[f->node].is_saved;
 }
 
-static void tell_holder(struct inquiry *q, int node, const struct holder *h, struct slice value)
+static void tell_holder(struct inquiry *q, int node, const struct holder *h)
 {
 	struct buf b = BUF_EMPTY;
 	add_arrivals(q, &b, h);
@@ -131,7 +129,8 @@ static void tell_holder(struct inquiry *q, int node, const struct holder *h, str
 		buf_printf(&b, "; last returned it at %s", inquiry_time(q, h->last_reply));
 	if (h->crash)
 		buf_printf(&b, "; crashed at %s", inquiry_time(q, h->crash));
-	add_files(q, &b, node, value);
+	if (h->is_saved || h->is_unsaved)
+		buf_printf(&b, "; at the end, it was %sin its files", h->is_saved ? "" : "not ");
 	inquiry_fact(q, "value", "- %s %s", inquiry_name(q, node), inquiry_take(q, &b));
 	bool is_suspect = inquiry_has(q, q->suspects, node);
 	inquiry_nominate(q, h->first_in ? h->first_in : h->last_lost, is_suspect ? RANK_TRIGGER : RANK_CHANGE);
@@ -168,12 +167,38 @@ static void conclude_arrived(struct inquiry *q, int node, const struct holder *h
 		then = arena_printf(&q->arena, "; %s crashed at %s", inquiry_name(q, node), inquiry_time(q, h->crash));
 	else if (h->last_reply && h->last_reply->seq < until)
 		then = arena_printf(&q->arena, "; a reply still had it at %s", inquiry_time(q, h->last_reply));
-	int priority = h->first_in == q->decisive && !*then ? 0 : PRIORITY_EVIDENCE + 7; /* that event is always shown */
+	int priority = *then ? PRIORITY_EVIDENCE + 7 : 0; /* the arrival's own line says the rest */
 	inquiry_conclude(q, "value", priority, "%s did reach %s, in %s from %s at %s%s", quoted(q, q->focus),
 		inquiry_name(q, node), inquiry_type(q, h->first_in), inquiry_name(q, h->first_in->src),
 		inquiry_time(q, h->first_in), then);
 	inquiry_nominate(q, h->first_in, RANK_TRIGGER);
 	q->arrival = h->first_in;
+}
+
+/* The value has left the node's files. Or the node never passed it on, and has crashed or is accused. */
+static bool has_dropped(const struct inquiry *q, int node, const struct holder *h)
+{
+	bool is_singled_out = inquiry_has(q, q->accused, node) && q->accused != lanes_all_nodes(q->lanes);
+	return h->first_in && (h->is_unsaved || (!h->sends && (h->crash || is_singled_out)));
+}
+
+/* Of several, the last to get the value is the furthest that it came. False if no node is known to have dropped it. */
+static bool conclude_dropped(struct inquiry *q, int lacking, const struct holder *all)
+{
+	const struct holder *last = NULL;
+	for (int node = 0; node < q->lanes->nodes; node++)
+		if (has_dropped(q, node, &all[node]) && (!last || all[node].first_in->seq > last->first_in->seq))
+			last = &all[node];
+	if (!last)
+		return false;
+	const char *then = last->is_unsaved ? "but at the end it was not in its files" : "and never sent it on";
+	inquiry_conclude(q, "value", PRIORITY_CLAIM + 1, "%s never reached %s; %s got it at %s, %s",
+		quoted(q, q->focus), inquiry_name(q, lacking), inquiry_name(q, last->first_in->dst),
+		inquiry_time(q, last->first_in), then);
+	inquiry_nominate(q, last->first_in, RANK_TRIGGER);
+	inquiry_nominate(q, last->crash, RANK_TRIGGER);
+	q->arrival = last->first_in;
+	return true;
 }
 
 static void conclude_not_arrived(struct inquiry *q, int node, const struct holder *all, struct slice value)
@@ -206,16 +231,19 @@ static void conclude_not_arrived(struct inquiry *q, int node, const struct holde
 static void conclude(struct inquiry *q, const struct holder *all)
 {
 	const struct finding_claim *c = NULL;
+	bool has_culprit = false; /* the check says itself which node lost the value */
 	for (size_t i = 0; i < q->claims_n; i++)
 		if (q->claims[i].is_wrong && (q->claims[i].lacks || !q->claims[i].seq))
 			c = &q->claims[i];
+	for (size_t i = 0; c && i < q->claims_n; i++)
+		has_culprit |= q->claims[i].is_wrong && q->claims[i].node != c->node && &q->claims[i] < c;
 	if (!c || !lane_is_node(q->lanes, c->node) || (q->lanes->nodes == 1 && !all[c->node].crash))
 		return;
 	const struct holder *h = &all[c->node];
 	uint64_t until = c->seq ? c->seq : q->until + 1;
 	if (h->first_in && h->first_in->seq < until && (h->first_in != q->origin || h->crash || h->last_reply))
 		conclude_arrived(q, c->node, h, until);
-	else if (q->focus_travels && !h->first_in)
+	else if (q->focus_travels && !h->first_in && (has_culprit || !conclude_dropped(q, c->node, all)))
 		conclude_not_arrived(q, c->node, all, q->focus);
 }
 
@@ -227,7 +255,7 @@ static void tell_holders(struct inquiry *q, const struct holder *all)
 			if (turn_of(q, node, &all[node]) != turn)
 				continue;
 			if (shown++ < NODES_SHOWN)
-				tell_holder(q, node, &all[node], q->focus);
+				tell_holder(q, node, &all[node]);
 			others += shown > NODES_SHOWN;
 			others_reached += shown > NODES_SHOWN && all[node].arrivals;
 		}
@@ -251,6 +279,7 @@ void explain_subject(struct inquiry *q)
 	for (uint64_t seq = 1; seq <= q->until; seq++)
 		note_event(q, all, trace_at(q->trace, seq), has[seq]);
 	q->focus = value;
+	note_files(q, all);
 	for (int node = 0; node < q->lanes->nodes; node++)
 		q->focus_travels |= all[node].sends > 0;
 	tell_origin(q, value);

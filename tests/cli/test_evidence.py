@@ -10,6 +10,8 @@ from harness import ROOT, Case, main
 sys.path.insert(0, str(ROOT / "tests/labs"))
 import citations
 import findings
+from disguises import header
+from recorded_seeds import seed_of
 
 SDK_PATH = f"import sys\nsys.path.insert(0, {str(ROOT / 'core/sdk/python')!r})\n"
 # Any reference, but the third reply of one type waits for a timer whose delay has a digit too many.
@@ -97,6 +99,48 @@ node.on("cp_read")(serve)
 node.on("cp_write")(serve)
 node.run()
 """
+# A gateway that passes every call on, and a backend that fails every job.
+NO_BREAKER = SDK_PATH + """import dlab
+node = dlab.Node()
+node.on("tune")(lambda msg: node.reply(msg, dict(type="tune_ok")))
+node.on("work")(lambda msg: node.reply_error(msg, 11, "failed"))
+
+@node.on("call")
+def call(msg):
+    work = dict(type="work", id=msg["body"]["id"], timeout_ms=300)
+    node.rpc(msg["body"]["backend"], work, lambda _: node.reply_error(msg, 11, "failed"))
+
+node.run()
+"""
+# A counter on n1. A front end that gives up replies with a definite error.
+GIVES_UP = SDK_PATH + """import dlab
+node, applied = dlab.Node(), {}
+node.on("get")(lambda msg: node.reply(msg, dict(type="read_ok", value=sum(applied.values()))))
+
+@node.on("apply")
+def apply(msg):
+    applied[msg["body"]["key"]] = msg["body"]["delta"]
+    node.reply(msg, dict(type="add_ok"))
+
+def forward(msg, body, tries=18):
+    def answered(answer):
+        if answer["body"]["type"] != "error":
+            node.reply(msg, answer["body"])
+        elif tries > 1:
+            forward(msg, body, tries - 1)
+        else:
+            node.reply_error(msg, 11, "no reply")
+    node.rpc("n1", body, answered)
+
+node.on("add")(lambda msg: forward(msg, dict(msg["body"], type="apply", key=f"{msg['src']}-{msg['body']['msg_id']}")))
+node.on("read")(lambda msg: forward(msg, dict(type="get")))
+node.run()
+"""
+# A wrong node for each way in which a lab counts.
+COUNTED = ("cache/zero_is_a_miss", "dag/one_executor", "election/winner_keeps_its_timer", "etcd/revision_of_last_key",
+           "exactly-once/impatient", "hotstuff/broadcasts_new_view", "lock/polls_while_waiting", "lsm/no_bloom_filter",
+           "paxos/phase_one_every_time", "quorum/sends_all", "raft/rapid_heartbeats", "raft/resends_after_reordering",
+           "resilience/many_probes", "shard/scans_everybody", "swim/pings_everybody")
 RESTART = "scenario: 1\nlab: unique-ids\nnodes: 1\npoints: 10\nrate: 100\ngo 100\nkill n1\nstart n1\ngo 1000\n"
 
 
@@ -159,8 +203,45 @@ class Evidence(Case):
         node = reference.replace("[[] for _ in range(shares)]", "[[]] * shares")
         text, run = self.verdict("mapreduce", "-t", "many-count", node=SDK_PATH + node)
         self.assertRegex(text, r"traffic since \S+ s, n1 was sent \d+ reduce_ok")
-        shown = [line["text"] for line in run["explanation"]["story"] if line["priority"] >= citations.SHOWN_PRIORITY]
-        self.assertEqual({line.split()[2] for line in shown}, {"n1"})
+        marked, = (line["text"] for line in run["explanation"]["story"] if line.get("wrong"))
+        self.assertEqual(marked.split()[2], "n1")
+
+    def wrong_run(self, name):
+        """The run of a node in tests/wrong."""
+        node = ROOT / f"tests/wrong/{name}.py"
+        self.dlab("test", node.parent.name, "-t", header(node, "test").split()[0], "--seed", seed_of(node),
+                  "--seeds", 1, "--json", "out.json", "--no-shrink", "--", sys.executable, node,
+                  status=1, env={"DLAB_RERUN": "0"})
+        return json.loads((self.folder / "out.json").read_text())["tests"][0]["runs"][0]
+
+    def select(self, run, condition, *values):
+        with contextlib.closing(sqlite3.connect(self.folder / run["file"])) as db:
+            return citations.Events(db).select(condition, *values)
+
+    def test_a_count_cites_an_event_beyond_its_limit(self):
+        for name in COUNTED:
+            with self.subTest(name):
+                story = self.wrong_run(name)["explanation"]["story"]
+                marked, = (line for line in story if line.get("wrong"))
+                decisive, = (line for line in story if line.get("decisive"))
+                self.assertIn("exceeded the limit", marked["claim"])
+                self.assertNotRegex(decisive["text"], r"-> n\d+  \w+_ok")
+
+    def test_the_cited_event_is_the_first_beyond_the_limit(self):
+        _, run = self.verdict("resilience", "-t", "breaker-open", node=NO_BREAKER)
+        attempts = self.select(run, "r.kind = 'send' AND r.type = 'work'")
+        decisive, = (line for line in run["explanation"]["story"] if line.get("decisive"))
+        self.assertEqual(decisive["seq"], attempts[int(run["expected"].split()[-1])].seq)
+
+    def test_a_check_that_cites_nothing_gets_no_messages(self):
+        run = self.wrong_run("sidecar/half_rounded_down")
+        self.assertEqual([line["text"] for line in run["explanation"]["story"] if "handler" in line], [])
+
+    def test_a_rejection_after_the_read_is_cited(self):
+        _, run = self.verdict("exactly-once", "-t", "away", node=GIVES_UP)
+        decisive, = (line for line in run["explanation"]["story"] if line.get("decisive"))
+        self.assertIn("error code=11", decisive["text"])
+        self.assertTrue(decisive["wrong"])
 
 
 if __name__ == "__main__":

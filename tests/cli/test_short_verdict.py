@@ -111,7 +111,10 @@ class ShortVerdict(WorkspaceTest):
     def test_the_missing_value_is_followed(self):
         nodes = (ROOT / "tests/wrong/quorum").glob("*.py")
         node = next(path for path in nodes if "more than it sent" in path.read_text())
-        said = self.says(f"test quorum -t handoff-down -j 1 -v -- python3 {node}", 1)
+        said = self.says(f"test quorum -t handoff-down -j 1 -v --json out.json -- python3 {node}", 1)
+        explanation = json.loads((self.work / "out.json").read_text())["tests"][0]["runs"][0]["explanation"]
+        decisive, = (line for line in explanation["story"] if line.get("decisive"))
+        self.assertRegex(decisive["text"], r"-> n[45] .*70002")  # the fallback node
         self.assertIn("value 70002 first appears", said)
         self.assertNotIn("70001 first appears", said)
         self.assertRegex(said, r" nodes (n\d, )*n[45]")
