@@ -178,7 +178,7 @@ static void obey(struct agent *a, struct slice line)
 	} else if (word_is(&line, "reported ")) {
 		link_report(a->link, (int)number_of(line));
 	} else if (word_is(&line, "abort ")) {
-		agent_abort(a, (int)number_of(line));
+		agent_abort(a, line);
 	} else if (word_is(&line, "capture ")) {
 		capture_open(a, (int)number_of(line));
 	} else if (word_is(&line, "order")) {

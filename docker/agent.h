@@ -109,7 +109,7 @@ void byzantine_configure(struct agent *, struct slice encoded_rules);
 void byzantine_send(struct agent *, int dst, const struct envelope *original);
 
 /* --- agent_abort.c --- */
-void agent_abort(struct agent *, int node);
+void agent_abort(struct agent *, struct slice address);
 
 /* --- agent_capture.c --- */
 void capture_open(struct agent *, int log_group);

@@ -2,11 +2,13 @@
  * reports a kernel that cannot. */
 #include "agent.h"
 
+#include <arpa/inet.h>
 #include <errno.h>
 #include <linux/inet_diag.h>
 #include <linux/netlink.h>
 #include <linux/sock_diag.h>
 #include <netinet/tcp.h>
+#include <stdlib.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -42,13 +44,12 @@ static int destroy(int diag, const struct inet_diag_msg *s)
 	return error == ENOENT || error == ESTALE ? 0 : error;
 }
 
-static bool leads_to(const struct agent *a, const struct inet_diag_msg *s, int node)
+static bool leads_to(const struct inet_diag_msg *s, struct in_addr peer)
 {
-	in_addr_t peer = s->id.idiag_dst[s->idiag_family == AF_INET ? 0 : 3]; /* IPv6 has it as ::ffff:a.b.c.d */
-	return node >= 0 && node < a->lanes.nodes && node != a->me && a->peer[node].sin_addr.s_addr == peer;
+	return s->id.idiag_dst[s->idiag_family == AF_INET ? 0 : 3] == peer.s_addr; /* IPv6 has it as ::ffff:a.b.c.d */
 }
 
-static int abort_family(const struct agent *a, int diag, uint8_t family, int node)
+static int abort_family(int diag, uint8_t family, struct in_addr peer)
 {
 	const struct inet_diag_req_v2 all = { .sdiag_family = family, .sdiag_protocol = IPPROTO_TCP,
 		.idiag_states = STATES };
@@ -57,22 +58,26 @@ static int abort_family(const struct agent *a, int diag, uint8_t family, int nod
 	int error = ask(diag, SOCK_DIAG_BY_FAMILY, NLM_F_DUMP, &all, &found);
 	for (size_t at = 0; !error && at < found.n; at += sizeof s) {
 		memcpy(&s, found.s + at, sizeof s);
-		if (leads_to(a, &s, node))
+		if (leads_to(&s, peer))
 			error = destroy(diag, &s);
 	}
 	buf_done(&found);
 	return error;
 }
 
-void agent_abort(struct agent *a, int node)
+void agent_abort(struct agent *a, struct slice address)
 {
+	struct in_addr peer;
+	char *text = xasprintf("%.*s", SLICE_ARG(address));
+	bool has_peer = inet_pton(AF_INET, text, &peer) == 1;
+	free(text);
 	int diag = socket(AF_NETLINK, SOCK_DGRAM | SOCK_CLOEXEC, NETLINK_SOCK_DIAG);
 	/* No socket has this address, but a kernel that cannot destroy any says so. */
 	int error = diag < 0 ? errno : destroy(diag, &(struct inet_diag_msg){ .idiag_family = AF_INET });
-	if (!error)
-		error = abort_family(a, diag, AF_INET, node);
-	if (!error)
-		error = abort_family(a, diag, AF_INET6, node);
+	if (!error && has_peer)
+		error = abort_family(diag, AF_INET, peer);
+	if (!error && has_peer)
+		error = abort_family(diag, AF_INET6, peer);
 	if (diag >= 0)
 		close(diag);
 	report_text(&a->report, "ran", "0 %d %s", error, error ? strerror(error) : "");

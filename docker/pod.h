@@ -8,6 +8,8 @@
  * The pod of the clients of raw sockets is an agent's container alone (its last word is "clients"); its address is the
  * last one, after the nodes'. It passes sockets to the harness through POD_HARNESS (core/docker/docker_dial.h).
  *
+ * In a Compose project, the agent only runs tools and captures packets (core/docker/compose_file.h).
+ *
  * From node to node a message is one UDP datagram: struct datagram, then the body.
  *
  * The harness speaks to the agent in lines on its stdin:
@@ -25,8 +27,8 @@
  *   reported NODE       that node has reported its state, which a fault LATE counts
  *   order               what it delays does not overtake what it sent before
  *   run ID TOOL SCRIPT  nft, iptables or tc, which reads SCRIPT; its newlines are written as POD_NEWLINE
- *   abort NODE          abort the pod's TCP connections with that node, and answer with ran 0 ERRNO TEXT. With the
- *                       pod's own number, only find out whether the kernel can
+ *   abort ADDRESS       abort the pod's TCP connections with that address, and answer with ran 0 ERRNO TEXT. With
+ *                       "none", only find out whether the kernel can
  *   capture GROUP       report the packets that nftables logs to this group; answer with ran 0 ERRNO TEXT
  *   measure             answer with stored
  *   sync ID             answer with ran ID 0: what was said before is done

@@ -373,20 +373,30 @@ static int read_head(int fd, struct err *e)
 	return status == 101 || status == 200 ? 0 : err_set(e, "cannot attach to a container: HTTP status %d", status);
 }
 
+/* The request is taken over. */
+static int open_stream(const struct docker *d, char *request, struct err *e)
+{
+	int fd = connect_socket(d->socket, e), rc = -1;
+	if (fd >= 0) {
+		struct timeval limit = { .tv_sec = ATTACH_LIMIT_S };
+		setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit);
+		bool sent = send(fd, request, strlen(request), MSG_NOSIGNAL) == (ssize_t)strlen(request);
+		rc = sent ? read_head(fd, e) : err_errno(e, "cannot write to the Docker engine");
+	}
+	if (rc != 0 && fd >= 0)
+		close(fd);
+	free(request);
+	return rc == 0 ? fd : -1;
+}
+
 int docker_attach(const struct docker *d, const char *id, struct err *e)
 {
-	int fd = connect_socket(d->socket, e);
-	if (fd < 0)
-		return -1;
-	struct timeval limit = { .tv_sec = ATTACH_LIMIT_S };
-	setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit);
-	struct buf b = BUF_EMPTY;
-	buf_printf(&b, "POST /v%s/containers/%s/attach?stream=1&stdin=1&stdout=1&stderr=1 HTTP/1.1\r\nHost: docker\r\n"
-		"Upgrade: tcp\r\nConnection: Upgrade\r\nContent-Length: 0\r\n\r\n", d->version, id);
-	bool sent = send(fd, b.s, b.n, MSG_NOSIGNAL) == (ssize_t)b.n;
-	buf_done(&b);
-	if (sent ? read_head(fd, e) == 0 : (err_errno(e, "cannot write to the Docker engine"), false))
-		return fd;
-	close(fd);
-	return -1;
+	return open_stream(d, xasprintf("POST /v%s/containers/%s/attach?stream=1&stdin=1&stdout=1&stderr=1 HTTP/1.1\r\n"
+		"Host: docker\r\nUpgrade: tcp\r\nConnection: Upgrade\r\nContent-Length: 0\r\n\r\n", d->version, id), e);
+}
+
+/* In HTTP/1.0, the body is not split into chunks. */
+int docker_stream(const struct docker *d, const char *path, struct err *e)
+{
+	return open_stream(d, xasprintf("GET /v%s%s HTTP/1.0\r\nHost: docker\r\n\r\n", d->version, path), e);
 }

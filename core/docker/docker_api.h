@@ -57,5 +57,7 @@ int docker_do(struct docker *, const char *method, json_t *body, json_t **reply,
 /* A container's stdin, stdout and stderr on one descriptor, owned by the caller; what comes is framed (stream, 0, 0, 0,
  * length in 4 bytes, big end first). The container's id is borrowed. -1 and an error. */
 int docker_attach(const struct docker *, const char *id, struct err *);
+/* The body of a GET that goes on, such as /events, on a descriptor that the caller owns. -1 and an error. */
+int docker_stream(const struct docker *, const char *path, struct err *);
 
 #endif

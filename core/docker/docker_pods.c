@@ -154,7 +154,7 @@ static json_t *agent_command(const struct pods *p, int node)
 }
 
 /* A connection that waited out a long cut is to go on soon after it: the kernel's own pause would be two minutes. */
-static json_t *tcp_settings(const struct pods *p)
+json_t *pods_tcp_settings(const struct pods *p)
 {
 	json_t *o = json_pack("{s:s}", "net.ipv4.tcp_retries2", "120");
 	if (p->engine.has_rto_max)
@@ -179,7 +179,7 @@ static json_t *agent_body(const struct pods *p, int node)
 		json_array_append_new(mounts, read_only_mount(p, p->dial.folder, HARNESS_FOLDER));
 	json_t *host = pods_limits(AGENT_MEMORY_MB, POD_THREADS, mounts);
 	if (p->port)
-		json_object_set_new(host, "Sysctls", tcp_settings(p));
+		json_object_set_new(host, "Sysctls", pods_tcp_settings(p));
 	json_object_set_new(host, "ExtraHosts", peer_names(p, node));
 	add_rights(host);
 	json_object_set_new(host, "AutoRemove", json_true());
@@ -620,7 +620,7 @@ static int start_pods(struct pods *p, struct err *e)
 	return rc;
 }
 
-static void name_run(struct pods *p)
+void pods_name_run(struct pods *p)
 {
 	uint64_t id = rng_derive((uint64_t)clock_ns(), (uint64_t)getpid());
 	snprintf(p->run, sizeof p->run, "dlab-%ld-%06llx", (long)getpid(), (unsigned long long)(id & 0xffffff));
@@ -744,7 +744,7 @@ static int make_all(struct pods *p, struct err *e)
 int pods_open(struct pods *p, const struct cluster *cluster, struct err *e)
 {
 	*p = (struct pods){ .cluster = cluster, .count = cluster->lanes->nodes + pods_need_clients(cluster) };
-	name_run(p);
+	pods_name_run(p);
 	p->docker = docker_open(e);
 	bool can_dial = p->docker && (!pods_need_clients(cluster) || dial_open(&p->dial, cluster->data_root, e) == 0);
 	if (can_dial && check_folders(p, e) == 0 && docker_features(p->docker, &p->engine, e) == 0 &&
@@ -774,6 +774,8 @@ void pods_close(struct pods *p)
 	json_decref(p->recipe);
 	json_decref(p->probed);
 	p->own_container = p->recipe = p->probed = NULL;
+	free(p->networks);
+	p->networks = NULL;
 	p->docker = NULL;
 	p->made = false;
 }

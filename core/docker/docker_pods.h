@@ -21,8 +21,8 @@ enum {
 };
 
 struct pod {
-	char name[64];    /* of the learner's container */
-	char agent[72];   /* its name */
+	char name[128];   /* of the learner's container */
+	char agent[128];  /* its name */
 	int control;      /* the agent's stdin and stdout; -1: closed */
 };
 
@@ -38,6 +38,7 @@ struct pods {
 	json_t *recipe;                /* owned; what another cluster must match to reuse the pods; NULL: none may */
 	json_t *probed;                /* owned; whether each tc script tried in these pods has worked */
 	char address[PODS_MAX][16];
+	struct pod_networks *networks; /* owned; by pod, for a Compose project; otherwise NULL */
 	struct pod pod[PODS_MAX];
 	struct dial dial;              /* the clients' pod */
 	int port;                      /* at which a node serves raw sockets; 0: it does not */
@@ -48,7 +49,7 @@ struct pods {
 /* Whether there is a pod for the clients. */
 static inline bool pods_need_clients(const struct cluster *c)
 {
-	return c->kind == CLUSTER_SOCKETS || c->forwards_ports;
+	return !c->compose && (c->kind == CLUSTER_SOCKETS || c->forwards_ports);
 }
 
 int pods_open(struct pods *, const struct cluster *, struct err *);
@@ -59,6 +60,9 @@ void pods_reuse_begin(void);
 void pods_reuse_end(void);
 /* Instead of pods_close, for pods that have a recipe and whose agents have all acknowledged a reset. */
 void pods_keep(struct pods *);
+/* For compose_pods.h: chooses `run`, and gives the sysctls of a pod whose node uses TCP. The caller owns those. */
+void pods_name_run(struct pods *);
+json_t *pods_tcp_settings(const struct pods *);
 /* "n1", "the clients" */
 const char *pod_owner(const struct pods *, int pod);
 /* PID 1 of the learner's container, by this machine's numbers; 0: it is not known. */

@@ -71,10 +71,15 @@ static bool unpack(struct talk *t)
 {
 	const unsigned char *h = (const unsigned char *)t->frames.s + t->frames_at;
 	size_t left = t->frames.n - t->frames_at;
+	if (t->framing == TALK_UNFRAMED && left > 0) {
+		add_bytes(&t->lines, (const char *)h, left);
+		t->frames_at += left;
+		return true;
+	}
 	size_t size = left < HEAD ? 0 : (size_t)h[4] << 24 | (size_t)h[5] << 16 | (size_t)h[6] << 8 | h[7];
 	if (left < HEAD || left - HEAD < size)
 		return false;
-	if (h[0] == STDOUT_FRAME)
+	if (h[0] == STDOUT_FRAME || t->framing == TALK_STDOUT_AND_STDERR)
 		add_bytes(&t->lines, (const char *)h + HEAD, size);
 	t->frames_at += HEAD + size;
 	return true;

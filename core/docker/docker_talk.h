@@ -7,9 +7,13 @@
 #include "base.h"
 #include "child.h"
 
+/* What its lines are made of. The engine's events, and the output of a container with a terminal, have no frames. */
+enum talk_framing { TALK_STDOUT, TALK_STDOUT_AND_STDERR, TALK_UNFRAMED };
+
 /* All zero but for fd. */
 struct talk {
 	int fd;                /* borrowed */
+	enum talk_framing framing;
 	struct buf out;        /* what has not gone out; from out_at */
 	size_t out_at;
 	struct buf frames;     /* what has come and is packed; from frames_at */

@@ -10,6 +10,9 @@
  * must have is taken as dropped, by the cut if there was one. Nodes that use sockets bypass the agents, so their
  * packets are captured instead (packet_capture.h).
  *
+ * The nodes of a Compose project use sockets too. Compose starts them (compose_pods.h), and their starts, logs and
+ * exits are reported by compose_watch.h instead of their agents.
+ *
  * The link faults of one instant form one change, which is applied before anything else happens (apply_change). */
 #include "fabric.h"
 
@@ -25,6 +28,8 @@
 
 #include "byzantine_rules.h"
 #include "child.h"
+#include "compose_pods.h"
+#include "compose_watch.h"
 #include "docker_pods.h"
 #include "docker_said.h"
 #include "docker_talk.h"
@@ -85,6 +90,8 @@ struct fabric {
 	struct shaping shaping;
 	struct docker_node node[PODS_MAX]; /* the clients' pod has an agent, too */
 	struct said_heap said;
+	struct compose_watch *services;    /* owned; NULL unless the nodes are a Compose project */
+	struct compose_process compose_start;
 	struct packet_capture *capture; /* owned; NULL: socket traffic is not recorded */
 	int64_t began;   /* machine's clock */
 	int64_t offset;  /* the agents' clock minus ours */
@@ -366,6 +373,10 @@ static void hear_ran(struct fabric *f, int node, struct slice rest)
 
 static void hear_up(struct fabric *f, int node)
 {
+	if (f->services && f->router.node[node].phase == NODE_DOWN) { /* dlab did not start it */
+		router_start(&f->router, f->now, node);
+		f->node[node].start_ns = f->now;
+	}
 	machine_delay_note(DELAY_START, f->now - f->node[node].start_ns);
 	f->node[node].up = true;
 	f->router.node[node].init_sent_ns = f->now;
@@ -475,25 +486,38 @@ static int read_node(struct fabric *f, int node, struct err *e)
 	return 0;
 }
 
+static void take_service_report(void *ctx, int node, const char *word, struct slice rest)
+{
+	struct fabric *f = ctx;
+	struct buf line = BUF_EMPTY;
+	buf_printf(&line, "%s %lld ", word, (long long)(clock_ns() + f->offset));
+	buf_slice(&line, rest);
+	take_line(f, node, buf_as_slice(&line));
+	buf_done(&line);
+}
+
 /* --- waiting --- */
 
 /* Until something comes, or so long. What comes is put where it belongs; no time passes on the run's clock. */
 static int wait_agents(struct fabric *f, int64_t wait_ns, struct err *e)
 {
-	struct pollfd fds[PODS_MAX];
+	struct pollfd fds[PODS_MAX + 1];
 	int n = f->pods.count, rc;
 	wait_ns = wait_ns > 0 ? wait_ns : 0;
 	for (int i = 0; i < n; i++)
 		fds[i] = (struct pollfd){ .fd = f->node[i].talk.fd,
 			.events = (short)(POLLIN | (talk_waits(&f->node[i].talk) ? POLLOUT : 0)) };
+	size_t polled = (size_t)n;
+	if (f->services)
+		fds[polled++] = (struct pollfd){ .fd = compose_watch_fd(f->services), .events = POLLIN };
 	if (real_now(f) - f->polled_ns > lag_ns(f))
 		f->listened_ns = real_now(f);
 	int64_t due_ns = real_now(f) + wait_ns;
 	if (docker_pending(f->pods.docker)) {
-		rc = docker_step(f->pods.docker, fds, (size_t)n, (int)((wait_ns + NS_PER_MS - 1) / NS_PER_MS), e);
+		rc = docker_step(f->pods.docker, fds, polled, (int)((wait_ns + NS_PER_MS - 1) / NS_PER_MS), e);
 	} else {
 		struct timespec ts = { wait_ns / NS_PER_S, wait_ns % NS_PER_S };
-		rc = ppoll(fds, (nfds_t)n, &ts, NULL) < 0 && errno != EINTR ? err_errno(e, "cannot wait for the agents") : 0;
+		rc = ppoll(fds, polled, &ts, NULL) < 0 && errno != EINTR ? err_errno(e, "cannot wait for the agents") : 0;
 	}
 	f->polled_ns = real_now(f);
 	machine_delay_note(DELAY_PROCESSOR, f->polled_ns - due_ns);
@@ -503,7 +527,7 @@ static int wait_agents(struct fabric *f, int64_t wait_ns, struct err *e)
 		if (fds[i].revents & (POLLIN | POLLHUP | POLLERR))
 			rc = read_node(f, i, e);
 	}
-	return rc;
+	return rc == 0 && f->services ? compose_watch_step(f->services, e) : rc;
 }
 
 /* Moves the clock past a wait for the engine or a tool. Nothing was delivered to a node from here meanwhile. */
@@ -637,8 +661,11 @@ static int shape_once(struct fabric *f, struct err *e)
 static void discard_rules(struct fabric *f, int node)
 {
 	struct docker_node *n = &f->node[node];
-	log_command(f, node, prompt_of("tc"), SLICE(SHAPING_CLEAR_TC));
-	ask_tool(f, node, "tc", SLICE(SHAPING_CLEAR_TC));
+	for (int device = 0; shaping_address(&n->shaped, node, device); device++) {
+		struct slice script = slice_of(arena_printf(f->cluster.arena, SHAPING_CLEAR_TC_OF, device));
+		log_command(f, node, prompt_of("tc"), script);
+		ask_tool(f, node, "tc", script);
+	}
 	n->shaped.rooted = false;
 	n->shaped.classed = 0;
 	n->tc.n = 0;
@@ -788,6 +815,7 @@ static int probe_all(struct fabric *f, struct err *e)
 	struct err tool;
 	for (int i = 0; i < f->pods.count; i++)
 		f->node[i].shaped = (struct shaped_pod){ .lanes = f->cluster.lanes, .address = (const char (*)[16])f->pods.address,
+			.networks = f->pods.networks, .is_unconfined = f->cluster.compose != NULL,
 			.pods = f->pods.count, .me = i, .clients.mean_ns = f->cluster.network.mean_ns };
 	s->nft = true;
 	s->nft = probe_firewall(f, &tool);
@@ -813,6 +841,7 @@ static int start_capture(struct fabric *f, struct err *e)
 		return 0;
 	struct buf rules = BUF_EMPTY;
 	f->capture = packet_capture_new(&f->router, (const char (*)[16])f->pods.address, f->history);
+	packet_capture_set_networks(f->capture, f->pods.networks);
 	f->tool_status = 0;
 	for (int i = 0; i < nodes_of(f); i++) {
 		rules.n = 0;
@@ -849,7 +878,7 @@ static int wait_hello(struct fabric *f, struct err *e)
 {
 	int64_t limit = clock_ns() + HELLO_LIMIT_MS * NS_PER_MS;
 	for (int i = 0; i < f->pods.count; i++)
-		while (!f->node[i].hello || !f->node[i].here) {
+		while (!f->node[i].hello || (!f->node[i].here && !f->cluster.compose)) {
 			if (f->nowhere[0])
 				return err_set(e, "the client container cannot reach %s (%s): "
 					"raw sockets need a Docker engine that shares this machine's file system; use --fabric proc",
@@ -865,6 +894,8 @@ static int wait_hello(struct fabric *f, struct err *e)
 
 static void free_fabric(struct fabric *f, bool keep_pods)
 {
+	compose_stop(&f->compose_start);
+	compose_watch_close(f->services);
 	for (int i = 0; i < f->pods.count; i++) {
 		struct docker_node *n = &f->node[i];
 		if (n->starting)
@@ -909,9 +940,9 @@ static void say_unavailable_faults(struct fabric *f)
 static void say_status(struct fabric *f)
 {
 	struct buf b = BUF_EMPTY;
-	buf_printf(&b, "docker: network %s, ", f->pods.run);
+	buf_printf(&b, "docker: %s %s, ", f->services ? "Compose project" : "network", f->pods.run);
 	shaping_print_status(&b, &f->shaping);
-	if (of_sockets(f) && !f->shaping.netem)
+	if (of_sockets(f) && !f->shaping.netem && !f->services)
 		buf_str(&b, "; client connections are not delayed");
 	router_say(&f->router, f->now, EVENT_NOTE, LANE_NONE, 0, buf_as_slice(&b));
 	buf_done(&b);
@@ -939,6 +970,17 @@ static void send_config(struct fabric *f, int node)
 	say_to(&f->node[node], "\n");
 }
 
+/* Only now, so that no packet escapes the rules or the record. */
+static int start_services(struct fabric *f, struct err *e)
+{
+	f->services = compose_watch_open(&f->pods, take_service_report, f, e);
+	if (!f->services || compose_pods_start_services(&f->pods, &f->compose_start, e) != 0)
+		return -1;
+	for (int i = 0; i < nodes_of(f); i++)
+		f->node[i].warm = false;
+	return 0;
+}
+
 static struct fabric *docker_fabric_open(const struct cluster *c, struct err *e)
 {
 	if (pods_need_clients(c) && c->lanes->nodes == NODES_MAX) {
@@ -951,7 +993,7 @@ static struct fabric *docker_fabric_open(const struct cluster *c, struct err *e)
 	record_link_history(f, 0, 0);
 	f->router.remote = true;
 	f->began = clock_ns();
-	if (pods_open(&f->pods, &f->cluster, e) != 0) {
+	if ((c->compose ? compose_pods_open : pods_open)(&f->pods, &f->cluster, e) != 0) {
 		free_fabric(f, false);
 		return NULL;
 	}
@@ -970,6 +1012,10 @@ static struct fabric *docker_fabric_open(const struct cluster *c, struct err *e)
 		return NULL;
 	}
 	begin_clock(f);
+	if (c->compose && start_services(f, e) != 0) {
+		free_fabric(f, false);
+		return NULL;
+	}
 	say_status(f);
 	if (f->pods.port)
 		say_unavailable_faults(f);
@@ -1068,8 +1114,25 @@ static void look_at_pauses(struct fabric *f)
 	forget_pauses(f);
 }
 
+/* A failure is reported once the logs that may explain it have been passed on. */
+static int look_at_compose(struct fabric *f, struct err *e)
+{
+	if (f->cluster.compose->has_started || f->router.queue.n || f->now < f->look_at)
+		return 0;
+	int running = compose_poll(&f->compose_start, e);
+	if (running < 0)
+		return err_wrap(e, "Compose cannot start the project");
+	bool has_started = !running;
+	for (int i = 0; i < nodes_of(f); i++)
+		has_started &= f->router.node[i].incarnation > 0;
+	f->cluster.compose->has_started = has_started;
+	return 0;
+}
+
 static int look_after(struct fabric *f, struct err *e)
 {
+	if (f->services && look_at_compose(f, e) != 0)
+		return -1;
 	if (is_interactive(f))
 		look_at_pauses(f);
 	for (int i = 0; i < nodes_of(f); i++) {
@@ -1228,10 +1291,10 @@ static int docker_fabric_start(struct fabric *f, int node, struct err *e)
 		return -1;
 	say_to(n, "seed %llu\n", (unsigned long long)router_next_seed(&f->router, node));
 	struct slice line = router_start(&f->router, f->now, node);
-	if (of_sockets(f))
-		say_to(n, "serve %d\n", f->pods.port);
-	else
+	if (!of_sockets(f))
 		say_line(n, "init ", line);
+	else if (!f->services)
+		say_to(n, "serve %d\n", f->pods.port);
 	n->killed = n->up = false;
 	n->launching = true;
 	n->why = EXIT_OTHER;
@@ -1297,6 +1360,8 @@ static int each_living(struct fabric *f, lane_set nodes, const char *verb, struc
 static int kill_nodes(struct fabric *f, lane_set wanted, struct err *e)
 {
 	lane_set nodes = living(f, wanted);
+	if (f->services) /* a service that is down may be waiting for its restart policy, which this cancels */
+		pods_each(&f->pods, wanted & ~nodes, "kill", &(struct err){ "" });
 	if (!nodes || wait_started(f, nodes, e) != 0)
 		return nodes ? -1 : 0;
 	for (int i = 0; i < nodes_of(f); i++)
@@ -1370,18 +1435,25 @@ static int add_to_change(struct fabric *f, const struct fault *fault, struct err
 	return 0;
 }
 
+static void ask_abort(struct fabric *f, int node, const char *address)
+{
+	f->asked++;
+	say_to(&f->node[node], "abort %s\n", address);
+}
+
 /* At the pods of `from`. With no nodes in `to`, it only checks that the kernel can. */
 static int abort_connections(struct fabric *f, lane_set from, lane_set to, struct err *e)
 {
 	f->tool_status = 0;
 	for (int a = 0; a < nodes_of(f); a++)
 		for (int b = 0; (from & lane_bit(a)) && b < nodes_of(f); b++) {
-			if (a != b && !(to & lane_bit(b)))
-				continue;
-			if (a != b)
-				log_command(f, a, "ss --kill --tcp dst ", slice_of(f->pods.address[b]));
-			f->asked++;
-			say_to(&f->node[a], "abort %d\n", b);
+			const char *address;
+			for (int k = 0; a != b && (to & lane_bit(b)) && (address = shaping_address(&f->node[a].shaped, b, k)); k++) {
+				log_command(f, a, "ss --kill --tcp dst ", slice_of(address));
+				ask_abort(f, a, address);
+			}
+			if (a == b)
+				ask_abort(f, a, "none");
 		}
 	if (wait_answers(f, e) != 0)
 		return -1;
@@ -1500,6 +1572,8 @@ static void docker_fabric_signal(struct fabric *f, int node, int signal_number)
 
 static int docker_fabric_dial(struct fabric *f, int node, struct dialled *d)
 {
+	if (f->services)
+		return compose_pods_dial(&f->pods, node, d);
 	int port = f->cluster.listen_port ? f->cluster.listen_port : f->pods.port;
 	d->to = (struct sockaddr_in){ .sin_family = AF_INET, .sin_port = htons((uint16_t)port) };
 	if (inet_pton(AF_INET, f->pods.address[node], &d->to.sin_addr) != 1)

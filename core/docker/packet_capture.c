@@ -31,7 +31,6 @@ struct sighting {
 };
 
 struct capture_node {
-	struct in_addr address;
 	struct sighting sent[WINDOW]; /* a ring */
 	uint64_t sent_n, settled_n;
 	lane_set cut_from;            /* the senders that it cannot hear, as the trace has it */
@@ -42,6 +41,7 @@ struct capture_node {
 struct packet_capture {
 	struct router *router;
 	const char (*address)[16];
+	const struct pod_networks *networks;
 	struct link_history (*history)[NODES_MAX];
 	int nodes;
 	lane_set silent;
@@ -62,9 +62,17 @@ struct packet_capture *packet_capture_new(struct router *router, const char (*ad
 	c->address = address;
 	c->history = history;
 	c->nodes = nodes;
-	for (int i = 0; i < nodes; i++)
-		inet_pton(AF_INET, address[i], &c->node[i].address);
 	return c;
+}
+
+void packet_capture_set_networks(struct packet_capture *c, const struct pod_networks *networks)
+{
+	c->networks = networks;
+}
+
+static const char *address_of(const struct packet_capture *c, int node, int k)
+{
+	return pod_address(c->address, c->networks, node, k);
 }
 
 void packet_capture_free(struct packet_capture *c)
@@ -103,10 +111,19 @@ static void print_sample_chain(struct buf *b)
 static void print_arrival_rule(struct buf *b, const struct packet_capture *c, int dscp, int bytes)
 {
 	buf_printf(b, "ip dscp %d ip saddr { ", dscp);
-	for (int i = 0; i < c->nodes; i++)
-		buf_printf(b, "%s%s", i ? ", " : "", c->address[i]);
+	for (int i = 0, printed = 0; i < c->nodes; i++)
+		for (int k = 0; address_of(c, i, k); k++)
+			buf_printf(b, "%s%s", printed++ ? ", " : "", address_of(c, i, k));
 	buf_str(b, " } ");
 	print_log_statement(b, "arrived", bytes);
+	buf_char(b, '\n');
+}
+
+static void print_departure_rules(struct buf *b, const char *address, int rate)
+{
+	buf_printf(b, "ip daddr %s limit rate %d/second burst %d packets goto sampled\n", address, rate, BURST_S * rate);
+	buf_printf(b, "ip daddr %s limit rate 1/second burst 1 packets ", address);
+	print_log_statement(b, "skipped", START_BYTES);
 	buf_char(b, '\n');
 }
 
@@ -121,15 +138,9 @@ void packet_capture_print_rules(struct buf *b, const struct packet_capture *c, i
 	buf_str(b, "chain out { type filter hook output priority 1000;\n"
 		"oifname \"lo\" accept\nip protocol != { tcp, udp } accept\n"
 		"tcp flags & (fin | syn | rst | psh) == 0 ip length <= 80 accept\n");
-	for (int i = 0; i < c->nodes; i++) {
-		if (i == node)
-			continue;
-		buf_printf(b, "ip daddr %s limit rate %d/second burst %d packets goto sampled\n", c->address[i], rate,
-			BURST_S * rate);
-		buf_printf(b, "ip daddr %s limit rate 1/second burst 1 packets ", c->address[i]);
-		print_log_statement(b, "skipped", START_BYTES);
-		buf_char(b, '\n');
-	}
+	for (int i = 0; i < c->nodes; i++)
+		for (int k = 0; i != node && address_of(c, i, k); k++)
+			print_departure_rules(b, address_of(c, i, k), rate);
 	buf_str(b, "}\nchain in { type filter hook input priority 1000;\n");
 	print_arrival_rule(b, c, MARK_DSCP, START_BYTES);
 	print_arrival_rule(b, c, WHOLE_MARK_DSCP, CAPTURED_BYTES_MAX);
@@ -275,9 +286,12 @@ static bool is_being_healed(const struct packet_capture *c, int src, int dst)
 
 static int node_at(const struct packet_capture *c, struct in_addr address)
 {
+	char text[INET_ADDRSTRLEN];
+	inet_ntop(AF_INET, &address, text, sizeof text);
 	for (int i = 0; i < c->nodes; i++)
-		if (c->node[i].address.s_addr == address.s_addr)
-			return i;
+		for (int k = 0; address_of(c, i, k); k++)
+			if (strcmp(address_of(c, i, k), text) == 0)
+				return i;
 	return LANE_NONE;
 }
 

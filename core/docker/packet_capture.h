@@ -11,6 +11,7 @@
 
 #include "docker_wires.h"
 #include "route.h"
+#include "shaping.h"
 
 enum { CAPTURE_LOG_GROUP = 1 };
 
@@ -20,6 +21,8 @@ struct packet_capture;
 struct packet_capture *packet_capture_new(struct router *, const char (*address)[16],
 	struct link_history (*history)[NODES_MAX]);
 void packet_capture_free(struct packet_capture *); /* NULL is harmless */
+/* For nodes that may be on several networks. The array, by node, is borrowed likewise; NULL: each has one address. */
+void packet_capture_set_networks(struct packet_capture *, const struct pod_networks *);
 /* The nftables script for one node's pod. It can be repeated. */
 void packet_capture_print_rules(struct buf *, const struct packet_capture *, int node);
 /* The words after "capture T" in a line from the node's agent (docker/pod.h). */

@@ -26,6 +26,11 @@ const char *shaping_cut_tool(const struct shaping *s)
 	return s->nft ? "nft" : s->iptables ? "iptables" : NULL;
 }
 
+const char *shaping_address(const struct shaped_pod *p, int pod, int k)
+{
+	return pod_address(p->address, p->networks, pod, k);
+}
+
 /* Of messages from one pod to another. No fault is ever between the nodes and the clients' pod. */
 static struct network rule_of(const struct shaped_pod *p, const struct link *link, int src, int dst)
 {
@@ -66,10 +71,12 @@ static bool print_nft(struct buf *b, const struct shaped_pod *p, const struct sh
 		"chain in { type filter hook input priority 0; policy accept;\n");
 	for (int i = 0; i < p->pods; i++) {
 		uint32_t million = dropped_million(p, how, link, i);
-		if (million >= MILLION)
-			buf_printf(b, "ip saddr %s drop\n", p->address[i]);
-		else if (million)
-			buf_printf(b, "ip saddr %s numgen random mod 1000000 < %u drop\n", p->address[i], million);
+		const char *address;
+		for (int k = 0; million && (address = shaping_address(p, i, k)); k++)
+			if (million >= MILLION)
+				buf_printf(b, "ip saddr %s drop\n", address);
+			else
+				buf_printf(b, "ip saddr %s numgen random mod 1000000 < %u drop\n", address, million);
 		drops |= million > 0;
 	}
 	buf_str(b, "}\n}\n");
@@ -94,11 +101,13 @@ static bool print_iptables(struct buf *b, const struct shaped_pod *p, const stru
 	buf_str(b, "*filter\n:DLAB_IN - [0:0]\n");
 	for (int i = 0; i < p->pods; i++) {
 		uint32_t million = dropped_million(p, how, link, i);
-		if (million >= MILLION)
-			buf_printf(b, "-A DLAB_IN -s %s -j DROP\n", p->address[i]);
-		else if (million)
-			buf_printf(b, "-A DLAB_IN -s %s -m statistic --mode random --probability %u.%06u -j DROP\n",
-				p->address[i], million / MILLION, million % MILLION);
+		const char *address;
+		for (int k = 0; million && (address = shaping_address(p, i, k)); k++)
+			if (million >= MILLION)
+				buf_printf(b, "-A DLAB_IN -s %s -j DROP\n", address);
+			else
+				buf_printf(b, "-A DLAB_IN -s %s -m statistic --mode random --probability %u.%06u -j DROP\n",
+					address, million / MILLION, million % MILLION);
 		drops |= million > 0;
 	}
 	buf_str(b, "COMMIT\n");
@@ -107,7 +116,10 @@ static bool print_iptables(struct buf *b, const struct shaped_pod *p, const stru
 
 void shaping_print_base(struct buf *b, const struct shaped_pod *p, const struct shaping *how)
 {
-	(how->nft ? print_base_nft : print_base_iptables)(b, p);
+	if (p->is_unconfined)
+		buf_str(b, how->nft ? "table inet dlab\n" : "*filter\n:DLAB_IN - [0:0]\n-A INPUT -j DLAB_IN\nCOMMIT\n");
+	else
+		(how->nft ? print_base_nft : print_base_iptables)(b, p);
 }
 
 const char *shaping_clear_firewall(const struct shaping *how)
@@ -151,45 +163,54 @@ static bool is_plain(const struct network *n)
 	return !n->mean_ns && !n->jitter_ns && !n->loss_million && !n->dup_million && !n->reorder_million && !n->rate_bps;
 }
 
-static void make_class(struct buf *b, struct shaped_pod *p, int peer)
+static void print_class(struct buf *b, const struct shaped_pod *p, int device, int peer)
 {
 	int class = FIRST_CLASS + peer;
+	const char *address;
 	if (!p->rooted)
-		buf_str(b, "qdisc add dev eth0 root handle 1: htb\n");
-	buf_printf(b, "class add dev eth0 parent 1: classid 1:%x htb rate " NO_RATE "\n", class);
-	buf_printf(b, "filter add dev eth0 parent 1: protocol ip prio %d u32 match ip dst %s/32 flowid 1:%x\n",
-		FIRST_FILTER + peer, p->address[peer], class);
-	p->rooted = true;
-	p->classed |= lane_bit(peer);
+		buf_printf(b, "qdisc add dev eth%d root handle 1: htb\n", device);
+	buf_printf(b, "class add dev eth%d parent 1: classid 1:%x htb rate " NO_RATE "\n", device, class);
+	for (int k = 0; (address = shaping_address(p, peer, k)); k++)
+		buf_printf(b, "filter add dev eth%d parent 1: protocol ip prio %d u32 match ip dst %s/32 flowid 1:%x\n",
+			device, FIRST_FILTER + peer, address, class);
 }
 
 /* A queue that is emptied at the rate alone: what else the rule says is the agents' or the firewall's. */
-static void print_htb(struct buf *b, int class, const struct network *n)
+static void print_htb(struct buf *b, int device, int class, const struct network *n)
 {
-	buf_printf(b, "class replace dev eth0 parent 1: classid 1:%x htb rate ", class);
+	buf_printf(b, "class replace dev eth%d parent 1: classid 1:%x htb rate ", device, class);
 	if (n->rate_bps)
 		buf_printf(b, "%lldbit quantum 65535\n", (long long)n->rate_bps * 8);
 	else
 		buf_str(b, NO_RATE "\n");
-	buf_printf(b, "qdisc replace dev eth0 parent 1:%x handle %x: pfifo limit %d\n", class, class, QUEUE);
+	buf_printf(b, "qdisc replace dev eth%d parent 1:%x handle %x: pfifo limit %d\n", device, class, class, QUEUE);
 }
 
+static void print_queue(struct buf *b, const struct shaping *how, int device, int class, const struct network *n)
+{
+	if (!how->netem) {
+		print_htb(b, device, class, n);
+		return;
+	}
+	buf_printf(b, "qdisc replace dev eth%d parent 1:%x handle %x: ", device, class, class);
+	print_netem(b, how, n);
+}
+
+/* Every device gets the same tree, because any of them may lead to the peer. */
 void shaping_print_tc(struct buf *b, struct shaped_pod *p, const struct shaping *how, const struct link *link)
 {
 	for (int i = 0; i < p->pods && (how->netem || how->htb); i++) {
 		struct network rule = rule_of(p, link, p->me, i);
 		bool wanted = how->netem ? !is_plain(&rule) : rule.rate_bps > 0;
-		int class = FIRST_CLASS + i;
 		if (i == p->me || (!wanted && !(p->classed & lane_bit(i))))
 			continue;
-		if (!(p->classed & lane_bit(i)))
-			make_class(b, p, i);
-		if (!how->netem) {
-			print_htb(b, class, &rule);
-			continue;
+		for (int device = 0; shaping_address(p, p->me, device); device++) {
+			if (!(p->classed & lane_bit(i)))
+				print_class(b, p, device, i);
+			print_queue(b, how, device, FIRST_CLASS + i, &rule);
 		}
-		buf_printf(b, "qdisc replace dev eth0 parent 1:%x handle %x: ", class, class);
-		print_netem(b, how, &rule);
+		p->rooted = true;
+		p->classed |= lane_bit(i);
 	}
 }
 

@@ -16,6 +16,23 @@
 #include "link.h"
 
 #define SHAPING_CLEAR_TC "qdisc del dev eth0 root\n"
+#define SHAPING_CLEAR_TC_OF "qdisc del dev eth%d root\n"
+
+enum { POD_NETWORKS_MAX = 16 };
+
+/* A pod of a Compose project may be on any number of networks. Its devices are eth0, eth1 and so on, in any order. */
+struct pod_networks {
+	int n;
+	char address[POD_NETWORKS_MAX][16];
+};
+
+/* The pod's k'th address; NULL after its last. Without `networks`, each pod has just the one in `address`. */
+static inline const char *pod_address(const char (*address)[16], const struct pod_networks *networks, int pod, int k)
+{
+	if (networks)
+		return k < networks[pod].n ? networks[pod].address[k] : NULL;
+	return k == 0 ? address[pod] : NULL;
+}
 
 struct shaping {
 	bool nft, iptables; /* one of them at most */
@@ -28,6 +45,8 @@ struct shaping {
 struct shaped_pod {
 	const struct lanes *lanes;      /* borrowed */
 	const char (*address)[16];      /* borrowed; of every pod: the nodes', then the clients' where there is one */
+	const struct pod_networks *networks; /* borrowed; by pod; or NULL */
+	bool is_unconfined;             /* the node may reach other hosts than its peers */
 	int pods;
 	int me;
 	struct network clients;         /* between the clients' pod and every other */
@@ -40,7 +59,9 @@ struct shaped_pod {
 unsigned shaping_agent_kinds(const struct shaping *);
 /* The tool that cuts: "nft", "iptables"; NULL: the agents do. static */
 const char *shaping_cut_tool(const struct shaping *);
-/* For that tool. The node may speak to its peers only. */
+/* The pod's k'th address; NULL after its last. */
+const char *shaping_address(const struct shaped_pod *, int pod, int k);
+/* For that tool. The node may speak to its peers only, unless it is unconfined. */
 void shaping_print_base(struct buf *, const struct shaped_pod *, const struct shaping *);
 /* The script that undoes shaping_print_cuts, so that the base rules can be loaded again. */
 const char *shaping_clear_firewall(const struct shaping *);

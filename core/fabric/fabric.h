@@ -30,6 +30,7 @@ enum cluster_kind { CLUSTER_LINES, CLUSTER_SOCKETS };
 /* How nodes keep time on sim: they say done after each line, or have threads and clocks of their own. */
 enum manner { MANNER_UNKNOWN, MANNER_LOCKSTEP, MANNER_OWN_TIME };
 
+struct compose_project;
 struct interceptor;
 struct stack_probe;
 
@@ -64,6 +65,7 @@ struct cluster {
 	struct launcher *launcher; /* sim, proc: for this command (launcher.h); NULL: every start is cold */
 	bool strangers;           /* sim, proc: each node as another user (stranger.h) */
 	const char *image;        /* docker: what the nodes run in; NULL: the agents' own image */
+	struct compose_project *compose; /* docker: the nodes are its containers (compose_project.h); or NULL */
 	bool forwards_ports;      /* the nodes are socket servers, and the user's own clients connect to them */
 	int listen_port;          /* where every such server accepts clients; 0: at DLAB_LISTEN, which dlab chooses */
 	int64_t init_limit_ns;    /* 10 s by default */

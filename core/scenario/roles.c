@@ -53,6 +53,8 @@ static lane_set nodes_in_role(const struct roles *r, struct slice word, bool hig
 
 bool role_exists(const struct roles *r, struct slice word)
 {
+	if (r->lanes->has_own_names && lane_find(r->lanes, word) >= 0) /* a node may be called "leader" */
+		return false;
 	struct slice role = in_lab_words(r, singular(word));
 	return slice_is(role, r->terms->leader) || slice_is(role, r->terms->follower) ||
 		slice_is(role, "candidate") || (r->now && nodes_in_role(r, word, false));

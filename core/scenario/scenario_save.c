@@ -228,7 +228,9 @@ int recording_save(struct recording *r, struct slice file, int64_t end_ns, struc
 	int rc;
 	if (!advance_to(r, end_ns) && r->has_waited)
 		buf_str(&r->steps, "go 1ns\n"); /* a demo keeps the exact times only up to its last `go` */
-	if (!*path)
+	if (r->lanes->has_own_names)
+		rc = err_set(e, "a scenario cannot start a Compose project; to repeat your commands, pipe them into `dlab run`");
+	else if (!*path)
 		rc = err_set(e, "name the file, as in `save crash" SCENARIO_EXTENSION "`");
 	else if (*r->problem.text)
 		rc = err_set(e, "%s", r->problem.text);

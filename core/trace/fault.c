@@ -377,10 +377,11 @@ static int name_error(struct reader *r)
 	const struct lanes *l = r->lanes;
 	if (lane_is_client(l, lane_find(l, r->word)))
 		return err_set(r->err, "%.*s is a client; faults act on nodes and services only", WORD_ARG(r->word));
-	if (l->nodes == 1)
-		return err_set(r->err, "%.*s is not a node of this cluster (%s)", WORD_ARG(r->word), lane_name(l, 0));
-	return err_set(r->err, "%.*s is not a node of this cluster (%s to %s)", WORD_ARG(r->word), lane_name(l, 0),
-	               lane_name(l, l->nodes - 1));
+	struct buf nodes = BUF_EMPTY;
+	lanes_print_nodes(&nodes, l);
+	err_set(r->err, "%.*s is not a node of this cluster (%s)", WORD_ARG(r->word), buf_cstr(&nodes));
+	buf_done(&nodes);
+	return -1;
 }
 
 /* Names with commas between them. */

@@ -1,5 +1,6 @@
 #include "lanes.h"
 
+#include <ctype.h>
 #include <stdio.h>
 
 static const char *const service_names[SERVICES] = {
@@ -38,6 +39,45 @@ void lanes_use_etcd(struct lanes *l)
 	l->name_n[lane] = (uint8_t)snprintf(l->name[lane], sizeof l->name[lane], "etcd");
 }
 
+static bool is_name_character(char c)
+{
+	return isalnum((unsigned char)c) || c == '.' || c == '-' || c == '_';
+}
+
+bool lanes_name_nodes(struct lanes *l, struct slice names)
+{
+	size_t at = 0;
+	for (int node = 0; node < l->nodes; node++) {
+		size_t n = 0;
+		while (at + n < names.n && is_name_character(names.s[at + n]))
+			n++;
+		if (n == 0 || n > LANE_NAME_MAX || (at + n < names.n && names.s[at + n] != ','))
+			return false;
+		memcpy(l->name[node], names.s + at, n);
+		l->name[node][n] = '\0';
+		l->name_n[node] = (uint8_t)n;
+		at += n + 1;
+	}
+	l->has_own_names = true;
+	return at == names.n + 1;
+}
+
+int lanes_name_width(const struct lanes *l)
+{
+	int width = 0;
+	for (int node = 0; node < l->nodes; node++)
+		width = l->name_n[node] > width ? l->name_n[node] : width;
+	return width;
+}
+
+void lanes_print_nodes(struct buf *b, const struct lanes *l)
+{
+	if (l->has_own_names || l->nodes == 1)
+		lane_set_print(b, l, lanes_all_nodes(l));
+	else
+		buf_printf(b, "%s to %s", l->name[0], l->name[l->nodes - 1]);
+}
+
 lane_set lanes_all_nodes(const struct lanes *l)
 {
 	return lane_bit(l->nodes) - 1;
@@ -70,6 +110,9 @@ static int word_find(const struct lanes *l, struct slice name)
 /* On the way of every message, so numbered names are read instead of looked up. */
 int lane_find(const struct lanes *l, struct slice name)
 {
+	for (int node = 0; l->has_own_names && node < l->nodes; node++)
+		if (slice_is(name, l->name[node]))
+			return node;
 	if (name.n < 2)
 		return LANE_UNKNOWN;
 	char letter = name.s[0];
@@ -81,7 +124,7 @@ int lane_find(const struct lanes *l, struct slice name)
 	if (letter == 'c')
 		return number < CLIENTS_MAX ? lane_client(l, number) : LANE_UNKNOWN;
 	int node = number - l->first;
-	return lane_is_node(l, node) ? node : LANE_UNKNOWN;
+	return lane_is_node(l, node) && !l->has_own_names ? node : LANE_UNKNOWN;
 }
 
 const char *lane_name(const struct lanes *l, int lane)

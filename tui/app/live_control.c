@@ -48,7 +48,7 @@ static bool is_sim(char *const *words)
 			fabric = words[1];
 		else if (strncmp(*words, "--fabric=", strlen("--fabric=")) == 0)
 			fabric = *words + strlen("--fabric=");
-		else if (strcmp(*words, "--image") == 0) /* an image may have a lab's name */
+		else if (word_in(*words, "--image --compose")) /* an image or a profile may have a lab's name */
 			return false;
 		has_servers |= lab_has_servers(catalogue_lab(*words));
 	}
@@ -61,7 +61,7 @@ static char **find_serve_words(char *const *words)
 	for (; *words && strcmp(*words, "--") != 0; words++)
 		if (strcmp(*words, "--public-url") == 0)
 			found = live_add_words(found, (char *[]){ words[0], words[1], NULL });
-		else if (word_in(*words, "--serve --share") || strncmp(*words, "--public-url=", strlen("--public-url=")) == 0)
+		else if (word_in(*words, "--serve --share --compose") || strncmp(*words, "--public-url=", strlen("--public-url=")) == 0)
 			found = live_add_words(found, (char *[]){ *words, NULL });
 	return found;
 }

@@ -105,7 +105,7 @@ static void print_marks(struct buf *b, struct dash *d, int64_t from_ns, int64_t 
 			buf_printf(b, "%s%.*s", b->n ? "; " : "", SLICE_ARG(e->text));
 		else if (e && lane_is_node(source_lanes(d->source), e->src))
 			buf_printf(b, "%s%s %s", b->n ? "; " : "", lane_name(source_lanes(d->source), e->src),
-				e->kind == EVENT_EXIT ? "crashes" : "restarts");
+				e->kind != EVENT_EXIT ? "restarts" : e->arg == 0 ? "exits" : "crashes");
 	}
 	if (n > FAULTS_NAMED)
 		buf_printf(b, "; %d more (zoom in)", n - FAULTS_NAMED);

@@ -51,7 +51,7 @@ static int fault_look(const struct event *e, struct slice text)
 	if (e->kind == EVENT_START || e->kind == EVENT_RESUME || slice_is(text, "heal") ||
 		slice_is(text, FAULT_ROW_NO_CUTS))
 		return LOOK_GREEN;
-	return e->kind == EVENT_EXIT ? LOOK_RED : LOOK_YELLOW;
+	return e->kind == EVENT_EXIT && e->arg != 0 ? LOOK_RED : LOOK_YELLOW;
 }
 
 static void draw_time(const struct layout *l, struct grid *g, int y, int look, const struct event *e)

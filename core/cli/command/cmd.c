@@ -220,8 +220,8 @@ bool cmd_refuse_container_file(const struct command *c, const char *word)
 	static const char *const patterns[] = { "*.yml", "*.yaml", "*Dockerfile*", "*Containerfile*" };
 	for (size_t i = 0; word && i < ARRAY_LEN(patterns); i++)
 		if (fnmatch(patterns[i], word, 0) == 0) {
-			cmd_usage(c, "dlab does not read a compose file or a Dockerfile, such as %s. To run your own server and image "
-				"under faults, see `dlab guide real-servers`", word);
+			cmd_usage(c, "%s looks like a Compose file or a Dockerfile. Start a Compose project with `dlab run --compose "
+				"FILE`; for a single image, see `dlab guide real-servers`", word);
 			return true;
 		}
 	return false;

@@ -14,8 +14,10 @@
 #include "catalogue.h"
 #include "cmd.h"
 #include "cmd_run_session.h"
+#include "compose_project.h"
 #include "course_view.h"
 #include "fallback.h"
+#include "file_list.h"
 #include "jobs.h"
 #include "lab_terms.h"
 #include "live_defaults.h"
@@ -48,7 +50,9 @@ struct options {
 	const char *test;   /* the word of --test */
 	const char *origin; /* the file that `from` names */
 	double at_s;
-	bool timers, sockets, disk, etcd, as_demo;
+	bool timers, sockets, disk, etcd, as_demo, compose;
+	json_t *profiles;   /* owned; of --profile */
+	const char *not_for_compose; /* static; an option that was given and that --compose cannot honour; or NULL */
 	struct serve_options serve;
 	int64_t listen_port;
 	struct run_sources *sources; /* borrowed */
@@ -69,6 +73,10 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 {
 	struct options *x = ctx;
 	struct err e = { "" };
+	if (!word_in(o->name, "compose profile watch serve store as-demo fabric latency seed timers sockets"))
+		x->not_for_compose = o->name;
+	if (strcmp(o->name, "profile") == 0)
+		return json_array_append_new(x->profiles, json_string_nocheck(value));
 	if (strcmp(o->name, "set") == 0)
 		return node_settings_parse(x->config, slice_of(value), &e) == 0 ? 0 : cmd_usage(&cmd_run, "--set: %s", e.text);
 	if (strcmp(o->name, "nodes") == 0)
@@ -91,6 +99,7 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 		return take_seconds(x, value);
 	x->serve.is_shared |= strcmp(o->name, "share") == 0;
 	x->serve.is_on |= strcmp(o->name, "serve") == 0 || x->serve.is_shared;
+	x->compose |= strcmp(o->name, "compose") == 0;
 	x->timers |= strcmp(o->name, "timers") == 0;
 	x->as_demo |= strcmp(o->name, "as-demo") == 0;
 	x->disk |= strcmp(o->name, "disk") == 0;
@@ -459,6 +468,81 @@ static int play_new(struct options *o, const struct live_defaults *usual, const 
 	return rc;
 }
 
+/* --- a Compose project --- */
+
+/* The words are its files. Returns 0, or the exit status after saying why there is no project. */
+static int open_project(struct compose_project **project, const struct options *o, const struct cmd_words *words)
+{
+	struct err e = { "" };
+	if (o->not_for_compose)
+		return cmd_usage(&cmd_run, "--%s cannot be used with --compose", o->not_for_compose);
+	if (words->after)
+		return cmd_usage(&cmd_run, "--compose takes no command after --, because each service has its own");
+	if (o->fabric && strcmp(o->fabric, "docker") != 0)
+		return cmd_usage(&cmd_run, "a Compose project runs only on --fabric docker");
+	json_t *files = json_array();
+	for (int i = 0; i < words->n; i++)
+		json_array_append_new(files, json_string_nocheck(words->word[i]));
+	*project = compose_project_open(files, o->profiles, &e);
+	json_decref(files);
+	return *project ? 0 : cmd_world(&e);
+}
+
+static int play_project(struct options *o, struct compose_project *project, const char *runs)
+{
+	static char docker[] = "docker", compose[] = "compose", up[] = "up";
+	struct test test = lab_raw.tests[0];
+	char *cwd = realpath(project->folder, NULL);
+	test.nodes = project->nodes;
+	test.network = network_of(o->latency_ms < 0 ? 0 : o->latency_ms); /* as fast as without dlab */
+	struct run_spec spec = { .lab = &lab_raw, .test = &test, .fabric = &fabric_docker, .compose = project,
+		.argv = (char *[]){ docker, compose, up, NULL }, .cwd = cwd ? cwd : "/", .seed = (uint64_t)o->seed, .first = 1,
+		.forwards_ports = true };
+	o->serve.ends_with_script = !o->serve.is_on;
+	o->serve.is_on = true;
+	printf("Starting %d container%s of the project %s.\n", project->nodes, project->nodes > 1 ? "s" : "", project->name);
+	fflush(stdout);
+	int rc = play(&spec, o, runs, NULL);
+	free(cwd);
+	return rc;
+}
+
+static int run_project(struct options *o, const struct cmd_words *words)
+{
+	struct err e = { "" };
+	struct workspace w;
+	struct compose_project *project = NULL;
+	if (workspace_open(&w, &e) != 0)
+		return cmd_usage(&cmd_run, "%s", e.text);
+	int rc = open_project(&project, o, words);
+	char *runs = rc == 0 && !o->store ? workspace_runs(&w, &e) : NULL;
+	if (rc == 0)
+		rc = runs || o->store ? play_project(o, project, runs) : cmd_world(&e);
+	compose_project_close(project);
+	free(runs);
+	workspace_close(&w);
+	return rc;
+}
+
+/* The dashboard would hide the progress of a build, so the images are built before it opens. */
+static int prepare_watched_project(struct options *o, int argc, char **argv)
+{
+	bool has_project = false;
+	for (int i = 1; i < argc && strcmp(argv[i], "--") != 0; i++)
+		has_project |= strcmp(argv[i], "--compose") == 0;
+	if (!has_project)
+		return 0;
+	struct cmd_words words;
+	struct compose_project *project = NULL;
+	char **copy = memcpy(xcalloc((size_t)argc + 1, sizeof *copy), argv, (size_t)argc * sizeof *copy); /* it is reordered */
+	int rc = cmd_parse(&cmd_run, argc, copy, &words, take_option, o);
+	if (rc == 0 && o->compose)
+		rc = open_project(&project, o, &words);
+	compose_project_close(project);
+	free(copy);
+	return rc;
+}
+
 /* --- a fork of a stored run --- */
 
 static int64_t meta_int(struct store_run *r, const char *key, int64_t otherwise)
@@ -585,11 +669,16 @@ static int run_with(struct options *o, int argc, char **argv)
 	struct cmd_words words;
 	struct workspace w;
 	struct err e = { "" };
-	if (cmd_wants_watch(argc, argv))
-		return cmd_on_screen(&cmd_run, "--live", argc, argv);
-	int rc = cmd_parse(&cmd_run, argc, argv, &words, take_option, o);
+	bool is_watched = cmd_wants_watch(argc, argv);
+	int rc = is_watched ? prepare_watched_project(o, argc, argv) : cmd_parse(&cmd_run, argc, argv, &words, take_option, o);
 	if (rc != 0)
 		return rc < 0 ? EXIT_PASSED : rc;
+	if (is_watched)
+		return cmd_on_screen(&cmd_run, "--live", argc, argv);
+	if (o->compose)
+		return run_project(o, &words);
+	if (json_array_size(o->profiles))
+		return cmd_usage(&cmd_run, "--profile requires --compose");
 	if (cmd_refuse_container_file(&cmd_run, o->fabric) || (words.n && cmd_refuse_container_file(&cmd_run, words.word[0])))
 		return EXIT_USAGE;
 	if (words.n > 1 || (words.n && o->from))
@@ -635,7 +724,7 @@ static int run_with(struct options *o, int argc, char **argv)
 static int run(int argc, char **argv)
 {
 	struct options o = { .first = 1, .latency_ms = -1, .seed = 1, .at_s = -1, .event = -1, .config = json_object(),
-		.serve.port = SERVE_DEFAULT_PORT };
+		.profiles = json_array(), .serve.port = SERVE_DEFAULT_PORT };
 	struct run_sources sources;
 	run_sources_init(&sources, argc, argv);
 	o.sources = &sources;
@@ -643,6 +732,7 @@ static int run(int argc, char **argv)
 	run_sources_done(&sources);
 	buf_done(&o.setup);
 	json_decref(o.config);
+	json_decref(o.profiles);
 	return rc;
 }
 
@@ -663,6 +753,9 @@ static const struct cmd_option options[] = {
 		"default for a lab of real servers)" },
 	{ .name = "image", .value = "IMAGE",
 	  .help = "docker: run the nodes in this image (default: dlab's Debian image with Python)" },
+	{ .name = "compose",
+	  .help = "start the Docker Compose project in this folder, or in the files that you name instead of LAB" },
+	{ .name = "profile", .value = "NAME", .help = "with --compose: also start this profile's services; can be repeated" },
 	{ .name = "count-from", .value = "N", .choices = "0 1",
 	  .help = "the first node is n1 (default) or n0" },
 	{ .name = "latency", .value = "MS", .help = "delay of every message between nodes (default: random, 1 ms on "
@@ -728,6 +821,7 @@ const struct command cmd_run = {
 		"--from replays a run up to --at and then gives you control. A test's requests and faults continue.\n"
 		"With --serve, curl and your own programs can send requests too (see `dlab guide serving`).\n"
 		"With --share, a class can join from their phones (see `dlab guide classroom`).\n"
+		"With --compose, each container of a Compose project is a node, named after its service.\n"
 		"With --sockets --serve, node k gets --port plus k, for any client (see `dlab guide real-servers`).\n"
 		"Exit status: 0 success, 1 a node did not start, 2 a script contained an invalid command.",
 	.completes = "@labs",

@@ -4,6 +4,7 @@
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "fault_effect.h"
@@ -451,9 +452,24 @@ static int input_fd(const struct session *s)
 	return s->in_ended || (foreground > 0 && foreground != getpgrp()) ? -1 : STDIN_FILENO;
 }
 
+/* Stdin is a pipe or a file, rather than a terminal or /dev/null. */
+static bool reads_script(void)
+{
+	struct stat input;
+	return fstat(STDIN_FILENO, &input) == 0 && !S_ISCHR(input.st_mode);
+}
+
+/* A script expects its nodes to be up. */
+static bool script_must_wait(const struct session *s)
+{
+	return s->served && s->served->is_starting && !s->served->has_dashboard && !s->terminal;
+}
+
 /* A server continues after its script has ended or its terminal has closed, but not after Ctrl-D. */
 static bool outlives_input(const struct session *s)
 {
+	if (s->served && s->served->options.ends_with_script && reads_script())
+		return false;
 	bool is_in_foreground = s->terminal && tcgetpgrp(STDIN_FILENO) == getpgrp();
 	return s->served && !s->served->has_dashboard && !is_in_foreground;
 }
@@ -643,6 +659,8 @@ void session_play(struct session *s, struct play *p)
 		printf("Type `help` for a list of commands.\n");
 	if (s->served)
 		served_run_begin(s->served, &s->commands);
+	while (!s->quit && script_must_wait(s))
+		serve_moment(s);
 	while (!s->quit) {
 		if (s->started)
 			send_first_requests(s);

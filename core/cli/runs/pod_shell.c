@@ -26,9 +26,9 @@ static const char shell_script[] =
 static char *find_agent(struct docker *d, pid_t owner, const char *node, struct err *e)
 {
 	json_t *list = NULL;
-	/* The filter is {"name":["dlab-OWNER-.*-NODE-agent"]}. */
+	/* The filter is {"name":["dlab-OWNER-......-NODE-agent"]}. */
 	if (docker_do(d, "GET", NULL, &list, e,
-			"/containers/json?filters=%%7B%%22name%%22%%3A%%5B%%22dlab-%ld-.*-%s-agent%%22%%5D%%7D",
+			"/containers/json?filters=%%7B%%22name%%22%%3A%%5B%%22dlab-%ld-......-%s-agent%%22%%5D%%7D",
 			(long)owner, node) != 0)
 		return NULL;
 	const char *name = json_string_value(json_array_get(json_get(json_array_get(list, 0), "Names"), 0));

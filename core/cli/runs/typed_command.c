@@ -15,7 +15,8 @@
 
 bool typed_command_begins(const struct run_state *s, struct slice word)
 {
-	return typed_verb_find(word) || looks_like_node(word) || slice_is(word, "all") || run_state_is_role(s, word);
+	return typed_verb_find(word) || looks_like_node(word) || slice_is(word, "all") || run_state_is_role(s, word) ||
+		lane_is_node(s->lanes, lane_find(s->lanes, word));
 }
 
 /* --- faults --- */
@@ -164,17 +165,16 @@ static int add_request(struct buf *out, const struct run_state *s, struct slice 
 	return 0;
 }
 
-static int unknown_target(const struct run_state *s, struct slice word, bool first_word, struct err *e)
+static int unknown_target(const char *nodes, struct slice word, bool first_word, struct err *e)
 {
-	const char *first = lane_name(s->lanes, 0), *last = lane_name(s->lanes, s->lanes->nodes - 1);
 	if (!first_word)
-		return err_set(e, "a request goes to one node (%s to %s) or to all, not to \"%.*s\". Try %s", first, last,
+		return err_set(e, "a request goes to one node (%s) or to all, not to \"%.*s\". Try %s", nodes,
 			QUOTED(word), typed_verb_find(SLICE("request"))->examples);
 	char *typed = xasprintf("%.*s", QUOTED(word));
 	struct nearest near = { .word = typed };
 	for (const struct typed_verb *v = typed_verbs; v->word; v++)
 		nearest_offer(&near, v->word);
-	err_set(e, "\"%s\" is neither a node (%s to %s) nor a command; %s%s%s`help` lists them", typed, first, last,
+	err_set(e, "\"%s\" is neither a node (%s) nor a command; %s%s%s`help` lists them", typed, nodes,
 		near.best ? "did you mean " : "", near.best ? near.best : "", near.best ? "? " : "");
 	free(typed);
 	return -1;
@@ -190,8 +190,13 @@ static int add_target(struct buf *out, const struct run_state *s, struct slice w
 	else if (role_print_nodes(out, &roles, word, e) != 0)
 		return -1;
 	*node = lane_find(s->lanes, (struct slice){ buf_cstr(out) + start, out->n - start });
-	return lane_is_node(s->lanes, *node) || slice_is(word, "all") ? 0 :
-		unknown_target(s, word, start == 0 && !run_state_is_role(s, word), e);
+	if (lane_is_node(s->lanes, *node) || slice_is(word, "all"))
+		return 0;
+	struct buf nodes = BUF_EMPTY;
+	lanes_print_nodes(&nodes, s->lanes);
+	unknown_target(buf_cstr(&nodes), word, start == 0 && !run_state_is_role(s, word), e);
+	buf_done(&nodes);
+	return -1;
 }
 
 static enum typed_result translate_request(const struct run_state *s, struct slice line, struct buf *out,

@@ -17,6 +17,8 @@ bool listener_is_inherited(void);
 int listener_open(const struct serve_options *, struct err *);
 /* The same for an additional port, which is never shared with the dashboard or with other machines. */
 int listener_open_loopback(int port, struct err *);
+/* The same for an IPv4 address that the user has chosen. -1: errno says why. */
+int listener_open_at(const char *address, int port);
 int listener_port(int listener);
 /* Where a browser outside the course container or the codespace finds this port. NULL if the port is not forwarded, or
  * dlab runs elsewhere. The caller frees it. */

@@ -31,9 +31,14 @@ struct forwarded {
 	bool may_progress; /* epoll reports only changes */
 };
 
+struct forward_port {
+	int listener, node;
+	const int *engine_port; /* borrowed; NULL: the fabric knows the node's port */
+};
+
 struct port_forward {
-	int epoll, nodes;
-	int listener[NODES_MAX];
+	int epoll, ports;
+	struct forward_port *port; /* owned */
 	struct forwarded *slot[FORWARDED_MAX]; /* owned; NULL: free */
 	bool was_full;
 	struct client_traffic traffic;
@@ -140,10 +145,10 @@ static int forward_free_slot(struct port_forward *f, struct play *p)
 	return -1;
 }
 
-static void forward_accept(struct port_forward *f, struct play *p, int node)
+static void forward_accept(struct port_forward *f, struct play *p, const struct forward_port *port)
 {
 	struct sockaddr_in peer = { 0 };
-	int fd = accept4(f->listener[node], (struct sockaddr *)&peer, &(socklen_t){ sizeof peer }, SOCK_CLOEXEC);
+	int fd = accept4(port->listener, (struct sockaddr *)&peer, &(socklen_t){ sizeof peer }, SOCK_CLOEXEC);
 	if (fd < 0)
 		return;
 	int slot = forward_free_slot(f, p);
@@ -155,8 +160,10 @@ static void forward_accept(struct port_forward *f, struct play *p, int node)
 	c->awaits_node = true;
 	c->end[FORWARD_CLIENT] = (struct forward_end){ .fd = fd, .port = ntohs(peer.sin_port),
 		.lane = lane_client(&p->lanes, 1 + slot % (CLIENTS_MAX - 1)) };
-	c->end[FORWARD_NODE] = (struct forward_end){ .fd = play_dial(p, node, &c->way), .lane = node,
-		.port = (uint16_t)port_forward_port(f, node) };
+	c->end[FORWARD_NODE] = (struct forward_end){ .fd = play_dial(p, port->node, &c->way), .lane = port->node,
+		.port = (uint16_t)listener_port(port->listener) };
+	if (port->engine_port)
+		c->way.to.sin_port = htons((uint16_t)*port->engine_port);
 	for (const struct forward_end *end = c->end; end < c->end + 2 && end->fd >= 0; end++) {
 		setsockopt(end->fd, IPPROTO_TCP, TCP_NODELAY, &(int){ 1 }, sizeof(int));
 		forward_watch(f, end->fd, EPOLLIN | EPOLLOUT | EPOLLET, slot);
@@ -173,7 +180,7 @@ bool port_forward_step(struct port_forward *f, struct play *p)
 	for (int i = 0, n = epoll_wait(f->epoll, events, FORWARD_EVENTS, 0); i < n; i++) {
 		int tag = events[i].data.fd;
 		if (tag >= TAG_FIRST_LISTENER)
-			forward_accept(f, p, tag - TAG_FIRST_LISTENER);
+			forward_accept(f, p, &f->port[tag - TAG_FIRST_LISTENER]);
 		else if (tag != TAG_OTHER)
 			f->slot[tag]->may_progress = true;
 	}
@@ -197,9 +204,9 @@ int port_forward_waiting(const struct port_forward *f)
 	return waiting;
 }
 
-int port_forward_port(const struct port_forward *f, int node)
+int port_forward_port(const struct port_forward *f, int index)
 {
-	return listener_port(f->listener[node]);
+	return listener_port(f->port[index].listener);
 }
 
 int port_forward_fd(const struct port_forward *f)
@@ -212,21 +219,27 @@ void port_forward_also_wake_on(struct port_forward *f, int fd)
 	forward_watch(f, fd, EPOLLIN, TAG_OTHER);
 }
 
+void port_forward_add(struct port_forward *f, int listener, int node, const int *engine_port)
+{
+	f->port = xrealloc(f->port, (size_t)(f->ports + 1) * sizeof *f->port);
+	f->port[f->ports] = (struct forward_port){ listener, node, engine_port };
+	forward_watch(f, listener, EPOLLIN, TAG_FIRST_LISTENER + f->ports++);
+}
+
 static int open_node_ports(struct port_forward *f, int nodes, int first_port, struct err *e)
 {
 	if (first_port + nodes - 1 > UINT16_MAX)
 		return err_set(e, "the last node would get port %d; choose a lower one with --port", first_port + nodes - 1);
-	for (; f->nodes < nodes; f->nodes++) {
-		int fd = listener_open_loopback(first_port ? first_port + f->nodes : 0, e);
+	for (int node = 0; node < nodes; node++) {
+		int fd = listener_open_loopback(first_port ? first_port + node : 0, e);
 		if (fd < 0)
 			return -1;
-		f->listener[f->nodes] = fd;
-		forward_watch(f, fd, EPOLLIN, TAG_FIRST_LISTENER + f->nodes);
+		port_forward_add(f, fd, node, NULL);
 	}
 	return 0;
 }
 
-struct port_forward *port_forward_open(int nodes, int first_port, struct err *e)
+struct port_forward *port_forward_new(struct err *e)
 {
 	int epoll = epoll_create1(EPOLL_CLOEXEC);
 	if (epoll < 0) {
@@ -235,7 +248,13 @@ struct port_forward *port_forward_open(int nodes, int first_port, struct err *e)
 	}
 	struct port_forward *f = xcalloc(1, sizeof *f);
 	f->epoll = epoll;
-	if (open_node_ports(f, nodes, first_port, e) == 0)
+	return f;
+}
+
+struct port_forward *port_forward_open(int nodes, int first_port, struct err *e)
+{
+	struct port_forward *f = port_forward_new(e);
+	if (!f || open_node_ports(f, nodes, first_port, e) == 0)
 		return f;
 	port_forward_close(f);
 	return NULL;
@@ -248,8 +267,9 @@ void port_forward_close(struct port_forward *f)
 	for (int slot = 0; slot < FORWARDED_MAX; slot++)
 		if (f->slot[slot])
 			forward_remove(f, slot);
-	for (int node = 0; node < f->nodes; node++)
-		close(f->listener[node]);
+	for (int i = 0; i < f->ports; i++)
+		close(f->port[i].listener);
+	free(f->port);
 	close(f->epoll);
 	client_traffic_done(&f->traffic);
 	free(f);

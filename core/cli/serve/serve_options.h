@@ -19,6 +19,7 @@ enum visitor_outcome { VISITOR_SUCCEEDED, VISITOR_REFUSED, VISITOR_TIMED_OUT, VI
 
 struct serve_options {
 	bool is_on, is_shared;
+	bool ends_with_script; /* --compose without --serve */
 	const char *public_url; /* borrowed; or NULL */
 	int64_t port; /* 0: any free port */
 };

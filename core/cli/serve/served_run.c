@@ -9,6 +9,7 @@
 #include "curl_examples.h"
 #include "libmicrohttpd.h"
 #include "listener.h"
+#include "published_ports.h"
 #include "qr_code.h"
 #include "rows.h"
 #include "server_node.h"
@@ -39,6 +40,8 @@ int served_run_open(struct served_run *s, const struct serve_options *options, c
 		.status = json_object() };
 	if (options->is_shared && !s->has_dashboard && share_begin(e) != 0)
 		return -1;
+	if (spec->compose)
+		return (s->ports = published_ports_open(spec->compose, e)) ? 0 : -1;
 	if (spec->forwards_ports)
 		mask_interrupt(SIG_UNBLOCK);
 	int first_port = options->port ? (int)options->port + spec->first : 0;
@@ -152,8 +155,17 @@ static void announce_ports(struct served_run *s)
 	}
 	fflush(stdout);
 	json_object_set_new(s->status, "ports", json_string(buf_cstr(&list)));
-	store_describe(s->play->store, &(struct store_pair){ STORE_FORWARDED, SLICE("1") }, 1);
 	buf_done(&list);
+}
+
+static void announce_project(struct served_run *s)
+{
+	struct buf list = BUF_EMPTY;
+	published_ports_announce(s->ports, s->play->cluster.compose, &list);
+	if (list.n)
+		json_object_set_new(s->status, "ports", json_string(buf_cstr(&list)));
+	buf_done(&list);
+	s->is_starting = false;
 }
 
 void served_run_explain_start(const struct run_spec *spec, struct result *r)
@@ -193,8 +205,11 @@ void served_run_begin(struct served_run *s, struct live_commands *commands)
 	trace_limit_init(&s->trace_limit, commands);
 	if (s->listener >= 0)
 		begin_gateway(s, commands);
-	if (s->ports)
+	s->is_starting = s->play->cluster.compose != NULL;
+	if (s->ports && !s->is_starting)
 		announce_ports(s);
+	if (s->ports)
+		store_describe(s->play->store, &(struct store_pair){ STORE_FORWARDED, SLICE("1") }, 1);
 }
 
 /* --- visitors --- */
@@ -245,6 +260,8 @@ void served_run_step(struct served_run *s)
 {
 	if (!s->play)
 		return;
+	if (s->is_starting && s->play->cluster.compose->has_started)
+		announce_project(s);
 	trace_limit_step(&s->trace_limit, s->status);
 	s->is_busy = s->gateway && gateway_step(s->gateway);
 	s->is_busy |= s->ports && port_forward_step(s->ports, s->play);

@@ -18,6 +18,7 @@ struct served_run {
 	struct gateway *gateway; /* owned; or NULL */
 	struct port_forward *ports; /* owned; or NULL */
 	struct trace_limit trace_limit;
+	bool is_starting;        /* Compose has yet to start some of the services */
 	bool is_busy;            /* the gateway has more to do */
 	int64_t paced_ns;        /* sim: the real time that virtual time has caught up with */
 	json_t *status;          /* owned; changes are stored a few times a second */

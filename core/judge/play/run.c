@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "byzantine.h"
+#include "compose_project.h"
 #include "db_file.h"
 #include "diagnosis.h"
 #include "explain.h"
@@ -330,6 +331,8 @@ static void set_up(struct play *p, const struct run_spec *spec, struct result *r
 	lanes_init(&p->lanes, spec->nodes ? spec->nodes : p->test->nodes, saved ? (int)saved->first : spec->first);
 	if (p->test->etcd)
 		lanes_use_etcd(&p->lanes);
+	if (spec->compose)
+		lanes_name_nodes(&p->lanes, buf_as_slice(&spec->compose->node_names));
 	p->trace = trace_new(&p->arena, &p->lanes);
 	p->history = history_new(&p->arena);
 	p->services = services_new(rng_derive(seed, 2));
@@ -357,6 +360,7 @@ static void set_up(struct play *p, const struct run_spec *spec, struct result *r
 	initial_state_configure(p);
 	p->cluster.forwards_ports = spec->forwards_ports;
 	p->cluster.listen_port = spec->listen_port;
+	p->cluster.compose = spec->compose;
 	if (spec->forwards_ports)
 		p->cluster.init_limit_ns = SERVED_START_S * NS_PER_S;
 	if (is_server_node(spec->argv)) {
@@ -446,6 +450,8 @@ static void start_all(struct play *p)
 {
 	const struct fault later = { .kind = FAULT_SKEW, .from = lanes_all_nodes(&p->lanes),
 		.offset_ns = p->spec->wall_ahead_ns };
+	if (p->cluster.compose) /* Compose starts the nodes, while the run is already being shown */
+		return;
 	initial_state_load(p);
 	if (later.offset_ns && p->ops->fault(p->fabric, &later, &p->err) != 0)
 		play_stop_world(p);

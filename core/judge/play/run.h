@@ -41,6 +41,7 @@ struct run_spec {
 	const char *image;      /* borrowed; docker: what the nodes run in; NULL: dlab's own */
 	bool forwards_ports;    /* as in struct cluster */
 	int listen_port;        /* likewise */
+	struct compose_project *compose; /* borrowed; likewise */
 	int core;               /* processor to stay on, -1 any */
 	enum manner *manner;    /* borrowed; how the command keeps time on sim, from run to run; or NULL */
 	struct turns *turns;    /* borrowed; sim: of nodes that have threads (turns.h); or NULL */

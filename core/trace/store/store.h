@@ -33,6 +33,7 @@ enum { STORE_APPLICATION_ID = 0x646c6162, STORE_VERSION = 1 };
 #define STORE_BUILD "build"           /* * its build id (build_id.h); absent before 0.3.0 */
 #define STORE_NODES "nodes"           /* * how many */
 #define STORE_FIRST "first"           /* * number in the first node's name: 0 or 1 */
+#define STORE_NODE_NAMES "node_names" /* * "db,web-1,web-2"; absent if the nodes are numbered */
 #define STORE_EVENTS "events"         /* * how many, once finished */
 #define STORE_TRACE_HASH "trace_hash" /* * trace_hash in 16 hexadecimal digits, once finished */
 #define STORE_LAB "lab"

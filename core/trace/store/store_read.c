@@ -125,6 +125,9 @@ static int read_lanes(struct store_run *r, struct err *err)
 	lanes_init(&r->lanes, (int)nodes, (int)first);
 	if (store_meta_get(r, STORE_ETCD).s)
 		lanes_use_etcd(&r->lanes);
+	struct slice names = store_meta_get(r, STORE_NODE_NAMES);
+	if (names.s && !lanes_name_nodes(&r->lanes, names))
+		return damaged(r, err, "the names of the nodes are invalid");
 	return 0;
 }
 

@@ -146,6 +146,17 @@ static void write_name(struct store *s, sqlite3_stmt *q, int id, const char *nam
 	step(s, q);
 }
 
+static void write_node_names(struct store *s)
+{
+	const struct lanes *l = trace_lanes(s->trace);
+	struct buf names = BUF_EMPTY;
+	for (int node = 0; l->has_own_names && node < l->nodes; node++)
+		buf_printf(&names, "%s%s", node ? "," : "", lane_name(l, node));
+	if (names.n)
+		write_pair(s, STORE_NODE_NAMES, buf_as_slice(&names));
+	buf_done(&names);
+}
+
 static void write_lanes(struct store *s)
 {
 	const struct lanes *l = trace_lanes(s->trace);
@@ -209,6 +220,7 @@ static void write_tables(struct store *s)
 	write_pair(s, STORE_BUILD, slice_of(build_id()));
 	write_number(s, STORE_NODES, (uint64_t)trace_lanes(s->trace)->nodes);
 	write_number(s, STORE_FIRST, (uint64_t)trace_lanes(s->trace)->first);
+	write_node_names(s);
 	run_sql(s, "COMMIT");
 	run_sql(s, db_journal_sql(s->path));
 }

@@ -1,0 +1,307 @@
+#include "compose_project.h"
+
+#include <ctype.h>
+#include <libgen.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "compose_clashes.h"
+#include "docker_image.h"
+#include "docker_sweep.h"
+#include "file_list.h"
+#include "files.h"
+#include "own_container.h"
+#include "shaping.h"
+
+/* --- reading --- */
+
+static void add_option(json_t *words, const char *option, const json_t *values)
+{
+	for (size_t i = 0; i < json_array_size(values); i++) {
+		json_array_append_new(words, json_string(option));
+		json_array_append(words, json_array_get(values, i));
+	}
+}
+
+/* The project's options, followed by these words, which are taken over. */
+static json_t *project_command(const struct compose_project *p, json_t *words)
+{
+	json_t *all = json_copy(p->options);
+	json_array_extend(all, words);
+	json_decref(words);
+	return all;
+}
+
+static int choose_files(struct compose_project *p, const json_t *files, const json_t *profiles, struct err *e)
+{
+	char *first = xstrdup(json_array_size(files) ? json_string_value(json_array_get(files, 0)) : ".");
+	p->folder = xstrdup(dirname(first));
+	free(first);
+	p->options = json_array();
+	add_option(p->options, "--file", files);
+	add_option(p->options, "--profile", profiles);
+	for (size_t i = 0; i < json_array_size(files); i++) {
+		const char *file = json_string_value(json_array_get(files, i));
+		if (!file_exists(file) || file_is_folder(file))
+			return err_set(e, "there is no file %s: --compose takes a file such as compose.yaml", file);
+	}
+	return 0;
+}
+
+static int read_config(struct compose_project *p, struct err *e)
+{
+	struct buf text = BUF_EMPTY, warnings = BUF_EMPTY;
+	const struct compose_command config = {
+		.words = project_command(p, json_pack("[sss]", "config", "--format", "json")) };
+	if (compose_run(&p->cli, config, &text, &warnings, e) == 0 && (p->config = json_read(buf_as_slice(&text), e)))
+		fputs(buf_cstr(&warnings), stdout);
+	buf_done(&text);
+	buf_done(&warnings);
+	if (!p->config)
+		return err_wrap(e, "Compose cannot read the project");
+	p->name = json_text(p->config, "name");
+	return *p->name ? 0 : err_set(e, "this Compose is too old to report the project's name: install a current one");
+}
+
+/* --- what cannot be supported --- */
+
+static int check_service(const char *name, const json_t *service, struct err *e)
+{
+	const char *mode = json_text(service, "network_mode");
+	if (strcmp(mode, "host") == 0)
+		return err_set(e, "the service %s has `network_mode: host`, so a partition would cut your machine's own network: "
+			"remove that line, publish its ports, and let the services use each other's names", name);
+	if (strchr(mode, ':'))
+		return err_set(e, "the service %s has `network_mode: %s`, and dlab cannot partition containers that share an "
+			"address: remove that line", name, mode);
+	if (json_get(service, "provider"))
+		return err_set(e, "the service %s has a `provider`, so it is not a container that dlab can control", name);
+	if (json_object_size(json_get(service, "networks")) > POD_NETWORKS_MAX)
+		return err_set(e, "the service %s is on more than %d networks", name, POD_NETWORKS_MAX);
+	if (strlen(json_text(service, "container_name")) > COMPOSE_CONTAINER_NAME_MAX)
+		return err_set(e, "the container_name of %s has more than %d characters", name, COMPOSE_CONTAINER_NAME_MAX);
+	return 0;
+}
+
+static int check_networks(const struct compose_project *p, struct err *e)
+{
+	const char *key;
+	json_t *network;
+	json_object_foreach(json_get(p->config, "networks"), key, network)
+		if (json_is_true(json_get(network, "enable_ipv6")))
+			return err_set(e, "the network %s has `enable_ipv6`, and dlab's faults apply only to IPv4: remove that line",
+				key);
+	return 0;
+}
+
+static int check_own_container(struct docker *d, struct err *e)
+{
+	json_t *own = own_container_inspect(d);
+	int rc = own ? err_set(e, "--compose does not work inside a container, because the project's folders and ports are "
+		"those of the engine's machine: run dlab there") : 0;
+	json_decref(own);
+	return rc;
+}
+
+/* --- nodes --- */
+
+/* A command would read it as a set of nodes, a client or one of dlab's own services. */
+static bool is_reserved(const char *name)
+{
+	struct lanes usual;
+	lanes_init(&usual, 1, 1);
+	int lane = lane_find(&usual, slice_of(name));
+	return word_in(name, "all nodes rest nobody") || (lane != LANE_UNKNOWN && !lane_is_node(&usual, lane));
+}
+
+static int add_node(struct compose_project *p, struct compose_node node, bool is_numbered, struct err *e)
+{
+	if (p->nodes == NODES_MAX)
+		return err_set(e, "the project has more than %d containers", NODES_MAX);
+	int length = is_numbered ? snprintf(node.name, sizeof node.name, "%s-%d", node.service, node.replica) :
+		snprintf(node.name, sizeof node.name, "%s", node.service);
+	if (length > LANE_NAME_MAX)
+		return err_set(e, "the name of the service %s is too long: a node's has at most %d characters", node.service,
+			LANE_NAME_MAX);
+	if (is_numbered && json_get(json_get(p->config, "services"), node.name))
+		return err_set(e, "%s is both a service and a container of the service %s: rename one of them", node.name,
+			node.service);
+	buf_printf(&p->node_names, "%s%s", p->nodes ? "," : "", node.name);
+	p->node[p->nodes++] = node;
+	return 0;
+}
+
+static int add_nodes(struct compose_project *p, struct err *e)
+{
+	const char *name;
+	json_t *service;
+	json_object_foreach(json_get(p->config, "services"), name, service) {
+		int64_t replicas = json_get_int(service, "scale", json_get_int(json_get(service, "deploy"), "replicas", 1));
+		if (replicas > 0 && check_service(name, service, e) != 0)
+			return -1;
+		for (int replica = 1; replica <= replicas; replica++) {
+			const struct compose_node node = { .service = name, .definition = service, .replica = replica };
+			if (add_node(p, node, replicas > 1 || is_reserved(name), e) != 0)
+				return -1;
+		}
+	}
+	if (p->nodes == 0)
+		return err_set(e, "the project has no service to start: if its services have profiles, choose one with --profile");
+	if (!lanes_name_nodes(&(struct lanes){ .nodes = p->nodes }, buf_as_slice(&p->node_names)))
+		return err_set(e, "a service's name may contain only letters, digits, dots, hyphens and underscores");
+	return 0;
+}
+
+/* --- ports --- */
+
+static struct compose_port port_of(int node, const json_t *definition)
+{
+	struct compose_port port = { .node = node, .definition = definition,
+		.address = *json_text(definition, "host_ip") ? json_text(definition, "host_ip") : "127.0.0.1",
+		.target = (int)json_get_int(definition, "target", 0),
+		.is_tcp = strcmp(json_get_string(definition, "protocol", "tcp"), "tcp") == 0 };
+	char *rest;
+	long first = strtol(json_text(definition, "published"), &rest, 10); /* "8000", or "8000-8009" */
+	port.first = (int)json_get_int(definition, "published", first);     /* a number in early versions */
+	port.last = *rest == '-' ? (int)strtol(rest + 1, NULL, 10) : port.first;
+	port.is_direct = !port.is_tcp || strchr(port.address, ':');
+	return port;
+}
+
+static void add_ports(struct compose_project *p)
+{
+	for (int node = 0; node < p->nodes; node++) {
+		const json_t *ports = json_get(p->node[node].definition, "ports");
+		for (size_t i = 0; i < json_array_size(ports); i++) {
+			p->port = xrealloc(p->port, (size_t)(p->ports + 1) * sizeof *p->port);
+			p->port[p->ports++] = port_of(node, json_array_get(ports, i));
+		}
+	}
+}
+
+/* --- images --- */
+
+char *compose_image_of(const struct compose_project *p, const struct compose_node *node)
+{
+	const char *image = json_text(node->definition, "image");
+	if (*image)
+		return xstrdup(image);
+	char *built = xasprintf("%s-%s", p->name, node->service);
+	for (char *c = built; *c; c++)
+		*c = (char)tolower((unsigned char)*c);
+	return built;
+}
+
+static bool has_image(struct docker *d, const struct compose_project *p, const struct compose_node *node)
+{
+	char *image = compose_image_of(p, node);
+	bool exists = docker_do(d, "GET", NULL, NULL, &(struct err){ "" }, "/images/%s/json", image) == 0;
+	free(image);
+	return exists;
+}
+
+/* As in `docker compose up`, an image that exists is used as it is, unless pull_policy says otherwise. */
+static bool needs_image(struct docker *d, const struct compose_project *p, const struct compose_node *node)
+{
+	return word_in(json_text(node->definition, "pull_policy"), "always build") || !has_image(d, p, node);
+}
+
+/* `verb` is "build" or "pull". */
+static int fetch_images(struct docker *d, const struct compose_project *p, const char *verb, struct err *e)
+{
+	struct buf names = BUF_EMPTY;
+	json_t *words = json_pack("[s]", verb);
+	for (const struct compose_node *node = p->node; node < p->node + p->nodes; node++) {
+		const char *own_verb = json_get(node->definition, "build") ? "build" : "pull";
+		if (node->replica > 1 || strcmp(own_verb, verb) != 0 || !needs_image(d, p, node))
+			continue;
+		json_array_append_new(words, json_string(node->service));
+		buf_printf(&names, "%s%s", names.n ? ", " : "", node->service);
+	}
+	int rc = 0;
+	if (names.n) {
+		const struct compose_command fetch = { .words = project_command(p, json_incref(words)), .shows_progress = true };
+		printf("Running `docker compose %s` for %s.\n", verb, buf_cstr(&names));
+		fflush(stdout);
+		if (compose_run(&p->cli, fetch, NULL, NULL, e) != 0)
+			rc = err_set(e, "`docker compose %s` failed for %s; its output above gives the reason", verb, names.s);
+	}
+	json_decref(words);
+	buf_done(&names);
+	return rc;
+}
+
+/* --- advice --- */
+
+static void warn_of_old_builds(struct docker *d, const struct compose_project *p)
+{
+	for (const struct compose_node *node = p->node; node < p->node + p->nodes; node++)
+		if (json_get(node->definition, "build") && !needs_image(d, p, node)) {
+			printf("Using the images that are already built. After a change to the code, run `docker compose build`.\n");
+			return;
+		}
+}
+
+static void warn_of_host_route(const struct compose_project *p)
+{
+	struct buf text = BUF_EMPTY;
+	json_print(&text, json_get(p->config, "services"));
+	if (strstr(buf_cstr(&text), "host.docker.internal"))
+		printf("Warning: faults do not apply to connections through host.docker.internal, and on Linux they cannot reach "
+			"a port on loopback. Let the services use each other's names.\n");
+	buf_done(&text);
+}
+
+/* --- open and close --- */
+
+bool compose_network_is_named(const struct compose_project *p, const char *key, const json_t *network)
+{
+	char *usual = xasprintf("%s_%s", p->name, key);
+	bool is_named = strcmp(json_get_string(network, "name", usual), usual) != 0;
+	free(usual);
+	return is_named;
+}
+
+static int prepare(struct compose_project *p, struct docker *d, struct err *e)
+{
+	if (compose_cli_find(&p->cli, docker_socket(d), e) != 0 || check_own_container(d, e) != 0)
+		return -1;
+	if (read_config(p, e) != 0 || add_nodes(p, e) != 0 || check_networks(p, e) != 0)
+		return -1;
+	add_ports(p);
+	docker_sweep_or_warn(d); /* the leftovers of a killed run may hold the project's names */
+	if (compose_check_clashes(d, p, e) != 0)
+		return -1;
+	warn_of_host_route(p);
+	warn_of_old_builds(d, p);
+	/* Building comes first, because one service may use the image that another one builds. */
+	if (fetch_images(d, p, "build", e) != 0 || fetch_images(d, p, "pull", e) != 0)
+		return -1;
+	return docker_prepare_images(d, NULL, e);
+}
+
+struct compose_project *compose_project_open(const json_t *files, const json_t *profiles, struct err *e)
+{
+	struct compose_project *p = xcalloc(1, sizeof *p);
+	struct docker *d = choose_files(p, files, profiles, e) == 0 ? docker_open(e) : NULL;
+	int rc = d ? prepare(p, d, e) : -1;
+	docker_close(d);
+	fflush(stdout);
+	if (rc == 0)
+		return p;
+	compose_project_close(p);
+	return NULL;
+}
+
+void compose_project_close(struct compose_project *p)
+{
+	if (!p)
+		return;
+	compose_cli_done(&p->cli);
+	json_decref(p->options);
+	json_decref(p->config);
+	buf_done(&p->node_names);
+	free(p->folder);
+	free(p->port);
+	free(p);
+}

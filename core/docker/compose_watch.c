@@ -1,0 +1,214 @@
+#include "compose_watch.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/epoll.h>
+#include <sys/wait.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "compose_project.h"
+#include "docker_sweep.h"
+#include "docker_talk.h"
+
+enum { LAST_LINES_WAIT_MS = 1000, STREAMS_AT_ONCE = 32, TAG_EVENTS = NODES_MAX };
+
+struct watched_service {
+	struct talk log;     /* its fd is -1 between two incarnations */
+	int64_t logged_ns;   /* the engine's wall-clock time of the latest line */
+	int exit_code;
+	int64_t exit_due_ns; /* it has exited, which is reported after its last lines, or at this time; 0: it has not */
+};
+
+struct compose_watch {
+	const struct pods *pods;
+	compose_report_fn *report;
+	void *ctx;
+	int epoll;
+	struct talk events;
+	struct watched_service service[NODES_MAX];
+};
+
+static void watch_stream(const struct compose_watch *w, int fd, int tag)
+{
+	epoll_ctl(w->epoll, EPOLL_CTL_ADD, fd, &(struct epoll_event){ .events = EPOLLIN, .data.fd = tag });
+}
+
+static void close_stream(const struct compose_watch *w, struct talk *stream)
+{
+	if (stream->fd >= 0) {
+		epoll_ctl(w->epoll, EPOLL_CTL_DEL, stream->fd, NULL);
+		close(stream->fd);
+	}
+	talk_done(stream);
+	*stream = (struct talk){ .fd = -1 };
+}
+
+/* --- logs --- */
+
+/* Removes "2024-05-01T12:00:00.123456789Z " from the front, and returns that time; 0 if there is none. */
+static int64_t take_timestamp(struct slice *line)
+{
+	char text[sizeof "2024-05-01T12:00:00.123456789Z"] = "";
+	struct tm time = { 0 };
+	if (line->n < sizeof text)
+		return 0;
+	memcpy(text, line->s, sizeof text - 1);
+	const char *fraction = strptime(text, "%Y-%m-%dT%H:%M:%S.", &time);
+	if (!fraction || text[sizeof text - 2] != 'Z')
+		return 0;
+	*line = (struct slice){ line->s + sizeof text, line->n - sizeof text };
+	int64_t seconds = timegm(&time);
+	return seconds > 0 && seconds < INT64_MAX / NS_PER_S - 1 ? seconds * NS_PER_S + strtol(fraction, NULL, 10) : 0;
+}
+
+static void report_log_line(struct compose_watch *w, int node, struct slice line)
+{
+	struct watched_service *s = &w->service[node];
+	int64_t t_ns = take_timestamp(&line);
+	s->logged_ns = t_ns > s->logged_ns ? t_ns : s->logged_ns;
+	line.n -= line.n && line.s[line.n - 1] == '\r';
+	w->report(w->ctx, node, "err", line);
+}
+
+static void read_log(struct compose_watch *w, int node)
+{
+	struct talk *log = &w->service[node].log;
+	struct slice line;
+	if (log->fd < 0)
+		return;
+	bool is_open = talk_read(log);
+	while (talk_next(log, &line))
+		report_log_line(w, node, line);
+	if (is_open)
+		return;
+	if (line_unfinished(&log->lines).n)
+		report_log_line(w, node, line_unfinished(&log->lines));
+	close_stream(w, log);
+}
+
+/* The engine keeps the log, so no line is missed, however late this is. A container that the user has removed in the
+ * meantime just has none. */
+static void follow_log(struct compose_watch *w, int node)
+{
+	struct watched_service *s = &w->service[node];
+	int64_t since_ns = s->logged_ns + 1;
+	char *path = xasprintf("/containers/%s/logs?follow=1&stdout=1&stderr=1&timestamps=1&since=%lld.%09lld",
+		w->pods->pod[node].name, (long long)(since_ns / NS_PER_S), (long long)(since_ns % NS_PER_S));
+	bool has_terminal = json_is_true(json_get(w->pods->cluster->compose->node[node].definition, "tty"));
+	close_stream(w, &s->log);
+	s->log.fd = docker_stream(w->pods->docker, path, &(struct err){ "" });
+	s->log.framing = has_terminal ? TALK_UNFRAMED : TALK_STDOUT_AND_STDERR;
+	if (s->log.fd >= 0)
+		watch_stream(w, s->log.fd, node);
+	free(path);
+}
+
+/* --- starts and exits --- */
+
+static void report_exit(struct compose_watch *w, int node)
+{
+	struct watched_service *s = &w->service[node];
+	char words[32];
+	snprintf(words, sizeof words, "%d 0", W_EXITCODE(s->exit_code & 0xff, 0));
+	close_stream(w, &s->log);
+	s->exit_due_ns = 0;
+	w->report(w->ctx, node, "end", slice_of(words));
+}
+
+static void report_start(struct compose_watch *w, int node)
+{
+	if (w->service[node].exit_due_ns) {
+		read_log(w, node);
+		report_exit(w, node);
+	}
+	w->report(w->ctx, node, "up", SLICE_NONE);
+	w->report(w->ctx, node, "ready", SLICE_NONE);
+	follow_log(w, node);
+}
+
+static void hear_event(struct compose_watch *w, const json_t *event)
+{
+	const json_t *attributes = json_get(json_get(event, "Actor"), "Attributes");
+	const char *action = json_text(event, "Action");
+	int node = lane_find(w->pods->cluster->lanes, slice_of(json_text(attributes, DOCKER_LABEL_NODE)));
+	if (!lane_is_node(w->pods->cluster->lanes, node) || strcmp(json_text(attributes, DOCKER_LABEL_ROLE), "node") != 0)
+		return;
+	if (strcmp(action, "start") == 0) {
+		report_start(w, node);
+	} else if (strcmp(action, "die") == 0) {
+		w->service[node].exit_code = (int)strtol(json_text(attributes, "exitCode"), NULL, 10);
+		w->service[node].exit_due_ns = clock_ns() + LAST_LINES_WAIT_MS * NS_PER_MS;
+	}
+}
+
+static int read_events(struct compose_watch *w, struct err *e)
+{
+	struct slice line;
+	if (!talk_read(&w->events))
+		return err_set(e, "the Docker engine stopped reporting events: check that it is running");
+	while (talk_next(&w->events, &line)) {
+		json_t *event = json_read(line, &(struct err){ "" });
+		hear_event(w, event);
+		json_decref(event);
+	}
+	return 0;
+}
+
+int compose_watch_step(struct compose_watch *w, struct err *e)
+{
+	struct epoll_event ready[STREAMS_AT_ONCE];
+	for (int i = 0, n = epoll_wait(w->epoll, ready, STREAMS_AT_ONCE, 0); i < n; i++)
+		if (ready[i].data.fd != TAG_EVENTS)
+			read_log(w, ready[i].data.fd);
+		else if (read_events(w, e) != 0)
+			return -1;
+	for (int node = 0; node < w->pods->count; node++) {
+		const struct watched_service *s = &w->service[node];
+		if (s->exit_due_ns && (s->log.fd < 0 || clock_ns() > s->exit_due_ns))
+			report_exit(w, node);
+	}
+	return 0;
+}
+
+/* --- open and close --- */
+
+int compose_watch_fd(const struct compose_watch *w)
+{
+	return w->epoll;
+}
+
+struct compose_watch *compose_watch_open(const struct pods *pods, compose_report_fn *report, void *ctx, struct err *e)
+{
+	int epoll = epoll_create1(EPOLL_CLOEXEC);
+	if (epoll < 0) {
+		err_errno(e, "cannot wait for the services");
+		return NULL;
+	}
+	struct compose_watch *w = xcalloc(1, sizeof *w);
+	*w = (struct compose_watch){ .pods = pods, .report = report, .ctx = ctx, .epoll = epoll };
+	for (int node = 0; node < pods->count; node++)
+		w->service[node].log.fd = -1;
+	/* The filter is {"label":["org.dlab.run=RUN"]}. The engine answers before it subscribes, hence `since`. */
+	char *path = xasprintf("/events?since=1&filters=%%7B%%22label%%22%%3A%%5B%%22%s%%3D%s%%22%%5D%%7D", DOCKER_LABEL_RUN,
+		pods->run);
+	w->events = (struct talk){ .fd = docker_stream(pods->docker, path, e), .framing = TALK_UNFRAMED };
+	free(path);
+	if (w->events.fd < 0) {
+		compose_watch_close(w);
+		return NULL;
+	}
+	watch_stream(w, w->events.fd, TAG_EVENTS);
+	return w;
+}
+
+void compose_watch_close(struct compose_watch *w)
+{
+	if (!w)
+		return;
+	for (int node = 0; node < w->pods->count; node++)
+		close_stream(w, &w->service[node].log);
+	close_stream(w, &w->events);
+	close(w->epoll);
+	free(w);
+}
