@@ -145,6 +145,7 @@ def commit():
     elsewhere = [f"cli/{name}" for name in (*QUICK_SCRIPTS, *RELEASE_SCRIPTS, "test_docker_engines.py")]
     yield from (script(path) for path in scripts_in("cli") if path not in elsewhere)
     yield script("cli/test_docker_engines.py", lane=DOCKER)
+    yield script("docker/compose.py", lane=DOCKER)
     yield from filter(is_slow, unit_tests())
     for suite in unit_tests(SANITIZED_BUILD):
         yield suite._replace(name=f"{suite.name}, sanitizers", env={**suite.env, **SANITIZED}, needs=("sanitized",))

@@ -50,3 +50,15 @@ size_t shorten_add(struct buf *b, struct slice s, size_t columns, bool ascii)
 	buf_done(&safe);
 	return used;
 }
+
+const char *shorten_name(char room[SHORT_NAME_MAX + 1], const char *name, int columns)
+{
+	size_t n = strlen(name), kept = columns < SHORT_NAME_MAX ? (size_t)columns : SHORT_NAME_MAX;
+	if (n <= kept)
+		return name;
+	size_t end = (kept - 1) / 2, start = kept - 1 - end;
+	memcpy(room, name, start);
+	room[start] = '~';
+	memcpy(room + start + 1, name + n - end, end + 1);
+	return room;
+}

@@ -11,5 +11,9 @@ size_t shorten_boundary(struct slice, size_t at);
 void shorten_copy(char *to, size_t cap, struct slice);
 /* Like text_add, but keeps numbers whole. */
 size_t shorten_add(struct buf *, struct slice, size_t columns, bool ascii);
+/* A node's name in at most `columns`, which are at least 2. It keeps its end, where replicas differ: "repl~-1".
+ * Returns `name` if that fits, and otherwise `room`. */
+enum { SHORT_NAME_MAX = 32 };
+const char *shorten_name(char room[SHORT_NAME_MAX + 1], const char *name, int columns);
 
 #endif

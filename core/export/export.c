@@ -308,9 +308,13 @@ static int find_lanes(struct export *x, struct err *e)
 	const struct export_words *w = &x->ask->nodes;
 	for (int i = 0; i < w->n; i++) {
 		int lane = lane_find(x->lanes, slice_of(w->word[i]));
-		if (lane < 0)
-			return err_set(e, "--node: this run has no node or client \"%s\"; its nodes are %s to %s", w->word[i],
-				lane_name(x->lanes, 0), lane_name(x->lanes, x->lanes->nodes - 1));
+		if (lane < 0) {
+			struct buf nodes = BUF_EMPTY;
+			lanes_print_nodes(&nodes, x->lanes);
+			err_set(e, "--node: this run has no node or client \"%s\"; its nodes are %s", w->word[i], buf_cstr(&nodes));
+			buf_done(&nodes);
+			return -1;
+		}
 		x->lane[lane] = true;
 	}
 	return 0;

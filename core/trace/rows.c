@@ -12,7 +12,9 @@
 #include "proto.h"
 #include "shorten.h"
 
-enum { CELL_MAX = 9, CELL_MIN = 4, TEXT_MIN = 24, CELLS_MAX = (ROWS_NODES_MAX + 2) * CELL_MAX, BODY_MAX = 2000 };
+enum { CELL_MAX = 9, CELL_MIN = 4, TEXT_MIN = 24, BODY_MAX = 2000 };
+/* Columns grow for long names, while the text keeps a comfortable width. */
+enum { NAMED_CELL_MAX = 20, TEXT_AMPLE = 44, CELLS_MAX = (ROWS_NODES_MAX + 2) * NAMED_CELL_MAX };
 
 #define GLYPHS(X) \
 	X(SPACE, " ", " ") X(UP, "\u2502", "|") X(PAUSED, "\u250a", ":") X(DASH, "\u2500", "-") X(LOST, "\u254c", ".") \
@@ -55,6 +57,14 @@ static int gutter(const struct rows *r)
 	return 1 + r->seq_width + 1 + r->time_width + 1;
 }
 
+static int widest_cell(const struct rows *r)
+{
+	int wanted = lanes_name_width(r->lanes) + 1, spare = (r->width - gutter(r) - 1 - TEXT_AMPLE) / r->n;
+	wanted = wanted < NAMED_CELL_MAX ? wanted : NAMED_CELL_MAX;
+	wanted = wanted < spare ? wanted : spare;
+	return wanted > CELL_MAX ? wanted : CELL_MAX;
+}
+
 void rows_init_with(struct rows *r, const struct lanes *l, const struct style *s, const struct rows_plan *plan,
 	const struct event *(*sent)(void *, const struct event *), void *ctx)
 {
@@ -69,7 +79,7 @@ void rows_init_with(struct rows *r, const struct lanes *l, const struct style *s
 	r->client_column = plan->clients ? 0 : -1;
 	r->service_column = plan->services ? r->n - 1 : -1;
 	r->cell = (plan->width - gutter(r) - 1 - TEXT_MIN) / r->n;
-	r->cell = r->cell > CELL_MAX ? CELL_MAX : r->cell;
+	r->cell = r->cell > widest_cell(r) ? widest_cell(r) : r->cell;
 	r->columns = r->cell >= CELL_MIN;
 }
 
@@ -100,7 +110,8 @@ void rows_head(struct buf *b, const struct rows *r)
 		bool clients = c == r->client_column, services = c == r->service_column;
 		const char *name = clients ? r->cell > 8 ? "clients" : "c" : services ? r->cell > 8 ? "services" : "kv" :
 			lane_name(r->lanes, c - (r->client_column == 0));
-		buf_printf(b, "%-*s", r->cell, name);
+		char room[SHORT_NAME_MAX + 1];
+		buf_printf(b, "%-*s", r->cell, shorten_name(room, name, r->cell - 1));
 	}
 	while (b->n && b->s[b->n - 1] == ' ')
 		b->n--;

@@ -41,6 +41,18 @@ def docker(*words, **more):
     return call("docker", *words, **more)
 
 
+def find_compose():
+    """The command of a Compose of version 2 or later, or None. One from tools/install.sh is added to PATH for dlab."""
+    installed = ROOT / "build/compose/bin"
+    if installed.is_dir():
+        os.environ["PATH"] = f"{installed}:{os.environ['PATH']}"
+    for command in ["docker", "compose"], ["docker-compose"]:
+        version = call(*command, "version", "--short")
+        if version.returncode == 0 and not re.match(r"v?1\.", version.stdout):
+            return command
+    return None
+
+
 def soak(*cases):
     """Further cases of something that is already checked: they only run with DLAB_SOAK=1."""
     return cases if SOAK else ()

@@ -4,7 +4,8 @@
 Everything is skipped, with the reason, if the VM cannot be built. DLAB_SOAK=1 adds the other faults, and lab tests.
 `netem.py demo` plays a live demo instead. `netem.py labs` runs only the lab tests with loss or delay, and
 `netem.py manual` only the manual's "Looking inside". `netem.py capture` checks only the record of socket traffic under
-loss. `netem.py '*heal*'` runs only the matching contract cases.
+loss, and `netem.py compose` only delay and loss in a Compose project. `netem.py '*heal*'` runs only the matching
+contract cases.
 """
 import os
 import pathlib
@@ -14,7 +15,7 @@ import sys
 import sysconfig
 import tempfile
 
-from engine import AGENT_IMAGE, Engine, build_agent_image, soak
+from engine import AGENT_IMAGE, Engine, build_agent_image, find_compose, soak
 from harness import BUILD, ROOT, SOAK, run, tally
 from netem_vm import Machine, Unavailable
 
@@ -33,13 +34,16 @@ elif sys.argv[1:] == ["labs"]:
     CASES, LABS, DEMOS = [], LOSSY_LABS, []
 elif sys.argv[1:] == ["manual"]:
     CASES, LABS, DEMOS = [], [], [MANUAL]
-elif sys.argv[1:] == ["capture"]:
+elif sys.argv[1:] in (["capture"], ["compose"]):
     CASES, LABS, DEMOS = [], [], []
 elif sys.argv[1:]:
     CASES, LABS, DEMOS = sys.argv[1:], [], []
 PICTURES = [] if sys.argv[1:] else ["a live partition on Docker shows the same picture as on sim"]
 CAPTURE = ["the record of socket traffic is true under loss"] if sys.argv[1:] in ([], ["capture"]) else []
-NAMES = ["netem is used", *CAPTURE, *CASES, *PICTURES, *map(" ".join, LABS), *DEMOS]
+COMPOSE = ["delay and loss apply to a Compose project"] if sys.argv[1:] in ([], ["compose"]) else []
+if COMPOSE and not find_compose():
+    tally.skip(COMPOSE.pop(), "Docker Compose 2 is not installed")
+NAMES = ["netem is used", *CAPTURE, *COMPOSE, *CASES, *PICTURES, *map(" ".join, LABS), *DEMOS]
 # With one, the engine can take longer to start five containers than dlab waits. Two can lock up on a busy host.
 CPUS = 2
 SCREENS = "1" if os.environ.get("SCREENS") else ""
@@ -74,6 +78,15 @@ grep -q 'netem.*loss random' trace && [ "$arrived" = "$heard" ] && [ "$lost" = $
 """
 
 
+def add_compose_project(machine):
+    """A plugin also runs by itself."""
+    plugins = ("info", "--format", '{{range .ClientInfo.Plugins}}{{if eq .Name "compose"}}{{.Path}}{{end}}{{end}}')
+    is_plugin = find_compose() == ["docker", "compose"]
+    program = run("docker", *plugins, status=None).stdout.strip() if is_plugin else shutil.which("docker-compose")
+    machine.add_program(program, "/bin/docker-compose")
+    machine.add(ROOT / "tests/docker/compose-netem", "/src/compose-netem")
+
+
 def add_captured_loss(machine):
     (machine.root / "src/capture.sh").write_text(CAPTURED_LOSS)
     run("cc", "-static", "-o", machine.root / "src/datagrams", ROOT / "tests/docker/datagrams.c")
@@ -98,6 +111,8 @@ def script():
     text = PRELUDE
     for name in CAPTURE:
         text += f'try "{name}" timeout 300 sh /src/capture.sh; tail -n 1 said\n'
+    for name in COMPOSE:
+        text += f'try "{name}" env IMAGE={AGENT_IMAGE} timeout 900 sh /src/compose-netem/check.sh; tail -n 4 said\n'
     for case in CASES:
         text += f'try "{case}" timeout 300 test_contract docker "docker: test_{case}"\n'
     for name in PICTURES:
@@ -142,6 +157,8 @@ def run_in_vm(folder):
         machine.add(BUILD / f"tests/bench/node_{lab}", f"/src/node_{lab}")
     if CAPTURE:
         add_captured_loss(machine)
+    if COMPOSE:
+        add_compose_project(machine)
     if PICTURES:
         add_partition_picture(machine)
     if DEMOS:

@@ -32,6 +32,17 @@ otlp_schema() (
 		tar xzf ./*.tgz package/build/protos && mkdir -p "${schema%/*}" && mv package/build/protos "$schema" &&
 		echo "Fetched the OTLP schema with npm, into $schema."
 )
+# Debian 12 has only Compose 1, which dlab cannot use. tests/docker/engine.py looks in this folder.
+compose() (
+	prefix=$root/build/compose
+	for program in "docker compose" docker-compose "$prefix/bin/docker-compose"; do
+		# shellcheck disable=SC2086 # the plugin's command has two words
+		$program version --short 2>/dev/null | grep -qvE '^v?1\.' && exit 0
+	done
+	command -v micromamba >/dev/null && mkdir -p "$root/build" &&
+		micromamba create -q -y -p "$prefix" --override-channels -c conda-forge docker-compose >/dev/null &&
+		echo "Installed Docker Compose with micromamba, into $prefix."
+)
 
 want gcc command -v "${CC:-cc}"
 want libc6-dev header stdio.h
@@ -89,6 +100,7 @@ case $1 in docker)
 	# An engine that somebody else runs will do; without one, root starts its own.
 	[ "$(id -u)" != 0 ] || docker info 2>/dev/null | grep -q 'Server Version' || want docker.io command -v dockerd
 	[ "$(id -u)" != 0 ] || want debootstrap command -v debootstrap
+	compose || echo "Docker Compose 2 is missing, and micromamba is too or could not install it. Its tests will be skipped."
 	;;
 esac
 case $1 in all | lint)

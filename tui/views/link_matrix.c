@@ -1,11 +1,12 @@
 /* link_matrix.c - a table of all links between nodes, for what a line between the sides of a partition cannot show. */
 #include "node_summary.h"
+#include "shorten.h"
 
 enum { HEAD_W = 5, HEAD_H = 2, LEGEND_H = 2, LEAST_W = 15, PICTURE_LEAST_W = 50, GAP = 2 };
 
 static int column_width(const struct cluster_state *s)
 {
-	return (int)strlen(lane_name(s->lanes, s->lanes->nodes - 1)) + 1;
+	return lanes_name_width(s->lanes) < HEAD_W ? lanes_name_width(s->lanes) + 1 : HEAD_W;
 }
 
 static void draw_link(const struct cluster_state *s, int from, int to, int x, int y)
@@ -33,8 +34,10 @@ struct rect link_matrix_draw(const struct cluster_state *s, struct rect r)
 	grid_str(g, left + HEAD_W, r.y, -1, LOOK_PLAIN, "to");
 	grid_str(g, left, r.y + 1, HEAD_W, LOOK_PLAIN, "from");
 	for (int i = 0; i < nodes; i++, y++) {
-		grid_str(g, left + HEAD_W + i * step, r.y + 1, step, LOOK_BOLD, lane_name(s->lanes, s->order[i]));
-		grid_str(g, left, y, HEAD_W, LOOK_BOLD, lane_name(s->lanes, s->order[i]));
+		char room[SHORT_NAME_MAX + 1];
+		const char *name = shorten_name(room, lane_name(s->lanes, s->order[i]), HEAD_W - 1);
+		grid_str(g, left + HEAD_W + i * step, r.y + 1, step, LOOK_BOLD, name);
+		grid_str(g, left, y, HEAD_W, LOOK_BOLD, name);
 		for (int k = 0; k < nodes; k++)
 			draw_link(s, s->order[i], s->order[k], left + HEAD_W + k * step + 1, y);
 	}

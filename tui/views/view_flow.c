@@ -80,7 +80,8 @@ static void narrow_columns(struct dash *d, struct rows *rows, const struct grid 
 	int text_w = needs_room ? PANE_TEXT_W : 0;
 	if (r.w >= ROOMY_W)
 		text_w = ROOMY_TEXT_W;
-	while (rows->columns && rows->cell > (r.w >= ROOMY_W ? ROOMY_CELL : NARROW_CELL) &&
+	int least = r.w >= ROOMY_W ? ROOMY_CELL : NARROW_CELL, named = lanes_name_width(rows->lanes) + 1;
+	while (rows->columns && rows->cell > least && rows->cell > named &&
 	       r.w - rows->seq_width - rows->time_width - rows->n * rows->cell < text_w)
 		rows->cell--;
 }

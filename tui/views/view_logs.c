@@ -2,9 +2,10 @@
 #include <stdio.h>
 
 #include "overflow.h"
+#include "shorten.h"
 #include "view_list.h"
 
-enum { MARGIN = 3, WRAPPED_LINES = 4, COLUMN_LEAST_W = 14, RULE_LEAST_W = 3, DOUBLE_LINE = 0x2550 };
+enum { MARGIN = 3, WRAPPED_LINES = 4, COLUMN_LEAST_W = 14, NAME_MOST_W = 16, RULE_LEAST_W = 3, DOUBLE_LINE = 0x2550 };
 
 struct layout {
 	struct dash *d;
@@ -84,11 +85,13 @@ static void draw_line(const struct layout *l, struct grid *g, struct rect r, con
 {
 	const struct lanes *lanes = source_lanes(l->d->source);
 	int look = node_look(l, e->src);
+	char room[SHORT_NAME_MAX + 1];
 	draw_time(l, g, r.y, LOOK_DIM, e);
 	if (l->column_w && lane_is_node(lanes, e->src))
 		draw_dividers(l, g, r);
 	else if (e->src >= 0)
-		overflow_text(g, l->name_x, r.y, l->text_x - l->name_x - 1, look | LOOK_STRONG, lane_name(lanes, e->src));
+		overflow_text(g, l->name_x, r.y, l->text_x - l->name_x - 1, look | LOOK_STRONG,
+			shorten_name(room, lane_name(lanes, e->src), NAME_MOST_W));
 	grid_wrapped(g, text_area(l, e, r.y), e->seq > l->d->at ? LOOK_DIM : look, text);
 }
 
@@ -123,7 +126,7 @@ static struct layout plan_layout(struct dash *d, struct rect r)
 	struct layout l = { .d = d, .r = { r.x, r.y, r.w - 1, r.h } };
 	l.time_w = snprintf(NULL, 0, "%.3f", (double)dash_end_ns(d) / (double)NS_PER_S);
 	l.name_x = r.x + MARGIN + l.time_w + 2;
-	l.text_x = l.name_x + (int)strlen(lane_name(lanes, lanes->nodes - 1)) + 2;
+	l.text_x = l.name_x + (lanes_name_width(lanes) < NAME_MOST_W ? lanes_name_width(lanes) : NAME_MOST_W) + 2;
 	return l;
 }
 

@@ -6,6 +6,7 @@
 #include "axis_scale.h"
 #include "node_summary.h"
 #include "overflow.h"
+#include "shorten.h"
 #include "text.h"
 #include "timeline_caption.h"
 #include "view_board.h"
@@ -89,6 +90,13 @@ static bool draw_label(const struct timeline *t, struct rect r, int look, const 
 	return true;
 }
 
+/* A job of a Compose project ends with status 0. The nodes of a lab must never end. */
+static bool is_clean_exit(const struct timeline *t, const struct period *p)
+{
+	const struct event *e = source_lanes(t->d->source)->has_own_names ? source_at(t->d->source, p->seq) : NULL;
+	return e && e->kind == EVENT_EXIT && e->arg == 0;
+}
+
 /* Neighbouring terms differ in colour. */
 static void draw_leader(struct timeline *t, struct rect r, const struct period *p)
 {
@@ -155,6 +163,10 @@ static void draw_period(struct timeline *t, struct rect r, const struct period *
 		break;
 	case PERIOD_DOWN:
 		grid_fill(t->g, r, LOOK_PLAIN, ' ');
+		if (is_clean_exit(t, p)) {
+			draw_label(t, r, LOOK_DIM, "finished");
+			break;
+		}
 		if (p->from_ns >= t->from_ns)
 			fill(t, (struct rect){ r.x, r.y, 1, r.h }, SIGN_CRASH);
 		draw_label(t, (struct rect){ r.x + 1, r.y, r.w - 1, r.h }, LOOK_RED, "down");
@@ -211,7 +223,8 @@ static void draw_nodes(struct timeline *t)
 {
 	for (int node = 0; node < t->nodes; node++) {
 		int y = t->top + node * t->pitch, middle = y + (t->tall - 1) / 2;
-		draw_name(t, middle, LOOK_BOLD, lane_name(source_lanes(t->d->source), node));
+		char room[SHORT_NAME_MAX + 1];
+		draw_name(t, middle, LOOK_BOLD, shorten_name(room, lane_name(source_lanes(t->d->source), node), NAME_W - 1));
 		grid_spot(t->g, (struct spot){ .r = { t->scale.x - NAME_W, middle, NAME_W - 1, 1 }, .kind = SPOT_NODE,
 			.value = node });
 		find_evidence(t, node);

@@ -73,7 +73,7 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 {
 	struct options *x = ctx;
 	struct err e = { "" };
-	if (!word_in(o->name, "compose profile watch serve store as-demo fabric latency seed timers sockets"))
+	if (!word_in(o->name, "compose profile watch serve store as-demo fabric sockets"))
 		x->not_for_compose = o->name;
 	if (strcmp(o->name, "profile") == 0)
 		return json_array_append_new(x->profiles, json_string_nocheck(value));
@@ -494,7 +494,6 @@ static int play_project(struct options *o, struct compose_project *project, cons
 	struct test test = lab_raw.tests[0];
 	char *cwd = realpath(project->folder, NULL);
 	test.nodes = project->nodes;
-	test.network = network_of(o->latency_ms < 0 ? 0 : o->latency_ms); /* as fast as without dlab */
 	struct run_spec spec = { .lab = &lab_raw, .test = &test, .fabric = &fabric_docker, .compose = project,
 		.argv = (char *[]){ docker, compose, up, NULL }, .cwd = cwd ? cwd : "/", .seed = (uint64_t)o->seed, .first = 1,
 		.forwards_ports = true };

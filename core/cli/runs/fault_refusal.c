@@ -25,8 +25,21 @@ static int check_fault(const struct run_state *s, const struct fabric_ops *fabri
 	return fabric->in_containers ? fault_check_available(unavailable_kinds(s), f, e) : 0;
 }
 
+static void explain_for_project(const struct run_state *s, const struct fault *f, struct err *why)
+{
+	if (fault_check_available(unavailable_kinds(s), f, why) != 0)
+		err_set(why, "the Docker engine's kernel cannot inject \"%s%s\" into socket traffic (see `dlab doctor`)",
+			fault_kind_name(f->kind), f->silent ? " silently" : "");
+	else
+		err_set(why, "\"%s\" is not available for a Compose project", fault_kind_name(f->kind));
+}
+
 bool fault_is_refused(const struct run_state *s, const struct fault *f, struct err *why)
 {
 	const struct fabric_ops *fabric = fabric_find(s->fabric);
-	return fabric && check_fault(s, fabric, f, why) != 0;
+	if (!fabric || check_fault(s, fabric, f, why) == 0)
+		return false;
+	if (s->lanes->has_own_names) /* the usual advice is another fabric, and a Compose project has none */
+		explain_for_project(s, f, why);
+	return true;
 }

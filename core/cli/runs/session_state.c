@@ -25,7 +25,9 @@ static void print_node(struct buf *b, const struct play *p, const struct run_sta
 	moment_print_clock(&details, s->now, node);
 	if (play_traitors(p) & lane_bit(node))
 		buf_printf(&details, "%sByzantine", details.n ? "  " : "");
-	buf_printf(b, "  %-4s %-7s %s\n", lane_name(s->lanes, node), words[run_state_life(s, node)], buf_cstr(&details));
+	int name_w = s->lanes->has_own_names ? lanes_name_width(s->lanes) : 4;
+	buf_printf(b, "  %-*s %-7s %s\n", name_w, lane_name(s->lanes, node), words[run_state_life(s, node)],
+		buf_cstr(&details));
 	buf_done(&details);
 }
 

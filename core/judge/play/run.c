@@ -361,6 +361,8 @@ static void set_up(struct play *p, const struct run_spec *spec, struct result *r
 	p->cluster.forwards_ports = spec->forwards_ports;
 	p->cluster.listen_port = spec->listen_port;
 	p->cluster.compose = spec->compose;
+	if (spec->compose) /* no added latency, as under `docker compose up` */
+		p->cluster.network = (struct network){ 0 };
 	if (spec->forwards_ports)
 		p->cluster.init_limit_ns = SERVED_START_S * NS_PER_S;
 	if (is_server_node(spec->argv)) {

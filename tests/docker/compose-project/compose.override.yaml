@@ -1,0 +1,4 @@
+services:
+  leader:
+    environment:
+      GREETING: costs $$5, ${WORD}

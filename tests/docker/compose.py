@@ -1,0 +1,287 @@
+#!/usr/bin/env python3
+"""`dlab run --compose`, with the project in compose-project/. DLAB_SOAK=1 restarts a service 100 times under a cut."""
+import contextlib
+import json
+import os
+import re
+import shutil
+import signal
+import socket
+import sqlite3
+import subprocess
+import urllib.request
+from pathlib import Path
+
+from engine import BASE, Engine, docker, find_compose, left
+from harness import DLAB, ROOT, SOAK, dlab, run, run_functions, tally
+from trace_truth import untruths
+from waiting import WAIT_S, eventually
+
+PROJECT = f"dlab-test-{os.getpid()}"
+SUBNET = f"10.198.{os.getpid() % 250}"
+REPLICA = "a-replica-with-a-long-name"
+RESTARTS = 100 if SOAK else 2
+KINDS = ("unicast", "broadcast", "multicast")
+COMPOSE = find_compose()
+
+
+class Cluster:
+    """A dlab in the current folder, which reads commands from a pipe."""
+
+    def __init__(self, *words):
+        with open("output", "w") as output:
+            self.process = subprocess.Popen([DLAB, "run", "--compose", "--store", "run.db", *words], text=True,
+                                            stdin=subprocess.PIPE, stdout=output, stderr=output)
+
+    def output(self):
+        return Path("output").read_text(errors="replace")
+
+    def wait(self, holds, what):
+        eventually(lambda: self.process.poll() is not None or holds(), lambda: f"{what}:\n{self.output()}")
+        assert self.process.poll() is None, self.output()
+
+    def wait_for_start(self):
+        self.wait(lambda: re.search(r"project has started.*\n", self.output()), "the start")
+
+    def ports(self, node):
+        return [int(port) for port in re.findall(r":(\d+)", re.search(rf"(?m)^  {node} .*", self.output())[0])]
+
+    def events(self, node, kind):
+        """Their texts."""
+        with contextlib.closing(sqlite3.connect("file:run.db?mode=ro", uri=True)) as db:
+            rows = db.execute("SELECT CAST(text AS TEXT) FROM readable WHERE src IS ? AND kind = ? ORDER BY seq",
+                              (node, kind))
+            return [text for text, in rows]
+
+    def type(self, *lines):
+        """Returns once dlab has carried them out, and their faults are in force."""
+        done = self.output().count("No rules are checked")
+        self.process.stdin.write("".join(f"{line}\n" for line in (*lines, "go 1", "state")))
+        self.process.stdin.flush()
+        self.wait(lambda: self.output().count("No rules are checked") > done, lines)
+
+    def get(self, node, path, port=0):
+        def answer():
+            with contextlib.suppress(OSError, ValueError):
+                with urllib.request.urlopen(f"http://127.0.0.1:{self.ports(node)[port]}{path}", timeout=WAIT_S) as reply:
+                    return [json.load(reply)]
+        return eventually(answer, lambda: f"an answer from {node}:\n{self.output()}")[0]
+
+    def heard(self, node, sender):
+        counts = self.get(node, "/heard")
+        return [counts.get(f"{sender} {kind}", 0) for kind in KINDS]
+
+    def wait_for_rounds(self, node):
+        """The node has sent every kind of datagram again."""
+        before = self.get(node, "/heard").get("rounds", 0)
+        self.wait(lambda: self.get(node, "/heard").get("rounds", 0) >= before + 2, f"{node} to send")
+
+    def close(self):
+        self.process.stdin.close()
+        self.process.terminate()
+        self.process.wait(WAIT_S)
+
+
+def free_port():
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        return listener.getsockname()[1]
+
+
+def write_project(**services):
+    """JSON is YAML too. Each service is one that sleeps, with these keys."""
+    sleeper = {"image": BASE, "command": ["sleep", "infinity"]}
+    networks = services.pop("networks", {})
+    Path("compose.yaml").write_text(json.dumps(
+        {"name": PROJECT, "networks": networks, "services": {name: sleeper | keys for name, keys in services.items()}}))
+
+
+def refusal(*words, status=3, **options):
+    said = dlab("run", "--compose", *words, status=status, **options)
+    assert left() == [0, 0, 0]
+    return " ".join(said.stderr.split())
+
+
+def compose(*words):
+    return run(*COMPOSE, *words)
+
+
+# --- one run of the whole project ---
+
+def check_names_and_settings(cluster, port):
+    assert cluster.ports(REPLICA) == [port]
+    assert cluster.get("leader", "/name") == {"name": "leader", "host": "boss", "port": 8000, "greeting": "costs $5, ok"}
+    assert cluster.get("leader", "/name", port=1)["port"] == 8001
+    assert cluster.get("web-1", "/name")["host"] != cluster.get("web-2", "/name")["host"]
+    for host, name in {"leader": "leader", "boss": "leader", "primary": "leader", f"{PROJECT}-leader-1": "leader",
+                       f"{PROJECT}-replica": "replica"}.items():
+        cluster.get(REPLICA, "/name")
+        assert cluster.get("web-2", f"/ask/{host}").get("name") == name, host
+    assert cluster.get("leader", f"/ask/{SUBNET}.7")["name"] == "replica"
+    listening = [line.split()[1] for line in Path("/proc/net/tcp").read_text().splitlines() if line.split()[3] == "0A"]
+    assert [address for address in listening if address.endswith(f":{port:04X}")] == [f"0100007F:{port:04X}"]
+
+
+def check_logs(cluster):
+    for node, line in {"setup": "run 0", "bare": "idle", "leader": "listening", REPLICA: "listening"}.items():
+        cluster.wait(lambda: line in cluster.events(node, "log"), f"the log of {node}")
+    assert cluster.events("setup", "exit") == ["exited with status 0"]
+
+
+def restart_leader(cluster):
+    """What it and the replica hear of each other until it has sent again."""
+    before = cluster.heard(REPLICA, "leader")
+    cluster.type("kill leader", "start leader")
+    cluster.wait_for_rounds("leader")
+    cluster.wait_for_rounds(REPLICA)
+    after = cluster.heard(REPLICA, "leader")
+    return cluster.heard("leader", "replica") + [new - old for new, old in zip(after, before)]
+
+
+def check_partition(cluster):
+    assert all(restart_leader(cluster)), "without a cut, every kind of datagram arrives in both directions"
+    cluster.type("isolate leader")
+    cluster.wait_for_rounds(REPLICA)
+    for restart in range(RESTARTS):
+        assert restart_leader(cluster) == [0] * 6, f"a packet crossed the cut in restart {restart + 1}"
+    cluster.type("heal")
+    cluster.wait(lambda: all(cluster.heard("leader", "replica")), "traffic after the heal")
+
+
+def state_of(node):
+    labels = ("--filter", f"label=org.dlab.node={node}", "--filter", "label=org.dlab.role=node")
+    return docker("ps", "-a", *labels, "--format", "{{.State}}").stdout.strip()
+
+
+def check_restart_policy_and_pause(cluster):
+    starts = len(cluster.events("leader", "start"))
+    with contextlib.suppress(OSError):
+        urllib.request.urlopen(f"http://127.0.0.1:{cluster.ports('leader')[0]}/exit")
+    cluster.wait(lambda: len(cluster.events("leader", "start")) > starts, "a restart by the policy")
+    assert cluster.events("leader", "exit")[-1] == "exited with status 3"
+    cluster.type("kill leader", "pause web-1")
+    assert state_of("web-1") == "paused"
+    eventually(lambda: state_of("leader") == "exited", "the policy to leave a killed service down")
+    cluster.type("resume web-1")
+    assert state_of("web-1") == "running"
+
+
+def check_record():
+    assert not untruths("run.db")
+    rows = dlab("replay run.db --node leader", env={"COLUMNS": "200"})
+    for pattern in r"c\d+: GET /name", r"GET /name(?!.*c\d)", r"leader unicast +lost: cut", "leader was killed":
+        assert re.search(pattern, rows), (pattern, rows)
+    flow = dlab("open run.db --view flow --size 160x30 --still -")
+    assert re.search(r"a-\S+ame +bare +leader +setup +web-1 +web-2", flow), flow
+    assert "docker kill dlab-" in dlab("replay run.db --all", env={"COLUMNS": "200"})
+
+
+def whole_project():
+    shutil.copytree(ROOT / "tests/docker/compose-project", ".", dirs_exist_ok=True)
+    run("cc", "-static", "-o", "bare/idle", "bare/idle.c")
+    port = free_port()
+    Path(".env").write_text(f"COMPOSE_PROJECT_NAME={PROJECT}\nSUBNET={SUBNET}\nPORT={port}\nWORD=ok\n")
+    try:
+        with contextlib.closing(Cluster("--profile", "extra")) as cluster:
+            cluster.wait_for_start()
+            check_names_and_settings(cluster, port)
+            check_logs(cluster)
+            check_partition(cluster)
+            check_restart_policy_and_pause(cluster)
+            cluster.process.stdin.close()
+            assert cluster.process.wait(WAIT_S) == 0, cluster.output()
+        assert left(cluster.process.pid) == [0, 0, 0]
+        assert docker("volume", "inspect", f"{PROJECT}_data").returncode == 0
+        check_record()
+    finally:
+        docker("volume", "rm", f"{PROJECT}_data")
+        docker("rmi", f"{PROJECT}-peer", f"{PROJECT}-bare")
+
+
+# --- leaving things as they were ---
+
+def users_things():
+    label = ("--filter", f"label=com.docker.compose.project={PROJECT}")
+    return docker("ps", "-a", *label, "--format", "{{.ID}} {{.State}}").stdout + docker("network", "ls", "-q", *label).stdout
+
+
+def a_killed_dlab_leaves_only_the_users_own():
+    write_project(rest={"restart": "always"})
+    compose("create")
+    try:
+        before = users_things()
+        assert "created" in before
+        for end in (signal.SIGKILL, signal.SIGINT) if SOAK else (signal.SIGKILL,):
+            with contextlib.closing(Cluster()) as cluster:
+                cluster.wait_for_start()
+                cluster.wait(lambda: cluster.events("rest-1", "start"), "a node whose name is not a keyword")
+                assert left(cluster.process.pid) == [2, 1, 0]
+                cluster.process.send_signal(end)
+                eventually(lambda: left(cluster.process.pid) == [0, 0, 0], "the cleanup")
+            assert users_things() == before
+    finally:
+        compose("down")
+
+
+def a_name_that_is_taken_is_refused():
+    name = f"{PROJECT}-taken"
+    docker("create", "--name", name, BASE, "true")
+    docker("network", "create", "--subnet", f"{SUBNET}.0/24", name)
+    try:
+        write_project(web={"container_name": name})
+        assert f"docker container rm {name}" in refusal()
+        for network in {"name": name}, {"ipam": {"config": [{"subnet": f"{SUBNET}.0/24"}]}}:
+            write_project(web={}, networks={"default": network})
+            assert f"docker network rm {name}" in refusal()
+    finally:
+        removed = [docker(kind, "rm", name).returncode for kind in ("container", "network")]
+    assert removed == [0, 0], "they were still there"
+
+
+# --- errors ---
+
+def errors_name_their_cause():
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        port = listener.getsockname()[1]
+        Path("Dockerfile").write_text("FROM scratch\nCOPY absent-file /\n")
+        cases = [({"network_mode": "host"}, "service web has `network_mode: host`"),
+                 ({"ports": [f"{port}:80"]}, f"port {port}, which the service web publishes"),
+                 ({"colour": "red"}, "colour"),
+                 ({"build": ".", "image": f"{PROJECT}-broken"}, r"absent-file.*build` failed for web"),
+                 ({"command": ["/no/such/program"]}, "/no/such/program")]
+        for keys, cause in cases:
+            write_project(web=keys)
+            said = refusal()
+            assert re.search(cause, said), said
+    assert "absent.yaml" in refusal("absent.yaml")
+    assert "--nodes" in refusal("-n", "5", status=2)
+
+
+def a_missing_or_old_compose_is_named():
+    write_project(web={})
+    path = {"PATH": os.getcwd()}
+    assert "Compose is not installed" in refusal(env=path)
+    Path("docker-compose").write_text("#!/bin/sh\necho 1.29.2\n")
+    Path("docker-compose").chmod(0o755)
+    assert "1.29.2 is too old" in refusal(env=path)
+    Path("docker").write_text('#!/bin/sh\n[ "$2" = version ] && echo 2.30.0 || { echo from the plugin >&2; exit 1; }\n')
+    Path("docker").chmod(0o755)
+    assert "from the plugin" in refusal(env=path)
+
+
+CHECKS = [whole_project, a_killed_dlab_leaves_only_the_users_own, a_name_that_is_taken_is_refused,
+          errors_name_their_cause, a_missing_or_old_compose_is_named]
+
+
+def main():
+    engine = Engine()
+    try:
+        missing = engine.missing or (not COMPOSE and "Docker Compose 2 is not installed; see `make deps-docker`")
+        for check in CHECKS if missing else ():
+            tally.skip(check.__name__, missing)
+        run_functions([] if missing else [(check,) for check in CHECKS])
+    finally:
+        engine.stop()
+
+
+if __name__ == "__main__":
+    main()
