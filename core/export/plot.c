@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "board.h"
 #include "call_origin.h"
 #include "compare.h"
 #include "error_result.h"
@@ -175,7 +176,7 @@ static void set_node_band(struct plot *p, enum plot_fault kind, int64_t t_ns, la
 static void see_node(struct plot *p, const struct moment *m, const struct event *e)
 {
 	lane_set paused = 0;
-	if (e->kind == EVENT_START || e->kind == EVENT_EXIT)
+	if (e->kind == EVENT_START || (e->kind == EVENT_EXIT && !event_finishes_job(p->lanes, e)))
 		p->crashed = e->kind == EVENT_EXIT ? p->crashed | lane_bit(e->src) : p->crashed & ~lane_bit(e->src);
 	for (int n = 0; n < p->lanes->nodes; n++)
 		paused |= m->node[n].life == LIFE_PAUSED && !m->node[n].scripted ? lane_bit(n) : 0;

@@ -536,6 +536,8 @@ void board_apply(struct board *b, const struct lanes *lanes, const struct event 
 	bool node = lane_is_node(lanes, e->src);
 	bool is_held = e->kind == EVENT_SEND && lane_is_client(lanes, e->src); /* a request to a paused node */
 	bool asked = e->kind == EVENT_CALL || e->kind == EVENT_REPLY || is_held;
+	if (node && event_finishes_job(lanes, e))
+		b->row[e->src].has_finished = true;
 	if (e->kind == EVENT_START && node)
 		forget_node(b, e->src);
 	if (!asked && !(node && event_is_report(e->kind)))

@@ -62,6 +62,7 @@ struct board_row {
 	uint32_t role_ms;    /* since when it has this role in this term */
 	bool leads;
 	bool started;        /* at least once */
+	bool has_finished;   /* it is down because its job is done */
 	char lost[BOARD_TEXT]; /* what was last taken out of a cell for something else */
 	uint32_t lost_ms;
 	uint32_t lost_column; /* its `born` */
@@ -103,13 +104,20 @@ struct board {
 	struct drawing drawing;                    /* owned; what nodes show as pictures */
 };
 
+/* A service of a Compose project, such as a setup job, may end with status 0. The nodes of a lab must never end. */
+static inline bool event_finishes_job(const struct lanes *l, const struct event *e)
+{
+	return e->kind == EVENT_EXIT && e->arg == 0 && l->has_own_names;
+}
+
 void board_init(struct board *, const struct lanes *);
 void board_done(struct board *);
 /* `to` has been made for the same run. */
 void board_copy(struct board *to, const struct board *from);
 size_t board_bytes(const struct board *);
 /* The kinds of events that can change a board, as bits. board_apply takes only `seq` from the others. */
-#define BOARD_KINDS (UINT64_C(1) << EVENT_START | UINT64_C(1) << EVENT_CALL | UINT64_C(1) << EVENT_REPLY | \
+#define BOARD_KINDS (UINT64_C(1) << EVENT_EXIT | \
+	UINT64_C(1) << EVENT_START | UINT64_C(1) << EVENT_CALL | UINT64_C(1) << EVENT_REPLY | \
 	UINT64_C(1) << EVENT_SEND | UINT64_C(1) << EVENT_STATE | UINT64_C(1) << EVENT_APPLY | UINT64_C(1) << EVENT_SHOW)
 /* The next event, in order. */
 void board_apply(struct board *, const struct lanes *, const struct event *);

@@ -12,7 +12,7 @@
 #include "proto.h"
 #include "shorten.h"
 
-enum { CELL_MAX = 9, CELL_MIN = 4, TEXT_MIN = 24, BODY_MAX = 2000 };
+enum { CELL_MAX = 9, CELL_MIN = 4, TEXT_MIN = 24, WHO_MIN = 4, WHO_MAX = 12, BODY_MAX = 2000 };
 /* Columns grow for long names, while the text keeps a comfortable width. */
 enum { NAMED_CELL_MAX = 20, TEXT_AMPLE = 44, CELLS_MAX = (ROWS_NODES_MAX + 2) * NAMED_CELL_MAX };
 
@@ -432,17 +432,25 @@ static void add_cells(struct buf *b, const struct rows *r, const struct event *e
 	buf_char(b, ' ');
 }
 
+/* Names are padded, so that the texts begin in one column. A very long name shifts only its own rows. */
+static int who_width(const struct rows *r)
+{
+	int width = lanes_name_width(r->lanes);
+	return width > WHO_MIN && width <= WHO_MAX ? width : WHO_MIN;
+}
+
 /* Who, where the columns do not say it. */
 static void add_who(struct buf *b, const struct rows *r, const struct event *e)
 {
 	if (form_of(e) == ROW_LOCAL) {
 		if (!r->columns && e->src >= 0)
-			buf_printf(b, "%-4s ", lane_name(r->lanes, e->src));
+			buf_printf(b, "%-*s ", who_width(r), lane_name(r->lanes, e->src));
 		return;
 	}
 	bool client = e->src >= 0 && e->dst >= 0 && (!lane_is_node(r->lanes, e->src) || !lane_is_node(r->lanes, e->dst));
 	if (!r->columns)
-		buf_printf(b, "%-4s > %-4s ", lane_name(r->lanes, e->src), lane_name(r->lanes, e->dst));
+		buf_printf(b, "%-*s > %-*s ", who_width(r), lane_name(r->lanes, e->src), who_width(r),
+			lane_name(r->lanes, e->dst));
 	else if (client) /* several share the column */
 		buf_printf(b, "%s: ", lane_name(r->lanes, lane_is_node(r->lanes, e->src) ? e->dst : e->src));
 }

@@ -37,7 +37,8 @@ void own_code_free(struct own_code *code)
 void own_code_attach(struct dash *d, struct own_code *code)
 {
 	const char *options = source_meta(d->source, STORE_OPTIONS);
-	bool is_own = code && !strstr(options, "\"reference\":true") && !inject_state(d).servers;
+	bool is_own = code && !strstr(options, "\"reference\":true") && !inject_state(d).servers &&
+		!source_lanes(d->source)->has_own_names; /* a Compose project's code is in its images */
 	struct store_run *run = is_own ? store_open(source_path(d->source), &(struct err){ "" }) : NULL;
 	char **argv = run ? runfile_command(run) : NULL;
 	struct slice lab = lab_of_run(slice_of(source_meta(d->source, STORE_LAB)), slice_of(options));

@@ -29,8 +29,9 @@ static void see_node(struct periods *p, int node, const struct period_inputs *no
 	const struct board_row *state = &now->board->row[node];
 	int life = now->moment->node[node].life;
 	enum period_kind kind = state->leads || now->pbft->primary == node ? PERIOD_LEADER : PERIOD_UP;
+	bool has_crashed = state->started && !state->has_finished;
 	if (life != LIFE_UP)
-		kind = life == LIFE_PAUSED ? PERIOD_PAUSED : state->started ? PERIOD_DOWN : PERIOD_NONE;
+		kind = life == LIFE_PAUSED ? PERIOD_PAUSED : has_crashed ? PERIOD_DOWN : PERIOD_NONE;
 	if (now->moment->node[node].scripted)
 		kind = PERIOD_SCRIPTED;
 	int32_t term = kind != PERIOD_LEADER ? 0 : state->leads ? state->term : (int32_t)(now->pbft->view & INT32_MAX);

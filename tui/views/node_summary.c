@@ -29,6 +29,8 @@ struct node_status node_status(const struct cluster_state *s, int node)
 	int life = s->moment->node[node].life;
 	if (life == LIFE_DOWN && !row->started)
 		return (struct node_status){ "-", "not started", LOOK_DIM };
+	if (life == LIFE_DOWN && row->has_finished)
+		return (struct node_status){ "-", "finished", LOOK_DIM };
 	if (life == LIFE_DOWN)
 		return (struct node_status){ utf8_or(s->g, "\xe2\x9c\x97", "x"), "down", LOOK_RED };
 	if (s->moment->node[node].scripted)

@@ -76,7 +76,7 @@ static void print_nodes(struct buf *b, struct dash *d, struct grid *g)
 	for (int node = 0; node < s.lanes->nodes; node++) {
 		const struct board_row *row = &s.board->row[node];
 		int life = s.moment->node[node].life;
-		down |= life == LIFE_DOWN && row->started ? lane_bit(node) : 0;
+		down |= life == LIFE_DOWN && row->started && !row->has_finished ? lane_bit(node) : 0;
 		scripted |= s.moment->node[node].scripted ? lane_bit(node) : 0;
 		paused |= life == LIFE_PAUSED ? lane_bit(node) : 0;
 		if (life == LIFE_UP && !row->leads && s.traffic->pbft.primary == node)
@@ -92,6 +92,13 @@ static void print_nodes(struct buf *b, struct dash *d, struct grid *g)
 	print_group(b, s.lanes, scripted, "played by the grader");
 }
 
+static const char *verb_of(const struct lanes *l, const struct event *e)
+{
+	if (event_finishes_job(l, e))
+		return "finishes";
+	return e->kind == EVENT_EXIT ? "crashes" : "restarts";
+}
+
 /* The crashes, restarts and momentary faults of the column. */
 static void print_marks(struct buf *b, struct dash *d, int64_t from_ns, int64_t to_ns)
 {
@@ -105,7 +112,7 @@ static void print_marks(struct buf *b, struct dash *d, int64_t from_ns, int64_t 
 			buf_printf(b, "%s%.*s", b->n ? "; " : "", SLICE_ARG(e->text));
 		else if (e && lane_is_node(source_lanes(d->source), e->src))
 			buf_printf(b, "%s%s %s", b->n ? "; " : "", lane_name(source_lanes(d->source), e->src),
-				e->kind != EVENT_EXIT ? "restarts" : e->arg == 0 ? "exits" : "crashes");
+				verb_of(source_lanes(d->source), e));
 	}
 	if (n > FAULTS_NAMED)
 		buf_printf(b, "; %d more (zoom in)", n - FAULTS_NAMED);

@@ -45,14 +45,16 @@ static int row_height(const void *layout, uint64_t row)
 	return lines ? lines : 1;
 }
 
-static int fault_look(const struct event *e, struct slice text)
+static int fault_look(const struct lanes *lanes, const struct event *e, struct slice text)
 {
+	if (event_finishes_job(lanes, e))
+		return LOOK_DIM;
 	if (e->kind == EVENT_VERDICT)
 		return e->arg == 0 ? LOOK_GREEN : LOOK_RED;
 	if (e->kind == EVENT_START || e->kind == EVENT_RESUME || slice_is(text, "heal") ||
 		slice_is(text, FAULT_ROW_NO_CUTS))
 		return LOOK_GREEN;
-	return e->kind == EVENT_EXIT && e->arg != 0 ? LOOK_RED : LOOK_YELLOW;
+	return e->kind == EVENT_EXIT ? LOOK_RED : LOOK_YELLOW;
 }
 
 static void draw_time(const struct layout *l, struct grid *g, int y, int look, const struct event *e)
@@ -62,7 +64,7 @@ static void draw_time(const struct layout *l, struct grid *g, int y, int look, c
 
 static void draw_fault(const struct layout *l, struct grid *g, struct rect r, const struct event *e, struct slice text)
 {
-	int look = fault_look(e, text), x = r.x + r.w;
+	int look = fault_look(source_lanes(l->d->source), e, text), x = r.x + r.w;
 	int32_t line = g->ascii ? '=' : DOUBLE_LINE;
 	draw_time(l, g, r.y, look, e);
 	grid_wrapped(g, text_area(l, e, r.y), look | LOOK_STRONG, text);

@@ -90,13 +90,6 @@ static bool draw_label(const struct timeline *t, struct rect r, int look, const 
 	return true;
 }
 
-/* A job of a Compose project ends with status 0. The nodes of a lab must never end. */
-static bool is_clean_exit(const struct timeline *t, const struct period *p)
-{
-	const struct event *e = source_lanes(t->d->source)->has_own_names ? source_at(t->d->source, p->seq) : NULL;
-	return e && e->kind == EVENT_EXIT && e->arg == 0;
-}
-
 /* Neighbouring terms differ in colour. */
 static void draw_leader(struct timeline *t, struct rect r, const struct period *p)
 {
@@ -163,10 +156,6 @@ static void draw_period(struct timeline *t, struct rect r, const struct period *
 		break;
 	case PERIOD_DOWN:
 		grid_fill(t->g, r, LOOK_PLAIN, ' ');
-		if (is_clean_exit(t, p)) {
-			draw_label(t, r, LOOK_DIM, "finished");
-			break;
-		}
 		if (p->from_ns >= t->from_ns)
 			fill(t, (struct rect){ r.x, r.y, 1, r.h }, SIGN_CRASH);
 		draw_label(t, (struct rect){ r.x + 1, r.y, r.w - 1, r.h }, LOOK_RED, "down");
