@@ -38,8 +38,9 @@ static int create_volume(struct pods *p, const char *key, const json_t *volume, 
 	json_t *labels = json_pack("{s:s, s:s}", COMPOSE_LABEL_PROJECT, p->cluster->compose->name,
 		"com.docker.compose.volume", key);
 	json_object_update_missing(labels, json_get(volume, "labels"));
-	json_t *body = json_pack("{s:s, s:s, s:O*, s:o}", "Name", name, "Driver", json_get_string(volume, "driver", "local"),
-		"DriverOpts", json_get(volume, "driver_opts"), "Labels", labels);
+	json_t *body = json_pack("{s:s, s:s, s:O*, s:o}", "Name", name,
+		"Driver", json_get_string(volume, "driver", "local"), "DriverOpts", json_get(volume, "driver_opts"),
+		"Labels", labels);
 	if (docker_do(p->docker, "POST", body, NULL, e, "/volumes/create") != 0)
 		return err_wrap(e, "cannot create the volume %s", name);
 	return 0;

@@ -69,8 +69,8 @@ static int check_service(const char *name, const json_t *service, struct err *e)
 {
 	const char *mode = json_text(service, "network_mode");
 	if (strcmp(mode, "host") == 0)
-		return err_set(e, "the service %s has `network_mode: host`, so a partition would cut your machine's own network: "
-			"remove that line, publish its ports, and let the services use each other's names", name);
+		return err_set(e, "the service %s has `network_mode: host`, so a partition would cut your machine's own "
+			"network: remove that line, publish its ports, and let the services use each other's names", name);
 	if (strchr(mode, ':'))
 		return err_set(e, "the service %s has `network_mode: %s`, and dlab cannot partition containers that share an "
 			"address: remove that line", name, mode);
@@ -89,8 +89,8 @@ static int check_networks(const struct compose_project *p, struct err *e)
 	json_t *network;
 	json_object_foreach(json_get(p->config, "networks"), key, network)
 		if (json_is_true(json_get(network, "enable_ipv6")))
-			return err_set(e, "the network %s has `enable_ipv6`, and dlab's faults apply only to IPv4: remove that line",
-				key);
+			return err_set(e, "the network %s has `enable_ipv6`, and dlab's faults apply only to IPv4: "
+				"remove that line", key);
 	return 0;
 }
 
@@ -146,7 +146,7 @@ static int add_nodes(struct compose_project *p, struct err *e)
 		}
 	}
 	if (p->nodes == 0)
-		return err_set(e, "the project has no service to start: if its services have profiles, choose one with --profile");
+		return err_set(e, "the project has no service to start: if they have profiles, choose one with --profile");
 	if (!lanes_name_nodes(&(struct lanes){ .nodes = p->nodes }, buf_as_slice(&p->node_names)))
 		return err_set(e, "a service's name may contain only letters, digits, dots, hyphens and underscores");
 	return 0;
@@ -220,7 +220,8 @@ static int fetch_images(struct docker *d, const struct compose_project *p, const
 	}
 	int rc = 0;
 	if (names.n) {
-		const struct compose_command fetch = { .words = project_command(p, json_incref(words)), .shows_progress = true };
+		const struct compose_command fetch = { .words = project_command(p, json_incref(words)),
+			.shows_progress = true };
 		printf("Running `docker compose %s` for %s.\n", verb, buf_cstr(&names));
 		fflush(stdout);
 		if (compose_run(&p->cli, fetch, NULL, NULL, e) != 0)
@@ -237,7 +238,7 @@ static void warn_of_old_builds(struct docker *d, const struct compose_project *p
 {
 	for (const struct compose_node *node = p->node; node < p->node + p->nodes; node++)
 		if (json_get(node->definition, "build") && !needs_image(d, p, node)) {
-			printf("Using the images that are already built. After a change to the code, run `docker compose build`.\n");
+			printf("Using the images that are already built. After you change the code, run `docker compose build`.\n");
 			return;
 		}
 }
@@ -247,8 +248,8 @@ static void warn_of_host_route(const struct compose_project *p)
 	struct buf text = BUF_EMPTY;
 	json_print(&text, json_get(p->config, "services"));
 	if (strstr(buf_cstr(&text), "host.docker.internal"))
-		printf("Warning: faults do not apply to connections through host.docker.internal, and on Linux they cannot reach "
-			"a port on loopback. Let the services use each other's names.\n");
+		printf("Warning: faults do not apply to connections through host.docker.internal, and on Linux they cannot "
+			"reach a port on loopback. Let the services use each other's names.\n");
 	buf_done(&text);
 }
 

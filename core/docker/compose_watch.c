@@ -190,8 +190,8 @@ struct compose_watch *compose_watch_open(const struct pods *pods, compose_report
 	for (int node = 0; node < pods->count; node++)
 		w->service[node].log.fd = -1;
 	/* The filter is {"label":["org.dlab.run=RUN"]}. The engine answers before it subscribes, hence `since`. */
-	char *path = xasprintf("/events?since=1&filters=%%7B%%22label%%22%%3A%%5B%%22%s%%3D%s%%22%%5D%%7D", DOCKER_LABEL_RUN,
-		pods->run);
+	char *path = xasprintf("/events?since=1&filters=%%7B%%22label%%22%%3A%%5B%%22%s%%3D%s%%22%%5D%%7D",
+		DOCKER_LABEL_RUN, pods->run);
 	w->events = (struct talk){ .fd = docker_stream(pods->docker, path, e), .framing = TALK_UNFRAMED };
 	free(path);
 	if (w->events.fd < 0) {

@@ -63,7 +63,8 @@ class Cluster:
     def get(self, node, path, port=0):
         def answer():
             with contextlib.suppress(OSError, ValueError):
-                with urllib.request.urlopen(f"http://127.0.0.1:{self.ports(node)[port]}{path}", timeout=WAIT_S) as reply:
+                url = f"http://127.0.0.1:{self.ports(node)[port]}{path}"
+                with urllib.request.urlopen(url, timeout=WAIT_S) as reply:
                     return [json.load(reply)]
         return eventually(answer, lambda: f"an answer from {node}:\n{self.output()}")[0]
 
@@ -109,12 +110,13 @@ def compose(*words):
 
 def check_names_and_settings(cluster, port):
     assert cluster.ports(REPLICA) == [port]
-    assert cluster.get("leader", "/name") == {"name": "leader", "host": "boss", "port": 8000, "greeting": "costs $5, ok"}
+    leader = cluster.get("leader", "/name")
+    assert leader == {"name": "leader", "host": "boss", "port": 8000, "greeting": "costs $5, ok"}
     assert cluster.get("leader", "/name", port=1)["port"] == 8001
     assert cluster.get("web-1", "/name")["host"] != cluster.get("web-2", "/name")["host"]
+    cluster.get(REPLICA, "/name")
     for host, name in {"leader": "leader", "boss": "leader", "primary": "leader", f"{PROJECT}-leader-1": "leader",
                        f"{PROJECT}-replica": "replica"}.items():
-        cluster.get(REPLICA, "/name")
         assert cluster.get("web-2", f"/ask/{host}").get("name") == name, host
     assert cluster.get("leader", f"/ask/{SUBNET}.7")["name"] == "replica"
     listening = [line.split()[1] for line in Path("/proc/net/tcp").read_text().splitlines() if line.split()[3] == "0A"]
@@ -147,9 +149,9 @@ def check_partition(cluster):
     cluster.wait(lambda: all(cluster.heard("leader", "replica")), "traffic after the heal")
 
 
-def state_of(node):
-    labels = ("--filter", f"label=org.dlab.node={node}", "--filter", "label=org.dlab.role=node")
-    return docker("ps", "-a", *labels, "--format", "{{.State}}").stdout.strip()
+def state_of(cluster, node):
+    name = f"name=^dlab-{cluster.process.pid}-.*_{node}$"
+    return docker("ps", "-a", "--filter", name, "--format", "{{.State}}").stdout.strip()
 
 
 def check_restart_policy_and_pause(cluster):
@@ -159,10 +161,10 @@ def check_restart_policy_and_pause(cluster):
     cluster.wait(lambda: len(cluster.events("leader", "start")) > starts, "a restart by the policy")
     assert cluster.events("leader", "exit")[-1] == "exited with status 3"
     cluster.type("kill leader", "pause web-1")
-    assert state_of("web-1") == "paused"
-    eventually(lambda: state_of("leader") == "exited", "the policy to leave a killed service down")
+    assert state_of(cluster, "web-1") == "paused"
+    eventually(lambda: state_of(cluster, "leader") == "exited", "the policy to leave a killed service down")
     cluster.type("resume web-1")
-    assert state_of("web-1") == "running"
+    assert state_of(cluster, "web-1") == "running"
 
 
 def check_record():
@@ -172,6 +174,7 @@ def check_record():
         assert re.search(pattern, rows), (pattern, rows)
     flow = dlab("open run.db --view flow --size 160x30 --still -")
     assert re.search(r"a-\S+ame +bare +leader +setup +web-1 +web-2", flow), flow
+    assert re.search(r"setup +- finished|setup - fin", dlab("open run.db --view cluster --keys G --still -"))
     assert "docker kill dlab-" in dlab("replay run.db --all", env={"COLUMNS": "200"})
 
 
@@ -201,7 +204,8 @@ def whole_project():
 
 def users_things():
     label = ("--filter", f"label=com.docker.compose.project={PROJECT}")
-    return docker("ps", "-a", *label, "--format", "{{.ID}} {{.State}}").stdout + docker("network", "ls", "-q", *label).stdout
+    containers = docker("ps", "-a", *label, "--format", "{{.ID}} {{.State}}").stdout
+    return containers + docker("network", "ls", "-q", *label).stdout
 
 
 def a_killed_dlab_leaves_only_the_users_own():

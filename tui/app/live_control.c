@@ -48,7 +48,7 @@ static bool is_sim(char *const *words)
 			fabric = words[1];
 		else if (strncmp(*words, "--fabric=", strlen("--fabric=")) == 0)
 			fabric = *words + strlen("--fabric=");
-		else if (word_in(*words, "--image --compose")) /* an image or a profile may have a lab's name */
+		else if (word_in(*words, "--image --compose")) /* their words may have a lab's name */
 			return false;
 		has_servers |= lab_has_servers(catalogue_lab(*words));
 	}

@@ -22,8 +22,8 @@ static int explain_refusal(const struct compose_project *project, const struct c
 	if (node->replica > 1 && port->first == port->last)
 		return err_set(e, "the replicas of %s cannot all publish port %d: give them a range of ports", node->service,
 			port->first);
-	return err_set(e, "port %d, which the service %s publishes, is already in use: stop the program that listens there, "
-		"or change the port in the Compose file", port->first, node->service);
+	return err_set(e, "port %d, which the service %s publishes, is already in use: stop the program that listens "
+		"there, or change the port in the Compose file", port->first, node->service);
 }
 
 /* A TCP port that only the engine can listen on gets a second one, whose traffic is recorded. */
