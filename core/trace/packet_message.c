@@ -69,7 +69,10 @@ static void label_control(struct packet_message *m, const json_t *packet, enum p
 		port = from;
 	}
 	snprintf(m->type, sizeof m->type, "%s", is_refusal ? "refuse" : verbs[kind]);
-	snprintf(m->label, sizeof m->label, "%s %s port %lld", m->type, object, (long long)port);
+	const char *broken = json_text(packet, "breaks_off");
+	char *label = xasprintf("%s%s%s %s port %lld", broken, *broken ? "; " : "", m->type, object, (long long)port);
+	shorten_copy(m->label, sizeof m->label, slice_of(label));
+	free(label);
 	m->is_detail = kind != PACKET_RST || json_get(packet, "routine");
 	m->content = hash_bytes(0, m->label, strlen(m->label));
 }

@@ -181,13 +181,25 @@ static bool add_members(struct buf *b, struct slice object, struct slice before)
 	return any;
 }
 
+/* As in "7 (200 OK for /x)". */
+static bool mentions_type(const char *text, struct slice type)
+{
+	for (const char *at = text; (at = strstr(at, " (")); at++)
+		if (strncmp(at + strlen(" ("), type.s, type.n) == 0)
+			return true;
+	return false;
+}
+
 /* What a user's own client and a socket server said is text, not fields (client_traffic.h). */
-static bool add_wire_text(struct buf *b, struct slice body)
+static bool add_wire_text(struct buf *b, struct slice body, struct slice type)
 {
 	json_t *doc = member(body, SLICE("wire_text")).s ? json_loadb(body.s, body.n, 0, NULL) : NULL;
-	bool has_text = json_object_size(doc) == 2 && *json_text(doc, "wire_text");
+	const char *text = json_object_size(doc) == 2 ? json_text(doc, "wire_text") : "";
+	bool has_text = *text;
+	if (has_text && !mentions_type(text, type))
+		buf_printf(b, "%.*s ", SLICE_ARG(type));
 	if (has_text)
-		buf_printf(b, " %s", json_text(doc, "wire_text"));
+		buf_str(b, text);
 	json_decref(doc);
 	return has_text;
 }
@@ -199,9 +211,11 @@ void rows_print_body(struct buf *b, struct slice body)
 		buf_slice(b, body);
 		return;
 	}
-	buf_slice(b, (struct slice){ type.s + 1, type.n - 2 });
-	if (!add_wire_text(b, body))
-		add_members(b, body, SLICE_NONE);
+	type = (struct slice){ type.s + 1, type.n - 2 };
+	if (add_wire_text(b, body, type))
+		return;
+	buf_slice(b, type);
+	add_members(b, body, SLICE_NONE);
 }
 
 bool rows_print_packet(struct buf *b, struct slice body)

@@ -12,7 +12,7 @@ from own_lab_fixtures import LabCase
 NODES = ROOT / "tests/nodes/rpc_calls"
 NET_RPC = [
     "RequestVote Term=1", "RequestVote reply Term=1 Granted=true",
-    "AppendEntries Term=1 Entries=[{Command=7} {Command=...", 'AppendEntries error "stale term"',
+    'AppendEntries Term=1 Entries=[{Command=7} {Command={Key="x"}}]', 'AppendEntries error "stale term"',
     "RequestVote Term=2", "RequestVote reply Term=2 Granted=false",
     'AppendEntries Term=2 Entries=[{Command=7} {Command={Key="x"}}]', 'AppendEntries error "stale term"',
 ]
@@ -33,8 +33,8 @@ class Conversations(LabCase):
             'Raft.RequestVote params=[{"Term":1,"Entries":null}] id=0',
             'Raft.RequestVote reply id=0 result={"Term":1,"Granted":true} error=null'])
         self.assertEqual(self.arrows(program, "http"), [
-            "POST /kv/x value=7", "200 OK for /kv/x stored", "HEAD /kv/x", "200 OK for /kv/x",
-            "POST /kv/y chunked", "200 OK for /kv/y stored"])
+            "POST /kv/x value=7", "stored (200 OK for /kv/x)", "HEAD /kv/x", "200 OK for /kv/x",
+            "POST /kv/y chunked", "stored (200 OK for /kv/y)"])
 
     @unittest.skipUnless(Path("/usr/lib/python3/dist-packages/grpc").exists(), "needs python3-grpcio")
     def test_grpc(self):
@@ -46,7 +46,7 @@ class Conversations(LabCase):
 
     def test_xml_rpc(self):
         self.assertEqual(self.arrows("python3", NODES / "calls.py", "xmlrpc"),
-                         ["POST /RPC2 request_vote 2 n1", "200 OK for request_vote granted"])
+                         ["POST /RPC2 request_vote 2 n1", "granted (200 OK for request_vote)"])
 
     def test_repeats_share_a_row(self):
         self.arrows("python3", NODES / "calls.py", "heartbeats", typed="go 5s\nkill n2\ngo 5s\n")

@@ -100,7 +100,70 @@ static void test_a_response_names_only_a_certain_request(void **state)
 	say(1, SLICE(""), response.n);
 	assert_string_equal(say(1, response, 0), "204 No Content");
 	say(0, SLICE("GET /c HTTP/1.1\r\n\r\nGET /d HTTP/1.1\r\n\r\n"), 0);
+	assert_string_equal(say(1, response, 0), "204 No Content for /c");
+	for (int i = 0; i < OPEN_CALLS; i++)
+		say(0, SLICE("GET /e HTTP/1.1\r\n\r\n"), 0);
 	assert_string_equal(say(1, response, 0), "204 No Content");
+	assert_string_equal(say(1, response, 0), "204 No Content for /e");
+}
+
+static const char *end(int side)
+{
+	static struct decoded d;
+	d = (struct decoded){ 0 };
+	conversation_close(&talk, side, &d);
+	return d.text;
+}
+
+static void test_a_stream_is_shown_before_it_ends(void **state)
+{
+	(void)state;
+	say(0, SLICE("GET /watch HTTP/1.1\r\n\r\n"), 0);
+	assert_string_equal(say(1, SLICE("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n1\r\na\r\n"), 0),
+		"part: a (200 OK for /watch)");
+	assert_string_equal(say(1, SLICE("1\r\nb\r\n"), 0), "chunk b");
+	assert_string_equal(end(1), "incomplete: 200 OK for /watch");
+}
+
+static void test_a_body_without_a_length_ends_with_its_connection(void **state)
+{
+	(void)state;
+	say(0, SLICE("GET /x HTTP/1.0\r\n\r\n"), 0);
+	assert_string_equal(say(1, SLICE("HTTP/1.0 200 OK\r\n\r\n7"), 0), "");
+	assert_string_equal(end(1), "7 (200 OK for /x)");
+	assert_string_equal(end(0), "");
+}
+
+/* The frames are the examples of RFC 7692, section 7.2.3. The second one refers to the text of the first. */
+static void test_a_compressed_message_is_read_only_with_its_history(void **state)
+{
+	(void)state;
+	const struct slice hello = SLICE("\xc1\7\xf2\x48\xcd\xc9\xc9\7\0"), again = SLICE("\xc1\5\xf2\0\x11\0\0");
+	say(1, SLICE("HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\n\r\n"), 0);
+	assert_string_equal(say(1, hello, 0), "Hello");
+	assert_string_equal(say(1, again, 0), "Hello");
+	say(1, SLICE(""), hello.n);
+	assert_string_equal(say(1, again, 0), "5 bytes");
+	assert_string_equal(say(1, hello, 0), "Hello");
+}
+
+/* The block first enlarges the table to 64 kB, and then has 21,000 bytes of metadata before the path. */
+static void test_large_headers_keep_their_names(void **state)
+{
+	(void)state;
+	enum { METADATA = 21000, AFTER_HEADER = 9 };
+	const struct slice before = SLICE("\x3f\xe1\xff\3" "\x10\1m\x7f\x89\xa3\1");
+	const struct slice after = payload_skip(SLICE(NEW_CALL("\1", "/R/Vote")), AFTER_HEADER);
+	size_t length = before.n + METADATA + after.n;
+	struct buf frame = BUF_EMPTY;
+	buf_add(&frame, (char[]){ 0, (char)(length >> 8), (char)length, 1, 4, 0, 0, 0, 1 }, AFTER_HEADER);
+	buf_slice(&frame, before);
+	buf_printf(&frame, "%*s", METADATA, "");
+	buf_slice(&frame, after);
+	say(0, SLICE(SETTINGS), 0);
+	say(0, buf_as_slice(&frame), 0);
+	assert_string_equal(say(0, SLICE(MESSAGE("\1") LAST_CALL_AGAIN("\3") MESSAGE("\3")), 0), "Vote 1=2; Vote 1=2");
+	buf_done(&frame);
 }
 
 static void test_an_endless_message_is_not_buffered(void **state)
@@ -142,6 +205,10 @@ int main(void)
 		cmocka_unit_test_teardown(test_an_index_is_not_trusted_after_a_gap, forget),
 		cmocka_unit_test_teardown(test_a_backlog_of_calls_is_remembered_up_to_a_limit, forget),
 		cmocka_unit_test_teardown(test_a_response_names_only_a_certain_request, forget),
+		cmocka_unit_test_teardown(test_a_stream_is_shown_before_it_ends, forget),
+		cmocka_unit_test_teardown(test_a_body_without_a_length_ends_with_its_connection, forget),
+		cmocka_unit_test_teardown(test_a_compressed_message_is_read_only_with_its_history, forget),
+		cmocka_unit_test_teardown(test_large_headers_keep_their_names, forget),
 		cmocka_unit_test_teardown(test_an_endless_message_is_not_buffered, forget),
 		cmocka_unit_test_teardown(test_encrypted_bytes_get_no_name, forget),
 	};

@@ -22,11 +22,11 @@ static bool has_room_this_second(struct client_traffic *t, struct play *p)
 	return false;
 }
 
-/* A reset, an HTTP status from 400 on, a failed RPC, or a line such as "-ERR". */
+/* A reset, an HTTP status from 400 on, a failed RPC, a line such as "-ERR", or a reply that breaks off. */
 static bool is_failure_reply(const struct packet_message *m)
 {
 	return m->is_control || strtol(m->type, NULL, 10) >= FIRST_ERROR_STATUS || m->type[0] == '-' ||
-		slice_is(slice_of(strrchr(m->type, ' ')), " error");
+		slice_is(slice_of(strrchr(m->type, ' ')), " error") || strcmp(m->type, "incomplete") == 0;
 }
 
 static void print_client_body(struct buf *b, const char *type, const char *text)
@@ -50,12 +50,13 @@ static void record_client_message(struct client_traffic *t, struct play *p, cons
 	const char *text = json_get_string(doc, "message", m.label);
 	size_t n = strlen(m.type);
 	bool begins_with_type = strncmp(text, m.type, n) == 0 && (text[n] == ' ' || text[n] == '\0');
-	const char *type = begins_with_type ? m.type : "data";
+	bool is_http_success = m.type[0] == '2' && strstr(text, m.type);
+	const char *type = begins_with_type || is_http_success ? m.type : "data";
 	bool is_reply = lane_is_node(&p->lanes, packet->src);
 	if (is_reply && is_failure_reply(&m))
 		type = "error";
 	struct buf body = BUF_EMPTY;
-	print_client_body(&body, type, type == m.type ? text + n : text);
+	print_client_body(&body, type, type == m.type && begins_with_type ? text + n : text);
 	struct event e = { .kind = is_reply ? EVENT_REPLY : EVENT_CALL,
 		.src = (int16_t)packet->src, .dst = (int16_t)packet->dst, .arg = -1,
 		.text = arena_copy(&p->arena, buf_as_slice(&body)), .type = trace_type(p->trace, slice_of(type)) };

@@ -41,6 +41,18 @@ void body_print_string(struct buf *b, struct unit string)
 		buf_str(b, "...");
 }
 
+/* A body may have one object on each line. */
+static void print_json_and_rest(struct buf *b, struct slice text)
+{
+	size_t extent = body_json_extent(text);
+	struct slice rest = extent ? after_any(payload_skip(text, extent), BODY_SPACES) : SLICE("");
+	body_print_json(b, text, SLICE_NONE);
+	if (payload_is_text(payload_start(rest, DECODED_TEXT_SIZE))) {
+		buf_char(b, ' ');
+		print_on_one_line(b, rest);
+	}
+}
+
 void body_print(struct buf *b, struct unit body)
 {
 	if (!body.size)
@@ -48,7 +60,7 @@ void body_print(struct buf *b, struct unit body)
 	if (!payload_is_text(payload_start(body.start, DECODED_TEXT_SIZE))) {
 		body_print_size(b, body.size);
 	} else if (body_is_json_object(body.start)) {
-		body_print_json(b, body.start, SLICE_NONE);
+		print_json_and_rest(b, after_any(body.start, BODY_SPACES));
 	} else {
 		print_on_one_line(b, body.start);
 		buf_str(b, body.start.n < body.size ? "..." : "");
@@ -63,29 +75,32 @@ bool body_is_json_object(struct slice s)
 	return payload_begins(s, "{") && payload_begins(after_any(payload_skip(s, 1), BODY_SPACES), "\"");
 }
 
-size_t body_json_extent(struct slice s)
+size_t body_json_scan(struct json_scan *scan, struct slice s)
 {
-	size_t depth = 0;
-	bool in_string = false;
 	for (size_t i = 0; i < s.n; i++) {
 		char c = s.s[i];
-		bool closes = in_string ? c == '"' : c == '}' || c == ']';
-		if (in_string && c == '\\')
-			i++;
+		bool closes = !scan->is_escaped && (scan->in_string ? c == '"' : c == '}' || c == ']');
+		if (scan->is_escaped || (scan->in_string && c == '\\'))
+			scan->is_escaped = !scan->is_escaped;
 		else if (c == '"')
-			in_string = !in_string;
-		else if (in_string)
+			scan->in_string = !scan->in_string;
+		else if (scan->in_string)
 			continue;
 		else if (c == '{' || c == '[')
-			depth++;
-		else if (depth == 0 && (closes || c == ',' || (uint8_t)c <= ' '))
+			scan->depth++;
+		else if (scan->depth == 0 && (closes || c == ',' || (uint8_t)c <= ' '))
 			return i;
 		else if (closes)
-			depth--;
-		if (closes && depth == 0)
+			scan->depth--;
+		if (closes && scan->depth == 0)
 			return i + 1;
 	}
 	return 0;
+}
+
+size_t body_json_extent(struct slice s)
+{
+	return body_json_scan(&(struct json_scan){ 0 }, s);
 }
 
 /* If the value is truncated, it is SLICE_NONE and its start stays in `rest`. */

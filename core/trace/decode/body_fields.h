@@ -18,6 +18,12 @@ void body_print_json(struct buf *, struct slice object, struct slice omitted);
 bool body_is_json_object(struct slice);
 /* The size of the JSON value that begins here; 0 if its end is missing. It matches only brackets and quotes. */
 size_t body_json_extent(struct slice);
+/* The same for a value that comes in pieces. All zero: at its beginning. */
+struct json_scan {
+	size_t depth;
+	bool in_string, is_escaped;
+};
+size_t body_json_scan(struct json_scan *, struct slice piece);
 /* A top-level value as it was written, ignoring the key's case. SLICE_NONE if it is absent or truncated. */
 struct slice body_json_member(struct slice object, const char *key);
 

@@ -30,6 +30,36 @@ void decoded_set_context(struct decoded *d, const char *text)
 		shorten_copy(d->text, sizeof d->text, slice_of(text));
 }
 
+void decoded_add_part(struct decoded *d, struct slice label)
+{
+	decoded_add(d, "part", "part:", label);
+}
+
+void decoded_set_part(struct decoded *d, const char *label)
+{
+	char *text = xasprintf("part: %s", label);
+	decoded_set_context(d, text);
+	free(text);
+}
+
+void assembly_add(struct assembly *a, struct unit u)
+{
+	size_t room = a->start.n == a->size ? ASSEMBLY_KEPT_MAX - a->start.n : 0;
+	buf_add(&a->start, u.start.s, u.start.n < room ? u.start.n : room);
+	a->size += u.size;
+}
+
+struct unit assembly_unit(const struct assembly *a)
+{
+	return (struct unit){ a->start.n ? buf_as_slice(&a->start) : SLICE(""), a->size };
+}
+
+void assembly_clear(struct assembly *a)
+{
+	buf_done(&a->start);
+	*a = (struct assembly){ 0 };
+}
+
 static void side_reset(struct conversation_side *s, bool is_synchronized)
 {
 	buf_done(&s->held);
@@ -65,6 +95,17 @@ static bool synchronize(struct conversation *c, struct reading *r, struct slice 
 	return c->side[r->side].is_synchronized;
 }
 
+static void switch_protocol(struct conversation *c, const struct framing *successor)
+{
+	conversation_done(c);
+	if (!successor)
+		return;
+	c->framing = successor;
+	c->state = xcalloc(1, successor->state_size);
+	side_reset(&c->side[0], true);
+	side_reset(&c->side[1], true);
+}
+
 static void take_unit(struct conversation *c, struct reading *r, struct unit unit)
 {
 	c->framing->take(r, unit);
@@ -72,7 +113,7 @@ static void take_unit(struct conversation *c, struct reading *r, struct unit uni
 	if (r->ends_mid_unit)
 		lose_position(c, r);
 	if (r->ends_protocol)
-		conversation_done(c);
+		switch_protocol(c, r->successor);
 	*r = (struct reading){ .state = c->state, .side = r->side, .out = r->out };
 }
 
@@ -82,7 +123,7 @@ static void fill_unit(struct conversation *c, struct reading *r, struct slice *b
 	struct conversation_side *s = &c->side[r->side];
 	size_t known = bytes->n < s->lacking ? bytes->n : s->lacking;
 	size_t unknown = *missing < s->lacking - known ? *missing : s->lacking - known;
-	size_t room = s->has_hole ? 0 : UNIT_KEPT_MAX - s->held.n;
+	size_t room = s->has_hole ? 0 : s->kept_max - s->held.n;
 	buf_add(&s->held, bytes->s, known < room ? known : room);
 	s->has_hole |= unknown > 0;
 	s->lacking -= known + unknown;
@@ -100,7 +141,9 @@ static bool read_units(struct conversation *c, struct reading *r, struct slice b
 		if (!s->is_synchronized && !synchronize(c, r, bytes))
 			return false;
 		if (!s->lacking) {
+			r->missing = missing;
 			r->is_truncated = missing || bytes.n >= UNIT_KEPT_MAX;
+			r->kept_max = UNIT_KEPT_MAX;
 			int64_t size = bytes.n ? c->framing->measure(r, bytes) : UNIT_INVALID;
 			if (size == UNIT_INCOMPLETE && !r->is_truncated) {
 				buf_slice(&s->held, bytes);
@@ -109,6 +152,7 @@ static bool read_units(struct conversation *c, struct reading *r, struct slice b
 			if (size <= 0)
 				return false;
 			s->size = s->lacking = (size_t)size;
+			s->kept_max = r->kept_max;
 		}
 		fill_unit(c, r, &bytes, &missing);
 	}
@@ -150,6 +194,25 @@ static bool find_unit(struct conversation *c, struct reading *r, struct slice *a
 	return true;
 }
 
+/* Returns false if the side is between two messages. */
+static bool print_unfinished(struct buf *b, const struct conversation *c, const struct reading *r)
+{
+	const struct conversation_side *s = &c->side[r->side];
+	if (s->is_synchronized && c->framing->print_unfinished)
+		c->framing->print_unfinished(b, r, s->held.n ? buf_as_slice(&s->held) : SLICE(""));
+	return b->n;
+}
+
+static void end_packet(struct conversation *c, struct reading *r)
+{
+	struct buf label = BUF_EMPTY;
+	if (c->framing && c->framing->end_packet)
+		c->framing->end_packet(r);
+	if (!r->out->messages && print_unfinished(&label, c, r))
+		decoded_set_part(r->out, buf_cstr(&label));
+	buf_done(&label);
+}
+
 void conversation_read(struct conversation *c, int side, struct slice bytes, size_t missing, struct decoded *out)
 {
 	struct conversation_side *s = &c->side[side];
@@ -165,13 +228,35 @@ void conversation_read(struct conversation *c, int side, struct slice bytes, siz
 	bool has_unit = find_unit(c, &r, &all, bytes);
 	out->is_framed = has_unit && read_units(c, &r, all, missing);
 	s->is_past_opening |= has_unit && !out->is_framed;
-	if (!out->is_framed)
+	if (out->is_framed)
+		end_packet(c, &r);
+	else
 		hold_unrecognized(c, &r, all, bytes, missing);
 	buf_done(&joined);
+}
+
+static void break_off(struct conversation *c, int side, struct decoded *out)
+{
+	const struct reading r = { .state = c->state, .side = side, .out = out };
+	struct conversation_side *s = &c->side[side];
+	struct buf label = BUF_EMPTY;
+	if (!s->is_closed && (print_unfinished(&label, c, &r) || (s->is_synchronized && s->held.n))) {
+		decoded_add(out, "incomplete", label.n ? "incomplete:" : "incomplete message", buf_as_slice(&label));
+		out->breaks_off = true;
+	}
+	s->is_closed = true;
+	buf_done(&label);
 }
 
 void conversation_close(struct conversation *c, int side, struct decoded *out)
 {
 	if (c->framing && c->framing->close)
 		c->framing->close(&(struct reading){ .state = c->state, .side = side, .out = out });
+	break_off(c, side, out);
+}
+
+void conversation_reset(struct conversation *c, int side, struct decoded *out)
+{
+	break_off(c, side, out);
+	break_off(c, !side, out);
 }

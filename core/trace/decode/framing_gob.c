@@ -11,8 +11,8 @@ enum { RPC_FIELD_METHOD = 1, RPC_FIELD_SEQ, RPC_FIELD_ERROR };
 struct gob_side {
 	struct gob_types types;
 	bool is_rpc;
-	bool is_continued;             /* as in struct gob_reader */
-	char title[DECODED_NAME_SIZE]; /* from the header that awaits its value; or empty */
+	struct buf begun;              /* a value up to a type definition that has interrupted it */
+	char title[DECODED_NAME_SIZE]; /* of that value, or from the header that awaits its value; or empty */
 };
 
 static struct gob_side *gob_side_of(const struct reading *r)
@@ -43,7 +43,7 @@ static bool gob_stream_recognizes(const struct reading *r, struct slice s)
 	return gob_side_of(r)->is_rpc ? is_rpc_header(t) : t.kind == GOB_STRUCT && packet.rest.n == 0;
 }
 
-static int64_t gob_stream_measure(const struct reading *r, struct slice s)
+static int64_t gob_stream_measure(struct reading *r, struct slice s)
 {
 	(void)r;
 	struct gob_reader in = { .rest = s };
@@ -73,8 +73,7 @@ static void take_rpc_header(struct reading *r, bool is_response, struct gob_read
 		shorten_copy(name, sizeof name, payload_skip(method, (size_t)(dot + 1 - method.s)));
 	snprintf(side->title, sizeof side->title, "%s%s", name, is_response ? outcome : "");
 	side->is_rpc = true;
-	side->is_continued = false;
-	decoded_set_context(r->out, side->title);
+	decoded_set_part(r->out, side->title);
 	if (error.n) {
 		struct buf quoted = BUF_EMPTY;
 		buf_json_string(&quoted, error);
@@ -84,19 +83,23 @@ static void take_rpc_header(struct reading *r, bool is_response, struct gob_read
 	}
 }
 
-static void take_gob_value(struct reading *r, int64_t id, struct gob_reader *in)
+static void take_gob_value(struct reading *r, struct slice message)
 {
 	struct gob_side *side = gob_side_of(r);
-	struct slice type_name = gob_find_type(&side->types, id).name;
 	struct buf fields = BUF_EMPTY;
-	if (!side->is_rpc && !side->is_continued)
+	buf_slice(&side->begun, message);
+	struct gob_reader in = { .rest = side->begun.n ? buf_as_slice(&side->begun) : SLICE("") };
+	int64_t id = gob_int(&in);
+	struct slice type_name = gob_find_type(&side->types, id).name;
+	if (!side->is_rpc)
 		shorten_copy(side->title, sizeof side->title, type_name.n ? type_name : SLICE("gob"));
-	if (side->title[0]) {
-		gob_print(&fields, &side->types, id, in);
+	gob_print(&fields, &side->types, id, &in);
+	bool continues = in.continued_at && side->begun.n < UNIT_KEPT_MAX;
+	side->begun.n = continues ? (size_t)(in.continued_at - side->begun.s) : 0;
+	if (!continues && side->title[0])
 		decoded_add(r->out, side->title, side->title, buf_as_slice(&fields));
-	}
-	side->is_continued = in->is_continued;
-	side->title[0] = '\0';
+	if (!continues)
+		side->title[0] = '\0';
 	buf_done(&fields);
 }
 
@@ -105,27 +108,41 @@ static void gob_stream_take(struct reading *r, struct unit u)
 	struct gob_types *types = &gob_side_of(r)->types;
 	struct gob_reader in = { .rest = u.start };
 	gob_uint(&in); /* the size */
+	struct slice message = in.rest;
 	int64_t id = gob_int(&in);
 	struct gob_type t = gob_find_type(types, id);
 	if (id < 0 && id > INT64_MIN)
 		gob_define(types, -id, in.rest);
-	else if (is_rpc_header(t))
+	else if (is_rpc_header(t) && !gob_side_of(r)->begun.n)
 		take_rpc_header(r, slice_is(t.name, "Response"), &in);
 	else
-		take_gob_value(r, id, &in);
+		take_gob_value(r, message);
+}
+
+static void gob_stream_print_unfinished(struct buf *b, const struct reading *r, struct slice held)
+{
+	const struct gob_side *side = gob_side_of(r);
+	struct gob_reader in = { .rest = held };
+	gob_uint(&in); /* the size */
+	if (side->title[0] || side->is_rpc)
+		buf_str(b, side->title);
+	else
+		buf_slice(b, gob_find_type(&side->types, gob_int(&in)).name);
 }
 
 static void gob_stream_lose(struct reading *r)
 {
 	gob_side_of(r)->title[0] = '\0';
-	gob_side_of(r)->is_continued = false;
+	buf_done(&gob_side_of(r)->begun);
 }
 
 static void gob_stream_done(void *state)
 {
 	struct gob_side *side = state;
-	buf_done(&side[0].types.definitions);
-	buf_done(&side[1].types.definitions);
+	for (int i = 0; i < 2; i++) {
+		buf_done(&side[i].types.definitions);
+		buf_done(&side[i].begun);
+	}
 }
 
 const struct framing framing_gob = {
@@ -133,6 +150,7 @@ const struct framing framing_gob = {
 	.recognizes = gob_stream_recognizes,
 	.measure = gob_stream_measure,
 	.take = gob_stream_take,
+	.print_unfinished = gob_stream_print_unfinished,
 	.lose = gob_stream_lose,
 	.done = gob_stream_done,
 };

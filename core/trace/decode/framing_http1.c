@@ -1,10 +1,9 @@
-/* framing_http1.c - finds the messages of HTTP/1 (RFC 9112, section 6.3). A head and the start of its body are one
- * message. Each later chunk is another, because a streamed response may never end. */
+/* framing_http1.c - finds the messages of HTTP/1 (RFC 9112, section 6.3), and matches responses with requests. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <strings.h>
 
-#include "body_fields.h"
+#include "http_message.h"
 #include "shorten.h"
 
 enum http1_part { HTTP1_HEAD, HTTP1_BODY, HTTP1_CHUNK, HTTP1_TRAILER, HTTP1_UNTIL_CLOSE };
@@ -15,14 +14,21 @@ struct http1_side {
 	enum http1_part next;
 	int64_t body_size;
 	char name[CALL_NAME_SIZE];
-	char title[HTTP1_TITLE_SIZE]; /* of a head that has not been reported yet; or empty */
+	char title[HTTP1_TITLE_SIZE]; /* of a message that has not been reported yet; or empty */
+	struct http_body body;
 };
 
+struct http1_call {
+	uint64_t number;
+	char path[CALL_NAME_SIZE]; /* empty: unknown */
+	bool is_head, is_connect;  /* its method */
+};
+
+/* Responses come in the order of their requests. */
 struct http1 {
 	struct http1_side side[2];
-	unsigned unanswered;
-	char call[CALL_NAME_SIZE]; /* the path of the request that the next response answers; empty: unknown */
-	bool is_head, is_connect;  /* its method */
+	struct http1_call call[OPEN_CALLS]; /* a ring */
+	uint64_t requests, responses;
 };
 
 static struct http1_side *http1_side_of(const struct reading *r)
@@ -31,12 +37,6 @@ static struct http1_side *http1_side_of(const struct reading *r)
 }
 
 /* --- syntax --- */
-
-static struct slice text_before(struct slice s, char end)
-{
-	const char *at = memchr(s.s, end, s.n);
-	return (struct slice){ s.s, at ? (size_t)(at - s.s) : s.n };
-}
 
 /* -1 if there is none, or if it is too large. */
 static int64_t leading_number(struct slice s, int base)
@@ -60,6 +60,12 @@ static struct slice http1_header(struct slice head, const char *name_and_colon)
 	return SLICE("");
 }
 
+static bool http1_header_begins(struct slice head, const char *name_and_colon, const char *prefix)
+{
+	struct slice value = http1_header(head, name_and_colon);
+	return value.n >= strlen(prefix) && strncasecmp(value.s, prefix, strlen(prefix)) == 0;
+}
+
 static bool http1_recognizes(const struct reading *r, struct slice s)
 {
 	(void)r;
@@ -80,13 +86,13 @@ static int64_t size_to_empty_line(struct slice s)
 	return UNIT_INCOMPLETE;
 }
 
-static int64_t http1_measure(const struct reading *r, struct slice s)
+static int64_t http1_measure(struct reading *r, struct slice s)
 {
 	const struct http1_side *side = http1_side_of(r);
 	if (side->next == HTTP1_BODY)
 		return side->body_size;
 	if (side->next == HTTP1_UNTIL_CLOSE)
-		return (int64_t)s.n;
+		return (int64_t)(s.n + r->missing);
 	size_t line = text_before(s, '\n').n + 1;
 	if (line > s.n)
 		return UNIT_INCOMPLETE;
@@ -98,47 +104,27 @@ static int64_t http1_measure(const struct reading *r, struct slice s)
 	return (int64_t)line + (size ? size + (int64_t)strlen("\r\n") : 0);
 }
 
-/* --- bodies --- */
+/* --- messages --- */
 
-static struct slice text_after(struct slice s, const char *mark)
+/* An XML-RPC call is named after its method instead of its path. */
+static void http1_report(struct reading *r)
 {
-	const char *at = memmem(s.s, s.n, mark, strlen(mark));
-	return at ? payload_skip(s, (size_t)(at - s.s) + strlen(mark)) : SLICE("");
-}
-
-/* XML-RPC's tags would fill the label, so only the text between them is shown. It begins with the method's name. */
-static bool print_xml_rpc(struct buf *b, struct http1 *h, struct slice body)
-{
-	struct slice method = text_before(text_after(body, "<methodName>"), '<');
-	if (!payload_begins(body, "<?xml") || (!method.n && !text_after(body, "<methodResponse>").n))
-		return false;
-	if (method.n && h->call[0])
-		shorten_copy(h->call, sizeof h->call, method);
-	while (b->n < DECODED_TEXT_SIZE && (body = text_after(body, ">")).n) {
-		struct slice text = text_before(body, '<');
-		if (payload_span(text, BODY_SPACES) < text.n)
-			buf_printf(b, "%s%.*s", b->n ? " " : "", SLICE_ARG(text));
-	}
-	return true;
-}
-
-static void http1_report(struct reading *r, struct unit body)
-{
+	struct http1 *h = r->state;
 	struct http1_side *side = http1_side_of(r);
-	struct buf fields = BUF_EMPTY;
-	if (body.size && !print_xml_rpc(&fields, r->state, body.start))
-		body_print(&fields, body);
+	struct slice method = http_xml_rpc_method(assembly_unit(&side->body.bytes).start);
+	if (method.n && h->responses < h->requests)
+		shorten_copy(h->call[(h->requests - 1) % OPEN_CALLS].path, CALL_NAME_SIZE, method);
 	if (side->title[0])
-		decoded_add(r->out, side->name, side->title, buf_as_slice(&fields));
-	else if (body.size)
-		decoded_add(r->out, "chunk", "chunk", buf_as_slice(&fields));
+		http_body_report(&side->body, side->name, side->title, r->out);
+	http_body_clear(&side->body);
 	side->title[0] = '\0';
-	buf_done(&fields);
 }
 
-static void http1_report_head(struct reading *r)
+static struct http1_call http1_oldest_call(const struct http1 *h)
 {
-	http1_report(r, (struct unit){ SLICE(""), 0 });
+	const struct http1_call *call = &h->call[h->responses % OPEN_CALLS];
+	bool is_known = h->responses < h->requests && call->number == h->responses;
+	return is_known ? *call : (struct http1_call){ 0 };
 }
 
 /* --- heads --- */
@@ -159,12 +145,14 @@ static void http1_take_request(struct reading *r, struct slice line, struct slic
 	struct http1_side *side = http1_side_of(r);
 	line.n -= strlen(" HTTP/1.1");
 	struct slice method = text_before(line, ' '), path = text_before(payload_skip(line, method.n + 1), '?');
-	h->is_head = slice_is(method, "HEAD");
-	h->is_connect = slice_is(method, "CONNECT");
-	shorten_copy(h->call, sizeof h->call, h->unanswered++ ? SLICE("") : path);
+	struct http1_call *call = &h->call[h->requests % OPEN_CALLS];
+	*call = (struct http1_call){ .number = h->requests++, .is_head = slice_is(method, "HEAD"),
+		.is_connect = slice_is(method, "CONNECT") };
+	shorten_copy(call->path, sizeof call->path, path);
 	shorten_copy(side->name, sizeof side->name, method);
 	shorten_copy(side->title, sizeof side->title, line);
 	side->next = http1_body_form(side, headers, HTTP1_HEAD);
+	side->body.is_deferred = true;
 }
 
 /* Returns false for a response that only prepares for what follows. */
@@ -174,17 +162,21 @@ static bool http1_take_response(struct reading *r, struct slice line, struct sli
 	struct http1_side *side = http1_side_of(r);
 	struct slice status_text = payload_skip(line, strlen("HTTP/1.1 "));
 	int64_t status = leading_number(status_text, 10);
+	const struct http1_call call = http1_oldest_call(h);
 	char title[HTTP1_TITLE_SIZE];
 	shorten_copy(side->name, sizeof side->name, status_text);
-	snprintf(title, sizeof title, "%s%s%s", side->name, h->call[0] ? " for " : "", h->call);
+	snprintf(title, sizeof title, "%s%s%s", side->name, call.path[0] ? " for " : "", call.path);
 	shorten_copy(side->title, sizeof side->title, slice_of(title));
-	r->ends_protocol = status == HTTP1_SWITCHING || (h->is_connect && status == HTTP1_OK);
+	r->ends_protocol = status == HTTP1_SWITCHING || (call.is_connect && status == HTTP1_OK);
+	if (status == HTTP1_SWITCHING && http1_header_begins(headers, "upgrade:", "websocket"))
+		r->successor = &framing_websocket;
 	if (status < HTTP1_OK || r->ends_protocol)
 		return status == HTTP1_SWITCHING;
-	if (!h->is_head && status != HTTP1_NO_CONTENT && status != HTTP1_NOT_MODIFIED)
+	if (!call.is_head && status != HTTP1_NO_CONTENT && status != HTTP1_NOT_MODIFIED)
 		side->next = http1_body_form(side, headers, HTTP1_UNTIL_CLOSE);
-	h->unanswered -= h->unanswered > 0;
-	h->call[0] = '\0';
+	side->body.is_deferred = side->next == HTTP1_UNTIL_CLOSE &&
+		!http1_header_begins(headers, "content-type:", "text/event-stream");
+	h->responses += h->responses < h->requests;
 	return true;
 }
 
@@ -202,15 +194,18 @@ static void http1_take_head(struct reading *r, struct slice head)
 	if (!is_message)
 		side->title[0] = '\0';
 	else if (side->next == HTTP1_HEAD)
-		http1_report_head(r);
+		http1_report(r);
 }
 
 static void http1_take_chunk(struct reading *r, struct slice chunk)
 {
+	struct http1_side *side = http1_side_of(r);
 	size_t size = (size_t)leading_number(payload_take_line(&chunk), 16);
-	http1_report(r, (struct unit){ { chunk.s, chunk.n < size ? chunk.n : size }, size });
-	if (size == 0)
-		http1_side_of(r)->next = HTTP1_TRAILER;
+	http_body_add(&side->body, (struct unit){ { chunk.s, chunk.n < size ? chunk.n : size }, size }, r->out);
+	if (size == 0) {
+		http1_report(r);
+		side->next = HTTP1_TRAILER;
+	}
 }
 
 static void http1_take(struct reading *r, struct unit u)
@@ -222,19 +217,55 @@ static void http1_take(struct reading *r, struct unit u)
 	else if (part == HTTP1_CHUNK)
 		http1_take_chunk(r, u.start);
 	else if (part != HTTP1_TRAILER)
-		http1_report(r, u);
+		http_body_add(&side->body, u, r->out);
+	if (part == HTTP1_BODY)
+		http1_report(r);
 	if (part == HTTP1_BODY || part == HTTP1_TRAILER)
 		side->next = HTTP1_HEAD;
+}
+
+static void http1_print_unfinished(struct buf *b, const struct reading *r, struct slice held)
+{
+	const struct http1_side *side = http1_side_of(r);
+	if (side->next == HTTP1_BODY)
+		http_print_label(b, side->title, (struct unit){ held, held.n ? (size_t)side->body_size : 0 });
+	else if (side->title[0] && !side->body.is_shown)
+		http_print_label(b, side->title, assembly_unit(&side->body.bytes));
+	else if (side->title[0])
+		buf_str(b, side->title);
+	else if (side->next == HTTP1_HEAD && http1_recognizes(r, held))
+		payload_print_label(b, held);
+}
+
+static void http1_end_packet(struct reading *r)
+{
+	struct http1_side *side = http1_side_of(r);
+	http_body_end_packet(&side->body, side->title, r->out);
+}
+
+static void http1_close(struct reading *r)
+{
+	if (http1_side_of(r)->next == HTTP1_UNTIL_CLOSE)
+		http1_report(r);
 }
 
 static void http1_lose(struct reading *r)
 {
 	struct http1 *h = r->state;
-	http1_report_head(r);
-	http1_side_of(r)->next = HTTP1_HEAD;
-	h->unanswered = 0;
-	h->call[0] = '\0';
-	h->is_head = h->is_connect = false;
+	struct http1_side *side = http1_side_of(r);
+	if (side->title[0])
+		http_body_lose(&side->body, side->title, r->out);
+	http_body_clear(&side->body);
+	side->title[0] = '\0';
+	side->next = HTTP1_HEAD;
+	h->responses = h->requests;
+}
+
+static void http1_done(void *state)
+{
+	struct http1 *h = state;
+	http_body_clear(&h->side[0].body);
+	http_body_clear(&h->side[1].body);
 }
 
 const struct framing framing_http1 = {
@@ -242,6 +273,9 @@ const struct framing framing_http1 = {
 	.recognizes = http1_recognizes,
 	.measure = http1_measure,
 	.take = http1_take,
+	.print_unfinished = http1_print_unfinished,
+	.end_packet = http1_end_packet,
 	.lose = http1_lose,
-	.close = http1_report_head,
+	.close = http1_close,
+	.done = http1_done,
 };

@@ -1,10 +1,12 @@
 /* framing_http2.c - unencrypted HTTP/2 (RFC 9113), and gRPC on top of it. Each gRPC message is reported with the method
  * of its stream. Settings, pings, window updates and a successful status are not messages. */
+#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "body_fields.h"
 #include "hpack.h"
+#include "http_message.h"
 #include "shorten.h"
 
 #define H2_PREFACE "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
@@ -15,6 +17,7 @@ enum h2_type {
 };
 enum { H2_END_STREAM = 1, H2_END_HEADERS = 4, H2_PADDED = 8, H2_HAS_PRIORITY = 0x20 };
 enum { H2_HEADER_BYTES = 9, H2_PRIORITY_BYTES = 5, H2_SETTING_BYTES = 6, GRPC_PREFIX_BYTES = 5, H2_WORD_SIZE = 12 };
+enum { H2_NO_ERROR = 0, H2_CANCEL = 8, H2_ERROR_BYTES = 4, H2_HEADERS_KEPT_MAX = 128 << 10 };
 enum { H2_STREAMS_MAX = 1024 }; /* every heartbeat that is sent into a partition stays open until the heal */
 
 struct h2_frame {
@@ -23,16 +26,22 @@ struct h2_frame {
 	uint32_t stream;
 };
 
-/* Arrays are indexed by side. */
+/* What one side sends on a stream. */
+struct h2_direction {
+	bool has_spoken;
+	bool has_gap;           /* the capture may have missed some of its frames */
+	bool lacks_boundary;    /* the next DATA frame may begin inside a gRPC message */
+	struct assembly prefix; /* of the gRPC message that is being read */
+	struct http_body body;  /* that message, or the body of another request or response */
+};
+
 struct h2_stream {
 	uint32_t id;
 	uint64_t last_use;         /* 0: the call has finished */
 	int client_side;           /* -1: unknown */
 	bool is_grpc;
 	char method[H2_WORD_SIZE], status[H2_WORD_SIZE], path[2 * CALL_NAME_SIZE];
-	bool has_spoken[2];
-	bool lacks_boundary[2];    /* the next DATA frame may begin inside a gRPC message */
-	size_t message_left[2];    /* of a gRPC message that spans frames */
+	struct h2_direction from[2]; /* by side */
 };
 
 /* What a block of headers has said so far. It may span several frames. */
@@ -41,7 +50,7 @@ struct h2_headers {
 	int side;
 	bool ends_stream;
 	int64_t grpc_status;
-	char grpc_message[DECODED_NAME_SIZE];
+	char grpc_message[DECODED_TEXT_SIZE / 2];
 };
 
 struct http2 {
@@ -90,14 +99,15 @@ static bool http2_recognizes(const struct reading *r, struct slice s)
 	return s.n == 0;
 }
 
-static int64_t http2_measure(const struct reading *r, struct slice s)
+static int64_t http2_measure(struct reading *r, struct slice s)
 {
-	(void)r;
 	if (s.n < H2_HEADER_BYTES)
 		return UNIT_INCOMPLETE;
 	if (payload_begins(s, "PRI * "))
 		return (int64_t)strlen(H2_PREFACE);
 	struct h2_frame f = h2_frame_at(s.s);
+	if (f.type == H2_HEADERS || f.type == H2_CONTINUATION) /* later headers depend on every byte */
+		r->kept_max = H2_HEADERS_KEPT_MAX;
 	return f.type >= H2_CONTINUATION || h2_is_plausible(f) ? (int64_t)(H2_HEADER_BYTES + f.length) : UNIT_INVALID;
 }
 
@@ -124,6 +134,23 @@ static struct h2_stream *h2_add_slots(struct http2 *h)
 	return first;
 }
 
+static void h2_drop_message(struct h2_direction *d)
+{
+	assembly_clear(&d->prefix);
+	http_body_clear(&d->body);
+}
+
+static void h2_drop_messages(struct h2_stream *s)
+{
+	h2_drop_message(&s->from[0]);
+	h2_drop_message(&s->from[1]);
+}
+
+static bool h2_is_mid_message(const struct h2_direction *d)
+{
+	return d->prefix.size || d->body.bytes.size;
+}
+
 static struct h2_stream *h2_stream_of(struct http2 *h, uint32_t id)
 {
 	struct h2_stream *s = h->streams ? h->stream : h2_add_slots(h);
@@ -132,8 +159,11 @@ static struct h2_stream *h2_stream_of(struct http2 *h, uint32_t id)
 			s = &h->stream[i];
 	if (s->id != id && s->last_use && h->streams < H2_STREAMS_MAX)
 		s = h2_add_slots(h);
-	if (s->id != id)
-		*s = (struct h2_stream){ .id = id, .client_side = -1, .lacks_boundary = { true, true } };
+	if (s->id != id) {
+		const struct h2_direction unknown = { .lacks_boundary = true };
+		h2_drop_messages(s);
+		*s = (struct h2_stream){ .id = id, .client_side = -1, .from = { unknown, unknown } };
+	}
 	s->last_use = ++h->frames;
 	return s;
 }
@@ -164,7 +194,7 @@ static void h2_report(struct reading *r, struct h2_stream *s, const char *outcom
 	struct buf title = BUF_EMPTY;
 	h2_print_title(&title, s, r->side, outcome);
 	decoded_add(r->out, buf_cstr(&title), buf_cstr(&title), fields);
-	s->has_spoken[r->side] = true;
+	s->from[r->side].has_spoken = true;
 	buf_done(&title);
 }
 
@@ -184,26 +214,70 @@ static bool is_one_grpc_message(struct unit data)
 		GRPC_PREFIX_BYTES + big_endian_at(data.start.s + 1, 4) == data.size;
 }
 
+/* Splits off up to n bytes. */
+static struct unit unit_take(struct unit *u, size_t n)
+{
+	n = n < u->size ? n : u->size;
+	struct unit taken = { { u->start.s, n < u->start.n ? n : u->start.n }, n };
+	*u = (struct unit){ payload_skip(u->start, n), u->size - n };
+	return taken;
+}
+
 static void h2_take_grpc_data(struct reading *r, struct h2_stream *s, struct unit data)
 {
-	size_t at = s->message_left[r->side];
-	while (at < data.start.n && data.start.n - at >= GRPC_PREFIX_BYTES) {
-		bool is_compressed = data.start.s[at];
-		size_t size = big_endian_at(data.start.s + at + 1, 4);
-		struct slice known = is_compressed ? SLICE("") : payload_skip(data.start, at + GRPC_PREFIX_BYTES);
-		h2_report_body(r, s, (struct unit){ { known.s, known.n < size ? known.n : size }, size }, body_print_protobuf);
-		at += GRPC_PREFIX_BYTES + size;
+	struct h2_direction *d = &s->from[r->side];
+	for (d->lacks_boundary = false; data.size;) {
+		assembly_add(&d->prefix, unit_take(&data, GRPC_PREFIX_BYTES - d->prefix.size));
+		if (d->prefix.start.n < d->prefix.size) {
+			d->lacks_boundary = d->has_gap = true;
+			h2_drop_message(d);
+		}
+		if (d->prefix.size < GRPC_PREFIX_BYTES)
+			return;
+		size_t size = big_endian_at(d->prefix.start.s + 1, 4);
+		struct unit piece = unit_take(&data, size - d->body.bytes.size);
+		assembly_add(&d->body.bytes, piece);
+		if (d->body.bytes.size < size)
+			return;
+		struct unit message = piece.size == size ? piece : assembly_unit(&d->body.bytes);
+		bool is_compressed = d->prefix.start.s[0];
+		h2_report_body(r, s, is_compressed ? (struct unit){ SLICE(""), size } : message, body_print_protobuf);
+		h2_drop_message(d);
 	}
-	s->lacks_boundary[r->side] = at < data.size;
-	s->message_left[r->side] = at < data.size ? 0 : at - data.size;
+}
+
+/* A proxy answers with an HTTP error and a page, where gRPC always has the status 200. */
+static bool h2_is_http_error(const struct h2_stream *s, int side)
+{
+	return s->is_grpc && s->client_side == !side && s->status[0] && strcmp(s->status, "200") != 0;
 }
 
 static void h2_take_data(struct reading *r, struct h2_stream *s, struct unit data)
 {
-	if ((s->is_grpc && !s->lacks_boundary[r->side]) || is_one_grpc_message(data))
+	struct h2_direction *d = &s->from[r->side];
+	if (!data.size || h2_is_http_error(s, r->side))
+		return;
+	if ((s->is_grpc && !d->lacks_boundary) || (!d->body.bytes.size && is_one_grpc_message(data)))
 		h2_take_grpc_data(r, s, data);
-	else if (data.size)
+	else if (s->is_grpc || !s->path[0])
 		h2_report_body(r, s, data, body_print);
+	else
+		http_body_add(&d->body, data, r->out);
+}
+
+/* It is percent-encoded UTF-8. An invalid escape stays as it is, and so does a text that would be unprintable. */
+static void h2_note_grpc_message(struct h2_headers *h, struct slice value)
+{
+	struct buf text = BUF_EMPTY;
+	for (size_t i = 0; i < value.n; i++) {
+		const char *at = value.s + i;
+		bool is_escape = *at == '%' && i + 2 < value.n && isxdigit((uint8_t)at[1]) && isxdigit((uint8_t)at[2]);
+		buf_char(&text, (char)(is_escape ? strtol((char[]){ at[1], at[2], 0 }, NULL, 16) : *at));
+		i += is_escape ? 2 : 0;
+	}
+	shorten_copy(h->grpc_message, sizeof h->grpc_message,
+		payload_is_text(buf_as_slice(&text)) ? buf_as_slice(&text) : value);
+	buf_done(&text);
 }
 
 static void h2_note_header(void *ctx, struct slice name, struct slice value)
@@ -221,11 +295,11 @@ static void h2_note_header(void *ctx, struct slice name, struct slice value)
 		shorten_copy(s->status, sizeof s->status, value);
 		s->client_side = !h->side;
 	} else if (slice_is(name, "content-type")) {
-		s->is_grpc = payload_begins(value, "application/grpc");
+		s->is_grpc |= payload_begins(value, "application/grpc");
 	} else if (slice_is(name, "grpc-status")) {
 		slice_int(value, &h->grpc_status);
 	} else if (slice_is(name, "grpc-message")) {
-		shorten_copy(h->grpc_message, sizeof h->grpc_message, value);
+		h2_note_grpc_message(h, value);
 	}
 }
 
@@ -244,28 +318,79 @@ static bool h2_take_headers(struct reading *r, struct h2_stream *s, struct h2_fr
 	if (!is_whole)
 		hpack_forget(hpack);
 	h->expects_continuation[r->side] = !is_last && hpack->inflater;
-	s->lacks_boundary[r->side] = false;
+	s->from[r->side].lacks_boundary = false;
+	s->from[r->side].body.is_deferred = s->client_side == r->side;
 	struct buf text = BUF_EMPTY;
 	if (is_last && found->grpc_status) {
 		buf_printf(&text, "status=%lld ", (long long)found->grpc_status);
 		buf_json_string(&text, slice_of(found->grpc_message));
 		h2_report(r, s, "error", buf_as_slice(&text));
+	} else if (is_last && h2_is_http_error(s, r->side) && !s->from[r->side].has_spoken) {
+		buf_printf(&text, "HTTP %s", s->status);
+		h2_report(r, s, "error", buf_as_slice(&text));
 	} else {
 		h2_print_title(&text, s, r->side, NULL);
-		decoded_set_context(r->out, buf_cstr(&text));
+		decoded_set_part(r->out, buf_cstr(&text));
 	}
 	buf_done(&text);
 	return is_last && found->ends_stream;
+}
+
+static void h2_break_off(struct reading *r, struct h2_stream *s, int side)
+{
+	struct buf title = BUF_EMPTY;
+	if (h2_is_mid_message(&s->from[side])) {
+		h2_print_title(&title, s, side, NULL);
+		decoded_add(r->out, "incomplete", "incomplete:", buf_as_slice(&title));
+		s->from[side].has_spoken = true;
+	}
+	h2_drop_message(&s->from[side]);
+	buf_done(&title);
+}
+
+static void h2_take_reset(struct reading *r, struct h2_stream *s, struct slice content)
+{
+	static const char *const errors[] = { /* RFC 9113, section 7 */
+		"NO_ERROR", "PROTOCOL_ERROR", "INTERNAL_ERROR", "FLOW_CONTROL_ERROR", "SETTINGS_TIMEOUT", "STREAM_CLOSED",
+		"FRAME_SIZE_ERROR", "REFUSED_STREAM", "CANCEL", "COMPRESSION_ERROR", "CONNECT_ERROR", "ENHANCE_YOUR_CALM",
+		"INADEQUATE_SECURITY", "HTTP_1_1_REQUIRED",
+	};
+	uint64_t code = content.n >= H2_ERROR_BYTES ? big_endian_at(content.s, H2_ERROR_BYTES) : H2_CANCEL;
+	bool is_unanswered = s->client_side >= 0 && !s->from[!s->client_side].has_spoken;
+	if (code != H2_NO_ERROR && code != H2_CANCEL && is_unanswered)
+		h2_report(r, s, "error", slice_of(code < ARRAY_LEN(errors) ? errors[code] : "RST_STREAM"));
+	else if (is_unanswered)
+		h2_report(r, s, "cancelled", SLICE(""));
+	h2_break_off(r, s, r->side);
+	if (s->client_side == r->side) /* a reply may still cross a client's reset */
+		return;
+	h2_break_off(r, s, !r->side);
+	s->last_use = 0;
+}
+
+static void h2_end_direction(struct reading *r, struct h2_stream *s)
+{
+	struct h2_direction *d = &s->from[r->side];
+	struct buf title = BUF_EMPTY;
+	if (d->prefix.size) {
+		h2_break_off(r, s, r->side);
+	} else if (d->body.bytes.size) {
+		h2_print_title(&title, s, r->side, NULL);
+		http_body_report(&d->body, buf_cstr(&title), buf_cstr(&title), r->out);
+	} else if (!d->has_spoken) {
+		h2_report(r, s, NULL, s->is_grpc && !d->has_gap ? SLICE("(empty stream)") : SLICE(""));
+	}
+	d->has_spoken = true;
+	if (s->client_side == !r->side)
+		s->last_use = 0; /* a finished call makes room before a quiet stream does */
+	buf_done(&title);
 }
 
 static void h2_take_stream_frame(struct reading *r, struct h2_frame f, struct slice bytes)
 {
 	struct h2_stream *s = h2_stream_of(r->state, f.stream);
 	if (f.type == H2_RST_STREAM) {
-		if (s->client_side >= 0 && !s->has_spoken[!s->client_side])
-			h2_report(r, s, "cancelled", SLICE(""));
-		if (s->client_side != r->side) /* a reply may still cross a client's reset */
-			s->last_use = 0;
+		h2_take_reset(r, s, payload_skip(bytes, H2_HEADER_BYTES));
 		return;
 	}
 	bool ends_stream = f.flags & H2_END_STREAM;
@@ -273,12 +398,8 @@ static void h2_take_stream_frame(struct reading *r, struct h2_frame f, struct sl
 		h2_take_data(r, s, h2_content(f, bytes));
 	else
 		ends_stream = h2_take_headers(r, s, f, h2_content(f, bytes));
-	if (!ends_stream)
-		return;
-	if (!s->has_spoken[r->side])
-		h2_report(r, s, NULL, SLICE(""));
-	if (s->client_side == !r->side)
-		s->last_use = 0; /* a finished call makes room before a quiet stream does */
+	if (ends_stream)
+		h2_end_direction(r, s);
 }
 
 static void http2_take(struct reading *r, struct unit u)
@@ -292,15 +413,49 @@ static void http2_take(struct reading *r, struct unit u)
 		decoded_set_context(r->out, "HTTP/2 control frame");
 }
 
+static void http2_print_unfinished(struct buf *b, const struct reading *r, struct slice held)
+{
+	const struct http2 *h = r->state;
+	struct h2_frame next = held.n >= H2_HEADER_BYTES ? h2_frame_at(held.s) : (struct h2_frame){ 0 };
+	for (const struct h2_stream *s = h->stream; h->streams && s < h->stream + h->streams; s++) {
+		bool is_next = next.stream && next.stream == s->id && next.type == H2_DATA;
+		if (b->n < DECODED_TEXT_SIZE && (is_next || h2_is_mid_message(&s->from[r->side]))) {
+			buf_str(b, b->n ? ", " : "");
+			h2_print_title(b, s, r->side, NULL);
+		}
+	}
+}
+
+static void http2_end_packet(struct reading *r)
+{
+	struct http2 *h = r->state;
+	struct buf title = BUF_EMPTY;
+	for (size_t i = 0; i < h->streams; i++, title.n = 0) {
+		struct h2_direction *d = &h->stream[i].from[r->side];
+		if (!d->body.has_grown)
+			continue;
+		h2_print_title(&title, &h->stream[i], r->side, NULL);
+		http_body_end_packet(&d->body, buf_cstr(&title), r->out);
+	}
+	buf_done(&title);
+}
+
 static void http2_lose(struct reading *r)
 {
 	struct http2 *h = r->state;
+	struct buf title = BUF_EMPTY;
 	hpack_forget(&h->hpack[r->side]);
 	h->expects_continuation[r->side] = false;
-	for (size_t i = 0; i < h->streams; i++) {
-		h->stream[i].lacks_boundary[r->side] = true;
-		h->stream[i].message_left[r->side] = 0;
+	for (size_t i = 0; i < h->streams; i++, title.n = 0) {
+		struct h2_direction *d = &h->stream[i].from[r->side];
+		if (d->body.bytes.size) {
+			h2_print_title(&title, &h->stream[i], r->side, NULL);
+			http_body_lose(&d->body, buf_cstr(&title), r->out);
+		}
+		d->lacks_boundary = d->has_gap = true;
+		h2_drop_message(d);
 	}
+	buf_done(&title);
 }
 
 static void http2_done(void *state)
@@ -308,6 +463,8 @@ static void http2_done(void *state)
 	struct http2 *h = state;
 	hpack_forget(&h->hpack[0]);
 	hpack_forget(&h->hpack[1]);
+	for (size_t i = 0; i < h->streams; i++)
+		h2_drop_messages(&h->stream[i]);
 	free(h->stream);
 }
 
@@ -316,6 +473,8 @@ const struct framing framing_http2 = {
 	.recognizes = http2_recognizes,
 	.measure = http2_measure,
 	.take = http2_take,
+	.print_unfinished = http2_print_unfinished,
+	.end_packet = http2_end_packet,
 	.lose = http2_lose,
 	.done = http2_done,
 };

@@ -1,78 +1,60 @@
 /* framing_json.c - JSON objects that follow one another, usually one to a line, or that each follow their length. */
-#include <stdio.h>
-
 #include "body_fields.h"
-#include "shorten.h"
+#include "json_message.h"
 
 enum { PREFIXED_SIZE_MAX = 1 << 24 };
-
-/* JSON-RPC's replies have only the id of their call. */
-struct json_call {
-	uint64_t id_hash;
-	char method[CALL_NAME_SIZE];
-};
 
 struct length_format {
 	size_t bytes;
 	uint64_t (*read)(const char *, size_t);
 };
 
-struct json_stream {
-	struct json_call call[OPEN_CALLS];
-	const struct length_format *length; /* static; NULL before the first message */
+/* One that is too long for a unit. */
+struct long_object {
+	struct assembly bytes;
+	struct json_scan scan;
 };
 
-/* --- a message --- */
-
-/* With its quotes. */
-static struct slice find_json_name(struct slice object)
-{
-	static const char *const keys[] = {
-		"method", "rpc", "type", "msg_type", "message_type", "msgType", "messageType", "kind", "action", "op", "cmd",
-	};
-	for (size_t i = 0; i < ARRAY_LEN(keys); i++) {
-		struct slice value = body_json_member(object, keys[i]);
-		if (value.n > 2 && value.s[0] == '"')
-			return value;
-	}
-	return SLICE_NONE;
-}
-
-/* Remembers a call's name, or sets that of a reply. */
-static void match_json_rpc(struct reading *r, struct slice object, char name[DECODED_NAME_SIZE])
-{
-	struct slice id = body_json_member(object, "id");
-	if (!id.s)
-		return;
-	bool is_call = *name;
-	uint64_t id_hash = hash_bytes((uint64_t)(is_call ? r->side : !r->side), id.s, id.n);
-	struct json_call *call = &((struct json_stream *)r->state)->call[id_hash % OPEN_CALLS];
-	if (is_call && body_json_member(object, "method").s) {
-		call->id_hash = id_hash;
-		shorten_copy(call->method, sizeof call->method, slice_of(name));
-	} else if (!is_call && call->id_hash == id_hash) {
-		snprintf(name, DECODED_NAME_SIZE, "%s reply", call->method);
-		call->id_hash = 0;
-	}
-}
+struct json_stream {
+	struct json_calls calls;
+	const struct length_format *length; /* static; NULL before the first message */
+	struct long_object long_object[2];
+};
 
 static void report_json(struct reading *r, struct slice object)
 {
-	char name[DECODED_NAME_SIZE] = "";
-	struct buf fields = BUF_EMPTY;
-	struct slice quoted = find_json_name(object);
-	if (quoted.s)
-		shorten_copy(name, sizeof name, (struct slice){ quoted.s + 1, quoted.n - 2 });
-	match_json_rpc(r, object, name);
-	body_print_json(&fields, object, quoted);
-	decoded_add(r->out, *name ? name : "JSON", name, buf_as_slice(&fields));
-	buf_done(&fields);
+	json_message_report(r, &((struct json_stream *)r->state)->calls, object);
+}
+
+static struct long_object *long_object_of(const struct reading *r)
+{
+	return &((struct json_stream *)r->state)->long_object[r->side];
+}
+
+static void long_object_clear(struct long_object *o)
+{
+	assembly_clear(&o->bytes);
+	o->scan = (struct json_scan){ 0 };
 }
 
 static void json_stream_lose(struct reading *r)
 {
-	struct json_stream *s = r->state;
-	memset(s->call, 0, sizeof s->call);
+	struct long_object *o = long_object_of(r);
+	struct buf label = BUF_EMPTY;
+	if (o->bytes.size) {
+		json_message_print(&label, assembly_unit(&o->bytes).start);
+		decoded_add_part(r->out, buf_as_slice(&label));
+	}
+	buf_done(&label);
+	long_object_clear(o);
+	((struct json_stream *)r->state)->calls = (struct json_calls){ 0 };
+}
+
+static void json_stream_done(void *state)
+{
+	struct json_stream *s = state;
+	long_object_clear(&s->long_object[0]);
+	long_object_clear(&s->long_object[1]);
 }
 
 /* `extent` is 0 for an incomplete object, whose last character may be incomplete too. */
@@ -94,8 +76,17 @@ static bool json_stream_recognizes(const struct reading *r, struct slice s)
 	return object_is_text(s, n) && !payload_span(payload_skip(s, n), ",]}");
 }
 
-static int64_t json_stream_measure(const struct reading *r, struct slice s)
+static int64_t measure_piece(struct json_scan scan, struct slice s)
 {
+	s.n = s.n < UNIT_KEPT_MAX ? s.n : UNIT_KEPT_MAX;
+	size_t n = body_json_scan(&scan, s);
+	return (int64_t)(n ? n : s.n);
+}
+
+static int64_t json_stream_measure(struct reading *r, struct slice s)
+{
+	if (long_object_of(r)->bytes.size)
+		return measure_piece(long_object_of(r)->scan, s);
 	if (payload_span(s, BODY_SPACES))
 		return (int64_t)payload_span(s, BODY_SPACES);
 	if (s.s[0] == '{' && 1 + payload_span(payload_skip(s, 1), BODY_SPACES) == s.n)
@@ -106,15 +97,33 @@ static int64_t json_stream_measure(const struct reading *r, struct slice s)
 	bool is_unbalanced_line = !n && memchr(s.s, '\n', s.n) == s.s + s.n - 1;
 	if (is_unbalanced_line)
 		return UNIT_INVALID;
-	return (int64_t)(!n && r->is_truncated ? s.n : n);
+	return n || r->is_truncated ? measure_piece((struct json_scan){ 0 }, s) : UNIT_INCOMPLETE;
 }
 
+/* If the capture lacks the rest of the packet, the object most likely ends there. */
 static void json_stream_take(struct reading *r, struct unit u)
 {
-	if (u.start.s[0] != '{')
+	struct long_object *o = long_object_of(r);
+	if (!o->bytes.size && u.start.s[0] != '{')
 		return;
-	report_json(r, u.start);
-	r->ends_mid_unit = !body_json_extent(u.start);
+	bool ends = body_json_scan(&o->scan, u.start);
+	if (!o->bytes.size && (ends || (r->missing && u.size < UNIT_KEPT_MAX))) {
+		report_json(r, u.start);
+		r->ends_mid_unit = !ends;
+		return;
+	}
+	assembly_add(&o->bytes, u);
+	if (ends) {
+		report_json(r, assembly_unit(&o->bytes).start);
+		long_object_clear(o);
+	}
+}
+
+static void json_stream_print_unfinished(struct buf *b, const struct reading *r, struct slice held)
+{
+	struct slice start = long_object_of(r)->bytes.size ? assembly_unit(&long_object_of(r)->bytes).start : held;
+	if (body_is_json_object(start) && object_is_text(start, 0))
+		json_message_print(b, payload_start(start, start.n - 1));
 }
 
 const struct framing framing_json = {
@@ -122,7 +131,9 @@ const struct framing framing_json = {
 	.recognizes = json_stream_recognizes,
 	.measure = json_stream_measure,
 	.take = json_stream_take,
+	.print_unfinished = json_stream_print_unfinished,
 	.lose = json_stream_lose,
+	.done = json_stream_done,
 };
 
 /* --- after a length --- */
@@ -161,7 +172,7 @@ static bool length_json_recognizes(const struct reading *r, struct slice s)
 	return stream && stream->length ? length_fits(stream->length, s) : length_format_of(s) != NULL;
 }
 
-static int64_t length_json_measure(const struct reading *r, struct slice s)
+static int64_t length_json_measure(struct reading *r, struct slice s)
 {
 	struct json_stream *stream = r->state;
 	if (!stream->length) {
@@ -192,10 +203,19 @@ static void length_json_take(struct reading *r, struct unit u)
 	buf_done(&text);
 }
 
+static void length_json_print_unfinished(struct buf *b, const struct reading *r, struct slice held)
+{
+	const struct length_format *known = ((struct json_stream *)r->state)->length;
+	const struct length_format *format = known ? known : length_format_of(held);
+	if (format)
+		json_stream_print_unfinished(b, r, payload_skip(held, format->bytes));
+}
+
 const struct framing framing_length_json = {
 	.state_size = sizeof(struct json_stream),
 	.recognizes = length_json_recognizes,
 	.measure = length_json_measure,
 	.take = length_json_take,
+	.print_unfinished = length_json_print_unfinished,
 	.lose = json_stream_lose,
 };

@@ -103,6 +103,7 @@ void gob_define(struct gob_types *types, int64_t id, struct slice definition)
 	bool has_room = types->n < GOB_TYPES_MAX && types->definitions.n + definition.n <= GOB_DEFINITIONS_MAX;
 	if (!has_room || gob_find_type(types, id).kind != GOB_UNKNOWN)
 		return;
+	buf_room(&types->definitions, GOB_DEFINITIONS_MAX - types->definitions.n); /* so that they never move */
 	types->type[types->n].id = id;
 	types->type[types->n++].at = types->definitions.n;
 	buf_slice(&types->definitions, definition);
@@ -120,10 +121,10 @@ struct gob_type gob_find_type(const struct gob_types *types, int64_t id)
 
 struct gob_printer {
 	struct buf *out;
-	const struct gob_types *types;
+	struct gob_types *types;
 	struct gob_reader *in;
 	int depth;
-	int64_t defined_id; /* if in->is_continued */
+	struct slice chunk; /* the part of the enclosing interface value that is being read; or SLICE_NONE */
 };
 
 static void gob_print_value(struct gob_printer *, int64_t type_id);
@@ -191,20 +192,45 @@ static void gob_print_whole(struct gob_printer *p, int64_t type_id)
 	gob_print_value(p, type_id);
 }
 
+/* A value's size precedes it, although it may be truncated. */
+static void gob_begin_chunk(struct gob_printer *p)
+{
+	uint64_t size = gob_uint(p->in);
+	p->chunk = (struct slice){ p->in->rest.s, size < p->in->rest.n ? size : p->in->rest.n };
+}
+
+/* The type of an interface value may be defined on the spot. Each definition ends the message, or else the chunk of
+ * the enclosing interface value, and the next one continues it. */
+static int64_t gob_concrete_type(struct gob_printer *p)
+{
+	for (;;) {
+		const char *at = p->in->rest.s;
+		int64_t id = gob_int(p->in);
+		if (id >= 0 || id == INT64_MIN || p->in->failed)
+			return id;
+		size_t size = p->chunk.s ? (size_t)(p->chunk.s + p->chunk.n - p->in->rest.s) : p->in->rest.n;
+		struct slice definition = gob_take(p->in, size);
+		if (!p->in->failed)
+			gob_define(p->types, -id, definition);
+		if (!p->chunk.s) {
+			p->in->continued_at = at;
+			p->in->failed = true;
+		}
+		gob_begin_chunk(p);
+	}
+}
+
 static void gob_print_interface(struct gob_printer *p)
 {
 	if (gob_string(p->in).n == 0) {
 		buf_str(p->out, p->in->failed ? "" : "nil");
 		return;
 	}
-	int64_t type_id = gob_int(p->in);
-	if (type_id < 0 && type_id > INT64_MIN) {
-		p->defined_id = -type_id;
-		p->in->failed = p->in->is_continued = true;
-		return;
-	}
-	gob_uint(p->in); /* the value's size */
+	int64_t type_id = gob_concrete_type(p);
+	struct slice enclosing = p->chunk;
+	gob_begin_chunk(p);
 	gob_print_whole(p, type_id);
+	p->chunk = enclosing;
 }
 
 static void gob_print_composite(struct gob_printer *p, struct gob_type *t)
@@ -244,6 +270,4 @@ void gob_print(struct buf *b, struct gob_types *types, int64_t type_id, struct g
 	gob_print_whole(&p, type_id);
 	if (in->failed)
 		buf_str(b, "...");
-	if (in->is_continued)
-		gob_define(types, p.defined_id, in->rest);
 }

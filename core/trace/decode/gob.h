@@ -12,7 +12,7 @@ enum { GOB_TYPES_MAX = 64, GOB_FIRST_USER_TYPE = 64 };
 struct gob_reader {
 	struct slice rest;
 	bool failed;
-	bool is_continued; /* it stopped at a type definition inside a value, whose rest is the next message */
+	const char *continued_at; /* it stopped here, at a type definition inside a value; a later message has the rest */
 };
 
 /* The types of one stream, as they were encoded. All zero: none. */
@@ -28,7 +28,7 @@ enum gob_kind { GOB_UNKNOWN, GOB_ARRAY, GOB_SLICE, GOB_STRUCT, GOB_MAP, GOB_LAST
 struct gob_type {
 	enum gob_kind kind;
 	int64_t id, key, element;
-	struct slice name;        /* borrowed, as `fields`, until the next gob_define */
+	struct slice name;        /* borrowed from the types, as `fields` is */
 	uint64_t field_count;
 	struct gob_reader fields; /* for gob_next_field */
 };
@@ -43,7 +43,7 @@ struct slice gob_next_field(struct gob_type *, int64_t *type_id);
 /* A type that does not fit in the table stays unknown. */
 void gob_define(struct gob_types *, int64_t id, struct slice definition);
 struct gob_type gob_find_type(const struct gob_types *, int64_t id);
-/* Prints a message's value, such as `Term=2 Granted=false`, and learns a type that is defined inside it. */
+/* Prints a message's value, such as `Term=2 Granted=false`, and learns the types that are defined inside it. */
 void gob_print(struct buf *, struct gob_types *, int64_t type_id, struct gob_reader *);
 
 #endif

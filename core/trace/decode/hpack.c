@@ -11,7 +11,7 @@
 	X(nghttp2_hd_inflate_new) X(nghttp2_hd_inflate_del) X(nghttp2_hd_inflate_change_table_size) \
 	X(nghttp2_hd_inflate_hd2) X(nghttp2_hd_inflate_end_headers)
 
-enum { HPACK_TABLE_MAX = 16384, HPACK_PLACEHOLDERS = 4096 / 33 /* fill a table of the default size */ };
+enum { HPACK_TABLE_MAX = 256 << 10, HPACK_PLACEHOLDERS = 4096 / 33 /* fill a table of the default size */ };
 
 static struct {
 	NGHTTP2_FUNCTIONS(LIBRARY_MEMBER)

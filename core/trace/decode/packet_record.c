@@ -139,7 +139,9 @@ static void print_datagram(struct buf *b, const struct packet_summary *p)
 	struct conversation alone = { 0 };
 	struct decoded d = { 0 };
 	conversation_read(&alone, 0, p->start, p->bytes - p->start.n, &d);
-	if (d.messages)
+	if (!d.messages)
+		conversation_close(&alone, 0, &d);
+	if (d.messages && !d.breaks_off)
 		print_decoded(b, &d);
 	else
 		print_unframed(b, p);
@@ -201,7 +203,11 @@ static bool print_segment(struct buf *b, struct recorder_tables *t, struct recor
 
 static void print_reset(struct buf *b, struct recorded_connection *c, const struct packet_summary *p)
 {
-	if (c->last_kind == PACKET_SYN && c->last_side == !side_of(p))
+	struct decoded d = { 0 };
+	conversation_reset(&c->conversation, side_of(p), &d);
+	if (d.breaks_off)
+		print_text_member(b, "breaks_off", slice_of(d.text));
+	else if (c->last_kind == PACKET_SYN && c->last_side == !side_of(p))
 		buf_str(b, ",\"refused\":true");
 	else if (c->is_answered && (c->is_closing || c->conversation.framing))
 		buf_str(b, ",\"routine\":true");

@@ -14,6 +14,7 @@
  *   "frequent":true    a retransmission soon after another one in the same direction
  *   "continues":true   a further part of the message that an earlier packet began
  *   "refused":true     a reset that answers a SYN
+ *   "breaks_off":TEXT  the messages that a reset leaves incomplete
  *
  * packet_message.h reads these bodies. */
 #ifndef DLAB_PACKET_RECORD_H
