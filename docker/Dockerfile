@@ -13,6 +13,13 @@ RUN command -v ping >/dev/null && command -v tcpdump >/dev/null || { \
 	rm -rf /var/lib/apt/lists/*; }
 # tcpdump switches to this user, and the container may not change its user ID.
 RUN sed -i 's/^tcpdump:x:[0-9]*:[0-9]*:/tcpdump:x:0:0:/' /etc/passwd
+# POD_TOOLS of pod.h. Few images need these, so the build goes on without them.
+RUN mkdir -p /dlab-tools/bin /dlab-tools/lib && cd /dlab-tools && { \
+	cp -L "$(command -v python3)" /bin/sh bin/; \
+	cp -r "$(python3 -c 'import os; print(os.path.dirname(os.__file__))')" lib/; \
+	ldd bin/* lib/python*/lib-dynload/*.so | awk '$3 ~ /^\// { print $3 }' | sort -u | xargs cp -L -t lib; \
+	cp -L "$(ldd bin/sh | awk '$1 ~ /^\// { print $1 }')" ld.so; \
+	rm -rf lib/python*/config-* lib/python*/test; true; }
 COPY dlab-agent /usr/bin/dlab-agent
 RUN /usr/bin/dlab-agent tables "$(dirname "$(find /usr/lib /usr/share -name normal.dist | head -n 1)")"
 LABEL org.dlab.image=agent

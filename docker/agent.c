@@ -185,6 +185,8 @@ static void obey(struct agent *a, struct slice line)
 		link_keep_order(a->link);
 	} else if (word_is(&line, "measure")) {
 		report_text(&a->report, "stored", "%lld", (long long)tree_length(POD_DATA));
+	} else if (word_is(&line, "ports")) {
+		node_report_ports(a);
 	} else if (word_is(&line, "sync ")) {
 		capture_read(a);
 		report_text(&a->report, "ran", "%.*s 0 ", SLICE_ARG(line));

@@ -87,6 +87,7 @@ void node_read_err(struct agent *);
 void node_flush(struct agent *);
 void node_signal(struct agent *, int signal_number);
 /* Tries the port of a server of raw sockets, when that is due. */
+void node_report_ports(struct agent *);
 void node_knock(struct agent *);
 /* A node that hangs never finishes its line, so the line is reported after a while. */
 void node_report_unfinished_log(struct agent *);

@@ -1,5 +1,5 @@
 # --- the agent of the docker fabric: one static program, so that it runs in any image ---
-AGENT_PARTS = arena base byzantine_rules child event event_types fault files folder_tree hoard lanes link local_clock node_clock pass proc_tree proto shaping time_units traitor
+AGENT_PARTS = arena base byzantine_rules child event event_types fault files folder_tree hoard lanes link listening_ports local_clock node_clock pass proc_tree proto shaping time_units traitor
 AGENT_OBJ = $(patsubst %.c,$(BUILD)/%.o,$(wildcard docker/*.c) $(call in_core,$(AGENT_PARTS),c))
 $(BUILD)/docker/dlab-agent: $(AGENT_OBJ)
 	$(call say,LINK,$@)$(CC) -static-pie -Wl,-z,relro,-z,now $(if $(COVERAGE),$(PROFILE)) -s -o $@ $^ -lm

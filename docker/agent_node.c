@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "event_types.h"
+#include "listening_ports.h"
 #include "pass.h"
 #include "pod.h"
 
@@ -130,6 +131,16 @@ void node_knock(struct agent *a)
 	if (ready)
 		report_line(&a->report, "ready", SLICE_NONE);
 	a->knock_ns = ready ? 0 : clock_ns() + KNOCK_EVERY_MS * NS_PER_MS;
+}
+
+/* The agent's own port is left out. */
+void node_report_ports(struct agent *a)
+{
+	struct listening_ports ports = { 0 };
+	listening_ports_of_process(&ports, 0);
+	for (const struct listening_port *p = ports.at; p < ports.at + ports.n; p++)
+		if (p->is_tcp || p->number != ntohs(a->peer[a->me].sin_port))
+			report_text(&a->report, "port", "%d %d %d", p->is_tcp, (int)p->scope, p->number);
 }
 
 static void forget_held(struct agent *a)

@@ -38,6 +38,23 @@ static int connect_agent(void)
 	return -1;
 }
 
+/* Returns if there is none, and keeps errno. */
+static void try_borrowed_python(char **argv)
+{
+	static char loader[] = POD_TOOLS "/ld.so", option[] = "--library-path", libraries[] = POD_TOOLS "/lib";
+	static char python[] = POD_TOOLS "/bin/python3";
+	char *const first[] = { loader, option, libraries, python };
+	int error = errno;
+	size_t n = 0;
+	while (argv[n])
+		n++;
+	char **command = memcpy(xcalloc(ARRAY_LEN(first) + n, sizeof *command), first, sizeof first);
+	memcpy(command + ARRAY_LEN(first), argv + 1, n * sizeof *argv);
+	execv(loader, command);
+	free(command);
+	errno = error;
+}
+
 /* In the child. What cannot be started is said on the node's own stderr. */
 static _Noreturn void become(char **argv, const int theirs[PIPES])
 {
@@ -48,6 +65,8 @@ static _Noreturn void become(char **argv, const int theirs[PIPES])
 	for (int i = 0; i < PIPES; i++)
 		dup2(theirs[i], i);
 	execvp(argv[0], argv);
+	if (errno == ENOENT && strcmp(argv[0], "python3") == 0)
+		try_borrowed_python(argv);
 	fprintf(stderr, "cannot start %s in the container: %s\n", argv[0], strerror(errno));
 	fflush(stderr);
 	_exit(EXIT_NO_COMMAND);

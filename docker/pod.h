@@ -29,6 +29,7 @@
  *                       pod's own number, only find out whether the kernel can
  *   capture GROUP       report the packets that nftables logs to this group; answer with ran 0 ERRNO TEXT
  *   measure             answer with stored
+ *   ports               answer with a `port` for each one on which the node listens
  *   sync ID             answer with ran ID 0: what was said before is done
  *   reset ID            end the node, restore its container (container_state.h) and answer with ran ID 0, or exit if
  *                       that fails. The next line holds the agent's arguments for another test: pod ME FIRST ...
@@ -54,6 +55,7 @@
  *   shut T              the node closed its stdout
  *   unfit T REASON      the node must be ended; enum exit_reason
  *   stored T BYTES      the size of the files in POD_DATA; -1: it cannot be read
+ *   port T TCP SCOPE N  the members of a struct listening_port
  *   stalled T NS        the agent woke up this much too late
  *   ran T ID STATUS TEXT  a tool ended with STATUS and wrote TEXT */
 #ifndef DLAB_POD_H
@@ -65,6 +67,8 @@
 #define POD_PROGRAM POD_FOLDER "/dlab-agent"
 #define POD_SOCKET POD_FOLDER "/node.sock"
 #define POD_DATA POD_FOLDER "/data"
+/* Python, a shell and their libraries, from the agent's image. A tested server's image that lacks them borrows these. */
+#define POD_TOOLS "/dlab-tools"
 #define POD_HARNESS "/dlab-harness/harness.sock"
 
 enum { POD_NEWLINE = 0x1e, POD_MAGIC = 0x62616c64, POD_UID = 65532 };

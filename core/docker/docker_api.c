@@ -291,13 +291,31 @@ static size_t take_header(char *line, size_t size, size_t n, void *ctx)
 	return size * n;
 }
 
+static int minor_of(const char *version)
+{
+	return strncmp(version, "1.", 2) == 0 ? atoi(version + 2) : 0;
+}
+
+/* An engine that has dropped our newest version gets its own oldest one. */
+static void choose_older_version(struct docker *d)
+{
+	json_t *about = NULL;
+	d->version[0] = '\0';
+	docker_do(d, "GET", NULL, &about, &(struct err){ "" }, "/version");
+	int least = minor_of(json_get_string(about, "MinAPIVersion", ""));
+	snprintf(d->version, sizeof d->version, "1.%d", least > VERSION_MOST ? least : VERSION_MOST);
+	json_decref(about);
+}
+
 static int agree(struct docker *d, const char *version, struct err *e)
 {
-	int minor = strncmp(version, "1.", 2) == 0 ? atoi(version + 2) : 0;
+	int minor = minor_of(version);
 	if (minor < VERSION_LEAST)
 		return err_set(e, "the Docker engine at %s has API version %s; dlab needs 1.%d or newer (Docker 19.03)", d->socket,
 			*version ? version : "unknown", VERSION_LEAST);
-	snprintf(d->version, sizeof d->version, "1.%d", minor < VERSION_MOST ? minor : VERSION_MOST);
+	snprintf(d->version, sizeof d->version, "1.%d", minor);
+	if (minor > VERSION_MOST)
+		choose_older_version(d);
 	return 0;
 }
 

@@ -23,6 +23,7 @@
 #include "workspace.h"
 
 #define HARNESS_FOLDER "/dlab-harness" /* docker/pod.h */
+#define TOOLS_FOLDER "/dlab-tools"     /* likewise */
 
 enum {
 	SUBNETS = 256, FIRST_HOST = 10, FIRST_PORT = 10000, PORTS = 20000,
@@ -31,12 +32,17 @@ enum {
 
 /* --- the network --- */
 
+/* An internal network drops multicast and 255.255.255.255. Nodes that may use those are kept in by their firewall, and
+ * by the lack of address translation. */
 static json_t *network_body(const struct pods *p, int subnet)
 {
 	char range[24];
+	bool is_internal = !p->cluster->has_hosts;
 	snprintf(range, sizeof range, "10.199.%d.0/24", subnet);
-	return json_pack("{s:s, s:b, s:b, s:{s:s}, s:{s:[{s:s}]}, s:o}", "Name", p->run, "Internal", 1, "CheckDuplicate", 1,
-		"Options", "com.docker.network.driver.mtu", "65535", "IPAM", "Config", "Subnet", range,
+	return json_pack("{s:s, s:b, s:b, s:{s:s, s:s*}, s:{s:[{s:s}]}, s:o}", "Name", p->run, "Internal", is_internal,
+		"CheckDuplicate", 1, "Options", "com.docker.network.driver.mtu", "65535",
+		"com.docker.network.bridge.enable_ip_masquerade", is_internal ? NULL : "false",
+		"IPAM", "Config", "Subnet", range,
 		"Labels", docker_labels(p->run, p->cluster->marker, NULL, NULL));
 }
 
@@ -95,6 +101,15 @@ static json_t *volume_mount(const struct pods *p, int node)
 {
 	return json_pack("{s:s, s:s, s:s, s:{s:b, s:o}}", "Type", "volume", "Source", p->pod[node].name, "Target", "/dlab",
 		"VolumeOptions", "NoCopy", 1, "Labels", labels_of(p, node, NULL));
+}
+
+/* The engine fills this volume from the image of the first agent, and the nodes read it. */
+static void add_tools_mount(json_t *mounts, const struct pods *p, bool is_read_only)
+{
+	if (server_image_is_tested(p->cluster))
+		json_array_append_new(mounts, json_pack("{s:s, s:o, s:s, s:b, s:{s:b, s:o}}", "Type", "volume",
+			"Source", json_sprintf("%s-tools", p->run), "Target", TOOLS_FOLDER, "ReadOnly", is_read_only,
+			"VolumeOptions", "NoCopy", is_read_only, "Labels", labels_of(p, 0, NULL)));
 }
 
 static char *host_path(const struct pods *p, const char *folder, struct err *e)
@@ -177,10 +192,14 @@ static json_t *agent_body(const struct pods *p, int node)
 	json_t *mounts = json_pack("[o]", volume_mount(p, node));
 	if (is_clients(p, node))
 		json_array_append_new(mounts, read_only_mount(p, p->dial.folder, HARNESS_FOLDER));
+	if (node == 0)
+		add_tools_mount(mounts, p, false);
 	json_t *host = pods_limits(AGENT_MEMORY_MB, POD_THREADS, mounts);
 	if (p->port)
 		json_object_set_new(host, "Sysctls", tcp_settings(p));
 	json_object_set_new(host, "ExtraHosts", peer_names(p, node));
+	if (p->cluster->has_hosts) /* or the engine would forward queries to the internet */
+		json_object_set_new(host, "Dns", json_pack("[s]", "127.0.0.1"));
 	add_rights(host);
 	json_object_set_new(host, "AutoRemove", json_true());
 	if (!p->cluster->prompt) /* in a live cluster, a user may run tcpdump, which calls setgroups */
@@ -339,6 +358,7 @@ static json_t *node_mounts(const struct pods *p, int node)
 		json_array_append_new(mounts, read_only_mount(p, f.path[i], f.path[i]));
 	if (p->cluster->kept_data)
 		json_array_append_new(mounts, kept_data_mount(p, node));
+	add_tools_mount(mounts, p, true);
 	folders_done(&f);
 	return mounts;
 }
@@ -374,6 +394,11 @@ static void add_addresses(json_t *env, const struct pods *p, int node)
 	for (int i = 0; i < p->cluster->lanes->nodes; i++)
 		buf_printf(&b, "%s%s=%s:%d", i ? "," : "", lane_name(p->cluster->lanes, i), p->address[i], p->port);
 	add_variable(env, "DLAB_PEERS", buf_cstr(&b));
+	char *hosts[NODE_HOST_ENTRIES];
+	for (int i = 0, n = node_host_variables(buf_cstr(&b), node, hosts); i < n; i++) {
+		json_array_append_new(env, json_string(hosts[i]));
+		free(hosts[i]);
+	}
 	if (p->cluster->forwards_ports)
 		add_variable(env, "DLAB_SERVED", "1");
 	add_variable(env, "PYTHONUNBUFFERED", "1"); /* a server's stdout is its log */
@@ -389,7 +414,7 @@ static json_t *container_variables(const struct pods *p, int node)
 	add_variable(env, "PYTHONDONTWRITEBYTECODE", "1");
 	if (p->port)
 		add_addresses(env, p, node);
-	if (is_server_image(p->cluster))
+	if (is_server_image(p->cluster) || server_image_is_tested(p->cluster))
 		return env;
 	add_variable(env, "HOME", "/tmp");
 	char *path = python_path(p);
@@ -438,7 +463,7 @@ static json_t *node_body(const struct pods *p, int node)
 		p->image, "Entrypoint", "/dlab/dlab-agent", "node",
 		"Cmd", node_command(p), "User", user, "WorkingDir", cwd ? cwd : "/", "Env", container_variables(p, node),
 		"Labels", labels_of(p, node, "node"), "HostConfig", host);
-	if (is_server_image(p->cluster))
+	if (is_server_image(p->cluster) || server_image_is_tested(p->cluster))
 		server_image_adapt(body, p->cluster);
 	free(network);
 	free(cwd);

@@ -32,6 +32,7 @@
 #include "fault_support.h"
 #include "guard.h"
 #include "hoard.h"
+#include "listening_ports.h"
 #include "machine_delay.h"
 #include "move_texts.h"
 #include "packet_capture.h"
@@ -60,6 +61,7 @@ struct docker_node {
 	lane_set cut_from;        /* the senders that it could not hear after the last change */
 	bool tool_failed;
 	int64_t stored_bytes;     /* its agent's last answer to `measure` */
+	struct listening_ports ports; /* and to `ports` */
 	struct docker_call start; /* of its container */
 	struct docker_call kill;  /* the engine answers long after the node's end, once it has cleaned up */
 	bool killing;             /* that answer is outstanding, and a start waits for it */
@@ -452,6 +454,11 @@ static void take_line(struct fabric *f, int node, struct slice line)
 		hear_ran(f, node, rest);
 	} else if (slice_is(word, "stored")) {
 		f->node[node].stored_bytes = take_int(&rest);
+	} else if (slice_is(word, "port")) {
+		struct listening_port port = { .is_tcp = take_int(&rest) };
+		port.scope = (enum port_scope)take_int(&rest);
+		port.number = (uint16_t)take_int(&rest);
+		listening_ports_insert(&f->node[node].ports, port);
 	} else if (slice_is(word, "stalled")) {
 		machine_delay_note(DELAY_PROCESSOR, take_int(&rest));
 	} else if (word.n) {
@@ -788,7 +795,8 @@ static int probe_all(struct fabric *f, struct err *e)
 	struct err tool;
 	for (int i = 0; i < f->pods.count; i++)
 		f->node[i].shaped = (struct shaped_pod){ .lanes = f->cluster.lanes, .address = (const char (*)[16])f->pods.address,
-			.pods = f->pods.count, .me = i, .clients.mean_ns = f->cluster.network.mean_ns };
+			.pods = f->pods.count, .me = i, .clients.mean_ns = f->cluster.network.mean_ns,
+			.may_broadcast = f->cluster.has_hosts };
 	s->nft = true;
 	s->nft = probe_firewall(f, &tool);
 	s->iptables = !s->nft;
@@ -1188,6 +1196,15 @@ static int64_t docker_fabric_stored_bytes(struct fabric *f, int node)
 	return wait_answers(f, &(struct err){ "" }) == 0 ? f->node[node].stored_bytes : -1;
 }
 
+static void docker_fabric_list_ports(struct fabric *f, int node, struct listening_ports *ports)
+{
+	f->node[node].ports = *ports;
+	say_to(&f->node[node], "ports\n");
+	ask_sync(f, node);
+	if (wait_answers(f, &(struct err){ "" }) == 0)
+		*ports = f->node[node].ports;
+}
+
 /* --- verbs --- */
 
 static void log_verb(struct fabric *f, int node, const char *verb)
@@ -1533,6 +1550,7 @@ const struct fabric_ops fabric_docker = {
 	.signal = docker_fabric_signal,
 	.move_texts = docker_fabric_move_texts,
 	.dial = docker_fabric_dial,
+	.list_ports = docker_fabric_list_ports,
 	.samples_traffic = docker_fabric_samples_traffic,
 	.defer_fault = docker_fabric_defer,
 	.trace_ns = docker_fabric_trace_ns,

@@ -19,6 +19,8 @@ enum {
 	STREAMS = 4096,
 	NOTICE_GAP_MS = 5000,
 	CUT_GRACE_MS = 50,
+	GROUPS = 8,                 /* that are remembered of a node */
+	HOST_BITS = 0xff,           /* of an address on the pods' subnet */
 };
 
 /* A packet of which at least one end has been reported. */
@@ -35,6 +37,8 @@ struct capture_node {
 	struct sighting sent[WINDOW]; /* a ring */
 	uint64_t sent_n, settled_n;
 	lane_set cut_from;            /* the senders that it cannot hear, as the trace has it */
+	in_addr_t group[GROUPS];      /* a ring of the multicast groups that it has heard since it started */
+	unsigned groups_heard;
 	int64_t complete_ns;          /* its agent has reported everything up to then */
 	int64_t overflow_ns;          /* except for some packets before this time */
 };
@@ -47,7 +51,7 @@ struct packet_capture {
 	lane_set silent;
 	uint64_t recorded;
 	int64_t notice_due_ns;        /* a gap in the record before then needs no new notice */
-	struct buf early;             /* a line of hex digits for each packet that crossed a link that is being healed */
+	struct buf early;             /* the receiver and hex digits of each packet that crossed a link being healed */
 	struct tcp_stream stream[STREAMS];
 	struct packet_recorder recorder;
 	struct capture_node node[];
@@ -110,6 +114,18 @@ static void print_arrival_rule(struct buf *b, const struct packet_capture *c, in
 	buf_char(b, '\n');
 }
 
+static void print_broadcast_rules(struct buf *b, const struct packet_capture *c, int node, int rate)
+{
+	char subnet[INET_ADDRSTRLEN];
+	const in_addr_t all = c->node[node].address.s_addr | htonl(HOST_BITS);
+	inet_ntop(AF_INET, &all, subnet, sizeof subnet);
+	buf_printf(b, "ip daddr != { %s, 224.0.0.0/3 } accept\n", subnet);
+	buf_printf(b, "limit rate %d/second burst %d packets goto sampled\nlimit rate 1/second burst 1 packets ", rate,
+		BURST_S * rate);
+	print_log_statement(b, "skipped", START_BYTES);
+	buf_char(b, '\n');
+}
+
 /* Both chains run after the firewall's, including a user's own at the usual priorities. A bare acknowledgement has at
  * most 80 bytes. */
 void packet_capture_print_rules(struct buf *b, const struct packet_capture *c, int node)
@@ -130,6 +146,8 @@ void packet_capture_print_rules(struct buf *b, const struct packet_capture *c, i
 		print_log_statement(b, "skipped", START_BYTES);
 		buf_char(b, '\n');
 	}
+	if (c->router->cluster->has_hosts)
+		print_broadcast_rules(b, c, node, rate);
 	buf_str(b, "}\nchain in { type filter hook input priority 1000;\n");
 	print_arrival_rule(b, c, MARK_DSCP, START_BYTES);
 	print_arrival_rule(b, c, WHOLE_MARK_DSCP, CAPTURED_BYTES_MAX);
@@ -233,7 +251,7 @@ static struct sighting *find_sighting(struct packet_capture *c, const struct cap
 	struct capture_node *sender = &c->node[p->summary.src];
 	for (uint64_t back = 1; back <= WINDOW && back <= sender->sent_n; back++) {
 		struct sighting *s = &sender->sent[(sender->sent_n - back) % WINDOW];
-		if (s->identity != p->identity)
+		if (s->identity != p->identity || s->wire.dst != p->summary.dst)
 			continue;
 		if (wanted == WANT_ANY || (wanted == WANT_UNSENT ? !s->is_send_reported : !s->is_arrival_reported))
 			return s;
@@ -281,20 +299,57 @@ static int node_at(const struct packet_capture *c, struct in_addr address)
 	return LANE_NONE;
 }
 
-static void hear_packet(struct packet_capture *c, int64_t now_ns, bool has_arrived, struct slice hex)
+static bool is_multicast(struct in_addr address)
+{
+	return IN_MULTICAST(ntohl(address.s_addr));
+}
+
+static bool is_broadcast(struct in_addr address)
+{
+	return !is_multicast(address) && (ntohl(address.s_addr) & HOST_BITS) == HOST_BITS;
+}
+
+static bool has_heard_group(const struct capture_node *n, struct in_addr group)
+{
+	for (unsigned i = 0; i < n->groups_heard && i < GROUPS; i++)
+		if (n->group[i] == group.s_addr)
+			return true;
+	return false;
+}
+
+/* One packet leaves, but the trace has one for each receiver. A multicast is expected only where its group has been
+ * heard, since it would look lost at a node that has not joined. */
+static void hear_sent_to_all(struct packet_capture *c, int64_t now_ns, struct captured_packet *p)
+{
+	for (int dst = 0; dst < c->nodes; dst++) {
+		p->summary.dst = dst;
+		if (c->router->node[dst].phase == NODE_DOWN)
+			c->node[dst].groups_heard = 0;
+		if (dst != p->summary.src && (is_broadcast(p->destination) || has_heard_group(&c->node[dst], p->destination)))
+			hear_sent(c, now_ns, p);
+	}
+}
+
+/* `receiver` is LANE_NONE in the sender's report. */
+static void hear_packet(struct packet_capture *c, int64_t now_ns, int receiver, struct slice hex)
 {
 	struct captured_packet p;
 	char bytes[CAPTURED_BYTES_MAX];
 	if (!captured_packet_parse(&p, bytes, hex))
 		return;
 	int src = p.summary.src = node_at(c, p.source);
-	int dst = p.summary.dst = node_at(c, p.destination);
+	bool is_for_all = is_broadcast(p.destination) || is_multicast(p.destination);
+	int dst = p.summary.dst = is_for_all ? receiver : node_at(c, p.destination);
+	if (src != LANE_NONE && is_for_all && receiver == LANE_NONE)
+		hear_sent_to_all(c, now_ns, &p);
 	if (src == LANE_NONE || dst == LANE_NONE || src == dst)
 		return;
-	if (!has_arrived)
+	if (is_multicast(p.destination) && !has_heard_group(&c->node[dst], p.destination))
+		c->node[dst].group[c->node[dst].groups_heard++ % GROUPS] = p.destination.s_addr;
+	if (receiver == LANE_NONE)
 		hear_sent(c, now_ns, &p);
 	else if (is_being_healed(c, src, dst))
-		buf_printf(&c->early, "%.*s\n", SLICE_ARG(hex));
+		buf_printf(&c->early, "%d %.*s\n", dst, SLICE_ARG(hex));
 	else
 		hear_arrived(c, now_ns, &p);
 }
@@ -304,7 +359,8 @@ void packet_capture_hear(struct packet_capture *c, int64_t now_ns, int node, str
 	const char *space = memchr(report.s, ' ', report.n);
 	struct slice word = { report.s, space ? (size_t)(space - report.s) : report.n };
 	if (space && (slice_is(word, "sent") || slice_is(word, "arrived")))
-		hear_packet(c, now_ns, slice_is(word, "arrived"), (struct slice){ space + 1, report.n - word.n - 1 });
+		hear_packet(c, now_ns, slice_is(word, "arrived") ? node : LANE_NONE,
+			(struct slice){ space + 1, report.n - word.n - 1 });
 	if (slice_is(word, "complete") || slice_is(word, "overflowed"))
 		c->node[node].complete_ns = now_ns;
 	if (slice_is(word, "overflowed"))
@@ -322,9 +378,10 @@ void packet_capture_links_changed(struct packet_capture *c, int64_t now_ns)
 				c->node[dst].cut_from |= lane_bit(src);
 	}
 	for (const char *line = buf_cstr(&c->early); *line;) { /* no link is being healed now, so none is added */
-		size_t n = strcspn(line, "\n");
-		hear_packet(c, now_ns, true, (struct slice){ line, n });
-		line += n + 1;
+		const char *hex = strchr(line, ' ') + 1;
+		size_t n = strcspn(hex, "\n");
+		hear_packet(c, now_ns, (int)strtol(line, NULL, 10), (struct slice){ hex, n });
+		line = hex + n + 1;
 	}
 	c->early.n = 0;
 }

@@ -10,6 +10,9 @@
 #define SERVER_IMAGE_CWD "/" /* the cwd of such a cluster */
 
 bool is_server_image(const struct cluster *);
+/* A lab's servers run in such an image too, and the lab's folder is in DLAB_LAB_DIR. With `needs:`, the lab is written
+ * for Debian's packages and an unprivileged user instead. */
+bool server_image_is_tested(const struct cluster *);
 /* A copy of `given`, or if that is NULL, the image's ENTRYPOINT and CMD. Owned (command_free); NULL and an error.
  * If *port is 0 and the image exposes exactly one TCP port, *port becomes that one. */
 char **server_image_command(const char *image, char *const *given, int64_t *port, struct err *);

@@ -1,6 +1,8 @@
 #include "shaping.h"
 
 #define NO_RATE "100gbit quantum 65535"
+#define ALL_HOSTS "255.255.255.255"
+#define GROUPS "224.0.0.0/4"
 
 enum { FIRST_CLASS = 0x10, FIRST_FILTER = 1, QUEUE = 100000, REORDER_LEAST_US = 10000, MILLION = 1000000 };
 
@@ -48,6 +50,19 @@ static uint32_t dropped_million(const struct shaped_pod *p, const struct shaping
 	return peer == p->me || how->netem ? 0 : rule_of(p, link, peer, p->me).loss_million;
 }
 
+/* Likewise, for the broadcasts that netem does not see. */
+static uint32_t broadcast_loss_million(const struct shaped_pod *p, const struct shaping *how, const struct link *link,
+	int peer)
+{
+	return p->may_broadcast && how->netem && peer != p->me ? rule_of(p, link, peer, p->me).loss_million : 0;
+}
+
+/* Of "10.199.7." in an address. */
+static int subnet_length(const struct shaped_pod *p)
+{
+	return (int)(strrchr(p->address[0], '.') + 1 - p->address[0]);
+}
+
 /* --- nftables --- */
 
 static void print_base_nft(struct buf *b, const struct shaped_pod *p)
@@ -56,7 +71,11 @@ static void print_base_nft(struct buf *b, const struct shaped_pod *p)
 		"chain out { type filter hook output priority 0; policy drop;\noifname \"lo\" accept\nip daddr { ");
 	for (int i = 0; i < p->pods; i++)
 		buf_printf(b, "%s%s", i ? ", " : "", p->address[i]);
-	buf_str(b, " } accept\n}\n}\n");
+	buf_str(b, " } accept\n");
+	if (p->may_broadcast)
+		buf_printf(b, "ip daddr { " ALL_HOSTS ", %.*s255, " GROUPS " } ip protocol { udp, igmp } accept\n",
+			subnet_length(p), p->address[0]);
+	buf_str(b, "}\n}\n");
 }
 
 static bool print_nft(struct buf *b, const struct shaped_pod *p, const struct shaping *how, const struct link *link)
@@ -70,6 +89,9 @@ static bool print_nft(struct buf *b, const struct shaped_pod *p, const struct sh
 			buf_printf(b, "ip saddr %s drop\n", p->address[i]);
 		else if (million)
 			buf_printf(b, "ip saddr %s numgen random mod 1000000 < %u drop\n", p->address[i], million);
+		else if ((million = broadcast_loss_million(p, how, link, i)))
+			buf_printf(b, "ip saddr %s ip daddr != %s numgen random mod 1000000 <= %u drop\n", p->address[i],
+				p->address[p->me], million - 1);
 		drops |= million > 0;
 	}
 	buf_str(b, "}\n}\n");
@@ -84,6 +106,9 @@ static void print_base_iptables(struct buf *b, const struct shaped_pod *p)
 		"-A INPUT -j DLAB_IN\n-A OUTPUT -j DLAB_OUT\n-A DLAB_OUT -o lo -j ACCEPT\n");
 	for (int i = 0; i < p->pods; i++)
 		buf_printf(b, "-A DLAB_OUT -d %s -j ACCEPT\n", p->address[i]);
+	if (p->may_broadcast)
+		buf_printf(b, "-A DLAB_OUT -d " ALL_HOSTS ",%.*s255," GROUPS " -p udp -j ACCEPT\n"
+			"-A DLAB_OUT -d " GROUPS " -p 2 -j ACCEPT\n", subnet_length(p), p->address[0]);
 	buf_str(b, "-A DLAB_OUT -j DROP\nCOMMIT\n");
 }
 
@@ -99,6 +124,9 @@ static bool print_iptables(struct buf *b, const struct shaped_pod *p, const stru
 		else if (million)
 			buf_printf(b, "-A DLAB_IN -s %s -m statistic --mode random --probability %u.%06u -j DROP\n",
 				p->address[i], million / MILLION, million % MILLION);
+		else if ((million = broadcast_loss_million(p, how, link, i)))
+			buf_printf(b, "-A DLAB_IN -s %s ! -d %s -m statistic --mode random --probability %u.%06u -j DROP\n",
+				p->address[i], p->address[p->me], million / MILLION, million % MILLION);
 		drops |= million > 0;
 	}
 	buf_str(b, "COMMIT\n");

@@ -9,7 +9,8 @@
  *   late                                                                            the agent of the sender
  *
  * A cut is made where messages arrive: there nobody tells the sender, as on a real network. netem stands below one
- * htb class for each peer; a class and its filter are made once, netem is changed in place, so no queue is lost. */
+ * htb class for each peer; a class and its filter are made once, netem is changed in place, so no queue is lost.
+ * A broadcast leaves as one packet and passes no class, so its loss is always the firewall's, and it is never delayed. */
 #ifndef DLAB_SHAPING_H
 #define DLAB_SHAPING_H
 
@@ -32,6 +33,7 @@ struct shaped_pod {
 	int me;
 	struct network clients;         /* between the clients' pod and every other */
 	lane_set silent;                /* nodes whose host has crashed: they are cut off from all others */
+	bool may_broadcast;             /* by UDP, which includes multicast */
 	bool rooted;                    /* the htb stands */
 	lane_set classed;               /* peers that have a class */
 };

@@ -31,6 +31,7 @@ enum cluster_kind { CLUSTER_LINES, CLUSTER_SOCKETS };
 enum manner { MANNER_UNKNOWN, MANNER_LOCKSTEP, MANNER_OWN_TIME };
 
 struct interceptor;
+struct listening_ports;
 struct stack_probe;
 
 /* What to start. Everything is borrowed until close(). */
@@ -65,6 +66,7 @@ struct cluster {
 	bool strangers;           /* sim, proc: each node as another user (stranger.h) */
 	const char *image;        /* docker: what the nodes run in; NULL: the agents' own image */
 	bool forwards_ports;      /* the nodes are socket servers, and the user's own clients connect to them */
+	bool has_hosts;           /* the nodes are a user's own servers: each has a host name, and may broadcast */
 	int listen_port;          /* where every such server accepts clients; 0: at DLAB_LISTEN, which dlab chooses */
 	int64_t init_limit_ns;    /* 10 s by default */
 	int64_t step_limit_ns;    /* sim: real time to answer one line, 10 s by default */
@@ -124,6 +126,8 @@ struct fabric_ops {
 	/* CLUSTER_SOCKETS: a TCP socket that does not block, standing where the clients stand, and its way to the node. Owned
 	 * by the caller; -1: errno says why. */
 	int (*dial)(struct fabric *, int node, struct dialled *);
+	/* CLUSTER_SOCKETS: adds the ports on which the node waits for connections or datagrams (listening_ports.h). */
+	void (*list_ports)(struct fabric *, int node, struct listening_ports *);
 	/* For the end of a run: what next() has not told yet of messages, then a DROP for one that is still under way. False:
 	 * there is no more. NULL where the trace says by itself what was under way:
 	 * there is no kernel that may have dropped it. */

@@ -21,6 +21,7 @@
 #include "fault_support.h"
 #include "guard.h"
 #include "held_prints.h"
+#include "listening_ports.h"
 #include "machine_delay.h"
 #include "move_texts.h"
 #include "node_start.h"
@@ -108,6 +109,12 @@ static void proc_wake_on(struct fabric *f, int fd)
 static pid_t proc_pid(const struct fabric *f, int node)
 {
 	return f->node[node].child.pid;
+}
+
+static void proc_list_ports(struct fabric *f, int node, struct listening_ports *ports)
+{
+	if (proc_pid(f, node))
+		listening_ports_of_process(ports, proc_pid(f, node));
 }
 
 static bool port_accepts(int port)
@@ -622,6 +629,7 @@ const struct fabric_ops fabric_proc = {
 	.signal = proc_signal,
 	.move_texts = proc_move_texts,
 	.dial = proc_dial,
+	.list_ports = proc_list_ports,
 	.wake_on = proc_wake_on,
 	.can = FAULT_BITS_COMMON | FAULT_BITS_ONE_MESSAGE | FAULT_BIT(FAULT_RESET),
 };

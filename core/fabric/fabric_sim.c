@@ -794,6 +794,7 @@ const struct fabric_ops fabric_sim = {
 	.signal = sim_signal,
 	.move_texts = sim_move_texts,
 	.dial = sim_net_dial,
+	.list_ports = sim_net_list_ports,
 	.now = sim_now,
 	.close = sim_close,
 	.can = FAULT_BITS_COMMON | FAULT_BITS_ONE_MESSAGE | FAULT_BITS_DISK | FAULT_BIT(FAULT_WRITECRASH) |

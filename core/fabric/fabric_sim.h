@@ -148,6 +148,7 @@ int sim_net_open(struct fabric *, struct err *);
 void sim_net_close(struct fabric *);
 struct node_door sim_net_door(const struct fabric *, int node);
 int sim_net_dial(struct fabric *, int node, struct dialled *);
+void sim_net_list_ports(struct fabric *, int node, struct listening_ports *);
 void sim_net_reset(struct fabric *, const struct fault *);
 /* Call before ending its processes. Its host then sends and receives nothing until sim_net_power_on. Both are harmless
  * without a network. */

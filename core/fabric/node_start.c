@@ -49,6 +49,20 @@ static char *listen_variable(const char *peers, int node)
 	return xasprintf("DLAB_LISTEN=%.*s", (int)strcspn(peers, ","), peers);
 }
 
+int node_host_variables(const char *peers, int node, char **entries)
+{
+	int n = 0;
+	for (const char *name = peers; *name; name += *name == ',') {
+		const char *host = strchr(name, '=') + 1;
+		int host_length = (int)strcspn(host, ":");
+		if (node-- == 0)
+			entries[n++] = xasprintf("DLAB_HOST=%.*s", host_length, host);
+		entries[n++] = xasprintf("DLAB_HOST_%.*s%.*s", (int)(host - name), name, host_length, host);
+		name += strcspn(name, ",");
+	}
+	return n;
+}
+
 char *node_data_dir(const struct cluster *c, int node)
 {
 	bool is_twin = c->has_twin && node == c->lanes->nodes - 1;
@@ -132,10 +146,15 @@ static char **node_env(const struct router *r, int64_t now, int node, const stru
 	size_t n = 0;
 	while (environ[n])
 		n++;
-	char **env = xcalloc(n + 20 + ROUGH_CLOCK_ENTRIES + STACK_PROBE_ENTRIES, sizeof *env), **at = env;
+	char **env = xcalloc(n + 20 + NODE_HOST_ENTRIES + ROUGH_CLOCK_ENTRIES + STACK_PROBE_ENTRIES, sizeof *env), **at = env;
 	bool preloads = c->clock_ns || (!keeps_time && needs_hash_keys(r));
 	int ours = preloads ? clock_env(c, keeps_time ? VTIME_EPOCH_S * NS_PER_S : c->clock_ns, at) : 0;
 	ours += c->probe ? stack_probe_env(c->probe, at + ours) : 0;
+	if (door && door->port > 0 && c->has_hosts && c->kind == CLUSTER_SOCKETS) { /* a server node sets them itself */
+		ours += node_host_variables(door->peers, node, at + ours);
+		if (r->lockstep)
+			env[ours++] = xasprintf("HOSTNAME=%s", lane_name(c->lanes, node));
+	}
 	char *python_path = c->boxes || c->strangers ? NULL : lab_sdk_python_path(c->argv, c->cwd);
 	if (python_path)
 		env[ours++] = xasprintf("PYTHONPATH=%s", python_path);

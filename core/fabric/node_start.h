@@ -8,6 +8,8 @@
 #include "user_ids.h"
 #include "vtime.h"
 
+enum { NODE_HOST_ENTRIES = NODES_MAX + 2 /* with HOSTNAME */ };
+
 /* Of a node that speaks over raw sockets. */
 struct node_door {
 	int port;          /* where it listens */
@@ -23,6 +25,8 @@ struct node_storage {
 
 /* "n1=127.0.0.1:4711,n2=...", of a port for each node; owned by the caller. */
 char *node_peers(const struct lanes *, const int *port);
+/* Writes DLAB_HOST and each DLAB_HOST_NAME from such a text. Returns their number; the caller owns them. */
+int node_host_variables(const char *peers, int node, char **entries);
 /* The folder of a node, which is made when it is not there; owned by the caller. */
 char *node_data_dir(const struct cluster *, int node);
 /* Starts it, and tells the guard. Its environment is ours (in a box: what box.h lets through), plus

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "listening_ports.h"
 #include "packet_record.h"
 #include "server_node.h"
 
@@ -43,31 +44,42 @@ static int clients(const struct fabric *f)
 	return f->cluster.lanes->nodes;
 }
 
-/* Servers that all use the same port need an address each. */
+/* Without one, each node has its own port. */
+static int common_port(const struct fabric *f)
+{
+	return f->cluster.kind == CLUSTER_SOCKETS ? f->cluster.listen_port : SERVER_NODE_PORT;
+}
+
 static bool has_separate_hosts(const struct fabric *f)
 {
-	return f->cluster.kind == CLUSTER_LINES || f->cluster.listen_port;
+	return f->cluster.has_hosts || common_port(f);
+}
+
+static int port_of(const struct fabric *f, int node)
+{
+	return common_port(f) ? common_port(f) : FIRST_PORT + node;
 }
 
 static struct net_address address_for_clients(const struct fabric *f, int node)
 {
-	struct net_address a = net_loopback((uint16_t)(FIRST_PORT + node));
-	if (has_separate_hosts(f)) {
+	struct net_address a = net_loopback((uint16_t)(f->cluster.listen_port ? f->cluster.listen_port : port_of(f, node)));
+	if (has_separate_hosts(f))
 		a.ip.s6_addr32[3] = htonl((uint32_t)(SUBNET_IP + FIRST_HOST + node));
-		a.port = (uint16_t)(f->cluster.listen_port ? f->cluster.listen_port : SERVER_NODE_PORT);
-	}
 	return a;
 }
 
-/* Returns DLAB_PEERS, which the caller owns. */
+/* Returns DLAB_PEERS, which the caller owns. Servers with a port each may also expect their peers on localhost. */
 static char *separate_hosts(struct fabric *f)
 {
 	const struct lanes *l = f->cluster.lanes;
 	struct buf peers = BUF_EMPTY;
-	int port = f->cluster.kind == CLUSTER_SOCKETS ? f->cluster.listen_port : SERVER_NODE_PORT;
 	net_separate_hosts(f->net, SUBNET_IP + FIRST_HOST, l->nodes);
-	for (int i = 0; i < l->nodes; i++)
-		buf_printf(&peers, "%s%s=" SUBNET "%d:%d", i ? "," : "", lane_name(l, i), FIRST_HOST + i, port);
+	if (!common_port(f))
+		net_share_loopback(f->net);
+	for (int i = 0; i < l->nodes; i++) {
+		net_name_host(f->net, i, lane_name(l, i));
+		buf_printf(&peers, "%s%s=" SUBNET "%d:%d", i ? "," : "", lane_name(l, i), FIRST_HOST + i, port_of(f, i));
+	}
 	buf_cstr(&peers);
 	return peers.s;
 }
@@ -119,6 +131,17 @@ int sim_net_dial(struct fabric *f, int node, struct dialled *d)
 	fcntl(fd, F_SETFL, O_NONBLOCK);
 	net_connect(f->net, d->socket, address_for_clients(f, node), f->now);
 	return fd;
+}
+
+static void add_listener(void *ports, bool is_stream, struct net_address at)
+{
+	listening_ports_add(ports, is_stream, at.ip, at.port);
+}
+
+void sim_net_list_ports(struct fabric *f, int node, struct listening_ports *ports)
+{
+	if (f->net)
+		net_each_listener(f->net, node, add_listener, ports);
 }
 
 /* --- flights --- */

@@ -132,6 +132,7 @@ void socket_close(struct net *net, struct net_socket *s)
 	packets_free(s->inbox);
 	s->inbox = NULL;
 	buf_done(&s->senders);
+	buf_done(&s->groups);
 	net->host[s->host].open--;
 	socket_stir(net, s);
 }

@@ -7,7 +7,8 @@
  *   program --write--> our end --net_move, net_next--> packet --net_arrive--> our end --read--> program
  *
  * All hosts share the addresses of one machine's loopback, as processes on one machine do; no other one can be reached.
- * After net_separate_hosts, each has its own address, ports and loopback instead, as machines on one subnet do.
+ * After net_separate_hosts, each has its own name, address, ports and loopback instead, as machines on one subnet do.
+ * An IPv4 broadcast or multicast then becomes one packet for each host that it reaches.
  * Of TCP (RFC 9293) there is what a program can see: refusal, order, a window, half-close, reset, TIME_WAIT. There are
  * no acknowledgements of data: the carrier brings each packet of a connection once, in any order, or calls net_give_up.
  * And the backlog that listen() names is not heeded: more than 128 connections may wait. Keepalive and user timeouts
@@ -25,7 +26,7 @@ enum {
 	NET_BUFFER = 64 << 10,    /* SO_SNDBUF of both ends of a pair, which the kernel doubles */
 	NET_DATAGRAM_MAX = 65507,
 	NET_SOCKETS_MAX = 4096,   /* open ones of a host */
-	NET_OPTIONS = 12
+	NET_OPTIONS = 12, NET_NAME_SIZE = 64
 };
 
 struct net_address {
@@ -89,6 +90,7 @@ struct net_socket {
 	struct packet *inbox;      /* owned: what has come and found no room, or came too early; by seq */
 	size_t taken;              /* bytes of the first of them */
 	struct buf senders;        /* owned: a net_address for each datagram that is not read yet */
+	struct buf groups;         /* owned: an in_addr_t for each multicast group that it has joined */
 	bool fin_sent, fin_came, fin_told, hung_up;
 	bool is_aborted;           /* its host has forgotten it: nothing is retransmitted, and what arrives is refused */
 	int64_t waiting_since_ns;  /* for its oldest unacknowledged packet */
@@ -105,6 +107,29 @@ struct net *net_new(int hosts);
 void net_free(struct net *);
 /* Before the first socket: host i gets the IPv4 address `first` + i, in host byte order. */
 void net_separate_hosts(struct net *, uint32_t first, int hosts);
+void net_name_host(struct net *, int host, const char *name);
+/* For programs that expect their peers on one machine: 127.0.0.1 also stands for a separate host's own address, and
+ * leads to another host if only that one has the port. */
+void net_share_loopback(struct net *);
+
+/* --- what programs can find out about their host --- */
+
+/* NULL unless it is a separate host. */
+const char *net_host_name(const struct net *, int host);
+/* As in /etc/hosts. */
+void net_print_hosts(struct buf *, const struct net *);
+
+enum { NET_INTERFACES = 2 };
+struct net_interface {
+	const char *name; /* static */
+	int index, mtu, prefix_length;
+	unsigned flags;   /* IFF_UP and so on */
+	in_addr_t address, broadcast;
+	unsigned char mac[6];
+};
+
+/* Indexes begin at 1. */
+struct net_interface net_interface_of(const struct net *, int host, int index);
 
 /* --- what programs call --- */
 
@@ -133,6 +158,8 @@ struct net_address net_sender(struct net_socket *, bool only_peeked);
 /* NULL: it was never set; with `make`: there is no room for it. */
 struct net_option *net_option(struct net_socket *, int level, int name, bool make);
 int net_set_option(struct net *, struct net_socket *, const struct net_option *);
+/* Takes an option that joins or leaves an IPv4 multicast group. -1 for any other option. */
+int net_set_membership(struct net_socket *, int level, int name, struct slice value);
 /* The value of an option that was never set. */
 int net_option_default(int level, int name);
 int net_take_error(struct net_socket *);
@@ -167,6 +194,9 @@ void net_expire(struct net *, int64_t now_ns);
 /* Whether one of its sockets has changed since this was asked last. */
 bool net_take_stirred(struct net *, int host);
 bool net_listens(const struct net *, struct net_address);
+/* Visits the host's TCP listeners, and its UDP sockets that have a port but no peer. */
+typedef void net_visit_listener(void *ctx, bool is_stream, struct net_address);
+void net_each_listener(const struct net *, int host, net_visit_listener *, void *ctx);
 
 /* --- faults --- */
 

@@ -59,10 +59,21 @@ void socket_send_once(struct net *net, struct net_socket *s, enum packet_kind ki
 		.source = s->local, .target = s->remote, .once = true }, SLICE_NONE);
 }
 
+static void to_host(struct net *net, struct net_socket *s, int host, struct net_address to, struct slice data)
+{
+	emit(net, &(struct packet){ .kind = s->is_stream ? PACKET_SYN : PACKET_UDP, .src = s->host, .dst = host,
+		.from = s, .source = port_source(net, s, to), .target = to }, data);
+}
+
 static void to_address(struct net *net, struct net_socket *s, struct net_address to, struct slice data)
 {
-	emit(net, &(struct packet){ .kind = s->is_stream ? PACKET_SYN : PACKET_UDP, .src = s->host,
-		.dst = port_host(net, s, to), .from = s, .source = port_source(net, s, to), .target = to }, data);
+	if (!broadcast_is_address(net, to.ip)) {
+		to_host(net, s, port_host(net, s, to), to, data);
+		return;
+	}
+	for (int host = 0; host < (int)net->separate_hosts; host++)
+		if (broadcast_reaches_host(net, s, to, host))
+			to_host(net, s, host, to, data);
 }
 
 static void refuse(struct net *net, const struct packet *p)
@@ -214,9 +225,8 @@ static void take_syn(struct net *net, const struct packet *p)
 	socket_stir(net, listener);
 }
 
-static void take_datagram(struct net *net, const struct packet *p)
+static void give_datagram(struct net *net, struct net_socket *s, const struct packet *p)
 {
-	struct net_socket *s = port_owner(net, p->dst, false, p->target);
 	if (!s || s->fd < 0)
 		return;
 	bool is_peer = s->remote.port == p->source.port && IN6_ARE_ADDR_EQUAL(&s->remote.ip, &p->source.ip);
@@ -224,6 +234,17 @@ static void take_datagram(struct net *net, const struct packet *p)
 		return;
 	buf_add(&s->senders, &p->source, sizeof p->source);
 	socket_stir(net, s);
+}
+
+static void take_datagram(struct net *net, const struct packet *p)
+{
+	if (!broadcast_is_address(net, p->target.ip)) {
+		give_datagram(net, port_owner(net, p->dst, false, p->target), p);
+		return;
+	}
+	for (size_t i = 0; i < net->bounds; i++)
+		if (net->bound[i]->host == p->dst && broadcast_reaches_socket(net, net->bound[i], p->target))
+			give_datagram(net, net->bound[i], p);
 }
 
 struct net_address net_sender(struct net_socket *s, bool only_peeked)

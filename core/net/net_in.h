@@ -3,6 +3,7 @@
  *   net.c        sockets: made, found, closed
  *   net_ports.c  addresses, and who has them
  *   net_flow.c   packets: what leads to one, and what it leads to
+ *   net_broadcast.c  datagrams for several hosts
  *   net_timers.c keepalive and user timeouts
  *   net_faults.c forced resets and crashed hosts
  *   net_interfaces.c  the list of a host's interfaces */
@@ -13,11 +14,12 @@
 
 #include "net.h"
 
-enum { NET_BUCKETS = 4096 };
+enum { NET_BUCKETS = 4096, NET_HOST_BITS = 0xff /* of an address on the subnet */ };
 
 struct net_host {
 	int open;     /* sockets */
 	bool stirred;
+	char name[NET_NAME_SIZE];
 };
 
 struct net {
@@ -32,6 +34,7 @@ struct net {
 	size_t bounds;
 	unsigned ports_drawn;
 	uint32_t first_ip, separate_hosts;      /* net_separate_hosts; or 0 */
+	bool shares_loopback;
 	struct packet *outbox, **outbox_end;
 };
 
@@ -52,6 +55,17 @@ void timer_update(struct net *, struct net_socket *);
 void timer_note_heard(struct net *, struct net_socket *);
 void timer_note_acked(struct net *, struct net_socket *);
 
+/* Whether it is a broadcast or multicast address that separate hosts can use. */
+bool broadcast_is_address(const struct net *, struct in6_addr);
+/* Whether what the socket sends to such an address goes to that host. */
+bool broadcast_reaches_host(const struct net *, struct net_socket *, struct net_address to, int host);
+/* Whether a socket on such a host takes it. */
+bool broadcast_reaches_socket(const struct net *, struct net_socket *, struct net_address to);
+/* 0, or the errno for a socket that may not send there. */
+int broadcast_check(const struct net *, struct net_socket *, struct net_address to);
+
+/* Whether the socket's own address includes this one. */
+bool port_covers(const struct net *, struct net_socket *, struct net_address);
 /* Gives it an address if it has none. `to`, where it is to send, becomes what the other side will see. */
 int port_route(struct net *, struct net_socket *, struct net_address *to);
 /* Its address as `to` sees it. */

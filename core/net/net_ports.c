@@ -28,6 +28,16 @@ void net_separate_hosts(struct net *net, uint32_t first, int hosts)
 	net->separate_hosts = (uint32_t)hosts;
 }
 
+void net_share_loopback(struct net *net)
+{
+	net->shares_loopback = true;
+}
+
+static struct in6_addr host_ip(const struct net *net, int host)
+{
+	return mapped(htonl(net->first_ip + (uint32_t)host));
+}
+
 /* The separate host with this address, or -1. */
 static int host_at(const struct net *net, struct in6_addr ip)
 {
@@ -86,10 +96,26 @@ static bool covers(struct net_socket *s, struct net_address own, struct net_addr
 	return is_any(own.ip) ? IN6_IS_ADDR_V4MAPPED(&a.ip) : IN6_ARE_ADDR_EQUAL(&own.ip, &a.ip);
 }
 
+/* The other one of a host's two addresses, where the loopback is shared. Any other address stays. */
+static struct net_address alias_of(const struct net *net, int host, struct net_address a)
+{
+	const struct in6_addr loopback = net_loopback(0).ip;
+	if (net->shares_loopback && IN6_ARE_ADDR_EQUAL(&a.ip, &loopback))
+		a.ip = host_ip(net, host);
+	else if (net->shares_loopback && host_at(net, a.ip) == host)
+		a.ip = loopback;
+	return a;
+}
+
+bool port_covers(const struct net *net, struct net_socket *s, struct net_address a)
+{
+	return covers(s, s->local, a) || covers(s, s->local, alias_of(net, s->host, a));
+}
+
 static bool overlaps(const struct net *net, struct net_socket *s, struct net_address at, struct net_socket *other)
 {
 	return other != s && other->is_stream == s->is_stream && share_ports(net, s->host, other->host) &&
-		(covers(other, other->local, at) || covers(s, at, other->local));
+		(port_covers(net, other, at) || covers(s, at, other->local));
 }
 
 static bool both_say(struct net_socket *a, struct net_socket *b, int name)
@@ -134,7 +160,7 @@ int net_bind(struct net *net, struct net_socket *s, struct net_address at)
 	bool draws = at.port == 0;
 	if (s->local.port)
 		return EINVAL;
-	if (!is_here(at.ip) && host_at(net, at.ip) != s->host)
+	if (!is_here(at.ip) && host_at(net, at.ip) != s->host && (s->is_stream || !broadcast_is_address(net, at.ip)))
 		return EADDRNOTAVAIL;
 	for (int tries = draws ? PORTS_DRAWN : 1; tries > 0; tries--) {
 		if (draws)
@@ -168,8 +194,9 @@ int net_listen(struct net *net, struct net_socket *s)
 
 int port_route(struct net *net, struct net_socket *s, struct net_address *to)
 {
-	if (!is_here(to->ip) && host_at(net, to->ip) < 0)
-		return ENETUNREACH;
+	int error = is_here(to->ip) || host_at(net, to->ip) >= 0 ? 0 : broadcast_check(net, s, *to);
+	if (error)
+		return error;
 	if (is_any(to->ip))
 		to->ip = loopback_like(to->ip);
 	return bind_anywhere(net, s);
@@ -177,8 +204,10 @@ int port_route(struct net *net, struct net_socket *s, struct net_address *to)
 
 struct net_address port_source(const struct net *net, const struct net_socket *s, struct net_address to)
 {
-	struct in6_addr own = is_here(to.ip) ? loopback_like(to.ip) : mapped(htonl(net->first_ip + (uint32_t)s->host));
-	return (struct net_address){ is_any(s->local.ip) ? own : s->local.ip, s->local.port };
+	struct in6_addr own = is_here(to.ip) ? loopback_like(to.ip) : host_ip(net, s->host);
+	struct in6_addr alias = alias_of(net, s->host, s->local).ip;
+	bool is_chosen = is_any(s->local.ip) || broadcast_is_address(net, s->local.ip) || IN6_ARE_ADDR_EQUAL(&alias, &own);
+	return (struct net_address){ is_chosen ? own : s->local.ip, s->local.port };
 }
 
 /* On a shared loopback, a packet for a port that never had a listener does not leave its host. */
@@ -187,6 +216,8 @@ int port_host(const struct net *net, const struct net_socket *s, struct net_addr
 	if (!is_here(to.ip))
 		return host_at(net, to.ip);
 	const struct net_socket *owner = port_owner(net, s->host, s->is_stream, to);
+	for (int host = 0; !owner && net->shares_loopback && host < (int)net->separate_hosts; host++)
+		owner = port_owner(net, host, s->is_stream, to);
 	return owner ? owner->host : s->host;
 }
 
@@ -196,7 +227,7 @@ struct net_socket *port_owner(const struct net *net, int host, bool is_stream, s
 	for (size_t i = 0; i < net->bounds && !(last && last->fd >= 0); i++) {
 		struct net_socket *s = net->bound[i];
 		bool receives = is_stream ? s->state == NET_LISTENS : !s->is_stream;
-		if (receives && share_ports(net, host, s->host) && covers(s, s->local, at))
+		if (receives && share_ports(net, host, s->host) && port_covers(net, s, at))
 			last = s;
 	}
 	return last;
@@ -206,4 +237,13 @@ bool net_listens(const struct net *net, struct net_address at)
 {
 	const struct net_socket *s = port_owner(net, host_at(net, at.ip), true, at);
 	return s && s->fd >= 0;
+}
+
+void net_each_listener(const struct net *net, int host, net_visit_listener *visit, void *ctx)
+{
+	for (size_t i = 0; i < net->bounds; i++) {
+		const struct net_socket *s = net->bound[i];
+		if (s->host == host && s->fd >= 0 && s->state == (s->is_stream ? NET_LISTENS : NET_FRESH))
+			visit(ctx, s->is_stream, s->local);
+	}
 }

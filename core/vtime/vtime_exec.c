@@ -67,9 +67,11 @@ static const struct {
 
 static void filter_limits(struct filter *f)
 {
-	filter_if(f, SYS_ioctl, 0, 4); /* FIONREAD is a way to poll, as in Java's available() */
+	filter_if(f, SYS_ioctl, 0, 6); /* FIONREAD is a way to poll, as in Java's available() */
 	filter_load(f, offsetof(struct seccomp_data, args) + 8);
-	filter_if(f, FIONREAD, 0, 1);
+	filter_if(f, FIONREAD, 2, 0);
+	filter_add(f, (struct sock_filter)BPF_STMT(BPF_ALU | BPF_RSH | BPF_K, 8));
+	filter_if(f, INTERFACE_REQUESTS, 0, 1);
 	filter_return(f, SECCOMP_RET_TRACE);
 	filter_load(f, offsetof(struct seccomp_data, nr));
 	for (size_t i = 0; i < ARRAY_LEN(limits); i++) {

@@ -9,7 +9,7 @@
  *   vtime_sockets.c those of the simulated network; vtime_transfer.c: their bytes
  *   vtime_pass.c    writes that need not stop
  *   vtime_files.c   the times of files
- *   vtime_view.c    calls that name something private to the program: vtime_proc.c, vtime_shm.c
+ *   vtime_view.c    calls that name something private to the program: vtime_proc.c, vtime_shm.c, vtime_host.c
  *   vtime_disk.c    calls that matter at a power loss
  *   vtime_clock.c   clocks that drift and jump
  *   vtime_socket_files.c  Unix socket files left behind
@@ -550,9 +550,9 @@ enum fate begin_stat(struct vtime *, struct thread *);
 /* Now. */
 struct file_time *file_changed(struct vtime *, const struct stat *);
 
-/* --- vtime_view.c, vtime_proc.c, vtime_shm.c --- */
+/* --- vtime_view.c, vtime_proc.c, vtime_shm.c, vtime_host.c --- */
 
-enum { VIEW_PATH_MAX = 512 };
+enum { VIEW_PATH_MAX = 512, INTERFACE_REQUESTS = 0x89 /* the second byte of SIOCGIFADDR and its like */ };
 
 struct view_call {
 	int nr;
@@ -571,6 +571,10 @@ bool shm_redirect(struct vtime *, const struct thread *, char path[VIEW_PATH_MAX
 /* Appends the file's contents for this reader. False if it is to read the real file. */
 bool proc_print(struct vtime *, const struct thread *, const char *path, struct buf *);
 bool proc_answer_listing(struct vtime *, struct thread *, const struct view_call *, long *result);
+/* The same for the files that resolve host names. */
+bool host_print(const struct vtime *, const char *path, struct buf *);
+bool host_answer_uname(struct vtime *, struct thread *, const struct view_call *, long *result);
+bool host_answer_ioctl(const struct vtime *, const struct thread *, long *result);
 /* True if an open with these flags comes from shm_open or sem_open, and may create the object. */
 bool shm_is_created(const char *path, uint64_t flags);
 bool shm_answer_get(struct vtime *, struct thread *, const struct view_call *, long *result);

@@ -228,9 +228,15 @@ static enum fate do_set_option(struct vtime *v, struct thread *t, struct net_soc
 	size_t n = (socklen_t)t->arg[4];
 	if (level == SOL_SOCKET && (name == SO_RCVTIMEO || name == SO_SNDTIMEO))
 		return call_goes(v, t);
-	struct net_option given = { .level = level, .name = name };
-	if (memory_get(t, t->arg[3], given.value, n < sizeof given.value ? n : sizeof given.value) != 0)
+	char request[sizeof(struct group_req)];
+	struct slice whole = { request, n < sizeof request ? n : sizeof request };
+	if (memory_get(t, t->arg[3], request, whole.n) != 0)
 		return call_over(v, t, -EFAULT);
+	int error = net_set_membership(s, level, name, whole);
+	if (error >= 0)
+		return call_over(v, t, -error);
+	struct net_option given = { .level = level, .name = name };
+	memcpy(given.value, request, n < sizeof given.value ? n : sizeof given.value);
 	return call_over(v, t, -net_set_option(v->net, s, &given));
 }
 

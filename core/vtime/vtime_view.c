@@ -32,6 +32,7 @@ const struct view_call view_calls[] = {
 	{ SYS_rename, answer_path, 0, 1 }, { SYS_renameat, answer_path, 1, 3 }, { SYS_renameat2, answer_path, 1, 3 },
 	{ SYS_statfs, answer_statfs, NONE, NONE }, { SYS_fstatfs, answer_statfs, NONE, NONE },
 	{ SYS_getdents64, proc_answer_listing, NONE, NONE },
+	{ SYS_uname, host_answer_uname, NONE, NONE },
 	{ SYS_shmget, shm_answer_get, NONE, NONE },
 	{ SYS_shmat, shm_answer_use, NONE, NONE }, { SYS_shmctl, shm_answer_use, NONE, NONE },
 	{ 0 },
@@ -98,7 +99,8 @@ static bool answer_open(struct vtime *v, struct thread *t, const struct view_cal
 	uint64_t flags = t->arg[c->path + 1];
 	if (!path_get(t, c->path, paths[0]))
 		return false;
-	bool is_text = (flags & (O_ACCMODE | O_DIRECTORY)) == O_RDONLY && proc_print(v, t, paths[0], &text);
+	bool is_text = (flags & (O_ACCMODE | O_DIRECTORY)) == O_RDONLY &&
+		(host_print(v, paths[0], &text) || proc_print(v, t, paths[0], &text));
 	if (is_text)
 		*result = open_text(v, t, buf_as_slice(&text), flags);
 	buf_done(&text);
@@ -126,8 +128,16 @@ static bool answer_statfs(struct vtime *v, struct thread *t, const struct view_c
 	return true;
 }
 
+/* The filter reports these apart from view_calls, so that most other requests need no stop. */
+static bool is_interface_request(const struct thread *t)
+{
+	return t->nr == SYS_ioctl && (uint32_t)t->arg[1] >> 8 == INTERFACE_REQUESTS;
+}
+
 bool view_answer(struct vtime *v, struct thread *t, long *result)
 {
+	if (is_interface_request(t))
+		return host_answer_ioctl(v, t, result);
 	const struct view_call *c = view_call_find(t->nr);
 	return c && c->answer(v, t, c, result);
 }
@@ -136,6 +146,8 @@ static bool is_scheduled(const struct vtime *v, const struct thread *t)
 {
 	if (t->nr == SYS_open || t->nr == SYS_openat)
 		return t->arg[t->nr == SYS_open ? 1 : 2] & (O_CREAT | O_TRUNC);
+	if (is_interface_request(t))
+		return false;
 	if (t->nr == SYS_link || t->nr == SYS_linkat)
 		return v->disk;
 	return !view_call_find(t->nr) || call_find(t->nr);

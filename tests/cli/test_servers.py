@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """Labs that name a server and a client. test_case_studies.py has the bundled ones."""
+import json
 import re
 import shutil
 import unittest
@@ -84,6 +85,14 @@ class OwnServer(LabCase):
         self.assertRegex(history, r":type :info, :process \d+, :f :write")
         self.assertNotRegex(history, r":type :fail, :process \d+, :f :write")
         self.assertIn("its servers use sockets", self.dlab("debug", "mine", status=2))
+
+    def test_a_partition_that_no_request_meets_is_reported(self):
+        test = "nodes: 3\nclients: 1\ntarget: own\nduration: 1s\nrate: 20\nfaults: 200ms isolate {} for 500ms"
+        client = CLIENT.replace('HOSTS["n1"]', '"n1"')
+        for node, is_reached in ("n3", False), ("n1", True):
+            self.attempt("--seed", "1", "--json", "result.json", status=0, test=test.format(node), client=client)
+            [result] = json.loads((self.work / "result.json").read_text())["tests"]
+            self.assertEqual([situation["reached"] for situation in result["situations"]], [is_reached])
 
     def test_a_live_run_takes_the_faults_of_sockets(self):
         self.attempt(status=0)

@@ -21,14 +21,28 @@ PAGE = "real-servers.md"
 DATAGRAMS = 200
 # Sends its peer one packet, in which a second call follows a large one.
 TWO_CALLS = r"""
-import socket
+import socket, sys
 listener = socket.create_server(("", 8000))
 while True:
     link = listener.accept()[0]
     if link.recv(3) == b"GET":
-        peer = socket.create_connection(("n2", 8000))
+        peer = socket.create_connection((sys.argv[1], 8000))
         peer.sendall(b"PUT /a HTTP/1.1\r\nContent-Length: 20000\r\n\r\n" + bytes(20000) + b"PUT /b HTTP/1.1\r\n\r\n")
         link.sendall(b"HTTP/1.1 204 No Content\r\n\r\n")
+"""
+BARE_CLIENT = r"""
+import json
+from dlab_client import connect
+def call(value=""):
+    with connect(9000) as server:
+        server.send(f"{value}\n")
+        return {"value": json.loads(server.line())}
+def ready():
+    return bool(call())
+def on_read(request):
+    return call()
+def on_write(request):
+    call(request["value"])
 """
 
 
@@ -101,6 +115,19 @@ def a_kernel_without_capture_is_reported():
     assert "is not recorded" in dlab("open run.db --view network --still -")
 
 
+def a_cut_stops_broadcast_and_multicast():
+    os.chmod(".", 0o755)
+    dlab(*"run --sockets -n 2 -f docker --store run.db -- python3".split(), ROOT / "tests/nodes/discovery/discover.py",
+         typed="go 2s\ncut n1 | n2\ngo 2s\n")
+    assert not untruths("run.db")
+    events = [json.loads(line) for line in dlab("replay run.db --json").splitlines()]
+    cut = next(i for i, event in enumerate(events) if event["kind"] == "fault")
+    announcements = {f"{way} {node}" for way in ("all", "subnet", "group") for node in ("n1", "n2")}
+    assert {event["label"] for event in events[:cut] if event["kind"] == "recv"} == announcements
+    assert {event["label"] for event in events[cut:] if event.get("why") == "cut"} == announcements
+    assert not [event for event in events[cut:] if event["kind"] == "recv"]
+
+
 def serve_image(image):
     """The image's own command runs, and only its peers are within its reach."""
     with SocketServers(".", 3, "--image", image, "--listen", 8000) as cluster:
@@ -120,14 +147,32 @@ def serve_image(image):
 
 
 def a_large_packet_is_read_to_its_end(image):
-    with SocketServers(".", 2, "--image", image, "--listen", 8000, "--", "python3", "-c", TWO_CALLS) as cluster:
+    with SocketServers(".", 2, "--image", image, "--listen", 8000, "--", "python3", "-c", TWO_CALLS,
+                       "$(DLAB_HOST_n2)") as cluster:
         Client(cluster.ports["n1"]).request("GET", "/")
         cluster.wait(r"n1 +> n2 +PUT /a.*; PUT /b")
 
 
 def a_wrong_port_is_named_even_on_a_busy_machine(image):
     shown = dlab(*"run --sockets --serve --port 0 -n 1 --listen 80 --image".split(), image, typed="", status=1)
-    assert "listens on port 80" in shown, shown
+    assert "listens on TCP port 8000" in shown.unwrapped and "UDP" not in shown, shown
+
+
+def an_image_without_python_or_a_shell_is_tested():
+    os.chmod(".", 0o755)
+    folder = Path("labs/bare")
+    folder.mkdir(parents=True)
+    run("cc", "-static", "-o", folder / "server", ROOT / "tests/docker/file_register.c")
+    (folder / "Dockerfile").write_text("FROM scratch\nWORKDIR /app\nCOPY server .\n")
+    (folder / "client.py").write_text(BARE_CLIENT)
+    (folder / "lab.txt").write_text("lab: 1\nname: bare\nserver: ./server\nclient: client.py\npart: one\n"
+                                    "workload: register\ntest: short\npoints: 100\nnodes: 1\nrequests: 10\n")
+    image = f"dlab-test-bare:{os.getpid()}"
+    run("docker", "build", "-t", image, folder)
+    try:
+        dlab("test", "bare", "--fabric", "docker", "--image", image)
+    finally:
+        run("docker", "rmi", image)
 
 
 def the_manuals_http_server():
@@ -147,11 +192,11 @@ def the_manuals_http_server():
             a_wrong_port_is_named_even_on_a_busy_machine(image)
         options = ["replica", "--fabric", "docker", "--image", image]
         shown = dlab("run", *options, typed="n1 write value=7\nisolate n3\nn1 write value=8\nn3 read\n")
-        assert re.search(r"(?s)n1 +> n3 +POST /replicate.*n3 +> n1 +200 OK.*n1 +> n3 +connect to port 8000 +lost: cut"
-                         r".*read_ok value=7", shown), shown
+        assert re.search(r"(?s)n1 +> n3 +POST /replicate.*n3 +> n1 +7 \(200 OK.*n1 +> n3 +connect to port 8000 +"
+                         r"lost: cut.*read_ok value=7", shown), shown
         assert "linearizab" in dlab("test", *options, "--no-shrink", status=1)
         calm = example(PAGE, "lab: 1").partition("faults:")[0] + "clients: 1\nmessages: 1\n"
-        (folder / "lab.txt").write_text(calm)
+        (folder / "lab.txt").write_text(calm.replace("server: ", "server: touch state /var/lib/state && "))
         dlab("test", *options)
     finally:
         run("docker", "rmi", image)
@@ -161,4 +206,5 @@ if __name__ == "__main__":
     run_functions([(check,) for check in (
         loss_is_what_the_receiver_missed, nothing_crosses_a_cut, a_connection_waits_for_the_heal,
         a_dead_node_refuses_and_a_silent_one_does_not, heavy_traffic_is_sampled_without_false_losses,
-        a_kernel_without_capture_is_reported, the_manuals_http_server)])
+        a_kernel_without_capture_is_reported, a_cut_stops_broadcast_and_multicast,
+        an_image_without_python_or_a_shell_is_tested, the_manuals_http_server)])

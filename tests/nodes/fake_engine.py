@@ -42,6 +42,8 @@ class Engine(http.server.BaseHTTPRequestHandler):
         name = self.path.split("/")[-1].split("?")[0]
         if self.path == "/_ping":
             self.answer(200, "OK", **({"Api_Version": sys.argv[2]} if sys.argv[2] != "none" else {}))
+        elif self.path == "/version":  # an engine keeps the last 15 versions
+            self.answer(200, json.dumps({"MinAPIVersion": f"1.{int(sys.argv[2][2:]) - 15}"}))
         elif name == "attach":
             self.attach() if "/gone/" not in self.path else self.answer(404, '{"message":"No such container: gone"}')
         elif name == "echo":

@@ -73,7 +73,7 @@ static void expect_text(const struct err *e, const char *part)
 static void test_the_version_is_the_lower_one(void **state)
 {
 	static const struct { const char *engine, *agreed; } rounds[] = {
-		{ "1.40", "1.40" }, { "1.41", "1.41" }, { "1.44", "1.44" }, { "1.52", "1.44" },
+		{ "1.40", "1.40" }, { "1.41", "1.41" }, { "1.44", "1.44" }, { "1.52", "1.44" }, { "1.62", "1.47" },
 	};
 	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(rounds); i++) {

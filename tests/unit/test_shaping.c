@@ -94,6 +94,18 @@ static void test_cuts_are_at_the_receiver(void **state)
 	expect(w, NFT_HEAD "ip saddr 10.0.0.2 drop\nip saddr 10.0.0.3 drop\n}\n}\n");
 }
 
+static void test_a_broadcast_is_lost_at_the_receiver(void **state)
+{
+	struct world *w = *state;
+	w->shaped.may_broadcast = true;
+	shaping_print_base(&w->text, &w->shaped, &nft_only);
+	assert_non_null(strstr(buf_cstr(&w->text), "{ 255.255.255.255, 10.0.0.255, 224.0.0.0/4 }"));
+	w->text.n = 0;
+	fault(w, (struct fault){ .kind = FAULT_LOSS, .from = 4, .to = 1, .p_million = 1000000 });
+	assert_true(shaping_print_cuts(&w->text, &w->shaped, &everything, w->link));
+	expect(w, NFT_HEAD "ip saddr 10.0.0.3 ip daddr != 10.0.0.1 numgen random mod 1000000 <= 999999 drop\n}\n}\n");
+}
+
 static void test_iptables_is_the_second_choice(void **state)
 {
 	struct world *w = *state;
@@ -210,6 +222,7 @@ int main(void)
 		CASE(test_iptables_is_the_second_choice), CASE(test_htb_alone_makes_a_rate),
 		CASE(test_netem_is_at_the_sender), CASE(test_the_clients_have_a_pod), CASE(test_reordering_needs_a_delay),
 		CASE(test_without_netem_tc_is_left_alone), CASE(test_the_status_says_what_is_missing),
+		CASE(test_a_broadcast_is_lost_at_the_receiver),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

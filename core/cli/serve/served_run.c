@@ -156,20 +156,29 @@ static void announce_ports(struct served_run *s)
 	buf_done(&list);
 }
 
+/* docker/node.c writes this line. */
+static bool lacks_shell(const struct run_spec *spec, const struct result *r)
+{
+	return spec->image && r->stderr_tail && strstr(r->stderr_tail, "sh in the container: No such file");
+}
+
 void served_run_explain_start(const struct run_spec *spec, struct result *r)
 {
 	if (spec->lab->kind != LAB_SOCKETS || !r->start_failed)
 		return;
 	free(r->expected);
-	free(r->hint);
 	json_decref(r->explanation);
 	r->explanation = NULL;
 	if (spec->listen_port)
 		r->expected = xasprintf("each server listens on port %d within %d s", spec->listen_port, SERVED_START_S);
 	else
 		r->expected = xasprintf("each server listens on $DLAB_LISTEN within %d s", SERVED_START_S);
-	r->hint = xstrdup("the server must stay in the foreground. If it has a fixed port, give that port with --listen, "
-		"and let it listen on 0.0.0.0 rather than on localhost");
+	if (r->timed_out) /* it still runs, and the hint is about its ports */
+		return;
+	free(r->hint);
+	r->hint = xstrdup(lacks_shell(spec, r) ?
+		"the image has no shell. Give the server's own command after --, in which dlab fills in '$(DLAB_NODE)'" :
+		"the server has exited, but must stay in the foreground. Check the last lines that it printed");
 }
 
 static void begin_gateway(struct served_run *s, struct live_commands *commands)

@@ -2,6 +2,7 @@
 #include "folder_lab.h"
 
 #include "grader_run.h"
+#include "isolated_requests.h"
 #include "kit.h"
 #include "named_workloads.h"
 
@@ -30,6 +31,8 @@ static void judge(struct play *p)
 		part->checker->part.judge(p);
 	if (part->grader_checks)
 		grader_check(p);
+	if (folder_lab_of(play_lab(p))->server_words_n)
+		isolated_requests_state(p);
 }
 
 void folder_part_wire(struct folder_part *f)

@@ -21,6 +21,7 @@
 #include "guard.h"
 #include "initial_state.h"
 #include "kit.h"
+#include "lab_terms.h"
 #include "late_replies.h"
 #include "launcher.h"
 #include "machine_faults.h"
@@ -311,6 +312,13 @@ static void set_up_generated_faults(struct play *p)
 		p->node[i].may_end = play_traitors(p) & lane_bit(i);
 }
 
+/* The lab `sockets` is not meant, which may run untrusted code. */
+static bool runs_own_servers(const struct run_spec *spec)
+{
+	struct slice lab = lab_of_run(slice_of(spec->lab->id), slice_of(spec->options ? spec->options : ""));
+	return is_server_node(spec->argv) || (spec->lab->kind == LAB_SOCKETS && !slice_is(lab, "sockets"));
+}
+
 static void set_up(struct play *p, const struct run_spec *spec, struct result *r)
 {
 	p->spec = spec;
@@ -357,6 +365,7 @@ static void set_up(struct play *p, const struct run_spec *spec, struct result *r
 	initial_state_configure(p);
 	p->cluster.forwards_ports = spec->forwards_ports;
 	p->cluster.listen_port = spec->listen_port;
+	p->cluster.has_hosts = runs_own_servers(spec);
 	if (spec->forwards_ports)
 		p->cluster.init_limit_ns = SERVED_START_S * NS_PER_S;
 	if (is_server_node(spec->argv)) {

@@ -74,6 +74,33 @@ def set_environment() -> None:
         os.environ[f"DLAB_CONFIG_{key}"] = value if isinstance(value, str) else json.dumps(value)
 
 
+def names_lab_file(command: str, image_folder: str) -> bool:
+    """Whether it has a relative path, a module or a class that is in the lab's folder but not in the image's."""
+    separators = str.maketrans(dict.fromkeys("\"'=:;&|<>()", " "))
+    words = [word for word in command.translate(separators).split() if not word.startswith("/")]
+    stems = {word.lstrip("./").split("/")[0].split(".")[0] for word in words}
+    return any(name.split(".")[0] in stems - {""} and not os.path.exists(os.path.join(image_folder, name))
+               for name in os.listdir())
+
+
+def server_commands() -> list[tuple[str, str]]:
+    """Each with a prefix for the shell. An image's server runs in that image's working directory, as when it is served.
+    The client always runs in the lab's folder."""
+    if "DLAB_LAB_DIR" not in os.environ:
+        return [("", command) for command in options("--server")]
+    image_folder = os.environ["DLAB_IMAGE_DIR"] = os.getcwd()
+    os.chdir(os.environ["DLAB_LAB_DIR"])
+    return [("" if names_lab_file(command, image_folder) else 'cd "$DLAB_IMAGE_DIR"; ', command)
+            for command in options("--server")]
+
+
+def shell() -> tuple[str, list[str]]:
+    """The program and its first words. An image without a shell borrows one (docker/pod.h)."""
+    if os.path.exists("/bin/sh"):
+        return "/bin/sh", ["sh"]
+    return "/dlab-tools/ld.so", ["ld.so", "--library-path", "/dlab-tools/lib", "/dlab-tools/bin/sh"]
+
+
 def load_client(path: str) -> dict[str, Any]:
     client = sys.modules["client"] = type(sys)("client")
     client.__file__ = os.path.abspath(path)
@@ -101,7 +128,8 @@ def data_cells(data: Body) -> dict[tuple[str, str], Body]:
 
 
 class ServerNode:
-    def __init__(self, client: dict[str, Any]) -> None:
+    def __init__(self, servers: list[tuple[str, str]], client: dict[str, Any]) -> None:
+        self.servers = servers
         self.client = client
         self.expected = (Error, OSError, EOFError, *client.get("UNKNOWN", ()))
         if "DLAB_SERVED" in os.environ:  # a user may store data that the lab's client cannot parse
@@ -112,11 +140,12 @@ class ServerNode:
         self.state: Body = {}
         self.cells: dict[tuple[str, str], Body] = {}
 
-    def run_server(self, command: str) -> None:
+    def run_server(self, prefix: str, command: str) -> None:
         reader, writer = os.pipe()
         files = [(os.POSIX_SPAWN_OPEN, 0, os.devnull, os.O_RDONLY, 0), (os.POSIX_SPAWN_DUP2, writer, 1),
                  (os.POSIX_SPAWN_DUP2, writer, 2)]
-        pid = os.posix_spawn("/bin/sh", ["sh", "-c", command], os.environ, file_actions=files,
+        program, words = shell()
+        pid = os.posix_spawn(program, [*words, "-c", prefix + command], os.environ, file_actions=files,
                              setsigdef=[signal.SIGPIPE])
         os.close(writer)
         last: deque[str] = deque(maxlen=5)
@@ -157,8 +186,8 @@ class ServerNode:
         marker = os.path.join(DATA, ".dlab-started")
         self.is_restart = os.path.exists(marker)
         limit_s = int((options("--start-timeout") or [str(START_MS)])[0]) / 1000
-        for command in options("--server"):
-            spawn(self.run_server, command)
+        for server in self.servers:
+            spawn(self.run_server, *server)
         spawn(self.watch)
         if not self.is_restart:
             if not self.ready.wait(limit_s):
@@ -186,7 +215,7 @@ def main() -> None:
     os.dup2(2, 1)  # so that the client can print
     sys.stdout = sys.stderr
     set_environment()
-    node = ServerNode(load_client(options("--client")[0]))
+    node = ServerNode(server_commands(), load_client(options("--client")[0]))
     socket.setdefaulttimeout(node.client.get("TIMEOUT", TIMEOUT_S))
     for line in sys.stdin.buffer:
         spawn(node.handle, json.loads(line))

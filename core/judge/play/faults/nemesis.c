@@ -11,6 +11,7 @@
 #include "play.h"
 #include "storm.h"
 #include "storm_clock.h"
+#include "wrong_port.h"
 
 enum { START_GRACE_MS = 1000 }; /* the fabric gives up first, and says more about why a node did not answer */
 
@@ -236,12 +237,13 @@ void play_ready(struct play *p)
 	int node = first_unready(p);
 	bool sockets = p->lab->kind == LAB_SOCKETS;
 	p->result->start_failed = p->phase == PLAY_STARTING;
+	struct wrong_port port = sockets ? wrong_port_explain(p, node) : (struct wrong_port){ 0 };
 	p->result->timed_out = true;
 	FAIL(p, .rule = sockets ? "a node accepts connections" : "a node answers init",
 		.expected = sockets ? "the port in DLAB_LISTEN accepts connections within 10 s" :
 			"every node answers init with init_ok within 10 s",
-		.seen = play_text(p, sockets ? "%s does not accept connections" : "%s did not answer init", play_node_name(p, node)),
-		.hint = sockets ? "listen on the address in the environment variable DLAB_LISTEN (host:port)" :
+		.seen = sockets ? port.seen : play_text(p, "%s did not answer init", play_node_name(p, node)),
+		.hint = sockets ? port.hint :
 			"write the reply as one line on stdout and flush it: most languages buffer output when stdout is not a terminal",
 		.nodes = lane_bit(node),
 		.property = "initialization", .subject = SUBJECT("node", play_node_name(p, node), 0),
