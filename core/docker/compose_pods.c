@@ -1,5 +1,6 @@
 #include "compose_pods.h"
 
+#include <arpa/inet.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -122,8 +123,11 @@ static int read_addresses(struct pods *p, int node, const json_t *settings, stru
 	json_object_foreach(json_get(settings, "Networks"), name, network) {
 		if (*json_text(network, "GlobalIPv6Address"))
 			return err_set(e, "the network %s has IPv6, and dlab's faults apply only to IPv4", name);
-		if (*json_text(network, "IPAddress") && own->n < POD_NETWORKS_MAX)
-			snprintf(own->address[own->n++], sizeof own->address[0], "%s", json_text(network, "IPAddress"));
+		if (!*json_text(network, "IPAddress") || own->n == POD_NETWORKS_MAX)
+			continue;
+		uint32_t host_bits = UINT32_MAX >> (json_get_int(network, "IPPrefixLen", 0) & 31);
+		own->broadcast[own->n] = inet_addr(json_text(network, "IPAddress")) | htonl(host_bits);
+		snprintf(own->address[own->n++], sizeof own->address[0], "%s", json_text(network, "IPAddress"));
 	}
 	memcpy(p->address[node], own->address[0], sizeof p->address[node]);
 	return 0;

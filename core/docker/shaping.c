@@ -1,6 +1,8 @@
 #include "shaping.h"
 
 #define NO_RATE "100gbit quantum 65535"
+#define ALL_HOSTS "255.255.255.255"
+#define GROUPS "224.0.0.0/4"
 
 enum { FIRST_CLASS = 0x10, FIRST_FILTER = 1, QUEUE = 100000, REORDER_LEAST_US = 10000, MILLION = 1000000 };
 
@@ -53,6 +55,28 @@ static uint32_t dropped_million(const struct shaped_pod *p, const struct shaping
 	return peer == p->me || how->netem ? 0 : rule_of(p, link, peer, p->me).loss_million;
 }
 
+/* Likewise, for the broadcasts that netem does not see. */
+static uint32_t broadcast_loss_million(const struct shaped_pod *p, const struct shaping *how, const struct link *link,
+	int peer)
+{
+	return p->may_broadcast && how->netem && peer != p->me ? rule_of(p, link, peer, p->me).loss_million : 0;
+}
+
+/* On the network of the peer's k'th address; NULL if this pod is not on it. */
+static const char *own_address_near(const struct shaped_pod *p, int peer, int k)
+{
+	for (int own = 0; p->networks && own < p->networks[p->me].n; own++)
+		if (p->networks[p->me].broadcast[own] == p->networks[peer].broadcast[k])
+			return p->networks[p->me].address[own];
+	return p->networks ? NULL : p->address[p->me];
+}
+
+/* Of "10.199.7." in an address. */
+static int subnet_length(const struct shaped_pod *p)
+{
+	return (int)(strrchr(p->address[0], '.') + 1 - p->address[0]);
+}
+
 /* --- nftables --- */
 
 static void print_base_nft(struct buf *b, const struct shaped_pod *p)
@@ -61,7 +85,11 @@ static void print_base_nft(struct buf *b, const struct shaped_pod *p)
 		"chain out { type filter hook output priority 0; policy drop;\noifname \"lo\" accept\nip daddr { ");
 	for (int i = 0; i < p->pods; i++)
 		buf_printf(b, "%s%s", i ? ", " : "", p->address[i]);
-	buf_str(b, " } accept\n}\n}\n");
+	buf_str(b, " } accept\n");
+	if (p->may_broadcast)
+		buf_printf(b, "ip daddr { " ALL_HOSTS ", %.*s255, " GROUPS " } ip protocol { udp, igmp } accept\n",
+			subnet_length(p), p->address[0]);
+	buf_str(b, "}\n}\n");
 }
 
 static bool print_nft(struct buf *b, const struct shaped_pod *p, const struct shaping *how, const struct link *link)
@@ -77,6 +105,11 @@ static bool print_nft(struct buf *b, const struct shaped_pod *p, const struct sh
 				buf_printf(b, "ip saddr %s drop\n", address);
 			else
 				buf_printf(b, "ip saddr %s numgen random mod 1000000 < %u drop\n", address, million);
+		if (!million && (million = broadcast_loss_million(p, how, link, i)))
+			for (int k = 0; (address = shaping_address(p, i, k)); k++)
+				if (own_address_near(p, i, k))
+					buf_printf(b, "ip saddr %s ip daddr != %s numgen random mod 1000000 <= %u drop\n", address,
+						own_address_near(p, i, k), million - 1);
 		drops |= million > 0;
 	}
 	buf_str(b, "}\n}\n");
@@ -91,6 +124,9 @@ static void print_base_iptables(struct buf *b, const struct shaped_pod *p)
 		"-A INPUT -j DLAB_IN\n-A OUTPUT -j DLAB_OUT\n-A DLAB_OUT -o lo -j ACCEPT\n");
 	for (int i = 0; i < p->pods; i++)
 		buf_printf(b, "-A DLAB_OUT -d %s -j ACCEPT\n", p->address[i]);
+	if (p->may_broadcast)
+		buf_printf(b, "-A DLAB_OUT -d " ALL_HOSTS ",%.*s255," GROUPS " -p udp -j ACCEPT\n"
+			"-A DLAB_OUT -d " GROUPS " -p 2 -j ACCEPT\n", subnet_length(p), p->address[0]);
 	buf_str(b, "-A DLAB_OUT -j DROP\nCOMMIT\n");
 }
 
@@ -108,6 +144,11 @@ static bool print_iptables(struct buf *b, const struct shaped_pod *p, const stru
 			else
 				buf_printf(b, "-A DLAB_IN -s %s -m statistic --mode random --probability %u.%06u -j DROP\n",
 					address, million / MILLION, million % MILLION);
+		if (!million && (million = broadcast_loss_million(p, how, link, i)))
+			for (int k = 0; (address = shaping_address(p, i, k)); k++)
+				if (own_address_near(p, i, k))
+					buf_printf(b, "-A DLAB_IN -s %s ! -d %s -m statistic --mode random --probability %u.%06u -j DROP\n",
+						address, own_address_near(p, i, k), million / MILLION, million % MILLION);
 		drops |= million > 0;
 	}
 	buf_str(b, "COMMIT\n");

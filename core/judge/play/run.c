@@ -22,6 +22,7 @@
 #include "guard.h"
 #include "initial_state.h"
 #include "kit.h"
+#include "lab_terms.h"
 #include "late_replies.h"
 #include "launcher.h"
 #include "machine_faults.h"
@@ -312,6 +313,13 @@ static void set_up_generated_faults(struct play *p)
 		p->node[i].may_end = play_traitors(p) & lane_bit(i);
 }
 
+/* The lab `sockets` is not meant, which may run untrusted code. */
+static bool runs_own_servers(const struct run_spec *spec)
+{
+	struct slice lab = lab_of_run(slice_of(spec->lab->id), slice_of(spec->options ? spec->options : ""));
+	return is_server_node(spec->argv) || (spec->lab->kind == LAB_SOCKETS && !slice_is(lab, "sockets"));
+}
+
 static void set_up(struct play *p, const struct run_spec *spec, struct result *r)
 {
 	p->spec = spec;
@@ -360,6 +368,7 @@ static void set_up(struct play *p, const struct run_spec *spec, struct result *r
 	initial_state_configure(p);
 	p->cluster.forwards_ports = spec->forwards_ports;
 	p->cluster.listen_port = spec->listen_port;
+	p->cluster.has_hosts = runs_own_servers(spec);
 	p->cluster.compose = spec->compose;
 	if (spec->compose) /* no added latency, as under `docker compose up` */
 		p->cluster.network = (struct network){ 0 };
