@@ -61,7 +61,8 @@ static char **find_serve_words(char *const *words)
 	for (; *words && strcmp(*words, "--") != 0; words++)
 		if (strcmp(*words, "--public-url") == 0)
 			found = live_add_words(found, (char *[]){ words[0], words[1], NULL });
-		else if (word_in(*words, "--serve --share --compose") || strncmp(*words, "--public-url=", strlen("--public-url=")) == 0)
+		else if (word_in(*words, "--serve --share --compose") ||
+			strncmp(*words, "--public-url=", strlen("--public-url=")) == 0)
 			found = live_add_words(found, (char *[]){ *words, NULL });
 	return found;
 }
