@@ -178,13 +178,15 @@ static void obey(struct agent *a, struct slice line)
 	} else if (word_is(&line, "reported ")) {
 		link_report(a->link, (int)number_of(line));
 	} else if (word_is(&line, "abort ")) {
-		agent_abort(a, (int)number_of(line));
+		agent_abort(a, line);
 	} else if (word_is(&line, "capture ")) {
 		capture_open(a, (int)number_of(line));
 	} else if (word_is(&line, "order")) {
 		link_keep_order(a->link);
 	} else if (word_is(&line, "measure")) {
 		report_text(&a->report, "stored", "%lld", (long long)tree_length(POD_DATA));
+	} else if (word_is(&line, "ports")) {
+		node_report_ports(a);
 	} else if (word_is(&line, "sync ")) {
 		capture_read(a);
 		report_text(&a->report, "ran", "%.*s 0 ", SLICE_ARG(line));

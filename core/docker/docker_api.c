@@ -291,13 +291,31 @@ static size_t take_header(char *line, size_t size, size_t n, void *ctx)
 	return size * n;
 }
 
+static int minor_of(const char *version)
+{
+	return strncmp(version, "1.", 2) == 0 ? atoi(version + 2) : 0;
+}
+
+/* An engine that has dropped our newest version gets its own oldest one. */
+static void choose_older_version(struct docker *d)
+{
+	json_t *about = NULL;
+	d->version[0] = '\0';
+	docker_do(d, "GET", NULL, &about, &(struct err){ "" }, "/version");
+	int least = minor_of(json_get_string(about, "MinAPIVersion", ""));
+	snprintf(d->version, sizeof d->version, "1.%d", least > VERSION_MOST ? least : VERSION_MOST);
+	json_decref(about);
+}
+
 static int agree(struct docker *d, const char *version, struct err *e)
 {
-	int minor = strncmp(version, "1.", 2) == 0 ? atoi(version + 2) : 0;
+	int minor = minor_of(version);
 	if (minor < VERSION_LEAST)
 		return err_set(e, "the Docker engine at %s has API version %s; dlab needs 1.%d or newer (Docker 19.03)", d->socket,
 			*version ? version : "unknown", VERSION_LEAST);
-	snprintf(d->version, sizeof d->version, "1.%d", minor < VERSION_MOST ? minor : VERSION_MOST);
+	snprintf(d->version, sizeof d->version, "1.%d", minor);
+	if (minor > VERSION_MOST)
+		choose_older_version(d);
 	return 0;
 }
 
@@ -373,20 +391,30 @@ static int read_head(int fd, struct err *e)
 	return status == 101 || status == 200 ? 0 : err_set(e, "cannot attach to a container: HTTP status %d", status);
 }
 
+/* The request is taken over. */
+static int open_stream(const struct docker *d, char *request, struct err *e)
+{
+	int fd = connect_socket(d->socket, e), rc = -1;
+	if (fd >= 0) {
+		struct timeval limit = { .tv_sec = ATTACH_LIMIT_S };
+		setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit);
+		bool sent = send(fd, request, strlen(request), MSG_NOSIGNAL) == (ssize_t)strlen(request);
+		rc = sent ? read_head(fd, e) : err_errno(e, "cannot write to the Docker engine");
+	}
+	if (rc != 0 && fd >= 0)
+		close(fd);
+	free(request);
+	return rc == 0 ? fd : -1;
+}
+
 int docker_attach(const struct docker *d, const char *id, struct err *e)
 {
-	int fd = connect_socket(d->socket, e);
-	if (fd < 0)
-		return -1;
-	struct timeval limit = { .tv_sec = ATTACH_LIMIT_S };
-	setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit);
-	struct buf b = BUF_EMPTY;
-	buf_printf(&b, "POST /v%s/containers/%s/attach?stream=1&stdin=1&stdout=1&stderr=1 HTTP/1.1\r\nHost: docker\r\n"
-		"Upgrade: tcp\r\nConnection: Upgrade\r\nContent-Length: 0\r\n\r\n", d->version, id);
-	bool sent = send(fd, b.s, b.n, MSG_NOSIGNAL) == (ssize_t)b.n;
-	buf_done(&b);
-	if (sent ? read_head(fd, e) == 0 : (err_errno(e, "cannot write to the Docker engine"), false))
-		return fd;
-	close(fd);
-	return -1;
+	return open_stream(d, xasprintf("POST /v%s/containers/%s/attach?stream=1&stdin=1&stdout=1&stderr=1 HTTP/1.1\r\n"
+		"Host: docker\r\nUpgrade: tcp\r\nConnection: Upgrade\r\nContent-Length: 0\r\n\r\n", d->version, id), e);
+}
+
+/* In HTTP/1.0, the body is not split into chunks. */
+int docker_stream(const struct docker *d, const char *path, struct err *e)
+{
+	return open_stream(d, xasprintf("GET /v%s%s HTTP/1.0\r\nHost: docker\r\n\r\n", d->version, path), e);
 }

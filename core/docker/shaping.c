@@ -1,6 +1,8 @@
 #include "shaping.h"
 
 #define NO_RATE "100gbit quantum 65535"
+#define ALL_HOSTS "255.255.255.255"
+#define GROUPS "224.0.0.0/4"
 
 enum { FIRST_CLASS = 0x10, FIRST_FILTER = 1, QUEUE = 100000, REORDER_LEAST_US = 10000, MILLION = 1000000 };
 
@@ -26,6 +28,11 @@ const char *shaping_cut_tool(const struct shaping *s)
 	return s->nft ? "nft" : s->iptables ? "iptables" : NULL;
 }
 
+const char *shaping_address(const struct shaped_pod *p, int pod, int k)
+{
+	return pod_address(p->address, p->networks, pod, k);
+}
+
 /* Of messages from one pod to another. No fault is ever between the nodes and the clients' pod. */
 static struct network rule_of(const struct shaped_pod *p, const struct link *link, int src, int dst)
 {
@@ -48,6 +55,28 @@ static uint32_t dropped_million(const struct shaped_pod *p, const struct shaping
 	return peer == p->me || how->netem ? 0 : rule_of(p, link, peer, p->me).loss_million;
 }
 
+/* Likewise, for the broadcasts that netem does not see. */
+static uint32_t broadcast_loss_million(const struct shaped_pod *p, const struct shaping *how, const struct link *link,
+	int peer)
+{
+	return p->may_broadcast && how->netem && peer != p->me ? rule_of(p, link, peer, p->me).loss_million : 0;
+}
+
+/* On the network of the peer's k'th address; NULL if this pod is not on it. */
+static const char *own_address_near(const struct shaped_pod *p, int peer, int k)
+{
+	for (int own = 0; p->networks && own < p->networks[p->me].n; own++)
+		if (p->networks[p->me].broadcast[own] == p->networks[peer].broadcast[k])
+			return p->networks[p->me].address[own];
+	return p->networks ? NULL : p->address[p->me];
+}
+
+/* Of "10.199.7." in an address. */
+static int subnet_length(const struct shaped_pod *p)
+{
+	return (int)(strrchr(p->address[0], '.') + 1 - p->address[0]);
+}
+
 /* --- nftables --- */
 
 static void print_base_nft(struct buf *b, const struct shaped_pod *p)
@@ -56,7 +85,11 @@ static void print_base_nft(struct buf *b, const struct shaped_pod *p)
 		"chain out { type filter hook output priority 0; policy drop;\noifname \"lo\" accept\nip daddr { ");
 	for (int i = 0; i < p->pods; i++)
 		buf_printf(b, "%s%s", i ? ", " : "", p->address[i]);
-	buf_str(b, " } accept\n}\n}\n");
+	buf_str(b, " } accept\n");
+	if (p->may_broadcast)
+		buf_printf(b, "ip daddr { " ALL_HOSTS ", %.*s255, " GROUPS " } ip protocol { udp, igmp } accept\n",
+			subnet_length(p), p->address[0]);
+	buf_str(b, "}\n}\n");
 }
 
 static bool print_nft(struct buf *b, const struct shaped_pod *p, const struct shaping *how, const struct link *link)
@@ -66,10 +99,17 @@ static bool print_nft(struct buf *b, const struct shaped_pod *p, const struct sh
 		"chain in { type filter hook input priority 0; policy accept;\n");
 	for (int i = 0; i < p->pods; i++) {
 		uint32_t million = dropped_million(p, how, link, i);
-		if (million >= MILLION)
-			buf_printf(b, "ip saddr %s drop\n", p->address[i]);
-		else if (million)
-			buf_printf(b, "ip saddr %s numgen random mod 1000000 < %u drop\n", p->address[i], million);
+		const char *address;
+		for (int k = 0; million && (address = shaping_address(p, i, k)); k++)
+			if (million >= MILLION)
+				buf_printf(b, "ip saddr %s drop\n", address);
+			else
+				buf_printf(b, "ip saddr %s numgen random mod 1000000 < %u drop\n", address, million);
+		if (!million && (million = broadcast_loss_million(p, how, link, i)))
+			for (int k = 0; (address = shaping_address(p, i, k)); k++)
+				if (own_address_near(p, i, k))
+					buf_printf(b, "ip saddr %s ip daddr != %s numgen random mod 1000000 <= %u drop\n", address,
+						own_address_near(p, i, k), million - 1);
 		drops |= million > 0;
 	}
 	buf_str(b, "}\n}\n");
@@ -84,6 +124,9 @@ static void print_base_iptables(struct buf *b, const struct shaped_pod *p)
 		"-A INPUT -j DLAB_IN\n-A OUTPUT -j DLAB_OUT\n-A DLAB_OUT -o lo -j ACCEPT\n");
 	for (int i = 0; i < p->pods; i++)
 		buf_printf(b, "-A DLAB_OUT -d %s -j ACCEPT\n", p->address[i]);
+	if (p->may_broadcast)
+		buf_printf(b, "-A DLAB_OUT -d " ALL_HOSTS ",%.*s255," GROUPS " -p udp -j ACCEPT\n"
+			"-A DLAB_OUT -d " GROUPS " -p 2 -j ACCEPT\n", subnet_length(p), p->address[0]);
 	buf_str(b, "-A DLAB_OUT -j DROP\nCOMMIT\n");
 }
 
@@ -94,11 +137,18 @@ static bool print_iptables(struct buf *b, const struct shaped_pod *p, const stru
 	buf_str(b, "*filter\n:DLAB_IN - [0:0]\n");
 	for (int i = 0; i < p->pods; i++) {
 		uint32_t million = dropped_million(p, how, link, i);
-		if (million >= MILLION)
-			buf_printf(b, "-A DLAB_IN -s %s -j DROP\n", p->address[i]);
-		else if (million)
-			buf_printf(b, "-A DLAB_IN -s %s -m statistic --mode random --probability %u.%06u -j DROP\n",
-				p->address[i], million / MILLION, million % MILLION);
+		const char *address;
+		for (int k = 0; million && (address = shaping_address(p, i, k)); k++)
+			if (million >= MILLION)
+				buf_printf(b, "-A DLAB_IN -s %s -j DROP\n", address);
+			else
+				buf_printf(b, "-A DLAB_IN -s %s -m statistic --mode random --probability %u.%06u -j DROP\n",
+					address, million / MILLION, million % MILLION);
+		if (!million && (million = broadcast_loss_million(p, how, link, i)))
+			for (int k = 0; (address = shaping_address(p, i, k)); k++)
+				if (own_address_near(p, i, k))
+					buf_printf(b, "-A DLAB_IN -s %s ! -d %s -m statistic --mode random --probability %u.%06u -j DROP\n",
+						address, own_address_near(p, i, k), million / MILLION, million % MILLION);
 		drops |= million > 0;
 	}
 	buf_str(b, "COMMIT\n");
@@ -107,7 +157,10 @@ static bool print_iptables(struct buf *b, const struct shaped_pod *p, const stru
 
 void shaping_print_base(struct buf *b, const struct shaped_pod *p, const struct shaping *how)
 {
-	(how->nft ? print_base_nft : print_base_iptables)(b, p);
+	if (p->is_unconfined)
+		buf_str(b, how->nft ? "table inet dlab\n" : "*filter\n:DLAB_IN - [0:0]\n-A INPUT -j DLAB_IN\nCOMMIT\n");
+	else
+		(how->nft ? print_base_nft : print_base_iptables)(b, p);
 }
 
 const char *shaping_clear_firewall(const struct shaping *how)
@@ -151,45 +204,54 @@ static bool is_plain(const struct network *n)
 	return !n->mean_ns && !n->jitter_ns && !n->loss_million && !n->dup_million && !n->reorder_million && !n->rate_bps;
 }
 
-static void make_class(struct buf *b, struct shaped_pod *p, int peer)
+static void print_class(struct buf *b, const struct shaped_pod *p, int device, int peer)
 {
 	int class = FIRST_CLASS + peer;
+	const char *address;
 	if (!p->rooted)
-		buf_str(b, "qdisc add dev eth0 root handle 1: htb\n");
-	buf_printf(b, "class add dev eth0 parent 1: classid 1:%x htb rate " NO_RATE "\n", class);
-	buf_printf(b, "filter add dev eth0 parent 1: protocol ip prio %d u32 match ip dst %s/32 flowid 1:%x\n",
-		FIRST_FILTER + peer, p->address[peer], class);
-	p->rooted = true;
-	p->classed |= lane_bit(peer);
+		buf_printf(b, "qdisc add dev eth%d root handle 1: htb\n", device);
+	buf_printf(b, "class add dev eth%d parent 1: classid 1:%x htb rate " NO_RATE "\n", device, class);
+	for (int k = 0; (address = shaping_address(p, peer, k)); k++)
+		buf_printf(b, "filter add dev eth%d parent 1: protocol ip prio %d u32 match ip dst %s/32 flowid 1:%x\n",
+			device, FIRST_FILTER + peer, address, class);
 }
 
 /* A queue that is emptied at the rate alone: what else the rule says is the agents' or the firewall's. */
-static void print_htb(struct buf *b, int class, const struct network *n)
+static void print_htb(struct buf *b, int device, int class, const struct network *n)
 {
-	buf_printf(b, "class replace dev eth0 parent 1: classid 1:%x htb rate ", class);
+	buf_printf(b, "class replace dev eth%d parent 1: classid 1:%x htb rate ", device, class);
 	if (n->rate_bps)
 		buf_printf(b, "%lldbit quantum 65535\n", (long long)n->rate_bps * 8);
 	else
 		buf_str(b, NO_RATE "\n");
-	buf_printf(b, "qdisc replace dev eth0 parent 1:%x handle %x: pfifo limit %d\n", class, class, QUEUE);
+	buf_printf(b, "qdisc replace dev eth%d parent 1:%x handle %x: pfifo limit %d\n", device, class, class, QUEUE);
 }
 
+static void print_queue(struct buf *b, const struct shaping *how, int device, int class, const struct network *n)
+{
+	if (!how->netem) {
+		print_htb(b, device, class, n);
+		return;
+	}
+	buf_printf(b, "qdisc replace dev eth%d parent 1:%x handle %x: ", device, class, class);
+	print_netem(b, how, n);
+}
+
+/* Every device gets the same tree, because any of them may lead to the peer. */
 void shaping_print_tc(struct buf *b, struct shaped_pod *p, const struct shaping *how, const struct link *link)
 {
 	for (int i = 0; i < p->pods && (how->netem || how->htb); i++) {
 		struct network rule = rule_of(p, link, p->me, i);
 		bool wanted = how->netem ? !is_plain(&rule) : rule.rate_bps > 0;
-		int class = FIRST_CLASS + i;
 		if (i == p->me || (!wanted && !(p->classed & lane_bit(i))))
 			continue;
-		if (!(p->classed & lane_bit(i)))
-			make_class(b, p, i);
-		if (!how->netem) {
-			print_htb(b, class, &rule);
-			continue;
+		for (int device = 0; shaping_address(p, p->me, device); device++) {
+			if (!(p->classed & lane_bit(i)))
+				print_class(b, p, device, i);
+			print_queue(b, how, device, FIRST_CLASS + i, &rule);
 		}
-		buf_printf(b, "qdisc replace dev eth0 parent 1:%x handle %x: ", class, class);
-		print_netem(b, how, &rule);
+		p->rooted = true;
+		p->classed |= lane_bit(i);
 	}
 }
 

@@ -12,7 +12,9 @@
 #include "proto.h"
 #include "shorten.h"
 
-enum { CELL_MAX = 9, CELL_MIN = 4, TEXT_MIN = 24, CELLS_MAX = (ROWS_NODES_MAX + 2) * CELL_MAX, BODY_MAX = 2000 };
+enum { CELL_MAX = 9, CELL_MIN = 4, TEXT_MIN = 24, WHO_MIN = 4, WHO_MAX = 12, BODY_MAX = 2000 };
+/* Columns grow for long names, while the text keeps a comfortable width. */
+enum { NAMED_CELL_MAX = 20, TEXT_AMPLE = 44, CELLS_MAX = (ROWS_NODES_MAX + 2) * NAMED_CELL_MAX };
 
 #define GLYPHS(X) \
 	X(SPACE, " ", " ") X(UP, "\u2502", "|") X(PAUSED, "\u250a", ":") X(DASH, "\u2500", "-") X(LOST, "\u254c", ".") \
@@ -55,6 +57,14 @@ static int gutter(const struct rows *r)
 	return 1 + r->seq_width + 1 + r->time_width + 1;
 }
 
+static int widest_cell(const struct rows *r)
+{
+	int wanted = lanes_name_width(r->lanes) + 1, spare = (r->width - gutter(r) - 1 - TEXT_AMPLE) / r->n;
+	wanted = wanted < NAMED_CELL_MAX ? wanted : NAMED_CELL_MAX;
+	wanted = wanted < spare ? wanted : spare;
+	return wanted > CELL_MAX ? wanted : CELL_MAX;
+}
+
 void rows_init_with(struct rows *r, const struct lanes *l, const struct style *s, const struct rows_plan *plan,
 	const struct event *(*sent)(void *, const struct event *), void *ctx)
 {
@@ -69,7 +79,7 @@ void rows_init_with(struct rows *r, const struct lanes *l, const struct style *s
 	r->client_column = plan->clients ? 0 : -1;
 	r->service_column = plan->services ? r->n - 1 : -1;
 	r->cell = (plan->width - gutter(r) - 1 - TEXT_MIN) / r->n;
-	r->cell = r->cell > CELL_MAX ? CELL_MAX : r->cell;
+	r->cell = r->cell > widest_cell(r) ? widest_cell(r) : r->cell;
 	r->columns = r->cell >= CELL_MIN;
 }
 
@@ -100,7 +110,8 @@ void rows_head(struct buf *b, const struct rows *r)
 		bool clients = c == r->client_column, services = c == r->service_column;
 		const char *name = clients ? r->cell > 8 ? "clients" : "c" : services ? r->cell > 8 ? "services" : "kv" :
 			lane_name(r->lanes, c - (r->client_column == 0));
-		buf_printf(b, "%-*s", r->cell, name);
+		char room[SHORT_NAME_MAX + 1];
+		buf_printf(b, "%-*s", r->cell, shorten_name(room, name, r->cell - 1));
 	}
 	while (b->n && b->s[b->n - 1] == ' ')
 		b->n--;
@@ -181,13 +192,25 @@ static bool add_members(struct buf *b, struct slice object, struct slice before)
 	return any;
 }
 
+/* As in "7 (200 OK for /x)". */
+static bool mentions_type(const char *text, struct slice type)
+{
+	for (const char *at = text; (at = strstr(at, " (")); at++)
+		if (strncmp(at + strlen(" ("), type.s, type.n) == 0)
+			return true;
+	return false;
+}
+
 /* What a user's own client and a socket server said is text, not fields (client_traffic.h). */
-static bool add_wire_text(struct buf *b, struct slice body)
+static bool add_wire_text(struct buf *b, struct slice body, struct slice type)
 {
 	json_t *doc = member(body, SLICE("wire_text")).s ? json_loadb(body.s, body.n, 0, NULL) : NULL;
-	bool has_text = json_object_size(doc) == 2 && *json_text(doc, "wire_text");
+	const char *text = json_object_size(doc) == 2 ? json_text(doc, "wire_text") : "";
+	bool has_text = *text;
+	if (has_text && !mentions_type(text, type))
+		buf_printf(b, "%.*s ", SLICE_ARG(type));
 	if (has_text)
-		buf_printf(b, " %s", json_text(doc, "wire_text"));
+		buf_str(b, text);
 	json_decref(doc);
 	return has_text;
 }
@@ -199,9 +222,11 @@ void rows_print_body(struct buf *b, struct slice body)
 		buf_slice(b, body);
 		return;
 	}
-	buf_slice(b, (struct slice){ type.s + 1, type.n - 2 });
-	if (!add_wire_text(b, body))
-		add_members(b, body, SLICE_NONE);
+	type = (struct slice){ type.s + 1, type.n - 2 };
+	if (add_wire_text(b, body, type))
+		return;
+	buf_slice(b, type);
+	add_members(b, body, SLICE_NONE);
 }
 
 bool rows_print_packet(struct buf *b, struct slice body)
@@ -421,17 +446,25 @@ static void add_cells(struct buf *b, const struct rows *r, const struct event *e
 	buf_char(b, ' ');
 }
 
+/* Names are padded, so that the texts begin in one column. A very long name shifts only its own rows. */
+static int who_width(const struct rows *r)
+{
+	int width = lanes_name_width(r->lanes);
+	return width > WHO_MIN && width <= WHO_MAX ? width : WHO_MIN;
+}
+
 /* Who, where the columns do not say it. */
 static void add_who(struct buf *b, const struct rows *r, const struct event *e)
 {
 	if (form_of(e) == ROW_LOCAL) {
 		if (!r->columns && e->src >= 0)
-			buf_printf(b, "%-4s ", lane_name(r->lanes, e->src));
+			buf_printf(b, "%-*s ", who_width(r), lane_name(r->lanes, e->src));
 		return;
 	}
 	bool client = e->src >= 0 && e->dst >= 0 && (!lane_is_node(r->lanes, e->src) || !lane_is_node(r->lanes, e->dst));
 	if (!r->columns)
-		buf_printf(b, "%-4s > %-4s ", lane_name(r->lanes, e->src), lane_name(r->lanes, e->dst));
+		buf_printf(b, "%-*s > %-*s ", who_width(r), lane_name(r->lanes, e->src), who_width(r),
+			lane_name(r->lanes, e->dst));
 	else if (client) /* several share the column */
 		buf_printf(b, "%s: ", lane_name(r->lanes, lane_is_node(r->lanes, e->src) ? e->dst : e->src));
 }

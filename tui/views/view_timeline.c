@@ -6,6 +6,7 @@
 #include "axis_scale.h"
 #include "node_summary.h"
 #include "overflow.h"
+#include "shorten.h"
 #include "text.h"
 #include "timeline_caption.h"
 #include "view_board.h"
@@ -211,7 +212,8 @@ static void draw_nodes(struct timeline *t)
 {
 	for (int node = 0; node < t->nodes; node++) {
 		int y = t->top + node * t->pitch, middle = y + (t->tall - 1) / 2;
-		draw_name(t, middle, LOOK_BOLD, lane_name(source_lanes(t->d->source), node));
+		char room[SHORT_NAME_MAX + 1];
+		draw_name(t, middle, LOOK_BOLD, shorten_name(room, lane_name(source_lanes(t->d->source), node), NAME_W - 1));
 		grid_spot(t->g, (struct spot){ .r = { t->scale.x - NAME_W, middle, NAME_W - 1, 1 }, .kind = SPOT_NODE,
 			.value = node });
 		find_evidence(t, node);

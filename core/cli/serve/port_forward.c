@@ -31,9 +31,15 @@ struct forwarded {
 	bool may_progress; /* epoll reports only changes */
 };
 
+struct forward_port {
+	int listener, node;
+	int ipv6_listener;      /* on ::1; or -1 */
+	const int *engine_port; /* borrowed; NULL: the fabric knows the node's port */
+};
+
 struct port_forward {
-	int epoll, nodes;
-	int listener[2 * NODES_MAX]; /* each node's on 127.0.0.1, and from NODES_MAX on those on ::1, or -1 */
+	int epoll, ports;
+	struct forward_port *port; /* owned */
 	struct forwarded *slot[FORWARDED_MAX]; /* owned; NULL: free */
 	bool was_full;
 	struct client_traffic traffic;
@@ -140,11 +146,13 @@ static int forward_free_slot(struct port_forward *f, struct play *p)
 	return -1;
 }
 
+/* Each port has two listeners, so `index` counts two for each. */
 static void forward_accept(struct port_forward *f, struct play *p, int index)
 {
+	const struct forward_port *port = &f->port[index / 2];
+	int listener = index % 2 ? port->ipv6_listener : port->listener;
 	struct sockaddr_in peer = { 0 }; /* an IPv6 address is cut off, but has its port in the same place */
-	int node = index % NODES_MAX;
-	int fd = accept4(f->listener[index], (struct sockaddr *)&peer, &(socklen_t){ sizeof peer }, SOCK_CLOEXEC);
+	int fd = accept4(listener, (struct sockaddr *)&peer, &(socklen_t){ sizeof peer }, SOCK_CLOEXEC);
 	if (fd < 0)
 		return;
 	int slot = forward_free_slot(f, p);
@@ -156,8 +164,10 @@ static void forward_accept(struct port_forward *f, struct play *p, int index)
 	c->awaits_node = true;
 	c->end[FORWARD_CLIENT] = (struct forward_end){ .fd = fd, .port = ntohs(peer.sin_port),
 		.lane = lane_client(&p->lanes, 1 + slot % (CLIENTS_MAX - 1)) };
-	c->end[FORWARD_NODE] = (struct forward_end){ .fd = play_dial(p, node, &c->way), .lane = node,
-		.port = (uint16_t)port_forward_port(f, node) };
+	c->end[FORWARD_NODE] = (struct forward_end){ .fd = play_dial(p, port->node, &c->way), .lane = port->node,
+		.port = (uint16_t)listener_port(port->listener) };
+	if (port->engine_port)
+		c->way.to.sin_port = htons((uint16_t)*port->engine_port);
 	for (const struct forward_end *end = c->end; end < c->end + 2 && end->fd >= 0; end++) {
 		setsockopt(end->fd, IPPROTO_TCP, TCP_NODELAY, &(int){ 1 }, sizeof(int));
 		forward_watch(f, end->fd, EPOLLIN | EPOLLOUT | EPOLLET, slot);
@@ -198,9 +208,9 @@ int port_forward_waiting(const struct port_forward *f)
 	return waiting;
 }
 
-int port_forward_port(const struct port_forward *f, int node)
+int port_forward_port(const struct port_forward *f, int index)
 {
-	return listener_port(f->listener[node]);
+	return listener_port(f->port[index].listener);
 }
 
 int port_forward_fd(const struct port_forward *f)
@@ -213,24 +223,38 @@ void port_forward_also_wake_on(struct port_forward *f, int fd)
 	forward_watch(f, fd, EPOLLIN, TAG_OTHER);
 }
 
+static bool is_on_localhost(int listener)
+{
+	struct sockaddr_in own = { 0 };
+	return getsockname(listener, (struct sockaddr *)&own, &(socklen_t){ sizeof own }) == 0 &&
+		own.sin_addr.s_addr == htonl(INADDR_LOOPBACK);
+}
+
+void port_forward_add(struct port_forward *f, int listener, int node, const int *engine_port)
+{
+	f->port = xrealloc(f->port, (size_t)(f->ports + 1) * sizeof *f->port);
+	int ipv6 = is_on_localhost(listener) ? listener_open_ipv6(listener_port(listener)) : -1;
+	int tag = TAG_FIRST_LISTENER + 2 * f->ports;
+	f->port[f->ports++] = (struct forward_port){ listener, node, ipv6, engine_port };
+	forward_watch(f, listener, EPOLLIN, tag);
+	if (ipv6 >= 0)
+		forward_watch(f, ipv6, EPOLLIN, tag + 1);
+}
+
 static int open_node_ports(struct port_forward *f, int nodes, int first_port, struct err *e)
 {
 	if (first_port + nodes - 1 > UINT16_MAX)
 		return err_set(e, "the last node would get port %d; choose a lower one with --port", first_port + nodes - 1);
-	for (; f->nodes < nodes; f->nodes++) {
-		int fd = listener_open_loopback(first_port ? first_port + f->nodes : 0, e);
+	for (int node = 0; node < nodes; node++) {
+		int fd = listener_open_loopback(first_port ? first_port + node : 0, e);
 		if (fd < 0)
 			return -1;
-		f->listener[f->nodes] = fd;
-		forward_watch(f, fd, EPOLLIN, TAG_FIRST_LISTENER + f->nodes);
-		fd = f->listener[NODES_MAX + f->nodes] = listener_open_ipv6(listener_port(fd));
-		if (fd >= 0)
-			forward_watch(f, fd, EPOLLIN, TAG_FIRST_LISTENER + NODES_MAX + f->nodes);
+		port_forward_add(f, fd, node, NULL);
 	}
 	return 0;
 }
 
-struct port_forward *port_forward_open(int nodes, int first_port, struct err *e)
+struct port_forward *port_forward_new(struct err *e)
 {
 	int epoll = epoll_create1(EPOLL_CLOEXEC);
 	if (epoll < 0) {
@@ -239,7 +263,13 @@ struct port_forward *port_forward_open(int nodes, int first_port, struct err *e)
 	}
 	struct port_forward *f = xcalloc(1, sizeof *f);
 	f->epoll = epoll;
-	if (open_node_ports(f, nodes, first_port, e) == 0)
+	return f;
+}
+
+struct port_forward *port_forward_open(int nodes, int first_port, struct err *e)
+{
+	struct port_forward *f = port_forward_new(e);
+	if (!f || open_node_ports(f, nodes, first_port, e) == 0)
 		return f;
 	port_forward_close(f);
 	return NULL;
@@ -252,11 +282,12 @@ void port_forward_close(struct port_forward *f)
 	for (int slot = 0; slot < FORWARDED_MAX; slot++)
 		if (f->slot[slot])
 			forward_remove(f, slot);
-	for (int node = 0; node < f->nodes; node++) {
-		close(f->listener[node]);
-		if (f->listener[NODES_MAX + node] >= 0)
-			close(f->listener[NODES_MAX + node]);
+	for (int i = 0; i < f->ports; i++) {
+		close(f->port[i].listener);
+		if (f->port[i].ipv6_listener >= 0)
+			close(f->port[i].ipv6_listener);
 	}
+	free(f->port);
 	close(f->epoll);
 	client_traffic_done(&f->traffic);
 	free(f);

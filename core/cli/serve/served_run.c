@@ -9,6 +9,7 @@
 #include "curl_examples.h"
 #include "libmicrohttpd.h"
 #include "listener.h"
+#include "published_ports.h"
 #include "qr_code.h"
 #include "rows.h"
 #include "server_node.h"
@@ -38,6 +39,8 @@ int served_run_open(struct served_run *s, const struct serve_options *options, c
 {
 	*s = (struct served_run){ .options = *options, .has_dashboard = listener_is_inherited(), .listener = -1,
 		.status = json_object() };
+	if (spec->compose)
+		return (s->ports = published_ports_open(spec->compose, e)) ? 0 : -1;
 	if (spec->forwards_ports)
 		mask_interrupt(SIG_UNBLOCK);
 	int first_port = options->port ? (int)options->port + spec->first : 0;
@@ -169,8 +172,23 @@ static void announce_ports(struct served_run *s)
 	}
 	fflush(stdout);
 	json_object_set_new(s->status, "ports", json_string(buf_cstr(&list)));
-	store_describe(s->play->store, &(struct store_pair){ STORE_FORWARDED, SLICE("1") }, 1);
 	buf_done(&list);
+}
+
+static void announce_project(struct served_run *s)
+{
+	struct buf list = BUF_EMPTY;
+	published_ports_announce(s->ports, s->play->cluster.compose, &list);
+	if (list.n)
+		json_object_set_new(s->status, "ports", json_string(buf_cstr(&list)));
+	buf_done(&list);
+	s->is_starting = false;
+}
+
+/* docker/node.c writes this line. */
+static bool lacks_shell(const struct run_spec *spec, const struct result *r)
+{
+	return spec->image && r->stderr_tail && strstr(r->stderr_tail, "sh in the container: No such file");
 }
 
 void served_run_explain_start(const struct run_spec *spec, struct result *r)
@@ -178,15 +196,18 @@ void served_run_explain_start(const struct run_spec *spec, struct result *r)
 	if (spec->lab->kind != LAB_SOCKETS || !r->start_failed)
 		return;
 	free(r->expected);
-	free(r->hint);
 	json_decref(r->explanation);
 	r->explanation = NULL;
 	if (spec->listen_port)
 		r->expected = xasprintf("each server listens on port %d within %d s", spec->listen_port, SERVED_START_S);
 	else
 		r->expected = xasprintf("each server listens on $DLAB_LISTEN within %d s", SERVED_START_S);
-	r->hint = xstrdup("the server must stay in the foreground. If it has a fixed port, give that port with --listen, "
-		"and let it listen on 0.0.0.0 rather than on localhost");
+	if (r->timed_out) /* it still runs, and the hint is about its ports */
+		return;
+	free(r->hint);
+	r->hint = xstrdup(lacks_shell(spec, r) ?
+		"the image has no shell. Give the server's own command after --, in which dlab fills in '$(DLAB_NODE)'" :
+		"the server has exited, but must stay in the foreground. Check the last lines that it printed");
 }
 
 static void begin_gateway(struct served_run *s, struct live_commands *commands)
@@ -210,8 +231,11 @@ void served_run_begin(struct served_run *s, struct live_commands *commands)
 	trace_limit_init(&s->trace_limit, commands);
 	if (s->listener >= 0)
 		begin_gateway(s, commands);
-	if (s->ports)
+	s->is_starting = s->play->cluster.compose != NULL;
+	if (s->ports && !s->is_starting)
 		announce_ports(s);
+	if (s->ports)
+		store_describe(s->play->store, &(struct store_pair){ STORE_FORWARDED, SLICE("1") }, 1);
 }
 
 /* --- visitors --- */
@@ -273,6 +297,8 @@ void served_run_step(struct served_run *s)
 {
 	if (!s->play)
 		return;
+	if (s->is_starting && s->play->cluster.compose->has_started)
+		announce_project(s);
 	trace_limit_step(&s->trace_limit, s->status);
 	if (s->options.is_shared)
 		share_token_keep_alive();
