@@ -67,7 +67,7 @@
 #define POD_PROGRAM POD_FOLDER "/dlab-agent"
 #define POD_SOCKET POD_FOLDER "/node.sock"
 #define POD_DATA POD_FOLDER "/data"
-/* Python, a shell and their libraries, from the agent's image. A tested server's image that lacks them borrows these. */
+/* Python, a shell and their libraries, from the agent's image. A tested server's image may borrow them. */
 #define POD_TOOLS "/dlab-tools"
 #define POD_HARNESS "/dlab-harness/harness.sock"
 

@@ -10,7 +10,7 @@
  *
  * A cut is made where messages arrive: there nobody tells the sender, as on a real network. netem stands below one
  * htb class for each peer; a class and its filter are made once, netem is changed in place, so no queue is lost.
- * A broadcast leaves as one packet and passes no class, so its loss is always the firewall's, and it is never delayed. */
+ * A broadcast leaves as one packet and passes no class, so only the firewall can lose it, and nothing delays it. */
 #ifndef DLAB_SHAPING_H
 #define DLAB_SHAPING_H
 

@@ -34,7 +34,7 @@ char *node_data_dir(const struct cluster *, int node);
  *   DLAB_DATA_DIR  its folder                  DLAB_LOCKSTEP  1, on sim: it must say done
  *   DLAB_CONFIG    the test's, where there is  DLAB_NOW_MS    on sim: the time of the run
  *   DLAB_LISTEN, DLAB_PEERS: raw sockets       DLAB_BEGAN_MS  elsewhere: when the run began, since 1970
- *   DLAB_SESSION   guard.h
+ *   DLAB_SESSION   guard.h                     DLAB_HOST...   with cluster.has_hosts
  * `door` is NULL for nodes that speak over lines. */
 int node_start(const struct router *, int64_t now, int node, const struct node_door *, struct child *, struct err *);
 /* The same for a node with threads and clocks of its own, on sim: it is told what it would be told elsewhere. Its

@@ -106,7 +106,8 @@ static void add_address(struct reply *r, const struct ifaddrmsg *about, const vo
 static void add_ipv4_address(struct reply *r, struct net_interface in)
 {
 	uint8_t scope = in.index == LO ? RT_SCOPE_HOST : RT_SCOPE_UNIVERSE;
-	add_address(r, &(struct ifaddrmsg){ AF_INET, (uint8_t)in.prefix_length, 0, scope, (uint32_t)in.index }, &in.address);
+	const struct ifaddrmsg about = { AF_INET, (uint8_t)in.prefix_length, 0, scope, (uint32_t)in.index };
+	add_address(r, &about, &in.address);
 	if (in.broadcast)
 		add_attribute(r, IFA_BROADCAST, &in.broadcast, sizeof in.broadcast);
 }

@@ -96,7 +96,7 @@ def server_commands() -> list[tuple[str, str]]:
 
 def shell() -> tuple[str, list[str]]:
     """The program and its first words. An image without a shell borrows one (docker/pod.h)."""
-    if os.path.exists("/bin/sh"):
+    if "DLAB_LAB_DIR" not in os.environ or os.path.exists("/bin/sh"):
         return "/bin/sh", ["sh"]
     return "/dlab-tools/ld.so", ["ld.so", "--library-path", "/dlab-tools/lib", "/dlab-tools/bin/sh"]
 
