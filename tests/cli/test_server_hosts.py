@@ -71,7 +71,7 @@ class Hosts(LabCase):
 
     @unittest.skipUnless(shutil.which("node"), "needs Node")
     def test_node(self):
-        self.check_discovery("node", NODES / "discover.js")
+        self.check_discovery("node", NODES / "discover.cjs")
 
     def test_which_sockets_get_a_datagram(self):
         lines = self.logs("python3", "-c", SERVER + RULES, typed="go 3s\n")
