@@ -708,6 +708,18 @@ static void check_packet(struct conversation *talk, int side, size_t from, size_
 			wanted.messages, wanted.name, wanted.text, got.messages, got.name, got.text);
 }
 
+/* Each packet of an unfinished message is labelled again, so the middle of a long one comes in larger packets. */
+static size_t packet_size(size_t at, size_t limit)
+{
+	enum { EDGE = 300 };
+	const struct expected_message *m = script.message;
+	size_t start = 0, size = below(2) ? limit : any_size(limit);
+	for (; m < script.message + script.messages && m->end <= at; m++)
+		start = m->end;
+	bool is_in_middle = m < script.message + script.messages && at > start + EDGE && at + EDGE < m->end;
+	return is_in_middle && !below(4) ? size + any_size(m->end - EDGE - at) : size;
+}
+
 static void check_in_packets(int seed)
 {
 	static const size_t limits[] = { 8, 100, 1500, 65536 };
@@ -715,7 +727,7 @@ static void check_in_packets(int seed)
 	size_t at = 0, limit = ONE_OF(limits);
 	for (const struct turn *turn = script.turn; turn < script.turn + script.turns; turn++)
 		while (at < turn->end) {
-			size_t size = below(2) ? limit : any_size(limit), end = at + size < turn->end ? at + size : turn->end;
+			size_t size = packet_size(at, limit), end = at + size < turn->end ? at + size : turn->end;
 			check_packet(&talk, turn->side, at, end, seed);
 			at = end;
 		}
