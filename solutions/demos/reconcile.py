@@ -10,7 +10,8 @@ def pods_in(objects):
 
 
 def replicas_in(objects):
-    return sum(obj["spec"]["replicas"] for obj in objects.values() if obj["kind"] == "deployment")
+    specs = [obj["spec"] for obj in objects.values() if obj["kind"] == "deployment"]
+    return sum(spec["replicas"] for spec in specs if reconcile.is_valid_deployment(spec))
 
 
 def pods(count):

@@ -352,7 +352,7 @@ static void on_transfer(struct dlab *d, const struct dlab_msg *m, void *arg)
 	int64_t from = dlab_int(dlab_get(m->body, "from"), -1), to = dlab_int(dlab_get(m->body, "to"), -1);
 	int64_t amount = dlab_int(dlab_get(m->body, "amount"), 0);
 	if (from < 0 || from >= ACCOUNTS || to < 0 || to >= ACCOUNTS || from == to || amount < 1) {
-		dlab_reply_error(d, m, 12, "a transfer needs two accounts and an amount");
+		dlab_reply_error(d, m, 12, "a transfer needs two accounts and a positive amount");
 		return;
 	}
 	struct accounts changes = { .set = UINT64_C(1) << from | UINT64_C(1) << to };

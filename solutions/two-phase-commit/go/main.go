@@ -155,11 +155,15 @@ func (n *node) transfer(m dlab.Message) {
 		From, To *int
 		Amount   int64
 	}
-	if m.Decode(&body) != nil || body.From == nil || body.To == nil || *body.From == *body.To || body.Amount < 1 {
-		n.ReplyError(m, 12, "a transfer needs two accounts and an amount")
+	if m.Decode(&body) != nil || !isAccount(body.From) || !isAccount(body.To) || *body.From == *body.To || body.Amount < 1 {
+		n.ReplyError(m, 12, "a transfer needs two accounts and a positive amount")
 		return
 	}
 	n.begin(m, changes{*body.From: -body.Amount, *body.To: body.Amount})
+}
+
+func isAccount(number *int) bool {
+	return number != nil && *number >= 0 && *number < accounts
 }
 
 func (n *node) read(m dlab.Message) {
