@@ -1,7 +1,8 @@
 """Carries out the steps of one "Use it" section.
 
-A section has one indented `dlab run` command. "Type `COMMAND`" in its text goes to dlab's prompt, and dlab starts again
-after `quit`. A line "$ COMMAND" goes to a shell, and each reply must have the fields of the line below it.
+An indented `dlab run` command starts dlab. "Type `COMMAND`" in the text goes to its prompt. After `quit`, dlab starts
+again, with the same command unless another one follows. A line "$ COMMAND" goes to a shell, and each reply must have
+the fields of the line below it. The last run is the one for the section's project, so its checks must still be on.
 """
 import json
 import re
@@ -11,9 +12,10 @@ from harness import run
 from serving import Server
 from waiting import poll
 
-STEP = re.compile(r"\b[Tt]ype\s`(?P<typed>[^`]+)`|^\$ (?P<shell>.+)\n(?P<reply>.+)", re.M)
+STEP = re.compile(r"\b[Tt]ype\s`(?P<typed>[^`]+)`|^\$ (?P<shell>.+)\n(?P<reply>.+)|^    dlab run (?P<run>.+)", re.M)
 REPEATABLE = re.compile(r"/(read|get|poll)\b|seq=")
 ACCUSATION = re.compile(r"Rule broken.*\n(?!.*r \+ w = 2)")  # the lesson of quorum invites a stale read
+CHECKS_OFF = re.compile("Stopped checking|No rules are checked")
 REPEAT_S = 120
 
 
@@ -49,10 +51,11 @@ def check_command(server, command, printed):
 
 
 def follow(section, folder, *more_words, serve=Server):
-    words = shlex.split(re.search(r"^    dlab run (.*)", section, re.M)[1])
     steps = list(STEP.finditer(section))
-    assert "--serve" in words and any(step["typed"] for step in steps) and any(step["shell"] for step in steps)
+    assert "--serve" in steps[0]["run"] and all(any(step[kind] for step in steps) for kind in ("typed", "shell"))
     while steps:
+        if steps[0]["run"]:
+            words = shlex.split(steps.pop(0)["run"])
         with serve(folder, *words, *more_words) as server:
             while steps and (step := steps.pop(0))["typed"] != "quit":
                 if step["typed"]:
@@ -61,3 +64,4 @@ def follow(section, folder, *more_words, serve=Server):
                     check_command(server, step["shell"], step["reply"])
             server.type()
         assert not ACCUSATION.search(server.output) and server.process.returncode == 0, server.output[-3000:]
+    assert not CHECKS_OFF.search(server.output), server.output[-3000:]
