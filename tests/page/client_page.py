@@ -52,6 +52,8 @@ class Window(Browser):
 
     def picture(self, name):
         assert self.run("document.documentElement.scrollWidth") <= self.width, "the page is wider than the screen"
+        assert self.run("[...document.querySelectorAll('.value:has(> .large)')]"
+                        ".every(e => e.scrollHeight <= e.clientHeight)"), "a number has a scroll bar"
         if not PICTURES:
             return
         height = self.run("Math.ceil(document.body.getBoundingClientRect().height)")

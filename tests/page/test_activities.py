@@ -125,7 +125,8 @@ def markup_and_pause(server, pages, _):
         reader.shows(r"old value, read \d+ s ago", FEEDS)
     reader.shows("read just now", FEEDS)
     server.type("visitors new")
-    reader.shows("out of date. Use the one", "#notice")
+    for page in pages.values():
+        page.shows("out of date. Use the one", "#notice")
 
 
 COMMANDS = {cap: "cap", chat: "chat", stale_read: "raft-kv --set local_reads=on", markup_and_pause: "chat"}
@@ -162,7 +163,7 @@ class Lecture(contextlib.ExitStack):
                 activity(server, self.pages, moment)
             facts = RunFacts(dlab("export", "run.db", "--as", "json", cwd=folder).stdout)
         for page in self.pages.values():
-            page.shows("cannot reach dlab.*next activity")
+            page.shows("cannot reach dlab.*" + ("scan" if activity is markup_and_pause else "next activity"))
             assert "just now" not in page.text(), page.text()
         assert bool(facts.violation) == (activity is stale_read), server.output
         for snapshot in snapshots:

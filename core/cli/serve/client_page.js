@@ -57,6 +57,7 @@ const contexts = new Map(); // by contextKey
 const shownEvents = new Set(); // of the reads whose values have been on this page
 let pendingSince = 0; // of the refresh that has not been answered yet; 0: there is none
 let failure = ""; // why the last refresh has failed
+let hasOldAddress = false; // dlab refused the address the last time that it answered
 let clockStoppedAt = 0; // the last time at which the run's clock was seen to stand still
 let /** @type {Visitor} */ visitor, /** @type {Lab} */ lab, /** @type {State} */ state,
   /** @type {number} */ stateTime, /** @type {string} */ chosenNode;
@@ -644,6 +645,7 @@ class Refusal extends Error {}
 /** @param {string} path */
 async function load(path) {
   const { status, body } = await callWithLimit(path);
+  hasOldAddress = status === 403;
   if (status === 200) return body;
   const text = body.text[0].toUpperCase() + body.text.slice(1);
   throw new Refusal(status === 403 ? text : `${text}. This page keeps trying.`);
@@ -663,8 +665,9 @@ async function refresh() {
 /** @param {unknown} error */
 function explainFailure(error) {
   if (error instanceof Refusal) return error.message;
-  return "This page cannot reach dlab. The run has ended, or your connection is down." +
-    (lab?.shared ? " Keep the page open, and it will join the next activity." : "");
+  const advice = hasOldAddress ? " Its address is out of date too, so scan the code on the lecturer's screen." :
+    " Keep the page open, and it will join the next activity.";
+  return "This page cannot reach dlab. The run has ended, or your connection is down." + (lab?.shared ? advice : "");
 }
 
 async function keepRefreshing() {
