@@ -3,6 +3,7 @@
 import contextlib
 import http.client
 import json
+import re
 import select
 import socket
 
@@ -99,6 +100,11 @@ class OwnLabs(GatewayTest):
         self.assertEqual(server.post("/lead")[::2], (200, "n3"))
         self.assertEqual(self.without_reply(server, "n3", "/poll").status, 504)  # it may not be a read after all
 
+    def test_a_node_beyond_the_cluster_is_reported(self):
+        server = self.serve_own(DECLARED + "request: audit -> audit_ok\nnode: n5-")
+        server.type()
+        self.assertEqual(re.findall(r"sends (\w+) to (n\d+)", server.output), [("audit", "n5")])
+
     def test_mistakes_name_their_line(self):
         for line in ("effect: reads", "visitors: maybe", "node: n0", "node: n3-n2", "node: all by shop", "node: any by",
                      "node: any by name", "node: one of shop", "not-leader: 13"):
@@ -119,6 +125,21 @@ class Reads(GatewayTest):
         self.assertNotRegex(server.output, "Rule broken|Stopped checking")
 
 
+class Typos(GatewayTest):
+    def test_the_bank_refuses_an_unknown_account(self):
+        server = self.serve("two-phase-commit")
+        statuses = [server.post("/transfer", amount=5, **{"from": source, "to": target}).status
+                    for source, target in ((0, 6), (-1, 0), (0, 5))]
+        self.assertEqual(statuses, [400, 400, 200])
+
+    def test_an_incomplete_deployment_stops_no_node(self):
+        server = self.serve("reconcile")
+        for number, spec in enumerate(({}, {"replicas": "3"}, "web")):
+            self.assertEqual(server.post("/create", name=f"d{number}", kind="deployment", spec=spec).status, 200)
+        server.type("go 1s")
+        self.assertNotIn("exited", server.output)
+
+
 class Browsers(GatewayTest):
     def ask(self, server, method, path, headers, address="127.0.0.1"):
         with contextlib.closing(http.client.HTTPConnection(address, server.port, timeout=WAIT_S)) as connection:
@@ -137,6 +158,12 @@ class Browsers(GatewayTest):
                                  (status, origin) if is_local else (403, None), (origin, method))
         server.type()
         self.assertEqual((server.output.count("other.invalid"), server.output.count("null")), (1, 0))
+
+    def test_a_page_opened_as_a_file_gets_advice(self):
+        server = self.serve("cap")
+        self.assertEqual(self.ask(server, "GET", "/ap_read", {"Origin": "null"}).status, 403)
+        server.type()
+        self.assertIn("python3 -m http.server", server.output)
 
     def test_a_local_page_needs_the_token_of_a_shared_run(self):
         server = self.serve("chat", "--store", "run.db", kind=SharedServer)

@@ -6,11 +6,14 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "call_target.h"
+#include "calls.h"
 #include "curl_examples.h"
 #include "libmicrohttpd.h"
 #include "listener.h"
 #include "published_ports.h"
 #include "qr_code.h"
+#include "registry.h"
 #include "rows.h"
 #include "server_node.h"
 #include "share_link.h"
@@ -96,6 +99,13 @@ static void store_status(struct served_run *s)
 	buf_done(&text);
 }
 
+/* The dashboard shows the latest one. */
+static void announce_notice(struct served_run *s, const char *text)
+{
+	json_object_set_new(s->status, "notice", json_string(text));
+	printf("%s\n", text);
+}
+
 static void announce_gateway(struct served_run *s)
 {
 	const char *host = s->gateway->local_host, *outside = s->gateway->forwarded_url;
@@ -134,10 +144,8 @@ static void announce_sharing(struct served_run *s)
 	printf("%sSharing on %s (Ctrl-C stops)\n", buf_cstr(&code), url);
 	printf("On this machine: http://localhost:%d/%s/\n", listener_port(s->listener), share_token());
 	const char *notice = s->options.public_url ? NULL : why_unreachable(url);
-	if (notice) {
-		json_object_set_new(s->status, "notice", json_string(notice));
-		printf("%s\n", notice);
-	}
+	if (notice)
+		announce_notice(s, notice);
 	printf("Type `visitors` to count their requests, or `visitors off` to pause them.\n");
 	fflush(stdout);
 	buf_done(&code);
@@ -152,12 +160,32 @@ static void announce_refused_origin(struct served_run *s)
 	if (!s->gateway || !s->gateway->refused_origin || s->has_named_origin)
 		return;
 	s->has_named_origin = true;
-	buf_str(&text, "Refused a web page from ");
-	text_add(&text, slice_of(s->gateway->refused_origin), ORIGIN_COLUMNS, true);
-	buf_str(&text, ": only pages on http://localhost can use the cluster.");
-	json_object_set_new(s->status, "notice", json_string(buf_cstr(&text)));
-	printf("%s\n", buf_cstr(&text));
+	if (strcmp(s->gateway->refused_origin, "null") == 0) {
+		buf_str(&text, "Refused a web page. If it is a file, serve it with `python3 -m http.server`.");
+	} else {
+		buf_str(&text, "Refused a web page from ");
+		text_add(&text, slice_of(s->gateway->refused_origin), ORIGIN_COLUMNS, true);
+		buf_str(&text, ": only pages on http://localhost can use the cluster.");
+	}
+	announce_notice(s, buf_cstr(&text));
 	buf_done(&text);
+}
+
+/* A built-in lab may have requests that only its larger clusters offer, so this is for the author of a lab folder. */
+static void announce_missing_nodes(struct served_run *s)
+{
+	const struct lab *lab = s->gateway->requests.lab;
+	if (!lab || !lab->calls || !registry_folder(lab->id))
+		return;
+	for (const struct call *call = lab->calls; call->ask; call++) {
+		struct call_target target;
+		if (!call->to || !call_target_parse(&target, slice_of(call->to)) || target.first < play_nodes(s->play))
+			continue;
+		char *text = xasprintf("The lab sends %.*s to n%d, so it needs `-n %d`. In this run, any node gets it.",
+			SLICE_ARG(call_name(call->ask)), target.first + 1, target.first + 1);
+		announce_notice(s, text);
+		free(text);
+	}
 }
 
 static void announce_ports(struct served_run *s)
@@ -215,6 +243,7 @@ static void begin_gateway(struct served_run *s, struct live_commands *commands)
 	s->gateway = gateway_open(commands, s->listener, s->options.is_shared, &s->play->err);
 	if (!s->gateway)
 		play_stop_world(s->play);
+	announce_missing_nodes(s);
 	if (s->options.is_shared)
 		announce_sharing(s);
 	else
