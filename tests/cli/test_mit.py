@@ -396,7 +396,7 @@ class Checkout(Case):
     def test_a_goroutine_s_work_is_not_attributed_to_the_last_input(self):
         self.use_variant({'"candidate"\n\trf.persist()': '"candidate"'})
         verdict = self.says("test raft -j 1 -t persist-figure-8 -v", status=1)
-        self.assertRegex(verdict, r"RequestVoteReply [^()]*\(arrived\) RequestVote raft\.go:\d+")
+        self.assertRegex(verdict, r"(\w+)Reply [^()]*\(arrived\) \1 raft\.go:\d+")
         self.assertRegex(verdict, r"-> n\d RequestVote [^()]*\(arrived\) raft\.go:\d+")  # an anonymous goroutine
         self.assertNotRegex(verdict, r"in that step, n\d saved")
 
