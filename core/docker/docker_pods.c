@@ -168,12 +168,15 @@ static json_t *agent_command(const struct pods *p, int node)
 	return words;
 }
 
-/* A connection that waited out a long cut is to go on soon after it: the kernel's own pause would be two minutes. */
+/* A connection that waited out a long cut is to go on soon after it: the kernel's own pause would be two minutes.
+ * The kernel gives up after a number of retries, so with shorter pauses, connect() would fail after only 7 s. */
 json_t *pods_tcp_settings(const struct pods *p)
 {
 	json_t *o = json_pack("{s:s}", "net.ipv4.tcp_retries2", "120");
-	if (p->engine.has_rto_max)
+	if (p->engine.has_rto_max) {
 		json_object_set_new(o, "net.ipv4.tcp_rto_max_ms", json_string("1000"));
+		json_object_set_new(o, "net.ipv4.tcp_syn_retries", json_string("120"));
+	}
 	return o;
 }
 
