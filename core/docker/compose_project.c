@@ -48,15 +48,36 @@ static int choose_files(struct compose_project *p, const json_t *files, const js
 	return 0;
 }
 
+/* Compose writes a warning as: time="..." level=warning msg="..." */
+static void print_warnings(const char *warnings)
+{
+	static const char field[] = " level=warning msg=";
+	for (const char *line = warnings; *line;) {
+		size_t n = strcspn(line, "\n");
+		const char *found = memmem(line, n, field, strlen(field));
+		const char *quoted = found ? found + strlen(field) : line + n;
+		json_t *message = json_loadb(quoted, (size_t)(line + n - quoted), JSON_DECODE_ANY, NULL);
+		if (json_is_string(message))
+			printf("Warning from Compose: %s\n", json_string_value(message));
+		else
+			printf("%.*s\n", (int)n, line);
+		json_decref(message);
+		line += n + (line[n] == '\n');
+	}
+}
+
 static int read_config(struct compose_project *p, struct err *e)
 {
 	struct buf text = BUF_EMPTY, warnings = BUF_EMPTY;
 	const struct compose_command config = {
 		.words = project_command(p, json_pack("[sss]", "config", "--format", "json")) };
 	if (compose_run(&p->cli, config, &text, &warnings, e) == 0 && (p->config = json_read(buf_as_slice(&text), e)))
-		fputs(buf_cstr(&warnings), stdout);
+		print_warnings(buf_cstr(&warnings));
 	buf_done(&text);
 	buf_done(&warnings);
+	if (!p->config && strstr(e->text, "no configuration file provided"))
+		return err_set(e, "there is no compose.yaml or docker-compose.yml in this folder: go to the project's folder, "
+			"or name the file, as in `dlab run --compose deploy/compose.yaml`");
 	if (!p->config)
 		return err_wrap(e, "Compose cannot read the project");
 	p->name = json_text(p->config, "name");

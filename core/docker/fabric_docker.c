@@ -948,8 +948,11 @@ static void say_unavailable_faults(struct fabric *f)
 static void say_status(struct fabric *f)
 {
 	struct buf b = BUF_EMPTY;
-	buf_printf(&b, "docker: %s %s, ", f->services ? "Compose project" : "network", f->pods.run);
-	shaping_print_status(&b, &f->shaping);
+	buf_printf(&b, "docker: %s %s", f->services ? "Compose project" : "network", f->pods.run);
+	if (!f->services || f->shaping.netem) { /* the agents cannot stand in for netem there */
+		buf_str(&b, ", ");
+		shaping_print_status(&b, &f->shaping);
+	}
 	if (of_sockets(f) && !f->shaping.netem && !f->services)
 		buf_str(&b, "; client connections are not delayed");
 	router_say(&f->router, f->now, EVENT_NOTE, LANE_NONE, 0, buf_as_slice(&b));
@@ -1589,6 +1592,10 @@ static void docker_fabric_signal(struct fabric *f, int node, int signal_number)
 
 static int docker_fabric_dial(struct fabric *f, int node, struct dialled *d)
 {
+	if (f->services && f->router.node[node].phase == NODE_DOWN) { /* the engine's proxy would still accept */
+		errno = ECONNREFUSED;
+		return -1;
+	}
 	if (f->services)
 		return compose_pods_dial(&f->pods, node, d);
 	int port = f->cluster.listen_port ? f->cluster.listen_port : f->pods.port;

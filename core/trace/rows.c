@@ -207,7 +207,7 @@ static bool add_wire_text(struct buf *b, struct slice body, struct slice type)
 	json_t *doc = member(body, SLICE("wire_text")).s ? json_loadb(body.s, body.n, 0, NULL) : NULL;
 	const char *text = json_object_size(doc) == 2 ? json_text(doc, "wire_text") : "";
 	bool has_text = *text;
-	if (has_text && !mentions_type(text, type))
+	if (has_text && !mentions_type(text, type) && !slice_is(type, "data"))
 		buf_printf(b, "%.*s ", SLICE_ARG(type));
 	if (has_text)
 		buf_str(b, text);

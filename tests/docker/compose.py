@@ -149,6 +149,23 @@ def check_partition(cluster):
     cluster.wait(lambda: all(cluster.heard("leader", "replica")), "traffic after the heal")
 
 
+def check_patience_of_connect(cluster):
+    """It must not give up on a partition much sooner than the kernel's usual two minutes."""
+    name = docker("ps", "-q", "--filter", f"name=^dlab-{cluster.process.pid}-.*_web-1$").stdout.strip()
+    retries, *pause_ms = docker("exec", name, "sh", "-c",
+                                "cd /proc/sys/net/ipv4; cat tcp_syn_retries tcp_rto_max_ms").stdout.split()
+    longest_s = int(pause_ms[0]) / 1000 if pause_ms else 120
+    assert sum(min(2 ** retry, longest_s) for retry in range(int(retries) + 1)) > 100, (retries, pause_ms)
+
+
+def check_refusal_while_down(cluster, node):
+    before = len(cluster.events(node, "reply"))
+    with contextlib.suppress(OSError):
+        urllib.request.urlopen(f"http://127.0.0.1:{cluster.ports(node)[0]}/name", timeout=WAIT_S)
+    cluster.wait(lambda: cluster.events(node, "reply")[before:], "the outcome of the request")
+    assert "refuse" in cluster.events(node, "reply")[before]
+
+
 def state_of(cluster, node):
     name = f"name=^dlab-{cluster.process.pid}-.*_{node}$"
     return docker("ps", "-a", "--filter", name, "--format", "{{.State}}").stdout.strip()
@@ -160,7 +177,9 @@ def check_restart_policy_and_pause(cluster):
         urllib.request.urlopen(f"http://127.0.0.1:{cluster.ports('leader')[0]}/exit")
     cluster.wait(lambda: len(cluster.events("leader", "start")) > starts, "a restart by the policy")
     assert cluster.events("leader", "exit")[-1] == "exited with status 3"
+    cluster.wait(lambda: "without a reply" in "".join(cluster.events("leader", "reply")), "the outcome of /exit")
     cluster.type("kill leader", "pause web-1")
+    check_refusal_while_down(cluster, "leader")
     assert state_of(cluster, "web-1") == "paused"
     eventually(lambda: state_of(cluster, "leader") == "exited", "the policy to leave a killed service down")
     cluster.type("resume web-1")
@@ -188,7 +207,9 @@ def whole_project():
             cluster.wait_for_start()
             check_names_and_settings(cluster, port)
             check_logs(cluster)
+            check_patience_of_connect(cluster)
             check_partition(cluster)
+            assert f"{REPLICA} on localhost:{port}" in cluster.output(), "`state` lists the ports"
             check_restart_policy_and_pause(cluster)
             cluster.process.stdin.close()
             assert cluster.process.wait(WAIT_S) == 0, cluster.output()
@@ -209,7 +230,7 @@ def users_things():
 
 
 def a_killed_dlab_leaves_only_the_users_own():
-    write_project(rest={"restart": "always"})
+    write_project(rest={"restart": "always", "ports": ["9000/udp"]})
     compose("create")
     try:
         before = users_things()
@@ -218,6 +239,7 @@ def a_killed_dlab_leaves_only_the_users_own():
             with contextlib.closing(Cluster()) as cluster:
                 cluster.wait_for_start()
                 cluster.wait(lambda: cluster.events("rest-1", "start"), "a node whose name is not a keyword")
+                assert "9000/udp" in cluster.output(), "the engine chooses its port, which is not 0"
                 assert left(cluster.process.pid) == [2, 1, 0]
                 cluster.process.send_signal(end)
                 eventually(lambda: left(cluster.process.pid) == [0, 0, 0], "the cleanup")
@@ -244,6 +266,7 @@ def a_name_that_is_taken_is_refused():
 # --- errors ---
 
 def errors_name_their_cause():
+    assert "--compose deploy/compose.yaml" in refusal()
     with socket.create_server(("127.0.0.1", 0)) as listener:
         port = listener.getsockname()[1]
         Path("Dockerfile").write_text("FROM scratch\nCOPY absent-file /\n")
@@ -256,6 +279,8 @@ def errors_name_their_cause():
             write_project(web=keys)
             said = refusal()
             assert re.search(cause, said), said
+    write_project(web={"network_mode": "host", "environment": ["A=$NEVER_SET"]})
+    assert 'Compose: The "NEVER_SET" variable' in dlab("run", "--compose", status=3).stdout
     assert "absent.yaml" in refusal("absent.yaml")
     assert "--nodes" in refusal("-n", "5", status=2)
 

@@ -295,6 +295,8 @@ static void do_state(struct session *s, struct slice rest)
 	struct buf lines = BUF_EMPTY;
 	(void)rest;
 	session_state_print(&lines, &s->commands);
+	if (s->served && json_get(s->served->status, "ports")) /* the first list may have scrolled away */
+		buf_printf(&lines, "serving %s\n", json_text(s->served->status, "ports"));
 	say_lines(s, &lines);
 	monitor_judge(s->play);
 	live_notices_print_checks(&s->notices);

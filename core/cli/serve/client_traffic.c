@@ -40,6 +40,19 @@ static void print_client_body(struct buf *b, const char *type, const char *text)
 	buf_char(b, '}');
 }
 
+static void record_event(struct client_traffic *t, struct play *p, int src, int dst, const char *type, const char *text)
+{
+	struct buf body = BUF_EMPTY;
+	print_client_body(&body, type, text);
+	struct event e = { .kind = lane_is_node(&p->lanes, src) ? EVENT_REPLY : EVENT_CALL,
+		.src = (int16_t)src, .dst = (int16_t)dst, .arg = -1,
+		.text = arena_copy(&p->arena, buf_as_slice(&body)), .type = trace_type(p->trace, slice_of(type)) };
+	buf_done(&body);
+	play_record(p, &e);
+	t->in_second++;
+	t->recorded++;
+}
+
 static void record_client_message(struct client_traffic *t, struct play *p, const struct packet_summary *packet,
 	struct slice record)
 {
@@ -52,19 +65,11 @@ static void record_client_message(struct client_traffic *t, struct play *p, cons
 	bool begins_with_type = strncmp(text, m.type, n) == 0 && (text[n] == ' ' || text[n] == '\0');
 	bool is_http_success = m.type[0] == '2' && strstr(text, m.type);
 	const char *type = begins_with_type || is_http_success ? m.type : "data";
-	bool is_reply = lane_is_node(&p->lanes, packet->src);
-	if (is_reply && is_failure_reply(&m))
+	if (lane_is_node(&p->lanes, packet->src) && is_failure_reply(&m))
 		type = "error";
-	struct buf body = BUF_EMPTY;
-	print_client_body(&body, type, type == m.type && begins_with_type ? text + n : text);
-	struct event e = { .kind = is_reply ? EVENT_REPLY : EVENT_CALL,
-		.src = (int16_t)packet->src, .dst = (int16_t)packet->dst, .arg = -1,
-		.text = arena_copy(&p->arena, buf_as_slice(&body)), .type = trace_type(p->trace, slice_of(type)) };
-	buf_done(&body);
+	bool repeats_type = type == m.type && begins_with_type && strcmp(type, "data") != 0; /* rows omit that type */
+	record_event(t, p, packet->src, packet->dst, type, repeats_type ? text + n : text);
 	json_decref(doc);
-	play_record(p, &e);
-	t->in_second++;
-	t->recorded++;
 }
 
 /* A checker would blame the server for a value that such a client wrote. */
@@ -79,6 +84,12 @@ void client_traffic_add(struct client_traffic *t, struct play *p, const struct p
 	if (has_room_this_second(t, p))
 		record_client_message(t, p, packet, buf_as_slice(&body));
 	buf_done(&body);
+}
+
+void client_traffic_add_hangup(struct client_traffic *t, struct play *p, int node, int client)
+{
+	if (!p->full_trace && has_room_this_second(t, p))
+		record_event(t, p, node, client, "error", "connection closed without a reply");
 }
 
 void client_traffic_done(struct client_traffic *t)

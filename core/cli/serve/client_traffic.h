@@ -17,6 +17,8 @@ struct client_traffic {
 
 /* Call it for every packet, in order. */
 void client_traffic_add(struct client_traffic *, struct play *, const struct packet_summary *);
+/* The node has closed a connection on which the client still waits for its first reply. */
+void client_traffic_add_hangup(struct client_traffic *, struct play *, int node, int client);
 void client_traffic_done(struct client_traffic *);
 
 #endif

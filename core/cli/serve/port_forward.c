@@ -19,7 +19,7 @@ enum forward_side { FORWARD_CLIENT, FORWARD_NODE };
 struct forward_end {
 	int fd, lane;
 	uint16_t port;
-	bool has_ended;
+	bool has_spoken, has_ended;
 	size_t sent, n;
 	char data[FORWARD_BUFFER];
 };
@@ -27,7 +27,7 @@ struct forward_end {
 struct forwarded {
 	struct forward_end end[2];
 	struct dialled way;
-	bool is_connected, is_broken, awaits_node;
+	bool is_connected, is_broken, awaits_node, is_hangup_recorded;
 	bool may_progress; /* epoll reports only changes */
 };
 
@@ -71,6 +71,16 @@ static int connect_to_node(const struct forwarded *c)
 	return errno == EALREADY ? EINPROGRESS : errno;
 }
 
+/* Docker's proxy does this when nothing listens behind it. The request may be read before or after the node's end. */
+static void record_hangup(struct port_forward *f, struct play *p, struct forwarded *c)
+{
+	const struct forward_end *client = &c->end[FORWARD_CLIENT], *node = &c->end[FORWARD_NODE];
+	if (c->is_hangup_recorded || !client->has_spoken || client->has_ended || node->has_spoken || !node->has_ended)
+		return;
+	c->is_hangup_recorded = true;
+	client_traffic_add_hangup(&f->traffic, p, node->lane, client->lane);
+}
+
 static void forward_read(struct port_forward *f, struct play *p, struct forwarded *c, int side)
 {
 	struct forward_end *from = &c->end[side];
@@ -84,11 +94,13 @@ static void forward_read(struct port_forward *f, struct play *p, struct forwarde
 	}
 	from->sent = 0;
 	from->n = (size_t)n;
+	from->has_spoken |= n > 0;
 	from->has_ended = n == 0;
 	c->awaits_node = side == FORWARD_CLIENT && n > 0;
 	if (from->has_ended)
 		shutdown(c->end[!side].fd, SHUT_WR);
 	forward_record(f, p, c, side, n ? PACKET_DATA : PACKET_FIN);
+	record_hangup(f, p, c);
 }
 
 /* A node that has stopped reading may still have replied, so a failed write to it ends only that direction. */

@@ -56,7 +56,9 @@ struct port_forward *published_ports_open(struct compose_project *project, struc
 static void print_port(const struct compose_port *port, int own)
 {
 	const char *host = strcmp(port->address, "127.0.0.1") == 0 ? "localhost" : port->address;
-	if (!port->is_tcp)
+	if (!port->is_tcp && !port->first)
+		printf("  (see `docker ps` for port %d/%s)", port->target, json_text(port->definition, "protocol"));
+	else if (!port->is_tcp)
 		printf("  %s:%d/%s (not recorded)", host, port->first, json_text(port->definition, "protocol"));
 	else if (!port->engine_port)
 		printf("  (port %d is on an internal network)", port->target);
