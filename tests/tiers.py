@@ -156,7 +156,8 @@ def commit():
     yield script("compat/test_first_labs.py")
     yield script("arm64/first_steps.py")
     yield script("debug/run.py", "FromTheVerdict.test_python", "Python.test_a_node_that_now_exits_early",
-                 "Python.test_a_launcher", name="debug/run.py, pdb")
+                 "Python.test_a_launcher", "OtherRuns.test_a_forwarded_request_keeps_its_src",
+                 "OtherRuns.test_a_likely_step_that_cannot_be_replayed_is_named", name="debug/run.py, pdb")
     yield script("debug/test_java.py", "Java.test_project", "Java.test_changed_code_and_an_editor",
                  name="debug/test_java.py, jdb")
     yield from (script(f"lessons/{name}") for name in ("form.py", "speed.py", "syllabus.py", "test_diagram.py",

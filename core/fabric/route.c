@@ -467,7 +467,7 @@ static void peer_line(struct router *r, int64_t now, int node, int dst, const st
 		.body = arena_copy(r->cluster->arena, e->body), .type = type_of(r, e->type) };
 	*router_push(r) = (struct event){ .t_ns = now, .kind = EVENT_SEND, .src = item.src, .dst = item.dst, .msg = item.msg,
 		.arg = e->in_reply_to, .text = item.body, .type = item.type, .why = how ? how->alteration : 0 };
-	if (r->cluster->as_maelstrom && e->src.s) {
+	if (r->cluster->as_maelstrom && e->src.s && !slice_eq(e->src, lane_slice(r, node))) {
 		item.has_alias = true;
 		item.alias = lane_find(r->cluster->lanes, e->src);
 	}
@@ -664,6 +664,8 @@ static inline struct slice give_message(struct router *r, int64_t now, const str
 		.text = call ? item->body : SLICE_NONE,
 		.src = item->src, .dst = item->dst, .msg = item->msg, .type = item->type };
 	event_set_waited(e, waited_ns);
+	if (item->has_alias) /* for `dlab debug`. It replaces no waiting time, as Maelstrom's nodes are never slow */
+		e->arg = item->alias;
 	struct slice src = lane_slice(r, item->has_alias ? item->alias : item->src);
 	return make_line(r, now, told_ms(r, now, item->dst), item->msg, src, item->dst, item->body);
 }

@@ -376,6 +376,11 @@ class OtherRuns(DebugCase):
         self.assertRegex(output, r"restarts?\.(.|\n)*\(Pdb\) ")
         self.assertNotIn("diverges", output)
 
+    def test_a_likely_step_that_cannot_be_replayed_is_named(self):
+        node = ROOT / "tests/wrong/two-phase-commit/answers_before_it_writes.py"
+        self.dlab(f"test two-phase-commit -t coordinator-back -j 1 -- python3 '{node}'", status=1)
+        self.assertRegex(self.dlab("debug", typed="quit\n"), r"of n1, but it cannot be replayed(.|\n)*\(Pdb\) ")
+
     @needs_virtual_time
     def test_a_node_with_threads_and_a_timer(self):
         (self.work / "node.py").write_text(nodes.THREADS_AND_TIMER)
@@ -393,6 +398,18 @@ class OtherRuns(DebugCase):
             self.assertNotIn("diverges", t.text)
         (self.work / "node.py").write_text(nodes.THREADS_AND_TIMER.replace("rounds += 1", "rounds += 2"))
         self.assertIn("diverges", self.dlab(f"debug --at {request['seq']}", typed="quit\n"))
+
+    @needs_virtual_time
+    def test_a_forwarded_request_keeps_its_src(self):
+        node = ROOT / "tests/nodes/maelstrom/workloads.py"
+        self.dlab("maelstrom test -w g-set --node-count 2 --time-limit 1 --rate 20 --seed 1 --availability total "
+                  f"--bin python3 -- '{node}' g-set relays")
+        events = [json.loads(line) for line in self.dlab("replay --json --all").splitlines()]
+        forwarded = [event for event in events if event["kind"] == "recv" and event["dst"] == "n0"]
+        for name in "n0", "n1":
+            output = self.dlab(f"debug --node {name} --at {forwarded[-1]['seq']}", typed="quit\n")
+            self.assertIn("(Pdb)", output)
+            self.assertNotIn("diverges", output)
 
     @needs_virtual_time
     @needs("dlv")

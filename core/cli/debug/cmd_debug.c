@@ -92,7 +92,12 @@ static int choose_verdict(struct session *s, int node, struct err *e)
 		return err_set(e, "%s had no input in this run", node == LANE_NONE ? "the nodes" : s->options->node);
 	const char *name = lane_name(&s->run.lanes, trace_at(t, s->step)->dst);
 	uint64_t failing = node == LANE_NONE ? step_list_failing(s->steps) : 0;
-	if (failing && failing != cited)
+	uint64_t best = node == LANE_NONE ? step_list_best(s->steps) : 0;
+	if (best && best != cited)
+		buf_printf(&s->reason, "The most likely step is event %llu of %s, but it cannot be replayed: the lab\n"
+			"damaged that node's files earlier. This step of %s is other evidence.\n", (unsigned long long)best,
+			lane_name(&s->run.lanes, trace_at(t, best)->dst), name);
+	else if (failing && failing != cited)
 		buf_printf(&s->reason, "This step of %s is part of the evidence (event %llu). For the one that broke\n"
 			"the rule, add --at %llu.\n", name, (unsigned long long)step_list_cited_event(s->steps, s->step),
 			(unsigned long long)failing);
@@ -158,7 +163,8 @@ static int replay(struct session *s, const struct debug_spec *spec)
 	char *origin = store_foreign_origin(s->file);
 	const struct replay_spec what = { .trace = s->run.trace, .seed = s->rerun.spec.seed, .target = s->step,
 		.argv = s->rerun.argv, .command = buf_cstr(&command), .origin = origin, .style = &s->style,
-		.has_disks = store_meta_get(s->file, STORE_DISK).n > 0 };
+		.has_disks = store_meta_get(s->file, STORE_DISK).n > 0,
+		.as_maelstrom = slice_is(store_meta_get(s->file, STORE_LAB), "maelstrom") };
 	print_plan(s);
 	int rc = debug_node_open(&node, spec, &e) == 0 ? debug_replay(&what, &node, &e) : -1;
 	debug_node_close(&node);

@@ -273,6 +273,10 @@ static int deliver(struct replay *r, const struct event *input, struct err *e)
 		.body = trace_body(r->trace, input), .src = input->src, .dst = input->dst };
 	struct slice line;
 	int node;
+	if (r->spec->as_maelstrom && input->kind == EVENT_RECV && input->arg >= 0 && input->arg < lanes_count(r->lanes)) {
+		item.has_alias = true; /* the sender used another lane's name */
+		item.alias = (int32_t)input->arg;
+	}
 	if (item.kind == ITEM_TIMER) {
 		link_timer(r->router.link, input->t_ns, r->node, item.body, -1); /* frees its place in the table */
 		r->router.messages = r->timer_id - 1;
@@ -388,7 +392,7 @@ int debug_replay(const struct replay_spec *spec, struct debug_node *process, str
 	arena_init(&r->arena);
 	r->cluster = (struct cluster){ .lanes = r->lanes, .arena = &r->arena, .argv = spec->argv, .cwd = process->spec.cwd,
 		.data_root = process->spec.folder, .config = find_config(r->trace), .large_lines = true, .seed = spec->seed,
-		.has_disks = spec->has_disks, .marker = "debug", .type_of = no_type };
+		.has_disks = spec->has_disks, .as_maelstrom = spec->as_maelstrom, .marker = "debug", .type_of = no_type };
 	router_init(&r->router, &r->cluster, true, false);
 	survey(r);
 	int rc = 0;

@@ -14,6 +14,7 @@ struct replay_spec {
 	const struct trace *trace;
 	uint64_t seed;
 	bool has_disks;          /* the run had disk faults, which decides a Python node's hash seed */
+	bool as_maelstrom;       /* a message may name another "src", whose lane is then the `arg` of its RECV */
 	uint64_t target;         /* the step to stop in (node_steps.h) */
 	char *const *argv;       /* the node's usual command, which decides the protocol version */
 	const char *command;     /* "dlab debug RUN", for advice */

@@ -117,6 +117,14 @@ uint64_t step_list_first_cited(const struct step_list *l, int node)
 	return first;
 }
 
+uint64_t step_list_best(const struct step_list *l)
+{
+	for (const struct cited_step *s = l->cited.at; s < l->cited.at + l->cited.n; s++)
+		if (s->node != LANE_NONE)
+			return s->step;
+	return 0;
+}
+
 uint64_t step_list_cited_event(const struct step_list *l, uint64_t step)
 {
 	for (const struct cited_step *s = l->cited.at; s < l->cited.at + l->cited.n; s++)

@@ -17,6 +17,8 @@ void step_list_free(struct step_list *);
 
 /* The step that `dlab debug` stops in (cited_steps.h), or that of another node; 0: the verdict cites none. */
 uint64_t step_list_first_cited(const struct step_list *, int node);
+/* The most important cited step, even if it cannot be replayed; or 0. */
+uint64_t step_list_best(const struct step_list *);
 /* The number under which the verdict has that step's input or output. */
 uint64_t step_list_cited_event(const struct step_list *, uint64_t step);
 /* The accused node's step that broke the rule; 0 if that is its first cited step, or unknown. */
