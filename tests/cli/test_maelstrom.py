@@ -63,12 +63,20 @@ def result():
     return json.loads(pathlib.Path("result.json").read_text())["tests"][0]["runs"][-1]
 
 
+def manual_check_command(workload):
+    manual = (ROOT / "stages/manual/maelstrom.md").read_text()
+    return re.search(rf"^\|[^|]*`{workload}`[^|]*\| `dlab (check [^`]*)`", manual, re.M)[1].split()
+
+
 def check_workload(workload):
     options = "--node-count 2 --concurrency 2n --time-limit 3 --rate 60 --json result.json"
+    command = manual_check_command(workload)
     maelstrom(0, workload, options + " --availability total" * (workload != "lin-kv"))
+    dlab(*command)
     flaw, words = FLAWS[workload]
     maelstrom(1, workload, options, flaw)
     assert words in f"{result()['rule']} {result()['expected']}".lower(), result()
+    dlab(*command, status=1)
 
 
 def check_reply_with_other_steps():

@@ -4,12 +4,12 @@
 #include <stdlib.h>
 
 #include "canon.h"
+#include "diagnosis.h"
 #include "field.h"
 #include "kit.h"
 #include "maelstrom_settings.h"
 #include "play.h"
 #include "query.h"
-#include "diagnosis.h"
 #include "txn_workload.h"
 
 enum {
@@ -174,7 +174,7 @@ static void need_availability(struct play *p, double least)
 /* --- where dlab is stricter than Maelstrom --- */
 
 #define NOT_CHECKED ". Maelstrom does not check this. "
-#define WHY_NO_VALUE NOT_CHECKED "Has the node lost the value, or does it take a value such as 0 for a missing one?"
+#define WHY_NO_VALUE NOT_CHECKED "Is the node's copy stale or lost, or does 0 count as missing?"
 
 /* A hint; NULL unless Maelstrom would have accepted this reply. */
 static const char *say_stricter(struct play *p, const struct finding *f, const struct event *reply)
@@ -185,7 +185,7 @@ static const char *say_stricter(struct play *p, const struct finding *f, const s
 	if (is_missing && has_key)
 		return "error 20 claims that the key has no value" WHY_NO_VALUE;
 	if (is_missing)
-		return "error 20 claims that nothing was added" NOT_CHECKED "Has the node lost its data?";
+		return "error 20 claims that nothing was added" NOT_CHECKED "Is the node's copy stale or lost?";
 	if (has_key && slice_is(json_member(reply->text, "value"), "null"))
 		return "null claims that the key has no value" WHY_NO_VALUE;
 	if (event_is(p, reply, "txn_ok") && strcmp(f->expected, TXN_SAME_STEPS) == 0)
@@ -200,7 +200,7 @@ static void explain_strictness(struct play *p, enum verdict verdict, const struc
 		return;
 	for (const struct finding_claim *c = f.claims; c < f.claims + FINDING_CLAIMS_MAX; c++) {
 		const char *hint = c->is_wrong && c->seq ? say_stricter(p, &f, trace_at(p->trace, c->seq)) : NULL;
-		f.hint = hint ? hint_diagnosis(p, c->seq, 0, hint) : f.hint;
+		f.hint = hint ? hint : f.hint;
 	}
 	if (strcmp(f.rule, RULE_NO_FLOOD) == 0)
 		f.expected = play_text(p, "%s. Maelstrom has no such limit", f.expected);
