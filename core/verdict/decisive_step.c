@@ -110,6 +110,18 @@ static const struct event *end_of_chain(struct inquiry *q, const struct event *r
 	return last;
 }
 
+/* The last claim about a client's request that is not such a read, at any node. */
+static const struct event *last_update(const struct inquiry *q, const struct event *read)
+{
+	for (size_t i = q->claims_n; i-- > 0;) {
+		const struct event *e = q->claims[i].seq - 1 < read->seq ? trace_at(q->trace, q->claims[i].seq) : NULL;
+		const struct event *request = e && e->kind == EVENT_REPLY ? inquiry_request(q, e) : e;
+		if (request && request->kind == EVENT_CALL && request->type != read->type)
+			return e;
+	}
+	return NULL;
+}
+
 /* A node that answers a read at once only shows what an earlier step has stored. If the request has no fields, there
  * is not even a lookup that could have gone wrong. */
 static const struct event *cause_of_local_read(const struct inquiry *q, struct window w, const struct event *reply)
@@ -118,8 +130,12 @@ static const struct event *cause_of_local_read(const struct inquiry *q, struct w
 	if (stale || body_fields(read->text))
 		return stale;
 	const struct event *own = last_claim(q, w), *update = inquiry_request(q, own);
-	if (!update || update->type == read->type)
-		return last_input(q, w, is_about_subject);
+	if (!update || update->type == read->type) {
+		w.after = q->recovery ? q->recovery->seq : w.after;
+		const struct event *cause = last_update(q, read);
+		cause = cause ? cause : last_input(q, w, is_about_subject);
+		return cause ? cause : q->recovery;
+	}
 	const struct event *overwrite = first_arrival_with(q, w, field_value(reply->text, "value"));
 	return overwrite ? overwrite : own;
 }

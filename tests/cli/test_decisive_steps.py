@@ -36,7 +36,7 @@ class Score(NamedTuple):
     shows: int
 
 
-FLOORS = {"held-out": Score(stops=26, shows=29), "tuning": Score(stops=58, shows=64)}
+FLOORS = {"held-out": Score(stops=26, shows=30), "tuning": Score(stops=62, shows=66)}
 
 
 def recorded(wanted_set):
@@ -45,13 +45,19 @@ def recorded(wanted_set):
 
 
 class DecisiveSteps(Case):
-    env = {"DLAB_RERUN": "0", "COLUMNS": "80"}
+    env = {"DLAB_RERUN": "0", "COLUMNS": "80", "PATH": f"{os.path.dirname(sys.executable)}:{os.environ['PATH']}"}
+
+    def setUp(self):
+        """The rows of the `repeat` command are taken from the events, so it must not contain the checkout's path."""
+        super().setUp()
+        (self.work / "compared.py").symlink_to(COMPARED_NODE)
+        (self.work / "wrong").symlink_to(ROOT / "tests/wrong")
 
     def score_of(self, name, inputs):
         node = ROOT / f"tests/wrong/{name}.py"
         output = self.dlab("test", node.parent.name, "-t", header(node, "test").split()[0], "--seed", seed_of(node),
                            "--seeds", 1, "-j", 1, "--no-shrink", "--json", "out.json",
-                           "--", sys.executable, COMPARED_NODE, node, *inputs, status=1)
+                           "--", "python3", "compared.py", f"wrong/{name}.py", *inputs, status=1)
         explanation = json.loads((self.work / "out.json").read_text())["tests"][0]["runs"][0]["explanation"]
         steps = {printed["handler"] for printed in explanation["prints"] if MARK in "".join(printed["lines"])}
         damaging = [line for line in explanation["story"] if line.get("handler") in steps]
