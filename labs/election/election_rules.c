@@ -282,6 +282,15 @@ static uint64_t last_skip(struct play *p, int node, bool own)
 	return 0;
 }
 
+/* The last coordinator token that the highest node passed on, if it names another node; otherwise 0. */
+static uint64_t concession(struct play *p, int top)
+{
+	uint64_t last;
+	election_count_sent(p, "coordinator", lane_bit(top), state(p)->agreed, &last);
+	return last && !field_is(trace_at(play_trace(p), last)->text, "id", play_node_name(p, top)) &&
+		last > last_event(p, EVENT_START, top, top, trace_count(play_trace(p)) + 1) ? last : 0;
+}
+
 static const char *ring_hint(struct play *p, int top)
 {
 	uint64_t election, coordinator, skip = last_skip(p, top, true);
@@ -293,6 +302,11 @@ static const char *ring_hint(struct play *p, int top)
 			"a coordinator token keeps circling: it was sent %zu times since the last election message, "
 			"most recently as %s. Which node takes it off the ring, and what if the winner that it names has crashed?",
 			passes, play_quote(p, trace_at(play_trace(p), coordinator)->text)));
+	uint64_t conceded = concession(p, top);
+	if (conceded)
+		return hint_diagnosis(p, conceded, 0, play_text(p, "%s passed on a coordinator token that names %s, although "
+			"it is the highest live node. Does a node start an election when the winner is lower than itself?",
+			play_node_name(p, top), play_quote(p, field_value(trace_at(play_trace(p), conceded)->text, "id"))));
 	if (skip)
 		return play_text(p, "%s, and so skipped %s, which is up. Had the sender tried it, or does it remember an "
 			"earlier crash? What makes a skipped node take over?", say_event(p, skip), play_node_name(p, top));

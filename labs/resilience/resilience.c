@@ -174,6 +174,19 @@ static uint64_t first_admission_beyond(struct play *p, size_t mark, const char *
 	return 0;
 }
 
+/* The first call since the mark that got an error without an attempt; or NULL. */
+static const struct op *first_refusal(struct play *p, size_t mark)
+{
+	const struct op *first = NULL;
+	for (size_t i = mark; i < proxy_mark(p); i++) {
+		const struct op *op = history_at(play_history(p), i);
+		bool is_refused = proxied(op) && op->status != OP_OK && op->return_seq && !proxied(op)->attempts;
+		if (is_refused && (!first || op->return_seq < first->return_seq))
+			first = op;
+	}
+	return first;
+}
+
 /* Concurrent calls to n2. Returns their attempts. */
 static int burst(struct play *p, int count, int64_t timeout_ms)
 {
@@ -487,8 +500,8 @@ static void play_bulkhead(struct play *p)
 		if (play_supports(p, EXACT_TIME, "the exact number of slots"))
 			need_few_calls(p, RULE_BULKHEAD, first_admission_beyond(p, mark, NULL, SLOTS), what, admitted, SLOTS, rule,
 				"does n1 count the calls in progress, and refuse a call when the backend's slots are taken?");
-		need_many_under(p, RULE_BULKHEAD, what, admitted, play_time_is_exact(p) ? SLOTS : 1, rule,
-			"does every call release its slot, also when it fails?");
+		need_many_calls(p, RULE_BULKHEAD, first_refusal(p, mark), what, admitted, play_time_is_exact(p) ? SLOTS : 1,
+			rule, "does every call release its slot, also when it fails?");
 	}
 }
 

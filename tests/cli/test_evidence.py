@@ -233,6 +233,12 @@ class Evidence(Case):
         decisive, = (line for line in run["explanation"]["story"] if line.get("decisive"))
         self.assertEqual(decisive["seq"], attempts[int(run["expected"].split()[-1])].seq)
 
+    def test_a_shortfall_cites_the_first_refusal(self):
+        run = self.wrong_run("resilience/leaks_slots")
+        refusals = self.select(run, "r.kind = 'reply' AND r.type = 'error' AND r.src = 'n1'")
+        decisive, = (line for line in run["explanation"]["story"] if line.get("decisive"))
+        self.assertEqual(decisive["seq"], refusals[1].seq)  # the first error is that of the call that leaks
+
     def test_a_check_that_cites_nothing_gets_no_messages(self):
         run = self.wrong_run("sidecar/half_rounded_down")
         self.assertEqual([line["text"] for line in run["explanation"]["story"] if "handler" in line], [])

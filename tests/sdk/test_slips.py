@@ -231,6 +231,10 @@ class FromTheTrace(SlipCase):
         self.assertIn("hint 1 of", self.says("hint broadcast five-nodes"))
         self.assertIn('no handler for "gossip", which', self.says("replay broadcast", status=(0, 1)))
 
+    def test_a_refusal_for_an_answered_request_explains_no_missing_reply(self):
+        node = ROOT / "tests/wrong/replication/tail_asks_predecessor.py"
+        self.assertNotIn("slip", self.grade("replication/chain-path", sys.executable, node)["explanation"])
+
     def test_an_ignored_acknowledgement_is_no_slip(self):
         self.assertIsNone(self.slip("broadcast/partition", ""))
 

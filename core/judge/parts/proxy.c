@@ -216,14 +216,24 @@ void need_few_under(struct play *p, int lesson_rule, const char *what, int count
 	need_few_calls(p, lesson_rule, 0, what, count, most, rule, hint);
 }
 
+void need_many_calls(struct play *p, int lesson_rule, const struct op *refusal, const char *what, int count, int least,
+	const char *rule, const char *hint)
+{
+	play_measure(p, what, count, "", play_text(p, ">= %d", least));
+	if (count >= least)
+		return;
+	struct finding f = { .kind = FINDING_LIVENESS, .rule = rule,
+		.expected = play_text(p, "%s: at least %d", what, least), .seen = play_text(p, "the test counted %d", count),
+		.hint = hint, .nodes = lane_bit(PROXY), .lesson_rule = lesson_rule, .property = "call limit" };
+	if (refusal)
+		finding_add_claim(&f, (struct finding_claim)CLAIM_WRONG(refusal->return_seq, "refused this call"));
+	play_fail(p, &f);
+}
+
 void need_many_under(struct play *p, int lesson_rule, const char *what, int count, int least, const char *rule,
 	const char *hint)
 {
-	play_measure(p, what, count, "", play_text(p, ">= %d", least));
-	if (count < least)
-		FAIL(p, .kind = FINDING_LIVENESS, .rule = rule, .expected = play_text(p, "%s: at least %d", what, least),
-			.seen = play_text(p, "the test counted %d", count), .hint = hint, .nodes = lane_bit(PROXY),
-			.lesson_rule = lesson_rule, .property = "call limit");
+	need_many_calls(p, lesson_rule, NULL, what, count, least, rule, hint);
 }
 
 void need_few(struct play *p, const char *what, int count, int most, const char *rule, const char *hint)

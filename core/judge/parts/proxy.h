@@ -93,6 +93,9 @@ void need_few_under(struct play *, int lesson_rule, const char *what, int count,
 /* The verdict cites `excess`, which is the first attempt beyond the limit. */
 void need_few_calls(struct play *, int lesson_rule, uint64_t excess, const char *what, int count, int most,
 	const char *rule, const char *hint);
+/* The verdict cites `refusal`, which is the first call that should have succeeded; or NULL. */
+void need_many_calls(struct play *, int lesson_rule, const struct op *refusal, const char *what, int count, int least,
+	const char *rule, const char *hint);
 void need_many_under(struct play *, int lesson_rule, const char *what, int count, int least, const char *rule,
 	const char *hint);
 void need_success_under(struct play *, int lesson_rule, const struct op *, const char *because, const char *hint);

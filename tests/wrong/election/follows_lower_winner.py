@@ -1,5 +1,5 @@
 # test: ring-crash  a restarted node follows a winner that is lower than itself
-# next: -
+# next: when the winner is lower than itself
 # rule: 15
 import pathlib
 import sys

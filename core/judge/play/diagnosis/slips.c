@@ -122,6 +122,21 @@ bool slip_is_repeated(const struct slip_search *s, const struct event *sent, uin
 	return false;
 }
 
+/* The failure is an unanswered request, but its node served another of that type between this event and that one. */
+static bool has_served_since(const struct slip_search *s, const struct event *e)
+{
+	const struct event *call = NULL;
+	for (size_t i = 0; i < FINDING_CLAIMS_MAX; i++)
+		call = s->p->failure->data.claims[i].is_wrong ? slip_cited(s, i) : call;
+	for (uint64_t seq = e->seq; call && call->kind == EVENT_CALL && seq < call->seq; seq++) {
+		const struct event *reply = trace_at(s->trace, seq), *request = trace_request(s->trace, reply);
+		if (reply->kind == EVENT_REPLY && reply->src == call->dst && request && request->type == call->type &&
+			!slice_is(trace_type_name(s->trace, reply->type), "error"))
+			return true;
+	}
+	return false;
+}
+
 /* A node may ignore a bare acknowledgement on purpose. That matters only if it then retries too much. */
 static const char *say_unhandled(struct slip_search *s, const struct event *e)
 {
@@ -129,6 +144,8 @@ static const char *say_unhandled(struct slip_search *s, const struct event *e)
 	lane_set honest = lanes_all_nodes(&s->p->lanes) & ~play_traitors(s->p);
 	if (!sent || !lane_is_node(&s->p->lanes, e->src) || !(honest & lane_bit(e->src)) ||
 		!(has_node(s, e->src) || has_node(s, e->dst)) || slice_is(trace_type_name(s->trace, e->type), "error"))
+		return NULL;
+	if (has_served_since(s, e))
 		return NULL;
 	const struct event *asked = answered_by(s, sent);
 	const char *fact = play_text(s->p, "%s has no handler for \"%s\", which %s sent it", name_of(s, e->dst),
