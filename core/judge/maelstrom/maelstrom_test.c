@@ -223,7 +223,8 @@ static void play_maelstrom(struct play *p)
 	const struct maelstrom_options *o = maelstrom_options_of(p);
 	const struct part *part = &o->workload->part;
 	struct partitions *partitions = arena_zero(play_arena(p), sizeof *partitions);
-	p->on_finding = explain_strictness;
+	if (!p->on_finding) /* a fork of the run goes on after its failure */
+		p->on_finding = explain_strictness;
 	if (part->begin)
 		part->begin(p);
 	if (o->partitions && o->nodes > 1)
