@@ -67,7 +67,15 @@ save < broken.py
 step 'a save interrupts it, and breaks an earlier part' shows 'An earlier part broke.'
 step 'it had processes' [ ${#running[@]} -gt 0 ]
 step 'which have ended' have_ended "${running[@]}"
-edit "cp $right \"\$1\""; step 'the editor fixes that, and the storm starts over' looks storm_is_running
+# It is correct, but stops at the 30th seed, so that its storm cannot end before the key arrives.
+mkdir seeds
+cat - "$right" > stopping.py <<END
+import os, signal
+open("$work/seeds/" + os.environ["DLAB_SEED"], "w").close()
+if len(os.listdir("$work/seeds")) >= 30:
+    os.kill(os.getpid(), signal.SIGSTOP)
+END
+edit "cp $work/stopping.py \"\$1\""; step 'the editor fixes that, and the storm starts over' looks storm_is_running
 keys Q; step 'quitting interrupts it too' shows 'left=0'
 step 'no process is left' no_tests_in "$work/ws"
 step 'and it has no points' [ "$(passes_of ws echo storm)" = 0 ]
