@@ -259,7 +259,8 @@ class Pasted(Shell):
     def paste_recipes(self, run, chosen):
         failure = verdict_of(run)
         for recipe in chosen:
-            is_elsewhere = "store/latest" in recipe and (failure["lab"] != "maelstrom" or "stable" in recipe)
+            needs_workload = "stable" in recipe or " -c " in recipe  # Maelstrom's own tests run these
+            is_elsewhere = "store/latest" in recipe and (failure["lab"] != "maelstrom" or needs_workload)
             if is_elsewhere or (recipe.startswith("sqlite3") and not shutil.which("sqlite3")):
                 continue
             run.touch()
