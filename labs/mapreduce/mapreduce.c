@@ -421,13 +421,13 @@ static void run_job_after_storm(struct play *p)
 }
 
 /* What goes through the service has travelled, too. */
-static const lane_set everybody = EVERY_SENDER;
+static const lane_set all_lanes = EVERY_SENDER;
 
 /* In real time, a timeout can repeat a task without any fault. */
 static void need_traffic(struct play *p, const char *what, struct counted_messages counted, double unit, double limit,
 	const char *hint)
 {
-	double value = (double)measure_bytes(p, counted.from, counted.to ? counted.to : everybody) / unit;
+	double value = (double)measure_bytes(p, counted.from, counted.to ? counted.to : all_lanes) / unit;
 	need_few_bytes(p, counted, what, value, play_timed_limit(p, value, limit, "the limit on traffic"), hint);
 }
 
@@ -441,7 +441,7 @@ static void judge_many(struct play *p)
 		return;
 	need_spread(p, 50, "pages read");
 	need_traffic(p, "bytes sent to n1 per byte of output",
-		(struct counted_messages){ .from = everybody, .to = lane_bit(0) }, answers, 1.5,
+		(struct counted_messages){ .from = all_lanes, .to = lane_bit(0) }, answers, 1.5,
 		"n1 should receive each word only once. Do the workers run reduce, or do they send their intermediate pairs to "
 		"n1?");
 }

@@ -31,7 +31,7 @@ void audience_free(struct audience *);
 bool audience_is_paused(const struct audience *);
 /* Call it at each step of the run. */
 void audience_see_clock(struct audience *);
-/* Virtual time stands still, as when the dashboard is paused or has a menu open. */
+/* Virtual time has stopped, as when the dashboard is paused or has a menu open. */
 bool audience_clock_is_stopped(const struct audience *);
 /* The request's sender. NULL if the room is full; the request has then been answered. */
 struct visitor *audience_admit(struct audience *, struct http_request *);

@@ -58,7 +58,7 @@ const shownEvents = new Set(); // of the reads whose values have been on this pa
 let pendingSince = 0; // of the refresh that has not been answered yet; 0: there is none
 let failure = ""; // why the last refresh has failed
 let hasOldAddress = false; // dlab refused the address the last time that it answered
-let clockStoppedAt = 0; // the last time at which the run's clock was seen to stand still
+let clockStoppedAt = 0; // the last time at which the run's clock was found to be stopped
 let /** @type {Visitor} */ visitor, /** @type {Lab} */ lab, /** @type {State} */ state,
   /** @type {number} */ stateTime, /** @type {string} */ chosenNode;
 

@@ -16,7 +16,7 @@ void page_feeds_free(struct page_feeds *);
 void page_feeds_step(struct page_feeds *);
 /* Someone looks at this node. Returns [{request, reply, omitted, from, events, age_ms, error, waiting_ms, places}],
  * which the caller owns. `reply` is the last answer, and `error` is there if a later read has failed. `waiting_ms` is
- * in the run's time, which may stand still.
+ * in the run's time, which may be paused.
  *
  * `posts` has the events of the viewer's own requests, separated by spaces; or NULL. For those that add to the feed's
  * list, `places` has the index in the whole list, or -1 if the item is not there (page_posts.h). */
