@@ -79,6 +79,7 @@ edit "cp $work/stopping.py \"\$1\""; step 'the editor fixes that, and the storm 
 keys Q; step 'quitting interrupts it too' shows 'left=0'
 step 'no process is left' no_tests_in "$work/ws"
 step 'and it has no points' [ "$(passes_of ws echo storm)" = 0 ]
+save < "$right" # if the storm reached its 30th seed, that node would fail every later test
 
 # --- coming back, and another lab ---
 open_workspace 80 24 ws EDITOR=no-such-editor
