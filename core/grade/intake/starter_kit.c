@@ -102,6 +102,7 @@ int starter_kit_complete(struct intake *in, const json_t *entry, struct err *e)
 		{ "c", "dlab.h", NULL, ".c .h", "dlab.h" },
 		{ "c", "dlab_hmac.h", NULL, ".c .h", "dlab_hmac.h" },
 		{ "c", "dlab_validate.h", NULL, ".c .h", "dlab_validate.h" },
+		{ "c", "dlab_containers.h", NULL, ".c .h", "dlab_containers.h" },
 		{ "c", "Makefile", "make", ".c", "main" },
 		{ "go", "dlab.go", "go", ".go", "\"dlab\"" },
 		{ "go", "go.mod", "go", ".go", "package main" },

@@ -1,6 +1,7 @@
 /* exactly-once: `add {delta}` on any node updates the counter on n1 exactly once. `read {}` returns it. */
 #define DLAB_IMPLEMENTATION
 #include "dlab.h"
+#include "dlab_containers.h"
 #include "dlab_validate.h"
 
 struct node {

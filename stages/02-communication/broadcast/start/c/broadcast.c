@@ -3,6 +3,7 @@
  * A client sends {"type": "broadcast", "message": 7} to one node and {"type": "read"} to any. */
 #define DLAB_IMPLEMENTATION
 #include "dlab.h"
+#include "dlab_containers.h"
 #include "dlab_validate.h"
 
 struct node {

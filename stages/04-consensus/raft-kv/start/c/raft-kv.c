@@ -1,6 +1,7 @@
 /* raft-kv: a replicated map. Any node may receive `read {key}`, `write {key, value}` and `cas {key, from, to}`. */
 #define DLAB_IMPLEMENTATION
 #include "dlab.h"
+#include "dlab_containers.h"
 #include "dlab_validate.h"
 
 #include <string.h>

@@ -4,6 +4,7 @@
  * Start with on_election_timeout; the other handlers come later. */
 #define DLAB_IMPLEMENTATION
 #include "dlab.h"
+#include "dlab_containers.h"
 #include "dlab_validate.h"
 
 #include <string.h>
