@@ -1,6 +1,7 @@
-/* dlab_containers.h - a map and a growing list for nodes in C. It needs only C11, and works with every version of
- * dlab.h. Both containers are empty when they are zeroed, so a static variable needs no setup. Their contents outlive
- * the handler. The process exits if it runs out of memory.
+/* dlab_containers.h - a map and a growing list for nodes in C. It works with every version of dlab.h.
+ *
+ * Both containers are empty when they are zeroed, so a static variable needs no setup. Their contents outlive the
+ * handler. The process exits if it runs out of memory.
  *
  * A map has strings as keys, and keeps them in the order of strcmp:
  *
@@ -22,6 +23,8 @@
  * Neither container copies or frees what a value points to. To keep a string from a message, store a strdup of it. */
 #ifndef DLAB_CONTAINERS_H
 #define DLAB_CONTAINERS_H
+
+#include "dlab.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -78,6 +81,7 @@ static inline void dlab_array_remove(void *array, size_t *n, size_t i, size_t it
 /* The type of a list. To pass one to a function, name its type first: typedef DLAB_LIST(int64_t) numbers;
  * Adding an item may move the others, so keep an item's index rather than a pointer to it. To drop items from the end,
  * lower n. The macros evaluate `list` several times. */
+#undef DLAB_LIST /* the implementation in dlab.h has a private one */
 #define DLAB_LIST(type) \
 	struct { \
 		type *item; \
