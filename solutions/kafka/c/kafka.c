@@ -9,6 +9,7 @@
  *   sends with each fetch (KIP-595). */
 #define DLAB_IMPLEMENTATION
 #include "dlab.h"
+#include "dlab_containers.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -23,24 +24,14 @@ enum {
 	BROKERS_MAX = 64, BUCKETS = 1024
 };
 
-#define LIST(type) struct { type *at; size_t n, cap; }
-#define PUSH(list, item) \
-	do { \
-		if ((list).n == (list).cap) { \
-			(list).cap = 2 * (list).cap + 8; \
-			(list).at = checked(realloc((list).at, (list).cap * sizeof *(list).at)); \
-		} \
-		(list).at[(list).n++] = (item); \
-	} while (0)
-
 /* A hash table from names to the state of a key, a producer, a group or a request ID. */
 struct slot {
 	struct slot *next;
 	char *name;
 	int64_t number;                        /* a committed offset, a seq or a generation; -1 at first */
 	int64_t offset;                        /* of a producer's last message */
-	LIST(struct dlab_json) messages;       /* of a key; they point into committed log entries */
-	LIST(struct member) members;           /* of a group, in the order in which they joined */
+	DLAB_LIST(struct dlab_json) messages;  /* of a key; they point into committed log entries */
+	DLAB_LIST(struct member) members;      /* of a group, in the order in which they joined */
 	struct table *committed;               /* of a group */
 };
 
@@ -87,10 +78,10 @@ static struct broker {
 	struct dlab *d;
 	int me, brokers;
 	struct metadata metadata;
-	LIST(struct entry) log;
+	DLAB_LIST(struct entry) log;
 	struct table ids; /* number: 1 if that request is in the log */
 	int64_t high_watermark;
-	LIST(struct waiting) waiting;
+	DLAB_LIST(struct waiting) waiting;
 	int64_t heard_at, fetched_at, claimed_epoch;
 	bool leading;
 	/* The leader's: */
@@ -168,7 +159,7 @@ static struct dlab_text *error(int code, const char *text)
 /* --- the log, in segment files so that an append rewrites only the last one --- */
 
 static int64_t log_end(void) { return (int64_t)b.log.n; }
-static int64_t epoch_before(int64_t end) { return end ? b.log.at[end - 1].epoch : 0; }
+static int64_t epoch_before(int64_t end) { return end ? b.log.item[end - 1].epoch : 0; }
 
 static int64_t end_of_epoch(int64_t epoch)
 {
@@ -182,7 +173,7 @@ static struct dlab_json batch_from(int64_t first)
 {
 	struct dlab_text *entries = dlab_array(b.d);
 	for (int64_t i = first; i < min(first + BATCH, log_end()); i++)
-		dlab_put(entries, NULL, b.log.at[i].json);
+		dlab_put(entries, NULL, b.log.item[i].json);
 	return dlab_as_json(entries);
 }
 
@@ -195,9 +186,9 @@ static void show_entry(int64_t i)
 {
 	struct dlab_cell cell = { .at = i };
 	if (i < log_end()) {
-		struct dlab_json msg = dlab_get(dlab_get(b.log.at[i].json, "request"), "msg");
+		struct dlab_json msg = dlab_get(dlab_get(b.log.item[i].json, "request"), "msg");
 		cell.json = msg.n ? dlab_format(b.d, "%.*s", (int)msg.n, msg.s) : "\"-\"";
-		cell.tone = b.log.at[i].epoch;
+		cell.tone = b.log.item[i].epoch;
 		cell.settled = i < b.high_watermark;
 	}
 	dlab_show(b.d, "log", cell);
@@ -206,7 +197,7 @@ static void show_entry(int64_t i)
 static void add_entries(struct dlab_json entries)
 {
 	for (struct dlab_json entry = { 0 }; dlab_next(entries, &entry);) {
-		PUSH(b.log, ((struct entry){ copy_json(entry), get_int(entry, "epoch") }));
+		DLAB_LIST_ADD(&b.log, (struct entry){ copy_json(entry), get_int(entry, "epoch") });
 		find(&b.ids, get_text(entry, "id"))->number = 1;
 		show_entry(log_end() - 1);
 	}
@@ -233,7 +224,7 @@ static void append_entries(struct dlab_json entries)
 static void truncate_log(int64_t end)
 {
 	while (log_end() > end) {
-		struct entry last = b.log.at[--b.log.n];
+		struct entry last = b.log.item[--b.log.n];
 		int64_t first = log_end() - log_end() % BATCH;
 		find(&b.ids, get_text(last.json, "id"))->number = 0;
 		free_json(last.json);
@@ -252,7 +243,7 @@ static void put_messages(struct dlab_text *msgs, const char *key, int64_t start)
 	for (int64_t offset = start; offset < (int64_t)log->messages.n && offset - start < BATCH; offset++) {
 		struct dlab_text *pair = dlab_array(b.d);
 		dlab_put_int(pair, NULL, offset);
-		dlab_put(pair, NULL, log->messages.at[offset]);
+		dlab_put(pair, NULL, log->messages.item[offset]);
 		dlab_put(pairs, NULL, dlab_as_json(pair));
 	}
 	dlab_put(msgs, key, dlab_as_json(pairs));
@@ -269,7 +260,7 @@ static struct dlab_text *apply_send(struct dlab_json request)
 	if (seq > producer->number) {
 		producer->number = seq;
 		producer->offset = (int64_t)log->messages.n;
-		PUSH(log->messages, dlab_get(request, "msg"));
+		DLAB_LIST_ADD(&log->messages, dlab_get(request, "msg"));
 	}
 	struct dlab_text *reply = dlab_body(b.d, "send_ok");
 	dlab_put_int(reply, "offset", producer->offset);
@@ -301,13 +292,13 @@ static size_t rebalance(struct slot *group, const char *name, int64_t time)
 {
 	size_t kept = 0, place = SIZE_MAX, before = group->members.n;
 	for (size_t i = 0; i < before; i++) {
-		struct member m = group->members.at[i];
+		struct member m = group->members.item[i];
 		if (strcmp(m.name, name) == 0) {
 			m.last_seen = time;
 			place = kept;
 		}
 		if (time - m.last_seen <= SESSION_MS)
-			group->members.at[kept++] = m;
+			group->members.item[kept++] = m;
 		else
 			free(m.name);
 	}
@@ -316,7 +307,7 @@ static size_t rebalance(struct slot *group, const char *name, int64_t time)
 		group->number = max(group->number, 0) + 1;
 	if (place != SIZE_MAX)
 		return place;
-	PUSH(group->members, ((struct member){ copy_text(name), time }));
+	DLAB_LIST_ADD(&group->members, (struct member){ copy_text(name), time });
 	return kept;
 }
 
@@ -364,20 +355,20 @@ static struct dlab_text *apply(struct dlab_json entry)
 
 static void stop_waiting(size_t i)
 {
-	free(b.waiting.at[i].id);
-	free(b.waiting.at[i].client);
-	free_json(b.waiting.at[i].request);
-	b.waiting.at[i] = b.waiting.at[--b.waiting.n];
+	free(b.waiting.item[i].id);
+	free(b.waiting.item[i].client);
+	free_json(b.waiting.item[i].request);
+	b.waiting.item[i] = b.waiting.item[--b.waiting.n];
 }
 
 static void commit(int64_t end)
 {
 	while (b.high_watermark < end) {
-		struct dlab_json entry = b.log.at[b.high_watermark++].json;
+		struct dlab_json entry = b.log.item[b.high_watermark++].json;
 		struct dlab_text *reply = apply(entry);
 		show_entry(b.high_watermark - 1);
 		for (size_t i = 0; i < b.waiting.n; i++) {
-			const struct waiting *w = &b.waiting.at[i];
+			const struct waiting *w = &b.waiting.item[i];
 			if (strcmp(w->id, get_text(entry, "id")) == 0) {
 				dlab_reply(b.d, &(struct dlab_msg){ .src = w->client, .msg_id = w->msg_id }, reply);
 				stop_waiting(i);
@@ -559,10 +550,10 @@ static void submit(const struct waiting *w)
 static void resubmit(void)
 {
 	for (size_t i = b.waiting.n; i-- > 0;)
-		if (i < b.waiting.n && b.waiting.at[i].deadline <= dlab_now(b.d))
+		if (i < b.waiting.n && b.waiting.item[i].deadline <= dlab_now(b.d))
 			stop_waiting(i);
 		else if (i < b.waiting.n)
-			submit(&b.waiting.at[i]);
+			submit(&b.waiting.item[i]);
 }
 
 static bool has_offsets(struct dlab_json body)
@@ -619,7 +610,7 @@ static void on_request(struct dlab *d, const struct dlab_msg *m, void *arg)
 	} else {
 		struct waiting w = { copy_text(dlab_format(d, "%s/%lld", m->src, (long long)m->msg_id)), copy_text(m->src),
 			m->msg_id, dlab_now(d) + REQUEST_MS, copy_json(m->body) };
-		PUSH(b.waiting, w);
+		DLAB_LIST_ADD(&b.waiting, w);
 		submit(&w);
 	}
 }

@@ -12,6 +12,7 @@
  * Clients see a short delay, but no error. */
 #define DLAB_IMPLEMENTATION
 #include "dlab.h"
+#include "dlab_containers.h"
 
 enum {
 	POINTS = 256,      /* of each node on the ring */
@@ -22,29 +23,17 @@ enum {
 
 enum strategy { HASH, RING, RANGE, DIRECTORY };
 
-/* RANGE: the keys from this one on lie there. DIRECTORY: this key lies there. */
-struct mark {
-	char *key; /* owned */
-	int node;
-};
-
 struct point {
 	uint64_t at;
 	int node;
 };
 
 struct layout {
-	uint64_t nodes;      /* those that belong: a bit for each */
-	struct mark *mark;   /* by key */
-	int marks;
-	struct point *ring;  /* by place */
+	uint64_t nodes;        /* those that belong: a bit for each */
+	struct dlab_map marks; /* key to node. RANGE: the keys from this one on lie there. DIRECTORY: this key lies there */
+	struct point *ring;    /* by place */
 	int points;
-	uint64_t ring_nodes; /* whose points these are */
-};
-
-struct entry {
-	char *key; /* owned */
-	int64_t value;
+	uint64_t ring_nodes;   /* whose points these are */
 };
 
 /* What a client wants, while this node waits for another one. */
@@ -53,10 +42,9 @@ struct request {
 	struct node *n;
 	char *type, *client, *key, *to;
 	int64_t msg_id, value;
-	uint64_t missing;    /* scan: nodes that have not answered */
+	uint64_t missing;      /* scan: nodes that have not answered */
 	bool failed;
-	char **found;
-	size_t founds;
+	struct dlab_map found; /* scan: the keys so far */
 };
 
 /* What n1 is to change. */
@@ -86,8 +74,7 @@ struct node {
 	int64_t maker_id;            /* n1's question whether we are through; -1: none */
 	uint64_t missing;            /* n1's: nodes that have not moved everything */
 	struct change *changes;      /* n1's: the oldest first */
-	struct entry *entry;         /* by key */
-	size_t entries, room;
+	struct dlab_map table;       /* key to int64_t */
 	struct request *waiting;
 	bool ticking;
 	struct peer peer[NODES];
@@ -162,24 +149,22 @@ static int on_ring(const struct layout *l, uint64_t at)
 /* The last mark at the key or before it; -1: there is none. */
 static int mark_at(const struct layout *l, const char *key)
 {
-	int from = 0, to = l->marks;
-	while (from < to) {
-		int middle = (from + to) / 2;
-		if (strcmp(l->mark[middle].key, key) <= 0)
-			from = middle + 1;
-		else
-			to = middle;
-	}
-	return from - 1;
+	return (int)dlab_map_search(&l->marks, key) - !dlab_map_get(&l->marks, key);
+}
+
+static int node_of_mark(const struct layout *l, size_t i)
+{
+	return *(int *)l->marks.entry[i].value;
 }
 
 static int home(const struct node *n, const struct layout *l, const char *key)
 {
-	int mark = mark_at(l, key), nth = 0;
+	const int *placed = dlab_map_get(&l->marks, key);
+	int nth = 0;
+	if (placed)
+		return *placed;
 	if (n->strategy == RANGE)
-		return l->mark[mark].node;
-	if (n->strategy == DIRECTORY && mark >= 0 && strcmp(l->mark[mark].key, key) == 0)
-		return l->mark[mark].node;
+		return node_of_mark(l, (size_t)mark_at(l, key));
 	if (n->strategy != HASH)
 		return on_ring(l, number_of(key));
 	int left = (int)(number_of(key) % (uint64_t)__builtin_popcountll(l->nodes));
@@ -212,8 +197,8 @@ static struct moves moves_of(const struct node *n)
 	struct moves m = { 0 };
 	if (n->strategy == HASH && old->nodes != new->nodes)
 		return (struct moves){ new->nodes & me ? old->nodes & ~me : 0, old->nodes & me ? new->nodes & ~me : 0 };
-	for (int i = 0; i < new->marks; i++)
-		add_move(n, &m, home(n, old, new->mark[i].key), new->mark[i].node);
+	for (size_t i = 0; i < new->marks.n; i++)
+		add_move(n, &m, home(n, old, new->marks.entry[i].key), node_of_mark(new, i));
 	if (n->strategy != RING && n->strategy != DIRECTORY)
 		return m;
 	for (int i = 0; i < old->points; i++) /* what changes hands lies before a point that one of the rings lacks */
@@ -227,46 +212,16 @@ static struct moves moves_of(const struct node *n)
 
 /* --- the table --- */
 
-static size_t find(const struct node *n, const char *key)
-{
-	size_t from = 0, to = n->entries;
-	while (from < to) {
-		size_t middle = (from + to) / 2;
-		if (strcmp(n->entry[middle].key, key) < 0)
-			from = middle + 1;
-		else
-			to = middle;
-	}
-	return from;
-}
-
-static bool is_there(const struct node *n, size_t i, const char *key)
-{
-	return i < n->entries && strcmp(n->entry[i].key, key) == 0;
-}
-
-static void set(struct node *n, const char *key, int64_t value)
-{
-	size_t i = find(n, key);
-	if (!is_there(n, i, key)) {
-		if (n->entries == n->room)
-			n->entry = resize(n->entry, (n->room = 2 * n->room + 16) * sizeof *n->entry);
-		memmove(n->entry + i + 1, n->entry + i, (n->entries++ - i) * sizeof *n->entry);
-		n->entry[i].key = copy(key);
-	}
-	n->entry[i].value = value;
-}
-
 /* Keys of one node, or of all (-1): [[key, value], ...] */
 static struct dlab_text *entries_of(struct node *n, int node)
 {
 	struct dlab_text *all = dlab_array(n->d);
-	for (size_t i = 0; i < n->entries; i++) {
-		if (node >= 0 && home(n, &n->now, n->entry[i].key) != node)
+	for (size_t i = 0; i < n->table.n; i++) {
+		if (node >= 0 && home(n, &n->now, n->table.entry[i].key) != node)
 			continue;
 		struct dlab_text *one = dlab_array(n->d);
-		dlab_put_string(one, NULL, n->entry[i].key);
-		dlab_put_int(one, NULL, n->entry[i].value);
+		dlab_put_string(one, NULL, n->table.entry[i].key);
+		dlab_put_int(one, NULL, *(int64_t *)n->table.entry[i].value);
 		dlab_put(all, NULL, dlab_as_json(one));
 	}
 	return all;
@@ -280,14 +235,14 @@ static void set_all(struct node *n, struct dlab_json all)
 		dlab_next(one, &item);
 		const char *key = dlab_string(n->d, item);
 		dlab_next(one, &item);
-		set(n, key, dlab_int(item, 0));
+		DLAB_MAP_PUT(&n->table, key, int64_t) = dlab_int(item, 0);
 	}
 }
 
 static void show_load(struct node *n)
 {
 	dlab_show(n->d, "keys", (struct dlab_cell){ .name = dlab_node_id(n->d), .owner = dlab_node_id(n->d),
-		.text = dlab_format(n->d, "%zu", n->entries) });
+		.text = dlab_format(n->d, "%zu", n->table.n) });
 }
 
 /* --- the map, in messages and on disk --- */
@@ -295,10 +250,10 @@ static void show_load(struct node *n)
 static struct dlab_json layout_text(struct node *n, const struct layout *l)
 {
 	struct dlab_text *text = dlab_object(n->d), *marks = dlab_array(n->d);
-	for (int i = 0; i < l->marks; i++) {
+	for (size_t i = 0; i < l->marks.n; i++) {
 		struct dlab_text *one = dlab_array(n->d);
-		dlab_put_string(one, NULL, l->mark[i].key);
-		dlab_put_int(one, NULL, l->mark[i].node);
+		dlab_put_string(one, NULL, l->marks.entry[i].key);
+		dlab_put_int(one, NULL, node_of_mark(l, i));
 		dlab_put(marks, NULL, dlab_as_json(one));
 	}
 	dlab_put_int(text, "nodes", (int64_t)l->nodes);
@@ -306,29 +261,17 @@ static struct dlab_json layout_text(struct node *n, const struct layout *l)
 	return dlab_as_json(text);
 }
 
-static void set_mark(struct layout *l, const char *key, int node)
-{
-	int i = mark_at(l, key);
-	if (i < 0 || strcmp(l->mark[i].key, key) != 0) {
-		l->mark = resize(l->mark, (size_t)(l->marks + 1) * sizeof *l->mark);
-		memmove(l->mark + i + 2, l->mark + i + 1, (size_t)(l->marks++ - i - 1) * sizeof *l->mark);
-		l->mark[++i].key = copy(key);
-	}
-	l->mark[i].node = node;
-}
-
 static void layout_read(struct node *n, struct layout *l, struct dlab_json text)
 {
 	struct dlab_json one = { 0 };
-	while (l->marks > 0)
-		free(l->mark[--l->marks].key);
+	dlab_map_clear(&l->marks);
 	l->nodes = (uint64_t)dlab_int(dlab_get(text, "nodes"), 0);
 	while (dlab_next(dlab_get(text, "marks"), &one)) {
 		struct dlab_json item = { 0 };
 		dlab_next(one, &item);
 		const char *key = dlab_string(n->d, item);
 		dlab_next(one, &item);
-		set_mark(l, key, (int)dlab_int(item, 0));
+		DLAB_MAP_PUT(&l->marks, key, int) = (int)dlab_int(item, 0);
 	}
 	make_ring(n, l);
 }
@@ -375,15 +318,12 @@ static void tell_maker(struct node *n)
 
 static void forget(struct node *n, int node)
 {
-	size_t kept = 0;
-	for (size_t i = 0; i < n->entries; i++)
-		if (home(n, &n->now, n->entry[i].key) == node)
-			free(n->entry[i].key);
-		else
-			n->entry[kept++] = n->entry[i];
-	if (kept == n->entries)
+	size_t before = n->table.n;
+	for (size_t i = before; i-- > 0;)
+		if (home(n, &n->now, n->table.entry[i].key) == node)
+			dlab_map_remove(&n->table, n->table.entry[i].key);
+	if (n->table.n == before)
 		return;
-	n->entries = kept;
 	save(n);
 	show_load(n);
 }
@@ -531,8 +471,8 @@ static void tell_all(struct node *n)
 static int idlest(const struct node *n)
 {
 	int ranges[NODES] = { 0 }, best = -1;
-	for (int i = 0; i < n->now.marks; i++)
-		ranges[n->now.mark[i].node]++;
+	for (size_t i = 0; i < n->now.marks.n; i++)
+		ranges[node_of_mark(&n->now, i)]++;
 	for (int i = 0; i < n->nodes; i++)
 		if ((n->now.nodes >> i & 1) && (best < 0 || ranges[i] < ranges[best]))
 			best = i;
@@ -551,12 +491,13 @@ static void next_change(struct node *n)
 	n->before = n->now;
 	n->now = old;
 	layout_read(n, &n->now, now);
+	int target = c->node >= 0 ? c->node : idlest(n);
 	if (strcmp(c->type, "join") == 0)
 		n->now.nodes |= UINT64_C(1) << c->node;
 	else if (strcmp(c->type, "leave") == 0)
 		n->now.nodes &= ~(UINT64_C(1) << c->node) | 1;
 	else
-		set_mark(&n->now, c->key, c->node >= 0 ? c->node : idlest(n));
+		DLAB_MAP_PUT(&n->now.marks, c->key, int) = target;
 	make_ring(n, &n->now);
 	n->number++;
 	adopt(n);
@@ -589,7 +530,7 @@ static void on_full(struct dlab *d, const struct dlab_msg *m, void *arg)
 {
 	struct node *n = arg;
 	const char *from = dlab_string(d, dlab_get(m->body, "from"));
-	if (!n->missing && strcmp(n->now.mark[mark_at(&n->now, from)].key, from) != 0)
+	if (!n->missing && !dlab_map_get(&n->now.marks, from))
 		add_change(n, m, from, -1);
 }
 
@@ -597,17 +538,17 @@ static void on_full(struct dlab *d, const struct dlab_msg *m, void *arg)
 static void split(struct node *n, const char *key)
 {
 	int range = mark_at(&n->now, key);
-	size_t first = find(n, key), end = first;
+	size_t first = dlab_map_search(&n->table, key), end = first;
 	if (n->strategy != RANGE)
 		return;
-	while (first > 0 && mark_at(&n->now, n->entry[first - 1].key) == range)
+	while (first > 0 && mark_at(&n->now, n->table.entry[first - 1].key) == range)
 		first--;
-	while (end < n->entries && mark_at(&n->now, n->entry[end].key) == range)
+	while (end < n->table.n && mark_at(&n->now, n->table.entry[end].key) == range)
 		end++;
 	if (end - first <= FULL)
 		return;
 	struct dlab_text *body = dlab_body(n->d, "full");
-	dlab_put_string(body, "from", n->entry[(first + end) / 2].key);
+	dlab_put_string(body, "from", n->table.entry[(first + end) / 2].key);
 	dlab_send(n->d, dlab_node(n->d, 0), body);
 }
 
@@ -624,17 +565,17 @@ static struct dlab_text *error(struct node *n, int code, const char *text)
 static struct dlab_text *act(struct node *n, const char *type, const char *key, int64_t value)
 {
 	if (strcmp(type, "put") == 0) {
-		set(n, key, value);
+		DLAB_MAP_PUT(&n->table, key, int64_t) = value;
 		save(n);
 		show_load(n);
 		split(n, key);
 		return dlab_body(n->d, "put_ok");
 	}
-	size_t i = find(n, key);
-	if (!is_there(n, i, key))
+	const int64_t *stored = dlab_map_get(&n->table, key);
+	if (!stored)
 		return error(n, 20, "no such key");
 	struct dlab_text *body = dlab_body(n->d, "get_ok");
-	dlab_put_int(body, "value", n->entry[i].value);
+	dlab_put_int(body, "value", *stored);
 	return body;
 }
 
@@ -648,9 +589,7 @@ static void wait_a_little(struct request *r)
 static void finish(struct request *r, struct dlab_text *body)
 {
 	dlab_reply(r->n->d, &(struct dlab_msg){ .src = r->client, .msg_id = r->msg_id }, body);
-	for (size_t i = 0; i < r->founds; i++)
-		free(r->found[i]);
-	free(r->found);
+	dlab_map_clear(&r->found);
 	free(r->type);
 	free(r->client);
 	free(r->key);
@@ -716,8 +655,8 @@ static void on_keys(struct dlab *d, const struct dlab_msg *m, void *arg)
 {
 	const struct node *n = arg;
 	struct dlab_text *body = dlab_body(d, "keys_ok"), *keys = dlab_array(d);
-	for (size_t i = 0; i < n->entries; i++)
-		dlab_put_string(keys, NULL, n->entry[i].key);
+	for (size_t i = 0; i < n->table.n; i++)
+		dlab_put_string(keys, NULL, n->table.entry[i].key);
 	dlab_put(body, "keys", dlab_as_json(keys));
 	dlab_reply(d, m, body);
 }
@@ -730,15 +669,10 @@ static struct dlab_text *part_of_scan(struct node *n, const char *from, const ch
 	struct dlab_text *keys = dlab_array(n->d);
 	if (number != n->number || n->awaited)
 		return NULL;
-	for (size_t i = find(n, from); i < n->entries && strcmp(n->entry[i].key, to) < 0; i++)
-		if (home(n, &n->now, n->entry[i].key) == n->me)
-			dlab_put_string(keys, NULL, n->entry[i].key);
+	for (size_t i = dlab_map_search(&n->table, from); i < n->table.n && strcmp(n->table.entry[i].key, to) < 0; i++)
+		if (home(n, &n->now, n->table.entry[i].key) == n->me)
+			dlab_put_string(keys, NULL, n->table.entry[i].key);
 	return keys;
-}
-
-static int by_text(const void *a, const void *b)
-{
-	return strcmp(*(char *const *)a, *(char *const *)b);
 }
 
 static void add_part(struct request *r, int node, struct dlab_json keys)
@@ -746,24 +680,19 @@ static void add_part(struct request *r, int node, struct dlab_json keys)
 	struct dlab *d = r->n->d;
 	struct dlab_json key = { 0 };
 	r->failed |= dlab_kind(keys) != '[';
-	while (dlab_next(keys, &key)) {
-		r->found = resize(r->found, (r->founds + 1) * sizeof *r->found);
-		r->found[r->founds++] = copy(dlab_string(d, key));
-	}
+	while (dlab_next(keys, &key))
+		DLAB_MAP_PUT(&r->found, dlab_string(d, key), bool) = true;
 	r->missing &= ~(UINT64_C(1) << node);
 	if (r->missing)
 		return;
 	if (r->failed) {
-		while (r->founds > 0)
-			free(r->found[--r->founds]);
+		dlab_map_clear(&r->found);
 		wait_a_little(r);
 		return;
 	}
-	if (r->founds)
-		qsort(r->found, r->founds, sizeof *r->found, by_text);
 	struct dlab_text *body = dlab_body(d, "scan_ok"), *all = dlab_array(d);
-	for (size_t i = 0; i < r->founds; i++)
-		dlab_put_string(all, NULL, r->found[i]);
+	for (size_t i = 0; i < r->found.n; i++)
+		dlab_put_string(all, NULL, r->found.entry[i].key);
 	dlab_put(body, "keys", dlab_as_json(all));
 	finish(r, body);
 }
@@ -779,9 +708,10 @@ static void collect(struct request *r)
 {
 	struct node *n = r->n;
 	uint64_t touched = n->strategy == RANGE ? 0 : first_nodes(n->nodes);
-	for (int i = 0; n->strategy == RANGE && i < n->now.marks; i++)
-		if (strcmp(n->now.mark[i].key, r->to) < 0 && (i + 1 == n->now.marks || strcmp(n->now.mark[i + 1].key, r->key) > 0))
-			touched |= UINT64_C(1) << n->now.mark[i].node;
+	const struct dlab_map *marks = &n->now.marks;
+	for (size_t i = 0; n->strategy == RANGE && i < marks->n; i++)
+		if (strcmp(marks->entry[i].key, r->to) < 0 && (i + 1 == marks->n || strcmp(marks->entry[i + 1].key, r->key) > 0))
+			touched |= UINT64_C(1) << node_of_mark(&n->now, i);
 	r->missing = touched;
 	r->failed = false;
 	for (int i = 0; i < n->nodes; i++) {
@@ -869,7 +799,7 @@ static void on_init(struct dlab *d, const struct dlab_msg *m, void *arg)
 	} else {
 		n->now.nodes = first_nodes(n->nodes - (int)dlab_int(dlab_get(dlab_config(d), "spare"), 0));
 		if (n->strategy == RANGE)
-			set_mark(&n->now, "", 0);
+			DLAB_MAP_PUT(&n->now.marks, "", int) = 0;
 		make_ring(n, &n->now);
 		layout_read(n, &n->before, layout_text(n, &n->now));
 	}
