@@ -12,6 +12,7 @@
 
 #define BREAK_IT "### Break it\n"
 #define GUESS "**Guess.**"
+#define SIZE_IN_PYTHON "**Size.** About "
 #define FOLD_START "<details>\n<summary>"
 
 enum { FIGURE_MAX = 1 << 16 };
@@ -44,7 +45,14 @@ struct lesson_view lesson_view_here(void)
 	return view;
 }
 
-static void add_shown_sections(struct buf *out, struct slice text, const struct lab *lab, bool challenge)
+/* A part's size is counted in its Python solution, and says little about a node in another language. */
+static bool is_foreign_size(struct slice line, const struct language *language)
+{
+	return language && strcmp(language->folder, "python") != 0 && starts(line, SIZE_IN_PYTHON) &&
+		from(line, " lines of Python.").n;
+}
+
+static void add_shown_sections(struct buf *out, struct slice text, const struct lab *lab, const struct lesson_view *view)
 {
 	struct slice part = SLICE_NONE;
 	bool fenced = false, hidden = false, in_protocol = false;
@@ -61,9 +69,12 @@ static void add_shown_sections(struct buf *out, struct slice text, const struct 
 		}
 		if (!fenced && (starts(line, "## ") || starts(line, "### "))) {
 			bool is_steps = in_protocol || slice_is(line, "### " LESSON_STEPS "\n") || slice_is(line, BREAK_IT);
-			hidden = course_omits_part(lab, part) || (is_steps && (challenge || course_requires_challenge(lab, part)));
+			hidden = course_omits_part(lab, part) ||
+				(is_steps && (view->challenge || course_requires_challenge(lab, part)));
 		}
-		if (!hidden)
+		if (is_foreign_size(line, view->language))
+			text = skip(text, starts(text, "\n"));
+		else if (!hidden)
 			buf_slice(out, line);
 	}
 }
@@ -77,7 +88,7 @@ int lesson_source(const struct lab *lab, const struct lesson_view *view, struct 
 	lesson_translate(buf_as_slice(&python), lab, view->language, &text);
 	buf_done(&python);
 	if (rc == 0)
-		add_shown_sections(out, buf_as_slice(&text), lab, view->challenge);
+		add_shown_sections(out, buf_as_slice(&text), lab, view);
 	buf_done(&text);
 	return rc;
 }
