@@ -26,6 +26,7 @@ DECLARATIONS = {
            ("dlab_validate.go", None, r"^func \(n \*Node\) ([A-Z]\w*)")],
     "c": [("dlab.h", "#endif", r"^(?:[a-z][^(\n]*?\b(?=dlab\w*(?:\(|;| \{))|#define (?=DLAB_SDK))(\w+)"),
           ("dlab_validate.h", None, r"^static inline \w+ (\w+)"),
+          ("dlab_containers.h", None, r"^(?:static inline [\w ]+?\**(?=dlab_map(?!_has_at))|#define (?=\w+\())(\w+)"),
           ("dlab_hmac.h", None, r"^static inline void (?!dlab_hash)(\w+)")],
     "javascript": [("dlab.js", "\n}\n", r"^  (?:async )?([a-z]\w*)(?:\(| =)"),
                    ("dlab.js", None, r"(\w+)(?=(?:, \w+)* \};\n\Z)")],
@@ -129,6 +130,13 @@ class Lessons(unittest.TestCase):
                 (re.search(f"{PYTHON}|{NOT_IN[language]}|`", code) or
                  not set(re.findall(USES[language], code)) <= names[language])]
         self.assertEqual("\n".join(left), "")
+
+    def test_sizes_in_python_are_shown_only_in_python(self):
+        self.assertIn("lines of Python", guide("shard", "--lang", "python"))
+        self.assertIn("**Size.** A few lines of code.", guide("echo", "--lang", "c"))
+        for lab, language in zip(LESSONS, itertools.cycle(TITLES)):
+            with self.subTest(lab):
+                self.assertNotRegex(guide(lab, "--lang", language), r"lines\s+of\s+Python|\n\n\n\*\*")
 
     def test_no_step_in_c_needs_python_or_a_closure(self):
         for lab in LESSONS:

@@ -1,0 +1,41 @@
+#!/usr/bin/env python3
+"""The map and the list of the C SDK, also beside the dlab.h of the first release."""
+import pathlib
+import shutil
+import signal
+import subprocess
+import sys
+
+sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
+from harness import ROOT, Case, main
+
+SDK = ROOT / "core/sdk/c"
+MISTAKES = {"remove": "index 0 is outside a list of 0 items", "insert": "index 1 is outside a list of 0 items",
+            "type": 'the value of "a" has 1 bytes, not 8', "key": "key is NULL"}
+
+
+class Containers(Case):
+    def compile(self, sdk, *options):
+        subprocess.run(["cc", "-Wall", "-Wextra", "-Werror", f"-I{sdk}", *options, ROOT / "tests/sdk/containers.c", "-lm"],
+                       cwd=self.folder, check=True)
+
+    def test_they_agree_with_arrays_and_report_mistakes(self):
+        self.compile(SDK, "-fsanitize=address,undefined", "-fno-sanitize-recover=all", "-o", "containers")
+        subprocess.run([self.folder / "containers"], check=True)
+        for mistake, message in MISTAKES.items():
+            with self.subTest(mistake):
+                done = subprocess.run([self.folder / "containers", mistake], cwd=self.folder, capture_output=True, text=True)
+                self.assertEqual(done.returncode, -signal.SIGABRT)
+                self.assertIn(message, done.stderr)
+
+    def test_an_old_workspace_gets_the_header_with_a_new_lab(self):
+        shutil.unpack_archive(ROOT / "tests/compat/releases/0.1.0.tar.xz", self.folder)
+        work = self.folder / "c"
+        before = (work / "dlab.h").read_bytes()
+        self.dlab("next kafka", cwd=work)
+        self.assertEqual((work / "dlab.h").read_bytes(), before)
+        self.compile(work, "-fsyntax-only")
+
+
+if __name__ == "__main__":
+    main()
