@@ -7,8 +7,7 @@
 #include "dlab_validate.h"
 
 struct node {
-	int64_t *values;
-	size_t n;
+	DLAB_LIST(int64_t) values;
 };
 
 static void on_topology(struct dlab *d, const struct dlab_msg *m, void *arg)
@@ -25,10 +24,7 @@ static void on_broadcast(struct dlab *d, const struct dlab_msg *m, void *arg)
 	if (dlab_reject_malformed(d, m, "message:int"))
 		return;
 	struct node *node = arg;
-	node->values = realloc(node->values, (node->n + 1) * sizeof *node->values);
-	if (!node->values)
-		abort();
-	node->values[node->n++] = dlab_int(dlab_get(m->body, "message"), 0);
+	DLAB_LIST_ADD(&node->values, dlab_int(dlab_get(m->body, "message"), 0));
 	/* Your code goes here. Forward the value to the other nodes (dlab_node) with dlab_send. Choose a message type
 	 * for this, and add a handler for it. */
 	dlab_reply(d, m, dlab_body(d, "broadcast_ok"));
@@ -38,8 +34,8 @@ static void on_read(struct dlab *d, const struct dlab_msg *m, void *arg)
 {
 	const struct node *node = arg;
 	struct dlab_text *list = dlab_array(d), *body = dlab_body(d, "read_ok");
-	for (size_t i = 0; i < node->n; i++)
-		dlab_put_int(list, NULL, node->values[i]);
+	for (size_t i = 0; i < node->values.n; i++)
+		dlab_put_int(list, NULL, node->values.item[i]);
 	dlab_put(body, "messages", dlab_as_json(list));
 	dlab_reply(d, m, body);
 }
