@@ -352,8 +352,13 @@ int hint_reveal(const struct workspace *w, const struct lab *lab, const struct t
 
 void hint_add_text(struct buf *out, const struct topic *t, struct slice hint)
 {
-	struct buf text = BUF_EMPTY;
-	lesson_translate(hint, t->lab, lesson_language_here(), &text);
+	const struct language *language = lesson_language_here();
+	char *all = xasprintf("%.*s", SLICE_ARG(hint));
+	struct buf python = BUF_EMPTY, text = BUF_EMPTY;
+	lesson_select_asides(all, language, &python);
+	lesson_translate(buf_as_slice(&python), t->lab, language, &text);
 	mit_words_add(out, buf_cstr(&text), false);
+	free(all);
+	buf_done(&python);
 	buf_done(&text);
 }
