@@ -6,24 +6,9 @@
 
 #include <string.h>
 
-enum { PAIRS_MAX = 1000 };
-
-struct pair {
-	int64_t key, value;
-};
-
 struct node {
-	struct pair pair[PAIRS_MAX]; /* not replicated yet: each node has its own map */
-	size_t pairs;
+	struct dlab_map values; /* not replicated yet: each node has its own map */
 };
-
-static struct pair *find(struct node *n, int64_t key)
-{
-	for (size_t i = 0; i < n->pairs; i++)
-		if (n->pair[i].key == key)
-			return &n->pair[i];
-	return NULL;
-}
 
 static struct dlab_text *error(struct dlab *d, int code, const char *text)
 {
@@ -36,26 +21,22 @@ static struct dlab_text *error(struct dlab *d, int code, const char *text)
 /* The state machine: runs one operation and returns the reply. */
 static struct dlab_text *execute(struct dlab *d, struct node *n, const char *type, struct dlab_json op)
 {
-	int64_t key = dlab_int(dlab_get(op, "key"), 0);
-	struct pair *p = find(n, key);
+	const char *key = dlab_format(d, "%lld", (long long)dlab_int(dlab_get(op, "key"), 0));
+	int64_t *value = dlab_map_get(&n->values, key);
 	if (strcmp(type, "write") == 0) {
-		if (!p && n->pairs == PAIRS_MAX)
-			return error(d, 11, "the store is full");
-		if (!p)
-			p = &n->pair[n->pairs++];
-		*p = (struct pair){ key, dlab_int(dlab_get(op, "value"), 0) };
+		DLAB_MAP_PUT(&n->values, key, int64_t) = dlab_int(dlab_get(op, "value"), 0);
 		return dlab_body(d, "write_ok");
 	}
-	if (!p)
+	if (!value)
 		return error(d, 20, "no such key");
 	if (strcmp(type, "read") == 0) {
 		struct dlab_text *body = dlab_body(d, "read_ok");
-		dlab_put_int(body, "value", p->value);
+		dlab_put_int(body, "value", *value);
 		return body;
 	}
-	if (p->value != dlab_int(dlab_get(op, "from"), 0))
+	if (*value != dlab_int(dlab_get(op, "from"), 0))
 		return error(d, 22, "the value does not match");
-	p->value = dlab_int(dlab_get(op, "to"), 0);
+	*value = dlab_int(dlab_get(op, "to"), 0);
 	return dlab_body(d, "cas_ok");
 }
 
