@@ -187,6 +187,7 @@ class Workspace(Case):
         self.create("go")
         self.assertIn("n.Send(name, dlab.Body{", self.dlab("guide chat"))
         self.assertIn("`n.IDs[0]`", self.dlab("hint cap primary-calm --level 3"))
+        self.assertNotIn("isinstance", self.dlab("hint pbft phases-garbage --level 3"))
         self.assertIn("dlab_send(d, name, line);", self.dlab("guide chat --lang c"))
         self.assertNotIn("dlab_send", self.dlab("guide sdk"))
         self.assertIn("dlab_send", self.dlab("guide sdk --lang all"))
