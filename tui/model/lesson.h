@@ -65,6 +65,13 @@ static inline bool lesson_is_shown(const struct dash *d)
 	return d->lesson && d->view == VIEW_GUIDE;
 }
 
+/* The picture of a test that has passed leaves out how the grader isolated the nodes to inspect them (event_is_probe),
+ * because the cuts and the failed requests would look like errors. */
+static inline bool lesson_hides_probe(struct dash *d)
+{
+	return lesson_is_shown(d) && dash_moment(d)->is_probe;
+}
+
 static inline bool lesson_shows_results(const struct lesson *l)
 {
 	return l->page == PAGE_RESULT || l->page == PAGE_DETAILS;
@@ -99,7 +106,8 @@ bool lesson_step_is_done(const struct lesson *, int step);
 bool lesson_needs_repair(const struct lesson *);
 /* Whether the failed test belongs to an earlier part, or to a step before the due ones. */
 bool lesson_has_regressed(const struct lesson *);
-/* After a round: updates `due`, `reached`, `achieved` and `step`. It never leads back to a finished step. */
+/* After a round: updates `due`, `reached`, `achieved` and `step`. It never leads back to a finished step, nor to any
+ * step of a part that has passed before. */
 void lesson_advance(struct lesson *);
 /* Before the first round: whether the learner left this part with a failure. */
 bool lesson_has_earlier_failure(const struct lesson *);

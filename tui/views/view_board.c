@@ -7,6 +7,7 @@
 #include "view_board.h"
 #include "compare.h"
 #include "failure_screen.h"
+#include "lesson.h"
 #include "overflow.h"
 #include "text.h"
 #include "view_chart.h"
@@ -570,6 +571,8 @@ static void draw_log(const struct painter *a, int y)
 void board_draw_asks(const struct painter *a, int y)
 {
 	const struct board *b = a->p.b;
+	if (lesson_hides_probe(a->d))
+		return;
 	if (shows_claims(a, y - 1)) {
 		view_demo_claims(a->d, a->g, (struct rect){ a->p.r.x + 1, y - 1, a->p.r.w - 2, a->p.r.y + a->p.r.h - y + 1 });
 		return;

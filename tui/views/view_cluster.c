@@ -1,6 +1,7 @@
 /* view_cluster.c - the Cluster view: one picture (cluster_pictures.h), below a failure's verdict. */
 #include "cluster_pictures.h"
 #include "lab_mechanism.h"
+#include "lesson.h"
 #include "network.h"
 #include "overflow.h"
 #include "view_chart.h"
@@ -134,7 +135,7 @@ static struct rect beside_links(struct dash *d, struct grid *g, struct rect r, e
 	return rest;
 }
 
-void view_cluster(struct dash *d, struct grid *g, struct rect r)
+static void draw_cluster(struct dash *d, struct grid *g, struct rect r)
 {
 	enum cluster_picture picture = cluster_picture_shown(d);
 	d->has_link_matrix = false;
@@ -157,4 +158,15 @@ void view_cluster(struct dash *d, struct grid *g, struct rect r)
 	else
 		view_chart(d, g, r, picture);
 	g->clip = clip;
+}
+
+void view_cluster(struct dash *d, struct grid *g, struct rect r)
+{
+	bool hides_probe = lesson_hides_probe(d);
+	if (hides_probe) {
+		memset(d->moment.links, 0, sizeof d->moment.links);
+		memset(d->moment.total_loss, 0, sizeof d->moment.total_loss);
+	}
+	draw_cluster(d, g, r);
+	d->moment_known &= !hides_probe;
 }
