@@ -133,15 +133,69 @@ class LessonScreen(WorkspaceTest):
         node.write_text(nodes["1-elect.1"])
         self.assertIn("Step 3 of", terminal.wait("did not pass").text)
 
-    def test_a_pass_points_to_a_last_step_without_a_test(self):
+    def test_a_step_is_not_left_while_the_test_that_it_lists_fails(self):
+        terminal = self.open_terminal("swim")
+        terminal.press("]]]]")
+        terminal.wait("part return")
+        (self.work / "swim/swim.py").write_text(walk_files.read("swim")[1]["1-ping"])
+        screen = terminal.wait("did not pass|Here is step")
+        self.assertRegex(screen.text, r'(?s)Step 1 of 2.*"return-node" did not pass')
+
+    def test_nor_while_a_test_fails_that_already_passed_with_the_starter(self):
+        terminal, node = self.open_terminal("broadcast"), self.work / "broadcast/broadcast.py"
+        forgetful, count = re.subn(r'"messages": [^}]*', '"messages": []', node.read_text())
+        self.assertEqual(count, 1)
+        node.write_text(forgetful)
+        screen = terminal.wait("did not pass|Here is step")
+        self.assertRegex(screen.text, r'(?s)Step 1 of.*"one-node" did not pass')
+
+    def test_a_verdict_leaves_out_the_last_mark(self):
+        (self.work / "raft/raft.py").write_text(walk_files.read("raft")[1]["2-log.2"])
+        self.dlab("next raft")
+        self.dlab("test raft -t elect -j 1")
+        self.assertRegex(self.dlab("test raft -t log-agree -j 1", status=1), r"reached +mark ")
+        for keys in "", "v":
+            screen = self.screen("120x40", keys)
+            self.assertRegex(screen, r"(?s)Latest failure.* expected ")
+            self.assertNotRegex(screen, r"reached +mark ")
+
+    def test_a_pass_gives_no_advice_about_steps(self):
         terminal, node = self.open_terminal("quorum"), self.work / "quorum/quorum.py"
         nodes = walk_files.read("quorum")[1]
         node.write_text(nodes["1-enough.2"])
         terminal.wait("(?s)Here is step 3.*Expected: .*In that run: ")
-        node.write_text(nodes["1-enough.3"])
-        terminal.wait("Step 4 of")
         node.write_text(nodes["1-enough"])
-        terminal.wait("First press w for step 5")
+        self.assertNotIn("step", terminal.wait("Press n to move on").body)
+
+    def test_a_failure_after_a_pass_points_to_no_step(self):
+        terminal, node = self.open_terminal("lamport"), self.work / "lamport/lamport.py"
+        right = walk_files.read("lamport")[1]["3-use"]
+        terminal.press("]]")
+        terminal.wait("part use")
+        node.write_text(right)
+        terminal.wait("Press n to move on")
+        node.write_text(right.replace("and all(latest", "and any(latest"))
+        self.assertNotIn("step", terminal.wait("(?s)did not pass.*Press e to edit").body)
+        terminal.press("Q")
+        terminal.wait("status=0")
+        terminal = self.open_terminal("lamport", "later.socket")
+        terminal.press("[[[]]t")
+        self.assertNotIn("step", terminal.wait("(?s)part use.*did not pass.*Press e to edit").body)
+        node.write_text(right)
+        self.assertNotIn("step", terminal.wait("Press n to move on").body)
+
+    def test_only_the_opened_run_shows_how_the_test_isolated_the_nodes(self):
+        terminal = self.open_terminal("shard")
+        terminal.press("]")
+        terminal.wait("part ring")
+        (self.work / "shard/shard.py").write_text(walk_files.read("shard")[1]["2-ring"])
+        screen = terminal.wait(r"(?s)Your nodes at the end.*\n +n5\b")
+        self.assertNotRegex(screen.text, "(?i)set up by the test|isolated")
+        terminal.press("o")
+        terminal.wait("set up by the test")
+        shutil.copy(ROOT / "solutions/shard/python/shard.py", self.work / "shard")  # it draws its keys
+        screen = terminal.wait(r"(?s)Your nodes at the end.*keys +n\d")
+        self.assertNotRegex(screen.body, "(?i)isolated|✗")
 
     def test_a_pass_shows_its_warning(self):
         terminal, node = self.open_terminal("broadcast"), walk_files.read("broadcast")[1]["1-spread"]

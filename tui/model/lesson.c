@@ -217,7 +217,7 @@ static void show_outcome(struct dash *d)
 		lesson_turn_to_step(d, l->step);
 		return;
 	}
-	l->achieved = s->state == STUDY_PASSED ? l->achieved : -1;
+	l->achieved = -1;
 	turn_to_result(d);
 }
 

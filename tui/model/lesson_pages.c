@@ -183,22 +183,28 @@ static void print_follow_ups(struct buf *b, const struct lesson *l, const struct
 	add_if_it_fits(b, &text, has_place ? rows : 0);
 }
 
-static void print_earlier_failure(struct buf *b, const struct lesson *l, const struct style *s, bool is_full)
+/* Without the last mark that the run reached, which this screen shows as the learner's step. */
+static void print_verdict(struct buf *b, json_t *verdict, const struct style *s, enum study_detail detail)
 {
 	struct verdict_layout layout = verdict_layout_pane(s);
-	study_print_line(b, s, s->red, "Latest failure: %s/%s (%s).", l->lab->id, l->failed->id, l->failed->title);
-	if (l->verdict)
-		(is_full ? verdict_print_full : verdict_print_brief)(b, &layout, l->verdict);
+	json_t *shown = json_copy(verdict);
+	json_object_del(shown, "marks");
+	(detail == DETAIL_FULL ? verdict_print_full : verdict_print_brief)(b, &layout, shown);
+	json_decref(shown);
 }
 
 static void print_outcome(struct buf *b, const struct lesson *l, const struct style *s, enum study_detail detail)
 {
-	if (lesson_has_earlier_failure(l)) {
-		print_earlier_failure(b, l, s, detail == DETAIL_FULL);
-		return;
-	}
-	study_print_status(b, &l->study, s);
-	study_print_details(b, &l->study, s, detail);
+	bool is_earlier = lesson_has_earlier_failure(l);
+	json_t *verdict = is_earlier ? l->verdict : l->study.verdict;
+	if (is_earlier)
+		study_print_line(b, s, s->red, "Latest failure: %s/%s (%s).", l->lab->id, l->failed->id, l->failed->title);
+	else
+		study_print_status(b, &l->study, s);
+	if (verdict)
+		print_verdict(b, verdict, s, detail);
+	else
+		study_print_details(b, &l->study, s, detail);
 }
 
 static void print_invitation(struct buf *b, const struct lesson *l, const struct style *s)
@@ -220,18 +226,6 @@ static void offer_extras(struct buf *b, const struct lesson *l, const struct sty
 		study_print_line(b, s, s->bold, "Press u to use what you built.");
 }
 
-/* The part has passed before the learner has seen this step. */
-static void print_unread_step(struct buf *b, const struct lesson *l, const struct style *s)
-{
-	bool is_tested = false;
-	for (const struct lesson_check *c = l->checks; c < l->checks + l->checks_n; c++)
-		is_tested |= c->step >= l->reached;
-	if (is_tested)
-		study_print_line(b, s, "", "If you have not done step %d yet, press w first.", l->reached + 1);
-	else
-		study_print_line(b, s, s->bold, "First press w for step %d, which has no test of its own.", l->reached + 1);
-}
-
 void lesson_print_result(struct buf *b, const struct dash *d, const struct style *s, int rows)
 {
 	const struct lesson *l = d->lesson;
@@ -241,8 +235,6 @@ void lesson_print_result(struct buf *b, const struct dash *d, const struct style
 		buf_char(b, '\n');
 	}
 	print_outcome(b, l, s, DETAIL_BRIEF);
-	if (state == STUDY_PASSED && l->achieved >= 0 && l->reached > l->achieved)
-		print_unread_step(b, l, s);
 	offer_extras(b, l, s);
 	if (state == STUDY_PASSED) {
 		print_invitation(b, l, s);

@@ -120,11 +120,21 @@ bool lesson_has_regressed(const struct lesson *l)
 	return l->failed != NULL;
 }
 
-/* No run can show that a step before the end of its group is written, so a save stands for it. A learner who has
- * turned back to such a step is still working on it. */
+/* No run can show that a step before the end of its group is written, so a save stands for it, unless the save breaks
+ * a test that the step names. A learner who has turned back to such a step is still working on it. */
 static bool save_ends_step(const struct lesson *l)
 {
-	return l->study.after_save && l->step >= l->reached && l->step < l->due && !lesson_needs_repair(l);
+	if (!l->study.after_save || l->step < l->reached || l->step >= l->due || lesson_needs_repair(l))
+		return false;
+	return !l->failed || !lesson_step_requires(&l->steps, l->step, l->failed);
+}
+
+static bool part_has_ever_passed(const struct lesson *l)
+{
+	for (const struct lesson_check *c = l->checks; c < l->checks + l->checks_n; c++)
+		if (!c->test->ever_passed)
+			return false;
+	return true;
 }
 
 void lesson_advance(struct lesson *l)
@@ -132,6 +142,8 @@ void lesson_advance(struct lesson *l)
 	l->due_before = l->due;
 	l->achieved = -1;
 	if (l->study.state == STUDY_BROKEN || (l->due >= 0 && lesson_has_regressed(l)))
+		return;
+	if (l->due < 0 && part_has_ever_passed(l)) /* every step is written, so a failure does not say which is at fault */
 		return;
 	const struct lesson_check *next = lesson_next_check(l, int_max(l->due, 0));
 	int due = next ? next->step : -1;

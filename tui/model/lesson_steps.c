@@ -41,30 +41,52 @@ static bool names(struct slice text, const char *id)
 	return found;
 }
 
-static bool promises(struct slice step, const char *id)
+/* What a step says about a test, from the weakest to the strongest. */
+enum mention { MENTION_NONE, MENTION_STILL_FAILS, MENTION_ALREADY_PASSES, MENTION_TURNS_GREEN };
+
+static enum mention mention_in_sentence(struct slice sentence, const char *id)
 {
-	while (step.n) {
-		const char *dot = memchr(step.s, '.', step.n);
-		struct slice sentence = { step.s, dot ? (size_t)(dot - step.s) + 1 : step.n };
-		step = (struct slice){ step.s + sentence.n, step.n - sentence.n };
-		if (names(sentence, id) && !contains(sentence, " fail") && !contains(sentence, " already"))
-			return true;
-	}
-	return false;
+	if (!names(sentence, id))
+		return MENTION_NONE;
+	if (contains(sentence, "Test:") || contains(sentence, "Tests:"))
+		return MENTION_TURNS_GREEN;
+	if (contains(sentence, " fail"))
+		return MENTION_STILL_FAILS;
+	return contains(sentence, " already") ? MENTION_ALREADY_PASSES : MENTION_TURNS_GREEN;
 }
 
-static int first_step_that(const struct lesson_steps *steps, bool (*says)(struct slice, const char *), const char *id)
+static enum mention mention_in(const struct lesson_step *step, const char *id)
 {
-	for (int i = 0; i < steps->n; i++)
-		if (says(steps->step[i].text, id))
-			return i;
-	return -1;
+	enum mention strongest = MENTION_NONE;
+	for (struct slice rest = step->text; rest.n;) {
+		const char *dot = memchr(rest.s, '.', rest.n);
+		struct slice sentence = { rest.s, dot ? (size_t)(dot - rest.s) + 1 : rest.n };
+		enum mention mention = mention_in_sentence(sentence, id);
+		strongest = mention > strongest ? mention : strongest;
+		rest = (struct slice){ rest.s + sentence.n, rest.n - sentence.n };
+	}
+	return strongest;
+}
+
+/* The first step with the strongest mention; -1 if there is none. */
+static int step_naming(const struct lesson_steps *steps, const char *id)
+{
+	enum mention strongest = MENTION_NONE;
+	int found = -1;
+	for (int i = 0; i < steps->n; i++) {
+		enum mention mention = mention_in(&steps->step[i], id);
+		if (mention > strongest) {
+			strongest = mention;
+			found = i;
+		}
+	}
+	return found;
 }
 
 static int step_of_mark(const struct lesson_steps *steps, const struct test *t, const struct test_mark *mark)
 {
 	char *id = xasprintf("%s/%s", t->id, mark->id);
-	int found = first_step_that(steps, names, id);
+	int found = step_naming(steps, id);
 	free(id);
 	for (int i = 0; i < steps->n && found < 0 && mark->step; i++)
 		found = slice_is(steps->step[i].title, mark->step) ? i : -1;
@@ -76,7 +98,7 @@ static bool ends_group(const struct lesson_steps *steps, int step, const struct 
 	for (const struct test *t = NULL; (t = catalogue_next_test(lab, t));) {
 		if (catalogue_part(t) != part)
 			continue;
-		if (promises(steps->step[step].text, t->id))
+		if (mention_in(&steps->step[step], t->id) == MENTION_TURNS_GREEN)
 			return true;
 		for (const struct test_mark *mark = t->marks; mark && mark->id; mark++)
 			if (step_of_mark(steps, t, mark) == step)
@@ -131,8 +153,11 @@ void lesson_steps_read(struct lesson_steps *out, struct slice lesson, const stru
 
 int lesson_steps_naming(const struct lesson_steps *steps, const struct test *t, const struct test_mark *mark)
 {
-	int found = mark ? step_of_mark(steps, t, mark) : first_step_that(steps, promises, t->id);
-	if (found < 0 && !mark)
-		found = first_step_that(steps, names, t->id);
+	int found = mark ? step_of_mark(steps, t, mark) : step_naming(steps, t->id);
 	return found < 0 ? -1 : steps->step[found].last;
+}
+
+bool lesson_step_requires(const struct lesson_steps *steps, int step, const struct test *t)
+{
+	return step_naming(steps, t->id) == step && mention_in(&steps->step[step], t->id) >= MENTION_ALREADY_PASSES;
 }

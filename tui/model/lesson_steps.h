@@ -1,7 +1,9 @@
 /* lesson_steps.h - a part's steps, and which of them make a test pass.
  *
- * The steps form groups. A group ends with a step that has a mark (mark.h) or names a test, unless that sentence says
- * that the test fails or already passes. Such a sentence decides a test's group only if no other names the test. */
+ * The steps form groups. A group ends with a step that has a mark (mark.h) or names a test. After "Test:" or "Tests:",
+ * a name always counts. Elsewhere it does not end the group if its sentence says that the test fails or already passes,
+ * because that test cannot show that the step is written. Such a sentence decides a test's group only if no other
+ * names the test. */
 #ifndef DLAB_LESSON_STEPS_H
 #define DLAB_LESSON_STEPS_H
 
@@ -25,5 +27,7 @@ struct lesson_steps {
 void lesson_steps_read(struct lesson_steps *, struct slice lesson, const struct lab *, const struct part *);
 /* The last step of the test's group, or of its mark's unless that is NULL; -1 if the lesson does not say. */
 int lesson_steps_naming(const struct lesson_steps *, const struct test *, const struct test_mark *);
+/* Whether the test must pass once this step is written, even if the step's group goes on. */
+bool lesson_step_requires(const struct lesson_steps *, int step, const struct test *);
 
 #endif
