@@ -1,5 +1,7 @@
 #include "text.h"
 
+#include "utf8.h"
+
 struct span {
 	int32_t first, last;
 };
@@ -12,17 +14,11 @@ static bool in_spans(const struct span *s, size_t n, int32_t c)
 	return false;
 }
 
-/* The length that a first byte promises; 0 when it is none. */
-static size_t promised(unsigned char c)
-{
-	return c < 0x80 ? 1 : c >= 0xc2 && c < 0xe0 ? 2 : c >= 0xe0 && c < 0xf0 ? 3 : c >= 0xf0 && c < 0xf5 ? 4 : 0;
-}
-
 int32_t text_next(struct slice *s)
 {
 	unsigned char first = (unsigned char)s->s[0];
-	size_t n = promised(first);
-	if (n == 0 || n > s->n || !slice_utf8((struct slice){ s->s, n })) {
+	size_t n = utf8_len((const unsigned char *)s->s, s->n);
+	if (n == 0) {
 		s->s++;
 		s->n--;
 		return -1;

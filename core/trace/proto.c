@@ -4,6 +4,8 @@
 
 #include <endian.h>
 
+#include "utf8.h"
+
 enum { PLAIN = 1, SPACE = 2, DIGIT = 4, HEX = 8 };
 #define S_ SPACE
 #define P_ PLAIN
@@ -137,22 +139,6 @@ static size_t escape_len(const byte *p, const byte *end)
 	return unit_is_low(unicode_unit(p + 6, end)) ? 12 : 0;
 }
 
-/* Length of a character of two to four bytes at p (RFC 3629: no surrogates, nothing overlong); 0 when it is none. */
-static size_t utf8_len(const byte *p, const byte *end)
-{
-	size_t n = (size_t)(end - p);
-	size_t len = p[0] >= 0xf0 ? 4 : p[0] >= 0xe0 ? 3 : 2;
-	if (p[0] < 0xc2 || p[0] > 0xf4 || n < len)
-		return 0;
-	for (size_t i = 1; i < len; i++)
-		if ((p[i] & 0xc0) != 0x80)
-			return 0;
-	if ((p[0] == 0xe0 && p[1] < 0xa0) || (p[0] == 0xed && p[1] > 0x9f) || (p[0] == 0xf0 && p[1] < 0x90) ||
-	    (p[0] == 0xf4 && p[1] > 0x8f))
-		return 0;
-	return len;
-}
-
 /* A string in which `p` is the first byte that is not plain. */
 static bool read_string_on(struct reader *r, const byte *p)
 {
@@ -166,7 +152,7 @@ static bool read_string_on(struct reader *r, const byte *p)
 			r->escaped = true;
 			len = escape_len(p, r->end);
 		} else if (*p >= 0x80) {
-			len = utf8_len(p, r->end);
+			len = utf8_len(p, (size_t)(r->end - p));
 		}
 		if (len == 0)
 			return read_wrong(r, p, BAD_NOT_JSON);
@@ -378,25 +364,11 @@ static struct slice slice_between(const byte *s, const byte *end)
 	return (struct slice){ (const char *)s, (size_t)(end - s) };
 }
 
-static size_t utf8_put(unsigned code, byte *out)
-{
-	if (code < 0x80) {
-		out[0] = (byte)code;
-		return 1;
-	}
-	size_t n = code < 0x800 ? 2 : code < 0x10000 ? 3 : 4;
-	static const byte lead[] = { 0, 0, 0xc0, 0xe0, 0xf0 };
-	for (size_t i = n - 1; i > 0; i--, code >>= 6)
-		out[i] = (byte)(0x80 | (code & 0x3f));
-	out[0] = (byte)(lead[n] | code);
-	return n;
-}
-
 /* One character of a string that was found right: its UTF-8 into out; returns the bytes that it takes as written. */
 static size_t decode_one(const byte *p, const byte *end, byte out[4], size_t *out_n)
 {
 	if (*p != '\\') {
-		size_t len = *p < 0x80 ? 1 : utf8_len(p, end);
+		size_t len = utf8_len(p, (size_t)(end - p));
 		memcpy(out, p, len);
 		*out_n = len;
 		return len;

@@ -11,6 +11,7 @@
 #include "language_table.h"
 #include "log_text.h"
 #include "text.h"
+#include "utf8.h"
 
 enum { LINE_BYTES = 600, NAME_COLUMNS = 80, GROUPS = 6, CRASH_LINES = 3000 };
 
@@ -183,14 +184,6 @@ static char *url_path(const char *url)
 	return path;
 }
 
-static void add_utf8(struct buf *b, unsigned long c)
-{
-	int more = c < 0x80 ? 0 : c < 0x800 ? 1 : c < 0x10000 ? 2 : 3;
-	buf_char(b, (char)((more ? 0xff80UL >> more : 0) | c >> 6 * more));
-	while (more-- > 0)
-		buf_char(b, (char)(0x80 | (c >> 6 * more & 0x3f)));
-}
-
 /* Python's fault handler writes a character beyond ASCII as \xdc, \u0107 or \U0001f418, and a byte that it could not
  * decode as \udcNN. */
 static char *unescaped_path(const char *file)
@@ -208,7 +201,7 @@ static char *unescaped_path(const char *file)
 		if (c >> 8 == 0xdc)
 			buf_char(&path, (char)c);
 		else
-			add_utf8(&path, c);
+			buf_code_point(&path, (uint32_t)c);
 		at += digits + 1;
 	}
 	buf_cstr(&path);

@@ -6,6 +6,7 @@
 
 #include "shorten.h"
 #include "text.h"
+#include "utf8.h"
 
 /* What grid_style's strings are made of: STEER and a letter, 'a' + look. */
 enum { STEER = GRID_STYLE_MARK };
@@ -365,32 +366,13 @@ struct style grid_style(int width, bool ascii)
 		.bar_empty = ascii ? "-" : "\xe2\x96\x91", .width = width };
 }
 
-static void put_utf8(struct buf *b, int32_t c)
-{
-	if (c < 0x80) {
-		buf_char(b, (char)c);
-	} else if (c < 0x800) {
-		buf_char(b, (char)(0xc0 | (c >> 6)));
-		buf_char(b, (char)(0x80 | (c & 0x3f)));
-	} else if (c < 0x10000) {
-		buf_char(b, (char)(0xe0 | (c >> 12)));
-		buf_char(b, (char)(0x80 | ((c >> 6) & 0x3f)));
-		buf_char(b, (char)(0x80 | (c & 0x3f)));
-	} else {
-		buf_char(b, (char)(0xf0 | (c >> 18)));
-		buf_char(b, (char)(0x80 | ((c >> 12) & 0x3f)));
-		buf_char(b, (char)(0x80 | ((c >> 6) & 0x3f)));
-		buf_char(b, (char)(0x80 | (c & 0x3f)));
-	}
-}
-
 void cell_print(struct buf *b, const struct cell *cell)
 {
 	if (cell->c == 0)
 		return;
-	put_utf8(b, cell->c);
+	buf_code_point(b, (uint32_t)cell->c);
 	for (int i = 0; i < MARKS_MAX && cell->mark[i]; i++)
-		put_utf8(b, cell->mark[i]);
+		buf_code_point(b, (uint32_t)cell->mark[i]);
 }
 
 static char look_letter(int look)

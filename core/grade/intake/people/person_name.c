@@ -6,6 +6,7 @@
 #include <wctype.h>
 
 #include "compare.h"
+#include "utf8.h"
 
 enum { LATIN = 0xc0, COMBINING = 0x300, COMBINING_END = 0x370, LATIN_ADDITIONAL = 0x1e00 };
 
@@ -55,27 +56,19 @@ static uint32_t fold(uint32_t c)
 	return base_letter(c);
 }
 
-/* 0 if the text does not begin with a character in UTF-8. */
-static size_t character_length(struct slice text)
-{
-	unsigned char lead = (unsigned char)text.s[0];
-	size_t n = lead < 0xc0 ? 1 : lead < 0xe0 ? 2 : lead < 0xf0 ? 3 : 4;
-	return n <= text.n && (lead < 0x80 || slice_utf8((struct slice){ text.s, n })) ? n : 0;
-}
-
 size_t name_fold_character(struct buf *folded, struct slice text)
 {
 	enum { WINDOWS_APOSTROPHE = 0x92 };
 	char copy[5] = "";
 	const char *rest = copy;
-	size_t n = character_length(text);
+	size_t n = utf8_len((const unsigned char *)text.s, text.n);
 	memcpy(copy, text.s, n);
 	uint32_t c = n ? next_character(&rest) : (unsigned char)text.s[0];
 	uint32_t plain = !n && c == WINDOWS_APOSTROPHE ? '\'' : fold(c);
 	if (plain >= 0x80 && n)
 		buf_add(folded, text.s, n);
 	else if (plain >= 0x80)
-		buf_add(folded, (unsigned char[]){ (unsigned char)(0xc0 | c >> 6), (unsigned char)(0x80 | (c & 0x3f)) }, 2);
+		buf_code_point(folded, c);
 	else if (plain || !c)
 		buf_char(folded, (char)plain);
 	return n ? n : 1;
