@@ -1,20 +1,11 @@
 #include "hard_history.h"
 
-#include <stdlib.h>
-
-#include "compare.h"
 #include "live_check.h"
-#include "live_registers.h"
 #include "phase.h"
 #include "register_scan.h"
 #include "registry.h"
 
 enum { MANY_UNKNOWN = 12 };
-
-static bool is_refused_cas(const struct lin_op *op)
-{
-	return op->f == LIN_CAS && !lin_is_maybe(op) && !op->result;
-}
 
 static size_t count_ops(const struct lin_history *h, bool (*matches)(const struct lin_op *))
 {
@@ -24,51 +15,11 @@ static size_t count_ops(const struct lin_history *h, bool (*matches)(const struc
 	return n;
 }
 
-static struct lin_op *copy_ops(struct arena *a, const struct lin_history *h)
-{
-	return memcpy(arena_alloc(a, (h->n + 1) * sizeof *h->op), h->op, h->n * sizeof *h->op);
-}
-
-static int by_call(const void *a, const void *b)
-{
-	const struct lin_op *x = a, *y = b;
-	return compare_uint64(&x->call, &y->call);
-}
-
-static int64_t swap_with_nil(int64_t initial, int64_t value)
-{
-	if (value == initial)
-		return LIN_NIL;
-	return value == LIN_NIL ? initial : value;
-}
-
-/* The history as `dlab check` would read it: registers start as nil, and a refused cas is left out. */
-static struct consistency_case as_case(struct arena *a, const struct lin_model *model, const struct lin_history *h)
-{
-	struct lin_op *ops = copy_ops(a, h);
-	qsort(ops, h->n, sizeof *ops, by_call);
-	if (!lin_has_registers(model))
-		return (struct consistency_case){ model, ops, h->n, false };
-	int64_t initial = model->part ? LIN_NIL : model->start.w[0];
-	size_t n = 0;
-	for (size_t i = 0; i < h->n; i++) {
-		struct lin_op op = ops[i];
-		if (is_refused_cas(&op) || (op.f == LIN_READ && op.result == LIN_ANY))
-			continue;
-		op.key = model->part ? op.key : 0;
-		op.value = swap_with_nil(initial, op.value);
-		op.from = swap_with_nil(initial, op.from);
-		op.result = op.f == LIN_READ ? swap_with_nil(initial, op.result) : 1;
-		ops[n++] = op;
-	}
-	return (struct consistency_case){ &lin_map, ops, n, true };
-}
-
 bool hard_history_passes_quickly(struct arena *a, const struct lin_model *model, const struct lin_history *h)
 {
-	if (!lin_has_registers(model) || count_ops(h, lin_is_maybe) < MANY_UNKNOWN || count_ops(h, is_refused_cas))
+	if (!lin_has_registers(model) || count_ops(h, lin_is_maybe) < MANY_UNKNOWN || count_ops(h, lin_is_refused))
 		return false;
-	struct consistency_case all = as_case(a, model, h), c = register_drop_unobserved(a, &all);
+	struct consistency_case all = lin_as_case(a, model, h->op, h->n), c = register_drop_unobserved(a, &all);
 	struct lin_options brief = { .states = ORDER_STATES, .verdict_only = true };
 	return lin_check(a, c.model, c.op, c.n, &brief).verdict == LIN_PASS;
 }
@@ -92,9 +43,9 @@ static struct lin_report check_refusals(struct play *p, const struct lin_model *
 	const struct lin_history *h)
 {
 	struct lin_report passed = { .verdict = LIN_PASS };
-	if (!lin_has_registers(model) || !count_ops(h, is_refused_cas))
+	if (!lin_has_registers(model) || !count_ops(h, lin_is_refused))
 		return passed;
-	struct lin_op *ops = copy_ops(play_arena(p), h);
+	struct lin_op *ops = memcpy(arena_alloc(play_arena(p), h->n * sizeof *ops), h->op, h->n * sizeof *ops);
 	register_merge_unobserved(ops, h->n);
 	struct lin_report r = lin_check(play_arena(p), model, ops, h->n, &(struct lin_options){ .order = (int)order });
 	if (r.verdict != LIN_UNKNOWN)
@@ -125,7 +76,7 @@ struct lin_report hard_history_decide(struct play *p, const struct lin_model *mo
 	const struct lin_history *h)
 {
 	int level = order == LIN_REAL_TIME ? CONSISTENCY_LINEARIZABLE : CONSISTENCY_SEQUENTIAL;
-	struct consistency_case c = as_case(play_arena(p), model, h);
+	struct consistency_case c = lin_as_case(play_arena(p), model, h->op, h->n);
 	struct consistency_report reports[CONSISTENCY_LEVELS];
 	consistency_judge(play_arena(p), &c, level, reports);
 	if (reports[level].verdict == LIN_FAIL)

@@ -7,6 +7,7 @@
 #include "live_check.h"
 #include "live_registers.h"
 #include "order_cause.h"
+#include "register_scan.h"
 #include "suspects.h"
 
 enum { CORE_SHOWN = 6, ANSWERED = 50 /* percent */ };

@@ -7,6 +7,7 @@
 #include "live_check.h"
 #include "monitor.h"
 #include "pair_index.h"
+#include "register_scan.h"
 
 enum {
 	REJUDGED = 200, /* so many judged operations of a key stay, so a short history is never cut */
@@ -15,31 +16,16 @@ enum {
 
 #define FOR_HISTORY(each, h) for (struct lin_op *(each) = (h).op; (each) < (h).op + (h).n; (each)++)
 
-bool lin_has_registers(const struct lin_model *model)
-{
-	return model == &lin_map || model->step == lin_register.step;
-}
-
 /* --- operations --- */
-
-static bool is_refused(const struct lin_op *op)
-{
-	return op->f == LIN_CAS && !lin_is_maybe(op) && !op->result;
-}
 
 static bool may_write(const struct lin_op *op)
 {
-	return op->f != LIN_READ && !is_refused(op);
+	return op->f != LIN_READ && !lin_is_refused(op);
 }
 
 static bool observes(const struct lin_op *op)
 {
-	return op->f != LIN_WRITE && !lin_is_maybe(op) && !is_refused(op) && op->result != LIN_ANY;
-}
-
-static int64_t value_seen(const struct lin_op *op)
-{
-	return op->f == LIN_CAS ? op->from : op->result;
+	return op->f != LIN_WRITE && !lin_is_maybe(op) && !lin_is_refused(op) && op->result != LIN_ANY;
 }
 
 /* Leaves the same value, whatever the register held before. */
@@ -93,17 +79,12 @@ static int by_call_order(const void *a, const void *b)
 	return compare_uint64(&(*(const struct lin_op *const *)a)->call, &(*(const struct lin_op *const *)b)->call);
 }
 
-static int by_return_order(const void *a, const void *b)
-{
-	return compare_uint64(&(*(const struct lin_op *const *)a)->ret, &(*(const struct lin_op *const *)b)->ret);
-}
-
-static const struct lin_op **sorted_ops(struct arena *a, struct lin_history h, int (*order)(const void *, const void *))
+static const struct lin_op **in_call_order(struct arena *a, struct lin_history h)
 {
 	const struct lin_op **ops = (const struct lin_op **)arena_alloc(a, (h.n + 1) * sizeof(struct lin_op *));
 	for (size_t i = 0; i < h.n; i++)
 		ops[i] = &h.op[i];
-	qsort((void *)ops, h.n, sizeof(struct lin_op *), order);
+	qsort((void *)ops, h.n, sizeof(struct lin_op *), by_call_order);
 	return ops;
 }
 
@@ -117,7 +98,7 @@ static struct value_use *use_of(const struct pair_index *values, struct value_us
 static void count_spent(struct arena *a, struct lin_history h, const struct pair_index *values, struct value_use *use,
 	uint64_t until)
 {
-	const struct lin_op **calls = sorted_ops(a, h, by_call_order), **returns = sorted_ops(a, h, by_return_order);
+	const struct lin_op **calls = in_call_order(a, h), **returns = lin_in_return_order(a, h.op, h.n);
 	uint64_t newest = 0; /* the latest call among the updates that have ended */
 	uint64_t *newest_at_call = arena_alloc(a, (h.n + 1) * sizeof *newest_at_call);
 	for (size_t ended = 0, began = 0; ended < h.n && returns[ended]->ret < until; ended++) {
@@ -128,7 +109,7 @@ static void count_spent(struct arena *a, struct lin_history h, const struct pair
 			if (may_write(calls[began]) && !lin_is_maybe(calls[began]) && calls[began]->ret > written->explains_until)
 				written->explains_until = calls[began]->ret;
 		}
-		struct value_use *seen = use_of(values, use, value_seen(op));
+		struct value_use *seen = use_of(values, use, lin_value_seen(op));
 		if (observes(op) && seen->explains_until <= newest_at_call[op - h.op]) {
 			seen->spent++;
 			seen->explains_until = op->ret;
@@ -184,45 +165,16 @@ static void skip_judged(struct play *p, struct lin_history *h, int64_t initial)
 
 /* --- judging it --- */
 
-/* Of the updates that can explain the read, the one that ends last; or NULL. */
-static const struct lin_op *latest_source(struct lin_history h, const struct lin_op *read)
-{
-	const struct lin_op *source = NULL;
-	FOR_HISTORY(op, h) {
-		if (op->value != value_seen(read) || op == read || op->call > read->ret || !may_write(op))
-			continue;
-		if (!source || op->ret > source->ret)
-			source = op;
-	}
-	return source;
-}
-
-/* An update that lies between the two. A NULL source stands for the initial value. */
-static const struct lin_op *overwriter(struct lin_history h, const struct lin_op *source, const struct lin_op *read)
-{
-	FOR_HISTORY(op, h)
-		if (op->ret < read->call && (!source || source->ret < op->call) && may_write(op))
-			return op;
-	return NULL;
-}
-
 /* Needs no search. Returns a reply with an unwritten or overwritten value, after the updates that prove this. */
-static struct lin_history find_stale_read(struct play *p, struct lin_history h, int64_t initial)
+static struct lin_history find_stale_read(struct arena *a, const struct lin_model *model, struct lin_history h)
 {
-	struct lin_history proof = { arena_alloc(play_arena(p), 3 * sizeof *h.op), 0 };
-	FOR_HISTORY(read, h) {
-		if (!observes(read) || !is_new(p, read))
-			continue;
-		const struct lin_op *source = latest_source(h, read), *newer = overwriter(h, source, read);
-		if (!newer && (source || value_seen(read) == initial))
-			continue;
-		if (source)
-			proof.op[proof.n++] = as_write(*source);
-		if (newer)
-			proof.op[proof.n++] = as_write(*newer);
-		proof.op[proof.n++] = *read;
-		break;
-	}
+	struct consistency_case c = lin_as_case(a, model, h.op, h.n);
+	struct consistency_report stale = register_find_stale_read(a, &c);
+	struct lin_history proof = { arena_alloc(a, (stale.n + 1) * sizeof *h.op), stale.n };
+	for (size_t i = 0; i < stale.n; i++)
+		FOR_HISTORY(op, h)
+			if (op->index == stale.op[i])
+				proof.op[i] = i + 1 < stale.n ? as_write(*op) : *op;
 	return proof;
 }
 
@@ -239,7 +191,7 @@ static const struct lin_op *find_excuse(struct lin_history h, const bool *is_use
 	for (size_t i = h.n; i-- > 0;) {
 		const struct lin_op *op = &h.op[i];
 		if (lin_is_maybe(op) && !is_used[i] && may_write(op) && op->call < reply->ret &&
-			(op->value == value_seen(reply)) != is_refused(reply))
+			(op->value == lin_value_seen(reply)) != lin_is_refused(reply))
 			return op;
 	}
 	return NULL;
@@ -269,36 +221,20 @@ static bool passes_with_few_maybes(struct play *p, const struct lin_model *model
 	return false;
 }
 
-/* Unless a compare-and-set depends on it, an update of unknown outcome matters only if a read returns its value. */
-static void drop_unseen_updates(struct play *p, struct lin_history *h)
-{
-	struct pair_index seen = { .arena = play_arena(p) };
-	size_t n = 0;
-	FOR_HISTORY(op, *h) {
-		if (is_refused(op))
-			return;
-		if (op->f != LIN_WRITE)
-			pair_number(&seen, value_seen(op), 0);
-	}
-	FOR_HISTORY(op, *h)
-		if (!lin_is_maybe(op) || pair_find(&seen, op->value, 0) != PAIR_ABSENT)
-			h->op[n++] = *op;
-	h->n = n;
-}
-
 static struct lin_history judge_key(struct play *p, const struct lin_model *model, struct lin_history h)
 {
-	int64_t initial = model->start.w[0];
 	if (live_has_old_data(p))
 		skip_old_data(&h);
-	skip_judged(p, &h, initial);
-	drop_unseen_updates(p, &h);
+	skip_judged(p, &h, model->start.w[0]);
+	struct consistency_case all = { model, h.op, h.n, false }, kept = register_drop_unobserved(play_arena(p), &all);
+	memmove(h.op, kept.op, kept.n * sizeof *h.op);
+	h.n = kept.n;
 	int verdict = !h.n || passes_with_few_maybes(p, model, h) ? LIN_PASS : search(p, model, h).verdict;
 	if (verdict != LIN_UNKNOWN)
 		return (struct lin_history){ h.op, verdict == LIN_FAIL ? h.n : 0 };
 	monitor_note_gap(p, "too many requests overlapped to try all their orders, so those were only checked for stale "
 		"reads");
-	return find_stale_read(p, h, initial);
+	return find_stale_read(play_arena(p), model, h);
 }
 
 static int by_key_and_index(const void *a, const void *b)

@@ -9,8 +9,6 @@
 #include "lab.h"
 #include "order_cause.h"
 
-/* The model has one register, or one for each key. */
-bool lin_has_registers(const struct lin_model *);
 /* Operations of one key that are not linearizable, for the caller to explain; none if the history passes. They are
  * a part of `all`, which is reordered and changed. */
 struct lin_history live_registers_find_violation(struct play *, const struct lin_model *, struct lin_history all);
