@@ -3,6 +3,7 @@
 one file of each kind that it stored.
 
 usage: release_fixtures.py TREE COMMIT      TREE is a built source tree of that commit"""
+import contextlib
 import json
 import os
 import re
@@ -14,6 +15,7 @@ from pathlib import Path
 from class_fixtures import write
 from course_fixtures import OWN_LAB, RESTART, WITH_SCENARIOS, course
 from harness import ROOT, run
+from serving import Server, eventually
 
 EXPLORE = "explore echo -j 1 --no-storms --for 0.001s"
 GRADE = "grade python --labs echo --seeds 1 --seed 7 -j 1 --box none"
@@ -24,7 +26,7 @@ FILES = {"grade.json": '{"labs": {"echo": 40}, "late": {"off_a_day": 10, "free_d
                           '{"process": 1, "type": "ok", "f": "read", "value": 1}\n'}
 ATTACK = "load on\ngo 300\nisolate n3\nn1 cp_write value=77\nload off\nn3 cp_read\nsave attack.scenario\n"
 UNREPLICATED = """import json, sys
-value = None
+value = 0
 for line in sys.stdin:
     message = json.loads(line)
     body = message["body"]
@@ -32,6 +34,10 @@ for line in sys.stdin:
     reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"], "value": value}
     print(json.dumps({"src": message["dest"], "dest": message["src"], "body": reply}), flush=True)
 """
+# For each lab, the request that stores a number in its --data.
+WRITES = {"raft-kv": lambda n: ("/write", {"key": f"k{n}", "value": n}),
+          "kafka": lambda n: ("/send", {"key": "orders", "msg": n, "producer": "shop", "seq": n})}
+NUMBERS = range(1, 21)
 
 
 def key_paths(value, path=""):
@@ -77,6 +83,43 @@ def save_attack(program):
         status=None)
 
 
+@contextlib.contextmanager
+def serve_data(tree, program, folder, lab):
+    """The tree's reference on the folder LAB-data. That stores the nodes' command, so a link keeps it relative."""
+    class Release(Server):
+        RUN = program, *Server.RUN[1:]
+
+    (folder / "solutions").symlink_to(tree / "solutions")
+    try:
+        with Release(folder, lab, "-n", 3, "--data", f"{lab}-data", "--", "python3",
+                     f"solutions/{lab}/python/{lab}.py") as server:
+            yield server
+    finally:
+        (folder / "solutions").unlink()
+
+
+def acknowledged(server, path, fields):
+    """Repeats a request while the cluster is unavailable, and returns the reply's body."""
+    def attempt():
+        reply = server.post(path, **fields)
+        return reply if reply.status < 500 else None
+
+    reply = eventually(attempt, f"a reply to {path}")
+    assert reply.status == 200, reply
+    return reply.body
+
+
+def save_data(tree):
+    """n1 misses the later writes. For kafka, only the metadata in lin-kv then says that n1 must not lead."""
+    for lab, request in WRITES.items():
+        with serve_data(tree, tree / "build/dlab", Path(), lab) as server:
+            for number in NUMBERS:
+                acknowledged(server, *request(number))
+                if number == len(NUMBERS) // 2:
+                    server.type("crash n1")
+    shutil.rmtree(".dlab")  # the run files
+
+
 def record(tree):
     def old(words, cwd=".", status=0):
         return run(tree / "build/dlab", *words.split(), cwd=cwd, status=status).stdout
@@ -97,6 +140,8 @@ def record(tree):
         old("new-lab shop", "course")
         old("new student --course course")
     save_attack(tree / "build/dlab")
+    if "--data" in commands["run"]:
+        save_data(tree)
     labs = json.loads(old("list --json", "python"))["labs"]
     Path("interface.json").write_text(json.dumps({
         "commands": commands, "demos": listed(old("demo")),

@@ -7,9 +7,10 @@ import json
 import re
 import shutil
 
-from harness import ROOT, main, run
+from harness import DLAB, ROOT, main, run
 from learner_fixtures import LearnerTest
-from release_fixtures import EXPLORE, flags, json_keys, listed
+from release_fixtures import EXPLORE, NUMBERS, acknowledged, flags, json_keys, listed, serve_data
+from serving import eventually
 
 
 class First(LearnerTest):
@@ -70,9 +71,20 @@ def names_in_headers(tree):
     return {path.name for path in headers} | set(re.findall(r"\w+_\w+|\b[A-Z]{3,}\b", code))
 
 
+def with_own_headers(source, labs):
+    """The text of a source file, and of the headers in `labs` that it includes, however indirectly."""
+    files = [source]
+    for path in files:
+        for name in re.findall(r'#\s*include\s*"(.*?)"', path.read_text()):
+            found = {(folder / name).resolve() for folder in (path.parent, labs) if (folder / name).is_file()}
+            files += sorted(found - set(files))
+    return tuple((path.relative_to(labs), path.read_text()) for path in files)
+
+
 class Second(First):
     """compat/test_first_labs.py has the labs of the first release, which need a header of their own."""
     commit = "9864480"
+    compiled = set()  # shared by all releases, so a file that a release did not change is compiled once
 
     def totals(self, folder):
         with open(self.folder / folder / "grades.csv", encoding="utf-8") as table:
@@ -109,11 +121,16 @@ class Second(First):
         for path in self.folder.glob("labs/parts/*"):
             if self.is_in_kit(path):
                 path.unlink()
-        sources = sorted(self.folder.glob("labs/**/*.c"))
+        labs = self.folder / "labs"
+        texts = {source: with_own_headers(source, labs) for source in sorted(labs.glob("**/*.c"))}
+        self.assertTrue(texts)
+        sources = [source for source, text in texts.items() if text not in self.compiled]
         options = run("make", "-s", "--no-print-directory", "--eval", "options: ; @echo $(CFLAGS_ALL)", "options",
                       cwd=ROOT).stdout
-        run("cc", "-std=c11", "-D_GNU_SOURCE", "-fsyntax-only", "-Werror", "-iquote", self.folder / "labs",
-            *" ".join(re.findall(r"-I\S+|-iquote \S+", options)).split(), *sources, cwd=ROOT)
+        if sources:
+            run("cc", "-std=c11", "-D_GNU_SOURCE", "-fsyntax-only", "-Werror", "-iquote", labs,
+                *" ".join(re.findall(r"-I\S+|-iquote \S+", options)).split(), *sources, cwd=ROOT)
+        self.compiled.update(texts.values())
 
 
 class Third(Second):
@@ -176,6 +193,24 @@ class Tenth(Ninth):
         reference = ROOT / "solutions/cap/python/cap.py"
         self.assertNotIn("Rule broken", self.dlab(*"demo attack.scenario --plain -- python3".split(), reference))
         self.assertIn("cp_read_ok", self.dlab("replay attack.db"))
+
+
+class Eleventh(Tenth):
+    commit = "6fd991bf"
+
+    def test_data_of_raft_kv(self):
+        with serve_data(ROOT, DLAB, self.folder, "raft-kv") as server:
+            values = [acknowledged(server, "/read", {"key": f"k{number}"})["value"] for number in NUMBERS]
+        self.assertEqual(values, list(NUMBERS))
+
+    def test_data_of_kafka(self):
+        def messages():
+            log = acknowledged(server, "/poll", {"offsets": {"orders": 0}})["msgs"].get("orders", [])
+            return [message for _, message in log]
+
+        with serve_data(ROOT, DLAB, self.folder, "kafka") as server:
+            # A restarted leader must first learn how much of its log is committed.
+            eventually(lambda: messages() == list(NUMBERS), lambda: f"all messages, not {messages()}")
 
 
 if __name__ == "__main__":
