@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
-"""In the edit-and-test loop, 50 storms finish a lab, and only the full run can undo that."""
+"""In the edit-and-test loop, 50 storms finish a lab, and only the full run can undo that. It can be reopened."""
 import json
+import re
 
 from harness import DLAB, ROOT, main
 from learner_fixtures import LearnerTest, WorkspaceTest
@@ -76,6 +77,21 @@ class Storms(LearnerTest):
         self.terminal.wait("Press u to use what you built")
         self.terminal.press("u")
         self.terminal.wait("dlab run chat --serve")
+
+    def test_dlab_next_names_the_command_that_reopens_a_finished_lab(self):
+        self.dlab("watch echo")
+        command = re.search("`dlab (open .*?)`", self.says("next echo"))[1]
+        self.terminal.start(self.work, [DLAB, *command.split()], 80, 24)
+        self.assertIn("] next part", self.terminal.wait("echo, part answer").footer)
+        self.terminal.press("]")
+        self.assertIn("n current lab", self.terminal.wait("echo, part odd").footer)
+        self.terminal.press("n")
+        self.terminal.wait("sockets, part")
+        self.terminal.press("H", "g", "Enter")
+        self.terminal.wait("You have finished this lab")
+        self.terminal.press("c")
+        self.terminal.wait("1 Cluster")
+        self.assertEqual(self.current_lab(), "sockets")
 
     def test_a_prediction_comes_before_the_measurement_and_its_explanation(self):
         self.dlab("next quorum")

@@ -391,7 +391,9 @@ static int show(const struct app_spec *spec, struct err *e)
 		presenter_begin(&a.presenter, spec->demo, a.control.live);
 	if (rc == 0 && spec->recording)
 		rc = presenter_replay(&a.presenter, spec->recording, e);
-	if (rc == 0 && spec->lesson && !*a.dash.home.next.error)
+	if (rc == 0 && spec->lab)
+		rc = lesson_open(&a.dash, spec->lab, e);
+	else if (rc == 0 && spec->lesson && !*a.dash.home.next.error)
 		lesson_open(&a.dash, NULL, &(struct err){ "" }); /* if there is none, the roadmap says why */
 	if (rc == 0 && spec->test)
 		rc = test_watch_start(&a.watch, &a.dash, spec->test, e);

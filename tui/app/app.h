@@ -16,6 +16,7 @@ struct app_spec {
 	const struct scenario *demo; /* borrowed; what is shown with the live run; NULL: nothing */
 	const char *recording; /* borrowed; the run file of a demo to play; NULL: none */
 	bool lesson;           /* begin at the current lesson, if this is a workspace */
+	const struct lab *lab; /* of that lesson; NULL: the current one */
 	bool automatic;        /* the demo continues without keys */
 	char *const *test;     /* borrowed; arguments of `dlab test`, whose runs are followed; NULL: none */
 };
@@ -29,6 +30,7 @@ struct still {
 	int view, w, h;
 	const char *keys; /* or NULL */
 	bool lesson;      /* as in app_spec */
+	const struct lab *lab; /* of that lesson; NULL: the current one */
 };
 int still_write(const struct still *, struct err *);
 bool still_is_picture(const char *path);

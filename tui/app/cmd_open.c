@@ -6,6 +6,7 @@
 
 #include "action.h"
 #include "app.h"
+#include "catalogue.h"
 #include "cmd.h"
 #include "doctor_trials.h"
 #include "runfile.h"
@@ -88,11 +89,14 @@ static int run(int argc, char **argv)
 			app_run(&(struct app_spec){ .view = o.view, .test = after }, &e);
 		return rc < 0 ? cmd_world(&e) : rc;
 	}
-	if (o.still && (o.home || o.view == VIEW_HOME) && !words.n)
+	const struct lab *lab = o.lesson && words.n ? catalogue_lab(words.word[0]) : NULL;
+	if (o.lesson && words.n && !plain && !o.still && !cmd_need_lab(&cmd_open, words.word[0]))
+		return EXIT_USAGE;
+	if (o.still && (o.home || o.view == VIEW_HOME) && (!words.n || lab))
 		rc = still_write(&(struct still){ .file = o.still, .view = VIEW_HOME, .w = o.w, .h = o.h, .keys = o.keys,
-			.lesson = o.lesson }, &e);
+			.lesson = o.lesson, .lab = lab }, &e);
 	else if (o.home && !plain && !o.still)
-		rc = app_run(&(struct app_spec){ .view = VIEW_HOME, .lesson = o.lesson }, &e);
+		rc = app_run(&(struct app_spec){ .view = VIEW_HOME, .lesson = o.lesson, .lab = lab }, &e);
 	else if (workspace_open(&w, &e) != 0)
 		return cmd_usage(&cmd_open, "%s", e.text);
 	else {
@@ -128,7 +132,7 @@ static const struct cmd_option options[] = {
 	{ .name = "live",
 	  .help = "start a live run, passing the arguments after -- to `dlab run` (same as dlab run --watch)" },
 	{ .name = "test", .help = "run tests, passing the arguments after -- to `dlab test` (same as dlab test --watch)" },
-	{ .name = "lesson", .help = "start at your current lesson, with its tests (same as dlab alone)" },
+	{ .name = "lesson", .help = "open the lesson screen of LAB, even a finished one, or of your current lab" },
 	{ .name = "home", .help = "start at the roadmap" },
 	THEME_OPTION,
 	{ 0 },
@@ -141,7 +145,8 @@ const struct command cmd_open = {
 	.help = "RUN is a run file (.db), or LAB or LAB/TEST for its latest run. The default is the latest run of any "
 		"lab.\n"
 		"A failed run opens at its verdict. A run in progress in another terminal is followed live.\n"
-		"`dlab` alone opens your current lesson, or the roadmap outside a workspace.\n"
+		"`dlab` alone opens the lesson screen of your current lab, or the roadmap outside a workspace.\n"
+		"`dlab open LAB --lesson` opens that of another lab, and does not change your current one.\n"
 		"Keys 1 to 8 select a view, ? lists the keys, and q goes back.",
 	.completes = "@runs",
 	.options = options,

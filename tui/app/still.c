@@ -42,6 +42,8 @@ int still_write(const struct still *s, struct err *e)
 	int rc = s->run ? dash_open(&d, s->run, e) : 0;
 	if (s->run && s->keys) /* a script's keys must not depend on the verdict */
 		d.view = VIEW_FLOW;
+	if (rc == 0 && s->lab)
+		rc = lesson_open(&d, s->lab, e);
 	if (rc == 0) {
 		char *title = !s->run ? xstrdup(s->lesson ? "The current lesson" : "The roadmap") :
 			xasprintf("%s of a run of %s/%s", view_name(s->view >= 0 ? (enum view)s->view : d.view),

@@ -1,17 +1,20 @@
 /* lesson_keys.c - what the keys of the lesson screen do. */
 #include <stdio.h>
 
+#include "guide.h"
 #include "guide_folds.h"
 #include "hint_topic.h"
 #include "key.h"
 #include "lesson.h"
+#include "lesson_commands.h"
 #include "lesson_view.h"
 #include "study_programs.h"
+#include "study_text.h"
 
 enum { ANSWER_ROOM = 6 }; /* lines to show below a question */
 
 /* False if the program failed. */
-static bool lend_terminal(struct dash *d, int (*program)(struct study *, struct err *))
+static bool lend_terminal(struct dash *d, int (*program)(struct dash *, struct err *))
 {
 	struct err e;
 	if (!d->verbs.suspend) {
@@ -19,7 +22,7 @@ static bool lend_terminal(struct dash *d, int (*program)(struct study *, struct 
 		return false;
 	}
 	d->verbs.suspend(d->verbs.ctx, true);
-	int rc = program(&d->lesson->study, &e);
+	int rc = program(d, &e);
 	d->verbs.suspend(d->verbs.ctx, false);
 	home_read(&d->home);
 	lesson_tick(d);
@@ -28,18 +31,42 @@ static bool lend_terminal(struct dash *d, int (*program)(struct study *, struct 
 	return rc == 0;
 }
 
+static int run_editor(struct dash *d, struct err *e)
+{
+	return study_edit(&d->lesson->study, e);
+}
+
 void lesson_key_edit(struct dash *d, const char *arg)
 {
 	(void)arg;
 	if (d->lesson->page == PAGE_PART && d->lesson->due >= 0) /* for an editor that opens in another window */
 		lesson_turn_to_step(d, d->lesson->step);
-	lend_terminal(d, study_edit);
+	lend_terminal(d, run_editor);
+}
+
+static void print_commands(struct buf *b, const void *window, const struct style *style, int rows)
+{
+	lesson_commands_print(b, window, style, rows);
+}
+
+static int run_shell(struct dash *d, struct err *e)
+{
+	struct lesson *l = d->lesson;
+	int width = d->guide_w ? d->guide_w : style_of(stdout).width; /* 0: the page has not been drawn yet */
+	lesson_wrap(d, width);
+	struct lesson_window window = { .style = grid_style(width, d->ascii), .top = d->scroll, .height = l->height };
+	if (l->page == PAGE_STEP)
+		window.text = l->steps.step[l->step].text;
+	else if (!lesson_shows_results(l) && l->page != PAGE_SDK)
+		window.text = l->text;
+	struct pinned_note note = { "Type `exit` to return to the lesson.", print_commands, &window };
+	return study_shell(&l->study, &note, e);
 }
 
 void lesson_key_shell(struct dash *d, const char *arg)
 {
 	(void)arg;
-	lend_terminal(d, study_shell);
+	lend_terminal(d, run_shell);
 	d->guide_w = 0; /* challenge mode may have changed */
 }
 
@@ -258,6 +285,11 @@ void lesson_key_use_it(struct dash *d, const char *arg)
 	toggle_page(d, PAGE_USE_IT, "! opens a shell for these commands. u returns to your part.");
 }
 
+static int run_measurement(struct dash *d, struct err *e)
+{
+	return study_measure(&d->lesson->study, e);
+}
+
 /* The first press asks for a prediction, with the explanation folded. The second measures, and then unfolds it. */
 void lesson_key_measure(struct dash *d, const char *arg)
 {
@@ -269,7 +301,7 @@ void lesson_key_measure(struct dash *d, const char *arg)
 		l->scroll[PAGE_SPEED] = 0;
 		lesson_turn_to(d, PAGE_SPEED);
 		dash_say(d, false, "Make your prediction, and then press m to run this on your node.");
-	} else if (lend_terminal(d, study_measure) && l->page == PAGE_SPEED && !d->guide_unfolded) {
+	} else if (lend_terminal(d, run_measurement) && l->page == PAGE_SPEED && !d->guide_unfolded) {
 		guide_folds_key(d, arg);
 	}
 }
@@ -324,12 +356,17 @@ int lesson_footer(struct dash *d, struct lesson_key out[LESSON_FOOTER_MAX])
 	bool has_passed = state == STUDY_PASSED || (state == STUDY_IDLE && !study_open_test(&l->study));
 	bool has_failed = state == STUDY_FAILED || lesson_has_earlier_failure(l);
 	bool has_run = (has_failed || state == STUDY_PASSED) && run_to_open(d) && *run_to_open(d);
+	bool is_revisit = state == STUDY_IDLE && study_lab_passes(&l->study);
+	bool has_use = guide_section(buf_as_slice(&l->source), LESSON_USE_IT).n > 0;
+	const char *onward = l->study.next.lab == l->lab ? "next part" : is_revisit ? "current lab" : "next lab";
 	const struct { struct lesson_key key; bool works; } keys[] = {
 		{ { 'n', "n", "next match" }, searches },
 		{ { KEYS_ESC, "Esc", "end search" }, searches },
 		{ { 'm', "m", "measure" }, l->page == PAGE_SPEED },
 		{ { ' ', "space", "more" }, d->scroll + l->height < l->lines[l->page] },
-		{ { 'n', "n", "next part" }, has_passed && l->study.next.lab && !searches },
+		{ { ']', "]", "next part" }, is_revisit && l->part + 1 < l->study.parts_n },
+		{ { 'u', "u", "use it" }, is_revisit && l->part + 1 == l->study.parts_n && has_use },
+		{ { 'n', "n", onward }, has_passed && l->study.next.lab && !searches },
 		{ { 'e', "e", "edit" }, !has_passed },
 		{ { 'h', "h", "hint" }, on_result && has_failed },
 		{ { KEYS_RIGHT, "Right", "next step" }, on_step && l->step + 1 < l->steps.n },

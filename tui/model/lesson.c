@@ -146,6 +146,8 @@ static void begin_part(struct dash *d)
 	experiment_done(&l->experiment);
 	if (experiment_read(&l->experiment, l->lab, part, &e) != 0)
 		dash_say(d, true, "%s", e.text);
+	else if (is_new_lab && lab >= 0 && d->home.lab[lab].done)
+		dash_say(d, false, "You have finished this lab. [ and ] move between its parts.");
 	else if (is_new_lab && lab >= 0 && *d->home.lab[lab].unmet)
 		dash_say(d, false, "Prerequisites not done yet: %s.", d->home.lab[lab].unmet);
 }
@@ -362,5 +364,5 @@ void lesson_wrap(struct dash *d, int width)
 	else if (l->page == PAGE_SDK)
 		print_sdk(&d->guide, &view, &style);
 	else
-		markdown_print(&d->guide, text_of_page(l, &view, all, section), &style, width);
+		markdown_print(&d->guide, l->text = text_of_page(l, &view, all, section), &style, width);
 }

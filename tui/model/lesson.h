@@ -43,6 +43,7 @@ struct lesson {
 	char go_to[96];         /* the next drawing scrolls to the line that begins so; or "" */
 	struct buf hint;        /* owned; Markdown */
 	struct buf source;      /* owned; the whole lesson, as lesson_wrap last read it */
+	struct slice text;      /* borrowed from `source`; of the last page that showed a section of it */
 
 	struct lesson_steps steps;   /* borrowed from `source` */
 	struct lesson_check *checks; /* owned; in the order of the tests, each after its marks */

@@ -147,7 +147,7 @@ struct terminal *term_open(struct err *e)
 	for (size_t i = 0; !screen && name && *name && i < ARRAY_LEN(fallback_terminals); i++)
 		screen = newterm(fallback_terminals[i], stdout, stdin);
 	if (!screen || !tigetstr("cup") || tigetstr("cup") == (char *)-1) {
-		err_set(e, "the terminal \"%s\" does not support the dashboard; set TERM=xterm-256color, or use --plain for "
+		err_set(e, "the terminal \"%s\" cannot show dlab's screens; set TERM=xterm-256color, or use --plain for "
 			"text output", name ? name : "");
 		return NULL;
 	}
@@ -415,6 +415,7 @@ void term_mend(void)
 	say_capability("cnorm");
 	say_capability("rmkx");
 	say_capability("rmcup");
+	fputs("\0337\033[r\0338", stdout); /* the scroll region of the lesson's shell */
 	const char *mouse = tigetstr("kmous");
 	if (mouse && mouse != (const char *)-1)
 		fputs("\033[?1000l\033[?1006l", stdout);

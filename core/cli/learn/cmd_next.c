@@ -144,6 +144,13 @@ static int set_mode(struct workspace *w, bool challenge)
 	return 0;
 }
 
+static void print_done(const struct lab *lab, const struct style *s)
+{
+	print_folded(s, s->green, xasprintf("%s is done.", lab->id));
+	if (cmd_find("open"))
+		printf("To open it again: `dlab open %s --lesson`\n\n", lab->id);
+}
+
 static int show(struct workspace *w, const struct lab *chosen)
 {
 	struct style style = style_of(stdout);
@@ -154,8 +161,11 @@ static int show(struct workspace *w, const struct lab *chosen)
 	if (!progress && *e.text)
 		return cmd_world(&e);
 	road_find(&road, w, progress);
-	if (chosen && road.lab != chosen && w->doc && (road.before != chosen || road.begun))
-		print_folded(&style, style.green, xasprintf("%s is done.", chosen->id));
+	bool is_done = chosen && road.lab != chosen && w->doc;
+	if (is_done)
+		print_done(chosen, &style);
+	if (is_done && road.before == chosen)
+		road.before = NULL;
 	if (!w->doc)
 		print_folded(&style, "", xstrdup("First, create a workspace: the folder that holds your code."));
 	else if (road.lab)
@@ -220,6 +230,7 @@ const struct command cmd_next = {
 		"With LAB, makes that lab your current one, names its unmet prerequisites, and adds its starter if the\n"
 		"workspace lacks it. After an elective you return to the main path. After any other lab, the main path\n"
 		"continues from there, and the labs that you skipped come at its end.\n"
+		"A finished lab does not become current again; `dlab open LAB --lesson` reopens it.\n"
 		"`dlab list` shows the whole roadmap, and `dlab plan` makes a study schedule.",
 	.completes = "@labs",
 	.options = options,

@@ -27,8 +27,9 @@ static void exec_program(const char *folder, const char *program, const char *co
 	_exit(NOT_STARTED);
 }
 
-/* The study, which may be NULL, goes on meanwhile. */
-static int run_program(struct study *s, const char *folder, const char *program, const char *const *argv)
+/* The study, which may be NULL, goes on meanwhile. Without a pinned terminal, the program gets the real one. */
+static int run_program(struct study *s, struct pinned_terminal *pinned, const char *folder, const char *program,
+	const char *const *argv)
 {
 	const struct sigaction ignore = { .sa_handler = SIG_IGN };
 	struct sigaction interrupt, quit;
@@ -37,12 +38,19 @@ static int run_program(struct study *s, const char *folder, const char *program,
 	sigaction(SIGQUIT, &ignore, &quit);
 	fflush(stdout);
 	pid_t pid = fork();
+	if (pid == 0 && pinned && pinned_terminal_attach(pinned) != 0)
+		_exit(NOT_STARTED);
 	if (pid == 0)
 		exec_program(folder, program, argv);
-	while (pid > 0 && waitpid(pid, &status, WNOHANG) == 0) {
-		poll(NULL, 0, POLL_MS);
-		if (s)
+	for (int64_t tick_ns = 0; pid > 0 && waitpid(pid, &status, WNOHANG) == 0;) {
+		if (pinned)
+			pinned_terminal_relay(pinned, POLL_MS);
+		else
+			poll(NULL, 0, POLL_MS);
+		if (s && clock_ns() >= tick_ns) {
+			tick_ns = clock_ns() + POLL_MS * NS_PER_MS;
 			study_tick(s);
+		}
 	}
 	sigaction(SIGINT, &ignore, NULL); /* discards a blocked Ctrl-C that was meant for the program */
 	sigaction(SIGINT, &interrupt, NULL);
@@ -54,7 +62,7 @@ static int run_program(struct study *s, const char *folder, const char *program,
 
 int study_run_program(struct study *s, const char *program, const char *const *argv)
 {
-	return run_program(s, s->w.root, program, argv);
+	return run_program(s, NULL, s->w.root, program, argv);
 }
 
 static const char *variable_or(const char *name, const char *fallback)
@@ -129,7 +137,8 @@ static int edit(struct study *s, const char *folder, const char *file, int line,
 	char *script = xasprintf("trap : INT QUIT; %s %s", command, line ? arguments_for_line(command) : "\"$1\"");
 	free(command);
 	char *path = xasprintf("%s%s", *file == '/' ? "" : "./", file), *number = xasprintf("%d", line);
-	int status = run_program(s, folder, "/bin/sh", (const char *[]){ "sh", "-c", script, "sh", path, number, NULL });
+	const char *argv[] = { "sh", "-c", script, "sh", path, number, NULL };
+	int status = run_program(s, NULL, folder, "/bin/sh", argv);
 	free(number);
 	free(path);
 	free(script);
@@ -157,13 +166,16 @@ int edit_at_line(const char *path, int line, struct err *e)
 	return edit(NULL, ".", path, line, e);
 }
 
-int study_shell(struct study *s, struct err *e)
+int study_shell(struct study *s, const struct pinned_note *note, struct err *e)
 {
 	const char *shell = variable_or("SHELL", "/bin/sh");
 	if (*shell == '/' && access(shell, X_OK) != 0)
 		return err_errno(e, "cannot start the shell %s", shell);
-	printf("\nType `exit` to return to the lesson.\n");
-	study_run_program(s, shell, (const char *[]){ shell, NULL });
+	struct pinned_terminal *pinned = pinned_terminal_open(note, e);
+	if (!pinned)
+		return -1;
+	run_program(s, pinned, s->w.root, shell, (const char *[]){ shell, NULL });
+	pinned_terminal_close(pinned);
 	return 0;
 }
 

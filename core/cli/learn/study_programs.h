@@ -2,6 +2,7 @@
 #ifndef DLAB_STUDY_PROGRAMS_H
 #define DLAB_STUDY_PROGRAMS_H
 
+#include "pinned_terminal.h"
 #include "study.h"
 
 /* Runs a program in the workspace's root until it ends. Returns its exit status, which is 127 if it cannot start. */
@@ -10,7 +11,8 @@ int study_run_program(struct study *, const char *program, const char *const *ar
 int study_edit(struct study *, struct err *);
 /* Opens any file at a line, in the same editor. */
 int edit_at_line(const char *path, int line, struct err *);
-int study_shell(struct study *, struct err *);
+/* Runs $SHELL above a note. */
+int study_shell(struct study *, const struct pinned_note *, struct err *);
 /* Runs the command of the lesson's "How fast is it?", and waits until the learner has read its output. */
 int study_measure(struct study *, struct err *);
 
