@@ -952,7 +952,7 @@ const struct action all_actions[] = {
 	{ "use-it", { 'u' }, "u", LESSON, NULL, "use what you built, and a small project", lesson_key_use_it },
 	{ "measure", { 'm' }, "m", LESSON, NULL, "predict and measure your node's speed", lesson_key_measure },
 	{ "sdk", { 's' }, "s", LESSON | ACTION_NO_MIT, NULL, "the SDK's reference, in your language", lesson_key_sdk },
-	{ "shell", { '!' }, "!", LESSON, NULL, "a shell for the lesson's commands", lesson_key_shell },
+	{ "shell", { '!' }, "!", LESSON, NULL, "a shell, with the commands kept in view", lesson_key_shell },
 	{ "previous-part", { '[' }, "[", LESSON, NULL, "the lab's previous part", lesson_key_previous_part },
 	{ "next-part", { ']' }, "]", LESSON, NULL, "the lab's next part", lesson_key_next_part },
 	{ "whole", { 'v' }, "v", LESSON, NULL, "the whole lesson, or the whole result", lesson_key_whole },
@@ -1154,11 +1154,12 @@ static void say_where_it_works(struct dash *d, const char *name)
 		screens |= strcmp(a->name, name) == 0 ? screens_of(a) : 0;
 	for (int v = 0; v < VIEW_GUIDE; v++)
 		if (screens >> v & 1)
-			buf_printf(&places, "%s%s", places.n ? ", " : "", view_name((enum view)v));
+			buf_printf(&places, "%s%s", places.n ? ", " : "",
+				v == VIEW_HOME ? "the roadmap" : view_name((enum view)v));
 	if (screens & FAILURE && !(screens & IN(SCORE)))
 		buf_printf(&places, "%sthe Score view of a failed run", places.n ? ", " : "");
 	if (screens & LESSON)
-		buf_printf(&places, "%sa lesson, which :lesson opens", places.n ? " and " : "");
+		buf_printf(&places, "%sthe lesson screen, which :lesson opens", places.n ? " and " : "");
 	dash_say(d, true, ":%s works in %s", name, buf_cstr(&places));
 	buf_done(&places);
 }

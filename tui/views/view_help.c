@@ -3,6 +3,7 @@
 
 #include "action.h"
 #include "failure_screen.h"
+#include "lesson.h"
 #include "overflow.h"
 
 enum { KEYS_W = 14, NAME_W = 15, EXAMPLE_W = 22 };
@@ -107,7 +108,10 @@ void view_help(struct dash *d, struct grid *g, struct rect r)
 {
 	char title[80];
 	struct page count = { .r = { r.x + 2, r.y + 1, r.w - 4, r.h - 2 } };
-	snprintf(title, sizeof title, "%s: %s", view_name(d->view), view_meaning(d->view));
+	if (d->view == VIEW_HOME || lesson_is_shown(d))
+		snprintf(title, sizeof title, "The %s", d->view == VIEW_HOME ? "roadmap" : "lesson screen");
+	else
+		snprintf(title, sizeof title, "%s: %s", view_name(d->view), view_meaning(d->view));
 	grid_fill(g, r, LOOK_PLAIN, ' ');
 	grid_frame(g, r, LOOK_BOLD, title);
 	add_all(&count, d);

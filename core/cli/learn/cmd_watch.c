@@ -350,7 +350,7 @@ const struct command cmd_watch = {
 		"Those seeds earn the workspace's points. T runs all seeds, as `dlab test` and grading do.\n"
 		"Keys: n next part, t test again, h hint, g lesson, e edit, l all tests and measures, o open the run, q quit.\n"
 		"Without a terminal, it moves to the next part automatically and exits when every test passes.\n"
-		"`dlab` alone does the same in the dashboard, with the lesson.",
+		"`dlab` alone does the same on the lesson screen.",
 	.completes = "@labs",
 	.options = options,
 	.run = run,

@@ -1,4 +1,4 @@
-/* study.h - the edit-and-test loop of the dashboard and of `dlab watch`: the current part, and what a save runs.
+/* study.h - the edit-and-test loop of the lesson screen and `dlab watch`: the current part, and what a save runs.
  *
  * A save starts a round, which stops at its first failure. Its steps are in enum study_step.
  * A round runs only the first storms (test_events.h), and no test runs between rounds.

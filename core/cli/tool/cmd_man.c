@@ -118,7 +118,7 @@ static void print_page(void)
 		{ "DLAB_TRACE_LIMIT", "The number of events after which dlab run --serve stops recording, to save memory." },
 		{ "DLAB_NO_SHRINK", "If 1, dlab test does not repeat a failed run to find the faults that it depends on." },
 		{ "DLAB_HOME", "The folder that contains stages/ and core/sdk/. By default, it is found relative to the program." },
-		{ "DLAB_THEME", "The dashboard's colours: light, dark, or auto to ask the terminal." },
+		{ "DLAB_THEME", "The colours of the lesson screen and the dashboard: light, dark, or auto to ask the terminal." },
 		{ "NO_COLOR", "Any non-empty value turns colours off." },
 		{ "PAGER", "The pager for long guides (default: less). An empty value turns paging off." },
 		{ "DOCKER_HOST, DOCKER_CONTEXT",
