@@ -225,7 +225,8 @@ static void test_arguments(void **state)
 {
 	static const char *const refused[][2] = {
 		{ ":goto 5x\n", "a time such as" }, { ":goto 1.5\n", "a time such as" }, { ":mouse never\n", "on, off or" },
-		{ ":help me\n", "no argument" }, { ":zoom-in\n", "works in Timeline" }, { ":hint\n", "works in the lesson screen" },
+		{ ":help me\n", "no argument" }, { ":zoom-in\n", "works in Timeline" },
+		{ ":hint\n", "works in the lesson screen" },
 	};
 	(void)state;
 	press(":goto 5ms\n:mouse off\n");

@@ -66,7 +66,9 @@ static int check_exercise(const struct lab *lab, struct slice page, const char *
 	char *shown = squeezed(note.s, note.n);
 	int commands = 0;
 	check_size(&note);
-	for (const char *at = start; at < page.s + page.n && !starts(at, "\n#") && !starts(at, "`" LESSON_ANSWER_KEY); at++) {
+	for (const char *at = start; at < page.s + page.n; at++) {
+		if (starts(at, "\n#") || starts(at, "`" LESSON_ANSWER_KEY))
+			break;
 		if (!starts(at, "\n    ") && !starts(at, "`dlab "))
 			continue;
 		char *command = squeezed(at + 1, strcspn(at + 1, *at == '`' ? "`" : "\n"));

@@ -26,7 +26,7 @@ struct pinned_terminal {
 	struct buf drawing;       /* owned; sets the scroll region and draws the note, without moving the cursor */
 	struct buf keys;          /* owned; not yet passed on */
 	bool is_full_screen;
-	bool region_is_stale;     /* the full-screen program may still set a scroll region for the size that it started with */
+	bool region_is_stale;     /* that program may yet set a scroll region for the size that it started with */
 	bool may_have_missed_size; /* see repeat_resize */
 	char sequence[SEQUENCE_MAX]; /* the escape sequence that the output is in the middle of; or "" */
 };
@@ -213,7 +213,8 @@ void pinned_terminal_relay(struct pinned_terminal *t, int ms)
 struct pinned_terminal *pinned_terminal_open(const struct pinned_note *note, struct err *e)
 {
 	struct termios modes;
-	int master = tcgetattr(STDIN_FILENO, &modes) == 0 ? posix_openpt(O_RDWR | O_NOCTTY | O_CLOEXEC | O_NONBLOCK) : -1;
+	bool is_terminal = tcgetattr(STDIN_FILENO, &modes) == 0;
+	int master = is_terminal ? posix_openpt(O_RDWR | O_NOCTTY | O_CLOEXEC | O_NONBLOCK) : -1;
 	const char *name = master >= 0 && grantpt(master) == 0 && unlockpt(master) == 0 ? ptsname(master) : NULL;
 	int slave = name ? open(name, O_RDWR | O_NOCTTY | O_CLOEXEC) : -1;
 	if (slave < 0) {
@@ -223,7 +224,8 @@ struct pinned_terminal *pinned_terminal_open(const struct pinned_note *note, str
 		return NULL;
 	}
 	struct pinned_terminal *t = xcalloc(1, sizeof *t);
-	*t = (struct pinned_terminal){ .note = note, .master = master, .slave = slave, .modes = modes, .size = real_size() };
+	*t = (struct pinned_terminal){ .note = note, .master = master, .slave = slave, .modes = modes };
+	t->size = real_size();
 	tcsetattr(slave, TCSANOW, &modes);
 	cfmakeraw(&modes);
 	tcsetattr(STDIN_FILENO, TCSADRAIN, &modes);
