@@ -114,8 +114,8 @@ static void prose_gives_way_to_commands(void **state)
 	static const char *const notes[] = {
 		[2] = "    dlab run x\n(more in the lesson)\n",
 		[3] = "    dlab run x\n    kill n1\n    go 5\n",
-		[4] = "See it. Start `dlab run x`, and type these lines into it, one after the other,\nwithout haste:\n"
-			"    kill n1\n    go 5\n",
+		[4] = ("See it. Start `dlab run x`, and type these lines into it, one after the other,\nwithout haste:\n"
+			"    kill n1\n    go 5\n"),
 	};
 	(void)state;
 	for (int rows = 2; rows <= 4; rows++) {
