@@ -18,6 +18,7 @@ MODULE_LINE = rb'(?m)^(import |package |export \{|module\.exports = |"use strict
 def sdk_hash(name, text):
     """What identical_files.c lists."""
     value = 0xcbf29ce484222325
+    text = text.replace(b'\n#include "dlab_containers.h"', b"")
     for byte in re.sub(MODULE_LINE, b"", text) if name.endswith((".js", ".java")) else text:
         value = (value ^ byte) * 0x100000001b3 % 2 ** 64 if 32 < byte < 127 else value
     return f"{value:016x}"[:8]
@@ -48,6 +49,9 @@ class Copies(TermTest):
         self.put({"old": {"generals/generals.py": old}, "edited": {"generals/generals.py": old + "print(1)\n"}})
         self.assertIn("unchanged starter", self.dlab("old", "--labs", "generals", "--dry-run"))
         self.assertNotIn("unchanged starter", self.dlab("edited", "--labs", "generals", "--dry-run"))
+        old = starter("c")["shard/shard.c"].replace(b'#include "dlab_containers.h"\n', b"")  # as in 0.10.0
+        self.put({"in c": {"shard/shard.c": old}})
+        self.assertIn("unchanged starter", self.dlab("in c", "--labs", "shard", "--dry-run"))
 
     def test_edited_sdk_copies(self):
         sdk = starter("python")["dlab.py"]

@@ -2,6 +2,7 @@
 
 #include <fnmatch.h>
 
+#include "compare.h"
 #include "files.h"
 #include "language_table.h"
 #include "locate.h"
@@ -24,15 +25,7 @@ static const char released_starters[] =
 	"ea548a93 f9578e72 81274a76 eb510cad d10630fa 466776d8 3d9aefae 3b538132 a64d5563 6cf00d3b 3800c1c5 f0563e24 "
 	"2a095334 6541a5fa 20dc962d 53e284d5 a5214134 bc5c226d 550bb564 a7524317 0c42b651 0c2e66ac 2fbe7509 f43b4187 "
 	"0fb5b9a9 4971ca4d 8edc8593 95c39663 8c7c381e 9fe8e648 61cc6107 e5c816b0 70442959 6ab4c5d3 3f983806 a2b4eddc "
-	"04a748e2 068c7adf 0781a299 1746eb20 18448917 1875e8d7 1b958f04 1dc21a85 1ee001a3 1f561a27 256c672e 26622adc "
-	"289e36ea 29f41349 2a62f254 2b8de146 2b98cd1d 2d3e5b5e 2d92151c 2dc84c26 2eb11dc5 2eb6ac44 2fdacd6c 3190f2fa "
-	"31c1f249 3554f6bc 362e4bb6 363b746b 39e6a5d9 3a75b600 3b2ea9e4 401fd305 40efc75d 4173e369 41c59a3e 436135a5 "
-	"484cd844 4c99379f 4f8c087d 55827236 5956fdb2 5cc78ec4 5e208f0f 5e359420 6519be22 763f57d7 7a13a6c7 7a9d51ff "
-	"7ad5760b 7b38989a 880b4667 89c061b8 89eb230d 8d6a6cef 8fe0a180 93e828d6 977c6b5b 97f18652 99d1e17c 9a8afca3 "
-	"9b919a75 9cbca4ed 9de5900a 9e102db4 a01dd3e2 a1f87068 a4035de5 a6904edb a6e259a6 a8694e12 b32ef1f3 b3c7dfa1 "
-	"b4cbdce6 b7dd10be be10692d be954163 c26fea0f c5c6cade c5daace7 c5f8946f c8280b4e ca0c9fa1 ccb165c7 d39063d3 "
-	"d42c0494 dc1a1dd4 df9e2459 e07e5a50 e1de1636 e204eb3b e3c1db75 e4bd5b98 e522dbe9 e56037d2 e5b5bb96 e6f683f0 "
-	"ec6bd4b5 ee2be660 f2684e07 f86bd72d f90e13e3 f962647b";
+	"3190f2fa d42c0494";
 
 /* The SDKs for CommonJS and for Java without packages differ from their originals in these lines. */
 static bool is_module_line(const char *line)
@@ -44,6 +37,12 @@ static bool is_module_line(const char *line)
 		if (fnmatch(patterns[i], line, 0) == 0)
 			return true;
 	return false;
+}
+
+/* Most starters in C differ from those of earlier releases only by this #include. */
+static bool is_ignored(const char *line, bool has_modules)
+{
+	return starts_with(line, "#include \"dlab_containers.h\"") || (has_modules && is_module_line(line));
 }
 
 /* FNV-1a, because stored hashes must not change between releases. Only printable ASCII counts, so line endings and the
@@ -61,7 +60,7 @@ static const char *hash_of(struct arena *a, const char *folder, const char *file
 	text.n = n;
 	buf_cstr(&text);
 	for (char *rest = n ? text.s : NULL, *line; (line = strsep(&rest, "\n"));)
-		for (const char *c = has_modules && is_module_line(line) ? "" : line; *c; c++)
+		for (const char *c = is_ignored(line, has_modules) ? "" : line; *c; c++)
 			if (*c > ' ') {
 				hash = (hash ^ (unsigned char)*c) * UINT64_C(0x100000001b3);
 				is_blank = false;
