@@ -12,6 +12,14 @@ right=$root/solutions/echo/python/echo.py
 save() { cat > ws/echo/sedX1 && mv ws/echo/sedX1 ws/echo/echo.py; } # by rename, from another window
 storm_is_running() { grep -qE 'Running storm .* [1-9][0-9]*/50( |$)' shown; }
 next_is() { (cd ws && "$dlab" next) | grep -q "Now: test .* of $1:"; }
+# It is correct, but stops at the 30th seed, so that its storm cannot end before a save or a key interrupts it.
+mkdir seeds
+cat - "$right" > stopping.py <<END
+import os, signal
+open("$work/seeds/" + os.environ["DLAB_SEED"], "w").close()
+if len(os.listdir("$work/seeds")) >= 30:
+    os.kill(os.getpid(), signal.SIGSTOP)
+END
 
 # --- reading ---
 open_workspace 80 24 ws
@@ -41,7 +49,7 @@ keys 2; step 'so do the views' shows 'PAUSED'
 echo 'def (' | save; step 'a save returns too, and shows a syntax error' shows 'SyntaxError'
 step 'and where it is' shows 'echo.py:1'
 printf 'import time\nwhile True: time.sleep(1)\n' | save; step 'a node that never replies' gone SyntaxError
-{ echo 'import os; open(f"echo/data{os.urandom(4).hex()}", "w").close()'; cat "$right"; } | save
+{ echo 'import os; open(f"echo/data{os.urandom(4).hex()}", "w").close()'; cat stopping.py; } | save
 step 'a node that writes files does not restart its tests' shows 'Part "answer" of echo passed.'
 # It fails only "ids-out-of-order". A storm may start the saved code before it is interrupted, and must not fail on it,
 # because the next round would begin with that failure.
@@ -61,20 +69,14 @@ END
 # --- interrupted storms ---
 keys n; step 'the next part opens on its lesson' shows 'Part 2, odd'
 step 'and runs nothing' no_tests_in "$work/ws"
+rm -f seeds/*
 keys t; step 'it ends with its storm, which shows progress' looks storm_is_running
 mapfile -t running < <(tests_in "$work/ws")
 save < broken.py
 step 'a save interrupts it, and breaks an earlier part' shows 'An earlier part broke.'
 step 'it had processes' [ ${#running[@]} -gt 0 ]
 step 'which have ended' have_ended "${running[@]}"
-# It is correct, but stops at the 30th seed, so that its storm cannot end before the key arrives.
-mkdir seeds
-cat - "$right" > stopping.py <<END
-import os, signal
-open("$work/seeds/" + os.environ["DLAB_SEED"], "w").close()
-if len(os.listdir("$work/seeds")) >= 30:
-    os.kill(os.getpid(), signal.SIGSTOP)
-END
+rm -f seeds/*
 edit "cp $work/stopping.py \"\$1\""; step 'the editor fixes that, and the storm starts over' looks storm_is_running
 keys Q; step 'quitting interrupts it too' shows 'left=0'
 step 'no process is left' no_tests_in "$work/ws"
