@@ -39,15 +39,16 @@ keys NPage; ok "two leaders" shows 'Which one can commit?'
 ok "seen on the screen" bash -c '[ "$(grep -o "★ leader" shown | wc -l)" = 2 ]'
 ok "and the cut" bash -c 'grep -q "✗ PARTITION" shown'
 "$build/dlab" demo --notes > notes 2>&1 & notes=$!
+ok "the notes show this step" eventually has 'at most one leader per term' notes
 keys NPage; ok "one commits" shows 'What happens to "banana"?'
+ok "the notes follow" eventually has 'The minority side is unavailable' notes
 keys 2; ok "all keys work meanwhile" shows 'seq'
 keys 1 NPage; ok "healed" shows 'stepped down'
 keys NPage; ok "all agree" shows 'All five have applied'
 keys NPage; ok "the end" shows 'The end.'
 ok "one leader is left" bash -c '[ "$(grep -o "★ leader" shown | wc -l)" = 1 ]'
 keys q; ok "one q leaves" shows 'prompt>'
-wait "$notes"
-ok "the notes followed" grep -q 'at most one leader per term' notes
+ok "the notes end with the demo" wait "$notes"
 
 # --- who teaches kills three of five, and nobody can lead any more ---
 if [ "$fabric" = sim ]; then
