@@ -28,10 +28,15 @@ def read_reply(connection):
     return Reply(response.status, json.loads(text) if is_json else text, response.getheader("Dlab-Node"))
 
 
-def free_port():
-    """For runs that must follow each other on one port."""
-    with socket.create_server(("127.0.0.1", 0)) as probe:
-        return probe.getsockname()[1]
+@contextlib.contextmanager
+def reserved_port(port=0):
+    """A port for dlab to listen on later, or several times. Meanwhile, the kernel gives it to no other program.
+
+    The socket that holds it does not listen, so another with SO_REUSEADDR can still bind it by its number."""
+    with socket.socket() as holder:
+        holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        holder.bind(("", port))
+        yield holder.getsockname()[1]
 
 
 def curl(command):

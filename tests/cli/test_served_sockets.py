@@ -11,7 +11,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from harness import DLAB, main, run, soak_only
 from own_lab_fixtures import LabCase
-from serving import WAIT_S, SocketServers
+from serving import WAIT_S, SocketServers, reserved_port
 from tmux_terminal import Terminal
 from waiting import eventually
 
@@ -35,6 +35,18 @@ def exchange(port, data):
             received = reader.read()
         sent.result()
         return received
+
+
+@contextlib.contextmanager
+def taken_port_after_a_free_one():
+    """The kernel cannot choose a pair, and any port may still be held by another program's closed connection."""
+    with contextlib.ExitStack() as held:
+        while True:
+            port = held.enter_context(socket.create_server(("127.0.0.1", 0))).getsockname()[1]
+            with contextlib.suppress(OSError):
+                held.enter_context(reserved_port(port - 1))
+                break
+        yield port
 
 
 def repeat_until(expected, *command):
@@ -93,8 +105,7 @@ class OwnClient(LabCase):
         self.assertIn("choose a lower one", self.says("run --sockets --serve --port 65534 -- true", status=3))
         self.assertIn("listens on port 80",
                       self.says("run --sockets --serve --port 0 -f sim --listen 80 -- sleep 99", status=1))
-        with socket.create_server(("127.0.0.1", 0)) as taken:
-            port = taken.getsockname()[1]
+        with taken_port_after_a_free_one() as port:
             self.assertIn(f"port {port} is already in use",
                           self.says(f"run --sockets --serve --port {port - 1} -- true", status=3))
 

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """`dlab run --share`: the token, what visitors may send, their limits, and their text."""
 import collections
+import contextlib
 import json
 import os
 import re
@@ -9,7 +10,7 @@ import subprocess
 import time
 
 from harness import ROOT, Case, dlab, main, run
-from serving import Server, SharedServer, Visitor, eventually, free_port, read_reply
+from serving import Server, SharedServer, Visitor, eventually, read_reply, reserved_port
 
 SEATS = 120
 HOST, GUEST = "198.51.100.1", "198.51.100.2"  # in two network namespaces that are connected only to each other
@@ -126,7 +127,9 @@ class Lecture(ShareTest):
 
     def setUp(self):
         super().setUp()
-        self.port = free_port()
+        held = contextlib.ExitStack()
+        self.addCleanup(held.close)
+        self.port = held.enter_context(reserved_port())
         self.file = self.folder / f"state/dlab/share-{self.port}"
 
     def activity(self, *words):

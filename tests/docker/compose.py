@@ -14,6 +14,7 @@ from pathlib import Path
 
 from engine import BASE, Engine, docker, find_compose, left
 from harness import DLAB, ROOT, SOAK, dlab, run, run_functions, tally
+from serving import reserved_port
 from trace_truth import untruths
 from waiting import WAIT_S, eventually
 
@@ -81,11 +82,6 @@ class Cluster:
         self.process.stdin.close()
         self.process.terminate()
         self.process.wait(WAIT_S)
-
-
-def free_port():
-    with socket.create_server(("127.0.0.1", 0)) as listener:
-        return listener.getsockname()[1]
 
 
 def write_project(**services):
@@ -200,10 +196,11 @@ def check_record():
 def whole_project():
     shutil.copytree(ROOT / "tests/docker/compose-project", ".", dirs_exist_ok=True)
     run("cc", "-static", "-o", "bare/idle", "bare/idle.c")
-    port = free_port()
-    Path(".env").write_text(f"COMPOSE_PROJECT_NAME={PROJECT}\nSUBNET={SUBNET}\nPORT={port}\nWORD=ok\n")
     try:
-        with contextlib.closing(Cluster("--profile", "extra")) as cluster:
+        with contextlib.ExitStack() as held:
+            port = held.enter_context(reserved_port())
+            Path(".env").write_text(f"COMPOSE_PROJECT_NAME={PROJECT}\nSUBNET={SUBNET}\nPORT={port}\nWORD=ok\n")
+            cluster = held.enter_context(contextlib.closing(Cluster("--profile", "extra")))
             cluster.wait_for_start()
             check_names_and_settings(cluster, port)
             check_logs(cluster)

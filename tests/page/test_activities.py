@@ -18,7 +18,7 @@ from browser import Browser, installed  # noqa: E402
 from client_page import DESKTOP, PHONE, Window  # noqa: E402
 from harness import ROOT, SOAK, dlab, tally  # noqa: E402
 from page_claims import SNAPSHOT, RunFacts  # noqa: E402
-from serving import SharedServer, Visitor, eventually, free_port  # noqa: E402
+from serving import SharedServer, Visitor, eventually, reserved_port  # noqa: E402
 
 FEEDS = ".own .feed"
 
@@ -117,7 +117,7 @@ def markup_and_pause(server, pages, _):
         page.shows("paused")
         assert "harm" not in page.text()
     server.type("visitors on")
-    sender.page("Page.reload")
+    sender.page("Page.navigate", url=server.url)  # unlike Page.reload, it returns only when the old page is gone
     sender.shows("talking to n1.*Succeeded")
     sender.shows("harm", ".mine")
     with server.suspended():
@@ -136,7 +136,7 @@ class Lecture(contextlib.ExitStack):
     def __init__(self, browser, fabric, sizes):
         super().__init__()
         self.browser, self.sizes, self.pages = browser, sizes, {}
-        self.options = "--fabric", fabric, "--port", free_port(), "--store", "run.db"
+        self.options = "--fabric", fabric, "--port", self.enter_context(reserved_port()), "--store", "run.db"
 
     def scan(self, url):
         for size in self.sizes:
