@@ -153,7 +153,8 @@ class Dashboard(DashboardTest):
         self.wait(r"n1 +2 people")
         self.press("Enter", ":isolate n2\r:kill n3\r")
         self.wait("n3 .*down")
-        for visitor, node in zip(visitors, nodes):
+        # The table counts the last 10 s. The request to n2 lasts until its timeout, so the others come after it.
+        for visitor, node in sorted(zip(visitors, nodes), key=lambda seat: seat[1] != "n2"):
             visitor.post(f"/page/{node}/say", text="hi")
         self.assertNotIn("say", self.wait(r"n1 +2 +2 +0 +0.*\n n2 +1 +0 +0 +1.*\n n3 +1 +0 +1 +0").text)
         self.press("J")

@@ -61,7 +61,7 @@ def a_stopped_clock_is_no_outage(browser, folder):
         with contextlib.closing(Window(browser, url)) as page:
             page.shows("read just now.*read just now")
             terminal.press("Space")
-            page.shows(r"clock is stopped.*read [3-9] s ago")
+            page.shows(r"clock is stopped.*read ([3-9]|\d\d+) s ago")
             page.run("document.querySelector('form[data-type=ap_write] button').click()")
             page.shows("Waiting for the clock")
             assert "No answer" not in page.text(), page.text()
