@@ -10,6 +10,7 @@ import concurrent.futures
 import contextlib
 import os
 import re
+import signal
 import subprocess
 import sys
 import tempfile
@@ -155,6 +156,7 @@ def read_options():
 def main():
     options, chosen = read_options()
     if options.list:
+        signal.signal(signal.SIGPIPE, signal.SIG_DFL)  # end quietly when the reader, such as `head`, has seen enough
         list_suites(chosen)
         return 0
     prefer_plain_python()
