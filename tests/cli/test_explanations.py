@@ -10,6 +10,7 @@ import sys
 
 from harness import DLAB, ROOT, main
 from learner_fixtures import ENV, WorkspaceTest
+from waiting import poll
 
 sys.path.insert(0, str(ROOT / "tests/labs"))
 import citations
@@ -42,6 +43,13 @@ def tell(msg):
 node.run()
 """
 SEND_ONCE = 'spread(dict(type="tell", v=value)); done()'
+# Once `dlab shrink` has reported progress, the search cannot end before the test has interrupted it.
+AWAITS_THE_INTERRUPT = """import os, time
+    with open("shrink.log") as log:
+        has_progress = " runs " in log.read()
+    while has_progress and not os.path.exists("interrupted"):
+        time.sleep(0.01)
+    """
 # Each node writes its own count to seq-kv, and a read adds up plain reads of all counts.
 COUNTER = """#!/usr/bin/env python3
 import dlab
@@ -217,11 +225,14 @@ class Explanations(WorkspaceTest):
         self.assertLessEqual(int(after), int(before))
 
     def test_an_interrupted_shrink_keeps_its_best_run(self):
-        self.fail_with("loss", SEND_ONCE, "values.add(value)")
-        with subprocess.Popen([DLAB, "shrink"], cwd=self.work, env=ENV, stdout=subprocess.PIPE, text=True) as search:
-            next(line for line in search.stdout if " runs " in line)
+        log = self.work / "shrink.log"
+        log.touch()
+        self.fail_with("loss", AWAITS_THE_INTERRUPT + SEND_ONCE, "values.add(value)")
+        with log.open("w") as out, subprocess.Popen([DLAB, "shrink"], cwd=self.work, env=ENV, stdout=out) as search:
+            poll(lambda: " runs " in log.read_text() or search.poll() is not None)
             search.send_signal(signal.SIGINT)
-            self.assertIn("The search was interrupted", search.stdout.read())
+            (self.work / "interrupted").touch()
+        self.assertIn("The search was interrupted", log.read_text())
         self.assertEqual(search.returncode, 0)
         self.assertIn("the same run again", self.says("replay --again .dlab/runs/broadcast.loss.sim.1.small.db"))
 
