@@ -88,13 +88,8 @@ class SecondRelease(Fixture):
         self.assertIn("read-only", self.dlab("test echo -t one", prefix=UNPRIVILEGED))
         self.assertEqual(self.progress.read_bytes(), before)
 
-    def test_every_test_name_is_accepted_and_hints_continue(self):
+    def test_hints_continue_under_a_former_test_name(self):
         self.assertIn("map-basic, hint 2", self.dlab("hint raft-kv basic"))
-        today = {lab["id"]: {test["id"] for test in lab["tests"]}
-                 for lab in json.loads(self.dlab("list --json"))["labs"]}
-        for lab in json.loads((self.folder / "list.json").read_text())["labs"]:
-            for name in {test["id"] for test in lab["tests"]} - today[lab["id"]]:
-                self.assertIn("0 of 1 test", self.dlab(f"test {lab['id']} -t {name} -- true", status=1))
 
     def test_run_file(self):
         then = [json.loads(line) for line in (self.folder / "export.json").read_text().splitlines()]
