@@ -22,6 +22,15 @@ def is_known(word):
 """
 
 
+def with_distinct_sdks(language, releases):
+    """One release for each version of the language's SDK, and then today's."""
+    def version(release):
+        return run("git", "-C", ROOT, "rev-parse", f"{release}:core/sdk/{language}", status=None).stdout
+
+    distinct = {version(release): release for release in releases}.values() if shutil.which("git") else releases
+    return *distinct, TODAY
+
+
 class FastStarts(Case):
     env = {"CFLAGS": "-O0", "PYTHONDONTWRITEBYTECODE": "1"}
 
@@ -68,7 +77,7 @@ class FastStarts(Case):
         node.write_text(lines + node.read_text())
 
     def test_python(self):
-        for release in *RELEASES, TODAY:
+        for release in with_distinct_sdks("python", RELEASES):
             with self.subTest(release):
                 self.enter_workspace("python", release)
                 self.prepend(LOGS_COMPILING)
@@ -83,13 +92,13 @@ class FastStarts(Case):
         self.assertEqual(self.compiled_by("snapshot", "-t one -n 2 --box"), {"iterates.py"})
 
     def test_c(self):
-        for release in *RELEASES, TODAY:
+        for release in with_distinct_sdks("c", RELEASES):
             with self.subTest(release):
                 self.enter_workspace("c", release)
                 self.assert_starts_by("checkpoint", "-t one -n 8")
 
     def check_hosts(self, language):
-        for release in *WITH_HOSTS, TODAY:
+        for release in with_distinct_sdks(language, WITH_HOSTS):
             with self.subTest(release):
                 self.enter_workspace(language, release)
                 self.assert_starts_by("host", "-t one -n 3")
