@@ -279,7 +279,7 @@ class Checkout(Case):
 
     def test_a_late_reply_reaches_the_caller(self):
         self.edit("&& rf.Term == term {", '&& rf.Term == term || method == "AppendEntries" && rf.role == "leader" {')
-        for seed in range(1, 11 if SOAK else 4):
+        for seed in range(1, 11 if SOAK else 2):
             self.assertIn("Commit rule", self.says(f"test raft -j 1 -t log-again --brief --seed {seed}", status=1))
 
     def test_a_raft_that_waits_for_each_call_survives_loss(self):

@@ -78,6 +78,8 @@ CASES = {
     "mit": ("mit", "test raft -t elect-many -j 1 --seed 2", "test guide again"),
 }
 SLOW = "outside_explored", "outside_storm", "student_of_one_file"
+# The others get all recipes only with DLAB_SOAK=1. A student's run is a run in a workspace.
+WITH_ALL_RECIPES = "workspace", "outside", "maelstrom", "mit"
 
 
 def seen(report):
@@ -275,8 +277,7 @@ class Pasted(Shell):
                 self.follow(output, None if command.startswith("dlab shrink") else failure)
 
     def check_case(self, name):
-        """A variant, whose name has an underscore, gets all recipes only with DLAB_SOAK=1."""
-        (place, words, kinds), is_main = CASES[name], "_" not in name
+        (place, words, kinds), is_main = CASES[name], name in WITH_ALL_RECIPES
         if name in SLOW and not SOAK:
             self.skipTest("only with DLAB_SOAK=1")
         getattr(self, place)()

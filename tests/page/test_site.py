@@ -391,7 +391,11 @@ class PagesHandler(SimpleHTTPRequestHandler):
 
 
 class FromSubPath(InBrowser):
-    """The same tests over HTTP."""
+    """The same tests over HTTP. Those that load no further kind of file run here only with DLAB_SOAK=1."""
+    if not SOAK:
+        test_an_answer_appears_on_request = test_the_protocol_has_its_own_page = None
+        test_the_first_screen_shows_the_product = test_no_page_is_wider_than_the_screen = None
+        test_a_search_leads_into_a_fold = test_markup_in_a_page_stays_text = None
 
     @classmethod
     def setUpClass(cls):
