@@ -90,6 +90,7 @@ class Copies(TermTest):
             self.skipTest("needs the git history")
         hashes = {sdk_hash(name, subprocess.check_output([*git, "show", f"{RELEASES[-1]}:{name}"])): name
                   for name in changed.stdout.split() if re.search(r"\.(py|c|go|js|java|rs)$", name)}
+        known += " ".join(sdk_hash(name, (ROOT / name).read_bytes()) for name in hashes.values())
         self.assertEqual({value: name for value, name in hashes.items() if value not in known}, {})
 
 

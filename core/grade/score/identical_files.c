@@ -99,9 +99,10 @@ static bool is_listed(struct intake *in, const char *hash, const char *list)
 	return hash && word_in(arena_printf(&in->arena, "%.*s", RELEASED_DIGITS, hash), list);
 }
 
-bool identical_files_is_old_starter(struct intake *in, const char *file)
+bool identical_files_is_starter(const json_t *starters, struct intake *in, const char *file)
 {
-	return is_listed(in, hash_of(&in->arena, in->tree, file), released_starters);
+	const char *hash = hash_of(&in->arena, in->tree, file);
+	return hash && (json_get(starters, hash) || is_listed(in, hash, released_starters));
 }
 
 /* NULL for a file that came from dlab. */

@@ -10,8 +10,8 @@
 
 /* The hashes of the source files in a folder, as keys; owned. */
 json_t *identical_files_hash_all(const char *folder);
-/* Whether the file is a starter of the last release that has changed since. */
-bool identical_files_is_old_starter(struct intake *, const char *file);
+/* Whether the file is in `starters`, or is the starter of an earlier release. */
+bool identical_files_is_starter(const json_t *starters, struct intake *, const char *file);
 /* Whether the file is one of the SDK, as `starters` or an earlier release has it. */
 bool identical_files_is_unedited_sdk(const json_t *starters, struct intake *, const char *file);
 /* Stores the notes for the lab's files that are not in `starters`, and a NOTE_COPY for each edited file of the SDK. */

@@ -98,7 +98,7 @@ bool look_is_starter(const struct references *r, struct intake *in)
 	bool has_source = false;
 	for (size_t i = 0; i < files.n; i++) {
 		has_source |= path_is_own_source(files.path[i]);
-		if (path_is_own_source(files.path[i]) && !identical_files_is_old_starter(in, files.path[i]))
+		if (path_is_own_source(files.path[i]) && !identical_files_is_starter(r->starter_hashes, in, files.path[i]))
 			file_list_add(&in->arena, &own, files.path[i]);
 	}
 	marks_add(&marks, in->tree, own, MARKS_FILES);
