@@ -9,14 +9,14 @@ import sys
 sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
 from harness import ROOT, Case, main
 
-SDK = ROOT / "core/sdk/c"
+SDK, SOURCE = ROOT / "core/sdk/c", ROOT / "tests/sdk/containers.c"
 MISTAKES = {"remove": "index 0 is outside a list of 0 items", "insert": "index 1 is outside a list of 0 items",
             "type": 'the value of "a" has 1 bytes, not 8', "key": "key is NULL"}
 
 
 class Containers(Case):
     def compile(self, sdk, *options):
-        subprocess.run(["cc", "-Wall", "-Wextra", "-Werror", f"-I{sdk}", *options, ROOT / "tests/sdk/containers.c", "-lm"],
+        subprocess.run(["cc", "-Wall", "-Wextra", "-Werror", f"-I{sdk}", *options, SOURCE, "-lm"],
                        cwd=self.folder, check=True)
 
     def test_they_agree_with_arrays_and_report_mistakes(self):
@@ -24,7 +24,7 @@ class Containers(Case):
         subprocess.run([self.folder / "containers"], check=True)
         for mistake, message in MISTAKES.items():
             with self.subTest(mistake):
-                done = subprocess.run([self.folder / "containers", mistake], cwd=self.folder, capture_output=True, text=True)
+                done = subprocess.run(["./containers", mistake], cwd=self.folder, capture_output=True, text=True)
                 self.assertEqual(done.returncode, -signal.SIGABRT)
                 self.assertIn(message, done.stderr)
 

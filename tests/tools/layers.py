@@ -117,7 +117,7 @@ def broken():
     yield from broken_in_tui()
     yield from broken_in_labs()
     rules = {"labs": (lambda n, r: is_shared_by_labs(n) or labs_may(n, r), "a judge"), "tui": (tui_may, "the screen"), "docker": (lambda n, r: n in AGENT_MAY, "the agent"),
-             "solutions": (lambda n, r: n in ("dlab", "dlab_hmac", "dlab_validate"), "a solution")}
+             "solutions": (lambda n, r: (ROOT / f"core/sdk/c/{n}.h").exists(), "a solution")}
     for folder, (may, who) in rules.items():
         for path in sources(folder):
             for number, name in includes(path):

@@ -52,7 +52,8 @@ static bool is_foreign_size(struct slice line, const struct language *language)
 		from(line, " lines of Python.").n;
 }
 
-static void add_shown_sections(struct buf *out, struct slice text, const struct lab *lab, const struct lesson_view *view)
+static void add_shown_sections(struct buf *out, struct slice text, const struct lab *lab,
+	const struct lesson_view *view)
 {
 	struct slice part = SLICE_NONE;
 	bool fenced = false, hidden = false, in_protocol = false;
