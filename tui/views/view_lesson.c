@@ -113,7 +113,7 @@ static int draw_step_sign(const struct lesson *l, struct grid *g, int x, int y, 
 static int draw_steps(const struct lesson *l, struct grid *g, struct rect r, int y)
 {
 	for (int i = 0; i < l->steps.n; i++, y++) {
-		struct slice title = l->steps.step[i].title;
+		struct slice title = l->steps.step[i].title.n ? l->steps.step[i].title : slice_of("Build it");
 		struct buf name = BUF_EMPTY;
 		buf_printf(&name, "%d. ", i + 1);
 		for (size_t k = 0; k < title.n; k++)
