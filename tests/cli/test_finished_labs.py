@@ -93,6 +93,38 @@ class Storms(LearnerTest):
         self.terminal.wait("1 Cluster")
         self.assertEqual(self.current_lab(), "sockets")
 
+    def test_a_lab_that_was_reset_is_followed_again_and_keeps_its_points(self):
+        self.dlab("watch echo")
+        command = re.search("`dlab (open .*?)`", self.says("reset echo"))[1]
+        self.terminal.start(self.work, [DLAB, *command.split()], 80, 24)
+        self.assertRegex(self.terminal.wait("echo, part answer").text, "(?s)100 of 100 points.*0 of 3 tests")
+        self.terminal.press("t")
+        self.terminal.wait("You are on step 1 ")
+        self.save()
+        self.terminal.wait('passed. Next: part "odd"')
+        self.terminal.press("n")
+        self.terminal.wait("(?s)echo, part odd.*0 of 3 tests")
+        self.terminal.press("[")
+        self.terminal.wait("(?s)echo, part answer.*3 of 3 tests")
+
+    def test_a_violation_from_before_a_reset_waits_for_its_test_but_still_counts(self):
+        self.dlab(f"test echo -t storm --seed {LATE_SEED}")
+        bad_seed = self.take_starts()[0]
+        self.dlab("watch echo")
+        self.save(bad_seed)
+        node = self.work / "echo/echo.c"
+        wrong = node.read_text().replace("    dlab_reply(", '    else dlab_put_int(body, "echo", 0);\n    dlab_reply(')
+        node.write_text(wrong)
+        self.dlab("test echo -t storm", status=1)
+        self.assertEqual(self.current_lab(), "echo")
+        self.dlab("reset echo")
+        self.terminal.start(self.work, [DLAB])
+        self.terminal.wait("echo, part answer")
+        self.terminal.press("]")
+        self.assertIn("0 of 3 tests", self.terminal.wait("echo, part odd").text)
+        node.write_text(wrong)
+        self.terminal.wait('"storm" (did|does) not pass')
+
     def test_a_prediction_comes_before_the_measurement_and_its_explanation(self):
         self.dlab("next quorum")
         (self.work / "quorum/quorum.c").write_text((ROOT / "solutions/quorum/c/quorum.c").read_text())

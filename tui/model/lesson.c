@@ -117,8 +117,11 @@ static void set_failure(struct lesson *l, const struct test *test, json_t *verdi
 
 static void recall_failure(struct lesson *l, const struct latest_failure *f)
 {
-	struct store_run *run = f->lab == l->lab && *f->run ? store_open(f->run, &(struct err){ "" }) : NULL;
-	set_failure(l, f->lab == l->lab ? f->test : NULL, run ? lesson_translate_advice(verdict_of_run_file(run)) : NULL);
+	bool applies = f->lab == l->lab;
+	for (size_t i = 0; i < l->study.tests_n; i++)
+		applies &= l->study.tests[i].test != f->test || !l->study.tests[i].outdated;
+	struct store_run *run = applies && *f->run ? store_open(f->run, &(struct err){ "" }) : NULL;
+	set_failure(l, applies ? f->test : NULL, run ? lesson_translate_advice(verdict_of_run_file(run)) : NULL);
 	store_close(run);
 }
 

@@ -7,6 +7,7 @@
 #include "cmd.h"
 #include "files.h"
 #include "language.h"
+#include "progress.h"
 #include "style.h"
 #include "workspace_labs.h"
 #include "workspace.h"
@@ -62,6 +63,17 @@ static int put_back(struct reset *r, struct err *e)
 	return -1;
 }
 
+/* So that the lesson screen follows the steps again. The starter is already in place, so an error is only a warning. */
+static void restart_progress(const struct reset *r)
+{
+	struct err e;
+	struct progress *recorded = progress_look(r->w.state, &e), *p = recorded ? progress_open(r->w.state, &e) : NULL;
+	if (p ? progress_restart(p, r->lab->id, &e) != 0 : *e.text != '\0')
+		fprintf(stderr, "dlab: %s\n", e.text);
+	progress_close(p);
+	progress_close(recorded);
+}
+
 /* A command that somebody has changed may start something else than the starter. */
 static void print_done(const struct reset *r)
 {
@@ -75,7 +87,7 @@ static void print_done(const struct reset *r)
 		printf("Your previous code is kept in %s/\n", path_from_here(r->kept));
 	if (!json_equal(usual, json_get(json_get(r->w.doc, "labs"), lab)))
 		printf("Note: dlab.json has a custom command for %s. Edit it to run the starter.\n", lab);
-	printf("You keep your points. Run `dlab test %s` to start again.\n", lab);
+	printf("You keep your points. Run `dlab open %s --lesson` to start again.\n", lab);
 	json_decref(usual);
 	free(file);
 }
@@ -104,6 +116,7 @@ static int reset(struct reset *r, struct err *e)
 	const json_t *entry = json_get(json_get(r->w.doc, "labs"), r->lab->id);
 	if (put_back(r, e) != 0 || workspace_register_lab(r->w.root, r->language, r->lab, entry, e) != 0)
 		return cmd_world(e);
+	restart_progress(r);
 	print_done(r);
 	return EXIT_PASSED;
 }

@@ -51,10 +51,12 @@ static void read_results(struct study *s, struct progress *p)
 		struct study_test *t = &s->tests[i];
 		struct progress_row row;
 		bool tried = p && progress_find(p, s->lab->id, t->test->id, &arena, &row, &ignored) == 1;
-		t->ever_passed = tried && row.first_pass_s;
+		t->ever_passed = tried && row.first_pass_s && !row.restarted;
+		t->restarted = tried && row.first_pass_s && row.restarted;
+		t->outdated = tried && row.outdated;
 		t->last_seed = tried ? row.last_seed : 0;
 		if (!t->fresh)
-			t->result = tried ? stored_result(&row) : RESULT_NONE;
+			t->result = tried && !t->outdated ? stored_result(&row) : RESULT_NONE;
 	}
 	arena_done(&arena);
 }
@@ -121,6 +123,18 @@ void study_go(struct study *s, struct study_place place)
 	study_refresh(s);
 }
 
+/* The road follows the points, which a reset keeps, so its place may be ahead of the code. */
+static void resume(struct study *s, struct study_place place)
+{
+	study_go(s, place);
+	for (const struct study_test *t = s->tests; t < s->tests + s->tests_n; t++)
+		if (t->restarted && t->part >= 0) {
+			s->part = t->part;
+			study_refresh(s);
+			return;
+		}
+}
+
 void study_go_to_lab(struct study *s, const struct lab *lab)
 {
 	struct err ignored;
@@ -128,7 +142,7 @@ void study_go_to_lab(struct study *s, const struct lab *lab)
 	struct progress *p = progress_look(s->w.state, &ignored);
 	road_find_in(&road, lab, p);
 	progress_close(p);
-	study_go(s, (struct study_place){ lab, road.test ? road.part : catalogue_next_part(lab, NULL) });
+	resume(s, (struct study_place){ lab, road.test ? road.part : catalogue_next_part(lab, NULL) });
 }
 
 int study_need_starter(struct study *s, struct err *e)
@@ -186,7 +200,7 @@ int study_open(struct study *s, struct err *e)
 	road_find(&road, &w, p);
 	progress_close(p);
 	if (road.lab)
-		study_go(s, (struct study_place){ road.lab, road.part });
+		resume(s, (struct study_place){ road.lab, road.part });
 	return 0;
 }
 

@@ -33,7 +33,9 @@ struct study_test {
 	int part;                 /* its index in `parts`; -1: of an optional part */
 	enum study_result result; /* the latest */
 	bool fresh;               /* that result is for the code as last saved */
-	bool ever_passed;
+	bool ever_passed;         /* since the lab was last reset */
+	bool restarted;           /* it passed only before that */
+	bool outdated;            /* it ran only before that */
 	uint64_t last_seed;
 	struct violation repeated; /* its latest run of STEP_FAILURES in this round */
 };
@@ -90,7 +92,8 @@ struct study {
 int study_open(struct study *, struct err *);
 void study_close(struct study *);
 
-/* These stop the round. The first goes to the lab's current part, or to its first if the lab is done. */
+/* These stop the round. The first goes to the lab's current part, or to its first if the lab is done.
+ * After `dlab reset`, it goes to the first part that has not passed again, as study_open does. */
 void study_go_to_lab(struct study *, const struct lab *);
 void study_go(struct study *, struct study_place);
 /* Reads the recorded results again, and finds `next`. */

@@ -134,7 +134,7 @@ static bool start_failure(struct study *s)
 	struct progress *p = progress_look(s->w.state, &(struct err){ "" });
 	for (size_t i = 0; i < s->tests_n && !v.test; i++) {
 		t = &s->tests[i];
-		if (study_is_current(s, t) || is_earlier(s, t))
+		if (!t->outdated && (study_is_current(s, t) || is_earlier(s, t)))
 			v = failure_of(s, t, p);
 	}
 	progress_close(p);
@@ -151,7 +151,8 @@ static void continue_round(struct study *s)
 	for (; s->step < STEP_END; s->step++)
 		if (s->step == STEP_FAILURES ? start_failure(s) : start_tests(s))
 			return;
-	end_round(s, STUDY_PASSED, EXIT_PASSED);
+	if (!start_failure(s)) /* a violation from before `dlab reset` has waited until its test was reached */
+		end_round(s, STUDY_PASSED, EXIT_PASSED);
 }
 
 static void begin_round(struct study *s, bool full)

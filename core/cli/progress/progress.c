@@ -44,6 +44,13 @@ static const char CREATE_INCOMPLETE[] =
 static const char ADD_INCOMPLETE[] =
 	"INSERT INTO incomplete VALUES(%Q, %Q, 1) ON CONFLICT(lab, test) DO UPDATE SET n = n + 1";
 
+/* How often each test had run and passed when its lab was last reset. Older versions ignore this table too. */
+static const char CREATE_RESTARTS[] =
+	"CREATE TABLE IF NOT EXISTS restarts(lab TEXT NOT NULL, test TEXT NOT NULL, attempts INTEGER NOT NULL, "
+	"passes INTEGER NOT NULL, PRIMARY KEY(lab, test)) WITHOUT ROWID";
+static const char ADD_RESTART[] =
+	"INSERT OR REPLACE INTO restarts SELECT lab, test, attempts, passes FROM tests WHERE lab = %Q";
+
 /* Release 0.7.0 withheld the points of a test that had passed only its first 50 storms, and noted it in `seeds`. */
 static const char AWARD_WITHHELD[] =
 	"UPDATE tests SET attempts = attempts + 1, passes = 1, first_pass = last_time "
@@ -54,7 +61,9 @@ static const char AWARD_WITHHELD[] =
 	"(SELECT max(rowid) FROM violations WHERE lab = t.lab AND test = t.test)"
 #define COLUMNS "t.lab, t.test, attempts, CASE WHEN v.rule IS NULL THEN passes ELSE 0 END, first_pass, last_verdict, " \
 	"last_rule, last_seed, last_time, v.rule, v.fabric, v.seed, " \
-	"passes = (SELECT i.n FROM incomplete i WHERE i.lab = t.lab AND i.test = t.test)"
+	"passes = (SELECT i.n FROM incomplete i WHERE i.lab = t.lab AND i.test = t.test), " \
+	"t.passes = (SELECT r.passes FROM restarts r WHERE r.lab = t.lab AND r.test = t.test), " \
+	"t.attempts = (SELECT r.attempts FROM restarts r WHERE r.lab = t.lab AND r.test = t.test)"
 
 struct progress {
 	sqlite3 *db; /* owned */
@@ -137,6 +146,7 @@ static int migrate(const struct progress *p, const char *dir, struct err *err)
 {
 	int64_t done, has_seeds;
 	if (run_sql(p, CREATE_VIOLATIONS, err) != 0 || run_sql(p, CREATE_INCOMPLETE, err) != 0 ||
+	    run_sql(p, CREATE_RESTARTS, err) != 0 ||
 	    pragma(p, "SELECT count(*) FROM sqlite_schema WHERE name = 'seeds'", &has_seeds, err) != 0 ||
 	    (has_seeds && run_sql(p, AWARD_WITHHELD, err) != 0) ||
 	    pragma(p, "SELECT count(*) FROM sqlite_schema WHERE name = 'carried'", &done, err) != 0)
@@ -308,6 +318,11 @@ int progress_record(struct progress *p, const struct progress_result *results, s
 	return result;
 }
 
+int progress_restart(struct progress *p, const char *lab, struct err *err)
+{
+	return run_printed(p, sqlite3_mprintf(ADD_RESTART, lab), err);
+}
+
 static const char *column_text(sqlite3_stmt *q, int column, struct arena *a)
 {
 	const unsigned char *s = sqlite3_column_text(q, column);
@@ -330,6 +345,8 @@ static void read_row(sqlite3_stmt *q, struct arena *a, struct progress_row *row)
 		.violated_fabric = column_text(q, 10, a),
 		.violated_seed = (uint64_t)sqlite3_column_int64(q, 11),
 		.incomplete = sqlite3_column_int(q, 12),
+		.restarted = sqlite3_column_int(q, 13),
+		.outdated = sqlite3_column_int(q, 14),
 	};
 }
 

@@ -41,6 +41,8 @@ struct progress_row {
 	const char *violated_fabric;
 	uint64_t violated_seed;
 	bool incomplete;                 /* every pass was incomplete */
+	bool restarted;                  /* it has not passed since `dlab reset` */
+	bool outdated;                   /* it has not even run since then */
 };
 
 /* Makes the folder and the file where they are missing. NULL and an error when that fails. */
@@ -55,6 +57,8 @@ bool progress_predates_promotion(const struct progress *);
 void progress_set_aside(const char *dir);
 /* Adds n results in one transaction, in their order: all or none. */
 int progress_record(struct progress *, const struct progress_result *, size_t n, struct err *);
+/* Marks the lab's recorded tests as `restarted`. Their points stay. */
+int progress_restart(struct progress *, const char *lab, struct err *);
 /* Points of the tests that count as passed, or those earned with dlab 0.1.0 if more; -1 and an error. */
 int progress_lab_points(struct progress *, const struct lab *, struct err *);
 /* The row of one test; 1, or 0 when it was never tried, or -1 and an error. */

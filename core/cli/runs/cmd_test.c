@@ -387,8 +387,8 @@ static void send_failure(const struct plan *p, const struct test_report *t)
 		send_event(p, t->worst->result.verdict == VERDICT_FAIL ? TEST_EVENT_FAILED : TEST_EVENT_NO_VERDICT, t);
 }
 
-/* A save runs a part's tests whether or not their code is written. A directed test that has never passed must still
- * pass with this very seed, so its violation adds nothing but a reproach. */
+/* A save runs a part's tests whether or not their code is written. A directed test that this code has not passed
+ * must still pass with this very seed, so its violation adds nothing but a reproach. */
 static bool is_first_attempt(const struct plan *p, const struct test_report *t)
 {
 	struct arena arena;
@@ -396,7 +396,8 @@ static bool is_first_attempt(const struct plan *p, const struct test_report *t)
 	arena_init(&arena);
 	progress_find(p->progress, p->lab->id, t->test->id, &arena, &row, &(struct err){ "" });
 	arena_done(&arena);
-	return p->mode == TEST_QUICK && t->test->storms <= 1 && t->violated_seed == 1 && !row.first_pass_s;
+	return p->mode == TEST_QUICK && t->test->storms <= 1 && t->violated_seed == 1 &&
+		(!row.first_pass_s || row.restarted);
 }
 
 static void record_test(struct plan *p, struct test_report *t)
