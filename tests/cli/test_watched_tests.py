@@ -51,7 +51,9 @@ def a_live_run_is_not_called_a_test(folder):
     with contextlib.closing(Screen(folder, "--watch", "-f", "sim", "--", *REFERENCE, command="run")) as screen:
         screen.wait("LIVE")
         screen.press("6")
-        screen.wait("this run is not graded")
+        # The view has a verdict's fields only until the run reports its checks.
+        assert "still running" not in screen.wait("verdict +[a-z]|No rules are checked")
+        screen.wait("No rules are checked")
 
 
 def a_live_run_refuses_a_file_of_the_users(folder):
