@@ -144,9 +144,10 @@ start 100 30 "$work/dlab open .dlab/runs/tally.cut.sim.3.db"
 ok "a stored run" shows '2 Flow'
 keys ':' 'goto 30' Enter K; ok "a fault on a stored run asks" shows 'Fork the run at'
 keys Enter; ok "it is live from there" shows 'LIVE'
-ok "and the fault was done" shows 'n1 was killed by the lab'
+ok "and the fault was done" shows 'n1 started again' # time goes on, so the crash itself scrolls out of view
 keys u; ok "u takes it back" shows 'Undone: kill n1'
 ok "from the run too" hasnt_now 'n1 was killed by the lab'
+ok "with all that followed" hasnt_now 'n1 started again'
 ok "and virtual time waits" shows 'PAUSED'
 keys Space; ok "time goes on" shows 'playing'
 keys Q Enter; ok "it leaves" shows 'prompt>'

@@ -247,7 +247,7 @@ def a_failure_is_driven(folder):
         terminal.press("Enter")
         terminal.wait("LIVE")
         terminal.press(":go 50ms\r")
-        terminal.wait("n1 ★ leader")
+        terminal.wait(r"simulated +(?!0\.0[0-4])[\d.]+ s +PAUSED")  # time ran until that command, so n1 may be deposed
         save(terminal)
     for run_file in folder.glob(".dlab/runs/*"):
         run_file.unlink()
