@@ -60,6 +60,7 @@ finish() {
 }
 eventually() { # COMMAND...: repeats it until it succeeds, for at most $WAIT_S seconds
 	local end=$((SECONDS + ${WAIT_S:-120})) pause_ms=10 pause
+	[ -z "${LATE_S:-}" ] || sleep "$LATE_S"
 	until "$@"; do
 		((SECONDS < end)) || return 1
 		printf -v pause '0.%03d' $pause_ms

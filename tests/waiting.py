@@ -3,6 +3,7 @@ import os
 import time
 
 WAIT_S = int(os.environ.get("WAIT_S", 300))
+LATE_S = float(os.environ.get("LATE_S", 0))  # imitates a busy machine; see README.md
 FIRST_PAUSE_S, LONGEST_PAUSE_S = 0.01, 0.2
 
 
@@ -11,6 +12,7 @@ def poll(function, seconds=WAIT_S, pause=time.sleep):
 
     `pause` takes a number of seconds, and may return earlier if there is something new to look at.
     """
+    time.sleep(LATE_S)
     deadline, pause_s = time.monotonic() + seconds, FIRST_PAUSE_S
     while not (result := function()) and time.monotonic() < deadline:
         pause(pause_s)
