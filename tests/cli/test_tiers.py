@@ -69,15 +69,11 @@ class Tiers(unittest.TestCase):
     def test_the_recorded_times_fit_the_budgets(self):
         recorded = times.read()
 
-        def total(*names, lane=None):
+        def total(*names):
             chosen = tiers.choose([suite for name in names for suite in tiers.TIERS[name]()], [])
-            return times.total([recorded[suite.name] for suite in chosen
-                                if suite.name in recorded and lane in (None, suite.lane)])
+            return times.total([recorded[suite.name] for suite in chosen if suite.name in recorded])
         self.assertLess(total("quick", "commit").cpu / 2, 45 * 60, ".ci/run should take 45 minutes on two cores")
-        # Suites that run side by side overlap, so only the wall times of those that run one at a time add up.
-        in_turn = sum(total("release", lane=lane).wall for lane in (tiers.DOCKER, tiers.ALONE))
-        self.assertLess(total("release", lane=tiers.COMPUTES).cpu / 2 + in_turn, 120 * 60,
-                        "make release-check should take two hours")
+        self.assertLess(total("release").wall, 120 * 60, "make release-check should take two hours")
 
     def test_the_search_skips_what_it_had_no_time_for_and_goes_on_there(self):
         with tempfile.TemporaryDirectory() as folder:
