@@ -184,7 +184,7 @@ def release():
     yield lab_script("forms/run.py", name="forms/run.py, other labs",
                      labs=tuple(lab for lab in lab_ids() if lab not in (*FORMS_LABS, "sockets")))
     yield lab_script("labs/marks.py", labs=labs_with_marks())
-    yield script("labs/soak.py", "--minutes", str(SEARCH_MINUTES), minutes=SEARCH_MINUTES + 30)
+    yield script("labs/soak.py", "--minutes", str(SEARCH_MINUTES), minutes=SEARCH_MINUTES + 30, lane=ALONE)
     yield lab_script("labs/old_solutions.py", "--storms", "5", labs=RELEASE_LABS)
     yield lab_script("labs/real_time.py", "--brief", labs=RELEASE_LABS, lane=DOCKER)
     yield from (script(f"cli/{name}") for name in RELEASE_SCRIPTS)
