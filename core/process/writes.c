@@ -113,6 +113,19 @@ static void file_keep(struct writes *w, struct file *f)
 	free(path);
 }
 
+/* A file without events must still be as it was, which one that is written through mmap is not. */
+static bool is_restorable(const struct writes *w, const struct file *f)
+{
+	if (f->first ? f->is_gone : !f->existed)
+		return true;
+	struct buf now = BUF_EMPTY;
+	char *path = path_of(w, f);
+	bool ok = read_plain_file(path, &now) && (f->first || slice_eq(buf_as_slice(&now), buf_as_slice(&f->before)));
+	free(path);
+	buf_done(&now);
+	return ok;
+}
+
 /* It may differ from what it was before the step. A file that came and went differs only in between. */
 static bool is_changed(const struct file *f)
 {
@@ -145,6 +158,8 @@ static void follow_renames(struct writes *w, struct file *f, const struct inotif
 static void take_change(struct writes *w, const struct inotify_event *e)
 {
 	struct file *f = e->len ? file_named(w, e->name) : NULL;
+	if (f && !f->first && (e->mask & IN_CLOSE_WRITE))
+		return; /* not a write: a crash also closes the files that the step has left alone */
 	w->changes++;
 	w->is_unreliable |= (e->mask & IN_Q_OVERFLOW) != 0;
 	if (!f || (e->mask & IN_ISDIR)) {
@@ -272,9 +287,12 @@ static void forget_changes(struct writes *w)
 void writes_start(struct writes *w)
 {
 	remove_placeholders(w);
-	for (int i = 0; i < w->files; i++)
-		if (w->file[i].first)
-			file_keep(w, &w->file[i]);
+	for (struct file *f = w->file; f < w->file + w->files; f++) {
+		if (f->first)
+			file_keep(w, f);
+		else if (!w->is_unreliable)
+			w->is_unreliable = !is_restorable(w, f);
+	}
 	forget_changes(w);
 }
 
@@ -296,19 +314,6 @@ static const struct file *first_changed(const struct writes *w)
 		if (is_changed(f) && (!first || f->first < first->first))
 			first = f;
 	return first;
-}
-
-/* A file without events must still be as it was, which one that is written through mmap is not. */
-static bool is_restorable(const struct writes *w, const struct file *f)
-{
-	struct buf now = BUF_EMPTY;
-	char *path = path_of(w, f);
-	bool exists = f->first ? !f->is_gone : f->existed;
-	bool ok = !exists ||
-		(read_plain_file(path, &now) && (f->first || slice_eq(buf_as_slice(&now), buf_as_slice(&f->before))));
-	free(path);
-	buf_done(&now);
-	return ok;
 }
 
 static bool all_are_restorable(const struct writes *w)

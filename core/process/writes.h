@@ -6,8 +6,9 @@
  * nothing else of that step has left the machine either.
  *
  * The result must be a state that the folder really had during the step. If that is not certain, the step stays whole:
- * for example, when a journal existed as the first file was finished, or once the folder has had a subfolder, a link
- * or a file over 1 MB. A hard link that comes and goes within one step is not noticed. */
+ * for example, when a journal existed as the first file was finished, or once the folder has had a subfolder, a link,
+ * a file over 1 MB or a write through mmap. Such a write causes no event, so each step begins by comparing the files
+ * with their copies. A hard link that comes and goes within one step is not noticed. */
 #ifndef DLAB_WRITES_H
 #define DLAB_WRITES_H
 

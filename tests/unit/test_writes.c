@@ -229,23 +229,55 @@ static void a_step_with_a_journal_is_left_alone(void **state)
 	assert_false(writes_several(b->writes));
 }
 
+static char *map_first_byte(const struct bench *b, const char *name)
+{
+	char *path = xasprintf("%s/%s", b->folder, name);
+	int fd = open(path, O_RDWR | O_CLOEXEC);
+	char *mapped = mmap(NULL, 1, PROT_WRITE, MAP_SHARED, fd, 0);
+	assert_true(mapped != MAP_FAILED);
+	close(fd);
+	free(path);
+	return mapped;
+}
+
 static void a_folder_with_a_mapped_file_is_left_alone(void **state)
 {
 	struct bench *b = *state;
 	save(b, "mapped", "1");
-	char *path = xasprintf("%s/mapped", b->folder);
-	int fd = open(path, O_RDWR | O_CLOEXEC);
-	char *mapped = mmap(NULL, 1, PROT_WRITE, MAP_SHARED, fd, 0);
-	assert_true(mapped != MAP_FAILED);
+	char *mapped = map_first_byte(b, "mapped");
 	begin(b);
 	save(b, "value", "2");
 	save(b, "keys", "ab");
 	assert_true(writes_several(b->writes));
 	*mapped = '2';
 	assert_false(writes_several(b->writes));
+	munmap(mapped, 1); /* as the crash does */
+	assert_false(writes_several(b->writes));
+}
+
+static void an_earlier_write_through_mmap_is_not_undone(void **state)
+{
+	struct bench *b = *state;
+	save(b, "mapped", "1");
+	char *mapped = map_first_byte(b, "mapped");
+	begin(b);
+	*mapped = '2';
+	writes_step(b->writes);
+	save(b, "value", "2");
+	append(b, "mapped", "3");
 	munmap(mapped, 1);
-	close(fd);
-	free(path);
+	assert_false(writes_several(b->writes));
+}
+
+static void closing_a_file_is_not_a_write(void **state)
+{
+	struct bench *b = *state;
+	save(b, "mapped", "1");
+	char *mapped = map_first_byte(b, "mapped");
+	begin(b);
+	save(b, "value", "2");
+	munmap(mapped, 1);
+	assert_false(writes_several(b->writes));
 }
 
 /* --- after any writes, renames and deletions, a crash leaves the files of some prefix of them --- */
@@ -409,6 +441,8 @@ int main(void)
 		T(a_deleted_placeholder_is_not_a_save),
 		T(a_step_with_a_journal_is_left_alone),
 		T(a_folder_with_a_mapped_file_is_left_alone),
+		T(an_earlier_write_through_mmap_is_not_undone),
+		T(closing_a_file_is_not_a_write),
 		T(a_crash_leaves_a_prefix),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);

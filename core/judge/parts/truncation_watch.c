@@ -13,7 +13,7 @@
 
 #include "play.h"
 
-enum { FILES_MAX = 16 };
+enum { FILES_MAX = 16, HASHED_BYTES_MAX = 32 << 20 };
 
 static const char marker[] = "\xff\x01marker";
 
@@ -21,6 +21,7 @@ struct watched_file {
 	char name[NAME_MAX + 1];
 	int fd;
 	void *page; /* NULL if the file was empty */
+	uint64_t hash;
 };
 
 /* Not in the run's arena: a test can fail at any time, and the next watch then releases these. */
@@ -45,6 +46,16 @@ static bool copy_marker(void *to, const void *from)
 	return copied;
 }
 
+static uint64_t hash_file(int fd)
+{
+	char chunk[BUFSIZ];
+	uint64_t hash = 0;
+	ssize_t n;
+	for (off_t at = 0; at < HASHED_BYTES_MAX && (n = pread(fd, chunk, sizeof chunk, at)) > 0; at += n)
+		hash = hash_bytes(hash, chunk, (size_t)n);
+	return hash;
+}
+
 static bool watch_file(int folder, const char *name)
 {
 	int fd = watch.files < FILES_MAX ? openat(folder, name, O_RDWR | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC) : -1;
@@ -57,6 +68,7 @@ static bool watch_file(int folder, const char *name)
 	/* A file with several names may belong to another user. */
 	if (fstat(fd, &st) != 0 || !S_ISREG(st.st_mode) || st.st_nlink != 1)
 		return false;
+	file->hash = hash_file(fd);
 	if (st.st_size == 0)
 		return true;
 	void *page = mmap(NULL, sizeof marker, PROT_READ | PROT_WRITE, MAP_PRIVATE, fd, 0);
@@ -113,6 +125,15 @@ static bool has_changed_only(const char *name)
 	}
 }
 
+/* A write through mmap causes no event. */
+static bool others_have_same_content(const struct watched_file *file)
+{
+	for (const struct watched_file *other = watch.file; other < watch.file + watch.files; other++)
+		if (other != file && hash_file(other->fd) != other->hash)
+			return false;
+	return true;
+}
+
 static bool was_truncated(const struct watched_file *file)
 {
 	char now[sizeof marker] = "";
@@ -124,7 +145,8 @@ const char *truncation_watch_find(void)
 	for (int i = 0; i < watch.files; i++) {
 		if (!was_truncated(&watch.file[i]))
 			continue;
-		watch.found = has_changed_only(watch.file[i].name) ? &watch.file[i] : NULL;
+		if (has_changed_only(watch.file[i].name) && others_have_same_content(&watch.file[i]))
+			watch.found = &watch.file[i];
 		break;
 	}
 	return watch.found ? watch.found->name : NULL;
