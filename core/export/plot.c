@@ -70,7 +70,7 @@ static struct plot_request *add_request(struct plot *p, struct plot_client *c, i
 			p->timeout_ns = t_ns - before->sent_ns;
 	}
 	p->requests = grown(p->requests, p->requests_n, sizeof *p->requests);
-	p->requests[p->requests_n] = (struct plot_request){ t_ns, t_ns, (int16_t)node, .outcome = PLOT_WAITING };
+	p->requests[p->requests_n] = (struct plot_request){ t_ns, t_ns, .node = (int16_t)node, .outcome = PLOT_WAITING };
 	c->request = ++p->requests_n;
 	return &p->requests[c->request - 1];
 }
@@ -109,7 +109,7 @@ static void see_request(struct plot *p, struct plot_client *c, const struct even
 	*c = (struct plot_client){ c->request, e->seq, hash, e->dst, 1 };
 	p->calls++;
 	if (!p->has_history)
-		add_request(p, c, e->dst, e->t_ns);
+		add_request(p, c, e->dst, e->t_ns)->late_ns = event_lateness_ns(e);
 }
 
 static void see_reply(struct plot *p, struct plot_client *c, const struct event *e, bool is_error)
@@ -131,6 +131,7 @@ static void take_op(void *plot, const struct op *op, struct slice type)
 	if (!is_plotted(op_origin(op, p->lanes->nodes), type) || op->status == OP_SKIPPED || !op->call_seq)
 		return;
 	struct plot_request *r = add_request(p, &p->client[op->client], op->node, op->call_ns);
+	r->late_ns = op_lateness_ns(op);
 	if (op->return_ns != INT64_MAX)
 		set_reply(r, op->return_ns, op->status != OP_OK, op->code, op->answer);
 	else if (op->status != OP_PENDING)

@@ -22,6 +22,7 @@ extern const char *const plot_outcome_names[PLOT_OUTCOMES], *const plot_fault_na
 
 struct plot_request {
 	int64_t sent_ns, end_ns;
+	int64_t late_ns;  /* with `load N/s`: how long it had been due when it was sent */
 	int16_t node;
 	uint8_t outcome;  /* enum plot_outcome */
 	bool is_negative; /* OK, but with an error code */

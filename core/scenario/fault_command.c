@@ -21,7 +21,7 @@ const struct typed_verb typed_verbs[] = {
 	FAULT_KINDS(X)
 #undef X
 	{ "lie", "lie", "`lie n1`, `lie n1 TEST` (as in that test), `lie off`" },
-	{ "load", "load", "`load on`, `load 16` (clients that never pause), `load off`" },
+	{ "load", "load", "`load on`, `load 16` (clients that never pause), `load 500/s`, `load off`" },
 	{ 0 },
 };
 

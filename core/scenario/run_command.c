@@ -138,19 +138,43 @@ bool run_percent_parse(struct slice word, int *percent)
 	return true;
 }
 
-/* In any order. As the last word, `reads` or `hot` is the name of a test. */
+static int take_load_clients(struct slice word, struct load_command *load, struct err *e)
+{
+	int64_t clients;
+	if (!slice_int(word, &clients) || clients < 1 || clients > LOAD_CLIENTS_MAX)
+		return err_set(e, "load takes 1 to %d clients; `load off` stops them", LOAD_CLIENTS_MAX);
+	load->clients = (int)clients;
+	return 0;
+}
+
+static int take_load_rate(struct slice number, struct load_command *load, struct err *e)
+{
+	int64_t rate;
+	if (!slice_int(number, &rate) || rate < 1 || rate > LOAD_RATE_MAX)
+		return err_set(e, "load takes a whole rate from 1/s to %d/s; `load off` stops it", LOAD_RATE_MAX);
+	load->rate = (int)rate;
+	load->clients = LOAD_CLIENTS_MAX;
+	return 0;
+}
+
+/* In any order. As the last word, `reads`, `hot` or `clients` is the name of a test. */
 static int take_load_options(struct slice *words, struct load_command *load, struct err *e)
 {
 	while (words->n) {
 		struct slice rest = *words, word = line_take_word(&rest);
 		int *percent = slice_is(word, "reads") ? &load->reads_percent : &load->hot_percent;
 		bool is_share = rest.n && load->clients && (slice_is(word, "reads") || slice_is(word, "hot"));
+		bool is_count = rest.n && load->rate && slice_is(word, "clients");
 		if (is_share && !run_percent_parse(line_take_word(&rest), percent))
 			return err_set(e, "%.*s takes a whole percentage, as in `load 16 %.*s 50%%`", SLICE_ARG(word),
 				SLICE_ARG(word));
-		if (!is_share && load->test.n)
-			return 0;
-		load->test = is_share ? load->test : word;
+		if (is_count && take_load_clients(line_take_word(&rest), load, e) != 0)
+			return -1;
+		if (!is_share && !is_count) {
+			if (load->test.n)
+				return 0;
+			load->test = word;
+		}
 		*words = rest;
 	}
 	return 0;
@@ -159,25 +183,32 @@ static int take_load_options(struct slice *words, struct load_command *load, str
 int run_load_parse(struct slice words, struct load_command *load, struct err *e)
 {
 	struct slice first = line_take_word(&words);
-	int64_t clients = 0;
-	bool has_number = first.n && slice_int(first, &clients);
-	if (has_number && (clients < 1 || clients > LOAD_CLIENTS_MAX))
-		return err_set(e, "load takes 1 to %d clients; `load off` stops them", LOAD_CLIENTS_MAX);
-	*load = (struct load_command){ .is_on = has_number || slice_is(first, "on"), .clients = (int)clients,
-		.reads_percent = -1, .hot_percent = -1 };
+	bool is_rate = first.n > 2 && memcmp(first.s + first.n - 2, "/s", 2) == 0;
+	*load = (struct load_command){ .reads_percent = -1, .hot_percent = -1 };
+	if (is_rate && take_load_rate((struct slice){ first.s, first.n - 2 }, load, e) != 0)
+		return -1;
+	if (first.n && slice_int(first, &(int64_t){ 0 }) && take_load_clients(first, load, e) != 0)
+		return -1;
+	load->is_on = load->clients || slice_is(first, "on");
 	if (load->is_on && take_load_options(&words, load, e) != 0)
 		return -1;
 	if (words.n || (!load->is_on && !slice_is(first, "off")))
-		return err_set(e, "load takes on, off or a number of clients, as in `load 16` or "
+		return err_set(e, "load takes on, off, a number of clients or a rate, as in `load 16`, `load 500/s` or "
 			"`load 16 reads 90%% hot 50%%`; a test may follow");
 	return 0;
 }
 
-bool run_is_load_on(struct slice line)
+struct load_command run_load_of(struct slice line)
 {
 	struct load_command load;
 	struct err ignored;
-	return slice_is(line_take_word(&line), "load") && run_load_parse(line, &load, &ignored) == 0 && load.is_on;
+	bool is_load = slice_is(line_take_word(&line), "load") && run_load_parse(line, &load, &ignored) == 0;
+	return is_load ? load : (struct load_command){ 0 };
+}
+
+bool run_is_load_on(struct slice line)
+{
+	return run_load_of(line).is_on;
 }
 
 int run_command_check(const struct lanes *l, struct slice line, bool sockets, struct err *e)

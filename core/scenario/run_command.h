@@ -30,10 +30,11 @@ bool run_is_send(struct slice first_word);
 bool run_is_fault(struct slice first_word);
 /* In place of the test in `load on TEST`. */
 #define RUN_LOAD_EXAMPLES "examples"
-/* `load off`, `load on [TEST]` or `load N [TEST] [reads P%] [hot P%]`. */
+/* `load off`, `load on [TEST]`, `load N [TEST] [reads P%] [hot P%]`, or the last with `N/s [clients N]` for N. */
 struct load_command {
 	bool is_on;
-	int clients;       /* N; 0 for `on`, whose requests come at a fixed rate */
+	int clients;       /* 0 for `on`, whose requests come at the workload's own pace */
+	int rate;          /* requests a second, which the clients share; 0 unless it is `N/s` */
 	struct slice test; /* borrowed from the line; empty if it names none */
 	int reads_percent, hot_percent; /* -1: not given */
 };
@@ -41,7 +42,9 @@ struct load_command {
 bool run_percent_parse(struct slice, int *percent);
 /* Takes the words after `load`. */
 int run_load_parse(struct slice words, struct load_command *, struct err *);
-/* `load on` or `load N`, with or without a test. */
+/* Takes a whole line. Any other command gives a load that is off. */
+struct load_command run_load_of(struct slice line);
+/* `load on`, `load N` or `load N/s`, with or without a test. */
 bool run_is_load_on(struct slice line);
 /* "lie" and "load", which count as faults, but which no fabric injects. */
 bool run_is_live_only(struct slice first_word);

@@ -44,6 +44,27 @@ enum call_origin event_origin(const struct event *e, const struct lanes *lanes)
 	return guess_origin(e->src - lane_client(lanes, 0), lanes->nodes);
 }
 
+void op_set_lateness(struct op *op, int64_t ns)
+{
+	op->extra = ns;
+}
+
+int64_t op_lateness_ns(const struct op *op)
+{
+	return op->ordinal == FIRST_ORDINAL + ORIGIN_LOAD && op->extra > 0 && op->extra <= op->call_ns ? op->extra : 0;
+}
+
+void event_set_lateness(struct event *e, int64_t ns)
+{
+	if (ns > 0)
+		e->arg = -1 - ns;
+}
+
+int64_t event_lateness_ns(const struct event *e)
+{
+	return has_origin(e) && e->arg < -1 && -1 - e->arg <= e->t_ns ? -1 - e->arg : 0;
+}
+
 unsigned event_why_without_origin(const struct event *e)
 {
 	return has_origin(e) ? e->why & ~(unsigned)MARK_ALTERATION : e->why;

@@ -22,6 +22,7 @@ enum call_origin {
 enum {
 	FIRST_POLLER = CLIENTS_MAX - NODES_MAX,
 	LOAD_CLIENTS_MAX = 64,       /* of `load N`; the load has the last lanes */
+	LOAD_RATE_MAX = 50000,       /* of `load N/s`; a client may be limited to one request a millisecond */
 	PACED_LOAD_CLIENTS_MAX = 16, /* of `load on` */
 };
 
@@ -31,6 +32,14 @@ enum call_origin op_origin(const struct op *, int nodes);
 /* These take a CALL, or a SEND from a client. */
 void event_set_origin(struct event *, enum call_origin);
 enum call_origin event_origin(const struct event *, const struct lanes *);
+
+/* How long after it was due a request of `load N/s` was sent; 0 for any other. This is recorded in the operation's
+ * `extra`, and in the event as an `arg` below -1, which no reader takes for an in_reply_to. */
+void op_set_lateness(struct op *, int64_t ns);
+int64_t op_lateness_ns(const struct op *);
+void event_set_lateness(struct event *, int64_t ns);
+int64_t event_lateness_ns(const struct event *);
+
 /* The `why` of any event, without an origin. */
 unsigned event_why_without_origin(const struct event *);
 

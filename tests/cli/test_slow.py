@@ -58,6 +58,22 @@ class Figures(SlowTest):
                 waits = [e.get("waited_ns", 0) / MS for e in events if e["kind"] in ("call", "recv")][-200:]
                 self.assert_close(sum(waits) / len(waits) + each_ms, clients * each_ms)  # Little's law
 
+    def test_a_fixed_rate_keeps_its_schedule(self):
+        """Four clients cannot keep up during the pause, so they catch up after it. A new rate applies immediately."""
+        for load in "", "examples":
+            with self.subTest(load):
+                script = (f"slow all 0.25ms; load 1/s {load}; load 500/s clients 4 {load}; go 101; pause n1; go 100; "
+                          f"resume n1; go 200; load 100/s {load}; go 105; load off; go 700")
+                events = self.play(script, ECHO, "echo -n 1")
+                sent = times_ms(e for e in events if e["kind"] in ("call", "send"))
+                self.assertEqual(sent[:54], list(range(2, 110, 2)))
+                self.assertGreater(sent[54], 201)
+                self.assertEqual(sent[190:], [*range(382, 402, 2), *range(411, 506, 10)])
+
+    def test_a_wrong_rate_is_refused(self):
+        for words in "0/s", "1.5/s", "50001/s", "/s", "5/m", "5/s clients 65", "5/s clients all", "5 clients 2":
+            self.live(f"load {words}", ECHO, "echo -n 1", status=2)
+
     def test_a_primary_pays_for_six_messages_and_one_sync(self):
         """However the node is written. A message has about 40 bytes, and a sync costs as much as four."""
         message_ms = 0.25 * (1 + 40 / 5000)

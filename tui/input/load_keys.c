@@ -6,7 +6,8 @@
 #include "run_command.h"
 
 struct current_load {
-	int clients;          /* 0 unless it is `load N` */
+	int size;             /* the N of `load N` or `load N/s`; otherwise 0 */
+	bool is_rate;
 	struct slice options; /* the words after the number, such as the test; borrowed from the source */
 };
 
@@ -16,18 +17,21 @@ static struct current_load current_load(struct dash *d)
 	const struct event *e = source_at(d->source, survey_load_at(&d->survey, d->at));
 	if (!e)
 		return load;
-	load.clients = survey_clients_at(&d->survey, d->source, d->at);
+	struct load_command command = run_load_of(run_command_of(e));
+	load.is_rate = command.rate > 0;
+	load.size = load.is_rate ? command.rate : command.clients;
 	load.options = run_command_of(e);
 	line_take_word(&load.options);
 	line_take_word(&load.options);
 	return load;
 }
 
-static void set_clients(struct dash *d, const struct current_load *load, int clients)
+static void set_size(struct dash *d, const struct current_load *load, int size)
 {
 	struct buf line = BUF_EMPTY;
-	if (clients)
-		buf_printf(&line, "load %d%s%.*s", clients, load->options.n ? " " : "", SLICE_ARG(load->options));
+	if (size)
+		buf_printf(&line, "load %d%s%s%.*s", size, load->is_rate ? "/s" : "", load->options.n ? " " : "",
+			SLICE_ARG(load->options));
 	else
 		buf_str(&line, "load off");
 	inject(d, buf_cstr(&line));
@@ -38,10 +42,11 @@ void load_key_more(struct dash *d, const char *arg)
 {
 	(void)arg;
 	struct current_load load = current_load(d);
-	if (load.clients >= LOAD_CLIENTS_MAX)
-		dash_say(d, true, "no change: the load has at most %d clients", LOAD_CLIENTS_MAX);
+	int most = load.is_rate ? LOAD_RATE_MAX : LOAD_CLIENTS_MAX;
+	if (load.size >= most)
+		dash_say(d, true, "no change: the load has at most %d %s", most, load.is_rate ? "requests/s" : "clients");
 	else
-		set_clients(d, &load, int_min(int_max(2 * load.clients, 1), LOAD_CLIENTS_MAX));
+		set_size(d, &load, int_min(int_max(2 * load.size, 1), most));
 }
 
 void load_key_fewer(struct dash *d, const char *arg)
@@ -51,5 +56,5 @@ void load_key_fewer(struct dash *d, const char *arg)
 	if (!survey_load_at(&d->survey, d->at))
 		dash_say(d, true, "no change: the load is off; ) starts it with one client");
 	else
-		set_clients(d, &load, load.clients / 2);
+		set_size(d, &load, load.size / 2);
 }

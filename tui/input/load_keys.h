@@ -1,4 +1,4 @@
-/* load_keys.h - the actions that double and halve the number of clients of `load N`. */
+/* load_keys.h - the actions that double and halve the clients of `load N`, or the rate of `load N/s`. */
 #ifndef DLAB_LOAD_KEYS_H
 #define DLAB_LOAD_KEYS_H
 

@@ -217,6 +217,7 @@ static const char help[] =
 	"  slow all 0.25ms   slow all off   make each message cost these nodes time, so that they have a capacity (sim)\n"
 	"  load on   load off               start or stop steady client requests\n"
 	"  load 16                          16 clients, each of which sends its next request when its last one has ended\n"
+	"  load 500/s                       500 requests a second, whether or not the earlier ones have ended\n"
 	"  load on TEST                     use the clients of that test or part\n"
 	"  visitors   visitors off          with --share: count their requests; pause them until `visitors on`\n"
 	"  visitors new                     with --share: replace the address, which disconnects all visitors\n"
@@ -395,10 +396,8 @@ static void warn_of_changed_code(struct session *s, struct slice line)
 
 static bool is_load_without_test(struct slice line)
 {
-	struct load_command load;
-	struct err ignored;
-	return slice_is(line_take_word(&line), "load") && run_load_parse(line, &load, &ignored) == 0 && load.is_on &&
-		!load.test.n;
+	struct load_command load = run_load_of(line);
+	return load.is_on && !load.test.n;
 }
 
 static void translate_and_execute(struct session *s, struct slice typed)

@@ -75,7 +75,9 @@ static void print_load(struct buf *b, const struct live_load *load)
 {
 	if (!load->is_on)
 		return;
-	if (load->clients)
+	if (load->rate)
+		buf_printf(b, "  load %d/s clients %d", load->rate, load->clients);
+	else if (load->clients)
 		buf_printf(b, "  load %d", load->clients);
 	else
 		buf_str(b, "  load on");

@@ -28,6 +28,8 @@ void play_record_origin(const struct play *p, struct event *e)
 	if ((e->kind != EVENT_CALL && e->kind != EVENT_SEND) || !lane_is_client(&p->lanes, e->src))
 		return;
 	const struct op *op = p->client[e->src - lane_client(&p->lanes, 0)].op;
-	if (op)
-		event_set_origin(e, op_origin(op, p->lanes.nodes));
+	if (!op)
+		return;
+	event_set_origin(e, op_origin(op, p->lanes.nodes));
+	event_set_lateness(e, op_lateness_ns(op));
 }

@@ -71,7 +71,7 @@ static json_t *next_value(const struct example_load *load, const struct example_
 	return json_integer(load->sent + (is_value ? FIRST_VALUE : json_integer_value(first)));
 }
 
-static void send_next(struct example_load *load, struct play *p, struct example_client *c)
+static struct op *send_next(struct example_load *load, struct play *p, struct example_client *c)
 {
 	const json_t *request = next_request(load, c);
 	json_t *body = json_pack("{sO}", "type", json_get(request, "type")), *value;
@@ -90,6 +90,7 @@ static void send_next(struct example_load *load, struct play *p, struct example_
 	struct op *op = live_request(p, CLIENTS_MAX - 1 - (int)(c - load->client), c->node, kept, load->timeout_ms);
 	op_set_origin(op, ORIGIN_LOAD);
 	c->last = op;
+	return op;
 }
 
 /* Clients avoid a crashed node, unless no other one is left. */
@@ -133,12 +134,20 @@ int64_t load_next_turn_ns(const struct play *p, const struct op *ended)
 
 static void send_in_loop(struct play *p, void *client);
 
+/* Its request is pending, and will give it its next turn. */
+static bool is_awaited(const struct play *p, const struct example_client *c)
+{
+	const struct client *lane = c->last ? &p->client[c->last->client] : NULL;
+	return lane && lane->ended && lane->arg == c;
+}
+
 static void schedule_turn(struct play *p, struct example_client *c, int64_t t_ns)
 {
-	if (c->has_turn)
-		return;
-	c->has_turn = true;
-	play_agenda_add(p, t_ns, send_in_loop, c);
+	const struct example_load *load = c->load;
+	int index = (int)(c - load->client);
+	bool would_waste_claim = load->schedule.rate && (index >= load->clients || is_awaited(p, c));
+	if (!would_waste_claim && load_turn_plan(&c->turn, &c->load->schedule, t_ns))
+		play_agenda_add(p, c->turn.t_ns, send_in_loop, c);
 }
 
 static void end_looped_request(struct play *p, struct op *sent, void *client)
@@ -152,14 +161,13 @@ static void send_in_loop(struct play *p, void *client)
 	struct example_client *c = client;
 	struct example_load *load = c->load;
 	int index = (int)(c - load->client);
-	c->has_turn = false;
-	if (!load->is_on || !load->is_looping || index >= load->clients)
+	if (!load_turn_begin(&c->turn, play_now(p)) || !load->is_on || !load->is_looping || index >= load->clients)
 		return;
 	if (!should_send(load, p, index)) {
 		schedule_turn(p, c, play_now(p) + LOAD_IDLE_NS);
 		return;
 	}
-	send_next(load, p, c);
+	load_turn_end(&c->turn, send_next(load, p, c));
 	p->client[c->last->client].ended = end_looped_request;
 	p->client[c->last->client].arg = c;
 }
@@ -167,18 +175,21 @@ static void send_in_loop(struct play *p, void *client)
 /* The first clients have their nodes already, and the others repeat those. */
 static void begin_loops(struct example_load *load, struct play *p, int clients)
 {
+	int placed = load->clients;
+	load->clients = clients;
 	for (int i = 0; i < clients; i++) {
-		load->client[i].node = load->client[i % load->clients].node;
+		load->client[i].node = load->client[i % placed].node;
 		load->client[i].load = load;
 		schedule_turn(p, &load->client[i], play_now(p));
 	}
-	load->clients = clients;
 }
 
 /* --- on and off --- */
 
-void example_load_set(struct example_load *load, struct play *p, const struct run_state *run, bool on, int clients)
+void example_load_set(struct example_load *load, struct play *p, const struct run_state *run, bool on,
+	const struct load_command *command)
 {
+	int clients = command->clients;
 	struct buf text = BUF_EMPTY;
 	json_t *requests = request_examples_for_load(run);
 	json_print(&text, requests);
@@ -194,6 +205,9 @@ void example_load_set(struct example_load *load, struct play *p, const struct ru
 			load->client[load->clients++].node = node;
 	load->is_on = on && load->clients > 0;
 	load->is_looping = clients > 0;
+	for (int i = 0; i < LOAD_CLIENTS_MAX && load->schedule.rate; i++)
+		load->client[i].turn = (struct load_turn){ 0 };
+	load->schedule = (struct load_schedule){ .rate = on ? command->rate : 0, .start_ns = play_now(p) };
 	if (load->is_on && load->is_looping)
 		begin_loops(load, p, clients);
 	else if (!load->has_timer)

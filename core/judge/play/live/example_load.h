@@ -9,7 +9,8 @@
 #define DLAB_EXAMPLE_LOAD_H
 
 #include "call_origin.h"
-#include "play.h"
+#include "load_schedule.h"
+#include "run_command.h"
 #include "run_state.h"
 
 /* All zero: off. */
@@ -21,16 +22,18 @@ struct example_load {
 		int64_t sent;
 		const struct op *last; /* or NULL */
 		struct example_load *load;
-		bool has_turn;         /* with `load N`: its next request is on the agenda */
+		struct load_turn turn; /* with `load N` */
 	} client[LOAD_CLIENTS_MAX];
 	int clients, turn;
-	bool is_looping; /* `load N` */
+	bool is_looping; /* `load N` or `load N/s` */
+	struct load_schedule schedule;
 	int64_t sent, timeout_ms;
 	bool is_on, has_timer;
 };
 
-/* `clients` is the N of `load N`, and 0 for `load on`. Those clients are spread over the same nodes. */
-void example_load_set(struct example_load *, struct play *, const struct run_state *, bool on, int clients);
+/* The clients of `load N` are spread over the same nodes. */
+void example_load_set(struct example_load *, struct play *, const struct run_state *, bool on,
+	const struct load_command *);
 
 /* A client of `load N` that has nothing to send tries again after this time. */
 #define LOAD_IDLE_NS (10 * NS_PER_MS)

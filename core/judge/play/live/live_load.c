@@ -35,7 +35,7 @@ struct load_client {
 	int64_t resume_ns;
 	struct load_access access; /* of its operation, if the workload has keys */
 	int leader;       /* whom it asks next, if the workload follows the leader */
-	bool has_turn;    /* with `load N`: its next operation is on the agenda */
+	struct load_turn turn; /* with `load N` */
 };
 
 struct lab_load {
@@ -48,6 +48,7 @@ struct lab_load {
 	size_t asked;     /* of the day's list */
 	uint64_t watched; /* the last event that `watch` has had */
 	int looping;      /* the N of `load N`; 0 with `load on` */
+	struct load_schedule schedule;
 	int reads_percent, hot_percent;
 	bool is_on, has_timer;
 };
@@ -207,10 +208,9 @@ static bool is_looping(const struct load_client *c)
 
 static void schedule_turn(struct play *p, struct load_client *c, int64_t t_ns)
 {
-	if (!is_looping(c) || c->has_turn)
-		return;
-	c->has_turn = true;
-	play_agenda_add(p, t_ns, take_turn, c);
+	bool would_waste_claim = c->load->schedule.rate && c->draft;
+	if (is_looping(c) && !would_waste_claim && load_turn_plan(&c->turn, &c->load->schedule, t_ns))
+		play_agenda_add(p, c->turn.t_ns, take_turn, c);
 }
 
 static void end_load_request(struct play *p, struct op *sent, void *client)
@@ -225,8 +225,11 @@ static void end_load_request(struct play *p, struct op *sent, void *client)
 	call_workload(p, c, read_outcome);
 	if (c->pause_ms < 0) {
 		c->draft = NULL;
+		schedule_turn(p, c, load_next_turn_ns(p, sent));
 		return;
 	}
+	if (op_has_result(sent)) /* the next request is part of the rate, whereas a retry comes on top of it */
+		load_schedule_claim(&c->load->schedule);
 	c->resume_ns = play_now(p) + c->pause_ms * NS_PER_MS;
 	play_agenda_add(p, c->resume_ns, continue_operation, c);
 }
@@ -238,6 +241,8 @@ static void send_load_request(struct play *p, struct load_client *c)
 	p->body.n = 0;
 	if (lane->op || !call_workload(p, c, draft_request) || !p->body.n) {
 		c->draft = NULL;
+		if (!lane->op)
+			load_turn_end(&c->turn, NULL);
 		schedule_turn(p, c, play_now(p) + LOAD_IDLE_NS);
 		return;
 	}
@@ -245,6 +250,7 @@ static void send_load_request(struct play *p, struct load_client *c)
 	int node = day->node == ALL_NODES ? ALL_NODES : c->draft->node;
 	struct op *sent = live_request(p, lane_number(c), node, body, day->answer_ms);
 	op_set_origin(sent, ORIGIN_LOAD);
+	load_turn_end(&c->turn, sent);
 	update_draft(c->draft, sent);
 	c->resume_ns = INT64_MAX;
 	lane->ended = end_load_request;
@@ -274,8 +280,7 @@ static bool awaits_own_node(struct play *p, struct load_client *c)
 static void take_turn(struct play *p, void *client)
 {
 	struct load_client *c = client;
-	c->has_turn = false;
-	if (!is_looping(c) || c->draft)
+	if (!load_turn_begin(&c->turn, play_now(p)) || !is_looping(c) || c->draft)
 		return;
 	if (awaits_own_node(p, c))
 		schedule_turn(p, c, play_now(p) + LOAD_IDLE_NS);
@@ -337,6 +342,9 @@ static void switch_on(struct lab_load *load, struct play *p, const struct live_w
 	bool shares_state = w->begin == load->workload.begin && (is_same || live_setup_of(load->context.lab)->workloads);
 	for (int i = 0; i < LOAD_CLIENTS_MAX && !is_same; i++)
 		load->client[i].draft = NULL;
+	for (int i = 0; i < LOAD_CLIENTS_MAX && load->schedule.rate; i++)
+		load->client[i].turn = (struct load_turn){ 0 };
+	load->schedule = (struct load_schedule){ .rate = command->rate, .start_ns = play_now(p) };
 	load->workload = *w;
 	load->row = row;
 	load->row.day = with_defaults(w->day, row.nodes);
@@ -376,9 +384,10 @@ int live_load_set(struct live_load *load, struct play *p, const struct run_state
 		return -1;
 	load->is_on = on;
 	load->clients = command.clients;
+	load->rate = command.rate;
 	load->reads_percent = command.reads_percent;
 	load->hot_percent = command.hot_percent;
-	example_load_set(&load->examples, p, run, on && !has_workload, command.clients);
+	example_load_set(&load->examples, p, run, on && !has_workload, &command);
 	if (has_workload && !load->of_lab)
 		load->of_lab = lab_load_new(p, run->lab);
 	if (has_workload)

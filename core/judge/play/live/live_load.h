@@ -1,7 +1,7 @@
 /* live_load.h - `load on TEST`: the clients of a lab's test send requests in a live run, until `load off`.
  *
  * With `on`, requests come at the workload's rate. `load N TEST` is a closed loop instead: each of N clients begins its
- * next operation when its last one has ended.
+ * next operation when its last one has ended. With `load N/s`, it waits until that is due (load_schedule.h).
  *
  * The lab's workload (live_setup.h) sees what it would see in a test: clients that are numbered from 1, and a history
  * with only its own requests. Each of those drafts is sent as an ordinary request of the run, from one of the last
@@ -15,6 +15,7 @@
 struct live_load {
 	bool is_on;
 	int clients;             /* the N of `load N`; 0 for `load on` */
+	int rate;                /* of `load N/s`; otherwise 0 */
 	int reads_percent, hot_percent; /* as the command gave them, or -1 */
 	struct lab_load *of_lab; /* in the run's arena; NULL until it is first used */
 	struct example_load examples;
