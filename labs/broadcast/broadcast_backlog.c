@@ -23,7 +23,7 @@ struct backlog_run {
 
 static _Noreturn void fail_duplicate(struct play *p, const struct op *broadcast, const struct op *read)
 {
-	FAIL_OPS(p, OPS(broadcast, read), .rule = "no duplication: a read returns each value once",
+	FAIL_OPS(p, OPS(broadcast, read), .rule = "no duplication: a read returns each value once", .kind = FINDING_SAFETY,
 		.expected = play_text(p, "%lld appears once", (long long)broadcast->value),
 		.seen = play_text(p, "%s returned it more than once at %s", play_node_name(p, read->node),
 			say_time(p, read->return_ns)),

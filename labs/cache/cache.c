@@ -561,7 +561,7 @@ static void need_cold_start(struct play *p)
 		FAIL_OPS(p, OPS(get), .rule = "cache-aside: values are kept only in the memory of cache servers",
 			.expected = "a read of lin-kv, because every cache server and the gutter had just restarted",
 			.seen = play_text(p, "n1 answered the get at %s without one", say_time(p, get->return_ns)),
-			.hint = last_event(p, EVENT_RECV, LANE_NONE, N1, get->return_seq) > get->call_seq ?
+			.kind = FINDING_OTHER, .hint = last_event(p, EVENT_RECV, LANE_NONE, N1, get->return_seq) > get->call_seq ?
 				"n1 heard from another node during this get. Does a cache server save its entries?" :
 				"n1 heard from no other node during this get. Does the web server keep a copy?",
 			.lesson_rule = RULE_MEMORY_ONLY, .subject = subject_in_request(p, get, "key"),

@@ -76,7 +76,7 @@ static struct store_request *need_stored(struct play *p, const struct store_log 
 	for (struct store_request *r = log->at; r < log->at + log->n && r->arrival->seq < put->return_seq; r++)
 		if (r->is_write && r->key == put->key && r->value == put->value)
 			return r;
-	FAIL_OPS(p, OPS(put), .rule = "durability: the store has a put before it is acknowledged",
+	FAIL_OPS(p, OPS(put), .rule = "durability: the store has a put before it is acknowledged", .kind = FINDING_SAFETY,
 		.expected = play_text(p, "lin-kv executes {\"type\":\"write\",\"key\":%lld,\"value\":%lld} before put_ok",
 			(long long)put->key, (long long)put->value),
 		.seen = play_text(p, "%s, when lin-kv had received no such write", say_answer(p, put)),
@@ -109,7 +109,7 @@ void need_only_valid_writes(struct play *p)
 		while (seq < r->arrival->seq && !is_put_of(p, trace_at(play_trace(p), seq), r))
 			seq++;
 		if (seq == r->arrival->seq)
-			FAIL(p, .rule = "validity: a malformed request changes nothing",
+			FAIL(p, .rule = "validity: a malformed request changes nothing", .kind = FINDING_SAFETY,
 				.expected = "only valid puts are written to the store",
 				.seen = play_text(p, "%s set key %lld to %lld at %s, which no client had asked for",
 					play_node_name(p, r->arrival->src), (long long)r->key, (long long)r->value,
@@ -156,7 +156,7 @@ static const struct store_request *need_source(struct play *p, const struct stor
 			source = r;
 	if (source)
 		return source;
-	FAIL_OPS(p, OPS(get), .rule = "validity: a get returns a value from the store",
+	FAIL_OPS(p, OPS(get), .rule = "validity: a get returns a value from the store", .kind = FINDING_SAFETY,
 		.expected = play_text(p, "a value that lin-kv has held for key %lld, or null", (long long)get->key),
 		.seen = cache_say_get(p, get),
 		.hint = "which key did this value come from, and had the store accepted it? Do keys and values keep their sign "
@@ -289,7 +289,7 @@ static void need_lookup(struct play *p, const struct op *get)
 		if (e->kind == EVENT_RECV && e->dst == get->node && e->src >= WEB_SERVERS && e->src <= store_lane(p))
 			return;
 	}
-	FAIL_OPS(p, OPS(get), .rule = "cache-aside: a web server keeps no values",
+	FAIL_OPS(p, OPS(get), .rule = "cache-aside: a web server keeps no values", .kind = FINDING_OTHER,
 		.expected = "a message from a cache server or the store between get and get_ok",
 		.seen = play_text(p, "%s, without having received one", say_answer(p, get)),
 		.hint = "does the web server answer from its own memory? The other web server cannot invalidate that",

@@ -256,7 +256,7 @@ static _Noreturn void fail_stale(struct play *p, const struct access *old, const
 		hint = hint_diagnosis(p, arrival, 0, play_text(p, "the newer value had reached %s. Which timestamps did the "
 			"read compare? Does a read choose its value only after a majority has replied?",
 			play_node_name(p, read->op->node)));
-	FAIL_OPS(p, OPS(missed->op, read->op), .rule = "linearizability: no stale reads",
+	FAIL_OPS(p, OPS(missed->op, read->op), .rule = "linearizability: no stale reads", .kind = FINDING_SAFETY,
 		.source = "Gilbert and Lynch (2002), Theorem 1",
 		.expected = "cp_read returns the latest completed write, or an error",
 		.seen = play_text(p, "%s, although %s had replaced %s", say_read(p, read), say_write(p, missed),
@@ -358,7 +358,7 @@ static void need_single_effect(struct play *p, const struct accesses *all)
 		const struct access *other = write ? write : between(all->reads, all->reads_n, first, read);
 		if (other && !diagnose_cp(p, (const struct op *[]){ source->op, other->op }, 2))
 			FAIL_OPS(p, OPS(first->op, other->op, read->op),
-				.rule = "linearizability: an overwritten value does not return",
+				.rule = "linearizability: an overwritten value does not return", .kind = FINDING_SAFETY,
 				.expected = play_text(p, "%s takes effect at one instant", say_write(p, source)),
 				.seen = play_text(p, "%s; then %s; then %s", say_read(p, first),
 					write ? play_text(p, "%s completed", say_write(p, write)) : say_read(p, other), say_read(p, read)),
@@ -477,7 +477,7 @@ static void need_source(struct play *p, const struct accesses *all, const struct
 			"have its own copy, and each message change only one of them?");
 	else if (source)
 		hint = "how did this value get here? Nodes may share only messages";
-	FAIL_OPS(p, OPS(read->op), .rule = "validity: a read returns a written value",
+	FAIL_OPS(p, OPS(read->op), .rule = "validity: a read returns a written value", .kind = FINDING_SAFETY,
 		.expected = "0, or the value of an ap_write that messages have carried to this node",
 		.seen = play_text(p, "%s, but %s", say_read(p, read),
 			source ? "no chain of messages leads there from its write" : "no ap_write had that value"),
@@ -511,7 +511,7 @@ void cap_need_valid_reads(struct play *p)
 		need_source(p, &all, read);
 		if (missed)
 			FAIL_OPS(p, OPS(missed->op, read->op),
-				.rule = "read-your-writes: a node reflects the writes it acknowledged",
+				.rule = "read-your-writes: a node reflects the writes it acknowledged", .kind = FINDING_SAFETY,
 				.expected = play_text(p, "%s, or a newer one", say_write(p, missed)),
 				.seen = play_text(p, "%s, which is %s", say_read(p, read), say_write(p, old)),
 				.hint = old->op != &initial_write && old->op->node != read->op->node ? COMPARE_TIMESTAMPS :

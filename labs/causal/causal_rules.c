@@ -235,7 +235,7 @@ static struct finding_claim claim_access(struct play *p, const struct access *a,
 static _Noreturn void fail_dependency(struct play *p, const struct access *write, const struct access *read)
 {
 	struct finding f = { .rule = "causal order: a read reflects every write that it depends on", .source = PAPER,
-		.expected = say_expected(p, write, read), .hint = hint_for(p, write, read),
+		.kind = FINDING_SAFETY, .expected = say_expected(p, write, read), .hint = hint_for(p, write, read),
 		.lesson_rule = broken_rule(p, write, read), .subject = subject_in_request(p, write->op, "value"),
 		.claims = { claim_access(p, write, false), claim_access(p, read, true) } };
 	const char *seen = play_text(p, "then %s", say_access(p, read));
@@ -253,7 +253,7 @@ static _Noreturn void fail_lost_write(struct play *p, const struct access *write
 {
 	bool restarted = blamed_restart(p, write->op->node, write->op->call_seq, read->op->return_seq);
 	FAIL_OPS(p, OPS(write->op, read->op), .rule = "no lost updates: a write wins over those that it depends on",
-		.source = PAPER, .expected = say_expected(p, write, read),
+		.kind = FINDING_SAFETY, .source = PAPER, .expected = say_expected(p, write, read),
 		.seen = play_text(p, "%s, but the nodes converged on %s", say_access(p, write),
 			play_quote(p, value_read(read->op))),
 		.hint = restarted ? "the node that took this write restarted. Did it save the write before it replied? Are its "
@@ -281,7 +281,7 @@ static void need_one_winner(struct play *p, struct accesses all)
 				FAIL_OPS(p, OPS(a->op, b->op),
 					.rule = "causal order: of two concurrent writes, the same one always wins", .source = PAPER,
 					.expected = play_text(p, "the same winner among %lld and %lld in every read that depends on both",
-						(long long)a->source->op->value, (long long)b->source->op->value),
+						(long long)a->source->op->value, (long long)b->source->op->value), .kind = FINDING_SAFETY,
 					.seen = play_text(p, "%s, although that read depended on the write of %lld; but %s%s",
 						say_access(p, a),
 						(long long)b->source->op->value, say_access(p, b),

@@ -215,7 +215,7 @@ static void need_accuracy(struct play *p, const struct op *op)
 				play_text(p, "had a width of %lld ms", (long long)(c->latest - c->earliest))) });
 	int64_t error = is(op, "read_time") ? error_ms(true_time(p, op), c->earliest, c->latest, limit) : 0;
 	if (error)
-		FAIL_OPS(p, OPS(op), .rule = "read_time is close to true time",
+		FAIL_OPS(p, OPS(op), .rule = "read_time is close to true time", .kind = FINDING_OTHER,
 			.expected = play_text(p, "an error of at most %lld ms", (long long)limit),
 			.seen = play_text(p, "%s, which is %s", say_answer(p, op), say_error(p, error)),
 			.hint = hint_for_error(p, op, error),
@@ -395,7 +395,7 @@ static void need_small_counter(struct play *p, const struct op *op)
 	FOR_OPS(other, p, NULL)
 		events += other->data && (other->status != OP_OK || data(other)->issued.physical == data(op)->issued.physical);
 	if (data(op)->issued.logical > 2 * events + COUNTER_SLACK)
-		FAIL_OPS(p, OPS(op), .rule = "the counter stays small",
+		FAIL_OPS(p, OPS(op), .rule = "the counter stays small", .kind = FINDING_OTHER,
 			.expected = play_text(p,
 				"a counter near the number of events with this physical part, which is at most %lld",
 				(long long)events),
@@ -413,7 +413,7 @@ void clock_sync_need_hlc(struct play *p)
 		int64_t physical = data(op)->issued.physical;
 		int64_t error = error_ms(true_time(p, op), physical, physical, HLC_SKEW_MS);
 		if (error)
-			FAIL_OPS(p, OPS(op), .rule = "a timestamp is close to true time",
+			FAIL_OPS(p, OPS(op), .rule = "a timestamp is close to true time", .kind = FINDING_OTHER,
 				.expected = play_text(p, "a physical part within %d ms of true time, like every wall clock",
 					HLC_SKEW_MS),
 				.seen = play_text(p, "%s, which is %s", say_issued(p, op), say_error(p, error)),

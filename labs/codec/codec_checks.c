@@ -130,7 +130,7 @@ static bool same_unknown(const struct account *a, const struct account *b)
 static void check_varint_value(struct play *p, const struct op *op, const struct expectation *e)
 {
 	if (json_get_int(play_answer(p, op), "value", 0) != e->number)
-		FAIL_OPS(p, OPS(op), .rule = "a varint is decoded to its value",
+		FAIL_OPS(p, OPS(op), .rule = "a varint is decoded to its value", .kind = FINDING_SAFETY,
 			.expected = play_text(p, "%lld for %s%s", (long long)e->number, say_bytes(p, e->bytes),
 				e->zigzag ? " with ZigZag" : ""),
 			.seen = say_answer(p, op), .hint = e->hint,
@@ -171,7 +171,7 @@ static void check_record(struct play *p, const struct op *op, const struct expec
 	if (rule == RULE_PROTO_DECODING && field && e->is_variant)
 		rule = rule_of_variant(p, op, field, &hint);
 	if (field)
-		FAIL_OPS(p, OPS(op), .rule = "decoding returns the record that was encoded",
+		FAIL_OPS(p, OPS(op), .rule = "decoding returns the record that was encoded", .kind = FINDING_SAFETY,
 			.expected = play_text(p, "%s from %s", say_member(p, want, field), say_bytes(p, e->bytes)),
 			.seen = play_text(p, "%s returned %s at %s", play_node_name(p, op->node), say_member(p, op->answer, field),
 				say_time(p, op->return_ns)),
@@ -189,7 +189,7 @@ struct slice codec_reply_bytes(struct play *p, const struct op *op)
 	const char *problem = hex_decode(play_arena(p), json_get_string(play_need_answer(p, op), "hex", "?"), &bytes);
 	if (problem)
 		FAIL_OPS(p, OPS(op), .rule = "bytes are written in hex", .expected = "a string such as \"0a96\"",
-			.seen = play_text(p, "%s; %s", say_answer(p, op), problem),
+			.kind = FINDING_OTHER, .seen = play_text(p, "%s; %s", say_answer(p, op), problem),
 			.hint = "does a byte below 16 get its leading zero? Write no spaces and no 0x",
 			.lesson_rule = rule_of_result(op), .subject = SUBJECT("request", op->f, op->call_seq),
 			.claims = { claim_wrong_result(p, op, "hex") });
@@ -199,7 +199,7 @@ struct slice codec_reply_bytes(struct play *p, const struct op *op)
 static void check_varint_bytes(struct play *p, const struct op *op, const struct expectation *e)
 {
 	if (!slice_eq(codec_reply_bytes(p, op), e->bytes))
-		FAIL_OPS(p, OPS(op), .rule = "a number is encoded as its shortest varint",
+		FAIL_OPS(p, OPS(op), .rule = "a number is encoded as its shortest varint", .kind = FINDING_SAFETY,
 			.expected = play_text(p, "%s for %lld%s", say_bytes(p, e->bytes), (long long)e->number,
 				e->zigzag ? play_text(p, " (%llu after ZigZag)", (unsigned long long)zigzag_encode(e->number)) : ""),
 			.seen = say_answer(p, op),
@@ -243,7 +243,7 @@ static void check_encoding(struct play *p, const struct op *op, const struct exp
 	const char *reply = play_text(p, "%s answered %s with %s at %s", play_node_name(p, op->node), op->f,
 		say_bytes(p, bytes), say_time(p, op->return_ns));
 	if (problem)
-		FAIL_OPS(p, OPS(op), .rule = "an encoding is valid",
+		FAIL_OPS(p, OPS(op), .rule = "an encoding is valid", .kind = FINDING_SAFETY,
 			.expected = play_text(p, "%s bytes; %s", is_avro ? "Avro" : "Protobuf", source),
 			.seen = play_text(p, "%s, but %s", reply, problem),
 			.hint = is_avro ? "are lengths and counts ZigZag longs, and does one count of 0 end the array?" :
@@ -256,7 +256,7 @@ static void check_encoding(struct play *p, const struct op *op, const struct exp
 	if (field)
 		FAIL_OPS(p, OPS(op),
 			.rule = is_update ? "an update changes only its own fields" : "the bytes encode the record",
-			.expected = play_text(p, "%s; %s", say_member(p, want, field), source),
+			.kind = FINDING_SAFETY, .expected = play_text(p, "%s; %s", say_member(p, want, field), source),
 			.seen = play_text(p, "%s, which decodes to %s", reply, say_member(p, seen, field)),
 			.hint = with_sizes(p, op, hint_for_field(p, op, field)),
 			.lesson_rule = is_unknown ? RULE_UNKNOWN_FIELDS : rule_of_result(op),
@@ -264,7 +264,7 @@ static void check_encoding(struct play *p, const struct op *op, const struct exp
 			.claims = { CLAIM_WRONG(op->return_seq, "encoded another value") });
 	if (!same_unknown(&e->account, &got))
 		FAIL_OPS(p, OPS(op), .rule = is_update ? "unknown fields are preserved" : "the bytes encode the record",
-			.expected = play_text(p, "%s; %s", say_unknown(p, &e->account), source),
+			.kind = FINDING_SAFETY, .expected = play_text(p, "%s; %s", say_unknown(p, &e->account), source),
 			.seen = play_text(p, "%s, which has %s", reply, say_unknown(p, &got)),
 			.hint = with_sizes(p, op,
 				is_update ? "does your node write unknown fields back, with every occurrence and in their order?" :
@@ -284,7 +284,7 @@ static void check_version(struct play *p, const struct op *op, bool refused)
 		if (other->node == op->node && other->status == OP_OK)
 			upgraded = other->return_seq;
 	if (version == (refused ? 2 : 1))
-		FAIL_OPS(p, OPS(op), .rule = "a node runs version 2 from its upgrade on",
+		FAIL_OPS(p, OPS(op), .rule = "a node runs version 2 from its upgrade on", .kind = FINDING_OTHER,
 			.expected = refused ? "no error 22 from a node that has acknowledged an upgrade, or has served version 2" :
 				"error 22 from a node that was never upgraded",
 			.seen = say_answer(p, op),
@@ -303,7 +303,7 @@ void codec_check_reply(struct play *p, const struct op *op)
 	if (is(op, "upgrade") || !op->answer.n)
 		return;
 	if (e->malformed && op->status == OP_OK)
-		FAIL_OPS(p, OPS(op), .rule = "malformed input is rejected",
+		FAIL_OPS(p, OPS(op), .rule = "malformed input is rejected", .kind = FINDING_OTHER,
 			.expected = play_text(p, "error 12 for %s, because %s", play_quote(p, op->request), e->malformed),
 			.seen = say_answer(p, op),
 			.hint = "which check is missing, and does it apply to this request and to fields that are skipped? Does "
@@ -311,7 +311,7 @@ void codec_check_reply(struct play *p, const struct op *op)
 			.lesson_rule = RULE_MALFORMED_INPUT, .subject = SUBJECT("request", op->f, op->call_seq),
 			.claims = { CLAIM_WRONG(op->return_seq, "accepted it") });
 	if (!e->malformed && rejected)
-		FAIL_OPS(p, OPS(op), .rule = "valid input is accepted",
+		FAIL_OPS(p, OPS(op), .rule = "valid input is accepted", .kind = FINDING_OTHER,
 			.expected = play_text(p, "%s_ok for %s", op->f, play_quote(p, op->request)), .seen = say_answer(p, op),
 			.hint = with_sizes(p, op, e->hint ? e->hint : "which of your checks rejects this request?"),
 			.lesson_rule = e->hint ? rule_of_result(op) : RULE_VALID_INPUT,

@@ -79,7 +79,7 @@ static void need_own_add(struct play *p, struct crdt_history h, size_t index)
 			FAIL_OPS(p, OPS(add, read),
 				.rule = "read-your-writes: a replica returns every element that it acknowledged",
 				.expected = play_text(p, "%lld, whose add %s acknowledged at %s", (long long)element,
-					play_node_name(p, add->node), say_time(p, add->return_ns)),
+					play_node_name(p, add->node), say_time(p, add->return_ns)), .kind = FINDING_SAFETY,
 				.seen = crdt_say_value(p, read),
 				.hint = "does the node insert the element into its own set before it replies, "
 					"and does a merge keep it?",
@@ -112,7 +112,7 @@ static void need_other_types_ignored(struct play *p)
 		const struct op *after = crdt_wait(p, play_send(p, 0, CRDT_READ));
 		if (!crdt_same_value(crdt_value(p, before), crdt_value(p, after), true))
 			FAIL_OPS(p, OPS(before, op, after), .rule = "input validation: a G-Set ignores requests for other types",
-				.expected = play_text(p, "the same set before and after %s", requests[i]),
+				.kind = FINDING_SAFETY, .expected = play_text(p, "the same set before and after %s", requests[i]),
 				.seen = play_text(p, "%s; then %s", crdt_say_value(p, before), crdt_say_value(p, after)),
 				.hint = play_text(p, "does the %s handler check which type the config names?", op->f),
 				.lesson_rule = RULE_MALFORMED, .subject = SUBJECT("request", op->f, op->call_seq),

@@ -168,7 +168,7 @@ static void need_live_add(struct play *p, const struct updates *u, const struct 
 	if (!add || !remove)
 		FAIL_OPS(p, OPS(read), .rule = "integrity: a read returns only elements that were added",
 			.expected = play_text(p, "no %lld, because no add of it can have reached this node", (long long)element),
-			.seen = crdt_say_value(p, read),
+			.kind = FINDING_SAFETY, .seen = crdt_say_value(p, read),
 			.hint = "where does this element come from? Find the first message that contains it",
 			.lesson_rule = RULE_SET_CONTENTS, .subject = SUBJECT("element", say_number(p, element), 0),
 			.claims = { CLAIM_WRONG(read->return_seq, "returned it") });
@@ -215,7 +215,7 @@ static _Noreturn void fail_missing(struct play *p, const struct op *add, const s
 	need_no_32_bit_twin(p, add, read);
 	if (!remove)
 		FAIL_OPS(p, OPS(add, read), .rule = "no lost updates: an element stays until it is removed",
-			.expected = play_text(p, "%lld is present", (long long)add->key),
+			.kind = FINDING_SAFETY, .expected = play_text(p, "%lld is present", (long long)add->key),
 			.seen = play_text(p, "%s, but %s", say_update(p, add), crdt_say_value(p, read)),
 			.hint = crdt_why_missing(p, add, read,
 				"follow this add to the node that lacks it. Where does it disappear?"),
@@ -277,7 +277,7 @@ static void check_read(struct play *p, const struct updates *updates, bool *pres
 			known--;
 		need_live_add(p, &updates[known], read, element);
 		if (present[known])
-			FAIL_OPS(p, OPS(read), .rule = "no duplication: a read lists each element once",
+			FAIL_OPS(p, OPS(read), .rule = "no duplication: a read lists each element once", .kind = FINDING_SAFETY,
 				.expected = play_text(p, "%lld once", (long long)element), .seen = crdt_say_value(p, read),
 				.hint = "an element can have several tags. Does a read list it once for each of them?",
 				.lesson_rule = RULE_SET_CONTENTS, .subject = SUBJECT("element", say_number(p, element), 0),

@@ -56,7 +56,7 @@ static int64_t value_of(struct play *p, const struct crdt_history *h, const stru
 	}
 	if (unknown && value != 0) /* 0 is more likely an initial value than shared state */
 		need_way(p, unknown->call_seq, op->return_seq, play_text(p, "the value %lld", (long long)value));
-	FAIL_OPS(p, OPS(op), .rule = "integrity: a read returns only values that clients wrote",
+	FAIL_OPS(p, OPS(op), .rule = "integrity: a read returns only values that clients wrote", .kind = FINDING_SAFETY,
 		.expected = "a written value, or null until the node knows of one", .seen = crdt_say_value(p, op),
 		.hint = "where does the value in this reply come from? Does a new register read as null? Does the reply "
 			"contain the value rather than its timestamp, with its sign and all 64 bits?",

@@ -156,7 +156,7 @@ const json_t *crdt_value(struct play *p, const struct op *op)
 _Noreturn void (crdt_fail_format)(struct play *p, const struct op *op, const char *expected_value)
 {
 	(play_fail_ops)(p, OPS(op), (struct finding){ .rule = "reply format: the value fits the data type",
-		.expected = play_text(p, "\"value\" is %s", expected_value), .seen = say_answer(p, op),
+		.kind = FINDING_OTHER, .expected = play_text(p, "\"value\" is %s", expected_value), .seen = say_answer(p, op),
 		.hint = play_text(p, "this test's configuration is %s. Does the node use that type?", play_test(p)->config),
 		.property = "value type", .subject = SUBJECT("request", op->f, op->call_seq),
 		.claims = { claim_wrong_result(p, op, "value") } });

@@ -82,7 +82,7 @@ static size_t word_number(const struct text *t, const struct op *op, const json_
 	if (number < 1 || number >= (int64_t)t->words ||
 		!t->insert[number] || t->insert[number]->call_seq > op->return_seq)
 		FAIL_OPS(t->play, OPS(op), .rule = "integrity: the text has only words that clients inserted",
-			.expected = "only inserted words", .seen = say_answer(t->play, op),
+			.kind = FINDING_SAFETY, .expected = "only inserted words", .seen = say_answer(t->play, op),
 			.hint = "does the reply contain the words themselves, without IDs or tombstones?",
 			.lesson_rule = RULE_TEXT_CONTENTS,
 			.subject = SUBJECT("word", s && *s ? play_quote(t->play, slice_of(s)) : "?", 0),
@@ -193,7 +193,7 @@ static void need_not_deleted(struct text *t, const struct view *v, size_t word)
 	if (!knew_of_delete(t, v, word))
 		fail_unapplied_delete(p, earlier->op, v->op, word);
 	FAIL_OPS(p, OPS(earlier->op, v->op), .rule = "monotonic reads: a deleted word never returns",
-		.expected = play_text(p, "no %s", say_word(p, word)),
+		.kind = FINDING_SAFETY, .expected = play_text(p, "no %s", say_word(p, word)),
 		.seen = play_text(p, "%s was gone from %s at %s, but %s had it at %s", say_word(p, word),
 			play_node_name(p, earlier->op->node),
 			say_time(p, earlier->op->return_ns), play_node_name(p, v->op->node), say_time(p, v->op->return_ns)),
@@ -216,7 +216,7 @@ static _Noreturn void fail_lost(struct text *t, const struct view *v, size_t wor
 {
 	struct play *p = t->play;
 	const struct op *insert = t->insert[word];
-	FAIL_OPS(p, OPS(insert, v->op), .rule = "no lost updates: a word stays until it is deleted",
+	FAIL_OPS(p, OPS(insert, v->op), .rule = "no lost updates: a word stays until it is deleted", .kind = FINDING_SAFETY,
 		.expected = play_text(p, "the text has %s", say_word(p, word)),
 		.seen = play_text(p, "%s inserted %s at %s, and no delete explains its absence: %s",
 			play_node_name(p, insert->node), say_word(p, word), say_time(p, insert->call_ns), crdt_say_value(p, v->op)),
@@ -242,7 +242,7 @@ static void check_content(struct text *t, struct view *v, bool *present)
 		if (present[word])
 			FAIL_OPS(t->play, OPS(v->op), .rule = "no duplication: each insert takes effect once",
 				.expected = play_text(t->play, "%s appears once, or not at all if this reply deleted it",
-					say_word(t->play, word)),
+					say_word(t->play, word)), .kind = FINDING_SAFETY,
 				.seen = say_answer(t->play, v->op), .hint = "is the merge idempotent? Does it recognize a known ID?",
 				.lesson_rule = RULE_TEXT_CONTENTS,
 				.subject = SUBJECT("word", say_word(t->play, word), t->insert[word]->call_seq),
@@ -324,7 +324,7 @@ static void check_order(struct text *t, const struct view *v)
 					.seen = play_text(p, "%s was before %s on %s at %s, but after it on %s at %s",
 						say_word(p, b), say_word(p, a),
 						play_node_name(p, other->node), say_time(p, other->return_ns), play_node_name(p, v->op->node),
-						say_time(p, v->op->return_ns)),
+						say_time(p, v->op->return_ns)), .kind = FINDING_SAFETY,
 					.hint = why_reordered(t, other, v->op, a, b),
 					.lesson_rule = RULE_TOTAL_ORDER,
 					.subject = SUBJECT("word", say_word(p, b), t->insert[b]->call_seq),

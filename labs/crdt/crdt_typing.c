@@ -88,7 +88,7 @@ static void play_round(struct play *p, const struct round *round)
 		*other = play_text(p, "%s%s%s%s", start, second, first, end);
 	if (!play_is_partial(p) && strcmp(text, one) != 0 && strcmp(text, other) != 0)
 		FAIL_OPS(p, OPS(read), .rule = strlen(text) != strlen(one) ? "text contents: each word is there once" :
-			"no interleaving: concurrently typed phrases stay in one piece",
+			"no interleaving: concurrently typed phrases stay in one piece", .kind = FINDING_SAFETY,
 			.expected = play_text(p, "the phrases %s and %s from index %zu on, in either order, and no other change",
 				play_quote(p, slice_of(as_list(p, first))), play_quote(p, slice_of(as_list(p, second))), kept),
 			.seen = crdt_say_value(p, read), .hint = round->hint ? round->hint :
@@ -115,7 +115,7 @@ void text_play_long(struct play *p)
 	for (int node = 1; node >= 0; node--) {
 		const struct op *read = crdt_wait(p, play_send(p, node, CRDT_READ));
 		if (strcmp(text_of(p, read, 0, SIZE_MAX), expected) != 0)
-			FAIL_OPS(p, OPS(read), .rule = "no lost updates: a word stays until it is deleted",
+			FAIL_OPS(p, OPS(read), .rule = "no lost updates: a word stays until it is deleted", .kind = FINDING_SAFETY,
 				.expected = "the 140 words \"0\" to \"139\" that n2 inserted at the start, and then the earlier text",
 				.seen = play_text(p, "%zu words: %s", json_array_size(crdt_value(p, read)), crdt_say_value(p, read)),
 				.hint = "is there a limit on the words in the text or in a message, or on the depth of the tree?",

@@ -49,7 +49,7 @@ static void need_idle_driver(struct play *p, uint64_t from)
 	if (e)
 		FAIL(p, .rule = "Distribution: the executors read the input", .expected = "n1 reads no page",
 			.seen = say_event(p, e->seq), .hint = "does n1 send each partition's task to an executor?",
-			.evidence = { e->seq },
+			.kind = FINDING_OTHER, .evidence = { e->seq },
 			.lesson_rule = RULE_DISTRIBUTION,
 			.subject = SUBJECT("page", play_text(p, "%lld", (long long)page_of(p, e)), 0),
 			.claims = { CLAIM_WRONG(e->seq, "read it itself") });
@@ -115,7 +115,7 @@ static void need_lazy(struct play *p)
 		FAIL(p, .rule = "Lazy evaluation: only collect starts a job", .expected = "no page is read before a collect",
 			.seen = say_event(p, e->seq), .hint = "does n1 only record what it is told?", .evidence = { e->seq },
 			.lesson_rule = RULE_LAZY, .subject = SUBJECT("page", play_text(p, "%lld", (long long)page_of(p, e)), 0),
-			.claims = { CLAIM_WRONG(e->seq, "read it without a job") });
+			.kind = FINDING_OTHER, .claims = { CLAIM_WRONG(e->seq, "read it without a job") });
 }
 
 static void need_distributed(struct play *p)
@@ -139,7 +139,7 @@ static void need_unknown_rejected(struct play *p, const char *type)
 	if (op->status != OP_FAILED || op->code != ERROR_MALFORMED)
 		FAIL_OPS(p, OPS(op), .rule = "input validation: a malformed request is rejected", .seen = say_answer(p, op),
 			.expected = play_text(p, "error 12 in reply to `%s`, because there is no RDD 900", type),
-			.hint = play_text(p, "does your %s handler check that the RDD exists?", type),
+			.kind = FINDING_OTHER, .hint = play_text(p, "does your %s handler check that the RDD exists?", type),
 			.lesson_rule = RULE_MALFORMED,
 			.subject = SUBJECT("RDD", "900", op->call_seq),
 			.claims = { CLAIM_WRONG(op->return_seq ? op->return_seq : op->call_seq, play_text(p, "did not reject %s",
@@ -239,7 +239,7 @@ static void need_direct_shuffle(struct play *p)
 		if (lane_is_node(play_lanes(p), e->src) && lane_is_node(play_lanes(p), e->dst) &&
 			e->src != DRIVER && e->dst != DRIVER && e->src != e->dst)
 			return;
-	FAIL(p, .rule = "Distribution: a shuffle bypasses the driver",
+	FAIL(p, .rule = "Distribution: a shuffle bypasses the driver", .kind = FINDING_OTHER,
 		.expected = "executors fetch buckets from each other",
 		.seen = "no executor sent a message to another",
 		.hint = "does a map task keep its buckets, or send them to n1?", .lesson_rule = RULE_DIRECT_SHUFFLE);
@@ -349,7 +349,7 @@ static void need_recomputed(struct play *p, const struct rdd *r)
 		e = first_read(p, e->seq + 1, ANY_READER))
 		reads++;
 	if (reads < PARTITIONS)
-		FAIL_OPS(p, OPS(again), .rule = "Caching: only marked RDDs stay in memory",
+		FAIL_OPS(p, OPS(again), .rule = "Caching: only marked RDDs stay in memory", .kind = FINDING_OTHER,
 			.seen = play_text(p, "the job read %d of its %d pages", reads, PARTITIONS),
 			.expected = play_text(p, "the uncached %s is computed again", say_rdd(p, r)),
 			.hint = "does an executor keep every partition, or its pages?",

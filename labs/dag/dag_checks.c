@@ -134,7 +134,7 @@ static struct pair *read_pairs(struct play *p, const struct op *op, size_t *coun
 		const json_t *pair = json_array_get(list, i);
 		if (json_array_size(pair) != 2 || !json_whole(json_array_get(pair, 0), &pairs[i].key) ||
 			!json_whole(json_array_get(pair, 1), &pairs[i].value))
-			FAIL_OPS(p, OPS(op), .rule = "Reply format: a pair is [key, value]",
+			FAIL_OPS(p, OPS(op), .rule = "Reply format: a pair is [key, value]", .kind = FINDING_OTHER,
 				.expected = "two integers in each pair",
 				.seen = say_answer(p, op), .hint = "are the partitions concatenated into one list of pairs?",
 				.lesson_rule = RULE_CORRECT_OUTPUT);
@@ -153,7 +153,7 @@ static void need_pairs(struct play *p, const struct op *op, const struct rdd *r)
 		return;
 	int64_t key = i == count || (i < r->count && r->pairs[i].key < seen[i].key) ? r->pairs[i].key : seen[i].key;
 	const char *lost = ask_about_lost_pages(p, op, r, seen, count);
-	FAIL_OPS(p, OPS(op), .rule = "Correct output: the result matches a sequential run",
+	FAIL_OPS(p, OPS(op), .rule = "Correct output: the result matches a sequential run", .kind = FINDING_SAFETY,
 		.expected = play_text(p, "%s has %s", say_rdd(p, r), say_values(p, r->pairs, r->count, key)),
 		.seen = play_text(p, "n1 returned %s", say_values(p, seen, count, key)),
 		.hint = play_text(p, "%s%s%s", lost ? lost : "", why_wrong(p, op, r, count), note_on_ids(p)),
@@ -219,7 +219,7 @@ static void need_stages(struct play *p, const struct op *op, const struct rdd *r
 		count++;
 		mark_stage(rdd_by_id(p, id), members, ends);
 		if (!lists_stage(p, stages, members))
-			FAIL_OPS(p, OPS(op), .rule = rule, .seen = say_answer(p, op),
+			FAIL_OPS(p, OPS(op), .rule = rule, .kind = FINDING_OTHER, .seen = say_answer(p, op),
 				.expected = play_text(p, "a stage with exactly these RDDs: %s", say_stage(p, members)),
 				.hint = play_text(p, "is the parent of each reduce or join already partitioned by key? Only if it is "
 					"not, the dependency is wide. map_values and filter keep the partitioning, and map loses it%s",
@@ -228,7 +228,7 @@ static void need_stages(struct play *p, const struct op *op, const struct rdd *r
 				.claims = { CLAIM_WRONG(op->return_seq, "did not list its stage") });
 	}
 	if (json_array_size(stages) != count)
-		FAIL_OPS(p, OPS(op), .rule = rule, .seen = say_answer(p, op),
+		FAIL_OPS(p, OPS(op), .rule = rule, .kind = FINDING_OTHER, .seen = say_answer(p, op),
 			.expected = play_text(p, "only %zu stage%s", count, count == 1 ? "" : "s"),
 			.hint = "is a stage listed once even if two others need it? List only what this RDD depends on",
 			.lesson_rule = RULE_STAGE_BOUNDARIES, .subject = rdd_subject(p, r, op),

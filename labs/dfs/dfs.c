@@ -69,7 +69,7 @@ static void corrupt(struct play *p, int node)
 	for (struct dfs_version *v = dfs_versions(p); v; v = v->older) {
 		int found = v->commit ? damage(p, node, v, slice_of(v->data)) : 0;
 		if (found <= 0 && v->commit && (dfs_pipeline(v) & ~v->corrupted & lane_bit(node)))
-			FAIL_OPS(p, OPS(v->write), .rule = "a replica is stored as plain text",
+			FAIL_OPS(p, OPS(v->write), .rule = "a replica is stored as plain text", .kind = FINDING_OTHER,
 				.expected = play_text(p, "a file in the data folder of %s contains the digits of %s",
 					play_node_name(p, node),
 					dfs_say(p, v)),
@@ -93,7 +93,7 @@ static void play_placement(struct play *p)
 		always &= dfs_pipeline(v);
 	}
 	if (always || used != dfs_data_nodes(p))
-		FAIL(p, .rule = "load balancing: blocks are spread over all data nodes",
+		FAIL(p, .rule = "load balancing: blocks are spread over all data nodes", .kind = FINDING_OTHER,
 			.expected = play_text(p, "each data node gets some of the %d blocks, and none gets all", PLACEMENTS),
 			.seen = always ? play_text(p, "%s got all of them", say_nodes(p, always)) :
 				play_text(p, "%s got none", say_nodes(p, dfs_data_nodes(p) & ~used)),
@@ -243,7 +243,7 @@ static void need_pipelining(struct play *p, const struct dfs_version *v)
 			continue;
 		FAIL_OPS(p, OPS(v->write), .rule = "pipelining: each node sends a block only to the next node",
 			.expected = play_text(p, "the data goes from %s to %s to %s", play_node_name(p, v->pipeline[0]),
-				play_node_name(p, v->pipeline[1]), play_node_name(p, v->pipeline[2])),
+				play_node_name(p, v->pipeline[1]), play_node_name(p, v->pipeline[2])), .kind = FINDING_OTHER,
 			.seen = play_text(p, "%s, with the data", say_event(p, seq)),
 			.hint = "does each node find its own position in nodes, and forward to the one after it?",
 			.evidence = { seq },
@@ -280,7 +280,7 @@ static void crash_after_write(struct play *p)
 		if (read->code == ERROR_NO_KEY && play_supports(p, NEEDS_DATA_FOLDERS, "the search for a block on disk") &&
 			!play_overwrite_stored(p, read->node, slice_of(v->data), slice_of(v->data)))
 			FAIL_OPS(p, OPS(v->write, read),
-				.rule = "durability: an acknowledged block survives a crash of its pipeline",
+				.rule = "durability: an acknowledged block survives a crash of its pipeline", .kind = FINDING_SAFETY,
 				.expected = play_text(p, "%s has %s on disk", play_node_name(p, read->node), dfs_say(p, v)),
 				.seen = play_text(p, "it crashed right after write_ok, and then %s", say_answer(p, read)),
 				.hint = "does each node save the block before it acknowledges, and find it again after a restart?",
@@ -692,7 +692,7 @@ static void need_validation(struct play *p)
 	need_validation_everywhere(p);
 	const struct op *locate = play_ask(p, 0, "{\"type\":\"locate\",\"path\":\"n1\"}");
 	if (json_array_size(json_get(play_answer(p, locate), "blocks")) > 0)
-		FAIL_OPS(p, OPS(locate), .rule = "input validation: a rejected request has no effect",
+		FAIL_OPS(p, OPS(locate), .rule = "input validation: a rejected request has no effect", .kind = FINDING_SAFETY,
 			.expected = "no blocks in the file \"n1\", because only malformed commits have named it",
 			.seen = say_answer(p, locate), .hint = "does the commit handler return after the error?",
 			.property = "input validation");

@@ -192,14 +192,14 @@ struct dfs_version *dfs_check_allocate(struct play *p, const struct op *op, int 
 	for (size_t i = 0; i < DFS_COPIES; i++)
 		v->pipeline[i] = data_node_named(p, json_array_get(nodes, i));
 	if (json_array_size(nodes) != DFS_COPIES || lane_set_count(dfs_pipeline(v) & dfs_data_nodes(p)) != DFS_COPIES)
-		FAIL_OPS(p, OPS(op), .rule = "placement: a block goes to three different data nodes",
+		FAIL_OPS(p, OPS(op), .rule = "placement: a block goes to three different data nodes", .kind = FINDING_SAFETY,
 			.expected = "three different names in nodes, and not the metadata server's", .seen = say_answer(p, op),
 			.hint = "does your choice exclude n1 and the nodes already chosen?"
 				IF_RETRY(" If fewer than three are alive, return error 11"), .lesson_rule = RULE_PLACEMENT);
 	for (const struct dfs_version *old = v->older; old; old = old->older)
 		if (old->block == v->block && old->number == v->number)
 			FAIL_OPS(p, OPS(old->allocate, op), .rule = "uniqueness: a block's version is allocated only once",
-				.expected = "a new pair of block and version for every allocate",
+				.kind = FINDING_SAFETY, .expected = "a new pair of block and version for every allocate",
 				.seen = play_text(p, "n1 returned block %lld, version %lld at %s, and again at %s%s",
 					(long long)v->block, (long long)v->number, say_time(p, old->allocate->return_ns),
 					say_time(p, op->return_ns), say_restart(p, old->allocate, op)),
@@ -217,7 +217,7 @@ void dfs_check_write(struct play *p, const struct op *op, const struct dfs_versi
 	lane_set missing = dfs_pipeline(v) & ~possible_copies(p, op);
 	if (missing)
 		FAIL_OPS(p, OPS(op), .rule = "durability: an acknowledged block is stored on every node of its pipeline",
-			.expected = play_text(p, "write_ok only after word that %s have stored the block",
+			.kind = FINDING_SAFETY, .expected = play_text(p, "write_ok only after word that %s have stored the block",
 				say_nodes(p, dfs_pipeline(v))),
 			.seen = play_text(p, "%s, before any acknowledgement from %s could have reached it", say_answer(p, op),
 				say_nodes(p, missing)),
@@ -247,7 +247,7 @@ static void check_not_misplaced(struct play *p, const struct op *op, int file, i
 		if (v->file != file && may_be_committed(v, op) && v->block == json_get_int(entry, "block", -1) &&
 			v->number == json_get_int(entry, "version", -1))
 			FAIL_OPS(p, OPS(v->commit, op), .rule = "consistency: a commit changes only its own file",
-				.expected = play_text(p, "only blocks that were committed to /f%d", file),
+				.kind = FINDING_SAFETY, .expected = play_text(p, "only blocks that were committed to /f%d", file),
 				.seen = play_text(p, "index %d of /f%d is %s: %s", index, file, dfs_say(p, v), say_answer(p, op)),
 				.hint = is_prefix(p, file, v->file) || is_prefix(p, v->file, file) ?
 					"one path is a prefix of the other. Are paths compared in full, in commit and in locate?" :
@@ -282,7 +282,7 @@ static struct dfs_version *check_entry(struct play *p, const struct op *op, int 
 		if (dfs_is_committed(v) && v->commit->return_seq < op->call_seq) {
 			check_not_misplaced(p, op, file, index, entry);
 			FAIL_OPS(p, OPS(v->commit, op),
-				.rule = "consistency: locate returns the last committed version of each block",
+				.rule = "consistency: locate returns the last committed version of each block", .kind = FINDING_SAFETY,
 				.expected = play_text(p, "%s, committed at %s", dfs_say(p, v), say_time(p, v->commit->return_ns)),
 				.seen = play_text(p, "%s%s", say_answer(p, op), say_restart(p, v->commit, op)),
 				.hint = index > 0 && named && json_array_size(json_get(play_answer(p, op), "blocks")) > 10 ?
@@ -301,7 +301,7 @@ static struct dfs_version *check_entry(struct play *p, const struct op *op, int 
 	}
 	check_not_misplaced(p, op, file, index, entry);
 	if (entry)
-		FAIL_OPS(p, OPS(op), .rule = "atomicity: a block is visible only after its commit",
+		FAIL_OPS(p, OPS(op), .rule = "atomicity: a block is visible only after its commit", .kind = FINDING_SAFETY,
 			.expected = play_text(p, "no entry at index %d of /f%d, or one that a client has committed", index, file),
 			.seen = say_answer(p, op),
 			.hint = "does allocate change the file? Only commit may, because the write can fail",
@@ -315,7 +315,7 @@ static lane_set check_nodes(struct play *p, const struct op *op, const json_t *n
 	for (size_t i = 0; i < json_array_size(names); i++)
 		nodes |= lane_bit(data_node_named(p, json_array_get(names, i)));
 	if ((nodes & lane_bit(0)) || !(json_is_array(names) || json_is_null(names)))
-		FAIL_OPS(p, OPS(op), .rule = "locate_ok has the required fields",
+		FAIL_OPS(p, OPS(op), .rule = "locate_ok has the required fields", .kind = FINDING_OTHER,
 			.expected = "each entry of blocks has block, version and nodes, a list of data nodes",
 			.seen = say_answer(p, op), .hint = "check the code that builds the reply to locate",
 			.lesson_rule = RULE_ATOMIC_COMMIT);
@@ -347,7 +347,7 @@ struct dfs_version *dfs_check_locate(struct play *p, const struct op *op, int fi
 static _Noreturn void fail_read(struct play *p, const struct op *op, const struct dfs_version *v, const char *data)
 {
 	const char *node = play_node_name(p, op->node), *when = say_time(p, op->return_ns);
-	struct finding f = { .rule = "integrity: a read returns the data that was written",
+	struct finding f = { .rule = "integrity: a read returns the data that was written", .kind = FINDING_SAFETY,
 		.expected = play_text(p, "%s for %s, or an error", play_quote(p, slice_of(v->data)), dfs_say(p, v)),
 		.seen = play_text(p, "%s returned %s at %s", node, play_quote(p, slice_of(data)), when),
 		.hint = v->parity ? "which fragments did this node combine? Check their order, the XOR, and leading zeros" :

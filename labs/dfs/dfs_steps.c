@@ -107,7 +107,7 @@ void dfs_need_racks(struct play *p, const struct dfs_version *v, int racks)
 	if (dfs_count_racks(p, dfs_pipeline(v)) < racks)
 		FAIL_OPS(p, OPS(v->allocate), .rule = "rack awareness: a block survives the loss of any rack",
 			.expected = play_text(p, "nodes from %d different racks", racks), .seen = say_answer(p, v->allocate),
-			.hint = "does the choice of each node consider the racks of those already chosen?",
+			.kind = FINDING_OTHER, .hint = "does the choice of each node consider the racks of those already chosen?",
 			.lesson_rule = racks == DFS_COPIES ? RULE_THREE_RACKS : RULE_PLACEMENT, .subject = dfs_subject(p, v),
 			.claims = { CLAIM_WRONG(v->allocate->return_seq, play_text(p, "chose %d of %d racks",
 			dfs_count_racks(p, dfs_pipeline(v)), racks)) });
@@ -181,7 +181,7 @@ static bool holds_for_all(struct play *p, dfs_block_check *check, struct finding
 		const struct op *op = dfs_attempt(p, 0, dfs_locate_body(p, file));
 		if (op->status != OP_OK) {
 			*f = (struct finding){ .rule = "a node answers locate", .expected = "locate_ok", .seen = say_answer(p, op),
-				.hint = "n1 may refuse only briefly after a restart. What is it waiting for?",
+				.kind = FINDING_OTHER, .hint = "n1 may refuse only briefly after a restart. What is it waiting for?",
 				.lesson_rule = RULE_STARTUP, .subject = SUBJECT("request", "locate", op->call_seq),
 				.claims = { CLAIM_WRONG(outcome_of(op), "did not serve it") } };
 			return false;
@@ -282,7 +282,7 @@ bool dfs_is_readable(struct play *p, struct dfs_version *v, lane_set listed, str
 	for (lane_set rest = listed & dfs_live_nodes(p); rest; rest &= rest - 1)
 		if ((read = dfs_try_read(p, lane_first(rest), v, listed))->status == OP_OK)
 			return true;
-	*f = (struct finding){ .rule = "availability: a committed block can be read",
+	*f = (struct finding){ .rule = "availability: a committed block can be read", .kind = FINDING_OTHER,
 		.expected = "a live node that locate lists returns the block",
 		.seen = read ? play_text(p, "%s; %s", say_listed(p, v, listed), say_answer(p, read)) : say_listed(p, v, listed),
 		.hint = why_unreadable(p, v, read),
@@ -315,7 +315,7 @@ bool dfs_is_placed(struct play *p, struct dfs_version *v, lane_set listed, struc
 {
 	lane_set dead = listed & ~dfs_live_nodes(p);
 	int racks = dfs_count_racks(p, dfs_live_nodes(p)) < 2 || v->parity ? 1 : 2;
-	*f = (struct finding){ .rule = "re-replication: every block has three copies on live nodes",
+	*f = (struct finding){ .rule = "re-replication: every block has three copies on live nodes", .kind = FINDING_OTHER,
 		.expected = "at least three nodes, all of them up",
 		.seen = play_text(p, "%s%s", say_listed(p, v, listed),
 			dead ? play_text(p, "; down: %s", say_nodes(p, dead)) : ""),
@@ -325,7 +325,7 @@ bool dfs_is_placed(struct play *p, struct dfs_version *v, lane_set listed, struc
 		.claims = { CLAIM(dead ? crash_of(p, dead) : 0, "crashed"), listing(p, v, listed, true) } };
 	if (dead || lane_set_count(listed) < DFS_COPIES)
 		return false;
-	*f = (struct finding){ .rule = "rack awareness: every block has replicas in two racks",
+	*f = (struct finding){ .rule = "rack awareness: every block has replicas in two racks", .kind = FINDING_OTHER,
 		.expected = "replicas in two racks, now that both have live nodes", .seen = say_listed(p, v, listed),
 		.hint = "does re-replication look at racks? Three replicas in one rack need a fourth in another",
 		.lesson_rule = RULE_RACK_REPAIR, .subject = dfs_subject(p, v), .claims = { listing(p, v, listed, true) } };
@@ -348,7 +348,7 @@ bool dfs_is_served(struct play *p, struct dfs_version *v, lane_set listed, struc
 		play_heal(p);
 	if (failed)
 		*f = (struct finding){ .rule = "re-replication: every node that locate lists has the block",
-			.expected = v->parity ? "each listed node returns the block" :
+			.kind = FINDING_OTHER, .expected = v->parity ? "each listed node returns the block" :
 				"each listed node returns the block on its own",
 			.seen = play_text(p, "%s, but %s", say_listed(p, v, listed), say_answer(p, failed)),
 			.hint = (v->corrupted & lane_bit(failed->node)) ?
@@ -383,7 +383,7 @@ static bool survives_any_loss(struct play *p, struct dfs_version *v, lane_set li
 
 bool dfs_is_in_three_racks(struct play *p, struct dfs_version *v, lane_set listed, struct finding *f)
 {
-	*f = (struct finding){ .rule = "rack awareness: the fragments of a block are in three racks",
+	*f = (struct finding){ .rule = "rack awareness: the fragments of a block are in three racks", .kind = FINDING_OTHER,
 		.expected = "one fragment in each rack", .seen = say_listed(p, v, listed),
 		.hint = "when n1 chooses a node for a lost fragment, does it prefer a rack that has none?",
 		.lesson_rule = RULE_REBUILDING, .subject = dfs_subject(p, v), .claims = { listing(p, v, listed, true) } };
@@ -398,7 +398,7 @@ static bool is_deleted(struct play *p, const struct dfs_version *v, const struct
 		const struct op *read = dfs_try_read(p, lane_first(rest), old, holders);
 		if (read->status != OP_OK)
 			continue;
-		*f = (struct finding){ .rule = "garbage collection: stale replicas are deleted",
+		*f = (struct finding){ .rule = "garbage collection: stale replicas are deleted", .kind = FINDING_OTHER,
 			.expected = play_text(p, "no replica of %s, 10 s after it was replaced", dfs_say(p, old)),
 			.seen = play_text(p, "%s still returned it at %s", play_node_name(p, read->node),
 				say_time(p, read->return_ns)),

@@ -101,7 +101,7 @@ static void need_same(struct play *p, const struct op *op)
 	struct slice sent = json_member(op->request, "echo"), got = json_member(op->answer, "echo");
 	const struct op *from = json_same(sent, got) ? NULL : whose(p, op, got);
 	if (!json_same(sent, got))
-		FAIL_OPS(p, OPS(op), .rule = "integrity: echo_ok returns the value that was sent",
+		FAIL_OPS(p, OPS(op), .rule = "integrity: echo_ok returns the value that was sent", .kind = FINDING_SAFETY,
 			.expected = play_text(p, "\"echo\":%s", play_quote(p, sent)),
 			.seen = from ? play_text(p, "%s returned %s to %s, which is the value that %s sent",
 				play_node_name(p, op->node), play_quote(p, got), client_of(p, op), client_of(p, from)) :
@@ -117,7 +117,7 @@ static void need_refusal(struct play *p, const struct op *op)
 {
 	if (op->status == OP_FAILED && op->code == ERROR_NOT_SUPPORTED)
 		return;
-	FAIL_OPS(p, OPS(op), .rule = "error handling: an unknown request type gets error 10",
+	FAIL_OPS(p, OPS(op), .rule = "error handling: an unknown request type gets error 10", .kind = FINDING_OTHER,
 		.expected = play_text(p, "{\"type\":\"error\",\"code\":10,...} in reply to a request of type \"%s\"", op->f),
 		.seen = say_answer(p, op),
 		.hint = field_is(op->answer, "type", "echo_ok") ?
@@ -149,7 +149,7 @@ static void need_silence(struct play *p)
 		const struct event *reply = trace_reply(t, call);
 		if (!reply)
 			continue;
-		FAIL(p, .rule = "request-response protocol: a node never replies to a reply",
+		FAIL(p, .rule = "request-response protocol: a node never replies to a reply", .kind = FINDING_OTHER,
 			.expected = play_text(p, "no response to %s, which is itself a reply", play_quote(p, call->text)),
 			.seen = say_event(p, reply->seq), .nodes = lane_bit(reply->src), .t_ns = reply->t_ns,
 			.evidence = { seq, reply->seq },
@@ -298,7 +298,7 @@ static void need_reply_to(struct play *p, long long id, long long previous, cons
 	if (follows_larger && id != 0)
 		hint = "this msg_id is smaller than the client's previous one. Does your node take such a request for a "
 			"duplicate? IDs need not increase";
-	FAIL(p, .rule = "correlation: a reply has the msg_id of its request as in_reply_to",
+	FAIL(p, .rule = "correlation: a reply has the msg_id of its request as in_reply_to", .kind = FINDING_OTHER,
 		.expected = play_text(p, "%s with \"in_reply_to\":%lld in reply to %s", reply_type, id, body),
 		.seen = last > call ? play_text(p, "n1 sent %s", play_quote(p, trace_at(t, last)->text)) :
 			"n1 did not reply within 5 s",

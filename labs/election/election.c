@@ -189,7 +189,7 @@ static void need_sent_by(struct play *p, const char *type, int node, uint64_t si
 	const char *hint = why_not_sent(p, type, node, announcement);
 	FAIL(p, .rule = "an election uses the algorithm's messages", .nodes = lane_bit(node), .t_ns = now_ns,
 		.expected = play_text(p, "%s sends a message of type %s during this election", play_node_name(p, node), type),
-		.seen = play_text(p, "it sent none after %s", say_event(p, since)), .hint = hint,
+		.kind = FINDING_OTHER, .seen = play_text(p, "it sent none after %s", say_event(p, since)), .hint = hint,
 		.lesson_rule = RULE_FULL_ELECTIONS, .subject = SUBJECT("request", "elect", since),
 		.claims = { CLAIM(announcement, "got coordinator"), CLAIM(since, "got it"),
 			CLAIM_NEVER(node, play_text(p, "then sent no %s", type)) });
@@ -252,7 +252,7 @@ static void need_next_election(struct play *p, lane_set nodes, int64_t n)
 	play_need_answer(p, request);
 	election_need_lasting_agreement(p);
 	if (!election_count_sent(p, "election", lane_bit(node), request->call_seq, &since))
-		FAIL_OPS(p, OPS(request), .rule = "an election uses the algorithm's messages",
+		FAIL_OPS(p, OPS(request), .rule = "an election uses the algorithm's messages", .kind = FINDING_OTHER,
 			.expected = play_text(p, "%s sends a message of type election", play_node_name(p, node)),
 			.seen = play_text(p, "it sent none after %s", say_event(p, request->call_seq)),
 			.hint = "the previous election had just ended, with a coordinator message to this node. Does `elect` start "

@@ -121,7 +121,7 @@ static void need_highest(struct play *p, int winner, const char *claim, int node
 	const char *name = play_node_name(p, rival);
 	uint64_t asked = last_event(p, EVENT_RECV, winner, rival, evidence);
 	bool is_challenged = asked > state(p)->agreed && event_is(p, trace_at(play_trace(p), asked), "election");
-	FAIL(p, .rule = "election safety: no node wins over a higher live node",
+	FAIL(p, .rule = "election safety: no node wins over a higher live node", .kind = FINDING_SAFETY,
 		.expected = play_text(p, "%s cannot win while %s is up", play_node_name(p, winner), name),
 		.seen = play_text(p, "%s, although %s has been up since before this election", claim, name),
 		.hint = safety_hint(p, node, winner, rival), .nodes = lane_bit(winner) | lane_bit(rival),
@@ -136,7 +136,7 @@ static void check_bully_message(struct play *p, const struct event *e)
 	if (event_is(p, e, "coordinator"))
 		need_highest(p, e->src, say_event(p, e->seq), e->src, e->seq);
 	else if (e->dst <= e->src)
-		FAIL(p, .rule = "bully algorithm: election messages go to higher nodes",
+		FAIL(p, .rule = "bully algorithm: election messages go to higher nodes", .kind = FINDING_OTHER,
 			.expected = play_text(p, "%s challenges only the nodes after it in node_ids", play_node_name(p, e->src)),
 			.seen = say_event(p, e->seq), .nodes = lane_bit(e->src), .evidence = { e->seq },
 			.hint = "how do you compare IDs? Use the index in node_ids: as a string, \"n10\" sorts before \"n2\"",
@@ -150,7 +150,7 @@ static void check_ring_message(struct play *p, const struct event *e)
 	lane_set required = unsuspected(p) & ~state(p)->crashed;
 	for (int node = (e->src + 1) % play_nodes(p); node != e->dst; node = (node + 1) % play_nodes(p))
 		if (required & lane_bit(node))
-			FAIL(p, .rule = "ring algorithm: messages go to the next live node",
+			FAIL(p, .rule = "ring algorithm: messages go to the next live node", .kind = FINDING_OTHER,
 				.expected = play_text(p, "%s sends it to %s, which is up", play_node_name(p, e->src),
 					play_node_name(p, node)),
 				.seen = say_event(p, e->seq), .nodes = lane_bit(e->src) | lane_bit(node), .evidence = { e->seq },
@@ -221,7 +221,7 @@ static int named_leader(struct play *p, const struct op *op)
 		return NO_LEADER;
 	int node = json_is_string(leader) ? lane_find(play_lanes(p), slice_of(json_string_value(leader))) : LANE_UNKNOWN;
 	if (!lane_is_node(play_lanes(p), node))
-		FAIL_OPS(p, OPS(op), .rule = "leader_ok names a node",
+		FAIL_OPS(p, OPS(op), .rule = "leader_ok names a node", .kind = FINDING_OTHER,
 			.expected = "a name from node_ids, such as \"n2\", or null",
 			.seen = say_answer(p, op),
 			.hint = "reply with the leader's name, not its index, and with null if there is none",

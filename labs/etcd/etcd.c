@@ -171,7 +171,7 @@ static void need_instances(struct play *p, int node, const char *service, const 
 		if (op->code == ERROR_NOT_SUPPORTED)
 			play_need_answer(p, op);
 		if (!may_retry(p, since_ms))
-			fail_liveness(p, (struct finding){ .rule = "discover lists a service's instances",
+			fail_liveness(p, (struct finding){ .rule = "discover lists a service's instances", .kind = FINDING_OTHER,
 				.expected = play_text(p, "[%s] in any order, as under /services/%s/", play_quote(p, slice_of(expected)),
 					service),
 				.seen = play_text(p, "%s (%zu names)", say_answer(p, op),
@@ -234,7 +234,7 @@ static void check_discover(struct play *p, const struct op *op)
 			known++;
 		if (!names[known])
 			FAIL_OPS(p, OPS(op), .rule = "discover lists a service's instances", .seen = say_answer(p, op),
-				.expected = play_text(p, "only names under /services/%s/", s->name),
+				.kind = FINDING_OTHER, .expected = play_text(p, "only names under /services/%s/", s->name),
 				.hint = overlap ? overlap :
 				"does the range cover exactly this prefix, and is the name all that follows it?",
 				.lesson_rule = RULE_DISCOVERY, .subject = SUBJECT("service", s->name, op->call_seq),
@@ -242,7 +242,7 @@ static void check_discover(struct play *p, const struct op *op)
 	}
 	const struct op *old = earlier_listing(p, op, s);
 	if (old)
-		FAIL_OPS(p, OPS(old, op), .rule = "discover lists a service's instances",
+		FAIL_OPS(p, OPS(old, op), .rule = "discover lists a service's instances", .kind = FINDING_OTHER,
 			.expected = "the same instances as before, since none was deleted, or error 11",
 			.seen = play_text(p, "%s, but then %s", say_answer(p, old), say_answer(p, op)),
 			.hint = play_text(p, "does the node take an error or a timeout for an empty result?%s%s",
@@ -324,7 +324,7 @@ static void need_registration(struct play *p, int node, bool exists, const char 
 			fail_liveness(p,
 				(struct finding){ .rule = exists ? "a live node is registered" : "a silent node is removed",
 				.expected = play_text(p, "%s %s within %s", worker_key(p, node), exists ? "exists" : "is deleted",
-					say_duration_ms(p, bound_ms(p))),
+					say_duration_ms(p, bound_ms(p))), .kind = FINDING_OTHER,
 				.seen = exists ? "etcd has no such key" : "the key is still there", .hint = hint,
 				.nodes = lane_bit(node),
 				.evidence = { last_event(p, EVENT_RECV, etcd_lane(p), node, trace_count(play_trace(p)) + 1) },
@@ -359,7 +359,7 @@ static void need_stable_registrations(struct play *p, const char *hint)
 	play_for(p, 2 * TTL_MS);
 	for (int node = 0; node < play_nodes(p); node++)
 		if (registration(p, node) != created[node])
-			fail_stability(p, (struct finding){ .rule = "a live node stays registered",
+			fail_stability(p, (struct finding){ .rule = "a live node stays registered", .kind = FINDING_OTHER,
 				.expected = "its key is never deleted while it can reach etcd",
 				.seen = play_text(p, "%s was deleted", worker_key(p, node)), .nodes = lane_bit(node),
 				.hint = hint,
@@ -435,7 +435,7 @@ static void isolate_worker_for_long(struct play *p)
 	end_outage(p, N3, is_registered);
 	need_registration(p, N3, true, "the node was cut off for a minute. Does it ever stop trying to reach etcd?");
 	if (registration(p, N1) != created)
-		fail_stability(p, (struct finding){ .rule = "a live node stays registered",
+		fail_stability(p, (struct finding){ .rule = "a live node stays registered", .kind = FINDING_OTHER,
 			.expected = "its key is never deleted while it can reach etcd",
 			.seen = play_text(p, "%s was deleted", worker_key(p, N1)), .nodes = lane_bit(N1),
 			.hint = "the node has run for over a minute without a fault. When did it last renew this lease?",
@@ -477,7 +477,7 @@ static void isolate_worker(struct play *p)
 
 static _Noreturn void fail_stale(struct play *p, const struct op *op, int64_t ms, const char *hint)
 {
-	(fail_liveness)(p, (struct finding){ .rule = "every cache gets every change",
+	(fail_liveness)(p, (struct finding){ .rule = "every cache gets every change", .kind = FINDING_OTHER,
 		.expected = play_text(p, "%s within %s", config_latest(p), say_duration_ms(p, ms)), .seen = say_answer(p, op),
 		.hint = hint, .nodes = lane_bit(op->node), .evidence = { op->return_seq },
 		.lesson_rule = ms < PROGRESS_MS ? RULE_PROMPT_UPDATES : RULE_CONVERGENCE,
@@ -699,7 +699,7 @@ static _Noreturn void fail_no_leader(struct play *p, int former, const char *hin
 		hint = play_text(p, "that key names %s, which is running. Does the node recognize a key with its current lease "
 			"as its own?" IF_RETRY(" What if it never got the reply to the transaction that created it?") " Does each "
 			"acknowledged keep-alive extend its own deadline? Otherwise: %s", value, hint);
-	struct finding f = { .rule = "a leader is elected",
+	struct finding f = { .rule = "a leader is elected", .kind = FINDING_OTHER,
 		.expected = play_text(p, "a node that can reach etcd leads within %s", say_duration_ms(p, bound_ms(p))),
 		.seen = play_text(p, "each of them answers leader with token 0, and %s", state), .hint = hint,
 		.nodes = is_unclaimed ? lane_bit(owner) : lanes_all_nodes(play_lanes(p)), .lesson_rule = RULE_ELECTION };
@@ -757,7 +757,7 @@ static void elect(struct play *p)
 	for (int i = 0; i < 12; i++) {
 		play_for(p, 250);
 		if (leader_token(p, ask_local(p, first.node, "leader")) != first.token)
-			fail_stability(p, (struct finding){ .rule = "a healthy leader keeps leading",
+			fail_stability(p, (struct finding){ .rule = "a healthy leader keeps leading", .kind = FINDING_OTHER,
 				.expected = "the same leader and token while nothing fails", .nodes = lane_bit(first.node),
 				.seen = play_text(p, "%s no longer leads with token %lld", play_node_name(p, first.node),
 					(long long)first.token),
@@ -903,7 +903,7 @@ static struct leader need_published(struct play *p, int former)
 			play_need_answer(p, op);
 		if (!may_retry(p, since_ms))
 			fail_liveness(p, (struct finding){ .rule = "the leader publishes", .nodes = lane_bit(leader.node),
-				.expected = "publish_ok from the leader, with the value in /result",
+				.kind = FINDING_OTHER, .expected = "publish_ok from the leader, with the value in /result",
 				.seen = play_text(p, "%s, and /result is \"%s\"", say_answer(p, op), play_quote(p, slice_of(stored))),
 				.hint = "does the transaction's comparison succeed? Reply only after etcd has",
 				.evidence = { op->call_seq, op->return_seq },
@@ -918,7 +918,7 @@ static void need_acknowledged(struct play *p, const struct op *op, const char *h
 	play_wait(p, op);
 	if (op->status != OP_OK)
 		fail_liveness(p, (struct finding){ .rule = "the leader publishes", .nodes = lane_bit(op->node),
-			.expected = "publish_ok from the leader, since there are no faults",
+			.kind = FINDING_OTHER, .expected = "publish_ok from the leader, since there are no faults",
 			.seen = say_answer(p, op), .hint = hint, .evidence = { op->call_seq, op->return_seq },
 			.lesson_rule = RULE_PUBLISHING, .subject = SUBJECT("request", "publish", op->call_seq),
 			.claims = { CLAIM_WRONG(op->return_seq ? op->return_seq : op->call_seq, "did not acknowledge it") } });
@@ -994,7 +994,7 @@ static void lose_reply(struct play *p)
 	const struct op *op = send_patiently(p, leader, publish_body(p, leader));
 	play_wait(p, op);
 	if (!op->answer.n)
-		fail_liveness(p, (struct finding){ .rule = "a node reports that etcd does not answer",
+		fail_liveness(p, (struct finding){ .rule = "a node reports that etcd does not answer", .kind = FINDING_OTHER,
 			.expected = "error 13, since the outcome is unknown", .seen = say_answer(p, op), .nodes = lane_bit(leader),
 			.hint = "does the request to etcd have a timeout, and does the node then reply to its client?",
 			.evidence = { op->call_seq },

@@ -557,7 +557,7 @@ static void need_only_etcd(struct play *p, struct observer *o)
 		const struct event *e = trace_at(play_trace(p), ++o->checked);
 		if (e->kind == EVENT_SEND && e->src != e->dst && lane_is_node(play_lanes(p), e->src) &&
 			lane_is_node(play_lanes(p), e->dst))
-			FAIL(p, .rule = "nodes talk only to etcd", .expected = "no messages between nodes",
+			FAIL(p, .rule = "nodes talk only to etcd", .kind = FINDING_OTHER, .expected = "no messages between nodes",
 				.seen = say_event(p, e->seq),
 				.hint = "which key in etcd could carry this information?", .nodes = lane_bit(e->src), .t_ns = e->t_ns,
 				.evidence = { e->seq },

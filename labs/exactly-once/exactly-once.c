@@ -560,7 +560,7 @@ static void need_refusals(struct play *p)
 		if (op->status != OP_FAILED || op->code != ERROR_MALFORMED)
 			FAIL_OPS(p, OPS(op), .rule = "input validation: an add without an integer delta is rejected",
 				.expected = play_text(p, "error 12 (malformed-request) in reply to %s", play_quote(p, op->request)),
-				.seen = say_answer(p, op),
+				.kind = FINDING_OTHER, .seen = say_answer(p, op),
 				.hint = "validate delta first. Error 12 tells the client that the request had no effect",
 				.lesson_rule = RULE_MALFORMED);
 	}
@@ -881,7 +881,7 @@ static void need_fresh_report(struct play *p, uint64_t report)
 		adds++;
 	}
 	if (adds > KEYS_LEFT && report < first->call_seq && reported_keys(p, report) == 0)
-		FAIL(p, .rule = "state reporting: n1 reports the size of its deduplication table",
+		FAIL(p, .rule = "state reporting: n1 reports the size of its deduplication table", .kind = FINDING_OTHER,
 			.expected = "a report after each change of the table",
 			.seen = play_text(p, "n1 last reported at %s, and %zu adds were acknowledged after that",
 				say_time(p, trace_at(play_trace(p), report)->t_ns), adds),
@@ -943,7 +943,7 @@ static void need_true_report(struct play *p, const char *file, struct slice text
 	uint64_t report = last_table_report(p);
 	long long reported = report ? reported_keys(p, report) : -1, stored = keys_in_file(p, text);
 	if (stored > (reported == 0 ? FEW_KEYS : 2 * KEYS_LEFT))
-		FAIL(p, .rule = "state reporting: n1 reports the size of its deduplication table",
+		FAIL(p, .rule = "state reporting: n1 reports the size of its deduplication table", .kind = FINDING_OTHER,
 			.expected = "\"table\" is the number of keys that n1 stores",
 			.seen = play_text(p, "n1 reported %lld keys, but has just saved the keys of %lld adds in the file %s",
 				reported, stored, play_quote(p, slice_of(file))),
@@ -961,7 +961,7 @@ static void judge_table(struct play *p)
 	uint64_t seq = last_table_report(p);
 	int64_t keys = seq ? reported_keys(p, seq) : -1;
 	if (keys < 0)
-		FAIL(p, .rule = "state reporting: n1 reports the size of its deduplication table",
+		FAIL(p, .rule = "state reporting: n1 reports the size of its deduplication table", .kind = FINDING_OTHER,
 			.expected = "after each change, n1 sends {\"type\":\"state\",\"table\":N} to \"dlab\", where N is the number of "
 				"stored keys",
 			.seen = "n1 did not report its table size", .hint = "send the report with the SDK's state function",

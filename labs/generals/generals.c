@@ -256,7 +256,7 @@ static void need_validation(struct play *p)
 	play_for(p, HEAD_START_MS);
 	FOR_EVENTS(e, p, since, EVENT_SEND, NULL)
 		if (e->src == 0 && field_int_or(e->text, "id", 0) == 7)
-			FAIL(p, .rule = "input validation: a rejected request has no effect",
+			FAIL(p, .rule = "input validation: a rejected request has no effect", .kind = FINDING_SAFETY,
 				.expected = "no order in campaign 7, whose requests all got error 12", .seen = say_event(p, e->seq),
 				.hint = "does the handler return after it has replied with the error?", .evidence = { e->seq },
 				.lesson_rule = RULE_MALFORMED, .subject = SUBJECT("campaign", "7", 0),

@@ -17,19 +17,19 @@ static const struct wording
 	wrong_relay = { "Relay rule: a loyal general relays only valid orders, with its signature", PAPER,
 		"each signed_order extends the path and the chain of a valid order that {a} received in its round",
 		"{a} sent {x} to {y} at {@a}{z}", "does {a} check the path, the round and every signature before it relays?",
-		.lesson_rule = RULE_SIGNED_RELAY, .subject = SUBJECT("campaign", "{0}", 0),
+		.kind = FINDING_SAFETY, .lesson_rule = RULE_SIGNED_RELAY, .subject = SUBJECT("campaign", "{0}", 0),
 		.claims = { CLAIM('b', "sent an invalid order"), CLAIM_WRONG('a', "relayed it to {y}") } },
 	no_relay = { "Relay rule: a loyal general relays each new signed order", PAPER,
 		"{b} relays {x} to {y} in campaign {0}, before round {1} is half over",
 		"it did not, although it had received this at {@a}: {z}",
 		"does {b} relay each new order that has at most m signatures, even if it already has the other one? An invalid "
-		"order must not make a later valid one count as known",
+		"order must not make a later valid one count as known", .kind = FINDING_SAFETY,
 		.lesson_rule = RULE_SIGNED_RELAY, .subject = SUBJECT("campaign", "{0}", 0),
 		.claims = { CLAIM('a', "sent {x}") } },
 	wrong_choice = { "Choice rule: the decision is the result of SM(m)", PAPER,
 		"{a} decides {x} in campaign {0}, where its valid orders were: {z}", "{a} decided {y}{w}",
 		"does {a} check the path, the round and every signature of each order, "
-		"and retreat unless it has exactly one?",
+		"and retreat unless it has exactly one?", .kind = FINDING_SAFETY,
 		.lesson_rule = RULE_CHOICE, .subject = SUBJECT("campaign", "{0}", 0),
 		.claims = { CLAIM('b', "sent attack"), CLAIM('c', "sent retreat"), CLAIM('d', "sent an invalid {y}"),
 			CLAIM_WRONG('a', "decided {y}") } };

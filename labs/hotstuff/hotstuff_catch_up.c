@@ -6,7 +6,7 @@
 static const struct wording no_vote = { "Voting: a replica votes for a safe proposal", HOTSTUFF_PAPER "section 5",
 	"a vote in view {0}, whose proposal extends the highest QC", BFT_NOTHING_SENT,
 	"does your replica accept a QC with its own signature, and keep voting when no request waits?",
-	.lesson_rule = RULE_VOTE };
+	.kind = FINDING_OTHER, .lesson_rule = RULE_VOTE };
 
 static const char check_ids[] = "does your replica compute the ID of each fetched block itself, and use the block only "
 	"if a certified one refers to that ID?";

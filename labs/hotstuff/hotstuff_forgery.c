@@ -71,7 +71,7 @@ void hotstuff_play_forged_sync(struct play *p)
 	static const struct wording adopted = { "Quorum: a QC has 2f + 1 valid signatures", HOTSTUFF_PAPER "section 4.2",
 		"no use of the QC for view 1000 in n1's `sync`, which has only two valid signatures",
 		"{b} passed it on at {@b}", "does your replica verify the QC inside a sync before it uses it?",
-		.lesson_rule = RULE_CATCHING_UP, .subject = SUBJECT("QC", "for view 1000", 0),
+		.kind = FINDING_SAFETY, .lesson_rule = RULE_CATCHING_UP, .subject = SUBJECT("QC", "for view 1000", 0),
 		.claims = { CLAIM('a', "sent a forged QC"), CLAIM_WRONG('b', "adopted it") } };
 	struct hotstuff_block block = { VIEW, BFT_NIL, hotstuff_id(p, HOTSTUFF_GENESIS) };
 	const char *sync = play_text(p, "{\"type\":\"sync\",\"qc\":%s}", hotstuff_certificate(p, "vote", block, "n3", N1));

@@ -11,35 +11,37 @@ static const struct wording
 	two_votes = { "No equivocation: one vote per view", HOTSTUFF_PAPER "section 6",
 		"each vote of a replica is for a later view than its last one", VOTED ", after a vote in view {1} at {@b}",
 		"does your replica remember the last view in which it voted, and vote only in later ones?",
+		.kind = FINDING_SAFETY,
 		.lesson_rule = RULE_NO_EQUIVOCATION, IN_ITS_VIEW, .claims = { CLAIM('b', "voted in view {1}"), WRONG_VOTE } },
 	not_proposed = { "Validity: replicas vote only for the leader's proposal", HOTSTUFF_PAPER "section 5",
 		"a proposal from the leader of view {0} with the same value and parent", VOTED ", but there was none",
 		"does your replica check the proposal's author, and copy its view, value and parent into the vote?",
-		.lesson_rule = RULE_VALID_PROPOSALS, IN_ITS_VIEW, .claims = { WRONG_VOTE } },
+		.kind = FINDING_SAFETY, .lesson_rule = RULE_VALID_PROPOSALS, IN_ITS_VIEW, .claims = { WRONG_VOTE } },
 	no_qc = { "Quorum: a block's parent has 2f + 1 votes", HOTSTUFF_PAPER "section 4.2",
 		"votes from {2} replicas for the parent block", VOTED ", but no block with the parent's ID had that many",
 		"does the leader wait for 2f + 1 distinct voters? Is `parent` the hash of a string like \"0 nil nil\"?",
-		.lesson_rule = RULE_VALID_PROPOSALS, IN_ITS_VIEW, .claims = { WRONG_VOTE } },
+		.kind = FINDING_SAFETY, .lesson_rule = RULE_VALID_PROPOSALS, IN_ITS_VIEW, .claims = { WRONG_VOTE } },
 	broke_lock = { "Locking: a replica votes only for blocks that respect its lock", HOTSTUFF_PAPER "section 4.3",
 		"a parent from view {1} or later", VOTED ". Its parent is older than the block that {a} had locked at {@b}",
 		"when a QC certifies a block, does your replica lock that block's parent, and keep a later lock?",
-		.lesson_rule = RULE_LOCK, IN_ITS_VIEW,
+		.kind = FINDING_SAFETY, .lesson_rule = RULE_LOCK, IN_ITS_VIEW,
 		.claims = { CLAIM('b', "locked view {1} earlier"), WRONG_VOTE } },
 	no_tc = { "Pacemaker: a view starts only with a certificate", "the lab's guide, part 1",
 		"a parent from the view before, or a valid timeout certificate for view {0}",
 		VOTED ". Its parent is from view {1}, and {a} had received no such certificate",
 		"if a proposal's view is not its QC's view + 1, does your replica require a `tc` for exactly that view, with "
-		"2f + 1 valid signatures?", .lesson_rule = RULE_PROOF_OF_VIEW, IN_ITS_VIEW, .claims = { WRONG_VOTE } },
+		"2f + 1 valid signatures?",
+		.kind = FINDING_OTHER, .lesson_rule = RULE_PROOF_OF_VIEW, IN_ITS_VIEW, .claims = { WRONG_VOTE } },
 	no_request = { "Validity: replicas vote only for client requests", "the lab's guide, part 1",
 		"no vote for a block whose request has not arrived", VOTED ", but had not received that request",
 		"before it votes, does your replica check that the value is nil or a request that it has received?",
-		.lesson_rule = RULE_VALIDITY, IN_ITS_VIEW, .claims = { WRONG_VOTE } },
+		.kind = FINDING_SAFETY, .lesson_rule = RULE_VALIDITY, IN_ITS_VIEW, .claims = { WRONG_VOTE } },
 	wrong_number = { "Total order: replicas execute the committed chain, oldest block first",
 		HOTSTUFF_PAPER "section 5",
 		"the number {1}, which is the position of request {x} in the committed chain",
 		"{a} answered it with the number {0} at {@a}",
 		"does a commit execute the block's ancestors first, each request once, "
-		"and wait for one that has not arrived?",
+		"and wait for one that has not arrived?", .kind = FINDING_SAFETY,
 		.lesson_rule = RULE_EXECUTION, .subject = SUBJECT("request", "{x}", 0),
 		.claims = { CLAIM_WRONG('a', "executed it as number {0}") } },
 	no_chain = { "Three-chain: a commit requires three certified blocks in consecutive views",
@@ -47,7 +49,7 @@ static const struct wording
 		"{a} answered request {x} at {@a}, but no such chain existed",
 		"does your replica wait for the QC of the third block, also for a read, and check that the views are "
 		"consecutive?", .lesson_rule = RULE_THREE_CHAIN, .subject = SUBJECT("request", "{x}", 0),
-		.claims = { CLAIM('b', "sent an invalid QC"), CLAIM_WRONG('a', "executed it") } };
+		.kind = FINDING_SAFETY, .claims = { CLAIM('b', "sent an invalid QC"), CLAIM_WRONG('a', "executed it") } };
 
 struct tree_block {
 	struct hotstuff_block header;

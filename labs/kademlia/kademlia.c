@@ -91,7 +91,7 @@ static void need_contacts(struct play *p, int lesson_rule, int node, lane_set re
 		FAIL_OPS(p, OPS(op), .rule = "k-buckets: a node keeps its live contacts", .source = "Kademlia, section 2.2",
 			.expected = play_text(p, "%s knows %s, %s", play_node_name(p, node), say_nodes(p, required), why),
 			.seen = play_text(p, "the table of %s lacked %s at %s", play_node_name(p, node), say_nodes(p, missing),
-				say_time(p, op->return_ns)), .hint = hint,
+				say_time(p, op->return_ns)), .kind = FINDING_OTHER, .hint = hint,
 			.lesson_rule = lesson_rule, .subject = kad_node_subject(p, lane_first(missing)),
 			.claims = { CLAIM_LACKS(op->return_seq, "does not list it") });
 }

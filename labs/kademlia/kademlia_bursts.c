@@ -80,7 +80,7 @@ void kad_need_bulk_puts(struct play *p, int count)
 		if (lane_set_count(holders[i]) < KAD_K)
 			FAIL(p, .rule = "replication: a value is stored at k nodes", .source = "Kademlia, section 2.3",
 				.expected = play_text(p, "%d nodes store key %d, one of %d that %s has put", KAD_K, o->key[i], count,
-					play_node_name(p, node)),
+					play_node_name(p, node)), .kind = FINDING_OTHER,
 				.seen = play_text(p, "it is stored only at %s", say_nodes(p, holders[i])), .nodes = lane_bit(node),
 				.hint = "the puts ran concurrently. Does each have its own state? Is there a limit on the calls in "
 					"progress, or on the keys that a node stores?",

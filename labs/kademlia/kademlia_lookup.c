@@ -42,7 +42,7 @@ static void read_reply(struct play *p, struct transcript *t, const struct event 
 	if (!json_is_object(contacts) || json_object_size(contacts) > KAD_K)
 		FAIL(p, .rule = "find_node_ok lists at most k contacts", .source = "Kademlia, section 2.3",
 			.expected = play_text(p, "\"contacts\": an object with up to %d names and their IDs", KAD_K),
-			.seen = play_text(p, "%s: %s", say_event(p, reply->seq), play_quote(p, reply->text)),
+			.kind = FINDING_OTHER, .seen = play_text(p, "%s: %s", say_event(p, reply->seq), play_quote(p, reply->text)),
 			.hint = "sort your contacts by their distance from the target, and return the first k",
 			.nodes = lane_bit(reply->src), .evidence = { reply->seq },
 			.lesson_rule = RULE_CLOSEST_CONTACTS,
@@ -96,7 +96,7 @@ lane_set kad_read_result(struct play *p, const struct op *op, int target, int *f
 		if (!lane_is_node(play_lanes(p), node) || !(o->ever_joined & lane_bit(node)))
 			break;
 		if ((o->id[node] ^ target) <= *farthest)
-			FAIL_OPS(p, OPS(op), .rule = "XOR metric: a lookup lists the closest node first",
+			FAIL_OPS(p, OPS(op), .rule = "XOR metric: a lookup lists the closest node first", .kind = FINDING_OTHER,
 				.source = "Kademlia, section 2.1",
 				.expected = play_text(p, "distinct nodes in order of their XOR distance from %d", target),
 				.seen = play_text(p, "%s; %s is at distance %d, but follows a node at distance %d", say_answer(p, op),
@@ -109,7 +109,7 @@ lane_set kad_read_result(struct play *p, const struct op *op, int target, int *f
 		result |= lane_bit(node);
 	}
 	if (n == 0 || n > KAD_K || (size_t)lane_set_count(result) != n)
-		FAIL_OPS(p, OPS(op), .rule = "a lookup returns up to k nodes",
+		FAIL_OPS(p, OPS(op), .rule = "a lookup returns up to k nodes", .kind = FINDING_OTHER,
 			.expected = play_text(p, "the names of 1 to %d nodes that have joined", KAD_K), .seen = say_answer(p, op),
 			.hint = "return names, not IDs. The node that runs the lookup is a candidate too",
 			.lesson_rule = RULE_SORTED_RESULT);
@@ -123,7 +123,7 @@ static void need_replies(struct play *p, const struct op *op, const struct trans
 		return;
 	int node = lane_first(silent);
 	FAIL_OPS(p, OPS(op), .rule = "Live result: every returned node has replied", .source = "Kademlia, section 2.3",
-		.expected = play_text(p,
+		.kind = FINDING_OTHER, .expected = play_text(p,
 			"%s sends find_node with target %d to each node that it returns, and gets find_node_ok",
 			play_node_name(p, op->node), t->target),
 		.seen = play_text(p, "%s, but %s %s", say_answer(p, op), play_node_name(p, node),
@@ -239,7 +239,7 @@ static void need_no_closer_candidate(struct play *p, const struct op *op, const 
 	if (node < 0 || (lane_set_count(result) == KAD_K && (o->id[node] ^ t->target) > farthest) ||
 		!play_supports(p, EXACT_TIME, "the check for closer candidates"))
 		return;
-	FAIL_OPS(p, OPS(op), .rule = "iterative lookup: it returns the k closest live candidates",
+	FAIL_OPS(p, OPS(op), .rule = "iterative lookup: it returns the k closest live candidates", .kind = FINDING_OTHER,
 		.source = "Kademlia, section 2.3",
 		.expected = play_text(p, "the result for target %d includes %s, which is alive", t->target,
 			kad_say_node(p, node)),

@@ -22,7 +22,7 @@ static _Noreturn void fail_reply(struct play *p, const struct event *reply, int 
 	const char *rule, const char *expected, const char *hint)
 {
 	(play_fail)(p, &(struct finding){
-		.rule = rule, .source = "Kademlia, section 2.3", .expected = expected, .hint = hint,
+		.rule = rule, .kind = FINDING_OTHER, .source = "Kademlia, section 2.3", .expected = expected, .hint = hint,
 		.seen = play_text(p, "%s: %s", say_event(p, reply->seq), play_quote(p, reply->text)),
 		.nodes = lane_bit(reply->src), .t_ns = reply->t_ns, .evidence = { reply->cause, reply->seq },
 		.lesson_rule = lesson_rule, .subject = kad_node_subject(p, node),
@@ -160,7 +160,7 @@ static void need_introduction(struct play *p, const struct event *e)
 	const struct overlay *o = kad_overlay(p);
 	lane_set known = (o->members | o->crashed) & lane_bit(e->src) ? o->ever_joined : o->table[e->src].named;
 	if (e->src != e->dst && !(known & lane_bit(e->dst)))
-		FAIL(p, .rule = "overlay routing: a node contacts only nodes that it has learned of",
+		FAIL(p, .rule = "overlay routing: a node contacts only nodes that it has learned of", .kind = FINDING_OTHER,
 			.expected = play_text(p, "%s sends only to its `via` and to nodes that a message has named",
 				play_node_name(p, e->src)),
 			.seen = say_event(p, e->seq), .nodes = lane_bit(e->src), .evidence = { e->seq },
@@ -200,7 +200,7 @@ static void need_senders(struct play *p, const struct op *inspect, lane_set cont
 			trace_at(play_trace(p), heard)->t_ns + LEARN_MS * NS_PER_MS < inspect->call_ns &&
 			play_supports(p, EXACT_TIME, "the check that a sender becomes a contact"))
 			FAIL_OPS(p, OPS(inspect), .rule = "k-buckets: a sender is added if its bucket has room",
-				.source = "Kademlia, section 2.2",
+				.kind = FINDING_OTHER, .source = "Kademlia, section 2.2",
 				.expected = play_text(p, "%s is in bucket %d of %s, since %s", kad_say_node(p, node),
 					kad_bucket_of(o->id[node] ^ self), kad_say_node(p, inspect->node), say_event(p, heard)),
 				.seen = play_text(p,
@@ -224,7 +224,7 @@ void kad_track_table(struct play *p, const struct op *inspect, lane_set contacts
 	lane_set lost = t->inspect && t->inspect->return_seq < inspect->call_seq ? t->kept & ~o->crashed & ~contacts : 0;
 	if (lost && play_supports(p, EXACT_TIME, "the check that live contacts stay"))
 		FAIL_OPS(p, OPS(t->inspect, inspect), .rule = "k-buckets: a node keeps its live contacts",
-			.source = "Kademlia, section 2.2",
+			.kind = FINDING_OTHER, .source = "Kademlia, section 2.2",
 			.expected = play_text(p, "%s still knows %s, which has never crashed", play_node_name(p, inspect->node),
 				kad_say_node(p, lane_first(lost))),
 			.seen = play_text(p, "%s listed %s at %s, but no longer at %s", play_node_name(p, inspect->node),

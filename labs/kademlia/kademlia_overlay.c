@@ -109,7 +109,7 @@ lane_set kad_check_table(struct play *p, const struct op *inspect)
 		int node = lane_find(play_lanes(p), slice_of(name));
 		if (!lane_is_node(play_lanes(p), node) || node == inspect->node || !(o->ever_joined & lane_bit(node)) ||
 			json_get_int(contacts, name, -1) != o->id[node])
-			FAIL_OPS(p, OPS(inspect), .rule = "a routing table holds other nodes with their IDs",
+			FAIL_OPS(p, OPS(inspect), .rule = "a routing table holds other nodes with their IDs", .kind = FINDING_OTHER,
 				.expected = "each contact is another node that has joined, with the ID from its join request",
 				.seen = play_text(p, "%s lists %s with the ID %lld%s", play_node_name(p, inspect->node),
 					play_quote(p, slice_of(name)), (long long)json_get_int(contacts, name, -1),
@@ -126,7 +126,7 @@ lane_set kad_check_table(struct play *p, const struct op *inspect)
 	for (int i = 0; i < KAD_BITS; i++)
 		if (lane_set_count(bucket[i]) > KAD_K)
 			FAIL_OPS(p, OPS(inspect), .rule = "k-buckets: at most k contacts for each range of distances",
-				.source = "Kademlia, section 2.2",
+				.kind = FINDING_OTHER, .source = "Kademlia, section 2.2",
 				.expected = play_text(p, "at most %d contacts at an XOR distance from %d to %d (bucket %d)",
 					KAD_K, 1 << i,
 					(2 << i) - 1, i),

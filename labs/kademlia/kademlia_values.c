@@ -45,7 +45,7 @@ _Noreturn void (kad_fail_get)(struct play *p, const struct op *op, bool was_put,
 {
 	int key = key_of(p, op);
 	(play_fail_ops)(p, OPS(op), (struct finding){ .rule = "validity: get returns the value that was put",
-		.expected = was_put ? play_text(p, "the value %lld for key %d", (long long)value, key) :
+		.kind = FINDING_SAFETY, .expected = was_put ? play_text(p, "the value %lld for key %d", (long long)value, key) :
 			play_text(p, "error %d, because no client has put key %d", NO_SUCH_KEY, key),
 		.seen = say_answer(p, op), .hint = "which node supplied this value, and under which key had it stored it? "
 			"A value can be negative, or need more than 32 bits",
@@ -91,7 +91,7 @@ void kad_find_holders(struct play *p, lane_set holders[KAD_MAX_KEYS])
 			continue;
 		const struct op *put = first_put(p, o->key[i]);
 		uint64_t crash = blamed_crash(p, ANY_LANE, put->call_seq, UINT64_MAX);
-		FAIL_OPS(p, OPS(put), .rule = "durability: an acknowledged value survives churn",
+		FAIL_OPS(p, OPS(put), .rule = "durability: an acknowledged value survives churn", .kind = FINDING_SAFETY,
 			.source = "Kademlia, section 2.5",
 			.expected = play_text(p, "a live node stores key %d, which was put at %s", o->key[i],
 				say_time(p, put->call_ns)),
@@ -135,7 +135,7 @@ static void need_copies(struct play *p, const struct op *put, lane_set holders)
 	if (copies < least || copies > 2 * KAD_K)
 		FAIL_OPS(p, OPS(put), .rule = "replication: a value is stored at k nodes", .source = "Kademlia, section 2.3",
 			.expected = play_text(p, "%d to %d nodes store key %d when put_ok is sent", least, 2 * KAD_K,
-				key_of(p, put)),
+				key_of(p, put)), .kind = FINDING_OTHER,
 			.seen = play_text(p, "it is stored at %s", say_nodes(p, holders)),
 			.hint = copies > least ? "does put send store only to the k nodes that its lookup returns?" :
 				"does put send store to all k nodes that its lookup returns, and wait for their replies?",
@@ -145,7 +145,7 @@ static void need_copies(struct play *p, const struct op *put, lane_set holders)
 	if (skipped >= 0)
 		FAIL_OPS(p, OPS(put), .rule = "placement: a value is stored at the nodes closest to its key",
 			.expected = play_text(p, "key %d is stored at %s, one of the %d closest live nodes that the lookup found",
-				key_of(p, put), kad_say_node(p, skipped), KAD_K),
+				key_of(p, put), kad_say_node(p, skipped), KAD_K), .kind = FINDING_OTHER,
 			.seen = play_text(p, "it is stored at %s", say_nodes(p, holders)),
 			.hint = skipped == put->node ? "does put count this node among the k closest, and store at all of them?" :
 				"does put wait until the k closest candidates have replied, and store at all of them?",
@@ -173,7 +173,7 @@ static void need_stores_awaited(struct play *p, const struct op *put)
 		!play_supports(p, EXACT_TIME, "the check that a put waits for its stores"))
 		return;
 	FAIL_OPS(p, OPS(put), .rule = "replication: a value is stored at k nodes", .source = "Kademlia, section 2.3",
-		.expected = play_text(p, "other nodes store key %d when put_ok is sent", key_of(p, put)),
+		.kind = FINDING_OTHER, .expected = play_text(p, "other nodes store key %d when put_ok is sent", key_of(p, put)),
 		.seen = play_text(p, "%s replied before any of its stores had arrived; %s", play_node_name(p, put->node),
 			say_event(p, pending->seq)),
 		.hint = "does put send store to all k nodes that its lookup returns, and wait for their replies?",
@@ -197,7 +197,7 @@ void kad_need_puts(struct play *p, int count)
 			FAIL_OPS(p, OPS(op), .rule = "placement: a value is stored at the nodes closest to its key",
 				.expected = play_text(p, "key %d is stored at %s, the closest node", key, kad_say_node(p, closest)),
 				.seen = play_text(p, "it is stored at %s; %d of %d keys were misplaced", say_nodes(p, copies),
-					misplaced, i + 1),
+					misplaced, i + 1), .kind = FINDING_OTHER,
 				.hint = "does put run a lookup for the key, or only use this node's own contacts?",
 				.lesson_rule = RULE_PLACEMENT, .subject = kad_key_subject(p, key),
 				.claims = { CLAIM_WRONG(op->return_seq, play_text(p, "did not store it at %s",
@@ -212,7 +212,7 @@ static void need_second_put(struct play *p, int i, int node)
 	const struct op *first = first_put(p, o->key[i]), *op = kad_put(p, node, o->key[i]);
 	kad_find_holders(p, after);
 	if (lane_set_count(after[i]) < KAD_K && lane_set_count(o->members) >= KAD_K)
-		FAIL_OPS(p, OPS(first, op), .rule = "replication: a value is stored at k nodes",
+		FAIL_OPS(p, OPS(first, op), .rule = "replication: a value is stored at k nodes", .kind = FINDING_OTHER,
 			.source = "Kademlia, section 2.3",
 			.expected = play_text(p, "%d live nodes store key %d when put_ok is sent", KAD_K, o->key[i]),
 			.seen = play_text(p, "%s, and the key is stored only at %s", say_answer(p, op), say_nodes(p, after[i])),
@@ -314,7 +314,7 @@ static void need_not_stored(struct play *p, int key, const struct op *put)
 				FAIL_OPS(p, OPS(put, op), .rule = "input validation: a rejected request has no effect",
 					.expected = play_text(p, "no node stores key %d, whose only put got error 12", key),
 					.seen = play_text(p, "%s lists it in inspect_ok", play_node_name(p, op->node)),
-					.hint = "does the put handler return after it has replied with the error?",
+					.kind = FINDING_SAFETY, .hint = "does the put handler return after it has replied with the error?",
 					.lesson_rule = RULE_MALFORMED, .subject = kad_key_subject(p, key),
 					.claims = { CLAIM(put->return_seq, "rejected its put"), CLAIM_WRONG(op->return_seq, "stores it") });
 		}

@@ -143,7 +143,7 @@ void need_unknown_group_fenced(struct play *p)
 	buf_str(&body, "{\"type\":\"commit_group\",\"group\":\"unknown\",\"generation\":9000001,\"offsets\":{\"0\":0}}");
 	const struct op *op = ask(p, &body, -1, 0);
 	if (op->status == OP_OK)
-		FAIL_OPS(p, OPS(op), .rule = "fencing: only the current generation can commit",
+		FAIL_OPS(p, OPS(op), .rule = "fencing: only the current generation can commit", .kind = FINDING_SAFETY,
 			.expected = "an error, because no member has ever joined this group", .seen = say_answer(p, op),
 			.hint = "what does commit_group do if it does not find the group?",
 			.lesson_rule = RULE_FENCING, .subject = SUBJECT("group", "unknown", op->call_seq),
@@ -208,7 +208,7 @@ static void check_fencing(struct play *p, const struct op *commit, const struct 
 				CLAIM_WRONG(commit->return_seq, say_generation(p, "accepted", commit->value)) });
 	if (commit->status == OP_FAILED && commit->code == ERROR_PRECONDITION && commit->return_seq < consume->call_seq &&
 		generation <= commit->value && !commit->result)
-		FAIL_OPS(p, OPS(commit, consume), .rule = "the current generation can commit",
+		FAIL_OPS(p, OPS(commit, consume), .rule = "the current generation can commit", .kind = FINDING_OTHER,
 			.expected = play_text(p, "commit_group_ok, because generation %lld was still current afterwards",
 				(long long)commit->value), .seen = say_reply(p, commit, "refused a commit of", commit->value),
 			.hint = "did the broker that refused know the group's current generation?",
@@ -410,7 +410,7 @@ void need_stable_group(struct play *p, int group)
 			assigned(p, before[1]) && generation_of(p, last[1]) != generation_of(p, before[1]))
 			FAIL_OPS(p, OPS(before[1], last[1]), .rule = "a member stays for 1 s after each consume",
 				.expected = play_text(p, "generation %lld, because both members called again within 1 s",
-					(long long)generation_of(p, before[1])),
+					(long long)generation_of(p, before[1])), .kind = FINDING_OTHER,
 				.seen = say_reply(p, last[1], "gave", generation_of(p, last[1])),
 				.hint = "what changed the group's generation? Does every consume renew the member's session, for a "
 					"whole second? Does the generation change only with the members?",

@@ -49,7 +49,7 @@ static int broker_named(struct play *p, const json_t *name)
 static _Noreturn void fail_write(struct play *p, const struct event *e, const char *expected, const char *hint)
 {
 	(play_fail)(p, &(struct finding){ .rule = "lin-kv holds only the partition's metadata", .expected = expected,
-		.seen = play_text(p, "%s sent %s to %s", play_node_name(p, e->src),
+		.kind = FINDING_OTHER, .seen = play_text(p, "%s sent %s to %s", play_node_name(p, e->src),
 			play_quote(p, trace_body(play_trace(p), e)), lane_name(play_lanes(p), e->dst)),
 		.hint = hint, .nodes = lane_bit(e->src), .t_ns = e->t_ns, .evidence = { e->seq },
 		.lesson_rule = RULE_METADATA, .subject = SUBJECT("request", trace_type_name(play_trace(p), e->type).s, 0),
@@ -117,7 +117,7 @@ static _Noreturn void fail_repeatable(struct play *p, const struct event *e, uin
 	const char *problem)
 {
 	(play_fail)(p, &(struct finding){ .rule = "the metadata changes only by cas, and never repeats", .source = design,
-		.expected = "a change that a delayed copy of a request cannot repeat",
+		.kind = FINDING_SAFETY, .expected = "a change that a delayed copy of a request cannot repeat",
 		.seen = play_text(p, "at %s, %s sent %s, which %s", say_time(p, e->t_ns), play_node_name(p, e->src),
 			play_quote(p, trace_body(play_trace(p), e)), problem),
 		.hint = "is every change a cas that increments the version?", .nodes = lane_bit(e->src), .t_ns = e->t_ns,
@@ -240,7 +240,7 @@ static struct isr_metadata await(struct play *p, lane_set members, struct findin
 
 struct isr_metadata isr_await_leader(struct play *p)
 {
-	return await(p, 0, (struct finding){ .rule = "the partition has a leader",
+	return await(p, 0, (struct finding){ .rule = "the partition has a leader", .kind = FINDING_OTHER,
 		.expected = "metadata under the key \"partition\" of lin-kv within 5 s",
 		.hint = "which broker creates the metadata when it starts? A cas needs \"create_if_not_exists\": true",
 		.lesson_rule = RULE_METADATA });
@@ -249,7 +249,7 @@ struct isr_metadata isr_await_leader(struct play *p)
 struct isr_metadata isr_await_all(struct play *p)
 {
 	return await(p, lanes_all_nodes(play_lanes(p)), (struct finding){ .rule = "healthy brokers join the ISR",
-		.expected = "every broker in the ISR within 5 s of the last fault",
+		.kind = FINDING_OTHER, .expected = "every broker in the ISR within 5 s of the last fault",
 		.hint = "does the missing broker fetch from the current leader, and can it catch up? Who then adds it?",
 		.lesson_rule = RULE_FULL_ISR });
 }
@@ -366,7 +366,7 @@ static void need_visible(struct play *p, int broker)
 		uint64_t sent = unseen_send(p, poll, value);
 		if (sent)
 			FAIL_OPS(p, OPS(poll), .rule = "visible values: brokers send each message as plain JSON",
-				.expected = play_text(p, "%lld appears in a message to %s", (long long)value,
+				.kind = FINDING_OTHER, .expected = play_text(p, "%lld appears in a message to %s", (long long)value,
 					play_node_name(p, broker)),
 				.seen = play_text(p, "%s returned it at %s, but no message to that broker had it",
 					play_node_name(p, broker), say_time(p, poll->return_ns)),
@@ -533,7 +533,7 @@ void need_replicated_commits(struct play *p)
 		for (size_t i = 0; c->op->status == OP_OK && i < c->offsets.n; i++)
 			if (!may_be_stored(all, n, c->op, &c->offsets.at[i]) && lane_set_count(possible_copies(p, c->op)) < MIN_ISR)
 				FAIL_OPS(p, OPS(c->op), .rule = "durability: a committed offset survives the crash of any broker",
-					.source = design,
+					.kind = FINDING_SAFETY, .source = design,
 					.expected = play_text(p, "a second broker has the %s before it is acknowledged", c->op->f),
 					.seen = play_text(p, "%s, before it could have heard from any broker that had it",
 						say_answer(p, c->op)),

@@ -180,7 +180,7 @@ static void need_sorted(struct play *p, const struct op *op)
 	else if (time > INT32_MAX || found_time > INT32_MAX)
 		hint = "one of these timestamps exceeds 32 bits. Do you compare timestamps as numbers, with all 64 bits?";
 	FAIL_OPS(p, OPS(op), .rule = "total order: events are sorted by timestamp, then by node name",
-		.expected = play_quote(p, slice_of(op->data)),
+		.kind = FINDING_SAFETY, .expected = play_quote(p, slice_of(op->data)),
 		.seen = play_text(p, "%s, which has %s in position %zu instead of %s",
 			play_quote(p, json_member(op->answer, "events")), found, i + 1, say_entry(p, json_array_get(want, i))),
 		.hint = hint,
@@ -242,7 +242,7 @@ static void need_request(struct play *p, const struct op *op)
 		const struct event *e = trace_at(play_trace(p), seq);
 		sent = e->kind == EVENT_SEND && e->src == op->node && lane_is_node(play_lanes(p), e->dst) ? seq : 0;
 	}
-	FAIL_OPS(p, OPS(op), .rule = "lock protocol: a node announces its request with a timestamp",
+	FAIL_OPS(p, OPS(op), .rule = "lock protocol: a node announces its request with a timestamp", .kind = FINDING_OTHER,
 		.expected = play_text(p, "a message from %s with timestamp %lld", play_node_name(p, op->node),
 			(long long)asked(p, op)),
 		.seen = play_text(p, "no such message followed the lock request, yet %s", say_answer(p, op)),
@@ -260,7 +260,7 @@ static void need_queue(struct play *p, const struct op *a, const struct op *b)
 	int64_t x = asked(p, a), y = asked(p, b);
 	if (x < y || (x == y && a->node < b->node) || b->call_seq > a->return_seq)
 		return;
-	FAIL_OPS(p, OPS(a, b), .rule = "fairness: the lock is granted in timestamp order",
+	FAIL_OPS(p, OPS(a, b), .rule = "fairness: the lock is granted in timestamp order", .kind = FINDING_OTHER,
 		.source = "Lamport (1978), the mutual exclusion problem, condition II",
 		.expected = play_text(p, "%s (request timestamp %lld) acquires the lock before %s (request timestamp %lld)",
 			play_node_name(p, b->node), (long long)y, play_node_name(p, a->node), (long long)x),
@@ -435,7 +435,7 @@ static void need_later_waits(struct play *p, const struct hold *hold, size_t n)
 	const char *name = play_node_name(p, later->node), *rival = play_node_name(p, earlier->node);
 	bool early = entered_early(p, later, earlier->node);
 	FAIL_OPS(p, OPS(a->op, b->op), .rule = "mutual exclusion: the lock has at most one holder at a time",
-		.expected = play_text(p, "%s releases the lock before %s acquires it", rival, name),
+		.kind = FINDING_SAFETY, .expected = play_text(p, "%s releases the lock before %s acquires it", rival, name),
 		.seen = play_text(p, "%s acquired it at %s, and %s at %s, before %s had released it", a->who,
 			say_time(p, a->op->return_ns), b->who, say_time(p, b->op->return_ns), a->who),
 		.hint = early ? why_early(p, later, earlier->node) :

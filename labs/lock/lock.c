@@ -75,7 +75,7 @@ static void need_znode_count(struct play *p, size_t count, int rule, const char 
 	if (lock_znodes(p, list).n != count)
 		lock_fail_liveness(p, (struct finding){ .rule = "a node has one znode for each lock that it wants",
 			.expected = play_text(p, "%zu znodes", count), .seen = say_answer(p, list), .hint = hint,
-			.nodes = lane_bit(N1), .evidence = { list->return_seq },
+			.kind = FINDING_OTHER, .nodes = lane_bit(N1), .evidence = { list->return_seq },
 			.lesson_rule = rule, .subject = SUBJECT("request", "znodes", list->call_seq),
 			.claims = { CLAIM_WRONG(list->return_seq, play_text(p, "lists %zu znodes", lock_znodes(p, list).n)) } });
 }
@@ -233,7 +233,7 @@ static void need_no_herd(struct play *p, uint64_t request, lane_set concerned)
 		if (e->kind == EVENT_SEND && lane_is_node(play_lanes(p), e->dst) && !(concerned & lane_bit(e->dst)) &&
 			is_caused_by(t, s, request))
 			FAIL(p, .rule = "a release wakes only the next waiter", .source = "Hunt et al., ZooKeeper, section 2.4",
-				.expected = "messages only between the server, the old holder and the new one",
+				.kind = FINDING_OTHER, .expected = "messages only between the server, the old holder and the new one",
 				.seen = play_text(p, "%s, although %s must keep waiting", say_event(p, s), play_node_name(p, e->dst)),
 				.hint = "this is the herd effect. Which znode does each waiter watch?", .nodes = lane_bit(e->dst),
 				.evidence = { request, s },
@@ -250,7 +250,7 @@ static void need_handover(struct play *p, const struct znode *holder, const stru
 	lock_await(p, request);
 	play_for(p, HANDOVER_MS);
 	if (!lock_is_held(p, next) && play_supports(p, EXACT_TIME, "the time limit on a handover"))
-		lock_fail_liveness(p, (struct finding){ .rule = "a watch hands the lock over promptly",
+		lock_fail_liveness(p, (struct finding){ .rule = "a watch hands the lock over promptly", .kind = FINDING_OTHER,
 			.expected = play_text(p, "the next waiter holds the lock %d ms after a release", HANDOVER_MS),
 			.seen = play_text(p, "%s does not hold it yet", play_node_name(p, next->owner)), .hint = hint,
 			.nodes = lane_bit(next->owner), .evidence = { request->call_seq },
@@ -718,7 +718,7 @@ static void need_malformed_rejected(struct play *p)
 			FAIL_OPS(p, OPS(op), .rule = "a malformed request is rejected", .seen = say_answer(p, op),
 				.expected = play_text(p, "error %d in answer to %s", ERROR_MALFORMED, requests[i].body),
 				.hint = play_text(p, "does your %s handler validate the request's fields before it uses them?", op->f),
-				.lesson_rule = RULE_VALIDATION);
+				.kind = FINDING_OTHER, .lesson_rule = RULE_VALIDATION);
 	}
 	play_for(p, 5 * MONITOR_MS);
 	need_znode(p, &kept, RULE_VALIDATION,

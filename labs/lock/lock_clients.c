@@ -193,7 +193,7 @@ void need_znodes(struct play *p, const struct znode *z, size_t n, int rule, cons
 	if (!play_time_is_exact(p) && play_elapsed_ms(p) > 500)
 		play_too_slow(p,
 			"a znode is missing, but in real time a busy machine can expire a session: run the test on sim");
-	lock_fail_liveness(p, (struct finding){ .rule = "a znode lasts as long as its session",
+	lock_fail_liveness(p, (struct finding){ .rule = "a znode lasts as long as its session", .kind = FINDING_OTHER,
 		.expected = play_text(p, "%s exists", say_znode(p, z)), .hint = hint,
 		.seen = play_text(p, "n1 listed %zu znodes at %s, but not that one", listed.n, say_time(p, list->return_ns)),
 		.nodes = lane_bit(z->owner) | lane_bit(LOCK_SERVER), .evidence = { list->return_seq },
@@ -247,7 +247,7 @@ void need_znode_deleted(struct play *p, const struct znode *z, int64_t ms, int r
 	const struct op *list;
 	while (lock_find(lock_znodes(p, list = lock_list(p)), z->lock, z->token)) {
 		if (play_elapsed_ms(p) >= deadline_ms) {
-			struct finding f = { .rule = "a znode is deleted on release or expiry",
+			struct finding f = { .rule = "a znode is deleted on release or expiry", .kind = FINDING_OTHER,
 				.expected = play_text(p, "%s is gone %s", say_znode(p, z),
 					ms ? play_text(p, "within %s", say_duration_ms(p, ms)) : "after release_ok"),
 				.seen = play_text(p, "n1 still listed it at %s", say_time(p, list->return_ns)),
@@ -287,7 +287,7 @@ static _Noreturn void fail_not_held(struct play *p, const struct znode *z, int64
 			"request, or take it for a duplicate? Did the node match the right reply to it? Otherwise: %s",
 			(long long)told, hint);
 	uint64_t denial = last_event(p, EVENT_REPLY, z->owner, LANE_NONE, trace_count(play_trace(p)) + 1);
-	(lock_fail_liveness)(p, (struct finding){ .rule = "the first znode gets the lock",
+	(lock_fail_liveness)(p, (struct finding){ .rule = "the first znode gets the lock", .kind = FINDING_OTHER,
 		.expected = play_text(p, "its owner holds the lock within %s", say_duration_ms(p, ms)),
 		.seen = play_text(p, "%s should be first, but %s does not report it as held%s", say_znode(p, z),
 			play_node_name(p, z->owner), !last ? "" : play_text(p, ". Its last acknowledged request for this lock was "
@@ -359,7 +359,7 @@ static void need_every_node_served(struct play *p, int lock)
 		if (!(waiting &= ~drain(p)))
 			return;
 		if (attempt >= ATTEMPTS && play_elapsed_ms(p) >= deadline_ms)
-			lock_fail_liveness(p, (struct finding){ .rule = "a free lock can be taken",
+			lock_fail_liveness(p, (struct finding){ .rule = "a free lock can be taken", .kind = FINDING_OTHER,
 				.expected = "each node gets the lock after all faults have healed",
 				.seen = play_text(p, "%s acknowledged %d enqueues for lock %s, but never got the lock",
 					say_nodes(p, waiting),

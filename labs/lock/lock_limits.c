@@ -17,7 +17,7 @@ static void send_burst(struct play *p, const char *type, int node, struct znode 
 	for (int i = 0; i < MANY; i++) {
 		play_wait(p, ops[i]);
 		if (ops[i]->status != OP_OK)
-			lock_fail_liveness(p, (struct finding){ .rule = "a node answers every valid request",
+			lock_fail_liveness(p, (struct finding){ .rule = "a node answers every valid request", .kind = FINDING_OTHER,
 				.expected = play_text(p, "%s_ok for each of %d concurrent requests", type, MANY),
 				.seen = say_answer(p, ops[i]), .hint = TOO_MANY, .nodes = lane_bit(node),
 				.evidence = { ops[i]->call_seq, ops[i]->return_seq },
@@ -83,7 +83,7 @@ static struct znode need_return(struct play *p, int node, int lock)
 			lock_fail_liveness(p, (struct finding){ .rule = "a reconnected node can enqueue again",
 				.expected = "enqueue_ok, two minutes after the partition has healed", .seen = say_answer(p, op),
 				.hint = "the node was cut off for a minute. Does it ever stop trying to reach the server?",
-				.nodes = lane_bit(node), .evidence = { op->call_seq, op->return_seq },
+				.kind = FINDING_OTHER, .nodes = lane_bit(node), .evidence = { op->call_seq, op->return_seq },
 				.lesson_rule = RULE_NEW_SESSIONS, .subject = SUBJECT("request", "enqueue", op->call_seq),
 				.claims = { CLAIM_WRONG(op->return_seq ? op->return_seq : op->call_seq, "did not execute it") } });
 	}

@@ -72,7 +72,7 @@ struct znode_list lock_znodes(struct play *p, const struct op *op)
 		z->owner = lane_find(play_lanes(p), slice_of(json_get_string(entry, "owner", "")));
 		z->token = json_get_int(entry, "token", NO_TOKEN);
 		if (z->lock < 0 || z->token < 0 || !lane_is_node(play_lanes(p), z->owner))
-			FAIL_OPS(p, OPS(op), .rule = "znodes_ok has the required fields",
+			FAIL_OPS(p, OPS(op), .rule = "znodes_ok has the required fields", .kind = FINDING_OTHER,
 				.expected = "entries such as {\"lock\":\"a\",\"token\":7,\"owner\":\"n2\"}, "
 					"for locks that clients named", .seen = say_answer(p, op),
 				.hint = "does each entry have a lock, a token of 0 or more and an owner?"
@@ -172,7 +172,7 @@ static struct record *record_sighting(struct checker *c, const struct znode *z, 
 		}
 	const struct op *asked = c->enqueued[z->owner][z->lock];
 	if (!asked || asked->call_seq > op->return_seq)
-		FAIL_OPS(p, OPS(op), .rule = "every znode was requested",
+		FAIL_OPS(p, OPS(op), .rule = "every znode was requested", .kind = FINDING_SAFETY,
 			.expected = "a znode only after an enqueue at its owner",
 			.seen = play_text(p, "%s appeared at %s without one", say_znode(p, z), say_time(p, op->return_ns)),
 			.hint = "the owner is the node that received the enqueue. Are the lock and the owner of this znode right?",
@@ -261,7 +261,7 @@ static void check_znodes(struct checker *c, const struct op *op)
 		if (r->last_listed != op && !r->deleted && precedes(r->seen, op))
 			r->deleted = op;
 		if (r->last_listed == op && precedes(r->refused, op))
-			FAIL_OPS(p, OPS(r->refused, op), .rule = "the holder's writes are accepted",
+			FAIL_OPS(p, OPS(r->refused, op), .rule = "the holder's writes are accepted", .kind = FINDING_OTHER,
 				.expected = "write_ok for the token that holds the lock",
 				.seen = play_text(p, "%s, although %s was still first", say_answer(p, r->refused),
 					say_znode(p, &r->znode)),

@@ -220,7 +220,7 @@ static void need_size(struct play *p, int rule, int64_t key, const char *field, 
 	const struct op *op = stats(p, key);
 	if (lsm_field(op, field) != expected)
 		FAIL_OPS(p, OPS(op), .rule = "The tablet has the expected structure", .hint = lsm_hint(p, hint),
-			.seen = play_text(p, "n1 counted %s = %lld", field, (long long)lsm_field(op, field)),
+			.kind = FINDING_OTHER, .seen = play_text(p, "n1 counted %s = %lld", field, (long long)lsm_field(op, field)),
 			.expected = play_text(p, "%s = %lld in the tablet of key %lld", field, (long long)expected,
 				(long long)key),
 			.lesson_rule = rule, .subject = SUBJECT("tablet", play_text(p, "of key %lld", (long long)key), 0),

@@ -418,7 +418,7 @@ static void check_key(struct play *p, const struct op *read, int64_t key, const 
 
 static _Noreturn void fail_scan(struct play *p, const struct op *scan, const char *what, const char *hint)
 {
-	(play_fail_ops)(p, OPS(scan), (struct finding){ .rule = "A scan returns its range in order",
+	(play_fail_ops)(p, OPS(scan), (struct finding){ .rule = "A scan returns its range in order", .kind = FINDING_SAFETY,
 		.seen = play_text(p, "%s %s", play_node_name(p, scan->node), what),
 		.expected = play_text(p, "ascending keys from %lld to %lld, each with one value", (long long)scan->key,
 			(long long)scan->extra - 1),
@@ -479,7 +479,7 @@ static void check_range(struct play *p, const struct op *stats)
 			last_split = op;
 	}
 	if (!knows_start || !knows_end || start < narrowest_start || start > key || end <= key || end > narrowest_end)
-		FAIL_OPS(p, OPS(stats), .rule = "Tablets partition the keys at the splits",
+		FAIL_OPS(p, OPS(stats), .rule = "Tablets partition the keys at the splits", .kind = FINDING_SAFETY,
 			.seen = play_text(p, "n1 reported start %lld and end %lld", (long long)start, (long long)end),
 			.expected = play_text(p, "start %lld and end %lld for key %lld", (long long)narrowest_start,
 				(long long)narrowest_end, (long long)key),

@@ -23,7 +23,7 @@ struct lsm_stats lsm_stats(struct play *p, int64_t key)
 	if (s.memtable < 0 || s.tables < 0 || s.entries < 0 || s.memtable > LSM_KEYS || s.tables > LSM_KEYS ||
 		s.entries > LSM_KEYS)
 		FAIL_OPS(p, OPS(op), .rule = "The tablet has the expected structure", .seen = say_answer(p, op),
-			.expected = "counts that are not negative, and that the writes so far can explain",
+			.kind = FINDING_OTHER, .expected = "counts that are not negative, and that the writes so far can explain",
 			.hint = "how does `stats` count the entries and SSTables?", .lesson_rule = RULE_STATISTICS);
 	s.entries -= entries_include_memtable(p, s) ? s.memtable : 0;
 	return s;
@@ -48,7 +48,7 @@ static void need_between(struct play *p, const struct change *c, const char *wha
 		return;
 	const char *range = least == most ? "" : play_text(p, " to %lld", (long long)most);
 	FAIL_OPS(p, OPS(c->before.op, c->op ? c->op : c->before.op, c->after.op), .hint = lsm_hint(p, hint),
-		.rule = "The tablet has the expected structure",
+		.rule = "The tablet has the expected structure", .kind = FINDING_OTHER,
 		.expected = play_text(p, "%s = %lld%s after %s", what, (long long)least, range,
 			c->op ? play_quote(p, c->op->request) : "the restart"),
 		.seen = play_text(p, "%lld. Before: %s. After: %s", (long long)value, say_stats(p, c->before),
@@ -148,7 +148,7 @@ static void check_split(struct play *p, const struct change *c)
 static void check_get(struct play *p, const struct op *get, struct lsm_stats s)
 {
 	if (s.memtable == 0 && lsm_value_of_get(p, get) && lsm_field(get, "probes") < 1)
-		FAIL_OPS(p, OPS(s.op, get), .rule = "A get counts the SSTables that it searches",
+		FAIL_OPS(p, OPS(s.op, get), .rule = "A get counts the SSTables that it searches", .kind = FINDING_OTHER,
 			.seen = play_text(p, "n1 found key %lld with %lld probes", (long long)get->key,
 				(long long)lsm_field(get, "probes")),
 			.expected = "at least one probe, because the memtable is empty",
@@ -190,7 +190,7 @@ void lsm_need_on_disk(struct play *p, const struct op *put, bool expected, const
 	if (copies >= 0 && (copies > 0) != expected)
 		FAIL_OPS(p, OPS(put), .rule = "The files hold the live values, and compaction frees the others", .hint = hint,
 			.expected = play_text(p, "%s file with the value \"%.*s\"", expected ? "a" : "no", LSM_SHORT,
-				lsm_value(put)),
+				lsm_value(put)), .kind = FINDING_OTHER,
 			.seen = play_text(p, "copies of it in the data folder at %s: %d", say_time(p, play_now(p)), copies),
 			.lesson_rule = expected ? RULE_READABLE_FILES : RULE_SPACE,
 			.subject = SUBJECT("key", play_text(p, "%lld", (long long)put->key), put->call_seq),

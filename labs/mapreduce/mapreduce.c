@@ -146,7 +146,7 @@ static _Noreturn void fail_page(struct play *p, const struct op *op, int64_t pag
 	bool is_partial = times_counted(p, json_get(play_answer(p, op), "words"), page) == 1;
 	bool is_early = !times && is_still_unread(p, op, at);
 	(play_fail_ops)(p, OPS(op), (struct finding){ .rule = "Exactly-once processing: each page is counted once",
-		.expected = play_text(p,
+		.kind = FINDING_SAFETY, .expected = play_text(p,
 			"each of the %lld pages contributes once to the result of %s", (long long)pages_of(p, op), op->f),
 		.seen = play_text(p, "judging by the counts of its words, %spage %lld %s%s%s%s",
 			is_partial ? "a part of " : "", (long long)page,
@@ -191,7 +191,7 @@ static void need_no_lost_output(struct play *p, const struct op *op, const json_
 		return;
 	const struct event *lost = trace_at(play_trace(p), read);
 	const char *key = key_read_by(p, lost);
-	FAIL_OPS(p, OPS(op), .rule = "Correct output: the result matches a sequential run",
+	FAIL_OPS(p, OPS(op), .rule = "Correct output: the result matches a sequential run", .kind = FINDING_SAFETY,
 		.expected = play_text(p, "%zu different words", json_object_size(right)),
 		.seen = play_text(p, "the result has %zu", json_object_size(seen)),
 		.hint = hint_diagnosis(p, read, crash, play_text(p, "%s asked for \"%s\" at %s, and crashed at %s. What became "
@@ -223,7 +223,7 @@ static void need_no_others(struct play *p, const struct op *op, const json_t *se
 	void *at = json_object_iter((json_t *)(uintptr_t)seen);
 	for (; at; at = json_object_iter_next((json_t *)(uintptr_t)seen, at))
 		if (slice_int(slice_of(json_object_iter_key(at)), &page) && page >= n)
-			FAIL_OPS(p, OPS(op), .rule = "Correct output: only the requested pages are counted",
+			FAIL_OPS(p, OPS(op), .rule = "Correct output: only the requested pages are counted", .kind = FINDING_SAFETY,
 				.expected = play_text(p, "no page after page %lld", (long long)n - 1),
 				.seen = play_text(p, "the result has the word \"%lld\", which occurs only in page %lld", (long long)page,
 					(long long)page),
@@ -267,7 +267,7 @@ static void need_results_merged_once(struct play *p, const struct op *op, const 
 	}
 	if (at[0])
 		FAIL_OPS(p, OPS(op), .rule = "Exactly-once processing: each reduce result is counted once",
-			.expected = play_text(p, "the count %lld for \"%s\"", count, word),
+			.kind = FINDING_SAFETY, .expected = play_text(p, "the count %lld for \"%s\"", count, word),
 			.seen = play_text(p, "n1 returned %lld, and every other wrong count is doubled too", 2 * count),
 			.hint = play_text(p, "the right count arrived twice: %s, and %s. Does n1 merge the output of only one "
 				"attempt of a reduce task?", hint_cite(p, at[0]),
@@ -305,7 +305,7 @@ static void need_partitions_once(struct play *p, const struct op *op, const json
 			.expected = play_text(p, "the count %lld for \"%s\"", (long long)json_get_int(right, word, 0), word),
 			.seen = play_text(p, "n1 returned %lld. Of the %zu words, %zu have exactly twice their count, and the "
 				"others are right",
-				(long long)json_get_int(seen, word, 0), json_object_size(right), doubled),
+				(long long)json_get_int(seen, word, 0), json_object_size(right), doubled), .kind = FINDING_SAFETY,
 			.hint = "are the doubled words those of one reduce partition? Is its input or its result added twice?",
 			.property = "exactly-once processing", .subject = SUBJECT("word", word, op->call_seq),
 			.claims = { CLAIM_WRONG(op->return_seq, "returned twice its count") });
@@ -343,7 +343,7 @@ static void need_empty_jobs_rejected(struct play *p)
 	for (size_t i = 0; play_test(p)->day.garbage && day_is_whole(p) && i < ARRAY_LEN(jobs); i++) {
 		const struct op *op = play_ask(p, 0, "%s", jobs[i]);
 		if (op->status != OP_FAILED || op->code != ERROR_MALFORMED)
-			FAIL_OPS(p, OPS(op), .rule = "input validation: a malformed request is rejected",
+			FAIL_OPS(p, OPS(op), .rule = "input validation: a malformed request is rejected", .kind = FINDING_OTHER,
 				.expected = play_text(p, "error %d in reply to %s", ERROR_MALFORMED, jobs[i]),
 				.seen = say_answer(p, op),
 				.hint = "does n1 check that `pages` is positive, and reply with the error?",
@@ -506,7 +506,7 @@ static void need_help(struct play *p, const struct op *op)
 	if (is_first)
 		play_measure(p, "time until a backup task starts", (double)ms, "ms", play_text(p, "<= %d", MOST_MS));
 	if (ms > MOST_MS && play_supports(p, EXACT_TIME, "the time limit for a backup task"))
-		FAIL_OPS(p, OPS(op), .rule = "Speculative execution: a straggler gets a backup task",
+		FAIL_OPS(p, OPS(op), .rule = "Speculative execution: a straggler gets a backup task", .kind = FINDING_OTHER,
 			.expected = play_text(p,
 				"an idle worker starts reading the straggler's page within %.1f s", MOST_MS / 1000.0),
 			.seen = play_text(p,
@@ -646,7 +646,7 @@ static void need_no_page_lists(struct play *p, const struct op *count)
 	json_object_foreach(words, word, value)
 		if (stale && json_is_array(value))
 			FAIL_OPS(p, OPS(count), .rule = "Correct output: the result matches a sequential run",
-				.expected = "a count for each word",
+				.kind = FINDING_SAFETY, .expected = "a count for each word",
 				.seen = play_text(p, "\"%s\" has a list, as in an index", play_quote(p, slice_of(word))),
 				.hint = play_text(p, "%s, which n1 had sent before this job. Does a worker return map output only for "
 					"the job that it belongs to?", hint_cite(p, stale->seq)),

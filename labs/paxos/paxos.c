@@ -112,7 +112,7 @@ static void need_granted(struct play *p, int64_t ballot, const char *value)
 	static const struct wording refused = { "Progress: an acceptor grants a ballot that is not below its promise",
 		PAXOS_PAPER "2.2", "{x}_ok for ballot {0}, since {a} has seen no higher ballot",
 		"{y}", "check the comparison with the promised ballot. An accept may have that same ballot, or a higher one",
-		.lesson_rule = RULE_GRANTING, .subject = SUBJECT("ballot", "{0}", 'a'),
+		.kind = FINDING_OTHER, .lesson_rule = RULE_GRANTING, .subject = SUBJECT("ballot", "{0}", 'a'),
 		.claims = { CLAIM_WRONG('b', "refused it") } };
 	const struct op *op = ask_acceptor(p, 0, ballot, value, DECIDE_MS);
 	if (op->status == OP_OK || paxos_of(p)->top_ballot > ballot)
@@ -128,7 +128,7 @@ static void need_no_promise(struct play *p, int64_t ballot, int64_t promised)
 	static const struct wording granted = { "Promise: an acceptor promises only increasing ballots",
 		PAXOS_PAPER "2.2", "{a} rejects ballot {0}, because it has promised ballot {1}",
 		"{x}", "does {a} remember the highest ballot that it has promised, and compare each prepare with it?",
-		.lesson_rule = RULE_INCREASING_PROMISES, .subject = SUBJECT("ballot", "{0}", 'a'),
+		.kind = FINDING_SAFETY, .lesson_rule = RULE_INCREASING_PROMISES, .subject = SUBJECT("ballot", "{0}", 'a'),
 		.claims = { CLAIM_WRONG('b', "promised it after {1}") } };
 	const struct op *op = ask_acceptor(p, 0, ballot, NULL, REJECT_MS);
 	if (op->status == OP_OK)
@@ -254,7 +254,7 @@ static void need_decision(struct play *p, const struct op *op)
 		"no reply. The nodes sent {1} prepare and {2} accept messages, and the highest ballot was {3}",
 		"why does the last ballot of {a} lead to no reply? Does it " IF_LOSS("resend lost messages, ") "retry with a "
 		"higher ballot after a rejection, and reply to every waiting client? Can other work restart or replace its "
-		"timer?",
+		"timer?", .kind = FINDING_LIVENESS,
 		.lesson_rule = RULE_TERMINATION, .subject = SUBJECT("request", "propose", 'a'),
 		.claims = { CLAIM_WRONG('a', "never answered it") } };
 	play_wait(p, op);
@@ -278,7 +278,7 @@ static void need_queued_decision(struct play *p, const struct op *answered, cons
 		"the lab's guide, part 2", "propose_ok for the request that {a} received at {@a}",
 		"no reply, although {b} answered another client at {@b}",
 		"many clients were waiting at {a}. Does it keep every one of them until the value is chosen?",
-		.lesson_rule = RULE_TERMINATION, .subject = SUBJECT("request", "propose", 'a'),
+		.kind = FINDING_LIVENESS, .lesson_rule = RULE_TERMINATION, .subject = SUBJECT("request", "propose", 'a'),
 		.claims = { CLAIM_WRONG('a', "never answered it"), CLAIM('b', "answered another") } };
 	play_wait(p, op);
 	if (!op->answer.n)

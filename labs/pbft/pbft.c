@@ -76,7 +76,7 @@ static void judge_log(struct play *p)
 	if (longest > 10000)
 		FAIL(p, .rule = "Garbage collection: checkpoints bound the log", .source = "Castro and Liskov (1999), section 4.3",
 			.expected = "every view_change is at most 10,000 bytes, regardless of the number of requests",
-			.seen = play_text(p, "%zu bytes: %s", longest, say_event(p, at)),
+			.kind = FINDING_OTHER, .seen = play_text(p, "%zu bytes: %s", longest, say_event(p, at)),
 			.hint = "does a replica discard old certificates once 2f + 1 matching checkpoints make a checkpoint "
 				"stable?", .evidence = { at },
 			.nodes = lane_bit(trace_at(t, at)->src),

@@ -15,14 +15,14 @@ static const struct wording
 		"a pre_prepare for the request of {@b} in view {0}, which n4 leads and which carries nothing over",
 		"n4 sent none within 4 s of the last view_change, at {@a}",
 		"does a new primary order every waiting request, also one that had a sequence number in an earlier view?",
-		.lesson_rule = RULE_RESUMING, .subject = SUBJECT("view", "{0}", 0),
+		.kind = FINDING_OTHER, .lesson_rule = RULE_RESUMING, .subject = SUBJECT("view", "{0}", 0),
 		.claims = { CLAIM('a', "requested it"), CLAIM('b', "got the request") } },
 	not_prepared = { "View change: only the current new_view restricts a pre_prepare", PAPER,
 		"a prepare for the waiting request at sequence number 1 in view {0}, whose new_view carries nothing over",
 		"n4 sent none within 4 s of the pre_prepare at {@a}. View 1 had carried over a no-op at that number, and in "
 		"view 3 n4 had proposed the request itself. Neither was prepared",
 		"on entering a view, does your replica discard the assignments of earlier views, and vote again?",
-		.lesson_rule = RULE_NO_REASSIGNMENT, .subject = SUBJECT("view", "{0}", 0),
+		.kind = FINDING_OTHER, .lesson_rule = RULE_NO_REASSIGNMENT, .subject = SUBJECT("view", "{0}", 0),
 		.claims = { CLAIM('a', "sent pre_prepare 1") } };
 
 /* A replica must survive these. It has no stable checkpoint yet, so it has no state for one that is behind. */

@@ -18,14 +18,14 @@ static const struct wording
 	not_forwarded = { "View change: a replica that has missed a new_view gets a copy", GUIDE,
 		"a replica forwards the new_view of view {0} to n4", "n4's view_change reached {a} at {@a}, after that view "
 		"had started, but no replica sent it a new_view",
-		"what does a replica do with a view_change for a view that it has already entered?",
+		"what does a replica do with a view_change for a view that it has already entered?", .kind = FINDING_OTHER,
 		.lesson_rule = RULE_CATCHING_UP, .subject = SUBJECT("view", "{0}", 0),
 		.claims = { CLAIM('b', "started it"), CLAIM_WRONG('a', "did not forward it") } },
 	request_deleted = { "Old requests: a state transfer does not make a request obsolete", GUIDE,
 		"a prepare from n4 for sequence number {0}, a read of c0 whose msg_id is lower than that in the checkpoint",
 		"n4 had received that read, and prepared the higher number {1} at {@b}, but never this one",
 		"does your replica delete requests whose msg_id a transferred state covers? They may have a later number",
-		.lesson_rule = RULE_OLD_REQUESTS, .subject = SUBJECT("sequence number", "{0}", 0),
+		.kind = FINDING_OTHER, .lesson_rule = RULE_OLD_REQUESTS, .subject = SUBJECT("sequence number", "{0}", 0),
 		.claims = { CLAIM('a', "prepared it"), CLAIM_WRONG('b', "skipped it") } };
 
 struct catch_up {

@@ -8,7 +8,7 @@ static const struct wording other_sum = { "Correct replies: the sum reflects all
 	"Castro and Liskov (1999), section 4.3", "the sum {1} at sequence number {0}, as {b} replied at {@b}",
 	"{a} replied with the sum {2} at {@a}. The Byzantine replica {c} had sent it an altered state at {@c}",
 	"does your replica install a transferred state only if its certificate is valid and the state has the certified "
-	"digest? If so, does it restore all of that state?",
+	"digest? If so, does it restore all of that state?", .kind = FINDING_SAFETY,
 	.lesson_rule = RULE_CATCHING_UP, .subject = SUBJECT("sequence number", "{0}", 0),
 	.claims = { CLAIM('c', "sent an altered state"), CLAIM('b', "returned the sum {1}"),
 		CLAIM_WRONG('a', "returned the sum {2}") } };
@@ -18,7 +18,7 @@ static const struct wording other_number = {
 	"Castro and Liskov (1999), section 4.3", "the sequence number {0} for this request, as {b} replied at {@b}",
 	"{a} replied with the sequence number {1} at {@a}. By {@c}, 2f + 1 others had announced checkpoint {2} to it",
 	"did your replica make that checkpoint stable, and discard votes that it still needed? A checkpoint is stable "
-	"only once the replica has executed that far, or has received its state",
+	"only once the replica has executed that far, or has received its state", .kind = FINDING_SAFETY,
 	.lesson_rule = RULE_AGREEMENT, .subject = SUBJECT("checkpoint", "{2}", 0),
 	.claims = { CLAIM('c', "got 2f + 1 votes for it"), CLAIM('b', "replied with number {0}"),
 		CLAIM_WRONG('a', "replied with number {1}") } };

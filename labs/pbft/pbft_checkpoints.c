@@ -24,26 +24,26 @@ static const struct wording
 		"{a} announced {x} at {@a}, but {b} announced {y} at {@b}",
 		"does the checkpointed state depend on anything but the executed requests, such as clients whose requests "
 		"have only arrived, or the order of a hash table? Does a state transfer replace all of it?",
-		.lesson_rule = RULE_CHECKPOINTS, .subject = SUBJECT("checkpoint", "{0}", 0),
+		.kind = FINDING_OTHER, .lesson_rule = RULE_CHECKPOINTS, .subject = SUBJECT("checkpoint", "{0}", 0),
 		.claims = { CLAIM('a', "announced {z}"), CLAIM_WRONG('b', "announced {w}") } },
 	skipped_checkpoint = { "Checkpoints: one follows every tenth sequence number", PAPER,
 		"a checkpoint message for sequence number {0}",
 		"no replica sent one, although {a} announced checkpoint {1} at {@a}",
 		"is the interval the config's `checkpoint`? Do you test it after each number that you execute?",
-		.lesson_rule = RULE_CHECKPOINTS, .subject = SUBJECT("checkpoint", "{0}", 0),
+		.kind = FINDING_OTHER, .lesson_rule = RULE_CHECKPOINTS, .subject = SUBJECT("checkpoint", "{0}", 0),
 		.claims = { CLAIM_WRONG('a', "skipped to a later one") } },
 	beyond_watermark = { "Watermarks: sequence numbers stay within a window", PAPER,
 		"no vote for a sequence number more than 30 above the stable checkpoint",
 		"{a} sent prepare for sequence number {0} at {@a}, when its stable checkpoint was at most {1}",
 		"does your replica ignore messages above its high watermark, counted from its stable checkpoint?",
-		.lesson_rule = RULE_WATERMARKS, .subject = SUBJECT("sequence number", "{0}", 0),
+		.kind = FINDING_OTHER, .lesson_rule = RULE_WATERMARKS, .subject = SUBJECT("sequence number", "{0}", 0),
 		.claims = { CLAIM_WRONG('a', "prepared it") } },
 	beyond_window = { "Watermarks: the primary stays within its window", PAPER,
 		"no pre_prepare more than {2} above the primary's stable checkpoint",
 		"{a} assigned sequence number {0} at {@a}, when its stable checkpoint was at most {1}",
 		"does the primary hold requests back while its window is full, and order them when the next checkpoint "
 		"becomes stable?", .lesson_rule = RULE_PRIMARY_WINDOW, .subject = SUBJECT("sequence number", "{0}", 0),
-		.claims = { CLAIM_WRONG('a', "assigned it") } };
+		.kind = FINDING_OTHER, .claims = { CLAIM_WRONG('a', "assigned it") } };
 
 /* The sequence number of a message of that type which a node sent; -1 for any other event. */
 static int64_t number_sent(struct play *p, const struct event *e, const char *type)

@@ -15,7 +15,7 @@ static const struct wording not_noticed = { "View change: a replica suspects a p
 	"a view_change 500 ms after {@a}, when all backups had a read from c0 that the grader kept from the primary {x}",
 	"no view_change and no reply to that read within 4 s. Meanwhile, {0} requests of other clients were answered",
 	"does each request time out 500 ms after its own arrival? Executing another request must not restart its timeout, "
-	"or a Byzantine primary can ignore one client forever",
+	"or a Byzantine primary can ignore one client forever", .kind = FINDING_OTHER,
 	.lesson_rule = RULE_TIMEOUT, .subject = SUBJECT("request", "read", 0) };
 
 /* A reply counts too, since a backup may forward the request. */

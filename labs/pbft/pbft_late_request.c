@@ -11,7 +11,8 @@ static const struct wording no_reply = { "Liveness: a backup waits for a request
 	"the lab's guide, part 1", "a reply from every replica to a read that reached {x} 50 ms after the others",
 	"none from {y} within 440 ms after {@a}",
 	"does your replica keep a pre_prepare and the votes for an unknown request, "
-	"and vote and execute when it arrives?", .lesson_rule = RULE_VALIDITY, .subject = SUBJECT("request", "read", 0) };
+	"and vote and execute when it arrives?",
+	.kind = FINDING_LIVENESS, .lesson_rule = RULE_VALIDITY, .subject = SUBJECT("request", "read", 0) };
 
 static void send_read(struct play *p, lane_set nodes, int msg_id)
 {

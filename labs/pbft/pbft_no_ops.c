@@ -15,54 +15,54 @@ enum { INTERVAL = 10, STABLE = 20, WINDOW = 30 };
 static const struct wording
 	few_changes = { "View change: a new view needs 2f + 1 view_change messages", PAPER,
 		"no vote in view 1, whose new_view has only {0} view_change messages", "n4 sent prepare at {@a}",
-		"does your replica require 2f + 1 entries in `changes`, with f computed from node_ids?",
+		"does your replica require 2f + 1 entries in `changes`, with f computed from node_ids?", .kind = FINDING_SAFETY,
 		.lesson_rule = RULE_NEW_VIEW, .subject = SUBJECT("view", "1", 0),
 		.claims = { CLAIM_WRONG('a', "sent prepare in it") } },
 	unsigned_view = { "Authentication: messages with invalid signatures are ignored", PAPER,
 		"no vote in view 1, whose only complete new_view has an invalid signature", "n4 sent prepare at {@a}",
 		"does your replica verify the signature of a new_view too, with the key of that view's primary?",
-		.lesson_rule = RULE_AUTHENTICATION, .subject = SUBJECT("view", "1", 0),
+		.kind = FINDING_SAFETY, .lesson_rule = RULE_AUTHENTICATION, .subject = SUBJECT("view", "1", 0),
 		.claims = { CLAIM('b', "sent a forged new_view"), CLAIM_WRONG('a', "sent prepare in it") } },
 	no_vote = { "View change: a replica votes for what a new view carries over", PAPER,
 		"a {x} for the no-op at sequence number {0} in view 1. The new_view has a certificate for number 30, "
 		"and gaps below",
 		NONE_SENT, "what did your replica expect at this number after the new_view, and what did it do with the "
 			"pre_prepare? Does it fill every gap with \"null\", and vote for that without a request? Does it keep "
-			"votes that arrive before their pre_prepare?",
+			"votes that arrive before their pre_prepare?", .kind = FINDING_OTHER,
 		.lesson_rule = RULE_CARRY_OVER, .subject = SUBJECT("sequence number", "{0}", 0) },
 	no_checkpoint = { "Checkpoints: a replica announces every tenth sequence number", "the lab's guide, part 2",
 		"a checkpoint for sequence number {0}. All numbers up to 30 are committed no-ops", NONE_SENT,
 		"does your replica execute a no-op, and announce a checkpoint after it too? When several numbers become "
-		"executable together, does it check each?",
+		"executable together, does it check each?", .kind = FINDING_OTHER,
 		.lesson_rule = RULE_CHECKPOINTS, .subject = SUBJECT("checkpoint", "{0}", 0) },
 	no_timeout = { "View change: a replica suspects a primary that ignores a request", PAPER,
 		"a view_change for view 2, 500 ms after the request of {@a}, which n2 never ordered",
 		"n4 {z}. Meanwhile n2 repeated its new_view and ordered no-ops, and further requests arrived",
 		"does the timeout count from the arrival of the oldest waiting request? A repeated new_view, another request "
-		"and the execution of other sequence numbers must not restart it",
+		"and the execution of other sequence numbers must not restart it", .kind = FINDING_OTHER,
 		.lesson_rule = RULE_TIMEOUT, .subject = SUBJECT("view", "2", 0) },
 	wrong_stable = { "Garbage collection: checkpoints bound the log", "Castro and Liskov (1999), section 4.3",
 		"a view_change with a valid certificate for checkpoint 20", "n4 sent one with the checkpoint {0} at {@a}{x}",
 		"n4 received 2f + 1 checkpoints for 20, then for 10, and too few valid, matching ones for 30. Does the "
 		"stable checkpoint only move forward, on verified messages from distinct replicas with one digest?",
-		.lesson_rule = RULE_BOUNDED_LOG, .subject = SUBJECT("checkpoint", "20", 0),
+		.kind = FINDING_OTHER, .lesson_rule = RULE_BOUNDED_LOG, .subject = SUBJECT("checkpoint", "20", 0),
 		.claims = { CLAIM_WRONG('a', "showed {y}checkpoint {0}") } },
 	not_listed = { "View change: a view_change lists the latest prepared certificates", PAPER,
 		"a valid certificate from view 1 for each sequence number from 21 to 30",
 		"n4's view_change at {@a} has none for {0}",
 		"does your replica list all certificates above its stable checkpoint, also for no-ops and executed numbers?",
-		.lesson_rule = RULE_CERTIFICATES, .subject = SUBJECT("sequence number", "{0}", 0),
+		.kind = FINDING_SAFETY, .lesson_rule = RULE_CERTIFICATES, .subject = SUBJECT("sequence number", "{0}", 0),
 		.claims = { CLAIM_WRONG('a', "has no certificate") } },
 	replaced_stable = { "View change: a replica verifies every view_change inside a new_view", PAPER,
 		"no vote for the executed number 30 in view {0}. Each view_change in its new_view is signed for checkpoint 30",
 		"n4 sent prepare at {@a}. The Byzantine primary had replaced each `stable` with the initial checkpoint",
 		"the signature covers `number`, but not `stable`. Does your replica check that both name the same checkpoint?",
-		.lesson_rule = RULE_VERIFICATION, .subject = SUBJECT("sequence number", "30", 0),
+		.kind = FINDING_SAFETY, .lesson_rule = RULE_VERIFICATION, .subject = SUBJECT("sequence number", "30", 0),
 		.claims = { CLAIM('b', "hid checkpoint 30"), CLAIM_WRONG('a', "prepared it again") } },
 	not_carried = { "View change: a new view keeps the latest prepared request", PAPER,
 		"a pre_prepare for the no-op at sequence number {0} in view 3, which n4 leads and all others have requested",
 		NONE_SENT, "does the new primary send a pre_prepare for every number that it carries over, also for gaps and "
-		"for those that it has executed?",
+		"for those that it has executed?", .kind = FINDING_SAFETY,
 		.lesson_rule = RULE_CARRY_OVER, .subject = SUBJECT("sequence number", "{0}", 0) };
 
 /* --- messages --- */

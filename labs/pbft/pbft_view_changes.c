@@ -18,40 +18,40 @@ static const struct wording
 		REQUESTED ", but as far as it knew, only {x} had requested either",
 		"what made your replica request this view? Does the timer of a view change start only once 2f + 1 replicas "
 		"have requested that view? When f + 1 request later views, does your replica join the lowest of them?",
-		.lesson_rule = RULE_JOINING, .subject = SUBJECT("view", "{0}", 0),
+		.kind = FINDING_OTHER, .lesson_rule = RULE_JOINING, .subject = SUBJECT("view", "{0}", 0),
 		.claims = { CLAIM_WRONG('a', "requested it") } },
 	invalid_stable = { "Certificates: a stable checkpoint needs 2f + 1 valid signatures", PAPER "4.3",
 		"`stable` has 2f + 1 valid signatures for the checkpoint in `number`",
 		REQUESTED ", with no such certificate for its checkpoint {1}",
 		"what made this checkpoint stable? Does a checkpoint become stable only with 2f + 1 verified messages for one "
 		"number and digest? Does your replica verify the certificate that comes with a transferred state?",
-		.lesson_rule = RULE_VERIFICATION, .subject = SUBJECT("checkpoint", "{1}", 0),
+		.kind = FINDING_SAFETY, .lesson_rule = RULE_VERIFICATION, .subject = SUBJECT("checkpoint", "{1}", 0),
 		.claims = { CLAIM_WRONG('a', "showed no valid proof") } },
 	not_listed = { "View change: a view_change lists the latest prepared certificates", PAPER "4.4",
 		"a certificate with 2f + 1 valid signatures for sequence number {1}, from view {2} or later",
 		REQUESTED ", with no such certificate and the checkpoint {3}. It had sent commit for that number at {@b}",
 		"does your replica list every certificate above its stable checkpoint, also for requests that it has executed, "
 		"until one from a later view replaces it? Does a stable checkpoint discard only those up to it?",
-		.lesson_rule = RULE_CERTIFICATES, .subject = SUBJECT("sequence number", "{1}", 0),
+		.kind = FINDING_SAFETY, .lesson_rule = RULE_CERTIFICATES, .subject = SUBJECT("sequence number", "{1}", 0),
 		.claims = { CLAIM('b', "committed in view {2}"), CLAIM_WRONG('a', "has no such certificate") } },
 	not_carried = { "View change: a new view keeps the latest prepared request", PAPER "4.4",
 		"the digest {x} at sequence number {1}, as follows from the new_view of {@b}",
 		"{a} sent prepare for {y} in view {0} at {@a}",
 		"does your replica start above the highest stable checkpoint, take the certificate with the highest view for "
-		"each number, fill gaps with \"null\", and reject a pre_prepare that differs?",
+		"each number, fill gaps with \"null\", and reject a pre_prepare that differs?", .kind = FINDING_SAFETY,
 		.lesson_rule = RULE_CARRY_OVER, .subject = SUBJECT("sequence number", "{1}", 0),
 		.claims = { CLAIM('b', "carried over a digest"), CLAIM_WRONG('a', "prepared another digest") } },
 	signed_again = { "View change: a new_view has the signature of its primary", "the lab's guide, part 3",
 		"the signature of {x}, the primary of view {0}, in every copy of its new_view",
 		"{a} sent a new_view for view {0} with another signature at {@a}",
 		"does only the primary of a view create its new_view? Do the others forward that message unchanged, and "
-		"verify it with the primary's key?", .subject = SUBJECT("view", "{0}", 0),
+		"verify it with the primary's key?", .kind = FINDING_SAFETY, .subject = SUBJECT("view", "{0}", 0),
 		.lesson_rule = RULE_CATCHING_UP, .claims = { CLAIM_WRONG('a', "signed a new_view") } },
 	too_late = { "View change: a request times out after 500 ms", PAPER "4.4",
 		"a view_change within 2 s of the request at {@a}, which n1 never ordered",
 		"the first view_change came from {b} after {0} ms",
 		"how long does a replica wait for a request? Does that time count from the request's arrival?",
-		.lesson_rule = RULE_TIMEOUT, .subject = SUBJECT("view", "1", 0),
+		.kind = FINDING_OTHER, .lesson_rule = RULE_TIMEOUT, .subject = SUBJECT("view", "1", 0),
 		.claims = { CLAIM_WRONG('b', "requested it after {0} ms") } };
 
 /* The first copy of a commit: when a correct replica sent it, or when that of a Byzantine one arrived. */

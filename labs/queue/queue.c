@@ -305,7 +305,7 @@ static void drop_without_dead_letter(struct play *p)
 		demand(p, play_text(p, "{\"type\":\"nack\",\"name\":\"tweets\",\"id\":%lld}", (long long)id));
 	const struct op *last = delivered ? demand(p, receive_tweet) : first;
 	if (!delivered || json_whole(json_get(play_answer(p, last), "id"), &id))
-		FAIL_OPS(p, OPS(last), .rule = "max_deliveries limits the deliveries of a message",
+		FAIL_OPS(p, OPS(last), .rule = "max_deliveries limits the deliveries of a message", .kind = FINDING_OTHER,
 			.expected = "exactly one delivery from \"tweets\", whose max_deliveries is 1",
 			.seen = play_text(p, "%s, %s", say_answer(p, last),
 				delivered ? "after a nack" : "although a message was ready"),
@@ -399,7 +399,7 @@ static const struct op *demand_rejection(struct play *p, const char *body)
 /* The workload's malformed requests name no subscription that exists, so their effect would not show. */
 static void aim_malformed_requests(struct play *p)
 {
-	const struct finding f = { .rule = "input validation: a rejected request has no effect",
+	const struct finding f = { .rule = "input validation: a rejected request has no effect", .kind = FINDING_SAFETY,
 		.hint = "does the handler return after it has replied with the error, and before it changes anything?",
 		.lesson_rule = RULE_VALIDATION };
 	demand(p, "{\"type\":\"subscribe\",\"name\":\"aimed\",\"subject\":\"aimed\"}");

@@ -154,7 +154,7 @@ static void check_existence(struct model *m, const struct model_subscription *s,
 {
 	bool refused = op->status == OP_FAILED && op->code == ERROR_NO_KEY;
 	if (!s->is.subject && !refused)
-		fail(m, s, NULL, op, (struct finding){ .rule = "an unknown subscription is refused",
+		fail(m, s, NULL, op, (struct finding){ .rule = "an unknown subscription is refused", .kind = FINDING_OTHER,
 			.expected = play_text(m->p, "error 20 for %s, because \"%s\" %s", op->f, s->is.name,
 				!s->changed ? "was never created" : strcmp(s->changed->f, "subscribe") ? "was removed" :
 				"was not durable"),

@@ -244,15 +244,6 @@ static _Noreturn void report(const struct rules *r, const struct op *cause, cons
 }
 #define report(r, ...) (CHECK_HERE((r)->p), report((r), __VA_ARGS__))
 
-/* The same for a safety violation. */
-static _Noreturn void fail(const struct rules *r, const struct op *cause, const struct op *receive, struct finding f,
-	const char *if_crashed)
-{
-	f.kind = FINDING_SAFETY;
-	(report)(r, cause, receive, f, if_crashed);
-}
-#define fail(r, ...) (CHECK_HERE((r)->p), fail((r), __VA_ARGS__))
-
 static void check_existence(const struct rules *r, const struct view *v)
 {
 	const struct op *op = v->receive;
@@ -260,14 +251,14 @@ static void check_existence(const struct rules *r, const struct view *v)
 	bool lapsed = v->subscribed && !v->subscription->durable &&
 		crash_between(r, v->subscribed->return_seq, op->call_seq);
 	if (op->status == OP_FAILED && op->code == ERROR_NO_KEY && certainly_exists(r, v))
-		fail(r, v->subscribed, op, (struct finding){ .rule = "a subscription lasts until it is removed", .seen = seen,
-			.expected = play_text(r->p, "receive_ok, because \"%s\" exists", name),
+		report(r, v->subscribed, op, (struct finding){ .rule = "a subscription lasts until it is removed", .seen = seen,
+			.kind = FINDING_SAFETY, .expected = play_text(r->p, "receive_ok, because \"%s\" exists", name),
 			.hint = "does an empty subscription get an empty receive_ok? Does unsubscribe remove only its own?",
 			.lesson_rule = RULE_UNKNOWN_SUBSCRIPTIONS, .subject = SUBJECT("subscription", name, 0) },
 			"is a durable subscription saved before subscribe_ok, and loaded in init?");
 	if (op->status == OP_OK && (!v->subscribe || v->unsubscribed || lapsed))
 		report(r, v->unsubscribed ? v->unsubscribed : lapsed ? v->subscribed : op, op, (struct finding){
-			.rule = "an unknown subscription is refused", .seen = seen,
+			.rule = "an unknown subscription is refused", .kind = FINDING_OTHER, .seen = seen,
 			.expected = play_text(r->p, "error 20, because \"%s\" %s", name, v->unsubscribed ? "was removed" :
 				lapsed ? "was not durable" : "was never created"),
 			.hint = "does receive check that the subscription exists?",
@@ -280,14 +271,14 @@ static void check_routing(const struct rules *r, const struct view *v, const str
 {
 	const char *subject = request_of(c->publish)->subject;
 	if (!queue_matches(v->subscription->subject, subject))
-		fail(r, c->publish, v->receive, (struct finding){ .rule = "a subscription gets only matching subjects",
-			.expected = play_text(r->p, "no message on \"%s\" for the pattern \"%s\"", subject,
+		report(r, c->publish, v->receive, (struct finding){ .rule = "a subscription gets only matching subjects",
+			.kind = FINDING_SAFETY, .expected = play_text(r->p, "no message on \"%s\" for the pattern \"%s\"", subject,
 				v->subscription->subject),
 			.hint = "do you compare whole tokens? * stands for exactly one, and > for one or more",
 			.lesson_rule = queue_routing_rule(v->subscription->subject) }, NULL);
 	if (precedes(c->publish, v->subscribe))
-		fail(r, c->publish, v->receive, (struct finding){ .rule = "a subscription starts empty",
-			.expected = "only messages published after the subscription was created",
+		report(r, c->publish, v->receive, (struct finding){ .rule = "a subscription starts empty",
+			.kind = FINDING_SAFETY, .expected = "only messages published after the subscription was created",
 			.hint = "is a message routed when it is published, to the subscriptions that exist then?",
 			.lesson_rule = RULE_ROUTING }, NULL);
 }
@@ -296,12 +287,14 @@ static void check_dead_letter(const struct rules *r, const struct view *source, 
 {
 	const struct queue_subscription *s = source->subscription;
 	if (c->timely_ack)
-		fail(r, c->timely_ack, source->receive, (struct finding){ .rule = "an acknowledged message is no dead letter",
+		report(r, c->timely_ack, source->receive, (struct finding){ .rule = "an acknowledged message is no dead letter",
+			.kind = FINDING_SAFETY,
 			.expected = play_text(r->p, "no dead letter, because it was acknowledged in time in \"%s\"", s->name),
 			.hint = "does the last delivery get its full time, before the message is moved?",
 			.lesson_rule = RULE_NO_EARLY_DEAD_LETTERS }, NULL);
 	if (c->possible_deliveries + source->unanswered < s->max_deliveries)
-		fail(r, c->publish, source->receive, (struct finding){ .rule = "a dead letter has used all its deliveries",
+		report(r, c->publish, source->receive, (struct finding){ .rule = "a dead letter has used all its deliveries",
+			.kind = FINDING_SAFETY,
 			.expected = play_text(r->p, "%d deliveries in \"%s\" first, but it had %d", s->max_deliveries, s->name,
 				c->possible_deliveries), .hint = "do you count deliveries, starting from 0, for each message?",
 			.lesson_rule = RULE_NO_EARLY_DEAD_LETTERS }, NULL);
@@ -312,7 +305,7 @@ static _Noreturn void fail_limit(const struct rules *r, const struct view *v, co
 {
 	struct finding f = { .rule = "the delivery limit", .lesson_rule = RULE_DELIVERY_LIMIT, .seen = "",
 		.expected = play_text(r->p, "at most %d deliveries of a message", v->subscription->max_deliveries),
-		.hint = "do you check the count both after a nack and after a timeout?" };
+		.kind = FINDING_SAFETY, .hint = "do you check the count both after a nack and after a timeout?" };
 	for (size_t i = 0; i < r->n; i++) {
 		const struct op *op = r->op[i];
 		const struct queue_request *q = request_of(op);
@@ -323,7 +316,7 @@ static _Noreturn void fail_limit(const struct rules *r, const struct view *v, co
 		finding_add_claim(&f, queue_claim(r->p, op, false));
 	}
 	f.seen = play_text(r->p, "%s%s", f.seen, say_receive(r->p, v->receive));
-	fail(r, c->publish, v->receive, f,
+	report(r, c->publish, v->receive, f,
 		"is the delivery count saved before each delivery, and checked after a restart?");
 }
 
@@ -335,20 +328,21 @@ static void check_redelivery(const struct rules *r, const struct view *v, const 
 		return;
 	const char *seen = play_text(p, "%s; %s", say_receive(p, c->last_delivery), say_receive(p, v->receive));
 	if (!s->ack_ms)
-		fail(r, c->last_delivery, v->receive, (struct finding){ .rule = "at-most-once delivery", .seen = seen,
-			.expected = "one delivery of each message in a subscription without ack_ms",
+		report(r, c->last_delivery, v->receive, (struct finding){ .rule = "at-most-once delivery", .seen = seen,
+			.kind = FINDING_SAFETY, .expected = "one delivery of each message in a subscription without ack_ms",
 			.hint = "does receive remove the message, for all consumers of this subscription?",
 			.lesson_rule = RULE_AT_MOST_ONCE },
 			"is the removal saved before the message is delivered?");
 	if (c->ack)
-		fail(r, c->ack, v->receive, (struct finding){ .rule = "no delivery after an ack", .seen = seen,
+		report(r, c->ack, v->receive, (struct finding){ .rule = "no delivery after an ack", .seen = seen,
+			.kind = FINDING_SAFETY,
 			.expected = play_text(p, "no delivery after the ack at %s", say_time(p, c->ack->return_ns)),
 			.hint = "does an ack remove the message, even if its deadline has passed?",
 			.lesson_rule = RULE_FINAL_ACKS },
 			"is the removal saved before ack_ok?");
 	if (c->in_flight)
-		fail(r, c->in_flight, v->receive, (struct finding){ .rule = "one consumer at a time", .seen = seen,
-			.expected = play_text(p, "no redelivery for %d ms without a nack", s->ack_ms),
+		report(r, c->in_flight, v->receive, (struct finding){ .rule = "one consumer at a time", .seen = seen,
+			.kind = FINDING_SAFETY, .expected = play_text(p, "no redelivery for %d ms without a nack", s->ack_ms),
 			.hint = "does each delivery set a new deadline, and can a timer of an earlier delivery still fire?",
 			.lesson_rule = RULE_ONE_CONSUMER },
 			NULL);
@@ -359,14 +353,14 @@ static void check_redelivery(const struct rules *r, const struct view *v, const 
 static _Noreturn void fail_prefetch(const struct rules *r, const struct view *v)
 {
 	int consumer = request_of(v->receive)->consumer;
-	struct finding f = { .rule = "the prefetch limit", .lesson_rule = RULE_PREFETCH,
+	struct finding f = { .rule = "the prefetch limit", .kind = FINDING_SAFETY, .lesson_rule = RULE_PREFETCH,
 		.expected = play_text(r->p, "nothing, because it had %d unacknowledged messages", v->certainly_held),
 		.hint = "do you count the consumer's messages in flight before you deliver another?",
 		.subject = SUBJECT("consumer", play_text(r->p, "w%d", consumer), 0) };
 	for (const struct copy *c = v->copy; c < v->copy + r->values; c++)
 		if (c->in_flight && !c->may_be_acked && request_of(c->in_flight)->consumer == consumer)
 			finding_add_claim(&f, queue_claim(r->p, c->in_flight, false));
-	fail(r, v->receive, v->receive, f, NULL);
+	report(r, v->receive, v->receive, f, NULL);
 }
 
 static void check_delivery(const struct rules *r, const struct view *v, const struct view *source)
@@ -374,8 +368,8 @@ static void check_delivery(const struct rules *r, const struct view *v, const st
 	const struct queue_request *q = request_of(v->receive);
 	const struct copy *c = copy_of(r, v, q->value);
 	if (!c || !c->publish)
-		fail(r, v->receive, v->receive, (struct finding){ .rule = "no phantom messages",
-			.expected = "a message that was published, or a reply without id and msg",
+		report(r, v->receive, v->receive, (struct finding){ .rule = "no phantom messages",
+			.kind = FINDING_SAFETY, .expected = "a message that was published, or a reply without id and msg",
 			.seen = say_answer(r->p, v->receive),
 			.hint = "does receive return the published msg unchanged, and leave out both fields if there is none?",
 			.lesson_rule = RULE_INTEGRITY, .subject = SUBJECT("subscription", v->subscription->name, 0) },
@@ -391,7 +385,8 @@ static void check_delivery(const struct rules *r, const struct view *v, const st
 		const struct queue_request *old = request_of(r->op[i]);
 		if (old->kind == QUEUE_RECEIVE && old->subscription == q->subscription && old->value != QUEUE_NOTHING &&
 			old->id == q->id && old->value != q->value)
-			fail(r, r->op[i], v->receive, (struct finding){ .rule = "message IDs are unique",
+			report(r, r->op[i], v->receive, (struct finding){ .rule = "message IDs are unique",
+				.kind = FINDING_SAFETY,
 				.expected = play_text(r->p, "a new id, because %lld had id %lld", (long long)old->value,
 					(long long)q->id),
 				.hint = "a late ack would remove the wrong message. Does the id come from a counter?",
@@ -556,7 +551,8 @@ static void check_refused_acks(const struct rules *r, struct copy *room)
 			continue;
 		const struct view v = look(r, op, q->subscription, room);
 		if (certainly_exists(r, &v))
-			fail(r, q->delivery, op, (struct finding){ .rule = "error 20 is only for an unknown subscription",
+			report(r, q->delivery, op, (struct finding){ .rule = "error 20 is only for an unknown subscription",
+				.kind = FINDING_SAFETY,
 				.expected = play_text(r->p, "%s_ok, because \"%s\" exists", op->f, q->subscription->name),
 				.seen = play_text(r->p, "%s; then %s", say_receive(r->p, q->delivery), say_answer(r->p, op)),
 				.hint = q->kind == QUEUE_ACK ?

@@ -537,7 +537,7 @@ static void need_w_nodes(struct play *p, struct op *put, void *arg)
 		FAIL_OPS(p, OPS(put), .rule = "write quorum: an acknowledged write is stored on w distinct nodes",
 			.expected = play_text(p, "%lld nodes store the value before put_ok", (long long)config_of(p, "w")),
 			.seen = play_text(p, "%s, but only %s had received any message since the put began", say_answer(p, put),
-				say_nodes(p, reached)),
+				say_nodes(p, reached)), .kind = FINDING_SAFETY,
 			.hint = HINT_FALLBACK_TWICE,
 			.lesson_rule = RULE_DISTINCT_NODES, .subject = subject_in_request(p, put, "value"),
 				.claims = { CLAIM_WRONG(put->return_seq,
@@ -661,7 +661,7 @@ static void need_both(struct play *p, int node, const struct op *first, const st
 	const struct op *missing = text_holds_value(own->answer, field_value(first->request, "value")) ? second : first;
 	FAIL_OPS(p, OPS(first, second, own), .rule = "hinted handoff: a fallback node delivers every write it acknowledged",
 		.expected = play_text(p, "both values reach %s, which can receive messages only from the fallback nodes",
-			play_node_name(p, node)),
+			play_node_name(p, node)), .kind = FINDING_OTHER,
 		.seen = say_answer(p, own), .nodes = fallbacks_of(p, first) | fallbacks_of(p, second),
 		.hint = "the second put was timed to arrive during the first one's handoff. When the replica acknowledges, "
 			"does the fallback node delete more than it sent?",

@@ -21,7 +21,7 @@ static void need_no_value(struct play *p, const struct op *put, struct slice key
 		return;
 	FAIL_OPS(p, OPS(put ? put : get, get), .rule = "input validation: a malformed request adds no value",
 		.expected = play_text(p, "no values for %s, because no valid put had that key", play_quote(p, key)),
-		.seen = quorum_say_read(p, get),
+		.kind = FINDING_SAFETY, .seen = quorum_say_read(p, get),
 		.hint = put && is_rejected(put) ? "does the put handler return after it has replied with error 12?" :
 			"does the put handler check the key and the value before it stores anything?",
 		.lesson_rule = RULE_MALFORMED, .subject = subject_in_request(p, get, "key"),
@@ -78,7 +78,7 @@ static void need_foreign_contexts_rejected(struct play *p)
 			need_no_value(p, put, field_value(put->request, "key"));
 		else if (!has_returned_context(p, contexts[i][0]) || (!any_rejected && i + 1 == ARRAY_LEN(contexts)))
 			FAIL_OPS(p, OPS(put), .rule = "input validation: a put with an invalid context is rejected",
-				.expected = play_text(p, "error 12 in reply to %s", play_quote(p, put->request)),
+				.kind = FINDING_OTHER, .expected = play_text(p, "error 12 in reply to %s", play_quote(p, put->request)),
 				.seen = say_answer(p, put),
 				.hint = "does your put handler check that the context has the format that your get returns?",
 				.lesson_rule = RULE_MALFORMED);

@@ -384,7 +384,7 @@ static void need_same(struct play *p, const struct kv_op *o, const struct op *fi
 	static const struct wording two_answers = { "Exactly-once semantics: an operation takes effect once",
 		"Raft (extended version), section 8; Ongaro's thesis, section 6.3",
 		"the same reply to both copies of {x} (session s{0}, seq {1})",
-		"{b} replied {y}, then {d} replied {z}", NULL,
+		"{b} replied {y}, then {d} replied {z}", NULL, .kind = FINDING_SAFETY,
 		.property = PROPERTY_SAME_REPLY };
 	if (is_result(first) && is_result(again) && (first->status != again->status || first->code != again->code))
 		FAIL_AS(p, &two_answers, .at = { first->call_seq, first->return_seq, again->call_seq, again->return_seq },
@@ -516,7 +516,7 @@ static void need_no_effect(struct play *p, const struct op *rejected, int key, i
 		play_text(p, "{\"type\":\"read\",\"key\":%d,\"session\":\"r%d\",\"seq\":1}", key, key));
 	if (read->status == OP_OK)
 		FAIL_OPS(p, OPS(rejected, read), .rule = "Input validation: a rejected request has no effect",
-			.expected = play_text(p, "error 20, since every write of key %d got error 12", key),
+			.kind = FINDING_SAFETY, .expected = play_text(p, "error 20, since every write of key %d got error 12", key),
 			.seen = play_text(p, "%s found a value for that key", play_node_name(p, read->node)),
 			.hint = "does the handler return after the error, before it logs or executes the request?",
 			.lesson_rule = rule, .subject = kv_subject(p, read),
@@ -530,7 +530,7 @@ static void mistyped_seq(struct play *p, lane_set set, int64_t n)
 		"{\"type\":\"write\",\"key\":%d,\"value\":1,\"session\":\"g1\",\"seq\":\"one\"}", REJECTED_KEY));
 	if (!is_malformed(op))
 		FAIL_OPS(p, OPS(op), .rule = "Input validation: a seq is an integer", .seen = say_answer(p, op),
-			.expected = play_text(p, "error 12 for %s", play_quote(p, op->request)),
+			.kind = FINDING_OTHER, .expected = play_text(p, "error 12 for %s", play_quote(p, op->request)),
 			.hint = "does the node check the types of session and seq before it logs a request?",
 			.lesson_rule = RULE_NO_SESSION, .subject = kv_subject(p, op), .claims = { kv_wrong_claim(p, op) });
 	need_no_effect(p, op, REJECTED_KEY, RULE_NO_SESSION);
@@ -821,7 +821,7 @@ static void need_bounded(struct play *p, lane_set set, int64_t n)
 	static const struct wording grows = { "Log compaction: disk usage stays bounded", PAPER "7",
 		"with snapshot_entries {0}, at most {3} bytes per data folder after {1} operations (1.5 times the size after "
 			"{2} operations, plus 4096)", "{x} stores {4} bytes. After {2} operations, the largest folder held {5}",
-		"does {x} delete applied entries from disk when it takes a snapshot?",
+		"does {x} delete applied entries from disk when it takes a snapshot?", .kind = FINDING_OTHER,
 		.lesson_rule = RULE_BOUNDED, .subject = SUBJECT("node", "{x}", 0) };
 	const struct world *w = play_data(p);
 	const struct weight *a = &w->early, *b = &w->late;
@@ -845,12 +845,12 @@ static void play_check(struct play *p)
 	static const struct wording
 		taken = { "Input validation: incomplete requests are rejected", "the lab's guide, part 1",
 			"error 12 for {x}, which has no \"{z}\"", "{y}",
-			"does {a} check that \"{z}\" is present before it processes the request?",
+			"does {a} check that \"{z}\" is present before it processes the request?", .kind = FINDING_OTHER,
 			.lesson_rule = RULE_VALIDATION },
 		refused = { "Input validation: valid requests are executed", "the lab's guide, part 1", "a result for {x}",
 			"{y}",
 			"why does {a} reject this request? Each request type requires different fields, and 0 is a valid key or "
-			"value",
+			"value", .kind = FINDING_OTHER,
 			.lesson_rule = RULE_VALIDATION };
 	static const struct { const char *keys, *lacks; } asks[] = {
 		{ "\"type\":\"cas\",\"key\":1,\"from\":1", "to" }, { "\"type\":\"cas\",\"key\":1,\"to\":2", "from" },

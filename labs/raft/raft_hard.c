@@ -28,11 +28,11 @@ static const struct wording
 		"at most {0} messages per second between the leader and each follower while the cluster is idle",
 		"{1} messages per second for each follower",
 		"check the heartbeat interval. Does the leader send anything else while it has no new entries?",
-		.lesson_rule = RULE_FEW_MESSAGES },
+		.kind = FINDING_OTHER, .lesson_rule = RULE_FEW_MESSAGES },
 	many_messages = { "Efficiency: a command takes few messages", PAPER "5.3",
 		"at most {3} messages: {0} for each of {1} commands, plus {2} per second per follower for heartbeats",
 		"{4} messages in {x} s",
-		"does every reply trigger another append_entries, even when there are no new entries?",
+		"does every reply trigger another append_entries, even when there are no new entries?", .kind = FINDING_OTHER,
 		.lesson_rule = RULE_FEW_MESSAGES },
 	sent_again = {
 	"Efficiency: each follower receives an entry about once", PAPER "5.3",
@@ -41,13 +41,13 @@ static const struct wording
 		"when commands arrive while an append_entries is in flight, does the leader resend the entries in that "
 		"message?"
 		IF_DELAY(" With several batches in flight, reordering causes rejections: how much is resent after one?"),
-		.lesson_rule = RULE_FEW_BYTES },
+		.kind = FINDING_OTHER, .lesson_rule = RULE_FEW_BYTES },
 	large_folder = { "Log compaction: disk usage stays bounded", PAPER "7",
 		"at most {0} bytes in each data folder, because a node takes a snapshot once its log holds more than 20 "
 			"applied entries (snapshot_entries)",
 		"{x} stores {1} bytes after {2} commands of about 90 bytes each",
 		"does {x} delete applied entries from disk? Every node must compact its own log, including followers",
-		.lesson_rule = RULE_COMPACTION, .subject = SUBJECT("node", "{x}", 0) };
+		.kind = FINDING_OTHER, .lesson_rule = RULE_COMPACTION, .subject = SUBJECT("node", "{x}", 0) };
 
 static int followers(const struct play *p)
 {
@@ -169,7 +169,7 @@ static const struct wording slow_backup = {
 	"{a} replaces its {0} uncommitted entries and applies entry {1} within {x} s, at {2} ms per message",
 	"after {y} s it had applied only up to entry {3}",
 	"count the round trips. How far does the leader lower next_index after each rejection by {a}, and how many entries "
-	"does it send per message?",
+	"does it send per message?", .kind = FINDING_OTHER,
 	.lesson_rule = RULE_FAST_REPAIR, .subject = SUBJECT("log index", "{1}", 0) };
 
 struct catching_up { int node; int64_t index; size_t leaders; };
@@ -559,7 +559,7 @@ static void need_propose_rejected(struct play *p)
 	static const struct wording accepted = { "Input validation: a propose without a command is rejected",
 		"the lab's guide, Tests", "error 12 in reply to {x}", "{y}",
 		"does your propose handler check that the command is a string, and reply with the error?",
-		.lesson_rule = RULE_MALFORMED, .subject = SUBJECT("request", "propose", 'a') };
+		.kind = FINDING_OTHER, .lesson_rule = RULE_MALFORMED, .subject = SUBJECT("request", "propose", 'a') };
 	const struct op *op = play_ask(p, raft_need_leader(p), "{\"type\":\"propose\"}");
 	bool deposed = op->code == ERROR_UNAVAILABLE && !play_time_is_exact(p);
 	if (op->status != OP_FAILED || (op->code != ERROR_MALFORMED && !deposed))
@@ -575,7 +575,7 @@ void raft_garbage(struct play *p, lane_set set, int64_t gap_ms)
 		"the term is still {0}, and the next command gets index {1}",
 		"the term is {2}, and the next command got index {3}",
 		"did a malformed message cause the change, or an election timeout? Validate the sender and every field "
-		"before changing any state",
+		"before changing any state", .kind = FINDING_OTHER,
 		.lesson_rule = RULE_MALFORMED };
 	const struct raft_world *w = raft_world(p);
 	int64_t term = w->raft.top_term, next = w->index + 1;

@@ -11,32 +11,32 @@ enum { CHANGE_MS = 10000, RETRY_MS = 500 };
 static const struct wording
 	odd_members = { "Reply format: reconfigure_ok lists the new members", "the lab's guide, part 5",
 		"\"members\" lists {x}", "{b} replied {y}",
-		"does {b} build its reply from the configuration that it has just committed?",
+		"does {b} build its reply from the configuration that it has just committed?", .kind = FINDING_OTHER,
 		.lesson_rule = RULE_COMPLETED_CHANGES, .subject = SUBJECT("request", "reconfigure", 'a'),
 		.claims = { CLAIM_WRONG('b', "listed other members") } },
 	unchanged = { "Liveness: a membership change commits", THESIS,
 		"reconfigure_ok within {0} s, since all members are up and connected", "{x}. Final state: {y}",
 		"does the leader use the new configuration as soon as it appends it, and does it initialize next_index for a "
-		"new member?",
+		"new member?", .kind = FINDING_LIVENESS,
 		.lesson_rule = RULE_COMPLETED_CHANGES, .subject = SUBJECT("request", "reconfigure", 'a'),
 		.claims = { CLAIM_WRONG('a', "did not complete it"), CLAIM('b', "refused it") } },
 	impatient = { "Membership: only members start elections", THESIS,
 		"{a} stays a follower until it is added, since \"members\" in the config does not list it",
 		"it became a candidate in term {0}",
-		"when its election timer fires, does {a} check that it is a member?",
+		"when its election timer fires, does {a} check that it is a member?", .kind = FINDING_OTHER,
 		.lesson_rule = RULE_ONLY_MEMBERS, .subject = SUBJECT("node", "{a}", 0),
 		.claims = { CLAIM_WRONG('a', "sought votes as a non-member") } },
 	stays = { "Membership: a removed leader steps down", "Ongaro's thesis (2014), section 4.2.2",
 		"{a} steps down once its own removal is committed",
 		"it still reports being leader of term {1}, {0} s after reconfigure_ok",
-		"check what {a} does after it commits the entry that removes it",
+		"check what {a} does after it commits the entry that removes it", .kind = FINDING_OTHER,
 		.lesson_rule = RULE_REMOVED_LEADERS, .subject = SUBJECT("term", "{1}", 0),
 		.claims = { CLAIM_WRONG('a', "still leads it") } },
 	second_change = { "Membership: one change at a time", THESIS,
 		"error 11, because the first change is still uncommitted. Two concurrent changes could produce majorities that "
 		"do not overlap",
 		"{b} received {x} and replied {y}",
-		"before accepting a change, does {b} check that the previous one is committed?",
+		"before accepting a change, does {b} check that the previous one is committed?", .kind = FINDING_SAFETY,
 		.lesson_rule = RULE_ONE_CHANGE, .subject = SUBJECT("request", "reconfigure", 'a'),
 		.claims = { CLAIM_WRONG('b', "accepted a second change") } },
 	early_change = { "Membership: a new leader commits in its own term before any change", THESIS
@@ -45,12 +45,12 @@ static const struct wording
 			"it was asked. An earlier leader's change may still be pending",
 		"{b} received {x} and replied {y}",
 		"before accepting a change, does {b} check that the entry at its commit index is from the current term?",
-		.lesson_rule = RULE_OWN_TERM_FIRST, .subject = SUBJECT("request", "reconfigure", 'a'),
+		.kind = FINDING_SAFETY, .lesson_rule = RULE_OWN_TERM_FIRST, .subject = SUBJECT("request", "reconfigure", 'a'),
 		.claims = { CLAIM_WRONG('b', "accepted it too early") } },
 	few_members = { "Quorum: a minority commits nothing", THESIS,
 		"no reconfigure_ok, since the leader and the one peer it reaches are only two of four members",
 		"{b} received {x} and replied {y}",
-		"which configuration does {b} use to count a majority while the change is uncommitted?",
+		"which configuration does {b} use to count a majority while the change is uncommitted?", .kind = FINDING_SAFETY,
 		.lesson_rule = RULE_MAJORITIES, .subject = SUBJECT("request", "reconfigure", 'a'),
 		.claims = { CLAIM_WRONG('b', "acknowledged it") } };
 
@@ -70,7 +70,7 @@ static void need_reply(struct play *p, const struct op *op, int rule, const char
 {
 	static const struct wording silent = { "Error codes: a change that is not allowed gets error 11",
 		"the lab's guide, part 5", "error 11, because {x}", "{a} received {y}, and {z}",
-		"does {a} reply with error 11 when it refuses a change? Has it accepted this one?",
+		"does {a} reply with error 11 when it refuses a change? Has it accepted this one?", .kind = FINDING_OTHER,
 		.lesson_rule = RULE_COMPLETED_CHANGES, .subject = SUBJECT("request", "reconfigure", 'a'),
 		.claims = { CLAIM_WRONG('a', "did not refuse it") } };
 	if (op->status == OP_OK || (op->answer.n && op->code == ERROR_UNAVAILABLE) || play_is_partial(p) ||
@@ -159,6 +159,7 @@ void raft_malformed_change(struct play *p, lane_set set, int64_t n)
 	static const struct wording accepted = { "Input validation: a reconfigure that names no node is rejected",
 		"the lab's guide, part 5", "error 12 in reply to {x}", "{y}",
 		"does your reconfigure handler check that add or remove is the name of a node, and reply with the error?",
+		.kind = FINDING_OTHER,
 		.lesson_rule = RULE_MALFORMED_CHANGES, .subject = SUBJECT("request", "reconfigure", 'a') };
 	static const char *const requests[] = { "{\"type\":\"reconfigure\"}", "{\"type\":\"reconfigure\",\"add\":7}",
 		"{\"type\":\"reconfigure\",\"add\":\"n99\"}" };
@@ -256,7 +257,7 @@ void raft_repeated_removal(struct play *p, lane_set node, int64_t n)
 	static const struct wording uncommitted = { "Correct replies: reconfigure_ok follows the commit", THESIS,
 		"no reconfigure_ok, since the leader reaches no other member", "{b} received {x} twice, and replied {y}",
 		"does {b} check that no change is pending before it acknowledges a request that changes nothing? A change that is "
-		"only in the log may still be overwritten",
+		"only in the log may still be overwritten", .kind = FINDING_SAFETY,
 		.lesson_rule = RULE_COMPLETED_CHANGES, .subject = SUBJECT("request", "reconfigure", 'a'),
 		.claims = { CLAIM_WRONG('b', "acknowledged it alone") } };
 	int leader = raft_need_leader(p);

@@ -39,47 +39,47 @@ static void need_majority(struct play *p)
 static const struct wording
 	leaderless = { "Liveness: a connected majority elects a leader", PAPER "5.2",
 		"{x} are up and connected, so within {0} s one of them reports being leader of their highest term",
-		"no leader after {0} s. Final state: {y}", NULL,
+		"no leader after {0} s. Final state: {y}", NULL, .kind = FINDING_LIVENESS,
 		.lesson_rule = RULE_ELECTION_LIVENESS },
 	two_lead = { "Liveness: eventually there is exactly one leader", PAPER "5.1",
 		"exactly one of {x} reports being leader {0} s after the last fault", "{y}",
 		"does the old leader step down when it sees a higher term, in replies as well as in requests?",
-		.lesson_rule = RULE_ONE_LEADER },
+		.kind = FINDING_LIVENESS, .lesson_rule = RULE_ONE_LEADER },
 	uncommitted = { "Liveness: a connected majority commits commands", PAPER "5.3",
 		"{x} are up and connected, so their leader applies a proposed command and replies propose_ok within {0} s of "
 			"its election",
 		"{z}. Final state: {y}",
 		"trace the command through the leader: append, replicate, count acknowledgements, commit, apply, reply. Which "
-			"step is missing?",
+			"step is missing?", .kind = FINDING_LIVENESS,
 		.lesson_rule = RULE_PROGRESS, .subject = SUBJECT("request", "propose", 'a'),
 		.claims = { CLAIM_WRONG('a', "did not commit it"), CLAIM('b', "refused it") } },
 	unapplied = { "Liveness: every connected member applies every committed entry", PAPER "5.3",
 		"{x} apply the committed entry {1} within {0} s", "{z} did not apply it. Final state: {y}",
 		"find the leader's last message to {z} and the reply. What does the leader send next?",
-		.lesson_rule = RULE_PROGRESS },
+		.kind = FINDING_LIVENESS, .lesson_rule = RULE_PROGRESS },
 	minority_leads = { "Quorum: a minority elects no leader", PAPER "5.2",
 		"no new leader while no majority is connected",
 		"{a} reported being leader of term {0} at {@a}",
 		"does {a} count only granted votes from the current term, and wait for more than half of all members?",
-		.lesson_rule = RULE_ELECTION_SAFETY, .subject = SUBJECT("term", "{0}", 0),
+		.kind = FINDING_SAFETY, .lesson_rule = RULE_ELECTION_SAFETY, .subject = SUBJECT("term", "{0}", 0),
 		.claims = { CLAIM_WRONG('a', "leads in a minority") } },
 	disturbed = { "Leader stability: a healthy leader is not replaced", PAPER "5.2",
 		"{a} remains leader of term {0} for {1} s, since all nodes are up and connected",
 		"{b} moved to term {2} at {@b}",
 		"check the heartbeats from {a} to {b} before {@b}. Are they frequent enough, and does each one reset the "
-		"election timer?",
+		"election timer?", .kind = FINDING_OTHER,
 		.lesson_rule = RULE_STABILITY, .subject = SUBJECT("term", "{2}", 0),
 		.claims = { CLAIM_WRONG('b', "started it") } },
 	minority_commits = { "Quorum: a minority commits nothing", PAPER "5.3",
 		"no entry after index {0} is applied while no majority is connected", "{a} applied entry {1} at {@a}",
 		"which nodes stored entry {1} at {@a}? A majority is more than half of all members, including unreachable "
-		"ones",
+		"ones", .kind = FINDING_SAFETY,
 		.lesson_rule = RULE_COMMIT, .subject = SUBJECT("log index", "{1}", 0),
 		.claims = { CLAIM_WRONG('a', "applied it in a minority") } },
 	no_refusal = { "Error codes: a follower rejects proposals with error 11", "the lab's guide, Errors",
 		"error 11 (temporarily-unavailable) from a follower, or propose_ok if it forwards the command to the leader",
 		"{b} {x}", "the request was valid. Which error code does {b} return when it is not the leader?",
-		.lesson_rule = RULE_DEFINITE_ERRORS, .subject = SUBJECT("request", "propose", 'a'),
+		.kind = FINDING_OTHER, .lesson_rule = RULE_DEFINITE_ERRORS, .subject = SUBJECT("request", "propose", 'a'),
 		.claims = { CLAIM_WRONG('b', "gave no error 11") } };
 
 static const char *story_with_log(struct play *p, int node)
@@ -894,7 +894,7 @@ static void await_snapshot(struct play *p, lane_set set, int64_t limit_ms)
 static const struct wording from_one = { "Recovery: a node restarts from its snapshot", PAPER "7",
 	"after restarting, {x} report apply with \"snapshot\":true, since more than {0} entries (snapshot_entries) had "
 		"been applied", "{y} reported no snapshot after its restart and applied {1} entries individually",
-	"does {y} save a snapshot, and does its init handler load and report it?",
+	"does {y} save a snapshot, and does its init handler load and report it?", .kind = FINDING_OTHER,
 	.lesson_rule = RULE_SNAPSHOT_RESTART, .subject = SUBJECT("node", "{y}", 'a'),
 	.claims = { CLAIM_WRONG('a', "started without a snapshot"), CLAIM('b', "applied entry {1}") } };
 
@@ -1122,7 +1122,7 @@ void raft_play_stand(struct play *p)
 {
 	static const struct wording nobody = { "Liveness: a follower without a leader starts an election", PAPER "5.2",
 		"within {0} s, one of {x} reports being a candidate in a new term, votes for itself and requests votes",
-		"no node completed these steps. {y}", NULL,
+		"no node completed these steps. {y}", NULL, .kind = FINDING_LIVENESS,
 		.lesson_rule = RULE_CANDIDACY };
 	struct raft_world *w = world_begin(p);
 	while (best_standing(p) != STANDS) {

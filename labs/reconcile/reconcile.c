@@ -194,7 +194,7 @@ static void judge_garbage(struct play *p)
 	need_odd_refused(p);
 	int64_t after = listed_version(p);
 	if (after != before)
-		FAIL(p, .rule = "a malformed request changes nothing", .nodes = lane_bit(API_SERVER),
+		FAIL(p, .rule = "a malformed request changes nothing", .kind = FINDING_SAFETY, .nodes = lane_bit(API_SERVER),
 			.expected = play_text(p, "still version %lld", (long long)before),
 			.seen = play_text(p, "%s lists version %lld after the rejected requests", play_node_name(p, API_SERVER),
 				(long long)after),

@@ -13,7 +13,7 @@ static _Noreturn void fail_reply(struct play *p, const struct op *op, int lesson
 	const char *says = op->status == OP_OK ? play_text(p, "answered %s_ok", op->f) : play_text(p, "answered error %d",
 		op->code);
 	(play_fail_ops)(p, OPS(op), (struct finding){ .rule = rule, .seen = say_answer(p, op), .hint = hint,
-		.expected = play_text(p, "%s, in reply to %s", expected, play_quote(p, op->request)),
+		.kind = FINDING_SAFETY, .expected = play_text(p, "%s, in reply to %s", expected, play_quote(p, op->request)),
 		.lesson_rule = lesson_rule,
 		.subject = SUBJECT(*name ? "object" : "request", *name ? play_quote(p, slice_of(name)) : op->f, op->call_seq),
 		.claims = { CLAIM(old ? old->reply->seq : 0, play_text(p, "gave it version %lld",

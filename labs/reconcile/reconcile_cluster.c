@@ -90,7 +90,7 @@ static void check_pod_write(struct play *p, const struct api_object *w)
 {
 	if (strcmp(w->kind, "pod") != 0 || w->change == MODIFIED || (w->change == ADDED && is_ready(w)))
 		fail_write(p, w, (struct finding){ .rule = "the controller only creates and deletes pods",
-			.expected = "creates of pods with \"ready\":false, and deletes of pods",
+			.kind = FINDING_OTHER, .expected = "creates of pods with \"ready\":false, and deletes of pods",
 			.seen = play_text(p, ": %s", play_quote(p, w->reply->text)),
 			.hint = "only the kubelet makes a pod ready. To change a pod's image, replace the pod",
 			.lesson_rule = RULE_PERMITTED_WRITES });
@@ -146,7 +146,7 @@ static void record_write(struct play *p, struct cluster *c, const struct event *
 	struct api_object w = { json, json_get(json, "spec"), json_get_string(json, "name", NULL),
 		json_get_string(json, "kind", NULL), json_get_int(json, "version", 0), change, e };
 	if (!w.spec || !w.name || !w.kind || w.version < 1 || w.version > c->version + VERSION_GAP_MAX)
-		FAIL(p, .rule = "a write is answered with its object",
+		FAIL(p, .rule = "a write is answered with its object", .kind = FINDING_OTHER,
 			.seen = play_text(p, "n1 answered a write with %s", play_quote(p, e->text)),
 			.expected = play_text(p, "an object with name, kind, spec and the version %lld", (long long)c->version + 1),
 			.hint = "does the reply carry the object, with the version of this write?", .nodes = lane_bit(API_SERVER),
@@ -323,7 +323,7 @@ static void need_quiet(struct play *p, int64_t quiet_ms, const char *hint)
 		FAIL(p, .rule = "resource versions are consecutive", .expected = "each write increments the version by one",
 			.seen = play_text(p, "no reply has version %lld, but one has %zu", (long long)c->version + 1, c->writes_n),
 			.hint = "does n1 change an object without a request, or without a reply?", .nodes = lane_bit(API_SERVER),
-			.lesson_rule = RULE_VERSIONS,
+			.kind = FINDING_OTHER, .lesson_rule = RULE_VERSIONS,
 			.subject = SUBJECT("version", play_text(p, "%lld", (long long)(c->version + 1)), 0),
 			.claims = { CLAIM_WRONG(c->writes[c->writes_n - 1].reply->seq, play_text(p, "went on to %zu",
 			c->writes_n)) });

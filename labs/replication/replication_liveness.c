@@ -152,7 +152,7 @@ static void need_validation(struct play *p)
 	const struct op *write = repl_send_request(p, 0, WRITE, 0);
 	play_wait(p, write);
 	if (write->status != OP_OK)
-		FAIL_OPS(p, OPS(write), .rule = "input validation: a rejected request has no effect",
+		FAIL_OPS(p, OPS(write), .rule = "input validation: a rejected request has no effect", .kind = FINDING_SAFETY,
 			.expected = "write_ok, as before the malformed requests", .seen = say_answer(p, write),
 			.hint = "does a failover change the epoch or the chain before its fields are checked?",
 			.lesson_rule = RULE_MALFORMED);

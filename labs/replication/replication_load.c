@@ -81,7 +81,7 @@ void repl_catch_up(struct play *p, lane_set at, int64_t unused)
 	scene_kill(p, scene_all(p));
 	scene_start(p, at);
 	need_backlog(p, lane_first(at), writes, SAMPLE, (struct finding){
-		.rule = "durability: a follower keeps its log across a restart",
+		.rule = "durability: a follower keeps its log across a restart", .kind = FINDING_SAFETY,
 		.hint = "the follower had this entry before its restart. Does it save and load its whole log, however long?",
 		.lesson_rule = RULE_DURABILITY });
 }
@@ -96,7 +96,7 @@ void repl_promote_far_behind(struct play *p, lane_set leader, int64_t unused)
 	play_heal(p);
 	repl_promote(p, next, 0);
 	need_backlog(p, lane_first(next), writes, 3, (struct finding){
-		.rule = "durability: an acknowledged write survives a failover",
+		.rule = "durability: an acknowledged write survives a failover", .kind = FINDING_SAFETY,
 		.hint = "compare the log that the new leader received with the one that it adopted. Is there a limit on the "
 			"entries in a message or a log?",
 		.lesson_rule = RULE_NO_LOST_WRITES });
@@ -126,7 +126,7 @@ void repl_repeat_write(struct play *p, lane_set at, int64_t unused)
 	const struct op *again = play_send_body(p, -1, lane_first(at), body, REPLY_MS);
 	play_wait(p, again);
 	if (again->status == OP_OK && !play_is_partial(p))
-		FAIL_OPS(p, OPS(again), .rule = "durability: an isolated leader acknowledges no write",
+		FAIL_OPS(p, OPS(again), .rule = "durability: an isolated leader acknowledges no write", .kind = FINDING_SAFETY,
 			.expected = "an error or no reply, because no other node can have stored this write",
 			.seen = say_acknowledged(p, again),
 			.hint = "the client repeated a write that had timed out, and waited 5 s. Does the leader take an equal "

@@ -77,7 +77,7 @@ static _Noreturn void fail_going_back(struct play *p, const struct op *earlier, 
 	uint64_t arrival = old_arrival(p, earlier, read);
 	FAIL_OPS(p, OPS(earlier, read), .rule = "monotonic reads: a node never goes back to an older value",
 		.expected = play_text(p, "%s or a newer value for key %s", play_quote(p, json_member(earlier->answer, "value")),
-			play_quote(p, json_member(read->request, "key"))),
+			play_quote(p, json_member(read->request, "key"))), .kind = FINDING_SAFETY,
 		.seen = play_text(p, "%s; %s, %s", repl_say_read(p, earlier), kill ? "after a restart" : "later",
 			repl_say_read(p, read)),
 		.hint = why_going_back(p, kill && !arrival, arrival), .evidence = { kill },
@@ -112,7 +112,7 @@ void need_no_going_back(struct play *p)
 void need_refused_by_follower(struct play *p, const struct op *op)
 {
 	if (op->status != OP_FAILED || op->code != NOT_THE_LEADER)
-		FAIL_OPS(p, OPS(op), .rule = "only the leader serves requests in mode sync",
+		FAIL_OPS(p, OPS(op), .rule = "only the leader serves requests in mode sync", .kind = FINDING_SAFETY,
 			.expected = play_text(p, "error 11 in answer to %s, because %s has never been the leader", op->f,
 				play_node_name(p, op->node)),
 			.seen = say_answer(p, op),
@@ -155,7 +155,7 @@ static void need_newest_epoch(struct play *p, const struct op *failover)
 		const struct op *op = history_at(play_history(p), i);
 		if (succeeded(op, "failover") && op->return_seq < failover->call_seq && epoch_of(p, op) > epoch_of(p, failover))
 			FAIL_OPS(p, OPS(op, failover), .rule = "fencing: an old epoch never replaces a newer one",
-				.expected = play_text(p,
+				.kind = FINDING_SAFETY, .expected = play_text(p,
 					"an error or no reply to the failover with epoch %lld, because %s already led epoch %lld",
 					(long long)epoch_of(p, failover), play_node_name(p, op->node), (long long)epoch_of(p, op)),
 				.seen = say_acknowledged(p, failover),
@@ -177,7 +177,7 @@ void need_fenced_failovers(struct play *p)
 		need_newest_epoch(p, op);
 		lane_set fenced = possible_copies(p, op);
 		if (lane_set_count(fenced) < least)
-			FAIL_OPS(p, OPS(op), .rule = "fencing: a new leader first fences a majority",
+			FAIL_OPS(p, OPS(op), .rule = "fencing: a new leader first fences a majority", .kind = FINDING_SAFETY,
 				.expected = play_text(p, "failover_ok only after a majority of the %d nodes has accepted epoch %lld",
 					play_nodes(p), (long long)epoch_of(p, op)),
 				.seen = play_text(p, "%s, when only %s could have confirmed the epoch", say_acknowledged(p, op),

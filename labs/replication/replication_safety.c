@@ -169,7 +169,7 @@ static void blame_failover(struct play *p, const struct op *write, const struct 
 	result.is_wrong = !old_writer;
 	FAIL_OPS(p, OPS(write, failover, read),
 		.rule = old_writer || old_reader ? "fencing: a replaced leader completes no requests" :
-			"linearizability: a read after a failover reflects every acknowledged write",
+			"linearizability: a read after a failover reflects every acknowledged write", .kind = FINDING_SAFETY,
 		.expected = play_text(p,
 			"a read of key %s returns %lld or a newer value, because %s acknowledged that write at %s",
 			play_quote(p, json_member(write->request, "key")), (long long)repl_value_in(p, write->request),

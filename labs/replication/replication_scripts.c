@@ -52,7 +52,7 @@ static void need_unchanged(struct play *p, lane_set at, int64_t unused)
 				.expected = play_text(p, "the same value for key %lld as before the restart", (long long)key),
 				.seen = play_text(p, "%s; after the restart, %s", repl_say_read(p, before), repl_say_read(p, read)),
 				.hint = "does a follower save each entry before it serves it, and load its log in init?",
-				.lesson_rule = RULE_DURABILITY, .subject = subject_in_request(p, read, "key"),
+				.kind = FINDING_SAFETY, .lesson_rule = RULE_DURABILITY, .subject = subject_in_request(p, read, "key"),
 				.claims = { claim_result(p, before, "value"),
 					CLAIM(last_event(p, EVENT_KILL, read->node, LANE_NONE, read->call_seq), "crashed"),
 					claim_wrong_result(p, read, "value") });
@@ -222,7 +222,7 @@ void repl_need_old_epoch_rejected(struct play *p, int node, const char *more)
 	const struct op *op = play_send_body(p, -1, node, slice_of(body), ATTEMPT_MS);
 	play_wait(p, op);
 	if (op->status == OP_OK)
-		FAIL_OPS(p, OPS(op), .rule = "fencing: an old epoch never replaces a newer one",
+		FAIL_OPS(p, OPS(op), .rule = "fencing: an old epoch never replaces a newer one", .kind = FINDING_SAFETY,
 			.expected = play_text(p, "an error or no reply, because the failover to epoch %lld has succeeded",
 				(long long)repl_store(p)->epoch),
 			.seen = play_text(p, "%s, with epoch %lld", say_acknowledged(p, op), (long long)repl_store(p)->epoch - 1),

@@ -34,7 +34,7 @@ static void check_route(struct play *p, const struct proxied_call *call, const s
 		fail_attempt(p, call, (struct finding){ .rule = "routing: a call goes to the backend that it names",
 			.expected = play_text(p, "work for %s", play_node_name(p, (int)op->key)), .seen = say_event(p, e->seq),
 			.hint = "each backend is a different service. Where does n1 get the destination from?",
-			.lesson_rule = RULE_FORWARDING });
+			.kind = FINDING_OTHER, .lesson_rule = RULE_FORWARDING });
 }
 
 static void check_attempt(struct play *p, const struct proxied_call *call, const struct event *e)
@@ -54,7 +54,7 @@ static void check_attempt(struct play *p, const struct proxied_call *call, const
 		fail_attempt(p, call,
 			(struct finding){ .rule = "deadline propagation: an attempt gets only the time that is left",
 			.expected = left_ms > 0 ? play_text(p, "work with a timeout_ms of at most %lld", (long long)left_ms) :
-				"no attempt after the call's deadline",
+				"no attempt after the call's deadline", .kind = FINDING_OTHER,
 			.seen = play_text(p, "%s: %s", say_event(p, e->seq), play_quote(p, e->text)),
 			.hint = "does n1 compute the deadline when the call arrives, "
 				"and the remaining time before each attempt?", .lesson_rule = RULE_PROPAGATION });
@@ -95,7 +95,7 @@ static void need_error_11(struct play *p)
 		if (proxied(op) && op->answer.n && op->status != OP_OK && op->code != ERROR_REFUSED &&
 			!is_rejected_as_expired(op))
 			fail_reply(p, op, (struct finding){ .rule = "error codes: a call that does not succeed gets error 11",
-				.expected = "error 11",
+				.kind = FINDING_OTHER, .expected = "error 11",
 				.seen = say_answer(p, op), .hint = "does n1 pass on the error of a timeout instead of its own?",
 				.lesson_rule = RULE_VALIDITY });
 	}
@@ -208,7 +208,7 @@ static void tune_while_busy(struct play *p)
 	need_success_under(p, RULE_ONE_JOB, second, "no job was to fail", "does tune only set its two variables?");
 	int64_t gap_ms = (second->return_ns - first->return_ns) / NS_PER_MS;
 	if (play_supports(p, EXACT_TIME, "the check that a tune keeps the queue") && gap_ms < JOB_MS - TOLERANCE_MS)
-		FAIL_OPS(p, OPS(first, second), .rule = "a backend runs one job at a time, in order",
+		FAIL_OPS(p, OPS(first, second), .rule = "a backend runs one job at a time, in order", .kind = FINDING_OTHER,
 			.expected = play_text(p, "the second job ends at least %lld ms after the first", (long long)JOB_MS),
 			.seen = play_text(p, "%s, %lld ms after the first", say_answer(p, second), (long long)gap_ms),
 			.hint = "a tune with the same values arrived between the two jobs. Does it leave the queue unchanged?",
@@ -230,7 +230,7 @@ static void play_backend(struct play *p)
 		int64_t took_ms = ms_since_call(jobs[0], jobs[i]->return_ns), due_ms = (int64_t)(i + 1) * JOB_MS;
 		if (play_time_is_exact(p) ? took_ms < due_ms - 10 || took_ms > due_ms + 20 : took_ms < due_ms / 2)
 			FAIL_OPS(p, OPS(jobs[0], jobs[i]), .rule = "a backend runs one job at a time, in order",
-				.expected = play_text(p, "job %d ends after %lld ms", i + 1, (long long)due_ms),
+				.kind = FINDING_OTHER, .expected = play_text(p, "job %d ends after %lld ms", i + 1, (long long)due_ms),
 				.seen = play_text(p, "it ended after %lld ms", (long long)took_ms),
 				.hint = "does a job begin when the one before it ends, and take service_ms?",
 				.lesson_rule = RULE_ONE_JOB, .subject = proxy_subject(p, jobs[i]),

@@ -63,7 +63,7 @@ static void check_success(const struct backend *b, const struct job *job, const 
 	int64_t began_ns = job->arrival->t_ns > b->free_ns ? job->arrival->t_ns : b->free_ns;
 	int64_t late_ms = ms_between(began_ns, reply->t_ns) - b->service_ms;
 	if (job->must_fail)
-		fail_job(b, job, reply, (struct finding){ .rule = "a backend fails when it is told to",
+		fail_job(b, job, reply, (struct finding){ .rule = "a backend fails when it is told to", .kind = FINDING_OTHER,
 			.expected = "error 11, because fail_next was positive",
 			.hint = "does the work handler look at fail_next first, and count it down once for each job?",
 			.lesson_rule = RULE_INJECTED_FAILURES });
@@ -72,7 +72,7 @@ static void check_success(const struct backend *b, const struct job *job, const 
 	if (late_ms < -TOLERANCE_MS || late_ms > TOLERANCE_MS || (job != b->queue && b->service_ms > TOLERANCE_MS))
 		fail_job(b, job, reply, (struct finding){ .rule = "a backend runs one job at a time, in order",
 			.expected = play_text(p, "work_ok %lld ms after its arrival or after the end of the job before it, "
-				"whichever is later", (long long)b->service_ms),
+				"whichever is later", (long long)b->service_ms), .kind = FINDING_OTHER,
 			.hint = "does a job begin when the one before it ends, and take service_ms? Does a refused job add to the "
 				"backlog?", .lesson_rule = RULE_ONE_JOB });
 	if (b->part >= PART_OVERLOAD && ms_between(job->arrival->t_ns, reply->t_ns) - TOLERANCE_MS > job->timeout_ms)

@@ -8,19 +8,19 @@
 static const struct wording
 	queued = { "forwarding: a call is admitted or refused immediately", GUIDE,
 		"an attempt or error 11 as soon as {x} arrives", "{y}, {0} ms after its arrival",
-		"does a call wait for a slot, a token or another call? It must not be queued",
+		"does a call wait for a slot, a token or another call? It must not be queued", .kind = FINDING_OTHER,
 		.lesson_rule = RULE_FORWARDING, .claims = { CLAIM('a', "received it"), CLAIM_WRONG('b', "waited {0} ms") } },
 	early = { "attempts: n1 waits for a reply until the attempt times out", GUIDE,
 		"call_ok after a work_ok, and otherwise a wait of {1} ms for the attempt of {x}",
 		"{y}, {0} ms after the attempt, although the backend had sent no error",
 		"does each attempt have its own timer of 300 ms, or of the time that is left? Can another attempt's timer or "
-		"reply end it?",
+		"reply end it?", .kind = FINDING_OTHER,
 		.lesson_rule = RULE_RETRIES,
 		.claims = { CLAIM('a', "made an attempt"), CLAIM_WRONG('b', "gave up after {0} ms") } },
 	late = { "attempts: a retry begins within 50 ms of a failure", GUIDE,
 		"a retry of {x} within 50 ms after its attempt has failed", "{y}, {0} ms after {z}",
 		"does an attempt fail after 300 ms without a reply, and immediately on an error? "
-		"Is the backoff at most 50 ms?",
+		"Is the backoff at most 50 ms?", .kind = FINDING_OTHER,
 		.lesson_rule = RULE_RETRIES, .claims = { CLAIM_WRONG('b', "retried after {0} ms") } };
 
 enum { LATEST_MS = BACKOFF_MS + TOLERANCE_MS };

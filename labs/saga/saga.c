@@ -105,7 +105,7 @@ static void check_counters(struct play *p, const struct op *op)
 			.expected = play_text(p, "three counters that are not negative, and add up to %d", CAPACITY),
 			.hint = "was a step compensated twice? Does each request move units from one counter to another?",
 			.lesson_rule = RULE_CONSERVATION, .subject = SUBJECT("node", play_node_name(p, op->node), 0),
-			.claims = { CLAIM_WRONG(op->return_seq, say_counters(p, s)) });
+			.kind = FINDING_SAFETY, .claims = { CLAIM_WRONG(op->return_seq, say_counters(p, s)) });
 }
 
 /* Trips 1 to 5 had only malformed requests. */
@@ -115,7 +115,7 @@ static void need_no_trace_of_rejected(struct play *p)
 		const struct op *op = play_ask(p, ORCHESTRATOR, "{\"type\":\"status\",\"trip\":%d}", trip);
 		need_answer(p, op);
 		if (strcmp(json_get_string(play_answer(p, op), "state", ""), "unknown") != 0)
-			FAIL_OPS(p, OPS(op), .rule = "input validation: a rejected request changes nothing",
+			FAIL_OPS(p, OPS(op), .rule = "input validation: a rejected request changes nothing", .kind = FINDING_SAFETY,
 				.seen = say_answer(p, op),
 				.expected = play_text(p, "the state unknown, since each request for trip %d got error 12", trip),
 				.hint = "does n1 check all fields before it creates the trip?",
@@ -129,7 +129,7 @@ static void need_no_trace_of_rejected(struct play *p)
 		stock_equals(stock_of(p, stock), stock_of(p, play_ask(p, 1 + HOTEL, "{\"type\":\"stock\"}")))))
 		FAIL_OPS(p, OPS(op), .rule = "input validation: a rejected request changes nothing", .seen = say_answer(p, op),
 			.expected = "a sale of 1 unit, since the only earlier request for trip 5 got error 12",
-			.hint = "does a service check all fields before it creates a record?",
+			.kind = FINDING_SAFETY, .hint = "does a service check all fields before it creates a record?",
 			.lesson_rule = RULE_MALFORMED, .subject = SUBJECT("trip", "5", 0),
 			.claims = { CLAIM_WRONG(op->return_seq, "sold it nothing") });
 }

@@ -87,25 +87,25 @@ static struct finding property_of(struct play *p, const struct order *before, en
 	if (before->record == BARRED && is_forward(request))
 		return (struct finding){ .rule = "Atomicity: a request that arrives after its compensation is refused",
 			.hint = play_text(p, "the %s arrived before the %s. Does it leave a tombstone for a trip without a record?",
-				undo, name), .lesson_rule = RULE_TOMBSTONES };
+				undo, name), .kind = FINDING_SAFETY, .lesson_rule = RULE_TOMBSTONES };
 	if (before->record == REFUSED && is_forward(request))
-		return (struct finding){ .rule = "Idempotence: a refusal is final",
+		return (struct finding){ .rule = "Idempotence: a refusal is final", .kind = FINDING_SAFETY,
 			.hint = "is a refusal recorded, so that a duplicate is refused even when there are enough units again?",
 			.lesson_rule = RULE_IDEMPOTENCE };
 	if (!is_forward(request) && before->record != SOLD && before->record != HELD && before->record != RELEASED)
 		return (struct finding){ .rule = "Conservation: a compensation returns only what was taken",
-			.hint = play_text(p, "this trip never got any units. What does %s do then?", name),
+			.kind = FINDING_SAFETY, .hint = play_text(p, "this trip never got any units. What does %s do then?", name),
 			.lesson_rule = RULE_COMPENSATION };
 	if (before->record == RELEASED && !is_forward(request))
-		return (struct finding){ .rule = "Idempotence: a step is compensated once",
+		return (struct finding){ .rule = "Idempotence: a step is compensated once", .kind = FINDING_SAFETY,
 			.hint = play_text(p, "does the first %s change the trip's record, so that a duplicate returns nothing?",
 				name), .lesson_rule = RULE_COMPENSATION };
 	if (before->record != NO_RECORD && (is_forward(request) || (request == CONFIRM && before->record == SOLD)))
-		return (struct finding){ .rule = "Idempotence: a duplicate request has no effect",
+		return (struct finding){ .rule = "Idempotence: a duplicate request has no effect", .kind = FINDING_SAFETY,
 			.hint = play_text(p, "does %s look up the trip's record first? Is the record kept for good?", name),
 			.lesson_rule = RULE_IDEMPOTENCE };
 	return (struct finding){ .rule = "Conservation: each request moves exactly its trip's units",
-		.hint = play_text(p,
+		.kind = FINDING_SAFETY, .hint = play_text(p,
 			"which counters does %s change? A new trip is granted if its units are at most the free ones",
 			name), .lesson_rule = is_forward(request) ? RULE_SALE : RULE_COMPENSATION };
 }
@@ -264,7 +264,7 @@ static void exchange(struct play *p, struct exercise *x, struct order *o, enum r
 	if (json_get_int(play_answer(p, op), "trip", -1) != o->trip)
 		FAIL_OPS(p, OPS(op), .rule = "Reply format: a reply names its trip", .seen = say_answer(p, op),
 			.expected = play_text(p, "\"trip\":%lld", (long long)o->trip), .hint = "copy the field from the request",
-			.lesson_rule = RULE_MESSAGES);
+			.kind = FINDING_OTHER, .lesson_rule = RULE_MESSAGES);
 	/* After a release, a service may repeat its first reply or refuse. */
 	bool granted = o->record == SOLD || o->record == HELD;
 	if (is_forward(request) && o->record != RELEASED &&

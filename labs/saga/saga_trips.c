@@ -165,12 +165,12 @@ static void check_saga(struct play *p, const struct trip *t, int i)
 		forward = { "Saga order: a step begins after the one before it has committed", paper,
 			"n1 sends buy to {x} only after {y} has granted trip {0}", "n1 sent it at {@a}, without that grant",
 			"does n1 wait for each buy_ok, and stop at a refusal? Does the reply have the fields trip and granted?",
-			.lesson_rule = RULE_FORWARD_ORDER, .subject = SUBJECT("trip", "{0}", 0),
+			.kind = FINDING_SAFETY, .lesson_rule = RULE_FORWARD_ORDER, .subject = SUBJECT("trip", "{0}", 0),
 			.claims = { CLAIM('b', "refused it"), CLAIM_WRONG('a', "sent buy to {x}") } },
 		backward = { "Saga order: compensations run in reverse order", paper,
 			"n1 sends refund to {y} only after {x} has refunded trip {0}",
 			"{x} granted the trip at {@a}, and had not refunded it when n1 sent refund to {y} at {@b}",
-			"does n1 begin with the last step that succeeded, and wait for each refund_ok?",
+			"does n1 begin with the last step that succeeded, and wait for each refund_ok?", .kind = FINDING_SAFETY,
 			.lesson_rule = RULE_BACKWARD_ORDER, .subject = SUBJECT("trip", "{0}", 0),
 			.claims = { CLAIM('a', "granted it"), CLAIM_WRONG('b', "sent refund to {y}") } };
 	const struct leg *leg = &t->legs[i], *previous = &t->legs[i - 1];
@@ -188,13 +188,13 @@ static void check_confirm(struct play *p, const struct trip *t, uint64_t confirm
 		early = { "Atomicity: a trip is confirmed only after every service has granted it", tcc_part,
 			"a grant from {x} before any confirm for trip {0}", "n1 sent confirm at {@a}, without that grant",
 			"does n1 wait for a grant from each of the three services? A duplicate reply must not count twice",
-			.lesson_rule = RULE_ONE_DECISION, .subject = SUBJECT("trip", "{0}", 0),
+			.kind = FINDING_SAFETY, .lesson_rule = RULE_ONE_DECISION, .subject = SUBJECT("trip", "{0}", 0),
 			.claims = { CLAIM_WRONG('a', "confirmed without {x}") } },
 		both = { "Atomicity: a trip is confirmed or cancelled, never both", tcc_part, "one decision for trip {0}",
 			"n1 sent confirm at {@a}, and cancel at {@b}",
 			"what changed the decision? "
 			IF_CRASH("Is the decision saved before it is sent, so that a restart cannot change it? ") "Can the timeout "
-			"or a late reply still change the decision?",
+			"or a late reply still change the decision?", .kind = FINDING_SAFETY,
 			.lesson_rule = RULE_ONE_DECISION, .subject = SUBJECT("trip", "{0}", 0) };
 	for (int i = 0; i < LEGS; i++) {
 		if (!is_before(t->legs[i].granted, confirm))
@@ -228,16 +228,16 @@ static void check_service(struct play *p, const struct trip *t, int i)
 		late = { "Atomicity: a request that arrives after its compensation is refused", NULL,
 			"{a} refuses the late {x} for trip {0}", "it acknowledged {y} at {@a}, and granted the trip at {@b}",
 			"the {y} arrived before the {x}. Does it leave a tombstone for a trip without a record?",
-			.lesson_rule = RULE_TOMBSTONES, .subject = SUBJECT("trip", "{0}", 0),
+			.kind = FINDING_SAFETY, .lesson_rule = RULE_TOMBSTONES, .subject = SUBJECT("trip", "{0}", 0),
 			.claims = { CLAIM('a', "acknowledged {y}"), CLAIM_WRONG('b', "granted it") } },
 		refused = { "Validity: a service refuses only for lack of units", NULL,
 			"{a} grants the {1} units of trip {0}, because at least {2} were free", "it refused at {@a}",
-			"has the service lost units in an earlier request?",
+			"has the service lost units in an earlier request?", .kind = FINDING_SAFETY,
 			.lesson_rule = RULE_SALE, .subject = SUBJECT("trip", "{0}", 0),
 			.claims = { CLAIM_WRONG('a', "refused {1} units") } },
 		other_units = { "Validity: a service is asked for its own part of the trip", NULL,
 			"n1 asks {a} for the {1} units of trip {0}", "n1 asked for {3} at {@b}, and {a} refused",
-			"does n1 send each service its own number of units?",
+			"does n1 send each service its own number of units?", .kind = FINDING_SAFETY,
 			.lesson_rule = RULE_MESSAGES, .subject = SUBJECT("trip", "{0}", 0),
 			.claims = { CLAIM_WRONG('b', "asked for {3} units"), CLAIM('a', "refused them") } };
 	const struct leg *leg = &t->legs[i];
@@ -263,7 +263,7 @@ static enum trip_state state_in(struct play *p, const struct op *op)
 		if (strcmp(json_get_string(play_answer(p, op), "state", ""), state_names[state]) == 0)
 			return state;
 	FAIL_OPS(p, OPS(op), .rule = "Reply format: a trip is in one of four states", .seen = say_answer(p, op),
-		.expected = "unknown, pending, booked or failed",
+		.kind = FINDING_OTHER, .expected = "unknown, pending, booked or failed",
 		.hint = "every unfinished trip is pending, whatever its step", .lesson_rule = RULE_STATUS);
 }
 
@@ -273,7 +273,7 @@ static void check_reason(struct play *p, const struct trip *t)
 	static const struct wording hasty = { NO_HASTY_FAILURE, NULL,
 		"n1 keeps trying to book trip {0} for at least 1 s", "it was requested at {@a}, and n1 had given up by {@b}",
 		"no service had refused. Does n1 resend a request that has no reply, instead of giving up?",
-		.lesson_rule = RULE_VALIDITY, .subject = SUBJECT("trip", "{0}", 'a'),
+		.kind = FINDING_OTHER, .lesson_rule = RULE_VALIDITY, .subject = SUBJECT("trip", "{0}", 'a'),
 		.claims = { CLAIM('a', "got the request"), CLAIM_WRONG('b', "gave it up") } };
 	uint64_t began = t->requested->call_seq, gave_up = t->finished->return_seq;
 	for (int i = 0; i < LEGS; i++)
@@ -308,12 +308,12 @@ static void check_outcome(struct play *p, const struct trip *t)
 		booked = { "Atomicity: a booked trip has all three parts", NULL, "{x} has sold its part of trip {0}",
 			"n1 reported it as booked at {@a}, but {x} had not sent {y}",
 			"does the trip stay pending until the last reply? Do the messages have the guide's names and fields?",
-			.lesson_rule = RULE_STATUS, .subject = SUBJECT("trip", "{0}", 0),
+			.kind = FINDING_SAFETY, .lesson_rule = RULE_STATUS, .subject = SUBJECT("trip", "{0}", 0),
 			.claims = { CLAIM_WRONG('a', "reported it as booked") } },
 		failed = { "Atomicity: a failed trip keeps nothing", paper, "{b} has undone its part of trip {0}",
 			"n1 reported it as failed at {@a}. {b} granted it at {@b}, and had not sent {x}_ok",
 			"does n1 send {x} to every service that may have granted the trip, "
-			"and resend it until the reply arrives?",
+			"and resend it until the reply arrives?", .kind = FINDING_SAFETY,
 			.lesson_rule = RULE_STATUS, .subject = SUBJECT("trip", "{0}", 0),
 			.claims = { CLAIM('b', "granted it"), CLAIM_WRONG('a', "reported it as failed") } };
 	uint64_t said = t->finished->return_seq;
@@ -338,14 +338,14 @@ static void read_status(struct play *p, struct trip *t, const struct op *op)
 		blamed_crash(p, lane_bit(ORCHESTRATOR), t->accepted->return_seq, op->return_seq) : 0;
 	if (state != TRIP_UNKNOWN && !(t->requested && t->requested->call_seq < op->return_seq))
 		FAIL_OPS(p, OPS(op), .rule = "Validity: a trip exists only if a client requested it", .seen = say_answer(p, op),
-			.expected = play_text(p, "the state unknown for trip %lld", (long long)t->id),
+			.kind = FINDING_SAFETY, .expected = play_text(p, "the state unknown for trip %lld", (long long)t->id),
 			.hint = "what does status return for a trip without a record?",
 			.lesson_rule = RULE_STATUS, .subject = SUBJECT("trip", name_of(p, t), 0),
 			.claims = { CLAIM_WRONG(op->return_seq, play_text(p, "reported it as %s", state_names[state])) });
 	if (state == TRIP_UNKNOWN && t->accepted && t->accepted->return_seq < op->call_seq)
 		FAIL_OPS(p, OPS(t->accepted, op), .rule = "Durability: an accepted trip is never forgotten",
 			.expected = play_text(p, "n1 knows trip %lld, which it accepted at %s", (long long)t->id,
-				say_time(p, t->accepted->return_ns)),
+				say_time(p, t->accepted->return_ns)), .kind = FINDING_SAFETY,
 			.seen = say_answer(p, op),
 			.hint = "what did n1 do with this trip's record?"
 				IF_RESTART(" Is the trip saved before the reply, and loaded after a restart?"),
@@ -355,7 +355,7 @@ static void read_status(struct play *p, struct trip *t, const struct op *op)
 				CLAIM(crash, "crashed"),
 				CLAIM_WRONG(op->return_seq, "does not know it") });
 	if (t->finished && state != t->outcome && (state >= TRIP_BOOKED || t->finished->return_seq < op->call_seq))
-		FAIL_OPS(p, OPS(t->finished, op), .rule = "Durability: the outcome of a trip is final",
+		FAIL_OPS(p, OPS(t->finished, op), .rule = "Durability: the outcome of a trip is final", .kind = FINDING_SAFETY,
 			.expected = play_text(p, "trip %lld stays %s, as reported at %s", (long long)t->id, state_names[t->outcome],
 				say_time(p, t->finished->return_ns)),
 			.seen = say_answer(p, op),
@@ -559,7 +559,7 @@ void need_prompt_cancel(struct play *p, struct trip *t)
 {
 	static const struct wording slow = { "Liveness: a refused trip is cancelled without a timeout", tcc_part,
 		"n1 cancels trip {0} when it has a refusal", "{a} refused it at {@a}, but n1 sent cancel only at {@b}",
-		"does a reply with granted: false cancel the trip, or does n1 wait for its timer?",
+		"does a reply with granted: false cancel the trip, or does n1 wait for its timer?", .kind = FINDING_LIVENESS,
 		.lesson_rule = RULE_TIMEOUT, .subject = SUBJECT("trip", "{0}", 0),
 		.claims = { CLAIM('a', "refused it"), CLAIM_WRONG('b', "cancelled it late") } };
 	need_finished(p, t, FINISH_MS);
@@ -591,7 +591,7 @@ static void check_stock(struct play *p, int service)
 	need_trip_rules(p);
 	FAIL_OPS(p, OPS(op), .rule = "Conservation: a service has sold exactly the units of the booked trips",
 		.expected = play_text(p, "%s at the %s service", say_stock(p, want), service_names[service]),
-		.seen = say_answer(p, op),
+		.kind = FINDING_SAFETY, .seen = say_answer(p, op),
 		.hint = got.free == want.free && got.held > 0 ?
 			"units of booked trips are still held. Does confirm move them to sold?"
 			IF_RESTART(" Is that saved before confirm_ok?") :

@@ -400,7 +400,7 @@ static void submit_invalid_job(struct play *p)
 	for (size_t i = 0; i < json_array_size(launches); i++)
 		if (json_is_string(json_array_get(launches, i)) &&
 			strcmp(json_string_value(json_array_get(launches, i)), "rejected") == 0)
-			FAIL_OPS(p, OPS(op), .rule = "a rejected request has no effect",
+			FAIL_OPS(p, OPS(op), .rule = "a rejected request has no effect", .kind = FINDING_SAFETY,
 				.expected = "no task of a job that got error 12",
 				.seen = say_answer(p, op), .hint = "does the scheduler validate a request before it stores anything?",
 				.lesson_rule = RULE_MALFORMED, .subject = SUBJECT("job", "rejected", 0),

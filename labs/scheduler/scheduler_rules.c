@@ -150,7 +150,7 @@ static struct yarn_job *named_job(const struct decision *d, const json_t *name)
 	FAIL_DECISION(d, .rule = "a reply names submitted jobs", .expected = "a job's name for each task",
 		.seen = json_is_string(name) ? play_text(d->p, "a task belongs to the unknown job \"%s\"",
 			play_quote(d->p, slice_of(json_string_value(name)))) : "a job's name is not a string",
-		.hint = "launch and kill are lists of job names, one for each task",
+		.kind = FINDING_OTHER, .hint = "launch and kill are lists of job names, one for each task",
 		.lesson_rule = RULE_NO_TASK_TWICE, .claims = { DECIDED(d, "named an unknown job") });
 }
 
@@ -254,7 +254,7 @@ static void check_queue_order(const struct decision *d, const struct yarn_job *j
 	const struct yarn_queue *q = waiting->queue;
 	FAIL_DECISION(d, .rule = "no starvation: the queue with the lowest usage / guarantee goes first",
 		.expected = play_text(d->p, "%s, which uses %d GB of its guaranteed %d, is served first: %s is waiting",
-			q->name, yarn_queue_usage(d->y, q), q->guarantee, waiting->name),
+			q->name, yarn_queue_usage(d->y, q), q->guarantee, waiting->name), .kind = FINDING_OTHER,
 		.seen = play_text(d->p, "a task goes to %s in %s, which already uses %d of %d", j->name, j->queue->name,
 			yarn_queue_usage(d->y, j->queue), j->queue->guarantee),
 		.hint = ask_about_wait(d, waiting, waiting->memory > free_memory(d) ?
@@ -269,7 +269,7 @@ static void check_job_order(const struct decision *d, const struct yarn_job *j)
 {
 	const struct yarn_job *other = job_ahead(d, j);
 	if (other && !j->queue->is_fair)
-		FAIL_DECISION(d, .rule = "FIFO: the oldest job of a queue goes first",
+		FAIL_DECISION(d, .rule = "FIFO: the oldest job of a queue goes first", .kind = FINDING_OTHER,
 			.expected = play_text(d->p, "%s is served first: it is older, and has a pending task", other->name),
 			.seen = play_text(d->p, "a task goes to %s", j->name),
 			.hint = ask_about_wait(d, other, other->memory > free_memory(d) ?
@@ -279,7 +279,7 @@ static void check_job_order(const struct decision *d, const struct yarn_job *j)
 			.lesson_rule = other->memory > free_memory(d) ? RULE_RESERVATION : RULE_FIFO,
 			.claims = { DECIDED(d, play_text(d->p, "passed over %s", other->name)) });
 	if (other)
-		FAIL_DECISION(d, .rule = "fairness: the job with the least memory goes first",
+		FAIL_DECISION(d, .rule = "fairness: the job with the least memory goes first", .kind = FINDING_OTHER,
 			.expected = play_text(d->p, "%s is served first: it uses %d GB", other->name, job_usage(other)),
 			.seen = play_text(d->p, "a task goes to %s, which already uses %d GB", j->name, job_usage(j)),
 			.hint = ask_about_wait(d, other,
@@ -308,7 +308,7 @@ static void launch(const struct decision *d, struct yarn_job *j)
 {
 	check_resources(d, j);
 	if (!may_use_machine(d, j))
-		FAIL_DECISION(d, .rule = "locality: a job waits for a machine that has its input",
+		FAIL_DECISION(d, .rule = "locality: a job waits for a machine that has its input", .kind = FINDING_OTHER,
 			.expected = play_text(d->p, "%s passes up other machines for %d heartbeats", j->name, LOCALITY_DELAY),
 			.seen = play_text(d->p, "it gets a remote task after %d", j->most_wait),
 			.hint = play_text(d->p, "does the job's wait begin at its submission, and again at each local launch?"
@@ -375,7 +375,7 @@ static void check_work_conservation(const struct decision *d)
 static void kill_task(const struct decision *d, struct yarn_job *j)
 {
 	if (j->running[d->machine] == 0)
-		FAIL_DECISION(d, .rule = "only a running task is killed",
+		FAIL_DECISION(d, .rule = "only a running task is killed", .kind = FINDING_OTHER,
 			.expected = "kills of tasks that this heartbeat reported",
 			.seen = play_text(d->p, "no task of %s is left to kill", j->name),
 			.hint = "does the scheduler choose its victims on the machine that sent the heartbeat?",
@@ -402,7 +402,7 @@ static int kill_tasks(const struct decision *d, const json_t *names)
 {
 	int largest = 0;
 	if (json_array_size(names) && !may_preempt(d->y))
-		FAIL_DECISION(d, .rule = "preemption only restores a guarantee",
+		FAIL_DECISION(d, .rule = "preemption only restores a guarantee", .kind = FINDING_OTHER,
 			.expected = "no kill, because no queue with preempt has a pending task within its guarantee",
 			.seen = "a task is killed",
 			.hint = "does the waiting queue have preempt? Would the task exceed its guarantee?",
@@ -421,11 +421,12 @@ static void check_kills_needed(const struct decision *d, int largest_victim, int
 {
 	if (free_memory(d) >= largest_victim)
 		FAIL_DECISION(d, .rule = "preemption kills no more than it needs", .expected = "launches that need each kill",
+			.kind = FINDING_OTHER,
 			.seen = play_text(d->p, "%d GB stay free, enough for any of the victims", free_memory(d)),
 			.hint = "does the scheduler stop killing when the task fits? Does it kill nothing if the task cannot fit?",
 			.lesson_rule = RULE_NO_KILL_IN_VAIN, .claims = { DECIDED(d, "killed too many tasks") });
 	if (!may_preempt(d->y) && needed <= room)
-		FAIL_DECISION(d, .rule = "preemption kills no more than it needs",
+		FAIL_DECISION(d, .rule = "preemption kills no more than it needs", .kind = FINDING_OTHER,
 			.expected = "kills only to restore a guarantee",
 			.seen = play_text(d->p, "that takes %d GB, and %d GB were free without one of the kills", needed, room),
 			.hint = "does the scheduler stop killing when the task fits? Does it kill although the task already fits?",

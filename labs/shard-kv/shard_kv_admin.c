@@ -127,7 +127,7 @@ void admin_repeat(struct play *p, const struct admin_op *done)
 		"Raft (extended version), section 8", "the same reply to both copies of {x}",
 		"{b} replied {y}, and later {d} replied {z}",
 		"does the controller's state machine have a session table, which also stores errors, "
-		"and is it in the snapshots?",
+		"and is it in the snapshots?", .kind = FINDING_SAFETY,
 		.lesson_rule = RULE_ONE_EFFECT };
 	struct admin_op again = *done;
 	again.first = again.reply = NULL;

@@ -131,7 +131,7 @@ static struct shard_config read_config(struct play *p, const struct op *reply)
 	}
 	if (!valid)
 		FAIL_OPS(p, OPS(reply), .rule = "correct replies: a configuration assigns every shard to a group",
-			.source = GUIDE,
+			.kind = FINDING_SAFETY, .source = GUIDE,
 			.expected = play_text(p, "`groups` lists distinct groups from 1 to %d, and `shards` has one of them for "
 				"each of the %d shards", shard_world(p)->groups - 1, SHARD_COUNT),
 			.seen = say_answer(p, reply),
@@ -147,7 +147,7 @@ static void take_config(struct play *p, const struct admin_op *o)
 	struct shard_config got = read_config(p, o->reply), *known = &w->config[o->number];
 	if (o->asked != LATEST && o->asked != o->number)
 		FAIL_OPS(p, OPS(o->reply), .rule = "correct replies: a query returns the requested configuration",
-			.source = GUIDE,
+			.kind = FINDING_SAFETY, .source = GUIDE,
 			.expected = play_text(p, "configuration %lld, or error 20 if it does not exist", (long long)o->asked),
 			.seen = say_op(p, o), .hint = with_snapshot(p, "does the controller keep all earlier configurations, each "
 				"at the position of its number?", o->reply),
@@ -157,14 +157,14 @@ static void take_config(struct play *p, const struct admin_op *o)
 		FAIL_OPS(p, OPS(o->reply), .rule = "correct replies: group 1 begins with all shards", .source = GUIDE,
 			.expected = play_text(p, "configuration 0 has %s", say_config(p, known)), .seen = say_op(p, o),
 			.hint = w->changes ? "does a later change modify the lists of configuration 0 instead of copies?" :
-				"how does your node create configuration 0?",
+				"how does your node create configuration 0?", .kind = FINDING_SAFETY,
 			.lesson_rule = RULE_QUERIES, .subject = config_subject(p, 0),
 			.claims = { CLAIM_WRONG(o->reply->return_seq, "returned a different one") });
 	if (known->reply && !are_equal(known, &got))
 		FAIL_OPS(p, OPS(known->reply, o->reply), .rule = "agreement: a configuration never changes", .source = GUIDE,
 			.expected = play_text(p, "configuration %lld is the same in every reply", (long long)o->number),
 			.seen = play_text(p, "%s, but %s", say_answer(p, known->reply), say_answer(p, o->reply)),
-			.hint = with_snapshot(p, disagreement_hint(p, known->reply, o->reply), o->reply),
+			.kind = FINDING_SAFETY, .hint = with_snapshot(p, disagreement_hint(p, known->reply, o->reply), o->reply),
 			.lesson_rule = RULE_IMMUTABLE, .subject = config_subject(p, o->number),
 			.claims = { CLAIM(known->reply->return_seq, "returned it"),
 				CLAIM_WRONG(o->reply->return_seq, "returned another one") });
@@ -179,7 +179,7 @@ static void take_change(struct play *p, const struct admin_op *o)
 	struct shard_config *c = &shard_world(p)->config[o->number];
 	if (c->creator)
 		FAIL_OPS(p, OPS(c->creator->reply, o->reply), .rule = "uniqueness: each change creates a new configuration",
-			.source = GUIDE, .expected = "different numbers for different changes",
+			.kind = FINDING_SAFETY, .source = GUIDE, .expected = "different numbers for different changes",
 			.seen = play_text(p, "%s; %s", say_op(p, c->creator), say_op(p, o)), .hint = HINT_LOG,
 			.lesson_rule = RULE_CHANGES, .subject = config_subject(p, o->number),
 			.claims = { config_claim(p, c->creator->reply, false), config_claim(p, o->reply, true) });
@@ -199,7 +199,7 @@ void configs_take(struct play *p, struct admin_op *o)
 	int least = o->kind != ADMIN_QUERY;
 	if (o->number < least || o->number > w->changes)
 		FAIL_OPS(p, OPS(o->reply), .rule = "correct replies: each change creates at most one configuration",
-			.source = GUIDE,
+			.kind = FINDING_SAFETY, .source = GUIDE,
 			.expected = play_text(p, "a number from %d to %lld, since %lld changes were requested", least,
 				(long long)w->changes, (long long)w->changes),
 			.seen = say_op(p, o),
@@ -289,7 +289,7 @@ static void need_successor(struct play *p, const struct admin_op *o)
 	struct shard_config expected = after[-1];
 	if (!is_allowed(w, &expected, o))
 		fail_change(p, o, (struct finding){ .rule = "correct replies: an invalid change is refused",
-			.expected = "error 22, and no new configuration",
+			.kind = FINDING_SAFETY, .expected = "error 22, and no new configuration",
 			.hint = "does the state machine check each condition in the guide's table when it applies the change?",
 			.lesson_rule = RULE_REFUSALS });
 	if (o->kind == ADMIN_MOVE)
@@ -298,7 +298,7 @@ static void need_successor(struct play *p, const struct admin_op *o)
 		expected.groups ^= 1u << o->group;
 	if (o->kind == ADMIN_MOVE ? !are_equal(&expected, after) : expected.groups != after->groups)
 		fail_change(p, o, (struct finding){ .rule = "correct replies: a configuration follows from the previous one",
-			.expected = o->kind == ADMIN_MOVE ? say_config(p, &expected) :
+			.kind = FINDING_SAFETY, .expected = o->kind == ADMIN_MOVE ? say_config(p, &expected) :
 				play_text(p, "group %d is %s, and no other", o->group, o->kind == ADMIN_JOIN ? "added" : "removed"),
 			.hint = "does the change start from a copy of the latest configuration, and is it deterministic? Only join "
 				"and leave rebalance",
@@ -369,7 +369,7 @@ static void need_real_time(struct play *p, const struct admin_op *o, bool comple
 		FAIL_OPS(p, OPS(o->reply), .rule = "correct replies: a valid request is executed", .source = GUIDE,
 			.expected = is_query ? play_text(p, "a configuration, since number %lld existed before the request",
 				(long long)from) : play_text(p, "success, since configuration %lld has %s", (long long)from,
-				say_config(p, &w->config[from])),
+				say_config(p, &w->config[from])), .kind = FINDING_SAFETY,
 			.seen = say_op(p, o), .hint = refusal_hint(p, o, newest),
 			.lesson_rule = refusal_rule, .subject = config_subject(p, is_query ? o->asked : from),
 			.claims = { config_claim(p, o->reply, true),
@@ -379,7 +379,7 @@ static void need_real_time(struct play *p, const struct admin_op *o, bool comple
 			.source = GUIDE, .expected = play_text(p, "a number of at least %lld", (long long)from + !is_query),
 			.seen = play_text(p, "%s. Afterward, %s", say_op(p, newest), say_op(p, o)), .hint = HINT_LOG,
 			.lesson_rule = config_rule(p, RULE_LINEARIZABLE_CONTROLLER, newest->reply, o->reply),
-			.subject = config_subject(p, from),
+			.kind = FINDING_SAFETY, .subject = config_subject(p, from),
 			.claims = { config_claim(p, newest->reply, false), config_claim(p, o->reply, true) });
 }
 
@@ -392,7 +392,7 @@ void configs_judge(struct play *p, bool complete)
 			FAIL_OPS(p, OPS(c->reply), .rule = "exactly-once semantics: a change takes effect once", .source = GUIDE,
 				.expected = "each configuration's number is in the reply to the change that created it",
 				.seen = play_text(p, "no change returned %lld, but %s", (long long)number, say_answer(p, c->reply)),
-				.hint = HINT_TWICE,
+				.kind = FINDING_SAFETY, .hint = HINT_TWICE,
 				.lesson_rule = RULE_ONE_EFFECT, .subject = config_subject(p, number),
 				.claims = { config_claim(p, c->reply, true) });
 		if (c->creator && c->reply && is_known(w, number - 1))

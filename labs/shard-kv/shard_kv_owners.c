@@ -294,7 +294,7 @@ static _Noreturn void fail_owner(struct play *p, const struct op *r, const struc
 {
 	int shard = shard_of(r->key), group = group_of(r->node);
 	if (!before || config_for(shard_world(p), r, 0) < 0)
-		FAIL_OPS(p, OPS(r), .rule = "single ownership: only the owner serves a shard",
+		FAIL_OPS(p, OPS(r), .rule = "single ownership: only the owner serves a shard", .kind = FINDING_SAFETY,
 			.source = "the lab's guide, part 2",
 			.expected = play_text(p, "error 11, since no configuration had assigned shard %d to group %d",
 				shard, group),
@@ -307,7 +307,7 @@ static _Noreturn void fail_owner(struct play *p, const struct op *r, const struc
 	FAIL_OPS(p, OPS(before->request, r), .rule = "single ownership: a shard never has two owners", .source = GUIDE,
 		.expected = play_text(p, "group %d stops serving shard %d before group %d begins. Its owners are %s",
 			group, shard,
-			other, say_owners(p, shard, r)),
+			other, say_owners(p, shard, r)), .kind = FINDING_SAFETY,
 		.seen = play_text(p, "%s. Afterward, %s", say_execution(p, before->request), say_execution(p, r)),
 		.hint = play_text(p, "does group %d freeze the shard in its log before it sends it, and check that when it "
 			"applies a request? Does group %d wait for the data before it serves?%s", group, other,

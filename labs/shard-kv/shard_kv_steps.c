@@ -397,7 +397,7 @@ static void misdirected(struct play *p, lane_set set, int64_t n)
 			const struct op *op = play_send_body(p, -1, node, slice_of(for_controller[i]), KV_TRY_MS);
 			play_wait(p, op);
 			if (op->status == OP_OK || (op->status == OP_FAILED && op->code != ERROR_UNAVAILABLE))
-				FAIL_OPS(p, OPS(op), .rule = "correct replies: only the controller configures",
+				FAIL_OPS(p, OPS(op), .rule = "correct replies: only the controller configures", .kind = FINDING_SAFETY,
 					.seen = say_answer(p, op),
 					.expected = play_text(p, "error 11 from a data node for %s", for_controller[i]),
 					.hint = "does the node check that a request is for its own kind of group, "
@@ -419,7 +419,7 @@ static void retry(struct play *p, struct kv_op *o)
 		"the lab's guide, part 3", "a retry of {x} (session s{0}, seq {1}) gets the original reply, {y}",
 		"{b} of group {2} executed it. After the move, {d} of group {3} replied {z}",
 		"does the session table move with the shard, with its stored replies, including errors?",
-		.lesson_rule = RULE_SESSIONS_FOLLOW };
+		.kind = FINDING_SAFETY, .lesson_rule = RULE_SESSIONS_FOLLOW };
 	const struct kv_op done = *o;
 	o->status = OP_PENDING;
 	o->nodes = group_nodes(owner_now(shard_world(p), shard_of(o->key)));

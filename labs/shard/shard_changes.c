@@ -70,7 +70,7 @@ static void repeat_unfinished_leave(struct play *p)
 		const struct op *list = play_ask(p, lane_first(last), "{\"type\":\"keys\"}");
 		if (json_array_size(json_get(play_need_answer(p, list), "keys")) > 0)
 			FAIL_OPS(p, OPS(leave[i], list),
-				.rule = "completed changes: leave_ok means that the node's keys have migrated",
+				.rule = "completed changes: leave_ok means that the node's keys have migrated", .kind = FINDING_SAFETY,
 				.expected = play_text(p, "no leave_ok while %s is isolated and still has keys", say_nodes(p, last)),
 				.seen = play_text(p, "%s; then %s", say_answer(p, leave[i]), say_answer(p, list)),
 				.hint = i ? "this request repeated a leave whose migration had not finished. Does n1 wait for that "

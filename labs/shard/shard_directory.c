@@ -74,7 +74,7 @@ void shard_need_placed(struct play *p, lane_set set, int64_t n)
 		uint64_t placed = last_placement(p, t->placed[i]);
 		const char *crash = say_crash(p, placed ? placed : 1, t->now->list[keeper]->call_seq, &kill);
 		FAIL_OPS(p, OPS(t->now->list[keeper], t->now->list[t->place[i]]),
-			.rule = "placement: a key stays on the node it was assigned to",
+			.rule = "placement: a key stays on the node it was assigned to", .kind = FINDING_OTHER,
 			.expected = play_text(p, "%s is stored on %s, because n1 acknowledged that placement", t->placed[i],
 				play_node_name(p, t->place[i])),
 			.seen = play_text(p, "it is stored on %s%s", play_node_name(p, keeper), crash),

@@ -175,7 +175,7 @@ static _Noreturn void fail_lost(struct play *p, const struct op *put, const stru
 	const char *crash = say_crash(p, holder_kill ? holder_kill : put->call_seq, get->return_seq, &kill);
 	const char *since = change ? play_text(p, "; \"%s %s\" was requested at %s", change->f,
 		json_get_string(play_json(p, change->request), "node", "?"), say_time(p, change->call_ns)) : "";
-	struct finding f = { .rule = "durability: a stored key can be read from any node",
+	struct finding f = { .rule = "durability: a stored key can be read from any node", .kind = FINDING_SAFETY,
 		.expected = play_text(p, "a value for %s, because %s acknowledged a put at %s", t.key,
 			play_node_name(p, put->node), say_time(p, put->return_ns)),
 		.seen = play_text(p, "%s%s%s", say_answer(p, get), since, crash),

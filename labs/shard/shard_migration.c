@@ -51,7 +51,7 @@ static void need_newer(struct play *p, const struct op *put)
 	if (e)
 		FAIL_OPS(p, OPS(put, get), .rule = "no lost updates: migration never overwrites a newer value",
 			.expected = play_text(p, "%lld for %s, which %s acknowledged at %s", (long long)value, key,
-				play_node_name(p, put->node), say_time(p, put->return_ns)),
+				play_node_name(p, put->node), say_time(p, put->return_ns)), .kind = FINDING_SAFETY,
 			.seen = play_text(p, "%s, carrying the old value; then %s returned %lld at %s", say_event(p, e->seq),
 				play_node_name(p, get->node), (long long)shown, say_time(p, get->return_ns)),
 			.hint = hint_diagnosis(p, e->seq, put->return_seq, "the old value arrived after this put. How does the "

@@ -48,7 +48,7 @@ static _Noreturn void fail_scan(struct play *p, const struct op *op, const char 
 	if (!*more && *less)
 		claim = (struct finding_claim)CLAIM_LACKS(op->return_seq, "left it out");
 	FAIL_OPS(p, OPS(op), .rule = "range scan: the result is exactly the keys in the range, sorted", .expected = wanted,
-		.seen = play_text(p, "%s: %s", what, say_answer(p, op)),
+		.kind = FINDING_SAFETY, .seen = play_text(p, "%s: %s", what, say_answer(p, op)),
 		.hint = *more ? "check the bounds: `from` is inclusive and `to` is exclusive" :
 			"do you query every node that overlaps the range, and sort the combined results?",
 		.lesson_rule = RULE_RANGE_SCANS, .subject = subject,
@@ -142,7 +142,7 @@ static _Noreturn void fail_live_scan(struct play *p, const struct op *scan, cons
 		claim = (struct finding_claim)CLAIM_LACKS(scan->return_seq, "left it out of a scan");
 	const char *silent = put ? why_incomplete(p, scan) : NULL;
 	(play_fail_ops)(p, OPS(put ? put : scan, scan), (struct finding){
-		.rule = "range scan: a scan during a split returns every stored key once",
+		.rule = "range scan: a scan during a split returns every stored key once", .kind = FINDING_SAFETY,
 		.expected = "every key that was acknowledged before the scan began, once and in order, and only written keys",
 		.seen = play_text(p, "%s %s: %s", key, what, say_answer(p, scan)),
 		.hint = silent ? silent :

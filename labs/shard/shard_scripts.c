@@ -36,7 +36,7 @@ static void need_value(struct play *p, const char *key)
 	need_keys(p, read);
 	int64_t value = json_get_int(play_json(p, put->request), "value", 0);
 	if (json_get_int(play_answer(p, read), "value", 0) != value)
-		FAIL_OPS(p, OPS(put, read), .rule = "read-your-writes: a get returns the latest value",
+		FAIL_OPS(p, OPS(put, read), .rule = "read-your-writes: a get returns the latest value", .kind = FINDING_SAFETY,
 			.expected = play_text(p, "%lld for %s", (long long)value, key), .seen = say_answer(p, read),
 			.hint = "check that `put` overwrites an existing value, and that `get` reads the same table",
 			.lesson_rule = RULE_LINEARIZABILITY, .subject = subject_in_request(p, put, "key"),
@@ -105,7 +105,7 @@ static void ask_unknown(struct play *p, lane_set set, int64_t n)
 			continue;
 		if (op->status != OP_OK)
 			need_answer(p, op);
-		FAIL_OPS(p, OPS(op), .rule = "validity: a get of an unknown key fails",
+		FAIL_OPS(p, OPS(op), .rule = "validity: a get of an unknown key fails", .kind = FINDING_SAFETY,
 			.expected = "error 20, because the key \"eve\" was never written", .seen = say_answer(p, op),
 			.hint = "does the owner return error 20 for a missing key, and does the forwarding node relay that error?",
 			.lesson_rule = RULE_LINEARIZABILITY, .subject = subject_in_request(p, op, "key"),
@@ -213,7 +213,7 @@ void shard_need_share(struct play *p, lane_set set, int64_t more)
 		.expected = play_text(p, "%s owns some of the %zu keys after it has joined", name, t->now->n),
 		.seen = play_text(p, "%s; then %s", say_answer(p, joined), say_answer(p, t->now->list[last])),
 		.hint = play_text(p, "does `join` add %s to the member list of every node, and does each node transfer the "
-			"keys that it no longer owns?", name),
+			"keys that it no longer owns?", name), .kind = FINDING_OTHER,
 		.lesson_rule = RULE_REBALANCING, .subject = SUBJECT("node", name, joined->call_seq),
 		.claims = { CLAIM(joined->return_seq, "acknowledged its join"),
 			CLAIM_WRONG(t->now->list[last]->return_seq, "lists no keys") });

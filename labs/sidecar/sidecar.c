@@ -175,7 +175,7 @@ static void need_share(struct play *p, size_t mark, int host, struct range r, in
 	if (got >= r.least && got <= r.most)
 		return;
 	const char *attempts = play_text(p, "%d attempt%s", got, got == 1 ? "" : "s");
-	struct finding f = { .rule = rule, .nodes = lane_bit(PROXY) | lane_bit(host), .hint = hint,
+	struct finding f = { .rule = rule, .kind = FINDING_OTHER, .nodes = lane_bit(PROXY) | lane_bit(host), .hint = hint,
 		.expected = play_text(p, "%s gets %d to %d of %d attempts, after %s", play_node_name(p, host), r.least, r.most,
 			attempts_since(p, mark, ANY_NODE), play_quote(p, newest->op->request)),
 		.seen = play_text(p, "%s got %s", play_node_name(p, host), attempts),
@@ -217,7 +217,7 @@ static void need_no_hosts(struct play *p)
 	need_reply(p, op);
 	if (op->code != ERROR_REFUSED)
 		fail_reply(p, op, (struct finding){ .rule = "discovery: a call is refused while there are no hosts",
-			.expected = "error 11",
+			.kind = FINDING_OTHER, .expected = "error 11",
 			.seen = say_answer(p, op), .hint = "what does n1 do when its list of hosts is empty?",
 			.lesson_rule = RULE_NO_HOSTS });
 }
@@ -320,7 +320,7 @@ static void avoid_slow_host(struct play *p, int slow_host)
 			check(p);
 			FAIL_OPS(p, OPS(busy, c.op),
 				.rule = "least connections: a call goes to a host with the fewest attempts in flight",
-				.expected = "an idle host",
+				.kind = FINDING_OTHER, .expected = "an idle host",
 				.seen = play_text(p, "%s, although the attempt of %s was still in flight there",
 					say_event(p, proxied(c.op)->first_sent), say_time(p, busy->call_ns)),
 				.hint = "does a host's count rise with each attempt, and fall again when the attempt ends?",
@@ -398,7 +398,7 @@ static void need_same_hosts(struct play *p, const struct placement *keys, int re
 		int host = route(p, keys[i].key, forwarding_hint);
 		if (host != keys[i].host && keys[i].host != removed)
 			FAIL_OPS(p, OPS(history_at(play_history(p), proxy_mark(p) - 1)), .hint = hint,
-				.rule = "consistent hashing: a key moves only while its host is missing",
+				.rule = "consistent hashing: a key moves only while its host is missing", .kind = FINDING_OTHER,
 				.expected = play_text(p, "user-%lld goes to %s, as it did at first", (long long)keys[i].key,
 					play_node_name(p, keys[i].host)),
 				.seen = play_text(p, "it went to %s after %s", play_node_name(p, host), after),
@@ -567,7 +567,7 @@ static void need_ejection(struct play *p, int host, const struct op *third, cons
 		const struct op *op = call_once(p);
 		if (proxied(op)->first_host == host && op->return_ns < until_ns)
 			FAIL_OPS(p, OPS(third, op),
-				.rule = "outlier ejection: a host that keeps failing gets no calls for a second",
+				.rule = "outlier ejection: a host that keeps failing gets no calls for a second", .kind = FINDING_OTHER,
 				.expected = play_text(p, "no attempt at %s, whose third consecutive failure was at %s",
 					play_node_name(p, host), say_time(p, third->return_ns)),
 				.seen = say_event(p, proxied(op)->first_sent), .hint = hint,
@@ -944,6 +944,7 @@ static void need_rejected_calls_dropped(struct play *p, size_t mark)
 		FOR_EVENTS(e, p, op->call_seq, EVENT_SEND, "work")
 			if (e->cause == op->call_seq && op->code == ERROR_MALFORMED)
 				FAIL_OPS(p, OPS(op), .rule = "input validation: a rejected request has no effect",
+					.kind = FINDING_SAFETY,
 					.expected = play_text(p, "no attempt for %s, which got error 12", play_quote(p, op->request)),
 					.seen = say_event(p, e->seq), .hint = "does the handler return after the error?",
 					.lesson_rule = RULE_MALFORMED, .subject = SUBJECT("request", op->f, op->call_seq),

@@ -166,7 +166,7 @@ static _Noreturn void fail_unlisted(struct play *p, const struct proxied_call *c
 {
 	const struct config *stale = stale_listing(p, known, e->dst);
 	struct finding f = { .rule = "discovery: calls go only to the hosts of the newest configuration",
-		.expected = known ? play_text(p, "a host from %s", play_quote(p, known->op->request)) :
+		.kind = FINDING_OTHER, .expected = known ? play_text(p, "a host from %s", play_quote(p, known->op->request)) :
 			"error 11, because n1 has no configuration yet",
 		.seen = say_event(p, e->seq),
 		.lesson_rule = !known ? RULE_NO_HOSTS : known->canary == e->dst ? RULE_TRAFFIC_SPLIT : RULE_DISCOVERY,
@@ -194,7 +194,7 @@ static void need_current_host(struct play *p, const struct proxied_call *call, c
 	const struct config *known = config_before(p, earliest_failure(p, call, retry));
 	if (known && !may_be_listed(p, known, retry->dst))
 		fail_attempt(p, call, (struct finding){ .rule = "discovery: a retry goes to a host that is still in use",
-			.expected = play_text(p, "a host from %s", play_quote(p, known->op->request)),
+			.kind = FINDING_OTHER, .expected = play_text(p, "a host from %s", play_quote(p, known->op->request)),
 			.seen = play_text(p, "%s, although n1 had acknowledged that update at %s", say_event(p, retry->seq),
 				say_time(p, known->op->return_ns)),
 			.hint = "does a retry choose among the hosts of the newest configuration, or among those that its call "

@@ -155,10 +155,10 @@ static void check(struct storm *w, struct guest *g)
 {
 	struct slice got = sock_got(g->s), want = { g->text.s, due(g) };
 	if (bytes_alike(got, want) < got.n)
-		sock_fail(w->p, g->s, &own_lines, say_instead(w->p, g->s, want, ANSWER_MS));
+		sock_fail_as(w->p, FINDING_SAFETY, g->s, &own_lines, say_instead(w->p, g->s, want, ANSWER_MS));
 	bool over = got.n == g->text.n && g->ended;
 	if (sock_state(g->s) != SOCK_OPEN && !(over && g->habit == ENDS_ITS_SIDE && sock_state(g->s) == SOCK_EOF))
-		sock_fail(w->p, g->s, lacked(g),
+		sock_fail_as(w->p, FINDING_OTHER, g->s, lacked(g),
 			over ? say_stopped(w->p, g->s, ANSWER_MS) : say_instead(w->p, g->s, g->text, ANSWER_MS));
 	if (!over || (g->habit == ENDS_ITS_SIDE && sock_state(g->s) == SOCK_OPEN))
 		return;

@@ -66,7 +66,8 @@ static void expect_alive(struct play *p, int node, const struct demand *d)
 {
 	struct sock *s = play_sock_connect(p, node);
 	if (sock_state(s) == SOCK_BROKEN)
-		sock_fail(p, s, d, play_text(p, "%s could not connect: %s", sock_name(s), strerror(sock_error(s))));
+		sock_fail_as(p, FINDING_OTHER, s, d,
+			play_text(p, "%s could not connect: %s", sock_name(s), strerror(sock_error(s))));
 	echo(p, s, "still here?\n", d);
 	play_sock_close(p, s);
 }
@@ -160,9 +161,10 @@ static void play_byte_by_byte(struct play *p)
 	struct sock *s = need_connection(p, 0);
 	play_sock_send_pieces(p, s, slice_of(line), 1, SPELL_MS);
 	if (sock_got(s).n > 0)
-		sock_fail(p, s, &d, play_text(p, "%s received %s before sending a newline", sock_name(s), say_bytes(p, sock_got(s))));
+		sock_fail_as(p, FINDING_SAFETY, s, &d,
+			play_text(p, "%s received %s before sending a newline", sock_name(s), say_bytes(p, sock_got(s))));
 	if (sock_state(s) != SOCK_OPEN)
-		sock_fail(p, s, &d, play_text(p, "before the newline was sent, %s", say_stopped(p, s, 0)));
+		sock_fail_as(p, FINDING_OTHER, s, &d, play_text(p, "before the newline was sent, %s", say_stopped(p, s, 0)));
 	play_sock_send(p, s, SLICE("\n"));
 	d.expected = "the whole line is echoed once, after its newline";
 	need_bytes(p, s, SLICE("one byte at a time\n"), ANSWER_MS, &d);
@@ -203,10 +205,10 @@ static void crowd_expect(struct play *p, struct crowd *c, const struct demand *d
 	play_sock_note(p, 0, "%zu of %zu connections received their reply", answered, c->n);
 	for (size_t i = 0; i < c->n; i++) {
 		const char *seen = say_instead(p, c->socks[i], c->lines[i], ANSWER_MS);
-		struct slice got = sock_got(c->socks[i]);
+		enum finding_kind kind = sock_failure_kind(c->socks[i], c->lines[i]);
 		struct demand mixed = { d->rule, d->expected, HINT_OWN, RULE_ISOLATION };
 		if (seen)
-			sock_fail(p, c->socks[i], bytes_alike(got, c->lines[i]) < got.n ? &mixed : d,
+			sock_fail_as(p, kind, c->socks[i], kind == FINDING_SAFETY ? &mixed : d,
 				play_text(p, "%zu of %zu connections received their reply; %s", answered, c->n, seen));
 		sock_take(c->socks[i], c->lines[i].n);
 	}
@@ -227,9 +229,8 @@ static void crowd_connect(struct play *p, struct crowd *c, size_t n, const struc
 	size_t made = play_sock_connect_many(p, 0, c->socks, n);
 	for (size_t i = 0; made < n && i < n; i++)
 		if (sock_state(c->socks[i]) == SOCK_BROKEN)
-			sock_fail(p, c->socks[i], d, play_text(p, "only %zu of %zu clients could connect; %s: %s", made, n,
-				sock_name(c->socks[i]),
-							     strerror(sock_error(c->socks[i]))));
+			sock_fail_as(p, FINDING_OTHER, c->socks[i], d, play_text(p, "only %zu of %zu clients could connect; %s: %s",
+				made, n, sock_name(c->socks[i]), strerror(sock_error(c->socks[i]))));
 }
 
 static void play_many_clients(struct play *p)
@@ -254,8 +255,8 @@ static void play_many_clients(struct play *p)
 	play_sock_wait(p, crowd_has_input, &c, HALVES_MS);
 	for (size_t i = 0; i < c.n; i++)
 		if (sock_got(c.socks[i]).n > 0)
-			sock_fail(p, c.socks[i], &early, play_text(p, "%s sent only half a line but received %s", sock_name(c.socks[i]),
-								 say_bytes(p, sock_got(c.socks[i]))));
+			sock_fail_as(p, FINDING_SAFETY, c.socks[i], &early, play_text(p, "%s sent only half a line but received %s",
+				sock_name(c.socks[i]), say_bytes(p, sock_got(c.socks[i]))));
 	for (size_t i = c.n; i-- > 0;)
 		play_sock_send(p, c.socks[i], (struct slice){ c.lines[i].s + 5, c.lines[i].n - 5 });
 	play_sock_note(p, 0, "the clients have completed their lines, in reverse order");
@@ -836,7 +837,7 @@ static void watch_typed_lines(struct play *p, const struct event *e)
 	struct slice sent = quoted_after(line->sent, " sent ");
 	if (got.n > sent.n || memcmp(got.s, sent.s, got.n) != 0)
 		FAIL(p, .rule = "integrity: a line is echoed unchanged", .lesson_rule = RULE_BINARY_SAFETY,
-			.expected = play_text(p, "\"%.*s\" is echoed", SLICE_ARG(sent)),
+			.kind = FINDING_SAFETY, .expected = play_text(p, "\"%.*s\" is echoed", SLICE_ARG(sent)),
 			.seen = play_text(p, "%.*s", SLICE_ARG(e->text)), .nodes = lane_bit(e->src), .t_ns = e->t_ns,
 			.hint = "does the server decode, trim or add to the bytes of a line?",
 			.evidence = { line->sent->seq, e->seq });

@@ -240,7 +240,7 @@ static void need_stored(struct play *p, const struct op *writer, int64_t key)
 {
 	const json_t *reply = shard_read(p, key, shard_timestamp(p));
 	if (!shard_shows_lock(reply) && json_array_size(json_object_get(reply, "value")) != 1)
-		FAIL_OPS(p, OPS(writer), .rule = "A transaction writes to the shards of its keys",
+		FAIL_OPS(p, OPS(writer), .rule = "A transaction writes to the shards of its keys", .kind = FINDING_SAFETY,
 			.expected = play_text(p, "a read of key %lld at a new timestamp finds the append", (long long)key),
 			.seen = play_text(p, "%s has neither a lock nor that value", play_node_name(p, shard_of(p, key))),
 			.hint = "does key k go to node_ids[k mod the cluster size]? Do both timestamps come from n1's oracle?",
@@ -357,7 +357,7 @@ static struct planted plant_locks(struct play *p, int shard)
 		!shard_prewrite(p, t.secondary, PLANTED, t.start_ts, t.primary))
 		FAIL(p, .rule = "A prewrite is granted exactly if it has no conflict", .expected = "a grant for an unused key",
 			.seen = say_answer(p, history_at(play_history(p), history_count(play_history(p)) - 1)),
-			.hint = "pass mvcc-locks first",
+			.kind = FINDING_SAFETY, .hint = "pass mvcc-locks first",
 			.lesson_rule = RULE_PREWRITE, .subject = SUBJECT("key",
 				play_text(p, "%lld or %lld", (long long)t.primary, (long long)t.secondary), 0),
 			.claims = { CLAIM_WRONG(last_reply(p), "refused its prewrite") });
@@ -383,7 +383,7 @@ static void abort_on_conflict(struct play *p, bool first_is_taken)
 		FAIL_OPS(p, OPS(writer), .rule = "Abort: a transaction with a refused prewrite gets error 30",
 			.expected = play_text(p, "error 30, since a later transaction has locked key %lld", (long long)taken),
 			.seen = say_answer(p, writer), .hint = "does the coordinator check the reply to each prewrite?",
-			.lesson_rule = RULE_ABORT, .subject = key_subject(p, taken, writer),
+			.kind = FINDING_OTHER, .lesson_rule = RULE_ABORT, .subject = key_subject(p, taken, writer),
 			.claims = { CLAIM(writer->call_seq, "was to append to it"),
 				writer->answer.n ? (struct finding_claim)CLAIM_WRONG(writer->return_seq,
 					"sent no error 30") : (struct finding_claim)CLAIM_NEVER(N1, "did not reply") });

@@ -85,7 +85,7 @@ static void need_lateness(struct stream_job *j, const struct op *op, const struc
 	FAIL_OPS(p, OPS(op), .rule = "Late events: an event is late if it is behind its source's watermark",
 		.expected = play_text(p, "\"late\":%s for time %lld, because the source's watermark is %lld",
 			e->late ? "true" : "false", (long long)e->time, (long long)stream_watermark(j, &j->now, op->node)),
-		.seen = say_answer(p, op),
+		.kind = FINDING_SAFETY, .seen = say_answer(p, op),
 			.hint = stream_hint(j, j->restored ? "does the source save and restore its watermark?" :
 			"is the watermark the highest time so far minus 5? An event exactly on it is not late"),
 		.lesson_rule = RULE_LATE_EVENTS,
@@ -148,7 +148,7 @@ static void need_within_credit(struct stream_job *j, int source, int accepted, c
 		hint = play_text(p, "a message from before the restore arrived after it: %s. Does n1 return a credit for a "
 			"record that it drops? If not, %s", hint_cite(p, record), hint);
 	FAIL(p, .rule = "Backpressure: a channel holds at most 8 unprocessed records", .nodes = lane_bit(source),
-		.expected = "error 11 after at most 8 events", .hint = stream_hint(j, hint),
+		.kind = FINDING_OTHER, .expected = "error 11 after at most 8 events", .hint = stream_hint(j, hint),
 		.seen = play_text(p, "%s accepted %d events %s", play_node_name(p, source), accepted, why),
 		.evidence = { j->restored ? j->restored->call_seq : 0, record ? record : credit },
 		.lesson_rule = RULE_BACKPRESSURE, .subject = SUBJECT("source", play_node_name(p, source), 0),
@@ -291,7 +291,7 @@ static void need_unsaved(struct stream_job *j, int missing)
 	const struct op *op = ask_saved(j, j->started.checkpoint, &saved);
 	if (saved)
 		FAIL_OPS(j->p, OPS(op), .rule = "Snapshot consistency: a checkpoint needs a barrier from every source",
-			.expected = play_text(j->p, "\"saved\":false, because %s has not sent barrier %lld",
+			.kind = FINDING_SAFETY, .expected = play_text(j->p, "\"saved\":false, because %s has not sent barrier %lld",
 				play_node_name(j->p, missing), (long long)j->started.checkpoint),
 			.seen = say_answer(j->p, op),
 			.hint = stream_hint(j, "does n1 wait for the barrier on all of its input channels?"),
@@ -364,7 +364,7 @@ static const struct op *restore(struct stream_job *j, int node)
 		(long long)j->completed.checkpoint, (long long)j->epoch);
 	if (op->status == OP_FAILED && j->completed.checkpoint)
 		FAIL_OPS(p, OPS(op), .rule = "Durability: a complete checkpoint can be restored", .seen = say_answer(p, op),
-			.expected = play_text(p, "restore_ok, because every node has saved checkpoint %lld",
+			.kind = FINDING_SAFETY, .expected = play_text(p, "restore_ok, because every node has saved checkpoint %lld",
 				(long long)j->completed.checkpoint),
 			.hint = "is a checkpoint on disk before the node acknowledges it? Does the node keep all earlier ones, "
 				"since several later ones may never complete?",
@@ -375,7 +375,7 @@ static const struct op *restore(struct stream_job *j, int node)
 			.expected = play_text(p, "\"offset\":%d, the number of events that it had accepted at checkpoint %lld",
 				j->completed.offset[node], (long long)j->completed.checkpoint), .seen = say_answer(p, op),
 			.hint = "is the offset saved on disk under the checkpoint's ID? It counts late events, "
-				"but not refused ones",
+				"but not refused ones", .kind = FINDING_SAFETY,
 			.lesson_rule = RULE_OFFSET, .subject = checkpoint_of(j, &j->completed),
 			.claims = { CLAIM_WRONG(op->return_seq, "gave a wrong offset") });
 	return op;
@@ -388,7 +388,7 @@ static void need_still_saved(struct stream_job *j)
 	if (!saved)
 		FAIL_OPS(j->p, OPS(j->restored, op), .rule = "Durability: a complete checkpoint stays saved",
 			.expected = play_text(j->p, "\"saved\":true, because n1 has just restored checkpoint %lld",
-				(long long)j->completed.checkpoint), .seen = say_answer(j->p, op),
+				(long long)j->completed.checkpoint), .kind = FINDING_SAFETY, .seen = say_answer(j->p, op),
 			.hint = "does has_checkpoint look for this ID on disk, or only know the latest one in memory?",
 			.lesson_rule = RULE_DURABILITY, .subject = checkpoint_of(j, &j->completed),
 			.claims = { CLAIM(j->restored->return_seq, "restored it"),

@@ -187,8 +187,8 @@ static int rule_of_sum(const struct comparison *c)
 	return is_as_restored ? RULE_CONSISTENT_RESTORE : RULE_EXACTLY_ONCE;
 }
 
-static _Noreturn void fail_row(const struct comparison *c, int lesson_rule, const char *rule, const char *expected,
-	const char *hint)
+static _Noreturn void fail_row(const struct comparison *c, enum finding_kind kind, int lesson_rule, const char *rule,
+	const char *expected, const char *hint)
 {
 	struct play *p = c->j->p;
 	const struct op *restored = c->j->restored;
@@ -197,8 +197,7 @@ static _Noreturn void fail_row(const struct comparison *c, int lesson_rule, cons
 	struct undone undone = fired_early || has_excess ? find_undone(c, fired_early) : (struct undone){ 0 };
 	const struct event *uncounted = lesson_rule == RULE_EXACTLY_ONCE ? uncounted_record(c) : NULL;
 	(play_fail_ops)(p, OPS(restored ? restored : c->op, c->op), (struct finding){ .rule = rule, .expected = expected,
-		.hint = stream_hint(c->j, hint),
-		.kind = strncmp(rule, "Liveness", strlen("Liveness")) == 0 ? FINDING_LIVENESS : FINDING_SAFETY,
+		.hint = stream_hint(c->j, hint), .kind = kind,
 		.seen = play_text(p, "n1 had %s at %s%s", say_row(c, c->seen), say_time(p, c->op->return_ns),
 			restored ? play_text(p, ", after the restore at %s", say_time(p, restored->call_ns)) : ""),
 		.lesson_rule = lesson_rule,
@@ -304,13 +303,13 @@ static void read_list(struct stream_job *j, const struct op *op, enum list list,
 			start % WINDOW || start >= window_count(j) * WINDOW || key_index(j, key) < 0)
 			FAIL_OPS(p, OPS(op), .rule = "Reply format: a row is [start, key, sum]", .seen = say_answer(p, op),
 				.expected = play_text(p, "a window's start, an event's key and a sum in row %zu of %s", i + 1,
-					list_names[list]),
+					list_names[list]), .kind = FINDING_OTHER,
 				.hint = stream_hint(j, "is the start the event's time, rounded down to a multiple of 10?"),
 				.lesson_rule = RULE_ROWS);
 		struct row *known = &t->rows[start / WINDOW * j->key_count + key_index(j, key)];
 		struct comparison c = { j, op, start, key, .seen = { .sum = sum, .list = list } };
 		if (known->list != ABSENT)
-			fail_row(&c, list == OUTPUT && known->list == OUTPUT ? RULE_OUTPUT_ONCE : RULE_ROWS,
+			fail_row(&c, FINDING_SAFETY, list == OUTPUT && known->list == OUTPUT ? RULE_OUTPUT_ONCE : RULE_ROWS,
 				"Exactly-once processing: a window has one row for each key",
 				play_text(p, "no second row beside %s", say_row(&c, *known)), list == OUTPUT && known->list == OUTPUT ?
 				why_published_twice(j) : ask_about_held_order(&c,
@@ -402,25 +401,27 @@ static void need_safe_row(const struct comparison *c)
 	int slowest = stream_slowest(j, &j->now);
 	bool fired = c->seen.list > OPEN;
 	if (fired && !has_fired(j, &j->now, c->start))
-		fail_row(c, RULE_NO_EARLY_FIRING, "Watermark rule: a window fires only when every source has passed its end",
+		fail_row(c, FINDING_SAFETY, RULE_NO_EARLY_FIRING,
+			"Watermark rule: a window fires only when every source has passed its end",
 			play_text(j->p, "window %lld stays open until %lld, and the watermark of %s is only %lld", c->start,
 				c->start + WINDOW, play_node_name(j->p, slowest), (long long)stream_watermark(j, &j->now, slowest)),
 			why_too_much(c, true));
 	if (c->seen.sum > c->right.most || c->seen.sum < c->right.least || (fired && c->seen.sum != c->right.sum) ||
 		(c->seen.list != ABSENT && c->right.list == ABSENT))
-		fail_row(c, rule_of_sum(c), "Exactly-once processing: each event is counted once, in its window",
+		fail_row(c, FINDING_SAFETY, rule_of_sum(c),
+			"Exactly-once processing: each event is counted once, in its window",
 			say_row(c, c->right),
 			fired && c->seen.sum < c->right.sum ? ask_about_held_order(c, why_wrong(c)) : why_wrong(c));
 	if (!(j->features & WITH_SINK) || (c->seen.list == OUTPUT) == (c->right.list == OUTPUT))
 		return;
 	if (c->seen.list == OUTPUT)
-		fail_row(c, RULE_NO_EARLY_OUTPUT, "Exactly-once output: a row is published only when its checkpoint is "
-			"committed",
+		fail_row(c, FINDING_SAFETY, RULE_NO_EARLY_OUTPUT,
+			"Exactly-once output: a row is published only when its checkpoint is committed",
 			play_text(j->p, "the row stays in pending, because no commit or restore has covered it (the latest was for "
 				"checkpoint %lld)", (long long)j->committed.checkpoint),
 			"does the sink wait for commit, and publish only the transactions up to that ID? "
 			"A restore could undo this row");
-	fail_row(c, j->output_rule, "Durability: the rows of a committed checkpoint are in the output",
+	fail_row(c, FINDING_SAFETY, j->output_rule, "Durability: the rows of a committed checkpoint are in the output",
 		play_text(j->p, "%s, because checkpoint %lld is committed", say_row(c, c->right),
 			(long long)j->committed.checkpoint),
 		j->restored ? ask_about_tear(j, "does restore commit the transactions in its checkpoint?"
@@ -474,11 +475,11 @@ void stream_need_results(struct stream_job *j)
 		if (check_results(j, &lag))
 			break;
 		if (is_due && lacks_events(&lag))
-			fail_row(&lag, rule_of_sum(&lag), "Liveness: every accepted event is counted",
+			fail_row(&lag, FINDING_LIVENESS, rule_of_sum(&lag), "Liveness: every accepted event is counted",
 				play_text(p, "the row [%lld, %lld, %lld] within 3 s", lag.start, lag.key, (long long)lag.right.sum),
 				why_wrong(&lag));
 		if (is_due)
-			fail_row(&lag, stream_stale_arrival(j) ? RULE_FENCING : RULE_FIRING,
+			fail_row(&lag, FINDING_LIVENESS, stream_stale_arrival(j) ? RULE_FENCING : RULE_FIRING,
 				"Liveness: a window fires when the watermark reaches its end",
 				play_text(p, "the window fires within 3 s, because every source's watermark is at least %lld",
 					(long long)stream_watermark(j, &j->now, stream_slowest(j, &j->now))),

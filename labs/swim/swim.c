@@ -239,7 +239,7 @@ static void need_invalid_joins_refused(struct play *p)
 	for (size_t i = 0; i < ARRAY_LEN(targets); i++) {
 		const struct op *op = play_ask(p, 0, "{\"type\":\"join\"%s}", targets[i]);
 		if (op->status != OP_FAILED || op->code != ERROR_MALFORMED)
-			FAIL_OPS(p, OPS(op), .rule = "Invalid joins: `to` must name another node",
+			FAIL_OPS(p, OPS(op), .rule = "Invalid joins: `to` must name another node", .kind = FINDING_OTHER,
 				.expected = play_text(p, "error 12 for %s", play_quote(p, op->request)), .seen = say_answer(p, op),
 				.hint = "does `join` check that `to` is in node_ids, and is not the node itself?",
 				.lesson_rule = RULE_INVALID_JOINS);

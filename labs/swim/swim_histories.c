@@ -334,7 +334,7 @@ void swim_rejoin_while_suspected(struct play *p)
 				.expected = play_text(p, "%s stays listed, since it is up and no member suspected it any more", name),
 				.seen = play_text(p, "%s restarted and joined at %s. %s had stopped suspecting it by %s, but omits it "
 					"at %s", name, say_time(p, join->call_ns), play_node_name(p, seed), say_time(p, cleared->return_ns),
-					say_time(p, list->return_ns)),
+					say_time(p, list->return_ns)), .kind = FINDING_OTHER,
 				.hint = "was the old suspicion timer still running? A join must end a suspicion as a refutation does",
 				.lesson_rule = RULE_ACCURACY, .subject = SUBJECT("node", name, 0),
 				.claims = { CLAIM(suspicion->return_seq, "suspected it"), CLAIM(join->return_seq, "joined again"),
@@ -388,7 +388,7 @@ static void need_unlisted(struct play *p, int member, const struct op *leave)
 	const char *name = play_node_name(p, leave->node);
 	if (is_listed(p, list, "alive", leave->node))
 		FAIL_OPS(p, OPS(leave, list), .rule = "Graceful leave: a node that has left stays off the lists",
-			.expected = play_text(p, "no member lists %s until it joins again", name),
+			.kind = FINDING_OTHER, .expected = play_text(p, "no member lists %s until it joins again", name),
 			.seen = play_text(p, "%s left at %s, and %s lists it at %s", name, say_time(p, leave->return_ns),
 				play_node_name(p, member), say_time(p, list->return_ns)),
 			.hint = play_text(p, "%s had just rejoined, and the gossip about that was delayed. What did this member do "
@@ -444,7 +444,7 @@ static void need_removed(struct play *p, lane_set members, const struct event *c
 	for (; members; members &= members - 1) {
 		const struct op *list = read_list(p, lane_first(members));
 		if (is_listed(p, list, "alive", crash->src))
-			FAIL_OPS(p, OPS(list), .rule = rule, .evidence = { crash->seq }, .hint = hint,
+			FAIL_OPS(p, OPS(list), .rule = rule, .kind = FINDING_OTHER, .evidence = { crash->seq }, .hint = hint,
 				.expected = play_text(p, "no member still lists %s %.1f s after its crash", name,
 					(double)swim_detection_ms(p) / 1000),
 				.seen = play_text(p, "%s crashed at %s, and %s lists it at %s", name, say_time(p, crash->t_ns),

@@ -6,7 +6,7 @@
 static const struct wording no_precommit = { "Precommit: a validator precommits after a polka",
 	TENDERMINT_PAPER ", line 36", "a precommit for {x} in round {0}, after its proposal and prevotes from n1 and n2",
 	BFT_NOTHING_SENT, "has your validator decided the height before, and followed n1 and n2 to this round?",
-	.lesson_rule = RULE_PRECOMMIT };
+	.kind = FINDING_OTHER, .lesson_rule = RULE_PRECOMMIT };
 
 static void vote(struct bft_script *s, const char *type, int height, int round, const char *value)
 {

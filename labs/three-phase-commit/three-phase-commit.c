@@ -126,13 +126,13 @@ static _Noreturn void fail_blocked(struct play *p, const struct op *op)
 		survivor = { "Liveness: operational participants decide without the crashed nodes",
 			"Skeen: Nonblocking Commit Protocols (1981)", "{a} finishes its transactions and answers within {0} s",
 			"{x}. Down: {y}", "is an account still locked? When the coordinator falls silent, does {a} run the "
-			"termination protocol, and go on without the nodes that do not reply?",
+			"termination protocol, and go on without the nodes that do not reply?", .kind = FINDING_LIVENESS,
 			.lesson_rule = RULE_TERMINATION, .subject = SUBJECT("account", "{z}", 0),
 			.claims = { CLAIM('a', "was asked for it") } },
 		recovering = { "Liveness: a restarted participant learns the outcome", "the lab's guide, part 3",
 			"{a} finishes its transactions and answers within {0} s", "{x}. Down: {y}",
 			"is an account still locked? After a restart, does {a} keep asking all other nodes for the outcome? Does "
-			"it abort if all of them have restarted without one?",
+			"it abort if all of them have restarted without one?", .kind = FINDING_LIVENESS,
 			.lesson_rule = RULE_RECOVERY, .subject = SUBJECT("account", "{z}", 0),
 			.claims = { CLAIM('a', "was asked for it") } };
 	lane_set down = scene_all(p) & ~scene_here(p);
@@ -249,7 +249,7 @@ static void need_step(struct play *p, lane_set node, const char *type)
 	if (wait_for_step(p, node, type, RESOLVE_MS) < 0 && !play_is_partial(p) &&
 		play_supports(p, EXACT_TIME, "a crash at a step that did not come in time"))
 		FAIL_OPS(p, OPS(op), .rule = "Three phases: prepare, precommit and decide", .source = "the lab's guide, part 1",
-			.expected = play_text(p, "n1 sends %s to both participants of this transfer", type),
+			.kind = FINDING_OTHER, .expected = play_text(p, "n1 sends %s to both participants of this transfer", type),
 			.seen = play_text(p, "no such message within %d s, and %s", RESOLVE_MS / 1000, say_answer(p, op)),
 			.hint = "the grader crashes nodes when it sees these messages. Do they have the names from the guide?",
 			.lesson_rule = RULE_THREE_PHASES, .subject = SUBJECT("message", type, op->call_seq),
@@ -301,7 +301,7 @@ static void overtake_votes(struct play *p, lane_set participants, int64_t n)
 			.hint = "the participants restarted before their votes arrived. What does n1 tell them while it still "
 				"collects votes? Only a restarted n1 may say that it is recovering. Was each yes vote saved?",
 			.lesson_rule = RULE_AGREEMENT, .subject = SUBJECT("account", play_text(p, "%d", account), op->call_seq),
-			.claims = { CLAIM(op->return_seq, "committed a transfer"),
+			.kind = FINDING_SAFETY, .claims = { CLAIM(op->return_seq, "committed a transfer"),
 				CLAIM_WRONG(history_at(play_history(p), history_count(play_history(p)) - 1)->return_seq,
 					"returned the old balance") });
 }

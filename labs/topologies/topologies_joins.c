@@ -70,7 +70,7 @@ static void check_send(struct play *p, struct group *g, const struct event *e)
 	if (e->dst != e->src && !(g->known[e->src] & lane_bit(e->dst)))
 		FAIL(p, .rule = "a node uses only names that it has learned", .nodes = lane_bit(e->src), .evidence = { e->seq },
 			.expected = play_text(p, "%s sends only to its contact, or to a node that a message has named",
-				play_node_name(p, e->src)),
+				play_node_name(p, e->src)), .kind = FINDING_OTHER,
 			.seen = say_event(p, e->seq), .hint = "does the node take this name from node_ids?",
 			.lesson_rule = RULE_LEARNED_NAMES, .subject = SUBJECT("node", play_node_name(p, e->dst), 0),
 			.claims = { CLAIM_WRONG(e->seq, "never learned of it") });

@@ -109,7 +109,7 @@ void topologies_send(struct play *p, enum overlay overlay, int origin, int to)
 		FAIL_OPS(p, OPS(t->request), .rule = "the origin replies immediately", .seen = say_answer(p, t->request),
 			.expected = play_text(p, "a reply that does not wait for the delivery of %s", describe(p, t)),
 			.hint = "does the origin wait for an acknowledgement or a timeout before it replies?",
-			.lesson_rule = RULE_REPLIES, .subject = subject_of(p, t),
+			.kind = FINDING_OTHER, .lesson_rule = RULE_REPLIES, .subject = subject_of(p, t),
 			.claims = { CLAIM_WRONG(t->request->return_seq, "replied late") });
 }
 
@@ -160,7 +160,7 @@ static void check_link(struct play *p, const struct transfer *t, const struct ev
 		FAIL(p, .rule = "packets follow the overlay's links", .nodes = lane_bit(e->src) | lane_bit(e->dst),
 			.expected = play_text(p, "%s sends %s only to its neighbours (%s), or past a crashed one",
 				play_node_name(p, e->src), describe(p, t),
-				say_nodes(p, overlay_neighbours(t->overlay, play_nodes(p), e->src))),
+				say_nodes(p, overlay_neighbours(t->overlay, play_nodes(p), e->src))), .kind = FINDING_OTHER,
 			.seen = say_event(p, e->seq), .evidence = { e->seq },
 			.hint = "how do you compute the neighbours and the next hop? Indices in node_ids start at 0. Does every "
 				"node acknowledge every packet, even a duplicate?",

@@ -62,7 +62,7 @@ static void need_configured_sampling(struct play *p, const struct request *r)
 {
 	int64_t percent = json_get_int(play_json(p, slice_of(play_test(p)->config)), "sample_percent", 100);
 	if (!r->continues && percent == (r->context.sampled ? 0 : 100))
-		FAIL_OPS(p, OPS(r->op), .rule = "Sampling rate: new traces are sampled as configured",
+		FAIL_OPS(p, OPS(r->op), .rule = "Sampling rate: new traces are sampled as configured", .kind = FINDING_OTHER,
 			.expected = play_text(p, "the flags 0%d in a new trace, since sample_percent is %lld", !r->context.sampled,
 				(long long)percent),
 			.seen = play_text(p, "%s with the sampled flag %d", say_event(p, r->first->sent->seq), r->context.sampled),
@@ -273,7 +273,7 @@ static void play_ratio(struct play *p)
 	play_measure(p, "sampled traces", 100.0 * sampled / RATIO_REQUESTS, "%", NULL);
 	if (sampled < RATIO_MIN || sampled > RATIO_MAX)
 		FAIL(p, .rule = "Sampling rate: new traces are sampled as configured", .source = "the lab's guide, part 4",
-			.expected = play_text(p, "about 25%% of %d new traces are sampled", RATIO_REQUESTS),
+			.kind = FINDING_OTHER, .expected = play_text(p, "about 25%% of %d new traces are sampled", RATIO_REQUESTS),
 			.seen = play_text(p, "%d were sampled", sampled),
 			.hint = "does the root of a new trace use sample_percent from the config?",
 			.lesson_rule = RULE_SAMPLING_RATE);

@@ -29,7 +29,7 @@ static void start_many_traces(struct play *p, int node)
 		for (size_t earlier = 0; earlier < i; earlier++)
 			if (strcmp(ids[earlier], ids[i]) == 0)
 				FAIL_OPS(p, OPS(ops[earlier], ops[i]), .rule = "Uniqueness: every new trace has its own ID",
-					.expected = "a new random trace ID for each request without a traceparent",
+					.kind = FINDING_SAFETY, .expected = "a new random trace ID for each request without a traceparent",
 					.seen = play_text(p, "two requests got the ID %s", play_quote(p, slice_of(ids[i]))),
 					.hint = "how many random bits does an ID have? "
 						"Can two requests in the same millisecond get the same?",
@@ -53,7 +53,7 @@ void need_spans_kept(struct play *p)
 	if (json_array_size(json_get(play_answer(p, query), "spans")) == 0)
 		FAIL_OPS(p, OPS(work, query), .rule = "Trace completeness: a node keeps its spans until they are collected",
 			.expected = play_text(p, "the server span of the job early, after %d further traces and a minute",
-				AT_ONCE * ROUNDS),
+				AT_ONCE * ROUNDS), .kind = FINDING_OTHER,
 			.seen = say_answer(p, query), .hint = "does a node drop spans when they are old, or when a table is full?",
 			.lesson_rule = RULE_COMPLETENESS, .subject = SUBJECT("job", "early", work->call_seq),
 			.claims = { CLAIM(work->return_seq, "ran it"), CLAIM_LACKS(query->return_seq, "had no span for it") });

@@ -339,7 +339,7 @@ void read_between_decisions(struct play *p)
 	if (is_half && bank_need_balance(p, 1) != payee)
 		FAIL_OPS(p, OPS(op, stale), .rule = "Isolation: a balance request never sees half a transfer",
 			.expected = "the new balance of account 1, since n2 had already returned the new one of account 0",
-			.seen = play_text(p, "%s, which is the old balance", say_answer(p, stale)),
+			.kind = FINDING_SAFETY, .seen = play_text(p, "%s, which is the old balance", say_answer(p, stale)),
 			.hint = "had n3 voted yes, and not yet received the decision? "
 				"A request for a locked account must wait for it",
 			.lesson_rule = RULE_ISOLATION, .subject = SUBJECT("account", "1", op->call_seq),

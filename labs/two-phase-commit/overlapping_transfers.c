@@ -108,7 +108,7 @@ void crash_before_first_commit(struct play *p)
 	play_for(p, RESOLVE_MS);
 	int64_t moved = before - bank_need_balance(p, 0);
 	if (op->status == OP_OK && moved == json_get_int(play_json(p, old->request), "amount", 0))
-		FAIL_OPS(p, OPS(old, op), .rule = "Durability: an acknowledged transfer takes effect",
+		FAIL_OPS(p, OPS(old, op), .rule = "Durability: an acknowledged transfer takes effect", .kind = FINDING_SAFETY,
 			.nodes = lane_bit(COORDINATOR),
 			.expected = play_text(p, "account 0 pays for %s", play_quote(p, op->request)),
 			.seen = play_text(p, "%s, but the account has lost %lld, the amount of the transfer that n1 had received "
@@ -149,7 +149,7 @@ static void save_between_restarts(struct play *p, int node)
 	const struct op *last = history_at(play_history(p), history_count(play_history(p)) - 1);
 	if (lost == json_get_int(play_json(p, first->request), "amount", 0))
 		FAIL_OPS(p, OPS(first, second), .rule = "Atomicity: a transfer commits on all participants or on none",
-			.nodes = lane_bit(node),
+			.kind = FINDING_SAFETY, .nodes = lane_bit(node),
 			.expected = play_text(p, "a transfer of %lld from account 0 to 1 leaves their sum unchanged",
 				(long long)lost),
 			.seen = play_text(p, "accounts 0 and 1 together have %lld less than before. n3 was cut off from n1 during "
@@ -188,7 +188,7 @@ static void crash_during_local_transfer(struct play *p, int node)
 			.expected = play_text(p, "account %d receives the amount of %s", TO, play_quote(p, op->request)),
 			.seen = play_text(p, "%s, but the balance is still %lld. n3 stores both accounts and was cut off from n1 "
 				"after the first message. Then %s restarted", say_answer(p, op), (long long)before,
-				play_node_name(p, node)),
+				play_node_name(p, node)), .kind = FINDING_SAFETY,
 			.hint = play_text(p, "was the transfer durable when it was acknowledged? Does %s save its %s even if the "
 				"transaction has only one participant?",
 				play_node_name(p, node), node == COORDINATOR ? "decision" : "vote"),
@@ -233,7 +233,7 @@ static void need_new_balance(struct play *p, const struct op *transfer, const st
 	if (transfer->status != OP_OK || transfer->return_seq > op->call_seq || op->status != OP_OK ||
 		json_get_int(play_answer(p, op), "balance", -1) != old)
 		return;
-	FAIL_OPS(p, OPS(transfer, op), .rule = "Durability: an acknowledged transfer takes effect",
+	FAIL_OPS(p, OPS(transfer, op), .rule = "Durability: an acknowledged transfer takes effect", .kind = FINDING_SAFETY,
 		.expected = "the new balance, once n3 has the decision",
 		.seen = play_text(p, "%s, which is the balance before the acknowledged transfer", say_answer(p, op)),
 		.hint = "n3 stores both accounts, and restarted before it got the decision. Does a recovered prepare record "

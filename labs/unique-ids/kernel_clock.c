@@ -89,7 +89,7 @@ void need_more_than_real_time(struct play *p, int rule)
 	struct slice before = json_member(first[0]->answer, "id"), after = json_member(first[1]->answer, "id");
 	need_distinct(p, &(struct distinct){ .request = "generate", .key = "id" });
 	FAIL_OPS(p, OPS(first[0], first[1]), .rule = "uniqueness: IDs do not depend on the clock alone",
-		.expected = "the IDs of two incarnations differ in more than a reading of the clock",
+		.kind = FINDING_SAFETY, .expected = "the IDs of two incarnations differ in more than a reading of the clock",
 		.seen = play_text(p, "n1 stores nothing. Its first IDs after two restarts, %s and %s, differ only in the "
 			"machine's time", play_quote(p, before), play_quote(p, after)),
 		.hint = hint_diagnosis(p, first[0]->return_seq, first[1]->return_seq, "a clock can show the same time at two "

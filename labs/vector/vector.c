@@ -187,7 +187,7 @@ static void judge_compare(struct play *p)
 		const char *why_a = in_a ? play_text(p, "a is ahead in entry %s", in_a) : "a is not ahead in any entry";
 		const char *why_b = in_b ? play_text(p, "and b is ahead in entry %s", in_b) : "and b is not ahead in any entry";
 		FAIL_OPS(p, OPS(op), .rule = "causal order: vector timestamps are compared entry by entry",
-			.source = "Mattern: Virtual Time and Global States of Distributed Systems (1989)",
+			.kind = FINDING_SAFETY, .source = "Mattern: Virtual Time and Global States of Distributed Systems (1989)",
 			.expected = play_text(p, "\"%s\": %s, %s", wanted, why_a, why_b),
 			.seen = play_text(p, "%s for a = %s and b = %s", play_quote(p, json_member(op->answer, "order")),
 				play_quote(p, a), play_quote(p, b)),

@@ -277,7 +277,7 @@ static void retry_inherited_request(struct play *p, lane_set old, int64_t n)
 	static const struct wording refused = { "Exactly-once semantics: an operation takes effect once", VR_PAPER "4.1",
 		"cas_ok for every copy of {x}, since the value was {0} and no other client has changed it",
 		"{a} received it at {@a}, and was cut off before it could commit. After a retry in the next view, {y}", NULL,
-		.lesson_rule = RULE_EXACTLY_ONCE };
+		.kind = FINDING_SAFETY, .lesson_rule = RULE_EXACTLY_ONCE };
 	struct kv_client *c = kv_client_new(p, kv_of(p), scene_all(p));
 	int64_t value = kv_need(p, c, kv_write(p, c, KEY))->value, view = vr_of(p)->view;
 	struct kv_op *o = kv_cas(p, c, KEY, value);
@@ -320,7 +320,7 @@ static void await_recovery(struct play *p, lane_set node, int64_t n)
 {
 	static const struct wording stuck = { "Liveness: a restarted replica recovers", VR_PAPER "4.3",
 		"{x} acknowledges operations again within {0} s", "{x} has sent no prepare_ok since its restart. {y}", NULL,
-		.lesson_rule = RULE_RECOVERY_TIME };
+		.kind = FINDING_LIVENESS, .lesson_rule = RULE_RECOVERY_TIME };
 	struct kv_client *c = kv_client_new(p, kv_of(p), scene_all(p));
 	int64_t limit_ms = RECOVER_MS + swarm_recovery_ms(p), deadline_ns = play_now(p) + limit_ms * NS_PER_MS;
 	(void)n;

@@ -29,7 +29,7 @@ static _Noreturn void fail_format(struct play *p, const struct vr_message *m, co
 {
 	static const struct wording malformed = { "Message format: VR messages have the required fields",
 		"the lab's guide", "{x} {y}", "{a} sent {z}, but {w}",
-		"the grader reads these messages. Compare the fields with the tables in the guide",
+		"the grader reads these messages. Compare the fields with the tables in the guide", .kind = FINDING_OTHER,
 		.lesson_rule = RULE_FORMAT, .subject = SUBJECT("node", "{a}", 0),
 		.claims = { CLAIM_WRONG('a', "sent a malformed {x}") } };
 	bool lacks_state = m->kind == VR_RECOVERY_RESPONSE && strcmp(key, "log") == 0 && !json_member(m->e->text, key).s;

@@ -82,13 +82,13 @@ static void need_delivered(struct play *p, lane_set set, int64_t n)
 		unreported = { "Reports: a node reports each delivery", "the lab's guide, part 3",
 			"an apply report with the zxid of each delivered transaction",
 			"clients got replies, but no node has reported one since it started",
-			"report each transaction's zxid with the SDK's apply function, on every node",
+			"report each transaction's zxid with the SDK's apply function, on every node", .kind = FINDING_OTHER,
 			.lesson_rule = RULE_PRIMARY_ORDER },
 		behind = { "Liveness: every connected node delivers every committed transaction",
 			ZAB_PAPER "phase 3 (broadcast)",
 			"{x} delivers {y} within {0} s, without further requests", "its last report since it started was for {z}",
 			"how does {x} learn that it has missed a transaction or a commit? Does the leader's ping tell it, and does "
-			"the leader then bring it up to date?",
+			"the leader then bring it up to date?", .kind = FINDING_LIVENESS,
 			.lesson_rule = RULE_DELIVERY };
 	int64_t last = last_reported(p);
 	(void)set, (void)n;
@@ -123,7 +123,7 @@ static void check_local_read(struct play *p, const struct op *op, int64_t value)
 		"the lab's guide, part 5", "{y}, since {a} has delivered the whole history", "{x}",
 		"does {a} apply each delivered transaction to its own map, once and in order, "
 		"and answer local_read from that map?" IF_RESTART(" Does it rebuild the map after a restart?"),
-		.lesson_rule = RULE_LOCAL_READS };
+		.kind = FINDING_SAFETY, .lesson_rule = RULE_LOCAL_READS };
 	if ((op->code == ERROR_NO_KEY ? LIN_NIL : json_get_int(play_need_answer(p, op), "value", -1)) != value)
 		FAIL_AS(p, &stale, .at = { op->call_seq, op->return_seq },
 			.text = { say_answer(p, op), value == LIN_NIL ? "error 20" : play_text(p, "%lld", (long long)value) },
@@ -156,7 +156,7 @@ static void need_restored(struct play *p, lane_set node, int64_t n)
 	static const struct wording forgotten = { "Liveness: a restarted node delivers its history again",
 		"the lab's guide, part 5", "a local read returns {0} within {1} s of the restart, without further writes",
 		"{x}", "does {a} rebuild its map after a restart, from its saved history or from the leader?",
-		.lesson_rule = RULE_OBSERVERS_DELIVER };
+		.kind = FINDING_LIVENESS, .lesson_rule = RULE_OBSERVERS_DELIVER };
 	struct kv_client *c = kv_client_new(p, kv_of(p), scene_here(p));
 	int64_t value = kv_need(p, c, kv_write(p, c, KV_KEYS))->value;
 	(void)n;

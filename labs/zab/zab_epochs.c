@@ -19,7 +19,7 @@ static int named_leader(struct play *p, int node)
 {
 	static const struct wording unknown = { "Reply format: get_leader_ok names a node", "the lab's guide, part 1",
 		"the name of a node in \"leader\", or error 11", "{x}",
-		"does {a} reply with its leader's name, such as \"n3\"?",
+		"does {a} reply with its leader's name, such as \"n3\"?", .kind = FINDING_OTHER,
 		.lesson_rule = RULE_ELECTION, .subject = SUBJECT("request", "get_leader", 'a'),
 		.claims = { CLAIM_WRONG('b', "named no node") } };
 	const struct op *op = play_ask(p, node, "{\"type\":\"get_leader\"}");
@@ -55,7 +55,7 @@ lane_set zab_elected(struct play *p)
 	static const struct wording undecided = { "Liveness: a connected quorum elects one leader",
 		"the lab's guide, part 1",
 		"within {0} s, {x} all name the same one of them, and a node without a quorum names no leader", "{y}",
-		"follow the vote messages. Does a node adopt a better vote, and resend its own?",
+		"follow the vote messages. Does a node adopt a better vote, and resend its own?", .kind = FINDING_LIVENESS,
 		.lesson_rule = RULE_ELECTION };
 	lane_set connected = scene_here(p) & zab_of(p)->voters;
 	int64_t limit_ms = SETTLE_MS + swarm_recovery_ms(p);
@@ -141,7 +141,7 @@ static void wait_for_epoch(struct play *p, play_cond reached, int64_t after)
 		ZAB_PAPER "phases 1 and 2",
 		"within {0} s, one of {x} completes discovery and synchronization, without any client request", "{y}",
 		"follow one attempt through follower_info, new_epoch, ack_epoch, new_leader and ack_leader."
-		IF_RETRY(" Does a stalled attempt end in a new election?"),
+		IF_RETRY(" Does a stalled attempt end in a new election?"), .kind = FINDING_LIVENESS,
 		.lesson_rule = RULE_ESTABLISHING };
 	if (play_until(p, reached, &after, SETTLE_MS))
 		return;
@@ -277,12 +277,12 @@ static void need_stable(struct play *p, lane_set set, int64_t n)
 	static const struct wording unstable = { "Liveness: a connected leader stays in office", "the lab's guide, part 1",
 		"no new epoch while no node fails and no message is lost", "{a} proposed another epoch at {@a}",
 		"do the followers answer each ping, and does the leader extend its deadline when a quorum has answered?",
-		.lesson_rule = RULE_STABILITY, .subject = SUBJECT("node", "{a}", 0),
+		.kind = FINDING_LIVENESS, .lesson_rule = RULE_STABILITY, .subject = SUBJECT("node", "{a}", 0),
 		.claims = { CLAIM_WRONG('a', "proposed a new epoch") } };
 	static const struct wording voting = { "Liveness: a node votes only while it is looking", "the lab's guide, part 1",
 		"no vote while the leader is connected and nothing fails", "{a} sent one at {@a}",
 		"does {a} stop resending its vote once it follows or leads? Does the leader ping every node?",
-		.lesson_rule = RULE_VOTES_WHILE_LOOKING, .subject = SUBJECT("node", "{a}", 0),
+		.kind = FINDING_LIVENESS, .lesson_rule = RULE_VOTES_WHILE_LOOKING, .subject = SUBJECT("node", "{a}", 0),
 		.claims = { CLAIM_WRONG('a', "voted again") } };
 	(void)set, (void)n;
 	play_for(p, IDLE_MS);
@@ -316,7 +316,7 @@ static void need_no_answering_vote(struct play *p, lane_set set, int64_t n)
 		"the lab's guide, part 1", "no vote from a node that follows or leads",
 		"{a} sent a vote at {@a}, while it named {x} as its leader",
 		"does {a} ignore votes while it has a leader? In this lab, a returning node learns the leader from its pings",
-		.lesson_rule = RULE_VOTES_WHILE_LOOKING, .subject = SUBJECT("node", "{a}", 0),
+		.kind = FINDING_OTHER, .lesson_rule = RULE_VOTES_WHILE_LOOKING, .subject = SUBJECT("node", "{a}", 0),
 		.claims = { CLAIM_WRONG('a', "voted"), CLAIM('b', "names {x}") } };
 	struct vote_watch w = { scene_here(p), trace_count(play_trace(p)), NULL };
 	(void)set, (void)n;

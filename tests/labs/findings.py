@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Checks that each built-in check names a rule, and that a wrong node's verdict cites the rule that the node breaks.
+"""Checks that each built-in check names its rule and its kind, and that a wrong node's verdict cites the right rule.
 
 A wrong node states its rules in a line `# rule: 12, 26`, or `# rule: protocol`. Its verdict may cite one of those,
 or a general property: one that the lesson lists under "Properties", or one with a standard name. If the mistake can
@@ -35,6 +35,7 @@ from lab import DLAB, ROOT, Lab
 STRING = r'"(?:[^"\\\n]|\\.)*"'
 COMMENT_OR_LITERAL = re.compile(rf"/\*.*?\*/|//[^\n]*|{STRING}|'(?:[^'\\\n]|\\.)+'", re.S)
 NAMES_RULE = re.compile(r"[.>](lesson_rule|property) *=")
+NAMES_KIND = re.compile(r"[.>]kind *= *[^,]*(FINDING_(?!UNDECLARED)|kind(_of)?\b)")
 PROPERTY_VALUE = re.compile(rf"(?:\bproperty *= *|#define PROPERTY_\w+ +)((?:{STRING}|[^,;}}\"\n])*)")
 GENERAL = re.compile(r"liveness|availab|progress|terminat|convergence|eventual|safety", re.I)
 SILENCE = re.compile(r"((not|never) (answer|repl)|unanswered)(?!.* in time)")
@@ -60,25 +61,25 @@ def bracketed(code, at):
     return code[at:]
 
 
-def findings_without_rule(code):
-    """A finding in a variable may get its rule later in the function."""
+def findings_without(field, code):
+    """A finding in a variable may get the field later in the function."""
     for start in re.finditer(r"\bFAIL(?:_OPS)?\(|struct finding(?: \w+ = |\) ?)\{", code):
         text = bracketed(code, start.end() - 1)
         scope = code[start.start():code.find("\n}", start.start())] if " = " in start[0] else text
-        if re.search(r"\.rule *=", text) and not NAMES_RULE.search(scope):
+        if re.search(r"\.rule *=", scope) and not field.search(scope):
             yield start.start()
 
 
-def wordings_without_rule(code):
-    """A wording may get its rule from each FAIL_AS that names it."""
+def wordings_without(field, code):
+    """A wording may get the field from each FAIL_AS that names it."""
     calls = [bracketed(code, call.end() - 1) for call in re.finditer(r"\bFAIL_AS\(", code)]
     for declaration in re.finditer(r"struct wording\b[^;{}()]*?\w+(?:\[\w*\])* = \{|\(struct wording\)\{", code):
         end = code.find(";", declaration.start())
         for start in re.compile(r'(\w*)\]?(?: = |\))?\s*\{(?=\s*(?:"|\.rule\b|[A-Z_]+ *[,"]))').finditer(
                 code, declaration.start(), end):
             uses = [call for call in calls if start[1] and re.search(rf"\b{start[1]}\b", call)]
-            has_rule = NAMES_RULE.search(bracketed(code, start.end() - 1))
-            if not has_rule and not (uses and all(map(NAMES_RULE.search, uses))):
+            has_field = field.search(bracketed(code, start.end() - 1))
+            if not has_field and not (uses and all(map(field.search, uses))):
                 yield start.end()
 
 
@@ -86,11 +87,14 @@ def sources(folder):
     return sorted(path for path in folder.rglob("*.[ch]"))
 
 
-def checks_without_rule(folder):
+def incomplete_checks(folder):
     for path in sources(folder):
         code = blanked(path.read_text())
-        for at in (*findings_without_rule(code), *wordings_without_rule(code)):
-            yield f"{path.relative_to(ROOT)}:{code.count(chr(10), 0, at) + 1}: a check has no lesson_rule or property"
+        lacks = [(at, name) for field, name in ((NAMES_RULE, "lesson_rule or property"), (NAMES_KIND, "kind"))
+                 for at in (*findings_without(field, code), *wordings_without(field, code))]
+        lacks += [(call.start(), "kind; use sock_fail_as") for call in re.finditer(r"(?<!#define )\bsock_fail\(", code)]
+        for at, name in lacks:
+            yield f"{path.relative_to(ROOT)}:{code.count(chr(10), 0, at) + 1}: a check has no {name}"
 
 
 @functools.lru_cache(maxsize=None)
@@ -123,7 +127,7 @@ def lesson_of(lab_id):
 
 def problems_of_grader(lab):
     folder, (titles, _) = ROOT / "labs" / lab.id, lesson_of(lab.id)
-    yield from checks_without_rule(folder)
+    yield from incomplete_checks(folder)
     source = "".join(path.read_text() for path in sources(folder))
     for number in re.findall(r'\b(?:RULE_\w+ = |lesson_rule = |RULE\(|RULE_IN\("[^"]*", )(\d+)', source):
         if int(number) and int(number) not in titles:
@@ -145,7 +149,7 @@ def shared_source():
 
 
 def problems_of_shared_checks():
-    return checks_without_rule(ROOT / "core/judge")
+    return incomplete_checks(ROOT / "core/judge")
 
 
 # --- a wrong node's verdict ---

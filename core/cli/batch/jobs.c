@@ -50,8 +50,8 @@ static json_t *measures_to_json(const struct result *r)
 }
 
 static const char *const kind_names[] = {
-	[FINDING_OTHER] = "other", [FINDING_SAFETY] = "safety", [FINDING_LIVENESS] = "liveness", [FINDING_COST] = "cost",
-	[FINDING_NODE] = "node",
+	[FINDING_UNDECLARED] = "other", [FINDING_OTHER] = "other", [FINDING_SAFETY] = "safety",
+	[FINDING_LIVENESS] = "liveness", [FINDING_COST] = "cost", [FINDING_NODE] = "node",
 };
 
 static const char *const warning_names[] = {

@@ -40,7 +40,7 @@ static enum finding_kind kind_of(struct play *p, const json_t *reply)
 	const char *kind = sentence(p, reply, "kind", RULE_COLUMNS, false);
 	if (kind && strcmp(kind, "safety") != 0 && strcmp(kind, "liveness") != 0)
 		grader_session_fail(p, "gave \"%s\" as the verdict's \"kind\", which must be \"safety\" or \"liveness\"", kind);
-	return !kind ? FINDING_OTHER : strcmp(kind, "safety") == 0 ? FINDING_SAFETY : FINDING_LIVENESS;
+	return !kind ? FINDING_UNDECLARED : strcmp(kind, "safety") == 0 ? FINDING_SAFETY : FINDING_LIVENESS;
 }
 
 static const json_t *list_of(struct play *p, const json_t *reply, const char *field)

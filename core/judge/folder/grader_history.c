@@ -30,7 +30,7 @@ void grader_history_validate(struct play *p, const struct op *op)
 	for (const char *at = reply_format(p, op); at && call_key_next(&at, &key);) {
 		struct slice value = member(p, op, &key);
 		if (value.s && !is_plain_int(value) && !play_keep_json(p, json_read(value, &(struct err){ "" })))
-			FAIL_OPS(p, OPS(op), .rule = "reply format: a reply contains ordinary JSON values",
+			FAIL_OPS(p, OPS(op), .rule = "reply format: a reply contains ordinary JSON values", .kind = FINDING_OTHER,
 				.expected = "valid Unicode, and numbers that fit into 64 bits", .seen = say_answer(p, op),
 				.hint = play_text(p, "check the code that builds the field \"%.*s\"", SLICE_ARG(key.name)),
 				.property = "reply format");

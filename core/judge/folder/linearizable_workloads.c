@@ -87,7 +87,7 @@ static int64_t returned(struct play *p, const struct op *op)
 	const json_t *value = op->status == OP_OK ? json_get(play_answer(p, op), "value") : NULL;
 	int64_t number = LIN_NIL;
 	if (value && !json_is_null(value) && (!json_whole(value, &number) || number <= LIN_ANY))
-		FAIL_OPS(p, OPS(op), .rule = "integrity: a reply contains a value that a client sent",
+		FAIL_OPS(p, OPS(op), .rule = "integrity: a reply contains a value that a client sent", .kind = FINDING_SAFETY,
 			.expected = "an integer, as in the requests", .seen = say_answer(p, op),
 			.hint = "does the node store and return the value with its JSON type?",
 			.property = "integrity");

@@ -36,7 +36,7 @@ static void need_echo(struct play *p, const struct op *op)
 		return;
 	struct slice sent = json_member(op->request, "echo");
 	if (!json_same(sent, json_member(op->answer, "echo")))
-		FAIL_OPS(p, OPS(op), .rule = "integrity: echo_ok returns the value that was sent",
+		FAIL_OPS(p, OPS(op), .rule = "integrity: echo_ok returns the value that was sent", .kind = FINDING_SAFETY,
 			.expected = play_text(p, "\"echo\":%s", play_quote(p, sent)), .seen = say_answer(p, op),
 			.hint = "copy the field \"echo\" from the request to the reply",
 			.property = "integrity");

@@ -99,7 +99,7 @@ static int named_leader(struct play *p, const struct kv_op *o, const struct op *
 static _Noreturn void fail_answer(struct play *p, const struct op *request, const char *property, const char *rule,
 	const char *expected, const char *hint)
 {
-	(play_fail)(p, &(struct finding){ .rule = rule, .expected = expected,
+	(play_fail)(p, &(struct finding){ .rule = rule, .kind = FINDING_OTHER, .expected = expected,
 		.seen = play_text(p,
 			"%s received %.*s and replied %.*s", play_node_name(p, request->node), SLICE_ARG(request->request),
 			SLICE_ARG(request->answer)),

@@ -75,7 +75,7 @@ static void need_written(struct play *p, const struct kv_op *write, const struct
 		"the lab's guide", "{0} for key {1}, which was last written at {@a}", "{x}",
 		"what did this node do with the request? This phase has {2} keys, some of them prefixes of others, and {3} "
 		"concurrent requests. Does a table, a batch or a transfer of the log have a fixed size? Are keys compared "
-		"whole?",
+		"whole?", .kind = FINDING_SAFETY,
 		.property = PROPERTY_LINEARIZABILITY };
 	if (read->result == write->value)
 		return;
@@ -95,7 +95,7 @@ static _Noreturn void fail_repeated(struct play *p, const struct kv_op *o, const
 		"the lab's guide",
 		"a retry of {x} (session s{0}) gets the reply that it got at {@a}, and changes nothing", "{y}",
 		"what did this node's session table hold for the retry? {1} other sessions were used in between. Does every "
-		"node keep every session's last seq and result, however many sessions there are?",
+		"node keep every session's last seq and result, however many sessions there are?", .kind = FINDING_SAFETY,
 		.property = PROPERTY_EXACTLY_ONCE };
 	(play_fail_as)(p, &repeated, &(struct facts){
 		.at = { first->return_seq, last->call_seq, last->return_seq }, .n = { o->session, CLIENTS },

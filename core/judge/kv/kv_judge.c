@@ -193,7 +193,7 @@ static void add_claims(const struct account *a, const struct shape *s, struct fi
 static _Noreturn void fail_shape(const struct account *a, const struct shape *s)
 {
 	struct finding f = { .rule = s->rule, .source = s->source, .expected = s->expected, .seen = s->seen, .hint = s->hint,
-		.property = s->property ? s->property : PROPERTY_LINEARIZABILITY };
+		.kind = FINDING_SAFETY, .property = s->property ? s->property : PROPERTY_LINEARIZABILITY };
 	int64_t last_ns = 0;
 	for (size_t i = 0; i < ARRAY_LEN(s->op); i++) {
 		add_op(&f, s->op[i]);

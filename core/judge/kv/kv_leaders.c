@@ -30,7 +30,7 @@ static void ask_old_leader(struct play *p, lane_set old, const struct kv_op *bef
 		"the lab's guide", "{x}, since {a} acknowledged the write of {0} to key {1} at {@a}",
 		"{b} received {y} while it could reach no other node, and replied {z}",
 		"this request would change nothing in the outdated state of {b}. Does {b} answer such a request without "
-		"replicating it? A refused cas and a write of the current value need a majority too",
+		"replicating it? A refused cas and a write of the current value need a majority too", .kind = FINDING_SAFETY,
 		.property = PROPERTY_FRESH_READS };
 	struct kv_client *c = kv_client_new(p, kv_of(p), old);
 	bool rewrites = newer->key == REWRITTEN_KEY;
@@ -115,7 +115,7 @@ static void need_still_there(struct play *p, const struct kv_op *write, const st
 		"{a} received that write at {@a}, as an isolated leader. {x}",
 		"is this write in the log of a majority? If not, {b} has served it from state that it kept from an earlier "
 		"leadership. What does a node clear when it stops leading, or when its log is truncated?",
-		.property = PROPERTY_LINEARIZABILITY };
+		.kind = FINDING_SAFETY, .property = PROPERTY_LINEARIZABILITY };
 	const struct kv_op *later = kv_need_read(p, write->key);
 	if (read->result == write->value && later->result != write->value)
 		FAIL_AS(p, &vanished, .at = { kv_call(write), read->answered->return_seq, later->answered->return_seq },

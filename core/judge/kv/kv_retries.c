@@ -69,7 +69,7 @@ static void take_reply(struct play *p, struct update *u, const struct event *rep
 		kv_of(p)->sources.exactly_once, "the same result for every copy of {x}, the latest operation of its session",
 		"{a} replied {y} at {@a}, and {b} replied {z} at {@b}",
 		"does every node record each session's last result when it applies a command, even if that is error 20 or 22?"
-		IF_CRASH(" Is that record saved and restored unchanged?"),
+		IF_CRASH(" Is that record saved and restored unchanged?"), .kind = FINDING_SAFETY,
 		.property = PROPERTY_SAME_REPLY };
 	if (strcmp(u->op->f, "read") == 0 || reply->seq > u->superseded || !is_result(p, reply))
 		return;
@@ -122,7 +122,7 @@ static bool take_step(struct play *p, int node, int64_t key, const struct plain_
 	bool reads = strcmp(s->type, "read") == 0;
 	if (code != s->code || (reads && !code && json_get_int(play_answer(p, op), "value", INT64_MIN) != s->value))
 		FAIL_OPS(p, OPS(op), .rule = "Correct replies: results match the stored data", .seen = say_answer(p, op),
-			.expected = play_text(p, "%s for %s, given the earlier requests for this key",
+			.kind = FINDING_SAFETY, .expected = play_text(p, "%s for %s, given the earlier requests for this key",
 				s->code ? play_text(p, "error %d", s->code) : reads ?
 				play_text(p, "the value %lld", (long long)s->value) :
 				play_text(p, "%s_ok", s->type), play_quote(p, op->request)),

@@ -45,19 +45,19 @@ static const struct wording
 	no_progress = { "Liveness: a connected majority serves requests", NULL,
 		"{x} completes within {0} s, since a majority is up and connected", "{y}. Final state: {z}",
 		"trace one request. Does it reach the leader, get committed and get applied, and does the reply go to the "
-		"right client?",
+		"right client?", .kind = FINDING_LIVENESS,
 		.property = PROPERTY_PROGRESS },
 	odd_answer = { "Correct replies: results match the stored data", NULL, "{x}", "{b} replied {y}", NULL,
-		.property = PROPERTY_LINEARIZABILITY },
+		.kind = FINDING_SAFETY, .property = PROPERTY_LINEARIZABILITY },
 	two_answers = { "Exactly-once semantics: an operation takes effect once", NULL,
 		"a retry of {x} (session s{0}, seq {1}) gets the same reply as at {@b}: {y}", "{d} replied {z}",
 		"what did {d} record in its session table for the first copy? Does {d} restore the session table, including "
-		"the stored replies, after a restart and from a snapshot?",
+		"the stored replies, after a restart and from a snapshot?", .kind = FINDING_SAFETY,
 		.property = PROPERTY_SAME_REPLY },
 	minority_done = { "Quorum: a minority acknowledges no writes", "Raft (extended version), sections 5.3 and 8",
 		"no write_ok from a node that reaches only a minority",
 		"{b} received {x} and replied {y}",
-		"how many nodes stored this write when {b} replied? A majority of five is three",
+		"how many nodes stored this write when {b} replied? A majority of five is three", .kind = FINDING_SAFETY,
 		.property = PROPERTY_MAJORITY_WRITES };
 
 static struct kv_steps *steps_of(struct play *p)

@@ -32,7 +32,7 @@ static void need_rejections_harmless(struct play *p)
 	const struct kv_op *read = kv_need_read(p, KEY);
 	if (read->result != LIN_NIL)
 		FAIL_OPS(p, OPS(read->answered), .rule = "Input validation: a rejected request has no effect",
-			.expected = play_text(p, "error 20, since every write of key %d got error 12", KEY),
+			.kind = FINDING_SAFETY, .expected = play_text(p, "error 20, since every write of key %d got error 12", KEY),
 			.seen = play_text(p, "%s found a value for it", play_node_name(p, read->answered->node)),
 			.hint = "does the handler return after the error, before it logs or forwards the request?",
 			.property = "input validation", .subject = kv_subject(p, read->answered),

@@ -16,7 +16,7 @@ static const char *const safety_properties[] = {
 
 enum finding_kind finding_kind_of(const struct finding *f)
 {
-	if (f->kind != FINDING_OTHER)
+	if (f->kind != FINDING_UNDECLARED)
 		return f->kind;
 	size_t n = strcspn(f->rule, ":");
 	for (size_t i = 0; i < ARRAY_LEN(safety_properties); i++)

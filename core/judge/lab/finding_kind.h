@@ -4,8 +4,8 @@
 
 #include "lab.h"
 
-/* The finding's own kind. If it has none: FINDING_SAFETY when its rule begins with the standard name of a safety
- * property, as in "linearizability: ...", and otherwise FINDING_OTHER. */
+/* The finding's own kind. In a user's lab it may have none, and is then FINDING_SAFETY if its rule begins with the name
+ * of a safety property, as in "linearizability: ...", and otherwise FINDING_OTHER. */
 enum finding_kind finding_kind_of(const struct finding *);
 
 #endif

@@ -354,8 +354,9 @@ void play_nemesis(struct play *, const struct nemesis *);
 void play_calm(struct play *);
 
 /* --- judging --- */
-/* Only a safety violation can cap a score, so a finding is one only if it says so (finding_kind.h). */
-enum finding_kind { FINDING_OTHER, FINDING_SAFETY, FINDING_LIVENESS, FINDING_COST, FINDING_NODE };
+/* Only a safety violation can cap a score: a wrong result, or a broken invariant that protects one. Formats, reports,
+ * budgets and missing replies are not safety. Every built-in check declares its kind (finding_kind.h). */
+enum finding_kind { FINDING_UNDECLARED, FINDING_OTHER, FINDING_SAFETY, FINDING_LIVENESS, FINDING_COST, FINDING_NODE };
 struct finding {
 	const char *rule;     /* short and fixed: what shrink compares. "every node has every value" */
 	const char *source;   /* where the rule comes from: "Raft (extended version), section 5.4.1"; or NULL */
@@ -365,7 +366,7 @@ struct finding {
 	lane_set nodes;       /* whom it is about */
 	int64_t t_ns;         /* when; 0: now */
 	uint64_t evidence[10];/* places in the trace that prove it, in order; 0: none */
-	enum finding_kind kind; /* not needed if the rule begins with a standard safety property: "agreement: ..." */
+	enum finding_kind kind;
 	/* claims.h: */
 	int lesson_rule;      /* the number of the lesson's rule that is broken; or, if that depends on the lab or the test, */
 	const char *property; /* the name under which the lab's `rules` has it */

@@ -95,7 +95,7 @@ _Noreturn void (play_fail_as)(struct play *p, const struct wording *w, const str
 {
 	const char *hint = f->hint ? f->hint : w->hint;
 	bool has_own_rule = f->lesson_rule || f->property;
-	struct finding out = { .rule = w->rule, .source = w->source, .nodes = f->nodes,
+	struct finding out = { .rule = w->rule, .kind = w->kind, .source = w->source, .nodes = f->nodes,
 		.lesson_rule = has_own_rule ? f->lesson_rule : w->lesson_rule,
 		.property = has_own_rule ? f->property : w->property,
 		.expected = play_fill(p, w->expected, f),

@@ -22,6 +22,7 @@ struct wording {
 	const char *property;
 	struct finding_subject subject;
 	struct finding_claim claims[FINDING_CLAIMS_MAX];
+	enum finding_kind kind;
 };
 
 struct facts {

@@ -23,7 +23,7 @@ static void need_same_echo(struct play *p, const struct op *op)
 {
 	struct slice sent = json_member(op->request, "echo"), got = json_member(op->answer, "echo");
 	if (op->status == OP_OK && (!got.s || !json_same(sent, got)))
-		FAIL_OPS(p, OPS(op), .rule = "integrity: echo_ok returns the value that was sent",
+		FAIL_OPS(p, OPS(op), .rule = "integrity: echo_ok returns the value that was sent", .kind = FINDING_SAFETY,
 			.expected = play_text(p, "\"echo\":%s", play_quote(p, sent)), .seen = say_answer(p, op),
 			.hint = "copy the field \"echo\" from the request to the reply",
 			.property = "integrity");
@@ -112,7 +112,7 @@ static bool take_register(struct play *p, const struct op *op, struct lin_op *ou
 	if (!value || json_is_null(value))
 		return value || op->code == ERROR_NO_KEY;
 	if (!json_whole(value, &out->result))
-		FAIL_OPS(p, OPS(op), .rule = "integrity: a read returns a value that a client wrote",
+		FAIL_OPS(p, OPS(op), .rule = "integrity: a read returns a value that a client wrote", .kind = FINDING_SAFETY,
 			.expected = "an integer, as in the writes", .seen = say_answer(p, op),
 			.hint = "does the node store and return the value with its JSON type?",
 			.property = "integrity");

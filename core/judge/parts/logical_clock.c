@@ -54,7 +54,7 @@ void need_timestamped_messages(struct play *p)
 		if (!lane_is_node(play_lanes(p), e->src) || !lane_is_node(play_lanes(p), e->dst) ||
 			e->src == e->dst || field_value(e->text, "time").s || slice_is(trace_type_name(t, e->type), "error"))
 			continue;
-		FAIL(p, .rule = "protocol: every message between nodes carries its timestamp",
+		FAIL(p, .rule = "protocol: every message between nodes carries its timestamp", .kind = FINDING_OTHER,
 			.expected = "a field \"time\" with the timestamp of the send event",
 			.seen = play_text(p, "%s: %s", say_event(p, e->seq), play_quote(p, e->text)),
 			.hint = hint_diagnosis(p, e->seq, 0,
@@ -90,7 +90,7 @@ static _Noreturn void fail_changed(struct play *p, const struct op *rejected, st
 	struct reading after)
 {
 	(play_fail_ops)(p, OPS(before.op, rejected, after.op), (struct finding){
-		.rule = "input validation: a rejected request does not advance the clock",
+		.rule = "input validation: a rejected request does not advance the clock", .kind = FINDING_OTHER,
 		.expected = play_text(p, "%s leaves the clock unchanged", play_quote(p, rejected->request)),
 		.seen = play_text(p, "the event before it has timestamp %s, and the event after it has %s",
 			play_quote(p, json_member(before.op->answer, "time")),
@@ -178,7 +178,7 @@ static void need_clock_recovered(struct play *p, int64_t round)
 	const char *now = play_quote(p, json_member(after.op->answer, "time"));
 	const char *hint = hint_for_interrupted_save(p, node, last->return_seq, after.op->call_seq);
 	FAIL_OPS(p, OPS(last, after.op),
-		.rule = "clock condition: if a happened before b, then a has the smaller timestamp",
+		.rule = "clock condition: if a happened before b, then a has the smaller timestamp", .kind = FINDING_SAFETY,
 		.expected = play_text(p, "a timestamp later than %s", old),
 		.seen = play_text(p, "%s returned %s, restarted, and returned %s", play_node_name(p, node), old, now),
 		.hint = hint ? hint : "the restart set the node's clock back. Does it save every change to its clock?",

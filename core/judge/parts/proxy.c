@@ -290,7 +290,7 @@ void need_injected_failure(struct play *p, int backend, int64_t service_ms)
 	need_reply(p, faulty);
 	if (faulty->code != ERROR_REFUSED)
 		fail_reply(p, faulty, (struct finding){ .rule = "a backend fails when it is told to", .seen = say_answer(p,
-			faulty),
+			faulty), .kind = FINDING_OTHER,
 			.expected = "error 11, because fail_next is 1", .hint = "does the work handler look at fail_next?",
 			.property = "injected failures" });
 }

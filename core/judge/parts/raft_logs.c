@@ -14,14 +14,14 @@ static const struct wording
 	lost_entry = { "Durability: an acknowledged entry stays in the log", PAPER "5.3, and Figure 2",
 		"{a} keeps entry {0} (term {1}) unless a later leader replaces it, because its leader counts this copy",
 		"{a} acknowledged it at {@a}. At {@b} it reported a log that ends at index {2} (term {3})", NULL,
-		.property = "log durability", .subject = SUBJECT("log index", "{0}", 'a'),
+		.kind = FINDING_SAFETY, .property = "log durability", .subject = SUBJECT("log index", "{0}", 'a'),
 		.claims = { CLAIM('a', "acknowledged it"), CLAIM('c', "restarted"),
 			CLAIM_WRONG('b', "ends its log at {2} (term {3})") } },
 	cut_too_much = { "Durability: an acknowledged entry stays in the log", PAPER "5.3, and Figure 2",
 		"{a} keeps entry {0} (term {1}), which is committed, so that no leader's log conflicts with it",
 		"{a} acknowledged it at {@a}, and rejected an append_entries at {@c}. At {@b} its log ended at index {2}",
 		"what does {a} delete when the consistency check fails? Entries before the conflict may be committed, even if "
-		"it does not know that yet",
+		"it does not know that yet", .kind = FINDING_SAFETY,
 		.property = "log durability", .subject = SUBJECT("log index", "{0}", 'a'),
 		.claims = { CLAIM('a', "acknowledged it"), CLAIM('c', "rejected a new leader"),
 			CLAIM_WRONG('b', "ends its log at {2} (term {3})") } },
@@ -32,14 +32,14 @@ static const struct wording
 		"{b} voted for it at {@b}, with a log ending "
 		"at index {3} (term {4})",
 		"check how a voter compares the candidate's log with its own (section 5.4.1): first the last terms, then the "
-		"lengths. Does the candidate send the index and term of its last entry?",
+		"lengths. Does the candidate send the index and term of its last entry?", .kind = FINDING_SAFETY,
 		.property = "leader completeness", .subject = SUBJECT("term", "{0}", 0),
 		.claims = { CLAIM('a', "has last entry {1} (term {2})"),
 			CLAIM_WRONG('b', "voted despite entry {3} (term {4})") } },
 	old_term = { "Terms: a node adopts its leader's term", PAPER "5.1, and Figure 2",
 		"{a} is in term {0} once it has answered an append_entries of that term",
 		"{a} answered one at {@a}. At {@b} it answered another, and was still in term {1}",
-		"does {a} adopt a higher term from every message, including append_entries?",
+		"does {a} adopt a higher term from every message, including append_entries?", .kind = FINDING_SAFETY,
 		.property = "monotonic terms", .subject = SUBJECT("term", "{0}", 0),
 		.claims = { CLAIM('a', "answered its leader"), CLAIM_WRONG('b', "is still in term {1}") } },
 	early_commit = { "Commit rule: a majority stores an entry before it is committed", PAPER "5.3 and 5.4.2",
@@ -47,7 +47,7 @@ static const struct wording
 		"the last entry that a majority has acknowledged to a leader of the entry's own term",
 		"{a} sent leader_commit {0} at {@a}",
 		"which append_entries_ok replies had {a} received by then, and what did it record for each? Does it count only "
-		"successes from its current term, each up to the last entry of its own request?{x}",
+		"successes from its current term, each up to the last entry of its own request?{x}", .kind = FINDING_SAFETY,
 		.property = "commit rule", .subject = SUBJECT("log index", "{0}", 0),
 		.claims = { CLAIM_WRONG('a', "announced its commit") } },
 	other_entry = { "State Machine Safety: a committed index keeps its entry", PAPER "5.3 and 7",
@@ -55,7 +55,7 @@ static const struct wording
 		"{a} sent that entry at {@a}. At {@b}, {b} sent one of term {2} for index {0}, with prev_log_index {3}",
 		"is prev_log_index the index just before the first entry in the message? If {b} has compacted the entries "
 		"that a follower needs, does it send its snapshot instead, even to a follower with an empty log?",
-		.property = "state machine safety", .subject = SUBJECT("log index", "{0}", 0),
+		.kind = FINDING_SAFETY, .property = "state machine safety", .subject = SUBJECT("log index", "{0}", 0),
 		.claims = { CLAIM('a', "sent it with term {1}"), CLAIM_WRONG('b', "sent it with term {2}") } };
 
 /* --- acknowledged entries --- */

@@ -391,27 +391,27 @@ static const struct wording
 		"{a} receives votes from more than half of all members before it becomes leader of term {0}",
 		"{a} became leader at {@a} with {y}{1} of {2} votes: {x}",
 		"check the replies that {a} had received by {@a}. Does it count only granted votes from the current term, once "
-		"per voter?",
+		"per voter?", .kind = FINDING_SAFETY,
 		.property = "election safety", .subject = SUBJECT("term", "{0}", 0),
 		.claims = { CLAIM_WRONG('a', "leads with {y}{1} of {2} votes") } },
 	two_votes = { "Election Safety: one vote per term", PAPER "5.2",
 		"after voting for {x} in term {0}, {a} votes for no other candidate in that term",
 		"{a} reported a vote for {x} at {@a}, then granted its vote to {y} in the same term at {@b}",
-		"before granting a vote, does {a} check whether it has already voted in this term?",
+		"before granting a vote, does {a} check whether it has already voted in this term?", .kind = FINDING_SAFETY,
 		.property = "one vote per term", .subject = SUBJECT("term", "{0}", 0),
 		.claims = { CLAIM('a', "voted for {x}"), CLAIM('c', "restarted"), CLAIM_WRONG('b', "voted for {y}") } },
 	untold_vote = { "Reporting: every granted vote is reported", "the lab's guide, Reports",
 		"{a} reports \"vote\":\"{x}\" for term {0} in the handler that grants the vote",
 		"{a} granted its vote to {x} in term {0} at {@a}, but reported no vote in that term",
 		"does {a} record and report its vote? It needs the record to reject other candidates in the same term",
-		.property = "reporting", .subject = SUBJECT("term", "{0}", 0),
+		.kind = FINDING_OTHER, .property = "reporting", .subject = SUBJECT("term", "{0}", 0),
 		.claims = { CLAIM_WRONG('a', "voted without a report") } },
 	old_by_count = { "Commit rule: count replicas only for entries of the current term", PAPER "5.4.2, Figure 8",
 		"entry {0} (term {1}) is applied only after a majority stores a later entry from term {2}, the term of leader "
 		"{x}",
 		"{a} applied it at {@a}. A majority had acknowledged entry {0} to {x}, but no entry from term {2}",
 		"does {x} check an entry's term before committing it? Figure 8 shows how another leader could still overwrite "
-		"entry {0}",
+		"entry {0}", .kind = FINDING_SAFETY,
 		.property = "commit rule", .subject = SUBJECT("log index", "{0}", 0),
 		.claims = { CLAIM_WRONG('a', "applied it") } },
 	no_copies = { "Commit rule: a majority stores an entry before it is applied", PAPER "5.3",
@@ -419,7 +419,7 @@ static const struct wording
 			"that acknowledged it",
 		"{a} applied entry {0} at {@a}, when a majority had acknowledged the log only up to index {1}",
 		"check the append_entries_ok replies that the leader had by {@a}: how many nodes had acknowledged entry {0}, "
-			"and what advanced the commit index?",
+			"and what advanced the commit index?", .kind = FINDING_SAFETY,
 		.property = "commit rule", .subject = SUBJECT("log index", "{0}", 0),
 		.claims = { CLAIM_WRONG('a', "applied it") } };
 

@@ -41,7 +41,7 @@ void raft_reports_applied(const struct raft *r, struct play *p, const struct eve
 		"{a} applied entry {0} (term {1}) at {@a}, when at most {x} stored it. Each other node had not reached that "
 		"term, or had received no message that was sent after the entry was created",
 		"which copies did the leader count? Does it reset match_index when it is elected, and ignore replies to "
-		"requests from earlier terms?",
+		"requests from earlier terms?", .kind = FINDING_SAFETY,
 		.property = "commit rule", .subject = SUBJECT("log index", "{0}", 0),
 		.claims = { CLAIM_WRONG('a', "applied it") } };
 	if (r->reports != RAFT_WHOLE || !play_time_is_exact(p))

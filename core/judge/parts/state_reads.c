@@ -146,7 +146,7 @@ void need_same_state(struct play *p, const struct op *before, const struct op *a
 	const struct event *sent = rejected ? sent_with_reply(p, rejected) : NULL;
 	FAIL_OPS(p, OPS(before, after), .rule = "input validation: a rejected request has no effect",
 		.expected = play_text(p, "the same reply to %s as at %s, since only malformed requests came in between",
-			after->f, say_time(p, before->return_ns)),
+			after->f, say_time(p, before->return_ns)), .kind = FINDING_SAFETY,
 		.seen = play_text(p, "%s returned %s", play_node_name(p, after->node), difference),
 		.hint = "does each handler check the request before it changes anything, and return after the error?",
 		.property = "input validation", .subject = SUBJECT("request", after->f, before->call_seq),

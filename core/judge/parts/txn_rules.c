@@ -57,7 +57,7 @@ void need_requested_abort(struct play *p, const struct op *op)
 {
 	if (asks_to_abort(op) && op->status == OP_OK)
 		FAIL_OPS(p, OPS(op), .rule = "atomicity: a transaction that ends with abort does not commit",
-			.expected = "error 14", .seen = say_exchange(p, op),
+			.kind = FINDING_SAFETY, .expected = "error 14", .seen = say_exchange(p, op),
 			.hint = "when you reach the operation \"abort\", discard the transaction's writes and reply with error 14",
 			.property = "requested abort", .subject = SUBJECT("transaction", "with abort", op->call_seq),
 			.claims = { CLAIM_WRONG(op->return_seq, "committed it") });
@@ -66,7 +66,7 @@ void need_requested_abort(struct play *p, const struct op *op)
 			.expected = "txn_ok, or error 30 where the level allows conflicts", .seen = say_exchange(p, op),
 			.hint = "this transaction has no operation \"abort\". Which code do you send after a conflict?",
 			.property = "requested abort", .subject = SUBJECT("transaction", "without abort", op->call_seq),
-			.claims = { CLAIM_WRONG(op->return_seq, "replied with error 14") });
+			.kind = FINDING_OTHER, .claims = { CLAIM_WRONG(op->return_seq, "replied with error 14") });
 }
 
 void need_own_writes(struct play *p, const struct op *op)
@@ -77,7 +77,7 @@ void need_own_writes(struct play *p, const struct op *op)
 		if (read->f == TXN_READ && write && !shows(read, write->value))
 			FAIL_OPS(p, OPS(op), .rule = "read-your-writes: a transaction sees its own earlier writes",
 				.expected = play_text(p, "operation %zu reads the %lld that this transaction wrote to key %lld", i + 1,
-					(long long)write->value, (long long)read->key),
+					(long long)write->value, (long long)read->key), .kind = FINDING_SAFETY,
 				.seen = say_exchange(p, op),
 				.hint = "where are the transaction's writes kept until it commits, and does a read look there first?",
 				.property = "read-your-writes", .subject = key_subject(p, read->key, op),
@@ -95,7 +95,7 @@ void need_no_refusal(struct play *p, const struct op *op)
 			.property = "total availability");
 	if (op->status == OP_FAILED && op->code != ERROR_NOT_SUPPORTED && op->code != REQUESTED_ABORT)
 		FAIL_OPS(p, OPS(op), .rule = "error codes: a transaction that asks to abort gets error 14",
-			.expected = "error 14", .seen = say_exchange(p, op),
+			.kind = FINDING_OTHER, .expected = "error 14", .seen = say_exchange(p, op),
 			.hint = "is \"abort\" a valid operation, with null as its key and value? Which code do you send for it?",
 			.property = "requested abort");
 }
@@ -113,12 +113,12 @@ void need_malformed_txns_rejected(struct play *p)
 		if (op->status != OP_FAILED || op->code != ERROR_MALFORMED)
 			FAIL_OPS(p, OPS(op), .rule = "a malformed request is rejected", .expected = "error 12",
 				.seen = say_exchange(p, op), .hint = "check each operation's length, function, key and value",
-				.property = "input validation");
+				.kind = FINDING_OTHER, .property = "input validation");
 		const struct op *read = txn_read_keys(p, 0, 0, 1);
 		need_answer(p, read);
 		if (shows(txn_of(p, read)->micro, 777))
 			FAIL_OPS(p, OPS(op, read), .rule = "atomicity: a rejected transaction has no effect",
-				.expected = "key 0 keeps its value",
+				.kind = FINDING_SAFETY, .expected = "key 0 keeps its value",
 				.seen = play_text(p, "%s. Then key 0 read as 777", say_exchange(p, op)),
 				.hint = "validate all operations before the first one changes the store",
 				.property = "input validation", .subject = key_subject(p, 0, op),
@@ -235,7 +235,7 @@ static void need_last_write_kept(struct play *p, const struct op *writer, const 
 		if (m->f != TXN_READ && m != last && shows(final[m->key].read, m->value))
 			FAIL_OPS(p, OPS(writer, final[m->key].op), .rule = "atomicity: a transaction's last write to a key counts",
 				.expected = play_text(p, "%lld replaces %lld in key %lld", (long long)last->value, (long long)m->value,
-					(long long)m->key),
+					(long long)m->key), .kind = FINDING_SAFETY,
 				.seen = play_text(p, "the request was %s, and in the end %s", play_quote(p, writer->request),
 					say_final(p, &final[m->key])),
 				.hint = "both writes belong to one transaction. If they have the same timestamp, which one wins?",

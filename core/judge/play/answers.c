@@ -218,7 +218,7 @@ void need_keys(struct play *p, const struct op *op)
 	if (misfit)
 		FAIL_OPS(p, OPS(op), .rule = play_text(p, "%.*s has the required fields", SLICE_ARG(call_name(c->answer))),
 			.expected = c->answer, .seen = play_text(p, "%s, in %s", misfit, play_quote(p, op->answer)),
-			.hint = hint_for_misfit(p, op, c, misfit),
+			.kind = FINDING_OTHER, .hint = hint_for_misfit(p, op, c, misfit),
 			.property = "reply format", .subject = SUBJECT("request", op->f, op->call_seq),
 			.claims = { CLAIM_WRONG(op->return_seq, "sent a malformed reply") });
 }
@@ -230,7 +230,7 @@ static void need_refusal(struct play *p, struct slice body)
 	const char *misfit = c ? call_misfit(p, c->ask, body) : NULL;
 	const struct op *op = misfit ? play_ask(p, 0, "%.*s", SLICE_ARG(body)) : NULL;
 	if (op && (op->status != OP_FAILED || op->code != ERROR_MALFORMED))
-		FAIL_OPS(p, OPS(op), .rule = "a malformed request is rejected",
+		FAIL_OPS(p, OPS(op), .rule = "a malformed request is rejected", .kind = FINDING_OTHER,
 			.expected = play_text(p, "error %d in answer to %s", ERROR_MALFORMED, play_quote(p, body)),
 			.seen = play_text(p, "%s; %s", say_answer(p, op), misfit),
 			.hint = play_text(p, "does your %s handler validate the request's fields before it uses them?", op->f),
@@ -249,7 +249,7 @@ void need_all_nodes(struct play *p, const char *expected)
 {
 	for (int i = 0; i < play_nodes(p); i++)
 		if (!last_event(p, EVENT_SEND, i, LANE_NONE, trace_count(play_trace(p)) + 1))
-			FAIL(p, .rule = "every node participates", .expected = expected,
+			FAIL(p, .rule = "every node participates", .kind = FINDING_OTHER, .expected = expected,
 				.seen = play_text(p, "%s never sent a message to another node", play_node_name(p, i)),
 				.hint = "what is this node's role, and what should trigger its first message: another message, or a timer?",
 				.nodes = lane_bit(i),

@@ -20,7 +20,7 @@ _Noreturn void (fail_field)(struct play *p, const struct event *e, struct slice 
 		play_text(p, "without \"%s\"", key);
 	(play_fail)(p, &(struct finding){
 		.rule = "message format: a message has the lesson's fields", .property = PROPERTY_MESSAGE_FORMAT,
-		.expected = play_text(p, "%s in the field \"%s\" of %s", type, key, type_of(p, sent)),
+		.kind = FINDING_OTHER, .expected = play_text(p, "%s in the field \"%s\" of %s", type, key, type_of(p, sent)),
 		.seen = play_text(p, "%s sent %s at %s, %s", lane_name(play_lanes(p), sent->src), type_of(p, sent),
 			say_time(p, sent->t_ns), found),
 		.hint = "the grader reads this field. Compare its name and type with the lesson's contract",

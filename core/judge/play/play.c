@@ -299,7 +299,7 @@ _Noreturn void (play_fail)(struct play *p, const struct finding *f)
 
 _Noreturn void play_undecided(struct play *p, const char *rule, const char *why)
 {
-	const struct finding f = { .rule = rule, .seen = why, .property = PROPERTY_PROTOCOL };
+	const struct finding f = { .rule = rule, .kind = FINDING_OTHER, .seen = why, .property = PROPERTY_PROTOCOL };
 	if (p->on_finding)
 		p->on_finding(p, VERDICT_UNKNOWN, &f);
 	set_verdict(p, VERDICT_UNKNOWN, &f);
@@ -599,7 +599,7 @@ static _Noreturn void fail_start(struct play *p, const struct event *exit, bool 
 	if (before && !dropped_a_message(p, node))
 		seen = play_text(p, "%s. Before that it %s", seen, before);
 	bool sockets = p->lab->kind == LAB_SOCKETS;
-	FAIL(p, .rule = sockets ? "a node accepts connections" : "a node answers init",
+	FAIL(p, .rule = sockets ? "a node accepts connections" : "a node answers init", .kind = FINDING_OTHER,
 		.expected = sockets ? "the port in DLAB_LISTEN accepts connections within 10 s" :
 			"every node answers init with init_ok within 10 s",
 		.seen = seen, .hint = start_hint(p, exit, bad, by_itself), .nodes = lane_bit(node),
@@ -680,7 +680,7 @@ static void node_ended(struct play *p, const struct event *e)
 		measure_traffic(p, 0, INT64_MAX).server_messages == 0;
 	const struct event *bad = first_bad(p, node);
 	struct finding f = { .rule = "a node does not exit or crash", .expected = "every node runs until the test is over",
-		.seen = exit_seen(p, e), .hint = end_hint(e->why, by_itself), .nodes = lane_bit(node),
+		.kind = FINDING_OTHER, .seen = exit_seen(p, e), .hint = end_hint(e->why, by_itself), .nodes = lane_bit(node),
 		.evidence = { bad ? bad->seq : e->seq, bad ? e->seq : 0 },
 		.property = by_itself && last_input_is_malformed(p, node, e->seq) ? PROPERTY_SURVIVES_MALFORMED :
 			misuses_done(e->why) ? "completion" : PROPERTY_PROTOCOL,
@@ -719,7 +719,7 @@ static void check_timer_loop(struct play *p, const struct event *e)
 {
 	if (e->seq <= EVENTS_PER_INSTANT || trace_at(p->trace, e->seq - EVENTS_PER_INSTANT)->t_ns != e->t_ns)
 		return;
-	FAIL(p, .rule = "timers let time pass", .nodes = lane_bit(e->dst), .evidence = { e->seq },
+	FAIL(p, .rule = "timers let time pass", .kind = FINDING_OTHER, .nodes = lane_bit(e->dst), .evidence = { e->seq },
 		.expected = play_text(p, "fewer than %d events at one instant", EVENTS_PER_INSTANT),
 		.seen = play_text(p, "%s keeps setting timers that are due immediately, such as \"%s\"",
 			lane_name(&p->lanes, e->dst), play_quote(p, e->text)),
@@ -869,7 +869,7 @@ static void look_at_limits(struct play *p)
 	bool is_late = p->phase == PLAY_PLAYING && play_now(p) - p->t0_ns > limit_ms * NS_PER_MS;
 	check_size_chosen_by_user(p, is_late);
 	if (is_late)
-		FAIL(p, .rule = "the test ends in time",
+		FAIL(p, .rule = "the test ends in time", .kind = FINDING_OTHER,
 			.expected = play_text(p, "the test finishes within %.1f s", (double)limit_ms / 1000),
 			.seen = how_far(p),
 			.hint = !first_unanswered(p) ? NULL : "each unanswered request makes a client wait for its timeout, which "
@@ -877,12 +877,12 @@ static void look_at_limits(struct play *p)
 			.evidence = { first_unanswered(p) },
 			.property = "availability");
 	if (trace_count(p->trace) > EVENTS_LIMIT)
-		FAIL(p, .rule = "a run stays below 5,000,000 events", .expected = "far fewer messages",
+		FAIL(p, .rule = "a run stays below 5,000,000 events", .kind = FINDING_OTHER, .expected = "far fewer messages",
 			.seen = "the nodes never stop sending",
 			.property = PROPERTY_PROTOCOL);
 	if (p->arena.total > (size_t)MEMORY_LIMIT_MB << 20)
 		FAIL(p, .rule = "a run stays below 2 GB of messages", .expected = "fewer or shorter messages",
-			.seen = "the nodes never stop writing",
+			.kind = FINDING_OTHER, .seen = "the nodes never stop writing",
 			.property = PROPERTY_PROTOCOL);
 }
 
@@ -1167,7 +1167,7 @@ const json_t *play_need_answer(struct play *p, const struct op *op)
 	if (doc)
 		return doc;
 	bool unsupported = op->code == ERROR_NOT_SUPPORTED && op->status == OP_FAILED;
-	FAIL(p, .rule = play_text(p, "a node answers %s", op->f),
+	FAIL(p, .rule = play_text(p, "a node answers %s", op->f), .kind = FINDING_OTHER,
 		.expected = play_text(p, "a reply of type %s_ok, with in_reply_to set to the request's msg_id", op->f),
 		.seen = why_no_answer(p, op),
 		.hint = unsupported ? play_text(p, "your node has no handler for \"%s\" yet: write one that replies %s_ok", op->f,

@@ -454,7 +454,7 @@ static void no_empty_pass(struct play *p)
 	if (reports ? has_any(p->trace, EVENT_STATE) : p->lab->kind == LAB_SOCKETS ? has_any(p->trace, EVENT_SOCK) :
 		answered(p->history) > 0)
 		return;
-	FAIL(p, .rule = "an empty history never passes",
+	FAIL(p, .rule = "an empty history never passes", .kind = FINDING_OTHER,
 		.expected = reports ? "at least one state report" : "at least one successful operation",
 		.seen = play_text(p, "none of the %zu operations succeeded", history_count(p->history)),
 		.property = "availability");

@@ -100,7 +100,7 @@ void send_limit_count(struct play *p, const struct event *e)
 		;
 	const struct event *again = sent_by_timer(p, e);
 	const char *name = lane_name(&p->lanes, e->src), *to = lane_name(&p->lanes, again ? again->dst : e->dst);
-	FAIL(p, .rule = RULE_NO_FLOOD,
+	FAIL(p, .rule = RULE_NO_FLOOD, .kind = FINDING_OTHER,
 		.expected = play_text(p, "a node sends fewer than %u messages per second under this load", most),
 		.seen = play_text(p, "%s reached that limit within %.3f s and is still sending",
 			name, (double)(e->t_ns % NS_PER_S) / 1e9),

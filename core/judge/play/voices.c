@@ -144,7 +144,7 @@ void fail_voices(struct play *p, const struct op *op, const char *hint)
 	bool do_differ = differ(p, &v);
 	if (do_differ)
 		hint = "each node answers from its own state. What must happen first for all of them to have the same state?";
-	struct finding f = { .rule = "enough nodes give the same answer", .seen = say_voices(p, op),
+	struct finding f = { .rule = "enough nodes give the same answer", .kind = FINDING_OTHER, .seen = say_voices(p, op),
 		.expected = play_text(p, "the same answer to %s from %d nodes, within %.1f s", op->f, op->alike,
 			(double)answer_limit_ns(p, op) / (double)NS_PER_S),
 		.hint = hint ? hint : "follow this request from node to node: where does it get stuck, and what would let it "

@@ -174,7 +174,7 @@ static void need_balances(struct play *p, const struct lin_op *ops, size_t n)
 	for (size_t i = 0; i < n; i++) {
 		const struct op *op = history_at(play_history(p), ops[i].index);
 		if (ops[i].f == READ && ops[i].list_n != (size_t)ops[i].value)
-			FAIL_OPS(p, OPS(op), .rule = "Reply format: a read returns every account",
+			FAIL_OPS(p, OPS(op), .rule = "Reply format: a read returns every account", .kind = FINDING_OTHER,
 				.expected = play_text(p, "%d balances", ACCOUNTS),
 				.seen = say_answer(p, op), .hint =
 					"does n1 request each balance from the node that stores it, and wait for all six replies?",
@@ -182,7 +182,7 @@ static void need_balances(struct play *p, const struct lin_op *ops, size_t n)
 				.claims = { CLAIM_WRONG(op->return_seq, play_text(p, "returned %zu balances", ops[i].list_n)) });
 		if (ops[i].f == READ && ops[i].ret < moved && !is_untouched(&ops[i]))
 			FAIL_OPS(p, OPS(op), .rule = "Initial state: each account starts with 10,000", .expected =
-				"a balance of 10000, since no transfer has been made",
+				"a balance of 10000, since no transfer has been made", .kind = FINDING_SAFETY,
 				.seen = say_answer(p, op), .hint = is_whole(&ops[i]) ?
 				"check the balances that n1 received. Does it wait for all six replies?" :
 				"check how this node initializes its accounts",
@@ -243,7 +243,7 @@ static void need_funds(struct play *p, const struct lin_op *ops, size_t n)
 			FAIL_OPS(p, OPS(op), .rule = "Validity: a transfer commits only if the funds are sufficient",
 				.expected = play_text(p, "error 22 for a transfer of %lld from account %d to account %d, since the earlier "
 					"transfers had left %lld in account %d", (long long)o->value, (int)o->from, (int)o->key,
-					(long long)now[o->from], (int)o->from),
+					(long long)now[o->from], (int)o->from), .kind = FINDING_SAFETY,
 				.seen = say_answer(p, op),
 				.hint = overdraft_hint(p, o, vote, yes),
 				.property = "sufficient funds", .subject = SUBJECT("account", play_text(p, "%d", (int)o->from),
@@ -254,7 +254,7 @@ static void need_funds(struct play *p, const struct lin_op *ops, size_t n)
 			FAIL_OPS(p, OPS(op), .rule = "Linearizability: a transfer gets error 22 only for insufficient funds",
 				.expected = play_text(p, "transfer_ok for a transfer of %lld from account %d to account %d, since the "
 					"earlier transfers had left %lld in account %d", (long long)o->value, (int)o->from, (int)o->key,
-					(long long)now[o->from], (int)o->from),
+					(long long)now[o->from], (int)o->from), .kind = FINDING_SAFETY,
 				.seen = say_answer(p, op), .hint = yes ?
 					"the paying account's node voted yes. Why did n1 or the other participant refuse?" :
 					now[o->from] == o->value ?
@@ -291,7 +291,7 @@ static void explain_by_lost_request(struct play *p, const struct lin_op *half, c
 				.seen = play_text(p, "%s. That fits a balance of account %d from before the transfer of %lld, which was "
 					"acknowledged at %s. During the read, n1's request %s to %s was lost", say_answer(p, read), account,
 					(long long)half->value, say_time(p, of->return_ns), play_quote(p, e->text),
-						play_node_name(p, node)),
+						play_node_name(p, node)), .kind = FINDING_SAFETY,
 				.hint = "what does n1 do when a request for a balance times out? It must ask again or fail the read, and "
 					"not use an earlier value",
 				.property = "isolation", .subject = SUBJECT("account", play_text(p, "%d", account), of->call_seq),
@@ -448,7 +448,7 @@ static _Noreturn void fail_half(struct play *p, const struct lin_op *ops, size_t
 		play_node_name(p, node_of_account(p, account)), account);
 	FAIL_OPS(p, OPS(of, read), .evidence = { kill },
 		.rule = later ? "Isolation: a read never sees half a transfer" :
-			"Atomicity: a transfer commits on all participants or on none",
+			"Atomicity: a transfer commits on all participants or on none", .kind = FINDING_SAFETY,
 		.expected = play_text(p, "%d balances that add up to %d", ACCOUNTS, ACCOUNTS * START),
 		.seen = play_text(p,
 			"the total is %lld too %s: %s%s%s", llabs(missing(bad)), missing(bad) > 0 ? "low" : "high",
@@ -523,7 +523,7 @@ static void need_refusals_justified(struct play *p, const struct lin_op *ops, si
 		FAIL_OPS(p, OPS(op), .rule = "Linearizability: a transfer gets error 22 only for insufficient funds",
 			.expected = play_text(p, "no error 22, since account %d held at least %lld", (int)o->from, least),
 			.seen = play_text(p, "n1 refused the transfer of %lld from account %d to %d with error 22 at %s",
-				(long long)o->value, (int)o->from, (int)o->key, say_time(p, op->return_ns)),
+				(long long)o->value, (int)o->from, (int)o->key, say_time(p, op->return_ns)), .kind = FINDING_SAFETY,
 			.hint = refusal_hint(p, o, loss), .evidence = { loss }, .property = "sufficient funds",
 			.subject = SUBJECT("account", play_text(p, "%d", (int)o->from), op->call_seq),
 			.claims = { CLAIM_WRONG(op->return_seq,

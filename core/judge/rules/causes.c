@@ -342,7 +342,7 @@ static _Noreturn void fail_stamp(struct play *p, const struct stamps *s, const s
 	uint64_t older = restart || !heard || !is_written(p, s->rule, heard) ? 0 : older_receipt(p, s, heard, b, entry);
 	uint64_t way[] = { older && !own ? 0 : a->seq, own && restart ? 0 : heard, older, restart, b->seq };
 	struct finding f = { .rule = "clock condition: if a happened before b, then a has the smaller timestamp",
-		.source = source_of(s->rule),
+		.kind = FINDING_SAFETY, .source = source_of(s->rule),
 		.expected = say_least(p, s, a, entry, node),
 		.hint = s->rule->hint ? s->rule->hint :
 			hint_for(p, s, a, b, entry, a->seq == b->since ? a->seq : heard, restart),
@@ -364,7 +364,7 @@ static _Noreturn void fail_guess(struct play *p, const struct stamps *s, const s
 	int node = trace_at(play_trace(p), b->seq)->src;
 	const struct stamp *last = last_stamp(s, entry, known_until(p, entry, b->seq, PAST_POSSIBLE));
 	struct finding f = { .rule = "causality: a vector clock counts only events in its causal past",
-		.source = source_of(s->rule),
+		.kind = FINDING_SAFETY, .source = source_of(s->rule),
 		.expected = play_text(p, "a \"%s\" whose entry %s is at most %lld, the highest value that could have reached %s",
 			s->rule->key, play_node_name(p, entry), (long long)most, play_node_name(p, node)),
 		.hint = play_text(p, "entry %s counts events on %s only. Where does %s increase it, other than by merging a "
@@ -548,7 +548,7 @@ static _Noreturn void fail_uncounted(struct play *p, const struct causes *rule, 
 	const char *entry = rule->vector ? play_text(p, " whose entry %s is", play_node_name(p, e->src)) : "";
 	struct finding f = { .rule = "clock condition: every event advances the clock", .source = source_of(rule),
 		.expected = play_text(p, "a \"%s\"%s greater than %lld, the lowest possible value for the preceding receive event",
-			rule->key, entry, (long long)r->clock),
+			rule->key, entry, (long long)r->clock), .kind = FINDING_SAFETY,
 		.hint = "receiving a message and sending one are separate events. Does the clock advance for each of them?",
 		.nodes = lane_bit(e->src), .t_ns = e->t_ns + 1,
 		.property = "a receipt is an event" };
@@ -626,7 +626,7 @@ static void need_sending_on(struct play *p, const char *f, int from, int to)
 			.seen = messages ? play_text(p, "%zu requests but only %zu messages since %s", requests, messages,
 				say_event(p, op->call_seq)) : play_text(p, "no such message after %s", say_event(p, op->call_seq)),
 			.hint = play_text(p, "check that your %s handler sends a message to the node named in \"to\", every time", f),
-			.property = "a send request sends",
+			.kind = FINDING_OTHER, .property = "a send request sends",
 			.subject = SUBJECT("request", f, op->call_seq),
 			.claims = { CLAIM_WRONG(op->return_seq, "sent no message for it") });
 	}
@@ -655,7 +655,7 @@ static void need_stamps(struct play *p, const struct causes *rule)
 	const struct history *h = play_history(p);
 	for (size_t i = 0; i < history_count(h); i++)
 		if (history_at(h, i)->return_seq)
-			FAIL_OPS(p, OPS(history_at(h, i)), .rule = "protocol: events carry timestamps",
+			FAIL_OPS(p, OPS(history_at(h, i)), .rule = "protocol: events carry timestamps", .kind = FINDING_OTHER,
 				.expected = play_text(p, rule->vector ? "an object \"%s\" with integer entries in messages, replies and reports" :
 					"an integer \"%s\" in messages, replies and reports", rule->key),
 				.seen = play_text(p, "no event has a timestamp. The first reply was: %s", say_answer(p, history_at(h, i))),
@@ -705,7 +705,7 @@ void need_way(struct play *p, uint64_t given, uint64_t shown, const char *what)
 		return;
 	const struct event *x = trace_at(play_trace(p), given), *y = trace_at(play_trace(p), shown);
 	const char *from = lane_name(play_lanes(p), x->dst), *to = lane_name(play_lanes(p), y->src);
-	FAIL(p, .rule = "no shared state: nodes communicate only through messages",
+	FAIL(p, .rule = "no shared state: nodes communicate only through messages", .kind = FINDING_OTHER,
 		.expected = play_text(p, "%s reaches %s from %s through one or more messages", what, to, from),
 		.seen = play_text(p, "a client sent it to %s at %s and %s returned it at %s, but no chain of messages connects the "
 			"two events", from, say_time(p, x->t_ns), to, say_time(p, y->t_ns)),

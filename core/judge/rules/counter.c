@@ -212,7 +212,7 @@ static _Noreturn void fail_guess(struct play *p, const struct counter *c, const 
 	bool is_known = !has_twin(p, c, read, g->add);
 	const char *add = is_known ? add_text(p, g->add) :
 		play_text(p, "one of the adds of %lld", (long long)g->add->value);
-	struct finding f = { .rule = rules[g->wrong], .expected = sum_text(p, s),
+	struct finding f = { .rule = rules[g->wrong], .kind = FINDING_SAFETY, .expected = sum_text(p, s),
 		.seen = play_text(p, "%s, as if %s %s%s%s", read_text(p, read), add, as_if[g->wrong],
 			g->story.more ? ". " : "", g->story.more ? g->story.more : ""),
 		.hint = c->hint(p, g->wrong, read, g->add), .t_ns = violation_ns(g->wrong, read, g->add),
@@ -261,7 +261,7 @@ static _Noreturn void fail_several(struct play *p, const struct counter *c, cons
 	}
 	const char *rule = wrong == COUNTER_TWICE && off <= s->open ?
 		"exactly-once semantics: no add is applied twice, left out or altered" : rules[wrong];
-	struct finding f = { .rule = rule, .expected = sum_text(p, s),
+	struct finding f = { .rule = rule, .kind = FINDING_SAFETY, .expected = sum_text(p, s),
 		.seen = play_text(p, "%s%s", read_text(p, read), how), .hint = c->hint(p, wrong, read, NULL),
 		.lesson_rule = rule_of(p, c, wrong, read, NULL),
 		.property = properties[wrong], .subject = SUBJECT("request", read->f, read->call_seq),
@@ -335,7 +335,7 @@ static void take_value(struct play *p, const struct counter *c, struct op *read)
 		FAIL_OPS(p, OPS(read), .rule = play_text(p, "reply format: %s_ok contains the counter value", c->read),
 			.expected = play_text(p, "{\"type\":\"%s_ok\",\"%s\":N}, where N is an integer", c->read, c->key),
 			.seen = say_answer(p, read), .hint = value ? "return a JSON integer, without quotes or a fractional part" :
-				play_text(p, "put the value in the field \"%s\"", c->key),
+				play_text(p, "put the value in the field \"%s\"", c->key), .kind = FINDING_OTHER,
 			.property = "reply format");
 }
 
@@ -355,7 +355,7 @@ static void need_no_less(struct play *p, const struct counter *c, struct op *con
 		const struct op *a = reads[k];
 		if (a->return_seq > b->call_seq || a->result <= b->result)
 			continue;
-		FAIL_OPS(p, OPS(a, b), .rule = rules[COUNTER_BACK],
+		FAIL_OPS(p, OPS(a, b), .rule = rules[COUNTER_BACK], .kind = FINDING_SAFETY,
 			.expected = play_text(p, "at least %lld, because %s", (long long)a->result, read_text(p, a)),
 			.seen = play_text(p, "in a later read, %s", read_text(p, b)), .hint = c->hint(p, COUNTER_BACK, b, a),
 			.lesson_rule = rule_of(p, c, COUNTER_BACK, b, a),

@@ -67,7 +67,7 @@ static int64_t value_of(struct play *p, const struct op *read)
 {
 	int64_t value = 0;
 	if (read->status == OP_OK && field_int(read->answer, "value", &value) != FIELD_READ)
-		FAIL_OPS(p, OPS(read), .rule = "reply format: read_ok contains the counter's value",
+		FAIL_OPS(p, OPS(read), .rule = "reply format: read_ok contains the counter's value", .kind = FINDING_OTHER,
 			.expected = "read_ok {value:int}", .seen = say_answer(p, read),
 			.hint = "put an integer in the field \"value\"; a new counter is 0",
 			.property = "reply format");
@@ -271,7 +271,7 @@ static void need_growth(struct play *p)
 		int64_t value = value_of(p, read);
 		if (before && before->return_seq < read->call_seq && value < most[read->node])
 			FAIL_OPS(p, OPS(before, read), .rule = "monotonic reads: a grow-only counter never decreases on a node",
-				.expected = play_text(p, "no less than before, when %s", say_read(p, before)),
+				.kind = FINDING_SAFETY, .expected = play_text(p, "no less than before, when %s", say_read(p, before)),
 				.seen = say_read(p, read),
 				.hint =
 				"how did this node's count go down? Can a merge replace a count with an older one?"

@@ -175,7 +175,7 @@ static const char *say_nearest(struct play *p, const struct room *r, const struc
 
 static _Noreturn void fail_invented(struct play *p, const struct room *r, const struct op *read, struct slice value)
 {
-	FAIL_OPS(p, OPS(read), .rule = "integrity: a node delivers only messages that clients sent",
+	FAIL_OPS(p, OPS(read), .rule = "integrity: a node delivers only messages that clients sent", .kind = FINDING_SAFETY,
 		.expected = play_text(p, "only values that a client submitted with %s", r->words->give),
 		.seen = play_text(p, "%s returned %s at %s%s", play_node_name(p, read->node), play_quote(p, value),
 			say_time(p, read->return_ns), say_nearest(p, r, read, value)),
@@ -405,7 +405,7 @@ static void need_once(struct play *p, struct room *r, const struct told *t)
 		const struct op *given = r->given[t->value[i]].op;
 		if (r->place[t->value[i]] >= 0)
 			FAIL_OPS(p, OPS(given, t->read), .rule = "no duplication: each message is delivered at most once",
-				.expected = play_text(p, "%s appears once%s", say_value(p, r, t->value[i]),
+				.kind = FINDING_SAFETY, .expected = play_text(p, "%s appears once%s", say_value(p, r, t->value[i]),
 					r->given[t->value[i]].again ? " for each time that it was posted" : ""),
 				.seen = play_text(p, "%s returned it in positions %d and %d at %s", node_of(p, t), r->place[t->value[i]] + 1,
 					i + 1, say_time(p, t->read->return_ns)),
@@ -426,7 +426,7 @@ static void need_growth(struct play *p, const struct room *r, const struct told 
 	if (i >= 0)
 		FAIL_OPS(p, OPS(old->read, t->read), .rule = "append-only delivery: a delivered message keeps its position",
 			.expected = play_text(p, "%s is still in position %d", say_value(p, r, old->value[i]), i + 1),
-			.seen = play_text(p, "%s; then %s", say_there(p, r, old, i), say_there(p, r, t, i)),
+			.kind = FINDING_SAFETY, .seen = play_text(p, "%s; then %s", say_there(p, r, old, i), say_there(p, r, t, i)),
 			.hint = "clients have already read the earlier order. Look for code that inserts into, sorts or shortens the "
 				"delivered list",
 			.property = "append-only delivery", .subject = subject_of(p, r, old->value[i]),
@@ -440,7 +440,7 @@ static _Noreturn void fail_order(struct play *p, const struct room *r, const str
 	int i)
 {
 	FAIL_OPS(p, OPS(r->given[a->value[i]].op, r->given[b->value[i]].op, a->read, b->read),
-		.rule = "total order: all nodes deliver messages in the same order",
+		.rule = "total order: all nodes deliver messages in the same order", .kind = FINDING_SAFETY,
 		.expected = play_text(p, "the same message in position %d on every node", i + 1),
 		.seen = play_text(p, "%s, but %s", say_there(p, r, a, i), say_there(p, r, b, i)),
 		.hint = play_text(p, "how is position %d assigned? Did %s deliver this message while an earlier one could still "
@@ -486,7 +486,7 @@ static _Noreturn void fail_cause(struct play *p, const struct room *r, const str
 	const char *reused = hint_for_reused_id(p, r, cause);
 	const char *when = say_time(p, proof ? proof->read->return_ns : x->op->return_ns);
 	(play_fail_ops)(p, OPS(x->op, proof ? proof->read : x->op, y->op, t->read), (struct finding){
-		.rule = "causal order: a message is delivered after the messages it depends on",
+		.rule = "causal order: a message is delivered after the messages it depends on", .kind = FINDING_SAFETY,
 		.expected = play_text(p, "every node delivers %s before %s", first, second),
 		.seen = play_text(p, "%s %s %s at %s, and then a client posted %s there at %s. At %s, %s returned the second "
 			"message %s",
@@ -591,7 +591,7 @@ static void need_own(struct play *p, const struct room *r, const struct told *t)
 		FAIL_OPS(p, OPS(op, t->read),
 			.rule = play_text(p, "read-your-writes: %s_ok means that the node has delivered the message", op->f),
 			.expected = play_text(p, "%s appears in every %s on %s after %s_ok", say_value(p, r, i), t->read->f,
-				node_of(p, t), op->f),
+				node_of(p, t), op->f), .kind = FINDING_SAFETY,
 			.seen = play_text(p, "the node sent %s_ok at %s, but %s is missing from a %s that began at %s", op->f,
 				say_time(p, op->return_ns), again ? "a copy of the message" : "the message",
 				t->read->f, say_time(p, t->read->call_ns)),
@@ -624,7 +624,7 @@ static void need_as_often(struct play *p, const struct room *r, const struct tol
 	}
 	if (shown < given)
 		FAIL_OPS(p, OPS(r->given[value].op, last, t->read),
-			.rule = "reliable delivery: every node eventually delivers every message",
+			.rule = "reliable delivery: every node eventually delivers every message", .kind = FINDING_OTHER,
 			.expected = play_text(p, "%s appears %zu times on every node, once for each time it was posted", say_value(p, r,
 				value), given),
 			.seen = play_text(p, "it was posted on %s at %s and on %s at %s. In the final read at %s, %s returned %zu of the "

@@ -76,11 +76,12 @@ static _Noreturn void fail_demand(struct play *p, int node, const struct sock *s
 }
 #define fail_demand(p, ...) fail_demand(CHECK_HERE(p), __VA_ARGS__)
 
-static _Noreturn void fail_at(struct play *p, int node, const struct sock *s, const struct demand *d, const char *seen)
+static _Noreturn void fail_at(struct play *p, enum finding_kind kind, int node, const struct sock *s,
+	const struct demand *d, const char *seen)
 {
 	const struct event *end = node_exit(p, node);
 	struct finding f = {
-		.rule = d->rule, .expected = d->expected, .hint = d->hint, .nodes = lane_bit(node),
+		.rule = d->rule, .kind = kind, .expected = d->expected, .hint = d->hint, .nodes = lane_bit(node),
 		.lesson_rule = d->lesson_rule, .property = d->property,
 		.seen = end ? play_text(p, "%s; %s %.*s", seen, play_node_name(p, node), SLICE_ARG(end->text)) : seen,
 	};
@@ -99,12 +100,18 @@ static bool node_is_gone(void *arg)
 	return node_exit(ref->p, ref->node) != NULL;
 }
 
-_Noreturn void (sock_fail)(struct play *p, const struct sock *s, const struct demand *d, const char *seen)
+enum finding_kind sock_failure_kind(const struct sock *s, struct slice want)
+{
+	return bytes_alike(sock_got(s), want) < sock_got(s).n ? FINDING_SAFETY : FINDING_OTHER;
+}
+
+_Noreturn void (sock_fail_as)(struct play *p, enum finding_kind kind, const struct sock *s, const struct demand *d,
+	const char *seen)
 {
 	/* The end of a node becomes known a moment after that of its connections. */
 	if (sock_state(s) != SOCK_OPEN)
 		play_sock_wait(p, node_is_gone, &(struct node_ref){ p, sock_node(s) }, EXIT_MS);
-	(fail_at)(p, sock_node(s), s, d, seen);
+	(fail_at)(p, kind, sock_node(s), s, d, seen);
 }
 
 /* Why nothing more comes: "then the node closed the connection". */
@@ -174,7 +181,7 @@ void demand_watch(struct play *p, const struct event *e)
 	if (e->kind != EVENT_EXIT || !d || e->arg == BY_KILL)
 		return;
 	struct finding f = {
-		.rule = d->rule, .expected = d->expected, .hint = d->hint, .nodes = lane_bit(e->src),
+		.rule = d->rule, .kind = FINDING_OTHER, .expected = d->expected, .hint = d->hint, .nodes = lane_bit(e->src),
 		.lesson_rule = d->lesson_rule, .property = d->property,
 		.seen = play_text(p, "%s %.*s", play_node_name(p, e->src), SLICE_ARG(e->text)),
 	};
@@ -193,7 +200,7 @@ void need_open(struct play *p, struct sock *s)
 		.hint = "listen on the address in DLAB_LISTEN and keep accepting connections, whatever earlier clients did",
 		.property = "availability",
 	};
-	sock_fail(p, s, &d, play_text(p, "%s could not connect: %s", sock_name(s), strerror(sock_error(s))));
+	sock_fail_as(p, FINDING_OTHER, s, &d, play_text(p, "%s could not connect: %s", sock_name(s), strerror(sock_error(s))));
 }
 
 struct sock *need_connection(struct play *p, int node)
@@ -209,7 +216,7 @@ void need_bytes(struct play *p, struct sock *s, struct slice want, int64_t idle_
 	play_sock_recv(p, s, want.n, idle_ms);
 	const char *seen = say_instead(p, s, want, idle_ms);
 	if (seen)
-		sock_fail(p, s, d, seen);
+		sock_fail_as(p, sock_failure_kind(s, want), s, d, seen);
 	sock_take(s, want.n);
 }
 
@@ -219,21 +226,21 @@ void need_end(struct play *p, struct sock *s, struct slice want, int64_t idle_ms
 	play_sock_recv_eof(p, s, idle_ms);
 	const char *seen = say_instead(p, s, want, idle_ms);
 	if (sock_state(s) == SOCK_BROKEN && bytes_alike(sock_got(s), want) == sock_got(s).n)
-		sock_fail(p, s, &(struct demand){ d->rule, d->expected,
+		sock_fail_as(p, FINDING_OTHER, s, &(struct demand){ d->rule, d->expected,
 			"the connection ended with a reset, which discards unsent output. close() sends a reset if SO_LINGER is set to 0, "
 			"or if input is still unread", d->lesson_rule, d->property },
 			seen ? seen : play_text(p, "%s received all expected data, then %s", sock_name(s), say_stopped(p, s, idle_ms)));
 	if (!seen && sock_state(s) != SOCK_EOF)
-		sock_fail(p, s, &(struct demand){ d->rule, d->expected,
+		sock_fail_as(p, FINDING_OTHER, s, &(struct demand){ d->rule, d->expected,
 			"read() returns 0 at end of file, and again on every later call. Does the node notice that, and close the "
 			"connection once its output is sent?", d->lesson_rule, d->property },
 			play_text(p, "%s received all expected data, but the node did not close the connection within %g s",
 				sock_name(s), (double)idle_ms / 1000));
 	if (seen)
-		sock_fail(p, s, d, seen);
+		sock_fail_as(p, sock_failure_kind(s, want), s, d, seen);
 	sock_take(s, want.n);
 }
 _Noreturn void (sock_fail_node)(struct play *p, int node, const struct demand *d, const char *seen)
 {
-	(fail_at)(p, node, NULL, d, seen);
+	(fail_at)(p, FINDING_OTHER, node, NULL, d, seen);
 }

@@ -27,8 +27,12 @@ void need_end(struct play *, struct sock *, struct slice want, int64_t idle_ms, 
 void demand_watch(struct play *, const struct event *);
 
 /* --- for a demand of one's own --- */
-_Noreturn void sock_fail(struct play *, const struct sock *, const struct demand *, const char *seen);
-#define sock_fail(p, ...) sock_fail(CHECK_HERE(p), __VA_ARGS__)
+_Noreturn void sock_fail_as(struct play *, enum finding_kind, const struct sock *, const struct demand *,
+	const char *seen);
+#define sock_fail_as(p, ...) sock_fail_as(CHECK_HERE(p), __VA_ARGS__)
+#define sock_fail(p, ...) sock_fail_as(p, FINDING_UNDECLARED, __VA_ARGS__)
+/* Wrong bytes violate safety, and missing ones do not. */
+enum finding_kind sock_failure_kind(const struct sock *, struct slice want);
 /* About no single connection. */
 _Noreturn void sock_fail_node(struct play *, int node, const struct demand *, const char *seen);
 #define sock_fail_node(p, ...) sock_fail_node(CHECK_HERE(p), __VA_ARGS__)

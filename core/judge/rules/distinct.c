@@ -29,7 +29,7 @@ static struct given take(struct play *p, const struct distinct *d, const struct 
 	struct slice value = json_member(op->answer, d->key);
 	if (!value.s || slice_is(value, "null"))
 		FAIL_OPS(p, OPS(op), .rule = play_text(p, "reply format: the reply contains an %s", d->key),
-			.expected = "any JSON value except null",
+			.kind = FINDING_OTHER, .expected = "any JSON value except null",
 			.seen = say_answer(p, op), .hint = value.s ? "null is not allowed. Is a variable used before it is set?" :
 				play_text(p, "put the value in the field \"%s\"", d->key),
 			.property = "reply format");
@@ -163,7 +163,7 @@ static _Noreturn void fail_twice(struct play *p, const char *key, const struct g
 	if (x->node == y->node && !restart && may_be_rounded(p, json_member(y->answer, key)))
 		hint = play_text(p, "this number exceeds 2^53, where a double rounds neighbouring integers to the same value. Does "
 			"it pass through a double? If not: %s", hint);
-	FAIL_OPS(p, OPS(y), .rule = play_text(p, "uniqueness: no %s is issued twice", key),
+	FAIL_OPS(p, OPS(y), .rule = play_text(p, "uniqueness: no %s is issued twice", key), .kind = FINDING_SAFETY,
 		.expected = play_text(p, "%zu distinct values for %zu requests", n, n),
 		.seen = play_text(p, "%s returned %s at %s, and %s at %s%s. Duplicates in this run: %zu", first,
 			play_quote(p, json_member(y->answer, key)), say_time(p, x->return_ns),

@@ -47,7 +47,7 @@ static _Noreturn void fail_two(struct play *p, const struct hold *a, const struc
 {
 	const struct event *first = trace_at(play_trace(p), a->from), *second = trace_at(play_trace(p), b->from);
 	const char *until = a->to ? say_time(p, trace_at(play_trace(p), a->to)->t_ns) : "the end of the run";
-	FAIL(p, .rule = play_text(p, "mutual exclusion: %s has at most one holder at a time", what),
+	FAIL(p, .rule = play_text(p, "mutual exclusion: %s has at most one holder at a time", what), .kind = FINDING_SAFETY,
 		.expected = play_text(p, "%s releases %s before %s acquires it", a->who, what, b->who),
 		.seen = play_text(p, "%s held it from %s until %s, but %s acquired it at %s", a->who, say_time(p, first->t_ns), until,
 			b->who, say_time(p, second->t_ns)),

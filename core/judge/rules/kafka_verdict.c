@@ -68,7 +68,7 @@ static void add_message(struct play *p, const struct op *op, struct list *l, int
 {
 	int64_t offset;
 	if (json_array_size(pair) != 2 || !json_whole(json_array_get(pair, 0), &offset))
-		FAIL_OPS(p, OPS(op), .rule = "a poll returns [offset, message] pairs",
+		FAIL_OPS(p, OPS(op), .rule = "a poll returns [offset, message] pairs", .kind = FINDING_OTHER,
 			.expected = "a list such as [[0, 7], [1, 9]] for each key", .seen = say_answer(p, op),
 			.hint = "is each message a list of two items, with its integer offset first?",
 			.property = "reply format");

@@ -26,7 +26,7 @@ static const struct wording
 		"only one request is executed at sequence number {0}",
 		"at sequence number {0}, {a} executed {x} ({@a}), but {b} executed {y} ({@b})",
 		"trace sequence number {0} on both replicas. In which view did each get its request there, and with which "
-		"votes? Did each have 2f + 1 matching votes?{z}",
+		"votes? Did each have 2f + 1 matching votes?{z}", .kind = FINDING_SAFETY,
 		.property = "agreement", .subject = SUBJECT("sequence number", "{0}", 0),
 		.claims = { CLAIM('a', "executed {x}") } },
 	two_numbers = { "Exactly-once semantics: a request is executed once", PAPER "section 4.1",
@@ -34,24 +34,25 @@ static const struct wording
 		"{a} executed it at sequence number {0} ({@a}), and {b} executed it at {1} ({@b})",
 		"a primary can order a request twice. Does your replica remember and skip requests that it has already "
 		"executed?", .property = "exactly-once semantics", .subject = SUBJECT("request", "{x}", 'c'),
+		.kind = FINDING_SAFETY,
 		.claims = { CLAIM('a', "executed it as {0}"), CLAIM_WRONG('b', "executed it as {1}") } },
 	two_orders = { "Agreement: correct replicas execute the same request at each sequence number", PAPER "section 4.2",
 		"{x} has the same sequence number at every replica",
 		"{a} replied with sequence number {0} ({@a}), and {b} with {1} ({@b})",
 		"find the first number at which the replies of {a} and {b} differ.{y} Did one execute without a quorum or out "
-		"of order, skip a number, or fail to skip a request that it had already executed?",
+		"of order, skip a number, or fail to skip a request that it had already executed?", .kind = FINDING_SAFETY,
 		.property = "agreement", .subject = SUBJECT("request", "{x}", 'c'),
 		.claims = { CLAIM('a', "executed it as {0}"), CLAIM_WRONG('b', "executed it as {1}") } },
 	two_sums = { "Correct replies: the sum reflects all earlier requests", PAPER "section 4.1",
 		"the sum is {1} at sequence number {0} ({x})", "{a} replied with the sum {2} at {@a}",
-		"did {a} skip a request, execute one twice, or execute requests out of order?",
+		"did {a} skip a request, execute one twice, or execute requests out of order?", .kind = FINDING_SAFETY,
 		.property = "correct replies", .subject = SUBJECT("sequence number", "{0}", 0),
 		.claims = { CLAIM_WRONG('a', "returned the sum {2}") } },
 	stale = { "Linearizability: a request sees all requests completed before it", PAPER "section 3",
 		"a sequence number above {0}, since request {0} had completed at {@a}",
 		"{x} was sent later, but got sequence number {1} at {@b}: {y}",
 		"do these replicas reply from local state that may be stale? Reads must go through all three phases too",
-		.property = "linearizability", .subject = SUBJECT("request", "{x}", 'c'),
+		.kind = FINDING_SAFETY, .property = "linearizability", .subject = SUBJECT("request", "{x}", 'c'),
 		.claims = { CLAIM('a', "completed number {0}"), CLAIM_WRONG('b', "gave it number {1}") } };
 
 /* One node's answer to one request. */
@@ -95,7 +96,7 @@ static void need_same_sum(struct play *p, const struct op *before, const struct 
 {
 	if (!fields_same(before->answer, after->answer, "sum"))
 		FAIL_OPS(p, OPS(before, after), .rule = rule, .expected = expected, .seen = say_answer(p, after), .hint = hint,
-			.property = "input validation", .subject = SUBJECT("request", "add", 0),
+			.kind = FINDING_SAFETY, .property = "input validation", .subject = SUBJECT("request", "add", 0),
 			.claims = { claim_sum(p, before, false), claim_sum(p, after, true) });
 }
 
@@ -373,7 +374,7 @@ static void need_fresh(struct play *p)
 				newest = ends[ended];
 		int64_t number = number_of(calls[i]), least = newest ? number_of(newest) : 0;
 		if (!newest && number < 0)
-			FAIL_OPS(p, OPS(calls[i]), .rule = "Reply format: a sequence number is not negative",
+			FAIL_OPS(p, OPS(calls[i]), .rule = "Reply format: a sequence number is not negative", .kind = FINDING_OTHER,
 				.expected = "the request's sequence number in \"number\"", .seen = say_answer(p, calls[i]),
 				.property = "correct replies");
 		if (newest && (number < least || (number == least && is_add(calls[i]))))

@@ -121,7 +121,7 @@ static _Noreturn void fail_broken(struct play *p, const struct object *o, const 
 	if (c->kind == ORDER_STALE && !c->is_initial)
 		old = claim_of(p, o, &c->first, false);
 	FAIL_OPS(p, OPS(op, then), .rule = "linearizability: an acknowledged operation takes effect",
-		.expected = "every reply reflects the operations that completed before it",
+		.kind = FINDING_SAFETY, .expected = "every reply reflects the operations that completed before it",
 		.seen = tell(p, o, c, crash),
 		.hint = suspect_informed_crash(p, op->call_seq, then->return_seq) ?
 			"what became of the missed update at the node that sent the last reply? Was that update durable when it "
@@ -153,7 +153,7 @@ static _Noreturn void fail_refused(struct play *p, const struct object *o, struc
 	struct finding_subject subject = subject_of(p, o, last);
 	if (strcmp(subject.kind, "request") == 0)
 		subject = (struct finding_subject)SUBJECT("request", op->f, op->call_seq);
-	FAIL_OPS(p, OPS(op, then), .rule = "definite failure: a rejected operation has no effect",
+	FAIL_OPS(p, OPS(op, then), .rule = "definite failure: a rejected operation has no effect", .kind = FINDING_SAFETY,
 		.expected = play_text(p, "no effect, because error %d guarantees that the operation was not and will not be applied",
 			(int)op->code),
 		.seen = tell(p, o, &c, play_text(p, ", with error %d", (int)op->code)),
@@ -173,7 +173,7 @@ static _Noreturn void fail_half(struct play *p, const struct object *o, const st
 	const char *crash = say_crash(p, half->call, last->ret, &kill);
 	const struct op *ops[] = { history_at(h, half->index), history_at(h, first->index), history_at(h, last->index) };
 	play_fail_ops(p, ops, ARRAY_LEN(ops), (struct finding){
-		.rule = "linearizability: once an operation is visible, it stays visible",
+		.rule = "linearizability: once an operation is visible, it stays visible", .kind = FINDING_SAFETY,
 		.expected = "once a reply reflects an operation, all later replies do",
 		.seen = play_text(p, "%s%s", tell(p, o, c, ""), crash),
 		.hint = hint_for(p, o, ops, ARRAY_LEN(ops)), .evidence = { kill },
@@ -238,7 +238,7 @@ static _Noreturn void fail_core(struct play *p, const struct object *o, struct a
 		ops[i] = history_at(play_history(p), a.op[i]->index);
 		wrong = ops[i]->return_seq > ops[wrong]->return_seq ? i : wrong;
 	}
-	struct finding f = { .rule = "linearizability: the system behaves like a single copy",
+	struct finding f = { .rule = "linearizability: the system behaves like a single copy", .kind = FINDING_SAFETY,
 		.source = "Herlihy and Wing: Linearizability (1990)",
 		.expected = "each operation appears to take effect at one instant between its request and its reply",
 		.seen = a.seen, .hint = hint_for(p, o, ops, a.n), .property = "linearizability",

@@ -219,7 +219,7 @@ static void need_given(struct play *p, const struct replica_run *run, const stru
 	const struct op *read = run->read[r->phantom.read], *add = who_added(run, r->phantom.value);
 	const char *shows = play_text(p, "%s returned %lld", play_node_name(p, read->node), (long long)r->phantom.value);
 	FAIL_OPS(p, OPS(read), .rule = play_text(p, "integrity: a %s returns only values that clients sent", read->f),
-		.expected = "only values that a client had already submitted",
+		.kind = FINDING_SAFETY, .expected = "only values that a client had already submitted",
 		.seen = add ? play_text(p, "%s at %s, but no client submitted it until %s", shows, say_time(p, read->return_ns),
 			say_time(p, add->call_ns)) : play_text(p, "%s, which no client submitted", shows),
 		.hint = hint_for_phantom(p, values, r->phantom.value, read),
@@ -234,7 +234,7 @@ static void need_once(struct play *p, const struct replica_run *run)
 		return;
 	const struct op *read = run->read[r->twice.read], *add = who_added(run, r->twice.value);
 	FAIL_OPS(p, OPS(read), .rule = play_text(p, "no duplication: a %s returns each value once", read->f),
-		.expected = play_text(p, "%lld appears once", (long long)r->twice.value),
+		.kind = FINDING_SAFETY, .expected = play_text(p, "%lld appears once", (long long)r->twice.value),
 		.seen = play_text(p, "%s returned a list in which %lld appears %u times", play_node_name(p, read->node),
 			(long long)r->twice.value, r->twice.times),
 		.hint = "a value can arrive over several paths or be retransmitted. Does the node check whether it already has the "
@@ -256,7 +256,7 @@ static void need_growth(struct play *p, const struct replica_run *run)
 	uint64_t crash = blamed_crash(p, lane_bit(read->node), earlier->return_seq, read->return_seq);
 	FAIL_OPS(p, OPS(earlier, read), .rule = "monotonic reads: a value never disappears from a node",
 		.expected = play_text(p, "%lld appears in every %s on %s after %s", (long long)r->gone.value, read->f, name,
-			say_time(p, earlier->return_ns)),
+			say_time(p, earlier->return_ns)), .kind = FINDING_SAFETY,
 		.seen = play_text(p, "%s returned %lld at %s, but it is missing from a later %s that began at %s", name,
 			(long long)r->gone.value, say_time(p, earlier->return_ns), read->f, say_time(p, read->call_ns)),
 		.hint = crash ? play_text(p, "%s. Had it saved the value, and does it reload it?", say_event(p, crash)) :
@@ -597,7 +597,7 @@ static void need_there(struct play *p, const struct replica_run *run)
 		const struct op *add = run->add[i], *read = run->read[v->absent];
 		FAIL_OPS(p, OPS(add, read), .rule = "read-your-writes: a single node returns every value it acknowledged",
 			.expected = play_text(p, "%lld appears in every %s after %s_ok", (long long)v->value,
-				read->f, add->f),
+				read->f, add->f), .kind = FINDING_SAFETY,
 			.seen = play_text(p, "the node sent %s_ok at %s, but the value is missing from a %s that began at %s", add->f,
 				say_time(p, add->return_ns), read->f, say_time(p, read->call_ns)),
 			.hint = "what did the node do with this value? Does the node reply before it stores the value? Can it "

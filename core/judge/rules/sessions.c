@@ -80,14 +80,14 @@ static const struct op *find_version(const struct checker *c, const struct acces
 			FAIL_OPS(p, OPS(w->op, read->op), .rule = "definite failure: a rejected operation has no effect",
 				.expected = play_text(p, "no read returns %s, because its write was rejected", play_quote(p, value)),
 				.seen = play_text(p, "%s; then %s", say_answer(p, w->op), say_answer(p, read->op)),
-				.hint = "had a node already stored this write when it was rejected?",
+				.kind = FINDING_SAFETY, .hint = "had a node already stored this write when it was rejected?",
 				.property = "definite failure", .subject = subject_in_request(p, w->op, "value"),
 				.claims = { CLAIM(w->op->return_seq, "rejected its write"),
 					CLAIM_WRONG(read->op->return_seq, "returned it") });
 		need_way(p, w->op->call_seq, read->op->return_seq, play_text(p, "the value %s", play_quote(p, value)));
 		return w->op;
 	}
-	FAIL_OPS(p, OPS(read->op), .rule = "validity: a read returns a value that was written",
+	FAIL_OPS(p, OPS(read->op), .rule = "validity: a read returns a value that was written", .kind = FINDING_SAFETY,
 		.expected = play_text(p, "a value that a client wrote to key %s, or null", play_quote(p, read->key)),
 		.seen = say_answer(p, read->op),
 		.hint = "which key did this value come from? Do keys and values keep their sign and all 64 bits? A key without "
@@ -140,7 +140,7 @@ static _Noreturn void fail_session(const struct checker *c, const struct access 
 	}
 	(play_fail_ops)(p, OPS(earlier->op, read->op), (struct finding){
 		.rule = earlier->is_write ? "read-your-writes: a client sees its own writes" :
-			"monotonic reads: a client never sees an older value after a newer one",
+			"monotonic reads: a client never sees an older value after a newer one", .kind = FINDING_SAFETY,
 		.source = "Terry et al.: Session Guarantees for Weakly Consistent Replicated Data (1994), section 3",
 		.expected = play_text(p, "%s or a newer value for key %s", say_value(p, earlier->version),
 			play_quote(p, read->key)),

@@ -140,7 +140,7 @@ static _Noreturn void fail_missing(struct play *p, const struct shares *s, const
 	uint64_t crash = blamed_crash(p, lane_bit(holder), write ? write->call_seq : 1, s->list[holder]->return_seq);
 	const char *property = change ? PROPERTY_COMPLETED_CHANGES : PROPERTY_SINGLE_OWNERSHIP;
 	FAIL_OPS(p, OPS(write ? write : s->list[holder], s->list[holder]),
-		.rule = "single ownership: each key is stored on exactly one node",
+		.rule = "single ownership: each key is stored on exactly one node", .kind = FINDING_SAFETY,
 		.expected = play_text(p, "each of the %zu keys is listed by one node", n),
 		.seen = play_text(p, "no node lists %zu of them, for example %s%s", missing, first,
 			write ? play_text(p, ", whose %s was acknowledged at %s", write->f, say_time(p, write->return_ns)) : ""),
@@ -164,7 +164,7 @@ static _Noreturn void fail_twice(struct play *p, const struct shares *s, const s
 	uint64_t arrival = last_arrival(p, a->key, both);
 	uint64_t crash = arrival ? blamed_crash(p, both, write ? write->call_seq : 1, s->list[b->node]->return_seq) : 0;
 	FAIL_OPS(p, OPS(s->list[a->node], s->list[b->node]),
-		.rule = "single ownership: each key is stored on exactly one node",
+		.rule = "single ownership: each key is stored on exactly one node", .kind = FINDING_SAFETY,
 		.expected = "no key is listed twice",
 		.seen = play_text(p, "there %s; for example, %s is on both %s and %s",
 			twice == 1 ? "is 1 extra copy" : play_text(p, "are %zu extra copies", twice),
@@ -211,7 +211,7 @@ static _Noreturn void fail_outsider(struct play *p, const struct shares *s, cons
 {
 	const struct op *leave = leave_of(p, a->node);
 	const char *name = play_node_name(p, a->node);
-	FAIL_OPS(p, OPS(s->list[a->node]), .rule = "membership: only members store keys",
+	FAIL_OPS(p, OPS(s->list[a->node]), .rule = "membership: only members store keys", .kind = FINDING_SAFETY,
 		.expected = play_text(p, "no keys on %s, which is not a member", play_node_name(p, a->node)),
 		.seen = play_text(p, "%s stores %zu key%s, including %s%s", name, s->kept[a->node],
 			s->kept[a->node] == 1 ? "" : "s", a->key,
@@ -226,7 +226,7 @@ static _Noreturn void fail_stranger(struct play *p, const struct shares *s, cons
 {
 	bool malformed = suspect_malformed(p, ANY_LANE, 1, s->list[a->node]->return_seq);
 	FAIL_OPS(p, OPS(s->list[a->node]), .rule = "integrity: a node stores only keys that clients wrote",
-		.expected = "only keys from valid put requests",
+		.kind = FINDING_SAFETY, .expected = "only keys from valid put requests",
 		.seen = play_text(p, "%s lists %s, which no client wrote", play_node_name(p, a->node), a->key),
 		.hint = play_text(p, "can internal data%s end up in this node's key list?",
 			malformed ? " or a malformed request" : ""),
@@ -344,7 +344,7 @@ static void need_own(struct play *p, const struct shares *s, const struct share 
 	if (op->status == OP_OK)
 		return;
 	FAIL_OPS(p, OPS(s->list[a->node], op), .rule = "ownership: a node serves its own keys without contacting other nodes",
-		.expected = play_text(p, "%s lists %s, so it can return the value while isolated",
+		.kind = FINDING_OTHER, .expected = play_text(p, "%s lists %s, so it can return the value while isolated",
 			play_node_name(p, a->node), a->key),
 		.seen = say_answer(p, op), .hint = "does this node store the value locally, or fetch it from somewhere else?",
 		.property = "no copies", .subject = SUBJECT("key", a->key, 0),
@@ -357,7 +357,7 @@ static void need_foreign(struct play *p, const struct shares *s, const struct sh
 		return;
 	FAIL_OPS(p, OPS(s->list[a->node], op), .rule = "single ownership: only the owner of a key serves its value",
 		.expected = play_text(p, "%s owns %s, so %s cannot return the value while isolated", play_node_name(p, a->node),
-			a->key, play_node_name(p, op->node)),
+			a->key, play_node_name(p, op->node)), .kind = FINDING_SAFETY,
 		.seen = say_answer(p, op), .hint = "does this node cache or keep copies of values that it does not own?",
 		.property = "no copies", .subject = SUBJECT("key", a->key, 0),
 		.claims = { CLAIM(s->list[a->node]->return_seq, "lists it"),

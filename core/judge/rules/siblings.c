@@ -139,7 +139,7 @@ static void need_written(struct play *p, const struct siblings *v, size_t read)
 		const struct op *write = written(v, value);
 		if (!write || write->call_seq > op->return_seq)
 			FAIL_OPS(p, OPS(op), .rule = "integrity: a replica returns only values that clients wrote",
-				.expected = "only values from earlier write requests",
+				.kind = FINDING_SAFETY, .expected = "only values from earlier write requests",
 				.seen = play_text(p, "%s, but no client had written %lld", say_read(p, v, read), (long long)value),
 				.hint = hint_for_invented(p, "where the replica stores a value", op),
 				.property = "integrity", .subject = SUBJECT("value", play_text(p, "%lld", (long long)value), 0),
@@ -152,7 +152,7 @@ static void need_written(struct play *p, const struct siblings *v, size_t read)
 				FAIL_OPS(p, OPS(write, op), .rule = "no duplication: a replica returns each value once",
 					.expected = play_text(p, "%lld appears once", (long long)value), .seen = say_read(p, v, read),
 					.hint = "the same write can arrive many times. What does the replica do when two version vectors are equal?",
-					.property = "no duplication", .subject = subject_of(p, v, write),
+					.kind = FINDING_SAFETY, .property = "no duplication", .subject = subject_of(p, v, write),
 					.claims = { CLAIM(write->call_seq, "was given it"), CLAIM_WRONG(op->return_seq, "returned it twice") });
 	}
 }
@@ -222,7 +222,7 @@ static void need_replaced(struct play *p, const struct siblings *v, size_t read,
 		FAIL_OPS(p, OPS(proof, write, op), .rule = "causality: a write supersedes every value that its replica has seen",
 			.expected = play_text(p, "%lld replaces %lld", (long long)value_of(v, write), (long long)value_of(v, old)),
 			.seen = play_text(p, "%s; then %s; then %s", seen, say_write(p, v, write), say_read(p, v, read)),
-			.hint = hint_for_survivor(p, write, op, stale),
+			.kind = FINDING_SAFETY, .hint = hint_for_survivor(p, write, op, stale),
 			.property = "a write supersedes", .subject = subject_of(p, v, old),
 			.claims = { CLAIM(proof->return_seq, "had it"),
 				CLAIM(write->call_seq, play_text(p, "then got a write of %lld", (long long)value_of(v, write))),

@@ -255,7 +255,7 @@ static void drop_reads(struct record *r)
 static _Noreturn void fail_format(struct play *p, const struct op *op, const char *expected, const char *hint)
 {
 	(play_fail_ops)(p, OPS(op), (struct finding){
-		.rule = "reply format: txn_ok returns the transaction with its reads filled in",
+		.rule = "reply format: txn_ok returns the transaction with its reads filled in", .kind = FINDING_OTHER,
 		.expected = expected, .hint = hint,
 		.seen = play_text(p, "the request was %s, and %s", play_quote(p, op->request), say_answer(p, op)),
 		.property = "reply format" });

@@ -12,7 +12,7 @@ void need_rejected(struct play *p, int node, const char *const *requests)
 	for (; *requests; requests++) {
 		const struct op *op = play_ask(p, node, "%s", *requests);
 		if (op->status != OP_FAILED || op->code != ERROR_MALFORMED)
-			FAIL_OPS(p, OPS(op), .rule = "input validation: a malformed request is rejected",
+			FAIL_OPS(p, OPS(op), .rule = "input validation: a malformed request is rejected", .kind = FINDING_OTHER,
 				.expected = play_text(p, "error %d in reply to %s", ERROR_MALFORMED, *requests),
 				.seen = say_answer(p, op),
 				.hint = play_text(p, "does your %s handler check each field first, and reply with the error?", op->f),

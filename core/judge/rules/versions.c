@@ -421,7 +421,7 @@ static _Noreturn void fail_missing(struct story *s, const struct op *read, const
 		struct finding f = {
 			.rule = "no lost updates: a write replaces only the values that its client has read", .evidence = { kill },
 			.expected = play_text(p, "%s is still present, because the client that wrote %lld had not read it",
-				say_write(s, write), (long long)other->value),
+				say_write(s, write), (long long)other->value), .kind = FINDING_SAFETY,
 			.seen = seen, .hint = hint_for_lost_sibling(s, read, got, kill != 0),
 			.property = all_crashed ? "durability" : property, .subject = subject_in_request(p, write, s->v->value),
 			.claims = { CLAIM(write->return_seq, "acknowledged it"), claim_update(s, other), CLAIM(got, "received it"),
@@ -476,7 +476,7 @@ static _Noreturn void fail_refused(struct story *s, const struct op *write, cons
 {
 	struct play *p = s->p;
 	const char *node = play_node_name(p, write->node);
-	FAIL_OPS(p, OPS(write, read), .rule = "definite failure: a rejected write is never visible",
+	FAIL_OPS(p, OPS(write, read), .rule = "definite failure: a rejected write is never visible", .kind = FINDING_SAFETY,
 		.expected = play_text(p, "no read returns %lld, because %s rejected the %s with the definite error %d",
 			(long long)write->value, node, write->f, write->code),
 		.seen = say_read_with(s, read, write->value),
@@ -496,7 +496,7 @@ static void need_known(struct story *s, const struct op *read, const struct show
 			continue;
 		if (!write)
 			FAIL_OPS(p, OPS(read), .rule = "integrity: a read returns only values that clients wrote",
-				.expected = "only values that were written to this key",
+				.kind = FINDING_SAFETY, .expected = "only values that were written to this key",
 				.seen = say_read_with(s, read, shown->value[i]),
 				.hint = play_text(p, "could this value come from another key%s?",
 					suspect_malformed(p, ANY_LANE, 1, read->return_seq) ? ", or from a malformed request" : ""),
@@ -510,7 +510,7 @@ static void need_known(struct story *s, const struct op *read, const struct show
 			fail_refused(s, write, read);
 		if (is_duplicate)
 			FAIL_OPS(p, OPS(write, read), .rule = "no duplication: a read returns each value once",
-				.expected = say_write(s, write),
+				.kind = FINDING_SAFETY, .expected = say_write(s, write),
 				.seen = play_text(p, "%s twice", say_read_with(s, read, write->value)),
 				.hint = "a write can arrive over two paths. How does your merge recognize identical versions?",
 				.property = "integrity", .subject = subject_in_request(p, write, s->v->value),

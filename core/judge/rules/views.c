@@ -298,7 +298,7 @@ static _Noreturn void fail_late(struct views_run *r, const struct op *op, int wh
 	const struct event *probe = final_probe(r, op);
 	uint64_t proof[] = { turn_between(r, op->node, whom), r->talk[whom].dropped };
 	fail_list(r, op, (struct finding){ .rule =
-		"Completeness: every member removes a failed node", .source = completeness,
+		"Completeness: every member removes a failed node", .kind = FINDING_OTHER, .source = completeness,
 		.expected = play_text(p, "%s is removed from every membership list within %.1f s of failing or leaving",
 			name, (double)bound_ms / 1000),
 		.seen = play_text(p, "%s; %s still lists %s at %s%s%s", say_turns(r, op->node, whom),
@@ -325,7 +325,7 @@ static bool never_joined(struct views_run *r, int node, const struct op *list)
 static _Noreturn void fail_stranger(struct views_run *r, const struct op *op, int whom)
 {
 	const char *name = play_node_name(r->p, whom);
-	FAIL_OPS(r->p, OPS(op), .rule = "Initial group: members list no node that has not joined",
+	FAIL_OPS(r->p, OPS(op), .rule = "Initial group: members list no node that has not joined", .kind = FINDING_SAFETY,
 		.expected = play_text(r->p, "only %s, the initial group, and the nodes that were asked to join",
 			say_nodes(r->p, r->v->members)),
 		.seen = play_text(r->p, "%s lists %s at %s, which no client had asked to join", play_node_name(r->p, op->node),
@@ -531,7 +531,7 @@ static _Noreturn void fail_missing(struct views_run *r, const struct op *op, int
 	const char *name = play_node_name(r->p, whom), *owner = play_node_name(r->p, op->node);
 	const char *list = op->node == whom ? "its own list" : play_text(r->p, "the membership list of %s", owner);
 	(fail_false)(r, op, whom, (struct finding){ .rule = rule, .expected = play_text(r->p, "%s is on %s", name, list),
-		.seen = play_text(r->p, "%s is missing from %s", name, list),
+		.kind = FINDING_OTHER, .seen = play_text(r->p, "%s is missing from %s", name, list),
 		.property = NULL /* fail_false finds it */ });
 }
 #define fail_missing(r, ...) (CHECK_HERE((r)->p), fail_missing((r), __VA_ARGS__))
@@ -553,7 +553,7 @@ static void judge_here(struct views_run *r, const struct op *op, int whom, const
 	if (r->v->no_doubts && (r->talk[whom].doubters & lane_bit(op->node)) &&
 		play_supports(r->p, EXACT_TIME, "the check for false suspicions"))
 		fail_false(r, op, whom, (struct finding){ .rule = "Accuracy: an indirectly reachable node is not suspected",
-			.expected = play_text(r->p, "no node suspects %s", play_node_name(r->p, whom)),
+			.kind = FINDING_OTHER, .expected = play_text(r->p, "no node suspects %s", play_node_name(r->p, whom)),
 			.seen = play_text(r->p, "%s suspects %s", play_node_name(r->p, op->node), play_node_name(r->p, whom)),
 			.property = "indirect reachability", .claims = { CLAIM_WRONG(op->return_seq, "suspects it") } });
 }
@@ -570,7 +570,7 @@ static lane_set names_read(struct play *p, const struct op *op, const char *key)
 		int lane = lane_find(play_lanes(p), name);
 		if (!lane_is_node(play_lanes(p), lane))
 			FAIL_OPS(p, OPS(op), .rule = "Reply format: membership lists contain node IDs", .expected = play_text(p,
-				"only node IDs in \"%s\"", key),
+				"only node IDs in \"%s\"", key), .kind = FINDING_OTHER,
 				.seen = play_text(p, "%s lists \"%.*s\"", play_node_name(p, op->node), SLICE_ARG(name)),
 				.hint = "check where this node adds entries to its membership list",
 				.property = "membership list");
@@ -584,7 +584,7 @@ void need_consistent_list(struct play *p, const struct views *v, const struct op
 	lane_set alive = names_read(p, op, v->alive), doubted = names_read(p, op, v->suspected);
 	if (doubted & ~alive)
 		FAIL_OPS(p, OPS(op), .rule = "Membership list: a suspected node is still listed as alive",
-			.expected = play_text(p, "%s is in both \"%s\" and \"%s\", or in neither",
+			.kind = FINDING_OTHER, .expected = play_text(p, "%s is in both \"%s\" and \"%s\", or in neither",
 				play_node_name(p, lane_first(doubted & ~alive)), v->alive, v->suspected),
 			.seen = say_answer(p, op),
 			.hint = "which state is this member in? A suspected node must stay on that list, and a dead one is on "

@@ -46,7 +46,7 @@ struct finding hang_finding(struct play *p, const struct event *exit)
 	if (!node_uses_sdk(p->spec->cwd, p->spec->argv))
 		hint = "does the handler loop or block, or does it return without sending \"done\"?";
 	return (struct finding){ .rule = "every handler returns", .nodes = lane_bit(exit->src), .hint = hint,
-		.expected = play_text(p, "a handler takes at most %d s of real time",
+		.kind = FINDING_OTHER, .expected = play_text(p, "a handler takes at most %d s of real time",
 			(int)(p->cluster.step_limit_ns / NS_PER_S)),
 		.seen = play_text(p, "%s" EXIT_STUCK ": its handler for %s did not return", play_node_name(p, exit->src),
 			handler_name(p, input)),

@@ -239,7 +239,7 @@ void play_ready(struct play *p)
 	p->result->start_failed = p->phase == PLAY_STARTING;
 	struct wrong_port port = sockets ? wrong_port_explain(p, node) : (struct wrong_port){ 0 };
 	p->result->timed_out = true;
-	FAIL(p, .rule = sockets ? "a node accepts connections" : "a node answers init",
+	FAIL(p, .rule = sockets ? "a node accepts connections" : "a node answers init", .kind = FINDING_OTHER,
 		.expected = sockets ? "the port in DLAB_LISTEN accepts connections within 10 s" :
 			"every node answers init with init_ok within 10 s",
 		.seen = sockets ? port.seen : play_text(p, "%s did not answer init", play_node_name(p, node)),
