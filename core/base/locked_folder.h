@@ -1,6 +1,7 @@
 /* locked_folder.h - a temporary folder for the life of one command.
  *
- * It is named and locked like a run's data folder, so that `dlab clean` removes it if this process is killed. */
+ * It has a shared lock while it is in use, and a marker that proves that dlab created it. `dlab clean` removes the
+ * marked folders that it can lock, which are those of processes that were killed. */
 #ifndef DLAB_LOCKED_FOLDER_H
 #define DLAB_LOCKED_FOLDER_H
 
@@ -10,6 +11,10 @@ struct locked_folder {
 	char *path; /* owned; absolute; NULL until it is opened */
 	int lock;
 };
+
+/* Returns the path, owned by the caller, and the descriptor that holds the lock; or NULL and errno. */
+char *locked_folder_create(const char *parent, int *lock);
+bool locked_folder_is_marked(const char *path);
 
 int locked_folder_open(struct locked_folder *, const char *parent, struct err *);
 /* Removes the folder and its contents. Does nothing if it was never opened. */

@@ -12,9 +12,9 @@ int output_file_open(struct output_file *t, const char *path, struct err *e)
 		t->path = NULL;
 		return 0;
 	}
-	bool in_place = stat(path, &st) == 0 && !S_ISREG(st.st_mode);
-	t->part = in_place ? NULL : xasprintf("%s.part", path);
-	t->file = fopen(t->part ? t->part : path, "w");
+	bool in_place = (stat(path, &st) == 0 && !S_ISREG(st.st_mode)) || strcmp(path, "/dev/stdout") == 0;
+	t->part = in_place ? NULL : xasprintf("%s.part-%ld", path, (long)getpid());
+	t->file = t->part ? fopen(t->part, "wx") : fopen(path, "w");
 	if (t->file)
 		return 0;
 	err_errno(e, "cannot write %s", path);

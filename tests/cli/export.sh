@@ -43,10 +43,10 @@ cp out whole
 d 0 export tally/cut --as json -o file
 ok "-o writes the same" cmp -s file whole
 ok "and nothing to stdout" [ ! -s out ]
-ok "and leaves nothing beside it" [ ! -e file.part ]
+ok "and leaves nothing beside it" [ "$(echo file*)" = file ]
 d 2 export tally/cut --as json -o file --node n9
 ok "a failure leaves the old file" cmp -s file whole
-ok "and nothing beside it" [ ! -e file.part ]
+ok "and nothing beside it" [ "$(echo file*)" = file ]
 d 0 export tally/cut --as json -o /dev/null
 d 3 export tally/cut --as json -o /dev/full
 ./dlab export tally/cut --as json 2> errors | head -1 > out; status=${PIPESTATUS[0]}

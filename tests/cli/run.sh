@@ -326,6 +326,7 @@ mkdir -p .dlab/runs keep/.dlab/runs
 touch .dlab/runs/a.db .dlab/runs/a.db-wal .dlab/runs/notes.txt keep/.dlab/runs/b.db .dlab/progress.db .dlab/hints.json
 ln -s "$PWD/keep/.dlab/runs/b.db" .dlab/runs/link.db
 mkdir "$TMPDIR/dlab-AbCd12" "$TMPDIR/dlab-inuse1" "$TMPDIR/dlab-cwdcwd" "$TMPDIR/dlab-toolong" "$TMPDIR/other"
+for name in dlab-AbCd12 dlab-inuse1 dlab-cwdcwd; do ln -s $name "$TMPDIR/$name/.dlab-scratch"; done
 mkdir "$TMPDIR/dlab-AbCd12/n1"; echo data > "$TMPDIR/dlab-AbCd12/n1/f"
 touch "$TMPDIR/dlab-afile1"
 ln -s "$PWD/keep" "$TMPDIR/dlab-alink1"
@@ -335,7 +336,7 @@ coproc SITS { cd "$TMPDIR/dlab-cwdcwd" && echo there && read -r _; }
 sits=$SITS_PID
 read -r -t 120 _ <&"${SITS[0]}"
 expect 0 'Would remove 3 run files' "$dlab" clean --dry-run
-expect 0 'Would remove 1 leftover folder' "$dlab" clean --dry-run
+expect 0 'Would remove the leftover folder .*/dlab-AbCd12' "$dlab" clean --dry-run
 holds 'dry: nothing is gone' test -e .dlab/runs/a.db -a -d "$TMPDIR/dlab-AbCd12"
 expect 0 'Removed 3 run files' "$dlab" clean
 holds 'runs are gone' test ! -e .dlab/runs/a.db -a ! -e .dlab/runs/a.db-wal -a ! -L .dlab/runs/link.db
@@ -348,7 +349,7 @@ holds 'other things stay' test -d "$TMPDIR/dlab-toolong" -a -d "$TMPDIR/other" -
 exec 9<&-
 echo >&"${SITS[1]}"
 wait "$sits" 2>/dev/null
-expect 0 'Removed 2 leftover folders' "$dlab" clean
+expect 0 'Removed the leftover folder .*/dlab-inuse1' "$dlab" clean
 expect 0 'Removed 2 progress files' "$dlab" clean --all
 holds 'the progress is gone' test ! -e .dlab/progress.db -a ! -e .dlab/hints.json
 # a run that is under way keeps its folder: the node asks dlab to clean in the middle of it

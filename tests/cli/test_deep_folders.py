@@ -45,6 +45,7 @@ class DeepFolders(GradingTest):
     def test_clean_removes_them_but_follows_no_link(self):
         self.put({**correct(), "tmp/dlab-AbCdEf": {}, "kept/file": ""})
         (self.folder / "tmp/dlab-AbCdEf/link").symlink_to(self.folder / "kept")
+        (self.folder / "tmp/dlab-AbCdEf/.dlab-scratch").symlink_to("dlab-AbCdEf")
         run(sys.executable, "-c", DIG + "dig('tmp/dlab-AbCdEf', 0)", cwd=self.folder)
         os.utime(self.folder / "tmp/dlab-AbCdEf", (1, 1))
         self.dlab("clean", prefix=ORDINARY, env={"DOCKER_HOST": f"unix://{self.folder}/none"})

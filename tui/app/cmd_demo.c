@@ -279,7 +279,7 @@ static const struct cmd_option options[] = {
 	{ .name = "plain", .help = "print text instead of using the dashboard; on a terminal, each step waits for Enter" },
 	{ .name = "auto", .help = "continue without keys, after the reading time of each caption" },
 	{ .name = "check", .help = "check that each caption has conditions, and that they hold when it appears" },
-	{ .name = "record", .value = "FILE", .choices = "@files",
+	{ .name = "record", .value = "FILE", .choices = "@files", .output = OUTPUT_RECORDING,
 	  .help = "save a web page (.html), an animation (.svg), a run (.db), or a text screen per step; - is stdout" },
 	{ .name = "step", .value = "N", .help = "with --record: only the screen of step N" },
 	{ .name = "from", .value = "N", .help = "with --record: leave out the steps before N" },

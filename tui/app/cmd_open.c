@@ -125,7 +125,7 @@ static const struct cmd_option options[] = {
 	{ .name = "view", .letter = 'v', .value = "NAME",
 	  .choices = "cluster flow timeline logs operations score commands network", .help = "start in this view" },
 	{ .name = "plain", .help = "print one line per event (the default when the output is not a terminal)" },
-	{ .name = "still", .value = "FILE", .choices = "@files",
+	{ .name = "still", .value = "FILE", .choices = "@files", .output = OUTPUT_DOCUMENT,
 	  .help = "save a screenshot to FILE, as an image (.svg) or as text; - is stdout" },
 	{ .name = "size", .value = "WxH", .help = "with --still: columns and rows (default 100x30)" },
 	{ .name = "keys", .value = "KEYS", .help = "with --still: press these keys first, such as G, or :goto 120 and Enter" },

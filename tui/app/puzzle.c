@@ -38,7 +38,8 @@ static struct scenario *record_attack(const struct live_control *c, struct err *
 	source_reveal(c->dash->source, UINT64_MAX);
 	int rc = source_save(c->dash->source, &(struct recording){ .lab = puzzle->lab, .script = &script }, path, NULL, e);
 	struct scenario *attack = rc == 0 ? scenario_load(path, e) : NULL;
-	unlink(path);
+	if (rc == 0)
+		unlink(path);
 	free(path);
 	script_done(&script);
 	return attack;

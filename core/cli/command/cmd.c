@@ -136,6 +136,9 @@ static int take_with_value(struct parser *p, const struct cmd_option *o, const c
 			return cmd_usage(p->c, "%s needs a value: %s", word, o->value);
 		value = p->argv[++p->at];
 	}
+	const char *obstacle = value ? output_obstacle(o->output, value) : NULL;
+	if (obstacle)
+		return cmd_usage(p->c, "%s %s, so --%s will not write there; choose another name", value, obstacle, o->name);
 	return p->take(p->ctx, o, value) == 0 ? 0 : EXIT_USAGE;
 }
 

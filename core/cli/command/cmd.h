@@ -8,6 +8,7 @@
 #include <stdio.h>
 
 #include "base.h"
+#include "output_check.h"
 
 enum { EXIT_PASSED = 0, EXIT_FAILED = 1, EXIT_USAGE = 2, EXIT_WORLD = 3 };
 
@@ -18,6 +19,7 @@ struct cmd_option {
 	const char *help;
 	const char *choices; /* for completion: "sim proc", "@labs", "@tests", "@parts", "@runs", "@files",
 	                      * "@folders", "@commands"; or NULL */
+	enum output_kind output; /* cmd_parse refuses a file that this kind of output must not replace */
 };
 
 /* What the keys of a screen do, for help and man page: out[n], owned by nobody. How many. */

@@ -162,7 +162,7 @@ static int run(int argc, char **argv)
 static const struct cmd_option options[] = {
 	{ .name = "as", .value = "FORMAT", .choices = "json shiviz mermaid svg plot html player otlp edn",
 	  .help = "json, shiviz, mermaid, svg, plot, html, player, otlp or edn" },
-	{ .name = "output", .letter = 'o', .value = "FILE", .choices = "@files",
+	{ .name = "output", .letter = 'o', .value = "FILE", .choices = "@files", .output = OUTPUT_DOCUMENT,
 	  .help = "write to FILE instead of stdout" },
 	{ .name = "from", .value = "S", .help = "start S seconds into the run" },
 	{ .name = "to", .value = "S", .help = "stop S seconds into the run" },

@@ -532,7 +532,8 @@ static const struct cmd_option options[] = {
 	  .help = "check the target of the lesson's \"Make it fast\"; if the node is fast enough, this runs all tests" },
 	{ .name = "no-reference", .help = "do not measure the reference solution beside your node" },
 	{ .name = "json", .help = "print the results as JSON" },
-	{ .name = "plot", .value = "FILE", .choices = "@files", .help = "also draw throughput and latency as an SVG file" },
+	{ .name = "plot", .value = "FILE", .choices = "@files", .output = OUTPUT_DOCUMENT,
+	  .help = "also draw throughput and latency as an SVG file" },
 	{ 0 },
 };
 

@@ -253,7 +253,7 @@ static const struct cmd_option options[] = {
 	{ .name = "initial", .value = "VALUE", .help = "the initial value of a register or counter, or a bank's total" },
 	{ .name = "ignore-nil-reads", .help = "let a register read of nil match any value, as Knossos does" },
 	{ .name = "json", .help = "print the verdicts and their witnesses as JSON" },
-	{ .name = "html", .value = "FILE", .choices = "@files",
+	{ .name = "html", .value = "FILE", .choices = "@files", .output = OUTPUT_DOCUMENT,
 	  .help = "also write a page with a timeline that marks the witness (- is stdout)" },
 	{ 0 },
 };

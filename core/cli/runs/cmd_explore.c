@@ -371,7 +371,8 @@ static const struct cmd_option options[] = {
 	{ .name = "verbose", .letter = 'v', .help = "print the whole verdict, and find the faults that it depends on" },
 	{ .name = "no-shrink",
 	  .help = "with -v or --json: do not search for the faults that a failure depends on (or set DLAB_NO_SHRINK=1)" },
-	{ .name = "json", .value = "FILE", .choices = "@files", .help = "write the results as JSON (- is stdout)" },
+	{ .name = "json", .value = "FILE", .choices = "@files", .output = OUTPUT_DOCUMENT,
+	  .help = "write the results as JSON (- is stdout)" },
 	{ 0 },
 };
 

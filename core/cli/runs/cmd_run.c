@@ -790,7 +790,7 @@ static const struct cmd_option options[] = {
 	{ .name = "listen", .value = "PORT",
 	  .help = "with --sockets --serve: the port on which your server listens (default: the lab's, the image's EXPOSE, "
 		"or $DLAB_LISTEN)" },
-	{ .name = "store", .value = "FILE", .choices = "@files",
+	{ .name = "store", .value = "FILE", .choices = "@files", .output = OUTPUT_RUN,
 	  .help = "write the run to FILE, which other programs can read live (default: in .dlab/runs); not with --watch" },
 	{ 0 },
 };

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "adjustments_file.h"
+#include "assignments.h"
 #include "box.h"
 #include "canvas_times.h"
 #include "class_page.h"
@@ -953,13 +954,27 @@ static void clear_desk(const char *desk)
 	rmdir(desk);
 }
 
+/* Grading replaces or deletes these. In a folder that was never graded into, they belong to the user. */
+static const char *file_in_the_way(struct arena *a, const char *folder)
+{
+	static const char *const names[] = { "desk", "students", HIDDEN_FOLDER, LEDGER_REPLAYS, "index.html", "grades.csv",
+		"canvas.csv", "moodle.csv", "moodle-worksheet.csv", "term.csv", "changes.csv", MISSING_FILE, MOODLE_FEEDBACK,
+		"part.sh" };
+	if (file_exists(path_join(a, folder, "grades.db")) || file_exists(path_join(a, folder, GRADES_LOCK_FILE)))
+		return NULL;
+	for (size_t i = 0; i < ARRAY_LEN(names); i++)
+		if (file_exists(path_join(a, folder, names[i])))
+			return path_join(a, folder, names[i]);
+	return NULL;
+}
+
 /* Two gradings in one folder would delete each other's working copies, and so fail correct submissions. */
 static int grade_exclusively(struct grade_session *s, const char *folder)
 {
 	s->desk = path_join(&s->class.arena, folder, "desk");
-	if (folder_is_empty(s->desk, &(struct err){ "" }) != 1 &&
-	    !file_exists(path_join(&s->class.arena, folder, "grades.db")))
-		return cmd_usage(&cmd_grade, "dlab would overwrite %s with scratch files; choose another --out", s->desk);
+	const char *taken = file_in_the_way(&s->class.arena, folder);
+	if (taken)
+		return cmd_usage(&cmd_grade, "dlab would overwrite %s; choose another --out", taken);
 	struct folder_lock lock;
 	struct err e = { "" };
 	shared_folder_enter(folder);

@@ -1,6 +1,6 @@
 /* cmd_clean.c - `dlab clean`: removes what runs leave: their files in .dlab/runs, and folders, containers, networks and
  * volumes of runs whose harness was killed.
- * A folder that a living run uses is locked by it (run.c), and is left alone. */
+ * A folder that a living run uses is locked by it (locked_folder.h), and is left alone. */
 #include <ctype.h>
 #include <dirent.h>
 #include <errno.h>
@@ -13,15 +13,15 @@
 #include <unistd.h>
 
 #include "cmd.h"
+#include "compare.h"
 #include "db_file.h"
 #include "docker_sweep.h"
 #include "files.h"
+#include "locked_folder.h"
 #include "scratch.h"
 #include "workspace.h"
 
 extern const struct command cmd_clean;
-
-enum { RANDOM_PART = 6 };
 
 struct cleaning {
 	bool all, dry;
@@ -115,15 +115,14 @@ static void say(const struct cleaning *c, const struct cleaning *before, const c
 	printf(".\n");
 }
 
-/* A run that is written in its place (`dlab run --store`) has a lock on it. */
-static bool is_locked(const char *path)
+/* A journal goes with its database. A run that is written in its place (`dlab run --store`) has a lock on it. */
+static bool is_finished_run(const char *path)
 {
-	const char *dash = strrchr(path, '-');
-	bool beside = dash && (strcmp(dash, "-wal") == 0 || strcmp(dash, "-shm") == 0);
-	char *db = xasprintf("%.*s", beside ? (int)(dash - path) : (int)strlen(path), path);
-	bool locked = db_is_in_use(AT_FDCWD, db);
+	char *db = xstrdup(path);
+	strrchr(db, '.')[strlen(".db")] = '\0';
+	bool is_finished = db_is_disposable_run(db) && !db_is_in_use(AT_FDCWD, db);
 	free(db);
-	return locked;
+	return is_finished;
 }
 
 static void clean_runs(struct cleaning *c, const struct workspace *w)
@@ -133,7 +132,7 @@ static void clean_runs(struct cleaning *c, const struct workspace *w)
 	char **names = names_in(runs, is_run_file);
 	for (char **n = names; *n; n++) {
 		char *path = xasprintf("%s/%s", runs, *n);
-		if (!is_locked(path))
+		if (is_finished_run(path))
 			remove_thing(c, path);
 		free(path);
 	}
@@ -144,7 +143,7 @@ static void clean_runs(struct cleaning *c, const struct workspace *w)
 
 static void clean_progress(struct cleaning *c, const struct workspace *w)
 {
-	static const char *const files[] = { "progress.db", "progress.db-journal", "hints.json" };
+	static const char *const files[] = { "progress.db.backup", "progress.db", "progress.db-journal", "hints.json" };
 	struct cleaning before = *c;
 	for (size_t i = 0; i < ARRAY_LEN(files); i++) {
 		char *path = xasprintf("%s/%s", w->state, files[i]);
@@ -157,15 +156,9 @@ static void clean_progress(struct cleaning *c, const struct workspace *w)
 
 /* --- folders that nodes left behind --- */
 
-/* As mkdtemp names them: dlab-XXXXXX. */
-static bool is_left_over(const char *name)
+static bool has_our_prefix(const char *name)
 {
-	if (strncmp(name, "dlab-", 5) != 0 || strlen(name) != 5 + RANDOM_PART)
-		return false;
-	for (const char *c = name + 5; *c; c++)
-		if (!isalnum((unsigned char)*c))
-			return false;
-	return true;
+	return starts_with(name, "dlab-");
 }
 
 static bool link_is_below(const char *link, const char *folder)
@@ -214,29 +207,30 @@ static bool anyone_uses(const char *folder)
 static void clean_left_over(struct cleaning *c, const char *path)
 {
 	struct stat st;
-	if (lstat(path, &st) != 0 || !S_ISDIR(st.st_mode) || st.st_uid != geteuid())
+	if (lstat(path, &st) != 0 || !S_ISDIR(st.st_mode) || st.st_uid != geteuid() || !locked_folder_is_marked(path))
 		return;
 	int lock = open(path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
+	struct cleaning before = *c;
 	if (lock >= 0 && flock(lock, LOCK_EX | LOCK_NB) == 0 && !anyone_uses(path))
 		remove_thing(c, path);
+	if (c->things > before.things)
+		printf("%s the leftover folder %s.\n", c->dry ? "Would remove" : "Removed", path);
 	if (lock >= 0)
 		close(lock);
 }
 
 static void clean_scratch(struct cleaning *c, const char *place)
 {
-	struct cleaning before = *c;
 	char *tmp = realpath(place, NULL);
 	if (!tmp)
 		return;
-	char **names = names_in(tmp, is_left_over);
+	char **names = names_in(tmp, has_our_prefix);
 	for (char **n = names; *n; n++) {
 		char *path = xasprintf("%s/%s", tmp, *n);
 		clean_left_over(c, path);
 		free(path);
 	}
 	command_free(names);
-	say(c, &before, "leftover folder", tmp);
 	free(tmp);
 }
 
@@ -299,8 +293,8 @@ const struct command cmd_clean = {
 	.name = "clean",
 	.arguments = "[--all] [--dry-run]",
 	.summary = "Remove recorded runs and temporary files",
-	.help = "Removes this workspace's runs (.dlab/runs), your unused dlab-* folders in $TMPDIR (or /dev/shm and /tmp),\n"
-		"and Docker objects left by interrupted runs (labelled org.dlab.*). Your code is not touched.",
+	.help = "Removes this workspace's runs (.dlab/runs), and what interrupted runs left behind: temporary folders\n"
+		"in $TMPDIR (or /dev/shm and /tmp), and Docker objects (labelled org.dlab.*). Your code is not touched.",
 	.options = options,
 	.run = run,
 };

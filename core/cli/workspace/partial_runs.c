@@ -10,14 +10,16 @@
 #include "runfile.h"
 #include "workspace.h"
 
-static void remove_run(int folder, const char *name)
+static void remove_run(const char *folder, const char *name)
 {
 	static const char *const ends[] = { "-wal", "-shm", "-journal", "" };
-	for (size_t i = 0; i < ARRAY_LEN(ends); i++) {
-		char *file = xasprintf("%s%s", name, ends[i]);
-		unlinkat(folder, file, 0);
+	char *path = xasprintf("%s/%s", folder, name);
+	for (size_t i = 0; i < ARRAY_LEN(ends) && db_is_disposable_run(path); i++) {
+		char *file = xasprintf("%s%s", path, ends[i]);
+		unlink(file);
 		free(file);
 	}
+	free(path);
 }
 
 /* A writer in a container has a PID that means nothing here, but its mark on the file shows. */
@@ -28,14 +30,13 @@ void partial_runs_remove_abandoned(void)
 		return;
 	char *folder = xasprintf("%s/runs", w.state);
 	DIR *d = opendir(folder);
-	free(folder);
 	workspace_close(&w);
-	if (!d)
-		return;
-	for (const struct dirent *e; (e = readdir(d));) {
+	for (const struct dirent *e; d && (e = readdir(d));) {
 		pid_t writer = runfile_writer(e->d_name);
 		if (writer && kill(writer, 0) != 0 && errno == ESRCH && !db_is_in_use(dirfd(d), e->d_name))
-			remove_run(dirfd(d), e->d_name);
+			remove_run(folder, e->d_name);
 	}
-	closedir(d);
+	if (d)
+		closedir(d);
+	free(folder);
 }

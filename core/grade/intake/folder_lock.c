@@ -7,8 +7,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define LOCK_FILE ".grades.lock"
-
 enum { TRIES_MAX = 100 }; /* some file systems have no stable inode numbers */
 
 /* Unlike flock, such a lock also excludes a run on the NFS server itself. */
@@ -33,7 +31,7 @@ static void announce_wait(const char *name, bool *announced)
 static bool is_current(const struct folder_lock *l)
 {
 	struct stat locked, named;
-	return fstat(l->file, &locked) == 0 && fstatat(l->folder, LOCK_FILE, &named, 0) == 0 &&
+	return fstat(l->file, &locked) == 0 && fstatat(l->folder, GRADES_LOCK_FILE, &named, 0) == 0 &&
 		locked.st_ino == named.st_ino;
 }
 
@@ -48,13 +46,13 @@ int folder_lock_take(struct folder_lock *l, const char *folder, const char *name
 	for (int tries = 0; tries < TRIES_MAX && !is_current(l); tries++) {
 		if (l->file >= 0)
 			close(l->file);
-		l->file = openat(l->folder, LOCK_FILE, O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, DEFFILEMODE);
+		l->file = openat(l->folder, GRADES_LOCK_FILE, O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, DEFFILEMODE);
 		if (l->file < 0)
-			return err_errno(e, "cannot write %s/" LOCK_FILE, name);
+			return err_errno(e, "cannot write %s/" GRADES_LOCK_FILE, name);
 		if (is_held(lock_file(l->file, F_WRLCK, false))) {
 			announce_wait(name, &announced);
 			if (lock_file(l->file, F_WRLCK, true) != 0 && errno != ESTALE)
-				return err_errno(e, "cannot lock %s/" LOCK_FILE, name);
+				return err_errno(e, "cannot lock %s/" GRADES_LOCK_FILE, name);
 		}
 	}
 	return 0;
@@ -63,13 +61,13 @@ int folder_lock_take(struct folder_lock *l, const char *folder, const char *name
 bool folder_lock_share(struct folder_lock *l, const char *folder)
 {
 	l->folder = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	l->file = openat(l->folder, LOCK_FILE, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+	l->file = openat(l->folder, GRADES_LOCK_FILE, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
 	return !is_held(flock(l->folder, LOCK_SH | LOCK_NB)) && !is_held(lock_file(l->file, F_RDLCK, false));
 }
 
 void folder_lock_discard(const struct folder_lock *l)
 {
-	unlinkat(l->folder, LOCK_FILE, 0);
+	unlinkat(l->folder, GRADES_LOCK_FILE, 0);
 }
 
 void folder_lock_release(struct folder_lock *l)

@@ -8,6 +8,8 @@
 
 #include "base.h"
 
+#define GRADES_LOCK_FILE ".grades.lock"
+
 struct folder_lock {
 	int folder, file; /* descriptors; or -1 */
 };

@@ -38,6 +38,12 @@ int shared_folder_make_private(const char *path, struct err *e)
 	return err_errno(e, "cannot restrict access to %s", path);
 }
 
+/* Its own inode number in the name proves that dlab set the folder aside. */
+static const char *name_when_left(struct arena *a, const char *scratch, const struct stat *st)
+{
+	return arena_printf(a, "%s.left.%llu", scratch, (unsigned long long)st->st_ino);
+}
+
 /* Working copies keep the permissions that a submission gave them, so only their owner may be able to delete them. */
 void shared_folder_claim_scratch(const char *scratch)
 {
@@ -45,11 +51,13 @@ void shared_folder_claim_scratch(const char *scratch)
 	struct stat st;
 	arena_init(&a);
 	if (lstat(scratch, &st) == 0 && st.st_uid != geteuid())
-		rename(scratch, arena_printf(&a, "%s.left.%llu", scratch, (unsigned long long)st.st_ino));
-	const char *folder = path_parent(&a, scratch), *prefix = arena_printf(&a, "%s.left.", path_name(scratch));
+		rename(scratch, name_when_left(&a, scratch, &st));
+	const char *folder = path_parent(&a, scratch);
 	struct file_list entries = file_list_entries(&a, folder);
-	for (size_t i = 0; i < entries.n; i++)
-		if (strncmp(entries.path[i], prefix, strlen(prefix)) == 0)
-			tree_remove(path_join(&a, folder, entries.path[i]), &(struct err){ "" });
+	for (size_t i = 0; i < entries.n; i++) {
+		const char *path = path_join(&a, folder, entries.path[i]);
+		if (lstat(path, &st) == 0 && strcmp(entries.path[i], path_name(name_when_left(&a, scratch, &st))) == 0)
+			tree_remove(path, &(struct err){ "" });
+	}
 	arena_done(&a);
 }

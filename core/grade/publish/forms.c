@@ -19,7 +19,9 @@ enum { REPLAY_BYTES = 1 << 30 };
 int forms_write(const char *folder, const char *name, struct buf *b, struct err *e)
 {
 	char *path = xasprintf("%s/%s", folder, name);
-	int rc = b->n ? file_replace(path, buf_as_slice(b), e) : file_exists(path) ? tree_remove(path, e) : 0;
+	int rc = b->n ? file_replace(path, buf_as_slice(b), e) : 0;
+	if (!b->n && file_exists(path) && !file_is_folder(path))
+		rc = tree_remove(path, e);
 	free(path);
 	buf_done(b);
 	return rc;

@@ -4,7 +4,6 @@
 #include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/file.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
 #include <time.h>
@@ -25,6 +24,7 @@
 #include "lab_terms.h"
 #include "late_replies.h"
 #include "launcher.h"
+#include "locked_folder.h"
 #include "machine_faults.h"
 #include "machine_trouble.h"
 #include "mark.h"
@@ -54,7 +54,7 @@
 #include "writes.h"
 #include "verdict_text.h"
 
-enum { INIT_LIMIT_S = 10, STEP_LIMIT_S = 10, DATA_ROOT_TRIES = 5, LIVE_LATENCY_MS = 30 };
+enum { INIT_LIMIT_S = 10, STEP_LIMIT_S = 10, LIVE_LATENCY_MS = 30 };
 
 const char *verdict_name(enum verdict verdict)
 {
@@ -83,38 +83,6 @@ void result_done(struct result *r)
 }
 
 /* --- the nodes' folders --- */
-
-/* A shared lock says that the folder is in use as long as this process lives: `dlab clean` removes those that it can
- * lock for itself. False when it was quicker and the folder is gone. A file system without locks is no obstacle. */
-static bool lock_data_root(const char *path, int *lock)
-{
-	*lock = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	if (*lock >= 0 && (flock(*lock, LOCK_SH | LOCK_NB) == 0 || errno != EWOULDBLOCK) && access(path, F_OK) == 0)
-		return true;
-	if (*lock >= 0)
-		close(*lock);
-	return false;
-}
-
-static char *make_data_root(int *lock, struct err *e)
-{
-	for (int tries = 0; tries < DATA_ROOT_TRIES; tries++) {
-		char *path = xasprintf("%s/dlab-XXXXXX", scratch_folder());
-		bool made = mkdtemp(path);
-		if (!made)
-			err_errno(e, "cannot create the nodes' data folder (%s)", path);
-		else if (lock_data_root(path, lock))
-			return path;
-		else
-			err_errno(e, "cannot use the nodes' data folder (%s)", path);
-		if (made)
-			rmdir(path);
-		free(path);
-		if (!made)
-			return NULL;
-	}
-	return NULL;
-}
 
 static void remove_data_root(char *path, struct guard *guard)
 {
@@ -680,10 +648,10 @@ static int run_once(const struct run_spec *spec, struct run_repeats *repeats, st
 	int64_t began_ns = processor_ns() + launcher_cpu_ns(spec->launcher);
 	*r = (struct result){ 0 };
 	int lock;
-	char *root = make_data_root(&lock, e);
+	char *root = locked_folder_create(scratch_folder(), &lock);
 	if (!root) {
 		r->verdict = VERDICT_WORLD;
-		return -1;
+		return err_errno(e, "cannot create the nodes' data folder (%s/dlab-XXXXXX)", scratch_folder());
 	}
 	struct play *p = xcalloc(1, sizeof *p);
 	set_up(p, spec, r);

@@ -1,12 +1,16 @@
 #include "db_file.h"
 
+#include <endian.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stdlib.h>
 #include <sys/file.h>
 #include <sys/mman.h>
+#include <sys/stat.h>
 #include <sys/vfs.h>
 #include <unistd.h>
+
+#include "store.h"
 
 enum { PAGE_BYTES = 4096 };
 
@@ -78,4 +82,40 @@ bool db_is_in_use(int folder, const char *path)
 	if (fd >= 0)
 		close(fd);
 	return is_used;
+}
+
+/* The numbers are from https://www.sqlite.org/fileformat.html and walformat.html. */
+enum file_kind file_kind_of(const char *path)
+{
+	enum { APPLICATION_ID_WORD = 17, WAL_MAGIC = 0x377f0682, WAL_INDEX_VERSION = 3007000 };
+	uint32_t header[APPLICATION_ID_WORD + 1] = { 0 };
+	struct stat st;
+	if (stat(path, &st) != 0 || (S_ISREG(st.st_mode) && st.st_size == 0))
+		return FILE_EMPTY;
+	int fd = S_ISREG(st.st_mode) ? open(path, O_RDONLY | O_CLOEXEC) : -1;
+	bool was_read = fd >= 0 && read(fd, header, sizeof header) > 0;
+	if (fd >= 0)
+		close(fd);
+	if (!was_read)
+		return FILE_OTHER;
+	if (memcmp(header, "SQLite format 3", sizeof "SQLite format 3") == 0)
+		return be32toh(header[APPLICATION_ID_WORD]) == STORE_APPLICATION_ID ? FILE_RUN : FILE_DATABASE;
+	uint32_t magic = be32toh(header[0]); /* 0 until a journal is synced */
+	if ((magic & ~1u) == WAL_MAGIC || header[0] == WAL_INDEX_VERSION || magic == 0xd9d505f9 || magic == 0)
+		return FILE_JOURNAL;
+	return memcmp(header, "#!", 2) == 0 ? FILE_SCRIPT : FILE_OTHER;
+}
+
+bool db_is_disposable_run(const char *path)
+{
+	static const char *const journals[] = { "-wal", "-shm", "-journal" };
+	enum file_kind kind = file_kind_of(path);
+	if (kind != FILE_EMPTY)
+		return kind == FILE_RUN;
+	for (size_t i = 0; i < ARRAY_LEN(journals) && (kind == FILE_EMPTY || kind == FILE_JOURNAL); i++) {
+		char *journal = xasprintf("%s%s", path, journals[i]);
+		kind = file_kind_of(journal);
+		free(journal);
+	}
+	return kind == FILE_EMPTY || kind == FILE_JOURNAL;
 }

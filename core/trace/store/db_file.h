@@ -17,4 +17,10 @@ int db_mark_in_use(const char *path);
 /* `path` is relative to the descriptor `folder`, as for openat. */
 bool db_is_in_use(int folder, const char *path);
 
+/* What a file is, by its first bytes. FILE_EMPTY includes a missing file, and FILE_OTHER a folder or a device. */
+enum file_kind { FILE_EMPTY, FILE_RUN, FILE_DATABASE, FILE_JOURNAL, FILE_SCRIPT, FILE_OTHER };
+enum file_kind file_kind_of(const char *path);
+/* Whether deleting this file and its journals would lose nothing but a run. */
+bool db_is_disposable_run(const char *path);
+
 #endif

@@ -1,5 +1,6 @@
 #include "student_removal.h"
 
+#include <fnmatch.h>
 #include <stdio.h>
 
 #include "assignments.h"
@@ -359,8 +360,8 @@ static int remove_working_files(const struct removal *r, struct err *e)
 	bool used_slurm = file_exists(path_join(a, r->t->ledger.folder, "part.sh"));
 	for (size_t i = 0; i < entries.n; i++) {
 		const char *name = entries.path[i];
-		bool of_job = used_slurm && strncmp(name, "part.", strlen("part.")) == 0;
-		bool is_scratch = strcmp(name, "desk") == 0 || strncmp(name, "desk.left.", strlen("desk.left.")) == 0;
+		bool of_job = used_slurm && (strcmp(name, "part.sh") == 0 || fnmatch("part.[0-9]*", name, 0) == 0);
+		bool is_scratch = strcmp(name, "desk") == 0 || fnmatch("desk.left.[0-9]*", name, 0) == 0;
 		bool is_backup = strncmp(name, GRADEBOOK_BACKUP, strlen(GRADEBOOK_BACKUP)) == 0;
 		if ((of_job || is_scratch || is_backup) && tree_remove(path_join(a, r->t->ledger.folder, name), e) != 0)
 			return -1;

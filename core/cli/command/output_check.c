@@ -1,0 +1,35 @@
+#include "output_check.h"
+
+#include <stdlib.h>
+
+#include "db_file.h"
+#include "file_list.h"
+#include "files.h"
+
+static bool is_source(const char *path)
+{
+	return path_is_source(path) || word_in(path_extension(path), ".mk .scenario") ||
+		word_in(path_name(path), "dlab.json lab.txt Makefile Cargo.toml go.mod pom.xml package.json tsconfig.json");
+}
+
+static const char *document_obstacle(const char *path)
+{
+	enum file_kind kind = file_kind_of(path);
+	if (kind == FILE_RUN || kind == FILE_DATABASE || kind == FILE_JOURNAL)
+		return "is a database";
+	char *target = realpath(path, NULL);
+	bool is_code = kind == FILE_SCRIPT || (target && is_source(target));
+	free(target);
+	return is_code ? "is a source file" : NULL;
+}
+
+const char *output_obstacle(enum output_kind kind, const char *path)
+{
+	if (kind == OUTPUT_RECORDING)
+		kind = strcmp(path_extension(path), ".db") == 0 ? OUTPUT_RUN : OUTPUT_DOCUMENT;
+	if (kind == OUTPUT_DOCUMENT)
+		return document_obstacle(path);
+	if (kind == OUTPUT_NONE || db_is_disposable_run(path))
+		return NULL;
+	return file_exists(path) ? "is not a recorded run" : "has a file beside it that SQLite would take for its journal";
+}
