@@ -4,6 +4,8 @@
 
 enum {
 	SATURATED_PERCENT = 90,
+	LULL_PERCENT = 80,          /* a node that is ever less busy than this does not stay saturated */
+	MAIN_BACKLOG_PERCENT = 50,
 	NEARLY_SATURATED_PERCENT = 60,
 	BYPASSED_PERCENT = 90, /* of the clients' time */
 	MINOR_BOTTLENECK_RATIO = 4
@@ -28,8 +30,9 @@ struct client_wait client_wait_of(int64_t sent_ns, int64_t end_ns, enum wait_out
 struct node_performance node_performance_of(int64_t cost_ns, int queue, struct node_totals totals, int64_t window_ns)
 {
 	int64_t messages = totals.messages > 0 ? totals.messages : 1;
-	double busy = window_ns > 0 ? (double)totals.busy_ns / (double)window_ns : 0;
-	return (struct node_performance){ .cost_ns = cost_ns, .queue = queue, .busy = fmin(fmax(busy, 0), 1),
+	double window = fmax((double)window_ns, 1), busy = fmin(fmax((double)totals.busy_ns / window, 0), 1);
+	return (struct node_performance){ .cost_ns = cost_ns, .queue = queue, .busy = busy, .least_busy = busy,
+		.backlog = (double)(totals.waited_ns + totals.busy_ns) / window,
 		.step_ns = totals.busy_ns / messages, .response_ns = (totals.waited_ns + totals.busy_ns) / messages };
 }
 
@@ -56,22 +59,42 @@ static bool is_bypassed(const struct node_performance *n, const struct client_wa
 	return has_success && 100 * quick_ns >= BYPASSED_PERCENT * all_ns;
 }
 
+double bottleneck_backlog(const struct node_performance *node, int nodes, enum node_strain strain)
+{
+	double backlog = 0;
+	for (const struct node_performance *n = node; n < node + nodes; n++)
+		backlog += n->strain == strain ? n->backlog : 0;
+	return backlog;
+}
+
+/* Among many nodes that are almost equally busy, a few reach the threshold, but making those faster gains little. */
+static void drop_unless_main_delay(struct node_performance *node, int nodes)
+{
+	double named = bottleneck_backlog(node, nodes, STRAIN_BOTTLENECK);
+	if (100 * named >= MAIN_BACKLOG_PERCENT * (named + bottleneck_backlog(node, nodes, STRAIN_NONE)))
+		return;
+	for (struct node_performance *n = node; n < node + nodes; n++)
+		if (n->strain == STRAIN_BOTTLENECK)
+			n->strain = STRAIN_NONE;
+}
+
 int bottleneck_find(struct node_performance *node, int nodes, const struct client_wait *waits, size_t count)
 {
 	double longest_ns = 0;
 	int worst = 0;
 	for (struct node_performance *n = node; n < node + nodes; n++) {
-		if (!n->cost_ns || round(100 * n->busy) < SATURATED_PERCENT)
+		if (!n->cost_ns || round(100 * n->busy) < SATURATED_PERCENT || 100 * n->least_busy < LULL_PERCENT)
 			continue;
 		n->strain = is_bypassed(n, waits, count) ? STRAIN_BEHIND : STRAIN_BOTTLENECK;
 		if (n->strain == STRAIN_BOTTLENECK)
 			longest_ns = fmax(longest_ns, delay_ns(n));
 	}
-	for (int i = 0; i < nodes; i++) {
+	for (int i = 0; i < nodes; i++)
 		if (node[i].strain == STRAIN_BOTTLENECK && delay_ns(&node[i]) < longest_ns / MINOR_BOTTLENECK_RATIO)
 			node[i].strain = STRAIN_NONE;
+	drop_unless_main_delay(node, nodes);
+	for (int i = 0; i < nodes; i++)
 		worst = bottleneck_compare(node, i, worst) < 0 ? i : worst;
-	}
 	return worst;
 }
 

@@ -12,13 +12,15 @@
 enum node_strain {
 	STRAIN_NONE,
 	STRAIN_BEHIND,     /* saturated, but messages spend far longer there than the clients wait */
-	STRAIN_BOTTLENECK, /* saturated, and messages do not spend far longer at another such node */
+	STRAIN_BOTTLENECK, /* saturated, and the messages spend most of their time at such nodes */
 };
 
 /* A node during a window of time. */
 struct node_performance {
 	int64_t cost_ns;     /* of a message; 0: the node is not slow */
 	double busy;         /* a share of the window, from 0 to 1 */
+	double least_busy;   /* in any part of the window, if the caller divides it; otherwise the same */
+	double backlog;      /* the mean number of messages in its queue and its step */
 	int queue;           /* at the end of the window */
 	int64_t step_ns;     /* the mean time that it spent on a message */
 	int64_t response_ns; /* a message's mean time in the queue and in its step */
@@ -48,6 +50,8 @@ struct node_performance node_performance_of(int64_t cost_ns, int queue, struct n
 
 /* Sets each node's strain, and returns the node that bottleneck_compare ranks first. */
 int bottleneck_find(struct node_performance *, int nodes, const struct client_wait *, size_t waits);
+/* The sum over the nodes with this strain. */
+double bottleneck_backlog(const struct node_performance *, int nodes, enum node_strain);
 /* Negative if node `a` needs more attention than node `b`. Two different nodes are never equal. */
 int bottleneck_compare(const struct node_performance *, int a, int b);
 /* Whether an activity is worth listing: its node is near saturation, and its share does not round to 0%. */

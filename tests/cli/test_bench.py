@@ -4,11 +4,12 @@ import json
 import re
 import shlex
 import shutil
+import signal
 import subprocess
 import sys
 from xml.etree import ElementTree
 
-from harness import ROOT, main
+from harness import DLAB, ROOT, main
 
 sys.dont_write_bytecode = True
 from own_lab_fixtures import LabCase, server  # noqa: E402
@@ -77,6 +78,44 @@ def generate(msg):
 
 node.run()
 '''
+# For the last 100 ms of every second, it holds back its replies.
+FREEZES = '''
+held = []
+
+
+def thaw():
+    while held:
+        answer(held.pop(0))
+
+
+@node.on("echo")
+def echo(msg):
+    held.append(msg)
+    if node.now() % 1000 < 900:
+        thaw()
+    else:
+        node.timer("thaw", 1000 - node.now() % 1000, thaw)
+
+
+node.run()
+'''
+# In a cluster of two, it sends one SIGINT to dlab, whose process id is in the file PID.
+INTERRUPTS = '''
+import os
+import signal
+
+
+@node.on("init")
+def interrupt(msg):
+    if node.node_id == "n2" and os.path.exists(PID):
+        pid = int(open(PID).read())
+        os.unlink(PID)
+        os.kill(pid, signal.SIGINT)
+
+
+node.on("echo", answer)
+node.run()
+'''
 OWN_LAB = "lab: 1\nname: store\npart: all\nworkload: kv\ntest: storm\npoints: 100\nnodes: 1\nruns: 2\n"
 
 
@@ -103,6 +142,62 @@ class Bench(LabCase):
         self.assertEqual((busiest["node"], busiest["percent"]), ("n1", 100))
         self.assertEqual({(one["activity"], one["type"], round(one["percent"])) for one in busiest["activities"]},
                          {("receiving", "echo", 50), ("sending", "echo_ok", 50)})
+
+    def test_a_fixed_rate_agrees_with_a_calculation(self):
+        """Below the capacity nothing waits. Above it, request k is due at k / rate, and ends at k / capacity."""
+        light, heavy = self.report("echo -n 1 --rate 500,4000 --for 1s", ECHO)["points"]
+        step_ms = 2 * 0.25 * (1 + 60 / 5000)
+        backlog_ms = 1000 * (1 - 1000 / step_ms / 4000) + 64 * step_ms / 2
+        for measured, calculated in ((light["requests_per_second"], 500), (light["median_ms"], step_ms),
+                                     (light["max_ms"], step_ms), (light["busy_percent"]["n1"], 50 * step_ms),
+                                     (heavy["requests_per_second"], 1000 / step_ms), (heavy["max_ms"], backlog_ms)):
+            self.assertAlmostEqual(measured / calculated, 1, delta=0.02, msg=(measured, calculated))
+        self.assertEqual((light["rate"], light["bottlenecks"], heavy["bottlenecks"]), (500, [], ["n1"]))
+
+    def test_a_fixed_rate_shows_a_freeze_that_waiting_clients_hide(self):
+        node = self.node(FREEZES)
+        for clients in 1, 64:
+            self.assertGreater(self.point(f"echo -n 1 --rate 200 -c {clients}", node)["p99_ms"], 80)
+        hidden = self.point("echo -n 1 -c 1", node)
+        self.assertLess(hidden["p99_ms"], 1)
+        self.assertGreater(hidden["max_ms"], 80)
+
+    def test_a_promise_ends_the_measurement_and_the_report_says_so(self):
+        for load in "-c 8", "--rate 100", "--rate 5000":
+            with self.subTest(load):
+                point = self.point(f"paxos {load} --for 5s")
+                events = map(json.loads, self.dlab("export", point["file"], "--as", "json").splitlines())
+                served = [e for e in events if e["kind"] == "reply" and e["type"] not in ("error", "init_ok")]
+                self.assertTrue(150 < len(served) <= 200, len(served))
+                self.assertIn("200", point["ended_early"])
+        text = self.dlab("bench paxos --rate 5000 --for 5s -j 1").unwrapped
+        self.assertIn(point["ended_early"], text)
+        self.assertAlmostEqual(int(re.search(r"(\d+) ms, because", text)[1]), point["to_ms"] - point["from_ms"])
+
+    def test_the_usual_time_includes_slow_periodic_work(self):
+        gossip = 'def tick():\n    node.send("n1", {"type": "hi"})\n    node.timer("tick", 1500, tick)\n\n\n'
+        start = 'node.on("init", lambda msg: node.timer("tick", 1500, tick))\nnode.on("hi", lambda msg: None)\n'
+        node = self.node(gossip + start + 'node.on("echo", answer)\nnode.run()\n')
+        point = self.point("echo -n 2 -c 1", node)
+        self.assertEqual((point["messages"] > 0, point.get("ended_early")), (True, None))
+        self.assertIn("No messages", self.dlab(*"bench echo -n 2 -c 1 --for 1s --no-reference --".split(), *node))
+
+    def test_the_clients_are_the_limit_unless_they_wait_for_locks(self):
+        for options, is_limit in ("shard -n 16 --for 150ms", True), ("two-phase-commit --reads 0% -c 16", None):
+            point = self.point(options)
+            self.assertEqual((point["bottlenecks"], point.get("is_limited_by_clients")), ([], is_limit))
+
+    def test_ctrl_c_prints_the_finished_points(self):
+        words = "bench echo -n 1,2,3 -c 1 --for 50ms -j 1 --no-reference".split()
+        node = self.node(f"PID = {str(self.work / 'pid')!r}" + INTERRUPTS)
+        for form in [], ["--json"]:
+            done = subprocess.run(["sh", "-c", 'echo $$ > pid; exec env --default-signal=INT "$@"', "sh", DLAB, *words,
+                                   *form, "--", *node], cwd=self.work, capture_output=True, text=True)
+            self.assertEqual(done.returncode, -signal.SIGINT, done)
+            if form:
+                self.assertEqual([point["nodes"] for point in json.loads(done.stdout)["points"]], [1])
+            else:
+                self.assertRegex(done.stdout, r"1 +1 +19\d\d .*\n +2 +1 +not run\n +3 +1 +not run")
 
     def test_only_successes_count_and_the_warm_up_does_not(self):
         usual, late, half = (self.point("echo -n 1 -c 2 --for 100ms", node() if callable(node) else node) for node in (
@@ -248,7 +343,8 @@ class Bench(LabCase):
                       "shard --fault 'slow n2 5ms'", "echo --fault 'load 4'", "echo --fault ''", "echo --fault lunch",
                       "echo --fault 'powerloss n1'", "echo -t no-such-test", "echo --for 0", "echo --plot -",
                       "cache --nodes 2", "dag --nodes 1", "dfs --nodes 8", "echo --for 2", "echo --for 2sec",
-                      "echo --plot plot.png"):
+                      "echo --plot plot.png", "echo --rate 0", "echo --rate 50001", "echo --rate 5 -c 1,2",
+                      "shard --target --rate 5"):
             with self.subTest(words):
                 self.assertTrue(self.dlab(f"bench {words}", status=2).startswith("dlab"))
         self.assertFalse((self.work / ".dlab").exists())

@@ -18,10 +18,11 @@ import tempfile
 
 HERE = pathlib.Path(__file__).resolve().parent
 sys.path[1:1] = [str(HERE.parent), str(HERE.parent / "labs")]
-from harness import DLAB, ROOT, tally
+from harness import DLAB, ROOT, SOAK, tally
 from lab import Lab
 
-WORDS_MAX, TOLERANCE = 300, 0.06
+WORDS_MAX, TOLERANCE, CLEAR_GAIN = 300, 0.06, 1.25
+SEEDS = (1, 2, 3) if SOAK else (1,)
 MEASURES = {"req/s": lambda point: point["requests_per_second"], "median ms": lambda point: point["median_ms"],
             "p99 ms": lambda point: point["p99_ms"], "messages": lambda point: point["messages_per_request"],
             "busiest %": lambda point: point["busiest"]["percent"]}
@@ -84,9 +85,35 @@ def check_row(name, points, measure, stated, agrees):
                 f"the page says {stated}, and the run {measured}")
 
 
+def check_bottlenecks(text):
+    """Doubling the speed of the nodes that the lesson's command names must pay off."""
+    lab, options, *_ = next(rows_of(text))
+    for seed in SEEDS:
+        words = [lab, *options, *(["--seed", str(seed)] if seed > 1 else [])]
+        for point in bench(*words):
+            size = ["--nodes", str(point["nodes"]), "--clients", str(point["clients"])]
+            name = shlex.join(words + size)
+            if lab == "raft-kv" and point["clients"] > 1:
+                tally.check(f"{name}: names the leader", point["bottlenecks"] == [leader_of(point)], json.dumps(point))
+            if not point["bottlenecks"]:
+                continue
+            faults = [f"--fault=slow {node} 0.125ms" for node in point["bottlenecks"]]
+            faster, = bench(*words, *size, *faults, *([] if SOAK else ["--for", "300ms"]))
+            gain = faster["requests_per_second"] / point["requests_per_second"]
+            tally.check(f"{name}: faster bottlenecks gain {gain:.2f}", gain >= CLEAR_GAIN, str(point["bottlenecks"]))
+
+
+def leader_of(point):
+    """Only a Raft leader spends time on sending entries."""
+    activities = [(one["activity"], one.get("type")) for one in point["busiest"]["activities"]]
+    return point["busiest"]["node"] if ("sending", "append_entries") in activities else None
+
+
 def check_section(text, language):
     words = len(re.findall(r"\S*\w\S*", text))
     tally.check(f"the section has fewer than {WORDS_MAX} words", words < WORDS_MAX, str(words))
+    if language == "python":
+        check_bottlenecks(text)
     for lab, options, measure, stated in rows_of(text):
         if not (ROOT / "solutions" / lab / language).is_dir():
             continue

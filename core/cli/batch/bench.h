@@ -26,10 +26,12 @@ struct bench_plan {
 	const struct lab *lab;
 	const struct test *test;          /* whose settings and clients are used */
 	struct bench_list nodes, clients; /* each combination is a point */
+	struct bench_list rates;          /* likewise, in requests a second; empty: the clients never pause */
 	const json_t *settings;           /* on top of the test's; or NULL */
 	const char *faults;               /* one to a line, injected once the cluster serves; or NULL */
 	int reads_percent, hot_percent;   /* -1: as the lab's clients do */
 	int64_t ms;                       /* each point is measured for at least this long; 0: the usual time */
+	bool is_brief;                    /* the usual time is shorter, as for a target */
 	uint64_t seed;
 };
 
@@ -43,6 +45,7 @@ struct bench_node {
 
 struct bench_point {
 	int nodes, clients;
+	int rate;                      /* 0: none */
 	const struct bench_node *node; /* borrowed */
 	struct test test;              /* of the run */
 	char *config, *options;        /* owned; likewise */
@@ -60,6 +63,10 @@ struct bench {
 /* --- bench_plan.c --- */
 /* The lab's usual sweep. `test` may be NULL. */
 struct bench_plan bench_plan_of(const struct lab *, const struct test *);
+/* As many as the lesson allows, and as can be measured within its number of requests. */
+int bench_plan_most_clients(const struct bench_plan *);
+/* For each node. */
+size_t bench_plan_points(const struct bench_plan *);
 /* Reads "1,4,16", with numbers from 1 to `most`. */
 bool bench_list_parse(struct bench_list *, const char *text, int most);
 /* The settings of a cluster of this size. The caller owns them. */
@@ -76,7 +83,7 @@ bool bench_setting_is_unknown(struct buf *, const struct lab *, const char *name
 struct slice bench_take_line(const char **lines);
 
 /* --- bench_run.c --- */
-/* Fills in the run of a point, whose first three fields are set. */
+/* Fills in the run of a point, whose fields up to `node` are set. */
 void bench_point_prepare(struct bench_point *, const struct bench_plan *);
 void bench_point_make_job(const struct bench_point *, const struct bench_plan *, struct job *);
 
@@ -87,12 +94,19 @@ void bench_init(struct bench *, const struct bench_plan *, const struct bench_no
 /* The sweep ends early if a node does not start or hangs, or if dlab itself fails. */
 int bench_run(struct bench *, int workers, struct err *);
 void bench_done(struct bench *);
+/* From now on, Ctrl-C only abandons the points that have not ended. A second one ends the process. */
+void bench_catch_interrupt(void);
+/* Restores the earlier handling of Ctrl-C. */
+void bench_release_interrupt(void);
+bool bench_is_interrupted(void);
 /* As stages/manual/bench.md describes them; NULL if the point has a verdict instead, or has not run. */
 const json_t *bench_figures(const struct bench_point *);
 /* One of them; -1 if there is none. */
 double bench_figure(const struct bench_point *, const char *key);
 /* The rule that it broke, or what else went wrong. NULL if the point has figures, or has not run. */
 const char *bench_why_no_figures(const struct bench_point *);
+/* Appends "16 clients" or "500 requests/s". */
+void bench_point_print_load(struct buf *, const struct bench_point *);
 /* Appends "3 nodes, 16 clients". */
 void bench_point_print(struct buf *, const struct bench_point *);
 

@@ -3,7 +3,7 @@
 
 static void add_verdict(json_t *object, const struct job *job)
 {
-	static const char *const figures[] = { "requests_per_second", "median_ms", "p99_ms" };
+	static const char *const figures[] = { "requests_per_second", "median_ms", "p99_ms", "max_ms" };
 	static const char *const texts[] = { "rule", "expected", "seen" };
 	json_t *result = result_to_json(&job->result);
 	for (size_t i = 0; i < ARRAY_LEN(figures); i++)
@@ -19,6 +19,8 @@ static json_t *point_json(const struct bench_point *point)
 {
 	const struct job *job = point->job;
 	json_t *object = json_pack("{si si}", "nodes", point->nodes, "clients", point->clients);
+	if (point->rate)
+		json_object_set_new(object, "rate", json_integer(point->rate));
 	if (bench_figures(point))
 		json_object_update(object, job->result.figures);
 	else
@@ -33,8 +35,9 @@ static json_t *point_json(const struct bench_point *point)
 static json_t *points_json(const struct bench_point *points, size_t n)
 {
 	json_t *list = json_array();
-	for (size_t i = 0; i < n && points[i].job; i++)
-		json_array_append_new(list, point_json(&points[i]));
+	for (size_t i = 0; i < n; i++)
+		if (points[i].job)
+			json_array_append_new(list, point_json(&points[i]));
 	return list;
 }
 

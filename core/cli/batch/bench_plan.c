@@ -39,6 +39,16 @@ static int most_clients(const struct bench_setup *setup)
 	return setup->max_requests && measurable < most ? measurable : most;
 }
 
+int bench_plan_most_clients(const struct bench_plan *plan)
+{
+	return most_clients(&live_setup_of(plan->lab)->bench);
+}
+
+size_t bench_plan_points(const struct bench_plan *plan)
+{
+	return plan->nodes.n * (plan->rates.n ? plan->rates.n : plan->clients.n);
+}
+
 struct bench_plan bench_plan_of(const struct lab *lab, const struct test *test)
 {
 	const struct live_setup *setup = live_setup_of(lab);
@@ -193,9 +203,10 @@ int bench_plan_check(const struct bench_plan *plan, struct err *e)
 {
 	if (check_lab(plan, e) != 0 || check_clients(plan, e) != 0)
 		return -1;
-	if (plan->nodes.n * plan->clients.n > BENCH_POINTS_MAX)
-		return err_set(e, "this sweep has %zu points, and the limit is %d", plan->nodes.n * plan->clients.n,
-			BENCH_POINTS_MAX);
+	if (plan->rates.n && plan->clients.n > 1)
+		return err_set(e, "with --rate, --clients takes one number: the most requests that may be pending");
+	if (bench_plan_points(plan) > BENCH_POINTS_MAX)
+		return err_set(e, "this sweep has %zu points, and the limit is %d", bench_plan_points(plan), BENCH_POINTS_MAX);
 	for (size_t i = 0; i < plan->nodes.n; i++)
 		if (check_size(plan, plan->nodes.value[i], e) != 0 || check_faults(plan, plan->nodes.value[i], e) != 0)
 			return -1;

@@ -1,4 +1,4 @@
-/* bench_plot.c - a sweep as SVG: throughput and latency, against the clients or the cluster size.
+/* bench_plot.c - a sweep as SVG: throughput and latency, against the load or the cluster size.
  *
  * The x axis has one place for each value of the sweep. Each cluster size has a colour. Every curve also has its name
  * at its end, and the reference's curves are dashed, so that no information is in colour alone. */
@@ -60,8 +60,9 @@ static void add_axes(const struct panel *p, const char *heading)
 		snprintf(label, sizeof label, "%d", p->x->value[i]);
 		plot_svg_text(p->svg, "centred", x_of(p, i), p->top + AREA_H + 18, label);
 	}
+	const char *load = p->bench->plan->rates.n ? "requests due per second" : "clients";
 	plot_svg_text(p->svg, "centred", LEFT + AREA_W / 2.0, p->top + AREA_H + 36,
-		p->x == &p->bench->plan->nodes ? "nodes" : "clients");
+		p->x == &p->bench->plan->nodes ? "nodes" : load);
 }
 
 static void add_colours(struct buf *svg)
@@ -153,8 +154,9 @@ static void add_curve(struct panel *p, const struct bench_point *first, const ch
 
 static void add_panel(struct buf *svg, const struct bench *b, int number, const char *heading, const char *key)
 {
+	const struct bench_list *loads = b->plan->rates.n ? &b->plan->rates : &b->plan->clients;
 	struct panel p = { .bench = b, .svg = svg, .top = HEAD_H + 20 + number * PANEL_H, .peak = 1,
-		.x = b->plan->clients.n > 1 ? &b->plan->clients : &b->plan->nodes };
+		.x = loads->n > 1 ? loads : &b->plan->nodes };
 	for (size_t i = 0; i < b->n; i++)
 		p.peak = fmax(p.peak, 1.1 * bench_figure(&b->points[i], key));
 	add_axes(&p, heading);
@@ -171,8 +173,10 @@ void bench_report_svg(struct buf *out, const struct bench *b)
 	buf_printf(&title, "%s: ", b->plan->lab->id);
 	if (b->plan->nodes.n == 1)
 		buf_printf(&title, "%d node%s, ", b->points->nodes, b->points->nodes == 1 ? "" : "s");
-	if (b->plan->clients.n == 1)
-		buf_printf(&title, "%d client%s, ", b->points->clients, b->points->clients == 1 ? "" : "s");
+	if (b->per_node == b->plan->nodes.n) {
+		bench_point_print_load(&title, b->points);
+		buf_str(&title, ", ");
+	}
 	bench_print_conditions(&title, b->plan);
 	plot_svg_text(&svg, "title", LEFT, 24, buf_cstr(&title));
 	plot_svg_text(&svg, "note", LEFT, 42, "A model: nodes pay for messages and disk syncs, and not for computation.");

@@ -10,8 +10,9 @@
 #include "workspace.h"
 
 enum {
-	FIGURE_COLUMNS = 8, BUSIEST_COLUMNS = 11, BAR_MAX = 44, AROUND_BAR = 36,
-	ACTIVITIES_SHOWN = 3, TYPE_COLUMNS = 50, NAMES_SHOWN = 4, NOTABLE_PAUSES_PERCENT = 25
+	FIGURES = 4, FIGURE_COLUMNS = 7, BUSIEST_COLUMNS = 10, BAR_MAX = 44, AROUND_BAR = 36,
+	ACTIVITIES_SHOWN = 3, TYPE_COLUMNS = 50, NAMES_SHOWN = 4, NOTABLE_PAUSES_PERCENT = 25,
+	KEEPS_UP_PERCENT = 97 /* of a fixed rate */
 };
 
 const char *bench_node_name(const struct bench_node *node)
@@ -116,25 +117,26 @@ static const char *missing_figure(const struct bench_point *point)
 static void print_figures(const struct style *s, const struct bench_point *point)
 {
 	if (!bench_figures(point)) {
-		printf("%s%*s%s", s->red, 3 * FIGURE_COLUMNS, missing_figure(point), s->off);
+		printf("%s%*s%s", s->red, FIGURES * FIGURE_COLUMNS, missing_figure(point), s->off);
 		return;
 	}
 	print_figure(bench_figure(point, "requests_per_second"));
 	print_figure(bench_figure(point, "median_ms"));
 	print_figure(bench_figure(point, "p99_ms"));
+	print_figure(bench_figure(point, "max_ms"));
 }
 
 static void print_row(const struct style *s, const struct bench *b, const struct bench_point *point)
 {
 	const json_t *busiest = json_get(bench_figures(point), "busiest");
-	printf("%5d %7d", point->nodes, point->clients);
+	printf("%5d %7d", point->nodes, point->rate ? point->rate : point->clients);
 	print_figures(s, point);
 	if (busiest)
-		printf("%6s %3.0f%%", json_text(busiest, "node"), json_number_value(json_get(busiest, "percent")));
+		printf("%5s %3.0f%%", json_text(busiest, "node"), json_number_value(json_get(busiest, "percent")));
 	else if (has_reference(b))
 		printf("%*s", BUSIEST_COLUMNS, "");
 	if (has_reference(b)) {
-		printf("   ");
+		printf(" ");
 		print_figures(s, point + b->per_node);
 	}
 	printf("\n");
@@ -142,12 +144,12 @@ static void print_row(const struct style *s, const struct bench *b, const struct
 
 static void print_table(const struct style *s, const struct bench *b)
 {
-	const char *figures = "   req/s  median     p99";
-	printf("\n%s%16s%s (latency in ms)", s->bold, "", bench_node_name(b->points->node));
+	const char *figures = "  req/s median    p99    max";
+	printf("\n%s%15s%s (latency in ms)", s->bold, "", bench_node_name(b->points->node));
 	if (has_reference(b))
 		printf("%13sreference (Python)", "");
-	printf("\nnodes clients%s    busiest%s%s%s\n", figures, has_reference(b) ? "   " : "",
-		has_reference(b) ? figures : "", s->off);
+	printf("\nnodes %7s%s   busiest%s%s%s\n", b->plan->rates.n ? "rate" : "clients", figures,
+		has_reference(b) ? " " : "", has_reference(b) ? figures : "", s->off);
 	for (size_t i = 0; i < b->per_node; i++)
 		print_row(s, b, &b->points[i]);
 }
@@ -158,8 +160,8 @@ static void print_table(const struct style *s, const struct bench *b)
 static void print_label(struct buf *label, const struct bench_plan *plan, const struct bench_point *point)
 {
 	if (plan->nodes.n == 1)
-		buf_printf(label, "%d client%s", point->clients, point->clients == 1 ? "" : "s");
-	else if (plan->clients.n == 1)
+		bench_point_print_load(label, point);
+	else if (bench_plan_points(plan) == plan->nodes.n)
 		buf_printf(label, "%d node%s", point->nodes, point->nodes == 1 ? "" : "s");
 	else
 		bench_point_print(label, point);
@@ -254,6 +256,11 @@ static void print_activities(struct buf *text, const json_t *figures)
 		buf_str(text, " An `error` such as \"key does not exist\" is a result, and counts as a success.");
 }
 
+static bool misses_rate(const struct bench_point *point)
+{
+	return bench_figures(point) && 100 * bench_figure(point, "requests_per_second") < KEEPS_UP_PERCENT * point->rate;
+}
+
 static void print_finding(struct buf *text, const json_t *figures)
 {
 	const json_t *busiest = json_get(figures, "busiest"), *bottlenecks = json_get(figures, "bottlenecks");
@@ -270,7 +277,7 @@ static void print_finding(struct buf *text, const json_t *figures)
 		buf_str(text, ", no node is a bottleneck.");
 		return;
 	} else if (bottleneck_activity_matters(share_of(busiest), share_of(busiest))) {
-		buf_printf(text, ", no node is saturated. The busiest is %s", name);
+		buf_printf(text, ", no node is a bottleneck. The busiest is %s", name);
 	} else {
 		buf_str(text, ", no node is near saturation");
 	}
@@ -285,6 +292,9 @@ static void print_bottleneck(const struct style *s, const struct bench *b, const
 	struct buf text = BUF_EMPTY;
 	begin_remark(&text, b, point);
 	print_finding(&text, figures);
+	if (json_get(figures, "is_limited_by_clients") && (!point->rate || misses_rate(point)))
+		buf_printf(&text, " The clients are the limit: with %d request%s at a time, they cannot keep the nodes busy.",
+			point->clients, point->clients == 1 ? "" : "s");
 	if (json_array_size(behind)) {
 		buf_char(&text, ' ');
 		print_names(&text, behind);
@@ -295,6 +305,62 @@ static void print_bottleneck(const struct style *s, const struct bench *b, const
 		buf_printf(&text, " After the fault, the leader changed from %s to %s.", json_text(change, "from"),
 			json_text(change, "to"));
 	print_paragraph(s, "", &text);
+}
+
+/* Once, for the first point that it applies to. */
+static void print_missed_rate(const struct style *s, const struct bench *b)
+{
+	struct buf text = BUF_EMPTY;
+	for (const struct bench_point *point = b->points; point < b->points + b->per_node; point++) {
+		if (!misses_rate(point) || json_get(bench_figures(point), "note"))
+			continue;
+		begin_remark(&text, b, point);
+		buf_str(&text, ", requests pile up, so the latency grows for as long as the load lasts.");
+		print_paragraph(s, s->yellow, &text);
+		return;
+	}
+}
+
+static double measured_ms(const struct bench_point *point)
+{
+	return bench_figure(point, "to_ms") - bench_figure(point, "from_ms");
+}
+
+static void print_durations(const struct style *s, const struct bench *b)
+{
+	const struct bench_point *shortest = NULL;
+	struct buf text = BUF_EMPTY;
+	buf_str(&text, "Seconds measured:");
+	for (size_t i = 0; i < b->per_node; i++) {
+		buf_str(&text, i ? ", " : " ");
+		if (bench_figures(&b->points[i]))
+			buf_printf(&text, "%.*f", measured_ms(&b->points[i]) < 1000 ? 3 : 1, measured_ms(&b->points[i]) / 1000);
+		else
+			buf_char(&text, '-');
+	}
+	print_paragraph(s, "", &text);
+	for (const struct bench_point *point = b->points; point < b->points + b->n; point++)
+		if (json_get(bench_figures(point), "ended_early") && (!shortest || measured_ms(point) < measured_ms(shortest)))
+			shortest = point;
+	if (!shortest)
+		return;
+	begin_remark(&text, b, shortest);
+	buf_printf(&text, ": The measurement stopped after only %.0f ms, because %s. It misses any work that the nodes do "
+		"less often.", measured_ms(shortest), json_text(bench_figures(shortest), "ended_early"));
+	print_paragraph(s, s->yellow, &text);
+}
+
+static void print_silence(const struct style *s, const struct bench *b)
+{
+	struct buf text = BUF_EMPTY;
+	for (const struct bench_point *point = b->points; point < b->points + b->per_node; point++) {
+		if (point->nodes == 1 || json_get_int(bench_figures(point), "messages", 1) > 0)
+			continue;
+		begin_remark(&text, b, point);
+		buf_str(&text, ": No messages passed between the nodes, so the figures include no replication or gossip.");
+		print_paragraph(s, s->yellow, &text);
+		return;
+	}
 }
 
 static void print_messages(const struct style *s, const struct bench *b)
@@ -319,7 +385,7 @@ static void print_pauses(const struct style *s, const struct bench *b)
 	struct buf text = BUF_EMPTY;
 	for (const struct bench_point *point = b->points; point < b->points + b->n; point++)
 		most = bench_figure(point, "paused_percent") > bench_figure(most, "paused_percent") ? point : most;
-	if (bench_figure(most, "paused_percent") < NOTABLE_PAUSES_PERCENT)
+	if (most->rate || bench_figure(most, "paused_percent") < NOTABLE_PAUSES_PERCENT)
 		return;
 	begin_remark(&text, b, most);
 	buf_printf(&text, ": The clients paused between requests for %.0f%% of the time, so their pauses limit the "
@@ -364,11 +430,14 @@ void bench_report_text(const struct style *s, const struct bench *b)
 		last = bench_figures(&b->points[i]) ? &b->points[i] : last;
 	print_table(s, b);
 	print_plot(s, b);
-	if (last || b->points->job->result.verdict != VERDICT_FAIL)
+	if (last || !b->points->job || b->points->job->result.verdict != VERDICT_FAIL)
 		printf("\n");
 	if (last) {
+		print_durations(s, b);
 		print_messages(s, b);
+		print_silence(s, b);
 		print_bottleneck(s, b, last);
+		print_missed_rate(s, b);
 	}
 	for (size_t i = 0; i < b->n; i++)
 		print_remarks(s, b, &b->points[i]);

@@ -13,7 +13,7 @@
 #include "run_command.h"
 #include "work_meter.h"
 
-enum { LIMIT_MS = 600000 };
+enum { LIMIT_MS = 600000, WINDOW_PARTS = 4 };
 
 /* --- commands --- */
 
@@ -110,6 +110,22 @@ static void read_work(struct play *p, uint64_t from_seq, int64_t from_ns, struct
 	}
 }
 
+/* Sets the least that each node was busy in any part of the window. */
+static void read_lulls(struct play *p, int64_t from_ns, struct node_performance *node)
+{
+	struct work_meter *meter = arena_zero(play_arena(p), sizeof *meter);
+	int64_t part_ns = (play_now(p) - from_ns) / WINDOW_PARTS;
+	uint64_t seq = 1;
+	for (int part = 0; part <= WINDOW_PARTS && part_ns > 0; part++) {
+		int64_t end_ns = from_ns + part * part_ns;
+		for (; seq <= trace_count(p->trace) && trace_at(p->trace, seq)->t_ns <= end_ns; seq++)
+			work_meter_add(meter, &p->lanes, trace_at(p->trace, seq));
+		for (int i = 0; i < play_nodes(p) && part > 0; i++)
+			node[i].least_busy = fmin(node[i].least_busy, work_busy_share(meter, i, end_ns));
+		work_meter_restart(meter, end_ns);
+	}
+}
+
 static json_t *nodes_with(struct play *p, const struct node_performance *node, enum node_strain strain)
 {
 	json_t *names = json_array();
@@ -117,6 +133,13 @@ static json_t *nodes_with(struct play *p, const struct node_performance *node, e
 		if (node[i].strain == strain)
 			json_array_append_new(names, json_string(play_node_name(p, i)));
 	return names;
+}
+
+/* More clients do not help if they wait mostly for locks or timers, rather than for the nodes' work. */
+static bool is_limited_by_clients(const struct bench_window *w, const struct node_performance *node, int worst)
+{
+	double backlog = bottleneck_backlog(node, play_nodes(w->play), STRAIN_NONE);
+	return node[worst].strain != STRAIN_BOTTLENECK && 2 * backlog >= w->clients;
 }
 
 static void report_work(struct play *p, uint64_t from_seq, const struct bench_window *w, json_t *figures)
@@ -127,12 +150,15 @@ static void report_work(struct play *p, uint64_t from_seq, const struct bench_wi
 	const struct client_wait *waits = bench_window_waits(w, &count);
 	json_t *busy = json_object();
 	read_work(p, from_seq, w->from_ns, meter, node);
+	read_lulls(p, w->from_ns, node);
 	int worst = bottleneck_find(node, play_nodes(p), waits, count);
 	for (int i = 0; i < play_nodes(p); i++)
 		json_object_set_new(busy, play_node_name(p, i), percent_of(work_busy_share(meter, i, play_now(p))));
 	json_object_set_new(figures, "busy_percent", busy);
 	json_object_set_new(figures, "bottlenecks", nodes_with(p, node, STRAIN_BOTTLENECK));
 	json_object_set_new(figures, "falling_behind", nodes_with(p, node, STRAIN_BEHIND));
+	if (is_limited_by_clients(w, node, worst) && !json_get(figures, "note"))
+		json_object_set_new(figures, "is_limited_by_clients", json_true());
 	if (work_busiest(meter, &p->lanes, play_now(p)) != LANE_NONE)
 		json_object_set_new(figures, "busiest", json_pack("{ss sO si so}", "node", play_node_name(p, worst),
 			"percent", json_get(busy, play_node_name(p, worst)), "longest_queue", meter->node[worst].longest_queue,
@@ -148,6 +174,7 @@ static void report_leader(struct play *p, const char *before, const char *after)
 static void report_messages(struct play *p, const struct bench_window *w, json_t *figures)
 {
 	double messages = (double)measure_traffic(p, w->from_ns, play_now(p)).server_messages;
+	json_object_set_new(figures, "messages", json_integer((json_int_t)messages));
 	if (w->successes)
 		json_object_set_new(figures, "messages_per_request",
 			json_real(round(100 * messages / (double)w->successes) / 100));
@@ -216,6 +243,7 @@ static void play_point(struct play *p)
 	const struct lab *lab = live_state(c).lab;
 	const struct live_setup *setup = live_setup_of(lab);
 	struct bench_window w = { .play = p, .clients = (int)json_get_int(script, "clients", 1),
+		.has_rate = json_get_int(script, "rate", 0) > 0, .is_brief = json_is_true(json_get(script, "is_brief")),
 		.max_successes = setup->bench.max_requests ? setup->bench.max_requests : BENCH_REQUESTS_MAX };
 	monitor_begin(p, lab, MONITOR_FAILS);
 	p->on_finding = monitor_excuse_finding;
@@ -227,9 +255,12 @@ static void play_point(struct play *p)
 
 /* --- the job --- */
 
-static void print_load_command(struct buf *b, const struct bench_plan *plan, int clients)
+static void print_load_command(struct buf *b, const struct bench_plan *plan, const struct bench_point *point)
 {
-	buf_printf(b, "load %d %s", clients, plan->test->id);
+	if (point->rate)
+		buf_printf(b, "load %d/s clients %d %s", point->rate, point->clients, plan->test->id);
+	else
+		buf_printf(b, "load %d %s", point->clients, plan->test->id);
 	if (plan->reads_percent >= 0)
 		buf_printf(b, " reads %d%%", plan->reads_percent);
 	if (plan->hot_percent >= 0)
@@ -239,11 +270,11 @@ static void print_load_command(struct buf *b, const struct bench_plan *plan, int
 void bench_point_prepare(struct bench_point *point, const struct bench_plan *plan)
 {
 	struct buf load = BUF_EMPTY;
-	print_load_command(&load, plan, point->clients);
+	print_load_command(&load, plan, point);
 	json_t *settings = bench_plan_settings(plan, point->nodes);
-	json_t *options = json_pack("{ss ss so s{si ss ss sI}}", "lab", plan->lab->id, "test", plan->test->id,
-		"config", settings, "bench", "clients", point->clients, "load", buf_cstr(&load),
-		"faults", plan->faults ? plan->faults : "", "ms", (json_int_t)plan->ms);
+	json_t *options = json_pack("{ss ss so s{si si ss ss sI sb}}", "lab", plan->lab->id, "test", plan->test->id,
+		"config", settings, "bench", "clients", point->clients, "rate", point->rate, "load", buf_cstr(&load),
+		"faults", plan->faults ? plan->faults : "", "ms", (json_int_t)plan->ms, "is_brief", plan->is_brief);
 	if (point->node->is_reference)
 		json_object_set_new(options, "reference", json_true());
 	point->config = json_dumps(settings, JSON_COMPACT);
@@ -265,6 +296,7 @@ void bench_point_make_job(const struct bench_point *point, const struct bench_pl
 	job->spec = (struct run_spec){ .lab = &live, .test = &point->test, .fabric = &fabric_sim, .options = point->options,
 		.argv = node->argv, .cwd = node->cwd, .seed = plan->seed, .first = 1, .core = -1, .may_be_empty = true };
 	if (node->runs)
-		job->store_path = xasprintf("%s/bench.%s.n%d.c%d%s.db", node->runs, plan->lab->id, point->nodes, point->clients,
+		job->store_path = xasprintf("%s/bench.%s.n%d.%c%d%s.db", node->runs, plan->lab->id, point->nodes,
+			point->rate ? 'r' : 'c', point->rate ? point->rate : point->clients,
 			node->is_reference ? ".reference" : "");
 }

@@ -2,6 +2,7 @@
 
 #include <math.h>
 
+#include "bench.h"
 #include "field.h"
 #include "live_load.h"
 #include "monitor.h"
@@ -10,7 +11,9 @@
 enum {
 	WARM_UP_ROUNDS = 2,
 	WARM_UP_REQUESTS = 20,         /* the first few may all be reads, which some nodes serve without a leader */
-	FEWEST_ROUNDS = 4, FEWEST_REQUESTS = 100, USUAL_MS = 500, AMPLE_REQUESTS = 1000,
+	FEWEST_ROUNDS = 4, FEWEST_REQUESTS = 100,
+	USUAL_MS = 2000, AMPLE_REQUESTS = 10000, BRIEF_MS = 500, BRIEF_REQUESTS = 1000,
+	RATE_WARM_UP_MS = 1000,        /* to work off the requests that piled up during an election */
 	FIRST_SUCCESS_LIMIT_MS = 6000, /* enough for several elections, or for one request to time out */
 	WARM_UP_LIMIT_MS = 2000, WINDOW_LIMIT_MS = 5000,
 	FAILURES_MAX = 5000,           /* a node that refuses everything does so very fast */
@@ -21,13 +24,15 @@ enum {
 
 /* --- counting --- */
 
-/* A client that had to retry has waited since its first attempt. */
-static int64_t latency_of(const struct op *op)
+/* A client that had to retry has waited since its first attempt was due. */
+static int64_t latency_of(const struct bench_window *w, const struct op *op)
 {
 	const struct op *first = op;
 	while (first->before && !op_has_result(first->before))
 		first = first->before;
-	return op->return_ns - first->call_ns;
+	const struct trace *trace = w->play->trace;
+	bool was_sent = first->call_seq && first->call_seq <= trace_count(trace);
+	return op->return_ns - first->call_ns + (was_sent ? event_lateness_ns(trace_at(trace, first->call_seq)) : 0);
 }
 
 static void count_outcome(struct bench_window *w, const struct op *op)
@@ -35,7 +40,7 @@ static void count_outcome(struct bench_window *w, const struct op *op)
 	if (op_has_result(op)) {
 		w->latency_ns = arena_room(play_arena(w->play), w->latency_ns, w->successes, &w->latency_cap,
 			sizeof *w->latency_ns);
-		w->latency_ns[w->successes++] = latency_of(op);
+		w->latency_ns[w->successes++] = latency_of(w, op);
 		w->last_success_ns = op->return_ns;
 		w->all_successes++;
 		w->error_results += op->status != OP_OK;
@@ -44,6 +49,7 @@ static void count_outcome(struct bench_window *w, const struct op *op)
 		w->last_error = op;
 	} else {
 		w->timeouts++;
+		w->all_timeouts++;
 	}
 }
 
@@ -56,12 +62,24 @@ static void take_if_ended(struct bench_window *w, int client)
 	}
 }
 
+/* Of the lesson's promise. A node may also have carried out a request that timed out. */
+static int64_t requests_left(const struct bench_window *w)
+{
+	return w->max_successes - w->all_successes - w->all_timeouts;
+}
+
+static bool has_too_many_errors(const struct bench_window *w)
+{
+	return w->errors >= FAILURES_MAX + w->successes;
+}
+
 /* Handles one event. False once the time has come, or the run has had as many requests as it may. */
 static bool advance(struct bench_window *w, int64_t until_ns)
 {
 	const struct history *requests = monitor_load_history(w->play);
-	bool is_full = w->all_successes + w->clients >= w->max_successes;
-	if (is_full || w->errors >= FAILURES_MAX + w->successes || play_now(w->play) >= until_ns)
+	if (bench_is_interrupted())
+		play_unknown(w->play, "the measurement was interrupted");
+	if (requests_left(w) <= w->clients || has_too_many_errors(w) || play_now(w->play) >= until_ns)
 		return false;
 	play_pump_one(w->play, until_ns);
 	for (; w->seen < history_count(requests); w->seen++) {
@@ -102,18 +120,18 @@ static bool has_request_from_before(const struct bench_window *w, int64_t t_ns)
 }
 
 /* False if the round was cut short. */
-static bool complete_round(struct bench_window *w, int64_t until_ns)
+static bool complete_round(struct bench_window *w, size_t round, int64_t until_ns)
 {
-	size_t goal = w->successes + (size_t)w->clients - w->successes % (size_t)w->clients;
+	size_t goal = w->successes + round - w->successes % round;
 	while (w->successes < goal && advance(w, until_ns))
 		;
 	return w->successes >= goal;
 }
 
 /* The requests that are pending after that round count too. */
-static bool has_room_for_round(const struct bench_window *w)
+static bool has_room_for_round(const struct bench_window *w, size_t round)
 {
-	return w->all_successes + 2 * (int64_t)w->clients <= w->max_successes;
+	return requests_left(w) >= (int64_t)round + w->clients;
 }
 
 void bench_window_warm_up(struct bench_window *w)
@@ -124,27 +142,43 @@ void bench_window_warm_up(struct bench_window *w)
 	if (!w->successes)
 		return;
 	int64_t ready_ns = play_now(w->play), until_ns = ms_from_now(w, WARM_UP_LIMIT_MS);
-	for (int rounds = 1; complete_round(w, until_ns); rounds++) {
-		bool has_had_enough = rounds >= WARM_UP_ROUNDS && w->successes >= WARM_UP_REQUESTS;
+	int64_t earliest_ns = ms_from_now(w, w->has_rate ? RATE_WARM_UP_MS : 0);
+	for (int rounds = 1; complete_round(w, (size_t)w->clients, until_ns); rounds++) {
+		bool has_had_enough = rounds >= WARM_UP_ROUNDS && w->successes >= WARM_UP_REQUESTS &&
+			play_now(w->play) >= earliest_ns;
 		if ((has_had_enough && !has_request_from_before(w, ready_ns)) || w->all_successes > w->max_successes / 3)
 			return;
 	}
 }
 
-static bool is_long_enough(const struct bench_window *w, int64_t ms)
+static bool has_lasted(const struct bench_window *w, int64_t ms)
 {
 	int64_t elapsed_ms = (play_now(w->play) - w->from_ns) / NS_PER_MS;
-	if (w->successes < FEWEST_REQUESTS || w->successes < (size_t)w->clients * FEWEST_ROUNDS)
-		return false;
-	return ms ? elapsed_ms >= ms : elapsed_ms >= USUAL_MS || w->successes >= AMPLE_REQUESTS;
+	if (ms)
+		return elapsed_ms >= ms;
+	if (w->is_brief)
+		return elapsed_ms >= BRIEF_MS || w->successes >= BRIEF_REQUESTS;
+	return elapsed_ms >= USUAL_MS || (w->successes >= AMPLE_REQUESTS && !w->has_rate);
+}
+
+static const char *why_early(const struct bench_window *w)
+{
+	if (has_too_many_errors(w))
+		return play_text(w->play, "%zu requests had failed", w->errors);
+	if (w->max_successes == BENCH_REQUESTS_MAX)
+		return play_text(w->play, "dlab measures at most %d requests in a run", BENCH_REQUESTS_MAX);
+	return play_text(w->play, "the lesson promises a node at most %lld requests in a run", (long long)w->max_successes);
 }
 
 void bench_window_measure(struct bench_window *w, int64_t ms)
 {
 	int64_t until_ns = ms_from_now(w, ms + WINDOW_LIMIT_MS);
+	size_t round = w->has_rate ? 1 : (size_t)w->clients;
 	restart(w);
-	while (complete_round(w, until_ns) && has_room_for_round(w) && !is_long_enough(w, ms))
-		;
+	while (complete_round(w, round, until_ns) && has_room_for_round(w, round))
+		if (w->successes >= FEWEST_REQUESTS && w->successes >= FEWEST_ROUNDS * round && has_lasted(w, ms))
+			break;
+	w->early_end = has_lasted(w, ms) ? NULL : why_early(w);
 }
 
 /* --- the clients' time --- */
@@ -272,11 +306,14 @@ void bench_window_report(struct bench_window *w, json_t *figures)
 	json_object_set_new(figures, "requests_per_second", json_real(round(10 * rate) / 10));
 	json_object_set_new(figures, "median_ms", latency_quantile(w, 0.5));
 	json_object_set_new(figures, "p99_ms", latency_quantile(w, 0.99));
+	json_object_set_new(figures, "max_ms", latency_quantile(w, 1));
 	json_object_set_new(figures, "successes", json_integer((json_int_t)w->successes));
 	json_object_set_new(figures, "errors", json_integer((json_int_t)w->errors));
 	json_object_set_new(figures, "timeouts", json_integer((json_int_t)w->timeouts));
 	json_object_set_new(figures, "from_ms", json_integer(w->from_ns / NS_PER_MS));
 	json_object_set_new(figures, "to_ms", json_integer(play_now(w->play) / NS_PER_MS));
+	if (w->early_end)
+		json_object_set_new(figures, "ended_early", json_string(w->early_end));
 	json_object_set_new(figures, "error_results", json_integer((json_int_t)w->error_results));
 	json_object_set_new(figures, "lost_percent", json_integer(time.lost_percent));
 	json_object_set_new(figures, "paused_percent", json_integer(time.paused_percent));

@@ -1,7 +1,8 @@
 /* bench_window.h - follows the requests of a load, and decides which of them a measurement counts.
  *
  * A window is a whole number of rounds, where a round is as many successes as there are clients. Replies often come in
- * waves of that size, and a window that ended inside a wave would misstate the throughput. */
+ * waves of that size, and a window that ended inside a wave would misstate the throughput. A fixed rate
+ * has no such waves. */
 #ifndef DLAB_BENCH_WINDOW_H
 #define DLAB_BENCH_WINDOW_H
 
@@ -12,19 +13,22 @@
 /* A lesson that bounds its requests must leave room for a warm-up and a window. */
 enum { BENCH_ROUNDS_MIN = 6 };
 
-/* All zero but for the first three fields. */
+/* All zero but for the fields up to `max_successes`. */
 struct bench_window {
 	struct play *play; /* borrowed */
 	int clients;
+	bool has_rate, is_brief;
 	int64_t max_successes;                  /* of the whole run */
 	size_t seen;                            /* of the load's requests */
 	const struct op *pending[CLIENTS_MAX];  /* by client */
 	int64_t last_success_ns, all_successes; /* of the whole run */
+	int64_t all_timeouts;                   /* likewise */
 	int64_t from_ns;                        /* the rest is counted from this time */
 	int64_t *latency_ns;                    /* in the run's arena; of each success */
 	size_t successes, latency_cap;
 	size_t errors, timeouts;
 	size_t error_results;                   /* successes such as "key does not exist" */
+	const char *early_end;                  /* why it is shorter than it should be; or NULL */
 	const struct op *last_error;            /* or NULL */
 };
 

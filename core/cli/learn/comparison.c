@@ -100,7 +100,7 @@ static struct figure_range range_of(double *values, int n)
 	return (struct figure_range){ (values[(n - 1) / 2] + values[n / 2]) / 2, values[0], values[n - 1] };
 }
 
-/* As `dlab bench LAB --reads 0%` with its usual seed. */
+/* As `dlab bench LAB --reads 0%` with its usual seed, but briefly, because there are many rows. */
 static int measure_peak(const struct lab *lab, int nodes, const struct bench_node *node, double *peak, struct err *e)
 {
 	struct bench_plan plan = bench_plan_of(lab, NULL);
@@ -108,6 +108,7 @@ static int measure_peak(const struct lab *lab, int nodes, const struct bench_nod
 	plan.nodes = (struct bench_list){ { nodes }, 1 };
 	plan.clients = (struct bench_list){ { COMPARISON_PEAK_CLIENTS }, 1 };
 	plan.reads_percent = 0;
+	plan.is_brief = true;
 	bench_init(&b, &plan, node, NULL);
 	int rc = bench_run(&b, 1, e);
 	if (rc == 0 && !bench_figures(b.points))

@@ -1,4 +1,5 @@
 /* cmd_bench.c - `dlab bench`: the throughput and latency of a node, beside those of the reference solution. */
+#include <signal.h>
 #include <stdlib.h>
 #include <strings.h>
 
@@ -28,10 +29,11 @@ extern const struct command cmd_bench;
 
 enum { JOBS_MAX = 64, FOR_MAX_MS = 60000 };
 
-#define FIXED_BY_TARGET "nodes clients reads hot fault set test for seed"
+#define FIXED_BY_TARGET "nodes clients rate reads hot fault set test for seed"
 
 struct options {
 	struct bench_list nodes, clients; /* empty: not given */
+	struct bench_list rates;          /* likewise */
 	int reads_percent, hot_percent;   /* -1: not given */
 	int64_t seed, jobs, ms;
 	const char *test, *plot;
@@ -112,6 +114,8 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 		return take_list(&x->nodes, o->name, value, NODES_MAX);
 	if (strcmp(o->name, "clients") == 0)
 		return take_list(&x->clients, o->name, value, LOAD_CLIENTS_MAX);
+	if (strcmp(o->name, "rate") == 0)
+		return take_list(&x->rates, o->name, value, LOAD_RATE_MAX);
 	if (strcmp(o->name, "reads") == 0)
 		return take_percent(&x->reads_percent, o->name, value);
 	if (strcmp(o->name, "hot") == 0)
@@ -162,12 +166,15 @@ static void choose_sweep(struct bench_plan *plan, const struct options *o)
 {
 	if (o->nodes.n > 1)
 		plan->clients = (struct bench_list){ { plan->clients.value[plan->clients.n - 1] }, 1 };
-	if (o->clients.n > 1)
+	if (o->rates.n)
+		plan->clients = (struct bench_list){ { bench_plan_most_clients(plan) }, 1 };
+	if (o->clients.n > 1 || o->rates.n > 1)
 		plan->nodes = (struct bench_list){ { plan->nodes.value[plan->nodes.n / 2] }, 1 };
 	if (plan->nodes.n == 1)
 		plan->nodes.value[0] = live_required_nodes(plan->lab, o->settings, plan->nodes.value[0]);
 	plan->nodes = o->nodes.n ? o->nodes : plan->nodes;
 	plan->clients = o->clients.n ? o->clients : plan->clients;
+	plan->rates = o->rates;
 }
 
 static int make_plan(struct session *s, const struct lab *shown)
@@ -186,6 +193,7 @@ static int make_plan(struct session *s, const struct lab *shown)
 	s->plan.reads_percent = o->reads_percent;
 	s->plan.hot_percent = o->hot_percent;
 	s->plan.ms = o->ms;
+	s->plan.is_brief = o->target;
 	s->plan.seed = (uint64_t)o->seed;
 	return bench_plan_check(&s->plan, &e) == 0 ? 0 : cmd_usage(&cmd_bench, "%s", e.text);
 }
@@ -297,6 +305,7 @@ static int measure(struct session *s)
 	if (!o->json)
 		bench_report_heading(&s->style, &s->plan);
 	fflush(stdout);
+	bench_catch_interrupt();
 	if (s->style.terminal) {
 		s->bench.progress = show_progress;
 		status_line_begin(s->style.width, true);
@@ -304,6 +313,7 @@ static int measure(struct session *s)
 	int rc = bench_run(&s->bench, workers_of(o), &e);
 	report_clear_line(stdout, &s->style);
 	status_line_end();
+	bench_release_interrupt();
 	return rc == 0 ? 0 : cmd_world(&e);
 }
 
@@ -325,6 +335,8 @@ static void print_point_command(struct buf *b, const struct options *o, const st
 	const char *name;
 	json_t *value;
 	buf_printf(b, "dlab bench %s --nodes %d --clients %d", lab->id, point->nodes, point->clients);
+	if (point->rate)
+		buf_printf(b, " --rate %d", point->rate);
 	if (o->test)
 		buf_printf(b, " -t %s", o->test);
 	if (o->reads_percent >= 0)
@@ -376,7 +388,7 @@ static void print_json(const struct session *s)
 	json_t *doc = bench_report_json(&s->bench);
 	if (s->untested && s->target.outcome != TARGET_MET)
 		json_object_set_new(doc, "is_untested", json_true());
-	if (s->options->target)
+	if (s->options->target && !bench_is_interrupted())
 		json_object_set_new(doc, "target", target_check_json(&s->target));
 	json_dumpf(doc, stdout, JSON_INDENT(1) | JSON_REAL_PRECISION(12));
 	putchar('\n');
@@ -441,6 +453,19 @@ static bool can_write(const char *path, struct err *e)
 	return true;
 }
 
+/* Dies of the signal, so that a shell's loop stops too. */
+static int end_after_interrupt(const struct session *s)
+{
+	if (s->options->json)
+		print_json(s);
+	else
+		bench_report_text(&s->style, &s->bench);
+	fflush(stdout);
+	fputs("Interrupted.\n", stderr);
+	raise(SIGINT);
+	return EXIT_WORLD;
+}
+
 static int measure_and_report(struct session *s)
 {
 	const char *plot = s->options->plot;
@@ -450,6 +475,8 @@ static int measure_and_report(struct session *s)
 	int rc = measure(s);
 	if (rc != 0)
 		return rc;
+	if (bench_is_interrupted())
+		return end_after_interrupt(s);
 	const struct bench_point *broken = first_with(&s->bench, VERDICT_WORLD);
 	if (broken && json_get(broken->job->result.figures, BENCH_BAD_FAULT) && !first_with(&s->bench, VERDICT_FAIL))
 		return cmd_usage(&cmd_bench, "%s", broken->job->err.text);
@@ -515,6 +542,8 @@ static const struct cmd_option options[] = {
 	  .help = "the cluster sizes, such as 1,4,16 (default: the lab's)" },
 	{ .name = "clients", .letter = 'c', .value = "LIST",
 	  .help = "the numbers of clients, each of which has one request at a time (default: the lab's)" },
+	{ .name = "rate", .value = "LIST",
+	  .help = "send this many requests a second, such as 200,400,800, however slowly the nodes reply" },
 	{ .name = "reads", .value = "PERCENT", .help = "the share of requests that only read, such as 90%" },
 	{ .name = "hot", .value = "PERCENT", .help = "the share of requests that go to one hot key, such as 50%" },
 	{ .name = "fault", .value = "FAULT",
@@ -524,7 +553,7 @@ static const struct cmd_option options[] = {
 	{ .name = "test", .letter = 't', .value = "TEST", .choices = "@parts @tests",
 	  .help = "use the settings and clients of this test or part" },
 	{ .name = "for", .value = "TIME",
-	  .help = "measure each point for this much virtual time, such as 2s (default: 500ms or 1,000 requests)" },
+	  .help = "measure each point for this much virtual time, such as 5s (default: 2s or 10,000 requests)" },
 	{ .name = "seed", .letter = 's', .value = "N", .help = "random seed (default 1)" },
 	{ .name = "jobs", .letter = 'j', .value = "N",
 	  .help = "number of worker processes (default: one per core); does not affect the figures" },
