@@ -229,38 +229,70 @@ static void interrupt_transfer(struct play *p, lane_set old, int64_t n)
 	scene_alone(p, current);
 }
 
-/* One backup acknowledges a burst of operations that the next view discards. These prepare_ok are held until the same
- * primary leads again, and has a new operation that only one other backup has received. */
-static void deliver_old_acks(struct play *p, lane_set old, int64_t n)
+enum { DISCARDED_WRITES = 12, HOLD_MS = 60000, ROUND_TRIP_MS = 50 };
+
+static void hold_acks(struct play *p, lane_set from, lane_set to, int64_t ms)
 {
-	enum { WRITES = 12, HOLD_MS = 60000 };
-	lane_set slow = play_some(p, scene_all(p) & ~old & ~next_primary(p), 1);
-	lane_set prompt = play_some(p, scene_all(p) & ~old & ~slow, 1);
-	struct fault hold = { .kind = FAULT_LATE, .from = slow, .to = old, .mean_ns = HOLD_MS * NS_PER_MS,
-		.type = "prepare_ok" };
+	play_fault(p, (struct fault){ .kind = FAULT_LATE, .from = from, .to = to, .mean_ns = ms * NS_PER_MS,
+		.type = "prepare_ok" });
+}
+
+static void prepare_at_one_backup(struct play *p, lane_set old, lane_set backup, int64_t writes)
+{
+	scene_star(p, lane_first(old), backup);
+	burst(p, old, writes);
+	play_for(p, ROUND_TRIP_MS);
+}
+
+/* A view starts without these two replicas. Then each primary is isolated, until the old one leads again. */
+static bool lead_again(struct play *p, lane_set old, lane_set backup)
+{
 	struct kv_client *c = kv_client_new(p, kv_of(p), scene_all(p));
 	int64_t view = vr_of(p)->view;
-	(void)n;
-	play_fault(p, hold);
-	scene_star(p, lane_first(old), slow);
-	burst(p, old, WRITES);
-	play_for(p, 50);
-	lane_set absent = old | slow;
-	for (int i = 0; i < 2 * play_nodes(p) && (i == 0 || absent != old); i++, absent = primary(p)) {
+	lane_set absent = old | backup;
+	for (int i = 0; i < 2 * play_nodes(p) && absent != old; i++, absent = primary(p)) {
 		scene_alone(p, absent);
 		c->nodes = scene_here(p);
 		kv_need(p, c, kv_write(p, c, 2));
 	}
+	return primary(p) == old && vr_of(p)->view > view;
+}
+
+/* One backup acknowledges a burst of operations that the next view discards. These prepare_ok are held until the same
+ * primary leads again, and has a new operation that only one other backup has received. */
+static void deliver_old_acks(struct play *p, lane_set old, int64_t n)
+{
+	lane_set slow = play_some(p, scene_all(p) & ~old & ~next_primary(p), 1);
+	lane_set prompt = play_some(p, scene_all(p) & ~old & ~slow, 1);
+	(void)n;
+	hold_acks(p, slow, old, HOLD_MS);
+	prepare_at_one_backup(p, old, slow, DISCARDED_WRITES);
+	bool leads_again = lead_again(p, old, slow);
 	uint64_t since = trace_count(play_trace(p));
 	scene_star(p, lane_first(old), prompt | slow);
 	play_cut_one_way(p, old, slow);
 	burst(p, old, 1);
-	hold.mean_ns = 0;
-	play_fault(p, hold);
-	play_for(p, 50);
-	play_sometimes(p, primary(p) == old && vr_of(p)->view > view &&
-		message_since(p, since, EVENT_RECV, "prepare_ok", slow, old),
+	hold_acks(p, slow, old, 0);
+	play_for(p, ROUND_TRIP_MS);
+	play_sometimes(p, leads_again && message_since(p, since, EVENT_RECV, "prepare_ok", slow, old),
 		"a primary receives prepare_ok from an earlier view");
+	play_calm(p);
+}
+
+/* The same, but the acknowledgements arrive in their own view. That backup's later ones are held, because they might
+ * overwrite the op-number that the primary has kept. */
+static void outlive_acks(struct play *p, lane_set old, int64_t n)
+{
+	lane_set early = play_some(p, scene_all(p) & ~old & ~next_primary(p), 1);
+	lane_set prompt = play_some(p, scene_all(p) & ~old & ~early, 1);
+	uint64_t since = trace_count(play_trace(p));
+	(void)n;
+	prepare_at_one_backup(p, old, early, DISCARDED_WRITES);
+	bool has_acks = message_since(p, since, EVENT_RECV, "prepare_ok", early, old);
+	hold_acks(p, early, old, HOLD_MS);
+	play_sometimes(p, lead_again(p, old, early) && has_acks,
+		"a primary leads again, after a backup acknowledged operations that were discarded");
+	prepare_at_one_backup(p, old, prompt, 1);
 	play_calm(p);
 }
 
@@ -518,7 +550,8 @@ static const struct scene_word words[] = {
 	{ .name = "deposed", .act = meet_deposed_primary }, { .name = "interrupt", .act = interrupt_transfer },
 	{ .name = "old-acks", .act = deliver_old_acks }, { .name = "storm", .act = storm },
 	{ .name = "crowd", .act = transfer_long_log }, { .name = "outage", .act = isolate_for_long },
-	{ .name = "inherit", .act = retry_inherited_request }, { .more = kv_store_words },
+	{ .name = "inherit", .act = retry_inherited_request }, { .name = "kept-acks", .act = outlive_acks },
+	{ .more = kv_store_words },
 };
 
 static void begin_store(struct play *p)
@@ -641,7 +674,9 @@ static const struct test tests[] = {
 		{ "no-retry", "the client of a replaced primary does not retry",
 			.script = "heal; for 300; write; a = primary; lose a; read; for 100; heal; hear; for 300; read" },
 		{ "old-round", "a replaced primary's last round was acknowledged", .needs = EXACT_TIME,
-			.script = KV_OLD_ROUNDS("primary") }) },
+			.script = KV_OLD_ROUNDS("primary") },
+		{ "kept-acks", "a primary leads again, with a shorter log than before",
+			.script = "heal; for 500; write; kept-acks primary; read" }) },
 
 	{ .id = "recovery-rolling", .title = "every replica restarts in turn", .points = 8, .nodes = 3, .part = &recovery,
 		.limit_ms = 600000, STORE, .phases = PHASES(
