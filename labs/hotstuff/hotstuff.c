@@ -173,7 +173,8 @@ static const struct test tests[] = {
 		BFT_SCRIPTED(chain), .phases = PHASES(
 		{ "gap", "the chain has the views 1, 2, 10, 11, 12 and 13", .play = hotstuff_play_broken_chain },
 		{ "execution", "blocks repeat a request, and commit one that has not arrived",
-			.play = hotstuff_play_commit_before_request }) },
+			.play = hotstuff_play_commit_before_request },
+		{ "together", "one QC commits three requests", .play = hotstuff_play_commit_together }) },
 	{ .id = "chain-lead", .title = "the leader counts votes", .points = 6,
 		BFT_SCRIPTED(chain), .phases = PHASES(
 		{ "count", "votes of view 29 are repeated, forged or for another block", .play = hotstuff_play_lead },

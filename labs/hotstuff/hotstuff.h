@@ -81,6 +81,7 @@ void hotstuff_play_lock(struct play *);
 void hotstuff_play_lock_without_vote(struct play *);
 void hotstuff_play_broken_chain(struct play *);
 void hotstuff_play_commit_before_request(struct play *);
+void hotstuff_play_commit_together(struct play *);
 void hotstuff_play_lead(struct play *);
 void hotstuff_play_next_view(struct play *);
 

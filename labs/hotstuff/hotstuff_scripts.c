@@ -62,6 +62,17 @@ static const struct wording
 		"count only the executed requests in `number`?", .kind = FINDING_SAFETY,
 		.lesson_rule = RULE_EXECUTION, .subject = SUBJECT("request", "{x}", 0),
 		.claims = { CLAIM_WRONG('a', "gave another result") } },
+	no_ancestor_reply = { "Execution: a replica executes every committed request", "the lab's guide, part 2",
+		"a reply to request {x}: the QC for view 42 commits the blocks of views 20, 21 and 40", BFT_NOTHING_SENT,
+		"if one QC commits several blocks, does your replica execute all of them?",
+		.kind = FINDING_OTHER, .lesson_rule = RULE_EXECUTION },
+	out_of_order = { "Total order: replicas execute the committed chain, oldest block first",
+		HOTSTUFF_PAPER "section 5",
+		"number {0} for request {x}, in view {1}. One QC commits the blocks of views 20, 21 and 40, in that order",
+		"n4 sent {y} at {@b}", "following the parents finds the newest block first. In which order does your replica "
+		"execute the blocks that commit together?",
+		.kind = FINDING_SAFETY, .lesson_rule = RULE_EXECUTION, .subject = SUBJECT("request", "{x}", 0),
+		.claims = { CLAIM('a', "got it in view {1}"), CLAIM_WRONG('b', "gave it number {2}") } },
 	not_oldest = { "Leading: a leader proposes its oldest waiting request", "the lab's guide, part 2",
 		"a proposal for the request that arrived first, since the chain has only empty blocks", BFT_SENT,
 		"does your replica keep its waiting requests in the order of arrival? Otherwise one can starve",
@@ -373,19 +384,55 @@ void hotstuff_play_lock(struct play *p)
 	extend(s, fork, 11, BFT_NIL);
 }
 
-void hotstuff_play_commit_before_request(struct play *p)
+/* The last of the blocks that continue the broken chain. They are proposed if `delivers`. */
+static struct hotstuff_block chain_with_requests(struct bft_script *s, bool delivers)
 {
-	struct bft_script *s = bft_script_of(p);
+	struct play *p = s->play;
 	struct hotstuff_block first = child_of(p, HOTSTUFF_GENESIS, 1, s->newer);
 	struct hotstuff_block b = empty_chain(p, child_of(p, first, 2, BFT_NIL), 10, 13);
 	const char *const values[] = { s->newer, "c3-1", s->older, BFT_NIL, BFT_NIL, BFT_NIL };
 	for (size_t i = 0; i < ARRAY_LEN(values); i++)
-		b = hotstuff_propose(s, b, b.view + 1, values[i]);
+		b = delivers ? hotstuff_propose(s, b, b.view + 1, values[i]) : child_of(p, b, b.view + 1, values[i]);
+	return b;
+}
+
+void hotstuff_play_commit_before_request(struct play *p)
+{
+	struct bft_script *s = bft_script_of(p);
+	chain_with_requests(s, true);
 	bft_forbid(s, BFT_REPLY(s->older), &skipped_request);
 	bft_expect(s, BFT_REPLY(bft_request(s, 3)), &no_late_reply);
 	const struct event *last = bft_expect(s, BFT_REPLY(s->older), &no_late_reply);
 	if (bft_int(last, "number") != 3 || bft_int(last, "sum") != 900 - 70 + 5)
 		FAIL_AS(p, &miscounted, .at = { last->seq }, .text = { s->older, play_quote(p, last->text) });
+}
+
+/* The gap before view 40 makes three blocks commit together. Their order is not that in which the requests arrived. */
+void hotstuff_play_commit_together(struct play *p)
+{
+	enum { EXECUTED = 3, BLOCKS = 3, FIRST_CLIENT = 4 };
+	static const int views[BLOCKS] = { 20, 21, 40 };
+	struct bft_script *s = bft_script_of(p);
+	struct hotstuff_block b = chain_with_requests(s, false);
+	const char *values[BLOCKS];
+	uint64_t proposals[BLOCKS];
+	for (int i = 0; i < BLOCKS; i++)
+		values[(i + 1) % BLOCKS] = bft_request(s, FIRST_CLIENT + i);
+	for (int i = 0; i < BLOCKS; i++) {
+		b = hotstuff_propose(s, b, views[i], values[i]);
+		proposals[i] = s->last;
+	}
+	for (int view = 41; view <= 43; view++)
+		b = hotstuff_propose(s, b, view, BFT_NIL);
+	const struct event *replies[BLOCKS];
+	for (int i = 0; i < BLOCKS; i++)
+		replies[i] = bft_expect(s, BFT_REPLY(values[i]), &no_ancestor_reply);
+	for (int i = 0; i < BLOCKS; i++) {
+		int64_t expected = EXECUTED + i + 1, number = bft_int(replies[i], "number");
+		if (number != expected)
+			FAIL_AS(p, &out_of_order, .at = { proposals[i], replies[i]->seq }, .n = { expected, views[i], number },
+				.text = { values[i], play_quote(p, replies[i]->text) });
+	}
 }
 
 void hotstuff_play_broken_chain(struct play *p)
