@@ -141,10 +141,17 @@ static void exercise_with_restarts(struct play *p, enum request last)
 	}
 }
 
-static void put_unusual_values(struct play *p)
+/* Returns the key after the last one that it has written. */
+static int64_t put_unusual_values_at(struct play *p, int64_t key)
 {
 	for (size_t i = 0; i < ARRAY_LEN(unusual_values); i++)
-		lsm_finish(p, lsm_send_value(p, (int64_t)i, unusual_values[i]));
+		lsm_finish(p, lsm_send_value(p, key++, unusual_values[i]));
+	return key;
+}
+
+static void put_unusual_values(struct play *p)
+{
+	put_unusual_values_at(p, 0);
 	lsm_finish(p, lsm_send_put(p, LSM_KEYS - 1, LSM_LONG));
 }
 
@@ -152,6 +159,13 @@ static void put_escaped_values(struct play *p)
 {
 	for (int i = 0; i < 2; i++)
 		lsm_finish(p, send_escaped_put(p, LSM_KEYS - 2 - i, i));
+}
+
+/* Otherwise a scan of many rows would not fit into a message. */
+static void erase_escaped_values(struct play *p)
+{
+	for (int i = 0; i < 2; i++)
+		erase(p, LSM_KEYS - 2 - i);
 }
 
 /* The keys are even, and spread over the whole range in no order. */
@@ -249,8 +263,7 @@ static void replay_unusual_values(struct play *p)
 
 static void replay_long_log(struct play *p)
 {
-	for (int i = 0; i < 2; i++)
-		erase(p, LSM_KEYS - 2 - i);
+	erase_escaped_values(p);
 	fill_memtable(p, 300);
 	restart(p);
 	scan_all(p);
@@ -497,6 +510,27 @@ static void compact_at_random(struct play *p)
 	lsm_need_space_freed(p);
 }
 
+/* A scan follows each step, so that a verdict can name the one that changed a value. The first compaction keeps the
+ * tombstones, and the second drops them. */
+static void compact_unusual_values(struct play *p)
+{
+	put(p, 0);
+	flush(p);
+	int64_t next = put_unusual_values_at(p, 0);
+	put_escaped_values(p);
+	flush(p);
+	put(p, next);
+	flush(p);
+	scan_all(p);
+	compact(p, 0, 2);
+	scan_all(p);
+	compact(p, 0, LSM_ALL_TABLES);
+	read_all(p, next);
+	restart(p);
+	scan_all(p);
+	erase_escaped_values(p);
+}
+
 /* Three SSTables, and a write that is only in the log. */
 static void build_tree(struct play *p, int64_t round)
 {
@@ -602,6 +636,24 @@ static void split_at_random(struct play *p)
 	put(p, LSM_KEYS - 1);
 	lsm_need_space_freed(p);
 	read_all(p, 12);
+}
+
+/* Each half gets these values both in an SSTable and in the memtable. */
+static void split_unusual_values(struct play *p)
+{
+	enum { LOWER = 100, UPPER = 200 };
+	int64_t lower = put_unusual_values_at(p, LOWER), upper = put_unusual_values_at(p, UPPER);
+	flush(p);
+	put_unusual_values_at(p, lower);
+	put_unusual_values_at(p, upper);
+	scan_all(p);
+	split(p, UPPER);
+	scan_all(p);
+	compact(p, LOWER, LSM_ALL_TABLES);
+	compact(p, UPPER, LSM_ALL_TABLES);
+	scan_all(p);
+	restart(p);
+	scan_all(p);
 }
 
 static const struct op *begin_split(struct play *p, int64_t round)
@@ -797,6 +849,7 @@ static const struct test tests[] = {
 		.phases = PHASES(
 			{ "tombstones", "a merging, a major and an empty compaction", .play = play_merge },
 			{ "random", "random requests, and plain crashes", .play = compact_at_random },
+			{ "values", "empty and other unusual values are compacted", .play = compact_unusual_values },
 			{ "filter", "gets of absent keys follow a compaction", .play = need_merged_filter },
 			{ "large", "the tree grows to 1,100 keys and 71 SSTables",
 				.play = merge_large_tree, .needs = EXACT_TIME }) },
@@ -810,6 +863,7 @@ static const struct test tests[] = {
 		.phases = PHASES(
 			{ "halves", "a tablet splits, and each half is compacted", .play = play_split },
 			{ "random", "random requests, plain crashes, and splits at the ends", .play = split_at_random },
+			{ "values", "a tablet with empty and other unusual values splits", .play = split_unusual_values },
 			{ "many", "35 more tablets share SSTables", .play = split_often, .needs = EXACT_TIME }) },
 	{ .id = "tablet-power", .title = "power fails at each step of a split", .points = 5, POWER(tablet),
 		.play = play_split_crashes },

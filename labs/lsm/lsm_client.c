@@ -9,6 +9,7 @@
 struct write {
 	const char *value;      /* NULL for a delete */
 	const struct op *read;  /* the first read that only this write can explain; or NULL */
+	const struct op *latest_read;
 	bool is_unique;         /* no other put has this value */
 };
 
@@ -244,6 +245,19 @@ static bool is_long_with_newline(const struct op *write)
 	return text && strlen(text) == LSM_LONG && strchr(text, '\n');
 }
 
+/* The rule of a compaction or a split, if nothing else has happened since a read returned this put; otherwise 0. */
+static int rule_of_rewrite(struct play *p, const struct op *write)
+{
+	if (!write || !lsm_value(write) || !write_of(write)->latest_read)
+		return 0;
+	struct interval since = interval_since(p, write_of(write)->latest_read);
+	if (since.crashed || since.flushed || since.interrupted)
+		return 0;
+	if (since.split || (since.compacted && interval_since(p, write).split))
+		return RULE_SAFE_SPLIT;
+	return since.compacted ? RULE_SAFE_COMPACTION : 0;
+}
+
 static int rule_of_stale(const struct op *read, const struct op *write, struct interval since)
 {
 	if (since.interrupted && op_is(since.interrupted, "flush"))
@@ -313,6 +327,10 @@ static _Noreturn void fail_stale(struct play *p, struct wrong_read read, const s
 	const char *text = lsm_value(write), *hint = hint_for(p, write, since);
 	const struct op *torn = since.crashed && !since.flushed ? torn_before(p, write) : NULL;
 	const struct op *odd = since.crashed ? put_with_newline(p) : NULL;
+	int rewrite = rule_of_rewrite(p, write);
+	if (rewrite && !(since.split && since.compacted))
+		hint = play_text(p, "a read returned this value just before the %s. What did that do with the key's entries?",
+			rewrite == RULE_SAFE_SPLIT ? "split" : "compaction");
 	if (odd && odd != write)
 		hint = play_text(p, "%s Also, can your file format hold the value %s of key %lld?", hint,
 			say_value(p, lsm_value(odd), strlen(lsm_value(odd))), (long long)odd->key);
@@ -333,7 +351,8 @@ static _Noreturn void fail_stale(struct play *p, struct wrong_read read, const s
 		.expected = play_text(p, "%s, because the %s of key %lld was acknowledged at %s",
 			say_value(p, text, text ? strlen(text) : 0), write->f, (long long)write->key,
 			say_time(p, write->return_ns)),
-		.lesson_rule = rule_of_stale(read.op, write, since), .subject = key_subject(p, write->key, write),
+		.lesson_rule = rewrite ? rewrite : rule_of_stale(read.op, write, since),
+		.subject = key_subject(p, write->key, write),
 		.claims = { claim_write_of(p, write), claim_interruption(p, torn, since.interrupted),
 			claim_crash(p, since.crashed ? write : NULL, read.op),
 			claim_write_of(p, read.source), claim_rewrite(p, write, read.op), read.claim });
@@ -393,6 +412,7 @@ static void check_key(struct play *p, const struct op *read, int64_t key, const 
 		return;
 	if (source) {
 		write_of(source)->read = write_of(source)->read ? write_of(source)->read : read;
+		write_of(source)->latest_read = read;
 		return;
 	}
 	const char *got = say_value(p, json_string_value(value), json_string_length(value));
@@ -402,6 +422,8 @@ static void check_key(struct play *p, const struct op *read, int64_t key, const 
 	int rule = op_is(read, "get") ? RULE_LATEST_WRITE : RULE_SCANS;
 	if (interrupted)
 		rule = RULE_ATOMICITY;
+	else if (rule_of_rewrite(p, settled))
+		rule = rule_of_rewrite(p, settled);
 	else if (claim_crash(p, settled, read).seq)
 		rule = RULE_DURABILITY;
 	if (!was_written)
