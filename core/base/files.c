@@ -23,6 +23,16 @@ bool file_is_folder(const char *path)
 	return stat(path, &st) == 0 && S_ISDIR(st.st_mode);
 }
 
+char *file_free_name(const char *path, const char *suffix)
+{
+	char *name = xasprintf("%s%s", path, suffix);
+	for (int i = 2; file_exists(name); i++) {
+		free(name);
+		name = xasprintf("%s%s%d", path, suffix, i);
+	}
+	return name;
+}
+
 int file_read(const char *path, size_t limit, struct buf *to, struct err *e)
 {
 	FILE *f = fopen(path, "rbe");

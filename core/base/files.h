@@ -7,6 +7,8 @@
 
 bool file_exists(const char *path);
 bool file_is_folder(const char *path);
+/* The first free name of PATH.old, PATH.old2 and so on, if the suffix is ".old". Owned by the caller. */
+char *file_free_name(const char *path, const char *suffix);
 /* Appends all of a file of at most limit bytes. */
 int file_read(const char *path, size_t limit, struct buf *, struct err *);
 /* Makes a new file; the folders above it are made as well. An error when the path is taken. */

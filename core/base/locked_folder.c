@@ -1,5 +1,6 @@
 #include "locked_folder.h"
 
+#include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <stdlib.h>
@@ -53,4 +54,12 @@ void locked_folder_close(struct locked_folder *f)
 		close(f->lock);
 	free(f->path);
 	f->path = NULL;
+}
+
+int folder_wait_for_lock(const char *path)
+{
+	int fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	while (flock(fd, LOCK_EX) != 0 && errno == EINTR)
+		;
+	return fd;
 }

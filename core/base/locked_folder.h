@@ -20,4 +20,8 @@ int locked_folder_open(struct locked_folder *, const char *parent, struct err *)
 /* Removes the folder and its contents. Does nothing if it was never opened. */
 void locked_folder_close(struct locked_folder *);
 
+/* Waits for an exclusive lock on any folder, and returns the descriptor that holds it, or -1. A file system without
+ * locks goes unprotected. */
+int folder_wait_for_lock(const char *path);
+
 #endif

@@ -172,6 +172,7 @@ expect 0 'one .*last: passed' "$dlab" list echo
 expect 0 '^  echo .* 20/100 ' "$dlab" list
 expect 0 '"earned": 20' "$dlab" list echo --json
 echo 'garbage that is long enough to be read as a database, but is none' > .dlab/progress.db
+rm .dlab/progress.db.backup
 expect 0 'was damaged and has been moved to .*progress.db.damaged' "$dlab" list
 expect 0 '^  echo .* 0/100 ' "$dlab" list
 

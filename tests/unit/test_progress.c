@@ -218,12 +218,6 @@ static void test_refusals(void **state)
 	refused("no/such/folder", "cannot create the folder no/such/folder");
 	write_file("a-file", "text");
 	refused("a-file", "a-file/progress.db");
-	assert_int_equal(mkdir("text", 0777), 0);
-	write_file("text/progress.db", "this is a text and not a database, whatever its name may say of it\n");
-	refused("text", "is not a dlab progress file");
-	assert_int_equal(mkdir("other", 0777), 0);
-	change("other/progress.db", "CREATE TABLE t(x)");
-	refused("other", "is not a dlab progress file");
 	progress_close(open_progress("newer"));
 	change("newer/progress.db", "PRAGMA user_version=9");
 	refused("newer", "a newer dlab (format 9");

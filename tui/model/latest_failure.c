@@ -20,7 +20,8 @@ static const char *rule_of(const struct progress_row *row)
 static const struct test *failed_test(const struct progress_row *row)
 {
 	const struct lab *lab = catalogue_lab(row->lab);
-	return lab && (row->violated || strcmp(row->last_verdict, "PASS") != 0) ? catalogue_test(lab, row->test) : NULL;
+	bool has_failed = row->violated || (!row->outdated && strcmp(row->last_verdict, "PASS") != 0);
+	return lab && has_failed ? catalogue_test(lab, row->test) : NULL;
 }
 
 static const struct progress_row *newest_failure(const struct progress_row *rows, int n)

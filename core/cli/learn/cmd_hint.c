@@ -180,9 +180,10 @@ static const struct test *next_test(const struct workspace *w, const struct lab 
 	for (const struct test *t = lab->tests; t->id && !failing; t++) {
 		struct progress_row row;
 		bool tried = progress && progress_find(progress, lab->id, t->id, &arena, &row, &e) == 1;
-		if (tried && row.passes == 0)
+		bool is_latest = !tried && latest && strcmp(latest, t->id) == 0;
+		if (tried && !row.outdated && !progress_attempt_passed(&row))
 			failing = t;
-		else if (!tried && (!untried || (latest && strcmp(latest, t->id) == 0)))
+		else if ((!tried || row.outdated) && (!untried || is_latest))
 			untried = t;
 	}
 	arena_done(&arena);

@@ -35,7 +35,6 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 
 static int open_progress(struct view *v, const struct workspace *w, struct err *e)
 {
-	progress_set_aside(w->state);
 	v->progress = progress_look(w->state, e);
 	return *e->text ? -1 : 0;
 }
@@ -74,6 +73,16 @@ static double shown_points(struct view *v, const struct lab *lab, const struct p
 		if (catalogue_part(t) == part && (!earned_only || standing_has_passed(lab, t, v->progress)))
 			sum += course_test_points(lab, t);
 	return sum;
+}
+
+/* A test that keeps its points from before a reset, although its last run failed; or NULL. */
+static const struct test *failing_since_reset(struct view *v, const struct lab *lab)
+{
+	struct progress_row row;
+	for (const struct test *t = lab->tests; t->id; t++)
+		if (row_of(v, lab, t, &row) && row.kept && !row.outdated && strcmp(row.last_verdict, "FAIL") == 0)
+			return t;
+	return NULL;
 }
 
 /* --- JSON --- */
@@ -159,6 +168,7 @@ static json_t *lab_json(struct view *v, const struct lab *lab, struct err *e)
 	json_object_set_new(j, "points", json_integer(catalogue_points(lab)));
 	json_object_set_new(j, "earned", json_integer(earned(v, lab, e)));
 	json_object_set_new(j, "safety_violation", json_boolean(violation_find(v->progress, lab, NULL).test));
+	json_object_set_new(j, "fails_since_reset", json_boolean(failing_since_reset(v, lab)));
 	json_object_set_new(j, "calls", calls_json(lab));
 	json_object_set_new(j, "parts", parts_json(v, lab));
 	for (const struct test *t = lab->tests; t->id; t++)
@@ -208,13 +218,22 @@ static void print_lab_line(struct view *v, const struct lab *lab, struct err *e)
 {
 	unsigned all = catalogue_points(lab), got = earned(v, lab, e);
 	printf("%s %-18s ", roadmap_is_elective(lab) ? "+" : " ", lab->id);
-	const struct test *unsafe = violation_find(v->progress, lab, NULL).test;
+	const struct test *unsafe = violation_find(v->progress, lab, NULL).test, *failing = failing_since_reset(v, lab);
 	print_bar(&v->style, got, all, unsafe);
 	printf(" %3u/%-3u  ", got, all);
 	if (unsafe)
 		printf("%snot passed: safety violation in %s%s\n", v->style.red, unsafe->id, v->style.off);
+	else if (failing)
+		printf("%spoints kept; the current code fails %s%s\n", v->style.yellow, failing->id, v->style.off);
 	else
 		printf("%s\n", lab->title);
+}
+
+static void print_kept_points(struct view *v, const struct lab *lab)
+{
+	const struct test *failing = failing_since_reset(v, lab);
+	if (failing)
+		printf("%s keeps its points from before the reset, but the current code fails %s.\n", lab->id, failing->id);
 }
 
 static void print_roadmap(struct view *v, const struct workspace *w, struct err *e)
@@ -251,6 +270,8 @@ static void print_course(struct view *v, const struct workspace *w)
 	if (road.assignment)
 		buf_printf(&text, " Next: %s. `dlab next` shows your next step.", road.assignment->name);
 	printf("%s\n`dlab list LAB` shows a lab's tests. `dlab plan` schedules your work.\n", buf_cstr(&text));
+	for (const struct lab *const *l = registry_listed(); *l; l++)
+		print_kept_points(v, *l);
 	buf_done(&text);
 }
 
@@ -269,6 +290,8 @@ static void print_test_line(struct view *v, const struct lab *lab, const struct 
 		printf("\n");
 	else if (row.violated && strcmp(row.last_rule, row.violated) != 0)
 		printf("  %s(seed %llu violated: %s)%s\n", s->red, (unsigned long long)row.violated_seed, row.violated, s->off);
+	else if (row.outdated && !row.violated)
+		printf("  %s(not run since the reset)%s\n", s->dim, s->off);
 	else if (strcmp(row.last_verdict, "PASS") == 0 && row.incomplete)
 		printf("  %s(passed in real time, partly skipped)%s\n", s->yellow, s->off);
 	else if (strcmp(row.last_verdict, "PASS") == 0)
@@ -363,6 +386,7 @@ static void print_lab(struct view *v, const struct lab *lab, struct err *e)
 		by_tests += part_points(v, lab, p, true);
 	if (!course_followed() && earned(v, lab, e) > by_tests)
 		printf("You keep the score you earned with dlab 0.1.0. With the tests added since, it would be %u.\n", by_tests);
+	print_kept_points(v, lab);
 	violation_remind(v->progress, lab);
 	char *word = first ? catalogue_part_word(lab, first) : NULL;
 	if (word)

@@ -18,6 +18,7 @@
 #include "files.h"
 #include "go_version.h"
 #include "language.h"
+#include "locked_folder.h"
 #include "roadmap.h"
 #include "sdk_version.h"
 #include "style.h"
@@ -58,6 +59,7 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 /* --- the workspace --- */
 
 struct making {
+	int lock; /* as workspace_lock takes it; or -1 */
 	const char *dir;
 	const struct language *language;
 	bool added;      /* to a workspace that was there */
@@ -250,7 +252,7 @@ static int publish(const char *draft, const char *dir, struct err *e)
 static int make_files_atomically(struct making *m, struct err *e)
 {
 	const char *dir = m->dir;
-	char *draft = in_dir(m, ".dlab-new");
+	char *state = in_dir(m, ".dlab"), *draft = in_dir(m, ".dlab/new");
 	sigset_t all, before;
 	m->dir = draft;
 	int rc = file_exists(draft) ? tree_remove(draft, e) : 0;
@@ -262,7 +264,9 @@ static int make_files_atomically(struct making *m, struct err *e)
 	if (rc == 0)
 		rc = publish(draft, dir, e);
 	tree_remove(draft, &(struct err){ "" });
+	rmdir(state);
 	sigprocmask(SIG_SETMASK, &before, NULL);
+	free(state);
 	free(draft);
 	return rc;
 }
@@ -272,6 +276,9 @@ static int make_files_atomically(struct making *m, struct err *e)
 /* 0: go on with m->doc set. EXIT_USAGE or EXIT_WORLD after printing. */
 static int begin_new(struct making *m, struct err *e)
 {
+	if (folder_make(m->dir, e) != 0)
+		return cmd_world(e);
+	m->lock = folder_wait_for_lock(m->dir);
 	int empty = folder_is_empty(m->dir, e);
 	if (empty < 0)
 		return cmd_world(e);
@@ -280,11 +287,12 @@ static int begin_new(struct making *m, struct err *e)
 			"workspace", m->dir);
 	const char *name = m->language->makefile ? m->language->folder : m->language->name;
 	m->doc = json_pack("{s:i, s:s, s:{}}", "format", WORKSPACE_FORMAT, "language", name, "labs");
-	return folder_make(m->dir, e) == 0 ? 0 : cmd_world(e);
+	return 0;
 }
 
 static int begin_added(struct making *m, const char *language, struct err *e)
 {
+	m->lock = folder_wait_for_lock(m->dir);
 	char *path = in_dir(m, "dlab.json");
 	bool there = file_exists(path);
 	if (there)
@@ -405,11 +413,12 @@ static int run(int argc, char **argv)
 		return cmd_usage(&cmd_new, "choose either --course or --no-course");
 	if (o.add && (o.course || o.no_course))
 		return cmd_usage(&cmd_new, "--add keeps the workspace's course; to change that, run `dlab course update DIR` in it");
-	struct making m = { .dir = words.word[0], .added = o.add, .main_path = o.main_path,
+	struct making m = { .lock = -1, .dir = words.word[0], .added = o.add, .main_path = o.main_path,
 		.language = language_find(o.language ? o.language : "python") };
 	for (size_t n = strlen(m.dir); n > 1 && m.dir[n - 1] == '/'; n--)
 		words.word[0][n - 1] = '\0';
 	rc = make(&m, &o, &e);
+	close(m.lock);
 	json_decref(m.doc);
 	free(m.home);
 	free(m.first_file);

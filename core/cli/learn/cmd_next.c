@@ -93,8 +93,11 @@ static int choose(struct workspace *w, const struct lab *lab)
 			lab->id);
 	struct progress *progress = progress_look(w->state, &e);
 	struct choice choice = road_choice(w, progress);
+	if (road_is_practice(lab, progress))
+		choice.working = lab;
+	else
+		choice_pick(&choice, lab);
 	progress_close(progress);
-	choice_pick(&choice, lab);
 	return choice_write(w, &choice, &e) == 0 ? 0 : cmd_world(&e);
 }
 
@@ -136,8 +139,11 @@ static int set_mode(struct workspace *w, bool challenge)
 		return EXIT_USAGE;
 	if (challenge == workspace_is_challenge(w->doc))
 		return 0;
+	workspace_lock(w);
 	json_object_set_new(w->doc, "challenge", json_boolean(challenge));
-	if (workspace_write(w->root, w->doc, &e) != 0)
+	int rc = workspace_write(w->root, w->doc, &e);
+	workspace_unlock();
+	if (rc != 0)
 		return cmd_world(&e);
 	printf("Challenge mode is %s. Your files are unchanged; `dlab reset LAB` gives\nyou this mode's starter.\n\n",
 		challenge ? "on" : "off");
@@ -156,7 +162,6 @@ static int show(struct workspace *w, const struct lab *chosen)
 	struct style style = style_of(stdout);
 	struct road road;
 	struct err e;
-	progress_set_aside(w->state);
 	struct progress *progress = progress_look(w->state, &e);
 	if (!progress && *e.text)
 		return cmd_world(&e);

@@ -67,7 +67,7 @@ static char *broken_rule(const struct workspace *w, const struct topic *t)
 	const char *rule = NULL;
 	bool tried = progress && progress_find(progress, t->lab->id, t->test->id, &arena, &row, &e) == 1;
 	if (tried)
-		rule = strcmp(row.last_verdict, "FAIL") == 0 ? row.last_rule : row.violated;
+		rule = !row.outdated && strcmp(row.last_verdict, "FAIL") == 0 ? row.last_rule : row.violated;
 	char *name = xasprintf("%s/%s", t->lab->id, t->test->id);
 	char *copy = !tried ? failed_run_field(w, name, STORE_RULE) : rule && *rule ? xstrdup(rule) : NULL;
 	free(name);

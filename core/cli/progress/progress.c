@@ -8,9 +8,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "locked_folder.h"
+#include "progress_backup.h"
 #include "progress_migrate.h"
 
-enum { APPLICATION_ID = 0x646c7067, VERSION = 1, BUSY_MS = 20000 };
+enum { VERSION = 1, BUSY_MS = 20000 };
 
 /* A rollback journal, not WAL: several processes can make the file at the same moment, and it stays one file. */
 static const char CREATE[] =
@@ -19,7 +21,7 @@ static const char CREATE[] =
 	"last_time INTEGER NOT NULL, PRIMARY KEY(lab, test)) WITHOUT ROWID;"
 	"CREATE TABLE created_by(version TEXT NOT NULL); INSERT INTO created_by VALUES('" DLAB_VERSION "');"
 	"PRAGMA application_id=1684828263; PRAGMA user_version=1;";
-static_assert(APPLICATION_ID == 1684828263 && VERSION == 1, "CREATE has the same numbers");
+static_assert(PROGRESS_APPLICATION_ID == 1684828263 && VERSION == 1, "CREATE has the same numbers");
 
 static const char RECORD[] =
 	"INSERT INTO tests VALUES(?1, ?2, 1, ?3, CASE WHEN ?3 THEN ?4 ELSE 0 END, ?5, ?6, ?7, ?4) "
@@ -48,8 +50,13 @@ static const char ADD_INCOMPLETE[] =
 static const char CREATE_RESTARTS[] =
 	"CREATE TABLE IF NOT EXISTS restarts(lab TEXT NOT NULL, test TEXT NOT NULL, attempts INTEGER NOT NULL, "
 	"passes INTEGER NOT NULL, PRIMARY KEY(lab, test)) WITHOUT ROWID";
-static const char ADD_RESTART[] =
-	"INSERT OR REPLACE INTO restarts SELECT lab, test, attempts, passes FROM tests WHERE lab = %Q";
+
+/* What each test had earned then. Release 0.11.0 lacks this table, and counted all passes from before a reset. */
+static const char CREATE_KEPT[] =
+	"CREATE TABLE IF NOT EXISTS kept(lab TEXT NOT NULL, test TEXT NOT NULL, earned INTEGER NOT NULL, "
+	"finished INTEGER NOT NULL, PRIMARY KEY(lab, test)) WITHOUT ROWID;"
+	"INSERT OR IGNORE INTO kept SELECT lab, test, passes > 0 AND (lab, test) NOT IN (SELECT lab, test FROM violations), "
+	"1 FROM restarts";
 
 /* Release 0.7.0 withheld the points of a test that had passed only its first 50 storms, and noted it in `seeds`. */
 static const char AWARD_WITHHELD[] =
@@ -58,16 +65,22 @@ static const char AWARD_WITHHELD[] =
 
 /* Each test with its latest violation, if it has one. */
 #define TESTS "tests t LEFT JOIN violations v ON v.rowid = " \
-	"(SELECT max(rowid) FROM violations WHERE lab = t.lab AND test = t.test)"
-#define COLUMNS "t.lab, t.test, attempts, CASE WHEN v.rule IS NULL THEN passes ELSE 0 END, first_pass, last_verdict, " \
+	"(SELECT max(rowid) FROM violations WHERE lab = t.lab AND test = t.test) " \
+	"LEFT JOIN kept k ON k.lab = t.lab AND k.test = t.test"
+#define PASSES "CASE WHEN v.rule IS NULL OR k.earned THEN passes ELSE 0 END"
+#define COLUMNS "t.lab, t.test, attempts, " PASSES ", first_pass, last_verdict, " \
 	"last_rule, last_seed, last_time, v.rule, v.fabric, v.seed, " \
 	"passes = (SELECT i.n FROM incomplete i WHERE i.lab = t.lab AND i.test = t.test), " \
 	"t.passes = (SELECT r.passes FROM restarts r WHERE r.lab = t.lab AND r.test = t.test), " \
-	"t.attempts = (SELECT r.attempts FROM restarts r WHERE r.lab = t.lab AND r.test = t.test)"
+	"t.attempts = (SELECT r.attempts FROM restarts r WHERE r.lab = t.lab AND r.test = t.test), k.earned, k.finished"
+
+static const char ADD_RESTART[] =
+	"INSERT OR REPLACE INTO restarts SELECT lab, test, attempts, passes FROM tests WHERE lab = %Q;"
+	"INSERT OR REPLACE INTO kept SELECT t.lab, t.test, " PASSES " > 0, %d FROM " TESTS " WHERE t.lab = %Q";
 
 struct progress {
 	sqlite3 *db; /* owned */
-	char *path;  /* owned */
+	char *dir, *path; /* owned */
 	sqlite3_stmt *find_test; /* owned, or NULL; compiled once, because the roadmap runs it thousands of times */
 };
 
@@ -122,7 +135,7 @@ static int make_table(const struct progress *p, struct err *err)
 		return -1;
 	if (id == 0 && version == 0 && pages == 0)
 		return run_sql(p, CREATE, err);
-	if (id != APPLICATION_ID)
+	if (id != PROGRESS_APPLICATION_ID)
 		return err_set(err, "%s is not a dlab progress file; move it away to start a new one", p->path);
 	if (version > VERSION)
 		return err_set(err, "%s was written by a newer dlab (format %lld; this dlab supports up to %d). Upgrade dlab",
@@ -146,7 +159,7 @@ static int migrate(const struct progress *p, const char *dir, struct err *err)
 {
 	int64_t done, has_seeds;
 	if (run_sql(p, CREATE_VIOLATIONS, err) != 0 || run_sql(p, CREATE_INCOMPLETE, err) != 0 ||
-	    run_sql(p, CREATE_RESTARTS, err) != 0 ||
+	    run_sql(p, CREATE_RESTARTS, err) != 0 || run_sql(p, CREATE_KEPT, err) != 0 ||
 	    pragma(p, "SELECT count(*) FROM sqlite_schema WHERE name = 'seeds'", &has_seeds, err) != 0 ||
 	    (has_seeds && run_sql(p, AWARD_WITHHELD, err) != 0) ||
 	    pragma(p, "SELECT count(*) FROM sqlite_schema WHERE name = 'carried'", &done, err) != 0)
@@ -196,7 +209,14 @@ struct progress *progress_open(const char *dir, struct err *err)
 	struct progress *p = xcalloc(1, sizeof *p);
 	/* "./": SQLite would read a path that begins with "file:" as an address. */
 	p->path = xasprintf("%s%s/progress.db", dir[0] == '/' ? "" : "./", dir);
-	if (open_db(p, dir, err) == 0)
+	p->dir = xstrdup(dir);
+	int lock = folder_wait_for_lock(dir); /* a file that another command is creating is empty, but not damaged */
+	bool has_backup = progress_backup_recover(p->path);
+	int rc = open_db(p, dir, err);
+	if (rc == 0 && !has_backup)
+		progress_backup_save(p->path);
+	close(lock);
+	if (rc == 0)
 		return p;
 	progress_close(p);
 	return NULL;
@@ -217,30 +237,15 @@ struct progress *progress_look(const char *dir, struct err *err)
 	return NULL;
 }
 
-/* SQLite finds out only when it reads. */
-static bool is_damaged(const char *path)
+/* Ends a transaction that changed the progress. */
+static int commit_and_back_up(const struct progress *p, int result, struct err *err)
 {
-	sqlite3 *db = NULL;
-	sqlite3_stmt *q = NULL;
-	int code = sqlite3_open_v2(path, &db, SQLITE_OPEN_READONLY, NULL);
-	if (code == SQLITE_OK)
-		code = sqlite3_prepare_v2(db, "PRAGMA quick_check(1)", -1, &q, NULL);
-	if (code == SQLITE_OK)
-		code = sqlite3_step(q);
-	bool bad = code == SQLITE_NOTADB || code == SQLITE_CORRUPT ||
-		(code == SQLITE_ROW && strcmp((const char *)sqlite3_column_text(q, 0), "ok") != 0);
-	sqlite3_finalize(q);
-	sqlite3_close(db);
-	return bad;
-}
-
-void progress_set_aside(const char *dir)
-{
-	char *path = xasprintf("%s%s/progress.db", dir[0] == '/' ? "" : "./", dir), *aside = xasprintf("%s.damaged", path);
-	if (access(path, F_OK) == 0 && is_damaged(path) && rename(path, aside) == 0)
-		fprintf(stderr, "dlab: %s was damaged and has been moved to %s; starting a new progress file\n", path, aside);
-	free(path);
-	free(aside);
+	if (transaction_end(p, result, err) != 0)
+		return -1;
+	int lock = folder_wait_for_lock(p->dir);
+	progress_backup_save(p->path);
+	close(lock);
+	return 0;
 }
 
 bool progress_predates_promotion(const struct progress *p)
@@ -256,6 +261,7 @@ void progress_close(struct progress *p)
 		return;
 	sqlite3_finalize(p->find_test);
 	sqlite3_close(p->db);
+	free(p->dir);
 	free(p->path);
 	free(p);
 }
@@ -312,15 +318,22 @@ int progress_record(struct progress *p, const struct progress_result *results, s
 		for (size_t i = 0; i < n && result == 0; i++)
 			result = results[i].partial ? record_violation(p, &results[i], err) : record(p, q, &results[i], err);
 		sqlite3_reset(q);
-		result = transaction_end(p, result, err);
+		result = commit_and_back_up(p, result, err);
 	}
 	sqlite3_finalize(q);
 	return result;
 }
 
-int progress_restart(struct progress *p, const char *lab, struct err *err)
+int progress_restart(struct progress *p, const char *lab, bool is_finished, struct err *err)
 {
-	return run_printed(p, sqlite3_mprintf(ADD_RESTART, lab), err);
+	if (run_sql(p, "BEGIN IMMEDIATE", err) != 0)
+		return -1;
+	return commit_and_back_up(p, run_printed(p, sqlite3_mprintf(ADD_RESTART, lab, is_finished, lab), err), err);
+}
+
+bool progress_attempt_passed(const struct progress_row *row)
+{
+	return row->passes > 0 && !row->restarted && !row->violated;
 }
 
 static const char *column_text(sqlite3_stmt *q, int column, struct arena *a)
@@ -347,6 +360,8 @@ static void read_row(sqlite3_stmt *q, struct arena *a, struct progress_row *row)
 		.incomplete = sqlite3_column_int(q, 12),
 		.restarted = sqlite3_column_int(q, 13),
 		.outdated = sqlite3_column_int(q, 14),
+		.kept = sqlite3_column_int(q, 15),
+		.was_finished = sqlite3_column_int(q, 16),
 	};
 }
 
@@ -422,8 +437,7 @@ static int at_least_carried(struct progress *p, const char *lab, int points, str
 
 int progress_lab_points(struct progress *p, const struct lab *lab, struct err *err)
 {
-	sqlite3_stmt *q = find(p, "SELECT t.test FROM " TESTS " WHERE t.lab = ?1 AND passes > 0 AND v.rule IS NULL",
-		lab->id, err);
+	sqlite3_stmt *q = find(p, "SELECT t.test FROM " TESTS " WHERE t.lab = ?1 AND " PASSES " > 0", lab->id, err);
 	if (!q)
 		return -1;
 	unsigned points = 0;

@@ -4,7 +4,11 @@
  * one waits for the other. A test that was passed once stays passed: its points are not lost again.
  *
  * The exception is a safety violation. The test then counts as not passed until it passes again. A violation on sim
- * needs a pass on sim that includes the same seed. No seed repeats one in real time, so any pass clears it. */
+ * needs a pass on sim that includes the same seed. No seed repeats one in real time, so any pass clears it.
+ *
+ * `dlab reset` begins a new attempt. The points earned by then are kept for good, even through a violation.
+ *
+ * Every change is copied to progress.db.backup, and opening a damaged file restores that copy. */
 #ifndef DLAB_PROGRESS_H
 #define DLAB_PROGRESS_H
 
@@ -32,7 +36,7 @@ struct progress_result {
 
 struct progress_row {
 	const char *lab, *test;          /* in the arena of the call, like all texts here */
-	int64_t attempts, passes;        /* passes is 0 while there is a violation */
+	int64_t attempts, passes;        /* passes is 0 while a violation withholds the points */
 	int64_t first_pass_s;            /* 0: not passed yet */
 	const char *last_verdict, *last_rule; /* last_rule is "" when there is none */
 	uint64_t last_seed;
@@ -43,7 +47,12 @@ struct progress_row {
 	bool incomplete;                 /* every pass was incomplete */
 	bool restarted;                  /* it has not passed since `dlab reset` */
 	bool outdated;                   /* it has not even run since then */
+	bool kept;                       /* it had its points at a reset */
+	bool was_finished;               /* its lab was finished at the last reset */
 };
+
+/* Whether the code written since the last reset, if there was one, has passed the test. */
+bool progress_attempt_passed(const struct progress_row *);
 
 /* Makes the folder and the file where they are missing. NULL and an error when that fails. */
 struct progress *progress_open(const char *dir, struct err *);
@@ -52,13 +61,10 @@ struct progress *progress_look(const char *dir, struct err *);
 void progress_close(struct progress *);
 /* A release before 0.3.0 created the file, so the learner followed a main path without the promoted labs. */
 bool progress_predates_promotion(const struct progress *);
-/* What is no record any more (a disk was full, a backup went wrong) gets another name, so that a new one can begin;
- * stderr is told. */
-void progress_set_aside(const char *dir);
 /* Adds n results in one transaction, in their order: all or none. */
 int progress_record(struct progress *, const struct progress_result *, size_t n, struct err *);
 /* Marks the lab's recorded tests as `restarted`. Their points stay. */
-int progress_restart(struct progress *, const char *lab, struct err *);
+int progress_restart(struct progress *, const char *lab, bool is_finished, struct err *);
 /* Points of the tests that count as passed, or those earned with dlab 0.1.0 if more; -1 and an error. */
 int progress_lab_points(struct progress *, const struct lab *, struct err *);
 /* The row of one test; 1, or 0 when it was never tried, or -1 and an error. */

@@ -30,42 +30,72 @@ enum leg road_leg(const struct workspace *w, const struct choice *c, const struc
 	return c->start && comes_before(lab, c->start) ? LEG_SKIPPED : LEG_AHEAD;
 }
 
-/* Without an assignment, all of the lab's tests count. */
-static bool find_among(struct road *r, const struct lab *lab, const struct assignment *a, struct progress *p)
+/* A lab that was finished before a reset stays finished, but its new attempt has open tests. */
+enum goal { FINISH_LAB, FINISH_ATTEMPT };
+
+static bool is_open(const struct progress_row *row, enum goal goal)
+{
+	if (goal == FINISH_LAB && row->was_finished)
+		return row->passes == 0 || row->violated;
+	return !progress_attempt_passed(row);
+}
+
+/* Without an assignment, all of the lab's tests count. A violation comes first, unless it is from before a reset. */
+static bool find_among(struct road *r, const struct lab *lab, const struct assignment *a, struct progress *p,
+	enum goal goal)
 {
 	struct arena arena;
 	struct err ignored;
-	*r = (struct road){ .lab = lab, .violation = violation_find(p, lab, NULL), .assignment = a };
-	if (a && r->violation.test && !assignment_test(a, r->violation.test->id))
-		r->violation = (struct violation){ .test = NULL };
+	bool is_urgent = false, has_points = false;
+	*r = (struct road){ .lab = lab, .assignment = a };
 	arena_init(&arena);
 	for (const struct test *t = lab->tests; t->id; t++) {
-		struct progress_row row = { .passes = 0 };
+		struct progress_row row = { .last_rule = "" };
 		if (a && !assignment_test(a, t->id))
 			continue;
 		bool tried = p && progress_find(p, lab->id, t->id, &arena, &row, &ignored) == 1;
+		bool violates = row.violated && !row.outdated;
 		r->begun |= tried;
-		if (r->test || row.passes > 0 || (r->violation.test && t != r->violation.test))
+		if (!is_open(&row, goal) || is_urgent || (r->test && !violates))
 			continue;
+		is_urgent = violates;
+		has_points = row.passes > 0;
 		r->test = t;
 		r->part = catalogue_part(t);
-		r->tried = tried;
-		snprintf(r->rule, sizeof r->rule, "%s", !tried ? "" : row.violated ? row.violated : row.last_rule);
+		r->tried = tried && !row.outdated;
+		r->violation = violation_find(p, lab, t);
+		snprintf(r->rule, sizeof r->rule, "%s", row.violated ? row.violated : r->tried ? row.last_rule : "");
 	}
 	arena_done(&arena);
-	if (!a && r->test && r->test->points && !r->violation.test && p &&
+	if (!a && r->test && r->test->points && !has_points && !violation_find(p, lab, NULL).test && p &&
 		progress_lab_points(p, lab, &ignored) >= (int)catalogue_points(lab))
 		*r = (struct road){ .lab = lab, .begun = true }; /* completed before that test was added */
 	return r->test;
 }
 
-bool road_find_in(struct road *r, const struct lab *lab, struct progress *p)
+static bool find_in(struct road *r, const struct lab *lab, struct progress *p, enum goal goal)
 {
 	const struct assignment *a = course_next_assignment(lab, NULL);
-	while (!find_among(r, lab, a, p))
+	while (!find_among(r, lab, a, p, goal))
 		if (!a || !(a = course_next_assignment(lab, a)))
 			return false;
 	return true;
+}
+
+bool road_find_in(struct road *r, const struct lab *lab, struct progress *p)
+{
+	return find_in(r, lab, p, FINISH_LAB);
+}
+
+bool road_is_practice(const struct lab *lab, struct progress *p)
+{
+	struct arena arena;
+	struct progress_row row = { .was_finished = false };
+	arena_init(&arena);
+	for (const struct test *t = lab->tests; p && t->id && !row.was_finished; t++)
+		progress_find(p, lab->id, t->id, &arena, &row, &(struct err){ "" });
+	arena_done(&arena);
+	return row.was_finished && road_is_done(lab, p);
 }
 
 bool road_is_done(const struct lab *lab, struct progress *p)
@@ -135,7 +165,7 @@ static void find_in_course(struct road *r, const struct course *c, struct progre
 		return;
 	for (const struct assignment *a = c->assignments; a < c->assignments + c->n; a++) {
 		const struct lab *lab = course_lab(a->lab_id);
-		if (find_among(r, lab, a, p)) {
+		if (find_among(r, lab, a, p, FINISH_LAB)) {
 			r->before = before && road_is_done(before, p) ? before : NULL;
 			return;
 		}
@@ -156,7 +186,7 @@ void road_find(struct road *r, const struct workspace *w, struct progress *p)
 {
 	const struct lab *working = choice_read(w).working;
 	bool skipped_to = working && is_on_road(w, working) && !course_omits(working);
-	if (skipped_to && road_find_in(r, working, p))
+	if (skipped_to && find_in(r, working, p, FINISH_ATTEMPT))
 		return;
 	find_in_order(r, w, p);
 	if (skipped_to && r->lab)
@@ -170,9 +200,9 @@ bool road_follow(const struct workspace *w, struct progress *p, const struct lab
 	struct road road;
 	struct err ignored; /* a read-only workspace keeps its place */
 	arena_init(&arena);
-	bool passed = progress_find(p, lab->id, t->id, &arena, &row, &ignored) == 1 && row.passes > 0;
+	bool passed = progress_find(p, lab->id, t->id, &arena, &row, &ignored) == 1 && progress_attempt_passed(&row);
 	arena_done(&arena);
-	if (passed || road_is_done(lab, p))
+	if (passed || !find_in(&road, lab, p, FINISH_ATTEMPT))
 		return false;
 	find_in_order(&road, w, p);
 	struct choice c = road_choice(w, p);

@@ -23,7 +23,7 @@ struct road {
 	bool begun;              /* some test of the lab was tried */
 	bool tried;              /* this test was */
 	char rule[160];          /* which rule it broke last time; "" */
-	struct violation violation; /* if the lab has one, its test comes first */
+	struct violation violation; /* of this test */
 	const struct lab *before;/* the lab that was finished before this one; or NULL */
 	const struct assignment *assignment; /* of the test; NULL without a course */
 };
@@ -37,12 +37,14 @@ struct choice road_choice(const struct workspace *, struct progress *);
 /* The part of the road that a lab is on. */
 enum leg road_leg(const struct workspace *, const struct choice *, const struct lab *);
 bool road_is_done(const struct lab *, struct progress *);
+/* Whether the lab was finished and then reset. No result can then make it unfinished. */
+bool road_is_practice(const struct lab *, struct progress *);
 /* Adds the lab's direct prerequisites that are not done, as in "vector, shard". False if there are none. */
 bool road_print_unmet(struct buf *, const struct lab *, struct progress *);
 /* The progress may be NULL: nothing was done yet. */
 void road_find(struct road *, const struct workspace *, struct progress *);
-/* Notes that the learner runs this test. If it has not passed yet, its lab becomes the current one, and the result is
- * true. Once that lab is done, the road continues where it was. */
+/* Notes that the learner runs this test. If this attempt has not passed it, its lab becomes the current one, and the
+ * result is true. Once the attempt is complete, the road continues where it was. */
 bool road_follow(const struct workspace *, struct progress *, const struct lab *, const struct test *);
 /* The same within one lab; false when all its tests have passed. */
 bool road_find_in(struct road *, const struct lab *, struct progress *);

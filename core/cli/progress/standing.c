@@ -35,7 +35,7 @@ struct standing standing_of(const struct assignment *a, struct progress *p)
 		s.earned += row.passes > 0 ? t->points : 0;
 		if (row.violated && !s.unsafe)
 			s.unsafe = t->test;
-		cap_applies |= row.violated && !(t->is_reweighted && t->weight == 0);
+		cap_applies |= row.violated && !row.kept && !(t->is_reweighted && t->weight == 0);
 	}
 	arena_done(&arena);
 	double most = a->points * a->safety_cap / 100;

@@ -362,7 +362,6 @@ static bool is_partial(const struct plan *p, const struct test_report *t)
 static void open_progress(struct plan *p, const struct workspace *w)
 {
 	struct err e = { "" };
-	progress_set_aside(w->state);
 	p->progress = progress_open(w->state, &e);
 	if (!p->progress) {
 		warn_not_recorded(&e);
@@ -413,7 +412,7 @@ static void record_test(struct plan *p, struct test_report *t)
 		.fabric = p->fabric->name, .first_seed = t->first_seed, .last_seed = t->last_seed, .violated = t->violated,
 		.violated_seed = t->violated_seed, .partial = is_partial(p, t),
 		.incomplete = t->skipped && !p->fabric->deterministic };
-	if (p->mode == TEST_FINISHED || (*t->violated && is_first_attempt(p, t)))
+	if (p->mode == TEST_FINISHED || (*t->violated && (is_first_attempt(p, t) || road_is_practice(p->lab, p->progress))))
 		r.violated = NULL;
 	struct err e;
 	if (progress_record(p->progress, &r, 1, &e) != 0)

@@ -1,10 +1,6 @@
 #include "course_update.h"
 
-#include <errno.h>
-#include <fcntl.h>
 #include <stdlib.h>
-#include <sys/file.h>
-#include <unistd.h>
 
 #include "course_copy.h"
 #include "course_text.h"
@@ -99,18 +95,6 @@ static bool report_changes(struct buf *b, const char *old_copy, const char *new_
 
 /* --- the update --- */
 
-/* The lock ends with the descriptor. A file system without locks goes unprotected. */
-static int lock_workspace(const struct workspace *w, struct err *e)
-{
-	int fd = open(w->root, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	if (fd < 0)
-		return err_errno(e, "cannot open %s", w->root);
-	if (flock(fd, LOCK_EX | LOCK_NB) == 0 || errno != EWOULDBLOCK)
-		return fd;
-	close(fd);
-	return err_set(e, "another `dlab course update` is running in this workspace");
-}
-
 static int add_labs(struct workspace *w, struct err *e)
 {
 	for (const struct lab *const *lab = registry_listed(); *lab; lab++)
@@ -145,16 +129,8 @@ static int switch_copy(struct workspace *w, const struct course *c, struct buf *
 
 int course_update(struct workspace *w, const struct course *c, struct buf *report, struct err *e)
 {
-	int lock = lock_workspace(w, e);
-	if (lock < 0)
-		return -1;
-	/* Another update may have ended since dlab.json was read. */
-	char *path = xasprintf("%s/dlab.json", w->root);
-	json_decref(w->doc);
-	w->doc = workspace_read(path, e);
-	bool done = w->doc && add_labs(w, e) == 0 && switch_copy(w, c, report, e) == 0 &&
-		course_readme_update(w->root, c, e) == 0;
-	free(path);
-	close(lock);
+	workspace_lock(w);
+	bool done = add_labs(w, e) == 0 && switch_copy(w, c, report, e) == 0 && course_readme_update(w->root, c, e) == 0;
+	workspace_unlock();
 	return done ? 0 : -1;
 }

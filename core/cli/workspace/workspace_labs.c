@@ -8,8 +8,33 @@
 #include "commonjs.h"
 #include "files.h"
 #include "java_flat.h"
+#include "locked_folder.h"
 #include "sdk_version.h"
 #include "server_lab.h"
+
+static struct { int fd, depth; } lock;
+
+void workspace_lock(struct workspace *w)
+{
+	if (lock.depth++ > 0)
+		return;
+	lock.fd = folder_wait_for_lock(w->root);
+	char *path = xasprintf("%s/dlab.json", w->root);
+	json_t *current = workspace_read(path, &(struct err){ "" });
+	if (current && !json_equal(current, w->doc)) {
+		json_decref(w->doc);
+		w->doc = json_incref(current);
+	}
+	json_decref(current);
+	free(path);
+}
+
+void workspace_unlock(void)
+{
+	assert(lock.depth > 0);
+	if (--lock.depth == 0)
+		close(lock.fd);
+}
 
 /* A line for each member, and for each lab, so that it reads well. */
 static void print_members(struct buf *b, const json_t *object, int depth)
@@ -168,11 +193,13 @@ static int need_lab(struct workspace *w, const struct lab *lab, bool may_restore
 	const struct language *language = language_in_workspace(json_get_string(w->doc, "language", ""), w->root, w->doc);
 	if (!language || lab_has_servers(lab))
 		return 0;
+	workspace_lock(w);
 	const json_t *entry = json_get(json_get(w->doc, "labs"), lab->id);
 	char *folder = language_lab_folder(language, w->root, lab->id);
 	bool lacks = workspace_lacks_program(folder, language, lab, entry);
 	if (is_program_gone(folder, language, lab, entry) && !(lacks && may_restore)) {
 		explain_missing_program(w, language, lab, folder, e);
+		workspace_unlock();
 		free(folder);
 		return -1;
 	}
@@ -185,6 +212,7 @@ static int need_lab(struct workspace *w, const struct lab *lab, bool may_restore
 		rc = cargo_drop_missing_members(w->root, e);
 	if (rc == 0 && file)
 		announce(w, lab, folder, file, created, entry);
+	workspace_unlock();
 	free(file);
 	free(folder);
 	return rc == 0 ? 0 : err_wrap(e, "cannot add the lab %s", lab->id);

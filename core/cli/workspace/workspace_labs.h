@@ -6,6 +6,10 @@
 #include "language.h"
 #include "workspace.h"
 
+/* Waits until no other command is changing the workspace, and then reads dlab.json again. Calls may nest. */
+void workspace_lock(struct workspace *);
+void workspace_unlock(void);
+
 bool workspace_has_lab(const struct workspace *, const struct lab *);
 /* True if the lab's folder lacks its program, and the starter would supply it. `entry` is the lab's in dlab.json, or
  * NULL. With a custom command, the program can be anywhere, so this is false. */
