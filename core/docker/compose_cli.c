@@ -167,8 +167,8 @@ static bool is_version_1(const char *version)
 
 int compose_cli_find(struct compose_cli *cli, const char *engine_socket, struct err *e)
 {
-	static const char advice[] = "install the package docker-compose-plugin (docker-compose-v2 on Ubuntu), or put a "
-		"current docker-compose on your PATH";
+	static const char advice[] = "install docker-compose-v2 on Ubuntu, or docker-compose on Debian 13. Debian 12 "
+		"has no current one, so get it from https://docs.docker.com/compose/install/linux/";
 	struct buf version = BUF_EMPTY;
 	*cli = (struct compose_cli){ .is_plugin = true, .host = xasprintf("unix://%s", engine_socket) };
 	if (!ask_version(cli, &version) || is_version_1(buf_cstr(&version)))

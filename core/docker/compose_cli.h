@@ -30,6 +30,12 @@ struct compose_process {
 int compose_cli_find(struct compose_cli *, const char *engine_socket, struct err *);
 void compose_cli_done(struct compose_cli *);
 
+/* As the user types it. */
+static inline const char *compose_cli_name(const struct compose_cli *cli)
+{
+	return cli->is_plugin ? "docker compose" : "docker-compose";
+}
+
 /* Runs a command to its end, and appends its stdout and stderr (either may be NULL). The error is Compose's own. */
 int compose_run(const struct compose_cli *, struct compose_command, struct buf *out, struct buf *warnings,
 	struct err *);

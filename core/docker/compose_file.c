@@ -40,8 +40,7 @@ static void add_labels(json_t *thing, const struct pods *pods, const char *node,
 	json_decref(labels);
 }
 
-/* The first replica keeps the service's name, so that references such as volumes_from still resolve. */
-static const char *service_key(const struct compose_node *node)
+const char *compose_service_key(const struct compose_node *node)
 {
 	return node->replica == 1 ? node->service : node->name;
 }
@@ -132,9 +131,50 @@ static json_t *dependencies_of(const struct compose_project *p, const json_t *se
 	for (const struct compose_node *node = p->node; node < p->node + p->nodes; node++) {
 		json_t *dependency = json_get(json_get(service, "depends_on"), node->service);
 		if (dependency)
-			json_object_set(all, service_key(node), dependency);
+			json_object_set(all, compose_service_key(node), dependency);
 	}
 	return all;
+}
+
+static void rename_member(json_t *object, const char *from, const char *to)
+{
+	if (json_get(object, from)) {
+		json_object_set(object, to, json_get(object, from));
+		json_object_del(object, from);
+	}
+}
+
+/* Compose rejects some of its own JSON: it omits a limit of 0, capitalizes the keys of a device, and quotes -1. */
+static void repair_limits(json_t *service)
+{
+	const char *key;
+	json_t *value;
+	json_object_foreach(json_get(service, "ulimits"), key, value)
+		if (json_is_object(value)) {
+			member_or(value, "soft", json_integer(0));
+			member_or(value, "hard", json_integer(0));
+		}
+	json_object_foreach(json_get(service, "blkio_config"), key, value)
+		for (size_t i = 0; i < json_array_size(value); i++) {
+			rename_member(json_array_get(value, i), "Path", "path");
+			rename_member(json_array_get(value, i), "Rate", "rate");
+			rename_member(json_array_get(value, i), "Weight", "weight");
+		}
+	if (strcmp(json_text(service, "memswap_limit"), "-1") == 0)
+		json_object_set_new(service, "memswap_limit", json_integer(-1));
+}
+
+/* These hooks run once for a service, before any replica starts. Their images follow the service's pull_policy. */
+static void adapt_pre_start(json_t *service, const struct compose_node *node)
+{
+	if (!json_get(service, "pre_start"))
+		return;
+	json_object_set_new(service, "pull_policy", json_string("missing"));
+	if (node->replica == 1)
+		return;
+	json_object_del(service, "pre_start");
+	json_object_set_new(json_get(service, "depends_on"), node->service,
+		json_pack("{s:s}", "condition", "service_started"));
 }
 
 static void adapt_service(json_t *service, const struct compose_project *p, const struct pods *pods, int node)
@@ -152,6 +192,8 @@ static void adapt_service(json_t *service, const struct compose_project *p, cons
 	json_object_set_new(service, "logging",
 		json_pack("{s:s, s:{s:s, s:s}}", "driver", "json-file", "options", "max-size", "20m", "max-file", "2"));
 	member_or(member_or(service, "environment", json_object()), "PYTHONUNBUFFERED", json_string("1"));
+	repair_limits(service);
+	adapt_pre_start(service, &p->node[node]);
 	add_labels(service, pods, p->node[node].name, "node");
 	free(image);
 }
@@ -165,7 +207,7 @@ static void add_pod(json_t *services, const struct compose_project *p, const str
 	add_published_ports(agent, p, node);
 	adapt_service(service, p, pods, node);
 	json_object_set_new(services, pods->pod[node].agent, agent);
-	json_object_set_new(services, service_key(&p->node[node]), service);
+	json_object_set_new(services, compose_service_key(&p->node[node]), service);
 }
 
 /* --- the project --- */

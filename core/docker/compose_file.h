@@ -9,6 +9,8 @@
 #include "compose_project.h"
 #include "docker_pods.h"
 
+/* The node's service in the result. The first replica keeps the name, for references such as volumes_from. */
+const char *compose_service_key(const struct compose_node *);
 /* The pods must have their names. The caller owns the result. */
 json_t *compose_file_rewrite(const struct compose_project *, const struct pods *);
 

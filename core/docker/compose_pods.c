@@ -2,16 +2,17 @@
 
 #include <arpa/inet.h>
 #include <errno.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/socket.h>
 
-#include "compose_clashes.h"
+#include "compose_data.h"
 #include "compose_file.h"
 #include "docker_sweep.h"
 #include "guard.h"
 
-enum { LATE_CREATION_MS = 1000, LATE_SWEEPS = 3 };
+enum { LATE_CREATION_MS = 1000, LATE_SWEEPS = 3, STOP_POLL_MS = 20 };
 
 static void name_containers(struct pods *p)
 {
@@ -19,16 +20,30 @@ static void name_containers(struct pods *p)
 		const struct compose_node *node = &p->cluster->compose->node[i];
 		const char *own = json_text(node->definition, "container_name");
 		struct pod pod = { .control = -1 };
-		if (*own)
+		if (*own && !node->is_name_taken)
 			snprintf(pod.name, sizeof pod.name, "%s", own);
-		else /* with a hyphen, the service x-agent would get the name of x's agent */
+		else /* with a hyphen, a replica would get the name of its agent */
 			snprintf(pod.name, sizeof pod.name, "%.40s_%s", p->run, node->name);
-		snprintf(pod.agent, sizeof pod.agent, "%.40s-%s-agent", p->run, node->name);
+		/* A reverse DNS lookup returns this name, and programs read the replica's number from its end. */
+		snprintf(pod.agent, sizeof pod.agent, "%.40s-%.64s-%d", p->run, node->service, node->replica);
 		p->pod[i] = pod;
 	}
 }
 
 /* --- creating --- */
+
+/* A new object, which is empty if `strings` is NULL. */
+static json_t *unescaped(json_t *strings)
+{
+	const char *key;
+	json_t *plain = json_object(), *value;
+	json_object_foreach(strings, key, value) {
+		char *text = compose_unescape(json_text(strings, key));
+		json_object_set_new(plain, key, json_string(text));
+		free(text);
+	}
+	return plain;
+}
 
 /* With the labels that `docker compose up` would give it, so that it is the user's own from now on. */
 static int create_volume(struct pods *p, const char *key, const json_t *volume, struct err *e)
@@ -36,12 +51,11 @@ static int create_volume(struct pods *p, const char *key, const json_t *volume, 
 	const char *name = json_get_string(volume, "name", key);
 	if (compose_is_external(volume) || docker_do(p->docker, "GET", NULL, NULL, e, "/volumes/%s", name) == 0)
 		return 0;
-	json_t *labels = json_pack("{s:s, s:s}", COMPOSE_LABEL_PROJECT, p->cluster->compose->name,
-		"com.docker.compose.volume", key);
-	json_object_update_missing(labels, json_get(volume, "labels"));
-	json_t *body = json_pack("{s:s, s:s, s:O*, s:o}", "Name", name,
-		"Driver", json_get_string(volume, "driver", "local"), "DriverOpts", json_get(volume, "driver_opts"),
-		"Labels", labels);
+	json_t *labels = unescaped(json_get(volume, "labels"));
+	json_object_set_new(labels, COMPOSE_LABEL_PROJECT, json_string(p->cluster->compose->name));
+	json_object_set_new(labels, "com.docker.compose.volume", json_string(key));
+	json_t *body = json_pack("{s:s, s:s, s:o, s:o}", "Name", name, "Driver", json_get_string(volume, "driver", "local"),
+		"DriverOpts", unescaped(json_get(volume, "driver_opts")), "Labels", labels);
 	if (docker_do(p->docker, "POST", body, NULL, e, "/volumes/create") != 0)
 		return err_wrap(e, "cannot create the volume %s", name);
 	return 0;
@@ -174,6 +188,7 @@ int compose_pods_open(struct pods *p, const struct cluster *cluster, struct err 
 		.networks = xcalloc((size_t)cluster->lanes->nodes, sizeof *p->networks) };
 	pods_name_run(p);
 	name_containers(p);
+	snprintf(cluster->compose->run, sizeof cluster->compose->run, "%s", p->run);
 	p->docker = docker_open(e);
 	if (!p->docker || docker_features(p->docker, &p->engine, e) != 0 || create_volumes(p, e) != 0)
 		return -1;
@@ -198,6 +213,36 @@ int compose_pods_start_services(const struct pods *p, struct compose_process *pr
 	int rc = compose_spawn(process, &p->cluster->compose->cli, command_for(p, "start", &text), e);
 	buf_done(&text);
 	return rc;
+}
+
+/* The session has blocked SIGINT, and leaves pending the one that ended it. */
+static bool is_interrupted_within(long ms)
+{
+	sigset_t interrupt;
+	sigemptyset(&interrupt);
+	sigaddset(&interrupt, SIGINT);
+	return sigtimedwait(&interrupt, NULL, &(struct timespec){ .tv_nsec = ms * NS_PER_MS }) == SIGINT;
+}
+
+void compose_pods_stop_services(struct pods *p)
+{
+	struct buf text = BUF_EMPTY;
+	struct err ignored; /* the sweep stops whatever still runs */
+	struct compose_process process;
+	struct compose_command stop = command_for(p, "stop", &text);
+	for (int i = 0; i < p->count; i++) /* the agents keep the network up meanwhile */
+		json_array_append_new(stop.words, json_string(compose_service_key(&p->cluster->compose->node[i])));
+	is_interrupted_within(0);
+	puts("Stopping the services, so that they can save their data. Press Ctrl-C to kill them.");
+	fflush(stdout);
+	compose_spawn(&process, &p->cluster->compose->cli, stop, &ignored);
+	while (compose_poll(&process, &ignored) > 0)
+		if (is_interrupted_within(STOP_POLL_MS)) {
+			pods_each(p, lanes_all_nodes(p->cluster->lanes), "kill", &ignored);
+			break;
+		}
+	compose_stop(&process);
+	buf_done(&text);
 }
 
 int compose_pods_dial(const struct pods *p, int node, struct dialled *d)

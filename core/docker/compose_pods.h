@@ -12,6 +12,8 @@
 int compose_pods_open(struct pods *, const struct cluster *, struct err *);
 /* Does not wait, because health checks may take long. */
 int compose_pods_start_services(const struct pods *, struct compose_process *, struct err *);
+/* Waits for `docker compose stop`, which follows their dependencies, signals and grace periods. SIGINT kills them. */
+void compose_pods_stop_services(struct pods *);
 /* As fabric_ops.dial, to the node's first published port. */
 int compose_pods_dial(const struct pods *, int node, struct dialled *);
 

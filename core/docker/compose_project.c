@@ -32,10 +32,38 @@ static json_t *project_command(const struct compose_project *p, json_t *words)
 	return all;
 }
 
+static bool has_file(const char *folder, const char *name)
+{
+	char *path = xasprintf("%s/%s", folder, name);
+	bool exists = file_exists(path);
+	free(path);
+	return exists;
+}
+
+/* Compose takes the first file of $COMPOSE_FILE, or else searches this folder and those above it. */
+static char *default_folder(void)
+{
+	const char *listed = getenv("COMPOSE_FILE"), *separator = getenv("COMPOSE_PATH_SEPARATOR");
+	if (listed && *listed) {
+		char *first = xasprintf("%.*s", (int)strcspn(listed, separator && *separator ? separator : ":"), listed);
+		char *folder = xstrdup(dirname(first));
+		free(first);
+		return folder;
+	}
+	static const char *const names[] = { "compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml" };
+	char *folder = realpath(".", NULL);
+	for (char *slash; folder && (slash = strrchr(folder, '/')); *slash = '\0')
+		for (size_t i = 0; i < ARRAY_LEN(names); i++)
+			if (has_file(folder, names[i]))
+				return folder;
+	free(folder);
+	return xstrdup(".");
+}
+
 static int choose_files(struct compose_project *p, const json_t *files, const json_t *profiles, struct err *e)
 {
 	char *first = xstrdup(json_array_size(files) ? json_string_value(json_array_get(files, 0)) : ".");
-	p->folder = xstrdup(dirname(first));
+	p->folder = json_array_size(files) ? xstrdup(dirname(first)) : default_folder();
 	free(first);
 	p->options = json_array();
 	add_option(p->options, "--file", files);
@@ -82,6 +110,15 @@ static int read_config(struct compose_project *p, struct err *e)
 		return err_wrap(e, "Compose cannot read the project");
 	p->name = json_text(p->config, "name");
 	return *p->name ? 0 : err_set(e, "this Compose is too old to report the project's name: install a current one");
+}
+
+char *compose_unescape(const char *text)
+{
+	char *plain = xstrdup(text), *to = plain;
+	for (; *text; text += text[0] == '$' && text[1] == '$' ? 2 : 1)
+		*to++ = *text;
+	*to = '\0';
+	return plain;
 }
 
 /* --- what cannot be supported --- */
@@ -207,10 +244,28 @@ char *compose_image_of(const struct compose_project *p, const struct compose_nod
 	const char *image = json_text(node->definition, "image");
 	if (*image)
 		return xstrdup(image);
-	char *built = xasprintf("%s-%s", p->name, node->service);
+	char *built = xasprintf("%s%c%s", p->name, p->separator, node->service);
 	for (char *c = built; *c; c++)
 		*c = (char)tolower((unsigned char)*c);
 	return built;
+}
+
+/* Compose joins the names with an underscore before version 2.8, and in its compatibility mode. */
+static void find_separator(struct compose_project *p)
+{
+	const struct compose_node *node = p->node, *end = p->node + p->nodes;
+	while (node < end && json_get(node->definition, "image"))
+		node++;
+	if (node == end)
+		return;
+	struct buf images = BUF_EMPTY;
+	const struct compose_command list = { .words = project_command(p, json_pack("[ss]", "config", "--images")) };
+	char *line = xasprintf("\n%s_%s\n", p->name, node->service);
+	buf_char(&images, '\n');
+	compose_run(&p->cli, list, &images, NULL, &(struct err){ "" });
+	p->separator = strcasestr(buf_cstr(&images), line) ? '_' : '-';
+	free(line);
+	buf_done(&images);
 }
 
 static bool has_image(struct docker *d, const struct compose_project *p, const struct compose_node *node)
@@ -227,14 +282,27 @@ static bool needs_image(struct docker *d, const struct compose_project *p, const
 	return word_in(json_text(node->definition, "pull_policy"), "always build") || !has_image(d, p, node);
 }
 
-/* `verb` is "build" or "pull". */
-static int fetch_images(struct docker *d, const struct compose_project *p, const char *verb, struct err *e)
+/* The order of `docker compose up`. PULL is last, because a service may use the image that another one builds. */
+enum fetch_step { PULL_INSTEAD_OF_BUILD, BUILD, PULL, FETCH_STEPS };
+
+static bool is_fetched_in(enum fetch_step step, struct docker *d, const struct compose_project *p,
+	const struct compose_node *node)
 {
+	const char *policy = json_text(node->definition, "pull_policy");
+	if (!json_get(node->definition, "build"))
+		return step == PULL && needs_image(d, p, node);
+	if (step == PULL_INSTEAD_OF_BUILD)
+		return json_get(node->definition, "image") && !word_in(policy, "build never") && needs_image(d, p, node);
+	return step == BUILD && (strcmp(policy, "build") == 0 || !has_image(d, p, node));
+}
+
+static int fetch_images(struct docker *d, const struct compose_project *p, enum fetch_step step, struct err *e)
+{
+	const char *verb = step == BUILD ? "build" : "pull";
 	struct buf names = BUF_EMPTY;
 	json_t *words = json_pack("[s]", verb);
 	for (const struct compose_node *node = p->node; node < p->node + p->nodes; node++) {
-		const char *own_verb = json_get(node->definition, "build") ? "build" : "pull";
-		if (node->replica > 1 || strcmp(own_verb, verb) != 0 || !needs_image(d, p, node))
+		if (node->replica > 1 || !is_fetched_in(step, d, p, node))
 			continue;
 		json_array_append_new(words, json_string(node->service));
 		buf_printf(&names, "%s%s", names.n ? ", " : "", node->service);
@@ -245,7 +313,7 @@ static int fetch_images(struct docker *d, const struct compose_project *p, const
 			.shows_progress = true };
 		printf("Running `docker compose %s` for %s.\n", verb, buf_cstr(&names));
 		fflush(stdout);
-		if (compose_run(&p->cli, fetch, NULL, NULL, e) != 0)
+		if (compose_run(&p->cli, fetch, NULL, NULL, e) != 0 && step != PULL_INSTEAD_OF_BUILD)
 			rc = err_set(e, "`docker compose %s` failed for %s; its output above gives the reason", verb, names.s);
 	}
 	json_decref(words);
@@ -291,14 +359,15 @@ static int prepare(struct compose_project *p, struct docker *d, struct err *e)
 	if (read_config(p, e) != 0 || add_nodes(p, e) != 0 || check_networks(p, e) != 0)
 		return -1;
 	add_ports(p);
+	find_separator(p);
 	docker_sweep_or_warn(d); /* the leftovers of a killed run may hold the project's names */
-	if (compose_check_clashes(d, p, e) != 0)
+	if (compose_resolve_clashes(d, p, e) != 0)
 		return -1;
 	warn_of_host_route(p);
 	warn_of_old_builds(d, p);
-	/* Building comes first, because one service may use the image that another one builds. */
-	if (fetch_images(d, p, "build", e) != 0 || fetch_images(d, p, "pull", e) != 0)
-		return -1;
+	for (enum fetch_step step = 0; step < FETCH_STEPS; step++)
+		if (fetch_images(d, p, step, e) != 0)
+			return -1;
 	return docker_prepare_images(d, NULL, e);
 }
 

@@ -16,6 +16,7 @@ struct compose_node {
 	const char *service; /* borrowed from the config, as the next */
 	json_t *definition;
 	int replica;         /* from 1 */
+	bool is_name_taken;  /* another container has its container_name, so that is only its host name */
 };
 
 /* A published port. dlab listens on it, and forwards to a port that the engine chooses. */
@@ -36,6 +37,8 @@ struct compose_project {
 	char *folder;     /* owned; where .env is */
 	json_t *config;   /* owned */
 	const char *name; /* borrowed from the config */
+	char separator;   /* between the project and the service in the name of a built image */
+	char run[64];     /* the name under which Compose knows the run, once the pods are up */
 	struct compose_node node[NODES_MAX];
 	int nodes;
 	struct buf node_names;     /* for lanes_name_nodes */
@@ -50,6 +53,8 @@ struct compose_project *compose_project_open(const json_t *files, const json_t *
 void compose_project_close(struct compose_project *); /* NULL is harmless */
 /* The service's `image`, or the name that Compose gives to its build. The caller frees it. */
 char *compose_image_of(const struct compose_project *, const struct compose_node *);
+/* A string of the config as the engine must get it: the config has $$ for each $. The caller frees it. */
+char *compose_unescape(const char *);
 /* Whether the file chooses this network's name. Otherwise the run uses a name of its own. */
 bool compose_network_is_named(const struct compose_project *, const char *key, const json_t *network);
 

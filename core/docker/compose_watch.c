@@ -7,7 +7,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "compose_project.h"
+#include "compose_data.h"
 #include "docker_sweep.h"
 #include "docker_talk.h"
 
@@ -18,6 +18,7 @@ struct watched_service {
 	int64_t logged_ns;   /* the engine's wall-clock time of the latest line */
 	int exit_code;
 	int64_t exit_due_ns; /* it has exited, which is reported after its last lines, or at this time; 0: it has not */
+	struct docker_call stop;
 };
 
 struct compose_watch {
@@ -26,6 +27,7 @@ struct compose_watch {
 	void *ctx;
 	int epoll;
 	struct talk events;
+	bool has_own_event; /* the events before the first one of this run are history */
 	struct watched_service service[NODES_MAX];
 };
 
@@ -104,6 +106,80 @@ static void follow_log(struct compose_watch *w, int node)
 	free(path);
 }
 
+/* --- other copies of a service --- */
+
+static bool is_own(const struct compose_watch *w, const json_t *labels)
+{
+	return strcmp(json_text(labels, DOCKER_LABEL_RUN), w->pods->run) == 0;
+}
+
+/* The caller owns them. NULL if the engine does not answer, which the stream of events reports. */
+static json_t *list_containers(const struct compose_watch *w)
+{
+	json_t *all = NULL;
+	docker_do(w->pods->docker, "GET", NULL, &all, &(struct err){ "" }, "/containers/json?all=1");
+	return all;
+}
+
+static const json_t *own_container(const struct compose_watch *w, const json_t *all, int node)
+{
+	for (size_t i = 0; i < json_array_size(all); i++) {
+		const json_t *one = json_array_get(all, i);
+		if (is_own(w, json_get(one, "Labels")) && strcmp(container_name(one), w->pods->pod[node].name) == 0)
+			return one;
+	}
+	return NULL;
+}
+
+/* A copy that is running, or whose id is `created`. If there is one, it reports that the node `outcome`. */
+static const json_t *find_copy(struct compose_watch *w, const json_t *all, int node, const char *created,
+	const char *outcome)
+{
+	const struct compose_project *project = w->pods->cluster->compose;
+	const json_t *own = own_container(w, all, node);
+	for (size_t i = 0; own && i < json_array_size(all); i++) {
+		const json_t *other = json_array_get(all, i);
+		bool may_write = container_is_running(other) || strcmp(json_text(other, "Id"), created) == 0;
+		if (!may_write || is_own(w, json_get(other, "Labels")))
+			continue;
+		const char *data = compose_contested_data(w->pods->docker, project, node, own, other);
+		if (!data)
+			continue;
+		const char *name = project->node[node].name;
+		printf("Two copies of %s could corrupt %s. Stop the container %s before you type `start %s`.\n", name, data,
+			container_name(other), name);
+		char *note = xasprintf("%s %s: its copy %s writes to %s", name, outcome, container_name(other), data);
+		w->report(w->ctx, node, "note", slice_of(note));
+		free(note);
+		return other;
+	}
+	return NULL;
+}
+
+/* A service can save its data while its copy has only been created. Once both run, every write may corrupt it. */
+static void yield_to_copies(struct compose_watch *w, const char *created)
+{
+	json_t *all = list_containers(w);
+	for (int node = 0; node < w->pods->count; node++) {
+		const json_t *own = own_container(w, all, node);
+		const json_t *copy = container_is_running(own) ? find_copy(w, all, node, created, "must stop") : NULL;
+		if (!copy)
+			continue;
+		docker_call_done(&w->service[node].stop);
+		docker_send(w->pods->docker, &w->service[node].stop, "POST", NULL, "/containers/%s/%s", json_text(own, "Id"),
+			container_is_running(copy) ? "kill" : "stop");
+	}
+	json_decref(all);
+}
+
+bool compose_watch_may_start(struct compose_watch *w, int node)
+{
+	json_t *all = list_containers(w);
+	bool may_start = !find_copy(w, all, node, "", "stays down");
+	json_decref(all);
+	return may_start;
+}
+
 /* --- starts and exits --- */
 
 static void report_exit(struct compose_watch *w, int node)
@@ -132,7 +208,14 @@ static void hear_event(struct compose_watch *w, const json_t *event)
 	const json_t *attributes = json_get(json_get(event, "Actor"), "Attributes");
 	const char *action = json_text(event, "Action");
 	int node = lane_find(w->pods->cluster->lanes, slice_of(json_text(attributes, DOCKER_LABEL_NODE)));
-	if (!lane_is_node(w->pods->cluster->lanes, node) || strcmp(json_text(attributes, DOCKER_LABEL_ROLE), "node") != 0)
+	bool is_service = is_own(w, attributes) && lane_is_node(w->pods->cluster->lanes, node) &&
+		strcmp(json_text(attributes, "name"), w->pods->pod[node].name) == 0;
+	w->has_own_event |= is_own(w, attributes);
+	if (strcmp(action, "start") == 0 && (is_service || (w->has_own_event && !is_own(w, attributes))))
+		yield_to_copies(w, "");
+	else if (strcmp(action, "create") == 0 && w->has_own_event && !is_own(w, attributes))
+		yield_to_copies(w, json_text(json_get(event, "Actor"), "ID"));
+	if (!is_service)
 		return;
 	if (strcmp(action, "start") == 0) {
 		report_start(w, node);
@@ -189,11 +272,9 @@ struct compose_watch *compose_watch_open(const struct pods *pods, compose_report
 	*w = (struct compose_watch){ .pods = pods, .report = report, .ctx = ctx, .epoll = epoll };
 	for (int node = 0; node < pods->count; node++)
 		w->service[node].log.fd = -1;
-	/* The filter is {"label":["org.dlab.run=RUN"]}. The engine answers before it subscribes, hence `since`. */
-	char *path = xasprintf("/events?since=1&filters=%%7B%%22label%%22%%3A%%5B%%22%s%%3D%s%%22%%5D%%7D",
-		DOCKER_LABEL_RUN, pods->run);
+	/* The filter is {"type":["container"]}. The engine answers before it subscribes, hence `since`. */
+	const char *path = "/events?since=1&filters=%7B%22type%22%3A%5B%22container%22%5D%7D";
 	w->events = (struct talk){ .fd = docker_stream(pods->docker, path, e), .framing = TALK_UNFRAMED };
-	free(path);
 	if (w->events.fd < 0) {
 		compose_watch_close(w);
 		return NULL;
@@ -206,8 +287,10 @@ void compose_watch_close(struct compose_watch *w)
 {
 	if (!w)
 		return;
-	for (int node = 0; node < w->pods->count; node++)
+	for (int node = 0; node < w->pods->count; node++) {
 		close_stream(w, &w->service[node].log);
+		docker_call_done(&w->service[node].stop);
+	}
 	close_stream(w, &w->events);
 	close(w->epoll);
 	free(w);

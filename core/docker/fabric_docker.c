@@ -407,6 +407,8 @@ static bool hear(struct fabric *f, const struct said *s)
 		hear_up(f, node);
 	if (slice_is(word, "capture") && f->capture)
 		packet_capture_hear(f->capture, f->now, node, rest);
+	if (slice_is(word, "note") && f->services)
+		router_say(&f->router, f->now, EVENT_NOTE, LANE_NONE, 0, rest);
 	if (!alive)
 		return true;
 	if (slice_is(word, "out"))
@@ -903,6 +905,8 @@ static int wait_hello(struct fabric *f, struct err *e)
 static void free_fabric(struct fabric *f, bool keep_pods)
 {
 	compose_stop(&f->compose_start);
+	if (f->services)
+		compose_pods_stop_services(&f->pods);
 	compose_watch_close(f->services);
 	for (int i = 0; i < f->pods.count; i++) {
 		struct docker_node *n = &f->node[i];
@@ -1432,9 +1436,11 @@ static int pause_nodes(struct fabric *f, lane_set wanted, bool pause, struct err
 
 static int start_nodes(struct fabric *f, lane_set nodes, struct err *e)
 {
-	for (int i = 0; i < nodes_of(f); i++)
-		if ((nodes & lane_bit(i)) && f->router.node[i].phase == NODE_DOWN && docker_fabric_start(f, i, e) != 0)
+	for (int i = 0; i < nodes_of(f); i++) {
+		bool is_wanted = (nodes & lane_bit(i)) && f->router.node[i].phase == NODE_DOWN;
+		if (is_wanted && (!f->services || compose_watch_may_start(f->services, i)) && docker_fabric_start(f, i, e) != 0)
 			return -1;
+	}
 	return 0;
 }
 

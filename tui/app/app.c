@@ -401,6 +401,7 @@ static int show(const struct app_spec *spec, struct err *e)
 	if (a.term) {
 		loop(&a);
 		term_close(a.term);
+		live_await_services(a.control.live);
 	}
 	control_stop(&a.control);
 	presenter_end(&a.presenter);

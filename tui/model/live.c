@@ -20,6 +20,7 @@ struct live {
 	int ended;      /* pidfd */
 	int in, err;    /* ours, not blocking */
 	bool sim;
+	bool has_services; /* of a Compose project */
 	char *path;     /* owned */
 	struct buf queue; /* owned; lines that it has not taken yet */
 	struct buf words; /* owned; its stderr */
@@ -89,6 +90,8 @@ static struct live *spawn(const struct live_spec *spec, struct err *e)
 	fcntl(err[0], F_SETFL, O_NONBLOCK);
 	*l = (struct live){ .pid = pid, .ended = ended, .in = in[1], .err = err[0], .sim = spec->sim,
 		.path = xstrdup(spec->store) };
+	for (char *const *word = spec->argv; *word && strcmp(*word, "--") != 0; word++)
+		l->has_services |= strcmp(*word, "--compose") == 0;
 	return l;
 }
 
@@ -223,6 +226,22 @@ const char *live_error(struct live *l)
 		if (strncmp(words, prefixes[i], strlen(prefixes[i])) == 0)
 			return words + strlen(prefixes[i]);
 	return words;
+}
+
+void live_await_services(struct live *l)
+{
+	if (!l || !l->has_services || has_ended(l, 0))
+		return;
+	sigset_t interrupt;
+	sigemptyset(&interrupt);
+	sigaddset(&interrupt, SIGINT);
+	sigprocmask(SIG_BLOCK, &interrupt, NULL);
+	puts("Stopping the services, so that they can save their data. Press Ctrl-C to kill them.");
+	fflush(stdout);
+	kill(l->pid, SIGTERM);
+	while (!live_over(l))
+		if (sigtimedwait(&interrupt, NULL, &(struct timespec){ .tv_nsec = LOOK_MS * NS_PER_MS }) == SIGINT)
+			kill(l->pid, SIGINT);
 }
 
 void live_stop(struct live *l)

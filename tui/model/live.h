@@ -42,6 +42,9 @@ bool live_over(struct live *);
 const char *live_words(struct live *);
 /* The same without the program's name in front, for use in another message. */
 const char *live_error(struct live *);
+/* Once the dashboard has left the terminal: ends a Compose project, however long its services take to stop. It blocks
+ * SIGINT, and passes it on. NULL and other runs are ignored. */
+void live_await_services(struct live *);
 /* Asks it to end, waits a moment, and ends it. Its file stays. */
 void live_stop(struct live *);
 

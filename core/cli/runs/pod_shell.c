@@ -7,7 +7,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "docker_api.h"
+#include "compose_data.h"
+#include "docker_sweep.h"
 
 enum { NO_DOCKER_COMMAND = 127 };
 
@@ -26,13 +27,14 @@ static const char shell_script[] =
 static char *find_agent(struct docker *d, pid_t owner, const char *node, struct err *e)
 {
 	json_t *list = NULL;
-	/* The filter is {"name":["dlab-OWNER-......-NODE-agent"]}. */
+	/* The filter is {"name":["^/?dlab-OWNER-"],"label":["org.dlab.role=agent","org.dlab.node=NODE"]}. */
 	if (docker_do(d, "GET", NULL, &list, e,
-			"/containers/json?filters=%%7B%%22name%%22%%3A%%5B%%22dlab-%ld-......-%s-agent%%22%%5D%%7D",
-			(long)owner, node) != 0)
+			"/containers/json?filters=%%7B%%22name%%22%%3A%%5B%%22%%5E/%%3Fdlab-%ld-%%22%%5D%%2C"
+			"%%22label%%22%%3A%%5B%%22%s%%3Dagent%%22%%2C%%22%s%%3D%s%%22%%5D%%7D",
+			(long)owner, DOCKER_LABEL_ROLE, DOCKER_LABEL_NODE, node) != 0)
 		return NULL;
-	const char *name = json_string_value(json_array_get(json_get(json_array_get(list, 0), "Names"), 0));
-	char *copy = name ? xstrdup(name + (*name == '/')) : NULL;
+	const char *name = container_name(json_array_get(list, 0));
+	char *copy = *name ? xstrdup(name) : NULL;
 	if (!copy)
 		err_set(e, "the containers of %s are not running", node);
 	json_decref(list);

@@ -80,6 +80,8 @@ static int name_width(const struct compose_project *project)
 
 void published_ports_announce(const struct port_forward *f, const struct compose_project *project, struct buf *summary)
 {
+	printf("To run a command in a service, use `%s -p %s exec SERVICE COMMAND`.\n", compose_cli_name(&project->cli),
+		project->run);
 	printf("The project has started, and Ctrl-C stops it. %s",
 		project->ports ? "Connect your own client to a node:" : "It publishes no ports.");
 	for (int i = 0, listeners = 0; i < project->ports; i++) {
