@@ -232,7 +232,7 @@ int docker_check(const struct docker_call *call, struct err *e)
 	const char *said = json_get_string(doc, "message", NULL);
 	if (said && strcasestr(said, "no space left on device"))
 		err_set(e, "the disk of the Docker engine at %s is full: check usage with `docker system df` "
-			"and free space with `docker system prune` (%.500s)", call->docker->socket, said);
+			"and free space with `docker image prune` (%.500s)", call->docker->socket, said);
 	else if (said)
 		err_set(e, "the Docker engine returned an error: %.900s", said);
 	else

@@ -62,7 +62,7 @@ static int make_network(struct pods *p, struct err *e)
 			return err_wrap(e, "cannot create a network");
 	}
 	return err_set(e, "every subnet from 10.199.0.0/24 to 10.199.255.0/24 is in use: "
-		"remove unused networks with `docker network prune`");
+		"see `docker network ls`, and remove a network that you do not need");
 }
 
 /* --- what both containers have --- */

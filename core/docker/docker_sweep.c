@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "compose_data.h"
 #include "owner.h"
 
 enum { SESSION_LIMIT_MS = 10000, BEFORE_RUN_LIMIT_MS = 500, PAUSE_MS = 50 };
@@ -34,6 +35,25 @@ static const struct kind {
 };
 enum { KINDS = ARRAY_LEN(kinds) };
 
+/* An image that was committed from a container of ours passes the labels on to the user's own containers. */
+static void drop_inherited(struct docker *d, json_t *things)
+{
+	json_t *image = NULL;
+	for (size_t i = json_array_size(things); i-- > 0;) {
+		const json_t *thing = json_array_get(things, i);
+		const char *id = json_text(thing, "ImageID");
+		if (*id && strcmp(id, json_text(image, "Id")) != 0) {
+			json_decref(image);
+			image = NULL;
+			docker_do(d, "GET", NULL, &image, &(struct err){ "" }, "/images/%s/json", id);
+		}
+		const json_t *owner = json_get(json_get(thing, "Labels"), DOCKER_LABEL_OWNER);
+		if (!owner || json_equal(owner, json_get(json_get(json_get(image, "Config"), "Labels"), DOCKER_LABEL_OWNER)))
+			json_array_remove(things, i);
+	}
+	json_decref(image);
+}
+
 /* Things of one kind with the label (and value, when that is not NULL); owned. NULL and an error. */
 static json_t *list(struct docker *d, const struct kind *k, const char *label, const char *value, struct err *e)
 {
@@ -44,12 +64,36 @@ static json_t *list(struct docker *d, const struct kind *k, const char *label, c
 		return NULL;
 	json_t *array = k->array ? json_incref(json_get(doc, k->array)) : json_incref(doc);
 	json_decref(doc);
+	drop_inherited(d, array);
 	return json_is_array(array) ? array : (json_decref(array), json_array());
+}
+
+static bool is_running_service(const json_t *thing)
+{
+	const json_t *labels = json_get(thing, "Labels");
+	return json_get(labels, COMPOSE_LABEL_PROJECT) && strcmp(json_text(labels, DOCKER_LABEL_ROLE), "node") == 0 &&
+		container_is_running(thing);
+}
+
+/* A Compose project's services get their grace period even if dlab was killed, because they may have data to save. */
+static void stop_services(struct docker *d, const json_t *things)
+{
+	struct docker_call *calls = xcalloc(json_array_size(things) + 1, sizeof *calls);
+	size_t n = 0;
+	for (size_t i = 0; i < json_array_size(things); i++)
+		if (is_running_service(json_array_get(things, i)))
+			docker_send(d, &calls[n++], "POST", NULL, "/containers/%s/stop",
+				json_text(json_array_get(things, i), "Id"));
+	docker_finish(d, calls, n, &(struct err){ "" });
+	while (n > 0)
+		docker_call_done(&calls[--n]);
+	free(calls);
 }
 
 /* Asks for all removals at once. Some are refused while another is under way: the caller looks again. */
 static void remove_all(struct docker *d, const struct kind *k, const json_t *things, struct err *refusal)
 {
+	stop_services(d, things);
 	size_t n = json_array_size(things);
 	struct docker_call *calls = xcalloc(n + 1, sizeof *calls);
 	for (size_t i = 0; i < n; i++) {

@@ -3,7 +3,7 @@
  *
  * A session is one process of dlab: its marker (guard.h) is the label. The owner is its process: number, start, pid
  * namespace and the machine's boot. Of a process in another pid namespace one cannot say whether
- * it lives: it is left alone. */
+ * it lives: it is left alone. So is a container that only has the labels from its image. */
 #ifndef DLAB_DOCKER_SWEEP_H
 #define DLAB_DOCKER_SWEEP_H
 
