@@ -9,14 +9,18 @@ import signal
 import socket
 import sqlite3
 import subprocess
+import sys
 import urllib.request
 from pathlib import Path
 
-from engine import BASE, Engine, docker, find_compose, left
+from engine import BASE, Engine, docker, find_compose, left, soak
 from harness import DLAB, ROOT, SOAK, dlab, run, run_functions, tally
 from serving import reserved_port
 from trace_truth import untruths
 from waiting import WAIT_S, eventually
+
+sys.path.append(str(ROOT / "tests/debug"))
+from terminal import Terminal  # noqa: E402
 
 PROJECT = f"dlab-test-{os.getpid()}"
 SUBNET = f"10.198.{os.getpid() % 250}"
@@ -24,6 +28,8 @@ REPLICA = "a-replica-with-a-long-name"
 RESTARTS = 100 if SOAK else 2
 KINDS = ("unicast", "broadcast", "multicast")
 COMPOSE = find_compose()
+# It saves its host name when it is asked to stop.
+SAVER = ["sh", "-c", "trap 'hostname >>/data/saved; exit' TERM; echo ready; sleep infinity & wait"]
 
 
 class Cluster:
@@ -86,10 +92,35 @@ class Cluster:
 
 def write_project(**services):
     """JSON is YAML too. Each service is one that sleeps, with these keys."""
-    sleeper = {"image": BASE, "command": ["sleep", "infinity"]}
-    networks = services.pop("networks", {})
-    Path("compose.yaml").write_text(json.dumps(
-        {"name": PROJECT, "networks": networks, "services": {name: sleeper | keys for name, keys in services.items()}}))
+    sleeper = {"image": BASE, "command": ["sleep", "infinity"], "stop_signal": "SIGKILL"}
+    project = {"name": PROJECT} | {key: services.pop(key, {}) for key in ("networks", "volumes", "secrets")}
+    project["services"] = {name: {key: value for key, value in (sleeper | keys).items() if value is not None}
+                           for name, keys in services.items()}
+    Path("compose.yaml").write_text(json.dumps(project))
+
+
+def saver(name, source="./data", **more):
+    return {"command": SAVER, "stop_signal": "SIGTERM", "hostname": name, "volumes": [f"{source}:/data"], **more}
+
+
+@contextlib.contextmanager
+def started(*savers):
+    with contextlib.closing(Cluster()) as cluster:
+        cluster.wait_for_start()
+        for node in savers:
+            cluster.wait(lambda: "ready" in cluster.events(node, "log"), f"{node} to be ready")
+        yield cluster
+
+
+@contextlib.contextmanager
+def container(name, *words):
+    """One of the user's own, which is running."""
+    name = f"{PROJECT}-{name}"
+    try:
+        run("docker", "run", "-d", "--network", "none", "--name", name, *words)
+        yield name
+    finally:
+        docker("rm", "-fv", name)
 
 
 def refusal(*words, status=3, **options):
@@ -111,6 +142,10 @@ def check_names_and_settings(cluster, port):
     assert cluster.get("leader", "/name", port=1)["port"] == 8001
     assert cluster.get("web-1", "/name")["host"] != cluster.get("web-2", "/name")["host"]
     cluster.get(REPLICA, "/name")
+    name = re.search(r"compose -p (\S+) exec SERVICE", cluster.output())[1]
+    lookup = compose("-p", name, "exec", "-T", "leader", "sh", "-c",
+                     "getent hosts $(getent hosts web-2 | cut -d' ' -f1)")
+    assert re.search(r"-web-2\.", lookup), lookup
     for host, name in {"leader": "leader", "boss": "leader", "primary": "leader", f"{PROJECT}-leader-1": "leader",
                        f"{PROJECT}-replica": "replica"}.items():
         assert cluster.get("web-2", f"/ask/{host}").get("name") == name, host
@@ -245,19 +280,160 @@ def a_killed_dlab_leaves_only_the_users_own():
         compose("down")
 
 
-def a_name_that_is_taken_is_refused():
-    name = f"{PROJECT}-taken"
-    docker("create", "--name", name, BASE, "true")
-    docker("network", "create", "--subnet", f"{SUBNET}.0/24", name)
+def stopped_containers_and_their_networks_stay():
+    networks = {"default": {"ipam": {"config": [{"subnet": f"{SUBNET}.0/24"}]}}, "back": {"name": f"{PROJECT}-back"}}
+    write_project(db={"container_name": f"{PROJECT}-db", "volumes": ["/data"], "networks": ["default", "back"]},
+                  networks=networks)
     try:
-        write_project(web={"container_name": name})
-        assert f"docker container rm {name}" in refusal()
-        for network in {"name": name}, {"ipam": {"config": [{"subnet": f"{SUBNET}.0/24"}]}}:
-            write_project(web={}, networks={"default": network})
-            assert f"docker network rm {name}" in refusal()
+        compose("up", "-d")
+        compose("exec", "-T", "db", "touch", "/data/row")
+        advice = re.search(r"stop it with `(.*)`", refusal())[1]
+        run(*advice.split(), cwd="/")
+        before = users_things()
+        with started():
+            pass
+        assert users_things() == before
+        assert f"{SUBNET}.0/24: change the subnet" in refusal(env={"COMPOSE_PROJECT_NAME": f"{PROJECT}-other"})
+        compose("start")
+        compose("exec", "-T", "db", "test", "-e", "/data/row")
     finally:
-        removed = [docker(kind, "rm", name).returncode for kind in ("container", "network")]
-    assert removed == [0, 0], "they were still there"
+        compose("down", "-v")
+
+
+def a_container_that_inherits_our_labels_stays():
+    write_project(db={})
+    try:
+        with started() as cluster:
+            own = docker("ps", "-q", "--filter", f"name=^dlab-{cluster.process.pid}-.*_db$").stdout.strip()
+            run("docker", "commit", own, f"{PROJECT}-snapshot")
+            run("docker", "create", "--name", f"{PROJECT}-kept", f"{PROJECT}-snapshot")
+        Path("tmp").mkdir()
+        dlab("clean", env={"TMPDIR": os.path.abspath("tmp")})
+    finally:
+        kept = docker("container", "rm", f"{PROJECT}-kept").returncode == 0
+        docker("rmi", f"{PROJECT}-snapshot")
+    assert kept
+
+
+# --- data ---
+
+def services_save_when_the_run_ends(end):
+    write_project(db=saver("db"), app=saver("app", depends_on=["db"]))
+    with started("db", "app") as cluster:
+        if end == "quit":
+            cluster.type("pause db")
+            cluster.process.stdin.write("quit\n")
+            cluster.process.stdin.flush()
+        else:
+            cluster.process.send_signal(signal.Signals[end])
+        cluster.process.wait(WAIT_S)
+    eventually(lambda: left(cluster.process.pid) == [0, 0, 0], "the cleanup")
+    saved = Path("data/saved").read_text().split()
+    assert (sorted(saved) if end == "SIGKILL" else saved) == ["app", "db"], saved
+
+
+def ctrl_c_kills_a_service_that_does_not_stop(where):
+    command = ["sh", "-c", "trap 'touch /data/asked' TERM; touch /data/ready; while :; do sleep 9 & wait; done"]
+    write_project(db=saver("db", command=command, stop_grace_period="1h"))
+    with Terminal([DLAB, "run", "--compose", *["--watch"] * (where == "dashboard")], ".",
+                  os.environ | {"TERM": "xterm"}) as terminal:
+        terminal.expect("Cluster" if where == "dashboard" else "has started")
+        eventually(Path("data/ready").exists, "the service")
+        terminal.type("Q\r" if where == "dashboard" else "\x03")
+        terminal.expect("Ctrl-C to kill")
+        eventually(Path("data/asked").exists, "the request to stop")
+        terminal.type("\x03")
+        assert terminal.wait() == 0, terminal.text
+    assert left() == [0, 0, 0]
+
+
+def a_service_yields_to_its_copy(source):
+    write_project(db=saver("db", source), client={"depends_on": ["db"]}, volumes={"rows": {}})
+    mount = f"{PROJECT}_rows:/data" if source == "rows" else f"{os.getcwd()}/data:/data"
+    try:
+        with started("db") as cluster:
+            with container("backup", "-v", mount, BASE, "sleep", "infinity"):
+                cluster.type("kill db", "start db")
+                cluster.wait(lambda: cluster.events("db", "log") == ["ready"] * 2, "a restart beside a backup")
+            assert "copy" not in cluster.output()
+            compose("create")
+            cluster.wait(lambda: len(cluster.events("db", "exit")) == 2, "the service to stop for a new copy")
+            assert "143" in cluster.events("db", "exit")[-1], "it was not killed"
+            cluster.type("start db")
+            cluster.wait(lambda: cluster.events("db", "log") == ["ready"] * 3, "a restart beside a stopped copy")
+            compose("run", "--rm", "-T", "client", "true")
+            cluster.wait(lambda: len(cluster.events("db", "exit")) == 3, "the service to end for a running copy")
+            cluster.type("start db")
+            assert len(cluster.events("db", "start")) == 3
+            assert f"Stop the container {PROJECT}-db-1" in cluster.output()
+    finally:
+        compose("down", "-v", "-t", "0")
+
+
+def only_data_cannot_be_shared():
+    for path in "data/rows", "code/app/main.py", "declared/seed.py":
+        Path(path).parent.mkdir(parents=True)
+        Path(path).touch()
+    Path("link").symlink_to("data")
+    image = f"{PROJECT}-volume"
+    run("docker", "build", "-q", "-t", image, "-", typed=f"FROM {BASE}\nVOLUME /declared\n")
+    mounts = [f"--volume={os.getcwd()}/{name}:/{name}" for name in ("data", "code", "declared")]
+    try:
+        with container("first", *mounts, BASE, "sleep", "1h") as first:
+            for mount in "./data:/data", "./link:/data", "./declared:/declared":
+                write_project(db={"image": image, "volumes": [mount]})
+                assert f"{first} writes to {os.getcwd()}{mount.split(':')[1]}," in refusal()
+            write_project(web={"volumes": ["./code:/code", "./data:/data:ro"]}, backup={"volumes": ["./data:/source"]})
+            with started() as cluster:
+                cluster.type()
+                assert "copy" not in cluster.output()
+    finally:
+        docker("rmi", image)
+
+
+# --- what `docker compose up` accepts ---
+
+def unusual_settings_reach_the_engine():
+    """Compose finds this project from a folder below it."""
+    Path("share$1").mkdir()
+    Path("below").mkdir()
+    Path(".env").write_text("WORD=hidden\n")
+    Path("Dockerfile").write_text(f"FROM {BASE}\n")
+    options = {"type": "none", "o": "bind", "device": f"{os.getcwd()}/share$$1"}
+    write_project(db={"image": None, "build": ".", "volumes": ["share:/share"], "secrets": ["word"],
+                      "command": ["sh", "-c", "echo $$(ulimit -c) $$(cat /run/secrets/word) >/share/seen"],
+                      "ulimits": {"core": 0}, "mem_limit": "64m", "memswap_limit": -1},
+                  after={"depends_on": {"db": {"condition": "service_completed_successfully"}}},
+                  volumes={"share": {"driver_opts": options}}, secrets={"word": {"environment": "WORD"}})
+    try:
+        for env in {"COMPOSE_COMPATIBILITY": "1"}, *soak({"COMPOSE_FILE": "../compose.yaml"}):
+            dlab("run --compose", typed="state\n", cwd="below", env=env)
+    finally:
+        docker("volume", "rm", f"{PROJECT}_share")
+        docker("rmi", f"{PROJECT}_db", f"{PROJECT}-db")
+    assert Path("share$1/seen").read_text() == "0 hidden\n"
+
+
+def an_image_is_pulled_before_it_is_built():
+    Path("Dockerfile").write_text(f"FROM {BASE}\n")
+    with reserved_port() as port:
+        image = f"127.0.0.1:{port}/{PROJECT}"
+        write_project(web={"image": image, "build": "."})
+        try:
+            said = dlab("run --compose", typed="state\n")
+            assert re.findall(r"Running `docker compose (\w+)`", said.stdout) == ["pull", "build"]
+        finally:
+            docker("rmi", image)
+
+
+def a_hook_runs_once_for_all_replicas():
+    hook = {"command": ["sh", "-c", "echo migrated >>/data/log"]}
+    write_project(web={"scale": 2, "volumes": ["./data:/data"], "pre_start": [hook],
+                       "command": ["sh", "-c", "echo started >>/data/log; echo ready"]})
+    if run(*COMPOSE, "config", status=None).returncode != 0:
+        return tally.skip("pre_start", "it needs Compose 5.3")
+    with started("web-1", "web-2"):
+        assert Path("data/log").read_text().split() == ["migrated", "started", "started"]
 
 
 # --- errors ---
@@ -270,7 +446,7 @@ def errors_name_their_cause():
         cases = [({"network_mode": "host"}, "service web has `network_mode: host`"),
                  ({"ports": [f"{port}:80"]}, f"port {port}, which the service web publishes"),
                  ({"colour": "red"}, "colour"),
-                 ({"build": ".", "image": f"{PROJECT}-broken"}, r"absent-file.*build` failed for web"),
+                 ({"build": ".", "image": None}, r"absent-file.*build` failed for web"),
                  ({"command": ["/no/such/program"]}, "/no/such/program")]
         for keys, cause in cases:
             write_project(web=keys)
@@ -294,17 +470,22 @@ def a_missing_or_old_compose_is_named():
     assert "from the plugin" in refusal(env=path)
 
 
-CHECKS = [whole_project, a_killed_dlab_leaves_only_the_users_own, a_name_that_is_taken_is_refused,
-          errors_name_their_cause, a_missing_or_old_compose_is_named]
+CHECKS = [(whole_project,), (a_killed_dlab_leaves_only_the_users_own,), (stopped_containers_and_their_networks_stay,),
+          (a_container_that_inherits_our_labels_stays,),
+          *[(services_save_when_the_run_ends, end) for end in ("quit", "SIGKILL", *soak("SIGINT", "SIGHUP"))],
+          *[(ctrl_c_kills_a_service_that_does_not_stop, where) for where in ("prompt", "dashboard")],
+          *[(a_service_yields_to_its_copy, source) for source in ("rows", *soak("./data"))],
+          (only_data_cannot_be_shared,), (unusual_settings_reach_the_engine,), (an_image_is_pulled_before_it_is_built,),
+          (a_hook_runs_once_for_all_replicas,), (errors_name_their_cause,), (a_missing_or_old_compose_is_named,)]
 
 
 def main():
     engine = Engine()
     try:
         missing = engine.missing or (not COMPOSE and "Docker Compose 2 is not installed; see `make deps-docker`")
-        for check in CHECKS if missing else ():
+        for check, *_ in CHECKS if missing else ():
             tally.skip(check.__name__, missing)
-        run_functions([] if missing else [(check,) for check in CHECKS])
+        run_functions([] if missing else CHECKS)
     finally:
         engine.stop()
 
