@@ -145,19 +145,12 @@ class Latecomers(OverdueTest):
 
     def test_work_that_is_graded_after_its_extension(self):
         for earlier in {}, {"b": BROKEN}:
-            for hours, status in (2, 0), (30, 3):
+            for hours in -2, 2, 30:
                 with self.subTest(hours=hours, earlier=list(earlier)):
                     self.grade_during_extension(hours, earlier)
-                    said = self.dlab("class", *ONE, status=status)
-                    self.assertEqual(codes(said), {"changed-after-deadline"} if status else set())
-
-    def test_work_that_was_found_overdue_after_its_extension(self):
-        for gives_zero in False, True:
-            self.grade_during_extension(2, {})
-            self.dlab(*ONE)
-            if gives_zero:
-                self.dlab(*ONE, "--adjust", "grades/missing.csv")
-            self.assertEqual(codes(self.dlab("class", *ONE, status=3)), {"changed-after-deadline"})
+                    said = self.dlab("class", *ONE, status=3 if hours > 0 else 0)
+                    self.assertEqual(codes(said), {"changed-after-deadline"} if hours > 0 else set())
+                    self.assertEqual(f"Held back: b (first seen {hours} h " in said, hours > 0)
 
     def test_sections_are_not_late(self):
         self.put({"first": dict.fromkeys("ab", BROKEN), "second/c": GOOD, **roster(**dict.fromkeys("abc", ""))})

@@ -7,10 +7,25 @@
 #include "roster.h"
 #include "semester_teams.h"
 
-static void set_excuse(struct grade_session *s, json_t *row, const char *lab, bool is_excused)
+static void set_excuse(struct grade_session *s, json_t *row, const char *lab, const char *excuse)
 {
-	json_object_set_new(row, arena_printf(&s->class.arena, ROSTER_EXCUSED "%s", lab),
-		json_string(is_excused ? "yes" : ""));
+	json_object_set_new(row, arena_printf(&s->class.arena, ROSTER_EXCUSED "%s", lab), json_string(excuse));
+}
+
+/* While anonymous grades are unposted, Canvas's gradebook has N/A for everyone. */
+static bool is_hidden(const json_t *roster, const char *column)
+{
+	for (size_t i = 0; i < json_array_size(roster); i++)
+		if (strcasecmp(person_get(json_array_get(roster, i), column), "N/A") != 0)
+			return false;
+	return true;
+}
+
+static const char *excuse_in_cell(const char *cell)
+{
+	if (strcasecmp(cell, "N/A") == 0)
+		return ROSTER_NOT_ASSIGNED;
+	return strcasecmp(cell, "EX") == 0 ? "yes" : "";
 }
 
 void grade_note_excuses(struct grade_session *s)
@@ -20,9 +35,11 @@ void grade_note_excuses(struct grade_session *s)
 	for (int lab = 0; lab < o->labs_n && !(o->assignment && o->labs_n > 1); lab++) {
 		const char *name = o->labs[lab]->id;
 		const char *column = arena_printf(&s->class.arena, ROSTER_SCORE "%s", o->assignment ? o->assignment : name);
+		if (is_hidden(s->in.roster, column))
+			continue;
 		for (size_t i = 0; (row = json_array_get(s->in.roster, i)); i++)
 			if (json_get(row, column))
-				set_excuse(s, row, name, strcasecmp(person_get(row, column), "EX") == 0);
+				set_excuse(s, row, name, excuse_in_cell(person_get(row, column)));
 	}
 }
 
@@ -30,17 +47,20 @@ void grade_note_excuses(struct grade_session *s)
 static json_t *facts_of(struct grade_session *s, struct canvas_assignment *a, const json_t *submission)
 {
 	int64_t group = canvas_group_id(a, submission);
-	json_t *facts = json_pack("{s:s, s:s, s:s, s:s}",
+	json_t *facts = json_pack("{s:s, s:s, s:s, s:s, s:s, s:s, s:o}",
 		ROSTER_CANVAS_TEAM, group ? arena_printf(&a->canvas.arena, "%lld", (long long)group) : "",
+		ROSTER_CANVAS_TEAM_NAME, group ? canvas_group_name(a, submission) : "",
 		ROSTER_CANVAS_SHARED, group && canvas_grades_groups_together(a) ? "yes" : "",
 		ROSTER_CANVAS_FILES, canvas_has_groups(a) ? canvas_uploads(a, submission) : "",
-		ROSTER_CANVAS_DUE, json_text(submission, "cached_due_date"));
+		ROSTER_CANVAS_DUE, json_text(submission, "cached_due_date"),
+		ROSTER_CANVAS_NEVER_DUE, canvas_is_never_due(a, submission) ? "yes" : "",
+		ROSTER_CANVAS_ATTEMPTS, canvas_attempts(a, submission));
 	for (int lab = 0; lab < s->o.labs_n; lab++)
-		set_excuse(s, facts, s->o.labs[lab]->id, json_is_true(json_get(submission, "excused")));
+		set_excuse(s, facts, s->o.labs[lab]->id, json_is_true(json_get(submission, "excused")) ? "yes" : "");
 	return facts;
 }
 
-/* {"url": TEXT, "uploads": {ID: true}, "rows": the facts for each row of the roster}; owned. */
+/* {"url": TEXT, "uploads": {ID: true}, "listed": the class list, "rows": the facts for each roster row}; owned. */
 static json_t *read_facts(struct grade_session *s, struct canvas_assignment *a)
 {
 	json_t *rows = json_array(), *uploads = json_object(), *value;
@@ -51,7 +71,8 @@ static json_t *read_facts(struct grade_session *s, struct canvas_assignment *a)
 		const json_t *submission = canvas_listed_submission(a, canvas_address_of(value));
 		json_array_append_new(rows, submission ? facts_of(s, a, submission) : json_object());
 	}
-	return json_pack("{s:o, s:o, s:o}", "url", json_string_nocheck(a->canvas.url), "uploads", uploads, "rows", rows);
+	return json_pack("{s:o, s:o, s:o*, s:o}", "url", json_string_nocheck(a->canvas.url), "uploads", uploads,
+		"listed", a->is_listed ? canvas_class_list(a) : NULL, "rows", rows);
 }
 
 int grade_read_canvas(struct grade_session *s, struct err *e)
@@ -137,6 +158,61 @@ static bool facts_fit(struct grade_session *s, const json_t *entries, const json
 	return !is_anonymous && (has_uploads ? has_match : !has_other_lab);
 }
 
+/* The Canvas IDs of these people, as keys; owned. */
+static json_t *canvas_ids(const json_t *people)
+{
+	json_t *ids = json_object(), *person;
+	for (size_t i = 0; (person = json_array_get(people, i)); i++)
+		json_object_set_nocheck(ids, person_get(person, "canvas_id"), person);
+	return ids;
+}
+
+static bool is_unlisted(const json_t *listed, const json_t *person)
+{
+	return json_get(person, "canvas_id") && !json_get(listed, person_get(person, "canvas_id"));
+}
+
+/* Otherwise the token may see only one section. */
+static bool lacks_few_submitters(struct grade_session *s, const json_t *entries, const json_t *listed)
+{
+	json_t *identities = submitted_identities(s, entries), *identity;
+	const char *who;
+	size_t lacking = 0, all = json_object_size(identities);
+	json_object_foreach(identities, who, identity)
+		lacking += is_unlisted(listed, identity_person(identity, 0));
+	json_decref(identities);
+	return !canvas_list_is_partial(lacking, all);
+}
+
+/* A lab's own row also has the student's uploads, which keep them in their team. */
+static void add_stored_rows(struct grade_session *s, json_t *rosters, const json_t *listed, bool of_named_labs)
+{
+	json_t *present = canvas_ids(s->in.roster), *roster, *row;
+	const char *lab;
+	json_object_foreach(rosters, lab, roster)
+		for (size_t i = 0; (row = json_array_get(roster, i)); i++) {
+			if (of_named_labs == !json_get(s->labs, lab) || !is_unlisted(listed, row) || !is_unlisted(present, row))
+				continue;
+			json_array_append_new(s->in.roster, of_named_labs ? json_copy(row) : person_general(row));
+			json_object_set_nocheck(present, person_get(row, "canvas_id"), row);
+		}
+	json_decref(present);
+}
+
+/* Canvas lists neither those who have left the course, nor those to whom the work was not assigned. */
+static void note_unlisted(struct grade_session *s, const json_t *entries, json_t *rosters)
+{
+	json_t *listed = canvas_ids(json_get(s->canvas_facts, "listed")), *row;
+	if (json_object_size(listed) && lacks_few_submitters(s, entries, listed)) {
+		add_stored_rows(s, rosters, listed, true);
+		add_stored_rows(s, rosters, listed, false);
+		for (size_t i = 0; (row = json_array_get(s->in.roster, i)); i++)
+			for (int lab = 0; is_unlisted(listed, row) && lab < s->o.labs_n; lab++)
+				set_excuse(s, row, s->o.labs[lab]->id, ROSTER_NOT_ASSIGNED);
+	}
+	json_decref(listed);
+}
+
 int grade_check_class_list(struct grade_session *s, struct err *e)
 {
 	if (!s->in.roster_is_default && !s->canvas_facts)
@@ -155,6 +231,7 @@ int grade_check_class_list(struct grade_session *s, struct err *e)
 	const json_t *rows = json_get(s->canvas_facts, "rows");
 	for (size_t i = 0; i < json_array_size(rows); i++)
 		json_object_update(json_array_get(s->in.roster, i), json_array_get(rows, i));
+	note_unlisted(s, entries, rosters);
 	json_decref(entries);
 	json_decref(rosters);
 	json_decref(local);

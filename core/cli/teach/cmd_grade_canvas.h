@@ -10,7 +10,7 @@ int grade_read_canvas(struct grade_session *, struct err *);
 /* Once the gradebook is open, drops a class list that does not fit it, and adds Canvas's facts to the roster. */
 int grade_check_class_list(struct grade_session *, struct err *);
 
-/* Notes in the roster whom its columns from Canvas's gradebook show as excused. */
+/* Notes in the roster whom its columns from Canvas's gradebook show as excused or not assigned. */
 void grade_note_excuses(struct grade_session *);
 
 #endif

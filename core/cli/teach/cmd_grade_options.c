@@ -118,7 +118,10 @@ static int take_confirm(struct grade_options *o, const char *value)
 	if (o->confirm_n == CONFIRM_MAX)
 		return cmd_usage(&cmd_grade, "give at most %d --confirm in one run; a code alone confirms all its students",
 			CONFIRM_MAX);
-	o->confirm[o->confirm_n++] = value;
+	if (strcmp(value, CHANGED_TEAMS) == 0)
+		o->changes_teams = true;
+	else
+		o->confirm[o->confirm_n++] = value;
 	return 0;
 }
 
@@ -262,7 +265,9 @@ int grade_check_options(const struct grade_options *o)
 {
 	if ((o->push && check_push(o) != 0) || (canvas_times_is_url(o->times) && check_times_url(o) != 0))
 		return EXIT_USAGE;
-	bool changes = !o->recompute || o->adjust || o->times || o->forget.n || o->confirm_n;
+	if (o->changes_teams && !o->roster)
+		return cmd_usage(&cmd_grade, "--confirm " CHANGED_TEAMS " needs the --roster that has the new teams");
+	bool changes = !o->recompute || o->adjust || o->times || o->forget.n || o->confirm_n || o->changes_teams;
 	if ((o->history || o->list_runs) && (changes || o->push || grade_amends(&o->amendment)))
 		return cmd_usage(&cmd_grade, "%s only reads a gradebook: give its folder with --out, and no submissions "
 			"or changes", o->history ? "--history" : "--runs");

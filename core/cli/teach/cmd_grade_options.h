@@ -31,6 +31,7 @@ struct grade_options {
 	bool list_runs, yes, verbose;
 	const char *confirm[CONFIRM_MAX + 1]; /* export_check.h */
 	size_t confirm_n;
+	bool changes_teams; /* --confirm changed-teams, which is about the roster and not about a hold */
 	struct scenario_set scenarios;
 	int64_t seed, seeds, jobs;
 	int64_t storm_time_s;

@@ -891,7 +891,7 @@ static int read_inputs(struct grade_session *s, const struct download_options *d
 {
 	struct grade_options *o = &s->o;
 	s->in = (struct semester_inputs){ .rubric_is_default = !o->rubric, .adjustments_path = o->adjust,
-		.forget = o->forget.s };
+		.team_changes = o->changes_teams ? TEAMS_CONFIRMED : TEAMS_KEPT, .forget = o->forget.s };
 	struct roster_score scores[GRADE_LABS_MAX + 1] = { { .name = o->assignment } };
 	for (int i = 0; i < o->labs_n && !o->assignment; i++)
 		scores[i] = (struct roster_score){ o->labs[i]->id,

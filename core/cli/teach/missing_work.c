@@ -8,40 +8,8 @@
 #include "csv.h"
 #include "forms.h"
 #include "identity.h"
-#include "push_plan.h"
 #include "roster.h"
-
-/* Canvas knows who has left, is excused, or gets the score of a group. */
-static bool canvas_expects_work(const struct push_plan *p, const struct student *s)
-{
-	const json_t *submission = json_get(p->assignment.submissions, person_get(s->person, "canvas_id"));
-	for (const struct push_target *t = p->target; t < p->target + p->n; t++)
-		if (t->submission == submission && t->row && t->row->student != s)
-			return false;
-	return submission && !json_is_true(json_get(submission, "excused"));
-}
-
-static const char *key_of(struct semester *t, const struct student *s)
-{
-	const char *id = person_get(s->person, "canvas_id");
-	return arena_printf(&t->arena, "%llx", (unsigned long long)hash_bytes(0, id, strlen(id)));
-}
-
-/* Those of whom Canvas expected no work when it was last read, as keys. The term owns them. NULL and an error. */
-static const json_t *find_exempt(struct semester *t, const struct push_plan *p, size_t lab, struct err *e)
-{
-	const char *fact = arena_printf(&t->arena, "exempt from %s", t->lab[lab].name);
-	json_t *exempt = semester_own(t, json_object());
-	if (!p || !p->assignment.is_listed || p->has_other_files || p->other_lab || p->results->assigned_n > 1) {
-		const json_t *local = semester_own(t, ledger_facts(&t->ledger, FACT_LOCAL, e));
-		json_object_update(exempt, json_get(local, fact));
-		return local ? exempt : NULL;
-	}
-	for (const struct student *s = t->student; s < t->student + t->students_n; s++)
-		if (!s->lab[lab].attempts_n && json_get(s->person, "canvas_id") && !canvas_expects_work(p, s))
-			json_object_set_new(exempt, key_of(t, s), json_true());
-	return ledger_put_fact(&t->ledger, FACT_LOCAL, fact, json_incref(exempt), e) == 0 ? exempt : NULL;
-}
+#include "unseen_attempts.h"
 
 static bool has_anonymous_work(const struct semester *t, size_t lab)
 {
@@ -51,14 +19,11 @@ static bool has_anonymous_work(const struct semester *t, size_t lab)
 	return false;
 }
 
-/* If the lab has a roster of its own, other students may have left the course, or joined it later. */
 static bool is_missing(const struct class_results *r, size_t student, size_t lab)
 {
 	const struct student *s = &r->term->student[student];
 	if (s->lab[lab].attempts_n || s->lab[lab].scored)
 		return false;
-	if (r->term->lab[lab].own_rows)
-		return s->lab[lab].is_enrolled;
 	return s->lab[lab].roster_row || (r->row_name[student] && !json_get(s->person, "moodle_id"));
 }
 
@@ -84,7 +49,7 @@ static bool teammate_has_work(const struct semester *t, const struct student_lab
 
 /* The students of a lab who have no score, by the reason. */
 struct absentees {
-	struct file_list missing, not_due, excused, with_teammate;
+	struct file_list missing, not_due, excused, with_teammate, unseen, unlisted;
 };
 
 static void add_zero(struct buf *rows, struct semester *t, const struct student *s, size_t lab)
@@ -95,8 +60,7 @@ static void add_zero(struct buf *rows, struct semester *t, const struct student 
 	buf_printf(rows, ",%s,0," MISSING_REASON "\n", t->lab[lab].name);
 }
 
-static struct absentees find_absentees(struct class_results *r, const char *title, size_t lab, const json_t *exempt,
-	struct buf *rows)
+static struct absentees find_absentees(struct class_results *r, const char *title, size_t lab, struct buf *rows)
 {
 	struct semester *t = r->term;
 	struct arena *a = &r->arena;
@@ -110,9 +74,14 @@ static struct absentees find_absentees(struct class_results *r, const char *titl
 		if (adjustment_excuse(in) && !*person_get(in->roster_row, excused_there))
 			file_list_add(a, &found.excused, label);
 		bool is_excused = in->excuse || strcasecmp(person_get(in->roster_row, cell), "EX") == 0;
-		if (!is_missing(r, i, lab) || is_excused || json_get(exempt, key_of(t, s)))
+		if (!is_missing(r, i, lab) || is_excused)
 			continue;
-		if (in->due_at.at_s) {
+		if (has_only_unseen_work(in)) {
+			file_list_add(a, &found.unseen, label);
+		} else if (t->lab[lab].own_rows && !in->is_enrolled) {
+			if (in->roster_row)
+				file_list_add(a, &found.unlisted, label);
+		} else if (in->due_at.at_s) {
 			file_list_add(a, &found.not_due, arena_printf(a, "%s until %s", label, absence_due_text(t, lab, in)));
 		} else if (teammate_has_work(t, in, lab)) {
 			file_list_add(a, &found.with_teammate, label);
@@ -148,6 +117,12 @@ static void report_absentees(struct arena *a, struct export_check *check, const 
 		.problem = arena_printf(a, "%s: some students have no submission, but a member of their group has", lab) },
 		arena_printf(a, "If that is the team's work, name it after the group and grade it again. Otherwise give them "
 		"0 points: %s FILE", adjust));
+	add_finding(a, check, (struct export_finding){ .effect = "Not graded", .students = found.unseen,
+		.problem = arena_printf(a, "%s: the platform lists work that was in no download", lab) },
+		"Download the submissions again, and grade them.");
+	add_finding(a, check, (struct export_finding){ .effect = "Missing", .students = found.unlisted,
+		.problem = arena_printf(a, "%s: some students have no submission, and are not in its roster", lab) },
+		arena_printf(a, "If they owe nothing, enter the item `left` or `excused`: %s FILE", adjust));
 	add_finding(a, check, (struct export_finding){ .effect = "Missing", .students = found.missing,
 		.problem = arena_printf(a, "%s: some students have no submission", lab) },
 		arena_printf(a, "To give them 0: %s %s/" MISSING_FILE, adjust, check->out));
@@ -159,14 +134,8 @@ int missing_work_report(struct class_results *r, struct export_check *check, str
 	struct buf rows = BUF_EMPTY;
 	buf_str(&rows, "student,assignment,points,reason\n");
 	for (size_t lab = 0; lab < t->labs_n && !check->is_shard && !check->has_pending_work; lab++) {
-		if (!t->lab[lab].named || has_anonymous_work(t, lab))
-			continue;
-		const json_t *exempt = find_exempt(t, check->push, lab, e);
-		if (!exempt) {
-			buf_done(&rows);
-			return -1;
-		}
-		report_absentees(&r->arena, check, t->lab[lab].name, find_absentees(r, check->title, lab, exempt, &rows));
+		if (t->lab[lab].named && !has_anonymous_work(t, lab))
+			report_absentees(&r->arena, check, t->lab[lab].name, find_absentees(r, check->title, lab, &rows));
 	}
 	return forms_write(t->ledger.folder, MISSING_FILE, &rows, e);
 }

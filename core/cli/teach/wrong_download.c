@@ -48,6 +48,11 @@ static long long last_upload(struct semester *t, const json_t *entry)
 	return last;
 }
 
+static bool has_given_time(const json_t *entry)
+{
+	return json_get(json_get(json_get(entry, "facts"), "given"), "submitted");
+}
+
 /* What earlier runs graded under one submission's name. */
 struct history {
 	bool same_here, other_here, newer_here;
@@ -63,7 +68,9 @@ static struct history history_of(struct semester *t, const json_t *entry, const 
 		bool here = strcmp(json_text(old, "lab"), json_text(entry, "lab")) == 0;
 		h.same_here |= here && same(entry, old);
 		h.other_here |= here && !same(entry, old);
-		h.newer_here |= here && last_upload(t, entry) && last_upload(t, old) > last_upload(t, entry);
+		bool has_known_order = has_given_time(entry) && has_given_time(old);
+		h.newer_here |= here && !has_known_order && last_upload(t, entry) &&
+			last_upload(t, old) > last_upload(t, entry);
 		if (!json_get(t->named, json_text(old, "lab")) && same(entry, old))
 			h.elsewhere = json_text(old, "lab");
 	}

@@ -142,6 +142,11 @@ json_t *canvas_class_list(const struct canvas_assignment *a)
 	return list;
 }
 
+bool canvas_list_is_partial(size_t lacking, size_t submitters)
+{
+	return lacking > 2 && 4 * lacking > submitters;
+}
+
 /* Escaping leaves dots alone, and ".." would address the assignment itself. */
 struct canvas_address canvas_address_of(const json_t *person)
 {
@@ -251,6 +256,27 @@ const char *canvas_uploads(struct canvas_assignment *a, const json_t *submission
 	for (size_t i = json_array_size(json_get(submission, "submission_history")); i > 0; i--)
 		ids = with_uploads_of(a, ids, attempt_at(submission, i));
 	return ids;
+}
+
+static void add_attempt(struct canvas_assignment *a, json_t *attempts, const json_t *attempt)
+{
+	json_t *uploads = json_array(), *file;
+	for (size_t i = 0; (file = json_array_get(json_get(attempt, "attachments"), i)); i++)
+		json_array_append_new(uploads, json_string(id_text(a, file, "id")));
+	if (json_array_size(uploads))
+		json_array_append_new(attempts,
+			json_pack("{s:s, s:O}", "submitted", json_text(attempt, "submitted_at"), "uploads", uploads));
+	json_decref(uploads);
+}
+
+json_t *canvas_attempts(struct canvas_assignment *a, const json_t *submission)
+{
+	json_t *attempts = json_array();
+	add_attempt(a, attempts, submission);
+	for (size_t i = json_array_size(json_get(submission, "submission_history")); i > 0; i--)
+		if (compare_times(attempt_at(submission, i), submission) != 0)
+			add_attempt(a, attempts, attempt_at(submission, i));
+	return attempts;
 }
 
 bool canvas_is_latest(struct canvas_assignment *a, const json_t *submission, const json_t *identity)

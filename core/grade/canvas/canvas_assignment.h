@@ -38,6 +38,8 @@ void canvas_assignment_done(struct canvas_assignment *);
 
 /* The students as a roster (roster.h); owned. A token may not be allowed to see all fields. */
 json_t *canvas_class_list(const struct canvas_assignment *);
+/* The list lacks so many of the submitters that the token probably sees only some sections. */
+bool canvas_list_is_partial(size_t lacking, size_t submitters);
 /* The best address of a person (identity.h). Its ID is "" if there is none. */
 struct canvas_address canvas_address_of(const json_t *person);
 const char *canvas_address_url(struct canvas *, struct canvas_address);
@@ -53,6 +55,8 @@ const json_t *canvas_authors(struct canvas_assignment *, const json_t *identity)
 const json_t *canvas_attempt_with(struct canvas_assignment *, const json_t *submission, const json_t *identity);
 /* The IDs of the submission's uploads, with spaces between them, from its latest attempt to its first. */
 const char *canvas_uploads(struct canvas_assignment *, const json_t *submission);
+/* The attempts that have uploads, the latest first, as unseen_attempts.h describes them; owned. */
+json_t *canvas_attempts(struct canvas_assignment *, const json_t *submission);
 /* The identity has all the files of the submission's current attempt. */
 bool canvas_is_latest(struct canvas_assignment *, const json_t *submission, const json_t *identity);
 

@@ -41,15 +41,25 @@ static void add_extension(const struct canvas_assignment *a, json_t *times, cons
 		json_object_set(times, "due", json_get(submission, "cached_due_date"));
 }
 
-/* An override can remove the due date, and a grader can set an attempt's status. -1 if the time decides. */
+/* An override can remove the due date. */
+static bool lacks_due_date(const struct canvas_assignment *a, const json_t *submission)
+{
+	return canvas_class_due_s(a) && json_is_null(json_get(submission, "cached_due_date"));
+}
+
+bool canvas_is_never_due(const struct canvas_assignment *a, const json_t *submission)
+{
+	return lacks_due_date(a, submission) || strcmp(json_text(submission, "late_policy_status"), "extended") == 0;
+}
+
+/* A grader can set an attempt's status. -1 if the time decides. */
 static int64_t seconds_late(const struct canvas_assignment *a, const json_t *submission, const json_t *attempt)
 {
 	const char *status = json_get_string(attempt, "late_policy_status", "");
 	double seconds = json_number_value(json_get(attempt, "seconds_late"));
 	if (strcmp(status, "late") == 0 && seconds > 0)
 		return (int64_t)fmin(ceil(seconds), (double)DAYS_MAX * DAY_S);
-	bool never_due = canvas_class_due_s(a) && json_is_null(json_get(submission, "cached_due_date"));
-	return never_due || (*status && word_in(status, "none extended")) ? 0 : -1;
+	return lacks_due_date(a, submission) || (*status && word_in(status, "none extended")) ? 0 : -1;
 }
 
 json_t *canvas_times_of(struct canvas_assignment *a, const json_t *identity, const json_t *own)

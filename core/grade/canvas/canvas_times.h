@@ -19,5 +19,7 @@ json_t *canvas_times_of(struct canvas_assignment *, const json_t *identity, cons
 int64_t canvas_class_due_s(const struct canvas_assignment *);
 /* The same for one student. */
 int64_t canvas_own_due_s(const json_t *submission);
+/* The student has no due date although the class has one, or a grader has set the status "extended". */
+bool canvas_is_never_due(const struct canvas_assignment *, const json_t *submission);
 
 #endif

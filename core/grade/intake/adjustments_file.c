@@ -93,6 +93,8 @@ static int read_value(const char *item, const char *points, json_t *entry, struc
 	json_object_set_new(entry, "item", json_string(*item ? item : "adjustment"));
 	if (word_in(points, "withdrawn"))
 		return json_object_set_new(entry, "withdrawn", json_true());
+	if (word_in(item, "left") && !*points)
+		return 0;
 	if (word_in(points, DROPPED " " FULL_POINTS) && !word_in(item, "attempt waiver")) {
 		json_object_set_new(entry, "regrade", json_string(word_in(points, DROPPED) ? "dropped" : "full"));
 		return *item ? 0 : err_set(e, "\"%s\" is for a test; name it in the column \"item\", as in raft/storm", points);
@@ -150,7 +152,7 @@ static const char *heading_of(const struct csv_table *t, size_t column)
 static int read_item_row(const struct csv_table *t, size_t row, json_t *entries, struct err *e)
 {
 	const char *points = csv_table_get(t, row, "points"), *item = csv_table_get(t, row, "item");
-	if (!*points && !*csv_table_get(t, row, "reason") && !word_in(item, "waiver " EXCUSED) &&
+	if (!*points && !*csv_table_get(t, row, "reason") && !word_in(item, "waiver left " EXCUSED) &&
 	    !strpbrk(item, " /"))
 		return 0;
 	json_t *entry = add_entry(t, row, item, points, entries, e), *cells = json_array_get(t->rows, row);

@@ -155,6 +155,7 @@ static void add_from_gradescope(const struct reader *r, const struct layout *l, 
 {
 	json_t *people = json_get(metadata, "people"), *identity = add_file(r, submitters_name(r, people, entry), path, "");
 	json_object_set(identity, "people", people);
+	json_object_set(identity, "history", json_get(metadata, "history"));
 	if (!l->in_unknown_folder)
 		json_object_set(identity, "submitted", json_get(metadata, "submitted"));
 }
@@ -168,7 +169,10 @@ static int add_class(const struct reader *r, const struct layout *l, struct err 
 	warn_of_unknown_layout(r, l);
 	for (size_t i = 0; i < l->ignored.n; i++) {
 		file_list_add(r->arena, &r->class->old_names, l->ignored.path[i]);
-		if (!word_in(l->ignored.path[i], GRADESCOPE_METADATA " grade.json"))
+		if (l->assignment && word_in(l->ignored.path[i], "scores.csv"))
+			warning_add(r->class->warnings, NOTICE "ignored the times in scores.csv, because Classroom 50 takes them "
+				"from the dates of commits, which students can set");
+		else if (!word_in(l->ignored.path[i], GRADESCOPE_METADATA " grade.json"))
 			warning_add(r->class->warnings, "ignored %s, which is not a submission", l->ignored.path[i]);
 	}
 	for (size_t i = 0; i < l->entries.n && rc == 0; i++) {

@@ -1,5 +1,6 @@
 #include "gradescope_metadata.h"
 
+#include <stdlib.h>
 #include <yaml.h>
 
 #include "encoding.h"
@@ -69,6 +70,25 @@ static json_t *read_people(struct reader *r, const yaml_node_t *list)
 	return people;
 }
 
+/* Without an autograder, every attempt has the score 0. NULL if there are no other attempts. */
+static json_t *read_history(struct reader *r, const yaml_node_t *entry)
+{
+	const yaml_node_t *list = member(r, entry, "history");
+	if (!list || list->type != YAML_SEQUENCE_NODE || list->data.sequence.items.start == list->data.sequence.items.top)
+		return NULL;
+	double exported = strtod(text_of(member(r, entry, "score")), NULL);
+	json_t *history = json_array();
+	for (const yaml_node_item_t *i = list->data.sequence.items.start; i < list->data.sequence.items.top; i++) {
+		const char *score = text_of(member(r, node_at(r, *i), "score"));
+		json_t *attempt = json_object();
+		set_field(attempt, "submitted", member(r, node_at(r, *i), "created_at"));
+		if (*score && exported > 0 && strtod(score, NULL) <= exported)
+			json_object_set_new(attempt, "no_better", json_true());
+		json_array_append_new(history, attempt);
+	}
+	return history;
+}
+
 static int read_submissions(struct reader *r, json_t *all, struct err *e)
 {
 	const yaml_node_t *root = r->yaml_document_get_root_node(&r->document);
@@ -81,7 +101,8 @@ static int read_submissions(struct reader *r, json_t *all, struct err *e)
 			return err_set(e, "line %zu: \"%s\" has no list of submitters", key->start_mark.line + 1, text_of(key));
 		if (json_get(all, text_of(key)))
 			return err_set(e, "line %zu: \"%s\" is listed twice", key->start_mark.line + 1, text_of(key));
-		json_t *submission = json_pack("{s:o}", "people", read_people(r, submitters));
+		json_t *submission = json_pack("{s:o, s:o*}", "people", read_people(r, submitters),
+			"history", read_history(r, entry));
 		set_field(submission, "submitted", member(r, entry, "created_at"));
 		json_object_set_new(all, text_of(key), submission);
 	}

@@ -4,7 +4,8 @@
 
 #include "json.h"
 
-/* Maps each folder of the export to {"people": [...], "submitted": its time}; owned. NULL and an error. */
+/* Maps each folder of the export to {"people": [...], "submitted": its time, "history": [...]} (identity.h); owned.
+ * NULL and an error. */
 json_t *gradescope_metadata_read(const char *path, struct err *);
 
 #endif

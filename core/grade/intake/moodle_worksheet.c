@@ -90,6 +90,13 @@ bool moodle_names_other_person(const char *name, const json_t *row)
 	return !anonymous && !json_get(row, "group") && !names_share_word(name, person_get(row, "name"));
 }
 
+/* "Not a member of any group, so unable to make submissions.", in any language. */
+bool moodle_explains_missing_group(const json_t *row)
+{
+	return json_get(row, "moodle_id") && !json_get(row, "submitted") &&
+		fnmatch("* * * * * *.", person_get(row, "group"), 0) == 0;
+}
+
 /* "Assignment is overdue by: 3 days 2 hours", in any language. */
 static bool is_overdue_notice(const char *item)
 {

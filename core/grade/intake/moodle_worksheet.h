@@ -28,6 +28,8 @@ const char *moodle_participant(const char *identifier);
 bool moodle_names_member(const char *name, const json_t *row);
 /* The name has nothing in common with that of the row, which has no group either. */
 bool moodle_names_other_person(const char *name, const json_t *row);
+/* In place of a name, the row's group is a sentence that says that the student has no group, or several. */
+bool moodle_explains_missing_group(const json_t *row);
 /* Turns the cells that `people` have into the fields above. */
 void moodle_worksheet_interpret(json_t *people);
 

@@ -4,6 +4,7 @@
 #include "csv.h"
 #include "forms.h"
 #include "identity.h"
+#include "unseen_attempts.h"
 
 static const char *const person_columns[][2] = { { "name", "name" }, { "student_number", "number" },
 	{ "login", "login" }, { "email", "email" }, { "section", "section" } };
@@ -33,8 +34,9 @@ static void add_row(struct buf *b, const struct semester *t, const struct studen
 			continue;
 		}
 		add_number(b, in->points, in->scored);
-		buf_str(b, in->scored ? "" : in->problem ? "not graded" : "missing");
-		complete &= !in->problem;
+		bool is_ungraded = in->problem || has_only_unseen_work(in);
+		buf_str(b, in->scored ? "" : is_ungraded ? "not graded" : "missing");
+		complete &= !is_ungraded;
 		total += in->points;
 		possible += t->lab[lab].possible;
 	}
@@ -60,7 +62,7 @@ int semester_table_write(const struct class_results *r, struct err *e)
 		bool listed = r->row_name[i];
 		for (size_t lab = 0; lab < t->labs_n; lab++)
 			listed |= t->student[i].lab[lab].roster_row || t->student[i].lab[lab].excuse;
-		if (listed)
+		if (listed && !t->student[i].is_test_student)
 			add_row(&b, t, &t->student[i], r->row_name[i]);
 	}
 	return forms_write(t->ledger.folder, "term.csv", &b, e);

@@ -6,25 +6,61 @@
 #include "adjustments.h"
 #include "identity.h"
 #include "lateness.h"
+#include "person_name.h"
 #include "roster.h"
 
 #define NOT_DUE_YET "the work is not due yet"
 
 /* Rosters that releases up to 0.10.0 stored have only the cell of Canvas's gradebook. */
-static bool platform_excuses(struct semester *t, size_t lab, const json_t *row)
+static const char *platform_excuse(struct semester *t, size_t lab, const json_t *row)
 {
-	const json_t *excused = json_get(row, arena_printf(&t->arena, ROSTER_EXCUSED "%s", t->lab[lab].name));
-	if (excused)
-		return json_string_length(excused);
-	return strcasecmp(person_get(row, arena_printf(&t->arena, ROSTER_SCORE "%s", t->lab[lab].name)), "EX") == 0;
+	const char *cell = person_get(row, arena_printf(&t->arena, ROSTER_SCORE "%s", t->lab[lab].name));
+	const char *excuse = json_get_string(row, arena_printf(&t->arena, ROSTER_EXCUSED "%s", t->lab[lab].name),
+		strcasecmp(cell, "EX") == 0 ? cell : "");
+	if (strcmp(excuse, ROSTER_NOT_ASSIGNED) == 0)
+		return "Canvas does not assign it to them, or they have left the course";
+	return *excuse ? "in Canvas" : NULL;
 }
 
-static void find_excuse(struct semester *t, size_t lab, struct student_lab *s)
+/* Canvas gives its test student a hash as the login, no student number, and a name in the course's language. */
+static bool has_hashed_login(const json_t *person)
 {
+	enum { SHA1_DIGITS = 40 };
+	const char *login = person_get(person, "login");
+	return strlen(login) == SHA1_DIGITS && !login[strspn(login, "0123456789abcdef")];
+}
+
+/* Some institutions' logins are hashes too, in which case only the English name tells. */
+static void find_test_student(struct semester *t)
+{
+	size_t hashed = 0;
+	for (size_t i = 0; i < t->students_n; i++)
+		hashed += has_hashed_login(t->student[i].person);
+	for (struct student *s = t->student; s < t->student + t->students_n; s++) {
+		bool stands_out = hashed == 1 && t->students_n > 1 && has_hashed_login(s->person);
+		s->is_test_student = json_get(s->person, "canvas_id") && !json_get(s->person, "number") &&
+			(stands_out || same_name(person_get(s->person, "name"), "Test Student"));
+	}
+}
+
+/* Leaving the course excuses the student from that lab and all later ones. */
+static void excuse_after_leaving(struct semester *t, struct student *student)
+{
+	json_t *rows = NULL;
+	for (struct student_lab *s = student->lab; s < student->lab + t->labs_n; s++) {
+		rows = rows ? rows : json_get(s->adjustments, "left");
+		if (rows && !s->adjustments)
+			s->adjustments = semester_own(t, json_object());
+		json_object_set(s->adjustments, "excused", rows);
+	}
+}
+
+static const char *find_excuse(struct semester *t, size_t lab, const struct student *student)
+{
+	const struct student_lab *s = &student->lab[lab];
 	if (adjustment_excuse(s))
-		s->excuse = json_text(adjustment_excuse(s), "reason");
-	else if (s->roster_row && platform_excuses(t, lab, s->roster_row))
-		s->excuse = "in Canvas";
+		return json_text(adjustment_excuse(s), "reason");
+	return student->is_test_student ? "Canvas's test student" : platform_excuse(t, lab, s->roster_row);
 }
 
 static bool has_passed(const struct assignment *a, const struct course_time *due)
@@ -80,9 +116,12 @@ static void drop_lapsed_zero(const struct semester *t, size_t lab, struct studen
 
 void absences_find(struct semester *t)
 {
+	find_test_student(t);
+	for (size_t i = 0; i < t->students_n; i++)
+		excuse_after_leaving(t, &t->student[i]);
 	for (size_t lab = 0; lab < t->labs_n; lab++) {
 		for (size_t i = 0; i < t->students_n; i++)
-			find_excuse(t, lab, &t->student[i].lab[lab]);
+			t->student[i].lab[lab].excuse = find_excuse(t, lab, &t->student[i]);
 		if (t->course && t->lab[lab].assignment->due.at_s)
 			find_awaited_work(t, lab);
 		for (size_t i = 0; i < t->students_n; i++)

@@ -1,7 +1,9 @@
 /* absences.h - why a student may have no score in a lab without having missed it.
  *
- * An excuse takes the lab out of the student's term total. It comes from the instructor (adjustments.h) or from the
- * platform (roster.h). Work that a platform has excused keeps its score, which the check before an export leaves out.
+ * A student who owes nothing has an excuse, which takes the lab out of their term total. Only the instructor
+ * (adjustments.h) or the platform (roster.h) can give one: the student is excused, was not assigned the work, has left
+ * the course, or is Canvas's test student. Absence from a file is not an excuse.
+ * Work that a platform has excused keeps its score, which the check before an export leaves out.
  * Work is awaited until the latest due date of the student's team, with its grace period, has passed. */
 #ifndef DLAB_ABSENCES_H
 #define DLAB_ABSENCES_H

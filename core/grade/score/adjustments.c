@@ -17,7 +17,7 @@
 #include "semester_teams.h"
 
 #define KIND "adjustments"
-#define BUILT_IN_ITEMS "adjustment score waiver attempt"
+#define BUILT_IN_ITEMS "adjustment score waiver attempt left"
 #define EVERYONE "everyone everybody all *"
 
 static double points_of(const json_t *row)
@@ -111,8 +111,8 @@ static int check_item(const struct semester_lab *lab, const json_t *row, struct 
 	if (!manual && word_in(item, "excused"))
 		return err_set(e, "the item \"excused\" takes no points");
 	if (!manual && !word_in(item, BUILT_IN_ITEMS) && !json_get(row, "withdrawn"))
-		return err_set(e, "%s has no item \"%s\"; use adjustment, score, waiver, excused, attempt N, a test such as "
-			"%s/NAME, or a name from the course's `manual:` lines", lab->name, item, lab->name);
+		return err_set(e, "%s has no item \"%s\"; use adjustment, score, waiver, excused, left, attempt N, a test "
+			"such as %s/NAME, or a name from the course's `manual:` lines", lab->name, item, lab->name);
 	if (manual && (points_of(row) < 0 || points_of(row) > manual->points))
 		return err_set(e, "%s takes 0 to %g points; give extra credit as an adjustment", item, manual->points);
 	return word_in(item, "score") && points_of(row) < 0 ? err_set(e, "a score cannot be negative") : 0;

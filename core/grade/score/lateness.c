@@ -143,6 +143,8 @@ static void extend_by_canvas(struct semester *t, const struct assignment *a, con
 struct course_time lateness_own_due(struct semester *t, size_t lab, const struct student_lab *s)
 {
 	const struct assignment *a = t->lab[lab].assignment;
+	if (*person_get(s->roster_row, ROSTER_CANVAS_NEVER_DUE))
+		return (struct course_time){ .at_s = INT64_MAX / 2, .last_s = INT64_MAX / 2, .text = "Canvas sets a date" };
 	struct late_terms terms = { .extension = s->extension.at_s ? &s->extension : NULL };
 	extend_by_canvas(t, a, person_get(s->roster_row, ROSTER_CANVAS_DUE), &terms);
 	return terms.extension ? *terms.extension : a->due;

@@ -41,7 +41,7 @@ struct attempt {
 	size_t *member, members_n;                /* positions of students, in the order of `people` */
 	struct attempt *next_copy;                /* a ring of the copies that teammates have of it; or NULL */
 	bool current;                             /* it is in this run's download */
-	bool dropped;                             /* it could not be graded, and a later entry has taken its place */
+	bool dropped;                             /* a later entry has retried it, or it has no owner (work_owners.h) */
 	bool borrowed_time;                       /* its time was given for an earlier attempt */
 	bool other_worksheet;                     /* its last entry came with the worksheet of another attempt */
 	bool stale;                               /* the course has other tests now, or: */
@@ -82,6 +82,7 @@ struct student {
 	json_t *records; /* each roster row and submitter that is this student */
 	struct student_lab *lab;
 	int64_t slip_days_used;
+	bool is_test_student; /* the account behind Canvas's Student View */
 };
 
 struct semester {

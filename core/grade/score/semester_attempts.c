@@ -7,6 +7,7 @@
 #include "student_joins.h"
 #include "submission_names.h"
 #include "timestamp.h"
+#include "work_owners.h"
 
 static const json_t *fact(const struct attempt *a, const char *key)
 {
@@ -217,8 +218,8 @@ static void inherit_from_same(struct attempt *next, const struct attempt *old, c
 		next->given = old->given;
 	if (!has_own_time(next) && seconds_of(old->time))
 		next->time = old->time;
-	if (fact(next, "remembered") && old->people != json_get(old->identity, "people") &&
-	    same_submitters(old, next)) {
+	bool lacks_owner = fact(next, "remembered") || json_get(json_array_get(next->people, 0), "unmatched");
+	if (lacks_owner && old->people != json_get(old->identity, "people") && same_submitters(old, next)) {
 		next->people = old->people;
 		next->member = old->member;
 		next->members_n = old->members_n;
@@ -255,6 +256,7 @@ static void add_entry(struct semester *t, json_t *related, json_t *entry, size_t
 		same = &t->attempt[t->attempts_n++];
 	}
 	json_array_append(next.entries, entry);
+	next.dropped = work_is_newcomers_copy(t, &next);
 	*same = next;
 	for (size_t k = 0; k <= next.members_n; k++)
 		json_array_append_new(related_list(t, related, &next, k), json_integer(same - t->attempt));

@@ -113,33 +113,46 @@ static void warn_of_older_worksheet(json_t *warnings, const char *lab)
 }
 
 /* A lab that is first graded without the instructor's roster keeps the teams as they are at that time. */
-static int store_roster(struct semester *t, const json_t *roster, bool is_default, struct err *e)
+static int store_roster(struct semester *t, const char *lab, const json_t *roster, bool is_default, json_t *stored,
+	struct err *e)
 {
-	json_t *stored = semester_own(t, ledger_facts(&t->ledger, "roster", e));
-	int rc = stored ? 0 : -1;
-	for (const struct semester_lab *lab = t->lab; lab < t->lab + t->labs_n && rc == 0; lab++) {
-		const json_t *before = json_get(stored, lab->name);
-		if (lab->named && is_older_worksheet(roster, before)) {
-			warn_of_older_worksheet(t->warnings, lab->name);
-			continue;
-		}
-		const json_t *known = before || (roster && !is_default) ? before : whole_class(t, stored);
-		json_t *rows = !lab->named ? NULL :
-			combine(t, before && semester_is_summary(t) ? without_assignment(t, roster) : roster, known, false);
-		if (json_array_size(rows) && !json_equal(rows, before))
-			rc = ledger_put_fact(&t->ledger, "roster", lab->name, json_incref(rows), e);
+	const json_t *before = json_get(stored, lab);
+	if (is_older_worksheet(roster, before)) {
+		warn_of_older_worksheet(t->warnings, lab);
+		return 0;
 	}
-	return rc;
+	const json_t *known = before || (roster && !is_default) ? before : whole_class(t, stored);
+	json_t *rows = combine(t, before && semester_is_summary(t) ? without_assignment(t, roster) : roster, known, false);
+	if (!json_array_size(rows) || json_equal(rows, before))
+		return 0;
+	return ledger_put_fact(&t->ledger, "roster", lab, json_incref(rows), e);
 }
 
-int semester_rosters_load(struct semester *t, json_t *roster, bool is_default, struct err *e)
+/* Sets `given` to the run's roster as it applies to each named lab. */
+static int store_rosters(struct semester *t, const struct semester_inputs *in, json_t **given, struct err *e)
 {
-	if ((roster || json_object_size(t->download)) && store_roster(t, roster, is_default, e) != 0)
+	json_t *stored = semester_own(t, ledger_facts(&t->ledger, "roster", e));
+	for (size_t i = 0; stored && i < t->labs_n; i++) {
+		if (!t->lab[i].named)
+			continue;
+		given[i] = semester_is_summary(t) ? in->roster :
+			work_owners_keep(t, i, in->roster, json_get(stored, t->lab[i].name), in->team_changes, e);
+		if ((in->roster && !given[i]) ||
+		    store_roster(t, t->lab[i].name, given[i], in->roster_is_default, stored, e) != 0)
+			return -1;
+	}
+	return stored ? 0 : -1;
+}
+
+int semester_rosters_load(struct semester *t, const struct semester_inputs *in, struct err *e)
+{
+	json_t *given[SEMESTER_LABS_MAX] = { NULL };
+	if ((in->roster || json_object_size(t->download)) && store_rosters(t, in, given, e) != 0)
 		return -1;
 	json_t *stored = semester_own(t, ledger_facts(&t->ledger, "roster", e)), *class = whole_class(t, stored);
 	for (struct semester_lab *lab = t->lab; lab < t->lab + t->labs_n; lab++) {
-		const json_t *own = json_get(stored, lab->name);
-		if (lab->named && is_older_worksheet(roster, own))
+		const json_t *own = json_get(stored, lab->name), *roster = given[lab - t->lab];
+		if (is_older_worksheet(roster, own))
 			own = combine(t, roster, own, false); /* it still has the times of this run's download */
 		json_t *rows = combine(t, own, class, true);
 		lab->roster = json_array_size(rows) ? rows : NULL;

@@ -4,6 +4,7 @@
 
 #include "file_list.h"
 #include "identity.h"
+#include "moodle_worksheet.h"
 #include "platform.h"
 #include "roster.h"
 
@@ -120,11 +121,11 @@ static const char *folded(struct semester *t, const char *group)
 	return key;
 }
 
-/* Moodle spells a group alike in each row. NULL without a group. */
-static const char *group_of(struct semester *t, const json_t *person)
+/* Moodle spells a group alike in each row. */
+const char *team_of_row(struct semester *t, const json_t *person)
 {
 	const char *group = person_get(person, "group");
-	if (!*group)
+	if (!*group || moodle_explains_missing_group(person))
 		return NULL;
 	if (json_get(person, "moodle_id"))
 		return arena_printf(&t->arena, "moodle %s", group);
@@ -157,7 +158,7 @@ static bool groups_work_apart(struct semester *t, size_t lab)
 	json_t *files_by_group = semester_own(t, json_object());
 	for (const struct student *student = t->student; student < t->student + t->students_n; student++) {
 		const struct student_lab *s = &student->lab[lab];
-		const char *group = s->attempts_n ? group_of(t, s->roster_row) : NULL;
+		const char *group = s->attempts_n ? team_of_row(t, s->roster_row) : NULL;
 		if (!group)
 			continue;
 		const char *files = files_of(t, s->attempt[s->attempts_n - 1]);
@@ -175,7 +176,7 @@ static void name_teams(struct semester *t, size_t lab, bool groups_are_teams)
 		if (*person_get(s->roster_row, ROSTER_CANVAS_TEAM))
 			s->team = person_get(s->roster_row, ROSTER_CANVAS_TEAM);
 		else if (groups_are_teams || json_get(s->roster_row, "moodle_id"))
-			s->team = group_of(t, s->roster_row);
+			s->team = team_of_row(t, s->roster_row);
 	}
 }
 
@@ -185,7 +186,7 @@ static void link_group_copies(struct semester *t, size_t lab, bool groups_are_te
 	json_t *by_group = semester_own(t, json_object());
 	for (const struct attempt *a = t->attempt; a < t->attempt + t->attempts_n; a++) {
 		const json_t *submitter = json_array_get(a->people, 0);
-		const char *group = is_in_lab(a, lab) && !a->next_copy ? group_of(t, submitter) : NULL;
+		const char *group = is_in_lab(a, lab) && !a->next_copy ? team_of_row(t, submitter) : NULL;
 		if (group && json_get(submitter, "moodle_id"))
 			index_add(t, by_group, arena_printf(&t->arena, "%s %s", group, person_get(submitter, "submitted")), a);
 		else if (group && groups_are_teams && *files_of(t, a))
@@ -244,10 +245,16 @@ void semester_teams_find(struct semester *t)
 
 /* --- teams by name --- */
 
+static const char *team_name(const struct student_lab *s, const char *field)
+{
+	return s->team ? person_get(s->roster_row, field) : "";
+}
+
 bool team_has_name(struct semester *t, const struct student_lab *s, const char *name)
 {
-	const char *group = person_get(s->roster_row, "group");
-	return s->team && *group && strcmp(folded(t, group), folded(t, name)) == 0;
+	const char *key = folded(t, name);
+	return *key && (strcmp(folded(t, team_name(s, "group")), key) == 0 ||
+		strcmp(folded(t, team_name(s, ROSTER_CANVAS_TEAM_NAME)), key) == 0);
 }
 
 /* NULL if the name fits no team, or several and none of them exactly. */
@@ -259,7 +266,7 @@ static const char *team_named(struct semester *t, size_t lab, const char *name)
 		const struct student_lab *s = &t->student[i].lab[lab];
 		if (!team_has_name(t, s, name))
 			continue;
-		if (strcmp(person_get(s->roster_row, "group"), name) == 0)
+		if (strcmp(team_name(s, "group"), name) == 0 || strcmp(team_name(s, ROSTER_CANVAS_TEAM_NAME), name) == 0)
 			return s->team;
 		is_ambiguous |= team && strcmp(team, s->team) != 0;
 		team = s->team;

@@ -17,7 +17,9 @@
 
 /* Call it once each student has the attempts that name them. */
 void semester_teams_find(struct semester *);
-/* The student's team has this name in the lab's roster, apart from case, spaces and hyphens. */
+/* Equal for the rows of a roster that have the same group; NULL without a group. */
+const char *team_of_row(struct semester *, const json_t *row);
+/* The student's team has this name in Canvas or the lab's roster, apart from case, spaces and hyphens. */
 bool team_has_name(struct semester *, const struct student_lab *, const char *name);
 /* The positions of the members of the lab's team of that name, first those with work; owned. NULL if there is none. */
 json_t *semester_team_members(struct semester *, size_t lab, const char *name);

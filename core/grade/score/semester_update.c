@@ -104,7 +104,7 @@ int semester_update(struct semester *t, const struct semester_inputs *in, struct
 		if (t->lab[i].named)
 			rc = forget(t, t->lab[i].name, in->forget, e);
 	if (rc != 0 || semester_store_rubric(t, in->rubric, in->rubric_path, in->rubric_is_default, e) != 0 ||
-	    semester_rosters_load(t, in->roster, in->roster_is_default, e) != 0 || semester_rosters_apply(t, e) != 0)
+	    semester_rosters_load(t, in, e) != 0 || semester_rosters_apply(t, e) != 0)
 		return -1;
 	semester_attempts_find(t);
 	if (adjustments_load(t, e) != 0 || lateness_resolve(t, e) != 0 || given_times_store(t, in->times, e) != 0)
@@ -117,7 +117,7 @@ int semester_update(struct semester *t, const struct semester_inputs *in, struct
 
 int semester_compute(struct semester *t, struct err *e)
 {
-	if (semester_open(t, e) != 0 || semester_rosters_load(t, NULL, false, e) != 0)
+	if (semester_open(t, e) != 0 || semester_rosters_load(t, &(struct semester_inputs){ 0 }, e) != 0)
 		return -1;
 	json_t *warnings = t->warnings;
 	/* semester_update has given these, and has seen the other shards too */

@@ -3,7 +3,7 @@
 #ifndef DLAB_SEMESTER_UPDATE_H
 #define DLAB_SEMESTER_UPDATE_H
 
-#include "semester.h"
+#include "work_owners.h"
 
 #define SEMESTER_FORGETTABLE "roster rubric times adjustments"
 
@@ -12,6 +12,7 @@ struct semester_inputs {
 	json_t *roster, *rubric, *times, *adjustments;
 	const char *rubric_path, *adjustments_path;
 	bool rubric_is_default, roster_is_default; /* the default roster is Canvas's class list */
+	enum team_changes team_changes;
 	const char *forget; /* words of SEMESTER_FORGETTABLE: what to remove from the named labs first */
 };
 

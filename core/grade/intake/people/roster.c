@@ -162,6 +162,13 @@ static bool is_new(json_t *seen, const json_t *person)
 	return json_object_size(seen) > before;
 }
 
+/* csv_cell takes N/A for an empty cell. */
+static bool is_not_assigned(const struct csv_table *t, size_t row, const json_t *column)
+{
+	const json_t *cell = json_array_get(json_array_get(t->rows, row), (size_t)json_integer_value(column));
+	return json_is_string(cell) && strcasecmp(json_string_value(cell), "N/A") == 0;
+}
+
 /* A spreadsheet's error is no ID or name. But where it hides a date or a grade, that is unreadable, and not absent. */
 static void read_cells(const struct csv_table *t, size_t row, json_t *person)
 {
@@ -171,7 +178,7 @@ static void read_cells(const struct csv_table *t, size_t row, json_t *person)
 	json_object_foreach(t->header, field, column) {
 		const char *cell = csv_table_get(t, row, field);
 		if (starts_with(field, ROSTER_SCORE))
-			json_object_set_new(person, field, json_string(cell));
+			json_object_set_new(person, field, json_string(is_not_assigned(t, row, column) ? "N/A" : cell));
 		else if (!word_in(cell, "#N/A #REF! #VALUE! #NAME?") || word_in(field, "submitted status due cutoff grade"))
 			person_set(person, field, cell);
 	}

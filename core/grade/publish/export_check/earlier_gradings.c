@@ -1,6 +1,5 @@
 #include "earlier_gradings.h"
 
-#include "grade_runs.h"
 #include "timestamp.h"
 
 static bool is_of_lab(const struct semester *t, const json_t *entry, const struct attempt *a)
@@ -84,30 +83,9 @@ static bool lacked_work(const struct semester *t, const struct student_lab *s, c
 	return lacked;
 }
 
-/* A run for this lab, with or without a download, came between that time and the attempt's first grading. */
-static bool lab_had_run(struct semester *t, const struct attempt *a, int64_t after_s)
+/* A zero from missing.csv shows that the work was absent after the due date, whenever the class was graded. */
+bool earlier_grading_casts_doubt(const struct semester *t, const struct student_lab *s, const struct attempt *a)
 {
-	const char *own = json_text(json_array_get(a->entries, 0), "run");
-	const json_t *runs = semester_own(t, grade_runs(&t->ledger, &(struct err){ "" })), *run;
-	for (size_t i = 0; (run = json_array_get(runs, i)) && strcmp(json_text(run, "id"), own) != 0; i++) {
-		const json_t *labs = json_get(json_get(run, "inputs"), "labs");
-		bool is_for_lab = labs && (!json_object_size(labs) || json_get(labs, t->lab[a->lab].name));
-		if (is_for_lab && grade_run_counts(run) && timestamp_seconds(run, "time") > after_s)
-			return true;
-	}
-	return !runs;
-}
-
-/* Work that changed between a grading during an extension and one after it may be punctual or late. The instructor is
- * told to grade it when the extension ends, so it is trusted for a day, unless a run has already found it overdue. */
-bool earlier_grading_casts_doubt(struct semester *t, const struct student_lab *s, const struct attempt *a,
-	int64_t due_s)
-{
-	const struct assignment *assignment = t->lab[a->lab].assignment;
-	int64_t overdue_s = due_s + assignment->late.grace_s;
-	bool is_prompt = timestamp_seconds(json_array_get(a->entries, 0), "graded") <= overdue_s + DAY_S;
-	int64_t after_s = is_prompt ? due_s : assignment->due.last_s;
-	if (had_other_files(t, a, after_s) || lacked_work(t, s, a, after_s))
-		return true;
-	return lacked_work(t, s, a, s->had_zero ? 0 : assignment->due.last_s) && lab_had_run(t, a, overdue_s);
+	int64_t due_s = t->lab[a->lab].assignment->due.last_s;
+	return had_other_files(t, a, due_s) || lacked_work(t, s, a, s->had_zero ? 0 : due_s);
 }

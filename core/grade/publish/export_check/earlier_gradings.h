@@ -4,8 +4,8 @@
 
 #include "semester.h"
 
-/* Earlier runs found other work, or none, so the attempt may have arrived after `due_s`, the team's own due date. A run
- * that graded only a part of the class, such as a section or a shard, does not count. */
-bool earlier_grading_casts_doubt(struct semester *, const struct student_lab *, const struct attempt *, int64_t due_s);
+/* Runs after the class's due date found other work, or none, so the attempt may be as late as its own first grading.
+ * A run that graded only a part of the class, such as a section or a shard, does not count. */
+bool earlier_grading_casts_doubt(const struct semester *, const struct student_lab *, const struct attempt *);
 
 #endif

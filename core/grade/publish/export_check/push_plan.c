@@ -242,7 +242,7 @@ static int find_departures(struct push_plan *p, const json_t *local, struct err 
 		    ledger_put_fact(&p->results->term->ledger, FACT_LOCAL, key, json_true(), e) != 0)
 			return -1;
 	}
-	for (size_t i = 0; left > 2 && 4 * left > named && i < p->n; i++)
+	for (size_t i = 0; canvas_list_is_partial(left, named) && i < p->n; i++)
 		p->target[i].has_left = false;
 	return 0;
 }

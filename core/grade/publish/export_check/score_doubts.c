@@ -16,6 +16,7 @@
 #include "semester_scores.h"
 #include "semester_teams.h"
 #include "timestamp.h"
+#include "unseen_attempts.h"
 
 #define format(c, ...) arena_printf(&(c)->term->arena, __VA_ARGS__)
 
@@ -113,16 +114,19 @@ static bool late_with_course(const struct score_case *c, struct doubt *d)
 static bool changed_after_deadline(const struct score_case *c, struct doubt *d)
 {
 	const struct attempt *a = attempt_first_as_good(c->in);
-	const json_t *first = json_array_get(a->entries, 0);
+	int64_t seen_s = timestamp_seconds(json_array_get(a->entries, 0), "graded"), extended_s = 0;
 	d->problem = "some work has no time, and has appeared or improved since a grading after the due date";
 	if (!c->term->course || a->submitted.kind != TIME_UNKNOWN || has_given_time(c) ||
-	    !late_has_cost(lateness_at(c->term, c->in, timestamp_seconds(first, "graded"))))
+	    !late_has_cost(lateness_at(c->term, c->in, seen_s)))
 		return false;
-	int64_t due_s = lab_of(c)->assignment->due.last_s;
 	const struct student_lab *member;
 	for (size_t i = 0; (member = teammate(c, i)); i++)
-		due_s = member->extension.last_s > due_s ? member->extension.last_s : due_s;
-	return earlier_grading_casts_doubt(c->term, c->in, a, due_s);
+		extended_s = member->extension.at_s > extended_s ? member->extension.at_s : extended_s;
+	int64_t minutes = (seen_s - extended_s) / MINUTE_S;
+	if (extended_s)
+		d->detail = format(c, "first seen %lld h %lld min after the extension ended", (long long)(minutes / 60),
+			(long long)(minutes % 60));
+	return earlier_grading_casts_doubt(c->term, c->in, a);
 }
 
 static bool borrowed_time(const struct score_case *c, struct doubt *d)
@@ -271,6 +275,22 @@ static bool newer_work(const struct score_case *c, struct doubt *d)
 		semester_later_work_could_count(c->term, c->in, json_get(c->in->roster_row, UNREADABLE_DUE) ? 0 : latest_s);
 }
 
+static bool earlier_attempt(const struct score_case *c, struct doubt *d)
+{
+	const json_t *unseen = unseen_attempt_that_could_count(c->term, c->in);
+	d->problem = "the platform lists attempts that could count, but that were in no download";
+	if (!unseen || adjustment_of(c->in, "attempt"))
+		return false;
+	d->facts[0] = json_text(unseen, "submitted");
+	d->detail = format(c, "submitted %s",
+		course_time_at(timestamp_seconds(unseen, "submitted"), c->term->course->zone).text);
+	const json_t *upload;
+	for (size_t i = 0; (upload = json_array_get(json_get(unseen, "uploads"), i)); i++)
+		d->detail = format(c, "%s, %s%s_%s_FILE", d->detail, i ? "" : "as ", c->in->counted->who,
+			json_string_value(upload));
+	return true;
+}
+
 static bool lost_choice(const struct score_case *c, struct doubt *d)
 {
 	d->problem = "the attempt that you chose is no longer in the gradebook";
@@ -314,7 +334,7 @@ static bool missing_mark(const struct score_case *c, struct doubt *d)
 		for (size_t i = 0; !d->detail && !adjustment_of(c->in, a->manual[k].name) && i < c->term->students_n; i++)
 			if (adjustment_of(&c->term->student[i].lab[c->lab], a->manual[k].name))
 				d->facts[0] = d->detail = a->manual[k].name;
-	return d->detail;
+	return d->detail && !c->in->excuse;
 }
 
 /* Says how to make the exported labs worth `total` points together. */
@@ -381,14 +401,21 @@ static bool entered_in_moodle(const struct score_case *c, struct doubt *d)
 /* Canvas itself is more recent than its exported gradebook. */
 static const char *canvas_cell(const struct score_case *c)
 {
-	return c->canvas ? "" :
+	const char *cell = c->canvas ? "" :
 		person_get(c->in->roster_row, format(c, ROSTER_SCORE "%s", c->title ? c->title : lab_of(c)->name));
+	return strcasecmp(cell, "N/A") == 0 && !c->in->excuse ? "" : cell; /* then the whole column is hidden */
 }
 
 static bool excused_in_canvas(const struct score_case *c, struct doubt *d)
 {
 	d->problem = "some students are excused in Canvas, and a score would remove that";
 	return strcasecmp(canvas_cell(c), "EX") == 0;
+}
+
+static bool unassigned_in_canvas(const struct score_case *c, struct doubt *d)
+{
+	d->problem = "Canvas does not assign this work to some students";
+	return strcasecmp(canvas_cell(c), "N/A") == 0;
 }
 
 /* Canvas's gradebook was exported before dlab first saw the student's work, so it has no score from dlab. */
@@ -424,7 +451,8 @@ static bool lowered_in_canvas(const struct score_case *c, struct doubt *d)
 
 static bool entered_in_canvas(const struct score_case *c, struct doubt *d)
 {
-	if (excused_in_canvas(c, d) || lowered_in_canvas(c, d) || !is_entered(c, canvas_cell(c), c->title, d))
+	if (excused_in_canvas(c, d) || unassigned_in_canvas(c, d) || lowered_in_canvas(c, d) ||
+	    !is_entered(c, canvas_cell(c), c->title, d))
 		return false;
 	if (was_missing_in_canvas(c)) {
 		warning_add(c->term->warnings, "Canvas has a 0 for %s, probably for missing work, which the new score "
@@ -458,6 +486,7 @@ static bool unmatched_in_canvas(const struct score_case *c, struct doubt *d)
 
 const struct score_rule score_rules[] = {
 	{ excused_in_canvas, RULE_RECIPIENT, { .is_expected = true } },
+	{ unassigned_in_canvas, RULE_RECIPIENT, { .is_expected = true } },
 	{ lowered_in_canvas, RULE_RECIPIENT, { .is_expected = true, .keeps_score = true } },
 	{ merge_conflict, RULE_SCORE, { .repair = "Settle each conflict before the next run, which exports them." } },
 	{ students_copy, RULE_WORK, { "Grade the download again, with your own folder as --course.", .confirm = KEEP,
@@ -467,6 +496,8 @@ const struct score_rule score_rules[] = {
 	  "DOWNLOAD --roster FILE", "If they submitted nothing", .code = "unknown-group" } },
 	{ other_submitter, RULE_WORK, { DOWNLOAD_AGAIN, KEEP, .code = "other-submitter" } },
 	{ newer_work, RULE_SCORE, { DOWNLOAD_AGAIN, KEEP, .code = "later-attempt" } },
+	{ earlier_attempt, RULE_WORK, { "In Gradescope, activate that attempt and export again. From Canvas, save its "
+	  "files in a folder under these names, and add --times URL", "DOWNLOAD", KEEP, .code = "earlier-attempt" } },
 	{ lost_choice, RULE_WORK, { "Choose again, or withdraw the choice", "--adjust FILE", KEEP,
 	  .code = "lost-choice" } },
 	{ outdated_rival, RULE_WORK, { "Pass that download again", "DOWNLOAD", KEEP, .code = "outdated-attempt" } },

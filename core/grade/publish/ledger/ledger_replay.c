@@ -30,6 +30,7 @@ void ledger_replay_record(json_t *inputs, const struct semester_inputs *in, json
 	json_object_set(inputs, "rubric", in->rubric);
 	json_object_set_new(inputs, "rubric_is_default", json_boolean(in->rubric_is_default));
 	json_object_set_new(inputs, "roster_is_default", json_boolean(in->roster_is_default));
+	json_object_set_new(inputs, "team_changes", json_integer(in->team_changes));
 	person_set(inputs, "rubric_path", in->rubric_path);
 	person_set(inputs, "forget", in->forget);
 }
@@ -51,6 +52,7 @@ static int repeat_update(struct semester *t, const json_t *inputs, struct err *e
 		.times = json_get(copy, "times"), .rubric_path = json_get_string(copy, "rubric_path", NULL),
 		.rubric_is_default = json_is_true(json_get(copy, "rubric_is_default")),
 		.roster_is_default = json_is_true(json_get(copy, "roster_is_default")),
+		.team_changes = (enum team_changes)json_get_int(copy, "team_changes", TEAMS_UNCHECKED),
 		.forget = json_get_string(copy, "forget", NULL) };
 	t->named = json_get(copy, "labs");
 	t->download = download;

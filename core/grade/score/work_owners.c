@@ -1,0 +1,174 @@
+#include "work_owners.h"
+
+#include "identity.h"
+#include "person_name.h"
+#include "semester_attempts.h"
+#include "semester_rosters.h"
+#include "semester_teams.h"
+
+/* Marks a row of Moodle's worksheet in which an earlier group was restored. */
+#define KEPT_TEAM "kept_team"
+
+struct comparison {
+	struct semester *earlier; /* the term without this run's download and roster */
+	size_t lab;
+	const json_t *roster;
+	json_t *teams_with_work; /* maps each team (team_of_row) to whether its members share a submission */
+};
+
+static bool has_groups(const json_t *roster)
+{
+	for (size_t i = 0; i < json_array_size(roster); i++)
+		if (json_get(json_array_get(roster, i), "group"))
+			return true;
+	return false;
+}
+
+/* The term needs semester_done even after an error. */
+static int open_earlier_term(struct semester *earlier, struct err *e)
+{
+	if (semester_open(earlier, e) != 0)
+		return -1;
+	for (size_t i = json_array_size(earlier->entries); i-- > 0;)
+		if (strcmp(json_text(json_array_get(earlier->entries, i), "run"), earlier->ledger.run) == 0)
+			json_array_remove(earlier->entries, i);
+	if (semester_rosters_load(earlier, &(struct semester_inputs){ 0 }, e) != 0)
+		return -1;
+	semester_attempts_find(earlier);
+	return 0;
+}
+
+/* "" without a group. */
+static const char *team_key(const struct comparison *c, const json_t *row)
+{
+	const char *team = team_of_row(c->earlier, row);
+	return team ? team : "";
+}
+
+/* NULL if the student is new. */
+static const json_t *earlier_row(const struct comparison *c, const json_t *row)
+{
+	json_t *person = semester_own(c->earlier, json_deep_copy(row));
+	person_set(person, "scope", c->earlier->lab[c->lab].name);
+	size_t at = person_index_find(&c->earlier->index, person);
+	return at == PERSON_NONE ? NULL : c->earlier->student[at].lab[c->lab].roster_row;
+}
+
+static void find_teams_with_work(struct comparison *c)
+{
+	for (size_t i = 0; c->lab < c->earlier->labs_n && i < c->earlier->students_n; i++) {
+		const struct student_lab *s = &c->earlier->student[i].lab[c->lab];
+		if (s->team && s->attempts_n && *team_key(c, s->roster_row))
+			json_object_set_new_nocheck(c->teams_with_work, team_key(c, s->roster_row),
+				json_boolean(s->attempt[0]->members_n > 1));
+	}
+}
+
+/* The same members may get a new name, unless the old one is what links them to their submission. Moodle renames that
+ * too. */
+static bool is_renamed(const struct comparison *c, const json_t *row, const char *from, const char *to)
+{
+	bool needs_name = json_is_true(json_get(c->teams_with_work, from)) && !json_get(row, "moodle_id");
+	if (needs_name || !*to || json_get(c->teams_with_work, to))
+		return false;
+	for (size_t i = 0; (row = json_array_get(c->roster, i)); i++) {
+		bool was_member = strcmp(team_key(c, earlier_row(c, row)), from) == 0;
+		if (was_member != (strcmp(team_key(c, row), to) == 0))
+			return false;
+	}
+	return true;
+}
+
+static bool moves_work(const struct comparison *c, const json_t *row)
+{
+	if (!json_object_size(c->teams_with_work))
+		return false;
+	const char *from = team_key(c, earlier_row(c, row)), *to = team_key(c, row);
+	bool affects_work = json_get(c->teams_with_work, from) || json_get(c->teams_with_work, to);
+	return strcmp(from, to) != 0 && affects_work && !is_renamed(c, row, from, to);
+}
+
+static void copy_field(json_t *row, const json_t *source, const char *field)
+{
+	json_object_del(row, field);
+	person_set(row, field, person_get(source, field));
+}
+
+/* Moodle shows a group's time in the row of each current member. */
+static json_t *with_earlier_team(const struct comparison *c, json_t *row)
+{
+	const json_t *earlier = earlier_row(c, row), *dated = earlier, *other;
+	json_t *kept = json_copy(row);
+	copy_field(kept, earlier, "group");
+	if (!json_get(row, "moodle_id"))
+		return kept;
+	for (size_t i = 0; *team_key(c, earlier) && (other = json_array_get(c->roster, i)); i++)
+		if (strcmp(team_key(c, other), team_key(c, earlier)) == 0)
+			dated = other;
+	copy_field(kept, dated, "submitted");
+	person_set(kept, KEPT_TEAM, "yes");
+	return kept;
+}
+
+static int release_entries(struct semester *t, size_t lab, struct err *e)
+{
+	json_t *entry;
+	for (size_t i = 0; (entry = json_array_get(t->entries, i)); i++) {
+		if (strcmp(json_text(entry, "lab"), t->lab[lab].name) != 0)
+			continue;
+		json_object_del(json_get(entry, "facts"), "people");
+		if (ledger_revise(&t->ledger, entry, e) != 0)
+			return -1;
+	}
+	return 0;
+}
+
+/* Appends the students whose rows were restored to `moved`. */
+static json_t *restore_teams(const struct comparison *c, struct buf *moved)
+{
+	json_t *kept = json_array(), *row;
+	for (size_t i = 0; (row = json_array_get(c->roster, i)); i++) {
+		bool moves = moves_work(c, row);
+		json_array_append_new(kept, moves ? with_earlier_team(c, row) : json_incref(row));
+		if (moves)
+			buf_printf(moved, "%s%s", moved->n ? ", " : "", person_label(row));
+	}
+	return kept;
+}
+
+json_t *work_owners_keep(struct semester *t, size_t lab, json_t *roster, const json_t *stored,
+	enum team_changes changes, struct err *e)
+{
+	bool names_teams = has_groups(roster) || json_get(json_array_get(roster, 0), "moodle_id");
+	if (changes == TEAMS_UNCHECKED || !names_teams || !has_groups(stored))
+		return roster;
+	struct semester earlier = semester_quiet_copy(t);
+	struct buf moved = BUF_EMPTY;
+	json_t *kept = NULL;
+	if (open_earlier_term(&earlier, e) == 0) {
+		struct comparison c = { &earlier, semester_lab_named(&earlier, t->lab[lab].name), roster,
+			semester_own(&earlier, json_object()) };
+		find_teams_with_work(&c);
+		kept = semester_own(t, restore_teams(&c, &moved));
+	}
+	if (moved.n && changes == TEAMS_CONFIRMED)
+		kept = release_entries(t, lab, e) == 0 ? roster : NULL;
+	else if (moved.n)
+		warning_add(t->warnings, "%s: the roster changes the teams of %s, but graded work keeps its owners. If the "
+			"earlier teams were wrong, repeat the command with --confirm " CHANGED_TEAMS, t->lab[lab].name,
+			buf_cstr(&moved));
+	buf_done(&moved);
+	json_decref(earlier.warnings);
+	semester_done(&earlier);
+	return kept;
+}
+
+bool work_is_newcomers_copy(const struct semester *t, const struct attempt *a)
+{
+	const json_t *submitter = json_array_get(a->people, 0), *row;
+	for (size_t i = 0; json_get(submitter, "unmatched") && (row = json_array_get(t->lab[a->lab].roster, i)); i++)
+		if (json_get(row, KEPT_TEAM) && json_equal(json_get(row, "moodle_id"), json_get(submitter, "moodle_id")) &&
+		    name_is_within(person_get(row, "name"), person_get(submitter, "name")))
+			return true;
+	return false;
+}
