@@ -5,10 +5,9 @@
 enum {
 	SATURATED_PERCENT = 90,
 	LULL_PERCENT = 80,          /* a node that is ever less busy than this does not stay saturated */
-	MAIN_BACKLOG_PERCENT = 50,
+	RUNNER_UP_PERCENT = 80,     /* a node that is this busy leaves little to gain */
 	NEARLY_SATURATED_PERCENT = 60,
-	BYPASSED_PERCENT = 90, /* of the clients' time */
-	MINOR_BOTTLENECK_RATIO = 4
+	BYPASSED_PERCENT = 90 /* of the clients' time */
 };
 
 /* --- the inputs --- */
@@ -70,8 +69,11 @@ double bottleneck_backlog(const struct node_performance *node, int nodes, enum n
 /* Among many nodes that are almost equally busy, a few reach the threshold, but making those faster gains little. */
 static void drop_unless_main_delay(struct node_performance *node, int nodes)
 {
-	double named = bottleneck_backlog(node, nodes, STRAIN_BOTTLENECK);
-	if (100 * named >= MAIN_BACKLOG_PERCENT * (named + bottleneck_backlog(node, nodes, STRAIN_NONE)))
+	double of_runners_up = 0;
+	for (const struct node_performance *n = node; n < node + nodes; n++)
+		if (n->strain == STRAIN_NONE && 100 * n->busy >= RUNNER_UP_PERCENT)
+			of_runners_up += n->backlog;
+	if (bottleneck_backlog(node, nodes, STRAIN_BOTTLENECK) >= of_runners_up)
 		return;
 	for (struct node_performance *n = node; n < node + nodes; n++)
 		if (n->strain == STRAIN_BOTTLENECK)
@@ -80,18 +82,12 @@ static void drop_unless_main_delay(struct node_performance *node, int nodes)
 
 int bottleneck_find(struct node_performance *node, int nodes, const struct client_wait *waits, size_t count)
 {
-	double longest_ns = 0;
 	int worst = 0;
 	for (struct node_performance *n = node; n < node + nodes; n++) {
 		if (!n->cost_ns || round(100 * n->busy) < SATURATED_PERCENT || 100 * n->least_busy < LULL_PERCENT)
 			continue;
 		n->strain = is_bypassed(n, waits, count) ? STRAIN_BEHIND : STRAIN_BOTTLENECK;
-		if (n->strain == STRAIN_BOTTLENECK)
-			longest_ns = fmax(longest_ns, delay_ns(n));
 	}
-	for (int i = 0; i < nodes; i++)
-		if (node[i].strain == STRAIN_BOTTLENECK && delay_ns(&node[i]) < longest_ns / MINOR_BOTTLENECK_RATIO)
-			node[i].strain = STRAIN_NONE;
 	drop_unless_main_delay(node, nodes);
 	for (int i = 0; i < nodes; i++)
 		worst = bottleneck_compare(node, i, worst) < 0 ? i : worst;

@@ -12,7 +12,7 @@
 enum node_strain {
 	STRAIN_NONE,
 	STRAIN_BEHIND,     /* saturated, but messages spend far longer there than the clients wait */
-	STRAIN_BOTTLENECK, /* saturated, and the messages spend most of their time at such nodes */
+	STRAIN_BOTTLENECK, /* saturated, and such nodes hold more messages than the nearly saturated ones */
 };
 
 /* A node during a window of time. */
