@@ -140,9 +140,9 @@ static void add_head(struct export *x, const char *script_key)
 		export_html_css, SLICE_ARG(player_style), verdict_class(verdict));
 	add_cut(x, verdict.n ? verdict : SLICE("no verdict"), TITLE_COLUMNS);
 	buf_str(&x->out, "</span> <code>");
-	add_cut(x, meta(x, STORE_LAB), TITLE_COLUMNS);
-	buf_char(&x->out, '/');
-	add_cut(x, meta(x, STORE_TEST), TITLE_COLUMNS);
+	title.n = 0;
+	scene_print_name(x, &title);
+	add_cut(x, buf_as_slice(&title), TITLE_COLUMNS);
 	buf_str(&x->out, "</code></h1>\n");
 	add_about(x);
 	buf_done(&title);

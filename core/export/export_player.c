@@ -11,14 +11,17 @@
 #include "reachability.h"
 #include "player.h"
 #include "text.h"
+#include "work_meter.h"
 
+#include <math.h>
 #include <stdlib.h>
 #include <sys/random.h>
 
 enum {
 	EVENTS_MOST = 20000,       /* the last ones: there the verdict is */
 	TEXTS_BYTES = 400000,      /* of all texts together: 10,000 events are to stay below 1 MB */
-	TEXT_LEAST = 120, TEXT_MOST = 20000
+	TEXT_LEAST = 120, TEXT_MOST = 20000,
+	BUSY_PERIOD_MS = 250
 };
 
 /* A cell as the page has it. */
@@ -33,6 +36,7 @@ enum { LIFE_SCRIPTED = LIFE_PAUSED + 1 }; /* for player.js: the grader plays the
 struct told_row {
 	char role[BOARD_TEXT];
 	int32_t term;
+	int busy_percent, queue; /* both -1 unless the node is slow */
 	uint8_t life;
 	bool leads, told;
 };
@@ -42,6 +46,9 @@ struct player {
 	struct buf line;           /* owned; JSON that is not yet in the page */
 	struct board board;
 	struct moment moment;
+	struct work_meter meter;   /* of the current period */
+	int busy_percent[NODES_MAX]; /* in the last whole period, or so far if there has been none */
+	bool has_whole_period;
 	struct told_cell *cells;   /* owned; [node][BOARD_COLUMNS] */
 	struct told_row row[NODES_MAX];
 	struct buf cuts;           /* owned; as the page has them */
@@ -166,6 +173,8 @@ static void survey(struct player *w, struct err *err)
 
 static const char *reason(const struct event *e)
 {
+	if (e->kind == EVENT_COST)
+		return work_kind_name(e->why);
 	return e->kind == EVENT_DROP ? drop_text(e->why) : e->kind == EVENT_BAD ? bad_text(e->why) :
 		event_mark(e) == ALTERED_BY_TABLE ? "altered by the Byzantine replica" :
 		e->kind == EVENT_RECV && e->why ? "duplicate" : event_mark_text(e);
@@ -176,10 +185,16 @@ static void add_event(struct player *w, const struct event *e, int64_t before_ns
 	int src = e->src >= 0 ? w->lane[e->src] : -1, dst = e->dst >= 0 ? w->lane[e->dst] : -1;
 	const char *why = reason(e);
 	struct slice text = e->kind == EVENT_SHOW ? SLICE_NONE : e->text; /* the board has it */
-	if (text.n && export_packet(w->x, e))
+	char cost[32];
+	if (e->kind == EVENT_COST) {
+		snprintf(cost, sizeof cost, "%.2f ms", (double)e->arg / (double)NS_PER_MS);
+		text = slice_of(cost);
+	} else if (text.n && export_packet(w->x, e)) {
 		text = export_name(w->x, e);
+	}
 	buf_printf(&w->line, "%s[%lld", e->seq > w->first ? ",\n" : "", (long long)(e->t_ns / 1000 - before_ns / 1000));
-	if (!export_wants(w->x, e)) { /* its place stays, and nothing else of it */
+	bool is_wanted = event_is_accounting(e) ? export_selects(w->x, e) : export_wants(w->x, e);
+	if (!is_wanted) { /* its place stays, and nothing else of it */
 		buf_char(&w->line, ']');
 		put(w);
 		return;
@@ -275,16 +290,22 @@ static void add_row(struct player *w, int node, bool *open, bool *any)
 	const struct node_moment *n = &w->moment.node[node];
 	struct told_row now = { .term = r->term, .life = n->scripted ? LIFE_SCRIPTED : n->life, .leads = r->leads,
 		.told = true };
+	const struct node_work *work = &w->meter.node[node];
+	now.busy_percent = work->cost_ns ? w->busy_percent[node] : -1;
+	now.queue = work->cost_ns ? work->queue : -1;
 	memcpy(now.role, r->role, sizeof now.role);
 	struct told_row *told = &w->row[node];
 	if (told->told && told->term == now.term && told->life == now.life && told->leads == now.leads &&
-		strcmp(told->role, now.role) == 0)
+		told->busy_percent == now.busy_percent && told->queue == now.queue && strcmp(told->role, now.role) == 0)
 		return;
 	*told = now;
 	open_part(w, "rows", open, any);
 	buf_printf(&w->line, "[%d,%d,", node, now.life);
 	buf_json_string(&w->line, slice_of(lab_role(terms_of(w), now.role)));
-	buf_printf(&w->line, ",%d,%d]", now.term, now.leads);
+	buf_printf(&w->line, ",%d,%d", now.term, now.leads);
+	if (work->cost_ns)
+		buf_printf(&w->line, ",%d,%d", now.busy_percent, now.queue);
+	buf_char(&w->line, ']');
 }
 
 static void print_side(struct buf *b, const struct player *w, lane_set members)
@@ -365,6 +386,23 @@ static bool may_change(const struct event *e)
 	return kinds[e->kind];
 }
 
+/* Returns whether the busy shares have been updated. The first period begins when the first node becomes slow. */
+static bool measure_work(struct player *w, const struct event *e)
+{
+	const struct lanes *lanes = w->x->lanes;
+	bool was_slow = false, has_ended = e->t_ns - w->meter.since_ns >= BUSY_PERIOD_MS * NS_PER_MS;
+	for (int node = 0; node < lanes->nodes; node++)
+		was_slow |= w->meter.node[node].cost_ns > 0;
+	bool is_due = was_slow && (has_ended || (!w->has_whole_period && e->kind == EVENT_REPLY));
+	for (int node = 0; node < lanes->nodes && is_due; node++)
+		w->busy_percent[node] = (int)lround(100 * work_busy_share(&w->meter, node, e->t_ns));
+	w->has_whole_period = was_slow && (w->has_whole_period || has_ended);
+	if (was_slow ? has_ended : e->kind == EVENT_FAULT)
+		work_meter_restart(&w->meter, e->t_ns);
+	work_meter_add(&w->meter, lanes, e);
+	return is_due || (e->kind == EVENT_FAULT && e->arg == FAULT_SLOW);
+}
+
 static void add_changes(struct player *w, struct err *err)
 {
 	const struct lanes *lanes = w->x->lanes;
@@ -376,8 +414,11 @@ static void add_changes(struct player *w, struct err *err)
 	for (export_rewind(w->x); (e = export_next(w->x, err)) && e->seq <= w->last;) {
 		moment_apply(&w->moment, lanes, e);
 		board_apply(&w->board, lanes, e);
-		if (e->seq == w->first)
+		bool changes_all = measure_work(w, e), changes_queue = e->kind == EVENT_QUEUE || event_waited_ns(e) >= 0;
+		if (e->seq == w->first || (e->seq > w->first && changes_all))
 			add_change(w, e, -1, &first);
+		else if (e->seq > w->first && changes_queue && lane_is_node(lanes, e->dst))
+			add_change(w, e, e->dst, &first);
 		else if (e->seq > w->first && may_change(e))
 			add_change(w, e, lane_is_node(lanes, e->src) ? e->src : 0, &first);
 	}

@@ -4,6 +4,7 @@
 
 #include "compare.h"
 #include "moment.h"
+#include "lab_terms.h"
 #include "text.h"
 
 enum { EVIDENCE = 64, TEXT_BYTES = 1000 };
@@ -431,12 +432,19 @@ void scene_done(struct scene *s)
 	free(s->spans);
 }
 
+void scene_print_name(struct export *x, struct buf *b)
+{
+	struct slice stored = store_meta_get(x->run, STORE_LAB);
+	struct slice lab = lab_of_run(stored, store_meta_get(x->run, STORE_OPTIONS));
+	buf_slice(b, lab.n ? lab : stored);
+	buf_char(b, '/');
+	buf_slice(b, store_meta_get(x->run, STORE_TEST));
+}
+
 void scene_print_title(struct export *x, struct buf *b)
 {
 	struct slice verdict = store_meta_get(x->run, STORE_VERDICT), rule = store_meta_get(x->run, STORE_RULE);
-	buf_slice(b, store_meta_get(x->run, STORE_LAB));
-	buf_char(b, '/');
-	buf_slice(b, store_meta_get(x->run, STORE_TEST));
+	scene_print_name(x, b);
 	if (verdict.n) {
 		buf_char(b, ' ');
 		buf_slice(b, verdict);

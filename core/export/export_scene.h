@@ -61,6 +61,8 @@ void scene_done(struct scene *);
 struct slice scene_label(const struct scene *, const struct scene_moment *);
 /* "lab/test failed: the rule", as it stands in the file; appended. */
 void scene_print_title(struct export *, struct buf *);
+/* Only "LAB/TEST". A live run has its lab's ID there. */
+void scene_print_name(struct export *, struct buf *);
 /* "120 events from 0.250 s to 0.610 s; 2880 more are not shown" */
 void scene_print_extent(const struct scene *, struct buf *);
 

@@ -14,7 +14,7 @@
 (() => {
   const run = JSON.parse(document.getElementById("run").textContent);
   const $ = (id) => document.getElementById(id);
-  const QUIET = new Set(["", "show", "state", "arm", "ready", "lint"]);
+  const QUIET = new Set(["", "show", "state", "arm", "ready", "lint", "queue", "cost"]);
   const ROWS_BEFORE = 14, ROWS_AFTER = 5, CHAIN = 8, LANE = 22, LANES_DRAWN = 16, KEEP = 200, COLUMNS = 24;
 
   let now = 0;
@@ -62,7 +62,8 @@
         for (const cells of board.cells) for (const id of cells.keys()) if (!there.has(id)) cells.delete(id);
       }
       if (change.cuts) board.cuts = change.cuts;
-      for (const [node, life, role, term, leads] of change.rows || []) board.rows[node] = { life, role, term, leads };
+      for (const [node, life, role, term, leads, busy, queue] of change.rows || [])
+        board.rows[node] = { life, role, term, leads, busy, queue };
       for (const [node, column, text, tone, held, broken] of change.cells || []) {
         board.cells[node].set(column, { text, tone, held, broken });
         if (fresh) board.fresh.add(`${node} ${column}`);
@@ -76,6 +77,14 @@
 
   /* The newest ones of each group. */
   const newest = (columns) => columns.filter(([, , group], i) => (columns[i + COLUMNS] || [])[2] !== group);
+
+  /* Nothing unless the node is slow. */
+  function workOf({ busy, queue }, node) {
+    if (busy === undefined) return [];
+    const work = make("div"), bar = Object.assign(make("progress"), { max: 100, value: busy });
+    work.append(make("b", name(node)), bar, make("span", `${busy}% busy, queue ${queue}`));
+    return [work];
+  }
 
   function rowOf(b, columns, node) {
     const r = b.rows[node], line = make("tr", undefined, r.life ? "" : "down");
@@ -117,6 +126,7 @@
     }
     if (cuts) addLine(cuts);
     $("board").replaceChildren(table);
+    $("work").replaceChildren(...b.rows.flatMap(workOf));
     const fresh = table.querySelector(".fresh"), room = $("boards");
     if (fresh && (fresh.offsetLeft < room.scrollLeft || fresh.offsetLeft + fresh.offsetWidth > room.scrollLeft + room.clientWidth))
       room.scrollLeft = fresh.offsetLeft - room.clientWidth / 2;
@@ -408,5 +418,7 @@
   const whole = events[last].t - events[0].t;
   $("speed").value = whole < 3e6 ? "0.05" : whole < 20e6 ? "0.2" : "1";
   $("player").hidden = false;
-  go(evidence.length ? evidence[evidence.length - 1] : 0);
+  const lastQueued = events.findLastIndex((e) => e.kind === "queue");
+  const underLoad = events.findLastIndex((e) => e.i < lastQueued && !mute(e));
+  go(evidence.length ? evidence[evidence.length - 1] : Math.max(0, underLoad));
 })();

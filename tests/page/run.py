@@ -146,8 +146,21 @@ def hostile_texts_do_nothing(browser, folder):
     need([url for url in asked if not url.startswith("file:")] == [], "it asked for", asked)
 
 
+def a_measured_run_shows_its_queues(browser, folder):
+    """The node handles one of the eight requests, and the last may not have reached its queue yet."""
+    browser.open(page_of(folder, "bench.html", *"bench echo -n 1 -c 8 --for 300ms -j 1".split()))
+    need("echo" in browser.run("document.title") and "echo" in browser.run("document.querySelector('h1').textContent"),
+         "the lab is not named")
+    work = browser.run("document.querySelector('#work span').textContent").strip()
+    need(work in ("100% busy, queue 6", "100% busy, queue 7"), work)
+    blank = browser.run("JSON.parse(document.getElementById('run').textContent).events.filter(e => e.length < 2).length")
+    need(blank == 0, blank, "events are blank")
+    browser.key("Home")
+    need(browser.run("document.querySelectorAll('#work span').length") == 0, "a node is slow from the start")
+
+
 CHECKS = [opens_at_the_evidence, the_picture_marks_the_failure, a_cause_is_a_click_away, steps_by_keys, plays, is_dragged,
-          finds, is_small, hostile_texts_do_nothing]
+          finds, is_small, hostile_texts_do_nothing, a_measured_run_shows_its_queues]
 
 
 def main():
