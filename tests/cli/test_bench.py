@@ -236,6 +236,17 @@ class Bench(LabCase):
                 change = {"from": slow, "to": leader} if "leader" in fault else None
                 self.assertEqual(point.get("leader_change"), change)
 
+    def test_the_dashboard_counts_timeouts_and_latency_from_when_it_was_due(self):
+        def screen_of(point):
+            return self.dlab("open", point["file"], "--size", "80x24", "--still", "-", env={"LC_ALL": "C"})
+
+        late = self.point("echo -n 1 --rate 4000 --for 500ms", ECHO)
+        screen = screen_of(late)
+        self.assertAlmostEqual(int(re.search(r"p99 (\d+) ms", screen)[1]), late["p99_ms"], delta=3)
+        self.assertRegex(screen, r"last 1\.\d s +#{14}")
+        screen = screen_of(self.point("echo -n 2 -c 32 --for 100ms", self.node(RETRY_STORM)))
+        self.assertRegex(screen, r"\b0 requests/s +32 timeouts")
+
     def test_idle_nodes_are_not_explained(self):
         text = self.dlab("bench raft-kv -c 4 --fault 'latency nodes > nodes 50ms'")
         screen = self.dlab(re.search(r"dlab (open .*)", text)[1] + " --size 80x24 --still -")

@@ -137,6 +137,8 @@ static void print_performance(struct transcript *t, struct script_place place)
 		return;
 	struct buf text = BUF_EMPTY;
 	performance_print_throughput(&text, &p);
+	buf_str(&text, p.timeouts ? ", " : "");
+	performance_print_timeouts(&text, &p);
 	buf_str(&text, p.successes ? ", " : "");
 	performance_print_latency(&text, &p);
 	buf_str(&text, ". ");

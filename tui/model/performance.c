@@ -2,11 +2,13 @@
 
 #include <stdlib.h>
 
+#include "compare.h"
 #include "plot.h"
 #include "run_command.h"
 
 enum {
 	WINDOW_MS = 1000,
+	SHORTEST_PERIOD_MS = 100, LONGEST_PERIOD_MS = 800,
 	REQUEST_LOOK_BACK_MS = RUN_REQUEST_MS, /* no client waits longer for a reply */
 };
 
@@ -31,11 +33,16 @@ static int compare_times(const void *a, const void *b)
 	return (x > y) - (x < y);
 }
 
+static int64_t end_ns_of(const struct plot *plot, const struct plot_request *r)
+{
+	return r->outcome < PLOT_TIMEOUT ? r->end_ns : r->sent_ns + plot->timeout_ns;
+}
+
 static struct client_wait wait_of(const struct performance *p, const struct plot *plot, const struct plot_request *r)
 {
 	static const enum wait_outcome outcomes[PLOT_OUTCOMES] = { [PLOT_OK] = WAIT_SUCCESS, [PLOT_ERROR] = WAIT_ERROR,
 		[PLOT_TIMEOUT] = WAIT_TIMEOUT, [PLOT_WAITING] = WAIT_TIMEOUT };
-	int64_t end_ns = r->outcome < PLOT_TIMEOUT ? r->end_ns : r->sent_ns + plot->timeout_ns;
+	int64_t end_ns = end_ns_of(plot, r);
 	if (end_ns > p->to_ns)
 		return client_wait_of(r->sent_ns, p->to_ns, WAIT_PENDING, p->from_ns);
 	return client_wait_of(r->sent_ns, end_ns, outcomes[r->outcome], p->from_ns);
@@ -55,8 +62,9 @@ static void measure_requests(struct performance *p, const struct plot *plot)
 			continue;
 		waits[count++] = wait;
 		p->errors += wait.outcome == WAIT_ERROR && !r->is_redirect;
+		p->timeouts += wait.outcome == WAIT_TIMEOUT && r->outcome == PLOT_TIMEOUT;
 		if (wait.outcome == WAIT_SUCCESS)
-			latencies[p->successes++] = wait.took_ns;
+			latencies[p->successes++] = r->late_ns + wait.took_ns;
 	}
 	qsort(latencies, (size_t)p->successes, sizeof *latencies, compare_times);
 	p->median_ns = latencies[p->successes / 2];
@@ -64,6 +72,29 @@ static void measure_requests(struct performance *p, const struct plot *plot)
 	p->worst = bottleneck_find(p->node, p->nodes, waits, count);
 	free(latencies);
 	free(waits);
+}
+
+void performance_history(struct throughput_history *h, const struct plot *plot, int64_t to_ns, int most)
+{
+	*h = (struct throughput_history){ .period_ns = SHORTEST_PERIOD_MS * NS_PER_MS };
+	most = int_min(most, HISTORY_PERIODS_MAX);
+	if (most < 1 || !plot->requests_n || plot->requests->sent_ns >= to_ns)
+		return;
+	int64_t span_ns = to_ns - plot->requests->sent_ns;
+	while (span_ns / h->period_ns > most && h->period_ns < LONGEST_PERIOD_MS * NS_PER_MS)
+		h->period_ns *= 2;
+	h->n = span_ns / h->period_ns > most ? most : (int)(span_ns / h->period_ns);
+	int64_t from_ns = to_ns - span_ns % h->period_ns - h->n * h->period_ns;
+	size_t end = first_request_since(plot, to_ns);
+	for (size_t i = first_request_since(plot, from_ns - REQUEST_LOOK_BACK_MS * NS_PER_MS); i < end; i++) {
+		const struct plot_request *r = &plot->requests[i];
+		int64_t since_ns = end_ns_of(plot, r) - from_ns;
+		if (since_ns < 0 || since_ns >= h->n * h->period_ns)
+			continue;
+		struct throughput_period *period = &h->period[since_ns / h->period_ns];
+		period->successes += r->outcome == PLOT_OK;
+		period->failures += r->outcome == PLOT_TIMEOUT || (r->outcome == PLOT_ERROR && !r->is_redirect);
+	}
 }
 
 /* --- nodes --- */
@@ -143,8 +174,10 @@ bool performance_measure(struct performance *p, struct survey *survey, struct so
 		return false;
 	const struct work_state *end = work_index_at(&survey->work, source, WORK_WINDOW_END, seq);
 	int64_t to_ns = seq > survey->seen ? survey->end_ns : t_ns;
+	const struct event *command = source_at(source, survey_load_at(survey, seq));
+	struct load_command load = run_load_of(command ? run_command_of(command) : SLICE(""));
 	*p = (struct performance){ .from_ns = window_start_ns(survey, source, end, to_ns), .to_ns = to_ns,
-		.clients = survey_clients_at(survey, source, seq), .nodes = source_lanes(source)->nodes };
+		.clients = load.clients, .rate = load.rate, .nodes = source_lanes(source)->nodes };
 	uint64_t start_seq = source_seek(source, p->from_ns);
 	const struct work_state *start =
 		work_index_at(&survey->work, source, WORK_WINDOW_START, start_seq < seq ? start_seq : seq);
@@ -161,6 +194,12 @@ void performance_print_throughput(struct buf *b, const struct performance *p)
 {
 	double seconds = (double)(p->to_ns - p->from_ns) / (double)NS_PER_S;
 	buf_printf(b, "%.0f requests/s", seconds > 0 ? p->successes / seconds : 0);
+}
+
+void performance_print_timeouts(struct buf *b, const struct performance *p)
+{
+	if (p->timeouts)
+		buf_printf(b, "%d timeout%s", p->timeouts, p->timeouts == 1 ? "" : "s");
 }
 
 static void print_ms(struct buf *b, const char *label, int64_t ns)
@@ -194,7 +233,7 @@ void performance_print_finding(struct buf *b, const struct performance *p, const
 	lane_set nodes = performance_nodes(p, strain);
 	bool is_one = lane_set_count(nodes) == 1;
 	if (strain == STRAIN_NONE) {
-		buf_str(b, "No node is saturated");
+		buf_str(b, "No node is a bottleneck");
 	} else if (strain == STRAIN_BEHIND) {
 		print_nodes(b, lanes, nodes);
 		buf_printf(b, " %s behind, but clients do not wait for %s", is_one ? "falls" : "fall", is_one ? "it" : "them");

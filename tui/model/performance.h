@@ -6,7 +6,7 @@
 #include "bottleneck.h"
 #include "survey.h"
 
-enum { PERFORMANCE_ACTIVITIES = 3 };
+enum { PERFORMANCE_ACTIVITIES = 3, HISTORY_PERIODS_MAX = 256 };
 
 struct activity {
 	double share;  /* of the window */
@@ -16,15 +16,26 @@ struct activity {
 
 struct performance {
 	int64_t from_ns, to_ns;
-	int clients;            /* of `load N`; otherwise 0 */
+	int clients, rate;      /* of `load N` and `load N/s`; otherwise 0 */
 	int successes, errors;  /* the replies in the window, without redirects */
-	int64_t median_ns, p99_ns;
+	int timeouts;
+	int64_t median_ns, p99_ns; /* from when the requests were due */
 	int nodes;
 	struct node_performance node[NODES_MAX];
 	int worst;              /* the node that bottleneck_compare ranks first */
 	struct activity activity[PERFORMANCE_ACTIVITIES]; /* what `worst` mostly does, if it matters; the rest are zero */
 };
 
+struct throughput_history {
+	int64_t period_ns;
+	int n;
+	struct throughput_period {
+		int successes, failures;
+	} period[HISTORY_PERIODS_MAX];
+};
+
+/* The last whole periods before `to_ns`, at most `most` of them. They reach back to the first request if they can. */
+void performance_history(struct throughput_history *, const struct plot *, int64_t to_ns, int most);
 /* Whether a node is slow after event `seq`. */
 bool performance_is_measured(struct survey *, struct source *, uint64_t seq);
 /* Measures the window that ends at `t_ns`, after event `seq`. False if no node is slow there. */
@@ -33,6 +44,8 @@ lane_set performance_nodes(const struct performance *, enum node_strain);
 
 /* "652 requests/s" */
 void performance_print_throughput(struct buf *, const struct performance *);
+/* "64 timeouts", or nothing if there were none. */
+void performance_print_timeouts(struct buf *, const struct performance *);
 /* "median 24 ms, p99 31 ms", or nothing if no request has succeeded. */
 void performance_print_latency(struct buf *, const struct performance *);
 /* "BOTTLENECK: n1", or why there is none. */

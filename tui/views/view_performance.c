@@ -3,7 +3,7 @@
 #include "compare.h"
 #include "text.h"
 
-enum { GAP = 3, STRIP_CELL_W = 25, STRIP_SHARE = 5, SPACED_H = 12 };
+enum { GAP = 3, STRIP_CELL_W = 25, STRIP_SHARE = 5, SPACED_H = 12, CHART_H_MAX = 6 };
 
 static struct rect below(struct rect r, int lines)
 {
@@ -28,12 +28,16 @@ static void draw_figures(struct grid *g, struct rect *line, const struct perform
 	struct buf text = BUF_EMPTY;
 	performance_print_throughput(&text, p);
 	bool fits = add_phrase(g, line, LOOK_BOLD, &text);
+	performance_print_timeouts(&text, p);
+	fits &= add_phrase(g, line, LOOK_RED, &text);
 	performance_print_latency(&text, p);
 	fits &= add_phrase(g, line, LOOK_PLAIN, &text);
 	if (p->errors)
 		buf_printf(&text, "%d error%s", p->errors, p->errors == 1 ? "" : "s");
 	fits &= add_phrase(g, line, LOOK_RED, &text);
-	if (p->clients)
+	if (p->rate)
+		buf_printf(&text, "load %d/s", p->rate);
+	else if (p->clients)
 		buf_printf(&text, "%d client%s", p->clients, p->clients == 1 ? "" : "s");
 	fits &= add_phrase(g, line, LOOK_PLAIN, &text);
 	if (!fits)
@@ -90,6 +94,11 @@ void view_performance(struct dash *d, struct grid *g, struct rect r)
 	draw_figures(g, &figures, &p);
 	draw_finding(&s, &finding, &p);
 	draw_activities(&s, finding, &p);
+	int chart_h = int_min((bars.h - 1 - p.nodes) / 2, CHART_H_MAX);
+	if (chart_h > 0) {
+		bars.h -= chart_h;
+		throughput_chart_draw(&s, &p, (struct rect){ bars.x, bars.y + bars.h, bars.w, chart_h });
+	}
 	if (bars.h > p.nodes && bars.w >= NODE_BARS_WIDE_W)
 		node_bars_draw_table(&s, &p, bars);
 	else

@@ -17,4 +17,7 @@ void node_bars_draw(const struct cluster_state *, const struct performance *, st
 /* One wide row for each node, below a line of headings. `r` has room for that. */
 void node_bars_draw_table(const struct cluster_state *, const struct performance *, struct rect r);
 
+/* throughput_chart.c */
+void throughput_chart_draw(const struct cluster_state *, const struct performance *, struct rect);
+
 #endif
