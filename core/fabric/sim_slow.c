@@ -132,7 +132,7 @@ void slow_begin_step(struct fabric *f, int node, const struct link_item *input)
 		return;
 	set_phase(f, node, STEP_RUNNING, f->now + (f->cluster.has_disks ? RUNNING_WITH_DISKS_MAX_NS : RUNNING_MAX_NS));
 	s->began_ns = f->now;
-	folder_changes_take(f->slow->saves, node); /* what its start or a fault has written is free */
+	folder_changes_forget(f->slow->saves, node, f->now); /* what its start or a fault has written is free */
 	if (input && input->kind == ITEM_MESSAGE && input->src != node)
 		charge(s, WORK_RECEIVE, input->type, message_cost_ns(s->cost_ns, input->body));
 }

@@ -1,7 +1,10 @@
 /* folder_changes.h - tells which of many folders have been written to.
  *
  * One inotify instance serves them all, because a user may have only 128. Any change of a file or a name counts, at any
- * depth. Writes through a memory mapping are not seen. */
+ * depth.
+ *
+ * A write through a memory mapping causes no event, so it is found by comparing the files' contents. That is slow, so
+ * it happens only now and then until it has found such a write. The folder's first few may therefore be missed. */
 #ifndef DLAB_FOLDER_CHANGES_H
 #define DLAB_FOLDER_CHANGES_H
 
@@ -15,7 +18,9 @@ struct folder_changes *folder_changes_open(int count, struct err *);
 void folder_changes_close(struct folder_changes *);
 /* Watching a folder again is harmless. */
 int folder_changes_watch(struct folder_changes *, int number, const char *path, struct err *);
-/* Whether the folder has changed since the last call for it. */
+/* Forgets the folder's changes so far. `now_ns` is the run's time. */
+void folder_changes_forget(struct folder_changes *, int number, int64_t now_ns);
+/* Whether the folder has changed since then. */
 bool folder_changes_take(struct folder_changes *, int number);
 
 #endif
