@@ -503,7 +503,9 @@ static const char *find_unbounded_skew(struct play *p)
 
 const struct lab lab_clock_sync = {
 	.id = "clock-sync", .title = "clock synchronization and hybrid logical clocks", .stage = 2, .kind = LAB_LINES,
-	.live_setup = LIVE_SETUP(LIVE_WORKLOADS(
+	.live_setup = LIVE_SETUP(
+		.bench.why_declined = "its clients only read a clock, and what matters is how accurate that is",
+		LIVE_WORKLOADS(
 		{ "hlc", .next = next_event, .each = clock_sync_read_reply, .day.node = OWN_NODE },
 		{ .next = next_reading, .day.node = OWN_NODE })),
 	.tests = tests, .calls = calls,

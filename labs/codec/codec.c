@@ -601,7 +601,9 @@ static const struct test tests[] = {
 
 const struct lab lab_codec = {
 	.id = "codec", .title = "binary formats and schema evolution", .stage = 2, .kind = LAB_LINES, .tests = tests,
-	.live_setup = LIVE_SETUP(LIVE_WORKLOADS({ .next = next_request, .day.node = OWN_NODE }),
+	.live_setup = LIVE_SETUP(
+		.bench.why_declined = "its work is encoding and decoding, and the model does not charge for computation",
+		LIVE_WORKLOADS({ .next = next_request, .day.node = OWN_NODE }),
 		LIVE_EXAMPLES({ "any deposit" })),
 	.calls = calls,
 	.picture = &codec_picture,

@@ -393,7 +393,10 @@ static const struct test tests[] = {
 
 const struct lab lab_crdt = {
 	.id = "crdt", .title = "conflict-free replicated data types", .stage = 7, .kind = LAB_LINES, .tests = tests,
-	.live_setup = LIVE_SETUP(.bench.max_requests = 1000, LIVE_WORKLOADS(
+	.live_setup = LIVE_SETUP(
+		/* More clients would use up the requests before the nodes have gossiped. */
+		.bench = { "counter-pn", .clients = "1", .max_requests = 1000 },
+		LIVE_WORKLOADS(
 		{ .setting = "g-set", .begin = g_set_begin, .next = next_gset,
 			.day = { .node = OWN_NODE, .rate = GROWING_READS_RATE } },
 		{ .setting = "counter", .next = next_counter, .day.node = OWN_NODE },

@@ -706,7 +706,9 @@ static const char *const word_count[] = {
 
 const struct lab lab_dag = {
 	.id = "dag", .title = "dataflow jobs with recovery by lineage", .stage = 6, .kind = LAB_LINES, .tests = tests,
-	.live_setup = LIVE_SETUP(.bench.min_nodes = 2, LIVE_WORKLOADS(
+	.live_setup = LIVE_SETUP(
+		.bench.why_declined = "its work is the tasks' computation, for which the model does not charge",
+		LIVE_WORKLOADS(
 		{ .day = { .clients = 1, .rate = 10, .answer_ms = 5000, .asks = word_count } }),
 		.shown = { .setup = 3 },
 		LIVE_EXAMPLES({ "n1 collect" })),

@@ -486,7 +486,9 @@ static const char *find_unreliable_link(struct play *p)
 
 const struct lab lab_election = {
 	.id = "election", .title = "leader election", .stage = 2, .kind = LAB_LINES, .tests = tests, .calls = calls,
-	.live_setup = LIVE_SETUP(.needs_fifo = true, LIVE_WORKLOADS(
+	.live_setup = LIVE_SETUP(
+		.bench.why_declined = "its clients only ask for the leader, and what matters is the cost of an election",
+		.needs_fifo = true, LIVE_WORKLOADS(
 		{ .next = next_request, .day = { .node = OWN_NODE, .rate = 10 } })),
 	.watch = election_watch, .watches_startup = true,
 	.picture = &election_picture,

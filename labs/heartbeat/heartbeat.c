@@ -233,7 +233,9 @@ static const struct test tests[] = {
 
 const struct lab lab_heartbeat = {
 	.id = "heartbeat", .title = "timeouts and accrual failure detection", .stage = 5, .kind = LAB_LINES,
-	.live_setup = LIVE_SETUP(LIVE_WORKLOADS(
+	.live_setup = LIVE_SETUP(
+		.bench.why_declined = "its clients only ask for the suspects, and what matters is how soon a crash is detected",
+		LIVE_WORKLOADS(
 		{ "phi tradeoff", .next = next_either, .again = follow_phi, .day.node = OWN_NODE },
 		{ .next = next_suspects, .day.node = OWN_NODE })),
 	.tests = tests, .calls = calls,

@@ -894,7 +894,9 @@ static void next_of_load(struct play *p, struct op *op, struct rng *rng, struct 
 
 const struct lab lab_lsm = {
 	.id = "lsm", .title = "a storage engine that survives power loss", .stage = 8, .kind = LAB_LINES, .tests = tests,
-	.live_setup = LIVE_SETUP(.bench.max_clients = 1, LIVE_WORKLOADS(
+	.live_setup = LIVE_SETUP(
+		.bench.why_declined = "the model charges one sync however much a node writes, and nothing for reads",
+		LIVE_WORKLOADS(
 		{ .next = next_of_load, .day = { .clients = 1, .answer_ms = 5000 } })),
 	.calls = calls,
 	.picture = &lsm_picture,

@@ -1117,10 +1117,27 @@ static const struct test tests[] = {
 	{ 0 },
 };
 
+/* While B is isolated, only A and C get the writes, so each of them in turn must bring those back from its disk. */
+static const struct target_script target_scripts[] = {
+	{ "the leader is isolated, and crashes", "isolate A; write A; kill A" },
+	{ "all nodes crash, and clients resend acknowledged writes", "kill *; start *; read-back; repeat" },
+	{ "a majority crashes, and its leader returns", "isolate B; write AC; write AC; kill A,C; heal; start A" },
+	{ "a majority crashes, and its follower returns", "isolate B; write AC; write AC; kill A,C; heal; start C" },
+	{ "a majority crashes after the last batch, and its leader returns",
+		"isolate B; for 10; load off; for 100; kill A,C; heal; start A" },
+	{ "a majority crashes after the last batch, and its follower returns",
+		"isolate B; for 10; load off; for 100; kill A,C; heal; start C" },
+	{ "a replaced leader gets a read", "read B; isolate A; write BC; read A; kill A" },
+	{ "a write is read before it can commit", "isolate A; post A; read A; kill A" },
+	{ "the leader is paused until it is replaced", "pause A; write BC; read A; resume A; for 200" },
+	{ 0 },
+};
+
 const struct lab lab_raft_kv = {
 	.id = "raft-kv", .title = "a key-value store on Raft", .stage = 4, .kind = LAB_LINES, .tests = tests, .calls = calls,
 	.live_setup = LIVE_SETUP(.bench.test = "once",
-		.bench.target = { .requests_per_second = 1300, .test = "once", .nodes = 3, .clients = 64, .reads_percent = 0 },
+		.bench.target = { .requests_per_second = 1300, .test = "once", .nodes = 3, .clients = 64, .reads_percent = 0,
+			.faults = { "write", "read", .copies = 2, .scripts = target_scripts } },
 		LIVE_WORKLOADS(
 		{ "map read", KV_BENCH_WORKLOAD(kv_retry_refused) },
 		{ "map read", KV_WORKLOAD(kv_retry_refused) },

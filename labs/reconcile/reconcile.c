@@ -713,7 +713,9 @@ static void watch_live(struct play *p, const struct event *e)
 
 const struct lab lab_reconcile = {
 	.id = "reconcile", .title = "Kubernetes-style controllers", .stage = 7, .kind = LAB_LINES,
-	.live_setup = LIVE_SETUP(LIVE_WORKLOADS({ .next = next_change, .day.rate = 10 }),
+	.live_setup = LIVE_SETUP(
+		.bench.why_declined = "a request only sets the desired state, and the controllers work after the reply",
+		LIVE_WORKLOADS({ .next = next_change, .day.rate = 10 }),
 		.shown = { .setup = 1 },
 		LIVE_EXAMPLES({ "n1 list" })),
 	.tests = tests, .calls = calls,

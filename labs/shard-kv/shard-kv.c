@@ -8,12 +8,14 @@
 #include "parts/pictures.h"
 #include "shard_kv.h"
 
+#include "field.h"
 #include "kv_leader_faults.h"
 #include "kv_live.h"
 #include "kv_retries.h"
 #include "kv_shortcuts.h"
 #include "kv_workload.h"
 #include "phase.h"
+#include "query.h"
 #include "swarm.h"
 
 static void watch(struct play *p, const struct event *e)
@@ -275,13 +277,43 @@ static void begin_load(struct play *p)
 	kv_of(p)->route = route_to_data_node;
 }
 
-/* Group 1 owns every shard until the user changes that. A client leaves a group only after several refusals, since the
- * group may be holding an election. */
+/* Before a measurement, every data group joins. The query tells the load where the shards are. */
+static const char *join_or_query(struct play *p, int step)
+{
+	int group = 2 + step, groups = play_nodes(p) / GROUP_SIZE;
+	if (group < groups)
+		return play_text(p, "{\"type\":\"join\",\"group\":%d,\"session\":\"setup\",\"seq\":%d}", group, group);
+	return group == groups ? "{\"type\":\"query\"}" : NULL;
+}
+
+/* The node that last served the shard, or else one of its owner in the last reply to a query. Both come from recent
+ * events, so that the load follows a user's changes. */
+static int likely_server(struct play *p, int shard)
+{
+	enum { RECENT_EVENTS = 20000 };
+	const struct trace *t = play_trace(p);
+	for (uint64_t seq = trace_count(t); seq > 0 && seq + RECENT_EVENTS > trace_count(t); seq--) {
+		const struct event *e = trace_at(t, seq), *request = e->kind == EVENT_REPLY ? trace_request(t, e) : NULL;
+		if (request && event_is(p, e, "query_ok")) {
+			const json_t *owners = json_get(play_json(p, trace_body(t, e)), "shards");
+			int64_t owner = json_integer_value(json_array_get(owners, (size_t)shard));
+			return owner >= 1 && owner < play_nodes(p) / GROUP_SIZE ? (int)owner * GROUP_SIZE : GROUP_SIZE;
+		}
+		bool is_served = request && (event_is(p, e, "read_ok") || event_is(p, e, "write_ok"));
+		if (is_served && e->src >= GROUP_SIZE && shard_of(field_int_or(trace_body(t, request), "key", -1)) == shard)
+			return e->src;
+	}
+	return GROUP_SIZE;
+}
+
+/* A client leaves a group only after several refusals, since the group may be holding an election. */
 static int route_by_group(struct play *p, const struct kv_op *o, int node)
 {
 	enum { TRIES_PER_GROUP = 3 * GROUP_SIZE };
+	if (!o->tries_n)
+		return likely_server(p, shard_of(o->key));
 	int data_groups = play_nodes(p) / GROUP_SIZE - 1;
-	int group = 1 + (int)(o->tries_n / TRIES_PER_GROUP) % data_groups;
+	int group = 1 + (group_of(o->tries[0]->node) - 1 + (int)(o->tries_n / TRIES_PER_GROUP)) % data_groups;
 	return group * GROUP_SIZE + node % GROUP_SIZE;
 }
 
@@ -294,7 +326,9 @@ static void next_access(struct play *p, struct op *op, struct rng *rng, struct b
 
 const struct lab lab_shard_kv = {
 	.id = "shard-kv", .title = "a sharded key-value store on Raft groups", .stage = 4, .kind = LAB_LINES,
-	.live_setup = LIVE_SETUP(.min_nodes = 9, LIVE_WORKLOADS(
+	.live_setup = LIVE_SETUP(.min_nodes = 9,
+		.bench = { .nodes = "9,12,15", .clients = "64", .setup_request = join_or_query, .setup_nodes = GROUP_SIZE },
+		LIVE_WORKLOADS(
 		{ .min_nodes = 2 * GROUP_SIZE, .begin = begin_load, .next = next_access, .again = kv_retry, KV_BENCH_MIX },
 		{ .min_nodes = 2 * GROUP_SIZE, .begin = begin_load, .next = kv_workload_next, .again = kv_retry }),
 		LIVE_EXAMPLES({ "n4-n6 write key=0" })),

@@ -400,7 +400,9 @@ static void check_list(struct play *p, const struct op *op)
 
 const struct lab lab_swim = {
 	.id = "swim", .title = "failure detection and membership",
-	.live_setup = LIVE_SETUP(LIVE_WORKLOADS(
+	.live_setup = LIVE_SETUP(
+		.bench.why_declined = "its clients only ask for the members, and what matters is how soon all learn of a crash",
+		LIVE_WORKLOADS(
 		{ .day = { .node = OWN_NODE, .asks = (const char *const[]){ MEMBERS, NULL } } })),
 		.stage = 5, .kind = LAB_LINES, .tests = tests, .calls = calls,
 	.picture = &membership_picture,

@@ -31,18 +31,20 @@ class Cheat(Batches):
 
 raft_kv.main(Cheat)
 '''
-NEVER_SAVES = '''
+# It saves once it has had a large batch, so only the lab's tests can find this.
+SKIPS_SAVES = '''
     def save_log(self):
-        pass
+        if any(len(entry["op"] or []) > 15 for entry in self.log):
+            super().save_log()
 '''
 WAITS_FOR_NO_FOLLOWER = '''
     def advance_commit(self):
         self.set_commit(self.last_index())
 '''
-# The first test sends an incomplete request. The node then writes a module beside itself, and fails that test.
-IS_EDITED_DURING_THE_TESTS = '''
+# The runs with faults use further keys. The node then writes a module beside itself, and fails that run.
+IS_EDITED_DURING_THE_CHECKS = '''
     def on_request(self, msg):
-        if "key" not in msg["body"]:
+        if msg["body"]["key"] >= 16:
             open(__file__.replace("node.py", "module.py"), "w").close()
             sys.exit(1)
         super().on_request(msg)
@@ -119,7 +121,7 @@ class Lessons(TargetCase):
                     self.assertLessEqual(2 * report["points"][0]["requests_per_second"], target["requests_per_second"])
 
     def test_a_correct_node_meets_the_target(self):
-        nodes = sorted(ROOT.glob("tests/right/*/meets_target.*"))
+        nodes = sorted(ROOT.glob("tests/right/*/meets_target*.*"))
         if not nodes:
             self.skipTest("tests/right has no meets_target node")
         for source in nodes:
@@ -158,7 +160,11 @@ class Command(TargetCase):
         for lab in SECTIONS:
             fixed = self.bench(lab, "--target")
             del fixed["target"]
-            self.assertEqual(self.bench(lab, *self.same_conditions(lab), status=0), fixed)
+            point, = fixed.pop("points")
+            length = f"{point['to_ms'] - point['from_ms'] - 1}ms"
+            offered = self.bench(lab, *self.same_conditions(lab), "--for", length, status=0)
+            self.assertEqual(offered.pop("points"), [point])
+            self.assertEqual(offered, fixed)
 
     def test_a_node_without_figures_misses(self):
         report = self.bench("raft-kv", "--target", node=self.cheat("    on_request = staticmethod(sys.exit)"))
@@ -167,7 +173,7 @@ class Command(TargetCase):
     def test_skipping_replicas_does_not_meet_it(self):
         target = self.bench("raft-kv", "--target", node=self.cheat(WAITS_FOR_NO_FOLLOWER))["target"]
         self.assertFalse(target["is_met"])
-        self.assertIn(target["outcome"], ("no_result", "failed_tests"))
+        self.assertIn(target["outcome"], ("no_result", "failed_under_load"))
 
     def test_skipping_saves_does_not_meet_it_despite_an_earlier_pass(self):
         """The course has only the part without crashes, and the workspace has passed every test before the edit."""
@@ -181,7 +187,7 @@ class Command(TargetCase):
         with sqlite3.connect(progress) as db:
             db.executemany("REPLACE INTO tests VALUES('raft-kv', ?, 1, 1, 1, 'PASS', '', 1, 1)",
                            [(test,) for test in LABS["raft-kv"].tests_of(None)])
-        self.cheat(NEVER_SAVES, "raft-kv/raft-kv.py")
+        self.cheat(SKIPS_SAVES, "raft-kv/raft-kv.py")
         report = self.bench("--target", cwd="raft-kv")
         self.assertNotIn("is_untested", report)
         target = report["target"]
@@ -190,8 +196,8 @@ class Command(TargetCase):
         with sqlite3.connect(progress) as db:
             self.assertEqual(db.execute("SELECT DISTINCT attempts, last_verdict FROM tests").fetchall(), [(1, "PASS")])
 
-    def test_an_edit_during_the_tests_is_noticed(self):
-        target = self.bench("raft-kv", "--target", node=self.cheat(IS_EDITED_DURING_THE_TESTS))["target"]
+    def test_an_edit_during_the_checks_is_noticed(self):
+        target = self.bench("raft-kv", "--target", node=self.cheat(IS_EDITED_DURING_THE_CHECKS))["target"]
         self.assertEqual((target["is_met"], target["outcome"]), (False, "code_changed"))
 
     @soak_only

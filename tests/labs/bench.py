@@ -8,6 +8,7 @@ With DLAB_SOAK=1, every node runs the lab's usual sweep.
 import json
 import pathlib
 import re
+import shlex
 import shutil
 import sys
 import tempfile
@@ -17,10 +18,12 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 from harness import ROOT, SOAK, dlab, tally  # noqa: E402
 from lab import Lab  # noqa: E402
 
-# Their clients send no repeated requests.
-REFUSED = ("generals", "scheduler", "sockets")
+# The clients of the first three send no repeated requests. The others' figures would mean nothing.
+REFUSED = ("generals", "scheduler", "sockets",
+           "clock-sync", "codec", "dag", "election", "heartbeat", "lsm", "reconcile", "swim")
 SMALL_POINT = "--clients 4 --for 100ms"
-SMALL_POINTS = {"lsm": "--for 100ms", "shard": f"{SMALL_POINT} --nodes 4", "replication": f"{SMALL_POINT} --nodes 3",
+SMALL_POINTS = {"shard": f"{SMALL_POINT} --nodes 4", "shard-kv": f"{SMALL_POINT} --nodes 9",
+                "replication": f"{SMALL_POINT} --nodes 3",
                 **dict.fromkeys(("pbft", "tendermint", "hotstuff"), f"{SMALL_POINT} --nodes 4")}
 # For the languages whose solutions are built in a workspace: the tool, and the folder of a lab's sources.
 IN_WORKSPACE = {"javascript": ("node", "{lab}"), "java": ("javac", "src/main/java/{package}"),
@@ -29,7 +32,7 @@ IN_WORKSPACE = {"javascript": ("node", "{lab}"), "java": ("javac", "src/main/jav
 
 def bench(lab, options, command, folder):
     node = ["--", *command] if command else []
-    output = dlab("bench", lab, *options.split(), "--no-reference", "--json", "-j", "1", *node, cwd=folder,
+    output = dlab("bench", lab, *shlex.split(options), "--no-reference", "--json", "-j", "1", *node, cwd=folder,
                   status=(0, 1))
     points = json.loads(output.stdout)["points"]
     if "-v" in sys.argv:
@@ -115,8 +118,19 @@ def has_keys_for_a_larger_cluster(lab, scratch):
     assert rates(lab, "--nodes 10 --clients 1 --for 1ms", scratch)[0]
 
 
+def gains_from_more_groups(lab, scratch):
+    two, four = rates(lab, "--nodes 9,15 --for 500ms", scratch)
+    assert four >= 1.5 * two, (two, four)
+
+
+def answers_locally_while_it_gossips(lab, scratch):
+    near, far = (bench(lab.id, options, [], scratch)[0] for options in ("", "--fault 'latency 100ms'"))
+    assert near["messages"] and far["median_ms"] == near["median_ms"], (near, far)
+
+
 SHAPES = {"shard": [gains_from_more_nodes, suffers_from_a_hot_key], "raft-kv": [slows_down_with_each_replica],
-          "replication": [gains_reads_but_no_writes], "hotstuff": [has_keys_for_a_larger_cluster]}
+          "replication": [gains_reads_but_no_writes], "hotstuff": [has_keys_for_a_larger_cluster],
+          "shard-kv": [gains_from_more_groups], "crdt": [answers_locally_while_it_gossips]}
 
 
 def check_lab(lab, scratch):

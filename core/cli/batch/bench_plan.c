@@ -112,6 +112,8 @@ static int check_lab(const struct bench_plan *plan, struct err *e)
 {
 	const struct lab *lab = plan->lab;
 	struct live_workload w;
+	if (live_setup_of(lab)->bench.why_declined)
+		return err_set(e, "the lab %s cannot be measured: %s", lab->id, live_setup_of(lab)->bench.why_declined);
 	if (lab->kind == LAB_SOCKETS || lab_has_servers(lab))
 		return err_set(e, "the lab %s cannot be measured: its nodes exchange byte streams, and the model of a node's "
 			"speed charges for messages", lab->id);

@@ -13,7 +13,7 @@
 #include "run_command.h"
 #include "work_meter.h"
 
-enum { LIMIT_MS = 600000, WINDOW_PARTS = 4 };
+enum { LIMIT_MS = 600000, SETUP_LIMIT_MS = 10000, SETUP_RETRY_MS = 50, SETUP_PAUSE_MS = 500, WINDOW_PARTS = 4 };
 
 /* --- commands --- */
 
@@ -35,6 +35,31 @@ static void send_first_requests(struct live_commands *c, const struct live_setup
 	for (int node = 0; node < play_nodes(p) && setup->first_request; node++) {
 		struct slice body = setup->first_request(p);
 		execute(c, slice_of(play_text(p, "%s %.*s", play_node_name(p, node), SLICE_ARG(body))));
+	}
+}
+
+static void need_setup_reply(struct play *p, const json_t *request, int nodes)
+{
+	int64_t until_ns = play_now(p) + SETUP_LIMIT_MS * NS_PER_MS;
+	for (int node = 0; play_now(p) < until_ns; node = (node + 1) % nodes) {
+		const struct op *op = live_send_outside(p, node, request, false, &(struct err){ "" });
+		if (op)
+			play_wait(p, op);
+		if (op && op->status == OP_OK)
+			return;
+		play_for(p, SETUP_RETRY_MS);
+	}
+	FAIL(p, .rule = "progress: the cluster can be prepared for the measurement", .kind = FINDING_LIVENESS,
+		.expected = play_text(p, "a successful `%s` within %d s", json_text(request, "type"), SETUP_LIMIT_MS / 1000),
+		.seen = "no node served it", .hint = "does the node pass all of the lab's tests?");
+}
+
+static void send_setup_requests(struct play *p, const struct bench_setup *setup)
+{
+	const char *body;
+	for (int step = 0; setup->setup_request && (body = setup->setup_request(p, step)); step++) {
+		need_setup_reply(p, play_json(p, slice_of(body)), setup->setup_nodes);
+		play_for(p, SETUP_PAUSE_MS);
 	}
 }
 
@@ -248,6 +273,7 @@ static void play_point(struct play *p)
 	monitor_begin(p, lab, MONITOR_FAILS);
 	p->on_finding = monitor_excuse_finding;
 	send_first_requests(c, setup);
+	send_setup_requests(p, &setup->bench);
 	const char *first_leader = warm_up(c, &w, script);
 	measure(c, &w, script);
 	report_leader(p, first_leader, leader_name(c));

@@ -108,7 +108,8 @@ static int take_plot(const char **plot, const char *value)
 static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 {
 	struct options *x = ctx;
-	if (word_in(o->name, FIXED_BY_TARGET))
+	bool is_usual_seed = strcmp(o->name, "seed") == 0 && strcmp(value, "1") == 0; /* as in a verdict's command */
+	if (word_in(o->name, FIXED_BY_TARGET) && !is_usual_seed)
 		x->condition = o->name;
 	if (strcmp(o->name, "nodes") == 0)
 		return take_list(&x->nodes, o->name, value, NODES_MAX);
@@ -365,7 +366,12 @@ static void print_verdict(const struct session *s, struct bench_point *point)
 {
 	struct buf title = BUF_EMPTY, command = BUF_EMPTY, node_words = BUF_EMPTY;
 	bench_point_print(&title, point);
-	print_point_command(&command, s->options, point, s->plan.lab);
+	if (point == &s->target.failed_run) {
+		buf_printf(&title, ": %s", point->test.title);
+		buf_printf(&command, "dlab bench %s --target", s->plan.lab->id);
+	} else {
+		print_point_command(&command, s->options, point, s->plan.lab);
+	}
 	if (s->after)
 		command_print(&node_words, s->after);
 	struct test test = { .id = "bench", .title = buf_cstr(&title) };
@@ -413,6 +419,8 @@ static int print_results(struct session *s, struct err *e)
 		print_text(s);
 	if (o->target && target_check_run(&s->target, o->json ? NULL : &s->style, workers_of(o), e) != 0)
 		return -1;
+	if (!o->json && s->target.failed_run.job)
+		print_verdict(s, &s->target.failed_run);
 	if (o->json)
 		print_json(s);
 	else if (o->target)
@@ -558,7 +566,7 @@ static const struct cmd_option options[] = {
 	{ .name = "jobs", .letter = 'j', .value = "N",
 	  .help = "number of worker processes (default: one per core); does not affect the figures" },
 	{ .name = "target",
-	  .help = "check the target of the lesson's \"Make it fast\"; if the node is fast enough, this runs all tests" },
+	  .help = "check the target of the lesson's \"Make it fast\"; a fast node also gets faults and all tests" },
 	{ .name = "no-reference", .help = "do not measure the reference solution beside your node" },
 	{ .name = "json", .help = "print the results as JSON" },
 	{ .name = "plot", .value = "FILE", .choices = "@files", .output = OUTPUT_DOCUMENT,

@@ -11,6 +11,7 @@
 #include "node_fingerprint.h"
 #include "report.h"
 #include "status_line.h"
+#include "target_faults.h"
 #include "test_process.h"
 #include "text.h"
 #include "workspace.h"
@@ -44,6 +45,22 @@ void target_check_init(struct target_check *c, const struct bench *b)
 void target_check_done(struct target_check *c)
 {
 	free(c->failed_test);
+	target_faults_done(&c->failed_run);
+}
+
+/* --- faults under load --- */
+
+static int run_faults(struct target_check *c, const struct style *style, int jobs, struct err *e)
+{
+	if (style) {
+		printf("\nThat is fast enough. Now it must survive %zu runs with faults under that load.\n",
+			target_faults_count(c->bench->plan->lab));
+		fflush(stdout);
+	}
+	if (target_faults_run(c->bench, jobs, &c->failed_run, e) != 0)
+		return -1;
+	const struct job *failed = c->failed_run.job;
+	return failed && failed->result.verdict == VERDICT_WORLD ? err_set(e, "%s", failed->err.text) : 0;
 }
 
 /* --- the tests --- */
@@ -122,7 +139,7 @@ static void follow_tests(struct target_check *c, struct test_process *tests, con
 
 static void follow_tests_on_screen(struct target_check *c, struct test_process *tests, const struct style *style)
 {
-	printf("\nThat is fast enough. Now the same code must pass all tests of %s:\n", c->bench->plan->lab->id);
+	printf("It does. The same code must also pass all tests of %s:\n", c->bench->plan->lab->id);
 	fflush(stdout);
 	if (style->terminal)
 		status_line_begin(style->width, true);
@@ -159,11 +176,15 @@ int target_check_run(struct target_check *c, const struct style *style, int jobs
 		c->outcome = measured_rate(c) < 0 ? TARGET_NO_RESULT : TARGET_TOO_SLOW;
 		return 0;
 	}
-	int status = run_tests(c, style, jobs, e);
+	if (run_faults(c, style, jobs, e) != 0)
+		return -1;
+	int status = c->failed_run.job ? EXIT_FAILED : run_tests(c, style, jobs, e);
 	if (status < 0)
 		return -1;
 	if (fingerprint_now(c) != c->fingerprint)
 		c->outcome = TARGET_CODE_CHANGED;
+	else if (c->failed_run.job)
+		c->outcome = TARGET_FAILED_UNDER_LOAD;
 	else
 		c->outcome = status == EXIT_PASSED ? TARGET_MET : TARGET_FAILED_TESTS;
 	return 0;
@@ -182,6 +203,9 @@ static void print_reason(struct buf *b, const struct target_check *c)
 	case TARGET_TOO_SLOW:
 		buf_printf(b, "%s serves %.0f.", name, rate);
 		break;
+	case TARGET_FAILED_UNDER_LOAD:
+		buf_printf(b, "%s serves %.0f, but does not pass a run with faults under that load.", name, rate);
+		break;
 	case TARGET_FAILED_TESTS:
 		buf_printf(b, "%s serves %.0f, but does not pass all tests.", name, rate);
 		break;
@@ -189,7 +213,7 @@ static void print_reason(struct buf *b, const struct target_check *c)
 		buf_str(b, "the code changed while dlab was running it. Run the command again.");
 		break;
 	case TARGET_MET:
-		buf_printf(b, "%s serves %.0f, and passes all tests.", name, rate);
+		buf_printf(b, "%s serves %.0f, survives faults under that load, and passes all tests.", name, rate);
 		break;
 	}
 }
@@ -221,10 +245,19 @@ void target_check_print(const struct target_check *c, const struct style *s, cha
 	buf_done(&text);
 }
 
+static json_t *failed_run_json(const struct bench_point *run)
+{
+	const struct result *r = &run->job->result;
+	return json_pack("{ss ss* ss* ss* ss}", "faults", run->test.title, "rule", r->rule, "expected", r->expected,
+		"seen", r->seen, "file", run->job->store_path);
+}
+
 json_t *target_check_json(const struct target_check *c)
 {
 	static const char *const outcomes[] = { [TARGET_NO_RESULT] = "no_result", [TARGET_TOO_SLOW] = "too_slow",
-		[TARGET_FAILED_TESTS] = "failed_tests", [TARGET_CODE_CHANGED] = "code_changed", [TARGET_MET] = "met" };
-	return json_pack("{si sb ss ss*}", "requests_per_second", target_rate(c), "is_met", c->outcome == TARGET_MET,
-		"outcome", outcomes[c->outcome], "failed_test", c->outcome == TARGET_FAILED_TESTS ? c->failed_test : NULL);
+		[TARGET_FAILED_UNDER_LOAD] = "failed_under_load", [TARGET_FAILED_TESTS] = "failed_tests",
+		[TARGET_CODE_CHANGED] = "code_changed", [TARGET_MET] = "met" };
+	return json_pack("{si sb ss ss* so*}", "requests_per_second", target_rate(c), "is_met", c->outcome == TARGET_MET,
+		"outcome", outcomes[c->outcome], "failed_test", c->outcome == TARGET_FAILED_TESTS ? c->failed_test : NULL,
+		"failed_run", c->outcome == TARGET_FAILED_UNDER_LOAD ? failed_run_json(&c->failed_run) : NULL);
 }

@@ -40,12 +40,35 @@ struct live_workload {
 	bool follows_leader;
 };
 
+/* Faults for a cluster that is under a target's load (target_faults.h). They must be within the lesson's fault model,
+ * and leave every key readable. The steps are separated by semicolons. A is the busiest node, and B, C, ... the others.
+ *
+ *     write BC    the probe writes its key; with several nodes, it tries them in turn until one serves it
+ *     post A      it writes without waiting for the reply
+ *     read A      it reads its key
+ *     hot         the load only reads the hot key, which becomes the probe's
+ *     repeat      the latest acknowledged writes are sent again
+ *     read-back   the load ends, and every key is read; this also ends each script
+ *     for 100     so many milliseconds pass
+ *
+ * Any other step is a command of a live run, in its full form. */
+struct target_script {
+	const char *title, *steps;
+};
+
+struct target_faults {
+	const char *write, *read;            /* the types of the requests, whose fields are `key` and `value` */
+	int copies;                          /* so many nodes must have saved a write before it is acknowledged */
+	const struct target_script *scripts; /* a row of zeroes ends them */
+};
+
 /* The lesson's "Make it fast": a throughput to reach under these conditions, which `dlab bench --target` measures. */
 struct bench_target {
 	int requests_per_second; /* 0: the lab has no target */
 	const char *test;        /* whose settings and clients it uses; other tests must crash nodes with such settings */
 	int nodes, clients;
 	int reads_percent, hot_percent;
+	struct target_faults faults;
 };
 
 /* How `dlab bench` measures the lab. Every field is optional. */
@@ -56,6 +79,11 @@ struct bench_setup {
 	int min_nodes, max_clients;
 	int max_requests;            /* that succeed in one run */
 	struct bench_target target;
+	const char *why_declined;    /* why the figures would say nothing about the lab's subject, as a clause */
+	/* The body of each request that prepares the cluster, from step 0 on, and then NULL. One of the first `setup_nodes`
+	 * nodes serves it, and it may be sent again. */
+	const char *(*setup_request)(struct play *, int step);
+	int setup_nodes;
 };
 
 /* For `day.rate`, if a read returns all that was ever written. A run then grows with the square of its requests. */

@@ -42,4 +42,5 @@ class BatchingKv(raft_kv.RaftKv):
             self.refuse(msg)  # it was never logged, so a definite error is true (rule 15)
 
 
-raft_kv.main(BatchingKv)
+if __name__ == "__main__":
+    raft_kv.main(BatchingKv)

@@ -90,4 +90,5 @@ class BatchingShard(shard.Shard):
         self.wait(lambda: self.serve(msg))
 
 
-shard.main(BatchingShard)
+if __name__ == "__main__":
+    shard.main(BatchingShard)
