@@ -75,6 +75,17 @@ int sdk_version_in(const char *folder)
 	return oldest;
 }
 
+bool sdk_has_faulty_lists(const char *folder)
+{
+	struct buf text = BUF_EMPTY;
+	char *path = xasprintf("%s/dlab_containers.h", folder);
+	bool is_faulty = file_read(path, 1 << 20, &text, &(struct err){ "" }) == 0 &&
+		strstr(buf_cstr(&text), "(list)->item[(list)->n] = (__VA_ARGS__)");
+	free(path);
+	buf_done(&text);
+	return is_faulty;
+}
+
 int sdk_check(const char *folder, struct err *e)
 {
 	for (size_t i = 0; language_at(i); i++) {

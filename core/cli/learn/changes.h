@@ -16,7 +16,9 @@ void changes_close(struct changes *);
  * Call it several times a second. It looks in the subfolder `focus` nearly every time, and elsewhere about once a
  * second or when `everywhere` is set. */
 json_t *changes_poll(struct changes *, const char *focus, bool everywhere);
-/* A hash of the contents of the chosen files, among those that the last poll found. */
+/* By path, a hash of the contents of each chosen file, among those that the last poll found. Owned by the caller. */
+json_t *changes_hashes(const struct changes *, bool (*is_chosen)(const char *path));
+/* One hash of them all. */
 uint64_t changes_digest(const struct changes *, bool (*is_chosen)(const char *path));
 
 #endif

@@ -1,48 +1,154 @@
 #include "stale_build.h"
 
 #include <fcntl.h>
+#include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "build_warnings.h"
+#include "changes.h"
 #include "compare.h"
 #include "file_list.h"
+#include "files.h"
 #include "lab_files.h"
 #include "rebuild.h"
 
-enum { COARSEST_TIMESTAMP_S = 2 };
+enum { COARSEST_TIMESTAMP_S = 2, LONG_AGO_S = 10, RECORD_BYTES_MAX = 1 << 24 };
 
-static void remove_cached(struct arena *a, const char *folder, const char *prefix, const char *inner_path)
+struct build_check {
+	struct arena arena;
+	const char *root, *product; /* absolute; the product is NULL if it is unknown */
+	json_t *sources;            /* owned; by path, the hash of each source before the build */
+	bool has_changed;
+	int64_t oldest_hidden_ns;   /* of the changes that timestamps do not show; INT64_MAX if there are none */
+};
+
+/* 0 if there is no such file. */
+static int64_t modified_ns(const char *path)
 {
-	struct file_list entries = file_list_entries(a, folder);
-	for (size_t i = 0; i < entries.n; i++)
-		if (starts_with(entries.path[i], prefix))
-			unlink(arena_printf(a, "%s/%s%s", folder, entries.path[i], inner_path));
+	struct stat st;
+	return path && stat(path, &st) == 0 ? st.st_mtim.tv_sec * NS_PER_S + st.st_mtim.tv_nsec : 0;
 }
 
-/* The product is only backdated, because a custom build command may name a file that it cannot make again. */
-static void backdate_product(const char *product, const char *source)
+static void note_change(struct build_check *c, int64_t source_ns, int64_t built_ns)
 {
-	struct stat built, saved;
-	if (stat(product, &built) != 0 || stat(source, &saved) != 0 || built.st_mtime < saved.st_mtime)
-		return;
-	const struct timespec times[] = { { .tv_nsec = UTIME_OMIT }, { .tv_sec = saved.st_mtime - COARSEST_TIMESTAMP_S } };
-	utimensat(AT_FDCWD, product, times, 0);
+	c->has_changed = true;
+	if (source_ns <= built_ns && source_ns < c->oldest_hidden_ns)
+		c->oldest_hidden_ns = source_ns;
 }
 
-void stale_build_invalidate(const struct workspace *w, const char *lab, const char *saved)
+/* A record's own timestamp is the end of its build, by the clock of the sources' file system. Returns the product's
+ * timestamp in the record, or 0 without a record. */
+static int64_t compare_with_record(struct build_check *c, const char *file)
 {
-	struct arena a = { 0 };
-	const json_t *entry = json_get(json_get(w->doc, "labs"), lab);
-	const char *product = json_get(entry, "build") ? rebuild_product(entry) : NULL;
-	const char *source = path_join(&a, w->root, saved), *extension = path_extension(saved);
-	if (product && is_source_file(saved) && !is_source_file(product))
-		backdate_product(path_join(&a, w->root, product), source);
-	if (strcmp(extension, ".py") == 0) {
-		const char *name = path_name(saved), *module = arena_printf(&a, "%.*s.", (int)(extension - name), name);
-		remove_cached(&a, path_join(&a, path_parent(&a, source), "__pycache__"), module, "");
+	json_t *record = json_read_file(file, RECORD_BYTES_MAX, &(struct err){ "" }), *hash;
+	json_t *before = json_get(record, "sources");
+	int64_t built_ns = modified_ns(file), product_ns = json_get_int(record, "product_ns", 0);
+	const char *path;
+	json_object_foreach(c->sources, path, hash)
+		if (before && !json_equal(hash, json_object_get(before, path)))
+			note_change(c, modified_ns(path_join(&c->arena, c->root, path)), built_ns);
+	json_object_foreach(before, path, hash)
+		if (!json_object_get(c->sources, path))
+			note_change(c, 0, built_ns);
+	json_decref(record);
+	return product_ns;
+}
+
+static void write_record(struct build_check *c, const char *file)
+{
+	struct err ignored; /* without a record, the next build starts over */
+	json_t *record = json_pack("{s:O, s:I}", "sources", c->sources, "product_ns", (json_int_t)modified_ns(c->product));
+	char *text = json_dumps(record, JSON_COMPACT);
+	if (text && folder_make(path_parent(&c->arena, file), &ignored) == 0)
+		file_replace(file, slice_of(text), &ignored);
+	free(text);
+	json_decref(record);
+}
+
+static void backdate(const char *path, int64_t seconds)
+{
+	const struct timespec times[] = { { .tv_nsec = UTIME_OMIT }, { .tv_sec = seconds } };
+	utimensat(AT_FDCWD, path, times, 0);
+}
+
+/* Cargo compares the sources of a crate with the timestamp of its file dep-*. Downloaded crates list no sources. */
+static void backdate_crates(struct build_check *c)
+{
+	const char *crates = path_join(&c->arena, c->root, "target/debug/.fingerprint");
+	struct file_list folders = file_list_entries(&c->arena, crates);
+	for (size_t i = 0; i < folders.n; i++) {
+		const char *folder = path_join(&c->arena, crates, folders.path[i]);
+		struct file_list files = file_list_entries(&c->arena, folder);
+		for (size_t k = 0; k < files.n; k++)
+			if (starts_with(files.path[k], "dep-"))
+				backdate(path_join(&c->arena, folder, files.path[k]),
+					c->oldest_hidden_ns / NS_PER_S - COARSEST_TIMESTAMP_S);
 	}
-	if (strcmp(extension, ".rs") == 0)
-		remove_cached(&a, path_join(&a, w->root, "target/debug/.fingerprint"), lab,
-			arena_printf(&a, "/dep-bin-%s", lab));
+}
+
+/* With B among its flags, make rebuilds intermediate files too, even if a script calls it. */
+static int build_from_scratch(struct build_check *c, const struct workspace *w, const char *lab, run_command *run,
+	struct err *e)
+{
+	struct workspace forced = *w;
+	forced.doc = json_deep_copy(w->doc);
+	json_t *command = json_get(json_get(json_get(forced.doc, "labs"), lab), "build");
+	json_array_insert_new(command, 0, json_string("MAKEFLAGS=B"));
+	json_array_insert_new(command, 0, json_string("env"));
+	backdate_crates(c);
+	int rc = build_and_keep_warnings(&forced, lab, run, e);
+	json_decref(forced.doc);
+	return rc;
+}
+
+/* Go compares contents itself. */
+static bool builds_with_go(const json_t *entry)
+{
+	return slice_is(slice_of(json_string_value(json_array_get(json_get(entry, "build"), 0))), "go");
+}
+
+int build_current_sources(const struct workspace *w, const char *lab, run_command *run, struct err *e)
+{
+	const json_t *entry = json_get(json_get(w->doc, "labs"), lab);
+	if (builds_with_go(entry))
+		return build_and_keep_warnings(w, lab, run, e);
+	struct changes *files = changes_open(w->root);
+	struct build_check c = { .root = w->root, .sources = changes_hashes(files, is_source_file),
+		.oldest_hidden_ns = INT64_MAX };
+	const char *product = rebuild_product(entry);
+	c.product = product && !is_source_file(product) ? path_join(&c.arena, w->root, product) : NULL;
+	/* Labs share intermediate files, and a failed build leaves some, so the latest build of any lab matters too. */
+	const char *own = arena_printf(&c.arena, "%s/builds/%s.sources", w->state, lab);
+	const char *latest = arena_printf(&c.arena, "%s/builds/.sources", w->state);
+	compare_with_record(&c, latest);
+	bool is_recorded = compare_with_record(&c, own) == modified_ns(c.product);
+	if (!is_recorded && modified_ns(c.product) > LONG_AGO_S * NS_PER_S) /* it was built without dlab */
+		note_change(&c, 0, 0);
+	if (c.has_changed && c.product) /* not removed, since a custom command may be unable to make it again */
+		backdate(c.product, LONG_AGO_S);
+	int rc = c.oldest_hidden_ns == INT64_MAX ? build_and_keep_warnings(w, lab, run, e) :
+		build_from_scratch(&c, w, lab, run, e);
+	write_record(&c, latest);
+	if (rc == 0)
+		write_record(&c, own);
+	json_decref(c.sources);
+	arena_done(&c.arena);
+	changes_close(files);
+	return rc;
+}
+
+void stale_bytecode_remove(const struct workspace *w, const char *saved)
+{
+	const char *name = path_name(saved), *extension = path_extension(saved);
+	if (strcmp(extension, ".py") != 0)
+		return;
+	struct arena a = { 0 };
+	const char *cache = path_join(&a, path_parent(&a, path_join(&a, w->root, saved)), "__pycache__");
+	const char *module = arena_printf(&a, "%.*s.", (int)(extension - name), name);
+	struct file_list entries = file_list_entries(&a, cache);
+	for (size_t i = 0; i < entries.n; i++)
+		if (starts_with(entries.path[i], module) && strcmp(path_extension(entries.path[i]), ".pyc") == 0)
+			unlink(path_join(&a, cache, entries.path[i]));
 	arena_done(&a);
 }

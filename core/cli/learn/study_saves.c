@@ -69,7 +69,7 @@ bool study_take_saves(struct study *s, bool busy, bool everywhere)
 			continue;
 		}
 		study_run(s);
-		stale_build_invalidate(&s->w, (lab ? lab : s->lab)->id, path);
+		stale_bytecode_remove(&s->w, path);
 		s->saved_here |= lab == s->lab || (lab && study_is_finished(s, lab));
 		s->after_save |= lab == s->lab;
 		other = lab ? lab : other;

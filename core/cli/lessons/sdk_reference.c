@@ -5,6 +5,7 @@
 #include "compare.h"
 #include "files.h"
 #include "guide.h"
+#include "sdk_version.h"
 #include "translations.h"
 #include "workspace.h"
 
@@ -125,6 +126,8 @@ void sdk_reference_note_missing(const struct language *language, struct buf *mar
 	if (list.n)
 		buf_printf(markdown, "\n*Your copy of the SDK lacks %s. `dlab guide upgrading` shows how to update it.*\n",
 			buf_cstr(&list));
+	if (w.doc && strstr(buf_cstr(markdown), "DLAB_LIST_") && sdk_has_faulty_lists(w.root))
+		buf_printf(markdown, "\n*Warning: %s*\n", SDK_FAULTY_LISTS);
 	free(home);
 	buf_done(&current);
 	buf_done(&copy);

@@ -10,10 +10,11 @@
 #include <unistd.h>
 
 #include "box.h"
-#include "build_warnings.h"
 #include "files.h"
 #include "road.h"
+#include "sdk_version.h"
 #include "server_lab.h"
+#include "stale_build.h"
 
 static const struct lab *next_lab(const struct workspace *w)
 {
@@ -75,7 +76,9 @@ int build_node(const struct workspace *w, const char *lab, run_command *run)
 	struct err e = { "" };
 	if (!json_get(json_get(json_get(w->doc, "labs"), lab), "build"))
 		return 0;
-	int lock = lock_builds(w), rc = build_and_keep_warnings(w, lab, run, &e);
+	if (sdk_has_faulty_lists(w->root))
+		fprintf(stderr, "warning: %s\n", SDK_FAULTY_LISTS);
+	int lock = lock_builds(w), rc = build_current_sources(w, lab, run, &e);
 	if (lock >= 0) {
 		flock(lock, LOCK_UN); /* a process that the sandbox forked may still have the descriptor */
 		close(lock);

@@ -88,7 +88,7 @@ static bool workspace_was_written(struct node_code *c, bool thorough)
 	json_t *written = changes_poll(c->changes, c->lab, thorough), *value;
 	bool any = json_object_size(written) > 0;
 	json_object_foreach(written, path, value)
-		stale_build_invalidate(&c->w, c->lab, path);
+		stale_bytecode_remove(&c->w, path);
 	json_decref(written);
 	return any;
 }
