@@ -83,7 +83,14 @@ static void check_list(void)
 	DLAB_LIST_ADD(&list, (struct pair){ 7, 0 });
 	for (int k = 0; k < 100; k++) /* an item of the list itself, while the list moves */
 		DLAB_LIST_ADD(&list, list.item[0]);
-	assert(list.n == 101 && list.item[100].first == 7);
+	for (int k = 0; k < 200; k++) { /* and through a pointer to one */
+		const struct pair *last = &list.item[list.n - 1];
+		if (k < 100)
+			DLAB_LIST_ADD(&list, (struct pair){ last->first, k });
+		else
+			DLAB_LIST_INSERT(&list, 0, *last);
+	}
+	assert(list.n == 301 && list.item[0].first == 7 && list.item[300].first == 7);
 	DLAB_LIST_CLEAR(&list);
 }
 

@@ -88,10 +88,13 @@ static inline void dlab_array_remove(void *array, size_t *n, size_t i, size_t it
 		size_t n, capacity; \
 	}
 
-/* Appends an item. */
+/* Appends an item. The item is evaluated first, so it may refer to the list's other items. */
 #define DLAB_LIST_ADD(list, ...) \
-	((list)->item = dlab_array_grow((list)->item, (list)->n, &(list)->capacity, sizeof *(list)->item), \
-		(list)->item[(list)->n] = (__VA_ARGS__), (void)(list)->n++)
+	__extension__({ \
+		__typeof__(*(list)->item) dlab_item = (__VA_ARGS__); \
+		(list)->item = dlab_array_grow((list)->item, (list)->n, &(list)->capacity, sizeof dlab_item); \
+		(void)((list)->item[(list)->n++] = dlab_item); \
+	})
 
 /* Inserts an item at index i, 0 <= i <= n. */
 #define DLAB_LIST_INSERT(list, i, ...) \
@@ -117,7 +120,7 @@ struct dlab_map_entry {
 };
 
 struct dlab_map {
-	struct dlab_map_entry *entry; /* sorted by key. Removing one moves the later ones, so do that in a backward loop */
+	struct dlab_map_entry *entry; /* sorted by key. Adding or removing one moves the others, so keep no pointer to one */
 	size_t n, capacity;
 };
 
@@ -172,7 +175,7 @@ static inline void *dlab_map_put(struct dlab_map *map, const char *key, size_t s
 /* Like dlab_map_put, but it is the value itself: DLAB_MAP_PUT(&counts, word, int)++ */
 #define DLAB_MAP_PUT(map, key, type) (*(type *)dlab_map_put((map), (key), sizeof(type)))
 
-/* Frees the key and its value. Returns false if the key was missing. */
+/* Frees the key and its value. Returns false if the key was missing. To remove several, loop backwards. */
 static inline bool dlab_map_remove(struct dlab_map *map, const char *key)
 {
 	size_t i = dlab_map_search(map, key);
