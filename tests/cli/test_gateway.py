@@ -100,6 +100,15 @@ class OwnLabs(GatewayTest):
         self.assertEqual(server.post("/lead")[::2], (200, "n3"))
         self.assertEqual(self.without_reply(server, "n3", "/poll").status, 504)  # it may not be a read after all
 
+    def test_only_a_declared_read_is_repeated_or_polled(self):
+        for line in "", "visitors: yes", "node: any", "not-leader: 22", "effect: read":
+            with self.subTest(line):
+                server = self.serve_own(f"request: poll -> poll_ok {{}}\n{line}")
+                is_declared = line == "effect: read"
+                self.assertEqual(len(server.request("GET", "/page/lab").body["reads"]), int(is_declared))
+                self.assertEqual(self.without_reply(server, "n1", "/poll").status, 200 if is_declared else 504)
+                self.assertEqual(server.request("GET", "/n2/poll").status, 200)
+
     def test_a_node_beyond_the_cluster_is_reported(self):
         server = self.serve_own(DECLARED + "request: audit -> audit_ok\nnode: n5-")
         server.type()

@@ -76,7 +76,7 @@ json_t *page_types(const struct served_requests *s)
 static bool shows_state(const struct served_requests *s, const json_t *example)
 {
 	const char *type = json_text(example, "type");
-	return served_has_use(s, type, CALL_READS) && !served_has_use(s, type, CALL_NOT_POLLED) &&
+	return served_may_repeat(s, type) && !served_has_use(s, type, CALL_NOT_POLLED) &&
 		example_suits_a_start(s, example);
 }
 

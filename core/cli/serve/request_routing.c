@@ -27,7 +27,7 @@ struct request_route request_route_of(const struct served_requests *s, const jso
 	return (struct request_route){ .target = ANY_NODE, .not_leader = call.not_leader,
 		.servers = selected ? selected : servers_of(&s->play->lanes, example),
 		.has_leader = served_has_session(declared) || call.not_leader,
-		.may_repeat = declared && (declared->use & CALL_READS) };
+		.may_repeat = served_may_repeat(s, type) };
 }
 
 static lane_set running_nodes(const struct play *p)

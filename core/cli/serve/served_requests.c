@@ -71,6 +71,11 @@ bool served_has_use(const struct served_requests *s, const char *type, enum call
 	return (served_meaning(s, type).use & use) != 0;
 }
 
+bool served_may_repeat(const struct served_requests *s, const char *type)
+{
+	return served_has_use(s, type, CALL_READS) && !served_has_use(s, type, CALL_GUESSED);
+}
+
 bool served_has_session(const struct call *call)
 {
 	return slice_is(call_field_type(call, "session"), "text") && slice_is(call_field_type(call, "seq"), "int");

@@ -24,6 +24,8 @@ int served_requests_admit(struct served_requests *, const char *type, struct err
 /* A copy of that row, with the defaults for what the lab does not declare. Only a declared type has `ask`. */
 struct call served_meaning(const struct served_requests *, const char *type);
 bool served_has_use(const struct served_requests *, const char *type, enum call_use);
+/* Whether its lab declares that it only reads. Only then may dlab send it again by itself. */
+bool served_may_repeat(const struct served_requests *, const char *type);
 /* It has the fields session and seq, which the gateway fills in. The call may be NULL. */
 bool served_has_session(const struct call *);
 /* Whether dlab supplies the field if a client leaves it out. */

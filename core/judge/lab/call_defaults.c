@@ -35,8 +35,7 @@ struct call call_with_defaults(const struct call *row, const char *type)
 	for (size_t i = 0; i < ARRAY_LEN(named_uses); i++)
 		if (word_in(type, named_uses[i].types))
 			call.use |= named_uses[i].use;
-	if (!(call.use & CALL_READS))
-		call.use |= CALL_WRITES;
+	call.use |= call.use & CALL_READS ? CALL_GUESSED : CALL_WRITES;
 	if (!row || call_field_type(row, "epoch").n) /* it installs a configuration, as in a failover */
 		call.use |= CALL_PRIVATE;
 	if (row && (strstr(row->ask, "{ts:") || strstr(row->ask, " ts:"))) /* it reads the past */

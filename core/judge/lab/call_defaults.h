@@ -1,7 +1,7 @@
 /* call_defaults.h - what dlab assumes about a request whose lab does not say what it means (struct call, `use`).
  *
- * Labs of releases up to 0.10.0 cannot say it, and a learner's own request has no row at all. Both are served by their
- * names, as those releases did. The lists are therefore frozen, and no built-in lab depends on them. */
+ * A user's lab need not say it, and a learner's own request has no row at all. Both are served by their names, but a
+ * guess never makes dlab send a request twice. No built-in lab depends on the lists. */
 #ifndef DLAB_CALL_DEFAULTS_H
 #define DLAB_CALL_DEFAULTS_H
 
